@@ -75,7 +75,7 @@ func (s *Server) submitRollback(ctx context.Context, in Written, cmd fsm.Command
 				text = fmt.Sprintf("Rolling %s back to revision %d (as revision %d)%s", t.Name(), origin.Restores, revision, describeEffects(t, r.Decisions))
 			}
 		})
-		return text
+		return textutil.JoinClauses(text, s.rollbackNote(tree.TreeName(cmd.Verb.Path)))
 	})
 	if err == nil {
 		done.Body.Revision = revision

@@ -117,6 +117,8 @@ func (e *explainer) explainChildren(parent, exclusiveBy string, strategy tree.St
 			x.Note = "a job: a run that is lost has failed, and is repeated only as its restart_type says"
 		case c.RestartType == tree.Temporary:
 			x.Note = "temporary: it is not started again"
+		case len(c.Program.Volumes) > 0:
+			x.Note = "it has volumes: it waits for their node, however long that takes"
 		case c.Stays:
 			x.Note = "move_after: never: it waits for its node, however long that takes"
 		case own == "" && held:

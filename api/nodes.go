@@ -98,6 +98,8 @@ type Leaving struct {
 	Stays bool `json:"stays,omitempty" doc:"It fits on no other node, and keeps running unless the drain is forced"`
 	// Pinned is true if the child has move_after: never, so that room on another node does not help.
 	Pinned bool `json:"pinned,omitempty" doc:"It has move_after: never, so it moves only to a node that an operator names"`
+	// HasVolumes is true if the child moves together with its data.
+	HasVolumes bool `json:"has_volumes,omitempty" doc:"It moves with its volumes. If it stays, even a forced drain does not stop it"`
 }
 
 type leavingInput struct {
@@ -124,7 +126,9 @@ func (p *stateReader) childrenMovedByDrain(nameOrID string) ([]Leaving, error) {
 			continue
 		}
 		c, found := p.v.Tree(tree.TreeName(l.Path)).Find(l.Path)
-		all = append(all, Leaving{Path: l.Path, Nowhere: p.names.replaceIDs(l.Nowhere), Stays: l.Stays, Pinned: found && c.Spec().Stays})
+		one := Leaving{Path: l.Path, Nowhere: p.names.replaceIDs(l.Nowhere), Stays: l.Stays, HasVolumes: len(p.v.VolumesByPath()[l.Path]) > 0}
+		one.Pinned = found && c.Spec().Stays && !one.HasVolumes
+		all = append(all, one)
 	}
 	return all, nil
 }

@@ -102,7 +102,7 @@ func (s *Server) cachedOverview(onlyTree string, usages []NodeUsage) view.Overvi
 	if !ok {
 		k := s.stateWithoutLeader(Asked{Stale: true})
 		r, now := s.collectReports(k), s.ClusterTime()
-		r.Tree, r.Nodes = onlyTree, nodeReports(usages)
+		r.Tree, r.Nodes, r.Stores = onlyTree, nodeReports(usages), s.storeProblems(r.Leader, usages)
 		s.machineFor(k).View(func(v fsm.View) {
 			if k != nil { // the last known state may be ahead of the replica
 				now = max(now, v.Clock()+r.Age)

@@ -349,7 +349,7 @@ func (e *explainer) clientWaits(worker string, c *tree.ChildSpec, gaps []Gap) (a
 				w.Warning = fmt.Sprintf("%s may take longer than hold: client connections are then reset", g.Fault)
 			}
 		}
-		if c.Stays {
+		if c.Stays || len(c.Program.Volumes) > 0 {
 			w.Warning = "until its node is back, client connections are reset when hold has passed"
 		}
 		all = append(all, w)

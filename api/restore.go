@@ -77,7 +77,7 @@ func (s *Server) describeForeignRestore(r Restore, saved Saved, before ownSettin
 		lines = append(lines, "The receiver of notifications is not restored, so no problem is posted. Restoring its URL needs the recovery code and level 2. To set it again:",
 			"  "+cmdline.FormatWithFlags("notify set", nil, flags...))
 	}
-	return append(lines, s.describeWaitingPinnedChildren()...)
+	return slices.Concat(lines, s.describeWaitingPinnedChildren(), s.describeForeignVolumes())
 }
 
 // maxRestoreNotes limits how many grants and how many pinned children get a line of their own.

@@ -105,6 +105,7 @@ func (s *Server) addAllRoutes() {
 	s.addLockRoutes()
 	s.addWorkerNodeRoutes()
 	s.addSecretRoutes()
+	s.addVolumeRoutes()
 	s.addLocalNodeRoutes()
 	s.addAccessRoutes()
 }

@@ -31,7 +31,7 @@ func (s *Server) scalePool(ctx context.Context, in *scaleInput) (*answer[Done], 
 		}
 	}
 	cmd := fsm.Command{Type: fsm.TypeScale, Scale: &fsm.Scale{Path: in.Body.Path, Size: in.Body.Size}}
-	return s.submitCommand(ctx, in.Written, cmd, fmt.Sprintf("%s is scaled to %d", in.Body.Path, in.Body.Size))
+	return s.submitWithNote(ctx, in.Written, cmd, fmt.Sprintf("%s is scaled to %d", in.Body.Path, in.Body.Size), s.scaleNote(in.Body))
 }
 
 // checkScaledWorkers is the function of that name, for the current state of a tree.

@@ -95,6 +95,12 @@ func targetsOfInput(in any) (paths []string, files []tree.Spec, err error) {
 		paths = []string{in.Name}
 	case *SecretNamed:
 		paths = []string{in.Name}
+	case *volumeInput:
+		paths = []string{in.Name}
+	case *importInput:
+		paths = []string{in.Name}
+	case *exportInput:
+		paths = []string{in.Name}
 	case *secretValue:
 		paths = []string{in.Name}
 	case *secretValuesInput:

@@ -313,6 +313,10 @@ func (p *stateReader) childStatus(c tree.Status) ChildStatus {
 	st.Reason = textutil.JoinClauses(st.Reason, p.describeUnlockWait(c))
 	p.addPlanned(&st, c)
 	p.leaderless.correctLocalChild(&st, c)
+	if wait := p.describeVolumeWait(c); wait != "" {
+		st.Reason = textutil.JoinClauses(st.Reason, wait)
+		return st
+	}
 	if c.Phase != tree.PhasePending || p.explained >= maxExplained {
 		return st
 	}
@@ -380,6 +384,9 @@ func (p *stateReader) explainChildState(path string) (Why, error) {
 		w.WaitsFor = p.awaitedPaths(t.Name())
 	}
 	w.HeldUpBy = p.v.HeldUpBy(path)
+	if wait := p.describeVolumeWait(st); wait != "" {
+		w.Waiting = &Waiting{Why: wait, Refusals: []Refusal{}}
+	}
 	if r, waits := decide.Explain(p.v, path); waits {
 		w.Waiting = &Waiting{Why: p.names.replaceIDs(r.Why), Refusals: []Refusal{}}
 		for _, no := range r.Refusals {

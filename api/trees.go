@@ -52,7 +52,7 @@ func (s *Server) changeTrees(ctx context.Context, in *changesInput) (*answer[Don
 		cmd.Batch = append(cmd.Batch, fsm.Command{Type: fsm.TypeDeleteTree, Name: name})
 	}
 	if len(trees) == 0 {
-		return s.submitCommand(ctx, in.Written, cmd, describeDeleted(in.Body.Delete))
+		return s.submitWithNote(ctx, in.Written, cmd, describeDeleted(in.Body.Delete), s.deleteNote(in.Body.Delete...))
 	}
 	return s.submitAndDescribe(ctx, in.Written, cmd, func(r fsm.Result) string {
 		var sentences []string
@@ -60,7 +60,7 @@ func (s *Server) changeTrees(ctx context.Context, in *changesInput) (*answer[Don
 			text, _ := s.describeApplied(trees[i].Name, in.Body.Message, r)
 			sentences = append(sentences, strings.Join(append([]string{text}, notes[i]...), "; "))
 		}
-		return textutil.JoinClauses(strings.Join(sentences, ". "), describeDeleted(in.Body.Delete))
+		return textutil.JoinClauses(strings.Join(sentences, ". "), describeDeleted(in.Body.Delete), s.deleteNote(in.Body.Delete...))
 	})
 }
 
@@ -173,11 +173,12 @@ func missingAfterNotes(v fsm.View, after []string, others map[string]*tree.Spec)
 	return notes
 }
 
-// applyNotes describes the effects of the "after" list and the ports in a file that has not been applied
-// yet. others are the trees that are applied with it, or nil if it is applied alone.
+// applyNotes describes the effects of the "after" list, the ports and the volumes in a file that has not been
+// applied yet. others are the trees that are applied with it, or nil if it is applied alone.
 func (s *Server) applyNotes(next *tree.Spec, others map[string]*tree.Spec) (notes []string) {
 	s.cfg.Cluster.Machine().View(func(v fsm.View) {
 		notes = append(missingAfterNotes(v, next.After, others), s.portNotes(v, next, others)...)
+		notes = append(notes, volumeNotes(v, next)...)
 	})
 	return notes
 }

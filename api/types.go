@@ -227,7 +227,8 @@ type Why struct {
 	FirstAt []time.Time `json:"first_at,omitempty"`
 	// Ports lists the ports that the child declares or uses.
 	Ports []Port `json:"ports,omitempty"`
-	// Waiting tells, for a child without a node, why each node refuses it.
+	// Waiting tells, for a child without a node, why each node refuses it. It is also set while a child waits for its
+	// volumes.
 	Waiting *Waiting `json:"waiting,omitempty"`
 	// WaitsFor lists, for a child that may not start yet, what its tree has to wait for.
 	WaitsFor []Awaited `json:"waits_for,omitempty"`

@@ -16,6 +16,7 @@ import (
 	"github.com/selfware/selfware/access"
 	"github.com/selfware/selfware/fsm"
 	"github.com/selfware/selfware/usage"
+	"github.com/selfware/selfware/view"
 )
 
 // NodeUsage is the resource usage of a node and its children.
@@ -23,6 +24,8 @@ type NodeUsage struct {
 	ID    string `json:"id"`
 	Node  string `json:"node" doc:"Its name"`
 	Error string `json:"error,omitempty" doc:"Why there are no figures"`
+	// Stores is set only in the answer that the leader gives to another node.
+	Stores *view.StoreReport `json:"stores,omitempty" hidden:"true"`
 	usage.Sample
 }
 
@@ -41,7 +44,9 @@ func (s *Server) addUsageRoutes() {
 
 func (s *Server) getUsage(ctx context.Context, in *usageInput) (*answer[[]NodeUsage], error) {
 	if requestInfoOf(ctx).here {
-		return &answer[[]NodeUsage]{s.replicaIndex(), []NodeUsage{s.ownUsage(in.All)}}, nil
+		own := s.ownUsage(in.All)
+		own.Stores = s.ownStoreProblems()
+		return &answer[[]NodeUsage]{s.replicaIndex(), []NodeUsage{own}}, nil
 	}
 	nodes, err := answerRead(ctx, s, in.Asked, in.nodesToQuery)
 	if err != nil {
@@ -49,6 +54,7 @@ func (s *Server) getUsage(ctx context.Context, in *usageInput) (*answer[[]NodeUs
 	}
 	list := s.collectUsage(ctx, nodes.Body, in.All || in.Path != "" || in.Node != "", usageTimeout)
 	for i := range list {
+		list[i].Stores = nil
 		list[i].Children = filterChildren(list[i].Children, func(c *usage.ChildUsage) bool { return in.mayShow(c.Path) && in.includesPath(c.Path) })
 	}
 	return &answer[[]NodeUsage]{nodes.Index, list}, nil

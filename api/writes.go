@@ -10,6 +10,7 @@ import (
 
 	"github.com/selfware/selfware/fsm"
 	"github.com/selfware/selfware/internal/action"
+	"github.com/selfware/selfware/internal/textutil"
 	"github.com/selfware/selfware/spec"
 	"github.com/selfware/selfware/tree"
 )
@@ -22,7 +23,12 @@ const defaultAuthor = "api"
 // submitCommand writes a command to the log. The first node has already set its request id, so that a
 // repeated request gets the answer of the first.
 func (s *Server) submitCommand(ctx context.Context, in Written, cmd fsm.Command, message string) (*answer[Done], error) {
-	return s.submitAndDescribe(ctx, in, cmd, func(r fsm.Result) string { return s.describeResult(r, message) })
+	return s.submitWithNote(ctx, in, cmd, message, "")
+}
+
+// submitWithNote is like submitCommand, and ends the answer with a note, which may be empty.
+func (s *Server) submitWithNote(ctx context.Context, in Written, cmd fsm.Command, message, note string) (*answer[Done], error) {
+	return s.submitAndDescribe(ctx, in, cmd, func(r fsm.Result) string { return textutil.JoinClauses(s.describeResult(r, message), note) })
 }
 
 // recordedAuthor returns the name under which a write is recorded. The node determines it; By is only
@@ -150,7 +156,8 @@ func (s *Server) deleteTree(ctx context.Context, in *treeInput) (*answer[Done], 
 	if err != nil {
 		return nil, err
 	}
-	return s.submitCommand(ctx, in.Written, fsm.Command{Type: fsm.TypeDeleteTree, Name: in.Name, If: tag}, "tree "+in.Name+" is being deleted")
+	cmd := fsm.Command{Type: fsm.TypeDeleteTree, Name: in.Name, If: tag}
+	return s.submitWithNote(ctx, in.Written, cmd, "tree "+in.Name+" is being deleted", s.deleteNote(in.Name))
 }
 
 // verbTakesReason holds the verbs that accept a reason.
@@ -192,8 +199,12 @@ func (s *Server) runChildAction(ctx context.Context, verb string, in *verbInput)
 	if in.Body.Group {
 		return s.submitAndDescribe(ctx, in.Written, cmd, func(r fsm.Result) string { return s.describeGroupResult(r, what) })
 	}
+	var volumes volumeMove
+	if verb == "move" {
+		volumes = s.predictVolumeMove(in.Body)
+	}
 	done, err := s.submitAndDescribe(ctx, in.Written, cmd, func(r fsm.Result) string {
-		return cmp.Or(describeTurns(verb, in.Body.Path, r.Decisions), s.describeResult(r, what))
+		return volumes.addToAnswer(cmp.Or(describeTurns(verb, in.Body.Path, r.Decisions), s.describeResult(r, what)), in.Body)
 	})
 	if err == nil && operation.TakesGroup {
 		done.Body.Siblings = s.siblingsRestartedWith(in.Body.Path)
@@ -264,11 +275,18 @@ func (s *Server) undrainNode(ctx context.Context, in *nodeInput) (*answer[Done],
 	return s.submitCommand(ctx, in.Written, cmd, "node "+in.Node+" accepts children again")
 }
 
-func (s *Server) removeNode(ctx context.Context, in *nodeInput) (*answer[Done], error) {
+func (s *Server) removeNode(ctx context.Context, in *leaveInput) (*answer[Done], error) {
+	if in.Body != nil && len(in.Body.Lose) > 0 {
+		return s.removeNodeWithVolumes(ctx, in)
+	}
 	if err := s.cfg.Cluster.Leave(ctx, in.Node, in.Key); err != nil {
 		return nil, s.toProblemWithDefault(err, CodeRefused)
 	}
-	return s.doneAnswer("node " + in.Node + " has left the cluster; its process exits by itself"), nil
+	return s.doneAnswer(describeLeft(in.Node)), nil
+}
+
+func describeLeft(node string) string {
+	return "node " + node + " has left the cluster; its process exits by itself"
 }
 
 func (s *Server) forgetNode(ctx context.Context, in *nodeInput) (*answer[Done], error) {

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/selfware/selfware/fsm"
@@ -329,4 +330,37 @@ func WhyVolumeStays(v fsm.View, name string) string {
 		return "its last move failed: " + volume.Failure.Why
 	}
 	return ""
+}
+
+// NodeForImport returns the id of the node on which a volume should be imported if the operator names none, or else the
+// reason why no node fits. It keeps a volume where it is, and together with the other volumes of its worker.
+func NodeForImport(v fsm.View, name string) (node, why string) {
+	related := []string{name}
+	for _, path := range v.VolumeUsers(name) {
+		related = append(related, v.VolumesByPath()[path]...)
+	}
+	instance := instanceOfVolume(name)
+	for _, other := range v.Volumes() {
+		if v.Tree(tree.TreeName(name)) == nil && tree.TreeName(other.Name) == tree.TreeName(name) && instanceOfVolume(other.Name) == instance {
+			related = append(related, other.Name) // one worker of the future tree may need both
+		}
+	}
+	if n, err := v.Node(instance); err == nil && strings.Trim(instance, "0123456789") != "" {
+		return n.ID, "" // the volume of an each_node instance
+	}
+	for _, other := range related {
+		volume, _ := v.Volume(other)
+		if home := v.Roster().Node(volume.Home); home != nil && home.State == fsm.NodeAlive {
+			return home.ID, ""
+		}
+	}
+	result := chooseTargets(v, v.Clock(), []fsm.Transfer{{Volumes: []string{name}}})[0]
+	return result.Node, result.Why
+}
+
+// instanceOfVolume returns the last part of a name such as shop/cache/2, or "" if the name has no instance.
+func instanceOfVolume(name string) string {
+	_, rest, _ := strings.Cut(name, "/")
+	_, instance, _ := strings.Cut(rest, "/")
+	return instance
 }

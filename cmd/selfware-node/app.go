@@ -32,7 +32,7 @@ func allCommands(a *app) []*cli.Command {
 		benchCommand(), benchPartCommand(),
 		dashboardCommand(), lockCommand(), unlockCommand(), notifyCommand(),
 		portsCommand(), connectCommand(), forwardCommand(), execCommand(a),
-		secretCommand(), secureCommand(), rotateCommand(), recoveryCodeCommand(),
+		volumesCommand(), secretCommand(), secureCommand(), rotateCommand(), recoveryCodeCommand(),
 	}
 }
 

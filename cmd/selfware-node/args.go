@@ -204,7 +204,7 @@ func (a *argParser) checkArgCount() error {
 		return nil
 	case c == nil:
 		return nil
-	case len(c.Subcommands) > 0:
+	case len(c.Subcommands) > 0 && c.Action == nil:
 		return usagef("%s needs a command: %s\nRun `%[1]s --help` to see what they do.", a.fullCommandName(), strings.Join(subcommandNames(c), ", "))
 	}
 	least, most := 0, 0

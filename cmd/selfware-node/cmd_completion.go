@@ -218,6 +218,8 @@ func (k *completer) flagValues(f cli.Flag) []string {
 		return []string{"admin", "operate", "view"}
 	case "to", "node":
 		return k.nodeNames()
+	case "lose":
+		return k.volumeNames()
 	case "tree":
 		return k.treePaths(false)
 	case "data", "token-file", "word-file", "file", "faults", "log", "policy":
@@ -256,6 +258,8 @@ func (k *completer) commandsOrArgs() []string {
 		return k.treePaths(false)
 	case "NAME":
 		return k.grantNames()
+	case "VOLUME":
+		return k.volumeNames()
 	case "SECRET":
 		return k.secretNames()
 	case "FILE", "TREE.yaml", "DIR", "OTHER-DIR":
@@ -271,6 +275,13 @@ func (k *completer) fetchStatus() api.Status { return fetchOrZero(k, (*client.Cl
 func (k *completer) secretNames() (names []string) {
 	for _, s := range fetchOrZero(k, (*client.Client).Secrets) {
 		names = append(names, s.Name)
+	}
+	return names
+}
+
+func (k *completer) volumeNames() (names []string) {
+	for _, v := range fetchOrZero(k, (*client.Client).Volumes) {
+		names = append(names, v.Name)
 	}
 	return names
 }

@@ -24,7 +24,9 @@ func drainCommand() *cli.Command {
 	return &cli.Command{
 		Name: "drain", Usage: "move all children off a node for maintenance, and wait until they are ready elsewhere", ArgsUsage: "NODE",
 		Description: "   The instances of a child take turns, and each_node instances stop last. In edition 2, a child that fits on no\n" +
-			"   other node keeps running. The command then names it and exits with code 1.",
+			"   other node keeps running. The command then names it and exits with code 1.\n\n" +
+			"   The node's volumes move too, including unused volumes and those of stopped children. The command names\n" +
+			"   a volume that cannot move, and exits with code 1. Even --force does not stop a child with volumes.",
 		Flags: []cli.Flag{
 			&cli.BoolFlag{Name: "force", Usage: "move all children at once, and stop those that fit on no other node", DisableDefaultText: true},
 			moveTimeoutFlag(), hiddenDeadlineFlag(),
@@ -57,7 +59,11 @@ func drainNode(c *cli.Context, cl *client.Client) error {
 	if err != nil {
 		return err
 	}
-	e, err := previewEvacuation(c, cl, st, name, !c.Bool("force"))
+	e, err := previewEvacuation(c, cl, st, name, func(ch api.Leaving) bool { return !c.Bool("force") || ch.HasVolumes })
+	if err != nil {
+		return err
+	}
+	volumes, err := newVolumeFollower(c, cl, func(v api.Volume) bool { return v.Node == e.node && v.Status != "unavailable" })
 	if err != nil {
 		return err
 	}
@@ -69,9 +75,10 @@ func drainNode(c *cli.Context, cl *client.Client) error {
 	if timeout <= 0 {
 		return stayingError(name, e.staying)
 	}
-	ctx, cancel := context.WithTimeout(c.Context, timeout)
+	ctx, cancel := volumes.withTimeout(c, timeout)
 	defer cancel()
-	d := drainFollower{cl: cl, out: c.App.Writer, node: name, timeout: timeout, children: e.movingChildren}
+	volumes.addWaitingUsers(e.movingChildren, st.Trees)
+	d := drainFollower{cl: cl, out: c.App.Writer, node: name, timeout: timeout, children: e.movingChildren, volumes: volumes}
 	return explainInterrupt(c, d.follow(ctx), "node "+name+" is still draining", "`"+cmdline.Format("undrain", name)+"` cancels the drain")
 }
 
@@ -91,8 +98,11 @@ func stayingError(node string, staying []api.Leaving) error {
 	if slices.ContainsFunc(staying, func(ch api.Leaving) bool { return !ch.Pinned }) {
 		lines = append(lines, "A child that lacks room moves as soon as you make room on another node.")
 	}
-	lines = append(lines, fmt.Sprintf("`%s` stops these children instead. `%s` cancels the drain.",
-		cmdline.FormatWithFlags("drain", []string{node}, "--force"), cmdline.Format("undrain", node)))
+	force := "`" + cmdline.FormatWithFlags("drain", []string{node}, "--force") + "` stops these children instead. "
+	if i := slices.IndexFunc(staying, func(ch api.Leaving) bool { return ch.HasVolumes }); i >= 0 {
+		force = show.Clean("Even --force does not stop a child with volumes; `" + cmdline.Format("stop", staying[i].Path) + "` does. ")
+	}
+	lines = append(lines, force+"`"+cmdline.Format("undrain", node)+"` cancels the drain.")
 	return errors.New(strings.Join(lines, "\n"))
 }
 
@@ -104,9 +114,9 @@ type evacuation struct {
 	staying  []api.Leaving // children that keep running, because they fit on no other node
 }
 
-// previewEvacuation finds the children that must leave a node, and prints those that fit on no other node. mayStay is
-// true for a drain that is not forced.
-func previewEvacuation(c *cli.Context, cl *client.Client, st api.Status, nameOrID string, mayStay bool) (e evacuation, err error) {
+// previewEvacuation finds the children that must leave a node, and prints those that fit on no other node. mayStay
+// reports whether such a child is allowed to keep running on the node.
+func previewEvacuation(c *cli.Context, cl *client.Client, st api.Status, nameOrID string, mayStay func(api.Leaving) bool) (e evacuation, err error) {
 	for _, n := range st.Nodes {
 		if n.Name == nameOrID || n.ID == nameOrID {
 			e.node = n.Name
@@ -116,7 +126,7 @@ func previewEvacuation(c *cli.Context, cl *client.Client, st api.Status, nameOrI
 	all, err := fetchLeaving(c.Context, cl, nameOrID)
 	for _, ch := range all {
 		switch {
-		case ch.Stays && mayStay:
+		case ch.Stays && mayStay(ch):
 			e.staying = append(e.staying, ch)
 		case ch.Nowhere != "":
 			e.stranded = append(e.stranded, show.Clean(ch.Path))
@@ -148,6 +158,7 @@ type drainFollower struct {
 	node     string // name or id
 	timeout  time.Duration
 	children movingChildren
+	volumes  volumeFollower
 	printed  []string // the last list of remaining children that was printed
 }
 
@@ -161,6 +172,9 @@ func (d *drainFollower) follow(ctx context.Context) error {
 		for _, ch := range staying {
 			delete(m.before, ch.Path)
 		}
+		for _, v := range d.volumes.staying() {
+			delete(m.before, v.User)
+		}
 		arrived, err := m.waitUntilMoved(ctx, newTreeFetcher(d.cl))
 		switch {
 		case err != nil && len(staying) > 0:
@@ -169,13 +183,16 @@ func (d *drainFollower) follow(ctx context.Context) error {
 			return fmt.Errorf("node %s is empty, but not all of its children are ready elsewhere:\n%w", d.node, err)
 		case len(staying) == 0:
 			printArrivals(d.out, arrived)
-			fmt.Fprintf(d.out, "%s is drained and has no children left\n", d.node)
+			if err := d.volumes.stayingError(d.node); err != nil {
+				return err
+			}
+			fmt.Fprintf(d.out, "%s is drained and has no children left%s\n", d.node, d.volumes.describeEachNodeVolumes())
 			return nil
 		}
 		// An extra instance may have taken room during the moves, and is gone now.
 		if s, err := d.fetchState(ctx); err != nil || s.isStuck {
 			printArrivals(d.out, arrived)
-			return stayingError(d.node, staying)
+			return errors.Join(stayingError(d.node, staying), d.volumes.stayingError(d.node))
 		}
 	}
 }
@@ -198,7 +215,13 @@ func (d *drainFollower) waitUntilNoneLeaves(ctx context.Context) ([]api.Leaving,
 			fmt.Fprintf(d.out, "  %d left: %s\n", len(s.remaining), shortList(s.remaining))
 			waiting.For(progress.Left(s.remaining, len(d.children.before), "children to leave "+d.node))
 		}
+		if text := d.volumes.describeProgress(); text != "" {
+			waiting.For(text)
+		}
 		if !wait.Sleep(ctx, pollInterval) {
+			if len(d.volumes.leaving()) > 0 {
+				return nil, fmt.Errorf("node %s is not empty after %v, and is still draining:\n%w", d.node, d.timeout, d.volumes.unfinishedError())
+			}
 			const format = "node %s is not empty after %v, and is still draining. These children are still on it:\n%s"
 			return nil, errors.Join(fmt.Errorf(format, d.node, d.timeout, strings.Join(d.printed, "\n")), stayingError(d.node, staying))
 		}
@@ -214,6 +237,9 @@ type drainState struct {
 }
 
 func (d *drainFollower) fetchState(ctx context.Context) (s drainState, err error) {
+	if err := d.volumes.poll(ctx); err != nil {
+		return s, err
+	}
 	st, err := d.cl.Status(ctx)
 	if err != nil {
 		return s, err
@@ -233,13 +259,15 @@ func (d *drainFollower) fetchState(ctx context.Context) (s drainState, err error
 			}
 		}
 	}
-	s.isEmpty = children == 0 && len(s.remaining) == 0
+	volumesLeave := len(d.volumes.leaving()) > 0
+	s.isEmpty = children == 0 && len(s.remaining) == 0 && !volumesLeave
 	if s.isEmpty || st.Cluster.Level < 2 {
 		return s, nil
 	}
 	leaving, err := fetchLeaving(ctx, d.cl, d.node)
+	d.volumes.markStayingUsers(leaving)
 	s.staying = slices.DeleteFunc(slices.Clone(leaving), func(ch api.Leaving) bool { return !ch.Stays })
-	s.isStuck = len(s.staying) > 0 && len(s.staying) == len(leaving) && !stopping
+	s.isStuck = len(s.staying) > 0 && len(s.staying) == len(leaving) && !stopping && !volumesLeave
 	return s, err
 }
 

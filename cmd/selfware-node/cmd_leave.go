@@ -5,8 +5,11 @@ import (
 
 	"github.com/urfave/cli/v2"
 
+	"github.com/selfware/selfware/api"
 	"github.com/selfware/selfware/api/client"
 	"github.com/selfware/selfware/cmd/selfware-node/progress"
+	"github.com/selfware/selfware/cmd/selfware-node/show"
+	"github.com/selfware/selfware/internal/textutil"
 	"github.com/selfware/selfware/node"
 )
 
@@ -17,9 +20,12 @@ func leaveCommand() *cli.Command {
 		Description: "   All children of the node stop at once and move to other nodes, so drain it first. Children that fit on no\n" +
 			"   other node are named and stay down. Without NODE, the node on this machine leaves. A node that has\n" +
 			"   left can come back only as a new node, so use drain for temporary maintenance. The command asks for\n" +
-			"   confirmation only in a terminal. With fewer than three nodes, the cluster cannot survive the loss of its leader.",
+			"   confirmation only in a terminal. With fewer than three nodes, the cluster cannot survive the loss of its leader.\n\n" +
+			"   A node that has volumes cannot leave. Drain it, or name each volume with --lose. A child whose volume is\n" +
+			"   lost starts on another node with an empty volume.",
 		Flags: []cli.Flag{
 			yesFlag(),
+			&cli.StringSliceFlag{Name: "lose", Usage: "give up the data in this `VOLUME` of the node; may be repeated"},
 			&cli.BoolFlag{Name: "stolen", Usage: "also replace all keys of the cluster; use this if somebody else may have the node's data dir", DisableDefaultText: true},
 		},
 		Action: withClient(removeNode),
@@ -46,18 +52,15 @@ func removeNode(c *cli.Context, cl *client.Client) error {
 	if err != nil {
 		return err
 	}
-	d, err := previewEvacuation(c, cl, st, name, false)
+	d, err := previewEvacuation(c, cl, st, name, func(api.Leaving) bool { return false })
 	if err != nil {
 		return err
 	}
-	if shouldPrompt(c) && d.node != "" {
-		question := fmt.Sprintf("Node %s will leave the cluster permanently (children that must move: %d). It can come back only as a new node. Continue?", d.node, len(d.before))
-		if err := askForConfirmation(c, question); err != nil {
-			return err
-		}
+	if err := confirmLeave(c, d); err != nil {
+		return err
 	}
 	defer progress.Begin(c.Context, "node "+name+" to leave").End()
-	done, err := cl.Leave(c.Context, name)
+	done, err := sendLeave(c, cl, name)
 	if err != nil {
 		return err
 	}
@@ -71,6 +74,25 @@ func removeNode(c *cli.Context, cl *client.Client) error {
 		return fmt.Errorf("node %s has left, but no other node can run these children: %s", d.node, shortList(d.stranded))
 	}
 	return nil
+}
+
+// confirmLeave tells a person what will happen, and asks for confirmation.
+func confirmLeave(c *cli.Context, e evacuation) error {
+	if !shouldPrompt(c) || e.node == "" {
+		return nil
+	}
+	text := fmt.Sprintf("Node %s will leave the cluster permanently (children that must move: %d). It can come back only as a new node.", e.node, len(e.before))
+	if lost := c.StringSlice("lose"); len(lost) > 0 {
+		text += " The data in " + show.Clean(textutil.AndList(lost)) + " will be lost."
+	}
+	return askForConfirmation(c, text+" Continue?")
+}
+
+func sendLeave(c *cli.Context, cl *client.Client, name string) (api.Done, error) {
+	if c.IsSet("lose") {
+		return cl.LeaveAndLose(c.Context, name, c.StringSlice("lose"))
+	}
+	return cl.Leave(c.Context, name)
 }
 
 // revokeStolenKeys rotates the cluster's keys, so that the stolen data dir of a node no longer gives

@@ -16,14 +16,18 @@ import (
 func moveCommand() *cli.Command {
 	return &cli.Command{
 		Name: "move", Usage: "move a child, or all children of a supervisor, to another node", ArgsUsage: "PATH",
-		Description: "   The child is stopped and then started on the other node. The command waits until it is ready there.\n   Files that the program has written stay on the old node. In edition 2, the instances of a child take turns.",
-		Flags:       []cli.Flag{&cli.StringFlag{Name: "to", Usage: "`NODE` to move to (default: the best other node)"}, groupFlag(), moveTimeoutFlag(), hiddenDeadlineFlag()},
-		Action:      withClient(moveChildren),
+		Description: "   The child is stopped and then started on the other node. The command waits until it is ready there.\n" +
+			"   In edition 2, the instances of a child take turns.\n\n" +
+			"   Volumes are copied while the child still runs, and it stops only for the last pass. To cancel such a\n" +
+			"   move, run the command again with --to and the node where the volumes are. Other files that the program\n" +
+			"   has written stay on the old node.",
+		Flags:  []cli.Flag{&cli.StringFlag{Name: "to", Usage: "`NODE` to move to (default: the best other node)"}, groupFlag(), moveTimeoutFlag(), hiddenDeadlineFlag()},
+		Action: withClient(moveChildren),
 	}
 }
 
 func moveTimeoutFlag() cli.Flag {
-	return &cli.DurationFlag{Name: "timeout", Value: time.Minute, Usage: "wait at most this `DURATION` for the children to move; 0 returns at once"}
+	return &cli.DurationFlag{Name: "timeout", Value: time.Minute, Usage: "wait at most this `DURATION` for the children to move; 0 returns at once. The default does not count the time for copying volumes"}
 }
 
 // hiddenDeadlineFlag is the name that --timeout has in versions 0.1 and 0.2.
@@ -57,7 +61,7 @@ func moveChildren(c *cli.Context, cl *client.Client) error {
 	if err != nil {
 		return err
 	}
-	m := selectRunningWorkers(trees, func(ch api.ChildStatus) bool { return ch.Path == path || strings.HasPrefix(ch.Path, path+"/") })
+	m := selectRunningWorkers(trees, func(ch api.ChildStatus) bool { return isAtOrBelow(path, ch.Path) })
 	if c.String("to") != "" {
 		nodes, err := cl.Nodes(c.Context)
 		if err != nil {
@@ -65,8 +69,12 @@ func moveChildren(c *cli.Context, cl *client.Client) error {
 		}
 		m.to = resolveNodeName(nodes, c.String("to"))
 	}
+	volumes, err := newVolumeFollower(c, cl, func(v api.Volume) bool { return isAtOrBelow(path, v.User) && !v.EachNode })
+	if err != nil {
+		return err
+	}
 	done, err := sendVerb(c.Context, c, cl, "move", path)
-	if isRefused(err) && m.allRunOnDestination() {
+	if isRefused(err) && m.allRunOnDestination() && len(volumes.before) == volumes.countSettledOn(m.to) {
 		return fmt.Errorf("%s already runs on %s, so there is nothing to move", path, m.to)
 	}
 	if err != nil {
@@ -76,15 +84,23 @@ func moveChildren(c *cli.Context, cl *client.Client) error {
 	if timeout <= 0 {
 		return nil
 	}
-	ctx, cancel := context.WithTimeout(c.Context, timeout)
+	ctx, cancel := volumes.withTimeout(c, timeout)
 	defer cancel()
-	arrived, err := m.waitUntilMoved(ctx, look)
+	volumes.addWaitingUsers(m, trees)
+	var arrived []string
+	err = volumes.waitUntilMoved(ctx, m.to)
+	if err == nil {
+		arrived, err = m.waitUntilMoved(ctx, look)
+	}
 	if err != nil {
 		return explainInterrupt(c, fmt.Errorf("the move of %s did not succeed:\n%w", path, err), "the move continues", "`selfware-node status` shows its progress")
 	}
 	printArrivals(c.App.Writer, arrived)
 	return nil
 }
+
+// isAtOrBelow reports whether path is top or below it.
+func isAtOrBelow(top, path string) bool { return path == top || strings.HasPrefix(path, top+"/") }
 
 // resolveNodeName returns the name of the node with this name or id, or nameOrID itself if there is no
 // such node.

@@ -2,6 +2,7 @@ package main
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/urfave/cli/v2"
@@ -22,7 +23,7 @@ var firstSteps = []example{
 	{"logs shop/web --follow", "watch the output of one program"},
 }
 
-// commandExamples has the examples of every command that has no subcommands, the most common use first.
+// commandExamples has the examples of every command that does something itself, the most common use first.
 var commandExamples = map[string][]example{
 	"apply": {
 		{"apply shop.yaml --wait", "Deploy or update the tree in shop.yaml, and wait until it is running"},
@@ -89,9 +90,16 @@ var commandExamples = map[string][]example{
 		{"secret set shop/db --wait < password", "Wait until the programs run with the new value"},
 		{"secret set shop/tls-key=key.pem shop/tls-cert=cert.pem", "Change two secrets together, with one restart"},
 	},
-	"secret list":   {{"secret list", "See which secrets exist, and which programs use them"}},
-	"secret remove": {{"secret remove shop/old-key", "Remove a secret that is no longer used"}},
-	"delete":        {{"delete shop --wait", "Remove the tree shop, and wait until its programs have stopped"}},
+	"volumes":        {{"volumes", "See where the volumes are, and which are unused"}},
+	"volumes export": {{"volumes export shop/pgdata pgdata.tar", "Save the data of a stopped database"}},
+	"volumes import": {
+		{"volumes import shop/pgdata pgdata.tar", "Bring existing data, before the first apply"},
+		{"volumes import shop/pgdata pgdata.tar --replace --node n2", "Restore a backup on n2, after the volume's node was lost"},
+	},
+	"volumes remove": {{"volumes remove shop/old-data", "Delete a volume that is no longer needed"}},
+	"secret list":    {{"secret list", "See which secrets exist, and which programs use them"}},
+	"secret remove":  {{"secret remove shop/old-key", "Remove a secret that is no longer used"}},
+	"delete":         {{"delete shop --wait", "Remove the tree shop, and wait until its programs have stopped"}},
 
 	"ports":   {{"ports shop", "List the ports of the programs in shop"}},
 	"forward": {{"forward shop/db 15432", "Make the database available on this machine at 127.0.0.1:15432"}},
@@ -147,7 +155,11 @@ var commandExamples = map[string][]example{
 		{"upgrade --hold", "Upgrade the node, and stay able to go back to the previous version"},
 		{"upgrade --finish", "After all nodes are upgraded, turn on the features of the new version"},
 	},
-	"leave":  {{"leave n3", "Remove n3 from the cluster"}, {"leave n3 --stolen", "Remove a compromised node, and replace the cluster's keys"}},
+	"leave": {
+		{"leave n3", "Remove n3 from the cluster"},
+		{"leave n3 --stolen", "Remove a compromised node, and replace the cluster's keys"},
+		{"leave n3 --lose shop/pgdata", "Remove a dead node, and give up the volume that it had"},
+	},
 	"forget": {{"forget n3", "Stop listing n3 after it has left"}},
 
 	"raft peers":         {{"raft peers", "See which nodes vote, and which node is the leader"}},
@@ -190,12 +202,12 @@ var commandExamples = map[string][]example{
 }
 
 // examplesOf returns the examples of the command at path, such as "secret set". For a command with
-// subcommands it returns the first example of each subcommand.
+// subcommands it returns its own examples, and the first example of each subcommand.
 func examplesOf(path string, c *cli.Command) []example {
 	if len(c.Subcommands) == 0 {
 		return commandExamples[path]
 	}
-	var all []example
+	all := slices.Clone(commandExamples[path])
 	for _, sub := range c.VisibleCommands() {
 		examples := examplesOf(path+" "+sub.Name, sub)
 		if len(sub.Subcommands) == 0 {

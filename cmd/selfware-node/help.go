@@ -27,7 +27,7 @@ type commandGroup struct {
 var commandGroups = []commandGroup{
 	{"Everyday commands", []string{"apply", "status", "tree", "logs", "why", "restart", "rollout", "top"}},
 	{"Write and check tree files", []string{"dev", "validate", "plan", "import", "schema"}},
-	{"Manage programs", []string{"start", "stop", "reload", "scale", "move", "rebalance", "run-job", "pause", "resume", "reset", "secret", "delete"}},
+	{"Manage programs", []string{"start", "stop", "reload", "scale", "move", "rebalance", "run-job", "pause", "resume", "reset", "secret", "volumes", "delete"}},
 	{"Connect to programs", []string{"exec", "ports", "forward", "connect"}},
 	{"Monitor and troubleshoot", []string{"nodes", "events", "dashboard", "notify", "doctor", "bundle", "replay"}},
 	{"Set up a cluster", []string{"init", "token", "join", "run"}},
@@ -80,6 +80,8 @@ func printCommandHelp(w io.Writer, c *cli.Command) {
 	flags := slices.DeleteFunc(c.VisibleFlags(), func(f cli.Flag) bool { return f == cli.HelpFlag })
 	usage := c.HelpName
 	switch {
+	case len(c.Subcommands) > 0 && len(flags) > 0: // it does something without a command
+		usage += " [flags | COMMAND]"
 	case len(c.Subcommands) > 0:
 		usage += " COMMAND"
 	case len(flags) > 0:

@@ -73,7 +73,7 @@ func TestHelpBeginsWithEverydayCommands(t *testing.T) {
 func TestEveryCommandHasAnExample(t *testing.T) {
 	leaves := make(map[string]bool)
 	forEachCommand("", newApp(nil).Commands, func(path string, c *cli.Command) {
-		leaves[path] = len(c.Subcommands) == 0
+		leaves[path] = c.Action != nil
 		_, examples, _ := strings.Cut(helpOf(t, path), "\nExamples:\n   # ")
 		if !strings.Contains(examples, "\n   "+programName+" "+path) {
 			t.Errorf("the help of %s has no example: add one to commandExamples", path)

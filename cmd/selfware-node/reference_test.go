@@ -57,11 +57,11 @@ func addCommandSection(p *reference.Page, name string, c *cli.Command) {
 	p.Add("Examples:\n\n```\n" + formatExamples(examplesOf(name, c), "") + "```")
 }
 
-// forEachLeafCommand visits the commands and subcommands of a group that have no further subcommands.
+// forEachLeafCommand visits the commands and subcommands of a group that do something themselves.
 func forEachLeafCommand(app *cli.App, group commandGroup, visit func(name string, c *cli.Command)) {
 	for _, top := range group.commands {
 		forEachCommand("", []*cli.Command{app.Command(top)}, func(name string, c *cli.Command) {
-			if len(c.Subcommands) == 0 {
+			if c.Action != nil {
 				visit(name, c)
 			}
 		})

@@ -76,11 +76,12 @@ func (s Style) colorize(color, text string) string {
 // colorOf returns the color of a status or a decision.
 func colorOf(word string) string {
 	switch word {
-	case "running", "alive", "up", "finished", "finish", "shutdown", "scheduled", "succeeded":
+	case "running", "alive", "up", "finished", "finish", "shutdown", "scheduled", "succeeded", "ready":
 		return green
-	case "unknown", "updating", "reverting", "update", "starting", "pending", "backoff", "stopping", "suspect", "draining", "degraded", "restart", "move", "stop", "wait", "scale", "paused", "pause":
+	case "unknown", "updating", "reverting", "update", "starting", "pending", "backoff", "stopping", "suspect", "draining", "degraded", "restart", "move", "stop", "wait", "scale", "paused", "pause",
+		"creating", "importing", "moving":
 		return yellow
-	case "halted", "reverted", "failed", "lost", "fail", "escalate", "timed_out":
+	case "halted", "reverted", "failed", "lost", "fail", "escalate", "timed_out", "unavailable", "faulty":
 		return red
 	case "stopped", "left", "away":
 		return dim

@@ -1,0 +1,55 @@
+package client
+
+import (
+	"context"
+	"io"
+	"net/http"
+	"net/url"
+	"strconv"
+
+	"github.com/selfware/selfware/api"
+)
+
+// Volumes lists the volumes, sorted by name.
+func (c *Client) Volumes(ctx context.Context) ([]api.Volume, error) {
+	return getJSON[[]api.Volume](ctx, c, "/v1/volumes", nil)
+}
+
+// RemoveVolume removes a volume and deletes its data. The worker that uses it must be stopped, or wait for a node.
+func (c *Client) RemoveVolume(ctx context.Context, name string) (api.Done, error) {
+	return callJSON[api.Done](ctx, c, request{method: http.MethodDelete, path: "/v1/volumes/" + url.PathEscape(name)})
+}
+
+// ExportVolume writes the data of a volume to w, as a tar archive. The worker that uses the volume must be stopped. After
+// an error, w may have a part of the archive.
+func (c *Client) ExportVolume(ctx context.Context, name string, w io.Writer) error {
+	res, err := c.sendRequest(ctx, bulkRequest(http.MethodGet, "/v1/volumes/"+url.PathEscape(name), nil, nil))
+	if err != nil {
+		return err
+	}
+	defer res.Body.Close()
+	_, err = io.Copy(w, res.Body)
+	return err
+}
+
+// ImportOptions are the options of ImportVolume.
+type ImportOptions struct {
+	// Node is where the volume will be. The default is its current node, or else a suitable node.
+	Node string
+	// Replace allows the import to replace the data of an existing volume.
+	Replace bool
+}
+
+// ImportVolume fills a volume from a tar archive. No worker may run on the volume. Its tree need not exist yet.
+func (c *Client) ImportVolume(ctx context.Context, name string, archive io.Reader, options ImportOptions) (api.Done, error) {
+	query := url.Values{"replace": {strconv.FormatBool(options.Replace)}}
+	if options.Node != "" {
+		query.Set("node", options.Node)
+	}
+	return callJSON[api.Done](ctx, c, bulkRequest(http.MethodPut, "/v1/volumes/"+url.PathEscape(name), query, archive))
+}
+
+// LeaveAndLose is like Leave, and gives up the data in the node's volumes. volumes must name them all.
+func (c *Client) LeaveAndLose(ctx context.Context, node string, volumes []string) (api.Done, error) {
+	return postJSON[api.Done](ctx, c, "/v1/nodes/"+url.PathEscape(node)+"/leave", api.Leave{Lose: volumes})
+}

@@ -1,0 +1,100 @@
+package api
+
+import (
+	"slices"
+
+	"github.com/selfware/selfware/fsm"
+	"github.com/selfware/selfware/internal/store/plan"
+	"github.com/selfware/selfware/tree"
+	"github.com/selfware/selfware/view"
+)
+
+// This file brings what the stores report to the leader into the list of problems. The other nodes get it with the
+// leader's usage, which they fetch for that list anyway.
+
+// storeReports returns the reports of the stores by node id. It is empty on a node that does not lead.
+func (s *Server) storeReports() map[string]plan.Report {
+	if s.cfg.Shipping == nil {
+		return nil
+	}
+	return s.cfg.Shipping.Reports()
+}
+
+// ownStoreProblems returns what this node, as the leader, knows to be wrong in the stores. It returns nil if that is
+// nothing.
+func (s *Server) ownStoreProblems() *view.StoreReport {
+	if s.cfg.Shipping == nil {
+		return nil
+	}
+	reports, shortages := s.cfg.Shipping.Reports(), s.cfg.Shipping.Shortages()
+	r := view.StoreReport{Faults: make(map[string]string), NotCreated: make(map[string]string)}
+	s.cfg.Cluster.Machine().View(func(v fsm.View) {
+		for _, volume := range v.Volumes() {
+			if fault := findCopy(reports, volume).Fault; fault != "" {
+				r.Faults[volume.Name] = fault
+			}
+		}
+		for _, t := range v.Transfers() {
+			if why := findTransferReport(reports, t).Failed; why != "" && t.Kind == fsm.TransferCreate {
+				for _, name := range t.Volumes {
+					r.NotCreated[name] = why
+				}
+			}
+		}
+		for _, short := range shortages {
+			r.Files = append(r.Files, view.ScarceFiles{Path: userOfFolder(v, short.Folder), Nodes: len(short.Holders), Voters: short.Kept})
+		}
+	})
+	if len(r.Faults)+len(r.NotCreated)+len(r.Files) == 0 {
+		return nil
+	}
+	return &r
+}
+
+// findCopy returns what the node of a volume has reported about it, or the zero value.
+func findCopy(reports map[string]plan.Report, volume fsm.Volume) plan.Copy {
+	for _, c := range reports[volume.Home].Copies {
+		if c.Name == volume.Name {
+			return c
+		}
+	}
+	return plan.Copy{}
+}
+
+// findTransferReport returns what the target of a transfer has reported about it, or the zero value.
+func findTransferReport(reports map[string]plan.Report, t fsm.Transfer) plan.TransferReport {
+	for _, r := range reports[t.To].Transfers {
+		if r.Generation == t.Generation {
+			return r
+		}
+	}
+	return plan.TransferReport{}
+}
+
+// userOfFolder returns the path of a child that has the folder as its files, or else the name of the folder's tree.
+func userOfFolder(v fsm.View, f plan.Folder) string {
+	user := f.Tree
+	if t := v.Tree(f.Tree); t != nil {
+		spec := t.Spec()
+		spec.EachProgram(func(path string, p *tree.Program) {
+			if user == f.Tree && slices.ContainsFunc(p.Files, func(files tree.Files) bool { return files.Digest == f.Digest }) {
+				user = path
+			}
+		})
+	}
+	return user
+}
+
+// storeProblems returns what the leader knows to be wrong in the stores.
+func (s *Server) storeProblems(leader string, usages []NodeUsage) view.StoreReport {
+	var r *view.StoreReport
+	if leader == s.cfg.Self.ID {
+		r = s.ownStoreProblems()
+	} else if i := slices.IndexFunc(usages, func(u NodeUsage) bool { return u.ID == leader }); i >= 0 {
+		r = usages[i].Stores
+	}
+	if r == nil {
+		return view.StoreReport{}
+	}
+	return *r
+}

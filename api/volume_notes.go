@@ -1,0 +1,236 @@
+package api
+
+import (
+	"fmt"
+	"path"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/selfware/selfware/fsm"
+	"github.com/selfware/selfware/internal/cmdline"
+	"github.com/selfware/selfware/internal/textutil"
+	"github.com/selfware/selfware/tree"
+)
+
+// This file says what other requests do to volumes, and above all what they do not do to their data.
+
+// maxNamedVolumes limits how many volumes one sentence names.
+const maxNamedVolumes = 10
+
+// nameVolumes returns words such as "the volumes a/x and a/y".
+func nameVolumes(names []string) string {
+	if len(names) == 1 {
+		return "the volume " + names[0]
+	}
+	if more := len(names) - maxNamedVolumes; more > 0 {
+		names = append(slices.Clone(names[:maxNamedVolumes]), fmt.Sprintf("%d more", more))
+	}
+	return "the volumes " + textutil.AndList(names)
+}
+
+// volumesOfTrees returns the names of the volumes that belong to one of the trees.
+func volumesOfTrees(v fsm.View, trees ...string) (names []string) {
+	for _, volume := range v.Volumes() {
+		if slices.Contains(trees, tree.TreeName(volume.Name)) {
+			names = append(names, volume.Name)
+		}
+	}
+	return names
+}
+
+// describeKeptData returns a clause that says that the data of unused volumes stays, or "" if there are none.
+func describeKeptData(names []string) string {
+	if len(names) == 0 {
+		return ""
+	}
+	example := "NAME"
+	if len(names) == 1 {
+		example = names[0]
+	}
+	return fmt.Sprintf("the data in %s is kept; `%s` deletes it", nameVolumes(names), cmdline.Format("volumes remove", example))
+}
+
+// volumeNote calls describe with the current state.
+func (s *Server) volumeNote(describe func(fsm.View) string) (note string) {
+	s.cfg.Cluster.Machine().View(func(v fsm.View) { note = describe(v) })
+	return note
+}
+
+// deleteNote names the volumes that remain when trees are deleted.
+func (s *Server) deleteNote(trees ...string) string {
+	return s.volumeNote(func(v fsm.View) string { return describeKeptData(volumesOfTrees(v, trees...)) })
+}
+
+// scaleNote names the volumes of the instances that a scale removes. It must be called before the scale.
+func (s *Server) scaleNote(scale Scale) string {
+	return s.volumeNote(func(v fsm.View) string {
+		var left []string
+		for _, user := range sortedKeys(v.VolumesByPath()) {
+			number, err := strconv.Atoi(path.Base(user))
+			if err == nil && path.Dir(user) == scale.Path && number > scale.Size {
+				left = append(left, v.VolumesByPath()[user]...)
+			}
+		}
+		return describeKeptData(slices.DeleteFunc(left, func(name string) bool { return !volumeExists(v, name) }))
+	})
+}
+
+func volumeExists(v fsm.View, name string) bool {
+	_, exists := v.Volume(name)
+	return exists
+}
+
+// rollbackNote says that a rollback leaves the data of a tree as it is.
+func (s *Server) rollbackNote(treeName string) string {
+	return s.volumeNote(func(v fsm.View) string {
+		if names := volumesOfTrees(v, treeName); len(names) > 0 {
+			return "the data in " + nameVolumes(names) + " is not rolled back"
+		}
+		return ""
+	})
+}
+
+// volumeMove has the volumes that an operator's move will copy, and those whose move it cancels.
+type volumeMove struct{ copied, cancelled []string }
+
+// predictVolumeMove must be called before the move.
+func (s *Server) predictVolumeMove(ask Ask) (m volumeMove) {
+	to := s.nodeID(ask.To)
+	s.cfg.Cluster.Machine().View(func(v fsm.View) {
+		for _, user := range sortedKeys(v.VolumesByPath()) {
+			c, found := v.Tree(tree.TreeName(user)).Find(user)
+			if !found || c.PerNode() || !strings.HasPrefix(user+"/", ask.Path+"/") {
+				continue
+			}
+			for _, name := range v.VolumesByPath()[user] {
+				volume, exists := v.Volume(name)
+				switch t, _ := v.TransferOf(name); {
+				case t.Kind == fsm.TransferMove && t.From == to:
+					m.cancelled = append(m.cancelled, name)
+				case exists && volume.Home != to:
+					m.copied = append(m.copied, name)
+				}
+			}
+		}
+	})
+	return m
+}
+
+// addToAnswer returns the answer to the move, given what it would be without volumes.
+func (m volumeMove) addToAnswer(text string, ask Ask) string {
+	switch {
+	case len(m.cancelled) > 0:
+		return "the move of " + nameVolumes(m.cancelled) + " is cancelled; the data stays on " + ask.To
+	case len(m.copied) > 0:
+		return text + "; the data in " + nameVolumes(m.copied) + " is being copied, and a child stops only for the last pass"
+	}
+	return text
+}
+
+// volumeNotes names the volumes that a tree file creates, and those that it no longer uses.
+func volumeNotes(v fsm.View, next *tree.Spec) (notes []string) {
+	wanted := wantedVolumes{tree: next.Name, sizes: make(map[string]int), declared: make(map[string]bool)}
+	if t := v.Tree(next.Name); t != nil {
+		for _, scaled := range t.Scaled() {
+			if size, holds := scaled.Holds(next); holds {
+				wanted.sizes[scaled.Path] = size
+			}
+		}
+	}
+	wanted.addChildren(next.Name, next.Children)
+	existing := volumesOfTrees(v, next.Name)
+	var created, undeclared, dropped []string
+	for _, name := range wanted.names {
+		if _, coming := v.TransferOf(name); !coming && !volumeExists(v, name) {
+			created = append(created, name)
+		}
+	}
+	for _, declared := range wanted.eachNode {
+		if !slices.ContainsFunc(existing, func(name string) bool { return declaredName(name) == declared }) {
+			created = append(created, next.Name+"/"+declared+"/NODE")
+		}
+	}
+	for _, name := range existing {
+		if !wanted.declared[declaredName(name)] {
+			undeclared = append(undeclared, name)
+		}
+		isWanted := slices.Contains(wanted.names, name) || slices.Contains(wanted.eachNode, declaredName(name))
+		if !isWanted && len(v.VolumeUsers(name)) > 0 {
+			dropped = append(dropped, name)
+		}
+	}
+	if len(created) > 0 {
+		notes = append(notes, nameVolumes(created)+" will be created empty")
+	}
+	hasNewName := slices.ContainsFunc(created, func(name string) bool {
+		return !slices.ContainsFunc(existing, func(old string) bool { return declaredName(old) == declaredName(name) })
+	})
+	switch {
+	case hasNewName && len(undeclared) > 0:
+		notes = append(notes, "warning: no child will use "+nameVolumes(undeclared)+", whose data is kept; if a name under `volumes` is mistyped, correct it")
+	case len(dropped) > 0:
+		notes = append(notes, describeKeptData(dropped))
+	}
+	return notes
+}
+
+// declaredName returns the name that a tree file has for a volume: cache for shop/cache/2.
+func declaredName(fullName string) string { return strings.Split(fullName, "/")[1] }
+
+// wantedVolumes collects the volumes that a tree file needs.
+type wantedVolumes struct {
+	tree     string
+	sizes    map[string]int // by path, where an operator has scaled
+	names    []string       // full names, without the volumes of each_node instances
+	eachNode []string       // declared names
+	declared map[string]bool
+}
+
+func (w *wantedVolumes) addChildren(parent string, children []tree.ChildSpec) {
+	for i := range children {
+		c, at := &children[i], parent+"/"+children[i].ID
+		w.addChildren(at, c.Children)
+		if c.Program == nil {
+			continue
+		}
+		size, isScaled := w.sizes[at]
+		switch {
+		case isScaled:
+		case c.Pool != nil:
+			size = c.Pool.Size
+		default:
+			size = max(1, c.Replicas)
+		}
+		for _, volume := range c.Program.Volumes {
+			w.declared[volume.Name] = true
+			if c.EachNode {
+				w.eachNode = append(w.eachNode, volume.Name)
+				continue
+			}
+			for number := range min(size, fsm.MaxVolumes) {
+				w.names = append(w.names, volume.FullName(w.tree, strconv.Itoa(number+1)))
+			}
+		}
+	}
+}
+
+// describeForeignVolumes returns lines about the volumes whose nodes are not in this cluster.
+func (s *Server) describeForeignVolumes() []string {
+	var names []string
+	s.cfg.Cluster.Machine().View(func(v fsm.View) {
+		for _, volume := range v.Volumes() {
+			if v.Roster().Node(volume.Home) == nil {
+				names = append(names, volume.Name)
+			}
+		}
+	})
+	if len(names) == 0 {
+		return nil
+	}
+	return []string{
+		"The backup does not contain the data in " + nameVolumes(names) + ", which is on nodes of the other cluster. The children wait until you run one of these for each volume:",
+		"  " + cmdline.FormatWithFlags("volumes import", []string{names[0], "FILE"}, "--replace") + "  # bring its data",
+		"  " + cmdline.Format("volumes remove", names[0]) + "  # start with an empty volume",
+	}
+}

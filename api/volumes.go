@@ -1,0 +1,202 @@
+package api
+
+import (
+	"cmp"
+	"context"
+	"net/http"
+	"slices"
+	"time"
+
+	"github.com/selfware/selfware/access"
+	"github.com/selfware/selfware/cluster/decide"
+	"github.com/selfware/selfware/fsm"
+	"github.com/selfware/selfware/internal/store/plan"
+	"github.com/selfware/selfware/tree"
+)
+
+// This file lists and removes volumes. volume_data.go imports and exports their data.
+
+// Volume is a folder with the data of a worker.
+type Volume struct {
+	Name string `json:"name" example:"shop/pgdata"`
+	Node string `json:"node" doc:"Name of the node that has the volume, or that is creating it"`
+	// Status is unavailable if the node is lost or not in this cluster, and faulty if the node does not find the data.
+	Status   string    `json:"status" enum:"ready,creating,importing,moving,unavailable,faulty"`
+	User     string    `json:"user,omitempty" doc:"Path of the worker that has the volume in its tree file; absent if the volume is unused"`
+	EachNode bool      `json:"each_node,omitempty" doc:"It belongs to an each_node instance, so it never moves"`
+	Bytes    int64     `json:"bytes,omitempty" doc:"Disk space at the last measurement; absent if it is not known"`
+	Path     string    `json:"path,omitempty" doc:"The folder on its node; absent if it is not known"`
+	Since    time.Time `json:"since,omitzero" doc:"When the volume came to its node"`
+	Fault    string    `json:"fault,omitempty" doc:"Why the volume is unavailable or faulty, or is not created"`
+	Stays    string    `json:"stays,omitempty" doc:"Why the volume does not leave its drained node"`
+
+	Transfer *VolumeTransfer `json:"transfer,omitempty"`
+	Failure  *VolumeFailure  `json:"failure,omitempty"`
+}
+
+// VolumeTransfer is the creation, import or move of a volume. The volumes of one worker move in one transfer.
+type VolumeTransfer struct {
+	ID uint64 `json:"id"`
+	To string `json:"to,omitempty" doc:"Name of the target node; absent until it is chosen"`
+	// Phase is copying while the worker still runs, stopping until it has stopped, and final while it is down.
+	Phase    string        `json:"phase" enum:"choosing,copying,stopping,final"`
+	Pass     int           `json:"pass,omitempty" doc:"Number of the current pass over the data, from 1"`
+	Done     int64         `json:"done,omitempty" doc:"Bytes of this pass that are done"`
+	Total    int64         `json:"total,omitempty" doc:"Bytes of this pass"`
+	Estimate time.Duration `json:"estimate,omitempty" doc:"Nanoseconds that the last pass is expected to take, while the worker is down"`
+	Hold     time.Duration `json:"hold,omitempty" doc:"The shortest hold among the ports of the worker, in nanoseconds"`
+}
+
+// VolumeFailure says why the last move of a volume failed.
+type VolumeFailure struct {
+	Why   string    `json:"why"`
+	To    string    `json:"to,omitempty" doc:"Name of the target node, if one was chosen"`
+	At    time.Time `json:"at"`
+	Count int       `json:"count" doc:"How many moves in a row have failed"`
+}
+
+// volumeInput is the input of a write to a volume.
+type volumeInput struct {
+	Written
+	Name string `path:"name" maxLength:"256" doc:"Name of the volume, with its slashes as they are or as %2F" example:"shop/pgdata"`
+}
+
+func (s *Server) addVolumeRoutes() {
+	list := newGetOperation("volumes", "/v1/volumes", "volumes", "List the volumes, with their nodes, sizes and moves")
+	list.Description = "Only the leader knows sizes, paths and progress, so a stale answer may lack them."
+	addRoute(s, read, access.View, list, s.getVolumes)
+	const muxPath, documentedPath = "/v1/volumes/{name...}", "/v1/volumes/{name}"
+	addRoute(s, write, access.Admin, newOperation(http.MethodDelete, "remove-volume", muxPath, "volumes", "Remove a volume that no worker runs on, and delete its data"), s.removeVolume)
+	s.addVolumeDataRoutes(muxPath)
+	s.renameOpenAPIPath(muxPath, documentedPath)
+}
+
+func (s *Server) getVolumes(ctx context.Context, in *Asked) (*answer[[]Volume], error) {
+	reports := s.storeReports()
+	return answerRead(ctx, s, *in, func(p *stateReader) ([]Volume, error) {
+		l := volumeLister{stateReader: p, reports: reports, profile: profileOrDefault(s.cfg.Self.Profile)}
+		return l.listVolumes(), nil
+	})
+}
+
+// volumeLister combines the replicated state of volumes with the reports of the stores.
+type volumeLister struct {
+	*stateReader
+	reports map[string]plan.Report // by node id
+	profile string
+}
+
+func (l volumeLister) listVolumes() []Volume {
+	all := []Volume{}
+	for _, volume := range l.v.Volumes() {
+		if l.mayShow(volume.Name) {
+			all = append(all, l.describeVolume(volume))
+		}
+	}
+	for _, t := range l.v.Transfers() {
+		for _, name := range t.Volumes {
+			if _, exists := l.v.Volume(name); !exists && l.mayShow(name) {
+				all = append(all, Volume{Name: name, Node: l.names.nameOf(t.To)})
+			}
+		}
+	}
+	users := make(map[string]string)
+	for _, path := range sortedKeys(l.v.VolumesByPath()) {
+		for _, name := range l.v.VolumesByPath()[path] {
+			users[name] = path
+		}
+	}
+	for i := range all {
+		l.addUserAndTransfer(&all[i], users[all[i].Name])
+	}
+	slices.SortFunc(all, func(a, b Volume) int { return cmp.Compare(a.Name, b.Name) })
+	return all
+}
+
+func (l volumeLister) describeVolume(volume fsm.Volume) Volume {
+	out := Volume{Name: volume.Name, Node: volume.HomeName, Status: "ready", EachNode: volume.PerNode, Since: time.UnixMilli(volume.Since).UTC()}
+	if f := volume.Failure; f != nil {
+		out.Failure = &VolumeFailure{Why: l.names.replaceIDs(f.Why), To: l.names.nameOf(f.To), At: l.wallTime(f.At), Count: f.Count}
+	}
+	found := findCopy(l.reports, volume)
+	out.Bytes, out.Path, out.Fault = found.Bytes, found.Path, found.Fault
+	home := l.v.Roster().Node(volume.Home)
+	switch {
+	case home == nil || home.State == fsm.NodeGone || home.Succeeded:
+		out.Status, out.Fault = "unavailable", "its node is not in this cluster"
+		return out
+	case home.State != fsm.NodeAlive:
+		out.Status, out.Fault = "unavailable", "its node is lost"
+		return out
+	case out.Fault != "":
+		out.Status = "faulty"
+	}
+	if home.Draining && !volume.PerNode && l.explained < maxExplained {
+		out.Stays = l.names.replaceIDs(decide.WhyVolumeStays(l.v, volume.Name))
+		l.explained += min(len(out.Stays), 1)
+	}
+	return out
+}
+
+var statusOfTransfer = map[fsm.TransferKind]string{fsm.TransferCreate: "creating", fsm.TransferImport: "importing", fsm.TransferMove: "moving"}
+
+func (l volumeLister) addUserAndTransfer(out *Volume, user string) {
+	var ports []tree.Port
+	if user != "" {
+		if c, found := l.v.Tree(tree.TreeName(user)).Find(user); found {
+			out.User, ports = user, c.Spec().Program.Ports
+		}
+	}
+	t, busy := l.v.TransferOf(out.Name)
+	if !busy {
+		return
+	}
+	report := findTransferReport(l.reports, t)
+	out.Status = statusOfTransfer[t.Kind]
+	out.Transfer = &VolumeTransfer{
+		ID: t.Generation, To: l.names.nameOf(t.To), Phase: string(t.Phase),
+		Pass: report.Pass, Done: report.Done, Total: report.Total, Estimate: report.Estimate,
+	}
+	if t.Kind == fsm.TransferCreate {
+		out.Fault = report.Failed
+	}
+	for _, port := range ports {
+		hold := cmp.Or(port.Hold, tree.DefaultHold(l.profile))
+		out.Transfer.Hold = min(cmp.Or(out.Transfer.Hold, hold), hold)
+	}
+}
+
+func (s *Server) removeVolume(ctx context.Context, in *volumeInput) (*answer[Done], error) {
+	if err := s.checkLevel2("a volume"); err != nil {
+		return nil, err
+	}
+	cmd := fsm.Command{Type: fsm.TypeVolume, Volume: &fsm.VolumeChange{Op: fsm.VolumeRemove, Volumes: []string{in.Name}}}
+	return s.submitAndDescribe(ctx, in.Written, cmd, func(fsm.Result) string {
+		text := "Removed the volume " + in.Name + "; its data is being deleted"
+		s.cfg.Cluster.Machine().View(func(v fsm.View) {
+			for _, path := range v.VolumeUsers(in.Name) {
+				text += "; " + path + " gets a new, empty volume when it starts"
+			}
+		})
+		return text
+	})
+}
+
+// describeVolumeWait says for which import, move or creation of its volumes a worker waits, or returns "".
+func (p *stateReader) describeVolumeWait(c tree.Status) string {
+	for _, name := range p.v.VolumesByPath()[c.Path] {
+		_, exists := p.v.Volume(name)
+		switch t, busy := p.v.TransferOf(name); {
+		case c.Phase == tree.PhaseStarting && !exists && !busy && !p.v.HasRoomForVolumes(1):
+			return "its volume " + name + " cannot be created, because the cluster has too many volumes"
+		case c.Phase == tree.PhaseStarting && !exists:
+			return "its volume " + name + " is being created"
+		case c.Phase != tree.PhasePending:
+		case t.Kind == fsm.TransferImport:
+			return "its volume " + name + " is being imported"
+		case t.Kind == fsm.TransferMove && (t.Phase == fsm.TransferStopping || t.Phase == fsm.TransferFinal):
+			return "its volume " + name + " is being moved to " + p.names.nameOf(t.To)
+		}
+	}
+	return ""
+}

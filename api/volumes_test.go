@@ -1,0 +1,140 @@
+package api_test
+
+import (
+	"strings"
+	"testing"
+
+	"github.com/selfware/selfware/access"
+	"github.com/selfware/selfware/api"
+	"github.com/selfware/selfware/cluster/decide"
+	"github.com/selfware/selfware/fsm"
+)
+
+// changeVolume commits a change. A change without volumes is about the oldest transfer.
+func (w *world) changeVolume(c fsm.VolumeChange) {
+	w.t.Helper()
+	if len(c.Volumes) == 0 {
+		w.nodes[0].machine.View(func(v fsm.View) { c.Transfer = v.Transfers()[0].Generation })
+	}
+	w.must(fsm.Command{Type: fsm.TypeVolume, Volume: &c})
+}
+
+func (w *world) addVolume(name, node string) {
+	w.t.Helper()
+	w.changeVolume(fsm.VolumeChange{Op: fsm.VolumeImport, Volumes: []string{name}, Node: node})
+	w.changeVolume(fsm.VolumeChange{Op: fsm.VolumeCommit})
+}
+
+func wantWords(t *testing.T, text string, words ...string) {
+	t.Helper()
+	for _, word := range words {
+		if !strings.Contains(text, word) {
+			t.Errorf("%q is missing in %q", word, text)
+		}
+	}
+}
+
+func worldAtLevel2(t *testing.T) *world {
+	w := newWorld(t, 2)
+	w.must(fsm.Command{Type: fsm.TypeLevel, Scale: &fsm.Scale{Size: fsm.MaxLevel}})
+	return w
+}
+
+func TestVolumeIsListedThroughAFailedMove(t *testing.T) {
+	w := worldAtLevel2(t)
+	c, ctx := w.nodes[1].client(t), t.Context()
+	w.addVolume("t/data", "n1")
+	w.addVolume("t/old", "n2")
+	must(c.Apply(ctx, "t", "name: t\nchildren: [{id: db, run: x, volumes: [data], ports: {sql: {at: 5432, hold: 7s}}}]\n", "ann"))(t)
+	w.start("t/db", w.nodes[0], 42)
+	all := must(c.Volumes(ctx))(t)
+	if len(all) != 2 || all[0].User != "t/db" || all[0].Node != "n1" || all[0].Status != "ready" || all[1].User != "" {
+		t.Fatalf("%+v", all)
+	}
+	if leaving := must(c.Leaving(ctx, "n1"))(t); len(leaving) != 1 || leaving[0] != (api.Leaving{Path: "t/db", HasVolumes: true}) {
+		t.Errorf("%+v", leaving)
+	}
+	wantWords(t, must(c.Verb(ctx, "move", "t/db", "n2"))(t).Message, "the data in the volume t/data is being copied")
+	wantWords(t, must(c.Verb(ctx, "move", "t/db", "n1"))(t).Message, "is cancelled; the data stays on n1")
+	must(c.Verb(ctx, "move", "t/db", "n2"))(t)
+	w.changeVolume(fsm.VolumeChange{Op: fsm.VolumeTarget, Node: w.nodes[1].self.ID})
+	v := must(c.Volumes(ctx))(t)[0]
+	if v.Status != "moving" || v.Transfer.To != "n2" || v.Transfer.Phase != "copying" || v.Transfer.Hold.Seconds() != 7 {
+		t.Errorf("%+v, %+v", v, v.Transfer)
+	}
+	w.changeVolume(fsm.VolumeChange{Op: fsm.VolumeAbort, Why: "no space"})
+	if v := must(c.Volumes(ctx))(t)[0]; v.Status != "ready" || v.Failure == nil || v.Failure.Why != "no space" || v.Failure.To != "n2" {
+		t.Errorf("%+v", v)
+	}
+	_, err := c.RemoveVolume(ctx, "t/data")
+	wantCode(t, err, api.CodeRefused, "stop it first")
+	must(c.RemoveVolume(ctx, "t/old"))(t)
+	_, err = c.RemoveVolume(ctx, "t/old")
+	wantCode(t, err, api.CodeNotFound, "there is no volume")
+}
+
+func TestWhyExplainsAWaitForAVolume(t *testing.T) {
+	w := worldAtLevel2(t)
+	c, ctx := w.nodes[0].client(t), t.Context()
+	w.changeVolume(fsm.VolumeChange{Op: fsm.VolumeImport, Volumes: []string{"t/data"}, Node: "n2"})
+	must(c.Apply(ctx, "t", "name: t\nchildren: [{id: db, run: x, volumes: [data]}, {id: q, run: x, volumes: [spool]}]\n", "ann"))(t)
+	w.assign("t/q", w.nodes[0])
+	for path, want := range map[string]string{"t/db": "its volume t/data is being imported", "t/q": "its volume t/spool is being created"} {
+		if y := must(c.Why(ctx, path))(t); y.Waiting == nil || y.Waiting.Why != want || y.Child.Nowhere {
+			t.Errorf("%s: %+v, %+v", path, y.Child, y.Waiting)
+		}
+	}
+}
+
+func TestAnswersSayWhatHappensToData(t *testing.T) {
+	w := worldAtLevel2(t)
+	c, ctx := w.nodes[0].client(t), t.Context()
+	const file = "name: t\nchildren: [{id: q, run: x, replicas: 2, volumes: [data]}]\n"
+	w.addVolume("t/data", "n1")
+	wantWords(t, must(c.Apply(ctx, "t", file, "ann"))(t).Message, "the volume t/data/2 will be created empty")
+	w.addVolume("t/data/2", "n2")
+	if notes := must(c.Plan(ctx, file))(t).Notes; len(notes) > 0 {
+		t.Errorf("the same file has notes: %q", notes)
+	}
+	mistyped := strings.Join(must(c.Plan(ctx, strings.Replace(file, "data", "dtaa", 1)))(t).Notes, "\n")
+	wantWords(t, mistyped, "the volumes t/dtaa and t/dtaa/2 will be created empty", "warning: no child will use the volumes t/data and t/data/2")
+	wantWords(t, must(c.Scale(ctx, "t/q", 1))(t).Message, "the data in the volume t/data/2 is kept; `selfware-node volumes remove t/data/2` deletes it")
+	must(c.Apply(ctx, "t", strings.Replace(file, "run: x", "run: y", 1), "ann"))(t)
+	wantWords(t, must(c.Rollout(ctx, "revert", "t"))(t).Message, "is not rolled back")
+	wantWords(t, must(c.Delete(ctx, "t"))(t).Message, "the data in the volumes t/data and t/data/2 is kept")
+	if all := must(c.Volumes(ctx))(t); len(all) != 2 {
+		t.Errorf("%+v", all)
+	}
+}
+
+func TestDefaultNodeOfAnImport(t *testing.T) {
+	w := worldAtLevel2(t)
+	w.addVolume("t/data", "n1")
+	w.addVolume("u/data", "n2")
+	w.must(fsm.Command{Type: fsm.TypeApplyTree, Tree: parsed(t, "name: v\nchildren: [{id: db, run: x, volumes: [data], needs: {rack: '2'}}]\n")})
+	for name, want := range map[string]int{"t/data": 0, "t/wal": 0, "u/data": 1, "u/wal": 1, "v/data": 1, "t/spool/n2": 1} {
+		w.nodes[0].machine.View(func(v fsm.View) {
+			if node, why := decide.NodeForImport(v, name); node != w.nodes[want].self.ID {
+				t.Errorf("%s goes to %q: %s", name, node, why)
+			}
+		})
+	}
+}
+
+func TestVolumesOfOtherTreesAreOutOfReach(t *testing.T) {
+	w, ask := twoTrees(t, access.Grant{Role: access.Admin, As: "shop"})
+	w.commit(fsm.Command{Type: fsm.TypeLevel, Scale: &fsm.Scale{Size: fsm.MaxLevel}})
+	w.addVolume("shop/data", "n1")
+	w.addVolume("secret/data", "n1")
+	if code, body := ask("GET", "/v1/volumes", ""); code != 200 || strings.Contains(body, "secret") || !strings.Contains(body, "shop/data") {
+		t.Errorf("%d %s", code, body)
+	}
+	for _, method := range []string{"GET", "PUT", "DELETE"} {
+		if code, body := ask(method, "/v1/volumes/secret%2Fdata", ""); code != 403 {
+			t.Errorf("%s: %d %s", method, code, body)
+		}
+	}
+	if code, body := ask("DELETE", "/v1/volumes/shop/data", ""); code != 200 {
+		t.Errorf("%d %s", code, body)
+	}
+}

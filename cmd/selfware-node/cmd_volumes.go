@@ -1,0 +1,215 @@
+package main
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"path/filepath"
+	"slices"
+
+	"github.com/urfave/cli/v2"
+
+	"github.com/selfware/selfware/api"
+	"github.com/selfware/selfware/api/client"
+	"github.com/selfware/selfware/cmd/selfware-node/progress"
+	"github.com/selfware/selfware/cmd/selfware-node/show"
+	"github.com/selfware/selfware/internal/textutil"
+	"github.com/selfware/selfware/tree"
+)
+
+func volumesCommand() *cli.Command {
+	return &cli.Command{
+		Name: "volumes", Usage: "list the volumes, or import, export or remove the data of one",
+		Description: "   Without a command, it lists each volume with its node, its child and the progress of its move. VOLUME is\n" +
+			"   a name from that list, such as shop/pgdata.",
+		Flags:  []cli.Flag{jsonFlag()},
+		Action: withClient(listVolumes),
+		Subcommands: []*cli.Command{
+			{
+				Name: "export", Usage: "save the data of a volume as a tar archive", ArgsUsage: "VOLUME [FILE]",
+				Description: "   Stop the volume's child first. It cannot start until the export has ended. Without FILE, the archive\n" +
+					"   goes to standard output. FILE is written only if the export is complete.",
+				Action: withClient(exportVolume),
+			},
+			{
+				Name: "import", Usage: "fill a volume from a tar archive", ArgsUsage: "VOLUME [FILE]",
+				Description: "   Without FILE, the archive is read from standard input. The tree need not exist yet, so you can import\n" +
+					"   data before the first apply. A child that runs on the volume must be stopped first. If the import\n" +
+					"   fails, the volume is unchanged.",
+				Flags: []cli.Flag{
+					&cli.StringFlag{Name: "node", Usage: "put the volume on this `NODE` (default: its current node, or else a suitable node)"},
+					&cli.BoolFlag{Name: "replace", Usage: "replace the data of an existing volume", DisableDefaultText: true},
+				},
+				Action: withClient(importVolume),
+			},
+			{
+				Name: "remove", Usage: "delete a volume and its data", ArgsUsage: "VOLUME",
+				Description: "   A child that runs on the volume must be stopped first. It gets a new, empty volume at its next start.\n" +
+					"   The command asks for confirmation only in a terminal.",
+				Flags:  []cli.Flag{yesFlag()},
+				Action: withClient(removeVolume),
+			},
+		},
+	}
+}
+
+func listVolumes(c *cli.Context, cl *client.Client) error {
+	all, err := cl.Volumes(c.Context)
+	if err != nil {
+		return err
+	}
+	if c.Bool("json") {
+		return printJSON(c, all)
+	}
+	show.Volumes(c.App.Writer, all, outputStyle())
+	return nil
+}
+
+// volumeArgument returns the command's VOLUME.
+func volumeArgument(c *cli.Context) (string, error) {
+	name := c.Args().First()
+	if !tree.ValidVolumeName(name) {
+		return "", usagef("%q is not the name of a volume, such as shop/pgdata; `selfware-node volumes` lists the names", name)
+	}
+	return name, nil
+}
+
+func removeVolume(c *cli.Context, cl *client.Client) error {
+	name, err := volumeArgument(c)
+	if err != nil {
+		return err
+	}
+	if err := confirmRemoveVolume(c, cl, name); err != nil {
+		return err
+	}
+	done, err := cl.RemoveVolume(c.Context, name)
+	if err != nil {
+		return err
+	}
+	fmt.Fprintln(c.App.Writer, done.Message)
+	return nil
+}
+
+// confirmRemoveVolume tells a person what will be deleted, and asks for confirmation.
+func confirmRemoveVolume(c *cli.Context, cl *client.Client, name string) error {
+	if !shouldPrompt(c) {
+		return nil
+	}
+	all, err := cl.Volumes(c.Context)
+	if err != nil {
+		return err
+	}
+	i := slices.IndexFunc(all, func(v api.Volume) bool { return v.Name == name })
+	if i < 0 {
+		return fmt.Errorf("there is no volume %q; `selfware-node volumes` lists them", name)
+	}
+	v, size := all[i], ""
+	if v.Bytes > 0 {
+		size = ", " + textutil.Bytes(v.Bytes)
+	}
+	const format = "This permanently deletes the data in %s (on %s%s, used by %s). Continue?"
+	return askForConfirmation(c, show.Clean(fmt.Sprintf(format, name, v.Node, size, cmp.Or(v.User, "no child"))))
+}
+
+func exportVolume(c *cli.Context, cl *client.Client) error {
+	name, err := volumeArgument(c)
+	if err != nil {
+		return err
+	}
+	file := cmp.Or(c.Args().Get(1), "-")
+	counter := &progressCounter{what: "the data in " + name, waiting: progress.Begin(c.Context, "the data in "+name)}
+	defer counter.waiting.End()
+	export := func(w io.Writer) error {
+		if f, isFile := w.(*os.File); isFile && isTerminal(f) || file == "-" && isTerminal(os.Stdout) {
+			return usagef("cannot write an archive to a terminal: name a FILE, or redirect the output")
+		}
+		return cl.ExportVolume(c.Context, name, io.MultiWriter(w, counter))
+	}
+	if file != "-" {
+		err = writeArchive(file, export)
+	} else {
+		err = export(c.App.Writer)
+	}
+	counter.waiting.End()
+	switch {
+	case err != nil && counter.bytes > 0:
+		return fmt.Errorf("the export of %s is incomplete: %w", name, err)
+	case err == nil && file != "-":
+		fmt.Fprintf(c.App.ErrWriter, "Exported %s to %s (%s).\n", name, show.Clean(file), textutil.Bytes(counter.bytes))
+	}
+	return err
+}
+
+// writeArchive writes a regular file completely or not at all. It writes directly to a pipe or a device.
+func writeArchive(path string, write func(io.Writer) error) error {
+	info, err := os.Stat(path)
+	if err != nil {
+		return streamAtomically(path, write)
+	}
+	if info.Mode().IsRegular() {
+		target, err := filepath.EvalSymlinks(path)
+		if err != nil {
+			return fmt.Errorf("cannot write %s: %w", path, err)
+		}
+		return streamAtomically(target, write)
+	}
+	f, err := os.OpenFile(path, os.O_WRONLY, 0)
+	if err != nil {
+		return fmt.Errorf("cannot write the archive: %w", err)
+	}
+	return errors.Join(write(f), f.Close())
+}
+
+func importVolume(c *cli.Context, cl *client.Client) error {
+	name, err := volumeArgument(c)
+	if err != nil {
+		return err
+	}
+	archive := c.App.Reader
+	switch file := cmp.Or(c.Args().Get(1), "-"); {
+	case file != "-":
+		f, err := openArchive(file)
+		if err != nil {
+			return err
+		}
+		defer f.Close()
+		archive = f
+	case isTerminal(os.Stdin):
+		return usagef("cannot read an archive from a terminal: name a FILE, or redirect the input")
+	}
+	counter := &progressCounter{what: "the import of " + name, waiting: progress.Begin(c.Context, "the import of "+name)}
+	defer counter.waiting.End()
+	done, err := cl.ImportVolume(c.Context, name, io.TeeReader(archive, counter), client.ImportOptions{Node: c.String("node"), Replace: c.Bool("replace")})
+	if err != nil {
+		return err
+	}
+	fmt.Fprintln(c.App.Writer, done.Message)
+	return nil
+}
+
+func openArchive(path string) (*os.File, error) {
+	if info, err := os.Stat(path); err == nil && info.IsDir() {
+		return nil, usagef("%s is a folder, not a tar archive; to import it, pipe `tar -C %s -c .` into this command", path, shellQuote(path))
+	}
+	f, err := os.Open(path)
+	if err != nil {
+		return nil, fmt.Errorf("cannot read the archive: %w", err)
+	}
+	return f, nil
+}
+
+// progressCounter is a writer that counts bytes, and shows their number in the progress line.
+type progressCounter struct {
+	what    string
+	waiting *progress.Wait
+	bytes   int64
+}
+
+// Write implements io.Writer.
+func (p *progressCounter) Write(data []byte) (int, error) {
+	p.bytes += int64(len(data))
+	p.waiting.For(p.what + " (" + textutil.Bytes(p.bytes) + " so far)")
+	return len(data), nil
+}

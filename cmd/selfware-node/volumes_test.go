@@ -1,0 +1,107 @@
+package main
+
+import (
+	"archive/tar"
+	"bytes"
+	"errors"
+	"io"
+	"net/http"
+	"net/http/httptest"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"github.com/selfware/selfware/internal/test/lab"
+)
+
+func TestFailedExportKeepsThePreviousFile(t *testing.T) {
+	t.Parallel()
+	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
+		w.Write(make([]byte, 64<<10))
+		panic(http.ErrAbortHandler)
+	}))
+	defer server.Close()
+	dir := t.TempDir()
+	file := filepath.Join(dir, "data.tar")
+	if err := os.WriteFile(file, []byte("previous"), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	r := runBinary(t, dir, "", "volumes", "export", "shop/data", "data.tar", "--api", server.URL)
+	content, _ := os.ReadFile(file)
+	entries, _ := os.ReadDir(dir)
+	if r.code != 1 || !strings.Contains(r.err, "is incomplete") || string(content) != "previous" || len(entries) != 1 {
+		t.Errorf("%+v; the folder has %v, and the file has %d bytes", r, entries, len(content))
+	}
+}
+
+// TestDataFollowsItsChild takes a volume through its whole life on real nodes. Each start of the child adds a line to a
+// file in the volume.
+func TestDataFollowsItsChild(t *testing.T) {
+	t.Parallel()
+	c := lab.StartCluster(t, lab.Config{Bin: binary, Nodes: 3, Profile: "lan"})
+	run := func(wantCode int, line, stdin string, words ...string) string {
+		t.Helper()
+		r := runBinary(t, ".", stdin, append(strings.Fields(line), "--data", c.Nodes[1].Dir)...)
+		if r.code != wantCode {
+			t.Fatalf("%s: exit code %d, want %d\n%s%s", line, r.code, wantCode, r.out, r.err)
+		}
+		for _, word := range words {
+			if !strings.Contains(r.out+r.err, word) {
+				t.Errorf("%s: %q is missing in\n%s%s", line, word, r.out, r.err)
+			}
+		}
+		return r.out
+	}
+	const file = `name: lab
+children:
+  - {id: db, run: [sh, -c, 'echo start >> "$VOLUME_DATA/log"; exec sleep 999'], min_uptime: 200ms, volumes: [data]}
+`
+	archive := archiveWithLog(t, "imported\n")
+	run(0, "volumes import lab/data --node n1", archive, "Imported the volume lab/data on n1")
+	run(1, "volumes import lab/data", archive, "--replace")
+	run(1, "volumes import lab/data --replace", "this is not an archive")
+	run(0, "volumes import lab/old --node n3", archive)
+	run(0, "apply - --wait", file)
+	run(1, "volumes export lab/data", "", "stop")
+	run(0, "move lab/db --to n3", "", "is being copied", "lab/db runs on n3")
+	run(1, "leave n3", "", "--lose lab/data")
+	run(0, "drain n3", "", "volume lab/old is on n", "lab/db runs on n", "n3 is drained")
+	run(0, "stop lab/db", "")
+	c.Settled()
+	if log := logInArchive(t, run(0, "volumes export lab/data", "")); log != "imported\nstart\nstart\nstart\n" {
+		t.Errorf("the exported file has %q", log)
+	}
+	run(0, "undrain n3", "")
+	run(0, "volumes import lab/old --replace --node n3", archive)
+	run(0, "leave n3 --lose lab/old", "", "the data in the volume lab/old is lost")
+	run(0, "delete lab --wait", "", "the data in the volume lab/data is kept")
+	run(0, "volumes", "", "lab/data", "unused")
+	run(0, "volumes remove lab/data", "")
+	run(0, "volumes --json", "", "[]")
+}
+
+func archiveWithLog(t *testing.T, text string) string {
+	var b bytes.Buffer
+	w := tar.NewWriter(&b)
+	headerErr := w.WriteHeader(&tar.Header{Name: "log", Mode: 0o644, Size: int64(len(text))})
+	_, writeErr := io.WriteString(w, text)
+	if err := errors.Join(headerErr, writeErr, w.Close()); err != nil {
+		t.Fatal(err)
+	}
+	return b.String()
+}
+
+func logInArchive(t *testing.T, archive string) string {
+	r := tar.NewReader(strings.NewReader(archive))
+	for {
+		header, err := r.Next()
+		if err != nil {
+			t.Fatalf("the archive has no log: %v", err)
+		}
+		if filepath.Base(header.Name) == "log" {
+			text, _ := io.ReadAll(r)
+			return string(text)
+		}
+	}
+}
