@@ -61,12 +61,10 @@ type proc struct {
 	owner *proc // for kindHook: the child that the hook belongs to
 	phase phase // changed only by setPhase
 
-	pid       int    // the main process; 0 until the keeper has forked it
-	startTime uint64 // of pid, in clock ticks, as in Process.StartTime
-	family    leftover.Family
-	main      mainProcess
-	hooks     *hookState  // nil if the Spec has no Hooks
-	timer     *time.Timer // first for min_uptime, then for the grace period, then for warnOfStuckProcess
+	processIDs
+	main  mainProcess
+	hooks *hookState  // nil if the Spec has no Hooks
+	timer *time.Timer // first for min_uptime, then for the grace period, then for warnOfStuckProcess
 
 	output  outputState
 	secrets secretsState
@@ -76,6 +74,13 @@ type proc struct {
 	notify  notifyState
 	stop    stopState
 	end     endState
+}
+
+// processIDs identify the processes of a proc.
+type processIDs struct {
+	pid       int    // the main process; 0 until the keeper has forked it
+	startTime uint64 // of pid, in clock ticks, as in Process.StartTime
+	family    leftover.Family
 }
 
 // newProc returns a proc that has no descriptors yet.
