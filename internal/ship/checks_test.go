@@ -33,6 +33,7 @@ func TestProgress(t *testing.T) {
 		"a node has not said": {func(f *fixture) { delete(f.stores, "n4") }, ErrPending, "n4 has not begun"},
 		"a voter is full":     {func(f *fixture) { f.fetches("n3", full) }, nil, ""},
 		"a voter hangs":       {func(f *fixture) { f.hang("n3") }, nil, ""},
+		"a voter stalls":      {func(f *fixture) { f.fetches("n3", busy); f.stores["n3"].stalled = true }, nil, ""},
 		"a voter is lost":     {func(f *fixture) { f.have("n3"); f.lose("n3") }, nil, ""},
 		"unchanged":           {func(f *fixture) { f.applyTree(shop("a")); f.fetches("n3", busy); f.fetches("n4", busy) }, nil, ""},
 		"unchanged, but no majority": {

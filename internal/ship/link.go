@@ -3,6 +3,7 @@ package ship
 import (
 	"context"
 	"reflect"
+	"slices"
 	"sync"
 	"time"
 
@@ -17,6 +18,8 @@ const (
 	callTimeout = 10 * time.Second
 	// unreachableAfter is how long the calls to a store must have failed before nothing waits for it any more.
 	unreachableAfter = 10 * time.Second
+	// stalledAfter is how long a store may fetch without progress before that counts as a failure, as when its disk hangs.
+	stalledAfter = 2 * time.Minute
 	// A plan is repeated after resendInterval. While the store fetches or copies, it is repeated after busyResendInterval,
 	// which shows soon if the store hangs.
 	resendInterval     = 45 * time.Second
@@ -65,6 +68,7 @@ type link struct {
 	// neededSince has, for each folder that sent forbids to delete, the first of the consecutive plans that did so.
 	neededSince  map[plan.Folder]plan.Version
 	failingSince time.Time
+	progressedAt time.Time // when the store's fetches last changed
 }
 
 func newLink(t *term, id string) *link { return &link{t: t, id: id, wake: make(chan struct{}, 1)} }
@@ -200,7 +204,7 @@ func (l *link) sendFirst(ctx context.Context, client *store.Client) bool {
 
 // send sends the current plan, and reports whether the store answered.
 func (l *link) send(ctx context.Context, client *store.Client) bool {
-	p := l.assignment().plan
+	p, began := l.assignment().plan, time.Now()
 	call, cancel := context.WithTimeout(ctx, callTimeout)
 	defer cancel()
 	if l.t.verify(call) != nil {
@@ -210,7 +214,6 @@ func (l *link) send(ctx context.Context, client *store.Client) bool {
 		p.Version.Seq = l.t.lastSeq.Add(1)
 		l.recordSending(p)
 	}
-	began := time.Now()
 	report, err := client.SendPlan(call, p)
 	if err != nil {
 		l.recordFailure(ctx, began, err)
@@ -265,15 +268,17 @@ func (l *link) follow(ctx context.Context, client *store.Client) {
 }
 
 func (l *link) resendInterval() time.Duration {
-	if len(l.sent.Volumes.Incoming)+len(l.sent.Volumes.Outgoing) > 0 {
+	if len(l.sent.Volumes.Incoming)+len(l.sent.Volumes.Outgoing) > 0 || l.isFetching() && !l.status.stalled {
 		return busyResendInterval
 	}
-	for _, fetch := range l.status.report.Fetches {
-		if fetch.Failed == "" {
-			return busyResendInterval
-		}
-	}
 	return resendInterval
+}
+
+// isFetching reports whether the store has a fetch that should be making progress.
+func (l *link) isFetching() bool {
+	return slices.ContainsFunc(l.status.report.Fetches, func(fetch plan.Fetch) bool {
+		return fetch.Failed == "" && l.status.hasSourceFor(fetch.Folder)
+	})
 }
 
 func (l *link) startPoll(ctx context.Context, client *store.Client) <-chan pollResult {
@@ -319,6 +324,10 @@ func (l *link) recordReport(report plan.Report) {
 	if l.status.isUnreachable() {
 		l.t.c.cfg.Log.Info("the store of a node answers again", "id", l.id)
 	}
+	if l.status.report == nil || !l.isFetching() || !slices.Equal(l.status.report.Fetches, report.Fetches) {
+		l.progressedAt = time.Now()
+	}
+	l.status.stalled = time.Since(l.progressedAt) >= stalledAfter
 	l.status.report, l.status.have = &report, make(folderSet)
 	l.status.failure, l.status.failingFor, l.failingSince = "", 0, time.Time{}
 	for _, f := range report.Have {

@@ -112,24 +112,22 @@ func nodeProgress(s *snapshot, id string, folders []plan.Folder) NodeProgress {
 			n.NoSpace, n.Failed = true, fmt.Sprintf("no space: it needs %s, and may use %s", formatBytes(fetch.Needed), formatBytes(fetch.Free))
 		case fetch.NoSpace:
 			n.NoSpace, n.Failed = true, fetch.Failed
-		case n.Failed == "" && s.hasSourceFor(id, f):
+		case n.Failed == "" && st.hasSourceFor(f):
 			n.Failed = fetch.Failed
 		}
 	}
 	switch {
-	case n.Missing == 0 || s.isReachable(id):
+	case n.Missing == 0:
+	case s.isReachable(id):
+		if st.stalled && n.Failed == "" {
+			n.Failed = "it has made no progress for " + textutil.Duration(stalledAfter)
+		}
 	case st.isUnreachable():
 		n.NoSpace, n.Failed = false, "its store does not answer: "+st.failure
 	default:
 		n.NoSpace, n.Failed = false, "it is not running"
 	}
 	return n
-}
-
-// hasSourceFor reports whether the plan that a node follows names a source for a folder. Without one, a failure says
-// nothing about the node.
-func (s *snapshot) hasSourceFor(id string, f plan.Folder) bool {
-	return slices.ContainsFunc(s.store(id).accepted.Folders, func(w plan.Wanted) bool { return w.Folder == f && len(w.Sources) > 0 })
 }
 
 // describe says what a node is doing.

@@ -21,6 +21,8 @@ type status struct {
 	// accepted is the last plan that the store has accepted, and readers is its Wanted.Workers.
 	accepted plan.Plan
 	readers  map[plan.Folder][]string
+	// stalled is set if the store answers, but its fetches have made no progress for stalledAfter.
+	stalled bool
 	// failure is the error of the last call, if that failed. failingFor is how long calls had been failing by then.
 	failure    string
 	failingFor time.Duration
@@ -51,6 +53,12 @@ func (s *status) fetchOf(f plan.Folder) plan.Fetch {
 		}
 	}
 	return plan.Fetch{Folder: f}
+}
+
+// hasSourceFor reports whether the plan that the store follows names a source for a folder. Without one, a failed fetch
+// says nothing about the node.
+func (s *status) hasSourceFor(f plan.Folder) bool {
+	return slices.ContainsFunc(s.accepted.Folders, func(w plan.Wanted) bool { return w.Folder == f && len(w.Sources) > 0 })
 }
 
 // transferOf returns the progress of an incoming transfer.
