@@ -19,7 +19,10 @@ func (m *machine) plug(disk *raftstore.Mem) {
 	m.disk = disk
 	m.s.mu.Unlock()
 	m.disk.OnWrite(m.beforeWrite)
-	m.disk.OnStore(func(logs []*raft.Log) { m.s.oracle.stored(m, logs) })
+	m.disk.OnStore(func(logs []*raft.Log) {
+		m.s.oracle.stored(m, logs)
+		m.s.checkNewVoters(logs)
+	})
 	m.disk.OnTear(func(entries int) int {
 		keep := int(m.chance() * float64(entries+1))
 		m.s.count(func(c *faultCounts) { c.torn++ })

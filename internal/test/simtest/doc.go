@@ -63,6 +63,8 @@
 //     any fault, none ends in order without its answer (P18).
 //   - Once a client has heard a run of an exclusive child, no older run gets a new request, nobody
 //     hears what one says from then on, and that client's machine hears none at all (P19).
+//   - In scenes with real stores: after each acknowledged apply, at each change of the voters, and after the
+//     garbage collection, a majority of the voters has every retained folder on disk (P21).
 //   - No goroutine is left: a bubble ends only when all of its own have.
 //   - Every kind of fault did something, in the dense plans and in those of days (an
 //     entry is written on a bad disk, a cut holds a packet up, a request is done), and

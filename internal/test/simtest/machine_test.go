@@ -40,6 +40,7 @@ type machine struct {
 	procs    *simproc.Table
 	relays   *simrelay.Machine
 	gate     gate
+	store    machineStore
 	wiped    int
 	rng      *rand.Rand
 	rngMu    sync.Mutex

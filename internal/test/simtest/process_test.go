@@ -20,6 +20,7 @@ import (
 	"github.com/selfware/selfware/cluster/decide"
 	"github.com/selfware/selfware/cluster/raftstore"
 	"github.com/selfware/selfware/gossip"
+	"github.com/selfware/selfware/internal/ship"
 	"github.com/selfware/selfware/internal/test/simtest/simnet"
 	"github.com/selfware/selfware/internal/test/simtest/simproc"
 	"github.com/selfware/selfware/link"
@@ -44,6 +45,8 @@ type process struct {
 	gone    chan struct{} // closed when it is dead, and nothing of it reaches anybody
 	bury    sync.Once
 	leaving atomic.Bool // it ends in peace
+
+	shipping *ship.Coordinator // nil unless the machines have stores
 
 	announceReturn func() // Agent.Return
 
@@ -169,6 +172,9 @@ func (p *process) run() {
 	agentCtx, p.agent = context.WithCancel(ctx)
 	table, labels := p.table(ctx)
 	p.openPorts(ctx)
+	if s.opt.stores {
+		p.runStore(ctx)
+	}
 	s.mu.Lock()
 	reported := slices.Clone(p.m.reported)
 	s.mu.Unlock()

@@ -48,6 +48,8 @@ type options struct {
 	shared bool
 	// upgrade is Plan.Upgrade.
 	upgrade bool
+	// stores gives each machine a real store in a temporary folder.
+	stores bool
 	// verbose prints the trace and the nodes' log.
 	verbose bool
 }
@@ -67,6 +69,7 @@ type sim struct {
 	oracle   *oracle
 	client   *client
 	traffic  *traffic
+	shipped  *shipped // nil unless the machines have stores
 	flaps    []func() // each ends a fault that would go on cutting
 
 	mu      sync.Mutex
@@ -130,6 +133,9 @@ func newSim(t *testing.T, opt options) *sim {
 	s.oracle = newOracle(s)
 	s.client = newClient(s)
 	s.traffic = &traffic{s: s, first: make(map[hearer]time.Duration)}
+	if opt.stores {
+		s.shipped = newShipped(s)
+	}
 	for i := range opt.nodes {
 		s.machines = append(s.machines, newMachine(s, i))
 	}
@@ -144,6 +150,7 @@ func (s *sim) end() {
 	for _, m := range s.machines {
 		m.resume()
 		m.mendDisk()
+		m.store.hang.open()
 		m.crash()
 		m.procs.KillAll()
 		m.relays.Thaw(0)
