@@ -16,7 +16,7 @@ func TestProgramThatIgnoresItsPort(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer lis.Close()
-	r, p := new(Runner), &proc{pid: os.Getpid()}
+	r, p := new(Runner), &proc{processIDs: processIDs{pid: os.Getpid()}}
 	if err := r.waitForListeners(t.Context(), p, []sockets.Port{{Network: "tcp", Number: lis.Addr().(*net.TCPAddr).Port}}); err != nil {
 		t.Error(err)
 	}
