@@ -11,6 +11,7 @@ import (
 	"os"
 	"path"
 	"slices"
+	"sync"
 	"time"
 
 	"golang.org/x/sys/unix"
@@ -31,6 +32,7 @@ func (m *Manager) serveExport(w http.ResponseWriter, r request) error {
 	if err != nil {
 		return fmt.Errorf("cannot export %s: %w", r.volume, err)
 	}
+	release = sync.OnceFunc(release)
 	defer release()
 	if err := m.checkUnused(r.Context(), r.volume); err != nil {
 		return fmt.Errorf("cannot export %s: %w; stop its worker first", r.volume, err)
@@ -43,7 +45,10 @@ func (m *Manager) serveExport(w http.ResponseWriter, r request) error {
 	if _, err := m.cfg.Place.installedStamp(r.volume, r.generation); err != nil { // replaced before the lock was taken
 		return err
 	}
-	sendFrames(r.Context(), w, func(out io.Writer) error { return pack(r.Context(), root, out) })
+	sendFrames(r.Context(), w, func(out io.Writer) error {
+		defer release() // before the reader sees the end, so that a start which follows the export does not wait
+		return pack(r.Context(), root, out)
+	})
 	return nil
 }
 
