@@ -61,6 +61,8 @@ func sleepUntil(ctx context.Context, at time.Time, wake <-chan struct{}) {
 	}
 }
 
+func isComplete(f *folderState) bool { return f.complete }
+
 func isExpired(f *folderState) bool {
 	return f.wanted == nil && !f.unwantedSince.IsZero() && time.Since(f.unwantedSince) >= KeepTime
 }
@@ -83,9 +85,9 @@ func (s *Store) closeIdleBuilds() {
 
 // collectGarbage runs after a plan has arrived.
 func (s *Store) collectGarbage() {
-	for _, f := range s.selectFolders(func(f *folderState) bool { return f.complete }) {
+	for _, f := range s.selectFolders(isComplete) {
 		if s.hasVanished(f) {
-			s.inGateIfFree(f, func(f *folderState) bool { return f.complete }, func() { s.noticeVanished(f) })
+			s.inGateIfFree(f, isComplete, func() { s.noticeVanished(f) })
 		}
 	}
 	for _, f := range s.selectFolders(isExpired) {
@@ -132,22 +134,18 @@ func (s *Store) listUsers(ctx context.Context) (isUsed func(*folderState) bool) 
 // The function isGarbage is called under s.mu.
 func (s *Store) deleteFolder(ctx context.Context, f *folderState, isGarbage func(*folderState) bool) {
 	s.inGateIfFree(f, isGarbage, func() {
-		s.mu.Lock()
-		mayHaveUsers := f.complete || f.leftovers
-		s.mu.Unlock()
+		mayHaveUsers := s.matchesNow(f, func(f *folderState) bool { return f.complete || f.leftovers })
 		if mayHaveUsers && s.listUsers(ctx)(f) {
 			return
 		}
-		// setRemoving decides under the same lock as a plan, so a report never has a folder that is about to go.
-		setRemoving := func() bool {
-			s.changeState(func() { f.removing = f.holds == 1 && isGarbage(f) })
-			return f.removing
-		}
-		if !setRemoving() {
+		// This decision is made under the same lock as a plan, so a report never has a folder that is about to go.
+		mayGo := func(f *folderState) bool { return f.holds == 1 && isGarbage(f) }
+		s.changeState(func() { f.removing = mayGo(f) })
+		if !f.removing {
 			return
 		}
 		defer s.changeState(func() { f.removing = false })
-		gone, err := s.moveAway(f, func() bool { return !s.listUsers(ctx)(f) && setRemoving() })
+		gone, err := s.moveAway(f, func() bool { return !s.listUsers(ctx)(f) && s.matchesNow(f, mayGo) })
 		if gone {
 			err = s.removeFromDisk(f)
 		}

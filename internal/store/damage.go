@@ -10,7 +10,6 @@ import (
 
 	"github.com/selfware/selfware/internal/folder"
 	"github.com/selfware/selfware/internal/linux"
-	"github.com/selfware/selfware/internal/wait"
 )
 
 // isDamage reports whether an error from reading a complete folder means that it has to be rebuilt.
@@ -23,10 +22,8 @@ func isDamage(err error) bool {
 // it is: children may run from it, and it may be the only copy of its other blocks. Nothing happens if the copy with
 // this number has already been replaced.
 func (s *Store) markDamaged(f *folderState, copyNumber int, cause error) {
-	s.mu.Lock()
-	isNew := f.complete && !f.damaged && f.copyNumber == copyNumber
-	s.mu.Unlock()
-	if !isNew {
+	isNew := func(f *folderState) bool { return f.complete && !f.damaged && f.copyNumber == copyNumber }
+	if !s.matchesNow(f, isNew) {
 		return
 	}
 	s.log.Warn("shipped files are damaged and will be rebuilt", "tree", f.id.Tree, "digest", f.id.Digest, "error", cause)
@@ -38,15 +35,12 @@ func (s *Store) markDamaged(f *folderState, copyNumber int, cause error) {
 	if err != nil {
 		s.log.Warn("cannot record that shipped files are damaged", "tree", f.id.Tree, "digest", f.id.Digest, "error", err)
 	}
-	s.changeState(func() { f.damaged = f.damaged || f.complete && f.copyNumber == copyNumber })
+	s.changeState(func() { f.damaged = f.damaged || isNew(f) })
 }
 
 // noticeVanished finds out whether somebody has deleted a complete folder. The caller is in the folder's gate.
 func (s *Store) noticeVanished(f *folderState) {
-	s.mu.Lock()
-	complete := f.complete
-	s.mu.Unlock()
-	if complete && s.hasVanished(f) {
+	if s.matchesNow(f, isComplete) && s.hasVanished(f) {
 		s.log.Warn("shipped files have disappeared", "path", s.dir.path(filesDir, f.id))
 		s.changeState(func() { f.complete, f.damaged, f.partial = false, false, true })
 	}
@@ -65,7 +59,6 @@ func (s *Store) putInPlace(f *folderState, b *build, finishErr error) error {
 		s.mu.Lock()
 		f.leftovers = true
 		s.mu.Unlock()
-		wait.Wake(s.wakeCollector)
 	}
 	if finishErr != nil {
 		s.distrustFinal(f, finishErr)

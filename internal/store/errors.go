@@ -75,10 +75,15 @@ func readError(resp *http.Response) error {
 	if resp.Header.Get(headerError) == "" {
 		return errors.New(strings.TrimSuffix("the store is not available: "+resp.Status+": "+text, ": "))
 	}
+	return &kindError{kind: kindOfStatus(resp.StatusCode), text: text}
+}
+
+// kindOfStatus is the reverse of StatusOf. It returns nil for other statuses.
+func kindOfStatus(status int) error {
 	for _, e := range errorStatuses {
-		if e.status == resp.StatusCode {
-			return &kindError{kind: e.kind, text: text}
+		if e.status == status {
+			return e.kind
 		}
 	}
-	return errors.New(text)
+	return nil
 }

@@ -45,8 +45,8 @@ func (s *Store) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	}
 }
 
-// authorizeRoute checks that the caller may use a route at all. A worker node may only read, and the routes for that
-// check what it reads.
+// authorizeRoute checks that the caller may use a route at all. A worker node may only fetch files and the volumes that
+// move to it, and the routes for that check what it reads.
 func authorizeRoute(r *http.Request) (Caller, error) {
 	caller, err := callerOf(r)
 	path := r.URL.Path

@@ -28,7 +28,7 @@ type folderState struct {
 	copyNumber int
 	// leftovers is set if there may be old copies beside the folder; see leftoverPath.
 	leftovers bool
-	// removing is set while the folder is being deleted.
+	// removing is set while the folder is being deleted. Only the holder of the gate changes it.
 	removing bool
 
 	// wanted is the folder's entry in the plan, or nil.
@@ -136,6 +136,13 @@ func (s *Store) selectFolders(match func(*folderState) bool) []*folderState {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	return s.listFolders(match)
+}
+
+// matchesNow calls match under s.mu.
+func (s *Store) matchesNow(f *folderState, match func(*folderState) bool) bool {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return match(f)
 }
 
 // holdIf holds a folder if it is still known and matches.
