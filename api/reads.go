@@ -156,6 +156,9 @@ func (s *Server) computePlan(ctx context.Context, in Asked, next *tree.Spec, oth
 
 // predictRefusal returns the error that applying the tree would get, or "".
 func (s *Server) predictRefusal(next *tree.Spec, others map[string]*tree.Spec) (refusal string) {
+	if err := checkFilesResolved(next); err != nil {
+		return "refused: " + err.Error()
+	}
 	s.cfg.Cluster.Machine().View(func(v fsm.View) {
 		if err := v.Refusal(next, others); err != nil {
 			refusal = err.Error()

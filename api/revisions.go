@@ -29,7 +29,7 @@ type FileVersion struct {
 	Changes int      `json:"changes,omitempty"`
 	Changed []string `json:"changed,omitempty"`
 	// Details describes each entry of Changed for people: "added", "removed", or the keys that changed,
-	// with the new values of run and dir and the names of the variables in env. It is absent for callers
+	// with the new values of run, dir and files, and the names of the variables in env. It is absent for callers
 	// who may not read tree files.
 	Details []string `json:"details,omitempty"`
 
@@ -106,6 +106,8 @@ func describeFileChange(c spec.Change, from, to *tree.Spec) string {
 		switch {
 		case key == "env":
 			key += formatVariableNames(changedVariables(envAt(from, c.Path), envAt(to, c.Path)))
+		case key == "files" && f.New != "" && utf8.RuneCountInString(f.New) <= maxDetailValue:
+			key += " " + f.New
 		case (key == "run" || key == "dir") && f.New != "":
 			key += fmt.Sprintf(" %.*s", maxDetailValue, f.New)
 			if utf8.RuneCountInString(f.New) > maxDetailValue {

@@ -84,6 +84,7 @@ func newOperation(method, id, path, tag, summary string) huma.Operation {
 
 func (s *Server) addAllRoutes() {
 	s.addTreeRoutes()
+	s.addFileRoutes()
 	s.addOverviewRoutes()
 	s.addChildActionRoutes()
 	s.addRolloutRoutes()

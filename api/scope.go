@@ -87,6 +87,13 @@ func targetsOfInput(in any) (paths []string, files []tree.Spec, err error) {
 		paths = []string{in.Name}
 	case interface{ portPath() string }:
 		paths = []string{in.portPath()}
+	case *stageInput:
+		paths = []string{in.Name}
+		if in.Body.File != "" {
+			files, err = parseTreeFiles([]string{in.Body.File})
+		}
+	case interface{ treeOfFiles() string }:
+		paths = []string{in.treeOfFiles()}
 	case *PathInput:
 		paths = []string{in.Path}
 	case *logsInput:

@@ -40,6 +40,7 @@ type capacity struct {
 	limitedFollowers       atomic.Int64  // followers of this node's logs that are not administrators
 	execs                  atomic.Int64  // commands of exec that run on this node
 	rightsQueries          chan struct{} // see maxRightsQueries
+	previews               chan struct{} // see maxPreviews
 	hashing, listing       turnQueue
 }
 
@@ -47,6 +48,7 @@ func newCapacity(maxStreams int) capacity {
 	return capacity{
 		fromClients: newShares(maxStreams), fromNodes: newShares(maxStreams), fromRoot: newAdminShare(maxStreams),
 		rightsQueries: make(chan struct{}, maxRightsQueries), hashing: newTurnQueue(), listing: newTurnQueue(),
+		previews: make(chan struct{}, maxPreviews),
 	}
 }
 

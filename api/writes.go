@@ -44,7 +44,7 @@ func (in Written) recordedAuthor(ctx context.Context) string {
 // submitAndDescribe is like submitCommand, but calls describe to build the message from the result.
 func (s *Server) submitAndDescribe(ctx context.Context, in Written, cmd fsm.Command, describe func(fsm.Result) string) (*answer[Done], error) {
 	cmd.Request, cmd.By = in.Key, in.recordedAuthor(ctx)
-	r, err := s.cfg.Cluster.Submit(ctx, cmd)
+	r, err := s.submitWithFiles(ctx, cmd)
 	if err != nil {
 		return nil, err
 	}

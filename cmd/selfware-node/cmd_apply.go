@@ -15,6 +15,7 @@ import (
 	"github.com/selfware/selfware/api"
 	"github.com/selfware/selfware/api/client"
 	"github.com/selfware/selfware/cmd/selfware-node/show"
+	"github.com/selfware/selfware/internal/upload"
 	"github.com/selfware/selfware/tree"
 )
 
@@ -35,17 +36,18 @@ const (
 func planCommand() *cli.Command {
 	return &cli.Command{
 		Name: "plan", Usage: "show what apply would change, without changing anything", ArgsUsage: "FILE...",
-		Description: filesHelp + "\n   The exit code is 0 even if the plan says that apply will be refused.",
-		Flags:       []cli.Flag{fileFlag("compare"), jsonFlag()}, Action: withClient(planTrees),
+		Description: filesHelp + "\n   For a child with `files`, the plan lists the files that differ and the bytes to upload. Nothing is uploaded." +
+			"\n   The exit code is 0 even if the plan says that apply will be refused.",
+		Flags: []cli.Flag{fileFlag("compare"), jsonFlag()}, Action: withClient(planTrees),
 	}
 }
 
 func planTrees(c *cli.Context, cl *client.Client) error {
-	_, texts, err := readTrees(c)
+	_, files, err := readTrees(c)
 	if err != nil {
 		return err
 	}
-	plans, err := fetchPlans(c.Context, cl, texts)
+	plans, err := planWithFiles(c, cl, files)
 	switch {
 	case err != nil:
 		return err
@@ -55,24 +57,12 @@ func planTrees(c *cli.Context, cl *client.Client) error {
 		return printJSON(c, plans[0])
 	}
 	for _, p := range plans {
-		if len(plans) > 1 || willBeRefused(p) {
+		if len(plans) > 1 || willBeRefused(p.Plan) {
 			p.Tag = "" // --if-match is only for one tree, and is no use for an apply that will be refused
 		}
-		show.Plan(c.App.Writer, p, outputStyle())
+		show.PlanWithFiles(c.App.Writer, p.Plan, p.Files, outputStyle())
 	}
 	return nil
-}
-
-// fetchPlans returns the plan of each tree file, or nil and an error.
-func fetchPlans(ctx context.Context, cl *client.Client, texts []string) ([]api.Plan, error) {
-	if len(texts) > 1 {
-		return cl.PlanAll(ctx, texts)
-	}
-	plan, err := cl.Plan(ctx, texts[0])
-	if err != nil {
-		return nil, err
-	}
-	return []api.Plan{plan}, nil
 }
 
 // willBeRefused reports whether a plan says that apply will be refused. Version 0.2 says so only in a note.
@@ -83,7 +73,9 @@ func willBeRefused(p api.Plan) bool {
 func applyCommand() *cli.Command {
 	return &cli.Command{
 		Name: "apply", Usage: "deploy a tree file: create the tree, or update it to match the file", ArgsUsage: "FILE...",
-		Description: filesHelp + "\n   Several trees are applied together. If one of them is refused, none is changed.",
+		Description: filesHelp + "\n   Several trees are applied together. If one of them is refused, none is changed.\n" +
+			"   The `files` of the children are read from paths relative to FILE, or downloaded. apply uploads the parts\n" +
+			"   that the cluster lacks, and waits until the nodes have them. If it is interrupted, run it again to resume.",
 		Flags: []cli.Flag{
 			fileFlag("apply"), waitFlag("wait until the deploy is complete and all children stay up; exit with code 1 if it fails"),
 			timeoutFlag(), stableForFlag(), ifMatchFlag(),
@@ -102,20 +94,26 @@ func applyTrees(c *cli.Context, cl *client.Client) error {
 	if err != nil {
 		return err
 	}
-	names, texts, err := readTrees(c)
+	names, files, err := readTrees(c)
 	if err != nil {
 		return err
 	}
 	if err := checkIfMatchHasOneTree(c, names); err != nil {
 		return err
 	}
-	plans := previewApply(c.Context, cl, texts)
+	var plans []api.Plan
 	var done api.Done
-	if len(names) > 1 {
-		done, err = noteNoneChanged(cl.WithMessage(message).ApplyAll(c.Context, texts))
-	} else {
-		done, err = cl.WithMessage(message).If(c.String("if-match")).Apply(c.Context, names[0], texts[0], "")
-	}
+	err = applyWithFiles(c, cl, files, func(cl *client.Client, texts []string) (err error) {
+		if plans == nil { // a repeated attempt may find the change already made
+			plans = previewApply(c.Context, cl, texts)
+		}
+		if len(names) > 1 {
+			done, err = noteNoneChanged(cl.WithMessage(message).ApplyAll(c.Context, texts))
+		} else {
+			done, err = cl.WithMessage(message).If(c.String("if-match")).Apply(c.Context, names[0], texts[0], "")
+		}
+		return err
+	})
 	if err != nil {
 		return err
 	}
@@ -147,7 +145,7 @@ func revisionMessage(c *cli.Context) (string, error) {
 func previewApply(ctx context.Context, cl *client.Client, texts []string) []api.Plan {
 	ctx, cancel := context.WithTimeout(ctx, previewTimeout)
 	defer cancel()
-	plans, _ := fetchPlans(ctx, cl, texts)
+	plans, _ := upload.FetchPlans(ctx, cl, texts)
 	for _, p := range plans {
 		if p.New || len(p.Changes) == 0 {
 			continue

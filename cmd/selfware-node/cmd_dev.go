@@ -48,11 +48,11 @@ func (a *app) runDevCluster(c *cli.Context) error {
 		AtOnce: a.signals.claimSecondSignal(),
 	}
 	if file := c.Args().First(); file != "" {
-		tree, text, err := readTreeFile(c, file)
+		_, text, err := readTreeFile(c, file)
 		if err != nil {
 			return err
 		}
-		cfg.TreeName, cfg.Tree = tree.Name, text
+		cfg.TreePath, cfg.Tree = file, text
 	}
 	return dev.Run(c.Context, cfg)
 }

@@ -37,9 +37,10 @@ func raftCommand() *cli.Command {
 				Subcommands: []*cli.Command{
 					{
 						Name: "save", Usage: "save a backup of the cluster state to a file", ArgsUsage: "FILE",
-						Description: "   The backup contains the trees and the encrypted secrets, but not your programs, their data or their\n" +
-							"   logs. To restore the secrets in a new cluster, you need a code that `recovery-code` created before the\n" +
-							"   backup. FILE may be - for standard output.",
+						Description: "   The backup contains the trees and the encrypted secrets, but never volumes or logs. With --with-files it\n" +
+							"   also contains the `files` of all revisions that the cluster keeps. To restore the secrets in a new cluster,\n" +
+							"   you need a code that `recovery-code` created before the backup. FILE may be - for standard output.",
+						Flags:  []cli.Flag{&cli.BoolFlag{Name: "with-files", Usage: "include the files that were uploaded for the trees", DisableDefaultText: true}},
 						Action: withClient(saveSnapshot),
 					},
 					{
@@ -47,7 +48,8 @@ func raftCommand() *cli.Command {
 						Description: "   All nodes return to the saved state, and later changes are lost. The backup may come from another\n" +
 							"   cluster. In that case this cluster keeps its id and its nodes, and runs the saved trees instead of its\n" +
 							"   own. A new cluster also gets the saved credentials and, with the recovery code, the secrets and the\n" +
-							"   receiver of notifications. The command lists what it has left out.",
+							"   receiver of notifications. If the backup was saved with --with-files, its files are uploaded first. Volumes\n" +
+							"   are not in a backup. The command lists what it has left out.",
 						Flags: []cli.Flag{yesFlag(), recoveryCodeFileFlag(), &cli.BoolFlag{
 							Name: "replace", Usage: "with --yes: allow a backup of another cluster to replace this cluster's trees", DisableDefaultText: true,
 						}},
@@ -72,31 +74,42 @@ func showPeers(c *cli.Context, cl *client.Client) error {
 }
 
 func saveSnapshot(c *cli.Context, cl *client.Client) error {
-	defer progress.Begin(c.Context, "the state from the leader").End()
-	var b bytes.Buffer
-	if err := cl.SaveSnapshot(c.Context, &b); err != nil {
+	sealed, err := fetchSnapshot(c.Context, cl)
+	if err != nil {
 		return err
 	}
+	if c.Bool("with-files") {
+		return saveWithFiles(c, cl, sealed)
+	}
+	defer noteWhatBackupLacks(c, sealed)
 	file := c.Args().First()
 	if file == "-" {
-		_, err := b.WriteTo(c.App.Writer)
+		_, err := c.App.Writer.Write(sealed)
 		return err
 	}
-	size := b.Len()
-	if err := writeAtomically(file, b.Bytes()); err != nil {
+	if err := writeAtomically(file, sealed); err != nil {
 		return err
 	}
-	fmt.Fprintf(c.App.Writer, "Saved the cluster state to %s (%d bytes).\n", file, size)
-	warnIfSecretsUnrecoverable(c, b.Bytes())
+	fmt.Fprintf(c.App.Writer, "Saved the cluster state to %s (%d bytes).\n", file, len(sealed))
+	warnIfSecretsUnrecoverable(c, sealed)
 	return nil
+}
+
+func fetchSnapshot(ctx context.Context, cl *client.Client) ([]byte, error) {
+	defer progress.Begin(ctx, "the state from the leader").End()
+	var b bytes.Buffer
+	err := cl.SaveSnapshot(ctx, &b)
+	return b.Bytes(), err
 }
 
 func restoreSnapshot(c *cli.Context, cl *client.Client) error {
 	file := c.Args().First()
-	data, err := readFile(c, file, api.MaxSnapshot)
+	opened, err := openBackup(c, file)
 	if err != nil {
 		return err
 	}
+	defer opened.close()
+	data := opened.snapshot
 	state, err := api.OpenSnapshot(data)
 	if err != nil {
 		return err
@@ -120,6 +133,15 @@ func restoreSnapshot(c *cli.Context, cl *client.Client) error {
 		}
 		request.Replace = true
 	}
+	if err := uploadSavedFiles(c, cl, opened.deliveries, saved, request.Replace); err != nil {
+		return err
+	}
+	return restoreState(c, cl, request, saved)
+}
+
+// restoreState restores the snapshot and the secrets of a request.
+func restoreState(c *cli.Context, cl *client.Client, request api.Restore, saved api.Saved) error {
+	data := request.Snapshot
 	defer progress.Begin(c.Context, fmt.Sprintf("the voters to restore %s (%d KiB)", describeTrees(saved.Trees), len(data)>>10+1)).End()
 	inOneStep, err := canRestoreInOneStep(c, cl, request, saved)
 	if err != nil {
@@ -140,6 +162,7 @@ func restoreSnapshot(c *cli.Context, cl *client.Client) error {
 	for line := range strings.SplitSeq(done.Message, "\n") {
 		fmt.Fprintln(c.App.Writer, show.Clean(line))
 	}
+	defer noteWhatRestoreLacks(c, cl, data)
 	if inOneStep {
 		return nil
 	}

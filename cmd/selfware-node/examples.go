@@ -28,6 +28,7 @@ var commandExamples = map[string][]example{
 	"apply": {
 		{"apply shop.yaml --wait", "Deploy or update the tree in shop.yaml, and wait until it is running"},
 		{"apply trees/ --wait --timeout 5m", "Apply all tree files in a folder, and wait up to five minutes"},
+		{"apply shop.yaml -m v1.4", "After a build: upload the files that changed, and note the version in the history"},
 	},
 	"status": {
 		{"status", "Show the problems, nodes and trees of the cluster"},
@@ -162,9 +163,12 @@ var commandExamples = map[string][]example{
 	},
 	"forget": {{"forget n3", "Stop listing n3 after it has left"}},
 
-	"raft peers":         {{"raft peers", "See which nodes vote, and which node is the leader"}},
-	"raft transfer":      {{"raft transfer n2", "Make n2 the leader"}},
-	"raft snapshot save": {{"raft snapshot save backup.snap", "Back up the cluster state"}},
+	"raft peers":    {{"raft peers", "See which nodes vote, and which node is the leader"}},
+	"raft transfer": {{"raft transfer n2", "Make n2 the leader"}},
+	"raft snapshot save": {
+		{"raft snapshot save backup.snap", "Back up the cluster state"},
+		{"raft snapshot save backup.snap --with-files", "Also back up the files of the trees, so that a restore needs no sources"},
+	},
 	"raft snapshot restore": {
 		{"raft snapshot restore backup.snap", "Restore a backup in the cluster that it was taken from"},
 		{"raft snapshot restore backup.snap --recovery-code-file code.txt", "Restore a backup in a new cluster, including its secrets"},

@@ -47,6 +47,11 @@ func readFile(c *cli.Context, path string, limit int64) ([]byte, error) {
 		defer f.Close()
 		r = f
 	}
+	return readLimited(r, path, limit)
+}
+
+// readLimited reads the content of the file at path from r, up to a limit.
+func readLimited(r io.Reader, path string, limit int64) ([]byte, error) {
 	data, err := io.ReadAll(io.LimitReader(r, limit+1))
 	switch {
 	case err != nil:

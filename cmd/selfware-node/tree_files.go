@@ -10,6 +10,7 @@ import (
 
 	"github.com/urfave/cli/v2"
 
+	"github.com/selfware/selfware/internal/upload"
 	"github.com/selfware/selfware/spec"
 	"github.com/selfware/selfware/tree"
 )
@@ -63,8 +64,8 @@ func listTreeFiles(dir string) (files []string, err error) {
 }
 
 // readTrees reads and validates all tree files, so that nothing is sent if one is invalid. It returns
-// the name of each tree and the text of its file.
-func readTrees(c *cli.Context) (names, texts []string, err error) {
+// the name of each tree and its file.
+func readTrees(c *cli.Context) (names []string, read []upload.File, err error) {
 	files, err := treeFilesFromArgs(c)
 	if err != nil {
 		return nil, nil, err
@@ -81,9 +82,9 @@ func readTrees(c *cli.Context) (names, texts []string, err error) {
 			continue
 		}
 		first[tree.Name] = file
-		names, texts = append(names, tree.Name), append(texts, text)
+		names, read = append(names, tree.Name), append(read, upload.File{Path: file, Text: text})
 	}
-	return names, texts, errors.Join(errs...)
+	return names, read, errors.Join(errs...)
 }
 
 // readTreeFile reads and validates a tree file, and prints its warnings. text is the file's content.

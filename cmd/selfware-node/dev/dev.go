@@ -13,6 +13,7 @@ import (
 
 	"github.com/selfware/selfware/api"
 	"github.com/selfware/selfware/cmd/selfware-node/show"
+	"github.com/selfware/selfware/internal/upload"
 	"github.com/selfware/selfware/internal/wait"
 )
 
@@ -39,9 +40,9 @@ type Config struct {
 	// Data is the folder of the nodes' data dirs, n1 and so on; if it is empty, a temporary
 	// folder is used and removed at the end.
 	Data string
-	// TreeName and Tree are the name and the text of a valid tree file to apply. If they are empty, no
+	// TreePath and Tree are the path and the text of a valid tree file to apply. If they are empty, no
 	// tree is applied.
-	TreeName, Tree string
+	TreePath, Tree string
 	// NoRestart keeps nodes that exit from being restarted.
 	NoRestart bool
 	LogLevel  string // for the nodes' log files; the default is info
@@ -156,13 +157,25 @@ func (d *devCluster) startAndSupervise(ctx context.Context) error {
 	d.printBanner()
 	d.followEvents(ctx)
 	if d.cfg.Tree != "" {
-		done, err := d.members[0].client.Apply(ctx, d.cfg.TreeName, d.cfg.Tree, "")
-		if err != nil {
-			return fmt.Errorf("cannot apply the tree: %w", err)
+		if err := d.applyTree(ctx); err != nil {
+			return err
 		}
-		d.printf("%s\n\n", done.Message)
 	}
 	return d.runEventLoop(ctx)
+}
+
+// applyTree applies the tree file, with its files.
+func (d *devCluster) applyTree(ctx context.Context) error {
+	warn := func(path, warning string) { d.printf("%s: warning: %s\n", path, show.Clean(warning)) }
+	done, _, err := upload.Apply(ctx, d.members[0].client, upload.File{Path: d.cfg.TreePath, Text: d.cfg.Tree}, upload.Options{Warn: warn})
+	switch {
+	case ctx.Err() != nil:
+		return nil
+	case err != nil:
+		return fmt.Errorf("cannot apply the tree: %w", err)
+	}
+	d.printf("%s\n\n", done.Message)
+	return nil
 }
 
 func (d *devCluster) waitUntilAllAlive(ctx context.Context) error {

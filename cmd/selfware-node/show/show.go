@@ -10,6 +10,7 @@ import (
 
 	"github.com/selfware/selfware/api"
 	"github.com/selfware/selfware/internal/textutil"
+	"github.com/selfware/selfware/internal/upload"
 	"github.com/selfware/selfware/view"
 )
 
@@ -419,10 +420,14 @@ func hasLaterSibling(rest []api.ChildStatus, parent, path string) bool {
 }
 
 // Plan prints what an apply would change.
-func Plan(w io.Writer, p api.Plan, s Style) {
+func Plan(w io.Writer, p api.Plan, s Style) { PlanWithFiles(w, p, nil, s) }
+
+// PlanWithFiles is like Plan, and also prints what would be uploaded.
+func PlanWithFiles(w io.Writer, p api.Plan, files []upload.Preview, s Style) {
 	switch {
 	case len(p.Changes) == 0:
 		fmt.Fprintf(w, "tree %s: no changes\n", Clean(p.Tree))
+		printUploads(w, files, s)
 		printPlanNotes(w, p)
 		return
 	case p.New:
@@ -439,6 +444,7 @@ func Plan(w io.Writer, p api.Plan, s Style) {
 			fmt.Fprintf(w, "  %s\n", s.colorize(color, Clean(line)))
 		}
 	}
+	printUploads(w, files, s)
 	printPlanNotes(w, p)
 	if p.Tag != "" {
 		fmt.Fprintf(w, "to apply only if the tree has not changed since this plan: apply --if-match %s\n", Clean(p.Tag))

@@ -1,0 +1,97 @@
+package api
+
+import (
+	"bytes"
+	"context"
+	"io"
+	"slices"
+
+	"github.com/selfware/selfware/internal/fileapi"
+	"github.com/selfware/selfware/internal/folder"
+	"github.com/selfware/selfware/internal/store"
+	"github.com/selfware/selfware/internal/store/plan"
+)
+
+// maxPreviews is how many previews of uploads run at once. Each holds two manifests in memory.
+const maxPreviews = 2
+
+type previewInput struct {
+	Name    string `path:"name" maxLength:"64" doc:"Name of the tree"`
+	Digest  string `path:"digest" pattern:"^sha256:[0-9a-f]{64}$" doc:"Digest of the folder"`
+	Against string `query:"against" pattern:"^sha256:[0-9a-f]{64}$" doc:"Digest of a folder of this tree to compare with. Without it, all files count as added"`
+}
+
+func (in *previewInput) treeOfFiles() string { return in.Name }
+
+func (s *Server) previewUpload(ctx context.Context, in *previewInput) (*answer[fileapi.FilesPreview], error) {
+	c, err := s.fileCoordinator()
+	if err != nil {
+		return nil, err
+	}
+	release, err := acquireSlot(ctx, s.capacity.previews)
+	if err != nil {
+		return nil, err
+	}
+	defer release()
+	encoded, err := io.ReadAll(io.LimitReader(bulkBodyOf(ctx), folder.MaxManifestBytes+1))
+	if err != nil {
+		return nil, badRequest("cannot read the request body: %v", err)
+	}
+	upload, err := c.Local().PreviewUpload(ctx, plan.Folder{Tree: in.Name, Digest: in.Digest}, bytes.NewReader(encoded))
+	if err != nil {
+		return nil, storeProblem(s.cfg.Self.Name, err)
+	}
+	after, err := folder.Decode(encoded)
+	if err != nil {
+		return nil, badRequest("%v", err)
+	}
+	var before *folder.Manifest
+	if in.Against != "" {
+		before, err = s.loadManifest(ctx, plan.Folder{Tree: in.Name, Digest: in.Against})
+	}
+	if err != nil {
+		return nil, err
+	}
+	preview := compareFolders(before, after)
+	preview.Bytes = upload.MissingBytes
+	return &answer[fileapi.FilesPreview]{s.replicaIndex(), preview}, nil
+}
+
+func (s *Server) loadManifest(ctx context.Context, f plan.Folder) (*folder.Manifest, error) {
+	var encoded bytes.Buffer
+	err := s.copyFromHolder(ctx, &encoded, f, func(from *store.Client) (io.ReadCloser, error) {
+		body, err := from.EncodedManifest(ctx, f)
+		return limitedBody{io.LimitReader(body, folder.MaxManifestBytes+1), body}, err
+	})
+	if err != nil {
+		return nil, err
+	}
+	return folder.Decode(encoded.Bytes())
+}
+
+// limitedBody is the beginning of the body of an answer.
+type limitedBody struct {
+	io.Reader
+	io.Closer
+}
+
+// compareFolders counts and lists the files and links that differ. before may be nil.
+func compareFolders(before, after *folder.Manifest) fileapi.FilesPreview {
+	diff, changes := folder.Diff(before, after), []fileapi.FileChange{}
+	add := func(kind string, paths []string, in *folder.Manifest) (count int) {
+		for _, path := range paths {
+			if i, _ := in.Find(path); in.Entries[i].Kind == folder.Dir {
+				continue
+			}
+			count++
+			if count <= fileapi.MaxListedChanges {
+				changes = append(changes, fileapi.FileChange{Kind: kind, Path: path})
+			}
+		}
+		return count
+	}
+	p := fileapi.FilesPreview{Added: add("add", diff.Added, after), Changed: add("change", diff.Changed, after), Removed: add("remove", diff.Removed, before)}
+	slices.SortFunc(changes, func(a, b fileapi.FileChange) int { return folder.ComparePaths(a.Path, b.Path) })
+	p.Changes = changes[:min(len(changes), fileapi.MaxListedChanges)]
+	return p
+}

@@ -1,0 +1,174 @@
+package api
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"net/http"
+	"slices"
+	"time"
+
+	"github.com/selfware/selfware/fsm"
+	"github.com/selfware/selfware/internal/fileapi"
+	"github.com/selfware/selfware/internal/ship"
+	"github.com/selfware/selfware/spec"
+	"github.com/selfware/selfware/tree"
+)
+
+// This file makes sure that a tree file takes effect only after the nodes have its folders.
+
+const (
+	// stageWait is how long the answer to a stage request is held back while the nodes are not ready.
+	stageWait = time.Second
+	// fetchWait is about how long a write waits for nodes that are fetching its folders.
+	fetchWait = 15 * time.Second
+)
+
+type stageInput struct {
+	Name string `path:"name" maxLength:"64" doc:"Name of the tree"`
+	Body fileapi.FilesToStage
+}
+
+// spec returns the spec to stage.
+func (in *stageInput) spec() (*tree.Spec, error) {
+	if (in.Body.File == "") == (len(in.Body.Digests) == 0) {
+		return nil, badRequest("give either file or digests")
+	}
+	if in.Body.File == "" {
+		return specWithFolders(in.Name, in.Body.Digests)
+	}
+	parsed, err := spec.Parse(in.Name+".yaml", []byte(in.Body.File))
+	if err != nil {
+		return nil, err
+	}
+	if parsed.Name != in.Name {
+		return nil, badRequest("the file describes the tree %q, but it was sent for %q", parsed.Name, in.Name)
+	}
+	return &parsed, checkFilesResolved(&parsed)
+}
+
+// specWithFolders returns a spec that is only staged, and never applied. Its workers do not fail over, so no node
+// prefetches their folders.
+func specWithFolders(name string, digests []string) (*tree.Spec, error) {
+	s := &tree.Spec{Name: name}
+	for i, digest := range digests {
+		if !tree.ValidDigest(digest) {
+			return nil, badRequest("%.80q is not a digest", digest)
+		}
+		program := &tree.Program{Files: []tree.Files{{Digest: digest}}}
+		s.Children = append(s.Children, tree.ChildSpec{ID: fmt.Sprintf("(folder %d)", i+1), Stays: true, Program: program})
+	}
+	return s, nil
+}
+
+func (s *Server) stageFiles(ctx context.Context, in *stageInput) (*answer[fileapi.StageProgress], error) {
+	c, err := s.fileCoordinator()
+	if err != nil {
+		return nil, err
+	}
+	staged, err := in.spec()
+	if err != nil {
+		return nil, err
+	}
+	p, err := awaitStage(ctx, c, staged)
+	if err != nil {
+		return nil, err
+	}
+	if !p.Ready && !errors.Is(p.Err, ship.ErrPending) {
+		return nil, p.Err
+	}
+	progress := fileapi.StageProgress{Ready: p.Ready, Nodes: []fileapi.FetchingNode{}}
+	for _, n := range p.Nodes {
+		progress.Nodes = append(progress.Nodes, fileapi.FetchingNode{Name: n.Name, Missing: n.Missing, Done: n.Done, Total: n.Total, Failed: n.Failed})
+	}
+	return &answer[fileapi.StageProgress]{s.replicaIndex(), progress}, nil
+}
+
+// awaitStage stages a spec, and returns its progress when it is ready, or after stageWait. It also waits after a
+// refusal, because the report that corrects it may be on its way.
+func awaitStage(ctx context.Context, c *ship.Coordinator, staged *tree.Spec) (ship.Progress, error) {
+	ctx, cancel := context.WithTimeout(ctx, stageWait)
+	defer cancel()
+	for {
+		changed := c.Changed()
+		p, err := c.Stage(staged)
+		if err != nil || p.Ready || ctx.Err() != nil {
+			return p, err
+		}
+		select {
+		case <-changed:
+		case <-ctx.Done():
+		}
+	}
+}
+
+// checkFilesResolved refuses a spec that names the source of files, which only the machine that applies it can read.
+func checkFilesResolved(s *tree.Spec) (err error) {
+	s.EachProgram(func(path string, p *tree.Program) {
+		if err == nil && slices.ContainsFunc(p.Files, func(f tree.Files) bool { return f.Digest == "" }) {
+			err = badRequest("the files of %s are a path or a URL, which the cluster does not read; "+
+				"apply the tree file with `selfware-node apply`, which uploads them", path)
+		}
+	})
+	return err
+}
+
+// submitWithFiles submits a command. If the command brings tree files into effect, it first waits until the nodes have
+// their folders.
+func (s *Server) submitWithFiles(ctx context.Context, cmd fsm.Command) (r fsm.Result, err error) {
+	specs := slices.DeleteFunc(s.specsOf(cmd), func(next *tree.Spec) bool { return len(listFolders(next)) == 0 })
+	if len(specs) == 0 {
+		return s.cfg.Cluster.Submit(ctx, cmd)
+	}
+	c, err := s.fileCoordinator()
+	if err != nil {
+		return r, err
+	}
+	for _, next := range specs {
+		if err := checkFilesResolved(next); err != nil {
+			return r, err
+		}
+	}
+	for began := time.Now(); ; {
+		err := c.Propose(ctx, specs, func() (err error) {
+			r, err = s.cfg.Cluster.Submit(ctx, cmd)
+			return err
+		})
+		if !errors.Is(err, ship.ErrPending) {
+			return r, err
+		}
+		if ctx.Err() != nil || time.Since(began) >= fetchWait {
+			return r, newProblem(http.StatusServiceUnavailable, CodeBusy, err.Error()+"; nothing was done, but the nodes keep fetching, so retry in a moment")
+		}
+	}
+}
+
+// specsOf returns the tree files that a command brings into effect. An element may be nil.
+func (s *Server) specsOf(cmd fsm.Command) (specs []*tree.Spec) {
+	switch {
+	case cmd.Type == fsm.TypeApplyTree:
+		specs = append(specs, cmd.Tree)
+	case cmd.Type == fsm.TypeBatch:
+		for _, part := range cmd.Batch {
+			specs = append(specs, s.specsOf(part)...)
+		}
+	case cmd.Type == fsm.TypeVerb && cmd.Verb.Verb == fsm.VerbRollout+string(tree.RolloutRevert):
+		specs = append(specs, s.revertTarget(tree.TreeName(cmd.Verb.Path), cmd.Verb.Version))
+	}
+	return specs
+}
+
+// revertTarget returns the spec that a rollback would restore, or nil if there is no such tree.
+func (s *Server) revertTarget(name string, version int) (target *tree.Spec) {
+	s.cfg.Cluster.Machine().View(func(v fsm.View) {
+		t := v.Tree(name)
+		switch {
+		case t == nil:
+		case version == 0 && t.RollbackSpec() != nil:
+			target = t.RollbackSpec()
+		default:
+			target = new(previousRevision(t, version))
+		}
+	})
+	return target
+}

@@ -1,0 +1,119 @@
+package main
+
+import (
+	"context"
+	"fmt"
+	"os"
+
+	"github.com/urfave/cli/v2"
+
+	"github.com/selfware/selfware/api"
+	"github.com/selfware/selfware/api/client"
+	"github.com/selfware/selfware/cmd/selfware-node/progress"
+	"github.com/selfware/selfware/cmd/selfware-node/show"
+	"github.com/selfware/selfware/internal/upload"
+)
+
+// This file has the part of apply and plan that is about the `files` of children.
+
+// transferProgress shows the progress of a transfer of files, but only on a terminal: a log gets the summary.
+type transferProgress struct {
+	c    *cli.Context
+	line *progress.Wait // nil until there is something to show
+}
+
+func (p *transferProgress) update(waitingFor string) {
+	switch {
+	case p.line != nil:
+		p.line.For(waitingFor)
+	case isTerminal(os.Stderr):
+		p.line = progress.Begin(p.c.Context, waitingFor)
+	default:
+		p.line = progress.Begin(context.Background(), waitingFor) // this context has no display
+	}
+}
+
+func (p *transferProgress) end() {
+	if p.line != nil {
+		p.line.End()
+	}
+}
+
+// prepareFiles reads the sources that tree files name, and prints their warnings.
+func prepareFiles(c *cli.Context, cl *client.Client, files []upload.File, shown *transferProgress) (*upload.Deploy, error) {
+	return upload.Prepare(c.Context, cl, files, upload.Options{
+		Progress: shown.update,
+		Warn:     func(path, warning string) { printWarnings(c, path, []string{"warning: " + show.Clean(warning)}) },
+	})
+}
+
+// applyWithFiles brings the files of the trees to the nodes. Then it calls apply with the texts to send, perhaps
+// several times.
+func applyWithFiles(c *cli.Context, cl *client.Client, files []upload.File, apply func(cl *client.Client, texts []string) error) error {
+	shown := &transferProgress{c: c}
+	defer shown.end()
+	deploy, err := prepareFiles(c, cl, files, shown)
+	if err != nil {
+		return err
+	}
+	defer deploy.Close()
+	submitted := false
+	result, err := deploy.Submit(c.Context, c.String("if-match"), func(cl *client.Client) error {
+		submitted = true
+		return apply(cl, deploy.Texts())
+	})
+	switch {
+	case err != nil && submitted:
+		return err
+	case err != nil:
+		return explainInterrupt(c, err, "nothing was applied", "run the command again to resume the upload")
+	}
+	if summary := deploy.Summary(result); summary != "" {
+		fmt.Fprintln(c.App.Writer, show.Clean(summary))
+	}
+	warnAboutFetches(c, result)
+	return nil
+}
+
+// warnAboutFetches names the nodes that could not fetch uploaded files.
+func warnAboutFetches(c *cli.Context, result upload.Result) {
+	const most = 5
+	for _, failure := range result.Failures[:min(len(result.Failures), most)] {
+		fmt.Fprintln(c.App.ErrWriter, "warning: "+show.Clean(failure))
+	}
+	if more := len(result.Failures) - most; more > 0 {
+		fmt.Fprintf(c.App.ErrWriter, "warning: %d more nodes do not have the files yet\n", more)
+	}
+}
+
+// treePlan is the output of plan for one tree.
+type treePlan struct {
+	api.Plan
+	Files []upload.Preview `json:"files,omitempty"`
+}
+
+// planWithFiles returns the plan of each tree file, with what would be uploaded for it.
+func planWithFiles(c *cli.Context, cl *client.Client, files []upload.File) (all []treePlan, err error) {
+	shown := &transferProgress{c: c}
+	defer shown.end()
+	deploy, err := prepareFiles(c, cl, files, shown)
+	if err != nil {
+		return nil, err
+	}
+	defer deploy.Close()
+	plans, err := deploy.Plans(c.Context)
+	if err != nil {
+		return nil, err
+	}
+	previews, err := deploy.Previews(c.Context)
+	if err != nil {
+		return nil, err
+	}
+	if len(plans) != len(previews) {
+		return nil, fmt.Errorf("cannot understand the answer: it has %d plans for %d trees", len(plans), len(previews))
+	}
+	for i, p := range plans {
+		all = append(all, treePlan{p, previews[i]})
+	}
+	return all, nil
+}

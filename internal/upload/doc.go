@@ -1,0 +1,20 @@
+// Package upload brings the `files` of tree files into a cluster. It runs on the machine that applies them, and uses only
+// the API.
+//
+// Prepare reads each source once, and replaces paths and URLs by digests. Deploy.Submit then sends the blocks that the
+// leader lacks, waits until the nodes have fetched the folders, and applies the trees. Apply does all this for one tree.
+// For trees without files, nothing but the apply is sent.
+//
+// # Guarantees
+//
+// No tree is applied before all folders of all trees are in the cluster. No path or URL is sent to the cluster. The
+// content of files is never held in memory.
+//
+// # Faults
+//
+//   - A source is missing or invalid, or the caller lacks the rights: an error, and nothing is uploaded.
+//   - A file changes during the upload, or too few nodes have room: an error, and nothing is applied.
+//   - The leader changes or a connection breaks: the upload continues with the blocks that are still missing. It gives
+//     up after a minute without progress.
+//   - The command is interrupted: nothing is applied, and the next upload sends only what is missing.
+package upload

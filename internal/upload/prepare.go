@@ -1,0 +1,209 @@
+package upload
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"path/filepath"
+	"slices"
+
+	"github.com/selfware/selfware/api/client"
+	"github.com/selfware/selfware/internal/fileapi"
+	"github.com/selfware/selfware/internal/folder/source"
+	"github.com/selfware/selfware/internal/textutil"
+	"github.com/selfware/selfware/spec"
+	"github.com/selfware/selfware/tree"
+)
+
+// File is a tree file.
+type File struct {
+	// Path is where the file is. Relative paths in the file start at its folder. For "-" and "" they start at the working
+	// directory.
+	Path string
+	Text string
+}
+
+// Options says who watches an upload. Each function may be nil.
+type Options struct {
+	// Progress is called with what the upload is waiting for, such as "the upload of ./build: 1.0 MiB of 9.5 MiB".
+	Progress func(waitingFor string)
+	// Warn is called with a sentence about the tree file at path.
+	Warn func(path, warning string)
+}
+
+// Deploy is a set of tree files whose sources have been read.
+type Deploy struct {
+	client  *client.Client
+	opts    Options
+	paths   []string // of all tree files
+	trees   []*treeFile
+	sources map[sourceKey]*localFolder
+}
+
+// sourceKey identifies a source, so that it is read once.
+type sourceKey struct{ path, url, checksum string }
+
+// localFolder is a source that has been read.
+type localFolder struct {
+	*source.Source
+	name, digest string
+}
+
+// treeFile is a tree file. Its Text and its spec have digests instead of paths and URLs.
+type treeFile struct {
+	File
+	spec    tree.Spec
+	uses    []use
+	cluster fileapi.TreeFiles
+}
+
+// use is a folder of a child.
+type use struct {
+	path  string // of the child
+	child *tree.ChildSpec
+	files *tree.Files
+	local *localFolder // nil if the folder is only in the cluster
+}
+
+// Prepare reads or downloads the sources of tree files. It uploads nothing. The caller must call Close.
+func Prepare(ctx context.Context, cl *client.Client, files []File, opts Options) (*Deploy, error) {
+	if opts.Progress == nil {
+		opts.Progress = func(string) {}
+	}
+	if opts.Warn == nil {
+		opts.Warn = func(string, string) {}
+	}
+	d := &Deploy{client: cl, opts: opts, sources: make(map[sourceKey]*localFolder)}
+	for _, f := range files {
+		t, err := d.loadTree(ctx, f)
+		if err != nil {
+			return nil, err
+		}
+		d.trees, d.paths = append(d.trees, t), append(d.paths, f.Path)
+	}
+	for _, t := range d.trees {
+		if err := d.resolveTree(ctx, t); err != nil {
+			return nil, errors.Join(err, d.Close())
+		}
+	}
+	return d, nil
+}
+
+// loadTree parses a tree file. If it has files, it also asks the cluster about them, which fails early if the cluster or
+// the caller cannot use files.
+func (d *Deploy) loadTree(ctx context.Context, f File) (t *treeFile, err error) {
+	t = &treeFile{File: f}
+	t.spec, err = spec.Parse(f.Path, []byte(f.Text))
+	if err != nil {
+		return nil, err
+	}
+	t.uses = appendUses(nil, t.spec.Name, t.spec.Children)
+	if len(t.uses) > 0 {
+		t.cluster, err = d.remote(t).Describe(ctx)
+	}
+	return t, err
+}
+
+func (d *Deploy) remote(t *treeFile) Remote { return Remote{d.client, t.spec.Name} }
+
+func appendUses(all []use, parent string, children []tree.ChildSpec) []use {
+	for i := range children {
+		c, path := &children[i], parent+"/"+children[i].ID
+		if c.Program != nil {
+			for j := range c.Program.Files {
+				all = append(all, use{path: path, child: c, files: &c.Program.Files[j]})
+			}
+		}
+		all = appendUses(all, path, c.Children)
+	}
+	return all
+}
+
+// resolveTree gives each folder of a tree its digest.
+func (d *Deploy) resolveTree(ctx context.Context, t *treeFile) error {
+	if len(t.uses) == 0 {
+		return nil
+	}
+	for i := range t.uses {
+		u := &t.uses[i]
+		if err := d.resolveUse(ctx, t, u); err != nil {
+			return fmt.Errorf("%s: cannot use the files of %s: %w", t.Path, u.path, err)
+		}
+	}
+	for _, warning := range treeWarnings(t) {
+		d.opts.Warn(t.Path, warning)
+	}
+	t.Text = string(spec.Format(t.spec))
+	return nil
+}
+
+func (d *Deploy) resolveUse(ctx context.Context, t *treeFile, u *use) (err error) {
+	if u.files.Digest != "" {
+		return nil
+	}
+	downloaded := slices.IndexFunc(t.cluster.Current, func(c fileapi.CurrentFiles) bool { return c.Present && c.SHA256 == u.files.SHA256 })
+	if u.files.URL != "" && downloaded >= 0 {
+		u.files.Digest = t.cluster.Current[downloaded].Digest
+		return nil
+	}
+	u.local, err = d.openSource(ctx, t, *u.files)
+	if err == nil {
+		u.files.Digest = u.local.digest
+	}
+	return err
+}
+
+// openSource reads a source, unless it has been read already.
+func (d *Deploy) openSource(ctx context.Context, t *treeFile, f tree.Files) (*localFolder, error) {
+	dir, name := filepath.Dir(t.Path), source.Name(f)
+	key := sourceKey{url: f.URL, checksum: f.SHA256}
+	if f.Path != "" {
+		key.path = dir + "\x00" + filepath.Clean(f.Path)
+	}
+	if known := d.sources[key]; known != nil {
+		return known, nil
+	}
+	d.opts.Progress("the checksums of " + name)
+	opened, err := source.Open(ctx, f, source.Options{Dir: dir, TreeFiles: d.paths, Progress: func(done, total int64) {
+		text := "the download of " + name + ": " + textutil.Bytes(done)
+		if total >= 0 {
+			text += " of " + textutil.Bytes(total)
+		}
+		d.opts.Progress(text)
+	}})
+	if err != nil {
+		return nil, err
+	}
+	for _, warning := range opened.Warnings {
+		d.opts.Warn(t.Path, warning)
+	}
+	d.sources[key] = &localFolder{opened, name, opened.Manifest.Digest()}
+	return d.sources[key], nil
+}
+
+// Close removes the temporary files of downloads.
+func (d *Deploy) Close() error {
+	var errs []error
+	for _, s := range d.sources {
+		errs = append(errs, s.Close())
+	}
+	return errors.Join(errs...)
+}
+
+// HasFiles reports whether any of the trees has files.
+func (d *Deploy) HasFiles() bool {
+	return slices.ContainsFunc(d.trees, func(t *treeFile) bool { return len(t.uses) > 0 })
+}
+
+// Texts returns the tree files to send. The text of a tree without files is unchanged.
+func (d *Deploy) Texts() (texts []string) {
+	for _, t := range d.trees {
+		texts = append(texts, t.Text)
+	}
+	return texts
+}
+
+// isPresent reports whether the cluster has a folder of the tree's current revision.
+func (t *treeFile) isPresent(digest string) bool {
+	return slices.ContainsFunc(t.cluster.Current, func(c fileapi.CurrentFiles) bool { return c.Digest == digest && c.Present })
+}

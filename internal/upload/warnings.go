@@ -1,0 +1,132 @@
+package upload
+
+import (
+	"fmt"
+	"maps"
+	"path"
+	"slices"
+	"strings"
+
+	"github.com/selfware/selfware/internal/folder"
+	"github.com/selfware/selfware/tree"
+)
+
+// treeWarnings returns the reasons why children of a tree will probably not start from their files.
+func treeWarnings(t *treeFile) (warnings []string) {
+	for _, u := range t.uses {
+		for _, warning := range []string{architectureWarning(u, t.cluster.Architectures), programWarning(u, t.cluster.Architectures)} {
+			if warning != "" && !slices.Contains(warnings, u.path+": "+warning) {
+				warnings = append(warnings, u.path+": "+warning)
+			}
+		}
+	}
+	return warnings
+}
+
+// unfitNodes returns the nodes whose architecture does not suit a child, each with its architecture. A child with
+// `needs` may be meant for some nodes only, so it has unfit nodes only if no node suits it.
+func unfitNodes(child *tree.ChildSpec, architectures map[string]string, suits func(arch string) bool) (nodes []string) {
+	for _, name := range slices.Sorted(maps.Keys(architectures)) {
+		if !suits(architectures[name]) {
+			nodes = append(nodes, name+" ("+architectures[name]+")")
+		}
+	}
+	if len(child.Placement.Needs) > 0 && len(nodes) < len(architectures) {
+		return nil
+	}
+	return nodes
+}
+
+func architectureWarning(u use, architectures map[string]string) string {
+	nodes := unfitNodes(u.child, architectures, func(arch string) bool {
+		_, found := tree.FilesFor(u.child.Program.Files, arch)
+		return found
+	})
+	if len(nodes) == 0 {
+		return ""
+	}
+	return "files has no folder for the architecture of " + listNames(nodes) + ", so the child cannot run there"
+}
+
+// programWarning checks the working directory and the program of a child against its folder.
+func programWarning(u use, architectures map[string]string) string {
+	if u.local == nil {
+		return ""
+	}
+	p, m := u.child.Program, u.local.Manifest
+	if _, missing := lookUp(m, path.Clean(p.Dir)); missing {
+		return fmt.Sprintf("dir %q is not in %s", p.Dir, u.local.name)
+	}
+	name := programInFolder(p)
+	if name == "" {
+		return ""
+	}
+	i, missing := lookUp(m, name)
+	switch {
+	case missing:
+		return fmt.Sprintf("the program %q is not in %s, or it is ignored", name, u.local.name)
+	case i < 0:
+		return ""
+	case m.Entries[i].Kind == folder.Dir:
+		return fmt.Sprintf("the program %q in %s is a folder", name, u.local.name)
+	case m.Entries[i].Mode != folder.ModeExecutable:
+		return fmt.Sprintf("the program %q in %s is not executable; fix that with chmod +x", name, u.local.name)
+	case m.Entries[i].Size == 0:
+		return fmt.Sprintf("the program %q in %s is empty", name, u.local.name)
+	}
+	head, err := u.local.Blocks.ReadBlock(u.local.Blocks.Index().Number(i, 0), nil)
+	if err != nil {
+		return "" // the upload reports it
+	}
+	if fault := binaryFault(u, identifyBinary(head), architectures); fault != "" {
+		return fmt.Sprintf("the program %q in %s is built for %s", name, u.local.name, fault)
+	}
+	return ""
+}
+
+// binaryFault says what a binary is built for, if it cannot run where it should. Otherwise it returns "".
+func binaryFault(u use, b binaryKind, architectures map[string]string) string {
+	switch {
+	case b.system != "" && b.system != linux:
+		return b.system + ", but the nodes run Linux"
+	case b.arch == "", u.files.Arch != "" && b.runsOn(u.files.Arch):
+		return ""
+	case u.files.Arch != "":
+		return b.arch + ", but files lists it for " + u.files.Arch
+	}
+	if nodes := unfitNodes(u.child, architectures, b.runsOn); len(nodes) > 0 {
+		return b.arch + ", so it cannot run on " + listNames(nodes)
+	}
+	return ""
+}
+
+// programInFolder returns the path of a child's program within its files, or "" if the program is elsewhere.
+func programInFolder(p *tree.Program) string {
+	if len(p.Argv) == 0 {
+		return ""
+	}
+	name, inFiles := strings.CutPrefix(p.Argv[0], "$("+tree.EnvFiles+")/")
+	switch {
+	case strings.Contains(name, "$"), path.IsAbs(name), !inFiles && !strings.Contains(name, "/"):
+		return ""
+	case !inFiles:
+		name = path.Join(p.Dir, name)
+	}
+	return path.Clean(name)
+}
+
+// lookUp returns the position of a path in a manifest. If the path leads through a link, the position is -1, but the path
+// does not count as missing.
+func lookUp(m *folder.Manifest, name string) (position int, missing bool) {
+	for at := name; ; at = path.Dir(at) {
+		i, found := m.Find(at)
+		switch {
+		case found && m.Entries[i].Kind == folder.Symlink:
+			return -1, false
+		case found && at == name:
+			return i, false
+		case found, at == path.Dir(at):
+			return -1, true
+		}
+	}
+}
