@@ -47,6 +47,7 @@ func TestExportAndImportKeepEverything(t *testing.T) {
 	runCluster(t, func(c *testCluster) {
 		c.create(c.a)
 		c.writeVariety()
+		c.must(os.Chmod(c.path("base/table"), 0o750)) // an import does not keep its setuid bit
 		want := describeTree(c.T, c.a.data())
 		stream, err := c.export()
 		c.must(err)

@@ -272,7 +272,8 @@ func (u *unpacker) finishFolders() error {
 	return applyHeader(u.root, &top)
 }
 
-// applyHeader gives an entry the attributes that its header has.
+// applyHeader gives an entry the attributes that its header has. Files lose setuid and setgid bits and capabilities, or
+// whoever may import into one tree could run programs as any user.
 func applyHeader(full string, h *tar.Header) error {
 	if min(h.Uid, h.Gid) < 0 || int64(max(h.Uid, h.Gid)) >= math.MaxUint32 {
 		return fmt.Errorf("%d:%d is not a valid owner", h.Uid, h.Gid)
@@ -281,8 +282,11 @@ func applyHeader(full string, h *tar.Header) error {
 	if h.Typeflag == tar.TypeSymlink {
 		e.Kind = folder.Symlink
 	}
+	if h.Typeflag != tar.TypeDir {
+		e.Mode &^= unix.S_ISUID | unix.S_ISGID
+	}
 	for _, record := range slices.Sorted(maps.Keys(h.PAXRecords)) {
-		if name, isXattr := strings.CutPrefix(record, xattrRecord); isXattr {
+		if name, isXattr := strings.CutPrefix(record, xattrRecord); isXattr && name != capabilityXattr {
 			e.Xattrs = append(e.Xattrs, folder.Xattr{Name: name, Value: []byte(h.PAXRecords[record])})
 		}
 	}
