@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"io"
 	"slices"
+	"sync"
 	"time"
 
 	"github.com/selfware/selfware/cluster"
@@ -97,18 +98,17 @@ func (t *term) streamImport(ctx context.Context, transfer fsm.Transfer, owner *o
 		return t.importEndedError(name, owner)
 	}
 	streaming, cancel := context.WithCancel(ctx)
-	watched := make(chan struct{})
-	go func() {
-		defer close(watched)
+	var watcher sync.WaitGroup
+	watcher.Go(func() {
 		defer cancel()
 		_, _ = t.await(streaming, hasEnded) // any error also ends the stream
-	}()
+	})
 	client := t.c.clientFor(transfer.To)
 	defer t.c.release(client)
 	err = client.ImportVolume(streaming, transfer.Generation, archive)
 	interrupted := streaming.Err() != nil && ctx.Err() == nil
 	cancel()
-	<-watched
+	watcher.Wait()
 	switch {
 	case err == nil:
 		return nil
