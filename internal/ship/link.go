@@ -210,7 +210,8 @@ func (l *link) send(ctx context.Context, client *store.Client) bool {
 	if l.t.verify(call) != nil {
 		return false
 	}
-	if p.Version.Seq = l.sent.Version.Seq; p.Version.Seq == 0 || !reflect.DeepEqual(p, l.sent) {
+	p.Version.Seq = l.sent.Version.Seq
+	if p.Version.Seq == 0 || !reflect.DeepEqual(p, l.sent) {
 		p.Version.Seq = l.t.lastSeq.Add(1)
 		l.recordSending(p)
 	}
