@@ -41,8 +41,9 @@ type availability struct {
 	down, disrupted, unplaced, disruptedUnplaced int
 	// extras counts the extra instances, and spare those that serve and are not on trial.
 	extras, spare int
-	// queued counts the instances that have their turn but wait for an extra instance.
-	queued int
+	// queued is the set of instances that have their turn but wait for an extra instance. An instance needs only
+	// one, even if it waits for an update and for a restart.
+	queued map[*node]bool
 	// onTrial lists the instances that serve and are on trial.
 	onTrial []*node
 }
@@ -107,8 +108,7 @@ func (p *schedule) admit(n *node, policy tree.UpdatePolicy, evenWithoutRoom bool
 		if a.disrupted > 0 {
 			return mustWait
 		}
-		a.spare -= boolToInt(!n.isOnTrial())
-		return admitted
+		return admitted // extra instances are asked last, so no other instance counts on this one
 	}
 	down, disrupted := a.down, a.disrupted
 	switch {
@@ -119,7 +119,7 @@ func (p *schedule) admit(n *node, policy tree.UpdatePolicy, evenWithoutRoom bool
 	}
 	if p.t.startsFirst(n, policy) {
 		if a.spare <= disrupted {
-			return a.queueForExtra(policy.Parallel, disrupted)
+			return a.queueForExtra(n, policy.Parallel, disrupted)
 		}
 		down -= a.spare
 	}
@@ -142,10 +142,10 @@ func (p *schedule) countUnproven(a *availability, n *node, policy tree.UpdatePol
 	return count
 }
 
-// queueForExtra makes an instance wait for an extra instance, and asks for one more if there are too few.
-func (a *availability) queueForExtra(parallel, disrupted int) admission {
-	a.queued++
-	if a.extras >= min(parallel, disrupted+a.queued) {
+// queueForExtra makes the instance n wait for an extra instance, and asks for one more if there are too few.
+func (a *availability) queueForExtra(n *node, parallel, disrupted int) admission {
+	setMember(&a.queued, n, true)
+	if a.extras >= min(parallel, disrupted+len(a.queued)) {
 		return waitsForExtras
 	}
 	a.extras++

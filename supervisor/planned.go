@@ -153,11 +153,11 @@ func (t *Tree) beginMoves(workers []*node) {
 		if n.instanceParentPath() == "" { // no other worker waits for it
 			t.setPlannedMove(n, nil)
 		}
-		switch {
-		case m.Cause.Kind == tree.CauseOperator, m.Cause.Kind == tree.CauseRebalance:
+		if m.Cause.Kind == tree.CauseOperator || m.Cause.Kind == tree.CauseRebalance {
 			t.moveWorker(n, m.To, m.Cause)
 			continue
-		case displaced[m.Cause] == nil:
+		}
+		if displaced[m.Cause] == nil {
 			causes = append(causes, m.Cause)
 		}
 		displaced[m.Cause] = append(displaced[m.Cause], n)

@@ -230,6 +230,9 @@ func (t *Tree) updateChild(w *rolloutGroup, index int) {
 	if r.Phase == tree.RolloutReverting {
 		cause, what = tree.Cause{Kind: tree.CauseRevert, Detail: r.Why}, "turn.back"
 	}
+	if t.isExtra(n) { // it has no number among the updated workers
+		what = "restarts"
+	}
 	t.startNextLife(n, startOptions{stay: stay, reason: string(cause.Kind)})
 	t.recordDecision(n, tree.VerdictRestart, cause, newMessage(what, numberText(r.Total-t.queuedUpdates), numberText(r.Total)))
 }

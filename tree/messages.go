@@ -118,7 +118,7 @@ func (c Cause) Because() message.Text {
 // describeGroupCause names the cause of a group restart.
 func describeGroupCause(c Cause) text {
 	switch c.Kind {
-	case CauseOperator, CauseUpdate, CauseRevert:
+	case CauseOperator, CauseUpdate, CauseRevert, CauseRetry:
 		return newMessage("origin.asked")
 	case CauseDependency:
 		return newMessage("origin.after")
