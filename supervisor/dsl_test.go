@@ -104,6 +104,8 @@ func (p *parsed) word(word string) error {
 		c.Exclusive = true
 	case word == "volume":
 		c.Program.Volumes = []tree.Volume{{Name: c.ID + "-data"}}
+	case word == "each": // of the port before it
+		c.Program.Ports[len(c.Program.Ports)-1].Each = true
 	case word == "stays":
 		c.Stays = true
 	case word == "significant":
@@ -190,6 +192,9 @@ func (p *parsed) set(key, value string) (err error) {
 		c.Program.Argv, c.Program.Func = nil, value
 	case "grace":
 		c.Program.Grace, err = time.ParseDuration(value)
+	case "log_age":
+		c.Program.Log = &tree.Log{}
+		c.Program.Log.MaxAge, err = time.ParseDuration(value)
 	case "stop_signal":
 		c.Program.StopSignal = value
 	case "watch":

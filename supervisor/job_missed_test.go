@@ -17,6 +17,7 @@ func TestDueTimeSkippedForALostRun(t *testing.T) {
 		want     string
 	}{
 		"one run makes up for it": {2, "temporary", 0, "[2:queued 1:failed]"},
+		"at the last moment":      {2, "temporary", makeUpWithin, "[2:queued 1:failed]"},
 		"level 1":                 {1, "temporary", 0, "[1:failed]"},
 		"missed: skip":            {2, "temporary missed=skip", 0, "[1:failed]"},
 		"the lost run is retried": {2, "transient", 0, "[1:starting]"},
@@ -44,4 +45,15 @@ func TestJobTotalsOutlastTheStoredRuns(t *testing.T) {
 		p.tree.storeRunResult(n, tree.JobRun{}, tree.RunFailed, "")
 	}
 	p.expect("{0 40 0 0 3000 2s}", p.job().Totals())
+}
+
+func TestJobTotalsCountEachResult(t *testing.T) {
+	p := newPlayerAt(t, 2, "shop\n  job temporary schedule=manual", "start")
+	p.tree.SetWall(3000)
+	for status, times := range map[tree.RunStatus]int{tree.RunSucceeded: 1, tree.RunFailed: 2, tree.RunTimedOut: 3, tree.RunCancelled: 4} {
+		for range times {
+			p.tree.storeRunResult(p.tree.byPath["shop/job"], tree.JobRun{Started: 3000}, status, "")
+		}
+	}
+	p.expect("{1 2 3 4 3000 0s}", p.job().Totals())
 }

@@ -21,7 +21,13 @@ type player struct {
 // unless it names others.
 func newPlayer(t *testing.T, spec string, directives ...string) player {
 	t.Helper()
-	p := player{&script{level: 1, nodes: []string{"n1"}}, t}
+	return newPlayerAt(t, 1, spec, directives...)
+}
+
+// newPlayerAt is like newPlayer, for any level.
+func newPlayerAt(t *testing.T, level int, spec string, directives ...string) player {
+	t.Helper()
+	p := player{&script{level: level, nodes: []string{"n1"}}, t}
 	if problem := p.newTree(t, spec); problem != "" {
 		t.Fatal(problem)
 	}

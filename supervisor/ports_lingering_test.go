@@ -46,3 +46,62 @@ func TestLingeringPartsOfAnAddress(t *testing.T) {
 		}
 	}
 }
+
+// editPorts starts the update of a tree whose child web gets other ports. The child a is updated first, so all of web
+// waits for its turn.
+func editPorts(t *testing.T, web string, before, after tree.Port) player {
+	t.Helper()
+	p := newPlayerAt(t, 2, "shop\n  a", "boot")
+	for _, step := range []struct {
+		text string
+		port tree.Port
+	}{{"shop\n  a\n  ", before}, {"shop update=1:10s\n  a run=v2\n  ", after}} {
+		p.play("settle")
+		spec := newPlayer(t, step.text+web).tree.Spec()
+		spec.Children[1].Program.Ports = []tree.Port{step.port}
+		p.must(tree.Edit{Spec: spec})
+	}
+	return p
+}
+
+func TestLingeringAddressesOfInstances(t *testing.T) {
+	for want, before := range map[string]tree.Port{
+		"shop/web:old 80 0 tcp":                                  {Name: "old", At: 80},
+		"shop/web/1:old 80 0 tcp, shop/web/2:old 81 0 tcp":       {Name: "old", At: 80, Each: true},
+		"shop/web/1:old 80 8000 tcp, shop/web/2:old 81 8001 tcp": {Name: "old", At: 80, Publish: 8000, Each: true},
+	} {
+		p := editPorts(t, "web replicas=2", before, tree.Port{Name: "new", At: 90})
+		p.expect(want, describeAddresses(p.tree.LingeringAddresses()))
+	}
+}
+
+// TestRenumberedPortLingersForTheWholeUpdate checks the time after its worker has been updated. A port that is no
+// longer published is closed to the outside then.
+func TestRenumberedPortLingersForTheWholeUpdate(t *testing.T) {
+	for want, after := range map[string]tree.Port{
+		"shop/web:p@old 80 8000 tcp": {Name: "p", At: 90, Publish: 9000},
+		"shop/web:p@old 80 0 tcp":    {Name: "p", At: 90},
+		"":                           {Name: "p", At: 90, Protocol: tree.ProtocolUDP}, // not the same port any more
+	} {
+		p := editPorts(t, "web", tree.Port{Name: "p", At: 80, Publish: 8000}, after)
+		p.play("stopped shop/a", "up shop/a", "at 10s", "advance")
+		p.expect(want, describeAddresses(p.tree.LingeringAddresses()))
+	}
+}
+
+func TestNothingLingersWithoutRollout(t *testing.T) {
+	p := newPlayer(t, "shop\n  a port=80", "boot", "rest shop/a")
+	p.edit("shop\n  a port=90")
+	p.expect("", describeAddresses(p.tree.LingeringAddresses()))
+}
+
+// TestLingeringAddressesShareNoNumber also checks that a lingering address does not reserve the port that its program
+// listens on.
+func TestLingeringAddressesShareNoNumber(t *testing.T) {
+	set := newAddressSet(nil)
+	set.addLingering(tree.Address{Path: "a", Port: tree.Port{Name: "p", At: 80, Listen: 3000}})
+	set.addLingering(tree.Address{Path: "b", Port: tree.Port{Name: "p", At: 80, Publish: 8000}})
+	if got, want := describeAddresses(set.lingering), "a:p 80 0 tcp, b:p 0 8000 tcp"; got != want || set.lingering[0].Listen != 0 {
+		t.Errorf("got %+v, want %s", set.lingering, want)
+	}
+}

@@ -46,6 +46,8 @@ type rig struct {
 	asked map[string]time.Duration
 	// level is that of the cluster's rules.
 	level int
+	// isLost is the argument of SetLostCheck.
+	isLost func(use string) bool
 	// digest is that after the last input.
 	digest Digest
 }
@@ -196,6 +198,8 @@ func (r *rig) step(in tree.Input) ([]tree.Decision, error) {
 	served := servingInstances(r.tree)
 	r.tree.SetLevel(r.level)
 	r.twin.SetLevel(r.level)
+	r.tree.SetLostCheck(r.isLost)
+	r.twin.SetLostCheck(r.isLost)
 	ds, err := r.tree.Step(in, at)
 	twinDs, twinErr := r.twin.Step(in, at)
 	after := brief(r, r.tree)

@@ -60,7 +60,10 @@ import (
 //	                              others are as told before
 //	followed PATH.. [clear]       all paths that others come after
 //	tree   at TIME   settle nodes=(..)   status   orders NODE [lent program]   why PATH   is PATH
-//	gone   restore   siblings PATH   runs PATH   planned   revisions
+//	gone   restore   siblings PATH   runs PATH   planned   revisions   volumes PATH
+//	evictable NODE   departing NODE..   retrying   deadlines   next
+//	boot nodes=(..)               start and settle, without their output
+//	lost-uses PATH..              these addresses are down because their node is lost
 //	stale                         the last input again
 //	late PATH                     a crash of the life before
 func TestScripts(t *testing.T) {
@@ -157,6 +160,15 @@ func (s *script) command(d *datadriven.TestData, cmd string, args []datadriven.C
 			s.nodes = nodes
 		}
 		return s.settle()
+	case "boot":
+		s.must(s.start(s.tree.Name(), a))
+		s.command(d, "settle", args)
+		return ""
+	case "lost-uses":
+		s.isLost = a.has
+		return ""
+	case "evictable", "departing", "retrying", "deadlines", "next":
+		return s.answerLeader(cmd, a)
 	case "status":
 		return s.status()
 	case "orders":

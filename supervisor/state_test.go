@@ -68,3 +68,19 @@ func TestUproot(t *testing.T) {
 	p.expect("", nodes["shop/done"].Life.Node)
 	p.expect("1h0m0s", nodes["shop/updated"].Watch.Since)
 }
+
+func TestFromStateRefusesExtraOfSingleWorker(t *testing.T) {
+	s := newPlayerAt(t, 2, "shop\n  a", "boot").tree.State()
+	s.Extra = map[string]int{"shop/a": 1}
+	if _, err := FromState(s); err == nil || !strings.Contains(err.Error(), "extra instances") {
+		t.Errorf("got %v", err)
+	}
+}
+
+func TestFromStateDropsPlansOfLeavingWorkers(t *testing.T) {
+	s := newPlayerAt(t, 2, "shop\n  web replicas=2", "boot", "scale shop/web 1").tree.State()
+	s.Leaving[0].Restart = &plannedRestart{}
+	if planned := restore(t, marshal(t, s)).plannedWorkers(); len(planned) > 0 {
+		t.Errorf("%s still has a plan", planned[0].path)
+	}
+}

@@ -6,6 +6,29 @@ import (
 	"time"
 )
 
+// nest moves the children of the root below a new supervisor, and returns that supervisor.
+func nest(s *Spec) *ChildSpec {
+	rules := &SupervisorSpec{Strategy: OneForOne, RestartPolicy: DefaultRestartPolicy()}
+	s.Children = []ChildSpec{{ID: "inner", RestartType: Permanent, Supervisor: rules, Children: s.Children}}
+	return &s.Children[0]
+}
+
+func TestStartFirstConflict(t *testing.T) {
+	for want, c := range map[string]ChildSpec{
+		"":           {Program: &Program{Ports: []Port{{At: 80}}}},
+		"each_node":  {Program: &Program{}, EachNode: true},
+		"schedule":   {Program: &Program{}, Job: &Job{}},
+		"supervisor": {Supervisor: &SupervisorSpec{}},
+		"volumes":    {Program: &Program{Volumes: []Volume{{Name: "pg"}}}},
+		"listen":     {Program: &Program{Ports: []Port{{At: 80}, {At: 81, Listen: 8081}}}},
+		"each":       {Program: &Program{Ports: []Port{{At: 80, Each: true}}}},
+	} {
+		if got := c.StartFirstConflict(false); got != want {
+			t.Errorf("got %q, want %q", got, want)
+		}
+	}
+}
+
 func TestValidateSettingsOfEdition2(t *testing.T) {
 	policy := func(order UpdateOrder, canary int) *UpdatePolicy {
 		return &UpdatePolicy{Parallel: 1, Deadline: time.Minute, Order: order, Canary: canary}
@@ -20,6 +43,12 @@ func TestValidateSettingsOfEdition2(t *testing.T) {
 		{func(s *Spec, web *ChildSpec) {
 			web.OnExhausted = &Exhausted{RetryAfter: time.Hour, RetryMax: time.Minute}
 		}, "on_exhausted.max"},
+		{func(s *Spec, web *ChildSpec) { s.RetryAfter, s.RetryMax = time.Minute, time.Minute }, ""},
+		{func(s *Spec, web *ChildSpec) { web.Update = policy("", MaxChildren) }, ""},
+		{func(s *Spec, web *ChildSpec) { web.Rebalance = true; nest(s) }, ""},
+		{func(s *Spec, web *ChildSpec) { web.Rebalance = true; nest(s).Exclusive = true }, "shop/inner/web"},
+		{func(s *Spec, web *ChildSpec) { web.Rebalance, s.Exclusive = true, true; nest(s) }, "shop/inner/web"},
+		{func(s *Spec, web *ChildSpec) { web.Stays = true; nest(s).Supervisor.Update = policy(StartFirst, 0) }, "with move_after: never"},
 		{func(s *Spec, web *ChildSpec) { s.Update = policy("first", 0) }, "update.order"},
 		{func(s *Spec, web *ChildSpec) { web.Update = policy("", -1) }, "update.canary"},
 		{func(s *Spec, web *ChildSpec) { s.Exclusive, web.Update = true, policy(StartFirst, 0) }, "with exclusive"},

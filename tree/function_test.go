@@ -7,6 +7,7 @@ import "testing"
 func TestFunctionSettings(t *testing.T) {
 	for key, p := range map[string]Program{
 		"env_file":      {MoreEnvFiles: []string{"env"}},
+		"env_format":    {ComposeEnv: true},
 		"env_inherit":   {EnvInherit: []string{"TZ"}},
 		"limits":        {Resources: &Resources{}},
 		"pid_file":      {PIDFile: "pid"},
