@@ -25,6 +25,9 @@
 //   - Each event of the event stream has a position. A client that resumes at a position gets
 //     everything after it, without gap or repetition, from any leader. If these events are no
 //     longer kept, the answer is 410 and says where the history begins.
+//   - A tree file takes effect only after a majority of the voters has its files (files_stage.go).
+//   - Uploads and downloads of files and volumes are streamed through any node, and may take any
+//     time while they make progress (bulk.go). A node does not repeat them; the client does.
 //   - Requests, streams, bodies, headers and connections are limited (P15). Beyond a limit the
 //     code is busy or too_large, and nothing was done. Administrators have a share that no other
 //     caller can use up (shares.go, conns.go).

@@ -50,6 +50,9 @@ func (in *stageInput) spec() (*tree.Spec, error) {
 // specWithFolders returns a spec that is only staged, and never applied. Its workers do not fail over, so no node
 // prefetches their folders.
 func specWithFolders(name string, digests []string) (*tree.Spec, error) {
+	if !tree.ValidID(name) {
+		return nil, badRequest("%q is not a valid name for a tree", name)
+	}
 	s := &tree.Spec{Name: name}
 	for i, digest := range digests {
 		if !tree.ValidDigest(digest) {
