@@ -87,6 +87,8 @@ func storeProblem(node string, err error) *Problem {
 		return badRequest("%v", err)
 	case errors.Is(err, store.ErrNoSpace):
 		return newProblem(http.StatusConflict, CodeRefused, text+"; free disk space there, or make another node the leader with `selfware-node raft transfer`")
+	case errors.Is(err, store.ErrUnusable):
+		return newProblem(http.StatusConflict, CodeRefused, text)
 	case errors.Is(err, store.ErrNotFound), errors.Is(err, store.ErrConflict):
 		return newProblem(http.StatusConflict, CodeConflict, text)
 	}

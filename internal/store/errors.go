@@ -17,6 +17,8 @@ var (
 	ErrForbidden = errors.New("forbidden")
 	// ErrConflict means that the request does not suit the current state: a volume is in use, or an upload lacks blocks.
 	ErrConflict = errors.New("conflict")
+	// ErrUnusable means that the store's folder cannot be created or opened, which an operator must fix.
+	ErrUnusable = errors.New("unusable")
 )
 
 // headerError marks an answer as an error of a store, unlike an error page of a proxy.
@@ -34,6 +36,7 @@ var errorStatuses = []struct {
 	{ErrBadInput, http.StatusBadRequest},
 	{ErrForbidden, http.StatusForbidden},
 	{ErrConflict, http.StatusConflict},
+	{ErrUnusable, http.StatusFailedDependency},
 }
 
 // kindError is a sentence with a kind.
@@ -47,6 +50,14 @@ func (e *kindError) Unwrap() error { return e.kind }
 
 func errorf(kind error, format string, args ...any) error {
 	return &kindError{kind: kind, text: fmt.Sprintf(format, args...)}
+}
+
+// Unusable returns an error of the kind ErrUnusable with the text of err. It returns nil if err is nil.
+func Unusable(err error) error {
+	if err == nil {
+		return nil
+	}
+	return errorf(ErrUnusable, "%v", err)
 }
 
 // StatusOf returns the HTTP status for the kind of err, or 500 if err has no kind.

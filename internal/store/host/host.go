@@ -78,6 +78,11 @@ type offer struct {
 	err     error
 }
 
+// dirError is a fault that CheckDir has found.
+type dirError struct{ error }
+
+func (e dirError) Unwrap() error { return e.error }
+
 // instance is a store that has been started.
 type instance struct {
 	handler http.Handler
@@ -129,11 +134,11 @@ func (h *Host) runStores(ctx context.Context, start func(context.Context) (*inst
 		case <-ctx.Done():
 			return
 		}
-		var running *instance
-		err := CheckDir(h.cfg.Dir)
-		if err == nil {
-			running, err = start(ctx)
+		if err := CheckDir(h.cfg.Dir); err != nil {
+			h.offerFailure(ctx, dirError{store.Unusable(err)})
+			continue
 		}
+		running, err := start(ctx)
 		if err != nil {
 			h.offerFailure(ctx, err)
 			continue
@@ -185,7 +190,7 @@ func (h *Host) runningStore(ctx context.Context) (http.Handler, error) {
 func (h *Host) startInProcess(ctx context.Context) (*instance, error) {
 	s, err := openStore(ctx, h.cfg.Settings, h.cfg.Node, h.cfg.Log)
 	if err != nil {
-		return nil, err
+		return nil, store.Unusable(err)
 	}
 	ctx, cancel := context.WithCancel(ctx)
 	ended := make(chan struct{})

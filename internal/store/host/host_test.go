@@ -256,12 +256,26 @@ func TestUnusableFolder(t *testing.T) {
 	}
 	for dir, want := range map[string]string{filepath.Join(newer, "format", "store"): "--store", newer: "format 999"} {
 		g := newRig(t, dir, new(subprocesses))
-		if _, err := g.Client().SendPlan(t.Context(), planToFetch); err == nil || !strings.Contains(err.Error(), want) {
+		if _, err := g.Client().SendPlan(t.Context(), planToFetch); !errors.Is(err, store.ErrUnusable) || !strings.Contains(err.Error(), want) {
 			t.Errorf("%s: got %v, want %q", dir, err, want)
 		}
 		folders := g.FoldersOf("shop", "", shipped)
 		g.waitForObstacle(folders, 0, claim.Wait, want)
 		g.waitForObstacle(folders, unfitPatience, claim.Unfit, want)
+	}
+}
+
+func TestFaultEndsWhenTheFolderIsFixed(t *testing.T) {
+	dir := filepath.Join(t.TempDir(), "store")
+	if err := os.WriteFile(dir, nil, 0o600); err != nil {
+		t.Fatal(err)
+	}
+	g := newRig(t, dir, nil)
+	if _, err := g.Client().SendPlan(t.Context(), planToFetch); err == nil || g.Fault() != err.Error() {
+		t.Fatalf("the request got %v, and the fault is %q", err, g.Fault())
+	}
+	if err := os.Remove(dir); err != nil || g.Fault() != "" {
+		t.Errorf("after the fix: %q, %v", g.Fault(), err)
 	}
 }
 

@@ -12,6 +12,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/selfware/selfware/internal/store"
 	"github.com/selfware/selfware/internal/wait"
 	"github.com/selfware/selfware/runner"
 )
@@ -170,7 +171,7 @@ func (p *process) serveControl(ctx context.Context, conn net.Conn) {
 			n.Log.writeTo(ctx, log)
 		case !opened:
 			opened = true
-			p.opened <- errorFromText(n.OpenError)
+			p.opened <- store.Unusable(errorFromText(n.OpenError))
 		}
 	}
 }

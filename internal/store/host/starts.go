@@ -95,10 +95,14 @@ func (h *Host) ChangeOwner(v claim.Volume, uid, gid int) error {
 
 // Fault returns why the store could not be started, or "".
 func (h *Host) Fault() string {
-	if fault := h.fault.Load(); fault != nil {
-		return (*fault).Error()
+	fault := h.fault.Load()
+	if fault == nil {
+		return ""
 	}
-	return ""
+	if _, is := (*fault).(dirError); is && CheckDir(h.cfg.Dir) == nil {
+		return "" // somebody has fixed it, and nothing has needed the store since
+	}
+	return (*fault).Error()
 }
 
 // explainMissingFiles says how far the fetch of a folder has got. hopeless is true if another node would do better.
