@@ -64,6 +64,24 @@ func TestApplySendsOnlyMissingBlocks(t *testing.T) {
 	}
 }
 
+func TestDigestDoesNotDependOnOtherTrees(t *testing.T) {
+	t.Parallel()
+	w := newFilesWorld(t, 1)
+	var files []upload.File
+	for _, name := range []string{"shop", "mill"} {
+		text := "name: " + name + "\nchildren: [{id: api, files: ., run: build/api}]\n"
+		w.write(name+".yaml", []byte(text))
+		files = append(files, upload.File{Path: filepath.Join(w.dir, name+".yaml"), Text: text})
+	}
+	together := must(upload.Prepare(t.Context(), w.client(), files, upload.Options{}))(t)
+	defer together.Close()
+	alone := must(upload.Prepare(t.Context(), w.client(), files[1:], upload.Options{}))(t)
+	defer alone.Close()
+	if together.Texts()[1] != alone.Texts()[0] {
+		t.Errorf("together:\n%salone:\n%s", together.Texts()[1], alone.Texts()[0])
+	}
+}
+
 func TestPreviewUploadsNothing(t *testing.T) {
 	t.Parallel()
 	w := newFilesWorld(t, 2)

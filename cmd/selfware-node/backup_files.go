@@ -172,7 +172,7 @@ func uploadSavedFiles(c *cli.Context, cl *client.Client, deliveries []upload.Del
 	if err != nil {
 		return explainInterrupt(c, fmt.Errorf("%v; nothing was restored", err), "nothing was restored", "run the command again to resume the upload")
 	}
-	fmt.Fprintf(c.App.Writer, "Uploaded the files of %s; the cluster lacked %s of them.\n", textutil.Count(len(deliveries), "tree", "trees"), textutil.Bytes(result.Sent))
+	fmt.Fprintf(c.App.Writer, "Uploaded the files of %s: %s had to be sent.\n", textutil.Count(len(deliveries), "tree", "trees"), textutil.Bytes(result.Sent))
 	warnAboutFetches(c, result)
 	return nil
 }

@@ -35,13 +35,27 @@ type Options struct {
 type Deploy struct {
 	client  *client.Client
 	opts    Options
-	paths   []string // of all tree files
 	trees   []*treeFile
 	sources map[sourceKey]*localFolder
 }
 
 // sourceKey identifies a source, so that it is read once.
-type sourceKey struct{ path, url, checksum string }
+type sourceKey struct {
+	path, url, checksum string
+	leftOut             string // the tree file, if it may be in the folder
+}
+
+// keyOf returns the key of a source in the tree file at treePath.
+func keyOf(treePath string, f tree.Files) sourceKey {
+	if f.Path == "" {
+		return sourceKey{url: f.URL, checksum: f.SHA256}
+	}
+	path := filepath.Clean(f.Path)
+	if path == "." || !filepath.IsLocal(path) {
+		return sourceKey{path: path, leftOut: treePath}
+	}
+	return sourceKey{path: filepath.Join(filepath.Dir(treePath), path)}
+}
 
 // localFolder is a source that has been read.
 type localFolder struct {
@@ -79,7 +93,7 @@ func Prepare(ctx context.Context, cl *client.Client, files []File, opts Options)
 		if err != nil {
 			return nil, err
 		}
-		d.trees, d.paths = append(d.trees, t), append(d.paths, f.Path)
+		d.trees = append(d.trees, t)
 	}
 	for _, t := range d.trees {
 		if err := d.resolveTree(ctx, t); err != nil {
@@ -155,16 +169,13 @@ func (d *Deploy) resolveUse(ctx context.Context, t *treeFile, u *use) (err error
 
 // openSource reads a source, unless it has been read already.
 func (d *Deploy) openSource(ctx context.Context, t *treeFile, f tree.Files) (*localFolder, error) {
-	dir, name := filepath.Dir(t.Path), source.Name(f)
-	key := sourceKey{url: f.URL, checksum: f.SHA256}
-	if f.Path != "" {
-		key.path = dir + "\x00" + filepath.Clean(f.Path)
-	}
+	key, name := keyOf(t.Path, f), source.Name(f)
 	if known := d.sources[key]; known != nil {
 		return known, nil
 	}
 	d.opts.Progress("the checksums of " + name)
-	opened, err := source.Open(ctx, f, source.Options{Dir: dir, TreeFiles: d.paths, Progress: func(done, total int64) {
+	// Only the tree's own file is left out, so that the digest does not depend on which trees are applied together.
+	opened, err := source.Open(ctx, f, source.Options{Dir: filepath.Dir(t.Path), TreeFiles: []string{t.Path}, Progress: func(done, total int64) {
 		text := "the download of " + name + ": " + textutil.Bytes(done)
 		if total >= 0 {
 			text += " of " + textutil.Bytes(total)

@@ -136,5 +136,5 @@ func (d *Deploy) Summary(r Result) string {
 	if len(names) == 0 {
 		return ""
 	}
-	return fmt.Sprintf("Uploaded %s (%s); the cluster lacked %s of it.", listNames(names), textutil.Bytes(size), textutil.Bytes(min(r.Sent, size)))
+	return fmt.Sprintf("Uploaded %s: %s of %s had to be sent.", listNames(names), textutil.Bytes(min(r.Sent, size)), textutil.Bytes(size))
 }
