@@ -2,6 +2,7 @@ package api
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"io"
 	"net/http"
@@ -11,6 +12,7 @@ import (
 	"github.com/selfware/selfware/access"
 	"github.com/selfware/selfware/cluster/decide"
 	"github.com/selfware/selfware/fsm"
+	"github.com/selfware/selfware/internal/store"
 	"github.com/selfware/selfware/internal/textutil"
 	"github.com/selfware/selfware/tree"
 )
@@ -72,7 +74,11 @@ func (s *Server) importVolume(ctx context.Context, in *importInput) (*answer[Don
 		return nil, err
 	}
 	by := Written{By: in.By}.recordedAuthor(ctx)
-	if err := s.cfg.Shipping.Import(ctx, in.Name, node, in.Replace, by, bulkBodyOf(ctx)); err != nil {
+	err = s.cfg.Shipping.Import(ctx, in.Name, node, in.Replace, by, bulkBodyOf(ctx))
+	if errors.Is(err, store.ErrBadInput) {
+		return nil, badRequest("%v", err)
+	}
+	if err != nil {
 		return nil, s.toProblemWithDefault(err, CodeRefused)
 	}
 	return s.doneAnswer(s.volumeNote(func(v fsm.View) string {

@@ -63,7 +63,9 @@ func drainNode(c *cli.Context, cl *client.Client) error {
 	if err != nil {
 		return err
 	}
-	volumes, err := newVolumeFollower(c, cl, func(v api.Volume) bool { return v.Node == e.node && v.Status != "unavailable" })
+	// If the node runs, an unavailable volume is on another node of the same name.
+	isLost := slices.ContainsFunc(st.Nodes, func(n api.NodeStatus) bool { return n.Name == e.node && n.Status == "lost" })
+	volumes, err := newVolumeFollower(c, cl, func(v api.Volume) bool { return v.Node == e.node && (v.Status != "unavailable" || isLost) })
 	if err != nil {
 		return err
 	}

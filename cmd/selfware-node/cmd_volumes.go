@@ -2,12 +2,13 @@ package main
 
 import (
 	"cmp"
-	"errors"
+	"context"
 	"fmt"
 	"io"
 	"os"
 	"path/filepath"
 	"slices"
+	"time"
 
 	"github.com/urfave/cli/v2"
 
@@ -16,6 +17,7 @@ import (
 	"github.com/selfware/selfware/cmd/selfware-node/progress"
 	"github.com/selfware/selfware/cmd/selfware-node/show"
 	"github.com/selfware/selfware/internal/textutil"
+	"github.com/selfware/selfware/internal/wait"
 	"github.com/selfware/selfware/tree"
 )
 
@@ -76,6 +78,28 @@ func volumeArgument(c *cli.Context) (string, error) {
 	return name, nil
 }
 
+// maxStopWait is how long a command waits for the child of a volume to finish stopping.
+const maxStopWait = 5 * time.Minute
+
+// waitWhileUserStops waits while the child of a volume is stopping, so that a script can follow `stop` with a command
+// for the volume. It ignores errors: the request for the volume is refused if the child still runs.
+func waitWhileUserStops(c *cli.Context, cl *client.Client, name string) {
+	all, _ := cl.Volumes(c.Context)
+	i := slices.IndexFunc(all, func(v api.Volume) bool { return v.Name == name && v.User != "" })
+	if i < 0 {
+		return
+	}
+	ctx, cancel := context.WithTimeout(c.Context, maxStopWait)
+	defer cancel()
+	defer progress.Begin(ctx, all[i].User+" to stop").End()
+	for {
+		y, err := cl.Why(ctx, all[i].User)
+		if err != nil || y.Child.Status != "stopping" || !wait.Sleep(ctx, pollInterval) {
+			return
+		}
+	}
+}
+
 func removeVolume(c *cli.Context, cl *client.Client) error {
 	name, err := volumeArgument(c)
 	if err != nil {
@@ -84,6 +108,7 @@ func removeVolume(c *cli.Context, cl *client.Client) error {
 	if err := confirmRemoveVolume(c, cl, name); err != nil {
 		return err
 	}
+	waitWhileUserStops(c, cl, name)
 	done, err := cl.RemoveVolume(c.Context, name)
 	if err != nil {
 		return err
@@ -119,14 +144,13 @@ func exportVolume(c *cli.Context, cl *client.Client) error {
 		return err
 	}
 	file := cmp.Or(c.Args().Get(1), "-")
+	if file == "-" && isTerminal(os.Stdout) {
+		return usagef("cannot write an archive to a terminal: name a FILE, or redirect the output")
+	}
+	waitWhileUserStops(c, cl, name)
 	counter := &progressCounter{what: "the data in " + name, waiting: progress.Begin(c.Context, "the data in "+name)}
 	defer counter.waiting.End()
-	export := func(w io.Writer) error {
-		if f, isFile := w.(*os.File); isFile && isTerminal(f) || file == "-" && isTerminal(os.Stdout) {
-			return usagef("cannot write an archive to a terminal: name a FILE, or redirect the output")
-		}
-		return cl.ExportVolume(c.Context, name, io.MultiWriter(w, counter))
-	}
+	export := func(w io.Writer) error { return cl.ExportVolume(c.Context, name, io.MultiWriter(w, counter)) }
 	if file != "-" {
 		err = writeArchive(file, export)
 	} else {
@@ -159,7 +183,11 @@ func writeArchive(path string, write func(io.Writer) error) error {
 	if err != nil {
 		return fmt.Errorf("cannot write the archive: %w", err)
 	}
-	return errors.Join(write(f), f.Close())
+	defer f.Close()
+	if isTerminal(f) {
+		return usagef("cannot write an archive to %s: it is a terminal", path)
+	}
+	return write(f)
 }
 
 func importVolume(c *cli.Context, cl *client.Client) error {
@@ -179,6 +207,7 @@ func importVolume(c *cli.Context, cl *client.Client) error {
 	case isTerminal(os.Stdin):
 		return usagef("cannot read an archive from a terminal: name a FILE, or redirect the input")
 	}
+	waitWhileUserStops(c, cl, name)
 	counter := &progressCounter{what: "the import of " + name, waiting: progress.Begin(c.Context, "the import of "+name)}
 	defer counter.waiting.End()
 	done, err := cl.ImportVolume(c.Context, name, io.TeeReader(archive, counter), client.ImportOptions{Node: c.String("node"), Replace: c.Bool("replace")})

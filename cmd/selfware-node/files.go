@@ -14,8 +14,10 @@ import (
 // writeAtomically writes a file that only its owner can read, completely or not at all.
 func writeAtomically(path string, data []byte) error {
 	return streamAtomically(path, func(w io.Writer) error {
-		_, err := w.Write(data)
-		return err
+		if _, err := w.Write(data); err != nil {
+			return fmt.Errorf("cannot write %s: %w", path, err)
+		}
+		return nil
 	})
 }
 
@@ -25,7 +27,12 @@ func streamAtomically(path string, write func(io.Writer) error) error {
 	if err != nil {
 		return fmt.Errorf("cannot write %s: %w", path, err)
 	}
-	err = errors.Join(write(f), f.Sync(), f.Close())
+	if err := write(f); err != nil {
+		f.Close()
+		os.Remove(f.Name())
+		return err
+	}
+	err = errors.Join(f.Sync(), f.Close())
 	if err == nil {
 		err = os.Rename(f.Name(), path)
 	}

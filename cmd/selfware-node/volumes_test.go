@@ -3,16 +3,21 @@ package main
 import (
 	"archive/tar"
 	"bytes"
+	"encoding/json"
 	"errors"
 	"io"
 	"net/http"
 	"net/http/httptest"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 
+	"github.com/selfware/selfware/api"
 	"github.com/selfware/selfware/internal/test/lab"
+	"github.com/selfware/selfware/internal/test/poll"
+	"github.com/selfware/selfware/view"
 )
 
 func TestFailedExportKeepsThePreviousFile(t *testing.T) {
@@ -68,17 +73,35 @@ children:
 	run(1, "leave n3", "", "--lose lab/data")
 	run(0, "drain n3", "", "volume lab/old is on n", "lab/db runs on n", "n3 is drained")
 	run(0, "stop lab/db", "")
-	c.Settled()
 	if log := logInArchive(t, run(0, "volumes export lab/data", "")); log != "imported\nstart\nstart\nstart\n" {
 		t.Errorf("the exported file has %q", log)
 	}
 	run(0, "undrain n3", "")
+	removeFolderOfVolume(t, run(0, "volumes --json", ""), "lab/old")
+	run(0, "volumes import lab/data --replace", archive) // the new plan makes the stores look at their disks
+	poll.Until(t, "a follower lists the missing folder", func() bool {
+		var o view.Overview
+		err := lab.Get(c.Follower().API()+"/v1/problems", &o)
+		return err == nil && slices.ContainsFunc(o.Problems, func(p view.Problem) bool { return p.ID == "volume_faulty:lab/old" })
+	})
 	run(0, "volumes import lab/old --replace --node n3", archive)
 	run(0, "leave n3 --lose lab/old", "", "the data in the volume lab/old is lost")
 	run(0, "delete lab --wait", "", "the data in the volume lab/data is kept")
 	run(0, "volumes", "", "lab/data", "unused")
 	run(0, "volumes remove lab/data", "")
 	run(0, "volumes --json", "", "[]")
+}
+
+func removeFolderOfVolume(t *testing.T, list, name string) {
+	var all []api.Volume
+	err := json.Unmarshal([]byte(list), &all)
+	i := slices.IndexFunc(all, func(v api.Volume) bool { return v.Name == name && v.Path != "" })
+	if err != nil || i < 0 {
+		t.Fatalf("%s has no path in %s (%v)", name, list, err)
+	}
+	if err := os.RemoveAll(all[i].Path); err != nil {
+		t.Fatal(err)
+	}
 }
 
 func archiveWithLog(t *testing.T, text string) string {
