@@ -1,6 +1,7 @@
 package api_test
 
 import (
+	"bytes"
 	"strings"
 	"testing"
 
@@ -103,6 +104,22 @@ func TestAnswersSayWhatHappensToData(t *testing.T) {
 	wantWords(t, must(c.Rollout(ctx, "revert", "t"))(t).Message, "is not rolled back")
 	wantWords(t, must(c.Delete(ctx, "t"))(t).Message, "the data in the volumes t/data and t/data/2 is kept")
 	if all := must(c.Volumes(ctx))(t); len(all) != 2 {
+		t.Errorf("%+v", all)
+	}
+}
+
+func TestRestoreNamesTheVolumesOfAnotherCluster(t *testing.T) {
+	other := &world{t: t}
+	other.join(9, nil)
+	other.must(fsm.Command{Type: fsm.TypeInit, Init: &fsm.Init{ClusterID: "other", Generation: 1}})
+	other.must(fsm.Command{Type: fsm.TypeLevel, Scale: &fsm.Scale{Size: fsm.MaxLevel}})
+	other.must(fsm.Command{Type: fsm.TypeNodeUp, Up: &fsm.NodeUp{Node: other.nodes[0].self}})
+	other.addVolume("t/data", "n9")
+	backup := api.SealSnapshot(must(other.nodes[0].machine.Snapshot())(t))
+	c := worldAtLevel2(t).nodes[0].client(t)
+	done := must(c.RestoreSnapshot(t.Context(), bytes.NewReader(backup)))(t)
+	wantWords(t, done.Message, "does not contain the data in the volume t/data", "volumes import t/data FILE --replace")
+	if all := must(c.Volumes(t.Context()))(t); len(all) != 1 || all[0].Status != "unavailable" {
 		t.Errorf("%+v", all)
 	}
 }
