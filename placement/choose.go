@@ -12,6 +12,9 @@ import (
 // chooseNode picks one of the nodes in fit, which must not be empty, by the rules in the package
 // comment. It also says which rule decided.
 func (p *planner) chooseNode(req tree.Request, fit []int) (best int, why string) {
+	if req.Home != "" && req.Volume != "" {
+		return fit[0], "it has the volume " + req.Volume
+	}
 	if req.Home != "" {
 		return fit[0], "its own node"
 	}

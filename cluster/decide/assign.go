@@ -53,6 +53,9 @@ func chooseNodes(v fsm.View, limit moveLimit, now time.Duration, reqs []tree.Req
 	}
 	denied := make(map[string]string) // by path: why the child does not go to the requested node
 	for i := range reqs {
+		if !hasVolume(reqs[i]) && len(v.VolumesByPath()[reqs[i].Path]) > 0 { // its volumes will be created on this node
+			reqs[i].Avoid = slices.Concat(reqs[i].Avoid, homesToAvoid(v, reqs[i]))
+		}
 		if why := dropRequestedNode(&reqs[i], in); why != "" {
 			denied[reqs[i].Path] = why + "; instead: "
 		}

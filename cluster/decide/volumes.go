@@ -267,8 +267,9 @@ func chooseTargets(v fsm.View, now time.Duration, moves []fsm.Transfer) []placem
 	first := len(reqs)
 	for _, t := range moves {
 		r := requestOnTarget(v, t)
+		r.Avoid = homesToAvoid(v, r)
 		if volume, _ := v.Volume(t.Volumes[0]); volume.Failure != nil {
-			r.Avoid = []string{volume.Failure.To}
+			r.Avoid = append(r.Avoid, volume.Failure.To)
 		}
 		reqs = append(reqs, r)
 	}

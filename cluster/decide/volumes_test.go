@@ -332,3 +332,26 @@ func TestFailoverPrefersNodeWithFiles(t *testing.T) {
 type filesOn string
 
 func (f filesOn) HasFiles(node, _ string, _ []tree.Files) bool { return node == string(f) }
+
+func TestVolumesAvoidHomeOfIdleWorkerThatMustBeApart(t *testing.T) {
+	for _, home := range []string{"n2", "n3"} {
+		c := newDatabaseCluster(t)
+		c.applyFile("name: ops\nchildren:\n  - {id: backup, run: x, volumes: [dumps], apart_from: [shop/db], nodes: [" + home + "]}\n")
+		c.finishTransfers()
+		c.do(verbCommand("stop", "ops/backup", ""))
+		c.drain(fsm.NodeRef{ID: "n1", On: true})
+		c.finishTransfers()
+		c.expectOn(home, "")
+
+		c.do(verbCommand("stop", "shop/db", ""))
+		for _, name := range []string{"shop/pg", "shop/wal"} {
+			c.do(volumeCommand(fsm.VolumeChange{Op: fsm.VolumeRemove, Volumes: []string{name}}))
+		}
+		c.applyFile(strings.Replace(databaseFile, "[n1]", "["+home+"]", 1))
+		c.do(verbCommand("start", "shop/db", ""))
+		c.finishTransfers()
+		if got := c.volume("shop/pg").Home; got == home || got == "" {
+			t.Errorf("the new volume is on %q, and the backups are on %s", got, home)
+		}
+	}
+}

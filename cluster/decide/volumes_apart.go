@@ -1,0 +1,32 @@
+package decide
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/selfware/selfware/fsm"
+	"github.com/selfware/selfware/tree"
+)
+
+// homesToAvoid returns the nodes that should not get the volumes of a worker, because of apart_from. Placement knows
+// only the workers that have a node. But a worker with volumes, such as a job that makes backups, is tied to their home
+// even while it does not run.
+func homesToAvoid(v fsm.View, r tree.Request) (nodes []string) {
+	for path, names := range v.VolumesByPath() { // order-free: sorted below
+		volume, exists := v.Volume(names[0])
+		if !exists || path == r.Path {
+			continue
+		}
+		other, _ := v.Tree(tree.TreeName(path)).Asks(path)
+		if namesPath(r.Placement.ApartFrom, path) || namesPath(other.Placement.ApartFrom, r.Path) {
+			nodes = append(nodes, volume.Home)
+		}
+	}
+	slices.Sort(nodes)
+	return slices.Compact(nodes)
+}
+
+// namesPath reports whether path is at or below one of the paths in list.
+func namesPath(list []string, path string) bool {
+	return slices.ContainsFunc(list, func(above string) bool { return path == above || strings.HasPrefix(path, above+"/") })
+}
