@@ -1,6 +1,7 @@
 package api
 
 import (
+	"cmp"
 	"slices"
 
 	"github.com/selfware/selfware/fsm"
@@ -35,7 +36,8 @@ func (s *Server) ownStoreProblems() *view.StoreReport {
 			}
 		}
 		for _, t := range v.Transfers() {
-			if why := findTransferReport(reports, t).Failed; why != "" && t.Kind == fsm.TransferCreate {
+			why := cmp.Or(s.cfg.Shipping.StoreFailure(t.To), findTransferReport(reports, t).Failed)
+			if why != "" && t.Kind == fsm.TransferCreate {
 				for _, name := range t.Volumes {
 					r.NotCreated[name] = why
 				}

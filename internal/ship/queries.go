@@ -91,6 +91,16 @@ func (c *Coordinator) Reports() map[string]plan.Report {
 	return reports
 }
 
+// StoreFailure returns why the store of a node has not answered for some time, or "" if it answers. It is "" on a node that
+// does not lead. It does not block, and may be called in a View.
+func (c *Coordinator) StoreFailure(node string) string {
+	t := c.current.Load()
+	if t == nil || !t.statusOf(node).isUnreachable() {
+		return ""
+	}
+	return t.statusOf(node).failure
+}
+
 // Shortage is a folder of a current spec that too few nodes have.
 type Shortage struct {
 	plan.Folder

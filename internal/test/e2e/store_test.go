@@ -10,6 +10,7 @@ import (
 
 	"github.com/selfware/selfware/api"
 	"github.com/selfware/selfware/internal/test/lab"
+	"github.com/selfware/selfware/internal/test/need"
 	"github.com/selfware/selfware/internal/test/poll"
 	"github.com/selfware/selfware/internal/volume"
 )
@@ -89,4 +90,25 @@ func waitForAnotherStore(t *testing.T, n *lab.Node, old []int) (pids []int) {
 		return len(pids) == 1 && !slices.Contains(old, pids[0])
 	})
 	return pids
+}
+
+// The test waits until the leader gives up on the store, which takes 10 s.
+func TestUnusableStoreIsAProblem(t *testing.T) {
+	need.TestAll(t)
+	c := startCluster(t, 1, "lan")
+	blocker := c.Nodes[0].Dir + ".store"
+	if err := os.WriteFile(blocker, nil, 0o600); err != nil {
+		t.Fatal(err)
+	}
+	c.Submit("{name: shop, children: [{id: db, run: sleep 600, env: MARK, volumes: [data]}]}")
+	poll.Wait(t, "a problem that says what to do", func() string {
+		if status := c.CLI("status", "--data", c.Nodes[0].Dir); !strings.Contains(status, "--store") {
+			return status
+		}
+		return ""
+	})
+	if err := os.Remove(blocker); err != nil {
+		t.Fatal(err)
+	}
+	c.waitForChildren("the child, once the store can be created", "shop/db")
 }
