@@ -23,7 +23,8 @@ type Config struct {
 	// CLOCK_MONOTONIC and its pid, 8 bytes each in the machine's byte order, followed by the name. Then
 	// it must wait forever.
 	Child string
-	// Percent scales down the large clusters of rows p, q and r. It ranges from 1 to 100; 0 means 100.
+	// Percent scales down the large clusters of rows p, q and r, and the data of rows u to y. It ranges from
+	// 1 to 100; 0 means 100.
 	Percent int
 	// Logs is a folder in which rows p, q and r keep the logs and exit codes of the nodes of their large
 	// clusters. If Logs is empty, they are kept only after an error.

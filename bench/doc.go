@@ -15,6 +15,8 @@
 //     durable write to the bare cluster before each fork.
 //   - For the rows about ports: a small server as a child, with HAProxy and systemd-socket-proxyd in
 //     front of it if they are installed.
+//   - For the rows about files and volumes: the commands apply and move, and an rsync daemon and two
+//     PostgreSQL servers if they are installed.
 //
 // The real nodes and the bare supervisor run the same child: a program of about 350 bytes that first
 // reads CLOCK_MONOTONIC and sends it to the benchmark as a datagram. So a figure covers supervision and

@@ -12,6 +12,7 @@ import (
 	"syscall"
 
 	"github.com/selfware/selfware/gossip"
+	"github.com/selfware/selfware/internal/folder"
 	"github.com/selfware/selfware/node"
 )
 
@@ -59,7 +60,7 @@ func (l *lab) close() error {
 		_ = syscall.Kill(pid, syscall.SIGKILL)
 	}
 	l.childStarts.close()
-	return os.RemoveAll(l.dir)
+	return folder.RemoveAll(l.dir) // shipped folders are read-only
 }
 
 func (l *lab) stopClusters() {

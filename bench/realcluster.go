@@ -93,7 +93,7 @@ func (c *realCluster) addNode() (err error) {
 	if err != nil {
 		return err
 	}
-	if m.client, err = client.New(client.Config{API: fmt.Sprintf("%s:%d", m.ip, node.APIPort), By: "bench"}); err != nil {
+	if m.client, err = client.New(client.Config{API: m.apiAddr(), By: "bench"}); err != nil {
 		return err
 	}
 	c.nodes = append(c.nodes, m)

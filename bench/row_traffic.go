@@ -113,7 +113,7 @@ func (l *lab) rowLoad(ctx context.Context) error {
 			return err
 		}
 		return s.withRoutes(ctx, l.addInstalledProxies, func(ways []route) error {
-			return cmp.Or(l.measureStreamThroughput(ctx, ways, 1, "1 stream"), l.measureStreamThroughput(ctx, ways, 64, "64 streams"), l.measureConnectionRate(ctx, ways), l.reportExpiredLeases(s))
+			return cmp.Or(l.measureStreamThroughput(ctx, ways, 1, "1 stream"), l.measureStreamThroughput(ctx, ways, 64, "64 streams"), l.measureConnectionRate(ctx, ways), l.reportExpiredLeases("l", s.realCluster))
 		})
 	})
 }
@@ -157,15 +157,15 @@ func (l *lab) measureConnectionRate(ctx context.Context, routes []route) error {
 	return err
 }
 
-func (l *lab) reportExpiredLeases(s *service) error {
+func (l *lab) reportExpiredLeases(row string, c *realCluster) error {
 	var late []float64
-	for _, m := range s.nodes {
+	for _, m := range c.nodes {
 		log, err := os.ReadFile(m.dir + ".log")
 		if err != nil {
 			return err
 		}
 		late = append(late, float64(strings.Count(string(log), "the lease has expired")))
 	}
-	l.reportMustBeZero("l", "leases of a node that were renewed too late under this load", late...)
+	l.reportMustBeZero(row, "leases of a node that were renewed too late under this load", late...)
 	return nil
 }

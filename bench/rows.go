@@ -36,6 +36,11 @@ var rows = []row{
 	{"r", "failover with 1,000 nodes, compared with 10 nodes", (*lab).rowNodes},
 	{"s", "time to scrape the metrics of 10,000 children", (*lab).rowScrape},
 	{"t", "memory for each child, with 20,000 processes on five nodes", (*lab).rowCrowd},
+	{"u", "bytes that apply sends for one changed line in 100 MB of files, compared with rsync", (*lab).rowChangedLine},
+	{"v", "time of the first deploy of 100 MB of files to three nodes, compared with rsync", (*lab).rowFirstDeploy},
+	{"w", "failover of a program with files, compared with an installed program", (*lab).rowPrefetched},
+	{"x", "downtime when PostgreSQL moves with a volume of 200 MB", (*lab).rowDatabaseMove},
+	{"y", "memory and leases while 2 GB are shipped and moved", (*lab).rowBulk},
 }
 
 // allRows is the name that selects all rows.

@@ -53,7 +53,7 @@ func (l *lab) withService(ctx context.Context, profile gossip.Profile, exclusive
 }
 
 // spareIP returns an address in the cluster's block that no node uses.
-func (s *service) spareIP() string { return nodeIP(s.block, clusterSize) }
+func (c *realCluster) spareIP() string { return nodeIP(c.block, clusterSize) }
 
 // moveServerTo moves the server to node m, and waits until it runs there.
 func (s *service) moveServerTo(ctx context.Context, m *realNode) error {

@@ -36,7 +36,7 @@ app)
 	needed=(ip:iproute2 ps:procps curl:curl systemd-tmpfiles:systemd nginx:nginx-light redis-server:redis-server
 		gunicorn:gunicorn /usr/lib/python3/dist-packages/redis:python3-redis)
 	;;
-bench) needed=(haproxy:haproxy systemd-socket-activate:systemd) ;;
+bench) needed=(haproxy:haproxy systemd-socket-activate:systemd rsync:rsync pg_ctlcluster:postgresql) ;;
 browser) needed=(chromium:chromium '/usr/share/fonts/truetype/liberation*:fonts-liberation') ;;
 monitoring) needed=(prometheus:prometheus prometheus-alertmanager:prometheus-alertmanager curl:curl) ;;
 *)

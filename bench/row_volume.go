@@ -1,0 +1,157 @@
+package bench
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"path/filepath"
+	"slices"
+
+	"golang.org/x/sys/unix"
+
+	"github.com/selfware/selfware/api"
+)
+
+const (
+	// databaseScale is the scale of pgbench that makes a database of about 200 MB.
+	databaseScale     = 12
+	databaseMoveCount = 9
+	databaseTree      = "database"
+)
+
+// databaseTreeFile has a server whose first start creates its database. The hook gets the command for that as its
+// arguments.
+const databaseTreeFile = `name: %s
+children:
+  - id: postgres
+    run: %s
+    before_start: %s
+    dir: /
+    volumes: [data]
+    ports: {sql: {at: '%s:%d', publish: %d}}
+    probe: {notify: true}
+    stop_signal: INT
+    grace: 1m
+`
+
+// hasDiskForVolumes reports whether the temporary folder is on a disk with that many free bytes. If not, it says why.
+func (l *lab) hasDiskForVolumes(bytes int64) (bool, error) {
+	var disk unix.Statfs_t
+	if err := unix.Statfs(l.dir, &disk); err != nil {
+		return false, err
+	}
+	// A store leaves 5 % of the disk free, and at least 1 GiB.
+	needed := bytes + max(int64(disk.Blocks)*int64(disk.Bsize)/20, 1<<30)
+	if disk.Type == unix.TMPFS_MAGIC || int64(disk.Bavail)*int64(disk.Bsize) < needed {
+		l.logProgress("  not measured: set TMPDIR to a folder on a disk with %d MB of free space", needed/megabyte)
+		return false, nil
+	}
+	return true, nil
+}
+
+// volumeOf returns the volume of the child with the given path.
+func (c *realCluster) volumeOf(ctx context.Context, path string) (v api.Volume, err error) {
+	err = retryUntilReady(ctx, func() error {
+		all, err := c.nodes[0].client.Volumes(ctx)
+		i := slices.IndexFunc(all, func(v api.Volume) bool { return v.User == path && v.Status == "ready" && v.Path != "" })
+		if i < 0 {
+			return errors.Join(fmt.Errorf("the volume of %s is not ready", path), err)
+		}
+		v = all[i]
+		return nil
+	})
+	return v, err
+}
+
+// moveToNextNode runs `selfware-node move` for a child with a volume. started is as for runCommand.
+func (c *realCluster) moveToNextNode(ctx context.Context, path string, started func(pid int)) error {
+	before, err := c.volumeOf(ctx, path)
+	if err != nil {
+		return err
+	}
+	to := c.nodes[(slices.Index(c.nodes, c.nodeByName(before.Node))+1)%len(c.nodes)]
+	if _, err := runCommand(c.command(ctx, c.nodes[0].apiAddr(), "move", path, "--to", to.name), started); err != nil {
+		return err
+	}
+	after, err := c.volumeOf(ctx, path)
+	if err == nil && after.Node != to.name {
+		return fmt.Errorf("the volume of %s is on %s after a move to %s", path, after.Node, to.name)
+	}
+	return err
+}
+
+// rowDatabaseMove is row (x): the downtime of PostgreSQL when it moves with its volume.
+func (l *lab) rowDatabaseMove(ctx context.Context) error {
+	fits, err := l.hasDiskForVolumes((2 + databaseMoveCount) * 500 * megabyte) // a node keeps its old copies for a day
+	if !fits {
+		return err
+	}
+	return l.withStores(ctx, func(c *realCluster) error {
+		p, err := l.findPostgres(filepath.Join(c.dir, "postgres"))
+		if p == nil || err != nil {
+			return err
+		}
+		bare, err := p.startBare(ctx, c.spareIP())
+		if err != nil {
+			return err
+		}
+		defer bare.stop()
+		if err := c.applyAndWait(ctx, databaseTree, p.treeFile(c)); err != nil {
+			return err
+		}
+		err = l.measureDatabaseMoves(ctx, c, bare)
+		// A server that is killed leaves its shared memory behind.
+		return errors.Join(err, c.deleteTree(ctx, databaseTree))
+	})
+}
+
+func (p *postgres) treeFile(c *realCluster) string {
+	const data = "$(VOLUME_DATA)"
+	// A list of strings always encodes, and JSON is YAML.
+	run, _ := json.Marshal(p.serverArgv(data, "127.0.0.1", "$(PORT)"))
+	create, _ := json.Marshal(append([]string{"/bin/sh", "-c", `test -f "$VOLUME_DATA/PG_VERSION" || exec "$@"`, "sh"}, p.initArgv(data)...))
+	text := fmt.Sprintf(databaseTreeFile, databaseTree, run, create, c.spareIP(), servicePort-1, servicePort)
+	if p.account != nil {
+		text += "    user: " + postgresRole + "\n"
+	}
+	return text
+}
+
+// measureDatabaseMoves fills both servers. Then it moves one and restarts the other, in turns.
+func (l *lab) measureDatabaseMoves(ctx context.Context, c *realCluster, bare *barePostgres) error {
+	addr, scale := c.nodes[0].publishedAddr(), l.scaleSize(databaseScale, 1)
+	if err := errors.Join(bare.fill(ctx, addr, scale), bare.fill(ctx, bare.addr(), scale), c.flushDisk()); err != nil {
+		return err
+	}
+	writer := &postgresWriter{addr: addr, password: bare.password, scale: scale}
+	bareWriter := &postgresWriter{addr: bare.addr(), password: bare.password, scale: scale}
+	var mine, floor []float64
+	for range databaseMoveCount {
+		moved, err := writer.measureDowntime(ctx, func() error { return c.moveToNextNode(ctx, databaseTree+"/postgres", nil) })
+		if err != nil {
+			return err
+		}
+		restarted, err := bareWriter.measureDowntime(ctx, func() error {
+			bare.stop()
+			return bare.start(ctx)
+		})
+		if err != nil {
+			return err
+		}
+		mine, floor = append(mine, moved), append(floor, restarted)
+	}
+	size, err1 := bare.queryNumber(ctx, addr, "select pg_database_size(current_database())")
+	log, err2 := bare.queryNumber(ctx, addr, "select sum(size) from pg_ls_waldir()")
+	stored, err3 := bare.queryNumber(ctx, addr, "select sum(abalance) from pgbench_accounts")
+	if err := errors.Join(err1, err2, err3); err != nil {
+		return err
+	}
+	l.addResult(Result{
+		Row: "x", What: fmt.Sprintf("move of PostgreSQL with %.0f MB of data and %.0f MB of WAL: longest pause of a writing client", size/megabyte, log/megabyte),
+		Unit: "ms", Floor: "the same client and data; SIGINT, wait, fork and exec of PostgreSQL", Bare: summarize(floor), Ours: summarize(mine),
+		goal: goal{stat: byMedian, maxExcess: 1000},
+	})
+	l.reportMustBeZero("x", "the same: confirmed writes that are missing afterwards", max(0, float64(writer.acknowledged)-stored))
+	return nil
+}
