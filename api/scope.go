@@ -87,11 +87,6 @@ func targetsOfInput(in any) (paths []string, files []tree.Spec, err error) {
 		paths = []string{in.Name}
 	case interface{ portPath() string }:
 		paths = []string{in.portPath()}
-	case *stageInput:
-		paths = []string{in.Name}
-		if in.Body.File != "" {
-			files, err = parseTreeFiles([]string{in.Body.File})
-		}
 	case interface{ treeOfFiles() string }:
 		paths = []string{in.treeOfFiles()}
 	case *PathInput:
@@ -126,6 +121,20 @@ func targetsOfInput(in any) (paths []string, files []tree.Spec, err error) {
 		paths = []string{in.Body.Path}
 	case *runInput:
 		paths = []string{in.Path}
+	default:
+		return targetsOfTreeFiles(in)
+	}
+	return paths, nil, nil
+}
+
+// targetsOfTreeFiles is targetsOfInput for the inputs that can have tree files.
+func targetsOfTreeFiles(in any) (paths []string, files []tree.Spec, err error) {
+	switch in := in.(type) {
+	case *stageInput:
+		paths = []string{in.Name}
+		if in.Body.File != "" {
+			files, err = parseTreeFiles([]string{in.Body.File})
+		}
 	case *applyInput:
 		paths = []string{in.Name}
 		files, err = parseTreeFiles([]string{string(in.RawBody)})
