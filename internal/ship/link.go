@@ -248,8 +248,12 @@ func (l *link) follow(ctx context.Context, client *store.Client) {
 			polled = l.startPoll(ctx, client)
 		}
 		if l.isOutdated() || time.Since(sentAt) >= l.resendInterval() {
+			run := l.status.report.Run
 			if !l.send(ctx, client) {
 				return
+			}
+			if l.status.report.Run != run {
+				polled = nil // it went to the node before the node had this store, so it will report none of its changes
 			}
 			sentAt = time.Now()
 			continue

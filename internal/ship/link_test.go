@@ -2,10 +2,15 @@ package ship
 
 import (
 	"context"
+	"net"
+	"net/http"
+	"path/filepath"
+	"sync"
 	"testing"
 	"testing/synctest"
 	"time"
 
+	"github.com/selfware/selfware/internal/store"
 	"github.com/selfware/selfware/internal/store/plan"
 )
 
@@ -42,6 +47,83 @@ func TestFolderCountsOnlyWhileNoPlanAllowsDeletingIt(t *testing.T) {
 			t.Errorf("after step %d, kept is %v", i, got)
 		}
 	}
+}
+
+// stillLeading confirms every leadership. A link calls no other method.
+type stillLeading struct{ Cluster }
+
+func (stillLeading) Verify(context.Context) error { return nil }
+
+// connListener accepts the connections that are sent to it, until it is closed.
+type connListener chan net.Conn
+
+func (l connListener) Accept() (net.Conn, error) {
+	if conn, open := <-l; open {
+		return conn, nil
+	}
+	return nil, net.ErrClosed
+}
+
+func (l connListener) Close() error { close(l); return nil }
+func (connListener) Addr() net.Addr { return &net.UnixAddr{} }
+
+// idleNode is a node without processes.
+type idleNode struct{ store.Node }
+
+func (idleNode) FoldersInUse(context.Context) ([]string, error) { return nil, nil }
+
+// serveStoreOnDemand returns the client of a node that has no store until a request needs one. The store runs until ctx ends.
+func serveStoreOnDemand(ctx context.Context, t *testing.T, running *sync.WaitGroup) *store.Client {
+	config := store.Config{Dir: filepath.Join(t.TempDir(), "store"), ClusterID: "c", NodeID: "n1", Node: idleNode{}, AllowTmpfs: true}
+	open := sync.OnceValues(func() (*store.Store, error) {
+		s, err := store.New(config)
+		if err == nil {
+			running.Go(func() { _ = s.Run(ctx) })
+		}
+		return s, err
+	})
+	server := &http.Server{Handler: http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		store.SetCaller(r.Header, store.Caller{ID: "n1"})
+		if !store.Exists(config.Dir) && store.AnswerWithoutStore(w, r, "") {
+			return
+		}
+		s, err := open()
+		if err != nil {
+			t.Error(err)
+			return
+		}
+		s.ServeHTTP(w, r)
+	})}
+	listener := make(connListener)
+	running.Go(func() { _ = server.Serve(listener) })
+	context.AfterFunc(ctx, func() { server.Close() })
+	return store.NewClient(func(context.Context) (net.Conn, error) {
+		near, far := net.Pipe()
+		listener <- far
+		return near, nil
+	})
+}
+
+// A node without a store holds a poll until it times out, even if a plan has created the store meanwhile.
+func TestNewStoreReportsAtOnce(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		ctx, cancel := context.WithCancel(t.Context())
+		leader := &term{ctx: ctx, verifier: verifier{slot: make(chan struct{}, 1)}, surveySlots: make(chan struct{}, 1)}
+		defer leader.wg.Wait()
+		defer cancel()
+		leader.c = New(Config{NodeID: "n1", Cluster: stillLeading{}, Local: serveStoreOnDemand(ctx, t, &leader.wg)})
+		leader.localUse.Store(new(time.Now())) // the link follows the node although its plan is empty
+		l := newLink(leader, "n1")
+		l.update(assignment{alive: true, urgent: true})
+		synctest.Wait()
+
+		create := plan.Transfer{Generation: 1, Kind: plan.Create, Final: true, Volumes: []plan.Volume{{Name: "shop/data", ID: 1}}}
+		l.update(assignment{alive: true, urgent: true, plan: plan.Plan{Volumes: plan.Volumes{Incoming: []plan.Transfer{create}}}})
+		time.Sleep(busyResendInterval / 2)
+		if got := leader.statusOf("n1").transferOf(1); !got.Ready {
+			t.Errorf("the leader knows only %+v of the new volume", got)
+		}
+	})
 }
 
 func TestFetchWithoutProgressStalls(t *testing.T) {
