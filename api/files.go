@@ -146,7 +146,7 @@ func (s *Server) beginUpload(ctx context.Context, in *folderInput) (*answer[file
 	if err != nil {
 		return nil, err
 	}
-	upload, err := c.Local().BeginUpload(ctx, in.folder(), io.LimitReader(bulkBodyOf(ctx), folder.MaxManifestBytes+1))
+	upload, err := c.Local().BeginUpload(c.WhileLocalAnswers(ctx), in.folder(), io.LimitReader(bulkBodyOf(ctx), folder.MaxManifestBytes+1))
 	if err != nil {
 		return nil, storeProblem(s.cfg.Self.Name, err)
 	}
@@ -158,7 +158,7 @@ func (s *Server) uploadBlocks(ctx context.Context, in *folderInput) (*answer[Don
 	if err != nil {
 		return nil, err
 	}
-	if err := c.Local().UploadBlocks(ctx, in.folder(), bulkBodyOf(ctx)); err != nil {
+	if err := c.Local().UploadBlocks(c.WhileLocalAnswers(ctx), in.folder(), bulkBodyOf(ctx)); err != nil {
 		return nil, storeProblem(s.cfg.Self.Name, err)
 	}
 	return s.doneAnswer("the blocks are stored"), nil
@@ -169,7 +169,7 @@ func (s *Server) finishUpload(ctx context.Context, in *folderInput) (*answer[Don
 	if err != nil {
 		return nil, err
 	}
-	if err := c.Local().FinishUpload(ctx, in.folder()); err != nil {
+	if err := c.Local().FinishUpload(c.WhileLocalAnswers(ctx), in.folder()); err != nil {
 		return nil, storeProblem(s.cfg.Self.Name, err)
 	}
 	return s.doneAnswer("the folder is complete"), nil

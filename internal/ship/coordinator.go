@@ -2,6 +2,7 @@ package ship
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"log/slog"
 	"net"
@@ -88,6 +89,25 @@ func (c *Coordinator) Local() *store.Client {
 	}
 	return c.cfg.Local
 }
+
+// WhileLocalAnswers returns a context for calls to Local, which have no time limit of their own. It ends with ctx, or when
+// the store has not answered the leader's plans for a while. The caller must end ctx after the calls.
+func (c *Coordinator) WhileLocalAnswers(ctx context.Context) context.Context {
+	t := c.current.Load()
+	if t == nil {
+		return ctx
+	}
+	ctx, cancel := context.WithCancelCause(ctx)
+	go func() {
+		_, err := t.await(ctx, func(s *snapshot) bool { return s.store(s.self).hangs() })
+		if err == nil {
+			cancel(errLocalHangs)
+		}
+	}()
+	return ctx
+}
+
+var errLocalHangs = errors.New("its store does not answer; check its disk, or make another node the leader with `selfware-node raft transfer`")
 
 // Client returns a client for the store of a node, given its id or name. The caller should close it.
 func (c *Coordinator) Client(node string) (*store.Client, error) {

@@ -28,6 +28,7 @@
 //   - A store hangs or cannot be reached: after ten seconds nothing waits for it, except for a majority. A move or an
 //     import is aborted after ten seconds in its final phase, and after a minute before that.
 //   - A store answers, but its fetches make no progress: after two minutes they count as failed.
+//   - The leader's own store hangs: uploads fail once the leader has noticed that, which takes up to a minute.
 //   - A store restarts: it gets its plan again at once.
 //   - A node cannot fetch a folder: an apply goes on without that node if a majority of the voters has the folder. The
 //     node gets no vote, and another node is tried.

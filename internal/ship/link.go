@@ -2,6 +2,7 @@ package ship
 
 import (
 	"context"
+	"errors"
 	"reflect"
 	"slices"
 	"sync"
@@ -357,6 +358,7 @@ func (l *link) recordFailure(ctx context.Context, due time.Time, err error) {
 	if l.failingSince.IsZero() {
 		l.failingSince = due
 	}
+	l.status.timedOut = errors.Is(err, context.DeadlineExceeded)
 	wasUnreachable := l.status.isUnreachable()
 	l.status.failure, l.status.failingFor = err.Error(), time.Since(l.failingSince)
 	if l.status.isUnreachable() && !wasUnreachable && !l.sent.IsEmpty() {

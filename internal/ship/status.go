@@ -26,10 +26,14 @@ type status struct {
 	// failure is the error of the last call, if that failed. failingFor is how long calls had been failing by then.
 	failure    string
 	failingFor time.Duration
+	timedOut   bool // the last call that failed got no answer
 }
 
 // isUnreachable reports whether the store has failed for so long that nothing should wait for it.
 func (s *status) isUnreachable() bool { return s.failingFor >= unreachableAfter }
+
+// hangs reports whether the store is unreachable because calls time out, and not because it refuses them.
+func (s *status) hangs() bool { return s.isUnreachable() && s.timedOut }
 
 // arch returns the node's architecture, or "" if it is not known yet.
 func (s *status) arch() string {
