@@ -2,8 +2,6 @@ package daemontest
 
 import (
 	"fmt"
-	"strconv"
-	"strings"
 	"testing"
 )
 
@@ -77,16 +75,7 @@ func (s *site) moveUnderWriters(path string, db database, dump string) {
 		moved++
 	}
 	w.stop()
-	stored := make(map[string]bool)
-	for n := range strings.FieldsSeq(s.sh(dump)) {
-		stored[n] = true
-	}
-	lost := 0
-	for _, n := range w.acknowledged {
-		if !stored[strconv.FormatInt(n, 10)] {
-			lost++
-		}
-	}
+	lost := w.countLost(s.sh(dump))
 	s.T.Logf("%d moves: %d writes acknowledged, %d lost; %d connections, %d refused, %d ended by a stop; longest wait %v",
 		moves, len(w.acknowledged), lost, w.connections, len(w.refusals), w.ended, w.longest)
 	if lost > 0 || len(w.refusals) > 0 {

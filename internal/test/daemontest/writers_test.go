@@ -9,6 +9,8 @@ import (
 	"net"
 	"os"
 	"runtime"
+	"strconv"
+	"strings"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -23,6 +25,8 @@ type database struct {
 	greeting string
 	write    func(n int64) string
 	answer   func(*bufio.Reader) error
+	// pause is the time before each connection and each write.
+	pause time.Duration
 }
 
 var redis = database{
@@ -64,7 +68,7 @@ func sized(body string) string {
 	return string(binary.BigEndian.AppendUint32(nil, uint32(len(body)+4))) + body
 }
 
-// writers are two clients on each node that write without pause: one connects for each write, one keeps its
+// writers are two clients on each node that write all the time: one connects for each write, one keeps its
 // connection as long as it can.
 type writers struct {
 	db      database
@@ -115,6 +119,7 @@ func enter(node string) error {
 
 // session writes over one connection. It returns an error if that is refused.
 func (w *writers) session(writes int, latest *atomic.Int64) error {
+	<-time.After(w.db.pause)
 	began := time.Now()
 	conn, err := net.DialTimeout("tcp", w.db.address, time.Minute)
 	if err != nil {
@@ -134,6 +139,7 @@ func (w *writers) session(writes int, latest *atomic.Int64) error {
 	}
 	w.note(func() { w.connections, w.longest = w.connections+1, max(w.longest, time.Since(began)) })
 	for ; writes > 0 && !w.stopped.Load(); writes-- {
+		<-time.After(w.db.pause)
 		n := w.next.Add(1)
 		if ask(w.db.write(n)) != nil {
 			w.note(func() { w.ended++ })
@@ -162,6 +168,20 @@ func (w *writers) progress() func() string {
 		}
 		return ""
 	}
+}
+
+// countLost returns how many acknowledged writes are not among the numbers in a dump.
+func (w *writers) countLost(dump string) (lost int) {
+	stored := make(map[string]bool)
+	for n := range strings.FieldsSeq(dump) {
+		stored[n] = true
+	}
+	for _, n := range w.acknowledged {
+		if !stored[strconv.FormatInt(n, 10)] {
+			lost++
+		}
+	}
+	return lost
 }
 
 func (w *writers) stop() {
