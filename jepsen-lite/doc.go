@@ -34,6 +34,9 @@
 // through that node's relay. Only this workload supports the nemeses move-child and kill-relay, and the
 // target "server": freeze-node:server freezes the node of that child.
 //
+// The workload "volume" has children with shipped files that count in their volumes, while an operator moves them, drains
+// nodes and deploys new files. It supports every nemesis except recover and those for ports.
+//
 // Clocks can be skewed only in a special build. For clock-* faults, the nodes are built from the module
 // that contains the working directory, and --binary is ignored. Outside the module these faults are
 // refused, and a matrix says so before its first cell.

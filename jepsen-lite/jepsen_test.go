@@ -10,6 +10,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/selfware/selfware/internal/test/bug"
+	"github.com/selfware/selfware/internal/test/need"
 	"github.com/selfware/selfware/jepsen-lite/history"
 	"github.com/selfware/selfware/jepsen-lite/lab"
 	"github.com/selfware/selfware/jepsen-lite/witness"
@@ -29,12 +31,7 @@ func TestRuns(t *testing.T) {
 	if testing.Short() {
 		t.Skip("real processes for a minute each: not in -short")
 	}
-	bin := filepath.Join(t.TempDir(), "selfware-node")
-	build := exec.Command("go", "build", "-trimpath", "-o", bin, "../cmd/selfware-node")
-	build.Env = append(os.Environ(), "CGO_ENABLED=0")
-	if out, err := build.CombinedOutput(); err != nil {
-		t.Fatalf("cannot build the node: %v\n%s", err, out)
-	}
+	bin := buildNode(t)
 	runs := []struct{ name, workload, nemesis, profile, time string }{
 		{"exclusive", "exclusive", "kill-leader,pause-agent,partition-halves", "lan", "60s"},
 		{"register", "register", "partition-majority,pause-leader,partition-raft,pause-strobe", "fast", "60s"},
@@ -59,15 +56,44 @@ func TestRuns(t *testing.T) {
 	})
 }
 
+// TestVolumeRun runs the workload "volume" on three nodes, so that each kill is likely to hit a node that has a volume.
+func TestVolumeRun(t *testing.T) {
+	need.TestAll(t)
+	gate(t, buildNode(t), "volume", "kill-node", "lan", "40s", 1, "--nodes", "3")
+}
+
+// buildNode builds selfware-node. It includes the seeded bugs if the hunt for them runs the test.
+func buildNode(t *testing.T) string {
+	bin := filepath.Join(t.TempDir(), "selfware-node")
+	root, err := lab.Module()
+	if err != nil {
+		t.Fatal(err)
+	}
+	args := []string{"build", "-C", root, "-trimpath", "-o", bin}
+	if os.Getenv(bug.Variable) != "" {
+		overlay, err := bug.Overlay(root, t.TempDir())
+		if err != nil {
+			t.Fatal(err)
+		}
+		args = append(args, "-overlay", overlay)
+	}
+	build := exec.Command("go", append(args, "./cmd/selfware-node")...)
+	build.Env = append(os.Environ(), "CGO_ENABLED=0")
+	if out, err := build.CombinedOutput(); err != nil {
+		t.Fatalf("cannot build the node: %v\n%s", err, out)
+	}
+	return bin
+}
+
 // gate does one run. Where the machine cannot have namespaces it runs on loopback,
 // with what faults there are, and says so loudly.
-func gate(t *testing.T, bin, work, nemeses, profile, length string, seed uint64) {
+func gate(t *testing.T, bin, work, nemeses, profile, length string, seed uint64, flags ...string) {
 	dir, err := os.MkdirTemp("", "jepsen-lite-")
 	if err != nil {
 		t.Fatal(err)
 	}
 	args := []string{"--workload", work, "--nemesis", nemeses, "--profile", profile, "--time", length, "--seed", fmt.Sprint(seed), "--binary", bin, "--dir", dir}
-	args = here(t, args)
+	args = here(t, append(args, flags...))
 	valid, err := runCommand(context.Background(), args)
 	switch {
 	case err != nil:

@@ -143,7 +143,8 @@ func parseMatrix(args []string) (m matrix, err error) {
 func (m matrix) listCells() (all []cell) {
 	for _, work := range m.workloads {
 		for _, name := range m.nemeses {
-			if w, _ := workload.Find(work); m.allNemeses && needsPorts(name) && !w.HasPorts() {
+			w, _ := workload.Find(work)
+			if m.allNemeses && (needsPorts(name) && !w.HasPorts() || losesVolumes(name) && w.HasVolumes()) {
 				continue
 			}
 			all = append(all, cell{Workload: work, Nemesis: name, Seed: m.seed + uint64(len(all)), Overlap: -1, Thaw: -1})

@@ -118,6 +118,9 @@ func (o *options) resolveAndValidate(work, nemeses string) error {
 		if needsPorts(name) && !o.work.HasPorts() {
 			return fmt.Errorf("%s needs a child with a port: use --workload ports", name)
 		}
+		if losesVolumes(s.name) && o.work.HasVolumes() {
+			return fmt.Errorf("%s gives up nodes with their volumes: use a workload other than %s", name, work)
+		}
 		o.nemeses = append(o.nemeses, s)
 	}
 	if least := faultTimingForProfile(o.profile).minRunLength(len(o.nemeses)); o.length < least {
@@ -133,6 +136,9 @@ func needsPorts(word string) bool {
 		return nemesis.NeedsPorts(name) || nemesis.Target(target) == nemesis.Server
 	})
 }
+
+// losesVolumes reports whether a nemesis replaces nodes, so that their volumes are lost.
+func losesVolumes(name string) bool { return name == "recover" }
 
 // parseNemesisChoice parses one word of --nemesis.
 func parseNemesisChoice(word string) (nemesisChoice, error) {
@@ -210,7 +216,7 @@ func (o options) labConfig() lab.Config {
 	return lab.Config{
 		Backend: o.backend, Nodes: o.nodes, Profile: o.profile, Binary: o.binary, Tags: o.tags, Dir: o.dir, Seed: o.seed,
 		Clocks: needs.Has(lab.CanClock), PowerCuts: needs.Has(lab.CanPowerCut), Project: o.project,
-		HungDisks: needs.Has(lab.CanDiskHang),
+		HungDisks: needs.Has(lab.CanDiskHang), Stores: o.work.HasVolumes(),
 	}
 }
 

@@ -101,3 +101,13 @@ func TestFaultsThatNeedPorts(t *testing.T) {
 		t.Errorf("a matrix of all faults has %+v", cells)
 	}
 }
+
+func TestRecoveryDoesNotSuitVolumes(t *testing.T) {
+	if _, err := parseRunOptions([]string{"--workload", "volume", "--nemesis", "recover", "--dir", "out"}); err == nil {
+		t.Error("a run that would lose its volumes is accepted")
+	}
+	m := matrix{workloads: []string{"exclusive", "volume"}, nemeses: []string{"recover"}, allNemeses: true}
+	if cells := m.listCells(); len(cells) != 1 || cells[0].Workload != "exclusive" {
+		t.Errorf("a matrix of all faults has %+v", cells)
+	}
+}

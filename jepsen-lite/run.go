@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"math/rand/v2"
 	"os"
 	"path/filepath"
 	"sync"
@@ -208,13 +209,43 @@ func (t *tester) deployWitnesses(ctx context.Context) error {
 	if v, err := c.Version(ctx); err == nil {
 		t.run.Binary = v.Version
 	}
+	rng := rand.New(rand.NewPCG(t.seed, 0))
 	for _, tree := range t.work.Trees {
-		text := tree.File(filepath.Join(place.There, witnessName), filepath.Join(place.There, socketName))
-		if _, err := c.Apply(ctx, tree.Name, text, "jepsen-lite"); err != nil {
+		if err := t.deployer().Apply(ctx, first, tree, rng); err != nil {
 			return fmt.Errorf("cannot apply the tree %s: %w", tree.Name, err)
 		}
 	}
 	return nil
+}
+
+func (t *tester) deployer() workload.Deployer {
+	there := t.lab.Witness().There
+	return workload.Deployer{Witness: t.program, Program: filepath.Join(there, witnessName), Socket: filepath.Join(there, socketName)}
+}
+
+// startOperator moves volumes and deploys files until stop is called, if the workload has any. stop also ends the last drain.
+func (t *tester) startOperator(ctx context.Context) (stop func()) {
+	operating, cancel := context.WithCancel(ctx)
+	var all sync.WaitGroup
+	var drained string
+	var deployed int
+	all.Go(func() { drained = t.clients.MoveVolumes(operating) })
+	all.Go(func() { deployed = t.clients.Redeploy(operating, t.deployer()) })
+	return func() {
+		cancel()
+		all.Wait()
+		if deployed > 0 {
+			t.logf("new files were deployed %d times", deployed)
+		}
+		if drained == "" {
+			return
+		}
+		ctx, cancel := context.WithTimeout(ctx, healTimeout)
+		defer cancel()
+		if err := t.clients.Undrain(ctx, drained); err != nil {
+			t.logf("%v", err) // the children can run on the other nodes
+		}
+	}
 }
 
 // runTrial is the main phase: clients send requests while faults are injected and healed, and then the
@@ -229,8 +260,10 @@ func (t *tester) runTrial(ctx context.Context) error {
 	all.Go(func() { t.probeHealthLoop(asking) })
 	all.Go(func() { workload.Subscribe(asking, t.work.Subscribers, t.lab, t.seen) })
 	all.Go(func() { t.runCrowd(asking) })
+	stopOperator := t.startOperator(ctx)
 	err := t.injectFaults(ctx)
 	t.run.Healed = history.Now()
+	stopOperator()
 	t.witness.Calm()
 	for _, n := range t.lab.Nodes() {
 		n.HTTP().CloseIdleConnections() // left by the crowd; they count as open files of the nodes

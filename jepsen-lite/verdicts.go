@@ -94,7 +94,7 @@ func printResults(w io.Writer, dir string, r results) {
 // checkerNames returns the checkers that the workload and the faults need.
 func (t *tester) checkerNames() []string {
 	names := t.work.AllCheckers()
-	benign := !t.work.Churn && t.work.Crowd == 0
+	benign := !t.work.Churn && t.work.Crowd == 0 && !t.work.HasVolumes()
 	for _, n := range t.possibleNemeses() {
 		benign = benign && strings.HasPrefix(n.Line(), "benign:")
 	}

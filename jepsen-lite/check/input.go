@@ -20,6 +20,7 @@ type Input struct {
 	Faults    []history.Fault
 	Beats     []history.Beat
 	Attempts  []history.Attempt
+	Stored    []history.Stored
 	Seen      []history.Seen
 	Samples   []history.Sample
 	Probes    []history.Probe
@@ -45,7 +46,7 @@ type Leader struct {
 // Load reads a run from its folder.
 func Load(dir string) (*Input, error) {
 	in := &Input{}
-	var errs [11]error
+	var errs [12]error
 	in.Run, errs[0] = history.LoadOne[history.Run](dir, history.FileRun)
 	in.Ops, errs[1] = history.Load[history.Op](dir, history.FileOps)
 	in.Faults, errs[2] = history.Load[history.Fault](dir, history.FileFaults)
@@ -56,7 +57,8 @@ func Load(dir string) (*Input, error) {
 	in.Log, errs[7] = history.LoadOne[history.Log](dir, history.FileLog)
 	in.Probes, errs[8] = history.Load[history.Probe](dir, history.FileProbes)
 	in.Exchanges, errs[9] = history.Load[history.Exchange](dir, history.FileExchanges)
-	errs[10] = in.readLogs(dir)
+	in.Stored, errs[10] = history.Load[history.Stored](dir, history.FileStored)
+	errs[11] = in.readLogs(dir)
 	return in, errors.Join(errs[:]...)
 }
 

@@ -78,6 +78,8 @@ func Checkers() []Checker {
 		{"fence", "P13", "a register that checks epochs takes none that is older than one before", checkFencing},
 		{"connections", "P18", "a planned move costs no new connection to a port, and after the faults every node serves it", checkConnections},
 		{"succession", "P19", "nobody hears an older process after a later one, and the register behind the port answers as one copy would", checkSuccession},
+		{"volumes", "P23", "no run starts on an empty or older volume, and no acknowledged value is lost", checkVolumes},
+		{"files", "P22", "each run finds exactly the shipped files of its revision", checkShippedFiles},
 		{"intensity", "P3 P10", "no window holds more restarts than allowed, and each escalation was due", checkIntensity},
 		{"order", "P4", "groups stop in reverse and start in order", checkGroupOrder},
 		{"liveness", "P5", "what shall run does so again within the bound, after each fault and at the end", checkLiveness},

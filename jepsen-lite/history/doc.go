@@ -7,6 +7,7 @@
 //	nemesis.jsonl    Fault   N: the faults, with the evidence that they took effect
 //	witness.jsonl    Beat    W: the heartbeats of the children's processes
 //	fenced.jsonl     Attempt F: attempts to write to registers that check epochs
+//	stored.jsonl     Stored  V: what children found in their volumes and files, and what they saved
 //	events.jsonl     Seen    X: the events that subscribers received
 //	resources.jsonl  Sample  R: the resources that the agents used
 //	log.json         Log     L: the raft logs, read from the data dirs afterwards

@@ -23,6 +23,7 @@ const (
 	FileResources = "resources.jsonl"
 	FileProbes    = "health.jsonl"
 	FileExchanges = "ports.jsonl"
+	FileStored    = "stored.jsonl"
 	FileLog       = "log.json"
 )
 

@@ -260,6 +260,33 @@ type Attempt struct {
 	Value      uint64 `json:"value"` // the register's value after the attempt
 }
 
+// StoredType is the type of a Stored.
+type StoredType string
+
+// What a life reports about its volume and its shipped files.
+const (
+	Opened   StoredType = "opened"   // it found Value, Gaps and Mapped in its volume
+	Saved    StoredType = "saved"    // Value is on disk
+	Flushed  StoredType = "flushed"  // Mapped is on disk
+	Verified StoredType = "verified" // it has checked its shipped files
+)
+
+// Stored is a report of a life about its volume or its shipped files.
+type Stored struct {
+	Time  Time       `json:"time"` // taken by the child: before it reads, or after it has synced
+	Type  StoredType `json:"type"`
+	Life  int        `json:"life"`
+	Child string     `json:"child"`
+	Node  string     `json:"node"`
+	// Value is the counter in the file that is synced after each write. Gaps is how many of the values before it are missing.
+	Value uint64 `json:"value,omitempty"`
+	Gaps  int    `json:"gaps,omitempty"`
+	// Mapped is the counter in the file that is written through mmap.
+	Mapped uint64 `json:"mapped,omitempty"`
+	// Fault says what is wrong with the shipped files.
+	Fault string `json:"fault,omitempty"`
+}
+
 // Request is a client's request to the register behind a port, sent as a line of JSON. It is a Read, or
 // a Write of a value that no other client writes.
 type Request struct {

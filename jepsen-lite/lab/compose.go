@@ -173,7 +173,7 @@ func freePort() (int, error) {
 func (l *composeLab) prepareNode(name string) (err error) {
 	n := &composeNode{lab: l, name: name, log: filepath.Join(l.cfg.Dir, name+".log")}
 	n.http = newSocketClient(n)
-	if n.disk, err = l.dir.makeDisk(name, l.cfg.PowerCuts); err != nil {
+	if n.disk, err = l.dir.makeDisk(name, l.cfg); err != nil {
 		return err
 	}
 	if err := os.MkdirAll(n.DataDir(), 0o755); err != nil {

@@ -14,8 +14,12 @@ import (
 	"github.com/selfware/selfware/internal/linux"
 )
 
-// diskSize is the size of each node's disk, in bytes.
-const diskSize = 192 << 20
+// diskSize is the size of each node's disk, in bytes. A store leaves 1 GiB free, so its disk is larger. Only what is
+// written takes memory.
+const (
+	diskSize      = 192 << 20
+	storeDiskSize = 1536 << 20
+)
 
 const unsyncedText = "not synced"
 
@@ -24,22 +28,26 @@ const unsyncedText = "not synced"
 type disk struct {
 	dir    string
 	image  string // the path of the ext4 image; empty if there is none
+	size   int64
 	cuts   int
 	mounts bool
 }
 
-// makeDisk creates the disk of a node, as an ext4 image if image is set.
-func (b *labDir) makeDisk(name string, image bool) (*disk, error) {
-	d := &disk{dir: filepath.Join(b.path, name), mounts: b.isRoot}
+// makeDisk creates the disk of a node, as an ext4 image if cfg needs one.
+func (b *labDir) makeDisk(name string, cfg Config) (*disk, error) {
+	d := &disk{dir: filepath.Join(b.path, name), size: diskSize, mounts: b.isRoot}
+	if cfg.Stores {
+		d.size = storeDiskSize
+	}
 	if err := os.Mkdir(d.dir, 0o755); err != nil {
 		return nil, fmt.Errorf("cannot make a disk: %w", err)
 	}
 	switch {
-	case image:
+	case cfg.PowerCuts || cfg.HungDisks || cfg.Stores && b.isRoot:
 		d.image = filepath.Join(b.path, name+".img")
 		return d, d.formatAndMount()
 	case b.isRoot:
-		if err := unix.Mount("tmpfs", d.dir, "tmpfs", 0, fmt.Sprintf("size=%d", diskSize)); err != nil {
+		if err := unix.Mount("tmpfs", d.dir, "tmpfs", 0, fmt.Sprintf("size=%d", d.size)); err != nil {
 			return nil, fmt.Errorf("cannot make a disk: %w", err)
 		}
 	}
@@ -53,7 +61,7 @@ func (d *disk) mountPoint() string { return d.dir }
 func (d *disk) formatAndMount() error {
 	f, err := os.Create(d.image)
 	if err == nil {
-		err = errors.Join(f.Truncate(diskSize), f.Close())
+		err = errors.Join(f.Truncate(d.size), f.Close())
 	}
 	if err != nil {
 		return fmt.Errorf("cannot make a disk image: %w", err)
@@ -179,7 +187,7 @@ func (d *disk) Fill() (int64, error) {
 	}
 	defer f.Close()
 	var filled int64
-	for step := int64(diskSize); step >= 4096; {
+	for step := d.size; step >= 4096; {
 		switch err := unix.Fallocate(int(f.Fd()), 0, filled, step); {
 		case err == nil:
 			filled += step

@@ -260,6 +260,8 @@ type Config struct {
 	Project string
 	// HungDisks asks for CanDiskHang: each node has its binary and data dir on a disk image of its own.
 	HungDisks bool
+	// Stores gives each node a disk on which it can keep shipped files and volumes: not a tmpfs, and large enough.
+	Stores bool
 }
 
 // Random is the source of random numbers for faults.

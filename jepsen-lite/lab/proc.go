@@ -140,8 +140,11 @@ func commandLine(pid int) string {
 // watcherArg identifies the watcher, which is the process that outlives a keeper.
 const watcherArg = "__selfware_keeper_watcher"
 
+// isStore reports whether a command line of the node's binary is that of a store process.
+func isStore(line string) bool { return strings.Contains(line, "\x00store-process\x00") }
+
 // findAgent returns the keeper's oldest child that runs the keeper's program with a different command
-// line, and is neither the watcher nor the relay. A child with the keeper's own command line is between
+// line, and is not the watcher, the relay or the store. A child with the keeper's own command line is between
 // fork and exec, and stopping or tracing it would block the keeper too. An error means that there is no
 // agent now.
 func findAgent(keeper Proc) (Proc, error) {
@@ -153,7 +156,7 @@ func findAgent(keeper Proc) (Proc, error) {
 	agent := Proc{}
 	for _, s := range all {
 		line := commandLine(s.PID)
-		if s.parent != keeper.PID || executablePath(s.PID) != own || line == called || strings.Contains(line, watcherArg) || isRelay(line) {
+		if s.parent != keeper.PID || executablePath(s.PID) != own || line == called || strings.Contains(line, watcherArg) || isRelay(line) || isStore(line) {
 			continue
 		}
 		if agent.PID == 0 || s.Start < agent.Start {

@@ -167,7 +167,7 @@ func (l *procLab) prepareNode(name string) (*procNode, error) {
 			return nil, err
 		}
 	}
-	if n.disk, err = l.dir.makeDisk(n.name, l.cfg.PowerCuts || l.cfg.HungDisks); err != nil {
+	if n.disk, err = l.dir.makeDisk(n.name, l.cfg); err != nil {
 		return nil, err
 	}
 	if l.cfg.HungDisks {

@@ -37,6 +37,10 @@ type Script struct {
 	Count time.Duration
 	// Serve makes the witness serve a register on its port.
 	Serve bool
+	// Save is the interval between increments of a counter in a volume, whose name is the child's id. 0 means no volume.
+	Save time.Duration
+	// Payload is the PayloadChecksum of the shipped PayloadFile, or "" if there is none.
+	Payload string
 	// Every replaces Pace. It is for machines with thousands of witnesses.
 	Every time.Duration
 }
@@ -44,13 +48,16 @@ type Script struct {
 // Args returns the command-line arguments for a witness with this script.
 func (s Script) Args() []string {
 	args := []string{"witness", "-socket", s.Socket}
-	for name, d := range map[string]time.Duration{"-crash": s.Crash, "-linger": s.Linger, "-count": s.Count, "-every": s.Every} {
+	for name, d := range map[string]time.Duration{"-crash": s.Crash, "-linger": s.Linger, "-count": s.Count, "-save": s.Save, "-every": s.Every} {
 		if d > 0 {
 			args = append(args, name, d.String())
 		}
 	}
 	if s.Exit != 0 {
 		args = append(args, "-exit", fmt.Sprint(s.Exit))
+	}
+	if s.Payload != "" {
+		args = append(args, "-payload", s.Payload)
 	}
 	if s.Deaf {
 		args = append(args, "-deaf")
@@ -72,6 +79,8 @@ func Main(args []string) int {
 	flags.DurationVar(&s.Linger, "linger", 0, "time to stop")
 	flags.DurationVar(&s.Count, "count", 0, "time between two attempts at the register")
 	flags.DurationVar(&s.Every, "every", 0, "time between two beats, if not the usual one")
+	flags.DurationVar(&s.Save, "save", 0, "time between two increments of the counter in the volume")
+	flags.StringVar(&s.Payload, "payload", "", "checksum of the shipped payload")
 	flags.BoolVar(&s.Serve, "serve", false, "serve a register on $PORT")
 	if err := flags.Parse(args); err != nil {
 		return 2
@@ -93,6 +102,7 @@ type child struct {
 	testerLines     chan string // lines received from the tester
 	exitTimer       *time.Timer // fires at the crash, or at the end of Linger
 	exitCode        int         // used when exitTimer fires
+	counter         *counter    // nil without a volume
 	crashesDisabled bool
 }
 
@@ -118,9 +128,40 @@ func runScript(s Script) (code int, err error) {
 			return 1, fmt.Errorf("cannot serve the register: %w", err)
 		}
 	}
+	if err := c.inspectFolders(); err != nil {
+		return 1, err
+	}
 	go readTesterLines(conn, c.testerLines)
 	return c.run(sigterm)
 }
+
+// inspectFolders reports what the witness finds in its shipped files and in its volume.
+func (c *child) inspectFolders() (err error) {
+	if c.Payload != "" {
+		err = c.reportStored(verifyPayload(c.Payload), nil)
+	}
+	if c.Save == 0 || err != nil {
+		return err
+	}
+	var found history.Stored
+	c.counter, found, err = openCounter(volumePath())
+	return c.reportStored(found, err)
+}
+
+// reportStored sends a report to the tester, unless the operation that made it has failed.
+func (c *child) reportStored(s history.Stored, failure error) error {
+	if failure != nil {
+		return fmt.Errorf("cannot use the volume: %w", failure)
+	}
+	text, err := json.Marshal(s)
+	if err == nil {
+		_, err = fmt.Fprintf(c.conn, "%s %s\n", storedWord, text)
+	}
+	return err
+}
+
+// storedWord begins a line that has a history.Stored as JSON.
+const storedWord = "stored"
 
 // randomCrashDelay returns an exponentially distributed time until the crash. The same child and epoch
 // always get the same time.
@@ -143,12 +184,7 @@ func readTesterLines(conn net.Conn, lines chan<- string) {
 func (c *child) run(sigterm <-chan os.Signal) (int, error) {
 	beat := time.NewTicker(max(Pace, c.Every))
 	defer beat.Stop()
-	var count <-chan time.Time
-	if c.Count > 0 {
-		counter := time.NewTicker(c.Count)
-		defer counter.Stop()
-		count = counter.C
-	}
+	count, save := time.Tick(c.Count), time.Tick(c.Save) // nil for an interval of 0
 	for {
 		var err error
 		select {
@@ -156,6 +192,8 @@ func (c *child) run(sigterm <-chan os.Signal) (int, error) {
 			err = c.sendToTester("here")
 		case <-count:
 			err = c.sendToTester("add")
+		case <-save:
+			err = c.reportStored(c.counter.increment())
 		case line, ok := <-c.testerLines:
 			err = errTesterGone
 			if ok {
@@ -170,7 +208,10 @@ func (c *child) run(sigterm <-chan os.Signal) (int, error) {
 			c.exitTimer.Reset(c.Linger)
 			count = nil
 		case <-c.exitTimer.C:
-			return c.exitCode, c.sendToTester("ends")
+			if c.counter != nil && c.exitCode == 0 {
+				err = c.reportStored(c.counter.flush())
+			}
+			return c.exitCode, errors.Join(err, c.sendToTester("ends"))
 		}
 		if err != nil {
 			return exitNoTester, err

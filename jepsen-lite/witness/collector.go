@@ -3,6 +3,7 @@ package witness
 import (
 	"bufio"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"net"
 	"os"
@@ -28,6 +29,7 @@ type Collector struct {
 	lis      *net.UnixListener
 	beats    *history.Stream[history.Beat]
 	attempts *history.Stream[history.Attempt]
+	stored   *history.Stream[history.Stored]
 	readers  sync.WaitGroup
 
 	mu              sync.Mutex
@@ -69,6 +71,9 @@ func Collect(place, name, dir string) (*Collector, error) {
 	if c.attempts, err = history.Create[history.Attempt](dir, history.FileAttempts); err != nil {
 		return nil, err
 	}
+	if c.stored, err = history.Create[history.Stored](dir, history.FileStored); err != nil {
+		return nil, err
+	}
 	c.readers.Go(c.acceptWitnesses)
 	return c, nil
 }
@@ -96,6 +101,10 @@ func (c *Collector) serveWitness(conn net.Conn) {
 	}
 	for lines.Scan() {
 		word, stamp, _ := strings.Cut(lines.Text(), " ")
+		if word == storedWord {
+			c.recordStored(l, stamp)
+			continue
+		}
 		at, now := history.Time(0), history.Now()
 		fmt.Sscan(stamp, &at)
 		if at > now || now.Sub(at) > maxBeatAge {
@@ -143,6 +152,15 @@ func (c *Collector) recordMessage(l *life, word string, at history.Time) {
 		c.recordLastBeat(l)
 		l.lastBeat, l.lastRecorded = at, at
 		c.beats.Put(history.Beat{Time: at, Type: map[string]history.BeatType{"term": history.Term, "ends": history.Ends}[word], Life: l.Life})
+	}
+}
+
+// recordStored records a report about a volume or shipped files. A line that a kill has cut short acknowledges nothing.
+func (c *Collector) recordStored(l *life, text string) {
+	var s history.Stored
+	if json.Unmarshal([]byte(text), &s) == nil {
+		s.Life, s.Child, s.Node = l.Life, l.Child, l.Node
+		c.stored.Put(s)
 	}
 }
 
@@ -230,8 +248,5 @@ func (c *Collector) Close() error {
 	c.mu.Unlock()
 	c.lis.Close()
 	c.readers.Wait()
-	if err := c.beats.Close(); err != nil {
-		return err
-	}
-	return c.attempts.Close()
+	return errors.Join(c.beats.Close(), c.attempts.Close(), c.stored.Close())
 }

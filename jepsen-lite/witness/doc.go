@@ -21,4 +21,7 @@
 // stop slowly. The witness can increment a register in the collector that refuses outdated epochs, which
 // is the kind of resource that P13 protects. It can also serve its own register on a port, and that
 // register checks nothing (P19).
+//
+// A witness with a volume keeps a counter there, and reports the value that it finds at its start and each value that it
+// has synced (P23). A witness with shipped files compares them with a checksum in its arguments (P22).
 package witness

@@ -8,6 +8,9 @@
 // child waits for a node that does not exist, so it starts no process. The register's value is a
 // duration in the tree file.
 //
+// In a workload with volumes, an operator also moves their children, drains nodes and applies new files. These requests are
+// not recorded, because the witnesses report their effects.
+//
 // # Outcomes
 //
 // "ok" is a successful response. "fail" is a response that says that nothing was done, or a connection

@@ -14,7 +14,7 @@ import (
 const largeSize = 2000
 
 // largeWorkload combines the trees, operations and checkers of others, and adds idle children up to
-// largeSize. It leaves out workloads that change the cluster's membership or fill it with trees.
+// largeSize. It leaves out workloads that change the cluster's membership, fill it with trees, or drain nodes.
 func largeWorkload(others []Workload) Workload {
 	w := Workload{
 		Name: "large", Line: "2,000 children, among them those of the other workloads",
@@ -22,7 +22,7 @@ func largeWorkload(others []Workload) Workload {
 	}
 	children := 0
 	for _, o := range others {
-		if o.Churn || o.Crowd > 0 {
+		if o.Churn || o.Crowd > 0 || o.HasVolumes() {
 			continue
 		}
 		maps.Copy(w.Mix, o.Mix)

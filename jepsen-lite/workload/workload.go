@@ -50,7 +50,24 @@ type Tree struct {
 	// Restarts and Period are the restart limit of each child. The limit is not checked if Period is 0.
 	Restarts int
 	Period   time.Duration
+	Ships    Shipment
 }
+
+// Shipment says what a tree has in its `files`.
+type Shipment int
+
+// The shipments. Each but ShipsNothing has a payload that the witnesses verify.
+const (
+	ShipsNothing Shipment = iota
+	ShipsPayload          // the tree is applied again and again, each time with a new payload
+	ShipsProgram          // the files also have the witness itself
+)
+
+// filesFolder is the folder beside a tree file that has its files, and shippedProgram is the witness in it.
+const (
+	filesFolder    = "files"
+	shippedProgram = "witness"
+)
 
 // Member is a child of a Tree, with its script.
 type Member struct {
@@ -127,6 +144,7 @@ func smallWorkloads() []Workload {
 			Checkers: []string{"overlap", "connections", "succession"}, Mix: calm, Clients: 5, Pace: 400 * time.Millisecond,
 			Trees: []Tree{{Name: "served", Policy: generousPolicy, Exclusive: true, Children: membersWithScript(1, witness.Script{Serve: true})}, steady},
 		},
+		volumeWorkload(calm),
 		{
 			Name: "churn", Line: "nodes join and leave between faults",
 			Mix: calm, Clients: 5, Pace: 400 * time.Millisecond, Churn: true, Trees: []Tree{steady},
@@ -134,6 +152,20 @@ func smallWorkloads() []Workload {
 		{
 			Name: "overload", Line: "more requests at once than a node serves, and more trees than a cluster takes, in the middle of the run",
 			Checkers: []string{"refusals"}, Mix: calm, Clients: 5, Pace: 400 * time.Millisecond, Crowd: 700, Trees: []Tree{steady},
+		},
+	}
+}
+
+func volumeWorkload(mix map[history.Kind]int) Workload {
+	saving := witness.Script{Save: 50 * time.Millisecond, Linger: 150 * time.Millisecond}
+	kept := Tree{Name: "kept", Policy: generousPolicy, Ships: ShipsProgram, Children: membersWithScript(3, saving)}
+	kept.Children[2].Script.Crash = 3 * time.Second
+	return Workload{
+		Name: "volume", Line: "shipped children count in their volumes, while an operator moves them, drains nodes and deploys new files",
+		Checkers: []string{"volumes", "files", "overlap"}, Mix: mix, Clients: 5, Pace: 400 * time.Millisecond,
+		Trees: []Tree{
+			kept, {Name: "single", Policy: generousPolicy, Exclusive: true, Children: membersWithScript(1, saving)},
+			{Name: "updated", Policy: generousPolicy, Ships: ShipsPayload, Children: membersWithScript(2, witness.Script{})},
 		},
 	}
 }
@@ -188,6 +220,9 @@ func (w Workload) Expect() []history.Child {
 				Path: t.Name + "/" + m.ID, Exclusive: t.Exclusive, Permanent: !t.Toggled && !t.Held && m.Script.Crash == 0 && t.Strategy == "",
 				Restarts: t.Restarts, Period: t.Period,
 			}
+			if m.Script.Save > 0 { // it waits for the node that has its volume
+				c.Permanent = false
+			}
 			if t.Strategy != "" {
 				c.Group, c.Place = t.Name, i
 			}
@@ -210,6 +245,9 @@ func (t Tree) File(program, socket string) string {
 	if t.Retry > 0 {
 		text += fmt.Sprintf("on_exhausted: {retry_after: %v}\n", t.Retry)
 	}
+	if t.Ships == ShipsProgram {
+		program = "./" + shippedProgram
+	}
 	text += "children:\n"
 	for _, m := range t.Children {
 		m.Script.Socket = socket
@@ -218,6 +256,12 @@ func (t Tree) File(program, socket string) string {
 			text += fmt.Sprintf(", %q", a)
 		}
 		text += fmt.Sprintf("]\n    min_uptime: %v\n    grace: 2s\n    env: {GOMAXPROCS: \"1\", GOGC: \"400\"}\n", t.MinUptime)
+		if t.Ships != ShipsNothing {
+			text += "    files: ./" + filesFolder + "\n"
+		}
+		if m.Script.Save > 0 {
+			text += "    volumes: [" + m.ID + "]\n"
+		}
 		if m.Script.Serve {
 			text += fmt.Sprintf("    ports: {register: {at: %q}}\n", registerAddress)
 		}

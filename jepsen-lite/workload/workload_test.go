@@ -37,7 +37,7 @@ func TestFiles(t *testing.T) {
 			for _, c := range s.Children {
 				if path := s.Name + "/" + c.ID; !expected[path] {
 					t.Errorf("%s: nobody expects %s", w.Name, path)
-				} else if delete(expected, path); c.Program.Argv[0] != "/w/witness" {
+				} else if delete(expected, path); (c.Program.Argv[0] == "/w/witness") == (tree.Ships == ShipsProgram) {
 					t.Errorf("%s runs %q", path, c.Program.Argv)
 				}
 			}

@@ -158,7 +158,7 @@ var layers = map[string][]string{
 	"jepsen-lite/offline":  {"tree", "fsm", "cluster", "cluster/raftstore", "jepsen-lite/history"},
 	"jepsen-lite/report":   {"jepsen-lite/check", "jepsen-lite/history"},
 	"jepsen-lite/witness":  {"jepsen-lite/history"},
-	"jepsen-lite/workload": {"api", "api/client", "fsm", "spec", "jepsen-lite/history", "jepsen-lite/lab", "jepsen-lite/witness"},
+	"jepsen-lite/workload": {"api", "api/client", "fsm", "spec", "internal/upload", "jepsen-lite/history", "jepsen-lite/lab", "jepsen-lite/witness"},
 	"jepsen-lite/vswitch":  {},
 	"jepsen-lite/clock":    {"internal/test/patch"},
 	"jepsen-lite/lab":      {"api", "node", "jepsen-lite/vswitch", "jepsen-lite/clock"},

@@ -101,6 +101,10 @@ func (l *lab) hunt(b bug) result {
 	if r.caught && b.explored != "" {
 		l.explore(&r)
 	}
+	if r.caught && b.volumeRun != "" {
+		whole := l.hunt(b.inVolumeRun(b.volumeRun))
+		r.caught, r.err, r.output = whole.caught, whole.err, whole.output
+	}
 	if r.caught && b.scene != "" {
 		whole := l.hunt(b.simulation())
 		r.caught, r.err, r.output = whole.caught, whole.err, whole.output

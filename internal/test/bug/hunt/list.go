@@ -21,6 +21,16 @@ type bug struct {
 	explored string
 	// scene is a test of the simulation that must find the promise broken, too; empty: none is asked.
 	scene string
+	// volumeRun is what the workload "volume" of jepsen-lite must find too. If it is empty, that workload is not run.
+	volumeRun string
+}
+
+// inVolumeRun returns b with the workload "volume" of jepsen-lite as its checker, which must print a finding.
+func (b bug) inVolumeRun(finding string) bug {
+	return bug{
+		name: b.name, promise: b.promise, what: b.what, pkg: "jepsen-lite", test: "TestVolumeRun", says: finding,
+		env: []string{"SELFWARE_TEST_ALL=1"}, budget: 6 * time.Minute,
+	}
 }
 
 // exploration is that checker.
@@ -166,8 +176,9 @@ var bugs = []bug{
 	{name: "collects-by-age", promise: "P21", what: "the files of previous revisions are deleted after an hour", pkg: "internal/test/simtest", test: "TestRollbackAfterGarbageCollection", says: "P21: "},
 	{name: "votes-before-fetching", promise: "P21", what: "the voters change before the new voter has the files", pkg: "internal/test/simtest", test: "TestFilesFollowTheVoters", says: "P21: "},
 	{name: "rename-before-sync", promise: "P22", what: "a shipped folder gets its final name before its files are on disk", pkg: "internal/folder", test: "TestPowerCutNeverLeavesAWrongFolder", says: "P22: "},
-	{name: "files-skipped-by-time", promise: "P23", what: "the last pass of a move skips a file whose times are unchanged, although it was open for writing", pkg: "internal/volume", test: "TestMoveCopiesWritesThroughMmap", says: "P23: "},
+	{name: "files-skipped-by-time", promise: "P23", what: "the last pass of a move skips a file whose times are unchanged, although it was open for writing", pkg: "internal/volume", test: "TestMoveCopiesWritesThroughMmap", says: "P23: ", volumeRun: "with an older mapped file"},
 	{name: "ready-before-sync", promise: "P23", what: "the target of a move reports that it is ready before its copy is on disk", pkg: "internal/volume", test: "TestReadySurvivesAPowerCut", says: "P23: "},
+	bug{name: "lost-node-forgets-volumes", promise: "P23", what: "the child of a lost node starts on another node, with a new volume"}.inVolumeRun("with an empty volume"),
 
 	{name: "admission-ignores-failures", promise: "P24", what: "instances that have crashed or are not ready do not count as out of service", pkg: "simulate", test: "TestPairs", says: "P24: ", budget: time.Minute},
 	{name: "added-instance-gets-change", promise: "P24", what: "an instance that is added during an update gets the untried revision", pkg: "simulate", test: "TestPairs", says: "P24: ", budget: time.Minute},

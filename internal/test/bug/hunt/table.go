@@ -41,6 +41,9 @@ func table(results []result) string {
 		if r.explored != "" {
 			by += "; exploration: " + r.explored
 		}
+		if r.bug.volumeRun != "" {
+			by += "; `TestVolumeRun` of `jepsen-lite`"
+		}
 		fmt.Fprintf(&b, "| %s | %s | %s | %s | %s | %s |\n", r.bug.name, r.bug.what, r.bug.promise, by, took, r.simulated)
 	}
 	b.WriteString("\n")
