@@ -33,15 +33,22 @@ type folderInput struct {
 	Digest string `path:"digest" pattern:"^sha256:[0-9a-f]{64}$" doc:"Digest of the folder"`
 }
 
+type beginUploadInput struct {
+	Name   string `path:"name" maxLength:"64" doc:"Name of the tree"`
+	Digest string `path:"digest" pattern:"^sha256:[0-9a-f]{64}$" doc:"Digest of the folder"`
+	Base   string `query:"base" pattern:"^sha256:[0-9a-f]{64}$" doc:"Digest of a folder of this tree. The manifest leaves out the hashes of files whose fingerprints that folder has"`
+}
+
 type readBlocksInput struct {
 	Name   string `path:"name" maxLength:"64" doc:"Name of the tree"`
 	Digest string `path:"digest" pattern:"^sha256:[0-9a-f]{64}$" doc:"Digest of the folder"`
 	Body   fileapi.WantedBlocks
 }
 
-func (in *treeFilesInput) treeOfFiles() string  { return in.Name }
-func (in *folderInput) treeOfFiles() string     { return in.Name }
-func (in *readBlocksInput) treeOfFiles() string { return in.Name }
+func (in *treeFilesInput) treeOfFiles() string   { return in.Name }
+func (in *folderInput) treeOfFiles() string      { return in.Name }
+func (in *beginUploadInput) treeOfFiles() string { return in.Name }
+func (in *readBlocksInput) treeOfFiles() string  { return in.Name }
 
 func (in *folderInput) folder() plan.Folder { return plan.Folder{Tree: in.Name, Digest: in.Digest} }
 
@@ -60,6 +67,7 @@ func (s *Server) addFileRoutes() {
 	const manifest, blocks = "The manifest of the folder", "A stream of blocks"
 	addRoute(s, read, access.Operate, operation("GET", "files", files, "List the folders of a tree's current revision, and the architectures of the nodes", "", ""), s.getTreeFiles)
 	addRoute(s, bulk, access.Operate, operation("POST", "plan-upload", one+"/plan", "Show what the upload of a folder would send, and which files differ", manifest, ""), s.previewUpload)
+	addRoute(s, bulk, access.Admin, operation("GET", "fingerprints", one+"/fingerprints", "Get a short hash of each file of a folder on the leader, to shorten the manifest of the next upload", "", "The fingerprints"), s.getFingerprints)
 	addRoute(s, bulk, access.Admin, operation("PUT", "begin-upload", one+"/manifest", "Begin or resume the upload of a folder, and list the missing blocks", manifest, ""), s.beginUpload)
 	addRoute(s, bulk, access.Admin, operation("POST", "upload-blocks", one+"/blocks", "Upload blocks; after the code conflict, begin the upload again", blocks, ""), s.uploadBlocks)
 	addRoute(s, bulk, access.Admin, operation("POST", "finish-upload", one+"/finish", "Finish the upload of a folder", "", ""), s.finishUpload)
@@ -141,12 +149,29 @@ func listFolders(s *tree.Spec) []fileapi.CurrentFiles {
 	return all
 }
 
-func (s *Server) beginUpload(ctx context.Context, in *folderInput) (*answer[fileapi.MissingBlocks], error) {
+func (s *Server) getFingerprints(ctx context.Context, in *folderInput) (*huma.StreamResponse, error) {
 	c, err := s.fileCoordinator()
 	if err != nil {
 		return nil, err
 	}
-	upload, err := c.Local().BeginUpload(c.WhileLocalAnswers(ctx), in.folder(), io.LimitReader(bulkBodyOf(ctx), folder.MaxManifestBytes+1))
+	return s.bulkAnswer(binaryType, func(w io.Writer) error {
+		body, err := c.Local().Fingerprints(c.WhileLocalAnswers(ctx), in.folder())
+		if err != nil {
+			return storeProblem(s.cfg.Self.Name, err)
+		}
+		defer body.Close()
+		_, err = io.Copy(w, body)
+		return err
+	}), nil
+}
+
+func (s *Server) beginUpload(ctx context.Context, in *beginUploadInput) (*answer[fileapi.MissingBlocks], error) {
+	c, err := s.fileCoordinator()
+	if err != nil {
+		return nil, err
+	}
+	f := plan.Folder{Tree: in.Name, Digest: in.Digest}
+	upload, err := c.Local().BeginAbridgedUpload(c.WhileLocalAnswers(ctx), f, in.Base, io.LimitReader(bulkBodyOf(ctx), folder.MaxManifestBytes+1))
 	if err != nil {
 		return nil, storeProblem(s.cfg.Self.Name, err)
 	}

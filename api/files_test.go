@@ -303,6 +303,7 @@ func TestRightsForFiles(t *testing.T) {
 	for _, c := range []struct{ method, route, body, allowed string }{
 		{"GET", "", "", "operator ci"},
 		{"POST", "/" + digest + "/plan", manifest, "operator ci"},
+		{"GET", "/" + digest + "/fingerprints", "", "ci"},
 		{"PUT", "/" + digest + "/manifest", manifest, "ci"},
 		{"POST", "/" + digest + "/blocks", "x", "ci"},
 		{"POST", "/" + digest + "/finish", "", "ci"},
@@ -342,6 +343,8 @@ func TestMalformedUploads(t *testing.T) {
 		{"PUT", "shop/files/" + other + "/manifest", manifest, 400},
 		{"PUT", "shop/files/" + other + "/manifest", "", 400},
 		{"PUT", "shop/files/nonsense/manifest", manifest, 400},
+		{"PUT", "shop/files/" + other + "/manifest?base=" + digest, manifest, 400},
+		{"GET", "shop/files/" + other + "/fingerprints", "", 409},
 		{"PUT", "..%2Fx/files/" + digest + "/manifest", manifest, 400},
 		{"POST", "shop/files/" + other + "/plan", "nonsense", 400},
 		{"POST", "shop/files/" + other + "/blocks", string(blocksOfNoise(16)), 409},

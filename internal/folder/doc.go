@@ -3,7 +3,8 @@
 // A [Manifest] lists the entries of a folder and the SHA-256 of each 64 KiB block of its files. An [Index] numbers
 // those blocks, and a [BlockSet] is a set of such numbers. A folder is shipped like this:
 //
-//  1. The sender calls [Scan] and sends [Manifest.Encode].
+//  1. The sender calls [Scan] and sends [Manifest.Encode]. If the receiver has an earlier version of the folder,
+//     [Manifest.EncodeAbridged] is shorter.
 //  2. The receiver calls [Decode] and [NewWriter], takes what it can from older folders with [Writer.CopyFrom], and
 //     answers with [Writer.Missing].
 //  3. The sender calls [Reader.Send], and the receiver calls [Writer.Receive]. This may be repeated in batches.

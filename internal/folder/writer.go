@@ -138,8 +138,8 @@ func (w *Writer) Receive(ctx context.Context, r io.Reader) error {
 	return ctx.Err()
 }
 
-// CopyFrom takes the missing blocks that another folder on this machine has. Blocks that cannot be read there stay
-// missing, and the paths of their files are returned as damaged.
+// CopyFrom takes the missing blocks that another folder on this machine has, including those that FindShifted finds.
+// Blocks that cannot be read there stay missing, and the paths of their files are returned as damaged.
 func (w *Writer) CopyFrom(ctx context.Context, source *Reader) (damaged []string, err error) {
 	buf := make([]byte, BlockSize)
 	reported := make(map[int]bool)
@@ -162,7 +162,9 @@ func (w *Writer) CopyFrom(ctx context.Context, source *Reader) (damaged []string
 			damaged = append(damaged, source.index.manifest.Entries[entry].Path)
 		}
 	}
-	return damaged, nil
+	return damaged, source.FindShifted(ctx, w.index, w.Missing(), func(number int, data []byte) error {
+		return w.storeBlock(w.index.Block(number).Hash, data)
+	})
 }
 
 // storeBlock writes verified data to all places that have its hash and lack it. The first place comes last.

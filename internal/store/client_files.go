@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"context"
 	"io"
+	"net/url"
 
 	"github.com/selfware/selfware/internal/folder"
 	"github.com/selfware/selfware/internal/store/plan"
@@ -21,6 +22,17 @@ type Upload struct {
 // BeginUpload begins or resumes the upload of a folder. The manifest is the result of folder.Manifest.Encode.
 func (c *Client) BeginUpload(ctx context.Context, f plan.Folder, manifest io.Reader) (Upload, error) {
 	return postForAnswer[Upload](ctx, c, folderPath(pathUploadBegin, f), manifest)
+}
+
+// Fingerprints returns the result of folder.Manifest.Fingerprints for a folder that the store has.
+func (c *Client) Fingerprints(ctx context.Context, f plan.Folder) (io.ReadCloser, error) {
+	return c.post(ctx, folderPath(pathFingerprints, f), nil)
+}
+
+// BeginAbridgedUpload is like BeginUpload, but the manifest is the result of folder.Manifest.EncodeAbridged. base is the
+// digest of the tree's folder whose Fingerprints were used. If base is empty, the manifest is not abridged.
+func (c *Client) BeginAbridgedUpload(ctx context.Context, f plan.Folder, base string, manifest io.Reader) (Upload, error) {
+	return postForAnswer[Upload](ctx, c, folderPath(pathUploadBegin, f)+"&base="+url.QueryEscape(base), manifest)
 }
 
 // PreviewUpload is like BeginUpload, but the store changes nothing.

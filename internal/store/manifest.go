@@ -22,16 +22,23 @@ func readManifest(r io.Reader, f plan.Folder) (manifest, error) {
 		return manifest{}, err
 	}
 	m, err := folder.Decode(encoded)
-	if err == nil {
-		err = m.CheckShipped()
-	}
 	if err != nil {
 		return manifest{}, errorf(ErrBadInput, "%v", err)
 	}
-	if digest := m.Digest(); digest != f.Digest {
-		return manifest{}, errorf(ErrBadInput, "the manifest has the digest %s instead of %s", digest, f.Digest)
+	if err := checkManifest(m, f); err != nil {
+		return manifest{}, err
 	}
 	return manifest{Manifest: m, encoded: encoded}, nil
+}
+
+func checkManifest(m *folder.Manifest, f plan.Folder) error {
+	if err := m.CheckShipped(); err != nil {
+		return errorf(ErrBadInput, "%v", err)
+	}
+	if digest := m.Digest(); digest != f.Digest {
+		return errorf(ErrBadInput, "the manifest has the digest %s instead of %s", digest, f.Digest)
+	}
+	return nil
 }
 
 // loadManifest reads a manifest from the disk. The store keeps manifests in memory only while it uses them.

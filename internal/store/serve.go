@@ -69,6 +69,8 @@ func (s *Store) serveRoute(w http.ResponseWriter, r *http.Request, caller Caller
 		return s.serveManifest(w, r, caller)
 	case pathBlocks:
 		return s.serveBlocks(w, r, caller)
+	case pathFingerprints:
+		return s.serveFingerprints(w, r)
 	case pathUploadBegin:
 		return s.serveUploadBegin(w, r)
 	case pathUploadPreview:

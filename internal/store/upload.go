@@ -43,7 +43,7 @@ func (s *Store) withUpload(ctx context.Context, id plan.Folder, m manifest, step
 }
 
 func (s *Store) serveUploadBegin(w http.ResponseWriter, r *http.Request) error {
-	id, m, err := readUploadManifest(r)
+	id, m, err := s.readBeginningManifest(r)
 	if err != nil {
 		return err
 	}
@@ -124,7 +124,8 @@ func (s *Store) serveUploadPreview(w http.ResponseWriter, r *http.Request) error
 	return writeMessage(w, Upload{Missing: missing, MissingBytes: index.Bytes(missing)})
 }
 
-// subtractBlocks returns the blocks of a set that source lacks. It reads them only if source is partial or damaged.
+// subtractBlocks returns the blocks of a set that folder.Writer.CopyFrom would not find in source. It reads only those
+// that have shifted, unless source is partial or damaged.
 func subtractBlocks(ctx context.Context, index *folder.Index, set folder.BlockSet, source readableFolder) (folder.BlockSet, error) {
 	var rest folder.BlockSet
 	buf := make([]byte, folder.BlockSize)
@@ -141,7 +142,21 @@ func subtractBlocks(ctx context.Context, index *folder.Index, set folder.BlockSe
 			rest.Add(number)
 		}
 	}
-	return rest, nil
+	return subtractShiftedBlocks(ctx, index, rest, source)
+}
+
+func subtractShiftedBlocks(ctx context.Context, index *folder.Index, set folder.BlockSet, source readableFolder) (folder.BlockSet, error) {
+	var shifted, rest folder.BlockSet
+	err := source.FindShifted(ctx, index, set, func(number int, _ []byte) error {
+		shifted.Add(number)
+		return nil
+	})
+	for number := range set.All() {
+		if !shifted.Has(number) {
+			rest.Add(number)
+		}
+	}
+	return rest, err
 }
 
 // previewWithoutStore answers that every block is missing.

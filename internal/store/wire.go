@@ -20,6 +20,7 @@ const (
 	pathReport        = "/v1/report"
 	pathManifest      = "/v1/files/manifest"
 	pathBlocks        = "/v1/files/blocks"
+	pathFingerprints  = "/v1/files/fingerprints"
 	pathUploadBegin   = "/v1/upload/begin"
 	pathUploadPreview = "/v1/upload/preview"
 	pathUploadBlocks  = "/v1/upload/blocks"

@@ -59,15 +59,24 @@ func (r Remote) open(ctx context.Context, c call) (io.ReadCloser, error) {
 	return nil, &temporaryError{text, err}
 }
 
-func fetch[T any](ctx context.Context, r Remote, c call) (answer T, err error) {
+// readAnswer returns up to limit bytes of the answer to a call.
+func (r Remote) readAnswer(ctx context.Context, c call, limit int64) ([]byte, error) {
 	body, err := r.open(ctx, c)
 	if err != nil {
-		return answer, err
+		return nil, err
 	}
 	defer body.Close()
-	data, err := io.ReadAll(io.LimitReader(body, maxAnswer))
+	data, err := io.ReadAll(io.LimitReader(body, limit))
 	if err != nil {
-		return answer, brokenAnswer(err)
+		return nil, brokenAnswer(err)
+	}
+	return data, nil
+}
+
+func fetch[T any](ctx context.Context, r Remote, c call) (answer T, err error) {
+	data, err := r.readAnswer(ctx, c, maxAnswer)
+	if err != nil {
+		return answer, err
 	}
 	return answer, json.Unmarshal(data, &answer)
 }
@@ -83,14 +92,9 @@ func (r Remote) Describe(ctx context.Context) (fileapi.TreeFiles, error) {
 
 // Manifest returns the manifest of a folder in the cluster.
 func (r Remote) Manifest(ctx context.Context, digest string) (*folder.Manifest, error) {
-	body, err := r.open(ctx, call{method: http.MethodGet, route: "/" + digest + "/manifest"})
+	data, err := r.readAnswer(ctx, call{method: http.MethodGet, route: "/" + digest + "/manifest"}, folder.MaxManifestBytes+1)
 	if err != nil {
 		return nil, err
-	}
-	defer body.Close()
-	data, err := io.ReadAll(io.LimitReader(body, folder.MaxManifestBytes+1))
-	if err != nil {
-		return nil, brokenAnswer(err)
 	}
 	m, err := folder.Decode(data)
 	if err == nil && m.Digest() != digest {
@@ -132,4 +136,30 @@ func sendManifest[T any](ctx context.Context, r Remote, m *folder.Manifest, c ca
 	}
 	c.contentType, c.body = binaryType, bytes.NewReader(data)
 	return fetch[T](ctx, r, c)
+}
+
+// beginUpload sends the manifest of a folder. It first tries to leave out the hashes that the leader has in f.Base. That
+// can fail, for example because a new leader lacks the base. Any error that matters occurs again with the whole manifest.
+func (r Remote) beginUpload(ctx context.Context, f Folder, m *folder.Manifest) (fileapi.MissingBlocks, error) {
+	begin := call{method: http.MethodPut, route: "/" + f.Digest + "/manifest"}
+	if f.Base != "" {
+		missing, err := r.sendAbridgedManifest(ctx, m, f.Base, begin)
+		if err == nil {
+			return missing, nil
+		}
+	}
+	return sendManifest[fileapi.MissingBlocks](ctx, r, m, begin)
+}
+
+func (r Remote) sendAbridgedManifest(ctx context.Context, m *folder.Manifest, base string, c call) (missing fileapi.MissingBlocks, err error) {
+	fingerprints, err := r.readAnswer(ctx, call{method: http.MethodGet, route: "/" + base + "/fingerprints"}, folder.MaxFingerprintBytes)
+	if err != nil {
+		return missing, err
+	}
+	data, err := m.EncodeAbridged(fingerprints)
+	if err != nil {
+		return missing, err
+	}
+	c.query, c.contentType, c.body = url.Values{"base": {base}}, binaryType, bytes.NewReader(data)
+	return fetch[fileapi.MissingBlocks](ctx, r, c)
 }

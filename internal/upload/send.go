@@ -30,6 +30,8 @@ type Folder struct {
 	// Name is the folder's name in messages.
 	Name   string
 	Digest string
+	// Base is the digest of a folder in the cluster that probably has most of the same files, or "".
+	Base string
 	// Open returns the manifest. It is a function so that not all manifests of a backup are in memory at once.
 	Open func() (*folder.Manifest, error)
 	// ReadBlock returns the verified block with a hash. It may use buf.
@@ -137,7 +139,7 @@ func (s *sender) uploadFolder(ctx context.Context, r Remote, f Folder) (had bool
 	if err != nil {
 		return false, err
 	}
-	missing, err := sendManifest[fileapi.MissingBlocks](ctx, r, manifest, call{method: http.MethodPut, route: "/" + f.Digest + "/manifest"})
+	missing, err := r.beginUpload(ctx, f, manifest)
 	if err != nil || missing.Complete {
 		return true, err
 	}

@@ -113,7 +113,7 @@ func (t *treeFile) delivery() Delivery {
 			continue
 		}
 		d.Folders = append(d.Folders, Folder{
-			Name: local.name, Digest: local.digest, Present: t.isPresent(local.digest), ReadBlock: local.Blocks.ReadHash,
+			Name: local.name, Digest: local.digest, Base: t.currentDigest(u), Present: t.isPresent(local.digest), ReadBlock: local.Blocks.ReadHash,
 			Open: func() (*folder.Manifest, error) { return local.Manifest, nil },
 		})
 	}
