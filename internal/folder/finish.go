@@ -77,9 +77,17 @@ func (w *Writer) completeEntry(entry int) error {
 		err = setSizeAndMode(w.file, e)
 	}
 	if err == nil {
-		err = w.root.Chtimes(e.Path, time.Time{}, time.Unix(0, e.ModTime))
+		err = w.setModTime(e)
 	}
 	return fileError("write", e.Path, err)
+}
+
+func (w *Writer) setModTime(e *Entry) error {
+	parent, name, err := w.parents.locate(w.root, e.Path)
+	if err != nil {
+		return err
+	}
+	return parent.Chtimes(name, time.Time{}, time.Unix(0, e.ModTime))
 }
 
 func setSizeAndMode(f *os.File, e *Entry) error {

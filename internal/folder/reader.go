@@ -21,8 +21,9 @@ type Reader struct {
 
 	mu sync.Mutex
 	// file is the file that was read last, and entry is its position in the manifest.
-	file  *os.File
-	entry int
+	file    *os.File
+	entry   int
+	parents parentCache
 }
 
 // NewReader opens the folder that a valid manifest describes. The caller must call Close.
@@ -42,6 +43,7 @@ func (r *Reader) Close() error {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	r.closeFile()
+	r.parents.close()
 	return r.root.Close()
 }
 
@@ -85,7 +87,7 @@ func (r *Reader) readUnverified(path string, b Block, data []byte) error {
 	defer r.mu.Unlock()
 	if r.file == nil || r.entry != b.Entry {
 		r.closeFile()
-		f, err := openRegular(r.root, path)
+		f, err := openRegular(r.root, &r.parents, path)
 		if err != nil {
 			return err
 		}
@@ -120,8 +122,8 @@ func (r *Reader) Send(ctx context.Context, w io.Writer, set BlockSet, compressio
 }
 
 // openRegular opens a file for reading. It does not block if the file has been replaced by a named pipe.
-func openRegular(root *os.Root, path string) (*os.File, error) {
-	f, err := root.OpenFile(path, os.O_RDONLY|syscall.O_NONBLOCK, 0)
+func openRegular(root *os.Root, parents *parentCache, path string) (*os.File, error) {
+	f, err := parents.openFile(root, path, os.O_RDONLY, 0)
 	if err != nil {
 		return nil, readError(path, err)
 	}

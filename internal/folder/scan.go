@@ -154,11 +154,13 @@ func hashFiles(ctx context.Context, root *os.Root, m *Manifest) error {
 	for range min(runtime.GOMAXPROCS(0), maxHashWorkers) {
 		workers.Go(func() {
 			buf := make([]byte, BlockSize)
+			var parents parentCache
+			defer parents.close()
 			for job := range jobs {
 				if ctx.Err() != nil {
 					continue
 				}
-				if err := job.hashBlocks(root, buf); err != nil {
+				if err := job.hashBlocks(root, &parents, buf); err != nil {
 					cancel(err)
 				}
 			}
@@ -174,9 +176,9 @@ func hashFiles(ctx context.Context, root *os.Root, m *Manifest) error {
 	return context.Cause(ctx)
 }
 
-func (j hashJob) hashBlocks(root *os.Root, buf []byte) error {
+func (j hashJob) hashBlocks(root *os.Root, parents *parentCache, buf []byte) error {
 	e := j.entry
-	f, err := openRegular(root, e.Path)
+	f, err := openRegular(root, parents, e.Path)
 	if err != nil {
 		return err
 	}

@@ -29,7 +29,12 @@ const (
 	// maxSkippedBytes is the most data that is sent without another attempt, after data that did not compress.
 	maxSkippedBytes = 2 << 20
 	// alwaysCompressedBytes is how much Fastest compresses whatever the speed, so that small updates stay small.
+	// Any Encoder compresses this much more thoroughly than the rest.
 	alwaysCompressedBytes = 256 << 10
+	// compressTimePerByte is about what fast compression takes. It cannot speed up a connection that is faster than that.
+	compressTimePerByte = 10 * time.Nanosecond
+	// minSpareTime limits how long Fastest takes to notice that a fast connection has become slow.
+	minSpareTime = -100 * time.Millisecond
 )
 
 // Compression says when an Encoder compresses. Data that does not compress is always sent as it is.
@@ -39,7 +44,7 @@ const (
 	// Smallest compresses all that it can. Use it when the Encoder writes to memory.
 	Smallest Compression = iota
 	// Fastest compresses only while the connection is the bottleneck: it spends no more time on compression than
-	// on waiting for writes. Use it when the Encoder writes to a connection, or to a pipe that feeds one.
+	// writes take beyond compressTimePerByte. Use it when the Encoder writes to a connection, or to a pipe that feeds one.
 	Fastest
 )
 
@@ -53,13 +58,14 @@ type Encoder struct {
 	out         *bufio.Writer
 	compression Compression
 	compressor  *flate.Writer
+	level       int // of compressor
 	compressed  bytes.Buffer
 	// attempted counts the bytes that went through the compressor.
 	attempted int64
 	// skip is the number of bytes to send before the next attempt. It is set to backoff, which doubles with each
 	// block that does not compress.
 	skip, backoff int
-	// spareTime is the time spent in writes, less the time spent on compression.
+	// spareTime is the time by which writes were slow, less the time spent on compression.
 	spareTime time.Duration
 }
 
@@ -92,8 +98,12 @@ func (e *Encoder) shouldCompress(length int) bool {
 // tryCompress fills e.compressed, and reports whether that saved at least a sixteenth.
 func (e *Encoder) tryCompress(data []byte) bool {
 	start := time.Now()
-	if e.compressor == nil {
-		e.compressor = mustSucceed(flate.NewWriter(nil, flate.BestSpeed))
+	level := flate.BestSpeed
+	if e.attempted < alwaysCompressedBytes {
+		level = flate.DefaultCompression
+	}
+	if e.compressor == nil || e.level != level {
+		e.compressor, e.level = mustSucceed(flate.NewWriter(nil, level)), level
 	}
 	e.compressed.Reset()
 	e.compressor.Reset(&e.compressed)
@@ -119,7 +129,7 @@ func (e *Encoder) writeFrame(kind byte, number int, data []byte) error {
 		return err
 	}
 	_, err := e.out.Write(data)
-	e.spareTime += time.Since(start)
+	e.spareTime = max(e.spareTime+time.Since(start)-time.Duration(len(data))*compressTimePerByte, minSpareTime)
 	return err
 }
 

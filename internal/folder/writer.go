@@ -25,8 +25,9 @@ type Writer struct {
 	written      []bool
 	missingBytes int64
 	// file is the file that was written last, and entry is its position in the manifest.
-	file  *os.File
-	entry int
+	file    *os.File
+	entry   int
+	parents parentCache
 }
 
 // NewWriter prepares to build the folder that a manifest describes, which must pass CheckShipped. The work is done
@@ -68,6 +69,7 @@ func (w *Writer) closeRoot() error {
 	if w.root == nil {
 		return nil
 	}
+	w.parents.close()
 	err := errors.Join(w.closeFile(), w.root.Close())
 	w.root = nil
 	return err
@@ -219,7 +221,7 @@ func (w *Writer) openFile(entry int) error {
 		return err
 	}
 	path := w.manifest.Entries[entry].Path
-	f, err := w.root.OpenFile(path, os.O_RDWR|os.O_CREATE, workFileMode)
+	f, err := w.parents.openFile(w.root, path, os.O_RDWR|os.O_CREATE, workFileMode)
 	if err != nil {
 		return fileError("create", path, err)
 	}
