@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/selfware/selfware/fsm"
+	"github.com/selfware/selfware/spec"
 	"github.com/selfware/selfware/tree"
 )
 
@@ -354,4 +355,18 @@ func TestVolumesAvoidHomeOfIdleWorkerThatMustBeApart(t *testing.T) {
 			t.Errorf("the new volume is on %q, and the backups are on %s", got, home)
 		}
 	}
+}
+
+func TestLimitOfVolumes(t *testing.T) {
+	c := newDatabaseCluster(t) // it has two volumes
+	applyReplicas := func(count int) fsm.Command {
+		text := fmt.Sprintf("name: many\nchildren:\n  - {id: a, run: x, volumes: [data], replicas: %d}\n", count)
+		parsed, err := spec.Parse("tree.yaml", []byte(text))
+		if err != nil {
+			t.Fatal(err)
+		}
+		return fsm.Command{Type: fsm.TypeApplyTree, Tree: &parsed}
+	}
+	c.expectRefusal(applyReplicas(fsm.MaxVolumes-1), "limit of 1000 volumes")
+	c.Apply(applyReplicas(fsm.MaxVolumes - 2))
 }
