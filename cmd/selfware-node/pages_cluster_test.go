@@ -13,6 +13,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/selfware/selfware/internal/store/host"
 	"github.com/selfware/selfware/internal/test/lab"
 	"github.com/selfware/selfware/internal/test/poll"
 )
@@ -38,6 +39,9 @@ func TestPagesOnCluster(t *testing.T) {
 	}
 	g := &guide{bin: t.TempDir(), unit: string(unit)}
 	g.Cluster = lab.NewCluster(t, lab.Config{Bin: filepath.Join(g.bin, "selfware-node"), Nodes: 3})
+	for _, n := range g.Nodes {
+		n.Env = []string{host.EnvTemporary + "=1"} // the folder of a test may be on tmpfs
+	}
 	texts := pages(t)
 	blocks, _ := blocksOf(first, texts[first])
 	g.follow(t, blocks)
