@@ -33,7 +33,12 @@ type volumeSearch struct {
 // dueCommands returns the commands that are due. Unless periodic is set, it looks for volumes on drained nodes only
 // after the nodes have changed.
 func (s *volumeSearch) dueCommands(v fsm.View, now time.Duration, periodic bool) (cmds []fsm.Command) {
+	choosing := false
 	for _, t := range v.Transfers() {
+		if t.Phase == fsm.TransferChoosing && choosing {
+			continue // its choice must see the room that the previous choice takes
+		}
+		choosing = choosing || t.Phase == fsm.TransferChoosing
 		cmds = append(cmds, nextTransferCommands(v, now, t)...)
 	}
 	if len(cmds) == 0 { // the other searches need the state after these

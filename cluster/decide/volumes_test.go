@@ -207,6 +207,21 @@ func TestMoveToNodeWithoutRoomLeavesWorkerRunning(t *testing.T) {
 	c.expectOn("n3", "shop/db")
 }
 
+func TestMovesThatBeginTogetherDoNotShareTheRoomOfOneNode(t *testing.T) {
+	c := newTestCluster(t, "n1", "n2", "n3", "n4")
+	c.applyFile("name: shop\nchildren:\n  - {id: db, run: x, volumes: [pg], replicas: 2, nodes: [n1, n2], memory: 5GiB}\n")
+	c.finishTransfers()
+	c.do(verbCommand("move", "shop/db", ""))
+	if moves := c.transfers(); len(moves) != 2 || moves[0].To == moves[1].To {
+		t.Fatalf("the moves are %+v", moves)
+	}
+	c.finishTransfers()
+	c.do(verbCommand("move", "shop/db", "n1"))
+	if moves := c.transfers(); len(moves) != 1 {
+		t.Errorf("n1 has room for one instance, but the moves are %+v", moves)
+	}
+}
+
 func TestWorkerWaitsForLostHomeUntilLossIsAccepted(t *testing.T) {
 	c := newDatabaseCluster(t)
 	c.do(lostCommand("n1"))
