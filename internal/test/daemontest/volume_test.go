@@ -264,7 +264,7 @@ func (s *site) waitForBank() (v api.Volume) {
 
 // crashingTree counts its starts in its volume, and reports each count in a file that all nodes share.
 const crashingTree = `name: loop
-restart_policy: {max_restarts: 10000, max_seconds: 600, backoff: {fixed: 100ms}}
+restart_policy: {max_restarts: 1000, max_seconds: 120, backoff: {fixed: 100ms}}
 children:
   - id: counter
     run: [sh, -c, 'cd $VOLUME_DATA; echo >> starts; echo $(wc -l < starts) $SELFWARE_NODE >> /srv/starts; test ! -e /srv/crash && exec sleep 600']
