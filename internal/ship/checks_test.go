@@ -67,6 +67,33 @@ func TestProgress(t *testing.T) {
 	}
 }
 
+// An update would stop a worker with volumes, and the worker could then start neither on its full node nor elsewhere.
+func TestUpdateIsRefusedIfFilesDoNotFitBesideVolume(t *testing.T) {
+	f := newFixture(t, 4)
+	withVolume := func(digit string) *tree.Spec {
+		spec := shop(digit)
+		spec.Children[0].Program.Volumes = []tree.Volume{{Name: "data"}}
+		return spec
+	}
+	f.applyTree(withVolume("a"))
+	f.place("shop/api", "n3")
+	f.changeVolumes(fsm.VolumeChange{Op: fsm.VolumeCreate, Volumes: []string{"shop/data"}, Node: "n3"})
+	f.changeVolumes(fsm.VolumeChange{Op: fsm.VolumeCommit, Transfer: 1})
+	for _, test := range []struct {
+		full, digit string
+		want        error
+	}{{"n3", "b", tree.ErrRefused}, {"n2", "b", nil}, {"n3", "a", nil}} {
+		for id := range f.stores {
+			f.have(id, "a", "b")
+		}
+		f.fetches(test.full, plan.Fetch{Folder: folder(test.digit), Failed: "full", NoSpace: true})
+		staged := f.stage(withVolume(test.digit))
+		if p := progressOf(f.snapshot(), staged); !errors.Is(p.Err, test.want) || p.Ready != (test.want == nil) {
+			t.Errorf("%+v: the progress is %+v", test, p)
+		}
+	}
+}
+
 func TestStagedSpecsAreBounded(t *testing.T) {
 	f := newFixture(t, 1)
 	first := f.stage(shop("0"))[0]

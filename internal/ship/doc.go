@@ -31,5 +31,5 @@
 //   - The leader's own store hangs: uploads fail once the leader has noticed that, which takes up to a minute.
 //   - A store restarts: it gets its plan again at once.
 //   - A node cannot fetch a folder: an apply goes on without that node if a majority of the voters has the folder. The
-//     node gets no vote, and another node is tried.
+//     node gets no vote, and another node is tried. The apply is refused if the folder does not fit beside its worker's volumes.
 package ship

@@ -9,6 +9,7 @@ import (
 
 	"github.com/selfware/selfware/internal/store/plan"
 	"github.com/selfware/selfware/internal/textutil"
+	"github.com/selfware/selfware/tree"
 )
 
 // maxNamedNodes limits how many nodes an error describes.
@@ -19,8 +20,8 @@ type Progress struct {
 	// Ready is set if the specs may be applied: a majority of the voters has each folder, and every reachable node that
 	// should have a new folder has it or has failed to fetch it.
 	Ready bool
-	// Err says why not. It is ErrPending while nodes are fetching. It is tree.ErrRefused if no node has a folder, or if no
-	// majority can get it.
+	// Err says why not. It is ErrPending while nodes are fetching. It is tree.ErrRefused if no node has a folder, if no
+	// majority can get it, or if it does not fit on the node that has its worker's volumes.
 	Err error
 	// Nodes lists the nodes that should have folders, sorted by name.
 	Nodes []NodeProgress
@@ -57,7 +58,7 @@ func progressOf(s *snapshot, staged []*stagedSpec) Progress {
 	for _, spec := range staged {
 		for _, f := range spec.folders.sorted() {
 			lacking, err := checkMajority(s, spec, f)
-			if err != nil {
+			if err := cmp.Or(err, checkRoomBesideVolumes(s, spec, f)); err != nil {
 				p.Err = err
 				return p
 			}
@@ -172,6 +173,25 @@ func checkMajority(s *snapshot, spec *stagedSpec, f plan.Folder) (awaited []stri
 			spec.userOf(f), needed, textutil.Count(len(s.voters), "voter", "voters"), kept, joinNodes(failed))
 	}
 	return awaited, nil
+}
+
+// checkRoomBesideVolumes returns an error if a new folder does not fit on a node that has the volumes of its worker. The
+// update would stop the worker, which can start on no other node.
+func checkRoomBesideVolumes(s *snapshot, spec *stagedSpec, f plan.Folder) error {
+	if s.isCurrent(f) {
+		return nil
+	}
+	for _, p := range spec.programs {
+		for _, v := range s.volumes.usedBy(p) {
+			files, _ := tree.FilesFor(p.files(), s.store(v.Home).arch())
+			n := nodeProgress(s, v.Home, []plan.Folder{f})
+			if files.Digest == f.Digest && n.NoSpace {
+				return refusalf("the files of %s do not fit on the node of its volume %s (%s); free disk space there or move the child, then apply again",
+					p.path, v.Name, n.describe())
+			}
+		}
+	}
+	return nil
 }
 
 // userOf returns the path of the first worker that has a folder.

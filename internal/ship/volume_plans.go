@@ -3,6 +3,7 @@ package ship
 import (
 	"maps"
 	"slices"
+	"strings"
 
 	"github.com/selfware/selfware/fsm"
 	"github.com/selfware/selfware/internal/store/plan"
@@ -61,6 +62,19 @@ func (s *volumeState) isUsed() bool { return len(s.volumes)+len(s.transfers) > 0
 
 func (s *volumeState) hasTransfer(generation uint64) bool {
 	return slices.ContainsFunc(s.transfers, func(t fsm.Transfer) bool { return t.Generation == generation })
+}
+
+// usedBy returns the existing volumes of all instances of a worker.
+func (s *volumeState) usedBy(p program) (volumes []fsm.Volume) {
+	for _, wanted := range p.spec.Program.Volumes {
+		name := wanted.FullName(tree.TreeName(p.path), "")
+		for _, v := range s.volumes {
+			if v.Name == name || strings.HasPrefix(v.Name, name+"/") {
+				volumes = append(volumes, v)
+			}
+		}
+	}
+	return volumes
 }
 
 // involvedNodes returns the ids of the nodes that are the home of a volume or the target of a transfer.
