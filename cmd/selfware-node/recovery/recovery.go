@@ -47,6 +47,8 @@ type State struct {
 	Trees      []TreeSize `json:"trees"`
 	// Wall is when the last entry was written.
 	Wall time.Time `json:"wall,omitzero"`
+
+	volumes []fsm.Volume
 }
 
 // TreeSize is a tree and its number of children.
@@ -165,7 +167,7 @@ func readState(dir string) (State, error) {
 		return st, fmt.Errorf("cannot read the state in %s: %w", dir, err)
 	}
 	m.View(func(v fsm.View) {
-		st.Generation = v.Generation()
+		st.Generation, st.volumes = v.Generation(), v.Volumes()
 		if v.Wall() > 0 {
 			st.Wall = time.UnixMilli(v.Wall())
 		}
@@ -231,6 +233,7 @@ func (r Report) Print(w io.Writer) {
 		fmt.Fprintf(w, "  - %s was not a voter, so its copy may lack the latest changes: its last entry is from %s\n", first.Node, r.State.Wall.Format(dateTimeLayout))
 	}
 	fmt.Fprint(w, "  - all other nodes must be stopped first, and join again with empty data dirs\n")
+	r.printVolumesOfOtherNodes(w)
 	if others := first.otherVoterIDs(); len(others) > 0 {
 		risk := "two of them must not start again together"
 		if first.Copy && len(others) == 1 {
@@ -240,6 +243,20 @@ func (r Report) Print(w io.Writer) {
 			"    if they run an earlier version of selfware-node, %s\n", strings.Join(others, ", "), risk)
 	}
 	fmt.Fprintf(w, "  - the generation becomes %d, so no fencing token is used twice\n", fsm.Recovered(r.State.Generation))
+}
+
+// printVolumesOfOtherNodes names the volumes whose nodes will have other ids after they have joined again.
+func (r Report) printVolumesOfOtherNodes(w io.Writer) {
+	var elsewhere []string
+	for _, v := range r.State.volumes {
+		if v.Home != r.Dirs[0].ID {
+			elsewhere = append(elsewhere, v.Name+" on "+v.HomeName)
+		}
+	}
+	if len(elsewhere) > 0 {
+		fmt.Fprintf(w, "  - the children of these volumes wait until you import them again: %s;\n"+
+			"    the data stays in each node's store, so do not delete that; see `selfware-node volumes import --help`\n", strings.Join(elsewhere, ", "))
+	}
 }
 
 // Write makes the node of the first dir the only voter of its cluster.

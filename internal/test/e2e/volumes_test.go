@@ -176,6 +176,23 @@ func TestWipedDataDirLeavesVolume(t *testing.T) {
 	c.waitForCounting(other, "v1")
 }
 
+func TestRecoveryKeepsOnlyVolumesOfItsNode(t *testing.T) {
+	c, home, other := startCounter(t, "")
+	c.Settled()
+	for _, n := range c.Nodes {
+		c.Kill(n)
+	}
+	preview, _, _ := lab.Run(t, c.Bin, "recover", "--data", other.Dir)
+	if want := counterVolume + " on " + home.Name; !strings.Contains(preview, want) {
+		t.Errorf("recover does not warn of %q:\n%s", want, preview)
+	}
+	if done := c.CLI("recover", "--yes", "--data", home.Dir); strings.Contains(done, counterVolume) {
+		t.Errorf("recover warns of a volume that it keeps:\n%s", done)
+	}
+	c.Start(home)
+	c.waitForCounting(home, "v1")
+}
+
 func TestDeletedVolumeFolder(t *testing.T) {
 	c, home, other := startCounter(t, "")
 	c.run("stop", counterPath)
