@@ -19,7 +19,8 @@ FROM ${RUN_IMAGE}
 COPY --from=build /out/usr/local/ /usr/local/
 # The slim image has no root certificates, and notifications to https addresses need them.
 COPY --from=build /etc/ssl/certs/ca-certificates.crt /etc/ssl/certs/
-# examples/shop.yaml runs bin/shopd.
+# The example trees upload ../bin/shopd when they are applied inside the container. The examples of versions
+# 0.1 and 0.2, which an upgraded cluster may still run, expect shopd in the PATH and at /bin/shopd.
 RUN ln -s /usr/local/bin/shopd /bin/shopd
 COPY examples/*.yaml /examples/
 # Commands find the node here: docker exec CONTAINER selfware-node status

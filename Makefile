@@ -65,9 +65,13 @@ build:
 	CGO_ENABLED=0 $(GO) build -trimpath -ldflags '-s -w $(if $(VERSION),-X main.version=$(VERSION),-X main.commit=$(COMMIT))' -o $(BIN) ./cmd/selfware-node
 
 # Three nodes on this machine, and a tree of small servers. Ctrl-C stops everything.
-demo: build
-	CGO_ENABLED=0 $(GO) build -trimpath -o bin/shopd ./examples/shopd
+demo: build bin/shopd
 	$(BIN) dev examples/shop.yaml
+
+# The program that examples/shop.yaml ships to the nodes. Without the commit in it, only a change of its code
+# makes a new version.
+bin/shopd: FORCE
+	CGO_ENABLED=0 $(GO) build -trimpath -buildvcs=false -ldflags '-s -w' -o $@ ./examples/shopd
 
 # The tests for every change. They need only Go, and list what they skip. As root on Debian they also
 # use Docker and Erlang, and install them. ONLY chooses groups by a part of their names.

@@ -3,6 +3,8 @@
 # Each child may restart 100 times a minute, so the scripts can keep killing them.
 #
 #   docker-compose exec node1 selfware-node apply /examples/compose.yaml --wait
+#
+# To apply it from a checkout, run `make bin/shopd` first.
 
 edition: 2
 name: demo
@@ -13,16 +15,19 @@ restart_policy: {max_restarts: 100, max_seconds: 60, backoff: {fixed: 100ms}}
 children:
   # A server. Its startup check runs on the same node as the server.
   - id: store
-    run: [shopd, store, --listen, "127.0.0.1:7491"]
+    files: ../bin/shopd
+    run: [./shopd, store, --listen, "127.0.0.1:7491"]
     probe: {tcp: "127.0.0.1:7491", interval: 50ms}
     grace: 2s
 
   # These two never run on the same node.
   - id: tick1
-    run: [shopd, tick, --every, 10s]
+    files: ../bin/shopd
+    run: [./shopd, tick, --every, 10s]
     move_after: 3
   - id: tick2
-    run: [shopd, tick, --every, 10s]
+    files: ../bin/shopd
+    run: [./shopd, tick, --every, 10s]
     move_after: 3
     apart_from: [tick1]
 
@@ -34,12 +39,14 @@ children:
       restart_policy: {max_restarts: 100, max_seconds: 60, backoff: {fixed: 100ms}}
     children:
       - id: first
-        run: [shopd, tick]
+        files: ../bin/shopd
+        run: [./shopd, tick]
         min_uptime: 100ms
       - id: second
         run: [sh, -c, 'n=0; while sleep 10; do n=$((n + 1)); echo "second: $n"; done']
         min_uptime: 100ms
         grace: 1s
       - id: third
-        run: [shopd, tick]
+        files: ../bin/shopd
+        run: [./shopd, tick]
         min_uptime: 100ms

@@ -8,8 +8,8 @@
 # the api. Each port has the same address on all nodes, so this file works
 # unchanged with `dev`, docker-compose, `simulate` and real machines.
 #
-# bin/shopd is relative to the working directory of the node. That is the checkout
-# with `dev`, and / in the container image and under systemd.
+# `make demo` and `make bin/shopd` build the shop's program. `apply` uploads it, so
+# the nodes need nothing but selfware.
 
 edition: 2 # the defaults for services: retries, and rolling updates with rollback
 name: shop # the first part of every path: shop/web/api
@@ -33,7 +33,8 @@ children: # in start order
   # A child with `run` is a worker. The page is listed first, so it stays up while
   # the other children restart. Its connections to the api wait in the meantime.
   - id: page
-    run: bin/shopd page --listen 127.0.0.1:$(PORT) --api $(API) # the node chooses a free PORT
+    files: ../bin/shopd # what `apply` uploads: a file or a folder, relative to this tree file
+    run: ./shopd page --listen 127.0.0.1:$(PORT) --api $(API) # the node chooses a free PORT
     replicas: 2
     ports:
       http: {at: 7480, publish: 7480} # reachable at 127.0.0.1, and from outside at the address of any node
@@ -42,7 +43,8 @@ children: # in start order
 
   # The store is up as soon as it listens on its port. Then the next child starts.
   - id: store
-    run: [bin/shopd, store, --listen, "127.0.0.1:$(PORT)"]
+    files: ../bin/shopd
+    run: [./shopd, store, --listen, "127.0.0.1:$(PORT)"]
     ports: {http: 7481}
     restart_type: permanent # always restart; `transient` restarts only after a failure, `temporary` never
     grace: 2s # the time between the stop signal (SIGTERM) and SIGKILL
@@ -54,7 +56,8 @@ children: # in start order
       restart_policy: {max_restarts: 5, max_seconds: 60, backoff: {fixed: 200ms}}
     children:
       - id: api
-        run: [bin/shopd, api, --listen, "127.0.0.1:$(PORT)", --store, $(STORE)]
+        files: ../bin/shopd
+        run: [./shopd, api, --listen, "127.0.0.1:$(PORT)", --store, $(STORE)]
         ports: {http: 7482}
         uses: {STORE: shop/store}
         probe: {http: "http://127.0.0.1:$(PORT)/healthz", interval: 50ms} # the api is up once this check passes
@@ -68,12 +71,14 @@ children: # in start order
       restart_policy: {max_restarts: 8, max_seconds: 60, backoff: {exponential: {base: 200ms, max: 5s}}}
     children:
       - id: ann
-        run: [bin/shopd, worker, --api, $(API)]
+        files: ../bin/shopd
+        run: [./shopd, worker, --api, $(API)]
         uses: {API: shop/web/api}
         min_uptime: 300ms # it has no probe, so it is up once it has run this long
         move_after: 3
       - id: bob
-        run: bin/shopd worker --api $(API) # the command can also be one string
+        files: ../bin/shopd
+        run: ./shopd worker --api $(API) # the command can also be one string
         uses: {API: shop/web/api}
         min_uptime: 300ms
         move_after: 3

@@ -72,7 +72,7 @@ func runDemo(t *testing.T) string {
 	dir := prepareShop(t)
 	ctx, cancel := context.WithTimeout(t.Context(), 3*time.Minute)
 	defer cancel()
-	cmd := exec.CommandContext(ctx, binary, "dev", "shop.yaml")
+	cmd := exec.CommandContext(ctx, binary, "dev", "examples/shop.yaml")
 	cmd.Dir = dir
 	cmd.Cancel = func() error { return cmd.Process.Signal(syscall.SIGINT) }
 	cmd.WaitDelay = 30 * time.Second
@@ -166,7 +166,7 @@ func loadPage(t *testing.T, url string) {
 func prepareShop(t *testing.T) string {
 	t.Helper()
 	dir := t.TempDir()
-	build := exec.Command("go", "build", "-o", filepath.Join(dir, "bin", "shopd"), "./examples/shopd")
+	build := exec.Command("go", "build", "-ldflags", "-s -w", "-o", filepath.Join(dir, "bin", "shopd"), "./examples/shopd")
 	build.Dir = checkout
 	if out, err := build.CombinedOutput(); err != nil {
 		t.Fatalf("%v\n%s", err, out)
@@ -180,7 +180,10 @@ func prepareShop(t *testing.T) string {
 	for i, port := range []string{"7480", "7481", "7482"} {
 		free = append(free, port, strconv.Itoa(block.Port(i)))
 	}
-	if err := os.WriteFile(filepath.Join(dir, "shop.yaml"), []byte(strings.NewReplacer(free...).Replace(string(tree))), 0o644); err != nil {
+	if err := os.Mkdir(filepath.Join(dir, "examples"), 0o755); err != nil {
+		t.Fatal(err)
+	}
+	if err := os.WriteFile(filepath.Join(dir, "examples", "shop.yaml"), []byte(strings.NewReplacer(free...).Replace(string(tree))), 0o644); err != nil {
 		t.Fatal(err)
 	}
 	return dir

@@ -1,34 +1,31 @@
 # A complete application that relies on the defaults of edition 2: it has no restart,
 # update or placement policy. `make test-app` runs it through updates and failures.
 #
-# To try it, run these commands as root on each node:
-#
-#   mkdir -p /srv/orders/v1 /srv/orders/etc
-#   cp examples/orders/*.py /srv/orders/v1
-#   cp examples/orders/*.conf /srv/orders/etc
-#
-# Then, on one node:
+# To try it, install nginx, gunicorn, redis-server and python3-redis on each node.
+# `apply` brings the code and the configuration files, so one machine needs this folder:
 #
 #   printf change-me | selfware-node secret set orders/redis
 #   selfware-node apply examples/orders/orders.yaml --wait
 #   curl -X POST http://NODE/orders
+#
+# To deploy a new version, change the code in app/ and apply this file again.
 #
 # A load balancer should check /v1/ports/orders/nginx/health on port 7402 of each node.
 edition: 2
 name: orders
 children:
   - id: redis
-    run: redis-server /srv/orders/etc/redis.conf --port $(PORT)
-    dir: /var/lib/redis
+    files: ./redis.conf
+    run: redis-server $(FILES)/redis.conf --port $(PORT) --dir $(VOLUME_DATA)
+    volumes: [data] # `move` and `drain` take the data along
     user: redis
     ports: {redis: 6380}
     probe: {notify: true}
     exclusive: true
-    move_after: never # its data is on one node's disk
 
   - id: web
+    files: ./app
     run: gunicorn --bind 127.0.0.1:$(PORT) --threads 8 --preload web:application
-    dir: /srv/orders/v1
     user: www-data
     replicas: 3
     ports: {http: 8080}
@@ -37,22 +34,23 @@ children:
     readiness: {http: "http://127.0.0.1:$(PORT)/ready"}
 
   - id: worker
+    files: ./app
     run: /usr/bin/python3 -u worker.py
-    dir: /srv/orders/v1
     user: www-data
     uses: {REDIS: redis}
     secrets: {redis: orders/redis}
 
   - id: report
+    files: ./app
     run: /usr/bin/python3 report.py
-    dir: /srv/orders/v1
     user: www-data
     schedule: every 10s
     uses: {REDIS: redis}
     secrets: {redis: orders/redis}
 
   - id: nginx
-    run: nginx -c /srv/orders/etc/nginx.conf -e stderr
+    files: ./nginx.conf
+    run: nginx -c $(FILES)/nginx.conf -e stderr
     each_node: true
     ports:
       http: {at: 8000, listen: 8001, publish: 80}

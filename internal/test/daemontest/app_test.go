@@ -67,15 +67,11 @@ func TestApp(t *testing.T) {
 
 func (o *orders) deploy() {
 	o.planned("deploy", func() {
-		for _, n := range o.Nodes {
-			o.sh(fmt.Sprintf("to=/srv/%s/orders/etc; mkdir $to; cp examples/orders/*.conf $to", n.Name))
-		}
 		o.release = "v1"
-		o.copyRelease(o.release, "")
 		o.sh("echo orders >> /srv/trees")       // a failed test prints the logs of these trees
 		o.expect("sw access ca", "CERTIFICATE") // a new cluster refuses secrets until it has made its keys
 		o.operate("printf "+redisPassword+" | sw secret set orders/redis", 0)
-		o.applyRelease(o.release, 0)
+		o.applyRelease(o.release, "", 0)
 		o.waitForBalancer()
 		o.balancer.startRequests(o.T)
 		o.waitUntilAllRight()
@@ -86,8 +82,7 @@ func (o *orders) update() {
 	o.planned("update", func() {
 		requireSame := o.watchProcesses("orders/redis", "orders/nginx")
 		o.release = "v2"
-		o.copyRelease(o.release, "")
-		o.applyRelease(o.release, 0)
+		o.applyRelease(o.release, "", 0)
 		o.waitUntilAllRight()
 		requireSame()
 	})
@@ -96,8 +91,8 @@ func (o *orders) update() {
 func (o *orders) applyBrokenUpdate() {
 	o.planned("broken update", func() {
 		requireSame := o.watchProcesses("orders/redis", "orders/web", "orders/worker", "orders/nginx")
-		o.copyRelease("v3", "import a_module_that_is_not_installed")
-		if out := o.applyRelease("v3", 1); !strings.Contains(out, "rolled back") {
+		out := o.applyRelease("v3", "import a_module_that_is_not_installed", 1)
+		if !strings.Contains(out, "rolled back") {
 			o.T.Fatalf("apply does not say that the update was rolled back:\n%s", out)
 		}
 		o.waitUntilWorking()
@@ -136,6 +131,7 @@ func (o *orders) rollBack() {
 	o.planned("rollback", func() {
 		requireSame := o.watchProcesses("orders/redis", "orders/nginx")
 		o.release = "v1"
+		o.deleteSource()
 		o.operate("sw rollout history orders; sw rollout revert orders --to 1 --wait --timeout 3m", 0)
 		o.waitUntilAllRight()
 		requireSame()
@@ -160,43 +156,38 @@ func (o *orders) drainNodeWithoutRedis() {
 	if n == redisNode {
 		n = o.Node(o.other(redisNode))
 	}
-	o.planned("drain", func() { o.drain(n, 0, nil) })
-	o.planned("undrain", o.undrain)
-}
-
-func (o *orders) drainNodeOfRedis() {
-	n, _ := o.find("orders/redis")
 	requireSame := o.watchProcesses("orders/redis")
-	o.planned("drain Redis's node", func() {
-		if out := o.drain(n, 1, []string{"orders/redis"}); !strings.Contains(out, "orders/redis") {
-			o.T.Fatalf("drain does not name the child that cannot move:\n%s", out)
-		}
-		requireSame()
-	})
-	o.planned("undrain Redis's node", func() {
+	o.planned("drain", func() { o.drain(n) })
+	o.planned("undrain", func() {
 		o.undrain()
 		requireSame()
 	})
 }
 
-// drain drains a node, checks which children still run there when the command has exited, and returns
-// its output. nginx may stay for as long as any other child does.
-func (o *orders) drain(n *lab.Node, wantCode int, wantLeft []string) string {
-	o.drained = n
-	began := time.Now()
-	out := o.operate(fmt.Sprintf("sw drain %s --timeout %v", n.Name, drainTimeout), wantCode)
-	if time.Since(began) >= drainTimeout {
-		o.T.Fatalf("drain has waited until its timeout:\n%s", out)
-	}
-	var left []string
-	for path, child := range lab.Workers(o.status()) {
-		mayStay := len(wantLeft) > 0 && path == "orders/nginx/"+n.Name
-		if child.Node == n.Name && child.Status == "running" && !mayStay {
-			left = append(left, path)
+func (o *orders) drainNodeOfRedis() {
+	n, _ := o.find("orders/redis")
+	o.planned("drain Redis's node", func() {
+		if out := o.drain(n); !strings.Contains(out, redisVolume) {
+			o.T.Fatalf("drain does not name the volume that moves:\n%s", out)
 		}
-	}
-	if !slices.Equal(left, wantLeft) {
-		o.T.Fatalf("after the drain, %s runs %q, want %q", n.Name, left, wantLeft)
+	})
+	o.planned("undrain Redis's node", func() {
+		newHome, _ := o.find("orders/redis")
+		requireSame := o.watchProcesses("orders/redis")
+		o.undrain()
+		requireSame()
+		o.requireRedisOn(newHome)
+	})
+}
+
+// drain drains a node, checks that nothing runs there when the command has exited, and returns its output.
+func (o *orders) drain(n *lab.Node) string {
+	o.drained = n
+	out := o.operate(fmt.Sprintf("sw drain %s --timeout %v", n.Name, drainTimeout), 0)
+	for path, child := range lab.Workers(o.status()) {
+		if child.Node == n.Name && child.Status == "running" {
+			o.T.Fatalf("after the drain, %s still runs %s", n.Name, path)
+		}
 	}
 	o.waitUntilWorking()
 	return out
@@ -223,6 +214,7 @@ func (o *orders) cutPowerOfRedis() {
 		if out := o.operate("sw status", 0); !strings.Contains(out, n.Name+" is lost") {
 			o.T.Fatalf("status does not list the lost node:\n%s", out)
 		}
+		o.requireUnavailableVolume()
 	})
 	o.outage("the machine boots", func() {
 		o.connect(n)
@@ -245,9 +237,18 @@ func (o *orders) waitForRecovery() {
 	}
 }
 
-func (o *orders) requireRedisOn(want *lab.Node) {
-	if n, _ := o.find("orders/redis"); n != want {
-		o.T.Fatalf("Redis runs on %s, but its data is on %s", n.Name, want.Name)
+// requireUnavailableVolume checks that Redis waits for its data, and that status says how to go on.
+func (o *orders) requireUnavailableVolume() {
+	o.operate("sw status; sw volumes", 0)
+	poll.Wait(o.T, "status to list the volume and the way to replace it", func() string {
+		kinds, out := o.problems()
+		if !slices.Contains(kinds, "volume_unavailable") || !strings.Contains(out, "volumes import "+redisVolume) {
+			return out
+		}
+		return ""
+	})
+	if redis := lab.Workers(o.status())["orders/redis"]; redis.Status == "running" {
+		o.T.Fatalf("Redis runs without its data: %+v", redis)
 	}
 }
 
@@ -264,27 +265,36 @@ func (o *orders) upgradeNodes(binary string) {
 	})
 }
 
-// restoreIntoNewCluster follows docs/guides/backup.md. The machines keep their code and the files of Redis.
+// restoreIntoNewCluster follows docs/guides/backup.md. Only the backup, the recovery code and an export of Redis's
+// volume are left: the machines lose their data dirs and their stores, and the operator loses the source.
 func (o *orders) restoreIntoNewCluster() {
-	redisNode, _ := o.find("orders/redis")
+	oldHome, _ := o.find("orders/redis")
+	newHome := o.Node(o.other(oldHome))
 	o.planned("backup", func() {
-		o.operate("umask 077; sw recovery-code > /srv/code; sw raft snapshot save /srv/backup", 0)
+		o.deleteSource()
+		o.operate("umask 077; sw recovery-code > /srv/code; sw raft snapshot save /srv/backup --with-files", 0)
 		o.waitUntilServing()
 	})
 	o.outage("restore into a new cluster", func() {
+		// Redis stays stopped after the export, so the archive must have every confirmed order.
+		o.operate("sw stop orders/redis", 0)
+		o.expect("sw why orders/redis", "orders/redis: stopped")
+		o.operate("sw volumes export "+redisVolume+" /srv/redis.tar", 0)
 		for _, n := range o.Nodes {
 			o.cutPower(n)
 		}
 		for _, n := range o.Nodes {
-			o.sh("rm -r " + n.Dir)
+			o.sh("rm -r " + n.Dir + " " + filepath.Join(o.stores, n.Name))
 			o.connect(n)
 		}
 		o.formCluster()
 		o.operate("sw raft snapshot restore /srv/backup --yes --recovery-code-file /srv/code", 0)
+		o.requireUnavailableVolume()
+		o.operate("sw volumes import "+redisVolume+" /srv/redis.tar --replace --node "+newHome.Name, 0)
 		o.waitForRecovery()
 	})
 	o.planned("after the restore", func() {
 		o.waitUntilAllRight()
-		o.requireRedisOn(redisNode)
+		o.requireRedisOn(newHome)
 	})
 }

@@ -11,5 +11,6 @@
 // move PostgreSQL with its volume while nodes are killed.
 //
 // "make test-app" runs TestApp on three such nodes. It takes the application in examples/orders through
-// updates, drains, a power cut, an upgrade and a restore, while clients send requests all the time.
+// updates, drains, a power cut, an upgrade and a restore, while clients send requests all the time. The nodes get
+// the code only through the cluster, and Redis keeps its data in a volume.
 package daemontest

@@ -22,7 +22,10 @@ import (
 
 const (
 	redisPassword = "change-me" // as in examples/orders/redis.conf
+	redisVolume   = "orders/data"
 	clockFormat   = "15:04:05.000"
+
+	ordersSource = sources + "/examples/orders"
 )
 
 // orders is a site that runs examples/orders.
@@ -66,7 +69,7 @@ func (o *orders) planned(name string, do func()) {
 	o.runRow(name, false, do)
 }
 
-// outage runs one row of the table, during which requests may fail because Redis's machine was lost.
+// outage runs one row of the table, during which requests may fail because Redis is stopped or its machine is lost.
 func (o *orders) outage(name string, do func()) {
 	o.T.Helper()
 	o.runRow(name, true, do)
@@ -103,7 +106,7 @@ func (o *orders) runRow(name string, mayFail bool, do func()) {
 
 // saveDiagnosis writes what the cluster knows about the application to a file in the folder for logs.
 func (o *orders) saveDiagnosis(row string) {
-	out, _ := o.try(`set +e; sw status; sw tree; sw ports; sw events --since 5m
+	out, _ := o.try(`set +e; sw status; sw tree; sw ports; sw volumes; sw events --since 5m
 		for child in redis web worker report nginx; do sw why orders/$child; sw logs -n 60 orders/$child; done`) // the output has any errors
 	file := filepath.Join(o.logs, strings.ReplaceAll(row, " ", "-")+".log")
 	if err := os.WriteFile(file, []byte(out), 0o644); err != nil {
@@ -129,18 +132,32 @@ func (o *orders) operate(script string, wantCode int) string {
 	return out
 }
 
-// copyRelease copies the code to the folder of a release on each machine, and appends a line to web.py.
-func (o *orders) copyRelease(release, extraLine string) {
+// applyRelease gives the code the name of a release, appends a line to it, and applies the unchanged tree file.
+// It waits for the result.
+func (o *orders) applyRelease(release, extraLine string, wantCode int) string {
 	o.T.Helper()
-	for _, n := range o.Nodes {
-		o.sh(fmt.Sprintf("to=/srv/%s/orders/%s; mkdir $to; cp examples/orders/*.py $to; echo %q >> $to/web.py", n.Name, release, extraLine))
-	}
+	o.sh(fmt.Sprintf(`rm -rf %s; cp -r examples/orders %[1]s; cd %[1]s/app
+		sed -i 's/^RELEASE = .*/RELEASE = %q/' web.py; echo %q >> web.py`, ordersSource, release, extraLine))
+	return o.operate("sw apply "+ordersSource+"/orders.yaml --wait --timeout 3m", wantCode)
 }
 
-// applyRelease points the tree file at a release, applies it and waits for the result.
-func (o *orders) applyRelease(release string, wantCode int) string {
+// deleteSource leaves the cluster and its backups with the only copies of the releases.
+func (o *orders) deleteSource() {
 	o.T.Helper()
-	return o.operate("sed s,/v1,/"+release+", examples/orders/orders.yaml | sw apply - --wait --timeout 3m", wantCode)
+	o.operate("rm -rf "+ordersSource, 0)
+}
+
+// requireRedisOn checks that Redis runs on a node, and that its data is in that node's store.
+func (o *orders) requireRedisOn(want *lab.Node) {
+	o.T.Helper()
+	n, pid := o.find("orders/redis")
+	if n != want {
+		o.T.Fatalf("Redis runs on %s, but its data is on %s", n.Name, want.Name)
+	}
+	dir, wantDir := o.sh(fmt.Sprintf("readlink /proc/%d/cwd", pid)), filepath.Join(o.stores, n.Name, "volumes", redisVolume, "data")
+	if dir != wantDir {
+		o.T.Fatalf("Redis keeps its data in %s, want %s", dir, wantDir)
+	}
 }
 
 // waitUntilAllRight waits until the application works, and status says so.

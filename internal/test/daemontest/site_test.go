@@ -17,9 +17,15 @@ import (
 // visitor is the address of the test on the network of a site.
 const visitor = "192.0.2.254"
 
-// site is three nodes on a bridge. Each has its own loopback, /run, data folders and /srv/orders. They share
-// the rest of /srv.
-type site struct{ *lab.Cluster }
+// sources is the operator's folder, with a copy of examples/ and with bin/shopd. The nodes cannot see into it.
+const sources = "/srv/sources"
+
+// site is three nodes on a bridge. Each has its own loopback, /run, data folders and store. They share the rest
+// of /srv.
+type site struct {
+	*lab.Cluster
+	stores string // has a store for each node; it is on a disk, because volumes are refused on tmpfs
+}
 
 // nodeScript is the script that runs a node on its machine. Its arguments: name, folder, binary.
 const nodeScript = `#!/bin/sh
@@ -30,7 +36,7 @@ exec nsenter --net=/run/netns/%[1]s unshare --mount --ipc sh -ec '
 		[ -d /var/lib/$d ] || continue
 		mkdir -p $d; chown --reference /var/lib/$d $d; mount --bind $d /var/lib/$d
 	done
-	mount --bind orders /srv/orders
+	mount -t tmpfs tmpfs ` + sources + `
 	HOME=$PWD exec "$@"' sh %[3]q "$@"
 `
 
@@ -38,13 +44,15 @@ func newSite(t *testing.T) *site { return newSiteWithLogs(t, "") }
 
 // newSiteWithLogs is newSite with a folder in which the nodes' logs are kept.
 func newSiteWithLogs(t *testing.T, logs string) *site {
-	s := &site{lab.NewCluster(t, lab.Config{Bin: os.Getenv(binaryVar), Nodes: 3, Logs: logs})}
-	s.sh("mount -t tmpfs -o mode=755 tmpfs /srv; mkdir /srv/orders; ip link add lan up type bridge; ip address add " + visitor + "/24 dev lan")
+	s := &site{Cluster: lab.NewCluster(t, lab.Config{Bin: os.Getenv(binaryVar), Nodes: 3, Logs: logs})}
+	s.stores = s.sh("d=$(mktemp -d /var/tmp/selfware-stores-XXXXXX); chmod 755 $d; echo $d")
+	s.sh("mount -t tmpfs -o mode=755 tmpfs /srv; ip link add lan up type bridge; ip address add " + visitor + "/24 dev lan")
 	t.Cleanup(s.end)
+	s.sh(fmt.Sprintf("mkdir %s; cp -r examples %[1]s; ln -s %q %[1]s/bin", sources, filepath.Dir(s.Bin)))
 	for i, n := range s.Nodes {
 		home := "/srv/" + n.Name
 		n.IP, n.Bin, n.Dir = fmt.Sprint("192.0.2.", i+1), home+"/boot", home+"/data"
-		s.sh(fmt.Sprintf("mkdir %s %[1]s/orders; cp -r examples %[1]s; ln -s %q %[1]s/bin", home, filepath.Dir(s.Bin)))
+		s.sh(fmt.Sprintf("mkdir -p %s/examples; cp -r examples/front %[1]s/examples", home)) // the proxies read their files there
 		if err := os.WriteFile(n.Bin, fmt.Appendf(nil, nodeScript, n.Name, home, s.Bin), 0o755); err != nil {
 			t.Fatal(err)
 		}
@@ -69,7 +77,8 @@ func (s *site) formCluster() {
 		if i > 0 {
 			how = "join " + s.Nodes[0].IP + " --token " + s.sh("sw token")
 		}
-		s.sh(fmt.Sprintf("on %s %q %s --data %q --name %[1]s --bind 0.0.0.0 --advertise %[5]s --no-run", n.Name, s.Bin, how, n.Dir, n.IP))
+		s.sh(fmt.Sprintf("on %s %q %s --data %q --name %[1]s --bind 0.0.0.0 --advertise %[5]s --store %[6]s/%[1]s --no-run",
+			n.Name, s.Bin, how, n.Dir, n.IP, s.stores))
 		s.Start(n)
 		s.expect("sw nodes | grep -c alive", fmt.Sprint(i+1))
 	}
@@ -96,7 +105,7 @@ func (s *site) end() {
 			s.Stop(n)
 		}
 	}
-	s.sh("for n in $(ls /run/netns); do ip link del $n; ip netns del $n; done; ip link del lan; umount -l /srv")
+	s.sh("for n in $(ls /run/netns); do ip link del $n; ip netns del $n; done; ip link del lan; umount -l /srv; rm -r " + s.stores)
 }
 
 // try runs a script in the checkout. In it "on NODE" runs a command in the network of a node, sw is the
@@ -143,7 +152,7 @@ func (s *site) expect(script, want string) {
 // apply applies a file of examples/, whose tree has the name of the file.
 func (s *site) apply(example string) {
 	s.T.Helper()
-	s.sh("basename " + example + " >> /srv/trees; sw apply --wait --timeout 1m examples/" + example + ".yaml")
+	s.sh("basename " + example + " >> /srv/trees; sw apply --wait --timeout 1m " + sources + "/examples/" + example + ".yaml")
 }
 
 func (s *site) status() (st api.Status) {

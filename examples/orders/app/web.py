@@ -1,12 +1,11 @@
 """The web application. POST /orders gives an order a number, and queues it for worker.py."""
 import time
-from pathlib import Path
 
 from redis import RedisError
 
 from database import db
 
-RELEASE = Path(__file__).resolve().parent.name
+RELEASE = "v1"
 
 
 def handle(method, path):
