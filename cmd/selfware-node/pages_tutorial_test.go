@@ -22,6 +22,7 @@ const (
 	tutorialPage   = "docs/tutorial.md"
 	tutorialFolder = "/tmp/hello"
 	tutorialPort   = "8080"
+	tutorialRedis  = "6380"
 )
 
 var (
@@ -32,7 +33,7 @@ var (
 	printedPID = regexp.MustCompile(`\bpid (\d+)`)
 )
 
-// tutorialSession stands for the reader's two terminals. It uses a temporary folder and a free port in
+// tutorialSession stands for the reader's two terminals. It uses a temporary folder and free ports in
 // place of those that the page names.
 type tutorialSession struct {
 	checkout   string // has only bin/
@@ -48,6 +49,7 @@ type tutorialSession struct {
 func TestPagesTutorial(t *testing.T) {
 	need.NotShort(t)
 	need.Program(t, "curl")
+	need.Program(t, "redis-server")
 	t.Parallel()
 	loopback.ReserveFixed(t, devAddressPrefix)
 	s := newTutorialSession(t)
@@ -75,9 +77,10 @@ func newTutorialSession(t *testing.T) *tutorialSession {
 	if err := os.Symlink(filepath.Dir(binary), filepath.Join(s.checkout, "bin")); err != nil {
 		t.Fatal(err)
 	}
-	port := strconv.Itoa(loopback.Reserve(t).Port(0))
+	ports := loopback.Reserve(t)
+	port, redisPort := strconv.Itoa(ports.Port(0)), strconv.Itoa(ports.Port(1))
 	// With the page's min_ready, the rolling updates alone would take more than half a minute.
-	s.toTest = strings.NewReplacer(tutorialFolder, s.folder, tutorialPort, port, "min_ready: 5s", "min_ready: 100ms")
+	s.toTest = strings.NewReplacer(tutorialFolder, s.folder, tutorialPort, port, tutorialRedis, redisPort, "min_ready: 5s", "min_ready: 100ms")
 	s.toPage = strings.NewReplacer(s.folder, tutorialFolder)
 	return s
 }
