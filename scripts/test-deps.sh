@@ -12,10 +12,10 @@ set -euo pipefail
 # Each entry is FILE:PACKAGE, where FILE is a command or the pattern of a path.
 for_test=(
 	docker:docker.io docker-compose:docker-compose curl:curl jq:jq iptables:iptables ip:iproute2 ps:procps
-	erlc:erlang-base '/usr/lib/erlang/lib/stdlib-*/src/supervisor.erl:erlang-src'
+	redis-server:redis-server erlc:erlang-base '/usr/lib/erlang/lib/stdlib-*/src/supervisor.erl:erlang-src'
 )
 for_all=(
-	"${for_test[@]}" redis-server:redis-server nginx:nginx-light python3:python3 systemd-notify:systemd
+	"${for_test[@]}" nginx:nginx-light python3:python3 systemd-notify:systemd
 	knotd:knot strace:strace '/usr/sbin/php-fpm*:php-fpm'
 )
 # Debian has user-mode-linux for x86 only.

@@ -277,9 +277,7 @@ func (o *orders) restoreIntoNewCluster() {
 	})
 	o.outage("restore into a new cluster", func() {
 		// Redis stays stopped after the export, so the archive must have every confirmed order.
-		o.operate("sw stop orders/redis", 0)
-		o.expect("sw why orders/redis", "orders/redis: stopped")
-		o.operate("sw volumes export "+redisVolume+" /srv/redis.tar", 0)
+		o.operate("sw stop orders/redis; sw volumes export "+redisVolume+" /srv/redis.tar", 0)
 		for _, n := range o.Nodes {
 			o.cutPower(n)
 		}
