@@ -29,19 +29,23 @@ var (
 	// shellStateCommand matches commands whose effect lasts for the rest of a terminal session.
 	shellStateCommand = regexp.MustCompile(`^(export|cd) `)
 	// killByPID matches a command in which the reader must put a pid from the previous output.
-	killByPID  = regexp.MustCompile(`^kill -9 \d+$`)
-	printedPID = regexp.MustCompile(`\bpid (\d+)`)
+	killByPID = regexp.MustCompile(`^kill -9 \d+$`)
+	// printedPID matches the pid of instance 1 in the output of tree.
+	printedPID = regexp.MustCompile(`─ 1 .*\bpid (\d+)`)
+	// volumeOnN3 matches the output of volumes if the reader must kill another node than the page does.
+	volumeOnN3 = regexp.MustCompile(`(?m)^hello/data +n3 `)
 )
 
 // tutorialSession stands for the reader's two terminals. It uses a temporary folder and free ports in
 // place of those that the page names.
 type tutorialSession struct {
-	checkout   string // has only bin/
-	folder     string
-	toTest     *strings.Replacer
-	toPage     *strings.Replacer
-	shellState string // the export and cd commands so far
-	lastOutput string
+	checkout    string // has only bin/
+	folder      string
+	toTest      *strings.Replacer
+	toPage      *strings.Replacer
+	shellState  string // the export and cd commands so far
+	lastOutput  string
+	mustSpareN3 bool // n3 has the volume
 }
 
 // TestPagesTutorial saves the files of the tutorial, runs its "console tutorial" blocks on a cluster that
@@ -106,8 +110,11 @@ func (s *tutorialSession) typeCommand(t *testing.T, b block, c call) {
 			t.Fatalf("%v: %s: the previous output has no pid:\n%s", b, c.text, s.lastOutput)
 		}
 		s.runAndCompare(t, b, c, "kill -9 "+pid[1])
+	case strings.HasPrefix(line, "kill ") && s.mustSpareN3:
+		s.runAndCompare(t, b, c, strings.Replace(line, "cluster/n3/", "cluster/n2/", 1))
 	default:
 		s.runAndCompare(t, b, c, line)
+		s.mustSpareN3 = s.mustSpareN3 || volumeOnN3.MatchString(s.lastOutput)
 	}
 }
 
