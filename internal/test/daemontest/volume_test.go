@@ -96,7 +96,7 @@ func drawKillPlans(rng *rand.Rand, count int) (plans []killPlan) {
 func TestPortsMoveVolumeUnderKills(t *testing.T) {
 	const moves = 30
 	rng := seed.Rand(t)
-	s := newSiteWithStores(t, bankTree)
+	s := newSiteWithTree(t, bankTree)
 	s.sh(psql + `"` + bankSchema + `"`)
 	w := s.startWriters(bank)
 	defer w.stop()
@@ -136,17 +136,9 @@ func TestPortsMoveVolumeUnderKills(t *testing.T) {
 	s.sh("/usr/lib/postgresql/15/bin/pg_checksums --check " + s.volume(s.Nodes[0], bankVolume).Path)
 }
 
-// newSiteWithStores returns a site that runs a tree. Its stores are on the machine's disk, because volumes refuse a tmpfs.
-func newSiteWithStores(t *testing.T, tree string) *site {
-	disk, err := os.MkdirTemp("/var/tmp", "selfware-stores-")
-	if err != nil {
-		t.Fatal(err)
-	}
-	t.Cleanup(func() { os.RemoveAll(disk) })
+// newSiteWithTree returns a site that runs a tree.
+func newSiteWithTree(t *testing.T, tree string) *site {
 	s := newSite(t)
-	for _, n := range s.Nodes {
-		s.sh(fmt.Sprintf("chmod 755 %s; mkdir %[1]s/%s; ln -s %[1]s/%[2]s %s.store", disk, n.Name, n.Dir))
-	}
 	if err := os.WriteFile("/srv/tree.yaml", []byte(tree), 0o644); err != nil {
 		t.Fatal(err)
 	}
@@ -275,7 +267,7 @@ children:
 // child by itself, so the move must not be committed without it.
 func TestPortsMoveFromNodeThatIsCutOff(t *testing.T) {
 	const path, name = "loop/counter", "loop/data"
-	s := newSiteWithStores(t, crashingTree)
+	s := newSiteWithTree(t, crashingTree)
 	for range len(s.Nodes) {
 		source := s.Node(s.volume(s.Nodes[0], name).Node)
 		target := s.Nodes[(slices.Index(s.Nodes, source)+1)%len(s.Nodes)]
