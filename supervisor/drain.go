@@ -81,7 +81,6 @@ func (t *Tree) onEvict(in tree.Evict) error {
 		return tree.ErrStale
 	}
 	slices.SortFunc(leaving, compareStartOrder)
-	slices.SortFunc(eachNode, compareStartOrder)
 	if t.level < admissionLevel {
 		t.restartDisplaced(leaving, startOptions{reason: string(tree.CauseNodes)}, cause)
 		return nil
@@ -111,9 +110,7 @@ func (t *Tree) Evictable(host string) (reqs []tree.Request, busy bool) {
 	for _, n := range t.workersOnHost(host) {
 		busy = busy || n.home == "" && (n.effectivePause() == nil || n.life.Phase == tree.PhaseStopping)
 		if t.byPath[n.path] == n && n.mayBeEvicted() {
-			r := n.placementRequest()
-			r.Only = ""
-			reqs = append(reqs, r)
+			reqs = append(reqs, n.placementRequest())
 		}
 	}
 	return reqs, busy

@@ -123,3 +123,10 @@ func TestPlacementOfInstanceAddedDuringRollout(t *testing.T) {
 	p.play("scale shop/web 1")
 	p.expect("0", p.child("shop/web/2").Revision) // it is leaving
 }
+
+func TestRollbackSpec(t *testing.T) {
+	p := newPlayerAt(t, 2, fmt.Sprintf(revisionFile, "v1"), "boot")
+	p.expect("<nil>", p.tree.RollbackSpec())
+	p.apply("v2", tree.Edit{})
+	p.expect("[v1]", p.tree.RollbackSpec().Children[0].Program.Argv)
+}
