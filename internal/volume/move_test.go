@@ -183,7 +183,7 @@ func TestMoveFails(t *testing.T) {
 		"final loss":       {true, stop, "connection refused", 10 * time.Second},
 		"stubborn process": {true, func(c *testCluster) { c.a.set(func() { c.a.inUse = true }) }, "a process uses", time.Minute},
 		"failed sync":      {true, func(c *testCluster) { c.b.set(func() { c.b.onSync = func() error { return unix.EIO } }) }, "cannot sync", 0},
-		"too large": {false, func(c *testCluster) { c.must(os.Truncate(c.path("file"), 128<<30+1)) }, "limited to 128 GiB", 0},
+		"too large":        {false, func(c *testCluster) { c.must(os.Truncate(c.path("file"), 128<<30+1)) }, "limited to 128 GiB", 0},
 		"altered copy": {true, func(c *testCluster) {
 			c.must(os.Truncate(c.b.place.incomingDir(pgdata, c.last)+"/data/file", 1))
 		}, `differs from the source in "file"`, 0},

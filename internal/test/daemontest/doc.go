@@ -8,7 +8,8 @@
 //
 // "make test-ports" runs the tests named TestPorts… in the same way. They apply the files of
 // examples/front and examples/data to three nodes, each in a network namespace of its own. They also
-// move PostgreSQL with its volume while nodes are killed.
+// move PostgreSQL with its volume while nodes are killed, and test the backups and migrations of
+// examples/postgres and examples/backup.
 //
 // "make test-app" runs TestApp on three such nodes. It takes the application in examples/orders through
 // updates, drains, a power cut, an upgrade and a restore, while clients send requests all the time. The nodes get
