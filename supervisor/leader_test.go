@@ -90,6 +90,8 @@ func TestNoDeadlineWithoutAChange(t *testing.T) {
 func TestStatusNamesPlannedCause(t *testing.T) {
 	p := newPlayerAt(t, 2, "shop\n  web replicas=2\n  mail", "boot nodes=(n1,n2)", "restart shop/web rolling", "drain n2")
 	p.expect("[operator drain ]", []tree.CauseKind{p.child("shop/web/1").Planned, p.child("shop/web/2").Planned, p.child("shop/mail").Planned})
+	p.play("scale shop/web 1")
+	p.expect("", p.child("shop/web/2").Planned) // it is leaving
 }
 
 // TestExtraInstanceIsNotPlaced checks that other instances need not keep away from an extra instance, unless their
