@@ -70,12 +70,16 @@ func buildNode(t *testing.T) string {
 		t.Fatal(err)
 	}
 	args := []string{"build", "-C", root, "-trimpath", "-o", bin}
-	if os.Getenv(bug.Variable) != "" {
+	if name := os.Getenv(bug.Variable); name != "" {
 		overlay, err := bug.Overlay(root, t.TempDir())
 		if err != nil {
 			t.Fatal(err)
 		}
-		args = append(args, "-overlay", overlay)
+		flags, err := bug.LinkerFlags(name)
+		if err != nil {
+			t.Fatal(err)
+		}
+		args = append(args, "-overlay", overlay, "-ldflags", flags)
 	}
 	build := exec.Command("go", append(args, "./cmd/selfware-node")...)
 	build.Env = append(os.Environ(), "CGO_ENABLED=0")

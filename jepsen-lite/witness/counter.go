@@ -31,7 +31,8 @@ const (
 )
 
 // counter is a number in a volume. It is stored twice: in slots, which are synced after each write, and in a mapped file,
-// which is synced only at the end. Writes to the mapped file change neither its size nor its times.
+// which is written at the start and at the end. The second write finds its page dirty, so it changes none of the file's
+// times. More writes would hide a move that trusts those times: it would notice that the block changes while it is copied.
 type counter struct {
 	slots  *os.File
 	mapped []byte
@@ -57,6 +58,7 @@ func openCounter(dir string) (*counter, history.Stored, error) {
 	}
 	found.Value, found.Gaps, err = readSlots(slotFile)
 	c.value, found.Mapped = found.Value, binary.BigEndian.Uint64(c.mapped)
+	binary.BigEndian.PutUint64(c.mapped, c.value)
 	return c, found, errors.Join(err, linux.SyncDir(dir))
 }
 
@@ -90,16 +92,16 @@ func readSlots(f *os.File) (highest uint64, gaps int, err error) {
 // increment adds one, and returns when the slot is on disk.
 func (c *counter) increment() (history.Stored, error) {
 	c.value++
-	binary.BigEndian.PutUint64(c.mapped, c.value)
-	_, err := c.slots.WriteAt(c.mapped[:8], int64(c.value%slots)*slotSize)
+	_, err := c.slots.WriteAt(binary.BigEndian.AppendUint64(nil, c.value), int64(c.value%slots)*slotSize)
 	err = errors.Join(err, c.slots.Sync())
 	return history.Stored{Time: history.Now(), Type: history.Saved, Value: c.value}, err
 }
 
-// flush returns when the mapped file is on disk.
+// flush writes the value to the mapped file, and returns when that is on disk.
 func (c *counter) flush() (history.Stored, error) {
+	binary.BigEndian.PutUint64(c.mapped, c.value)
 	err := unix.Msync(c.mapped, unix.MS_SYNC)
-	return history.Stored{Time: history.Now(), Type: history.Flushed, Mapped: binary.BigEndian.Uint64(c.mapped)}, err
+	return history.Stored{Time: history.Now(), Type: history.Flushed, Mapped: c.value}, err
 }
 
 // PayloadChecksum returns the Script.Payload for the content of a PayloadFile.

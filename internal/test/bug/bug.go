@@ -5,6 +5,8 @@ import (
 	"fmt"
 	"path"
 	"regexp"
+	"slices"
+	"strings"
 
 	"github.com/selfware/selfware/internal/test/patch"
 )
@@ -25,9 +27,15 @@ func Ready(name string) string { return "the machines are ready, with the bug " 
 // switchSource is in each package with seeded bugs.
 const switchSource = `package %s
 
-import "os"
+import (
+	"cmp"
+	"os"
+)
 
-var seededBug = os.Getenv("` + Variable + `")
+// builtInBug is set by the linker.
+var builtInBug string
+
+var seededBug = cmp.Or(builtInBug, os.Getenv("` + Variable + `"))
 
 func seeded(bug string) bool { return bug == seededBug }
 `
@@ -67,6 +75,20 @@ func Overlay(module, dir string, further ...patch.Patch) (string, error) {
 		switches[path.Join(folder, "seeded.go")] = fmt.Sprintf(switchSource, name)
 	}
 	return patch.Write(module, dir, append(patches, further...), switches)
+}
+
+// LinkerFlags returns the -ldflags that switch a bug on in a build with the Overlay. A node does not pass Variable on to its
+// store process and its relay, so a bug in those needs them.
+func LinkerFlags(name string) (string, error) {
+	var flags []string
+	err := read(func(diff string) error {
+		patches, err := patch.Parse(diff)
+		for _, p := range patches {
+			flags = append(flags, fmt.Sprintf("-X github.com/selfware/selfware/%s.builtInBug=%s", path.Dir(p.File()), name))
+		}
+		return err
+	})
+	return strings.Join(slices.Compact(flags), " "), err
 }
 
 // read gives each diff to use.
