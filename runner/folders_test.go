@@ -189,8 +189,8 @@ func TestFoldersStayInUseAcrossRunners(t *testing.T) {
 	}
 	spec := s.child(Hooks{BeforeStart: shellHooks(gate("before")), AfterStop: shellHooks(gate("after"))})
 	spec.Folders = volumesNamed(1, "db")
-	spec.Folders.Files = s.dir
-	want := slices.Sorted(slices.Values([]string{"/db", s.dir}))
+	spec.Folders.Files = t.TempDir()
+	want := slices.Sorted(slices.Values([]string{"/db", spec.Folders.Files}))
 	g := next()
 	g.start(spec)
 	s.reach("before")

@@ -85,6 +85,8 @@ type execArgs struct {
 	Cred   *syscall.Credential `json:",omitempty"`
 	Stored int                 `json:",omitempty"` // how many stored descriptors the child gets; execStatusFD is shifted by that number
 	OwnPID []string            `json:",omitempty"` // variables to set to the pid of the process
+	// ReadOnly is a folder for mountReadOnly.
+	ReadOnly string `json:",omitempty"`
 	Sandbox
 	Resources *Resources `json:",omitempty"`
 }
@@ -138,6 +140,9 @@ func applyLimitsAndExec(a *execArgs, argv []string) error {
 	}
 	if a.Umask != nil {
 		unix.Umask(*a.Umask)
+	}
+	if err := mountReadOnly(a.ReadOnly); err != nil {
+		return unfitError{fmt.Errorf("cannot start %q: cannot make its files read-only: %v", argv[0], err)}
 	}
 	if err := a.limitCapabilities(); err != nil {
 		return unfitError{fmt.Errorf("cannot start %q: cannot limit its capabilities: %v", argv[0], err)}
@@ -202,7 +207,7 @@ func (r *Runner) wrapInHelper(l *launch, s *Spec, plan notifyPlan) (*launch, err
 		return nil, fmt.Errorf("cannot start %q: main did not call runner.MaybeExec, so limits cannot be set", l.argv[0])
 	}
 	a := execArgs{Parent: r.keeper.pid, Dir: l.dir, Path: l.path, Umask: s.Umask, Cred: l.cred, Sandbox: s.Sandbox, Resources: s.Resources}
-	a.Stored, a.OwnPID = len(plan.stored), plan.ownPID
+	a.Stored, a.OwnPID, a.ReadOnly = len(plan.stored), plan.ownPID, l.folderToProtect(s)
 	if s.Capabilities != nil {
 		if _, err := capabilityMask(s.Capabilities.List); err != nil {
 			return nil, fmt.Errorf("cannot start %q: %v", l.argv[0], err)

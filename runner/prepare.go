@@ -23,7 +23,7 @@ type launch struct {
 	dir  string // absolute, or "" for the node's own
 	cred *syscall.Credential
 
-	needsHelper     bool                // see usersCanDelayExec
+	needsHelper     bool                // see usersCanDelayExec and folderToProtect
 	childCred       *syscall.Credential // for a privileged hook: the user of its child
 	skippedEnvFiles []string            // for a privileged hook: the env files that the child's user can change
 }
@@ -72,7 +72,7 @@ func (r *Runner) prepareLaunch(s *Spec) (*launch, error) {
 	if err != nil {
 		return nil, unfitError{fmt.Errorf("cannot start %q: %v", s.Argv[0], err)}
 	}
-	l.needsHelper = helperAvailable.Load() && l.usersCanDelayExec()
+	l.needsHelper = helperAvailable.Load() && l.usersCanDelayExec() || l.folderToProtect(s) != ""
 	return l, nil
 }
 
