@@ -185,10 +185,10 @@ func (p *stateReader) addCircuitState(n *fsm.Node, st *NodeStatus) {
 const maxReasonItems = 2
 
 // addStartFailures adds the children that the node could not start to st. It skips children that no node
-// can start, because that is not the fault of this node.
+// can start, because that is not the fault of this node, and those of deleted trees.
 func (p *stateReader) addStartFailures(n *fsm.Node, st *NodeStatus) {
 	for _, l := range n.Lacking(p.v.Clock()) {
-		if !p.v.Elsewhere(l.Of) || !p.mayShow(l.Path) {
+		if p.v.Tree(tree.TreeName(l.Path)) == nil || !p.v.Elsewhere(l.Of) || !p.mayShow(l.Path) {
 			continue
 		}
 		st.Lacks = append(st.Lacks, Lack{Path: l.Path, Why: l.Why})

@@ -286,7 +286,7 @@ func (s *Server) removeNode(ctx context.Context, in *leaveInput) (*answer[Done],
 }
 
 func describeLeft(node string) string {
-	return "node " + node + " has left the cluster; its process exits by itself"
+	return "node " + node + " has left the cluster; if it is still running, it exits by itself"
 }
 
 func (s *Server) forgetNode(ctx context.Context, in *nodeInput) (*answer[Done], error) {

@@ -165,6 +165,8 @@ func (s *state) newTransfer(c *VolumeChange, by string) (Transfer, error) {
 		return Transfer{}, tree.ErrStale
 	case existing > 0 && !c.Replace:
 		return Transfer{}, refusalError("volume.exists", text(first.Name), plainText(first.HomeName))
+	case existing == 0 && c.Replace && len(s.usersOfVolumes(c.Volumes)) == 0: // most likely a mistyped name
+		return Transfer{}, unknownVolumeError(c.Volumes[0])
 	case user != "":
 		return Transfer{}, refusalError("volume.in-use", text(c.Volumes[0]), text(user))
 	}

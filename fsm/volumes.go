@@ -237,10 +237,14 @@ func (v View) CheckLeave(n *Node, lose []string) error {
 		}
 	}
 	kept := slices.DeleteFunc(at, func(name string) bool { return slices.Contains(lose, name) })
-	if len(kept) > 0 {
-		return refusalError("leave.volumes", plainText(n.Name), text(strings.Join(kept, ", ")), text(strings.Join(kept, " --lose ")))
+	if len(kept) == 0 {
+		return nil
 	}
-	return nil
+	id := "leave.volumes"
+	if n.State != NodeAlive {
+		id = "leave.volumes.down"
+	}
+	return refusalError(id, plainText(n.Name), text(strings.Join(kept, ", ")), text(strings.Join(kept, " --lose ")))
 }
 
 // appendVolumeRecord adds a record about volumes of one tree. The tree's name and the volumes are the first arguments

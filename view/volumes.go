@@ -254,7 +254,7 @@ func (s *survey) checkFiles() {
 			f.Cause = fmt.Sprintf("%d of %d voters have them, so they may be lost with a node", files.Voters, s.Voters)
 			if files.Nodes == 0 {
 				f.Severity, f.Headline = Act, "no reachable node has the files of "+files.Path
-				f.Cause = "it cannot start until they are uploaded again"
+				f.Cause = "their nodes are down, or a program has changed them; a node without them cannot start it"
 			}
 			f.addRemedies(commandRemedy("Apply the tree file again, from a machine that has the files", "apply", "FILE"))
 		})

@@ -60,7 +60,7 @@ func saveWithFiles(c *cli.Context, cl *client.Client, sealed []byte) error {
 func reportUnsavedFolders(c *cli.Context, missing []backup.Folder) error {
 	current := slices.DeleteFunc(slices.Clone(missing), func(f backup.Folder) bool { return !f.Current })
 	if len(current) > 0 {
-		return fmt.Errorf("the backup was written, but it lacks the files of %s, because no reachable node has them\n"+
+		return fmt.Errorf("the backup was written, but it lacks the files of %s, because no reachable node has them intact\n"+
 			"start the nodes that are down, or apply the tree files again; then save another backup", describeTrees(backup.TreesOf(current)))
 	}
 	if len(missing) > 0 {

@@ -22,7 +22,7 @@ const maxLinkDepth = 40
 
 var (
 	errShippedTooLarge = fmt.Errorf("%w: its files have more than %d GiB", ErrTooLarge, MaxShippedBytes>>30)
-	errLinkLeadsOut    = errors.New("leads out of the folder: replace it with a copy, or use a relative link within the folder")
+	errLinkLeadsOut    = errors.New("leads out of the folder: replace it with a copy, or use a relative link within the folder, or list it in .selfwareignore")
 	errLinkLoop        = errors.New("leads through a loop or through too many other links")
 )
 

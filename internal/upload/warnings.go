@@ -59,7 +59,7 @@ func programWarning(u use, architectures map[string]string) string {
 	}
 	name := programInFolder(p)
 	if name == "" {
-		return ""
+		return bareNameWarning(u)
 	}
 	i, missing := lookUp(m, name)
 	switch {
@@ -82,6 +82,19 @@ func programWarning(u use, architectures map[string]string) string {
 		return fmt.Sprintf("the program %q in %s is built for %s", name, u.local.name, fault)
 	}
 	return ""
+}
+
+// bareNameWarning warns if the program is looked up in PATH although the working directory has a file of that name.
+func bareNameWarning(u use) string {
+	p, m := u.child.Program, u.local.Manifest
+	if len(p.Argv) == 0 || strings.Contains(p.Argv[0], "/") || p.Env["PATH"] != "" {
+		return ""
+	}
+	i, found := m.Find(path.Join(p.Dir, p.Argv[0]))
+	if !found || m.Entries[i].Kind != folder.File {
+		return ""
+	}
+	return fmt.Sprintf("%q is looked up in PATH; to run the file in %s, write %q", p.Argv[0], u.local.name, "./"+p.Argv[0])
 }
 
 // binaryFault says what a binary is built for, if it cannot run where it should. Otherwise it returns "".

@@ -319,6 +319,7 @@ var Today = Catalog{
 	"move.volume.group":    "refused: {0} has volumes, so it cannot move together with a restart of its group; leave out --group",
 	"move.volume.down":     "refused: the volume {0} cannot be copied, because its node {1} is not running; see selfware-node status",
 	"leave.volumes":        "refused: {0} has the only copy of {1}; drain the node first, or give up the data with --lose {2}",
+	"leave.volumes.down":   "refused: {0} has the only copy of {1}, and is not running; start and drain it, import a backup on another node with volumes import --replace, or give up the data with --lose {2}",
 	"leave.not-home":       "refused: {0} does not have a volume {1q}",
 	"cluster.volumes":      "refused: the cluster would exceed its limit of {0} volumes; remove the unused volumes that selfware-node volumes lists",
 
