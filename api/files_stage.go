@@ -110,7 +110,7 @@ func checkFilesResolved(s *tree.Spec) (err error) {
 	s.EachProgram(func(path string, p *tree.Program) {
 		if err == nil && slices.ContainsFunc(p.Files, func(f tree.Files) bool { return f.Digest == "" }) {
 			err = badRequest("the files of %s are a path or a URL, which the cluster does not read; "+
-				"apply the tree file with `selfware-node apply`, which uploads them", path)
+				"apply the tree file with `selfware-node apply FILE`, which uploads them", path)
 		}
 	})
 	return err

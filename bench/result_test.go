@@ -82,7 +82,7 @@ func TestChoose(t *testing.T) {
 		names []string
 		want  string
 	}{
-		{nil, "abcdegfhijklmnopqrst"}, {[]string{"all"}, "abcdegfhijklmnopqrst"}, {[]string{"c"}, "c"}, {[]string{"f", "a"}, "fa"},
+		{nil, "abcdegfhijklmnopqrstuvwxy"}, {[]string{"all"}, "abcdegfhijklmnopqrstuvwxy"}, {[]string{"c"}, "c"}, {[]string{"f", "a"}, "fa"},
 	} {
 		chosen, err := selectRows(c.names)
 		got := ""

@@ -29,10 +29,10 @@ const (
 var filesTable = table[tree.Files]{name: "files", doc: "A download (`url` and `sha256`), or files that the cluster already has (`digest`).",
 	entries: []entry[tree.Files]{
 		bind(entry[tree.Files]{name: "url", field: "Files.URL", examples: []any{"https://example.com/api.tar.gz"},
-			doc: "An archive (tar, tar.gz, tar.bz2 or zip) or a single program. `selfware-node apply` downloads it; the nodes never see the URL."},
+			doc: "An archive (tar, tar.gz, tar.bz2 or zip) or a single program. `apply` downloads it; the nodes never see the URL."},
 			omitZero(downloadURLKind()), "", func(f *tree.Files) *string { return &f.URL }),
 		bind(entry[tree.Files]{name: "digest", field: "Files.Digest", examples: []any{"sha256:" + exampleChecksum},
-			doc: "Identifies a folder that was uploaded for this tree. `selfware-node apply` puts it in place of the path or the URL."},
+			doc: "Identifies a folder that was uploaded for this tree. `apply` puts it in place of the path or the URL."},
 			omitZero(digestKind()), "", func(f *tree.Files) *string { return &f.Digest }),
 		bind(entry[tree.Files]{name: "sha256", field: "Files.SHA256", examples: []any{exampleChecksum},
 			doc: "Checksum of the downloaded file, as `sha256sum` prints it. Required with `url`."},
@@ -43,7 +43,7 @@ var filesTable = table[tree.Files]{name: "files", doc: "A download (`url` and `s
 func shippingEntries() []entry[draft] {
 	files := bind(entry[draft]{name: "files", workerOnly: true, restarts: true, field: "Program.Files",
 		examples: []any{"./build", map[string]any{"amd64": "./x86", "arm64": "./arm"}, map[string]any{"url": "https://example.com/api.tar.gz", "sha256": exampleChecksum}},
-		doc: "A folder or a single file, relative to the tree file, that `selfware-node apply` uploads and the cluster brings to the nodes. " +
+		doc: "A folder or a single file, relative to the tree file, that `apply` uploads and the cluster brings to the nodes. " +
 			"It can also be a [download](#files), or a map with a source for each architecture: `{amd64: ./x86, arm64: ./arm}`. " +
 			"The folder is read-only. It is the working directory of the program, and its path is in `$(FILES)`."},
 		filesKind(), nil, func(d *draft) *[]tree.Files { return &d.program.Files })

@@ -10,7 +10,7 @@ const maxVolumes = 32
 func volumesEntry() entry[draft] {
 	return bind(entry[draft]{name: "volumes", workerOnly: true, restarts: true, field: "Program.Volumes", examples: []any{[]any{"pgdata", "cache"}, "data"},
 		doc: "Names of folders that keep the data of the worker, one or a list. The path of `pgdata` is in `$(VOLUME_PGDATA)`. Each instance has its own. " +
-			"The worker runs only on the node that has its volumes; `selfware-node move` and `selfware-node drain` take them along."},
+			"The worker runs only on the node that has its volumes; `move` and `drain` take them along."},
 		volumesKind(), nil, func(d *draft) *[]tree.Volume { return &d.program.Volumes })
 }
 
@@ -91,7 +91,7 @@ func (c *checker) checkStaysWithVolumes(d *draft) {
 	}
 	refuse := func(key string, moves bool) {
 		if at := d.nodeFor(key); moves && at != d.node {
-			c.addError(at, "leave it out; selfware-node move and drain move a child together with its data",
+			c.addError(at, "leave it out; the commands move and drain move a child together with its data",
 				"%s cannot be used with volumes, which keep the child on the node that has its data", key)
 		}
 	}

@@ -81,7 +81,7 @@ func noteWhatBackupLacks(c *cli.Context, sealed []byte) {
 
 func noteVolumesNotSaved(c *cli.Context, needs backup.Needs) {
 	if needs.Volumes > 0 {
-		fmt.Fprintf(c.App.ErrWriter, "The data of %s is not in a backup of the cluster. Save it with `selfware-node volumes export`, or with the program's own tools.\n",
+		fmt.Fprintf(c.App.ErrWriter, "The data of %s is not in a backup of the cluster. Save it with `selfware-node volumes export VOLUME`, or with the program's own tools.\n",
 			textutil.Count(needs.Volumes, "volume", "volumes"))
 	}
 }

@@ -310,7 +310,7 @@ var Today = Catalog{
 	"volume.moved":         "tree {0} has moved {1} from {2} to {3}; the last pass took {4}",
 	"volume.stays":         "tree {0} keeps {1} on {2}: the move has ended[ because {3}]",
 	"planned.volume-stays": "{path} stays on {node}, because its volumes do",
-	"volume.unknown":       "there is no volume {0q}; selfware-node volumes lists them",
+	"volume.unknown":       "there is no volume {0q}; list them with: selfware-node volumes",
 	"volume.name":          "refused: {0q} is not the name of a volume, such as shop/pgdata",
 	"volume.in-use":        "refused: {1} is using the volume {0}; stop it first: selfware-node stop {1}",
 	"volume.busy":          "refused: another {1} of the volume {0} is under way; see selfware-node volumes",
@@ -321,7 +321,7 @@ var Today = Catalog{
 	"leave.volumes":        "refused: {0} has the only copy of {1}; drain the node first, or give up the data with --lose {2}",
 	"leave.volumes.down":   "refused: {0} has the only copy of {1}, and is not running; start and drain it, import a backup on another node with volumes import --replace, or give up the data with --lose {2}",
 	"leave.not-home":       "refused: {0} does not have a volume {1q}",
-	"cluster.volumes":      "refused: the cluster would exceed its limit of {0} volumes; remove the unused volumes that selfware-node volumes lists",
+	"cluster.volumes":      "refused: the cluster would exceed its limit of {0} volumes; remove unused volumes, and find them with: selfware-node volumes",
 
 	// More reasons why a spec is invalid.
 	"spec.files.arch":          "cannot use {0}: files must be one folder for all architectures, or one folder for each",
