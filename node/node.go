@@ -81,6 +81,7 @@ type Node struct {
 	peers *peerList
 
 	clusterPort  net.Listener
+	storePort    net.Listener // the connections to the store that arrive on clusterPort
 	apiListeners []net.Listener
 	closers      []func() error
 }

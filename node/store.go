@@ -53,21 +53,21 @@ func (n *Node) newStoreHost() *host.Host {
 
 // openShipping creates the coordinator, which directs the stores of all nodes while this node leads.
 func (n *Node) openShipping() {
+	n.storePort = n.cluster.StoreListener()
 	n.shipping = ship.New(ship.Config{
 		NodeID: n.self.ID, Cluster: n.cluster, Local: n.storeHost.Client(), Dial: storeNode{n}.DialStore, Log: n.log.With("part", "ship"),
 	})
 	n.cluster.SetShipping(n.shipping)
 }
 
-// storePart returns the part that serves the node's store. From this call on, the cluster port accepts connections to it.
+// storePart returns the part that serves the node's store.
 func (n *Node) storePart() part {
-	peers := n.cluster.StoreListener()
 	var services host.Services
 	if n.runner != nil {
 		services = n.runner
 	}
 	return part{name: "store", early: true, run: func(ctx context.Context) error {
-		n.storeHost.Run(ctx, peers, services)
+		n.storeHost.Run(ctx, n.storePort, services)
 		return nil
 	}}
 }
