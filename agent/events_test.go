@@ -11,6 +11,7 @@ import (
 
 	"golang.org/x/sys/unix"
 
+	"github.com/selfware/selfware/internal/store/claim"
 	"github.com/selfware/selfware/link"
 	"github.com/selfware/selfware/relay/sockets"
 	"github.com/selfware/selfware/runner"
@@ -160,11 +161,11 @@ func TestSpecOf(t *testing.T) {
 	p.MoreEnvFiles, p.EnvInherit, p.Resources = []string{"-more"}, []string{"LC_ALL"}, &tree.Resources{Memory: 1, Required: true}
 	want.MoreEnvFiles, want.EnvInherit, want.Resources = p.MoreEnvFiles, p.EnvInherit, &runner.Resources{Memory: 1, Required: true}
 	want.Hooks = giveHooks(p)
-	want.Memo = "m"
+	want.Memo, want.Folders = "m", &claim.Folders{Files: "/files"}
 	p.ComposeEnv, want.ComposeEnv = true, true
 	p.Ports, want.ProxyPorts = []tree.Port{{Protocol: tree.ProtocolBoth}, {Proxy: true}}, []int{2}
 	listens := []sockets.Port{{Network: "tcp", Number: 1}, {Network: "udp", Number: 1}, {Network: "tcp", Number: 2}}
-	got := runnerSpecOf(Launch{Ref: tree.Ref{Path: "shop/api", Epoch: 5}, Program: p, Listens: listens, Env: []string{"A=b"}, Secrets: secrets, Exclusive: true, Tail: true, Memo: "m"})
+	got := runnerSpecOf(Launch{Ref: tree.Ref{Path: "shop/api", Epoch: 5}, Program: p, Listens: listens, Env: []string{"A=b"}, Secrets: secrets, Exclusive: true, Tail: true, Memo: "m", Folders: want.Folders})
 	if !reflect.DeepEqual(got, want) {
 		t.Errorf("got %+v\nwant %+v", got, want)
 	}

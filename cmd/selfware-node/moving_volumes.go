@@ -245,7 +245,7 @@ func (f *volumeFollower) stayingError(node string) error {
 	if len(lines) == 0 {
 		return nil
 	}
-	const format = "node %s still has these volumes:\n%s\nThe drain moves each as soon as it can. `%s` shows their state."
+	const format = "node %s still has these volumes:\n%s\nThe drain moves each as soon as it can; see their state with `%s`"
 	return fmt.Errorf(format, node, strings.Join(lines, "\n"), cmdline.Format("volumes"))
 }
 
