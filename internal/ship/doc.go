@@ -7,7 +7,7 @@
 //   - Raft's servers, which are the voters and the nodes that are about to vote, keep every retained folder: those of the
 //     current revision, of the previous revisions, of existing runs and of staged specs, for all architectures.
 //   - Any node keeps the folders of its own children, and of children whose volumes move to it, for its architecture.
-//   - A node prefetches the folders of children that may fail over to it. Every eligible node does so if there are at
+//   - A node prefetches the folders of children that may fail over to it. Every eligible node prefetches if there are at
 //     most eight, and otherwise the two that placement would choose next.
 //
 // # Guarantees

@@ -170,7 +170,7 @@ func (s *scanner) loadTree(specs retainedSpecs, staged bool) {
 	s.loadWorkers(c, staged || len(c.inSpecs) > 0)
 }
 
-// loadWorkers reads all workers of a tree. Unless always is set, it does so only if one of them runs shipped files.
+// loadWorkers reads all workers of a tree. Unless always is set, it skips trees without shipped files.
 func (s *scanner) loadWorkers(c *treeCache, always bool) {
 	s.changed.follow(c.name, true) // first, so that no change is missed
 	var paths []string

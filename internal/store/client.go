@@ -85,7 +85,7 @@ func (c *Client) post(ctx context.Context, path string, body io.Reader) (io.Read
 	if err != nil {
 		return nil, err
 	}
-	// Every request may be repeated. With this key, the transport does so if an idle connection turns out to be closed.
+	// Every request may be repeated. With this key, the transport repeats it if an idle connection turns out to be closed.
 	req.Header["Idempotency-Key"] = nil
 	resp, err := c.transport.RoundTrip(req)
 	if err != nil {

@@ -17,7 +17,7 @@ import (
 
 const (
 	headerTimeout = 30 * time.Second
-	// idleTimeout is longer than that of store.Client, so that the client closes an idle connection first.
+	// idleTimeout is longer than the idle timeout of store.Client, so that the client closes an idle connection first.
 	idleTimeout = 2 * time.Minute
 )
 
