@@ -288,11 +288,14 @@ func TestOrphansAreReapedByPid1(t *testing.T) {
 	need.Program(t, "setsid")
 	cmd := exec.Command("unshare", "--pid", "--fork", "--mount-proc", os.Args[0])
 	cmd.Env = append(os.Environ(), "RUNNER_TEST_MODE=pid1", "RUNNER_TEST_DIR="+t.TempDir())
-	out, err := cmd.CombinedOutput()
-	if err != nil && strings.Contains(string(out), "unshare failed") {
-		t.Skipf("no pid namespaces here: %s", out)
+	// On a busy machine the keeper logs that killed processes are slow to exit, so the log is not compared.
+	var log strings.Builder
+	cmd.Stderr = &log
+	out, err := cmd.Output()
+	if err != nil && strings.Contains(log.String(), "unshare failed") {
+		t.Skipf("no pid namespaces here: %s", &log)
 	}
 	if err != nil || string(out) != "child of pid 1 says <nil>\n" {
-		t.Fatalf("%s, %v", out, err)
+		t.Fatalf("%s, %v\n%s", out, err, &log)
 	}
 }

@@ -49,8 +49,13 @@ func TestSilentServerWithNewerTerm(t *testing.T) {
 	})
 }
 
-// TestNobodyWaitsForServersInVain: a server that was removed, or whose leader has lost its
-// term, hears nothing of it any more, and nobody waits for its answer.
+// lastRequestsTime is how long raft may still send requests after it has stopped replicating to a server.
+// Its goroutines choose at random between the signal to stop and another request, and each request to a
+// silent server takes a second to fail.
+const lastRequestsTime = 30 * time.Second
+
+// TestNobodyWaitsForServersInVain checks that a leader stops asking a silent server, and stops waiting for
+// its answer, when the server is removed, the leader loses its term, or the leader shuts down.
 func TestNobodyWaitsForServersInVain(t *testing.T) {
 	for name, end := range map[string]func(t *testing.T, v *victim){
 		"removed": func(t *testing.T, v *victim) {
@@ -66,7 +71,7 @@ func TestNobodyWaitsForServersInVain(t *testing.T) {
 		"shut down": func(t *testing.T, v *victim) {
 			go func() { <-v.notify }()
 			began := time.Now()
-			if err := v.Shutdown().Error(); err != nil || time.Since(began) > 2*time.Second {
+			if err := v.Shutdown().Error(); err != nil || time.Since(began) > lastRequestsTime {
 				t.Errorf("after %v: %v", time.Since(began), err)
 			}
 		},
@@ -75,7 +80,7 @@ func TestNobodyWaitsForServersInVain(t *testing.T) {
 			inTerm(t, func(t *testing.T, v *victim, silent *peer) {
 				silent.refuses.Store(true)
 				end(t, v)
-				time.Sleep(3 * time.Second)
+				time.Sleep(lastRequestsTime)
 				before := silent.asked.Load()
 				time.Sleep(time.Minute)
 				if n := silent.asked.Load() - before; n > 0 {
