@@ -55,9 +55,9 @@ func fromSystemCrontab(src *source, d *draft) error { return (&crontab{src: src}
 
 func fromUserCrontab(src *source, d *draft) error {
 	tab := crontab{src: src, owner: src.name}
-	if src.name == "" || !strings.Contains(src.dir, "/spool/cron") {
+	if src.name == "" || !matchesRegexp(`/spool/cron|/etc/crontabs$`, src.dir) {
 		tab.owner = currentUser()
-		d.addRemark("The file names no user, so the jobs run as the user who imported it.")
+		d.addRemark("The file names no user, so the jobs run as %s, who imported it.", tab.owner)
 	}
 	return tab.convert(d)
 }

@@ -54,7 +54,7 @@ var formats = []format{
 	{"compose", `compose[^/]*\.ya?ml$`, `^services\s*:\s*([#{&].*)?$|"services"\s*:\s*\{`, fromCompose},
 	{"pm2", `(ecosystem|pm2)[^/]*\.json5?$|\.config\.[cm]?js$`, `^apps\s*:|["'](apps|script)["']\s*:|\bapps\s*:\s*\[`, fromPM2},
 	{"system-crontab", `/etc/crontab$|/cron\.d/[^/]*$|\.cron\.d$`, "", fromSystemCrontab},
-	{"user-crontab", `/spool/cron/`, "", fromUserCrontab},
+	{"user-crontab", `/spool/cron/|/etc/crontabs/`, "", fromUserCrontab},
 	{"crontab", `[/.]cron(tab)?$`, `^\s*(@[a-z]+|([\d*][\d*,/~-]*[ \t]+){3}\S+[ \t]+\S+)[ \t]+\S`, fromCrontab},
 	{"procfile", `/procfile[^/]*$`, `\A(\s*(#.*|[\w-]+:.*\S.*)$)+\s*\z`, fromProcfile},
 }

@@ -36,6 +36,7 @@ func must(t testing.TB, err error) {
 // TestFiles runs scripts: "write FILE" makes a file, and "import FILE" also prints its tree.
 func TestFiles(t *testing.T) {
 	t.Setenv("PATH", "") // no docker-compose
+	importAs(t, 0)
 	datadriven.Walk(t, "testdata/files", func(t *testing.T, script string) {
 		dir := t.TempDir()
 		datadriven.RunTest(t, script, func(t *testing.T, d *datadriven.TestData) string {

@@ -62,6 +62,7 @@ func fromPM2(src *source, d *draft) error {
 	if !chosen {
 		return errors.New("no app has env_" + blankUnprintable(src.Env) + ", which --env asks for")
 	}
+	d.setDefaultUser("pm2", false)
 	return nil
 }
 

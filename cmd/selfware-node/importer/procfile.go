@@ -32,5 +32,6 @@ func fromProcfile(src *source, d *draft) error {
 		c.neverGiveUp()
 		port += 100
 	}
+	d.setDefaultUser("foreman", false)
 	return nil
 }

@@ -130,8 +130,8 @@ func (sec *section) takeIfMatches(key, expr string) bool {
 
 // The spellings of booleans, for takeIfMatches.
 const (
-	truePattern  = "1|yes|true|on"
-	falsePattern = "0|no|false|off"
+	truePattern  = "1|y|yes|t|true|on"
+	falsePattern = "0|n|no|f|false|off"
 )
 
 // takeEnabled takes a boolean whose default is false, and reports whether it is true.

@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"io"
 	"os"
-	"os/user"
 	"path/filepath"
 	"strings"
 	"unicode/utf8"
@@ -153,21 +152,4 @@ func fileStem(path string) string { return strings.TrimSuffix(filepath.Base(path
 func pathExists(path string) bool {
 	_, err := os.Stat(path)
 	return err == nil
-}
-
-// lookupHomeDir returns the home folder of an account on this machine, if both exist.
-func lookupHomeDir(account string) (dir string, ok bool) {
-	u, err := user.Lookup(account)
-	if err != nil || !pathExists(u.HomeDir) {
-		return "", false
-	}
-	return u.HomeDir, true
-}
-
-// currentUser returns the name of the user who runs the import, or else the uid.
-func currentUser() string {
-	if u, err := user.Current(); err == nil {
-		return u.Username
-	}
-	return fmt.Sprint(os.Getuid())
 }

@@ -59,6 +59,7 @@ func fromSupervisord(src *source, d *draft) error {
 		}
 		sec.noteUntakenSettings(&d.notes, []skipReason{{"*", "[" + sec.name + "]: " + why}})
 	}
+	d.setDefaultUser("supervisord", strings.HasPrefix(src.dir+"/", "/etc/"))
 	return nil
 }
 
