@@ -2,14 +2,17 @@ package importer
 
 import (
 	"cmp"
-	"errors"
 	"fmt"
-	"os/exec"
+	"os"
+	"slices"
 	"strings"
-	"time"
 
+	"github.com/selfware/selfware/internal/compose"
 	"github.com/selfware/selfware/spec"
 )
+
+// Package compose reads and merges the files. This file, and the others whose names begin with compose,
+// convert its services into children.
 
 var composeReasons = []skipReason{
 	{"image build platform pull_*", "the command runs on the machine itself, without the files and the ENTRYPOINT of the image"},
@@ -28,7 +31,6 @@ var composeReasons = []skipReason{
 	{"deploy.update_config* deploy.rollback_config", "see update"},
 	{"healthcheck* deploy.restart_policy* deploy.mode deploy.replicas scale restart", "it has no effect with the other settings, or no equivalent"},
 	{"depends_on.*", "a child always waits for the children listed before it, and restarts with them"},
-	{"include", "import each file by itself"},
 	{"jobs", "write a child with a schedule for each of these jobs"},
 	{"cgroup* container_name device_cgroup_rules ipc isolation pid runtime security_opt sysctls userns_mode uts use_api_socket",
 		"there is no container"},
@@ -37,54 +39,50 @@ var composeReasons = []skipReason{
 }
 
 func fromCompose(src *source, d *draft) error {
-	p := &composeProject{src: src, d: d, dotenv: src.readDotenv(&d.notes)}
-	root, err := p.loadWithOverride()
+	project, err := compose.Load(compose.Input{Dir: src.dir, Name: src.name, Text: src.text, ReadFile: src.readFile, LookUpEnv: os.LookupEnv})
 	if err != nil {
 		return err
 	}
-	top := sectionFromMap("", root)
-	d.name = cmp.Or(top.takeSetting("name").textOrEmpty(), d.name)
-	all := top.takeSetting("services")
-	if all == nil || !all.IsMap {
-		return errors.New("it has no map of services")
+	if len(project.Services) > maxPrograms {
+		return errTooManyPrograms
 	}
-	var services []*composeService
-	for _, v := range all.Items {
-		if len(services) == maxPrograms {
-			return errTooManyPrograms
-		}
-		c := &child{id: v.Key}
-		extended, err := p.resolveExtends(v, root, src.dir, 0)
-		if err != nil {
-			c.excludeFromTree("extends", err.Error())
-		}
+	d.name = cmp.Or(project.Name, d.name)
+	d.remarks = append(d.remarks, project.Remarks...)
+	for _, problem := range project.Problems {
+		d.noteSkipped(problem.What, problem.Why)
+	}
+	sectionFromCompose("", project.Other).noteUntakenSettings(&d.notes, composeReasons)
+
+	p := &composeProject{Project: project, src: src, d: d, byName: make(map[string]*composeService)}
+	for _, service := range project.Services {
+		s := &composeService{Service: service, section: sectionFromCompose("", service.Settings), p: p, c: &child{id: service.Name}}
+		s.convert()
 		if err := src.checkSizeLimits(); err != nil {
 			return err
 		}
-		s := &composeService{section: sectionFromMap("", cmp.Or(extended, v)), p: p, c: c}
-		s.convert()
-		services = append(services, s)
+		p.services, p.byName[s.Name] = append(p.services, s), s
 	}
-	top.noteUntakenSettings(&d.notes, composeReasons)
-	return p.addInDependencyOrder(services)
-}
-
-// addInDependencyOrder adds the services to the tree, each after the services that it depends on.
-func (p *composeProject) addInDependencyOrder(services []*composeService) error {
-	byName := make(map[string]*composeService)
-	for _, s := range services {
-		byName[s.name] = s
-	}
-	for _, s := range services {
-		if err := s.addAfterDependencies(byName); err != nil {
+	p.noteLostHostNames()
+	for _, s := range p.services {
+		if err := s.addAfterDependencies(); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
+// composeProject is a project that is being converted.
+type composeProject struct {
+	*compose.Project
+	src      *source
+	d        *draft
+	services []*composeService
+	byName   map[string]*composeService
+}
+
 // composeService converts a service into one child.
 type composeService struct {
+	*compose.Service
 	*section
 	p              *composeProject
 	c              *child
@@ -92,54 +90,99 @@ type composeService struct {
 	visited, added bool
 }
 
-func (s *composeService) addAfterDependencies(byName map[string]*composeService) error {
+// flattenedKeys are the maps whose items are settings of their own, such as deploy.replicas.
+var flattenedKeys = []string{
+	"healthcheck", "logging", "blkio_config", "deploy", "deploy.restart_policy", "deploy.update_config", "deploy.placement",
+	"deploy.resources", "deploy.resources.limits", "deploy.resources.reservations",
+}
+
+// sectionFromCompose makes a section from a map, with a prefix before each key.
+func sectionFromCompose(prefix string, v *compose.Value) *section {
+	sec := new(section)
+	var nested []*setting
+	for _, item := range v.Items {
+		s := &setting{Value: *toSpecValue(item), file: item.File}
+		s.Key = prefix + s.Key
+		if item.IsMap && slices.Contains(flattenedKeys, s.Key) {
+			s.taken = true
+			nested = append(nested, sectionFromCompose(s.Key+".", item).settings...)
+		}
+		sec.settings = append(sec.settings, s)
+	}
+	sec.settings = append(sec.settings, nested...)
+	return sec
+}
+
+func toSpecValue(v *compose.Value) *spec.Value {
+	converted := &spec.Value{Key: v.Key, Line: v.Line, Text: v.Text, IsList: v.IsList, IsMap: v.IsMap, IsNull: v.IsNull}
+	for _, item := range v.Items {
+		converted.Items = append(converted.Items, toSpecValue(item))
+	}
+	return converted
+}
+
+// addAfterDependencies adds the service to the tree, after the services that it depends on.
+func (s *composeService) addAfterDependencies() error {
 	if s.added {
 		return nil
 	}
 	if s.visited {
-		return fmt.Errorf("the service %q depends on itself, through depends_on", s.name)
+		return fmt.Errorf("the service %q (%s) depends on itself, through depends_on", s.Name, formatPosition(s.Settings.File, s.Settings.Line))
 	}
 	s.visited = true
-	for _, on := range s.peekSetting("depends_on").listItems() {
-		other := byName[on.Key]
-		if other == nil {
-			s.c.noteSkipped(s.peekSetting("depends_on"), fmt.Sprintf("there is no service %q", on.Key))
+	for _, on := range s.Dependencies {
+		key, other := on.From.Key, s.p.byName[on.Service]
+		what := fmt.Sprintf("%s=%s (%s)", key, truncateText(on.Service), formatPosition(on.From.File, on.From.Line))
+		switch {
+		case other == nil:
+			s.c.noteSkipped(what, fmt.Sprintf("there is no service %q", truncateText(on.Service)))
+			continue
+		case s.IsEnabled && !other.IsEnabled:
+			s.c.noteSkipped(what, "no profile of that service is active, so this child does not wait for it")
 			continue
 		}
-		if err := other.addAfterDependencies(byName); err != nil {
+		if err := other.addAfterDependencies(); err != nil {
 			return err
 		}
-		how := sectionFromMap("depends_on.", on)
 		other.c.awaited = true
-		if how.takeSetting("depends_on.condition").textOrEmpty() == "service_completed_successfully" {
+		if on.Condition == compose.ConditionCompleted {
 			other.c.mustFinishFirst()
 		}
-		how.noteUntakenSettings(&s.c.notes, composeReasons)
-		s.c.addRemark("depends_on: it comes after %s.", on.Key)
+		options := sectionFromCompose("depends_on.", on.Options)
+		options.takeSetting("depends_on.condition")
+		options.noteUntakenSettings(&s.c.notes, composeReasons)
+		s.c.addRemark("%s: it comes after %s.", key, on.Service)
 	}
 	s.added = true
 	s.p.d.children = append(s.p.d.children, s.c)
 	return nil
 }
 
+// needsImage reports whether the program of the service can only be found in its image. A command is no
+// program: it is passed to the ENTRYPOINT of the image. But a service that is built from a local folder
+// and has its own entrypoint can run from that folder.
+func (s *composeService) needsImage() bool {
+	return s.Image != "" || s.HasBuild && !namesProgram(s.Entrypoint.Words)
+}
+
+func namesProgram(argv []string) bool {
+	return len(argv) > 0 && argv[0] != "" && !strings.HasPrefix(argv[0], "-")
+}
+
 func (s *composeService) convert() {
+	if s.Err != nil {
+		s.c.leftOutBecause = s.Err.Error()
+	}
 	s.takeSetting("extends", "depends_on")
-	s.flattenMaps("healthcheck", "logging", "blkio_config", "deploy", "deploy.restart_policy", "deploy.update_config", "deploy.placement",
-		"deploy.resources", "deploy.resources.limits", "deploy.resources.reservations")
 	reasons := composeReasons
-	argv := append(s.c.commandWords(s.peekSetting("entrypoint")), s.c.commandWords(s.peekSetting("command"))...)
-	switch {
-	case len(argv) > 0 && !strings.HasPrefix(argv[0], "-"):
-		s.c.setKey("run", yamlList(argv), s.takeSetting("entrypoint", "command"))
+	if s.needsImage() {
+		s.convertAsContainer()
+		reasons = containerReasons
+	} else {
 		s.convertProcess()
 		s.convertReplicas()
-	case s.peekSetting("image", "build") != nil:
-		s.convertAsContainer()
-		reasons = []skipReason{{"scale deploy.replicas deploy.mode deploy.update_config*", "there is one container"}, {"*", "compose reads it from its own file"}}
-	default:
-		s.c.leftOutBecause = cmp.Or(s.c.leftOutBecause, "it has neither a command nor an image")
 	}
-	if profiles := s.takeSetting("profiles"); profiles != nil {
+	if profiles := s.takeSetting("profiles"); !s.IsEnabled {
 		s.c.dormant = true
 		s.c.addRemark("%v: it only runs on demand.", profiles)
 	}
@@ -147,31 +190,6 @@ func (s *composeService) convert() {
 	s.convertRestartPolicy()
 	s.convertPlacement()
 	s.noteUntakenSettings(&s.c.notes, reasons)
-}
-
-// convertAsContainer converts a service whose program only its image knows. The container is not a
-// process of the child, so hooks make sure that it stops.
-func (s *composeService) convertAsContainer() {
-	c := s.c
-	s.container = "selfware-" + toIdentifier(cmp.Or(s.p.src.Name, s.p.d.name)) + "-" + toIdentifier(s.name)
-	argv := []string{"docker", "compose"}
-	if _, err := exec.LookPath("docker-compose"); err == nil {
-		argv = []string{"docker-compose"}
-	}
-	for _, file := range s.p.files {
-		argv = append(argv, "-f", file)
-	}
-	c.setKey("run", yamlList(append(argv, "run", "--rm", "-T", "--no-deps", "--service-ports", "--use-aliases", "--name", s.container, s.name)), nil)
-	c.setKey("dir", yamlQuote(s.p.src.dir), nil)
-	grace := parseSettingOr(c, s.takeSetting("stop_grace_period"), parseSeconds, 10*time.Second)
-	remove := hook{argv: []string{"docker", "rm", "-f", s.container}, ignoreFailure: true}
-	stop := hook{argv: []string{"docker", "stop", "-t", fmt.Sprintf("%.0f", grace.Seconds()), s.container}, timeout: grace + 10*time.Second}
-	c.appendToList("before_start", remove.String(), nil)
-	c.appendToList("before_stop", stop.String(), s.peekSetting("stop_grace_period"))
-	c.appendToList("after_stop", remove.String(), nil)
-	c.addRemark("The service has no command, so it still runs in a container. The node needs Docker and the compose file.")
-	c.addRemark("Programs outside of containers reach it by its published ports only.")
-	c.addRemark("To run it on the machine itself, give the service a command and import it again.")
 }
 
 // convertHealthcheck turns the healthcheck into a readiness check, since compose does not restart
@@ -275,7 +293,7 @@ func (s *composeService) convertPlacement() {
 		if m := cachedRegexp(`^node\.labels\.([^\s=!]+)\s*==\s*(.+)$`).FindStringSubmatch(v.Text); m != nil {
 			s.c.setKey("needs."+m[1], yamlQuote(m[2]), from)
 		} else {
-			s.c.noteSkipped(&setting{Value: spec.Value{Key: from.Key, Text: v.Text, Line: v.Line}}, "the key needs can only require that a node label has a given value")
+			s.c.noteSkipped(&setting{Value: spec.Value{Key: from.Key, Text: v.Text, Line: v.Line}, file: from.file}, "the key needs can only require that a node label has a given value")
 		}
 	}
 }

@@ -2,22 +2,24 @@ package importer
 
 import (
 	"cmp"
+	"path/filepath"
 	"slices"
 	"strings"
+
+	"github.com/selfware/selfware/internal/compose"
 )
 
 // convertProcess converts the settings of a service that runs directly on the machine.
 func (s *composeService) convertProcess() {
 	c := s.c
-	c.setKey("dir", yamlQuote(s.p.src.dir), nil)
-	c.setFromSetting("dir", s.takeSetting("working_dir"), func(dir string) (string, bool) { return asText(s.hostDirFor(dir)) })
-	if from := s.takeSetting("user"); from != nil {
-		user, group, both := strings.Cut(from.Text, ":")
-		c.setKey("user", yamlQuote(user), from)
-		if both {
-			c.setKey("group", yamlQuote(group), from)
-		}
+	argv := slices.Concat(s.wordsOf(s.Entrypoint, s.peekSetting("entrypoint")), s.wordsOf(s.Command, s.peekSetting("command")))
+	if !namesProgram(argv) {
+		c.leftOutBecause = cmp.Or(c.leftOutBecause, "it has neither a command nor an image")
 	}
+	c.setKey("run", yamlList(argv), s.takeSetting("entrypoint", "command"))
+	c.setKey("dir", yamlQuote(s.Dir), nil)
+	c.setFromSetting("dir", s.takeSetting("working_dir"), func(dir string) (string, bool) { return asText(s.hostDirFor(dir)) })
+	s.convertUser()
 	c.setFromSetting("umask", s.takeSetting("umask"), asUmask)
 	s.convertEnvironment()
 	c.setFromSetting("stop_signal", s.takeSetting("stop_signal"), asSignal)
@@ -32,58 +34,56 @@ func (s *composeService) convertProcess() {
 	}
 }
 
+// wordsOf returns the words of a command. If Compose would refuse the command, the service is left out.
+func (s *composeService) wordsOf(command compose.Command, from *setting) []string {
+	if command.Err != nil {
+		s.c.excludeFromTree(from, command.Err.Error())
+	}
+	if command.IgnoredFrom != "" {
+		s.c.noteSkipped("the end of "+from.String(), "compose ignores everything from "+command.IgnoredFrom+" on, because it uses no shell; use sh -c if you need one")
+	}
+	return command.Words
+}
+
+func (s *composeService) convertUser() {
+	from := s.takeSetting("user")
+	user, group, _ := strings.Cut(from.textOrEmpty(), ":")
+	if user != "" {
+		s.c.setKey("user", yamlQuote(user), from)
+	} else {
+		s.c.addRemark("It has no user, so it runs as the user of the node, usually as root, and no container confines it. Set user.")
+	}
+	if group != "" {
+		s.c.setKey("group", yamlQuote(group), from)
+	}
+}
+
 // hostDirFor returns the folder of the machine that is mounted at dir in the container, or dir itself if
 // there is none.
 func (s *composeService) hostDirFor(dir string) string {
-	for _, v := range s.peekSetting("volumes").listItems() {
-		parts := strings.Split(cmp.Or(v.Text, mapValue(v, "source").Text+":"+mapValue(v, "target").Text), ":")
-		if len(parts) < 2 || !matchesRegexp(`^[./]`, parts[0]) {
-			continue
-		}
-		if rest, inside := strings.CutPrefix(dir+"/", strings.TrimSuffix(parts[1], "/")+"/"); inside {
-			s.c.addRemark("dir is the folder that was mounted at the working_dir %s.", dir)
-			return joinUnlessAbs(s.p.src.absPath(parts[0]), rest)
+	var innermost compose.Mount
+	for _, m := range s.Mounts {
+		if len(m.Target) > len(innermost.Target) && strings.HasPrefix(dir+"/", strings.TrimSuffix(m.Target, "/")+"/") {
+			innermost = m
 		}
 	}
-	return dir
-}
-
-func (s *composeService) convertEnvironment() {
-	from := s.takeSetting("environment")
-	for _, v := range from.listItems() {
-		_, inFile := s.p.dotenv[v.Key]
-		switch {
-		case !from.IsMap || v.IsMap || v.IsList:
-			s.c.noteSkipped(from, "a variable is not NAME=value in a list, or NAME: value in a map")
-		case !v.IsNull:
-			s.c.setEnv(v.Key, v.Text, from)
-		case inFile:
-			value, _ := s.p.lookupVariable(v.Key, 0)
-			s.c.setEnv(v.Key, value, from)
-		default:
-			s.c.appendToList("env_inherit", yamlQuote(v.Key), from)
-		}
+	if !innermost.IsBind {
+		return dir
 	}
-	from = s.takeSetting("env_file")
-	s.c.composeEnvFiles = true
-	for _, v := range from.listItems() {
-		file := s.p.src.absPath(cmp.Or(v.Text, mapValue(v, "path").Text))
-		if mapValue(v, "required").Text == "false" {
-			file = "-" + file
-		}
-		if !mapValue(v, "format").IsNull {
-			s.c.composeEnvFiles = false
-			s.c.noteSkipped("the format of "+from.String(), "quotes around a value are always removed")
-		}
-		s.c.appendToList("env_file", yamlQuote(file), from)
-	}
+	s.c.addRemark("dir is the folder that was mounted at the working_dir %s.", dir)
+	return filepath.Join(innermost.Source, strings.TrimPrefix(dir, innermost.Target))
 }
 
 func (s *composeService) convertHooks(key, name string) {
 	from := s.takeSetting(name)
-	for _, v := range from.listItems() {
-		sec := sectionFromMap(name+".", v)
-		s.c.appendToList(key, hook{argv: s.c.commandWords(sec.takeSetting(name + ".command"))}.String(), from)
+	if from != nil && !from.IsList {
+		s.c.noteSkipped(from, "it must be a list")
+		return
+	}
+	for _, v := range s.Settings.Get(name).Items {
+		sec := sectionFromCompose(name+".", v)
+		argv := s.wordsOf(compose.DecodeCommand(v.Get("command")), cmp.Or(sec.takeSetting(name+".command"), from))
+		s.c.appendToList(key, hook{argv: argv}.String(), from)
 		sec.noteUntakenSettings(&s.c.notes, composeReasons)
 	}
 }
@@ -97,8 +97,12 @@ func (s *composeService) convertLimits() {
 	c.setFromSetting("limits.cpu_weight", s.takeSetting("cpu_shares"), asWeight(1024))
 	c.setFromSetting("limits.io_weight", s.takeSetting("blkio_config.weight"), asWeight(500))
 	from := s.takeSetting("ulimits")
-	for _, v := range from.listItems() {
-		c.setUlimit(cmp.Or(v.Key, from.Key), v.Text+mapValue(v, "soft").Text, v.Text+mapValue(v, "hard").Text, from, parseLimit)
+	if from != nil && !from.IsMap {
+		c.noteSkipped(from, "it must be a map")
+		return
+	}
+	for _, v := range s.Settings.Get("ulimits").Items {
+		c.setUlimit(v.Key, v.Text+v.Get("soft").Text, v.Text+v.Get("hard").Text, from, parseLimit)
 	}
 }
 

@@ -78,17 +78,6 @@ func sectionFromMap(prefix string, v *spec.Value) *section {
 	return sec
 }
 
-// flattenMaps replaces the maps under these keys with their items, for example deploy with
-// deploy.replicas.
-func (sec *section) flattenMaps(keys ...string) {
-	for _, key := range keys {
-		if s := sec.peekSetting(key); s != nil && s.IsMap {
-			s.taken = true
-			sec.settings = append(sec.settings, sectionFromMap(key+".", &s.Value).settings...)
-		}
-	}
-}
-
 // peekSetting returns the last setting with one of the keys, or nil. It does not mark the setting as
 // taken.
 func (sec *section) peekSetting(keys ...string) *setting {

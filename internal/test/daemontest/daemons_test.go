@@ -131,7 +131,7 @@ func TestNode(t *testing.T) {
 	for file, text := range map[string]string{
 		"Procfile":         "web: npm start",
 		"ecosystem.json":   `{"apps": [{"name": "web", "script": "npm", "args": "start", "env": {"PORT": 5000}, "kill_timeout": 10000}]}`,
-		"compose.yaml":     "services: {web: {image: node, command: npm start, environment: [PORT=5000]}}",
+		"compose.yaml":     "services: {web: {build: ., entrypoint: npm start, environment: [PORT=5000]}}",
 		"supervisord.conf": "[program:web]\ncommand=npm start\ndirectory=%(here)s\nenvironment=PORT=5000",
 	} {
 		t.Run(file, func(t *testing.T) {

@@ -1,0 +1,132 @@
+package importer
+
+import (
+	"errors"
+	"fmt"
+	"io/fs"
+	"slices"
+	"strings"
+
+	"github.com/selfware/selfware/internal/compose"
+	"github.com/selfware/selfware/internal/composeenv"
+)
+
+// convertEnvironment converts environment and env_file for a service that runs on the machine.
+func (s *composeService) convertEnvironment() {
+	from := s.takeSetting("environment")
+	if len(from.listItems()) != len(s.Environment) {
+		s.c.noteSkipped(from, "a variable is not NAME=value in a list, or NAME: value in a map")
+	}
+	own := make(map[string]string)
+	for _, v := range s.Environment {
+		if v.IsInherited {
+			s.c.appendToList("env_inherit", yamlQuote(v.Name), from)
+		} else {
+			s.c.setEnv(v.Name, v.Value, from)
+			own[v.Name] = v.Value
+		}
+	}
+	s.convertEnvFiles(own)
+}
+
+// convertEnvFiles refers to the env files if a node would read them as Compose does. Otherwise it copies
+// their variables. own has the variables of environment, which take precedence.
+func (s *composeService) convertEnvFiles(own map[string]string) {
+	from := s.takeSetting("env_file")
+	s.c.composeEnvFiles = !slices.ContainsFunc(s.EnvFiles, func(f compose.EnvFile) bool { return f.IsRaw })
+	nodeReadsCompose := s.c.composeEnvFiles && s.p.src.usesEdition2()
+	difference := findNonPlainEntry(s.EnvFiles)
+	if nodeReadsCompose {
+		difference = findProjectVariableUse(s.EnvFiles, own)
+	}
+	if difference != "" {
+		s.c.addRemark("The variables of env_file are copied into env, including any passwords, because a node would not read %s as compose does.", difference)
+	}
+	for _, f := range s.EnvFiles {
+		if difference != "" && f.Err == nil {
+			s.copyEnvFile(f, own, from)
+			continue
+		}
+		path := f.Path
+		if f.IsOptional {
+			path = "-" + path
+		}
+		s.c.appendToList("env_file", yamlQuote(path), from)
+		switch isMissing := errors.Is(f.Err, fs.ErrNotExist); {
+		case f.Err != nil && !isMissing:
+			s.c.addRemark("Check the env_file %s: %v.", f.Path, f.Err)
+		case isMissing && !nodeReadsCompose:
+			s.c.addRemark("The env_file %s does not exist here. A node reads it as plain NAME=value lines, without variables.", f.Path)
+		}
+	}
+}
+
+func (s *composeService) copyEnvFile(f compose.EnvFile, own map[string]string, from *setting) {
+	for _, e := range f.Entries {
+		_, isOverridden := own[e.Name]
+		switch {
+		case isOverridden:
+		case e.IsBare:
+			s.c.appendToList("env_inherit", yamlQuote(e.Name), from)
+		default:
+			s.c.setEnv(e.Name, e.Value, from)
+		}
+	}
+}
+
+func describeEntry(f compose.EnvFile, e composeenv.Entry) string {
+	return fmt.Sprintf("line %d of %s", e.Line, f.Path)
+}
+
+// findNonPlainEntry describes the first entry that may have another value with env_format: plain. It
+// returns "" if there is none.
+func findNonPlainEntry(files []compose.EnvFile) string {
+	for _, f := range files {
+		for _, e := range f.Entries {
+			if !isPlainEntry(e) {
+				return describeEntry(f, e)
+			}
+		}
+	}
+	return ""
+}
+
+// isPlainEntry reports whether an entry is written as its name, = and its exact value, with or without
+// quotes.
+func isPlainEntry(e composeenv.Entry) bool {
+	name, written, found := strings.Cut(strings.TrimPrefix(e.Source, "export "), "=")
+	written = strings.TrimSpace(written)
+	switch {
+	case !found || strings.TrimSpace(name) != e.Name:
+		return false
+	case strings.IndexAny(written, `"'`) != 0:
+		return written == e.Value && !strings.HasSuffix(written, `\`)
+	}
+	quote := written[:1]
+	comment, isExact := strings.CutPrefix(written, quote+e.Value+quote)
+	return isExact && !strings.ContainsAny(e.Value, "\\\n") && !strings.Contains(comment, quote)
+}
+
+// findProjectVariableUse describes the first entry that has another value with env_format: compose, because
+// a node has neither the .env nor the environment of Compose. It returns "" if there is none.
+func findProjectVariableUse(files []compose.EnvFile, own map[string]string) string {
+	earlier := make(map[string]string)
+	for _, f := range files {
+		if f.Err != nil {
+			continue
+		}
+		onNode, err := composeenv.Parse(f.Text, composeenv.FromMap(own), composeenv.FromMap(earlier))
+		if err != nil {
+			return f.Path
+		}
+		for i, e := range f.Entries {
+			if _, isOverridden := own[e.Name]; !isOverridden && e != onNode[i] {
+				return describeEntry(f, e)
+			}
+			if !e.IsBare {
+				earlier[e.Name] = e.Value
+			}
+		}
+	}
+	return ""
+}

@@ -1,0 +1,192 @@
+package compose
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/selfware/selfware/spec"
+)
+
+// parseFile returns the YAML documents of a file. Relative paths in them start at dir.
+func (l *loader) parseFile(path, dir string) (documents []*Value, err error) {
+	text, err := l.readText(path)
+	if err != nil {
+		return nil, err
+	}
+	name := l.relativePath(path)
+	origin := Value{File: name, dir: dir}
+	if path == l.path() {
+		origin.File = ""
+	}
+	for _, part := range splitDocuments(text) {
+		origin.Line = part.linesBefore
+		document, err := l.parseDocument(name, part.text, origin)
+		if err != nil {
+			return nil, err
+		}
+		documents = append(documents, document)
+	}
+	return documents, nil
+}
+
+type documentText struct {
+	text        string
+	linesBefore int
+}
+
+// splitDocuments splits a text before each line that begins with ---. It leaves out the documents that
+// have only comments.
+func splitDocuments(text string) (parts []documentText) {
+	var start, end, linesBefore, lines int
+	hasContent := false
+	for line := range strings.Lines(text) {
+		content := strings.TrimSpace(line)
+		if rest, ok := strings.CutPrefix(line, "---"); ok && strings.IndexByte(" \t\n", (rest + "\n")[0]) >= 0 {
+			if hasContent {
+				parts = append(parts, documentText{text[start:end], linesBefore})
+			}
+			start, linesBefore, hasContent, content = end, lines, false, strings.TrimSpace(rest)
+		}
+		hasContent = hasContent || content != "" && content[0] != '#' && content != "..."
+		end, lines = end+len(line), lines+1
+	}
+	if hasContent {
+		parts = append(parts, documentText{text[start:], linesBefore})
+	}
+	return parts
+}
+
+// parseDocument parses one document. origin has its file and folder, and the number of lines before it.
+func (l *loader) parseDocument(name, text string, origin Value) (*Value, error) {
+	parsed, err := spec.ReadDocument(name, []byte(text))
+	var faults spec.Errors
+	if errors.As(err, &faults) {
+		for i := range faults {
+			faults[i].Line += origin.Line
+		}
+	}
+	if err != nil {
+		return nil, err
+	}
+	root := l.convertValue(parsed, origin)
+	switch {
+	case l.work > maxWork:
+		return nil, errTooLarge
+	case !root.IsMap:
+		return nil, fmt.Errorf("%s:%d: a compose file is a map with services", name, root.Line)
+	case isVersion1(root):
+		root.Key = "services"
+		return &Value{IsMap: true, Items: []*Value{root}}, nil
+	}
+	return root, nil
+}
+
+// isVersion1 reports whether a document has its services at the top level.
+func isVersion1(root *Value) bool {
+	return root.indexOf("services") < 0 && root.indexOf("include") < 0 && slices.ContainsFunc(root.Items, func(v *Value) bool {
+		return !strings.HasPrefix(v.Key, "x-") && cmp.Or(v.Get("image").Text, v.Get("build").Text) != ""
+	})
+}
+
+func (l *loader) convertValue(from *spec.Value, origin Value) *Value {
+	v := &Value{
+		Key: from.Key, Text: from.Text, IsList: from.IsList, IsMap: from.IsMap, IsNull: from.IsNull,
+		File: origin.File, Line: origin.Line + from.Line, dir: origin.dir,
+	}
+	l.spend(workPerValue + len(v.Key) + len(v.Text))
+	for _, item := range from.Items {
+		if l.work <= maxWork {
+			v.Items = append(v.Items, l.convertValue(item, origin))
+		}
+	}
+	if v.IsMap {
+		v.Items = keepLast(v.Items, func(item *Value) string { return item.Key }, func(earlier *Value) {
+			l.addProblem(earlier.describe(earlier.Key), "the same key follows later in this map")
+		})
+	}
+	return v
+}
+
+// keepLast removes duplicates. The last of the items with the same identity takes the place of the first.
+func keepLast(items []*Value, identity func(*Value) string, onDrop func(*Value)) (unique []*Value) {
+	index := make(map[string]int, len(items))
+	for _, item := range items {
+		id := identity(item)
+		i, seen := index[id]
+		if !seen {
+			index[id], unique = len(unique), append(unique, item)
+			continue
+		}
+		if onDrop != nil {
+			onDrop(unique[i])
+		}
+		unique[i] = item
+	}
+	return unique
+}
+
+// prepareDocument replaces the variables of a document that has just been parsed. Where a key of a service
+// may be either a list or a map, it chooses one form, so that both can be merged.
+func (s *scope) prepareDocument(document *Value) {
+	s.interpolateAll(document)
+	for _, service := range document.Get("services").Items {
+		for _, v := range []*Value{
+			service.Get("environment"), service.Get("labels"), service.Get("annotations"), service.Get("sysctls"),
+			service.Get("networks"), service.Get("models"), service.Get("deploy").Get("labels"),
+			service.Get("build").Get("args"), service.Get("build").Get("labels"), service.Get("build").Get("additional_contexts"),
+		} {
+			pairsToMap(v)
+		}
+		dependenciesToMap(service.Get("depends_on"))
+		hostsToList(service.Get("extra_hosts"))
+		for _, v := range service.Items {
+			if identity := listIdentity(v.Key); identity != nil && v.IsList {
+				v.Items = keepLast(v.Items, identity, nil)
+			}
+		}
+	}
+}
+
+// pairsToMap rewrites [A=1, B] as {A: 1, B: null}.
+func pairsToMap(v *Value) {
+	if !v.IsList {
+		return
+	}
+	for _, item := range v.Items {
+		if item.isScalar() {
+			key, text, hasValue := strings.Cut(item.Text, "=")
+			item.Key, item.Text, item.IsNull = key, text, !hasValue
+		}
+	}
+	v.IsList, v.IsMap = false, true
+	v.Items = keepLast(v.Items, func(item *Value) string { return item.Key }, nil)
+}
+
+// dependenciesToMap rewrites [db] as {db: {condition: service_started}}.
+func dependenciesToMap(v *Value) {
+	if !v.IsList {
+		return
+	}
+	pairsToMap(v)
+	for _, item := range v.Items {
+		condition := &Value{Key: "condition", Text: ConditionStarted, File: item.File, Line: item.Line}
+		item.IsNull, item.IsList, item.IsMap, item.Items = false, false, true, []*Value{condition}
+	}
+}
+
+// hostsToList rewrites {db: [1.2.3.4, "::1"]} as [db=1.2.3.4, "db=::1"].
+func hostsToList(v *Value) {
+	if !v.IsMap {
+		return
+	}
+	var hosts []*Value
+	for _, host := range v.Items {
+		for _, address := range host.asList() {
+			hosts = append(hosts, &Value{Text: host.Key + "=" + address.Text, File: address.File, Line: address.Line})
+		}
+	}
+	v.IsList, v.IsMap, v.Items = true, false, hosts
+}

@@ -1,0 +1,127 @@
+package compose
+
+import (
+	"fmt"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+)
+
+// Value is a scalar, a list, a map or null in a compose file. A value is not changed after its file has
+// been read, so merged values can share their items.
+type Value struct {
+	// Key is the key of this value in the enclosing map.
+	Key                   string
+	Text                  string
+	Items                 []*Value
+	IsList, IsMap, IsNull bool
+	// File is the name of the value's file, relative to Input.Dir. It is empty for the input itself.
+	File string
+	Line int
+
+	dir     string // the folder at which a relative path in the value starts
+	tag     string // tagReset, tagOverride or empty
+	failure error  // for the key extends: why it could not be resolved
+}
+
+// Get returns the value of a key in a map, or a null value if there is no such key.
+func (v *Value) Get(key string) *Value {
+	if i := v.indexOf(key); i >= 0 {
+		return v.Items[i]
+	}
+	return &Value{Key: key, IsNull: true}
+}
+
+func (v *Value) indexOf(key string) int {
+	if !v.IsMap {
+		return -1
+	}
+	return slices.IndexFunc(v.Items, func(item *Value) bool { return item.Key == key })
+}
+
+func (v *Value) isScalar() bool { return !v.IsList && !v.IsMap && !v.IsNull }
+
+// asList returns the items of a list. Any other value, except null, counts as a list with one item.
+func (v *Value) asList() []*Value {
+	switch {
+	case v.IsNull:
+		return nil
+	case v.IsList:
+		return v.Items
+	}
+	return []*Value{v}
+}
+
+// texts returns the texts of asList.
+func (v *Value) texts() (texts []string) {
+	for _, item := range v.asList() {
+		texts = append(texts, item.Text)
+	}
+	return texts
+}
+
+// shortOr returns v if it is a scalar, which is the short syntax of many keys. Otherwise it returns the
+// value of the corresponding key in the long syntax.
+func (v *Value) shortOr(key string) *Value {
+	if v.isScalar() {
+		return v
+	}
+	return v.Get(key)
+}
+
+// withItems returns a copy of v that has other items.
+func (v *Value) withItems(items []*Value) *Value {
+	copied := *v
+	copied.Items = items
+	return &copied
+}
+
+// withItem returns a copy of the map v in which item is added, or replaces the value of its key.
+func (v *Value) withItem(item *Value) *Value {
+	items := slices.Clone(v.Items)
+	if i := v.indexOf(item.Key); i >= 0 {
+		items[i] = item
+		return v.withItems(items)
+	}
+	return v.withItems(append(items, item))
+}
+
+// without returns a copy of the map v that lacks a key.
+func (v *Value) without(key string) *Value {
+	return v.withItems(slices.DeleteFunc(slices.Clone(v.Items), func(item *Value) bool { return item.Key == key }))
+}
+
+// absPath returns the absolute form of a path that v contains.
+func (v *Value) absPath(path string) string {
+	if rest, ok := strings.CutPrefix(path, "~"); ok {
+		if home, err := os.UserHomeDir(); err == nil {
+			return filepath.Join(home, rest)
+		}
+	}
+	return joinUnlessAbs(v.dir, path)
+}
+
+func joinUnlessAbs(dir, path string) string {
+	if filepath.IsAbs(path) {
+		return filepath.Clean(path)
+	}
+	return filepath.Join(dir, path)
+}
+
+// position returns "line 3", or "other.yaml, line 3".
+func (v *Value) position() string {
+	return strings.TrimPrefix(fmt.Sprintf("%s, line %d", v.File, v.Line), ", ")
+}
+
+// describe returns "what (line 3)".
+func (v *Value) describe(what string) string { return fmt.Sprintf("%s (%s)", what, v.position()) }
+
+// size returns the work that a copy of v counts for.
+func (v *Value) size() int {
+	size := workPerValue + len(v.Key) + len(v.Text)
+	for _, item := range v.Items {
+		size += item.size()
+	}
+	return size
+}
