@@ -12,7 +12,7 @@ import (
 
 const (
 	cronVariable = `^([A-Za-z_]\w*)\s*=\s*(.*)$`
-	cronJob      = `^-?(@\w+|[\d*~]\S*(?:\s+\S+){4})\s+(.+)$`
+	cronJob      = `^-?(@every\s+\S+|@\w+|[\d*~]\S*(?:\s+\S+){4})\s+(.+)$`
 	cronUser     = `^([A-Za-z_][\w.-]*)\s+(.+)$`
 )
 
@@ -74,6 +74,9 @@ func (tab *crontab) convert(d *draft) error {
 		d.name = "crontab"
 	}
 	d.addRemark("Unlike with cron, a job runs on one node of the cluster, and does not start while its previous run is still running (see overlap).")
+	if tab.src.dir == "/etc/cron.d" && !matchesRegexp(`^[\w-]*$`, tab.src.name) {
+		d.addRemark("Debian's cron ignores a file in cron.d with such a name, so these jobs may not have been running.")
+	}
 	for i, line := range strings.Split(tab.src.text, "\n") {
 		line = strings.TrimSpace(line)
 		variable, job := cachedRegexp(cronVariable).FindStringSubmatch(line), cachedRegexp(cronJob).FindStringSubmatch(line)
@@ -88,6 +91,8 @@ func (tab *crontab) convert(d *draft) error {
 			tab.vars.settings = append(tab.vars.settings, &setting{Value: spec.Value{Key: variable[1], Text: value, Line: i + 1}})
 		case job == nil:
 			return fmt.Errorf("line %d is neither NAME=value nor five fields of a time and a command", i+1)
+		case beginsWithTimeField(job[2]):
+			return fmt.Errorf("line %d has more than five time fields; seconds and years are not supported, so remove those fields", i+1)
 		case tab.owner == "" && !matchesRegexp(cronUser, job[2]):
 			return fmt.Errorf("line %d has no user before its command; for the crontab of one user give --format user-crontab", i+1)
 		default:
@@ -98,18 +103,39 @@ func (tab *crontab) convert(d *draft) error {
 	return nil
 }
 
+// beginsWithTimeField reports whether the first word of a command is a field of a schedule, such as *, ?,
+// 1-5 or MON-FRI. Some cron programs have further fields for seconds and years.
+func beginsWithTimeField(command string) bool {
+	const day = `(sun|mon|tue|wed|thu|fri|sat)`
+	word := strings.Fields(command + " .")[0]
+	if matchesRegexp(`^(?i)`+day+`$`, word) { // this could also be the name of a user or a program
+		_, errUser := user.Lookup(word)
+		_, errProgram := exec.LookPath(word)
+		return errUser != nil && errProgram != nil
+	}
+	return matchesRegexp(`^(?i)([*?].*|\d[\d*,/~#L-]*|`+day+`([,/#-](`+day+`|\d+))+)$`, word)
+}
+
 func (tab *crontab) addJob(d *draft, when *setting, command string) {
 	account := tab.owner
 	if account == "" {
 		m := cachedRegexp(cronUser).FindStringSubmatch(command)
 		account, command = m[1], m[2]
 	}
+	flags := cachedRegexp(`^(-[nqs]+\s+)*`).FindString(command)
+	command = command[len(flags):]
 	c := d.addChild(guessJobName(command))
+	if flags != "" {
+		c.noteSkipped(strings.TrimSpace(flags), "no mail is sent, every run is logged, and runs never overlap")
+	}
+	if strings.Contains(command, `\\`) {
+		c.addRemark(`As in the cron of Debian and BSD, \\ in the command became one backslash. cronie and BusyBox keep both.`)
+	}
 	c.setKey("run", yamlList([]string{cmp.Or(tab.vars.peekSetting("SHELL").textOrEmpty(), "/bin/sh"), "-c", cronCommandToScript(command)}), nil)
 	if when.Text == "@reboot" {
 		c.noteSkipped(when, "it runs once, when the tree starts, and not at each boot")
 	} else {
-		c.setKey("schedule", yamlQuote(when.Text), when)
+		c.setKey("schedule", yamlQuote(strings.Replace(when.Text, "@every ", "every ", 1)), when)
 		c.setKey("time_zone", localZoneYAML(), nil)
 		c.setFromSetting("time_zone", tab.vars.takeSetting("CRON_TZ"), asText)
 		c.setKey("missed", "skip", nil)
@@ -133,12 +159,14 @@ func (tab *crontab) addJob(d *draft, when *setting, command string) {
 }
 
 // cronCommandToScript applies cron's rule for %: the first % begins the command's input, each further %
-// is a line break, and \% is a percent sign.
+// is a line break, and \% is a percent sign. Before the input, \\ is a backslash.
 func cronCommandToScript(command string) string {
-	script, input, piped := strings.Cut(strings.NewReplacer(`\\`, `\\`, `\%`, "%", "%", "\n").Replace(command), "\n")
-	if !piped {
+	head := cachedRegexp(`^(\\.?|[^%\\])*`).FindString(command)
+	script := strings.NewReplacer(`\\`, `\`, `\%`, "%").Replace(head)
+	if len(head)+1 >= len(command) {
 		return script
 	}
+	input := strings.NewReplacer(`\\`, `\\`, `\%`, "%", "%", "\n").Replace(command[len(head)+1:])
 	return fmt.Sprintf("printf '%%s\\n' %s | {\n%s\n}", shellQuote(strings.TrimSuffix(input, "\n")), script)
 }
 

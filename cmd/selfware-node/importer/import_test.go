@@ -82,6 +82,7 @@ func TestUserOfACronJob(t *testing.T) {
 	for _, c := range []struct{ path, line, user, script string }{
 		{"/etc/cron.d/a", "shop app", "shop", "app"},
 		{"/var/spool/cron/crontabs/shop", "root app", "shop", "root app"},
+		{"/etc/crontabs/shop", "7z a", "shop", "7z a"},
 		{"jobs.txt", "nobody app", "nobody", "app"},
 		{"jobs.txt", "sync -f", currentUser(), "sync -f"}, // an account, and a program
 	} {
@@ -120,6 +121,16 @@ func TestRefusals(t *testing.T) {
 		{"compose.yml", aliases, "with its aliases written out"},
 		{"ecosystem.config.js", "module.exports = {}", "node -p"},
 		{"crontab", "* * * app", "line 1 is neither"},
+		{"crontab", "*/10 * * * * * * app", "line 1 has more than five time fields"},
+		{"crontab", "0 0 12 * * ? app", "more than five time fields"},
+		{"crontab", "0 0 9 * * 1-5 app", "more than five time fields"},
+		{"crontab", "0 9 * * * 2030 app", "more than five time fields"},
+		{"/etc/crontab", "0 0 9 * * MON-FRI root app", "more than five time fields"},
+		{"a.service", "[Service]\nUser=%i\nExecStart=a", "the unit has no instance"},
+		{"a.service", "[Service]\n.include /etc/b.service\nExecStart=a", "line 2: systemd no longer supports .include"},
+		{"a.service", "[Service]\nExecStart=a \\xe9", "not valid UTF-8"},
+		{"a.service.d/b.conf", smallest["systemd"], `it is a drop-in of "a.service"`},
+		{"a.conf", smallest["supervisord"] + "user=", "it is empty"},
 		{"crontab", "CRON_TZ=Nowhere\n@daily app", "CRON_TZ=Nowhere (line 1)"},
 	} {
 		if _, err := Import(c.path, []byte(c.text), Options{}); err == nil || !strings.Contains(err.Error(), c.want) {

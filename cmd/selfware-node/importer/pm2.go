@@ -42,7 +42,9 @@ func fromPM2(src *source, d *draft) error {
 	if err != nil {
 		return err
 	}
+	var deployEnv *setting
 	if top := sectionFromMap("", root); top.peekSetting("apps", "pm2") != nil {
+		deployEnv = findDeployEnv(top.peekSetting("deploy"), src.Env)
 		root = &cmp.Or(top.takeSetting("apps", "pm2"), &setting{}).Value
 		top.noteUntakenSettings(&d.notes, pm2Reasons)
 	}
@@ -50,12 +52,12 @@ func fromPM2(src *source, d *draft) error {
 	if root.IsMap {
 		apps = []*spec.Value{root}
 	}
-	chosen := src.Env == ""
+	chosen := src.Env == "" || deployEnv != nil
 	for _, v := range apps {
 		if !v.IsMap {
 			return fmt.Errorf("line %d: an app must be an object with a script", v.Line)
 		}
-		a := &pm2App{section: sectionFromMap("", v), src: src, c: d.addChild(""), env: make(map[string]string)}
+		a := &pm2App{section: sectionFromMap("", v), src: src, c: d.addChild(""), env: make(map[string]string), deployEnv: deployEnv}
 		a.convert()
 		chosen = chosen || a.peekSetting("env_"+src.Env) != nil
 	}
@@ -64,6 +66,18 @@ func fromPM2(src *source, d *draft) error {
 	}
 	d.setDefaultUser("pm2", false)
 	return nil
+}
+
+// findDeployEnv returns deploy.NAME.env, which pm2 adds to every app if --env is NAME.
+func findDeployEnv(deploy *setting, name string) *setting {
+	if deploy == nil || name == "" {
+		return nil
+	}
+	target := sectionFromMap("", &deploy.Value).peekSetting(name)
+	if target == nil {
+		return nil
+	}
+	return sectionFromMap("", &target.Value).peekSetting("env")
 }
 
 // readYAMLOrJSON reads YAML or JSON. JSON may have comments and tabs, which YAML does not allow.
@@ -86,10 +100,39 @@ type pm2App struct {
 	c   *child
 	dir string
 	env map[string]string
+	// deployEnv has variables from the section deploy, or is nil.
+	deployEnv *setting
+}
+
+// renameCamelCaseKeys turns keys such as maxRestarts, which pm2 also accepts, into max_restarts.
+func (a *pm2App) renameCamelCaseKeys() {
+	for _, s := range a.settings {
+		if matchesRegexp(`^[a-z]+([A-Z][a-z]+)+$`, s.Key) && s.Key != "windowsHide" && !strings.HasPrefix(s.Key, "env") {
+			s.Key = strings.ToLower(cachedRegexp(`[A-Z]`).ReplaceAllString(s.Key, "_$0"))
+		}
+	}
+}
+
+// takeFirstSetting takes the first of several alternative keys that has a value. Like pm2, it passes over
+// null, false, 0 and the empty string.
+func (a *pm2App) takeFirstSetting(keys ...string) *setting {
+	var first *setting
+	for _, key := range keys {
+		s := a.takeSetting(key)
+		switch {
+		case s == nil || s.IsNull || s.Text == "0" || s.Text == "false":
+		case first == nil:
+			first = s
+		case !slices.Equal(s.itemTexts(), first.itemTexts()):
+			a.c.noteSkipped(s, "pm2 uses "+first.Key+" instead")
+		}
+	}
+	return first
 }
 
 func (a *pm2App) convert() {
-	c, script := a.c, a.takeSetting("script", "exec")
+	a.renameCamelCaseKeys()
+	c, script := a.c, a.takeFirstSetting("script", "cmd", "command", "exec")
 	c.id = cmp.Or(a.takeSetting("name").textOrEmpty(), fileStem(script.textOrEmpty()))
 	if script.textOrEmpty() == "" {
 		c.leftOutBecause = "it has no script"
@@ -97,7 +140,7 @@ func (a *pm2App) convert() {
 	}
 	a.dir = a.resolvePath(a.src.dir, a.takeSetting("cwd").textOrEmpty())
 	c.setKey("dir", yamlQuote(a.dir), a.peekSetting("cwd"))
-	c.setFromSetting("user", a.takeSetting("user", "uid"), asText)
+	c.setFromSetting("user", a.takeFirstSetting("uid", "user"), asText)
 	c.setFromSetting("group", a.takeSetting("gid"), asText)
 	a.convertEnvironment()
 	c.setKey("run", yamlList(a.convertInstances(a.buildCommand(script.Text))), script)
@@ -117,7 +160,8 @@ func (a *pm2App) convert() {
 
 // resolvePath makes a path absolute. The path may begin with ~.
 func (*pm2App) resolvePath(dir, name string) string {
-	if rest, ok := strings.CutPrefix(name, "~/"); ok {
+	if rest, ok := strings.CutPrefix(name, "~"); ok {
+		rest = strings.TrimPrefix(rest, "/")
 		dir, name = os.Getenv("HOME"), rest
 	}
 	return joinUnlessAbs(dir, name)
@@ -126,7 +170,7 @@ func (*pm2App) resolvePath(dir, name string) string {
 // buildCommand returns the command line, with the interpreter before the script. A script without
 // extension and folder, such as npm, is a program in PATH.
 func (a *pm2App) buildCommand(script string) []string {
-	args, flags := a.c.commandWords(a.takeSetting("args")), a.takeSetting("node_args", "interpreter_args", "interpreterArgs")
+	args, flags := a.splitArguments(a.takeSetting("args")), a.takeFirstSetting("node_args", "interpreter_args")
 	interpreter := cmp.Or(a.takeSetting("interpreter", "exec_interpreter").textOrEmpty(), map[string]string{
 		".js": "node", ".cjs": "node", ".mjs": "node", ".ts": "bun", ".tsx": "bun", ".coffee": "coffee",
 		".sh": "bash", ".py": "python3", ".rb": "ruby", ".php": "php", ".pl": "perl",
@@ -138,9 +182,12 @@ func (a *pm2App) buildCommand(script string) []string {
 	}
 	switch {
 	case strings.Contains(script, " ") && !local:
-		args = []string{"bash", "-c", strings.Join(append([]string{script}, mapStrings(args, shellQuote)...), " ")}
+		if len(args) > 0 {
+			a.c.noteSkipped(a.peekSetting("args"), "pm2 ignores it too, because the script is a command line; add the arguments there")
+		}
+		args = []string{"bash", "-c", script}
 	case interpreter != "none":
-		return slices.Concat([]string{interpreter}, a.c.commandWords(flags), []string{a.resolvePath("", script)}, args)
+		return slices.Concat([]string{a.convertInterpreter(interpreter)}, a.splitArguments(flags), []string{a.resolvePath("", script)}, args)
 	case local:
 		args = append([]string{a.resolvePath(a.dir, script)}, args...)
 	default:
@@ -152,20 +199,65 @@ func (a *pm2App) buildCommand(script string) []string {
 	return args
 }
 
+// convertInterpreter returns the program that runs the script.
+func (a *pm2App) convertInterpreter(interpreter string) string {
+	if strings.Contains(interpreter, "python") {
+		a.c.setEnv("PYTHONUNBUFFERED", "1", nil) // as pm2 does
+	}
+	if version, ok := strings.CutPrefix(interpreter, "node@"); ok {
+		a.c.noteSkipped("version "+truncateText(version)+" of node", "nvm is not used; write the path of that version in run")
+		return "node"
+	}
+	return interpreter
+}
+
+// splitArguments returns the items of a list, or splits a string as pm2 does. That differs from a shell:
+// a backslash escapes nothing, a quoted part is an argument of its own, NAME="value" keeps its quotes, and
+// blank arguments are dropped.
+func (a *pm2App) splitArguments(s *setting) (args []string) {
+	if s == nil || s.IsNull || s.IsList || s.IsMap {
+		return a.c.commandWords(s)
+	}
+	end := 0
+	for _, m := range cachedRegexp(`([\w-]+=)?("[^"]*"|'[^']*')|\s`).FindAllStringSubmatchIndex(s.Text, -1) {
+		args = append(args, s.Text[end:m[0]])
+		end = m[1]
+		if m[2] >= 0 {
+			args = append(args, s.Text[m[0]:m[1]])
+		} else if m[4] >= 0 {
+			args = append(args, s.Text[m[4]+1:m[5]-1])
+		}
+	}
+	args = slices.DeleteFunc(append(args, s.Text[end:]), func(arg string) bool { return strings.TrimSpace(arg) == "" })
+	if inShell, _ := splitShellWords(s.Text); !slices.Equal(args, inShell) {
+		a.c.addRemark("%s is split as pm2 splits it. A shell would treat its quotes or backslashes differently.", s.Key)
+	}
+	return args
+}
+
+// convertEnvironment adds the variables from all sources. As in pm2, a later source overrides an earlier
+// one.
 func (a *pm2App) convertEnvironment() {
+	a.addVariables(a.deployEnv)
+	a.addVariables(a.takeSetting("env"))
 	if s := a.takeSetting("port"); s != nil {
 		a.env["PORT"] = s.Text
 		a.c.setFromSetting("env.PORT", s, asText)
 	}
-	for _, s := range slices.Concat(a.takeSettings("env"), a.takeSettings("env_"+a.src.Env)) {
-		for _, v := range s.listItems() {
-			if !s.IsMap || v.IsMap || v.IsList {
-				a.c.noteSkipped(v.Key+" in "+s.String(), "variables must be an object of strings and numbers")
-				continue
-			}
-			a.env[v.Key] = v.Text
-			a.c.setEnv(v.Key, v.Text, s)
+	a.addVariables(a.takeSetting("env_" + a.src.Env))
+}
+
+func (a *pm2App) addVariables(s *setting) {
+	for _, v := range s.listItems() {
+		if !s.IsMap || v.IsMap || v.IsList {
+			a.c.noteSkipped(v.Key+" in "+s.String(), "variables must be an object of strings and numbers")
+			continue
 		}
+		if a.src.countExpansion(v.Key+"="+v.Text) == "" { // every app gets a copy of deployEnv
+			return
+		}
+		a.env[v.Key] = v.Text
+		a.c.setEnv(v.Key, v.Text, s)
 	}
 }
 
@@ -222,11 +314,16 @@ func (a *pm2App) convertRestartPolicy() {
 	} else if delay, ok := parseSetting(c, a.takeSetting("restart_delay"), parseMillis); ok {
 		c.backoff = fixedBackoff(delay)
 	}
-	if s := a.takeSetting("max_restarts"); s != nil {
-		c.setFromSetting("max_restarts", s, asCount)
+	s := a.takeSetting("max_restarts")
+	c.setFromSetting("max_restarts", s, asCount)
+	if c.valueOf("max_restarts") == "0" { // pm2 gives up at the first exit
 		c.setKey("on_exhausted", "give_up", nil)
-	} else {
-		c.neverGiveUp()
+		return
+	}
+	c.neverGiveUp()
+	if s != nil {
+		c.addRemark("For max_restarts, pm2 counts only runs shorter than min_uptime just after the first start, and then gives up. " +
+			"Here every exit counts, so the child is retried after a delay.")
 	}
 }
 

@@ -35,6 +35,9 @@ func newSource(path string, data []byte, o Options) (src *source, err error) {
 	}
 	if src.text, err = src.decodeText(data); err == nil && strings.TrimSpace(src.text) == "" {
 		err = errors.New("it is empty")
+		if matchesRegexp(`\.(service|timer)$`, path) && isMask(path) {
+			err = errors.New("it is empty, so it masks a unit; import the unit's own file, which is usually in /lib/systemd/system")
+		}
 	}
 	return src, err
 }

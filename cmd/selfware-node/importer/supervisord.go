@@ -3,6 +3,7 @@ package importer
 import (
 	"cmp"
 	"fmt"
+	"maps"
 	"os"
 	"path/filepath"
 	"slices"
@@ -26,20 +27,18 @@ var supervisordReasons = []skipReason{
 // supervisord is a configuration with the files that it includes.
 type supervisord struct {
 	iniFile
-	src *source
-	d   *draft
+	src       *source
+	d         *draft
+	inherited []*setting // the settings of [supervisord] that programs inherit
 }
 
 func fromSupervisord(src *source, d *draft) error {
-	conf := &supervisord{src: src, d: d}
-	if err := conf.parseINI("", src.text); err != nil {
-		return err
-	}
-	if err := conf.readIncludes(); err != nil {
+	conf, err := loadSupervisord(src, d)
+	if err != nil {
 		return err
 	}
 	groups := conf.groupsByProgram()
-	conf.findOrAddSection("supervisord").takeSettings("environment", "user", "umask", "directory") // programs inherit them
+	conf.takeInheritedSettings()
 	slices.SortStableFunc(conf.sections, func(a, b *section) int {
 		return cmp.Or(sectionPriority(cmp.Or(groups[a.name], a))-sectionPriority(cmp.Or(groups[b.name], b)), sectionPriority(a)-sectionPriority(b))
 	})
@@ -47,11 +46,13 @@ func fromSupervisord(src *source, d *draft) error {
 		why := "it only affects supervisord itself"
 		switch kind, name, _ := strings.Cut(sec.name, ":"); kind {
 		case "program":
-			conf.convertProgram(sec, name, strings.TrimPrefix(cmp.Or(groups[sec.name], &section{}).name, "group:"))
+			conf.convertProgram(sec, strings.TrimSpace(name), strings.TrimPrefix(cmp.Or(groups[sec.name], &section{}).name, "group:"))
 			continue
 		case "group":
 			sec.noteUntakenSettings(&d.notes, supervisordReasons)
 			continue
+		case "include":
+			why = "supervisord reads it only in its main file"
 		case "eventlistener":
 			why = "it needs the events of supervisord; see selfware-node events"
 		case "fcgi-program":
@@ -71,55 +72,16 @@ func sectionPriority(sec *section) int {
 	return int(n)
 }
 
-// parseINI reads the syntax of Python's configparser, in which a line that is indented further continues
-// a value.
-func (conf *supervisord) parseINI(file, text string) (err error) {
-	conf.current = nil
-	var last *setting
-	var value strings.Builder
-	depth := 0
-	for i, line := range strings.Split(text, "\n") {
-		if isBlankOrComment(line, "#;") {
-			continue
-		}
-		indent := len(line) - len(strings.TrimLeft(line, " \t"))
-		line = strings.TrimSpace(cachedRegexp(`\s[;#].*`).ReplaceAllString(line, ""))
-		if last != nil && indent > depth {
-			value.WriteString("\n" + line)
-			last.Text = strings.TrimSpace(value.String())
-			continue
-		}
-		if last, err = conf.addLine(line, "=:", file, i+1); err != nil {
-			return err
-		}
-		if last != nil {
-			last.Key, depth = strings.ToLower(last.Key), indent
-			value.Reset()
-			value.WriteString(last.Text)
-		}
+// takeInheritedSettings takes the settings of [supervisord] that apply to every program. supervisord
+// changes its own folder and umask only if it runs in the background.
+func (conf *supervisord) takeInheritedSettings() {
+	sec, keys := conf.findOrAddSection("supervisord"), []string{"environment", "user", "umask", "directory"}
+	if matchesRegexp("^(?i:"+truePattern+")$", sec.peekSetting("nodaemon").textOrEmpty()) {
+		keys = keys[:2]
 	}
-	return nil
-}
-
-// readIncludes reads the files listed in [include]. As in supervisord, they cannot include other files.
-func (conf *supervisord) readIncludes() error {
-	s := conf.findOrAddSection("include").takeSetting("files")
-	for glob := range strings.FieldsSeq(s.textOrEmpty()) {
-		files, _ := filepath.Glob(conf.src.absPath(conf.expandVariables(glob, map[string]any{"here": conf.src.dir}, &conf.d.notes)))
-		if len(files) == 0 {
-			conf.d.noteSkipped("[include] "+s.String(), "no file here matches "+glob)
-		}
-		for _, file := range files {
-			text, err := conf.src.readFile(file)
-			if err == nil {
-				err = conf.parseINI(file, text)
-			}
-			if err != nil {
-				return err
-			}
-		}
+	for _, key := range keys {
+		conf.inherited = append(conf.inherited, sec.takeSettings(key)...)
 	}
-	return nil
 }
 
 // groupsByProgram maps the section name of each program in a group to the section of its group.
@@ -128,7 +90,11 @@ func (conf *supervisord) groupsByProgram() map[string]*section {
 	for _, sec := range conf.sections {
 		if strings.HasPrefix(sec.name, "group:") {
 			for name := range strings.SplitSeq(sec.takeSetting("programs").textOrEmpty(), ",") {
-				groups["program:"+strings.TrimSpace(name)] = sec
+				program := "program:" + strings.TrimSpace(name)
+				if other := groups[program]; other != nil && other != sec {
+					conf.d.noteSkipped("["+program+"] in ["+other.name+"]", "supervisord runs it once in each group; copy the child")
+				}
+				groups[program] = sec
 			}
 		}
 	}
@@ -138,12 +104,16 @@ func (conf *supervisord) groupsByProgram() map[string]*section {
 // expandVariables replaces %(name)s and %(name)02d. A reference without a value stays, and is noted in
 // n.
 func (conf *supervisord) expandVariables(text string, values map[string]any, n *notes) string {
-	re := cachedRegexp(`%%|%\((\w+)\)(-?\d{0,2})[sd]`)
+	re := cachedRegexp(`%%|%\(([^()]*)\)(-?0?\d{0,2})([sdi]?)`)
 	return re.ReplaceAllStringFunc(text, func(ref string) string {
 		if ref == "%%" {
 			return "%"
 		}
 		m := re.FindStringSubmatch(ref)
+		if m[3] == "" {
+			n.noteSkipped(truncateText(ref), "only the formats s and d are filled in; write the value in its place")
+			return ref
+		}
 		value, ok := values[m[1]]
 		if name, isEnv := strings.CutPrefix(m[1], "ENV_"); isEnv && !ok {
 			value, ok = os.LookupEnv(name)
@@ -190,34 +160,56 @@ func (conf *supervisord) convertProgram(sec *section, name, group string) {
 }
 
 // expandSettings returns the settings of one process with their variables expanded. The inherited
-// settings come first.
+// settings come first. Each environment is expanded before the other settings, because those may use its
+// variables as %(ENV_NAME)s.
 func (conf *supervisord) expandSettings(sec *section, values map[string]any, c *child) *section {
-	own := new(section)
-	inherited := slices.DeleteFunc(slices.Clone(conf.findOrAddSection("supervisord").settings), func(s *setting) bool { return !s.taken })
-	for i, s := range slices.Concat(inherited, sec.settings) {
-		values["here"] = conf.src.absPath(filepath.Dir(s.file))
-		expanded := &setting{Value: s.Value, file: s.file}
-		conf.src.countExpansion(s.String())
-		expanded.Text = conf.expandVariables(conf.src.countExpansion(s.Text), values, &c.notes)
-		own.settings = append(own.settings, expanded)
-		if i < len(inherited) && s.Key == "environment" {
-			for _, v := range parseSupervisordEnv(expanded, c) {
-				values["ENV_"+v[0]] = v[1]
+	own, values := new(section), maps.Clone(values)
+	for _, settings := range [][]*setting{conf.inherited, sec.settings} {
+		expanded := make([]*setting, len(settings))
+		for _, wantEnvironment := range []bool{true, false} {
+			for i, s := range settings {
+				if (s.Key == "environment") == wantEnvironment {
+					expanded[i] = conf.expandSetting(s, values, c)
+				}
 			}
 		}
+		own.settings = append(own.settings, expanded...)
 	}
 	return own
 }
 
-// parseSupervisordEnv parses A="1",B=2 into names and values.
+// expandSetting returns a copy of s with its variables expanded. If s is an environment, it adds the
+// variables to values.
+func (conf *supervisord) expandSetting(s *setting, values map[string]any, c *child) *setting {
+	values["here"] = conf.src.absPath(filepath.Dir(s.file))
+	expanded := &setting{Value: s.Value, file: s.file}
+	conf.src.countExpansion(s.String())
+	expanded.Text = conf.expandVariables(conf.src.countExpansion(s.Text), values, &c.notes)
+	if s.Key == "environment" {
+		for _, v := range parseSupervisordEnv(expanded, c) {
+			values["ENV_"+v[0]] = v[1]
+		}
+	}
+	return expanded
+}
+
+// parseSupervisordEnv parses A="1",B=2 into names and values. As in supervisord, a # outside quotes begins
+// a comment, and a value loses all quotes at its ends.
 func parseSupervisordEnv(s *setting, c *child) (vars [][2]string) {
+	text := cachedRegexp(`"[^"]*"|'[^']*'|#.*`).ReplaceAllStringFunc(s.Text, func(token string) string {
+		if token[0] != '#' {
+			return token
+		}
+		c.noteSkipped("the text after a # in "+s.String(), "outside quotes it is a comment, for supervisord too")
+		return ""
+	})
 	const pair = `([\w.-]+)\s*=[ \t]*(?:"([^"]*)"|'([^']*)'|([^,\n"']*))[\s,]*`
-	if !matchesRegexp(`^(`+pair+`)*$`, s.Text) {
+	if !matchesRegexp(`^(`+pair+`)*$`, text) {
 		c.noteSkipped(s, `it is not NAME="value",NAME="value"`)
 		return nil
 	}
-	for _, m := range cachedRegexp(pair).FindAllStringSubmatch(s.Text, -1) {
-		vars = append(vars, [2]string{m[1], m[2] + m[3] + strings.TrimSpace(m[4])})
+	for _, m := range cachedRegexp(pair).FindAllStringSubmatch(text, -1) {
+		vars = append(vars, [2]string{m[1], strings.Trim(m[2]+m[3], `"'`) + strings.TrimSpace(m[4])})
 	}
 	return vars
 }
@@ -228,12 +220,22 @@ func (conf *supervisord) convertProcess(sec *section, c *child) {
 		c.leftOutBecause = "it has no command"
 	}
 	c.setKey("run", yamlList(c.commandWords(command)), command)
-	c.setFromSetting("dir", sec.takeSetting("directory"), func(dir string) (string, bool) { return asText(conf.src.absPath(dir)) })
+	dir := conf.src.dir
+	for _, s := range sec.takeSettings("directory") { // the program's is relative to that of supervisord
+		dir = joinUnlessAbs(dir, s.Text)
+		c.setKey("dir", yamlQuote(dir), s)
+	}
+	if s := sec.peekSetting("user"); s != nil && s.Text == "" {
+		c.excludeFromTree(s, "it is empty, which supervisord refuses too")
+	}
 	c.setFromSetting("user", sec.takeSetting("user"), asText)
 	c.setFromSetting("umask", sec.takeSetting("umask"), asUmask)
-	for _, s := range sec.takeSettings("environment") {
-		for _, v := range parseSupervisordEnv(s, c) {
-			c.setEnv(v[0], v[1], s)
+	sec.takeSettings("environment")
+	for _, s := range sec.settings {
+		if s.Key == "environment" { // an empty one does not discard what is inherited
+			for _, v := range parseSupervisordEnv(s, c) {
+				c.setEnv(v[0], v[1], s)
+			}
 		}
 	}
 	c.setFromSetting("stop_signal", sec.takeSetting("stopsignal"), asSignal)
@@ -250,7 +252,7 @@ func (conf *supervisord) convertLogging(sec *section, c *child) {
 	switch file := sec.peekSetting("stdout_logfile"); {
 	case sec.takeEnabled("stdout_syslog") || sec.takeIfMatches("stdout_logfile", "syslog"):
 		c.setKey("log.to", "syslog", file)
-	case matchesRegexp(`^(?i:none|/dev/null)$`, file.textOrEmpty()):
+	case matchesRegexp(`^(?i:none|off|/dev/null)$`, file.textOrEmpty()):
 		if merged { // otherwise stderr must still be kept
 			c.setKey("log.to", "none", sec.takeSetting("stdout_logfile"))
 		}

@@ -25,21 +25,21 @@ type service struct {
 }
 
 func fromSystemd(src *source, d *draft) error {
-	u, err := loadUnit(src)
+	u, err := loadUnit(src, &d.notes)
 	if err != nil {
 		return err
 	}
 	if u.findOrAddSection("Service").peekSetting("ExecStart") == nil {
 		return errors.New("it has no ExecStart= in a section [Service], so it runs no program; import the service that does")
 	}
-	d.name = u.name
+	d.name = u.id
 	for _, s := range u.findOrAddSection("Unit").takeSettings("Description", "Documentation") {
 		d.addRemark("%s: %s", s.Key, u.expandSpecifiers(s.Text, new(notes)))
 	}
-	if u.findUnitFile(u.name+".socket") != "" {
+	if u.search.findUnit(u.name+".socket").path != "" {
 		d.noteSkipped(u.name+".socket", noSockets)
 	}
-	times := u.findOrAddSection("Timer").takeSettings("OnCalendar", "OnUnitActiveSec", "OnUnitInactiveSec")
+	times := takeTimerEvents(u.findOrAddSection("Timer"))
 	if len(times) == 0 {
 		times = []*setting{nil}
 	}
@@ -49,7 +49,7 @@ func fromSystemd(src *source, d *draft) error {
 			return src.checkSizeLimits()
 		}
 		both := &section{settings: slices.Concat(u.findOrAddSection("Unit").settings, u.findOrAddSection("Service").settings)}
-		(&service{section: both, unit: u, c: d.addChild(u.name), env: make(map[string]string)}).convertSettings(when)
+		(&service{section: both, unit: u, c: d.addChild(u.id), env: make(map[string]string)}).convertSettings(when)
 	}
 	for _, sec := range u.sections {
 		switch sec.name {
@@ -62,6 +62,20 @@ func fromSystemd(src *source, d *draft) error {
 		}
 	}
 	return nil
+}
+
+// takeTimerEvents takes the settings of a timer that can become schedules. An empty setting for any kind
+// of event discards all events before it.
+func takeTimerEvents(timer *section) []*setting {
+	for i, s := range slices.Backward(timer.settings) {
+		if s.Text == "" && matchesRegexp(`^On(Calendar|\w+Sec)$`, s.Key) {
+			earlier := &section{settings: timer.settings[:i+1]}
+			earlier.takeSettings("OnActiveSec", "OnBootSec", "OnStartupSec", "OnCalendar", "OnUnitActiveSec", "OnUnitInactiveSec")
+			timer = &section{settings: timer.settings[i+1:]}
+			break
+		}
+	}
+	return timer.takeSettings("OnCalendar", "OnUnitActiveSec", "OnUnitInactiveSec")
 }
 
 // convertSettings fills in the child. It makes a job if when, a setting of the timer, is not nil.

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 	"time"
+	"unicode/utf8"
 )
 
 // command is one command of ExecStart= or the like.
@@ -35,15 +36,17 @@ func (v *service) convertCommands() {
 	if len(conditions) > 0 {
 		v.c.addRemark("ExecCondition became part of before_start. If the condition is not met, the start counts as failed.")
 	}
-	v.setMainCommand(main[last])
+	reload := v.takeCommands("ExecReload")
+	v.setMainCommand(main[last], slices.Concat(conditions, before, main[:last], after, reload, stop, cleanup))
 	v.addHooks("before_start", slices.Concat(conditions, before, main[:last]), v.startTimeout)
 	v.addHooks("after_start", after, v.startTimeout)
-	v.convertReload()
+	v.convertReload(reload)
 	v.addHooks("before_stop", stop, v.stopTimeout)
 	v.addHooks("after_stop", cleanup, v.stopTimeout)
 }
 
-func (v *service) setMainCommand(cmd command) {
+// setMainCommand sets run. hooks are all other commands of the service.
+func (v *service) setMainCommand(cmd command, hooks []command) {
 	v.c.setKey("run", yamlList(cmd.argv), cmd.from)
 	if cmd.ignoreFailure {
 		v.c.noteSkipped("the - of "+cmd.from.String(), "list the exit codes that mean success in finish_on")
@@ -52,10 +55,7 @@ func (v *service) setMainCommand(cmd command) {
 		return
 	}
 	// Hooks run as the program's user, and a hook that did not run as root must not become root.
-	others := slices.ContainsFunc(v.settings, func(s *setting) bool {
-		return matchesRegexp(`^Exec(Condition|Start|Stop|Reload)`, s.Key) && !matchesRegexp(`^([-@:]*(\+|![^!])|$)`, s.Text)
-	})
-	if others {
+	if slices.ContainsFunc(hooks, func(h command) bool { return !h.privileged }) {
 		v.c.noteSkipped("the full privileges of "+cmd.from.String(), "run has the user and the restrictions of the child")
 		return
 	}
@@ -72,8 +72,7 @@ func (v *service) addHooks(key string, commands []command, timeout time.Duration
 	}
 }
 
-func (v *service) convertReload() {
-	commands := v.takeCommands("ExecReload")
+func (v *service) convertReload(commands []command) {
 	if v.kind == "notify-reload" {
 		signal, _ := asSignal(cmp.Or(v.takeSetting("ReloadSignal").textOrEmpty(), "HUP"))
 		if len(commands) == 0 {
@@ -94,20 +93,26 @@ func (v *service) convertReload() {
 	v.addHooks("reload", commands, v.startTimeout)
 }
 
-// takeCommands takes all lines of a key and parses their commands. A semicolon on its own separates
-// commands in a line.
+// takeCommands takes all lines of a key and parses their commands. A semicolon on its own, without quotes
+// or a backslash, separates commands in a line.
 func (v *service) takeCommands(key string) (commands []command) {
 	for _, s := range v.takeSettings(key) {
-		words, ok := splitUnitWords(cachedRegexp(`(\s)(';'|";")(\s|$)`).ReplaceAllString(s.Text, `$1\;$3`))
-		if !ok {
+		scanned, closed := scanQuotedWords(s.Text, unescapeUnit)
+		if !closed {
 			v.c.excludeFromTree(s, openQuote)
 		}
-		for words = append(words, ";"); len(words) > 0; {
-			end := slices.Index(words, ";")
-			if end > 0 {
-				commands = append(commands, v.parseCommand(words[:end], s))
+		var words []string
+		for _, w := range append(scanned, quotedWord{raw: ";"}) {
+			switch {
+			case !utf8.ValidString(w.text):
+				v.c.excludeFromTree(s, "an argument is not valid UTF-8, which a tree file cannot hold")
+			case w.raw == `\;`:
+				words = append(words, ";")
+			case w.raw != ";":
+				words = append(words, w.text)
+			case len(words) > 0:
+				commands, words = append(commands, v.parseCommand(words, s)), nil
 			}
-			words = words[end+1:]
 		}
 	}
 	return commands
@@ -117,12 +122,7 @@ func (v *service) takeCommands(key string) (commands []command) {
 func (v *service) parseCommand(words []string, from *setting) command {
 	prefixes := cachedRegexp(`^[-@:+!|]*`).FindString(words[0])
 	words[0] = words[0][len(prefixes):]
-	for i, word := range words {
-		words[i] = v.expandSpecifiers(word)
-		if word == `\;` {
-			words[i] = ";"
-		}
-	}
+	words = mapStrings(words, v.expandSpecifiers)
 	if strings.Contains(prefixes, "@") && len(words) > 1 {
 		v.c.noteSkipped("the @ of "+from.String(), "a program gets its own name as argument 0")
 		words = slices.Delete(words, 1, 2)
@@ -154,22 +154,48 @@ func (v *service) substituteVariables(words []string) []string {
 		late = late || !known || v.lateEnv
 		return v.unit.src.countExpansion(value)
 	}
-	for _, word := range words {
+	for _, word := range v.dropInvalidReferences(words) {
 		if !matchesRegexp(`^\$[A-Za-z_]\w*$`, word) {
 			plain, quoted := substituteWord(word, lookup)
 			argv, script = append(argv, plain), append(script, quoted)
 			continue
 		}
-		parts, _ := splitShellWords(lookup(word[1:]))
-		argv, script = append(argv, parts...), append(script, word)
+		value := lookup(word[1:])
+		parts := splitUnitVariable(value)
+		argv = append(argv, parts...)
+		if strings.ContainsAny(value, `"'\`) { // a shell would not respect them
+			script = append(script, mapStrings(parts, shellQuote)...)
+		} else {
+			script = append(script, word)
+		}
 	}
 	if !late {
 		return argv
 	}
-	if slices.ContainsFunc(script, func(word string) bool { return word[0] == '$' && word != "$MAINPID" }) {
+	if slices.ContainsFunc(script, func(word string) bool { return strings.HasPrefix(word, "$") && word != "$MAINPID" }) {
 		v.c.addRemark("A shell fills in the variables. It splits $NAME at spaces, also at those in quotes inside the value.")
 	}
 	return []string{"/bin/sh", "-fc", "exec " + strings.Join(script, " ")}
+}
+
+// dropInvalidReferences removes what systemd takes for a variable although no variable can have such a
+// name, as in $HOME/bin or ${1}. systemd replaces it with nothing.
+func (v *service) dropInvalidReferences(words []string) (kept []string) {
+	const why = "systemd takes this for the name of a variable and replaces it with nothing, and so does the import"
+	for _, word := range words {
+		if matchesRegexp(`^\$([^{$]|$)`, word) && !matchesRegexp(`^\$[A-Za-z_]\w*$`, word) {
+			v.c.noteSkipped("the argument "+truncateText(word), why)
+			continue
+		}
+		kept = append(kept, cachedRegexp(`\$\$|\$\{[^}:]*\}`).ReplaceAllStringFunc(word, func(ref string) string {
+			if matchesRegexp(`^\$(\$|\{[A-Za-z_]\w*\})$`, ref) {
+				return ref
+			}
+			v.c.noteSkipped(truncateText(ref), why)
+			return ""
+		}))
+	}
+	return kept
 }
 
 // substituteWord returns two forms of a word: plain has its variables replaced, and quoted is for a

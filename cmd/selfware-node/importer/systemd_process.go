@@ -2,6 +2,7 @@ package importer
 
 import (
 	"cmp"
+	"fmt"
 	"os/user"
 	"path"
 	"path/filepath"
@@ -9,20 +10,23 @@ import (
 	"strconv"
 	"strings"
 	"time"
+	"unicode/utf8"
 )
 
 // This file converts systemd.exec(5) and systemd.resource-control(5).
 
 func (v *service) convertUserAndGroup() {
-	v.user, v.group = v.expandSpecifiers(v.takeSetting("User").textOrEmpty()), v.expandSpecifiers(v.takeSetting("Group").textOrEmpty())
-	if v.takeEnabled("DynamicUser") {
-		if _, err := user.Lookup(v.user); err != nil {
-			v.user, v.group = "nobody", ""
-		}
-		v.c.noteSkipped(v.peekSetting("DynamicUser"), "no account or sandbox is created for User= and Group=; the program runs as "+v.user)
-	}
-	if v.user == "" && v.unit.isUserUnit() {
-		v.user = currentUser()
+	s := v.takeSetting("User")
+	v.user, v.group = v.expandSpecifiers(s.textOrEmpty()), v.expandSpecifiers(v.takeSetting("Group").textOrEmpty())
+	switch {
+	case v.unit.isUserUnit():
+		v.useOwnerOfUserUnit(s)
+	case v.takeEnabled("DynamicUser"):
+		v.replaceDynamicUser()
+	case s != nil && v.user == "":
+		v.c.excludeFromTree(s, "it is empty, because the unit has no instance; import it with --instance NAME")
+	case s == nil && !v.unit.isSystem:
+		v.c.addRemark("The unit has no User=, so the program runs as the user of the node, usually as root.")
 	}
 	if v.user != "" {
 		v.c.setKey("user", yamlQuote(v.user), v.peekSetting("User"))
@@ -36,6 +40,28 @@ func (v *service) convertUserAndGroup() {
 	v.c.setFromSetting("umask", v.takeSetting("UMask"), asUmask)
 }
 
+// useOwnerOfUserUnit runs the program as the user whose systemd --user ran it. s is the unit's User=.
+func (v *service) useOwnerOfUserUnit(s *setting) {
+	owner := v.unit.owner
+	if s != nil && v.user != owner.Username && v.user != owner.Uid {
+		v.c.noteSkipped(s, "systemd --user cannot start a program as another user")
+	}
+	v.user = owner.Username
+	v.c.addRemark("It is read as a unit for systemd --user, and runs as %s. It gets no variables from a login session or environment.d.", v.user)
+}
+
+// replaceDynamicUser chooses an existing account for DynamicUser=. Like systemd, it prefers an account
+// that has the name of User=, or else of the unit.
+func (v *service) replaceDynamicUser() {
+	prefix, _, _ := strings.Cut(v.unit.name, "@")
+	v.user = cmp.Or(v.user, prefix)
+	if account, err := user.Lookup(v.user); err != nil || account.Uid == "0" {
+		v.user, v.group = "nobody", ""
+	}
+	v.c.setKey("no_new_privs", "true", nil)
+	v.c.noteSkipped(v.peekSetting("DynamicUser"), "no account or sandbox is created for User= and Group=; the program runs as "+v.user)
+}
+
 func (v *service) setEnv(name, value string, from *setting) {
 	v.env[name] = value
 	v.c.setEnv(name, value, from)
@@ -43,13 +69,7 @@ func (v *service) setEnv(name, value string, from *setting) {
 
 func (v *service) convertEnvironment() {
 	for _, s := range v.takeSettings("Environment") {
-		for _, word := range v.splitAndExpand(s) {
-			if name, value, ok := strings.Cut(word, "="); ok {
-				v.setEnv(name, value, s)
-			} else {
-				v.c.noteSkipped("a word of "+s.String(), "it is not NAME=value")
-			}
-		}
+		v.addVariables(s)
 	}
 	for _, s := range v.takeSettings("EnvironmentFile") {
 		if strings.ContainsAny(s.Text, "*?") {
@@ -68,6 +88,24 @@ func (v *service) convertEnvironment() {
 	}
 }
 
+// addVariables adds the variables of one Environment=. Like systemd, it stops at a word with an open quote
+// or an unknown escape sequence.
+func (v *service) addVariables(s *setting) {
+	words, closed := scanQuotedWords(s.Text, unescapeUnit)
+	for i, w := range words {
+		name, value, ok := strings.Cut(v.expandSpecifiers(w.text), "=")
+		switch {
+		case !closed && i == len(words)-1 || hasUnknownEscape(w.raw):
+			v.c.noteSkipped(fmt.Sprintf("%v from word %d on", s, i+1), "that word has an open quote or an unknown escape sequence, so systemd ignores them too")
+			return
+		case !ok || !matchesRegexp(`^[A-Za-z_]\w*$`, name) || !utf8.ValidString(value):
+			v.c.noteSkipped(fmt.Sprintf("word %d of %v", i+1, s), "it is not NAME=value, so systemd ignores it too")
+		default:
+			v.setEnv(name, value, s)
+		}
+	}
+}
+
 // dropVariablesSetInFile removes from env the variables that an environment file also sets, because in
 // systemd the file wins.
 func (v *service) dropVariablesSetInFile(file string) {
@@ -76,6 +114,7 @@ func (v *service) dropVariablesSetInFile(file string) {
 	for _, m := range cachedRegexp(`(?m)^\s*(\w+)\s*=`).FindAllStringSubmatch(text, -1) {
 		if _, both := v.env[m[1]]; both {
 			v.c.setKey("env."+m[1], "", nil)
+			delete(v.env, m[1])
 			v.c.addRemark("%s is not in env, since %s sets it.", m[1], file)
 		}
 	}
@@ -130,6 +169,9 @@ func (v *service) convertWorkingDirectory() {
 	dir, optional := strings.CutPrefix(v.expandSpecifiers(s.textOrEmpty()), "-")
 	if dir == "~" || dir == "" && v.unit.isUserUnit() {
 		dir, _ = lookupHomeDir(cmp.Or(v.user, "root"))
+		if v.unit.isUserUnit() && pathExists(v.unit.owner.HomeDir) {
+			dir = v.unit.owner.HomeDir
+		}
 		optional = s != nil
 	}
 	switch {
