@@ -8,6 +8,7 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"strconv"
 	"strings"
 	"syscall"
 	"time"
@@ -25,6 +26,8 @@ const (
 	earlyExitTime = 10 * time.Second
 
 	carriageReturnAdvice = `its first line ends with a carriage return (\r), as on Windows: convert the line ends, for example with dos2unix`
+	// noexecReason is followed by the quoted path of the program.
+	noexecReason = "its file system is mounted noexec: move "
 )
 
 // execErrorMessages has the errors of exec that are caused by the files on this node. Each message is
@@ -144,7 +147,7 @@ func (l *launch) describeAccessDenied(path string) string {
 	}
 	var mount unix.Statfs_t
 	if unix.Statfs(path, &mount) == nil && mount.Flags&unix.ST_NOEXEC != 0 {
-		return fmt.Sprintf("its file system is mounted noexec: move %q elsewhere, or mount that with exec", path)
+		return noexecReason + strconv.Quote(path) + " elsewhere, or mount that with exec"
 	}
 	if info, err := os.Stat(path); err == nil && !info.Mode().IsRegular() {
 		return "it is not a regular file"

@@ -142,17 +142,16 @@ func (l *launch) setUser(name, group string, base []string) error {
 }
 
 func findUser(name string) (*user.User, error) {
-	u, err := user.Lookup(name)
-	if err != nil {
-		if _, isNumber := strconv.ParseUint(name, 10, 32); isNumber == nil {
-			if u, err = user.LookupId(name); err != nil { // a numeric user needs no account
-				return &user.User{Uid: name, Gid: name, Username: name, HomeDir: "/"}, nil
-			}
-			return u, nil
-		}
+	if u, err := user.Lookup(name); err == nil {
+		return u, nil
+	}
+	if _, err := strconv.ParseUint(name, 10, 32); err != nil {
 		return nil, fmt.Errorf("user %q does not exist on this node", name)
 	}
-	return u, nil
+	if u, err := user.LookupId(name); err == nil {
+		return u, nil
+	}
+	return &user.User{Uid: name, Gid: name, Username: name, HomeDir: "/"}, nil // a numeric user needs no account
 }
 
 func fillCredential(cred *syscall.Credential, u *user.User) error {

@@ -112,6 +112,7 @@ func (r *Runner) finishProc(p *proc, end Event) {
 		end.Unfit = p.end.unfit
 		end.Unenforced = p.end.limitsUnenforced
 	}
+	end.Err = p.folders.explainShippedPaths(end.Err)
 	p.addHookFailures(&end)
 	for _, s := range slices.Backward(p.output.streams) { // stderr first
 		if end.Tail == "" && (!end.Requested || p.kind == kindHook) {
