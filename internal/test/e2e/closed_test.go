@@ -31,6 +31,15 @@ children:
   - {id: core, run: sleep 100000, nodes: [n2], env: MARK}
 `
 
+// edgeTreeWithFiles returns edgeTree with a shipped file, without which the child for the worker node cannot start.
+func edgeTreeWithFiles(t *testing.T) string {
+	file := filepath.Join(t.TempDir(), "env")
+	if err := os.WriteFile(file, []byte("SHIPPED=canaryfile\n"), 0o644); err != nil {
+		t.Fatal(err)
+	}
+	return strings.Replace(edgeTree, "    needs:", fmt.Sprintf("    files: %q\n    env_file: env\n    needs:", file), 1)
+}
+
 // piped runs a command with standard input and variables, and returns its output without the last newline.
 func (c *cluster) piped(stdin string, env []string, args ...string) string {
 	c.T.Helper()
@@ -85,8 +94,8 @@ func record(t *testing.T, block loopback.Block) func() []byte {
 	return func() []byte { mu.Lock(); defer mu.Unlock(); return all }
 }
 
-// TestNothingReadablePasses between the nodes, a worker node and a client, on any port: during joins, apply,
-// orders, logs and rotate.
+// TestNothingReadablePasses between the nodes, a worker node and a client, on any port: during joins, an apply that
+// uploads files through the worker node, fetches, orders, logs and rotate.
 func TestNothingReadablePasses(t *testing.T) {
 	t.Parallel()
 	c := &cluster{lab.NewCluster(t, lab.Config{Nodes: 4})}
@@ -112,7 +121,7 @@ func TestNothingReadablePasses(t *testing.T) {
 	}
 	ci := []string{"SELFWARE_CA=" + ca, "SELFWARE_CREDENTIAL=" + asRoot("access", "add", "ci", "--role", "admin", "--print")}
 	c.piped("canaryvalue", ci, "secret", "set", "canarytree/key", "--api", first.IP)
-	c.piped(c.ExpandMark(edgeTree), ci, "apply", "-", "--wait", "--api", first.IP)
+	c.piped(c.ExpandMark(edgeTreeWithFiles(t)), ci, "apply", "-", "--wait", "--api", worker.IP)
 	for _, through := range []*lab.Node{c.Nodes[1], worker} {
 		if got := c.piped("", ci, "logs", "canarytree/edge", "--api", through.IP); got != "canaryline 11" {
 			t.Errorf("the log through %s: %q", through.Name, got)
