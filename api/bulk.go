@@ -65,8 +65,8 @@ func (w *watchedWriter) Write(p []byte) (int, error) {
 	return w.Writer.Write(p)
 }
 
-// bulkExchange is the connection of a bulk request. It is the ResponseWriter, and it hands out the request's body.
-type bulkExchange struct {
+// bulkConn is the connection of a bulk request. It is the ResponseWriter, and it hands out the request's body.
+type bulkConn struct {
 	http.ResponseWriter
 	body     io.Reader
 	answered bool
@@ -78,73 +78,74 @@ type bulkExchange struct {
 	complete bool // everything has been read
 }
 
-func newBulkExchange(w http.ResponseWriter, r *http.Request) *bulkExchange {
-	return &bulkExchange{ResponseWriter: w, body: r.Body, complete: r.ContentLength == 0}
+func newBulkConn(w http.ResponseWriter, r *http.Request) *bulkConn {
+	return &bulkConn{ResponseWriter: w, body: r.Body, complete: r.ContentLength == 0}
 }
 
 // WriteHeader implements http.ResponseWriter.
-func (e *bulkExchange) WriteHeader(status int) {
-	if e.answered {
+func (c *bulkConn) WriteHeader(status int) {
+	if c.answered {
 		return
 	}
-	e.answered = true
-	e.mu.Lock()
-	if !e.complete {
-		e.Header().Set("Connection", "close") // or else net/http would wait for the body
+	c.answered = true
+	c.mu.Lock()
+	if !c.complete {
+		c.Header().Set("Connection", "close") // or else net/http would wait for the body
 	}
-	e.mu.Unlock()
-	e.ResponseWriter.WriteHeader(status)
+	c.mu.Unlock()
+	c.ResponseWriter.WriteHeader(status)
 }
 
 // Write implements http.ResponseWriter.
-func (e *bulkExchange) Write(p []byte) (int, error) {
-	e.WriteHeader(http.StatusOK)
-	_ = http.NewResponseController(e.ResponseWriter).SetWriteDeadline(time.Now().Add(stallTimeout))
-	return e.ResponseWriter.Write(p)
+func (c *bulkConn) Write(p []byte) (int, error) {
+	c.WriteHeader(http.StatusOK)
+	_ = http.NewResponseController(c.ResponseWriter).SetWriteDeadline(time.Now().Add(stallTimeout))
+	return c.ResponseWriter.Write(p)
 }
 
 // Unwrap is for http.ResponseController.
-func (e *bulkExchange) Unwrap() http.ResponseWriter { return e.ResponseWriter }
+func (c *bulkConn) Unwrap() http.ResponseWriter { return c.ResponseWriter }
 
 // openBody returns the request's body for the current attempt.
-func (e *bulkExchange) openBody() io.ReadCloser {
-	e.mu.Lock()
-	defer e.mu.Unlock()
-	if e.complete {
+func (c *bulkConn) openBody() io.ReadCloser {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if c.complete {
 		return http.NoBody
 	}
-	return io.NopCloser(bulkReader{e, e.attempt})
+	return io.NopCloser(bulkReader{c, c.attempt})
 }
 
 // endAttempt keeps the current attempt from reading more. It reports whether the body is still untouched.
-func (e *bulkExchange) endAttempt() (untouched bool) {
-	e.mu.Lock()
-	defer e.mu.Unlock()
-	e.attempt++
-	return !e.started
+func (c *bulkConn) endAttempt() (untouched bool) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	c.attempt++
+	return !c.started
 }
 
-// finish must be called before the handler returns, because nothing may read the body afterwards.
-func (e *bulkExchange) finish() {
-	untouched := e.endAttempt()
-	rc := http.NewResponseController(e.ResponseWriter)
+// endReading waits for the reads in progress, and discards the rest of the body for a moment. It must be called before
+// the handler returns, because nothing may read the body afterwards.
+func (c *bulkConn) endReading() {
+	untouched := c.endAttempt()
+	rc := http.NewResponseController(c.ResponseWriter)
 	_ = rc.SetWriteDeadline(time.Now().Add(stallTimeout))
-	e.mu.Lock()
-	complete := e.complete
-	e.mu.Unlock()
+	c.mu.Lock()
+	complete := c.complete
+	c.mu.Unlock()
 	if complete {
 		return
 	}
 	_ = rc.SetReadDeadline(time.Now().Add(lingerTimeout))
-	e.reads.Wait()
-	if e.answered && !untouched && rc.Flush() == nil {
-		_, _ = io.Copy(io.Discard, e.body)
+	c.reads.Wait()
+	if c.answered && !untouched && rc.Flush() == nil {
+		_, _ = io.Copy(io.Discard, c.body)
 	}
 }
 
 // bulkReader reads the body of a bulk request for one attempt.
 type bulkReader struct {
-	e       *bulkExchange
+	conn    *bulkConn
 	attempt int
 }
 
@@ -155,27 +156,27 @@ func (r bulkReader) Read(p []byte) (int, error) {
 	if err := r.beginRead(); err != nil {
 		return 0, err
 	}
-	defer r.e.reads.Done()
-	n, err := r.e.body.Read(p)
+	defer r.conn.reads.Done()
+	n, err := r.conn.body.Read(p)
 	if errors.Is(err, io.EOF) {
-		r.e.mu.Lock()
-		defer r.e.mu.Unlock()
-		r.e.complete = true
+		r.conn.mu.Lock()
+		defer r.conn.mu.Unlock()
+		r.conn.complete = true
 	}
 	return n, err
 }
 
 func (r bulkReader) beginRead() error {
-	r.e.mu.Lock()
-	defer r.e.mu.Unlock()
+	r.conn.mu.Lock()
+	defer r.conn.mu.Unlock()
 	switch {
-	case r.e.complete: // a deadline would now end the request while the handler works
+	case r.conn.complete: // a deadline would now end the request while the handler works
 		return io.EOF
-	case r.attempt != r.e.attempt:
+	case r.attempt != r.conn.attempt:
 		return errAttemptEnded
 	}
-	r.e.started = true
-	r.e.reads.Add(1)
-	_ = http.NewResponseController(r.e.ResponseWriter).SetReadDeadline(time.Now().Add(stallTimeout))
+	r.conn.started = true
+	r.conn.reads.Add(1)
+	_ = http.NewResponseController(r.conn.ResponseWriter).SetReadDeadline(time.Now().Add(stallTimeout))
 	return nil
 }

@@ -33,8 +33,8 @@ func TestBulkBodyHasOnlyAStallLimit(t *testing.T) {
 			lis <- server
 			close(lis)
 			_ = http.Serve(lis, http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-				e := newBulkExchange(w, r)
-				defer e.finish()
+				e := newBulkConn(w, r)
+				defer e.endReading()
 				body, _ := io.ReadAll(e.openBody())
 				received <- string(body)
 			}))

@@ -77,21 +77,38 @@ type limitedBody struct {
 
 // compareFolders counts and lists the files and links that differ. before may be nil.
 func compareFolders(before, after *folder.Manifest) fileapi.FilesPreview {
-	diff, changes := folder.Diff(before, after), []fileapi.FileChange{}
-	add := func(kind string, paths []string, in *folder.Manifest) (count int) {
-		for _, path := range paths {
-			if i, _ := in.Find(path); in.Entries[i].Kind == folder.Dir {
-				continue
-			}
-			count++
-			if count <= fileapi.MaxListedChanges {
-				changes = append(changes, fileapi.FileChange{Kind: kind, Path: path})
-			}
+	diff := folder.Diff(before, after)
+	paths := slices.Concat(diff.Added, diff.Changed, diff.Removed)
+	slices.SortFunc(paths, folder.ComparePaths)
+	p := fileapi.FilesPreview{Changes: []fileapi.FileChange{}}
+	for _, path := range paths {
+		change := fileapi.FileChange{Path: path}
+		// A file may have replaced a folder, or a folder a file.
+		switch was, is := hasFileOrLink(before, path), hasFileOrLink(after, path); {
+		case was && is:
+			change.Kind = "change"
+			p.Changed++
+		case is:
+			change.Kind = "add"
+			p.Added++
+		case was:
+			change.Kind = "remove"
+			p.Removed++
+		default:
+			continue
 		}
-		return count
+		if len(p.Changes) < fileapi.MaxListedChanges {
+			p.Changes = append(p.Changes, change)
+		}
 	}
-	p := fileapi.FilesPreview{Added: add("add", diff.Added, after), Changed: add("change", diff.Changed, after), Removed: add("remove", diff.Removed, before)}
-	slices.SortFunc(changes, func(a, b fileapi.FileChange) int { return folder.ComparePaths(a.Path, b.Path) })
-	p.Changes = changes[:min(len(changes), fileapi.MaxListedChanges)]
 	return p
+}
+
+// hasFileOrLink reports whether a manifest, which may be nil, has an entry with this path that is not a folder.
+func hasFileOrLink(m *folder.Manifest, path string) bool {
+	if m == nil {
+		return false
+	}
+	i, found := m.Find(path)
+	return found && m.Entries[i].Kind != folder.Dir
 }

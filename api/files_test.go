@@ -92,13 +92,13 @@ func TestPreviewUploadsNothing(t *testing.T) {
 	if err := os.Remove(filepath.Join(w.dir, "build/old")); err != nil {
 		t.Fatal(err)
 	}
-	for i := range fileapi.MaxListedChanges {
-		w.write(fmt.Sprintf("build/sub/%03d", i), nil)
+	for i := range fileapi.MaxListedChanges { // a folder replaces the file
+		w.write(fmt.Sprintf("build/old/%03d", i), nil)
 	}
 	d := must(upload.Prepare(t.Context(), w.client(), []upload.File{w.file(shippedShop)}, upload.Options{}))(t)
 	defer d.Close()
 	p := must(d.Previews(t.Context()))(t)[0][0]
-	first := []fileapi.FileChange{{Kind: "change", Path: "api"}, {Kind: "remove", Path: "old"}, {Kind: "add", Path: "sub/000"}}
+	first := []fileapi.FileChange{{Kind: "change", Path: "api"}, {Kind: "remove", Path: "old"}, {Kind: "add", Path: "old/000"}}
 	if p.Bytes != 12 || p.Added != 100 || p.Changed != 1 || p.Removed != 1 || len(p.Changes) != 100 || !slices.Equal(p.Changes[:3], first) {
 		t.Errorf("%+v", p)
 	}

@@ -26,7 +26,7 @@ type bufferedRequest struct {
 	kind     requestKind
 	r        *http.Request // without its body
 	body     []byte
-	bulk     *bulkExchange // nil unless the kind is bulk
+	bulk     *bulkConn // nil unless the kind is bulk
 	stale    bool
 	redirect targetNode // the node that must answer, once a redirect has named it
 	// maybeDone is the error to report once an attempt may have carried out a write. It is nil until
@@ -94,8 +94,8 @@ func (s *Server) serveWithinLimits(w http.ResponseWriter, r *http.Request, k req
 	defer cancel()
 	j := &bufferedRequest{kind: k, r: r.WithContext(context.WithValue(ctx, shareKey{}, sh)), stale: k == local || acceptsStale(r, k)}
 	if k == bulk {
-		j.bulk = newBulkExchange(w, r)
-		defer j.bulk.finish()
+		j.bulk = newBulkConn(w, r)
+		defer j.bulk.endReading()
 		do(j.bulk, j)
 		return
 	}
