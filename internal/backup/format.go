@@ -62,7 +62,8 @@ func (w *recordWriter) writeRecord(kind byte, data []byte) error {
 	return w.writeBytes(data)
 }
 
-func (w *recordWriter) finish() error {
+// writeEnd writes the last record, which has the checksum, and flushes the backup.
+func (w *recordWriter) writeEnd() error {
 	if err := w.writeRecord(recordEnd, w.sum.Sum(nil)); err != nil {
 		return err
 	}
@@ -104,9 +105,9 @@ func (r *recordReader) readBytes(n int) ([]byte, error) {
 	return r.data.Bytes(), err
 }
 
-// next returns the next record, whose data is valid until the next call. At the end of a backup whose checksum is
+// readRecord returns the next record, whose data is valid until the next call. At the end of a backup whose checksum is
 // right, it returns io.EOF.
-func (r *recordReader) next() (kind byte, data []byte, err error) {
+func (r *recordReader) readRecord() (kind byte, data []byte, err error) {
 	sum := r.sum.Sum(nil)
 	header, err := r.readBytes(recordHeaderLen)
 	if err != nil {

@@ -35,7 +35,7 @@ func smallBackup(t *testing.T, withBlock bool) []byte {
 		check(w.writeRecord(recordBlock, []byte(content)))
 	}
 	check(w.writeRecord(recordManifest, append([]byte("shop\x00"), encoded...)))
-	check(w.finish())
+	check(w.writeEnd())
 	return out.Bytes()
 }
 
@@ -51,6 +51,16 @@ func TestOpenFindsEveryDamage(t *testing.T) {
 		if _, err := Open(t.Context(), bytes.NewReader(data)); err == nil {
 			t.Errorf("damaged backup %d was accepted", i)
 		}
+	}
+}
+
+func TestOpenRefusesABackupWithoutASnapshot(t *testing.T) {
+	var out bytes.Buffer
+	if err := newRecordWriter(&out).writeEnd(); err != nil {
+		t.Fatal(err)
+	}
+	if _, err := Open(t.Context(), bytes.NewReader(out.Bytes())); err != errDamaged {
+		t.Error(err)
 	}
 }
 

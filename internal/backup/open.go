@@ -42,11 +42,13 @@ func Open(ctx context.Context, file io.ReaderAt) (*Backup, error) {
 	}
 	b := &Backup{file: file, blocks: make(map[folder.Hash]span)}
 	for ctx.Err() == nil {
-		kind, data, err := r.next()
-		if errors.Is(err, io.EOF) && b.Snapshot != nil {
+		kind, data, err := r.readRecord()
+		switch {
+		case errors.Is(err, io.EOF) && b.Snapshot == nil:
+			return nil, errDamaged
+		case errors.Is(err, io.EOF):
 			return b, nil
-		}
-		if err != nil {
+		case err != nil:
 			return nil, err
 		}
 		if err := b.addRecord(kind, data, r.offset); err != nil {
@@ -56,10 +58,10 @@ func Open(ctx context.Context, file io.ReaderAt) (*Backup, error) {
 	return nil, ctx.Err()
 }
 
-// addRecord records where the data of a record is. It ends at the offset end.
+// addRecord checks a record and adds it to b. end is the offset in the file at which its data ends.
 func (b *Backup) addRecord(kind byte, data []byte, end int64) error {
 	switch {
-	case (kind == recordSnapshot) != (b.Snapshot == nil):
+	case (kind == recordSnapshot) != (b.Snapshot == nil): // the first record, and no other, is the snapshot
 		return errDamaged
 	case kind == recordSnapshot:
 		b.Snapshot = slices.Clone(data)

@@ -41,7 +41,7 @@ func Save(ctx context.Context, cl *client.Client, w io.Writer, sealed []byte, fo
 			return nil, fmt.Errorf("cannot save the files of %s: %v", f.Tree, err)
 		}
 	}
-	return missing, s.out.finish()
+	return missing, s.out.writeEnd()
 }
 
 // saveFolder writes the blocks of a folder and then its manifest. So a backup has no manifest without its blocks.
@@ -71,7 +71,7 @@ func (s *saver) saveFolder(ctx context.Context, r upload.Remote, digest string) 
 }
 
 func (s *saver) saveBlocks(ctx context.Context, r upload.Remote, digest string, index *folder.Index) error {
-	for batch := range s.unwritten(index).Batches(batchBlocks) {
+	for batch := range s.unsavedBlocks(index).Batches(batchBlocks) {
 		err := r.ReadBlocks(ctx, digest, index, batch, func(number int, data []byte) error {
 			s.written[index.Block(number).Hash] = true
 			s.bytes += int64(len(data))
@@ -82,14 +82,14 @@ func (s *saver) saveBlocks(ctx context.Context, r upload.Remote, digest string, 
 			return err
 		}
 	}
-	if n := s.unwritten(index).Len(); n > 0 {
+	if n := s.unsavedBlocks(index).Len(); n > 0 {
 		return fmt.Errorf("the cluster did not send %s", textutil.Count(n, "block", "blocks"))
 	}
 	return nil
 }
 
-// unwritten returns the blocks of a folder that are not in the backup yet.
-func (s *saver) unwritten(index *folder.Index) (set folder.BlockSet) {
+// unsavedBlocks returns the blocks of a folder that are not in the backup yet.
+func (s *saver) unsavedBlocks(index *folder.Index) (set folder.BlockSet) {
 	for number := range index.Needed().All() {
 		if !s.written[index.Block(number).Hash] {
 			set.Add(number)

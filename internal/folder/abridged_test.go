@@ -111,7 +111,7 @@ func TestShiftedBlocksAreReused(t *testing.T) {
 		if missing := slices.Collect(w.Missing().All()); !slices.Equal(missing, c.missing) || len(damaged) > 0 {
 			t.Errorf("%s: the blocks %v are missing, want %v; damaged: %v", name, missing, c.missing, damaged)
 		}
-		check(t, w.Receive(t.Context(), after.streamOf(t, w.Missing())))
+		check(t, receiveStream(w, after.streamOf(t, w.Missing())))
 		check(t, w.Finish(t.Context()))
 		wantFolder(t, to.final, withData(c.data))
 	}

@@ -229,7 +229,7 @@ func decodeEntries(body []byte) (entries []Entry, rest []byte, err error) {
 		if e, err = fromWireEntry(&e, &wire); err != nil {
 			return nil, nil, err
 		}
-		if err := used.add(&e); err != nil {
+		if err := used.countEntry(&e); err != nil {
 			return nil, nil, err
 		}
 		entries = append(entries, e)

@@ -7,7 +7,8 @@
 //     [Manifest.EncodeAbridged] is shorter.
 //  2. The receiver calls [Decode] and [NewWriter], takes what it can from older folders with [Writer.CopyFrom], and
 //     answers with [Writer.Missing].
-//  3. The sender calls [Reader.Send], and the receiver calls [Writer.Receive]. This may be repeated in batches.
+//  3. The sender calls [Reader.Send], and the receiver passes each block from a [Decoder] to [Writer.Put]. This may
+//     be repeated in batches.
 //  4. The receiver calls [Writer.Finish].
 //
 // # Guarantees

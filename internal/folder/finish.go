@@ -83,7 +83,7 @@ func (w *Writer) completeEntry(entry int) error {
 }
 
 func (w *Writer) setModTime(e *Entry) error {
-	parent, name, err := w.parents.locate(w.root, e.Path)
+	parent, name, err := w.parents.openParent(w.root, e.Path)
 	if err != nil {
 		return err
 	}

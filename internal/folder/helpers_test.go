@@ -2,7 +2,9 @@ package folder
 
 import (
 	"bytes"
+	"errors"
 	"fmt"
+	"io"
 	"io/fs"
 	"maps"
 	"math/rand/v2"
@@ -213,7 +215,7 @@ func (d destination) openWriter(t testing.TB, m *Manifest, disk disk) *Writer {
 func (d destination) completeFrom(t testing.TB, source sourceFolder, disk disk) {
 	t.Helper()
 	w := d.openWriter(t, source.manifest, disk)
-	check(t, w.Receive(t.Context(), source.streamOf(t, w.Missing())))
+	check(t, receiveStream(w, source.streamOf(t, w.Missing())))
 	check(t, w.Finish(t.Context()))
 }
 
@@ -222,3 +224,19 @@ type unsyncedDisk struct{ realDisk }
 
 func (unsyncedDisk) syncFile(*os.File) error       { return nil }
 func (unsyncedDisk) syncFileSystem(*os.File) error { return nil }
+
+// receiveStream reads a stream of blocks to its end and calls Put for each, as a store does.
+func receiveStream(w *Writer, r io.Reader) error {
+	for decoder := NewDecoder(r); ; {
+		number, data, err := decoder.Next()
+		if errors.Is(err, io.EOF) {
+			return nil
+		}
+		if err == nil {
+			err = w.Put(number, data)
+		}
+		if err != nil {
+			return err
+		}
+	}
+}

@@ -172,8 +172,8 @@ func TestSharedPrefixesCannotExhaustMemory(t *testing.T) {
 		t.Errorf("got %v", err)
 	}
 	used := usedLimits{entries: MaxEntries - 1}
-	check(t, used.add(&Entry{}))
-	wantError(t, used.add(&Entry{}), "more than 1000000 entries")
+	check(t, used.countEntry(&Entry{}))
+	wantError(t, used.countEntry(&Entry{}), "more than 1000000 entries")
 }
 
 func TestManifestIsCompact(t *testing.T) {

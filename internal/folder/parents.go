@@ -15,9 +15,9 @@ type parentCache struct {
 	dir    string
 }
 
-// locate returns the folder that contains an entry of root, and the entry's name in it. The folder is valid until the
+// openParent returns the folder that contains an entry of root, and the entry's name in it. The folder is valid until the
 // next call.
-func (c *parentCache) locate(root *os.Root, entryPath string) (parent *os.Root, name string, err error) {
+func (c *parentCache) openParent(root *os.Root, entryPath string) (parent *os.Root, name string, err error) {
 	dir, name := path.Split(entryPath)
 	if dir == "" {
 		return root, name, nil
@@ -36,7 +36,7 @@ func (c *parentCache) locate(root *os.Root, entryPath string) (parent *os.Root, 
 
 // openFile is like root.OpenFile, but does not block if the file has been replaced by a named pipe.
 func (c *parentCache) openFile(root *os.Root, entryPath string, flag int, mode os.FileMode) (*os.File, error) {
-	parent, name, err := c.locate(root, entryPath)
+	parent, name, err := c.openParent(root, entryPath)
 	if err != nil {
 		return nil, err
 	}

@@ -9,7 +9,8 @@ import (
 	"path"
 )
 
-// openPartial opens the partial folder. It creates the folder, or takes it back from an interrupted Finish.
+// openPartial opens the partial folder. It creates the folder if necessary. If an interrupted Finish has left the
+// folder under the name with DetourSuffix, it is moved back first.
 func (w *Writer) openPartial() error {
 	if detour := w.final + DetourSuffix; detour != w.partial {
 		if err := Rename(detour, w.partial); err != nil && !errors.Is(err, fs.ErrNotExist) {
@@ -48,7 +49,7 @@ func (w *Writer) resumePartial(ctx context.Context) error {
 		b := w.index.Block(number)
 		if b.Hash.IsHole() {
 			w.written[number] = true
-		} else if err := w.completeCopies(number, buf); err != nil {
+		} else if err := w.copyToDuplicates(number, buf); err != nil {
 			return err
 		}
 		if w.isFirstMissing(number) {
@@ -123,9 +124,9 @@ func (w *Writer) resumeFile(ctx context.Context, entry int, buf []byte) error {
 	return nil
 }
 
-// completeCopies handles a block that occurs several times, when it is called for the first place. If some places
-// have the block and others lack it, it copies the block to them.
-func (w *Writer) completeCopies(number int, buf []byte) error {
+// copyToDuplicates copies a block that occurs several times from a place that has it to the places that lack it. It does
+// nothing unless number is the first of these places, so the work is done once.
+func (w *Writer) copyToDuplicates(number int, buf []byte) error {
 	numbers := w.index.numbersOf(w.index.Block(number).Hash)
 	if len(numbers) == 1 || int(numbers[0]) != number {
 		return nil

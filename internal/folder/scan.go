@@ -94,7 +94,7 @@ func (s *scanner) addEntry(ctx context.Context, parent *os.Root, name, entryPath
 		return nil
 	}
 	e.Mode = shippedMode(e.Kind, uint32(info.Mode().Perm()))
-	if err := s.used.add(&e); err != nil {
+	if err := s.used.countEntry(&e); err != nil {
 		return err
 	}
 	s.entries = append(s.entries, e)

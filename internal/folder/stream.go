@@ -28,10 +28,11 @@ const (
 	minCompressLen = 128
 	// maxSkippedBytes is the most data that is sent without another attempt, after data that did not compress.
 	maxSkippedBytes = 2 << 20
-	// alwaysCompressedBytes is how much Fastest compresses whatever the speed, so that small updates stay small.
-	// Any Encoder compresses this much more thoroughly than the rest.
+	// alwaysCompressedBytes is the beginning of a stream that is compressed even on a fast connection, and at a higher
+	// level than the rest, so that small updates stay small.
 	alwaysCompressedBytes = 256 << 10
-	// compressTimePerByte is about what fast compression takes. It cannot speed up a connection that is faster than that.
+	// compressTimePerByte is about the time that fast compression takes. If a connection sends a byte in less time,
+	// compression only slows it down.
 	compressTimePerByte = 10 * time.Nanosecond
 	// minSpareTime limits how long Fastest takes to notice that a fast connection has become slow.
 	minSpareTime = -100 * time.Millisecond
@@ -48,11 +49,6 @@ const (
 	Fastest
 )
 
-// MaxStreamBytes returns the greatest length of a stream with the given number of blocks.
-func MaxStreamBytes(blocks int) int64 {
-	return 1 + int64(blocks)*(frameHeaderLen+BlockSize) + frameHeaderLen
-}
-
 // Encoder writes a stream of blocks.
 type Encoder struct {
 	out         *bufio.Writer
@@ -62,10 +58,10 @@ type Encoder struct {
 	compressed  bytes.Buffer
 	// attempted counts the bytes that went through the compressor.
 	attempted int64
-	// skip is the number of bytes to send before the next attempt. It is set to backoff, which doubles with each
-	// block that does not compress.
+	// skip is the number of bytes to send uncompressed before compression is tried again. After a block that does not
+	// compress, skip is set to backoff, and backoff doubles.
 	skip, backoff int
-	// spareTime is the time by which writes were slow, less the time spent on compression.
+	// spareTime is the time that writes have taken beyond compressTimePerByte, minus the time spent on compression.
 	spareTime time.Duration
 }
 

@@ -39,7 +39,7 @@ func decodeBlocks(stream []byte) (blocks []string, err error) {
 func TestCompressionAdaptsToTheData(t *testing.T) {
 	noise := slices.Repeat([]string{randomText(seed.Rand(t), BlockSize)}, 100)
 	stream, e := encodeBlocks(t, noise...)
-	if e.attempted > 10*BlockSize || int64(len(stream)) != MaxStreamBytes(100) {
+	if e.attempted > 10*BlockSize || len(stream) != 1+100*(frameHeaderLen+BlockSize)+frameHeaderLen {
 		t.Errorf("tried to compress %d bytes of noise, and sent %d", e.attempted, len(stream))
 	}
 	mixed := append(noise, slices.Repeat([]string{strings.Repeat("text", BlockSize/4)}, 100)...)

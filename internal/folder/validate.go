@@ -36,7 +36,7 @@ func (m *Manifest) Validate() error {
 	var used usedLimits
 	for i := range m.Entries {
 		e := &m.Entries[i]
-		if err := used.add(e); err != nil {
+		if err := used.countEntry(e); err != nil {
 			return err
 		}
 		if err := m.validateEntry(i); err != nil {
@@ -51,7 +51,8 @@ type usedLimits struct {
 	entries, blocks, expandedBytes int
 }
 
-func (u *usedLimits) add(e *Entry) error {
+// countEntry adds an entry to the counts, and fails if that exceeds a limit.
+func (u *usedLimits) countEntry(e *Entry) error {
 	u.entries++
 	u.blocks += BlockCount(e.Size)
 	u.expandedBytes += len(e.Path) + len(e.Xattrs)*xattrOverhead

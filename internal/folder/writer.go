@@ -3,7 +3,6 @@ package folder
 import (
 	"context"
 	"errors"
-	"io"
 	"io/fs"
 	"os"
 	"path/filepath"
@@ -11,7 +10,7 @@ import (
 )
 
 // Writer builds a shipped folder under a temporary name, and gives it its final name when it is complete and on disk.
-// It is safe for concurrent use, and holds no lock while it reads from a stream.
+// It is safe for concurrent use.
 type Writer struct {
 	partial, final string
 	manifest       *Manifest
@@ -120,24 +119,6 @@ func (w *Writer) Put(number int, data []byte) error {
 		return err
 	}
 	return w.storeBlock(w.index.Block(number).Hash, data)
-}
-
-// Receive reads a stream of blocks to its end, and calls Put for each.
-func (w *Writer) Receive(ctx context.Context, r io.Reader) error {
-	decoder := NewDecoder(r)
-	for ctx.Err() == nil {
-		number, data, err := decoder.Next()
-		if errors.Is(err, io.EOF) {
-			return nil
-		}
-		if err != nil {
-			return err
-		}
-		if err := w.Put(number, data); err != nil {
-			return err
-		}
-	}
-	return ctx.Err()
 }
 
 // CopyFrom takes the missing blocks that another folder on this machine has, including those that FindShifted finds.

@@ -52,7 +52,7 @@ func TestWriterNeedsOnlyNewBlocks(t *testing.T) {
 
 	// A stream that is cut off keeps its whole blocks, also for the next Writer.
 	stream := source.streamOf(t, w.Missing()).Bytes()
-	wantError(t, w.Receive(t.Context(), bytes.NewReader(stream[:len(stream)-frameHeaderLen-1])), "unexpected EOF")
+	wantError(t, receiveStream(w, bytes.NewReader(stream[:len(stream)-frameHeaderLen-1])), "unexpected EOF")
 	check(t, w.Close())
 	check(t, os.Remove(to.partial+"/y"))
 	wantMissing(t, to.openWriter(t, source.manifest, unsyncedDisk{}), 1, 4)
@@ -103,7 +103,7 @@ func TestWriterTakesSeveralStreamsAtOnce(t *testing.T) {
 	for range 3 {
 		streams.Go(func() {
 			var stream bytes.Buffer
-			if err := errors.Join(source.Send(t.Context(), &stream, missing, Fastest, nil), w.Receive(t.Context(), &stream)); err != nil {
+			if err := errors.Join(source.Send(t.Context(), &stream, missing, Fastest, nil), receiveStream(w, &stream)); err != nil {
 				t.Error(err)
 			}
 		})
@@ -160,12 +160,12 @@ func TestFullDiskAndFailedSync(t *testing.T) {
 	source, to := newSource(t, want), newDestination(t, tempDir(t))
 	disk := &fullDisk{room: 1, syncErr: syscall.EIO}
 	w := to.openWriter(t, source.manifest, disk)
-	if err := w.Receive(t.Context(), source.streamOf(t, w.Missing())); !IsNoSpace(err) {
+	if err := receiveStream(w, source.streamOf(t, w.Missing())); !IsNoSpace(err) {
 		t.Errorf("got %v", err)
 	}
 	wantMissing(t, w, 2, 9)
 	disk.room = 2
-	check(t, w.Receive(t.Context(), source.streamOf(t, w.Missing())))
+	check(t, receiveStream(w, source.streamOf(t, w.Missing())))
 	if err := w.Finish(t.Context()); !errors.Is(err, syscall.EIO) || IsNoSpace(err) {
 		t.Errorf("got %v", err)
 	}
@@ -195,7 +195,7 @@ func shipThroughPipe(t testing.TB, source sourceFolder, to destination, disk dis
 	reader, writer := io.Pipe()
 	defer reader.Close()
 	go func() { writer.CloseWithError(source.Send(t.Context(), writer, w.Missing(), Fastest, nil)) }()
-	check(t, w.Receive(t.Context(), reader))
+	check(t, receiveStream(w, reader))
 	check(t, w.Finish(t.Context()))
 }
 

@@ -23,7 +23,7 @@ type File struct {
 	Text string
 }
 
-// Options says who watches an upload. Each function may be nil.
+// Options has the functions that report on an upload. Each may be nil.
 type Options struct {
 	// Progress is called with what the upload is waiting for, such as "the upload of ./build: 1.0 MiB of 9.5 MiB".
 	Progress func(waitingFor string)
@@ -42,17 +42,18 @@ type Deploy struct {
 // sourceKey identifies a source, so that it is read once.
 type sourceKey struct {
 	path, url, checksum string
-	leftOut             string // the tree file, if it may be in the folder
+	// treeFile is set if the folder may contain the tree file. That file is left out, so the result depends on it.
+	treeFile string
 }
 
-// keyOf returns the key of a source in the tree file at treePath.
-func keyOf(treePath string, f tree.Files) sourceKey {
+// sourceKeyOf returns the key of a source in the tree file at treePath.
+func sourceKeyOf(treePath string, f tree.Files) sourceKey {
 	if f.Path == "" {
 		return sourceKey{url: f.URL, checksum: f.SHA256}
 	}
 	path := filepath.Clean(f.Path)
 	if path == "." || !filepath.IsLocal(path) {
-		return sourceKey{path: path, leftOut: treePath}
+		return sourceKey{path: path, treeFile: treePath}
 	}
 	return sourceKey{path: filepath.Join(filepath.Dir(treePath), path)}
 }
@@ -67,12 +68,12 @@ type localFolder struct {
 type treeFile struct {
 	File
 	spec    tree.Spec
-	uses    []use
+	uses    []folderUse
 	cluster fileapi.TreeFiles
 }
 
-// use is a folder of a child.
-type use struct {
+// folderUse is one folder in the `files` of a child.
+type folderUse struct {
 	path  string // of the child
 	child *tree.ChildSpec
 	files *tree.Files
@@ -113,19 +114,19 @@ func (d *Deploy) loadTree(ctx context.Context, f File) (t *treeFile, err error) 
 	}
 	t.uses = appendUses(nil, t.spec.Name, t.spec.Children)
 	if len(t.uses) > 0 {
-		t.cluster, err = d.remote(t).Describe(ctx)
+		t.cluster, err = d.remoteOf(t).Describe(ctx)
 	}
 	return t, err
 }
 
-func (d *Deploy) remote(t *treeFile) Remote { return Remote{d.client, t.spec.Name} }
+func (d *Deploy) remoteOf(t *treeFile) Remote { return Remote{d.client, t.spec.Name} }
 
-func appendUses(all []use, parent string, children []tree.ChildSpec) []use {
+func appendUses(all []folderUse, parent string, children []tree.ChildSpec) []folderUse {
 	for i := range children {
 		c, path := &children[i], parent+"/"+children[i].ID
 		if c.Program != nil {
 			for j := range c.Program.Files {
-				all = append(all, use{path: path, child: c, files: &c.Program.Files[j]})
+				all = append(all, folderUse{path: path, child: c, files: &c.Program.Files[j]})
 			}
 		}
 		all = appendUses(all, path, c.Children)
@@ -151,7 +152,9 @@ func (d *Deploy) resolveTree(ctx context.Context, t *treeFile) error {
 	return nil
 }
 
-func (d *Deploy) resolveUse(ctx context.Context, t *treeFile, u *use) (err error) {
+// resolveUse sets the digest of a folder. A download is skipped if the current revision has a folder from a download with
+// the same checksum.
+func (d *Deploy) resolveUse(ctx context.Context, t *treeFile, u *folderUse) (err error) {
 	if u.files.Digest != "" {
 		return nil
 	}
@@ -169,13 +172,13 @@ func (d *Deploy) resolveUse(ctx context.Context, t *treeFile, u *use) (err error
 
 // openSource reads a source, unless it has been read already.
 func (d *Deploy) openSource(ctx context.Context, t *treeFile, f tree.Files) (*localFolder, error) {
-	key, name := keyOf(t.Path, f), source.Name(f)
+	key, name := sourceKeyOf(t.Path, f), source.Name(f)
 	if known := d.sources[key]; known != nil {
 		return known, nil
 	}
 	d.opts.Progress("the checksums of " + name)
 	// Only the tree's own file is left out, so that the digest does not depend on which trees are applied together.
-	opened, err := source.Open(ctx, f, source.Options{Dir: filepath.Dir(t.Path), TreeFiles: []string{t.Path}, Progress: func(done, total int64) {
+	opened, err := source.Open(ctx, f, source.Options{Dir: filepath.Dir(t.Path), TreeFile: t.Path, Progress: func(done, total int64) {
 		text := "the download of " + name + ": " + textutil.Bytes(done)
 		if total >= 0 {
 			text += " of " + textutil.Bytes(total)

@@ -12,7 +12,7 @@ import (
 
 // Preview is what an apply would upload for one source.
 type Preview struct {
-	// Source is the path or the URL, and Children are the children whose files it changes in this way.
+	// Source is the path or the URL, and Children are the children to which this preview applies.
 	Source   string   `json:"source"`
 	Children []string `json:"children"`
 	Arch     string   `json:"arch,omitempty"`
@@ -51,22 +51,22 @@ func (d *Deploy) Previews(ctx context.Context) ([][]Preview, error) {
 	return all, nil
 }
 
-func (d *Deploy) previewUse(ctx context.Context, t *treeFile, u use, old string) (p Preview, err error) {
+func (d *Deploy) previewUse(ctx context.Context, t *treeFile, u folderUse, old string) (p Preview, err error) {
 	d.opts.Progress("the leader to compare " + u.local.name + " with the files that it has")
 	p = Preview{Source: u.local.name, Children: []string{u.path}, Arch: u.files.Arch, Digest: u.local.digest, Replaces: old, Size: u.local.Manifest.Size()}
-	c := call{method: http.MethodPost, route: "/" + p.Digest + "/plan"}
+	req := request{method: http.MethodPost, route: "/" + p.Digest + "/plan"}
 	if t.isPresent(old) {
-		c.query = url.Values{"against": {old}}
+		req.query = url.Values{"against": {old}}
 	}
 	err = Retry(ctx, func() (_ bool, err error) {
-		p.FilesPreview, err = sendManifest[fileapi.FilesPreview](ctx, d.remote(t), u.local.Manifest, c)
+		p.FilesPreview, err = sendManifest[fileapi.FilesPreview](ctx, d.remoteOf(t), u.local.Manifest, req)
 		return false, err
 	})
 	return p, err
 }
 
 // currentDigest returns the digest of the folder that u replaces, or "".
-func (t *treeFile) currentDigest(u use) string {
+func (t *treeFile) currentDigest(u folderUse) string {
 	for _, c := range t.cluster.Current {
 		if c.Path == u.path && (c.Arch == u.files.Arch || c.Arch == "" || u.files.Arch == "") {
 			return c.Digest

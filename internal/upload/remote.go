@@ -20,8 +20,8 @@ import (
 const (
 	binaryType = "application/octet-stream"
 	jsonType   = "application/json"
-	// maxAnswer limits a JSON answer.
-	maxAnswer = 64 << 20
+	// maxAnswerBytes limits a JSON answer.
+	maxAnswerBytes = 64 << 20
 )
 
 // Remote calls the routes for the files of one tree.
@@ -30,21 +30,22 @@ type Remote struct {
 	Tree   string
 }
 
-// call is a request to a route below /v1/trees/{name}/files.
-type call struct {
+// request is a request to a route below /v1/trees/{name}/files.
+type request struct {
 	method, route string
 	query         url.Values
 	contentType   string
 	body          io.Reader
 }
 
-func jsonCall[T any](route string, message T) call {
+func newJSONRequest[T any](route string, message T) request {
 	data, _ := json.Marshal(message) // the messages of fileapi always encode
-	return call{method: http.MethodPost, route: route, contentType: jsonType, body: bytes.NewReader(data)}
+	return request{method: http.MethodPost, route: route, contentType: jsonType, body: bytes.NewReader(data)}
 }
 
-func (r Remote) open(ctx context.Context, c call) (io.ReadCloser, error) {
-	body, err := r.Client.Stream(ctx, c.method, "/v1/trees/"+url.PathEscape(r.Tree)+"/files"+c.route, c.query, c.contentType, c.body)
+// sendRequest returns the body of the answer. If another attempt may succeed, the error is a *temporaryError.
+func (r Remote) sendRequest(ctx context.Context, req request) (io.ReadCloser, error) {
+	body, err := r.Client.Stream(ctx, req.method, "/v1/trees/"+url.PathEscape(r.Tree)+"/files"+req.route, req.query, req.contentType, req.body)
 	p, answered := errors.AsType[*api.Problem](err)
 	switch {
 	case err == nil:
@@ -54,45 +55,49 @@ func (r Remote) open(ctx context.Context, c call) (io.ReadCloser, error) {
 	case answered && !isTemporaryCode(p.Code):
 		return nil, err
 	}
-	// Repeating these calls does no harm, so the client's advice to check first would mislead.
+	// Repeating these requests does no harm, so the client's advice to check first would mislead.
 	text, _, _ := strings.Cut(err.Error(), "; it may or may not have been done")
 	return nil, &temporaryError{text, err}
 }
 
-// readAnswer returns up to limit bytes of the answer to a call.
-func (r Remote) readAnswer(ctx context.Context, c call, limit int64) ([]byte, error) {
-	body, err := r.open(ctx, c)
+// readAnswer returns up to limit bytes of the answer to a request.
+func (r Remote) readAnswer(ctx context.Context, req request, limit int64) ([]byte, error) {
+	body, err := r.sendRequest(ctx, req)
 	if err != nil {
 		return nil, err
 	}
 	defer body.Close()
 	data, err := io.ReadAll(io.LimitReader(body, limit))
 	if err != nil {
-		return nil, brokenAnswer(err)
+		return nil, brokenAnswerError(err)
 	}
 	return data, nil
 }
 
-func fetch[T any](ctx context.Context, r Remote, c call) (answer T, err error) {
-	data, err := r.readAnswer(ctx, c, maxAnswer)
+// requestJSON sends a request and decodes its answer.
+func requestJSON[T any](ctx context.Context, r Remote, req request) (answer T, err error) {
+	data, err := r.readAnswer(ctx, req, maxAnswerBytes)
 	if err != nil {
 		return answer, err
 	}
-	return answer, json.Unmarshal(data, &answer)
+	if err := json.Unmarshal(data, &answer); err != nil {
+		return answer, fmt.Errorf("cannot understand the answer of the cluster: %w", err)
+	}
+	return answer, nil
 }
 
-func brokenAnswer(err error) error {
+func brokenAnswerError(err error) error {
 	return &temporaryError{"the answer of the cluster broke off: " + err.Error(), err}
 }
 
 // Describe returns the folders of the tree's current revision, and the architectures of the nodes.
 func (r Remote) Describe(ctx context.Context) (fileapi.TreeFiles, error) {
-	return fetch[fileapi.TreeFiles](ctx, r, call{method: http.MethodGet})
+	return requestJSON[fileapi.TreeFiles](ctx, r, request{method: http.MethodGet})
 }
 
 // Manifest returns the manifest of a folder in the cluster.
 func (r Remote) Manifest(ctx context.Context, digest string) (*folder.Manifest, error) {
-	data, err := r.readAnswer(ctx, call{method: http.MethodGet, route: "/" + digest + "/manifest"}, folder.MaxManifestBytes+1)
+	data, err := r.readAnswer(ctx, request{method: http.MethodGet, route: "/" + digest + "/manifest"}, folder.MaxManifestBytes+1)
 	if err != nil {
 		return nil, err
 	}
@@ -106,7 +111,7 @@ func (r Remote) Manifest(ctx context.Context, digest string) (*folder.Manifest, 
 // ReadBlocks downloads blocks of a folder, and calls use with each after it has been verified. The data is valid only
 // during the call.
 func (r Remote) ReadBlocks(ctx context.Context, digest string, index *folder.Index, set folder.BlockSet, use func(number int, data []byte) error) error {
-	body, err := r.open(ctx, jsonCall("/"+digest+"/read", fileapi.WantedBlocks{Blocks: set}))
+	body, err := r.sendRequest(ctx, newJSONRequest("/"+digest+"/read", fileapi.WantedBlocks{Blocks: set}))
 	if err != nil {
 		return err
 	}
@@ -120,7 +125,7 @@ func (r Remote) ReadBlocks(ctx context.Context, digest string, index *folder.Ind
 			err = index.Verify(number, data)
 		}
 		if err != nil {
-			return brokenAnswer(err)
+			return brokenAnswerError(err)
 		}
 		if err := use(number, data); err != nil {
 			return err
@@ -129,19 +134,19 @@ func (r Remote) ReadBlocks(ctx context.Context, digest string, index *folder.Ind
 }
 
 // sendManifest sends a manifest to a route of its folder.
-func sendManifest[T any](ctx context.Context, r Remote, m *folder.Manifest, c call) (answer T, err error) {
+func sendManifest[T any](ctx context.Context, r Remote, m *folder.Manifest, req request) (answer T, err error) {
 	data, err := m.Encode()
 	if err != nil {
 		return answer, err
 	}
-	c.contentType, c.body = binaryType, bytes.NewReader(data)
-	return fetch[T](ctx, r, c)
+	req.contentType, req.body = binaryType, bytes.NewReader(data)
+	return requestJSON[T](ctx, r, req)
 }
 
 // beginUpload sends the manifest of a folder. It first tries to leave out the hashes that the leader has in f.Base. That
 // can fail, for example because a new leader lacks the base. Any error that matters occurs again with the whole manifest.
 func (r Remote) beginUpload(ctx context.Context, f Folder, m *folder.Manifest) (fileapi.MissingBlocks, error) {
-	begin := call{method: http.MethodPut, route: "/" + f.Digest + "/manifest"}
+	begin := request{method: http.MethodPut, route: "/" + f.Digest + "/manifest"}
 	if f.Base != "" {
 		missing, err := r.sendAbridgedManifest(ctx, m, f.Base, begin)
 		if err == nil {
@@ -151,8 +156,8 @@ func (r Remote) beginUpload(ctx context.Context, f Folder, m *folder.Manifest) (
 	return sendManifest[fileapi.MissingBlocks](ctx, r, m, begin)
 }
 
-func (r Remote) sendAbridgedManifest(ctx context.Context, m *folder.Manifest, base string, c call) (missing fileapi.MissingBlocks, err error) {
-	fingerprints, err := r.readAnswer(ctx, call{method: http.MethodGet, route: "/" + base + "/fingerprints"}, folder.MaxFingerprintBytes)
+func (r Remote) sendAbridgedManifest(ctx context.Context, m *folder.Manifest, base string, req request) (missing fileapi.MissingBlocks, err error) {
+	fingerprints, err := r.readAnswer(ctx, request{method: http.MethodGet, route: "/" + base + "/fingerprints"}, folder.MaxFingerprintBytes)
 	if err != nil {
 		return missing, err
 	}
@@ -160,6 +165,6 @@ func (r Remote) sendAbridgedManifest(ctx context.Context, m *folder.Manifest, ba
 	if err != nil {
 		return missing, err
 	}
-	c.query, c.contentType, c.body = url.Values{"base": {base}}, binaryType, bytes.NewReader(data)
-	return fetch[fileapi.MissingBlocks](ctx, r, c)
+	req.query, req.contentType, req.body = url.Values{"base": {base}}, binaryType, bytes.NewReader(data)
+	return requestJSON[fileapi.MissingBlocks](ctx, r, req)
 }

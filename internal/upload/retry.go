@@ -13,8 +13,8 @@ import (
 )
 
 const (
-	// patience is how long temporary errors are retried while there is no progress.
-	patience = time.Minute
+	// retryTimeout is how long temporary errors are retried while there is no progress.
+	retryTimeout = time.Minute
 	// minAttempts is how many attempts are made even if each takes longer than that.
 	minAttempts                  = 5
 	minRetryDelay, maxRetryDelay = 50 * time.Millisecond, 2 * time.Second
@@ -54,7 +54,7 @@ func Retry(ctx context.Context, attempt func() (progress bool, err error)) error
 			failingSince, failures, delay = time.Now(), 0, minRetryDelay
 		}
 		failures++
-		if failures >= minAttempts && time.Since(failingSince) >= patience {
+		if failures >= minAttempts && time.Since(failingSince) >= retryTimeout {
 			return fmt.Errorf("%w (tried for %s)", err, textutil.Duration(time.Since(failingSince).Round(time.Second)))
 		}
 		if !wait.Sleep(ctx, delay) {

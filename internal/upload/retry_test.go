@@ -11,9 +11,9 @@ func TestRetryGivesUpOnlyWithoutProgress(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		began, cause := time.Now(), errors.New("no leader")
 		err := Retry(t.Context(), func() (bool, error) {
-			return time.Since(began) < 3*patience, &temporaryError{cause.Error(), cause}
+			return time.Since(began) < 3*retryTimeout, &temporaryError{cause.Error(), cause}
 		})
-		if took := time.Since(began); !errors.Is(err, cause) || took.Round(patience) != 4*patience {
+		if took := time.Since(began); !errors.Is(err, cause) || took.Round(retryTimeout) != 4*retryTimeout {
 			t.Errorf("%v after %v", err, took)
 		}
 	})

@@ -21,8 +21,8 @@ const (
 	batchBlocks = 1024
 	// stallTimeout ends a request in which no block could be sent for this long, so that it is retried.
 	stallTimeout = 2 * time.Minute
-	// fetchPatience is how long to wait for nodes whose fetches make no progress.
-	fetchPatience = 10 * time.Minute
+	// fetchStallTimeout is how long to wait for nodes whose fetches make no progress.
+	fetchStallTimeout = 10 * time.Minute
 )
 
 // Folder is a folder on this machine that can be uploaded.
@@ -36,7 +36,7 @@ type Folder struct {
 	Open func() (*folder.Manifest, error)
 	// ReadBlock returns the verified block with a hash. It may use buf.
 	ReadBlock func(hash folder.Hash, buf []byte) ([]byte, error)
-	// Present is set if the cluster is believed to have the folder. It is then uploaded only if that proves wrong.
+	// Present is set if the cluster has reported that it has the folder. It is then uploaded only after an attempt has failed.
 	Present bool
 }
 
@@ -60,23 +60,28 @@ type sender struct {
 	client   *client.Client
 	progress func(waitingFor string)
 	result   Result
-	accepted int               // counts the attempts that found more blocks on the leader than the attempt before
-	missing  map[[2]string]int // by tree and digest: the blocks that were missing at the last attempt
+	// missing has the number of blocks that the leader lacked at the last attempt. advances counts how often such a
+	// number has fallen, which is progress for Retry.
+	missing  map[folderKey]int
+	advances int
 }
+
+// folderKey identifies a folder in the cluster.
+type folderKey struct{ tree, digest string }
 
 // Deliver uploads folders, waits until the nodes have fetched them, and then calls submit, which may be nil. If submit
 // fails with a temporary error of the API, all that is repeated. progress is called with what Deliver is waiting for.
 func Deliver(ctx context.Context, cl *client.Client, all []Delivery, progress func(waitingFor string), submit func() error) (Result, error) {
-	s := &sender{client: cl, progress: progress, missing: make(map[[2]string]int)}
+	s := &sender{client: cl, progress: progress, missing: make(map[folderKey]int)}
 	first := true
 	err := Retry(ctx, func() (bool, error) {
-		before := s.accepted
+		before := s.advances
 		err := s.deliverOnce(ctx, all, first)
 		first = false
 		if err == nil && submit != nil {
 			err = markTemporary(submit())
 		}
-		return s.accepted > before, err
+		return s.advances > before, err
 	})
 	return s.result, err
 }
@@ -89,6 +94,7 @@ func markTemporary(err error) error {
 	return err
 }
 
+// deliverOnce is one attempt of Deliver, without submit. If trustPresent is set, it skips the folders that are Present.
 func (s *sender) deliverOnce(ctx context.Context, all []Delivery, trustPresent bool) error {
 	if _, err := s.uploadAll(ctx, all, trustPresent); err != nil {
 		return err
@@ -143,9 +149,9 @@ func (s *sender) uploadFolder(ctx context.Context, r Remote, f Folder) (had bool
 	if err != nil || missing.Complete {
 		return true, err
 	}
-	key := [2]string{r.Tree, f.Digest}
+	key := folderKey{r.Tree, f.Digest}
 	if missing.Blocks.Len() < s.missing[key] {
-		s.accepted++
+		s.advances++
 	}
 	s.missing[key] = missing.Blocks.Len()
 	index := folder.NewIndex(manifest)
@@ -161,7 +167,7 @@ func (s *sender) uploadFolder(ctx context.Context, r Remote, f Folder) (had bool
 		}
 	}
 	s.progress("the leader to store " + f.Name)
-	_, err = fetch[api.Done](ctx, r, call{method: http.MethodPost, route: "/" + f.Digest + "/finish"})
+	_, err = requestJSON[api.Done](ctx, r, request{method: http.MethodPost, route: "/" + f.Digest + "/finish"})
 	return false, err
 }
 
@@ -181,7 +187,7 @@ func (s *sender) sendBatch(ctx context.Context, r Remote, f Folder, index *folde
 		})
 		pipe.CloseWithError(readErr)
 	})
-	_, err := fetch[api.Done](ctx, r, call{method: http.MethodPost, route: "/" + f.Digest + "/blocks", contentType: binaryType, body: body})
+	_, err := requestJSON[api.Done](ctx, r, request{method: http.MethodPost, route: "/" + f.Digest + "/blocks", contentType: binaryType, body: body})
 	body.Close()
 	writing.Wait()
 	if readErr != nil && !errors.Is(readErr, io.ErrClosedPipe) {
@@ -224,9 +230,9 @@ func (w countingWriter) Write(p []byte) (int, error) {
 // awaitNodes waits until enough nodes have the folders of a delivery.
 func (s *sender) awaitNodes(ctx context.Context, d Delivery) error {
 	last, changed := "", time.Now()
-	for time.Since(changed) < fetchPatience {
+	for time.Since(changed) < fetchStallTimeout {
 		// The leader holds its answer back for a moment, unless the nodes are ready.
-		p, err := fetch[fileapi.StageProgress](ctx, Remote{s.client, d.Tree}, jsonCall("/stage", d.Stage))
+		p, err := requestJSON[fileapi.StageProgress](ctx, Remote{s.client, d.Tree}, newJSONRequest("/stage", d.Stage))
 		if err != nil {
 			return err
 		}
@@ -239,7 +245,7 @@ func (s *sender) awaitNodes(ctx context.Context, d Delivery) error {
 		}
 		s.progress(describeFetches(d.Tree, p.Nodes))
 	}
-	return fmt.Errorf("the nodes have made no progress with the files of %s for %s; see `selfware-node status`", d.Tree, textutil.Duration(fetchPatience))
+	return fmt.Errorf("the nodes have made no progress with the files of %s for %s; see `selfware-node status`", d.Tree, textutil.Duration(fetchStallTimeout))
 }
 
 func (s *sender) recordFailures(treeName string, nodes []fileapi.FetchingNode) {

@@ -42,7 +42,7 @@ func (d *Deploy) Submit(ctx context.Context, tag string, apply func(*client.Clie
 	var all []Delivery
 	for _, t := range d.trees {
 		if len(t.uses) > 0 {
-			all = append(all, t.delivery())
+			all = append(all, t.newDelivery())
 		}
 	}
 	once, submitted := d.client.Once(rand.Text()), false
@@ -105,7 +105,7 @@ func FetchPlans(ctx context.Context, cl *client.Client, texts []string) ([]api.P
 	return []api.Plan{plan}, nil
 }
 
-func (t *treeFile) delivery() Delivery {
+func (t *treeFile) newDelivery() Delivery {
 	d := Delivery{Tree: t.spec.Name, Stage: fileapi.FilesToStage{File: t.Text}}
 	for _, u := range t.uses {
 		local := u.local

@@ -4,12 +4,30 @@ import (
 	"fmt"
 	"maps"
 	"path"
+	"path/filepath"
 	"slices"
 	"strings"
 
 	"github.com/selfware/selfware/internal/folder"
+	"github.com/selfware/selfware/internal/folder/source"
 	"github.com/selfware/selfware/tree"
 )
+
+// PathWarnings returns a warning for each path in the `files` of a tree that apply could not use now, usually because it
+// does not exist. treePath is as File.Path. It reads no content and needs no cluster.
+func PathWarnings(treePath string, s tree.Spec) (warnings []string) {
+	checked := make(map[string]bool)
+	for _, u := range appendUses(nil, s.Name, s.Children) {
+		if checked[u.files.Path] {
+			continue
+		}
+		checked[u.files.Path] = true
+		if err := source.CheckPath(*u.files, filepath.Dir(treePath)); err != nil {
+			warnings = append(warnings, fmt.Sprintf("the files of %s cannot be applied yet: %v", u.path, err))
+		}
+	}
+	return warnings
+}
 
 // treeWarnings returns the reasons why children of a tree will probably not start from their files.
 func treeWarnings(t *treeFile) (warnings []string) {
@@ -37,7 +55,7 @@ func unfitNodes(child *tree.ChildSpec, architectures map[string]string, suits fu
 	return nodes
 }
 
-func architectureWarning(u use, architectures map[string]string) string {
+func architectureWarning(u folderUse, architectures map[string]string) string {
 	nodes := unfitNodes(u.child, architectures, func(arch string) bool {
 		_, found := tree.FilesFor(u.child.Program.Files, arch)
 		return found
@@ -49,19 +67,22 @@ func architectureWarning(u use, architectures map[string]string) string {
 }
 
 // programWarning checks the working directory and the program of a child against its folder.
-func programWarning(u use, architectures map[string]string) string {
+func programWarning(u folderUse, architectures map[string]string) string {
 	if u.local == nil {
 		return ""
 	}
 	p, m := u.child.Program, u.local.Manifest
-	if _, missing := lookUp(m, path.Clean(p.Dir)); missing {
+	switch i, missing := findInManifest(m, path.Clean(p.Dir)); {
+	case missing:
 		return fmt.Sprintf("dir %q is not in %s", p.Dir, u.local.name)
+	case i >= 0 && m.Entries[i].Kind != folder.Dir:
+		return fmt.Sprintf("dir %q in %s is not a folder", p.Dir, u.local.name)
 	}
 	name := programInFolder(p)
 	if name == "" {
 		return bareNameWarning(u)
 	}
-	i, missing := lookUp(m, name)
+	i, missing := findInManifest(m, name)
 	switch {
 	case missing:
 		return fmt.Sprintf("the program %q is not in %s, or it is ignored", name, u.local.name)
@@ -85,7 +106,7 @@ func programWarning(u use, architectures map[string]string) string {
 }
 
 // bareNameWarning warns if the program is looked up in PATH although the working directory has a file of that name.
-func bareNameWarning(u use) string {
+func bareNameWarning(u folderUse) string {
 	p, m := u.child.Program, u.local.Manifest
 	if len(p.Argv) == 0 || strings.Contains(p.Argv[0], "/") || p.Env["PATH"] != "" {
 		return ""
@@ -98,7 +119,7 @@ func bareNameWarning(u use) string {
 }
 
 // binaryFault says what a binary is built for, if it cannot run where it should. Otherwise it returns "".
-func binaryFault(u use, b binaryKind, architectures map[string]string) string {
+func binaryFault(u folderUse, b binaryKind, architectures map[string]string) string {
 	switch {
 	case b.system != "" && b.system != linux:
 		return b.system + ", but the nodes run Linux"
@@ -128,9 +149,9 @@ func programInFolder(p *tree.Program) string {
 	return path.Clean(name)
 }
 
-// lookUp returns the position of a path in a manifest. If the path leads through a link, the position is -1, but the path
+// findInManifest returns the position of a path in a manifest. If the path leads through a link, the position is -1, but the path
 // does not count as missing.
-func lookUp(m *folder.Manifest, name string) (position int, missing bool) {
+func findInManifest(m *folder.Manifest, name string) (position int, missing bool) {
 	for at := name; ; at = path.Dir(at) {
 		i, found := m.Find(at)
 		switch {

@@ -50,6 +50,7 @@ func TestWarningsAboutPrograms(t *testing.T) {
 		"files: build, run: ../x":                          `the program "../x" is not in build`,
 		"files: build, run: [$(FILES)/gone], dir: bin":     `the program "gone" is not in build`,
 		"files: build, run: sh, dir: lib":                  `dir "lib" is not in build`,
+		"files: build, dir: plain, run: sleep":             "is not a folder",
 		"files: build, run: ./plain":                       "is not executable",
 		"files: build, run: plain":                         `write "./plain"`,
 		"files: build, run: ./bin":                         "is a folder",

@@ -32,9 +32,9 @@ var (
 	unsupportedFormats = map[string]string{"xz": "\xfd7zXZ\x00", "zstd": "\x28\xb5\x2f\xfd", "7z": "7z\xbc\xaf\x27\x1c", "rar": "Rar!\x1a\x07"}
 )
 
-// unpack puts the content of a download into the folder. It tells the format from the first bytes. A download that is
+// unpackDownload puts the content of a download into the folder. It tells the format from the first bytes. A download that is
 // not an archive becomes an executable file with the given name.
-func (u *unpacker) unpack(ctx context.Context, file io.ReaderAt, size int64, name string) error {
+func (u *unpacker) unpackDownload(ctx context.Context, file io.ReaderAt, size int64, name string) error {
 	if size == 0 {
 		return errors.New("the download is empty")
 	}
@@ -90,7 +90,7 @@ func (u *unpacker) unpackStream(ctx context.Context, stream io.Reader, name stri
 	case name == "" || name == "." || name == "..":
 		return errors.New("it is not an archive, and the URL does not end in a name for the file")
 	}
-	return u.add(ctx, member{name: name, kind: folder.File, executable: true, modTime: time.Now(), size: unknownSize, content: stream})
+	return u.unpackMember(ctx, member{name: name, kind: folder.File, executable: true, modTime: time.Now(), size: unknownSize, content: stream})
 }
 
 func (u *unpacker) unpackTar(ctx context.Context, archive *tar.Reader) error {
@@ -99,7 +99,7 @@ func (u *unpacker) unpackTar(ctx context.Context, archive *tar.Reader) error {
 		switch {
 		case err == io.EOF:
 			return nil
-		case err != nil && !errors.Is(err, tar.ErrInsecurePath): // add checks the name
+		case err != nil && !errors.Is(err, tar.ErrInsecurePath): // unpackMember checks the name
 			return damagedError(err)
 		}
 		m := member{name: h.Name, executable: h.Mode&0o111 != 0, modTime: h.ModTime, target: h.Linkname}
@@ -115,7 +115,7 @@ func (u *unpacker) unpackTar(ctx context.Context, archive *tar.Reader) error {
 		case tar.TypeLink:
 			m.kind = folder.HardLink
 		}
-		if err := u.add(ctx, m); err != nil {
+		if err := u.unpackMember(ctx, m); err != nil {
 			return err
 		}
 	}
@@ -123,7 +123,7 @@ func (u *unpacker) unpackTar(ctx context.Context, archive *tar.Reader) error {
 
 func (u *unpacker) unpackZip(ctx context.Context, file io.ReaderAt, size int64) error {
 	archive, err := zip.NewReader(file, size)
-	if err != nil && !errors.Is(err, zip.ErrInsecurePath) { // add checks the names
+	if err != nil && !errors.Is(err, zip.ErrInsecurePath) { // unpackMember checks the names
 		return damagedError(err)
 	}
 	// A zip file states all its sizes at its end, so it can be refused before anything is written.
@@ -132,19 +132,19 @@ func (u *unpacker) unpackZip(ctx context.Context, file io.ReaderAt, size int64) 
 	}
 	limit := u.limit
 	for _, f := range archive.File {
-		if err := limit.take(int64(min(f.UncompressedSize64, math.MaxInt64))); err != nil {
+		if err := limit.subtract(int64(min(f.UncompressedSize64, math.MaxInt64))); err != nil {
 			return err
 		}
 	}
 	for _, f := range archive.File {
-		if err := u.addZipEntry(ctx, f); err != nil {
+		if err := u.unpackZipEntry(ctx, f); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-func (u *unpacker) addZipEntry(ctx context.Context, f *zip.File) error {
+func (u *unpacker) unpackZipEntry(ctx context.Context, f *zip.File) error {
 	const encrypted, madeOnUnix = 1, 3
 	if f.Flags&encrypted != 0 {
 		return errors.New("the archive is encrypted; unpack it yourself and give files the folder")
@@ -155,7 +155,7 @@ func (u *unpacker) addZipEntry(ctx context.Context, f *zip.File) error {
 	}
 	if f.Mode().IsDir() || strings.HasSuffix(m.name, "/") {
 		m.kind = folder.Dir
-		return u.add(ctx, m)
+		return u.unpackMember(ctx, m)
 	}
 	content, err := f.Open()
 	if err != nil {
@@ -172,7 +172,7 @@ func (u *unpacker) addZipEntry(ctx context.Context, f *zip.File) error {
 		}
 		m.kind, m.target = folder.Symlink, string(target)
 	}
-	return u.add(ctx, m)
+	return u.unpackMember(ctx, m)
 }
 
 // damagedError explains the errors of the packages that read archives. It returns other errors unchanged.

@@ -199,7 +199,7 @@ func TestLimitsOfAnArchive(t *testing.T) {
 		{gzipped(t, []byte(zeros.content)), lowRatio, "decompression bomb"},
 		{gzipped(t, bytes.Repeat(header, 2000)), lowRatio, "decompression bomb"},
 		{gzipped(t, makeTar(t, slices.Insert(links, 0, file("a", zeros.content[:100<<10]))...)), lowRatio, "decompression bomb"},
-		{makeZip(t, zeros), func(l *limits) { l.maxBytes = 1 << 20 }, "larger than 1 MiB"},
+		{makeZip(t, zeros), func(l *limits) { l.maxBytes = 1 << 20 }, "larger than 1.0 MiB"},
 		{makeZip(t, zeros), func(l *limits) { l.room = func() int64 { return 1 << 20 } }, "set TMPDIR"},
 		{[]byte("#!"), func(l *limits) { l.room = func() int64 { return 0 } }, "set TMPDIR"},
 		{makeTar(t, empty...), func(l *limits) { l.maxEntries = 19 }, "more than 19 entries"},

@@ -32,11 +32,11 @@ func download(ctx context.Context, f tree.Files, progress func(done, total int64
 	hash := sha256.New()
 	var size int64
 	if err = os.Remove(file.Name()); err == nil {
-		size, err = fetch(ctx, f.URL, io.MultiWriter(file, hash), progress, lim)
+		size, err = copyFromURL(ctx, f.URL, io.MultiWriter(file, hash), progress, lim)
 	}
 	if got := hex.EncodeToString(hash.Sum(nil)); err == nil && got != f.SHA256 {
 		err = fmt.Errorf("the download (%s) has the checksum %s, but the tree file says %s; "+
-			"check the URL, and change sha256 only if you trust the new content", formatSize(size), got, f.SHA256)
+			"check the URL, and change sha256 only if you trust the new content", textutil.Bytes(size), got, f.SHA256)
 	}
 	if err != nil {
 		file.Close()
@@ -49,15 +49,15 @@ func tempFileError(err error) error {
 	return fmt.Errorf("cannot create a temporary file in %q: %w; set TMPDIR to another folder", os.TempDir(), withoutPath(err))
 }
 
-// fetch writes the content of a URL to w, and returns its size.
-func fetch(ctx context.Context, address string, w io.Writer, progress func(done, total int64), lim limits) (int64, error) {
+// copyFromURL writes the content of a URL to w, and returns its size.
+func copyFromURL(ctx context.Context, address string, w io.Writer, progress func(done, total int64), lim limits) (int64, error) {
 	ctx, cancel := context.WithCancelCause(ctx)
 	defer cancel(nil)
 	idle := time.AfterFunc(lim.idleTimeout, func() {
 		cancel(fmt.Errorf("the server has sent nothing for %s", textutil.Duration(lim.idleTimeout)))
 	})
 	defer idle.Stop()
-	response, err := get(ctx, address)
+	response, err := sendGetRequest(ctx, address)
 	if err != nil {
 		return 0, downloadError(ctx, err)
 	}
@@ -82,7 +82,7 @@ func fetch(ctx context.Context, address string, w io.Writer, progress func(done,
 	return size, nil
 }
 
-func get(ctx context.Context, address string) (*http.Response, error) {
+func sendGetRequest(ctx context.Context, address string) (*http.Response, error) {
 	request, err := http.NewRequestWithContext(ctx, http.MethodGet, address, nil)
 	if err != nil {
 		return nil, errors.New("the URL is invalid")

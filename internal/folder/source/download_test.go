@@ -95,7 +95,7 @@ func TestFailedDownloads(t *testing.T) {
 			w.WriteHeader(http.StatusFound)
 		},
 		"closed before the end of the file": func(w http.ResponseWriter, _ *http.Request) { w.Header().Set("Content-Length", "10") },
-		"it is larger than 1 MiB":           func(w http.ResponseWriter, _ *http.Request) { w.Header().Set("Content-Length", "2000000") },
+		"it is larger than 1.0 MiB":         func(w http.ResponseWriter, _ *http.Request) { w.Header().Set("Content-Length", "2000000") },
 		"download it: it is larger":         func(w http.ResponseWriter, _ *http.Request) { w.Write(make([]byte, 2<<20)) },
 		"not valid HTTP": func(w http.ResponseWriter, r *http.Request) {
 			conn, _, _ := http.NewResponseController(w).Hijack()

@@ -15,6 +15,7 @@ import (
 	"github.com/git-pkgs/gitignore"
 
 	"github.com/selfware/selfware/internal/folder"
+	"github.com/selfware/selfware/internal/textutil"
 )
 
 const (
@@ -35,17 +36,18 @@ type ignoreRules struct {
 }
 
 // newIgnoreRules returns the rules for dir, which must be an absolute path without links.
-func newIgnoreRules(dir string, treeFiles []string) *ignoreRules {
+func newIgnoreRules(dir, treeFile string) *ignoreRules {
 	r := &ignoreRules{dir: dir, treeFiles: make(map[string]bool), patterns: gitignore.New("")}
-	for _, file := range treeFiles {
-		// If the tree file is a link, both the link and its target are left out.
-		parent, name := filepath.Split(file)
-		if realParent, err := realPath(parent); err == nil {
-			r.addTreeFile(filepath.Join(realParent, name))
-		}
-		if target, err := realPath(file); err == nil {
-			r.addTreeFile(target)
-		}
+	if treeFile == "" {
+		return r
+	}
+	// If the tree file is a link, both the link and its target are left out.
+	parent, name := filepath.Split(treeFile)
+	if realParent, err := realPath(parent); err == nil {
+		r.addTreeFile(filepath.Join(realParent, name))
+	}
+	if target, err := realPath(treeFile); err == nil {
+		r.addTreeFile(target)
 	}
 	return r
 }
@@ -99,7 +101,7 @@ func readIgnoreFile(file string) ([]byte, error) {
 		return nil, err
 	}
 	if !info.Mode().IsRegular() || info.Size() > maxIgnoreFileBytes {
-		return nil, fmt.Errorf("it must be a text file of at most %s", formatSize(maxIgnoreFileBytes))
+		return nil, fmt.Errorf("it must be a text file of at most %s", textutil.Bytes(maxIgnoreFileBytes))
 	}
 	text, err := os.ReadFile(file)
 	if err != nil {

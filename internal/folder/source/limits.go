@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/selfware/selfware/internal/folder"
+	"github.com/selfware/selfware/internal/textutil"
 )
 
 // limits bounds what a download may cost. Tests lower them.
@@ -55,7 +56,7 @@ func (l limits) onDisk() sizeLimit {
 	if room := l.room(); room < l.maxBytes {
 		return sizeLimit{room, noRoomError()}
 	}
-	return sizeLimit{l.maxBytes, fmt.Errorf("it is larger than %s, which is the limit for files", formatSize(l.maxBytes))}
+	return sizeLimit{l.maxBytes, fmt.Errorf("it is larger than %s, which is the limit for files", textutil.Bytes(l.maxBytes))}
 }
 
 // forUnpacking returns the limit for the content of an archive of the given size.
@@ -65,11 +66,11 @@ func (l limits) forUnpacking(archiveSize int64) sizeLimit {
 		return limit
 	}
 	return sizeLimit{expansion, fmt.Errorf("it looks like a decompression bomb: its %s expand to more than %s; "+
-		"if you trust it, unpack it yourself and give files the folder", formatSize(archiveSize), formatSize(expansion))}
+		"if you trust it, unpack it yourself and give files the folder", textutil.Bytes(archiveSize), textutil.Bytes(expansion))}
 }
 
-// take subtracts n bytes from the limit, or fails if fewer are left.
-func (l *sizeLimit) take(n int64) error {
+// subtract lowers the limit by n bytes, or fails if fewer are left.
+func (l *sizeLimit) subtract(n int64) error {
 	if n < 0 || n > l.bytes {
 		return l.exceeded
 	}
@@ -89,20 +90,8 @@ func (r limitedReader) Read(p []byte) (int, error) {
 		return 0, context.Cause(r.ctx)
 	}
 	n, err := r.from.Read(p)
-	if r.limit != nil && r.limit.take(int64(n)) != nil {
+	if r.limit != nil && r.limit.subtract(int64(n)) != nil {
 		return 0, r.limit.exceeded
 	}
 	return n, err
-}
-
-func formatSize(bytes int64) string {
-	switch {
-	case bytes >= 10<<30:
-		return fmt.Sprintf("%d GiB", bytes>>30)
-	case bytes >= 1<<20:
-		return fmt.Sprintf("%d MiB", bytes>>20)
-	case bytes >= 1<<10:
-		return fmt.Sprintf("%d KiB", bytes>>10)
-	}
-	return fmt.Sprintf("%d bytes", bytes)
 }

@@ -15,13 +15,13 @@ import (
 	"github.com/selfware/selfware/tree"
 )
 
-// Options says where a tree file is, and who watches a download.
+// Options says where the tree file is, and how to report the progress of a download.
 type Options struct {
 	// Dir is the folder of the tree file, at which a relative path starts. If it is empty, the working directory is used.
 	Dir string
-	// TreeFiles are paths of tree files, as they would be opened. They are left out of a folder that contains them,
-	// so that editing them does not change its digest.
-	TreeFiles []string
+	// TreeFile is the path of the tree file, as it would be opened, or "". It is left out of a folder that contains it,
+	// so that editing it does not change the digest.
+	TreeFile string
 	// Progress, if set, is called during a download, by the goroutine that called Open. The total is -1 if the
 	// server does not state it.
 	Progress func(done, total int64)
@@ -87,29 +87,51 @@ func (s *Source) Close() error {
 	return errors.Join(err, os.RemoveAll(s.tempDir))
 }
 
-func (s *Source) openPath(ctx context.Context, path string, opts Options, lim limits) error {
-	if !filepath.IsAbs(path) && opts.Dir != "" {
-		path = opts.Dir + "/" + path // Join would resolve ".." wrongly if Dir is a link
+// CheckPath returns the error of Open if the Path of f does not lead to a folder or a regular file. It reads no content,
+// and accepts any URL or digest. dir is as in Options.
+func CheckPath(f tree.Files, dir string) error {
+	if f.Path == "" {
+		return nil
 	}
-	info, err := os.Stat(path)
+	if _, _, err := findSource(f.Path, dir); err != nil {
+		return fmt.Errorf("%s: %w", Name(f), err)
+	}
+	return nil
+}
+
+// findSource returns the folder or the regular file that a path in a tree file names. dir is as in Options.
+func findSource(path, dir string) (found string, info fs.FileInfo, err error) {
+	if !filepath.IsAbs(path) && dir != "" {
+		path = dir + "/" + path // Join would resolve ".." wrongly if dir is a link
+	}
+	info, err = os.Stat(path)
 	switch {
 	case errors.Is(err, fs.ErrNotExist):
-		return fmt.Errorf("there is no folder or file %q; build it first, or correct the path, which is relative to the tree file", filepath.Clean(path))
+		return "", nil, fmt.Errorf("there is no folder or file %q; build it first, or correct the path, which is relative to the tree file", filepath.Clean(path))
 	case err != nil:
-		return withoutPath(err)
-	case info.Mode().IsRegular():
+		return "", nil, withoutPath(err)
+	case !info.IsDir() && !info.Mode().IsRegular():
+		return "", nil, errors.New("it is neither a folder nor a regular file")
+	}
+	return path, info, nil
+}
+
+func (s *Source) openPath(ctx context.Context, path string, opts Options, lim limits) error {
+	path, info, err := findSource(path, opts.Dir)
+	if err != nil {
+		return err
+	}
+	if !info.IsDir() {
 		return s.openSingleFile(ctx, path, info, lim)
-	case !info.IsDir():
-		return errors.New("it is neither a folder nor a regular file")
 	}
 	s.Dir, err = realPath(path)
 	if err != nil {
 		return withoutPath(err)
 	}
-	rules := newIgnoreRules(s.Dir, opts.TreeFiles)
+	rules := newIgnoreRules(s.Dir, opts.TreeFile)
 	ctx, cancel := context.WithCancelCause(ctx)
 	defer cancel(nil)
-	err = s.scan(ctx, rules.skipFunc(cancel), "list it in "+ignoreFile)
+	err = s.scanFolder(ctx, rules.skipFunc(cancel), "list it in "+ignoreFile)
 	if cause := context.Cause(ctx); cause != nil {
 		return cause
 	}
@@ -130,7 +152,7 @@ func (s *Source) openSingleFile(ctx context.Context, path string, info fs.FileIn
 	}
 	defer u.root.Close()
 	name := filepath.Base(path)
-	err = u.addMember(ctx, member{name: name, kind: folder.File, executable: info.Mode()&0o111 != 0, modTime: info.ModTime(), size: info.Size(), content: file})
+	err = u.writeMember(ctx, member{name: name, kind: folder.File, executable: info.Mode()&0o111 != 0, modTime: info.ModTime(), size: info.Size(), content: file})
 	if err != nil {
 		return withoutPath(err)
 	}
@@ -138,7 +160,7 @@ func (s *Source) openSingleFile(ctx context.Context, path string, info fs.FileIn
 	if err != nil || after.Size() != info.Size() || !after.ModTime().Equal(info.ModTime()) {
 		return &folder.ChangedError{Path: name}
 	}
-	return s.scan(ctx, nil, "remove it from files")
+	return s.scanFolder(ctx, nil, "remove it from files")
 }
 
 func (s *Source) openURL(ctx context.Context, f tree.Files, opts Options, lim limits) error {
@@ -152,16 +174,16 @@ func (s *Source) openURL(ctx context.Context, f tree.Files, opts Options, lim li
 		return err
 	}
 	defer u.root.Close()
-	if err := u.unpack(ctx, file, size, lastElement(f.URL)); err != nil {
+	if err := u.unpackDownload(ctx, file, size, lastElement(f.URL)); err != nil {
 		return err
 	}
 	s.Warnings = specialFileWarnings(u.special)
-	return s.scan(ctx, func(path string, _ bool) bool { return isAlwaysLeftOut(path) }, "remove it from the archive")
+	return s.scanFolder(ctx, func(path string, _ bool) bool { return isAlwaysLeftOut(path) }, "remove it from the archive")
 }
 
-// scan sets the manifest and the blocks of s.Dir, and adds warnings. howToOmit tells the user how to keep a file
+// scanFolder sets the manifest and the blocks of s.Dir, and adds warnings. howToOmit tells the user how to keep a file
 // from being shipped.
-func (s *Source) scan(ctx context.Context, skip folder.SkipFunc, howToOmit string) error {
+func (s *Source) scanFolder(ctx context.Context, skip folder.SkipFunc, howToOmit string) error {
 	manifest, special, err := folder.Scan(ctx, s.Dir, skip)
 	if err != nil {
 		return err

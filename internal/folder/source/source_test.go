@@ -133,7 +133,7 @@ func TestEditingTheTreeFileKeepsTheDigest(t *testing.T) {
 	digestWith := func(text string) string {
 		dir := makeFolder(t, map[string]string{"app/api": "#!", "app/deploy/real.yaml": text, "app/shop.yaml": "-> deploy/real.yaml", "app/" + ignoreFile: "# " + text, "link": "-> app"})
 		t.Chdir(dir)
-		s := mustOpenPath(t, ".", Options{Dir: "link", TreeFiles: []string{"link/shop.yaml", "-"}})
+		s := mustOpenPath(t, ".", Options{Dir: "link", TreeFile: "link/shop.yaml"})
 		expectFiles(t, s, "api*")
 		return s.Manifest.Digest()
 	}
@@ -155,7 +155,7 @@ func TestBadFolders(t *testing.T) {
 		{map[string]string{"build/a": "", "build/" + ignoreFile: "a\x00"}, "zero byte"},
 		{map[string]string{"build/a": "", "build/" + ignoreFile: "-> missing"}, `cannot use ".selfwareignore": no such file`},
 		{map[string]string{"build/a": "", "build/" + ignoreFile + "/a": ""}, "it must be a text file"},
-		{map[string]string{"build/a": "", "build/" + ignoreFile: strings.Repeat("a", maxIgnoreFileBytes+1)}, "at most 1 MiB"},
+		{map[string]string{"build/a": "", "build/" + ignoreFile: strings.Repeat("a", maxIgnoreFileBytes+1)}, "at most 1.0 MiB"},
 	} {
 		_, err := tryOpen(t, tree.Files{Path: "build"}, Options{Dir: makeFolder(t, c.files)}, defaultLimits())
 		expectError(t, err, c.want)

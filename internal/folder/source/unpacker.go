@@ -39,14 +39,15 @@ type member struct {
 // has to follow a link to see where a path leads.
 type unpacker struct {
 	root       *os.Root
-	entries    map[string]unpacked
+	entries    map[string]writtenEntry
 	limit      sizeLimit
 	maxEntries int
 	count      int      // members and implied folders so far
 	special    []string // members that were left out
 }
 
-type unpacked struct {
+// writtenEntry is an entry that the unpacker has made.
+type writtenEntry struct {
 	kind folder.Kind
 	size int64
 }
@@ -63,23 +64,23 @@ func (s *Source) newUnpacker(lim limits, archiveSize int64) (*unpacker, error) {
 	if err != nil {
 		return nil, tempFileError(err)
 	}
-	entries := map[string]unpacked{".": {kind: folder.Dir}}
+	entries := map[string]writtenEntry{".": {kind: folder.Dir}}
 	return &unpacker{root: root, entries: entries, limit: lim.forUnpacking(archiveSize), maxEntries: lim.maxEntries}, nil
 }
 
-// add writes one member. A later member replaces an earlier one of the same name and kind, as with tar. Links that
+// unpackMember writes one member. A later member replaces an earlier one of the same name and kind, as with tar. Links that
 // lead out of the folder are refused afterwards, by folder.Scan.
-func (u *unpacker) add(ctx context.Context, m member) error {
+func (u *unpacker) unpackMember(ctx context.Context, m member) error {
 	if ctx.Err() != nil {
 		return context.Cause(ctx)
 	}
-	if err := u.addMember(ctx, m); err != nil {
+	if err := u.writeMember(ctx, m); err != nil {
 		return fmt.Errorf("cannot unpack %.200q: %w", m.name, withoutPath(err))
 	}
 	return nil
 }
 
-func (u *unpacker) addMember(ctx context.Context, m member) error {
+func (u *unpacker) writeMember(ctx context.Context, m member) error {
 	name, err := cleanName(m.name)
 	if err != nil {
 		return err
@@ -94,7 +95,7 @@ func (u *unpacker) addMember(ctx context.Context, m member) error {
 	if err := u.makeParents(name); err != nil {
 		return err
 	}
-	made := unpacked{kind: m.kind}
+	made := writtenEntry{kind: m.kind}
 	if m.kind == folder.HardLink {
 		if made, m.target, err = u.findHardLinkTarget(m.target); err != nil {
 			return err
@@ -144,7 +145,7 @@ func (u *unpacker) countEntry() error {
 	if u.count > u.maxEntries {
 		return u.tooManyEntriesError()
 	}
-	return u.limit.take(entryCost)
+	return u.limit.subtract(entryCost)
 }
 
 func (u *unpacker) tooManyEntriesError() error {
@@ -168,26 +169,26 @@ func (u *unpacker) makeParents(name string) error {
 	if err := u.countEntry(); err != nil {
 		return err
 	}
-	u.entries[dir] = unpacked{kind: folder.Dir}
+	u.entries[dir] = writtenEntry{kind: folder.Dir}
 	return u.root.Mkdir(dir, 0o700)
 }
 
 // findHardLinkTarget returns the file that a hard link refers to, and its path. The size of the file counts again,
 // because the link is shipped as a separate file.
-func (u *unpacker) findHardLinkTarget(target string) (unpacked, string, error) {
+func (u *unpacker) findHardLinkTarget(target string) (writtenEntry, string, error) {
 	name, err := cleanName(target)
 	file := u.entries[name]
 	if err != nil || file.kind != folder.File {
-		return unpacked{}, "", fmt.Errorf("it is a hard link to %.200q, which is not an earlier file of the archive", target)
+		return writtenEntry{}, "", fmt.Errorf("it is a hard link to %.200q, which is not an earlier file of the archive", target)
 	}
-	return file, name, u.limit.take(file.size)
+	return file, name, u.limit.subtract(file.size)
 }
 
 func (u *unpacker) writeFile(ctx context.Context, name string, m member) (size int64, err error) {
 	content := limitedReader{ctx: ctx, from: m.content}
 	if m.size == unknownSize {
 		content.limit = &u.limit
-	} else if err := u.limit.take(m.size); err != nil {
+	} else if err := u.limit.subtract(m.size); err != nil {
 		return 0, err
 	}
 	file, err := u.root.OpenFile(name, os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o600)
