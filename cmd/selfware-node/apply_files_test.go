@@ -37,6 +37,26 @@ func (l live) waitForVersion(t *testing.T, version string) {
 	})
 }
 
+func TestValidateWarnsAboutMissingFiles(t *testing.T) {
+	t.Parallel()
+	dir := t.TempDir()
+	text := "edition: 2\n" + shippedTree + `  - {id: twin, files: ./build, run: ./api}
+  - {id: both, files: {amd64: ./shop.yaml, arm64: ./arm}, run: ./api}
+  - {id: remote, files: {url: "https://example.com/api", sha256: ` + strings.Repeat("a", 64) + "}, run: ./api}\n"
+	if err := os.WriteFile(filepath.Join(dir, "shop.yaml"), []byte(text), 0o644); err != nil {
+		t.Fatal(err)
+	}
+	r := runBinary(t, filepath.Dir(dir), "", "validate", filepath.Base(dir))
+	if r.code != 0 || strings.Count(r.err, "cannot be applied yet") != 2 {
+		t.Errorf("exit code %d, %s", r.code, r.err)
+	}
+	for _, want := range []string{"shop/api cannot be applied yet: ./build: there is no folder", "shop/both cannot be applied yet: ./arm:"} {
+		if !strings.Contains(r.err, want) {
+			t.Errorf("no %q in %s", want, r.err)
+		}
+	}
+}
+
 // TestFilesFromApplyToRestore ships two versions of a program, and restores them in another cluster.
 func TestFilesFromApplyToRestore(t *testing.T) {
 	t.Parallel()

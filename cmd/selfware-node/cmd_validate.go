@@ -7,6 +7,7 @@ import (
 	"github.com/urfave/cli/v2"
 
 	"github.com/selfware/selfware/api"
+	"github.com/selfware/selfware/internal/upload"
 	"github.com/selfware/selfware/spec"
 )
 
@@ -43,6 +44,9 @@ func validateTreeFiles(c *cli.Context) error {
 			r.Errors = errorToMistakes(err)
 		} else if !c.Bool("json") {
 			fmt.Fprintf(c.App.Writer, "%s: tree %s is valid\n", file, r.Tree)
+			for _, warning := range upload.PathWarnings(file, tree) { // not an error, because CI may validate before it builds
+				printWarnings(c, file, []string{"warning: " + warning})
+			}
 			warnOfRoot(c, file, tree)
 			if lacksEdition(text) {
 				withoutEdition = append(withoutEdition, file)
