@@ -93,6 +93,23 @@ func TestUserOfACronJob(t *testing.T) {
 	}
 }
 
+// repeatNumbered repeats a format n times, with the numbers from 0 on.
+func repeatNumbered(format string, n int) string {
+	var text strings.Builder
+	for i := range n {
+		fmt.Fprintf(&text, format, i)
+	}
+	return text.String()
+}
+
+func TestCommentNamesAFileThatCronIgnores(t *testing.T) {
+	for path, want := range map[string]bool{"/etc/cron.d/shop": false, "/etc/cron.d/shop.dpkg-old": true} {
+		if text, _ := imported(t, path, "@daily shop app", Options{}); strings.Contains(text, "cron ignores") != want {
+			t.Errorf("%s gives\n%s", path, text)
+		}
+	}
+}
+
 func TestRefusals(t *testing.T) {
 	aliases := "a0: &a0 [x, x]\n"
 	for i := range 40 {
@@ -130,6 +147,7 @@ func TestRefusals(t *testing.T) {
 		{"a.service", "[Service]\n.include /etc/b.service\nExecStart=a", "line 2: systemd no longer supports .include"},
 		{"a.service", "[Service]\nExecStart=a \\xe9", "not valid UTF-8"},
 		{"a.service.d/b.conf", smallest["systemd"], `it is a drop-in of "a.service"`},
+		{"a.conf", "[DEFAULT]\n" + repeatNumbered("k%d=\n", 300) + repeatNumbered("[program:p%d]\n", 300), "larger than a tree file may be"},
 		{"a.conf", smallest["supervisord"] + "user=", "it is empty"},
 		{"crontab", "CRON_TZ=Nowhere\n@daily app", "CRON_TZ=Nowhere (line 1)"},
 	} {

@@ -57,6 +57,9 @@ func fromPM2(src *source, d *draft) error {
 		if !v.IsMap {
 			return fmt.Errorf("line %d: an app must be an object with a script", v.Line)
 		}
+		if !src.countCopies(len(deployEnv.listItems())) {
+			return src.checkSizeLimits()
+		}
 		a := &pm2App{section: sectionFromMap("", v), src: src, c: d.addChild(""), env: make(map[string]string), deployEnv: deployEnv}
 		a.convert()
 		chosen = chosen || a.peekSetting("env_"+src.Env) != nil

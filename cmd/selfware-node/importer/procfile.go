@@ -116,6 +116,9 @@ func (p *procfile) readEnvFile(name, path string) {
 	for i, line := range strings.Split(text, "\n") {
 		m := cachedRegexp(`^\s*(?:export\s+)?([^\s=]+)\s*=\s*(.*?)\s*$`).FindStringSubmatch(line)
 		switch {
+		case len(p.d.remarks) > maxSettings:
+			p.d.noteSkipped("the rest of "+name, "too many of its lines are not understood")
+			return
 		case isBlankOrComment(line, "#;"):
 		case m == nil:
 			p.d.addRemark("%s is not NAME=value. foreman ignores such a line, but a node may refuse the file.", formatPosition(name, i+1))

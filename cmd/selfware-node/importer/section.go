@@ -61,6 +61,14 @@ func (s *setting) itemTexts() (list []string) {
 	return list
 }
 
+// countCopies adds n copies of settings to the size of the result, and reports whether that is still
+// within its limit.
+func (src *source) countCopies(n int) bool {
+	const bytesPerCopy = 64 // a line with a short key, or a comment
+	src.expanded += n * bytesPerCopy
+	return src.checkSizeLimits() == nil
+}
+
 // section holds settings, and remembers which of them a converter has taken.
 type section struct {
 	name     string

@@ -25,18 +25,14 @@ func loadSupervisord(src *source, d *draft) (*supervisord, error) {
 		err = conf.readIncludes(src.dir)
 	}
 	conf.applyDefaults()
-	return conf, err
-}
-
-func (conf *supervisord) hasSection(name string) bool {
-	return slices.ContainsFunc(conf.sections, func(sec *section) bool { return sec.name == name })
+	return conf, cmp.Or(err, src.checkSizeLimits())
 }
 
 // findMainFile looks for a main file that includes the source, in the folders above the source and in
 // supervisord's usual places. It returns that file's sections and its path, or nil.
 func (conf *supervisord) findMainFile() (*supervisord, string) {
 	src := conf.src
-	if src.name == "" || conf.hasSection("supervisord") {
+	if src.name == "" || slices.ContainsFunc(conf.sections, func(sec *section) bool { return sec.name == "supervisord" }) {
 		return nil, ""
 	}
 	own := src.absPath(src.name)
@@ -64,11 +60,15 @@ func (conf *supervisord) replaceWithPartOf(whole *supervisord, main string) {
 			conf.d.noteSkipped("the settings of "+file+", which may affect this file", err.Error())
 		}
 	}
+	isOwn := make(map[string]bool)
+	for _, sec := range conf.sections {
+		isOwn[sec.name] = true
+	}
 	var kept []*section
 	for _, sec := range whole.sections {
 		programs := strings.Split(sec.peekSetting("programs").textOrEmpty(), ",")
-		isOwnGroup := slices.ContainsFunc(programs, func(name string) bool { return conf.hasSection("program:" + strings.TrimSpace(name)) })
-		if !conf.hasSection(sec.name) && !isOwnGroup && sec.name != "DEFAULT" && sec.name != "supervisord" {
+		isOwnGroup := slices.ContainsFunc(programs, func(name string) bool { return isOwn["program:"+strings.TrimSpace(name)] })
+		if !isOwn[sec.name] && !isOwnGroup && sec.name != "DEFAULT" && sec.name != "supervisord" {
 			continue
 		}
 		kept = append(kept, sec)
@@ -88,9 +88,12 @@ func (conf *supervisord) applyDefaults() {
 	conf.findOrAddSection("supervisord")
 	conf.sections = slices.DeleteFunc(conf.sections, func(sec *section) bool { return sec == defaults })
 	for _, sec := range conf.sections {
+		if !conf.src.countCopies(len(defaults.settings)) {
+			return
+		}
 		var added []*setting
 		for _, s := range defaults.settings {
-			if conf.src.countExpansion(s.Key+"=") != "" && sec.peekSetting(s.Key) == nil {
+			if sec.peekSetting(s.Key) == nil {
 				// If the setting is not carried over, the comment at each program is enough.
 				added = append(added, &setting{Value: s.Value, file: s.file, taken: true})
 			}
