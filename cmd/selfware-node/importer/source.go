@@ -10,8 +10,6 @@ import (
 	"strings"
 	"unicode/utf8"
 
-	"github.com/joho/godotenv"
-
 	"github.com/selfware/selfware/spec"
 )
 
@@ -116,28 +114,6 @@ func (src *source) readFile(name string) (string, error) {
 		return "", fmt.Errorf("%q: %w", path, err)
 	}
 	return text, nil
-}
-
-// readDotenv returns the variables of the file .env beside the source, if there is one.
-func (src *source) readDotenv(n *notes) map[string]string {
-	if !pathExists(src.absPath(".env")) {
-		return nil
-	}
-	text, err := src.readFile(".env")
-	if err != nil {
-		n.noteSkipped(".env", err.Error())
-		return nil
-	}
-	// The library would expand variables too, without a limit and without ${NAME:-default}.
-	vars, err := godotenv.Unmarshal(strings.ReplaceAll(text, "$", "\x00"))
-	if err != nil { // the error's text would quote values
-		n.noteSkipped(".env", "it has a line that is not NAME=value")
-		return nil
-	}
-	for name, value := range vars {
-		vars[name] = strings.ReplaceAll(value, "\x00", "$")
-	}
-	return vars
 }
 
 // treeName returns the name of the file, or the name of its folder if the file has its format's standard

@@ -178,7 +178,8 @@ func (s unitSearch) aliasTarget(path, name string) string {
 	if !slices.Contains(s.dirs, dir) && !(s.isSystem && slices.Contains(strings.Fields(systemUnitDirs), dir)) {
 		return ""
 	}
-	if target = withInstanceOf(target, name); target == name {
+	target = withInstanceOf(target, name)
+	if target == name {
 		return ""
 	}
 	return target

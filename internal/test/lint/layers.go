@@ -189,7 +189,6 @@ var strangers = map[string][]string{
 	"github.com/anishathalye/porcupine":   {"jepsen-lite/check", "jepsen-lite/report"},
 	"github.com/urfave/cli/v2":            {"cmd/selfware-node"},
 	"github.com/git-pkgs/gitignore":       {"internal/folder/source"},
-	"github.com/joho/godotenv":            {"cmd/selfware-node/importer"},
 	"golang.org/x/term":                   {"cmd/selfware-node", "cmd/selfware-node/top"},
 	"golang.org/x/sys":                    {"api", "api/peer", "usage", "keeper", "keeper/*", "runner", "runner/*", "relay", "relay/system", "agent", "node", "cluster", "cluster/*", "cmd/selfware-node", "cmd/selfware-node/importer", "cmd/selfware-node/top", "bench", "internal/*", "jepsen-lite", "jepsen-lite/*"},
 }
