@@ -101,7 +101,7 @@ func (p *folderPlanner) planFor(n *fsm.Node) (all []plan.Wanted) {
 		return cmp.Or(cmp.Compare(wants[a], wants[b]), compareFolders(a, b))
 	})
 	for _, f := range folders {
-		w := plan.Wanted{Folder: f, Prefetch: wants[f] == forFailover}
+		w := plan.Wanted{Folder: f, Prefetch: wants[f] == forFailover, Urgent: wants[f] == forChild}
 		if p.keepers[n.ID] || !slices.ContainsFunc(p.available[f], func(holder *fsm.Node) bool { return p.keepers[holder.ID] }) {
 			w.Workers = p.workers[f]
 		}

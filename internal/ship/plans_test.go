@@ -33,6 +33,22 @@ func TestVotersKeepHistoryAndOthersTheirOwn(t *testing.T) {
 	f.wantPlans("n1:ab n2:ab n3:ab n4:b") // api is still stopping on n4
 }
 
+func TestOnlyFilesThatAChildNeedsNowAreUrgent(t *testing.T) {
+	f := newFixture(t, 5)
+	f.applyTree(shop("a"))
+	f.place("shop/api", "n4")
+	f.stage(shop("b"))
+	f.have("n1", "a", "b")
+	for node, folders := range planFolders(f.snapshot()) {
+		for _, w := range folders {
+			if want := node == "n4" && w.Folder == folder("a"); w.Urgent != want {
+				t.Errorf("%s on %s: urgent is %v", w.Digest, node, w.Urgent)
+			}
+		}
+	}
+	f.wantPlans("n1:ab n2:ab n3:ab n4:ab n5:(a)(b)")
+}
+
 func TestDeletedTreeIsForgotten(t *testing.T) {
 	f := newFixture(t, 3)
 	f.applyTree(shop("a"))

@@ -102,7 +102,8 @@ func compareFolders(a, b plan.Folder) int {
 type urgency int
 
 const (
-	forChild    urgency = iota // a child on the node runs it, or will after an update
+	forChild    urgency = iota // a child on the node runs it, or waits for it
+	forUpdate                  // a child on the node will run it after an update
 	forMajority                // the node is a raft server, and the folder is current or staged
 	forHistory                 // the node is a raft server, and the folder is for a rollback
 	forFailover                // a child may fail over to the node

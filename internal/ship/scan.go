@@ -251,6 +251,6 @@ func (s *scanner) demandsOf(staged *stagedSpec) demandSet {
 		c = &treeCache{name: staged.tree}
 	}
 	demands := make(demandSet)
-	c.addDemands(demands, staged.programs, s.roster, forChild)
+	c.addDemands(demands, staged.programs, s.roster, forUpdate)
 	return demands
 }

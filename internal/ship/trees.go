@@ -156,7 +156,7 @@ func (c *treeCache) computeFiles(roster *fsm.Roster) *treeFiles {
 			files.demands[demand{node: r.node, arch: r.arch, folder: f, urgency: forChild}] = true
 		}
 	}
-	c.addDemands(files.demands, c.current, roster, forChild)
+	c.addDemands(files.demands, c.current, roster, forUpdate)
 	c.addDemands(files.demands, c.rollback, roster, forFailover)
 	return files
 }

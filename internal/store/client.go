@@ -19,6 +19,8 @@ const baseURL = "http://store"
 // time limits: the caller's context ends a call, and the reading of a body that the call returned.
 type Client struct {
 	transport *http.Transport
+	// urgent asks the store to answer with its normal priority.
+	urgent bool
 }
 
 // NewClient returns a client that reaches a store through dial. The other end must call SetCaller.
@@ -87,6 +89,9 @@ func (c *Client) post(ctx context.Context, path string, body io.Reader) (io.Read
 	}
 	// Every request may be repeated. With this key, the transport repeats it if an idle connection turns out to be closed.
 	req.Header["Idempotency-Key"] = nil
+	if c.urgent {
+		req.Header.Set(headerUrgent, "true")
+	}
 	resp, err := c.transport.RoundTrip(req)
 	if err != nil {
 		return nil, err

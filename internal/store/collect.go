@@ -35,10 +35,10 @@ func (s *Store) runCollector() {
 		s.mu.Unlock()
 		s.closeIdleBuilds()
 		for _, f := range s.selectFolders(isAbandoned) {
-			s.deleteFolder(s.running, f, isAbandoned)
+			s.config.InBackground(func() { s.deleteFolder(s.running, f, isAbandoned) })
 		}
 		if planArrived {
-			s.collectGarbage()
+			s.config.InBackground(s.collectGarbage)
 		}
 		var next time.Time
 		if len(s.selectFolders(func(f *folderState) bool { return f.build != nil || f.partial && !f.unwantedSince.IsZero() })) > 0 {

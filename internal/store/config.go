@@ -23,6 +23,9 @@ type Config struct {
 	MeasureDisk func() (Disk, error)
 	// AllowTmpfs permits volumes on a file system that is kept in memory.
 	AllowTmpfs bool
+	// InBackground calls work with a low priority, and returns when work has. Goroutines that work starts have the normal
+	// priority. If InBackground is nil, all work has the normal priority.
+	InBackground func(work func())
 	// Log may be nil.
 	Log *slog.Logger
 }

@@ -21,6 +21,8 @@
 //   - Trees share no folder and no block, so an upload reveals nothing about another tree.
 //   - A worker node may read only the folders for which the plan lists it. It may not send plans or uploads.
 //   - Uploads and fetches leave 5 % of the disk, and at least 1 GiB, free.
+//   - An urgent fetch has the normal priority, on the node that fetches and on its source. So have plans and reports. Other
+//     fetches, uploads and deletions go through [Config.InBackground].
 //   - The content of files is streamed, and manifests are in memory only while they are used.
 //
 // # Faults

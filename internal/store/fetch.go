@@ -26,6 +26,8 @@ type fetchState struct {
 	// cancel is set while an attempt runs, and source is the node that the attempt is asking.
 	cancel context.CancelFunc
 	source plan.Peer
+	// urgent is the value that plan.Wanted.Urgent had when the attempt began.
+	urgent bool
 	// failure is the error of the last attempt, and backoff is the delay that followed it.
 	failure   error
 	backoff   time.Duration
@@ -49,8 +51,11 @@ func (f *fetchState) followPlan(before, after *plan.Wanted) {
 	if f.source != (plan.Peer{}) && !slices.Contains(after.Sources, f.source) {
 		f.interrupt()
 	}
+	if after.Urgent && !f.urgent {
+		f.interrupt() // the next attempt goes on with the normal priority
+	}
 	hasNewSource := slices.ContainsFunc(after.Sources, func(p plan.Peer) bool { return !slices.Contains(before.Sources, p) })
-	if before.Prefetch && !after.Prefetch || hasNewSource && !isNoSpace(f.failure) {
+	if before.Prefetch && !after.Prefetch || after.Urgent && !before.Urgent || hasNewSource && !isNoSpace(f.failure) {
 		f.forgetFailures()
 	}
 }
@@ -107,13 +112,14 @@ func (s *Store) startFetches() (next time.Time) {
 // startFetch starts an attempt. The caller holds s.mu.
 func (s *Store) startFetch(f *folderState) {
 	ctx, cancel := context.WithCancel(s.running)
-	f.fetch.cancel = cancel
+	urgent := f.wanted.Urgent
+	f.fetch.cancel, f.fetch.urgent = cancel, urgent
 	f.holds++
 	s.fetches++
 	lastFailure := f.fetch.failure
 	s.tasks.Go(func() {
 		defer cancel()
-		err := s.fetchFolder(ctx, f, lastFailure)
+		err := s.runWithPriority(urgent, func() error { return s.fetchFolder(ctx, f, lastFailure) })
 		s.releaseFolder(f)
 		s.changeState(func() {
 			s.fetches--
@@ -194,6 +200,7 @@ func (e *sourceError) Error() string { return fmt.Sprintf("from %s: %v", e.peer.
 func (s *Store) fetchFrom(ctx context.Context, f *folderState, peer plan.Peer) error {
 	client := NewClient(func(ctx context.Context) (net.Conn, error) { return s.config.Node.DialStore(ctx, peer) })
 	defer client.Close()
+	client.urgent = s.matchesNow(f, func(f *folderState) bool { return f.fetch.urgent })
 	b, err := s.openBuild(ctx, f, manifest{})
 	if errors.Is(err, errNoManifest) {
 		var m manifest

@@ -207,3 +207,24 @@ func TestWorkerNodesReadOnlyWhatThePlanAllows(t *testing.T) {
 		wantError(t, err, ErrForbidden, "may not fetch")
 	})
 }
+
+func TestFetchGetsTheNormalPriorityWhenItBecomesUrgent(t *testing.T) {
+	inCluster(t, "n1 n2", func(t *testing.T, _ *testCluster, n []*testNode) {
+		f := newFolder(t, "shop", "abcd")
+		n[0].upload(f)
+		n[0].stallAfter(0)
+		wanted := f.from(n[0])
+		for i, inBackground := range []int64{1, 0} {
+			wanted.Urgent = inBackground == 0
+			n[1].follow(wanted)
+			source, target := n[0].inBackground.Load(), n[1].inBackground.Load()
+			if requests := n[0].requests.Load(); source != inBackground || target != inBackground || requests != int64(i+1) {
+				t.Errorf("urgent is %v: after %d requests, the source has %d tasks in the background, and the target %d", wanted.Urgent, requests, source, target)
+			}
+		}
+		n[1].follow(wanted)
+		if requests := n[0].requests.Load(); requests != 2 {
+			t.Errorf("the same plan again has interrupted the fetch: there were %d requests", requests)
+		}
+	})
+}

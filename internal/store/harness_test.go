@@ -43,6 +43,8 @@ type testNode struct {
 	stop   func()
 	// sent counts the bytes of the streams of blocks that the node has sent, and requests counts those streams.
 	sent, requests atomic.Int64
+	// inBackground is the number of calls of Config.InBackground that are running.
+	inBackground atomic.Int64
 	// room is the space above the reserve when the store has no folders.
 	room atomic.Int64
 
@@ -98,7 +100,13 @@ func passTime(d time.Duration) {
 }
 
 func (n *testNode) config() Config {
-	return Config{Dir: n.dir, ClusterID: "cluster", NodeID: n.name, Node: n, AllowTmpfs: true, MeasureDisk: n.measureDisk}
+	return Config{Dir: n.dir, ClusterID: "cluster", NodeID: n.name, Node: n, AllowTmpfs: true, MeasureDisk: n.measureDisk, InBackground: n.runInBackground}
+}
+
+func (n *testNode) runInBackground(work func()) {
+	n.inBackground.Add(1)
+	defer n.inBackground.Add(-1)
+	work()
 }
 
 func (n *testNode) measureDisk() (Disk, error) {

@@ -39,10 +39,16 @@ func (s *Store) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 	r.Body = newRequestBody(w, r)
-	if err := s.serveRoute(w, r, caller); err != nil {
+	err = s.runWithPriority(isUrgent(r), func() error { return s.serveRoute(w, r, caller) })
+	if err != nil {
 		_, _ = io.CopyN(io.Discard, r.Body, maxDiscardedBody)
 		WriteError(w, err)
 	}
+}
+
+// isUrgent reports whether a child may be waiting for the answer to a request.
+func isUrgent(r *http.Request) bool {
+	return r.URL.Path == pathPlan || r.URL.Path == pathReport || r.Header.Get(headerUrgent) != ""
 }
 
 // authorizeRoute checks that the caller may use a route at all. A worker node may only fetch files and the volumes that

@@ -78,6 +78,9 @@ func New(config Config) (*Store, error) {
 	if config.MeasureDisk == nil {
 		s.config.MeasureDisk = s.dir.measureDisk
 	}
+	if config.InBackground == nil {
+		s.config.InBackground = func(work func()) { work() }
+	}
 	var err error
 	if s.lock, err = s.dir.open(); err != nil {
 		return nil, fmt.Errorf("cannot open the store: %w", err)
@@ -87,14 +90,15 @@ func New(config Config) (*Store, error) {
 	}
 	s.running, s.stop = context.WithCancelCause(context.Background())
 	s.volumes = volume.New(volume.Config{
-		Place:      volume.Place{Store: string(s.dir), Cluster: config.ClusterID, Node: config.NodeID},
-		Dial:       config.Node.DialStore,
-		InUse:      config.Node.FoldersInUse,
-		CanStart:   config.Node.CanStart,
-		Free:       s.availableSpace,
-		Changed:    s.announceVolumeChange,
-		Log:        s.log,
-		AllowTmpfs: config.AllowTmpfs,
+		Place:        volume.Place{Store: string(s.dir), Cluster: config.ClusterID, Node: config.NodeID},
+		Dial:         config.Node.DialStore,
+		InUse:        config.Node.FoldersInUse,
+		CanStart:     config.Node.CanStart,
+		Free:         s.availableSpace,
+		Changed:      s.announceVolumeChange,
+		InBackground: s.config.InBackground,
+		Log:          s.log,
+		AllowTmpfs:   config.AllowTmpfs,
 	})
 	s.volumeHandler = s.volumes.Handler(func(r *http.Request) volume.Caller {
 		caller, _ := callerOf(r) // ServeHTTP has checked it.
@@ -134,4 +138,13 @@ func (s *Store) beginRequest() bool {
 	}
 	s.tasks.Add(1)
 	return true
+}
+
+// runWithPriority calls work, and lowers its priority unless it is urgent.
+func (s *Store) runWithPriority(urgent bool, work func() error) (err error) {
+	if urgent {
+		return work()
+	}
+	s.config.InBackground(func() { err = work() })
+	return err
 }

@@ -27,6 +27,9 @@ const (
 	pathUploadFinish  = "/v1/upload/finish"
 )
 
+// headerUrgent marks the requests of an urgent fetch; see plan.Wanted.Urgent.
+const headerUrgent = "Selfware-Urgent"
+
 // maxMessage limits the size of a plan, a report or a list of blocks.
 const maxMessage = 64 << 20
 

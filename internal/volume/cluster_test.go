@@ -43,6 +43,8 @@ type testNode struct {
 	place Place
 	plans []sentPlan
 	stop  func()
+	// backgroundCalls counts the calls of Config.InBackground.
+	backgroundCalls atomic.Int64
 
 	mu       sync.Mutex
 	m        *Manager
@@ -108,7 +110,8 @@ func (n *testNode) set(change func()) {
 func (n *testNode) start() {
 	m := New(Config{
 		Place: n.place, AllowTmpfs: true, Changed: func() {},
-		Dial: func(ctx context.Context, _ plan.Peer) (net.Conn, error) { return n.c.other(n).dial(ctx, n.place.Node) },
+		InBackground: func(work func()) { n.backgroundCalls.Add(1); work() },
+		Dial:         func(ctx context.Context, _ plan.Peer) (net.Conn, error) { return n.c.other(n).dial(ctx, n.place.Node) },
 		InUse: func(context.Context) (paths []string, _ error) {
 			n.set(func() {
 				if n.inUse {

@@ -30,14 +30,23 @@ func (m *Manager) Handler(identify func(*http.Request) Caller) http.Handler {
 	mux := http.NewServeMux()
 	route := func(pattern string, forWorkers bool, serve func(http.ResponseWriter, request) error) {
 		mux.HandleFunc(pattern, func(w http.ResponseWriter, r *http.Request) {
-			req := request{Request: r, caller: identify(r), volume: r.URL.Query().Get("volume")}
-			req.generation, _ = strconv.ParseUint(r.URL.Query().Get("generation"), 10, 64)
-			if req.generation == 0 {
+			query := r.URL.Query()
+			req := request{Request: r, caller: identify(r), volume: query.Get("volume"), final: query.Get("final") == "true"}
+			req.generation, _ = strconv.ParseUint(query.Get("generation"), 10, 64)
+			respond := func() {
+				if err := serve(w, req); err != nil {
+					http.Error(w, err.Error(), statusOf(r.Context(), err))
+				}
+			}
+			switch {
+			case req.generation == 0:
 				http.Error(w, "the request names no generation", http.StatusBadRequest)
-			} else if req.caller.Worker && !forWorkers {
+			case req.caller.Worker && !forWorkers:
 				http.Error(w, "a worker node may not import or export volumes", http.StatusForbidden)
-			} else if err := serve(w, req); err != nil {
-				http.Error(w, err.Error(), statusOf(r.Context(), err))
+			case req.final:
+				respond()
+			default:
+				m.cfg.InBackground(respond)
 			}
 		})
 	}
@@ -54,6 +63,8 @@ type request struct {
 	caller     Caller
 	volume     string
 	generation uint64
+	// final is set for the requests of the last pass of a move.
+	final bool
 }
 
 // errNotPlanned means that this node's plan does not have the transfer, or not yet.

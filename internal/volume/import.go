@@ -78,7 +78,9 @@ func (j *job) receiveArchive(v plan.Volume) error {
 	if err := j.makeFolders([]plan.Volume{v}); err != nil {
 		return err
 	}
-	if err := unpack(j.ctx, j.dataDir(v), a.body, j.m.cfg.Free, j.addProgress); err != nil {
+	var err error
+	j.m.cfg.InBackground(func() { err = unpack(j.ctx, j.dataDir(v), a.body, j.m.cfg.Free, j.addProgress) })
+	if err != nil {
 		return err
 	}
 	return j.m.syncData(j.dataDir(v), nil)

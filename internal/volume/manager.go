@@ -28,7 +28,9 @@ type Config struct {
 	Free func() (int64, error)
 	// Changed is called when the Report has changed. It must not block. No lock of the Manager is held.
 	Changed func()
-	Log     *slog.Logger
+	// InBackground calls work with a low priority, and returns when work has. The last pass of a move does not use it.
+	InBackground func(work func())
+	Log          *slog.Logger
 	// AllowTmpfs accepts a store that is in memory, for development and tests.
 	AllowTmpfs bool
 }
@@ -184,4 +186,12 @@ func findTransfer(transfers []plan.Transfer, generation uint64) (plan.Transfer, 
 		return plan.Transfer{}, false
 	}
 	return transfers[i], true
+}
+
+// backgroundUnless returns the value of scanner.inBackground for a pass of a move.
+func (m *Manager) backgroundUnless(final bool) func(work func()) {
+	if final {
+		return nil
+	}
+	return m.cfg.InBackground
 }

@@ -42,9 +42,9 @@ type mirror struct {
 	unflushed int
 }
 
-// openMirror hashes what a folder has.
-func openMirror(ctx context.Context, root string) (*mirror, error) {
-	have, err := new(scanner).scan(ctx, root)
+// openMirror hashes what a folder has. inBackground is scanner.inBackground.
+func openMirror(ctx context.Context, root string, inBackground func(work func())) (*mirror, error) {
+	have, err := (&scanner{inBackground: inBackground}).scan(ctx, root)
 	if err != nil {
 		return nil, err
 	}

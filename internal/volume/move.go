@@ -80,7 +80,8 @@ func (mv *mover) copyUntilFinal() error {
 		mv.m.waitUntil(early, mv.isFinalLocked)
 		stop()
 	})
-	err := mv.makeEarlyPasses(early)
+	var err error
+	mv.m.cfg.InBackground(func() { err = mv.makeEarlyPasses(early) })
 	if err != nil && !errors.Is(err, context.Canceled) {
 		return err
 	}
@@ -119,7 +120,7 @@ func (mv *mover) passWithRetries(ctx context.Context, final bool) error {
 	mv.passes++
 	mv.update(func(r *plan.TransferReport) { r.Pass, r.Done, r.Total = mv.passes, 0, 0 })
 	for _, v := range mv.volumes[len(mv.mirrors):] {
-		c, err := openMirror(ctx, mv.dataDir(v))
+		c, err := openMirror(ctx, mv.dataDir(v), mv.m.backgroundUnless(final))
 		if err != nil {
 			return err
 		}

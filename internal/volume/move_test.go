@@ -343,3 +343,21 @@ func (c *testCluster) moveWithFaults(r *rand.Rand) {
 		c.Fatal("P23: an order from before the last pass can still start on the source")
 	}
 }
+
+func TestOnlyTheLastPassHasTheNormalPriority(t *testing.T) {
+	runCluster(t, func(c *testCluster) {
+		c.create(c.a)
+		c.write("file", randomBytes(1, 1<<17))
+		c.a.backgroundCalls.Store(0)
+		c.precopy()
+		if source, target := c.a.backgroundCalls.Swap(0), c.b.backgroundCalls.Swap(0); source == 0 || target == 0 {
+			c.Errorf("the early passes lowered the priority %d times on the source, and %d times on the target", source, target)
+		}
+		c.write("file", randomBytes(2, 1<<17))
+		c.freeze()
+		c.awaitSuccess()
+		if source, target := c.a.backgroundCalls.Load(), c.b.backgroundCalls.Load(); source+target > 0 {
+			c.Errorf("the last pass lowered the priority %d times on the source, and %d times on the target", source, target)
+		}
+	})
+}

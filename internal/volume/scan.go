@@ -48,6 +48,8 @@ type scanner struct {
 	settleTime       time.Duration
 	// written, if it is not nil, has the hashes of the files, so that no content is read.
 	written *folder.Manifest
+	// inBackground, if it is not nil, lowers the priority of the goroutines that hash; see Config.InBackground.
+	inBackground func(work func())
 
 	ctx     context.Context
 	entries []folder.Entry
@@ -75,16 +77,21 @@ func (s *scanner) scan(ctx context.Context, dir string) (*folder.Manifest, error
 	ctx, fail := context.WithCancelCause(ctx)
 	defer fail(nil)
 	s.ctx, s.linked, s.chunks = ctx, map[inode]string{}, make(chan chunk, 2*maxHashers)
-	var hashers sync.WaitGroup
-	for range min(runtime.GOMAXPROCS(0), maxHashers) {
-		hashers.Go(func() {
-			buffer := make([]byte, folder.BlockSize)
-			for c := range s.chunks {
-				if err := s.hashChunk(c, buffer); err != nil {
-					fail(readError(c.file.entry.Path, err))
-				}
+	hash := func() {
+		buffer := make([]byte, folder.BlockSize)
+		for c := range s.chunks {
+			if err := s.hashChunk(c, buffer); err != nil {
+				fail(readError(c.file.entry.Path, err))
 			}
-		})
+		}
+	}
+	var hashers sync.WaitGroup
+	for range min(runtime.GOMAXPROCS(0), runtime.NumCPU(), maxHashers) {
+		if s.inBackground == nil {
+			hashers.Go(hash)
+		} else {
+			hashers.Go(func() { s.inBackground(hash) })
+		}
 	}
 	if err := s.addTree(unix.AT_FDCWD, dir, "."); err != nil {
 		fail(err)

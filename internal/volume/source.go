@@ -57,7 +57,7 @@ func (m *Manager) outgoingVolume(r request, final bool) (plan.Volume, error) {
 }
 
 func (m *Manager) serveManifest(w http.ResponseWriter, r request) error {
-	result := &scanResult{id: r.URL.Query().Get("scan"), final: r.URL.Query().Get("final") == "true"}
+	result := &scanResult{id: r.URL.Query().Get("scan"), final: r.final}
 	v, err := m.outgoingVolume(r, result.final)
 	if err != nil {
 		return err
@@ -89,7 +89,7 @@ func (m *Manager) scanOutgoing(ctx context.Context, v plan.Volume, move uint64, 
 		}
 	}
 	key, dir := scanKey{move, v.Name}, Path(m.cfg.Place.Store, v.Name)
-	s := &scanner{live: !result.final, settleTime: m.settleTime}
+	s := &scanner{live: !result.final, settleTime: m.settleTime, inBackground: m.backgroundUnless(result.final)}
 	// In memory, a write through a new mapping need not change the ctime.
 	if !result.final && checkFileSystem(dir, false) == nil {
 		s.settled = map[inode]settledFile{}

@@ -20,7 +20,8 @@ func (m *Manager) runCleaner(ctx context.Context) {
 	for ctx.Err() == nil {
 		var retry time.Duration
 		for _, name := range listNames(root) {
-			err := removeTree(ctx, filepath.Join(root, name))
+			var err error
+			m.cfg.InBackground(func() { err = removeTree(ctx, filepath.Join(root, name)) })
 			if err != nil && ctx.Err() == nil {
 				m.cfg.Log.Warn("cannot delete a copy of a volume", "err", err)
 				retry = time.Hour
@@ -86,7 +87,7 @@ func (m *Manager) runMeasurer(ctx context.Context) {
 			}
 			size, generation := before[c.Name], o.current[c.Name].Generation
 			if start := time.Now(); size.generation != generation || !start.Before(size.next) {
-				size = measurement{generation: generation, bytes: diskUsage(ctx, c.Path)}
+				m.cfg.InBackground(func() { size = measurement{generation: generation, bytes: diskUsage(ctx, c.Path)} })
 				size.next = start.Add(max(measureEvery, 1000*time.Since(start)))
 			}
 			after[c.Name], changed = size, changed || size.bytes != before[c.Name].bytes

@@ -1,9 +1,10 @@
 // Package host connects a store (package store) to its node. It starts the store when it is first needed, passes the
 // requests of other nodes to it, and checks the folders of a start for the runner.
 //
-// On a node with a keeper the store is a process of its own, with a low processor and I/O priority, so that hashing and
-// disk writes never delay the agent's lease. The agent only authenticates peers and copies bytes. On an embedded node
-// the store runs in the same process.
+// On a node with a keeper the store is a process of its own, so that hashing and disk writes never delay the agent's
+// lease. The agent only authenticates peers and copies bytes. The process gives a low processor and I/O priority to all
+// work for which no child waits (priority.go). On an embedded node the store runs in the same process, and lowers no
+// priority.
 //
 //	other node ── cluster port ──▶ agent (proxy.go) ── ID.store ──▶ store process (main.go)
 //	other node ◀─ cluster port ─── agent (calls.go) ◀── ID.node ─── store process

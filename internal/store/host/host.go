@@ -188,7 +188,7 @@ func (h *Host) runningStore(ctx context.Context) (http.Handler, error) {
 
 // startInProcess runs a store in goroutines of this process.
 func (h *Host) startInProcess(ctx context.Context) (*instance, error) {
-	s, err := openStore(ctx, h.cfg.Settings, h.cfg.Node, h.cfg.Log)
+	s, err := openStore(ctx, h.cfg.Settings, store.Config{Node: h.cfg.Node, Log: h.cfg.Log})
 	if err != nil {
 		return nil, store.Unusable(err)
 	}
@@ -203,12 +203,13 @@ func (h *Host) startInProcess(ctx context.Context) (*instance, error) {
 	return &instance{handler: s, ended: ended, stop: func() { cancel(); <-ended }}, nil
 }
 
-// openStore opens the store's folder. It waits for a while if the folder is locked.
-func openStore(ctx context.Context, s Settings, node store.Node, log *slog.Logger) (*store.Store, error) {
+// openStore adds the settings to config, and opens the store. It waits for a while if the folder is locked.
+func openStore(ctx context.Context, s Settings, config store.Config) (*store.Store, error) {
+	config.Dir, config.ClusterID, config.NodeID, config.AllowTmpfs = s.Dir, s.ClusterID, s.NodeID, s.AllowTmpfs
 	ctx, cancel := context.WithTimeout(ctx, lockPatience)
 	defer cancel()
 	for {
-		opened, err := store.New(store.Config{Dir: s.Dir, ClusterID: s.ClusterID, NodeID: s.NodeID, AllowTmpfs: s.AllowTmpfs, Node: node, Log: log})
+		opened, err := store.New(config)
 		if !errors.Is(err, store.ErrLocked) {
 			return opened, err
 		}

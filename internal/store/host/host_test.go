@@ -6,13 +6,13 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"log/slog"
 	"net"
 	"os"
 	"os/exec"
 	"path/filepath"
 	"runtime"
 	"slices"
-	"strconv"
 	"strings"
 	"sync"
 	"testing"
@@ -27,6 +27,9 @@ import (
 	"github.com/selfware/selfware/keys"
 	"github.com/selfware/selfware/tree"
 )
+
+// As in the real binary, the main goroutine keeps the main thread.
+func init() { runtime.LockOSThread() }
 
 func TestMain(m *testing.M) {
 	MaybeRunStore()
@@ -197,19 +200,41 @@ func TestUnusedStoreCostsNothing(t *testing.T) {
 	}
 }
 
-func TestProcessRunsOnDemandWithLowPriority(t *testing.T) {
+// priority is the nice value and the I/O priority of a thread.
+type priority struct{ nice, io int }
+
+func priorityOf(thread int) priority {
+	inverse, _ := unix.Getpriority(unix.PRIO_PROCESS, thread)
+	class, _, _ := unix.Syscall(unix.SYS_IOPRIO_GET, ioprioOfThread, uintptr(thread), 0)
+	return priority{nice: 20 - inverse, io: int(class)}
+}
+
+func TestOnlyBackgroundWorkHasALowPriority(t *testing.T) {
+	normal := priorityOf(0)
+	newBackgroundRunner(slog.Default())(func() {
+		if got, want := priorityOf(0), (priority{max(normal.nice, niceness), ioPriority}); got != want {
+			t.Errorf("background work has the priority %+v, want %+v", got, want)
+		}
+		var others sync.WaitGroup
+		for range 8 {
+			others.Go(func() {
+				runtime.LockOSThread() // uses up the idle threads, so that new ones are created
+				if got := priorityOf(0); got != normal {
+					t.Errorf("other work has the priority %+v, want %+v", got, normal)
+				}
+			})
+		}
+		others.Wait()
+	})
+}
+
+func TestProcessRunsOnDemand(t *testing.T) {
 	services := &subprocesses{ignoresKill: true}
 	g := newRig(t, filepath.Join(t.TempDir(), "store"), services)
 	first := g.sendPlan(planToFetch)
 	pid := services.pids()[0]
-	threads, _ := os.ReadDir(fmt.Sprintf("/proc/%d/task", pid))
-	for _, entry := range threads {
-		thread, _ := strconv.Atoi(entry.Name())
-		inverse, _ := unix.Getpriority(unix.PRIO_PROCESS, thread)
-		class, _, _ := unix.Syscall(unix.SYS_IOPRIO_GET, ioprioOfThread, uintptr(thread), 0)
-		if 20-inverse < niceness || class != ioPriority {
-			t.Errorf("thread %d of %d has nice %d and I/O priority %#x", thread, len(threads), 20-inverse, class)
-		}
+	if got, want := priorityOf(pid), priorityOf(0); got != want {
+		t.Errorf("the process has the priority %+v, want %+v", got, want)
 	}
 	// The reason has travelled from the node through the process and its report.
 	g.waitForObstacle(g.FoldersOf("shop", "", shipped), time.Hour, claim.Wait, "no route to n2")

@@ -2,7 +2,6 @@ package host
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"io"
 	"log/slog"
@@ -10,10 +9,8 @@ import (
 	"net/http"
 	"os"
 	"runtime"
-	"strconv"
 
-	"golang.org/x/sys/unix"
-
+	"github.com/selfware/selfware/internal/store"
 	"github.com/selfware/selfware/keeper/watcher"
 )
 
@@ -23,22 +20,14 @@ import (
 // process. No command has such a name.
 const processWord = "store-process"
 
-const (
-	// niceness gives the process about a tenth of the share of a busy program, so it still gets on when the machine is
-	// fully loaded.
-	niceness = 10
-	// ioPriority is the lowest level of the best-effort class; see ioprio_set(2). The idle class could starve.
-	ioPriority     = 2<<13 | 7
-	ioprioOfThread = 1 // IOPRIO_WHO_PROCESS
-)
-
-// MaybeRunStore makes this process a store if it was started as one, and then does not return. main calls it early.
+// MaybeRunStore makes this process a store if it was started as one, and then does not return. main calls it early, while
+// it is locked to the main thread. That keeps background work off the only thread that cannot exit.
 func MaybeRunStore() {
 	if len(os.Args) != 4 || os.Args[1] != processWord {
 		return
 	}
 	watcher.TakeName()
-	runtime.UnlockOSThread()
+	runtime.GOMAXPROCS(runtime.GOMAXPROCS(0) + spareProcs)
 	if err := runProcess(os.Args[2], os.Args[3]); err != nil {
 		fmt.Fprintln(os.Stderr, err)
 		os.Exit(1)
@@ -58,9 +47,6 @@ func runProcess(socketDir, id string) error {
 		return err
 	}
 	log := slog.New(logForwarder{agent: agent, debug: a.Debug})
-	if err := lowerPriority(); err != nil {
-		log.Warn("cannot lower the priority of the store's process", "why", err)
-	}
 	ended := make(chan error, 2)
 	go func() {
 		_, _ = io.Copy(io.Discard, agent) // the agent sends nothing more
@@ -76,7 +62,7 @@ func serveStore(ctx context.Context, socket string, settings Settings, node remo
 	if err != nil {
 		return err
 	}
-	s, openErr := openStore(ctx, settings, node, log)
+	s, openErr := openStore(ctx, settings, store.Config{Node: node, Log: log, InBackground: newBackgroundRunner(log)})
 	if err := writeFrame(agent, notice{OpenError: textOfError(openErr)}); err != nil || openErr != nil {
 		return err // the agent logs openErr
 	}
@@ -85,42 +71,4 @@ func serveStore(ctx context.Context, socket string, settings Settings, node remo
 	go func() { ended <- s.Run(ctx) }()
 	go func() { ended <- server.Serve(listener) }()
 	return <-ended
-}
-
-// lowerPriority lowers the processor and I/O priority of all threads. Linux keeps both for each thread, and a new thread
-// inherits them. So it looks for new threads until there are none.
-func lowerPriority() error {
-	lowered := make(map[int]bool)
-	for {
-		threads, err := os.ReadDir("/proc/self/task")
-		if err != nil {
-			return err
-		}
-		before := len(lowered)
-		for _, entry := range threads {
-			thread, _ := strconv.Atoi(entry.Name())
-			if !lowered[thread] {
-				err = errors.Join(err, lowerThreadPriority(thread))
-			}
-			lowered[thread] = true
-		}
-		if err != nil || len(lowered) == before {
-			return err
-		}
-	}
-}
-
-func lowerThreadPriority(thread int) error {
-	// The system call returns 20 minus the nice value. A node that is even nicer stays as it is.
-	inverse, err := unix.Getpriority(unix.PRIO_PROCESS, thread)
-	if err == nil && 20-inverse < niceness {
-		err = unix.Setpriority(unix.PRIO_PROCESS, thread, niceness)
-	}
-	if _, _, errno := unix.Syscall(unix.SYS_IOPRIO_SET, ioprioOfThread, uintptr(thread), ioPriority); errno != 0 && err == nil {
-		err = errno
-	}
-	if errors.Is(err, unix.ESRCH) { // the thread has exited
-		return nil
-	}
-	return err
 }

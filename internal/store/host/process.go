@@ -22,9 +22,9 @@ import (
 const (
 	// processKeyPrefix begins the key of each store process in the runner.
 	processKeyPrefix = runner.ServiceMark + processWord + " "
-	// startTimeout limits the start of a process. It has a low priority, and may have to check a large store.
+	// startTimeout limits the start of a process. It may have to check a large store.
 	startTimeout = 2 * time.Minute
-	// exitPoll is how often a start checks whether the process has exited without a word.
+	// exitPoll is how often a start checks whether the process has exited without reporting an error.
 	exitPoll = 100 * time.Millisecond
 )
 

@@ -52,6 +52,9 @@ type Wanted struct {
 	// Prefetch is set if the node has the folder only in case a child fails over to it. The node may drop such a folder
 	// to make room for one that it needs.
 	Prefetch bool `cbor:"prefetch,omitempty"`
+	// Urgent is set if the folder belongs to the current program of a child that is assigned to the node, or is moving to
+	// it. The child cannot start there without the folder, so the node fetches it with the normal priority.
+	Urgent bool `cbor:"urgent,omitempty"`
 	// Sources are nodes that have the folder, the best first.
 	Sources []Peer `cbor:"sources,omitempty"`
 	// Workers are the ids of the worker nodes that may fetch the folder from this node.
