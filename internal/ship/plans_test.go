@@ -49,6 +49,15 @@ func TestOnlyFilesThatAChildNeedsNowAreUrgent(t *testing.T) {
 	f.wantPlans("n1:ab n2:ab n3:ab n4:ab n5:(a)(b)")
 }
 
+func TestPlanNamesVolumesWhoseHomeIsDown(t *testing.T) {
+	f := newFixture(t, 3)
+	f.lose("n2")
+	state := volumeState{volumes: []fsm.Volume{{Name: "shop/a", Home: "n3"}, {Name: "shop/b", Home: "n2"}, {Name: "shop/c", Home: "unknown"}}}
+	if got := state.planFor("n1", f.snapshot().roster).HomeIsDown; !slices.Equal(got, []string{"shop/b", "shop/c"}) {
+		t.Errorf("the plan names %q", got)
+	}
+}
+
 func TestDeletedTreeIsForgotten(t *testing.T) {
 	f := newFixture(t, 3)
 	f.applyTree(shop("a"))

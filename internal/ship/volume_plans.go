@@ -94,6 +94,9 @@ func (s *volumeState) planFor(node string, roster *fsm.Roster) plan.Volumes {
 	p := plan.Volumes{LastGeneration: s.last}
 	for _, v := range s.volumes {
 		p.All = append(p.All, volumeFor(node, v))
+		if home := roster.Node(v.Home); home == nil || home.State != fsm.NodeAlive {
+			p.HomeIsDown = append(p.HomeIsDown, v.Name)
+		}
 	}
 	for _, v := range s.removed {
 		p.Removed = append(p.Removed, plan.Volume{Name: v.Name, ID: v.ID})

@@ -8,7 +8,7 @@
 //	STORE/volumes/TREE/NAME[@INSTANCE]/data    what the worker gets
 //	STORE/volumes/TREE/NAME[@INSTANCE]/stamp   cluster, node, volume id, generation and seal
 //	STORE/incoming/OWNER/GENERATION@VOLUME/    a copy that a transfer builds; it has a stamp once it is complete
-//	STORE/retired/TIME@VOLUME+RANDOM/          a copy that is outdated, or that had to make way
+//	STORE/retired/TIME@VOLUME+RANDOM/          a copy that is outdated, or had to make way; +moved is added after a move
 //	STORE/discarded/                           copies that are being deleted
 //
 // # Guarantees
@@ -19,7 +19,9 @@
 //   - The last pass of a move reads a volume only after it is sealed on disk and no process uses it. A start is listed
 //     as a user before it reads the seal, so either the start sees the seal or the pass sees the start.
 //   - A copy with a stamp is deleted only if it belongs to this cluster and node, and a plan says that it was removed,
-//     that its transfer was aborted, or (after a day) that it is outdated.
+//     that its transfer was aborted, or that it is outdated.
+//   - An outdated copy is kept for a day. One that a move left behind is deleted earlier if the node has a newer retired
+//     copy of the volume. None is deleted while the volume's home is down, or is this node and lacks the current copy.
 //
 // # Faults
 //

@@ -13,16 +13,12 @@ import (
 	"strings"
 	"time"
 
-	"golang.org/x/sys/unix"
-
 	"github.com/selfware/selfware/internal/store/plan"
 	"github.com/selfware/selfware/internal/wait"
 	"github.com/selfware/selfware/tree"
 )
 
 const (
-	// keepRetired is how long an outdated copy stays on the disk.
-	keepRetired = 24 * time.Hour
 	// reviewEvery is how often a node with volumes looks at them without a new plan.
 	reviewEvery = time.Minute
 	retryEvery  = 2 * time.Second
@@ -79,8 +75,6 @@ func (p Place) listInstalled() (copies []diskCopy) {
 	return copies
 }
 
-func (p Place) listRetired() []diskCopy { return listNumbered(filepath.Join(p.Store, retiredFolder)) }
-
 // listNumbered lists the copies in root whose folders are called NUMBER@VOLUME, with an optional ending after a "+".
 func listNumbered(root string) (copies []diskCopy) {
 	for _, entry := range listNames(root) {
@@ -136,7 +130,7 @@ func (m *Manager) install(o *orders, c diskCopy) error {
 		return err
 	}
 	if _, err := os.Lstat(home); err == nil {
-		if err := m.retire(c.name); err != nil {
+		if err := m.retire(c.name, false); err != nil {
 			return err
 		}
 	}
@@ -166,20 +160,6 @@ func (m *Manager) checkNotSuperseded(name string, next stamp, version plan.Versi
 	return nil
 }
 
-// retire moves the installed copy of a volume aside.
-func (m *Manager) retire(name string) error {
-	root := filepath.Join(m.cfg.Place.Store, retiredFolder)
-	if err := makeDirs(root, privateMode); err != nil {
-		return err
-	}
-	to := filepath.Join(root, fmt.Sprintf("%d@%s+%s", time.Now().Unix(), flatten(name), rand.Text()[:8]))
-	if err := renameDurably(homeDir(m.cfg.Place.Store, name), to); err != nil {
-		return err
-	}
-	m.cfg.Log.Info("retired a copy of a volume", "volume", name, "folder", to)
-	return nil
-}
-
 // discard deletes a copy. The copy is first renamed, so that no half-deleted copy has a name that means something.
 func (m *Manager) discard(dir string) error {
 	root := filepath.Join(m.cfg.Place.Store, discardedFolder)
@@ -200,53 +180,6 @@ func (m *Manager) discardAborted(o *orders) (err error) {
 		// A plan from the time when the move had no target yet looks like a plan after its abort.
 		s, unread := readStamp(c.dir)
 		if errors.Is(unread, fs.ErrNotExist) || unread == nil && !s.isAfter(o.version) {
-			err = errors.Join(err, m.discard(c.dir))
-		}
-	}
-	return err
-}
-
-// retireOutdated retires the installed copies that are outdated or removed. An outdated copy stays if the volume's home
-// is this node: the current generation is then missing, and this copy is the best that is left.
-func (m *Manager) retireOutdated(ctx context.Context, o *orders) (err error) {
-	for _, c := range m.cfg.Place.listInstalled() {
-		s, unread := readStamp(c.dir)
-		if unread != nil || !m.cfg.Place.owns(s) {
-			continue
-		}
-		if o.isRemoved(c.name, s) || o.isOutdated(c.name, s) && !o.current[c.name].Here {
-			err = errors.Join(err, m.retireUnused(ctx, c))
-		}
-	}
-	return err
-}
-
-func (m *Manager) retireUnused(ctx context.Context, c diskCopy) error {
-	unlock, err := lockCopy(c.dir, unix.LOCK_EX)
-	if err != nil {
-		return err
-	}
-	defer unlock()
-	ctx, cancel := context.WithTimeout(ctx, time.Second) // an installation may be waiting
-	defer cancel()
-	if err := m.checkUnused(ctx, c.name); err != nil {
-		return err
-	}
-	m.disk.Lock()
-	defer m.disk.Unlock()
-	return m.retire(c.name)
-}
-
-// discardRetired deletes the retired copies of removed volumes, and those that are outdated and old enough.
-func (m *Manager) discardRetired(o *orders) (err error) {
-	for _, c := range m.cfg.Place.listRetired() {
-		s, unread := readStamp(c.dir)
-		if unread != nil || !m.cfg.Place.owns(s) {
-			continue
-		}
-		expired := time.Since(time.Unix(int64(c.number), 0)) >= keepRetired
-		if o.isRemoved(c.name, s) || o.isOutdated(c.name, s) && expired {
-			m.cfg.Log.Info("deleting a copy of a volume", "volume", c.name, "generation", s.Generation)
 			err = errors.Join(err, m.discard(c.dir))
 		}
 	}

@@ -2,8 +2,10 @@ package volume
 
 import (
 	"errors"
+	"fmt"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -39,6 +41,8 @@ func planWith(id, generation uint64, here bool) plan.Volumes {
 
 func TestWhatIsDeleted(t *testing.T) {
 	removed := plan.Volumes{LastGeneration: 9, Removed: []plan.Volume{{Name: pgdata, ID: 3}}}
+	homeIsDown := planWith(3, 7, false)
+	homeIsDown.HomeIsDown = []string{pgdata}
 	own, foreign := ownStamp(3, 5), stamp{Cluster: "c2", Node: "a", ID: 3, Generation: 5}
 	for name, test := range map[string]struct {
 		installed, incoming *stamp // the incoming copy has generation 7
@@ -47,6 +51,7 @@ func TestWhatIsDeleted(t *testing.T) {
 	}{
 		"current":                 {&own, nil, planWith(3, 5, true), "installed", "installed"},
 		"outdated":                {&own, nil, planWith(3, 7, false), "retired", ""},
+		"outdated, home is down":  {&own, nil, homeIsDown, "retired", "retired"},
 		"outdated at the home":    {&own, nil, planWith(3, 7, true), "installed", "installed"},
 		"newer than the plan":     {&own, nil, planWith(3, 4, false), "installed", "installed"},
 		"unknown id":              {&own, nil, planWith(6, 7, false), "installed", "installed"},
@@ -85,6 +90,79 @@ func TestWhatIsDeleted(t *testing.T) {
 				c.pass(2 * time.Minute)
 				if later := strings.TrimSpace(c.a.whereabouts()); soon != test.soon || later != test.afterADay {
 					c.Errorf("the copies are %q, and %q after a day; want %q and %q", soon, later, test.soon, test.afterADay)
+				}
+			})
+		})
+	}
+}
+
+// retiredGenerations returns the generations of the node's retired copies, in ascending order.
+func (n *testNode) retiredGenerations() (generations []uint64) {
+	for _, c := range n.place.listRetired() {
+		s, err := readStamp(c.dir)
+		n.c.must(err)
+		generations = append(generations, s.Generation)
+	}
+	slices.Sort(generations)
+	return generations
+}
+
+func (c *testCluster) moveToOtherNode() {
+	c.Helper()
+	c.precopy()
+	c.freeze()
+	c.complete()
+}
+
+func TestMovesLeaveOneRetiredCopy(t *testing.T) {
+	runCluster(t, func(c *testCluster) {
+		c.create(c.a)
+		for range 3 {
+			source, generation := c.home, c.volume.Generation
+			c.moveToOtherNode()
+			if got := source.retiredGenerations(); !slices.Equal(got, []uint64{generation}) {
+				c.Fatalf("after generation %d has moved away, the retired copies are %v", generation, got)
+			}
+		}
+	})
+}
+
+func TestRetiredCopyThatMayBeTheOnlyOneIsKept(t *testing.T) {
+	homeIsDown := planWith(3, 9, false)
+	homeIsDown.HomeIsDown = []string{pgdata}
+	for name, test := range map[string]struct {
+		// The older copy has generation 5, and is retired when generation 7 has become current.
+		sealed       uint64
+		newer        stamp
+		newerIsEmpty bool
+		plan         plan.Volumes
+		want         []uint64
+	}{
+		"moved":                          {7, ownStamp(3, 8), false, planWith(3, 9, false), []uint64{8}},
+		"replaced by an import":          {0, ownStamp(3, 8), false, planWith(3, 9, false), []uint64{5, 8}},
+		"replaced after an aborted move": {6, ownStamp(3, 8), false, planWith(3, 9, false), []uint64{5, 8}},
+		"newer copy has another id":      {7, ownStamp(4, 8), false, planWith(3, 9, false), []uint64{5, 8}},
+		"newer copy has lost its data":   {7, ownStamp(3, 8), true, planWith(3, 9, false), []uint64{5, 8}},
+		"home is down":                   {7, ownStamp(3, 8), false, homeIsDown, []uint64{5, 8}},
+		"current copy is missing":        {7, ownStamp(3, 8), false, planWith(3, 9, true), []uint64{5, 8}},
+	} {
+		t.Run(name, func(t *testing.T) {
+			runCluster(t, func(c *testCluster) {
+				c.pass(0)
+				older := ownStamp(3, 5)
+				older.Sealed = test.sealed
+				c.plant(homeDir(c.a.place.Store, pgdata), older)
+				c.a.follow(sentPlan{volumes: planWith(3, 7, false)})
+				c.a.stop()
+				newer := filepath.Join(c.a.place.Store, retiredFolder, fmt.Sprintf("%d@%s", time.Now().Unix(), flatten(pgdata)))
+				c.plant(newer, test.newer)
+				if test.newerIsEmpty {
+					c.must(os.Remove(filepath.Join(newer, dataFolder)))
+				}
+				c.a.start()
+				c.a.follow(sentPlan{volumes: test.plan})
+				if got := c.a.retiredGenerations(); !slices.Equal(got, test.want) {
+					c.Errorf("the retired copies are %v, want %v", got, test.want)
 				}
 			})
 		})

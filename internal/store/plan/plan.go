@@ -66,6 +66,8 @@ type Volumes struct {
 	// All lists every volume of the cluster, so that the node can tell which of its copies are outdated.
 	All     []Volume `cbor:"all,omitempty"`
 	Removed []Volume `cbor:"removed,omitempty"` // only Name and ID are set
+	// HomeIsDown names the volumes whose home is not running, or has left the cluster. Their retired copies are kept.
+	HomeIsDown []string `cbor:"home_is_down,omitempty"`
 	// LastGeneration is fsm.View.LastGeneration. The plan says nothing about copies with a higher generation.
 	LastGeneration uint64     `cbor:"last_generation,omitempty"`
 	Incoming       []Transfer `cbor:"incoming,omitempty"`
