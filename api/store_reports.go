@@ -44,7 +44,7 @@ func (s *Server) ownStoreProblems() *view.StoreReport {
 			}
 		}
 		for _, short := range shortages {
-			r.Files = append(r.Files, view.ScarceFiles{Path: userOfFolder(v, short.Folder), Nodes: len(short.Holders), Voters: short.Kept})
+			r.Files = append(r.Files, view.ScarceFiles{Path: userOfFolder(v, short.Folder), Nodes: len(short.Holders), Voters: short.Kept, Damage: short.Damage})
 		}
 	})
 	if len(r.Faults)+len(r.NotCreated)+len(r.Files) == 0 {

@@ -9,6 +9,7 @@ import (
 	"github.com/selfware/selfware/cluster/decide"
 	"github.com/selfware/selfware/fsm"
 	"github.com/selfware/selfware/internal/cmdline"
+	"github.com/selfware/selfware/internal/textutil"
 	"github.com/selfware/selfware/supervisor"
 	"github.com/selfware/selfware/tree"
 )
@@ -29,6 +30,7 @@ type ScarceFiles struct {
 	Path   string `json:"path" doc:"A child that uses the files"`
 	Nodes  int    `json:"nodes" doc:"Reachable nodes that have the files"`
 	Voters int    `json:"voters" doc:"Voters that have the files"`
+	Damage string `json:"damage,omitempty" doc:"Which file was changed on which nodes, if a copy is damaged"`
 }
 
 func hasVolumes(spec *tree.ChildSpec) bool {
@@ -249,14 +251,24 @@ func (s *survey) checkFiles() {
 		if s.v.Tree(name) == nil || !isVisible(s.r.Tree, name) {
 			continue
 		}
-		s.addFinding(FilesMissing, name, Watch, 0, func(f *finding) {
-			f.Path, f.Headline = name, "too few voters have the files of "+files.Path
-			f.Cause = fmt.Sprintf("%d of %d voters have them, so they may be lost with a node", files.Voters, s.Voters)
-			if files.Nodes == 0 {
-				f.Severity, f.Headline = Act, "no reachable node has the files of "+files.Path
-				f.Cause = "their nodes are down, or a program has changed them; a node without them cannot start it"
-			}
-			f.addRemedies(commandRemedy("Apply the tree file again, from a machine that has the files", "apply", "FILE"))
-		})
+		s.addFinding(FilesMissing, name, Watch, 0, func(f *finding) { s.describeScarceFiles(f, files) })
 	}
+}
+
+func (s *survey) describeScarceFiles(f *finding, files ScarceFiles) {
+	f.Path, f.Headline = tree.TreeName(files.Path), "too few voters have the files of "+files.Path
+	f.Cause = fmt.Sprintf("%d of %d voters have them, so they may be lost with a node", files.Voters, s.Voters)
+	if files.Nodes == 0 {
+		f.Severity, f.Headline = Act, "no reachable node has the files of "+files.Path
+		f.Cause = "their nodes are down, or have lost them; a node without them cannot start the child"
+	}
+	if files.Damage == "" {
+		f.addRemedies(commandRemedy("Apply the tree file again, from a machine that has the files", "apply", "FILE"))
+		return
+	}
+	if files.Nodes == 0 {
+		f.Headline, f.Cause = "no reachable node has an intact copy of the files of "+files.Path, ""
+	}
+	f.Cause = textutil.JoinClauses(f.Cause, files.Damage+"; a program must write to a volume, not to its files")
+	f.addRemedies(commandRemedy("Repair the copies: apply the tree file again, from a machine that has the files", "apply", "FILE"))
 }

@@ -58,6 +58,18 @@ func TestPlanNamesVolumesWhoseHomeIsDown(t *testing.T) {
 	}
 }
 
+func TestDamageIsDescribedWithItsNodes(t *testing.T) {
+	f := newFixture(t, 4)
+	for id, damage := range map[string]string{"n2": "x was changed", "n3": "y was changed", "n4": "x was changed"} {
+		f.fetches(id, plan.Fetch{Folder: folder("a"), Damage: damage})
+	}
+	for digit, want := range map[string]string{"a": "on n2 and n4, x was changed", "b": ""} {
+		if got := describeDamage(f.snapshot(), folder(digit)); got != want {
+			t.Errorf("the damage of %s is %q, want %q", digit, got, want)
+		}
+	}
+}
+
 func TestDeletedTreeIsForgotten(t *testing.T) {
 	f := newFixture(t, 3)
 	f.applyTree(shop("a"))

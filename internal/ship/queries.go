@@ -1,6 +1,7 @@
 package ship
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"maps"
@@ -9,6 +10,7 @@ import (
 
 	"github.com/selfware/selfware/fsm"
 	"github.com/selfware/selfware/internal/store/plan"
+	"github.com/selfware/selfware/internal/textutil"
 )
 
 const (
@@ -106,12 +108,10 @@ type Shortage struct {
 	plan.Folder
 	// Holders are the names of the reachable nodes that have the folder. There may be none.
 	Holders []string
-	// Kept is how many voters have the folder, and Voters is the number of voters.
-	Kept, Voters int
-	// Why describes the voters that lack the folder.
-	Why string
-	// For is how long this leader has known of the shortage.
-	For time.Duration
+	// Kept is how many voters have the folder.
+	Kept int
+	// Damage says which file of a damaged copy was changed, and on which node. It is "" if no node has reported damage.
+	Damage string
 }
 
 // Shortages returns the folders of current specs that no reachable node has, or that fewer than a majority of the voters
@@ -123,23 +123,33 @@ func (c *Coordinator) Shortages() (all []Shortage) {
 	}
 	s := t.latest.Load()
 	for _, f := range slices.SortedFunc(maps.Keys(s.shortSince), compareFolders) {
-		short := Shortage{Folder: f, Kept: s.countKept(f, s.voters), Voters: len(s.voters), For: time.Since(s.shortSince[f])}
+		short := Shortage{Folder: f, Kept: s.countKept(f, s.voters), Damage: describeDamage(s.snapshot, f)}
 		for _, n := range s.holders(f) {
 			short.Holders = append(short.Holders, n.Name)
 		}
-		if short.For < shortageDelay && (len(short.Holders) > 0 || !s.hasAllReports()) {
+		if time.Since(s.shortSince[f]) < shortageDelay && (len(short.Holders) > 0 || !s.hasAllReports()) {
 			continue
 		}
-		var lacking []string
-		for _, id := range s.voters {
-			if n := nodeProgress(s.snapshot, id, []plan.Folder{f}); n.Missing > 0 {
-				lacking = append(lacking, n.describe())
-			}
-		}
-		short.Why = joinNodes(lacking)
 		all = append(all, short)
 	}
 	return all
+}
+
+// describeDamage returns Shortage.Damage. It names the first damage that it finds, with all nodes that report the same.
+func describeDamage(s *snapshot, f plan.Folder) string {
+	var first string
+	var nodes []string
+	for _, n := range s.roster.All() {
+		damage := s.store(n.ID).fetchOf(f).Damage
+		first = cmp.Or(first, damage)
+		if damage != "" && damage == first && len(nodes) < maxNamedNodes {
+			nodes = append(nodes, n.Name)
+		}
+	}
+	if first == "" {
+		return ""
+	}
+	return "on " + textutil.AndList(nodes) + ", " + first
 }
 
 // findShortages returns published.shortSince, given its previous value.

@@ -3,7 +3,6 @@ package store
 import (
 	"context"
 	"errors"
-	"fmt"
 	"io"
 	"io/fs"
 	"time"
@@ -136,7 +135,7 @@ func (s *Store) copyLocalBlocks(ctx context.Context, f *folderState, b *build) e
 		err := s.readRelated(other, func(source readableFolder) error {
 			damaged, err := b.writer.CopyFrom(ctx, source.Reader)
 			if len(damaged) > 0 && source.complete {
-				s.markDamaged(other, source.copyNumber, fmt.Errorf("the file %q does not match the manifest", damaged[0]))
+				s.markDamaged(other, source.copyNumber, &folder.ChangedError{Path: damaged[0]})
 			}
 			return err
 		})

@@ -170,7 +170,7 @@ func (s *Store) moveAway(f *folderState, confirm func() bool) (gone bool, err er
 		backErr = linux.SyncDir(filepath.Dir(final))
 	}
 	if backErr != nil {
-		s.changeState(func() { f.leftovers, f.damaged = true, true })
+		s.changeState(func() { f.leftovers, f.damaged, f.damage = true, true, describeDamage(backErr) })
 	}
 	return false, errors.Join(err, backErr)
 }

@@ -2,6 +2,7 @@ package store
 
 import (
 	"errors"
+	"fmt"
 	"io/fs"
 	"os"
 	"path/filepath"
@@ -26,16 +27,29 @@ func (s *Store) markDamaged(f *folderState, copyNumber int, cause error) {
 	if !s.matchesNow(f, isNew) {
 		return
 	}
-	s.log.Warn("shipped files are damaged and will be rebuilt", "tree", f.id.Tree, "digest", f.id.Digest, "error", cause)
+	reason := describeDamage(cause)
+	s.log.Warn("shipped files are damaged and will be rebuilt", "tree", f.id.Tree, "digest", f.id.Digest, "error", reason)
 	// A mark that is written too late only causes a needless rebuild after a restart.
 	path, err := s.dir.prepare(damagedDir, f.id)
 	if err == nil {
-		err = errors.Join(os.WriteFile(path, nil, 0o600), linux.SyncDir(filepath.Dir(path)))
+		err = errors.Join(os.WriteFile(path, []byte(reason), 0o600), linux.SyncDir(filepath.Dir(path)))
 	}
 	if err != nil {
 		s.log.Warn("cannot record that shipped files are damaged", "tree", f.id.Tree, "digest", f.id.Digest, "error", err)
 	}
-	s.changeState(func() { f.damaged = f.damaged || isNew(f) })
+	s.changeState(func() {
+		if isNew(f) {
+			f.damaged, f.damage = true, reason
+		}
+	})
+}
+
+// describeDamage returns plan.Fetch.Damage for an error from reading a complete folder.
+func describeDamage(cause error) string {
+	if changed, is := errors.AsType[*folder.ChangedError](cause); is {
+		return fmt.Sprintf("the file %q was changed or deleted", changed.Path)
+	}
+	return cause.Error()
 }
 
 // noticeVanished finds out whether somebody has deleted a complete folder. The caller is in the folder's gate.
@@ -77,7 +91,7 @@ func (s *Store) putInPlace(f *folderState, b *build, finishErr error) error {
 func (s *Store) distrustFinal(f *folderState, cause error) {
 	if _, err := os.Lstat(s.dir.path(filesDir, f.id)); err == nil {
 		s.log.Warn("cannot finish shipped files", "tree", f.id.Tree, "digest", f.id.Digest, "error", cause)
-		s.changeState(func() { f.complete, f.damaged = true, true })
+		s.changeState(func() { f.complete, f.damaged, f.damage = true, true, describeDamage(cause) })
 	}
 }
 

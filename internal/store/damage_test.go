@@ -64,6 +64,9 @@ func TestOnlyCopyStaysUntilAnUploadRepairsIt(t *testing.T) {
 		if count, err := readBlocks(n[0].client, f, blockSet(0, 2, 3)); count != 3 || n[0].onlyFetch().Failed == "" {
 			t.Fatalf("read %d good blocks (error: %v); the fetch is %+v", count, err, n[0].onlyFetch())
 		}
+		if got, want := n[0].onlyFetch().Damage, `the file "data" was changed or deleted`; got != want {
+			t.Errorf("after a restart, the report describes the damage as %q, want %q", got, want)
+		}
 		answer, err := n[0].preview(f)
 		wantMissing(t, answer, err, 1)
 		if sent := n[0].upload(f); sent != 1 {

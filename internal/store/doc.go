@@ -9,7 +9,7 @@
 //	STORE/files/TREE/HEX.RANDOM/ a copy that is being deleted, or that was replaced while a process used it
 //	STORE/manifests/TREE/HEX     the manifest of a complete or partial folder
 //	STORE/partial/TREE/HEX/      a folder that is being uploaded or fetched
-//	STORE/damaged/TREE/HEX       marks a complete folder that must be rebuilt
+//	STORE/damaged/TREE/HEX       marks a complete folder that must be rebuilt, and says why
 //
 // # Guarantees
 //

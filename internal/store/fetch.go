@@ -62,6 +62,9 @@ func (f *fetchState) followPlan(before, after *plan.Wanted) {
 
 func (f *folderState) reportFetch() plan.Fetch {
 	report := plan.Fetch{Folder: f.id}
+	if f.damaged {
+		report.Damage = f.damage
+	}
 	if f.build != nil {
 		report.Done, report.Total = f.build.total-f.build.missing, f.build.total
 	}

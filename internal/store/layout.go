@@ -27,7 +27,7 @@ const (
 	filesDir     = "files"     // TREE/HEX: complete folders
 	manifestsDir = "manifests" // TREE/HEX: the manifests of complete and partial folders
 	partialDir   = "partial"   // TREE/HEX: folders that are being uploaded or fetched
-	damagedDir   = "damaged"   // TREE/HEX: an empty file for each folder that must be rebuilt
+	damagedDir   = "damaged"   // TREE/HEX: a file for each folder that must be rebuilt, with the reason
 )
 
 // Everybody may pass through the folders that lead to shipped files, but only the store may list them.

@@ -23,7 +23,9 @@ type folderState struct {
 	holds int
 	// complete is set while the folder has its final name, and partial while there may be unfinished work on disk.
 	complete, partial bool
-	damaged           bool
+	// damaged is set if the complete folder must be rebuilt. damage then says why, if that is known.
+	damaged bool
+	damage  string
 	// copyNumber orders the store's complete folders by age, and changes when a damaged folder is replaced.
 	copyNumber int
 	// leftovers is set if there may be old copies beside the folder; see leftoverPath.
@@ -180,7 +182,8 @@ func (s *Store) loadFolders() error {
 			case area == filesDir:
 				f.complete = true
 			case area == damagedDir && f.complete:
-				f.damaged = true
+				reason, _ := os.ReadFile(s.dir.path(damagedDir, e.id)) // the mark counts even if it cannot be read
+				f.damaged, f.damage = true, string(reason)
 			case area == partialDir || !f.complete:
 				f.partial = true
 			}

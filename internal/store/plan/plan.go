@@ -137,6 +137,8 @@ type Fetch struct {
 	// Failed says why the last attempt failed. The node keeps trying. NoSpace is set if the reason is a lack of space.
 	Failed  string `cbor:"failed,omitempty"`
 	NoSpace bool   `cbor:"no_space,omitempty"`
+	// Damage is set if the node has a damaged copy of the folder. It says what the node found, and names the file.
+	Damage string `cbor:"damage,omitempty"`
 	// Needed and Free are set with NoSpace: the bytes that the folder needs, and the bytes that the store may still use.
 	Needed int64 `cbor:"needed,omitempty"`
 	Free   int64 `cbor:"free,omitempty"`
