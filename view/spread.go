@@ -2,9 +2,12 @@ package view
 
 import (
 	"fmt"
+	"maps"
+	"slices"
 	"time"
 
 	"github.com/selfware/selfware/cluster/decide"
+	"github.com/selfware/selfware/supervisor"
 	"github.com/selfware/selfware/tree"
 )
 
@@ -14,7 +17,8 @@ import (
 // leader needs that time to spread out a child with rebalance.
 const spreadTolerance = 5 * time.Minute
 
-// checkSpread reports the children whose instances the command rebalance would move.
+// checkSpread reports the children whose instances the command rebalance would move, and those whose instances
+// all have their volumes on one node.
 func (s *survey) checkSpread() {
 	if s.r.NoLeader {
 		return
@@ -24,6 +28,7 @@ func (s *survey) checkSpread() {
 			s.reportSharedNode(move)
 		}
 	}
+	s.checkSpreadOfVolumes()
 }
 
 // reportSharedNode reports the first move that would spread out the instances of a child.
@@ -52,4 +57,57 @@ func (s *survey) reportSharedNode(move decide.Rebalance) {
 		f.Cause = fmt.Sprintf("they would fail together; %s has room, and runs %s of them", s.names.Of(move.To), formatNumber(onTarget))
 		f.addRemedies(commandRemedy("Spread them out, one at a time", "rebalance", move.Child))
 	})
+}
+
+// checkSpreadOfVolumes reports the children whose instances have volumes and all share a node, although another node
+// fits. Neither rebalance nor a failure moves such an instance.
+func (s *survey) checkSpreadOfVolumes() {
+	children := make(map[string]bool)
+	for path := range s.v.VolumesByPath() {
+		if t := s.v.Tree(tree.TreeName(path)); t != nil && t.Kin(path) != "" && isVisible(s.r.Tree, path) {
+			children[t.Kin(path)] = true
+		}
+	}
+	for _, child := range slices.Sorted(maps.Keys(children)) {
+		instances := s.instancesOnOneHome(child)
+		if len(instances) < 2 || s.explained >= maxExplained {
+			continue
+		}
+		s.explained++
+		last := instances[len(instances)-1]
+		if decide.WhyVolumeStays(s.v, s.v.VolumesByPath()[last.Path()][0]) != "" {
+			continue
+		}
+		s.addFinding(ReplicasShareNode, child, Watch, 0, func(f *finding) {
+			count := formatNumber(len(instances))
+			f.Path, f.Node = child, last.Node()
+			f.Headline = fmt.Sprintf("%s of %s instances of %s run on %s", count, count, child, s.names.Of(last.Node()))
+			f.Cause = "they would fail together, and their volumes share a disk; instances with volumes do not move by themselves"
+			f.addRemedies(actionRemedy("Move one of them, with its volumes, to another node", "move", last.Path()))
+		})
+	}
+}
+
+// instancesOnOneHome returns the instances of a child if all of them have volumes and run on the same node. It returns nil
+// if the child's placement asks for that, or if a drain or a move is about to change it.
+func (s *survey) instancesOnOneHome(child string) (instances []supervisor.Inspected) {
+	pool, found := s.v.Tree(tree.TreeName(child)).Find(child)
+	if !found {
+		return nil
+	}
+	for c := range pool.All() {
+		if !c.Worker() || !c.Wanted() {
+			continue
+		}
+		volumes, rules, node := s.v.VolumesByPath()[c.Path()], &c.Spec().Placement, s.v.Roster().Node(c.Node())
+		if len(volumes) == 0 || rules.Mode == tree.Pack || len(rules.Nodes) > 0 || c.Phase() != tree.PhaseRunning {
+			return nil
+		}
+		_, moving := s.v.TransferOf(volumes[0])
+		if moving || node == nil || node.Draining || s.absent[node.ID] != nil || len(instances) > 0 && instances[0].Node() != node.ID {
+			return nil
+		}
+		instances = append(instances, c)
+	}
+	return instances
 }
