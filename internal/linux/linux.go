@@ -3,6 +3,7 @@ package linux
 import (
 	"errors"
 	"os"
+	"path/filepath"
 	"time"
 
 	"golang.org/x/sys/unix"
@@ -26,4 +27,25 @@ func SyncDir(path string) error {
 		return err
 	}
 	return errors.Join(dir.Sync(), dir.Close())
+}
+
+// UnfinishedSuffix is added to the name of a file while WriteFileDurably writes it. A crash may leave such a file behind.
+const UnfinishedSuffix = ".new"
+
+// WriteFileDurably replaces a file in one step, so that it has the old or the new content after a power cut. Only its
+// owner may read the file.
+func WriteFileDurably(path string, data []byte) error {
+	temp := path + UnfinishedSuffix
+	file, err := os.OpenFile(temp, os.O_CREATE|os.O_WRONLY|os.O_TRUNC, 0o600)
+	if err != nil {
+		return err
+	}
+	_, err = file.Write(data)
+	if err = errors.Join(err, file.Sync(), file.Close()); err == nil {
+		err = os.Rename(temp, path)
+	}
+	if err != nil {
+		return errors.Join(err, os.Remove(temp))
+	}
+	return SyncDir(filepath.Dir(path))
 }

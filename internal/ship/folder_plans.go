@@ -98,7 +98,7 @@ func (p *folderPlanner) indexNodes() {
 func (p *folderPlanner) planFor(n *fsm.Node) (all []plan.Wanted) {
 	wants := p.wants[n.ID]
 	folders := slices.SortedFunc(maps.Keys(wants), func(a, b plan.Folder) int {
-		return cmp.Or(cmp.Compare(wants[a], wants[b]), compareFolders(a, b))
+		return cmp.Or(cmp.Compare(wants[a], wants[b]), a.Compare(b))
 	})
 	for _, f := range folders {
 		w := plan.Wanted{Folder: f, Prefetch: wants[f] == forFailover, Urgent: wants[f] == forChild}

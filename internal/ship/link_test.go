@@ -10,6 +10,7 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/selfware/selfware/internal/pipenet"
 	"github.com/selfware/selfware/internal/store"
 	"github.com/selfware/selfware/internal/store/plan"
 )
@@ -54,19 +55,6 @@ type stillLeading struct{ Cluster }
 
 func (stillLeading) Verify(context.Context) error { return nil }
 
-// connListener accepts the connections that are sent to it, until it is closed.
-type connListener chan net.Conn
-
-func (l connListener) Accept() (net.Conn, error) {
-	if conn, open := <-l; open {
-		return conn, nil
-	}
-	return nil, net.ErrClosed
-}
-
-func (l connListener) Close() error { close(l); return nil }
-func (connListener) Addr() net.Addr { return &net.UnixAddr{} }
-
 // idleNode is a node without processes.
 type idleNode struct{ store.Node }
 
@@ -94,13 +82,12 @@ func serveStoreOnDemand(ctx context.Context, t *testing.T, running *sync.WaitGro
 		}
 		s.ServeHTTP(w, r)
 	})}
-	listener := make(connListener)
+	listener := pipenet.NewListener()
 	running.Go(func() { _ = server.Serve(listener) })
 	context.AfterFunc(ctx, func() { server.Close() })
-	return store.NewClient(func(context.Context) (net.Conn, error) {
+	return store.NewClient(func(ctx context.Context) (net.Conn, error) {
 		near, far := net.Pipe()
-		listener <- far
-		return near, nil
+		return near, listener.Deliver(ctx, far)
 	})
 }
 

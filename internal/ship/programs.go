@@ -1,7 +1,6 @@
 package ship
 
 import (
-	"cmp"
 	"maps"
 	"slices"
 
@@ -92,10 +91,8 @@ func (s folderSet) addFiles(treeName string, files []tree.Files) {
 	}
 }
 
-func (s folderSet) sorted() []plan.Folder { return slices.SortedFunc(maps.Keys(s), compareFolders) }
-
-func compareFolders(a, b plan.Folder) int {
-	return cmp.Or(cmp.Compare(a.Tree, b.Tree), cmp.Compare(a.Digest, b.Digest))
+func (s folderSet) sorted() []plan.Folder {
+	return slices.SortedFunc(maps.Keys(s), plan.Folder.Compare)
 }
 
 // urgency says why a node keeps a folder. A node fetches the folders with the lowest urgency value first.

@@ -110,7 +110,7 @@ func nodeProgress(s *snapshot, id string, folders []plan.Folder) NodeProgress {
 		n.Missing, n.Done, n.Total = n.Missing+1, n.Done+fetch.Done, n.Total+fetch.Total
 		switch {
 		case fetch.NoSpace && fetch.Needed > 0:
-			n.NoSpace, n.Failed = true, fmt.Sprintf("no space: it needs %s, and may use %s", formatBytes(fetch.Needed), formatBytes(fetch.Free))
+			n.NoSpace, n.Failed = true, fmt.Sprintf("no space: it needs %s, and may use %s", textutil.Bytes(fetch.Needed), textutil.Bytes(fetch.Free))
 		case fetch.NoSpace:
 			n.NoSpace, n.Failed = true, fetch.Failed
 		case n.Failed == "" && st.hasSourceFor(f):
@@ -137,7 +137,7 @@ func (n NodeProgress) describe() string {
 	case n.Failed != "":
 		return n.Name + ": " + n.Failed
 	case n.Total > 0:
-		return fmt.Sprintf("%s has %s of %s", n.Name, formatBytes(n.Done), formatBytes(n.Total))
+		return fmt.Sprintf("%s has %s of %s", n.Name, textutil.Bytes(n.Done), textutil.Bytes(n.Total))
 	case n.Missing == 0:
 		return n.Name + " has not confirmed them yet"
 	}
@@ -205,16 +205,4 @@ func joinNodes(nodes []string) string {
 		return strings.Join(nodes, "; ")
 	}
 	return fmt.Sprintf("%s; and %d more", strings.Join(nodes[:maxNamedNodes], "; "), len(nodes)-maxNamedNodes)
-}
-
-// formatBytes returns a size such as "1.5 GiB".
-func formatBytes(n int64) string {
-	if n < 1024 {
-		return textutil.Count(int(max(n, 0)), "byte", "bytes")
-	}
-	size, units := float64(n)/1024, "KMGT"
-	for size >= 1024 && len(units) > 1 {
-		size, units = size/1024, units[1:]
-	}
-	return fmt.Sprintf("%.1f %ciB", size, units[0])
 }

@@ -122,7 +122,7 @@ func (c *Coordinator) Shortages() (all []Shortage) {
 		return nil
 	}
 	s := t.latest.Load()
-	for _, f := range slices.SortedFunc(maps.Keys(s.shortSince), compareFolders) {
+	for _, f := range slices.SortedFunc(maps.Keys(s.shortSince), plan.Folder.Compare) {
 		short := Shortage{Folder: f, Kept: s.countKept(f, s.voters), Damage: describeDamage(s.snapshot, f)}
 		for _, n := range s.holders(f) {
 			short.Holders = append(short.Holders, n.Name)

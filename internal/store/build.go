@@ -72,7 +72,7 @@ func (s *Store) createBuild(ctx context.Context, f *folderState, offered manifes
 		}
 		m = offered
 	}
-	needed := s.spaceNeeded(f.id, m)
+	needed := s.spaceNeeded(ctx, f.id, m)
 	if err := s.claimSpace(ctx, f, needed); err != nil {
 		return nil, err
 	}

@@ -11,6 +11,7 @@ import (
 
 	"github.com/selfware/selfware/internal/folder"
 	"github.com/selfware/selfware/internal/linux"
+	"github.com/selfware/selfware/internal/wait"
 )
 
 // KeepTime is how long a folder must be missing from the plans before a store deletes it. The store does so when the next
@@ -40,24 +41,11 @@ func (s *Store) runCollector() {
 		if planArrived {
 			s.config.InBackground(s.collectGarbage)
 		}
-		var next time.Time
+		var pause time.Duration
 		if len(s.selectFolders(func(f *folderState) bool { return f.build != nil || f.partial && !f.unwantedSince.IsZero() })) > 0 {
-			next = time.Now().Add(buildIdleTime / 2)
+			pause = buildIdleTime / 2
 		}
-		sleepUntil(s.running, next, s.wakeCollector)
-	}
-}
-
-// sleepUntil returns at a time, which may be zero for never, or when it is woken or ctx ends.
-func sleepUntil(ctx context.Context, at time.Time, wake <-chan struct{}) {
-	var due <-chan time.Time
-	if !at.IsZero() {
-		due = time.After(time.Until(at))
-	}
-	select {
-	case <-due:
-	case <-wake:
-	case <-ctx.Done():
+		wait.SleepUntilWoken(s.running, s.wakeCollector, pause)
 	}
 }
 
@@ -184,7 +172,7 @@ func (s *Store) removeFromDisk(f *folderState) error {
 	}
 	manifestPath := s.dir.path(manifestsDir, f.id)
 	err := s.removeLeftovers(f)
-	for _, path := range []string{s.dir.path(partialDir, f.id), s.dir.path(damagedDir, f.id), manifestPath + newSuffix, manifestPath} {
+	for _, path := range []string{s.dir.path(partialDir, f.id), s.dir.path(damagedDir, f.id), manifestPath + linux.UnfinishedSuffix, manifestPath} {
 		if err == nil {
 			err = folder.RemoveAll(path)
 		}

@@ -12,6 +12,7 @@ import (
 
 	"github.com/selfware/selfware/internal/folder"
 	"github.com/selfware/selfware/internal/store/plan"
+	"github.com/selfware/selfware/internal/wait"
 )
 
 const (
@@ -79,28 +80,30 @@ func (f *folderState) reportFetch() plan.Fetch {
 
 func (s *Store) runFetcher() {
 	for s.running.Err() == nil {
-		sleepUntil(s.running, s.startFetches(), s.wakeFetcher)
+		wait.SleepUntilWoken(s.running, s.wakeFetcher, s.startFetches())
 	}
 }
 
-// startFetches starts the attempts that are due, in the order of the plan. It returns when the next back-off ends.
-func (s *Store) startFetches() (next time.Time) {
+// startFetches starts the attempts that are due, in the order of the plan. It returns the time until the next
+// back-off ends, or 0 if there is none.
+func (s *Store) startFetches() (next time.Duration) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	// rank counts the running attempts and the waiting first attempts so far. A retry interrupts nothing, or a folder
-	// that keeps failing would hold up the others.
+	// rank counts the folders so far that are being fetched, or that wait for their first attempt. A running attempt is
+	// interrupted if maxFetches such folders come before it. A folder that waits for a retry does not count, because it
+	// could keep failing and hold up the others.
 	rank := 0
 	for _, f := range s.wanted {
-		switch {
+		switch delay := time.Until(f.fetch.notBefore); {
 		case f.fetch.cancel != nil:
 			if rank >= maxFetches {
 				f.fetch.interrupt()
 			}
 			rank++
 		case f.isIntact(), len(f.wanted.Sources) == 0 && !f.damaged:
-		case time.Now().Before(f.fetch.notBefore):
-			if next.IsZero() || f.fetch.notBefore.Before(next) {
-				next = f.fetch.notBefore
+		case delay > 0:
+			if next == 0 || delay < next {
+				next = delay
 			}
 		case s.fetches < maxFetches:
 			s.startFetch(f)

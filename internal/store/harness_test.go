@@ -20,7 +20,9 @@ import (
 	"time"
 
 	"github.com/selfware/selfware/internal/folder"
+	"github.com/selfware/selfware/internal/pipenet"
 	"github.com/selfware/selfware/internal/store/plan"
+	"github.com/selfware/selfware/internal/volume"
 	"github.com/selfware/selfware/tree"
 )
 
@@ -49,7 +51,7 @@ type testNode struct {
 	room atomic.Int64
 
 	mu       sync.Mutex
-	listener *pipeListener
+	listener *pipenet.Listener
 	users    func() ([]string, error)
 	// onSend may change or delay a piece of a stream of blocks, or end the stream. It gets the piece's offset.
 	onSend func(ctx context.Context, offset int, data []byte) error
@@ -110,14 +112,14 @@ func (n *testNode) runInBackground(work func()) {
 }
 
 func (n *testNode) measureDisk() (Disk, error) {
-	used := diskUsage(filepath.Join(n.dir, filesDir)) + diskUsage(filepath.Join(n.dir, partialDir))
+	used := volume.DiskUsage(context.Background(), filepath.Join(n.dir, filesDir)) + volume.DiskUsage(context.Background(), filepath.Join(n.dir, partialDir))
 	return Disk{Size: 1 << 30, Free: reserveBytes + n.room.Load() - used}, nil
 }
 
 func (n *testNode) start() {
 	s, err := New(n.config())
 	check(n.c.t, err)
-	listener := &pipeListener{conns: make(chan net.Conn), closed: make(chan struct{})}
+	listener := pipenet.NewListener()
 	server := &http.Server{Handler: http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		id := r.RemoteAddr
 		SetCaller(r.Header, Caller{ID: id, Worker: id[0] == 'w'})
@@ -191,28 +193,6 @@ func (n *testNode) stallAfter(limit int) {
 	})
 }
 
-type pipeListener struct {
-	conns  chan net.Conn
-	closed chan struct{}
-	once   sync.Once
-}
-
-func (l *pipeListener) Accept() (net.Conn, error) {
-	select {
-	case conn := <-l.conns:
-		return conn, nil
-	case <-l.closed:
-		return nil, net.ErrClosed
-	}
-}
-
-func (l *pipeListener) Close() error {
-	l.once.Do(func() { close(l.closed) })
-	return nil
-}
-
-func (l *pipeListener) Addr() net.Addr { return &net.UnixAddr{} }
-
 // namedConn has the name of the calling node as its remote address.
 type namedConn struct {
 	net.Conn
@@ -222,15 +202,13 @@ type namedConn struct {
 func (c namedConn) RemoteAddr() net.Addr { return &net.UnixAddr{Name: c.caller} }
 
 func (n *testNode) dialAs(caller string) (net.Conn, error) {
-	var listener *pipeListener
+	var listener *pipenet.Listener
 	n.change(func() { listener = n.listener })
 	near, far := net.Pipe()
-	select {
-	case listener.conns <- namedConn{Conn: far, caller: caller}:
-		return near, nil
-	case <-listener.closed:
+	if listener.Deliver(context.Background(), namedConn{Conn: far, caller: caller}) != nil {
 		return nil, errors.New("connection refused")
 	}
+	return near, nil
 }
 
 func (n *testNode) clientAs(caller string) *Client {
@@ -298,7 +276,7 @@ func (n *testNode) wantHave(all ...*testFolder) {
 	for _, f := range all {
 		want = append(want, f.id)
 	}
-	slices.SortFunc(want, compareFolders)
+	slices.SortFunc(want, plan.Folder.Compare)
 	if !slices.Equal(report.Have, want) {
 		n.c.t.Fatalf("%s has %v, want %v; fetches: %+v", n.name, report.Have, want, report.Fetches)
 	}

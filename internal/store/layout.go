@@ -38,9 +38,6 @@ const (
 
 const digestPrefix = "sha256:"
 
-// newSuffix marks a file that writeFileDurably has not finished.
-const newSuffix = ".new"
-
 // FilesPath returns the path of a tree's shipped files in the store at dir. If that folder exists, it is complete.
 func FilesPath(dir, treeName, digest string) string {
 	return filepath.Join(dir, filesDir, treeName, strings.TrimPrefix(digest, digestPrefix))
@@ -118,7 +115,7 @@ func (l layout) checkFormat() error {
 		if err := os.Chmod(string(l), passableMode); err != nil {
 			return err
 		}
-		return writeFileDurably(path, fmt.Appendln(nil, diskFormat))
+		return linux.WriteFileDurably(path, fmt.Appendln(nil, diskFormat))
 	}
 	if err != nil {
 		return err
@@ -188,23 +185,6 @@ func makeDir(path string, mode fs.FileMode) error {
 		return err
 	}
 	return errors.Join(os.Chmod(path, mode), linux.SyncDir(filepath.Dir(path)))
-}
-
-// writeFileDurably replaces a file in one step.
-func writeFileDurably(path string, data []byte) error {
-	temp := path + newSuffix
-	file, err := os.OpenFile(temp, os.O_CREATE|os.O_WRONLY|os.O_TRUNC, 0o600)
-	if err != nil {
-		return err
-	}
-	_, err = file.Write(data)
-	if err = errors.Join(err, file.Sync(), file.Close()); err == nil {
-		err = os.Rename(temp, path)
-	}
-	if err != nil {
-		return errors.Join(err, os.Remove(temp))
-	}
-	return linux.SyncDir(filepath.Dir(path))
 }
 
 func ignoreMissing(err error) error {

@@ -6,6 +6,7 @@ import (
 	"os"
 
 	"github.com/selfware/selfware/internal/folder"
+	"github.com/selfware/selfware/internal/linux"
 	"github.com/selfware/selfware/internal/store/plan"
 )
 
@@ -56,7 +57,7 @@ func (l layout) saveManifest(f plan.Folder, m manifest) error {
 	if err != nil {
 		return err
 	}
-	return writeFileDurably(path, m.encoded)
+	return linux.WriteFileDurably(path, m.encoded)
 }
 
 // copyInfo describes the copy of a folder that was on the disk at one time.

@@ -1,7 +1,6 @@
 package store
 
 import (
-	"cmp"
 	"context"
 	"net/http"
 	"slices"
@@ -143,15 +142,11 @@ func (s *Store) reportFolders() plan.Report {
 			report.Have = append(report.Have, id)
 		}
 	}
-	slices.SortFunc(report.Have, compareFolders)
+	slices.SortFunc(report.Have, plan.Folder.Compare)
 	for _, f := range s.wanted {
 		if !f.isIntact() {
 			report.Fetches = append(report.Fetches, f.reportFetch())
 		}
 	}
 	return report
-}
-
-func compareFolders(a, b plan.Folder) int {
-	return cmp.Or(cmp.Compare(a.Tree, b.Tree), cmp.Compare(a.Digest, b.Digest))
 }

@@ -4,10 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"io/fs"
-	"path/filepath"
 	"slices"
-	"syscall"
 	"time"
 
 	"golang.org/x/sys/unix"
@@ -15,6 +12,7 @@ import (
 	"github.com/selfware/selfware/internal/folder"
 	"github.com/selfware/selfware/internal/store/plan"
 	"github.com/selfware/selfware/internal/textutil"
+	"github.com/selfware/selfware/internal/volume"
 )
 
 // A store leaves this much of its file system free, whichever is more.
@@ -50,24 +48,9 @@ func (l layout) measureDisk() (Disk, error) {
 	return Disk{Size: int64(stat.Blocks) * int64(stat.Frsize), Free: int64(stat.Bavail) * int64(stat.Frsize)}, nil
 }
 
-// diskUsage returns the space that a folder takes, as far as it can be read.
-func diskUsage(dir string) int64 {
-	var total int64
-	_ = filepath.WalkDir(dir, func(_ string, entry fs.DirEntry, err error) error {
-		if err != nil {
-			return nil
-		}
-		if info, err := entry.Info(); err == nil {
-			total += info.Sys().(*syscall.Stat_t).Blocks * 512
-		}
-		return nil
-	})
-	return total
-}
-
 // spaceNeeded returns the space that a folder needs in addition to its partial folder.
-func (s *Store) spaceNeeded(id plan.Folder, m manifest) int64 {
-	return max(0, m.DiskSize()-diskUsage(s.dir.path(partialDir, id)))
+func (s *Store) spaceNeeded(ctx context.Context, id plan.Folder, m manifest) int64 {
+	return max(0, m.DiskSize()-volume.DiskUsage(ctx, s.dir.path(partialDir, id)))
 }
 
 // spaceBalance returns the free space less the reserve and the claims of builds. It may be negative. The function ignore
@@ -131,7 +114,7 @@ func (s *Store) chooseVictims(ctx context.Context, shortage int64) (victims []*f
 	for _, f := range slices.Backward(candidates) {
 		if gain < shortage && !isUsed(f) {
 			victims = append(victims, f)
-			gain += diskUsage(s.dir.path(filesDir, f.id)) + diskUsage(s.dir.path(partialDir, f.id))
+			gain += volume.DiskUsage(ctx, s.dir.path(filesDir, f.id)) + volume.DiskUsage(ctx, s.dir.path(partialDir, f.id))
 		}
 	}
 	return victims, gain

@@ -128,7 +128,7 @@ func (s *Store) listFolders(match func(*folderState) bool) []*folderState {
 		if a.copyNumber != b.copyNumber {
 			return b.copyNumber - a.copyNumber
 		}
-		return compareFolders(a.id, b.id)
+		return a.id.Compare(b.id)
 	})
 	return all
 }

@@ -7,7 +7,6 @@ import (
 	"errors"
 	"io"
 	"io/fs"
-	"net"
 	"net/http"
 	"net/http/httptest"
 	"os"
@@ -20,6 +19,7 @@ import (
 
 	"golang.org/x/sys/unix"
 
+	"github.com/selfware/selfware/internal/pipenet"
 	"github.com/selfware/selfware/internal/store/plan"
 	"github.com/selfware/selfware/internal/volume"
 )
@@ -132,7 +132,7 @@ func TestRunEndsRequests(t *testing.T) {
 
 // serveOnPipes returns a client whose requests come from a voter.
 func serveOnPipes(t *testing.T, handle http.HandlerFunc) *Client {
-	n := &testNode{c: &testCluster{t: t}, listener: &pipeListener{conns: make(chan net.Conn), closed: make(chan struct{})}}
+	n := &testNode{c: &testCluster{t: t}, listener: pipenet.NewListener()}
 	server := &http.Server{Handler: http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		SetCaller(r.Header, Caller{ID: "n1"})
 		handle(w, r)

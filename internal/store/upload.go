@@ -107,7 +107,7 @@ func (s *Store) serveUploadPreview(w http.ResponseWriter, r *http.Request) error
 	if len(s.selectFolders(func(f *folderState) bool { return f.id == id && f.isIntact() })) > 0 {
 		return writeMessage(w, Upload{Complete: true})
 	}
-	if err := s.previewSpace(r.Context(), id, s.spaceNeeded(id, m)); err != nil {
+	if err := s.previewSpace(r.Context(), id, s.spaceNeeded(r.Context(), id, m)); err != nil {
 		return err
 	}
 	index := folder.NewIndex(m.Manifest)

@@ -103,7 +103,7 @@ func TestImportRefusesBadArchives(t *testing.T) {
 				c.a.set(func() { c.a.free = 10000 })
 				c.begin(plan.Import, c.a)
 				err := c.sendArchive(c.a, c.last, test.archive)
-				if r := c.await(); !IsRefusal(err) || err.Error() != r.Failed || !strings.Contains(r.Failed, test.says) {
+				if r := c.await(); !errors.As(err, new(refusal)) || err.Error() != r.Failed || !strings.Contains(r.Failed, test.says) {
 					c.Errorf("Import returned %v and the report is %+v, want %q", err, r, test.says)
 				}
 				c.abort()

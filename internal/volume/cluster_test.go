@@ -15,6 +15,7 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/selfware/selfware/internal/pipenet"
 	"github.com/selfware/selfware/internal/store/plan"
 	"github.com/selfware/selfware/internal/wait"
 	"github.com/selfware/selfware/tree"
@@ -48,7 +49,7 @@ type testNode struct {
 
 	mu       sync.Mutex
 	m        *Manager
-	listener *pipeListener
+	listener *pipenet.Listener
 	inUse    bool
 	free     int64
 	lacks    error
@@ -125,7 +126,7 @@ func (n *testNode) start() {
 	})
 	m.syncData, m.settleTime = n.syncData, testSettleTime
 	ctx, cancel := context.WithCancel(context.Background())
-	listener := &pipeListener{conns: make(chan net.Conn), closed: ctx.Done(), close: cancel}
+	listener := pipenet.NewListener()
 	server := &http.Server{
 		BaseContext: func(net.Listener) context.Context { return ctx },
 		Handler: m.Handler(func(r *http.Request) Caller {
@@ -204,40 +205,18 @@ func (n *testNode) follow(p sentPlan) {
 }
 
 func (n *testNode) dial(ctx context.Context, caller string) (net.Conn, error) {
-	var l *pipeListener
+	var l *pipenet.Listener
 	n.set(func() { l = n.listener })
 	client, server := net.Pipe()
-	select {
-	case l.conns <- namedConn{server, caller}:
-		return &meteredConn{Conn: client, c: n.c, closed: make(chan struct{})}, nil
-	case <-l.closed:
+	if l.Deliver(ctx, namedConn{server, caller}) != nil {
 		return nil, errors.New("connection refused")
-	case <-ctx.Done():
-		return nil, ctx.Err()
 	}
+	return &meteredConn{Conn: client, c: n.c, closed: make(chan struct{})}, nil
 }
 
 func (n *testNode) client(caller string) *http.Client {
 	dial := func(ctx context.Context, _, _ string) (net.Conn, error) { return n.dial(ctx, caller) }
 	return &http.Client{Transport: &http.Transport{DisableKeepAlives: true, DialContext: dial}}
-}
-
-type pipeListener struct {
-	conns  chan net.Conn
-	closed <-chan struct{}
-	close  func()
-}
-
-func (l *pipeListener) Addr() net.Addr { return &net.UnixAddr{} }
-func (l *pipeListener) Close() error   { l.close(); return nil }
-
-func (l *pipeListener) Accept() (net.Conn, error) {
-	select {
-	case conn := <-l.conns:
-		return conn, nil
-	case <-l.closed:
-		return nil, net.ErrClosed
-	}
 }
 
 // namedConn has the name of the caller as its address.

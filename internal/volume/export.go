@@ -69,14 +69,14 @@ type packer struct {
 	ctx  context.Context
 	root *os.Root
 	out  *tar.Writer
-	// linked has the first name of each file with several names, by device and inode.
-	linked map[[2]uint64]string
+	// linked has the first name of each file with several names.
+	linked map[inode]string
 	buffer []byte
 }
 
 // pack writes a folder as a tar archive, without its devices, sockets and pipes.
 func pack(ctx context.Context, root *os.Root, w io.Writer) error {
-	p := &packer{ctx: ctx, root: root, out: tar.NewWriter(w), linked: map[[2]uint64]string{}, buffer: make([]byte, folder.BlockSize)}
+	p := &packer{ctx: ctx, root: root, out: tar.NewWriter(w), linked: map[inode]string{}, buffer: make([]byte, folder.BlockSize)}
 	if err := p.writeTree("."); err != nil {
 		return err
 	}
@@ -105,13 +105,13 @@ func (p *packer) writeEntry(name string) (children []string, err error) {
 	}
 	st := statOf(info)
 	h := &tar.Header{Format: tar.FormatPAX, Name: name, Mode: int64(st.Mode & 0o7777), Uid: int(st.Uid), Gid: int(st.Gid), ModTime: info.ModTime()}
-	inode := [2]uint64{st.Dev, st.Ino}
-	if first, seen := p.linked[inode]; seen {
+	file := inode{st.Dev, st.Ino}
+	if first, seen := p.linked[file]; seen {
 		h.Typeflag, h.Linkname = tar.TypeLink, first
 		return nil, p.out.WriteHeader(h)
 	}
 	if st.Nlink > 1 && !info.IsDir() {
-		p.linked[inode] = name
+		p.linked[file] = name
 	}
 	if info.Mode().Type() == fs.ModeSymlink {
 		h.Typeflag = tar.TypeSymlink

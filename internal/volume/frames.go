@@ -10,6 +10,8 @@ import (
 	"net/http"
 	"sync"
 	"time"
+
+	"github.com/selfware/selfware/internal/wait"
 )
 
 // A long response is a series of frames: a kind, a length of four bytes, and that many bytes. So the sender can show that
@@ -63,7 +65,7 @@ func sendFrames(ctx context.Context, w http.ResponseWriter, produce func(io.Writ
 	alive, stop := context.WithCancel(ctx)
 	var keepAlives sync.WaitGroup
 	keepAlives.Go(func() {
-		for sleepUntilWoken(alive, nil, keepAliveEvery); alive.Err() == nil; sleepUntilWoken(alive, nil, keepAliveEvery) {
+		for wait.Sleep(alive, keepAliveEvery) {
 			_ = frames.writeFrame(frameData, nil) // produce meets the same error
 		}
 	})

@@ -106,12 +106,6 @@ func call(ctx context.Context, client *http.Client, method, address string, body
 	return nil, errors.New(why)
 }
 
-// IsRefusal reports whether an error of Import or Export is the store's answer, rather than a failure to reach it.
-func IsRefusal(err error) bool {
-	_, ok := errors.AsType[refusal](err)
-	return ok
-}
-
 func addressOf(base, operation, name string, generation uint64) string {
 	return fmt.Sprintf("%s%s%s?generation=%d&volume=%s", base, Prefix, operation, generation, url.QueryEscape(name))
 }

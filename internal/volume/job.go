@@ -13,6 +13,7 @@ import (
 
 	"github.com/selfware/selfware/internal/linux"
 	"github.com/selfware/selfware/internal/store/plan"
+	"github.com/selfware/selfware/internal/textutil"
 	"github.com/selfware/selfware/internal/wait"
 	"github.com/selfware/selfware/tree"
 )
@@ -278,7 +279,8 @@ func (g *spaceGuard) take(bytes int64) error {
 			return fmt.Errorf("cannot measure the free space: %w", err)
 		}
 		if free < bytes {
-			return fmt.Errorf("not enough disk space: %d more bytes are needed, and %d are free above the reserve", bytes, max(free, 0))
+			return fmt.Errorf("not enough disk space: the volume needs %s more, and %s is free above the reserve",
+				textutil.Bytes(bytes), textutil.Bytes(max(free, 0)))
 		}
 		g.allowance = min(free, bytes+spaceStep)
 	}

@@ -134,20 +134,7 @@ func (m *Manager) Run(ctx context.Context) {
 	m.workers.Go(func() { m.runCleaner(ctx) })
 	m.workers.Go(func() { m.runMeasurer(ctx) })
 	for ctx.Err() == nil {
-		sleepUntilWoken(ctx, m.wakeReconciler, m.reconcile(ctx))
-	}
-}
-
-// sleepUntilWoken waits for a wake-up, for the end of ctx, or for d unless it is 0.
-func sleepUntilWoken(ctx context.Context, wake <-chan struct{}, d time.Duration) {
-	var timeout <-chan time.Time
-	if d > 0 {
-		timeout = time.After(d)
-	}
-	select {
-	case <-ctx.Done():
-	case <-wake:
-	case <-timeout:
+		wait.SleepUntilWoken(ctx, m.wakeReconciler, m.reconcile(ctx))
 	}
 }
 

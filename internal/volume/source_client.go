@@ -122,7 +122,7 @@ func (r *response) Close() error {
 
 // describe names the source in an error. The result is a linkError unless the source has refused.
 func (r *response) describe(err error) error {
-	if IsRefusal(err) {
+	if _, refused := errors.AsType[refusal](err); refused {
 		return fmt.Errorf("on %s: %w", r.peer.Name, err)
 	}
 	if r.ctx.Err() != nil {

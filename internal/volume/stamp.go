@@ -2,7 +2,6 @@ package volume
 
 import (
 	"encoding/json"
-	"errors"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -27,7 +26,7 @@ type stamp struct {
 	Plan [3]uint64 `json:"plan"`
 }
 
-// isAfter reports whether the copy was completed under a later plan. Such a plan cannot judge the copy.
+// isAfter reports whether the copy was completed under a plan that is newer than v. The plan v then says nothing about it.
 func (s stamp) isAfter(v plan.Version) bool {
 	return plan.Version{Generation: s.Plan[0], Term: s.Plan[1], Seq: s.Plan[2]}.Compare(v) > 0
 }
@@ -60,17 +59,5 @@ func writeStamp(dir string, s stamp) error {
 	if err != nil {
 		return err
 	}
-	path := filepath.Join(dir, stampFile)
-	f, err := os.OpenFile(path+".new", os.O_WRONLY|os.O_CREATE|os.O_TRUNC, 0o600)
-	if err != nil {
-		return err
-	}
-	_, err = f.Write(append(text, '\n'))
-	if err := errors.Join(err, f.Sync(), f.Close()); err != nil {
-		return err
-	}
-	if err := os.Rename(f.Name(), path); err != nil {
-		return err
-	}
-	return linux.SyncDir(dir)
+	return linux.WriteFileDurably(filepath.Join(dir, stampFile), append(text, '\n'))
 }

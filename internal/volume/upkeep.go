@@ -28,7 +28,7 @@ func (m *Manager) runCleaner(ctx context.Context) {
 			}
 			wait.Wake(m.wakeReconciler)
 		}
-		sleepUntilWoken(ctx, m.wakeCleaner, retry)
+		wait.SleepUntilWoken(ctx, m.wakeCleaner, retry)
 	}
 }
 
@@ -76,7 +76,7 @@ type measurement struct {
 // runMeasurer measures the volumes that are due, whenever the reconciler has run.
 func (m *Manager) runMeasurer(ctx context.Context) {
 	for ctx.Err() == nil {
-		sleepUntilWoken(ctx, m.wakeMeasurer, 0)
+		wait.SleepUntilWoken(ctx, m.wakeMeasurer, 0)
 		m.mu.Lock()
 		o, copies, before := m.plan, m.copies, m.sizes
 		m.mu.Unlock()
@@ -87,7 +87,7 @@ func (m *Manager) runMeasurer(ctx context.Context) {
 			}
 			size, generation := before[c.Name], o.current[c.Name].Generation
 			if start := time.Now(); size.generation != generation || !start.Before(size.next) {
-				m.cfg.InBackground(func() { size = measurement{generation: generation, bytes: diskUsage(ctx, c.Path)} })
+				m.cfg.InBackground(func() { size = measurement{generation: generation, bytes: DiskUsage(ctx, c.Path)} })
 				size.next = start.Add(max(measureEvery, 1000*time.Since(start)))
 			}
 			after[c.Name], changed = size, changed || size.bytes != before[c.Name].bytes
@@ -101,8 +101,8 @@ func (m *Manager) runMeasurer(ctx context.Context) {
 	}
 }
 
-// diskUsage returns the disk space of everything in a folder that can be seen. Hard links count once.
-func diskUsage(ctx context.Context, dir string) (bytes int64) {
+// DiskUsage returns the disk space that a folder takes, as far as it can be read before ctx ends. Hard links count once.
+func DiskUsage(ctx context.Context, dir string) (bytes int64) {
 	linked := map[uint64]bool{}
 	_ = filepath.WalkDir(dir, func(_ string, entry fs.DirEntry, err error) error {
 		if err != nil {

@@ -25,3 +25,16 @@ func Wake(c chan<- struct{}) {
 	default:
 	}
 }
+
+// SleepUntilWoken waits until it receives from wake, ctx ends, or d has passed. If d is 0, there is no time limit.
+func SleepUntilWoken(ctx context.Context, wake <-chan struct{}, d time.Duration) {
+	var timeout <-chan time.Time
+	if d != 0 {
+		timeout = time.After(d)
+	}
+	select {
+	case <-ctx.Done():
+	case <-wake:
+	case <-timeout:
+	}
+}

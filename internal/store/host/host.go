@@ -12,6 +12,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/selfware/selfware/internal/pipenet"
 	"github.com/selfware/selfware/internal/store"
 	"github.com/selfware/selfware/internal/wait"
 )
@@ -58,7 +59,7 @@ type Config struct {
 // Host runs the store of one node. Its methods may be called concurrently.
 type Host struct {
 	cfg    Config
-	local  *pipeListener
+	local  *pipenet.Listener
 	client *store.Client
 
 	// A request receives the running store from offers. If none runs, runStores receives from demand instead.
@@ -94,8 +95,8 @@ type instance struct {
 // New returns a host. It touches no disk.
 func New(cfg Config) *Host {
 	cfg.Log = cmp.Or(cfg.Log, slog.New(slog.DiscardHandler))
-	h := &Host{cfg: cfg, local: newPipeListener(), offers: make(chan offer), demand: make(chan struct{}), reportWanted: make(chan struct{}, 1)}
-	h.client = store.NewClient(h.local.dial)
+	h := &Host{cfg: cfg, local: pipenet.NewListener(), offers: make(chan offer), demand: make(chan struct{}), reportWanted: make(chan struct{}, 1)}
+	h.client = store.NewClient(h.DialLocal)
 	return h
 }
 
@@ -103,7 +104,17 @@ func New(cfg Config) *Host {
 func (h *Host) Client() *store.Client { return h.client }
 
 // DialLocal connects to this node's own store.
-func (h *Host) DialLocal(ctx context.Context) (net.Conn, error) { return h.local.dial(ctx) }
+func (h *Host) DialLocal(ctx context.Context) (net.Conn, error) {
+	near, far := net.Pipe()
+	err := h.local.Deliver(ctx, localConn{far})
+	if errors.Is(err, net.ErrClosed) {
+		err = fmt.Errorf("cannot reach the store of a node that is stopping: %w", err)
+	}
+	if err != nil {
+		return nil, err
+	}
+	return near, nil
+}
 
 // Run serves the connections of peers, which must come from the cluster port, until ctx ends. It starts the store
 // through services or, if services is nil, within this process. Run closes peers, and may be called only once.

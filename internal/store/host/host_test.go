@@ -20,6 +20,7 @@ import (
 
 	"golang.org/x/sys/unix"
 
+	"github.com/selfware/selfware/internal/pipenet"
 	"github.com/selfware/selfware/internal/store"
 	"github.com/selfware/selfware/internal/store/claim"
 	"github.com/selfware/selfware/internal/store/plan"
@@ -124,7 +125,7 @@ func (c authenticated) ByToken() bool { return c.byToken }
 type rig struct {
 	*Host
 	t     *testing.T
-	peers *pipeListener
+	peers *pipenet.Listener
 	stop  func()
 }
 
@@ -135,7 +136,7 @@ func newRig(t *testing.T, dir string, services Services) *rig {
 		Settings:  Settings{Dir: dir, ClusterID: "c-1", NodeID: "n1", AllowTmpfs: true},
 		SocketDir: sockets, Node: fakeNode{}, HasKeys: func() bool { return true },
 	})
-	g := &rig{Host: h, t: t, peers: newPipeListener()}
+	g := &rig{Host: h, t: t, peers: pipenet.NewListener()}
 	ctx, cancel := context.WithCancel(context.Background())
 	var running sync.WaitGroup
 	running.Go(func() { h.Run(ctx, g.peers, services) })
@@ -145,10 +146,9 @@ func newRig(t *testing.T, dir string, services Services) *rig {
 }
 
 func (g *rig) clientOf(id string, byToken bool) *store.Client {
-	client := store.NewClient(func(context.Context) (net.Conn, error) {
+	client := store.NewClient(func(ctx context.Context) (net.Conn, error) {
 		near, far := net.Pipe()
-		g.peers.conns <- authenticated{far, id, byToken}
-		return near, nil
+		return near, g.peers.Deliver(ctx, authenticated{far, id, byToken})
 	})
 	g.t.Cleanup(client.Close)
 	return client

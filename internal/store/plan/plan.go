@@ -39,6 +39,11 @@ type Folder struct {
 	Digest string `cbor:"digest" json:"digest"`
 }
 
+// Compare orders folders by tree, and then by digest.
+func (f Folder) Compare(other Folder) int {
+	return cmp.Or(cmp.Compare(f.Tree, other.Tree), cmp.Compare(f.Digest, other.Digest))
+}
+
 // Peer is another node.
 type Peer struct {
 	ID      string `cbor:"id"`
