@@ -48,7 +48,7 @@ func (c *Coordinator) Import(ctx context.Context, name, node string, replace boo
 	t.steps.mu.Lock()
 	owner.streamed = transfer.Generation
 	t.steps.mu.Unlock()
-	s, err := t.await(ctx, func(s *snapshot) bool { return !s.volumes.hasTransfer(transfer.Generation) })
+	s, err := t.awaitSnapshot(ctx, func(s *snapshot) bool { return !s.volumes.hasTransfer(transfer.Generation) })
 	if err != nil {
 		return fmt.Errorf("%w: the archive of %s was sent, but its import was not confirmed (%v)", cluster.ErrUncertain, name, err)
 	}
@@ -87,7 +87,7 @@ func (t *term) importEndedError(name string, owner *ownedImport) error {
 func (t *term) streamImport(ctx context.Context, transfer fsm.Transfer, owner *ownedImport, archive io.Reader) error {
 	name := transfer.Volumes[0]
 	hasEnded := func(s *snapshot) bool { return !s.volumes.hasTransfer(transfer.Generation) }
-	s, err := t.await(ctx, func(s *snapshot) bool {
+	s, err := t.awaitSnapshot(ctx, func(s *snapshot) bool {
 		incoming := s.store(transfer.To).accepted.Volumes.Incoming
 		return hasEnded(s) || slices.ContainsFunc(incoming, func(in plan.Transfer) bool { return in.Generation == transfer.Generation })
 	})
@@ -101,10 +101,10 @@ func (t *term) streamImport(ctx context.Context, transfer fsm.Transfer, owner *o
 	var watcher sync.WaitGroup
 	watcher.Go(func() {
 		defer cancel()
-		_, _ = t.await(streaming, hasEnded) // any error also ends the stream
+		_, _ = t.awaitSnapshot(streaming, hasEnded) // any error also ends the stream
 	})
 	client := t.c.clientFor(transfer.To)
-	defer t.c.release(client)
+	defer t.c.closeClient(client)
 	err = client.ImportVolume(streaming, transfer.Generation, archive)
 	interrupted := streaming.Err() != nil && ctx.Err() == nil
 	cancel()
@@ -149,7 +149,7 @@ func (c *Coordinator) Export(ctx context.Context, name string, w io.Writer) erro
 	current := volumeFor(volume.Home, volume)
 	brief, cancel := context.WithTimeout(ctx, callTimeout)
 	defer cancel()
-	_, err = t.await(brief, func(s *snapshot) bool { return slices.Contains(s.store(volume.Home).accepted.Volumes.All, current) })
+	_, err = t.awaitSnapshot(brief, func(s *snapshot) bool { return slices.Contains(s.store(volume.Home).accepted.Volumes.All, current) })
 	if err != nil && (ctx.Err() != nil || t.ctx.Err() != nil) {
 		return err
 	}
@@ -157,7 +157,7 @@ func (c *Coordinator) Export(ctx context.Context, name string, w io.Writer) erro
 		return refusalf("cannot export %s: the store of %s does not answer", name, volume.HomeName)
 	}
 	client := c.clientFor(volume.Home)
-	defer c.release(client)
+	defer c.closeClient(client)
 	archive, err := client.ExportVolume(ctx, name, volume.Generation)
 	if err == nil {
 		defer archive.Close()

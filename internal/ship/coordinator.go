@@ -99,7 +99,7 @@ func (c *Coordinator) WhileLocalAnswers(ctx context.Context) context.Context {
 	}
 	ctx, cancel := context.WithCancelCause(ctx)
 	go func() {
-		_, err := t.await(ctx, func(s *snapshot) bool { return s.store(s.self).hangs() })
+		_, err := t.awaitSnapshot(ctx, func(s *snapshot) bool { return s.store(s.self).hangs() })
 		if err == nil {
 			cancel(errLocalHangs)
 		}
@@ -134,8 +134,8 @@ func (c *Coordinator) clientFor(id string) *store.Client {
 	})
 }
 
-// release closes a result of clientFor.
-func (c *Coordinator) release(client *store.Client) {
+// closeClient closes a client that clientFor has returned, unless it is the local one.
+func (c *Coordinator) closeClient(client *store.Client) {
 	if client != c.cfg.Local {
 		client.Close()
 	}

@@ -82,8 +82,8 @@ func (l *link) volumePlan(s *snapshot) plan.Volumes {
 	return l.volumes
 }
 
-// update gives the link a new assignment. The caller holds term.refreshing.
-func (l *link) update(next assignment) {
+// setAssignment gives the link a new assignment. The caller holds term.refreshing.
+func (l *link) setAssignment(next assignment) {
 	l.mu.Lock()
 	previous := l.next
 	l.next = next
@@ -97,7 +97,7 @@ func (l *link) update(next assignment) {
 	}
 }
 
-func (l *link) stop() { l.update(assignment{}) }
+func (l *link) stop() { l.setAssignment(assignment{}) }
 
 func (l *link) assignment() assignment {
 	l.mu.Lock()
@@ -129,7 +129,7 @@ func (l *link) hasWork(a assignment) bool {
 
 func (l *link) run() {
 	client := l.t.c.clientFor(l.id)
-	defer l.t.c.release(client)
+	defer l.t.c.closeClient(client)
 	for {
 		ctx, cancel := context.WithCancel(l.t.ctx)
 		l.mu.Lock()
@@ -137,7 +137,7 @@ func (l *link) run() {
 		l.running, l.cancel = running, cancel
 		l.mu.Unlock()
 		if running {
-			l.serve(ctx, client)
+			l.callUntilIdle(ctx, client)
 		}
 		cancel()
 		if !running {
@@ -146,17 +146,17 @@ func (l *link) run() {
 	}
 }
 
-// serve calls the store until there is no more work, or ctx ends.
-func (l *link) serve(ctx context.Context, client *store.Client) {
+// callUntilIdle calls the store until there is no more work, or ctx ends.
+func (l *link) callUntilIdle(ctx context.Context, client *store.Client) {
 	if boot := l.assignment().boot; boot != l.boot {
 		// The node may have come back with another disk.
 		l.boot, l.status, l.failingSince = boot, status{}, time.Time{}
-		l.publish()
+		l.publishStatus()
 	}
 	for delay := firstRetry; ctx.Err() == nil && l.hasWork(l.assignment()); delay *= 2 {
-		if l.sendFirst(ctx, client) {
+		if l.sendFirstPlan(ctx, client) {
 			delay = firstRetry
-			l.follow(ctx, client)
+			l.followStore(ctx, client)
 		}
 		a := l.assignment()
 		if !l.hasWork(a) {
@@ -179,9 +179,9 @@ func (l *link) pause(ctx context.Context, d time.Duration) {
 	}
 }
 
-// sendFirst sends a plan to a store that is not being followed, and reports whether it answered. Nodes that are only
+// sendFirstPlan sends a plan to a store that is not being followed, and reports whether it answered. Nodes that are only
 // asked whether they have anything take turns.
-func (l *link) sendFirst(ctx context.Context, client *store.Client) bool {
+func (l *link) sendFirstPlan(ctx context.Context, client *store.Client) bool {
 	isFirst := l.sent.Version.Seq == 0
 	for until := time.Now().Add(surveyDelay); isFirst && !l.assignment().urgent && ctx.Err() == nil && time.Now().Before(until); {
 		l.pause(ctx, time.Until(until))
@@ -190,7 +190,7 @@ func (l *link) sendFirst(ctx context.Context, client *store.Client) bool {
 		select {
 		case l.t.surveySlots <- struct{}{}:
 			defer func() { <-l.t.surveySlots }()
-			answered := l.send(ctx, client)
+			answered := l.sendPlan(ctx, client)
 			if !a.urgent {
 				l.pause(ctx, surveyPause)
 			}
@@ -200,15 +200,15 @@ func (l *link) sendFirst(ctx context.Context, client *store.Client) bool {
 			return false
 		}
 	}
-	return l.send(ctx, client)
+	return l.sendPlan(ctx, client)
 }
 
-// send sends the current plan, and reports whether the store answered.
-func (l *link) send(ctx context.Context, client *store.Client) bool {
+// sendPlan sends the current plan, and reports whether the store answered.
+func (l *link) sendPlan(ctx context.Context, client *store.Client) bool {
 	p, began := l.assignment().plan, time.Now()
 	call, cancel := context.WithTimeout(ctx, callTimeout)
 	defer cancel()
-	if l.t.verify(call) != nil {
+	if l.t.verifyLeadership(call) != nil {
 		return false
 	}
 	p.Version.Seq = l.sent.Version.Seq
@@ -238,9 +238,9 @@ type pollResult struct {
 	err    error
 }
 
-// follow waits for reports and sends further plans, until a call fails, the store restarts, or there is no more work.
+// followStore waits for reports and sends further plans, until a call fails, the store restarts, or there is no more work.
 // The poll stays open while a plan is sent, since ending it would close its connection.
-func (l *link) follow(ctx context.Context, client *store.Client) {
+func (l *link) followStore(ctx context.Context, client *store.Client) {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	var polled <-chan pollResult
@@ -250,11 +250,11 @@ func (l *link) follow(ctx context.Context, client *store.Client) {
 		}
 		if l.isOutdated() || time.Since(sentAt) >= l.resendInterval() {
 			run := l.status.report.Run
-			if !l.send(ctx, client) {
+			if !l.sendPlan(ctx, client) {
 				return
 			}
 			if l.status.report.Run != run {
-				polled = nil // it went to the node before the node had this store, so it will report none of its changes
+				polled = nil // the poll began before this store had started, so it would miss the store's changes
 			}
 			sentAt = time.Now()
 			continue
@@ -298,7 +298,7 @@ func (l *link) startPoll(ctx context.Context, client *store.Client) <-chan pollR
 	return polled
 }
 
-// recordPoll takes in the answer to a poll. It returns false if the plan must be sent again.
+// recordPoll records the answer to a poll. It returns false if the plan must be sent again.
 func (l *link) recordPoll(ctx context.Context, result pollResult) bool {
 	switch last := l.status.report; {
 	case result.err != nil:
@@ -323,7 +323,7 @@ func (l *link) recordSending(p plan.Plan) {
 		}
 	}
 	l.sent, l.neededSince = p, needed
-	l.publish()
+	l.publishStatus()
 }
 
 func (l *link) recordReport(report plan.Report) {
@@ -347,7 +347,7 @@ func (l *link) recordReport(report plan.Report) {
 			}
 		}
 	}
-	l.publish()
+	l.publishStatus()
 }
 
 // recordFailure records that a call failed. due is the time from which its answer was expected.
@@ -364,11 +364,11 @@ func (l *link) recordFailure(ctx context.Context, due time.Time, err error) {
 	if l.status.isUnreachable() && !wasUnreachable && !l.sent.IsEmpty() {
 		l.t.c.cfg.Log.Warn("cannot reach the store of a node", "id", l.id, "why", err)
 	}
-	l.publish()
+	l.publishStatus()
 }
 
-// publish makes the status known to the rest of the term.
-func (l *link) publish() {
+// publishStatus makes the status known to the rest of the term.
+func (l *link) publishStatus() {
 	st := l.status
 	st.kept = make(folderSet)
 	for f, since := range l.neededSince {

@@ -101,11 +101,11 @@ func TestNewStoreReportsAtOnce(t *testing.T) {
 		leader.c = New(Config{NodeID: "n1", Cluster: stillLeading{}, Local: serveStoreOnDemand(ctx, t, &leader.wg)})
 		leader.localUse.Store(new(time.Now())) // the link follows the node although its plan is empty
 		l := newLink(leader, "n1")
-		l.update(assignment{alive: true, urgent: true})
+		l.setAssignment(assignment{alive: true, urgent: true})
 		synctest.Wait()
 
 		create := plan.Transfer{Generation: 1, Kind: plan.Create, Final: true, Volumes: []plan.Volume{{Name: "shop/data", ID: 1}}}
-		l.update(assignment{alive: true, urgent: true, plan: plan.Plan{Volumes: plan.Volumes{Incoming: []plan.Transfer{create}}}})
+		l.setAssignment(assignment{alive: true, urgent: true, plan: plan.Plan{Volumes: plan.Volumes{Incoming: []plan.Transfer{create}}}})
 		time.Sleep(busyResendInterval / 2)
 		if got := leader.statusOf("n1").transferOf(1); !got.Ready {
 			t.Errorf("the leader knows only %+v of the new volume", got)

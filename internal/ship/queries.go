@@ -29,7 +29,7 @@ func (c *Coordinator) awaitReports(ctx context.Context) (*snapshot, error) {
 	t.hurryReports()
 	brief, cancel := context.WithTimeout(ctx, reportsWait)
 	defer cancel()
-	s, err := t.await(brief, (*snapshot).hasAllReports)
+	s, err := t.awaitSnapshot(brief, (*snapshot).hasAllReports)
 	if errors.Is(err, context.DeadlineExceeded) {
 		err = ctx.Err()
 	}

@@ -52,7 +52,7 @@ func (c *changedPaths) add(paths []string) (added bool) {
 	return added
 }
 
-func (c *changedPaths) follow(treeName string, follow bool) {
+func (c *changedPaths) setFollowed(treeName string, follow bool) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if follow {
@@ -149,7 +149,7 @@ func (s *scanner) forgetTrees(isGone func(name string) bool) {
 }
 
 func (s *scanner) untrack(c *treeCache) {
-	s.changed.follow(c.name, false)
+	s.changed.setFollowed(c.name, false)
 	delete(s.tracked, c.name)
 	c.workers, c.hosts, c.runs, c.standbys, c.files = nil, nil, nil, nil, nil
 }
@@ -172,7 +172,7 @@ func (s *scanner) loadTree(specs retainedSpecs, staged bool) {
 
 // loadWorkers reads all workers of a tree. Unless always is set, it skips trees without shipped files.
 func (s *scanner) loadWorkers(c *treeCache, always bool) {
-	s.changed.follow(c.name, true) // first, so that no change is missed
+	s.changed.setFollowed(c.name, true) // first, so that no change is missed
 	var paths []string
 	s.machine.View(func(v fsm.View) {
 		t := v.Tree(c.name)

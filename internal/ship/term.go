@@ -229,7 +229,7 @@ func (t *term) updateLinks(s *snapshot) {
 		if report := s.store(n.ID).report; involved[n.ID] || len(p.Folders) > 0 || report != nil && !report.Empty {
 			p.Volumes = l.volumePlan(s)
 		}
-		l.update(assignment{plan: p, alive: n.State == fsm.NodeAlive, boot: n.Boot, urgent: s.isUsed() || t.hurried})
+		l.setAssignment(assignment{plan: p, alive: n.State == fsm.NodeAlive, boot: n.Boot, urgent: s.isUsed() || t.hurried})
 	}
 }
 
@@ -262,8 +262,8 @@ func (t *term) hurryReports() {
 	}
 }
 
-// await refreshes the snapshot, and returns the first snapshot for which done is true.
-func (t *term) await(ctx context.Context, done func(*snapshot) bool) (*snapshot, error) {
+// awaitSnapshot refreshes the snapshot, and returns the first snapshot for which done is true.
+func (t *term) awaitSnapshot(ctx context.Context, done func(*snapshot) bool) (*snapshot, error) {
 	for s := t.refresh(); ; s = t.latest.Load() {
 		if t.ctx.Err() != nil {
 			return s.snapshot, cluster.ErrNotLeader
@@ -303,8 +303,8 @@ type verifier struct {
 	passed  uint64        // the number of the last one that succeeded
 }
 
-// verify returns nil if this node still led in this term at some moment after the call.
-func (t *term) verify(ctx context.Context) error {
+// verifyLeadership returns nil if this node still led in this term at some moment after the call.
+func (t *term) verifyLeadership(ctx context.Context) error {
 	v := &t.verifier
 	before := v.started.Load()
 	select {

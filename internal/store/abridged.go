@@ -40,8 +40,8 @@ func (s *Store) serveFingerprints(w http.ResponseWriter, r *http.Request) error 
 	return nil
 }
 
-// readBeginningManifest is like readUploadManifest, but the manifest is abridged if the request names a base.
-func (s *Store) readBeginningManifest(r *http.Request) (plan.Folder, manifest, error) {
+// readPossiblyAbridgedManifest is like readUploadManifest, but the manifest is abridged if the request names a base.
+func (s *Store) readPossiblyAbridgedManifest(r *http.Request) (plan.Folder, manifest, error) {
 	baseDigest := r.URL.Query().Get("base")
 	if baseDigest == "" {
 		return readUploadManifest(r)

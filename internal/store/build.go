@@ -83,8 +83,8 @@ func (s *Store) createBuild(ctx context.Context, f *folderState, offered manifes
 			return nil, err
 		}
 	}
-	partial, partialErr := s.dir.prepare(partialDir, f.id)
-	final, finalErr := s.dir.prepare(filesDir, f.id)
+	partial, partialErr := s.dir.makeParents(partialDir, f.id)
+	final, finalErr := s.dir.makeParents(filesDir, f.id)
 	if err := errors.Join(partialErr, finalErr); err != nil {
 		return nil, err
 	}

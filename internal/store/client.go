@@ -39,17 +39,17 @@ func (c *Client) Close() { c.transport.CloseIdleConnections() }
 // SendPlan gives the store a plan, and returns its report once the plan is in effect. If the store ignored the plan,
 // Report.Plan is the newer version that it follows.
 func (c *Client) SendPlan(ctx context.Context, p plan.Plan) (plan.Report, error) {
-	return exchange[plan.Report](ctx, c, pathPlan, p)
+	return postMessage[plan.Report](ctx, c, pathPlan, p)
 }
 
 // WaitReport returns the store's report as soon as it differs from last, and at the latest after PollTime. With the zero
 // Report it returns at once.
 func (c *Client) WaitReport(ctx context.Context, last plan.Report) (plan.Report, error) {
-	return exchange[plan.Report](ctx, c, pathReport, knownReport{Run: last.Run, Seq: last.Seq, Plan: last.Plan})
+	return postMessage[plan.Report](ctx, c, pathReport, knownReport{Run: last.Run, Seq: last.Seq, Plan: last.Plan})
 }
 
-// exchange sends a message and returns the answer.
-func exchange[Answer, Message any](ctx context.Context, c *Client, path string, m Message) (Answer, error) {
+// postMessage sends a message and returns the answer.
+func postMessage[Answer, Message any](ctx context.Context, c *Client, path string, m Message) (Answer, error) {
 	data, err := encodeMessage(m)
 	if err != nil {
 		var none Answer

@@ -51,18 +51,8 @@ func (c *Client) FinishUpload(ctx context.Context, f plan.Folder) error {
 	return c.postOnly(ctx, folderPath(pathUploadFinish, f), nil)
 }
 
-// Manifest returns the manifest of a folder that the store has, after checking it against the digest.
-func (c *Client) Manifest(ctx context.Context, f plan.Folder) (*folder.Manifest, error) {
-	body, err := c.EncodedManifest(ctx, f)
-	if err != nil {
-		return nil, err
-	}
-	defer body.Close()
-	m, err := readManifest(body, f)
-	return m.Manifest, err
-}
-
-// EncodedManifest is like Manifest, but returns the input for folder.Decode, and does not check it.
+// EncodedManifest returns the manifest of a folder that the store has, as input for folder.Decode. The caller must check
+// it against the digest.
 func (c *Client) EncodedManifest(ctx context.Context, f plan.Folder) (io.ReadCloser, error) {
 	return c.post(ctx, folderPath(pathManifest, f), nil)
 }

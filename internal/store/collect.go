@@ -55,7 +55,7 @@ func isExpired(f *folderState) bool {
 	return f.wanted == nil && !f.unwantedSince.IsZero() && time.Since(f.unwantedSince) >= KeepTime
 }
 
-// isAbandoned selects partial folders that expire without a plan. No child can need them.
+// isAbandoned selects the partial folders that have expired. They are deleted without waiting for a plan.
 func isAbandoned(f *folderState) bool { return f.partial && !f.complete && isExpired(f) }
 
 func (s *Store) closeIdleBuilds() {
@@ -141,8 +141,8 @@ func (s *Store) deleteFolder(ctx context.Context, f *folderState, isGarbage func
 	})
 }
 
-// moveAway takes the final name from a complete folder. A start that found the folder before that is listed as a user by
-// then, so if confirm fails afterwards, the folder gets its name back.
+// moveAway takes the final name from a complete folder. It then calls confirm, which sees any start that found the
+// folder just before. If confirm returns false, the folder gets its name back.
 func (s *Store) moveAway(f *folderState, confirm func() bool) (gone bool, err error) {
 	final, aside := s.dir.path(filesDir, f.id), s.dir.leftoverPath(f.id)
 	if err := os.Rename(final, aside); err != nil {

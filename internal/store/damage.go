@@ -30,7 +30,7 @@ func (s *Store) markDamaged(f *folderState, copyNumber int, cause error) {
 	reason := describeDamage(cause)
 	s.log.Warn("shipped files are damaged and will be rebuilt", "tree", f.id.Tree, "digest", f.id.Digest, "error", reason)
 	// A mark that is written too late only causes a needless rebuild after a restart.
-	path, err := s.dir.prepare(damagedDir, f.id)
+	path, err := s.dir.makeParents(damagedDir, f.id)
 	if err == nil {
 		err = errors.Join(os.WriteFile(path, []byte(reason), 0o600), linux.SyncDir(filepath.Dir(path)))
 	}

@@ -109,7 +109,7 @@ func TestDamagedManifestIsFetchedAgain(t *testing.T) {
 		n[0].upload(f)
 		n[1].upload(f)
 		check(t, os.WriteFile(layout(n[0].dir).path(manifestsDir, f.id), []byte("rubbish"), 0o600))
-		_, err := n[0].client.Manifest(t.Context(), f.id)
+		_, err := n[0].client.fetchManifest(t.Context(), f.id)
 		wantError(t, err, ErrNotFound, "cannot read")
 		n[0].wantHave()
 		n[0].follow(f.from(n[1]))

@@ -184,7 +184,7 @@ func TestWorkerNodesReadOnlyWhatThePlanAllows(t *testing.T) {
 
 		worker, ctx := n[0].clientAs("w1"), t.Context()
 		for _, f := range []*testFolder{other, newFolder(t, "shop", "unknown")} {
-			_, err := worker.Manifest(ctx, f.id)
+			_, err := worker.fetchManifest(ctx, f.id)
 			wantError(t, err, ErrForbidden, "may not fetch")
 			_, err = readBlocks(worker, f, blockSet(0))
 			wantError(t, err, ErrForbidden, "may not fetch")
@@ -203,7 +203,7 @@ func TestWorkerNodesReadOnlyWhatThePlanAllows(t *testing.T) {
 		wantError(t, worker.ImportVolume(ctx, 1, strings.NewReader("")), ErrForbidden, "worker node")
 
 		n[0].follow(allowed.from())
-		_, err = worker.Manifest(ctx, allowed.id)
+		_, err = worker.fetchManifest(ctx, allowed.id)
 		wantError(t, err, ErrForbidden, "may not fetch")
 	})
 }

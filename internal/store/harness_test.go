@@ -440,3 +440,14 @@ func readBlocks(client *Client, f *testFolder, set folder.BlockSet) (int, error)
 		check(f.t, index.Verify(number, data))
 	}
 }
+
+// fetchManifest returns the manifest of a folder that the store has, after checking it against the digest.
+func (c *Client) fetchManifest(ctx context.Context, f plan.Folder) (*folder.Manifest, error) {
+	body, err := c.EncodedManifest(ctx, f)
+	if err != nil {
+		return nil, err
+	}
+	defer body.Close()
+	m, err := readManifest(body, f)
+	return m.Manifest, err
+}

@@ -75,8 +75,8 @@ func checkFolderName(f plan.Folder) error {
 	return nil
 }
 
-// open creates the store's folder if necessary, locks it, and checks its format. Closing the file releases the lock.
-func (l layout) open() (*os.File, error) {
+// createAndLock creates the store's folder if necessary, locks it, and checks its format. Closing the file releases the lock.
+func (l layout) createAndLock() (*os.File, error) {
 	if !filepath.IsAbs(string(l)) {
 		return nil, fmt.Errorf("the store's folder %q must be an absolute path", l)
 	}
@@ -130,8 +130,8 @@ func (l layout) checkFormat() error {
 	return nil
 }
 
-// prepare creates the parents of a folder's place in an area, and returns that place.
-func (l layout) prepare(area string, f plan.Folder) (string, error) {
+// makeParents creates the parents of a folder's place in an area, and returns that place.
+func (l layout) makeParents(area string, f plan.Folder) (string, error) {
 	mode := privateMode
 	if area == filesDir {
 		mode = passableMode
@@ -150,8 +150,8 @@ type diskEntry struct {
 	suffixed bool
 }
 
-// list returns the entries of an area. It skips names that the store would not have written.
-func (l layout) list(area string) ([]diskEntry, error) {
+// listArea returns the entries of an area. It skips names that the store would not have written.
+func (l layout) listArea(area string) ([]diskEntry, error) {
 	trees, err := os.ReadDir(filepath.Join(string(l), area))
 	if err != nil {
 		return nil, ignoreMissing(err)

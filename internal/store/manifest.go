@@ -53,7 +53,7 @@ func (l layout) loadManifest(f plan.Folder) (manifest, error) {
 }
 
 func (l layout) saveManifest(f plan.Folder, m manifest) error {
-	path, err := l.prepare(manifestsDir, f)
+	path, err := l.makeParents(manifestsDir, f)
 	if err != nil {
 		return err
 	}

@@ -170,7 +170,7 @@ func (s *Store) changeState(change func()) {
 // loadFolders finds out what is on the disk.
 func (s *Store) loadFolders() error {
 	for _, area := range []string{filesDir, manifestsDir, partialDir, damagedDir} {
-		entries, err := s.dir.list(area)
+		entries, err := s.dir.listArea(area)
 		if err != nil {
 			return err
 		}

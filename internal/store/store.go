@@ -82,7 +82,7 @@ func New(config Config) (*Store, error) {
 		s.config.InBackground = func(work func()) { work() }
 	}
 	var err error
-	if s.lock, err = s.dir.open(); err != nil {
+	if s.lock, err = s.dir.createAndLock(); err != nil {
 		return nil, fmt.Errorf("cannot open the store: %w", err)
 	}
 	if err := s.loadFolders(); err != nil {

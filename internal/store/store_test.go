@@ -175,7 +175,7 @@ func TestAnswerWithoutStore(t *testing.T) {
 		}
 		answer, err := client.PreviewUpload(ctx, f.id, bytes.NewReader(f.encoded))
 		wantMissing(t, answer, err, 0, 1)
-		_, err = client.Manifest(ctx, f.id)
+		_, err = client.fetchManifest(ctx, f.id)
 		wantError(t, err, ErrNotFound, "no files")
 
 		p.Volumes.All[0].Here = true

@@ -43,7 +43,7 @@ func (s *Store) withUpload(ctx context.Context, id plan.Folder, m manifest, step
 }
 
 func (s *Store) serveUploadBegin(w http.ResponseWriter, r *http.Request) error {
-	id, m, err := s.readBeginningManifest(r)
+	id, m, err := s.readPossiblyAbridgedManifest(r)
 	if err != nil {
 		return err
 	}
@@ -80,7 +80,7 @@ func (s *Store) serveUploadBlocks(r *http.Request) error {
 		return errorf(ErrBadInput, "cannot receive %s: %v", describeFolder(id), err)
 	}
 	if err == nil {
-		// There is a rest if another upload has finished the folder.
+		// Part of the body is unread if another upload has finished the folder.
 		_, err = io.Copy(io.Discard, r.Body)
 	}
 	return err

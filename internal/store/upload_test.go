@@ -39,7 +39,7 @@ func TestUploadSendsOnlyWhatTheTreeLacks(t *testing.T) {
 			}
 		}
 		n[0].wantHave(first, second, reordered, otherTree)
-		_, err := n[0].client.Manifest(t.Context(), plan.Folder{Tree: "blog", Digest: second.id.Digest})
+		_, err := n[0].client.fetchManifest(t.Context(), plan.Folder{Tree: "blog", Digest: second.id.Digest})
 		wantError(t, err, ErrNotFound, "of tree blog")
 	})
 }
@@ -49,7 +49,7 @@ func TestUploadedFolderCanBeReadBack(t *testing.T) {
 		f, empty := newFolder(t, "shop", "abc"), scanFolder(t, "shop", t.TempDir())
 		n[0].upload(f, empty)
 		n[0].wantHave(f, empty)
-		m, err := n[0].client.Manifest(t.Context(), f.id)
+		m, err := n[0].client.fetchManifest(t.Context(), f.id)
 		if err != nil || m.Checksum() != f.manifest.Checksum() {
 			t.Errorf("got another manifest (error: %v)", err)
 		}

@@ -45,7 +45,7 @@ func FindingOf(err error) Finding {
 	return ""
 }
 
-func found(name string, finding Finding, format string, args ...any) error {
+func checkErrorf(name string, finding Finding, format string, args ...any) error {
 	return &CheckError{Volume: name, Found: finding, Detail: fmt.Sprintf(format, args...)}
 }
 
@@ -56,7 +56,7 @@ func found(name string, finding Finding, format string, args ...any) error {
 // be listed while it waits to try again, because a move or an export would wait for it.
 func (p Place) Check(name string, generation, opened uint64) error {
 	if !tree.ValidVolumeName(name) || generation == 0 {
-		return found(name, Invalid, "has no current generation")
+		return checkErrorf(name, Invalid, "has no current generation")
 	}
 	// The lock is tested first. An installation holds it until the old copy is gone, so a stamp that is read
 	// afterwards cannot be that of a copy which is being replaced.
@@ -66,9 +66,9 @@ func (p Place) Check(name string, generation, opened uint64) error {
 	case err != nil:
 		return err
 	case s.Sealed >= opened:
-		return found(name, Sealed, "is sealed, because it is being moved or has moved to another node")
+		return checkErrorf(name, Sealed, "is sealed, because it is being moved or has moved to another node")
 	case busy:
-		return found(name, Busy, "is being imported or exported")
+		return checkErrorf(name, Busy, "is being imported or exported")
 	}
 	return nil
 }
@@ -80,7 +80,7 @@ func (p Place) currentStamp(name string, generation uint64) (stamp, error) {
 		return s, err
 	}
 	if _, notIncoming := readStamp(p.incomingDir(name, generation)); notIncoming == nil {
-		return s, found(name, Installing, "is being put in place")
+		return s, checkErrorf(name, Installing, "is being put in place")
 	}
 	return p.installedStamp(name, generation) // it may have been installed since the first look
 }
@@ -90,21 +90,21 @@ func (p Place) installedStamp(name string, generation uint64) (stamp, error) {
 	s, err := readStamp(dir)
 	switch {
 	case errors.Is(err, fs.ErrNotExist):
-		return s, found(name, Missing, "is missing: there is no %s", filepath.Join(dir, stampFile))
+		return s, checkErrorf(name, Missing, "is missing: there is no %s", filepath.Join(dir, stampFile))
 	case err != nil:
-		return s, found(name, Unreadable, "cannot be read: %v", err)
+		return s, checkErrorf(name, Unreadable, "cannot be read: %v", err)
 	case s.Cluster != p.Cluster:
-		return s, found(name, Foreign, "in %s belongs to another cluster (%q)", dir, s.Cluster)
+		return s, checkErrorf(name, Foreign, "in %s belongs to another cluster (%q)", dir, s.Cluster)
 	case s.Node != p.Node:
-		return s, found(name, Foreign, "in %s belongs to another node (%q)", dir, s.Node)
+		return s, checkErrorf(name, Foreign, "in %s belongs to another node (%q)", dir, s.Node)
 	case s.Generation < generation:
-		return s, found(name, Older, "in %s is an older copy: generation %d instead of %d", dir, s.Generation, generation)
+		return s, checkErrorf(name, Older, "in %s is an older copy: generation %d instead of %d", dir, s.Generation, generation)
 	case s.Generation > generation:
-		return s, found(name, Newer, "in %s is a newer copy: generation %d instead of %d", dir, s.Generation, generation)
+		return s, checkErrorf(name, Newer, "in %s is a newer copy: generation %d instead of %d", dir, s.Generation, generation)
 	}
 	info, err := os.Lstat(Path(p.Store, name))
 	if err != nil || !info.IsDir() {
-		return s, found(name, Missing, "is missing: %s is not a folder", Path(p.Store, name))
+		return s, checkErrorf(name, Missing, "is missing: %s is not a folder", Path(p.Store, name))
 	}
 	return s, nil
 }

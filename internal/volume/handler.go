@@ -78,8 +78,8 @@ func statusOf(ctx context.Context, err error) int {
 	return http.StatusConflict
 }
 
-// call sends a request to the Handler of another store, and returns the body of a successful response.
-func call(ctx context.Context, client *http.Client, method, address string, body io.Reader) (io.ReadCloser, error) {
+// callStore sends a request to the Handler of another store, and returns the body of a successful response.
+func callStore(ctx context.Context, client *http.Client, method, address string, body io.Reader) (io.ReadCloser, error) {
 	req, err := http.NewRequestWithContext(ctx, method, address, body)
 	if err != nil {
 		return nil, err
@@ -113,7 +113,7 @@ func addressOf(base, operation, name string, generation uint64) string {
 // Import sends a tar archive, plain or compressed with gzip, to the target of the import with this generation. base is
 // the URL of that node's store, without a path. Import returns nil when the transfer is Ready; it is not committed yet.
 func Import(ctx context.Context, client *http.Client, base string, generation uint64, archive io.Reader) error {
-	body, err := call(ctx, client, http.MethodPost, addressOf(base, "import", "", generation), io.NopCloser(archive))
+	body, err := callStore(ctx, client, http.MethodPost, addressOf(base, "import", "", generation), io.NopCloser(archive))
 	if err != nil {
 		return err
 	}
@@ -124,7 +124,7 @@ func Import(ctx context.Context, client *http.Client, base string, generation ui
 // The reader returns io.EOF only if the archive is complete. No worker starts on the volume until the archive has been
 // sent or the reader is closed.
 func Export(ctx context.Context, client *http.Client, base, name string, generation uint64) (io.ReadCloser, error) {
-	body, err := call(ctx, client, http.MethodGet, addressOf(base, "export", name, generation), nil)
+	body, err := callStore(ctx, client, http.MethodGet, addressOf(base, "export", name, generation), nil)
 	if err != nil {
 		return nil, err
 	}

@@ -61,7 +61,7 @@ func (m *Manager) serveImport(w http.ResponseWriter, r request) error {
 // receiveArchive waits for the archive of an import, unpacks it and syncs it.
 func (j *job) receiveArchive(v plan.Volume) error {
 	if _, err := os.Lstat(j.dir(v)); !errors.Is(err, fs.ErrNotExist) {
-		if err := j.m.discard(j.dir(v)); err != nil { // left by an interrupted attempt
+		if err := j.m.discardCopy(j.dir(v)); err != nil { // left by an interrupted attempt
 			return err
 		}
 	}
@@ -74,7 +74,7 @@ func (j *job) receiveArchive(v plan.Volume) error {
 		return j.ctx.Err()
 	}
 	defer context.AfterFunc(j.ctx, a.interrupt)()
-	j.update(func(r *plan.TransferReport) { r.Pass = 1 })
+	j.updateReport(func(r *plan.TransferReport) { r.Pass = 1 })
 	if err := j.makeFolders([]plan.Volume{v}); err != nil {
 		return err
 	}

@@ -46,16 +46,16 @@ func (m *Manager) hasJob(generation uint64) bool {
 }
 
 // updateJobs starts and cancels jobs. A cancelled job stays in m.jobs until it has stopped writing.
-func (m *Manager) updateJobs(ctx context.Context, o *orders) {
+func (m *Manager) updateJobs(ctx context.Context, p *indexedPlan) {
 	changed := false
 	m.mu.Lock()
 	for generation, j := range m.jobs {
-		if _, wanted := findTransfer(o.Incoming, generation); !wanted && j.ctx.Err() == nil {
+		if _, wanted := findTransfer(p.Incoming, generation); !wanted && j.ctx.Err() == nil {
 			j.cancel()
 			changed = true
 		}
 	}
-	for _, t := range o.Incoming {
+	for _, t := range p.Incoming {
 		if m.jobs[t.Generation] != nil {
 			continue
 		}
@@ -63,7 +63,7 @@ func (m *Manager) updateJobs(ctx context.Context, o *orders) {
 		j.report.Generation = t.Generation
 		j.ctx, j.cancel = context.WithCancel(ctx)
 		m.jobs[t.Generation], changed = j, true
-		m.workers.Go(j.run)
+		m.goroutines.Go(j.run)
 	}
 	m.broadcastLocked()
 	m.mu.Unlock()
@@ -74,8 +74,8 @@ func (m *Manager) updateJobs(ctx context.Context, o *orders) {
 
 func (j *job) run() {
 	for {
-		err := j.build()
-		j.finish(err)
+		err := j.buildCopies()
+		j.reportResult(err)
 		if err == nil || j.transfer.Kind != plan.Create || !wait.Sleep(j.ctx, retryEvery) {
 			break
 		}
@@ -89,14 +89,14 @@ func (j *job) run() {
 	wait.Wake(j.m.wakeReconciler)
 }
 
-// finish reports the result of build.
-func (j *job) finish(err error) {
+// reportResult reports the result of buildCopies.
+func (j *job) reportResult(err error) {
 	if err == nil {
-		j.update(func(r *plan.TransferReport) { r.Copied, r.Ready, r.Failed = true, true, "" })
+		j.updateReport(func(r *plan.TransferReport) { r.Copied, r.Ready, r.Failed = true, true, "" })
 		return
 	}
 	j.releaseLocks()
-	j.update(func(r *plan.TransferReport) {
+	j.updateReport(func(r *plan.TransferReport) {
 		if r.Failed != err.Error() && j.ctx.Err() == nil {
 			j.m.cfg.Log.Warn("a transfer of volumes failed", "kind", j.transfer.Kind, "generation", r.Generation, "err", err)
 		}
@@ -111,8 +111,8 @@ func (j *job) releaseLocks() {
 	j.releases = nil
 }
 
-// update changes the job's report, and signals the change.
-func (j *job) update(change func(*plan.TransferReport)) {
+// updateReport changes the job's report, and signals the change.
+func (j *job) updateReport(change func(*plan.TransferReport)) {
 	j.m.mu.Lock()
 	before := j.report
 	change(&j.report)
@@ -144,14 +144,14 @@ func (j *job) dir(v plan.Volume) string {
 
 func (j *job) dataDir(v plan.Volume) string { return filepath.Join(j.dir(v), dataFolder) }
 
-// build returns nil when the transfer may be committed.
-func (j *job) build() error {
-	pending, unfinished, err := j.survey()
+// buildCopies builds and stamps the new generation of each volume. It returns nil when the transfer may be committed.
+func (j *job) buildCopies() error {
+	pending, unfinished, err := j.listPendingVolumes()
 	if err != nil {
 		return err
 	}
 	if len(unfinished) > 0 {
-		if err := j.fill(unfinished); err != nil {
+		if err := j.writeData(unfinished); err != nil {
 			return err
 		}
 	}
@@ -169,10 +169,10 @@ func (j *job) build() error {
 	return nil
 }
 
-// survey returns the volumes whose new generation is not installed yet, and those among them that are not complete.
-func (j *job) survey() (pending, unfinished []plan.Volume, err error) {
-	j.m.disk.Lock()
-	defer j.m.disk.Unlock()
+// listPendingVolumes returns the volumes whose new generation is not installed yet, and those among them that are not complete.
+func (j *job) listPendingVolumes() (pending, unfinished []plan.Volume, err error) {
+	j.m.diskMu.Lock()
+	defer j.m.diskMu.Unlock()
 	for _, v := range j.transfer.Volumes {
 		if !tree.ValidVolumeName(v.Name) {
 			return nil, nil, fmt.Errorf("%q is not the name of a volume", v.Name)
@@ -215,8 +215,8 @@ func (j *job) holdOldCopy(v plan.Volume) error {
 	return j.m.waitUnused(j.ctx, v.Name)
 }
 
-// fill writes the data of volumes, and syncs it.
-func (j *job) fill(volumes []plan.Volume) error {
+// writeData writes the data of volumes, and syncs it.
+func (j *job) writeData(volumes []plan.Volume) error {
 	if err := makeDirs(j.m.cfg.Place.incomingRoot(), privateMode); err != nil {
 		return err
 	}
@@ -229,7 +229,7 @@ func (j *job) fill(volumes []plan.Volume) error {
 	case kind == plan.Import && len(volumes) == 1:
 		return j.receiveArchive(volumes[0])
 	case kind == plan.Move:
-		return j.move(volumes)
+		return j.copyFromSource(volumes)
 	}
 	return fmt.Errorf("this node cannot carry out a transfer of kind %q with %d volumes", j.transfer.Kind, len(volumes))
 }

@@ -54,12 +54,12 @@ type Manager struct {
 	wakeReconciler, wakeCleaner, wakeMeasurer chan struct{}
 	// copyTurn has an element while a move makes its early passes.
 	copyTurn chan struct{}
-	// disk is held while an installed copy is sealed, replaced or retired.
-	disk    sync.Mutex
-	workers sync.WaitGroup
+	// diskMu is held while an installed copy is sealed, replaced or retired.
+	diskMu     sync.Mutex
+	goroutines sync.WaitGroup
 
 	mu      sync.Mutex
-	plan    *orders       // nil until the first plan
+	plan    *indexedPlan  // nil until the first plan
 	changed chan struct{} // closed and replaced when the plan, the jobs or the installed copies change
 	jobs    map[uint64]*job
 	copies  []plan.Copy
@@ -68,8 +68,8 @@ type Manager struct {
 	empty   bool
 }
 
-// orders is a plan with indexes. It is never modified.
-type orders struct {
+// indexedPlan is a plan with indexes. It is never modified.
+type indexedPlan struct {
 	plan.Volumes
 	version plan.Version
 	current map[string]plan.Volume
@@ -91,7 +91,7 @@ func New(cfg Config) *Manager {
 // SetPlan gives the Manager a plan, and returns at once. A plan that is older than the last one is ignored. The caller
 // must not modify the plan afterwards.
 func (m *Manager) SetPlan(version plan.Version, volumes plan.Volumes) {
-	next := &orders{Volumes: volumes, version: version, current: make(map[string]plan.Volume, len(volumes.All))}
+	next := &indexedPlan{Volumes: volumes, version: version, current: make(map[string]plan.Volume, len(volumes.All))}
 	for _, v := range volumes.All {
 		next.current[v.Name] = v
 	}
@@ -130,15 +130,15 @@ func (m *Manager) Report() Report {
 
 // Run follows the plans until ctx ends, and returns when all its goroutines have. It may be called once.
 func (m *Manager) Run(ctx context.Context) {
-	defer m.workers.Wait()
-	m.workers.Go(func() { m.runCleaner(ctx) })
-	m.workers.Go(func() { m.runMeasurer(ctx) })
+	defer m.goroutines.Wait()
+	m.goroutines.Go(func() { m.runCleaner(ctx) })
+	m.goroutines.Go(func() { m.runMeasurer(ctx) })
 	for ctx.Err() == nil {
 		wait.SleepUntilWoken(ctx, m.wakeReconciler, m.reconcile(ctx))
 	}
 }
 
-func (m *Manager) currentPlan() *orders {
+func (m *Manager) currentPlan() *indexedPlan {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	return m.plan

@@ -71,8 +71,8 @@ func findEntry(m *folder.Manifest, name string) *folder.Entry {
 	return nil
 }
 
-// reusable returns the entry on disk that can become e, or nil.
-func (c *mirror) reusable(want *folder.Manifest, e *folder.Entry) *folder.Entry {
+// findReusable returns the entry on disk that can become e, or nil.
+func (c *mirror) findReusable(want *folder.Manifest, e *folder.Entry) *folder.Entry {
 	if e == nil {
 		return nil
 	}
@@ -80,17 +80,19 @@ func (c *mirror) reusable(want *folder.Manifest, e *folder.Entry) *folder.Entry 
 	if old == nil || old.Kind != e.Kind || old.Target != e.Target {
 		return nil
 	}
-	if e.Kind == folder.HardLink && c.reusable(want, findEntry(want, e.Target)) == nil {
+	if e.Kind == folder.HardLink && c.findReusable(want, findEntry(want, e.Target)) == nil {
 		return nil
 	}
 	return old
 }
 
-// growth returns the disk space that the folder needs in addition, to match a manifest.
-func (c *mirror) growth(want *folder.Manifest) int64 { return want.DiskSize() - c.have.DiskSize() }
+// extraSpaceFor returns the disk space that the folder needs in addition, to match a manifest.
+func (c *mirror) extraSpaceFor(want *folder.Manifest) int64 {
+	return want.DiskSize() - c.have.DiskSize()
+}
 
-// touch marks an entry that is about to change. It makes the entry writable, which a user other than root needs.
-func (c *mirror) touch(name string) error {
+// markDirty marks an entry that is about to change. It makes the entry writable, which a user other than root needs.
+func (c *mirror) markDirty(name string) error {
 	if c.dirty[name] {
 		return nil
 	}
@@ -106,17 +108,17 @@ func (c *mirror) touch(name string) error {
 // and blocks have the same numbers in c.have as in want.
 func (c *mirror) reshape(ctx context.Context, want *folder.Manifest) (missing folder.BlockSet, err error) {
 	for _, old := range slices.Backward(c.have.Entries) {
-		if c.reusable(want, findEntry(want, old.Path)) != nil {
+		if c.findReusable(want, findEntry(want, old.Path)) != nil {
 			continue
 		}
-		if err := cmp.Or(ctx.Err(), c.touch(path.Dir(old.Path)), os.Remove(c.pathOf(old.Path))); err != nil {
+		if err := cmp.Or(ctx.Err(), c.markDirty(path.Dir(old.Path)), os.Remove(c.pathOf(old.Path))); err != nil {
 			return missing, writeError(old.Path, err)
 		}
 	}
 	next, number := &folder.Manifest{Entries: slices.Clone(want.Entries)}, 0
 	for i := range want.Entries {
 		e := &want.Entries[i]
-		blocks, err := c.reshapeEntry(c.reusable(want, e), e)
+		blocks, err := c.reshapeEntry(c.findReusable(want, e), e)
 		if err := cmp.Or(err, ctx.Err()); err != nil {
 			return missing, writeError(e.Path, err)
 		}
@@ -137,13 +139,13 @@ func (c *mirror) reshape(ctx context.Context, want *folder.Manifest) (missing fo
 func (c *mirror) reshapeEntry(old, e *folder.Entry) ([]folder.Hash, error) {
 	if old == nil {
 		c.dirty[e.Path] = true
-		return make([]folder.Hash, len(e.Blocks)), cmp.Or(c.touch(path.Dir(e.Path)), c.create(e))
+		return make([]folder.Hash, len(e.Blocks)), cmp.Or(c.markDirty(path.Dir(e.Path)), c.createEntry(e))
 	}
 	sameContent := old.Size == e.Size && slices.Equal(old.Blocks, e.Blocks)
 	if sameContent && haveSameAttributes(old, e) {
 		return old.Blocks, nil
 	}
-	if err := c.touch(e.Path); err != nil || sameContent {
+	if err := c.markDirty(e.Path); err != nil || sameContent {
 		return old.Blocks, err
 	}
 	f, err := c.file.get(e.Path)
@@ -168,7 +170,7 @@ func haveSameAttributes(a, b *folder.Entry) bool {
 		slices.EqualFunc(a.Xattrs, b.Xattrs, func(x, y folder.Xattr) bool { return x.Name == y.Name && bytes.Equal(x.Value, y.Value) })
 }
 
-func (c *mirror) create(e *folder.Entry) error {
+func (c *mirror) createEntry(e *folder.Entry) error {
 	full := c.pathOf(e.Path)
 	switch e.Kind {
 	case folder.Dir:
@@ -227,8 +229,8 @@ func (c *mirror) writeBlock(b folder.Block, data []byte, hash folder.Hash, space
 // errSync marks a failed sync. Linux may then keep data in memory that it will never save.
 var errSync = errors.New("cannot sync the copy")
 
-// save sets the attributes of the entries that have changed, each before its parent's, and syncs them.
-func (c *mirror) save(syncData func(dir string, paths []string) error) error {
+// setAttributesAndSync sets the attributes of the entries that have changed, each before its parent's, and syncs them.
+func (c *mirror) setAttributesAndSync(syncData func(dir string, paths []string) error) error {
 	c.file.close()
 	paths := []string{}
 	for i := range slices.Backward(c.have.Entries) {

@@ -17,9 +17,9 @@ import (
 
 const (
 	maxEarlyPasses = 3
-	// quickPass is the duration of a pass that another pass could not shorten by much.
+	// After a pass that took less than quickPass, another early pass would not shorten the downtime by much.
 	quickPass = 200 * time.Millisecond
-	// These are how long a pass is tried again while the source cannot be reached.
+	// An early pass is retried for earlyPatience while the source cannot be reached, and the last pass for finalPatience.
 	earlyPatience = 30 * time.Second
 	finalPatience = 10 * time.Second
 	passRetryWait = 200 * time.Millisecond
@@ -37,8 +37,9 @@ type mover struct {
 	received int64
 }
 
-// move returns nil when the job's folders are verified and synced copies of the sealed volumes.
-func (j *job) move(volumes []plan.Volume) error {
+// copyFromSource makes all passes of a move. It returns nil when the job's folders are verified and synced copies of the
+// sealed volumes.
+func (j *job) copyFromSource(volumes []plan.Volume) error {
 	if program := j.transfer.Program; program != nil {
 		if err := j.m.cfg.CanStart(j.ctx, program); err != nil {
 			return fmt.Errorf("the target cannot start the program: %w", err)
@@ -57,7 +58,7 @@ func (j *job) move(volumes []plan.Volume) error {
 	}
 	if errors.Is(err, errSync) {
 		for _, v := range volumes {
-			err = errors.Join(err, j.m.discard(j.dir(v))) // it must not be resumed
+			err = errors.Join(err, j.m.discardCopy(j.dir(v))) // after a failed sync, the copy may differ from what is on the disk
 		}
 	}
 	return err
@@ -76,7 +77,7 @@ func (mv *mover) copyUntilFinal() error {
 	}
 	early, stop := context.WithCancel(mv.ctx)
 	defer stop()
-	mv.m.workers.Go(func() {
+	mv.m.goroutines.Go(func() {
 		mv.m.waitUntil(early, mv.isFinalLocked)
 		stop()
 	})
@@ -105,7 +106,7 @@ func (mv *mover) makeEarlyPasses(ctx context.Context) error {
 		// The last pass does the same work as this one: it hashes what cannot be skipped, and copies what has changed.
 		took := max(time.Since(start), time.Millisecond)
 		if took < quickPass || mv.passes == maxEarlyPasses || mv.passes > 1 && took > previous*3/4 {
-			mv.update(func(r *plan.TransferReport) { r.Copied, r.Estimate = true, took })
+			mv.updateReport(func(r *plan.TransferReport) { r.Copied, r.Estimate = true, took })
 			return nil
 		}
 		previous = took
@@ -118,7 +119,7 @@ func (mv *mover) passWithRetries(ctx context.Context, final bool) error {
 		patience = finalPatience
 	}
 	mv.passes++
-	mv.update(func(r *plan.TransferReport) { r.Pass, r.Done, r.Total = mv.passes, 0, 0 })
+	mv.updateReport(func(r *plan.TransferReport) { r.Pass, r.Done, r.Total = mv.passes, 0, 0 })
 	for _, v := range mv.volumes[len(mv.mirrors):] {
 		c, err := openMirror(ctx, mv.dataDir(v), mv.m.backgroundUnless(final))
 		if err != nil {
@@ -127,14 +128,14 @@ func (mv *mover) passWithRetries(ctx context.Context, final bool) error {
 		mv.mirrors = append(mv.mirrors, c)
 	}
 	var failingSince time.Time
-	for mv.source.heard = time.Now(); ; {
+	for mv.source.lastAnswer = time.Now(); ; {
 		received := mv.received
-		err := mv.pass(ctx, final)
+		err := mv.copyEachVolume(ctx, final)
 		if _, retry := errors.AsType[linkError](err); !retry {
 			return err
 		}
 		if failingSince.IsZero() || mv.received > received {
-			failingSince = mv.source.heard
+			failingSince = mv.source.lastAnswer
 		}
 		if ctx.Err() == nil && time.Since(failingSince) >= patience {
 			return err
@@ -145,8 +146,8 @@ func (mv *mover) passWithRetries(ctx context.Context, final bool) error {
 	}
 }
 
-// pass copies each volume once. After a linkError, or the end of ctx, the mirrors are fit for another pass.
-func (mv *mover) pass(ctx context.Context, final bool) error {
+// copyEachVolume copies each volume once. After a linkError, or the end of ctx, the mirrors are fit for another pass.
+func (mv *mover) copyEachVolume(ctx context.Context, final bool) error {
 	scans := make([]remoteScan, len(mv.volumes))
 	var growth int64
 	for i, v := range mv.volumes {
@@ -158,7 +159,7 @@ func (mv *mover) pass(ctx context.Context, final bool) error {
 		for e := range scan.manifest.Entries {
 			keepSettable(&scan.manifest.Entries[e], uid, gid)
 		}
-		scans[i], growth = scan, growth+mv.mirrors[i].growth(scan.manifest)
+		scans[i], growth = scan, growth+mv.mirrors[i].extraSpaceFor(scan.manifest)
 	}
 	if err := (&spaceGuard{free: mv.m.cfg.Free}).take(growth); err != nil {
 		return err
@@ -167,13 +168,13 @@ func (mv *mover) pass(ctx context.Context, final bool) error {
 	var total int64
 	for i, scan := range scans {
 		var err error
-		missing[i], err = mv.mirrors[i].reshape(mv.ctx, scan.manifest) // not ctx: it cannot be resumed
+		missing[i], err = mv.mirrors[i].reshape(mv.ctx, scan.manifest) // not ctx, because an interrupted reshape cannot be resumed
 		if err != nil {
 			return fmt.Errorf("%s: %w", scan.volume, err)
 		}
 		total += scan.index.Bytes(missing[i])
 	}
-	mv.update(func(r *plan.TransferReport) { r.Done, r.Total = 0, total })
+	mv.updateReport(func(r *plan.TransferReport) { r.Done, r.Total = 0, total })
 	for i, scan := range scans {
 		if err := mv.completeMirror(ctx, mv.mirrors[i], scan, missing[i]); err != nil {
 			return fmt.Errorf("%s: %w", scan.volume, err)
@@ -188,7 +189,7 @@ func (mv *mover) completeMirror(ctx context.Context, c *mirror, scan remoteScan,
 			return err
 		}
 	}
-	if err := c.save(mv.m.syncData); err != nil || !scan.final {
+	if err := c.setAttributesAndSync(mv.m.syncData); err != nil || !scan.final {
 		return err
 	}
 	return c.verify(ctx, scan.manifest)

@@ -274,7 +274,7 @@ func TestOnlyTheTargetMayRead(t *testing.T) {
 		for _, test := range []struct{ caller, operation, query string }{
 			{"c", "manifest", ""}, {"c", "blocks", ""}, {"b", "manifest", "&final=true"}, {"b", "blocks", "&scan=other"}, {"worker", "import", ""},
 		} {
-			body, err := call(c.Context(), c.a.client(test.caller), http.MethodPost, addressOf("http://a", test.operation, pgdata, c.last)+test.query, nil)
+			body, err := callStore(c.Context(), c.a.client(test.caller), http.MethodPost, addressOf("http://a", test.operation, pgdata, c.last)+test.query, nil)
 			if err == nil {
 				body.Close()
 				c.Errorf("%+v was served", test)

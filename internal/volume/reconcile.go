@@ -24,24 +24,25 @@ const (
 	retryEvery  = 2 * time.Second
 )
 
-// reconcile compares the disk with the plan, and acts on the difference. It returns when to do so again, or 0.
+// reconcile compares the disk with the plan, and acts on the difference. It returns the delay before it must run
+// again, or 0 if that is necessary only after a wake-up.
 func (m *Manager) reconcile(ctx context.Context) time.Duration {
-	o := m.currentPlan()
+	p := m.currentPlan()
 	var err error
-	if o != nil {
+	if p != nil {
 		// Installing comes first, because a worker waits for it, and because a job holds the lock on the old copy.
-		err = m.installCommitted(o)
-		m.updateJobs(ctx, o)
-		err = errors.Join(err, m.discardAborted(o), m.retireOutdated(ctx, o), m.discardRetired(o))
+		err = m.installCommitted(p)
+		m.updateJobs(ctx, p)
+		err = errors.Join(err, m.discardAborted(p), m.retireOutdated(ctx, p), m.discardRetired(p))
 	}
-	empty := m.updateCopies(o)
+	empty := m.updateCopies(p)
 	switch {
 	case err != nil && ctx.Err() == nil:
 		if !errors.Is(err, errLocked) && !errors.Is(err, errInUse) {
 			m.cfg.Log.Warn("cannot update the volumes; trying again", "err", err)
 		}
 		return retryEvery
-	case empty || o == nil:
+	case empty || p == nil:
 		return 0
 	}
 	return reviewEvery
@@ -89,48 +90,48 @@ func listNumbered(root string) (copies []diskCopy) {
 }
 
 // isCurrentHere reports whether the plan says that this generation of a volume is current, and belongs on this node.
-func (o *orders) isCurrentHere(name string, generation uint64) bool {
-	return o.current[name].Here && o.current[name].Generation == generation
+func (p *indexedPlan) isCurrentHere(name string, generation uint64) bool {
+	return p.current[name].Here && p.current[name].Generation == generation
 }
 
-func (o *orders) isOutdated(name string, s stamp) bool {
-	return o.current[name].ID == s.ID && o.current[name].Generation > s.Generation
+func (p *indexedPlan) isOutdated(name string, s stamp) bool {
+	return p.current[name].ID == s.ID && p.current[name].Generation > s.Generation
 }
 
-func (o *orders) isRemoved(name string, s stamp) bool {
-	return slices.ContainsFunc(o.Removed, func(v plan.Volume) bool { return v.Name == name && v.ID == s.ID })
+func (p *indexedPlan) isRemoved(name string, s stamp) bool {
+	return slices.ContainsFunc(p.Removed, func(v plan.Volume) bool { return v.Name == name && v.ID == s.ID })
 }
 
-func (m *Manager) installCommitted(o *orders) (err error) {
+func (m *Manager) installCommitted(p *indexedPlan) (err error) {
 	for _, c := range listNumbered(m.cfg.Place.incomingRoot()) {
-		if !o.isCurrentHere(c.name, c.number) {
+		if !p.isCurrentHere(c.name, c.number) {
 			continue
 		}
-		if failed := m.install(o, c); failed != nil {
+		if failed := m.installCopy(p, c); failed != nil {
 			err = errors.Join(err, fmt.Errorf("cannot install %s: %w", c.name, failed))
 		}
 	}
 	return err
 }
 
-// install renames a committed copy into place. If it is interrupted, the volume has its old copy or none, and the new
+// installCopy renames a committed copy into place. If it is interrupted, the volume has its old copy or none, and the new
 // copy is still incoming.
-func (m *Manager) install(o *orders, c diskCopy) error {
-	m.disk.Lock()
-	defer m.disk.Unlock()
+func (m *Manager) installCopy(p *indexedPlan, c diskCopy) error {
+	m.diskMu.Lock()
+	defer m.diskMu.Unlock()
 	next, err := readStamp(c.dir)
 	if err != nil {
 		return err
 	}
 	home := homeDir(m.cfg.Place.Store, c.name)
-	if err := m.checkNotSuperseded(c.name, next, o.version); err != nil {
+	if err := m.checkNotSuperseded(c.name, next, p.version); err != nil {
 		return err
 	}
 	if err := makeDirs(filepath.Dir(home), passMode); err != nil {
 		return err
 	}
 	if _, err := os.Lstat(home); err == nil {
-		if err := m.retire(c.name, false); err != nil {
+		if err := m.retireCopy(c.name, false); err != nil {
 			return err
 		}
 	}
@@ -160,8 +161,8 @@ func (m *Manager) checkNotSuperseded(name string, next stamp, version plan.Versi
 	return nil
 }
 
-// discard deletes a copy. The copy is first renamed, so that no half-deleted copy has a name that means something.
-func (m *Manager) discard(dir string) error {
+// discardCopy deletes a copy. The copy is first renamed, so that no half-deleted copy has a name that means something.
+func (m *Manager) discardCopy(dir string) error {
 	root := filepath.Join(m.cfg.Place.Store, discardedFolder)
 	if err := makeDirs(root, privateMode); err != nil {
 		return err
@@ -171,27 +172,28 @@ func (m *Manager) discard(dir string) error {
 }
 
 // discardAborted deletes the incoming copies whose transfers have ended without making them current.
-func (m *Manager) discardAborted(o *orders) (err error) {
+func (m *Manager) discardAborted(p *indexedPlan) (err error) {
 	for _, c := range listNumbered(m.cfg.Place.incomingRoot()) {
-		_, incoming := findTransfer(o.Incoming, c.number)
-		if incoming || c.number > o.LastGeneration || o.isCurrentHere(c.name, c.number) || m.hasJob(c.number) {
+		_, incoming := findTransfer(p.Incoming, c.number)
+		if incoming || c.number > p.LastGeneration || p.isCurrentHere(c.name, c.number) || m.hasJob(c.number) {
 			continue
 		}
-		// A plan from the time when the move had no target yet looks like a plan after its abort.
-		s, unread := readStamp(c.dir)
-		if errors.Is(unread, fs.ErrNotExist) || unread == nil && !s.isAfter(o.version) {
-			err = errors.Join(err, m.discard(c.dir))
+		// A plan from before the move had a target looks the same as a plan from after its abort. So a complete copy is
+		// deleted only by a plan that is at least as new as the copy.
+		s, stampErr := readStamp(c.dir)
+		if errors.Is(stampErr, fs.ErrNotExist) || stampErr == nil && !s.isAfter(p.version) {
+			err = errors.Join(err, m.discardCopy(c.dir))
 		}
 	}
 	return err
 }
 
-// updateCopies updates the report from the disk, and returns whether the node has nothing. o may be nil.
-func (m *Manager) updateCopies(o *orders) (empty bool) {
+// updateCopies updates the report from the disk, and returns whether the node has nothing. p may be nil.
+func (m *Manager) updateCopies(p *indexedPlan) (empty bool) {
 	place := m.cfg.Place
 	var copies []plan.Copy
-	if o != nil {
-		copies = place.describeCopies(o.All)
+	if p != nil {
+		copies = place.describeCopies(p.All)
 	}
 	empty = len(copies)+len(place.listInstalled())+len(listNames(place.incomingRoot()))+
 		len(listNames(filepath.Join(place.Store, retiredFolder)))+len(listNames(filepath.Join(place.Store, discardedFolder))) == 0

@@ -28,13 +28,13 @@ func (p Place) listRetired() []diskCopy { return listNumbered(filepath.Join(p.St
 
 // retireOutdated retires the installed copies that are outdated or removed. An outdated copy stays if the volume's home
 // is this node: the current generation is then missing, and this copy is the best that is left.
-func (m *Manager) retireOutdated(ctx context.Context, o *orders) (err error) {
+func (m *Manager) retireOutdated(ctx context.Context, p *indexedPlan) (err error) {
 	for _, c := range m.cfg.Place.listInstalled() {
-		s, unread := readStamp(c.dir)
-		if unread != nil || !m.cfg.Place.owns(s) {
+		s, stampErr := readStamp(c.dir)
+		if stampErr != nil || !m.cfg.Place.owns(s) {
 			continue
 		}
-		if current := o.current[c.name]; o.isRemoved(c.name, s) || o.isOutdated(c.name, s) && !current.Here {
+		if current := p.current[c.name]; p.isRemoved(c.name, s) || p.isOutdated(c.name, s) && !current.Here {
 			// The move that sealed this copy was committed if its generation has become the current one.
 			err = errors.Join(err, m.retireUnused(ctx, c, s.Sealed == current.Generation))
 		}
@@ -42,7 +42,7 @@ func (m *Manager) retireOutdated(ctx context.Context, o *orders) (err error) {
 	return err
 }
 
-// retireUnused calls retire, unless a process, an import or an export uses the copy.
+// retireUnused calls retireCopy, unless a process, an import or an export uses the copy.
 func (m *Manager) retireUnused(ctx context.Context, c diskCopy, moved bool) error {
 	unlock, err := lockCopy(c.dir, unix.LOCK_EX)
 	if err != nil {
@@ -54,13 +54,13 @@ func (m *Manager) retireUnused(ctx context.Context, c diskCopy, moved bool) erro
 	if err := m.checkUnused(ctx, c.name); err != nil {
 		return err
 	}
-	m.disk.Lock()
-	defer m.disk.Unlock()
-	return m.retire(c.name, moved)
+	m.diskMu.Lock()
+	defer m.diskMu.Unlock()
+	return m.retireCopy(c.name, moved)
 }
 
-// retire moves the installed copy of a volume aside. moved says that a move has taken its data to another node.
-func (m *Manager) retire(name string, moved bool) error {
+// retireCopy moves the installed copy of a volume aside. moved says that a move has taken its data to another node.
+func (m *Manager) retireCopy(name string, moved bool) error {
 	root := filepath.Join(m.cfg.Place.Store, retiredFolder)
 	if err := makeDirs(root, privateMode); err != nil {
 		return err
@@ -83,29 +83,29 @@ type retiredCopy struct {
 }
 
 // discardRetired deletes the retired copies that are no longer needed.
-func (m *Manager) discardRetired(o *orders) (err error) {
+func (m *Manager) discardRetired(p *indexedPlan) (err error) {
 	var all []retiredCopy
 	for _, c := range m.cfg.Place.listRetired() {
-		s, unread := readStamp(c.dir)
-		if unread == nil && m.cfg.Place.owns(s) {
+		s, stampErr := readStamp(c.dir)
+		if stampErr == nil && m.cfg.Place.owns(s) {
 			all = append(all, retiredCopy{diskCopy: c, stamp: s})
 		}
 	}
 	for _, c := range all {
-		if m.mayDiscard(o, c, all) {
+		if m.mayDiscard(p, c, all) {
 			m.cfg.Log.Info("deleting a copy of a volume", "volume", c.name, "generation", c.stamp.Generation)
-			err = errors.Join(err, m.discard(c.dir))
+			err = errors.Join(err, m.discardCopy(c.dir))
 		}
 	}
 	return err
 }
 
 // mayDiscard reports whether c, which is one of all retired copies, may be deleted.
-func (m *Manager) mayDiscard(o *orders, c retiredCopy, all []retiredCopy) bool {
+func (m *Manager) mayDiscard(p *indexedPlan, c retiredCopy, all []retiredCopy) bool {
 	switch {
-	case o.isRemoved(c.name, c.stamp):
+	case p.isRemoved(c.name, c.stamp):
 		return true
-	case !o.isOutdated(c.name, c.stamp) || m.isCurrentCopyInDoubt(o, c.name):
+	case !p.isOutdated(c.name, c.stamp) || m.isCurrentCopyInDoubt(p, c.name):
 		return false
 	case time.Since(time.Unix(int64(c.number), 0)) >= keepRetired:
 		return true
@@ -115,10 +115,10 @@ func (m *Manager) mayDiscard(o *orders, c retiredCopy, all []retiredCopy) bool {
 
 // isCurrentCopyInDoubt reports whether a retired copy may be all that is left of a volume: its home is down, or this node is
 // its home and does not find the current generation.
-func (m *Manager) isCurrentCopyInDoubt(o *orders, name string) bool {
-	current := o.current[name]
+func (m *Manager) isCurrentCopyInDoubt(p *indexedPlan, name string) bool {
+	current := p.current[name]
 	if !current.Here {
-		return slices.Contains(o.HomeIsDown, name)
+		return slices.Contains(p.HomeIsDown, name)
 	}
 	_, err := m.cfg.Place.installedStamp(name, current.Generation)
 	return err != nil

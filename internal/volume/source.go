@@ -81,7 +81,7 @@ func (m *Manager) scanOutgoing(ctx context.Context, v plan.Volume, move uint64, 
 		return err
 	}
 	if result.final {
-		if err := m.seal(v, move); err != nil {
+		if err := m.sealCopy(v, move); err != nil {
 			return fmt.Errorf("cannot seal the volume: %w", err)
 		}
 		if err := m.waitUnused(ctx, v.Name); err != nil {
@@ -90,7 +90,7 @@ func (m *Manager) scanOutgoing(ctx context.Context, v plan.Volume, move uint64, 
 	}
 	key, dir := scanKey{move, v.Name}, Path(m.cfg.Place.Store, v.Name)
 	s := &scanner{live: !result.final, settleTime: m.settleTime, inBackground: m.backgroundUnless(result.final)}
-	// In memory, a write through a new mapping need not change the ctime.
+	// On tmpfs, a write through a new mapping need not change the ctime, so no file counts as settled there.
 	if !result.final && checkFileSystem(dir, false) == nil {
 		s.settled = map[inode]settledFile{}
 	}
@@ -112,17 +112,18 @@ func (m *Manager) scanOutgoing(ctx context.Context, v plan.Volume, move uint64, 
 	return nil
 }
 
-// seal durably keeps the workers whose orders are older than a move from starting on a volume.
-func (m *Manager) seal(v plan.Volume, move uint64) error {
-	m.disk.Lock()
-	defer m.disk.Unlock()
+// sealCopy writes the generation of a move into the volume's stamp. A worker whose order is older than the move then
+// cannot start on the volume.
+func (m *Manager) sealCopy(v plan.Volume, move uint64) error {
+	m.diskMu.Lock()
+	defer m.diskMu.Unlock()
 	s, err := m.cfg.Place.installedStamp(v.Name, v.Generation)
 	if err != nil {
 		return err
 	}
 	home := homeDir(m.cfg.Place.Store, v.Name)
 	if s.Sealed >= move {
-		return linux.SyncDir(home) // an earlier process may not have come that far
+		return linux.SyncDir(home) // an earlier process may have been killed before it synced the seal
 	}
 	s.Sealed = move
 	return writeStamp(home, s)

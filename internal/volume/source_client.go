@@ -29,8 +29,8 @@ func (e linkError) Error() string { return string(e) }
 // sourceClient calls the source of a move.
 type sourceClient struct {
 	job *job
-	// heard is when the source last sent something.
-	heard time.Time
+	// lastAnswer is when the source last sent something.
+	lastAnswer time.Time
 }
 
 // remoteScan is a manifest that the source has made.
@@ -43,7 +43,7 @@ type remoteScan struct {
 
 func (s *sourceClient) fetchManifest(ctx context.Context, name string, final bool) (remoteScan, error) {
 	scan := remoteScan{volume: name, id: rand.Text(), final: final}
-	stream, err := s.open(ctx, "manifest", scan, nil)
+	stream, err := s.sendRequest(ctx, "manifest", scan, nil)
 	if err != nil {
 		return scan, err
 	}
@@ -64,7 +64,7 @@ func (s *sourceClient) fetchBlocks(ctx context.Context, scan remoteScan, blocks 
 	if err != nil {
 		return nil, err
 	}
-	return s.open(ctx, "blocks", scan, body)
+	return s.sendRequest(ctx, "blocks", scan, body)
 }
 
 // peer returns the source with its latest address.
@@ -75,8 +75,8 @@ func (s *sourceClient) peer() plan.Peer {
 	return s.job.transfer.Peer
 }
 
-// open sends a request on a new connection, and returns the data of the response's frames.
-func (s *sourceClient) open(ctx context.Context, operation string, scan remoteScan, body []byte) (io.ReadCloser, error) {
+// sendRequest sends a request on a new connection, and returns the data of the response's frames.
+func (s *sourceClient) sendRequest(ctx context.Context, operation string, scan remoteScan, body []byte) (io.ReadCloser, error) {
 	r := &response{source: s, peer: s.peer()}
 	r.ctx, r.cancel = context.WithCancelCause(ctx)
 	r.watchdog = time.AfterFunc(stallTimeout, func() { r.cancel(errStalled) })
@@ -87,12 +87,12 @@ func (s *sourceClient) open(ctx context.Context, operation string, scan remoteSc
 	}}
 	address := fmt.Sprintf("%s&scan=%s&final=%t", addressOf("http://store", operation, scan.volume, s.job.transfer.Generation), scan.id, scan.final)
 	var err error
-	r.body, err = call(r.ctx, client, http.MethodPost, address, bytes.NewReader(body))
+	r.body, err = callStore(r.ctx, client, http.MethodPost, address, bytes.NewReader(body))
 	if err != nil {
 		defer r.cancel(nil)
-		return nil, r.describe(err)
+		return nil, r.describeError(err)
 	}
-	return &describedReader{ReadCloser: &frameReader{ReadCloser: r}, describe: r.describe}, nil
+	return &describedReader{ReadCloser: &frameReader{ReadCloser: r}, describe: r.describeError}, nil
 }
 
 // response is the body of a response. A read fails if the source stalls; time between reads does not count.
@@ -110,7 +110,7 @@ func (r *response) Read(p []byte) (int, error) {
 	defer r.watchdog.Stop()
 	n, err := r.body.Read(p)
 	if n > 0 {
-		r.source.heard = time.Now()
+		r.source.lastAnswer = time.Now()
 	}
 	return n, err
 }
@@ -120,8 +120,8 @@ func (r *response) Close() error {
 	return r.body.Close()
 }
 
-// describe names the source in an error. The result is a linkError unless the source has refused.
-func (r *response) describe(err error) error {
+// describeError names the source in an error. The result is a linkError unless the source has refused.
+func (r *response) describeError(err error) error {
 	if _, refused := errors.AsType[refusal](err); refused {
 		return fmt.Errorf("on %s: %w", r.peer.Name, err)
 	}

@@ -56,7 +56,7 @@ func unpack(ctx context.Context, root string, r io.Reader, free func() (int64, e
 		ctx: ctx, root: root, space: spaceGuard{free: free}, progress: progress,
 		folders: map[string]*tar.Header{".": nil}, buffer: make([]byte, folder.BlockSize),
 	}
-	entries := tar.NewReader(endlessReader{plain})
+	entries := tar.NewReader(noEOFReader{plain})
 	for {
 		h, err := entries.Next()
 		if errors.Is(err, io.EOF) {
@@ -99,11 +99,11 @@ func decompress(r io.Reader) (io.Reader, error) {
 	return unzipped, nil
 }
 
-// endlessReader turns the end of its input into an error. Package tar accepts an archive that ends between two entries,
+// noEOFReader turns the end of its input into an error. Package tar accepts an archive that ends between two entries,
 // but a complete archive ends with a marker, after which package tar reads nothing.
-type endlessReader struct{ r io.Reader }
+type noEOFReader struct{ r io.Reader }
 
-func (e endlessReader) Read(p []byte) (int, error) {
+func (e noEOFReader) Read(p []byte) (int, error) {
 	n, err := e.r.Read(p)
 	switch {
 	case errors.Is(err, io.EOF) && n > 0:

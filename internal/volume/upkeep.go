@@ -78,14 +78,14 @@ func (m *Manager) runMeasurer(ctx context.Context) {
 	for ctx.Err() == nil {
 		wait.SleepUntilWoken(ctx, m.wakeMeasurer, 0)
 		m.mu.Lock()
-		o, copies, before := m.plan, m.copies, m.sizes
+		p, copies, before := m.plan, m.copies, m.sizes
 		m.mu.Unlock()
 		after, changed := map[string]measurement{}, false
 		for _, c := range copies {
 			if c.Fault != "" {
 				continue
 			}
-			size, generation := before[c.Name], o.current[c.Name].Generation
+			size, generation := before[c.Name], p.current[c.Name].Generation
 			if start := time.Now(); size.generation != generation || !start.Before(size.next) {
 				m.cfg.InBackground(func() { size = measurement{generation: generation, bytes: DiskUsage(ctx, c.Path)} })
 				size.next = start.Add(max(measureEvery, 1000*time.Since(start)))

@@ -1,3 +1,3 @@
-// Package wait has the two small things that most loops need: a sleep that a context can end, and a
-// wake-up that never blocks.
+// Package wait has the small things that most loops need: sleeps that a context can end, and a wake-up
+// that never blocks.
 package wait

@@ -133,32 +133,32 @@ type remoteNode string
 
 // DialStore implements store.Node.
 func (n remoteNode) DialStore(ctx context.Context, peer plan.Peer) (net.Conn, error) {
-	conn, _, err := n.open(ctx, call{Kind: callDial, Peer: peer})
+	conn, _, err := n.callAndKeepOpen(ctx, call{Kind: callDial, Peer: peer})
 	return conn, err
 }
 
 // FoldersInUse implements store.Node.
 func (n remoteNode) FoldersInUse(ctx context.Context) ([]string, error) {
-	a, err := n.call(ctx, call{Kind: callInUse})
+	a, err := n.callAndClose(ctx, call{Kind: callInUse})
 	return a.Paths, err
 }
 
 // CanStart implements store.Node.
 func (n remoteNode) CanStart(ctx context.Context, program *tree.Program) error {
-	_, err := n.call(ctx, call{Kind: callCanStart, Program: program})
+	_, err := n.callAndClose(ctx, call{Kind: callCanStart, Program: program})
 	return err
 }
 
-func (n remoteNode) call(ctx context.Context, c call) (answer, error) {
-	conn, a, err := n.open(ctx, c)
+func (n remoteNode) callAndClose(ctx context.Context, c call) (answer, error) {
+	conn, a, err := n.callAndKeepOpen(ctx, c)
 	if err == nil {
 		conn.Close()
 	}
 	return a, err
 }
 
-// open makes a call. If the call succeeds, the caller must close the connection.
-func (n remoteNode) open(ctx context.Context, c call) (net.Conn, answer, error) {
+// callAndKeepOpen makes a call. If the call succeeds, the caller must close the connection.
+func (n remoteNode) callAndKeepOpen(ctx context.Context, c call) (net.Conn, answer, error) {
 	var a answer
 	conn, err := new(net.Dialer).DialContext(ctx, "unix", string(n))
 	if err != nil {

@@ -336,7 +336,7 @@ func TestWhatAStartLearnsAboutItsFiles(t *testing.T) {
 
 func TestCallsReachTheNode(t *testing.T) {
 	p := &process{host: New(Config{SocketDir: filepath.Join(t.TempDir(), "run"), Node: fakeNode{}}), services: new(subprocesses), id: "x"}
-	if err := p.listen(); err != nil {
+	if err := p.listenForCalls(); err != nil {
 		t.Fatal(err)
 	}
 	ctx, cancel := context.WithCancel(t.Context())

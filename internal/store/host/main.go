@@ -16,14 +16,14 @@ import (
 
 // This file is the store's process.
 
-// processWord is the first argument of a store process. It is followed by the folder of the sockets and the id of the
+// processArgument is the first argument of a store process. It is followed by the folder of the sockets and the id of the
 // process. No command has such a name.
-const processWord = "store-process"
+const processArgument = "store-process"
 
 // MaybeRunStore makes this process a store if it was started as one, and then does not return. main calls it early, while
 // it is locked to the main thread. That keeps background work off the only thread that cannot exit.
 func MaybeRunStore() {
-	if len(os.Args) != 4 || os.Args[1] != processWord {
+	if len(os.Args) != 4 || os.Args[1] != processArgument {
 		return
 	}
 	watcher.TakeName()
@@ -42,7 +42,7 @@ func runProcess(socketDir, id string) error {
 		return err
 	}
 	node := remoteNode(id + nodeSocket)
-	agent, a, err := node.open(ctx, call{Kind: callAttach})
+	agent, a, err := node.callAndKeepOpen(ctx, call{Kind: callAttach})
 	if err != nil {
 		return err
 	}

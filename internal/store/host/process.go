@@ -21,7 +21,7 @@ import (
 
 const (
 	// processKeyPrefix begins the key of each store process in the runner.
-	processKeyPrefix = runner.ServiceMark + processWord + " "
+	processKeyPrefix = runner.ServiceMark + processArgument + " "
 	// startTimeout limits the start of a process. It may have to check a large store.
 	startTimeout = 2 * time.Minute
 	// exitPoll is how often a start checks whether the process has exited without reporting an error.
@@ -61,12 +61,12 @@ func killEarlierProcesses(services Services) {
 // startProcess starts a store process, and returns when it serves requests.
 func (h *Host) startProcess(ctx context.Context, services Services) (*instance, error) {
 	p := &process{host: h, services: services, id: rand.Text()[:8], opened: make(chan error, 1), ended: make(chan struct{})}
-	if err := p.listen(); err != nil {
+	if err := p.listenForCalls(); err != nil {
 		return nil, fmt.Errorf("cannot create a socket for the store's process: %w", err)
 	}
 	ctx, p.cancel = context.WithCancel(ctx)
 	p.goroutines.Go(func() { p.acceptCalls(ctx) })
-	err := services.StartService(p.key(), "", processWord, h.cfg.SocketDir, p.id)
+	err := services.StartService(p.key(), "", processArgument, h.cfg.SocketDir, p.id)
 	if err == nil {
 		err = p.waitUntilOpened(ctx)
 	}
@@ -87,8 +87,8 @@ func (p *process) socketPath(suffix string) string {
 	return fmt.Sprintf("/proc/self/fd/%d/%s%s", p.sockets.Fd(), p.id, suffix)
 }
 
-// listen removes the sockets of earlier processes, and creates the socket for the calls of p.
-func (p *process) listen() (err error) {
+// listenForCalls removes the sockets of earlier processes, and creates the socket for the calls of p.
+func (p *process) listenForCalls() (err error) {
 	dir := p.host.cfg.SocketDir
 	if err := errors.Join(os.RemoveAll(dir), os.MkdirAll(dir, 0o700)); err != nil {
 		return err

@@ -17,8 +17,8 @@ import (
 	"github.com/selfware/selfware/tree"
 )
 
-// This file answers the questions of a start. Only the disk decides whether a start may go on. The store's report just
-// explains a wait, or ends a wait that is hopeless.
+// This file answers the questions of a start. Only the disk decides whether a start may go on. The store's report
+// explains a wait, and makes the start fail if the files do not fit.
 
 const (
 	// reportInterval is how often the store is asked for its report while a start waits for its files.
