@@ -63,7 +63,7 @@ func (s *survey) reportSharedNode(move decide.Rebalance) {
 // fits. Neither rebalance nor a failure moves such an instance.
 func (s *survey) checkSpreadOfVolumes() {
 	children := make(map[string]bool)
-	for path := range s.v.VolumesByPath() {
+	for path := range s.v.VolumesByPath() { // order-free: sorted below
 		if t := s.v.Tree(tree.TreeName(path)); t != nil && t.Kin(path) != "" && isVisible(s.r.Tree, path) {
 			children[t.Kin(path)] = true
 		}
