@@ -55,7 +55,7 @@ func (s *composeService) passVariablesToCompose() {
 	}
 	for _, v := range s.Environment {
 		if _, isSet := values[v.Name]; v.IsInherited && !isSet {
-			s.c.appendToList("env_inherit", yamlQuote(v.Name), s.peekSetting("environment"))
+			s.inheritVariable(v.Name, s.peekSetting("environment"))
 		}
 	}
 }

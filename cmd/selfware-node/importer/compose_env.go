@@ -20,13 +20,22 @@ func (s *composeService) convertEnvironment() {
 	own := make(map[string]string)
 	for _, v := range s.Environment {
 		if v.IsInherited {
-			s.c.appendToList("env_inherit", yamlQuote(v.Name), from)
+			s.inheritVariable(v.Name, from)
 		} else {
 			s.c.setEnv(v.Name, v.Value, from)
 			own[v.Name] = v.Value
 		}
 	}
 	s.convertEnvFiles(own)
+}
+
+// inheritVariable passes on a variable from the node.
+func (s *composeService) inheritVariable(name string, from *setting) {
+	if len(s.c.findOrAddKey("env_inherit").below) == maxSettings {
+		s.c.leftOutBecause = fmt.Sprintf("it has more than %d variables without a value", maxSettings)
+		return
+	}
+	s.c.appendToList("env_inherit", yamlQuote(name), from)
 }
 
 // convertEnvFiles refers to the env files if a node would read them as Compose does. Otherwise it copies
@@ -67,7 +76,7 @@ func (s *composeService) copyEnvFile(f compose.EnvFile, own map[string]string, f
 		switch {
 		case isOverridden:
 		case e.IsBare:
-			s.c.appendToList("env_inherit", yamlQuote(e.Name), from)
+			s.inheritVariable(e.Name, from)
 		default:
 			s.c.setEnv(e.Name, e.Value, from)
 		}

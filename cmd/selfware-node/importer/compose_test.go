@@ -87,3 +87,12 @@ func TestComposeServiceOfAnIncludedProjectRunsInItsFolder(t *testing.T) {
 		t.Error(text)
 	}
 }
+
+func TestComposeServiceWithTooManyInheritedVariablesIsRefused(t *testing.T) {
+	path := filepath.Join(t.TempDir(), "api.env")
+	must(t, os.WriteFile(path, []byte(strings.Repeat("SHOP_PROXY\n", maxSettings+1)), 0o600))
+	_, err := Import("compose.yaml", []byte("services: {a: {command: app, env_file: "+path+"}}"), Options{})
+	if err == nil || !strings.Contains(err.Error(), "more than 1000 variables without a value") {
+		t.Error(err)
+	}
+}
