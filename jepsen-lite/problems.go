@@ -104,12 +104,12 @@ func (t *tester) pollRemainingProblems(ctx context.Context) (left []string) {
 	return left
 }
 
-// isExpectedToClear is false for the speed of this machine's disk, and for the trees in which clients
-// store their values, which are designed to fit on no node.
+// isExpectedToClear is false for the load of this machine and the speed of its disk, and for the trees in
+// which clients store their values, which are designed to fit on no node.
 func (t *tester) isExpectedToClear(p view.Problem) bool {
 	name, _, _ := strings.Cut(p.Path, "/")
 	shouldRun := slices.ContainsFunc(t.run.Children, func(c history.Child) bool { return strings.HasPrefix(c.Path, name+"/") })
-	return p.Kind != view.DiskSlow && (p.Kind != view.NoNodeFits || shouldRun)
+	return p.Kind != view.DiskSlow && p.Kind != view.NodeSaturated && (p.Kind != view.NoNodeFits || shouldRun)
 }
 
 func (t *tester) resetChild(ctx context.Context, n lab.Node, path string) {

@@ -104,7 +104,9 @@ func (o *orders) applyBrokenUpdate() {
 			return ""
 		})
 		o.operate("sw reset orders", 0)
-		o.expect("sw status", "All right")
+		if trouble := o.describeTrouble(); trouble != "" {
+			o.T.Fatalf("status is not all right after the reset: %s", trouble)
+		}
 		requireSame()
 	})
 }

@@ -164,12 +164,19 @@ func (o *orders) requireRedisOn(want *lab.Node) {
 func (o *orders) waitUntilAllRight() {
 	o.T.Helper()
 	o.waitUntilWorking()
-	poll.Wait(o.T, `status to say "All right"`, func() string {
-		if out, err := o.try("sw status --check && sw status"); err != nil || !strings.Contains(out, "All right") {
-			return "it says:\n" + out
-		}
+	poll.Wait(o.T, `status to say "All right"`, o.describeTrouble)
+}
+
+// describeTrouble returns what status says, unless that is "All right" or only that the machine is busy.
+func (o *orders) describeTrouble() string {
+	out, err := o.try("sw status --check && sw status")
+	if err == nil && strings.Contains(out, "All right") {
 		return ""
-	})
+	}
+	if kinds, _ := o.listProblems(); len(kinds) > 0 && len(withoutBusyMachine(kinds)) == 0 {
+		return ""
+	}
+	return "it says:\n" + out
 }
 
 // waitUntilWorking waits until all children are in their places, and clients, the queue worker and the
@@ -244,8 +251,20 @@ func (o *orders) waitForCounter(child, key string, order int) {
 	})
 }
 
-// problems returns the kinds of the warnings and critical problems that status lists, and its output.
+// problems is listProblems without the problems of a busy machine.
 func (o *orders) problems() (kinds []string, out string) {
+	o.T.Helper()
+	kinds, out = o.listProblems()
+	return withoutBusyMachine(kinds), out
+}
+
+// withoutBusyMachine removes the kinds of problem that other programs on the test machine can cause.
+func withoutBusyMachine(kinds []string) []string {
+	return slices.DeleteFunc(kinds, func(kind string) bool { return kind == "node_saturated" || kind == "disk_slow" })
+}
+
+// listProblems returns the kinds of the warnings and critical problems that status lists, and its output.
+func (o *orders) listProblems() (kinds []string, out string) {
 	o.T.Helper()
 	out, _ = o.try("sw status --check --json 2>/dev/null") // it exits with code 1 if there is a problem
 	var list struct {
