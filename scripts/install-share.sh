@@ -9,17 +9,23 @@ binary=$1 prefix=$2 share=${3-}$2/share go=${GO:-go}
 export LC_ALL=C CGO_ENABLED=0
 day=$(date -u +%F -d "@${SOURCE_DATE_EPOCH:-$(date +%s)}")
 
-put() { install -D -m 644 /dev/stdin "$share/$1"; }
+# put FILE [MODE] installs its input.
+put() { install -D -m "${2-644}" /dev/stdin "$share/$1"; }
 
 # man_page PAGE NAME SECTION SUMMARY
 man_page() {
 	$go run -trimpath ./internal/dist man "$2" "$3" "$day" "$4" <"docs/reference/$1" | gzip -9n | put "man/man$3/$2.$3.gz"
 }
 
-# copy FOLDER TO leaves out Go source and tests, which are of no use without the checkout.
+# copy FOLDER TO leaves out Go source and tests, which are of no use without the checkout. Scripts stay
+# executable, because the examples ship and run them.
 copy() {
 	find "$1" -type f ! -name '*.go' ! -name '*[._]test.yaml' ! -path '*/testdata/*' ! -path '*/shopd/*' -printf '%P\n' |
-		while read -r file; do put "$2/$file" <"$1/$file"; done
+		while read -r file; do
+			mode=644
+			[ ! -x "$1/$file" ] || mode=755
+			put "$2/$file" "$mode" <"$1/$file"
+		done
 }
 
 # licences prints those of all modules that are linked in.
