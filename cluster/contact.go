@@ -43,6 +43,7 @@ type contact struct {
 	sum        link.Sum  // the last hash that its replica reported; see nextChecksum
 	replica    link.Replica
 	ports      portSubscription
+	reserved   reservationCheck
 	// level and hold come from the node's hello. levelSince is when it first reported that level.
 	level, hold int
 	levelSince  time.Time
@@ -149,11 +150,11 @@ func (l *leader) onNodeMessage(c *contact, m sessionEvent) {
 		l.advanceTokenRotation()
 	}
 	if len(m.up.Events) > 0 {
-		l.proposeEvents(m)
+		l.proposeEvents(c, m)
 	}
-	if m.up.Obeyed {
+	if m.up.Obeyed || c.reserved.isAnsweredBy(m.up.Pong) {
 		c.obeyed = true
-		l.onOrdersCarriedOut(m.s.hello.Node)
+		l.onOrdersCarriedOut(c)
 	}
 	if c.obeyed {
 		c.lastObeyed = c.lastSeen
@@ -216,7 +217,7 @@ func (l *leader) onHello(id string, m sessionEvent) {
 		onResult: func(r fsm.Result, err error) { l.onNodeUpResult(c, m.s, r, err) },
 	})
 	if len(m.up.Events) > 0 {
-		l.proposeEvents(m)
+		l.proposeEvents(c, m)
 	}
 }
 
@@ -284,11 +285,13 @@ func (l *leader) admitNode(id string, c *contact) {
 	})
 }
 
-func (l *leader) proposeEvents(m sessionEvent) {
+func (l *leader) proposeEvents(c *contact, m sessionEvent) {
 	s, seq := m.s, m.up.Seq
+	c.reserved.noteProposedEvents()
 	l.propose(&proposal{
 		cmd: fsm.Command{Type: fsm.TypeEvents, Events: m.up.Events, Worker: s.workerID()},
 		onResult: func(_ fsm.Result, err error) {
+			c.reserved.uncommitted--
 			if err == nil {
 				s.updateOutbox(func(o *outbox) { o.ack = max(o.ack, seq) })
 			}
@@ -318,29 +321,4 @@ func (l *leader) onHealthReport(n link.Node, h link.Health) {
 func healthDiffers(v fsm.View, id string, h *link.Health) bool {
 	n, err := v.Node(id)
 	return err == nil && n.Health != *h
-}
-
-// An agent without a leader restarts children by itself after Times.Alone, and these restarts count
-// against the restart limits. The leader supports this as follows:
-//
-//   - When a node is lost, the field Apart of NodeLost says whether its agent may still run. The agent
-//     may run unless it announced that it stops, or its port refuses connections, which proves that no
-//     process is left. If it may run, the state reserves restarts for it.
-//   - When an agent starts again, the field Apart of NodeUp says whether the previous agent may have
-//     been disconnected. The leader can rule that out only if it received a message from the previous
-//     agent a moment ago.
-//   - An agent that exits cleanly, for an upgrade or a stop, knows whether all its restarts were
-//     acknowledged. If they were, later agents of the node name it in their hello, and from level 2 on
-//     NodeUp has Reported set. Then nothing is reserved for it, whichever node leads.
-//   - When a lost node is back and has carried out its orders (Obeyed), the command TypeReturned
-//     releases the reserved restarts.
-
-// onOrdersCarriedOut is called when a node has carried out its orders and reported everything it did
-// before them.
-func (l *leader) onOrdersCarriedOut(n link.Node) {
-	lent := false
-	l.n.rep.m.View(func(v fsm.View) { lent = v.Lent(n.ID) })
-	if lent {
-		l.propose(&proposal{cmd: fsm.Command{Type: fsm.TypeReturned, Node: &fsm.NodeRef{ID: n.ID, Boot: n.Boot}}})
-	}
 }

@@ -56,6 +56,7 @@ type leader struct {
 	sessionInfos sync.Map             // node id -> sessionInfo
 	ordered      map[string]sentOrder // by path: the last order sent
 	pinged       time.Time
+	pings        uint64 // the number of the last ping
 
 	leases   leases
 	liveness livenessChecks
@@ -292,11 +293,13 @@ func (l *leader) onTick() {
 		return
 	}
 	l.pinged = time.Now()
+	l.pings++
 	l.provideKeysIfChanged()
 	l.announceServers()
 	for _, c := range l.contacts {
 		if c.session != nil {
-			c.session.updateOutbox(func(o *outbox) { o.ping = 1 })
+			l.checkReservations(c)
+			c.session.updateOutbox(func(o *outbox) { o.ping = l.pings })
 		}
 	}
 }

@@ -1,0 +1,38 @@
+package simtest
+
+import (
+	"testing"
+	"time"
+
+	"github.com/selfware/selfware/gossip"
+	"github.com/selfware/selfware/tree"
+)
+
+// TestCrashDuringPauseLeavesRestartLimitWhole covers restarts that are reserved for a node which never lost its session.
+// The node has not learned of the pause when it reports the crash, so restarts are reserved until it has its new orders.
+func TestCrashDuringPauseLeavesRestartLimitWhole(t *testing.T) {
+	cutScene(t, 1, 3, gossip.LAN, func(s *sim) {
+		m := s.followers()[0]
+		path := s.anyOn(m)
+		if err := s.verb("pause", path, ""); err != nil {
+			t.Fatal(err)
+		}
+		m.p.procs.Kill(path, "SIGKILL")
+		s.within(5*time.Second, path+" waits for the resume", func() bool {
+			st, _ := s.status(path)
+			return st.Phase == tree.PhasePaused
+		})
+		s.within(5*time.Second, "no restarts are reserved", func() bool {
+			st, _ := s.status(path)
+			return st.Budget.Held == 0
+		})
+		if err := s.verb("resume", path, ""); err != nil {
+			t.Fatal(err)
+		}
+		s.rests(10 * time.Second)
+		if n := s.spend(path); n != 5 {
+			s.failf("%d restarts after the pause, want all 5", n)
+		}
+		s.rests(30 * time.Second)
+	})
+}
