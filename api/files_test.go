@@ -160,6 +160,10 @@ func TestABulkBodyWaitsForTheLeader(t *testing.T) {
 		answered <- err
 	}()
 	poll.Until(t, "a second attempt", func() bool { return w.nodes[1].dials.Load() >= 2 })
+	// If the follower learned of the real leader while n2 had a request, the outcome would be uncertain.
+	w.nodes[1].set(func() { w.nodes[1].down = true })
+	dials := w.nodes[1].dials.Load()
+	poll.Until(t, "a refused attempt", func() bool { return w.nodes[1].dials.Load() > dials })
 	follower.set(func() { follower.believe = nil })
 	if err := <-answered; err != nil {
 		t.Error(err)
