@@ -1,7 +1,6 @@
 package runner
 
 import (
-	"bytes"
 	"errors"
 	"fmt"
 	"os"
@@ -9,6 +8,8 @@ import (
 	"syscall"
 
 	"golang.org/x/sys/unix"
+
+	"github.com/selfware/selfware/internal/textutil"
 )
 
 // maxEnvFileSize is the size limit of an env_file, in bytes.
@@ -41,15 +42,9 @@ func isNullDevice(info os.FileInfo) bool {
 	return info.Mode()&os.ModeCharDevice != 0 && uint64(info.Sys().(*syscall.Stat_t).Rdev) == unix.Mkdev(1, 3)
 }
 
-// isUTF16 recognises UTF-16 by its byte-order mark, or by two leading ASCII characters.
-func isUTF16(b []byte) bool {
-	return bytes.HasPrefix(b, []byte("\xff\xfe")) || bytes.HasPrefix(b, []byte("\xfe\xff")) ||
-		len(b) >= 4 && (b[0]|b[2] == 0 && min(b[1], b[3]) > 0 || b[1]|b[3] == 0 && min(b[0], b[2]) > 0)
-}
-
 // decodeEnvFile returns the text of a file without a byte-order mark, and with Unix line endings.
 func decodeEnvFile(data []byte) (string, error) {
-	if isUTF16(data) {
+	if textutil.IsUTF16(data) {
 		return "", errors.New("line 1: the file is in UTF-16; save it as UTF-8")
 	}
 	return strings.ReplaceAll(strings.TrimPrefix(string(data), byteOrderMark), "\r\n", "\n"), nil

@@ -7,6 +7,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"github.com/selfware/selfware/internal/textutil"
 )
 
 // envFiles are files and their variables, with | between them, or the beginning of the error.
@@ -78,7 +80,7 @@ func FuzzEnvFile(f *testing.F) {
 		if err := checkEnv(env); err != nil {
 			t.Fatal(err)
 		}
-		if was, ok := firstReleaseEnv(strings.TrimPrefix(file, byteOrderMark)); ok && !isUTF16([]byte(file)) && !slices.Equal(env, was) {
+		if was, ok := firstReleaseEnv(strings.TrimPrefix(file, byteOrderMark)); ok && !textutil.IsUTF16([]byte(file)) && !slices.Equal(env, was) {
 			t.Fatalf("%q was %q, and is %q, %v", file, was, env, err)
 		}
 	})

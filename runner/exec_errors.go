@@ -14,6 +14,8 @@ import (
 	"time"
 
 	"golang.org/x/sys/unix"
+
+	"github.com/selfware/selfware/internal/textutil"
 )
 
 // This file explains why exec refused a program. The kernel returns only an error number, and that
@@ -109,7 +111,7 @@ func describeNonProgram(head []byte) string {
 		return "the file is empty"
 	case begins(byteOrderMark):
 		return "it begins with a byte-order mark (BOM), where #! must be: save it as UTF-8 without one"
-	case isUTF16(head):
+	case textutil.IsUTF16(head):
 		return "it is in UTF-16: save it as UTF-8 without a byte-order mark (BOM)"
 	case begins(elfMagic):
 		return cmp.Or(describeWrongArchitecture(head), "it is an ELF file that is damaged, or is no program")

@@ -24,6 +24,10 @@
 // env_file) are kept as they are: the node that starts the program resolves them from its own
 // working directory.
 //
+// The library goccy/go-yaml parses the file. A small layer works around its faults: yaml_skim.go refuses
+// files that are far too large before they are in memory, yaml_scalars.go restores the white space that
+// the library drops from values, and yaml_linear.go avoids the inputs for which it needs quadratic time.
+//
 // # What is refused
 //
 //   - Files that are too long or not UTF-8, control characters, and tabs as indentation, with
@@ -31,8 +35,8 @@
 //   - Files that are nested too deeply (a tree has at most 64 levels). This is checked on the
 //     list of tokens, before the recursive YAML parser sees the file. The same check refuses
 //     maps with more than 1000 keys, for which the parser needs quadratic time.
-//   - An alias inside its own anchor, and more than a million values, including those behind
-//     aliases. Aliases are not copied.
+//   - An alias inside its own anchor, and files that have more than a million values or 4 MiB of
+//     text when their aliases are written out. Aliases are not copied.
 //   - Files that make the YAML library panic.
 //   - exclusive: false below an exclusive supervisor, where it would have no effect.
 //   - A restart limit that can never be reached, because the back-offs alone take longer than the

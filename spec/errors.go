@@ -69,9 +69,12 @@ func sortAndLimitErrors(errs []Error) Errors {
 // truncateText shortens s to 60 characters, for use in a message.
 func truncateText(s string) string {
 	const most = 60
-	runes := []rune(s)
-	if len(runes) <= most {
-		return s
+	count := 0
+	for i := range s {
+		if count == most {
+			return s[:i] + "…"
+		}
+		count++
 	}
-	return string(runes[:most]) + "…"
+	return s
 }

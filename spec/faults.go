@@ -165,7 +165,7 @@ func readFaults(r *reader, root *node, known *faultTargets) (faults []Fault) {
 			r.addError(item, "", "a plan has at most %d faults", MaxFaults)
 			return nil
 		}
-		if !r.countValue(item) {
+		if r.stopped {
 			return nil
 		}
 		var f Fault

@@ -10,12 +10,15 @@ import (
 	"github.com/goccy/go-yaml/scanner"
 	"github.com/goccy/go-yaml/token"
 
+	"github.com/selfware/selfware/internal/textutil"
 	"github.com/selfware/selfware/tree"
 )
 
 const (
 	// MaxFile is the maximum size of a file, in bytes.
 	MaxFile = 4 << 20
+	// maxValues limits the number of list items and map entries in a file, counting each use of an alias.
+	maxValues = 1_000_000
 	// maxNesting limits the recursion of the YAML parser. Each level of the tree needs two levels of
 	// nesting, a list and a map. The rest is for the values in a child.
 	maxNesting = 4 * tree.MaxDepth
@@ -30,6 +33,9 @@ func normalizeText(data []byte) (string, *Error) {
 	if len(data) > MaxFile {
 		return "", &Error{Line: 1, Column: 1, Msg: fmt.Sprintf(
 			"the file has %d bytes; a tree file has at most %d (4 MiB)", len(data), MaxFile)}
+	}
+	if textutil.IsUTF16(data) {
+		return "", &Error{Line: 1, Column: 1, Msg: "the file is in UTF-16", Hint: "save the file as UTF-8"}
 	}
 	data = bytes.TrimPrefix(data, []byte("\xef\xbb\xbf"))
 	text := strings.ReplaceAll(string(data), "\r\n", "\n")
@@ -51,6 +57,15 @@ func normalizeText(data []byte) (string, *Error) {
 	return text, nil
 }
 
+// lineAt returns the line with the given number, counted from 1.
+func lineAt(text string, number int) string {
+	for range number - 1 {
+		_, text, _ = strings.Cut(text, "\n")
+	}
+	line, _, _ := strings.Cut(text, "\n")
+	return line
+}
+
 // tokenGuard rejects files that must not reach the YAML parser, which is recursive and has no limits. It
 // looks only at the tokens.
 type tokenGuard struct {
@@ -64,14 +79,17 @@ type tokenGuard struct {
 type openBlock struct {
 	column, keys int
 	list         bool
+	isChildren   bool // a list that is the value of the key "children"; only the skimmer sets it
 }
 
 // tokenize splits a file into tokens. It stops at the first token that is not allowed.
 func (g *tokenGuard) tokenize(text string) (tokens token.Tokens, fault *Error) {
 	var s scanner.Scanner
-	s.Init(text)
+	shortened, lineNumbers := dropBlankLines(text)
+	s.Init(shortened)
 	for {
 		next, err := s.Scan()
+		restoreLineNumbers(next, lineNumbers)
 		from := len(tokens)
 		tokens.Add(next...)
 		if fault := g.checkTokens(tokens, from); fault != nil {
@@ -94,15 +112,28 @@ func (g *tokenGuard) checkTokens(tokens token.Tokens, from int) *Error {
 			return err
 		}
 		g.trackNesting(tokens, i)
-		if g.flowDepth+len(g.stack) > maxNesting || g.flowKeys > maxNesting {
-			return errorAtToken(tk, fmt.Sprintf("lists and maps are nested deeper than %d", maxNesting),
-				fmt.Sprintf("a tree has at most %d levels", tree.MaxDepth))
-		}
-		if n := len(g.stack); n > 0 && g.stack[n-1].keys > maxKeys || g.flowDepth > 0 && g.flowKeys > maxKeys {
-			return errorAtToken(tk, fmt.Sprintf("a map has at most %d keys", maxKeys), "")
+		if msg, hint := g.exceededLimit(); msg != "" {
+			return errorAtToken(tk, msg, hint)
 		}
 	}
 	return nil
+}
+
+// exceededLimit describes the limit that the open lists and maps exceed. msg is empty if there is none.
+func (g *tokenGuard) exceededLimit() (msg, hint string) {
+	if g.flowDepth+len(g.stack) > maxNesting || g.flowKeys > maxNesting {
+		return fmt.Sprintf("lists and maps are nested deeper than %d", maxNesting), fmt.Sprintf("a tree has at most %d levels", tree.MaxDepth)
+	}
+	if n := len(g.stack); n > 0 && g.stack[n-1].keys > maxKeys {
+		return fmt.Sprintf("a map has at most %d keys", maxKeys), ""
+	}
+	return "", ""
+}
+
+func errorAtOffset(text string, offset int, msg, hint string) *Error {
+	before := text[:offset]
+	column := 1 + utf8.RuneCountInString(before[strings.LastIndexByte(before, '\n')+1:])
+	return &Error{Line: 1 + strings.Count(before, "\n"), Column: column, Msg: msg, Hint: hint}
 }
 
 func errorAtToken(tk *token.Token, msg, hint string) *Error {

@@ -2,7 +2,6 @@ package spec
 
 import (
 	"regexp"
-	"strings"
 	"time"
 
 	"github.com/selfware/selfware/schedule"
@@ -103,7 +102,7 @@ var unquotedSchedule = regexp.MustCompile(`\bschedule:\s+[*@]`)
 // addScheduleQuoteHint replaces the hint of a YAML error if the error's line has a schedule that needs
 // quotes.
 func addScheduleQuoteHint(text string, fault *Error) {
-	if lines := strings.Split(text, "\n"); fault.Line >= 1 && fault.Line <= len(lines) && unquotedSchedule.MatchString(lines[fault.Line-1]) {
+	if unquotedSchedule.MatchString(lineAt(text, fault.Line)) {
 		fault.Hint = `a schedule that begins with * or @ needs quotes: schedule: "*/5 * * * *"`
 	}
 }

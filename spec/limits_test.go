@@ -57,6 +57,10 @@ func TestHostile(t *testing.T) {
 	lists := "a: &l0 [" + strings.Repeat("x, ", 10_000) + "x]\nname: bomb\nchildren:\n" +
 		strings.Repeat("  - {id: a, run: *l0}\n", 10_000)
 	merges := "a: &m {" + keys(900) + "}\nname: bomb\nchildren:\n" + strings.Repeat("  - {<<: *m}\n", 20_000)
+	nested := "- &n x\n"
+	for i := range 3 {
+		nested += fmt.Sprintf("- &n%s %s*n%s%s\n", strings.Repeat("n", i+1), strings.Repeat("[", 100), strings.Repeat("n", i), strings.Repeat("]", 100))
+	}
 	for _, test := range []struct{ name, file, want string }{
 		{"10,000 deep in block style", deepTree(2000)[:big], "nested deeper"},
 		{"10,000 deep in flow style", flowTree(10_000), "nested deeper"},
@@ -74,17 +78,18 @@ func TestHostile(t *testing.T) {
 		{"documents", strings.Repeat("---\na: b\n", big/9), "second document"},
 		{"quotes", strings.Repeat(`"`, big), "cannot read"},
 		{"too long", strings.Repeat(" ", MaxFile+1), "at most 4194304"},
-		{"alias bomb", bomb, "unknown key"},
+		{"alias bomb", bomb, "with its aliases written out"},
 		{"alias bomb of words", lists, "more than 1000000 values"},
+		{"alias of a long text", "a: &x " + strings.Repeat("x", 100_000) + "\nb:\n" + strings.Repeat("- *x\n", 1000), "more than 4194304 bytes"},
+		{"aliases that nest", nested, "nested deeper"},
+		{"merges of empty maps", "a: &e [" + strings.Repeat("{},", 2000) + "]\nb:\n" + strings.Repeat("- <<: *e\n", 2000), "merge keys add more than"},
 		{"merge bomb", merges, "merge keys add more than"},
 	} {
 		t.Run(test.name, func(t *testing.T) {
-			start := time.Now()
 			_, err := Parse("hostile.yaml", []byte(test.file))
 			if err == nil || !strings.Contains(err.Error(), test.want) {
 				t.Errorf("want %q, got %.500v", test.want, err)
 			}
-			t.Logf("%d bytes in %v", len(test.file), time.Since(start).Round(time.Millisecond))
 		})
 	}
 }

@@ -70,19 +70,49 @@ func (n *node) describe() string {
 	return fmt.Sprintf("%q", truncateText(n.text))
 }
 
-// readYAML converts a file into nodes. A panic of the YAML library is reported as an error of
-// the file, so that it cannot end the process.
-func readYAML(text string) (root *node, fault *Error) {
+// readYAML converts a normalized text into nodes.
+func readYAML(text string) (*node, *Error) {
+	if _, fault := skimYAML(text); fault != nil {
+		return nil, fault
+	}
+	return buildYAML(text)
+}
+
+// buildYAML converts a text that skimYAML has accepted into nodes.
+func buildYAML(text string) (*node, *Error) {
+	root, fault := parseWithLibrary(text)
+	if fault != nil {
+		if strings.Contains(lineAt(text, fault.Line), "\u00a0") {
+			fault.Hint = "this line has a no-break space (U+00A0), which YAML does not count as a space"
+		}
+		return nil, fault
+	}
+	size := expandedSize{furthest: root}
+	if fault := size.check(root); fault != nil {
+		return nil, fault
+	}
+	return root, nil
+}
+
+// parseWithLibrary runs the scanner and the parser of the YAML library, and works around their faults. A
+// panic of the library is reported as an error of the file, so that it cannot end the process.
+func parseWithLibrary(text string) (root *node, fault *Error) {
 	defer func() {
 		if r := recover(); r != nil {
 			root, fault = nil, &Error{Line: 1, Column: 1, Msg: fmt.Sprintf("cannot read this as YAML: %v", r)}
 		}
 	}()
-	tokens, fault := new(tokenGuard).tokenize(text)
+	masked := maskForScanner(text)
+	tokens, fault := new(tokenGuard).tokenize(masked)
+	if fault == nil {
+		tokens, fault = restoreScalars(tokens, text, masked)
+	}
 	if fault != nil {
 		return nil, fault
 	}
-	file, err := parser.Parse(tokens, 0, parser.AllowDuplicateMapKey())
+	restoreKeys := hideKeys(tokens)
+	file, err := parser.Parse(addEmptyValues(tokens), 0, parser.AllowDuplicateMapKey())
+	restoreKeys()
 	if err != nil {
 		return nil, syntaxError(err)
 	}
@@ -141,7 +171,7 @@ func (c *converter) convert(from ast.Node) *node {
 	switch v := from.(type) {
 	case *ast.NullNode:
 	case *ast.StringNode:
-		n.typ, n.text = textValue, v.Value
+		n.typ, n.text = textValue, v.Token.Value // v.Value is empty for a key; see hideKeys
 	case *ast.LiteralNode:
 		n.typ, n.text = textValue, v.Value.Value
 	case *ast.IntegerNode, *ast.FloatNode, *ast.BoolNode, *ast.InfinityNode, *ast.NanNode:
@@ -191,6 +221,9 @@ func (c *converter) convertMapping(n *node, values []*ast.MappingValueNode) *nod
 // mergePairs implements the merge key (<<). from is a map or a list of maps. Each of its pairs is added
 // to n, unless n already has the key.
 func (c *converter) mergePairs(n, from *node, hasKey map[string]bool) {
+	if c.fault != nil {
+		return
+	}
 	if from.typ == listValue {
 		for _, item := range from.items {
 			if item.typ == mapValue {
@@ -204,12 +237,12 @@ func (c *converter) mergePairs(n, from *node, hasKey map[string]bool) {
 	if from.typ != mapValue {
 		c.recordError(from, "<< takes a map or a list of maps, not "+from.describe(), "")
 	}
+	c.merged += max(1, len(from.pairs))
+	if c.merged > maxValues {
+		c.recordError(n, fmt.Sprintf("merge keys add more than %d values", maxValues), "")
+		return
+	}
 	for _, p := range from.pairs {
-		c.merged++
-		if c.merged > maxValues {
-			c.recordError(n, fmt.Sprintf("merge keys add more than %d values", maxValues), "")
-			return
-		}
 		if !hasKey[p.key.text] {
 			hasKey[p.key.text] = true
 			n.pairs = append(n.pairs, p)

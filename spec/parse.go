@@ -93,7 +93,7 @@ func readChildren(r *reader, n *node) []*draft {
 			r.addError(item, "", "a tree has at most %d children", tree.MaxChildren)
 			r.stopped = true
 		}
-		if !r.countValue(item) {
+		if r.stopped {
 			break
 		}
 		r.key, r.owner, r.path = "", fmt.Sprintf("child %d of %s", i+1, outer.path), outer.path

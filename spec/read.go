@@ -7,14 +7,9 @@ import (
 	"strings"
 )
 
-// maxValues limits the number of values in a file, counting each use of an alias. A tree with the
-// maximum number of children and 10 keys for each child stays below this limit.
-const maxValues = 1_000_000
-
 // reader converts nodes into values and collects the errors.
 type reader struct {
 	errs       []Error
-	valueCount int  // number of values read so far
 	childCount int  // number of children read so far
 	depth      int  // depth of the list of children being read; 1 for the children of the root
 	stopped    bool // a limit was reached, so nothing more is read
@@ -46,16 +41,6 @@ func (r *reader) addError(n *node, hint, format string, args ...any) {
 // addMustBeError records the error "KEY must be <expected>, not <n>" for the current key.
 func (r *reader) addMustBeError(n *node, expected, hint string) {
 	r.addError(n, hint, "%s must be %s, not %s", r.key, expected, n.describe())
-}
-
-// countValue counts n towards maxValues. It returns false if reading must stop.
-func (r *reader) countValue(n *node) bool {
-	r.valueCount++
-	if r.valueCount > maxValues && !r.stopped {
-		r.stopped = true
-		r.addError(n, "", "the file has more than %d values, with those behind aliases", maxValues)
-	}
-	return !r.stopped
 }
 
 // kind is a type of value in the file: how it is read, written and documented.
@@ -158,7 +143,7 @@ func (t *table[T]) read(r *reader, n *node, into *T) bool {
 	before := len(r.errs)
 	seen := make(map[string]*node, len(n.pairs))
 	for _, p := range n.pairs {
-		if !r.countValue(p.key) {
+		if r.stopped {
 			return false
 		}
 		t.readPair(r, p, seen, into)

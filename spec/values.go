@@ -165,7 +165,7 @@ func readList[V any](r *reader, n *node, what string, read func(*reader, *node) 
 	}
 	ok = true
 	for _, item := range n.items {
-		if !r.countValue(item) {
+		if r.stopped {
 			return nil, false
 		}
 		v, good := read(r, item)
@@ -213,7 +213,7 @@ func dictKind[V any](what string, each kind[V], checkName func(string) string) k
 func readDict[V any](r *reader, n *node, each kind[V], checkName func(string) string) (map[string]V, bool) {
 	values, places, before := make(map[string]V), make(map[string]*node), len(r.errs)
 	for _, p := range n.pairs {
-		if !r.countValue(p.key) {
+		if r.stopped {
 			return nil, false
 		}
 		name := p.key.text

@@ -1,0 +1,158 @@
+package spec
+
+import (
+	"fmt"
+	"strings"
+)
+
+// skimAbove is the size of a file from which the YAML library may need tens of megabytes.
+const skimAbove = 64 << 10
+
+// skimYAML refuses a large file that is clearly beyond a limit. The YAML library cannot do that: it holds all
+// tokens of a file in memory before it returns the first. children is a lower bound for the number of items
+// in lists that have the key "children".
+func skimYAML(text string) (children int, fault *Error) {
+	if len(text) <= skimAbove {
+		return 0, nil
+	}
+	s := skimmer{text: text}
+	fault = s.skim()
+	return s.children, fault
+}
+
+// skimmer counts the dashes, colons and commas outside of texts and comments. It checks no syntax and has no
+// effect on how a file is read. What it overlooks is counted after parsing.
+type skimmer struct {
+	text             string
+	pos, lineStart   int
+	values, children int
+	headers          int // lines that begin with ---
+
+	blocks      tokenGuard // tracks the open lists and maps in block style
+	brackets    []skimmedBracket
+	entryBegins bool   // the previous token is a comma or an opening bracket
+	word        string // the latest text
+	wordColumn  int
+	key         string // the key whose value comes next, if any
+}
+
+type skimmedBracket struct{ isMap, isChildren bool }
+
+func (s *skimmer) skim() *Error {
+	for s.pos < len(s.text) {
+		start := s.pos
+		switch s.text[start] {
+		case '\n':
+			s.pos++
+			s.lineStart = s.pos
+		case ' ', '\t':
+			s.pos++
+		case '#':
+			s.pos = endOfLine(s.text, start)
+		default:
+			s.skipToken()
+		}
+		s.blocks.flowDepth = len(s.brackets)
+		msg, hint := s.blocks.exceededLimit()
+		if s.values > maxValues {
+			msg = fmt.Sprintf("the file has more than %d values", maxValues)
+		}
+		if s.headers > 1 {
+			msg, hint = "a second document begins here", "a file holds one tree"
+		}
+		if msg != "" {
+			return errorAtOffset(s.text, start, msg, hint)
+		}
+	}
+	return nil
+}
+
+func (s *skimmer) skipToken() {
+	start, c, key := s.pos, s.text[s.pos], s.key
+	inFlow, isFirst := len(s.brackets) > 0, s.entryBegins
+	if isFirst && c != ']' && c != '}' && c != ',' {
+		s.countValue(s.brackets[len(s.brackets)-1].isChildren)
+	}
+	s.pos, s.key, s.entryBegins = start+1, "", false
+	switch {
+	case c == '[' || c == '{':
+		s.brackets = append(s.brackets, skimmedBracket{isMap: c == '{', isChildren: c == '[' && key == "children"})
+		s.entryBegins = true
+	case inFlow && (c == ']' || c == '}'):
+		s.brackets = s.brackets[:len(s.brackets)-1]
+	case inFlow && c == ',':
+		s.entryBegins = true
+	case inFlow && c == ':':
+		s.key = s.word
+	case c == ':' && s.isSeparator(s.pos):
+		s.key = s.word
+		s.addBlockEntry(openBlock{column: s.wordColumn})
+	case !inFlow && c == '-' && s.isSeparator(s.pos):
+		s.addBlockEntry(openBlock{column: start - s.lineStart, list: true, isChildren: key == "children"})
+	case start == s.lineStart && strings.HasPrefix(s.text[start:], "---") && s.isSeparator(start+3):
+		s.pos, s.headers = start+3, s.headers+1
+	case c == '&':
+		for !s.isSeparator(s.pos) && strings.IndexByte(",]}", s.text[s.pos]) < 0 {
+			s.pos++
+		}
+		s.key = key
+	case !inFlow && (c == '|' || c == '>'):
+		s.skipIndentedLines()
+	case c == '"' || c == '\'':
+		s.pos = endOfQuoted(s.text, start)
+		s.word, s.wordColumn = strings.Trim(s.text[start:s.pos], `"'`), start-s.lineStart
+	default:
+		s.skipPlain(isFirst)
+		s.word, s.wordColumn = s.text[start:s.pos], start-s.lineStart
+	}
+}
+
+func (s *skimmer) isSeparator(offset int) bool {
+	return offset >= len(s.text) || isWhiteSpace(s.text[offset])
+}
+
+func (s *skimmer) countValue(isChild bool) {
+	s.values++
+	if isChild {
+		s.children++
+	}
+}
+
+func (s *skimmer) addBlockEntry(block openBlock) {
+	s.blocks.addEntry(block)
+	s.countValue(s.blocks.stack[len(s.blocks.stack)-1].isChildren)
+}
+
+// skipPlain skips the rest of a text without quotes. isFirst says that the text begins an entry in brackets.
+func (s *skimmer) skipPlain(isFirst bool) {
+	inFlow := len(s.brackets) > 0
+	inMap := inFlow && s.brackets[len(s.brackets)-1].isMap
+	for ; s.pos < len(s.text); s.pos++ {
+		switch c := s.text[s.pos]; {
+		case c == '#' && s.isSeparator(s.pos-1), inFlow && strings.IndexByte(",[]{}", c) >= 0:
+			return
+		case c == ':' && (inMap && isFirst || !inMap && s.isSeparator(s.pos+1)):
+			return
+		case c == '\n' && !inFlow:
+			s.skipIndentedLines()
+			return
+		}
+	}
+}
+
+// skipIndentedLines skips the rest of the line, and all lines that are indented further than the current
+// entry.
+func (s *skimmer) skipIndentedLines() {
+	column := -1
+	if n := len(s.blocks.stack); n > 0 {
+		column = s.blocks.stack[n-1].column
+	}
+	for s.pos = endOfLine(s.text, s.pos); s.pos < len(s.text); {
+		end := endOfLine(s.text, s.pos+1)
+		line := s.text[s.pos+1 : end]
+		if content := strings.TrimLeft(line, " \t"); content != "" && len(line)-len(content) <= column {
+			return
+		}
+		s.pos = end
+	}
+}
