@@ -8,8 +8,6 @@ import (
 	"syscall"
 
 	"golang.org/x/sys/unix"
-
-	"github.com/selfware/selfware/internal/textutil"
 )
 
 // maxEnvFileSize is the size limit of an env_file, in bytes.
@@ -40,14 +38,6 @@ func readEnvFile(cred *syscall.Credential, path string, parse func([]byte) ([]st
 // isNullDevice reports whether a file is /dev/null, which counts as an empty file.
 func isNullDevice(info os.FileInfo) bool {
 	return info.Mode()&os.ModeCharDevice != 0 && uint64(info.Sys().(*syscall.Stat_t).Rdev) == unix.Mkdev(1, 3)
-}
-
-// decodeEnvFile returns the text of a file without a byte-order mark, and with Unix line endings.
-func decodeEnvFile(data []byte) (string, error) {
-	if textutil.IsUTF16(data) {
-		return "", errors.New("line 1: the file is in UTF-16; save it as UTF-8")
-	}
-	return strings.ReplaceAll(strings.TrimPrefix(string(data), byteOrderMark), "\r\n", "\n"), nil
 }
 
 // parseEnv returns the KEY=VALUE entries of a file. A line such as DIR="C:\" is ambiguous: it can be a
@@ -95,7 +85,7 @@ func (p *envParser) parseEntry() (string, error) {
 		return "", err
 	}
 	_, p.rest, _ = strings.Cut(p.rest, "=")
-	value, err := p.parseValue()
+	value, err := p.parseValue(line)
 	if strings.ContainsRune(value, 0) {
 		return "", errors.New("the value holds a zero byte")
 	}
@@ -123,13 +113,16 @@ func parseEnvKey(line string) (string, error) {
 	return key, nil
 }
 
-// parseValue parses what follows the =, to the end of the value's last line.
-func (p *envParser) parseValue() (string, error) {
+// parseValue parses what follows the = in wholeLine, to the end of the value's last line.
+func (p *envParser) parseValue(wholeLine string) (value string, err error) {
 	line, next, _ := strings.Cut(p.rest, "\n")
 	line = strings.TrimSpace(line)
 	if line == "" || line[0] != '"' && line[0] != '\'' {
-		p.rest = next
-		return line, nil
+		value, p.rest = line, next
+		if continuesOnNextLine(wholeLine, line, next) {
+			value, p.rest, err = joinContinuedLines(line, next)
+		}
+		return value, err
 	}
 	text := p.rest[strings.IndexByte(p.rest, line[0]):]
 	end := indexClosingQuote(text)

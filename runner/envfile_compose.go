@@ -1,6 +1,7 @@
 package runner
 
 import (
+	"fmt"
 	"strings"
 
 	"github.com/selfware/selfware/internal/composeenv"
@@ -15,7 +16,14 @@ func parseComposeEnv(data []byte, earlier, overrides []string) (env []string, er
 		return nil, err
 	}
 	entries, err := composeenv.Parse(text, lookUpIn(overrides), lookUpIn(earlier))
+	lines := strings.Split(text+"\n", "\n")
 	for _, e := range entries {
+		line, next := lines[e.Line-1], lines[e.Line]
+		isPlainValue := strings.HasSuffix(e.Value, `\`) && !strings.Contains(e.Source, " #") && !strings.Contains(e.Source, "\n")
+		if isPlainValue && !isBlankOrComment(next) && continuesOnNextLine(line, e.Source, next) {
+			return nil, fmt.Errorf("line %d: a backslash cannot continue a line in the format compose; "+
+				"join the lines, put the value in quotes, or set env_format: plain", e.Line)
+		}
 		if !e.IsBare {
 			env = append(env, e.Name+"="+e.Value)
 		}

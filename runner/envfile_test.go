@@ -24,6 +24,18 @@ var envFiles = []struct{ name, file, want string }{
 	{"first line ends with an escaped quote", "A=\"[\\\"x\\\"\n]\"", "A=[\"x\"\n]"},
 	{"continued line", "A=\"-a \\\n-b\"", "A=-a -b"},
 	{"from Windows", "\ufeffA=1\r\nB=\"x\r\ny\"\r\n", "A=1|B=x\ny"},
+	{"from an old Mac", "# note\rA=1\rB=\"x\ry\"\rC=3\r", "A=1|B=x\ny|C=3"},
+	{"mixed line endings", "A=1\rB=2\n# note\rC=3\r\n", "A=1|B=2|C=3"},
+	{"carriage return in quotes", "A=\"x\ry\"\nB=2", "A=x\ry|B=2"},
+	{"line number after carriage returns", "A=1\rhunter2\r", "line 2: there is no ="},
+	{"concatenated files", "\ufeffA=1\n\ufeffB=2", "A=1|B=2"},
+	{"continued without quotes", "A=--heap=1g \\\r\n  --threads=4\\\nx=1\nB=2", "A=--heap=1g   --threads=4x=1|B=2"},
+	{"continued after a space", "A=a=1 \\\nb=2", "A=a=1 b=2"},
+	{"continued by an indented line", "A=a=1,\\\n b=2", "A=a=1, b=2"},
+	{"continued by what is no variable", "A=/bin:\\\n/sbin", "A=/bin:/sbin"},
+	{"continued by nothing", "A=x \\\n\nB=y \\", "A=x|B=y"},
+	{"continued by a comment", "A=1\nB=x \\\n# hunter2", "line 2: a backslash continues the value into a comment"},
+	{"Windows paths", " A=C:\\\n B=D:\\\n# note\nC=E:\\", `A=C:\|B=D:\|C=E:\`},
 	{"Latin-1", "A=\"\xe4\"", "A=\xe4"},
 	{"UTF-16", "\xff\xfeA\x00=\x00", "line 1: the file is in UTF-16"},
 	{"UTF-16 without a mark", "\x00A\x00=", "line 1: the file is in UTF-16"},
@@ -66,6 +78,9 @@ func firstReleaseEnv(file string) (env []string, ok bool) {
 	return env, true
 }
 
+// correctedLineEnds matches the files whose lines may end elsewhere than in 042555e.
+var correctedLineEnds = regexp.MustCompile(`\r[^\n]|\\[\s\v\pZ\x{85}]*(\n|$)|\n\x{feff}`)
+
 // FuzzEnvFile: what was read keeps its value, what is read can be passed to a program, and an error
 // quotes nothing of a file that may hold secrets.
 func FuzzEnvFile(f *testing.F) {
@@ -79,6 +94,9 @@ func FuzzEnvFile(f *testing.F) {
 		}
 		if err := checkEnv(env); err != nil {
 			t.Fatal(err)
+		}
+		if correctedLineEnds.MatchString(file) {
+			return
 		}
 		if was, ok := firstReleaseEnv(strings.TrimPrefix(file, byteOrderMark)); ok && !textutil.IsUTF16([]byte(file)) && !slices.Equal(env, was) {
 			t.Fatalf("%q was %q, and is %q, %v", file, was, env, err)
@@ -108,5 +126,16 @@ func TestSourcesOfVariablesOverrideEachOther(t *testing.T) {
 		if l.buildEnv(&Spec{EnvFile: "a", MoreEnvFiles: []string{name}}, "M=1") == nil {
 			t.Errorf("%s is no error", name)
 		}
+	}
+}
+
+func TestComposeFormatRefusesContinuedLines(t *testing.T) {
+	_, err := parseComposeEnv([]byte("A=1\rB=--heap=1g \\\r  --threads=4"), nil, nil)
+	if err == nil || !strings.HasPrefix(err.Error(), "line 2: a backslash cannot continue") {
+		t.Errorf("got %v", err)
+	}
+	env, err := parseComposeEnv([]byte("A=C:\\\rB=2"), nil, nil)
+	if got := strings.Join(env, "|"); err != nil || got != `A=C:\|B=2` {
+		t.Errorf("got %s, %v", got, err)
 	}
 }
