@@ -1,10 +1,8 @@
 package node
 
 import (
-	"bytes"
 	"crypto/rand"
 	"encoding/hex"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"io/fs"
@@ -109,20 +107,21 @@ func (o Options) newSettings() (Settings, error) {
 	return s, errors.Join(err, s.validate())
 }
 
+// validate returns a settingError for the first value that cannot be used.
 func (s Settings) validate() error {
 	switch {
 	case !isValidName(s.Name) || strings.Trim(s.Name, ".") == "" || len(s.Name) > 48:
-		return fmt.Errorf("cannot use the name %q: a name has 1 to 48 letters, digits, '-', '_' and '.', and not only dots; choose another with --name", s.Name)
+		return settingError{"name", fmt.Errorf("cannot use the name %q: a name has 1 to 48 letters, digits, '-', '_' and '.', and not only dots; choose another with --name", s.Name)}
 	case net.ParseIP(s.Bind) == nil:
-		return fmt.Errorf("cannot bind to %q: give an IP address of this machine%s", s.Bind, exampleAddressHint())
+		return settingError{"bind", fmt.Errorf("cannot bind to %q: give an IP address of this machine%s", s.Bind, exampleAddressHint())}
 	case s.Port < 1 || s.Port > 65533:
-		return fmt.Errorf("cannot use port %d: it must be between 1 and 65533", s.Port)
+		return settingError{"port", fmt.Errorf("cannot use port %d: it must be between 1 and 65533", s.Port)}
 	case s.Store != "" && !filepath.IsAbs(s.Store):
-		return fmt.Errorf("cannot use the store %q: it must be an absolute path", s.Store)
+		return settingError{"store", fmt.Errorf("cannot use the store %q: it must be an absolute path", s.Store)}
 	}
 	for k := range s.Labels {
 		if !isValidName(k) {
-			return fmt.Errorf("cannot use the label %q: a key may contain only letters, digits, '-', '_' and '.'", k)
+			return settingError{"labels", fmt.Errorf("cannot use the label %q: a key may contain only letters, digits, '-', '_' and '.'", k)}
 		}
 	}
 	return nil
@@ -152,21 +151,17 @@ func Load(dir string) (Settings, error) {
 		}
 		return Settings{}, fmt.Errorf("cannot use %s as a data dir: %w", dir, err)
 	}
-	var probe struct{ Format int }
-	if err := json.Unmarshal(data, &probe); err != nil {
-		return Settings{}, fmt.Errorf("cannot read %s: %w", path, err)
+	file := newSettingsFile(path, data)
+	format, err := file.readFormat()
+	if err != nil {
+		return Settings{}, fmt.Errorf("cannot read %w", err)
 	}
-	if probe.Format != Format {
-		return Settings{}, fmt.Errorf("cannot use %s: it has format %d, this build knows %d; use the selfware-node that wrote it", dir, probe.Format, Format)
+	if format != Format {
+		return Settings{}, fmt.Errorf("cannot use %s: it has format %d, this build knows %d; use the selfware-node that wrote it", dir, format, Format)
 	}
-	var s Settings
-	dec := json.NewDecoder(bytes.NewReader(data))
-	dec.DisallowUnknownFields()
-	if err := dec.Decode(&s); err != nil {
-		return s, fmt.Errorf("cannot read %s: %w", path, err)
-	}
-	if err := s.validate(); err != nil {
-		return s, fmt.Errorf("%s: %w", path, err)
+	s, err := file.decode()
+	if err != nil {
+		return s, fmt.Errorf("cannot read %w", err)
 	}
 	return s, s.checkRaftLog(dir)
 }
