@@ -3,6 +3,7 @@ package schedule
 import (
 	"errors"
 	"fmt"
+	"regexp"
 	"strings"
 	"time"
 	_ "time/tzdata" // for machines without zone files
@@ -23,6 +24,13 @@ const (
 
 // searchYears is the longest time between two leap days that fall on the same day of the week.
 const searchYears = 40
+
+// starBit is the bit with which the library marks a field that contains *.
+const starBit = 1 << 63
+
+// rangeToSunday matches a range of weekdays with a step that ends on Sunday, such as sat-sun/2. The library
+// counts Sunday twice in it, as 7 and as 0, unless the range ends with 7.
+var rangeToSunday = regexp.MustCompile(`(?i)\b(0*[1-6]|mon|tue|wed|thu|fri|sat)-(?:0+|sun)/`)
 
 var (
 	parser     = cron.MustNewParser(cron.Minute | cron.Hour | cron.Dom | cron.Month | cron.Dow | cron.Extended).WithMaxSearchYears(searchYears)
@@ -98,6 +106,8 @@ func (s *Schedule) parseFields(fields []string) error {
 		return fmt.Errorf(`a cron expression has 5 fields (minute, hour, day, month, day of the week), not %d; write "15 3 * * *", "@hourly", "every 10m" or "manual"`, len(fields))
 	}
 	rewritten := cronstep.Rewrite(fields)
+	rewritten[4] = rangeToSunday.ReplaceAllString(rewritten[4], "${1}-7/")
+	rewritten = cronstep.Rewrite(rewritten) // that range is shorter now, so its step may be too large
 	for i, field := range fields { // one at a time, since the library's errors do not name the field
 		alone := strings.Fields("* * * * *")
 		alone[i] = rewritten[i]
@@ -112,8 +122,12 @@ func (s *Schedule) parseFields(fields []string) error {
 	wild := func(i int) bool { return fields[i][0] == '*' || fields[i][0] == '?' }
 	s.calendar, s.hasFixedTime = parsed.(*cron.SpecSchedule), !wild(0) && !wild(1)
 	s.calendar.Location, s.calendar.DowOrDom = time.UTC, !wild(2) && !wild(4)
+	if s.calendar.DowOrDom { // the library would treat 1,* like *,1, and cron does not
+		s.calendar.Dom &^= starBit
+		s.calendar.Dow &^= starBit
+	}
 	if s.calendar.Next(time.Unix(0, 0)).IsZero() {
-		return errors.New("there is no such date")
+		s.calendar = nil // a date such as February 30, with which people turn a job off
 	}
 	return nil
 }

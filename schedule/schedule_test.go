@@ -81,7 +81,7 @@ func TestOnceEveryDay(t *testing.T) {
 
 var mistakes = map[string]string{
 	"": "5 fields", "* * * * * *": "not 6", "60 * * * *": "minute", "* 24 * * *": "hour", "* * 0 * *": "day of the month", "* * * foo *": "month",
-	"* * * * 8": "day of the week", ", * * * *": "minute", "*/0 * * * *": "minute", "0 0 30 2 *": "no such date", "@reboot": "transient",
+	"* * * * 8": "day of the week", ", * * * *": "minute", "*/0 * * * *": "minute", "9~3 * * * *": "minute", "0-60/15 * * * *": "minute", "0 0 * * mondays": "day of the week", "@reboot": "transient",
 	"@often": "@hourly", "every": "duration", "every 1d": "24h", "every 10ms": "at least", "every 9000h": "at most", "TZ=Mars/Base @daily": "time zone",
 	"TZ=Local @daily": "time zone", "TZ=localtime @daily": "time zone", "TZ=UTC TZ=UTC @every 1m 1m 1m": "minute",
 }

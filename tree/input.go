@@ -340,8 +340,8 @@ func (p Program) NeedsLevel() Need { return Exit(p.StopSignal).NeedsLevel() }
 // NeedsLevel returns the level that the schedule needs, or the zero Need if a leader at level 1 can
 // parse it.
 func (j Job) NeedsLevel() Need {
-	if cronstep.HasLargeStep(j.Schedule) {
-		return Need{What: "a step as large as its range in the schedule " + strconv.Quote(j.Schedule), Level: 2}
+	if cronstep.NeedsRewrite(j.Schedule) {
+		return Need{What: "the syntax of the schedule " + strconv.Quote(j.Schedule), Level: 2}
 	}
 	return Need{}
 }

@@ -10,7 +10,7 @@ func TestNeedsLevel(t *testing.T) {
 		{ExitOOM.NeedsLevel(), Need{`"oom"`, 1}},
 		{Program{StopSignal: "SIGRTMIN+3"}.NeedsLevel(), Need{`"SIGRTMIN+3"`, 1}},
 		{Job{Schedule: "*/5 * * * *"}.NeedsLevel(), Need{}},
-		{Job{Schedule: "*/60 * * * *"}.NeedsLevel(), Need{`a step as large as its range in the schedule "*/60 * * * *"`, 2}},
+		{Job{Schedule: "*/60 * * * *"}.NeedsLevel(), Need{`the syntax of the schedule "*/60 * * * *"`, 2}},
 	} {
 		if c.got != c.want {
 			t.Errorf("got %+v, want %+v", c.got, c.want)
