@@ -19,9 +19,10 @@ import (
 
 // Limits of the leader (P15).
 const (
-	maxWaiting    = 4096 // proposals that wait for the next entry
-	maxBatch      = 2048 // inputs in one entry
-	maxEntryBytes = 4 << 20
+	maxWaiting = 4096 // proposals that wait for the next entry
+	maxBatch   = 2048 // inputs in one entry
+	// maxEntryBytes has room for the largest tree that spec.Examine accepts, and for the rest of its request.
+	maxEntryBytes = 4<<20 + 16<<10
 	// maxContacts limits the nodes that this leader keeps track of in its term, including those that it
 	// refused.
 	maxContacts = 2 * fsm.MaxNodes

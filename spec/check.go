@@ -2,7 +2,6 @@ package spec
 
 import (
 	"fmt"
-	"slices"
 	"strings"
 
 	"github.com/selfware/selfware/tree"
@@ -11,9 +10,10 @@ import (
 // checker runs the checks that involve more than one value, after the whole file has been read.
 type checker struct {
 	*reader
-	tree  string
-	paths map[string]*draft // all children, by path
-	total int               // number of children checked so far, including instances
+	tree          string
+	paths         map[string]*draft // all children, by path
+	total         int               // number of children checked so far, including instances
+	expandedBytes int               // text of the programs checked so far, with $(NAME) expanded
 	// volumeUsers has the volumes of the children checked so far, by their variable.
 	volumeUsers map[string]volumeUser
 	// unexpandable has the errors about $(NAME). They are added last, so that they hide no other error.
@@ -124,6 +124,7 @@ func (c *checker) checkChildren(parent string, policy tree.RestartPolicy, childr
 func (c *checker) resolveApartFrom(parent string, d *draft, siblings []*draft) {
 	at := d.nodeFor("apart_from")
 	var paths []string
+	listed := make(map[string]bool)
 	for i, name := range d.spec.Placement.ApartFrom {
 		n := at
 		if at.typ == listValue {
@@ -132,7 +133,7 @@ func (c *checker) resolveApartFrom(parent string, d *draft, siblings []*draft) {
 		path, fault := c.resolvePath(parent, name)
 		switch {
 		case fault != "":
-			c.addError(n, suggestSibling(d, siblings, name), "apart_from: %s", fault)
+			c.addError(n, c.suggestSibling(d, siblings, name), "apart_from: %s", fault)
 		case c.paths[path] == d:
 			hint := "leave it out: only one instance of it runs at a time"
 			if d.hasInstances() {
@@ -140,7 +141,8 @@ func (c *checker) resolveApartFrom(parent string, d *draft, siblings []*draft) {
 			}
 			c.addError(n, hint, "apart_from: %q is this child itself", truncateText(name))
 		}
-		if !slices.Contains(paths, path) {
+		if !listed[path] {
+			listed[path] = true
 			paths = append(paths, path)
 		}
 	}
@@ -176,7 +178,10 @@ func (c *checker) resolvePath(parent, name string) (path, fault string) {
 }
 
 // suggestSibling suggests the sibling that was probably meant.
-func suggestSibling(d *draft, siblings []*draft, name string) string {
+func (c *checker) suggestSibling(d *draft, siblings []*draft, name string) string {
+	if !c.wantsCostlyHints() {
+		return ""
+	}
 	var near []string
 	for _, other := range siblings {
 		if other != d {

@@ -12,12 +12,13 @@ import (
 // portChecker checks the ports of a tree, and makes the paths in uses absolute.
 type portChecker struct {
 	*checker
-	addresses []tree.Address
-	numbers   tree.Numbers
+	addresses       []tree.Address
+	addressesByPath map[string][]tree.Address
+	numbers         tree.Numbers
 }
 
 func (c *checker) checkPorts(children []*draft) {
-	p := portChecker{checker: c, numbers: make(tree.Numbers)}
+	p := portChecker{checker: c, addressesByPath: make(map[string][]tree.Address), numbers: make(tree.Numbers)}
 	for _, check := range []func(parent string, d *draft){p.checkDeclaredPorts, p.checkPortVariables} {
 		if len(c.errs) == 0 { // a port with an error is left out, which must not cause a second error
 			p.forEachChild(c.tree, children, check)
@@ -41,6 +42,9 @@ func (c *portChecker) checkDeclaredPorts(_ string, d *draft) {
 	at, child := d.nodeFor("ports"), d.toSpec()
 	own := child.Addresses(c.path)
 	c.addresses = append(c.addresses, own...)
+	for _, a := range own {
+		c.addressesByPath[a.Path] = append(c.addressesByPath[a.Path], a)
+	}
 	if len(c.addresses) > tree.MaxAddresses || len(d.program.Ports) > tree.MaxPorts {
 		c.addError(at, "", "too many ports: a child has %d at most, and a cluster %d", tree.MaxPorts, tree.MaxAddresses)
 		return
@@ -110,7 +114,8 @@ func (c *portChecker) resolveUse(parent string, p pair) string {
 		return use
 	}
 	for _, full := range []string{use, parent + "/" + use, c.tree + "/" + use} {
-		if tree.FindAddress(c.addresses, full) != nil {
+		path, _, _ := strings.Cut(full, ":")
+		if tree.FindAddress(c.addressesByPath[path], full) != nil {
 			return full
 		}
 	}
@@ -120,7 +125,7 @@ func (c *portChecker) resolveUse(parent string, p pair) string {
 	}
 	hint := "no child of this tree has ports"
 	var ids []string
-	for i := range c.addresses {
+	for i := range min(len(c.addresses), 4) { // one more than the hint names
 		ids = append(ids, strings.TrimPrefix(c.addresses[i].ID(), c.tree+"/"))
 	}
 	if ids != nil {

@@ -38,6 +38,7 @@
 //   - An alias inside its own anchor, and files that have more than a million values or 4 MiB of
 //     text when their aliases are written out. Aliases are not copied.
 //   - Files that make the YAML library panic.
+//   - In [Examine], a tree that exceeds a limit of every cluster (cluster_limits.go).
 //   - exclusive: false below an exclusive supervisor, where it would have no effect.
 //   - A restart limit that can never be reached, because the back-offs alone take longer than the
 //     window. The error shows the calculation.

@@ -84,15 +84,29 @@ func (c *checker) resolveProgramKeys(d *draft) {
 	p := d.program
 	setEnv(&p, d.env)
 	d.program.ExpandEnv = c.expandsEnv(d) && expand.Matters(&p)
-	if d.program.ExpandEnv && len(c.errs) == 0 { // a key with an error is left out, and its names would seem unknown
-		c.unexpandable = append(c.unexpandable, findExpansionErrors(c.path, d, &p)...)
+	if d.program.ExpandEnv && len(c.errs) == 0 && len(c.unexpandable) < MaxErrors { // a key with an error is left out, and its names would seem unknown
+		c.unexpandable = append(c.unexpandable, c.findExpansionErrors(d, &p)...)
 	}
 }
 
+// maxExpandedBytes limits the variables and commands of all programs in a tree after $(NAME) is expanded.
+// Each program can expand to 1 MiB, so a small file could otherwise take minutes to check.
+const maxExpandedBytes = 32 << 20
+
 // findExpansionErrors returns an error for each $(NAME) in the program p of d that cannot be expanded.
-func findExpansionErrors(path string, d *draft, p *tree.Program) []Error {
-	r := reader{path: path}
-	for _, m := range expand.Program(p, expand.PortsOf(p)).Mistakes {
+func (c *checker) findExpansionErrors(d *draft, p *tree.Program) []Error {
+	r, expanded := reader{path: c.path}, expand.Program(p, expand.PortsOf(p))
+	expand.Rewrite(*expanded.Program, func(_ string, _ expand.Place, text string) string {
+		c.expandedBytes += len(text)
+		return text
+	})
+	for _, value := range expanded.SecretEnv { // order-free: a sum
+		c.expandedBytes += len(value)
+	}
+	if c.expandedBytes > maxExpandedBytes {
+		c.addError(d.node, "use fewer or shorter variables", "with $(NAME) expanded, the programs of the tree have more than %d MiB of text", maxExpandedBytes>>20)
+	}
+	for _, m := range expanded.Mistakes {
 		key, variable, _ := strings.Cut(m.Key, ".")
 		at := d.nodeFor(key)
 		if pair, given := at.get(variable); given {

@@ -79,7 +79,7 @@ type tokenGuard struct {
 type openBlock struct {
 	column, keys int
 	list         bool
-	isChildren   bool // a list that is the value of the key "children"; only the skimmer sets it
+	childList    int // the offset of a list with the key "children", or else 0; only the skimmer sets it
 }
 
 // tokenize splits a file into tokens. It stops at the first token that is not allowed.

@@ -2,13 +2,17 @@ package spec
 
 import "github.com/selfware/selfware/tree"
 
+// maxInstances is the highest number of instances of one child. The child itself also counts towards
+// tree.MaxChildren.
+const maxInstances = tree.MaxChildren - 1
+
 // instanceEntries returns the keys that say how many instances of a worker run, and on how many nodes.
 func instanceEntries() []entry[draft] {
 	return []entry[draft]{
 		bind(entry[draft]{name: "replicas", workerOnly: true, field: "ChildSpec.Replicas", examples: []any{3},
 			doc: "How many instances of this worker run: children 1, 2 and so on below it, which are restarted and moved one by one. " +
 				"For its supervisor they are one child. Each finds its number in SELFWARE_INSTANCE."},
-			omitZero(intKind(1, tree.MaxChildren)), 0, func(d *draft) *int { return &d.spec.Replicas }),
+			omitZero(intKind(1, maxInstances)), 0, func(d *draft) *int { return &d.spec.Replicas }),
 		bind(entry[draft]{name: "spread", workerOnly: true, restarts: true, field: "Placement.Instances", examples: []any{"strict"},
 			doc: "Whether instances of this worker may share a node: with `node` they do only when no other node fits, " +
 				"with `strict` never, so that an instance may have to wait for a node."},
@@ -58,7 +62,10 @@ func (c *checker) checkInstanceKeys(d *draft) {
 	c.checkEachNodeKeys(d)
 	before := c.total
 	c.total += 1 + d.maxInstances()
-	if c.total > tree.MaxChildren && before <= tree.MaxChildren && d.hasInstances() {
+	if d.spec.EachNode {
+		c.total++ // a cluster has at least one node
+	}
+	if c.total > tree.MaxChildren && before <= tree.MaxChildren {
 		at := d.nodeFor("replicas")
 		if d.pool != nil {
 			at = d.nodeFor("pool")

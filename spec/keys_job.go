@@ -1,7 +1,9 @@
 package spec
 
 import (
+	"fmt"
 	"regexp"
+	"strings"
 	"time"
 
 	"github.com/selfware/selfware/schedule"
@@ -92,8 +94,19 @@ func checkJob(r *reader, n *node, d *draft) {
 		r.addError(d.nodeFor("time_zone"), "", "time_zone: %v", err)
 	} else if len(d.job.Schedule) > tree.MaxSchedule {
 		r.addError(d.nodeFor("schedule"), "", "schedule is longer than %d bytes", tree.MaxSchedule)
-	} else if _, err := schedule.Parse(d.job.Schedule, d.job.TimeZone); err != nil {
+	} else {
+		checkSchedule(r, d)
+	}
+}
+
+// checkSchedule reports a schedule that cannot be parsed, and warns of the first one that is never due.
+func checkSchedule(r *reader, d *draft) {
+	s, err := schedule.Parse(d.job.Schedule, d.job.TimeZone)
+	switch {
+	case err != nil:
 		r.addError(d.nodeFor("schedule"), "", "cannot use schedule %q: %v", truncateText(d.job.Schedule), err)
+	case r.warning == "" && !strings.Contains(d.job.Schedule, schedule.Manual) && s.Next(time.Unix(0, 0)).IsZero():
+		r.warning = fmt.Sprintf("%s is never due, because there is no such date as in %q; if that is intended, write `schedule: manual`", r.path, d.job.Schedule)
 	}
 }
 

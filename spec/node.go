@@ -80,7 +80,7 @@ func readYAML(text string) (*node, *Error) {
 
 // buildYAML converts a text that skimYAML has accepted into nodes.
 func buildYAML(text string) (*node, *Error) {
-	root, fault := parseWithLibrary(text)
+	root, fault := parseWithLibrary(text, make(map[string]*node))
 	if fault != nil {
 		if strings.Contains(lineAt(text, fault.Line), "\u00a0") {
 			fault.Hint = "this line has a no-break space (U+00A0), which YAML does not count as a space"
@@ -96,7 +96,8 @@ func buildYAML(text string) (*node, *Error) {
 
 // parseWithLibrary runs the scanner and the parser of the YAML library, and works around their faults. A
 // panic of the library is reported as an error of the file, so that it cannot end the process.
-func parseWithLibrary(text string) (root *node, fault *Error) {
+// anchors has the anchors that are known before the text, and receives those in it.
+func parseWithLibrary(text string, anchors map[string]*node) (root *node, fault *Error) {
 	defer func() {
 		if r := recover(); r != nil {
 			root, fault = nil, &Error{Line: 1, Column: 1, Msg: fmt.Sprintf("cannot read this as YAML: %v", r)}
@@ -116,10 +117,10 @@ func parseWithLibrary(text string) (root *node, fault *Error) {
 	if err != nil {
 		return nil, syntaxError(err)
 	}
-	return convertSingleDocument(file)
+	return convertSingleDocument(file, anchors)
 }
 
-func convertSingleDocument(file *ast.File) (*node, *Error) {
+func convertSingleDocument(file *ast.File, anchors map[string]*node) (*node, *Error) {
 	var body ast.Node
 	for _, doc := range file.Docs {
 		switch {
@@ -134,7 +135,7 @@ func convertSingleDocument(file *ast.File) (*node, *Error) {
 	if body == nil {
 		return nil, &Error{Line: 1, Column: 1, Msg: "the file is empty", Hint: "a tree needs name and children"}
 	}
-	c := converter{anchors: make(map[string]*node)}
+	c := converter{anchors: anchors}
 	root := c.convert(body)
 	return root, c.fault
 }

@@ -1,6 +1,7 @@
 package spec
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"slices"
@@ -12,28 +13,56 @@ import (
 // Parse reads a tree file. name is the file name in errors. The error is of type [Errors] and
 // lists all mistakes that were found, by position.
 func Parse(name string, data []byte) (tree.Spec, error) {
-	s, _, err := Examine(name, data)
+	s, _, err := parseFile(name, data, nil)
 	return s, err
 }
 
-// Examine is like Parse, but also returns a warning if a child that keeps failing would take other
-// children down with it. The warning is one sentence, and names the setting that prevents this.
+// Examine is like Parse, for a tree that is meant for a cluster. It also refuses a tree that no cluster
+// would accept, because it is too large or needs too many volumes or secrets.
+//
+// It returns a warning if a child that keeps failing would take other children down with it, or else if a
+// job is never due. The warning is one sentence, and names the setting that prevents this.
 func Examine(name string, data []byte) (s tree.Spec, warning string, err error) {
-	text, fault := normalizeText(data)
-	if fault == nil {
-		var root *node
-		root, fault = readYAML(text)
-		if fault == nil {
-			return parseTree(name, root)
-		}
-		addScheduleQuoteHint(text, fault)
-	}
-	fault.File = name
-	return tree.Spec{}, "", Errors{*fault}
+	return parseFile(name, data, newClusterUsage())
 }
 
-func parseTree(name string, root *node) (s tree.Spec, warning string, err error) {
-	r := &reader{owner: "the tree", edition: editionOf(root), readChildren: readChildren, unknownKeyHint: unknownKeyHint}
+// parseFile reads a tree file. If usage is nil, it does not check the limits of a cluster.
+func parseFile(name string, data []byte, usage *clusterUsage) (s tree.Spec, warning string, err error) {
+	root, fault := readTreeYAML(data, usage != nil)
+	if fault != nil {
+		fault.File = name
+		return tree.Spec{}, "", Errors{*fault}
+	}
+	return parseTree(name, root, usage)
+}
+
+// readTreeYAML converts a tree file into nodes, unless it is already clear that the tree is too large.
+func readTreeYAML(data []byte, forCluster bool) (*node, *Error) {
+	text, fault := normalizeText(data)
+	if fault != nil {
+		return nil, fault
+	}
+	children, fault := skimYAML(text)
+	switch {
+	case fault != nil:
+		return nil, fault
+	case len(children) > tree.MaxChildren:
+		return nil, errorAtOffset(text, children[tree.MaxChildren].offset, fmt.Sprintf("a tree has at most %d children", tree.MaxChildren), tooLargeHint)
+	case forCluster && len(text) > precheckAbove:
+		fault = precheckClusterLimits(text, children)
+	}
+	if fault != nil {
+		return nil, fault
+	}
+	root, fault := buildYAML(text)
+	if fault != nil {
+		addScheduleQuoteHint(text, fault)
+	}
+	return root, fault
+}
+
+func parseTree(name string, root *node, usage *clusterUsage) (s tree.Spec, warning string, err error) {
+	r := &reader{owner: "the tree", edition: editionOf(root), usage: usage, readChildren: readChildren, unknownKeyHint: unknownKeyHint}
 	if id, ok := root.get("name"); ok && id.value.text != "" {
 		r.path = truncateText(id.value.text)
 	}
@@ -42,6 +71,8 @@ func parseTree(name string, root *node) (s tree.Spec, warning string, err error)
 		r.addError(root, "", "a tree is a map with name and children, not %s", root.describe())
 	} else {
 		treeTable.read(r, root, &t)
+	}
+	if root.typ == mapValue && !r.stopped { // after a stop, the checks would miss children
 		t.fillMissingKeys(root)
 		checkTree(r, root, &t)
 	}
@@ -50,6 +81,8 @@ func parseTree(name string, root *node) (s tree.Spec, warning string, err error)
 		s.Children = toChildSpecs(t.children)
 		if err := s.Validate(); err != nil { // not expected: the checks above find everything
 			r.addError(root, "", "%v", err)
+		} else if usage != nil && isTooLargeToApply(s) {
+			r.addError(root, tooLargeHint, "%s", tooLargeMessage)
 		}
 	}
 	if len(r.errs) > 0 {
@@ -59,7 +92,7 @@ func parseTree(name string, root *node) (s tree.Spec, warning string, err error)
 		}
 		return tree.Spec{}, "", errs
 	}
-	return s, findWorstCascade(root, &t).String(), nil
+	return s, cmp.Or(findWorstCascade(root, &t).String(), r.warning), nil
 }
 
 func childrenKind() kind[[]*draft] {
@@ -89,7 +122,7 @@ func readChildren(r *reader, n *node) []*draft {
 	var drafts []*draft
 	for i, item := range n.items {
 		r.childCount++
-		if r.childCount > tree.MaxChildren && !r.stopped {
+		if r.childCount > tree.MaxChildren && !r.stopped { // possible with aliases
 			r.addError(item, "", "a tree has at most %d children", tree.MaxChildren)
 			r.stopped = true
 		}
@@ -101,7 +134,11 @@ func readChildren(r *reader, n *node) []*draft {
 			r.owner = fmt.Sprintf("child %q", truncateText(id.value.text))
 			r.path += "/" + truncateText(id.value.text)
 		}
-		drafts = append(drafts, readChild(r, item))
+		d := readChild(r, item)
+		if r.usage != nil && !r.stopped {
+			r.usage.addChild(r, d)
+		}
+		drafts = append(drafts, d)
 	}
 	r.key, r.owner, r.path, r.depth = outer.key, outer.owner, outer.path, outer.depth-1
 	return drafts

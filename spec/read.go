@@ -10,10 +10,12 @@ import (
 // reader converts nodes into values and collects the errors.
 type reader struct {
 	errs       []Error
-	childCount int  // number of children read so far
-	depth      int  // depth of the list of children being read; 1 for the children of the root
-	stopped    bool // a limit was reached, so nothing more is read
-	edition    int  // Spec.Edition of the file; it is set before the first key is read
+	warning    string        // about the first schedule that is never due
+	childCount int           // number of children read so far
+	depth      int           // depth of the list of children being read; 1 for the children of the root
+	stopped    bool          // a limit was reached, so nothing more is read
+	edition    int           // Spec.Edition of the file; it is set before the first key is read
+	usage      *clusterUsage // nil if the limits of a cluster are not checked
 	// key, owner and path describe the current position, for error messages. Examples are
 	// "probe.interval", `child "api"` and "shop/web/api".
 	key, owner, path string
@@ -37,6 +39,10 @@ func (r *reader) addError(n *node, hint, format string, args ...any) {
 	}
 	r.errs = append(r.errs, e)
 }
+
+// wantsCostlyHints reports whether a hint that searches the whole tree is still worth its time. It is not
+// once there are more errors than are shown.
+func (r *reader) wantsCostlyHints() bool { return len(r.errs) < MaxErrors }
 
 // addMustBeError records the error "KEY must be <expected>, not <n>" for the current key.
 func (r *reader) addMustBeError(n *node, expected, hint string) {

@@ -23,6 +23,9 @@ var synonyms = map[string]string{
 	"stop": "give_up", "give_up": "stop", "always": "permanent", "on-failure": "transient", "on_failure": "transient", "never": "temporary",
 }
 
+// maxCandidates limits the time that one suggestion takes.
+const maxCandidates = 1000
+
 // closestWord returns the candidate closest to word, or "" if more than a third of the letters would
 // have to change.
 func closestWord(word string, candidates []string) string {
@@ -30,7 +33,10 @@ func closestWord(word string, candidates []string) string {
 	if len(word) < 3 || len(word) > 40 {
 		return ""
 	}
-	for _, c := range candidates {
+	for _, c := range candidates[:min(len(candidates), maxCandidates)] {
+		if len(c) >= len(word)+least {
+			continue
+		}
 		if d := textutil.EditDistance(strings.ToLower(word), strings.ToLower(c)); d < least {
 			best, least = c, d
 		}

@@ -3,17 +3,19 @@ package spec
 import (
 	"fmt"
 	"strings"
+
+	"github.com/selfware/selfware/tree"
 )
 
 // skimAbove is the size of a file from which the YAML library may need tens of megabytes.
 const skimAbove = 64 << 10
 
 // skimYAML refuses a large file that is clearly beyond a limit. The YAML library cannot do that: it holds all
-// tokens of a file in memory before it returns the first. children is a lower bound for the number of items
-// in lists that have the key "children".
-func skimYAML(text string) (children int, fault *Error) {
+// tokens of a file in memory before it returns the first. For a large file, it also returns where the
+// items of all lists with the key "children" begin, up to one more than a tree can have.
+func skimYAML(text string) (children []childStart, fault *Error) {
 	if len(text) <= skimAbove {
-		return 0, nil
+		return nil, nil
 	}
 	s := skimmer{text: text}
 	fault = s.skim()
@@ -23,10 +25,11 @@ func skimYAML(text string) (children int, fault *Error) {
 // skimmer counts the dashes, colons and commas outside of texts and comments. It checks no syntax and has no
 // effect on how a file is read. What it overlooks is counted after parsing.
 type skimmer struct {
-	text             string
-	pos, lineStart   int
-	values, children int
-	headers          int // lines that begin with ---
+	text           string
+	pos, lineStart int
+	values         int
+	children       []childStart
+	headers        int // lines that begin with ---
 
 	blocks      tokenGuard // tracks the open lists and maps in block style
 	brackets    []skimmedBracket
@@ -36,7 +39,17 @@ type skimmer struct {
 	key         string // the key whose value comes next, if any
 }
 
-type skimmedBracket struct{ isMap, isChildren bool }
+type skimmedBracket struct {
+	isMap     bool
+	childList int // as in openBlock
+}
+
+// childStart is the place of a child in the file.
+type childStart struct {
+	offset int // of the child in flow style, or else of its line
+	list   int // identifies the list that it is in
+	inFlow bool
+}
 
 func (s *skimmer) skim() *Error {
 	for s.pos < len(s.text) {
@@ -71,12 +84,16 @@ func (s *skimmer) skipToken() {
 	start, c, key := s.pos, s.text[s.pos], s.key
 	inFlow, isFirst := len(s.brackets) > 0, s.entryBegins
 	if isFirst && c != ']' && c != '}' && c != ',' {
-		s.countValue(s.brackets[len(s.brackets)-1].isChildren)
+		s.countValue(childStart{offset: start, list: s.brackets[len(s.brackets)-1].childList, inFlow: true})
+	}
+	childList := 0
+	if key == "children" && c != '{' {
+		childList = start
 	}
 	s.pos, s.key, s.entryBegins = start+1, "", false
 	switch {
 	case c == '[' || c == '{':
-		s.brackets = append(s.brackets, skimmedBracket{isMap: c == '{', isChildren: c == '[' && key == "children"})
+		s.brackets = append(s.brackets, skimmedBracket{isMap: c == '{', childList: childList})
 		s.entryBegins = true
 	case inFlow && (c == ']' || c == '}'):
 		s.brackets = s.brackets[:len(s.brackets)-1]
@@ -88,7 +105,7 @@ func (s *skimmer) skipToken() {
 		s.key = s.word
 		s.addBlockEntry(openBlock{column: s.wordColumn})
 	case !inFlow && c == '-' && s.isSeparator(s.pos):
-		s.addBlockEntry(openBlock{column: start - s.lineStart, list: true, isChildren: key == "children"})
+		s.addBlockEntry(openBlock{column: start - s.lineStart, list: true, childList: childList})
 	case start == s.lineStart && strings.HasPrefix(s.text[start:], "---") && s.isSeparator(start+3):
 		s.pos, s.headers = start+3, s.headers+1
 	case c == '&':
@@ -111,16 +128,17 @@ func (s *skimmer) isSeparator(offset int) bool {
 	return offset >= len(s.text) || isWhiteSpace(s.text[offset])
 }
 
-func (s *skimmer) countValue(isChild bool) {
+// countValue counts a list item or a map entry. It is a child unless at.list is 0.
+func (s *skimmer) countValue(at childStart) {
 	s.values++
-	if isChild {
-		s.children++
+	if at.list != 0 && len(s.children) <= tree.MaxChildren {
+		s.children = append(s.children, at)
 	}
 }
 
 func (s *skimmer) addBlockEntry(block openBlock) {
 	s.blocks.addEntry(block)
-	s.countValue(s.blocks.stack[len(s.blocks.stack)-1].isChildren)
+	s.countValue(childStart{offset: s.lineStart, list: s.blocks.stack[len(s.blocks.stack)-1].childList})
 }
 
 // skipPlain skips the rest of a text without quotes. isFirst says that the text begins an entry in brackets.

@@ -187,8 +187,8 @@ after:
   - b: [c"
 `
 	s := skimmer{text: file}
-	if fault := s.skim(); fault != nil || s.values != 12 || s.children != 4 {
-		t.Errorf("got %d values, %d children and %v; want 12 and 4", s.values, s.children, fault)
+	if fault := s.skim(); fault != nil || s.values != 12 || len(s.children) != 4 {
+		t.Errorf("got %d values, %d children and %v; want 12 and 4", s.values, len(s.children), fault)
 	}
 }
 

@@ -94,6 +94,9 @@ func readTreeFile(c *cli.Context, file string) (tree tree.Spec, text string, err
 		return tree, "", err
 	}
 	tree, warning, err := spec.Examine(file, data)
+	if err != nil {
+		return tree, string(data), err
+	}
 	if warning != "" {
 		warning = "warning: " + warning
 	}

@@ -181,7 +181,7 @@ var strangers = map[string][]string{
 	"go.etcd.io/bbolt":                    {"cluster", "cluster/*", "bench", "internal/*"},
 	"github.com/hashicorp/go-hclog":       {"cluster", "cluster/*", "bench", "internal/*"},
 	"github.com/hashicorp/memberlist":     {"gossip", "bench", "internal/*"},
-	"github.com/fxamacker/cbor/v2":        {"link", "fsm", "gossip", "cluster", "cluster/*", "internal/store", "internal/folder"},
+	"github.com/fxamacker/cbor/v2":        {"link", "fsm", "spec", "gossip", "cluster", "cluster/*", "internal/store", "internal/folder"},
 	"github.com/netresearch/go-cron":      {"schedule"},
 	"github.com/goccy/go-yaml":            {"spec"},
 	"github.com/danielgtaylor/huma/v2":    {"api"},

@@ -1,0 +1,189 @@
+package spec
+
+import (
+	"encoding/json"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/fxamacker/cbor/v2"
+
+	"github.com/selfware/selfware/tree"
+)
+
+// This file checks the limits of a cluster that a tree can exceed all by itself.
+
+const (
+	// maxStoredBytes limits a tree as it is encoded in the raft log. A log entry has room for this and for
+	// the rest of the request.
+	maxStoredBytes = 4 << 20
+	// precheckAbove is the size of a file from which precheckClusterLimits is worth its time.
+	precheckAbove = 256 << 10
+	// precheckPiece is about how many bytes of a file it parses at once.
+	precheckPiece = 16 << 10
+	// maxClusterVolumes and maxClusterSecrets are fsm.MaxVolumes and fsm.MaxSecrets.
+	maxClusterVolumes = 1000
+	maxClusterSecrets = 1000
+)
+
+var tooLargeMessage = fmt.Sprintf("the tree is too large: with all defaults filled in, a cluster would store more than %d bytes (4 MiB) for it", maxStoredBytes)
+
+const tooLargeHint = "split it into several trees, or use replicas for children that are alike"
+
+// clusterUsage adds up what the children that have been read so far need from a cluster.
+type clusterUsage struct {
+	bytes   int // a lower bound, since the checks of the whole tree still fill in some fields
+	volumes int
+	secrets map[string]bool
+}
+
+func newClusterUsage() *clusterUsage { return &clusterUsage{secrets: make(map[string]bool)} }
+
+// precheckClusterLimits parses the children of a file a few at a time, and keeps only their anchors. So it
+// refuses a tree that is too large with little memory. It leaves out what it cannot read in isolation, such
+// as supervisors and the last child of a list. The real reading finds what it has missed.
+func precheckClusterLimits(text string, children []childStart) *Error {
+	p := precheck{usage: newClusterUsage(), anchors: make(map[string]*node)}
+	for first, next := 0, 1; next < len(children); first, next = next, next+1 {
+		start := children[first]
+		isWhole := children[next].list == start.list
+		for isWhole && next+1 < len(children) && children[next+1].list == start.list && children[next].offset-start.offset < precheckPiece {
+			next++
+		}
+		piece := text[start.offset:children[next].offset]
+		if !isWhole {
+			p.skipPiece(piece)
+			continue
+		}
+		if start.inFlow {
+			piece = "[" + piece + "]"
+		}
+		if fault := p.addPiece(piece); fault != nil {
+			return moveError(*fault, text, start)
+		}
+	}
+	return nil
+}
+
+// precheck is what precheckClusterLimits has counted so far.
+type precheck struct {
+	usage   *clusterUsage
+	size    expandedSize
+	anchors map[string]*node
+}
+
+// skipPiece forgets all anchors if a piece that is not read might give one of them a new value.
+func (p *precheck) skipPiece(piece string) {
+	if strings.Contains(piece, "&") {
+		clear(p.anchors)
+	}
+}
+
+// addPiece counts a list of children. It returns an error only if they exceed a limit.
+func (p *precheck) addPiece(piece string) *Error {
+	list, fault := parseWithLibrary(piece, p.anchors)
+	if fault != nil {
+		p.skipPiece(piece)
+		return nil
+	}
+	for _, child := range list.items {
+		p.size.furthest = child
+		if fault := p.size.check(child); fault != nil {
+			fault.Line, fault.Column = child.line, child.col // an anchor may have its position in another piece
+			return fault
+		}
+		r := &reader{readChildren: func(*reader, *node) []*draft { return nil }, unknownKeyHint: unknownKeyHint}
+		d := readChild(r, child)
+		if len(r.errs) > 0 {
+			continue
+		}
+		p.usage.addChild(r, d)
+		if len(r.errs) > 0 {
+			r.errs[0].Line, r.errs[0].Column = child.line, child.col
+			return &r.errs[0]
+		}
+	}
+	return nil
+}
+
+// moveError converts the position of an error in a piece that begins at start into a position in the file.
+func moveError(e Error, text string, start childStart) *Error {
+	origin := errorAtOffset(text, start.offset, "", "")
+	if e.Line == 1 && start.inFlow {
+		e.Column += origin.Column - 1 - len("[")
+	}
+	e.Line += origin.Line - 1
+	return &e
+}
+
+// addChild adds a child without the children below it. It stops the reader at the first child that exceeds a
+// limit, so that the rest of a large file takes no time and no memory.
+func (u *clusterUsage) addChild(r *reader, d *draft) {
+	alone := *d
+	alone.children, alone.spec.Placement.ApartFrom = nil, nil // apart_from may still have duplicates
+	child := alone.toSpec()
+	u.bytes += encodedSize(&child)
+	if child.Program != nil {
+		instances := max(1, child.Replicas)
+		if child.Pool != nil {
+			instances = child.Pool.Size
+		}
+		u.volumes += instances * len(child.Program.Volumes)
+		for _, name := range child.Program.UsesSecrets() {
+			u.secrets[name] = true
+		}
+	}
+	switch {
+	case u.bytes > maxStoredBytes:
+		r.addError(d.node, tooLargeHint, "%s", tooLargeMessage)
+	case u.volumes > maxClusterVolumes:
+		r.addError(d.nodeFor("volumes"), "each instance has its own volumes, so use fewer of either",
+			"the tree needs more than the %d volumes that a cluster can have", maxClusterVolumes)
+	case len(u.secrets) > maxClusterSecrets:
+		r.addError(d.node, "keep several values in one secret", "the tree uses more than the %d secrets that a cluster can have", maxClusterSecrets)
+	default:
+		return
+	}
+	r.stopped = true
+}
+
+// encodedSize returns the number of bytes that a tree or a child takes in the raft log.
+func encodedSize[T tree.Spec | tree.ChildSpec](v *T) int {
+	data, err := cbor.Marshal(v)
+	if err != nil {
+		panic(err) // both types have only fields that can be encoded
+	}
+	return len(data)
+}
+
+// isTooLargeToApply reports whether a complete tree exceeds maxStoredBytes.
+func isTooLargeToApply(s tree.Spec) bool {
+	hasFiles := false
+	s.Children = withExampleDigests(s.Children, &hasFiles)
+	size := encodedSize(&s)
+	if !hasFiles || size <= maxStoredBytes/16 { // no tree grows by more than this factor as a text
+		return size > maxStoredBytes
+	}
+	// After the upload, apply formats the tree again with its digests, and may send that text in JSON.
+	asJSON, _ := json.Marshal(string(Format(s)))
+	return max(size, len(asJSON)) > maxStoredBytes
+}
+
+// withExampleDigests returns a copy of children in which all files have a digest, as they do after the upload.
+func withExampleDigests(children []tree.ChildSpec, hasFiles *bool) []tree.ChildSpec {
+	children = slices.Clone(children)
+	for i := range children {
+		c := &children[i]
+		c.Children = withExampleDigests(c.Children, hasFiles)
+		if c.Program == nil || len(c.Program.Files) == 0 {
+			continue
+		}
+		*hasFiles = true
+		c.Program = new(*c.Program)
+		c.Program.Files = slices.Clone(c.Program.Files)
+		for j := range c.Program.Files {
+			c.Program.Files[j].Digest = "sha256:" + strings.Repeat("0", 64)
+		}
+	}
+	return children
+}
