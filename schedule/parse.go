@@ -108,7 +108,7 @@ func (s *Schedule) parseFields(fields []string) error {
 	rewritten := cronstep.Rewrite(fields)
 	rewritten[4] = rangeToSunday.ReplaceAllString(rewritten[4], "${1}-7/")
 	rewritten = cronstep.Rewrite(rewritten) // that range is shorter now, so its step may be too large
-	for i, field := range fields { // one at a time, since the library's errors do not name the field
+	for i, field := range fields {          // one at a time, since the library's errors do not name the field
 		alone := strings.Fields("* * * * *")
 		alone[i] = rewritten[i]
 		if _, err := parser.Parse(strings.Join(alone, " ")); err != nil || strings.Contains(","+field+",", ",,") {
