@@ -12,15 +12,22 @@ type Value struct {
 	// Items holds the elements of a list or a map, in the order of the file.
 	Items                 []*Value
 	IsList, IsMap, IsNull bool
+	// Tag is the YAML tag of the value, such as "!reset". Only [ReadDocumentWithTags] sets it.
+	Tag string
 }
 
 // ReadDocument reads YAML or JSON that is not a tree file, with the limits and errors of [Parse].
 // Aliases are expanded, and the expanded document must not be larger than [MaxFile].
 func ReadDocument(name string, data []byte) (*Value, error) {
+	return ReadDocumentWithTags(name, data)
+}
+
+// ReadDocumentWithTags is like [ReadDocument], but accepts the given tags. Each must begin with "!".
+func ReadDocumentWithTags(name string, data []byte, tags ...string) (*Value, error) {
 	text, fault := normalizeText(data)
 	var root *node
 	if fault == nil {
-		root, fault = readYAML(text)
+		root, fault = readYAML(text, tags...)
 	}
 	if fault == nil {
 		room := MaxFile
@@ -37,7 +44,7 @@ func ReadDocument(name string, data []byte) (*Value, error) {
 // *bytesLeft is negative.
 func (n *node) toValue(bytesLeft *int) *Value {
 	const punctuation = 8 // approximate bytes for indentation, colon and line break
-	v := &Value{Line: n.line, Text: n.text, IsList: n.typ == listValue, IsMap: n.typ == mapValue, IsNull: n.typ == nullValue}
+	v := &Value{Line: n.line, Text: n.text, Tag: n.tag, IsList: n.typ == listValue, IsMap: n.typ == mapValue, IsNull: n.typ == nullValue}
 	*bytesLeft -= punctuation + len(n.text)
 	if *bytesLeft < 0 {
 		return v

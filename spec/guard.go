@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"fmt"
 	"io"
+	"slices"
 	"strings"
 	"unicode/utf8"
 
@@ -69,6 +70,8 @@ func lineAt(text string, number int) string {
 // tokenGuard rejects files that must not reach the YAML parser, which is recursive and has no limits. It
 // looks only at the tokens.
 type tokenGuard struct {
+	acceptedTags []string
+
 	flowDepth int // number of unclosed [ and {
 	flowKeys  int // keys since the last bracket or comma in flow style, as in "[a: b: c: …"
 	stack     []openBlock
@@ -151,9 +154,11 @@ func (g *tokenGuard) checkSupported(tokens token.Tokens, i int) *Error {
 		if g.markers[tk.Type] {
 			return errorAtToken(tk, "a second document begins here", "a file holds one tree")
 		}
-		*g = tokenGuard{markers: map[token.Type]bool{tk.Type: true, token.DocumentHeaderType: true}}
+		*g = tokenGuard{acceptedTags: g.acceptedTags, markers: map[token.Type]bool{tk.Type: true, token.DocumentHeaderType: true}}
 	case token.TagType:
-		return errorAtToken(tk, fmt.Sprintf("the tag %q is not supported", truncateText(tk.Value)), `leave it out; put the value in quotes if it is a text`)
+		if !slices.Contains(g.acceptedTags, tk.Value) {
+			return errorAtToken(tk, fmt.Sprintf("the tag %q is not supported", truncateText(tk.Value)), `leave it out; put the value in quotes if it is a text`)
+		}
 	case token.DirectiveType:
 		return errorAtToken(tk, "directives (%) are not supported", "")
 	case token.MappingKeyType:

@@ -27,6 +27,7 @@ type node struct {
 	typ       valueType
 	line, col int
 	text      string // a scalar as written, but without quotes
+	tag       string // such as "!reset"; only ReadDocumentWithTags accepts tags
 	items     []*node
 	pairs     []pair
 }
@@ -70,17 +71,17 @@ func (n *node) describe() string {
 	return fmt.Sprintf("%q", truncateText(n.text))
 }
 
-// readYAML converts a normalized text into nodes.
-func readYAML(text string) (*node, *Error) {
+// readYAML converts a normalized text into nodes. It refuses all tags except acceptedTags.
+func readYAML(text string, acceptedTags ...string) (*node, *Error) {
 	if _, fault := skimYAML(text); fault != nil {
 		return nil, fault
 	}
-	return buildYAML(text)
+	return buildYAML(text, acceptedTags...)
 }
 
 // buildYAML converts a text that skimYAML has accepted into nodes.
-func buildYAML(text string) (*node, *Error) {
-	root, fault := parseWithLibrary(text, make(map[string]*node))
+func buildYAML(text string, acceptedTags ...string) (*node, *Error) {
+	root, fault := parseWithLibrary(text, make(map[string]*node), acceptedTags...)
 	if fault != nil {
 		if strings.Contains(lineAt(text, fault.Line), "\u00a0") {
 			fault.Hint = "this line has a no-break space (U+00A0), which YAML does not count as a space"
@@ -97,16 +98,20 @@ func buildYAML(text string) (*node, *Error) {
 // parseWithLibrary runs the scanner and the parser of the YAML library, and works around their faults. A
 // panic of the library is reported as an error of the file, so that it cannot end the process.
 // anchors has the anchors that are known before the text, and receives those in it.
-func parseWithLibrary(text string, anchors map[string]*node) (root *node, fault *Error) {
+func parseWithLibrary(text string, anchors map[string]*node, acceptedTags ...string) (root *node, fault *Error) {
 	defer func() {
 		if r := recover(); r != nil {
 			root, fault = nil, &Error{Line: 1, Column: 1, Msg: fmt.Sprintf("cannot read this as YAML: %v", r)}
 		}
 	}()
 	masked := maskForScanner(text)
-	tokens, fault := new(tokenGuard).tokenize(masked)
+	tokens, fault := (&tokenGuard{acceptedTags: acceptedTags}).tokenize(masked)
 	if fault == nil {
 		tokens, fault = restoreScalars(tokens, text, masked)
+	}
+	c := converter{anchors: anchors}
+	if fault == nil {
+		tokens, c.tags, fault = removeTags(tokens)
 	}
 	if fault != nil {
 		return nil, fault
@@ -117,10 +122,10 @@ func parseWithLibrary(text string, anchors map[string]*node) (root *node, fault 
 	if err != nil {
 		return nil, syntaxError(err)
 	}
-	return convertSingleDocument(file, anchors)
+	return c.convertSingleDocument(file)
 }
 
-func convertSingleDocument(file *ast.File, anchors map[string]*node) (*node, *Error) {
+func (c *converter) convertSingleDocument(file *ast.File) (*node, *Error) {
 	var body ast.Node
 	for _, doc := range file.Docs {
 		switch {
@@ -135,7 +140,6 @@ func convertSingleDocument(file *ast.File, anchors map[string]*node) (*node, *Er
 	if body == nil {
 		return nil, &Error{Line: 1, Column: 1, Msg: "the file is empty", Hint: "a tree needs name and children"}
 	}
-	c := converter{anchors: anchors}
 	root := c.convert(body)
 	return root, c.fault
 }
@@ -152,6 +156,7 @@ func syntaxError(err error) *Error {
 // tokenGuard, and does not follow aliases.
 type converter struct {
 	anchors map[string]*node // nil while the anchor's value is being read
+	tags    valueTags
 	merged  int
 	fault   *Error // the first error
 }
@@ -201,7 +206,7 @@ func (c *converter) convertMapping(n *node, values []*ast.MappingValueNode) *nod
 	var merges []*node
 	own := make(map[string]bool, len(values))
 	for _, v := range values {
-		value := c.convert(v.Value)
+		value := c.tags.apply(v.Start, c.convert(v.Value))
 		if _, merge := v.Key.(*ast.MergeKeyNode); merge {
 			merges = append(merges, value)
 			continue
@@ -254,7 +259,7 @@ func (c *converter) mergePairs(n, from *node, hasKey map[string]bool) {
 func (c *converter) convertAnchor(n *node, v *ast.AnchorNode) *node {
 	name := v.Name.GetToken().Value
 	c.anchors[name] = nil
-	value := c.convert(v.Value)
+	value := c.tags.apply(v.Name.GetToken(), c.convert(v.Value))
 	c.anchors[name] = value
 	return value
 }

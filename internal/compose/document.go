@@ -61,7 +61,7 @@ func splitDocuments(text string) (parts []documentText) {
 
 // parseDocument parses one document. origin has its file and folder, and the number of lines before it.
 func (l *loader) parseDocument(name, text string, origin Value) (*Value, error) {
-	parsed, err := spec.ReadDocument(name, []byte(text))
+	parsed, err := spec.ReadDocumentWithTags(name, []byte(text), tagReset, tagOverride)
 	var faults spec.Errors
 	if errors.As(err, &faults) {
 		for i := range faults {
@@ -94,7 +94,7 @@ func isVersion1(root *Value) bool {
 func (l *loader) convertValue(from *spec.Value, origin Value) *Value {
 	v := &Value{
 		Key: from.Key, Text: from.Text, IsList: from.IsList, IsMap: from.IsMap, IsNull: from.IsNull,
-		File: origin.File, Line: origin.Line + from.Line, dir: origin.dir,
+		File: origin.File, Line: origin.Line + from.Line, dir: origin.dir, tag: from.Tag,
 	}
 	l.spend(workPerValue + len(v.Key) + len(v.Text))
 	for _, item := range from.Items {
