@@ -3,6 +3,7 @@ package view
 import (
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/selfware/selfware/supervisor"
@@ -62,6 +63,24 @@ func isCrash(d tree.Decision) bool {
 		return d.Verdict == tree.VerdictRestart || d.Verdict == tree.VerdictMove || d.Verdict == tree.VerdictEscalate
 	}
 	return false
+}
+
+// isStartError reports whether a decision is about a program that could not be started at all. The state records that
+// as a crash, so only the text of the node's error tells it apart.
+func isStartError(d tree.Decision) bool {
+	return strings.HasPrefix(d.InWords().Cause.Detail, "cannot start")
+}
+
+// crashRemedies returns the first steps after a crash of the worker at path. A program that was never started has no
+// output to read.
+func crashRemedies(path string, crash tree.Decision) []Remedy {
+	if !isStartError(crash) {
+		return []Remedy{seeLogsRemedy(path)}
+	}
+	return []Remedy{
+		commandRemedy("See why it cannot start", "why", path),
+		commandRemedy("If the mistake is in the tree file or its files, fix it and apply again", "apply", "FILE"),
+	}
 }
 
 // isFreshStart reports whether a decision makes the crashes before it irrelevant.
@@ -208,7 +227,13 @@ func (w *treeWalk) checkCrashes(c supervisor.Inspected, in supervisorScope) *fin
 		if v.kind == OutOfMemory {
 			f.addRemedies(editTreeRemedy("Give it more memory", w.name))
 		}
-		f.addRemedies(seeLogsRemedy(path))
+		if isStartError(d) && (v.kind == CrashLoop || v.kind == Restarted) {
+			f.singular, f.plural = "cannot start", "cannot start"
+			if c.Phase() == tree.PhaseRunning {
+				f.singular, f.plural = "could not start until just now", "could not start until just now"
+			}
+		}
+		f.addRemedies(crashRemedies(path, d)...)
 		if v.kind == CrashLoop {
 			f.addRemedies(actionRemedy("Stop it until it is fixed", "stop", path))
 			w.blameUsedChild(c, f)

@@ -77,7 +77,7 @@ func (w *treeWalk) reportFinalFailure(c supervisor.Inspected) *finding {
 		f.addRemedies(actionRemedy("Start "+path, "start", path))
 		if culprit, first, known := w.findCulprit(d); known {
 			f.Culprit, f.Node, f.Cause = culprit.Path(), culprit.Node(), first.InWords().Sentence
-			f.addRemedies(seeLogsRemedy(f.Culprit))
+			f.addRemedies(crashRemedies(f.Culprit, first)...)
 		}
 	})
 }
@@ -90,8 +90,11 @@ func (w *treeWalk) reportFailedWorker(c supervisor.Inspected) *finding {
 	return w.addFinding(ChildFailed, c.Pool(), Act, c.Since(), func(f *finding) {
 		f.Path, f.Culprit, f.Node = c.Pool(), path, c.Node()
 		f.singular, f.plural = "has failed, and stays down", "have failed, and stay down"
-		f.Cause = w.lastDecision(c, tree.VerdictFail, tree.VerdictEscalate).InWords().Sentence
-		f.addRemedies(actionRemedy("Start "+f.Path, "start", f.Path), seeLogsRemedy(path), actionRemedy("Leave it stopped", "stop", path))
+		d := w.lastDecision(c, tree.VerdictFail, tree.VerdictEscalate)
+		f.Cause = d.InWords().Sentence
+		f.addRemedies(actionRemedy("Start "+f.Path, "start", f.Path))
+		f.addRemedies(crashRemedies(path, d)...)
+		f.addRemedies(actionRemedy("Leave it stopped", "stop", path))
 	}).addSubject(path)
 }
 

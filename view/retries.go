@@ -58,7 +58,7 @@ func (w *treeWalk) checkSupervisorRetry(c supervisor.Inspected, in supervisorSco
 		}
 		if known {
 			f.Culprit, f.Node, f.Cause = culprit.Path(), culprit.Node(), crash.InWords().Sentence
-			f.addRemedies(seeLogsRemedy(f.Culprit))
+			f.addRemedies(crashRemedies(f.Culprit, crash)...)
 			w.addMemoryRemedy(f, crash)
 		}
 	})
@@ -91,7 +91,8 @@ func (w *treeWalk) checkWorkerRetry(c supervisor.Inspected, in supervisorScope) 
 		f.Path, f.Culprit, f.Node, f.Cause = c.Pool(), path, d.Node, d.InWords().Sentence
 		f.singular = "has reached its restart limit, and is retried after " + Span(d.Delay)
 		f.plural = "have reached their restart limit, and are retried after " + Span(d.Delay)
-		f.addRemedies(seeLogsRemedy(path), actionRemedy("Try again now", "restart", path))
+		f.addRemedies(crashRemedies(path, d)...)
+		f.addRemedies(actionRemedy("Try again now", "restart", path))
 		w.addMemoryRemedy(f, d)
 		w.blameUsedChild(c, f)
 		w.partialOutages = append(w.partialOutages, f)
@@ -217,7 +218,8 @@ func (w *treeWalk) checkFailedStarts(c supervisor.Inspected, crash tree.Decision
 	return w.addFinding(StartFailing, c.Pool(), Watch, firstFailure, func(f *finding) {
 		f.Path, f.Culprit, f.Node, f.Cause = c.Pool(), c.Path(), crash.Node, crash.InWords().Sentence
 		f.singular, f.plural = "fails to start", "fail to start"
-		f.addRemedies(seeLogsRemedy(c.Path()), actionRemedy("Stop it until it is fixed", "stop", c.Path()))
+		f.addRemedies(crashRemedies(c.Path(), crash)...)
+		f.addRemedies(actionRemedy("Stop it until it is fixed", "stop", c.Path()))
 		w.blameUsedChild(c, f)
 		w.partialOutages = append(w.partialOutages, f)
 	}).addSubject(c.Path())

@@ -146,6 +146,10 @@ func (w *world) command(v fsm.View, verb, rest string) fsm.Command {
 			ev.Reason, ev.Code, ev.Ordered = tree.ExitNormal, 0, verb == "stopped"
 		}
 		return fsm.Command{Type: fsm.TypeEvents, Events: []tree.ChildEvent{ev}}
+	case "start-error":
+		_, o, _ := v.Order(name)
+		ev := tree.ChildEvent{Path: name, Epoch: o.Epoch, Type: tree.EventCrashed, Detail: `cannot start "./x": ` + more}
+		return fsm.Command{Type: fsm.TypeEvents, Events: []tree.ChildEvent{ev}}
 	case "spawned", "started", "not-ready", "file-changed":
 		_, o, _ := v.Order(name)
 		ev := tree.ChildEvent{Path: name, Epoch: o.Epoch, Type: tree.EventStarted}
