@@ -44,7 +44,7 @@ func validateTreeFiles(c *cli.Context) error {
 			r.Errors = errorToMistakes(err)
 		} else if !c.Bool("json") {
 			fmt.Fprintf(c.App.Writer, "%s: tree %s is valid\n", file, r.Tree)
-			for _, warning := range upload.PathWarnings(file, tree) { // not an error, because CI may validate before it builds
+			for _, warning := range upload.LocalWarnings(c.Context, file, tree) { // not an error, because CI may validate before it builds
 				printWarnings(c, file, []string{"warning: " + warning})
 			}
 			warnOfRoot(c, file, tree)

@@ -29,16 +29,35 @@ func Scan(ctx context.Context, dir string, skip SkipFunc) (m *Manifest, special 
 		return nil, nil, fileError("open the folder", dir, err)
 	}
 	defer root.Close()
+	m, special, err = listEntries(ctx, root, skip) // refuses a bad folder before time is spent on its content
+	if err != nil {
+		return nil, nil, err
+	}
+	if err := hashFiles(ctx, root, m); err != nil {
+		return nil, nil, err
+	}
+	return m, special, nil
+}
+
+// List is like Scan, but reads no file. The manifest has no hashes, so its digest and its blocks are meaningless.
+func List(ctx context.Context, dir string, skip SkipFunc) (*Manifest, error) {
+	root, err := openFolder(dir)
+	if err != nil {
+		return nil, fileError("open the folder", dir, err)
+	}
+	defer root.Close()
+	m, _, err := listEntries(ctx, root, skip)
+	return m, err
+}
+
+// listEntries returns the results of Scan without the hashes.
+func listEntries(ctx context.Context, root *os.Root, skip SkipFunc) (m *Manifest, special []string, err error) {
 	s := scanner{skip: skip}
 	if err := s.addEntry(ctx, root, ".", "."); err != nil {
 		return nil, nil, err
 	}
-	// Refuse a bad folder before spending time on its content.
 	m = &Manifest{Entries: s.entries}
 	if err := m.CheckShipped(); err != nil {
-		return nil, nil, err
-	}
-	if err := hashFiles(ctx, root, m); err != nil {
 		return nil, nil, err
 	}
 	return m, s.special, nil

@@ -3,6 +3,8 @@ package upload
 import (
 	"bytes"
 	"encoding/binary"
+	"io"
+	"os"
 )
 
 const linux = "Linux"
@@ -25,9 +27,21 @@ var elfArchitectures = map[elfMachine]string{
 // elfSystems are values of the field EI_OSABI.
 var elfSystems = map[byte]string{0: linux, 2: "NetBSD", 3: linux, 6: "Solaris", 9: "FreeBSD", 12: "OpenBSD"}
 
+// headerLen is how many bytes of a program identifyBinary needs.
+const headerLen = 64
+
+// readHeader returns the first headerLen bytes of a file, or all of a shorter file.
+func readHeader(path string) ([]byte, error) {
+	f, err := os.Open(path)
+	if err != nil {
+		return nil, err
+	}
+	defer f.Close()
+	return io.ReadAll(io.LimitReader(f, headerLen))
+}
+
 // identifyBinary reads the header at the beginning of a program.
 func identifyBinary(head []byte) binaryKind {
-	const headerLen = 64
 	if len(head) < headerLen {
 		return binaryKind{}
 	}

@@ -1,6 +1,7 @@
 package upload
 
 import (
+	"context"
 	"fmt"
 	"maps"
 	"path"
@@ -13,20 +14,26 @@ import (
 	"github.com/selfware/selfware/tree"
 )
 
-// PathWarnings returns a warning for each path in the `files` of a tree that apply could not use now, usually because it
-// does not exist. treePath is as File.Path. It reads no content and needs no cluster.
-func PathWarnings(treePath string, s tree.Spec) (warnings []string) {
-	checked := make(map[string]bool)
-	for _, u := range appendUses(nil, s.Name, s.Children) {
-		if checked[u.files.Path] {
-			continue
+// LocalWarnings returns a warning for each path in the `files` of a tree that apply could not use now, usually because it
+// does not exist, and apply's warnings about the programs in the other paths. treePath is as File.Path. It hashes and
+// downloads nothing, and needs no cluster.
+func LocalWarnings(ctx context.Context, treePath string, s tree.Spec) (warnings []string) {
+	t := &treeFile{uses: appendUses(nil, s.Name, s.Children)}
+	listed := make(map[string]*localFolder) // by path; nil if the path cannot be used
+	for i := range t.uses {
+		u := &t.uses[i]
+		if _, known := listed[u.files.Path]; !known && u.files.Path != "" {
+			found, err := source.List(ctx, *u.files, source.Options{Dir: filepath.Dir(treePath), TreeFile: treePath})
+			if err != nil {
+				listed[u.files.Path] = nil
+				warnings = append(warnings, fmt.Sprintf("the files of %s cannot be applied yet: %v", u.path, err))
+				continue
+			}
+			listed[u.files.Path] = &localFolder{Source: found, name: source.Name(*u.files)}
 		}
-		checked[u.files.Path] = true
-		if err := source.CheckPath(*u.files, filepath.Dir(treePath)); err != nil {
-			warnings = append(warnings, fmt.Sprintf("the files of %s cannot be applied yet: %v", u.path, err))
-		}
+		u.local = listed[u.files.Path]
 	}
-	return warnings
+	return append(warnings, treeWarnings(t)...)
 }
 
 // treeWarnings returns the reasons why children of a tree will probably not start from their files.
@@ -95,7 +102,7 @@ func programWarning(u folderUse, architectures map[string]string) string {
 	case m.Entries[i].Size == 0:
 		return fmt.Sprintf("the program %q in %s is empty", name, u.local.name)
 	}
-	head, err := u.local.Blocks.ReadBlock(u.local.Blocks.Index().Number(i, 0), nil)
+	head, err := readHeader(filepath.Join(u.local.Dir, name))
 	if err != nil {
 		return "" // the upload reports it
 	}

@@ -4,6 +4,7 @@ import (
 	"errors"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 
@@ -27,6 +28,7 @@ func buildFolder(t *testing.T) string {
 	}
 	for name, text := range map[string]string{
 		"bin/script": "#!/bin/sh\n", "x86": elfHeader(62), "arm": elfHeader(183), "mac": "\xcf\xfa\xed\xfe" + elfHeader(0), "empty": "",
+		"ignored": "#!/bin/sh\n", ".selfwareignore": "ignored\n",
 	} {
 		errs = append(errs, os.WriteFile(filepath.Join(dir, "build", name), []byte(text), 0o755))
 	}
@@ -46,6 +48,11 @@ func TestWarningsAboutPrograms(t *testing.T) {
 		"files: build, run: python3 x.py":                  "",
 		"files: build, run: ./x86, needs: {a: b}":          "",
 		"files: {amd64: build}, run: ./x86, needs: {a: b}": "",
+		"files: build/bin/script, run: ./script":           "",
+		"files: build/plain, run: ./plain":                 "is not executable",
+		"files: build/mac, run: ./mac":                     "is built for macOS",
+		"files: build/mac, run: ./other":                   "is not in build/mac",
+		"files: build, run: ./ignored":                     "or it is ignored",
 		"files: build, run: ./script":                      `the program "script" is not in build`,
 		"files: build, run: ../x":                          `the program "../x" is not in build`,
 		"files: build, run: [$(FILES)/gone], dir: bin":     `the program "gone" is not in build`,
@@ -66,6 +73,7 @@ func TestWarningsAboutPrograms(t *testing.T) {
 		}
 		file := &treeFile{File: File{Path: path}, spec: parsed, uses: appendUses(nil, "shop", parsed.Children)}
 		file.cluster = fileapi.TreeFiles{Architectures: map[string]string{"n1": "amd64", "n2": "arm64"}}
+		local := LocalWarnings(t.Context(), path, parsed)
 		var got []string
 		d := &Deploy{sources: make(map[sourceKey]*localFolder)}
 		d.opts = Options{Progress: func(string) {}, Warn: func(_, warning string) { got = append(got, warning) }}
@@ -74,6 +82,9 @@ func TestWarningsAboutPrograms(t *testing.T) {
 		}
 		if len(got) != min(len(want), 1) || !strings.Contains(strings.Join(got, ""), want) {
 			t.Errorf("%s: got %q, want %q", keys, got, want)
+		}
+		if needsCluster := strings.Contains(want, "n2"); !needsCluster && !slices.Equal(local, got) {
+			t.Errorf("%s: validate warns %q, but apply warns %q", keys, local, got)
 		}
 	}
 }

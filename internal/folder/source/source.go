@@ -87,16 +87,37 @@ func (s *Source) Close() error {
 	return errors.Join(err, os.RemoveAll(s.tempDir))
 }
 
-// CheckPath returns the error of Open if the Path of f does not lead to a folder or a regular file. It reads no content,
-// and accepts any URL or digest. dir is as in Options.
-func CheckPath(f tree.Files, dir string) error {
-	if f.Path == "" {
+// List is like Open for the Path of f, but reads no content except for ignore files. The result has only a Dir and a
+// Manifest without hashes, and need not be closed.
+func List(ctx context.Context, f tree.Files, opts Options) (*Source, error) {
+	s := new(Source)
+	if err := s.listPath(ctx, f.Path, opts); err != nil {
+		return nil, fmt.Errorf("%s: %w", Name(f), err)
+	}
+	return s, nil
+}
+
+func (s *Source) listPath(ctx context.Context, path string, opts Options) error {
+	path, info, err := findSource(path, opts.Dir)
+	if err != nil {
+		return err
+	}
+	if !info.IsDir() {
+		file := folder.Entry{Kind: folder.File, Mode: folder.ModeReadOnly, Size: info.Size()}
+		if info.Mode()&0o111 != 0 {
+			file.Mode = folder.ModeExecutable
+		}
+		s.Dir, file.Path = filepath.Split(path)
+		s.Manifest = &folder.Manifest{Entries: []folder.Entry{{Path: ".", Kind: folder.Dir, Mode: folder.ModeExecutable}, file}}
 		return nil
 	}
-	if _, _, err := findSource(f.Path, dir); err != nil {
-		return fmt.Errorf("%s: %w", Name(f), err)
-	}
-	return nil
+	return s.walkWithIgnoreRules(ctx, path, opts, func(ctx context.Context, skip folder.SkipFunc) (err error) {
+		s.Manifest, err = folder.List(ctx, s.Dir, skip)
+		if err != nil {
+			return err
+		}
+		return checkHasFiles(s.Manifest)
+	})
 }
 
 // findSource returns the folder or the regular file that a path in a tree file names. dir is as in Options.
@@ -124,6 +145,13 @@ func (s *Source) openPath(ctx context.Context, path string, opts Options, lim li
 	if !info.IsDir() {
 		return s.openSingleFile(ctx, path, info, lim)
 	}
+	return s.walkWithIgnoreRules(ctx, path, opts, func(ctx context.Context, skip folder.SkipFunc) error {
+		return s.scanFolder(ctx, skip, "list it in "+ignoreFile)
+	})
+}
+
+// walkWithIgnoreRules sets s.Dir to the folder at path, and calls walk with a function that skips what is ignored there.
+func (s *Source) walkWithIgnoreRules(ctx context.Context, path string, opts Options, walk func(context.Context, folder.SkipFunc) error) (err error) {
 	s.Dir, err = realPath(path)
 	if err != nil {
 		return withoutPath(err)
@@ -131,7 +159,7 @@ func (s *Source) openPath(ctx context.Context, path string, opts Options, lim li
 	rules := newIgnoreRules(s.Dir, opts.TreeFile)
 	ctx, cancel := context.WithCancelCause(ctx)
 	defer cancel(nil)
-	err = s.scanFolder(ctx, rules.skipFunc(cancel), "list it in "+ignoreFile)
+	err = walk(ctx, rules.skipFunc(cancel))
 	if cause := context.Cause(ctx); cause != nil {
 		return cause
 	}
@@ -188,8 +216,8 @@ func (s *Source) scanFolder(ctx context.Context, skip folder.SkipFunc, howToOmit
 	if err != nil {
 		return err
 	}
-	if !slices.ContainsFunc(manifest.Entries, func(e folder.Entry) bool { return e.Kind == folder.File }) {
-		return errors.New("there are no files to ship: the folder is empty, or everything in it is ignored")
+	if err := checkHasFiles(manifest); err != nil {
+		return err
 	}
 	s.Manifest = manifest
 	s.Blocks, err = folder.NewReader(s.Dir, manifest)
@@ -199,6 +227,13 @@ func (s *Source) scanFolder(ctx context.Context, skip folder.SkipFunc, howToOmit
 	secrets, err := secretWarnings(ctx, manifest, s.Blocks, howToOmit)
 	s.Warnings = slices.Concat(s.Warnings, specialFileWarnings(special), secrets)
 	return err
+}
+
+func checkHasFiles(m *folder.Manifest) error {
+	if !slices.ContainsFunc(m.Entries, func(e folder.Entry) bool { return e.Kind == folder.File }) {
+		return errors.New("there are no files to ship: the folder is empty, or everything in it is ignored")
+	}
+	return nil
 }
 
 // realPath returns an absolute path without links.
