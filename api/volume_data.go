@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"io"
 	"net/http"
+	"slices"
 
 	"github.com/danielgtaylor/huma/v2"
 
@@ -78,6 +79,10 @@ func (s *Server) importVolume(ctx context.Context, in *importInput) (*answer[Don
 	if errors.Is(err, store.ErrBadInput) {
 		return nil, badRequest("%v", err)
 	}
+	if in.Replace && errors.Is(err, tree.ErrUnknown) {
+		const format = "there is no volume %q to replace; omit --replace to create it, or list the volumes with: selfware-node volumes"
+		return nil, newProblem(http.StatusNotFound, CodeNotFound, fmt.Sprintf(format, in.Name))
+	}
 	if err != nil {
 		return nil, s.toProblemWithDefault(err, CodeRefused)
 	}
@@ -130,8 +135,27 @@ func (s *Server) removeNodeWithVolumes(ctx context.Context, in *leaveInput) (*an
 	if !ok {
 		return nil, badRequest("this node cannot give up volumes; remove them first")
 	}
+	note := s.volumeNote(func(v fsm.View) string { return describeLoss(v, in.Node, in.Body.Lose) })
 	if err := c.LeaveAndLose(ctx, in.Node, in.Key, in.Body.Lose); err != nil {
 		return nil, s.toProblemWithDefault(err, CodeRefused)
 	}
-	return s.doneAnswer(textutil.JoinClauses(describeLeft(in.Node), "the data in "+nameVolumes(in.Body.Lose)+" is lost")), nil
+	return s.doneAnswer(textutil.JoinClauses(describeLeft(in.Node), note)), nil
+}
+
+// describeLoss says what a successful request to leave does to the volumes in lose. v is the state before the request.
+// The request also succeeds if the node has left already, so that it can be repeated, but then it removes nothing.
+func describeLoss(v fsm.View, node string, lose []string) string {
+	lose = slices.Compact(slices.Sorted(slices.Values(lose)))
+	if n, err := v.Node(node); err == nil && n.State != fsm.NodeGone {
+		return "the data in " + nameVolumes(lose) + " is lost"
+	}
+	clauses := []string{"it had left already, so --lose has removed nothing"}
+	for _, name := range lose[:min(len(lose), maxNamedVolumes)] {
+		if volume, exists := v.Volume(name); exists {
+			clauses = append(clauses, "the volume "+name+" is on "+volume.HomeName)
+		} else {
+			clauses = append(clauses, fmt.Sprintf("there is no volume %q", name))
+		}
+	}
+	return textutil.JoinClauses(clauses...)
 }

@@ -62,9 +62,16 @@ func (s *Server) deleteNote(trees ...string) string {
 	return s.volumeNote(func(v fsm.View) string { return describeKeptData(volumesOfTrees(v, trees...)) })
 }
 
-// scaleNote names the volumes of the instances that a scale removes. It must be called before the scale.
+// scaleNote names the volumes of the instances that a scale removes, or warns about the separate data of those that it
+// adds. It must be called before the scale.
 func (s *Server) scaleNote(scale Scale) string {
 	return s.volumeNote(func(v fsm.View) string {
+		if t := v.Tree(tree.TreeName(scale.Path)); t != nil {
+			current := t.Spec()
+			if warnings := separateDataWarnings(v, findWantedVolumes(v, &current, &scale)); len(warnings) > 0 {
+				return textutil.JoinClauses(warnings...)
+			}
+		}
 		var left []string
 		for _, user := range sortedKeys(v.VolumesByPath()) {
 			number, err := strconv.Atoi(path.Base(user))
@@ -128,17 +135,27 @@ func (m volumeMove) addToAnswer(text string, ask Ask) string {
 	return text
 }
 
-// volumeNotes names the volumes that a tree file creates, and those that it no longer uses.
-func volumeNotes(v fsm.View, next *tree.Spec) (notes []string) {
-	wanted := wantedVolumes{tree: next.Name, sizes: make(map[string]int), declared: make(map[string]bool)}
-	if t := v.Tree(next.Name); t != nil {
-		for _, scaled := range t.Scaled() {
-			if size, holds := scaled.Holds(next); holds {
-				wanted.sizes[scaled.Path] = size
-			}
+// separateDataWarnings warns about each child that gets more instances with separate volumes behind one address. That
+// suits a cache, but it splits a database.
+func separateDataWarnings(v fsm.View, next wantedVolumes) (warnings []string) {
+	var before wantedVolumes
+	if t := v.Tree(next.tree); t != nil {
+		current := t.Spec()
+		before = findWantedVolumes(v, &current, nil)
+	}
+	const format = "warning: each of the %d instances of %s has its own data, and their shared address spreads connections over them, " +
+		"so clients may see different data (a database that does not replicate itself needs exactly one instance)"
+	for _, child := range sortedKeys(next.behindOneAddress) {
+		if count := next.behindOneAddress[child]; count > max(1, before.behindOneAddress[child]) {
+			warnings = append(warnings, fmt.Sprintf(format, count, child))
 		}
 	}
-	wanted.addChildren(next.Name, next.Children)
+	return warnings
+}
+
+// volumeNotes names the volumes that a tree file creates, and those that it no longer uses.
+func volumeNotes(v fsm.View, next *tree.Spec) (notes []string) {
+	wanted := findWantedVolumes(v, next, nil)
 	existing := volumesOfTrees(v, next.Name)
 	var created, undeclared, dropped []string
 	for _, name := range wanted.names {
@@ -172,7 +189,7 @@ func volumeNotes(v fsm.View, next *tree.Spec) (notes []string) {
 	case len(dropped) > 0:
 		notes = append(notes, describeKeptData(dropped))
 	}
-	return notes
+	return append(notes, separateDataWarnings(v, wanted)...)
 }
 
 // declaredName returns the name that a tree file has for a volume: cache for shop/cache/2.
@@ -185,6 +202,26 @@ type wantedVolumes struct {
 	names    []string       // full names, without the volumes of each_node instances
 	eachNode []string       // declared names
 	declared map[string]bool
+	// behindOneAddress has the number of instances of each child that has volumes, and a port that its instances share.
+	behindOneAddress map[string]int
+}
+
+// findWantedVolumes returns the volumes that a tree file needs. It respects the sizes that operators have set, and then
+// scale, which may be nil.
+func findWantedVolumes(v fsm.View, file *tree.Spec, scale *Scale) wantedVolumes {
+	wanted := wantedVolumes{tree: file.Name, sizes: make(map[string]int), declared: make(map[string]bool), behindOneAddress: make(map[string]int)}
+	if t := v.Tree(file.Name); t != nil {
+		for _, scaled := range t.Scaled() {
+			if size, holds := scaled.Holds(file); holds {
+				wanted.sizes[scaled.Path] = size
+			}
+		}
+	}
+	if scale != nil {
+		wanted.sizes[scale.Path] = scale.Size
+	}
+	wanted.addChildren(file.Name, file.Children)
+	return wanted
 }
 
 func (w *wantedVolumes) addChildren(parent string, children []tree.ChildSpec) {
@@ -201,6 +238,11 @@ func (w *wantedVolumes) addChildren(parent string, children []tree.ChildSpec) {
 			size = c.Pool.Size
 		default:
 			size = max(1, c.Replicas)
+		}
+		// The address of an each_node child leads only to the instance on the client's node.
+		sharesAddress := !c.EachNode && slices.ContainsFunc(c.Program.Ports, func(p tree.Port) bool { return !p.Each })
+		if sharesAddress && len(c.Program.Volumes) > 0 {
+			w.behindOneAddress[at] = size
 		}
 		for _, volume := range c.Program.Volumes {
 			w.declared[volume.Name] = true

@@ -108,6 +108,33 @@ func TestAnswersSayWhatHappensToData(t *testing.T) {
 	}
 }
 
+func TestWarningAboutSeparateDataBehindOneAddress(t *testing.T) {
+	c, ctx := worldAtLevel2(t).nodes[0].client(t), t.Context()
+	file := func(keys string) string { return "name: t\nchildren: [{id: db, run: x, " + keys + "}]\n" }
+	check := func(change, answer string, want bool) {
+		t.Helper()
+		if strings.Contains(answer, "instances of t/db has its own data") != want {
+			t.Errorf("%s: want a warning: %v, got %q", change, want, answer)
+		}
+	}
+	const database = "volumes: [data], ports: {sql: 5432}"
+	check("one instance", must(c.Apply(ctx, "t", file(database), "ann"))(t).Message, false)
+	for keys, want := range map[string]bool{
+		"replicas: 2, " + database:                                           true,
+		"replicas: 1, " + database:                                           false,
+		"each_node: true, " + database:                                       false,
+		"replicas: 2, volumes: [data]":                                       false,
+		"replicas: 2, ports: {sql: 5432}":                                    false,
+		"replicas: 2, volumes: [data], ports: {sql: {at: 5432, each: true}}": false,
+	} {
+		check(keys, strings.Join(must(c.Plan(ctx, file(keys)))(t).Notes, "\n"), want)
+	}
+	check("two instances", must(c.Apply(ctx, "t", file("replicas: 2, "+database), "ann"))(t).Message, true)
+	check("scale up", must(c.Scale(ctx, "t/db", 3))(t).Message, true)
+	check("another change", must(c.Apply(ctx, "t", file("replicas: 2, env: {A: b}, "+database), "ann"))(t).Message, false)
+	check("scale down", must(c.Scale(ctx, "t/db", 2))(t).Message, false)
+}
+
 func TestRestoreNamesTheVolumesOfAnotherCluster(t *testing.T) {
 	other := &world{t: t}
 	other.join(9, nil)

@@ -32,7 +32,7 @@ func volumesCommand() *cli.Command {
 			{
 				Name: "export", Usage: "save the data of a volume as a tar archive", ArgsUsage: "VOLUME [FILE]",
 				Description: "   Stop the volume's child first. It cannot start until the export has ended. Without FILE, the archive\n" +
-					"   goes to standard output. FILE is written only if the export is complete.",
+					"   goes to standard output. An existing FILE is replaced, but only when the export is complete.",
 				Action: withClient(exportVolume),
 			},
 			{
@@ -151,6 +151,10 @@ func exportVolume(c *cli.Context, cl *client.Client) error {
 	counter := &progressCounter{what: "the data in " + name, waiting: progress.Begin(c.Context, "the data in "+name)}
 	defer counter.waiting.End()
 	export := func(w io.Writer) error { return cl.ExportVolume(c.Context, name, io.MultiWriter(w, counter)) }
+	replaced := ""
+	if info, err := os.Stat(file); err == nil && info.Mode().IsRegular() {
+		replaced = ", replacing the previous file"
+	}
 	if file != "-" {
 		err = writeArchive(file, export)
 	} else {
@@ -161,7 +165,7 @@ func exportVolume(c *cli.Context, cl *client.Client) error {
 	case err != nil && counter.bytes > 0:
 		return fmt.Errorf("the export of %s is incomplete: %w", name, err)
 	case err == nil && file != "-":
-		fmt.Fprintf(c.App.ErrWriter, "Exported %s to %s (%s).\n", name, show.Clean(file), textutil.Bytes(counter.bytes))
+		fmt.Fprintf(c.App.ErrWriter, "Exported %s to %s (%s)%s.\n", name, show.Clean(file), textutil.Bytes(counter.bytes), replaced)
 	}
 	return err
 }

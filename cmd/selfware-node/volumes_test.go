@@ -40,6 +40,19 @@ func TestFailedExportKeepsThePreviousFile(t *testing.T) {
 	}
 }
 
+func TestExportSaysThatItReplacesAFile(t *testing.T) {
+	t.Parallel()
+	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { io.WriteString(w, "archive") }))
+	defer server.Close()
+	dir := t.TempDir()
+	for _, exists := range []bool{false, true} {
+		r := runBinary(t, dir, "", "volumes", "export", "shop/data", "data.tar", "--api", server.URL)
+		if r.code != 0 || strings.Contains(r.err, "replacing the previous file") != exists {
+			t.Errorf("the file exists: %v; got %+v", exists, r)
+		}
+	}
+}
+
 // TestDataFollowsItsChild takes a volume through its whole life on real nodes. Each start of the child adds a line to a
 // file in the volume.
 func TestDataFollowsItsChild(t *testing.T) {
@@ -66,11 +79,13 @@ children:
 	run(0, "volumes import lab/data --node n1", archive, "Imported the volume lab/data on n1")
 	run(1, "volumes import lab/data", archive, "--replace")
 	run(1, "volumes import lab/data --replace", "this is not an archive")
+	run(1, "volumes import lab/old --node n3 --replace", archive, "omit --replace to create it")
 	run(0, "volumes import lab/old --node n3", archive)
 	run(0, "apply - --wait", file)
 	run(1, "volumes export lab/data", "", "stop")
 	run(0, "move lab/db --to n3", "", "is being copied", "lab/db runs on n3")
 	run(1, "leave n3", "", "--lose lab/data")
+	run(1, "leave n3 --lose nope/x", "", `n3 does not have a volume "nope/x"`)
 	run(0, "drain n3", "", "volume lab/old is on n", "lab/db runs on n", "n3 is drained")
 	run(0, "stop lab/db", "")
 	if log := logInArchive(t, run(0, "volumes export lab/data", "")); log != "imported\nstart\nstart\nstart\n" {
@@ -86,6 +101,7 @@ children:
 	})
 	run(0, "volumes import lab/old --replace --node n3", archive)
 	run(0, "leave n3 --lose lab/old", "", "the data in the volume lab/old is lost")
+	run(0, "leave n3 --lose lab/data --lose nope/x", "", "--lose has removed nothing", "the volume lab/data is on n", `there is no volume "nope/x"`)
 	run(0, "delete lab --wait", "", "the data in the volume lab/data is kept")
 	run(0, "volumes", "", "lab/data", "unused")
 	run(0, "volumes remove lab/data", "")
