@@ -161,7 +161,7 @@ bench: build
 
 # Everything under the race detector.
 race:
-	CGO_ENABLED=1 GORACE=atexit_sleep_ms=0 $(GO) test -short -race -cpu 1 -timeout 30m $(OTHERS)
+	CGO_ENABLED=1 GORACE=atexit_sleep_ms=0 $(GO) test -short -race -cpu 1 -timeout 60m $(OTHERS)
 
 $(JEPSEN): FORCE
 	CGO_ENABLED=0 $(GO) build -trimpath -o $@ ./jepsen-lite

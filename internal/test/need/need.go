@@ -55,7 +55,7 @@ func TestAll(t testing.TB) {
 // NoRaceDetector skips the test under the race detector, and says why.
 func NoRaceDetector(t testing.TB, why string) {
 	t.Helper()
-	if hasRaceDetector {
+	if HasRaceDetector {
 		t.Skip("needs a run without the race detector: " + why)
 	}
 }

@@ -2,4 +2,5 @@
 
 package need
 
-const hasRaceDetector = false
+// HasRaceDetector says whether the tests run under the race detector.
+const HasRaceDetector = false

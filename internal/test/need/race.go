@@ -2,4 +2,5 @@
 
 package need
 
-const hasRaceDetector = true
+// HasRaceDetector says whether the tests run under the race detector.
+const HasRaceDetector = true

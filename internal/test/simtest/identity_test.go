@@ -7,10 +7,12 @@ import (
 	"github.com/selfware/selfware/cluster"
 	"github.com/selfware/selfware/cluster/mux"
 	"github.com/selfware/selfware/cluster/raftstore"
+	"github.com/selfware/selfware/internal/test/need"
 )
 
 // TestExclusiveOfSwappedMachines: two machines come back with each other's address.
 func TestExclusiveOfSwappedMachines(t *testing.T) {
+	need.NoRaceDetector(t, raftAddressRace)
 	lone(t, false, func(s *sim, m *machine, _ string) {
 		other := s.followers()[0]
 		if other == m {
@@ -26,12 +28,14 @@ func TestExclusiveOfSwappedMachines(t *testing.T) {
 
 // TestExclusiveOfMovedMachines: all machines come back, each with a new address.
 func TestExclusiveOfMovedMachines(t *testing.T) {
+	need.NoRaceDetector(t, raftAddressRace)
 	lone(t, true, func(s *sim, _ *machine, _ string) { s.everyone("crash-all-move")() })
 }
 
 // TestExclusiveOfCopiedMachine: a machine is stopped and copied. Either one is started first, at
 // another address, and the other one then several times, while a voter stands still now and then.
 func TestExclusiveOfCopiedMachine(t *testing.T) {
+	need.NoRaceDetector(t, raftAddressRace)
 	for _, copyFirst := range []bool{false, true} {
 		lone(t, false, func(s *sim, m *machine, _ string) {
 			m.stop()

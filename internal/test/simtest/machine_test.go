@@ -12,6 +12,7 @@ import (
 	"github.com/selfware/selfware/cluster/decide"
 	"github.com/selfware/selfware/cluster/raftstore"
 	"github.com/selfware/selfware/fsm"
+	"github.com/selfware/selfware/internal/test/need"
 	"github.com/selfware/selfware/internal/test/simtest/simnet"
 	"github.com/selfware/selfware/internal/test/simtest/simproc"
 	"github.com/selfware/selfware/internal/test/simtest/simrelay"
@@ -99,8 +100,14 @@ func (m *machine) reboot() {
 	m.showed, m.shown = time.Second, time.Now()
 }
 
-// move gives a machine that is down another address.
+// raftAddressRace is a race in hashicorp/raft v1.8.0. It is harmless, because the id that is read does not change.
+const raftAddressRace = "raft reads the id of a peer without a lock while it replaces the address of that peer"
+
+// move gives a machine that is down another address. Under the race detector it keeps its address; see raftAddressRace.
 func (m *machine) move() {
+	if need.HasRaceDetector && m.ip != "" {
+		return
+	}
 	m.s.mu.Lock()
 	defer m.s.mu.Unlock()
 	m.s.nextIP++

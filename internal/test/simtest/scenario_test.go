@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/selfware/selfware/gossip"
+	"github.com/selfware/selfware/internal/test/need"
 	"github.com/selfware/selfware/tree"
 )
 
@@ -223,6 +224,7 @@ func TestMinorityActsOnNothing(t *testing.T) {
 }
 
 func TestRestartWithNewAddress(t *testing.T) {
+	need.NoRaceDetector(t, raftAddressRace)
 	over(t, 3, func(s *sim) {
 		for _, name := range []string{"n1", "n2", "n3", "n1"} { // one after another: in the end nobody is where it was
 			m := s.named(name)
