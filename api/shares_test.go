@@ -209,9 +209,18 @@ func TestConnectionsAreBounded(t *testing.T) {
 		ask(conn, "") // a connection that has asked may be idle for a minute
 		spare = append(spare, conn)
 	}
-	spare[0].SetReadDeadline(time.Now().Add(20 * time.Second))
-	if _, err := spare[0].Read(make([]byte, 1)); err != io.EOF {
-		t.Errorf("the oldest spare connection is not closed: %v", err)
+	// The server notes that a connection is idle after it has answered, so the first need not be the longest idle.
+	oldest := spare[:64]
+	ended := make(chan error, len(oldest))
+	for _, conn := range oldest {
+		conn.SetReadDeadline(time.Now().Add(20 * time.Second))
+		go func() {
+			_, err := conn.Read(make([]byte, 1))
+			ended <- err
+		}()
+	}
+	if err := <-ended; err != io.EOF {
+		t.Errorf("none of the oldest spare connections is closed: %v", err)
 	}
 	ask(admin, "admin")
 	wantAdminServed(t, w)
