@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"testing"
 	"time"
 
 	"github.com/selfware/selfware/tree"
@@ -60,11 +61,12 @@ func isDelayed(d *tree.Decision) bool {
 }
 
 // takeDelayed counts a delayed restart at the time when it happens. The restarts that it replaces must have left the
-// window by then.
+// window by then. An earlier delayed restart that is still in the future never happened: the child has run since, so
+// something else has started it, such as a new revision.
 func (w *window) takeDelayed(d *tree.Decision) error {
 	at := d.Time + d.Delay
 	for ; len(w.charges) > 0 && len(w.charges)+d.Before.Held >= d.Before.Max; w.charges = w.charges[1:] {
-		if w.charges[0] >= at-d.Before.Period && !w.merged {
+		if w.charges[0] >= at-d.Before.Period && w.charges[0] <= d.Time && !w.merged {
 			return fmt.Errorf("it restarts at %v, when the restart at %v still counts: %v", at, w.charges[0], d.Before)
 		}
 	}
@@ -92,5 +94,18 @@ func (w *window) merge(d *tree.Decision) {
 	w.merged = true
 	for range d.After.Used - d.Before.Used {
 		w.charges = append(w.charges, d.Time)
+	}
+}
+
+func TestDelayedRestartIgnoresOnlyRestartsThatNeverHappened(t *testing.T) {
+	d := &tree.Decision{
+		Stamp: tree.Stamp{Time: 45 * time.Second}, Delay: 15 * time.Second,
+		Before: tree.Budget{Used: 1, Max: 2, Held: 2, Period: 20 * time.Second},
+	}
+	for earlier, wantError := range map[time.Duration]bool{39 * time.Second: false, 44 * time.Second: true, 74 * time.Second: false} {
+		w := window{charges: []time.Duration{earlier}}
+		if err := w.takeDelayed(d); (err != nil) != wantError {
+			t.Errorf("with a restart at %v: %v", earlier, err)
+		}
 	}
 }
