@@ -177,10 +177,11 @@ func (l *lab) run(b bug, seeded string, limit time.Duration) (output string, too
 	ctx, cancel := context.WithTimeout(context.Background(), limit)
 	defer cancel()
 	cmd := exec.CommandContext(ctx, l.binary(b.pkg), "-test.run", b.pattern(), "-test.count=1", "-test.failfast", "-test.v",
-		"-test.timeout", b.limit().String())
+		"-test.timeout", limit.String())
 	cmd.Dir = filepath.FromSlash(b.pkg)
 	cmd.Env = append(os.Environ(), seeds.Variable+"="+seeded)
 	cmd.Env = append(cmd.Env, "RAPID_SHRINKTIME=0s") // it would look for a smaller input until the time is up
+	cmd.Env = append(cmd.Env, "SELFWARE_TEST_ALL=")  // the time limits are for the usual sizes of the tests
 	cmd.Env = append(cmd.Env, b.env...)
 	began := time.Now()
 	out, err := cmd.CombinedOutput()
