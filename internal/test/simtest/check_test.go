@@ -212,6 +212,9 @@ func (s *sim) rests(limit time.Duration) time.Duration {
 		if s.rolling() && time.Since(began) < longestRollout { // the limit is for what comes after
 			start = time.Now()
 		}
+		if time.Since(began) < longestDelayedRestart && s.hasDelayedRestart() {
+			start = time.Now()
+		}
 		if why = s.settled(); why == "" {
 			why = s.equal()
 		}

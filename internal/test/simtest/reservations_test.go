@@ -1,12 +1,32 @@
 package simtest
 
 import (
+	"slices"
 	"testing"
 	"time"
 
+	"github.com/selfware/selfware/fsm"
 	"github.com/selfware/selfware/gossip"
 	"github.com/selfware/selfware/tree"
 )
+
+// longestDelayedRestart is how long a restart may wait for its restart limit. The longest max_seconds of a plan is a
+// minute. A child that was moved during one such wait can wait twice as long at its next failure.
+const longestDelayedRestart = 2*time.Minute + 2*time.Second
+
+// hasDelayedRestart reports whether a child is in a back-off, and has had to wait for its restart limit.
+func (s *sim) hasDelayedRestart() (found bool) {
+	wasDelayed := func(d tree.Decision) bool { return isDelayed(new(d.InWords())) }
+	s.view(func(v fsm.View) {
+		for _, name := range v.TreeNames() {
+			t := v.Tree(name)
+			for _, c := range t.Children() {
+				found = found || c.Phase == tree.PhaseBackoff && slices.ContainsFunc(t.History(c.Path), wasDelayed)
+			}
+		}
+	})
+	return found
+}
 
 // TestCrashDuringPauseLeavesRestartLimitWhole covers restarts that are reserved for a node which never lost its session.
 // The node has not learned of the pause when it reports the crash, so restarts are reserved until it has its new orders.
