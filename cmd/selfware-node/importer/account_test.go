@@ -6,8 +6,8 @@ import (
 	"testing"
 )
 
-// strangerUID has no account, so its name is its number.
-const strangerUID, strangerName = 54321, "54321"
+// otherUserUID has no account, so its name is its number.
+const otherUserUID, otherUserName = 54321, "54321"
 
 // importAs makes the imports of a test believe that the user with this id runs them.
 func importAs(t *testing.T, uid int) {
@@ -17,10 +17,10 @@ func importAs(t *testing.T, uid int) {
 
 func TestProgramWithoutUserBelongsToTheImportingUser(t *testing.T) {
 	for _, format := range []string{"pm2", "procfile", "supervisord", "crontab"} {
-		importAs(t, strangerUID)
+		importAs(t, otherUserUID)
 		text, s := imported(t, "-", smallest[format], Options{})
 		for _, c := range s.Children {
-			if c.Program.User != strangerName {
+			if c.Program.User != otherUserName {
 				t.Errorf("%s runs as %q:\n%s", c.ID, c.Program.User, text)
 			}
 		}
@@ -32,7 +32,7 @@ func TestProgramWithoutUserBelongsToTheImportingUser(t *testing.T) {
 }
 
 func TestProgramsOfAToolThatRootStartsStayRoot(t *testing.T) {
-	importAs(t, strangerUID)
+	importAs(t, otherUserUID)
 	for path, file := range map[string]string{
 		"/etc/none/a.conf": smallest["supervisord"],
 		"a.conf":           smallest["supervisord"] + "[program:b]\ncommand=b\nuser=shop",

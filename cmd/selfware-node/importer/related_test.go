@@ -97,23 +97,23 @@ func TestDropInHidesThoseOfTheSameNameWithLowerPrecedence(t *testing.T) {
 }
 
 func TestUserOfAUnit(t *testing.T) {
-	importAs(t, strangerUID)
-	const stranger = `user: "` + strangerName + `"`
+	importAs(t, otherUserUID)
+	const otherUser = `user: "` + otherUserName + `"`
 	for _, c := range []struct{ path, text, want string }{
 		{"a.service", vendorUnit, "usually as root"},
-		{"a.service", vendorUnit + "[Install]\nWantedBy=default.target", stranger},
-		{"a.service", vendorUnit + "Environment=A=%h", stranger},
+		{"a.service", vendorUnit + "[Install]\nWantedBy=default.target", otherUser},
+		{"a.service", vendorUnit + "Environment=A=%h", otherUser},
 		{"a.service", vendorUnit + "User=shop\n[Install]\nWantedBy=default.target", "user: shop"},
 		{"a.service", vendorUnit + "DynamicUser=y", "no_new_privs: true user: nobody"},
 		{"root.service", vendorUnit + "DynamicUser=yes", "user: nobody"},
 		{"a.service", shopUser + "ExecStart=+/a\nExecStop=+/b ; /c", "user: shop"},
 		{etcUnits + "a.service", vendorUnit + "[Install]\nWantedBy=default.target", "!user"},
-		{"usr/lib/systemd/user/a.service", vendorUnit + "User=root", stranger},
+		{"usr/lib/systemd/user/a.service", vendorUnit + "User=root", otherUser},
 	} {
 		relatedCase{c.text, c.path, map[string]string{c.path: c.text}, []string{c.want}}.run(t, Options{})
 	}
 	for text, want := range map[string]string{
-		"# /usr/lib/systemd/user/a.service\n" + vendorUnit: strangerName, // from systemctl --user cat
+		"# /usr/lib/systemd/user/a.service\n" + vendorUnit: otherUserName, // from systemctl --user cat
 		vendorUnit + "User=%i":                             "%i",
 	} {
 		if result, s := imported(t, "-", text, Options{}); s.Children[0].Program.User != want {

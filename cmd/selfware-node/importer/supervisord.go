@@ -221,7 +221,7 @@ func (conf *supervisord) convertProcess(sec *section, c *child) {
 	}
 	c.setKey("run", yamlList(c.commandWords(command)), command)
 	dir := conf.src.dir
-	for _, s := range sec.takeSettings("directory") { // the program's is relative to that of supervisord
+	for _, s := range sec.takeSettings("directory") { // a program's directory is relative to supervisord's directory
 		dir = joinUnlessAbs(dir, s.Text)
 		c.setKey("dir", yamlQuote(dir), s)
 	}
