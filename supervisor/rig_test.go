@@ -461,6 +461,9 @@ func (r *rig) checkUncounted(d tree.Decision) bool {
 	case strings.Contains(d.Sentence, "it waits because"):
 		account, used := r.account(d.Path), 1
 		for _, c := range r.charges[account] {
+			if account == d.Path {
+				c = min(c, d.Time) // the child has run, so its earlier wait was ended early
+			}
 			used += boolToInt(c >= d.Time+d.Delay-d.Before.Period)
 		}
 		if used+d.Before.Held > d.Before.Max && d.Before.Held < d.Before.Max {

@@ -104,6 +104,7 @@ func (t *Tree) blameLostNode(n *node, before tree.Budget) text {
 // restartWhenAllowed restarts n as soon as enough restarts have left its window, and counts the restart at that time.
 // So the limit holds, even if a disconnected node makes all the restarts that are reserved for it (P3).
 func (t *Tree) restartWhenAllowed(n *node, cause tree.Cause, before tree.Budget, elsewhere bool, why text) {
+	t.backdateEarlyRestart(n)
 	window, at := n.mutableWindow(), t.at.Time+before.Period
 	expiring := before.Used + before.Held - before.Max + 1
 	if expiring <= before.Used {
@@ -116,6 +117,19 @@ func (t *Tree) restartWhenAllowed(n *node, cause tree.Cause, before tree.Budget,
 	}
 	n.countRestartInTally()
 	t.restartAfterExactDelay(n, cause, before, at-t.at.Time, elsewhere, why)
+}
+
+// backdateEarlyRestart moves times in n's restart window that lie in the future to the present. n has just failed, so
+// it has run: a move or an update has ended its wait early. In a shared window, such a time may belong to a sibling
+// that still waits, so it stays.
+func (t *Tree) backdateEarlyRestart(n *node) {
+	if n.parent.policy.Shared() {
+		return
+	}
+	window := *n.mutableWindow()
+	for i := range window {
+		window[i] = min(window[i], t.at.Time)
+	}
 }
 
 // insertSorted adds a time to a restart window.

@@ -164,7 +164,7 @@ func (o *oracle) decision(d *tree.Decision) {
 	purse := o.purse(d.Path)
 	w := o.windows[purse]
 	if w == nil {
-		w = &window{}
+		w = &window{shared: purse != d.Path}
 		o.windows[purse] = w
 	}
 	if err := w.take(d); err != nil {

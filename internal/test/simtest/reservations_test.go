@@ -11,8 +11,8 @@ import (
 )
 
 // longestDelayedRestart is how long a restart may wait for its restart limit. The longest max_seconds of a plan is a
-// minute. A child that was moved during one such wait can wait twice as long at its next failure.
-const longestDelayedRestart = 2*time.Minute + 2*time.Second
+// minute, and the wait is rounded up to the next second.
+const longestDelayedRestart = time.Minute + 2*time.Second
 
 // hasDelayedRestart reports whether a child is in a back-off, and has had to wait for its restart limit.
 func (s *sim) hasDelayedRestart() (found bool) {

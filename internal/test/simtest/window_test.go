@@ -15,6 +15,7 @@ type window struct {
 	charges  []time.Duration
 	mayBeNew bool // since the last charge
 	merged   bool // some charges are older than the stream tells
+	shared   bool // by the children of a supervisor
 	renewed  tree.Stamp
 }
 
@@ -61,12 +62,17 @@ func isDelayed(d *tree.Decision) bool {
 }
 
 // takeDelayed counts a delayed restart at the time when it happens. The restarts that it replaces must have left the
-// window by then. An earlier delayed restart that is still in the future never happened: the child has run since, so
-// something else has started it, such as a new revision.
+// window by then. If an earlier delayed restart of this child is still in the future, a move or an update has started
+// the child early, so that restart counts from now.
 func (w *window) takeDelayed(d *tree.Decision) error {
 	at := d.Time + d.Delay
+	if !w.shared {
+		for i := range w.charges {
+			w.charges[i] = min(w.charges[i], d.Time)
+		}
+	}
 	for ; len(w.charges) > 0 && len(w.charges)+d.Before.Held >= d.Before.Max; w.charges = w.charges[1:] {
-		if w.charges[0] >= at-d.Before.Period && w.charges[0] <= d.Time && !w.merged {
+		if w.charges[0] >= at-d.Before.Period && !w.merged {
 			return fmt.Errorf("it restarts at %v, when the restart at %v still counts: %v", at, w.charges[0], d.Before)
 		}
 	}
@@ -97,12 +103,12 @@ func (w *window) merge(d *tree.Decision) {
 	}
 }
 
-func TestDelayedRestartIgnoresOnlyRestartsThatNeverHappened(t *testing.T) {
+func TestDelayedRestartWaitsForEarlierRestarts(t *testing.T) {
 	d := &tree.Decision{
 		Stamp: tree.Stamp{Time: 45 * time.Second}, Delay: 15 * time.Second,
 		Before: tree.Budget{Used: 1, Max: 2, Held: 2, Period: 20 * time.Second},
 	}
-	for earlier, wantError := range map[time.Duration]bool{39 * time.Second: false, 44 * time.Second: true, 74 * time.Second: false} {
+	for earlier, wantError := range map[time.Duration]bool{39 * time.Second: false, 44 * time.Second: true, 74 * time.Second: true} {
 		w := window{charges: []time.Duration{earlier}}
 		if err := w.takeDelayed(d); (err != nil) != wantError {
 			t.Errorf("with a restart at %v: %v", earlier, err)
