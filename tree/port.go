@@ -51,6 +51,8 @@ type Port struct {
 	Each bool `json:"each,omitempty"`
 	// Listen is the port on which the program itself listens. With 0, its node chooses one.
 	Listen int `json:"listen,omitempty"`
+	// Inside is the port on which a container with a network of its own listens. Such a port has no Listen.
+	Inside int `json:"inside,omitempty" level:"2" key:"listen"`
 	// Publish, if not 0, is the port at which the program is reached on the external address of every
 	// node.
 	Publish int `json:"publish,omitempty"`

@@ -10,7 +10,7 @@ type Only struct {
 // Program is the process of a worker, or the function that runs instead of a process. The agent
 // interprets it. Package supervisor mostly passes it on and compares it.
 type Program struct {
-	// Argv is the command, without a shell; empty for a function.
+	// Argv is the command, without a shell. It is empty for a function, and may be empty for an image.
 	Argv []string `json:"argv"`
 	// Func is the name of a function that the program of an embedded node has registered. Of the
 	// other fields, a function can have only Env, Grace, MinUptime, a Probe with Notify, and a
@@ -95,6 +95,8 @@ type Program struct {
 	Files []Files `json:"files,omitempty" level:"2"`
 	// Volumes keep the data of the worker.
 	Volumes []Volume `json:"volumes,omitempty" level:"2"`
+	// Container is nil unless the program runs from a container image.
+	Container *Container `json:"container,omitempty" level:"2" key:"image"`
 }
 
 // EnvFiles returns all environment files of the program, in the order in which they are read.

@@ -7,6 +7,8 @@ import "strings"
 type Volume struct {
 	// Name is unique in the tree. ValidPortName says which names are allowed.
 	Name string `json:"name"`
+	// Path is where the volume appears inside a container. It is "" for other programs.
+	Path string `json:"path,omitempty"`
 	// Generation and Opened are set only in an Order. Generation identifies the copy of the volume that is current.
 	// The node must not start the worker on any other copy, nor on a copy that was sealed for a move whose number
 	// is at least Opened. With Generation 0 the worker must not start at all.

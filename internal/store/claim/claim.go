@@ -8,13 +8,21 @@ import (
 // Folders are the shipped files and the volumes of a process. A value is never modified once it is shared. The keeper
 // stores it for the next agent, so the field names must not change.
 type Folders struct {
-	// Files is the path of the shipped files, and Tree and Digest identify them. It is "" if there are none.
+	// Files is the path of the shipped files or of the image, and Tree and Digest identify them. It is "" if there are none.
 	Files  string `json:",omitempty"`
 	Tree   string `json:",omitempty"`
 	Digest string `json:",omitempty"`
 	// Unfit is set instead of Files if the program has no folder for this node. It says why.
 	Unfit   string   `json:",omitempty"`
 	Volumes []Volume `json:",omitempty"`
+	// Mounts has the shipped files of a container's mounts, in their order. Mounts of the machine are left out.
+	Mounts []Mount `json:",omitempty"`
+}
+
+// Mount is a shipped folder that a container mounts.
+type Mount struct {
+	Digest string
+	Path   string // on this node
 }
 
 // Volume is a tree.Volume of an order, with its place on this node.
@@ -35,13 +43,20 @@ func (f *Folders) VolumePaths() (paths []string) {
 	return paths
 }
 
-// Paths returns the paths of the volumes and of the files. f may be nil.
-func (f *Folders) Paths() []string {
+// ShippedPaths returns the paths of the files or the image, and of the mounts. f may be nil.
+func (f *Folders) ShippedPaths() (paths []string) {
 	if f == nil || f.Files == "" {
-		return f.VolumePaths()
+		return nil
 	}
-	return slices.Insert(f.VolumePaths(), 0, f.Files)
+	paths = append(paths, f.Files)
+	for _, m := range f.Mounts {
+		paths = append(paths, m.Path)
+	}
+	return paths
 }
+
+// Paths returns the paths of all folders. f may be nil.
+func (f *Folders) Paths() []string { return slices.Concat(f.ShippedPaths(), f.VolumePaths()) }
 
 // Outcome is what an Obstacle means for a start.
 type Outcome int

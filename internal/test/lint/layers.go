@@ -33,7 +33,8 @@ var layers = map[string][]string{
 	"internal/pipenet":     {},
 	"internal/proxyproto":  {},
 
-	"internal/folder":        {},
+	"internal/image/layout":  {},
+	"internal/folder":        {"internal/image/layout"},
 	"internal/folder/source": {"internal/folder", "tree"},
 	"internal/store/plan":    {"tree"},
 	"internal/store/claim":   {},
