@@ -25,6 +25,8 @@ type disk interface {
 	syncFile(f *os.File) error
 	syncFileSystem(f *os.File) error
 	renameFolder(from, to string) error
+	// link gives the file with a name in one folder the same name in another folder.
+	link(from, to *os.Root, name string) error
 }
 
 type realDisk struct{}
@@ -95,9 +97,12 @@ func makeFoldersWritable(root *os.Root, name string) error {
 // another parent, so Rename makes the folder writable for its owner if it has to. It does not sync.
 func Rename(from, to string) error {
 	err := os.Rename(from, to)
-	if errors.Is(err, fs.ErrPermission) && os.Chmod(from, ModeExecutable|0o200) == nil {
+	if !errors.Is(err, fs.ErrPermission) {
+		return fileError("rename", from, err)
+	}
+	if info, statErr := os.Lstat(from); statErr == nil && info.IsDir() && os.Chmod(from, info.Mode()|0o200) == nil {
 		if err = os.Rename(from, to); err != nil {
-			err = errors.Join(err, os.Chmod(from, ModeExecutable))
+			err = errors.Join(err, os.Chmod(from, info.Mode()))
 		}
 	}
 	return fileError("rename", from, err)

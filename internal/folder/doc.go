@@ -11,9 +11,15 @@
 //     be repeated in batches.
 //  4. The receiver calls [Writer.Finish].
 //
+// # Images
+//
+// A folder may also be a container image; see [Manifest.CheckImage] and package layout. A Writer gives an image its
+// owners, modes and capabilities if [CanSetOwners] allows that, and never follows its links. Only root and the containers'
+// root can enter the folder, finished or not. [Writer.LinkFrom] shares unchanged files with an earlier image.
+//
 // # Guarantees
 //
-// A folder that a Writer has put at its final name is complete, verified, read-only and on disk (P22). A manifest
+// A folder that a Writer has put at its final name is complete, verified and on disk (P22). A manifest
 // or a stream from the network cannot cause a write outside the folder or an unbounded allocation. File contents
 // are never held in memory: a block costs about 50 bytes. File names in errors are quoted.
 //

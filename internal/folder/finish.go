@@ -9,6 +9,8 @@ import (
 	"path/filepath"
 	"slices"
 	"time"
+
+	"golang.org/x/sys/unix"
 )
 
 // DetourSuffix is added to the final name for a moment, if the Writer does not run as root and the partial folder
@@ -48,41 +50,80 @@ func (w *Writer) Finish(ctx context.Context) error {
 	return w.syncPath(os.Open, filepath.Dir(w.final))
 }
 
-// completeEntries creates links and empty files, and sets sizes, modes and times. It goes backwards, so that it
-// reaches a folder after everything in it.
+// completeEntries creates links and empty files, and sets sizes, owners, modes and times. Folders come last and backwards,
+// so that each is completed after everything in it.
 func (w *Writer) completeEntries(ctx context.Context) error {
+	for i := range w.manifest.Entries {
+		if err := ctx.Err(); err != nil {
+			return err
+		}
+		if err := w.completeFileOrLink(i); err != nil {
+			return err
+		}
+	}
 	for i := len(w.manifest.Entries) - 1; i >= 0; i-- {
 		if err := ctx.Err(); err != nil {
 			return err
 		}
-		if err := w.completeEntry(i); err != nil {
-			return err
+		if e := &w.manifest.Entries[i]; e.Kind == Dir {
+			if err := w.completeFolder(e); err != nil {
+				return fileError("write", e.Path, err)
+			}
 		}
 	}
 	return w.closeFile()
 }
 
-func (w *Writer) completeEntry(entry int) error {
+func (w *Writer) completeFileOrLink(entry int) error {
 	e := &w.manifest.Entries[entry]
-	var err error
-	switch e.Kind {
-	case Symlink:
-		return fileError("create", e.Path, w.root.Symlink(e.Target, e.Path))
-	case Dir:
-		err = w.root.Chmod(e.Path, fs.FileMode(e.Mode))
-	default:
-		if err := w.openFile(entry); err != nil {
-			return err
-		}
-		err = setSizeAndMode(w.file, e)
+	switch {
+	case e.Kind == Dir || w.linked[entry]:
+		return nil
+	case e.Kind == Symlink:
+		return fileError("create", e.Path, w.createSymlink(e))
+	case e.Kind == HardLink:
+		return fileError("create", e.Path, w.root.Link(e.Target, e.Path))
 	}
-	if err == nil {
-		err = w.setModTime(e)
+	if err := w.openFile(entry); err != nil {
+		return err
 	}
-	return fileError("write", e.Path, err)
+	if err := setSize(w.file, e.Size); err != nil {
+		return fileError("write", e.Path, err)
+	}
+	return fileError("write", e.Path, w.setAttributesAndTime(w.file, e))
 }
 
-func (w *Writer) setModTime(e *Entry) error {
+func (w *Writer) completeFolder(e *Entry) error {
+	f, err := w.parents.openFile(w.root, e.Path, os.O_RDONLY, 0)
+	if err != nil {
+		return err
+	}
+	defer f.Close()
+	return w.setAttributesAndTime(f, e)
+}
+
+// createSymlink creates a symbolic link. In an image, the link also gets its owner and its time.
+func (w *Writer) createSymlink(e *Entry) error {
+	parent, name, err := w.parents.openParent(w.root, e.Path)
+	if err != nil {
+		return err
+	}
+	if err := parent.Symlink(e.Target, name); err != nil || !w.setsOwners {
+		return err
+	}
+	a := w.attributesOf(e)
+	if err := parent.Lchown(name, a.uid, a.gid); err != nil {
+		return err
+	}
+	times := []unix.Timespec{{Nsec: unix.UTIME_OMIT}, unix.NsecToTimespec(e.ModTime)}
+	return withDescriptor(parent, func(fd int) error { return unix.UtimesNanoAt(fd, name, times, unix.AT_SYMLINK_NOFOLLOW) })
+}
+
+// setAttributesAndTime completes an entry, whose open file or folder is f.
+func (w *Writer) setAttributesAndTime(f *os.File, e *Entry) error {
+	if err := w.attributesOf(e).applyTo(f); err != nil {
+		return err
+	}
 	parent, name, err := w.parents.openParent(w.root, e.Path)
 	if err != nil {
 		return err
@@ -90,17 +131,12 @@ func (w *Writer) setModTime(e *Entry) error {
 	return parent.Chtimes(name, time.Time{}, time.Unix(0, e.ModTime))
 }
 
-func setSizeAndMode(f *os.File, e *Entry) error {
+func setSize(f *os.File, size int64) error {
 	info, err := f.Stat()
-	if err != nil {
+	if err != nil || info.Size() == size {
 		return err
 	}
-	if info.Size() != e.Size {
-		if err := f.Truncate(e.Size); err != nil {
-			return err
-		}
-	}
-	return f.Chmod(fs.FileMode(e.Mode))
+	return f.Truncate(size)
 }
 
 // syncContent saves everything in the partial folder, including what an earlier Writer wrote.
@@ -114,8 +150,8 @@ func (w *Writer) syncContent() error {
 		return fileError("sync", w.partial, w.disk.syncFileSystem(f))
 	}
 	for _, e := range slices.Backward(w.manifest.Entries) {
-		// A link cannot be opened. It is saved with its folder.
-		if e.Kind == Symlink {
+		// A link is saved with its folder. Opening it could follow it, even if it is a hard link.
+		if e.Kind == Symlink || e.Kind == HardLink {
 			continue
 		}
 		if err := w.syncPath(w.root.Open, e.Path); err != nil {
@@ -152,7 +188,7 @@ func (w *Writer) renameByDetour() error {
 	if err := w.disk.renameFolder(w.partial, detour); err != nil {
 		return err
 	}
-	if err := w.root.Chmod(".", ModeExecutable); err != nil {
+	if err := w.root.Chmod(".", fs.FileMode(w.manifest.Entries[0].Mode)); err != nil {
 		return err
 	}
 	if err := w.syncPath(w.root.Open, "."); err != nil {

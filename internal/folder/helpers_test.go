@@ -13,8 +13,13 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+	"syscall"
 	"testing"
 	"time"
+
+	"golang.org/x/sys/unix"
+
+	"github.com/selfware/selfware/internal/image/layout"
 )
 
 // node is an entry of a folder as tests see it, without using the code under test.
@@ -23,6 +28,9 @@ type node struct {
 	// data is the content of a file or the target of a link.
 	data    string
 	modTime int64
+	// uid and gid are 0 unless they belong to containers.
+	uid, gid   int
+	capability string
 }
 
 // nodes is a folder, by path.
@@ -30,9 +38,13 @@ type nodes map[string]node
 
 const someTime = 1_700_000_000_123_456_789
 
-func dirNode() node               { return node{fs.ModeDir | 0o555, "", someTime} }
-func fileNode(data string) node   { return node{0o444, data, someTime} }
-func linkNode(target string) node { return node{fs.ModeSymlink | 0o777, target, 0} }
+func (n node) String() string {
+	return fmt.Sprintf("mode %v, owner %d:%d, capability %x, time %d and %d bytes", n.mode, n.uid, n.gid, n.capability, n.modTime, len(n.data))
+}
+
+func dirNode() node               { return node{mode: fs.ModeDir | 0o555, modTime: someTime} }
+func fileNode(data string) node   { return node{mode: 0o444, data: data, modTime: someTime} }
+func linkNode(target string) node { return node{mode: fs.ModeSymlink | 0o777, data: target} }
 
 func check(t testing.TB, err error) {
 	t.Helper()
@@ -72,9 +84,16 @@ func (all nodes) writeTo(t testing.TB, dir string) {
 		}
 	}
 	for _, p := range slices.Backward(paths) {
-		if n, name := all[p], filepath.Join(dir, p); n.mode.Type() != fs.ModeSymlink {
+		n, name := all[p], filepath.Join(dir, p)
+		if n.uid != 0 {
+			check(t, os.Lchown(name, n.uid, n.gid))
+		}
+		if n.mode.Type() != fs.ModeSymlink {
 			check(t, os.Chmod(name, n.mode))
 			check(t, os.Chtimes(name, time.Time{}, time.Unix(0, n.modTime)))
+		}
+		if n.capability != "" {
+			check(t, unix.Setxattr(name, CapabilityXattr, []byte(n.capability), 0))
 		}
 	}
 }
@@ -82,17 +101,26 @@ func (all nodes) writeTo(t testing.TB, dir string) {
 func readNode(t testing.TB, name string) node {
 	info, err := os.Lstat(name)
 	check(t, err)
+	n := node{mode: info.Mode(), modTime: info.ModTime().UnixNano()}
+	if stat := info.Sys().(*syscall.Stat_t); layout.IsContainerID(stat.Uid) {
+		n.uid, n.gid = int(stat.Uid), int(stat.Gid)
+	}
 	switch info.Mode().Type() {
 	case fs.ModeDir:
-		return node{info.Mode(), "", info.ModTime().UnixNano()}
 	case fs.ModeSymlink:
-		target, err := os.Readlink(name)
+		n.data, err = os.Readlink(name)
 		check(t, err)
-		return linkNode(target)
+		if n.uid == 0 {
+			n.modTime = 0 // only an image with owners keeps the times of links
+		}
+	default:
+		data, err := os.ReadFile(name)
+		check(t, err)
+		capability := make([]byte, 64)
+		length, _ := unix.Getxattr(name, CapabilityXattr, capability)
+		n.data, n.capability = string(data), string(capability[:max(length, 0)])
 	}
-	data, err := os.ReadFile(name)
-	check(t, err)
-	return node{info.Mode(), string(data), info.ModTime().UnixNano()}
+	return n
 }
 
 func readNodes(t testing.TB, dir string) nodes {
@@ -110,8 +138,7 @@ func readNodes(t testing.TB, dir string) nodes {
 func (all nodes) differenceTo(want nodes) string {
 	for _, p := range append(want.sortedPaths(), all.sortedPaths()...) {
 		if a, b := all[p], want[p]; a != b {
-			return fmt.Sprintf("%q has mode %v, time %d and %d bytes, want %v, %d and %d bytes (same content: %v)",
-				p, a.mode, a.modTime, len(a.data), b.mode, b.modTime, len(b.data), a.data == b.data)
+			return fmt.Sprintf("%q has %v, want %v (same content: %v)", p, a, b, a.data == b.data)
 		}
 	}
 	return ""
@@ -192,22 +219,33 @@ func (s sourceFolder) streamOf(t testing.TB, set BlockSet) *bytes.Buffer {
 	return &stream
 }
 
+// imageOptions say how an image is written.
+type imageOptions struct {
+	setsOwners bool
+	// earlier is nil, or an image to link from.
+	earlier *Reader
+}
+
 // destination has the paths for a Writer, in two different parents.
 type destination struct {
 	partial, final string
+	imageOptions
 }
 
 func newDestination(t testing.TB, dir string) destination {
 	check(t, os.Mkdir(dir+"/work", 0o700))
 	check(t, os.Mkdir(dir+"/files", 0o700))
-	return destination{dir + "/work/folder", dir + "/files/folder"}
+	return destination{partial: dir + "/work/folder", final: dir + "/files/folder"}
 }
 
 func (d destination) openWriter(t testing.TB, m *Manifest, disk disk) *Writer {
 	t.Helper()
-	w, err := newWriter(t.Context(), d.partial, d.final, m, disk)
+	w, err := newWriter(t.Context(), d.partial, d.final, m, disk, d.setsOwners)
 	check(t, err)
 	t.Cleanup(func() { w.Close() })
+	if d.earlier != nil {
+		check(t, w.LinkFrom(t.Context(), d.earlier))
+	}
 	return w
 }
 

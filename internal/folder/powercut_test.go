@@ -13,6 +13,7 @@ import (
 	"syscall"
 	"testing"
 
+	"github.com/selfware/selfware/internal/image/layout"
 	"github.com/selfware/selfware/internal/test/need"
 	"github.com/selfware/selfware/internal/test/seed"
 )
@@ -93,6 +94,9 @@ func (d *modelDisk) checkPromise() {
 
 func (d *modelDisk) beforeOperation() {
 	d.checkPromise()
+	if top := d.want["."].mode; top.Perm() == layout.FolderMode && readNode(d.t, d.currentName()).mode&0o077 != 0 {
+		d.t.Fatal("other users can enter the image")
+	}
 	if d.interrupt != nil {
 		d.interrupt()
 	}
@@ -101,6 +105,25 @@ func (d *modelDisk) beforeOperation() {
 func (d *modelDisk) writeAt(f *os.File, data []byte, offset int64) error {
 	d.beforeOperation()
 	return realDisk{}.writeAt(f, data, offset)
+}
+
+func (d *modelDisk) link(from, to *os.Root, name string) error {
+	d.beforeOperation()
+	return realDisk{}.link(from, to, name)
+}
+
+// saveOtherNames records that syncing a file has saved it under all its names.
+func (d *modelDisk) saveOtherNames(f *os.File, n node) {
+	synced, err := f.Stat()
+	check(d.t, err)
+	if statOf(synced).Nlink == 1 {
+		return
+	}
+	for p := range d.want {
+		if info, err := os.Lstat(filepath.Join(d.currentName(), p)); err == nil && os.SameFile(info, synced) {
+			d.saved[p] = n
+		}
+	}
 }
 
 func (d *modelDisk) syncFile(f *os.File) error {
@@ -114,6 +137,7 @@ func (d *modelDisk) syncFile(f *os.File) error {
 	p, err := filepath.Rel(d.currentName(), name)
 	check(d.t, err)
 	d.saved[p] = readNode(d.t, name)
+	d.saveOtherNames(f, d.saved[p])
 	if d.saved[p].mode.IsDir() {
 		children, err := os.ReadDir(name)
 		check(d.t, err)
@@ -170,6 +194,7 @@ func (d *modelDisk) resumeCopy(random *rand.Rand, source sourceFolder, scratch s
 	}
 	check(d.t, os.Mkdir(scratch, 0o700))
 	next := newModelDisk(d.t, scratch, d.want, d.notRoot)
+	next.imageOptions = d.imageOptions
 	if killed {
 		// The next Writer can read all that was written, but none of it has been saved by the kill.
 		next.saved, next.listed = maps.Clone(d.saved), maps.Clone(d.listed)
@@ -202,4 +227,36 @@ func TestPowerCutNeverLeavesAWrongFolder(t *testing.T) {
 		}
 		d.completeAndCheck(source)
 	}
+}
+
+// TestPowerCutNeverLeavesAWrongImage is the checker of P22 for images. Some of them link to an earlier image.
+func TestPowerCutNeverLeavesAWrongImage(t *testing.T) {
+	withAndWithoutOwners(t, func(t *testing.T, setsOwners bool) {
+		random := seed.Rand(t)
+		for round := range need.Size(3, 42) {
+			count, resumeEvery := 3+random.IntN(5), 1
+			if round%3 == 2 {
+				count, resumeEvery = maxSeparateSyncs+1, 40
+			}
+			image, dir := randomImage(random, count), tempDir(t)
+			source := image.openSource(t)
+			d := newModelDisk(t, dir, image.nodesOnDisk(setsOwners), !setsOwners)
+			d.setsOwners = setsOwners
+			earlier := image.changeSomeFiles(random)
+			earlierDir := earlier.write(t, imageOptions{setsOwners: setsOwners})
+			if round%2 == 1 {
+				d.earlier = earlier.openReader(t, earlierDir)
+			}
+			d.interrupt = func() {
+				if random.IntN(resumeEvery) == 0 {
+					d.resumeCopy(random, source, dir+"/resumed")
+				}
+			}
+			d.completeAndCheck(source)
+			for name, target := range image.hardLinks {
+				wantSameFile(t, d.final+"/"+name, d.final+"/"+target, true)
+			}
+			wantFolder(t, earlierDir, earlier.nodesOnDisk(setsOwners))
+		}
+	})
 }

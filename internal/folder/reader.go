@@ -125,6 +125,9 @@ func (r *Reader) Send(ctx context.Context, w io.Writer, set BlockSet, compressio
 func openRegular(root *os.Root, parents *parentCache, path string) (*os.File, error) {
 	f, err := parents.openFile(root, path, os.O_RDONLY, 0)
 	if err != nil {
+		if info, statErr := root.Lstat(path); statErr == nil && !info.Mode().IsRegular() {
+			return nil, &ChangedError{Path: path} // for example, it is now a link that leads out of the folder
+		}
 		return nil, readError(path, err)
 	}
 	info, err := f.Stat()

@@ -7,6 +7,7 @@ import (
 	"io/fs"
 	"os"
 	"path"
+	"slices"
 )
 
 // openPartial opens the partial folder. It creates the folder if necessary. If an interrupted Finish has left the
@@ -19,6 +20,9 @@ func (w *Writer) openPartial() error {
 			}
 		}
 	}
+	if err := w.removeForeignPartial(); err != nil {
+		return err
+	}
 	if err := os.Mkdir(w.partial, workDirMode); err != nil && !errors.Is(err, fs.ErrExist) {
 		return fileError("create", w.partial, err)
 	}
@@ -27,11 +31,27 @@ func (w *Writer) openPartial() error {
 	return fileError("open", w.partial, err)
 }
 
+// removeForeignPartial removes a partial image that another user has begun. That user could reach the setuid programs in
+// it, and may still have its files open.
+func (w *Writer) removeForeignPartial() error {
+	info, err := os.Lstat(w.partial)
+	if err != nil || !w.setsOwners || HasContainerOwner(info) || int(statOf(info).Uid) == os.Geteuid() {
+		return nil
+	}
+	return RemoveAll(w.partial)
+}
+
 // resumePartial finds out which blocks the partial folder has, and creates the folders that it lacks.
 func (w *Writer) resumePartial(ctx context.Context) error {
 	buf := make([]byte, BlockSize)
-	if err := w.resumeFolder(ctx, ".", buf); err != nil {
+	var files []int
+	if err := w.resumeFolder(ctx, ".", &files); err != nil {
 		return err
+	}
+	for _, entry := range files {
+		if err := w.resumeFile(ctx, entry, buf); err != nil {
+			return err
+		}
 	}
 	for i := range w.manifest.Entries[1:] {
 		if err := ctx.Err(); err != nil {
@@ -45,6 +65,13 @@ func (w *Writer) resumePartial(ctx context.Context) error {
 			return fileError("create", e.Path, err)
 		}
 	}
+	return w.completeDuplicates(buf)
+}
+
+// completeDuplicates copies the blocks that the partial folder has to all places that need them, and counts what is still
+// missing.
+func (w *Writer) completeDuplicates(buf []byte) error {
+	w.missingBytes = 0
 	for number := range w.written {
 		b := w.index.Block(number)
 		if b.Hash.IsHole() {
@@ -60,8 +87,11 @@ func (w *Writer) resumePartial(ctx context.Context) error {
 }
 
 // resumeFolder keeps the folders and files below dir that the manifest has, and removes all else. Links are removed
-// too: Finish creates them last, so that no write can pass through one.
-func (w *Writer) resumeFolder(ctx context.Context, dir string, buf []byte) error {
+// too: Finish creates them last, so that no write can pass through one. The entries of the files are added to files.
+func (w *Writer) resumeFolder(ctx context.Context, dir string, files *[]int) error {
+	if err := ctx.Err(); err != nil {
+		return err
+	}
 	if err := w.root.Chmod(dir, workDirMode); err != nil {
 		return fileError("write", dir, err)
 	}
@@ -78,9 +108,9 @@ func (w *Writer) resumeFolder(ctx context.Context, dir string, buf []byte) error
 		entry, found := w.manifest.Find(child)
 		switch {
 		case found && w.manifest.Entries[entry].Kind == Dir && info.IsDir():
-			err = w.resumeFolder(ctx, child, buf)
+			err = w.resumeFolder(ctx, child, files)
 		case found && w.manifest.Entries[entry].Kind == File && info.Mode().IsRegular():
-			err = w.resumeFile(ctx, entry, buf)
+			*files = append(*files, entry)
 		default:
 			err = fileError("remove", child, removeTree(w.root, child))
 		}
@@ -91,9 +121,17 @@ func (w *Writer) resumeFolder(ctx context.Context, dir string, buf []byte) error
 	return nil
 }
 
-// resumeFile marks the blocks of a file that are right, and clears data that is where a hole should be.
+// resumeFile marks the blocks of a file that are right, and clears data that is where a hole should be. It removes
+// a file that has a second name. The image's own hard links are gone by now, so such a file belongs to another folder.
 func (w *Writer) resumeFile(ctx context.Context, entry int, buf []byte) error {
 	e := &w.manifest.Entries[entry]
+	info, err := w.root.Lstat(e.Path)
+	if err != nil {
+		return fileError("read", e.Path, err)
+	}
+	if statOf(info).Nlink > 1 {
+		return fileError("remove", e.Path, w.root.Remove(e.Path))
+	}
 	if err := w.root.Chmod(e.Path, workFileMode); err != nil {
 		return fileError("write", e.Path, err)
 	}
@@ -128,7 +166,8 @@ func (w *Writer) resumeFile(ctx context.Context, entry int, buf []byte) error {
 // nothing unless number is the first of these places, so the work is done once.
 func (w *Writer) copyToDuplicates(number int, buf []byte) error {
 	numbers := w.index.numbersOf(w.index.Block(number).Hash)
-	if len(numbers) == 1 || int(numbers[0]) != number {
+	isMissing := func(n int32) bool { return !w.written[n] }
+	if int(numbers[0]) != number || !slices.ContainsFunc(numbers, isMissing) {
 		return nil
 	}
 	for _, source := range numbers {
@@ -141,12 +180,15 @@ func (w *Writer) copyToDuplicates(number int, buf []byte) error {
 
 func (w *Writer) copyBlock(source int, targets []int32, buf []byte) error {
 	b := w.index.Block(source)
-	if err := w.openFile(b.Entry); err != nil {
-		return err
+	data, sourcePath := buf[:b.Len], w.manifest.Entries[b.Entry].Path
+	// The file may be linked to another folder, so it must not be opened for writing.
+	f, err := w.parents.openFile(w.root, sourcePath, os.O_RDONLY, 0)
+	if err != nil {
+		return fileError("read", sourcePath, err)
 	}
-	data := buf[:b.Len]
-	if _, err := w.file.ReadAt(data, b.Offset); err != nil {
-		return fileError("read", w.manifest.Entries[b.Entry].Path, err)
+	defer f.Close()
+	if _, err := f.ReadAt(data, b.Offset); err != nil {
+		return fileError("read", sourcePath, err)
 	}
 	for _, target := range targets {
 		if err := w.writeBlock(int(target), data); err != nil {

@@ -9,13 +9,15 @@ import (
 	"sync"
 )
 
-// Writer builds a shipped folder under a temporary name, and gives it its final name when it is complete and on disk.
-// It is safe for concurrent use.
+// Writer builds a shipped folder or an image under a temporary name, and gives it its final name when it is complete and
+// on disk. It is safe for concurrent use.
 type Writer struct {
 	partial, final string
 	manifest       *Manifest
 	index          *Index
 	disk           disk
+	// setsOwners is true for an image that gets its owners, modes and capabilities.
+	setsOwners bool
 
 	mu sync.Mutex
 	// root is the partial folder. It is nil after Close and Finish.
@@ -23,27 +25,37 @@ type Writer struct {
 	// written says for each block whether its place on disk has the right content.
 	written      []bool
 	missingBytes int64
+	// linked says for each entry whether it is a hard link into another folder. Such a file must never be changed.
+	linked []bool
 	// file is the file that was written last, and entry is its position in the manifest.
 	file    *os.File
 	entry   int
 	parents parentCache
 }
 
-// NewWriter prepares to build the folder that a manifest describes, which must pass CheckShipped. The work is done
+// NewWriter prepares to build the folder that a manifest describes, which must pass CheckStorable. The work is done
 // in the folder partial. If that exists, its right blocks are kept and all else in it is removed.
 //
 // The parents of partial and final must exist, durably and on the same file system. Only one Writer at a time may
 // use these paths. The caller must call Close.
+//
+// An image needs CanSetOwners. The Writer adds layout.FirstID to all its owners.
 func NewWriter(ctx context.Context, partial, final string, m *Manifest) (*Writer, error) {
-	return newWriter(ctx, partial, final, m, realDisk{})
+	return newWriter(ctx, partial, final, m, realDisk{}, m.IsImage())
 }
 
-func newWriter(ctx context.Context, partial, final string, m *Manifest, d disk) (*Writer, error) {
-	if err := m.CheckShipped(); err != nil {
+// NewWriterWithoutOwners is like NewWriter, but any user can write an image with it. All files belong to that user, and
+// can be read by nobody else. A Reader can read every block of the result, but a container cannot run from it.
+func NewWriterWithoutOwners(ctx context.Context, partial, final string, m *Manifest) (*Writer, error) {
+	return newWriter(ctx, partial, final, m, realDisk{}, false)
+}
+
+func newWriter(ctx context.Context, partial, final string, m *Manifest, d disk, setsOwners bool) (*Writer, error) {
+	if err := m.CheckStorable(); err != nil {
 		return nil, err
 	}
-	w := &Writer{partial: filepath.Clean(partial), final: filepath.Clean(final), manifest: m, index: NewIndex(m), disk: d}
-	w.written = make([]bool, w.index.Len())
+	w := &Writer{partial: filepath.Clean(partial), final: filepath.Clean(final), manifest: m, index: NewIndex(m), disk: d, setsOwners: setsOwners}
+	w.written, w.linked = make([]bool, w.index.Len()), make([]bool, len(m.Entries))
 	if err := w.openPartial(); err != nil {
 		return nil, err
 	}

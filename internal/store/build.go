@@ -5,9 +5,11 @@ import (
 	"errors"
 	"io"
 	"io/fs"
+	"os"
 	"time"
 
 	"github.com/selfware/selfware/internal/folder"
+	"github.com/selfware/selfware/internal/store/plan"
 )
 
 const (
@@ -23,8 +25,10 @@ var errNoManifest = errors.New("the manifest is missing")
 // build is a partial folder that is open for writing. All uploads and the fetch of a folder share its build.
 type build struct {
 	writer *folder.Writer
-	// final is the name that the folder gets. It is a leftoverPath if the build replaces a damaged folder.
+	// final is the name that the writer gives the folder. It is a leftoverPath if a damaged folder has the finalPath.
 	final string
+	// unowned is set for an image that is written without its owners.
+	unowned bool
 	// total is the size of all distinct blocks. diskPerByte is the disk space that a byte of the missing blocks takes.
 	total       int64
 	diskPerByte float64
@@ -76,30 +80,45 @@ func (s *Store) createBuild(ctx context.Context, f *folderState, offered manifes
 	if err := s.claimSpace(ctx, f, needed); err != nil {
 		return nil, err
 	}
-	var replaces bool
-	s.changeState(func() { f.partial, replaces = true, f.complete })
+	s.changeState(func() { f.partial = true })
 	if loadErr != nil {
 		if err := s.dir.saveManifest(f.id, m); err != nil {
 			return nil, err
 		}
 	}
-	partial, partialErr := s.dir.makeParents(partialDir, f.id)
-	final, finalErr := s.dir.makeParents(filesDir, f.id)
-	if err := errors.Join(partialErr, finalErr); err != nil {
-		return nil, err
-	}
-	if replaces {
-		final = s.dir.leftoverPath(f.id)
-	}
-	writer, err := folder.NewWriter(ctx, partial, final, m.Manifest)
+	b, err := s.openWriter(ctx, f.id, m.Manifest)
 	if err != nil {
 		return nil, err
 	}
-	b := &build{writer: writer, final: final, missing: writer.MissingBytes()}
-	b.total = writer.Index().Bytes(writer.Index().Needed())
+	b.missing = b.writer.MissingBytes()
+	b.total = b.writer.Index().Bytes(b.writer.Index().Needed())
 	b.diskPerByte = float64(needed) / float64(max(b.missing, 1))
 	s.changeState(func() { f.build = b })
 	return b, nil
+}
+
+// openWriter returns a build that has only its writer and its names.
+func (s *Store) openWriter(ctx context.Context, id plan.Folder, m *folder.Manifest) (*build, error) {
+	partial, partialErr := s.dir.makeParents(partialDir, id)
+	_, finalErr := s.dir.makeParents(filesDir, id)
+	err := errors.Join(partialErr, finalErr)
+	canSetOwners := true
+	if err == nil && m.IsImage() {
+		canSetOwners, err = s.config.CanSetOwners(string(s.dir))
+	}
+	if err != nil {
+		return nil, err
+	}
+	b := &build{final: s.dir.finalPath(id, !canSetOwners), unowned: !canSetOwners}
+	if _, err := os.Lstat(b.final); err == nil {
+		b.final = s.dir.leftoverPath(id)
+	}
+	newWriter := folder.NewWriter
+	if b.unowned {
+		newWriter = folder.NewWriterWithoutOwners
+	}
+	b.writer, err = newWriter(ctx, partial, b.final, m)
+	return b, err
 }
 
 // relatedFolders returns the folders whose blocks a folder may reuse: those of its tree, the newest first.
@@ -129,10 +148,15 @@ func (s *Store) copyLocalBlocks(ctx context.Context, f *folderState, b *build) e
 		if b.writer.MissingBytes() == 0 {
 			break
 		}
-		if other == f && b.final == s.dir.path(filesDir, f.id) {
+		if other == f && !s.matchesNow(f, isComplete) {
 			continue
 		}
 		err := s.readRelated(other, func(source readableFolder) error {
+			if source.complete {
+				if err := b.writer.LinkFrom(ctx, source.Reader); err != nil {
+					return err
+				}
+			}
 			damaged, err := b.writer.CopyFrom(ctx, source.Reader)
 			if len(damaged) > 0 && source.complete {
 				s.markDamaged(other, source.copyNumber, &folder.ChangedError{Path: damaged[0]})
@@ -233,6 +257,7 @@ func (s *Store) finishBuild(ctx context.Context, f *folderState, b *build) error
 	s.changeState(func() {
 		s.lastCopy++
 		f.complete, f.partial, f.damaged, f.copyNumber = true, false, false, s.lastCopy
+		f.unowned = b.unowned
 		f.fetch.forgetFailures()
 	})
 	return nil

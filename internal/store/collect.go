@@ -144,7 +144,7 @@ func (s *Store) deleteFolder(ctx context.Context, f *folderState, isGarbage func
 // moveAway takes the final name from a complete folder. It then calls confirm, which sees any start that found the
 // folder just before. If confirm returns false, the folder gets its name back.
 func (s *Store) moveAway(f *folderState, confirm func() bool) (gone bool, err error) {
-	final, aside := s.dir.path(filesDir, f.id), s.dir.leftoverPath(f.id)
+	final, aside := s.currentPath(f), s.dir.leftoverPath(f.id)
 	if err := os.Rename(final, aside); err != nil {
 		return ignoreMissing(err) == nil, ignoreMissing(err)
 	}
@@ -195,8 +195,9 @@ func (s *Store) removeLeftovers(f *folderState) error {
 	if ignoreMissing(err) != nil {
 		return err
 	}
+	keepsUnowned := s.matchesNow(f, func(f *folderState) bool { return f.complete && f.unowned })
 	for _, entry := range entries {
-		if !strings.HasPrefix(entry.Name(), name+".") {
+		if !strings.HasPrefix(entry.Name(), name+".") || keepsUnowned && entry.Name() == name+unownedSuffix {
 			continue
 		}
 		if err := folder.RemoveAll(filepath.Join(parent, entry.Name())); err != nil {

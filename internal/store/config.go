@@ -21,6 +21,8 @@ type Config struct {
 	Arch string
 	// MeasureDisk replaces the measurement of the file system that holds Dir. It is for tests.
 	MeasureDisk func() (Disk, error)
+	// CanSetOwners replaces folder.CanSetOwners. It is for tests.
+	CanSetOwners func(dir string) (bool, error)
 	// AllowTmpfs permits volumes on a file system that is kept in memory.
 	AllowTmpfs bool
 	// InBackground calls work with a low priority, and returns when work has. Goroutines that work starts have the normal

@@ -55,31 +55,38 @@ func describeDamage(cause error) string {
 // noticeVanished finds out whether somebody has deleted a complete folder. The caller is in the folder's gate.
 func (s *Store) noticeVanished(f *folderState) {
 	if s.matchesNow(f, isComplete) && s.hasVanished(f) {
-		s.log.Warn("shipped files have disappeared", "path", s.dir.path(filesDir, f.id))
+		s.log.Warn("shipped files have disappeared", "path", s.currentPath(f))
 		s.changeState(func() { f.complete, f.damaged, f.partial = false, false, true })
 	}
 }
 
 func (s *Store) hasVanished(f *folderState) bool {
-	_, err := os.Lstat(s.dir.path(filesDir, f.id))
+	_, err := os.Lstat(s.currentPath(f))
 	return errors.Is(err, fs.ErrNotExist)
 }
 
 // putInPlace follows Writer.Finish, whose error is finishErr. If the build replaces a damaged folder, the two are
 // exchanged. Processes that have the old copy open keep it until the folder has no users, and new ones get the new copy.
 func (s *Store) putInPlace(f *folderState, b *build, finishErr error) error {
-	final := s.dir.path(filesDir, f.id)
-	if finishErr != nil || b.final != final {
+	final := s.dir.finalPath(f.id, b.unowned)
+	changesName := s.matchesNow(f, func(f *folderState) bool { return f.complete && f.unowned != b.unowned })
+	if finishErr != nil || b.final != final || changesName {
 		s.mu.Lock()
 		f.leftovers = true
 		s.mu.Unlock()
 	}
 	if finishErr != nil {
-		s.distrustFinal(f, finishErr)
+		s.distrustFinal(f, b, finishErr)
 		return finishErr
 	}
 	if b.final != final {
 		if err := exchangeFolders(b.final, final, s.dir.leftoverPath(f.id)); err != nil {
+			return err
+		}
+	}
+	if changesName && b.unowned {
+		// The damaged copy with owners would be preferred after a restart.
+		if err := ignoreMissing(os.Rename(s.dir.path(filesDir, f.id), s.dir.leftoverPath(f.id))); err != nil {
 			return err
 		}
 	}
@@ -88,10 +95,10 @@ func (s *Store) putInPlace(f *folderState, b *build, finishErr error) error {
 
 // distrustFinal handles a Finish that failed although the folder has its final name, for example because that name
 // could not be synced. The folder counts as damaged, so that the next attempt replaces it.
-func (s *Store) distrustFinal(f *folderState, cause error) {
-	if _, err := os.Lstat(s.dir.path(filesDir, f.id)); err == nil {
+func (s *Store) distrustFinal(f *folderState, b *build, cause error) {
+	if _, err := os.Lstat(s.dir.finalPath(f.id, b.unowned)); err == nil {
 		s.log.Warn("cannot finish shipped files", "tree", f.id.Tree, "digest", f.id.Digest, "error", cause)
-		s.changeState(func() { f.complete, f.damaged, f.damage = true, true, describeDamage(cause) })
+		s.changeState(func() { f.complete, f.unowned, f.damaged, f.damage = true, b.unowned, true, describeDamage(cause) })
 	}
 }
 

@@ -1,15 +1,16 @@
-// Package store keeps the shipped files and the volumes of one node. A [Store] follows the leader's plan: it fetches
+// Package store keeps the shipped files, images and volumes of one node. A [Store] follows the leader's plan: it fetches
 // the folders that the node lacks from other nodes, serves them, and deletes what is no longer referenced. On the leader
 // it also receives uploads. Volumes are left to package volume. A [Client] calls a store over HTTP.
 //
 // # Layout
 //
-//	STORE/format, STORE/lock     the version of this layout; the file that the running store locks
-//	STORE/files/TREE/HEX/        a complete folder; see [FilesPath]
-//	STORE/files/TREE/HEX.RANDOM/ a copy that is being deleted, or that was replaced while a process used it
-//	STORE/manifests/TREE/HEX     the manifest of a complete or partial folder
-//	STORE/partial/TREE/HEX/      a folder that is being uploaded or fetched
-//	STORE/damaged/TREE/HEX       marks a complete folder that must be rebuilt, and says why
+//	STORE/format, STORE/lock      the version of this layout; the file that the running store locks
+//	STORE/files/TREE/HEX/         a complete folder; see [FilesPath]
+//	STORE/files/TREE/HEX.RANDOM/  a copy that is being deleted, or that was replaced while a process used it
+//	STORE/files/TREE/HEX.unowned/ a complete image without its owners, in a store that cannot set them
+//	STORE/manifests/TREE/HEX      the manifest of a complete or partial folder
+//	STORE/partial/TREE/HEX/       a folder that is being uploaded or fetched
+//	STORE/damaged/TREE/HEX        marks a complete folder that must be rebuilt, and says why
 //
 // # Guarantees
 //
@@ -18,6 +19,7 @@
 //   - A complete folder is deleted only if no process uses it, and only for two reasons: a plan arrives after the folder
 //     has been missing from all plans and uploads for [KeepTime], or the folder is only prefetched and another needs
 //     the space. The time is counted in memory, so a restart only delays a deletion.
+//   - An image at [FilesPath] has its owners. It shares unchanged files with other images of its tree by hard links.
 //   - Trees share no folder and no block, so an upload reveals nothing about another tree.
 //   - A worker node may read only the folders for which the plan lists it. It may not send plans or uploads.
 //   - Uploads and fetches leave 5 % of the disk, and at least 1 GiB, free.
@@ -34,6 +36,7 @@
 //     new copy from the good blocks and from its sources or an upload, and then exchanges the two. Until then children
 //     can still start from the damaged folder.
 //   - Somebody deletes a folder: the store notices when the next plan arrives, and fetches the folder again.
+//   - A store that ran without root now runs as root: its images count as damaged, and are rebuilt from their own blocks.
 //   - A folder does not fit: the upload fails with [ErrNoSpace], or the report says so.
 //   - An upload is abandoned: its partial folder is deleted after [KeepTime].
 //   - There is no leader: no complete folder expires, and fetches go on.

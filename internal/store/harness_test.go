@@ -49,6 +49,8 @@ type testNode struct {
 	inBackground atomic.Int64
 	// room is the space above the reserve when the store has no folders.
 	room atomic.Int64
+	// notRoot makes the store keep images without their owners.
+	notRoot atomic.Bool
 
 	mu       sync.Mutex
 	listener *pipenet.Listener
@@ -102,7 +104,17 @@ func passTime(d time.Duration) {
 }
 
 func (n *testNode) config() Config {
-	return Config{Dir: n.dir, ClusterID: "cluster", NodeID: n.name, Node: n, AllowTmpfs: true, MeasureDisk: n.measureDisk, InBackground: n.runInBackground}
+	return Config{
+		Dir: n.dir, ClusterID: "cluster", NodeID: n.name, Node: n, AllowTmpfs: true,
+		MeasureDisk: n.measureDisk, InBackground: n.runInBackground, CanSetOwners: n.canSetOwners,
+	}
+}
+
+func (n *testNode) canSetOwners(dir string) (bool, error) {
+	if n.notRoot.Load() {
+		return false, nil
+	}
+	return folder.CanSetOwners(dir)
 }
 
 func (n *testNode) runInBackground(work func()) {

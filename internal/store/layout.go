@@ -38,7 +38,8 @@ const (
 
 const digestPrefix = "sha256:"
 
-// FilesPath returns the path of a tree's shipped files in the store at dir. If that folder exists, it is complete.
+// FilesPath returns the path of a tree's shipped files or image in the store at dir. If that folder exists, it is complete,
+// and an image has its owners.
 func FilesPath(dir, treeName, digest string) string {
 	return filepath.Join(dir, filesDir, treeName, strings.TrimPrefix(digest, digestPrefix))
 }
@@ -146,8 +147,8 @@ func (l layout) makeParents(area string, f plan.Folder) (string, error) {
 // diskEntry is a name in one of the store's areas.
 type diskEntry struct {
 	id plan.Folder
-	// suffixed is set if a dot and more text follow the digest.
-	suffixed bool
+	// suffix is what follows the digest. It is empty or begins with a dot.
+	suffix string
 }
 
 // listArea returns the entries of an area. It skips names that the store would not have written.
@@ -166,9 +167,9 @@ func (l layout) listArea(area string) ([]diskEntry, error) {
 			return nil, err
 		}
 		for _, e := range entries {
-			hex, _, suffixed := strings.Cut(e.Name(), ".")
+			hex, _, _ := strings.Cut(e.Name(), ".")
 			if f := (plan.Folder{Tree: t.Name(), Digest: digestPrefix + hex}); checkFolderName(f) == nil {
-				found = append(found, diskEntry{id: f, suffixed: suffixed})
+				found = append(found, diskEntry{id: f, suffix: e.Name()[len(hex):]})
 			}
 		}
 	}

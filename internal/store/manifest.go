@@ -16,7 +16,7 @@ type manifest struct {
 	encoded []byte
 }
 
-// readManifest reads a manifest, and checks it against the folder's digest and the rules for shipped files.
+// readManifest reads a manifest, and checks it against the folder's digest and the rules for shipped files or images.
 func readManifest(r io.Reader, f plan.Folder) (manifest, error) {
 	encoded, err := io.ReadAll(io.LimitReader(r, folder.MaxManifestBytes+1))
 	if err != nil {
@@ -33,7 +33,7 @@ func readManifest(r io.Reader, f plan.Folder) (manifest, error) {
 }
 
 func checkManifest(m *folder.Manifest, f plan.Folder) error {
-	if err := m.CheckShipped(); err != nil {
+	if err := m.CheckStorable(); err != nil {
 		return errorf(ErrBadInput, "%v", err)
 	}
 	if digest := m.Digest(); digest != f.Digest {
@@ -66,13 +66,15 @@ type copyInfo struct {
 	copyNumber int
 	// complete is false for a partial folder. intact is set if it is complete and no damage is known.
 	complete, intact bool
+	// unowned is folderState.unowned.
+	unowned bool
 }
 
 // loadManifestOf loads the manifest of a folder that the caller holds. A complete folder without a valid manifest is
 // damaged.
 func (s *Store) loadManifestOf(f *folderState) (manifest, copyInfo, error) {
 	s.mu.Lock()
-	info := copyInfo{copyNumber: f.copyNumber, complete: f.complete, intact: f.isIntact()}
+	info := copyInfo{copyNumber: f.copyNumber, complete: f.complete, intact: f.isIntact(), unowned: f.unowned}
 	s.mu.Unlock()
 	m, err := s.dir.loadManifest(f.id)
 	if info.complete && (isDamage(err) || errors.Is(err, ErrBadInput)) {
@@ -93,11 +95,11 @@ func (s *Store) openForReading(f *folderState) (readableFolder, error) {
 	if err != nil {
 		return readableFolder{}, err
 	}
-	area := partialDir
+	path := s.dir.path(partialDir, f.id)
 	if info.complete {
-		area = filesDir
+		path = s.dir.finalPath(f.id, info.unowned)
 	}
-	reader, err := folder.NewReader(s.dir.path(area, f.id), m.Manifest)
+	reader, err := folder.NewReader(path, m.Manifest)
 	if info.complete && isDamage(err) {
 		s.markDamaged(f, info.copyNumber, err)
 	}

@@ -23,6 +23,8 @@ type folderState struct {
 	holds int
 	// complete is set while the folder has its final name, and partial while there may be unfinished work on disk.
 	complete, partial bool
+	// unowned is set if the complete folder is an image without its owners; see unownedSuffix.
+	unowned bool
 	// damaged is set if the complete folder must be rebuilt. damage then says why, if that is known.
 	damaged bool
 	damage  string
@@ -177,7 +179,9 @@ func (s *Store) loadFolders() error {
 		for _, e := range entries {
 			f := s.stateOf(e.id)
 			switch {
-			case area == filesDir && e.suffixed:
+			case area == filesDir && e.suffix == unownedSuffix && !f.complete: // the name without a suffix is listed first
+				f.complete, f.unowned = true, true
+			case area == filesDir && e.suffix != "":
 				f.leftovers = true
 			case area == filesDir:
 				f.complete = true
@@ -188,6 +192,9 @@ func (s *Store) loadFolders() error {
 				f.partial = true
 			}
 		}
+	}
+	if err := s.checkOwnersOfImages(); err != nil {
+		return err
 	}
 	return s.syncLoadedFolders()
 }

@@ -15,6 +15,7 @@ import (
 
 	"golang.org/x/sys/unix"
 
+	"github.com/selfware/selfware/internal/folder"
 	"github.com/selfware/selfware/internal/store/plan"
 	"github.com/selfware/selfware/internal/volume"
 )
@@ -77,6 +78,9 @@ func New(config Config) (*Store, error) {
 	s.config.Arch = cmp.Or(config.Arch, runtime.GOARCH)
 	if config.MeasureDisk == nil {
 		s.config.MeasureDisk = s.dir.measureDisk
+	}
+	if config.CanSetOwners == nil {
+		s.config.CanSetOwners = folder.CanSetOwners
 	}
 	if config.InBackground == nil {
 		s.config.InBackground = func(work func()) { work() }

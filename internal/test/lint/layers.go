@@ -43,7 +43,7 @@ var layers = map[string][]string{
 	"internal/upload":        {"api", "api/client", "spec", "tree", "internal/fileapi", "internal/folder", "internal/folder/source"},
 	"internal/backup":        {"api", "api/client", "fsm", "supervisor", "tree", "internal/folder", "internal/upload"},
 	"internal/volume":        {"tree", "internal/folder", "internal/store/plan"},
-	"internal/store":         {"tree", "internal/folder", "internal/store/plan", "internal/volume"},
+	"internal/store":         {"tree", "internal/folder", "internal/image/layout", "internal/store/plan", "internal/volume"},
 	"internal/ship":          {"tree", "supervisor", "placement", "fsm", "cluster", "tree/message", "internal/store", "internal/store/plan"},
 
 	"internal/linux":     {},
