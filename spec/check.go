@@ -114,6 +114,7 @@ func (c *checker) checkChildren(parent string, policy tree.RestartPolicy, childr
 		c.checkVolumes(d)
 		c.resolveProgramKeys(d)
 		c.resolveApartFrom(parent, d, children)
+		c.resolveHosts(parent, d, children)
 		if d.sup != nil {
 			c.checkChildren(parent+"/"+d.spec.ID, d.sup.RestartPolicy, d.children)
 		}

@@ -115,7 +115,7 @@ func (c *portChecker) resolveUse(parent string, p pair) string {
 	}
 	for _, full := range []string{use, parent + "/" + use, c.tree + "/" + use} {
 		path, _, _ := strings.Cut(full, ":")
-		if tree.FindAddress(c.addressesByPath[path], full) != nil {
+		if tree.FindAddress(c.addressesByPath[path], full) != nil || c.exposesPorts(path) {
 			return full
 		}
 	}
@@ -135,6 +135,12 @@ func (c *portChecker) resolveUse(parent string, p pair) string {
 	return use
 }
 
+// exposesPorts reports whether the child at path gets ports from its image, which are not known before apply.
+func (c *portChecker) exposesPorts(path string) bool {
+	d := c.paths[path]
+	return d != nil && d.templateOrSelf().container.Expose
+}
+
 // checkHealthTargets reports a health check whose address has a variable that nothing sets, or that
 // would connect to the node's listener instead of the program.
 func (c *portChecker) checkHealthTargets(key string, check *node, d *draft) {
@@ -149,7 +155,7 @@ func (c *portChecker) checkHealthTargets(key string, check *node, d *draft) {
 			}
 		}
 		for _, port := range d.program.Ports {
-			if strings.Replace(host, "localhost", tree.Localhost, 1) == port.HostPort() {
+			if !d.program.HasOwnNetwork() && strings.Replace(host, "localhost", tree.Localhost, 1) == port.HostPort() {
 				c.addError(p.value, "write 127.0.0.1:$("+port.Variable()+")", "%s.%s: the node listens on %s, not the program", key, p.key.text, host)
 			}
 		}

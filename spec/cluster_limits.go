@@ -175,15 +175,40 @@ func withExampleDigests(children []tree.ChildSpec, hasFiles *bool) []tree.ChildS
 	for i := range children {
 		c := &children[i]
 		c.Children = withExampleDigests(c.Children, hasFiles)
-		if c.Program == nil || len(c.Program.Files) == 0 {
+		if c.Program == nil || len(c.Program.Files) == 0 && c.Program.Container == nil {
 			continue
 		}
 		*hasFiles = true
 		c.Program = new(*c.Program)
 		c.Program.Files = slices.Clone(c.Program.Files)
 		for j := range c.Program.Files {
-			c.Program.Files[j].Digest = "sha256:" + strings.Repeat("0", 64)
+			c.Program.Files[j].Digest = exampleDigest
+		}
+		if c.Program.Container != nil {
+			addLargestUpload(c.Program)
 		}
 	}
 	return children
 }
+
+// addLargestUpload gives a program with an image the most that apply can add: a digest for every architecture and
+// every mount, and all ports that a program can have. It changes nothing that p shares with another program.
+func addLargestUpload(p *tree.Program) {
+	c := new(*p.Container)
+	p.Container, p.Ports, c.Mounts = c, slices.Clip(p.Ports), slices.Clone(c.Mounts)
+	if len(c.Folders) == 0 {
+		for _, arch := range architectures {
+			c.Folders = append(slices.Clip(c.Folders), tree.Files{Arch: arch, Digest: exampleDigest})
+		}
+	}
+	for i, m := range c.Mounts {
+		if m.Host == "" && m.Files.Digest == "" {
+			c.Mounts[i].Files.Digest, c.Mounts[i].File = exampleDigest, longestFileName
+		}
+	}
+	for c.Expose && len(p.Ports) < tree.MaxPorts {
+		p.Ports = append(p.Ports, tree.Port{Name: "65535-both", IP: "127.255.255.254", At: tree.MaxPort, Inside: tree.MaxPort, Protocol: tree.ProtocolBoth})
+	}
+}
+
+var longestFileName = strings.Repeat("x", 255)

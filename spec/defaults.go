@@ -92,7 +92,7 @@ func (s scope) defaultsOf(d *draft) contextDefaults {
 	if c.Stays || c.EachNode || len(program.Volumes) > 0 {
 		return defaults
 	}
-	if d.hasInstances() || len(program.Files) > 0 {
+	if d.hasInstances() || len(program.Files) > 0 || program.Container != nil && program.Container.HostPaths() == nil {
 		defaults.moveAfter = defaultMoveAfter
 	}
 	defaults.rebalance = d.hasInstances() && !s.exclusive && !c.Exclusive

@@ -20,17 +20,19 @@ type treeDraft struct {
 // For a pool that was read from a file, the worker fields are a copy of the template. For a pool that
 // was converted from a tree.ChildSpec, the template is only in pool.
 type draft struct {
-	node     *node
-	spec     tree.ChildSpec
-	program  tree.Program // without environment variables and env files, which are in env and envFiles
-	env      map[string]envValue
-	envFiles []string
-	exits    tree.ExitRules
-	job      tree.Job
-	sup      *tree.SupervisorSpec
-	pool     *poolDraft
-	children []*draft
-	defaults contextDefaults // for a pool, they are in the template
+	node    *node
+	spec    tree.ChildSpec
+	program tree.Program // without environment variables and env files, which are in env and envFiles
+	// container has the keys of a container. If it has an image, program.Container points to it.
+	container tree.Container
+	env       map[string]envValue
+	envFiles  []string
+	exits     tree.ExitRules
+	job       tree.Job
+	sup       *tree.SupervisorSpec
+	pool      *poolDraft
+	children  []*draft
+	defaults  contextDefaults // for a pool, they are in the template
 
 	expand, envFormat string // the values of these keys; "" if they are not given
 }
@@ -59,6 +61,9 @@ func (d *draft) toSpec() tree.ChildSpec {
 		return c
 	}
 	program := d.program
+	if program.Container != nil {
+		program.Container = new(*program.Container) // or the spec would keep the draft in memory
+	}
 	setEnv(&program, d.env)
 	setEnvFiles(&program, d.envFiles)
 	c.Program, c.Exits = &program, d.exitRules()
@@ -117,7 +122,8 @@ func newChildDraft(c tree.ChildSpec) *draft {
 	if c.Program != nil {
 		d.program, d.env, d.envFiles = *c.Program, envOf(c.Program), c.Program.EnvFiles()
 		d.setProgramKeys()
-		d.program.StopSignal = cmp.Or(d.program.StopSignal, defaultSignal)
+		d.setContainerKeys()
+		d.program.StopSignal = cmp.Or(d.program.StopSignal, d.defaultStopSignal())
 		d.program.Grace = cmp.Or(d.program.Grace, tree.DefaultGrace)
 	}
 	d.program.Readiness = readinessWithDefaults(d.program.Readiness)

@@ -56,7 +56,7 @@ func requiredKeySchemas(keys ...string) (all []any) {
 // workerSchemas returns the schemas of a process and a function.
 func workerSchemas() []any {
 	return []any{
-		map[string]any{"required": []any{"run"}, "not": map[string]any{"anyOf": requiredKeySchemas("func", "supervisor", "children", "pool")}},
+		map[string]any{"anyOf": requiredKeySchemas("run", "image"), "not": map[string]any{"anyOf": requiredKeySchemas("func", "supervisor", "children", "pool")}},
 		map[string]any{"required": []any{"func"}, "not": map[string]any{"anyOf": requiredKeySchemas(append([]string{"run", "supervisor", "children", "pool"}, processKeys...)...)}},
 	}
 }

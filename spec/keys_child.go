@@ -16,12 +16,12 @@ import (
 // The table is built on first use. The keeper and the relay read no tree file, and it would cost each of
 // them half a MiB.
 var childTable = sync.OnceValue(func() *table[draft] {
-	return &table[draft]{name: "child", doc: "A worker (run, or func), a supervisor (supervisor and children), or a pool.", entries: childEntries()}
+	return &table[draft]{name: "child", doc: "A worker (run, image or func), a supervisor (supervisor and children), or a pool.", entries: childEntries()}
 })
 
 func childEntries() []entry[draft] {
 	var all []entry[draft]
-	for _, group := range [][]entry[draft]{childTypeEntries(), {poolEntry()}, shippingEntries(), instanceEntries(), jobEntries(), restartEntries(), exitEntries(), healthCheckEntries(), processEntries(), hookEntries(), placementEntries()} {
+	for _, group := range [][]entry[draft]{childTypeEntries(), {poolEntry()}, containerEntries(), shippingEntries(), instanceEntries(), jobEntries(), restartEntries(), exitEntries(), healthCheckEntries(), processEntries(), hookEntries(), placementEntries()} {
 		all = append(all, group...)
 	}
 	return append(all, bind(entry[draft]{name: "children", field: "ChildSpec.Children",
@@ -39,7 +39,7 @@ func childTypeEntries() []entry[draft] {
 			idKind(), "", func(d *draft) *string { return &d.spec.ID }),
 		bind(entry[draft]{name: "run", workerOnly: true, restarts: true, field: "Program.Argv", examples: []any{[]any{"redis-server", "--port", "6379"}, "./api --port 8080"},
 			doc: "The program and its arguments, as a list or as one text that is split as a shell would (quotes and backslashes; only `$(NAME)` is expanded, and no shell runs). " +
-				"The program is a path, or is looked up in the PATH of the node. A relative path starts at `dir`."},
+				"The program is a path, or is looked up in the PATH of the node. A relative path starts at `dir`. With `image`, it is optional and replaces the command of the image."},
 			commandKind(), nil, func(d *draft) *[]string { return &d.program.Argv }),
 		funcEntry(),
 		supervisorEntry(),
@@ -102,9 +102,7 @@ func healthCheckEntries() []entry[draft] {
 // processEntries returns the keys that say how the process of a worker runs.
 func processEntries() []entry[draft] {
 	return append([]entry[draft]{
-		bind(entry[draft]{name: "stop_signal", workerOnly: true, field: "Program.StopSignal", examples: []any{"SIGINT", "QUIT"},
-			doc: "Signal that asks the program to stop, with or without SIG. Real-time signals are named as by `kill -l`: `SIGRTMIN+3`."},
-			signalKind("such as SIGTERM, INT or QUIT"), defaultSignal, func(d *draft) *string { return &d.program.StopSignal }),
+		stopSignalEntry(),
 		bind(entry[draft]{name: "grace", workerOnly: true, field: "Program.Grace", examples: []any{"30s"},
 			doc: "How long all processes of the child have to exit after the stop signal; then they get SIGKILL. When the node itself is stopped, systemd waits for that; elsewhere " +
 				"it is 8 s at most, unless the node has `--stop-timeout`."},
@@ -114,6 +112,13 @@ func processEntries() []entry[draft] {
 				"The child has started when the file names one of its processes, and exits when that process exits."},
 			textKind(), "", func(d *draft) *string { return &d.program.PIDFile }),
 	}, slices.Concat(portEntries(), environmentEntries(), secretEntries(), sandboxEntries())...)
+}
+
+func stopSignalEntry() entry[draft] {
+	e := bind(entry[draft]{name: "stop_signal", workerOnly: true, field: "Program.StopSignal", examples: []any{"SIGINT", "QUIT"},
+		doc: "Signal that asks the program to stop, with or without SIG. Real-time signals are named as by `kill -l`: `SIGRTMIN+3`. With `image`, the default is the signal of the image."},
+		omitZero(signalKind("such as SIGTERM, INT or QUIT")), defaultSignal, func(d *draft) *string { return &d.program.StopSignal })
+	return e.withContextDefault(func(d *draft) bool { return d.program.StopSignal == d.defaultStopSignal() })
 }
 
 // sandboxEntries returns the keys that restrict a process to fewer rights than its user has.
@@ -149,9 +154,10 @@ func environmentEntries() []entry[draft] {
 		envFormatEntry(),
 		envInheritEntry(),
 		text("dir", "Program.Dir", "Working directory. A relative path starts at the working directory of the node, "+
-			"which is also the default. Use an absolute path where nodes run from different folders. With `files`, it is a relative path inside them.", "/srv/api",
+			"which is also the default. Use an absolute path where nodes run from different folders. With `files`, it is a relative path inside them. "+
+			"With `image`, it is an absolute path inside the container.", "/srv/api",
 			func(d *draft) *string { return &d.program.Dir }),
-		text("user", "Program.User", "User to run as, by name or number, with its HOME and USER. Needs a node that runs as root.", "www-data",
+		text("user", "Program.User", "User to run as, by name or number, with its HOME and USER. Needs a node that runs as root. With `image`, it is a user inside the container.", "www-data",
 			func(d *draft) *string { return &d.program.User }),
 		text("group", "Program.Group", "Group to run as, by name or number. The default is the group of the user.", "www-data",
 			func(d *draft) *string { return &d.program.Group }),
@@ -201,7 +207,7 @@ func moveAfterEntry() entry[draft] {
 	plain := bind(entry[draft]{name: "move_after", workerOnly: true, field: "ChildSpec.MoveAfter", examples: []any{3, never},
 		doc: "Move the child to another node after this many crashes in a row on one node. With 0, crashes never move it, but it moves when its node is lost or drained. " +
 			"What it has written to disk does not move with it. With `never` it waits for the node where it has run, unless `selfware-node move PATH --to NODE` names another. " +
-			"In edition 2 the default is 3 for `replicas`, pools and workers with `files`, unless they have `volumes`. With `volumes`, only `never` is allowed."},
+			"In edition 2 the default is 3 for `replicas`, pools and workers with `files` or `image`, unless they have `volumes`. A single worker with a `host` mount has the default 0. With `volumes`, only `never` is allowed."},
 		number, 0, func(d *draft) *int { return &d.spec.MoveAfter })
 	e := plain
 	e.read = func(r *reader, n *node, d *draft) {

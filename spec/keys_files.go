@@ -23,6 +23,7 @@ var architectureAliases = map[string]string{
 
 const (
 	exampleChecksum = "9f86d081884c7d659a2feaa0c55ad015a3bf4f1b2b0b822cd15d6c15b0f00a08"
+	exampleDigest   = "sha256:" + exampleChecksum
 	downloadHint    = "write files: {url: https://…, sha256: …} with the checksum that sha256sum prints for the file"
 )
 
@@ -31,7 +32,7 @@ var filesTable = table[tree.Files]{name: "files", doc: "A download (`url` and `s
 		bind(entry[tree.Files]{name: "url", field: "Files.URL", examples: []any{"https://example.com/api.tar.gz"},
 			doc: "An archive (tar, tar.gz, tar.bz2 or zip) or a single program. `apply` downloads it; the nodes never see the URL."},
 			omitZero(downloadURLKind()), "", func(f *tree.Files) *string { return &f.URL }),
-		bind(entry[tree.Files]{name: "digest", field: "Files.Digest", examples: []any{"sha256:" + exampleChecksum},
+		bind(entry[tree.Files]{name: "digest", field: "Files.Digest", examples: []any{exampleDigest},
 			doc: "Identifies a folder that was uploaded for this tree. `apply` puts it in place of the path or the URL."},
 			omitZero(digestKind()), "", func(f *tree.Files) *string { return &f.Digest }),
 		bind(entry[tree.Files]{name: "sha256", field: "Files.SHA256", examples: []any{exampleChecksum},
@@ -233,6 +234,12 @@ func summarizePool(d *draft) string {
 	for i, f := range template.program.Files {
 		if f.URL != "" {
 			template.program.Files[i].URL = textutil.PublicURL(f.URL)
+		}
+	}
+	template.container.Mounts = slices.Clone(template.container.Mounts)
+	for i, m := range template.container.Mounts {
+		if m.Files.URL != "" {
+			template.container.Mounts[i].Files.URL = textutil.PublicURL(m.Files.URL)
 		}
 	}
 	return poolTable().formatInline(&pool)

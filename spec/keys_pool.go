@@ -25,7 +25,7 @@ var templateTable = sync.OnceValue(func() *table[draft] {
 // for jobs, and for the number and update of instances.
 func templateEntries() []entry[draft] {
 	var all []entry[draft]
-	for _, group := range [][]entry[draft]{childTypeEntries(), shippingEntries(), instanceEntries(), restartEntries(), exitEntries(), healthCheckEntries(), processEntries(), hookEntries(), placementEntries()} {
+	for _, group := range [][]entry[draft]{childTypeEntries(), containerEntries(), shippingEntries(), instanceEntries(), restartEntries(), exitEntries(), healthCheckEntries(), processEntries(), hookEntries(), placementEntries()} {
 		for _, e := range group {
 			switch e.name {
 			case "id", "supervisor", "replicas", "each_node", "update":
@@ -92,13 +92,13 @@ func templateKind() kind[*draft] {
 	k.read = func(r *reader, n *node) (*draft, bool) {
 		d, ok := read(r, n)
 		d.node = n
-		_, run := n.get("run")
-		if _, is := n.get("func"); n.typ == mapValue && !run && !is {
+		if _, isWorker := findProgramKey(n); n.typ == mapValue && !isWorker {
 			r.addError(n, "", "template of %s has no run", r.owner)
 			return d, false
 		}
 		before := len(r.errs)
 		checkFuncKeys(r, n, d)
+		resolveContainerKeys(r, n, d)
 		return d, ok && len(r.errs) == before
 	}
 	return k

@@ -30,7 +30,8 @@ var portTable = table[portDraft]{name: "port", doc: "A port on which a program a
 		doc: "Gives each instance an address of its own: the first instance gets the ports in `at` and `publish`, the second gets the next higher ports, and so on."},
 		boolKind(), false, func(p *portDraft) *bool { return &p.Each }),
 	bind(entry[portDraft]{name: "listen", field: "Port.Listen", examples: []any{3000},
-		doc: "The port on which the program itself listens, if it cannot use a port that the node chooses. Two programs with the same `listen` port never share a machine."},
+		doc: "The port on which the program itself listens, if it cannot use a port that the node chooses. Two programs with the same `listen` port never share a machine. " +
+			"In a container with a network of its own, it is the port inside the container, the default is the port of `at`, and any number of containers can have the same."},
 		omitZero(intKind(1, tree.MaxPort)), 0, func(p *portDraft) *int { return &p.Listen }),
 	bind(entry[portDraft]{name: "publish", field: "Port.Publish", examples: []any{80},
 		doc: "Port on which every node accepts connections from other machines. The program sees them come from 127.66.0.1."},

@@ -162,10 +162,7 @@ func readChild(r *reader, n *node) *draft {
 // checkChildType checks that a child is either a worker or a supervisor.
 func checkChildType(r *reader, n *node, d *draft) {
 	d.node = n
-	run, isWorker := n.get("run")
-	if !isWorker {
-		run, isWorker = n.get("func")
-	}
+	run, isWorker := findProgramKey(n)
 	_, isSupervisor := n.get("supervisor")
 	children, hasChildren := n.get("children")
 	if _, isPool := n.get("pool"); isPool {
@@ -187,8 +184,19 @@ func checkChildType(r *reader, n *node, d *draft) {
 		}
 	default:
 		checkFuncKeys(r, n, d)
+		resolveContainerKeys(r, n, d)
 		checkJob(r, n, d)
 	}
+}
+
+// findProgramKey returns the key that makes the map n a worker.
+func findProgramKey(n *node) (pair, bool) {
+	for _, key := range []string{"run", "func", "image"} {
+		if p, given := n.get(key); given {
+			return p, true
+		}
+	}
+	return pair{}, false
 }
 
 // checkKeysBesidePool reports the keys that a child with a pool cannot have. Most of them belong in the

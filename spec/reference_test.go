@@ -35,7 +35,7 @@ func TestReference(t *testing.T) {
 	p.Add("The file is YAML or JSON. A *duration* is a number with a unit, such as `500ms`, `10s`, `1m30s` or `2h`. " +
 		"[Editions](editions.md) lists the defaults that differ with `edition: 2`.")
 	section(p, "## Tree", "The keys at the top of the file.", treeTable.entries)
-	p.Add("## Child\n\nAn item of `children`: a worker (`run` or `func`), a supervisor (`supervisor` and `children`), or a `pool` of workers.")
+	p.Add("## Child\n\nAn item of `children`: a worker (`run`, `image` or `func`), a supervisor (`supervisor` and `children`), or a `pool` of workers.")
 	before := len(childTable().entries)
 	for _, g := range []struct {
 		title, text string
@@ -43,6 +43,7 @@ func TestReference(t *testing.T) {
 	}{
 		{"Kind", "What the child is.", slices.Concat(childTypeEntries(), []entry[draft]{poolEntry()}, childTable().entries[before-1:])},
 		{"Files and volumes", "The program of a worker, and its data: see [Files and volumes](files.md).", shippingEntries()},
+		{"Images", "A worker that runs from a container image. The other keys in this table need `image`.", containerEntries()},
 		{"Instances", "How many instances of a worker run.", instanceEntries()},
 		{"Jobs", "A worker that runs at certain times: see [Cron jobs](../guides/cron-jobs.md).", jobEntries()},
 		{"Restarts", "When the child restarts, and where.", restartEntries()},
@@ -67,6 +68,8 @@ func TestReference(t *testing.T) {
 	inner(p, *poolTable())
 	inner(p, updateTable)
 	inner(p, filesTable)
+	inner(p, imageTable)
+	inner(p, mountTable)
 	inner(p, portTable)
 	inner(p, logTable)
 	inner(p, logFileTable)

@@ -35,6 +35,9 @@ func TestEveryField(t *testing.T) {
 	collect(byKeys, filesTable)
 	byKeys["Files.Arch"], byKeys["Files.Path"], byKeys["Volume.Name"] = true, true, true // in files and volumes
 	byKeys["Volume.Generation"], byKeys["Volume.Opened"] = true, true                    // only in orders
+	collect(byKeys, imageTable)
+	collect(byKeys, mountTable)
+	byKeys["Mount.Path"], byKeys["Mount.Files"], byKeys["Volume.Path"], byKeys["Port.Inside"] = true, true, true, true // in mounts, volumes and listen
 	collect(byKeys, probeTable)
 	collect(byKeys, readinessTable)
 	collect(byKeys, livenessTable)
@@ -85,7 +88,7 @@ func fieldsOf(into map[string]bool, typ reflect.Type) {
 // not, or the other way round, which the key alone does not tell.
 func TestRestartKeys(t *testing.T) {
 	for _, e := range childTable().entries {
-		part := strings.HasPrefix(e.field, "Program.") || strings.HasPrefix(e.field, "Placement.")
+		part := strings.HasPrefix(e.field, "Program.") || strings.HasPrefix(e.field, "Placement.") || strings.HasPrefix(e.field, "Container.")
 		ofStop := e.name == "stop_signal" || e.name == "grace" // they count for the process that runs
 		if e.restarts != (part && !ofStop) || part && !e.workerOnly {
 			t.Errorf("%s sets %s: restarts %v, worker %v", e.name, e.field, e.restarts, e.workerOnly)

@@ -1,7 +1,25 @@
 package tree
 
+import (
+	"maps"
+	"net/netip"
+	"path"
+	"slices"
+	"strings"
+	"unicode"
+	"unicode/utf8"
+)
+
+// Limits of a container.
+const (
+	MaxMounts = 64   // of Container.Mounts, and also of Container.Scratch
+	MaxHosts  = 256  // of Container.Hosts
+	maxText   = 1024 // bytes in the name of an image or in a path
+)
+
 // Container says that a program runs from a container image. Program.Argv replaces the command of the image, and may be
-// empty. Program.User, Program.Group, Program.Dir and the env files are looked up inside the image.
+// empty. Program.User, Program.Group, Program.Dir and the env files are looked up inside the image. If
+// Program.StopSignal is empty, the signal of the image is used.
 type Container struct {
 	// Image is the image as the tree file names it, such as postgres:16 or docker-archive:app.tar.
 	Image string `json:"image"`
@@ -39,3 +57,141 @@ type Mount struct {
 
 // HasOwnNetwork reports whether the program runs in a network namespace of its own.
 func (p *Program) HasOwnNetwork() bool { return p.Container != nil && !p.Container.HostNetwork }
+
+// HostPaths returns the folders and files of the machine that the container mounts. c may be nil.
+func (c *Container) HostPaths() (paths []string) {
+	if c == nil {
+		return nil
+	}
+	for _, m := range c.Mounts {
+		if m.Host != "" {
+			paths = append(paths, m.Host)
+		}
+	}
+	return paths
+}
+
+// ValidImageName accepts one line of at most 1024 bytes, without spaces around it. The command that reads the image
+// checks its syntax.
+func ValidImageName(name string) bool { return isShortLine(name) && name == strings.TrimSpace(name) }
+
+func isShortLine(s string) bool {
+	return s != "" && len(s) <= maxText && utf8.ValidString(s) && !strings.ContainsFunc(s, unicode.IsControl)
+}
+
+// ValidHostPath accepts an absolute and clean path of at most 1024 bytes, for Mount.Host.
+func ValidHostPath(name string) bool {
+	return isShortLine(name) && path.IsAbs(name) && name == path.Clean(name)
+}
+
+// ValidMountPath accepts the paths at which a container may have a mount, a volume or a scratch folder. They are like
+// those of ValidHostPath, but are not / and not in /proc, /sys or /run/secrets.
+func ValidMountPath(name string) bool {
+	isReserved := slices.ContainsFunc([]string{"/proc/", "/sys/", "/run/secrets/"}, func(folder string) bool { return strings.HasPrefix(name+"/", folder) })
+	return ValidHostPath(name) && name != "/" && !isReserved
+}
+
+// ValidMountFile accepts the name of a file without a folder, for Mount.File.
+func ValidMountFile(name string) bool {
+	return isShortLine(name) && len(name) <= 255 && name != "." && name != ".." && !strings.Contains(name, "/")
+}
+
+// ValidHostName accepts the keys of Container.Hosts. Unlike DNS it allows '_', which the names of services often have.
+func ValidHostName(name string) bool {
+	hasBadLabel := slices.ContainsFunc(strings.Split(name, "."), func(label string) bool {
+		return validateID(label) != nil || len(label) > 63 || label[0] == '-' || label[len(label)-1] == '-'
+	})
+	_, err := netip.ParseAddr(name)
+	return len(name) <= 253 && !hasBadLabel && err != nil
+}
+
+// isValidHostTarget accepts the values of Container.Hosts: an IP address without a zone, or the full path of a child.
+func isValidHostTarget(target string) bool {
+	if ip, err := netip.ParseAddr(target); err == nil {
+		return ip.Zone() == ""
+	}
+	return isShortLine(target) && ValidUse(target) && strings.Contains(target, "/") && !strings.Contains(target, ":")
+}
+
+// validateContainer checks the container of a program, and the settings that depend on whether it has one.
+func validateContainer(worker string, p *Program) error {
+	c := p.Container
+	if c == nil {
+		if slices.ContainsFunc(p.Volumes, func(v Volume) bool { return v.Path != "" }) {
+			return specError("spec.image.missing", text(worker))
+		}
+		return nil
+	}
+	switch conflict := p.settingExcludedByImage(); {
+	case !ValidImageName(c.Image), slices.ContainsFunc(c.Folders, func(f Files) bool { return f.Arch == "" || f != Files{Arch: f.Arch, Digest: f.Digest} }):
+		return specError("spec.image", text(worker))
+	case conflict != "":
+		return specError("spec.image.excludes", text(worker), text(conflict))
+	case c.Entrypoint != nil && len(c.Entrypoint.List)+len(p.Argv) == 0:
+		return specError("spec.run.empty", text(worker))
+	case len(c.Mounts) > MaxMounts || len(c.Scratch) > MaxMounts || len(c.Hosts) > MaxHosts:
+		return specError("spec.image.many", text(worker), numberText(MaxMounts), numberText(MaxHosts))
+	}
+	for _, name := range slices.Sorted(maps.Keys(c.Hosts)) {
+		if !ValidHostName(name) || !isValidHostTarget(c.Hosts[name]) {
+			return specError("spec.image.host", text(worker), plainText(name))
+		}
+	}
+	if err := validateFiles(worker, c.Folders); err != nil {
+		return err
+	}
+	return validateMounts(worker, p)
+}
+
+// settingExcludedByImage returns the first setting of p that a container cannot have, or "" if there is none.
+func (p *Program) settingExcludedByImage() string {
+	switch {
+	case p.Func != "":
+		return "func"
+	case len(p.Files) > 0:
+		return "files"
+	case p.PIDFile != "":
+		return "pid_file"
+	case p.Writes != nil:
+		return "writes"
+	case len(p.WatchFiles) > 0:
+		return "watch_files"
+	case len(p.EnvInherit) > 0:
+		return "env_inherit"
+	case p.NotifySocket == "abstract":
+		return "notify_socket: abstract"
+	case p.HasPrivilegedHook():
+		return "a privileged hook"
+	case p.Dir != "" && !path.IsAbs(p.Dir):
+		return "a relative dir"
+	}
+	return ""
+}
+
+// validateMounts checks the sources of a container's mounts, and the paths of its mounts, volumes and scratch folders.
+func validateMounts(worker string, p *Program) error {
+	paths := slices.Clone(p.Container.Scratch)
+	for i, m := range p.Container.Mounts {
+		if !m.hasValidSource() || i > 0 && m.Path < p.Container.Mounts[i-1].Path {
+			return specError("spec.image.mount", text(worker), plainText(m.Path))
+		}
+		paths = append(paths, m.Path)
+	}
+	for _, v := range p.Volumes {
+		paths = append(paths, v.Path)
+	}
+	slices.Sort(paths)
+	for i, name := range paths {
+		if !ValidMountPath(name) || i > 0 && name == paths[i-1] {
+			return specError("spec.image.path", text(worker), plainText(name))
+		}
+	}
+	return nil
+}
+
+func (m Mount) hasValidSource() bool {
+	if m.Host != "" {
+		return ValidHostPath(m.Host) && m.Files == Files{} && m.File == ""
+	}
+	return m.Files.Arch == "" && m.Files.hasValidSource() && (m.File == "" || ValidMountFile(m.File))
+}

@@ -32,6 +32,43 @@ func FilesFor(all []Files, arch string) (Files, bool) {
 	return all[i], true
 }
 
+// ShippedFolders returns all folders that the cluster stores for the program: its files or its image for each
+// architecture, and then the files of its mounts. The caller must not change the result.
+func (p *Program) ShippedFolders() []Files {
+	if p.Container == nil {
+		return p.Files
+	}
+	all := slices.Clip(p.Container.Folders)
+	for _, m := range p.Container.Mounts {
+		if m.Host == "" {
+			all = append(all, m.Files)
+		}
+	}
+	return all
+}
+
+// FoldersFor returns the folders that a node with this architecture needs, out of the result of
+// Program.ShippedFolders. It returns false if the files or the image exist only for other architectures.
+func FoldersFor(all []Files, arch string) (needed []Files, found bool) {
+	isForOther := func(f Files) bool { return f.Arch != "" && f.Arch != arch }
+	switch {
+	case !slices.ContainsFunc(all, isForOther):
+		return all, true
+	case !slices.ContainsFunc(all, func(f Files) bool { return f.Arch != "" && f.Arch == arch }):
+		return nil, false
+	}
+	return slices.DeleteFunc(slices.Clone(all), isForOther), true
+}
+
+// IsUploaded reports whether the command that applies a tree file has done its part for the program: its files, its
+// image and its mounts have digests, and Container.Expose is cleared.
+func (p *Program) IsUploaded() bool {
+	if c := p.Container; c != nil && (len(c.Folders) == 0 || c.Expose) {
+		return false
+	}
+	return !slices.ContainsFunc(p.ShippedFolders(), func(f Files) bool { return !ValidDigest(f.Digest) })
+}
+
 // ValidDigest reports whether s has the form of Files.Digest.
 func ValidDigest(s string) bool {
 	digits, found := strings.CutPrefix(s, "sha256:")
@@ -41,16 +78,20 @@ func ValidDigest(s string) bool {
 // filesPrerequisite returns Prerequisites.Files.
 func (p *Program) filesPrerequisite() string {
 	var lines []string
-	for _, f := range p.Files {
+	for _, f := range p.ShippedFolders() {
 		lines = append(lines, f.Arch+" "+f.Digest)
 	}
 	return strings.Join(lines, "\n")
 }
 
+func (f Files) hasValidSource() bool {
+	return ValidDigest(f.Digest) || f.Digest == "" && (f.Path != "" || f.URL != "")
+}
+
 func validateFiles(path string, all []Files) error {
 	for i, f := range all {
 		switch {
-		case f.Digest == "" && f.Path == "" && f.URL == "", f.Digest != "" && !ValidDigest(f.Digest):
+		case !f.hasValidSource():
 			return specError("spec.files.source", text(path))
 		case f.Arch == "" && len(all) > 1, slices.ContainsFunc(all[:i], func(other Files) bool { return other.Arch == f.Arch }):
 			return specError("spec.files.arch", text(path))

@@ -26,8 +26,8 @@ func LabelFunc(label string) (name string, ok bool) { return strings.CutPrefix(l
 // ValidFunc checks the name of a function: 1 to 64 letters, digits, '-', '_' and '.'.
 func ValidFunc(name string) error { return validateID(name) }
 
-// validateProgram checks the program of a worker. It must have either a command or a function, and only
-// settings that suit it.
+// validateProgram checks the program of a worker. It must have either a function, or a command or an image, and
+// only settings that suit it.
 func validateProgram(path string, p *Program) error {
 	if err := validateHooks(path, p); err != nil {
 		return err
@@ -38,8 +38,11 @@ func validateProgram(path string, p *Program) error {
 	if err := validateFiles(path, p.Files); err != nil {
 		return err
 	}
+	if err := validateContainer(path, p); err != nil {
+		return err
+	}
 	switch {
-	case p.Func == "" && len(p.Argv) == 0:
+	case p.Func == "" && len(p.Argv) == 0 && p.Container == nil:
 		return specError("spec.run.empty", text(path))
 	case p.Func == "":
 		return nil

@@ -58,6 +58,15 @@ func HookTime(hooks []Hook) (sum time.Duration) {
 	return sum
 }
 
+// HasPrivilegedHook reports whether a command of a hook or of Reload is Privileged.
+func (p *Program) HasPrivilegedHook() bool {
+	hooks := slices.Concat(p.BeforeStart, p.AfterStart, p.BeforeStop, p.AfterStop)
+	if p.Reload != nil {
+		hooks = append(hooks, p.Reload.Run...)
+	}
+	return slices.ContainsFunc(hooks, func(h Hook) bool { return h.Privileged })
+}
+
 // validateHooks checks the hooks of a program, its reload and its watched files.
 func validateHooks(path string, p *Program) error {
 	lists := [][]Hook{p.BeforeStart, p.AfterStart, p.BeforeStop, p.AfterStop}

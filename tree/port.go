@@ -105,7 +105,7 @@ func (p *Program) Used() []string {
 
 // Variables returns the names of the variables that Ports, Files, Volumes and Uses give to the program.
 func (p *Program) Variables() (names []string) {
-	if len(p.Ports) > 0 {
+	if len(p.Ports) > 0 || p.Container != nil && p.Container.Expose {
 		names = append(names, EnvPort)
 	}
 	for i := range p.Ports {
@@ -176,7 +176,11 @@ func (p *Port) isValidFor(c *ChildSpec) bool {
 	if p.Each {
 		last -= max(0, c.maxInstances(0)-1)
 	}
-	return ValidPortName(p.Name) && (p.IP == "" || ValidLoopback(p.IP)) && !(p.Each && c.EachNode) &&
+	isListenValid := p.Inside == 0
+	if c.Program.HasOwnNetwork() {
+		isListenValid = p.Listen == 0 && p.Inside > 0 && p.Inside <= MaxPort
+	}
+	return isListenValid && ValidPortName(p.Name) && (p.IP == "" || ValidLoopback(p.IP)) && !(p.Each && c.EachNode) &&
 		p.At > 0 && min(p.Publish, p.Listen) >= 0 && max(p.At, p.Publish) <= last && p.Listen <= MaxPort && p.Hold >= 0 && p.Hold <= MaxHold &&
 		(p.Protocol == "" || !p.Proxy && (p.Protocol == ProtocolUDP || p.Protocol == ProtocolBoth))
 }

@@ -24,21 +24,34 @@ type Prerequisites struct {
 	Ports string `json:"ports,omitempty"`
 	// Hook is the first program of before_start.
 	Hook string `json:"hook,omitempty"`
-	// Files lists the architecture and the digest of each shipped folder, one per line. The node must have a folder
-	// for its architecture, or room for it.
+	// Files lists the architecture and the digest of each of Program.ShippedFolders, one per line. The node must have
+	// the folders for its architecture, or room for them.
 	Files string `json:"files,omitempty"`
+	// Container is set if the node needs a container runtime. Program, Dir, EnvFile, User, Group and Hook are then
+	// inside the image, and Program may be empty. Network is set if the container also needs a network of its own.
+	Container bool `json:"container,omitempty"`
+	Network   bool `json:"network,omitempty"`
+	// HostPaths are the folders and files of the machine that a container mounts, one per line.
+	HostPaths string `json:"host_paths,omitempty"`
 	// Limits are the resource limits that the node must be able to enforce.
 	Limits Resources `json:"limits,omitzero"`
 }
 
 // Prerequisites returns what a node must have to start the program.
 func (p *Program) Prerequisites() Prerequisites {
-	if len(p.Argv) == 0 {
+	if len(p.Argv) == 0 && p.Container == nil {
 		return Prerequisites{}
 	}
 	of := Prerequisites{
-		Program: p.Argv[0], Path: p.Env["PATH"], Dir: p.Dir, EnvFile: strings.Join(p.EnvFiles(), "\n"),
+		Path: p.Env["PATH"], Dir: p.Dir, EnvFile: strings.Join(p.EnvFiles(), "\n"),
 		User: p.User, Group: p.Group, Capabilities: p.Capabilities != nil, Files: p.filesPrerequisite(),
+		Container: p.Container != nil, Network: p.HasOwnNetwork(), HostPaths: strings.Join(p.Container.HostPaths(), "\n"),
+	}
+	switch c := p.Container; {
+	case c != nil && c.Entrypoint != nil && len(c.Entrypoint.List) > 0:
+		of.Program = c.Entrypoint.List[0]
+	case len(p.Argv) > 0:
+		of.Program = p.Argv[0]
 	}
 	of.Ports = strings.Join(append(p.Listens(), p.Used()...), "\n")
 	if len(p.BeforeStart) > 0 {

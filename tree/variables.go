@@ -65,6 +65,10 @@ func (p Program) With(v Variables) *Program {
 	}
 	maps.Copy(env, v)
 	p.Argv, p.Env = v.fillArgs(p.Argv), env
+	if p.Container != nil && p.Container.Entrypoint != nil {
+		p.Container = new(*p.Container)
+		p.Container.Entrypoint = &Only{List: v.fillArgs(p.Container.Entrypoint.List)}
+	}
 	p.BeforeStart, p.AfterStart, p.BeforeStop, p.AfterStop = v.fillHooks(p.BeforeStart), v.fillHooks(p.AfterStart), v.fillHooks(p.BeforeStop), v.fillHooks(p.AfterStop)
 	if p.Reload != nil {
 		p.Reload = &Reload{Signal: p.Reload.Signal, Run: v.fillHooks(p.Reload.Run)}

@@ -78,7 +78,7 @@ func validateVolumesOfChild(path string, c *ChildSpec, users map[string]string) 
 	}
 	for _, v := range c.Program.Volumes {
 		switch other := users[v.Variable()]; {
-		case !ValidPortName(v.Name) || v != Volume{Name: v.Name}:
+		case !ValidPortName(v.Name) || v != Volume{Name: v.Name, Path: v.Path}:
 			return specError("spec.volume.name", text(path), plainText(v.Name))
 		case other != "":
 			return specError("spec.volume.twice", text(path), text(v.Name), text(other))

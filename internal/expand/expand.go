@@ -103,6 +103,10 @@ func Rewrite(p tree.Program, f func(key string, at Place, text string) string) *
 		p.Env[name] = f("env."+name, EnvValue, p.Env[name])
 	}
 	p.Argv = command("run", p.Argv)
+	if p.Container != nil && p.Container.Entrypoint != nil {
+		p.Container = new(*p.Container)
+		p.Container.Entrypoint = &tree.Only{List: command("entrypoint", p.Container.Entrypoint.List)}
+	}
 	p.BeforeStart, p.AfterStart = hooks("before_start", p.BeforeStart), hooks("after_start", p.AfterStart)
 	p.BeforeStop, p.AfterStop = hooks("before_stop", p.BeforeStop), hooks("after_stop", p.AfterStop)
 	if p.Reload != nil {

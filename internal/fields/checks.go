@@ -104,7 +104,7 @@ func checkReservations(w scopedWorker) string {
 }
 
 func checkUser(w scopedWorker) string {
-	if w.User == w.caller.User {
+	if w.User == w.caller.User || w.Container != nil {
 		return ""
 	}
 	return fmt.Sprintf("must have `user: %s`: you may run programs as that user alone", w.caller.User)
@@ -230,12 +230,4 @@ func hasLogSettings(p *tree.Program) bool {
 		l = l.WithMaxAge(0)
 	}
 	return l != nil && *l != tree.Log{Merge: l.Merge} && *l != tree.Log{Merge: l.Merge, To: "none"}
-}
-
-func hasPrivilegedHook(p *tree.Program) bool {
-	hooks := slices.Concat(p.BeforeStart, p.AfterStart, p.BeforeStop, p.AfterStop)
-	if p.Reload != nil {
-		hooks = append(hooks, p.Reload.Run...)
-	}
-	return slices.ContainsFunc(hooks, func(h tree.Hook) bool { return h.Privileged })
 }

@@ -77,6 +77,7 @@ var All = []Field{
 	{"Program.Uses", "child.uses", ProcessOnly, Shown, anyValue},
 	{"Program.Files", "child.files", ProcessOnly, NoText, anyValue},
 	{"Program.Volumes", "child.volumes", ProcessOnly, NoText, anyValue},
+	{"Program.Container", "child.image", ProcessOnly, NoText, anyValue},
 
 	{"Program.Argv", "child.run", CheckedSeparately, CommandLine, anyValue},
 	{"Program.Func", "child.func", AnyWorker, Shown, ownUser},
@@ -98,12 +99,29 @@ var All = []Field{
 	// Digests and the names of volumes are looked up only within the tree. No node reads a path or a URL.
 	{"Files.Arch", "", NotOfProgram, Shown, anyValue},
 	{"Files.Path", "", NotOfProgram, Shown, anyValue},
-	{"Files.URL", "files.url", NotOfProgram, Hidden, anyValue},
-	{"Files.SHA256", "files.sha256", NotOfProgram, Shown, anyValue},
-	{"Files.Digest", "files.digest", NotOfProgram, Shown, anyValue},
+	{"Files.URL", "files.url mounts.url", NotOfProgram, Hidden, anyValue},
+	{"Files.SHA256", "files.sha256 mounts.sha256", NotOfProgram, Shown, anyValue},
+	{"Files.Digest", "files.digest mounts.digest", NotOfProgram, Shown, anyValue},
 	{"Volume.Name", "", NotOfProgram, Shown, anyValue},
+	{"Volume.Path", "", NotOfProgram, Shown, anyValue},
 	{"Volume.Generation", "", NotOfProgram, NoText, anyValue},
 	{"Volume.Opened", "", NotOfProgram, NoText, anyValue},
+
+	// The command that applies the file reads the image, so no node uses its name. A container sees the machine only
+	// through host mounts and the host network.
+	{"Container.Image", "image.name", NotOfProgram, Shown, anyValue},
+	{"Container.Folders", "image.digests", NotOfProgram, NoText, anyValue},
+	{"Container.Entrypoint", "child.entrypoint", NotOfProgram, NoText, anyValue},
+	{"Container.Mounts", "child.mounts", NotOfProgram, NoText, anyValue},
+	{"Container.Scratch", "child.scratch", NotOfProgram, Shown, anyValue},
+	{"Container.HostNetwork", "child.network", NotOfProgram, NoText, noHostNetwork},
+	{"Container.Hosts", "child.hosts", NotOfProgram, Shown, anyValue},
+	{"Container.Expose", "child.expose", NotOfProgram, NoText, anyValue},
+	{"Mount.Path", "", NotOfProgram, Shown, anyValue},
+	{"Mount.Files", "", NotOfProgram, NoText, anyValue},
+	{"Mount.File", "mounts.file", NotOfProgram, Shown, anyValue},
+	{"Mount.Host", "mounts.host", NotOfProgram, Shown, noHostMounts},
+	{"Mount.ReadOnly", "mounts.read_only", NotOfProgram, NoText, anyValue},
 
 	// Limits only take away, but weights take from the children of other trees.
 	{"Resources.Memory", "limits.memory", NotOfProgram, NoText, anyValue},
@@ -138,6 +156,7 @@ var All = []Field{
 	{"Port.Each", "ports.each", NotOfProgram, NoText, fewAddresses},
 	{"Port.At", "ports.at", NotOfProgram, NoText, unprivilegedPorts},
 	{"Port.Listen", "ports.listen", NotOfProgram, NoText, unprivilegedPorts},
+	{"Port.Inside", "ports.listen", NotOfProgram, NoText, anyValue},
 	{"Port.Publish", "ports.publish", NotOfProgram, NoText, unprivilegedPorts},
 
 	// Health checks decide only about their own child. The node sends them, as root.

@@ -50,16 +50,19 @@ var (
 	apartWithinTree = &rule{checkWorker: checkApartFrom, notForProgram: true}
 	noReservations  = &rule{checkWorker: checkReservations, notForProgram: true}
 
-	// A function has no user, so it is refused as well.
+	// A function has no user, so it is refused as well. A container may have any user and group, because they exist only
+	// inside it: the machine sees ids that none of its own users has.
 	ownUser = &rule{checkWorker: checkUser}
 
 	// For these settings the node uses its own rights.
-	noGroup           = &rule{checkWorker: refuseIf("group", func(p *tree.Program) bool { return p.Group != "" })}
+	noGroup           = &rule{checkWorker: refuseIf("group", func(p *tree.Program) bool { return p.Group != "" && p.Container == nil })}
 	noEnvFile         = &rule{checkWorker: refuseIf("env_file", func(p *tree.Program) bool { return p.EnvFile != "" || len(p.MoreEnvFiles) > 0 })}
 	noEnvInherit      = &rule{checkWorker: refuseIf("env_inherit", func(p *tree.Program) bool { return len(p.EnvInherit) > 0 })}
 	noWatchFiles      = &rule{checkWorker: refuseIf("watch_files", func(p *tree.Program) bool { return len(p.WatchFiles) > 0 })}
 	noCapabilities    = &rule{checkWorker: refuseIf("capabilities", hasCapabilities)}
-	noPrivilegedHook  = &rule{checkWorker: refuseIf("a privileged hook", hasPrivilegedHook)}
+	noPrivilegedHook  = &rule{checkWorker: refuseIf("a privileged hook", (*tree.Program).HasPrivilegedHook)}
+	noHostMounts      = &rule{checkWorker: refuseIf("a `host` mount", func(p *tree.Program) bool { return p.Container.HostPaths() != nil })}
+	noHostNetwork     = &rule{checkWorker: refuseIf("`network: host`", func(p *tree.Program) bool { return p.Container != nil && p.Container.HostNetwork })}
 	inheritedUlimits  = &rule{checkWorker: checkUlimits}
 	unprivilegedPorts = &rule{checkWorker: checkPorts}
 

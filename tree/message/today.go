@@ -326,6 +326,13 @@ var Today = Catalog{
 	// More reasons why a spec is invalid.
 	"spec.files.arch":          "cannot use {0}: files must be one folder for all architectures, or one folder for each",
 	"spec.files.source":        "cannot use {0}: files must have a path, a URL or a valid digest",
+	"spec.image":               "cannot use {0}: an image must have a name on one line, and only an architecture and a digest for each folder",
+	"spec.image.excludes":      "cannot use {0}: a worker with an image cannot have {1}",
+	"spec.image.host":          "cannot use {0}: hosts: {1q} must be a host name, and stand for an IP address or the full path of a child",
+	"spec.image.many":          "cannot use {0}: a container can have at most {1} mounts, {1} scratch folders and {2} hosts",
+	"spec.image.missing":       "cannot use {0}: a volume can have a path only in a worker with an image",
+	"spec.image.mount":         "cannot use {0}: the mount {1q} must have either files or an absolute path of the machine, and mounts must be sorted by path",
+	"spec.image.path":          "cannot use {0}: {1q} cannot be the path of a mount, a volume or a scratch folder; it must be absolute, clean, used once, and outside /proc, /sys and /run/secrets",
 	"spec.volume.moves":        "cannot use {0}: it has volumes, so only move and drain move it; remove move_after, move_on and rebalance",
 	"spec.volume.name":         "cannot use {0}: {1q} is not a valid name for a volume; use 1 to 32 letters, digits, - and _",
 	"spec.volume.twice":        "cannot use {0}: {2} also has the volume {1}, and a volume can have only one user",

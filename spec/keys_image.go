@@ -1,0 +1,327 @@
+package spec
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"net/netip"
+	"path"
+	"slices"
+	"strings"
+
+	"github.com/selfware/selfware/tree"
+)
+
+// The values of the key network.
+const (
+	networkOwn  = "own"
+	networkHost = "host"
+)
+
+// containerEntries returns the keys of a worker that runs from a container image.
+func containerEntries() []entry[draft] {
+	return []entry[draft]{
+		imageEntry(),
+		bind(entry[draft]{name: "entrypoint", workerOnly: true, restarts: true, field: "Container.Entrypoint", examples: []any{[]any{"/bin/sh", "-c"}, []any{}},
+			doc: "Replaces the entry point of the image, and is written like `run`. The command of the image is then not used either. `[]` means no entry point."},
+			entrypointKind(), nil, func(d *draft) **tree.Only { return &d.container.Entrypoint }),
+		mountsEntry(),
+		bind(entry[draft]{name: "scratch", workerOnly: true, restarts: true, field: "Container.Scratch", examples: []any{[]any{"/var/cache/nginx"}},
+			doc: "Folders inside the container whose content is lost when the process exits, one or a list."},
+			checkedListKind("a path or a list of paths", tree.MaxMounts, mountPathHint), nil, func(d *draft) *[]string { return &d.container.Scratch }),
+		bind(entry[draft]{name: "network", workerOnly: true, restarts: true, field: "Container.HostNetwork", examples: []any{networkHost},
+			doc: "With `own`, the container has a network of its own. With `host`, it uses the network of the machine, like a program without an image."},
+			networkKind(), false, func(d *draft) *bool { return &d.container.HostNetwork }),
+		bind(entry[draft]{name: "hosts", workerOnly: true, restarts: true, field: "Container.Hosts", examples: []any{map[string]any{"db": "data/postgres", "mail": "192.0.2.25"}},
+			doc: "Further host names inside the container. Each stands for an IP address, or for a worker that is named as in `uses`."},
+			limitedMapKind(dictKind("a map of host names, such as {db: postgres}", textKind(), checkHostName), tree.MaxHosts),
+			nil, func(d *draft) *map[string]string { return &d.container.Hosts }),
+		bind(entry[draft]{name: "expose", workerOnly: true, restarts: true, field: "Container.Expose", examples: []any{true},
+			doc: "Makes `apply` add the ports that the image exposes to `ports`."},
+			boolKind(), false, func(d *draft) *bool { return &d.container.Expose }),
+	}
+}
+
+// imageDraft is the value of the key image.
+type imageDraft struct {
+	name    string
+	digests map[string]string // by architecture
+}
+
+var imageTable = table[imageDraft]{name: "image", doc: "An image that the cluster already has. `apply` puts this map in place of the name.",
+	entries: []entry[imageDraft]{
+		bind(entry[imageDraft]{name: "name", required: true, field: "Container.Image", examples: []any{"postgres:16"}, doc: "The name from which the image was read."},
+			imageNameKind(), "", func(i *imageDraft) *string { return &i.name }),
+		bind(entry[imageDraft]{name: "digests", field: "Container.Folders", examples: []any{map[string]any{"amd64": exampleDigest}},
+			doc: "For each architecture, the digest of the unpacked image that was uploaded for this tree. It is not the digest that a registry has for the image."},
+			dictKind("a map of architectures and their digests in the cluster", digestKind(), checkImageArchitecture), nil, func(i *imageDraft) *map[string]string { return &i.digests }),
+	}}
+
+// imageEntry returns the key image, which sets Container.Image and Container.Folders.
+func imageEntry() entry[draft] {
+	k := imageKind()
+	e := bind(entry[draft]{name: "image", workerOnly: true, restarts: true, field: "Program.Container", examples: []any{"postgres:16", "docker-archive:app.tar"},
+		doc: "A container image: a name in a registry, `docker-daemon:NAME`, or `docker-archive:FILE` relative to the tree file. `apply` uploads it, and the cluster brings it to the nodes. " +
+			"It cannot be used with `files`, `func`, `pid_file`, `writes`, `watch_files`, `env_inherit`, `notify_socket: abstract` or privileged hooks."},
+		k, tree.Container{}, func(d *draft) *tree.Container { return &d.container })
+	e.read = func(r *reader, n *node, d *draft) {
+		if c, ok := k.read(r, n); ok {
+			d.container.Image, d.container.Folders = c.Image, c.Folders
+		}
+	}
+	e.summarize = func(d *draft) string {
+		if len(d.container.Folders) == 0 {
+			return k.write(d.container)
+		}
+		return quoteYAML(d.container.Image) + " " + formatByArchitecture(d.container.Folders, summarizeSource)
+	}
+	return e
+}
+
+// imageKind accepts the name of an image, or a map with the keys of imageTable. It reads and writes only the
+// fields Image and Folders.
+func imageKind() kind[tree.Container] {
+	name, long := imageNameKind(), imageTable.asKind()
+	return kind[tree.Container]{
+		schema: map[string]any{"anyOf": []any{name.schema, long.schema}},
+		read: func(r *reader, n *node) (c tree.Container, ok bool) {
+			if n.typ != mapValue {
+				c.Image, ok = name.read(r, n)
+				return c, ok
+			}
+			image, ok := long.read(r, n)
+			c.Image = image.name
+			for _, arch := range slices.Sorted(maps.Keys(image.digests)) {
+				c.Folders = append(c.Folders, tree.Files{Arch: arch, Digest: image.digests[arch]})
+			}
+			return c, ok
+		},
+		write: func(c tree.Container) string {
+			if len(c.Folders) == 0 {
+				return name.write(c.Image)
+			}
+			image := imageDraft{name: c.Image, digests: make(map[string]string)}
+			for _, f := range c.Folders {
+				image.digests[f.Arch] = f.Digest
+			}
+			return long.write(image)
+		},
+	}
+}
+
+func imageNameKind() kind[string] {
+	return checkedTextKind("the name of an image", func(name string) string {
+		if !tree.ValidImageName(name) {
+			return "write one line of at most 1024 bytes, such as postgres:16"
+		}
+		return ""
+	})
+}
+
+// checkedTextKind is a textKind that calls hintFor, which returns a hint if the text is not what it must be.
+func checkedTextKind(what string, hintFor func(string) string) kind[string] {
+	k := omitZero(textKind())
+	k.read = func(r *reader, n *node) (string, bool) {
+		s, ok := readText(r, n)
+		if hint := hintFor(s); ok && hint != "" {
+			r.addMustBeError(n, what, hint)
+			return "", false
+		}
+		return s, ok
+	}
+	return k
+}
+
+// limitedMapKind restricts k to maps with at most maxKeys keys.
+func limitedMapKind[V any](k kind[V], maxKeys int) kind[V] {
+	read := k.read
+	k.schema["maxProperties"] = maxKeys
+	k.read = func(r *reader, n *node) (none V, _ bool) {
+		if len(n.pairs) > maxKeys {
+			r.addError(n, "", "%s has %d entries, and may have %d", r.key, len(n.pairs), maxKeys)
+			return none, false
+		}
+		return read(r, n)
+	}
+	return k
+}
+
+func checkImageArchitecture(name string) string {
+	if slices.Contains(architectures, name) {
+		return ""
+	}
+	return fmt.Sprintf("%q is not an architecture, such as amd64 or arm64", truncateText(name))
+}
+
+func checkHostName(name string) string {
+	if tree.ValidHostName(name) {
+		return ""
+	}
+	return fmt.Sprintf("%q is not a host name: use letters, digits, '-' and '_', with dots between the parts", truncateText(name))
+}
+
+// entrypointKind accepts a command, or an empty list.
+func entrypointKind() kind[*tree.Only] {
+	command := commandKind()
+	return optionalKind(kind[tree.Only]{
+		schema: command.schema,
+		read: func(r *reader, n *node) (tree.Only, bool) {
+			if n.typ == listValue && len(n.items) == 0 {
+				return tree.Only{}, true
+			}
+			words, ok := command.read(r, n)
+			return tree.Only{List: words}, ok
+		},
+		write: func(o tree.Only) string { return cmp.Or(command.write(o.List), "[]") },
+	})
+}
+
+// networkKind accepts the value of the key network, and stores Container.HostNetwork.
+func networkKind() kind[bool] {
+	words := enumKind(networkOwn, networkHost)
+	return kind[bool]{
+		schema: words.schema,
+		read: func(r *reader, n *node) (bool, bool) {
+			word, ok := words.read(r, n)
+			return word == networkHost, ok
+		},
+		write: func(isHost bool) string {
+			if isHost {
+				return networkHost
+			}
+			return networkOwn
+		},
+	}
+}
+
+// defaultStopSignal returns the default of stop_signal. With an image it is "", which stands for the signal of the image.
+func (d *draft) defaultStopSignal() string {
+	if d.program.Container != nil {
+		return ""
+	}
+	return defaultSignal
+}
+
+// resolveContainerKeys checks the keys of the worker n that need an image or exclude one. If there is an image, it
+// sets Program.Container and the defaults that differ for a container.
+func resolveContainerKeys(r *reader, n *node, d *draft) {
+	if _, hasImage := n.get("image"); !hasImage {
+		checkKeysWithoutImage(r, n)
+		return
+	}
+	if _, isFunction := n.get("func"); isFunction {
+		return // checkFuncKeys reports it
+	}
+	d.program.Container = &d.container
+	checkKeysWithImage(r, n, d)
+	checkMountPaths(r, d)
+	if _, given := n.get("stop_signal"); !given {
+		d.program.StopSignal = d.defaultStopSignal()
+	}
+	if d.program.HasOwnNetwork() {
+		for i := range d.program.Ports {
+			p := &d.program.Ports[i]
+			p.Inside, p.Listen = cmp.Or(p.Listen, p.At), 0
+		}
+	}
+}
+
+// setContainerKeys is the reverse of resolveContainerKeys, for a draft that was converted from a spec.
+func (d *draft) setContainerKeys() {
+	if d.program.Container == nil {
+		return
+	}
+	d.container, d.program.Ports = *d.program.Container, slices.Clone(d.program.Ports)
+	for i := range d.program.Ports {
+		p := &d.program.Ports[i]
+		if p.Inside != 0 && p.Inside != p.At {
+			p.Listen = p.Inside
+		}
+		p.Inside = 0
+	}
+}
+
+func checkKeysWithoutImage(r *reader, n *node) {
+	for _, p := range n.pairs {
+		switch name := p.key.text; name {
+		case "entrypoint", "mounts", "scratch", "network", "hosts", "expose":
+			r.addError(p.key, "add image, or leave it out", "%q is for containers, and %s has no image", name, r.owner)
+		case "volumes":
+			if p.value.typ == mapValue {
+				r.addError(p.value, "write volumes: [data], and give the program the path $(VOLUME_DATA)", "volumes cannot give a volume a path, because %s has no image", r.owner)
+			}
+		}
+	}
+}
+
+// hintsForImage has a hint for each key that a worker with an image cannot have.
+var hintsForImage = map[string]string{
+	"files":       "bring files into the container with mounts, such as mounts: {/app: ./build}",
+	"pid_file":    "keep the program in the foreground",
+	"writes":      "leave it out: a container can change nothing on the machine except its volumes and host mounts",
+	"watch_files": "leave it out: applying changed mounts restarts the child",
+	"env_inherit": "set the variables in env",
+}
+
+func checkKeysWithImage(r *reader, n *node, d *draft) {
+	p := &d.program
+	for _, given := range n.pairs {
+		if hint := hintsForImage[given.key.text]; hint != "" {
+			r.addError(given.key, hint, "%s has both image and %s", r.owner, given.key.text)
+		}
+	}
+	if p.NotifySocket == "abstract" {
+		r.addError(d.nodeFor("notify_socket"), "write notify: true", "notify_socket: abstract cannot be used with image")
+	}
+	if p.HasPrivilegedHook() {
+		r.addError(findPrivilegedKey(n), "leave out privileged, or run the command as a child without an image", "a hook of a worker with image runs inside the container, and cannot be privileged")
+	}
+	if p.Dir != "" && !path.IsAbs(p.Dir) {
+		r.addError(d.nodeFor("dir"), "write a path inside the container, such as /app", "with image, dir must be an absolute path, not %q", truncateText(p.Dir))
+	}
+	if p.Log != nil && p.Log.File != "" && !path.IsAbs(p.Log.File) {
+		r.addError(d.nodeFor("log"), "write a path of the machine, such as /var/log/app.log", "with image, the file of log must be an absolute path, not %q", truncateText(p.Log.File))
+	}
+	if _, hasRun := n.get("run"); !hasRun && d.container.Entrypoint != nil && len(d.container.Entrypoint.List) == 0 {
+		r.addError(d.nodeFor("entrypoint"), "add run", "entrypoint: [] also clears the command of the image, so there is nothing to run")
+	}
+}
+
+// findPrivilegedKey returns the position of the first `privileged: true` in the hooks of the worker n, or else n.
+func findPrivilegedKey(n *node) *node {
+	for _, key := range []string{"before_start", "after_start", "before_stop", "after_stop", "reload"} {
+		hooks, given := n.get(key)
+		if !given {
+			continue
+		}
+		for _, hook := range append([]*node{hooks.value}, hooks.value.items...) {
+			if p, has := hook.get("privileged"); has && p.value.text == "true" {
+				return p.key
+			}
+		}
+	}
+	return n
+}
+
+// resolveHosts checks the values in the hosts of d, and makes the paths of children absolute.
+func (c *checker) resolveHosts(parent string, d *draft, siblings []*draft) {
+	hosts := d.templateOrSelf().container.Hosts
+	for _, p := range d.nodeFor("hosts").pairs {
+		name := p.key.text
+		target, isRead := hosts[name]
+		if ip, err := netip.ParseAddr(target); !isRead || err == nil && ip.Zone() == "" {
+			continue
+		}
+		full, fault := c.resolvePath(parent, target)
+		switch child := c.paths[full]; {
+		case strings.Contains(target, ":"):
+			c.addError(p.value, "leave out the port", "hosts.%s: %q is neither an IP address nor a child", truncateText(name), truncateText(target))
+		case fault != "":
+			c.addError(p.value, c.suggestSibling(d, siblings, target), "hosts.%s: %s", truncateText(name), fault)
+		case full == c.tree || child != nil && child.sup != nil:
+			c.addError(p.value, "name one of its workers", "hosts.%s: %s is a supervisor, which has no address", truncateText(name), full)
+		default:
+			hosts[name] = full
+		}
+	}
+}
