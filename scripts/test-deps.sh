@@ -13,6 +13,7 @@ set -euo pipefail
 for_test=(
 	docker:docker.io docker-compose:docker-compose curl:curl jq:jq iptables:iptables ip:iproute2 ps:procps
 	redis-server:redis-server erlc:erlang-base '/usr/lib/erlang/lib/stdlib-*/src/supervisor.erl:erlang-src'
+	runc:runc pasta:passt /usr/share/doc/busybox-static/copyright:busybox-static
 )
 for_all=(
 	"${for_test[@]}" nginx:nginx-light python3:python3 systemd-notify:systemd
@@ -34,7 +35,8 @@ daemons)
 	;;
 app)
 	needed=(ip:iproute2 ps:procps curl:curl systemd-tmpfiles:systemd nginx:nginx-light redis-server:redis-server
-		gunicorn:gunicorn /usr/lib/python3/dist-packages/redis:python3-redis)
+		gunicorn:gunicorn /usr/lib/python3/dist-packages/redis:python3-redis /usr/lib/python3/dist-packages/psycopg2:python3-psycopg2
+		pg_ctlcluster:postgresql docker-registry:docker-registry runc:runc pasta:passt)
 	;;
 bench) needed=(haproxy:haproxy systemd-socket-activate:systemd rsync:rsync pg_ctlcluster:postgresql) ;;
 browser) needed=(chromium:chromium '/usr/share/fonts/truetype/liberation*:fonts-liberation') ;;

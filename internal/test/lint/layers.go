@@ -127,6 +127,7 @@ var layers = map[string][]string{
 	"internal/test/bug/hunt":        {"internal/test/bug"},
 	"internal/test/otp":             {"tree", "supervisor", "fsm"},
 	"internal/test/explore":         {"tree", "supervisor", "fsm"},
+	"internal/test/imagetest":       {"internal/folder", "internal/image/layout", "internal/test/loopback", "internal/test/need", "internal/test/poll"},
 	"internal/test/leasemodel":      {},
 	"internal/test/keepertest":      {"keeper", "keeper/wire"},
 	"internal/test/lint":            {},
