@@ -35,6 +35,7 @@ var layers = map[string][]string{
 
 	"internal/image/layout":  {},
 	"internal/folder":        {"internal/image/layout"},
+	"internal/image":         {"internal/folder", "internal/image/layout"},
 	"internal/folder/source": {"internal/folder", "tree"},
 	"internal/store/plan":    {"tree"},
 	"internal/store/claim":   {},
@@ -176,6 +177,9 @@ var layers = map[string][]string{
 // kernel's face and belongs where files, sockets and processes are; bench
 // measures the floors with the bare libraries.
 var strangers = map[string][]string{
+	"github.com/google/go-containerregistry": {"internal/image"},
+	"github.com/klauspost/compress":          {"internal/image"},
+
 	"github.com/hashicorp/raft":           {"cluster", "cluster/*", "node", "bench", "internal/*", "jepsen-lite/offline"},
 	"github.com/hashicorp/raft-boltdb/v2": {"cluster", "cluster/*", "bench", "internal/*"},
 	"github.com/hashicorp/raft-wal":       {"cluster/raftstore"},
