@@ -25,6 +25,8 @@ const defaultPath = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bi
 type Image struct {
 	layers []layer
 	config layout.Config
+	// inIndex is set by InIndex.
+	inIndex bool
 }
 
 // Options say what to add to an image.

@@ -177,8 +177,8 @@ var layers = map[string][]string{
 // kernel's face and belongs where files, sockets and processes are; bench
 // measures the floors with the bare libraries.
 var strangers = map[string][]string{
-	"github.com/google/go-containerregistry": {"internal/image"},
-	"github.com/klauspost/compress":          {"internal/image"},
+	"github.com/google/go-containerregistry": {"internal/image", "internal/test/imagetest"},
+	"github.com/klauspost/compress":          {"internal/image", "internal/test/imagetest"},
 
 	"github.com/hashicorp/raft":           {"cluster", "cluster/*", "node", "bench", "internal/*", "jepsen-lite/offline"},
 	"github.com/hashicorp/raft-boltdb/v2": {"cluster", "cluster/*", "bench", "internal/*"},
