@@ -78,11 +78,11 @@ func (s *Server) addFileRoutes() {
 
 // fileCoordinator returns the coordinator, or an error if the cluster cannot ship files.
 func (s *Server) fileCoordinator() (*ship.Coordinator, error) {
-	if err := s.checkLevel2("`files`"); err != nil {
+	if err := s.checkLevel2("`image` or `files`"); err != nil {
 		return nil, err
 	}
 	if s.cfg.Shipping == nil {
-		return nil, newProblem(http.StatusConflict, CodeRefused, "the leader has no store, so the cluster cannot use `files`")
+		return nil, newProblem(http.StatusConflict, CodeRefused, "the leader has no store, so the cluster cannot use `image` or `files`")
 	}
 	return s.cfg.Shipping, nil
 }
@@ -144,6 +144,17 @@ func listFolders(s *tree.Spec) []fileapi.CurrentFiles {
 	s.EachProgram(func(path string, p *tree.Program) {
 		for _, f := range p.Files {
 			all = append(all, fileapi.CurrentFiles{Path: path, Arch: f.Arch, Digest: f.Digest, SHA256: f.SHA256})
+		}
+		if p.Container == nil {
+			return
+		}
+		for _, f := range p.Container.Folders {
+			all = append(all, fileapi.CurrentFiles{Path: path, Arch: f.Arch, Digest: f.Digest, Image: p.Container.Image})
+		}
+		for _, m := range p.Container.Mounts {
+			if m.Host == "" {
+				all = append(all, fileapi.CurrentFiles{Path: path, Digest: m.Files.Digest, SHA256: m.Files.SHA256, Mount: m.Path, File: m.File})
+			}
 		}
 	})
 	return all

@@ -105,21 +105,36 @@ func awaitStage(ctx context.Context, c *ship.Coordinator, staged *tree.Spec) (sh
 	}
 }
 
-// checkFilesResolved refuses a spec that names the source of files, which only the machine that applies it can read.
+// checkFilesResolved refuses a spec that names the source of files, of an image or of a mount,
+// which only the machine that applies it can read.
 func checkFilesResolved(s *tree.Spec) (err error) {
 	s.EachProgram(func(path string, p *tree.Program) {
-		if err == nil && slices.ContainsFunc(p.Files, func(f tree.Files) bool { return f.Digest == "" }) {
-			err = badRequest("the files of %s are a path or a URL, which the cluster does not read; "+
-				"apply the tree file with `selfware-node apply FILE`, which uploads them", path)
+		const hint = "apply the tree file with `selfware-node apply FILE`"
+		switch c := p.Container; {
+		case err != nil || p.IsUploaded():
+		case c == nil:
+			err = badRequest("the files of %s are a path or a URL, which the cluster does not read; %s, which uploads them", path, hint)
+		case len(c.Folders) == 0:
+			err = badRequest("the image %q of %s has no digests, and the cluster does not read images; %s, which uploads it", c.Image, path, hint)
+		case c.Expose:
+			err = badRequest("%s has `expose: true`, and the cluster does not read images; %s, which adds the ports", path, hint)
+		default:
+			err = badRequest("a mount of %s is a path or a URL, which the cluster does not read; %s, which uploads it", path, hint)
 		}
 	})
 	return err
 }
 
+// needsStore reports whether a worker of a spec has files or an image.
+func needsStore(s *tree.Spec) (needs bool) {
+	s.EachProgram(func(_ string, p *tree.Program) { needs = needs || len(p.Files) > 0 || p.Container != nil })
+	return needs
+}
+
 // submitWithFiles submits a command. If the command brings tree files into effect, it first waits until the nodes have
 // their folders.
 func (s *Server) submitWithFiles(ctx context.Context, cmd fsm.Command) (r fsm.Result, err error) {
-	specs := slices.DeleteFunc(s.specsOf(cmd), func(next *tree.Spec) bool { return len(listFolders(next)) == 0 })
+	specs := slices.DeleteFunc(s.specsOf(cmd), func(next *tree.Spec) bool { return next == nil || !needsStore(next) })
 	if len(specs) == 0 {
 		return s.cfg.Cluster.Submit(ctx, cmd)
 	}

@@ -193,7 +193,7 @@ func (p *stateReader) commandOf(path string) (command []string, dir string) {
 	if !ok || !c.Worker() {
 		return nil, ""
 	}
-	return c.Spec().Program.Argv, c.Spec().Program.Dir
+	return c.Spec().Program.Command(), c.Spec().Program.Dir
 }
 
 type epochInput struct {

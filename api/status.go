@@ -291,12 +291,22 @@ func collectStrategies(parent string, children []tree.ChildSpec, into map[string
 	}
 }
 
+// imageOf returns the name of the image that a worker runs, or "" if there is none.
+func (p *stateReader) imageOf(path string) string {
+	if t := p.v.Tree(tree.TreeName(path)); t != nil {
+		if program := t.Program(path); program != nil && program.Container != nil {
+			return program.Container.Image
+		}
+	}
+	return ""
+}
+
 func (p *stateReader) childStatus(c tree.Status) ChildStatus {
 	st := ChildStatus{
 		Path: c.Path, Supervisor: c.Supervisor, Exclusive: c.Exclusive, Status: string(c.Phase), Node: p.names.nameOf(c.Node), Epoch: uint64(c.Epoch),
 		PID: c.PID, Restarts: c.Restarts, Moves: c.Moves, Reason: p.names.replaceIDs(c.Reason),
 		Ports: p.addressesOf(c.Path), Turn: string(c.Turn), Paused: p.convertPause(c.Paused), Job: p.jobStatus(c.Path, listedResults),
-		Revision: c.Revision, NotReady: c.NotReady, Extra: c.Extra,
+		Revision: c.Revision, NotReady: c.NotReady, Extra: c.Extra, Image: p.imageOf(c.Path),
 	}
 	if c.Since > 0 { // a supervisor's status is computed from its children's, so it has no time of its own
 		st.Since = p.wallTime(c.Since)

@@ -73,13 +73,13 @@ func findTransferReport(reports map[string]plan.Report, t fsm.Transfer) plan.Tra
 	return plan.TransferReport{}
 }
 
-// userOfFolder returns the path of a child that has the folder as its files, or else the name of the folder's tree.
+// userOfFolder returns the path of a child that uses the folder, or else the name of the folder's tree.
 func userOfFolder(v fsm.View, f plan.Folder) string {
 	user := f.Tree
 	if t := v.Tree(f.Tree); t != nil {
 		spec := t.Spec()
 		spec.EachProgram(func(path string, p *tree.Program) {
-			if user == f.Tree && slices.ContainsFunc(p.Files, func(files tree.Files) bool { return files.Digest == f.Digest }) {
+			if user == f.Tree && slices.ContainsFunc(p.ShippedFolders(), func(files tree.Files) bool { return files.Digest == f.Digest }) {
 				user = path
 			}
 		})

@@ -155,6 +155,8 @@ type ChildStatus struct {
 	Turn string `json:"turn,omitempty" enum:"waits,tries"`
 	// Revision is the revision of the tree file that a worker runs, or will start with.
 	Revision int `json:"revision,omitempty" doc:"The revision of the tree file that a worker runs, or will start with"`
+	// Image is the name of the container image in that revision.
+	Image string `json:"image,omitempty" doc:"The container image that a worker runs, as its tree file names it"`
 	// NotReady is why a running worker fails its readiness check. It needs level 2.
 	NotReady string `json:"not_ready,omitempty" doc:"Why a running worker fails its readiness check"`
 	// Extra is true for an instance that only runs while the other instances are replaced.

@@ -54,7 +54,7 @@ func TestSnapshotOfALevelToCome(t *testing.T) {
 // of another. What differs since must stand behind a level that no release has yet, and be left out
 // below it; then the digest here is that of the new types.
 func TestFormOfTheState(t *testing.T) {
-	if now := formOf(reflect.TypeFor[snapshot]()); now != "6f955b16" || forms[0] != "f842bb55" {
+	if now := formOf(reflect.TypeFor[snapshot]()); now != "97e1f1b2" || forms[0] != "f842bb55" {
 		t.Errorf("the stored types have the digest %s, and level 0 has the form %s", now, forms[0])
 	}
 	if all := slices.Compact(slices.Sorted(slices.Values(forms[:]))); len(all) != len(forms) {
@@ -147,5 +147,14 @@ func TestLevelZeroHasAllCommands(t *testing.T) {
 	was := c.Tree
 	if err := c.Lower(0); err != nil || c.Tree != was {
 		t.Errorf("a command that needs nothing was copied (%v)", err)
+	}
+}
+
+func TestImageNeedsLevel2(t *testing.T) {
+	spec := treeOf("shop", "a")
+	spec.Children[0].Program.Container = &tree.Container{Image: "app"}
+	c := applyTree(spec)
+	if n := c.Needs(); n != (Need{What: `"image"`, Level: 2}) {
+		t.Errorf("it needs %v", n)
 	}
 }

@@ -33,6 +33,9 @@ func TestLimitsThatTheFileAloneDecides(t *testing.T) {
 		{"too many secrets", treeWithChildren(251, "run: a, secrets: {a: t/a#, b: t/b#, c: t/c#, d: t/d#}"), "more than the 1000 secrets"},
 		{"too large through aliases", longWords, "the tree is too large"},
 		{"too large as a text with digests", treeWithChildren(1, "run: a, files: ., dir: "+strings.Repeat("<", 800_000)), "the tree is too large"},
+		{"images", treeWithChildren(100, "image: a, expose: true"), ""},
+		{"too large with the digests of images", treeWithChildren(3500, "image: a"), "the tree is too large"},
+		{"too large with exposed ports", treeWithChildren(1500, "image: a, expose: true"), "the tree is too large"},
 		{"too much expansion", treeWithChildren(40, doubling), "more than 32 MiB"},
 	} {
 		_, _, err := Examine("t.yaml", []byte(c.file))

@@ -92,7 +92,7 @@ func (n *node) placementRequest() tree.Request {
 		Ref: tree.Ref{Path: n.path, Epoch: l.Epoch}, Placement: n.spec.Placement, Func: funcName(n.spec.Program), Starts: n.spec.Program.Prerequisites(), Last: l.Last, Avoid: l.Avoid, Only: l.Only, Kin: n.instanceParentPath(), Home: n.home,
 	}
 	r.Listens, r.Uses = n.spec.Program.Listens(), n.spec.Program.Used()
-	r.Stays, r.Files = n.spec.Stays, n.spec.Program.Files
+	r.Stays, r.Files = n.spec.Stays, n.spec.Program.ShippedFolders()
 	if n.hasVolumes() && n.home == "" {
 		r.Stays, r.Volume = true, n.volumeNames()[0]
 	}

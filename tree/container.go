@@ -58,6 +58,15 @@ type Mount struct {
 // HasOwnNetwork reports whether the program runs in a network namespace of its own.
 func (p *Program) HasOwnNetwork() bool { return p.Container != nil && !p.Container.HostNetwork }
 
+// Command returns Argv, after Container.Entrypoint if that is set. The words that an image adds are not known here.
+// The caller must not change the result.
+func (p *Program) Command() []string {
+	if p.Container == nil || p.Container.Entrypoint == nil {
+		return p.Argv
+	}
+	return slices.Concat(p.Container.Entrypoint.List, p.Argv)
+}
+
 // HostPaths returns the folders and files of the machine that the container mounts. c may be nil.
 func (c *Container) HostPaths() (paths []string) {
 	if c == nil {
@@ -127,7 +136,7 @@ func validateContainer(worker string, p *Program) error {
 		return specError("spec.image", text(worker))
 	case conflict != "":
 		return specError("spec.image.excludes", text(worker), text(conflict))
-	case c.Entrypoint != nil && len(c.Entrypoint.List)+len(p.Argv) == 0:
+	case c.Entrypoint != nil && len(p.Command()) == 0:
 		return specError("spec.run.empty", text(worker))
 	case len(c.Mounts) > MaxMounts || len(c.Scratch) > MaxMounts || len(c.Hosts) > MaxHosts:
 		return specError("spec.image.many", text(worker), numberText(MaxMounts), numberText(MaxHosts))

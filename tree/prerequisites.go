@@ -47,11 +47,8 @@ func (p *Program) Prerequisites() Prerequisites {
 		User: p.User, Group: p.Group, Capabilities: p.Capabilities != nil, Files: p.filesPrerequisite(),
 		Container: p.Container != nil, Network: p.HasOwnNetwork(), HostPaths: strings.Join(p.Container.HostPaths(), "\n"),
 	}
-	switch c := p.Container; {
-	case c != nil && c.Entrypoint != nil && len(c.Entrypoint.List) > 0:
-		of.Program = c.Entrypoint.List[0]
-	case len(p.Argv) > 0:
-		of.Program = p.Argv[0]
+	if command := p.Command(); len(command) > 0 {
+		of.Program = command[0]
 	}
 	of.Ports = strings.Join(append(p.Listens(), p.Used()...), "\n")
 	if len(p.BeforeStart) > 0 {

@@ -174,7 +174,7 @@ type placementKey struct {
 func (w *treeWalk) whyNoNodeFits(c supervisor.Inspected) string {
 	spec := c.Spec()
 	key := placementKey{size: size{spec.Placement.CPU, spec.Placement.Memory}, pool: c.Pool()}
-	if key.pool == c.Path() && !hasPlacementRules(spec) && len(spec.Program.Argv) > 0 {
+	if key.pool == c.Path() && !hasPlacementRules(spec) && spec.Program.Func == "" {
 		key.starts, key.pool = spec.Program.Prerequisites(), ""
 	}
 	if c.PerNode() || spec.Stays {

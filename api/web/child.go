@@ -48,8 +48,8 @@ func (p *page) describeWorker(h *head, t *supervisor.Tree, c supervisor.Outline)
 	}
 }
 
-// describeRevision says which revision a worker runs. Viewers who may read tree files also get its command
-// and its folder.
+// describeRevision says which revision and which image a worker runs. Viewers who may read tree files also get its
+// command and its folder.
 func (p *page) describeRevision(t *supervisor.Tree, c supervisor.Outline) (lines []string) {
 	if c.Extra {
 		lines = append(lines, "It is an extra instance, which only runs while the other instances are replaced.")
@@ -61,10 +61,15 @@ func (p *page) describeRevision(t *supervisor.Tree, c supervisor.Outline) (lines
 		lines = append(lines, fmt.Sprintf("It has revision %d of the tree file. The current revision is %d.", c.Revision, t.Version()))
 	}
 	program := c.Below.Spec().Program
-	if p.rights.Role < access.Operate || len(program.Argv) == 0 {
+	if program.Container != nil {
+		lines = append(lines, "Image: "+program.Container.Image)
+	}
+	if p.rights.Role < access.Operate {
 		return lines
 	}
-	lines = append(lines, "Command: "+cmdline.Join(program.Argv))
+	if command := program.Command(); len(command) > 0 {
+		lines = append(lines, "Command: "+cmdline.Join(command))
+	}
 	if program.Dir != "" {
 		lines = append(lines, "Folder: "+program.Dir)
 	}

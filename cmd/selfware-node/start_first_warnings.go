@@ -19,7 +19,7 @@ func startFirstWarnings(t tree.Spec, text []byte, withNotes bool) (lines []strin
 	singles := findSinglesThatStartFirst(t.Name, root)
 	for child, p := range programsOf(t) {
 		kind := "note"
-		if p.Dir != "" && len(p.Files) == 0 || p.Writes != nil { // a dir inside files is read-only
+		if mayShareFolder(p) {
 			kind = "warning"
 		}
 		if slices.Contains(singles, child) && (kind == "warning" || withNotes) {
@@ -28,6 +28,14 @@ func startFirstWarnings(t tree.Spec, text []byte, withNotes bool) (lines []strin
 		}
 	}
 	return lines
+}
+
+// mayShareFolder reports whether a program names a folder of the machine in which it may write.
+func mayShareFolder(p *tree.Program) bool {
+	if p.Container != nil {
+		return slices.ContainsFunc(p.Container.Mounts, func(m tree.Mount) bool { return m.Host != "" && !m.ReadOnly })
+	}
+	return p.Dir != "" && len(p.Files) == 0 || p.Writes != nil // a dir inside files is read-only
 }
 
 // findSinglesThatStartFirst returns the paths of the children below parent that set order: start_first and no replicas.

@@ -67,7 +67,9 @@ func shellVariableWarnings(t tree.Spec) (warnings []string) {
 // writes as $NAME or ${NAME} although it starts no shell.
 func shellVariablesWithoutShell(p *tree.Program, expandsEnv bool) (names []string) {
 	ports, inShell := p.Variables(), false
-	expand.Rewrite(*p, func(_ string, at expand.Place, text string) string {
+	joined := *p // an entry point that is a shell also covers the words of run
+	joined.Argv, joined.Container = p.Command(), nil
+	expand.Rewrite(joined, func(_ string, at expand.Place, text string) string {
 		inShell = inShell && at == expand.Argument || slices.Contains(expandingPrograms, path.Base(text))
 		if inShell || at == expand.EnvValue {
 			return text

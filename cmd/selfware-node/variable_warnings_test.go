@@ -66,6 +66,8 @@ func TestShellVariableWarnings(t *testing.T) {
 		{"2", "run: [sh, -c, app], readiness: {exec: [curl, 'localhost:$PORT']}", "Write $(PORT) instead"},
 		{"2", "run: 'app $(PORT) $PORTAL $HOME $'", ""},
 		{"2", "run: [env, /bin/bash, -c, 'app $PORT']", ""},
+		{"2", "image: app, entrypoint: [sh, -c], run: ['app $PORT']", ""},
+		{"2", "image: app, entrypoint: app $PORT", "Write $(PORT) instead"},
 		{"1", "run: ./app $FILES, files: ./build", "Write $(FILES) instead"},
 	} {
 		s, err := spec.Parse("", []byte("edition: "+c.edition+"\nname: t\nchildren: [{id: a, ports: {http: 80}, env: {A: a}, "+c.keys+"}]"))
@@ -84,6 +86,7 @@ func TestStartFirstWarnings(t *testing.T) {
 	}{
 		{"dir: /data", false, "warning: t/s/a"}, {"user: u", true, "note: t/s/a"}, {"user: u", false, ""}, {"dir: /data, replicas: 1", true, ""},
 		{"dir: bin, files: ./build", true, "note: t/s/a"},
+		{"dir: /app, image: app", true, "note: t/s/a"}, {"image: app, mounts: {/data: {host: /data}}", false, "warning: t/s/a"},
 	} {
 		text := []byte("name: t\nchildren: [{id: s, supervisor: {}, children: [{id: a, run: x, update: {order: start_first}, " + c.keys + "}]}]")
 		s, err := spec.Parse("", text)

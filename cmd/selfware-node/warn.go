@@ -18,7 +18,7 @@ import (
 func warnOfRoot(c *cli.Context, file string, t tree.Spec) {
 	var root []string
 	for child, p := range programsOf(t) {
-		if p.User == "" && p.Capabilities == nil {
+		if p.User == "" && p.Capabilities == nil && p.Container == nil {
 			root = append(root, child)
 		}
 	}
@@ -47,7 +47,7 @@ func programWarnings(t tree.Spec) (warnings []string) {
 	containers := make(map[string][]string) // paths of children, by the command that starts the container
 	var commands []string
 	for child, p := range programsOf(t) {
-		if command := containerCommand(p.Argv); command != "" {
+		if command := containerCommand(p.Argv); command != "" && p.Container == nil {
 			containers[command] = append(containers[command], child)
 			commands = append(commands, command)
 		}

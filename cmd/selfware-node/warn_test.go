@@ -18,6 +18,7 @@ func TestWarningsAboutPrograms(t *testing.T) {
 		`pool: {size: 2, template: {run: docker run redis}}`:        "`docker run` outlives",
 		`supervisor: {}, children: [{id: b, run: docker run x}]`:    "shop/a/b: a container",
 		`run: docker system prune -f`:                               "",
+		`image: docker, run: docker run redis`:                      "",
 		`run: docker logs run`:                                      "",
 		`run: echo docker run`:                                      "",
 		`run: app, writes: [/srv]`:                                  "shop/a: `writes` does not stop root",

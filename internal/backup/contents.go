@@ -47,7 +47,7 @@ func foldersOf(t *supervisor.Tree) (all []Folder) {
 	seen := make(map[string]bool)
 	add := func(s *tree.Spec, current bool) {
 		s.EachProgram(func(_ string, p *tree.Program) {
-			for _, f := range p.Files {
+			for _, f := range p.ShippedFolders() {
 				if !seen[f.Digest] {
 					seen[f.Digest] = true
 					all = append(all, Folder{t.Name(), f.Digest, current})

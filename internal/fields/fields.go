@@ -111,7 +111,7 @@ var All = []Field{
 	// through host mounts and the host network.
 	{"Container.Image", "image.name", NotOfProgram, Shown, anyValue},
 	{"Container.Folders", "image.digests", NotOfProgram, NoText, anyValue},
-	{"Container.Entrypoint", "child.entrypoint", NotOfProgram, NoText, anyValue},
+	{"Container.Entrypoint", "child.entrypoint", NotOfProgram, CommandLine, anyValue},
 	{"Container.Mounts", "child.mounts", NotOfProgram, NoText, anyValue},
 	{"Container.Scratch", "child.scratch", NotOfProgram, Shown, anyValue},
 	{"Container.HostNetwork", "child.network", NotOfProgram, NoText, noHostNetwork},

@@ -90,7 +90,7 @@ func TestEveryFieldHasARow(t *testing.T) {
 		switch inner := types[f.Name]; {
 		case inner == nil:
 			t.Errorf("%s has two rows, or is not a field of a tree", f.Name)
-		case (inner == reflect.TypeFor[string]()) == (f.Bundle == fields.NoText):
+		case (inner == reflect.TypeFor[string]() || f.Name == "Container.Entrypoint") == (f.Bundle == fields.NoText):
 			t.Errorf("%s: NoText is for exactly those fields that hold no free text", f.Name)
 		case strings.HasPrefix(f.Name, "Program.") == (f.Workers == fields.NotOfProgram):
 			t.Errorf("%s: NotOfProgram is for exactly the fields of other types than Program", f.Name)

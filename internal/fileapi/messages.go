@@ -17,6 +17,9 @@ type CurrentFiles struct {
 	Arch    string `json:"arch,omitempty"`
 	Digest  string `json:"digest"`
 	SHA256  string `json:"sha256,omitempty" doc:"The checksum of the download that the folder came from"`
+	Image   string `json:"image,omitempty" doc:"If the folder is an unpacked image: its name in the tree file"`
+	Mount   string `json:"mount,omitempty" doc:"If the folder is mounted into a container: the path there"`
+	File    string `json:"file,omitempty" doc:"If only one file of the folder is mounted: its name"`
 	Present bool   `json:"present" doc:"Whether a reachable node has the folder"`
 }
 

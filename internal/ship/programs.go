@@ -16,13 +16,13 @@ const (
 	standbyCount   = 2
 )
 
-// program is a worker of a spec that has files. It stands for all instances of the worker.
+// program is a worker of a spec that has files or an image. It stands for all instances of the worker.
 type program struct {
 	path string
 	spec *tree.ChildSpec
 }
 
-// programsOf returns the workers of a spec that have files. spec may be nil.
+// programsOf returns the workers of a spec that have files or an image. spec may be nil.
 func programsOf(spec *tree.Spec) []program {
 	if spec == nil {
 		return nil
@@ -33,7 +33,7 @@ func programsOf(spec *tree.Spec) []program {
 func appendPrograms(all []program, parent string, children []tree.ChildSpec) []program {
 	for i := range children {
 		c := &children[i]
-		if c.Program != nil && len(c.Program.Files) > 0 {
+		if isShipped(c.Program) {
 			all = append(all, program{path: parent + "/" + c.ID, spec: c})
 		}
 		if len(c.Children) > 0 {
@@ -43,7 +43,19 @@ func appendPrograms(all []program, parent string, children []tree.ChildSpec) []p
 	return all
 }
 
-func (p program) files() []tree.Files { return p.spec.Program.Files }
+// isShipped reports whether a program has files or an image, even if they were not uploaded. p may be nil.
+func isShipped(p *tree.Program) bool { return p != nil && (len(p.Files) > 0 || p.Container != nil) }
+
+func (p program) files() []tree.Files { return p.spec.Program.ShippedFolders() }
+
+// foldersFor returns the folders that a node with this architecture needs, out of files. It returns false if files has
+// nothing for that architecture.
+func foldersFor(treeName string, files []tree.Files, arch string) ([]plan.Folder, bool) {
+	needed, found := tree.FoldersFor(files, arch)
+	set := make(folderSet)
+	set.addFiles(treeName, needed)
+	return set.sorted(), found
+}
 
 // failsOver reports whether the cluster may start the worker on another node without notice.
 func (p program) failsOver() bool {

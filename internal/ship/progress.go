@@ -9,7 +9,6 @@ import (
 
 	"github.com/selfware/selfware/internal/store/plan"
 	"github.com/selfware/selfware/internal/textutil"
-	"github.com/selfware/selfware/tree"
 )
 
 // maxNamedNodes limits how many nodes an error describes.
@@ -183,9 +182,9 @@ func checkRoomBesideVolumes(s *snapshot, spec *stagedSpec, f plan.Folder) error 
 	}
 	for _, p := range spec.programs {
 		for _, v := range s.volumes.usedBy(p) {
-			files, _ := tree.FilesFor(p.files(), s.store(v.Home).arch())
+			needed, _ := foldersFor(spec.tree, p.files(), s.store(v.Home).arch())
 			n := nodeProgress(s, v.Home, []plan.Folder{f})
-			if files.Digest == f.Digest && n.NoSpace {
+			if slices.Contains(needed, f) && n.NoSpace {
 				return refusalf("the files of %s do not fit on the node of its volume %s (%s); free disk space there or move the child, then apply again",
 					p.path, v.Name, n.describe())
 			}

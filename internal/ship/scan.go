@@ -181,8 +181,7 @@ func (s *scanner) loadWorkers(c *treeCache, always bool) {
 		}
 		if !always {
 			visitWorkers(t, func(path string) {
-				p := t.Program(path)
-				always = always || p != nil && len(p.Files) > 0
+				always = always || isShipped(t.Program(path))
 			})
 		}
 		if always {

@@ -51,7 +51,7 @@ func (s *stageTable) add(specs []*tree.Spec, now time.Time) (staged []*stagedSpe
 	for _, spec := range specs {
 		programs := programsOf(spec)
 		for _, p := range programs {
-			if slices.ContainsFunc(p.files(), func(f tree.Files) bool { return !tree.ValidDigest(f.Digest) }) {
+			if !p.spec.Program.IsUploaded() {
 				return nil, refusalf("the files of %s have not been uploaded; apply the tree file with selfware-node apply", p.path)
 			}
 		}

@@ -43,10 +43,10 @@ func (s *status) arch() string {
 	return s.report.Arch
 }
 
-// hasFiles reports whether the store has the folder for its architecture.
+// hasFiles reports whether the store has all folders for its architecture.
 func (s *status) hasFiles(treeName string, files []tree.Files) bool {
-	f, found := tree.FilesFor(files, s.arch())
-	return found && s.have[plan.Folder{Tree: treeName, Digest: f.Digest}]
+	needed, found := tree.FoldersFor(files, s.arch())
+	return found && !slices.ContainsFunc(needed, func(f tree.Files) bool { return !s.have[plan.Folder{Tree: treeName, Digest: f.Digest}] })
 }
 
 // fetchOf returns the progress of a folder that the store lacks.

@@ -3,6 +3,7 @@ package ship
 import (
 	"errors"
 	"fmt"
+	"slices"
 	"sync"
 	"time"
 
@@ -112,21 +113,21 @@ func nextStep(s *snapshot, t fsm.Transfer, owner *ownedImport) (op fsm.VolumeOp,
 // target will not get them.
 func targetHasFiles(s *snapshot, t fsm.Transfer) (has bool, whyNever string) {
 	program, st := s.volumes.programs[t.Generation], s.store(t.To)
-	if program == nil || len(program.Files) == 0 {
+	if !isShipped(program) {
 		return true, ""
 	}
 	if st.report == nil {
 		return false, ""
 	}
-	files, found := tree.FilesFor(program.Files, st.arch())
-	f := plan.Folder{Tree: tree.TreeName(t.Volumes[0]), Digest: files.Digest}
-	switch n := nodeProgress(s, t.To, []plan.Folder{f}); {
+	needed, found := foldersFor(tree.TreeName(t.Volumes[0]), program.ShippedFolders(), st.arch())
+	missing := slices.DeleteFunc(needed, func(f plan.Folder) bool { return st.have[f] })
+	switch n := nodeProgress(s, t.To, missing); {
 	case !found:
 		return false, fmt.Sprintf("the worker has no files for %s, the architecture of %s", st.arch(), n.Name)
 	case n.NoSpace:
 		return false, "the worker's files do not fit on " + n.describe()
-	case n.Missing > 0 && s.hasAllReports() && len(s.holders(f)) == 0:
+	case s.hasAllReports() && slices.ContainsFunc(missing, func(f plan.Folder) bool { return len(s.holders(f)) == 0 }):
 		return false, "no reachable node has the worker's files"
 	}
-	return st.have[f], ""
+	return len(missing) == 0, ""
 }

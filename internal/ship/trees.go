@@ -71,7 +71,7 @@ func readWorker(v fsm.View, t *supervisor.Tree, path string) (worker, bool) {
 	if p == nil {
 		return worker{}, false
 	}
-	w := worker{child: path, files: p.Files}
+	w := worker{child: path, files: p.ShippedFolders()}
 	if parent := t.Kin(path); parent != "" {
 		w.child = parent
 	}

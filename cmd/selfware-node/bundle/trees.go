@@ -6,6 +6,7 @@ import (
 
 	"github.com/selfware/selfware/internal/fields"
 	"github.com/selfware/selfware/spec"
+	"github.com/selfware/selfware/tree"
 )
 
 // redactTreeFile returns a tree file in which all text that package fields does not allow is replaced by
@@ -24,6 +25,10 @@ func (f *filter) redactField(visibility fields.Visibility, v reflect.Value) {
 	case reflect.Pointer:
 		f.redactField(visibility, v.Elem())
 	case reflect.Struct:
+		if visibility == fields.CommandLine {
+			f.redactCommand(v.Interface().(tree.Only).List)
+			return
+		}
 		for i := range v.NumField() {
 			f.redactField(fields.InBundle(v.Type().Name()+"."+v.Type().Field(i).Name), v.Field(i))
 		}

@@ -17,3 +17,13 @@ children:
 		t.Errorf("got %v:\n%s", ok, got)
 	}
 }
+
+func TestBundleShowsTheImageButNoArgumentOfItsEntrypoint(t *testing.T) {
+	text := `{name: shop, children: [{id: a, image: "redis:7", entrypoint: [redis-server, --requirepass, hunter2],
+  mounts: {/etc/a: {url: "https://example.com/a?token=hunter2", sha256: ` + strings.Repeat("ab", 32) + `}}}, {id: b, image: app}]}`
+	clean, ok := newFilter().redactTreeFile("shop.yaml", text)
+	got := string(clean)
+	if !ok || !strings.Contains(got, "redis:7") || !strings.Contains(got, "redis-server, --requirepass") || strings.Contains(got, "hunter2") {
+		t.Errorf("got %v:\n%s", ok, got)
+	}
+}

@@ -117,3 +117,15 @@ func TestReportQuotesTheRunThatFailed(t *testing.T) {
 	s.recordEvent(api.Event{Path: "shop/4", Decision: &tree.Decision{Verdict: tree.VerdictRestart, Epoch: 8}})
 	wantMatches(t, s.updateError().Error(), "output of run 7")
 }
+
+func TestImagesAreShown(t *testing.T) {
+	var asTable, asTree, why strings.Builder
+	status := atCanary()
+	status.Children[1].Image = "redis:7"
+	printTreeTable(&asTable, status, false, Style{Person: true})
+	wantMatches(t, asTable.String(), `shop/2 .*image redis:7\n`)
+	Tree(&asTree, status, Style{})
+	wantMatches(t, asTree.String(), `2 .*image redis:7\n`)
+	Why(&why, api.Why{Child: status.Children[1]}, Style{})
+	wantMatches(t, why.String(), `revision: 3\nimage: redis:7\n`)
+}

@@ -24,6 +24,14 @@ func isHalted(r *api.Rollout) bool { return r != nil && r.Status == "halted" }
 // isAtCanary reports whether an update has updated its canary instances, and waits for an operator.
 func isAtCanary(r *api.Rollout) bool { return isHalted(r) && r.Canary }
 
+// describeImage names the container image that a worker runs, or returns "".
+func describeImage(ch api.ChildStatus) string {
+	if ch.Image == "" {
+		return ""
+	}
+	return "image " + ch.Image
+}
+
 // describeRevision names the revision that a worker runs. It returns "" if the revision is not known, or
 // if the tree has had only one revision.
 func describeRevision(t api.TreeStatus, ch api.ChildStatus) string {

@@ -192,7 +192,7 @@ func printTreeTable(w io.Writer, tr api.TreeStatus, outputShown bool, s Style) {
 		} else {
 			note = textutil.JoinClauses(note, describeRevision(tr, ch))
 		}
-		t.addRow(append(row, textCell(note))...)
+		t.addRow(append(row, textCell(textutil.JoinClauses(note, describeImage(ch))))...)
 	}
 	if len(t.rows) > 0 {
 		t.print(w, "  ")
@@ -344,6 +344,7 @@ func Tree(w io.Writer, tr api.TreeStatus, s Style) {
 			what = textCell(strings.TrimSpace(formatNodeAndPID(ch)))
 		}
 		note := textutil.JoinClauses(describeRevision(tr, ch), describeChildInTree(ch))
+		note = textutil.JoinClauses(note, describeImage(ch))
 		t.rows = append(t.rows, []cell{textCell(drawTreeBranch(children, i) + name), statusCell(ch.Status), what, textCell(formatRestartsAndMoves(ch)), textCell(note)})
 	}
 	widths := make([]int, 5)

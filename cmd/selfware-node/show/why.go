@@ -120,13 +120,16 @@ func printChildState(w io.Writer, ch api.ChildStatus, s Style) {
 	}
 }
 
-// printChildRevision prints the revision that a worker runs, with its command and folder if they are known.
+// printChildRevision prints the revision that a worker runs, with its image, command and folder if they are known.
 func printChildRevision(w io.Writer, y api.Why) {
 	if y.Child.Extra {
 		fmt.Fprintln(w, "it is an extra instance, which only runs while the other instances are replaced")
 	}
 	if y.Child.Revision > 0 {
 		fmt.Fprintf(w, "revision: %d\n", y.Child.Revision)
+	}
+	if y.Child.Image != "" {
+		fmt.Fprintf(w, "image: %s\n", Clean(y.Child.Image))
 	}
 	if len(y.Command) > 0 {
 		fmt.Fprintf(w, "command: %s\n", Clean(cmdline.Join(y.Command)))

@@ -334,6 +334,36 @@ func TestWhatAStartLearnsAboutItsFiles(t *testing.T) {
 	}
 }
 
+func TestStartWaitsForTheImageAndEachMount(t *testing.T) {
+	h := New(Config{Settings: Settings{Dir: t.TempDir()}})
+	digest := func(digit string) string { return "sha256:" + strings.Repeat(digit, 64) }
+	container := &tree.Container{
+		Folders: []tree.Files{{Arch: "sparc", Digest: digest("0")}, {Arch: runtime.GOARCH, Digest: digest("a")}},
+		Mounts:  []tree.Mount{{Files: tree.Files{Digest: digest("b")}}, {Host: "/srv"}, {Files: tree.Files{Digest: digest("c")}}},
+	}
+	folders := h.FoldersOf("shop", "", &tree.Program{Container: container})
+	if folders.Digest != digest("a") || len(folders.Mounts) != 2 || folders.Mounts[0].Digest != digest("b") || folders.Mounts[1].Digest != digest("c") {
+		t.Fatalf("got %+v", folders)
+	}
+	for _, path := range folders.ShippedPaths() {
+		if got := h.CheckFolders(folders, time.Minute); got == nil || got.Outcome != claim.Wait {
+			t.Errorf("without %s: %+v", path, got)
+		}
+		if err := os.MkdirAll(path, 0o755); err != nil {
+			t.Fatal(err)
+		}
+	}
+	if got := h.CheckFolders(folders, 0); got != nil {
+		t.Errorf("with all folders in place: %+v", got)
+	}
+	for count, want := range []string{"never uploaded", "it has an image for sparc"} {
+		container := tree.Container{Folders: container.Folders[:count], Mounts: container.Mounts}
+		if got := h.FoldersOf("shop", "", &tree.Program{Container: &container}); !strings.Contains(got.Unfit, want) || got.Files != "" {
+			t.Errorf("got %+v, want %q", got, want)
+		}
+	}
+}
+
 func TestCallsReachTheNode(t *testing.T) {
 	p := &process{host: New(Config{SocketDir: filepath.Join(t.TempDir(), "run"), Node: fakeNode{}}), services: new(subprocesses), id: "x"}
 	if err := p.listenForCalls(); err != nil {

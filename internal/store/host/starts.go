@@ -1,6 +1,7 @@
 package host
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"os"
@@ -36,28 +37,40 @@ type timedReport struct {
 	at time.Time
 }
 
-// FoldersOf returns where the files and the volumes of a program are on this node. It touches no disk.
+// FoldersOf returns where the files or the image, the mounts and the volumes of a program are on this node. It touches
+// no disk.
 func (h *Host) FoldersOf(treeName, instance string, p *tree.Program) *claim.Folders {
-	var f claim.Folders
-	files, found := tree.FilesFor(p.Files, runtime.GOARCH)
-	switch {
-	case len(p.Files) == 0:
-	case !found:
-		var archs []string
-		for _, other := range p.Files {
-			archs = append(archs, other.Arch)
+	f := claim.Folders{Unfit: explainUnfitFolders(p)}
+	if needed, _ := tree.FoldersFor(p.ShippedFolders(), runtime.GOARCH); f.Unfit == "" && len(needed) > 0 {
+		f.Tree, f.Digest, f.Files = treeName, needed[0].Digest, store.FilesPath(h.cfg.Dir, treeName, needed[0].Digest)
+		for _, mount := range needed[1:] {
+			f.Mounts = append(f.Mounts, claim.Mount{Digest: mount.Digest, Path: store.FilesPath(h.cfg.Dir, treeName, mount.Digest)})
 		}
-		f.Unfit = fmt.Sprintf("it has files for %s, but this node is %s", textutil.AndList(archs), runtime.GOARCH)
-	case !tree.ValidDigest(files.Digest):
-		f.Unfit = "its files were never uploaded; apply the tree file with selfware-node apply"
-	default:
-		f.Tree, f.Digest, f.Files = treeName, files.Digest, store.FilesPath(h.cfg.Dir, treeName, files.Digest)
 	}
 	for _, v := range p.Volumes {
 		name := v.FullName(treeName, instance)
 		f.Volumes = append(f.Volumes, claim.Volume{Name: name, Path: volume.Path(h.cfg.Dir, name), Generation: v.Generation, Opened: v.Opened})
 	}
 	return &f
+}
+
+// explainUnfitFolders returns why the shipped folders of a program cannot be used on this node, or "".
+func explainUnfitFolders(p *tree.Program) string {
+	what, choices := "files", p.Files
+	if p.Container != nil {
+		what, choices = "an image", p.Container.Folders
+	}
+	switch _, found := tree.FilesFor(choices, runtime.GOARCH); {
+	case !found && len(choices) > 0:
+		var archs []string
+		for _, other := range choices {
+			archs = append(archs, other.Arch)
+		}
+		return fmt.Sprintf("it has %s for %s, but this node is %s", what, textutil.AndList(archs), runtime.GOARCH)
+	case !p.IsUploaded():
+		return "its files were never uploaded; apply the tree file with selfware-node apply"
+	}
+	return ""
 }
 
 // CheckFolders implements claim.Store.
@@ -77,15 +90,19 @@ func (h *Host) CheckFolders(f *claim.Folders, waited time.Duration) *claim.Obsta
 	if f.Files == "" {
 		return nil
 	}
-	if _, err := os.Stat(f.Files); err == nil {
-		return nil
+	var first *claim.Obstacle
+	for _, shipped := range append([]claim.Mount{{Digest: f.Digest, Path: f.Files}}, f.Mounts...) {
+		if _, err := os.Stat(shipped.Path); err == nil {
+			continue
+		}
+		reason, hopeless := h.explainMissingFiles(plan.Folder{Tree: f.Tree, Digest: shipped.Digest})
+		// A child with volumes cannot go to another node, so a failure would only count as a crash.
+		if hopeless && waited >= unfitPatience && len(f.Volumes) == 0 {
+			return &claim.Obstacle{Outcome: claim.Unfit, Reason: reason}
+		}
+		first = cmp.Or(first, &claim.Obstacle{Reason: reason})
 	}
-	reason, hopeless := h.explainMissingFiles(plan.Folder{Tree: f.Tree, Digest: f.Digest})
-	// A child with volumes cannot go to another node, so a failure would only count as a crash.
-	if hopeless && waited >= unfitPatience && len(f.Volumes) == 0 {
-		return &claim.Obstacle{Outcome: claim.Unfit, Reason: reason}
-	}
-	return &claim.Obstacle{Reason: reason}
+	return first
 }
 
 // ChangeOwner implements claim.Store.

@@ -1,0 +1,90 @@
+package tree
+
+import (
+	"slices"
+	"strings"
+	"testing"
+)
+
+var someDigest = "sha256:" + strings.Repeat("a", 64)
+
+// containerProgram returns a valid program with an image for two architectures, a shipped mount and a host mount.
+func containerProgram() *Program {
+	return &Program{
+		Container: &Container{
+			Image:   "app:1",
+			Folders: []Files{{Arch: "amd64", Digest: someDigest}, {Arch: "arm64", Digest: someDigest}},
+			Mounts:  []Mount{{Path: "/etc/app", Files: Files{Digest: someDigest}, File: "app.conf"}, {Path: "/media", Host: "/srv"}},
+			Scratch: []string{"/data/tmp"},
+			Hosts:   map[string]string{"db": "shop/db", "mail": "2001:db8::1"},
+		},
+		Volumes: []Volume{{Name: "data", Path: "/data"}},
+		Ports:   []Port{{Name: "http", At: 8080, Inside: 80}},
+	}
+}
+
+func TestValidateContainer(t *testing.T) {
+	for i, c := range []struct {
+		want   string
+		change func(*Program)
+	}{
+		{"", func(*Program) {}},
+		{"name on one line", func(p *Program) { p.Container.Image = "a\n" }},
+		{"name on one line", func(p *Program) { p.Container.Folders[0].Path = "a" }},
+		{"valid digest", func(p *Program) { p.Container.Folders[0].Digest = "../a" }},
+		{"one folder for each", func(p *Program) { p.Container.Folders[0].Arch = "arm64" }},
+		{"cannot have func", func(p *Program) { p.Func = "f" }},
+		{"cannot have files", func(p *Program) { p.Files = []Files{{Path: "a"}} }},
+		{"cannot have pid_file", func(p *Program) { p.PIDFile = "/a" }},
+		{"cannot have writes", func(p *Program) { p.Writes = new(Only) }},
+		{"cannot have watch_files", func(p *Program) { p.WatchFiles = []string{"/a"} }},
+		{"cannot have env_inherit", func(p *Program) { p.EnvInherit = []string{"A"} }},
+		{"cannot have notify_socket", func(p *Program) { p.NotifySocket = "abstract" }},
+		{"privileged hook", func(p *Program) { p.Reload = &Reload{Run: []Hook{{Argv: []string{"a"}, Privileged: true}}} }},
+		{"relative dir", func(p *Program) { p.Dir = "app" }},
+		{"run", func(p *Program) { p.Container.Entrypoint = new(Only) }},
+		{"at most 64 mounts", func(p *Program) { p.Container.Scratch = make([]string, MaxMounts+1) }},
+		{"must be a host name", func(p *Program) { p.Container.Hosts["a\nb"] = "192.0.2.1" }},
+		{"must be a host name", func(p *Program) { p.Container.Hosts["db"] = "db" }},
+		{"either files or", func(p *Program) { p.Container.Mounts[0].Host = "/srv" }},
+		{"either files or", func(p *Program) { p.Container.Mounts[0].File = "../a" }},
+		{"either files or", func(p *Program) { p.Container.Mounts[0].Files.Arch = "amd64" }},
+		{"either files or", func(p *Program) { p.Container.Mounts[1].Host = "srv" }},
+		{"sorted by path", func(p *Program) { slices.Reverse(p.Container.Mounts) }},
+		{"cannot be the path", func(p *Program) { p.Volumes[0].Path = "" }},
+		{"cannot be the path", func(p *Program) { p.Volumes[0].Path = "/media" }},
+		{"cannot be the path", func(p *Program) { p.Container.Scratch[0] = "/a/../proc" }},
+		{"only in a worker with an image", func(p *Program) { p.Container, p.Ports, p.Argv = nil, nil, []string{"a"} }},
+		{`"http"`, func(p *Program) { p.Ports[0].Inside = 0 }},
+		{`"http"`, func(p *Program) { p.Ports[0].Listen = 80 }},
+		{`"http"`, func(p *Program) { p.Container.HostNetwork = true }},
+	} {
+		p := containerProgram()
+		c.change(p)
+		s := Spec{Name: "shop", Strategy: OneForOne, RestartPolicy: DefaultRestartPolicy(), Children: []ChildSpec{{ID: "a", RestartType: Permanent, Program: p}}}
+		if err := s.Validate(); (err == nil) != (c.want == "") || err != nil && !strings.Contains(err.Error(), c.want) {
+			t.Errorf("case %d: got %v, want %q", i, err, c.want)
+		}
+	}
+}
+
+func TestFoldersForAnArchitecture(t *testing.T) {
+	p := containerProgram()
+	needed, found := FoldersFor(p.ShippedFolders(), "arm64")
+	if want := []Files{p.Container.Folders[1], p.Container.Mounts[0].Files}; !found || !slices.Equal(needed, want) {
+		t.Errorf("arm64 needs %v, want %v", needed, want)
+	}
+	for _, arch := range []string{"riscv64", ""} {
+		if needed, found := FoldersFor(p.ShippedFolders(), arch); found {
+			t.Errorf("the mounts alone are enough for %q: %v", arch, needed)
+		}
+	}
+}
+
+func TestWithFillsACopyOfTheEntrypoint(t *testing.T) {
+	p := containerProgram()
+	p.Container.Entrypoint, p.Argv = &Only{List: []string{"app", "$(PORT)"}}, []string{"serve"}
+	if got := p.With(Variables{EnvPort: "80"}).Command(); !slices.Equal(got, []string{"app", "80", "serve"}) || p.Command()[1] != "$(PORT)" {
+		t.Errorf("the command is %q, and the original is %q", got, p.Command())
+	}
+}
