@@ -226,3 +226,11 @@ func TestNarrowAxisHasOneLabelForTheWindow(t *testing.T) {
 		t.Error(`the label "now" is also shown on narrow screens`)
 	}
 }
+
+func TestPageOfAWorkerShowsItsImage(t *testing.T) {
+	c := webtest.New(t, nil, `{name: shop, children: [{id: db, image: "redis:7", dir: /data}, {id: sh, image: app, entrypoint: sh, run: a.sh}]}`)
+	base := c.Serve(webtest.Operator)
+	fetch(t, base+"/ui/c/shop/db", nil).says(http.StatusOK, "Image: redis:7", "Folder: /data", "!Command:")
+	fetch(t, base+"/ui/c/shop/sh", nil).says(http.StatusOK, "Image: app", "Command: sh a.sh")
+	fetch(t, c.Serve(web.Viewer{Rights: access.Rights{Role: access.View}})+"/ui/c/shop/sh", nil).says(http.StatusOK, "Image: app", "!a.sh")
+}

@@ -6,7 +6,6 @@ import (
 
 	"github.com/selfware/selfware/internal/fields"
 	"github.com/selfware/selfware/spec"
-	"github.com/selfware/selfware/tree"
 )
 
 // redactTreeFile returns a tree file in which all text that package fields does not allow is replaced by
@@ -25,8 +24,8 @@ func (f *filter) redactField(visibility fields.Visibility, v reflect.Value) {
 	case reflect.Pointer:
 		f.redactField(visibility, v.Elem())
 	case reflect.Struct:
-		if visibility == fields.CommandLine {
-			f.redactCommand(v.Interface().(tree.Only).List)
+		if visibility == fields.CommandLine { // an entry point, which is a tree.Only
+			f.redactField(visibility, v.FieldByName("List"))
 			return
 		}
 		for i := range v.NumField() {
