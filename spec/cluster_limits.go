@@ -207,7 +207,7 @@ func addLargestUpload(p *tree.Program) {
 		}
 	}
 	for c.Expose && len(p.Ports) < tree.MaxPorts {
-		p.Ports = append(p.Ports, tree.Port{Name: "65535-both", IP: "127.255.255.254", At: tree.MaxPort, Inside: tree.MaxPort, Protocol: tree.ProtocolBoth})
+		p.Ports = append(p.Ports, tree.Port{Name: strings.Repeat("x", 32), IP: "127.255.255.254", At: tree.MaxPort, Inside: tree.MaxPort, Protocol: tree.ProtocolBoth})
 	}
 }
 
