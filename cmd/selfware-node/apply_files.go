@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"os"
+	"slices"
 
 	"github.com/urfave/cli/v2"
 
@@ -14,7 +15,11 @@ import (
 	"github.com/selfware/selfware/internal/upload"
 )
 
-// This file has the part of apply and plan that is about the `files` of children.
+// This file has the part of apply and plan that is about the `files`, images and `mounts` of children.
+
+func pullFlag() cli.Flag {
+	return &cli.BoolFlag{Name: "pull", Usage: "read images from their registries again, even if their names have not changed", DisableDefaultText: true}
+}
 
 // transferProgress shows the progress of a transfer of files, but only on a terminal: a log gets the summary.
 type transferProgress struct {
@@ -42,6 +47,7 @@ func (p *transferProgress) end() {
 // prepareFiles reads the sources that tree files name, and prints their warnings.
 func prepareFiles(c *cli.Context, cl *client.Client, files []upload.File, shown *transferProgress) (*upload.Deploy, error) {
 	return upload.Prepare(c.Context, cl, files, upload.Options{
+		Pull:     c.Bool("pull"),
 		Progress: shown.update,
 		Warn:     func(path, warning string) { printWarnings(c, path, []string{"warning: " + show.Clean(warning)}) },
 	})
@@ -90,6 +96,22 @@ func warnAboutFetches(c *cli.Context, result upload.Result) {
 type treePlan struct {
 	api.Plan
 	Files []upload.Preview `json:"files,omitempty"`
+}
+
+// describeUploads returns the previews of a plan for people. The source of an image also names the architecture and the
+// image that is replaced.
+func (p treePlan) describeUploads() []upload.Preview {
+	all := slices.Clone(p.Files)
+	for i, f := range all {
+		if !f.Image {
+			continue
+		}
+		all[i].Source = "the image " + f.Source + " for " + f.Arch
+		if f.ReplacesImage != "" && f.ReplacesImage != f.Source {
+			all[i].Source += ", in place of " + f.ReplacesImage
+		}
+	}
+	return all
 }
 
 // planWithFiles returns the plan of each tree file, with what would be uploaded for it.

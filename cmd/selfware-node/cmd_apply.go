@@ -36,9 +36,9 @@ const (
 func planCommand() *cli.Command {
 	return &cli.Command{
 		Name: "plan", Usage: "show what apply would change, without changing anything", ArgsUsage: "FILE...",
-		Description: filesHelp + "\n   For a child with `files`, the plan lists the files that differ and the bytes to upload. Nothing is uploaded." +
+		Description: filesHelp + "\n   For `files`, images and `mounts`, the plan lists the files that differ and the bytes to upload.\n   Nothing is uploaded." +
 			"\n   The exit code is 0 even if the plan says that apply will be refused.",
-		Flags: []cli.Flag{fileFlag("compare"), jsonFlag()}, Action: withClient(planTrees),
+		Flags: []cli.Flag{fileFlag("compare"), pullFlag(), jsonFlag()}, Action: withClient(planTrees),
 	}
 }
 
@@ -60,7 +60,7 @@ func planTrees(c *cli.Context, cl *client.Client) error {
 		if len(plans) > 1 || willBeRefused(p.Plan) {
 			p.Tag = "" // --if-match is only for one tree, and is no use for an apply that will be refused
 		}
-		show.PlanWithFiles(c.App.Writer, p.Plan, p.Files, outputStyle())
+		show.PlanWithFiles(c.App.Writer, p.Plan, p.describeUploads(), outputStyle())
 	}
 	return nil
 }
@@ -75,10 +75,12 @@ func applyCommand() *cli.Command {
 		Name: "apply", Usage: "deploy a tree file: create the tree, or update it to match the file", ArgsUsage: "FILE...",
 		Description: filesHelp + "\n   Several trees are applied together. If one of them is refused, none is changed.\n" +
 			"   The `files` of the children are read from paths relative to FILE, or downloaded. apply uploads the parts\n" +
-			"   that the cluster lacks, and waits until the nodes have them. If it is interrupted, run it again to resume.",
+			"   that the cluster lacks, and waits until the nodes have them. If it is interrupted, run it again to resume.\n" +
+			"   Images and `mounts` are uploaded in the same way. An image from a registry is read once, with Docker's stored\n" +
+			"   credentials. Later applies keep that image until its name in FILE changes or --pull is given.",
 		Flags: []cli.Flag{
 			fileFlag("apply"), waitFlag("wait until the deploy is complete and all children stay up; exit with code 1 if it fails"),
-			timeoutFlag(), stableForFlag(), ifMatchFlag(),
+			timeoutFlag(), stableForFlag(), ifMatchFlag(), pullFlag(),
 			&cli.StringFlag{Name: "message", Aliases: []string{"m"}, Usage: "store this `TEXT` with the new revision, for rollout history"},
 		},
 		Action: withClient(applyTrees),

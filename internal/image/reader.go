@@ -27,7 +27,9 @@ const maxConfigBytes = 8 << 20
 // Image is an image for one architecture. Reader.ReadBlock returns its content.
 type Image struct {
 	Manifest *folder.Manifest
-	Config   layout.Config
+	// Digest is that of the Manifest, and not the digest that a registry has for the image.
+	Digest string
+	Config layout.Config
 	// Warnings are sentences for the user.
 	Warnings []string
 }
@@ -195,7 +197,7 @@ func (r *Reader) assembleImage(layers []layer, config layout.Config) (*Image, er
 	if err := m.CheckImage(); err != nil {
 		return nil, err
 	}
-	return &Image{Manifest: m, Config: config, Warnings: warnings}, nil
+	return &Image{Manifest: m, Digest: m.Digest(), Config: config, Warnings: warnings}, nil
 }
 
 // resetLargeOwners gives root the entries whose user or group a container cannot have. Such an entry loses its setuid or setgid

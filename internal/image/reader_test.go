@@ -58,7 +58,7 @@ func TestEverySourceGivesTheSameDigest(t *testing.T) {
 		if got != `a=1 c=3 d=4 {"Cmd":["app"],"ExposedPorts":["53/udp","80/tcp"],"Volumes":["/cache","/data"]}` {
 			t.Errorf("%s has %s", text, got)
 		}
-		digests[read.Manifest.Digest()] = true
+		digests[read.Digest] = true
 	}
 	if left, _ := os.ReadDir(temp); len(digests) != 1 || len(left) > 0 {
 		t.Errorf("the digests are %v, and the temporary files %v", digests, left)

@@ -1,9 +1,15 @@
-// Package upload brings the `files` of tree files into a cluster. It runs on the machine that applies them, and uses only
-// the API.
+// Package upload brings the `files`, images and `mounts` of tree files into a cluster. It runs on the machine that applies
+// them, and uses only the cluster's API.
 //
 // Prepare reads each source once, and replaces paths and URLs by digests. Deploy.Submit then sends the blocks that the
 // leader lacks, waits until the nodes have fetched the folders, and applies the trees. Apply does all this for one tree.
 // For trees without files, nothing but the apply is sent.
+//
+// # Images
+//
+// An image becomes one folder for each architecture of the nodes. An image in a registry is pinned: while the current
+// revision has its name, Prepare reuses those folders and reads their settings from the cluster, unless Options.Pull is
+// set. Prepare checks each child against its image, and adds the image's stop signal and exposed ports to the tree.
 //
 // # Guarantees
 //

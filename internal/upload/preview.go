@@ -6,19 +6,25 @@ import (
 	"net/http"
 	"net/url"
 	"slices"
+	"strings"
 
 	"github.com/selfware/selfware/internal/fileapi"
+	"github.com/selfware/selfware/internal/image"
+	"github.com/selfware/selfware/internal/image/layout"
 )
 
 // Preview is what an apply would upload for one source.
 type Preview struct {
-	// Source is the path or the URL, and Children are the children to which this preview applies.
+	// Source is the path, the URL or the name of the image, and Children are the children to which this preview applies.
 	Source   string   `json:"source"`
 	Children []string `json:"children"`
 	Arch     string   `json:"arch,omitempty"`
 	Digest   string   `json:"digest"`
 	// Replaces is the digest of the children's present folder, if they have one.
 	Replaces string `json:"replaces,omitempty"`
+	// Image is set if the folder is an image. ReplacesImage is the name of the children's present image, if they have one.
+	Image         bool   `json:"image,omitempty"`
+	ReplacesImage string `json:"replaces_image,omitempty"`
 	// Size is the size of all files in the folder.
 	Size int64 `json:"size"`
 	fileapi.FilesPreview
@@ -29,13 +35,14 @@ func (d *Deploy) Previews(ctx context.Context) ([][]Preview, error) {
 	all := make([][]Preview, len(d.trees))
 	for i, t := range d.trees {
 		for _, u := range t.uses {
-			old := t.currentDigest(u)
+			old := t.replacedFolder(u).Digest
 			if u.local == nil || old == u.local.digest && t.isPresent(old) {
 				continue
 			}
 			same := slices.IndexFunc(all[i], func(p Preview) bool { return p.Digest == u.local.digest && p.Replaces == old && p.Arch == u.files.Arch })
 			if same >= 0 {
-				all[i][same].Children = append(all[i][same].Children, u.path)
+				// A child may mount one folder at several paths.
+				all[i][same].Children = slices.Compact(append(all[i][same].Children, u.path))
 				continue
 			}
 			p, err := d.previewUse(ctx, t, u, old)
@@ -62,15 +69,22 @@ func (d *Deploy) previewUse(ctx context.Context, t *treeFile, u folderUse, old s
 		p.FilesPreview, err = sendManifest[fileapi.FilesPreview](ctx, d.remoteOf(t), u.local.Manifest, req)
 		return false, err
 	})
+	if u.image != "" {
+		p.Source, p.Image, p.ReplacesImage = image.Name(u.image), true, t.replacedFolder(u).Image
+		for i, change := range p.Changes {
+			p.Changes[i].Path = strings.TrimPrefix(change.Path, layout.RootFolder) // as the container sees it
+		}
+	}
 	return p, err
 }
 
-// currentDigest returns the digest of the folder that u replaces, or "".
-func (t *treeFile) currentDigest(u folderUse) string {
+// replacedFolder returns the folder of the current revision that u replaces, or the zero value.
+func (t *treeFile) replacedFolder(u folderUse) fileapi.CurrentFiles {
 	for _, c := range t.cluster.Current {
-		if c.Path == u.path && (c.Arch == u.files.Arch || c.Arch == "" || u.files.Arch == "") {
-			return c.Digest
+		hasSameRole := c.Mount == u.mountPath() && (c.Image != "") == (u.image != "")
+		if c.Path == u.path && hasSameRole && (c.Arch == u.files.Arch || c.Arch == "" || u.files.Arch == "") {
+			return c
 		}
 	}
-	return ""
+	return fileapi.CurrentFiles{}
 }

@@ -113,7 +113,7 @@ func (t *treeFile) newDelivery() Delivery {
 			continue
 		}
 		d.Folders = append(d.Folders, Folder{
-			Name: local.name, Digest: local.digest, Base: t.currentDigest(u), Present: t.isPresent(local.digest), ReadBlock: local.Blocks.ReadHash,
+			Name: local.name, Digest: local.digest, Base: t.replacedFolder(u).Digest, Present: t.isPresent(local.digest), ReadBlock: local.readBlock,
 			Open: func() (*folder.Manifest, error) { return local.Manifest, nil },
 		})
 	}

@@ -11,27 +11,35 @@ import (
 
 	"github.com/selfware/selfware/internal/folder"
 	"github.com/selfware/selfware/internal/folder/source"
+	"github.com/selfware/selfware/internal/image"
 	"github.com/selfware/selfware/tree"
 )
 
-// LocalWarnings returns a warning for each path in the `files` of a tree that apply could not use now, usually because it
-// does not exist, and apply's warnings about the programs in the other paths. treePath is as File.Path. It hashes and
-// downloads nothing, and needs no cluster.
+// LocalWarnings returns a warning for each path in the `files` and `mounts` of a tree, and for each image, that apply could
+// not use now, usually because a file does not exist. It adds apply's warnings about the programs in the other paths.
+// treePath is as File.Path. It hashes and downloads nothing, and needs no cluster.
 func LocalWarnings(ctx context.Context, treePath string, s tree.Spec) (warnings []string) {
 	t := &treeFile{uses: appendUses(nil, s.Name, s.Children)}
-	listed := make(map[string]*localFolder) // by path; nil if the path cannot be used
+	listed := make(map[sourceKey]*localFolder) // nil if the path cannot be used
 	for i := range t.uses {
 		u := &t.uses[i]
-		if _, known := listed[u.files.Path]; !known && u.files.Path != "" {
-			found, err := source.List(ctx, *u.files, source.Options{Dir: filepath.Dir(treePath), TreeFile: treePath})
+		key := sourceKey{path: u.files.Path, isMount: u.mount != nil}
+		if _, known := listed[key]; !known && u.files.Path != "" {
+			found, err := source.List(ctx, *u.files, u.sourceOptions(treePath))
 			if err != nil {
-				listed[u.files.Path] = nil
-				warnings = append(warnings, fmt.Sprintf("the files of %s cannot be applied yet: %v", u.path, err))
+				listed[key] = nil
+				warnings = append(warnings, fmt.Sprintf("%s cannot be applied yet: %v", u.describe(), err))
 				continue
 			}
-			listed[u.files.Path] = &localFolder{Source: found, name: source.Name(*u.files)}
+			listed[key] = &localFolder{Source: found, name: source.Name(*u.files)}
 		}
-		u.local = listed[u.files.Path]
+		u.local = listed[key]
+	}
+	for _, u := range appendImageUses(nil, s.Name, s.Children) {
+		c := u.child.Program.Container
+		if err := image.CheckLocally(c.Image, filepath.Dir(treePath)); err != nil && len(c.Folders) == 0 {
+			warnings = append(warnings, fmt.Sprintf("the image %s of %s cannot be applied yet: %v", image.Name(c.Image), u.path, err))
+		}
 	}
 	return append(warnings, treeWarnings(t)...)
 }
@@ -39,6 +47,9 @@ func LocalWarnings(ctx context.Context, treePath string, s tree.Spec) (warnings 
 // treeWarnings returns the reasons why children of a tree will probably not start from their files.
 func treeWarnings(t *treeFile) (warnings []string) {
 	for _, u := range t.uses {
+		if u.child.Program.Container != nil {
+			continue
+		}
 		for _, warning := range []string{architectureWarning(u, t.cluster.Architectures), programWarning(u, t.cluster.Architectures)} {
 			if warning != "" && !slices.Contains(warnings, u.path+": "+warning) {
 				warnings = append(warnings, u.path+": "+warning)

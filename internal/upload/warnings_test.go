@@ -75,8 +75,7 @@ func TestWarningsAboutPrograms(t *testing.T) {
 		file.cluster = fileapi.TreeFiles{Architectures: map[string]string{"n1": "amd64", "n2": "arm64"}}
 		local := LocalWarnings(t.Context(), path, parsed)
 		var got []string
-		d := &Deploy{sources: make(map[sourceKey]*localFolder)}
-		d.opts = Options{Progress: func(string) {}, Warn: func(_, warning string) { got = append(got, warning) }}
+		d := newDeploy(nil, Options{Progress: func(string) {}, Warn: func(_, warning string) { got = append(got, warning) }})
 		if err := errors.Join(d.resolveTree(t.Context(), file), d.Close()); err != nil {
 			t.Fatal(err)
 		}

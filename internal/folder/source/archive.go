@@ -90,6 +90,7 @@ func (u *unpacker) unpackStream(ctx context.Context, stream io.Reader, name stri
 	case name == "" || name == "." || name == "..":
 		return errors.New("it is not an archive, and the URL does not end in a name for the file")
 	}
+	u.singleFile = name
 	return u.unpackMember(ctx, member{name: name, kind: folder.File, executable: true, modTime: time.Now(), size: unknownSize, content: stream})
 }
 

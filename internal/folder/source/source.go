@@ -22,6 +22,8 @@ type Options struct {
 	// TreeFile is the path of the tree file, as it would be opened, or "". It is left out of a folder that contains it,
 	// so that editing it does not change the digest.
 	TreeFile string
+	// MayBeEmpty accepts a folder or an archive without files.
+	MayBeEmpty bool
 	// Progress, if set, is called during a download, by the goroutine that called Open. The total is -1 if the
 	// server does not state it.
 	Progress func(done, total int64)
@@ -33,6 +35,9 @@ type Source struct {
 	// Dir is where the folder is on this machine, and Blocks reads from it.
 	Dir    string
 	Blocks *folder.Reader
+	// File is the name of the only file in the folder, if the source is that file and not a folder or an archive.
+	// List does not set it.
+	File string
 	// Warnings are sentences for the user. Each begins with the Name of the source.
 	Warnings []string
 
@@ -65,6 +70,9 @@ func openWithLimits(ctx context.Context, f tree.Files, opts Options, lim limits)
 		err = s.openPath(ctx, f.Path, opts, lim)
 	default:
 		return nil, errors.New("files has neither a path nor a URL")
+	}
+	if err == nil {
+		err = checkHasFiles(s.Manifest, opts)
 	}
 	if folder.IsNoSpace(err) {
 		err = noRoomError()
@@ -116,7 +124,7 @@ func (s *Source) listPath(ctx context.Context, path string, opts Options) error 
 		if err != nil {
 			return err
 		}
-		return checkHasFiles(s.Manifest)
+		return checkHasFiles(s.Manifest, opts)
 	})
 }
 
@@ -188,6 +196,7 @@ func (s *Source) openSingleFile(ctx context.Context, path string, info fs.FileIn
 	if err != nil || after.Size() != info.Size() || !after.ModTime().Equal(info.ModTime()) {
 		return &folder.ChangedError{Path: name}
 	}
+	s.File = name
 	return s.scanFolder(ctx, nil, "remove it from files")
 }
 
@@ -205,7 +214,7 @@ func (s *Source) openURL(ctx context.Context, f tree.Files, opts Options, lim li
 	if err := u.unpackDownload(ctx, file, size, lastElement(f.URL)); err != nil {
 		return err
 	}
-	s.Warnings = specialFileWarnings(u.special)
+	s.File, s.Warnings = u.singleFile, specialFileWarnings(u.special)
 	return s.scanFolder(ctx, func(path string, _ bool) bool { return isAlwaysLeftOut(path) }, "remove it from the archive")
 }
 
@@ -214,9 +223,6 @@ func (s *Source) openURL(ctx context.Context, f tree.Files, opts Options, lim li
 func (s *Source) scanFolder(ctx context.Context, skip folder.SkipFunc, howToOmit string) error {
 	manifest, special, err := folder.Scan(ctx, s.Dir, skip)
 	if err != nil {
-		return err
-	}
-	if err := checkHasFiles(manifest); err != nil {
 		return err
 	}
 	s.Manifest = manifest
@@ -229,8 +235,8 @@ func (s *Source) scanFolder(ctx context.Context, skip folder.SkipFunc, howToOmit
 	return err
 }
 
-func checkHasFiles(m *folder.Manifest) error {
-	if !slices.ContainsFunc(m.Entries, func(e folder.Entry) bool { return e.Kind == folder.File }) {
+func checkHasFiles(m *folder.Manifest, opts Options) error {
+	if !opts.MayBeEmpty && !slices.ContainsFunc(m.Entries, func(e folder.Entry) bool { return e.Kind == folder.File }) {
 		return errors.New("there are no files to ship: the folder is empty, or everything in it is ignored")
 	}
 	return nil

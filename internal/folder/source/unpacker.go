@@ -44,6 +44,7 @@ type unpacker struct {
 	maxEntries int
 	count      int      // members and implied folders so far
 	special    []string // members that were left out
+	singleFile string   // the name of a download that is not an archive
 }
 
 // writtenEntry is an entry that the unpacker has made.

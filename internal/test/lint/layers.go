@@ -41,7 +41,7 @@ var layers = map[string][]string{
 	"internal/store/claim":   {},
 	"internal/store/host":    {"tree", "keys", "runner", "keeper/watcher", "internal/pipenet", "internal/store", "internal/store/claim", "internal/store/plan", "internal/volume"},
 	"internal/fileapi":       {"internal/folder"},
-	"internal/upload":        {"api", "api/client", "spec", "tree", "internal/fileapi", "internal/folder", "internal/folder/source"},
+	"internal/upload":        {"api", "api/client", "spec", "tree", "tree/rtsignal", "internal/fileapi", "internal/folder", "internal/folder/source", "internal/image", "internal/image/layout"},
 	"internal/backup":        {"api", "api/client", "fsm", "supervisor", "tree", "internal/folder", "internal/upload"},
 	"internal/volume":        {"tree", "internal/folder", "internal/store/plan"},
 	"internal/store":         {"tree", "internal/folder", "internal/image/layout", "internal/store/plan", "internal/volume"},
