@@ -62,16 +62,6 @@ func TestImageStaysPinnedUntilItIsPulled(t *testing.T) {
 		t.Errorf("with --pull: %+v, %v, %s", result, err, d.Summary(result))
 	}
 
-	w.grant(access.Grant{Name: "operator", Role: access.Operate})
-	operator := must(client.New(client.Config{API: w.nodes[0].web.URL, Credential: "operator"}))(t)
-	defer operator.Close()
-	w.must(fsm.Command{Type: fsm.TypeAccess, Access: &fsm.AccessChange{Close: true}})
-	planned := must(upload.Prepare(t.Context(), operator, []upload.File{w.file(text)}, upload.Options{}))(t)
-	defer planned.Close()
-	if plan := must(planned.Plans(t.Context()))(t)[0]; len(plan.Changes) > 0 {
-		t.Errorf("an operator's plan is %+v", plan)
-	}
-
 	registry.Stop()
 	w.mustApply(text + fmt.Sprintf("- {id: b, image: %q}\n", name))
 	stored := must(w.client().Spec(t.Context(), "shop"))(t)
@@ -83,6 +73,27 @@ func TestImageStaysPinnedUntilItIsPulled(t *testing.T) {
 	}
 	_, _, err = w.apply(strings.Replace(text, "user: app", "user: www", 1), upload.Options{})
 	wantErrorText(t, err, "shop/a", `no user "www"`)
+}
+
+func TestOperatorPlansWithTheImageOfTheRegistry(t *testing.T) {
+	w := newImageWorld(t)
+	registry := imagetest.Serve(t, nil)
+	t.Setenv("DOCKER_CONFIG", registry.DockerConfig)
+	text := fmt.Sprintf("name: shop\nchildren: [{id: a, image: %q, expose: true}]", registry.Push(t, "app:1", imageWithVersion(t, "one")))
+	w.mustApply(text)
+	registry.Push(t, "app:1", imageWithVersion(t, "two"))
+	w.must(fsm.Command{Type: fsm.TypeAccess, Access: &fsm.AccessChange{Close: true}})
+	w.grant(access.Grant{Name: "operator", Role: access.Operate})
+	web := httptest.NewTLSServer(w.nodes[0].server.Handler())
+	defer web.Close()
+	operator := must(client.New(client.Config{API: web.URL, HTTP: web.Client(), Credential: "operator"}))(t)
+	defer operator.Close()
+	warnings := ""
+	d := must(upload.Prepare(t.Context(), operator, []upload.File{w.file(text)}, upload.Options{Warn: func(_, warning string) { warnings += warning }}))(t)
+	defer d.Close()
+	if plan := must(d.Plans(t.Context()))(t)[0]; len(plan.Changes) > 0 || !strings.Contains(warnings, "settings of the newer image") {
+		t.Errorf("the plan is %+v, with the warnings %q", plan, warnings)
+	}
 }
 
 func TestMountsAreUploaded(t *testing.T) {
