@@ -126,6 +126,14 @@ func listSavedVariants(content *io.SectionReader, tag string) (variants []*varia
 		}
 		variants = append(variants, variantOf(c))
 	}
+	if len(chosen) > 0 {
+		for _, sibling := range a.listSiblings(chosen[0]) {
+			// Docker may have the manifest of a platform without its layers.
+			if c, err := a.readContents(sibling); err == nil {
+				variants = append(variants, variantOf(c))
+			}
+		}
+	}
 	return variants, nil
 }
 

@@ -1,9 +1,11 @@
 package image
 
 import (
+	"archive/tar"
 	"bytes"
 	"compress/gzip"
 	"encoding/base64"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"net/http"
@@ -18,6 +20,7 @@ import (
 	"github.com/google/go-containerregistry/pkg/name"
 	v1 "github.com/google/go-containerregistry/pkg/v1"
 	"github.com/google/go-containerregistry/pkg/v1/empty"
+	ocilayout "github.com/google/go-containerregistry/pkg/v1/layout"
 	"github.com/google/go-containerregistry/pkg/v1/mutate"
 	"github.com/google/go-containerregistry/pkg/v1/static"
 	"github.com/google/go-containerregistry/pkg/v1/tarball"
@@ -92,6 +95,38 @@ func TestArchiveErrors(t *testing.T) {
 	}
 }
 
+func TestArchiveWithSeveralPlatforms(t *testing.T) {
+	index, layers := v1.ImageIndex(empty.Index), make(map[string]v1.Hash)
+	var saved tarball.Descriptor
+	for _, arch := range []string{"s390x", "arm64", "amd64"} {
+		img := newImage(t, "linux/"+arch, v1.Config{}, newLayer(t, "is="+arch))
+		manifest, err := img.Manifest()
+		check(t, err)
+		index, layers[arch] = mutate.AppendManifests(index, mutate.IndexAddendum{Add: img}), manifest.Layers[0].Digest
+		saved = tarball.Descriptor{Config: blobMember(manifest.Config.Digest), Layers: []string{blobMember(layers[arch])}}
+	}
+	content, dir := t.TempDir(), t.TempDir()
+	written, err := ocilayout.Write(content, mutate.AppendManifests(empty.Index, mutate.IndexAddendum{Add: index}))
+	check(t, err)
+	manifest, err := json.Marshal(tarball.Manifest{saved})
+	check(t, errors.Join(err, written.RemoveBlob(layers["s390x"])))
+	writeFile(t, content, manifestMember, manifest)
+	var packed bytes.Buffer
+	w := tar.NewWriter(&packed)
+	check(t, errors.Join(w.AddFS(os.DirFS(content)), w.Close()))
+	writeFile(t, dir, "app.tar", packed.Bytes())
+	r := newTestReader(t)
+	for _, arch := range []string{"amd64", "arm64"} {
+		read, err := r.Read(t.Context(), "docker-archive:app.tar", dir, arch)
+		check(t, err)
+		if got := describeRoot(t, r, read); got != "is="+arch {
+			t.Errorf("%s: got %s", arch, got)
+		}
+	}
+	_, err = r.Read(t.Context(), "docker-archive:app.tar", dir, "s390x")
+	expectError(t, err, "but not for s390x")
+}
+
 func TestIndexIsResolvedOnce(t *testing.T) {
 	registry := newTestRegistry(t)
 	entry := func(platform string) mutate.IndexAddendum {
@@ -147,6 +182,29 @@ func TestLogin(t *testing.T) {
 	check(t, err)
 	if got := Name("me:secret@example.com/app@sha256:00"); got != "example.com/app@sha256:00" {
 		t.Errorf("the name is %s", got)
+	}
+}
+
+func TestLoginWithToken(t *testing.T) {
+	registry := newTestRegistry(t)
+	text := registry.push(t, "app:1", newImage(t, "linux/amd64", v1.Config{}, newLayer(t, "a=1")))
+	for answer, want := range map[string]string{`{"token": "secret"}`: "<nil>", `{"other": "secret"}`: "no token", `{"token": "old-secret"}`: "docker login"} {
+		registry.intercept = func(w http.ResponseWriter, req *http.Request) bool {
+			switch {
+			case req.URL.Path == "/token":
+				fmt.Fprint(w, answer)
+			case req.Header.Get("Authorization") == "Bearer secret":
+				return false
+			default:
+				w.Header().Set("WWW-Authenticate", `Bearer realm="http://`+registry.host+`/token",service="test"`)
+				http.Error(w, req.Header.Get("Authorization"), http.StatusUnauthorized)
+			}
+			return true
+		}
+		_, err := newTestReader(t).Read(t.Context(), text, "", "amd64")
+		if got := fmt.Sprint(err); !strings.Contains(got, want) || strings.Contains(got, "secret") {
+			t.Errorf("with the answer %s: got %s, want %s", answer, got, want)
+		}
 	}
 }
 

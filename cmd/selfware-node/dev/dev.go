@@ -166,10 +166,18 @@ func (d *devCluster) startAndSupervise(ctx context.Context) error {
 	return d.runEventLoop(ctx)
 }
 
-// applyTree applies the tree file, with its files.
+// applyTree applies the tree file, with its files and images.
 func (d *devCluster) applyTree(ctx context.Context) error {
 	warn := func(path, warning string) { d.printf("%s: warning: %s\n", path, show.Clean(warning)) }
-	done, _, err := upload.Apply(ctx, d.members[0].client, upload.File{Path: d.cfg.TreePath, Text: d.cfg.Tree}, upload.Options{Warn: warn})
+	const reportInterval = 5 * time.Second
+	reported := time.Now()
+	progress := func(waitingFor string) {
+		if time.Since(reported) >= reportInterval {
+			reported = time.Now()
+			d.printf("Waiting for %s\n", show.Clean(waitingFor))
+		}
+	}
+	done, _, err := upload.Apply(ctx, d.members[0].client, upload.File{Path: d.cfg.TreePath, Text: d.cfg.Tree}, upload.Options{Warn: warn, Progress: progress})
 	switch {
 	case ctx.Err() != nil:
 		return nil
