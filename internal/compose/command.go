@@ -21,7 +21,7 @@ func DecodeCommand(v *Value) Command {
 	case v.IsMap:
 		return Command{Err: errors.New("it must be a string or a list")}
 	case v.IsList:
-		return Command{Words: v.texts()}
+		return Command{Words: v.itemTexts()}
 	}
 	return splitCommand(v.Text)
 }

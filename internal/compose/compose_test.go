@@ -66,7 +66,7 @@ func formatProject(p *Project) string {
 		lines = append(lines, "problem: "+problem.What+": "+problem.Why)
 	}
 	for _, s := range p.Services {
-		lines = append(lines, fmt.Sprintf("%s: %s", s.Name, formatValue(s.Settings.without("environment").without("env_file"))))
+		lines = append(lines, fmt.Sprintf("%s: %s", s.Name, formatValue(s.Settings.withoutKey("environment").withoutKey("env_file"))))
 		add := func(format string, args ...any) { lines = append(lines, "  "+fmt.Sprintf(format, args...)) }
 		if s.Err != nil {
 			add("error: %v", s.Err)

@@ -18,7 +18,7 @@ func (l *loader) parseFile(path, dir string) (documents []*Value, err error) {
 	}
 	name := l.relativePath(path)
 	origin := Value{File: name, dir: dir}
-	if path == l.path() {
+	if path == l.inputPath() {
 		origin.File = ""
 	}
 	for _, part := range splitDocuments(text) {
@@ -96,7 +96,7 @@ func (l *loader) convertValue(from *spec.Value, origin Value) *Value {
 		Key: from.Key, Text: from.Text, IsList: from.IsList, IsMap: from.IsMap, IsNull: from.IsNull,
 		File: origin.File, Line: origin.Line + from.Line, dir: origin.dir, tag: from.Tag,
 	}
-	l.spend(workPerValue + len(v.Key) + len(v.Text))
+	l.countWork(workPerValue + len(v.Key) + len(v.Text))
 	for _, item := range from.Items {
 		if l.work <= maxWork {
 			v.Items = append(v.Items, l.convertValue(item, origin))
@@ -104,7 +104,7 @@ func (l *loader) convertValue(from *spec.Value, origin Value) *Value {
 	}
 	if v.IsMap {
 		v.Items = keepLast(v.Items, func(item *Value) string { return item.Key }, func(earlier *Value) {
-			l.addProblem(earlier.describe(earlier.Key), "the same key follows later in this map")
+			l.addProblem(earlier.labelWithPosition(earlier.Key), "the same key follows later in this map")
 		})
 	}
 	return v

@@ -81,7 +81,7 @@ type fileContent struct {
 func Load(in Input) (*Project, error) {
 	l := &loader{
 		Input: in, project: &Project{Environment: make(map[string]string)},
-		files: map[string]fileContent{in.path(): {text: in.Text}}, noted: make(map[string]bool),
+		files: map[string]fileContent{in.inputPath(): {text: in.Text}}, noted: make(map[string]bool),
 	}
 	err := l.loadProject()
 	if l.work > maxWork { // other errors may be a consequence of this one
@@ -93,7 +93,7 @@ func Load(in Input) (*Project, error) {
 	return l.project, nil
 }
 
-func (in Input) path() string { return filepath.Join(in.Dir, cmp.Or(in.Name, "-")) }
+func (in Input) inputPath() string { return filepath.Join(in.Dir, cmp.Or(in.Name, "-")) }
 
 func (l *loader) loadProject() error {
 	s := l.newScope(l.Dir, l.lookUpEnvironment, l.dotenvPaths())
@@ -111,7 +111,7 @@ func (l *loader) loadProject() error {
 	if !root.Get("services").IsMap {
 		return errors.New("it has no map of services")
 	}
-	l.project.Other = root.without("services").without("name")
+	l.project.Other = root.withoutKey("services").withoutKey("name")
 	profiles := strings.Split(s.valueOf("COMPOSE_PROFILES"), ",")
 	for i := range profiles {
 		profiles[i] = strings.TrimSpace(profiles[i])
@@ -130,7 +130,7 @@ var (
 
 // findFiles returns the absolute paths of the files to merge. They always include the input.
 func (l *loader) findFiles(s *scope) []string {
-	paths := []string{l.path()}
+	paths := []string{l.inputPath()}
 	if l.Name == "" {
 		return paths
 	}
@@ -168,7 +168,7 @@ func (l *loader) findListedFiles(s *scope) []string {
 		for _, name := range names {
 			paths = append(paths, joinUnlessAbs(dir, name))
 		}
-		if slices.Contains(paths, l.path()) {
+		if slices.Contains(paths, l.inputPath()) {
 			l.addRemark("The files of COMPOSE_FILE are merged: %s.", strings.Join(names, ", "))
 			return paths
 		}
@@ -197,7 +197,7 @@ func (s *scope) loadFiles(paths []string) (*Value, error) {
 		if err != nil {
 			return nil, err
 		}
-		root = s.removeTags(s.merge(root, s.resolveAllExtends(document), ""))
+		root = s.removeTags(s.mergeValues(root, s.resolveAllExtends(document), ""))
 		if s.work > maxWork {
 			return nil, errTooLarge
 		}
@@ -205,9 +205,9 @@ func (s *scope) loadFiles(paths []string) (*Value, error) {
 	return root, nil
 }
 
-// spend counts work, and reports whether it is still within the limit. Beyond the limit, functions may
+// countWork adds to the work done so far, and reports whether that is still within the limit. Beyond the limit, functions may
 // return anything, because Load fails.
-func (l *loader) spend(work int) bool {
+func (l *loader) countWork(work int) bool {
 	l.work += work
 	return l.work <= maxWork
 }
@@ -215,11 +215,11 @@ func (l *loader) spend(work int) bool {
 // readText returns the text of a file. Each call counts as work, because the caller parses the text.
 func (l *loader) readText(path string) (string, error) {
 	file, known := l.files[path]
-	if !known && l.spend(workPerValue) {
+	if !known && l.countWork(workPerValue) {
 		file.text, file.err = l.ReadFile(path)
 		l.files[path] = file
 	}
-	if !l.spend(workPerValue + len(file.text)) {
+	if !l.countWork(workPerValue + len(file.text)) {
 		return "", errTooLarge
 	}
 	return file.text, file.err
@@ -251,7 +251,7 @@ func (l *loader) addProblem(what, why string) {
 }
 
 func (l *loader) isNewNote(text string) bool {
-	if l.noted[text] || !l.spend(len(text)) {
+	if l.noted[text] || !l.countWork(len(text)) {
 		return false
 	}
 	l.noted[text] = true

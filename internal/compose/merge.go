@@ -17,9 +17,9 @@ const (
 // servicePath is the place of a service in a document. The place of its command is servicePath+".command".
 const servicePath = "services.*"
 
-// merge applies override to base, which has no tags. place says where they are in the document. The result
+// mergeValues applies override to base, which has no tags. place says where they are in the document. The result
 // keeps the tags of override, because they also apply to the files before this one.
-func (l *loader) merge(base, override *Value, place string) *Value {
+func (l *loader) mergeValues(base, override *Value, place string) *Value {
 	key, inService := strings.CutPrefix(place, servicePath+".")
 	if !inService {
 		key = ""
@@ -73,7 +73,7 @@ func buildToMap(v *Value) *Value {
 }
 
 func (l *loader) mergeMaps(base, override *Value, place string) *Value {
-	if !l.spend(workPerVisit * len(base.Items)) {
+	if !l.countWork(workPerVisit * len(base.Items)) {
 		return override
 	}
 	items, index := slices.Clone(base.Items), indexByKey(base)
@@ -83,9 +83,9 @@ func (l *loader) mergeMaps(base, override *Value, place string) *Value {
 		case !inBoth:
 			items = append(items, item)
 		case place == "services":
-			items[i] = l.merge(items[i], item, servicePath)
+			items[i] = l.mergeValues(items[i], item, servicePath)
 		default:
-			items[i] = l.merge(items[i], item, strings.TrimPrefix(place+"."+item.Key, "."))
+			items[i] = l.mergeValues(items[i], item, strings.TrimPrefix(place+"."+item.Key, "."))
 		}
 	}
 	return override.withItems(items)
@@ -102,7 +102,7 @@ func indexByKey(v *Value) map[string]int {
 // mergeLists appends the items of override. An item replaces an earlier item with the same identity. If
 // identity is nil, only items that are equal have the same identity.
 func (l *loader) mergeLists(base, override *Value, identity func(*Value) string) *Value {
-	if !l.spend(base.size()) {
+	if !l.countWork(base.workToCopy()) {
 		return override
 	}
 	if identity == nil {
@@ -119,7 +119,7 @@ func listIdentity(key string) func(*Value) string {
 		return func(v *Value) string { return decodeMount(v).Target }
 	case "devices":
 		return func(v *Value) string {
-			parts := strings.Split(v.shortOr("target").Text, ":")
+			parts := strings.Split(v.scalarOrKey("target").Text, ":")
 			return parts[min(1, len(parts)-1)]
 		}
 	case "secrets":
@@ -127,7 +127,7 @@ func listIdentity(key string) func(*Value) string {
 	case "configs":
 		return func(v *Value) string { return path.Join("/", targetOfFile(v)) }
 	case "env_file":
-		return func(v *Value) string { return v.dir + " " + v.shortOr("path").Text }
+		return func(v *Value) string { return v.dir + " " + v.scalarOrKey("path").Text }
 	case "ports", "expose", "cap_add", "cap_drop", "links", "profiles":
 		return fullText
 	}
@@ -135,7 +135,7 @@ func listIdentity(key string) func(*Value) string {
 }
 
 // targetOfFile returns the name that a secret or a config has in the container.
-func targetOfFile(v *Value) string { return cmp.Or(v.Get("target").Text, v.shortOr("source").Text) }
+func targetOfFile(v *Value) string { return cmp.Or(v.Get("target").Text, v.scalarOrKey("source").Text) }
 
 // fullText returns a text that is the same for equal values.
 func fullText(v *Value) string {
@@ -151,7 +151,7 @@ func fullText(v *Value) string {
 
 // removeTags returns v without its tags, and without the values that are reset.
 func (l *loader) removeTags(v *Value) *Value {
-	if !l.spend(workPerVisit) || v.tag == "" && len(v.Items) == 0 {
+	if !l.countWork(workPerVisit) || v.tag == "" && len(v.Items) == 0 {
 		return v
 	}
 	untagged := v.withItems(make([]*Value, 0, len(v.Items)))

@@ -29,7 +29,7 @@ func (s *scope) resolveAllExtends(document *Value) *Value {
 		resolved, err := s.resolveExtends(service, services, 0)
 		if err != nil {
 			extends := *service.Get("extends")
-			extends.failure = fmt.Errorf("%s: %w", extends.describe("extends"), err)
+			extends.failure = fmt.Errorf("%s: %w", extends.labelWithPosition("extends"), err)
 			resolved = service.withItem(&extends)
 		}
 		items = append(items, resolved)
@@ -49,8 +49,8 @@ func (s *scope) resolveExtends(service, services *Value, depth int) (_ *Value, e
 			return nil, err
 		}
 	}
-	name := extends.shortOr("service").Text
-	if !s.spend(len(services.Items)) {
+	name := extends.scalarOrKey("service").Text
+	if !s.countWork(len(services.Items)) {
 		return nil, errTooLarge
 	}
 	base := services.Get(name)
@@ -64,8 +64,8 @@ func (s *scope) resolveExtends(service, services *Value, depth int) (_ *Value, e
 	if err != nil {
 		return nil, err
 	}
-	s.spend(base.size())
-	return s.merge(s.removeTags(base), service.without("extends"), servicePath), nil
+	s.countWork(base.workToCopy())
+	return s.mergeValues(s.removeTags(base), service.withoutKey("extends"), servicePath), nil
 }
 
 // readExtendedServices returns the services of the file that an extends names. Relative paths in them
@@ -85,7 +85,7 @@ func (s *scope) readExtendedServices(file *Value) (*Value, error) {
 	root := &Value{IsMap: true}
 	for _, document := range documents {
 		s.prepareDocument(document)
-		root = s.merge(s.removeTags(root), document, "")
+		root = s.mergeValues(s.removeTags(root), document, "")
 	}
 	s.extended[path] = root.Get("services")
 	return s.extended[path], nil
@@ -98,18 +98,18 @@ func (s *scope) addIncludes(document *Value, paths []string) (*Value, error) {
 	if includes.IsNull {
 		return document, nil
 	}
-	document = document.without("include")
+	document = document.withoutKey("include")
 	if !includes.IsList {
-		s.addProblem(includes.describe("include"), "it must be a list")
+		s.addProblem(includes.labelWithPosition("include"), "it must be a list")
 		return document, nil
 	}
 	for _, include := range includes.Items {
 		included, err := s.loadInclude(include, slices.Concat(s.includedBy, paths))
 		switch {
 		case errors.Is(err, errRemote):
-			s.addProblem(include.describe("include"), err.Error())
+			s.addProblem(include.labelWithPosition("include"), err.Error())
 		case err != nil:
-			return nil, fmt.Errorf("%s: %w", include.describe("include"), err)
+			return nil, fmt.Errorf("%s: %w", include.labelWithPosition("include"), err)
 		default:
 			document = s.addResources(document, included)
 		}
@@ -120,7 +120,7 @@ func (s *scope) addIncludes(document *Value, paths []string) (*Value, error) {
 // loadInclude reads one item of include as a project of its own.
 func (s *scope) loadInclude(include *Value, includedBy []string) (*Value, error) {
 	var paths, envFiles []string
-	for _, name := range include.shortOr("path").texts() {
+	for _, name := range include.scalarOrKey("path").itemTexts() {
 		if isRemote(name) {
 			return nil, errRemote
 		}
@@ -138,7 +138,7 @@ func (s *scope) loadInclude(include *Value, includedBy []string) (*Value, error)
 	if own := include.Get("project_directory").Text; own != "" {
 		dir = include.absPath(own)
 	}
-	for _, name := range include.Get("env_file").texts() {
+	for _, name := range include.Get("env_file").itemTexts() {
 		if name != "/dev/null" {
 			envFiles = append(envFiles, include.absPath(name))
 		}
@@ -168,7 +168,7 @@ func (s *scope) resolveInheritedVariables(environment *Value) {
 		if !v.IsNull {
 			continue
 		}
-		if value, isSet := s.lookUp(v.Key); isSet && s.spend(len(value)) {
+		if value, isSet := s.lookUp(v.Key); isSet && s.countWork(len(value)) {
 			environment.Items[i] = &Value{Key: v.Key, Text: value, File: v.File, Line: v.Line}
 		}
 	}
@@ -179,7 +179,7 @@ func (s *scope) resolveInheritedVariables(environment *Value) {
 func (l *loader) addResources(document, included *Value) *Value {
 	for _, kind := range []string{"services", "jobs", "volumes", "networks", "secrets", "configs", "models"} {
 		own, added := document.Get(kind), included.Get(kind)
-		if !added.IsMap || !l.spend(workPerVisit*(len(own.Items)+len(document.Items))) {
+		if !added.IsMap || !l.countWork(workPerVisit*(len(own.Items)+len(document.Items))) {
 			continue
 		}
 		if !own.IsMap {
@@ -188,7 +188,7 @@ func (l *loader) addResources(document, included *Value) *Value {
 		items, index := slices.Clone(own.Items), indexByKey(own)
 		for _, item := range added.Items {
 			if i, inBoth := index[item.Key]; inBoth {
-				items[i] = l.merge(item, items[i], kind+".*")
+				items[i] = l.mergeValues(item, items[i], kind+".*")
 			} else {
 				items = append(items, item)
 			}

@@ -83,8 +83,8 @@ type Dependency struct {
 }
 
 func (s *scope) decodeService(v *Value, activeProfiles []string) *Service {
-	profiles := v.Get("profiles").texts()
-	s.spend(len(profiles) * len(activeProfiles))
+	profiles := v.Get("profiles").itemTexts()
+	s.countWork(len(profiles) * len(activeProfiles))
 	service := &Service{
 		Name: v.Key, Settings: v, Err: v.Get("extends").failure, Dir: v.dir,
 		Image: v.Get("image").Text, HasBuild: !v.Get("build").IsNull,
@@ -112,7 +112,7 @@ func (s *scope) decodeEnvironment(environment *Value) (variables []Variable) {
 			value, isSet := s.inDotenv(v.Key)
 			if isSet {
 				value = s.valueOf(v.Key) // the environment takes precedence
-				s.spend(len(value))
+				s.countWork(len(value))
 			}
 			variables = append(variables, Variable{Name: v.Key, Value: value, IsInherited: !isSet})
 		}
@@ -131,7 +131,7 @@ func (s *scope) readEnvFiles(list *Value, environment []Variable) (files []EnvFi
 	}
 	overrides := composeenv.FirstOf(s.lookUp, composeenv.FromMap(own))
 	for _, v := range list.asList() {
-		f := EnvFile{Path: v.absPath(v.shortOr("path").Text), IsOptional: isFalse(v.Get("required").Text), IsRaw: v.Get("format").Text == "raw"}
+		f := EnvFile{Path: v.absPath(v.scalarOrKey("path").Text), IsOptional: isFalse(v.Get("required").Text), IsRaw: v.Get("format").Text == "raw"}
 		if f.IsRaw {
 			f.Entries, f.Err = s.parseRawEnvFile(f.Path)
 		} else {
@@ -143,7 +143,7 @@ func (s *scope) readEnvFiles(list *Value, environment []Variable) (files []EnvFi
 			if e.IsBare {
 				value, isSet := overrides(e.Name)
 				e.Value, e.IsBare = value, !isSet
-				s.spend(len(value))
+				s.countWork(len(value))
 			}
 			if !e.IsBare {
 				earlier[e.Name] = e.Value
@@ -163,7 +163,7 @@ func (l *loader) parseRawEnvFile(path string) (entries []composeenv.Entry, err e
 	text, err := l.readText(path)
 	for i, line := range strings.Split(text, "\n") {
 		line = strings.TrimLeft(line, " \t")
-		if line != "" && line[0] != '#' && l.spend(workPerValue) {
+		if line != "" && line[0] != '#' && l.countWork(workPerValue) {
 			name, value, hasValue := strings.Cut(line, "=")
 			entries = append(entries, composeenv.Entry{Name: name, Value: value, IsBare: !hasValue, Line: i + 1, Source: strings.TrimSpace(line)})
 		}
@@ -204,7 +204,7 @@ func decodeDependencies(service *Value) (dependencies []Dependency) {
 		add(dependsOn.Text, dependsOn, implied)
 	}
 	for _, key := range []string{"links", "volumes_from"} {
-		for _, text := range service.Get(key).texts() {
+		for _, text := range service.Get(key).itemTexts() {
 			if name, _, _ := strings.Cut(text, ":"); !strings.HasPrefix(text, "container:") {
 				add(name, service.Get(key), implied)
 			}
@@ -221,7 +221,7 @@ func decodeDependencies(service *Value) (dependencies []Dependency) {
 func decodeHostNames(service *Value) []string {
 	names := []string{service.Key, service.Get("container_name").Text, service.Get("hostname").Text}
 	for _, network := range service.Get("networks").Items {
-		names = append(names, network.Get("aliases").texts()...)
+		names = append(names, network.Get("aliases").itemTexts()...)
 	}
 	return slices.DeleteFunc(names, func(name string) bool { return name == "" })
 }

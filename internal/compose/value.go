@@ -53,17 +53,17 @@ func (v *Value) asList() []*Value {
 	return []*Value{v}
 }
 
-// texts returns the texts of asList.
-func (v *Value) texts() (texts []string) {
+// itemTexts returns the texts of asList.
+func (v *Value) itemTexts() (texts []string) {
 	for _, item := range v.asList() {
 		texts = append(texts, item.Text)
 	}
 	return texts
 }
 
-// shortOr returns v if it is a scalar, which is the short syntax of many keys. Otherwise it returns the
+// scalarOrKey returns v if it is a scalar, which is the short syntax of many keys. Otherwise it returns the
 // value of the corresponding key in the long syntax.
-func (v *Value) shortOr(key string) *Value {
+func (v *Value) scalarOrKey(key string) *Value {
 	if v.isScalar() {
 		return v
 	}
@@ -87,8 +87,8 @@ func (v *Value) withItem(item *Value) *Value {
 	return v.withItems(append(items, item))
 }
 
-// without returns a copy of the map v that lacks a key.
-func (v *Value) without(key string) *Value {
+// withoutKey returns a copy of the map v that lacks a key.
+func (v *Value) withoutKey(key string) *Value {
 	return v.withItems(slices.DeleteFunc(slices.Clone(v.Items), func(item *Value) bool { return item.Key == key }))
 }
 
@@ -109,19 +109,19 @@ func joinUnlessAbs(dir, path string) string {
 	return filepath.Join(dir, path)
 }
 
-// position returns "line 3", or "other.yaml, line 3".
-func (v *Value) position() string {
+// formatPosition returns "line 3", or "other.yaml, line 3".
+func (v *Value) formatPosition() string {
 	return strings.TrimPrefix(fmt.Sprintf("%s, line %d", v.File, v.Line), ", ")
 }
 
-// describe returns "what (line 3)".
-func (v *Value) describe(what string) string { return fmt.Sprintf("%s (%s)", what, v.position()) }
+// labelWithPosition returns "what (line 3)".
+func (v *Value) labelWithPosition(what string) string { return fmt.Sprintf("%s (%s)", what, v.formatPosition()) }
 
-// size returns the work that a copy of v counts for.
-func (v *Value) size() int {
+// workToCopy returns the work that a copy of v counts for.
+func (v *Value) workToCopy() int {
 	size := workPerValue + len(v.Key) + len(v.Text)
 	for _, item := range v.Items {
-		size += item.size()
+		size += item.workToCopy()
 	}
 	return size
 }

@@ -56,10 +56,10 @@ func (l *loader) parseEnvFile(path string, overrides, earlier composeenv.LookUp)
 	}
 	entries, err := composeenv.Parse(text, overrides, earlier)
 	if errors.Is(err, composeenv.ErrTooLarge) {
-		l.spend(maxWork / 4) // more than the text that was produced
+		l.countWork(maxWork / 4) // more than the text that was produced
 	}
 	for _, e := range entries {
-		l.spend(workPerValue + len(e.Value))
+		l.countWork(workPerValue + len(e.Value))
 	}
 	return entries, err
 }
@@ -106,7 +106,7 @@ func (s *scope) valueOf(name string) string {
 func (s *scope) setProjectName(documents []*Value) {
 	name := s.valueOf(projectNameVariable)
 	for i := len(documents) - 1; i >= 0 && name == ""; i-- {
-		name = s.interpolate(documents[i].Get("name"))
+		name = s.interpolateText(documents[i].Get("name"))
 	}
 	s.project.Name = name
 	normalized := strings.Map(func(r rune) rune {
@@ -120,14 +120,14 @@ func (s *scope) setProjectName(documents []*Value) {
 
 // interpolateAll replaces the variables in all values, but not in keys.
 func (s *scope) interpolateAll(v *Value) {
-	v.Text = s.interpolate(v)
+	v.Text = s.interpolateText(v)
 	for _, item := range v.Items {
 		s.interpolateAll(item)
 	}
 }
 
-// interpolate returns the text of v with its variables replaced. If the syntax is wrong, the text stays.
-func (s *scope) interpolate(v *Value) string {
+// interpolateText returns the text of v with its variables replaced. If the syntax is wrong, the text stays.
+func (s *scope) interpolateText(v *Value) string {
 	if !strings.Contains(v.Text, "$") || s.work > maxWork {
 		return v.Text
 	}
@@ -137,11 +137,11 @@ func (s *scope) interpolate(v *Value) string {
 	text, err := in.Interpolate(v.Text)
 	switch {
 	case errors.Is(err, composeenv.ErrTooLarge):
-		s.spend(maxWork)
+		s.countWork(maxWork)
 	case err != nil:
-		s.addProblem(v.describe("a variable"), err.Error())
+		s.addProblem(v.labelWithPosition("a variable"), err.Error())
 		return v.Text
 	}
-	s.spend(len(text))
+	s.countWork(len(text))
 	return text
 }
