@@ -17,7 +17,10 @@ func importCommand() *cli.Command {
 		Name: "import", Usage: "convert a systemd unit, compose file, Procfile, crontab or similar file to a tree file", ArgsUsage: "FILE",
 		Description: "   FILE is a systemd service or timer, a supervisord configuration, a Procfile, a compose file,\n" +
 			"   a pm2 ecosystem file in JSON or a crontab. Use - for standard input. The tree file is printed,\n" +
-			"   with a comment for each setting that was not carried over. No cluster is needed, and nothing is started.",
+			"   with a comment for each setting that was not carried over. No cluster is needed, and nothing is started.\n\n" +
+			"   In edition 2, each service of a compose file becomes a child that runs its image, with its\n" +
+			"   ports, host names, volumes and health check. Save the tree file beside the compose file. Its first\n" +
+			"   comments say what to do before you apply it, such as building images and setting secrets.",
 		Flags: []cli.Flag{
 			&cli.StringFlag{Name: "format", Aliases: []string{"from"}, Usage: "`FORMAT` of the file, if it is not detected: " + strings.Join(importer.Formats(), ", ")},
 			&cli.StringFlag{Name: "name", Usage: "`NAME` of the tree (default: the name of the file or its folder)"},
@@ -49,6 +52,9 @@ func importFile(c *cli.Context) error {
 	}
 	if _, err := fmt.Fprint(c.App.Writer, result.Text); err != nil {
 		return err
+	}
+	for warning := range strings.Lines(result.Warnings) {
+		fmt.Fprintf(c.App.ErrWriter, "%s: warning: %s", file, warning)
 	}
 	if result.Skipped > 0 && isTerminal(os.Stderr) {
 		fmt.Fprintf(c.App.ErrWriter, "%s: %s not carried over. Read the comments before you apply the tree\n", file, textutil.Count(result.Skipped, "setting was", "settings were"))

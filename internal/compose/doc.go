@@ -7,7 +7,7 @@
 //  2. Each file is parsed, and its variables are replaced (document.go).
 //  3. The file's includes are added, and its services get what they extend (references.go).
 //  4. The file is merged into the files before it (merge.go).
-//  5. The merged services are decoded (service.go).
+//  5. The merged services are decoded (service.go, ports.go, mounts.go).
 //
 // Every value keeps its file and line. The package reads only local files, and limits the total work, so
 // aliases, variables and includes cannot multiply a small input.

@@ -45,6 +45,8 @@ type Input struct {
 type Project struct {
 	// Name is the name that the files or COMPOSE_PROJECT_NAME give to the project, if any.
 	Name string
+	// NormalizedName is the name of the project or of its folder, as Compose uses it in the names of images.
+	NormalizedName string
 	// Files are the files to give to Compose with -f, relative to Input.Dir.
 	Files []string
 	// Services are in the order of the files.
@@ -116,8 +118,9 @@ func (l *loader) loadProject() error {
 	for i := range profiles {
 		profiles[i] = strings.TrimSpace(profiles[i])
 	}
+	secrets, configs := root.Get("secrets"), root.Get("configs")
 	for _, v := range root.Get("services").Items {
-		l.project.Services = append(l.project.Services, s.decodeService(v, profiles))
+		l.project.Services = append(l.project.Services, s.decodeService(v, secrets, configs, profiles))
 	}
 	return nil
 }

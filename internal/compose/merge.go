@@ -123,7 +123,7 @@ func listIdentity(key string) func(*Value) string {
 			return parts[min(1, len(parts)-1)]
 		}
 	case "secrets":
-		return func(v *Value) string { return joinUnlessAbs("/run/secrets", targetOfFile(v)) }
+		return func(v *Value) string { return joinUnlessAbs(SecretsDir, targetOfFile(v)) }
 	case "configs":
 		return func(v *Value) string { return path.Join("/", targetOfFile(v)) }
 	case "env_file":

@@ -2,7 +2,6 @@ package compose
 
 import (
 	"cmp"
-	"path"
 	"slices"
 	"strings"
 
@@ -22,6 +21,8 @@ type Service struct {
 
 	Image    string
 	HasBuild bool
+	// BuildContext is the absolute path of the folder from which the image is built, if it is a local folder.
+	BuildContext string
 	// IsEnabled is false if the service has profiles and none of them is active.
 	IsEnabled   bool
 	Entrypoint  Command
@@ -29,6 +30,12 @@ type Service struct {
 	Environment []Variable
 	EnvFiles    []EnvFile
 	Mounts      []Mount
+	Secrets     []FileGrant
+	Configs     []FileGrant
+	// Ports has the entries of ports, followed by the entries of expose.
+	Ports      []Port
+	Links      []Host
+	ExtraHosts []Host
 	// Dependencies has those of depends_on, and those that keys such as links imply.
 	Dependencies []Dependency
 	// HostNames are the names by which other services reach this one.
@@ -58,17 +65,10 @@ type EnvFile struct {
 	Err error
 }
 
-// Mount is an entry of volumes.
-type Mount struct {
-	// Source is an absolute path if IsBind is set. Otherwise it is the name of a volume, or empty.
-	Source string
-	Target string
-	IsBind bool
-}
-
 // The conditions of a dependency.
 const (
 	ConditionStarted   = "service_started"
+	ConditionHealthy   = "service_healthy"
 	ConditionCompleted = "service_completed_successfully"
 )
 
@@ -82,7 +82,8 @@ type Dependency struct {
 	Options *Value
 }
 
-func (s *scope) decodeService(v *Value, activeProfiles []string) *Service {
+// decodeService decodes the service v. secrets and configs are the top-level maps of the project.
+func (s *scope) decodeService(v, secrets, configs *Value, activeProfiles []string) *Service {
 	profiles := v.Get("profiles").itemTexts()
 	s.countWork(len(profiles) * len(activeProfiles))
 	service := &Service{
@@ -90,6 +91,10 @@ func (s *scope) decodeService(v *Value, activeProfiles []string) *Service {
 		Image: v.Get("image").Text, HasBuild: !v.Get("build").IsNull,
 		Entrypoint: DecodeCommand(v.Get("entrypoint")), Command: DecodeCommand(v.Get("command")),
 		Dependencies: decodeDependencies(v), HostNames: decodeHostNames(v),
+		BuildContext: decodeBuildContext(v.Get("build")), Ports: decodePorts(v),
+		Links: decodeLinks(v.Get("links")), ExtraHosts: decodeExtraHosts(v.Get("extra_hosts")),
+		Secrets: s.decodeFileGrants(v.Get("secrets"), secrets, SecretsDir),
+		Configs: s.decodeFileGrants(v.Get("configs"), configs, "/"),
 	}
 	service.IsEnabled = len(profiles) == 0 || slices.ContainsFunc(activeProfiles, func(active string) bool {
 		return active == "*" || s.work <= maxWork && slices.Contains(profiles, active)
@@ -154,6 +159,10 @@ func (s *scope) readEnvFiles(list *Value, environment []Variable) (files []EnvFi
 	return files
 }
 
+func isTrue(text string) bool {
+	return slices.Contains([]string{"true", "yes", "y", "on"}, strings.ToLower(text))
+}
+
 func isFalse(text string) bool {
 	return slices.Contains([]string{"false", "no", "n", "off"}, strings.ToLower(text))
 }
@@ -169,23 +178,6 @@ func (l *loader) parseRawEnvFile(path string) (entries []composeenv.Entry, err e
 		}
 	}
 	return entries, err
-}
-
-// decodeMount reads TARGET, SOURCE:TARGET[:OPTIONS] or the long syntax.
-func decodeMount(v *Value) Mount {
-	m := Mount{Source: v.Get("source").Text, Target: v.Get("target").Text, IsBind: v.Get("type").Text == "bind"}
-	if v.isScalar() {
-		parts := strings.Split(v.Text, ":")
-		m.Target = parts[0]
-		if len(parts) > 1 {
-			m.Source, m.Target, m.IsBind = parts[0], parts[1], strings.IndexAny(parts[0], "./~") == 0
-		}
-	}
-	if m.IsBind {
-		m.Source = v.absPath(m.Source)
-	}
-	m.Target = path.Clean(m.Target)
-	return m
 }
 
 func decodeDependencies(service *Value) (dependencies []Dependency) {

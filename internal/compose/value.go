@@ -115,7 +115,9 @@ func (v *Value) formatPosition() string {
 }
 
 // labelWithPosition returns "what (line 3)".
-func (v *Value) labelWithPosition(what string) string { return fmt.Sprintf("%s (%s)", what, v.formatPosition()) }
+func (v *Value) labelWithPosition(what string) string {
+	return fmt.Sprintf("%s (%s)", what, v.formatPosition())
+}
 
 // workToCopy returns the work that a copy of v counts for.
 func (v *Value) workToCopy() int {

@@ -115,7 +115,8 @@ func (s *scope) setProjectName(documents []*Value) {
 		}
 		return -1
 	}, strings.ToLower(cmp.Or(name, filepath.Base(s.dir))))
-	s.lookUp = composeenv.FirstOf(composeenv.FromMap(map[string]string{projectNameVariable: strings.TrimLeft(normalized, "_-")}), s.lookUp)
+	s.project.NormalizedName = strings.TrimLeft(normalized, "_-")
+	s.lookUp = composeenv.FirstOf(composeenv.FromMap(map[string]string{projectNameVariable: s.project.NormalizedName}), s.lookUp)
 }
 
 // interpolateAll replaces the variables in all values, but not in keys.

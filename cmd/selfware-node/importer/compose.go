@@ -51,22 +51,28 @@ func fromCompose(src *source, d *draft) error {
 	for _, problem := range project.Problems {
 		d.noteSkipped(problem.What, problem.Why)
 	}
-	sectionFromCompose("", project.Other).noteUntakenSettings(&d.notes, composeReasons)
-
-	p := &composeProject{Project: project, src: src, d: d, byName: make(map[string]*composeService)}
+	p := &composeProject{
+		Project: project, src: src, d: d, byName: make(map[string]*composeService),
+		volumeNames: make(map[string]bool), volumeUsers: make(map[string]*composeService), machinePorts: make(map[string]*composeService),
+		volumesWithDriver: findVolumesWithDriver(project), privateFiles: listPrivateFiles(project, src.dir),
+	}
 	for _, service := range project.Services {
 		s := &composeService{Service: service, section: sectionFromCompose("", service.Settings), p: p, c: &child{id: service.Name}}
-		s.convert()
+		s.convertToChild()
 		if err := src.checkSizeLimits(); err != nil {
 			return err
 		}
 		p.services, p.byName[s.Name] = append(p.services, s), s
 	}
+	p.noteTopLevelKeys()
 	p.noteLostHostNames()
 	for _, s := range p.services {
 		if err := s.addAfterDependencies(); err != nil {
 			return err
 		}
+	}
+	if src.usesEdition2() {
+		p.groupIntoStagesAndConnect()
 	}
 	return nil
 }
@@ -78,7 +84,29 @@ type composeProject struct {
 	d        *draft
 	services []*composeService
 	byName   map[string]*composeService
+
+	// The following fields are used for children with images.
+	volumeNames       map[string]bool            // the variables of the volumes that the tree has
+	volumeUsers       map[string]*composeService // the first service that mounts a volume or a folder, by its source
+	volumesWithDriver map[string]bool
+	privateFiles      []string                   // the files that may have passwords, sorted
+	machinePorts      map[string]*composeService // the service that publishes a port, by "80/tcp"
+	publishedPorts    map[int]bool               // the ports of the machine that any service asks for
+	steps             []string                   // what the user must do before the tree is applied
+	scannedBytes      int                        // counts the work of the search for host names in files
 }
+
+// noteTopLevelKeys notes the top-level keys that no service has used.
+func (p *composeProject) noteTopLevelKeys() {
+	other := sectionFromCompose("", p.Other)
+	if p.hasImages() {
+		other.takeMatchingKeys("version volumes networks secrets configs x-*")
+	}
+	other.noteUntakenSettings(&p.d.notes, composeReasons)
+}
+
+// treeName returns the name that the tree will have.
+func (p *composeProject) treeName() string { return cmp.Or(p.src.Name, toIdentifier(p.d.name)) }
 
 // composeService converts a service into one child.
 type composeService struct {
@@ -88,6 +116,12 @@ type composeService struct {
 	c              *child
 	container      string // the container's name, if the service stays in a container
 	visited, added bool
+	mustFinish     bool // another service waits until this service has exited successfully
+	isDependency   bool
+	mentionedBy    []*composeService // the services that have one of its host names in their settings or files
+	laterStages    int               // the number of stages after its own stage
+	// inferredPorts has the service that mentions each port of this service, as in db:5433.
+	inferredPorts map[int]*composeService
 }
 
 // flattenedKeys are the maps whose items are settings of their own, such as deploy.replicas.
@@ -146,10 +180,14 @@ func (s *composeService) addAfterDependencies() error {
 		}
 		other.c.awaited = true
 		if on.Condition == compose.ConditionCompleted {
-			other.c.mustFinishFirst()
+			other.convertToMigration()
 		}
 		options := sectionFromCompose("depends_on.", on.Options)
 		options.takeSetting("depends_on.condition")
+		if s.p.src.usesEdition2() {
+			s.noteDependencyInStages(on, other, options)
+			continue
+		}
 		options.noteUntakenSettings(&s.c.notes, composeReasons)
 		s.c.addRemark("%s: it comes after %s.", key, on.Service)
 	}
@@ -169,16 +207,20 @@ func namesProgram(argv []string) bool {
 	return len(argv) > 0 && argv[0] != "" && !strings.HasPrefix(argv[0], "-")
 }
 
-func (s *composeService) convert() {
+func (s *composeService) convertToChild() {
 	if s.Err != nil {
 		s.c.leftOutBecause = s.Err.Error()
 	}
 	s.takeSetting("extends", "depends_on")
 	reasons := composeReasons
-	if s.needsImage() {
+	switch {
+	case s.p.src.usesEdition2() && (s.Image != "" || s.HasBuild):
+		s.convertAsImage()
+		reasons = imageReasons
+	case s.needsImage():
 		s.convertAsContainer()
 		reasons = containerReasons
-	} else {
+	default:
 		s.convertProcess()
 		s.convertReplicas()
 	}
@@ -189,6 +231,10 @@ func (s *composeService) convert() {
 	s.convertHealthcheck()
 	s.convertRestartPolicy()
 	s.convertPlacement()
+	if s.c.hasImage() {
+		s.noteRemainingKeysOfImage()
+		s.c.escapeVariables()
+	}
 	s.noteUntakenSettings(&s.c.notes, reasons)
 }
 
@@ -218,6 +264,9 @@ func (s *composeService) convertHealthcheck() {
 	c.setKey("readiness.timeout", "30s", nil)
 	c.setFromSetting("readiness.timeout", s.takeSetting("healthcheck.timeout"), asSeconds)
 	c.setFromSetting("readiness.failure_threshold", s.takeSetting("healthcheck.retries"), asCount)
+	if c.hasImage() {
+		s.addStartupCheck()
+	}
 	c.addRemark("As before, a failing health check does not restart the program. Use liveness if it should.")
 }
 
@@ -233,6 +282,11 @@ func (s *composeService) convertRestartPolicy() {
 		c.setKey("restart_type", "permanent", from)
 	case when == "on-failure":
 		c.setKey("restart_type", "transient", from)
+	case c.hasImage() && from == nil: // a temporary child would not even survive the loss of its node
+		c.setKey("restart_type", "transient", nil)
+	case c.hasImage() && matchesRegexp(`^(no|none|false)$`, when):
+		c.stayDownAfterExit()
+		return
 	default:
 		if from != nil && !matchesRegexp(`^(no|none|false)$`, when) {
 			c.noteSkipped(from, badValue)

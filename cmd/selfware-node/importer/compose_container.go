@@ -17,7 +17,7 @@ var containerReasons = []skipReason{
 	{"*", "compose reads it from its own file"},
 }
 
-// convertAsContainer converts a service that needs its image. The container is not a process of the child,
+// convertAsContainer converts a service that needs its image, for edition 1. The container is not a process of the child,
 // so hooks make sure that it stops.
 func (s *composeService) convertAsContainer() {
 	c := s.c
@@ -60,6 +60,8 @@ func (s *composeService) passVariablesToCompose() {
 	}
 }
 
+func (s *composeService) runsOnMachine() bool { return s.container == "" && !s.c.hasImage() }
+
 // noteLostHostNames warns where a service may use the name of another service as a host name. That works
 // only if both are in containers.
 func (p *composeProject) noteLostHostNames() {
@@ -69,7 +71,7 @@ func (p *composeProject) noteLostHostNames() {
 		if s.c.leftOutBecause != "" {
 			continue
 		}
-		inContainers, onMachine = inContainers || s.container != "", onMachine || s.container == ""
+		inContainers, onMachine = inContainers || !s.runsOnMachine(), onMachine || s.runsOnMachine()
 		for _, name := range s.HostNames {
 			byHostName[name] = s
 		}
@@ -80,7 +82,7 @@ func (p *composeProject) noteLostHostNames() {
 	for _, s := range p.services {
 		var lost []string
 		for _, name := range s.mentionedNames() {
-			if other := byHostName[name]; other != nil && other != s && (s.container == "" || other.container == "") {
+			if other := byHostName[name]; other != nil && other != s && (s.runsOnMachine() || other.runsOnMachine()) {
 				lost = append(lost, name)
 			}
 		}
@@ -91,8 +93,8 @@ func (p *composeProject) noteLostHostNames() {
 	}
 }
 
-// mentionedNames returns the words in the service's settings that could be host names, sorted.
-func (s *composeService) mentionedNames() []string {
+// textsWithHostNames returns the commands and the values of the service's settings that could contain host names.
+func (s *composeService) textsWithHostNames() []string {
 	texts := slices.Concat(s.Entrypoint.Words, s.Command.Words, s.peekSetting("healthcheck.test").itemTexts(), s.peekSetting("links").itemTexts())
 	for _, v := range s.Environment {
 		texts = append(texts, v.Value)
@@ -102,8 +104,13 @@ func (s *composeService) mentionedNames() []string {
 			texts = append(texts, e.Value)
 		}
 	}
+	return texts
+}
+
+// mentionedNames returns the words in the service's settings that could be host names, sorted.
+func (s *composeService) mentionedNames() []string {
 	names := make(map[string]bool)
-	for _, text := range texts {
+	for _, text := range s.textsWithHostNames() {
 		for name := range strings.FieldsFuncSeq(text, isNotInHostName) {
 			names[name] = true
 		}

@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
+	"os"
 	"slices"
 	"strings"
 
@@ -11,8 +12,8 @@ import (
 	"github.com/selfware/selfware/internal/composeenv"
 )
 
-// convertEnvironment converts environment and env_file for a service that runs on the machine.
-func (s *composeService) convertEnvironment() {
+// convertEnvironment converts environment, and returns the variables to which it gives a value.
+func (s *composeService) convertEnvironment() map[string]string {
 	from := s.takeSetting("environment")
 	if len(from.listItems()) != len(s.Environment) {
 		s.c.noteSkipped(from, "a variable is not NAME=value in a list, or NAME: value in a map")
@@ -26,11 +27,21 @@ func (s *composeService) convertEnvironment() {
 			own[v.Name] = v.Value
 		}
 	}
-	s.convertEnvFiles(own)
+	return own
 }
 
-// inheritVariable passes on a variable from the node.
+// inheritVariable passes on a variable from the node. A child with an image cannot inherit variables, so it gets the
+// value that Compose would pass on here and now.
 func (s *composeService) inheritVariable(name string, from *setting) {
+	if s.c.hasImage() {
+		if value, isSet := os.LookupEnv(name); isSet {
+			s.c.setEnv(name, s.p.src.countExpansion(value), from)
+			s.c.addRemark("%s is filled in from the environment of the import.", truncateText(name))
+		} else if s.p.src.countCopies(1) {
+			s.c.addRemark("%s is not set, because the environment of the import did not have it.", truncateText(name))
+		}
+		return
+	}
 	if len(s.c.findOrAddKey("env_inherit").below) == maxSettings {
 		s.c.leftOutBecause = fmt.Sprintf("it has more than %d variables without a value", maxSettings)
 		return
@@ -66,6 +77,21 @@ func (s *composeService) convertEnvFiles(own map[string]string) {
 			s.c.addRemark("Check the env_file %s: %v.", f.Path, f.Err)
 		case isMissing && !nodeReadsCompose:
 			s.c.addRemark("The env_file %s does not exist here. A node reads it as plain NAME=value lines, without variables.", f.Path)
+		}
+	}
+}
+
+// copyAllEnvFiles copies the variables of the env files into env, because a child with an image would look for the
+// files inside its image. own has the variables of environment, which take precedence.
+func (s *composeService) copyAllEnvFiles(own map[string]string) {
+	from := s.takeSetting("env_file")
+	for _, f := range s.EnvFiles {
+		switch {
+		case f.Err == nil:
+			s.copyEnvFile(f, own, from)
+			s.c.addRemark("The variables of %s are copied into env, including any passwords. Move those to secrets.", s.p.pathFromTreeFile(f.Path))
+		case !f.IsOptional || !errors.Is(f.Err, fs.ErrNotExist):
+			s.c.warnOfSkipped("the env_file "+s.p.pathFromTreeFile(f.Path), fmt.Sprintf("%v; fix that and import again", f.Err))
 		}
 	}
 }

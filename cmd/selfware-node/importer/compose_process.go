@@ -21,16 +21,26 @@ func (s *composeService) convertProcess() {
 	c.setFromSetting("dir", s.takeSetting("working_dir"), func(dir string) (string, bool) { return asText(s.hostDirFor(dir)) })
 	s.convertUser()
 	c.setFromSetting("umask", s.takeSetting("umask"), asUmask)
-	s.convertEnvironment()
+	s.convertEnvFiles(s.convertEnvironment())
+	s.convertProcessControls()
+	s.convertPrivileges()
+	s.convertLogDriver()
+}
+
+// convertProcessControls converts the settings that work in the same way on the machine and in an image.
+func (s *composeService) convertProcessControls() {
+	c := s.c
 	c.setFromSetting("stop_signal", s.takeSetting("stop_signal"), asSignal)
 	c.setFromSetting("grace", s.takeSetting("stop_grace_period"), asSeconds)
 	s.convertHooks("before_start", "pre_start")
 	s.convertHooks("after_start", "post_start")
 	s.convertHooks("before_stop", "pre_stop")
 	s.convertLimits()
-	s.convertPrivileges()
+}
+
+func (s *composeService) convertLogDriver() {
 	if driver := s.peekSetting("logging.driver"); s.takeIfMatches("logging.driver", "none|syslog|journald") {
-		c.setKey("log.to", strings.TrimSuffix(driver.Text, "d"), driver)
+		s.c.setKey("log.to", strings.TrimSuffix(driver.Text, "d"), driver)
 	}
 }
 
@@ -50,7 +60,7 @@ func (s *composeService) convertUser() {
 	user, group, _ := strings.Cut(from.textOrEmpty(), ":")
 	if user != "" {
 		s.c.setKey("user", yamlQuote(user), from)
-	} else {
+	} else if !s.c.hasImage() {
 		s.c.addRemark("It has no user, so it runs as the user of the node, usually as root, and no container confines it. Set user.")
 	}
 	if group != "" {
@@ -116,6 +126,10 @@ func (s *composeService) convertPrivileges() {
 		}
 		s.c.setKey("capabilities", yamlList(kept), s.takeSetting("cap_drop"))
 	}
+	s.convertSecurityOptions()
+}
+
+func (s *composeService) convertSecurityOptions() {
 	options := s.peekSetting("security_opt").itemTexts()
 	if slices.ContainsFunc(options, func(o string) bool { return matchesRegexp(`^no-new-privileges([:=]true)?$`, o) }) {
 		s.c.setKey("no_new_privs", "true", nil)

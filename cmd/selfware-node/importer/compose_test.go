@@ -7,14 +7,20 @@ import (
 	"testing"
 )
 
-// importCompose writes files into a new folder, and imports the one named compose.yaml. In the result, the
-// folder is DIR and each run of white space is one space.
-func importCompose(t *testing.T, edition int, files map[string]string) string {
-	dir := t.TempDir()
+// writeProject writes files into a new folder named shop, and returns its path.
+func writeProject(t *testing.T, files map[string]string) string {
+	dir := filepath.Join(t.TempDir(), "shop")
 	for name, text := range files {
 		must(t, os.MkdirAll(filepath.Dir(filepath.Join(dir, name)), 0o700))
 		must(t, os.WriteFile(filepath.Join(dir, name), []byte(text), 0o600))
 	}
+	return dir
+}
+
+// importCompose writes files into a new folder, and imports the one named compose.yaml. In the result, the
+// folder is DIR and each run of white space is one space.
+func importCompose(t *testing.T, edition int, files map[string]string) string {
+	dir := writeProject(t, files)
 	text, _ := imported(t, filepath.Join(dir, "compose.yaml"), files["compose.yaml"], Options{Edition: edition})
 	return strings.Join(strings.Fields(strings.ReplaceAll(text, dir, "DIR")), " ")
 }

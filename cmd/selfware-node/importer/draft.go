@@ -16,6 +16,8 @@ var errTooManyPrograms = fmt.Errorf("it has more than %d programs; split it", ma
 type notes struct {
 	remarks []string // about settings that are carried over, but work differently
 	skipped []string
+	// warnings repeat the skipped settings without which a program will probably not work.
+	warnings []string
 }
 
 func (n *notes) addRemark(format string, args ...any) {
@@ -27,12 +29,20 @@ func (n *notes) noteSkipped(what any, why string) {
 	n.skipped = append(n.skipped, fmt.Sprintf("%v: %s", what, why))
 }
 
+// warnOfSkipped is noteSkipped for something without which the program will probably not work.
+func (n *notes) warnOfSkipped(what any, why string) {
+	n.noteSkipped(what, why)
+	n.warnings = append(n.warnings, n.skipped[len(n.skipped)-1])
+}
+
 // draft is the tree that a converter fills.
 type draft struct {
 	notes
 	name     string
 	edition  int // as in Options
 	children []*child
+	// hasStages is true if the converter has ordered the children, and has put each into the group of its stage.
+	hasStages bool
 }
 
 func (d *draft) addChild(id string) *child {
@@ -49,6 +59,9 @@ func (d *draft) isOrdered() bool {
 // orderChildren puts the children that others wait for first. The others get a supervisor of their own,
 // so that they do not restart each other.
 func (d *draft) orderChildren() {
+	if d.hasStages {
+		return
+	}
 	var first, rest []*child
 	restarts := false
 	for _, c := range d.children {
@@ -76,16 +89,22 @@ type child struct {
 	notes
 	yamlEntry
 	id              string
-	group           string // the id of its supervisor below the root, if any
-	awaited         bool   // others start only when it is up
-	dormant         bool   // it does not start by itself
-	leftOutBecause  string // why the child is left out; empty if it is not
-	composeEnvFiles bool   // its env files have the syntax of Compose
-	anyRetryDelay   bool   // it is restarted for ever, and the source does not say after what delay
+	group           string     // the id of its supervisor below the root, if any
+	awaited         bool       // others start only when it is up
+	dormant         bool       // it does not start by itself
+	leftOutBecause  string     // why the child is left out; empty if it is not
+	composeEnvFiles bool       // its env files have the syntax of Compose
+	anyRetryDelay   bool       // it is restarted for ever, and the source does not say after what delay
+	hosts           []hostName // further host names of a child with an image
 	// The restart policy that the child needs from its supervisor; zero for the default.
 	backoff tree.Backoff
 	window  time.Duration
 }
+
+func (c *child) hasImage() bool { return c.valueOf("image") != "" }
+
+// pathInTree returns the path of the child without the name of the tree.
+func (c *child) pathInTree() string { return strings.TrimPrefix(c.group+"/"+c.id, "/") }
 
 // yamlEntry is a line of YAML with the lines nested below it. An item of a list has no key.
 type yamlEntry struct {
@@ -231,8 +250,10 @@ func (c *child) stayDownAfterExit() {
 	c.setKey("restart_type", "transient", nil)
 	c.setKey("max_restarts", "0", nil)
 	c.setKey("on_exhausted", "give_up", nil)
-	c.addRemark("As before, it is not restarted after a crash. To change that, remove max_restarts.")
+	c.addRemark(staysDownRemark)
 }
+
+const staysDownRemark = "As before, it is not restarted after a crash. To change that, remove max_restarts."
 
 // mustFinishFirst makes the children after c wait until c has succeeded.
 func (c *child) mustFinishFirst() {

@@ -6,7 +6,7 @@ import (
 	"github.com/selfware/selfware/tree"
 )
 
-// The converters write children for edition 1. This file adjusts them for edition 2, so that each
+// The converters write children for edition 1, except those with an image. This file adjusts them for edition 2, so that each
 // imported setting keeps its meaning.
 
 // usesEdition2 reports whether the tree file will have edition: 2.
@@ -15,7 +15,7 @@ func (o Options) usesEdition2() bool { return o.Edition == tree.EditionServices 
 // adjustForEdition2 switches off the defaults of edition 2 that would change what c does, and removes the
 // keys that its defaults replace. c must be valid in edition 1.
 func (d *draft) adjustForEdition2(c *child) {
-	if c.hasExpandableText() {
+	if !c.hasImage() && d.hasExpandableText(c) {
 		c.setKey("expand", "ports", nil)
 		c.addRemark("With expand: ports, $(NAME) reaches the program as it is written.")
 	}
@@ -28,9 +28,9 @@ func (d *draft) adjustForEdition2(c *child) {
 	}
 }
 
-// hasExpandableText reports whether edition 2 would replace a $(NAME) or a $$( in the child.
-func (c *child) hasExpandableText() bool {
-	s, err := spec.Parse("", []byte(c.renderAlone().String()))
+// hasExpandableText reports whether edition 2 would replace a $(NAME) or a $$( in a child.
+func (d *draft) hasExpandableText(c *child) bool {
+	s, err := spec.Parse("", []byte(d.renderAlone(c).String()))
 	if err != nil {
 		return false
 	}

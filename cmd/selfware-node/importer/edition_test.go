@@ -30,7 +30,8 @@ func TestEdition2KeepsTheMeaningOfSettings(t *testing.T) {
 
 func TestEveryKeyIsImportedInEdition2(t *testing.T) {
 	for _, c := range keyCases(t) {
-		if c.yaml == "" {
+		hasImageOrStages := c.format == "compose" && matchesRegexp(`image|build|depends_on`, c.with(c.setting))
+		if c.yaml == "" || hasImageOrStages { // see compose_image_test.go
 			continue
 		}
 		_, old := imported(t, "-", c.with(c.setting), Options{Format: c.format})

@@ -39,6 +39,8 @@ type Result struct {
 	Text string
 	// Skipped counts the settings that are not carried over.
 	Skipped int
+	// Warnings has a line for each of those settings without which a service will probably not work.
+	Warnings string
 }
 
 // format is a kind of file, with regular expressions for its usual paths and for a typical line.

@@ -50,6 +50,7 @@ func TestFiles(t *testing.T) {
 			}
 			var o Options
 			d.MaybeScanArgs(t, "env", &o.Env)
+			d.MaybeScanArgs(t, "edition", &o.Edition)
 			data, err := os.ReadFile(Locate(path))
 			must(t, err)
 			text, _ := imported(t, path, string(data), o)

@@ -66,9 +66,12 @@ func (p *treeWriter) writeChild(indent int, c *child) {
 		p.writeLine(inner+1, "template:", nil)
 		inner += 2
 	}
-	p.writeEntry(inner, c.findOrAddKey("run"))
+	firstKeys := []string{"image", "entrypoint", "run"}
+	for _, key := range firstKeys {
+		p.writeEntry(inner, c.findOrAddKey(key))
+	}
 	for _, e := range c.below {
-		if e.key != "run" && (!c.dormant || e.key != "replicas") {
+		if !slices.Contains(firstKeys, e.key) && (!c.dormant || e.key != "replicas") {
 			p.writeEntry(inner, e)
 		}
 	}
@@ -82,7 +85,9 @@ func (d *draft) render() *treeWriter {
 		p.writeLine(0, "edition: "+strconv.Itoa(d.edition), nil)
 	}
 	p.writeLine(0, "name: "+yamlQuote(d.name), nil)
-	if d.isOrdered() {
+	if d.hasStages {
+		p.writeLine(0, "strategy: rest_for_one # each stage starts when the stage before it is up; a child that crashes restarts alone", nil)
+	} else if d.isOrdered() {
 		p.writeLine(0, "strategy: rest_for_one # each child waits for the children before it, and restarts when one of them restarts", nil)
 	}
 	p.writePolicy(0, policy)
@@ -99,9 +104,13 @@ func (d *draft) render() *treeWriter {
 	return p
 }
 
-// renderAlone renders a tree of edition 1 that has only c.
-func (c *child) renderAlone() *treeWriter {
-	return (&draft{name: "tree", children: []*child{c}}).render()
+// renderAlone renders a tree that has only c. It has edition 1, unless c has an image.
+func (d *draft) renderAlone(c *child) *treeWriter {
+	alone := &draft{name: d.name, children: []*child{c}}
+	if c.hasImage() {
+		alone.edition = d.edition
+	}
+	return alone.render()
 }
 
 func (p *treeWriter) writeGroup(name, policy string, all []*child) {

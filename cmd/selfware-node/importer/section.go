@@ -125,6 +125,18 @@ func (sec *section) takeIfMatches(key, expr string) bool {
 	return matchesRegexp("^(?i:"+expr+")$", sec.peekSetting(key).textOrEmpty()) && sec.takeSetting(key) != nil
 }
 
+// takeMatchingKeys takes and returns the remaining settings whose keys match one of the patterns, which are
+// written as in skipReason.
+func (sec *section) takeMatchingKeys(patterns string) (list []*setting) {
+	for _, s := range sec.settings {
+		if !s.taken && matchesKeyPatterns(s.Key, patterns) {
+			s.taken = true
+			list = append(list, s)
+		}
+	}
+	return list
+}
+
 // The spellings of booleans, for takeIfMatches.
 const (
 	truePattern  = "1|y|yes|t|true|on"
@@ -160,13 +172,20 @@ func (sec *section) noteUntakenSettings(n *notes, reasons []skipReason) {
 
 func skipReasonFor(key string, reasons []skipReason) string {
 	for _, r := range reasons {
-		for glob := range strings.FieldsSeq(r.keys) {
-			if ok, _ := path.Match(glob, key); ok {
-				return r.why
-			}
+		if matchesKeyPatterns(key, r.keys) {
+			return r.why
 		}
 	}
 	return unknownKey
+}
+
+func matchesKeyPatterns(key, patterns string) bool {
+	for glob := range strings.FieldsSeq(patterns) {
+		if ok, _ := path.Match(glob, key); ok {
+			return true
+		}
+	}
+	return false
 }
 
 // iniFile holds the sections of one or more files in INI style. Sections with the same name are merged.

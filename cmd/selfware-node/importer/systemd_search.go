@@ -82,20 +82,20 @@ func searchForDir(dir string) unitSearch {
 	if m := cachedRegexp(`^(.*)/\.(config|local/share)/systemd/user(\.control)?$`).FindStringSubmatch(dir); m != nil {
 		owner := ownerOfHome(m[1])
 		owner.HomeDir = m[1]
-		return userSearch("", owner).including(m[1] + "/.local/share/systemd/user").including(m[1] + "/.config/systemd/user").including(dir)
+		return userSearch("", owner).withDirFirst(m[1] + "/.local/share/systemd/user").withDirFirst(m[1] + "/.config/systemd/user").withDirFirst(dir)
 	}
 	if m := cachedRegexp(`^/run/user/(\d+)/systemd/`).FindStringSubmatch(dir); m != nil {
 		uid, _ := parseCount(m[1])
-		return userSearch("", lookupAccount(uid)).including(dir)
+		return userSearch("", lookupAccount(uid)).withDirFirst(dir)
 	}
 	if root, ok := cutUnitDir(dir, userUnitDirs); ok || strings.HasSuffix(dir, "/systemd/user") {
-		return userSearch(root, lookupAccount(importingUID())).including(dir)
+		return userSearch(root, lookupAccount(importingUID())).withDirFirst(dir)
 	}
 	return unitSearch{dirs: []string{dir}}
 }
 
-// including puts dir first in the search path, unless it is there already.
-func (s unitSearch) including(dir string) unitSearch {
+// withDirFirst puts dir first in the search path, unless it is there already.
+func (s unitSearch) withDirFirst(dir string) unitSearch {
 	if !slices.Contains(s.dirs, dir) {
 		s.dirs = append([]string{dir}, s.dirs...)
 	}

@@ -26,7 +26,7 @@ func (d *draft) validateAndRender() (Result, error) {
 	var fit []*child
 	var causes []string
 	for _, c := range d.children {
-		for round := 1; c.leftOutBecause == "" && c.dropInvalidEntries(); round++ {
+		for round := 1; c.leftOutBecause == "" && d.dropInvalidEntries(c); round++ {
 			if round == maxRounds {
 				c.excludeFromTree("too many of its values are refused, such as", c.skipped[len(c.skipped)-1])
 			}
@@ -49,13 +49,25 @@ func (d *draft) validateAndRender() (Result, error) {
 	if d.edition == tree.EditionServices {
 		for _, c := range fit {
 			d.adjustForEdition2(c)
+			d.writeHosts(c)
 		}
 	}
 	p := d.render()
 	if _, err := spec.Parse("the result", []byte(p.String())); err != nil {
 		return Result{}, err
 	}
-	return Result{Text: p.String(), Skipped: p.skipped}, nil
+	return Result{Text: p.String(), Skipped: p.skipped, Warnings: d.joinWarnings()}, nil
+}
+
+// joinWarnings returns the warnings of all children, one on each line.
+func (d *draft) joinWarnings() string {
+	var lines strings.Builder
+	for _, c := range d.children {
+		for _, warning := range c.warnings {
+			fmt.Fprintf(&lines, "%s: %s\n", c.id, blankUnprintable(warning))
+		}
+	}
+	return lines.String()
 }
 
 // assignChildIDs makes the ids valid, and unique among siblings.
@@ -80,16 +92,16 @@ const (
 	onlyByHand     = "; until it has a schedule, only run-job starts it"
 )
 
-// isEssentialKey reports whether a child must not run without a key, because it would then run as root
-// or at the wrong time.
+// isEssentialKey reports whether a child must not run without a key, because it would then run another program,
+// or run as root or at the wrong time.
 func isEssentialKey(key string) bool {
-	return slices.Contains([]string{"run", "user", "schedule", "time_zone"}, key)
+	return slices.Contains([]string{"image", "entrypoint", "run", "user", "schedule", "time_zone"}, key)
 }
 
 // dropInvalidEntries parses a tree that has only c, and removes the entries that have an error. It
 // reports whether there were any.
-func (c *child) dropInvalidEntries() bool {
-	p := c.renderAlone()
+func (d *draft) dropInvalidEntries(c *child) bool {
+	p := d.renderAlone(c)
 	_, err := spec.Parse("", []byte(p.String()))
 	var refused spec.Errors
 	if !errors.As(err, &refused) {
@@ -113,7 +125,11 @@ func (c *child) dropInvalidEntries() bool {
 		if isEssentialKey(e.key) && c.findKey(e.key) == e {
 			c.excludeFromTree(what, r.Msg)
 		}
-		c.noteSkipped(what, r.Msg)
+		if c.hasImage() {
+			c.warnOfSkipped(what, r.Msg)
+		} else {
+			c.noteSkipped(what, r.Msg)
+		}
 		e.value, e.below, dropped = "", nil, true
 	}
 	if !dropped {

@@ -1,0 +1,262 @@
+package importer
+
+import (
+	"fmt"
+	"path"
+	"path/filepath"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/selfware/selfware/internal/compose"
+)
+
+// In edition 2, a service with image or build becomes a child with the key image. This file converts its program.
+// See also compose_storage.go, compose_ports.go, compose_hosts.go and compose_stages.go.
+
+// unneededKeys have no effect on how a child with an image works.
+const unneededKeys = "annotations label* deploy.labels develop attach pull_* shm_size tty init cgroup* isolation logging* " +
+	"healthcheck.* deploy.endpoint_mode volume_driver"
+
+// unsupportedKeys ask for something that a child with an image cannot have, and without which it will probably fail.
+var unsupportedKeys = []skipReason{
+	{"privileged userns_mode", "a container has no privileges on its machine"},
+	{"devices device_cgroup_rules gpus deploy.resources.reservations.devices", "a container gets no devices"},
+	{"use_api_socket", noDockerAPI},
+	{"pid ipc uts", "a container shares no namespace with its machine or with another container"},
+	{"network_mode", "a container has a network of its own, or the network of its machine with network: host"},
+	{"volumes_from", oneChildPerVolume},
+	{"external_links", "add the name to hosts, with an address or with a child"},
+	{"platform runtime", "nodes run only Linux images, with runc or crun"},
+}
+
+// imageReasons take the place of composeReasons for a child with an image.
+var imageReasons = slices.Concat([]skipReason{
+	{"read_only", "the program may change the files of its image, and the changes are lost when it exits"},
+	{"stdin_open", "a program has no input"},
+	{"dns*", "the container uses the name servers of its node"},
+	{"domainname mac_address sysctls security_opt storage_opt", "a container has no such setting"},
+}, composeReasons)
+
+const (
+	noDockerAPI       = "Docker does not run the containers, so its API knows nothing about them"
+	oneChildPerVolume = "a volume belongs to one child, and cannot be shared"
+)
+
+func (p *composeProject) hasImages() bool {
+	return slices.ContainsFunc(p.services, func(s *composeService) bool { return s.c.hasImage() })
+}
+
+// addStep records something that the user must do before the tree is applied.
+func (p *composeProject) addStep(format string, args ...any) {
+	p.steps = append(p.steps, p.src.countExpansion(fmt.Sprintf(format, args...)))
+}
+
+// convertAsImage converts the settings of a service that need no knowledge of the other services.
+func (s *composeService) convertAsImage() {
+	s.convertImageName()
+	s.convertCommandInImage()
+	s.c.setFromSetting("dir", s.takeSetting("working_dir"), asText)
+	s.convertUser()
+	s.copyAllEnvFiles(s.convertEnvironment())
+	s.convertOpenInput()
+	s.convertStorage()
+	s.convertSecrets()
+	s.convertNetworkMode()
+	s.convertProcessControls()
+	s.convertCapabilities()
+	s.convertSecurityOptions()
+	s.convertLogDriver()
+	s.convertReplicas()
+	s.noteVolumesOfInstances()
+}
+
+// convertImageName names the image in a registry, or in Docker if the image is built or may not be pulled.
+func (s *composeService) convertImageName() {
+	name := s.Image
+	if name == "" {
+		name = s.p.NormalizedName + "-" + strings.ToLower(s.Name)
+	}
+	if s.HasBuild || s.takeIfMatches("pull_policy", "never") {
+		if !strings.ContainsAny(path.Base(name), ":@") {
+			name += ":latest"
+		}
+		name = "docker-daemon:" + name
+	}
+	switch {
+	case s.HasBuild && s.IsEnabled:
+		s.p.addStep("Build the images: docker compose%s build", s.p.fileFlags())
+	case s.HasBuild: // Compose builds a service whose profile is not active only if it is named
+		s.p.addStep("Build the image: docker compose%s build %s", s.p.fileFlags(), quoteForShell(s.Name))
+	}
+	s.takeSetting("build")
+	s.c.setKey("image", yamlQuote(name), s.takeSetting("image"))
+}
+
+// fileFlags returns the flags with which Compose reads the files of the project, if it needs any.
+func (p *composeProject) fileFlags() (flags string) {
+	hasUnusualName := func(file string) bool { return !matchesRegexp(`^(docker-)?compose(\.override)?\.ya?ml$`, file) }
+	if slices.ContainsFunc(p.Files, hasUnusualName) {
+		for _, file := range p.Files {
+			flags += " -f " + quoteForShell(file)
+		}
+	}
+	return flags
+}
+
+func (s *composeService) convertCommandInImage() {
+	command := s.wordsOf(s.Command, s.peekSetting("command"))
+	if len(command) > 0 {
+		s.c.setKey("run", yamlList(command), s.peekSetting("command"))
+	}
+	from := s.peekSetting("entrypoint")
+	s.takeSetting("entrypoint", "command")
+	if from == nil || from.IsNull {
+		return
+	}
+	entrypoint := s.wordsOf(s.Entrypoint, from)
+	if slices.Equal(entrypoint, []string{""}) {
+		entrypoint = nil
+	}
+	if len(entrypoint)+len(command) == 0 {
+		s.c.warnOfSkipped(from, "an empty entrypoint needs a command; write entrypoint: [] and the command of the image in run")
+		return
+	}
+	s.c.setKey("entrypoint", yamlList(entrypoint), from)
+}
+
+// convertOpenInput handles the usual reason for stdin_open: the development servers of Create React App and Vite exit
+// when their input ends, unless CI is true.
+func (s *composeService) convertOpenInput() {
+	isNodeProject := s.BuildContext != "" && pathExists(filepath.Join(s.BuildContext, "package.json")) ||
+		slices.ContainsFunc(s.Mounts, func(m compose.Mount) bool { return path.Base(m.Target) == "node_modules" })
+	if !s.takeIfMatches("stdin_open", falsePattern) && isNodeProject && s.c.findOrAddKey("env").findKey("CI") == nil && s.takeEnabled("stdin_open") {
+		s.c.setEnv("CI", "true", nil)
+		s.c.addRemark("CI takes the place of stdin_open: it keeps the development servers of React and Vite running without input.")
+	}
+}
+
+// dockerCapabilities are the capabilities of a container that neither adds nor drops any.
+const dockerCapabilities = "audit_write chown dac_override fowner fsetid kill mknod net_bind_service net_raw setfcap setgid setpcap setuid sys_chroot"
+
+// convertCapabilities lists the capabilities that remain after cap_drop and cap_add.
+func (s *composeService) convertCapabilities() {
+	add, drop := s.takeSetting("cap_add"), s.takeSetting("cap_drop")
+	if add == nil && drop == nil {
+		return
+	}
+	dropped := mapStrings(drop.itemTexts(), capabilityName)
+	kept := slices.DeleteFunc(strings.Fields(dockerCapabilities), func(name string) bool {
+		return slices.Contains(dropped, name) || slices.Contains(dropped, "all")
+	})
+	for _, name := range mapStrings(add.itemTexts(), capabilityName) {
+		needsMachine := matchesRegexp(`^(all|sys_(module|time|rawio|boot)|syslog|bpf|perfmon)$`, name)
+		if needsMachine || s.usesHostNetwork() && matchesRegexp(`^net_(admin|raw)$`, name) {
+			s.c.warnOfSkipped(fmt.Sprintf("%s in %v", name, add), "capabilities apply only inside the container, never to its machine")
+		} else {
+			kept = append(kept, name)
+		}
+	}
+	slices.Sort(kept)
+	s.c.setKey("capabilities", yamlList(slices.Compact(kept)), s.peekSetting("cap_add", "cap_drop"))
+}
+
+const (
+	// defaultCheckInterval is the interval of a health check in Compose.
+	defaultCheckInterval = 30 * time.Second
+	// minStartTimeout is generous because Compose never kills a container that starts slowly.
+	minStartTimeout = 10 * time.Minute
+)
+
+// addStartupCheck also runs the health check of a child with an image as its startup check. A child receives no
+// connections until a check has passed, so the long interval of the readiness check would prolong each restart.
+func (s *composeService) addStartupCheck() {
+	c, readiness := s.c, s.c.findOrAddKey("readiness")
+	if readiness.valueOf("interval") == "" {
+		c.setKey("readiness.interval", formatDuration(defaultCheckInterval), nil)
+	}
+	startPeriod := parseSettingOr(c, s.takeSetting("healthcheck.start_period"), parseSeconds, 0)
+	c.setKey("probe.exec", readiness.valueOf("exec"), readiness.from)
+	c.setKey("probe.interval", "1s", nil)
+	c.setFromSetting("probe.interval", s.takeSetting("healthcheck.start_interval"), asSeconds)
+	c.setKey("probe.timeout", readiness.valueOf("timeout"), nil)
+	c.setKey("probe.start_timeout", formatDuration(max(minStartTimeout, 2*startPeriod)), nil)
+}
+
+// noteRemainingKeysOfImage warns of the keys that cannot work, and lists the keys that are not needed.
+func (s *composeService) noteRemainingKeysOfImage() {
+	s.takeMatchingKeys("x-*")
+	s.takeIfMatches("platform", "linux(/.*)?")
+	s.takeIfMatches("runtime", "runc|crun")
+	s.takeIfMatches("ipc", "private|shareable")
+	for _, key := range []string{"privileged", "read_only", "use_api_socket"} {
+		s.takeIfMatches(key, falsePattern)
+	}
+	if slices.Equal(s.peekSetting("sysctls").itemTexts(), []string{"net.ipv4.ip_unprivileged_port_start"}) {
+		s.takeSetting("sysctls") // any user of a container may listen on any port
+	}
+	if s.takeEnabled("init") {
+		s.c.addRemark("The program runs as process 1, without an init process.")
+	}
+	for _, reason := range unsupportedKeys {
+		for _, from := range s.takeMatchingKeys(reason.keys) {
+			if from.Text != "" || len(from.Items) > 0 {
+				s.c.warnOfSkipped(from, reason.why)
+			}
+		}
+	}
+	var unneeded []string
+	for _, from := range s.takeMatchingKeys(unneededKeys) {
+		unneeded = append(unneeded, from.Key)
+	}
+	if len(unneeded) > 0 {
+		s.c.addRemark("Not needed here: %s.", strings.Join(unneeded, ", "))
+	}
+}
+
+// convertSecrets gives the child a secret of the tree for each secret of the service.
+func (s *composeService) convertSecrets() {
+	from := s.takeSetting("secrets")
+	for _, secret := range s.Secrets {
+		dir, file := path.Split(secret.Target)
+		if dir != compose.SecretsDir+"/" {
+			s.c.warnOfSkipped(describeComposeItem("secrets", secret.Name, secret.From), "a secret can only appear directly in "+compose.SecretsDir)
+			continue
+		}
+		name := s.p.treeName() + "/" + toIdentifier(secret.Name)
+		s.c.setKey("secrets."+file, yamlQuote(name), from)
+		switch {
+		case secret.File != "":
+			s.p.addStep("Set a secret: selfware-node secret set %s < %s", name, quoteForShell(s.p.pathFromTreeFile(secret.File)))
+		case secret.Variable != "":
+			s.p.addStep("Set a secret to the value of %s: selfware-node secret set %s", secret.Variable, name)
+		default:
+			s.p.addStep("Set a secret: selfware-node secret set %s", name)
+		}
+	}
+}
+
+// describeComposeItem names one item of a list in a comment, such as "ports=80:80 (line 4)".
+func describeComposeItem(key, text string, item *compose.Value) string {
+	return fmt.Sprintf("%s=%s (%s)", key, truncateText(text), formatPosition(item.File, item.Line))
+}
+
+// quoteForShell returns a text as one word of a shell command.
+func quoteForShell(text string) string {
+	if matchesRegexp(`^[\w./@%+=:,-]+$`, text) {
+		return text
+	}
+	return "'" + strings.ReplaceAll(text, "'", `'\''`) + "'"
+}
+
+// escapeVariables writes each $( as $$( in the keys in which edition 2 expands $(NAME), so that the program gets
+// the text of the source.
+func (c *child) escapeVariables() {
+	for _, key := range strings.Fields("entrypoint run env probe readiness before_start after_start before_stop") {
+		if e := c.findKey(key); e != nil {
+			for _, e := range append([]*yamlEntry{e}, e.below...) {
+				e.value = strings.ReplaceAll(e.value, "$(", "$$(")
+			}
+		}
+	}
+}

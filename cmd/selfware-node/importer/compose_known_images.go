@@ -1,0 +1,78 @@
+package importer
+
+import (
+	"path"
+	"slices"
+	"strconv"
+	"strings"
+)
+
+// import cannot look into an image, but apply refuses a child that has nothing at a VOLUME of its image. So this file
+// lists the VOLUMEs of common images.
+
+// knownImages has the names of images, without registry, owner and tag, and their VOLUMEs. Both are separated by spaces.
+var knownImages = []struct{ names, volumes string }{
+	{"mysql mariadb mysql-server percona-server", "/var/lib/mysql"},
+	{"mongo", "/data/db /data/configdb"},
+	{"redis redismod valkey keydb dragonfly minio gitea forgejo minecraft-server portainer-ce", "/data"},
+	{"rabbitmq", "/var/lib/rabbitmq"},
+	{"cassandra", "/var/lib/cassandra"},
+	{"clickhouse clickhouse-server", "/var/lib/clickhouse"},
+	{"couchdb", "/opt/couchdb/data"},
+	{"neo4j", "/data /logs"},
+	{"zookeeper", "/data /datalog /logs"},
+	{"redpanda", "/var/lib/redpanda/data"},
+	{"eclipse-mosquitto", "/mosquitto/data /mosquitto/log"},
+	{"prometheus", "/prometheus"},
+	{"alertmanager", "/alertmanager"},
+	{"pgadmin4", "/var/lib/pgadmin"},
+	{"registry", "/var/lib/registry"},
+	{"wordpress nextcloud joomla matomo", "/var/www/html"},
+	{"ghost", "/var/lib/ghost/content"},
+}
+
+// The VOLUME of PostgreSQL's images, before version 18 and since then.
+const (
+	oldPostgresVolume = "/var/lib/postgresql/data"
+	newPostgresVolume = "/var/lib/postgresql"
+)
+
+// knownVolumes returns the VOLUMEs of an image, or nil if the image is not known. A tag without a version stands for
+// the newest version.
+func knownVolumes(image string) []string {
+	image, _, _ = strings.Cut(image, "@")
+	name, tag, _ := strings.Cut(path.Base(image), ":")
+	switch owner := path.Base(path.Dir(image)); {
+	case strings.HasPrefix(owner, "bitnami"): // these images have the usual names, but other folders
+		return nil
+	case owner == "linuxserver":
+		return []string{"/config"}
+	case slices.Contains([]string{"postgres", "postgis", "pgvector", "timescaledb"}, name):
+		if version := majorVersion(tag); version > 0 && version < 18 {
+			return []string{oldPostgresVolume}
+		}
+		return []string{newPostgresVolume}
+	case name == "influxdb" && majorVersion(tag) == 1:
+		return []string{"/var/lib/influxdb"}
+	case name == "influxdb" && majorVersion(tag) == 2:
+		return []string{"/var/lib/influxdb2", "/etc/influxdb2"}
+	case (name == "gitea" || name == "forgejo") && strings.HasSuffix(tag, "rootless"):
+		return []string{"/var/lib/gitea", "/etc/gitea"}
+	}
+	for _, known := range knownImages {
+		if slices.Contains(strings.Fields(known.names), name) {
+			return strings.Fields(known.volumes)
+		}
+	}
+	return nil
+}
+
+// majorVersion returns 16 for tags such as 16.4-alpine and 2.17-pg16, and 0 for a tag without a version.
+func majorVersion(tag string) int {
+	m := cachedRegexp(`^(?:.*\bpg)?(\d+)`).FindStringSubmatch(tag)
+	if m == nil {
+		return 0
+	}
+	version, _ := strconv.Atoi(m[1]) // a number that is too large gives the largest int
+	return version
+}

@@ -1,0 +1,218 @@
+package importer
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/selfware/selfware/internal/compose"
+	"github.com/selfware/selfware/internal/image/layout"
+	"github.com/selfware/selfware/tree"
+)
+
+func (s *composeService) usesHostNetwork() bool { return s.c.valueOf("network") != "" }
+
+// convertNetworkMode converts network_mode and networks. It also takes the keys that are converted later, when the
+// paths of all children are known.
+func (s *composeService) convertNetworkMode() {
+	s.takeSetting("ports", "expose", "container_name", "hostname", "links", "extra_hosts", "networks")
+	s.takeIfMatches("network_mode", "bridge|default")
+	if from := s.peekSetting("network_mode"); s.takeIfMatches("network_mode", "host") {
+		s.c.setKey("network", "host", from)
+	} else if s.takeIfMatches("network_mode", "none") {
+		s.c.noteSkipped(from, "every container has a network")
+	}
+	for _, network := range s.Settings.Get("networks").Items {
+		for _, key := range []string{"ipv4_address", "ipv6_address"} {
+			if address := network.Get(key); !address.IsNull {
+				s.c.warnOfSkipped(describeComposeItem(key, address.Text, address), "a container has no fixed address; other services must use its name")
+			}
+		}
+	}
+	if name := s.Settings.Get("hostname").Text; name != "" && name != s.Name {
+		s.c.addRemark("The name %s leads to this child, but is not the host name that the program itself sees.", truncateText(name))
+	}
+}
+
+func (p *composeProject) collectPublishedPorts() {
+	p.publishedPorts = make(map[int]bool)
+	for _, s := range p.services {
+		for _, port := range s.Ports {
+			for i := range min(port.Count, tree.MaxPorts) {
+				if port.Published != 0 && !port.HostIP.IsLoopback() {
+					p.publishedPorts[port.Published+i] = true
+				}
+			}
+		}
+	}
+}
+
+// servicePorts converts the ports of one service.
+type servicePorts struct {
+	*composeService
+	ip       string          // the loopback address of the child
+	declared map[string]bool // the ports inside the container, such as "80/tcp"
+	usedAt   map[string]bool // the ports of ip that are in use, in the same form
+	count    int
+}
+
+// convertPorts declares the ports of the service, and the ports at which other services refer to it.
+func (s *composeService) convertPorts() {
+	if s.usesHostNetwork() { // Compose ignores the ports of such a service
+		if s.isUsedByOthers() {
+			s.c.addRemark("With network: host, other services reach it by its name only at ports that you add to ports, with listen.")
+		}
+		return
+	}
+	sp := &servicePorts{
+		composeService: s, ip: layout.LoopbackIP(s.p.treeName() + "/" + s.c.pathInTree()),
+		declared: make(map[string]bool), usedAt: make(map[string]bool),
+	}
+	for _, port := range s.Ports {
+		sp.convertPortRange(port)
+	}
+	for _, number := range slices.Sorted(maps.Keys(s.inferredPorts)) {
+		if !sp.declared[portKey(number, "tcp")] && !sp.declared[portKey(number, "udp")] && sp.count < tree.MaxPorts {
+			sp.addPort(compose.Port{Target: number, Protocol: "tcp"})
+			s.c.addRemark("Port %d is declared because %s refers to it.", number, s.inferredPorts[number].Name)
+		}
+	}
+	// A service with another command is often a background worker that shares the image of a server.
+	mayBeServer := len(s.Ports)+len(s.Command.Words)+len(s.Entrypoint.Words) == 0
+	if len(s.p.services) > 1 && !s.mustFinish && (mayBeServer || s.isUsedByOthers()) {
+		s.c.setKey("expose", "true", nil)
+	}
+	if sp.count > 0 || s.c.valueOf("expose") != "" {
+		sp.replacePortVariable()
+	}
+}
+
+// replacePortVariable removes PORT from env, because a child with ports cannot have it there. The node sets PORT to the
+// first port of the child, so the port with that number is put first.
+func (sp *servicePorts) replacePortVariable() {
+	variable := sp.c.findOrAddKey("env").findKey(tree.EnvPort)
+	if variable == nil {
+		return
+	}
+	number, _ := parseCount(strings.Trim(variable.value, `"`))
+	variable.value = ""
+	if number < 1 || number > tree.MaxPort || sp.count == tree.MaxPorts && !sp.declared[portKey(number, "tcp")] {
+		sp.c.warnOfSkipped("the variable PORT", "the node sets it to the first port of the child")
+		return
+	}
+	if !sp.declared[portKey(number, "udp")] {
+		sp.addPort(compose.Port{Target: number, Protocol: "tcp"})
+	}
+	ports := sp.c.findKey("ports")
+	i := slices.IndexFunc(ports.below, func(e *yamlEntry) bool { return e.key == portName(number, "tcp") || e.key == portName(number, "udp") })
+	ports.below = slices.Concat(ports.below[i:i+1], ports.below[:i], ports.below[i+1:])
+	sp.c.addRemark("PORT is %d as before: the node sets it to the first port.", number)
+}
+
+func portName(number int, protocol string) string { return fmt.Sprintf("%s-%d", protocol, number) }
+
+func portKey(number int, protocol string) string { return fmt.Sprintf("%d/%s", number, protocol) }
+
+func describePort(port compose.Port) string {
+	key := "expose"
+	if port.IsPublished {
+		key = "ports"
+	}
+	return describeComposeItem(key, cmp.Or(port.From.Text, port.From.Get("target").Text), port.From)
+}
+
+func (sp *servicePorts) convertPortRange(port compose.Port) {
+	switch {
+	case port.Err != nil:
+		sp.c.warnOfSkipped(describePort(port), port.Err.Error())
+		return
+	case sp.count+port.Count > tree.MaxPorts:
+		sp.c.warnOfSkipped(describePort(port), fmt.Sprintf("a child has at most %d ports; use network: host if it needs more", tree.MaxPorts))
+		return
+	case port.IsPublished && port.Published == 0:
+		sp.c.addRemark("%s: no port of the machine is chosen for it. Add publish to reach it from other machines.", describePort(port))
+	case port.HostIP.IsValid() && !port.HostIP.IsLoopback():
+		sp.c.warnOfSkipped("the publishing of "+describePort(port), fmt.Sprintf("a port is published on the address of every node; "+
+			"add publish: %d if that is safe", port.Published))
+		port.Published = 0
+	}
+	for i := range port.Count {
+		one := port
+		one.Target += i
+		if port.Published != 0 && sp.claimMachinePort(port, port.Published+i) {
+			one.Published += i
+		} else {
+			one.Published = 0
+		}
+		sp.addPort(one)
+	}
+}
+
+// claimMachinePort reserves a port of the machine, and reports whether it was free.
+func (sp *servicePorts) claimMachinePort(port compose.Port, number int) bool {
+	key := portKey(number, port.Protocol)
+	switch owner := sp.p.machinePorts[key]; owner {
+	case nil:
+		sp.p.machinePorts[key] = sp.composeService
+		return true
+	case sp.composeService: // usually the same port for IPv4 and IPv6
+	default:
+		sp.c.warnOfSkipped("the publishing of "+describePort(port), fmt.Sprintf("%s has that port already", owner.Name))
+	}
+	return false
+}
+
+// chooseAt returns the port at which the child's loopback address leads to a port of the container. It is the same
+// number, unless that number is in use or is published for another port.
+func (sp *servicePorts) chooseAt(port compose.Port) int {
+	const step = 10000 // so that 80 becomes 10080
+	at := port.Target
+	for range tree.MaxPort {
+		if !sp.usedAt[portKey(at, port.Protocol)] && (!sp.p.publishedPorts[at] || at == port.Published) {
+			break
+		}
+		if at < step {
+			at += step
+		} else {
+			at = at%tree.MaxPort + 1
+		}
+	}
+	return at
+}
+
+// addPort declares a single port, unless it adds nothing to the ports that the child has.
+func (sp *servicePorts) addPort(port compose.Port) {
+	inside, name := portKey(port.Target, port.Protocol), portName(port.Target, port.Protocol)
+	if sp.declared[inside] && port.Published == 0 {
+		return
+	}
+	if sp.declared[inside] {
+		name += fmt.Sprint("-", port.Published)
+	}
+	sp.declared[inside] = true
+	sp.count++
+	isLocal := port.Published != 0 && port.HostIP.IsLoopback()
+	ip, at := sp.ip, port.Target
+	switch {
+	case isLocal && port.HostIP.Is4():
+		ip, at = port.HostIP.String(), port.Published
+	case isLocal:
+		ip, at = tree.Localhost, port.Published
+	default:
+		at = sp.chooseAt(port)
+		sp.usedAt[portKey(at, port.Protocol)] = true
+	}
+	keys := []string{fmt.Sprintf(`at: "%s:%d"`, ip, at)}
+	if at != port.Target {
+		keys = append(keys, fmt.Sprint("listen: ", port.Target))
+	}
+	if port.Published != 0 && !isLocal {
+		keys = append(keys, fmt.Sprint("publish: ", port.Published))
+	}
+	if port.Protocol != "tcp" {
+		keys = append(keys, "protocol: "+port.Protocol)
+	}
+	sp.c.setKey("ports."+name, "{"+strings.Join(keys, ", ")+"}", sp.peekSetting("ports", "expose"))
+}
