@@ -33,8 +33,11 @@ var portTable = table[portDraft]{name: "port", doc: "A port on which a program a
 		doc: "The port on which the program itself listens, if it cannot use a port that the node chooses. Two programs with the same `listen` port never share a machine. " +
 			"In a container with a network of its own, it is the port inside the container, the default is the port of `at`, and any number of containers can have the same."},
 		omitZero(intKind(1, tree.MaxPort)), 0, func(p *portDraft) *int { return &p.Listen }),
+	bind(entry[portDraft]{name: "optional", field: "Port.Optional", examples: []any{true},
+		doc: "The program counts as started even if it does not listen on this port. The ports that `expose` adds are optional."},
+		boolKind(), false, func(p *portDraft) *bool { return &p.Optional }),
 	bind(entry[portDraft]{name: "publish", field: "Port.Publish", examples: []any{80},
-		doc: "Port on which every node accepts connections from other machines. The program sees them come from 127.66.0.1."},
+		doc: "Port on which every node accepts connections from other machines. The program sees them come from 127.66.0.1, and a container from its own address."},
 		omitZero(intKind(1, tree.MaxPort)), 0, func(p *portDraft) *int { return &p.Publish }),
 	bind(entry[portDraft]{name: "proxy", field: "Port.Proxy", examples: []any{true},
 		doc: "Begins every connection with a header of the PROXY protocol, version 2, which has the address of the client."},

@@ -119,7 +119,7 @@ func (c claim) conflictsWith(d claim) bool {
 	case "at listen":
 		return c.address.IP == "" // with another IP, the program can still listen on Localhost only
 	case "at publish":
-		return c.address != d.address
+		return c.address != d.address && c.address.Inside == 0 // for a container, the relay lets the two sockets overlap
 	case "listen listen":
 		return false // placement keeps them apart
 	}

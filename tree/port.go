@@ -53,6 +53,8 @@ type Port struct {
 	Listen int `json:"listen,omitempty"`
 	// Inside is the port on which a container with a network of its own listens. Such a port has no Listen.
 	Inside int `json:"inside,omitempty" level:"2" key:"listen"`
+	// Optional says that the program may never listen on the port, so its start does not wait for that.
+	Optional bool `json:"optional,omitempty" level:"2"`
 	// Publish, if not 0, is the port at which the program is reached on the external address of every
 	// node.
 	Publish int `json:"publish,omitempty"`
@@ -73,6 +75,9 @@ func DefaultHold(profile string) time.Duration {
 
 // HostPort returns the address at which other programs reach the port, as "ip:port".
 func (p *Port) HostPort() string { return cmp.Or(p.IP, Localhost) + ":" + strconv.Itoa(p.At) }
+
+// ServicePort returns the port at which containers reach the port, on the address that its child has for them.
+func (p *Port) ServicePort() int { return cmp.Or(p.Inside, p.At) }
 
 // Variable returns the name of the variable that tells the program where to listen.
 func (p *Port) Variable() string {

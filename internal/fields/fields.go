@@ -157,6 +157,7 @@ var All = []Field{
 	{"Port.At", "ports.at", NotOfProgram, NoText, unprivilegedPorts},
 	{"Port.Listen", "ports.listen", NotOfProgram, NoText, unprivilegedPorts},
 	{"Port.Inside", "ports.listen", NotOfProgram, NoText, anyValue},
+	{"Port.Optional", "ports.optional", NotOfProgram, NoText, anyValue},
 	{"Port.Publish", "ports.publish", NotOfProgram, NoText, unprivilegedPorts},
 
 	// Health checks decide only about their own child. The node sends them, as root.

@@ -57,7 +57,7 @@ func addExposedPorts(u imageUse, views []*imageView, warn func(string)) error {
 			len(undeclared), tree.MaxPorts)
 	}
 	for _, number := range slices.Sorted(maps.Keys(undeclared)) {
-		port := tree.Port{Name: unusedPortName(p.Ports, number), IP: ip, At: number, Inside: number, Protocol: undeclared[number]}
+		port := tree.Port{Name: unusedPortName(p.Ports, number), IP: ip, At: number, Inside: number, Optional: true, Protocol: undeclared[number]}
 		taken := slices.IndexFunc(p.Ports, func(other tree.Port) bool {
 			return other.HostPort() == port.HostPort() && slices.ContainsFunc(port.Protocol.Networks(), carriedBy(other))
 		})
