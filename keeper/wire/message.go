@@ -68,7 +68,7 @@ const (
 const (
 	// Welcome begins the answer to Attach. PID is the keeper's pid, and Key is the marker in the
 	// environment of all children. Number is how many nanoseconds the children have to exit when the
-	// node stops, or 0 if the keeper does not know.
+	// node stops, or 0 if the keeper does not know. Cgroup is the folder with the cgroups of children, or "".
 	Welcome Op = iota + 64
 	// Life is a process that the keeper has: PID, Start, Number (the BootTime of its fork), Note,
 	// and the descriptors that are stored with it. If it has ended, its Exited follows.
@@ -143,7 +143,15 @@ type Spec struct {
 	// keeper stores Message.FDs[Keep:] for as long as it keeps the process.
 	Files []int
 	Keep  int
+	// Cgroup is set if the program is a container runtime. It is the cgroup that the keeper must create, relative to the
+	// Cgroup of Welcome. Detaches says that the runtime exits when it has started the real program. The keeper then
+	// sends Waits with the pid of that program.
+	Cgroup   string
+	Detaches bool
 }
+
+// ProgramCgroup is the cgroup below Spec.Cgroup into which a runtime must put a new container.
+const ProgramCgroup = "program"
 
 var errBroken = errors.New("cannot read a message: it is broken")
 
@@ -170,8 +178,8 @@ func (m *Message) encode() ([]byte, error) {
 		return nil, err
 	}
 	b := make([]byte, headerSize, 256)
-	flags := byte(0)
-	for i, set := range []bool{m.Exclusive, m.Fenced, m.Spec != nil, m.Follows, m.EndsWithAgent, m.Terminal} {
+	flags, isRuntime := byte(0), m.Spec != nil && m.Spec.Cgroup != ""
+	for i, set := range []bool{m.Exclusive, m.Fenced, m.Spec != nil, m.Follows, m.EndsWithAgent, m.Terminal, isRuntime, isRuntime && m.Spec.Detaches} {
 		if set {
 			flags |= 1 << i
 		}
@@ -183,6 +191,9 @@ func (m *Message) encode() ([]byte, error) {
 	b = binary.AppendVarint(b, m.Number)
 	b = appendString(b, string(m.Note))
 	b = appendFixed(b, m.OOM)
+	if isRuntime {
+		b = appendString(b, m.Spec.Cgroup)
+	}
 	if m.Spec != nil {
 		b = m.Spec.appendEncoded(b)
 	}
@@ -296,8 +307,13 @@ func decodeMessage(body []byte) (*Message, error) {
 		m.Note = []byte(note)
 	}
 	m.OOM = readFixed[OOM](&r)
+	cgroup := ""
+	if flags&64 != 0 {
+		cgroup = r.readString()
+	}
 	if flags&4 != 0 {
 		m.Spec = r.readSpec()
+		m.Spec.Cgroup, m.Spec.Detaches = cgroup, cgroup != "" && flags&128 != 0
 	}
 	if r.bad || len(r.b) > 0 || m.checkLimits() != nil {
 		return nil, errBroken

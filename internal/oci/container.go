@@ -1,0 +1,54 @@
+package oci
+
+// Container says how a program runs from an image. A value is never modified once it is shared. The keeper stores it
+// for the next agent, so the field names must not change.
+type Container struct {
+	// Entrypoint replaces the entry point and the command of the image if SetsEntrypoint is true.
+	Entrypoint     []string `json:",omitempty"`
+	SetsEntrypoint bool     `json:",omitempty"`
+	// Mounts has the shipped files, the volumes and the folders of the machine that the container gets.
+	Mounts []Mount `json:",omitempty"`
+	// Scratch lists folders that must exist and be writable, but need not outlive the run.
+	Scratch     []string `json:",omitempty"`
+	HostNetwork bool     `json:",omitempty"`
+	Hostname    string
+	// Hosts is the content of /etc/hosts.
+	Hosts string `json:",omitempty"`
+
+	// Child is set for a hook, a health check or an exec command. It is the key of the child for which the command runs.
+	Child string `json:",omitempty"`
+	// Joins says that the command runs in the container of Child. Otherwise it gets a container of its own.
+	Joins bool `json:",omitempty"`
+}
+
+// Mount is a folder or a file of the machine that appears inside a container.
+type Mount struct {
+	Source   string
+	Path     string
+	ReadOnly bool `json:",omitempty"`
+	// OfMachine is true unless Source is in the node's store.
+	OfMachine bool `json:",omitempty"`
+}
+
+// ForCommand returns the Container for a command that runs for a child. c may be nil, and then the result is nil too.
+func (c *Container) ForCommand(child string, joins bool) *Container {
+	if c == nil {
+		return nil
+	}
+	command := *c
+	command.Child, command.Joins = child, joins
+	command.Entrypoint, command.SetsEntrypoint = nil, true
+	if joins {
+		command.Hosts = ""
+	}
+	return &command
+}
+
+// NeedsNetwork reports whether a network must be created for the container. c may be nil.
+func (c *Container) NeedsNetwork() bool { return c != nil && !c.HostNetwork && !c.Joins }
+
+// The paths at which a container finds what the node gives it.
+const (
+	SecretsPath = "/run/secrets"
+	NotifyPath  = "/run/selfware/notify"
+)

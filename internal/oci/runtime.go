@@ -1,0 +1,77 @@
+package oci
+
+import (
+	"bytes"
+	"encoding/json"
+	"errors"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"strings"
+)
+
+// FindRuntime returns the path of crun or runc, or an error that says why this node cannot run containers.
+func FindRuntime() (string, error) {
+	if os.Geteuid() != 0 {
+		return "", errors.New("the node does not run as root")
+	}
+	names := []string{"crun", "runc", "/usr/sbin/runc"}
+	if len(legacyHierarchies()) > 0 { // crun refuses a machine that has cgroup v1 beside v2
+		names = names[1:]
+	}
+	for _, name := range names {
+		if path, err := exec.LookPath(name); err == nil {
+			return path, nil
+		}
+	}
+	return "", errors.New("runc is not installed; install the package runc")
+}
+
+// The files in the memory folder of a bundle.
+const (
+	configFile  = "config.json"
+	processFile = "process.json"
+	logFile     = "log.json"
+	stateFolder = "state"
+	notifyFile  = "notify"
+)
+
+// runtimeArgs returns the start of a command line for the container of another bundle, or of b itself.
+func (b *Bundle) runtimeArgs(runtime string, container *Bundle) []string {
+	return []string{runtime, "--root", container.memoryPath(stateFolder), "--log", b.memoryPath(logFile), "--log-format", "json"}
+}
+
+// RunArgs returns the command line that starts the container and then exits.
+func (b *Bundle) RunArgs(runtime string) []string {
+	return append(b.runtimeArgs(runtime, b), "run", "--detach", "--bundle", b.memoryPath(""), b.ID)
+}
+
+// ExecArgs returns the command line that starts the process of b in the container of another bundle. With a terminal
+// the runtime stays, to connect that terminal to one inside the container. Otherwise it exits after the start.
+func (b *Bundle) ExecArgs(runtime string, container *Bundle, terminal bool) []string {
+	args := append(b.runtimeArgs(runtime, container), "exec", "--process", b.memoryPath(processFile), "--cgroup", b.ID)
+	if !terminal {
+		args = append(args, "--detach")
+	}
+	return append(args, container.ID)
+}
+
+// Failure returns the last error that the runtime has logged, or "".
+func (b *Bundle) Failure() (reason string) {
+	text, _ := os.ReadFile(b.memoryPath(logFile))
+	for line := range bytes.Lines(text) {
+		var entry struct{ Level, Msg string }
+		if json.Unmarshal(line, &entry) == nil && entry.Level == "error" {
+			reason = entry.Msg
+		}
+	}
+	for _, preamble := range []string{"runc run failed: ", "exec failed: ", "unable to start container process: ", "error during container init: ", "exec: "} {
+		reason = strings.TrimPrefix(reason, preamble)
+	}
+	return reason
+}
+
+func (b *Bundle) memoryPath(name string) string { return filepath.Join(b.place.Memory, b.ID, name) }
+
+// NotifySocket returns where the caller must create the socket that the container has at NotifyPath.
+func (b *Bundle) NotifySocket() string { return b.memoryPath(notifyFile) }
