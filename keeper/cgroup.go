@@ -11,6 +11,7 @@ import (
 	"golang.org/x/sys/unix"
 
 	"github.com/selfware/selfware/keeper/leftover"
+	"github.com/selfware/selfware/keeper/wire"
 )
 
 // cgroups manages folders in a cgroup v2 tree, one for each child. With a cgroup, the processes of a
@@ -78,6 +79,15 @@ func cgroupMount() string {
 		}
 	}
 	return ""
+}
+
+// takeFor returns the cgroup for a new process, and a descriptor of the folder into which it must be forked.
+func (g *cgroups) takeFor(s *wire.Spec) (group string, dir int, err error) {
+	if s.Cgroup != "" {
+		return g.createForContainer(s)
+	}
+	group, dir = g.takeSpare()
+	return group, dir, nil
 }
 
 // takeSpare returns an empty cgroup and a descriptor of its folder. It returns "" and -1 if there is no

@@ -37,6 +37,8 @@ type family struct {
 	StopSig   unix.Signal // set by wire.Stop; 0 = no stop yet
 	Signalled []int       // the process groups that were sent StopSig
 	Killed    bool
+
+	handoverState
 }
 
 func (l *processTable) familyOf(c *proc) leftover.Family {
@@ -81,6 +83,13 @@ func (l *processTable) sendStopSignal(c *proc, sig unix.Signal) error {
 	f, members := l.familyOf(c), l.listMembers(c)
 	group := f.Group()
 	c.StopSig, c.Signalled = sig, []int{group}
+	switch {
+	case c.RuntimeRuns: // takeOverProgram sends it
+		return nil
+	case c.InContainer && len(members) == 1 && ignoresSignalAsInit(c.pid, sig):
+		l.killChildren(c)
+		return nil
+	}
 	err := unix.Kill(-group, sig)
 	if c.Main != 0 && leftover.Runs(c.Main, c.MainStart) {
 		l.stopGroupOf(c, c.Main, members)

@@ -64,7 +64,11 @@ func (k *Keeper) deadlinePassedInFork() bool {
 // spawnWithLimits starts a process in a cgroup that has its limits. If required limits cannot be
 // enforced, why explains that.
 func (k *Keeper) spawnWithLimits(m *wire.Message) (_ syscall.Errno, why string) {
-	group, dir := k.groups.takeSpare()
+	group, dir, err := k.groups.takeFor(m.Spec)
+	if err != nil {
+		k.groups.markUnused(group)
+		return errnoOf(err), ""
+	}
 	if dir >= 0 {
 		defer unix.Close(dir)
 	}
@@ -73,6 +77,9 @@ func (k *Keeper) spawnWithLimits(m *wire.Message) (_ syscall.Errno, why string) 
 	if unenforced != "" && limits.Required {
 		k.groups.markUnused(group)
 		return unix.EOPNOTSUPP, unenforced
+	}
+	if m.Spec.Cgroup != "" {
+		k.groups.showLimitsToProgram(group, limits)
 	}
 	if limits != nil && limits.Helper {
 		m.Spec.Env = slices.Insert(m.Spec.Env, 0, wire.CgroupKey+"="+group)
@@ -103,7 +110,7 @@ func (k *Keeper) spawnInCgroup(m *wire.Message, group string, dir int, unenforce
 	defer k.forking.Unlock()
 	began := wire.BootTime()
 	pid, err := k.forkExec(m.Key, s, &attr)
-	if err != nil && dir >= 0 && s.Limits == nil { // perhaps a sandbox forbids clone3
+	if err != nil && dir >= 0 && s.Limits == nil && s.Cgroup == "" { // perhaps a sandbox forbids clone3
 		k.groups.markUnused(group)
 		if k.deadlinePassedInFork() {
 			return unix.EKEYEXPIRED
@@ -114,12 +121,16 @@ func (k *Keeper) spawnInCgroup(m *wire.Message, group string, dir int, unenforce
 	wait.Wake(k.forked)
 	if err != nil {
 		k.groups.markUnused(group)
-		var no syscall.Errno
-		errors.As(err, &no)
-		return max(no, 1)
+		return errnoOf(err)
 	}
 	k.registerChild(m, pid, began, group, unenforced)
 	return 0
+}
+
+// errnoOf returns the number in an error, which is never 0.
+func errnoOf(err error) syscall.Errno {
+	no, _ := errors.AsType[syscall.Errno](err)
+	return max(no, 1)
 }
 
 func (k *Keeper) forkExec(key string, s *wire.Spec, attr *syscall.ProcAttr) (pid int, err error) {
@@ -145,6 +156,7 @@ func (k *Keeper) registerChild(m *wire.Message, pid int, began time.Duration, gr
 		key: m.Key, pid: pid, start: start, forked: now, exclusive: m.Exclusive, endsWithAgent: m.EndsWithAgent,
 		note: m.Note, kept: k.procs.files.add(m.FDs[m.Spec.Keep:]...), group: group, family: family{First: pid, Follows: m.Follows},
 	}
+	c.InContainer, c.RuntimeRuns = m.Spec.Detaches, m.Spec.Detaches
 	closeAll(m.FDs[:m.Spec.Keep])
 	k.procs.lock()
 	c.fenced = c.exclusive && (k.procs.inFork.late || !k.procs.mayRunExclusive()) // its deadline came during the fork

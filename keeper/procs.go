@@ -61,6 +61,7 @@ type processTable struct {
 	byKey      map[string]*proc
 	byPID      map[int]*proc  // processes that have not ended
 	leased     map[*proc]bool // the exclusive processes in byPID that are not fenced
+	runtimes   map[*proc]bool // the processes in byPID with RuntimeRuns
 	notes      int            // total size of all notes, in bytes
 	stored     map[string]*storedFile
 	until      time.Duration // the deadline of exclusive processes; 0 = no agent has set one
@@ -82,7 +83,7 @@ func newProcs() (*processTable, error) {
 	fd, err := unix.TimerfdCreate(unix.CLOCK_BOOTTIME, unix.TFD_CLOEXEC)
 	return &processTable{
 		timer: fd, byKey: make(map[string]*proc), byPID: make(map[int]*proc), stored: make(map[string]*storedFile),
-		leased: make(map[*proc]bool), files: newFileStore(),
+		leased: make(map[*proc]bool), runtimes: make(map[*proc]bool), files: newFileStore(),
 	}, err
 }
 
@@ -162,6 +163,9 @@ func (l *processTable) addProcess(c *proc) {
 		return
 	}
 	l.byPID[c.pid] = c
+	if c.RuntimeRuns {
+		l.runtimes[c] = true
+	}
 	if c.exclusive && !c.fenced {
 		l.leased[c] = true
 	}
@@ -213,17 +217,18 @@ func (l *processTable) sendToAgent(m *wire.Message) {
 // sendAttachReply answers Attach with all processes and stored files. The keeper keeps its own copies of
 // the descriptors until the agent sends Forget. The files must stay fetched until sent is called. The
 // caller holds mu.
-func (l *processTable) sendAttachReply(marker string, stopTime time.Duration, sent func()) {
-	l.sendToAgent(&wire.Message{Op: wire.Welcome, PID: unix.Getpid(), Key: marker, Number: int64(stopTime)})
+func (l *processTable) sendAttachReply(cgroups string, stopTime time.Duration, sent func()) {
+	l.sendToAgent(&wire.Message{Op: wire.Welcome, PID: unix.Getpid(), Key: l.marker, Number: int64(stopTime), Cgroup: cgroups})
 	for _, c := range l.byKey {
 		l.sendToAgent(&wire.Message{
 			Op: wire.Life, Key: c.key, PID: c.pid, Start: c.start, Number: int64(c.forked),
 			Exclusive: c.exclusive, Note: c.note, FDs: descriptorsOf(c.kept), Lent: true, Cgroup: c.group,
 		})
+		if c.MainEnded && !c.ended || c.InContainer && !c.RuntimeRuns {
+			l.sendToAgent(c.waitsMessage())
+		}
 		if c.ended {
 			l.sendToAgent(c.exitedMessage())
-		} else if c.MainEnded {
-			l.sendToAgent(c.waitsMessage())
 		}
 	}
 	for name, f := range l.stored {

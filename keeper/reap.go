@@ -59,7 +59,7 @@ func (k *Keeper) reapProcess(pid int) {
 	k.procs.lock()
 	defer k.procs.mu.Unlock()
 	if !k.isKnownPID(pid) {
-		unix.Wait4(pid, nil, unix.WNOHANG, nil)
+		k.procs.reapOrphan(pid)
 		if pid == k.procs.watcher {
 			k.procs.watcher = 0
 			wait.Wake(k.wake)
@@ -92,6 +92,9 @@ func (k *Keeper) reapKnown(pid int) {
 // processes. The caller holds procs.mu.
 func (k *Keeper) reapChild(c *proc) {
 	l := k.procs
+	if c.RuntimeRuns && k.takeOverProgram(c) {
+		return
+	}
 	// If a daemon fails before it is named as the main process, its status is more useful than the 0 of
 	// its starter.
 	unnamed := c.Follows && c.MainEnded && c.status == 0 && c.left != "" && c.StopSig == 0 && !c.Killed
@@ -176,6 +179,7 @@ func (l *processTable) markEnded(c *proc) {
 	c.oom = detectOOMKill(c.group, c.status)
 	delete(l.byPID, c.pid)
 	delete(l.leased, c)
+	delete(l.runtimes, c)
 	l.unrecorded = append(l.unrecorded, c)
 	l.sendToAgent(c.exitedMessage())
 }

@@ -105,7 +105,7 @@ func (k *Keeper) attachAgent(conn *wire.Conn) {
 		release()
 		return
 	}
-	l.sendAttachReply(l.marker, k.knownStopTime(), release)
+	l.sendAttachReply(k.groups.base, k.knownStopTime(), release)
 }
 
 // tidyFilesSoon wakes the main thread if there are files to park or to close.

@@ -71,6 +71,9 @@ func (p *childScan) readChildUsage(c *ChildUsage, pid int, cgroup string) {
 		c.Tasks = int(parseFirstNumber(p.readFile(cgroup + "pids.current")))
 	}
 	pids := strings.Fields(string(p.readFile(cgroup + "cgroup.procs")))
+	if len(pids) == 0 { // it may be a container
+		pids = strings.Fields(string(p.readFile(cgroup + "program/cgroup.procs")))
+	}
 	if len(pids) == 0 { // it has moved to a cgroup below
 		pids = []string{strconv.Itoa(pid)}
 	}
