@@ -12,12 +12,23 @@ import (
 	"syscall"
 
 	"golang.org/x/sys/unix"
+
+	"github.com/selfware/selfware/internal/image/layout"
 )
 
 var errNotLocal = errors.New("the other end is not on this machine")
 
-// UID returns the user id of the process that opened the other end of a connection.
+// UID returns the user id of the process that opened the other end of a connection. It fails for a container, which is
+// not an account of this machine.
 func UID(conn net.Conn) (int, error) {
+	uid, err := socketOwner(conn)
+	if err == nil && layout.IsContainerID(uint32(uid)) {
+		return 0, errNotLocal
+	}
+	return uid, err
+}
+
+func socketOwner(conn net.Conn) (int, error) {
 	raw, err := socketOf(conn)
 	if err != nil {
 		return 0, err
