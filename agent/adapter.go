@@ -1,9 +1,11 @@
 package agent
 
 import (
+	"slices"
 	"time"
 
 	"github.com/selfware/selfware/link"
+	"github.com/selfware/selfware/relay/sockets"
 	"github.com/selfware/selfware/runner"
 	"github.com/selfware/selfware/supervisor/health"
 	"github.com/selfware/selfware/tree"
@@ -82,13 +84,31 @@ func runnerSpecOf(l Launch) runner.Spec {
 		}
 	}
 	s.Memo, s.ProxyPorts = l.Memo, proxyPortsOf(l)
-	if s.Probe == nil && len(l.Listens) > 0 {
-		s.Probe = &runner.Probe{Listens: l.Listens}
+	if required := requiredPortsOf(l); s.Probe == nil && len(required) > 0 {
+		s.Probe = &runner.Probe{Listens: required}
 	}
 	s.Liveness = runnerLivenessOf(p.Liveness)
 	s.Hooks = runnerHooksOf(p)
+	s.Container = containerOf(p, l.Folders)
+	if s.Container != nil {
+		s.Container.Hostname, s.Container.Hosts = l.Hostname, l.Hosts
+	}
 	addFoldersToSpec(&s, l.Folders)
 	return s
+}
+
+// requiredPortsOf returns Launch.Listens without the optional ports.
+func requiredPortsOf(l Launch) (required []sockets.Port) {
+	var isOptional []bool
+	for _, p := range l.Program.Ports {
+		isOptional = append(isOptional, slices.Repeat([]bool{p.Optional}, len(p.Protocol.Networks()))...)
+	}
+	for i, port := range l.Listens {
+		if i >= len(isOptional) || !isOptional[i] {
+			required = append(required, port)
+		}
+	}
+	return required
 }
 
 // proxyPortsOf returns the ports on which a process expects a PROXY header. Launch.Listens has one entry

@@ -9,6 +9,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/selfware/selfware/internal/sandbox"
 	"github.com/selfware/selfware/link"
 	"github.com/selfware/selfware/runner"
 	"github.com/selfware/selfware/tree"
@@ -58,6 +59,8 @@ type Agent struct {
 	specRequests chan specRequest
 	// portsAwaited is true if some order waits for Ports.MayStart.
 	portsAwaited bool
+	// services are the addresses that updateHosts has given to the containers.
+	services sandbox.Services
 }
 
 // New returns an agent. Run starts it.

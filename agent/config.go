@@ -52,6 +52,8 @@ type Launch struct {
 	Memo    string
 	// Folders are the shipped files and the volumes of the process; nil if it has none.
 	Folders *claim.Folders
+	// Hostname and Hosts are the name and the /etc/hosts of a container.
+	Hostname, Hosts string
 }
 
 // Processes is the process table of this node. Its methods do not block. The results arrive as events,

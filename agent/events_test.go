@@ -11,6 +11,7 @@ import (
 
 	"golang.org/x/sys/unix"
 
+	"github.com/selfware/selfware/internal/oci"
 	"github.com/selfware/selfware/internal/store/claim"
 	"github.com/selfware/selfware/link"
 	"github.com/selfware/selfware/relay/sockets"
@@ -163,6 +164,7 @@ func TestSpecOf(t *testing.T) {
 	want.Hooks = giveHooks(p)
 	want.Memo, want.Folders = "m", &claim.Folders{Files: "/files"}
 	p.ComposeEnv, want.ComposeEnv = true, true
+	p.Container, want.Container = &tree.Container{HostNetwork: true}, &oci.Container{HostNetwork: true}
 	p.Ports, want.ProxyPorts = []tree.Port{{Protocol: tree.ProtocolBoth}, {Proxy: true}}, []int{2}
 	listens := []sockets.Port{{Network: "tcp", Number: 1}, {Network: "udp", Number: 1}, {Network: "tcp", Number: 2}}
 	got := runnerSpecOf(Launch{Ref: tree.Ref{Path: "shop/api", Epoch: 5}, Program: p, Listens: listens, Env: []string{"A=b"}, Secrets: secrets, Exclusive: true, Tail: true, Memo: "m", Folders: want.Folders})

@@ -1,6 +1,7 @@
 package agent
 
 import (
+	"cmp"
 	"maps"
 	"path/filepath"
 	"slices"
@@ -16,7 +17,7 @@ import (
 
 // foldersOf returns the folders of a child, or nil if it has none.
 func (a *Agent) foldersOf(path, instance string, p *tree.Program) *claim.Folders {
-	if a.cfg.Folders == nil || len(p.Files)+len(p.Volumes) == 0 {
+	if a.cfg.Folders == nil || len(p.Files)+len(p.Volumes) == 0 && p.Container == nil {
 		return nil
 	}
 	return a.cfg.Folders(tree.TreeName(path), instance, p)
@@ -33,7 +34,7 @@ func withFolderVariables(values tree.Variables, p *tree.Program, f *claim.Folder
 		all[tree.EnvFiles] = f.Files
 	}
 	for i, v := range p.Volumes {
-		all[v.Variable()] = f.Volumes[i].Path
+		all[v.Variable()] = cmp.Or(v.Path, f.Volumes[i].Path)
 	}
 	return all
 }
@@ -44,7 +45,7 @@ func addFoldersToSpec(s *runner.Spec, f *claim.Folders) {
 		return
 	}
 	s.Folders = f
-	if f.Files != "" && !filepath.IsAbs(s.Dir) {
+	if f.Files != "" && s.Container == nil && !filepath.IsAbs(s.Dir) {
 		s.Dir = filepath.Join(f.Files, s.Dir)
 	}
 	if s.Writes != nil {
@@ -82,6 +83,9 @@ func CheckProgram(r *runner.Runner, p *tree.Program, f *claim.Folders) error {
 	}
 	s := runnerSpecOf(Launch{Program: p})
 	s.Folders = f
+	if p.Container != nil {
+		return r.Check(s)
+	}
 	s.EnvFile, s.MoreEnvFiles = "", slices.DeleteFunc(slices.Clone(p.EnvFiles()), isUnknown)
 	if isUnknown(s.Dir) {
 		s.Dir = ""

@@ -58,6 +58,7 @@ func (a *Agent) mustWaitForPorts(o *order) bool {
 }
 
 func (a *Agent) onPortsChanged() {
+	a.updateHosts()
 	if a.portsAwaited {
 		a.portsAwaited = false
 		a.table.markAllDirty()

@@ -35,6 +35,9 @@ func (a *Agent) expandVariables(o *order, ports tree.Variables, how *Launch) err
 	case len(o.program.Ports)+len(o.program.Uses) > 0 || how.Folders != nil:
 		filled.program = o.program.With(values)
 	}
+	if o.program.Container != nil {
+		how.Hostname, how.Hosts = hostsOf(how.Path, o, a.currentServices())
+	}
 	how.Program = filled.program
 	how.Env = buildEnv(a.cfg.Env, a.cfg.Node.Name, how.Ref, &filled)
 	return nil

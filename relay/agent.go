@@ -52,8 +52,9 @@ func (r *relay) applyUpdate(u *Update) error {
 	}
 	r.setLease(u.Lease)
 	r.known.Merge(u.Ports)
-	if u.Ports.Addresses != nil {
-		r.setAddresses(u.Ports.Addresses.List)
+	r.services = cmp.Or(u.Services, r.services)
+	if r.known.Addresses != nil && (u.Ports.Addresses != nil || u.Services != nil) {
+		r.setAddresses(r.known.Addresses.List)
 	}
 	if u.Ports.Absent != nil {
 		r.setAbsent(u.Ports.Absent)
@@ -69,12 +70,16 @@ func (r *relay) applyUpdate(u *Update) error {
 
 func (r *relay) sendReports(ctx context.Context, s *link.Stream) {
 	known := new(link.PortsDown)
-	r.withLock(func() { known.Merge(r.known) })
-	for ; ; known = nil {
+	var services *Services
+	r.withLock(func() {
+		known.Merge(r.known)
+		services = r.services
+	})
+	for ; ; known, services = nil, nil {
 		r.mu.Lock()
 		report, changed := r.buildReport(), r.reportChanged.nextFiring()
 		r.mu.Unlock()
-		report.Known = known
+		report.Known, report.KnownServices = known, services
 		if s.Write(report) != nil || !r.sendHeartbeats(ctx, s, changed) {
 			return
 		}
@@ -101,7 +106,7 @@ func (r *relay) sendHeartbeats(ctx context.Context, s *link.Stream, changed <-ch
 // buildReport returns the current Report. Its lists are sorted, so that the agent can tell what has
 // changed. The caller holds mu.
 func (r *relay) buildReport() Report {
-	out := Report{Gate: r.gate.port, Lease: time.Duration(r.lease.Load()), Retired: r.retired}
+	out := Report{Gate: r.gate.port, Lease: time.Duration(r.lease.Load()), Retired: r.retired, ServesContainers: r.services != nil}
 	if r.known.Addresses != nil {
 		out.Sum = r.known.Addresses.Sum
 	}
@@ -133,7 +138,7 @@ func (r *relay) usageByAddress() map[string]Usage {
 	for _, f := range r.frontends {
 		u := all[f.address.id]
 		u.Open, u.Held = f.address.open, f.address.held
-		if f.listener != nil && !f.published && !f.optional {
+		if f.listener != nil && !f.published && !f.optional && !f.forContainers {
 			u.Listens = f.addr.String()
 		}
 		all[f.address.id] = u

@@ -30,6 +30,7 @@ type endpoint interface {
 type flow struct {
 	client, server endpoint
 	path           string
+	netns          string // see sockets.Port
 	fence          fence.Token
 	isUDP          bool
 	isDirect       bool     // see question.Direct

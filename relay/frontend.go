@@ -22,10 +22,11 @@ type binding struct {
 // frontend is a socket to which clients connect. It is guarded by relay.mu.
 type frontend struct {
 	binding
-	address   *address
-	published bool
-	optional  bool   // failing to bind it is not reported as a fault
-	fault     string // why it does not listen, although it should
+	address       *address
+	published     bool
+	forContainers bool   // its address is from Services
+	optional      bool   // failing to bind it is not reported as a fault
+	fault         string // why it does not listen, although it should
 
 	socket     Socket
 	listener   net.Listener // nil while the socket refuses connections
@@ -33,16 +34,45 @@ type frontend struct {
 	udpClients map[string]*udpClient // by client address
 }
 
-// frontendsOf lists the sockets that an address needs. The caller holds mu.
-func (r *relay) frontendsOf(a *address) (all []*frontend) {
-	group := ""
-	if r.node.Bind.IsLoopback() || a.Publish == a.At { // in the second case, two sockets of this relay share the port
-		group = r.node.Cluster
+// serviceAddressOf returns the address at which containers reach a. It returns false if there is none. The caller holds
+// mu.
+func (r *relay) serviceAddressOf(a *link.Address) (netip.AddrPort, bool) {
+	if r.services == nil || a.At == 0 {
+		return netip.AddrPort{}, false
 	}
+	ip, has := r.services.ByPath[a.Path]
+	return netip.AddrPortFrom(ip, uint16(a.ServicePort())), has
+}
+
+// sharedPorts returns the published ports that images use at other addresses too. If the node publishes on all its
+// addresses, the sockets of such a port overlap, so they must be in one group. The caller holds mu.
+func (r *relay) sharedPorts(list []link.Address) map[int]bool {
+	published, shared := make(map[int]bool), make(map[int]bool)
+	for i := range list {
+		published[list[i].Publish] = r.node.Bind.IsUnspecified()
+	}
+	for i := range list {
+		if a := &list[i]; a.Inside != 0 && published[a.At] {
+			shared[a.At] = true
+		}
+		if service, has := r.serviceAddressOf(&list[i]); has && published[int(service.Port())] {
+			shared[int(service.Port())] = true
+		}
+	}
+	return shared
+}
+
+// frontendsOf lists the sockets that an address needs. shared is the result of sharedPorts. The caller holds mu.
+func (r *relay) frontendsOf(a *address, shared map[int]bool) (all []*frontend) {
+	inGroup := r.node.Bind.IsLoopback() || a.Publish == a.At // in the second case, two sockets of this relay share the port
 	at, _ := netip.ParseAddr(cmp.Or(a.IP, tree.Localhost))
 	for _, network := range a.Protocol.Networks() {
 		on := func(ip netip.Addr, port int) binding {
-			return binding{network, netip.AddrPortFrom(ip, uint16(port)), group}
+			b := binding{network: network, addr: netip.AddrPortFrom(ip, uint16(port))}
+			if inGroup || shared[port] {
+				b.group = r.node.Cluster
+			}
+			return b
 		}
 		if a.At != 0 {
 			all = append(all, &frontend{binding: on(at, a.At), address: a})
@@ -52,6 +82,9 @@ func (r *relay) frontendsOf(a *address) (all []*frontend) {
 		}
 		if a.Publish != 0 {
 			all = append(all, &frontend{binding: on(r.node.Bind, a.Publish), address: a, published: true})
+		}
+		if service, has := r.serviceAddressOf(&a.Address); has {
+			all = append(all, &frontend{binding: on(service.Addr(), int(service.Port())), address: a, forContainers: true})
 		}
 	}
 	return all
@@ -67,8 +100,9 @@ func (r *relay) setFrontends(list []link.Address) {
 	r.frontends = make(map[binding]*frontend)
 	var all []*frontend
 	taken := make(map[binding]bool) // without groups; if two addresses want a socket, the first gets it
+	shared := r.sharedPorts(list)
 	for i := range list {
-		for _, f := range r.frontendsOf(r.addresses[list[i].ID()]) {
+		for _, f := range r.frontendsOf(r.addresses[list[i].ID()], shared) {
 			socket := binding{network: f.network, addr: f.addr}
 			if taken[socket] {
 				continue

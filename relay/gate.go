@@ -206,7 +206,7 @@ func (r *relay) newFlowIfAllowed(q question) (*flow, tree.Port) {
 	if x == nil || !x.accepts(q) {
 		return nil, tree.Port{}
 	}
-	f := &flow{path: q.Path, fence: x.Fence, run: x, isUDP: q.Network == "udp", isDirect: q.Direct}
+	f := &flow{netns: x.Netns, path: q.Path, fence: x.Fence, run: x, isUDP: q.Network == "udp", isDirect: q.Direct}
 	i := x.findPort(q)
 	if i < 0 || q.Published && x.listensOnlyOnIPv6(x.Ports[i]) || f.needsLease() && (!r.holdsLease() || x.Fence.Compare(q.Floor) < 0) {
 		return nil, tree.Port{}
@@ -241,7 +241,7 @@ func (r *relay) connectLocalOnce(q question) *flow {
 	}
 	ctx, cancel := context.WithTimeout(r.ctx, programDialTimeout)
 	defer cancel()
-	conn, err := r.cfg.Network.DialProgram(ctx, sockets.Port{Network: q.Network, Number: port.Listen}, q.Published)
+	conn, err := r.cfg.Network.DialProgram(ctx, sockets.Port{Network: q.Network, Number: port.Listen, Netns: f.netns}, q.Published)
 	var server endpoint
 	if err == nil {
 		server = newStream(conn, f.isUDP)

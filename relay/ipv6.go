@@ -22,7 +22,7 @@ type listenerInspector interface {
 // The caller holds mu.
 func (r *relay) startWatchingListeners(x *run) {
 	network, can := r.cfg.Network.(listenerInspector)
-	if !can || !x.Up || x.watched {
+	if !can || !x.Up || x.watched || x.Netns != "" {
 		return
 	}
 	x.watched = true

@@ -59,13 +59,15 @@ type Run struct {
 	Checked, Up bool
 	// Shut is true if the run is about to stop.
 	Shut bool
+	// Netns is as in sockets.Port.
+	Netns string `json:",omitempty"`
 }
 
 // Listens returns the ports on which the run's program listens.
 func (r *Run) Listens() (all []sockets.Port) {
 	for _, p := range r.Ports {
 		for _, network := range p.Protocol.Networks() {
-			all = append(all, sockets.Port{Network: network, Number: p.Listen})
+			all = append(all, sockets.Port{Network: network, Number: p.Listen, Netns: r.Netns})
 		}
 	}
 	return all
@@ -77,6 +79,8 @@ type Update struct {
 	Node  *Node
 	Ports link.PortsDown
 	Runs  *Runs
+	// Services has the address at which containers reach each child, by its path. It is nil on a node without containers.
+	Services *Services
 	// Lease is the time until which exclusive runs may exchange data with clients. It never moves back.
 	Lease time.Duration
 	// Retire tells the relay to accept no more connections, and to exit when the last one has ended.
@@ -85,6 +89,9 @@ type Update struct {
 
 // Runs lists all runs of a node.
 type Runs struct{ List []Run }
+
+// Services has the addresses of children for containers.
+type Services struct{ ByPath map[string]netip.Addr }
 
 const heartbeatInterval = 2 * time.Second
 
@@ -95,6 +102,9 @@ type Report struct {
 	Heartbeat bool
 	// Known is set in the first Report only. It holds what earlier agents have sent.
 	Known *link.PortsDown
+	// KnownServices is set in the first Report too. ServesContainers is true if the relay has received any Services.
+	KnownServices    *Services
+	ServesContainers bool
 	// Lease and Retired repeat what the relay has received in Updates.
 	Lease   time.Duration
 	Retired bool

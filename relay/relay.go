@@ -31,6 +31,7 @@ type relay struct {
 	mu        sync.Mutex // never held while waiting for the network
 	node      *Node      // nil before the first Update
 	known     link.PortsDown
+	services  *Services           // nil on a node without containers
 	addresses map[string]*address // by ID
 	frontends map[binding]*frontend
 	runs      map[string]*run    // by path

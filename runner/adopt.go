@@ -25,6 +25,7 @@ func (r *Runner) adoptProcs() {
 		}
 		p.family = r.familyFromMessage(m)
 		p.restoreFromNote(n)
+		r.adoptContainer(p, n.Container)
 		if p.notify.watchdog == withoutForGood {
 			r.rememberWatchdogChoice(p, withoutForGood)
 		}
@@ -71,6 +72,7 @@ func (r *Runner) resumeAdopted() {
 			r.resumeProc(p)
 		}
 	}
+	r.removeUnusedContainers()
 	r.mu.Unlock()
 	for _, m := range r.keeper.exits {
 		r.onKeeperMessage(m)
@@ -81,6 +83,9 @@ func (r *Runner) resumeAdopted() {
 // resumeProc restarts the timer or the checks that the previous runner had running for p. Under mu.
 func (r *Runner) resumeProc(p *proc) {
 	r.watchDescriptors(p)
+	if p.container.bundle != nil && !p.container.runtimeRuns {
+		r.connectToContainer(p)
+	}
 	if p.pid != p.family.PID {
 		r.scheduleMainCheck(p, mainPollInterval)
 	}
@@ -98,6 +103,7 @@ func (r *Runner) resumeProc(p *proc) {
 		r.killAfterGrace(p, max(p.stop.grace, p.notify.extendedUntil-BootTime()))
 	case p.hasReached(phaseStarted):
 		r.startHealthChecks(p)
+	case p.container.runtimeRuns: // onContainerStarted continues
 	default:
 		r.startWaitingForUp(p)
 	}

@@ -12,6 +12,7 @@ import (
 
 	"golang.org/x/sys/unix"
 
+	"github.com/selfware/selfware/internal/store/claim"
 	"github.com/selfware/selfware/internal/test/keepertest"
 	"github.com/selfware/selfware/keeper/leftover"
 	"github.com/selfware/selfware/keeper/wire"
@@ -19,6 +20,7 @@ import (
 
 // heirs are runners on one keeper, one after the other.
 type heirs struct {
+	store claim.Store
 	*testing.T
 	dir    string
 	keeper *exec.Cmd
@@ -47,7 +49,7 @@ func (h *heirs) attach() *Runner {
 		h.Fatal(err)
 	}
 	h.conns = h.conns[1:]
-	r, err := New(Config{Dir: h.dir, Keeper: k})
+	r, err := New(Config{Store: h.store, Dir: h.dir, Keeper: k})
 	if err != nil {
 		h.Fatal(err)
 	}

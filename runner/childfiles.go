@@ -44,11 +44,9 @@ func (f *childFiles) open(p *proc, l *launch, helper bool) error {
 		}
 	}
 	if p.start.spec.needsNotifySocket() {
-		var name string
-		if f.notifySocket, name, err = f.r.openNotifySocket(f.plan.path); err != nil {
+		if err := f.addNotifySocket(p, l); err != nil {
 			return err
 		}
-		l.env = mergeEnv(l.env, notifySocketEnv(p.start.spec, name))
 		kept = append(kept, f.notifySocket)
 	}
 	if helper {
@@ -72,6 +70,18 @@ func (f *childFiles) open(p *proc, l *launch, helper bool) error {
 		f.forKeeper = append(f.forKeeper, copied)
 	}
 	return nil
+}
+
+// addNotifySocket creates the NOTIFY_SOCKET of p. A container has its name in its bundle already.
+func (f *childFiles) addNotifySocket(p *proc, l *launch) (err error) {
+	if l.container != nil {
+		f.notifySocket, err = listenForNotifications(p.container.bundle.NotifySocket())
+		return err
+	}
+	var name string
+	f.notifySocket, name, err = f.r.openNotifySocket(f.plan.path)
+	l.env = mergeEnv(l.env, notifySocketEnv(p.start.spec, name))
+	return err
 }
 
 // openOutputs creates the pipes for stdout and stderr, and returns their read ends.

@@ -103,11 +103,13 @@ func getEnv(env []string, key string) string {
 	return ""
 }
 
+const defaultPath = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin"
+
 // baseEnv returns the part of the node's environment that every child gets.
 func baseEnv() []string {
 	env := lookUpNodeEnv("PATH", "HOME", "LANG", "TZ", "USER")
 	if getEnv(env, "PATH") == "" {
-		env = mergeEnv(env, []string{"PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin"})
+		env = mergeEnv(env, []string{"PATH=" + defaultPath})
 	}
 	return env
 }

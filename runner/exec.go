@@ -3,7 +3,6 @@ package runner
 import (
 	"context"
 	"errors"
-	"path/filepath"
 	"slices"
 	"strconv"
 	"syscall"
@@ -64,11 +63,11 @@ func (r *Runner) queueExecCommand(child *Spec, command execstream.Command) (*exe
 	switch {
 	case r.closed:
 		return nil, ErrClosed
-	case owner == nil || owner.pid == 0 || owner.hasEnded():
+	case owner == nil || owner.pid == 0 || owner.hasEnded() || owner.container.runtimeRuns:
 		return nil, errors.New("it is not running")
 	}
 	spec := execSpec(child, command)
-	spec.Env = append(spec.Env, envMainPID+"="+strconv.Itoa(owner.pid))
+	spec.Env = append(spec.Env, envMainPID+"="+owner.pidForCommands())
 	if owner.secrets.hasFolder {
 		dir, err := r.secretsFolder(owner.key)
 		if err != nil {
@@ -76,7 +75,7 @@ func (r *Runner) queueExecCommand(child *Spec, command execstream.Command) (*exe
 		}
 		spec.Secrets.Env = r.loadSecretEnv(owner)
 		if len(child.Secrets.Files) > 0 {
-			spec.Env = append(spec.Env, credentialsKey+"="+filepath.Join(dir, secretFiles))
+			spec.Env = append(spec.Env, child.credentialsVariable(dir))
 		}
 	}
 	// The BootTime keeps the key apart from those of an earlier runner's commands.
@@ -90,7 +89,7 @@ func (r *Runner) queueExecCommand(child *Spec, command execstream.Command) (*exe
 // execSpec returns the Spec that runs a command like a hook of child, but without secrets.
 func execSpec(child *Spec, command execstream.Command) *Spec {
 	s := specForCommand(child, command.Argv)
-	s.Secrets = Secrets{}
+	s.Secrets, s.Container = Secrets{}, child.Container.ForCommand(child.Key, true)
 	s.Env = slices.Clone(s.Env)
 	if t := command.Terminal; t != nil && t.Type != "" {
 		s.Env = append(s.Env, "TERM="+t.Type)

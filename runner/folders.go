@@ -51,10 +51,7 @@ func (p *proc) listFolders(f *claim.Folders) {
 	if f == nil {
 		return
 	}
-	p.folders.wanted = f
-	if f.Files != "" {
-		p.folders.files = []string{f.Files}
-	}
+	p.folders.wanted, p.folders.files = f, f.ShippedPaths()
 	if p.kind != kindChild {
 		p.folders.volumes = f.VolumePaths()
 	}
@@ -117,6 +114,11 @@ func (r *Runner) waitForFolders(p *proc) error {
 	}
 	if r.cfg.Store == nil {
 		return unfitError{fmt.Errorf("cannot start %s: this node has no store for files and volumes", p.name)}
+	}
+	if spec.Container != nil { // a node that cannot run the image must not wait for it
+		if _, _, err := r.findContainerTools(spec.Container); err != nil {
+			return unfitError{fmt.Errorf("cannot start: %v", err)}
+		}
 	}
 	checked := p.folders.checked
 	// Unlike other background work, this changes p.folders. It does so under mu.
@@ -206,8 +208,8 @@ func (r *Runner) giveVolumesToUser(p *proc, s *Spec) (owned bool, err error) {
 	if len(s.Folders.Volumes) == 0 {
 		return true, nil
 	}
-	var l launch
-	if l.setUser(s.User, s.Group, nil) != nil {
+	l, err := launchWithUser(s)
+	if err != nil {
 		return false, nil
 	}
 	uid, gid := os.Getuid(), os.Getgid()
@@ -218,6 +220,9 @@ func (r *Runner) giveVolumesToUser(p *proc, s *Spec) (owned bool, err error) {
 		return false, errCancelled
 	}
 	defer r.endOwnerChange(p)
+	if s.Container != nil {
+		return true, r.prepareVolumesForContainer(s, l)
+	}
 	for _, v := range s.Folders.Volumes {
 		if err := r.cfg.Store.ChangeOwner(v, uid, gid); err != nil {
 			return false, fmt.Errorf("cannot start: cannot give volume %s to the child's user: %w", v.Name, err)
@@ -296,6 +301,9 @@ func (l *launch) checkStoreIsReachable(s *Spec) error {
 func (r *Runner) Check(s Spec) error {
 	if s.Folders != nil && s.Folders.Unfit != "" {
 		return errors.New(s.Folders.Unfit)
+	}
+	if s.Container != nil {
+		return r.checkContainer(s.Container)
 	}
 	var l launch
 	if err := cmp.Or(l.setDir(s.Dir), l.setUser(s.User, s.Group, r.baseEnv)); err != nil {

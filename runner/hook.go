@@ -145,9 +145,8 @@ func (r *Runner) initHookState(p *proc) error {
 	if err := errors.Join(p.start.spec.validate(), checkFitsInNote(p.start.spec)); err != nil {
 		return err
 	}
-	var l launch
-	if l.setUser(p.start.spec.User, p.start.spec.Group, nil) == nil { // otherwise prepareLaunch reports the error
-		if err := r.giveSecretsTo(p, &l); err != nil {
+	if l, err := launchWithUser(p.start.spec); err == nil { // otherwise prepareLaunch reports the error
+		if err := r.giveSecretsTo(p, l); err != nil {
 			return err
 		}
 	}

@@ -58,10 +58,12 @@ func (p *proc) commandSpec(hook Hook) *Spec {
 		s.privilegedFor = account{s.User, s.Group}
 		s.User, s.Group, s.Sandbox = "", "", Sandbox{}
 	}
-	if p.pid == 0 || p.hasEnded() || h.ExitEnv != nil {
+	isRunning := p.pid != 0 && !p.hasEnded() && h.ExitEnv == nil
+	s.Container = s.Container.ForCommand(p.key, isRunning)
+	if !isRunning {
 		return &s
 	}
-	pid := strconv.Itoa(p.pid)
+	pid := p.pidForCommands()
 	s.Env = append(s.Env, envMainPID+"="+pid)
 	for i, word := range s.Argv {
 		if word == "$"+envMainPID || word == "${"+envMainPID+"}" {
@@ -69,6 +71,14 @@ func (p *proc) commandSpec(hook Hook) *Spec {
 		}
 	}
 	return &s
+}
+
+// pidForCommands returns the pid of the main process of p, as its hooks and the commands of exec see it.
+func (p *proc) pidForCommands() string {
+	if p.container.bundle != nil {
+		return "1"
+	}
+	return strconv.Itoa(p.pid)
 }
 
 // exitStatusEnv returns the variables that say how the program exited. after_stop gets them, as it would

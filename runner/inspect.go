@@ -28,7 +28,7 @@ func (r *Runner) readSpecFiles(s *Spec) *inspection {
 		found.digests = newFileWatch(s).computeDigests()
 	}
 	found.launch, found.err = r.prepareLaunch(s)
-	if found.err == nil && s.needsNotifySocket() {
+	if found.err == nil && s.needsNotifySocket() && s.Container == nil {
 		found.script = readScriptHead(s, found.launch)
 	}
 	return &found

@@ -18,6 +18,7 @@ type Keeper struct {
 	conn     *wire.Conn
 	pid      int             // of the keeper
 	marker   string          // environment entry by which children are recognized
+	cgroups  string          // the folder with the cgroups of children; "" = none
 	procs    []*wire.Message // wire.Life
 	exits    []*wire.Message // wire.Exited and wire.Waits
 	stored   map[string]int  // descriptors by name
@@ -50,7 +51,7 @@ func (k *Keeper) receiveUntil(op wire.Op) (*wire.Message, error) {
 		case op:
 			return m, nil
 		case wire.Welcome:
-			k.pid, k.marker, k.stopTime = m.PID, m.Key, time.Duration(m.Number)
+			k.pid, k.marker, k.cgroups, k.stopTime = m.PID, m.Key, m.Cgroup, time.Duration(m.Number)
 			k.exits = nil // the keeper now repeats the exits that it has sent so far
 		case wire.Life:
 			k.procs = append(k.procs, m)

@@ -13,6 +13,8 @@ import (
 	"syscall"
 
 	"golang.org/x/sys/unix"
+
+	"github.com/selfware/selfware/internal/sandbox"
 )
 
 // Unlimited, as a value in a Limit, removes the limit.
@@ -97,8 +99,9 @@ var helperAvailable atomic.Bool
 
 // MaybeExec must be the first call in main, and in TestMain of tests that set limits. If this process
 // was started to set the limits of a child, MaybeExec sets them, executes the child's program and does
-// not return. Otherwise it returns at once.
+// not return. Nor does it return in the helper for a container's network. Otherwise it returns at once.
 func MaybeExec() {
+	sandbox.MaybeHelper()
 	if len(os.Args) < 4 || os.Args[1] != helperArg {
 		helperAvailable.Store(true)
 		return

@@ -55,7 +55,7 @@ func specForChecks(s *Spec) *Spec {
 	}
 	p := &Spec{
 		Key: s.Key, Name: s.Name, Probe: s.Probe, Readiness: s.Readiness, Liveness: s.Liveness, MinUptime: s.MinUptime, Exclusive: s.Exclusive,
-		ProxyPorts: s.ProxyPorts,
+		ProxyPorts: s.ProxyPorts, Container: s.Container.ForCommand(s.Key, true),
 	}
 	if s.Probe != nil && len(s.Probe.Exec) > 0 || s.Readiness != nil && len(s.Readiness.Exec) > 0 || s.Liveness != nil && len(s.Liveness.Exec) > 0 {
 		p.Env, p.EnvFile, p.Dir, p.User, p.Group, p.Sandbox = s.Env, s.EnvFile, s.Dir, s.User, s.Group, s.Sandbox

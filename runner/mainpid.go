@@ -71,7 +71,7 @@ func (r *Runner) familyFromMessage(m *wire.Message) leftover.Family {
 // Under mu.
 func (r *Runner) setMainProcess(p *proc, pid int) bool {
 	stat, err := leftover.ReadStat(pid)
-	if err != nil || p.hasEnded() || !leftover.Runs(pid, stat.Start) || !p.family.Has(pid) {
+	if err != nil || p.hasEnded() || p.container.bundle != nil || !leftover.Runs(pid, stat.Start) || !p.family.Has(pid) {
 		return false
 	}
 	awaited := p.main.awaitsPIDFile()
@@ -98,6 +98,12 @@ func (r *Runner) setMainProcess(p *proc, pid int) bool {
 // onKeeperWaits records that the keeper now waits for another process of p. Under mu.
 func (r *Runner) onKeeperWaits(p *proc, m *wire.Message) {
 	p.family.PID = m.PID
+	if p.container.runtimeRuns {
+		r.onContainerStarted(p, m.PID)
+	}
+	if p.container.bundle != nil { // the first process of a container is always its main process
+		return
+	}
 	p.main.ended, p.main.crashed = m.Number >= 0, m.Number > 0
 	if p.main.File != "" || p.notify.fd >= 0 { // otherwise the keeper needs no decision
 		r.scheduleMainCheck(p, 0)

@@ -46,7 +46,8 @@ type note struct {
 	Secret bool                 `json:",omitempty"` // it has a folder with secrets
 	Blind  bool                 `json:",omitempty"` // Probe is left out, because the environment in it is too large
 
-	Folders folderNote `json:",omitzero"` // the shipped files and the volumes that it uses
+	Folders   folderNote    `json:",omitzero"` // the shipped files and the volumes that it uses
+	Container containerNote `json:",omitzero"`
 
 	Hooks *hookState      `json:",omitempty"`
 	Child json.RawMessage `json:",omitempty"` // for a stand-in (see hook_adopt.go): the note of its child
@@ -66,6 +67,7 @@ func (p *proc) encodeNote() []byte {
 		Log:        p.currentLogConfig(),
 		Secret:     p.secrets.hasFolder,
 		Folders:    folderNote{p.folders.files, p.folders.volumes},
+		Container:  p.container.toNote(),
 	}
 	p.notify.addToNote(&n)
 	if p.hasReached(phaseUp) && p.health.unready != "" {

@@ -48,6 +48,9 @@ func (r *Runner) planNotifySocket(p *proc, l *launch, script string) (plan notif
 	if l.cred != nil {
 		plan.uid = l.cred.Uid
 	}
+	if l.container != nil { // it gets neither WATCHDOG_PID nor stored descriptors
+		return plan
+	}
 	plan.path = s.NotifySocket == "path" || s.NotifySocket == "" && entersNetworkNamespace().MatchString(strings.Join(s.Argv, " ")+"\n"+script)
 	if !helperAvailable.Load() {
 		return plan

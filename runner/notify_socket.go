@@ -28,9 +28,16 @@ func (r *Runner) openNotifySocket(asFile bool) (fd int, name string, err error) 
 		name, err = leftover.SecretsDir(r.keeper.marker)
 		name = filepath.Join(name, "notify-"+random)
 	}
-	if err == nil {
-		fd, err = unix.Socket(unix.AF_UNIX, unix.SOCK_DGRAM|unix.SOCK_CLOEXEC|unix.SOCK_NONBLOCK, 0)
+	if err != nil {
+		return -1, "", fmt.Errorf("cannot make its NOTIFY_SOCKET: %v", err)
 	}
+	fd, err = listenForNotifications(name)
+	return fd, name, err
+}
+
+// listenForNotifications creates a socket with this name.
+func listenForNotifications(name string) (int, error) {
+	fd, err := unix.Socket(unix.AF_UNIX, unix.SOCK_DGRAM|unix.SOCK_CLOEXEC|unix.SOCK_NONBLOCK, 0)
 	if err == nil {
 		if err = bindNotifySocket(fd, name); err != nil {
 			unlinkSocket(fd)
@@ -38,9 +45,9 @@ func (r *Runner) openNotifySocket(asFile bool) (fd int, name string, err error) 
 		}
 	}
 	if err != nil {
-		return -1, "", fmt.Errorf("cannot make its NOTIFY_SOCKET: %v", err)
+		return -1, fmt.Errorf("cannot make its NOTIFY_SOCKET: %v", err)
 	}
-	return fd, name, nil
+	return fd, nil
 }
 
 func bindNotifySocket(fd int, name string) error {

@@ -26,6 +26,10 @@ type launch struct {
 	needsHelper     bool                // see usersCanDelayExec and folderToProtect
 	childCred       *syscall.Credential // for a privileged hook: the user of its child
 	skippedEnvFiles []string            // for a privileged hook: the env files that the child's user can change
+
+	// container is set for a program from an image. createBundle then replaces path, argv, env and dir by those of the
+	// container runtime. cred stays the user of the program.
+	container *containerLaunch
 }
 
 // unfitError is a reason why this node cannot start a program that another node may be able to start.
@@ -42,12 +46,15 @@ func (r *Runner) prepareLaunch(s *Spec) (*launch, error) {
 	if err == nil {
 		err = checkSecrets(&s.Secrets)
 	}
+	if err == nil && s.Container != nil {
+		return r.prepareContainerLaunch(s)
+	}
 	var argv []string
 	if err == nil {
 		argv, err = expand.FillSecrets(argvForSpec(s), s.Secrets.Env)
 	}
 	if err != nil {
-		return nil, fmt.Errorf("cannot start %q: %v", s.Argv[0], err)
+		return nil, fmt.Errorf("cannot start %q: %v", s.commandName(), err)
 	}
 	l := &launch{argv: argv, childCred: s.privilegedFor.lookUpCredential()}
 	err = l.setDir(s.Dir)
@@ -104,6 +111,15 @@ func (l *launch) setDir(dir string) error {
 	}
 	l.dir = abs
 	return nil
+}
+
+// launchWithUser returns a launch that has only the user of s, and its image if it has one.
+func launchWithUser(s *Spec) (*launch, error) {
+	if s.Container != nil {
+		return openImageOf(s)
+	}
+	l := new(launch)
+	return l, l.setUser(s.User, s.Group, nil)
 }
 
 // setUser sets the credential and the base environment. A child of another user gets the HOME and

@@ -5,10 +5,12 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"net"
 	"strings"
 	"time"
 
 	"github.com/selfware/selfware/internal/proxyproto"
+	"github.com/selfware/selfware/internal/sandbox"
 	"github.com/selfware/selfware/supervisor/health"
 )
 
@@ -171,26 +173,37 @@ func (t checkTarget) validate(what, notifyKey string, usesNotify bool) error {
 
 // newHealthCheck returns the check of t for a process of s.
 func (r *Runner) newHealthCheck(s *Spec, t checkTarget) health.HealthCheck {
+	netns := ""
+	if c := s.Container; c != nil && !c.HostNetwork {
+		netns = r.NetworkOf(c.Child)
+	}
 	switch {
 	case t.tcp != "":
-		return networkCheck{health.TCP{Address: t.tcp}, s.ProxyPorts}
+		return networkCheck{health.TCP{Address: t.tcp}, s.ProxyPorts, netns}
 	case t.http != "":
-		return networkCheck{health.HTTP{URL: t.http}, s.ProxyPorts}
+		return networkCheck{health.HTTP{URL: t.http}, s.ProxyPorts, netns}
 	case t.grpc != "":
 		address, service, _ := strings.Cut(t.grpc, "/")
-		return networkCheck{health.GRPC{Address: address, Service: service}, s.ProxyPorts}
+		return networkCheck{health.GRPC{Address: address, Service: service}, s.ProxyPorts, netns}
 	}
 	return health.Func("exec "+t.exec[0], func(ctx context.Context) error { return r.runExecProbe(ctx, s, t.exec) })
 }
 
-// networkCheck is a check that sends a PROXY header if it connects to one of proxyPorts.
+// networkCheck is a check that sends a PROXY header if it connects to one of proxyPorts. For a container it
+// connects from inside.
 type networkCheck struct {
 	health.HealthCheck
 	proxyPorts []int
+	netns      string // see NetworkOf; "" for the network of the machine
 }
 
 // Check implements health.HealthCheck.
 func (c networkCheck) Check(ctx context.Context) health.HealthStatus {
+	if c.netns != "" {
+		ctx = proxyproto.WithDialer(ctx, func(ctx context.Context, network, address string) (net.Conn, error) {
+			return sandbox.Dial(ctx, c.netns, network, address)
+		})
+	}
 	return c.HealthCheck.Check(proxyproto.WithPorts(ctx, c.proxyPorts))
 }
 
@@ -232,6 +245,7 @@ func execProbeSpec(s *Spec, argv []string) *Spec {
 	return &Spec{
 		Name: s.Name, Argv: argv, Dir: s.Dir, User: s.User, Group: s.Group, Sandbox: s.Sandbox, Secrets: s.Secrets, Folders: s.Folders,
 		Env: s.Env, EnvFile: s.EnvFile, MoreEnvFiles: s.MoreEnvFiles, ComposeEnv: s.ComposeEnv, EnvInherit: s.EnvInherit,
+		Container: s.Container,
 		Exclusive: s.Exclusive, // the check may act for the child, so it must not outlive the lease either
 	}
 }

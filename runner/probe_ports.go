@@ -33,6 +33,9 @@ func (r *Runner) waitForListeners(ctx context.Context, p *proc, ports []sockets.
 }
 
 func (r *Runner) explainNotListening(p *proc, port sockets.Port) error {
+	if port.Netns != "" {
+		return explainContainerNotListening(port)
+	}
 	r.mu.Lock()
 	pid := p.pid
 	r.mu.Unlock()
@@ -42,6 +45,18 @@ func (r *Runner) explainNotListening(p *proc, port sockets.Port) error {
 	}
 	return fmt.Errorf("it does not listen on its port %s of localhost, but on %s: pass $(PORT) to it, or write its port as `listen`",
 		port, strings.Join(others[:min(len(others), 4)], ", "))
+}
+
+func explainContainerNotListening(port sockets.Port) error {
+	var others []string
+	for _, s := range sockets.InNetworkOf(port) {
+		others = append(others, s.Addr.String())
+	}
+	if len(others) == 0 {
+		return fmt.Errorf("it does not listen on its port %s, nor on any other", port)
+	}
+	return fmt.Errorf("it does not listen on 0.0.0.0:%d in its container, but on %s: change its settings, or write its port as `listen`",
+		port.Number, strings.Join(others[:min(len(others), 4)], ", "))
 }
 
 // Serves reports whether a process is up and ready, and is not being stopped or about to exit.

@@ -66,14 +66,15 @@ type proc struct {
 	hooks *hookState  // nil if the Spec has no Hooks
 	timer *time.Timer // first for min_uptime, then for the grace period, then for warnOfStuckProcess
 
-	output  outputState
-	secrets secretsState
-	folders folderState
-	start   startState
-	health  healthState
-	notify  notifyState
-	stop    stopState
-	end     endState
+	output    outputState
+	secrets   secretsState
+	folders   folderState
+	container containerState
+	start     startState
+	health    healthState
+	notify    notifyState
+	stop      stopState
+	end       endState
 }
 
 // processIDs identify the processes of a proc.

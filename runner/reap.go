@@ -73,12 +73,15 @@ func (r *Runner) onExited(p *proc, m *wire.Message) {
 		end.Code = ws.ExitStatus()
 		end.Err = p.start.program.explainExit(end.Code, time.Since(p.start.forkedAt))
 		p.end.unfit = p.end.execFailed && end.Code == exitUnfit
-		if end.Code == 0 {
+		if end.Code == 0 && p.container.bundle == nil {
 			end.Background = p.describeDaemonizing(left)
 		}
 	}
 	if m.OOM != nil && !p.end.fenced && (m.OOM.Limit > 0 || !p.stop.requested) { // otherwise the SIGKILL may have come from us
 		end.markOutOfMemory(m.OOM)
+	}
+	if p.container.runtimeRuns {
+		p.explainRuntimeFailure(&end)
 	}
 	if end.Code == 0 && p.main.awaitsPIDFile() && !p.stop.requested && p.end.failure == "" {
 		p.end.failure = fmt.Sprintf("all of its processes ended before its pid_file %s named one", p.main.File)
@@ -94,6 +97,7 @@ func (r *Runner) finishProc(p *proc, end Event) {
 	}
 	r.stopTimer(p)
 	r.closeNotifySocket(p)
+	r.releaseContainer(p)
 	if r.waitsForAfterStop(p, end) {
 		return
 	}

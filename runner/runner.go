@@ -78,6 +78,8 @@ type Runner struct {
 	logs         *logs.Store
 	checkSlots   chan struct{} // holds a token for each health check that is running
 
+	containers containers
+
 	steps       []startStep     // startSteps, except in tests
 	stepContext context.Context // the parent of the contexts of backgroundWork; ends just before quit is closed
 	cancelSteps func()
@@ -122,6 +124,7 @@ func New(c Config) (*Runner, error) {
 		byKey: make(map[string]*proc), byID: make(map[uint64]*proc), unsettled: make(map[string]bool),
 		slowInspections: make(map[string][]*proc), changingOwners: make(map[*proc]bool), steps: startSteps,
 	}
+	r.containers.networks, r.containers.place = make(map[string]*network), sync.OnceValues(r.findContainerPlace)
 	r.stepContext, r.cancelSteps = context.WithCancel(context.Background())
 	if err := r.open(); err != nil {
 		r.close()
@@ -246,6 +249,7 @@ func (r *Runner) shutdown() error {
 	r.logs.Stop()
 	r.keeper.conn.Shut()
 	r.goroutines.Wait()
+	r.closeContainers()
 	r.close()
 	return err
 }

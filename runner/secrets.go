@@ -13,6 +13,8 @@ import (
 	"strings"
 	"syscall"
 
+	"github.com/selfware/selfware/internal/image/layout"
+	"github.com/selfware/selfware/internal/oci"
 	"github.com/selfware/selfware/keeper/leftover"
 	"github.com/selfware/selfware/keeper/wire"
 )
@@ -56,8 +58,13 @@ func checkSecrets(s *Secrets) error {
 // secretsFolder returns the folder for the secrets of the process with this key.
 func (r *Runner) secretsFolder(key string) (string, error) {
 	dir, err := leftover.SecretsDir(r.keeper.marker)
+	return filepath.Join(dir, hashKey(key)), err
+}
+
+// hashKey turns the key of a process into the name of a file.
+func hashKey(key string) string {
 	sum := sha256.Sum256([]byte(key))
-	return filepath.Join(dir, hex.EncodeToString(sum[:8])), err
+	return hex.EncodeToString(sum[:8])
 }
 
 // giveSecrets is the start step that writes the secrets of p, unless initHookState has written them.
@@ -76,15 +83,39 @@ func (r *Runner) giveSecretsTo(p *proc, l *launch) error {
 	if err == nil {
 		err = writeSecrets(dir, &s.Secrets, l.cred)
 	}
+	if err == nil && s.Container != nil {
+		err = shareSecretsInContainer(dir, &s.Secrets)
+	}
 	if err != nil {
-		return unfitError{fmt.Errorf("cannot start %q: cannot give it its secrets: %w", s.Argv[0], err)}
+		return unfitError{fmt.Errorf("cannot start %q: cannot give it its secrets: %w", s.commandName(), err)}
 	}
 	if len(s.Secrets.Files) > 0 {
-		where := []string{credentialsKey + "=" + filepath.Join(dir, secretFiles)}
+		where := []string{s.credentialsVariable(dir)}
 		l.env = mergeEnv(l.env, where)
 		s.Env = mergeEnv(s.Env, where)
 	}
 	return nil
+}
+
+// credentialsVariable returns the variable that tells a process where the secret files in dir are.
+func (s *Spec) credentialsVariable(dir string) string {
+	if s.Container != nil {
+		return credentialsKey + "=" + oci.SecretsPath
+	}
+	return credentialsKey + "=" + filepath.Join(dir, secretFiles)
+}
+
+// shareSecretsInContainer lets all users of a container read its secret files, because many images start as root and
+// then change their user. It closes the folder to the users of the machine.
+func shareSecretsInContainer(dir string, s *Secrets) error {
+	if err := errors.Join(os.Chown(dir, -1, layout.FirstID), os.Chmod(dir, 0o710)); err != nil {
+		return err
+	}
+	errs := []error{os.Chmod(filepath.Join(dir, secretFiles), 0o755)}
+	for name := range s.Files {
+		errs = append(errs, os.Chmod(filepath.Join(dir, secretFiles, name), 0o444))
+	}
+	return errors.Join(errs...)
 }
 
 // writeSecrets creates and fills the folder of a process. cred is the user of the child; nil = the
@@ -108,20 +139,20 @@ func writeSecrets(dir string, s *Secrets, cred *syscall.Credential) error {
 	}
 	for _, name := range slices.Sorted(maps.Keys(s.Files)) {
 		if err == nil {
-			err = writeSecretFile(dir, name, s.Files[name], uid, gid)
+			err = writeSecretFile(dir, name, s.Files[name], uid, gid, 0o400)
 		}
 	}
 	return err
 }
 
 // writeSecretFile writes or replaces a file of the child atomically.
-func writeSecretFile(dir, name string, value []byte, uid, gid int) error {
+func writeSecretFile(dir, name string, value []byte, uid, gid int, mode fs.FileMode) error {
 	next := filepath.Join(dir, "next")
 	os.Remove(next) // a file left by an earlier runner may already belong to the child's user
 	if err := os.WriteFile(next, value, 0o600); err != nil {
 		return err
 	}
-	if err := errors.Join(os.Chown(next, uid, gid), os.Chmod(next, 0o400)); err != nil {
+	if err := errors.Join(os.Chown(next, uid, gid), os.Chmod(next, mode)); err != nil {
 		return err
 	}
 	return os.Rename(next, filepath.Join(dir, secretFiles, name))
@@ -203,7 +234,7 @@ func (r *Runner) replaceSecretsAndSignal(p *proc) error {
 	return os.Remove(filepath.Join(dir, signalPendingFile))
 }
 
-// replaceSecrets replaces the files whose values differ. They keep their owners.
+// replaceSecrets replaces the files whose values differ. They keep their owners, and who else may read them.
 func replaceSecrets(dir string, files map[string][]byte) error {
 	for _, name := range slices.Sorted(maps.Keys(files)) {
 		path := filepath.Join(dir, secretFiles, name)
@@ -220,7 +251,7 @@ func replaceSecrets(dir string, files map[string][]byte) error {
 			return err
 		}
 		owner := info.Sys().(*syscall.Stat_t)
-		if err := writeSecretFile(dir, name, files[name], int(owner.Uid), int(owner.Gid)); err != nil {
+		if err := writeSecretFile(dir, name, files[name], int(owner.Uid), int(owner.Gid), 0o400|info.Mode()&0o044); err != nil {
 			return err
 		}
 	}

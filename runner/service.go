@@ -45,6 +45,7 @@ func (r *Runner) onServiceEvent(e Event) {
 		return
 	}
 	r.forgetEndedProc(e.Key)
+	r.onPastaEnd(e)
 	if !e.Requested && (e.Code != 0 || e.Err != "") {
 		r.log.Error("a process of the node has failed", "how", e, "wrote", e.Tail)
 	}

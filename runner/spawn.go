@@ -19,13 +19,17 @@ func (r *Runner) requestFork(p *proc) (err error) {
 	if len(l.skippedEnvFiles) > 0 {
 		r.log.Warn("a privileged hook runs without an env_file that the child's user can change", "path", p.name, "files", l.skippedEnvFiles)
 	}
-	p.start.program = programInfo{l.path, l.dir, getEnv(l.env, "PATH"), l.cred}
+	if l.container == nil {
+		p.start.program = programInfo{l.path, l.dir, getEnv(l.env, "PATH"), l.cred}
+	}
 	plan := r.planNotifySocket(p, l, script)
 	files := childFiles{r: r, user: l.cred, plan: plan, forKeeper: plan.stored, helperPipe: -1, notifySocket: -1}
 	defer files.close()
 	helper := l.needsHelper || len(s.Limits) > 0 || !s.Sandbox.isZero() || s.Resources.needsHelper() || len(plan.ownPID) > 0
 	forked, umask := l, -1
 	switch {
+	case l.container != nil: // the runtime sets all of that
+		helper = false
 	case helper: // it sets the umask as well
 		if forked, err = r.wrapInHelper(l, s, plan); err != nil {
 			return err
@@ -42,7 +46,13 @@ func (r *Runner) requestFork(p *proc) (err error) {
 		Limits: s.Resources.toWireLimits(helper),
 	}}
 	m.Follows = files.notifySocket >= 0 || s.PIDFile != ""
-	m.EndsWithAgent, m.Terminal = p.output.exec != nil, p.output.exec != nil && p.output.exec.terminal != nil
+	m.EndsWithAgent, m.Terminal = p.output.exec != nil, p.hasTerminal()
+	if l.container != nil {
+		m.Follows, m.Spec.Cred, m.Spec.Cgroup, m.Spec.Detaches = false, nil, p.container.bundle.Cgroup(), !p.hasTerminal()
+		if s.Container.Joins {
+			m.Spec.Limits = nil // it shares those of the container
+		}
+	}
 	files.forKeeper = nil // Send closes them
 	m.Note = r.beginForking(p, l, &files)
 	if err := r.keeper.conn.Send(m); err != nil {
@@ -67,6 +77,7 @@ func (r *Runner) beginForking(p *proc, l *launch, files *childFiles) (note []byt
 		p.main.User = p.start.program.cred
 	}
 	p.start.launch = l
+	p.container.runtimeRuns = l.container != nil && !p.hasTerminal()
 	p.start.helperPipe = files.helperPipe
 	p.start.minUptime = s.MinUptime
 	p.output.streams = files.streams
@@ -96,7 +107,7 @@ func (r *Runner) beginForking(p *proc, l *launch, files *childFiles) (note []byt
 // isUpAtExec reports whether p is up as soon as it is forked. Under mu.
 func (p *proc) isUpAtExec() bool {
 	return p.start.minUptime == 0 && p.health.checks == nil && p.hooks == nil && !p.isProbeOrHook() && p.start.helperPipe < 0 &&
-		p.main.File == "" && p.start.spec.Resources == nil
+		p.main.File == "" && p.start.spec.Resources == nil && !p.container.runtimeRuns
 }
 
 // onSpawned handles the keeper's report that p was forked. If Stop or Kill was called during the fork,
@@ -115,7 +126,7 @@ func (r *Runner) onSpawned(p *proc, m *wire.Message) {
 		r.forgetStandIn(p.key)
 	}
 	r.renewSecrets(p)
-	if p.start.helperPipe < 0 {
+	if p.start.helperPipe < 0 && !p.container.runtimeRuns {
 		r.onExecSucceeded(p)
 	}
 	if p.stop.requested {

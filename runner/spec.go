@@ -6,6 +6,7 @@ import (
 	"syscall"
 	"time"
 
+	"github.com/selfware/selfware/internal/oci"
 	"github.com/selfware/selfware/internal/store/claim"
 	"github.com/selfware/selfware/keeper/wire"
 	"github.com/selfware/selfware/relay/sockets"
@@ -46,6 +47,9 @@ type Spec struct {
 
 	// Folders are the shipped files and the volumes of the child; nil = none. The start waits for them.
 	Folders *claim.Folders `json:",omitempty"`
+
+	// Container is set if the program runs from the image in Folders. Argv may then be empty.
+	Container *oci.Container `json:",omitempty"`
 
 	// Log says where the output goes. A hook has the Name and the Log of its child, with Log.Source set.
 	Log logs.Config `json:",omitzero"`
@@ -262,20 +266,20 @@ type Process struct {
 
 // validate returns the first problem in s that can be found without looking at the system.
 func (s *Spec) validate() error {
-	if len(s.Argv) == 0 || s.Argv[0] == "" {
+	if s.Container == nil && (len(s.Argv) == 0 || s.Argv[0] == "") {
 		return errors.New("cannot start: no command is given")
 	}
 	if err := logs.CheckName(s.Name); err != nil {
-		return fmt.Errorf("cannot start %q: %v", s.Argv[0], err)
+		return fmt.Errorf("cannot start %q: %v", s.commandName(), err)
 	}
 	if _, err := parseSignal(s.StopSignal); err != nil {
-		return fmt.Errorf("cannot start %q: %v", s.Argv[0], err)
+		return fmt.Errorf("cannot start %q: %v", s.commandName(), err)
 	}
 	if s.Grace < 0 || s.MinUptime < 0 {
-		return fmt.Errorf("cannot start %q: grace and min_uptime must not be negative", s.Argv[0])
+		return fmt.Errorf("cannot start %q: grace and min_uptime must not be negative", s.commandName())
 	}
 	if s.Umask != nil && (*s.Umask < 0 || *s.Umask > 0o777) {
-		return fmt.Errorf("cannot start %q: umask %#o is not within 0 and 0777", s.Argv[0], *s.Umask)
+		return fmt.Errorf("cannot start %q: umask %#o is not within 0 and 0777", s.commandName(), *s.Umask)
 	}
 	err := s.Probe.validate()
 	if err == nil {
@@ -285,9 +289,18 @@ func (s *Spec) validate() error {
 		err = s.Liveness.validate()
 	}
 	if err != nil {
-		return fmt.Errorf("cannot start %q: %v", s.Argv[0], err)
+		return fmt.Errorf("cannot start %q: %v", s.commandName(), err)
 	}
 	return nil
+}
+
+// commandName returns the name of the program for messages. For a container it may be only in the image, and then
+// the name of the child is used.
+func (s *Spec) commandName() string {
+	if len(s.Argv) == 0 {
+		return s.Name
+	}
+	return s.Argv[0]
 }
 
 func (p *Probe) validate() error {

@@ -34,6 +34,7 @@ var specInheritance = map[string]struct{ hook, probe inheritance }{
 	"Sandbox":       {inherited, inherited},
 	"Secrets":       {inherited, replaced},
 	"Folders":       {inherited, inherited},
+	"Container":     {replaced, replaced},
 	"Log":           {replaced, cleared},
 	"StopSignal":    {cleared, cleared},
 	"Grace":         {inherited, cleared},

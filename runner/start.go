@@ -38,6 +38,8 @@ var startSteps = []startStep{
 	(*Runner).inspectFiles,   // again if before_start has run, since it may have changed the files
 	(*Runner).chooseCommand,
 	(*Runner).giveSecrets,
+	(*Runner).joinNetwork,
+	(*Runner).createBundle,
 }
 
 var (

@@ -33,10 +33,24 @@ func WithPorts(ctx context.Context, ports []int) context.Context {
 	return context.WithValue(ctx, portsKey{}, ports)
 }
 
+// DialFunc is the type of net.Dialer.DialContext.
+type DialFunc func(ctx context.Context, network, address string) (net.Conn, error)
+
+type dialerKey struct{}
+
+// WithDialer returns a context in which Dial connects through dial.
+func WithDialer(ctx context.Context, dial DialFunc) context.Context {
+	return context.WithValue(ctx, dialerKey{}, dial)
+}
+
 // Dial connects to a TCP address. If the address is on this machine and WithPorts has named its port, the
 // connection begins with a header.
 func Dial(ctx context.Context, network, address string) (net.Conn, error) {
-	conn, err := new(net.Dialer).DialContext(ctx, network, address)
+	dial, isSet := ctx.Value(dialerKey{}).(DialFunc)
+	if !isSet {
+		dial = new(net.Dialer).DialContext
+	}
+	conn, err := dial(ctx, network, address)
 	if err != nil {
 		return nil, err
 	}

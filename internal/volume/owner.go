@@ -23,7 +23,11 @@ func ChangeOwner(path string, uid, gid int) error {
 	if uid == 0 {
 		return nil
 	}
-	if err := changeOwner(path, uid, gid); err != nil {
+	err := os.Chmod(filepath.Dir(path), passMode) // PrepareForContainer may have closed it
+	if err == nil {
+		err = changeOwner(path, uid, gid)
+	}
+	if err != nil {
 		return fmt.Errorf("cannot give the volume to user %d: %w", uid, err)
 	}
 	return nil
@@ -37,12 +41,29 @@ func changeOwner(path string, uid, gid int) error {
 	if int(st.Uid) == uid {
 		return nil
 	}
+	replace := func(old uint32, by int) func(uint32) uint32 {
+		return func(id uint32) uint32 {
+			if id == old {
+				return uint32(by)
+			}
+			return id
+		}
+	}
+	return changeAllOwners(path, replace(st.Uid, uid), replace(st.Gid, gid))
+}
+
+// changeAllOwners maps the owners of everything in a folder, and last those of the folder itself.
+func changeAllOwners(path string, mapUID, mapGID func(uint32) uint32) error {
 	dir, err := os.OpenFile(path, os.O_RDONLY|unix.O_DIRECTORY|unix.O_NOFOLLOW, 0)
 	if err != nil {
 		return err
 	}
 	defer dir.Close()
-	c := ownerChange{oldUID: st.Uid, oldGID: st.Gid, uid: uid, gid: gid}
+	var st unix.Stat_t
+	if err := unix.Fstat(int(dir.Fd()), &st); err != nil {
+		return &fs.PathError{Op: "stat", Path: path, Err: err}
+	}
+	c := ownerChange{mapUID: mapUID, mapGID: mapGID}
 	if err := c.changeEntries(dir); err != nil {
 		return err
 	}
@@ -51,12 +72,11 @@ func changeOwner(path string, uid, gid int) error {
 			return err
 		}
 	}
-	return dir.Chown(uid, gid)
+	return dir.Chown(int(mapUID(st.Uid)), int(mapGID(st.Gid)))
 }
 
 type ownerChange struct {
-	oldUID, oldGID uint32
-	uid, gid       int
+	mapUID, mapGID func(uint32) uint32
 	sawEntries     bool
 }
 
@@ -84,15 +104,8 @@ func (c *ownerChange) changeEntry(dir *os.File, name string) error {
 	if err := unix.Fstatat(at, name, &st, unix.AT_SYMLINK_NOFOLLOW); err != nil {
 		return fmt.Errorf("%q: %w", path, err)
 	}
-	uid, gid := -1, -1
-	if st.Uid == c.oldUID {
-		uid = c.uid
-	}
-	if st.Gid == c.oldGID && int(st.Gid) != c.gid {
-		gid = c.gid
-	}
-	if uid >= 0 || gid >= 0 {
-		if err := unix.Fchownat(at, name, uid, gid, unix.AT_SYMLINK_NOFOLLOW); err != nil {
+	if uid, gid := c.mapUID(st.Uid), c.mapGID(st.Gid); uid != st.Uid || gid != st.Gid {
+		if err := unix.Fchownat(at, name, int(uid), int(gid), unix.AT_SYMLINK_NOFOLLOW); err != nil {
 			return fmt.Errorf("%q: %w", path, err)
 		}
 	}

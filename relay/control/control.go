@@ -10,6 +10,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/selfware/selfware/internal/sandbox"
 	"github.com/selfware/selfware/internal/wait"
 	"github.com/selfware/selfware/link"
 	"github.com/selfware/selfware/relay"
@@ -75,6 +76,7 @@ type Controller struct {
 	lease          time.Duration
 	runs           map[string]*run // by path
 	nextPort       uint64
+	services       sandbox.Services // nil until the node is asked to run a container
 
 	node     relay.Node
 	sessions map[int]*session // by the number of the relay
@@ -109,6 +111,9 @@ func (c *Controller) Learn(d *link.Down) {
 	for i := range d.Orders {
 		if p := d.Orders[i].Program; p != nil {
 			c.followUsedAddresses(p)
+			if p.Container != nil {
+				c.enableServices()
+			}
 		}
 	}
 }
@@ -128,10 +133,12 @@ func (c *Controller) mergePorts(news link.PortsDown) {
 		c.declared[a.At] = true
 		c.declared[a.Publish] = true
 		c.declared[a.Listen] = true
+		c.declared[a.Inside] = true
 		if a.Publish != 0 {
 			c.followAddress(a.ID())
 		}
 	}
+	c.updateServices()
 	followed := len(c.follow)
 	maps.DeleteFunc(c.follow, func(id string, _ bool) bool { return !ids[id] })
 	maps.DeleteFunc(c.known.Routes, func(id string, _ []link.Backend) bool { return !ids[id] })
@@ -139,10 +146,15 @@ func (c *Controller) mergePorts(news link.PortsDown) {
 	if len(ids) == 0 {
 		c.setFaults(nil)
 	} else {
-		time.AfterFunc(relayTimeout, func() { wait.Wake(c.changed) })
+		c.wakeAgentAfterRelayTimeout()
 	}
 	wait.Wake(c.changed)
 	wait.Wake(c.kick)
+}
+
+// wakeAgentAfterRelayTimeout makes the agent ask MayStart again when it no longer waits for the relay.
+func (c *Controller) wakeAgentAfterRelayTimeout() {
+	time.AfterFunc(relayTimeout, func() { wait.Wake(c.changed) })
 }
 
 func (c *Controller) followUsedAddresses(p *tree.Program) {
@@ -200,7 +212,11 @@ func (c *Controller) MayStart(p *tree.Program) bool {
 			return false
 		}
 	}
-	return c.known.Addresses.Sum == "" || time.Since(c.listedAt) >= relayTimeout || c.servesCurrentAddresses(c.activeRelay())
+	if c.known.Addresses.Sum == "" || time.Since(c.listedAt) >= relayTimeout {
+		return true
+	}
+	s := c.activeRelay()
+	return c.servesCurrentAddresses(s) && (p.Container == nil || c.services == nil || s.report.ServesContainers)
 }
 
 // Hold implements agent.Ports.

@@ -30,8 +30,8 @@ func (c *Controller) ClosedPort(path string) string {
 	ports := x.Ports // never changed after Open
 	c.mu.Unlock()
 	for _, p := range ports {
-		port := sockets.Port{Network: p.Protocol.Networks()[0], Number: p.Listen}
-		if port.Network == "tcp" && !sockets.Listens(port, time.Time{}) {
+		port := sockets.Port{Network: p.Protocol.Networks()[0], Number: p.Listen, Netns: x.Netns}
+		if port.Network == "tcp" && !p.Optional && !sockets.Listens(port, time.Time{}) {
 			return fmt.Sprintf("%s (%s)", p.Name, port)
 		}
 	}

@@ -44,8 +44,15 @@ func (c *Controller) Open(ref tree.Ref, p *tree.Program, token fence.Token) (tre
 		return values, nil, "", err
 	}
 	x := &run{Run: relay.Run{Ref: ref, Fence: token, Ports: slices.Clone(p.Ports), Checked: p.Probe != nil || p.Readiness != nil}}
+	if machine, can := c.cfg.Machine.(networkFinder); can && p.HasOwnNetwork() {
+		x.Netns = machine.NetworkOf(ref)
+	}
 	for i := range x.Ports {
 		port := &x.Ports[i]
+		if x.Netns != "" { // all ports of its network are free
+			port.Listen = port.Inside
+			continue
+		}
 		release, err := c.reservePort(port)
 		if err != nil {
 			x.releasePorts()
@@ -92,7 +99,7 @@ func (c *Controller) addressVariables(p *tree.Program) (tree.Variables, error) {
 		if why := c.labels[tree.TakenLabel+a.ID()]; why != "" {
 			return nil, fmt.Errorf("it uses %s, and its node %s", a.ID(), why)
 		}
-		values[name] = a.HostPort()
+		values[name] = c.addressFor(p, a)
 	}
 	c.followUsedAddresses(p)
 	return values, nil
@@ -146,6 +153,9 @@ func (c *Controller) Adopt(memo string, stopping bool) {
 		other.releasePorts()
 	}
 	for _, p := range x.Ports {
+		if x.Netns != "" {
+			break
+		}
 		if release, err := c.cfg.Machine.Reserve(p.Listen, true); err == nil {
 			x.releases = append(x.releases, release)
 		}

@@ -85,6 +85,9 @@ func (c *Controller) sendUpdates(ctx context.Context, s *session, stream *link.S
 	if c.fromLeader || c.known.Addresses.Sum != "" {
 		s.next.Ports.Merge(c.known)
 	}
+	if len(c.services) > 0 {
+		s.next.Services = &relay.Services{ByPath: c.services}
+	}
 	c.mu.Unlock()
 	for stream.Write(c.nextUpdate(s)) == nil {
 		select {
@@ -158,5 +161,9 @@ func (c *Controller) restoreFromReport(r relay.Report) {
 		c.followAddress(id)
 	}
 	c.lease = max(c.lease, r.Lease)
+	if r.KnownServices != nil {
+		c.services = r.KnownServices.ByPath // containers know these addresses
+	}
 	c.mergePorts(old)
+	c.updateServices()
 }

@@ -13,12 +13,16 @@ import (
 	"strings"
 	"sync"
 	"time"
+
+	"github.com/selfware/selfware/internal/sandbox"
 )
 
 // Port is a port number on the network "tcp" or "udp".
 type Port struct {
 	Network string
 	Number  int
+	// Netns is set if the port is inside the network of a container. It is a path that leads to that network.
+	Netns string `json:",omitempty"`
 }
 
 func (p Port) String() string { return strconv.Itoa(p.Number) + "/" + p.Network }
@@ -50,7 +54,7 @@ func All(network string) iter.Seq[Socket] {
 func listFromProc(network string) iter.Seq[Socket] {
 	return func(yield func(Socket) bool) {
 		for _, name := range []string{network, network + "6"} {
-			f, err := os.Open("/proc/net/" + name)
+			f, err := os.Open("/proc/thread-self/net/" + name)
 			if err != nil {
 				continue // a kernel without IPv6
 			}
@@ -105,10 +109,23 @@ func (s Socket) Overlaps(addr netip.AddrPort) bool {
 	return s.Addr.Port() == addr.Port() && (has == ip || has.IsUnspecified() || ip.IsUnspecified())
 }
 
-// Local returns the socket that is reached at a port of localhost.
+// InNetworkOf returns all sockets that are on the same network as a port, and in the same namespace.
+func InNetworkOf(p Port) (all []Socket) {
+	if p.Netns == "" {
+		return slices.Collect(All(p.Network))
+	}
+	_ = sandbox.Enter(p.Netns, func() error { // a container that is not running has no sockets
+		all = slices.Collect(All(p.Network))
+		return nil
+	})
+	return all
+}
+
+// Local returns the socket that is reached at a port of localhost, or at that port of a container's address.
 func Local(p Port) (Socket, bool) {
-	for s := range All(p.Network) {
-		if int(s.Addr.Port()) == p.Number && s.isOnLocalhost() {
+	for _, s := range InNetworkOf(p) {
+		if p.Netns == "" && int(s.Addr.Port()) == p.Number && s.isOnLocalhost() ||
+			p.Netns != "" && s.Overlaps(netip.AddrPortFrom(sandbox.Address, uint16(p.Number))) {
 			return s, true
 		}
 	}
@@ -133,6 +150,10 @@ type snapshot struct {
 // lag a little: however many callers there are, at most a tenth of the time is spent reading the
 // kernel's table.
 func Listens(p Port, after time.Time) bool {
+	if p.Netns != "" { // the table of a container is short
+		_, found := Local(p)
+		return found
+	}
 	known := recentListeners[p.Network]
 	known.Lock()
 	defer known.Unlock()

@@ -72,6 +72,9 @@ func (m Machine) DialRelay(ctx context.Context, number int) (net.Conn, error) {
 // Serves implements control.Machine.
 func (m Machine) Serves(ref tree.Ref) bool { return m.Runner.Serves(m.Key(ref)) }
 
+// NetworkOf returns the value of sockets.Port.Netns for the ports of a container.
+func (m Machine) NetworkOf(ref tree.Ref) string { return m.Runner.NetworkOf(m.Key(ref)) }
+
 // Reserve implements control.Machine.
 func (Machine) Reserve(port int, running bool) (release func(), err error) {
 	if release, err = claimAbstractName("port/" + strconv.Itoa(port)); err != nil || running {

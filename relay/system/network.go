@@ -13,6 +13,7 @@ import (
 
 	"golang.org/x/sys/unix"
 
+	"github.com/selfware/selfware/internal/sandbox"
 	"github.com/selfware/selfware/relay"
 	"github.com/selfware/selfware/relay/sockets"
 )
@@ -108,6 +109,9 @@ func newBoundSocket(network string, addr netip.AddrPort, options ...int) (int, e
 	for _, option := range options {
 		err = cmp.Or(err, enableSockopt(fd, unix.SOL_SOCKET, option))
 	}
+	if err == nil && sandbox.ServiceRange.Contains(ip) { // on loopback only, or other machines could route to it
+		err = cmp.Or(sandbox.AddServiceRoute(), unix.BindToDevice(fd, "lo"))
+	}
 	if err = cmp.Or(err, rawBind(fd, addr)); err != nil {
 		unix.Close(fd)
 	}
@@ -168,6 +172,9 @@ func (*network) Dial(ctx context.Context, from netip.Addr, addr string) (net.Con
 
 // DialProgram implements relay.Network.
 func (*network) DialProgram(ctx context.Context, port sockets.Port, published bool) (net.Conn, error) {
+	if port.Netns != "" {
+		return dialContainer(ctx, port)
+	}
 	to := netip.AddrPortFrom(localhost, uint16(port.Number))
 	if port.Network == "udp" {
 		from := localhost
@@ -181,6 +188,24 @@ func (*network) DialProgram(ctx context.Context, port sockets.Port, published bo
 		return dialLocal(ctx, netip.AddrPortFrom(netip.IPv6Loopback(), to.Port()), false)
 	}
 	return conn, err
+}
+
+// dialContainer connects to a port of a container from inside its network. It does not use localhost, which many images
+// trust without a password.
+func dialContainer(ctx context.Context, port sockets.Port) (conn net.Conn, err error) {
+	to := netip.AddrPortFrom(sandbox.Address, uint16(port.Number))
+	err = sandbox.Enter(port.Netns, func() (err error) {
+		if port.Network == "udp" {
+			conn, err = net.DialUDP("udp", nil, net.UDPAddrFromAddrPort(to))
+		} else {
+			conn, err = dialLocal(ctx, to, false)
+		}
+		return err
+	})
+	if err != nil {
+		return nil, err
+	}
+	return conn, nil
 }
 
 // ListensOnlyOnIPv6 reports whether a port has a listener on ::1, and none that 127.0.0.1 reaches.

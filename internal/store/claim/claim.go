@@ -1,6 +1,7 @@
 package claim
 
 import (
+	"os"
 	"slices"
 	"time"
 )
@@ -82,4 +83,16 @@ type Store interface {
 	CheckFolders(f *Folders, waited time.Duration) *Obstacle
 	// ChangeOwner gives a volume to a user, unless it belongs to that user already.
 	ChangeOwner(v Volume, uid, gid int) error
+}
+
+// ContainerStore is a Store on which containers can run.
+type ContainerStore interface {
+	Store
+	// CheckImages returns an error if the store cannot keep images with their owners.
+	CheckImages() error
+	// ContainersDir returns the folder for the files that containers write outside their volumes. It may not exist yet.
+	ContainersDir() string
+	// PrepareForContainer gives a volume to a container's user. If the volume is new, it first gets a copy of the folder
+	// content, unless that is nil.
+	PrepareForContainer(v Volume, content *os.File, uid, gid int) error
 }

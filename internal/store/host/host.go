@@ -67,6 +67,8 @@ type Host struct {
 	demand chan struct{}
 	// fault is why the last start of the store failed; nil if it succeeded.
 	fault atomic.Pointer[error]
+	// keepsImages is set once CheckImages has succeeded.
+	keepsImages atomic.Bool
 
 	// reportWanted asks followReports to update report.
 	reportWanted chan struct{}

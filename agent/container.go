@@ -1,0 +1,92 @@
+package agent
+
+import (
+	"maps"
+	"net/netip"
+	"path/filepath"
+	"slices"
+
+	"github.com/selfware/selfware/internal/oci"
+	"github.com/selfware/selfware/internal/sandbox"
+	"github.com/selfware/selfware/internal/store/claim"
+	"github.com/selfware/selfware/tree"
+)
+
+// This file describes the container of a program that runs from an image, and keeps its host names current.
+
+// serviceLister is implemented by Ports that give children addresses for containers.
+type serviceLister interface {
+	Services() sandbox.Services
+}
+
+// hostsSetter is a process table in which the /etc/hosts of a container can change while it runs.
+type hostsSetter interface {
+	setHosts(ref tree.Ref, text string)
+}
+
+func (a adapter) setHosts(ref tree.Ref, text string) { a.r.SetHosts(Key(ref), text) }
+
+// containerOf returns the container of a program with these folders, or nil if the program has no image.
+func containerOf(p *tree.Program, f *claim.Folders) *oci.Container {
+	if p.Container == nil {
+		return nil
+	}
+	c := &oci.Container{Scratch: p.Container.Scratch, HostNetwork: p.Container.HostNetwork}
+	if e := p.Container.Entrypoint; e != nil {
+		c.Entrypoint, c.SetsEntrypoint = e.List, true
+	}
+	if f == nil {
+		f = new(claim.Folders)
+	}
+	for _, m := range p.Container.Mounts {
+		shipped := slices.IndexFunc(f.Mounts, func(found claim.Mount) bool { return found.Digest == m.Files.Digest })
+		switch {
+		case m.Host != "":
+			c.Mounts = append(c.Mounts, oci.Mount{Source: m.Host, Path: m.Path, ReadOnly: m.ReadOnly, OfMachine: true})
+		case shipped >= 0: // otherwise f is Unfit
+			c.Mounts = append(c.Mounts, oci.Mount{Source: filepath.Join(f.Mounts[shipped].Path, m.File), Path: m.Path, ReadOnly: true})
+		}
+	}
+	for i, v := range f.Volumes {
+		c.Mounts = append(c.Mounts, oci.Mount{Source: v.Path, Path: p.Volumes[i].Path})
+	}
+	return c
+}
+
+func (a *Agent) currentServices() sandbox.Services {
+	if ports, can := a.cfg.Ports.(serviceLister); can {
+		return ports.Services()
+	}
+	return nil
+}
+
+// hostsOf returns the host name and the /etc/hosts of the container of an order.
+func hostsOf(path string, o *order, services sandbox.Services) (hostname, hosts string) {
+	const maxHostnameLen = 64
+	hostname = sandbox.HostName(path, o.instance != "")
+	hostname = hostname[:min(len(hostname), maxHostnameLen)]
+	own := sandbox.Address
+	if o.program.Container.HostNetwork {
+		own = netip.MustParseAddr(tree.Localhost)
+	}
+	return hostname, services.HostsFile(path, hostname, own, o.program.Container.Hosts)
+}
+
+// updateHosts gives running containers the names of children that have been added or removed.
+func (a *Agent) updateHosts() {
+	table, can := a.cfg.Runner.(hostsSetter)
+	services := a.currentServices()
+	if !can || maps.Equal(services, a.services) {
+		return
+	}
+	a.services = services
+	for path, e := range a.table.children { // order-free: each container has its own file
+		for i := range e.child.orders {
+			o := &e.child.orders[i]
+			if o.program != nil && o.program.Container != nil && e.findLife(o.epoch) != nil {
+				_, hosts := hostsOf(path, o, services)
+				table.setHosts(tree.Ref{Path: path, Epoch: o.epoch}, hosts)
+			}
+		}
+	}
+}

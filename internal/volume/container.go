@@ -1,0 +1,94 @@
+package volume
+
+import (
+	"errors"
+	"fmt"
+	"io"
+	"io/fs"
+	"os"
+	"os/exec"
+	"path/filepath"
+
+	"golang.org/x/sys/unix"
+
+	"github.com/selfware/selfware/internal/image/layout"
+	"github.com/selfware/selfware/internal/linux"
+)
+
+// fillingFolder is where the first content of a volume is built, beside its data.
+const fillingFolder = "filling"
+
+// PrepareForContainer makes the volume at path usable for a container whose user has these ids on the machine.
+//
+// At its first use by a container, an empty volume gets a copy of content, which is the image's folder at the volume's
+// place and may be nil. A volume that has data keeps its owners, as the container sees them. After that, the volume is
+// given to the container's user as by ChangeOwner.
+func PrepareForContainer(path string, content *os.File, uid, gid int) error {
+	// A container can create setuid programs, so the users of the machine must not reach its volumes.
+	home := filepath.Dir(path)
+	if err := errors.Join(os.Chown(home, -1, layout.FirstID), os.Chmod(home, 0o710)); err != nil {
+		return err
+	}
+	var st unix.Stat_t
+	if err := unix.Lstat(path, &st); err != nil {
+		return &fs.PathError{Op: "stat", Path: path, Err: err}
+	}
+	var err error
+	switch {
+	case layout.IsContainerID(st.Uid):
+	case !isEmptyFolder(path):
+		err = changeAllOwners(path, idInContainer, idInContainer)
+	case content != nil:
+		err = fillEmptyVolume(path, content)
+	default:
+		err = errors.Join(os.Chmod(path, 0o755), os.Chown(path, layout.FirstID, layout.FirstID))
+	}
+	if err != nil || uid == layout.FirstID {
+		return err
+	}
+	return changeOwner(path, uid, gid)
+}
+
+// idInContainer returns the id that a container sees as id. Ids that it cannot have become its root.
+func idInContainer(id uint32) uint32 {
+	switch {
+	case id < layout.IDCount:
+		return layout.FirstID + id
+	case layout.IsContainerID(id):
+		return id
+	}
+	return layout.FirstID
+}
+
+func isEmptyFolder(path string) bool {
+	dir, err := os.Open(path)
+	if err != nil {
+		return false
+	}
+	defer dir.Close()
+	_, err = dir.Readdirnames(1)
+	return errors.Is(err, io.EOF)
+}
+
+// fillEmptyVolume replaces the empty folder at path by a copy of content. An interruption leaves the folder empty.
+func fillEmptyVolume(path string, content *os.File) error {
+	filling := filepath.Join(filepath.Dir(path), fillingFolder)
+	if err := os.RemoveAll(filling); err != nil {
+		return err
+	}
+	copying := exec.Command("cp", "-a", "/proc/self/fd/3/.", filling)
+	copying.ExtraFiles = []*os.File{content}
+	if output, err := copying.CombinedOutput(); err != nil {
+		return fmt.Errorf("cannot copy what the image has at its path: %w: %.200q", err, output)
+	}
+	if !isEmptyFolder(filling) {
+		if err := syncFileSystem(filling); err != nil {
+			return err
+		}
+	}
+	// Unlike os.Rename, the system call replaces an empty folder. It fails if the volume has any data.
+	if err := unix.Rename(filling, path); err != nil {
+		return &os.LinkError{Op: "rename", Old: filling, New: path, Err: err}
+	}
+	return linux.SyncDir(filepath.Dir(path))
+}

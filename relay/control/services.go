@@ -1,0 +1,60 @@
+package control
+
+import (
+	"net/netip"
+	"time"
+
+	"github.com/selfware/selfware/internal/sandbox"
+	"github.com/selfware/selfware/link"
+	"github.com/selfware/selfware/relay"
+	"github.com/selfware/selfware/tree"
+)
+
+// This file gives children the addresses at which containers reach them. A node has such addresses only once it has been
+// asked to run a container. The relay remembers them for the next agent.
+
+// networkFinder is a Machine that can run containers.
+type networkFinder interface {
+	// NetworkOf returns the value of sockets.Port.Netns for the ports of a container.
+	NetworkOf(tree.Ref) string
+}
+
+// Services returns the address of each child that has ports, for containers. The result must not be changed.
+func (c *Controller) Services() sandbox.Services {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	return c.services
+}
+
+// enableServices makes the relay serve containers from now on. The caller holds mu.
+func (c *Controller) enableServices() {
+	if _, can := c.cfg.Machine.(networkFinder); can && c.services == nil {
+		c.services = make(sandbox.Services)
+		c.updateServices()
+		c.listedAt = time.Now()
+		c.wakeAgentAfterRelayTimeout()
+	}
+}
+
+// updateServices adapts the addresses for containers to the current ports, if they are enabled. The caller holds mu.
+func (c *Controller) updateServices() {
+	if c.services == nil || c.known.Addresses.Sum == "" {
+		return
+	}
+	var paths []string
+	for _, a := range c.known.Addresses.List {
+		if a.At != 0 {
+			paths = append(paths, a.Path)
+		}
+	}
+	c.services = c.services.For(c.node.Cluster, paths)
+	c.queueUpdate(func(s *session) { s.next.Services = &relay.Services{ByPath: c.services} })
+}
+
+// addressFor returns the address at which a program reaches a. The caller holds mu.
+func (c *Controller) addressFor(p *tree.Program, a *link.Address) string {
+	if ip, has := c.services[a.Path]; has && p.HasOwnNetwork() {
+		return netip.AddrPortFrom(ip, uint16(a.ServicePort())).String()
+	}
+	return a.HostPort()
+}
