@@ -91,7 +91,6 @@ type composeProject struct {
 	volumesWithDriver map[string]bool
 	privateFiles      []string                   // the files that may have passwords, sorted
 	machinePorts      map[string]*composeService // the service that publishes a port, by "80/tcp"
-	publishedPorts    map[int]bool               // the ports of the machine that any service asks for
 	steps             []string                   // what the user must do before the tree is applied
 	scannedBytes      int                        // counts the work of the search for host names in files
 }

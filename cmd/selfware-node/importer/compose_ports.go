@@ -36,19 +36,6 @@ func (s *composeService) convertNetworkMode() {
 	}
 }
 
-func (p *composeProject) collectPublishedPorts() {
-	p.publishedPorts = make(map[int]bool)
-	for _, s := range p.services {
-		for _, port := range s.Ports {
-			for i := range min(port.Count, tree.MaxPorts) {
-				if port.Published != 0 && !port.HostIP.IsLoopback() {
-					p.publishedPorts[port.Published+i] = true
-				}
-			}
-		}
-	}
-}
-
 // servicePorts converts the ports of one service.
 type servicePorts struct {
 	*composeService
@@ -165,12 +152,12 @@ func (sp *servicePorts) claimMachinePort(port compose.Port, number int) bool {
 }
 
 // chooseAt returns the port at which the child's loopback address leads to a port of the container. It is the same
-// number, unless that number is in use or is published for another port.
+// number, unless the child uses that number already because the port is published twice.
 func (sp *servicePorts) chooseAt(port compose.Port) int {
 	const step = 10000 // so that 80 becomes 10080
 	at := port.Target
 	for range tree.MaxPort {
-		if !sp.usedAt[portKey(at, port.Protocol)] && (!sp.p.publishedPorts[at] || at == port.Published) {
+		if !sp.usedAt[portKey(at, port.Protocol)] {
 			break
 		}
 		if at < step {
@@ -214,5 +201,6 @@ func (sp *servicePorts) addPort(port compose.Port) {
 	if port.Protocol != "tcp" {
 		keys = append(keys, "protocol: "+port.Protocol)
 	}
+	keys = append(keys, "optional: true") // Compose never waits for a port
 	sp.c.setKey("ports."+name, "{"+strings.Join(keys, ", ")+"}", sp.peekSetting("ports", "expose"))
 }

@@ -19,7 +19,6 @@ func (p *composeProject) groupIntoStagesAndConnect() {
 	if !p.hasImages() {
 		return
 	}
-	p.collectPublishedPorts()
 	aliases := p.listAliases()
 	for _, s := range p.services {
 		if s.c.hasImage() && p.src.checkSizeLimits() == nil {
