@@ -58,7 +58,7 @@ func programWarnings(t tree.Spec) (warnings []string) {
 	slices.Sort(commands)
 	for _, command := range slices.Compact(commands) {
 		warnings = append(warnings, fmt.Sprintf("warning: %s: a container from `%s` outlives its child when the child is killed or its node fails, "+
-			"so it can run twice and `exclusive` does not hold. Run the program directly if that matters.", shortList(containers[command]), command))
+			"so it can run twice and `exclusive` does not hold. Use `image` instead if that matters.", shortList(containers[command]), command))
 	}
 	if len(rootWriters) > 0 {
 		warnings = append(warnings, fmt.Sprintf("warning: %s: `writes` does not stop root from changing the mode, owner or times of any file. "+
