@@ -24,9 +24,7 @@ const fillingFolder = "filling"
 // place and may be nil. A volume that has data keeps its owners, as the container sees them. After that, the volume is
 // given to the container's user as by ChangeOwner.
 func PrepareForContainer(path string, content *os.File, uid, gid int) error {
-	// A container can create setuid programs, so the users of the machine must not reach its volumes.
-	home := filepath.Dir(path)
-	if err := errors.Join(os.Chown(home, -1, layout.FirstID), os.Chmod(home, 0o710)); err != nil {
+	if err := closeToMachineUsers(filepath.Dir(path)); err != nil {
 		return err
 	}
 	var st unix.Stat_t
@@ -47,6 +45,20 @@ func PrepareForContainer(path string, content *os.File, uid, gid int) error {
 		return err
 	}
 	return changeOwner(path, uid, gid)
+}
+
+// closeToMachineUsers lets only root and containers reach the data in dir, because a container can create setuid programs.
+func closeToMachineUsers(dir string) error {
+	return errors.Join(os.Chown(dir, -1, layout.FirstID), os.Chmod(dir, 0o710))
+}
+
+// closeCopyOfContainer calls closeToMachineUsers if the data in dir belongs to a container.
+func closeCopyOfContainer(dir string) error {
+	var st unix.Stat_t
+	if unix.Lstat(filepath.Join(dir, dataFolder), &st) != nil || !layout.IsContainerID(st.Uid) {
+		return nil
+	}
+	return closeToMachineUsers(dir)
 }
 
 // idInContainer returns the id that a container sees as id. Ids that it cannot have become its root.

@@ -53,6 +53,7 @@ func TestPrepareForContainer(t *testing.T) {
 	}
 
 	check(ChangeOwner(imported, 1234, 1234))
+	expectOwner(imported+"/old", 1234)
 	if info, err := os.Stat(filepath.Dir(imported)); err != nil || info.Mode().Perm() != passMode {
 		t.Errorf("a program without an image cannot reach the volume again: %v, %v", info, err)
 	}

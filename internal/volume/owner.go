@@ -9,11 +9,14 @@ import (
 	"path/filepath"
 
 	"golang.org/x/sys/unix"
+
+	"github.com/selfware/selfware/internal/image/layout"
 )
 
 // ChangeOwner gives the volume at path, which Path returned, to a user. It does nothing if the folder belongs to that
-// user already. Otherwise everything with the uid or the gid of the folder gets the new uid or gid. Links are never
-// followed. The kernel clears the setuid bits and the capabilities of the files that change.
+// user already. Otherwise everything with the uid or the gid of the folder gets the new uid or gid, and so
+// does everything that belonged to a container. Links are never followed. The kernel clears the setuid bits and the
+// capabilities of the files that change.
 //
 // It also does nothing for root. A program that starts as root often gives its data to another user before it drops its
 // rights, and every start would take that away again.
@@ -23,9 +26,9 @@ func ChangeOwner(path string, uid, gid int) error {
 	if uid == 0 {
 		return nil
 	}
-	err := os.Chmod(filepath.Dir(path), passMode) // PrepareForContainer may have closed it
+	err := changeOwner(path, uid, gid)
 	if err == nil {
-		err = changeOwner(path, uid, gid)
+		err = os.Chmod(filepath.Dir(path), passMode) // see closeToMachineUsers
 	}
 	if err != nil {
 		return fmt.Errorf("cannot give the volume to user %d: %w", uid, err)
@@ -43,7 +46,7 @@ func changeOwner(path string, uid, gid int) error {
 	}
 	replace := func(old uint32, by int) func(uint32) uint32 {
 		return func(id uint32) uint32 {
-			if id == old {
+			if id == old || layout.IsContainerID(id) && !layout.IsContainerID(uint32(uid)) {
 				return uint32(by)
 			}
 			return id

@@ -127,7 +127,7 @@ func (m *Manager) installCopy(p *indexedPlan, c diskCopy) error {
 	if err := m.checkNotSuperseded(c.name, next, p.version); err != nil {
 		return err
 	}
-	if err := makeDirs(filepath.Dir(home), passMode); err != nil {
+	if err := errors.Join(makeDirs(filepath.Dir(home), passMode), closeCopyOfContainer(c.dir)); err != nil {
 		return err
 	}
 	if _, err := os.Lstat(home); err == nil {
