@@ -279,7 +279,6 @@ func (r *Runner) closeContainers() {
 	for _, n := range r.containers.networks {
 		r.forgetNetwork(n)
 	}
-	noneLeft := len(r.byKey) == 0
 	r.mu.Unlock()
 	removed := make(chan struct{})
 	go func() {
@@ -289,9 +288,6 @@ func (r *Runner) closeContainers() {
 	select {
 	case <-removed:
 	case <-time.After(maxRemovalWait):
-	}
-	if place, used := r.usedContainerPlace(); used && noneLeft {
-		place.RemoveCgroups()
 	}
 }
 

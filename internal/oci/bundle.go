@@ -15,6 +15,7 @@ import (
 
 	"golang.org/x/sys/unix"
 
+	"github.com/selfware/selfware/internal/cgroupfs"
 	"github.com/selfware/selfware/internal/image/layout"
 	"github.com/selfware/selfware/internal/sandbox"
 	"github.com/selfware/selfware/keeper/wire"
@@ -76,9 +77,6 @@ func (p Place) FindUnused(inUse map[string]bool) (unused []*Bundle) {
 	return unused
 }
 
-// RemoveCgroups removes what runc has left of the keeper's cgroups. No container may be running or starting.
-func (p Place) RemoveCgroups() { p.removeLegacyCgroups("") }
-
 // Start has what is needed to start a process from an image.
 type Start struct {
 	Container *Container
@@ -114,7 +112,7 @@ func (b *Bundle) Create(s *Start) error {
 	if err != nil {
 		return err
 	}
-	config, err := newConfig(s, b.diskPath(rootFolder), filepath.Join(pathInHierarchy(b.place.Cgroups), b.ID, wire.ProgramCgroup), mounts)
+	config, err := newConfig(s, b.diskPath(rootFolder), filepath.Join(cgroupfs.PathInHierarchy(b.place.Cgroups), b.ID, wire.ProgramCgroup), mounts)
 	if err != nil {
 		return err
 	}
@@ -231,7 +229,7 @@ func (b *Bundle) Remove() error {
 	defer b.mu.Unlock()
 	b.removed = true
 	b.Unmount()
-	b.place.removeLegacyCgroups(b.Cgroup())
+	b.removeLegacyCgroups()
 	// runc mounts its own binary here for a moment, and may have been killed meanwhile.
 	copies, _ := filepath.Glob(filepath.Join(b.memoryPath(stateFolder), b.ID, "runc.*"))
 	for _, path := range copies {

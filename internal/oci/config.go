@@ -10,6 +10,7 @@ import (
 	"github.com/opencontainers/runtime-spec/specs-go"
 	"golang.org/x/sys/unix"
 
+	"github.com/selfware/selfware/internal/cgroupfs"
 	"github.com/selfware/selfware/internal/image/layout"
 )
 
@@ -121,7 +122,7 @@ func systemMounts(hostNetwork bool) []specs.Mount {
 	} else {
 		mounts = append(mounts, mount("/sys", "sysfs", "nosuid,noexec,nodev,ro"))
 	}
-	if len(legacyHierarchies()) == 0 { // programs read their limits there
+	if len(cgroupfs.LegacyHierarchies()) == 0 { // programs read their limits there
 		mounts = append(mounts, mount("/sys/fs/cgroup", "cgroup", "nosuid,noexec,nodev,ro"))
 	}
 	return mounts

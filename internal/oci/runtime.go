@@ -8,6 +8,8 @@ import (
 	"os/exec"
 	"path/filepath"
 	"strings"
+
+	"github.com/selfware/selfware/internal/cgroupfs"
 )
 
 // FindRuntime returns the path of crun or runc, or an error that says why this node cannot run containers.
@@ -16,7 +18,7 @@ func FindRuntime() (string, error) {
 		return "", errors.New("the node does not run as root")
 	}
 	names := []string{"crun", "runc", "/usr/sbin/runc"}
-	if len(legacyHierarchies()) > 0 { // crun refuses a machine that has cgroup v1 beside v2
+	if len(cgroupfs.LegacyHierarchies()) > 0 { // crun refuses a machine that has cgroup v1 beside v2
 		names = names[1:]
 	}
 	for _, name := range names {

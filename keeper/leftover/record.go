@@ -14,6 +14,8 @@ import (
 	"time"
 
 	"golang.org/x/sys/unix"
+
+	"github.com/selfware/selfware/internal/cgroupfs"
 )
 
 const (
@@ -276,7 +278,9 @@ func (e *previousKeeper) killAll(log *slog.Logger, seen map[int]bool) int {
 		}
 		pause = min(2*pause, 100*time.Millisecond)
 	}
-	_ = RemoveCgroup(e.Cgroup)
+	for _, folder := range append(cgroupfs.LegacyCopies(e.Cgroup), e.Cgroup) {
+		_ = RemoveCgroup(folder)
+	}
 	if err := e.removeSecrets(); err != nil {
 		log.Error("cannot remove the secrets of an earlier run", "err", err)
 	}

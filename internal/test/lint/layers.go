@@ -12,7 +12,7 @@ var below = []string{
 	"keeper/wire", "keeper/leftover", "keeper/watcher", "keeper", "runner", "runner/logs", "gossip", "fsm", "agent", "api", "api/peer", "function", "function/table",
 	"cluster", "cluster/decide", "cluster/raftstore", "cluster/raftnet", "cluster/mux",
 	"relay", "relay/control", "relay/sockets", "relay/system", "usage", "metrics", "notify", "internal/childreport", "internal/execstream",
-	"internal/ship", "internal/store", "internal/store/host", "internal/store/plan", "internal/oci", "internal/sandbox",
+	"internal/ship", "internal/store", "internal/store/host", "internal/store/plan", "internal/cgroupfs", "internal/oci", "internal/sandbox",
 }
 
 // helpers are the small packages at the bottom, which every package may import.
@@ -37,7 +37,8 @@ var layers = map[string][]string{
 	"internal/folder":        {"internal/image/layout"},
 	"internal/image":         {"internal/folder", "internal/image/layout"},
 	"internal/folder/source": {"internal/folder", "tree"},
-	"internal/oci":           {"internal/image/layout", "internal/sandbox", "keeper/leftover", "keeper/wire"},
+	"internal/cgroupfs":      {},
+	"internal/oci":           {"internal/cgroupfs", "internal/image/layout", "internal/sandbox", "keeper/leftover", "keeper/wire"},
 	"internal/sandbox":       {"internal/image/layout"},
 	"internal/store/plan":    {"tree"},
 	"internal/store/claim":   {},
@@ -70,7 +71,7 @@ var layers = map[string][]string{
 	"fence":              {},
 	"journal":            {},
 	"keeper/wire":        {"tree/rtsignal"},
-	"keeper/leftover":    {},
+	"keeper/leftover":    {"internal/cgroupfs"},
 	"keeper/watcher":     {"internal/memlock"},
 	"keeper":             {"journal", "keeper/wire", "keeper/leftover", "keeper/watcher", "internal/memlock"},
 	"runner":             {"internal/image/layout", "internal/oci", "internal/sandbox", "internal/composeenv", "internal/store/claim", "internal/execstream", "internal/expand", "internal/pty", "metrics", "keeper/wire", "keeper/leftover", "runner/logs", "supervisor/health", "relay/sockets", "internal/proxyproto"},
