@@ -98,7 +98,7 @@ func (r *Runner) setMainProcess(p *proc, pid int) bool {
 // onKeeperWaits records that the keeper now waits for another process of p. Under mu.
 func (r *Runner) onKeeperWaits(p *proc, m *wire.Message) {
 	p.family.PID = m.PID
-	if p.container.runtimeRuns {
+	if p.container.runtimeRuns && m.Number < 0 { // otherwise the runtime has failed, and the keeper waits for its helpers
 		r.onContainerStarted(p, m.PID)
 	}
 	if p.container.bundle != nil { // the first process of a container is always its main process
