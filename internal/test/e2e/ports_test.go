@@ -21,6 +21,7 @@ import (
 	"time"
 
 	"github.com/selfware/selfware/api"
+	"github.com/selfware/selfware/internal/sandbox"
 	"github.com/selfware/selfware/internal/test/lab"
 	"github.com/selfware/selfware/internal/test/need"
 	"github.com/selfware/selfware/internal/test/poll"
@@ -35,11 +36,20 @@ type withPort struct {
 func startWithPort(t *testing.T, keys string) withPort {
 	c := withPort{cluster: startCluster(t, 3, "lan")}
 	c.at = c.Block.IP(100) + ":17001"
-	self, _ := os.Executable()
-	c.Apply(fmt.Sprintf(`{name: net, children: [{id: echo, run: [%q, %s, "127.0.0.1:$(PORT)"], env: MARK, nodes: [n1], %s,
-  ports: {main: {at: %q, publish: 17002, protocol: both, hold: 1m}}}]}`, self, portServerWord, keys, c.at))
+	c.Apply(c.echoTree(keys))
 	c.health(http.StatusOK)
 	return c
+}
+
+// echoTree returns the tree file, with more keys for net/echo.
+func (c withPort) echoTree(keys string) string {
+	self, _ := os.Executable()
+	host := "127.0.0.1"
+	if usesImages() {
+		host = "0.0.0.0"
+	}
+	return fmt.Sprintf(`{name: net, children: [{id: echo, run: [%q, %s, "%s:$(PORT)"], env: MARK, nodes: [n1], %s,
+  ports: {main: {at: %q, publish: 17002, protocol: both, hold: 1m}}}]}`, self, portServerWord, host, keys, c.at)
 }
 
 func published(p *lab.Node) string { return p.IP + ":17002" }
@@ -65,6 +75,9 @@ func (c withPort) health(want int) {
 func (c withPort) greeted(addr, want string) net.Conn {
 	c.T.Helper()
 	conn, line, err := greeted(addr)
+	if usesImages() { // the relay connects from inside a container
+		want = strings.Fields(want)[0] + " " + sandbox.Address.String()
+	}
 	if err != nil || line != want {
 		c.T.Fatalf("%s says %q, %v; want %q", addr, line, err, want)
 	}
