@@ -31,6 +31,8 @@ type build struct {
 	size int64
 	// textFiles are the paths of the files that have lines.
 	textFiles []string
+	// archive is the file to which the build is written as an image. It is "" unless makeImage was called.
+	archive string
 
 	random *rand.Rand
 	noise  *rand.ChaCha8

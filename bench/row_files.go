@@ -61,10 +61,14 @@ func (b *build) filesKey() string { return fmt.Sprintf("files: %q", b.dir) }
 // deployBuild applies a tree that has a child with the build on each node, through the API at addr. It returns when
 // all these children have started, and gives their starts. started is as for runCommand.
 func (l *lab) deployBuild(ctx context.Context, c *realCluster, addr, treeName string, b *build, started func(pid int)) (map[string]childStart, error) {
+	keys, err := l.prepareDeploy(b)
+	if err != nil {
+		return nil, err
+	}
 	text := "name: " + treeName + "\nchildren:\n"
 	var paths []string
 	for _, m := range c.nodes {
-		text += formatChild(treeName, m.name, l.argv, m, b.filesKey())
+		text += formatChild(treeName, m.name, l.argv, m, keys)
 		paths = append(paths, treeName+"/"+m.name)
 	}
 	w := l.childStarts.expectStarts(paths...)
@@ -88,15 +92,15 @@ func (l *lab) rowChangedLine(ctx context.Context) error {
 			return err
 		}
 		what := fmt.Sprintf("one changed line in %s of %d small and %d large files", mixed.describe(), len(mixed.textFiles), largeFiles)
-		if err := l.measureEdits(ctx, c, peer, mixed, what); err != nil {
+		if err := l.measureEdits(ctx, c, peer, mixed, "u", what); err != nil {
 			return err
 		}
-		return l.measureEdits(ctx, c, peer, even, fmt.Sprintf("one changed line in %d files of 1 MB", len(even.textFiles)))
+		return l.measureEdits(ctx, c, peer, even, "u", fmt.Sprintf("one changed line in %d files of 1 MB", len(even.textFiles)))
 	})
 }
 
 // measureEdits deploys a build, and then counts the bytes of several updates. peer may be nil.
-func (l *lab) measureEdits(ctx context.Context, c *realCluster, peer *rsyncDaemon, b *build, what string) error {
+func (l *lab) measureEdits(ctx context.Context, c *realCluster, peer *rsyncDaemon, b *build, rowID, what string) error {
 	name := filepath.Base(b.dir)
 	var mine, floor []float64
 	for range 1 + editCount {
@@ -117,7 +121,7 @@ func (l *lab) measureEdits(ctx context.Context, c *realCluster, peer *rsyncDaemo
 		}
 	}
 	// The first samples are those of the first deploy.
-	r := Result{Row: "u", What: what + ": sent and received by apply", Unit: "kB", Ours: summarize(mine[1:]), goal: goal{stat: byMedian, maxRatio: 3}}
+	r := Result{Row: rowID, What: what + ": sent and received by apply", Unit: "kB", Ours: summarize(mine[1:]), goal: goal{stat: byMedian, maxRatio: 3}}
 	if peer != nil {
 		r.Floor, r.Bare = "rsync -az to a daemon, sent and received", summarize(floor[1:])
 	}

@@ -41,12 +41,14 @@ var rows = []row{
 	{"w", "failover of a program with files, compared with an installed program", (*lab).rowPrefetched},
 	{"x", "downtime when PostgreSQL moves with a volume of 200 MB", (*lab).rowDatabaseMove},
 	{"y", "memory and leases while 2 GB are shipped and moved", (*lab).rowBulk},
+	{"z1", "time to restart an image, compared with the container runtime alone and with Docker", (*lab).rowImageRestart},
+	{"z2", "bytes that apply sends for one changed line in a layer of 100 MB, compared with rsync", (*lab).rowChangedLayer},
 }
 
 // allRows is the name that selects all rows.
 const allRows = "all"
 
-// selectRows returns the rows with the given names. Each name is the letter of a row, or "all".
+// selectRows returns the rows with the given names. Each name is the id of a row, or "all".
 func selectRows(names []string) ([]row, error) {
 	if len(names) == 0 {
 		names = []string{allRows}

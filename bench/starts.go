@@ -5,6 +5,7 @@ import (
 	"encoding/binary"
 	"errors"
 	"fmt"
+	"math"
 	"net"
 	"strings"
 	"sync"
@@ -53,10 +54,15 @@ func listenForStarts(path string) (*childStarts, error) {
 		return nil, fmt.Errorf("cannot listen for children: %w", err)
 	}
 	_ = conn.SetReadBuffer(4 << 20)
+	if raw, err := conn.SyscallConn(); err == nil { // see senderPID
+		_ = raw.Control(func(fd uintptr) { _ = unix.SetsockoptInt(int(fd), unix.SOL_SOCKET, unix.SO_PASSCRED, 1) })
+	}
 	b := &childStarts{conn: conn, last: make(map[string]childStart), waiters: make(map[*startWaiter]bool)}
 	b.wg.Go(b.receiveReports)
 	return b, nil
 }
+
+func (b *childStarts) path() string { return b.conn.LocalAddr().String() }
 
 func (b *childStarts) close() {
 	b.conn.Close()
@@ -64,16 +70,30 @@ func (b *childStarts) close() {
 }
 
 func (b *childStarts) receiveReports() {
-	buf := make([]byte, 1024)
+	buf, control := make([]byte, 1024), make([]byte, unix.CmsgSpace(unix.SizeofUcred))
 	for {
-		n, err := b.conn.Read(buf)
+		n, controlLen, _, _, err := b.conn.ReadMsgUnix(buf, control)
 		if errors.Is(err, net.ErrClosed) {
 			return
 		}
-		if started, ok := parseStart(buf[:n]); ok {
+		if started, ok := parseStart(buf[:max(n, 0)]); ok {
+			if started.pid == 1 {
+				started.pid = senderPID(control[:controlLen])
+			}
 			b.add(started)
 		}
 	}
+}
+
+// senderPID returns the pid that the machine has for the sender of a datagram. A child in a container does not know
+// that pid. Without credentials the result is a pid that no process has, since kill(2) gives 0 another meaning.
+func senderPID(control []byte) int {
+	if messages, _ := unix.ParseSocketControlMessage(control); len(messages) > 0 {
+		if sender, err := unix.ParseUnixCredentials(&messages[0]); err == nil && sender.Pid > 0 {
+			return int(sender.Pid)
+		}
+	}
+	return math.MaxInt32
 }
 
 // parseStart parses a start report: seconds, nanoseconds and pid (8 bytes each), followed by a name.

@@ -38,7 +38,7 @@ app)
 		gunicorn:gunicorn /usr/lib/python3/dist-packages/redis:python3-redis /usr/lib/python3/dist-packages/psycopg2:python3-psycopg2
 		pg_ctlcluster:postgresql docker-registry:docker-registry runc:runc pasta:passt)
 	;;
-bench) needed=(haproxy:haproxy systemd-socket-activate:systemd rsync:rsync pg_ctlcluster:postgresql) ;;
+bench) needed=(haproxy:haproxy systemd-socket-activate:systemd rsync:rsync pg_ctlcluster:postgresql runc:runc pasta:passt) ;;
 browser) needed=(chromium:chromium '/usr/share/fonts/truetype/liberation*:fonts-liberation') ;;
 monitoring) needed=(prometheus:prometheus prometheus-alertmanager:prometheus-alertmanager curl:curl) ;;
 *)
