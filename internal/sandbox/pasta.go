@@ -82,15 +82,26 @@ func execPasta(pasta, user, network string) error {
 	if err != nil {
 		return err
 	}
+	resolvConf, _ := os.ReadFile("/etc/resolv.conf") // without it, there is nothing to forward
 	// pasta runs as the root of the user namespace, as under rootless Podman. A Go program cannot enter that by itself.
 	// Without --no-map-gw and the four "none", pasta would connect the container to the machine's 127.0.0.1.
-	return syscall.Exec(nsenter, []string{
+	return syscall.Exec(nsenter, append([]string{
 		"nsenter", "--user=" + userFile, "--setuid=0", "--setgid=0", "--",
 		pasta, "--foreground", "--quiet", "--ipv4-only", "--config-net", "--ns-ifname", "eth0",
-		"--address", Address.String(), "--netmask", "24", "--gateway", gateway.String(), "--dns-forward", resolver.String(),
+		"--address", Address.String(), "--netmask", "24", "--gateway", gateway.String(),
 		"--no-map-gw", "--tcp-ports", "none", "--udp-ports", "none", "--tcp-ns", "none", "--udp-ns", "none",
 		"--netns", networkFile, "--no-netns-quit",
-	}, os.Environ())
+	}, forwardingArgs(string(resolvConf))...), os.Environ())
+}
+
+// forwardingArgs returns the arguments that make pasta forward queries to a name server on loopback, if the machine's
+// /etc/resolv.conf needs that. They must not be used otherwise: pasta would give the answers of the first name server
+// the address of its own resolver, and the container would drop them.
+func forwardingArgs(machine string) []string {
+	if !strings.Contains(ResolvConf(machine), "nameserver "+resolver.String()+"\n") {
+		return nil
+	}
+	return []string{"--dns-forward", resolver.String()}
 }
 
 // mountFilesForPasta lets pasta's user open the namespaces and the tun device, which may belong to root alone. It uses

@@ -66,3 +66,15 @@ func TestEnterRefusesALinkWhoseNamespaceHasChanged(t *testing.T) {
 		}
 	}
 }
+
+func TestOnlyANameServerOnLoopbackIsForwarded(t *testing.T) {
+	for machine, want := range map[string]string{
+		"nameserver 127.0.0.53":                      "--dns-forward 169.254.1.1",
+		"nameserver 192.0.2.1\nnameserver 127.0.0.1": "",
+		"": "",
+	} {
+		if got := strings.Join(forwardingArgs(machine), " "); got != want {
+			t.Errorf("%q: got %q, want %q", machine, got, want)
+		}
+	}
+}
