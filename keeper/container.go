@@ -38,6 +38,8 @@ func (g *cgroups) createForContainer(s *wire.Spec) (group string, dir int, err e
 	if g.base == "" || !filepath.IsLocal(s.Cgroup) {
 		return "", -1, unix.EOPNOTSUPP
 	}
+	// A keeper in another pid namespace cannot see this keeper, so it removes the base as stale while it is empty.
+	_ = unix.Mkdir(g.base, 0o755)
 	group = filepath.Join(g.base, s.Cgroup)
 	folders := []string{group}
 	if !strings.Contains(s.Cgroup, "/") {
