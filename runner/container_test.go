@@ -185,9 +185,9 @@ func TestContainerThatCannotStartSaysWhy(t *testing.T) {
 	s := newImageStore(t, imagetest.Options{Files: []imagetest.File{{Path: "/leak", Link: "/../../../../../../etc/os-release"}}})
 	g := newRig(t, Config{Store: s})
 	for want, change := range map[string]func(*Spec){
-		`cannot start: "nowhere": executable file not found`: func(s *Spec) { s.Argv = []string{"nowhere"} },
-		`the image has no user "ann"`:                        func(s *Spec) { s.User = "ann" },
-		`env_file /leak in its container: open /leak: no`:    func(s *Spec) { s.EnvFile = "/leak" },
+		`not found in $PATH`:                              func(s *Spec) { s.Argv = []string{"nowhere"} },
+		`the image has no user "ann"`:                     func(s *Spec) { s.User = "ann" },
+		`env_file /leak in its container: open /leak: no`: func(s *Spec) { s.EnvFile = "/leak" },
 		`it mounts /no/such, which does not exist`: func(s *Spec) {
 			s.Container.Mounts = []oci.Mount{{Source: "/no/such", Path: "/m", OfMachine: true}}
 		},

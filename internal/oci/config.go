@@ -3,6 +3,7 @@ package oci
 import (
 	"cmp"
 	"maps"
+	"os"
 	"slices"
 	"strings"
 
@@ -133,7 +134,10 @@ func (m Mount) toSpec() specs.Mount {
 	if !m.ReadOnly {
 		return out
 	}
-	out.Options = append(out.Options, "ro", "rro")
+	out.Options = append(out.Options, "ro")
+	if info, err := os.Stat(m.Source); err == nil && info.IsDir() { // crun refuses this option for a file
+		out.Options = append(out.Options, "rro")
+	}
 	// Making it read-only is a remount, and in a user namespace a remount fails if it would clear one of these flags.
 	var fs unix.Statfs_t
 	_ = unix.Statfs(m.Source, &fs) // the runtime reports a source that is missing
