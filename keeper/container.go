@@ -3,11 +3,13 @@ package keeper
 import (
 	"os"
 	"path/filepath"
+	"slices"
 	"strconv"
 	"strings"
 
 	"golang.org/x/sys/unix"
 
+	"github.com/selfware/selfware/keeper/leftover"
 	"github.com/selfware/selfware/keeper/wire"
 )
 
@@ -144,6 +146,12 @@ func hasExecuted(pid int) bool {
 	}
 	flags, _ := strconv.ParseUint(fields[flagsField], 10, 64)
 	return flags&forkedWithoutExec == 0
+}
+
+// hasDescendant reports whether one of the members descends from the program of a container. The other members are
+// commands that have joined the container, or a helper of the runtime that has not exited yet.
+func hasDescendant(f leftover.Family, members []int) bool {
+	return slices.ContainsFunc(members, func(pid int) bool { return pid != f.PID && f.Root(pid) == f.PID })
 }
 
 // ignoresSignalAsInit reports whether a process is the first of a container and has no handler for a signal. The kernel

@@ -86,7 +86,7 @@ func (l *processTable) sendStopSignal(c *proc, sig unix.Signal) error {
 	switch {
 	case c.RuntimeRuns: // takeOverProgram sends it
 		return nil
-	case c.InContainer && len(members) == 1 && ignoresSignalAsInit(c.pid, sig):
+	case c.InContainer && !hasDescendant(f, members) && ignoresSignalAsInit(c.pid, sig):
 		l.killChildren(c)
 		return nil
 	}

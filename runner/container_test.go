@@ -169,8 +169,13 @@ func TestContainerEndsLikeAProcess(t *testing.T) {
 	spec.Argv = []string{"sleep", "1000"} // as process 1 without a handler, it would never get the signal
 	start(spec)
 	g.wait("c", Up)
+	command, err := g.Exec(t.Context(), spec, execstream.Command{Argv: spec.Argv}) // it must not delay the stop
+	if err != nil {
+		t.Fatal(err)
+	}
 	g.Stop("c", "test")
 	g.wait("c", Exited)
+	command.Close()
 	for i := range 8 { // stopped at various points of its start
 		start(spec)
 		time.AfterFunc(time.Duration(i*i)*time.Millisecond, func() { g.Stop("c", "test") })
