@@ -8,11 +8,13 @@ import (
 	"os"
 	"path/filepath"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/selfware/selfware/internal/oci"
 	"github.com/selfware/selfware/internal/sandbox"
 	"github.com/selfware/selfware/internal/store/claim"
+	"github.com/selfware/selfware/internal/wait"
 	"github.com/selfware/selfware/keeper/leftover"
 )
 
@@ -53,11 +55,21 @@ func (c *containerState) toNote() (n containerNote) {
 // containers is what all containers of a runner share.
 type containers struct {
 	networks map[string]*network // by key; guarded by Runner.mu
-	// removals counts the bundles that are being removed.
-	removals sync.WaitGroup
+	// diskWork has the goroutines of startDiskWork, and unfinished counts them.
+	diskWork   sync.WaitGroup
+	unfinished atomic.Int32
 	// writingHosts keeps an older /etc/hosts from overwriting a newer one. Take it before Runner.mu.
 	writingHosts sync.Mutex
 	place        func() (oci.Place, error)
+}
+
+// startDiskWork changes the files of a bundle in the background, because the disk may be slow or hang.
+func (c *containers) startDiskWork(work func()) {
+	c.unfinished.Add(1)
+	c.diskWork.Go(func() {
+		defer c.unfinished.Add(-1)
+		work()
+	})
 }
 
 // findContainerPlace returns the folders for the bundles of this node.
@@ -90,7 +102,8 @@ func (r *Runner) createBundle(p *proc) error {
 		return err
 	}
 	secrets, _ := r.secretsFolder(cmp.Or(s.Container.Child, p.key))
-	if secrets = filepath.Join(secrets, secretFiles); getEnv(l.env, credentialsKey) == oci.SecretsPath && !isMissing(secrets) {
+	secrets = filepath.Join(secrets, secretFiles)
+	if getEnv(l.env, credentialsKey) == oci.SecretsPath && !isMissing(secrets) {
 		start.Secrets = secrets
 	}
 	return r.runInBackground(p, backgroundWork{patience: maxInspectWait, run: func(context.Context) startStep {
@@ -153,9 +166,9 @@ func (r *Runner) connectToContainer(p *proc) {
 	if c.bundle.Inside != "" {
 		return
 	}
-	go c.bundle.Unmount()
+	r.containers.startDiskWork(c.bundle.Unmount)
 	if c.hosts != "" {
-		go r.writeHosts(p)
+		r.containers.startDiskWork(func() { r.writeHosts(p) })
 	}
 	if c.network == nil || !leftover.Runs(p.pid, p.startTime) {
 		return
@@ -196,7 +209,7 @@ func (r *Runner) releaseContainer(p *proc) {
 
 // removeBundle removes a bundle in the background, because the program may have written many files.
 func (r *Runner) removeBundle(b *oci.Bundle) {
-	r.containers.removals.Go(func() {
+	r.containers.startDiskWork(func() {
 		if err := b.Remove(); err != nil {
 			r.log.Warn("cannot remove the files of a container that has ended", "err", err)
 		}
@@ -208,12 +221,12 @@ func (r *Runner) SetHosts(key, text string) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	p := r.byKey[key]
-	if p == nil || p.hasEnded() || p.container.hosts == text {
+	if p == nil || r.closed || p.hasEnded() || p.container.hosts == text {
 		return
 	}
 	p.container.hosts = text
 	if p.container.bundle != nil && p.pid != 0 {
-		go r.writeHosts(p)
+		r.containers.startDiskWork(func() { r.writeHosts(p) })
 	}
 }
 
@@ -280,15 +293,14 @@ func (r *Runner) closeContainers() {
 		r.forgetNetwork(n)
 	}
 	r.mu.Unlock()
-	removed := make(chan struct{})
-	go func() {
-		r.containers.removals.Wait()
-		close(removed)
-	}()
-	select {
-	case <-removed:
-	case <-time.After(maxRemovalWait):
+	ctx, cancel := context.WithTimeout(context.Background(), maxRemovalWait)
+	defer cancel()
+	for r.containers.unfinished.Load() > 0 {
+		if !wait.Sleep(ctx, time.Millisecond) {
+			return
+		}
 	}
+	r.containers.diskWork.Wait()
 }
 
 // maxRemovalWait is short because an upgrade waits for it.

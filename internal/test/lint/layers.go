@@ -104,7 +104,7 @@ var layers = map[string][]string{
 	"api/client":        {"internal/execstream", "internal/certchain", "doctor", "view", "access", "api", "spec", "tree", "supervisor/breaker"},
 	"simulate":          {"tree", "supervisor", "spec", "link", "gossip", "fsm", "cluster/decide", "view"},
 	"node":              below,
-	"bench":             append([]string{"node", "api/client", "api/web", "internal/pty", "internal/folder"}, below...),
+	"bench":             append([]string{"node", "api/client", "api/web", "internal/pty", "internal/folder", "internal/image/layout"}, below...),
 	"cmd/selfware-node": {
 		"internal/backup", "internal/fileapi", "internal/upload", "notify", "view", "access", "keys", "journal", "node", "api", "api/client", "api/web", "spec", "tree", "tree/rtsignal", "runner", "keeper", "keeper/watcher", "relay/system", "bench", "simulate",
 		"internal/store/host", "doctor", "cmd/selfware-node/bundle", "internal/action", "internal/execstream", "internal/expand",
