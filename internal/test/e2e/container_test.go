@@ -149,7 +149,7 @@ func (c *cluster) requireContainersSurviveAgents(server, client *lab.Node) {
 		return slices.Concat(c.DescribeProcesses(), c.tracesOf(server).processes(), c.tracesOf(client).processes())
 	}
 	echo("at first")
-	before := describe() // the client's nc exits if its own connection ends
+	before := describe()                        // the client's nc exits if its own connection ends
 	c.CLI("pause", "box", "--data", server.Dir) // a busy machine may take an agent's absence for the loss of its node
 	defer c.CLI("resume", "box", "--data", server.Dir)
 	c.KillAgent(client)
