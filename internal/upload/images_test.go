@@ -121,6 +121,9 @@ func TestExposeAddsPorts(t *testing.T) {
 		got := ""
 		for _, port := range p.Ports {
 			got += fmt.Sprintf("%s %s %d %s; ", port.Name, port.HostPort(), port.Inside, port.Protocol)
+			if isDeclared := strings.Contains(keys, "{"+port.Name+":"); port.Optional == isDeclared {
+				t.Errorf("%s: only the added ports must be optional: %+v", keys, port)
+			}
 		}
 		got, _, _ = strings.Cut(got+messages, ", because")
 		got, _, _ = strings.Cut(got, " with `network")
