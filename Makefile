@@ -115,12 +115,13 @@ test-ports:
 	@scripts/test-deps.sh ports
 	SELFWARE_DAEMONS=1 $(GO) test -trimpath -count=1 -timeout 30m -v ./internal/test/daemontest -run '^TestPorts.*$(ONLY)'
 
-# examples/orders on three nodes under client load, from its deployment to a restore; as root. ONLY is a
-# pattern for names of steps. The logs stay in bin/test-app.
+# examples/orders and a Compose project, each on three nodes under client load; as root. ONLY is a pattern for
+# names of steps of examples/orders, or compose, or compose/PATTERN. The logs stay in bin/test-app.
+APP_STEPS = $(if $(filter compose%,$(value ONLY)),FromCompose)$$/($(patsubst compose,,$(patsubst compose/%,%,$(value ONLY))))
 .PHONY: test-app
 test-app:
 	@scripts/test-deps.sh app
-	CGO_ENABLED=0 SELFWARE_DAEMONS=1 $(GO) test -trimpath -vet=off -count=1 -timeout 30m -v ./internal/test/daemontest -run '^TestApp$$/($(value ONLY))'
+	CGO_ENABLED=0 SELFWARE_DAEMONS=1 $(GO) test -trimpath -vet=off -count=1 -timeout 30m -v ./internal/test/daemontest -run '^TestApp$(if $(value ONLY),$(APP_STEPS))'
 
 # The dashboard in Chromium. ONLY as above; UPDATE=1 takes the pictures of docs/images anew.
 test-browser:

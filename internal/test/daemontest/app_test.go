@@ -23,8 +23,7 @@ const (
 	nextVersion = "99.0.0"
 )
 
-// TestApp takes examples/orders through the life of an application, under constant client load. Each step
-// starts and ends with a healthy application, so any selection of steps can run.
+// TestApp takes examples/orders through the life of an application, under constant client load.
 func TestApp(t *testing.T) {
 	nextBinary := filepath.Join(t.TempDir(), "selfware-node")
 	if err := lab.Build(lab.Root(), nextBinary, "-trimpath", "-ldflags", "-X main.version="+nextVersion); err != nil {
@@ -32,10 +31,7 @@ func TestApp(t *testing.T) {
 	}
 	o := newOrders(t)
 	o.deploy()
-	steps := []struct {
-		name string
-		run  func()
-	}{
+	o.runSteps([]step{
 		{"update", o.update},
 		{"broken-update", o.applyBrokenUpdate},
 		{"wrong-secret", o.setWrongSecret},
@@ -46,23 +42,7 @@ func TestApp(t *testing.T) {
 		{"power-cut", o.cutPowerOfRedis},
 		{"upgrade", func() { o.upgradeNodes(nextBinary) }},
 		{"restore", o.restoreIntoNewCluster},
-	}
-	started, completed := 0, 0
-	for _, step := range steps {
-		t.Run(step.name, func(stepT *testing.T) {
-			o.T = stepT
-			defer func() { o.T = t }()
-			started++
-			step.run()
-			completed++
-		})
-		if completed < started {
-			return // the next step would not start with a healthy application
-		}
-	}
-	if started == 0 {
-		t.Error("ONLY matches no step; docs/internals/testing.md lists the steps")
-	}
+	})
 }
 
 func (o *orders) deploy() {
@@ -231,11 +211,11 @@ func (o *orders) cutPowerOfRedis() {
 }
 
 // waitForRecovery waits until requests succeed again after an outage.
-func (o *orders) waitForRecovery() {
+func (a *app) waitForRecovery() {
 	began := time.Now()
-	o.waitUntilServing()
+	a.waitUntilServing()
 	if took := time.Since(began); took > recoveryLimit {
-		o.T.Fatalf("the application served again after %v, want at most %v", took, recoveryLimit)
+		a.T.Fatalf("the application served again after %v, want at most %v", took, recoveryLimit)
 	}
 }
 

@@ -20,12 +20,11 @@ const (
 	// counts as a failure.
 	requestTimeout = 10 * time.Second
 
-	healthRoute    = "/v1/ports/orders/nginx/health"
 	healthInterval = time.Second
 	healthTimeout  = 2 * time.Second
 )
 
-// balancer stands for the clients of examples/orders and for a load balancer in front of the nodes. It
+// balancer stands for the clients of an application and for a load balancer in front of the nodes. It
 // sends requests at a constant rate, in turn to the nodes whose health route last answered 200. Each
 // request has its own connection, and is never retried.
 type balancer struct {
@@ -37,7 +36,7 @@ type balancer struct {
 	current   *tally       // counts the requests that start now
 	orders    map[int]bool // the numbers of all confirmed orders
 	progress  progress
-	repeated  []int // order numbers that were confirmed twice, which means that Redis has lost data
+	repeated  []int // order numbers that were confirmed twice, which means that the database has lost data
 }
 
 // progress describes the latest responses.
@@ -56,7 +55,7 @@ type tally struct {
 }
 
 // startBalancer starts the health checks, which run until the test ends.
-func startBalancer(t *testing.T, nodes []*lab.Node) *balancer {
+func startBalancer(t *testing.T, nodes []*lab.Node, healthRoute string) *balancer {
 	b := &balancer{nodes: nodes, isHealthy: make(map[*lab.Node]bool), current: new(tally), orders: make(map[int]bool)}
 	for _, n := range nodes {
 		repeatUntilEnd(t, healthInterval, func(ctx context.Context) {

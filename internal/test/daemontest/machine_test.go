@@ -6,10 +6,12 @@ import (
 	"os/exec"
 	"path/filepath"
 	"strings"
+	"syscall"
 	"testing"
 
 	"github.com/selfware/selfware/api"
 	"github.com/selfware/selfware/internal/test/lab"
+	"github.com/selfware/selfware/keeper/leftover"
 )
 
 // binaryVar names the selfware-node for the tests inside the namespaces.
@@ -47,7 +49,29 @@ func runInNamespaces() error {
 		systemd-tmpfiles --create --prefix=/run; exec "$@"`
 	cmd := exec.Command("unshare", append([]string{"--net", "--ipc", "--pid", "--mount-proc", "--kill-child", "sh", "-ec", boot, "sh"}, os.Args...)...)
 	cmd.Env, cmd.Stdout, cmd.Stderr = append(os.Environ(), binaryVar+"="+binary), os.Stdout, os.Stderr
+	if cgroup, err := createCgroup(); err == nil { // nodes also run without cgroups
+		defer leftover.RemoveCgroup(cgroup.Name())
+		defer cgroup.Close()
+		cmd.SysProcAttr = &syscall.SysProcAttr{UseCgroupFD: true, CgroupFD: int(cgroup.Fd())}
+	}
 	return cmd.Run()
+}
+
+// createCgroup creates and opens a cgroup for the tests. Nodes that share a cgroup but not a pid namespace would remove
+// each other's empty cgroups as stale.
+func createCgroup() (*os.File, error) {
+	mount, err := exec.Command("findmnt", "--first-only", "--noheadings", "--types", "cgroup2", "--output", "TARGET").Output()
+	if err != nil {
+		return nil, err
+	}
+	dir, err := os.MkdirTemp(strings.TrimSpace(string(mount)), "daemontest-")
+	if err != nil {
+		return nil, err
+	}
+	if err := os.Chmod(dir, 0o755); err != nil {
+		return nil, err
+	}
+	return os.Open(dir)
 }
 
 // machine is a node with one imported tree.

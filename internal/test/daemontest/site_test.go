@@ -25,6 +25,8 @@ const sources = "/srv/sources"
 type site struct {
 	*lab.Cluster
 	stores string // has a store for each node; it is on a disk, because volumes are refused on tmpfs
+	// prepareMachine is called whenever a machine has got its network, before its node starts. It may be nil.
+	prepareMachine func(*site, *lab.Node)
 }
 
 // nodeScript is the script that runs a node on its machine. Its arguments: name, folder, binary.
@@ -36,15 +38,16 @@ exec nsenter --net=/run/netns/%[1]s unshare --mount --ipc sh -ec '
 		[ -d /var/lib/$d ] || continue
 		mkdir -p $d; chown --reference /var/lib/$d $d; mount --bind $d /var/lib/$d
 	done
+	[ ! -e resolv.conf ] || mount --bind resolv.conf /etc/resolv.conf
 	mount -t tmpfs tmpfs ` + sources + `
 	HOME=$PWD exec "$@"' sh %[3]q "$@"
 `
 
-func newSite(t *testing.T) *site { return newSiteWithLogs(t, "") }
+func newSite(t *testing.T) *site { return newSiteWith(t, "", nil) }
 
-// newSiteWithLogs is newSite with a folder in which the nodes' logs are kept.
-func newSiteWithLogs(t *testing.T, logs string) *site {
-	s := &site{Cluster: lab.NewCluster(t, lab.Config{Bin: os.Getenv(binaryVar), Nodes: 3, Logs: logs})}
+// newSiteWith is newSite with a folder in which the nodes' logs are kept, and with site.prepareMachine.
+func newSiteWith(t *testing.T, logs string, prepareMachine func(*site, *lab.Node)) *site {
+	s := &site{Cluster: lab.NewCluster(t, lab.Config{Bin: os.Getenv(binaryVar), Nodes: 3, Logs: logs}), prepareMachine: prepareMachine}
 	s.stores = s.sh("d=$(mktemp -d /var/tmp/selfware-stores-XXXXXX); chmod 755 $d; echo $d")
 	s.sh("mount -t tmpfs -o mode=755 tmpfs /srv; ip link add lan up type bridge; ip address add " + visitor + "/24 dev lan")
 	t.Cleanup(s.end)
@@ -67,6 +70,9 @@ func (s *site) connect(n *lab.Node) {
 	s.T.Helper()
 	s.sh(fmt.Sprintf(`n=%s; ip netns add $n; ip link add $n up master lan type veth peer name eth0 netns $n
 		ip -n $n address add %s/24 dev eth0; ip -n $n link set eth0 up; ip -n $n link set lo up`, n.Name, n.IP))
+	if s.prepareMachine != nil {
+		s.prepareMachine(s, n)
+	}
 }
 
 // formCluster starts all nodes, which have no data dirs yet, as a new cluster.
