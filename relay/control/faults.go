@@ -1,6 +1,7 @@
 package control
 
 import (
+	"cmp"
 	"fmt"
 	"time"
 
@@ -19,7 +20,8 @@ const (
 )
 
 // ClosedPort describes the first TCP port of a child on which nothing listens, although the child is up
-// and ready. It returns "" if there is no such port.
+// and ready. It returns "" if there is no such port. An optional port counts only if no TCP port of the child has a
+// listener.
 func (c *Controller) ClosedPort(path string) string {
 	c.mu.Lock()
 	x := c.runs[path]
@@ -29,13 +31,23 @@ func (c *Controller) ClosedPort(path string) string {
 	}
 	ports := x.Ports // never changed after Open
 	c.mu.Unlock()
+	firstOptional, anyListens := "", false
 	for _, p := range ports {
 		port := sockets.Port{Network: p.Protocol.Networks()[0], Number: p.Listen, Netns: x.Netns}
-		if port.Network == "tcp" && !p.Optional && !sockets.Listens(port, time.Time{}) {
-			return fmt.Sprintf("%s (%s)", p.Name, port)
+		switch text := fmt.Sprintf("%s (%s)", p.Name, port); {
+		case port.Network != "tcp":
+		case sockets.Listens(port, time.Time{}):
+			anyListens = true
+		case !p.Optional:
+			return text
+		default:
+			firstOptional = cmp.Or(firstOptional, text)
 		}
 	}
-	return ""
+	if anyListens {
+		return ""
+	}
+	return firstOptional
 }
 
 // RelayFault says why the node serves no ports although the cluster has some. It returns "" if the relay

@@ -25,6 +25,14 @@ func TestClosedPort(t *testing.T) {
 	if got := c.ClosedPort("shop/web"); got != "admin (0/tcp)" {
 		t.Errorf("the closed port is %q", got)
 	}
+	c.runs["shop/web"].Ports = []tree.Port{{Name: "admin", Optional: true}, ports[1]}
+	if got := c.ClosedPort("shop/web"); got != "" {
+		t.Errorf("beside a port that listens, the closed port is %q", got)
+	}
+	c.runs["shop/web"].Ports = []tree.Port{{Name: "admin", Optional: true}}
+	if got := c.ClosedPort("shop/web"); got != "admin (0/tcp)" {
+		t.Errorf("if no port listens, the closed port is %q", got)
+	}
 	c.runs["shop/web"].Shut = true
 	if got := c.ClosedPort("shop/web") + c.ClosedPort("shop/other"); got != "" {
 		t.Errorf("a child that stops or has no ports has the closed port %q", got)
