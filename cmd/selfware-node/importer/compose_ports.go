@@ -9,6 +9,7 @@ import (
 
 	"github.com/selfware/selfware/internal/compose"
 	"github.com/selfware/selfware/internal/image/layout"
+	"github.com/selfware/selfware/internal/sandbox"
 	"github.com/selfware/selfware/tree"
 )
 
@@ -73,6 +74,22 @@ func (s *composeService) convertPorts() {
 	}
 	if sp.count > 0 || s.c.valueOf("expose") != "" {
 		sp.replacePortVariable()
+	}
+	sp.addReadinessForOnlyPort()
+}
+
+// addReadinessForOnlyPort checks the port of a service that has one TCP port and no healthcheck. Otherwise an update to
+// an image that never listens would not be rolled back. Unlike a startup check, it kills no program that starts slowly.
+func (sp *servicePorts) addReadinessForOnlyPort() {
+	var numbers []string
+	for key := range sp.declared {
+		if number, isTCP := strings.CutSuffix(key, "/tcp"); isTCP {
+			numbers = append(numbers, number)
+		}
+	}
+	if len(numbers) == 1 && !sp.mustFinish && sp.c.findKey("readiness") == nil {
+		sp.c.setKey("readiness.tcp", fmt.Sprintf(`"%s:%s"`, sandbox.Address, numbers[0]), nil)
+		sp.c.addRemark("It is ready once it listens on port %s. %s is the container's own address.", numbers[0], sandbox.Address)
 	}
 }
 

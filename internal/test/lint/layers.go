@@ -114,7 +114,7 @@ var layers = map[string][]string{
 	"cmd/selfware-node/dev":         {"internal/upload", "api", "api/client", "node", "internal/folder", "internal/store/host", "keeper/leftover", "cmd/selfware-node/show"},
 	"cmd/selfware-node/progress":    {},
 	"cmd/selfware-node/top":         {"internal/action", "api", "api/client", "tree", "view", "cmd/selfware-node/show"},
-	"cmd/selfware-node/importer":    {"internal/compose", "internal/composeenv", "internal/expand", "internal/image/layout", "spec", "tree"},
+	"cmd/selfware-node/importer":    {"internal/compose", "internal/composeenv", "internal/expand", "internal/image/layout", "internal/sandbox", "spec", "tree"},
 	"cmd/selfware-node/knock":       {"cmd/selfware-node/progress", "doctor", "keys", "cluster/mux", "link"},
 	"cmd/selfware-node/recovery":    {"cluster", "cluster/mux", "cluster/raftstore", "fsm", "node"},
 	"cmd/selfware-node/replay":      {"cluster", "cluster/raftstore", "fsm", "node", "tree"},
