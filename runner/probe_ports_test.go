@@ -6,6 +6,8 @@ import (
 	"os"
 	"strings"
 	"testing"
+	"testing/synctest"
+	"time"
 
 	"github.com/selfware/selfware/relay/sockets"
 )
@@ -25,4 +27,26 @@ func TestProgramThatIgnoresItsPort(t *testing.T) {
 	if err := r.waitForListeners(late, p, []sockets.Port{{Network: "tcp"}}); err == nil || !strings.Contains(err.Error(), "but on 127.0.0.1:") {
 		t.Error(err)
 	}
+}
+
+func TestLongWaitForPortIsExplained(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		r, p := new(Runner), &proc{processIDs: processIDs{pid: os.Getpid()}}
+		awaitedPort := func() string {
+			synctest.Wait()
+			var status Process
+			p.fillHealthStatus(&status)
+			return status.AwaitedPort
+		}
+		ctx, cancel := context.WithTimeout(t.Context(), firstPortExplanation+2*time.Second)
+		defer cancel()
+		failed := make(chan error)
+		go func() { failed <- r.waitForListeners(ctx, p, []sockets.Port{{Network: "tcp"}}) }()
+		atFirst := awaitedPort()
+		time.Sleep(firstPortExplanation + time.Second)
+		later := awaitedPort()
+		if err := <-failed; atFirst != "" || !strings.HasPrefix(later, "it does not listen on its port") || awaitedPort() != "" {
+			t.Errorf("at first %q, later %q, and after the error %q: %q", atFirst, later, err, awaitedPort())
+		}
+	})
 }

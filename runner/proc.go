@@ -173,6 +173,7 @@ type healthState struct {
 	liveness     health.HealthStatus // the last result of the liveness check
 	unready      string              // why the proc is not ready; "" if it is ready
 	readyUntil   time.Time           // when it stopped being ready; zero if it is ready or has never been ready
+	awaitedPort  string              // see Process.AwaitedPort
 	unenforced   string              // which of its Resources are not enforced, and why
 }
 
