@@ -100,7 +100,11 @@ func (s *memberStore) DialStore(ctx context.Context, peer plan.Peer) (net.Conn, 
 }
 
 func (s *memberStore) FoldersInUse(context.Context) ([]string, error) { return nil, nil }
-func (s *memberStore) CanStart(context.Context, *tree.Program) error  { return nil }
+func (s *memberStore) FindImageLacks(context.Context) (plan.ImageLacks, error) {
+	return plan.ImageLacks{}, nil
+}
+
+func (s *memberStore) CanStart(context.Context, *tree.Program) error { return nil }
 
 func (s *memberStore) Servers() (servers []raft.Server) {
 	for _, p := range s.w.peers() {

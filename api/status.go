@@ -9,7 +9,6 @@ import (
 	"github.com/selfware/selfware/cluster/decide"
 	"github.com/selfware/selfware/fence"
 	"github.com/selfware/selfware/fsm"
-	"github.com/selfware/selfware/internal/cmdline"
 	"github.com/selfware/selfware/internal/textutil"
 	"github.com/selfware/selfware/link"
 	"github.com/selfware/selfware/supervisor"
@@ -149,6 +148,7 @@ func (p *stateReader) nodeStatus(n *fsm.Node) NodeStatus {
 		st.Reason = textutil.JoinClauses(st.Reason, "degraded: "+n.Health.Reason)
 	}
 	p.addCircuitState(n, &st)
+	st.Reason = textutil.JoinClauses(st.Reason, p.v.WhyNoImage(n.ID, true))
 	p.addStartFailures(n, &st)
 	if lacks := p.peers[n.ID].entriesBehind(); lacks > maxNormalLag {
 		st.Behind, st.Reason = lacks, textutil.JoinClauses(st.Reason, fmt.Sprintf("its log is %d entries behind", lacks))
@@ -190,6 +190,9 @@ func (p *stateReader) addStartFailures(n *fsm.Node, st *NodeStatus) {
 	for _, l := range n.Lacking(p.v.Clock()) {
 		if p.v.Tree(tree.TreeName(l.Path)) == nil || !p.v.Elsewhere(l.Of) || !p.mayShow(l.Path) {
 			continue
+		}
+		if l.Of.Container && p.v.WhyNoImage(n.ID, l.Of.Network) != "" {
+			continue // the reason of the node says so already, once for all children
 		}
 		st.Lacks = append(st.Lacks, Lack{Path: l.Path, Why: l.Why})
 		if len(st.Lacks) <= maxReasonItems {
@@ -372,7 +375,7 @@ func (p *stateReader) findChild(path string) (*supervisor.Tree, tree.Status, err
 	}
 	st, ok := t.Child(path)
 	if !ok {
-		return nil, tree.Status{}, notFound("tree %s has no %q; see what it has: %s", name, path, cmdline.Format("tree", name))
+		return nil, tree.Status{}, explainUnknownChild(t, path)
 	}
 	return t, st, nil
 }

@@ -192,6 +192,9 @@ func (s *Server) runChildAction(ctx context.Context, verb string, in *verbInput)
 	if err := s.checkRestartMode(verb, &in.Body); err != nil {
 		return nil, err
 	}
+	if err := s.checkMoveTarget(verb, in.Body); err != nil {
+		return nil, err
+	}
 	cmd := fsm.Command{Type: fsm.TypeVerb, Verb: &fsm.Verb{
 		Verb: verb, Path: in.Body.Path, To: in.Body.To, Why: in.Body.Why, Group: in.Body.Group, Rolling: in.Body.Rolling, AtOnce: in.Body.AtOnce,
 	}}

@@ -52,6 +52,8 @@ type Machine struct {
 	sums checksumHistory
 	// roster is the roster of s, for readers that do not take the lock.
 	roster atomic.Pointer[Roster]
+	// whyNoImage is from SetImageCheck, or nil. It is not replicated, so Apply must never call it.
+	whyNoImage func(node string, ownNetwork bool) string
 }
 
 // state is everything that is replicated, and what is derived from it.

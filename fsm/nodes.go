@@ -247,7 +247,7 @@ func (s *state) applyNodeLeft(in *NodeRef, lose []string, by string) Result {
 	if n.State == NodeGone {
 		return Result{Err: tree.ErrStale}
 	}
-	if err := (View{s}).CheckLeave(n, lose); err != nil {
+	if err := (View{s: s}).CheckLeave(n, lose); err != nil {
 		return Result{Err: err}
 	}
 	s.forgetVolumes(s.volumesOn(n.ID), by)

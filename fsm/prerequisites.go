@@ -154,3 +154,20 @@ func (v View) Elsewhere(of tree.Prerequisites) bool {
 	}
 	return false
 }
+
+// SetImageCheck sets the function that answers View.WhyNoImage. It must not block. Package node calls it; other programs
+// have no use for it.
+func (m *Machine) SetImageCheck(whyNoImage func(node string, ownNetwork bool) string) {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	m.whyNoImage = whyNoImage
+}
+
+// WhyNoImage returns why a node cannot run an image, with or without a network of its own, or "" if no reason is known.
+// The answer is not part of the replicated state: it comes from the reports that the nodes send to the leader.
+func (v View) WhyNoImage(node string, ownNetwork bool) string {
+	if v.m == nil || v.m.whyNoImage == nil {
+		return ""
+	}
+	return v.m.whyNoImage(node, ownNetwork)
+}

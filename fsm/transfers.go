@@ -152,7 +152,7 @@ func (s *state) newTransfer(c *VolumeChange, by string) (Transfer, error) {
 			existing++
 		}
 	}
-	if existing < len(c.Volumes) && !(View{s}).HasRoomForVolumes(len(c.Volumes)-existing) {
+	if existing < len(c.Volumes) && !(View{s: s}).HasRoomForVolumes(len(c.Volumes)-existing) {
 		return Transfer{}, refusalError("cluster.volumes", numberText(MaxVolumes))
 	}
 	t := Transfer{Kind: TransferKind(c.Op), Volumes: c.Volumes, To: target.ID, Phase: TransferFinal, By: by}

@@ -13,13 +13,17 @@ import (
 
 // View reads the state. A View, and everything that it returns, is valid only during the call of
 // Machine.View that created it.
-type View struct{ s *state }
+type View struct {
+	s *state
+	// m is nil in the views that Apply uses, which must see nothing but the replicated state.
+	m *Machine
+}
 
 // View calls look with a consistent state. Apply waits meanwhile, so look must be quick.
 func (m *Machine) View(look func(View)) {
 	m.mu.RLock()
 	defer m.mu.RUnlock()
-	look(View{&m.s})
+	look(View{s: &m.s, m: m})
 }
 
 // Index returns the log index of the last entry applied.

@@ -71,7 +71,7 @@ func (s *state) mayAssign(path string, n *Node) bool {
 		return n.Eligible()
 	}
 	r := tree.Request{Ref: tree.Ref{Path: path}}
-	switch waitsFor := (View{s}).TieToVolumes(&r); {
+	switch waitsFor := (View{s: s}).TieToVolumes(&r); {
 	case waitsFor != "":
 		return false
 	case r.Volume != "":

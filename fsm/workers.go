@@ -106,7 +106,7 @@ func (s *state) permittedEvents(c *Command) []tree.ChildEvent {
 		return c.Events
 	}
 	return slices.DeleteFunc(slices.Clone(c.Events), func(ev tree.ChildEvent) bool {
-		node, order, ordered := View{s}.Order(ev.Path)
+		node, order, ordered := View{s: s}.Order(ev.Path)
 		earlier := ev.Type == tree.EventRestarted && (!ordered || ev.Epoch < order.Epoch)
 		return node != c.Worker && !earlier
 	})

@@ -77,6 +77,8 @@ type Node struct {
 
 	storeHost *host.Host // of the shipped files and volumes
 	shipping  *ship.Coordinator
+	// imagesCheckedAt is when the leader last asked what the node lacks to run images, or nil.
+	imagesCheckedAt atomic.Pointer[time.Time]
 
 	peers *peerList
 

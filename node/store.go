@@ -58,6 +58,7 @@ func (n *Node) openShipping() {
 		NodeID: n.self.ID, Cluster: n.cluster, Local: n.storeHost.Client(), Dial: storeNode{n}.DialStore, Log: n.log.With("part", "ship"),
 	})
 	n.cluster.SetShipping(n.shipping)
+	n.cluster.Machine().SetImageCheck(n.shipping.WhyNoImage)
 }
 
 // storePart returns the part that serves the node's store.

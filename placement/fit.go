@@ -23,6 +23,9 @@ func (p *planner) fittingNodes(req tree.Request) ([]int, []Refusal) {
 	if req.Kin != "" && req.Placement.Instances == tree.ApartStrictly {
 		q.otherInstances = p.otherInstanceCounter(req)
 	}
+	if req.Starts.Container {
+		q.whyNoImage = p.whyNoImage
+	}
 	if req.Only != "" {
 		q.only = p.findNode(req.Only)
 	}
@@ -142,6 +145,8 @@ type query struct {
 	// otherInstances counts the other instances of the child on a node. It is nil if instances may share
 	// a node.
 	otherInstances func(node int) int
+	// whyNoImage is Input.WhyNoImage. It is nil if the child has no image.
+	whyNoImage func(node string, ownNetwork bool) string
 }
 
 // terseReason replaces a reason that nobody will read.
@@ -170,6 +175,9 @@ func (q *query) refusalReason(i int, n *Node) string {
 	if reason := cmp.Or(q.functionRefusalReason(n), q.portRefusalReason(n)); reason != "" {
 		return reason
 	}
+	if reason := q.imageRefusalReason(n); reason != "" {
+		return reason
+	}
 	if why, lacks := n.Lacks[q.Starts]; lacks {
 		return why
 	}
@@ -185,6 +193,13 @@ func (q *query) refusalReason(i int, n *Node) string {
 		return "has an instance of " + q.Kin + ", and each must be on a node of its own"
 	}
 	return ""
+}
+
+func (q *query) imageRefusalReason(n *Node) string {
+	if q.whyNoImage == nil {
+		return ""
+	}
+	return q.whyNoImage(n.ID, q.Starts.Network)
 }
 
 func (q *query) capacityRefusalReason(n *Node) string {

@@ -209,3 +209,19 @@ func TestOutOfMemoryGoesWhereMostIsFree(t *testing.T) {
 		t.Errorf("%+v", got)
 	}
 }
+
+func TestImagesAvoidNodesThatCannotRunThem(t *testing.T) {
+	in := Input{Nodes: []Node{{ID: "n1", Eligible: true}}, WhyNoImage: func(_ string, ownNetwork bool) string {
+		if ownNetwork {
+			return "install passt"
+		}
+		return ""
+	}}
+	for starts, want := range map[tree.Prerequisites]string{{}: "n1", {Container: true}: "n1", {Container: true, Network: true}: ""} {
+		req := worker("shop/api")
+		req.Starts = starts
+		if got := Place(req, in); got.Node != want || want == "" && got.Refusals[0].Reason != "install passt" {
+			t.Errorf("%+v: got %+v", starts, got)
+		}
+	}
+}

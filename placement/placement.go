@@ -79,6 +79,9 @@ type Input struct {
 	Listens map[string][]string
 	// HasFiles, if set, reports whether a node already has the shipped files of a child of a tree.
 	HasFiles func(node, treeName string, files []tree.Files) bool
+	// WhyNoImage, if set, returns why a node cannot run an image, with or without a network of its own. It returns "" if
+	// the node can.
+	WhyNoImage func(node string, ownNetwork bool) string
 }
 
 // visitPlacedInTreesOf visits each placed child in the trees that contain paths, once. It may visit
@@ -141,21 +144,23 @@ func (p *planner) placeAll(reqs []tree.Request) []Result {
 
 // planner is an Input with indexes for fast lookups. It also tracks the children that it has placed.
 type planner struct {
-	nodes    []Node         // a copy, sorted by name and id
-	index    map[string]int // node id -> index in nodes
-	apart    apartIndex
-	replicas replicaCount
-	ports    listeners
-	where    map[string]string                                    // Input.Where
-	hasFiles func(node, treeName string, files []tree.Files) bool // Input.HasFiles
-	fit      []int                                                // reused: indexes of the nodes that fit a request
-	groups   []*group
-	single   group
-	terse    bool // see Choose
+	nodes      []Node         // a copy, sorted by name and id
+	index      map[string]int // node id -> index in nodes
+	apart      apartIndex
+	replicas   replicaCount
+	ports      listeners
+	where      map[string]string                                    // Input.Where
+	hasFiles   func(node, treeName string, files []tree.Files) bool // Input.HasFiles
+	whyNoImage func(node string, ownNetwork bool) string            // Input.WhyNoImage
+	fit        []int                                                // reused: indexes of the nodes that fit a request
+	groups     []*group
+	single     group
+	terse      bool // see Choose
 }
 
 func newPlanner(reqs []tree.Request, in Input) *planner {
 	p := &planner{nodes: slices.Clone(in.Nodes), index: make(map[string]int, len(in.Nodes)), where: in.Where, hasFiles: in.HasFiles}
+	p.whyNoImage = in.WhyNoImage
 	for i := range p.nodes {
 		p.nodes[i].Name = cmp.Or(p.nodes[i].Name, p.nodes[i].ID)
 	}

@@ -61,7 +61,7 @@ func simulateCommand(m *fsm.Machine, cmd fsm.Command, now time.Duration) (*simul
 	if err != nil {
 		return nil, err
 	}
-	r, err := newSimulation(state, now)
+	r, err := newSimulation(m, state, now)
 	if err == nil {
 		err = r.runUntilSettled()
 	}
@@ -74,7 +74,7 @@ func simulateCommand(m *fsm.Machine, cmd fsm.Command, now time.Duration) (*simul
 	}
 	r.steps = nil
 	if r.round > 0 { // the copy has changed
-		if r, err = newSimulation(state, now); err != nil {
+		if r, err = newSimulation(m, state, now); err != nil {
 			return nil, err
 		}
 	}
@@ -92,8 +92,13 @@ func simulateCommand(m *fsm.Machine, cmd fsm.Command, now time.Duration) (*simul
 	return r, nil
 }
 
-func newSimulation(state []byte, now time.Duration) (*simulation, error) {
+// newSimulation returns a simulation that begins with state, a snapshot of original.
+func newSimulation(original *fsm.Machine, state []byte, now time.Duration) (*simulation, error) {
 	r := &simulation{m: fsm.New(), extras: make(map[string]bool), decider: decide.NewDecider(decide.TimesOf(gossip.LAN))}
+	r.m.SetImageCheck(func(node string, ownNetwork bool) (why string) {
+		original.View(func(v fsm.View) { why = v.WhyNoImage(node, ownNetwork) })
+		return why
+	})
 	err := r.m.Restore(state)
 	r.m.View(func(v fsm.View) { r.now = max(now, v.Clock()) })
 	return r, err

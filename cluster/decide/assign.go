@@ -91,7 +91,7 @@ func dropRequestedNode(req *tree.Request, in placement.Input) (why string) {
 
 // placementInput describes the nodes for package placement, as of the cluster time now.
 func placementInput(v fsm.View, now time.Duration) placement.Input {
-	in := placement.Input{Where: v.Where(), ApartFrom: v.Apart(), Listens: v.Listens()}
+	in := placement.Input{Where: v.Where(), ApartFrom: v.Apart(), Listens: v.Listens(), WhyNoImage: v.WhyNoImage}
 	in.InTree = func(name string, visit func(path, node string)) {
 		if t := v.Tree(name); t != nil {
 			t.EachPlaced(visit)

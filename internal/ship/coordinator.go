@@ -82,6 +82,17 @@ func (c *Coordinator) HasFiles(node, treeName string, files []tree.Files) bool {
 	return t != nil && t.statusOf(node).hasFiles(treeName, files)
 }
 
+// WhyNoImage returns why a node cannot run an image, with or without a network of its own. It returns "" if the node can,
+// or has not reported yet, if the cluster has no images, and on a node that does not lead. It does not block, and may be
+// called in a View.
+func (c *Coordinator) WhyNoImage(node string, ownNetwork bool) string {
+	t := c.current.Load()
+	if t == nil {
+		return ""
+	}
+	return t.statusOf(node).whyNoImage(ownNetwork)
+}
+
 // Local returns the client of this node's store, which receives the uploads while this node leads.
 func (c *Coordinator) Local() *store.Client {
 	if t := c.current.Load(); t != nil {

@@ -35,6 +35,15 @@ func TestNodesKeepTheImageForTheirArchitectureAndAllMounts(t *testing.T) {
 	f.wantPlans("n1:abcd n2:abcd n3:abcd n4:acd n5:(b)(c)(d)")
 }
 
+func TestSnapshotKnowsWhetherClusterHasImages(t *testing.T) {
+	f := newFixture(t, 3)
+	before := f.snapshot().hasImages()
+	f.applyTree(shopWithImage())
+	if after := f.snapshot().hasImages(); before || !after {
+		t.Errorf("hasImages is %v before the apply, and %v after it", before, after)
+	}
+}
+
 func TestNodeThatLacksOneMountDoesNotHaveTheFiles(t *testing.T) {
 	f := newFixture(t, 4)
 	for _, id := range f.voters {

@@ -25,6 +25,8 @@ const (
 	// which shows soon if the store hangs.
 	resendInterval     = 45 * time.Second
 	busyResendInterval = 2 * time.Second
+	// While a node lacks something to run images, its plan is repeated after lackResendInterval, so that it checks again.
+	lackResendInterval = 5 * time.Second
 	// After a failed call the delay doubles from firstRetry to maxRetry, or to maxIdleRetry if the plan is empty and the
 	// cluster uses no stores.
 	firstRetry   = 20 * time.Millisecond
@@ -115,7 +117,8 @@ func (l *link) start() {
 	}
 }
 
-// hasWork reports whether the store must be called. An empty store with an empty plan is left alone.
+// hasWork reports whether the store must be called. An empty store with an empty plan is left alone, once it has
+// reported that it can run the images of the cluster.
 func (l *link) hasWork(a assignment) bool {
 	if !a.alive || l.t.ctx.Err() != nil {
 		return false
@@ -124,7 +127,8 @@ func (l *link) hasWork(a assignment) bool {
 	if l.id == l.t.c.cfg.NodeID && used != nil && time.Since(*used) < 2*resendInterval {
 		return true
 	}
-	return !a.plan.IsEmpty() || !l.sent.IsEmpty() || l.status.report == nil || !l.status.report.Empty
+	return !a.plan.IsEmpty() || !l.sent.IsEmpty() || l.status.report == nil || !l.status.report.Empty ||
+		a.plan.CheckImages != l.status.accepted.CheckImages || l.status.hasImageLacks()
 }
 
 func (l *link) run() {
@@ -276,6 +280,9 @@ func (l *link) followStore(ctx context.Context, client *store.Client) {
 func (l *link) resendInterval() time.Duration {
 	if len(l.sent.Volumes.Incoming)+len(l.sent.Volumes.Outgoing) > 0 || l.isFetching() && !l.status.stalled {
 		return busyResendInterval
+	}
+	if l.status.hasImageLacks() {
+		return lackResendInterval
 	}
 	return resendInterval
 }

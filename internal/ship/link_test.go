@@ -5,7 +5,9 @@ import (
 	"net"
 	"net/http"
 	"path/filepath"
+	"strings"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -61,8 +63,8 @@ type idleNode struct{ store.Node }
 func (idleNode) FoldersInUse(context.Context) ([]string, error) { return nil, nil }
 
 // serveStoreOnDemand returns the client of a node that has no store until a request needs one. The store runs until ctx ends.
-func serveStoreOnDemand(ctx context.Context, t *testing.T, running *sync.WaitGroup) *store.Client {
-	config := store.Config{Dir: filepath.Join(t.TempDir(), "store"), ClusterID: "c", NodeID: "n1", Node: idleNode{}, AllowTmpfs: true}
+func serveStoreOnDemand(ctx context.Context, t *testing.T, running *sync.WaitGroup, node store.Node) *store.Client {
+	config := store.Config{Dir: filepath.Join(t.TempDir(), "store"), ClusterID: "c", NodeID: "n1", Node: node, AllowTmpfs: true}
 	open := sync.OnceValues(func() (*store.Store, error) {
 		s, err := store.New(config)
 		if err == nil {
@@ -72,7 +74,7 @@ func serveStoreOnDemand(ctx context.Context, t *testing.T, running *sync.WaitGro
 	})
 	server := &http.Server{Handler: http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		store.SetCaller(r.Header, store.Caller{ID: "n1"})
-		if !store.Exists(config.Dir) && store.AnswerWithoutStore(w, r, "") {
+		if !store.Exists(config.Dir) && store.AnswerWithoutStore(w, r, node, "") {
 			return
 		}
 		s, err := open()
@@ -98,7 +100,7 @@ func TestNewStoreReportsAtOnce(t *testing.T) {
 		leader := &term{ctx: ctx, verifier: verifier{slot: make(chan struct{}, 1)}, surveySlots: make(chan struct{}, 1)}
 		defer leader.wg.Wait()
 		defer cancel()
-		leader.c = New(Config{NodeID: "n1", Cluster: stillLeading{}, Local: serveStoreOnDemand(ctx, t, &leader.wg)})
+		leader.c = New(Config{NodeID: "n1", Cluster: stillLeading{}, Local: serveStoreOnDemand(ctx, t, &leader.wg, idleNode{})})
 		leader.localUse.Store(new(time.Now())) // the link follows the node although its plan is empty
 		l := newLink(leader, "n1")
 		l.setAssignment(assignment{alive: true, urgent: true})
@@ -111,6 +113,46 @@ func TestNewStoreReportsAtOnce(t *testing.T) {
 			t.Errorf("the leader knows only %+v of the new volume", got)
 		}
 	})
+}
+
+// nodeWithoutPasta lacks pasta until installed is set.
+type nodeWithoutPasta struct {
+	idleNode
+	installed atomic.Bool
+}
+
+func (n *nodeWithoutPasta) FindImageLacks(context.Context) (plan.ImageLacks, error) {
+	if n.installed.Load() {
+		return plan.ImageLacks{}, nil
+	}
+	return plan.ImageLacks{Network: "install passt"}, nil
+}
+
+func TestLeaderLearnsWhatNodeLacksForImages(t *testing.T) {
+	withStore := plan.Plan{Folders: []plan.Wanted{{Folder: folder("a")}}}
+	for _, p := range []plan.Plan{{}, withStore} {
+		synctest.Test(t, func(t *testing.T) {
+			ctx, cancel := context.WithCancel(t.Context())
+			leader := &term{ctx: ctx, verifier: verifier{slot: make(chan struct{}, 1)}, surveySlots: make(chan struct{}, 1)}
+			defer leader.wg.Wait()
+			defer cancel()
+			node := new(nodeWithoutPasta)
+			leader.c = New(Config{NodeID: "n1", Cluster: stillLeading{}, Local: serveStoreOnDemand(ctx, t, &leader.wg, node)})
+			l := newLink(leader, "n1")
+			for i, step := range []struct{ hasImages, installed, lacks bool }{
+				{false, false, false}, {true, false, true}, {false, false, false}, {true, false, true}, {true, true, false},
+			} {
+				p.CheckImages = step.hasImages
+				node.installed.Store(step.installed)
+				l.setAssignment(assignment{alive: true, urgent: true, plan: p})
+				time.Sleep(lackResendInterval + time.Second)
+				st := leader.statusOf("n1")
+				if strings.Contains(st.whyNoImage(true), "install passt") != step.lacks || st.whyNoImage(false) != "" {
+					t.Errorf("with %d folders, after step %d, the report is %+v", len(p.Folders), i, st.report)
+				}
+			}
+		})
+	}
 }
 
 func TestFetchWithoutProgressStalls(t *testing.T) {

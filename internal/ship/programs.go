@@ -46,6 +46,8 @@ func appendPrograms(all []program, parent string, children []tree.ChildSpec) []p
 // isShipped reports whether a program has files or an image, even if they were not uploaded. p may be nil.
 func isShipped(p *tree.Program) bool { return p != nil && (len(p.Files) > 0 || p.Container != nil) }
 
+func (p program) hasImage() bool { return p.spec.Program.Container != nil }
+
 func (p program) files() []tree.Files { return p.spec.Program.ShippedFolders() }
 
 // foldersFor returns the folders that a node with this architecture needs, out of files. It returns false if files has

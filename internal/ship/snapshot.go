@@ -42,6 +42,21 @@ func (s *snapshot) nodeName(id string) string {
 // isUsed reports whether the cluster uses files or volumes.
 func (s *snapshot) isUsed() bool { return len(s.trees)+len(s.staged) > 0 || s.volumes.isUsed() }
 
+// hasImages reports whether a current or a staged spec has an image.
+func (s *snapshot) hasImages() bool {
+	for _, t := range s.trees {
+		if t.hasImages {
+			return true
+		}
+	}
+	for spec := range s.staged {
+		if slices.ContainsFunc(spec.programs, program.hasImage) {
+			return true
+		}
+	}
+	return false
+}
+
 // isReachable reports whether a node is alive, and its store is not known to be unreachable.
 func (s *snapshot) isReachable(id string) bool {
 	n := s.roster.Node(id)

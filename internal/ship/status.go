@@ -43,6 +43,23 @@ func (s *status) arch() string {
 	return s.report.Arch
 }
 
+// hasImageLacks reports whether the node has reported that it lacks something to run images.
+func (s *status) hasImageLacks() bool {
+	return s.report != nil && s.report.ImageLacks != plan.ImageLacks{}
+}
+
+// whyNoImage returns why the node cannot run an image, or "" if no reason is known.
+func (s *status) whyNoImage(ownNetwork bool) string {
+	switch {
+	case s.report == nil || s.isUnreachable():
+	case s.report.ImageLacks.Runtime != "":
+		return "cannot run images: " + s.report.ImageLacks.Runtime
+	case s.report.ImageLacks.Network != "" && ownNetwork:
+		return "cannot run images that have their own network: " + s.report.ImageLacks.Network
+	}
+	return ""
+}
+
 // hasFiles reports whether the store has all folders for its architecture.
 func (s *status) hasFiles(treeName string, files []tree.Files) bool {
 	needed, found := tree.FoldersFor(files, s.arch())

@@ -214,7 +214,7 @@ func (t *term) updateLinks(s *snapshot) {
 			t.statuses.Delete(id)
 		}
 	}
-	involved := s.volumes.involvedNodes()
+	involved, hasImages := s.volumes.involvedNodes(), s.hasImages()
 	for _, n := range s.roster.All() {
 		if n.State == fsm.NodeGone {
 			continue
@@ -224,7 +224,7 @@ func (t *term) updateLinks(s *snapshot) {
 			l = newLink(t, n.ID)
 			t.links[n.ID] = l
 		}
-		p := plan.Plan{Version: plan.Version{Generation: s.generation, Term: t.number}, Folders: t.folderPlans[n.ID]}
+		p := plan.Plan{Version: plan.Version{Generation: s.generation, Term: t.number}, Folders: t.folderPlans[n.ID], CheckImages: hasImages}
 		// Any store that is not empty may have an outdated copy of a volume.
 		if report := s.store(n.ID).report; involved[n.ID] || len(p.Folders) > 0 || report != nil && !report.Empty {
 			p.Volumes = l.volumePlan(s)

@@ -63,6 +63,7 @@ type treeFiles struct {
 	// current has the folders of the current spec, and retained has all folders that the voters must keep.
 	current, retained folderSet
 	demands           demandSet
+	hasImages         bool // in the current spec
 }
 
 // readWorker returns the worker at a path, or false if there is none.
@@ -148,6 +149,7 @@ func addToCount[Key comparable](counts map[Key]int, key Key, delta int) bool {
 // computeFiles returns what the tree asks of the stores.
 func (c *treeCache) computeFiles(roster *fsm.Roster) *treeFiles {
 	files := &treeFiles{current: foldersOf(c.current), retained: make(folderSet), demands: make(demandSet)}
+	files.hasImages = slices.ContainsFunc(c.current, program.hasImage)
 	maps.Copy(files.retained, c.inSpecs)
 	for r := range c.runs {
 		f := plan.Folder{Tree: c.name, Digest: r.digest}

@@ -42,6 +42,8 @@ type Node interface {
 	FoldersInUse(ctx context.Context) ([]string, error)
 	// CanStart returns nil if the node can start the program, and otherwise says what the node lacks.
 	CanStart(ctx context.Context, program *tree.Program) error
+	// FindImageLacks returns what the node lacks to run images.
+	FindImageLacks(ctx context.Context) (plan.ImageLacks, error)
 }
 
 // Disk is the size of a file system and its free space, in bytes.

@@ -11,11 +11,11 @@ import (
 	"github.com/selfware/selfware/internal/wait"
 )
 
-// AnswerWithoutStore answers for a node whose store does not exist (see Exists), and touches no disk. It returns false if
+// AnswerWithoutStore answers for a node whose store does not exist (see Exists), and does not create it. It returns false if
 // the request needs a store: a plan that is not empty, or the beginning of an upload. Then it has written
 // nothing, and r can be passed on. SetCaller must have been called. An empty arch stands for runtime.GOARCH.
-func AnswerWithoutStore(w http.ResponseWriter, r *http.Request, arch string) (answered bool) {
-	answered, err := answerWithoutStore(w, r, cmp.Or(arch, runtime.GOARCH))
+func AnswerWithoutStore(w http.ResponseWriter, r *http.Request, node Node, arch string) (answered bool) {
+	answered, err := answerWithoutStore(w, r, node, cmp.Or(arch, runtime.GOARCH))
 	if err != nil {
 		WriteError(w, err)
 		return true
@@ -23,7 +23,7 @@ func AnswerWithoutStore(w http.ResponseWriter, r *http.Request, arch string) (an
 	return answered
 }
 
-func answerWithoutStore(w http.ResponseWriter, r *http.Request, arch string) (bool, error) {
+func answerWithoutStore(w http.ResponseWriter, r *http.Request, node Node, arch string) (bool, error) {
 	if _, err := authorizeRoute(r); err != nil {
 		return false, err
 	}
@@ -36,7 +36,7 @@ func answerWithoutStore(w http.ResponseWriter, r *http.Request, arch string) (bo
 			r.Body = io.NopCloser(&body)
 			return false, err
 		}
-		report.Plan = p.Version
+		report.Plan, report.ImageLacks = p.Version, findImageLacks(r.Context(), node, p)
 		return true, writeMessage(w, report)
 	case pathReport:
 		known, err := readMessage[knownReport](r.Body)

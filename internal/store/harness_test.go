@@ -242,6 +242,10 @@ func (n *testNode) FoldersInUse(context.Context) ([]string, error) {
 	return users()
 }
 
+func (n *testNode) FindImageLacks(context.Context) (plan.ImageLacks, error) {
+	return plan.ImageLacks{}, nil
+}
+
 func (n *testNode) CanStart(context.Context, *tree.Program) error { return nil }
 
 // use sets the folders that the node's processes use.

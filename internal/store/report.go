@@ -21,7 +21,31 @@ func (s *Store) servePlan(w http.ResponseWriter, r *http.Request) error {
 		}
 	}
 	s.followPlan(p)
+	s.setImageLacks(findImageLacks(r.Context(), s.config.Node, p))
 	return writeMessage(w, s.currentReport())
+}
+
+// imageCheckTimeout limits how long the answer to a plan waits for Node.FindImageLacks.
+const imageCheckTimeout = 2 * time.Second
+
+// findImageLacks returns Report.ImageLacks for a plan. A node that does not answer counts as able to run images.
+func findImageLacks(ctx context.Context, node Node, p plan.Plan) plan.ImageLacks {
+	if !p.CheckImages {
+		return plan.ImageLacks{}
+	}
+	ctx, cancel := context.WithTimeout(ctx, imageCheckTimeout)
+	defer cancel()
+	lacks, _ := node.FindImageLacks(ctx)
+	return lacks
+}
+
+func (s *Store) setImageLacks(lacks plan.ImageLacks) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if s.imageLacks != lacks {
+		s.imageLacks = lacks
+		s.announceChange()
+	}
 }
 
 // followPlan puts a plan into effect, unless the store has a newer plan.
@@ -133,7 +157,7 @@ func (s *Store) currentReport() plan.Report {
 func (s *Store) reportFolders() plan.Report {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	report := plan.Report{Run: s.run, Seq: s.seq, Plan: s.version, Arch: s.config.Arch, Empty: len(s.wanted) == 0}
+	report := plan.Report{Run: s.run, Seq: s.seq, Plan: s.version, Arch: s.config.Arch, ImageLacks: s.imageLacks, Empty: len(s.wanted) == 0}
 	for id, f := range s.folders {
 		if f.isOnDisk() {
 			report.Empty = false

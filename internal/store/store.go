@@ -56,6 +56,7 @@ type Store struct {
 	folders     map[plan.Folder]*folderState
 	// lastCopy is the highest folderState.copyNumber, and fetches counts the running attempts.
 	lastCopy, fetches int
+	imageLacks        plan.ImageLacks
 	// seq is plan.Report.Seq. changed is closed and replaced when seq grows.
 	seq     uint64
 	changed chan struct{}

@@ -24,10 +24,11 @@ const maxFrame = 64 << 20
 type callKind string
 
 const (
-	callAttach   callKind = "attach" // the connection then carries notices, and stays open as long as both sides run
-	callDial     callKind = "dial"   // the connection then leads to the peer
-	callInUse    callKind = "in use"
-	callCanStart callKind = "can start"
+	callAttach     callKind = "attach" // the connection then carries notices, and stays open as long as both sides run
+	callDial       callKind = "dial"   // the connection then leads to the peer
+	callInUse      callKind = "in use"
+	callCanStart   callKind = "can start"
+	callImageLacks callKind = "image lacks"
 )
 
 type call struct {
@@ -37,10 +38,11 @@ type call struct {
 }
 
 type answer struct {
-	Error    string   `json:",omitempty"`
-	Paths    []string `json:",omitempty"`
-	Settings Settings `json:",omitzero"`
-	Debug    bool     `json:",omitempty"` // the node logs at the level debug
+	Error      string          `json:",omitempty"`
+	Paths      []string        `json:",omitempty"`
+	ImageLacks plan.ImageLacks `json:",omitzero"`
+	Settings   Settings        `json:",omitzero"`
+	Debug      bool            `json:",omitempty"` // the node logs at the level debug
 }
 
 // notice is a message of the store's process: a line of its log, or else the result of opening the store.
@@ -102,6 +104,8 @@ func answerCall(ctx context.Context, conn net.Conn, c call, node store.Node) {
 		a.Paths, err = node.FoldersInUse(ctx)
 	case c.Kind == callCanStart && c.Program != nil:
 		err = node.CanStart(ctx, c.Program)
+	case c.Kind == callImageLacks:
+		a.ImageLacks, err = node.FindImageLacks(ctx)
 	default:
 		err = fmt.Errorf("the agent does not know the call %q", c.Kind)
 	}
@@ -147,6 +151,12 @@ func (n remoteNode) FoldersInUse(ctx context.Context) ([]string, error) {
 func (n remoteNode) CanStart(ctx context.Context, program *tree.Program) error {
 	_, err := n.callAndClose(ctx, call{Kind: callCanStart, Program: program})
 	return err
+}
+
+// FindImageLacks implements store.Node.
+func (n remoteNode) FindImageLacks(ctx context.Context) (plan.ImageLacks, error) {
+	a, err := n.callAndClose(ctx, call{Kind: callImageLacks})
+	return a.ImageLacks, err
 }
 
 func (n remoteNode) callAndClose(ctx context.Context, c call) (answer, error) {

@@ -107,6 +107,10 @@ func (fakeNode) DialStore(_ context.Context, peer plan.Peer) (net.Conn, error) {
 
 func (fakeNode) FoldersInUse(context.Context) ([]string, error) { return []string{"/a", "/b"}, nil }
 
+func (fakeNode) FindImageLacks(context.Context) (plan.ImageLacks, error) {
+	return plan.ImageLacks{}, nil
+}
+
 func (fakeNode) CanStart(_ context.Context, p *tree.Program) error {
 	return errors.New("there is no " + p.Argv[0])
 }

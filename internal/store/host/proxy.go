@@ -61,7 +61,7 @@ func (h *Host) serveRequest(w http.ResponseWriter, r *http.Request) {
 	}
 	r = r.Clone(r.Context()) // the server must keep the original body, which AnswerWithoutStore may replace
 	store.SetCaller(r.Header, store.Caller{ID: id, Worker: keys.IsWorker(id)})
-	if !store.Exists(h.cfg.Dir) && store.AnswerWithoutStore(w, r, "") {
+	if !store.Exists(h.cfg.Dir) && store.AnswerWithoutStore(w, r, h.cfg.Node, "") {
 		return
 	}
 	handler, err := h.runningStore(r.Context())

@@ -13,6 +13,8 @@ type Plan struct {
 	Version Version  `cbor:"version"`
 	Folders []Wanted `cbor:"folders,omitempty"`
 	Volumes Volumes  `cbor:"volumes,omitzero"`
+	// CheckImages is set if the cluster has images. Each time the plan arrives, the node then updates Report.ImageLacks.
+	CheckImages bool `cbor:"check_images,omitempty"`
 }
 
 // IsEmpty reports whether the plan asks nothing of a node that has no store.
@@ -122,6 +124,8 @@ type Report struct {
 	Plan Version `cbor:"plan"`
 	// Arch is the node's architecture, as GOARCH names it.
 	Arch string `cbor:"arch"`
+	// ImageLacks is zero unless the plan has CheckImages.
+	ImageLacks ImageLacks `cbor:"image_lacks,omitzero"`
 	// Empty is set if the store has nothing at all, so that an empty plan need not be sent again.
 	Empty bool `cbor:"empty,omitempty"`
 	// Free is how many bytes the store may still use.
@@ -131,6 +135,14 @@ type Report struct {
 	Fetches   []Fetch          `cbor:"fetches,omitempty"`
 	Copies    []Copy           `cbor:"copies,omitempty"`
 	Transfers []TransferReport `cbor:"transfers,omitempty"`
+}
+
+// ImageLacks says why a node cannot run images, and what to do about it. It is zero if the node lacks nothing.
+type ImageLacks struct {
+	// Runtime is the reason why the node can run no image at all.
+	Runtime string `cbor:"runtime,omitempty"`
+	// Network is the reason why the node cannot give a container a network of its own.
+	Network string `cbor:"network,omitempty"`
 }
 
 // Fetch is a wanted folder that the node does not have yet.

@@ -68,7 +68,11 @@ func (h storeHost) DialStore(ctx context.Context, peer plan.Peer) (net.Conn, err
 }
 
 func (storeHost) FoldersInUse(context.Context) ([]string, error) { return nil, nil }
-func (storeHost) CanStart(context.Context, *tree.Program) error  { return nil }
+func (storeHost) FindImageLacks(context.Context) (plan.ImageLacks, error) {
+	return plan.ImageLacks{}, nil
+}
+
+func (storeHost) CanStart(context.Context, *tree.Program) error { return nil }
 
 type callerKey struct{}
 
