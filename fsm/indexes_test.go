@@ -11,7 +11,7 @@ import (
 // checkIndexes: they equal what a walk over the whole state finds.
 func checkIndexes(f failer, m *Machine) {
 	f.Helper()
-	s, v := &m.s, View{&m.s}
+	s, v := &m.s, View{s: &m.s}
 	if want := newRoster(s.nodes); len(s.nodes) > 0 && !reflect.DeepEqual(m.Roster(), want) {
 		f.Fatalf("index %d: the roster is %+v, want %+v", s.index, m.Roster(), want)
 	}

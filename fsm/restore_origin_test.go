@@ -119,7 +119,7 @@ func TestRestoreFindsPinnedNodesByName(t *testing.T) {
 	third.m.s.clusterID = "third"
 	third.restoreBackup(h.snapshot(), Resealed{})
 	for _, h := range []*harness{h, third} {
-		if !(View{&h.m.s}).AwaitsNodeNamed("m2") {
+		if !(View{s: &h.m.s}).AwaitsNodeNamed("m2") {
 			t.Error("the cluster does not wait for m2")
 		}
 		h.must(nodeAs("new-2", "m2", 1))
@@ -176,7 +176,7 @@ func TestRestoreKeepsWallTimes(t *testing.T) {
 	applyAt(h, 99*time.Hour, nodeAs("new-2", "m2", 1))
 	h.restoreBackup(old.snapshot(), Resealed{})
 	for at, want := range map[time.Duration]time.Duration{first: time.Hour, second: 9 * time.Hour, h.node("m2").Since: 99 * time.Hour} {
-		if got := (View{&h.m.s}).WallAt(at); got != want.Milliseconds() {
+		if got := (View{s: &h.m.s}).WallAt(at); got != want.Milliseconds() {
 			t.Errorf("cluster time %v is shown as %v, want %v", at, time.Duration(got)*time.Millisecond, want)
 		}
 	}
