@@ -37,7 +37,7 @@ func (in *stageInput) spec() (*tree.Spec, error) {
 	if in.Body.File == "" {
 		return specWithFolders(in.Name, in.Body.Digests)
 	}
-	parsed, err := spec.Parse(in.Name+".yaml", []byte(in.Body.File))
+	parsed, err := spec.ParseRequest(in.Name+".yaml", []byte(in.Body.File))
 	if err != nil {
 		return nil, err
 	}

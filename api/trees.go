@@ -80,7 +80,7 @@ func parseTreeFiles(files []string) ([]tree.Spec, error) {
 	trees := make([]tree.Spec, len(files))
 	for i, file := range files {
 		var err error
-		if trees[i], err = spec.Parse(fmt.Sprintf("apply[%d]", i), []byte(file)); err != nil {
+		if trees[i], err = spec.ParseRequest(fmt.Sprintf("apply[%d]", i), []byte(file)); err != nil {
 			return nil, err
 		}
 	}

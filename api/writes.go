@@ -119,7 +119,7 @@ type applyInput struct {
 }
 
 func (s *Server) applyTree(ctx context.Context, in *applyInput) (*answer[Done], error) {
-	tree, err := spec.Parse(in.Name+".yaml", in.RawBody)
+	tree, err := spec.ParseRequest(in.Name+".yaml", in.RawBody)
 	if err != nil {
 		return nil, err
 	}

@@ -2,6 +2,24 @@ package spec
 
 import "fmt"
 
+const (
+	expandedFormat = "with its aliases written out, the file %s"
+	expandedHint   = "use fewer or smaller aliases, or split the file"
+)
+
+var tooManyMergedMessage = fmt.Sprintf("merge keys add more than %d values", maxValues)
+
+// describeExceededSize describes the limit that a document of this size exceeds, or returns "".
+func describeExceededSize(values, bytes int) string {
+	switch {
+	case values > maxValues:
+		return fmt.Sprintf("has more than %d values", maxValues)
+	case bytes > MaxFile:
+		return fmt.Sprintf("has more than %d bytes", MaxFile)
+	}
+	return ""
+}
+
 // expandedSize is the size that a document would have if each alias were replaced with its value.
 type expandedSize struct {
 	values, bytes int
@@ -16,8 +34,7 @@ func (s *expandedSize) check(n *node) *Error {
 	if exceeded == "" {
 		return nil
 	}
-	return &Error{Line: s.furthest.line, Column: s.furthest.col, Msg: "with its aliases written out, the file " + exceeded,
-		Hint: "use fewer or smaller aliases, or split the file"}
+	return &Error{Line: s.furthest.line, Column: s.furthest.col, Msg: fmt.Sprintf(expandedFormat, exceeded), Hint: expandedHint}
 }
 
 // add counts n and all that it contains. As soon as a limit is exceeded, it stops and describes the limit.
@@ -27,12 +44,8 @@ func (s *expandedSize) add(n *node, depth int) (exceeded string) {
 	if n.line > s.furthest.line || n.line == s.furthest.line && n.col > s.furthest.col {
 		s.furthest = n
 	}
-	switch {
-	case s.values > maxValues:
-		return fmt.Sprintf("has more than %d values", maxValues)
-	case s.bytes > MaxFile:
-		return fmt.Sprintf("has more than %d bytes", MaxFile)
-	case depth > maxNesting:
+	exceeded = describeExceededSize(s.values, s.bytes)
+	if exceeded == "" && depth > maxNesting {
 		return fmt.Sprintf("has lists and maps that are nested deeper than %d", maxNesting)
 	}
 	for i := 0; i < len(n.items) && exceeded == ""; i++ {

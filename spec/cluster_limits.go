@@ -17,6 +17,8 @@ const (
 	// maxStoredBytes limits a tree as it is encoded in the raft log. A log entry has room for this and for
 	// the rest of the request.
 	maxStoredBytes = 4 << 20
+	// maxEntryBytes is the size limit of a log entry in package cluster.
+	maxEntryBytes = maxStoredBytes + 16<<10
 	// precheckAbove is the size of a file from which precheckClusterLimits is worth its time.
 	precheckAbove = 256 << 10
 	// precheckPiece is about how many bytes of a file it parses at once.
@@ -32,23 +34,40 @@ const tooLargeHint = "split it into several trees, or use replicas for children 
 
 // clusterUsage adds up what the children that have been read so far need from a cluster.
 type clusterUsage struct {
+	clusterLimits
 	bytes   int // a lower bound, since the checks of the whole tree still fill in some fields
 	volumes int
 	secrets map[string]bool
 }
 
-func newClusterUsage() *clusterUsage { return &clusterUsage{secrets: make(map[string]bool)} }
+// clusterLimits says which trees are refused.
+type clusterLimits struct {
+	maxBytes       int
+	checksOnlySize bool // volumes, secrets and what an upload adds are left to the cluster
+}
+
+var (
+	validateLimits = clusterLimits{maxBytes: maxStoredBytes}
+	requestLimits  = clusterLimits{maxBytes: maxEntryBytes, checksOnlySize: true}
+)
+
+func newClusterUsage(limits clusterLimits) *clusterUsage {
+	return &clusterUsage{clusterLimits: limits, secrets: make(map[string]bool)}
+}
 
 // precheckClusterLimits parses the children of a file a few at a time, and keeps only their anchors. So it
-// refuses a tree that is too large with little memory. It leaves out what it cannot read in isolation, such
-// as supervisors and the last child of a list. The real reading finds what it has missed.
-func precheckClusterLimits(text string, children []childStart) *Error {
-	p := precheck{usage: newClusterUsage(), anchors: make(map[string]*node)}
-	for first, next := 0, 1; next < len(children); first, next = next, next+1 {
+// refuses a tree that is too large with little memory. It leaves out what it cannot read in isolation: the last
+// child of a long list, and the own keys of a large supervisor. The real reading finds what it has missed.
+// usage receives what the children need.
+func precheckClusterLimits(text string, children []childStart, usage *clusterUsage) *Error {
+	p := precheck{usage: usage, anchors: make(map[string]*node)}
+	siblings := findNextSiblings(children)
+	for first, next := 0, 0; first+1 < len(children); first = next {
 		start := children[first]
-		isWhole := children[next].list == start.list
-		for isWhole && next+1 < len(children) && children[next+1].list == start.list && children[next].offset-start.offset < precheckPiece {
-			next++
+		next = first + 1
+		isWhole := siblings[first] == next
+		for i := siblings[first]; i != 0 && children[i].offset-start.offset < precheckPiece; i = siblings[i] {
+			next, isWhole = i, true
 		}
 		piece := text[start.offset:children[next].offset]
 		if !isWhole {
@@ -63,6 +82,15 @@ func precheckClusterLimits(text string, children []childStart) *Error {
 		}
 	}
 	return nil
+}
+
+// findNextSiblings returns, for each child, the index of the next child in the same list, or else 0.
+func findNextSiblings(children []childStart) []int {
+	siblings, following := make([]int, len(children)), make(map[int]int)
+	for i, child := range slices.Backward(children) {
+		siblings[i], following[child.list] = following[child.list], i
+	}
+	return siblings
 }
 
 // precheck is what precheckClusterLimits has counted so far.
@@ -92,12 +120,12 @@ func (p *precheck) addPiece(piece string) *Error {
 			fault.Line, fault.Column = child.line, child.col // an anchor may have its position in another piece
 			return fault
 		}
-		r := &reader{readChildren: func(*reader, *node) []*draft { return nil }, unknownKeyHint: unknownKeyHint}
+		r := &reader{readChildren: readChildren, unknownKeyHint: unknownKeyHint}
 		d := readChild(r, child)
 		if len(r.errs) > 0 {
 			continue
 		}
-		p.usage.addChild(r, d)
+		p.usage.addSubtree(r, d)
 		if len(r.errs) > 0 {
 			r.errs[0].Line, r.errs[0].Column = child.line, child.col
 			return &r.errs[0]
@@ -114,6 +142,16 @@ func moveError(e Error, text string, start childStart) *Error {
 	}
 	e.Line += origin.Line - 1
 	return &e
+}
+
+// addSubtree adds a child and all children below it.
+func (u *clusterUsage) addSubtree(r *reader, d *draft) {
+	for _, child := range d.children {
+		u.addSubtree(r, child)
+	}
+	if !r.stopped {
+		u.addChild(r, d)
+	}
 }
 
 // addChild adds a child without the children below it. It stops the reader at the first child that exceeds a
@@ -134,8 +172,10 @@ func (u *clusterUsage) addChild(r *reader, d *draft) {
 		}
 	}
 	switch {
-	case u.bytes > maxStoredBytes:
+	case u.bytes > u.maxBytes:
 		r.addError(d.node, tooLargeHint, "%s", tooLargeMessage)
+	case u.checksOnlySize:
+		return
 	case u.volumes > maxClusterVolumes:
 		r.addError(d.nodeFor("volumes"), "each instance has its own volumes, so use fewer of either",
 			"the tree needs more than the %d volumes that a cluster can have", maxClusterVolumes)

@@ -48,7 +48,7 @@ func TestLimitsThatTheFileAloneDecides(t *testing.T) {
 func TestPrecheckNamesTheChildThatDoesNotFit(t *testing.T) {
 	file := treeWithChildren(4100, "run: "+strings.Repeat("x", 1000))
 	children, _ := skimYAML(file)
-	fault := precheckClusterLimits(file, children)
+	fault := precheckClusterLimits(file, children, newClusterUsage(validateLimits))
 	if fault == nil || fault.Msg != tooLargeMessage || fault.Line < 3500 {
 		t.Fatalf("got %v", fault)
 	}
@@ -61,7 +61,7 @@ func TestPrecheckNamesTheChildThatDoesNotFit(t *testing.T) {
 func TestPrecheckFollowsAliases(t *testing.T) {
 	file := "name: t\nchildren:\n- {id: a, run: &r " + strings.Repeat("x", 100_000) + "}\n" + strings.Repeat("- {id: b, run: *r}\n", 100)
 	children, _ := skimYAML(file)
-	if fault := precheckClusterLimits(file, children); fault == nil || fault.Line != 44 {
+	if fault := precheckClusterLimits(file, children, newClusterUsage(validateLimits)); fault == nil || fault.Line != 44 {
 		t.Errorf("got %v, want an error for child 42", fault)
 	}
 }

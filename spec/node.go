@@ -245,7 +245,7 @@ func (c *converter) mergePairs(n, from *node, hasKey map[string]bool) {
 	}
 	c.merged += max(1, len(from.pairs))
 	if c.merged > maxValues {
-		c.recordError(n, fmt.Sprintf("merge keys add more than %d values", maxValues), "")
+		c.recordError(n, tooManyMergedMessage, "")
 		return
 	}
 	for _, p := range from.pairs {

@@ -23,12 +23,26 @@ func Parse(name string, data []byte) (tree.Spec, error) {
 // It returns a warning if a child that keeps failing would take other children down with it, or else if a
 // job is never due. The warning is one sentence, and names the setting that prevents this.
 func Examine(name string, data []byte) (s tree.Spec, warning string, err error) {
-	return parseFile(name, data, newClusterUsage())
+	return parseFile(name, data, newClusterUsage(validateLimits))
+}
+
+// ErrTooLarge is the error of [ParseRequest] for a tree that does not fit in the log of a cluster.
+var ErrTooLarge = errors.New("the tree is too large")
+
+// ParseRequest is like Parse, for a file that a node has received. It stops with an error that wraps [ErrTooLarge]
+// as soon as the tree cannot fit in a log entry. Unlike Examine, it leaves all other limits to the cluster.
+func ParseRequest(name string, data []byte) (tree.Spec, error) {
+	s, _, err := parseFile(name, data, newClusterUsage(requestLimits))
+	var errs Errors
+	if errors.As(err, &errs) && len(errs) == 1 && errs[0].Msg == tooLargeMessage {
+		return s, fmt.Errorf("%s:%d:%d: %w: with all defaults filled in, it has more than %d bytes", name, errs[0].Line, errs[0].Column, ErrTooLarge, maxEntryBytes)
+	}
+	return s, err
 }
 
 // parseFile reads a tree file. If usage is nil, it does not check the limits of a cluster.
 func parseFile(name string, data []byte, usage *clusterUsage) (s tree.Spec, warning string, err error) {
-	root, fault := readTreeYAML(data, usage != nil)
+	root, fault := readTreeYAML(data, usage)
 	if fault != nil {
 		fault.File = name
 		return tree.Spec{}, "", Errors{*fault}
@@ -37,7 +51,7 @@ func parseFile(name string, data []byte, usage *clusterUsage) (s tree.Spec, warn
 }
 
 // readTreeYAML converts a tree file into nodes, unless it is already clear that the tree is too large.
-func readTreeYAML(data []byte, forCluster bool) (*node, *Error) {
+func readTreeYAML(data []byte, usage *clusterUsage) (*node, *Error) {
 	text, fault := normalizeText(data)
 	if fault != nil {
 		return nil, fault
@@ -48,8 +62,8 @@ func readTreeYAML(data []byte, forCluster bool) (*node, *Error) {
 		return nil, fault
 	case len(children) > tree.MaxChildren:
 		return nil, errorAtOffset(text, children[tree.MaxChildren].offset, fmt.Sprintf("a tree has at most %d children", tree.MaxChildren), tooLargeHint)
-	case forCluster && len(text) > precheckAbove:
-		fault = precheckClusterLimits(text, children)
+	case usage != nil && len(text) > precheckAbove:
+		fault = precheckClusterLimits(text, children, newClusterUsage(usage.clusterLimits))
 	}
 	if fault != nil {
 		return nil, fault
@@ -81,7 +95,7 @@ func parseTree(name string, root *node, usage *clusterUsage) (s tree.Spec, warni
 		s.Children = toChildSpecs(t.children)
 		if err := s.Validate(); err != nil { // not expected: the checks above find everything
 			r.addError(root, "", "%v", err)
-		} else if usage != nil && isTooLargeToApply(s) {
+		} else if usage != nil && !usage.checksOnlySize && isTooLargeToApply(s) {
 			r.addError(root, tooLargeHint, "%s", tooLargeMessage)
 		}
 	}

@@ -22,6 +22,17 @@ func skimYAML(text string) (children []childStart, fault *Error) {
 	return s.children, fault
 }
 
+// CountValues returns a lower bound for the number of list items and map entries in a YAML document, with its
+// aliases written out. It needs little time and memory, so a caller with a lower limit than [ReadDocument] can
+// refuse a document before it is parsed.
+func CountValues(text string) int {
+	s := skimmer{text: text}
+	if len(text) <= skimAbove || strings.Contains(text, "\r") || s.skim() != nil || s.aliases.gaveUp {
+		return 0
+	}
+	return s.aliases.open[0].current.value.values
+}
+
 // skimmer counts the dashes, colons and commas outside of texts and comments. It checks no syntax and has no
 // effect on how a file is read. What it overlooks is counted after parsing.
 type skimmer struct {
@@ -30,13 +41,16 @@ type skimmer struct {
 	values         int
 	children       []childStart
 	headers        int // lines that begin with ---
+	aliases        aliasCounter
+	anchorEnd      int // the offset after the latest anchor
 
-	blocks      tokenGuard // tracks the open lists and maps in block style
-	brackets    []skimmedBracket
-	entryBegins bool   // the previous token is a comma or an opening bracket
-	word        string // the latest text
-	wordColumn  int
-	key         string // the key whose value comes next, if any
+	blocks        tokenGuard // tracks the open lists and maps in block style
+	brackets      []skimmedBracket
+	entryBegins   bool   // the previous token is a comma or an opening bracket
+	word          string // the latest text
+	wordColumn    int
+	wordHasAnchor bool
+	key           string // the key whose value comes next, if any
 }
 
 type skimmedBracket struct {
@@ -52,6 +66,7 @@ type childStart struct {
 }
 
 func (s *skimmer) skim() *Error {
+	s.aliases = newAliasCounter()
 	for s.pos < len(s.text) {
 		start := s.pos
 		switch s.text[start] {
@@ -77,7 +92,14 @@ func (s *skimmer) skim() *Error {
 			return errorAtOffset(s.text, start, msg, hint)
 		}
 	}
-	return nil
+	return s.aliases.finish(s.text)
+}
+
+// depth returns the number of open lists and maps.
+func (s *skimmer) depth() int { return len(s.blocks.stack) + len(s.brackets) }
+
+func (s *skimmer) isInFlowMap() bool {
+	return len(s.brackets) > 0 && s.brackets[len(s.brackets)-1].isMap
 }
 
 func (s *skimmer) skipToken() {
@@ -85,6 +107,7 @@ func (s *skimmer) skipToken() {
 	inFlow, isFirst := len(s.brackets) > 0, s.entryBegins
 	if isFirst && c != ']' && c != '}' && c != ',' {
 		s.countValue(childStart{offset: start, list: s.brackets[len(s.brackets)-1].childList, inFlow: true})
+		s.aliases.beginEntry(s.depth(), start, s.isInFlowMap())
 	}
 	childList := 0
 	if key == "children" && c != '{' {
@@ -93,17 +116,18 @@ func (s *skimmer) skipToken() {
 	s.pos, s.key, s.entryBegins = start+1, "", false
 	switch {
 	case c == '[' || c == '{':
+		s.aliases.useWordAsValue()
 		s.brackets = append(s.brackets, skimmedBracket{isMap: c == '{', childList: childList})
 		s.entryBegins = true
 	case inFlow && (c == ']' || c == '}'):
 		s.brackets = s.brackets[:len(s.brackets)-1]
+		s.aliases.closeBelow(s.depth())
 	case inFlow && c == ',':
 		s.entryBegins = true
 	case inFlow && c == ':':
-		s.key = s.word
+		s.beginValue()
 	case c == ':' && s.isSeparator(s.pos):
-		s.key = s.word
-		s.addBlockEntry(openBlock{column: s.wordColumn})
+		s.beginValue()
 	case !inFlow && c == '-' && s.isSeparator(s.pos):
 		s.addBlockEntry(openBlock{column: start - s.lineStart, list: true, childList: childList})
 	case start == s.lineStart && strings.HasPrefix(s.text[start:], "---") && s.isSeparator(start+3):
@@ -112,16 +136,37 @@ func (s *skimmer) skipToken() {
 		for !s.isSeparator(s.pos) && strings.IndexByte(",]}", s.text[s.pos]) < 0 {
 			s.pos++
 		}
-		s.key = key
+		s.key, s.anchorEnd = key, s.pos
+		s.aliases.addAnchor(s.text[start+1:s.pos], isFirst && s.isInFlowMap())
 	case !inFlow && (c == '|' || c == '>'):
 		s.skipIndentedLines()
 	case c == '"' || c == '\'':
 		s.pos = endOfQuoted(s.text, start)
-		s.word, s.wordColumn = strings.Trim(s.text[start:s.pos], `"'`), start-s.lineStart
+		s.recordWord(start)
+		s.word = strings.Trim(s.word, `"'`)
 	default:
 		s.skipPlain(isFirst)
-		s.word, s.wordColumn = s.text[start:s.pos], start-s.lineStart
+		s.recordWord(start)
 	}
+}
+
+// recordWord records the text or the alias that begins at start and has just been skipped.
+func (s *skimmer) recordWord(start int) {
+	s.word, s.wordColumn = s.text[start:s.pos], start-s.lineStart
+	s.wordHasAnchor = s.anchorEnd > s.lineStart && len(strings.TrimRight(s.text[:start], " \t")) == s.anchorEnd
+	s.aliases.addWord(s.word)
+}
+
+// beginValue handles the colon after a key.
+func (s *skimmer) beginValue() {
+	inFlow, written := len(s.brackets) > 0, s.aliases.takeKey()
+	if s.wordHasAnchor || written == "" || inFlow && !s.isInFlowMap() {
+		s.aliases.gaveUp = true
+	}
+	if !inFlow {
+		s.addBlockEntry(openBlock{column: s.wordColumn})
+	}
+	s.key, s.aliases.innermost().current.key = s.word, written
 }
 
 func (s *skimmer) isSeparator(offset int) bool {
@@ -138,13 +183,13 @@ func (s *skimmer) countValue(at childStart) {
 
 func (s *skimmer) addBlockEntry(block openBlock) {
 	s.blocks.addEntry(block)
+	s.aliases.beginEntry(s.depth(), min(s.lineStart+block.column, s.pos), !block.list)
 	s.countValue(childStart{offset: s.lineStart, list: s.blocks.stack[len(s.blocks.stack)-1].childList})
 }
 
 // skipPlain skips the rest of a text without quotes. isFirst says that the text begins an entry in brackets.
 func (s *skimmer) skipPlain(isFirst bool) {
-	inFlow := len(s.brackets) > 0
-	inMap := inFlow && s.brackets[len(s.brackets)-1].isMap
+	inFlow, inMap := len(s.brackets) > 0, s.isInFlowMap()
 	for ; s.pos < len(s.text); s.pos++ {
 		switch c := s.text[s.pos]; {
 		case c == '#' && s.isSeparator(s.pos-1), inFlow && strings.IndexByte(",[]{}", c) >= 0:
