@@ -11,7 +11,6 @@ import (
 	"github.com/selfware/selfware/fsm"
 	"github.com/selfware/selfware/internal/fileapi"
 	"github.com/selfware/selfware/internal/ship"
-	"github.com/selfware/selfware/spec"
 	"github.com/selfware/selfware/tree"
 )
 
@@ -37,7 +36,7 @@ func (in *stageInput) spec() (*tree.Spec, error) {
 	if in.Body.File == "" {
 		return specWithFolders(in.Name, in.Body.Digests)
 	}
-	parsed, err := spec.ParseRequest(in.Name+".yaml", []byte(in.Body.File))
+	parsed, err := parseTreeFile(in.Name+".yaml", []byte(in.Body.File))
 	if err != nil {
 		return nil, err
 	}

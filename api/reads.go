@@ -116,7 +116,7 @@ type planInput struct {
 }
 
 func (s *Server) planTree(ctx context.Context, in *planInput) (*answer[Plan], error) {
-	next, err := spec.ParseRequest("tree.yaml", in.RawBody)
+	next, err := parseTreeFile("tree.yaml", in.RawBody)
 	if err != nil {
 		return nil, err
 	}

@@ -2,6 +2,7 @@ package api
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"strings"
 
@@ -9,6 +10,7 @@ import (
 	"github.com/selfware/selfware/cluster/decide"
 	"github.com/selfware/selfware/fsm"
 	"github.com/selfware/selfware/internal/textutil"
+	"github.com/selfware/selfware/metrics"
 	"github.com/selfware/selfware/spec"
 	"github.com/selfware/selfware/supervisor"
 	"github.com/selfware/selfware/tree"
@@ -75,12 +77,21 @@ func describeDeleted(names []string) string {
 	return "trees " + strings.Join(names, ", ") + " are being deleted"
 }
 
+// parseTreeFile parses a file of a request. It does not build a tree that is too large for the log.
+func parseTreeFile(name string, data []byte) (tree.Spec, error) {
+	parsed, err := spec.ParseRequest(name, data)
+	if errors.Is(err, spec.ErrTooLarge) {
+		metrics.LimitEntry.Reached()
+	}
+	return parsed, err
+}
+
 // parseTreeFiles parses the files of one request. An error says which file has the mistake.
 func parseTreeFiles(files []string) ([]tree.Spec, error) {
 	trees := make([]tree.Spec, len(files))
 	for i, file := range files {
 		var err error
-		if trees[i], err = spec.ParseRequest(fmt.Sprintf("apply[%d]", i), []byte(file)); err != nil {
+		if trees[i], err = parseTreeFile(fmt.Sprintf("apply[%d]", i), []byte(file)); err != nil {
 			return nil, err
 		}
 	}

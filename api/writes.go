@@ -11,7 +11,6 @@ import (
 	"github.com/selfware/selfware/fsm"
 	"github.com/selfware/selfware/internal/action"
 	"github.com/selfware/selfware/internal/textutil"
-	"github.com/selfware/selfware/spec"
 	"github.com/selfware/selfware/tree"
 )
 
@@ -119,7 +118,7 @@ type applyInput struct {
 }
 
 func (s *Server) applyTree(ctx context.Context, in *applyInput) (*answer[Done], error) {
-	tree, err := spec.ParseRequest(in.Name+".yaml", in.RawBody)
+	tree, err := parseTreeFile(in.Name+".yaml", in.RawBody)
 	if err != nil {
 		return nil, err
 	}

@@ -95,9 +95,10 @@ func findNextSiblings(children []childStart) []int {
 
 // precheck is what precheckClusterLimits has counted so far.
 type precheck struct {
-	usage   *clusterUsage
-	size    expandedSize
-	anchors map[string]*node
+	usage     *clusterUsage
+	size      expandedSize
+	anchors   map[string]*node
+	instances int // children and their replicas
 }
 
 // skipPiece forgets all anchors if a piece that is not read might give one of them a new value.
@@ -125,7 +126,7 @@ func (p *precheck) addPiece(piece string) *Error {
 		if len(r.errs) > 0 {
 			continue
 		}
-		p.usage.addSubtree(r, d)
+		p.addSubtree(r, d)
 		if len(r.errs) > 0 {
 			r.errs[0].Line, r.errs[0].Column = child.line, child.col
 			return &r.errs[0]
@@ -145,12 +146,20 @@ func moveError(e Error, text string, start childStart) *Error {
 }
 
 // addSubtree adds a child and all children below it.
-func (u *clusterUsage) addSubtree(r *reader, d *draft) {
+func (p *precheck) addSubtree(r *reader, d *draft) {
 	for _, child := range d.children {
-		u.addSubtree(r, child)
+		p.addSubtree(r, child)
 	}
-	if !r.stopped {
-		u.addChild(r, d)
+	p.instances++
+	if d.spec.Replicas > 1 {
+		p.instances += d.spec.Replicas
+	}
+	switch {
+	case r.stopped:
+	case p.instances > tree.MaxChildren:
+		r.addError(d.node, "", "a tree has at most %d children, instances counted", tree.MaxChildren)
+	default:
+		p.usage.addChild(r, d)
 	}
 }
 
@@ -160,6 +169,9 @@ func (u *clusterUsage) addChild(r *reader, d *draft) {
 	alone := *d
 	alone.children, alone.spec.Placement.ApartFrom = nil, nil // apart_from may still have duplicates
 	child := alone.toSpec()
+	if !u.checksOnlySize {
+		child = withExampleDigests([]tree.ChildSpec{child}, new(bool))[0]
+	}
 	u.bytes += encodedSize(&child)
 	if child.Program != nil {
 		instances := max(1, child.Replicas)

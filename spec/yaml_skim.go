@@ -140,6 +140,7 @@ func (s *skimmer) skipToken() {
 		s.aliases.addAnchor(s.text[start+1:s.pos], isFirst && s.isInFlowMap())
 	case !inFlow && (c == '|' || c == '>'):
 		s.skipIndentedLines()
+		s.aliases.addWord(s.text[start:s.pos])
 	case c == '"' || c == '\'':
 		s.pos = endOfQuoted(s.text, start)
 		s.recordWord(start)

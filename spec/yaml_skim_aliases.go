@@ -69,27 +69,30 @@ func (c *aliasCounter) innermost() *openValue { return &c.open[len(c.open)-1] }
 // addWord records a scalar or an alias, as it is written.
 func (c *aliasCounter) addWord(word string) {
 	c.useWordAsValue()
-	word, _, _ = strings.Cut(word, "\n")
-	c.word = strings.TrimSpace(word)
+	firstLine, otherLines, _ := strings.Cut(word, "\n")
+	c.word = strings.TrimSpace(firstLine)
 	switch word[0] {
 	case '*':
 		c.wordValue = c.anchors[c.word[1:]]
 	case '!', '?', '%':
 		c.gaveUp = true
+	case '|', '>':
+		c.wordValue.bytes = countCertainBytes(otherLines)
 	default:
-		c.wordValue.bytes = countCertainBytes(c.word)
+		c.wordValue.bytes = countCertainBytes(word)
 	}
 }
 
-// countCertainBytes returns a lower bound for the length of a scalar that begins with line.
-func countCertainBytes(line string) (count int) {
-	if strings.EqualFold(line, "null") {
-		return 0
-	}
-	line, _, _ = strings.Cut(line, `\`)
-	for i := range len(line) {
-		if strings.IndexByte(" \t\"':.~", line[i]) < 0 {
-			count++
+// countCertainBytes returns a lower bound for the length of a scalar that is written as text. It leaves out
+// the rest of a line after what may be an escape or a comment.
+func countCertainBytes(text string) (count int) {
+	for line := range strings.Lines(text) {
+		if end := strings.IndexAny(line, `\#`); end >= 0 {
+			line = line[:end]
+		}
+		line = strings.Trim(line, " \t\n\"':.~")
+		if !strings.EqualFold(line, "null") {
+			count += len(line) - strings.Count(line, "''")
 		}
 	}
 	return count

@@ -14,6 +14,7 @@ func TestLargeAliasesAreRefusedWithoutParsing(t *testing.T) {
 		{"flow", head + "- {id: a, run: &r [" + words + "]}\n- {id: b, run: *r}\n- {id: c, run: *r}\n", "5:1: with its aliases written out, the file has more than 1000000 values"},
 		{"block", head + "- run: &r\n" + strings.Repeat("  - x\n", 350_000) + "- run: *r\n- run: *r # last\n", "1000000 values"},
 		{"bytes", head + "- run: &r [" + strings.Repeat("'0123456789',", 250_000) + "]\n- run: *r\n", "4194304 bytes"},
+		{"text in a block", head + "- run: &r |\n" + strings.Repeat("    echo 0123456789\n", 190_000) + "- run: *r\n", "4194304 bytes"},
 		{"merge", head + "- &a\n  id: a\n  run: [" + words + "]\n- {<<: *a, id: b}\n- id: c\n  <<: *a\n", "1000000 values"},
 		{"merged keys", "a: &a {" + words + "}\nb: {<<: *a}\nc: {<<: *a}\nd: {<<: *a}\n", "merge keys add more than"},
 	} {
@@ -30,7 +31,8 @@ func TestSkimmerNeverCountsMoreThanTheParser(t *testing.T) {
 	values := []string{
 		"word", "null", "", `"a\x41\n"`, "'it''s'", "[a, b, [c], {}]", "{a: [b, c], d}", "{a: b, c: d}", "*m", "[*m, *m]", "[a: *m]", "{<<: *m}",
 		"{<<: *m, k: x}", `{"\x6b": x, <<: *m}`, "{k, <<: *m}", "{<<: [{k: x}, *m]}", "{<<: {k: *m}, k: x}", "{&m k: x}", "[&m x, *m]",
-		"\n- a\n- *m", "\n  a: b\n  'k': c\n  <<: *m", "\n  - &m a: b\n    c: d", "|\n  text: *m\n", "one\n  # comment", "one\n  two", "\n  &m a: [b, c]\n  d: e",
+		"\n- a\n- *m", "\n  a: b\n  'k': c\n  <<: *m", "\n  - &m a: b\n    c: d", "|\n  text: *m\n", "one\n  # comment", "one\n  two",
+		">-\n    a\n\n    b\n  # comment", "\"a\\\n  b\"", "'''''''", "\n  &m a: [b, c]\n  d: e",
 	}
 	compared := 0
 	for _, first := range values {
@@ -59,6 +61,16 @@ func TestPrecheckReadsSmallSupervisors(t *testing.T) {
 	children, _ := skimYAML(file)
 	if fault := precheckClusterLimits(file, children, newClusterUsage(validateLimits)); fault == nil || fault.Line != 1003 {
 		t.Errorf("got %v, want an error for supervisor 1001", fault)
+	}
+}
+
+func TestPrecheckCountsInstancesAndDigests(t *testing.T) {
+	for keys, want := range map[string]string{"run: a, replicas: 99": "at most 100000 children", "image: a, expose: true": tooLargeMessage} {
+		file := treeWithChildren(5000, keys)
+		children, _ := skimYAML(file)
+		if fault := precheckClusterLimits(file, children, newClusterUsage(validateLimits)); fault == nil || !strings.Contains(fault.Msg, want) {
+			t.Errorf("%s: got %v", keys, fault)
+		}
 	}
 }
 
