@@ -15,6 +15,8 @@ type Command struct {
 	Err error
 }
 
+var errParenthesis = errors.New("a parenthesis must be in quotes")
+
 // DecodeCommand reads a list of words, or splits a text into words.
 func DecodeCommand(v *Value) Command {
 	switch {
@@ -27,7 +29,8 @@ func DecodeCommand(v *Value) Command {
 }
 
 // splitCommand splits a text as Compose does. Unlike in a shell, a backslash between double quotes is
-// always removed. `…` and $(…) stay in one word, and are not run.
+// always removed. `…` and $(…) stay in one word, and are not run. So does the text between two closing
+// parentheses.
 func splitCommand(text string) (c Command) {
 	var word []byte
 	var closer byte // the character that ends the open quote, or 0
@@ -40,6 +43,8 @@ func splitCommand(text string) (c Command) {
 				return Command{Err: errors.New("it ends with a backslash")}
 			}
 			word, inWord = append(word, text[i]), true
+		case closer == ')' && char == '(':
+			return Command{Err: errParenthesis}
 		case closer != 0:
 			if char != closer || closer == '`' || closer == ')' {
 				word = append(word, char)
@@ -56,10 +61,10 @@ func splitCommand(text string) (c Command) {
 			closer, inWord = char, true
 		case char == '`':
 			word, closer, inWord = append(word, char), char, true
-		case char == '(' && len(word) > 0 && word[len(word)-1] == '$':
-			word, closer = append(word, char), ')'
-		case char == '(' || char == ')':
-			return Command{Err: errors.New("a parenthesis must be in quotes")}
+		case char == ')', char == '(' && len(word) > 0 && word[len(word)-1] == '$':
+			word, closer, inWord = append(word, char), ')', true
+		case char == '(':
+			return Command{Err: errParenthesis}
 		case strings.IndexByte(";&|<>", char) >= 0:
 			c.IgnoredFrom = string(char)
 			isDescriptor := char == '>' && len(word) > 0 && word[0] >= '0' && word[0] <= '9' // as in 2>&1
@@ -67,6 +72,9 @@ func splitCommand(text string) (c Command) {
 		default:
 			word, inWord = append(word, char), true
 		}
+	}
+	if closer == ')' {
+		return Command{Err: errParenthesis}
 	}
 	if closer != 0 {
 		return Command{Err: errors.New("a quote is never closed")}

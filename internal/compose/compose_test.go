@@ -118,6 +118,10 @@ func TestSplitCommand(t *testing.T) {
 		"a b;c":                 {"a", "b"},
 		"a 2>&1":                {"a"},
 		"a 'b":                  nil,
+		"a 1) b; 2) c":          {"a", "1) b; 2)", "c"},
+		"a b)":                  nil,
+		"a $(b (c)":             nil,
+		"a $((1+2))":            nil,
 		"a (b)":                 nil,
 		`a \`:                   nil,
 	} {
@@ -153,5 +157,26 @@ func TestSmallFilesCannotMultiplyTheWork(t *testing.T) {
 		if _, err := loadFile(t, filepath.Join(dir, "compose.yaml"), nil); !errors.Is(err, errTooLarge) {
 			t.Errorf("%s: %v", name, err)
 		}
+	}
+}
+
+func TestLargeFilesAreRefusedBeforeAllIsParsed(t *testing.T) {
+	var documents strings.Builder
+	for i := range 33_000 {
+		fmt.Fprintf(&documents, "---\nservices: {s%d: {image: a}}\n", i)
+	}
+	// The syntax error at the end of each file is never reached.
+	for _, text := range []string{documents.String() + "---\na: [\n", "x-a: [" + strings.Repeat("a,", 300_000) + "]\nb: *none\n"} {
+		if _, err := Load(Input{Dir: t.TempDir(), Text: text, LookUpEnv: composeenv.FromMap(nil)}); !errors.Is(err, errTooLarge) {
+			t.Errorf("%.20q: %v", text, err)
+		}
+	}
+}
+
+func TestLateDocumentsAreMergedAndMayNameTheProject(t *testing.T) {
+	text := strings.Repeat("---\nservices: {a: {image: old}}\n", eagerDocuments) + "---\nservices: {a: {image: $COMPOSE_PROJECT_NAME}}\n---\nname: shop\n"
+	p, err := Load(Input{Dir: t.TempDir(), Text: text, LookUpEnv: composeenv.FromMap(nil)})
+	if err != nil || p.Services[0].Image != "shop" {
+		t.Errorf("got %+v, %v", p, err)
 	}
 }

@@ -10,26 +10,42 @@ import (
 	"github.com/selfware/selfware/spec"
 )
 
-// parseFile returns the YAML documents of a file. Relative paths in them start at dir.
-func (l *loader) parseFile(path, dir string) (documents []*Value, err error) {
+// eagerDocuments is the number of documents of a file that are parsed before any is merged. The others are parsed
+// when their turn comes, so that a file with too many is refused early.
+const eagerDocuments = 100
+
+// parseFile returns a function for each YAML document of a file, which returns the document. Relative paths in the
+// documents start at dir. early has the documents that are parsed already, and includes all that have a name.
+func (l *loader) parseFile(path, dir string) (documents []func() (*Value, error), early []*Value, err error) {
 	text, err := l.readText(path)
 	if err != nil {
-		return nil, err
+		return nil, nil, err
 	}
 	name := l.relativePath(path)
 	origin := Value{File: name, dir: dir}
 	if path == l.inputPath() {
 		origin.File = ""
 	}
-	for _, part := range splitDocuments(text) {
-		origin.Line = part.linesBefore
-		document, err := l.parseDocument(name, part.text, origin)
-		if err != nil {
-			return nil, err
+	for i, part := range splitDocuments(text) {
+		parse := func() (*Value, error) {
+			origin.Line = part.linesBefore
+			return l.parseDocument(name, part.text, origin)
 		}
-		documents = append(documents, document)
+		if i < eagerDocuments || mayHaveName(part.text) {
+			document, err := parse()
+			if err != nil {
+				return nil, nil, err
+			}
+			early, parse = append(early, document), func() (*Value, error) { return document, nil }
+		}
+		documents = append(documents, parse)
 	}
-	return documents, nil
+	return documents, early, nil
+}
+
+// mayHaveName reports whether a document may have the key name, which escapes could hide.
+func mayHaveName(text string) bool {
+	return strings.Count(text, "name") > strings.Count(text, "_name")+strings.Count(text, "hostname") || strings.Contains(text, `\`)
 }
 
 type documentText struct {
@@ -61,6 +77,10 @@ func splitDocuments(text string) (parts []documentText) {
 
 // parseDocument parses one document. origin has its file and folder, and the number of lines before it.
 func (l *loader) parseDocument(name, text string, origin Value) (*Value, error) {
+	if work := workPerValue * spec.CountValues(text); l.work+work > maxWork {
+		l.countWork(work) // so that Load fails even if the caller goes on
+		return nil, errTooLarge
+	}
 	parsed, err := spec.ReadDocumentWithTags(name, []byte(text), tagReset, tagOverride)
 	var faults spec.Errors
 	if errors.As(err, &faults) {
@@ -139,6 +159,9 @@ func (s *scope) prepareDocument(document *Value) {
 			service.Get("build").Get("args"), service.Get("build").Get("labels"), service.Get("build").Get("additional_contexts"),
 		} {
 			pairsToMap(v)
+		}
+		for _, v := range service.Get("environment").Items {
+			v.IsNull = v.IsNull && v.tag != tagOverride // to Compose, a tag without a value is an empty text
 		}
 		dependenciesToMap(service.Get("depends_on"))
 		hostsToList(service.Get("extra_hosts"))

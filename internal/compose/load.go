@@ -182,21 +182,26 @@ func (l *loader) findListedFiles(s *scope) []string {
 
 // loadFiles reads files and merges each into those before it.
 func (s *scope) loadFiles(paths []string) (*Value, error) {
-	var documents []*Value
+	var documents []func() (*Value, error)
+	var early []*Value
 	for _, path := range paths {
-		more, err := s.parseFile(path, s.dir)
+		more, moreEarly, err := s.parseFile(path, s.dir)
 		if err != nil {
 			return nil, err
 		}
-		documents = append(documents, more...)
+		documents, early = append(documents, more...), append(early, moreEarly...)
 	}
 	if s.depth == 0 {
-		s.setProjectName(documents)
+		s.setProjectName(early)
 	}
 	root := &Value{IsMap: true}
-	for _, document := range documents {
+	for _, parse := range documents {
+		document, err := parse()
+		if err != nil {
+			return nil, err
+		}
 		s.prepareDocument(document)
-		document, err := s.addIncludes(document, paths)
+		document, err = s.addIncludes(document, paths)
 		if err != nil {
 			return nil, err
 		}

@@ -78,17 +78,38 @@ func (s *scope) readExtendedServices(file *Value) (*Value, error) {
 	if services := s.extended[path]; services != nil {
 		return services, nil
 	}
-	documents, err := s.parseFile(path, filepath.Dir(path))
+	documents, _, err := s.parseFile(path, filepath.Dir(path))
 	if err != nil {
 		return nil, err
 	}
 	root := &Value{IsMap: true}
-	for _, document := range documents {
+	for _, parse := range documents {
+		document, err := parse()
+		if err != nil {
+			return nil, err
+		}
 		s.prepareDocument(document)
+		s.rebaseEnvFiles(document)
 		root = s.mergeValues(s.removeTags(root), document, "")
 	}
 	s.extended[path] = root.Get("services")
 	return s.extended[path], nil
+}
+
+// rebaseEnvFiles rewrites the paths of env_file in a document that has just been parsed, so that they start at the
+// folder of the project. Compose does that for an extended file, and then removes the paths that are spelled alike.
+func (s *scope) rebaseEnvFiles(document *Value) {
+	for _, service := range document.Get("services").Items {
+		for _, item := range service.Get("env_file").asList() {
+			path := item.scalarOrKey("path")
+			if path.Text == "" || filepath.IsAbs(path.Text) || strings.HasPrefix(path.Text, "~") {
+				continue
+			}
+			if relative, err := filepath.Rel(s.dir, item.absPath(path.Text)); err == nil {
+				path.Text, path.dir, item.dir = relative, s.dir, s.dir
+			}
+		}
+	}
 }
 
 // addIncludes returns a document with the services and other resources of the projects that it includes.
