@@ -184,6 +184,13 @@ func (in *Input) charge(at int, used int) {
 	in.Log.Ends = append(in.Log.Ends, history.End{Index: index, Path: "storm/a", Epoch: tree.Epoch(index), Decided: true})
 }
 
+// delayRestart adds a restart of storm/a that waits for its restart limit. Both times are in milliseconds.
+func (in *Input) delayRestart(at, delay int) {
+	in.charge(at, 1)
+	d := &in.Log.Decisions[len(in.Log.Decisions)-1]
+	d.Before, d.Delay, d.Sentence = d.After, time.Duration(delay)*time.Millisecond, "it waits because restarts are reserved"
+}
+
 // alone adds what a node told of storm/a.
 func (in *Input) alone(at int, before, after int) {
 	in.Log.Decisions = append(in.Log.Decisions, tree.Decision{
@@ -320,6 +327,8 @@ func TestCheckers(t *testing.T) {
 
 		{"intensity", "one too many", func(in *Input) { in.charge(6000, 3) }, "restarted 3 times"},
 		{"intensity", "a window that forgot", func(in *Input) { in.charge(9600, 1) }, "but was told 1"},
+		{"intensity", "a restart that has waited", func(in *Input) { in.delayRestart(9600, 4000); in.charge(14000, 2) }, ""},
+		{"intensity", "a wait that is too short", func(in *Input) { in.charge(9600, 2); in.delayRestart(9700, 1000) }, "after the wait from index 970"},
 		{"intensity", "an early escalation", func(in *Input) { in.escalate(9600, 1) }, "escalated at index 960 after 1"},
 		{"intensity", "a node that was alone", func(in *Input) { in.alone(9600, 1, 2); in.escalate(9700, 2) }, ""},
 		{"intensity", "a node that was alone long ago", func(in *Input) { in.alone(9600, 1, 2); in.charge(9700, 2) }, ""},

@@ -2,6 +2,7 @@ package check
 
 import (
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/selfware/selfware/jepsen-lite/history"
@@ -61,6 +62,8 @@ func (b *restartCounter) checkDecision(d *tree.Decision, restarts int, period ti
 		for range d.After.Used - d.Before.Used {
 			b.counted[d.Path] = append(b.counted[d.Path], countedRestart{d.Time, true})
 		}
+	case d.Cause.Kind != tree.CauseGroup && d.Delay > 0 && strings.Contains(d.Sentence, "it waits because"):
+		b.checkDelayedRestart(d, restarts, period)
 	case d.After.Used > d.Before.Used:
 		b.restarts++
 		within++
@@ -72,6 +75,20 @@ func (b *restartCounter) checkDecision(d *tree.Decision, restarts int, period ti
 		}
 		b.counted[d.Path] = append(b.counted[d.Path], countedRestart{d.Time, false})
 	}
+}
+
+// checkDelayedRestart checks and counts a restart that waits until the limit allows it. It counts at the end of its wait.
+func (b *restartCounter) checkDelayedRestart(d *tree.Decision, restarts int, period time.Duration) {
+	at, counted := d.Time+d.Delay, b.counted[d.Path]
+	// The tree may forget the restarts that expire during the wait. It backdates an earlier wait that was ended early.
+	for i, c := range counted {
+		counted[i].mayNotCount = c.mayNotCount || c.at < at-period || c.at > d.Time
+	}
+	b.restarts++
+	if within, _ := countRestartsSince(counted, at-period); within >= restarts {
+		b.addFinding("%s restarted %d times in %v, after the wait from index %d, %d are allowed", d.Path, within+1, period, d.Index, restarts)
+	}
+	b.counted[d.Path] = append(counted, countedRestart{at, false})
 }
 
 // startupJitter is how much faster a process may start than its predecessor. Lives may be that much
@@ -121,26 +138,26 @@ func (in *Input) wasResetBetweenEpochs(path string, before, after uint64) bool {
 	})
 }
 
-// countedRestart is one restart that counts towards the limit. It was decided in the log, or reported by
-// a node that had no leader.
+// countedRestart is one restart that counts towards the limit. mayNotCount is set if the tree may have
+// dropped it already, such as a restart that a node made without a leader and reported later.
 type countedRestart struct {
-	at             time.Duration
-	reportedByNode bool
+	at          time.Duration
+	mayNotCount bool
 }
 
-// countRestartsSince counts the restarts at or after since, separately for those decided in the log and
-// those that nodes reported.
-func countRestartsSince(restarts []countedRestart, since time.Duration) (decided, reported int) {
+// countRestartsSince counts the restarts at or after since, separately for those that certainly count
+// and the others.
+func countRestartsSince(restarts []countedRestart, since time.Duration) (certain, possible int) {
 	for _, c := range restarts {
 		switch {
 		case c.at < since:
-		case c.reportedByNode:
-			reported++
+		case c.mayNotCount:
+			possible++
 		default:
-			decided++
+			certain++
 		}
 	}
-	return decided, reported
+	return certain, possible
 }
 
 // checkDecidedOnce checks P1 and P7: the end of a life leads to one decision however often it is
