@@ -407,7 +407,8 @@ type fakeLogs struct {
 	lines   map[string][]logs.Line
 	changed chan struct{}
 	opts    []logs.Options
-	fail    error // after the lines
+	fail    error        // after the lines
+	readers atomic.Int32 // the calls of Logs that have not returned
 }
 
 func (f *fakeLogs) write(path, stream, text string) {
@@ -434,6 +435,8 @@ func (f *fakeLogs) state(path string, from int) (lines []logs.Line, changed chan
 }
 
 func (f *fakeLogs) Logs(ctx context.Context, path string, opt logs.Options, emit func(logs.Line) error) error {
+	f.readers.Add(1)
+	defer f.readers.Add(-1)
 	f.mu.Lock()
 	f.opts = append(f.opts, opt)
 	from := 0

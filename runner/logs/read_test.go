@@ -209,6 +209,10 @@ func TestOldFilesAreDeleted(t *testing.T) {
 	g = newRig(t, g.dir, 8<<20, 3)
 	w := g.programOf("other", "stdout", Config{Settings: Settings{MaxAge: month}})
 	g.tell(w, "old\n")
+	g.eventually("the line is in its file", func() bool {
+		text, _ := os.ReadFile(filepath.Join(g.dir, "other/stdout.log"))
+		return string(text) == "old\n"
+	})
 	if g.expireAllLogs(time.Now().Add(time.Hour)); len(g.read("c", Options{})) != 15 {
 		t.Errorf("left: %q", g.read("c", Options{}))
 	}
