@@ -31,7 +31,7 @@ func spawn() *Message {
 		Spec: &Spec{
 			Path: "/bin/\xfe", Dir: "/tmp", Argv: []string{"a", "", "\xff"}, Env: []string{"A=b"}, Umask: -1,
 			Cred: &syscall.Credential{Uid: 1, Gid: 2, Groups: []uint32{3, 1<<32 - 1}}, Files: []int{-1, 0, 1}, Keep: 2,
-			Limits: &Limits{Memory: 1 << 40, IOWeight: 3, Join: true},
+			Limits: &Limits{Memory: 1 << 40, IOWeight: 3, Join: true}, Cgroup: "07/program/08", Detaches: true,
 		},
 	}
 }

@@ -22,7 +22,7 @@ func TestTable(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer conn.Close()
-	port := Port{"tcp", lis.Addr().(*net.TCPAddr).Port}
+	port := Port{Network: "tcp", Number: lis.Addr().(*net.TCPAddr).Port}
 	// Other programs change the table while it is read.
 	for s, _ := Local(port); s.Queued != 1 || !Listens(port, began) || !slices.Contains(OfGroup(os.Getpid(), "tcp"), lis.Addr().String()) ||
 		!strings.Contains(s.Owner(), fmt.Sprint("pid ", os.Getpid())); s, _ = Local(port) {

@@ -110,7 +110,7 @@ func (p *composeProject) addProjectRemarks() {
 		d.addRemark("There are no separate networks: every service can reach the others, and whatever its node can reach.")
 	}
 	if len(p.volumeUsers) > 0 {
-		d.addRemark("The volumes are new. To keep the data that Docker has, see selfware-node volumes import.")
+		d.addRemark("The volumes are new. To keep the data that Docker has, see selfware-node volumes import --help.")
 	}
 	if len(p.steps) > 0 {
 		d.addRemark("Before you apply this file:")
