@@ -2,7 +2,6 @@ package tree
 
 import (
 	"maps"
-	"net/netip"
 	"path"
 	"slices"
 	"strings"
@@ -110,16 +109,22 @@ func ValidHostName(name string) bool {
 	hasBadLabel := slices.ContainsFunc(strings.Split(name, "."), func(label string) bool {
 		return validateID(label) != nil || len(label) > 63 || label[0] == '-' || label[len(label)-1] == '-'
 	})
-	_, err := netip.ParseAddr(name)
-	return len(name) <= 253 && !hasBadLabel && err != nil
+	return len(name) <= 253 && !hasBadLabel && !looksLikeIP(name)
+}
+
+// looksLikeIP reports whether s has only the characters of an IPv4 or an IPv6 address. Package spec checks the rest,
+// because the Go library must not depend on the packages below net.
+func looksLikeIP(s string) bool {
+	if strings.Contains(s, ":") {
+		return strings.Trim(s, "0123456789abcdefABCDEF.:") == ""
+	}
+	return strings.Count(s, ".") == 3 && strings.Trim(s, "0123456789.") == ""
 }
 
 // isValidHostTarget accepts the values of Container.Hosts: an IP address without a zone, or the full path of a child.
 func isValidHostTarget(target string) bool {
-	if ip, err := netip.ParseAddr(target); err == nil {
-		return ip.Zone() == ""
-	}
-	return isShortLine(target) && ValidUse(target) && strings.Contains(target, "/") && !strings.Contains(target, ":")
+	isPath := ValidUse(target) && strings.Contains(target, "/") && !strings.Contains(target, ":")
+	return isShortLine(target) && (isPath || looksLikeIP(target))
 }
 
 // validateContainer checks the container of a program, and the settings that depend on whether it has one.

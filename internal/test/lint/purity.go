@@ -17,7 +17,7 @@ type pureRule struct {
 // pure are the packages whose answers depend on their inputs alone. fsm may
 // hold a lock for its readers, and must read and write snapshots.
 var pure = []pureRule{
-	{folder: "tree", allow: []string{"net/netip"}},
+	{folder: "tree"},
 	{folder: "supervisor", except: "local"},
 	{folder: "supervisor/breaker", except: "breaker"},
 	{folder: "placement"},
