@@ -34,6 +34,8 @@ func TestLongWaitForPortIsExplained(t *testing.T) {
 		r, p := new(Runner), &proc{processIDs: processIDs{pid: os.Getpid()}}
 		awaitedPort := func() string {
 			synctest.Wait()
+			r.mu.Lock()
+			defer r.mu.Unlock()
 			var status Process
 			p.fillHealthStatus(&status)
 			return status.AwaitedPort

@@ -198,12 +198,12 @@ func (sp *servicePorts) addPort(port compose.Port) {
 	sp.declared[inside] = true
 	sp.count++
 	isLocal := port.Published != 0 && port.HostIP.IsLoopback()
-	ip, at := sp.ip, port.Target
+	ip, at := sp.ip, port.Published
 	switch {
 	case isLocal && port.HostIP.Is4():
-		ip, at = port.HostIP.String(), port.Published
+		ip = port.HostIP.String()
 	case isLocal:
-		ip, at = tree.Localhost, port.Published
+		ip = tree.Localhost
 	default:
 		at = sp.chooseAt(port)
 		sp.usedAt[portKey(at, port.Protocol)] = true
