@@ -52,7 +52,7 @@
 //     refuses to lock it, the keeper logs a warning and continues.
 //   - A file system hangs during exec: all forks and upgrades wait, and so does garbage collection.
 //
-// For upgrades, see upgrade.go.
+// For upgrades, see upgrade.go. For children that run in containers, see container.go.
 //
 // # How it is tested
 //
