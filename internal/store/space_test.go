@@ -84,6 +84,8 @@ func TestPrefetchedFoldersMakeRoom(t *testing.T) {
 		n[1].use(used)
 		prefetched := []plan.Wanted{first.prefetchFrom(n[0]), last.prefetchFrom(n[0]), used.prefetchFrom(n[0])}
 		n[1].follow(prefetched...)
+		passTime(maxBackoff) // a running fetch counts with its claim and its blocks, so the third may have to try again
+		n[1].wantHave(first, last, used, unwanted)
 
 		// Nothing is dropped if that would not be enough, or for another prefetch.
 		n[1].follow(append([]plan.Wanted{huge.from(n[0]), needed.prefetchFrom(n[0])}, prefetched...)...)
