@@ -86,7 +86,8 @@ func TestRunningContainersGetNewNames(t *testing.T) {
 		t.Fatalf("want the database in the hosts of only the running container, got %v", hosts)
 	}
 	clear(hosts)
-	if a.updateHosts(); len(hosts) > 0 {
+	a.updateHosts()
+	if len(hosts) > 0 {
 		t.Errorf("no name has changed, but the hosts were written again: %v", hosts)
 	}
 }

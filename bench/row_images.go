@@ -72,7 +72,7 @@ func (l *lab) startImageOnFollower(ctx context.Context, c *realCluster, b *build
 	return name + "/" + id, err
 }
 
-// timeImageRestarts restarts the child of a node and that of the bare runtime in turns.
+// timeImageRestarts restarts a node's child and the bare runtime's child in turns.
 func (l *lab) timeImageRestarts(ctx context.Context, path string, bare *bareRuntime) (mine, floor []float64, err error) {
 	if _, err := bare.timeRestart(ctx); err != nil { // the first start
 		return nil, nil, err

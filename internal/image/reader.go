@@ -27,7 +27,7 @@ const maxConfigBytes = 8 << 20
 // Image is an image for one architecture. Reader.ReadBlock returns its content.
 type Image struct {
 	Manifest *folder.Manifest
-	// Digest is that of the Manifest, and not the digest that a registry has for the image.
+	// Digest identifies the Manifest. It is not the digest that a registry has for the image.
 	Digest string
 	Config layout.Config
 	// Warnings are sentences for the user.

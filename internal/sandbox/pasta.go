@@ -146,7 +146,7 @@ func PastaFailure(output string) string {
 	return reason
 }
 
-// ResolvConf turns the machine's /etc/resolv.conf into that of a container. pasta forwards queries for a name server
+// ResolvConf adapts the machine's /etc/resolv.conf for use in a container. pasta forwards queries for a name server
 // on loopback, which the container could not reach. It has no IPv6, so such servers are left out.
 func ResolvConf(machine string) string {
 	var out strings.Builder

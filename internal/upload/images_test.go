@@ -127,7 +127,8 @@ func TestExposeAddsPorts(t *testing.T) {
 		}
 		got, _, _ = strings.Cut(got+messages, ", because")
 		got, _, _ = strings.Cut(got, " with `network")
-		if want = strings.ReplaceAll(want, "IP", layout.LoopbackIP("shop/a")); got != want {
+		want = strings.ReplaceAll(want, "IP", layout.LoopbackIP("shop/a"))
+		if got != want {
 			t.Errorf("%s: got %q, want %q", keys, got, want)
 		}
 	}

@@ -39,7 +39,8 @@ func TestContainersGetServiceAddresses(t *testing.T) {
 	if c.MayStart(containerOrders[0].Program) || !c.MayStart(new(tree.Program)) {
 		t.Error("exactly the containers must wait until the relay serves them")
 	}
-	if c.sessions[1].report.ServesContainers = true; !c.MayStart(containerOrders[0].Program) {
+	c.sessions[1].report.ServesContainers = true
+	if !c.MayStart(containerOrders[0].Program) {
 		t.Error("a container waits although the relay serves it")
 	}
 	for container, want := range map[*tree.Container]string{nil: "127.0.0.1:15432", {HostNetwork: true}: "127.0.0.1:15432", {}: ip.String() + ":5432"} {

@@ -53,7 +53,7 @@ func (c *cluster) addImage(text string) string {
 		mounts += fmt.Sprintf(", %s: {host: %[1]s, read_only: true}", folder)
 	}
 	image := imagetest.Tiny(c.T, imagetest.Options{Files: []imagetest.File{
-		{Path: "/usr/bin/setpriv", Data: "#!/bin/sh\nshift 3\nexec su app -c \"exec $*\"\n"}, // that of busybox cannot change the user
+		{Path: "/usr/bin/setpriv", Data: "#!/bin/sh\nshift 3\nexec su app -c \"exec $*\"\n"}, // busybox's setpriv cannot change the user
 		{Path: "/version", Data: program},
 	}})
 	keys := fmt.Sprintf("env: MARK, image: %q, mounts: {%s}", "docker-archive:"+image.Archive(c.T, "example.com/test:1"), mounts)
