@@ -37,6 +37,11 @@
 // The workload "volume" has children with shipped files that count in their volumes, while an operator moves them, drains
 // nodes and deploys new files. It supports every nemesis except recover and those for ports.
 //
+// The nemeses cpu-hog, start-storm, fork-storm and disk-flood are loads: each applies a tree whose children
+// use up the machine. They need root, and share a run only with each other. The time of --hold begins
+// when all children of a load have started. Witnesses stall under a load, which the results list as time
+// "away", but only a stop breaks P26.
+//
 // Clocks can be skewed only in a special build. For clock-* faults, the nodes are built from the module
 // that contains the working directory, and --binary is ignored. Outside the module these faults are
 // refused, and a matrix says so before its first cell.

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -33,26 +34,40 @@ func faultTimingForProfile(profile string) faultTiming {
 	return faultTiming{8 * time.Second, 5 * time.Second}
 }
 
+// faultTiming returns the timing of the profile, with the duration of --hold if that is set.
+func (o options) faultTiming() faultTiming {
+	r := faultTimingForProfile(o.profile)
+	r.hold = cmp.Or(o.hold, r.hold)
+	return r
+}
+
 // healTimeout limits the healing of a fault.
 const healTimeout = 30 * time.Second
 
 // injectFaults injects one fault after another until the time is over. Every nemesis is used once before
-// any is repeated, even if that takes longer.
+// any is repeated, even if that takes longer. With --repeat, the number of faults counts, not the time.
 func (t *tester) injectFaults(ctx context.Context) error {
 	if err := sleepOrCancel(ctx, warmUpTime); err != nil {
+		return err
+	}
+	if err := t.recordTermBeforeLoads(ctx); err != nil {
 		return err
 	}
 	rng := rand.New(rand.NewPCG(t.seed, 0xfa0175))
 	end := time.Now().Add(t.length)
 	t.run.Faults = history.Now()
-	r := faultTimingForProfile(t.profile)
+	r := t.faultTiming()
+	turns := max(1, t.repeat) * len(t.nemeses)
 	var bag []nemesisChoice
-	for turn := 0; time.Now().Before(end) || turn < len(t.nemeses); turn++ {
+	for turn := 0; turn < turns || t.repeat == 0 && time.Now().Before(end); turn++ {
 		if len(bag) == 0 {
 			bag = slices.Clone(t.nemeses)
 			rng.Shuffle(len(bag), func(i, j int) { bag[i], bag[j] = bag[j], bag[i] })
 		}
-		hold := r.hold + time.Duration(rng.Int64N(int64(r.hold/2)))
+		hold := t.hold
+		if hold == 0 {
+			hold = r.hold + time.Duration(rng.Int64N(int64(r.hold/2)))
+		}
 		if len(bag) > 0 {
 			if err := t.injectAndHeal(ctx, bag[0], rng, hold); err != nil {
 				return err
@@ -62,7 +77,11 @@ func (t *tester) injectFaults(ctx context.Context) error {
 		if err := t.addOrRemoveNode(ctx, rng); err != nil {
 			return err
 		}
-		if err := sleepOrCancel(ctx, min(time.Until(end), r.rest+time.Duration(rng.Int64N(int64(r.rest/2))))); err != nil {
+		rest := r.rest + time.Duration(rng.Int64N(int64(r.rest/2)))
+		if t.repeat == 0 {
+			rest = min(rest, time.Until(end))
+		}
+		if err := sleepOrCancel(ctx, rest); err != nil {
 			return err
 		}
 	}
@@ -71,13 +90,14 @@ func (t *tester) injectFaults(ctx context.Context) error {
 
 // injectAndHeal injects one fault, waits for hold, heals the fault and records it. It skips a fault that
 // is impossible right now, for example because there is no leader. A fault that is never possible in
-// this lab is an error.
+// this lab is an error. So is a load that cannot be applied, because nothing else disturbs such a run.
 func (t *tester) injectAndHeal(ctx context.Context, s nemesisChoice, rng *rand.Rand, hold time.Duration) error {
-	n := s.choices[rng.IntN(len(s.choices))]
+	load := nemesis.LoadOptions{Program: witnessName, Percent: t.loadPercent, Hold: hold}
+	n := nemesis.WithLoadOptions(s.choices[rng.IntN(len(s.choices))], load)
 	fault, err := n.Inject(ctx, t.lab, rng, s.target)
 	var unable *lab.Unable
 	switch {
-	case errors.As(err, &unable):
+	case errors.As(err, &unable), err != nil && isLoad(s):
 		return fmt.Errorf("cannot do %s: %w", n.Name(), err)
 	case err != nil:
 		t.logf("cannot do %s now: %v", n.Name(), err)
@@ -118,6 +138,7 @@ func toHistoryFault(p nemesis.Part, whole string) history.Fault {
 	f := history.Fault{
 		Nemesis: p.Nemesis, What: p.What, Nodes: p.Nodes, Start: history.At(p.Start), End: endTimeOrNow(p.End), Evidence: p.Evidence,
 		Exits: p.Exits, Benign: p.Traits.Benign, Clock: p.Traits.Clock, Quorum: p.Traits.Quorum, Down: p.Traits.Down, Planned: p.Traits.Planned,
+		Load: p.Traits.Load, NotStarted: p.NotStarted,
 	}
 	if whole != p.Nemesis {
 		f.With = whole

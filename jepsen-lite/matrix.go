@@ -104,7 +104,7 @@ func matrixCommand(ctx context.Context, args []string) (bool, error) {
 func parseMatrix(args []string) (m matrix, err error) {
 	flags := flag.NewFlagSet("jepsen-lite matrix", flag.ContinueOnError)
 	works := flags.String("workload", "exclusive", "`NAMES` of workloads, with commas between; all are all")
-	only := flags.String("nemesis", "all", "`NAMES` of faults, as of run; all are all that can be done here")
+	only := flags.String("nemesis", "all", "`NAMES` of faults, as of run; all are all that can be done here, except loads")
 	flags.DurationVar(&m.length, "time", 20*time.Second, "how long faults may come in each cell")
 	flags.DurationVar(&m.limit, "limit", 0, "begin no cell later than this (default: none)")
 	flags.Uint64Var(&m.seed, "seed", 1, "seed of the first cell; each next one has the next")
@@ -213,7 +213,8 @@ func (c *cell) setResults(r results) {
 	}
 }
 
-// supportedNemeses returns the names of the nemeses that a back-end supports on this machine.
+// supportedNemeses returns the names of the nemeses that a back-end supports on this machine. It leaves out
+// the loads, which suit only some workloads.
 func supportedNemeses(backend string) ([]string, error) {
 	dir, err := os.MkdirTemp("", "jepsen-lite-")
 	if err != nil {
@@ -231,7 +232,7 @@ func supportedNemeses(backend string) ([]string, error) {
 	defer l.Close()
 	var names []string
 	for _, n := range nemesis.List() {
-		if l.Can().Has(n.Needs()) {
+		if l.Can().Has(n.Needs()) && !nemesis.IsLoad(n.Name()) {
 			names = append(names, n.Name())
 		}
 	}

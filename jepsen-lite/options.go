@@ -36,6 +36,9 @@ type options struct {
 	dir           string
 	keep          bool
 	checkProblems bool
+	repeat        int           // how often each nemesis is used; with 0, length decides
+	hold          time.Duration // how long each fault lasts; with 0, the profile decides
+	loadPercent   int
 }
 
 // nemesisChoice is what one word of --nemesis selects: one nemesis, all nemeses with that prefix, or the
@@ -62,6 +65,9 @@ func parseRunOptions(args []string) (options, error) {
 	flags.StringVar(&nemeses, "nemesis", "", "`NAMES` of faults, with commas between; NAME:TARGET strikes one, leader, follower, minority, majority, all or server;\nthe beginning of names, such as partition, stands for any of them; A+B lets two overlap; none does no faults")
 	flags.IntVar(&o.nodes, "nodes", 0, "number of nodes (default 5; 3 for compose)")
 	flags.DurationVar(&o.length, "time", 60*time.Second, "how long faults may come")
+	flags.IntVar(&o.repeat, "repeat", 0, "inject each fault `N` times, however long that takes, in place of --time")
+	flags.DurationVar(&o.hold, "hold", 0, "how long each fault lasts (default: longer than a lease of the profile)")
+	flags.IntVar(&o.loadPercent, "load-percent", 100, "size of the loads, in `PERCENT` of the sizes that the command list shows")
 	flags.Uint64Var(&o.seed, "seed", 0, "seed of faults and operations (default: drawn from the time)")
 	flags.StringVar(&o.backend, "backend", "netns", "netns, loopback or compose")
 	flags.StringVar(&o.profile, "profile", "lan", "profile of the nodes: lan, fast or wan")
@@ -107,6 +113,9 @@ func (o *options) resolveAndValidate(work, nemeses string) error {
 	if o.length < 10*time.Second {
 		return fmt.Errorf("%v is too short to see anything; 10s is the least", o.length)
 	}
+	if o.repeat < 0 || o.hold < 0 {
+		return errors.New("--repeat and --hold must not be negative")
+	}
 	if nemeses == "" {
 		return errors.New(`say with --nemesis which faults to do; "none" does none`)
 	}
@@ -123,10 +132,10 @@ func (o *options) resolveAndValidate(work, nemeses string) error {
 		}
 		o.nemeses = append(o.nemeses, s)
 	}
-	if least := faultTimingForProfile(o.profile).minRunLength(len(o.nemeses)); o.length < least {
+	if least := o.faultTiming().minRunLength(len(o.nemeses)); o.repeat == 0 && o.length < least {
 		return fmt.Errorf("%v is too short for %d kinds of faults in profile %s: %v is the least", o.length, len(o.nemeses), o.profile, least)
 	}
-	return nil
+	return o.validateLoads()
 }
 
 // needsPorts reports whether a word of --nemesis has a fault or a target that needs a child with a port.
@@ -197,7 +206,7 @@ func parseSingleNemesis(word string) (nemesisChoice, error) {
 			s.choices = []nemesis.Nemesis{n}
 			return s, nil
 		}
-		if strings.HasPrefix(n.Name(), name+"-") && !nemesis.NeedsPorts(n.Name()) {
+		if strings.HasPrefix(n.Name(), name+"-") && !nemesis.NeedsPorts(n.Name()) && !nemesis.IsLoad(n.Name()) {
 			s.choices = append(s.choices, n)
 		}
 	}
@@ -216,7 +225,7 @@ func (o options) labConfig() lab.Config {
 	return lab.Config{
 		Backend: o.backend, Nodes: o.nodes, Profile: o.profile, Binary: o.binary, Tags: o.tags, Dir: o.dir, Seed: o.seed,
 		Clocks: needs.Has(lab.CanClock), PowerCuts: needs.Has(lab.CanPowerCut), Project: o.project,
-		HungDisks: needs.Has(lab.CanDiskHang), Stores: o.work.HasVolumes(),
+		HungDisks: needs.Has(lab.CanDiskHang), Stores: o.work.HasVolumes(), RealDisk: needs.Has(lab.CanDiskFlood),
 	}
 }
 
@@ -273,7 +282,7 @@ other's work are refused: of each group below at most one.
   processes stopped      pause-*, freeze-*, disk-* but disk-full (strace stops them), restart-*, upgrade-*
   disks                  disk-*, power-cut*
   clocks                 clock-*
-clone, swap, move, move-child, recover and hung-disk come alone.
+clone, swap, move, move-child, recover and hung-disk come alone. Loads come alone too, and share a run only with loads.
 `
 
 // formatSuggestion returns the end of an error message for a mistyped word: the nearest name, or all

@@ -32,18 +32,19 @@ const (
 // tester holds the state of one run.
 type tester struct {
 	options
-	lab          lab.Lab
-	run          history.Run
-	ops          *history.Stream[history.Op]
-	faults       *history.Stream[history.Fault]
-	seen         *history.Stream[history.Seen]
-	samples      *history.Stream[history.Sample]
-	probes       *history.Stream[history.Probe]
-	ports        *history.Stream[history.Exchange]
-	witness      *witness.Collector
-	clients      *workload.Clients
-	initialNodes int    // the number of nodes at the start
-	stopSampling func() // stops sampling the agents' resource usage
+	lab             lab.Lab
+	run             history.Run
+	ops             *history.Stream[history.Op]
+	faults          *history.Stream[history.Fault]
+	seen            *history.Stream[history.Seen]
+	samples         *history.Stream[history.Sample]
+	probes          *history.Stream[history.Probe]
+	ports           *history.Stream[history.Exchange]
+	witness         *witness.Collector
+	clients         *workload.Clients
+	initialNodes    int    // the number of nodes at the start
+	stopSampling    func() // stops sampling the agents' resource usage
+	restorePriority func() // undoes raisePriorityIfBusy
 }
 
 func runCommand(ctx context.Context, args []string) (valid bool, err error) {
@@ -95,12 +96,16 @@ func (t *tester) runInNewLab(ctx context.Context) (err error) {
 			return fmt.Errorf("cannot do %s on %s: it needs %v, there is %v", n.name, t.backend, n.requiredCaps(), t.lab.Can())
 		}
 	}
-	t.logf("seed %d: %s under %s on %s, %v", t.seed, t.work.Name, t.requestedNemesisNames(), t.backend, t.length)
+	extent := t.length.String()
+	if t.repeat > 0 {
+		extent = fmt.Sprintf("each fault %d times", t.repeat)
+	}
+	t.logf("seed %d: %s under %s on %s, %s", t.seed, t.work.Name, t.requestedNemesisNames(), t.backend, extent)
 	if t.binary != "" && t.labConfig().Clocks {
 		t.logf("nodes run a build of this module whose clocks can be set, not %s", t.binary)
 	}
-	t.stopSampling = func() {}
-	defer func() { t.stopSampling() }()
+	t.stopSampling, t.restorePriority = func() {}, func() {}
+	defer func() { t.stopSampling(); t.restorePriority() }()
 	if err := t.startClusterAndTrees(ctx); err != nil {
 		return err
 	}
@@ -136,6 +141,11 @@ func (t *tester) startClusterAndTrees(whole context.Context) (err error) {
 	if err := t.lab.Start(ctx); err != nil {
 		return fmt.Errorf("cannot bring up the cluster: %w", err)
 	}
+	restore, err := t.raisePriorityIfBusy()
+	if err != nil {
+		return err
+	}
+	t.restorePriority = restore
 	t.initialNodes = len(t.lab.Nodes())
 	if err := t.openStreams(); err != nil {
 		return err

@@ -98,8 +98,11 @@ func (t *tester) checkerNames() []string {
 	for _, n := range t.possibleNemeses() {
 		benign = benign && strings.HasPrefix(n.Line(), "benign:")
 	}
-	if benign {
+	if benign || t.hasLoads() {
 		names = append(names, "nofalsedeath")
+	}
+	if t.hasLoads() {
+		names = append(names, "undisturbed")
 	}
 	return removeDuplicates(names)
 }

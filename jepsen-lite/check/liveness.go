@@ -115,14 +115,15 @@ func (in *Input) downtimeDeadline(g downtime, bound time.Duration) history.Time 
 // election.
 const maxCPUWaitShare = 0.25
 
-// cpuStarvedSpans returns the times in which an agent could not run because the machine was busy.
+// cpuStarvedSpans returns the times in which an agent could not run because the machine was busy. It leaves
+// out the times of loads from children, which a node must withstand (P26).
 func (in *Input) cpuStarvedSpans() []span {
 	var all []span
 	last := make(map[string]history.Sample)
 	for _, s := range in.Samples {
 		l, ok := last[s.Node]
 		last[s.Node] = s
-		if !ok || l.PID != s.PID {
+		if !ok || l.PID != s.PID || in.isDuringLoad(span{l.Time, s.Time}) {
 			continue
 		}
 		if took := s.Time.Sub(l.Time); float64(s.Waited-l.Waited) > maxCPUWaitShare*float64(took) {

@@ -57,6 +57,9 @@ type Run struct {
 	// Settled is the time after Healed at which all expected children ran again. It is 0 if they never
 	// did.
 	Settled Time `json:"settled"`
+	// Term and Index are the raft term and the log index before the first fault. Only runs with loads have them.
+	Term  uint64 `json:"term,omitempty"`
+	Index uint64 `json:"index,omitempty"`
 
 	// Listed holds the problems that nodes listed during the run, and Uncured the problems that they
 	// still listed at the end.
@@ -155,12 +158,15 @@ type Fault struct {
 	Start    Time              `json:"start"`
 	End      Time              `json:"end"`
 	Evidence map[string]uint64 `json:"evidence"`
-	// Benign, Clock, Quorum, Down and Planned are explained at Traits in package nemesis.
+	// Benign, Clock, Quorum, Down, Planned and Load are explained at Traits in package nemesis.
 	Benign  bool `json:"benign,omitempty"`
 	Clock   bool `json:"clock,omitempty"`
 	Quorum  bool `json:"quorum,omitempty"`
 	Down    bool `json:"down,omitempty"`
 	Planned bool `json:"planned,omitempty"`
+	Load    bool `json:"load,omitempty"`
+	// NotStarted is the number of children of a load that never began their work.
+	NotStarted int `json:"not_started,omitempty"`
 	// Effects are what the fault was observed to do to nodes. They do not depend on the name of the
 	// nemesis.
 	Effects []Effect `json:"effects,omitempty"`
@@ -168,6 +174,9 @@ type Fault struct {
 	// behind.
 	Exits []Exit `json:"exits,omitempty"`
 }
+
+// LoadTreePrefix begins the name of each tree whose children make a load.
+const LoadTreePrefix = "load-"
 
 // Exit records how a node exited by itself.
 type Exit struct {

@@ -23,8 +23,8 @@ const (
 
 const unsyncedText = "not synced"
 
-// disk holds a node's data dir. It is a tmpfs, or an ext4 image whose power can be cut. Without root it
-// is a plain folder.
+// disk holds a node's data dir. It is a tmpfs, or an ext4 image whose power can be cut. With Config.RealDisk
+// or without root, it is a plain folder.
 type disk struct {
 	dir    string
 	image  string // the path of the ext4 image; empty if there is none
@@ -43,6 +43,8 @@ func (b *labDir) makeDisk(name string, cfg Config) (*disk, error) {
 		return nil, fmt.Errorf("cannot make a disk: %w", err)
 	}
 	switch {
+	case cfg.RealDisk && b.isRoot:
+		return d, d.mountRealDisk()
 	case cfg.PowerCuts || cfg.HungDisks || cfg.Stores && b.isRoot:
 		d.image = filepath.Join(b.path, name+".img")
 		return d, d.formatAndMount()

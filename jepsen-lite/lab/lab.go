@@ -211,9 +211,11 @@ const (
 	CanUpgrade                    // Lab.Upgrade
 	CanMove                       // Lab.Machines
 	CanDiskHang                   // HangDisk
+	CanLoad                       // children may use up the machine, because RaisePriority protects the tester
+	CanDiskFlood                  // the data dirs share a real disk
 )
 
-var capNames = []string{"kill", "pause", "freeze", "cut", "shape", "disk-error", "disk-full", "power-cut", "clock", "join", "upgrade", "move", "disk-hang"}
+var capNames = []string{"kill", "pause", "freeze", "cut", "shape", "disk-error", "disk-full", "power-cut", "clock", "join", "upgrade", "move", "disk-hang", "load", "disk-flood"}
 
 // Has reports whether c includes all of want.
 func (c Caps) Has(want Caps) bool { return c&want == want }
@@ -262,6 +264,8 @@ type Config struct {
 	HungDisks bool
 	// Stores gives each node a disk on which it can keep shipped files and volumes: not a tmpfs, and large enough.
 	Stores bool
+	// RealDisk asks for CanDiskFlood: all data dirs are on the disk of /var/tmp. That disk is never filled or cut off.
+	RealDisk bool
 }
 
 // Random is the source of random numbers for faults.

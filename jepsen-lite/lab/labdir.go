@@ -61,9 +61,9 @@ func (b *labDir) remove() error {
 	return removeLabDir(b.path)
 }
 
-// removeLabDir removes the folder of a lab, with its cgroups and all mounts in it.
+// removeLabDir removes the folder of a lab, with its cgroups, its folders on the real disk and all mounts in it.
 func removeLabDir(dir string) error {
-	cgroupErr := removeCgroups(dir)
+	outsideErr := errors.Join(removeCgroups(dir), removeRealDisks(dir))
 	mounts, err := mountsBelow(dir)
 	if err != nil {
 		return err
@@ -76,7 +76,7 @@ func removeLabDir(dir string) error {
 	if err := os.RemoveAll(dir); err != nil {
 		return fmt.Errorf("cannot remove the folder of the lab: %w", err)
 	}
-	return cgroupErr
+	return outsideErr
 }
 
 // mountsBelow lists mount points at and below a folder, the newest first.

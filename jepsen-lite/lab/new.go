@@ -23,6 +23,8 @@ func (c *Config) Validate() error {
 	switch {
 	case c.Nodes < 1 || c.Nodes > maxNodes:
 		return fmt.Errorf("cannot make %d nodes: 1 to %d", c.Nodes, maxNodes)
+	case c.RealDisk && (c.PowerCuts || c.HungDisks):
+		return errors.New("cannot keep data dirs both on the real disk and on disk images")
 	case c.Dir == "":
 		return errors.New("cannot make a lab without a folder for its logs")
 	}

@@ -152,11 +152,9 @@ func findAgent(keeper Proc) (Proc, error) {
 	if err != nil {
 		return Proc{}, err
 	}
-	own, called := executablePath(keeper.PID), commandLine(keeper.PID)
 	agent := Proc{}
 	for _, s := range all {
-		line := commandLine(s.PID)
-		if s.parent != keeper.PID || executablePath(s.PID) != own || line == called || strings.Contains(line, watcherArg) || isRelay(line) || isStore(line) {
+		if !s.looksLikeAgentOf(keeper) {
 			continue
 		}
 		if agent.PID == 0 || s.Start < agent.Start {
@@ -167,6 +165,15 @@ func findAgent(keeper Proc) (Proc, error) {
 		return Proc{}, fmt.Errorf("keeper %d has no agent now", keeper.PID)
 	}
 	return agent, nil
+}
+
+// looksLikeAgentOf reports whether a process meets the conditions of findAgent, apart from its age.
+func (s procStat) looksLikeAgentOf(keeper Proc) bool {
+	if s.parent != keeper.PID || executablePath(s.PID) != executablePath(keeper.PID) {
+		return false
+	}
+	line := commandLine(s.PID)
+	return line != commandLine(keeper.PID) && !strings.Contains(line, watcherArg) && !isRelay(line) && !isStore(line)
 }
 
 // findChildren returns the keeper's descendants, except for its direct children that run its own

@@ -372,8 +372,11 @@ func newProcLab(cfg Config) (Lab, error) {
 	if l.dir, err = newLabDir(root); err != nil {
 		return nil, err
 	}
-	if root {
-		l.can |= CanDiskFull
+	switch {
+	case root && cfg.RealDisk:
+		l.can |= CanLoad | CanDiskFlood
+	case root:
+		l.can |= CanLoad | CanDiskFull
 	}
 	if cfg.PowerCuts {
 		l.can |= CanPowerCut

@@ -32,6 +32,7 @@ type procNode struct {
 	mu             sync.Mutex
 	ip             string
 	keeper         Proc
+	lastAgent      Proc          // saves a scan of all processes, which is slow if there are thousands
 	done           chan struct{} // closed when the keeper has exited; nil before the first start
 	exitCode       int           // the keeper's exit code; -1 after a signal
 	boot           int
@@ -161,7 +162,17 @@ func (n *procNode) Agent() (Proc, error) {
 	if err != nil {
 		return Proc{}, err
 	}
-	return findAgent(k)
+	n.mu.Lock()
+	agent := n.lastAgent
+	n.mu.Unlock()
+	if s, err := readStat(agent.PID); err == nil && s.Proc == agent && s.looksLikeAgentOf(k) {
+		return agent, nil
+	}
+	agent, err = findAgent(k)
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	n.lastAgent = agent
+	return agent, err
 }
 
 // Children implements Node.

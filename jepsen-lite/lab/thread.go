@@ -35,6 +35,9 @@ func (t *forkThread) startCommand(cmd *exec.Cmd, ns *vswitch.Namespace) (err err
 	done := make(chan struct{})
 	t.calls <- func() {
 		defer close(done)
+		if err = dropRaisedPriority(); err != nil {
+			return
+		}
 		if ns == nil {
 			err = cmd.Start()
 			return

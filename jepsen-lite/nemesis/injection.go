@@ -25,6 +25,7 @@ type faultKind struct {
 	inject     func(ctx context.Context, s *injection) error
 	// severe faults break the quorum or stop the whole cluster, so mixed leaves them out.
 	severe bool
+	load   LoadOptions
 }
 
 // Name implements Nemesis.
@@ -44,7 +45,7 @@ func (k faultKind) Inject(ctx context.Context, l lab.Lab, rng *rand.Rand, target
 	if target == Any {
 		target = k.target
 	}
-	s := &injection{lab: l, rng: rng, target: target, evidence: Evidence{}, record: Record{Nemesis: k.name}}
+	s := &injection{lab: l, rng: rng, target: target, load: k.load, evidence: Evidence{}, record: Record{Nemesis: k.name}}
 	if err := s.chooseNodes(ctx); err != nil {
 		return nil, err
 	}
@@ -61,6 +62,7 @@ type injection struct {
 	lab    lab.Lab
 	rng    *rand.Rand
 	target Target
+	load   LoadOptions
 	all    []lab.Node // all nodes that have not left
 	nodes  []lab.Node // the nodes that the fault affects
 	leader lab.Node   // nil if nobody leads

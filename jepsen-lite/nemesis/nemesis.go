@@ -61,6 +61,8 @@ type Record struct {
 	Effects []Effect `json:"effects,omitempty"`
 	// Exits record how nodes exited that must not run.
 	Exits []history.Exit `json:"exits,omitempty"`
+	// NotStarted is the number of children of a load that never began their work.
+	NotStarted int `json:"not_started,omitempty"`
 }
 
 // Effect is a condition that certainly held for some nodes between From and To.
@@ -83,6 +85,8 @@ type Traits struct {
 	Down bool `json:"down,omitempty"`
 	// Planned means that an operator asked for it, so no new connection may fail (P18).
 	Planned bool `json:"planned,omitempty"`
+	// Load means that children of the cluster made the machine busy, which excuses nothing (P26).
+	Load bool `json:"load,omitempty"`
 }
 
 // Evidence counts the observed effects of a fault by kind, such as "packets cut" or "nodes killed".

@@ -70,6 +70,9 @@ func (s Script) Args() []string {
 
 // Main implements `jepsen-lite witness`. It runs the script in args and returns the exit code.
 func Main(args []string) int {
+	if len(args) > 0 && args[0] == loadCommand {
+		return loadMain(args[1:])
+	}
 	var s Script
 	flags := flag.NewFlagSet("witness", flag.ContinueOnError)
 	flags.StringVar(&s.Socket, "socket", "", "socket of the tester")

@@ -24,4 +24,8 @@
 //
 // A witness with a volume keeps a counter there, and reports the value that it finds at its start and each value that it
 // has synced (P23). A witness with shipped files compares them with a checksum in its arguments (P22).
+//
+// # Loads
+//
+// With a [Load] in place of a script, the program uses up processors or a disk until a given time (P26).
 package witness

@@ -171,7 +171,7 @@ var layers = map[string][]string{
 	"jepsen-lite/vswitch":  {},
 	"jepsen-lite/clock":    {"internal/test/patch"},
 	"jepsen-lite/lab":      {"api", "node", "jepsen-lite/vswitch", "jepsen-lite/clock"},
-	"jepsen-lite/nemesis":  {"api", "api/client", "jepsen-lite/history", "jepsen-lite/lab"},
+	"jepsen-lite/nemesis":  {"api", "api/client", "jepsen-lite/history", "jepsen-lite/lab", "jepsen-lite/witness"},
 
 	"jepsen-lite/smallwitness": {"jepsen-lite/witness"},
 }

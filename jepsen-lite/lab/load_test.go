@@ -1,0 +1,38 @@
+package lab
+
+import (
+	"os"
+	"os/exec"
+	"strings"
+	"testing"
+)
+
+func TestNodesDoNotInheritRaisedPriority(t *testing.T) {
+	thread := newForkThread()
+	defer thread.close()
+	before := niceOfThread(os.Getpid())
+	restore, err := RaisePriority()
+	if err != nil {
+		t.Skip(err)
+	}
+	raised := niceOfThread(os.Getpid())
+	var output strings.Builder
+	cmd := exec.Command("nice")
+	cmd.Stdout = &output
+	if err = thread.startCommand(cmd, nil); err == nil {
+		err = cmd.Wait()
+	}
+	restore()
+	if err != nil || output.String() != "0\n" {
+		t.Errorf("a process starts with the nice value %q (%v)", output.String(), err)
+	}
+	if after := niceOfThread(os.Getpid()); raised != highestPriority || after != before {
+		t.Errorf("the tester's nice value was %d, then %d, then %d", before, raised, after)
+	}
+}
+
+func TestMemoryIsNoRealDisk(t *testing.T) {
+	if err := checkRealDisk("/dev/shm"); err == nil {
+		t.Error("/dev/shm counts as a real disk")
+	}
+}

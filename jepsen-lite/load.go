@@ -1,0 +1,55 @@
+package main
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+
+	"github.com/selfware/selfware/jepsen-lite/history"
+	"github.com/selfware/selfware/jepsen-lite/lab"
+	"github.com/selfware/selfware/jepsen-lite/nemesis"
+)
+
+func isLoad(s nemesisChoice) bool { return nemesis.IsLoad(s.name) }
+
+// hasLoads reports whether the faults of the run are loads from children.
+func (o options) hasLoads() bool { return slices.ContainsFunc(o.nemeses, isLoad) }
+
+// validateLoads refuses loads in a run in which something else may cause an election or stop a child. The checkers of
+// such runs also compare times that starved children report too late.
+func (o options) validateLoads() error {
+	mayStop := func(c history.Child) bool { return !c.Permanent }
+	switch {
+	case !o.hasLoads():
+		return nil
+	case o.loadPercent < 1 || o.loadPercent > 1000:
+		return errors.New("--load-percent must be between 1 and 1000")
+	case slices.ContainsFunc(o.nemeses, func(s nemesisChoice) bool { return !isLoad(s) }):
+		return errors.New("loads cannot share a run with other faults, which may cause elections")
+	case o.work.Churn || o.work.Crowd > 0 || slices.ContainsFunc(o.work.Expect(), mayStop):
+		return fmt.Errorf("the workload %s disturbs the cluster by itself: run loads with another, such as exclusive", o.work.Name)
+	}
+	return nil
+}
+
+// raisePriorityIfBusy protects the tester in runs whose children use up the processors.
+func (t *tester) raisePriorityIfBusy() (restore func(), err error) {
+	if t.hasLoads() || t.work.Restless && t.lab.Can().Has(lab.CanLoad) {
+		return lab.RaisePriority()
+	}
+	return func() {}, nil
+}
+
+// recordTermBeforeLoads records the term and the log index from which the checker of P26 counts.
+func (t *tester) recordTermBeforeLoads(ctx context.Context) error {
+	if !t.hasLoads() {
+		return nil
+	}
+	s, err := lab.Status(ctx, t.lab)
+	if err != nil {
+		return fmt.Errorf("cannot read the term before the first load: %w", err)
+	}
+	t.run.Term, t.run.Index = s.Cluster.Term, s.Cluster.Index
+	return nil
+}
