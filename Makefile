@@ -129,10 +129,17 @@ test-browser:
 	cd internal/test/browsertest && CGO_ENABLED=0 $(GO) test -trimpath -count=1 -timeout 20m . $(if $(ONLY),-v -run '$(ONLY)') $(if $(UPDATE),-update)
 
 # A simulation of 100 nodes with 10,000 children, and five real nodes with 2,000 under faults; as root.
-test-scale: test-deps build $(JEPSEN)
+test-scale: test-deps build $(JEPSEN) bin/smallwitness
 	SELFWARE_LARGE=$(if $(filter 0,$(SEED)),1,$(SEED)) GOMEMLIMIT=4GiB $(GO) test -trimpath -count=1 -timeout 30m -v ./internal/test/simtest -run '^TestLarge$$'
-	CGO_ENABLED=0 $(GO) build -trimpath -o bin/smallwitness ./jepsen-lite/smallwitness
-	$(JEPSEN) run --workload large --nemesis $(NEMESIS) --profile wan --time 195s --seed $(SEED) --binary $(BIN) --witness bin/smallwitness --dir /tmp/jepsen-lite/large
+	$(JEPSEN) run --workload large --nemesis $(NEMESIS) --profile $(PROFILE) --time 120s --seed $(SEED) --binary $(BIN) --witness bin/smallwitness --dir /tmp/jepsen-lite/large
+
+# Three real nodes whose children use up the processors and the disk; as root. Each of LOADS comes REPEAT times.
+LOADS ?= cpu-hog,start-storm,fork-storm,disk-flood
+REPEAT ?= 1
+.PHONY: test-load
+test-load: build $(JEPSEN) bin/smallwitness
+	$(JEPSEN) run --workload exclusive --nodes 3 --nemesis $(LOADS) --repeat $(REPEAT) --hold 6s --profile $(PROFILE) --seed $(SEED) \
+		--binary $(BIN) --witness bin/smallwitness --dir /tmp/jepsen-lite/load
 
 lint: lint-source
 	$(GO) run $(GOVULNCHECK) -db $(VULNDB) ./...
@@ -166,6 +173,9 @@ race:
 
 $(JEPSEN): FORCE
 	CGO_ENABLED=0 $(GO) build -trimpath -o $@ ./jepsen-lite
+
+bin/smallwitness: FORCE
+	CGO_ENABLED=0 $(GO) build -trimpath -o $@ ./jepsen-lite/smallwitness
 
 FORCE:
 

@@ -60,6 +60,7 @@ all_groups() {
 	group 'test-monitoring' run_make test-monitoring
 	group 'test-browser' run_make test-browser
 	group 'test-packages' run_make test-packages
+	group 'test-load' run_make test-load SEED=1
 	group 'test-scale' run_make test-scale SEED=1
 }
 
