@@ -2,9 +2,6 @@ package runner
 
 import (
 	"fmt"
-	"io"
-	"os"
-	"strings"
 	"syscall"
 
 	"golang.org/x/sys/unix"
@@ -39,12 +36,4 @@ func writeEnvToMemfd(env []string) (int, error) {
 		written += n
 	}
 	return fd, nil
-}
-
-// readEnvFromMemfd reads the file that writeEnvToMemfd has made, and closes it.
-func readEnvFromMemfd(fd int) ([]string, error) {
-	f := os.NewFile(uintptr(fd), "environment")
-	defer f.Close()
-	text, err := io.ReadAll(f)
-	return strings.FieldsFunc(string(text), func(c rune) bool { return c == 0 }), err
 }

@@ -1,19 +1,18 @@
 package runner
 
 import (
-	"encoding/json"
 	"fmt"
 	"maps"
 	"os"
-	"runtime"
 	"slices"
 	"strconv"
 	"strings"
 	"sync/atomic"
-	"syscall"
 
+	"github.com/landlock-lsm/go-landlock/landlock"
 	"golang.org/x/sys/unix"
 
+	"github.com/selfware/selfware/internal/exechelper"
 	"github.com/selfware/selfware/internal/sandbox"
 )
 
@@ -60,138 +59,51 @@ func ParseLimit(s string) (Limit, error) {
 	return l, nil
 }
 
-// helperArg is the first argument of the helper. Limits and a sandbox must be set in the new process
-// before its program runs, which Go's fork cannot do. So a child with limits or a sandbox starts as this
-// binary, the helper, which sets them and then executes the program. That costs a few milliseconds. A
-// child whose exec a user could delay also starts as the helper: see usersCanDelayExec.
-const helperArg = "__selfware_exec"
+// Limits and a sandbox must be set in the new process before its program runs, which Go's fork cannot do. So
+// a child with limits or a sandbox starts as this binary, the helper, which sets them and then executes the
+// program: see package exechelper. That costs a few milliseconds. A child whose exec a user could delay also
+// starts as the helper: see usersCanDelayExec.
 
-// The exit codes of a helper that cannot execute the program. exitUnfit means that this node lacks
-// something that another node may have.
-const (
-	exitFailed = 253
-	exitUnfit  = 252
-)
+// exitUnfit is the exit code of a helper that lacks something on this node that another node may have.
+const exitUnfit = exechelper.ExitUnfit
 
-// execStatusFD is the descriptor on which the helper reports why it failed. It is closed by exec.
-// The next descriptor holds the environment of the program: see writeEnvToMemfd.
-const execStatusFD = 3
-
-// execArgs is the second argument of the helper, as JSON.
-type execArgs struct {
-	Parent int                 // pid of the keeper; the helper exits if that is no longer its parent
-	Dir    string              // "" = do not change the directory
-	Path   string              // of the program
-	Umask  *int                `json:",omitempty"`
-	Limits [][3]uint64         `json:",omitempty"` // resource, soft, hard
-	Cred   *syscall.Credential `json:",omitempty"`
-	Stored int                 `json:",omitempty"` // how many stored descriptors the child gets; execStatusFD is shifted by that number
-	OwnPID []string            `json:",omitempty"` // variables to set to the pid of the process
-	// ReadOnly is a folder for mountReadOnly.
-	ReadOnly string `json:",omitempty"`
-	Sandbox
-	Resources *Resources `json:",omitempty"`
-}
-
-// helperAvailable is set when main has called MaybeExec. Without that call, starting the helper would
-// start a second node.
+// helperAvailable is set when main has called MaybeExec. Without that call, a helper that fails
+// would start a second node.
 var helperAvailable atomic.Bool
 
 // MaybeExec must be the first call in main, and in TestMain of tests that set limits. If this process
-// was started to set the limits of a child, MaybeExec sets them, executes the child's program and does
-// not return. Nor does it return in the helper for a container's network. Otherwise it returns at once.
+// was started to set the limits of a child, MaybeExec does not return: the process executes the child's
+// program, usually before main begins, or reports why it cannot. Nor does MaybeExec return in the helper
+// for a container's network. Otherwise it returns at once.
 func MaybeExec() {
 	sandbox.MaybeHelper()
-	if len(os.Args) < 4 || os.Args[1] != helperArg {
+	plan, failure := exechelper.Finish()
+	if failure == nil {
 		helperAvailable.Store(true)
 		return
 	}
-	var a execArgs
-	err := json.Unmarshal([]byte(os.Args[2]), &a)
-	status := execStatusFD + a.Stored
-	unix.CloseOnExec(status)
-	if err != nil {
-		err = fmt.Errorf("cannot start %q: cannot read the arguments of the helper: %v", os.Args[3], err)
-	} else {
-		err = applyLimitsAndExec(&a, os.Args[3:])
-	}
-	unix.Write(status, []byte(err.Error()))
-	if isUnfitError(err) {
+	err := explainHelperFailure(&launch{path: plan.Path, argv: os.Args[3:], dir: plan.Dir}, failure)
+	unix.Write(plan.StatusFD(), []byte(err.Error()))
+	if failure.Unfit || isUnfitError(err) {
 		os.Exit(exitUnfit)
 	}
-	os.Exit(exitFailed)
+	os.Exit(exechelper.ExitFailed)
 }
 
-func applyLimitsAndExec(a *execArgs, argv []string) error {
-	runtime.LockOSThread() // the death signal set below applies only to the calling thread
-	env, err := readEnvFromMemfd(execStatusFD + a.Stored + 1)
-	if err != nil {
-		return fmt.Errorf("cannot start %q: cannot read its environment: %v", argv[0], err)
+// explainHelperFailure returns a readable error about l. It runs in the helper, with the rights that the helper
+// had when it failed.
+func explainHelperFailure(l *launch, f *exechelper.Failure) error {
+	step, err := f.Step, f.Err
+	if step == "" {
+		return explainExecError(l, err)
 	}
-	for _, name := range a.OwnPID {
-		env = mergeEnv(env, []string{name + "=" + strconv.Itoa(os.Getpid())})
+	switch e := f.Err.(type) {
+	case *exechelper.LimitError:
+		step = "set its " + limitName(e.Resource) + " limit"
+	case *exechelper.RuleError:
+		err = fmt.Errorf("populating ruleset for %q with access %v: %v", e.Path, landlock.AccessFSSet(e.Rights), e.Err)
 	}
-	limitProcesses, err := a.Resources.enterCgroup()
-	if err != nil {
-		return unfitError{fmt.Errorf("cannot start %q: cannot enter its cgroup: %v", argv[0], err)}
-	}
-	for _, l := range a.Limits {
-		// Only syscall.Setrlimit, not unix.Setrlimit, stops Go from restoring the limit of open files.
-		if err := syscall.Setrlimit(int(l[0]), &syscall.Rlimit{Cur: l[1], Max: l[2]}); err != nil {
-			return fmt.Errorf("cannot start %q: cannot set its %s limit: %v", argv[0], limitName(int(l[0])), err)
-		}
-	}
-	if a.Umask != nil {
-		unix.Umask(*a.Umask)
-	}
-	if err := mountReadOnly(a.ReadOnly); err != nil {
-		return unfitError{fmt.Errorf("cannot start %q: cannot make its files read-only: %v", argv[0], err)}
-	}
-	if err := a.limitCapabilities(); err != nil {
-		return unfitError{fmt.Errorf("cannot start %q: cannot limit its capabilities: %v", argv[0], err)}
-	}
-	if err := switchUser(a.Cred); err != nil {
-		return unfitError{fmt.Errorf("cannot start %q: cannot become its user: %v", argv[0], err)}
-	}
-	if err := a.setCapabilities(); err != nil {
-		return unfitError{fmt.Errorf("cannot start %q: cannot give it its capabilities: %v", argv[0], err)}
-	}
-	if a.Dir != "" {
-		if err := unix.Chdir(a.Dir); err != nil {
-			return unfitError{fmt.Errorf("cannot start %q: cannot enter its working dir: %v", argv[0], err)}
-		}
-	}
-	// Changing the user has cleared the death signal, and the parent may have exited meanwhile.
-	if err := unix.Prctl(unix.PR_SET_PDEATHSIG, uintptr(unix.SIGKILL), 0, 0, 0); err != nil {
-		return fmt.Errorf("cannot start %q: cannot set its death signal: %v", argv[0], err)
-	}
-	if os.Getppid() != a.Parent {
-		os.Exit(exitFailed)
-	}
-	if err := a.restrictThread(); err != nil {
-		return unfitError{fmt.Errorf("cannot start %q: cannot restrict what it may do: %v", argv[0], err)}
-	}
-	if err := limitProcesses(); err != nil {
-		return fmt.Errorf("cannot start %q: cannot limit its processes: %v", argv[0], err)
-	}
-	return explainExecError(&launch{path: a.Path, argv: argv, dir: a.Dir}, syscall.Exec(a.Path, argv, env))
-}
-
-func switchUser(c *syscall.Credential) error {
-	if c == nil {
-		return nil
-	}
-	groups := make([]int, len(c.Groups))
-	for i, g := range c.Groups {
-		groups[i] = int(g)
-	}
-	if err := syscall.Setgroups(groups); err != nil {
-		return err
-	}
-	if err := syscall.Setgid(int(c.Gid)); err != nil {
-		return err
-	}
-	return syscall.Setuid(int(c.Uid))
+	return fmt.Errorf("cannot start %q: cannot %s: %v", l.argv[0], step, err)
 }
 
 func limitName(resource int) string {
@@ -204,17 +116,28 @@ func limitName(resource int) string {
 }
 
 // wrapInHelper returns a launch of the helper, which sets the limits of s and then executes l. The
-// helper's environment holds only the marker that identifies the processes of this keeper.
+// helper's environment holds only the marker that identifies the processes of this keeper, and settings
+// that keep its Go runtime from starting more threads than it needs.
 func (r *Runner) wrapInHelper(l *launch, s *Spec, plan notifyPlan) (*launch, error) {
 	if !helperAvailable.Load() {
 		return nil, fmt.Errorf("cannot start %q: main did not call runner.MaybeExec, so limits cannot be set", l.argv[0])
 	}
-	a := execArgs{Parent: r.keeper.pid, Dir: l.dir, Path: l.path, Umask: s.Umask, Cred: l.cred, Sandbox: s.Sandbox, Resources: s.Resources}
-	a.Stored, a.OwnPID, a.ReadOnly = len(plan.stored), plan.ownPID, l.folderToProtect(s)
+	a := exechelper.Plan{
+		Parent: r.keeper.pid, Path: l.path, Dir: l.dir, Stored: len(plan.stored), OwnPID: plan.ownPID,
+		JoinCgroup: s.Resources.needsHelper(), Umask: s.Umask, ReadOnly: l.folderToProtect(s), Cred: l.cred, NoNewPrivs: s.NoNewPrivs,
+	}
+	if s.Resources != nil {
+		a.Processes = s.Resources.Processes
+	}
+	if s.Writes != nil {
+		a.LimitWrites, a.Writes = true, s.Writes.List
+	}
 	if s.Capabilities != nil {
-		if _, err := capabilityMask(s.Capabilities.List); err != nil {
+		mask, err := capabilityMask(s.Capabilities.List)
+		if err != nil {
 			return nil, fmt.Errorf("cannot start %q: %v", l.argv[0], err)
 		}
+		a.Capabilities = &mask
 	}
 	for _, name := range slices.Sorted(maps.Keys(s.Limits)) {
 		limit := s.Limits[name]
@@ -225,12 +148,8 @@ func (r *Runner) wrapInHelper(l *launch, s *Spec, plan notifyPlan) (*launch, err
 		if limit.Soft > limit.Hard {
 			return nil, fmt.Errorf("cannot start %q: its %s limit has soft %d above hard %d", l.argv[0], name, limit.Soft, limit.Hard)
 		}
-		a.Limits = append(a.Limits, [3]uint64{uint64(resource), limit.Soft, limit.Hard})
+		a.Limits = append(a.Limits, exechelper.Limit{Resource: resource, Soft: limit.Soft, Hard: limit.Hard})
 	}
-	packed, err := json.Marshal(a)
-	if err != nil {
-		return nil, fmt.Errorf("cannot start %q: cannot pack its limits: %v", l.argv[0], err)
-	}
-	argv := append([]string{"/proc/self/exe", helperArg, string(packed)}, l.argv...)
-	return &launch{path: "/proc/self/exe", argv: argv, env: []string{r.keeper.marker}}, nil
+	argv := append([]string{"/proc/self/exe", exechelper.Word, a.Encode()}, l.argv...)
+	return &launch{path: "/proc/self/exe", argv: argv, env: []string{r.keeper.marker, "GOMAXPROCS=1", "GOGC=off"}}, nil
 }

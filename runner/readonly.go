@@ -3,8 +3,6 @@ package runner
 import (
 	"os"
 	"slices"
-
-	"golang.org/x/sys/unix"
 )
 
 // This file keeps a child from changing its shipped files. Their modes do that for most children, but root ignores
@@ -17,21 +15,4 @@ func (l *launch) folderToProtect(s *Spec) string {
 		return ""
 	}
 	return s.Folders.Files
-}
-
-// mountReadOnly makes a folder read-only for the calling thread, and for the program that it executes. Mounts of the
-// machine still reach the program. Where mounting is forbidden, as in most containers, the folder stays as it is.
-func mountReadOnly(dir string) error {
-	if dir == "" || unix.Unshare(unix.CLONE_NEWNS) != nil {
-		return nil
-	}
-	if unix.Mount("", "/", "", unix.MS_REC|unix.MS_SLAVE, "") != nil || unix.Mount(dir, dir, "", unix.MS_BIND, "") != nil {
-		return nil
-	}
-	var st unix.Statfs_t
-	if err := unix.Statfs(dir, &st); err != nil {
-		return err
-	}
-	kept := uintptr(st.Flags) & (unix.MS_NOSUID | unix.MS_NODEV | unix.MS_NOEXEC) // a remount would clear these
-	return unix.Mount("", dir, "", unix.MS_REMOUNT|unix.MS_BIND|unix.MS_RDONLY|kept, "")
 }

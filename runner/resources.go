@@ -2,8 +2,6 @@ package runner
 
 import (
 	"fmt"
-	"os"
-	"strconv"
 	"strings"
 	"sync"
 
@@ -49,30 +47,6 @@ func (r *Resources) toWireLimits(viaHelper bool) *wire.Limits {
 		l.Processes += helperThreads
 	}
 	return l
-}
-
-// enterCgroup runs in the helper, while it still has the permissions of the node. The helper must call
-// limitProcesses just before the exec, to set the limit of processes.
-func (r *Resources) enterCgroup() (limitProcesses func() error, err error) {
-	limitProcesses = func() error { return nil }
-	if r == nil {
-		return limitProcesses, nil
-	}
-	cgroup := os.Getenv(wire.CgroupKey)
-	if cgroup != "" && r.needsHelper() {
-		err = os.WriteFile(cgroup+"/cgroup.procs", []byte("0"), 0)
-	}
-	if err != nil || cgroup == "" || r.Processes == 0 {
-		return limitProcesses, err
-	}
-	fd, err := unix.Open(cgroup+"/pids.max", unix.O_WRONLY|unix.O_CLOEXEC, 0)
-	if err == unix.ENOENT {
-		return limitProcesses, nil // the keeper has reported that the limit is not enforced
-	}
-	return func() error {
-		_, err := unix.Write(fd, []byte(strconv.Itoa(r.Processes)))
-		return err
-	}, err
 }
 
 // recordUnenforcedLimits records which limits of a new process the keeper could not enforce. Under mu.

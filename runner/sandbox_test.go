@@ -1,13 +1,13 @@
 package runner
 
 import (
+	"fmt"
 	"os"
 	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
 
-	"github.com/landlock-lsm/go-landlock/landlock"
 	"golang.org/x/sys/unix"
 
 	"github.com/selfware/selfware/internal/test/need"
@@ -93,11 +93,36 @@ func TestWritesOfAFile(t *testing.T) {
 	}
 }
 
-// TestOlderLandlock: every version from the first on restricts writes, with the rights that it knows.
-func TestOlderLandlock(t *testing.T) {
-	for version, want := range map[int]landlock.AccessFSSet{1: 1<<1 | 0x1ff<<4, 2: 1<<1 | 0x3ff<<4, 3: 1<<1 | 0x7ff<<4, 9: 1<<1 | 0x7ff<<4} {
-		if file, folder := landlockWriteRights(version); file|folder != want {
-			t.Errorf("version %d: %v, want %v", version, file|folder, want)
+// TestHelperFailures checks what is reported when a step of the helper fails, also under limits that leave the
+// helper no room for memory, threads or descriptors.
+func TestHelperFailures(t *testing.T) {
+	g, dir := newRig(t, Config{}), t.TempDir()
+	empty := filepath.Join(dir, "empty")
+	writeFile(t, empty, "", 0o755)
+	isEmpty := fmt.Sprintf("cannot start %q: the file is empty", empty)
+	for _, c := range []struct {
+		name  string
+		spec  Spec
+		want  string
+		unfit bool
+	}{
+		{"exec", Spec{Argv: []string{empty}, Sandbox: Sandbox{Writes: &Only{}}}, isEmpty, true},
+		{"as", Spec{Argv: []string{empty}, Limits: map[string]Limit{"as": {64 << 20, 64 << 20}}}, isEmpty, true},
+		{"data", Spec{Argv: []string{empty}, Limits: map[string]Limit{"data": {8 << 20, 8 << 20}}}, isEmpty, true},
+		{"nproc", Spec{Argv: []string{empty}, Limits: map[string]Limit{"nproc": {1, 1}}}, isEmpty, true},
+		{
+			"limit", Spec{Argv: []string{"true"}, Limits: map[string]Limit{"nofile": {Unlimited, Unlimited}}},
+			`cannot start "true": cannot set its nofile limit: operation not permitted`, false,
+		},
+		{
+			"rule", Spec{Argv: []string{"true"}, Limits: map[string]Limit{"nofile": {5, 5}}, Sandbox: Sandbox{Writes: &Only{}}},
+			`cannot start "true": cannot restrict what it may do: populating ruleset for "/dev/null" with access {write_file`, true,
+		},
+	} {
+		c.spec.Key = c.name
+		g.start(c.spec)
+		if e := g.wait(c.name, Failed); !strings.HasPrefix(e.Err, c.want) || e.Unfit != c.unfit {
+			t.Errorf("%s: the error is %q and Unfit is %v, want %q and %v", c.name, e.Err, e.Unfit, c.want, c.unfit)
 		}
 	}
 }
