@@ -41,13 +41,25 @@ func (m *realNode) readPID(processName string) (int, error) {
 	return strconv.Atoi(strings.TrimSpace(string(text)))
 }
 
-// memoryKiB returns the total anonymous memory of the node's keeper, watcher and agent.
-func (m *realNode) memoryKiB() (sum float64, err error) {
+// ownPIDs returns the pids of the node's keeper, watcher and agent.
+func (m *realNode) ownPIDs() (pids []int, err error) {
 	for _, process := range []string{"keeper", "watcher", "agent"} {
 		pid, err := m.readPID(process)
 		if err != nil {
-			return 0, err
+			return nil, err
 		}
+		pids = append(pids, pid)
+	}
+	return pids, nil
+}
+
+// memoryKiB returns the total anonymous memory of the node's keeper, watcher and agent.
+func (m *realNode) memoryKiB() (sum float64, err error) {
+	pids, err := m.ownPIDs()
+	if err != nil {
+		return 0, err
+	}
+	for _, pid := range pids {
 		kib, err := anonMemoryKiB(pid)
 		if err != nil {
 			return 0, err

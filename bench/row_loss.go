@@ -46,20 +46,28 @@ func (k lossScenario) describe() string {
 
 // rowNodeKilled is row (b): failover after a node is killed.
 func (l *lab) rowNodeKilled(ctx context.Context) error {
-	return l.measureLosses(ctx, lossScenario{fault: faultKill}, func(r Result, _ lossScenario) Result {
+	var follower *Summary
+	return l.measureLosses(ctx, lossScenario{fault: faultKill}, func(r Result, k lossScenario) {
 		r.Row, r.Floor = "b", "bare raft: kill -9 of the leader → next commit"
 		r.goal = goal{stat: byP99, maxExcess: 500}
-		return r
+		l.addResult(r)
+		if !k.leader {
+			follower = r.Ours
+		} else if k.profile == gossip.LAN {
+			r.What, r.Floor, r.Bare = "the same, beside a follower", "beside a follower: kill -9 of a follower → its children elsewhere", follower
+			r.goal = goal{stat: byMedian, maxExcess: 150}
+			l.addResult(r)
+		}
 	})
 }
 
 // rowNodeFrozen is row (c): failover after a node becomes unreachable.
 func (l *lab) rowNodeFrozen(ctx context.Context) error {
 	limits := map[gossip.Profile]float64{gossip.LAN: 4000, gossip.Fast: 1500}
-	return l.measureLosses(ctx, lossScenario{fault: faultStop}, func(r Result, k lossScenario) Result {
+	return l.measureLosses(ctx, lossScenario{fault: faultStop}, func(r Result, k lossScenario) {
 		r.Row, r.Floor = "c", "bare memberlist and raft, the same fault → dead in all views, and a commit"
 		r.goal = goal{stat: byP99, atMost: limits[k.profile]}
-		return r
+		l.addResult(r)
 	})
 }
 
@@ -67,10 +75,10 @@ func (l *lab) rowNodeFrozen(ctx context.Context) error {
 func (l *lab) rowExclusive(ctx context.Context) error {
 	limits := map[gossip.Profile]float64{gossip.LAN: 8000, gossip.Fast: 3000}
 	for _, f := range []fault{faultKill, faultStop} {
-		err := l.measureLosses(ctx, lossScenario{fault: f, exclusive: true}, func(r Result, k lossScenario) Result {
+		err := l.measureLosses(ctx, lossScenario{fault: f, exclusive: true}, func(r Result, k lossScenario) {
 			r.Row, r.Floor = "g", "bare memberlist and raft, the same fault → a commit"
 			r.goal = goal{stat: byMax, atMost: limits[k.profile]}
-			return r
+			l.addResult(r)
 		})
 		if err != nil {
 			return err
@@ -79,9 +87,9 @@ func (l *lab) rowExclusive(ctx context.Context) error {
 	return nil
 }
 
-// measureLosses measures one kind of loss in each profile, for a follower and for the leader. finish
-// adds the row, floor and goal to each result.
-func (l *lab) measureLosses(ctx context.Context, k lossScenario, finish func(Result, lossScenario) Result) error {
+// measureLosses measures one kind of loss in each profile, for a follower and then for the leader. report
+// gets each result, still without its row, floor and goal.
+func (l *lab) measureLosses(ctx context.Context, k lossScenario, report func(Result, lossScenario)) error {
 	for _, profile := range profiles {
 		if err := l.ensureClusters(ctx, profile); err != nil {
 			return err
@@ -92,7 +100,7 @@ func (l *lab) measureLosses(ctx context.Context, k lossScenario, finish func(Res
 			if err != nil {
 				return fmt.Errorf("%s: %w", k.describe(), err)
 			}
-			l.addResult(finish(r, k))
+			report(r, k)
 		}
 	}
 	return nil

@@ -17,8 +17,16 @@ const (
 	memoryRowChildrenPerNode = memoryRowChildren / clusterSize
 )
 
-// rowMemory is row (f): the memory of a node, and how much each child adds to it.
+const bareNodeFloor = "bare raft, memberlist and bolt in one process"
+
+// idleWindow is how long the processor time of idle nodes is counted.
+const idleWindow = 20 * time.Second
+
+// rowMemory is row (f): the processor time and the memory of an idle node, and how much memory each child adds.
 func (l *lab) rowMemory(ctx context.Context) error {
+	if err := l.measureIdleProcessorTime(ctx); err != nil {
+		return err
+	}
 	if err := l.measureFreshNodeMemory(ctx); err != nil {
 		return err
 	}
@@ -26,6 +34,44 @@ func (l *lab) rowMemory(ctx context.Context) error {
 		return err
 	}
 	return l.measureMemoryPerChild(ctx, "f", 1, fullNodeChildren, 16, "the same for each of 5,000 on a single node")
+}
+
+// measureIdleProcessorTime measures the real and the bare nodes at the same time. Each node is one sample.
+func (l *lab) measureIdleProcessorTime(ctx context.Context) error {
+	if err := l.startFreshClusters(ctx, gossip.LAN); err != nil {
+		return err
+	}
+	if err := sleepOrCancel(ctx, settleTime); err != nil {
+		return err
+	}
+	var nodes []route // the real ones first
+	for _, m := range l.cluster.nodes {
+		pids, err := m.ownPIDs()
+		if err != nil {
+			return err
+		}
+		nodes = append(nodes, route{pids: pids})
+	}
+	for _, p := range l.baseline.nodes {
+		nodes = append(nodes, route{pids: []int{p.pid()}})
+	}
+	var before []time.Duration
+	for _, n := range nodes {
+		before = append(before, n.processorTime())
+	}
+	began := monotonicNow()
+	if err := sleepOrCancel(ctx, idleWindow); err != nil {
+		return err
+	}
+	var percent []float64
+	for i, n := range nodes {
+		percent = append(percent, 100*float64(n.processorTime()-before[i])/float64(monotonicNow()-began))
+	}
+	l.addResult(Result{
+		Row: "f", What: "processor time of an idle node, all its processes, three nodes, profile lan", Unit: "% of a core", Floor: bareNodeFloor,
+		Bare: summarize(percent[clusterSize:]), Ours: summarize(percent[:clusterSize]), goal: goal{stat: byMedian, atMost: 1.5},
+	})
+	return nil
 }
 
 // measureFreshNodeMemory measures newly started nodes, first idle and then with 600 children.
@@ -79,7 +125,7 @@ func (l *lab) reportIdleMemory(what string, idle, bareIdle [][]float64, want goa
 		}
 	}
 	l.addResult(Result{
-		Row: "f", What: what, Unit: "MiB", Floor: "bare raft, memberlist and bolt in one process",
+		Row: "f", What: what, Unit: "MiB", Floor: bareNodeFloor,
 		Bare: summarize(bareMiB), Ours: summarize(mib), goal: want,
 	})
 }

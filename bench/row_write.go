@@ -35,11 +35,16 @@ func (l *lab) rowWrite(ctx context.Context) error {
 			}
 			mine, bare = append(mine, toMillis(took)), append(bare, toMillis(floor))
 		}
-		l.addResult(Result{
+		r := Result{
 			Row: "e", What: fmt.Sprintf("kill -9 of the leader → next write, profile %s", profile), Unit: "ms",
 			Floor: "bare raft: kill -9 of the leader → next commit",
 			Bare:  summarize(bare), Ours: summarize(mine), goal: goal{stat: byP99, atMost: limits[profile]},
-		})
+		}
+		l.addResult(r)
+		if profile == gossip.LAN {
+			r.What, r.goal = "the same", goal{stat: byMedian, maxRatio: 0.2}
+			l.addResult(r)
+		}
 		if err := l.cluster.deleteTree(ctx, "write"); err != nil {
 			return err
 		}

@@ -17,12 +17,13 @@ type row struct {
 
 var rows = []row{
 	{"a", "time to restart a child that was killed", (*lab).rowRestart},
+	{"a2", "time to restart a child with ulimits or a sandbox key, compared with a plain child", (*lab).rowLimitedRestart},
 	{"b", "failover after a node's processes are killed", (*lab).rowNodeKilled},
 	{"c", "failover after a node stops responding", (*lab).rowNodeFrozen},
 	{"d", "time from apply until a child runs; starting 500 children at once", (*lab).rowApply},
 	{"e", "time until the next write after the leader is killed", (*lab).rowWrite},
 	{"g", "failover of exclusive children after a node is killed or stops responding", (*lab).rowExclusive},
-	{"f", "memory of an idle node, and its overhead for each child", (*lab).rowMemory},
+	{"f", "processor time and memory of an idle node, and its memory for each child", (*lab).rowMemory},
 	{"h", "what TLS adds to a restart, to init and to join; time of a first login", (*lab).rowTLS},
 	{"i", "TLS handshakes when 1,000 nodes connect to one node at once", (*lab).rowHandshakes},
 	{"j", "time to rotate the keys of 100 nodes while the cluster is in use", (*lab).rowRotate},
