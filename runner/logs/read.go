@@ -65,7 +65,7 @@ type Line struct {
 
 // Read calls emit for each line of the log called name, in the order of writing. For files without an
 // index it emits stderr first, then stdout. It returns ErrNone if the log has no file and has had no
-// stream since Open.
+// stream since Open, or since its files expired.
 //
 // With Follow, Read then emits new lines as they arrive, across rotations and new streams. It returns
 // ctx's error when ctx ends, nil when the store is stopped, and emit's error if emit fails. A follower

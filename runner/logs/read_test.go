@@ -236,6 +236,21 @@ func TestOldFilesAreDeleted(t *testing.T) {
 	}
 }
 
+func TestNameOfExpiredLogIsForgotten(t *testing.T) {
+	g := newRig(t, t.TempDir(), 8<<20, 3)
+	g.runOnce(Config{Settings: Settings{MaxAge: time.Hour}}, "last run\n")
+	g.expect(Options{}, "last run")
+	g.eventually("the log is gone", func() bool {
+		g.expireAllLogs(time.Now().Add(2 * time.Hour))
+		_, err := os.Stat(filepath.Join(g.dir, "c"))
+		return isNotExist(err)
+	})
+	ignore := func(Line) error { return nil }
+	if err := g.Read(t.Context(), "c", Options{}, ignore); !errors.Is(err, ErrNone) {
+		t.Errorf("the store still knows the log: Read returned %v, want ErrNone", err)
+	}
+}
+
 // FuzzDamagedFiles: whatever an index and an older file hold, the lines of the current file are read.
 func FuzzDamagedFiles(f *testing.F) {
 	good := record{length: 2, sum: checksumChunkStart([]byte("a\n")), stamp: 1}.encode()

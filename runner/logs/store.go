@@ -41,7 +41,7 @@ type Store struct {
 	toCompress map[string]bool      // names of logs with files to compress
 	newBounds  map[string]Config    // by the name of the log: the calls of SetMaxAge that are not stored yet
 	openFiles  map[*file]bool       // the files that hold descriptors
-	known      map[string]bool      // names that have had a stream; files are only created at the first byte
+	known      map[string]bool      // names that have had a stream and have not expired; files begin at the first byte
 	followers  map[chan struct{}]string
 }
 

@@ -140,6 +140,16 @@ func (l *childLog) deleteExpiredFiles(now time.Time) {
 	l.fileForSource(Marks).removeRotated(0)
 	l.store.root.Remove(path.Join(l.name, boundsFile))
 	l.store.root.Remove(l.name)
+	l.forgetName()
+}
+
+// forgetName removes the log from Store.known, unless a new stream has acquired it meanwhile.
+func (l *childLog) forgetName() {
+	l.store.mu.Lock()
+	defer l.store.mu.Unlock()
+	if l.refs == 1 {
+		delete(l.store.known, l.name)
+	}
 }
 
 // deleteIfExpired deletes the i-th rotated file if its last line is older than oldest, and reports
