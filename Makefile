@@ -215,8 +215,15 @@ soak: build $(JEPSEN)
 	$(if $(SEEDS),SELFWARE_SEEDS=$(SEEDS),SELFWARE_HOURS=$(HOURS)) $(GO) test -count=1 -timeout 0 -v -run '^Test$(if $(SEEDS),Sim,Soak)$$' ./internal/test/simtest
 	SELFWARE_MODEL=1 SELFWARE_FLIPS=1 $(GO) test -count=1 -timeout 0 -v ./internal/test/leasemodel ./cluster/raftstore
 	$(EXPLORE) -deep
+	$(MAKE) soak-growth
 	$(BUGS)
 	$(JEPSEN) matrix --workload $(MATRIX) --time 40s --profile $(PROFILE) --binary $(BIN) --dir $(DIR)-matrix
+
+# Three real nodes under a constant load, on which nothing may grow. A run of less than 30m judges only a part.
+GROWTH_TIME ?= 30m
+.PHONY: soak-growth
+soak-growth:
+	CGO_ENABLED=0 SELFWARE_GROWTH_TIME=$(GROWTH_TIME) $(GO) test -trimpath -count=1 -timeout 0 -v ./internal/test/soaktest
 
 # Runs SEEDS seeds of the simulation from SEED on, RUNS times each, on a runtime that repeats a run
 # exactly. DAYS=1 runs their day plans, and PLAN names a file. ONLY runs the tests that match a pattern.

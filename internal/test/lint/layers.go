@@ -147,6 +147,7 @@ var layers = map[string][]string{
 	"internal/pty":                  {},
 	"internal/test/reference":       {},
 	"internal/test/seed":            {},
+	"internal/test/soaktest":        {},
 	"internal/test/statetest":       {"fsm", "link", "tree"},
 	"internal/test/webtest":         {"access", "api/web", "fsm", "link", "simulate", "spec", "tree", "usage", "view"},
 	"internal/test/cgrouptest":      {"api", "internal/test/lab"},
