@@ -20,6 +20,7 @@ import (
 	"github.com/selfware/selfware/fsm"
 	"github.com/selfware/selfware/function"
 	"github.com/selfware/selfware/internal/linux"
+	"github.com/selfware/selfware/internal/wait"
 	"github.com/selfware/selfware/keys"
 	"github.com/selfware/selfware/metrics"
 )
@@ -39,7 +40,8 @@ type Node struct {
 	dialer            *mux.Dialer
 	starts            *startTracker
 	leadershipChanges chan bool
-	shipping          shipping // may be nil
+	raftConnClosed    chan struct{} // capacity 1: wakes watchForLeaderCrash
+	shipping          shipping      // may be nil
 
 	// leading is set while this node leads and has caught up with its log.
 	leading atomic.Pointer[leader]
@@ -106,7 +108,7 @@ func New(cfg Config) (*Node, error) {
 		cfg: cfg, times: decide.TimesOf(cfg.Profile), log: cfg.Logger, rep: newReplica(cfg.Fatal),
 		// Raft blocks on a full NotifyCh (nomad#6977), so followLeadershipChanges always reads it.
 		leadershipChanges: make(chan bool, 16), localSessions: make(chan net.Conn, 4), done: make(chan struct{}), left: make(chan struct{}),
-		commitSlot: make(chan struct{}, 1), sealSlot: make(chan struct{}, 1),
+		commitSlot: make(chan struct{}, 1), sealSlot: make(chan struct{}, 1), raftConnClosed: make(chan struct{}, 1),
 	}
 	if keys.IsWorker(cfg.Self.ID) {
 		n.nextPeer.Store(uint32(bootNumber(cfg.Self.Boot) % fsm.MaxNodes)) // otherwise all worker nodes would dial the same voter first
@@ -123,7 +125,7 @@ func New(cfg Config) (*Node, error) {
 	}
 	n.starts = newStartTracker(n.rep.m, cfg.Gossip)
 	self := mux.Identity{ClusterID: cfg.ClusterID, NodeID: cfg.Self.ID, Key: cfg.Key, Start: start}
-	n.dialer = &mux.Dialer{Dial: cfg.Dial, Self: self, Starts: n.starts, TLS: cfg.TLS, Probe: cfg.Probe}
+	n.dialer = &mux.Dialer{Dial: cfg.Dial, Self: self, Starts: n.starts, TLS: cfg.TLS, Probe: cfg.Probe, Answer: n.answerVoter}
 	if n.mux, err = mux.New(mux.Config{Listener: cfg.Listener, Backlog: mux.NodeBacklog, Self: self, Starts: n.starts, TLS: cfg.TLS, Logger: cfg.Logger}); err != nil {
 		return nil, err
 	}
@@ -160,6 +162,7 @@ func (n *Node) openRaft() error {
 			return n.dialNode(ctx, node, addr, mux.Raft)
 		},
 		Check:     n.checkRaftPeer,
+		Closed:    func() { wait.Wake(n.raftConnClosed) },
 		Advertise: n.cfg.Self.Address,
 	})
 	n.transport = raftnet.New(raftnet.Config{
@@ -211,6 +214,7 @@ func (n *Node) Run(ctx context.Context) error {
 	})
 	n.wg.Go(func() { n.acceptSessions(ctx) })
 	n.wg.Go(func() { n.watchLeader(ctx) })
+	n.wg.Go(func() { n.watchForLeaderCrash(ctx) })
 	n.wg.Go(func() { n.watchForRecovery(ctx) })
 	n.wg.Go(func() { n.runCompaction(ctx) })
 	n.wg.Go(func() { n.runRepairs(ctx) })
@@ -227,8 +231,8 @@ func (n *Node) Run(ctx context.Context) error {
 	return errors.Join(<-failed, err)
 }
 
-// answerProbes accepts connections that only test the handshake. They come from a leader that checks
-// whether this process runs, or from a joining node that checks whether it can be reached.
+// answerProbes accepts short connections. They come from a node that checks whether this process runs, from a
+// joining node that checks whether it can be reached, or from a voter that asks about its leader.
 func (n *Node) answerProbes(ctx context.Context) {
 	lis := n.mux.Listener(mux.Join)
 	for {

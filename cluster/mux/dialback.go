@@ -87,7 +87,7 @@ func (d *Dialer) DialBack(ctx context.Context, conn net.Conn, expects string, no
 	defer conn.Close()
 	_ = conn.SetDeadline(time.Now().Add(DefaultHandshakeTimeout))
 	addr, err := readLine(bufio.NewReader(io.LimitReader(conn, maxLine)))
-	if err != nil || d.answerProbe(ctx, conn, addr) {
+	if err != nil || d.answerProbe(ctx, conn, addr) || d.answerQuestion(ctx, conn, addr) {
 		return
 	}
 	if addr == askNodes {

@@ -28,6 +28,8 @@ type Dialer struct {
 	HandshakeTimeout time.Duration
 	// Probe answers AskProbe. If it is nil, such requests get no answer.
 	Probe Probe
+	// Answer answers Ask with one line. from is the id of the node that asks. If it is nil, questions get no answer.
+	Answer func(ctx context.Context, from, question string) string
 }
 
 // DialPurpose connects to whichever node is at addr. The returned connection is a *Conn. Errors

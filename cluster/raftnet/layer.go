@@ -22,6 +22,8 @@ type LayerConfig struct {
 	// Check returns an error to refuse a new connection, in either direction. Nil accepts all
 	// connections.
 	Check func(net.Conn) error
+	// Closed, if set, is called after an accepted connection was closed. It must not block.
+	Closed func()
 	// Advertise is the address at which others reach this node. Empty means the listener's.
 	Advertise string
 }
@@ -73,6 +75,18 @@ func (l *Layer) checkConn(c net.Conn) error {
 // CheckAll closes every open connection for which check returns an error.
 func (l *Layer) CheckAll(check func(net.Conn) error) {
 	l.closeMatching(func(c *layerConn) bool { return check(c.Conn) != nil })
+}
+
+// HasAccepted reports whether match returns true for an open connection that another node has dialled.
+func (l *Layer) HasAccepted(match func(net.Conn) bool) bool {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	for c := range l.conns {
+		if !c.dialled && match(c.Conn) {
+			return true
+		}
+	}
+	return false
 }
 
 // Dial connects to "id@address", or to whatever node is at a bare address.
@@ -158,6 +172,9 @@ func (c *layerConn) Close() error {
 	c.layer.mu.Lock()
 	delete(c.layer.conns, c)
 	c.layer.mu.Unlock()
+	if !c.dialled && c.layer.cfg.Closed != nil {
+		c.layer.cfg.Closed()
+	}
 	return c.Conn.Close()
 }
 

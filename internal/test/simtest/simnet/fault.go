@@ -30,6 +30,14 @@ func (n *Net) CutClass(a, b, class string, oneWay bool) {
 	}
 }
 
+// Reject turns a firewall rule on or off that refuses the dials from one address to another. Open streams are not
+// affected.
+func (n *Net) Reject(from, to string, on bool) {
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	n.rejects[link{from, to}] = on
+}
+
 // SetPackets sets the probabilities that a packet arrives twice, and that later ones
 // overtake it.
 func (n *Net) SetPackets(twice, late float64) {

@@ -124,7 +124,7 @@ func (h *Host) Dial(ctx context.Context, addr string) (net.Conn, error) {
 	if err := h.travel(ctx, h.addr, to.Addr().String(), class); err != nil {
 		return nil, opError("dial", to, err)
 	}
-	refused := h.n.refuses(to)
+	refused := h.n.refuses(h.addr, to)
 	if err := h.travel(ctx, to.Addr().String(), h.addr, class); err != nil {
 		return nil, opError("dial", to, err)
 	}
@@ -134,11 +134,11 @@ func (h *Host) Dial(ctx context.Context, addr string) (net.Conn, error) {
 	return h.connect(to)
 }
 
-// refuses tells whether nobody listens at the address.
-func (n *Net) refuses(to netip.AddrPort) bool {
+// refuses reports whether nobody listens at the address, or a firewall rejects the dial.
+func (n *Net) refuses(from string, to netip.AddrPort) bool {
 	n.mu.Lock()
 	defer n.mu.Unlock()
-	return n.listeners[to] == nil
+	return n.listeners[to] == nil || n.rejects[link{from, to.Addr().String()}]
 }
 
 // connect makes both ends of a stream and hands one to the listener.

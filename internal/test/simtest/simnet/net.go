@@ -31,6 +31,7 @@ type Net struct {
 	late      float64 // probability that a packet is overtaken by later ones
 	classify  func(port uint16, first []byte) string
 	cuts      map[link]bool
+	rejects   map[link]bool        // dials that a firewall refuses
 	parts     map[part]bool        // cuts of one class of traffic
 	dark      map[string]time.Time // addresses without power, since when
 	born      map[string]time.Time // newest process of an address
@@ -64,6 +65,7 @@ func New(seed uint64) *Net {
 		latency:   300 * time.Microsecond,
 		jitter:    100 * time.Microsecond,
 		cuts:      map[link]bool{},
+		rejects:   map[link]bool{},
 		parts:     map[part]bool{},
 		dark:      map[string]time.Time{},
 		born:      map[string]time.Time{},
