@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/selfware/selfware/fsm"
+	"github.com/selfware/selfware/internal/priority"
 	"github.com/selfware/selfware/spec"
 	"github.com/selfware/selfware/tree"
 )
@@ -41,6 +42,7 @@ func answerLargeRead[T any](ctx context.Context, s *Server, in Asked, build func
 		return nil, err
 	}
 	defer done()
+	defer priority.RestSince(ctx, time.Now())
 	return answerFromState(s, in, build)
 }
 
@@ -246,6 +248,7 @@ func (s *Server) getHash(ctx context.Context, _ *struct{}) (*answer[Hash], error
 		return nil, err
 	}
 	defer done()
+	defer priority.RestSince(ctx, time.Now())
 	index, sum, err := s.cfg.Cluster.Machine().Hash()
 	if err != nil {
 		return nil, err

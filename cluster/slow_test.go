@@ -3,6 +3,8 @@ package cluster
 import (
 	"testing"
 	"time"
+
+	"github.com/selfware/selfware/internal/wait"
 )
 
 // TestSlowFollowersKeepTheirLeader: each write of both followers takes longer than the leader's
@@ -59,4 +61,24 @@ func TestSlowVotersFindLeader(t *testing.T) {
 			})
 		})
 	}
+}
+
+// TestSlowLeaderRenewsLeases: raft's loop waits for the leader's disk, and a renewal is answered meanwhile.
+func TestSlowLeaderRenewsLeases(t *testing.T) {
+	inLab(t, func(l *lab) {
+		n := l.whole()
+		s := l.tenant("n4")
+		writing, finish, written := make(chan struct{}, 1), make(chan struct{}), make(chan time.Duration)
+		l.disks["n1"].OnWrite(func(string) error { wait.Wake(writing); <-finish; return nil })
+		defer l.disks["n1"].OnWrite(nil)
+		go func() { written <- l.write(n) }()
+		<-writing
+		began := time.Now()
+		time.AfterFunc(1900*time.Millisecond, func() { close(finish) })
+		l.renew(s, 42)
+		if d := l.recv(s); d.Grant != 42 || time.Since(began) > n.times.Renew {
+			t.Errorf("after %v the answer is %+v", time.Since(began), d)
+		}
+		<-written
+	})
 }

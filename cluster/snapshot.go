@@ -7,6 +7,7 @@ import (
 	"github.com/hashicorp/raft"
 
 	"github.com/selfware/selfware/fsm"
+	"github.com/selfware/selfware/internal/priority"
 )
 
 // pendingSnapshot is a state that raft writes to a snapshot in the background. If raft installs another
@@ -33,7 +34,7 @@ func (i *pendingSnapshot) Persist(sink raft.SnapshotSink) error {
 	if stale {
 		return errStaleSnapshot // raft cancels the sink
 	}
-	if err := i.image.Encode(sink); err != nil {
+	if err := i.image.Encode(priority.BulkWriter(sink)); err != nil {
 		_ = sink.Cancel()
 		return err
 	}

@@ -29,25 +29,34 @@ func (n *Node) Verify(ctx context.Context) error {
 // majority of the voters has answered, in l's term, requests that were sent after the call began. Raft's
 // VerifyLeader is used only to send the requests at once. Its own result is not enough (see
 // raftnet.FollowedSince), and it also counts servers without a vote.
+//
+// While raft's loop waits for a slow disk, VerifyLeader does not return. The regular heartbeats go on, and their answers
+// prove just as much, so leases are still renewed.
 func (n *Node) confirmLeadership(ctx context.Context, l *leader) error {
 	since := time.Now()
-	for {
-		done := make(chan error, 1)
-		if !n.verifyCalls.tryStart(func() { done <- n.raft.VerifyLeader().Error() }) {
+	tick := time.NewTicker(n.times.Tick)
+	defer tick.Stop()
+	done := make(chan error, 1)
+	for asking := false; ; {
+		if !asking && !n.verifyCalls.tryStart(func() { done <- n.raft.VerifyLeader().Error() }) {
 			return n.notLeaderError()
 		}
+		var err error
 		select {
-		case err := <-done:
-			// The term must not have changed. Had this node lost and regained the leadership in
-			// between, its replica could lack what the other leader acknowledged.
-			if err != nil || n.leading.Load() != l || n.raft.CurrentTerm() != l.term {
-				return n.notLeaderError()
-			}
-			if n.majorityFollowedSince(l.term, since) {
-				return nil
-			}
+		case err = <-done:
+			asking = false
+		case <-tick.C:
+			asking = true
 		case <-ctx.Done():
 			return fmt.Errorf("cannot verify the leader: %w", ctx.Err())
+		}
+		// The term must not have changed. Had this node lost and regained the leadership in
+		// between, its replica could lack what the other leader acknowledged.
+		if err != nil || n.leading.Load() != l || n.raft.CurrentTerm() != l.term {
+			return n.notLeaderError()
+		}
+		if n.majorityFollowedSince(l.term, since) {
+			return nil
 		}
 	}
 }

@@ -12,8 +12,8 @@ import (
 func (m Machine) checkMemoryLock() []Finding {
 	const remedy = "set AmbientCapabilities=CAP_IPC_LOCK in the systemd unit, or start the container with --cap-add IPC_LOCK, " +
 		"or raise the hard limit with ulimit -H -l unlimited; then restart the node"
-	keeper := parseProcField(m.readFile("/proc/self/status"), "PPid")
-	if m.readFile(filepath.Join(m.Dir, "run", "keeper.pid")) != fmt.Sprint(keeper) {
+	keeper := m.keeperPID()
+	if keeper == 0 {
 		return nil
 	}
 	status := m.readFile(fmt.Sprintf("/proc/%d/status", keeper))
@@ -30,6 +30,15 @@ func (m Machine) checkMemoryLock() []Finding {
 		f = Found(Watch, "memlock", "locking the keeper's heap was refused: if the swap device hangs, an exclusive child may run twice")
 	}
 	return []Finding{f.Mend(remedy)}
+}
+
+// keeperPID returns the pid of the parent of this process if that is the node's keeper, and otherwise 0.
+func (m Machine) keeperPID() int {
+	parent := parseProcField(m.readFile("/proc/self/status"), "PPid")
+	if m.readFile(filepath.Join(m.Dir, "run", "keeper.pid")) != fmt.Sprint(parent) {
+		return 0
+	}
+	return parent
 }
 
 // parseProcField returns the number in the line "name: number" of a file such as /proc/PID/status, or 0.

@@ -57,27 +57,25 @@ func belongsToSystemd(cgroup string) bool {
 	return unit && os.Geteuid() == 0 && !isDelegated(cgroup) && unix.Access("/run/systemd/system", unix.F_OK) == nil
 }
 
-// enableMemoryAccounting enables the memory controller, unless that would affect other programs. The
-// controller lets the keeper distinguish an out-of-memory kill from other kills.
-func (g *cgroups) enableMemoryAccounting() {
-	home, name := filepath.Dir(g.base), readFields("/proc/self/comm")
-	foreign := func(pid string) bool { return !slices.Equal(readFields("/proc/"+pid+"/comm"), name) }
-	if g.base != "" && (isDelegated(home) || hasSubtreeController(home, "memory") || !slices.ContainsFunc(readFields(home+"/cgroup.procs"), foreign)) {
-		_ = g.enableController("memory") // the error is reported when a child with a limit starts
-	}
-}
-
 func hasSubtreeController(cgroup, controller string) bool {
 	return slices.Contains(readFields(cgroup+"/cgroup.subtree_control"), controller)
 }
 
-// enableController enables a controller for all children. The CPU controller changes how they are
+// enableController enables a controller for each child. The CPU controller changes how they are
 // scheduled, so no controller is enabled before it is needed.
 func (g *cgroups) enableController(controller string) error {
-	home := filepath.Dir(g.base)
-	switch {
-	case hasSubtreeController(g.base, controller):
+	if hasSubtreeController(g.base, controller) {
 		return nil
+	}
+	if err := enableControllerInHome(filepath.Dir(g.base), controller); err != nil {
+		return err
+	}
+	return writeCgroupFile(g.base, "cgroup.subtree_control", "+"+controller)
+}
+
+// enableControllerInHome enables a controller for the node's leaf, and for all children together.
+func enableControllerInHome(home, controller string) error {
+	switch {
 	case belongsToSystemd(home):
 		return errors.New("the node's cgroup is not delegated to it: run it from a unit with Delegate=yes")
 	case !slices.Contains(readFields(home+"/cgroup.controllers"), controller):
@@ -86,10 +84,7 @@ func (g *cgroups) enableController(controller string) error {
 	if err := moveProcessesToLeaf(home); err != nil {
 		return err
 	}
-	if err := writeCgroupFile(home, "cgroup.subtree_control", "+"+controller); err != nil {
-		return err
-	}
-	return writeCgroupFile(g.base, "cgroup.subtree_control", "+"+controller)
+	return writeCgroupFile(home, "cgroup.subtree_control", "+"+controller)
 }
 
 // moveProcessesToLeaf moves the processes of home to its leaf. The root cgroup, which has no

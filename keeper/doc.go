@@ -47,6 +47,8 @@
 //     stops no child within 5 s, the keeper stops them. See stop.go.
 //   - Memory runs out: the kernel kills children rather than the keeper or the agent, and their exits
 //     give the reason (oom.go).
+//   - The children overload the machine: the keeper and the agent have precedence, if the node may raise
+//     their priority (package priority) or has cgroup controllers (protect.go).
 //   - The disk hangs: forks wait for it, since they are recorded on disk. Signals, reaping and deadlines
 //     do not wait, because the keeper and the watcher lock their memory (memory.go). If the kernel
 //     refuses to lock it, the keeper logs a warning and continues.

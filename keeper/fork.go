@@ -11,6 +11,7 @@ import (
 
 	"golang.org/x/sys/unix"
 
+	"github.com/selfware/selfware/internal/priority"
 	"github.com/selfware/selfware/internal/wait"
 	"github.com/selfware/selfware/keeper/leftover"
 	"github.com/selfware/selfware/keeper/wire"
@@ -185,9 +186,9 @@ func (k *Keeper) forkAgent() error {
 	attr := syscall.ProcAttr{
 		// The connection is descriptor 3.
 		Files: []uintptr{0, 1, 2, uintptr(theirs)}, Env: append(env, agentFDEnv+"=3"),
-		// The agent has its own process group, so that Ctrl-C in a terminal reaches only the keeper,
-		// which passes it on.
-		Sys: &syscall.SysProcAttr{Setpgid: true, Pdeathsig: syscall.SIGKILL},
+		// The agent has its own session, so that Ctrl-C in a terminal reaches only the keeper, which passes it on,
+		// and so that it can raise the priority of its session without that of the children.
+		Sys: &syscall.SysProcAttr{Setsid: true, Pdeathsig: syscall.SIGKILL},
 	}
 	k.forking.Lock()
 	defer k.forking.Unlock()
@@ -198,6 +199,7 @@ func (k *Keeper) forkAgent() error {
 		unix.Close(ours)
 		return err
 	}
+	priority.PassOn(pid)
 	wait.Wake(k.forked)
 	k.procs.lock()
 	k.procs.agent = pid

@@ -13,6 +13,7 @@ import (
 
 	"golang.org/x/sys/unix"
 
+	"github.com/selfware/selfware/internal/priority"
 	"github.com/selfware/selfware/keeper/leftover"
 	"github.com/selfware/selfware/keeper/watcher"
 	"github.com/selfware/selfware/keeper/wire"
@@ -125,6 +126,7 @@ func Run(ctx context.Context, c Config) (code int, err error) {
 	if unix.Gettid() != unix.Getpid() {
 		return 1, errors.New("cannot run a keeper: this is not the main thread")
 	}
+	priority.RaiseKeeper()
 	score := protectFromOOM()
 	watcher.HideMemory()
 	resetSignals()
@@ -137,7 +139,7 @@ func Run(ctx context.Context, c Config) (code int, err error) {
 }
 
 // Connection returns the descriptor of the connection to the keeper, if a keeper has started this
-// process as its agent. Only the first call returns it.
+// process as its agent. Only the first call returns it. That call also raises the priority of the process.
 func Connection() (fd int, ok bool) {
 	fd, err := strconv.Atoi(os.Getenv(agentFDEnv))
 	os.Unsetenv(agentFDEnv)
@@ -145,6 +147,7 @@ func Connection() (fd int, ok bool) {
 		return -1, false
 	}
 	unix.CloseOnExec(fd)
+	priority.RaiseAgent() // before HideMemory, after which only root can write to /proc/self
 	watcher.TakeName()
 	watcher.HideMemory()
 	return fd, true
@@ -204,7 +207,7 @@ func newKeeper(c Config) (*Keeper, error) {
 func (k *Keeper) mainLoop(ctx context.Context) int {
 	k.threads.Go(k.reapAll)
 	k.threads.Go(k.manager.sendLoop)
-	k.groups.enableMemoryAccounting()
+	k.groups.protectNode()
 	k.writePIDFile("keeper.pid", os.Getpid())
 	k.startWatcher()
 	if len(k.cfg.Agent) > 0 {

@@ -10,6 +10,8 @@ import (
 	"strings"
 	"syscall"
 	"time"
+
+	"github.com/selfware/selfware/internal/priority"
 )
 
 // Limits for one entry of WatchFiles.
@@ -162,7 +164,7 @@ func digestFiles(cred *syscall.Credential, files []fileStamp) string {
 		if f.size > 0 && f.size <= left {
 			if text, _, err := readFilePrefix(cred, f.path, f.size); err == nil {
 				left -= f.size
-				sum.Write([]byte(text))
+				_, _ = priority.BulkWriter(sum).Write([]byte(text)) // a hash never fails
 				continue
 			}
 		}

@@ -88,7 +88,8 @@ type Runner struct {
 	goroutines  sync.WaitGroup
 
 	mu                sync.Mutex
-	queue             []*proc                 // the procs in phaseQueued, in order
+	queue             []*proc // the procs in phaseQueued, in order
+	pacing            pacing
 	slowInspections   map[string][]*proc      // by inspectionKey: the starts that wait behind a slow inspection
 	byKey             map[string]*proc        // all procs whose last event has not been sent, of every kind
 	byID              map[uint64]*proc        // the procs that were forked, by their id in the pollers
@@ -122,7 +123,7 @@ func New(c Config) (*Runner, error) {
 		keeper: c.Keeper, keeperLost: make(chan struct{}), yield: make(chan struct{}),
 		wakeSpawner: make(chan struct{}, 1), quit: make(chan struct{}), idle: make(chan struct{}),
 		byKey: make(map[string]*proc), byID: make(map[uint64]*proc), unsettled: make(map[string]bool),
-		slowInspections: make(map[string][]*proc), changingOwners: make(map[*proc]bool), steps: startSteps,
+		slowInspections: make(map[string][]*proc), changingOwners: make(map[*proc]bool), steps: startSteps, pacing: newPacing(),
 	}
 	r.containers.networks, r.containers.place = make(map[string]*network), sync.OnceValues(r.findContainerPlace)
 	r.stepContext, r.cancelSteps = context.WithCancel(context.Background())
@@ -203,6 +204,7 @@ func (r *Runner) Run(ctx context.Context) error {
 	r.ran = true
 	r.mu.Unlock()
 	r.goroutines.Go(r.spawnLoop)
+	r.goroutines.Go(r.pacingLoop)
 	r.goroutines.Go(r.recheckLoop)
 	r.goroutines.Go(func() { r.helperPoller.Wait(r.onHelperPipeReadable) })
 	r.goroutines.Go(func() { r.notifyPoller.Wait(r.onNotifySocketReadable) })

@@ -36,6 +36,7 @@ var startSteps = []startStep{
 	(*Runner).runBeforeStart,
 	(*Runner).waitForFolders, // again if before_start has created the user who must own the volumes
 	(*Runner).inspectFiles,   // again if before_start has run, since it may have changed the files
+	(*Runner).waitForTurn,
 	(*Runner).chooseCommand,
 	(*Runner).giveSecrets,
 	(*Runner).joinNetwork,

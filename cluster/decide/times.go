@@ -32,9 +32,9 @@ type Times struct {
 	// Alone is how long an agent without a leader waits before it restarts children by itself.
 	// It is longer than an election takes.
 	Alone time.Duration
-	// Stall is how long one write of raft's store may take before the process exits. No lease is renewed
-	// while the leader's disk hangs, so Stall plus an election must fit into W, and preferably into
-	// Soft.
+	// Stall is how long one write of raft's store may take before the process exits. Nothing is decided
+	// while the leader's disk hangs, and a node that needs a new session then gets no lease. So Stall plus an
+	// election must fit into W, and preferably into Soft.
 	Stall time.Duration
 	// Steward is how often the leader checks which nodes should vote. Stable is how long a node
 	// must be alive before it may vote.

@@ -9,6 +9,8 @@ import (
 	"time"
 
 	"github.com/hashicorp/raft"
+
+	"github.com/selfware/selfware/internal/priority"
 )
 
 // backend is the underlying store: disk or memory.
@@ -25,6 +27,7 @@ type guard struct {
 	deadline time.Duration
 	fatal    func(error)
 	threads  func() threadStats // nil in memory; see starvation.go
+	disk     func() diskStats   // nil in memory; see flood.go
 
 	mu       sync.Mutex
 	failed   error
@@ -125,7 +128,9 @@ func (g *guard) StoreLogs(logs []*raft.Log) error {
 		bytes += entrySize(l)
 	}
 	limit := g.deadline + time.Duration(bytes>>20)*extraTimePerMiB
-	return g.writeOrFailFatally("raft log", limit, func() error { return g.backend.StoreLogs(logs) })
+	return g.writeOrFailFatally("raft log", limit, func() error {
+		return priority.WithUrgentIO(func() error { return g.backend.StoreLogs(logs) })
+	})
 }
 
 // DeleteRange implements raft.LogStore.
@@ -144,7 +149,7 @@ type watchdog struct {
 
 // startWatchdog returns a watchdog that reports a failure unless it is stopped within limit.
 func (g *guard) startWatchdog(what string, limit time.Duration) *watchdog {
-	w := &watchdog{left: checksPerDeadline, starvation: starvation{read: g.threads}}
+	w := &watchdog{left: checksPerDeadline, starvation: starvation{readThreads: g.threads, readDisk: g.disk}}
 	w.mu.Lock() // the timer may fire before it is assigned
 	defer w.mu.Unlock()
 	w.timer = time.AfterFunc(limit/checksPerDeadline, func() {

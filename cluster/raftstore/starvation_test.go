@@ -41,7 +41,9 @@ func TestHangOfABusyProcess(t *testing.T) {
 		synctest.Test(t, func(t *testing.T) {
 			began, fatal := time.Now(), make(chan error, 1)
 			g := &guard{fatal: func(err error) { fatal <- err }}
-			g.threads = func() threadStats { return threadStats{time.Since(began) * tt.percent / 100, tt.blocked} }
+			g.threads = func() threadStats {
+				return threadStats{wanted: time.Since(began) * tt.percent / 100, blocked: tt.blocked}
+			}
 			err := g.writeOrFailFatally("raft log", time.Second, func() error { <-fatal; return nil })
 			if took := time.Since(began); err == nil || took != tt.want {
 				t.Errorf("%s: %v after %v, want an end after %v", name, err, took, tt.want)

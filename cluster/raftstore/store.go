@@ -133,6 +133,7 @@ func newDiskStore(cfg Config, db *disk, contents fileContents) (*Store, error) {
 	s := newStore(cfg, db, files, db)
 	s.disk, s.sizes.all = db, contents.sizes
 	s.snaps.dir, s.guard.threads = cfg.Dir, readThreadStats
+	s.guard.disk = diskStatsReader(cfg.Dir)
 	s.committed.loadFrom(cfg.Dir)
 	if err := s.checkSnapshots(contents); err != nil {
 		return nil, err

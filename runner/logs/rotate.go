@@ -11,6 +11,8 @@ import (
 	"slices"
 	"strconv"
 	"syscall"
+
+	"github.com/selfware/selfware/internal/priority"
 )
 
 const (
@@ -140,8 +142,9 @@ func (ls *Store) writeCompressed(from io.Reader, path string) error {
 	}
 	defer out.Close()
 	z, _ := gzip.NewWriterLevel(out, gzip.BestSpeed) // the level is valid
+	paced := priority.BulkWriter(z)
 	for !ls.isStopped() {
-		if _, err := io.CopyN(z, from, 1<<20); err == io.EOF {
+		if _, err := io.CopyN(paced, from, 1<<20); err == io.EOF {
 			return errors.Join(z.Close(), out.Sync())
 		} else if err != nil {
 			return err

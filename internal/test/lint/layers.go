@@ -16,7 +16,7 @@ var below = []string{
 }
 
 // helpers are the small packages at the bottom, which every package may import.
-var helpers = []string{"internal/cmdline", "internal/linux", "internal/textutil", "internal/wait"}
+var helpers = []string{"internal/cmdline", "internal/linux", "internal/priority", "internal/textutil", "internal/wait"}
 
 // layers says which of our packages each may import. Nothing imports upwards,
 // and agent and cluster know each other only through link.
@@ -52,6 +52,7 @@ var layers = map[string][]string{
 	"internal/ship":          {"tree", "supervisor", "placement", "fsm", "cluster", "tree/message", "internal/store", "internal/store/plan"},
 
 	"internal/linux":     {},
+	"internal/priority":  {},
 	"internal/textutil":  {},
 	"internal/wait":      {},
 	"internal/cmdline":   {},

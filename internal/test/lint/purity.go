@@ -38,7 +38,7 @@ var pure = []pureRule{
 var impure = []string{
 	"os", "net", "sync", "context", "log", "io", "math/rand", "crypto/rand", "syscall",
 	"runtime", "unsafe", "testing", "embed", "plugin", "golang.org/x/sys",
-	module + "/internal/linux", module + "/internal/wait",
+	module + "/internal/linux", module + "/internal/priority", module + "/internal/wait",
 }
 
 // clocks are what must not be used of package time.

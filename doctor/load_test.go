@@ -1,0 +1,39 @@
+package doctor
+
+import (
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+)
+
+func TestLoadProtection(t *testing.T) {
+	for _, test := range []struct{ keeper, nice, controllers, reserved, want string }{
+		{"7", "0", "cpu io memory", "268435456", "its own share"},
+		{"7", "-20", "memory", "268435456", "no memory is reserved"},
+		{"7", "0", "cpu memory", "0", "not protected"},
+		{"7", "-5", "", "", "not protected"},
+		{"8", "0", "", "", ""}, // the parent is no keeper
+	} {
+		m := Machine{Root: t.TempDir(), Dir: "/data", Cgroup: "/home", InNode: true}
+		for name, text := range map[string]string{
+			"data/run/keeper.pid":         test.keeper,
+			"proc/self/status":            "Pid:\t9\nPPid:\t7\n",
+			"proc/self/stat":              "9 (a b) c) S 7 9 9 0 -1 4194304 1 0 0 0 3 4 0 0 20 " + test.nice + " 8 0 100",
+			"home/cgroup.subtree_control": test.controllers,
+			"home/node/memory.min":        test.reserved,
+		} {
+			path := filepath.Join(m.Root, name)
+			if os.MkdirAll(filepath.Dir(path), 0o700) != nil || os.WriteFile(path, []byte(text), 0o600) != nil {
+				t.Fatal("cannot write ", path)
+			}
+		}
+		got := m.checkLoadProtection()
+		if test.want == "" && len(got) == 0 {
+			continue
+		}
+		if len(got) != 1 || test.want == "" || !strings.Contains(got[0].Text, test.want) {
+			t.Errorf("%+v: got %+v", test, got)
+		}
+	}
+}

@@ -1,0 +1,113 @@
+package runner
+
+import (
+	"fmt"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"slices"
+	"strings"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"github.com/selfware/selfware/internal/test/poll"
+	"github.com/selfware/selfware/internal/wait"
+)
+
+// pacedRig is a runner on an overloaded machine. Each supervisor may have two busy starts.
+type pacedRig struct {
+	*rig
+	overloaded, busy atomic.Bool
+	checked          chan struct{} // signals that the runner has checked whether a start is busy
+	dir              string
+}
+
+func newPacedRig(t *testing.T) *pacedRig {
+	r, err := newRunner(t, Config{Dir: t.TempDir()})
+	if err != nil {
+		t.Fatal(err)
+	}
+	p := &pacedRig{checked: make(chan struct{}, 1), dir: t.TempDir()}
+	p.overloaded.Store(true)
+	p.busy.Store(true)
+	r.pacing.groupLimit, r.pacing.isOverloaded = 2, p.overloaded.Load
+	r.pacing.isBusy = func(int) bool { wait.Wake(p.checked); return p.busy.Load() }
+	p.rig = startRig(t, r)
+	return p
+}
+
+// startReplicas starts web0 to web4, whose startup checks wait for a file, and returns when two of them run.
+func (p *pacedRig) startReplicas() {
+	p.Helper()
+	for i := range 5 {
+		key := fmt.Sprint("web", i)
+		probe := &Probe{Exec: []string{"test", "-e", filepath.Join(p.dir, key)}, Interval: 20 * time.Millisecond, StartTimeout: patience}
+		p.start(Spec{Key: key, Name: "shop/web/" + key, Argv: []string{"sleep", "100"}, Probe: probe})
+	}
+	p.expectForked("web0", "web1")
+}
+
+func (p *pacedRig) expectForked(want ...string) {
+	p.Helper()
+	forked := func() (keys []string) {
+		for _, c := range p.Live() {
+			if c.PID != 0 {
+				keys = append(keys, c.Key)
+			}
+		}
+		return keys
+	}
+	poll.Until(p.TB, fmt.Sprint(want, " are forked"), func() bool { return len(forked()) >= len(want) })
+	if got := forked(); !slices.Equal(got, want) {
+		p.Fatalf("%v are forked, want %v", got, want)
+	}
+}
+
+func TestStartsWaitForBusyStarts(t *testing.T) {
+	p := newPacedRig(t)
+	p.startReplicas()
+	<-p.checked
+	p.start(Spec{Key: "db", Name: "shop/db", Argv: []string{"sleep", "100"}})
+	p.expectForked("db", "web0", "web1")
+	p.Stop("web2", "test")
+	p.wait("web2", Failed)
+	p.Kill("web0")
+	p.wait("web0", Exited)
+	p.expectForked("db", "web1", "web3")
+	if err := os.WriteFile(filepath.Join(p.dir, "web1"), nil, 0o600); err != nil {
+		t.Fatal(err)
+	}
+	p.expectForked("db", "web1", "web3", "web4")
+}
+
+func TestStartsDoNotWaitWithoutReason(t *testing.T) {
+	for name, change := range map[string]func(*pacedRig){
+		"the machine has room":  func(p *pacedRig) { p.overloaded.Store(false) },
+		"the starts are asleep": func(p *pacedRig) { p.busy.Store(false) },
+	} {
+		t.Run(name, func(t *testing.T) {
+			p := newPacedRig(t)
+			p.startReplicas()
+			change(p)
+			p.expectForked("web0", "web1", "web2", "web3", "web4")
+		})
+	}
+}
+
+func TestBusyProcessBehindAShell(t *testing.T) {
+	for script, want := range map[string]bool{"read line": false, "(while kill -0 $$; do :; done) 2>/dev/null & read line": true} {
+		cmd := exec.Command("sh", "-c", script)
+		stdin, err := cmd.StdinPipe()
+		if err != nil || cmd.Start() != nil {
+			t.Fatal("cannot start a shell")
+		}
+		status := fmt.Sprintf("/proc/%d/status", cmd.Process.Pid)
+		poll.Until(t, "the shell sleeps, and "+script+" has the expected state", func() bool {
+			text, _ := os.ReadFile(status)
+			return strings.Contains(string(text), "State:\tS") && isProcessTreeBusy(cmd.Process.Pid) == want
+		})
+		stdin.Close()
+		_ = cmd.Wait() // read fails
+	}
+}
