@@ -5,8 +5,7 @@ import (
 	"strings"
 	"sync"
 
-	"golang.org/x/sys/unix"
-
+	"github.com/selfware/selfware/internal/linux"
 	"github.com/selfware/selfware/keeper/wire"
 )
 
@@ -24,11 +23,7 @@ type Resources struct {
 // sets the real limit just before its exec.
 const helperThreads = 256
 
-// canForkIntoCgroup reports whether clone3 is available. Docker's default seccomp profile hides it.
-var canForkIntoCgroup = sync.OnceValue(func() bool {
-	_, _, errno := unix.Syscall(unix.SYS_CLONE3, 0, 0, 0)
-	return errno == unix.EINVAL
-})
+var canForkIntoCgroup = sync.OnceValue(linux.CanForkIntoCgroup)
 
 // needsHelper reports whether the child can only enter its cgroup through the helper.
 func (r *Resources) needsHelper() bool { return r != nil && !canForkIntoCgroup() }
