@@ -23,7 +23,8 @@ x-node: &node
       VERSION: ${VERSION:-}
   restart: unless-stopped
   # The keeper locks its memory, so that it can kill exclusive children while a disk hangs.
-  cap_add: [IPC_LOCK]
+  # It also raises the priority of the node, so that busy children cannot cause an election.
+  cap_add: [IPC_LOCK, SYS_NICE]
   # Keep this longer than every child's grace period.
   stop_grace_period: 30s
 
