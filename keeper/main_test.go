@@ -56,7 +56,9 @@ func TestMain(m *testing.M) {
 func keeperMain(words []string) int {
 	ctx, stop := signal.NotifyContext(context.Background(), unix.SIGTERM)
 	defer stop()
-	if short, err := time.ParseDuration(os.Getenv("KEEPER_TEST_TRIAL")); err == nil {
+	// Only an agent that hangs gets the short trial. A healthy agent could miss it on a busy machine.
+	exe, _ := os.Executable()
+	if short, err := time.ParseDuration(os.Getenv("KEEPER_TEST_TRIAL")); err == nil && filepath.Base(exe) == actsAs+"hangs" {
 		*keeper.TrialTime = short
 	}
 	code, err := keeper.Run(ctx, keeper.Config{

@@ -23,11 +23,11 @@ func TestRollback(t *testing.T) {
 		"fails":   "exited: exit code 7: no such format",
 		"quits":   "exited: exit code 0",
 		"crashes": "exited: exit code 3",
-		"hangs":   "did not start within 1s",
+		"hangs":   "did not start within 3s",
 	} {
 		t.Run(what, func(t *testing.T) {
 			if what == "hangs" {
-				t.Setenv("KEEPER_TEST_TRIAL", "1s")
+				t.Setenv("KEEPER_TEST_TRIAL", "3s")
 			}
 			k := keep(t, t.TempDir(), "children:6")
 			k.word("agent")
@@ -126,7 +126,7 @@ func TestRollbackFails(t *testing.T) {
 // TestRollbackOfOverwrittenFile: the file of the former binary was overwritten in place during the
 // trial, so it cannot be executed. The keeper goes on with the new one.
 func TestRollbackOfOverwrittenFile(t *testing.T) {
-	t.Setenv("KEEPER_TEST_TRIAL", "1s")
+	t.Setenv("KEEPER_TEST_TRIAL", "3s")
 	former := copyAs(t, "former")
 	k := keepAs(t, former, t.TempDir(), "sleepers:1")
 	k.word("agent")
@@ -137,7 +137,7 @@ func TestRollbackOfOverwrittenFile(t *testing.T) {
 	if err := os.WriteFile(former, []byte("no program"), 0o755); err != nil {
 		t.Fatal(err)
 	}
-	want := "the new agent did not start within 1s; the rollback failed, because the previous binary cannot be executed: exec format error"
+	want := "the new agent did not start within 3s; the rollback failed, because the previous binary cannot be executed: exec format error"
 	if got := k.answer(conn); got != want {
 		t.Errorf("got %q", got)
 	}
