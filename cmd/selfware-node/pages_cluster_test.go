@@ -106,6 +106,8 @@ func (g *guide) call(t *testing.T, b block, c call) {
 	case "systemctl stop selfware-node":
 		g.Stop(node)
 		return
+	case "rm -rf /var/lib/selfware /var/lib/selfware.store":
+		lab.MakeFoldersWritable(node.Dir + ".store") // the pages assume root
 	}
 	began := time.Now()
 	wrong := ""

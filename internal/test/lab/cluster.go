@@ -63,6 +63,7 @@ func NewCluster(t *testing.T, cfg Config) *Cluster {
 		cfg.Block = loopback.Reserve(t)
 	}
 	dir := t.TempDir()
+	t.Cleanup(func() { MakeFoldersWritable(dir) })
 	c := &Cluster{
 		T: t, Bin: cfg.Bin, Block: cfg.Block, profile: cmp.Or(cfg.Profile, "lan"), dir: dir,
 		mark:   fmt.Sprintf("E2E_MARK=%s%d", cfg.Block.Prefix(), time.Now().UnixNano()),
