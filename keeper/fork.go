@@ -187,7 +187,7 @@ func (k *Keeper) forkAgent() error {
 		// The connection is descriptor 3.
 		Files: []uintptr{0, 1, 2, uintptr(theirs)}, Env: append(env, agentFDEnv+"=3"),
 		// The agent has its own session, so that Ctrl-C in a terminal reaches only the keeper, which passes it on,
-		// and so that it can raise the priority of its session without that of the children.
+		// and so that it can raise its session's priority without raising the children.
 		Sys: &syscall.SysProcAttr{Setsid: true, Pdeathsig: syscall.SIGKILL},
 	}
 	k.forking.Lock()
