@@ -10,6 +10,7 @@ import (
 
 	"github.com/selfware/selfware/access"
 	"github.com/selfware/selfware/fsm"
+	"github.com/selfware/selfware/internal/usagehistory"
 	"github.com/selfware/selfware/metrics"
 	"github.com/selfware/selfware/notify"
 	"github.com/selfware/selfware/supervisor"
@@ -311,12 +312,14 @@ type NotifyKeys interface {
 // monitoring is the part of Server for usage, metrics and notifications.
 type monitoring struct {
 	usages       usageCache
+	usageHistory usagehistory.Recorder
 	requestTimes [write + 1]metrics.Histogram // by kind
 	notifier     notify.Notifier
 }
 
 func (s *Server) addMonitoringRoutes() {
 	s.addUsageRoutes()
+	s.addUsageHistoryRoute()
 	s.addMetricsRoutes()
 	s.addNotifyRoutes()
 }

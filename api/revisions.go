@@ -3,15 +3,14 @@ package api
 import (
 	"context"
 	"fmt"
-	"maps"
 	"slices"
-	"strconv"
 	"strings"
 	"time"
 	"unicode/utf8"
 
 	"github.com/selfware/selfware/access"
 	"github.com/selfware/selfware/internal/cmdline"
+	"github.com/selfware/selfware/internal/revision"
 	"github.com/selfware/selfware/spec"
 	"github.com/selfware/selfware/supervisor"
 	"github.com/selfware/selfware/tree"
@@ -105,7 +104,7 @@ func describeFileChange(c spec.Change, from, to *tree.Spec) string {
 		key := strings.TrimPrefix(f.Name, "pool.template.")
 		switch {
 		case key == "env":
-			key += formatVariableNames(changedVariables(envAt(from, c.Path), envAt(to, c.Path)))
+			key += formatVariableNames(revision.ChangedVariables(from, to, c.Path))
 		case key == "files" && f.New != "" && utf8.RuneCountInString(f.New) <= maxDetailValue:
 			key += " " + f.New
 		case (key == "run" || key == "dir") && f.New != "":
@@ -129,39 +128,6 @@ func formatVariableNames(names []string) string {
 		text += fmt.Sprintf(" and %d more", more)
 	}
 	return " (" + text + ")"
-}
-
-// envAt returns the key env of the child at path in a tree file, or nil if it has none.
-func envAt(s *tree.Spec, path string) map[string]string {
-	child := tree.ChildSpec{Children: s.Children}
-	for _, id := range strings.Split(path, "/")[1:] {
-		i := slices.IndexFunc(child.Children, func(c tree.ChildSpec) bool { return c.ID == id })
-		if i < 0 {
-			return nil
-		}
-		child = child.Children[i]
-	}
-	if child.Program == nil {
-		return nil
-	}
-	return child.Program.Env
-}
-
-// changedVariables returns the sorted names of the variables that were added, removed or changed.
-func changedVariables(before, after map[string]string) []string {
-	names := slices.AppendSeq(slices.Collect(maps.Keys(before)), maps.Keys(after))
-	slices.Sort(names)
-	return slices.DeleteFunc(slices.Compact(names), func(name string) bool {
-		return quoteVariable(before, name) == quoteVariable(after, name)
-	})
-}
-
-// quoteVariable returns the quoted value of a variable, or "" if it is not set.
-func quoteVariable(env map[string]string, name string) string {
-	if value, ok := env[name]; ok {
-		return strconv.Quote(value)
-	}
-	return ""
 }
 
 // RevisionDiff lists the differences between two revisions of a tree file.
@@ -206,10 +172,7 @@ func (s *Server) getRevisionDiff(ctx context.Context, in *diffInput) (*answer[Re
 	if err != nil {
 		return nil, err
 	}
-	for _, c := range spec.Diff(from, to) { // specs never change, so this needs no lock
-		c.Fields = splitEnvField(c.Fields, envAt(from, c.Path), envAt(to, c.Path))
-		a.Body.Changes = append(a.Body.Changes, c)
-	}
+	a.Body.Changes = append(a.Body.Changes, revision.Diff(from, to)...) // specs never change, so this needs no lock
 	return a, nil
 }
 
@@ -225,20 +188,4 @@ func findRevision(t *supervisor.Tree, number int) (*tree.Spec, error) {
 	}
 	return nil, notFound("the cluster has no revision %d of %s; the current revision is %d, and `%s` lists the others",
 		number, t.Name(), t.Version(), cmdline.Format("rollout history", t.Name()))
-}
-
-// splitEnvField replaces a change of the key env with one change for each variable that differs.
-func splitEnvField(fields []spec.FieldChange, before, after map[string]string) []spec.FieldChange {
-	i := slices.IndexFunc(fields, func(f spec.FieldChange) bool { return strings.TrimPrefix(f.Name, "pool.template.") == "env" })
-	if i < 0 {
-		return fields
-	}
-	var variables []spec.FieldChange
-	for _, name := range changedVariables(before, after) {
-		variables = append(variables, spec.FieldChange{Name: fields[i].Name + "." + name, Old: quoteVariable(before, name), New: quoteVariable(after, name)})
-	}
-	if len(variables) == 0 {
-		return fields
-	}
-	return slices.Replace(fields, i, i+1, variables...)
 }

@@ -78,6 +78,8 @@ func targetsOfInput(in any) (paths []string, files []tree.Spec, err error) {
 		paths = some(in.Path)
 	case *childrenInput:
 		paths = some(in.Path)
+	case *usageHistoryInput:
+		paths = some(in.Path)
 	case *usageInput:
 		paths = some(in.Path)
 	case *problemsInput, *dryRunInput: // Overview and DryRun check the rights themselves

@@ -111,6 +111,7 @@ func (s *Server) Run(ctx context.Context, listeners ...net.Listener) error {
 		serve(withTLSState(s.serveProxiedClient), s.withOptionalTLS(s.cfg.Workers.PassedOn()), maxSparePerWorker)
 	}
 	s.wg.Go(s.recordGrantUses)
+	s.wg.Go(s.recordUsageHistory)
 	var err error
 	select {
 	case <-ctx.Done():

@@ -1,0 +1,73 @@
+package revision
+
+import (
+	"maps"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/selfware/selfware/spec"
+	"github.com/selfware/selfware/tree"
+)
+
+// Diff is like spec.Diff, but each variable in env is a field of its own, such as env.PORT.
+func Diff(from, to *tree.Spec) []spec.Change {
+	changes := spec.Diff(from, to)
+	for i, c := range changes {
+		changes[i].Fields = splitEnvField(c.Fields, envAt(from, c.Path), envAt(to, c.Path))
+	}
+	return changes
+}
+
+// ChangedVariables returns the sorted names of the variables of a child that were added, removed or changed.
+func ChangedVariables(from, to *tree.Spec, path string) []string {
+	return differingKeys(envAt(from, path), envAt(to, path))
+}
+
+// envAt returns the key env of the child at path in a tree file, or nil if it has none.
+func envAt(s *tree.Spec, path string) map[string]string {
+	child := tree.ChildSpec{Children: s.Children}
+	for _, id := range strings.Split(path, "/")[1:] {
+		i := slices.IndexFunc(child.Children, func(c tree.ChildSpec) bool { return c.ID == id })
+		if i < 0 {
+			return nil
+		}
+		child = child.Children[i]
+	}
+	if child.Program == nil {
+		return nil
+	}
+	return child.Program.Env
+}
+
+func differingKeys(before, after map[string]string) []string {
+	names := slices.AppendSeq(slices.Collect(maps.Keys(before)), maps.Keys(after))
+	slices.Sort(names)
+	return slices.DeleteFunc(slices.Compact(names), func(name string) bool {
+		return quoteVariable(before, name) == quoteVariable(after, name)
+	})
+}
+
+// quoteVariable returns the quoted value of a variable, or "" if it is not set.
+func quoteVariable(env map[string]string, name string) string {
+	if value, ok := env[name]; ok {
+		return strconv.Quote(value)
+	}
+	return ""
+}
+
+// splitEnvField replaces a change of the key env with one change for each variable that differs.
+func splitEnvField(fields []spec.FieldChange, before, after map[string]string) []spec.FieldChange {
+	i := slices.IndexFunc(fields, func(f spec.FieldChange) bool { return strings.TrimPrefix(f.Name, "pool.template.") == "env" })
+	if i < 0 {
+		return fields
+	}
+	var variables []spec.FieldChange
+	for _, name := range differingKeys(before, after) {
+		variables = append(variables, spec.FieldChange{Name: fields[i].Name + "." + name, Old: quoteVariable(before, name), New: quoteVariable(after, name)})
+	}
+	if len(variables) == 0 {
+		return fields
+	}
+	return slices.Replace(fields, i, i+1, variables...)
+}

@@ -1,0 +1,2 @@
+// Package revision compares two revisions of a tree file, for the API and the dashboard.
+package revision
