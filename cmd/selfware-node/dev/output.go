@@ -22,7 +22,8 @@ func (d *devCluster) printBanner() {
 		d.printf("  %s  pid %-8d gossip %s:%d  cluster :%d  API http://%s:%d\n", m.name, m.pid, m.bind, m.port, m.port+1, m.bind, m.port+2)
 	}
 	at := fmt.Sprintf("%s --data %s", d.cfg.Called, d.dir)
-	d.printf("The dashboard is at http://%s:%d/ui/ and on every other node.\n", d.members[0].bind, d.members[0].port+2)
+	last := d.members[len(d.members)-1] // the first node leads, so the user will be asked to kill it
+	d.printf("The dashboard is at http://%s:%d/ui/ and on every other node.\n", last.bind, last.port+2)
 	d.printf("Inspect the cluster from another terminal:\n")
 	for _, command := range []string{"status", "tree", "events -f"} {
 		d.printf("  %s %s\n", at, command)
