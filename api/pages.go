@@ -19,6 +19,7 @@ import (
 	"github.com/selfware/selfware/api/web"
 	"github.com/selfware/selfware/fsm"
 	"github.com/selfware/selfware/internal/action"
+	"github.com/selfware/selfware/internal/usagehistory"
 	"github.com/selfware/selfware/metrics"
 	"github.com/selfware/selfware/usage"
 )
@@ -229,6 +230,27 @@ func (s pageSource) Usage(ctx context.Context, children bool) map[string]usage.S
 	return all
 }
 
+func (s pageSource) UsageHistory(ctx context.Context, path, node string) (list []usagehistory.NodeHistory, err error) {
+	query := url.Values{"path": {path}, "node": {node}, "stale": {"true"}}
+	body, err := s.callAPI(ctx, http.MethodGet, "/v1/usage/history?"+query.Encode(), http.Header{}, nil)
+	if err == nil {
+		err = json.Unmarshal(body, &list)
+	}
+	return list, err
+}
+
+func (s pageSource) EachVolume(ctx context.Context, visit func(name string, bytes int64, fault string)) error {
+	var volumes []Volume
+	body, err := s.callAPI(ctx, http.MethodGet, "/v1/volumes", http.Header{}, nil)
+	if err == nil {
+		err = json.Unmarshal(body, &volumes)
+	}
+	for _, v := range volumes {
+		visit(v.Name, v.Bytes, v.Fault)
+	}
+	return err
+}
+
 func (s pageSource) Log(ctx context.Context, q web.LogQuery) (lines []web.LogLine, err error) {
 	query := url.Values{"path": {q.Path}, "last": {strconv.Itoa(q.Lines)}, "grep": {regexp.QuoteMeta(q.Text)}, "details": {"true"}, "stale": {"true"}}
 	if q.LastRun {
@@ -251,7 +273,7 @@ func (s pageSource) Log(ctx context.Context, q web.LogQuery) (lines []web.LogLin
 }
 
 func (s pageSource) Do(ctx context.Context, o web.Order) (string, error) {
-	request := action.Request{Operation: o.Operation, Target: o.Target, To: o.To, For: o.For, Size: o.Size, Group: o.Group}
+	request := action.Request{Operation: o.Operation, Target: o.Target, To: o.To, For: o.For, Size: o.Size, Version: o.Version, Group: o.Group}
 	if action.Find(o.Operation).TakesReason {
 		request.Why = o.Why
 		o.Why = "" // or o.By would record it a second time

@@ -51,6 +51,7 @@ func TestEveryActionOfThePagesReachesTheLeader(t *testing.T) {
 	for _, dialog := range []string{
 		"move?target=shop/store", "restart?target=shop", "pause?target=shop", "resume?target=shop", "reset?target=shop", "stop?target=shop", "start?target=shop",
 		"rollout-pause?target=jobs", "rollout-resume?target=jobs", "rollout-revert?target=jobs", "scale?target=jobs/p&size=3",
+		"rollout-revert?target=jobs&version=2",
 		"drain?target=n2", "undrain?target=n2", "pause-node?target=n2&for=5m", "resume-node?target=n2",
 	} {
 		before := w.lastIndex()

@@ -134,6 +134,9 @@ func (p *Preview) setCountsAndTexts(a Action, steps []step) {
 	if verb == "revert" {
 		verb = "roll back"
 	}
+	if a.Version > 0 {
+		object = a.Target + " to revision " + formatNumber(a.Version)
+	}
 	if verb == "scale" {
 		object += " to " + formatNumber(a.Size)
 	}

@@ -80,6 +80,11 @@ func (d *Dashboard) prepareDialog(w http.ResponseWriter, r *http.Request, who Vi
 			err = errors.New("the number of instances must be a whole number, 0 or more")
 		}
 	}
+	if form.Has("version") {
+		if q.Version, err = strconv.Atoi(form.Get("version")); err != nil || q.Version < 1 {
+			err = errors.New("a revision must be a whole number, 1 or more")
+		}
+	}
 	if err == nil {
 		q.Preview, err = d.source.DryRun(r.Context(), who.Rights, q.Action)
 	}

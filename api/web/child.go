@@ -2,6 +2,7 @@ package web
 
 import (
 	"cmp"
+	"context"
 	"fmt"
 	"slices"
 	"strings"
@@ -20,25 +21,23 @@ func (p *page) describeWorker(h *head, t *supervisor.Tree, c supervisor.Outline)
 		tree.PhaseRunning: "runs", tree.PhaseStarting: "starts", tree.PhaseStopping: "stops", tree.PhaseBackoff: "waits to restart",
 		tree.PhasePending: "waits to start", tree.PhaseAway: "waits for its node", tree.PhaseFailed: "has failed", tree.PhaseFinished: "has finished",
 	}
+	if p.isStoppedByItsSupervisor(c.Status) {
+		does[c.Phase] = "has stopped with its supervisor"
+	}
 	h.Headline += " " + cmp.Or(does[c.Phase], "is "+string(c.Phase))
 	if node := p.names.Of(c.Node); node != "" {
 		h.Headline += " on " + node
 		h.Links = append(h.Links, link{Text: "Node " + node, URL: nodeURL(node)})
 	}
-	h.Links = append(h.Links, link{Text: "Timeline", URL: withQuery(timePath, "path", c.Path)})
-	facts := []string{"In this state for " + p.formatAge(c.Since)}
-	if c.PID != 0 {
-		facts = append(facts, fmt.Sprint("pid ", c.PID))
-	}
+	h.Links = append(h.Links, link{Text: "Log", URL: "#log"}, link{Text: "Timeline", URL: withQuery(timePath, "path", c.Path)})
+	h.Lines = append(h.Lines, fmt.Sprintf("In this state for %s. Restarts so far: %s, moves: %s.", p.formatAge(c.Since), formatNumber(c.Restarts), formatNumber(c.Moves)))
 	u := p.usageOf(c.Status)
-	if u != nil && u.Waiting == "" {
-		facts = append(facts, fmt.Sprintf("cpu %.2f, memory %s MiB", u.CPU, formatMemoryUsage(u)))
-	}
-	h.Lines = append(h.Lines, fmt.Sprintf("%s. Restarts so far: %s, moves: %s.", strings.Join(facts, ", "), formatNumber(c.Restarts), formatNumber(c.Moves)))
 	if u != nil && u.Waiting != "" {
 		h.Lines = append(h.Lines, withFullStop("Its start waits: "+u.Waiting))
 	}
-	h.Lines = append(h.Lines, p.describeRevision(t, c)...)
+	if c.Extra {
+		h.Lines = append(h.Lines, "It is an extra instance, which only runs while the other instances are replaced.")
+	}
 	if secret := t.LacksSecret(c.Path); secret != "" {
 		h.Lines = append(h.Lines, "It needs the secret "+secret+".")
 	} else if c.Phase == tree.PhasePending {
@@ -48,32 +47,32 @@ func (p *page) describeWorker(h *head, t *supervisor.Tree, c supervisor.Outline)
 	}
 }
 
-// describeRevision says which revision and which image a worker runs. Viewers who may read tree files also get its
-// command and its folder.
-func (p *page) describeRevision(t *supervisor.Tree, c supervisor.Outline) (lines []string) {
-	if c.Extra {
-		lines = append(lines, "It is an extra instance, which only runs while the other instances are replaced.")
-	}
+// workerFacts says what a worker runs. Only viewers who may read tree files get its command and its folder.
+func (p *page) workerFacts(t *supervisor.Tree, c supervisor.Outline) (facts []fact) {
 	switch {
 	case c.Revision == t.Version():
-		lines = append(lines, fmt.Sprintf("It has revision %d of the tree file, the current one.", c.Revision))
+		facts = append(facts, fact{Label: "Revision", Value: fmt.Sprintf("%d (current)", c.Revision)})
 	case c.Revision > 0:
-		lines = append(lines, fmt.Sprintf("It has revision %d of the tree file. The current revision is %d.", c.Revision, t.Version()))
+		facts = append(facts, fact{Label: "Revision", Value: fmt.Sprintf("%d (the current revision is %d)", c.Revision, t.Version())})
 	}
 	program := c.Below.Spec().Program
 	if program.Container != nil {
-		lines = append(lines, "Image: "+program.Container.Image)
+		facts = append(facts, fact{"Image", program.Container.Image, true})
 	}
-	if p.rights.Role < access.Operate {
-		return lines
+	if p.rights.Role >= access.Operate {
+		facts = append(facts, fact{"Command", cmdline.Join(program.Command()), true}, fact{"Function", program.Func, true},
+			fact{"Folder", program.Dir, true}, fact{Label: "User", Value: program.User})
+		for _, files := range program.Files {
+			facts = append(facts, fact{strings.TrimSpace("Files " + files.Arch), truncateUTF8(files.Digest, len("sha256:")+12), true})
+		}
 	}
-	if command := program.Command(); len(command) > 0 {
-		lines = append(lines, "Command: "+cmdline.Join(command))
+	if c.PID != 0 {
+		facts = append(facts, fact{Label: "Process id", Value: fmt.Sprint(c.PID)})
 	}
-	if program.Dir != "" {
-		lines = append(lines, "Folder: "+program.Dir)
+	if c.Exclusive {
+		facts = append(facts, fact{Label: "Exclusive", Value: "at most one process in the cluster"})
 	}
-	return lines
+	return withoutEmptyFacts(facts)
 }
 
 func formatMemoryUsage(u *usage.ChildUsage) string {
@@ -83,10 +82,12 @@ func formatMemoryUsage(u *usage.ChildUsage) string {
 	return formatMiB(u.Memory)
 }
 
-// addWorkerBlocks adds the blocks below the headline of a worker's page. The log is added later, outside
-// the View.
+// addWorkerBlocks adds the blocks below the headline of a worker's page.
 func (p *page) addWorkerBlocks(t *supervisor.Tree, c supervisor.Outline) {
 	history := t.History(c.Path)
+	p.addBlock("facts", p.workerFacts(t, c))
+	p.addWorkerCharts(t, c, history)
+	p.addServiceBlocks(t, c)
 	p.addBlock("lanes", p.workerRunsChart(c.Status, history))
 	b := p.describeRestartLimits(t.Ladder(c.Path, p.moment.Now))
 	if s := shapeOfPhase(c.Phase); s == shapeAct || s == shapeStopped {
@@ -96,7 +97,12 @@ func (p *page) addWorkerBlocks(t *supervisor.Tree, c supervisor.Outline) {
 		return q.Kind == view.OutOfMemory && affectsPath(&q, c.Path)
 	}))
 	p.addBlock("budgets", b)
-	var why workerHistory
+	p.addWorkerStory(t, c, history)
+}
+
+// addWorkerStory adds the decisions about a worker, and its log.
+func (p *page) addWorkerStory(t *supervisor.Tree, c supervisor.Outline, history []tree.Decision) {
+	why := new(workerHistory)
 	for i, d := range slices.Backward(history) {
 		if d.Verdict == tree.VerdictUp && i < len(history)-1 {
 			continue // the lanes show it
@@ -109,14 +115,15 @@ func (p *page) addWorkerBlocks(t *supervisor.Tree, c supervisor.Outline) {
 		why.Events = append(why.Events, e)
 	}
 	p.addBlock("story", why)
-	p.logOf = []string{c.Path}
+	workers := []string{c.Path}
 	if parent, ok := t.Outline(parentOf(c.Path), p.moment.Now); ok && p.query.Get("log") == "siblings" {
 		for other := range parent.Below.All() {
-			if other.Worker() && other.Path() != c.Path && len(p.logOf) <= maxLogs {
-				p.logOf = append(p.logOf, other.Path())
+			if other.Worker() && other.Path() != c.Path && len(workers) <= maxLogs {
+				workers = append(workers, other.Path())
 			}
 		}
 	}
+	p.afterView = append(p.afterView, func(ctx context.Context, f *frame) { p.addLog(ctx, f, why, workers) })
 }
 
 // restartLimits shows what further crashes would do.

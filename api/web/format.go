@@ -25,6 +25,8 @@ const (
 	shapeWaiting  shape = "waiting"
 	shapeStopped  shape = "stopped"
 	shapePaused   shape = "paused"
+	shapeRestart  shape = "restart"
+	shapeDeploy   shape = "deploy"
 )
 
 // Word returns the label for screen readers.
@@ -44,7 +46,7 @@ func (s shape) Word() string {
 	return string(s)
 }
 
-// severity ranks shapes by how bad they are. It is 0 for shapes without a colour.
+// severity ranks shapes by how bad they are. It is 0 for shapes that are no problem.
 func (s shape) severity() int {
 	switch s {
 	case shapeAct:
@@ -101,29 +103,20 @@ func (s stamp) Text() string {
 	return time.Unix(s.unix, 0).UTC().Format(layouts[s.Format])
 }
 
-// restartMeter draws the use of a restart limit: a box for each restart or, if the limit is large, for
-// each tenth.
+// percentOf returns part as a percentage of whole, at most 100. A part that is not 0 gives at least 1, so that its bar
+// is visible.
+func percentOf(part, whole float64) int {
+	if part <= 0 || whole <= 0 {
+		return 0
+	}
+	return int(max(1, min(100, math.Round(100*part/whole))))
+}
+
+// restartMeter shows the use of a restart limit as a bar.
 type restartMeter tree.Budget
 
-const (
-	meterBoxes = 10
-	meterPitch = 9
-)
-
-// Width returns the width of the drawing.
-func (m restartMeter) Width() int { return min(m.Max, meterBoxes) * meterPitch }
-
-// Path returns the outline of the used boxes, or of the free ones.
-func (m restartMeter) Path(used bool) string {
-	var d strings.Builder
-	boxes := min(m.Max, meterBoxes)
-	for i := range boxes {
-		if (i*m.Max < (m.Used+m.Held)*boxes) == used {
-			fmt.Fprintf(&d, "M%d.5.5h6v11h-6z", i*meterPitch)
-		}
-	}
-	return d.String()
-}
+// Percent returns the length of the bar.
+func (m restartMeter) Percent() int { return percentOf(float64(m.Used+m.Held), float64(m.Max)) }
 
 // Text describes the meter in words.
 func (m restartMeter) Text() string {
@@ -159,7 +152,6 @@ func formatMeasurement(v float64) string {
 }
 
 func formatMiB(n int64) string { return formatMeasurement(float64(n) / (1 << 20)) }
-func formatGiB(n int64) string { return formatMeasurement(float64(n) / (1 << 30)) }
 
 // formatBackoff formats a restart delay, which is often less than a second.
 func formatBackoff(d time.Duration) string {

@@ -33,7 +33,12 @@ type frame struct {
 	began  time.Time // the first beat
 	url    *url.URL
 	users  int // under the lock of the Dashboard
-	log    logCache
+
+	log       fetchCache[[]LogLine]
+	usage     fetchCache[usageHistory]
+	volumes   fetchCache[map[string]volumeReport]
+	revisions specCache[[]revisionDiff]
+	treeFile  specCache[treeFile]
 
 	mu   sync.Mutex
 	beat int64
@@ -72,7 +77,9 @@ func (d *Dashboard) releaseFrame(f *frame) {
 	}
 	d.mu.Unlock()
 	if last {
-		f.log.reader.Wait()
+		f.log.fetcher.Wait()
+		f.usage.fetcher.Wait()
+		f.volumes.fetcher.Wait()
 	}
 }
 

@@ -1,16 +1,24 @@
 package web
 
 import (
-	"fmt"
+	"cmp"
 	"slices"
-	"strings"
 	"time"
 
-	"github.com/selfware/selfware/fsm"
 	"github.com/selfware/selfware/supervisor"
 	"github.com/selfware/selfware/tree"
 	"github.com/selfware/selfware/view"
 )
+
+// These limit the home page, so that its size does not depend on the size of the cluster.
+const (
+	maxHomeCards   = 12  // of trees, and of nodes
+	maxBoxesOfHome = 120 // in the diagrams of all trees
+	maxChips       = 16  // on the card of a node
+)
+
+// recentMove is how long the home page says where a child has come from.
+const recentMove = 2 * time.Minute
 
 func (p *page) buildHomePage() {
 	list := p.listProblems(true, func(*view.Problem) bool { return true })
@@ -23,98 +31,112 @@ func (p *page) buildHomePage() {
 		}
 	}
 	p.addBlock("problems", list)
-	var all inventory
-	all.Trees, all.TreePages = p.treeRows()
-	for _, n := range p.v.Nodes() {
-		if n.State != fsm.NodeGone || n.Unfenced() {
-			all.Nodes = append(all.Nodes, p.nodeRow(n))
-		}
-	}
-	slices.SortStableFunc(all.Nodes, func(a, b nodeRow) int { return b.Shape.severity() - a.Shape.severity() })
-	from, to, nav := p.paginate("nodes", len(all.Nodes))
-	all.Nodes, all.NodePages = all.Nodes[from:to], nav
-	p.addBlock("inventory", all)
+	p.addBlock("trees", p.buildTreeCards())
+	p.addBlock("nodes", p.buildNodeCards())
 	p.addBlock("hour", p.lastHourChart())
 }
 
-type inventory struct {
-	Trees                []treeRow
-	Nodes                []nodeRow
-	TreePages, NodePages pager
+type treeCards struct {
+	Cards []treeCard
+	More  int
 }
 
-type treeRow struct {
+type treeCard struct {
+	Summary treeRow
+	Update  *updateProgress
+	Diagram diagram
+}
+
+func (p *page) buildTreeCards() (all treeCards) {
+	names := p.treeNamesWorstFirst()
+	shown := min(len(names), maxHomeCards)
+	all.More = len(names) - shown
+	for _, row := range p.treeRows(names[:shown]) {
+		t := p.v.Tree(row.Name)
+		all.Cards = append(all.Cards, treeCard{row, p.describeUpdate(t), p.drawTree(t, t.Root(), min(maxBoxesOfTree, maxBoxesOfHome/shown))})
+	}
+	return all
+}
+
+type nodeCards struct {
+	Cards []nodeCard
+	More  int
+}
+
+type nodeCard struct {
+	Summary nodeRow
+	Chips   []chip
+	More    int // children without a chip
+	// Departed are the children that have recently moved away.
+	Departed []chip
+}
+
+// chip is a child on the card of a node. On a node with many children, it stands for all children of one tree.
+type chip struct {
 	Shape shape
-	Name  string
-	workerCounts
-	Restarts int
-	Bars     string // an SVG path
+	Path  string
+	Count int    // 0 for a single child
+	Move  string // "from n1" or "to n2"
 }
 
-// workerCounts counts the workers that are running, that should run, that are down, and all workers.
-type workerCounts struct{ Up, Wanted, Down, All int }
-
-func (n *workerCounts) countWorker(t *supervisor.Tree, c supervisor.Inspected) {
-	if !c.Worker() || t.IsExtra(c) {
-		return
+// buildNodeCards shows the nodes with the worst problems. It sorts them by name, so that a card stays in its place
+// when its node fails.
+func (p *page) buildNodeCards() (all nodeCards) {
+	rows := p.nodeRowsWorstFirst()
+	shown := rows[:min(len(rows), maxHomeCards)]
+	slices.SortStableFunc(shown, func(a, b nodeRow) int { return cmp.Compare(a.Name, b.Name) })
+	all = nodeCards{Cards: make([]nodeCard, len(shown)), More: len(rows) - len(shown)}
+	byID := make(map[string]*nodeCard)
+	for i, row := range shown {
+		all.Cards[i].Summary = row
+		byID[row.id] = &all.Cards[i]
 	}
-	n.All++
-	if c.Wanted() {
-		n.Wanted++
-	}
-	if c.Phase() == tree.PhaseRunning {
-		n.Up++
-	} else if isDown(c.Phase()) {
-		n.Down++
-	}
-}
-
-func countWorkers(t *supervisor.Tree, top supervisor.Inspected) (n workerCounts) {
-	for c := range top.All() {
-		n.countWorker(t, c)
-	}
-	return n
-}
-
-// restartBars counts the restarts of an hour, in steps of five minutes.
-type restartBars [12]int
-
-func (b *restartBars) svgPath(most int) (d string, sum int) {
-	var out strings.Builder
-	for i, n := range b {
-		height := 1
-		sum += n
-		if n > 0 {
-			height = 3 + 13*n/most
-		}
-		fmt.Fprintf(&out, "M%d 16h5v-%dh-5z", 7*i, height)
-	}
-	return out.String(), sum
-}
-
-func (p *page) treeRows() (rows []treeRow, nav pager) {
-	names := p.treeNames()
-	slices.SortStableFunc(names, func(a, b string) int { return p.worst[b].severity() - p.worst[a].severity() })
-	from, to, nav := p.paginate("trees", len(names))
-	restarts, most := make(map[string]*restartBars), 1
-	for _, name := range names[from:to] {
-		restarts[name] = new(restartBars)
-	}
-	for r := range p.recordsSince(p.list.Now.Add(-time.Hour)) {
-		if d := r.Decision; d != nil && (d.Verdict == tree.VerdictRestart || d.Verdict == tree.VerdictMove) {
-			if b := restarts[tree.TreeName(d.Path)]; b != nil {
-				ago := int(p.list.Now.Sub(time.UnixMilli(r.Wall)) / (5 * time.Minute))
-				step := &b[len(b)-1-max(0, min(ago, len(b)-1))]
-				*step++
-				most = max(most, *step)
+	for _, name := range p.treeNamesWorstFirst() {
+		for c := range p.v.Tree(name).Inspect() {
+			if card := byID[c.Node()]; card != nil && p.isPlaced(c) {
+				p.addChip(card, name, c)
 			}
 		}
 	}
-	for _, name := range names[from:to] {
-		root, _ := p.v.Tree(name).Outline(name, p.moment.Now)
-		row := treeRow{Shape: p.shapeOf(root.Status), Name: name, workerCounts: countWorkers(p.v.Tree(name), root.Below)}
-		row.Bars, row.Restarts = restarts[name].svgPath(most)
-		rows = append(rows, row)
+	p.markRecentMoves(byID)
+	return all
+}
+
+func (p *page) addChip(card *nodeCard, treeName string, c supervisor.Inspected) {
+	s, _ := p.cellOf(c)
+	switch last := len(card.Chips) - 1; {
+	case card.Summary.Children <= maxChips:
+		card.Chips = append(card.Chips, chip{Shape: s, Path: c.Path()})
+	case last >= 0 && card.Chips[last].Path == treeName:
+		card.Chips[last].Count++
+		card.Chips[last].Shape = card.Chips[last].Shape.worseOf(s)
+	case len(card.Chips) < maxChips:
+		card.Chips = append(card.Chips, chip{Shape: shapeUp.worseOf(s), Path: treeName, Count: 1})
+	default:
+		card.More++
 	}
-	return rows, nav
+}
+
+// markRecentMoves notes the last move of each child on the cards of its previous node and its current node.
+func (p *page) markRecentMoves(cardsByID map[string]*nodeCard) {
+	seen := make(map[string]bool)
+	for r := range p.recordsSince(p.list.Now.Add(-recentMove)) {
+		d := r.Decision
+		if d == nil || d.Verdict != tree.VerdictMove || d.Node == "" || seen[d.Path] {
+			continue
+		}
+		seen[d.Path] = true
+		current := p.v.Where()[d.Path]
+		if current == "" || current == d.Node {
+			continue
+		}
+		if card := cardsByID[d.Node]; card != nil && len(card.Departed) < maxChips {
+			card.Departed = append(card.Departed, chip{Path: d.Path, Move: "to " + p.names.Of(current)})
+		}
+		if card := cardsByID[current]; card != nil {
+			if i := slices.IndexFunc(card.Chips, func(c chip) bool { return c.Path == d.Path }); i >= 0 {
+				card.Chips[i].Move = "from " + p.names.Of(d.Node)
+			}
+		}
+	}
 }

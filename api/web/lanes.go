@@ -60,11 +60,14 @@ func (c *chart) findOrAddLane(name string, url func(string) string) *lane {
 	return &c.Lanes[i]
 }
 
-// addMark adds a mark. If two marks would overlap, the worse one is kept.
-func (l *lane) addMark(m mark) {
+// addMark adds a mark to a lane that is as wide as the page.
+func (l *lane) addMark(m mark) { l.addMarkApart(m, 1.25) }
+
+// addMarkApart adds a mark. If it is closer to the previous mark than distance, only the worse mark is kept.
+func (l *lane) addMarkApart(m mark, distance float64) {
 	n := len(l.Marks)
 	switch {
-	case n == 0 || math.Abs(l.Marks[n-1].X-m.X) >= 1.25:
+	case n == 0 || math.Abs(l.Marks[n-1].X-m.X) >= distance:
 		l.Marks = append(l.Marks, m)
 	case m.Shape.severity() > l.Marks[n-1].Shape.severity():
 		l.Marks[n-1] = m

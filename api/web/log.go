@@ -18,7 +18,6 @@ const (
 	maxLineBytes        = 2000
 	maxSearch           = 200 // bytes
 	maxLogs             = 10  // of siblings, in one list
-	logTimeout          = 2 * time.Second
 )
 
 // workerHistory shows the decisions about a worker next to its log.
@@ -38,41 +37,9 @@ type logRow struct {
 	Event bool
 }
 
-// logCache holds the log lines of a frame. Only the first rendering waits for them, so that an
-// unreachable node does not delay the rest of the page.
-type logCache struct {
-	mu      sync.Mutex
-	asked   time.Time
-	reading bool
-	reader  sync.WaitGroup
-	lines   []LogLine
-	err     error
-}
-
-func (c *logCache) cachedLines(read func() ([]LogLine, error)) ([]LogLine, error) {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	switch {
-	case c.asked.IsZero():
-		c.lines, c.err = read()
-		c.asked = time.Now()
-	case !c.reading && time.Since(c.asked) > time.Second-beat/2:
-		c.reading, c.asked = true, time.Now()
-		c.reader.Go(func() {
-			lines, err := read()
-			c.mu.Lock()
-			defer c.mu.Unlock()
-			c.lines, c.err, c.reading = lines, err, false
-		})
-	}
-	return c.lines, c.err
-}
-
-// addLog completes the last block of a worker's page.
-func (p *page) addLog(ctx context.Context, f *frame) {
-	last := &p.Blocks[len(p.Blocks)-1]
-	s, path := last.Data.(workerHistory), p.logOf[0]
-	defer func() { last.Data = s }()
+// addLog reads the log of a worker, which is workers[0], and merges it with the logs of the other workers.
+func (p *page) addLog(ctx context.Context, f *frame, s *workerHistory, workers []string) {
+	path := workers[0]
 	if p.rights.Role < access.Operate {
 		s.Note = "You need the role operate to read the output of programs."
 		return
@@ -81,17 +48,17 @@ func (p *page) addLog(ctx context.Context, f *frame) {
 	for _, tab := range [][2]string{{"all runs", ""}, {"last run", "run"}, {"all of " + parentOf(path), "siblings"}} {
 		s.Tabs = append(s.Tabs, link{Text: tab[0], URL: p.urlWithParam("log", tab[1]) + "#log", Current: s.Show == tab[1]})
 	}
-	q, paths := LogQuery{Lines: fewLines, LastRun: s.Show == "run", Text: s.Search}, p.logOf[:min(len(p.logOf), maxLogs)]
+	q, paths := LogQuery{Lines: fewLines, LastRun: s.Show == "run", Text: s.Search}, workers[:min(len(workers), maxLogs)]
 	if p.query.Has("more") {
 		q.Lines = manyLines
 	}
-	lines, err := f.log.cachedLines(func() ([]LogLine, error) { return readLogs(ctx, f.source, q, paths) })
+	lines, err := f.log.get(ctx, time.Second, func(ctx context.Context) ([]LogLine, error) { return readLogs(ctx, f.source, q, paths) })
 	switch {
 	case err != nil:
 		s.Note = withFullStop("Cannot read: " + err.Error())
 	case len(lines) == 0:
 		s.Note = "There are no lines."
-	case len(paths) < len(p.logOf):
+	case len(paths) < len(workers):
 		s.Note = fmt.Sprintf("Only the lines of %d children are shown.", maxLogs)
 	}
 	if len(lines) == fewLines {
@@ -112,8 +79,6 @@ func (p *page) addLog(ctx context.Context, f *frame) {
 // readLogs merges the last lines of some workers by time. After an error it still returns the lines that
 // it could read.
 func readLogs(ctx context.Context, source Source, q LogQuery, paths []string) ([]LogLine, error) {
-	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), logTimeout) // other viewers share the result
-	defer cancel()
 	each, errs := make([][]LogLine, len(paths)), make([]error, len(paths))
 	var reading sync.WaitGroup
 	for i, path := range paths {
@@ -123,9 +88,7 @@ func readLogs(ctx context.Context, source Source, q LogQuery, paths []string) ([
 			each[i], errs[i] = source.Log(ctx, q)
 			for k := range each[i] {
 				l := &each[i][k]
-				if over := len(l.Text) - maxLineBytes; over > 0 {
-					l.Text = fmt.Sprintf("%s [and %s more bytes]", truncateUTF8(l.Text, maxLineBytes), formatNumber(over))
-				}
+				l.Text = shortenLine(l.Text)
 				if len(paths) > 1 {
 					l.Text = strings.TrimPrefix(path, parentOf(paths[0])+"/") + " | " + l.Text
 				}
@@ -136,6 +99,13 @@ func readLogs(ctx context.Context, source Source, q LogQuery, paths []string) ([
 	all := slices.Concat(each...)
 	slices.SortStableFunc(all, func(a, b LogLine) int { return a.Time.Compare(b.Time) })
 	return all[max(0, len(all)-q.Lines):], cmp.Or(errs...)
+}
+
+func shortenLine(text string) string {
+	if over := len(text) - maxLineBytes; over > 0 {
+		return fmt.Sprintf("%s [and %s more bytes]", truncateUTF8(text, maxLineBytes), formatNumber(over))
+	}
+	return text
 }
 
 func truncateUTF8(text string, most int) string {

@@ -17,22 +17,45 @@ import (
 const notMeasured = "–"
 
 type nodeRow struct {
-	Shape    shape
-	Name     string
-	State    string // empty if there is nothing to say
-	Away     bool
-	Since    stamp
-	Children int
-	// CPU and Memory each hold three values: used, reserved and capacity.
-	CPU, Memory   [3]string
+	id            string
+	Shape         shape
+	Name          string
+	State         string // empty if there is nothing to say
+	Away          bool
+	Since         stamp
+	Children      int
+	CPU, Memory   gauge
 	Stalled, Disk string
 }
 
+// gauge shows how much of a node's capacity is used and reserved, as text and as percentages for its bar.
+type gauge struct {
+	Used, Reserved, Capacity, Unit string
+	UsedPercent, ReservedPercent   int
+}
+
+// newGauge returns a gauge. A capacity of 0 is unknown, and so is the use unless it is measured.
+func newGauge(used, reserved, capacity float64, unit string, measured bool) gauge {
+	g := gauge{Reserved: formatMeasurement(reserved), Unit: unit, UsedPercent: percentOf(used, capacity), ReservedPercent: percentOf(reserved, capacity)}
+	if measured {
+		g.Used = formatMeasurement(used)
+	}
+	if capacity > 0 {
+		g.Capacity = formatMeasurement(capacity)
+	}
+	return g
+}
+
+// IsNearlyFull reports whether the bar has the colour of a warning.
+func (g gauge) IsNearlyFull() bool { return g.UsedPercent >= 90 }
+
 func (p *page) nodeRow(n *fsm.Node) nodeRow {
-	reserved := p.v.Used(n.ID)
+	const gib = 1 << 30
+	reserved, m := p.v.Used(n.ID), p.usage[n.ID].Machine
 	row := nodeRow{
-		Shape: shapeUp, Name: n.Name, Children: reserved.Children, Stalled: notMeasured, Disk: notMeasured,
-		CPU: [3]string{notMeasured, formatMeasurement(float64(reserved.CPU) / 1000), notMeasured}, Memory: [3]string{notMeasured, formatGiB(reserved.Memory), notMeasured},
+		id: n.ID, Shape: shapeUp, Name: n.Name, Children: reserved.Children, Stalled: notMeasured, Disk: notMeasured,
+		CPU:    newGauge(m.CPU, float64(reserved.CPU)/1000, float64(n.CPU)/1000, "cores", m.Cores > 0),
+		Memory: newGauge(float64(m.Memory)/gib, float64(reserved.Memory)/gib, float64(n.Memory)/gib, "GiB", m.Cores > 0),
 	}
 	switch {
 	case n.State == fsm.NodeGone:
@@ -53,22 +76,13 @@ func (p *page) nodeRow(n *fsm.Node) nodeRow {
 			row.Shape = row.Shape.worseOf(shape(q.Severity))
 		}
 	}
-	if n.CPU > 0 && n.Memory > 0 {
-		row.CPU[2], row.Memory[2] = formatMeasurement(float64(n.CPU)/1000), formatGiB(n.Memory)
+	if m.Cores > 0 {
+		row.Stalled = fmt.Sprintf("%.0f %%", 100*m.Pressure)
 	}
-	if m := p.usage[n.ID].Machine; m.Cores > 0 {
-		row.CPU[0], row.Memory[0], row.Stalled = formatMeasurement(m.CPU), formatGiB(m.Memory), fmt.Sprintf("%.0f %%", 100*m.Pressure)
-		if m.DiskWrites > 0 {
-			row.Disk = formatMeasurement(1000*m.DiskP99) + " ms"
-		}
+	if m.DiskWrites > 0 {
+		row.Disk = formatMeasurement(1000*m.DiskP99) + " ms"
 	}
 	return row
-}
-
-// nodeDetails is the block with the facts about a node.
-type nodeDetails struct {
-	Facts [][2]string
-	Nodes []nodeRow
 }
 
 func (p *page) buildNodePage(name string) {
@@ -81,17 +95,27 @@ func (p *page) buildNodePage(name string) {
 	row := p.nodeRow(n)
 	p.addBlock("head", p.nodeHead(n, row))
 	p.addBlock("problems", p.listProblems(false, func(q *view.Problem) bool { return q.Node == n.Name }))
-	p.addBlock("machine", nodeDetails{Facts: p.nodeFacts(n), Nodes: []nodeRow{row}})
+	p.addBlock("facts", p.nodeFacts(n))
+	if !row.Away {
+		p.addNodeCharts(n)
+		p.addBlock("node-list", nodeList{Rows: []nodeRow{row}})
+		p.addPortsBlock(p.publishedPorts(), []*fsm.Node{n})
+	}
 	p.addBlock("children", p.listChildren("Children", func(yield func(supervisor.Inspected) bool) {
 		for _, name := range p.treeNames() {
 			for c := range p.v.Tree(name).Inspect() {
-				if c.Node() == n.ID && (c.Phase() == tree.PhaseRunning || p.v.Where()[c.Path()] == n.ID) && !yield(c) {
+				if c.Node() == n.ID && p.isPlaced(c) && !yield(c) {
 					return
 				}
 			}
 		}
 	}))
 	p.addBlock("why", p.latestEvents("node", n.Name))
+}
+
+// isPlaced reports whether a child is on the node c.Node now. Otherwise that is only where it last ran.
+func (p *page) isPlaced(c supervisor.Inspected) bool {
+	return c.Worker() && (c.Phase() == tree.PhaseRunning || p.v.Where()[c.Path()] != "")
 }
 
 func (p *page) nodeHead(n *fsm.Node, row nodeRow) head {
@@ -131,7 +155,7 @@ func describePause(by, why string) string {
 	return withFullStop(strings.TrimSuffix("Paused by "+by+": "+why, ": "))
 }
 
-func (p *page) nodeFacts(n *fsm.Node) [][2]string {
+func (p *page) nodeFacts(n *fsm.Node) []fact {
 	role := ""
 	switch voters := p.moment.Reports.Voters; {
 	case n.Worker:
@@ -145,9 +169,8 @@ func (p *page) nodeFacts(n *fsm.Node) [][2]string {
 	for _, key := range slices.Sorted(maps.Keys(n.Labels)) {
 		labels = append(labels, key+"="+n.Labels[key])
 	}
-	facts := [][2]string{
-		{"role", role}, {"address", n.Address}, {"version", n.Version}, {"id", n.ID},
-		{"labels", strings.Join(labels, ", ")}, {"health", n.Health.Reason},
-	}
-	return slices.DeleteFunc(facts, func(f [2]string) bool { return f[1] == "" })
+	return withoutEmptyFacts([]fact{
+		{"Role", role, false}, {"Address", n.Address, true}, {"Version", n.Version, false}, {"Id", n.ID, true},
+		{"Labels", strings.Join(labels, ", "), false}, {"Health", n.Health.Reason, false},
+	})
 }

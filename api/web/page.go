@@ -42,7 +42,8 @@ type page struct {
 	whyNoActions string // why there are no actions
 	path         string // of the URL
 	query        url.Values
-	logOf        []string // the workers whose log is to be added
+	// afterView completes blocks with data that takes too long to fetch or to compute within the View.
+	afterView []func(context.Context, *frame)
 }
 
 // buildPage computes the blocks of the frame's page.
@@ -52,20 +53,24 @@ func (f *frame) buildPage(ctx context.Context, m Moment) *rendering {
 	p.Status, p.index, p.Now = http.StatusOK, p.list.Index, p.list.Now.Format(time.RFC3339)
 	p.whyNoActions = whyNoActions(Viewer{Rights: f.rights, LooksOnly: f.looksOnly}, m)
 	if kind != "time" {
-		p.usage = f.source.Usage(ctx, kind != "")
+		p.usage = f.source.Usage(ctx, name != "")
 	}
 	p.markProblems(func(path string) string {
-		if kind == "n" || name != "" && isAtOrBelow(name, path) {
+		if kind == "" || kind == "n" || name != "" && isAtOrBelow(name, path) {
 			return path
 		}
 		return tree.TreeName(path)
 	})
 	m.Machine.View(func(v fsm.View) {
 		p.v, p.names, p.moment.Now = v, view.NamesOf(v), max(m.Now, v.Clock())
-		p.addBlock("top", p.buildTopLine())
+		p.addBlock("top", p.buildTopLine(kind))
 		switch kind {
 		case "":
 			p.buildHomePage()
+		case "trees":
+			p.buildTreeListPage()
+		case "nodes":
+			p.buildNodeListPage()
 		case "t", "c":
 			p.buildPathPage(name)
 		case "n":
@@ -76,8 +81,8 @@ func (f *frame) buildPage(ctx context.Context, m Moment) *rendering {
 			p.showNotFound("There is no such page")
 		}
 	})
-	if p.logOf != nil {
-		p.addLog(ctx, f)
+	for _, complete := range p.afterView {
+		complete(ctx, f)
 	}
 	return &rendering{Status: p.Status, Title: escapeControlChars(p.windowTitle()), Now: p.Now, Blocks: p.Blocks, index: p.index}
 }
@@ -100,7 +105,7 @@ func (p *page) addBlock(id string, data any) { p.Blocks = append(p.Blocks, block
 
 func (p *page) showNotFound(headline string) {
 	p.Status, p.Title = http.StatusNotFound, "not found"
-	p.addBlock("head", head{Shape: shapeWaiting, Headline: headline, Links: []link{{Text: "All trees and nodes", URL: Root}}})
+	p.addBlock("head", head{Shape: shapeWaiting, Headline: headline, Links: []link{{Text: "Overview", URL: Root}}})
 }
 
 // windowTitle returns the title of the page. It begins with the symbol of the worst problem, so that it
@@ -118,6 +123,7 @@ func (p *page) windowTitle() string {
 
 // topLine is the same on every page.
 type topLine struct {
+	Sections   []link
 	Act, Watch int
 	Quorum     string
 	Label      string
@@ -125,9 +131,16 @@ type topLine struct {
 	Stale      string // the age, if that matters
 }
 
-func (p *page) buildTopLine() topLine {
+// buildTopLine returns the top line for a kind of page, which is the first part of its path below Root.
+func (p *page) buildTopLine(kind string) topLine {
 	o := &p.list
 	t := topLine{Act: o.Act, Watch: o.Watch, Label: cmp.Or(p.moment.Label, "live"), At: stampOf(o.Now, "zone")}
+	t.Sections = []link{
+		{"Overview", Root, kind == ""},
+		{"Trees", treesPath, kind == "trees" || kind == "t" || kind == "c"},
+		{"Nodes", nodesPath, kind == "nodes" || kind == "n"},
+		{"Timeline", timePath, kind == "time"},
+	}
 	if p.moment.Label != "" {
 		t.At = stampOf(o.Now, "full")
 	}
@@ -149,6 +162,17 @@ type head struct {
 	Actions  []link
 	Off      string
 	Links    []link
+	Tabs     []link
+}
+
+// fact is a row in a list of labelled values.
+type fact struct {
+	Label, Value string
+	IsCode       bool
+}
+
+func withoutEmptyFacts(facts []fact) []fact {
+	return slices.DeleteFunc(facts, func(f fact) bool { return f.Value == "" })
 }
 
 // offerAction adds the button of an action, or the reason why actions are off.
@@ -228,4 +252,23 @@ func (p *page) paginate(key string, total int) (from, to int, nav pager) {
 		nav.Next = p.urlWithParam(key, strconv.Itoa(n+1))
 	}
 	return from, to, nav
+}
+
+// pagedRows is one page of a table.
+type pagedRows[Row any] struct {
+	Rows  []Row
+	Pages pager
+}
+
+// addTable adds a block with one page of items, and returns its rows. The id of the block is also the query parameter
+// that selects the page.
+func addTable[Item, Row any](p *page, id string, items []Item, describe func(Item) Row) (rows []Row) {
+	from, to, nav := p.paginate(id, len(items))
+	for _, item := range items[from:to] {
+		rows = append(rows, describe(item))
+	}
+	if len(rows) > 0 {
+		p.addBlock(id, pagedRows[Row]{rows, nav})
+	}
+	return rows
 }

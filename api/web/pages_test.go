@@ -98,9 +98,11 @@ func crawl(t *testing.T, base string, visit func(answer)) {
 func TestWhatThePagesSay(t *testing.T) {
 	base := webtest.Night(t).Serve(webtest.Operator)
 	for page, texts := range map[string][]string{
-		"/":          {"1 critical", "pay has stopped", "permission denied", "selfware-node start pay", "n3 lost", "pay 0 3", "shop 12 12"},
+		"/":          {"1 critical", "pay has stopped", "permission denied", "selfware-node start pay", "n3 lost", "pay 0 of 3 running", "shop 12 of 12 running"},
+		"/ui/trees":  {"pay 0 of 3 1 3 shop 12 of 12"},
+		"/ui/nodes":  {"n3 0 is unreachable", "1.7 of 8 cores used"},
 		"/ui/t/shop": {"shop runs 12 of 12 children", "204 of 256", "3 of 5 in 1 min", "!pay"},
-		"/ui/t/pay":  {"stopped since pay gave up: pay/worker"},
+		"/ui/t/pay":  {"stopped since pay gave up: pay/worker", "gateway stopped rev 1 worker failed"},
 		"/ui/c/shop/web/api": {
 			"out of memory", "node lost", "At the next crash, shop/web/api restarts after", "11 children in all",
 			"shop stops, and starts again after 30 s", "limits: {memory: 384MiB}", "listening on :8080",
@@ -230,7 +232,7 @@ func TestNarrowAxisHasOneLabelForTheWindow(t *testing.T) {
 func TestPageOfAWorkerShowsItsImage(t *testing.T) {
 	c := webtest.New(t, nil, `{name: shop, children: [{id: db, image: "redis:7", dir: /data}, {id: sh, image: app, entrypoint: sh, run: a.sh}]}`)
 	base := c.Serve(webtest.Operator)
-	fetch(t, base+"/ui/c/shop/db", nil).says(http.StatusOK, "Image: redis:7", "Folder: /data", "!Command:")
-	fetch(t, base+"/ui/c/shop/sh", nil).says(http.StatusOK, "Image: app", "Command: sh a.sh")
-	fetch(t, c.Serve(web.Viewer{Rights: access.Rights{Role: access.View}})+"/ui/c/shop/sh", nil).says(http.StatusOK, "Image: app", "!a.sh")
+	fetch(t, base+"/ui/c/shop/db", nil).says(http.StatusOK, "Image redis:7", "Folder /data", "!Command")
+	fetch(t, base+"/ui/c/shop/sh", nil).says(http.StatusOK, "Image app", "Command sh a.sh")
+	fetch(t, c.Serve(web.Viewer{Rights: access.Rights{Role: access.View}})+"/ui/c/shop/sh", nil).says(http.StatusOK, "Image app", "!a.sh")
 }

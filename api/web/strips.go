@@ -52,7 +52,11 @@ func (s strip) Cells() string {
 }
 
 func (p *page) cellOf(c supervisor.Inspected) (shape, byte) {
-	s := shapeOfPhase(c.Phase()).worseOf(p.worst[c.Path()])
+	s := shapeOfPhase(c.Phase())
+	if reason, _ := c.NotReady(); reason != "" {
+		s = shapeWaiting
+	}
+	s = s.worseOf(p.worst[c.Path()])
 	switch s {
 	case shapeUp:
 		return s, cellUp
@@ -74,7 +78,7 @@ func (p *page) addLargeTreeBlocks(t *supervisor.Tree, top supervisor.Outline) {
 	}
 	if show == "all" {
 		p.addBlock("strips", stripSection{Tabs: tabs})
-		p.addBlock("children", p.listChildren("", func(yield func(supervisor.Inspected) bool) {
+		p.addBlock("children", p.listChildren("Children", func(yield func(supervisor.Inspected) bool) {
 			for c := range top.Below.All() {
 				if c.Worker() && !yield(c) {
 					return

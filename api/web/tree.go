@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"iter"
+	"slices"
 	"strings"
 
 	"github.com/selfware/selfware/cluster/decide"
@@ -30,7 +31,7 @@ func (p *page) buildPathPage(path string) {
 	p.Title = path
 	h, n := p.pathHead(t, c), countWorkers(t, c.Below)
 	if c.Supervisor {
-		p.describeSupervisor(&h, t, c, n)
+		describeSupervisor(&h, c, n)
 	} else {
 		p.describeWorker(&h, t, c)
 	}
@@ -38,18 +39,56 @@ func (p *page) buildPathPage(path string) {
 		h.Lines = append(h.Lines, describePause(c.Paused.By, c.Paused.Why))
 	}
 	p.offerChildActions(&h, t, c, n)
+	tab := p.addTreeTabs(&h, c.Path)
 	p.addBlock("head", h)
-	p.addBlock("problems", p.listProblems(false, func(q *view.Problem) bool { return affectsPath(q, path) }))
-	switch {
-	case !c.Supervisor:
-		p.addWorkerBlocks(t, c)
-		return
-	case n.All <= smallTree:
-		p.addBlock("children", p.wholeTreeTable(c))
-	default:
-		p.addLargeTreeBlocks(t, c)
+	updating := path == t.Name() && p.describeUpdate(t) != nil
+	p.addBlock("problems", p.listProblems(false, func(q *view.Problem) bool {
+		repeatsUpdateBlock := updating && q.Severity == view.Note && q.Path == path && (q.Kind == view.Updating || q.Kind == view.UpdateHalted)
+		return affectsPath(q, path) && !repeatsUpdateBlock
+	}))
+	if updating {
+		p.addUpdateBlock(t)
 	}
-	p.addBlock("why", p.latestEvents("path", path))
+	switch {
+	case tab == revisionsTab:
+		p.addRevisionsBlock(t)
+	case tab == fileTab:
+		p.addTreeFileBlock(t)
+	case c.Supervisor:
+		p.addSupervisorBlocks(t, c, n)
+	default:
+		p.addWorkerBlocks(t, c)
+	}
+}
+
+// These are the values of the query parameter tab on the page of a tree.
+const (
+	revisionsTab = "revisions"
+	fileTab      = "file"
+)
+
+// addTreeTabs adds the tabs to the headline of a tree, and returns the selected tab. A child has no tabs.
+func (p *page) addTreeTabs(h *head, path string) (selected string) {
+	if parentOf(path) != "" {
+		return ""
+	}
+	selected = p.query.Get("tab")
+	for _, tab := range [][2]string{{"Status", ""}, {"Revisions", revisionsTab}, {"Tree file", fileTab}} {
+		h.Tabs = append(h.Tabs, link{Text: tab[0], URL: withQuery(pathURL(path), "tab", tab[1]), Current: selected == tab[1]})
+	}
+	return selected
+}
+
+func (p *page) addSupervisorBlocks(t *supervisor.Tree, c supervisor.Outline, n workerCounts) {
+	if n.All <= smallTree {
+		p.addBlock("diagram", p.drawTree(t, c.Below, maxBoxesOfTree))
+		p.addServiceBlocks(t, c)
+		p.addBlock("children", p.wholeTreeTable(c))
+	} else {
+		p.addLargeTreeBlocks(t, c)
+		p.addServiceBlocks(t, c)
+	}
+	p.addBlock("why", p.latestEvents("path", c.Path))
 }
 
 // pathHead begins a headline with links to the supervisors above.
@@ -65,14 +104,39 @@ func (p *page) pathHead(t *supervisor.Tree, c supervisor.Outline) head {
 	return h
 }
 
+// isStoppedByItsSupervisor reports whether a child is down only because another child has made their supervisor give up.
+func (p *page) isStoppedByItsSupervisor(st tree.Status) bool {
+	return st.Phase == tree.PhaseFailed && view.StoppedBy(p.v.Tree(tree.TreeName(st.Path)), st.Path) != ""
+}
+
 func (p *page) shapeOf(st tree.Status) shape {
+	if p.isStoppedByItsSupervisor(st) {
+		return shapeStopped
+	}
 	if st.Paused != nil {
 		return shapePaused.worseOf(p.worst[st.Path])
+	}
+	if st.NotReady != "" {
+		return shapeWaiting.worseOf(p.worst[st.Path])
 	}
 	return shapeOfPhase(st.Phase).worseOf(p.worst[st.Path])
 }
 
-func (p *page) describeSupervisor(h *head, t *supervisor.Tree, c supervisor.Outline, n workerCounts) {
+// describeState returns the state of a child in one or two words.
+func (p *page) describeState(st tree.Status) string {
+	switch {
+	case p.isStoppedByItsSupervisor(st):
+		return "stopped"
+	case st.Phase != tree.PhaseRunning:
+	case st.NotReady != "":
+		return "not ready"
+	case st.Turn == tree.TurnTries:
+		return "updating"
+	}
+	return string(st.Phase)
+}
+
+func describeSupervisor(h *head, c supervisor.Outline, n workerCounts) {
 	if n.Wanted == 0 && c.Phase != tree.PhaseRunning {
 		h.Headline += " is " + string(c.Phase)
 	} else {
@@ -84,16 +148,6 @@ func (p *page) describeSupervisor(h *head, t *supervisor.Tree, c supervisor.Outl
 	}
 	if idle := n.All - n.Wanted; idle > 0 && n.Wanted > 0 {
 		h.Lines = append(h.Lines, "Stopped, finished or scheduled: "+formatChildCount(idle)+".")
-	}
-	if r, ok := t.Rollout(); ok && c.Path == t.Name() {
-		switch r.Phase {
-		case tree.RolloutHalted:
-			p.offerAction(h, "Resume the update", "rollout-resume", c.Path)
-			p.offerAction(h, "Roll back the update", "rollout-revert", c.Path)
-		case tree.RolloutUpdating:
-			p.offerAction(h, "Pause the update", "rollout-pause", c.Path)
-			p.offerAction(h, "Roll back the update", "rollout-revert", c.Path)
-		}
 	}
 }
 
@@ -139,7 +193,7 @@ type childTable struct {
 type childRow struct {
 	Shape            shape
 	Path, Name       string
-	Depth            int
+	Depth, Revision  int
 	State, Node, Age string
 	CPU, Memory      string
 	Budget           restartMeter
@@ -152,12 +206,12 @@ const maxExplained = 5
 
 func (p *page) childRow(path string, explained *int) childRow {
 	c, _ := p.v.Tree(tree.TreeName(path)).Outline(path, p.moment.Now)
-	row := childRow{Shape: p.shapeOf(c.Status), Path: path, Name: path, State: string(c.Phase), Budget: restartMeter(c.Budget)}
+	row := childRow{Shape: p.shapeOf(c.Status), Path: path, Name: path, State: p.describeState(c.Status), Budget: restartMeter(c.Budget)}
 	if c.Supervisor {
 		row.Note = string(c.Strategy)
 		return row
 	}
-	row.Node, row.Age = p.names.Of(c.Node), p.formatAge(c.Since)
+	row.Node, row.Age, row.Revision = p.names.Of(c.Node), p.formatAge(c.Since), c.Revision
 	u := p.usageOf(c.Status)
 	if u != nil && u.Waiting == "" {
 		row.CPU, row.Memory = fmt.Sprintf("%.2f", u.CPU), formatMemoryUsage(u)
@@ -185,6 +239,7 @@ func (p *page) childRow(path string, explained *int) childRow {
 
 // wholeTreeTable returns a row for everything below a supervisor, in start order.
 func (p *page) wholeTreeTable(top supervisor.Outline) (table childTable) {
+	table.Heading = "Children"
 	explained := 0
 	for c := range top.Below.All() {
 		if rest, ok := strings.CutPrefix(c.Path(), top.Path+"/"); ok {
@@ -214,4 +269,20 @@ func (p *page) listChildren(heading string, some iter.Seq[supervisor.Inspected])
 		}
 	}
 	return table
+}
+
+// addServiceBlocks lists the dependencies, ports, jobs and volumes at or below a child. An empty list gets no block.
+func (p *page) addServiceBlocks(t *supervisor.Tree, c supervisor.Outline) {
+	addTable(p, "dependencies", p.dependenciesOf(t, c.Below), p.describeDependency)
+	var addresses []tree.Address
+	for _, a := range t.Addresses() {
+		_, exists := t.Find(a.Path) // a pool has addresses for more instances than it has now
+		if exists && (isAtOrBelow(c.Path, a.Path) || a.Serves(c.Path)) {
+			addresses = append(addresses, a)
+		}
+	}
+	p.addPortsBlock(addresses, p.v.Nodes())
+	jobs := slices.DeleteFunc(slices.Collect(t.Jobs()), func(j supervisor.Job) bool { return !isAtOrBelow(c.Path, j.Path()) })
+	addTable(p, "jobs", jobs, p.describeJob)
+	p.addVolumesBlock(c.Path)
 }

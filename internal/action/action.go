@@ -49,7 +49,7 @@ const (
 	To      Argument = "to"
 	Size    Argument = "size"
 	For     Argument = "for"
-	Version Argument = "version" // only the command line asks for it
+	Version Argument = "version" // top does not ask for it
 )
 
 // DefaultFor is the value of For if the operator gives none.
@@ -91,6 +91,7 @@ type Request struct {
 	Operation, Target string
 	To, For           string
 	Size              int
+	Version           int // only Encode uses it
 	Group             bool
 	// Why must be empty unless the operation takes a reason.
 	Why string
@@ -100,13 +101,14 @@ type Request struct {
 func (r Request) Encode() (path string, body []byte) {
 	op := Find(r.Operation)
 	fields := struct {
-		Path  string `json:"path,omitempty"`
-		Size  *int   `json:"size,omitempty"`
-		To    string `json:"to,omitempty"`
-		For   string `json:"for,omitempty"`
-		Why   string `json:"why,omitempty"`
-		Group bool   `json:"group,omitempty"`
-	}{To: r.To, For: r.For, Why: r.Why, Group: r.Group}
+		Path    string `json:"path,omitempty"`
+		Size    *int   `json:"size,omitempty"`
+		To      string `json:"to,omitempty"`
+		For     string `json:"for,omitempty"`
+		Why     string `json:"why,omitempty"`
+		Version int    `json:"version,omitempty"`
+		Group   bool   `json:"group,omitempty"`
+	}{To: r.To, For: r.For, Why: r.Why, Version: r.Version, Group: r.Group}
 	if op.Argument == Size {
 		fields.Size = &r.Size
 	}

@@ -5,7 +5,7 @@
 const $ = (selector, root = document) => root.querySelector(selector);
 const all = (selector, root = document) => [...root.querySelectorAll(selector)];
 
-const MENDED_FOR = 30_000; // a problem that is over stays in its place
+const RESOLVED_FOR = 30_000; // a problem that is over stays in its place
 const HIDDEN_FOR = 30_000; // a hidden tab stays up to date
 const SILENT_FOR = 5_000;  // without a message, the node or a tab counts as gone
 const MAX_PAGES = 16;      // of one stream
@@ -40,7 +40,7 @@ function parse(html) {
   return localize(template.content);
 }
 
-// Strips: a cell for each child, column by column. "12u1a" is twelve that are up and one to act on.
+// Strips: a cell for each child, column by column. "12u1a" is twelve that are up and one with a critical problem.
 
 function drawStrip(canvas) {
   const runs = [...canvas.dataset.cells.matchAll(/(\d+)(\D)/g)];
@@ -51,7 +51,7 @@ function drawStrip(canvas) {
   while (size > 1 && Math.floor(width / size) * Math.floor(room / size) < most) size--;
   const rows = Math.ceil(most / Math.floor(width / size)), rowHeight = Math.min(size, room / rows), side = Math.max(1, size - 1);
   const pen = canvas.getContext('2d'), style = getComputedStyle(canvas);
-  for (const [letter, colour] of [['u', 'cell'], ['s', 'line'], ['o', 'ink'], ['w', 'watch'], ['a', 'act']]) {
+  for (const [letter, colour] of [['u', 'up'], ['s', 'line'], ['o', 'ink'], ['w', 'watch'], ['a', 'act']]) {
     pen.fillStyle = style.getPropertyValue(`--${colour}`);
     let next = 0;
     for (const [, count, kind] of runs) {
@@ -111,13 +111,13 @@ function morphList(list, fresh) {
     return old ?? row;
   });
   for (const row of gone.values()) {
-    if ('problem' in row.dataset && showMended(row, rows)) postponed = true;
+    if ('problem' in row.dataset && showResolved(row, rows)) postponed = true;
     else if (row.matches('.calm')) row.remove(); // "all right" is never left standing beside a problem
     else unlessInUse(list, () => row.remove());
   }
   let at = list.firstElementChild;
   for (const row of rows) {
-    const urgent = row.parentNode !== list && 'problem' in row.dataset; // it goes above what is mended
+    const urgent = row.parentNode !== list && 'problem' in row.dataset; // it goes above what is resolved
     while (at && !urgent && gone.has(at.dataset.key)) at = at.nextElementSibling;
     if (row === at) at = at.nextElementSibling;
     else if (!held) list.insertBefore(row, at);
@@ -128,24 +128,38 @@ function morphList(list, fresh) {
   }
 }
 
-// showMended marks a problem that has left the list, and tells whether it is to stay. It may have
-// become part of a worse one, of the same tree or node or of the whole cluster: then nothing is mended.
-function showMended(row, rows) {
+// showResolved marks a problem that has left the list, and tells whether it is to stay. It may have
+// become part of a worse one, of the same tree or node or of the whole cluster: then nothing is resolved.
+function showResolved(row, rows) {
   if (rows.some(({dataset}) => dataset.problem === row.dataset.problem || dataset.problem === '*')) {
-    row.classList.add('mended');
+    row.classList.add('resolved');
     $('.since', row).textContent = 'no longer listed';
     return false;
   }
-  if (!row.dataset.mended) {
-    row.dataset.mended = performance.now();
-    row.classList.add('mended');
+  if (!row.dataset.resolved) {
+    row.dataset.resolved = performance.now();
+    row.classList.add('resolved');
     $('.shape', row).setAttribute('class', 'shape');
     $('.shape', row).setAttribute('aria-label', 'resolved');
     $('use', row).setAttribute('href', '#s-up');
     $('.since', row).textContent = `resolved ${clock(serverNow, 'second')}`;
     $('.since', row).hidden = false;
   }
-  return performance.now() - row.dataset.mended < MENDED_FOR;
+  return performance.now() - row.dataset.resolved < RESOLVED_FOR;
+}
+
+// When a child moves, its chip glides from the card of its previous node to the card of its new node.
+
+const cardsOfChips = block => new Map(all('.placed .chip', block).map(chip => [chip.dataset.key, chip.closest('article')]));
+
+function animateMoves(block, cardsBefore) {
+  if (matchMedia('(prefers-reduced-motion: reduce)').matches) return;
+  for (const chip of all('.placed .moved', block)) {
+    const origin = all('.departed .chip', block).find(other => other.dataset.key === chip.dataset.key);
+    if (!origin || cardsBefore.get(chip.dataset.key) === chip.closest('article')) continue;
+    const from = origin.getBoundingClientRect(), to = chip.getBoundingClientRect();
+    chip.animate({translate: [`${from.x - to.x}px ${from.y - to.y}px`, '0 0']}, {duration: 700, easing: 'ease-in-out'});
+  }
 }
 
 function showPending() {
@@ -153,7 +167,9 @@ function showPending() {
     const block = document.getElementById(id);
     postponed = false;
     if (block) {
+      const before = cardsOfChips(block);
       morph(block, parse(html).firstElementChild);
+      animateMoves(block, before);
       drawStrips(block);
     }
     if (!postponed) pending.delete(id);
@@ -211,7 +227,7 @@ function electIn(delay) {
   electing = setTimeout(elect, delay);
 }
 
-// elect opens the stream anew for each new tab, which so gets all of its blocks.
+// elect opens the stream again for each new tab, which so gets all of its blocks.
 function elect() {
   const ids = [me, ...tabs.keys()].sort(), wanted = me && ids[0] === me ? ids.join() : '';
   if (wanted === streamFor) return;
@@ -308,7 +324,7 @@ function onClick(event) {
 
 function step(by) {
   const rows = all('[data-key]', dialog.open ? dialog : document).filter(row => $('a', row));
-  const next = rows[rows.findIndex(row => row.contains(document.activeElement)) + by];
+  const next = rows[rows.findLastIndex(row => row.contains(document.activeElement)) + by];
   (next ? $('a', next) : by < 0 && dialog.open ? $('input', dialog) : null)?.focus();
 }
 

@@ -65,8 +65,8 @@ func TestDrills(t *testing.T) {
 					d.strike(c)
 				}
 				c.Pass(3 * time.Minute)
-				b.await(onScreen, "[data-problem]:not(.mended) :is(h2, .cause, samp)", d.cause)
-				b.await(onScreen, "[data-problem]:not(.mended) code", d.command)
+				b.await(onScreen, "[data-problem]:not(.resolved) :is(h2, .cause, samp)", d.cause)
+				b.await(onScreen, "[data-problem]:not(.resolved) code", d.command)
 				b.await(`/^[✖▲]/.test(document.title) && !document.querySelector('.calm')`)
 				b.audit(d.name)
 				b.picture(fmt.Sprint("drill-", strings.ReplaceAll(d.name, " ", "-"), "-", width))
@@ -80,7 +80,7 @@ func TestDrills(t *testing.T) {
 				}
 				c.Pass(61 * time.Minute)
 				b.shows("[role=status]", "all right")
-				b.shows(".mended", "resolved 0")
+				b.shows(".resolved", "resolved 0")
 			})
 		}
 	}

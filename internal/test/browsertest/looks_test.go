@@ -21,7 +21,8 @@ var (
 
 // inDocs are the pictures that the documents show.
 var inDocs = map[string]string{
-	"now-1280-light": "dashboard-light", "now-1280-dark": "dashboard-dark", "child-1280-light": "child", "large-1280-dark": "tree", "dialog-1280-light": "dialog",
+	"demo-1280-light": "dashboard-light", "demo-1280-dark": "dashboard-dark", "now-1280-light": "problems",
+	"child-1280-light": "child", "update-tree-1280-light": "tree", "dialog-1280-light": "dialog",
 }
 
 func (b *tab) picture(name string) {
@@ -61,7 +62,7 @@ func (b *tab) inspect(page string) {
 func TestLooks(t *testing.T) {
 	base := webtest.Night(t).Serve(webtest.Operator)
 	b := newTab(t, laptop)
-	for name, page := range map[string]string{"now": "", "tree": "t/shop", "failed": "t/pay", "child": "c/shop/web/api", "node": "n/n1", "time": "time", "keys": "keys", "find": "find?q=web"} {
+	for name, page := range map[string]string{"now": "", "tree": "t/shop", "failed": "t/pay", "child": "c/shop/web/api", "node": "n/n1", "trees": "trees", "nodes": "nodes", "time": "time", "keys": "keys", "find": "find?q=web"} {
 		b.open(base + "/ui/" + page).inspect(name)
 	}
 	b.open(base+"/ui/c/shop/store").shows("#top", "03:16 CET")
@@ -71,6 +72,28 @@ func TestLooks(t *testing.T) {
 	b.shows("#question", "11 others")
 	b.inspect("dialog")
 	b.open(webtest.New(t, nil, webtest.Shop, webtest.Pay).Serve(webtest.Operator)).inspect("well")
+}
+
+func TestLooksOfAnUpdate(t *testing.T) {
+	base, b := webtest.Canary(t).Serve(webtest.Operator), newTab(t, laptop)
+	for name, page := range map[string]string{"home": "", "tree": "t/blog", "revisions": "t/blog?tab=revisions", "file": "t/blog?tab=file", "child": "c/blog/web/1", "job": "c/blog/backup"} {
+		b.open(base + "/ui/" + page).inspect("update-" + name)
+	}
+	b.open(base + "/ui/t/blog").ask("Resume the update")
+	b.confirm()
+	b.shows("#update", "Pause the update")
+}
+
+func TestLooksOfDeepTreesWithLongNames(t *testing.T) {
+	var files []string
+	for _, depth := range []int{1, 6} {
+		child := "{id: a-worker-with-a-name-that-is-much-too-long-for-its-box, run: x, replicas: 2}"
+		for range depth {
+			child = "{id: notification-services, supervisor: {}, children: [{id: first, run: x}, " + child + "]}"
+		}
+		files = append(files, fmt.Sprintf("{name: depth-%d, children: [%s]}", depth, child))
+	}
+	newTab(t, laptop).open(webtest.New(t, nil, files...).Serve(webtest.Operator)).inspect("deep")
 }
 
 func TestLooksOfALargeTree(t *testing.T) {
@@ -83,6 +106,9 @@ func TestLooksOfALargeTree(t *testing.T) {
 	b.await(`document.querySelectorAll('*').length < 1000`)
 	b.await(`[...document.querySelectorAll('canvas')].filter(c => c.getContext('2d').getImageData(0, 0, c.width, c.height).data.some(v => v)).length === 5`)
 	b.inspect("large")
+	b.press("h")
+	b.shows(".box", "us/1412")
+	b.inspect("large-home")
 }
 
 func TestMarkupStaysText(t *testing.T) {

@@ -92,7 +92,7 @@ func TestRealNodes(t *testing.T) {
 	local := newTab(t, phone).open(n2.API() + "/ui/")
 	local.shows("h2", "no quorum")
 	local.shows("#top", "as of")
-	local.await(`![...document.querySelectorAll('.mended')].some(row => row.innerText.includes('is lost'))`)
+	local.await(`![...document.querySelectorAll('.resolved')].some(row => row.innerText.includes('is lost'))`)
 	local.inspect("real-no-quorum")
 	bob.open(strings.Replace(n2.API(), "http", "https", 1)+"/ui/").shows("h1", "cannot check your access")
 

@@ -3,6 +3,7 @@ package webtest
 import (
 	"context"
 	"maps"
+	"math"
 	"net/http/httptest"
 	"slices"
 	"strings"
@@ -14,6 +15,7 @@ import (
 	"github.com/selfware/selfware/access"
 	"github.com/selfware/selfware/api/web"
 	"github.com/selfware/selfware/fsm"
+	"github.com/selfware/selfware/internal/usagehistory"
 	"github.com/selfware/selfware/simulate"
 	"github.com/selfware/selfware/spec"
 	"github.com/selfware/selfware/tree"
@@ -166,7 +168,7 @@ func (c *Cluster) Usage(_ context.Context, children bool) map[string]usage.Sampl
 	m.Machine.View(func(v fsm.View) {
 		for i, n := range v.Nodes() {
 			all[n.ID] = usage.Sample{Machine: usage.MachineUsage{
-				CPU: 1.7 - 0.4*float64(i), Cores: 8, Memory: int64(3400-700*i) << 20, Pressure: 0.01 * float64(i),
+				CPU: 1.7 - 0.4*float64(i), Cores: 8, MemoryTotal: 16 << 30, Memory: int64(3400-700*i) << 20, Pressure: 0.01 * float64(i),
 				DiskP99: max(0.003, m.Reports.Nodes[n.ID].DiskP99.Seconds()), DiskWrites: 100,
 			}}
 		}
@@ -184,4 +186,28 @@ func (c *Cluster) Usage(_ context.Context, children bool) map[string]usage.Sampl
 		}
 	})
 	return all
+}
+
+// UsageHistory makes up a wave that begins when the cluster has started.
+func (c *Cluster) UsageHistory(_ context.Context, path, _ string) ([]usagehistory.NodeHistory, error) {
+	cpu, memory := float64(len(path)%7)/23, float64(len(path)*17<<20)
+	if path == "" {
+		cpu, memory = 1.7, 3400<<20
+	}
+	var points []usagehistory.UsagePoint
+	for age := min(c.State().Now, usagehistory.Length); age > 0; age -= usagehistory.Interval {
+		wave := math.Sin(age.Minutes()/3) + math.Sin(2*age.Minutes())/3
+		points = append(points, usagehistory.UsagePoint{Age: age, CPU: cpu * (1 + wave/2), Memory: int64(memory * (1 - age.Hours()/2))})
+	}
+	return []usagehistory.NodeHistory{{Points: points}}, nil
+}
+
+// EachVolume gives every volume the same size.
+func (c *Cluster) EachVolume(_ context.Context, visit func(name string, bytes int64, fault string)) error {
+	c.View(func(v fsm.View) {
+		for _, volume := range v.Volumes() {
+			visit(volume.Name, 3<<30, "")
+		}
+	})
+	return nil
 }

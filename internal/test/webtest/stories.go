@@ -35,6 +35,21 @@ children:
   - {id: gateway, run: gateway}
   - {id: worker, run: worker-1, nodes: [n2]}
 `
+	Blog = `edition: 2
+name: blog
+children:
+  - {id: db, run: db, volumes: [data], ports: {sql: 5432}, nodes: [n1], cpu: 2, memory: 4GiB}
+  - id: web
+    run: web-1 --port $(PORT)
+    env: {THEME: plain}
+    replicas: 3
+    cpu: 500m
+    memory: 1GiB
+    update: {canary: 1}
+    ports: {http: {at: 8080, publish: 80}}
+    uses: {DB: blog/db}
+  - {id: backup, run: backup, schedule: "*/20 * * * *", uses: {DB: blog/db}}
+`
 )
 
 // Ways for a run to end.
@@ -91,7 +106,16 @@ func Night(t testing.TB, more ...string) *Cluster {
 	return c
 }
 
-// Markup is a stranger's text.
+// Canary is a cluster in which one of three instances of blog/web has been updated to revision 2.
+func Canary(t testing.TB) *Cluster {
+	c := New(t, nil, Blog)
+	c.Pass(30 * time.Minute)
+	c.Apply(strings.NewReplacer("web-1", "web-2", "plain", "winter").Replace(Blog))
+	c.Pass(5 * time.Minute)
+	return c
+}
+
+// Markup is text that a page must not interpret.
 const Markup = `</samp></title><img src=x onerror="document.title='run'"><script>document.title='run'</script>` + "\x1b[31m\u202e"
 
 // Hostile is a cluster with Markup wherever a program or a person can put text.

@@ -1,0 +1,159 @@
+package web
+
+import (
+	"path"
+	"slices"
+
+	"github.com/selfware/selfware/supervisor"
+)
+
+// This file draws a supervision tree as nested lists of boxes. The style sheet adds the lines between them.
+
+const (
+	maxBoxesOfTree = 40
+	// A supervisor is folded if it has more than maxInstances instances, or if its children do not fit into the
+	// diagram. Then only maxBoxesInFold of its children are drawn: those with the worst problems.
+	maxInstances   = 6
+	maxBoxesInFold = 3
+	// maxColumns is the number of levels that fit side by side. A deeper tree is drawn with indentation.
+	maxColumns = 4
+)
+
+type diagram struct {
+	Root     *branch
+	Indented bool
+}
+
+// branch is a child with everything that is drawn below it.
+type branch struct {
+	Box      box
+	Children []*branch
+	Fold     fold
+}
+
+type box struct {
+	Shape      shape
+	Path, Name string
+	// Strategy is set for a supervisor, and the other fields for a worker.
+	Strategy    string
+	State, Node string
+	Revision    int
+	Outdated    bool
+}
+
+// fold stands for the workers of a supervisor that have no box. It is the zero value if there are none.
+type fold struct {
+	link
+	Shape shape
+	workerCounts
+}
+
+// Percent returns the length of the bar for the running workers.
+func (f fold) Percent() int { return percentOf(float64(f.Up), float64(f.All)) }
+
+// drawTree draws a supervisor and at most maxBoxes children below it. It goes level by level, so the upper levels are
+// the last to be folded.
+func (p *page) drawTree(t *supervisor.Tree, top supervisor.Inspected, maxBoxes int) diagram {
+	type openBranch struct {
+		*branch
+		child  supervisor.Inspected
+		column int
+	}
+	d := diagram{Root: &branch{Box: p.boxOf(t, top)}}
+	for queue := []openBranch{{d.Root, top, 1}}; len(queue) > 0; queue = queue[1:] {
+		b := queue[0]
+		d.Indented = d.Indented || b.column >= maxColumns && b.child.Len() > 0
+		drawn := p.chooseChildrenToDraw(b.child, maxBoxes)
+		maxBoxes -= len(drawn)
+		for _, i := range drawn {
+			next := &branch{Box: p.boxOf(t, b.child.Child(i))}
+			b.Children = append(b.Children, next)
+			queue = append(queue, openBranch{next, b.child.Child(i), b.column + 1})
+		}
+		if len(drawn) < b.child.Len() {
+			b.Fold = p.foldChildren(t, b.child, drawn)
+		}
+	}
+	return d
+}
+
+func hasInstances(c supervisor.Inspected) bool {
+	return c.Spec() != nil && !c.Worker() && (c.Spec().Replicas > 0 || c.Spec().Pool != nil || c.Spec().EachNode)
+}
+
+// chooseChildrenToDraw returns the indexes of the children that get a box, in start order.
+func (p *page) chooseChildrenToDraw(parent supervisor.Inspected, room int) (chosen []int) {
+	if parent.Len() <= room && (parent.Len() <= maxInstances || !hasInstances(parent)) {
+		for i := range parent.Len() {
+			chosen = append(chosen, i)
+		}
+		return chosen
+	}
+	if p.worst[parent.Path()].severity() == 0 {
+		return nil
+	}
+	for _, wanted := range []shape{shapeAct, shapeWatch} {
+		for i := 0; i < parent.Len() && len(chosen) < min(room, maxBoxesInFold); i++ {
+			if p.worst[parent.Child(i).Path()] == wanted {
+				chosen = append(chosen, i)
+			}
+		}
+	}
+	slices.Sort(chosen)
+	return chosen
+}
+
+func (p *page) foldChildren(t *supervisor.Tree, parent supervisor.Inspected, drawn []int) (f fold) {
+	var worst shape
+	for i := range parent.Len() {
+		if slices.Contains(drawn, i) {
+			continue
+		}
+		worst = worst.worseOf(p.worst[parent.Child(i).Path()])
+		for c := range parent.Child(i).All() {
+			f.countWorker(t, c)
+		}
+	}
+	switch {
+	case f.Up < f.Wanted:
+		f.Shape = shapeStarting.worseOf(worst)
+	case f.Up == 0:
+		f.Shape = shapeStopped.worseOf(worst)
+	default:
+		f.Shape = shapeUp.worseOf(worst)
+	}
+	f.Text, f.URL = formatChildCount(f.All), withQuery(pathURL(parent.Path()), "show", "all")+"#children"
+	if len(drawn) > 0 {
+		f.Text = formatNumber(f.All) + " more"
+	}
+	return f
+}
+
+func (p *page) boxOf(t *supervisor.Tree, child supervisor.Inspected) box {
+	c, _ := t.Outline(child.Path(), p.moment.Now)
+	b := box{Shape: p.shapeOf(c.Status), Path: c.Path, Name: path.Base(c.Path)}
+	switch {
+	case hasInstances(child):
+		b.Strategy = describeInstances(child)
+	case c.Supervisor:
+		b.Strategy = string(c.Strategy)
+	default:
+		b.State, b.Node, b.Revision, b.Outdated = p.describeState(c.Status), p.names.Of(c.Node), c.Revision, c.Revision != t.Version()
+		if child.Pool() != c.Path {
+			b.Name = path.Base(child.Pool()) + "/" + b.Name
+		}
+	}
+	return b
+}
+
+func describeInstances(c supervisor.Inspected) string {
+	switch {
+	case c.Spec().EachNode:
+		return "on each node"
+	case c.Spec().Pool != nil:
+		return "pool of " + formatNumber(c.Len())
+	case c.Len() == 1:
+		return "1 replica"
+	}
+	return formatNumber(c.Len()) + " replicas"
+}

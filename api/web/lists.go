@@ -1,0 +1,134 @@
+package web
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/selfware/selfware/fsm"
+	"github.com/selfware/selfware/supervisor"
+	"github.com/selfware/selfware/tree"
+)
+
+// This file builds the pages that list all trees and all nodes.
+
+const (
+	treesPath = "/ui/trees"
+	nodesPath = "/ui/nodes"
+)
+
+type treeList struct {
+	Rows  []treeRow
+	Pages pager
+}
+
+type nodeList struct {
+	Heading string
+	Rows    []nodeRow
+	Pages   pager
+}
+
+func (p *page) buildTreeListPage() {
+	p.Title = "trees"
+	names := p.treeNamesWorstFirst()
+	from, to, nav := p.paginate("page", len(names))
+	p.addBlock("tree-list", treeList{p.treeRows(names[from:to]), nav})
+}
+
+func (p *page) buildNodeListPage() {
+	p.Title = "nodes"
+	rows := p.nodeRowsWorstFirst()
+	from, to, nav := p.paginate("page", len(rows))
+	p.addBlock("node-list", nodeList{"Nodes", rows[from:to], nav})
+}
+
+func (p *page) treeNamesWorstFirst() []string {
+	names := p.treeNames()
+	slices.SortStableFunc(names, func(a, b string) int { return p.worst[b].severity() - p.worst[a].severity() })
+	return names
+}
+
+func (p *page) nodeRowsWorstFirst() (rows []nodeRow) {
+	for _, n := range p.v.Nodes() {
+		if n.State != fsm.NodeGone || n.Unfenced() {
+			rows = append(rows, p.nodeRow(n))
+		}
+	}
+	slices.SortStableFunc(rows, func(a, b nodeRow) int { return b.Shape.severity() - a.Shape.severity() })
+	return rows
+}
+
+type treeRow struct {
+	Shape shape
+	Name  string
+	workerCounts
+	Revision int
+	Restarts int
+	Bars     string // an SVG path
+}
+
+// workerCounts counts the workers that are running, that should run, that are down, and all workers.
+type workerCounts struct{ Up, Wanted, Down, All int }
+
+func (n *workerCounts) countWorker(t *supervisor.Tree, c supervisor.Inspected) {
+	if !c.Worker() || t.IsExtra(c) {
+		return
+	}
+	n.All++
+	if c.Wanted() {
+		n.Wanted++
+	}
+	if c.Phase() == tree.PhaseRunning {
+		n.Up++
+	} else if isDown(c.Phase()) {
+		n.Down++
+	}
+}
+
+func countWorkers(t *supervisor.Tree, top supervisor.Inspected) (n workerCounts) {
+	for c := range top.All() {
+		n.countWorker(t, c)
+	}
+	return n
+}
+
+// restartBars counts the restarts of an hour, in steps of five minutes.
+type restartBars [12]int
+
+func (b *restartBars) svgPath(most int) (d string, sum int) {
+	var out strings.Builder
+	for i, n := range b {
+		height := 1
+		sum += n
+		if n > 0 {
+			height = 3 + 13*n/most
+		}
+		fmt.Fprintf(&out, "M%d 16h5v-%dh-5z", 7*i, height)
+	}
+	return out.String(), sum
+}
+
+func (p *page) treeRows(names []string) (rows []treeRow) {
+	restarts, most := make(map[string]*restartBars), 1
+	for _, name := range names {
+		restarts[name] = new(restartBars)
+	}
+	for r := range p.recordsSince(p.list.Now.Add(-time.Hour)) {
+		if d := r.Decision; d != nil && (d.Verdict == tree.VerdictRestart || d.Verdict == tree.VerdictMove) {
+			if b := restarts[tree.TreeName(d.Path)]; b != nil {
+				ago := int(p.list.Now.Sub(time.UnixMilli(r.Wall)) / (5 * time.Minute))
+				step := &b[len(b)-1-max(0, min(ago, len(b)-1))]
+				*step++
+				most = max(most, *step)
+			}
+		}
+	}
+	for _, name := range names {
+		root, _ := p.v.Tree(name).Outline(name, p.moment.Now)
+		row := treeRow{Shape: p.shapeOf(root.Status), Name: name, Revision: p.v.Tree(name).Version(), workerCounts: countWorkers(p.v.Tree(name), root.Below)}
+		row.Bars, row.Restarts = restarts[name].svgPath(most)
+		rows = append(rows, row)
+	}
+	return rows
+}
