@@ -42,7 +42,7 @@ type Options struct {
 	// CPU, in thousandths of a core, and Memory, in bytes, are what children can reserve. The default is
 	// the capacity of the machine.
 	CPU, Memory int64
-	// Port is the gossip port. The default is 7400. The next two ports are the cluster port and the API
+	// Port is the gossip port. The default is 7400. The next three ports are the cluster port, the API port and the relay
 	// port.
 	Port int
 	// Store is the folder for shipped files and volumes. The default is the data dir's path with ".store" added.
@@ -60,7 +60,7 @@ type Settings struct {
 	Bind      string `json:"bind"`      // IP address to listen on
 	// IP address or DNS name at which other nodes reach this node.
 	Advertise string `json:"advertise,omitempty"`
-	// Gossip port (TCP and UDP). The next two ports are the cluster port and the API port (TCP).
+	// Gossip port (TCP and UDP). The next three ports are the cluster port, the API port and the relay port (TCP).
 	Port int `json:"port"`
 	// Timeout profile, the same on all nodes: `lan`, `fast` (an idle local network) or `wan` (several
 	// sites).

@@ -39,7 +39,7 @@ const (
 	strategyDoc = "Which children restart when one of them fails: one_for_one only that one, one_for_all all of them, " +
 		"rest_for_one that one and those listed after it. With the last two, a child starts only when the one before it is up."
 	policyDoc = "How many restarts are allowed in a sliding window of time, and how long to wait before each. " +
-		"If a child fails after this limit is reached, the supervisor stops its children and " +
+		"If a child fails after this limit is reached, its on_exhausted applies. With escalate, the supervisor stops its children and " +
 		"fails itself, which its own parent treats like any failure of a child."
 )
 

@@ -74,12 +74,12 @@ func restartEntries() []entry[draft] {
 func healthCheckEntries() []entry[draft] {
 	return []entry[draft]{
 		bind(entry[draft]{name: "probe", workerOnly: true, restarts: true, field: "Program.Probe", examples: []any{map[string]any{"tcp": "127.0.0.1:6379"}},
-			doc: "Startup health check: how to tell that the program has started. Without this check, it has started after min_uptime."},
+			doc: "Startup health check: how to tell that the program has started. Without this check, it has started once it listens on its ports and has run for min_uptime."},
 			probeKind(), nil, func(d *draft) **tree.Probe { return &d.program.Probe }),
 		bind(entry[draft]{name: "readiness", workerOnly: true, restarts: true, field: "Program.Readiness",
 			examples: []any{map[string]any{"http": "http://127.0.0.1:8080/ready"}},
 			doc: "Readiness health check: whether the program can do its work once it has started. The child is up, and children that wait for it can start, only when this " +
-				"passes, however late. It is checked for as long as the program runs; later failures are shown, and restart nothing."},
+				"passes, however late. It is checked for as long as the program runs; while it fails, the program gets no new connections, but is not restarted."},
 			readinessKind(), nil, func(d *draft) **tree.Readiness { return &d.program.Readiness }),
 		bind(entry[draft]{name: "liveness", workerOnly: true, restarts: true, field: "Program.Liveness",
 			examples: []any{map[string]any{"http": "http://127.0.0.1:8080/healthz", "interval": "5s", "failure_threshold": 2}},

@@ -38,7 +38,7 @@ func raftCommand() *cli.Command {
 					{
 						Name: "save", Usage: "save a backup of the cluster state to a file", ArgsUsage: "FILE",
 						Description: "   The backup contains the trees and the encrypted secrets, but never volumes or logs. With --with-files it\n" +
-							"   also contains the `files` of all revisions that the cluster keeps. To restore the secrets in a new cluster,\n" +
+							"   also contains the files and images of all revisions that the cluster keeps. To restore the secrets in a new cluster,\n" +
 							"   you need a code that `recovery-code` created before the backup. FILE may be - for standard output.",
 						Flags:  []cli.Flag{&cli.BoolFlag{Name: "with-files", Usage: "include the files that were uploaded for the trees", DisableDefaultText: true}},
 						Action: withClient(saveSnapshot),

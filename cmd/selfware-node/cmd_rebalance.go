@@ -20,8 +20,8 @@ func rebalanceCommand() *cli.Command {
 		Name: "rebalance", Usage: "spread instances that share a node over other nodes", ArgsUsage: "[PATH]",
 		Description: "   An instance moves if a healthy node with room has at least two fewer instances of the same child. The\n" +
 			"   instances of each child take turns, and the command waits until all are ready on their new nodes. Exclusive\n" +
-			"   and pinned children never move, and a child is left alone while it is being updated or an instance is not\n" +
-			"   ready. Without PATH, all trees are rebalanced.",
+			"   and pinned children never move, nor do children with volumes. A child is left alone while it is being\n" +
+			"   updated or an instance is not ready. Without PATH, all trees are rebalanced.",
 		Flags: []cli.Flag{
 			&cli.DurationFlag{Name: "timeout", Value: turnsTimeout, Usage: "wait at most this `DURATION` for the instances to move; 0 returns at once"},
 			&cli.BoolFlag{Name: "dry-run", Usage: "change nothing, and show which instances would move", DisableDefaultText: true},

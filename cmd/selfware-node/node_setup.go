@@ -27,7 +27,7 @@ func settingsFlags() []cli.Flag {
 		&cli.StringSliceFlag{Name: "label", Usage: "give the node the label `KEY=VALUE`, which a tree file can require with the key needs; may be repeated"},
 		&cli.StringFlag{Name: "cpu", Usage: "CPU `CORES` that children can reserve, such as 4 or 1500m (default: all)"},
 		&cli.StringFlag{Name: "memory", Usage: "memory in `BYTES` that children can reserve, such as 8GiB (default: all)"},
-		&cli.IntFlag{Name: "port", Usage: "gossip `PORT`; the next two ports are the cluster port and the API port", DefaultText: "7400"},
+		&cli.IntFlag{Name: "port", Usage: "gossip `PORT`; the next three ports are the cluster port, the API port and the relay port", DefaultText: "7400"},
 		&cli.StringFlag{Name: "store", Usage: "`DIR` for shipped files and volumes; children must be able to reach it (default: the data dir's path with .store added)"},
 		apiNameFlag(),
 		&cli.BoolFlag{Name: "no-run", Usage: "prepare the data dir, but do not run the node", DisableDefaultText: true},

@@ -154,7 +154,8 @@ func TestSettingsReference(t *testing.T) {
 	p.Add("Shipped files and volumes are not in the data dir, but in [the store](nodes.md#the-store).")
 	p.Add("## Variables of commands\n\n`selfware-node` reads these environment variables.")
 	variables(t, p, "target.go")
-	p.Add("## Variables of children\n\nA child inherits the environment of its node, plus its own `env_file` and `env` ([tree file](tree-file.md#process)). " +
+	p.Add("## Variables of children\n\nA child without an image inherits `PATH`, `HOME`, `LANG`, `TZ` and `USER` from its node, and the variables in `env_inherit`. " +
+		"Every child gets its own `env_file` and `env` ([tree file](tree-file.md#process)). " +
 		"It also receives the variables below, which `env_file` and `env` cannot override.")
 	variables(t, p, "../../agent/env.go", "../../fence/token.go", "../../runner/notify.go", "../../runner/hook_command.go")
 	p.Add("A child with `files` also receives `FILES`, the path of its shipped files. For each of its `volumes` it receives " +

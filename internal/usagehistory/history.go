@@ -11,9 +11,10 @@ import (
 )
 
 const (
-	// Interval is how often a node records a sample, and Length is how long it keeps the sample.
+	// Interval is how often a node records a sample.
 	Interval = 30 * time.Second
-	Length   = time.Hour
+	// Length is how long it keeps a sample.
+	Length = time.Hour
 	// MaxChildren is the number of children that can have a history on one node. Each needs about 1.6 KiB.
 	MaxChildren = 5000
 	// MaxPoints is the length of one history.
