@@ -15,6 +15,9 @@ import (
 //
 // A start waits only while the machine is overloaded and other starts of this node add to that load. So a program that
 // has been busy for a long time delays no start, and neither does one that sleeps while it starts.
+//
+// Checking whether a process is busy costs half as much as starting a small program. So while the starts of a program
+// prove to be quick, they are admitted in growing batches, and only one start of each batch is counted and checked.
 
 const (
 	// overload is the number of runnable threads for each processor above which starts are paced.
@@ -25,7 +28,13 @@ const (
 	// A busy child counts as starting for shortStart, or for up to longStart until its health checks have passed.
 	shortStart = time.Second
 	longStart  = 30 * time.Second
+	// A start is quick if all its processes sleep within quickStart of the fork.
+	quickStart = 50 * time.Millisecond
+	// maxBatch is how many quick starts may share one turn.
+	maxBatch = 8
 	// While starts wait, the pause between two checks of the busy starts doubles from minPacingPause to maxPacingPause.
+	// The first pause is longer by minForkTime for each start that was just resumed.
+	minForkTime    = 250 * time.Microsecond
 	minPacingPause = time.Millisecond
 	maxPacingPause = 16 * time.Millisecond
 )
@@ -33,6 +42,7 @@ const (
 // pacing holds the starts that are under way, and those that wait for them. Runner.mu guards it.
 type pacing struct {
 	groupLimit   int
+	quickStart   time.Duration
 	isOverloaded func() bool
 	isBusy       func(pid int) bool // may block, so it is called without mu
 	wake         chan struct{}
@@ -43,19 +53,24 @@ type pacing struct {
 }
 
 type admittedStart struct {
-	proc  *proc
-	group string
-	since time.Time
+	proc    *proc
+	group   string
+	program string
+	since   time.Time
 }
 
 type startQueue struct {
 	group string
 	procs []*proc
+	// program is what the last batch has started, and quick is how many checked starts of it in a row were quick.
+	program string
+	quick   int
 }
 
 func newPacing() pacing {
 	return pacing{
 		groupLimit:   startsPerCore * runtime.GOMAXPROCS(0),
+		quickStart:   quickStart,
 		isOverloaded: func() bool { return priority.Load() > overload },
 		isBusy:       isProcessTreeBusy,
 		wake:         make(chan struct{}, 1),
@@ -97,8 +112,16 @@ func (pace *pacing) hasRoomFor(group string) bool {
 
 // admit records a start. Only the latest starts are kept, because a machine that is not overloaded admits any number.
 func (pace *pacing) admit(p *proc, group string) {
-	pace.admitted = append(pace.admitted, admittedStart{p, group, time.Now()})
+	pace.admitted = append(pace.admitted, admittedStart{p, group, programOf(p), time.Now()})
 	pace.admitted = slices.Delete(pace.admitted, 0, max(0, len(pace.admitted)-8*pace.groupLimit))
+}
+
+// programOf returns the first word of the command of p, which must not be forked yet.
+func programOf(p *proc) string {
+	if argv := p.start.spec.Argv; len(argv) > 0 {
+		return argv[0]
+	}
+	return p.name // its image has the command
 }
 
 func (pace *pacing) forgetFinishedStarts() {
@@ -125,7 +148,7 @@ func (r *Runner) pacingLoop() {
 			resumed, more = r.resumeWaitingStarts()
 			pause = min(2*pause, maxPacingPause)
 			if resumed > 0 {
-				pause = minPacingPause
+				pause = min(minPacingPause+time.Duration(resumed)*minForkTime, maxPacingPause)
 			}
 			wait.Sleep(r.stepContext, pause)
 		}
@@ -137,16 +160,59 @@ func (r *Runner) forgetIdleStarts() {
 	r.mu.Lock()
 	pids := make(map[*proc]int)
 	for _, s := range r.pacing.admitted {
-		pids[s.proc] = s.proc.pid
+		if s.proc.pid != 0 {
+			pids[s.proc] = s.proc.pid
+		}
 	}
 	r.mu.Unlock()
 	idle := make(map[*proc]bool)
 	for p, pid := range pids {
-		idle[p] = pid != 0 && !r.pacing.isBusy(pid)
+		idle[p] = !r.pacing.isBusy(pid)
 	}
 	r.mu.Lock()
 	defer r.mu.Unlock()
+	for _, s := range r.pacing.admitted {
+		if isIdle, checked := idle[s.proc]; checked {
+			r.pacing.adjustBatchSize(s, isIdle)
+		}
+	}
 	r.pacing.admitted = slices.DeleteFunc(r.pacing.admitted, func(s admittedStart) bool { return idle[s.proc] })
+}
+
+// adjustBatchSize uses the result of a check of s. A quick start adds one to the batches of its program, and a slow
+// start ends the batching.
+func (pace *pacing) adjustBatchSize(s admittedStart, idle bool) {
+	i := slices.IndexFunc(pace.waiting, func(q *startQueue) bool { return q.group == s.group && q.program == s.program })
+	if i < 0 {
+		return
+	}
+	switch recent := time.Since(s.proc.start.forkedAt) < pace.quickStart; {
+	case idle && recent:
+		pace.waiting[i].quick++
+	case !idle && !recent:
+		pace.waiting[i].quick = 0
+	}
+}
+
+// takeBatch removes the starts for one turn from q. The result is empty if the next start was stopped meanwhile.
+func (q *startQueue) takeBatch() (batch []*proc) {
+	for len(q.procs) > 0 && len(batch) < min(1+q.quick, maxBatch) {
+		p := q.procs[0]
+		waits := p.phase == phaseWaiting
+		if waits && programOf(p) != q.program {
+			if len(batch) > 0 {
+				break
+			}
+			q.program, q.quick = programOf(p), 0
+		}
+		q.procs[0] = nil
+		q.procs = q.procs[1:]
+		if !waits {
+			break
+		}
+		batch = append(batch, p)
+	}
+	return batch
 }
 
 // resumeWaitingStarts resumes the starts that may go on now. It returns their number, and whether others still wait.
@@ -165,17 +231,17 @@ func (r *Runner) resumeWaitingStarts() (resumed int, more bool) {
 			return resumed, len(pace.waiting) > 0
 		}
 		q := pace.waiting[i]
-		p := q.procs[0]
-		q.procs[0] = nil
-		q.procs = q.procs[1:]
+		batch := q.takeBatch()
 		pace.waiting = slices.Delete(pace.waiting, i, i+1)
 		if len(q.procs) > 0 {
 			pace.waiting = append(pace.waiting, q)
 		}
-		if p.phase == phaseWaiting { // otherwise it was stopped meanwhile
-			pace.admit(p, q.group)
-			r.resumeStart(p, nil)
-			resumed++
+		if len(batch) > 0 {
+			pace.admit(batch[len(batch)-1], q.group)
 		}
+		for _, p := range batch {
+			r.resumeStart(p, nil)
+		}
+		resumed += len(batch)
 	}
 }

@@ -95,6 +95,80 @@ func TestStartsDoNotWaitWithoutReason(t *testing.T) {
 	}
 }
 
+// startMany starts n children of one supervisor whose startup checks never pass. Their keys are prefix0, prefix1 and so on.
+func (g *rig) startMany(prefix string, n int, argv ...string) {
+	g.Helper()
+	for i := range n {
+		key := fmt.Sprint(prefix, i)
+		g.start(Spec{Key: key, Name: "shop/" + key, Argv: argv, Probe: &Probe{Notify: true}})
+	}
+}
+
+// TestQuickStartsAreNotAllChecked also shows that quick starts do not let another program skip its turn.
+func TestQuickStartsAreNotAllChecked(t *testing.T) {
+	const quick = 80
+	r, err := newRunner(t, Config{Dir: t.TempDir()})
+	if err != nil {
+		t.Fatal(err)
+	}
+	var allWait atomic.Bool
+	var quickChecks, heavyChecks atomic.Int32
+	r.pacing.groupLimit, r.pacing.isOverloaded = 2, func() bool { return true }
+	r.pacing.quickStart = time.Hour
+	r.pacing.isBusy = func(pid int) bool {
+		if slices.ContainsFunc(r.Live(), func(c Process) bool { return c.PID == pid && strings.HasPrefix(c.Key, "heavy") }) {
+			heavyChecks.Add(1)
+			return true
+		}
+		if !allWait.Load() {
+			return true
+		}
+		quickChecks.Add(1)
+		return false
+	}
+	g := startRig(t, r)
+	g.startMany("quick", quick, "sleep", "100")
+	g.startMany("heavy", 5, "sh", "-c", "exec sleep 100")
+	g.waitUntilInLine("heavy4")
+	allWait.Store(true)
+	g.wait("heavy1", Spawned)
+	heavyChecks.Store(0)
+	poll.Until(t, "the heavy starts were checked several times", func() bool { return heavyChecks.Load() > 6 })
+	g.waitUntilInLine("heavy2")
+	if n := quickChecks.Load(); n > quick/4 {
+		t.Errorf("%d of %d quick starts were checked", n, quick)
+	}
+}
+
+func TestSlowStartEndsBatching(t *testing.T) {
+	q := &startQueue{program: "app", quick: 100}
+	for range 3 * maxBatch {
+		q.procs = append(q.procs, &proc{phase: phaseWaiting, start: startState{spec: &Spec{Argv: []string{"app"}}}})
+	}
+	pace := pacing{quickStart: time.Minute, waiting: []*startQueue{q}}
+	for _, check := range []struct {
+		age  time.Duration
+		idle bool
+		want int
+	}{{0, false, maxBatch}, {time.Hour, false, 1}, {time.Hour, true, 1}, {0, true, 2}} {
+		checked := &proc{start: startState{forkedAt: time.Now().Add(-check.age)}}
+		pace.adjustBatchSize(admittedStart{proc: checked, program: "app"}, check.idle)
+		if got := len(q.takeBatch()); got != check.want {
+			t.Errorf("after the check %+v, a batch has %d starts", check, got)
+		}
+	}
+}
+
+// waitUntilInLine waits until the start of key waits for its turn.
+func (g *rig) waitUntilInLine(key string) {
+	g.Helper()
+	poll.Until(g.TB, key+" waits for its turn", func() bool {
+		g.mu.Lock()
+		defer g.mu.Unlock()
+		return slices.ContainsFunc(g.pacing.waiting, func(q *startQueue) bool { return slices.Contains(q.procs, g.byKey[key]) })
+	})
+}
+
 func TestBusyProcessBehindAShell(t *testing.T) {
 	for script, want := range map[string]bool{"read line": false, "(while kill -0 $$; do :; done) 2>/dev/null & read line": true} {
 		cmd := exec.Command("sh", "-c", script)
