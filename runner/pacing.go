@@ -48,19 +48,33 @@ type pacing struct {
 	wake         chan struct{}
 
 	admitted []admittedStart // oldest first
-	// waiting has a queue for each supervisor. The queues take turns, so the one that was served last is at the end.
+	// waiting has a queue for each group. The queues take turns, so the one that was served last is at the end.
 	waiting []*startQueue
 }
 
+// startGroup identifies the starts that share a queue.
+type startGroup struct {
+	supervisor string
+	// planned starts have a deadline that keeps running while they wait. So they are counted separately, and wait only
+	// for each other.
+	planned bool
+}
+
+// plannedReasons are the start reasons of updates, rollbacks and rolling restarts.
+var plannedReasons = []string{"update", "revert", "operator", "files"}
+
+// startReasonOf returns why the agent starts p, which must not be forked yet. The variable is agent.EnvStartReason.
+func startReasonOf(p *proc) string { return getEnv(p.start.spec.Env, "SELFWARE_START_REASON") }
+
 type admittedStart struct {
 	proc    *proc
-	group   string
+	group   startGroup
 	program string
 	since   time.Time
 }
 
 type startQueue struct {
-	group string
+	group startGroup
 	procs []*proc
 	// program is what the last batch has started, and quick is how many checked starts of it in a row were quick.
 	program string
@@ -84,7 +98,8 @@ func (r *Runner) waitForTurn(p *proc) error {
 	}
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	pace, group := &r.pacing, path.Dir(p.name)
+	pace := &r.pacing
+	group := startGroup{supervisor: path.Dir(p.name), planned: slices.Contains(plannedReasons, startReasonOf(p))}
 	pace.forgetFinishedStarts()
 	if len(pace.waiting) == 0 && (pace.hasRoomFor(group) || !pace.isOverloaded()) {
 		pace.admit(p, group)
@@ -100,18 +115,21 @@ func (r *Runner) waitForTurn(p *proc) error {
 	return p.suspendStart()
 }
 
-func (pace *pacing) hasRoomFor(group string) bool {
-	inGroup := 0
+func (pace *pacing) hasRoomFor(group startGroup) bool {
+	inGroup, total := 0, 0
 	for _, s := range pace.admitted {
 		if s.group == group {
 			inGroup++
 		}
+		if s.group.planned == group.planned {
+			total++
+		}
 	}
-	return inGroup < pace.groupLimit && len(pace.admitted) < 2*pace.groupLimit
+	return inGroup < pace.groupLimit && total < 2*pace.groupLimit
 }
 
 // admit records a start. Only the latest starts are kept, because a machine that is not overloaded admits any number.
-func (pace *pacing) admit(p *proc, group string) {
+func (pace *pacing) admit(p *proc, group startGroup) {
 	pace.admitted = append(pace.admitted, admittedStart{p, group, programOf(p), time.Now()})
 	pace.admitted = slices.Delete(pace.admitted, 0, max(0, len(pace.admitted)-8*pace.groupLimit))
 }
@@ -194,7 +212,7 @@ func (pace *pacing) adjustBatchSize(s admittedStart, idle bool) {
 	}
 }
 
-// takeBatch removes the starts for one turn from q. The result is empty if the next start was stopped meanwhile.
+// takeBatch removes the starts for one turn from q. It drops the starts that were stopped meanwhile.
 func (q *startQueue) takeBatch() (batch []*proc) {
 	for len(q.procs) > 0 && len(batch) < min(1+q.quick, maxBatch) {
 		p := q.procs[0]
@@ -207,10 +225,9 @@ func (q *startQueue) takeBatch() (batch []*proc) {
 		}
 		q.procs[0] = nil
 		q.procs = q.procs[1:]
-		if !waits {
-			break
+		if waits {
+			batch = append(batch, p)
 		}
-		batch = append(batch, p)
 	}
 	return batch
 }

@@ -169,6 +169,67 @@ func (g *rig) waitUntilInLine(key string) {
 	})
 }
 
+// startSlow starts a child that counts as starting until it is killed.
+func (p *pacedRig) startSlow(supervisor, key, reason string) {
+	p.Helper()
+	p.start(Spec{
+		Key: key, Name: supervisor + "/" + key, Argv: []string{"sleep", "100"}, Probe: &Probe{Notify: true},
+		Env: []string{"SELFWARE_START_REASON=" + reason},
+	})
+}
+
+// fillAllTurns starts a0, a1, b0 and b1, and leaves a2 and b2 waiting.
+func (p *pacedRig) fillAllTurns() {
+	p.Helper()
+	for _, key := range []string{"a0", "a1", "b0", "b1", "a2", "b2"} {
+		p.startSlow(key[:1], key, "failover:n2")
+	}
+	p.waitUntilInLine("b2")
+	p.expectForked("a0", "a1", "b0", "b1")
+}
+
+func TestUpdateWaitsOnlyForOtherUpdates(t *testing.T) {
+	p := newPacedRig(t)
+	p.fillAllTurns()
+	for _, key := range []string{"u0", "u1", "u2"} {
+		p.startSlow("a", key, "update")
+	}
+	p.waitUntilInLine("u2")
+	p.expectForked("a0", "a1", "b0", "b1", "u0", "u1")
+	p.Kill("u0")
+	p.wait("u0", Exited)
+	p.expectForked("a0", "a1", "b0", "b1", "u1", "u2")
+}
+
+// TestStoppedStartCostsNoTurn stops a waiting start, as a drain does.
+func TestStoppedStartCostsNoTurn(t *testing.T) {
+	p := newPacedRig(t)
+	p.fillAllTurns()
+	p.startSlow("a", "a3", "crash")
+	p.startSlow("c", "c0", "crash")
+	p.waitUntilInLine("c0")
+	p.Stop("a2", "test")
+	if e := p.wait("a2", Failed); !e.Requested || e.PID != 0 {
+		t.Errorf("got %+v", e)
+	}
+	p.Kill("a0")
+	p.wait("a0", Exited)
+	p.expectForked("a1", "a3", "b0", "b1")
+}
+
+func TestLeaseEndsBeforeTurn(t *testing.T) {
+	p := newPacedRig(t)
+	p.fillAllTurns()
+	p.Hold(BootTime() + time.Hour)
+	p.start(Spec{Key: "solo", Argv: []string{"sleep", "100"}, Exclusive: true})
+	p.waitUntilInLine("solo")
+	p.Hold(BootTime())
+	p.overloaded.Store(false)
+	if e := p.wait("solo", Failed); !e.Fenced || e.PID != 0 {
+		t.Errorf("got %+v", e)
+	}
+}
+
 func TestBusyProcessBehindAShell(t *testing.T) {
 	for script, want := range map[string]bool{"read line": false, "(while kill -0 $$; do :; done) 2>/dev/null & read line": true} {
 		cmd := exec.Command("sh", "-c", script)
