@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/selfware/selfware/internal/sandbox"
+	"github.com/selfware/selfware/internal/waitlist"
 	"github.com/selfware/selfware/link"
 	"github.com/selfware/selfware/runner"
 	"github.com/selfware/selfware/tree"
@@ -61,6 +62,9 @@ type Agent struct {
 	portsAwaited bool
 	// services are the addresses that updateHosts has given to the containers.
 	services sandbox.Services
+	// waitingStarts are the keys of the starts that the previous agent has left waiting. It is nil once all orders
+	// have arrived.
+	waitingStarts []string
 }
 
 // New returns an agent. Run starts it.
@@ -89,6 +93,7 @@ func (a *Agent) Run(ctx context.Context) error {
 	a.timer = time.NewTimer(0)
 	defer a.timer.Stop()
 	a.lastSettled = time.Now()
+	a.waitingStarts = waitlist.FromContext(ctx)
 	a.startSession(ctx)
 	if err := a.runLoop(ctx); err != nil {
 		a.closeWithoutBye()
@@ -438,7 +443,7 @@ func (a *Agent) sendPending() {
 	switch {
 	case !s.helloSent:
 		s.helloSent = true
-		up.Hello = &link.Hello{Node: a.nodeDescription(), Lives: a.table.listLives(), Held: a.table.runningOrderDigests(), Reported: a.cfg.Reported}
+		up.Hello = &link.Hello{Node: a.nodeDescription(), Lives: a.listLivesForHello(), Held: a.table.runningOrderDigests(), Reported: a.cfg.Reported}
 	default:
 		// Events are sent only once the orders are known. Until then the node may count as disconnected,
 		// and restart a child itself.

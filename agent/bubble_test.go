@@ -13,6 +13,7 @@ import (
 
 	"github.com/selfware/selfware/agent"
 	"github.com/selfware/selfware/internal/test/simtest/simproc"
+	"github.com/selfware/selfware/internal/waitlist"
 	"github.com/selfware/selfware/link"
 	"github.com/selfware/selfware/tree"
 )
@@ -154,6 +155,8 @@ type node struct {
 	calls chan *peer
 	down  atomic.Bool // dials fail
 
+	waited []string // the keys of the starts that the previous agent has left waiting
+
 	mu    sync.Mutex
 	dials []time.Time
 
@@ -188,7 +191,7 @@ func (n *node) run(change ...func(*agent.Config)) *node {
 	}
 	ctx, cancel := context.WithCancel(context.Background())
 	n.agent, n.stop, n.done = a, cancel, make(chan error, 1)
-	go func() { n.done <- a.Run(ctx) }()
+	go func() { n.done <- a.Run(waitlist.NewContext(ctx, n.waited)) }()
 	return n
 }
 

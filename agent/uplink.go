@@ -127,6 +127,7 @@ func (a *Agent) applyOrders(d *link.Down, at logPosition) {
 	a.lease.wanted = exclusive || !d.Full && a.lease.wanted
 	if d.Full {
 		a.ses.settled, a.tries, a.disconnected = true, 0, false
+		a.waitingStarts = nil
 		a.table.replaceOrders(d.Orders, now, kept...)
 		a.table.storeSecrets(d)
 		a.reportReadinessAgain()
@@ -214,4 +215,17 @@ func (a *Agent) restartSession() {
 	if a.ses != nil && a.ses.helloSent { // otherwise the description is not sent yet
 		a.ses.close(errChanged)
 	}
+}
+
+// listLivesForHello returns the lives of this agent, and those that the previous agent has left waiting. The leader
+// then repeats the orders of the waiting lives instead of treating them as lost.
+func (a *Agent) listLivesForHello() []link.Life {
+	lives := a.table.listLives()
+	for _, key := range a.waitingStarts {
+		ref, ok := ParseKey(key)
+		if e := a.table.children[ref.Path]; ok && (e == nil || e.findLife(ref.Epoch) == nil) {
+			lives = append(lives, link.Life{Ref: ref})
+		}
+	}
+	return lives
 }

@@ -24,6 +24,7 @@ import (
 	"github.com/selfware/selfware/gossip"
 	"github.com/selfware/selfware/internal/ship"
 	"github.com/selfware/selfware/internal/store/host"
+	"github.com/selfware/selfware/internal/waitlist"
 	"github.com/selfware/selfware/link"
 	"github.com/selfware/selfware/link/lineage"
 	"github.com/selfware/selfware/relay/control"
@@ -74,6 +75,8 @@ type Node struct {
 	metrics  nodeMetrics
 	stopping atomic.Bool // the node is stopping together with its children
 	api      *api.Server
+
+	waitingStarts []string // the keys of the starts that the previous agent has left waiting
 
 	storeHost *host.Host // of the shipped files and volumes
 	shipping  *ship.Coordinator
@@ -165,6 +168,7 @@ func (n *Node) openChildTable(dir string, c Config) (err error) {
 		n.table, err = n.host.openFunctionTable(n, c.Fatal)
 		return err
 	}
+	n.waitingStarts = waitlist.Take(n.keeper.Stored(waitlist.Name))
 	n.runner, err = runner.New(runner.Config{Dir: dir, Keeper: n.keeper, Store: n.storeHost, Logger: n.log.With("part", "runner")})
 	if err != nil {
 		return err

@@ -8,6 +8,7 @@ import (
 
 	"github.com/selfware/selfware/internal/priority"
 	"github.com/selfware/selfware/internal/wait"
+	"github.com/selfware/selfware/internal/waitlist"
 )
 
 // This file paces the starts of children. If 300 programs start at once, each takes 300 times as long, and their
@@ -50,6 +51,8 @@ type pacing struct {
 	admitted []admittedStart // oldest first
 	// waiting has a queue for each group. The queues take turns, so the one that was served last is at the end.
 	waiting []*startQueue
+	// unforked has the starts that have had to wait and are not forked yet, for the next agent. It may be nil.
+	unforked *waitlist.List
 }
 
 // startGroup identifies the starts that share a queue.
@@ -91,6 +94,18 @@ func newPacing() pacing {
 	}
 }
 
+// openWaitlist creates the list of waiting starts, and stores it in the keeper. A runner also works without it.
+func (r *Runner) openWaitlist() {
+	list, err := waitlist.New()
+	if err == nil {
+		r.pacing.unforked = list
+		err = r.keeper.Store(waitlist.Name, list.FD())
+	}
+	if err != nil {
+		r.log.Warn("starts that wait for their turn will be lost if the agent restarts", "err", err)
+	}
+}
+
 // waitForTurn is the start step that suspends the start of a child while too many others are busy starting.
 func (r *Runner) waitForTurn(p *proc) error {
 	if p.kind != kindChild {
@@ -111,6 +126,9 @@ func (r *Runner) waitForTurn(p *proc) error {
 		pace.waiting = append(pace.waiting, &startQueue{group: group})
 	}
 	pace.waiting[i].procs = append(pace.waiting[i].procs, p)
+	if startReasonOf(p) != "autonomy" { // a restart without a leader has the key of a process that has already run
+		pace.unforked.Add(p.key)
+	}
 	wait.Wake(pace.wake)
 	return p.suspendStart()
 }

@@ -13,6 +13,7 @@ import (
 
 	"github.com/selfware/selfware/internal/test/poll"
 	"github.com/selfware/selfware/internal/wait"
+	"github.com/selfware/selfware/internal/waitlist"
 )
 
 // pacedRig is a runner on an overloaded machine. Each supervisor may have two busy starts.
@@ -28,6 +29,10 @@ func newPacedRig(t *testing.T) *pacedRig {
 	if err != nil {
 		t.Fatal(err)
 	}
+	return startPacedRig(t, r)
+}
+
+func startPacedRig(t *testing.T, r *Runner) *pacedRig {
 	p := &pacedRig{checked: make(chan struct{}, 1), dir: t.TempDir()}
 	p.overloaded.Store(true)
 	p.busy.Store(true)
@@ -227,6 +232,34 @@ func TestLeaseEndsBeforeTurn(t *testing.T) {
 	p.overloaded.Store(false)
 	if e := p.wait("solo", Failed); !e.Fenced || e.PID != 0 {
 		t.Errorf("got %+v", e)
+	}
+}
+
+func TestWaitingStartsOutliveTheRunner(t *testing.T) {
+	for name, end := range map[string]func(*heirs, *rig){
+		"crash":   (*heirs).crash,
+		"upgrade": func(_ *heirs, g *rig) { g.Detach(); _ = g.stop() },
+	} {
+		t.Run(name, func(t *testing.T) {
+			h, s := newHeirs(t, 2), newStage(t)
+			p := startPacedRig(t, h.attach())
+			p.fillAllTurns()
+			p.startSlow("a", "stopped", "initial")
+			p.startSlow("a", "local", "autonomy")
+			p.start(s.child(Hooks{BeforeStart: shellHooks(mark("before"))}))
+			p.waitUntilInLine("c")
+			p.Stop("stopped", "test")
+			p.Kill("a0")
+			p.wait("a2", Spawned)
+			end(h, p.rig)
+
+			next := h.attach()
+			if got := waitlist.Take(next.keeper.Stored(waitlist.Name)); !slices.Equal(got, []string{"b2", "c"}) {
+				t.Errorf("the list has %q, want b2 and c", got)
+			}
+			startRig(t, next).wait("c", Up)
+			s.expect("before run")
+		})
 	}
 }
 

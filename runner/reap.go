@@ -98,6 +98,9 @@ func (r *Runner) finishProc(p *proc, end Event) {
 	r.stopTimer(p)
 	r.closeNotifySocket(p)
 	r.releaseContainer(p)
+	if !r.isDetachedOrLost() { // otherwise the start may fail only because this runner is ending
+		r.pacing.unforked.Remove(p.key)
+	}
 	if r.waitsForAfterStop(p, end) {
 		return
 	}

@@ -147,6 +147,7 @@ func (r *Runner) open() error {
 	}
 	r.adoptProcs()
 	r.adoptStoredFiles()
+	r.openWaitlist()
 	r.sendToKeeper(&wire.Message{Op: wire.Sweep})
 	swept, err := r.keeper.receiveUntil(wire.Swept)
 	if err == nil {
@@ -168,6 +169,7 @@ func (r *Runner) close() {
 	}
 	r.closeStoredFiles()
 	r.keeper.Close()
+	r.pacing.unforked.Close()
 }
 
 // Leftovers returns how many processes of an earlier keeper New has killed.

@@ -114,6 +114,7 @@ func (p *proc) isUpAtExec() bool {
 // the stop begins now. Under mu.
 func (r *Runner) onSpawned(p *proc, m *wire.Message) {
 	p.setPhase(phaseStarting)
+	r.pacing.unforked.Remove(p.key)
 	p.pid, p.startTime = m.PID, m.Start
 	p.family = r.familyFromMessage(m)
 	p.start.forkedAt = time.Now()

@@ -18,7 +18,8 @@ import (
 //   - Stop and Kill call cancelStart, and so does a shutdown. The proc ends, and the context of the work is
 //     cancelled.
 //   - An upgrade (Detach) cancels the context too. The next runner knows nothing of the start, as with a
-//     proc in the queue. Only before_start is handed over: see hook_adopt.go.
+//     proc in the queue. Only before_start is handed over: see hook_adopt.go. The next agent repeats a start that
+//     waited for its turn: see package waitlist.
 //   - In both cases resumeStart drops a result that still arrives.
 //   - The lease is checked by the keeper at the fork. If it ran out during the wait, the fork is refused.
 
