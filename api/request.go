@@ -279,6 +279,9 @@ func (s *Server) serveLocally(w http.ResponseWriter, r *http.Request) {
 		ctx, end = s.cancelOnRightsChange(ctx, rights)
 		defer end()
 	}
+	if !need.kind.isLongLived() {
+		w = &restingWriter{ResponseWriter: w, ctx: ctx}
+	}
 	if rights.Role == access.View {
 		w = outputRedactor{w}
 	}

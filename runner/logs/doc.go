@@ -22,6 +22,7 @@
 //   - A file cannot be written (full disk, wrong permissions): the program notices nothing. The output
 //     is dropped and counted, and once writing works again a line in the log says how much is missing.
 //   - The disk hangs: all logs stop, and programs block when their pipes (64 KiB) are full.
+//   - The machine is overloaded: copying rests (package priority), and programs with much output wait.
 //   - An index is missing or does not match its file (an earlier version wrote the file, the power
 //     failed, somebody truncated it): the lines that the index does not cover have no time and no run.
 //   - A log system is slow: the programs that write to it wait.

@@ -35,6 +35,10 @@ func newRig(t testing.TB, dir string, most int64, keep int) *rig {
 	if err != nil {
 		t.Fatal(err)
 	}
+	return startRig(t, s, dir)
+}
+
+func startRig(t testing.TB, s *Store, dir string) *rig {
 	g := &rig{TB: t, Store: s, dir: dir}
 	ended := make(chan struct{})
 	go func() {

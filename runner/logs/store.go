@@ -9,6 +9,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/selfware/selfware/internal/priority"
 	"github.com/selfware/selfware/internal/wait"
 )
 
@@ -26,6 +27,9 @@ type Store struct {
 	log     *slog.Logger
 	poller  *Poller
 	done    chan struct{} // closed by Stop
+
+	// Copying from the pipes and sending to log systems are bulk work. Tests replace these functions.
+	restAfterCopy, restAfterSend func(began time.Time)
 
 	wakeTidy      chan struct{}
 	senders       sync.WaitGroup // the goroutines that send to log systems
@@ -60,8 +64,10 @@ func Open(dir string, maxSize int64, keep int, log *slog.Logger) (*Store, error)
 		root.Close()
 		return nil, err
 	}
+	done := make(chan struct{})
 	return &Store{
-		root: root, maxSize: maxSize, keep: keep, log: log, poller: pipe, done: make(chan struct{}),
+		root: root, maxSize: maxSize, keep: keep, log: log, poller: pipe, done: done,
+		restAfterCopy: priority.NewMeter(done).RestSince, restAfterSend: priority.NewMeter(done).RestSince,
 		streams: make(map[uint64]*Stream), logs: make(map[string]*childLog), openFiles: make(map[*file]bool),
 		known: make(map[string]bool), followers: make(map[chan struct{}]string),
 		toCompress: make(map[string]bool), newBounds: make(map[string]Config), wakeTidy: make(chan struct{}, 1),
@@ -74,6 +80,7 @@ func (ls *Store) Run() {
 	defer tidy.Wait()
 	tidy.Go(ls.tidyLoop)
 	ls.poller.Wait(func(id uint64) {
+		defer ls.restAfterCopy(time.Now())
 		ls.mu.Lock()
 		s := ls.streams[id]
 		ls.mu.Unlock()

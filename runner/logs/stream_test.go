@@ -1,7 +1,10 @@
 package logs
 
 import (
+	"log/slog"
 	"os"
+	"path/filepath"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -24,5 +27,25 @@ func TestRegressionSilentCrashWritesNothing(t *testing.T) {
 	s.copyOnce()
 	if files, _ := os.ReadDir(g.dir); len(files) > 0 || !s.closed.Load() {
 		t.Errorf("files: %v; closed: %v", files, s.closed.Load())
+	}
+}
+
+func TestCopyingAndSendingAreBulkWork(t *testing.T) {
+	dir := t.TempDir()
+	s, err := Open(dir, 1<<20, 1, slog.New(slog.DiscardHandler))
+	if err != nil {
+		t.Fatal(err)
+	}
+	var copied, sent atomic.Bool
+	s.restAfterCopy = func(time.Time) { copied.Store(true) }
+	s.restAfterSend = func(time.Time) { sent.Store(true) }
+	g := startRig(t, s, dir)
+	w := g.programOf("c", "stdout", Config{Settings: Settings{To: toFile, File: filepath.Join(t.TempDir(), "out")}})
+	g.say(w, "line\n")
+	w.Close()
+	g.ended("c", "stdout")
+	g.stop()
+	if !copied.Load() || !sent.Load() {
+		t.Errorf("rested after copying: %v, after sending: %v", copied.Load(), sent.Load())
 	}
 }

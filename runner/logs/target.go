@@ -64,12 +64,14 @@ func sendToFirstTarget(batch []parcel) (rest []parcel, err error) {
 	defer t.Close()
 	for ; len(batch) > 0 && batch[0].from.cfg.Settings == settings; batch = batch[1:] {
 		for p := &batch[0]; len(p.text) > 0; {
+			began := time.Now()
 			message, used := p.encodeFirstMessage()
 			_ = t.SetWriteDeadline(ls.nowOrStopTime().Add(sendTimeout)) // fails for a regular file, which has no deadline
 			if _, err := t.Write(append(message, end...)); err != nil {
 				return batch, err
 			}
 			p.line, p.text = p.line.stateAfter(p.text[:used]), p.text[used:]
+			ls.restAfterSend(began)
 		}
 	}
 	return batch, nil
