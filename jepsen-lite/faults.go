@@ -90,15 +90,17 @@ func (t *tester) injectFaults(ctx context.Context) error {
 
 // injectAndHeal injects one fault, waits for hold, heals the fault and records it. It skips a fault that
 // is impossible right now, for example because there is no leader. A fault that is never possible in
-// this lab is an error. So is a load that cannot be applied, because nothing else disturbs such a run.
+// this lab is an error. For a load that fails, see recordFailedLoad.
 func (t *tester) injectAndHeal(ctx context.Context, s nemesisChoice, rng *rand.Rand, hold time.Duration) error {
 	load := nemesis.LoadOptions{Program: witnessName, Percent: t.loadPercent, Hold: hold}
 	n := nemesis.WithLoadOptions(s.choices[rng.IntN(len(s.choices))], load)
 	fault, err := n.Inject(ctx, t.lab, rng, s.target)
 	var unable *lab.Unable
 	switch {
-	case errors.As(err, &unable), err != nil && isLoad(s):
+	case errors.As(err, &unable):
 		return fmt.Errorf("cannot do %s: %w", n.Name(), err)
+	case err != nil && isLoad(s):
+		return t.recordFailedLoad(ctx, n.Name(), err)
 	case err != nil:
 		t.logf("cannot do %s now: %v", n.Name(), err)
 		return nil
@@ -110,6 +112,9 @@ func (t *tester) injectAndHeal(ctx context.Context, s nemesisChoice, rng *rand.R
 	err = fault.Heal(heal)
 	for _, p := range nemesis.Parts(fault, len(t.memberNodes())) {
 		t.recordFault(toHistoryFault(p, fault.Record().Nemesis))
+	}
+	if err != nil && isLoad(s) {
+		return t.recordFailedLoad(ctx, n.Name(), err)
 	}
 	if err != nil {
 		return fmt.Errorf("cannot heal %s: %w", n.Name(), err)

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io/fs"
 	"slices"
 
 	"github.com/selfware/selfware/jepsen-lite/history"
@@ -52,4 +53,21 @@ func (t *tester) recordTermBeforeLoads(ctx context.Context) error {
 	}
 	t.run.Term, t.run.Index = s.Cluster.Term, s.Cluster.Index
 	return nil
+}
+
+// errLoadFailed ends the faults of a run, which then goes on to its verdict.
+var errLoadFailed = errors.New("the cluster did not apply or remove a load")
+
+// recordFailedLoad handles the failure to apply or remove a load. Nothing but loads disturbs such a run, so it records
+// the failure for the checker "undisturbed" and returns errLoadFailed. If the tester is at fault, it returns err.
+func (t *tester) recordFailedLoad(ctx context.Context, name string, err error) error {
+	if _, ownFile := errors.AsType[*fs.PathError](err); ownFile || ctx.Err() != nil {
+		return err
+	}
+	t.logf("%v", err)
+	now := history.Now()
+	t.recordFault(history.Fault{
+		Nemesis: name, What: err.Error(), Start: now, End: now, Load: true, Benign: true, Evidence: map[string]uint64{"requests failed": 1},
+	})
+	return errLoadFailed
 }

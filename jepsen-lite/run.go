@@ -278,7 +278,7 @@ func (t *tester) runTrial(ctx context.Context) error {
 	for _, n := range t.lab.Nodes() {
 		n.HTTP().CloseIdleConnections() // left by the crowd; they count as open files of the nodes
 	}
-	if err == nil {
+	if err == nil || errors.Is(err, errLoadFailed) {
 		err = t.waitForRecovery(ctx)
 	}
 	t.run.Ended = history.Now()

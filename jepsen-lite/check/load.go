@@ -15,7 +15,9 @@ func checkUndisturbed(in *Input, v *Verdict) {
 	loads := 0
 	for _, f := range in.Faults {
 		v.requireCoverage(f.Load, "%s is no load", f.Nemesis)
-		if f.Load && f.Real() {
+		if f.Evidence["requests failed"] > 0 {
+			v.addFinding("the cluster did not apply or remove %s at %d: %s", f.Nemesis, f.Start, f.What)
+		} else if f.Load && f.Real() {
 			loads++
 		}
 		if f.NotStarted > 0 {

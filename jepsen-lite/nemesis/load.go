@@ -1,6 +1,7 @@
 package nemesis
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -164,8 +165,10 @@ func waitForMarkers(ctx context.Context, dir string, want int) (found int) {
 	return found
 }
 
-// removeLoad deletes the tree of a load, and waits until all its processes have exited.
-func removeLoad(ctx context.Context, c *client.Client, name, markers string) error {
+// removeLoad deletes the tree of a load, and waits until all its processes have exited. Then it removes the
+// markers. That ends the load even if the cluster does not answer, and also a child that starts late.
+func removeLoad(ctx context.Context, c *client.Client, name, markers string) (err error) {
+	defer func() { err = cmp.Or(err, os.RemoveAll(markers)) }()
 	ctx, cancel := context.WithTimeout(ctx, loadStartLimit)
 	defer cancel()
 	for {
@@ -183,5 +186,5 @@ func removeLoad(ctx context.Context, c *client.Client, name, markers string) err
 			return fmt.Errorf("processes of the deleted tree %s still run", name)
 		}
 	}
-	return os.RemoveAll(markers) // a child that starts late exits without this folder
+	return nil
 }

@@ -33,7 +33,7 @@ type Load struct {
 	Size int
 	Dir  string
 	// Marker is a file that the child creates once it is at work. All processes of the child hold a shared lock on the
-	// folder of that file until they exit.
+	// folder of that file until they exit. A child that is busy exits when the file is removed.
 	Marker string
 	// Until is when the child exits by itself. It is a point in time, so a restart does not prolong the load.
 	Until history.Time
@@ -98,6 +98,15 @@ func (l Load) timeLeft() time.Duration { return l.Until.Sub(history.Now()) }
 
 func (l Load) createMarker() error { return os.WriteFile(l.Marker, nil, 0o644) }
 
+// markerPollInterval is how often a child checks whether its marker still exists.
+const markerPollInterval = 250 * time.Millisecond
+
+// isWanted reports whether a load that has created its marker should go on.
+func (l Load) isWanted() bool {
+	_, err := os.Stat(l.Marker)
+	return err == nil && l.timeLeft() > 0
+}
+
 // runShellLoops starts Size shells that repeat a command. The kernel kills them when this process exits. They wait
 // for the end of their input, so that the first ones do not slow down the start of the others.
 func (l Load) runShellLoops(command string, lock *os.File) error {
@@ -120,7 +129,9 @@ func (l Load) runShellLoops(command string, lock *os.File) error {
 	if err := errors.Join(l.createMarker(), release.Close()); err != nil {
 		return err
 	}
-	time.Sleep(l.timeLeft())
+	for l.isWanted() {
+		time.Sleep(min(markerPollInterval, l.timeLeft()))
+	}
 	return nil
 }
 
@@ -161,7 +172,7 @@ func (l Load) floodDisk() error {
 	}
 	block := make([]byte, 1<<20)
 	rand.Read(block) // some disks do not store zeros
-	for written := 0; err == nil && l.timeLeft() > 0; {
+	for written := 0; err == nil && l.isWanted(); {
 		_, err = f.WriteAt(block, int64(written)<<20)
 		written++
 		if written%floodSyncInterval == 0 || written >= l.Size {

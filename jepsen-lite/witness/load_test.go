@@ -71,6 +71,17 @@ func TestKilledLoadLeavesNothing(t *testing.T) {
 	}
 }
 
+func TestLoadEndsWithoutItsMarker(t *testing.T) {
+	for _, kind := range []LoadKind{Spin, Flood} {
+		_, l := startLoad(t, kind, 5*time.Minute)
+		awaitMarker(t, l)
+		if err := os.Remove(l.Marker); err != nil {
+			t.Fatal(err)
+		}
+		awaitNothingLeft(t, l)
+	}
+}
+
 func TestSlowStartReportsThatItIsReady(t *testing.T) {
 	_, socket, _ := collect(t)
 	socket += ".notify"

@@ -184,6 +184,7 @@ var bugs = []bug{
 	{name: "added-instance-gets-change", promise: "P24", what: "an instance that is added during an update gets the untried revision", pkg: "simulate", test: "TestPairs", says: "P24: ", budget: time.Minute},
 	{name: "failed-change-escalates", promise: "P24", what: "crashes with a broken change count, and stop the other instances", pkg: "simulate", test: "TestPairs", says: "P24: ", budget: time.Minute},
 	{name: "unready-child-not-listed", promise: "P25", what: "a child that runs but does not answer is in no problem", pkg: "simulate", test: "TestPairs", says: "P25: ", budget: time.Minute},
+	{name: "node-not-protected", promise: "P26", what: "the keeper and the agent have no precedence over the children", pkg: "jepsen-lite", test: "TestLoadRun", says: "undisturbed   P26      NOT VALID", budget: 10 * time.Minute},
 
 	{name: "queued-child-not-listed", promise: "P5", what: "a child that waits for a sibling is in no problem", pkg: "internal/test/simtest", test: "TestListHasWhatIsDown", says: "is not in the list of problems"},
 	{name: "window-forgotten-on-leader-change", promise: "P3", what: "a new leader's cluster time jumps", pkg: "internal/test/simtest", test: "TestWindowSurvivesLeaderChange"},
