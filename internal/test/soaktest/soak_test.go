@@ -55,6 +55,8 @@ type soak struct {
 	loads   []*load
 	crashes int // as last counted; only countCrashes uses it
 
+	evidenceDir string
+
 	samples map[string]map[string]thirds // by figure and node
 	// unfilled says, by figure, what the figure depends on that the first third has not filled.
 	unfilled map[string]string
@@ -81,11 +83,13 @@ func TestNothingGrows(t *testing.T) {
 
 // startSoak starts the cluster and its trees.
 func startSoak(t *testing.T, length time.Duration) *soak {
-	c := lab.StartCluster(t, lab.Config{Nodes: 3})
 	s := &soak{
-		t: t, cluster: c, source: t.TempDir(), length: length,
+		t: t, source: t.TempDir(), length: length,
 		samples: make(map[string]map[string]thirds), unfilled: make(map[string]string),
 	}
+	s.createEvidenceDir()
+	c := lab.StartCluster(t, lab.Config{Nodes: 3, Logs: s.evidenceDir})
+	s.cluster = c
 	for _, n := range c.Nodes {
 		// Run the node as a user does: without debug logging, and with its own settings for garbage collection.
 		c.Stop(n)
@@ -135,6 +139,9 @@ func (s *soak) sampleUnderLoad() {
 				s.record(n, third, s.sample(n))
 			}
 		}
+		for _, n := range s.nodes {
+			s.saveInventory(n, third)
+		}
 		s.t.Logf("third %d took %v", third+1, time.Since(began).Round(time.Second))
 	}
 }
@@ -158,6 +165,7 @@ func (s *soak) logProcessorUse(before map[string]float64) {
 }
 
 func (s *soak) record(n *node, third int, figures map[string]float64) {
+	s.saveSample(n, third, figures)
 	for name, value := range figures {
 		if s.samples[name] == nil {
 			s.samples[name] = make(map[string]thirds)
