@@ -52,15 +52,16 @@ func (m *model) whyNoActions() string {
 	return ""
 }
 
-func (m *model) openMenu() {
+// openMenu opens a dialog with a menu of actions, or shows the notice ifEmpty.
+func (m *model) openMenu(menu []view.Action, ifEmpty string) {
 	m.notice = m.whyNoActions()
 	if m.notice != "" {
 		return
 	}
-	if menu := m.availableActions(); menu != nil {
+	if menu != nil {
 		m.dialog = &dialog{menu: menu}
 	} else {
-		m.notice = "There are no actions here: open a child or a node."
+		m.notice = ifEmpty
 	}
 }
 

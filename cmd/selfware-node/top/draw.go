@@ -22,10 +22,12 @@ w              show only the history (why)
 /              filter by name, node or state, or a log by text
 s              change the sort order
 .              actions: each shows a dry run and asks you to confirm
+u              pause, resume or roll back an update
 q  Ctrl-C      quit; Ctrl-Z suspends, Ctrl-L redraws
 
 ✖ critical: it will not fix itself   ▲ warning   · info
-CPU is in cores. RESTARTS shows the restart limit: ▮ used, ▯ left.
+CPU is in cores. RESTARTS 2/5 means 2 restarts of a limit of 5.
+REV is the revision; "old" means that an update has yet to replace it.
 PER-HOUR counts the restarts and moves of the last hour.`
 
 var margin = span{" ", plain}
@@ -124,7 +126,7 @@ func (m *model) drawFooter() []line {
 	if !m.readOnly {
 		keys += "  . actions"
 	}
-	return []line{{{" ? help  q quit  " + keys, dim}}}
+	return append(m.drawUpdateLine(), line{{" ? help  q quit  " + keys, dim}})
 }
 
 func (m *model) drawBody() []line {
@@ -173,7 +175,7 @@ func (m *model) drawUpperPane() []line {
 func (m *model) drawProblemList() (lines []line) {
 	list, cursor, room := m.listedProblems(), m.currentScreen().cursor, m.bodyHeight()*3/5
 	if m.overview.Act+m.overview.Watch == 0 {
-		lines = m.wrapText(bold, m.overview.Sentence)
+		lines = wrapWithLabel(margin, m.stateCell(m.overview.Sentence, "", true), m.width)
 	}
 	if m.once {
 		for _, p := range list {

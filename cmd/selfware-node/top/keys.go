@@ -104,7 +104,9 @@ func (m *model) handleCommandKey(keyName string) {
 	case "s":
 		s.sort, s.cursor, s.followedRow = s.sort+1, 0, ""
 	case ".":
-		m.openMenu()
+		m.openMenu(m.availableActions(), "There are no actions here: open a child or a node.")
+	case "u":
+		m.openMenu(updateActions(m.unfinishedUpdates()), "There is no update to pause, resume or roll back.")
 	}
 }
 

@@ -148,7 +148,7 @@ func (m *model) loadedRows() (rows []row, total int) {
 		return rows, total
 	case s.kind == nodesTab:
 		for _, n := range m.sortedNodeRows() {
-			add(n.ID, subject{node: n.Name}, n.cells)
+			add(n.ID, subject{node: n.Name}, func() line { return m.nodeCells(n) })
 		}
 	case s.kind == timeTab:
 		for i := range slices.Backward(s.events) {

@@ -42,7 +42,7 @@ func newScene(said string) *scene {
 	s.children = []api.ChildRow{{Severity: view.Act, Restarts: 3, Child: api.ChildStatus{Path: "pay/worker", Status: "failed", Since: ago, Reason: said, Budget: tree.Budget{Used: 2, Max: 2}}}}
 	for i := range 468 {
 		s.children = append(s.children, api.ChildRow{CPU: 0.31, Memory: 231 << 20, MemoryLimit: 256 << 20, Restarts: i % 3,
-			Child: api.ChildStatus{Path: fmt.Sprint("shop/web/api-", i), Status: "running", Node: "n2", Since: ago, Budget: tree.Budget{Used: i % 3, Max: 5}}})
+			Child: api.ChildStatus{Path: fmt.Sprint("shop/web/api-", i), Status: "running", Revision: 4, Node: "n2", Since: ago, Budget: tree.Budget{Used: i % 3, Max: 5}}})
 	}
 	s.answer()
 	return s
@@ -80,6 +80,19 @@ func (s *scene) answer() {
 	s.clampCursor()
 }
 
+// addUpdates adds a running update of mail, and a paused update of shop.
+func (s *scene) addUpdates() {
+	remedy := func(verb, name string) view.Remedy { return view.Remedy{Action: "rollout-" + verb, Target: name} }
+	s.list.Problems = append(s.list.Problems,
+		view.Problem{ID: "c", Kind: view.Updating, Severity: view.Note, Path: "mail", Headline: "the update of mail is at 2 of 3 children",
+			Remedies: []view.Remedy{remedy("pause", "mail")}},
+		view.Problem{ID: "d", Kind: view.UpdateHalted, Severity: view.Note, Path: "shop", Headline: "the update of shop is paused at 1 of 468 children",
+			Remedies: []view.Remedy{remedy("resume", "shop"), remedy("revert", "shop")}})
+	for i := 2; i < len(s.children); i++ {
+		s.children[i].Child.Revision, s.children[i].Child.Turn = 3, "waits"
+	}
+}
+
 func (s *scene) keys(names string) {
 	for name := range strings.FieldsSeq(names) {
 		k := key{name: name}
@@ -102,6 +115,9 @@ func TestScreens(t *testing.T) {
 		if d.HasArg("gone") {
 			s.err = errors.New("cannot reach the node")
 		}
+		if d.HasArg("updates") {
+			s.addUpdates()
+		}
 		if d.HasArg("leaderless") {
 			s.list.Leader, s.list.VotersAlive, s.list.Age = "", 1, 12*time.Second
 		}
@@ -113,7 +129,8 @@ func TestScreens(t *testing.T) {
 
 func TestAnyKeysAtAnySizeWithHostileText(t *testing.T) {
 	s, r := newScene(strings.Repeat("\x1b]0;x\a\x1b[2J\r\n\u009b\x9b\u202e\t漢字e\u0301 ", 5)), rand.New(rand.NewPCG(1, 2))
-	names := strings.Fields("up down down pgdn pgup G g enter enter esc esc tab shift-tab l w s / ? . a backspace")
+	names := strings.Fields("up down down pgdn pgup G g enter enter esc esc tab shift-tab l w s / ? . u a backspace")
+	s.addUpdates()
 	for range 1000 {
 		if r.IntN(5) == 0 {
 			s.width, s.height = 1+r.IntN(200), 1+r.IntN(60)
@@ -128,6 +145,25 @@ func TestAnyKeysAtAnySizeWithHostileText(t *testing.T) {
 	}
 	if s.sent > 0 {
 		t.Error("something was done without the number")
+	}
+}
+
+func TestOnlyHealthyAndCurrentStatesAreGreen(t *testing.T) {
+	for name, change := range map[string]func(*scene){
+		"healthy":     func(*scene) {},
+		"not ready":   func(s *scene) { s.children[1].Child.NotReady = "timeout" },
+		"starting":    func(s *scene) { s.children[1].Child.Status = "starting" },
+		"a warning":   func(s *scene) { s.children[1].Severity = view.Watch },
+		"no leader":   func(s *scene) { s.list.Leader = "" },
+		"unreachable": func(s *scene) { s.err = errors.New("no answer") },
+	} {
+		s := newScene("")
+		change(s)
+		s.answer()
+		row := s.childCells(&s.children[1]).render(s.width, true)
+		if strings.Contains(row, "\x1b[32m") != (name == "healthy") {
+			t.Errorf("%s: %q", name, row)
+		}
 	}
 }
 

@@ -19,7 +19,7 @@ func (m *model) drawTable() []line {
 	if m.once {
 		room = onceRows
 	}
-	what, names := "children", "CHILD STATE NODE CPU MEMORY RESTARTS PER-HOUR SINCE WHY"
+	what, names := "children", "CHILD STATE REV NODE CPU MEMORY RESTARTS PER-HOUR SINCE WHY"
 	switch s.kind {
 	case treesTab:
 		what, names = "trees and supervisors", "SUPERVISOR STATE UP CPU MEMORY RESTARTS PER-HOUR UPDATE"
@@ -54,9 +54,31 @@ func (m *model) drawTable() []line {
 
 // alignColumns pads the cells of a table to fit into room columns. Each row has a symbol, a name,
 // figures and a remark. If the table is too wide, the remark is dropped first. Then the name is cut to a
-// third of the line, and then the last figures are dropped.
+// third of the line, the gaps get narrower, and then the last figures are dropped.
 func alignColumns(grid []line, room int) []line {
-	const gap, leastRemark, longestFigure = 2, 8, 16
+	gap, last := 2, len(grid[0])-1
+	widths := fitColumns(grid, room, gap)
+	if len(widths) < last {
+		gap = 1
+		widths = fitColumns(grid, room, gap)
+		widths = widths[:min(len(widths), last)]
+	}
+	shown := len(widths)
+	for k, cells := range grid {
+		for i := 1; i < min(shown, last); i++ {
+			cells[i].text = truncateLeft(cells[i].text, widths[i]-gap)
+			if i < shown-1 {
+				cells[i].text += strings.Repeat(" ", max(0, widths[i]-textWidth(cells[i].text)))
+			}
+		}
+		grid[k] = cells[:shown]
+	}
+	return grid
+}
+
+// fitColumns returns the widths of the columns that fit into room, each including its gap.
+func fitColumns(grid []line, room, gap int) []int {
+	const leastRemark, longestFigure = 8, 16
 	last := len(grid[0]) - 1
 	widths, used := make([]int, last+1), 0
 	for i := range last {
@@ -73,38 +95,39 @@ func alignColumns(grid []line, room int) []line {
 	for left := room + gap; shown <= last && widths[shown] <= left; shown++ {
 		left -= widths[shown]
 	}
-	for k, cells := range grid {
-		for i := 1; i < min(shown, last); i++ {
-			cells[i].text = truncateLeft(cells[i].text, widths[i]-gap)
-			if i < shown-1 {
-				cells[i].text += strings.Repeat(" ", max(0, widths[i]-textWidth(cells[i].text)))
-			}
-		}
-		grid[k] = cells[:shown]
-	}
-	return grid
+	return widths[:shown]
 }
 
-// rowCells returns the cells of a table row, with a dash for each unknown figure. Only a row with a
-// problem gets a color.
-func rowCells(s view.Severity, name, state string, figures []string, remark string) line {
-	l := line{severitySymbol(s), {name, plain}, {state, severitySymbol(s).style}}
-	for _, text := range figures {
-		l = append(l, span{cmp.Or(text, "-"), plain})
+// rowCells returns the cells of a table row, with a dash for each unknown figure.
+func rowCells(s view.Severity, name string, state span, figures line, remark string) line {
+	l := line{severitySymbol(s), {name, plain}, state}
+	for _, figure := range figures {
+		l = append(l, span{cmp.Or(figure.text, "-"), figure.style})
 	}
 	return append(l, span{remark, dim})
 }
 
+// stateCell shows a state in the color of its problem, or in green if it is healthy. Data that may be out of date is
+// never green.
+func (m *model) stateCell(state string, s view.Severity, healthy bool) span {
+	if healthy && s != view.Act && s != view.Watch && m.connectionError == "" && !m.isLeaderless() {
+		return span{state, green}
+	}
+	return span{state, severitySymbol(s).style}
+}
+
 func (m *model) childCells(r *api.ChildRow) line {
 	c, remark := &r.Child, ""
-	figures := []string{c.Node, "", "", formatRestartMeter(c.Budget), fmt.Sprint(r.Restarts)}
+	healthy := c.Status == string(tree.PhaseRunning) && c.NotReady == "" && r.Running >= r.Wanted
+	state := m.stateCell(c.Status, r.Severity, healthy)
+	figures := line{{text: c.Node}, {}, {}, restartsCell(c.Budget), {text: fmt.Sprint(r.Restarts)}}
 	if r.Memory > 0 {
-		figures[1], figures[2] = fmt.Sprintf("%.2f", r.CPU), formatMemory(r.Memory, r.MemoryLimit)
+		figures[1].text, figures[2].text = fmt.Sprintf("%.2f", r.CPU), formatMemory(r.Memory, r.MemoryLimit)
 	}
 	switch {
 	case c.Supervisor:
-		figures[0] = fmt.Sprint(r.Running, "/", r.Wanted)
-		return rowCells(r.Severity, c.Path, c.Status, figures, r.Rollout)
+		figures[0].text = fmt.Sprint(r.Running, "/", r.Wanted)
+		return rowCells(r.Severity, c.Path, state, figures, m.updateState(r))
 	case c.Status != string(tree.PhaseRunning):
 		remark = strings.TrimPrefix(c.Reason, c.Path+" ")
 	case c.Paused != nil:
@@ -115,20 +138,25 @@ func (m *model) childCells(r *api.ChildRow) line {
 	if c.Extra {
 		remark = textutil.JoinClauses("extra instance", remark)
 	}
-	if c.Revision > 1 || c.Revision > 0 && c.Turn != "" { // the first revision is not worth a remark, except during an update
-		remark = textutil.JoinClauses(remark, fmt.Sprint("revision ", c.Revision))
+	if c.Turn == string(tree.TurnTries) {
+		remark = textutil.JoinClauses(remark, "being updated")
 	}
-	return rowCells(r.Severity, c.Path, c.Status, append(figures, m.formatAge(c.Since)), remark)
+	figures = slices.Concat(line{revisionCell(c)}, figures, line{{text: m.formatAge(c.Since)}})
+	return rowCells(r.Severity, c.Path, state, figures, remark)
 }
 
-// formatRestartMeter shows a restart limit as one box for each restart, or as numbers if there are too
-// many for boxes.
-func formatRestartMeter(b tree.Budget) string {
-	const boxes = 6
-	if max(b.Max, b.Used) > boxes {
-		return fmt.Sprint(b.Used, "/", b.Max)
+// restartsCell shows how many restarts of a restart limit are used.
+func restartsCell(b tree.Budget) span {
+	text := fmt.Sprint(b.Used, "/", b.Max)
+	switch {
+	case b.Used == 0 && b.Max == 0:
+		return span{}
+	case b.Used == 0:
+		return span{text, plain}
+	case b.Used < b.Max:
+		return span{text, yellow}
 	}
-	return strings.Repeat("▮", max(0, b.Used)) + strings.Repeat("▯", max(0, b.Max-b.Used))
+	return span{text, red}
 }
 
 func formatMemory(used, limit int64) string {
@@ -214,15 +242,17 @@ func nodeRole(n api.NodeStatus) string {
 	return "member"
 }
 
-func (n *nodeRow) cells() line {
-	u, figures := n.usage.Machine, []string{nodeRole(n.NodeStatus), fmt.Sprint(n.Children), "", "", "", ""}
+func (m *model) nodeCells(n *nodeRow) line {
+	u, figures := n.usage.Machine, line{{text: nodeRole(n.NodeStatus)}, {text: fmt.Sprint(n.Children)}, {}, {}, {}, {}}
 	if u.Cores > 0 {
-		figures[2], figures[3], figures[4] = fmt.Sprintf("%.1f/%d", u.CPU, u.Cores), formatMemory(u.Memory, u.MemoryTotal), fmt.Sprintf("%.0f %%", 100*u.Pressure)
+		figures[2].text = fmt.Sprintf("%.1f/%d", u.CPU, u.Cores)
+		figures[3].text = formatMemory(u.Memory, u.MemoryTotal)
+		figures[4].text = fmt.Sprintf("%.0f %%", 100*u.Pressure)
 	}
 	if u.DiskWrites > 0 {
-		figures[5] = fmt.Sprintf("%.0f ms", 1000*u.DiskP99)
+		figures[5].text = fmt.Sprintf("%.0f ms", 1000*u.DiskP99)
 	}
-	return rowCells(n.severity, n.Name, n.Status, figures, n.Reason)
+	return rowCells(n.severity, n.Name, m.stateCell(n.Status, n.severity, n.Status == "alive"), figures, n.Reason)
 }
 
 // findNode returns the node with a name. It prefers a current member to a node of the same name that has

@@ -15,6 +15,7 @@ const (
 	dim      style = "2"
 	reversed style = "7"
 	red      style = "31"
+	green    style = "32"
 	yellow   style = "33"
 )
 
