@@ -4,6 +4,7 @@ import (
 	"log/slog"
 	"os"
 	"path/filepath"
+	"strings"
 	"sync/atomic"
 	"testing"
 	"time"
@@ -47,5 +48,19 @@ func TestCopyingAndSendingAreBulkWork(t *testing.T) {
 	g.stop()
 	if !copied.Load() || !sent.Load() {
 		t.Errorf("rested after copying: %v, after sending: %v", copied.Load(), sent.Load())
+	}
+}
+
+func TestMarksAreRotated(t *testing.T) {
+	g := newRig(t, t.TempDir(), 8<<20, 1)
+	const runs, markBytes = 10, maxMarksFileSize / 4
+	for epoch := range uint64(runs) {
+		g.Ended("c", Config{Epoch: epoch + 1, Since: time.Now()}, strings.Repeat("x", markBytes))
+		g.read("c", Options{Tail: 1}) // this writes the marks that are waiting
+	}
+	g.compressed("c")
+	files, _ := filepath.Glob(filepath.Join(g.dir, "c", Marks+".log.[0-9]*"))
+	if size := len(g.text("c/" + Marks + ".log")); size == 0 || size > maxMarksFileSize+markBytes || len(files) != 1 {
+		t.Errorf("the file of marks has %d bytes, and the rotated files are %v", size, files)
 	}
 }
