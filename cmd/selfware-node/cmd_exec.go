@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"io"
 	"os"
 	"os/signal"
 	"strings"
@@ -17,7 +16,7 @@ import (
 	"golang.org/x/term"
 
 	"github.com/selfware/selfware/api"
-	"github.com/selfware/selfware/api/client"
+	"github.com/selfware/selfware/internal/execclient"
 	"github.com/selfware/selfware/internal/execstream"
 )
 
@@ -59,7 +58,10 @@ func (a *app) execInChild(c *cli.Context) error {
 		return err
 	}
 	defer cl.Close()
-	target, conn, err := startExec(c, cl, request)
+	target, conn, err := execclient.Start(c.Context, cl, request)
+	if target.Path != "" && target.Path != request.Path {
+		fmt.Fprintln(c.App.ErrWriter, describeChosenInstance(target))
+	}
 	if err != nil {
 		return explainError(c, err) // not for later errors: it would replace the exit code after a signal
 	}
@@ -67,24 +69,6 @@ func (a *app) execInChild(c *cli.Context) error {
 	a.signals.claimSecondSignal() // exiting at once would leave the terminal in raw mode
 	exit, err := attachToCommand(c, execstream.NewClient(conn), request.Terminal != nil)
 	return execResult(c, target, exit, err)
-}
-
-// startExec starts a command in the worker at request.Path, or in one of its instances.
-func startExec(c *cli.Context, cl *client.Client, request api.Exec) (api.ExecTarget, io.ReadWriteCloser, error) {
-	target, err := cl.ExecTarget(c.Context, request.Path)
-	var p *api.Problem
-	if errors.As(err, &p) && strings.HasPrefix(p.Detail, "there is no GET /v1/exec") {
-		err = errors.New("cannot run a command: exec needs version 0.3 on all nodes, and this node or the leader is older; upgrade it first")
-	}
-	if err != nil {
-		return target, nil, err
-	}
-	if target.Path != request.Path {
-		fmt.Fprintln(c.App.ErrWriter, describeChosenInstance(target))
-	}
-	request.Path, request.Epoch = target.Path, target.Epoch
-	conn, err := cl.Exec(c.Context, request)
-	return target, conn, err
 }
 
 func describeChosenInstance(target api.ExecTarget) string {
@@ -100,8 +84,7 @@ func execResult(c *cli.Context, target api.ExecTarget, exit execstream.Exit, err
 	case errors.Is(err, syscall.EPIPE):
 		return exitCode(signalExitBase + int(syscall.SIGPIPE))
 	case errors.Is(err, execstream.ErrDisconnected):
-		return fmt.Errorf("lost the connection to %s, which kills the command if it is still running; "+
-			"the network may have failed, a node may have been restarted or upgraded, or your access may have changed", target.Node)
+		return execclient.ExplainDisconnect(target)
 	case err != nil:
 		return err
 	case exit.Reason != "":

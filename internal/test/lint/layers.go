@@ -36,6 +36,7 @@ var layers = map[string][]string{
 	"internal/pipenet":      {},
 	"internal/proxyproto":   {},
 	"internal/waitlist":     {},
+	"internal/execclient":   {"api", "api/client"},
 
 	"internal/image/layout":  {},
 	"internal/folder":        {"internal/image/layout"},
@@ -112,13 +113,13 @@ var layers = map[string][]string{
 	"bench":             append([]string{"node", "api/client", "api/web", "internal/pty", "internal/folder", "internal/image/layout"}, below...),
 	"cmd/selfware-node": {
 		"internal/backup", "internal/fileapi", "internal/upload", "notify", "view", "access", "keys", "journal", "node", "api", "api/client", "api/web", "spec", "tree", "tree/rtsignal", "runner", "keeper", "keeper/watcher", "relay/system", "bench", "simulate",
-		"internal/store/host", "doctor", "cmd/selfware-node/bundle", "internal/action", "internal/execstream", "internal/expand",
+		"internal/store/host", "doctor", "cmd/selfware-node/bundle", "internal/action", "internal/execclient", "internal/execstream", "internal/expand",
 		"cmd/selfware-node/progress", "cmd/selfware-node/top",
 		"cmd/selfware-node/dev", "cmd/selfware-node/importer", "cmd/selfware-node/knock", "cmd/selfware-node/recovery", "cmd/selfware-node/replay", "cmd/selfware-node/show",
 	},
 	"cmd/selfware-node/dev":         {"internal/upload", "api", "api/client", "node", "internal/folder", "internal/store/host", "keeper/leftover", "cmd/selfware-node/show"},
 	"cmd/selfware-node/progress":    {},
-	"cmd/selfware-node/top":         {"internal/action", "api", "api/client", "tree", "view", "cmd/selfware-node/show"},
+	"cmd/selfware-node/top":         {"internal/action", "internal/execclient", "internal/execstream", "api", "api/client", "tree", "view", "cmd/selfware-node/show"},
 	"cmd/selfware-node/importer":    {"internal/compose", "internal/composeenv", "internal/expand", "internal/image/layout", "internal/sandbox", "spec", "tree"},
 	"cmd/selfware-node/knock":       {"cmd/selfware-node/progress", "doctor", "keys", "cluster/mux", "link"},
 	"cmd/selfware-node/recovery":    {"cluster", "cluster/mux", "cluster/raftstore", "fsm", "node"},
