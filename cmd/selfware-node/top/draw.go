@@ -23,6 +23,7 @@ w              show only the history (why)
 s              change the sort order
 .              actions: each shows a dry run and asks you to confirm
 u              pause, resume or roll back an update
+x              open a shell in the child; type exit to return
 q  Ctrl-C      quit; Ctrl-Z suspends, Ctrl-L redraws
 
 ✖ critical: it will not fix itself   ▲ warning   · info
@@ -112,10 +113,14 @@ func (m *model) drawTabLine() line {
 }
 
 func (m *model) drawFooter() []line {
-	s, keys := m.currentScreen(), "Enter open  Tab next  l log  / filter  s sort"
+	s, keys := m.currentScreen(), "Enter open  Tab next  l log  / filter"
 	switch {
 	case m.notice != "":
 		return clampedSlice(m.wrapText(bold, m.notice), 0, 3)
+	case m.isShellStarting():
+		return []line{{{" Ctrl-C cancel", dim}}}
+	case m.shell != nil:
+		return []line{{{" Press Esc to return to top.", bold}}}
 	case m.dialog != nil:
 		return []line{{{" ↑ ↓ choose  Enter continue  Esc close", dim}}}
 	case m.typing:
@@ -124,12 +129,19 @@ func (m *model) drawFooter() []line {
 		keys = "Esc back  ↑ ↓ move  w why  l log  / filter"
 	}
 	if !m.readOnly {
-		keys += "  . actions"
+		keys += "  . actions  x shell"
 	}
-	return append(m.drawUpdateLine(), line{{" ? help  q quit  " + keys, dim}})
+	keys = " ? help  q quit  " + keys
+	if withSort := keys + "  s sort"; s.sortOrder() != "" && textWidth(withSort) <= m.width {
+		keys = withSort
+	}
+	return append(m.drawUpdateLine(), line{{keys, dim}})
 }
 
 func (m *model) drawBody() []line {
+	if m.shell != nil {
+		return m.drawShell()
+	}
 	if m.dialog != nil {
 		return m.drawDialog()
 	}

@@ -31,6 +31,10 @@ func (m *model) handleKey(k key) {
 	s := m.currentScreen()
 	m.notice = ""
 	switch {
+	case m.shell != nil:
+		if k.name == "esc" || k.name == "ctrl-c" {
+			m.shell = nil
+		}
 	case k.name == "ctrl-c":
 		m.quit = true
 	case m.isTerminalTooSmall(): // the user must not confirm a question that cannot be read
@@ -105,6 +109,8 @@ func (m *model) handleCommandKey(keyName string) {
 		s.sort, s.cursor, s.followedRow = s.sort+1, 0, ""
 	case ".":
 		m.openMenu(m.availableActions(), "There are no actions here: open a child or a node.")
+	case "x":
+		m.requestShell()
 	case "u":
 		m.openMenu(updateActions(m.unfinishedUpdates()), "There is no update to pause, resume or roll back.")
 	}
@@ -152,7 +158,7 @@ func (d *keyDecoder) decodeInput(data string) (keys []key) {
 		r, n := utf8.DecodeRuneInString(d.rest)
 		k := key{name: controls[r]}
 		switch {
-		case data != "" && d.rest == "\x1b", !utf8.FullRuneInString(d.rest):
+		case (data != "" || d.pasting) && d.rest == "\x1b", !utf8.FullRuneInString(d.rest):
 			return keys
 		case strings.HasPrefix(d.rest, "\x1b[") || strings.HasPrefix(d.rest, "\x1bO"):
 			end := strings.IndexFunc(d.rest[2:], func(r rune) bool { return r < ' ' || r >= '@' }) + 1

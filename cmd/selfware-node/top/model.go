@@ -59,6 +59,7 @@ type model struct {
 
 	typing bool // the user is typing the filter
 	dialog *dialog
+	shell  *shell
 	notice string // shown until the next key press
 	quit   bool
 }

@@ -66,6 +66,9 @@ type session struct {
 	term    terminal
 	workers sync.WaitGroup
 	results chan func()
+	signals <-chan os.Signal
+	input   chan string
+	decoder keyDecoder
 	err     error // ends the session when set
 
 	state, log pollState
@@ -84,7 +87,10 @@ func Run(ctx context.Context, cfg Config) error {
 	if err != nil {
 		return err
 	}
-	s := &session{cfg: cfg, m: m, term: terminal{in: cfg.In, out: cfg.Out}, results: make(chan func())}
+	s := &session{
+		cfg: cfg, m: m, term: terminal{in: cfg.In, out: cfg.Out},
+		results: make(chan func()), signals: signals, input: make(chan string),
+	}
 	defer s.workers.Wait()
 	defer s.term.restore()
 	ctx, cancel := context.WithCancel(ctx)
@@ -93,17 +99,17 @@ func Run(ctx context.Context, cfg Config) error {
 		return err
 	}
 	s.runInBackground(ctx, func() func() {
-		err := s.term.readKeys(ctx, func(keys []key) { s.sendToLoop(ctx, func() { s.handleKeys(keys) }) })
+		err := s.term.readInput(ctx, s.input)
 		return func() { s.err = fmt.Errorf("cannot read the terminal: %w", err) }
 	})
-	s.runEventLoop(ctx, signals)
+	s.runEventLoop(ctx)
 	if d := m.dialog; d != nil && d.stage == sending {
 		return fmt.Errorf("top exited before the answer to `%s` arrived: it may or may not have been done", escapeInvisible(d.action.CommandLine()))
 	}
 	return s.err
 }
 
-func (s *session) runEventLoop(ctx context.Context, signals <-chan os.Signal) {
+func (s *session) runEventLoop(ctx context.Context) {
 	tick := time.NewTicker(refreshEvery)
 	defer tick.Stop()
 	for changed := true; s.err == nil && !s.m.quit; {
@@ -115,6 +121,10 @@ func (s *session) runEventLoop(ctx context.Context, signals <-chan os.Signal) {
 		}
 		s.startDueRequests(ctx)
 		changed = true
+		input := s.input
+		if s.m.isShellStarting() && len(s.m.shell.typedAhead) >= maxTypedAhead {
+			input = nil
+		}
 		select {
 		case <-ctx.Done():
 			s.err = context.Cause(ctx)
@@ -122,18 +132,39 @@ func (s *session) runEventLoop(ctx context.Context, signals <-chan os.Signal) {
 			s.state.due, s.log.due, changed = true, true, false
 		case apply := <-s.results:
 			apply()
-		case sig := <-signals:
-			s.resetTerminal()
-			if sig == syscall.SIGQUIT || sig == syscall.SIGABRT {
-				s.err = fmt.Errorf("ended by signal (%v)", sig)
-			}
+		case data := <-input:
+			s.handleInput(data)
+		case sig := <-s.signals:
+			s.handleSignal(sig)
 		}
+	}
+}
+
+func (s *session) handleSignal(sig os.Signal) {
+	s.resetTerminal()
+	if sig == syscall.SIGQUIT || sig == syscall.SIGABRT {
+		s.err = fmt.Errorf("ended by signal (%v)", sig)
 	}
 }
 
 func (s *session) resetTerminal() {
 	s.err = s.term.enterRawMode()
 	s.m.width, s.m.height = terminalSizeOr(s.cfg.Out, s.m.width, s.m.height)
+}
+
+// handleInput decodes input byte by byte, because everything after the key that opens a shell belongs to the shell.
+func (s *session) handleInput(data string) {
+	if data == "" {
+		s.handleKeys(s.decoder.decodeInput(""))
+	}
+	for data != "" {
+		if s.m.isShellStarting() {
+			data = s.m.keepInputForShell(data)
+			continue
+		}
+		s.handleKeys(s.decoder.decodeInput(data[:1]))
+		data = data[1:]
+	}
 }
 
 func (s *session) handleKeys(keys []key) {
@@ -152,7 +183,7 @@ func (s *session) handleKeys(keys []key) {
 }
 
 // startDueRequests starts a request for each piece of data that the model lacks or must refresh, and for
-// the action of a dialog.
+// a shell or the action of a dialog.
 func (s *session) startDueRequests(ctx context.Context) {
 	m, screen := s.m, s.m.currentScreen()
 	if q, had := m.currentQuery(), screen.events; !s.state.busy && (s.state.due || q != screen.asked) {
@@ -168,6 +199,9 @@ func (s *session) startDueRequests(ctx context.Context) {
 			out := fetchLog(ctx, s.cfg.Client, q)
 			return func() { s.log.busy = false; screen.applyLog(out) }
 		})
+	}
+	if m.shell != nil && m.shell.cancel == nil {
+		s.startShell(ctx, m.shell)
 	}
 	if d := m.dialog; d != nil && !d.busy && (d.stage == awaitingDryRun || d.stage == sending) {
 		d.busy = true

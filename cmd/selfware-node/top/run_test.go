@@ -24,6 +24,7 @@ type mockNode struct {
 	stops   atomic.Int32
 	gone    atomic.Bool
 	changes chan string
+	exec    http.HandlerFunc
 }
 
 func newMockNode(t *testing.T) *mockNode {
@@ -33,6 +34,9 @@ func newMockNode(t *testing.T) *mockNode {
 		switch body, _ := io.ReadAll(r.Body); {
 		case n.gone.Load():
 			panic(http.ErrAbortHandler)
+		case r.URL.Path == "/v1/exec":
+			n.exec(w, r)
+			return
 		case !known && r.Header.Get(api.HeaderKey) == "":
 			t.Errorf("top asks %s %s", r.Method, r.URL)
 		case !known:

@@ -17,6 +17,9 @@ import (
 const (
 	enterModes = "\x1b[?1049h\x1b[?25l\x1b[?7l\x1b[?2004h"
 	leaveModes = "\x1b[m\x1b[H\x1b[J\x1b[?2004l\x1b[?7h\x1b[?25h\x1b[?1049l"
+	// resetModes undoes what a killed program may have left: colors, a character set, insert mode, a scrolling region,
+	// application keys, and reports of the mouse and the focus.
+	resetModes = "\x1b[m\x1b(B\x0f\x1b[4l\x1b[r\x1b[?1l\x1b>\x1b[?1000;1002;1003;1004;1006l"
 	// escapeWaitMillis is how long to wait for the rest of an escape sequence.
 	escapeWaitMillis = 50
 )
@@ -51,6 +54,18 @@ func (t *terminal) restore() {
 	}
 }
 
+// showNormalScreen leaves the alternate screen but not raw mode, and prints a heading. If the terminal is gone,
+// readInput reports that.
+func (t *terminal) showNormalScreen(heading string) {
+	_, _ = t.out.WriteString(leaveModes + "\r\n" + escapeInvisible(heading) + "\r\n")
+}
+
+// showAlternateScreen undoes showNormalScreen, and causes a full repaint.
+func (t *terminal) showAlternateScreen() {
+	_, _ = t.out.WriteString("\r\n" + enterModes + resetModes)
+	t.shown = nil
+}
+
 // suspendProcess does what Ctrl-Z does outside raw mode. It sends the signal to the calling thread, so
 // that the process stops before the call returns.
 func (t *terminal) suspendProcess() error {
@@ -83,10 +98,10 @@ func (t *terminal) paintChangedLines(lines []string) (err error) {
 	return err
 }
 
-// readKeys passes key presses to onKeys until ctx ends or the terminal is gone. It uses poll(2), because
-// a blocking read could not be interrupted, and non-blocking mode would also affect the shell, which
-// shares the file's flags.
-func (t *terminal) readKeys(ctx context.Context, onKeys func([]key)) error {
+// readInput sends the terminal's input to a channel until ctx ends or the terminal is gone. If nothing follows an ESC
+// for a while, it sends "". It uses poll(2), because a blocking read could not be interrupted, and non-blocking mode
+// would also affect the user's shell, which shares the file's flags.
+func (t *terminal) readInput(ctx context.Context, input chan<- string) error {
 	woken, wake, err := os.Pipe()
 	if err != nil {
 		return err
@@ -94,10 +109,10 @@ func (t *terminal) readKeys(ctx context.Context, onKeys func([]key)) error {
 	defer woken.Close()
 	context.AfterFunc(ctx, func() { wake.Close() })
 	fds := []unix.PollFd{{Fd: int32(t.in.Fd()), Events: unix.POLLIN}, {Fd: int32(woken.Fd()), Events: unix.POLLIN}}
-	var d keyDecoder
+	var data string
 	for buf := make([]byte, 4096); ; {
 		wait := -1
-		if d.rest == "\x1b" && !d.pasting {
+		if strings.HasSuffix(data, "\x1b") {
 			wait = escapeWaitMillis
 		}
 		n, err := unix.Poll(fds, wait)
@@ -112,6 +127,10 @@ func (t *terminal) readKeys(ctx context.Context, onKeys func([]key)) error {
 		if err != nil {
 			return err
 		}
-		onKeys(d.decodeInput(string(buf[:n])))
+		data = string(buf[:n])
+		select {
+		case input <- data:
+		case <-ctx.Done():
+		}
 	}
 }
