@@ -116,7 +116,7 @@ func (m *model) drawFooter() []line {
 	s, keys := m.currentScreen(), "Enter open  Tab next  l log  / filter"
 	switch {
 	case m.notice != "":
-		return clampedSlice(m.wrapText(bold, m.notice), 0, 3)
+		return append(m.drawUpdateLine(), clampedSlice(m.wrapText(bold, m.notice), 0, 3)...)
 	case m.isShellStarting():
 		return []line{{{" Ctrl-C cancel", dim}}}
 	case m.shell != nil:
