@@ -10,7 +10,6 @@ import (
 	"time"
 
 	"github.com/selfware/selfware/internal/sandbox"
-	"github.com/selfware/selfware/internal/waitlist"
 	"github.com/selfware/selfware/link"
 	"github.com/selfware/selfware/runner"
 	"github.com/selfware/selfware/tree"
@@ -93,7 +92,7 @@ func (a *Agent) Run(ctx context.Context) error {
 	a.timer = time.NewTimer(0)
 	defer a.timer.Stop()
 	a.lastSettled = time.Now()
-	a.waitingStarts = waitlist.FromContext(ctx)
+	a.waitingStarts = a.cfg.WaitingStarts
 	a.startSession(ctx)
 	if err := a.runLoop(ctx); err != nil {
 		a.closeWithoutBye()

@@ -13,7 +13,6 @@ import (
 
 	"github.com/selfware/selfware/agent"
 	"github.com/selfware/selfware/internal/test/simtest/simproc"
-	"github.com/selfware/selfware/internal/waitlist"
 	"github.com/selfware/selfware/link"
 	"github.com/selfware/selfware/tree"
 )
@@ -180,7 +179,7 @@ func newNode(t *testing.T) *node {
 func (n *node) run(change ...func(*agent.Config)) *node {
 	c := agent.Config{
 		Node:   link.Node{ID: "id1", Name: "n1", Boot: "b1"},
-		Runner: n.procs, Dial: n.dial, Seed: 1,
+		Runner: n.procs, Dial: n.dial, Seed: 1, WaitingStarts: n.waited,
 	}
 	for _, f := range change {
 		f(&c)
@@ -191,7 +190,7 @@ func (n *node) run(change ...func(*agent.Config)) *node {
 	}
 	ctx, cancel := context.WithCancel(context.Background())
 	n.agent, n.stop, n.done = a, cancel, make(chan error, 1)
-	go func() { n.done <- a.Run(waitlist.NewContext(ctx, n.waited)) }()
+	go func() { n.done <- a.Run(ctx) }()
 	return n
 }
 

@@ -116,6 +116,8 @@ type Config struct {
 	Alone time.Duration
 	// Reported lists earlier starts of the node (Node.Boot) whose agent ended with AllReported.
 	Reported []string
+	// WaitingStarts has the keys (see ParseKey) of the runs that the previous agent was ordered to start, but never forked.
+	WaitingStarts []string
 	// Seed seeds the random part of the pauses. Each node needs a different seed.
 	Seed uint64
 

@@ -324,7 +324,8 @@ func (n *Node) openAgent() (err error) {
 	n.agent, err = agent.New(agent.Config{
 		Node: n.self, Labels: n.labelsFunc(), Runner: n.table, Ports: n.openRelayController(), Folders: n.storeHost.FoldersOf, Placed: n.isPlacedHere, Dial: n.connectToLeader,
 		Silence: times.Hush(), Alone: times.Alone, Lease: agent.Lease{Renew: times.Renew, Soft: times.Soft, Fence: times.Fence},
-		Reported: readReportedStarts(n.dir), Seed: n.self.BootSeq, End: n.stopAllChildren, Health: n.health.out, Logger: n.log.With("part", "agent"),
+		Reported: readReportedStarts(n.dir), WaitingStarts: n.waitingStarts,
+		Seed: n.self.BootSeq, End: n.stopAllChildren, Health: n.health.out, Logger: n.log.With("part", "agent"),
 	})
 	if err != nil {
 		return err

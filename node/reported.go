@@ -5,8 +5,6 @@ import (
 	"os"
 	"path/filepath"
 	"strings"
-
-	"github.com/selfware/selfware/internal/waitlist"
 )
 
 // The file run/reported lists the starts of this node whose agent ended with no unreported restart, one
@@ -42,7 +40,7 @@ func addReportedStart(dir, boot string) error {
 
 // runAgent runs the agent, and then records this start if the agent has reported all its restarts.
 func (n *Node) runAgent(ctx context.Context) error {
-	err := n.agent.Run(waitlist.NewContext(ctx, n.waitingStarts))
+	err := n.agent.Run(ctx)
 	if !n.agent.AllReported() {
 		return err
 	}

@@ -1,7 +1,6 @@
 package waitlist
 
 import (
-	"context"
 	"fmt"
 	"io"
 	"math"
@@ -89,18 +88,5 @@ func Take(f *os.File) (keys []string) {
 			keys = append(keys, key)
 		}
 	}
-	return keys
-}
-
-type contextKey struct{}
-
-// NewContext returns a context that carries the result of Take to the agent's Run.
-func NewContext(ctx context.Context, keys []string) context.Context {
-	return context.WithValue(ctx, contextKey{}, keys)
-}
-
-// FromContext returns the keys that were passed to NewContext, or nil.
-func FromContext(ctx context.Context) []string {
-	keys, _ := ctx.Value(contextKey{}).([]string)
 	return keys
 }

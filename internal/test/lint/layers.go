@@ -87,7 +87,7 @@ var layers = map[string][]string{
 	"keys":               {"internal/certchain"},
 	"internal/certchain": {},
 	"fsm":                {"access", "tree", "supervisor", "supervisor/breaker", "link", "tree/message"},
-	"agent":              {"internal/waitlist", "internal/oci", "internal/sandbox", "internal/store/claim", "internal/expand", "metrics", "tree", "supervisor/health", "link", "runner", "fence", "relay/sockets"},
+	"agent":              {"internal/oci", "internal/sandbox", "internal/store/claim", "internal/expand", "metrics", "tree", "supervisor/health", "link", "runner", "fence", "relay/sockets"},
 	"function":           {"tree", "supervisor", "fence"},
 	"function/table":     {"tree", "supervisor", "supervisor/health", "fence", "link", "runner", "agent", "function"},
 	"cluster": {
