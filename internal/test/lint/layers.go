@@ -12,7 +12,7 @@ var below = []string{
 	"keeper/wire", "keeper/leftover", "keeper/watcher", "keeper", "runner", "runner/logs", "gossip", "fsm", "agent", "api", "api/peer", "function", "function/table",
 	"cluster", "cluster/decide", "cluster/raftstore", "cluster/raftnet", "cluster/mux",
 	"relay", "relay/control", "relay/sockets", "relay/system", "usage", "metrics", "notify", "internal/childreport", "internal/execstream",
-	"internal/ship", "internal/store", "internal/store/host", "internal/store/plan", "internal/cgroupfs", "internal/oci", "internal/sandbox",
+	"internal/waitlist", "internal/ship", "internal/store", "internal/store/host", "internal/store/plan", "internal/cgroupfs", "internal/oci", "internal/sandbox",
 }
 
 // helpers are the small packages at the bottom, which every package may import.
