@@ -33,8 +33,8 @@ type Says struct {
 	Reason   string `json:"reason,omitempty" doc:"Why it is not Healthy"`
 	// Hooks says which hook runs, and why the last reload has failed.
 	Hooks string `json:"hooks,omitempty" doc:"Which hook runs, and why the last reload has failed"`
-	// Waiting says why its start waits for its files, volumes or ports.
-	Waiting string `json:"waiting,omitempty" example:"fetching its files: 40 of 100 MB" doc:"Why its start waits for its files, volumes or ports"`
+	// Waiting says why its start waits for its files, volumes, ports or startup check.
+	Waiting string `json:"waiting,omitempty" example:"fetching its files: 40 of 100 MB" doc:"Why its start waits for its files, volumes, ports or startup check"`
 }
 
 func (s *Server) addChildReportRoutes() {
@@ -79,7 +79,7 @@ func (s *Server) getChildReports(ctx context.Context, in *saysInput) (*answer[[]
 func saysOf(r childreport.Report, node string) Says {
 	return Says{
 		Path: r.Path, Node: node, PID: r.PID, Status: r.Status, NotReady: r.NotReady, NotEnforced: r.NotEnforced,
-		Health: r.Health, Severity: r.Severity, Reason: r.Reason, Hooks: r.Hooks, Waiting: cmp.Or(r.Waiting, r.AwaitedPort),
+		Health: r.Health, Severity: r.Severity, Reason: r.Reason, Hooks: r.Hooks, Waiting: cmp.Or(r.Waiting, r.StartupFailure),
 	}
 }
 

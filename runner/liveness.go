@@ -118,7 +118,7 @@ func (p *proc) fillHealthStatus(to *Process) {
 	to.Unready = sanitizeText(p.health.unready, maxHealthReason)
 	to.ReadyUntil = p.health.readyUntil
 	to.Unenforced = p.health.unenforced
-	to.AwaitedPort = p.health.awaitedPort
+	to.StartupFailure = p.health.startupFailure
 	if !p.hasReached(phaseStarted) || p.health.checks == nil || p.health.checks.Liveness == nil {
 		return
 	}

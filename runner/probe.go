@@ -59,7 +59,7 @@ func (r *Runner) waitForProbe(ctx context.Context, p *proc, s *Spec, deadline ti
 	if len(s.Probe.Listens) > 0 {
 		return r.waitForListeners(ctx, p, s.Probe.Listens)
 	}
-	return r.repeatCheckUntilPassed(ctx, s)
+	return r.repeatCheckUntilPassed(ctx, p, s)
 }
 
 // waitForReadyNotification returns nil when p has sent READY=1. p can extend the deadline.
@@ -106,7 +106,9 @@ func (r *Runner) failStartupProbe(p *proc, why string) {
 
 // repeatCheckUntilPassed returns nil when the startup check has passed. At the deadline of ctx it
 // returns the last failure before that deadline.
-func (r *Runner) repeatCheckUntilPassed(ctx context.Context, s *Spec) error {
+func (r *Runner) repeatCheckUntilPassed(ctx context.Context, p *proc, s *Spec) error {
+	defer r.setStartupFailure(p, "")
+	began := time.Now()
 	last := errors.New("no attempt has ended")
 	deadline, _ := ctx.Deadline()
 	check := r.newHealthCheck(s, checkTarget{s.Probe.TCP, s.Probe.HTTP, s.Probe.GRPC, s.Probe.Exec})
@@ -124,6 +126,9 @@ func (r *Runner) repeatCheckUntilPassed(ctx context.Context, s *Spec) error {
 		}
 		if ctx.Err() == nil && time.Now().Before(deadline) {
 			last = err
+		}
+		if time.Since(began) >= firstStartupExplanation {
+			r.setStartupFailure(p, "its startup check has not passed: "+sanitizeText(last.Error(), maxHealthReason))
 		}
 		select {
 		case <-ctx.Done():

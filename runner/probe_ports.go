@@ -13,21 +13,21 @@ import (
 // minListenPollInterval is the shortest pause between two checks of the ports of a starting child.
 const minListenPollInterval = 5 * time.Millisecond
 
-// firstPortExplanation is how long a start waits for a port before Process.AwaitedPort says so.
-const firstPortExplanation = 3 * time.Second
+// firstStartupExplanation is how long a start waits for a port or a check before Process.StartupFailure says why.
+const firstStartupExplanation = 3 * time.Second
 
 // waitForListeners returns nil when each of the ports has a listener. If the deadline of ctx passes
 // first, the error says where p listens instead.
 func (r *Runner) waitForListeners(ctx context.Context, p *proc, ports []sockets.Port) error {
-	defer r.setAwaitedPort(p, "")
-	explainAfter := firstPortExplanation
+	defer r.setStartupFailure(p, "")
+	explainAfter := firstStartupExplanation
 	for began := time.Now(); ; {
 		i := slices.IndexFunc(ports, func(port sockets.Port) bool { return !sockets.Listens(port, began) })
 		if i < 0 {
 			return nil
 		}
 		if waited := time.Since(began); waited >= explainAfter {
-			r.setAwaitedPort(p, r.explainNotListening(p, ports[i]).Error())
+			r.setStartupFailure(p, r.explainNotListening(p, ports[i]).Error())
 			explainAfter = 2 * waited // an explanation reads much of /proc
 		}
 		select {
@@ -41,10 +41,10 @@ func (r *Runner) waitForListeners(ctx context.Context, p *proc, ports []sockets.
 	}
 }
 
-func (r *Runner) setAwaitedPort(p *proc, why string) {
+func (r *Runner) setStartupFailure(p *proc, why string) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	p.health.awaitedPort = why
+	p.health.startupFailure = why
 }
 
 func (r *Runner) explainNotListening(p *proc, port sockets.Port) error {

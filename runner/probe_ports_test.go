@@ -32,23 +32,23 @@ func TestProgramThatIgnoresItsPort(t *testing.T) {
 func TestLongWaitForPortIsExplained(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		r, p := new(Runner), &proc{processIDs: processIDs{pid: os.Getpid()}}
-		awaitedPort := func() string {
+		startupFailure := func() string {
 			synctest.Wait()
 			r.mu.Lock()
 			defer r.mu.Unlock()
 			var status Process
 			p.fillHealthStatus(&status)
-			return status.AwaitedPort
+			return status.StartupFailure
 		}
-		ctx, cancel := context.WithTimeout(t.Context(), firstPortExplanation+2*time.Second)
+		ctx, cancel := context.WithTimeout(t.Context(), firstStartupExplanation+2*time.Second)
 		defer cancel()
 		failed := make(chan error)
 		go func() { failed <- r.waitForListeners(ctx, p, []sockets.Port{{Network: "tcp"}}) }()
-		atFirst := awaitedPort()
-		time.Sleep(firstPortExplanation + time.Second)
-		later := awaitedPort()
-		if err := <-failed; atFirst != "" || !strings.HasPrefix(later, "it does not listen on its port") || awaitedPort() != "" {
-			t.Errorf("at first %q, later %q, and after the error %q: %q", atFirst, later, err, awaitedPort())
+		atFirst := startupFailure()
+		time.Sleep(firstStartupExplanation + time.Second)
+		later := startupFailure()
+		if err := <-failed; atFirst != "" || !strings.HasPrefix(later, "it does not listen on its port") || startupFailure() != "" {
+			t.Errorf("at first %q, later %q, and after the error %q: %q", atFirst, later, err, startupFailure())
 		}
 	})
 }

@@ -168,13 +168,13 @@ func (s *startState) endWait() {
 
 // healthState holds the health checks of a proc and their results.
 type healthState struct {
-	checks       *Spec               // what the startup, readiness and liveness checks need; nil if none is left
-	cancelChecks func()              // nil if no check was started
-	liveness     health.HealthStatus // the last result of the liveness check
-	unready      string              // why the proc is not ready; "" if it is ready
-	readyUntil   time.Time           // when it stopped being ready; zero if it is ready or has never been ready
-	awaitedPort  string              // see Process.AwaitedPort
-	unenforced   string              // which of its Resources are not enforced, and why
+	checks         *Spec               // what the startup, readiness and liveness checks need; nil if none is left
+	cancelChecks   func()              // nil if no check was started
+	liveness       health.HealthStatus // the last result of the liveness check
+	unready        string              // why the proc is not ready; "" if it is ready
+	readyUntil     time.Time           // when it stopped being ready; zero if it is ready or has never been ready
+	startupFailure string              // see Process.StartupFailure
+	unenforced     string              // which of its Resources are not enforced, and why
 }
 
 // stopChecks cancels the health checks that are running, if any.

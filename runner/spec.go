@@ -262,9 +262,9 @@ type Process struct {
 	// Waiting says what the start waits for, if that is its Folders. WaitingSince is when the wait began.
 	Waiting      string
 	WaitingSince time.Time
-	// AwaitedPort is set if the start has waited some seconds for the process to listen on a port. It names the port, and
-	// says where the process listens instead.
-	AwaitedPort string
+	// StartupFailure is set if the start has waited some seconds for its startup check, or for the process to listen on a
+	// port. It says why the check fails, or where the process listens instead.
+	StartupFailure string
 }
 
 // validate returns the first problem in s that can be found without looking at the system.

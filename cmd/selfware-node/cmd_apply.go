@@ -234,6 +234,7 @@ func waitUntilSettled(c *cli.Context, cl *client.Client, change awaitedChange, t
 	over := time.AfterFunc(limit, func() { cancel(context.DeadlineExceeded) })
 	defer over.Stop()
 	latest := make(map[string]api.TreeStatus)
+	slow := newSlowStarts(c.App.Writer, cl)
 	w := show.Wait{
 		W: c.App.Writer, Style: outputStyle(), Index: change.index, Stable: change.stableFor, Events: newEventPoller(cl),
 		Tree: func(ctx context.Context, name string) (api.TreeStatus, error) {
@@ -249,6 +250,7 @@ func waitUntilSettled(c *cli.Context, cl *client.Client, change awaitedChange, t
 				t.Rollout = nil
 			}
 			latest[name] = t
+			slow.explainWaits(ctx, t)
 			return t, nil
 		},
 		LastLines: func(path, node string) []string {

@@ -14,14 +14,14 @@ type Report struct {
 	// become a problem.
 	usage.Run
 	// These are served only by /v1/says. runner.Process describes them.
-	Status, Health, Severity, Reason, Hooks, AwaitedPort string
+	Status, Health, Severity, Reason, Hooks, StartupFailure string
 }
 
 // FromProcess returns the report for a process or a function of this node.
 func FromProcess(p runner.Process) Report {
 	r := Report{
 		Run:    usage.Run{Path: p.Name, PID: p.PID, Started: p.Since, NotEnforced: p.Unenforced, NotReady: p.Unready, ReadyUntil: p.ReadyUntil},
-		Status: p.Status, Health: p.Health, Severity: p.Severity, Reason: p.Reason, Hooks: p.Hooks, AwaitedPort: p.AwaitedPort,
+		Status: p.Status, Health: p.Health, Severity: p.Severity, Reason: p.Reason, Hooks: p.Hooks, StartupFailure: p.StartupFailure,
 	}
 	if p.Waiting != "" {
 		r.Waiting, r.Started = p.Waiting, p.WaitingSince
@@ -31,7 +31,7 @@ func FromProcess(p runner.Process) Report {
 
 // HasText reports whether the child has a status, a result of a health check, or anything else to show.
 func (r Report) HasText() bool {
-	return r.Status+r.Health+r.NotReady+r.NotEnforced+r.Hooks+r.Waiting+r.AwaitedPort != ""
+	return r.Status+r.Health+r.NotReady+r.NotEnforced+r.Hooks+r.Waiting+r.StartupFailure != ""
 }
 
 // ForView returns what the list of problems needs from the figures of a child. measuredAt is the time of the

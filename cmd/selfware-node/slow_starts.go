@@ -1,0 +1,61 @@
+package main
+
+import (
+	"context"
+	"fmt"
+	"io"
+	"time"
+
+	"github.com/selfware/selfware/api"
+	"github.com/selfware/selfware/api/client"
+	"github.com/selfware/selfware/cmd/selfware-node/show"
+)
+
+const (
+	// slowStartInterval is how often a deploy asks why the processes that it waits for are not up.
+	slowStartInterval = 5 * time.Second
+	// maxSlowStarts is how many workers it asks about at a time, and how many it explains.
+	maxSlowStarts = 3
+)
+
+// slowStarts prints why a deploy waits for a process. Only the node of that process knows which health check fails.
+type slowStarts struct {
+	w         io.Writer
+	cl        *client.Client
+	askedAt   map[string]time.Time // by tree
+	explained map[string]bool      // by path
+}
+
+func newSlowStarts(w io.Writer, cl *client.Client) *slowStarts {
+	return &slowStarts{w: w, cl: cl, askedAt: make(map[string]time.Time), explained: make(map[string]bool)}
+}
+
+// explainWaits prints a line for each of the first few workers of a tree that have been starting for some seconds.
+func (s *slowStarts) explainWaits(ctx context.Context, t api.TreeStatus) {
+	if time.Since(s.askedAt[t.Name]) < slowStartInterval {
+		return
+	}
+	questions := maxSlowStarts - len(s.explained)
+	for _, ch := range t.Children {
+		if questions == 0 || ch.Status != "starting" || ch.PID == 0 || s.explained[ch.Path] || time.Since(ch.Since) < slowStartInterval {
+			continue
+		}
+		questions--
+		fetchChildReport(ctx, s.cl, &ch)
+		s.askedAt[t.Name] = time.Now()
+		if why := describeFailingCheck(ch.Says); why != "" {
+			s.explained[ch.Path] = true
+			fmt.Fprintln(s.w, show.Clean("  "+ch.Path+" is still starting: "+why))
+		}
+	}
+}
+
+func describeFailingCheck(report *api.Says) string {
+	switch {
+	case report == nil:
+		return ""
+	case report.Waiting == "" && report.NotReady != "":
+		return "its readiness check fails: " + report.NotReady
+	}
+	return report.Waiting
+}
