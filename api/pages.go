@@ -19,6 +19,7 @@ import (
 	"github.com/selfware/selfware/api/web"
 	"github.com/selfware/selfware/fsm"
 	"github.com/selfware/selfware/internal/action"
+	"github.com/selfware/selfware/internal/textutil"
 	"github.com/selfware/selfware/internal/usagehistory"
 	"github.com/selfware/selfware/metrics"
 	"github.com/selfware/selfware/usage"
@@ -237,6 +238,15 @@ func (s pageSource) UsageHistory(ctx context.Context, path, node string) (list [
 		err = json.Unmarshal(body, &list)
 	}
 	return list, err
+}
+
+func (s pageSource) WhyStarting(ctx context.Context, path string) (string, error) {
+	var reports [1]Says
+	body, err := s.callAPI(ctx, http.MethodGet, "/v1/says?stale=true&path="+url.QueryEscape(path), http.Header{}, nil)
+	if err == nil {
+		err = json.Unmarshal(body, &reports)
+	}
+	return textutil.JoinClauses(reports[0].Waiting, reports[0].Hooks, reports[0].NotReady), err
 }
 
 func (s pageSource) EachVolume(ctx context.Context, visit func(name string, bytes int64, fault string)) error {

@@ -28,7 +28,7 @@ type FileVersion struct {
 	Changes int      `json:"changes,omitempty"`
 	Changed []string `json:"changed,omitempty"`
 	// Details describes each entry of Changed for people: "added", "removed", or the keys that changed,
-	// with the new values of run, dir and files, and the names of the variables in env. It is absent for callers
+	// with the new values of run, dir, image and files, and the names of the variables in env. It is absent for callers
 	// who may not read tree files.
 	Details []string `json:"details,omitempty"`
 
@@ -107,7 +107,7 @@ func describeFileChange(c spec.Change, from, to *tree.Spec) string {
 			key += formatVariableNames(revision.ChangedVariables(from, to, c.Path))
 		case key == "files" && f.New != "" && utf8.RuneCountInString(f.New) <= maxDetailValue:
 			key += " " + f.New
-		case (key == "run" || key == "dir") && f.New != "":
+		case (key == "run" || key == "dir" || key == "image") && f.New != "":
 			key += fmt.Sprintf(" %.*s", maxDetailValue, f.New)
 			if utf8.RuneCountInString(f.New) > maxDetailValue {
 				key += "…"

@@ -269,7 +269,7 @@ func (r *crashRecord) classify(quiet time.Duration, budget tree.Budget) crashVer
 	case isNearRestartLimit(budget):
 		return crashVerdict{BudgetLow, Watch, last, "is close to its restart limit", "are close to their restart limit"}
 	case quiet <= shortRun:
-		return crashVerdict{Restarted, Note, last, "has just exited, and is being restarted", "have just exited, and are being restarted"}
+		return crashVerdict{Restarted, Note, last, "has just exited, which caused a restart", "have just exited, which caused restarts"}
 	}
 	return crashVerdict{}
 }

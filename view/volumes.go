@@ -233,7 +233,7 @@ func (w *treeWalk) checkVolumeHome(c supervisor.Inspected, volume fsm.Volume) *f
 	}
 	return w.addFinding(VolumeUnavailable, volume.Name, severity, c.Since(), func(f *finding) {
 		f.Path, f.singular = c.Path(), "waits for its volume "+volume.Name
-		f.Cause = "the only copy is on a node " + volume.HomeName + " that is not in this cluster"
+		f.Cause = "the only copy is on an earlier node named " + volume.HomeName + ", which is not in this cluster"
 		if mayReturn {
 			f.Node, f.Cause = volume.Home, "the only copy is on "+volume.HomeName+", which is lost"
 			f.addRemedies(startNodeRemedy(volume.HomeName))

@@ -39,7 +39,7 @@ type dialog struct {
 	Rounds   [][2]string
 	Nodes    []string // to move to
 	Siblings int
-	// Refused is why the action cannot be done as requested. Notice is why the dialog is shown again.
+	// Refused is why the action cannot be done as requested. Notice is a warning, or why the dialog is shown again.
 	Refused, Notice string
 }
 
@@ -91,6 +91,11 @@ func (d *Dashboard) prepareDialog(w http.ResponseWriter, r *http.Request, who Vi
 	if err != nil {
 		q.Refused, q.Preview.Question = withFullStop(err.Error()), "Cannot "+operation+" "+q.Target
 	}
+	m.Machine.View(func(v fsm.View) {
+		if t := v.Tree(q.Target); t != nil && q.Version > 0 {
+			q.Notice = (&page{names: view.NamesOf(v), rights: who.Rights}).warnAboutRevision(t, q.Version)
+		}
+	})
 	q.Rounds = summarizeRounds(q.Preview)
 	return q, true
 }

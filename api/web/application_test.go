@@ -18,10 +18,10 @@ import (
 func TestPagesShowTheApplication(t *testing.T) {
 	base := webtest.Canary(t).Serve(webtest.Operator)
 	for page, texts := range map[string][]string{
-		"/ui/": {"blog one_for_one db running on n1 rev 2 web 3 replicas web/1 running", "old rev 1", "waits after its canary", "1.7 of 8 cores used 2.5 reserved"},
+		"/ui/": {"blog one_for_one db running on n1 rev 2 web 3 replicas web/1 running", "old rev 1", "no crashes in the last hour", "waits after its canary", "1.7 of 8 cores used 2.5 reserved"},
 		"/ui/t/blog": {
 			"1 of 3 done", "Resume the update…", "Roll back the update…", "!Pause the update", "!If the canaries work", "blog/web uses blog/db serving blog/backup uses",
-			"blog/web http serving 127.0.0.1:8080 10.0.0.1:80 10.0.0.2:80", "succeeded 7 Mar, 01:40", "7 Mar, 02:00", "blog/data blog/db ready n1 3.0 GiB",
+			"blog/web http serving 127.0.0.1:8080 10.0.0.1:80 10.0.0.2:80", "succeeded 01:40:00, for 10 s 02:00:00", "blog/data blog/db ready n1 3.0 GiB",
 		},
 		"/ui/t/blog?tab=revisions": {"Revision 2 current applied 01:51:00 by ann", `env.THEME − "plain" + "winter"`, "Roll back to revision 1…"},
 		"/ui/t/blog?tab=file":      {"name: blog", "web-2", "!web-1"},
@@ -114,4 +114,30 @@ func TestHomePageFoldsButKeepsProblemsVisible(t *testing.T) {
 	c := webtest.New(t, nil, files...)
 	c.End("t13/w/17", webtest.OutOfMemory)
 	fetch(t, c.Serve(webtest.Operator)+"/ui/", nil).says(http.StatusOK, "20 replicas w/17 running", "19 more 19 running", "20 children 20 running", "t13 × ", "All trees, with 2 more")
+}
+
+func TestAFailedRevisionIsMarked(t *testing.T) {
+	file := strings.Replace(webtest.Pay, "auto_revert: false", "auto_revert: true", 1)
+	c := webtest.New(t, nil, file)
+	c.Apply(strings.Replace(file, "worker-1", "worker-2", 1))
+	c.Pass(5 * time.Second)
+	c.End("pay/worker", webtest.Exit3)
+	c.Pass(time.Minute)
+	base := c.Serve(webtest.Operator)
+	for _, page := range []string{"/ui/t/pay?tab=revisions", "/ui/do/rollout-revert?target=pay&version=2"} {
+		fetch(t, base+page, nil).says(http.StatusOK, "Revision 2 failed, and was rolled back: pay/worker", "!Revision 1 failed")
+	}
+	fetch(t, base+"/ui/c/pay/worker", nil).says(http.StatusOK, "pay, revision 2 pay, revision 3")
+}
+
+func TestPagesSayWhatAStartWaitsFor(t *testing.T) {
+	c := webtest.New(t, nil, `name: app
+strategy: rest_for_one
+children:
+  - {id: stage-1, supervisor: {}, children: [{id: db, run: x, min_uptime: 5m}]}
+  - {id: stage-2, supervisor: {}, children: [{id: web, run: x}]}
+`)
+	base := c.Serve(webtest.Operator)
+	fetch(t, base+"/ui/t/app", nil).says(http.StatusOK, "app/stage-2 starts after app/stage-1 starting", "waits for the children that start before it", "!A child that crashes")
+	fetch(t, base+"/ui/c/app/stage-1/db", nil).says(http.StatusOK, "Its start waits: its startup check has not passed: 503.")
 }

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/selfware/selfware/access"
 	"github.com/selfware/selfware/cluster/decide"
@@ -32,8 +33,13 @@ func (p *page) describeWorker(h *head, t *supervisor.Tree, c supervisor.Outline)
 	h.Links = append(h.Links, link{Text: "Log", URL: "#log"}, link{Text: "Timeline", URL: withQuery(timePath, "path", c.Path)})
 	h.Lines = append(h.Lines, fmt.Sprintf("In this state for %s. Restarts so far: %s, moves: %s.", p.formatAge(c.Since), formatNumber(c.Restarts), formatNumber(c.Moves)))
 	u := p.usageOf(c.Status)
-	if u != nil && u.Waiting != "" {
+	switch {
+	case u != nil && u.Waiting != "":
 		h.Lines = append(h.Lines, withFullStop("Its start waits: "+u.Waiting))
+	case waitsForEarlierChildren(c):
+		h.Lines = append(h.Lines, "It waits for the children that start before it.")
+	case c.Phase == tree.PhaseStarting:
+		p.afterView = append(p.afterView, func(ctx context.Context, f *frame) { f.addWhyStarting(ctx, h, c.Path) })
 	}
 	if c.Extra {
 		h.Lines = append(h.Lines, "It is an extra instance, which only runs while the other instances are replaced.")
@@ -44,6 +50,22 @@ func (p *page) describeWorker(h *head, t *supervisor.Tree, c supervisor.Outline)
 		if r, waits := decide.Explain(p.v, c.Path); waits && r.Node == "" {
 			h.Lines = append(h.Lines, withFullStop("It waits for a node: "+p.sentenceForViewer(r.Why)))
 		}
+	}
+}
+
+func waitsForEarlierChildren(c supervisor.Outline) bool {
+	return c.Phase == tree.PhaseStarting && c.Below.Queued()
+}
+
+// addWhyStarting adds a line about the hook or the health check for which a worker waits, if its node answers.
+func (f *frame) addWhyStarting(ctx context.Context, h *head, path string) {
+	source, running := f.source.(runningSource)
+	if !running {
+		return
+	}
+	why, _ := f.whyStarting.get(ctx, time.Second, func(ctx context.Context) (string, error) { return source.WhyStarting(ctx, path) })
+	if why != "" {
+		h.Lines = append(h.Lines, withFullStop("Its start waits: "+why))
 	}
 }
 

@@ -8,7 +8,7 @@ import (
 	"github.com/selfware/selfware/tree"
 )
 
-// dependency says that a child uses a port, or that a tree starts after a path.
+// dependency says that a child uses a port, or that it starts after a path.
 type dependency struct {
 	User, Target string
 	After        bool
@@ -27,6 +27,11 @@ func (p *page) dependenciesOf(t *supervisor.Tree, top supervisor.Inspected) (all
 	if top.Path() == t.Name() {
 		for _, path := range t.Spec().After {
 			all = append(all, dependency{User: t.Name(), Target: path, After: true})
+		}
+	}
+	if top.Ordered() && hasOnlySupervisors(top) { // such as the stages of an imported Compose project
+		for i := 1; i < top.Len(); i++ {
+			all = append(all, dependency{User: top.Child(i).Path(), Target: top.Child(i - 1).Path(), After: true})
 		}
 	}
 	previous := "" // instances share their rows

@@ -134,11 +134,14 @@ func (p *page) boxOf(t *supervisor.Tree, child supervisor.Inspected) box {
 	b := box{Shape: p.shapeOf(c.Status), Path: c.Path, Name: path.Base(c.Path)}
 	switch {
 	case hasInstances(child):
-		b.Strategy = describeInstances(child)
+		b.Strategy = describeInstances(t, child)
 	case c.Supervisor:
 		b.Strategy = string(c.Strategy)
 	default:
 		b.State, b.Node, b.Revision, b.Outdated = p.describeState(c.Status), p.names.Of(c.Node), c.Revision, c.Revision != t.Version()
+		if c.Extra {
+			b.State = "extra, " + b.State
+		}
 		if child.Pool() != c.Path {
 			b.Name = path.Base(child.Pool()) + "/" + b.Name
 		}
@@ -146,14 +149,16 @@ func (p *page) boxOf(t *supervisor.Tree, child supervisor.Inspected) box {
 	return b
 }
 
-func describeInstances(c supervisor.Inspected) string {
-	switch {
+// describeInstances says how many instances a child has, without the extra instances of an update.
+func describeInstances(t *supervisor.Tree, c supervisor.Inspected) string {
+	switch n := countWorkers(t, c).All; {
 	case c.Spec().EachNode:
 		return "on each node"
 	case c.Spec().Pool != nil:
-		return "pool of " + formatNumber(c.Len())
-	case c.Len() == 1:
+		return "pool of " + formatNumber(n)
+	case n == 1:
 		return "1 replica"
+	default:
+		return formatNumber(n) + " replicas"
 	}
-	return formatNumber(c.Len()) + " replicas"
 }

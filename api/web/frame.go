@@ -34,11 +34,12 @@ type frame struct {
 	url    *url.URL
 	users  int // under the lock of the Dashboard
 
-	log       fetchCache[[]LogLine]
-	usage     fetchCache[usageHistory]
-	volumes   fetchCache[map[string]volumeReport]
-	revisions specCache[[]revisionDiff]
-	treeFile  specCache[treeFile]
+	log         fetchCache[[]LogLine]
+	usage       fetchCache[usageHistory]
+	volumes     fetchCache[map[string]volumeReport]
+	whyStarting fetchCache[string]
+	revisions   specCache[[]revisionDiff]
+	treeFile    specCache[treeFile]
 
 	mu   sync.Mutex
 	beat int64
@@ -78,6 +79,7 @@ func (d *Dashboard) releaseFrame(f *frame) {
 	d.mu.Unlock()
 	if last {
 		f.log.fetcher.Wait()
+		f.whyStarting.fetcher.Wait()
 		f.usage.fetcher.Wait()
 		f.volumes.fetcher.Wait()
 	}

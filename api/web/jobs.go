@@ -33,7 +33,7 @@ func (p *page) describeJob(j supervisor.Job) jobRow {
 	case j.Timer().Next == 0:
 		row.WhyNoNext = cmp.Or(j.Timer().Problem, "on request")
 	default:
-		row.Next = stampOf(j.Timer().Next.Time(), "day")
+		row.Next = p.formatTime(j.Timer().Next.Time())
 	}
 	runs := j.Runs(1)
 	if len(runs) == 0 {
@@ -45,7 +45,7 @@ func (p *page) describeJob(j supervisor.Job) jobRow {
 		row.Result += fmt.Sprintf(" (exit code %d)", *last.Code)
 	}
 	if last.Started != 0 {
-		row.Last = stampOf(last.Started.Time(), "day")
+		row.Last = p.formatTime(last.Started.Time())
 		row.Duration = view.Span(cmp.Or(last.Ended.Time(), p.list.Now).Sub(last.Started.Time()))
 	}
 	return row

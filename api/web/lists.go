@@ -64,7 +64,7 @@ type treeRow struct {
 	Name  string
 	workerCounts
 	Revision int
-	Restarts int
+	Crashes  int
 	Bars     string // an SVG path
 }
 
@@ -93,10 +93,10 @@ func countWorkers(t *supervisor.Tree, top supervisor.Inspected) (n workerCounts)
 	return n
 }
 
-// restartBars counts the restarts of an hour, in steps of five minutes.
-type restartBars [12]int
+// crashBars counts the crashes of an hour, in steps of five minutes.
+type crashBars [12]int
 
-func (b *restartBars) svgPath(most int) (d string, sum int) {
+func (b *crashBars) svgPath(most int) (d string, sum int) {
 	var out strings.Builder
 	for i, n := range b {
 		height := 1
@@ -110,13 +110,13 @@ func (b *restartBars) svgPath(most int) (d string, sum int) {
 }
 
 func (p *page) treeRows(names []string) (rows []treeRow) {
-	restarts, most := make(map[string]*restartBars), 1
+	crashes, most := make(map[string]*crashBars), 1
 	for _, name := range names {
-		restarts[name] = new(restartBars)
+		crashes[name] = new(crashBars)
 	}
 	for r := range p.recordsSince(p.list.Now.Add(-time.Hour)) {
-		if d := r.Decision; d != nil && (d.Verdict == tree.VerdictRestart || d.Verdict == tree.VerdictMove) {
-			if b := restarts[tree.TreeName(d.Path)]; b != nil {
+		if d := r.Decision; d != nil && isCrash(d) {
+			if b := crashes[tree.TreeName(d.Path)]; b != nil {
 				ago := int(p.list.Now.Sub(time.UnixMilli(r.Wall)) / (5 * time.Minute))
 				step := &b[len(b)-1-max(0, min(ago, len(b)-1))]
 				*step++
@@ -127,8 +127,14 @@ func (p *page) treeRows(names []string) (rows []treeRow) {
 	for _, name := range names {
 		root, _ := p.v.Tree(name).Outline(name, p.moment.Now)
 		row := treeRow{Shape: p.shapeOf(root.Status), Name: name, Revision: p.v.Tree(name).Version(), workerCounts: countWorkers(p.v.Tree(name), root.Below)}
-		row.Bars, row.Restarts = restarts[name].svgPath(most)
+		row.Bars, row.Crashes = crashes[name].svgPath(most)
 		rows = append(rows, row)
 	}
 	return rows
+}
+
+// isCrash reports whether a decision is the reaction to the crash of its own worker.
+func isCrash(d *tree.Decision) bool {
+	reacts := d.Verdict == tree.VerdictRestart || d.Verdict == tree.VerdictMove || d.Verdict == tree.VerdictEscalate || d.Verdict == tree.VerdictFail
+	return reacts && (d.Cause.Kind == tree.CauseCrash || d.Cause.Kind == tree.CauseOOM)
 }

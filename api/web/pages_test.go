@@ -99,7 +99,7 @@ func TestWhatThePagesSay(t *testing.T) {
 	base := webtest.Night(t).Serve(webtest.Operator)
 	for page, texts := range map[string][]string{
 		"/":          {"1 critical", "pay has stopped", "permission denied", "selfware-node start pay", "n3 lost", "pay 0 of 3 running", "shop 12 of 12 running"},
-		"/ui/trees":  {"pay 0 of 3 1 3 shop 12 of 12"},
+		"/ui/trees":  {"pay 0 of 3 1 3 shop 12 of 12 1 4"},
 		"/ui/nodes":  {"n3 0 is unreachable", "1.7 of 8 cores used"},
 		"/ui/t/shop": {"shop runs 12 of 12 children", "204 of 256", "3 of 5 in 1 min", "!pay"},
 		"/ui/t/pay":  {"stopped since pay gave up: pay/worker", "gateway stopped rev 1 worker failed"},

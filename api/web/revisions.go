@@ -86,7 +86,8 @@ type revisionRow struct {
 	Current     bool
 	At          stamp
 	By, Message string
-	Notes       []string
+	Restores    int // the revision to which it has rolled back
+	Warning     string
 	RollBack    link
 	Diff        revisionDiff
 }
@@ -105,9 +106,7 @@ func (p *page) addRevisionsBlock(t *supervisor.Tree) {
 	rows[0].Current = true
 	for _, v := range slices.Backward(t.Versions()) {
 		row := p.describeRevision(v.Number, v.Origin)
-		if v.Unfinished {
-			row.Notes = append(row.Notes, "It was replaced before its update was complete.")
-		}
+		row.Warning = p.warnAboutRevision(t, v.Number)
 		if p.whyNoActions == "" {
 			number := strconv.Itoa(v.Number)
 			row.RollBack = link{Text: "Roll back to revision " + number, URL: withQuery(actionPath+"rollout-revert", "target", t.Name(), "version", number)}
@@ -133,14 +132,24 @@ func (p *page) describeRevision(number int, origin *supervisor.Origin) revisionR
 	if origin == nil {
 		return revisionRow{Number: number}
 	}
-	row := revisionRow{Number: number, At: p.formatTime(origin.At.Time()), By: origin.By, Message: origin.Message}
-	if origin.Restores > 0 {
-		row.Notes = append(row.Notes, fmt.Sprintf("It is a rollback to revision %d.", origin.Restores))
+	return revisionRow{Number: number, At: p.formatTime(origin.At.Time()), By: origin.By, Message: origin.Message, Restores: origin.Restores}
+}
+
+// warnAboutRevision says why a previous revision may not work, or returns "". A failure is stored with the rollback that
+// it has caused, which is the next revision.
+func (p *page) warnAboutRevision(t *supervisor.Tree, number int) string {
+	next := t.Origin()
+	for _, v := range slices.Backward(t.Versions()) {
+		switch {
+		case v.Number != number:
+			next = v.Origin
+		case next != nil && next.Failure != "":
+			return withFullStop(fmt.Sprintf("Revision %d failed, and was rolled back: %s", number, p.sentenceForViewer(next.Reason())))
+		case v.Unfinished:
+			return fmt.Sprintf("Revision %d was replaced before its update was complete.", number)
+		}
 	}
-	if reason := origin.Reason(); reason != "" {
-		row.Notes = append(row.Notes, withFullStop(p.sentenceForViewer(reason)))
-	}
-	return row
+	return ""
 }
 
 // compareRevisions lists the changes that lead to the revision with a number. A viewer who may not read tree files

@@ -40,7 +40,7 @@ func (p *page) buildPathPage(path string) {
 	}
 	p.offerChildActions(&h, t, c, n)
 	tab := p.addTreeTabs(&h, c.Path)
-	p.addBlock("head", h)
+	p.addBlock("head", &h)
 	updating := path == t.Name() && p.describeUpdate(t) != nil
 	p.addBlock("problems", p.listProblems(false, func(q *view.Problem) bool {
 		repeatsUpdateBlock := updating && q.Severity == view.Note && q.Path == path && (q.Kind == view.Updating || q.Kind == view.UpdateHalted)
@@ -144,11 +144,24 @@ func describeSupervisor(h *head, c supervisor.Outline, n workerCounts) {
 	}
 	with := map[tree.Strategy]string{tree.OneForOne: "alone", tree.OneForAll: "with all its siblings", tree.RestForOne: "with the siblings listed after it"}
 	if text, ok := with[c.Strategy]; ok {
-		h.Lines = append(h.Lines, fmt.Sprintf("A child that crashes restarts %s (%s).", text, c.Strategy))
+		subject := "A child that crashes"
+		if hasOnlySupervisors(c.Below) {
+			subject = "A supervisor below it that gives up"
+		}
+		h.Lines = append(h.Lines, fmt.Sprintf("%s restarts %s (%s).", subject, text, c.Strategy))
 	}
 	if idle := n.All - n.Wanted; idle > 0 && n.Wanted > 0 {
 		h.Lines = append(h.Lines, "Stopped, finished or scheduled: "+formatChildCount(idle)+".")
 	}
+}
+
+func hasOnlySupervisors(parent supervisor.Inspected) bool {
+	for i := range parent.Len() {
+		if child := parent.Child(i); child.Worker() || hasInstances(child) {
+			return false
+		}
+	}
+	return parent.Len() > 0
 }
 
 // isDown reports whether a child in this phase stays down until an operator starts it.
@@ -220,8 +233,13 @@ func (p *page) childRow(path string, explained *int) childRow {
 		reason := cmp.Or(view.StoppedBy(p.v.Tree(tree.TreeName(path)), path), c.Reason)
 		row.Note = strings.TrimPrefix(p.sentenceForViewer(reason), path+" ")
 	}
-	if u != nil && u.Waiting != "" {
+	switch {
+	case u != nil && u.Waiting != "":
 		row.Note = u.Waiting
+	case waitsForEarlierChildren(c):
+		row.Note = "waits for the children that start before it"
+	case c.Phase == tree.PhaseStarting && c.Below.Spawned():
+		row.Note = "has started, but is not up yet"
 	}
 	if c.Phase == tree.PhasePending && *explained < maxExplained {
 		*explained++

@@ -22,6 +22,8 @@ const (
 	usageHistoryAge = 10 * time.Second
 	// shortChart is the time that a chart covers as long as it has nothing older to show.
 	shortChart = 10 * time.Minute
+	// plotMarkDistance is the smallest distance between two marks, in percent of the width.
+	plotMarkDistance = 4
 	// maxLineGap is the longest time between two points that are joined by a line.
 	maxLineGap = 5 * usagehistory.Interval / 2
 )
@@ -176,9 +178,9 @@ func (s *chartSubject) drawCharts(history usageHistory, now time.Time) usageChar
 		switch {
 		case e.at.Before(from):
 		case e.Shape == shapeDeploy:
-			c.Lanes[0].addMarkApart(e.mark, 4)
+			c.Lanes[0].addDeployMark(e.mark)
 		default:
-			c.Lanes[1].addMarkApart(e.mark, 4)
+			c.Lanes[1].addMarkApart(e.mark, plotMarkDistance)
 		}
 	}
 	c.addLegend(mark{Shape: shapeDeploy, Text: "deploy"}, mark{Shape: shapeRestart, Text: "restart or move"}, mark{Shape: shapeWatch, Text: "crash"},
@@ -190,6 +192,15 @@ func (s *chartSubject) drawCharts(history usageHistory, now time.Time) usageChar
 	cpu := quantity{"Processor", "cores", 0.1, func(p usagePoint) float64 { return p.cpu }}
 	c.Plots = []plot{s.drawPlot(cpu, points, x), s.drawPlot(memory, points, x)}
 	return c
+}
+
+// addDeployMark adds a mark. Deploys that would overlap share a mark, whose text names them all.
+func (l *lane) addDeployMark(m mark) {
+	if last := len(l.Marks) - 1; last >= 0 && m.X-l.Marks[last].X < plotMarkDistance {
+		l.Marks[last].Text += "\n" + m.Text
+	} else {
+		l.Marks = append(l.Marks, m)
+	}
 }
 
 // quantity is what one plot shows. The scale goes at least up to minScale, so that noise does not look like load.

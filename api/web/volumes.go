@@ -68,14 +68,17 @@ func (f *frame) addVolumeReports(ctx context.Context, rows []volumeRow) {
 
 func (p *page) describeVolume(v fsm.Volume, user string) volumeRow {
 	home := p.v.Roster().Node(v.Home)
-	row := volumeRow{Shape: shapeUp, Name: v.Name, User: user, Node: v.HomeName, NodeExists: home != nil, State: "ready", Size: notMeasured}
+	row := volumeRow{Shape: shapeUp, Name: v.Name, User: user, Node: v.HomeName, State: "ready", Size: notMeasured}
+	row.NodeExists = home != nil && home.State != fsm.NodeGone && !home.Succeeded
 	transfer, busy := p.v.TransferOf(v.Name)
 	switch {
 	case busy && transfer.Kind == fsm.TransferMove:
 		row.Shape, row.State = shapeStarting, "moving to "+cmp.Or(p.names.Of(transfer.To), "another node")
 	case busy:
 		row.Shape, row.State = shapeStarting, "importing"
-	case home == nil || home.State != fsm.NodeAlive:
+	case !row.NodeExists:
+		row.Shape, row.State = shapeAct, "unavailable: it is on an earlier node, which is not in this cluster"
+	case home.State != fsm.NodeAlive:
 		row.Shape, row.State = shapeAct, "unavailable: its node is lost"
 	}
 	return row

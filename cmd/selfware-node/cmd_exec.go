@@ -63,7 +63,7 @@ func (a *app) execInChild(c *cli.Context) error {
 		fmt.Fprintln(c.App.ErrWriter, describeChosenInstance(target))
 	}
 	if err != nil {
-		return explainError(c, err) // not for later errors: it would replace the exit code after a signal
+		return explainWithFullPath(c, cl, request.Path, err) // not for later errors: it would replace the exit code after a signal
 	}
 	defer conn.Close()
 	a.signals.claimSecondSignal() // exiting at once would leave the terminal in raw mode

@@ -175,6 +175,9 @@ children:
 			t.Errorf("%s: exit code %d, %s; want %q", line, r.code, r.err, want)
 		}
 	}
+	if r := runBinary(t, l.dir, "", "exec", "--data", l.data, "wheel", "--", "true"); !strings.Contains(r.err, "write the full path, mill/wheel") {
+		t.Errorf("exec with a short name: %s", r.err)
+	}
 }
 
 // TestFollowTree: a followed tree has the lines of all its children, also of one that comes later.

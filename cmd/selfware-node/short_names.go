@@ -106,3 +106,14 @@ func readByPathOrShortName[T any](c *cli.Context, cl *client.Client, read func(p
 	}
 	return read(f.path)
 }
+
+// explainWithFullPath is explainError for a command that accepts no short names. If the command has failed because
+// name is a short name, the error suggests the full path.
+func explainWithFullPath(c *cli.Context, cl *client.Client, name string, err error) error {
+	if p, ok := errors.AsType[*api.Problem](err); ok && p.Code == api.CodeNotFound {
+		if found, unclear := resolveName(c.Context, cl, name); unclear == nil && found.path != name {
+			return fmt.Errorf("%w; write the full path, %s", explainError(c, err), found.path)
+		}
+	}
+	return explainError(c, err)
+}

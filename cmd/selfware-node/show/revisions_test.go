@@ -53,10 +53,10 @@ func TestHistoryShowsMessagesAndRollbacks(t *testing.T) {
 	Versions(&out, []api.FileVersion{
 		{Number: 3, AppliedAt: at, AppliedBy: "auto_revert", Rollback: true, Restores: 1, Reason: "shop/a failed (exit code 3)"},
 		{Number: 2, Until: &at, Unfinished: true, Message: "two\nlines\x1b[2J"},
-		{Number: 1, Until: &at, AppliedAt: at, AppliedBy: "ann"},
+		{Number: 1, Until: &at, AppliedAt: at, AppliedBy: "ann", Unfinished: true},
 	}, Style{})
 	wantMatches(t, out.String(), `auto_revert +rollback to revision 1 because shop/a failed \(exit code 3\): `,
-		`"two lines\\x1b\[2J": .*\(update not finished\)`, `:\d\d +ann +created the tree`)
+		`"two lines\\x1b\[2J": .*\(failed, and was rolled back\)`, `:\d\d +ann +created the tree \(update not finished\)`)
 }
 
 // settleOn waits for a tree whose status never changes, and which has these events.

@@ -138,7 +138,10 @@ func Versions(w io.Writer, all []api.FileVersion, s Style) {
 			previous = all[i+1]
 		}
 		changes := describeOrigin(v) + describeVersionChanges(v, previous)
-		if v.Unfinished {
+		switch {
+		case i > 0 && all[i-1].Reason != "":
+			changes += " (failed, and was rolled back)"
+		case v.Unfinished:
 			changes += " (update not finished)"
 		}
 		if i == 0 {

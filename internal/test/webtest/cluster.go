@@ -211,3 +211,8 @@ func (c *Cluster) EachVolume(_ context.Context, visit func(name string, bytes in
 	})
 	return nil
 }
+
+// WhyStarting gives every worker the same reason.
+func (c *Cluster) WhyStarting(context.Context, string) (string, error) {
+	return "its startup check has not passed: 503", nil
+}
