@@ -157,6 +157,13 @@ func closeSocket(c net.Conn) {
 	}
 }
 
+// closeAllLayers is closeSocket for a connection that no http.Server closes afterwards. The cluster port keeps a
+// connection in memory, and counts it against its limits, until its own layer is closed.
+func closeAllLayers(c net.Conn) {
+	closeSocket(c)
+	c.Close()
+}
+
 // Times for stopping the server. During an upgrade nobody renews the node's lease until the server has
 // stopped, so together they must stay far below the shortest lease (1.1 s, in the profile fast).
 const (

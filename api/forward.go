@@ -429,7 +429,7 @@ func (t nodeTransport) RoundTrip(r *http.Request) (*http.Response, error) {
 
 // Close closes the connection without waiting for the other node to read.
 func (c *dialedConn) Close() error {
-	closeSocket(c.Conn)
+	closeAllLayers(c.Conn)
 	return nil
 }
 

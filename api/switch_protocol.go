@@ -33,7 +33,7 @@ func (c *switchedConn) Write(p []byte) (int, error) { return c.conn.Write(p) }
 
 // Close closes the connection without waiting for the other side to read.
 func (c *switchedConn) Close() error {
-	closeSocket(c.conn)
+	closeAllLayers(c.conn)
 	return nil
 }
 
