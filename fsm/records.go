@@ -32,6 +32,10 @@ type Record struct {
 	Sentence string         `cbor:"8,keyasint" json:"sentence"`
 }
 
+// recordsPerTrim is how many dropped records stay in memory until they are freed together, which keeps the average cost
+// low. They are not part of the replicated state.
+const recordsPerTrim = MaxRecords / 8
+
 func (s *state) appendRecord(r Record) {
 	r.Index = s.index
 	r.Time = s.clock
@@ -40,7 +44,7 @@ func (s *state) appendRecord(r Record) {
 	if k := len(s.records); k > 0 && s.records[k-1].Index == r.Index {
 		r.N = s.records[k-1].N + 1
 	}
-	if len(s.records) >= 2*MaxRecords { // drop many at once, so that the average cost is low
+	if len(s.records) >= MaxRecords+recordsPerTrim {
 		s.records = slices.Delete(s.records, 0, len(s.records)-MaxRecords)
 	}
 	s.records = append(s.records, r)

@@ -126,7 +126,7 @@ func TestForgottenRecords(t *testing.T) {
 func TestTrimming(t *testing.T) {
 	h := newHarness(t, "n1")
 	var held, was [][]Record
-	for range 7 { // so that the stream is trimmed twice in place
+	for range 7 { // so that the stream is trimmed in place several times
 		out, _ := h.records(0, -1, MaxRecords)
 		held, was = append(held, out), append(was, slices.Clone(out))
 		h.busy(MaxRecords/2 + 17)
@@ -135,7 +135,7 @@ func TestTrimming(t *testing.T) {
 		h.busy(33)
 		c.busy(33)
 		sameState(t, "the restored, continued,", h.m, c.m)
-		if n := len(h.m.s.records); n > 2*MaxRecords {
+		if n := len(h.m.s.records); n > MaxRecords+recordsPerTrim {
 			t.Fatalf("%d records are held", n)
 		}
 	}
