@@ -121,9 +121,25 @@ func (s *Store) openWriter(ctx context.Context, id plan.Folder, m *folder.Manife
 	return b, err
 }
 
+// maxUnwantedSources is how many of the folders that only wait for their deletion are searched for blocks. Without a
+// limit, each update would read the folders of all updates within KeepTime.
+const maxUnwantedSources = 16
+
 // relatedFolders returns the folders whose blocks a folder may reuse: those of its tree, the newest first.
-func (s *Store) relatedFolders(treeName string) []*folderState {
-	return s.selectFolders(func(f *folderState) bool { return f.id.Tree == treeName && isReadable(f) })
+func (s *Store) relatedFolders(treeName string) (related []*folderState) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	unwanted := 0
+	for _, f := range s.listFolders(func(f *folderState) bool { return f.id.Tree == treeName && isReadable(f) }) {
+		if f.isIntact() && !f.unwantedSince.IsZero() {
+			unwanted++
+			if unwanted > maxUnwantedSources {
+				continue
+			}
+		}
+		related = append(related, f)
+	}
+	return related
 }
 
 func isReadable(f *folderState) bool { return (f.complete || f.partial) && !f.removing }

@@ -30,6 +30,19 @@ func TestFetchTakesNoTimeAndOnlyMissingBlocks(t *testing.T) {
 	})
 }
 
+func TestOnlyTheNewestUnwantedFoldersAreSearchedForBlocks(t *testing.T) {
+	inCluster(t, "n1", func(t *testing.T, _ *testCluster, n []*testNode) {
+		wanted := newFolder(t, "shop", "W")
+		n[0].upload(wanted, newFolder(t, "shop", "X"))
+		for i := range rune(maxUnwantedSources) {
+			n[0].upload(newFolder(t, "shop", string('a'+i)))
+		}
+		n[0].follow(wanted.from())
+		answer, err := n[0].begin(newFolder(t, "shop", "WXa"))
+		wantMissing(t, answer, err, 1)
+	})
+}
+
 // wantFetching checks which of the folders in the node's report have received something.
 func wantFetching(n *testNode, want ...bool) {
 	n.c.t.Helper()
