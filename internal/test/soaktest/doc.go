@@ -16,7 +16,8 @@
 //   - The keeper's record of processes is rewritten after 4,096 lines.
 //   - raft.db grows and reserves space in steps of many MiB. The pages that it uses are judged by the 10 %.
 //
-// The number of threads may always grow by one. Go never ends an idle thread, and one more than eight is 12 %.
+// The number of threads may always grow by eight. On a busy machine Go adds several threads at once, and it never ends
+// an idle thread. A thread that leaked with any kind of work would add dozens.
 //
 // Only the agent reports its goroutines. A goroutine that leaks in another process shows in its memory.
 package soaktest

@@ -30,7 +30,7 @@ edition: 2
 name: steady
 restart_policy: {max_restarts: 1000, max_seconds: 10, backoff: {fixed: 0s}}
 children:
-  - {id: crasher, each_node: true, run: [sh, -c, 'echo about to crash >&2; sleep 0.5; exit 1'], env: MARK, log: SMALL}
+  - {id: crasher, each_node: true, run: [sh, -c, 'echo about to crash >&2; sleep 0.3; exit 1'], env: MARK, log: SMALL}
   - {id: talker, each_node: true, run: [sh, -c, 'while seq 1000 1200; do sleep 1; done'], env: MARK, log: SMALL}
   - {id: job, run: [seq, 1000, 1100], schedule: every 5s, overlap: queue, env: MARK, log: SMALL}
   - {id: mover, run: [sh, -c, 'seq 1000 1200; exec sleep 1000000'], env: MARK, log: SMALL}

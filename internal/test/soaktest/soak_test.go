@@ -180,8 +180,8 @@ func (s *soak) record(n *node, third int, figures map[string]float64) {
 func (s *soak) findUnfilled() {
 	clear(s.unfilled)
 	for _, l := range s.loads {
-		// A keeper collects garbage when it has 8 MiB, and a start leaves about 10 KiB.
-		if l.name == crashesLoad && l.done[0].Load() < int64(1000*len(s.nodes)) {
+		// A keeper reaches its full size at its second garbage collection, after about 1,900 starts. Most are crashes.
+		if l.name == crashesLoad && l.done[0].Load() < int64(1700*len(s.nodes)) {
 			s.markUnfilled("the heap", "keeper: "+memory)
 		}
 		if l.name == requestsLoad && l.done[0].Load() < fsm.MaxRequests {
@@ -245,7 +245,7 @@ func (s *soak) judgeLoads() {
 func (s *soak) ruleFor(figure string) rule {
 	switch {
 	case strings.HasSuffix(figure, threads):
-		return rule{step: 1}
+		return rule{step: 8}
 	case figure == raftFile:
 		const beforeSnapshot, afterSnapshot, reserved = 64 << 10, 64 << 10, 16 << 10
 		return rule{limit: beforeSnapshot + afterSnapshot + reserved}
