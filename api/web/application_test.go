@@ -82,7 +82,8 @@ func TestRollingBackToAChosenRevision(t *testing.T) {
 }
 
 func TestHomePageShowsMoves(t *testing.T) {
-	const file = "{edition: 2, name: app, children: [{id: plain, run: x, nodes: [n3, n2]}, {id: single, run: x, nodes: [n3, n2], exclusive: true}]}"
+	const file = "{edition: 2, name: app, strategy: rest_for_one, children: [{id: plain, run: x, nodes: [n3, n2]}, " +
+		"{id: single, run: x, nodes: [n3, n2], exclusive: true}, {id: later, run: x, nodes: [n3, n2]}]}"
 	for name, faults := range map[string][]spec.Fault{"lost": {{At: 70 * time.Second, Node: "n3"}}, "drained": nil} {
 		t.Run(name, func(t *testing.T) {
 			c := webtest.New(t, faults, file)
@@ -93,7 +94,7 @@ func TestHomePageShowsMoves(t *testing.T) {
 			}
 			c.Pass(100 * time.Second)
 			base := c.Serve(webtest.Operator)
-			fetch(t, base+"/ui/", nil).says(http.StatusOK, "app/plain from n3", "app/single from n3", "app/plain to n2", "app/single to n2")
+			fetch(t, base+"/ui/", nil).says(http.StatusOK, "app/plain from n3", "app/single from n3", "app/plain to n2", "app/single to n2", "app/later from n3")
 			c.Pass(3 * time.Minute)
 			fetch(t, base+"/ui/", nil).says(http.StatusOK, "app/plain app/single", "!from n3", "!to n2")
 		})

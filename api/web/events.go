@@ -187,12 +187,12 @@ func (p *page) lastHourChart() chart {
 			m.Text = r.Decision.Path + " failed"
 		}
 		m.X = scaleToWidth(time.UnixMilli(r.Wall).Sub(from), time.Hour, 99.5)
-		l.addMark(m)
+		l.addMarkApart(m, 2)
 	}
 	free := 100.0 // a label ends at its mark, and fits if it ends left of this position
 	for i := range l.Marks {
 		m := &l.Marks[i]
-		if begins := m.X - 0.7*float64(len(m.Text)); m.X > free || begins < 0 {
+		if begins := m.X - 0.95*float64(len(m.Text)); m.X > free || begins < 0 {
 			m.Text = ""
 		} else if m.Text != "" {
 			free = begins - 1

@@ -117,19 +117,20 @@ func (p *page) addChip(card *nodeCard, treeName string, c supervisor.Inspected) 
 	}
 }
 
-// markRecentMoves notes the last move of each child on the cards of its previous node and its current node.
+// markRecentMoves notes the last move of each child on the cards of its previous node and its current node. It
+// looks for any decision on another node, because a child that restarts with a sibling moves without a VerdictMove.
 func (p *page) markRecentMoves(cardsByID map[string]*nodeCard) {
 	seen := make(map[string]bool)
 	for r := range p.recordsSince(p.list.Now.Add(-recentMove)) {
 		d := r.Decision
-		if d == nil || d.Verdict != tree.VerdictMove || d.Node == "" || seen[d.Path] {
+		if d == nil || d.Verdict == tree.VerdictUp || d.Node == "" || seen[d.Path] {
 			continue
 		}
-		seen[d.Path] = true
 		current := p.v.Where()[d.Path]
 		if current == "" || current == d.Node {
 			continue
 		}
+		seen[d.Path] = true
 		if card := cardsByID[d.Node]; card != nil && len(card.Departed) < maxChips {
 			card.Departed = append(card.Departed, chip{Path: d.Path, Move: "to " + p.names.Of(current)})
 		}

@@ -130,7 +130,7 @@ func TestWithoutAQuorumPagesTellTheirAgeAndOfferNothing(t *testing.T) {
 	base := c.Serve(webtest.Operator)
 	fetch(t, base+"/ui/", nil).says(http.StatusOK, "All right. 12 of 12", "live at")
 	c.Pass(100 * time.Second)
-	fetch(t, base+"/ui/t/shop", nil).says(http.StatusOK, "no quorum", "01:22:00 UTC, 40 s ago", "Actions are off", "!live at", "!Restart…")
+	fetch(t, base+"/ui/t/shop", nil).says(http.StatusOK, "no quorum", "01:22:00 UTC, 40 s ago", "Actions are off", "last seen on n3", "!live at", "!Restart…")
 	fetch(t, base+"/ui/do/stop?target=shop", nil).says(http.StatusForbidden, "Actions are off")
 }
 

@@ -128,6 +128,8 @@ func (p *page) describeState(st tree.Status) string {
 	case p.isStoppedByItsSupervisor(st):
 		return "stopped"
 	case st.Phase != tree.PhaseRunning:
+	case p.moment.Reports.Silent[st.Node]:
+		return "last seen"
 	case st.NotReady != "":
 		return "not ready"
 	case st.Turn == tree.TurnTries:
