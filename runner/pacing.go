@@ -58,13 +58,35 @@ type pacing struct {
 // startGroup identifies the starts that share a queue.
 type startGroup struct {
 	supervisor string
-	// planned starts have a deadline that keeps running while they wait. So they are counted separately, and wait only
-	// for each other.
-	planned bool
+	class      startClass
 }
 
-// plannedReasons are the start reasons of updates, rollbacks and rolling restarts.
-var plannedReasons = []string{"update", "revert", "operator", "files"}
+// startClass says why a start is needed. Each class has its own limits, so a start waits only for starts of its class.
+type startClass int
+
+const (
+	// bulkStart is for new trees and the children of a lost node, which come in hundreds.
+	bulkStart startClass = iota
+	// plannedStart is for updates, rollbacks and rolling restarts, whose deadline keeps running while they wait.
+	plannedStart
+	// urgentStart is for restarts after a crash, whose times the restart limit sets, and for exclusive children, which
+	// have no other instance that could serve meanwhile.
+	urgentStart
+)
+
+// startClassOf returns the class of p, which must not be forked yet.
+func startClassOf(p *proc) startClass {
+	switch startReasonOf(p) {
+	case "update", "revert", "operator", "files":
+		return plannedStart
+	case "crash", "oom", "exit", "autonomy":
+		return urgentStart
+	}
+	if p.start.spec.Exclusive {
+		return urgentStart
+	}
+	return bulkStart
+}
 
 // startReasonOf returns why the agent starts p, which must not be forked yet. The variable is agent.EnvStartReason.
 func startReasonOf(p *proc) string { return getEnv(p.start.spec.Env, "SELFWARE_START_REASON") }
@@ -114,7 +136,7 @@ func (r *Runner) waitForTurn(p *proc) error {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	pace := &r.pacing
-	group := startGroup{supervisor: path.Dir(p.name), planned: slices.Contains(plannedReasons, startReasonOf(p))}
+	group := startGroup{supervisor: path.Dir(p.name), class: startClassOf(p)}
 	pace.forgetFinishedStarts()
 	if len(pace.waiting) == 0 && (pace.hasRoomFor(group) || !pace.isOverloaded()) {
 		pace.admit(p, group)
@@ -139,7 +161,7 @@ func (pace *pacing) hasRoomFor(group startGroup) bool {
 		if s.group == group {
 			inGroup++
 		}
-		if s.group.planned == group.planned {
+		if s.group.class == group.class {
 			total++
 		}
 	}

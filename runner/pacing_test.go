@@ -210,8 +210,8 @@ func TestUpdateWaitsOnlyForOtherUpdates(t *testing.T) {
 func TestStoppedStartCostsNoTurn(t *testing.T) {
 	p := newPacedRig(t)
 	p.fillAllTurns()
-	p.startSlow("a", "a3", "crash")
-	p.startSlow("c", "c0", "crash")
+	p.startSlow("a", "a3", "failover")
+	p.startSlow("c", "c0", "failover")
 	p.waitUntilInLine("c0")
 	p.Stop("a2", "test")
 	if e := p.wait("a2", Failed); !e.Requested || e.PID != 0 {
@@ -224,9 +224,10 @@ func TestStoppedStartCostsNoTurn(t *testing.T) {
 
 func TestLeaseEndsBeforeTurn(t *testing.T) {
 	p := newPacedRig(t)
-	p.fillAllTurns()
+	p.startSlow("a", "a0", "crash")
+	p.startSlow("a", "a1", "crash")
 	p.Hold(BootTime() + time.Hour)
-	p.start(Spec{Key: "solo", Argv: []string{"sleep", "100"}, Exclusive: true})
+	p.start(Spec{Key: "solo", Name: "a/solo", Argv: []string{"sleep", "100"}, Exclusive: true})
 	p.waitUntilInLine("solo")
 	p.Hold(BootTime())
 	p.overloaded.Store(false)
@@ -245,7 +246,9 @@ func TestWaitingStartsOutliveTheRunner(t *testing.T) {
 			p := startPacedRig(t, h.attach())
 			p.fillAllTurns()
 			p.startSlow("a", "stopped", "initial")
-			p.startSlow("a", "local", "autonomy")
+			for _, key := range []string{"local0", "local1", "local2"} { // the last one waits
+				p.startSlow("a", key, "autonomy")
+			}
 			p.start(s.child(Hooks{BeforeStart: shellHooks(mark("before"))}))
 			p.waitUntilInLine("c")
 			p.Stop("stopped", "test")
@@ -278,4 +281,15 @@ func TestBusyProcessBehindAShell(t *testing.T) {
 		stdin.Close()
 		_ = cmd.Wait() // read fails
 	}
+}
+
+func TestRestartAfterACrashDoesNotWaitForAStorm(t *testing.T) {
+	p := newPacedRig(t)
+	p.fillAllTurns()
+	for _, key := range []string{"c0", "c1", "c2"} {
+		p.startSlow("a", key, "crash")
+	}
+	p.waitUntilInLine("c2")
+	p.startSlow("a", "u0", "update")
+	p.expectForked("a0", "a1", "b0", "b1", "c0", "c1", "u0")
 }
