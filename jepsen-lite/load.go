@@ -71,3 +71,13 @@ func (t *tester) recordFailedLoad(ctx context.Context, name string, err error) e
 	})
 	return errLoadFailed
 }
+
+// useSleepersForIdleChildren makes the idle children of a large workload cheap. The tester cannot see the processes in
+// containers, so those keep their witnesses.
+func (t *tester) useSleepersForIdleChildren() {
+	for _, tree := range t.work.Trees {
+		for i, child := range tree.Children {
+			tree.Children[i].Script.Sleeper = child.Script.Every > 0 && t.backend != "compose"
+		}
+	}
+}

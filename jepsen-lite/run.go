@@ -141,6 +141,7 @@ func (t *tester) startClusterAndTrees(whole context.Context) (err error) {
 	if err := t.lab.Start(ctx); err != nil {
 		return fmt.Errorf("cannot bring up the cluster: %w", err)
 	}
+	t.useSleepersForIdleChildren()
 	restore, err := t.raisePriorityIfBusy()
 	if err != nil {
 		return err

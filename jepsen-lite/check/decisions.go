@@ -119,10 +119,11 @@ func (in *Input) checkRestartRateOfLives(v *Verdict) (restarts int) {
 				continue
 			}
 			restarts++
-			began = append(began, l.Time)
-			if first := len(began) - 1 - c.Restarts; first >= 0 && l.Time.Sub(began[first]) < c.Period-startupJitter {
+			forked := l.Time.Add(-l.SinceFork) // on a busy machine, a process may run its first line much later
+			began = append(began, forked)
+			if first := len(began) - 1 - c.Restarts; first >= 0 && forked.Sub(began[first]) < c.Period-startupJitter {
 				v.addFinding("%s began %d times after crashes within %v, the last time on %s at %d, %d are allowed in %v",
-					c.Path, c.Restarts+1, l.Time.Sub(began[first]), l.Node, l.Time, c.Restarts, c.Period)
+					c.Path, c.Restarts+1, forked.Sub(began[first]), l.Node, l.Time, c.Restarts, c.Period)
 			}
 		}
 	}

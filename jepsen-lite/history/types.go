@@ -256,6 +256,8 @@ type Beat struct {
 	Reason     string `json:"reason,omitempty"`
 	// Every is the interval between the child's beats, if it is longer than the default.
 	Every time.Duration `json:"every,omitempty"`
+	// SinceFork is how long the process needed from its fork to this beat, or 0 if that is not known.
+	SinceFork time.Duration `json:"since_fork,omitempty"`
 }
 
 // Attempt is one attempt to add one to a register that checks epochs.

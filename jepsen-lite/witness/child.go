@@ -2,6 +2,7 @@ package witness
 
 import (
 	"bufio"
+	"bytes"
 	"encoding/json"
 	"errors"
 	"flag"
@@ -16,6 +17,8 @@ import (
 	"strings"
 	"syscall"
 	"time"
+
+	"golang.org/x/sys/unix"
 
 	"github.com/selfware/selfware/jepsen-lite/history"
 )
@@ -43,6 +46,9 @@ type Script struct {
 	Payload string
 	// Every replaces Pace. It is for machines with thousands of witnesses.
 	Every time.Duration
+	// Sleeper replaces the witness with a shell that only waits. The collector must be able to see its process id. Of
+	// the other fields, only Socket and Every apply.
+	Sleeper bool
 }
 
 // Args returns the command-line arguments for a witness with this script.
@@ -125,6 +131,9 @@ func runScript(s Script) (code int, err error) {
 	}
 	if err := json.NewEncoder(conn).Encode(me); err != nil {
 		return exitNoTester, err
+	}
+	if err := notifyReady(); err != nil {
+		return 1, fmt.Errorf("cannot notify the node: %w", err)
 	}
 	if s.Serve {
 		if err := startRegisterServer(filepath.Join(filepath.Dir(s.Socket), valuesDir), me); err != nil {
@@ -244,7 +253,7 @@ func (c *child) sendToTester(what string) error {
 // newBornBeat returns the Born beat of this process, from the environment that the node gave it.
 func newBornBeat() history.Beat {
 	b := history.Beat{
-		Time: history.Now(), Type: history.Born, PID: os.Getpid(),
+		Time: history.Now(), SinceFork: timeSinceFork(), Type: history.Born, PID: os.Getpid(),
 		Child: os.Getenv("SELFWARE_CHILD"), Node: os.Getenv("SELFWARE_NODE"), Reason: os.Getenv("SELFWARE_START_REASON"),
 	}
 	b.Generation, b.Epoch = parseEpoch(os.Getenv("SELFWARE_EPOCH"))
@@ -270,4 +279,36 @@ func parseEpoch(text string) (generation, number uint64) {
 		return n[0], n[1]<<16 | n[2]
 	}
 	return 0, 0
+}
+
+// notifyReady tells the node that the witness has started, if the node waits for that.
+func notifyReady() error {
+	socket := os.Getenv("NOTIFY_SOCKET")
+	if socket == "" {
+		return nil
+	}
+	conn, err := net.Dial("unixgram", socket)
+	if err != nil {
+		return err
+	}
+	defer conn.Close()
+	_, err = io.WriteString(conn, "READY=1")
+	return err
+}
+
+// timeSinceFork returns the age of this process, exact to 10 ms. It returns 0 if the kernel does not say.
+func timeSinceFork() time.Duration {
+	const startField, tick = 19, 10 * time.Millisecond // see proc_pid_stat(5)
+	var now unix.Timespec
+	_ = unix.ClockGettime(unix.CLOCK_BOOTTIME, &now) // every Linux has this clock
+	stat, _ := os.ReadFile("/proc/self/stat")
+	fields := strings.Fields(string(stat[bytes.LastIndexByte(stat, ')')+1:]))
+	var ticks time.Duration
+	if len(fields) <= startField {
+		return 0
+	}
+	if _, err := fmt.Sscan(fields[startField], &ticks); err != nil {
+		return 0
+	}
+	return max(0, time.Duration(now.Nano())-ticks*tick)
 }

@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"io"
 	"net"
 	"os"
 	"path/filepath"
@@ -32,6 +33,8 @@ type Collector struct {
 	stored   *history.Stream[history.Stored]
 	readers  sync.WaitGroup
 
+	starts, lifeline *os.File // the pipes for sleepers
+
 	mu              sync.Mutex
 	lives           int
 	running         map[int]*life // the lives that run now, by number
@@ -42,10 +45,10 @@ type Collector struct {
 
 // life is a witness that is connected.
 type life struct {
-	history.Beat // the Born beat
-	conn         net.Conn
-	lastBeat     history.Time // its latest heartbeat
-	lastRecorded history.Time // its latest heartbeat that was recorded
+	history.Beat                // the Born beat
+	conn         io.WriteCloser // for a sleeper, its pidfd, which ignores commands
+	lastBeat     history.Time   // its latest heartbeat
+	lastRecorded history.Time   // its latest heartbeat that was recorded
 }
 
 // register is a counter that remembers the newest epoch that incremented it.
@@ -74,7 +77,14 @@ func Collect(place, name, dir string) (*Collector, error) {
 	if c.stored, err = history.Create[history.Stored](dir, history.FileStored); err != nil {
 		return nil, err
 	}
+	if c.starts, err = createNamedPipe(path + startsPipe); err != nil {
+		return nil, err
+	}
+	if c.lifeline, err = createNamedPipe(path + lifelinePipe); err != nil {
+		return nil, err
+	}
 	c.readers.Go(c.acceptWitnesses)
+	c.readers.Go(c.acceptSleepers)
 	return c, nil
 }
 
@@ -247,6 +257,10 @@ func (c *Collector) Close() error {
 	}
 	c.mu.Unlock()
 	c.lis.Close()
+	for _, pipe := range []*os.File{c.starts, c.lifeline} {
+		os.Remove(pipe.Name())
+		pipe.Close()
+	}
 	c.readers.Wait()
 	return errors.Join(c.beats.Close(), c.attempts.Close(), c.stored.Close())
 }

@@ -28,7 +28,7 @@ func largeWorkload(others []Workload) Workload {
 		maps.Copy(w.Mix, o.Mix)
 		w.Checkers, w.Subscribers = append(w.Checkers, o.Checkers...), max(w.Subscribers, o.Subscribers)
 		for _, t := range o.Trees {
-			t.MinUptime *= 3 // among hundreds of starts, a program takes longer to reach its first line
+			t.notifies = t.MinUptime > 0 // among hundreds of starts, a program can take any time to reach its first line
 			if !slices.ContainsFunc(w.Trees, func(has Tree) bool { return has.Name == t.Name }) {
 				w.Trees, children = append(w.Trees, t), children+len(t.Children)
 			}

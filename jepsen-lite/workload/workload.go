@@ -42,6 +42,8 @@ type Tree struct {
 	Exclusive bool
 	// MinUptime is how long a child must live before the next one may start.
 	MinUptime time.Duration
+	// notifies makes the next child also wait until this child has reported its start to the tester.
+	notifies bool
 	// Toggled means that clients stop and start the children.
 	Toggled bool
 	// Held means that clients pause and resume the children.
@@ -251,11 +253,15 @@ func (t Tree) File(program, socket string) string {
 	text += "children:\n"
 	for _, m := range t.Children {
 		m.Script.Socket = socket
-		text += fmt.Sprintf("  - id: %s\n    run: [%q", m.ID, program)
-		for _, a := range m.Script.Args() {
+		command := m.Script.Command(program)
+		text += fmt.Sprintf("  - id: %s\n    run: [%q", m.ID, command[0])
+		for _, a := range command[1:] {
 			text += fmt.Sprintf(", %q", a)
 		}
 		text += fmt.Sprintf("]\n    min_uptime: %v\n    grace: 2s\n    env: {GOMAXPROCS: \"1\", GOGC: \"400\"}\n", t.MinUptime)
+		if t.notifies {
+			text += "    probe: {notify: true}\n"
+		}
 		if t.Ships != ShipsNothing {
 			text += "    files: ./" + filesFolder + "\n"
 		}
