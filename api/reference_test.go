@@ -84,8 +84,8 @@ func TestReference(t *testing.T) {
 	p.Check(t, "../docs/reference/api.md")
 }
 
-// TestRolesAreListed: docs/reference/security.md says what each role may do.
-func TestRolesAreListed(t *testing.T) {
+// TestReferenceOfRoles: docs/reference/security.md says what each role may do.
+func TestReferenceOfRoles(t *testing.T) {
 	var doc served
 	if err := json.Unmarshal([]byte(read(t, get(t, "GET", newWorld(t, 1).nodes[0].web.URL+"/openapi.json", ""))), &doc); err != nil {
 		t.Fatal(err)
