@@ -34,12 +34,18 @@ func (o options) validateLoads() error {
 	return nil
 }
 
-// raisePriorityIfBusy protects the tester in runs whose children use up the processors.
-func (t *tester) raisePriorityIfBusy() (restore func(), err error) {
-	if t.hasLoads() || t.work.Restless && t.lab.Can().Has(lab.CanLoad) {
-		return lab.RaisePriority()
+// raisePriority gives the tester the priority that the agents have. Otherwise a busy machine would delay the nodes'
+// packets while no agent waits for a processor, and the checkers would blame the cluster. Only a run with loads
+// cannot do without it.
+func (t *tester) raisePriority() (restore func(), err error) {
+	if !t.lab.Can().Has(lab.CanLoad) {
+		return func() {}, nil
 	}
-	return func() {}, nil
+	restore, err = lab.RaisePriority()
+	if err != nil && !t.hasLoads() {
+		return func() {}, nil
+	}
+	return restore, err
 }
 
 // recordTermBeforeLoads records the term and the log index from which the checker of P26 counts.

@@ -44,7 +44,7 @@ type tester struct {
 	clients         *workload.Clients
 	initialNodes    int    // the number of nodes at the start
 	stopSampling    func() // stops sampling the agents' resource usage
-	restorePriority func() // undoes raisePriorityIfBusy
+	restorePriority func() // undoes raisePriority
 }
 
 func runCommand(ctx context.Context, args []string) (valid bool, err error) {
@@ -142,7 +142,7 @@ func (t *tester) startClusterAndTrees(whole context.Context) (err error) {
 		return fmt.Errorf("cannot bring up the cluster: %w", err)
 	}
 	t.useSleepersForIdleChildren()
-	restore, err := t.raisePriorityIfBusy()
+	restore, err := t.raisePriority()
 	if err != nil {
 		return err
 	}

@@ -7,6 +7,7 @@ import (
 	"path/filepath"
 	"strconv"
 	"strings"
+	"sync"
 
 	"golang.org/x/sys/unix"
 )
@@ -14,16 +15,37 @@ import (
 // highestPriority is the lowest nice value.
 const highestPriority = -20
 
-// RaisePriority gives all threads of the tester the highest priority until restore is called. The tester forwards the
-// nodes' packets, so a load that starved it would be a network fault. Nodes do not inherit the priority.
+// raisedPriority is shared by all runs in this process.
+var raisedPriority struct {
+	sync.Mutex
+	users        int // calls of RaisePriority that are not restored yet
+	originalNice int
+}
+
+// RaisePriority gives all threads of the tester the highest priority, until every caller has called restore. The
+// tester forwards the nodes' packets, so a load that starved it would be a network fault. Nodes do not inherit the
+// priority.
 func RaisePriority() (restore func(), err error) {
-	before := niceOfThread(os.Getpid())
-	restore = func() { _ = setNiceOfAllThreads(before) } // a process may always lower its priority
-	if err := setNiceOfAllThreads(highestPriority); err != nil {
-		restore()
-		return nil, newUnableError("the tester cannot raise its priority: %v", err)
+	raisedPriority.Lock()
+	defer raisedPriority.Unlock()
+	if raisedPriority.users == 0 {
+		raisedPriority.originalNice = niceOfThread(os.Getpid())
+		if err := setNiceOfAllThreads(highestPriority); err != nil {
+			_ = setNiceOfAllThreads(raisedPriority.originalNice)
+			return nil, newUnableError("the tester cannot raise its priority: %v", err)
+		}
 	}
-	return restore, nil
+	raisedPriority.users++
+	return sync.OnceFunc(releaseRaisedPriority), nil
+}
+
+func releaseRaisedPriority() {
+	raisedPriority.Lock()
+	defer raisedPriority.Unlock()
+	raisedPriority.users--
+	if raisedPriority.users == 0 {
+		_ = setNiceOfAllThreads(raisedPriority.originalNice) // a process may always lower its priority
+	}
 }
 
 // setNiceOfAllThreads makes several passes, because a new thread inherits the value of one that may not be changed yet.

@@ -31,6 +31,24 @@ func TestNodesDoNotInheritRaisedPriority(t *testing.T) {
 	}
 }
 
+func TestPriorityStaysRaisedUntilTheLastRunEnds(t *testing.T) {
+	before := niceOfThread(os.Getpid())
+	endFirst, err := RaisePriority()
+	if err != nil {
+		t.Skip(err)
+	}
+	endSecond, err := RaisePriority()
+	endFirst()
+	if err != nil {
+		t.Fatal(err)
+	}
+	between := niceOfThread(os.Getpid())
+	endSecond()
+	if after := niceOfThread(os.Getpid()); between != highestPriority || after != before {
+		t.Errorf("the nice value was %d before both runs, %d after the first and %d after the second", before, between, after)
+	}
+}
+
 func TestMemoryIsNoRealDisk(t *testing.T) {
 	if err := checkRealDisk("/dev/shm"); err == nil {
 		t.Error("/dev/shm counts as a real disk")
