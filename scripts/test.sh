@@ -44,11 +44,15 @@ tests_with_goroutines() {
 # is_test_all reports whether "make test-all" runs this script.
 is_test_all() { [ -n "${SELFWARE_TEST_ALL-}" ]; }
 
+# How long the tests of one package may take. That includes waiting for an idle core.
+time_limit=20m
+if is_test_all; then time_limit=60m; fi
+
 # go_test ARGUMENTS... is "go test" with a summary of failed and skipped tests. Lint has run vet. The time
 # of each test is in a file beside the group's log: see "bin/tools/gotestsum tool slowest".
 go_test() {
 	"$tools/gotestsum" --format pkgname --format-icons text --hide-summary "${hidden-none}" \
-		--jsonfile "${log%.log}.json" -- -vet=off ${count--count=1} -timeout 20m "$@"
+		--jsonfile "${log%.log}.json" -- -vet=off ${count--count=1} -timeout "$time_limit" "$@"
 }
 
 # real_test ARGUMENTS... is go_test for tests that start processes. Those must collect garbage as a user's do.
@@ -128,7 +132,8 @@ cluster_groups() {
 	else
 		skip_group 'five nodes under faults' 'needs root'
 	fi
-	group 'two versions in one cluster' real_test ./internal/test/compat
+	# "make test-all" runs the same tests as its suite "compat".
+	is_test_all || group 'two versions in one cluster' real_test ./internal/test/compat
 	group 'three nodes, docker-compose' real_test -parallel 6 ./internal/test/e2e
 }
 
