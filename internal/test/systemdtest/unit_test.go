@@ -54,12 +54,29 @@ func TestGroup(t *testing.T) {
 	m.do("usermod -aG selfware ann && su ann -c 'selfware-node nodes'")
 }
 
-// TestStartReturnsWhenTheNodeAnswers: commands may follow in the same line.
+// delayRaftLog is a Perl program that takes a lease on the raft log. The next process that opens the log has to wait
+// for three seconds.
+const delayRaftLog = `
+use constant {F_SETLEASE => 1024, F_WRLCK => 1};
+$SIG{IO} = sub {};
+open(my $log, "+<", "/var/lib/selfware/raft/raft.db") or die $!;
+fcntl($log, F_SETLEASE, F_WRLCK) or die $!;
+open(my $mark, ">", "/run/log-is-delayed") or die $!;
+sleep 600; # until SIGIO says that another process opens the log
+sleep 3;
+unlink "/run/log-is-delayed";
+`
+
+// TestStartReturnsWhenTheNodeAnswers checks that a command may follow "systemctl start" at once. The second start is
+// slow, because an agent is often ready before the command even if systemd does not wait for it.
 func TestStartReturnsWhenTheNodeAnswers(t *testing.T) {
 	m := newCluster(t).machines[0]
-	for range 3 {
-		m.do("systemctl stop selfware-node && systemctl start selfware-node && selfware-node status")
-	}
+	m.do("systemctl stop selfware-node && systemctl start selfware-node && selfware-node status")
+
+	m.write("/run/delay.pl", delayRaftLog)
+	m.do("systemctl stop selfware-node && systemd-run perl /run/delay.pl")
+	m.until("the raft log is delayed", "test -e /run/log-is-delayed")
+	m.do("systemctl start selfware-node && test ! -e /run/log-is-delayed && selfware-node status")
 }
 
 // TestVerify: systemd has no doubts about the unit.
