@@ -12,6 +12,7 @@ import (
 	"os"
 	"path/filepath"
 	"strings"
+	"sync/atomic"
 	"testing"
 
 	"github.com/google/go-containerregistry/pkg/name"
@@ -152,11 +153,16 @@ func newImage(t *testing.T, platform string, config v1.Config, layers ...v1.Laye
 	return img
 }
 
-// testRegistry is a registry on loopback. intercept may answer a request in its place.
+// testRegistry is a registry on loopback.
 type testRegistry struct {
-	host      string
-	intercept func(w http.ResponseWriter, req *http.Request) (answered bool)
+	host        string
+	interceptor atomic.Pointer[interceptor] // a request that has timed out may still be in progress
 }
+
+// An interceptor may answer a request in place of the registry.
+type interceptor func(w http.ResponseWriter, req *http.Request) (answered bool)
+
+func (r *testRegistry) intercept(f interceptor) { r.interceptor.Store(&f) }
 
 // newTestRegistry also hides the credentials of the user who runs the tests.
 func newTestRegistry(t *testing.T) *testRegistry {
@@ -166,7 +172,8 @@ func newTestRegistry(t *testing.T) *testRegistry {
 	}
 	r, handler := new(testRegistry), registry.New(registry.Logger(log.New(io.Discard, "", 0)))
 	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, req *http.Request) {
-		if r.intercept == nil || !r.intercept(w, req) {
+		intercept := r.interceptor.Load()
+		if intercept == nil || !(*intercept)(w, req) {
 			handler.ServeHTTP(w, req)
 		}
 	}))

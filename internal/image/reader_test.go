@@ -155,14 +155,14 @@ func TestIndexIsResolvedOnce(t *testing.T) {
 func TestLogin(t *testing.T) {
 	registry := newTestRegistry(t)
 	text := registry.push(t, "app:1", newImage(t, "linux/amd64", v1.Config{}, newLayer(t, "a=1")))
-	registry.intercept = func(w http.ResponseWriter, req *http.Request) bool {
+	registry.intercept(func(w http.ResponseWriter, req *http.Request) bool {
 		_, password, _ := req.BasicAuth()
 		if password != "right-secret" {
 			w.Header().Set("WWW-Authenticate", `Basic realm="test"`)
 			http.Error(w, "wrong password "+password, http.StatusUnauthorized)
 		}
 		return password != "right-secret"
-	}
+	})
 	withPassword := func(password string) string {
 		return fmt.Sprintf(`{"auths": {%q: {"auth": %q}}}`, registry.host, base64.StdEncoding.EncodeToString([]byte("me:"+password)))
 	}
@@ -189,7 +189,7 @@ func TestLoginWithToken(t *testing.T) {
 	registry := newTestRegistry(t)
 	text := registry.push(t, "app:1", newImage(t, "linux/amd64", v1.Config{}, newLayer(t, "a=1")))
 	for answer, want := range map[string]string{`{"token": "secret"}`: "<nil>", `{"other": "secret"}`: "no token", `{"token": "old-secret"}`: "docker login"} {
-		registry.intercept = func(w http.ResponseWriter, req *http.Request) bool {
+		registry.intercept(func(w http.ResponseWriter, req *http.Request) bool {
 			switch {
 			case req.URL.Path == "/token":
 				fmt.Fprint(w, answer)
@@ -200,7 +200,7 @@ func TestLoginWithToken(t *testing.T) {
 				http.Error(w, req.Header.Get("Authorization"), http.StatusUnauthorized)
 			}
 			return true
-		}
+		})
 		_, err := newTestReader(t).Read(t.Context(), text, "", "amd64")
 		if got := fmt.Sprint(err); !strings.Contains(got, want) || strings.Contains(got, "secret") {
 			t.Errorf("with the answer %s: got %s, want %s", answer, got, want)
@@ -228,13 +228,13 @@ func TestFaultyRegistry(t *testing.T) {
 		{"checksum", time.Minute, func(w http.ResponseWriter, _ *http.Request) { _, _ = w.Write(make([]byte, size)) }},
 		{"lacks a part", time.Minute, http.NotFound},
 	} {
-		registry.intercept = func(w http.ResponseWriter, req *http.Request) bool {
+		registry.intercept(func(w http.ResponseWriter, req *http.Request) bool {
 			isLayer := strings.HasSuffix(req.URL.Path, digest.Hex)
 			if isLayer {
 				c.answer(w, req)
 			}
 			return isLayer
-		}
+		})
 		r := newTestReader(t)
 		r.stallTimeout = c.timeout
 		_, err := r.Read(t.Context(), text, "", "amd64")
