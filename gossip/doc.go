@@ -6,7 +6,8 @@
 // # Guarantees
 //
 //   - Every packet is encrypted and authenticated with the key, and bound to the cluster id.
-//   - In a cluster of three nodes, the other nodes see a crashed node as dead within Timings.Detect.
+//   - In a cluster of three nodes, the other nodes see a crashed node as dead within Timings.Detect,
+//     and very rarely up to one Timings.ProbeInterval later.
 //   - A node that is paused for less than 2 s (profile lan) is never seen as dead.
 //   - When a partition has healed, all nodes see each other again after two rounds of Run, which take
 //     about 20 s.

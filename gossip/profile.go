@@ -39,9 +39,9 @@ type Timings struct {
 	Confirm        time.Duration // a member is suspect this long before it is dead
 	Rejoin         time.Duration // between two rounds of Run, give or take a fifth
 	Conflict       time.Duration // two processes of a node that are both alive this long are two nodes with the same id
-	// Detect is the longest time from a crash until all other nodes see the node as dead, in a cluster
-	// of three (measured in 600 runs). With five or ten nodes, one detection in a hundred takes up to a
-	// third longer.
+	// Detect is the time within which all other nodes nearly always see a crashed node as dead. Probes
+	// have a random order, so it can take longer: very rarely by up to ProbeInterval among three nodes,
+	// and more often among more nodes. docs/guides/explain.md has the figures.
 	Detect time.Duration
 }
 
@@ -51,9 +51,9 @@ type Timings struct {
 // cluster of three has, and would proceed without any confirmation.
 //
 // The bounds of lan follow from the probe interval p. An unreachable node is dead after 4p + Confirm
-// (2.1 s) at the earliest, so a pause of 2 s does no harm. Among three nodes it is dead after 7p +
-// Confirm (3.45 s) at the latest: 3p until it is probed, p for the probe, and 3p for the suspicion. In
-// fast the same sum is 1.36 s.
+// (2.1 s) at the earliest, so a pause of 2 s does no harm. Among three nodes it is dead within 7p +
+// Confirm (3.45 s): 3p until it is probed, p for the probe, and 3p for the suspicion. In fast the same
+// sum is 1.36 s. It takes one more p if both other nodes skip a probe at the worst moment (memberlist#350).
 func Timing(p Profile) Timings {
 	switch p {
 	case Fast:
