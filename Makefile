@@ -226,11 +226,12 @@ soak-growth:
 	CGO_ENABLED=0 SELFWARE_GROWTH_TIME=$(GROWTH_TIME) $(GO) test -trimpath -count=1 -timeout 0 -v ./internal/test/soaktest
 
 # Runs SEEDS seeds of the simulation from SEED on, RUNS times each, on a runtime that repeats a run
-# exactly. DAYS=1 runs their day plans, and PLAN names a file. ONLY runs the tests that match a pattern.
+# exactly. DAYS=1 runs their day plans, and PLAN names a file. ONLY runs the tests that match a pattern,
+# in the simulation or in the folder PACKAGE.
 RUNS ?= 2
 replay:
 	$(GO) run ./internal/test/simtest/overlay -seed $(if $(filter-out 0,$(SEED)),$(SEED),1) -seeds $(if $(SEEDS),$(SEEDS),1) \
-		-runs $(RUNS) $(if $(DAYS),-days) $(if $(PLAN),-plan $(PLAN)) $(if $(ONLY),-tests '$(value ONLY)')
+		-runs $(RUNS) $(if $(DAYS),-days) $(if $(PLAN),-plan $(PLAN)) $(if $(ONLY),-tests '$(value ONLY)' $(if $(PACKAGE),-package $(PACKAGE)))
 
 # Where a package has its files: make install DESTDIR=debian/selfware PREFIX=/usr. INIT names the init
 # system: systemd, openrc or runit.

@@ -11,6 +11,7 @@ import (
 	"strings"
 	"sync"
 	"testing"
+	"testing/cryptotest"
 	"testing/synctest"
 	"time"
 
@@ -61,6 +62,7 @@ func (l *lab) Changed() <-chan struct{} { return nil }
 
 // inLab runs f and then ends all nodes.
 func inLab(t *testing.T, f func(l *lab)) {
+	cryptotest.SetGlobalRandom(t, 1) // with random keys, a run would not repeat exactly
 	synctest.Test(t, func(t *testing.T) {
 		l := &lab{
 			t: t, net: simnet.New(1), began: time.Now().Add(-time.Hour), disks: make(map[string]*raftstore.Mem),

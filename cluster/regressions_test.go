@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"log/slog"
 	"strings"
+	"runtime/debug"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -28,6 +29,8 @@ func giantLogEntry(t *testing.T) {
 	if testing.Short() {
 		t.Skip("100,000 children")
 	}
+	// Outside a bubble, the exact runtime collects no garbage, and this test would need 2 GB.
+	defer debug.SetGCPercent(debug.SetGCPercent(200))
 	size := tree.MaxChildren - 1
 	m, index := fsm.New(), uint64(0)
 	l := &leader{n: &Node{rep: newReplica(nil), cfg: Config{Clock: func() time.Duration { return 0 }}}, began: time.Now(), queue: proposalQueue{toCommit: make(chan []byte, 1)}, idle: true}

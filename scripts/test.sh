@@ -87,13 +87,17 @@ rest_after_race() {
 # package supervisor try 300 cases only in "make test-all".
 other_packages() {
 	local packages
-	packages="$(product_packages | grep -v -E "$real_time") ./internal/test/compat/frozen/..."
+	packages="$(product_packages | grep -v -E "$real_time|^\./(cluster|gossip)$") ./internal/test/compat/frozen/..."
 	if is_test_all; then
 		go_test $packages
 	else
 		RAPID_CHECKS=100 go_test -cpu 1 -parallel 2 $packages
 	fi
 }
+
+# exact_test FOLDER runs the tests of a package on the runtime that repeats a run exactly. raft and memberlist
+# draw their own random numbers, so a seed in the test is not enough.
+exact_test() { $go run ./internal/test/simtest/overlay -package "$1" -tests . -runs 1; }
 
 # The model imports nothing from the product and has no random input. So it may use Go's cache of test
 # results, and runs again only when it has changed.
@@ -148,6 +152,8 @@ computing_groups() {
 	lower_priority
 	group 'lint' make --no-print-directory lint-source
 	group 'other packages' other_packages
+	group 'package cluster' exact_test cluster
+	group 'package gossip' exact_test gossip
 	if has_c_compiler; then
 		group 'race detector, others' race $(packages_with_locks | grep -v -E "$real_time|^\./(supervisor|fsm)$")
 		# The other tests of these two packages have no goroutines.

@@ -19,6 +19,7 @@ func main() {
 	flag.StringVar(&o.plan, "plan", "", "a file with a plan, instead of the seed's")
 	flag.StringVar(&o.steps, "steps", "", "a directory for a file per run, of every step of every goroutine")
 	flag.StringVar(&o.tests, "tests", "", "run the tests that match this pattern, instead of seeds")
+	flag.StringVar(&o.folder, "package", simulationDir, "the folder of the package in which -tests looks")
 	flag.Parse()
 	all, err := replay(o, os.Stdout)
 	if err != nil {
@@ -38,6 +39,7 @@ type options struct {
 	days         bool
 	plan, steps  string
 	tests        string
+	folder       string // of the package whose tests run
 }
 
 // tally counts runs, those that were not like the first of their seed, and those whose
@@ -51,7 +53,7 @@ func replay(o options, log io.Writer) (all tally, err error) {
 		return all, err
 	}
 	defer os.RemoveAll(dir)
-	binary, err := build(dir)
+	binary, err := build(o.folder, dir)
 	if err != nil {
 		return all, err
 	}
@@ -66,17 +68,17 @@ func replay(o options, log io.Writer) (all tally, err error) {
 	return all, nil
 }
 
-// build makes the test binary on the changed runtime.
-func build(dir string) (binary string, err error) {
+// build compiles the tests of the package in folder on the changed runtime, and puts the binary in dir.
+func build(folder, dir string) (binary string, err error) {
 	overlay, err := writeOverlay(dir)
 	if err != nil {
 		return "", err
 	}
 	binary = filepath.Join(dir, "simtest.test")
-	cmd := exec.Command("go", "test", "-c", "-vet=off", "-overlay", overlay, "-o", binary, "./internal/test/simtest")
+	cmd := exec.Command("go", "test", "-c", "-vet=off", "-overlay", overlay, "-o", binary, "./"+folder)
 	cmd.Stdout, cmd.Stderr = os.Stderr, os.Stderr
 	if err := cmd.Run(); err != nil {
-		return "", fmt.Errorf("cannot build the simulation on the changed runtime: %w", err)
+		return "", fmt.Errorf("cannot build the tests of %s on the changed runtime: %w", folder, err)
 	}
 	return binary, nil
 }

@@ -51,7 +51,7 @@ func (o options) runTests(binary string, log io.Writer) (all tally, err error) {
 				mu.Lock()
 				fmt.Fprintf(log, "%s: schedule %s (%v)%s\n", name, r.schedule, time.Since(began).Round(time.Millisecond), all.add(r, first))
 				if r.failed {
-					fmt.Fprintf(log, "%s\nrepeat it exactly with: make replay ONLY='^%s$'\n", output, name)
+					fmt.Fprintf(log, "%s\nrepeat it exactly with: make replay PACKAGE=%s ONLY='^%s$'\n", output, o.folder, name)
 				} else {
 					fmt.Fprintf(log, "%s", summaryLine.Find(output))
 				}
@@ -74,12 +74,12 @@ func listTests(binary, pattern string) ([]string, error) {
 		switch {
 		case slices.Contains(longTests, name):
 			long = append(long, name)
-		case strings.HasPrefix(name, "Test") && name != "TestReplay":
+		case !strings.HasPrefix(name, "Benchmark") && name != "TestReplay":
 			others = append(others, name)
 		}
 	}
 	if len(long)+len(others) == 0 {
-		return nil, fmt.Errorf("no test of the simulation matches %q", pattern)
+		return nil, fmt.Errorf("no test matches %q", pattern)
 	}
 	return append(long, others...), nil
 }
@@ -90,7 +90,7 @@ func (o options) runTest(binary, name string) (result, []byte) {
 	defer cancel()
 	cmd := exec.CommandContext(ctx, binary)
 	cmd.Args = []string{"simtest.test", "-test.v", "-test.run=^" + name + "$"}
-	cmd.Dir = simulationDir
+	cmd.Dir = o.folder
 	// Shrinking a failed plan waits for other processes, which would block the only thread.
 	cmd.Env = append(exactEnv(o.first), "SELFWARE_SHRINK=0")
 	for _, variable := range passedVariables {
