@@ -33,6 +33,8 @@
 //   - Every move of volumes copies for 3 s while the worker runs, and for 0.5 s after it has stopped.
 //   - [Explain] uses the exact back-offs of the policy. Run shortens each by up to a tenth, as
 //     a cluster does.
+//   - If a child crashes during a pause, restarts are reserved for its node. A cluster releases them
+//     when the node answers the next ping. That release is not simulated.
 //   - If a leader ends while an entry is being committed, the entry is lost. In a cluster it
 //     may survive.
 //
