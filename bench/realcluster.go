@@ -118,10 +118,18 @@ func (c *realCluster) startNode(m *realNode) error {
 	return err
 }
 
+// stop kills all nodes before it waits for any. The first nodes are the voters, so it kills them last.
+// Otherwise the other nodes would search for a leader. A hundred of them, at the high priority of
+// agents, leave no processor time for anything else on the machine.
 func (c *realCluster) stop() {
+	for _, m := range slices.Backward(c.nodes) {
+		if m.proc != nil {
+			_ = m.proc.cmd.Process.Kill() // it may have exited already
+		}
+	}
 	for _, m := range c.nodes {
 		if m.proc != nil {
-			m.proc.kill()
+			<-m.proc.done
 		}
 		m.client.Close()
 	}
