@@ -121,6 +121,19 @@ func TestForgottenRecords(t *testing.T) {
 	check(h, 4, -1, true)
 }
 
+// The test counts the records several times between two trims, because new records would soon hide a loss.
+func TestFullStreamStaysFull(t *testing.T) {
+	h := newHarness(t, "n1")
+	h.busy(MaxRecords)
+	for step := range 24 {
+		h.busy(recordsPerTrim / 8)
+		got, _ := h.records(0, -1, 2*MaxRecords)
+		if len(got) != MaxRecords {
+			t.Fatalf("after step %d the stream has %d records, want %d", step, len(got), MaxRecords)
+		}
+	}
+}
+
 // TestTrimming: a machine that trims in bulk and one that is restored keep the
 // same stream, at every moment. Records handed out before stay as they were.
 func TestTrimming(t *testing.T) {

@@ -110,7 +110,7 @@ var bugs = []bug{
 	{name: "odd-leader-stays", promise: "P9", what: "a leader whose replica differs does not hand over", pkg: "cluster", test: "TestDivergedLeader"},
 	{name: "wrong-state-saved", promise: "P9", what: "a state that differs gets into a snapshot", pkg: "cluster", test: "TestRestartWhileItDiffers"},
 	{name: "checksum-blind", promise: "P9", what: "a differing hash goes unnoticed", pkg: "fsm", test: "TestChecksum"},
-	{name: "records-gap", promise: "P8", what: "trimming the event stream loses records", pkg: "fsm", test: "TestTrimming"},
+	{name: "records-gap", promise: "P8", what: "trimming the event stream loses records", pkg: "fsm", test: "TestFullStreamStaysFull"},
 	{name: "copied-data-dir-admitted", promise: "P13", what: "a node may run twice", pkg: "fsm", test: "TestStarts"},
 	{name: "new-boot-keeps-lives", promise: "P5", what: "lives that a new agent lacks count as running", pkg: "fsm", test: "TestNewBootKeepsLives"},
 
