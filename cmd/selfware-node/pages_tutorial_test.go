@@ -12,6 +12,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/selfware/selfware/internal/folder"
 	"github.com/selfware/selfware/internal/test/lab"
 	"github.com/selfware/selfware/internal/test/loopback"
 	"github.com/selfware/selfware/internal/test/need"
@@ -78,6 +79,8 @@ func TestPagesTutorial(t *testing.T) {
 func newTutorialSession(t *testing.T) *tutorialSession {
 	t.Helper()
 	s := &tutorialSession{checkout: t.TempDir(), folder: t.TempDir()}
+	// Shipped files are read-only, so without root the cleanup of TempDir cannot remove them.
+	t.Cleanup(func() { _ = folder.RemoveAll(s.folder) }) // that cleanup reports what is left
 	if err := os.Symlink(filepath.Dir(binary), filepath.Join(s.checkout, "bin")); err != nil {
 		t.Fatal(err)
 	}
