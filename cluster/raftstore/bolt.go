@@ -55,6 +55,7 @@ type bolt struct {
 	mu            sync.RWMutex
 	reserve       spaceReserve
 	currentBounds logBounds
+	boundsFile    boundsFile
 }
 
 var (
@@ -83,6 +84,9 @@ func openBolt(dir string, log *slog.Logger) (*bolt, fileContents, error) {
 		var b *bolt
 		if b, err = openBoltFile(path, readOnly); err == nil {
 			b.currentBounds = contents.bounds
+			if !readOnly {
+				b.startRecordingBounds(dir)
+			}
 			return b, contents, nil
 		}
 	}
@@ -174,7 +178,22 @@ func checkNotReplaced(f *os.File, path string) error {
 	return nil
 }
 
-func (b *bolt) Close() error { return b.db.Close() }
+// startRecordingBounds writes the bounds file in dir, now and after each write. Call it once the file
+// is named raft.db.
+func (b *bolt) startRecordingBounds(dir string) {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	b.boundsFile = createBoundsFile(dir, b.reserve.file)
+	b.boundsFile.record(b.currentBounds)
+}
+
+func (b *bolt) Close() error {
+	// Wait for a write to finish its record, while this process still has the lock on the file.
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	b.boundsFile.close()
+	return b.db.Close()
+}
 
 func (b *bolt) bounds() logBounds {
 	b.mu.RLock()
@@ -228,6 +247,7 @@ func (b *bolt) StoreLogs(logs []*raft.Log) error {
 		return err
 	}
 	b.currentBounds = next
+	b.boundsFile.record(next)
 	return nil
 }
 
@@ -260,6 +280,7 @@ func (b *bolt) DeleteRange(from, to uint64) error {
 	}
 	if err == nil {
 		b.currentBounds = next
+		b.boundsFile.record(next)
 	}
 	return err
 }
@@ -292,8 +313,14 @@ func (b *bolt) Set(k, val []byte) error {
 	if !knownKeys[string(k)] || string(k) == keyMoved {
 		return fmt.Errorf("cannot store %q: it is no key of raft's", k)
 	}
+	b.mu.Lock()
+	defer b.mu.Unlock()
 	b.commits.Add(1)
-	return b.db.Set(k, prependChecksum(string(k), val))
+	if err := b.db.Set(k, prependChecksum(string(k), val)); err != nil {
+		return err
+	}
+	b.boundsFile.record(b.currentBounds)
+	return nil
 }
 
 // Get implements raft.StableStore.

@@ -219,6 +219,7 @@ func (c *conversion) replaceFile() error {
 	if err := c.renameAndSync(tempFileName, fileName); err != nil {
 		return err
 	}
+	c.to.startRecordingBounds(c.disk.dir)
 	syncs, bytes := c.disk.writeStatsLocked()
 	c.disk.replaced.syncs.Store(syncs)
 	c.disk.replaced.bytes.Store(bytes)

@@ -52,10 +52,11 @@ func recovers(t *testing.T, dir string) string {
 	return want
 }
 
-// checkConverted checks that a folder has nothing but a raft.db without keyMoved, and snapshots.
+// checkConverted checks that a folder has nothing but a raft.db without keyMoved, its bounds file, and
+// snapshots.
 func checkConverted(t *testing.T, dir string) {
 	t.Helper()
-	if files, err := os.ReadDir(dir); len(files) != 2 {
+	if files, err := os.ReadDir(dir); len(files) != 3 {
 		t.Errorf("the folder holds %s (%v)", files, err)
 	}
 	has, err := lockAndVerify(filepath.Join(dir, fileName))
@@ -363,6 +364,8 @@ func syncedInOrder(trace, dir string) error {
 			return fmt.Errorf("%v, or the end mark, is not synced at %s", dirty, line)
 		}
 		switch {
+		case filepath.Base(path) == boundsFileName:
+			// A power cut may lose this file's writes: see TestUnusableBoundsFileIsIgnored.
 		case isEnd:
 			endDirty = call != "fdatasync"
 		case strings.HasSuffix(call, "sync"):

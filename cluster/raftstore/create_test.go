@@ -27,7 +27,7 @@ func TestFirstOpenOnFullDisk(t *testing.T) {
 		t.Fatal(err)
 	}
 	s.Close()
-	if left, _ := os.ReadDir(dir); len(left) != 2 {
-		t.Errorf("beside the file and the snapshots there are more: %v", left)
+	if left, _ := os.ReadDir(dir); len(left) != 3 {
+		t.Errorf("the folder has more than raft.db, its bounds file and the snapshots: %v", left)
 	}
 }

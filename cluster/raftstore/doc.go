@@ -3,8 +3,8 @@
 //
 // The log, the term and the vote are in DIR/raft.db. They are written and read through raft-boltdb's
 // BoltStore, with checksums added (bolt.go). The last two snapshots are in DIR/snapshots, written by
-// raft's own file store. DIR/committed is a hint that is used only for display. For simulations, Mem is
-// a Store in memory.
+// raft's own file store. DIR/bounds helps to detect damage (boundsfile.go). DIR/committed is a hint that
+// is used only for display. For simulations, Mem is a Store in memory.
 //
 // Version 0.2 kept the log in DIR/wal, a write-ahead log in segment files of raft-wal (wal.go). Open
 // converts such a log to raft.db (convert.go), and the store writes to the segments only until that is
@@ -18,6 +18,9 @@
 //     covers the checksum of the previous entry, and an end mark after the last entry holds the end of
 //     this chain. Each value has a CRC-32C too. Open verifies the whole file before bolt opens it
 //     (verify.go), so any flipped bit and any truncation is refused, or changes nothing that is read.
+//     There is one exception. A flipped bit in a pointer can lead to an older version of the log, and
+//     only DIR/bounds reveals that. It cannot if a crash or a power failure has left it behind raft.db,
+//     if an earlier version wrote last, or if raft.db is a copy.
 //   - The same holds for the write-ahead log, including a missing file of it. Open drops a write only if
 //     it lies beyond the end mark (walend.go), nothing follows it, and missing sectors explain all that
 //     is wrong with it (frames.go). After a power failure the mark may be behind by what the kernel had

@@ -50,7 +50,7 @@ func acknowledge(dir string) {
 	os.Stderr.WriteString("ACK\n")
 }
 
-var syscalls = regexp.MustCompile(`(?m)^\d* *(?:\[pid +\d+\] )?(pwrite64|write|fdatasync|fsync)\((\d+)[^"\n]*(?:"(.*?)")?`)
+var syscalls = regexp.MustCompile(`(?m)^\d* *(?:\[pid +\d+\] )?(pwrite64|write|fdatasync|fsync)\((\d+)(?:<(.*?)>)?[^"\n]*(?:"(.*?)")?`)
 
 // lazyFsync: between the last write to a file and the acknowledgement lies an
 // fsync of it, at every acknowledgement. A power cut may take away what was not
@@ -62,7 +62,7 @@ func lazyFsync(t *testing.T) {
 	}
 	dir := t.TempDir()
 	trace := filepath.Join(dir, "trace")
-	cmd := exec.Command(strace, "-f", "-o", trace, "-e", "trace=pwrite64,write,fdatasync,fsync", os.Args[0])
+	cmd := exec.Command(strace, "-f", "-y", "-o", trace, "-e", "trace=pwrite64,write,fdatasync,fsync", os.Args[0])
 	cmd.Env = append(os.Environ(), childEnv+"=sync", "DIR="+filepath.Join(dir, "raft"))
 	out, err := cmd.CombinedOutput()
 	if err != nil && strings.Contains(string(out), "ptrace") {
@@ -88,7 +88,9 @@ func synced(trace string) error {
 	dirty := make(map[string]bool) // descriptors
 	acks, writes := 0, 0
 	for _, m := range syscalls.FindAllStringSubmatch(trace, -1) {
-		switch call, fd, data := m[1], m[2], m[3]; {
+		switch call, fd, path, data := m[1], m[2], m[3], m[4]; {
+		case filepath.Base(path) == boundsFileName:
+			// A power cut may lose this file's writes: see TestUnusableBoundsFileIsIgnored.
 		case strings.HasPrefix(data, "ACK"):
 			acks++
 			for fd := range dirty {

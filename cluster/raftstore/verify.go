@@ -8,6 +8,7 @@ import (
 	"hash/fnv"
 	"io"
 	"os"
+	"path/filepath"
 
 	"github.com/hashicorp/raft"
 	bolterrors "go.etcd.io/bbolt/errors"
@@ -19,7 +20,7 @@ import (
 // acknowledged entries in this way can make a majority forget them. So this file reads the bolt
 // file by itself, before bolt does, and accepts only what a healthy bolt writes: each field of
 // each page in use must agree with the others, with a checksum, or with the chain of the
-// entries.
+// entries. boundsfile.go covers the one case in which all of these agree.
 
 // errDamaged is wrapped by every error about bytes that differ from what was written.
 var errDamaged = errors.New("the file is damaged")
@@ -30,6 +31,7 @@ func damagedError(format string, args ...any) error {
 
 // fileContents describes the contents of a verified file.
 type fileContents struct {
+	commit uint64 // the checksum of the newest meta page
 	bounds logBounds
 	conf   map[string][]byte
 	// gaps are the indexes of entries whose predecessor is missing, except the first entry.
@@ -63,10 +65,17 @@ func lockAndVerify(path string) (contents fileContents, err error) {
 		return contents, err
 	}
 	defer lock.Close()
-	if contents, err = verifyBoltFile(f); err == nil && contents.oldFormat {
-		err = errors.New("it was written by a version of selfware before this format; move the directory away and join as a new node")
+	contents, err = verifyBoltFile(f)
+	if err != nil {
+		return contents, err
 	}
-	return contents, err
+	if contents.oldFormat {
+		return contents, errors.New("it was written by a version of selfware before this format; move the directory away and join as a new node")
+	}
+	if record, found := readBoundsRecord(filepath.Dir(path)); found {
+		return contents, record.checkContents(inodeOf(f), contents)
+	}
+	return contents, nil
 }
 
 // Sizes and flags of bolt's pages.
@@ -82,8 +91,10 @@ const (
 
 	boltMagic   = 0xED0CDAED
 	boltVersion = 2
-	noFreelist  = ^uint64(0)
 	maxPageSize = 64 << 10
+
+	// newFileTxID is the transaction of a file to which nothing has been committed.
+	newFileTxID = 1
 )
 
 var native = binary.NativeEndian
@@ -93,6 +104,8 @@ type verifier struct {
 	r        io.ReaderAt
 	pageSize int
 	pages    uint64 // number of pages that may be in use
+	txID     uint64 // of the newest meta page
+	commit   uint64 // the checksum of the newest meta page
 	seen     map[uint64]bool
 }
 
@@ -103,6 +116,7 @@ func verifyBoltFile(r io.ReaderAt) (contents fileContents, err error) {
 	if err != nil {
 		return contents, err
 	}
+	contents.commit = v.commit
 	buckets := make(map[string][]byte)
 	if err := v.walkTree(root, nil, func(k, val []byte, bucket bool) error {
 		if !bucket {
@@ -115,7 +129,7 @@ func verifyBoltFile(r io.ReaderAt) (contents fileContents, err error) {
 	}
 	conf, log := buckets[string(confBucket)], buckets[string(logBucket)]
 	switch {
-	case len(buckets) == 0:
+	case len(buckets) == 0 && v.txID == newFileTxID:
 		return contents, nil // created but never used
 	case conf == nil || log == nil || len(buckets) != 2:
 		return contents, damagedError("its buckets are not the known ones")
@@ -166,6 +180,7 @@ func (v *verifier) readMetaPages() (root uint64, err error) {
 		txids[i] = native.Uint64(m[48:])
 		if i == 0 || txids[i] > txids[0] {
 			root, v.pages = native.Uint64(m[16:]), native.Uint64(m[40:])
+			v.txID, v.commit = txids[i], h.Sum64()
 		}
 	}
 	if txids[0]+1 != txids[1] && txids[1]+1 != txids[0] {
@@ -294,7 +309,16 @@ func (v *verifier) walkBucket(head []byte, inline bool, visit func(k, val []byte
 	case root == 0 || inline || len(head) != bucketHead:
 		return damagedError("the head of a bucket is wrong")
 	}
-	return v.walkTree(root, nil, visit)
+	// Bolt keeps an empty bucket within its parent's page.
+	empty := true
+	err := v.walkTree(root, nil, func(k, val []byte, bucket bool) error {
+		empty = false
+		return visit(k, val, bucket)
+	})
+	if err == nil && empty {
+		err = damagedError("page %d has no elements", root)
+	}
+	return err
 }
 
 // readConfBucket reads confBucket.

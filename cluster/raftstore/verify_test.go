@@ -63,9 +63,11 @@ func same(t *testing.T, dir string) (string, error) {
 	return contents(t, s), nil
 }
 
-// bitflips flips a bit of every seventh byte of the bolt file, from one drawn at random, or of
-// each with SELFWARE_FLIPS, and of the snapshot's files:
-// the store is refused, or holds exactly what it held. Unflipped, it is not refused.
+// bitflips flips a bit in every seventh byte of the bolt file, or in every byte with SELFWARE_FLIPS, and
+// in every byte of the snapshot's files. The store must be refused, or hold exactly what it held.
+//
+// The seed does not decide which pages bolt uses, because bolt takes free pages from a Go map. The flips
+// whose effect depends on that choice are all tried in pointers_test.go.
 func bitflips(t *testing.T) {
 	dir := t.TempDir()
 	used(t, dir)
@@ -82,6 +84,7 @@ func bitflips(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+	record, _ := readBoundsRecord(dir)
 	refused, opened, step := 0, 0, 7
 	if os.Getenv("SELFWARE_FLIPS") != "" {
 		step = 1
@@ -90,6 +93,9 @@ func bitflips(t *testing.T) {
 		bit := byte(1) << (i % 8)
 		data[i] ^= bit
 		has, err := verifyBoltFile(bytes.NewReader(data))
+		if err == nil {
+			err = record.checkContents(record.inode, has)
+		}
 		switch {
 		case err != nil && !errors.Is(err, errDamaged):
 			t.Errorf("byte %d: %v", i, err)
@@ -210,6 +216,9 @@ func TestHealthyFilesPass(t *testing.T) {
 			last, _ := s.LastIndex()
 			if err != nil || has.bounds.first != first || has.bounds.last != last {
 				t.Fatalf("seed %d, step %d: %v; verified %+v, the store has %d to %d", seed, step, err, has.bounds, first, last)
+			}
+			if record, _ := readBoundsRecord(dir); record.commit != has.commit || record.bounds != has.bounds {
+				t.Fatalf("seed %d, step %d: the bounds file has %+v, want commit %d and %+v", seed, step, record, has.commit, has.bounds)
 			}
 		}
 		s.Close()
