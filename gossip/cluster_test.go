@@ -30,7 +30,7 @@ func TestNodesConverge(t *testing.T) {
 }
 
 // TestDeathIsSeenInTime checks Timings.Detect. Among three nodes, memberlist sometimes skips a probe
-// (memberlist#350). So one run may be late, but only by one probe interval.
+// (memberlist#350). So one of their runs may be late, but only by one probe interval.
 func TestDeathIsSeenInTime(t *testing.T) {
 	need.NotShort(t)
 	for _, c := range []struct {
@@ -52,11 +52,11 @@ func TestDeathIsSeenInTime(t *testing.T) {
 			slices.Sort(times)
 			worst, secondWorst := times[len(times)-1], times[len(times)-2]
 			t.Logf("median %v, worst %v of %d", times[len(times)/2], worst, c.seeds)
-			limit := Timing(c.p).Detect
+			limit, skippedProbe := Timing(c.p).Detect, Timing(c.p).ProbeInterval
 			if c.nodes > 3 {
-				limit = limit * 13 / 10 // see Timings.Detect
+				limit, skippedProbe = limit*13/10, 0 // see Timings.Detect
 			}
-			if secondWorst > limit || worst > limit+Timing(c.p).ProbeInterval {
+			if secondWorst > limit || worst > limit+skippedProbe {
 				t.Errorf("the two slowest runs took %v and %v, and the limit is %v", secondWorst, worst, limit)
 			}
 		})
