@@ -56,7 +56,7 @@ func (l *lab) rowHandshakes(ctx context.Context) error {
 		l.addResult(Result{Row: "i", What: what, Unit: unit, Floor: "the same port without TLS", Bare: summarize(floor), Ours: summarize(ours), goal: g})
 	}
 	beside("handshakes accepted in a second of one core", "/s", without.rate, with.rate, goal{atLeast: 1500})
-	beside("1,000 nodes connected, beside 500 silent strangers", "s", without.time, with.time, goal{atMost: 3})
+	beside("1,000 nodes connected, beside 500 idle unauthenticated clients", "s", without.time, with.time, goal{atMost: 3})
 	beside("memory of an open connection", "KiB", without.memory, with.memory, goal{atMost: 40})
 	return nil
 }

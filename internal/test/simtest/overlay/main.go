@@ -53,7 +53,7 @@ func replay(o options, log io.Writer) (all tally, err error) {
 		return all, err
 	}
 	defer os.RemoveAll(dir)
-	binary, err := build(o.folder, dir)
+	binary, err := buildTests(o.folder, dir)
 	if err != nil {
 		return all, err
 	}
@@ -68,17 +68,17 @@ func replay(o options, log io.Writer) (all tally, err error) {
 	return all, nil
 }
 
-// build compiles the tests of the package in folder on the changed runtime, and puts the binary in dir.
-func build(folder, dir string) (binary string, err error) {
-	overlay, err := writeOverlay(dir)
+// buildTests compiles the tests of a package on the changed runtime.
+func buildTests(packageDir, outputDir string) (binary string, err error) {
+	overlay, err := writeOverlay(outputDir)
 	if err != nil {
 		return "", err
 	}
-	binary = filepath.Join(dir, "simtest.test")
-	cmd := exec.Command("go", "test", "-c", "-vet=off", "-overlay", overlay, "-o", binary, "./"+folder)
+	binary = filepath.Join(outputDir, "simtest.test")
+	cmd := exec.Command("go", "test", "-c", "-vet=off", "-overlay", overlay, "-o", binary, "./"+packageDir)
 	cmd.Stdout, cmd.Stderr = os.Stderr, os.Stderr
 	if err := cmd.Run(); err != nil {
-		return "", fmt.Errorf("cannot build the tests of %s on the changed runtime: %w", folder, err)
+		return "", fmt.Errorf("cannot build the tests of %s on the changed runtime: %w", packageDir, err)
 	}
 	return binary, nil
 }
