@@ -320,10 +320,7 @@ func (p *stateReader) childStatus(c tree.Status) ChildStatus {
 	if c.Phase == tree.PhaseFailed || c.Phase == tree.PhaseStopping {
 		st.Reason = cmp.Or(p.names.replaceIDs(view.StoppedBy(p.v.Tree(tree.TreeName(c.Path)), c.Path)), st.Reason)
 	}
-	if wait := p.describeAfterWait(c); wait != "" {
-		st.Reason = textutil.JoinClauses(st.Reason, wait)
-	}
-	st.Reason = textutil.JoinClauses(st.Reason, p.describeUnlockWait(c))
+	st.Reason = textutil.JoinClauses(st.Reason, cmp.Or(p.describeAfterWait(c), p.describeSiblingWait(c)), p.describeUnlockWait(c))
 	p.addPlanned(&st, c)
 	p.leaderless.correctLocalChild(&st, c)
 	if wait := p.describeVolumeWait(c); wait != "" {
@@ -342,6 +339,17 @@ func (p *stateReader) childStatus(c tree.Status) ChildStatus {
 		st.Reason += "waits for a node: " + p.names.replaceIDs(r.Why)
 	}
 	return st
+}
+
+// describeSiblingWait says that a worker's start waits for other children of its tree, or returns "".
+func (p *stateReader) describeSiblingWait(c tree.Status) string {
+	if c.Supervisor || c.Phase != tree.PhaseStarting {
+		return ""
+	}
+	if child, ok := p.v.Tree(tree.TreeName(c.Path)).Find(c.Path); ok && child.Queued() {
+		return "waits for other children to start or stop first"
+	}
+	return ""
 }
 
 // currentRestartBudget returns a child's restart window without the restarts that have expired by now.

@@ -113,3 +113,22 @@ func TestPlanNamesWhatIsStillToMove(t *testing.T) {
 		t.Errorf("%d changes, and notes %q, want %q", len(plan.Changes), plan.Notes, want)
 	}
 }
+
+func TestStatusSaysThatAChildWaitsForAnEarlierStage(t *testing.T) {
+	w := newWorld(t, 2)
+	c := w.nodes[1].client(t)
+	must(c.Apply(t.Context(), "app", `name: app
+strategy: rest_for_one
+children:
+  - {id: stage-1, supervisor: {}, children: [{id: db, run: ./db}]}
+  - {id: stage-2, supervisor: {}, children: [{id: web, run: ./web}]}
+`, "ann"))(t)
+	w.assign("app/stage-1/db", w.nodes[0])
+	w.assign("app/stage-2/web", w.nodes[1])
+	for _, child := range must(c.Status(t.Context()))(t).Trees[0].Children {
+		saysSo := strings.HasSuffix(child.Reason, "waits for other children to start or stop first")
+		if child.Status != "starting" || saysSo != (child.Path == "app/stage-2/web") {
+			t.Errorf("%s is %s, with the reason %q", child.Path, child.Status, child.Reason)
+		}
+	}
+}
