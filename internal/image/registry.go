@@ -19,6 +19,8 @@ import (
 // maxIndexLookups limits the requests for the entries of an index that state no platform, such as nested indexes.
 const maxIndexLookups = 32
 
+const localImageHint = "For an image that was built on this machine, write " + daemonPrefix + "NAME:TAG"
+
 // registryImage is a name in a registry.
 type registryImage struct {
 	ref      name.Reference
@@ -124,15 +126,21 @@ func (r *registryImage) loginCommand() string {
 	return "`docker login`"
 }
 
-// explainLookupError is explainError for the first request, where "not found" means that the name is wrong.
+// explainLookupError is explainError for the first request, which may fail because the image is in no registry.
 func (r *registryImage) explainLookupError(err error) error {
 	answer, answered := errors.AsType[*transport.Error](err)
-	if !answered || answer.StatusCode != http.StatusNotFound {
-		return r.explainError(err)
-	}
 	repository := r.ref.Context()
-	return fmt.Errorf("the registry %s has no image %q with the tag or digest %q; correct the name, or push the image first. "+
-		"For an image that was built on this machine, write %sNAME:TAG", repository.RegistryStr(), repository.RepositoryStr(), r.ref.Identifier(), daemonPrefix)
+	if answered && answer.StatusCode == http.StatusNotFound {
+		return fmt.Errorf("the registry %s has no image %q with the tag or digest %q; correct the name, or push the image first. %s",
+			repository.RegistryStr(), repository.RepositoryStr(), r.ref.Identifier(), localImageHint)
+	}
+	// A local image usually has a name without a registry. The default registry answers an unknown name with 401.
+	unreachable := !answered && !isSelfExplanatory(err) && !errors.Is(err, remote.ErrSchema1)
+	unknownName := answered && answer.StatusCode == http.StatusUnauthorized
+	if repository.RegistryStr() == name.DefaultRegistry && (unreachable || unknownName) {
+		return fmt.Errorf("%w. %s", r.explainError(err), localImageHint)
+	}
+	return r.explainError(err)
 }
 
 // explainError describes a failed request. It leaves out URLs and the text of answers, because both may contain tokens.
