@@ -10,6 +10,7 @@ import (
 
 	"golang.org/x/sys/unix"
 
+	"github.com/selfware/selfware/internal/test/poll"
 	"github.com/selfware/selfware/keeper"
 	"github.com/selfware/selfware/keeper/wire"
 )
@@ -48,17 +49,17 @@ func (k *kept) slowAreReady() {
 // their grace all the same, also from another binary than the one that forked them.
 func TestRegressionChildrenWithoutAgent(t *testing.T) {
 	for name, happens := range map[string]func(k *kept, agent int){
-		"stands still": func(k *kept, agent int) { kill(k, agent, unix.SIGSTOP) },
+		"stands still": func(k *kept, agent int) { poll.StopProcess(k, agent) },
 		"was killed":   func(k *kept, agent int) { kill(k, agent, unix.SIGKILL) },
 		"does nothing": func(*kept, int) {},
 		"stands still after an upgrade": func(k *kept, agent int) {
 			if err := keeper.Upgrade(k.dir, copyOfMe(k.T)); err != nil {
 				k.Fatal(err)
 			}
-			kill(k, k.pid("agent"), unix.SIGSTOP)
+			poll.StopProcess(k, k.pid("agent"))
 		},
 		"is to be upgraded": func(k *kept, agent int) {
-			kill(k, agent, unix.SIGSTOP)
+			poll.StopProcess(k, agent)
 			asked := make(chan error, 1)
 			go func() { asked <- keeper.Upgrade(k.dir, os.Args[0]) }()
 			k.Cleanup(func() {

@@ -10,6 +10,7 @@ import (
 
 	"golang.org/x/sys/unix"
 
+	"github.com/selfware/selfware/internal/test/poll"
 	"github.com/selfware/selfware/keeper"
 )
 
@@ -60,7 +61,7 @@ func TestNothingOutlivesTheKeeper(t *testing.T) {
 			kill(k, agent, unix.SIGKILL)
 		},
 		"killed while its agent stands still": func(k *kept, agent int) {
-			kill(k, agent, unix.SIGSTOP)
+			poll.StopProcess(k, agent)
 		},
 		"killed after its watcher": func(k *kept, _ int) {
 			old := k.watcher()

@@ -14,6 +14,7 @@ import (
 
 	"github.com/selfware/selfware/internal/store/claim"
 	"github.com/selfware/selfware/internal/test/keepertest"
+	"github.com/selfware/selfware/internal/test/poll"
 	"github.com/selfware/selfware/keeper/leftover"
 	"github.com/selfware/selfware/keeper/wire"
 )
@@ -370,9 +371,7 @@ func TestRegressionStoppedKeeper(t *testing.T) {
 	group := append(numbers(t, note, 2), g.wait("y", Up).PID)
 
 	keeper := h.keeper.Process.Pid
-	if err := unix.Kill(keeper, unix.SIGSTOP); err != nil {
-		t.Fatal(err)
-	}
+	poll.StopProcess(t, keeper)
 	defer unix.Kill(keeper, unix.SIGCONT)
 	until := BootTime() + 200*time.Millisecond
 	g.Hold(until)
@@ -430,14 +429,8 @@ func TestSleepingKeeperKillsFirst(t *testing.T) {
 	const until = 2 * time.Second
 	g.Hold(BootTime() + until)
 	overdue := time.NewTimer(until + 100*time.Millisecond)
-	if err := h.keeper.Process.Signal(unix.SIGSTOP); err != nil {
-		t.Fatal(err)
-	}
 	defer h.keeper.Process.Signal(unix.SIGCONT) // else nobody can end it
-	eventually(t, "the keeper stands still", func() bool {
-		stat, err := leftover.ReadStat(h.keeper.Process.Pid)
-		return err == nil && stat.State == 'T'
-	})
+	poll.StopProcess(t, h.keeper.Process.Pid)
 	g.start(exclusive("y"))
 	g.Hold(BootTime() + time.Hour)
 	g.start(exclusive("z"))

@@ -10,6 +10,7 @@ import (
 
 	"golang.org/x/sys/unix"
 
+	"github.com/selfware/selfware/internal/test/poll"
 	"github.com/selfware/selfware/keeper/leftover"
 )
 
@@ -69,7 +70,7 @@ func TestRegressionServerBehindWrapperHasItsGrace(t *testing.T) {
 			w := wrap(t, wrapper)
 			g.start(w.Spec)
 			first := g.wait("c", Up).PID
-			unix.Kill(w.server(), unix.SIGSTOP)
+			poll.StopProcess(t, w.server())
 			g.Stop("c", "test")
 			reaped(t, first)
 			w.read("asked")
@@ -124,7 +125,7 @@ func TestRegressionNewGraceCountsForWhatRuns(t *testing.T) {
 func TestLeaseEndsTheGraceOfAllProcesses(t *testing.T) {
 	withAndWithoutCgroups(t, func(t *testing.T, g *rig) {
 		defer unix.Kill(g.keeper.pid, unix.SIGCONT)
-		for _, toKeeper := range []unix.Signal{0, unix.SIGSTOP} {
+		for _, keeperIsStopped := range []bool{false, true} {
 			for _, wrapper := range wrappers {
 				w := wrap(t, wrapper)
 				w.Exclusive = true
@@ -133,7 +134,9 @@ func TestLeaseEndsTheGraceOfAllProcesses(t *testing.T) {
 				first, server := g.wait("c", Up).PID, w.server()
 				g.Stop("c", "test")
 				reaped(t, first)
-				unix.Kill(g.keeper.pid, toKeeper)
+				if keeperIsStopped {
+					poll.StopProcess(t, g.keeper.pid)
+				}
 				g.Hold(BootTime())
 				eventually(t, "the server is killed", func() bool { return !running(server) })
 				unix.Kill(g.keeper.pid, unix.SIGCONT)

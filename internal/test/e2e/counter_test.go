@@ -213,9 +213,7 @@ func (c *counterCluster) waitForNoProblem() {
 func (c *counterCluster) freezeStore(n *lab.Node) (thaw func()) {
 	c.T.Helper()
 	pid := waitForAnotherStore(c.T, n, nil)[0]
-	if err := syscall.Kill(pid, syscall.SIGSTOP); err != nil {
-		c.T.Fatal(err)
-	}
+	poll.StopProcess(c.T, pid)
 	return func() {
 		if slices.Contains(n.StorePIDs(), pid) { // a new agent kills it
 			_ = syscall.Kill(pid, syscall.SIGCONT)

@@ -15,6 +15,7 @@ import (
 	"github.com/selfware/selfware/internal/test/lab"
 	"github.com/selfware/selfware/internal/test/need"
 	"github.com/selfware/selfware/internal/test/patch"
+	"github.com/selfware/selfware/internal/test/poll"
 )
 
 // calm is the slow profile, for tests in which no child may be disturbed: on a busy machine a
@@ -183,9 +184,7 @@ func TestPausedAgent(t *testing.T) {
 	c.settledOn("first start", paths)
 	victim := c.Follower()
 	agent := c.AgentPID(victim)
-	if err := syscall.Kill(agent, syscall.SIGSTOP); err != nil {
-		t.Fatal(err)
-	}
+	poll.StopProcess(t, agent)
 	defer func() { _ = syscall.Kill(agent, syscall.SIGCONT) }()
 	exclusive := func(path string) bool {
 		var i int

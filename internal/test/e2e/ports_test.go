@@ -345,9 +345,7 @@ func TestOnlyARelayThatHangsIsReplaced(t *testing.T) {
 	c := startWithPort(t, "grace: 1s")
 	idle := c.greeted(published(c.Nodes[1]), "n1 127.66.0.1")
 	hung := c.Nodes[2].RelayPIDs()[0]
-	if err := syscall.Kill(hung, syscall.SIGSTOP); err != nil {
-		t.Fatal(err)
-	}
+	poll.StopProcess(t, hung)
 	c.health(http.StatusOK)
 	c.greeted(published(c.Nodes[2]), "n1 127.66.0.1")
 	idle.Write([]byte{1})
