@@ -113,14 +113,14 @@ func TestGapsAsMeasured(t *testing.T) {
 		profile, node, path string
 		median, worst       time.Duration
 	}{
-		{"lan", "n2", "shop/api", 2929 * time.Millisecond, 2956 * time.Millisecond},
-		{"lan", "n1", "shop/api", 2947 * time.Millisecond, 3174 * time.Millisecond},
-		{"fast", "n2", "shop/api", 913 * time.Millisecond, 1100 * time.Millisecond},
-		{"fast", "n1", "shop/api", 1089 * time.Millisecond, 1263 * time.Millisecond},
-		{"lan", "n2", "shop/store", 5041 * time.Millisecond, 5081 * time.Millisecond},
-		{"lan", "n1", "shop/store", 6083 * time.Millisecond, 6813 * time.Millisecond},
-		{"fast", "n2", "shop/store", 1843 * time.Millisecond, 1863 * time.Millisecond},
-		{"fast", "n1", "shop/store", 2207 * time.Millisecond, 2399 * time.Millisecond},
+		{"lan", "n2", "shop/api", 2955 * time.Millisecond, 2983 * time.Millisecond},
+		{"lan", "n1", "shop/api", 2980 * time.Millisecond, 3433 * time.Millisecond},
+		{"fast", "n2", "shop/api", 945 * time.Millisecond, 1114 * time.Millisecond},
+		{"fast", "n1", "shop/api", 1114 * time.Millisecond, 1344 * time.Millisecond},
+		{"lan", "n2", "shop/store", 5041 * time.Millisecond, 5066 * time.Millisecond},
+		{"lan", "n1", "shop/store", 5929 * time.Millisecond, 6216 * time.Millisecond},
+		{"fast", "n2", "shop/store", 1809 * time.Millisecond, 1854 * time.Millisecond},
+		{"fast", "n1", "shop/store", 2145 * time.Millisecond, 2275 * time.Millisecond},
 	} {
 		cfg := Config{
 			Trees: []tree.Spec{parse(t, strings.ReplaceAll(pairTree, "run:", "nodes: ["+tt.node+"], run:"))}, Nodes: 3, Profile: tt.profile,
