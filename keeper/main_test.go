@@ -162,6 +162,9 @@ func (a *agent) listen(what string) {
 			a.begin(what)
 		case wire.Spawned:
 			fmt.Println("spawned", m.Key, m.PID)
+			if what == "lingers" && m.Key == "before" {
+				a.spawnWhileCloseHangs()
+			}
 		case wire.Failed:
 			fmt.Println("failed", m.Key, m.Number)
 		case wire.Exited:
@@ -220,9 +223,6 @@ func (a *agent) begin(what string) {
 	case "lingers":
 		a.send(&wire.Message{Op: wire.Hold, Number: int64(wire.BootTime() + 1500*time.Millisecond)})
 		a.spawn("before", true, "/bin/sleep", "1000")
-		a.send(&wire.Message{Op: wire.Store, Key: name, FDs: []int{slowToClose()}})
-		a.spawn("meanwhile", true, "/bin/sleep", "1000")
-		a.send(&wire.Message{Op: wire.Store, Key: name})
 	case "stuck":
 		a.send(&wire.Message{Op: wire.Hold, Number: int64(wire.BootTime() + 1500*time.Millisecond)})
 		a.spawn("before", true, "/bin/sleep", "1000")
@@ -239,6 +239,14 @@ func (a *agent) begin(what string) {
 		helper := filepath.Join(a.dir, "helper")
 		a.spawn("daemon", false, "/bin/sh", "-c", "setsid env -i /bin/sh -c 'echo $$ > "+helper+"; exec /bin/sleep 1000' & while :; do read x < "+helper+" && break; done; exec sleep 1000")
 	}
+}
+
+// spawnWhileCloseHangs asks for a child just before the keeper begins a close that hangs. The close may come
+// first and hold up the fork, so a test that needs a child must have started another one already.
+func (a *agent) spawnWhileCloseHangs() {
+	a.send(&wire.Message{Op: wire.Store, Key: "socket", FDs: []int{slowToClose()}})
+	a.spawn("meanwhile", true, "/bin/sleep", "1000")
+	a.send(&wire.Message{Op: wire.Store, Key: "socket"})
 }
 
 func (a *agent) spawn(key string, exclusive bool, argv ...string) {
