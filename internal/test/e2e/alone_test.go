@@ -16,7 +16,8 @@ import (
 // leader again the restarts are in the child's window.
 func TestAloneNodeRestartsItsChild(t *testing.T) {
 	c := startCluster(t, 3, "lan")
-	// notices that nobody follows, and then the log restarts the child later, too.
+	// The child's node must never lead. A leader writes the crash to its log before it notices that nobody
+	// follows, and that entry restarts the child once more when the others are back.
 	on := c.Follower().Name
 	c.Apply(`name: alo
 restart_policy: {max_restarts: 5, max_seconds: 300, backoff: {fixed: 0s}}
@@ -25,11 +26,15 @@ children:
 `)
 	was := c.Processes()[0]
 	var others []*lab.Node
+	leader := c.Leader()
 	for _, p := range c.Nodes {
-		if p.Name != was.Node {
+		if p.Name != on && p != leader {
 			others = append(others, p)
-			c.Kill(p)
 		}
+	}
+	others = append(others, leader) // last, or the two followers would elect one of themselves
+	for _, p := range others {
+		c.Kill(p)
 	}
 	last := was
 	for i := range 2 {
