@@ -67,6 +67,9 @@ func (p *stateReader) caCertificatesPEM() (text string) {
 }
 
 func (s *Server) getAccess(ctx context.Context, in *Asked) (*answer[Grants], error) {
+	if err := s.checkFirstKeys(); err != nil {
+		return nil, err
+	}
 	return answerRead(ctx, s, *in, func(p *stateReader) (Grants, error) {
 		a := p.v.Access()
 		all := Grants{Closed: a.Closed, CA: p.caCertificatesPEM(), Addresses: p.apiAddresses(), Grants: []GrantStatus{}}
@@ -135,6 +138,9 @@ func (s *Server) grantAccess(ctx context.Context, in *grantInput) (*answer[Grant
 	}
 	if err := g.Validate(); err != nil {
 		return nil, badRequest("%v", err)
+	}
+	if err := s.checkFirstKeys(); err != nil {
+		return nil, err
 	}
 	done, err := s.submitCommand(ctx, Written{By: in.By}, fsm.Command{Type: fsm.TypeAccess, Access: &fsm.AccessChange{Put: &g}}, out.Message)
 	if err != nil {

@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/selfware/selfware/access"
 	"github.com/selfware/selfware/api"
@@ -78,6 +79,27 @@ func TestAProgramsCredential(t *testing.T) {
 	}
 	if state := must(w.nodes[0].machine.Snapshot())(t); strings.Contains(string(state), granted.Credential) {
 		t.Error("the state has the credential")
+	}
+}
+
+// TestAnswersWithTheCAWaitForTheFirstKeys: a new cluster is closed before it has keys, and a credential or
+// a token is of no use without the CA.
+func TestAnswersWithTheCAWaitForTheFirstKeys(t *testing.T) {
+	for _, tt := range []struct{ method, path, body, want string }{
+		{"GET", "/v1/access", "", "BEGIN CERTIFICATE"},
+		{"PUT", "/v1/access/ci", `{"role":"admin","print":true}`, "BEGIN CERTIFICATE"},
+		{"POST", "/v1/worker-tokens", "{}", "sw2-"},
+	} {
+		w := closedWorld(t, 2, func(c *api.Config) { c.Keys = authors{} })
+		created := make(chan struct{})
+		time.AfterFunc(100*time.Millisecond, func() {
+			defer close(created)
+			w.must(fsm.Command{Type: fsm.TypeKeys, Keys: &fsm.KeysChange{Next: &fsm.Keys{Version: 1, State: 1, CA: [][]byte{{1}}}}})
+		})
+		if body := read(t, get(t, tt.method, "http://"+w.nodes[1].addr+tt.path, tt.body)); !strings.Contains(body, tt.want) {
+			t.Errorf("%s %s: no %q in %s", tt.method, tt.path, tt.want, body)
+		}
+		<-created
 	}
 }
 

@@ -35,6 +35,17 @@ func (s *Server) changeKeys(message string, change func(Keys) error) (*answer[Do
 	return s.doneAnswer(message), nil
 }
 
+// checkFirstKeys returns an error while a new cluster, which is closed from its start, is still creating its
+// keys. The error makes serveWithRetries try the request again.
+func (s *Server) checkFirstKeys() error {
+	var pending bool
+	s.cfg.Cluster.Machine().View(func(v fsm.View) { pending = v.Access().Closed && len(v.Keys().CA) == 0 })
+	if pending && s.cfg.Keys != nil {
+		return noLeaderProblem("the cluster is new and is still creating its keys")
+	}
+	return nil
+}
+
 type secureInput struct {
 	Written
 	KeepOpen bool `query:"keep-api-open" doc:"Keep accepting requests without a credential from other machines"`

@@ -84,8 +84,9 @@ func (s *Server) createWorkerToken(ctx context.Context, in *workerTokenInput) (*
 	var token access.WorkerToken
 	rand.Read(token.Secret[:])
 	kept := &fsm.WorkerToken{Hash: access.Hash(string(token.Secret[:])), Labels: in.Body.Labels, Until: until, Once: in.Body.Once}
-	var hadKeys bool
-	s.cfg.Cluster.Machine().View(func(v fsm.View) { hadKeys = len(v.Keys().CA) > 0 })
+	if err := s.checkFirstKeys(); err != nil {
+		return nil, err
+	}
 	done, err := s.submitCommand(ctx, Written{By: in.By}, fsm.Command{Type: fsm.TypeAccess, Access: &fsm.AccessChange{WorkerToken: kept}}, "")
 	if err != nil {
 		return nil, err
@@ -93,10 +94,7 @@ func (s *Server) createWorkerToken(ctx context.Context, in *workerTokenInput) (*
 	var ca [][]byte
 	s.cfg.Cluster.Machine().View(func(v fsm.View) { token.Cluster, ca = v.ClusterID(), v.Keys().CA })
 	if len(ca) == 0 {
-		return nil, noLeaderProblem("the cluster is still making its keys")
-	}
-	if !hadKeys { // the first keys may have been created after the token, which invalidates it
-		return s.createWorkerToken(ctx, in)
+		return nil, notFound("this node has no keys")
 	}
 	token.CA = sha256.Sum256(ca[0])
 	return &answer[WorkerToken]{done.Index, WorkerToken{token.Encode()}}, nil

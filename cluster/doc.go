@@ -20,6 +20,7 @@
 //   - copies.go, starts.go: how a copied machine is kept from voting, and also a restored disk, which
 //     has lost its record of votes.
 //   - voters.go, leave.go: who votes, and how a node hands over its vote before it leaves.
+//   - new_cluster.go: why a new cluster makes its first requests wait.
 //   - level.go: how a cluster with two versions moves to the newer one.
 //   - compact.go, rollback.go, stuck.go, snapshot.go, transfer.go: where we had to add something to
 //     raft, and why.

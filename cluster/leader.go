@@ -152,11 +152,15 @@ func (n *Node) runLeaderTerm(ctx context.Context) {
 	<-shipped
 }
 
-// catchUp waits until all entries of earlier terms are applied here, and returns false if the leadership
-// ends first. A leader that acted sooner would decide on an old state (nomad#5906).
+// catchUp waits until all entries of earlier terms, or the first entry of a new cluster, are applied here.
+// It returns false if the leadership ends first. A leader that acted sooner would decide on an old state
+// (nomad#5906).
 func (l *leader) catchUp() bool {
 	for l.ctx.Err() == nil {
 		err := l.raft.Barrier(5 * time.Second).Error()
+		if err == nil && l.n.cfg.Bootstrap {
+			err = l.initCluster()
+		}
 		if err == nil {
 			l.began, l.leases.barrier = time.Now(), l.sinceBoot()
 			l.replicas.lastChecksum = l.began
@@ -217,9 +221,6 @@ func (l *leader) runCommitter() {
 func (l *leader) run() {
 	tick := time.NewTicker(l.n.times.Tick)
 	defer tick.Stop()
-	if l.n.cfg.Bootstrap {
-		l.initCluster()
-	}
 	l.probeFormer()
 	for {
 		select {

@@ -8,7 +8,6 @@ import (
 	"strings"
 	"time"
 
-	"github.com/selfware/selfware/cluster/mux"
 	"github.com/selfware/selfware/fsm"
 	"github.com/selfware/selfware/internal/cmdline"
 	"github.com/selfware/selfware/link"
@@ -91,17 +90,6 @@ func formatBlockers(blockers []Blocker) string {
 func (n *Node) level() (level int) {
 	n.rep.m.View(func(v fsm.View) { level = v.Level() })
 	return level
-}
-
-// initCluster initializes a new cluster at the newest level, since it has no older node. The first node
-// also calls it in later terms, where it changes nothing.
-func (l *leader) initCluster() {
-	isNew := false
-	l.n.rep.m.View(func(v fsm.View) { isNew = v.Level() == 0 && len(v.Nodes()) == 0 })
-	l.propose(&proposal{cmd: fsm.Command{Type: fsm.TypeInit, Init: &fsm.Init{ClusterID: mux.FirstID(l.n.cfg.ClusterID)}}})
-	if level := l.n.cfg.maxLevel(); isNew && level > 0 {
-		l.propose(&proposal{cmd: raiseLevelCommand(level, "")})
-	}
 }
 
 // maxLevel is the newest level that this node supports.

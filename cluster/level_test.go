@@ -144,10 +144,13 @@ func TestFinishUpgrade(t *testing.T) {
 // TestTheLevelThatAllKnow is the next one, even if the leader knows a higher one.
 func TestTheLevelThatAllKnow(t *testing.T) {
 	inLab(t, func(l *lab) {
+		l.build(true, 0)
+		l.join(l.leader())
+		pass(time.Second) // the cluster records its first node at level 0
 		newest := fsm.MaxLevel + 1
 		l.config = func(c *Config) { c.Level = &newest }
-		n := l.leader()
-		l.join(n)
+		n := l.renewed("n1")
+		l.until("it leads again", n.Leads)
 		l.build(false, 0)
 		l.join(l.node("n2"))
 		pass(10 * time.Second)

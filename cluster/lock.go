@@ -24,7 +24,7 @@ var ErrLocked = fmt.Errorf("%w: the keys of the cluster are locked; open them wi
 // SetLock turns the lock on or off. This creates a new state key and a new CA, because the current ones
 // could be decrypted with keys that are on disk. Leader only.
 func (n *Node) SetLock(ctx context.Context, on bool, by string) error {
-	l, old, err := n.keysToReplace()
+	l, old, err := n.keysToReplace(ctx)
 	switch {
 	case err != nil || old.Locked == on:
 		return err

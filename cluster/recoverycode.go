@@ -17,6 +17,9 @@ import (
 
 // SetRecovery sets the recovery code, given its public key. Leader only.
 func (n *Node) SetRecovery(ctx context.Context, public []byte, by string) error {
+	if err := n.awaitFirstKeys(ctx); err != nil {
+		return err
+	}
 	next := n.currentKeys()
 	if next.Version == 0 {
 		return errNoKeys

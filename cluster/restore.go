@@ -39,9 +39,6 @@ const restoreWithSecretsLevel = 2
 // and the URL for its notifications in the same step. OpenSaved and OpenSavedNotifyURL return these
 // values. notifyURL may be empty. The cluster must be at level 2.
 func (n *Node) RestoreWithSecrets(ctx context.Context, data []byte, secrets map[string][]byte, notifyURL string) error {
-	if !n.Leads() {
-		return n.notLeaderError()
-	}
 	if err := n.awaitFirstKeys(ctx); err != nil {
 		return err
 	}
@@ -74,9 +71,6 @@ func (n *Node) restoreState(ctx context.Context, data []byte, values fsm.Reseale
 	if err := n.confirmLeadership(ctx, l); err != nil {
 		return err
 	}
-	if err := n.awaitClusterID(ctx, l); err != nil {
-		return err
-	}
 	// Stop renewing leases before reading the time. Then every renewed lease began before that time, and
 	// expires within the quarantine that the restored state sets.
 	if !n.restoring.CompareAndSwap(0, 1) {
@@ -103,24 +97,6 @@ func (n *Node) restoreState(ctx context.Context, data []byte, values fsm.Reseale
 		return n.notLeaderError()
 	}
 	return err
-}
-
-// awaitClusterID waits until a new cluster has its id, which is in the first entry of its log.
-func (n *Node) awaitClusterID(ctx context.Context, l *leader) error {
-	for {
-		changed, id := n.rep.Watch(), ""
-		n.rep.m.View(func(v fsm.View) { id = v.ClusterID() })
-		if id != "" {
-			return nil
-		}
-		select {
-		case <-changed:
-		case <-l.ctx.Done():
-			return n.notLeaderError()
-		case <-ctx.Done():
-			return ctx.Err()
-		}
-	}
 }
 
 func (n *Node) installRestoredState(l *leader, data []byte, values fsm.Resealed, by string) error {

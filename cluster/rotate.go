@@ -57,7 +57,7 @@ func (n *Node) Secure(ctx context.Context) error {
 // Rotate replaces all keys of the cluster, and returns once all connected nodes use the new keys. Leader
 // only.
 func (n *Node) Rotate(ctx context.Context, by string) error {
-	l, old, err := n.keysToReplace()
+	l, old, err := n.keysToReplace(ctx)
 	if err != nil {
 		return err
 	}
@@ -78,7 +78,10 @@ func (n *Node) Rotate(ctx context.Context, by string) error {
 var errNoKeys = fmt.Errorf("%w: the cluster has no keys of its own yet; make them with `selfware-node secure`", tree.ErrRefused)
 
 // keysToReplace returns the current keys, or an error if this node cannot replace them now.
-func (n *Node) keysToReplace() (l *leader, k fsm.Keys, err error) {
+func (n *Node) keysToReplace(ctx context.Context) (l *leader, k fsm.Keys, err error) {
+	if err := n.awaitFirstKeys(ctx); err != nil {
+		return nil, k, err
+	}
 	l, k = n.leading.Load(), n.currentKeys()
 	switch {
 	case l == nil:

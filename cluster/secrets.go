@@ -11,7 +11,6 @@ import (
 
 	"github.com/selfware/selfware/fsm"
 	"github.com/selfware/selfware/internal/cmdline"
-	"github.com/selfware/selfware/internal/wait"
 	"github.com/selfware/selfware/link"
 	"github.com/selfware/selfware/tree"
 )
@@ -31,14 +30,11 @@ func (n *Node) SetSecret(ctx context.Context, cmd fsm.Command, name string, valu
 // SetSecrets is like SetSecret, but sets all of the given secrets in one log entry, or none of them. More
 // than one secret needs level 2.
 func (n *Node) SetSecrets(ctx context.Context, cmd fsm.Command, values map[string][]byte) (fsm.Result, error) {
-	if !n.Leads() {
-		return fsm.Result{}, n.notLeaderError()
+	if err := n.awaitFirstKeys(ctx); err != nil {
+		return fsm.Result{}, err
 	}
 	if len(values) == 0 || len(values) > fsm.MaxSecrets {
 		return fsm.Result{}, fmt.Errorf("%w: one request can set 1 to %d secrets, not %d", tree.ErrRefused, fsm.MaxSecrets, len(values))
-	}
-	if err := n.awaitFirstKeys(ctx); err != nil {
-		return fsm.Result{}, err
 	}
 	n.sealSlot <- struct{}{}
 	defer func() { <-n.sealSlot }()
@@ -111,29 +107,6 @@ func (n *Node) versionWithValue(name string, value []byte) uint64 {
 	return stored.Version
 }
 
-// firstKeysTimeout is how long a request waits for the keys of a new cluster.
-const firstKeysTimeout = 5 * time.Second
-
-// awaitFirstKeys waits for the keys that a new cluster creates by itself in its first moments. It returns at
-// once in a cluster with an open API, which has no keys until an operator calls Secure.
-func (n *Node) awaitFirstKeys(ctx context.Context) error {
-	ctx, cancel := context.WithTimeout(ctx, firstKeysTimeout)
-	defer cancel()
-	for {
-		var pending bool
-		n.rep.m.View(func(v fsm.View) {
-			isEmpty := len(v.Nodes()) == 0 // a new cluster closes its API before it records its first node
-			pending = v.Keys().State == 0 && (v.Access().Closed || isEmpty)
-		})
-		if !pending || n.cfg.Keys == nil {
-			return nil
-		}
-		if !wait.Sleep(ctx, keysPollInterval) {
-			return fmt.Errorf("%w: the cluster is new and is still creating its keys; try again in a moment", tree.ErrRefused)
-		}
-	}
-}
-
 // addSecrets adds to a message the secrets that its orders use. If a secret cannot be sent, the node
 // gets the order without it and waits. The order is sent again after secretsRetry.
 func (l *leader) addSecrets(s *session, d *link.Down) {
@@ -199,8 +172,8 @@ const sealedNotifyURL = "notify url"
 
 // SetNotify encrypts url, adds it to the notification setting and submits the setting. Leader only.
 func (n *Node) SetNotify(ctx context.Context, cmd fsm.Command, setting fsm.Notify, url string) (fsm.Result, error) {
-	if !n.Leads() {
-		return fsm.Result{}, n.notLeaderError()
+	if err := n.awaitFirstKeys(ctx); err != nil {
+		return fsm.Result{}, err
 	}
 	n.sealSlot <- struct{}{}
 	defer func() { <-n.sealSlot }()

@@ -118,23 +118,6 @@ func TestSecretIsSetWhileTheKeysChange(t *testing.T) {
 	})
 }
 
-// TestSecretIsSetInANewCluster: the request waits for the first keys, and does not advise `secure`.
-func TestSecretIsSetInANewCluster(t *testing.T) {
-	inLab(t, func(l *lab) {
-		l.withKeys()
-		n, set := l.leader(), make(chan error, 1)
-		go func() {
-			_, err := n.SetSecret(l.t.Context(), fsm.Command{}, "shop/db", []byte("x"))
-			set <- err
-		}()
-		l.later(100 * time.Millisecond)
-		l.join(n) // the keys are created when the first node connects
-		if err := <-set; err != nil {
-			t.Error(err)
-		}
-	})
-}
-
 // leaderWithKeys returns that of three new nodes, once it can encrypt.
 func (l *lab) leaderWithKeys() *Node {
 	l.withKeys()

@@ -114,11 +114,11 @@ const ShortWait = "SELFWARE_STABLE_FOR=1s"
 // Run runs a program in the module's folder, and returns its output and exit code.
 func Run(t *testing.T, bin string, args ...string) (stdout, stderr string, code int) {
 	t.Helper()
-	return runWithInput(t, "", nil, bin, args...)
+	return RunWithInput(t, "", nil, bin, args...)
 }
 
-// runWithInput is Run with standard input and additional environment variables.
-func runWithInput(t *testing.T, stdin string, env []string, bin string, args ...string) (stdout, stderr string, code int) {
+// RunWithInput is Run with standard input and additional environment variables.
+func RunWithInput(t *testing.T, stdin string, env []string, bin string, args ...string) (stdout, stderr string, code int) {
 	t.Helper()
 	// Cleanups run commands too, and by then the test's context has ended. The limit is longer than
 	// any --timeout that a test passes.

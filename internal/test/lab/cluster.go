@@ -109,7 +109,8 @@ func (c *Cluster) Form(count int) {
 	c.Settled()
 }
 
-// waitForKeys waits until a new cluster has made its keys. Until then it refuses secrets and credentials.
+// waitForKeys waits until a new cluster has made its keys. Until then, version 0.2 refuses secrets and
+// credentials.
 func (c *Cluster) waitForKeys() {
 	c.T.Helper()
 	first := c.Nodes[0]
@@ -165,7 +166,7 @@ var missedDeadline = regexp.MustCompile(`no leader|the leader \S+ did not answer
 // CLIWithInput is CLI with standard input and additional environment variables.
 func (c *Cluster) CLIWithInput(stdin string, env []string, args ...string) string {
 	c.T.Helper()
-	stdout, stderr, code := runWithInput(c.T, stdin, env, c.Bin, args...)
+	stdout, stderr, code := RunWithInput(c.T, stdin, env, c.Bin, args...)
 	if code == 0 {
 		return stdout
 	}
