@@ -15,7 +15,7 @@ import (
 func TestNewClusterServesOnlyAfterItsFirstEntry(t *testing.T) {
 	inLab(t, func(l *lab) {
 		l.disks["n1"] = raftstore.NewMem()
-		l.disks["n1"].OnWrite(func(string) error { time.Sleep(50 * time.Millisecond); return nil })
+		l.disks["n1"].OnWrite(func(string) error { l.later(50 * time.Millisecond); return nil }) // a slow disk
 		l.leader().Machine().View(func(v fsm.View) {
 			if v.ClusterID() != "c" || v.Level() != fsm.MaxLevel || !v.Access().Closed {
 				t.Errorf("it serves with the cluster id %q, level %d, and a closed API: %t", v.ClusterID(), v.Level(), v.Access().Closed)
