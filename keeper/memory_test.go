@@ -8,9 +8,11 @@ import (
 	"strconv"
 	"strings"
 	"testing"
+	"time"
 
 	"golang.org/x/sys/unix"
 
+	"github.com/selfware/selfware/internal/test/poll"
 	"github.com/selfware/selfware/keeper"
 	"github.com/selfware/selfware/keeper/leftover"
 )
@@ -252,14 +254,15 @@ func TestWatcherKillsWhileDataDirHangs(t *testing.T) {
 	eventually(t, "the watcher has ended", func() bool { return !running(watcher) })
 }
 
-// slowToClose returns a socket whose last close waits for a minute, as that of a file on a disk that
-// hangs. It lingers with data that its peer never reads.
+// slowToClose returns a socket whose last close hangs, like that of a file on a broken disk. It lingers with
+// data that its peer never reads, for longer than a test waits.
 func slowToClose() int {
+	linger := &unix.Linger{Onoff: 1, Linger: int32(2 * poll.Deadline / time.Second)}
 	listener, err1 := unix.Socket(unix.AF_INET, unix.SOCK_STREAM|unix.SOCK_CLOEXEC, 0)
 	fd, err2 := unix.Socket(unix.AF_INET, unix.SOCK_STREAM|unix.SOCK_CLOEXEC, 0)
 	err := errors.Join(err1, err2, unix.Bind(listener, &unix.SockaddrInet4{Addr: [4]byte{127, 0, 0, 1}}), unix.Listen(listener, 1))
 	address, err3 := unix.Getsockname(listener)
-	err = errors.Join(err, err3, unix.Connect(fd, address), unix.SetsockoptLinger(fd, unix.SOL_SOCKET, unix.SO_LINGER, &unix.Linger{Onoff: 1, Linger: 60}))
+	err = errors.Join(err, err3, unix.Connect(fd, address), unix.SetsockoptLinger(fd, unix.SOL_SOCKET, unix.SO_LINGER, linger))
 	for data := make([]byte, 1<<20); err == nil; {
 		_, err = unix.SendmsgN(fd, data, nil, nil, unix.MSG_DONTWAIT)
 	}
