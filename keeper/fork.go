@@ -4,7 +4,6 @@ import (
 	"errors"
 	"os"
 	"slices"
-	"strconv"
 	"strings"
 	"syscall"
 	"time"
@@ -210,22 +209,6 @@ func (k *Keeper) forkAgent() error {
 	k.serveAgent(ours)
 	k.writePIDFile("agent.pid", pid)
 	return nil
-}
-
-// writePIDFile writes a pid to a file in the run folder, for people and tests.
-func (k *Keeper) writePIDFile(name string, pid int) {
-	path, text := k.cfg.runPath(name), []byte(strconv.Itoa(pid)+"\n")
-	err := os.WriteFile(path+".new", text, 0o644)
-	if err == nil {
-		err = os.Rename(path+".new", path)
-	}
-	if err != nil { // if the disk is full, removing the old file makes room; it is outdated anyway
-		os.Remove(path)
-		err = os.WriteFile(path, text, 0o644)
-	}
-	if err != nil {
-		k.log.Warn("cannot write a pid file", "file", path, "err", err)
-	}
 }
 
 // requiredAgreements is how often the clock must have agreed with /proc before startClock relies on it.

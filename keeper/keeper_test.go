@@ -22,9 +22,7 @@ func TestKilledAgent(t *testing.T) {
 	agent := k.pid("agent")
 	all := k.children(6)
 	for range 3 {
-		if text, err := os.ReadFile(filepath.Join(k.dir, "run", "agent.pid")); err != nil || strings.TrimSpace(string(text)) != strconv.Itoa(agent) {
-			t.Errorf("agent.pid says %q, %v, want %d", text, err, agent)
-		}
+		k.waitForAgentPIDFile(agent)
 		kill(t, agent, unix.SIGKILL)
 		agent = k.pid("agent")
 		k.adopted(all)

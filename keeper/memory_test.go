@@ -97,11 +97,7 @@ func (k *kept) nextChild(old int) int {
 	k.Helper()
 	kill(k, old, unix.SIGKILL)
 	k.word("exited")
-	agent, err := strconv.Atoi(strings.TrimSpace(read(k.T, filepath.Join(k.dir, "run", "agent.pid"))))
-	if err != nil {
-		k.Fatal(err)
-	}
-	kill(k, agent, unix.SIGKILL)
+	kill(k, k.runningPID("agent.pid"), unix.SIGKILL)
 	return k.pid("spawned")
 }
 

@@ -42,14 +42,9 @@ func (k *kept) escaped() map[string]int {
 	return all
 }
 
-func (k *kept) watcher() (pid int) {
+func (k *kept) watcher() int {
 	k.Helper()
-	eventually(k, "there is a watcher", func() bool {
-		text, _ := os.ReadFile(filepath.Join(k.dir, "run", "watcher.pid"))
-		pid, _ = strconv.Atoi(strings.TrimSpace(string(text)))
-		return pid > 0 && running(pid)
-	})
-	return pid
+	return k.runningPID("watcher.pid")
 }
 
 // TestNothingOutlivesTheKeeper: however the keeper ends, and whatever has become of the agent and of

@@ -236,30 +236,6 @@ func readLastBoot(dir string) (b bootRecord, err error) {
 	return b, nil
 }
 
-// sectorSize is the number of bytes that a disk writes completely or not at all.
-const sectorSize = 512
-
-// overwriteInPlace replaces the content of a file of at most one sector. It works even if the disk is
-// full. Shorter content is padded with line breaks.
-func overwriteInPlace(path string, text []byte) error {
-	old, err := os.ReadFile(path)
-	if err != nil {
-		return err
-	}
-	for len(text) < len(old) {
-		text = append(text, '\n')
-	}
-	if len(text) > sectorSize {
-		return syscall.ENOSPC
-	}
-	f, err := os.OpenFile(path, os.O_WRONLY, 0)
-	if err != nil {
-		return err
-	}
-	_, err = f.WriteAt(text, 0)
-	return errors.Join(err, f.Sync(), f.Close())
-}
-
 // writeFileAtomic replaces a file, completely or not at all, and syncs it.
 func writeFileAtomic(path string, data []byte, mode os.FileMode) error {
 	tmp := path + ".new"
@@ -274,7 +250,7 @@ func writeFileAtomic(path string, data []byte, mode os.FileMode) error {
 	}
 	if err != nil {
 		os.Remove(tmp)
-		if errors.Is(err, syscall.ENOSPC) && overwriteInPlace(path, data) == nil {
+		if errors.Is(err, syscall.ENOSPC) && linux.OverwriteInPlace(path, data) == nil {
 			return nil
 		}
 		return fmt.Errorf("cannot write %s: %w", path, err)

@@ -49,3 +49,27 @@ func WriteFileDurably(path string, data []byte) error {
 	}
 	return SyncDir(filepath.Dir(path))
 }
+
+// sectorSize is the number of bytes that a disk writes completely or not at all.
+const sectorSize = 512
+
+// OverwriteInPlace replaces the content of a file of at most one sector. It works even if the disk is
+// full. Shorter content is padded with line breaks.
+func OverwriteInPlace(path string, text []byte) error {
+	old, err := os.ReadFile(path)
+	if err != nil {
+		return err
+	}
+	for len(text) < len(old) {
+		text = append(text, '\n')
+	}
+	if len(text) > sectorSize {
+		return unix.ENOSPC
+	}
+	f, err := os.OpenFile(path, os.O_WRONLY, 0)
+	if err != nil {
+		return err
+	}
+	_, err = f.WriteAt(text, 0)
+	return errors.Join(err, f.Sync(), f.Close())
+}
