@@ -50,7 +50,7 @@ func TestLiveness(t *testing.T) {
 	g := newRig(t, Config{})
 	p := newPatient(t)
 	g.start(Spec{
-		Argv:     []string{"sh", "-c", "trap 'exit 0' TERM; while :; do sleep 0.01; done"},
+		Argv:     []string{"sh", "-c", "trap 'exit 0' TERM; echo ready; while :; do sleep 0.01; done"},
 		Probe:    &Probe{HTTP: p.URL, Interval: probeOften, SuccessThreshold: 3},
 		Liveness: &Liveness{HTTP: p.URL, Interval: probeOften, FailureThreshold: 3},
 	})
@@ -59,6 +59,7 @@ func TestLiveness(t *testing.T) {
 		t.Errorf("up after %d passes, want 3", n)
 	}
 	p.askedAgain(t)
+	g.output("c", "stdout", nil) // else the signal may come before the trap
 	p.ill.Store(true)
 	e := g.wait("c", Exited)
 	want := health.Unhealthy("GET "+p.URL+" answers 503 Service Unavailable", health.Critical)

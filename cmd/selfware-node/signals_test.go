@@ -45,9 +45,16 @@ func startSaving(t *testing.T, seconds string, out *os.File, terminal bool, word
 	cmd.SysProcAttr = &syscall.SysProcAttr{Setsid: true, Setctty: terminal, Ctty: 1}
 	c.StartCommand(c.Nodes[0], cmd)
 	out.Close()
-	text := fmt.Sprintf("name: a\nchildren:\n  - {id: b, run: [sh, -c, 'trap \"sleep %s; echo > %s; exit\" TERM; while :; do sleep 0.02; done'], grace: 30s}\n", seconds, n.saved())
 	c.Settled()
-	c.Apply(text)
+	// The probe makes Apply wait until the child has set its trap.
+	c.Apply(fmt.Sprintf(`name: a
+children:
+  - id: b
+    run: [sh, -c, 'trap "sleep %s; echo > %s; exit" TERM; touch ready; while :; do sleep 0.02; done']
+    dir: %s
+    probe: {exec: [test, -e, ready], interval: 100ms}
+    grace: 30s
+`, seconds, n.saved(), t.TempDir()))
 	return n
 }
 

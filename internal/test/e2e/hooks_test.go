@@ -9,6 +9,7 @@ import (
 	"testing"
 
 	"github.com/selfware/selfware/api"
+	"github.com/selfware/selfware/internal/test/poll"
 )
 
 // TestWatchedFilesAndHooks: a changed file restarts a child for free, and reloads it once the tree says so, which
@@ -45,6 +46,7 @@ children:
 		})
 	}
 	c.Apply(file)
+	poll.Until(t, "the child has set its traps", func() bool { return trace() == "initial" })
 	change(":", "drain term clean files")
 	c.Apply(file + "update: {how: reload}\n")
 	change("sleep 1000", "files hup")

@@ -21,8 +21,15 @@ func TestStopMovesEachChildAsItEnds(t *testing.T) {
 	c.Apply(fmt.Sprintf(`name: good
 children:
   - {id: fast, run: [sleep, "100000"], nodes: [n2], env: MARK}
-  - {id: slow, run: [sh, -c, "trap 'stops=1' TERM; until test -n \"$stops\" -a ! -e %s; do sleep 0.1; done"], nodes: [n2], env: MARK, grace: 5m, exclusive: true}
-`, busy))
+  - id: slow
+    run: [sh, -c, "trap 'stops=1' TERM; touch ready; until test -n \"$stops\" -a ! -e busy; do sleep 0.1; done"]
+    dir: %s
+    probe: {exec: [test, -e, ready], interval: 100ms} # the signal must not come before the trap
+    nodes: [n2]
+    env: MARK
+    grace: 5m
+    exclusive: true
+`, filepath.Dir(busy)))
 	n2 := c.Nodes[1]
 	if err := syscall.Kill(n2.PID(), syscall.SIGTERM); err != nil {
 		t.Fatal(err)
