@@ -106,21 +106,22 @@ func TestGapsAsProved(t *testing.T) {
 }
 
 // TestGapsAsMeasured compares the simulation with what bench measured on real processes (rows c
-// and g of docs/reference/benchmarks.md): the median with typical delays matches within 5 percent, and
-// the worst measured gap is not longer than with the worst delays.
+// and g of docs/reference/benchmarks.md): the median with typical delays matches within 5 percent or
+// 100 ms, and the worst measured gap is not longer than with the worst delays. The 100 ms are for the
+// profile fast, whose measured median differs by more than 5 percent between two runs of bench.
 func TestGapsAsMeasured(t *testing.T) {
 	for _, tt := range []struct {
 		profile, node, path string
 		median, worst       time.Duration
 	}{
-		{"lan", "n2", "shop/api", 2955 * time.Millisecond, 2983 * time.Millisecond},
-		{"lan", "n1", "shop/api", 2980 * time.Millisecond, 3433 * time.Millisecond},
-		{"fast", "n2", "shop/api", 945 * time.Millisecond, 1114 * time.Millisecond},
-		{"fast", "n1", "shop/api", 1114 * time.Millisecond, 1344 * time.Millisecond},
-		{"lan", "n2", "shop/store", 5041 * time.Millisecond, 5066 * time.Millisecond},
-		{"lan", "n1", "shop/store", 5929 * time.Millisecond, 6216 * time.Millisecond},
-		{"fast", "n2", "shop/store", 1809 * time.Millisecond, 1854 * time.Millisecond},
-		{"fast", "n1", "shop/store", 2145 * time.Millisecond, 2275 * time.Millisecond},
+		{"lan", "n2", "shop/api", 2951 * time.Millisecond, 3007 * time.Millisecond},
+		{"lan", "n1", "shop/api", 2965 * time.Millisecond, 3299 * time.Millisecond},
+		{"fast", "n2", "shop/api", 1007 * time.Millisecond, 1186 * time.Millisecond},
+		{"fast", "n1", "shop/api", 1078 * time.Millisecond, 1266 * time.Millisecond},
+		{"lan", "n2", "shop/store", 5048 * time.Millisecond, 5091 * time.Millisecond},
+		{"lan", "n1", "shop/store", 5994 * time.Millisecond, 6190 * time.Millisecond},
+		{"fast", "n2", "shop/store", 1822 * time.Millisecond, 1867 * time.Millisecond},
+		{"fast", "n1", "shop/store", 2162 * time.Millisecond, 2297 * time.Millisecond},
 	} {
 		cfg := Config{
 			Trees: []tree.Spec{parse(t, strings.ReplaceAll(pairTree, "run:", "nodes: ["+tt.node+"], run:"))}, Nodes: 3, Profile: tt.profile,
@@ -129,7 +130,7 @@ func TestGapsAsMeasured(t *testing.T) {
 		worst := longest(run(t, cfg), tt.path)
 		cfg.Typical = true
 		typical := longest(run(t, cfg), tt.path)
-		if d := (typical - tt.median).Abs(); d > tt.median/20 || worst < tt.worst {
+		if d := (typical - tt.median).Abs(); d > max(tt.median/20, 100*time.Millisecond) || worst < tt.worst {
 			t.Errorf("%s, %s, %s: typical %v (measured %v), worst %v (measured %v)", tt.profile, tt.node, tt.path, typical, tt.median, worst, tt.worst)
 		}
 	}
