@@ -5,6 +5,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/selfware/selfware/internal/test/need"
 	"github.com/selfware/selfware/tree"
 )
 
@@ -91,6 +92,7 @@ func BenchmarkNewTree(b *testing.B) {
 // TestCostDoesNotGrow: a crash allocates as much in a tree of 10,000 as in one of
 // 100.
 func TestCostDoesNotGrow(t *testing.T) {
+	need.NoRaceDetector(t, "it changes allocations")
 	cost := func(n int) float64 {
 		sup, err := NewTree(benchSpec(tree.OneForOne, n))
 		if err != nil {

@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"github.com/selfware/selfware/fsm"
+	"github.com/selfware/selfware/internal/test/need"
 	"github.com/selfware/selfware/internal/test/statetest"
 )
 
@@ -17,6 +18,7 @@ func crowd(t testing.TB, children int) *world {
 func allocs(w *world) float64 { return testing.AllocsPerRun(5, func() { w.overview() }) }
 
 func TestHealthyChildrenAllocateNothing(t *testing.T) {
+	need.NoRaceDetector(t, "it changes allocations")
 	if few, many := allocs(crowd(t, 9)), allocs(crowd(t, 900)); many > few+10 {
 		t.Errorf("%v allocations for 9 children, %v for 900", few, many)
 	}

@@ -6,6 +6,7 @@ import (
 
 	"github.com/selfware/selfware/fsm"
 	"github.com/selfware/selfware/gossip"
+	"github.com/selfware/selfware/internal/test/need"
 	"github.com/selfware/selfware/internal/test/statetest"
 	"github.com/selfware/selfware/link"
 	"github.com/selfware/selfware/tree"
@@ -95,6 +96,7 @@ func BenchmarkNext(b *testing.B) {
 
 // TestAllocationsDoNotGrow compares the smallest size with the largest.
 func TestAllocationsDoNotGrow(t *testing.T) {
+	need.NoRaceDetector(t, "it changes allocations")
 	children := 100_000
 	if testing.Short() {
 		children = 5000
