@@ -1,13 +1,17 @@
 package main
 
 import (
+	"bufio"
+	"context"
 	"fmt"
+	"net"
 	"os"
 	"os/exec"
 	"path/filepath"
 	"regexp"
 	"strconv"
 	"strings"
+	"sync"
 	"syscall"
 	"testing"
 	"time"
@@ -42,6 +46,7 @@ var (
 type tutorialSession struct {
 	checkout    string // has only bin/
 	folder      string
+	redisAddr   string
 	toTest      *strings.Replacer
 	toPage      *strings.Replacer
 	shellState  string // the export and cd commands so far
@@ -55,6 +60,7 @@ func TestPagesTutorial(t *testing.T) {
 	need.NotShort(t)
 	need.Program(t, "curl")
 	need.Program(t, "redis-server")
+	need.Program(t, "redis-cli")
 	t.Parallel()
 	loopback.ReserveFixed(t, devAddressPrefix)
 	s := newTutorialSession(t)
@@ -86,6 +92,7 @@ func newTutorialSession(t *testing.T) *tutorialSession {
 	}
 	ports := loopback.Reserve(t)
 	port, redisPort := strconv.Itoa(ports.Port(0)), strconv.Itoa(ports.Port(1))
+	s.redisAddr = "127.0.0.1:" + redisPort
 	// With the page's min_ready, the rolling updates alone would take more than half a minute.
 	s.toTest = strings.NewReplacer(tutorialFolder, s.folder, tutorialPort, port, tutorialRedis, redisPort, "min_ready: 5s", "min_ready: 100ms")
 	s.toPage = strings.NewReplacer(s.folder, tutorialFolder)
@@ -115,10 +122,61 @@ func (s *tutorialSession) typeCommand(t *testing.T, b block, c call) {
 		s.runAndCompare(t, b, c, "kill -9 "+pid[1])
 	case strings.HasPrefix(line, "kill ") && s.mustSpareN3:
 		s.runAndCompare(t, b, c, strings.Replace(line, "cluster/n3/", "cluster/n2/", 1))
+	case line == "selfware-node move hello/redis":
+		stop := s.startPingingRedis(t)
+		defer stop()
+		s.runAndCompare(t, b, c, line)
 	default:
 		s.runAndCompare(t, b, c, line)
 		s.mustSpareN3 = s.mustSpareN3 || volumeOnN3.MatchString(s.lastOutput)
 	}
+}
+
+// startPingingRedis pings Redis on new connections until stop is called. The test fails if Redis answers
+// with an error, as it does when it gets a connection before it has loaded its data. A connection may
+// break, because Redis closes those that are open when it stops.
+func (s *tutorialSession) startPingingRedis(t *testing.T) (stop func()) {
+	t.Helper()
+	ctx, cancel := context.WithCancel(t.Context())
+	var client sync.WaitGroup
+	client.Go(func() {
+		problem := poll.Try(func() string {
+			answer, err := pingRedis(s.redisAddr)
+			if err != nil {
+				return err.Error()
+			}
+			if answer != "+PONG" {
+				t.Errorf("Redis answered a ping with %q", answer)
+			}
+			if ctx.Err() == nil {
+				return "the command has not finished"
+			}
+			return ""
+		})
+		if problem != "" {
+			t.Errorf("pinging Redis: %s", problem)
+		}
+	})
+	return func() {
+		cancel()
+		client.Wait()
+	}
+}
+
+func pingRedis(addr string) (answer string, err error) {
+	conn, err := net.Dial("tcp", addr)
+	if err != nil {
+		return "", err
+	}
+	defer conn.Close()
+	if err := conn.SetDeadline(time.Now().Add(time.Minute)); err != nil {
+		return "", err
+	}
+	if _, err := fmt.Fprint(conn, "PING\r\n"); err != nil {
+		return "", err
+	}
+	answer, err = bufio.NewReader(conn).ReadString('\n')
+	return strings.TrimSpace(answer), err
 }
 
 // startDev runs the command of the first terminal, and interrupts it when the test ends.
