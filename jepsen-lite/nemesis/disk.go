@@ -64,23 +64,27 @@ func syscallFault(straceInject, what string) func(context.Context, *injection) e
 			return nil
 		})
 		for _, n := range s.nodes {
-			if _, err := waitForAgent(n); err != nil {
+			agent, err := waitForAgent(n)
+			if err != nil {
 				return fmt.Errorf("%s: %w", n.Name(), err)
 			}
-			if err := s.ensureAgentTraced(n, tracers, straceInject); err != nil {
+			// If the agent exits while strace attaches, the loop below traces its successor.
+			if err := s.ensureAgentTraced(n, tracers, straceInject); err != nil && !isExiting(agent) {
 				return err
 			}
 		}
 		s.loop.start(func(quit <-chan struct{}) (bool, error) {
 			for _, n := range s.nodes {
-				// If the agent exits while strace attaches, the next round traces its successor.
-				_ = s.ensureAgentTraced(n, tracers, straceInject)
+				_ = s.ensureAgentTraced(n, tracers, straceInject) // the next round tries again
 			}
 			return !sleepOrQuit(quit, 20*time.Millisecond), nil
 		})
 		return nil
 	}
 }
+
+// isExiting reports whether a process has exited, or exits within a second.
+func isExiting(p lab.Proc) bool { return lab.Await(p, "", time.Second) == nil }
 
 // ensureAgentTraced attaches strace to the node's current agent if needed, and counts the injections so
 // far as evidence.

@@ -66,7 +66,8 @@ func isInjectionLine(line string, calls []string, delayed bool) bool {
 	return slices.ContainsFunc(calls, func(call string) bool { return strings.Contains(line, call+"(") })
 }
 
-// waitUntilAttached waits until /proc shows that the process has a tracer.
+// waitUntilAttached waits until /proc shows that the process has a tracer. It also succeeds if the process
+// has already exited after an injected fault.
 func (t *tracer) waitUntilAttached(limit time.Duration) error {
 	deadline := time.Now().Add(limit)
 	for {
@@ -76,6 +77,9 @@ func (t *tracer) waitUntilAttached(limit time.Duration) error {
 		}
 		if errors.Is(err, os.ErrNotExist) || t.hasExited() {
 			t.stop()
+			if t.injections.Load() > 0 {
+				return nil
+			}
 			why := "the process or strace ended"
 			if said := t.lastMessage.Load(); said != nil {
 				why = *said
