@@ -16,6 +16,7 @@ import (
 	"github.com/selfware/selfware/api/client"
 	"github.com/selfware/selfware/cluster"
 	"github.com/selfware/selfware/fsm"
+	"github.com/selfware/selfware/internal/test/poll"
 	"github.com/selfware/selfware/link"
 	"github.com/selfware/selfware/runner/logs"
 	"github.com/selfware/selfware/tree"
@@ -231,7 +232,7 @@ func (w *world) epoch(path string) (epoch tree.Epoch) {
 
 func (m *member) client(t *testing.T) *client.Client {
 	t.Helper()
-	c, err := client.New(client.Config{API: m.web.URL, By: "tester"})
+	c, err := client.New(client.Config{API: m.web.URL, By: "tester", Timeout: poll.Deadline})
 	if err != nil {
 		t.Fatal(err)
 	}

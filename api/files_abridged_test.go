@@ -10,6 +10,7 @@ import (
 	"testing"
 
 	"github.com/selfware/selfware/api/client"
+	"github.com/selfware/selfware/internal/test/poll"
 	"github.com/selfware/selfware/internal/upload"
 )
 
@@ -32,7 +33,7 @@ func (w *filesWorld) applyAndListBases(t *testing.T, hideBase bool) []string {
 		}
 	}})
 	defer proxy.Close()
-	cl := must(client.New(client.Config{API: proxy.URL}))(t)
+	cl := must(client.New(client.Config{API: proxy.URL, Timeout: poll.Deadline}))(t)
 	defer cl.Close()
 	if _, _, err := upload.Apply(t.Context(), cl, w.file(shippedShop), upload.Options{}); err != nil {
 		t.Fatal(err)

@@ -286,7 +286,7 @@ func TestFilesNeedLevel2(t *testing.T) {
 		_ = json.NewEncoder(w).Encode(api.Problem{Code: api.CodeNotFound, Detail: "there is no GET " + r.URL.Path + "; /openapi.json lists all routes"})
 	}))
 	defer version02.Close()
-	_, _, err = upload.Apply(t.Context(), must(client.New(client.Config{API: version02.URL}))(t), file, upload.Options{})
+	_, _, err = upload.Apply(t.Context(), must(client.New(client.Config{API: version02.URL, Timeout: poll.Deadline}))(t), file, upload.Options{})
 	wantErrorText(t, err, "`files` needs level 2", "older version")
 }
 

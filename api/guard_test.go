@@ -10,6 +10,7 @@ import (
 
 	"github.com/selfware/selfware/api"
 	"github.com/selfware/selfware/api/client"
+	"github.com/selfware/selfware/internal/test/poll"
 )
 
 func host(name string) func(*http.Request) { return func(r *http.Request) { r.Host = name } }
@@ -86,7 +87,7 @@ func TestUnixSocket(t *testing.T) {
 	socket := filepath.Join(t.TempDir(), "api.sock")
 	tcp := must(net.Listen("tcp", "127.0.0.1:0"))(t)
 	stop := serveOn(t, w.nodes[0], must(net.Listen("unix", socket))(t), tcp)
-	c := must(client.New(client.Config{Socket: socket}))(t)
+	c := must(client.New(client.Config{Socket: socket, Timeout: poll.Deadline}))(t)
 	if st := must(c.Status(t.Context()))(t); len(st.Nodes) != 1 {
 		t.Errorf("status %+v", st)
 	}

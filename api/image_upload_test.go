@@ -17,6 +17,7 @@ import (
 	"github.com/selfware/selfware/internal/image/layout"
 	"github.com/selfware/selfware/internal/test/imagetest"
 	"github.com/selfware/selfware/internal/test/need"
+	"github.com/selfware/selfware/internal/test/poll"
 	"github.com/selfware/selfware/internal/upload"
 )
 
@@ -86,7 +87,7 @@ func TestOperatorPlansWithTheImageOfTheRegistry(t *testing.T) {
 	w.grant(access.Grant{Name: "operator", Role: access.Operate})
 	web := httptest.NewTLSServer(w.nodes[0].server.Handler())
 	defer web.Close()
-	operator := must(client.New(client.Config{API: web.URL, HTTP: web.Client(), Credential: "operator"}))(t)
+	operator := must(client.New(client.Config{API: web.URL, HTTP: web.Client(), Credential: "operator", Timeout: poll.Deadline}))(t)
 	defer operator.Close()
 	warnings := ""
 	d := must(upload.Prepare(t.Context(), operator, []upload.File{w.file(text)}, upload.Options{Warn: func(_, warning string) { warnings += warning }}))(t)
