@@ -96,7 +96,10 @@ func (r *Runner) createBundle(p *proc) error {
 		return nil
 	}
 	start := &oci.Start{Container: s.Container, Image: l.container.image, Process: l.containerProcess(s), Notify: s.needsNotifySocket()}
-	start.Process.Terminal = p.hasTerminal()
+	if p.hasTerminal() {
+		terminal := p.output.exec.terminal
+		start.Process.Terminal = &oci.TerminalSize{Columns: terminal.Columns, Rows: terminal.Rows}
+	}
 	bundle, args, err := r.newBundle(p, start)
 	if err != nil {
 		return err

@@ -60,6 +60,12 @@ func (f *childFiles) addExecStreams(c *execSession) error {
 	if err != nil {
 		return err
 	}
+	if c.terminal != nil && c.proc.start.spec.Container != nil {
+		// The runtime makes this terminal raw, but too late for early input, whose Ctrl-D would be lost.
+		if err := pty.PassInputThrough(theirs[0]); err != nil {
+			return fmt.Errorf("cannot set up its terminal: %v", err)
+		}
+	}
 	for i, file := range theirs {
 		fd, err := unix.FcntlInt(file.Fd(), unix.F_DUPFD_CLOEXEC, 0) // Fd also makes the file blocking
 		if err != nil {

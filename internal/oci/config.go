@@ -26,8 +26,11 @@ type Process struct {
 	NoNewPrivs bool
 	// Capabilities has names such as net_admin. If it is nil, root gets defaultCapabilities and other users get none.
 	Capabilities []string
-	Terminal     bool
+	Terminal     *TerminalSize // nil = no terminal
 }
+
+// TerminalSize is the size that a terminal has when its process starts.
+type TerminalSize struct{ Columns, Rows uint16 }
 
 // defaultCapabilities are the capabilities that images expect from Docker. They count only inside the container.
 var defaultCapabilities = []string{
@@ -54,8 +57,12 @@ var networkSettings = map[string]string{
 
 func (p *Process) toSpec() *specs.Process {
 	out := &specs.Process{
-		Args: p.Argv, Env: p.Env, Cwd: p.Dir, Terminal: p.Terminal, NoNewPrivileges: p.NoNewPrivs,
+		Args: p.Argv, Env: p.Env, Cwd: p.Dir, NoNewPrivileges: p.NoNewPrivs,
 		User: specs.User{UID: p.User.UID, GID: p.User.GID, AdditionalGids: append([]uint32{p.User.GID}, p.User.Groups...)},
+	}
+	if size := p.Terminal; size != nil {
+		// The runtime also copies the size of its own terminal, but only after the process has started.
+		out.Terminal, out.ConsoleSize = true, &specs.Box{Width: uint(size.Columns), Height: uint(size.Rows)}
 	}
 	if p.Umask != nil {
 		out.User.Umask = new(uint32(*p.Umask))

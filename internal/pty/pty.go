@@ -36,6 +36,20 @@ func Resize(person *os.File, width, height uint16) error {
 	})
 }
 
+// PassInputThrough turns off the echo, line editing and translation of a terminal's input. It is for a program that
+// copies its input to a second terminal. Keys such as Ctrl-C still send their signals.
+func PassInputThrough(program *os.File) error {
+	return withDescriptor(program, func(fd int) error {
+		modes, err := unix.IoctlGetTermios(fd, unix.TCGETS)
+		if err != nil {
+			return err
+		}
+		modes.Iflag &^= unix.ICRNL | unix.IXON
+		modes.Lflag &^= unix.ECHO | unix.ICANON | unix.IEXTEN
+		return unix.IoctlSetTermios(fd, unix.TCSETS, modes)
+	})
+}
+
 // withDescriptor calls use with the descriptor of f. Unlike f.Fd, it leaves f non-blocking, so that Close and
 // deadlines still interrupt a read.
 func withDescriptor(f *os.File, use func(fd int) error) error {
