@@ -29,6 +29,8 @@ type handoverState struct {
 	InContainer bool `json:",omitempty"`
 	// RuntimeRuns is true while the keeper waits for the runtime, and not yet for the program.
 	RuntimeRuns bool `json:",omitempty"`
+	// RuntimeStays is true for a command with a terminal. Its runtime copies input and output until the command exits.
+	RuntimeStays bool `json:",omitempty"`
 	// EarlyPID and EarlyStatus are set if the program was reaped before its runtime.
 	EarlyPID    int             `json:",omitempty"`
 	EarlyStatus unix.WaitStatus `json:",omitempty"`
@@ -68,14 +70,28 @@ func (g *cgroups) showLimitsToProgram(group string, l *wire.Limits) {
 	g.applyLimits(filepath.Join(group, wire.ProgramCgroup), &wire.Limits{Memory: l.Memory, CPU: l.CPU})
 }
 
-// isProgramOf reports whether a direct child of the keeper is the program that the runtime of c has started. It may be a
-// zombie. The runtime's own helpers are in the same cgroup, but not in another pid namespace.
+// isProgramOf reports whether a direct child of the keeper or of the runtime is the program that the runtime of c has
+// started. It may be a zombie. The runtime's own helpers are in the same cgroup, but not in another pid namespace.
 func isProgramOf(c *proc, pid int) bool {
 	var buf [4096]byte
 	if !strings.Contains(readKernelFile("/proc/"+strconv.Itoa(pid)+"/cgroup", buf[:]), "/"+filepath.Base(c.group)) {
 		return false
 	}
 	return len(readStatusField(pid, "NSpid")) > len(readStatusField(os.Getpid(), "NSpid"))
+}
+
+// findGroupToSignal returns the process group of the program of c. A runtime that stays must not get the signal in its
+// place: runc passes signals on to one process only, and exits with code 0 on SIGINT. The caller holds mu.
+func (l *processTable) findGroupToSignal(c *proc) int {
+	if c.RuntimeStays {
+		for _, pid := range l.listMembers(c) {
+			stat, err := leftover.ReadStat(pid)
+			if err == nil && stat.Parent == c.pid && stat.Group == pid && isProgramOf(c, pid) {
+				return pid
+			}
+		}
+	}
+	return l.familyOf(c).Group()
 }
 
 // readStatusField returns the values in one line of /proc/PID/status.

@@ -157,6 +157,7 @@ func (k *Keeper) registerChild(m *wire.Message, pid int, began time.Duration, gr
 		note: m.Note, kept: k.procs.files.add(m.FDs[m.Spec.Keep:]...), group: group, family: family{First: pid, Follows: m.Follows},
 	}
 	c.InContainer, c.RuntimeRuns = m.Spec.Detaches, m.Spec.Detaches
+	c.RuntimeStays = m.Spec.Cgroup != "" && !m.Spec.Detaches
 	closeAll(m.FDs[:m.Spec.Keep])
 	k.procs.lock()
 	c.fenced = c.exclusive && (k.procs.inFork.late || !k.procs.mayRunExclusive()) // its deadline came during the fork

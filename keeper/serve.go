@@ -175,7 +175,7 @@ func (k *Keeper) signalChild(c *proc, op wire.Op, sig unix.Signal) {
 		err = l.sendStopSignal(c, sig)
 		c.left = ""
 	default:
-		err = unix.Kill(-l.familyOf(c).Group(), sig)
+		err = unix.Kill(-l.findGroupToSignal(c), sig)
 	}
 	if err != nil && err != unix.ESRCH {
 		no, _ := err.(unix.Errno)

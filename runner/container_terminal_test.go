@@ -1,9 +1,11 @@
 package runner
 
 import (
+	"fmt"
 	"io"
 	"slices"
 	"strings"
+	"syscall"
 	"testing"
 	"time"
 
@@ -23,7 +25,7 @@ func TestTerminalInContainerIsReadyAtTheStart(t *testing.T) {
 		{"input is echoed once, and its end arrives", "wc -c", "ping\n", "ping 5"},
 	} {
 		for range 5 {
-			text, code := g.typeInto(spec, strings.Fields(c.command), c.input)
+			text, code := typeInto(g.execWithTerminal(spec, strings.Fields(c.command)...), c.input)
 			if !slices.Equal(strings.Fields(text), strings.Fields(c.want)) || code != 0 {
 				t.Errorf("%s: %s wrote %q and exited with %d, want %q", c.name, c.command, text, code, c.want)
 				break
@@ -35,17 +37,54 @@ func TestTerminalInContainerIsReadyAtTheStart(t *testing.T) {
 	g.expectNothingLeft(s)
 }
 
-// typeInto starts a command in a child, with a terminal of 90 columns and 30 rows. It types input and Ctrl-D at once,
-// and returns the command's output and exit code.
-func (g *rig) typeInto(child Spec, argv []string, input string) (string, int) {
+func TestSignalReachesCommandWithTerminalInContainer(t *testing.T) {
+	s := newImageStore(t, imagetest.Options{})
+	g := newRig(t, Config{Store: s})
+	spec := s.spec("exec sleep 1000")
+	g.start(spec)
+	g.wait("c", Up)
+	for _, sig := range []syscall.Signal{syscall.SIGINT, syscall.SIGTERM, syscall.SIGHUP} {
+		for script, want := range map[string]int{
+			"exec cat": 128 + int(sig),
+			// The shell runs its trap only after cat has exited, so the whole process group must get the signal.
+			"trap 'exit 9' INT TERM HUP; cat": 9,
+		} {
+			command := g.execWithTerminal(spec, "sh", "-c", script)
+			stdin, stdout, _ := command.Streams()
+			fmt.Fprintln(stdin, "ping")
+			var echo, answer string
+			if _, err := fmt.Fscan(stdout, &echo, &answer); err != nil {
+				t.Fatalf("%s: no answer: %v", script, err)
+			}
+			command.Signal(sig)
+			if got := command.Wait(); got.Code != want {
+				t.Errorf("%s, after signal %d: got %+v, want code %d", script, sig, got, want)
+			}
+		}
+	}
+	g.Stop("c", "test")
+	g.wait("c", Exited)
+	g.expectNothingLeft(s)
+}
+
+// execWithTerminal starts a command in a child, with a terminal of 90 columns and 30 rows. A command that hangs is
+// killed.
+func (g *rig) execWithTerminal(child Spec, argv ...string) execstream.Process {
 	g.Helper()
 	command, err := g.Exec(g.Context(), child, execstream.Command{Argv: argv, Terminal: &execstream.Terminal{Columns: 90, Rows: 30}})
 	if err != nil {
 		g.Fatal(err)
 	}
-	defer command.Close()
 	deadline := time.AfterFunc(patience, command.Close)
-	defer deadline.Stop()
+	g.Cleanup(func() {
+		deadline.Stop()
+		command.Close()
+	})
+	return command
+}
+
+// typeInto types input and Ctrl-D at once, and returns the command's output and exit code.
+func typeInto(command execstream.Process, input string) (string, int) {
 	stdin, stdout, _ := command.Streams()
 	_, _ = io.WriteString(stdin, input) // the command may have exited
 	stdin.Close()
