@@ -3,6 +3,7 @@ package runner
 import (
 	"fmt"
 	"io"
+	"path/filepath"
 	"slices"
 	"strings"
 	"syscall"
@@ -10,6 +11,7 @@ import (
 	"time"
 
 	"github.com/selfware/selfware/internal/execstream"
+	"github.com/selfware/selfware/internal/oci"
 	"github.com/selfware/selfware/internal/test/imagetest"
 )
 
@@ -20,12 +22,16 @@ func TestTerminalInContainerIsReadyAtTheStart(t *testing.T) {
 	spec := s.spec("exec sleep 1000")
 	g.start(spec)
 	g.wait("c", Up)
+	printSize := "stty size"
+	if runtime, _ := oci.FindRuntime(); filepath.Base(runtime) == "crun" { // it may set the size after the start
+		printSize = "until stty size 2>/dev/null | grep '[1-9]'; do :; done"
+	}
 	for _, c := range []struct{ name, command, input, want string }{
-		{"it has its size", "stty size", "", "30 90"},
+		{"it has its size", printSize, "", "30 90"},
 		{"input is echoed once, and its end arrives", "wc -c", "ping\n", "ping 5"},
 	} {
 		for range 5 {
-			text, code := typeInto(g.execWithTerminal(spec, strings.Fields(c.command)...), c.input)
+			text, code := typeInto(g.execWithTerminal(spec, "sh", "-c", c.command), c.input)
 			if !slices.Equal(strings.Fields(text), strings.Fields(c.want)) || code != 0 {
 				t.Errorf("%s: %s wrote %q and exited with %d, want %q", c.name, c.command, text, code, c.want)
 				break

@@ -226,9 +226,7 @@ func TestHooksChecksAndExecRunInTheContainer(t *testing.T) {
 	if text, code := g.execIn(spec, "sleep 1000 & cat /proc/1/comm; exit 5", nil); text != "httpd" || code != 5 {
 		t.Errorf("exec wrote %q and exited with %d", text, code)
 	}
-	text, code := g.execIn(spec, "tty; stty size; pidof sleep", &execstream.Terminal{Columns: 90, Rows: 30})
-	// Until runc has set up the inner terminal, both terminals add a carriage return to each line.
-	if strings.ReplaceAll(text, "\r\r", "\r") != "/dev/pts/0\r\n30 90" || code != 1 {
+	if text, code := g.execIn(spec, "tty; pidof sleep", &execstream.Terminal{Columns: 90, Rows: 30}); text != "/dev/pts/0" || code != 1 {
 		t.Errorf("exec with a terminal wrote %q and exited with %d", text, code)
 	}
 	g.SetHosts("c", "198.18.0.7 new\n")

@@ -61,7 +61,7 @@ func (p *Process) toSpec() *specs.Process {
 		User: specs.User{UID: p.User.UID, GID: p.User.GID, AdditionalGids: append([]uint32{p.User.GID}, p.User.Groups...)},
 	}
 	if size := p.Terminal; size != nil {
-		// The runtime also copies the size of its own terminal, but only after the process has started.
+		// runc also copies the size of its own terminal, but only after the process has started.
 		out.Terminal, out.ConsoleSize = true, &specs.Box{Width: uint(size.Columns), Height: uint(size.Rows)}
 	}
 	if p.Umask != nil {
