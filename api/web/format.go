@@ -143,12 +143,12 @@ func formatChildCount(n int) string {
 	return formatNumber(n) + " children"
 }
 
-// formatMeasurement formats a value with one decimal, unless it is whole or at least 10.
+// formatMeasurement formats a value with one decimal, unless that decimal is 0 or the value is at least 10.
 func formatMeasurement(v float64) string {
-	if v >= 10 || v == math.Trunc(v) {
+	if v >= 10 {
 		return formatNumber(int(math.Round(v)))
 	}
-	return strconv.FormatFloat(v, 'f', 1, 64)
+	return strings.TrimSuffix(strconv.FormatFloat(v, 'f', 1, 64), ".0")
 }
 
 func formatMiB(n int64) string { return formatMeasurement(float64(n) / (1 << 20)) }
