@@ -31,9 +31,7 @@ func TestFullDiskUnderANode(t *testing.T) {
 		t.Skipf("needs the right to mount a tmpfs: %v", err)
 	}
 	t.Cleanup(func() { _ = syscall.Unmount(p.Dir, syscall.MNT_DETACH) })
-	c.Join(p)
-	c.Start(p)
-	c.settledWithAllVoters()
+	c.joinUnderOldName(p)
 	text, paths := keptTree()
 	c.Apply(text)
 	before := c.settledOn("first start", paths)

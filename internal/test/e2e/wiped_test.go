@@ -3,6 +3,7 @@ package e2e
 import (
 	"fmt"
 	"os"
+	"slices"
 	"testing"
 
 	"github.com/selfware/selfware/api"
@@ -23,24 +24,12 @@ func wipedDiskJoinsAnew(t *testing.T) {
 	c := startCluster(t, 3, "lan")
 	c.Apply(goodTree)
 	p := c.Nodes[2]
-	before := c.Status()
 	c.Kill(p)
 	if err := os.RemoveAll(p.Dir); err != nil {
 		t.Fatal(err)
 	}
-	c.Join(p)
-	c.Start(p)
-	c.Wait("the new n3 to vote", func(s api.Status) string {
-		for _, n := range s.Nodes {
-			if n.Name == p.Name && (n.ID == before.Nodes[2].ID || !n.Voter) {
-				return fmt.Sprintf("%+v", n)
-			}
-		}
-		if missing := lab.MissingVoters(s, 3); missing != "" {
-			return missing
-		}
-		return c.MissingChildren(s, []string{"good/a", "good/b"})
-	})
+	c.joinUnderOldName(p)
+	c.Wait("the children to run", func(s api.Status) string { return c.MissingChildren(s, []string{"good/a", "good/b"}) })
 	var peers []api.Peer
 	if err := lab.Get(c.Nodes[0].API()+"/v1/raft/peers", &peers); err != nil {
 		t.Fatal(err)
@@ -48,4 +37,28 @@ func wipedDiskJoinsAnew(t *testing.T) {
 	if len(peers) != 3 {
 		t.Errorf("the wiped voter is still there: %+v", peers)
 	}
+}
+
+// joinUnderOldName joins and starts a killed node whose data directory was emptied. It waits until the new node has
+// replaced the old one, all nodes vote, and the cluster has settled.
+//
+// Counting voters is not enough, because the status shows the old node as alive until gossip notices its death.
+func (c *cluster) joinUnderOldName(n *lab.Node) {
+	c.T.Helper()
+	before := c.Status().Nodes
+	oldIndex := slices.IndexFunc(before, func(listed api.NodeStatus) bool { return listed.Name == n.Name })
+	if oldIndex < 0 {
+		c.T.Fatalf("the status does not list the old %s: %+v", n.Name, before)
+	}
+	c.Join(n)
+	c.Start(n)
+	c.Wait("the new "+n.Name+" to replace the old one", func(s api.Status) string {
+		for _, listed := range s.Nodes {
+			if listed.ID == before[oldIndex].ID {
+				return fmt.Sprintf("the old node is still listed: %+v", listed)
+			}
+		}
+		return ""
+	})
+	c.settledWithAllVoters()
 }
