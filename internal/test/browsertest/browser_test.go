@@ -13,6 +13,7 @@ import (
 	"github.com/chromedp/cdproto/accessibility"
 	"github.com/chromedp/cdproto/cdp"
 	"github.com/chromedp/cdproto/emulation"
+	"github.com/chromedp/cdproto/input"
 	"github.com/chromedp/chromedp"
 	"github.com/chromedp/chromedp/kb"
 
@@ -101,7 +102,22 @@ func (b *tab) open(url string) *tab {
 	return b
 }
 
-func (b *tab) press(keys string) { run(b, chromedp.KeyEvent(keys)) }
+// press types keys. It sends the character of a key in the same event that presses the key.
+//
+// chromedp.KeyEvent sends the character separately. Chromium then delivers it even if the page has handled the key, to
+// whatever has the focus by then. So the Enter that opens a dialog could also press the dialog's first button.
+func (b *tab) press(keys string) {
+	b.t.Helper()
+	for _, key := range keys {
+		events := kb.Encode(key)
+		down, up := events[0], events[len(events)-1]
+		if second := events[1]; second.Type == kb.KeyChar {
+			down.Text, down.UnmodifiedText = second.Text, second.UnmodifiedText
+		}
+		call(b, input.DispatchKeyEvent, *down)
+		call(b, input.DispatchKeyEvent, *up)
+	}
+}
 
 func (b *tab) eval(expression string) string {
 	b.t.Helper()

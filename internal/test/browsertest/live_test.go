@@ -151,6 +151,26 @@ func TestKeysAndDialogs(t *testing.T) {
 	b.shows("h1", "runs on n3")
 }
 
+// A dialog can open within milliseconds. The key that opened it must not also press the button that gets the focus.
+func TestEnterPressesOnlyOneButton(t *testing.T) {
+	b := newTab(t, laptop).open(serve(t, webtest.New(t, nil, webtest.Shop)).URL + "/ui/c/shop/store")
+	b.eval(`(() => {
+		const dialog = document.querySelector('dialog');
+		dialog.innerHTML = '<form method="dialog"><button>No</button></form>';
+		addEventListener('click', event => {
+			if (dialog.open) return;
+			event.preventDefault();
+			event.stopPropagation();
+			dialog.showModal();
+		}, {capture: true});
+	})()`)
+	b.tabTo("Restart")
+	b.press(kb.Enter)
+	if b.eval(`document.querySelector('dialog').open`) != "true" {
+		t.Error("the Enter that opened the dialog also closed it")
+	}
+}
+
 func TestWithoutScripts(t *testing.T) {
 	c, b := webtest.Night(t), newTab(t, phone)
 	call(b, emulation.SetScriptExecutionDisabled, emulation.SetScriptExecutionDisabledParams{Value: true})
