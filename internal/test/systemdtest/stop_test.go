@@ -32,16 +32,46 @@ func (m *machine) saved() {
 	}
 }
 
-// TestSystemctlKillIsAStop: all processes of the unit get SIGTERM, the agent once more from its keeper.
+// held is a tree whose child creates /var/tmp/held.stopping at its stop signal, and does not exit while
+// /var/tmp/held.wait exists. It ignores SIGTERM, so its stop signal can only come from the node.
+const held = `
+name: held
+children:
+  - id: child
+    run:
+      - bash
+      - -c
+      - |
+        cd /var/tmp
+        trap '' TERM
+        trap 'touch held.stopping; while [ -e held.wait ]; do sleep 0.1; done; touch held.exited; exit' USR1
+        touch held.started
+        while :; do sleep 0.1; done
+    stop_signal: SIGUSR1
+    grace: 1m
+    nodes: [HERE]
+`
+
+// TestSystemctlKillIsAStop checks that the node stops in order when all processes of its unit get SIGTERM.
+//
+// The agent gets another SIGTERM from its keeper, but the kernel merges the two if the first is still pending. So the
+// test repeats the command while the node is stopping.
 func TestSystemctlKillIsAStop(t *testing.T) {
 	underBothUnits(t, func(c *cluster, m *machine) {
 		m.withRedis()
+		m.do("rm -f /var/tmp/held.* && touch /var/tmp/held.wait")
+		m.apply(held)
+		m.until("the held child has set its traps", "test -e /var/tmp/held.started")
 		main := m.main()
 		m.do("systemctl kill selfware-node")
+		m.until("the node stops the held child", "test -e /var/tmp/held.stopping")
+		m.do("systemctl kill selfware-node")
+		m.do("rm /var/tmp/held.wait")
 		m.until("the unit is back", `main=$(systemctl show -P MainPID selfware-node) && [ "$main" != 0 ] && [ "$main" != `+main+` ]`)
 		m.saved()
+		m.do("test -e /var/tmp/held.exited")
 		if log := m.journal(); strings.Contains(log, "status=1/FAILURE") || strings.Contains(log, "Failed with result") {
-			c.t.Errorf("the node did not end as after a stop:\n%s", log)
+			c.t.Errorf("the node did not exit as it does after a stop:\n%s", log)
 		}
 	})
 }
