@@ -5,6 +5,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/selfware/selfware/internal/test/need"
 	"github.com/selfware/selfware/internal/test/statetest"
 )
 
@@ -25,6 +26,7 @@ func (l *lab) twin(times uint64, address string) *Node {
 // first one that the cluster accepts stays the true one, however often the other is started, and
 // even if all members are told that the other one is newer.
 func TestACopyHasNoVote(t *testing.T) {
+	need.NoRaceDetector(t, raftAddressRace)
 	for _, starts := range []uint64{1, 2, 5} {
 		inLab(t, func(l *lab) {
 			nodes := l.three()
