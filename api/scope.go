@@ -101,6 +101,8 @@ func targetsOfInput(in any) (paths []string, files []tree.Spec, err error) {
 		paths = []string{in.Name}
 	case *volumeInput:
 		paths = []string{in.Name}
+	case *acceptInput:
+		paths = []string{in.Name}
 	case *importInput:
 		paths = []string{in.Name}
 	case *exportInput:

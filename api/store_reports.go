@@ -2,6 +2,7 @@ package api
 
 import (
 	"cmp"
+	"path"
 	"slices"
 
 	"github.com/selfware/selfware/fsm"
@@ -28,12 +29,22 @@ func (s *Server) ownStoreProblems() *view.StoreReport {
 		return nil
 	}
 	reports, shortages := s.cfg.Shipping.Reports(), s.cfg.Shipping.Shortages()
-	r := view.StoreReport{Faults: make(map[string]string), NotCreated: make(map[string]string)}
+	r := view.StoreReport{Faults: make(map[string]string), NotCreated: make(map[string]string), Unusable: make(map[string]string)}
 	s.cfg.Cluster.Machine().View(func(v fsm.View) {
 		for _, volume := range v.Volumes() {
-			if fault := findCopy(reports, volume).Fault; fault != "" {
-				r.Faults[volume.Name] = fault
+			found := findCopy(reports, volume)
+			if found.Fault != "" {
+				r.Faults[volume.Name] = found.Fault
 			}
+			if found.Older {
+				r.Older = append(r.Older, volume.Name)
+			}
+		}
+		for _, n := range v.Roster().All() {
+			if why := v.WhyNoStore(n.ID); why != "" {
+				r.Unusable[n.ID] = why
+			}
+			r.Orphans = append(r.Orphans, describeOrphans(v, n.ID, reports[n.ID].Orphans)...)
 		}
 		for _, t := range v.Transfers() {
 			why := cmp.Or(s.cfg.Shipping.StoreFailure(t.To), findTransferReport(reports, t).Failed)
@@ -47,10 +58,22 @@ func (s *Server) ownStoreProblems() *view.StoreReport {
 			r.Files = append(r.Files, view.ScarceFiles{Path: userOfFolder(v, short.Folder), Nodes: len(short.Holders), Voters: short.Kept, Damage: short.Damage})
 		}
 	})
-	if len(r.Faults)+len(r.NotCreated)+len(r.Files) == 0 {
+	if len(r.Faults)+len(r.NotCreated)+len(r.Files)+len(r.Unusable)+len(r.Orphans) == 0 {
 		return nil
 	}
 	return &r
+}
+
+// describeOrphans returns those copies on a node that an operator may need, because the home of their volume is not running.
+func describeOrphans(v fsm.View, node string, orphans []plan.Orphan) (all []view.OrphanedCopy) {
+	for _, o := range orphans {
+		volume, exists := v.Volume(o.Name)
+		if home := v.Roster().Node(volume.Home); exists && path.IsAbs(o.Path) && (home == nil || home.State != fsm.NodeAlive) {
+			older := o.Generation < volume.Generation || o.Generation == volume.Generation && o.Mark < volume.Mark
+			all = append(all, view.OrphanedCopy{Volume: o.Name, Node: node, Path: o.Path, Older: older})
+		}
+	}
+	return all
 }
 
 // findCopy returns what the node of a volume has reported about it, or the zero value.

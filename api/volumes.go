@@ -3,6 +3,7 @@ package api
 import (
 	"cmp"
 	"context"
+	"fmt"
 	"net/http"
 	"slices"
 	"time"
@@ -14,7 +15,7 @@ import (
 	"github.com/selfware/selfware/tree"
 )
 
-// This file lists and removes volumes. volume_data.go imports and exports their data.
+// This file lists and removes volumes, and accepts older copies. volume_data.go imports and exports their data.
 
 // Volume is a folder with the data of a worker.
 type Volume struct {
@@ -61,12 +62,19 @@ type volumeInput struct {
 	Name string `path:"name" maxLength:"256" doc:"Name of the volume, with its slashes as they are or as %2F" example:"shop/pgdata"`
 }
 
+type acceptInput struct {
+	Written
+	Name string `path:"name" maxLength:"256" doc:"Name of the volume, with its slashes as %2F" example:"shop/pgdata"`
+}
+
 func (s *Server) addVolumeRoutes() {
 	list := newGetOperation("volumes", "/v1/volumes", "volumes", "List the volumes, with their nodes, sizes and moves")
 	list.Description = "Only the leader knows sizes, paths and progress, so a stale answer may lack them."
 	addRoute(s, read, access.View, list, s.getVolumes)
 	const muxPath, documentedPath = "/v1/volumes/{name...}", "/v1/volumes/{name}"
 	addRoute(s, write, access.Admin, newOperation(http.MethodDelete, "remove-volume", muxPath, "volumes", "Remove a volume that no worker runs on, and delete its data"), s.removeVolume)
+	addRoute(s, write, access.Admin, newOperation(http.MethodPost, "accept-volume", "/v1/volumes/{name}/accept", "volumes",
+		"Use the older copy of a volume that its node has found, and give up the later changes"), s.acceptVolume)
 	s.addVolumeDataRoutes(muxPath)
 	s.renameOpenAPIPath(muxPath, documentedPath)
 }
@@ -119,7 +127,7 @@ func (l volumeLister) describeVolume(volume fsm.Volume) Volume {
 		out.Failure = &VolumeFailure{Why: l.names.replaceIDs(f.Why), To: l.names.nameOf(f.To), At: l.wallTime(f.At), Count: f.Count}
 	}
 	found := findCopy(l.reports, volume)
-	out.Bytes, out.Path, out.Fault = found.Bytes, found.Path, found.Fault
+	out.Bytes, out.Path, out.Fault = found.Bytes, found.Path, cmp.Or(l.v.WhyNoStore(volume.Home), found.Fault)
 	home := l.v.Roster().Node(volume.Home)
 	switch {
 	case home == nil || home.State == fsm.NodeGone || home.Succeeded:
@@ -179,6 +187,25 @@ func (s *Server) removeVolume(ctx context.Context, in *volumeInput) (*answer[Don
 			}
 		})
 		return text
+	})
+}
+
+func (s *Server) acceptVolume(ctx context.Context, in *acceptInput) (*answer[Done], error) {
+	var err error
+	reports := s.storeReports()
+	s.cfg.Cluster.Machine().View(func(v fsm.View) {
+		// A repeated request finds its own earlier result. The state machine refuses an unknown volume.
+		if volume, exists := v.Volume(in.Name); exists && !volume.AcceptsOlder && !findCopy(reports, volume).Older {
+			const format = "%w: %s has not reported an older copy of %s, so there is nothing to accept; see selfware-node volumes"
+			err = fmt.Errorf(format, tree.ErrRefused, volume.HomeName, in.Name)
+		}
+	})
+	if err != nil {
+		return nil, err
+	}
+	cmd := fsm.Command{Type: fsm.TypeVolume, Volume: &fsm.VolumeChange{Op: fsm.VolumeAccept, Volumes: []string{in.Name}}}
+	return s.submitAndDescribe(ctx, in.Written, cmd, func(fsm.Result) string {
+		return "Accepted the older copy of " + in.Name + "; it is now the current copy"
 	})
 }
 

@@ -54,6 +54,8 @@ type Machine struct {
 	roster atomic.Pointer[Roster]
 	// whyNoImage is from SetImageCheck, or nil. It is not replicated, so Apply must never call it.
 	whyNoImage func(node string, ownNetwork bool) string
+	// whyNoStore is from SetStoreCheck, or nil. It is not replicated either.
+	whyNoStore func(node string) string
 }
 
 // state is everything that is replicated, and what is derived from it.

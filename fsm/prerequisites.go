@@ -171,3 +171,20 @@ func (v View) WhyNoImage(node string, ownNetwork bool) string {
 	}
 	return v.m.whyNoImage(node, ownNetwork)
 }
+
+// SetStoreCheck sets the function that answers View.WhyNoStore. It must not block. Package node calls it; other programs
+// have no use for it.
+func (m *Machine) SetStoreCheck(whyNoStore func(node string) string) {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	m.whyNoStore = whyNoStore
+}
+
+// WhyNoStore returns why a node cannot open its store, or "" if no reason is known. Like WhyNoImage, it has an answer only
+// on the leader.
+func (v View) WhyNoStore(node string) string {
+	if v.m == nil || v.m.whyNoStore == nil {
+		return ""
+	}
+	return v.m.whyNoStore(node)
+}

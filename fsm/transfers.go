@@ -90,6 +90,8 @@ type VolumeChange struct {
 	Why      string   `cbor:"5,keyasint,omitempty"`
 	// Replace lets VolumeImport replace a volume that exists.
 	Replace bool `cbor:"6,keyasint,omitempty"`
+	// Marks is the content of VolumeMarks.
+	Marks []VolumeMark `cbor:"7,keyasint,omitempty" json:"marks" level:"3"`
 }
 
 func unknownVolumeError(name string) error {
@@ -113,6 +115,9 @@ func (s *state) changeVolumes(c *VolumeChange, by string) Result {
 	if s.level < volumeLevel {
 		return Result{Err: tree.ErrStale}
 	}
+	if s.level >= markLevel && c.Op == VolumeMarks {
+		return s.recordMarks(c.Marks)
+	}
 	if i := s.volumes.transferIndex(c.Transfer); i >= 0 {
 		return s.advanceTransfer(s.volumes.Transfers[i], c)
 	}
@@ -126,6 +131,9 @@ func (s *state) changeVolumes(c *VolumeChange, by string) Result {
 	}
 	if c.Op == VolumeRemove {
 		return s.removeVolume(c.Volumes[0], by)
+	}
+	if s.level >= markLevel && c.Op == VolumeAccept {
+		return s.acceptOlderCopy(c.Volumes[0], by)
 	}
 	t, err := s.newTransfer(c, by)
 	if err == nil {

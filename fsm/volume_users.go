@@ -105,7 +105,7 @@ func (s *state) addVolumesToOrder(nodeID string, o *tree.Order) bool {
 			usable = false
 			continue
 		}
-		program.Volumes[i].Generation, program.Volumes[i].Opened = volume.Generation, volume.Opened
+		program.Volumes[i].Generation, program.Volumes[i].Opened, program.Volumes[i].Mark = volume.Generation, volume.Opened, volume.Mark
 	}
 	o.Program = &program
 	c, found := s.trees[treeName].Find(o.Path)

@@ -43,6 +43,10 @@ type Volume struct {
 	// PerNode is set for the volume of an each_node instance, which has the name of its node. It never moves, even
 	// while it is unused.
 	PerNode bool `cbor:"9,keyasint,omitempty"`
+	// Mark is the highest mark that the home has reported for this generation (volume_marks.go).
+	Mark uint64 `cbor:"10,keyasint,omitempty"`
+	// AcceptsOlder is set from an operator's VolumeAccept until the home reports a higher mark.
+	AcceptsOlder bool `cbor:"11,keyasint,omitempty"`
 }
 
 // MoveFailure says why a volume could not be moved.

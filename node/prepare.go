@@ -16,6 +16,8 @@ import (
 	"strings"
 
 	"github.com/selfware/selfware/cluster/mux"
+	"github.com/selfware/selfware/internal/store"
+	"github.com/selfware/selfware/internal/store/host"
 	"github.com/selfware/selfware/keeper/leftover"
 )
 
@@ -268,6 +270,11 @@ func (s Settings) changeAddresses(dir string, o Options) (Settings, error) {
 		return s, err
 	}
 	defer free()
+	if to := next.storeDir(dir); to != s.storeDir(dir) && !store.Exists(to) {
+		if err := host.AllowNewStore(dir, to); err != nil {
+			return s, err
+		}
+	}
 	return next, next.write(dir)
 }
 
@@ -354,7 +361,7 @@ const maxSeeds = 8
 // removes them. Wherever the removal is interrupted, the dir counts either as prepared and never used,
 // or as not prepared.
 var nodeFiles = []string{
-	"boot", "starts", "peers", "notified", "run", "logs", "api.sock", "keeper.sock",
+	"boot", "starts", "peers", "notified", "store", "run", "logs", "api.sock", "keeper.sock",
 	holdFile, poisonFile, removedFile, keysFile, nodeKeyFile, "raft/wal", "raft/wal.new", "raft/bounds", "raft/raft.db", "raft/snapshots", "node.json",
 }
 

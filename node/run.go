@@ -133,6 +133,7 @@ func (n *Node) stopAllChildren() {
 	for len(n.table.Live()) > 0 && time.Since(began) < n.childStopTimeout() {
 		<-look.C
 	}
+	n.storeHost.AwaitMarks()
 }
 
 // partGroup holds the parts that have been started.

@@ -47,6 +47,7 @@ func (n *Node) newStoreHost() *host.Host {
 			Dir: n.settings.storeDir(n.dir), ClusterID: mux.FirstID(n.settings.ClusterID), NodeID: n.settings.ID,
 			AllowTmpfs: os.Getenv(host.EnvTemporary) != "",
 		},
+		DataDir:   host.Absolute(n.dir),
 		SocketDir: filepath.Join(host.Absolute(n.dir), "run", "store"), Node: storeNode{n}, HasKeys: n.keys.hasClusterKeys, Log: n.log.With("part", "store"),
 	})
 }
@@ -59,6 +60,7 @@ func (n *Node) openShipping() {
 	})
 	n.cluster.SetShipping(n.shipping)
 	n.cluster.Machine().SetImageCheck(n.shipping.WhyNoImage)
+	n.cluster.Machine().SetStoreCheck(n.shipping.WhyNoStore)
 }
 
 // storePart returns the part that serves the node's store.

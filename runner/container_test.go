@@ -28,6 +28,7 @@ import (
 type imageStore struct{ dir string }
 
 func (imageStore) CheckFolders(*claim.Folders, time.Duration) *claim.Obstacle { return nil }
+func (imageStore) NoteUse([]string)                                           {}
 func (imageStore) ChangeOwner(claim.Volume, int, int) error                   { return errors.New("not for containers") }
 func (imageStore) CheckImages() error                                         { return nil }
 func (s imageStore) ContainersDir() string                                    { return filepath.Join(s.dir, "containers") }

@@ -179,8 +179,17 @@ func (r *Runner) tryToClaimFolders(p *proc, waited time.Duration) *claim.Obstacl
 		r.mu.Lock()
 		defer r.mu.Unlock()
 		p.folders.volumes = nil
+		return obstacle
 	}
-	return obstacle
+	r.cfg.Store.NoteUse(wanted.VolumePaths())
+	return nil
+}
+
+// noteEndOfVolumeUse tells the store that a child with volumes has exited. Under mu.
+func (r *Runner) noteEndOfVolumeUse(p *proc) {
+	if p.kind == kindChild && len(p.folders.volumes) > 0 && r.cfg.Store != nil {
+		r.cfg.Store.NoteUse(p.folders.volumes)
+	}
 }
 
 // listVolumes lists all volumes of p, or none if another proc uses one of them.

@@ -46,6 +46,8 @@ func (s *fakeStore) CheckFolders(f *claim.Folders, _ time.Duration) *claim.Obsta
 	return s.obstacle
 }
 
+func (s *fakeStore) NoteUse([]string) {}
+
 func (s *fakeStore) ChangeOwner(v claim.Volume, uid, _ int) error {
 	s.onChangeOwner()
 	s.update(func() { s.owners[v.Name] = uid })

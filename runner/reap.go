@@ -105,6 +105,7 @@ func (r *Runner) finishProc(p *proc, end Event) {
 		return
 	}
 	delete(r.byKey, p.key)
+	r.noteEndOfVolumeUse(p)
 	end.Kind = Exited
 	end.Requested = p.stop.requested
 	end.BeforeUp = !p.hasReached(phaseUp)

@@ -14,6 +14,9 @@ type Volume struct {
 	// is at least Opened. With Generation 0 the worker must not start at all.
 	Generation uint64 `json:"generation,omitempty"`
 	Opened     uint64 `json:"opened,omitempty"`
+	// Mark is set only in an Order, too. A copy with a lower mark is an earlier state of that generation, such as a
+	// snapshot of the disk, and the worker must not start on it.
+	Mark uint64 `json:"mark,omitempty" level:"3"`
 }
 
 // Variable returns the name of the variable that holds the path of the volume, such as VOLUME_PGDATA.

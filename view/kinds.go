@@ -55,6 +55,7 @@ const (
 	VolumeTransfer    Kind = "volume_transfer"
 	VolumeMoveFailed  Kind = "volume_move_failed"
 	VolumesApart      Kind = "volumes_apart"
+	StoreUnusable     Kind = "store_unusable"
 	FilesMissing      Kind = "files_missing"
 
 	Updating       Kind = "updating"

@@ -23,6 +23,19 @@ type StoreReport struct {
 	// NotCreated says, by the name of a volume, why its node has failed to create it.
 	NotCreated map[string]string `json:"not_created,omitempty"`
 	Files      []ScarceFiles     `json:"files,omitempty"`
+	// Older names the volumes in Faults whose node has an older copy.
+	Older []string `json:"older,omitempty"`
+	// Unusable says, by the id of a node, why that node cannot open its store.
+	Unusable map[string]string `json:"unusable,omitempty"`
+	Orphans  []OrphanedCopy    `json:"orphans,omitempty"`
+}
+
+// OrphanedCopy is the data of a volume that an earlier node has left in the store of a running node.
+type OrphanedCopy struct {
+	Volume string `json:"volume"`
+	Node   string `json:"node" doc:"Id of the running node"`
+	Path   string `json:"path" doc:"The folder with the data"`
+	Older  bool   `json:"older,omitempty" doc:"The volume was used after this copy was made"`
 }
 
 // ScarceFiles are shipped files of a current revision that less than a majority of the voters has.
@@ -39,6 +52,9 @@ func hasVolumes(spec *tree.ChildSpec) bool {
 
 // checkVolumes finds the problems of volumes that do not depend on the state of a worker.
 func (s *survey) checkVolumes() {
+	for _, n := range s.nodes {
+		s.checkStore(n.ID)
+	}
 	for _, volume := range s.v.Volumes() {
 		s.pinned = true
 		if _, busy := s.v.TransferOf(volume.Name); busy || !isVisible(s.r.Tree, volume.Name) {
@@ -57,8 +73,33 @@ func (s *survey) checkVolumes() {
 	}
 }
 
+// checkStore reports a running node that cannot open its store. It returns nil for other nodes.
+func (s *survey) checkStore(node string) *finding {
+	why := s.r.Stores.Unusable[node]
+	if n := s.v.Roster().Node(node); why == "" || n == nil || n.State != fsm.NodeAlive {
+		return nil
+	}
+	return s.addFinding(StoreUnusable, node, Watch, 0, func(f *finding) {
+		f.Node, f.Cause = node, why
+		f.Headline = s.names.Of(node) + " cannot open its store, so it takes no files or volumes"
+		var names []string
+		for _, volume := range s.v.Volumes() {
+			if volume.Home == node && isVisible(s.r.Tree, volume.Name) {
+				names = append(names, volume.Name)
+			}
+		}
+		if len(names) > 0 {
+			f.Severity, f.Headline = Act, s.names.Of(node)+" cannot open its store, which has "+formatNameList(names)
+		}
+		f.addRemedies(commandRemedy("Check the disk: run this on "+s.names.Of(node), "doctor"))
+	})
+}
+
 // checkFaultyVolume reports a volume whose node does not find its current copy. It returns nil for other volumes.
 func (s *survey) checkFaultyVolume(volume fsm.Volume) *finding {
+	if f := s.checkStore(volume.Home); f != nil {
+		return f
+	}
 	fault := s.r.Stores.Faults[volume.Name]
 	if fault == "" {
 		return nil
@@ -67,6 +108,10 @@ func (s *survey) checkFaultyVolume(volume fsm.Volume) *finding {
 		f.Path, f.Node, f.Cause = s.ownerOf(volume.Name), volume.Home, fault
 		f.Headline = "the volume " + volume.Name + " cannot be used on " + volume.HomeName
 		f.addRemedies(commandRemedy("See where its folder belongs, and put the folder back if you have it", "volumes"))
+		if slices.Contains(s.r.Stores.Older, volume.Name) {
+			f.Headline = volume.HomeName + " has only an older copy of the volume " + volume.Name
+			f.Remedies = []Remedy{commandRemedy("If you have no newer copy, use this one, without the later changes", "volumes accept", volume.Name)}
+		}
 		if users := s.v.VolumeUsers(volume.Name); len(users) > 0 {
 			f.Severity = Act
 			f.addRemedies(actionRemedy("Or stop "+users[0]+", to use one of the next commands", "stop", users[0]))
@@ -238,8 +283,34 @@ func (w *treeWalk) checkVolumeHome(c supervisor.Inspected, volume fsm.Volume) *f
 			f.Node, f.Cause = volume.Home, "the only copy is on "+volume.HomeName+", which is lost"
 			f.addRemedies(startNodeRemedy(volume.HomeName))
 		}
+		w.offerOrphanedCopies(f, volume, mayReturn)
 		f.addRemedies(replaceVolumeRemedies(volume.Name)...)
 	}).addSubject(c.Path())
+}
+
+// offerOrphanedCopies adds the commands that import a volume from the store of a machine that has joined again as a new
+// node. If no node has reported such a copy and the home cannot return, it says where to look.
+func (s *survey) offerOrphanedCopies(f *finding, volume fsm.Volume, homeMayReturn bool) {
+	importFrom := func(path, node string) string {
+		return "tar -C " + cmdline.Quote(path) + " -c . | " + cmdline.FormatWithFlags("volumes import", []string{volume.Name}, "--replace", "--node="+node)
+	}
+	found := false
+	for _, o := range s.r.Stores.Orphans {
+		if o.Volume != volume.Name {
+			continue
+		}
+		node, what := s.names.Of(o.Node), "its data"
+		if o.Older {
+			what = "an older copy"
+		}
+		found = true
+		f.Cause += "; " + what + " is still in " + o.Path + " on " + node
+		f.addRemedies(Remedy{Text: "Import " + what + ": run this on " + node, Command: importFrom(o.Path, node)})
+	}
+	if !found && !homeMayReturn {
+		const text = "If that machine still has the folder `data` of this volume in its store, import it: run this there"
+		f.addRemedies(Remedy{Text: text, Command: importFrom("FOLDER", "NODE")})
+	}
 }
 
 // checkFiles reports shipped files that too few nodes have. The children of one tree share a finding.

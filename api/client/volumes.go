@@ -20,6 +20,11 @@ func (c *Client) RemoveVolume(ctx context.Context, name string) (api.Done, error
 	return callJSON[api.Done](ctx, c, request{method: http.MethodDelete, path: "/v1/volumes/" + url.PathEscape(name)})
 }
 
+// AcceptVolume makes the older copy that the node of a volume has found the current copy. The later changes are lost.
+func (c *Client) AcceptVolume(ctx context.Context, name string) (api.Done, error) {
+	return callJSON[api.Done](ctx, c, request{method: http.MethodPost, path: "/v1/volumes/" + url.PathEscape(name) + "/accept"})
+}
+
 // ExportVolume writes the data of a volume to w, as a tar archive. The worker that uses the volume must be stopped. After
 // an error, w may have a part of the archive.
 func (c *Client) ExportVolume(ctx context.Context, name string, w io.Writer) error {

@@ -8,10 +8,15 @@ import (
 	"github.com/selfware/selfware/tree"
 )
 
-// homesToAvoid returns the nodes that should not get the volumes of a worker, because of apart_from. Placement knows
-// only the workers that have a node. But a worker with volumes, such as a job that makes backups, is tied to their home
-// even while it does not run.
+// homesToAvoid returns the nodes that should not get the volumes of a worker: those that cannot open their store, and
+// those that apart_from excludes. Placement knows only the workers that have a node. But a worker with volumes, such as a
+// job that makes backups, is tied to their home even while it does not run.
 func homesToAvoid(v fsm.View, r tree.Request) (nodes []string) {
+	for _, n := range v.Roster().All() {
+		if v.WhyNoStore(n.ID) != "" {
+			nodes = append(nodes, n.ID)
+		}
+	}
 	for path, names := range v.VolumesByPath() { // order-free: sorted below
 		volume, exists := v.Volume(names[0])
 		if !exists || path == r.Path {

@@ -16,8 +16,10 @@ import (
 	"github.com/selfware/selfware/api/client"
 	"github.com/selfware/selfware/cmd/selfware-node/progress"
 	"github.com/selfware/selfware/cmd/selfware-node/show"
+	"github.com/selfware/selfware/internal/store/host"
 	"github.com/selfware/selfware/internal/textutil"
 	"github.com/selfware/selfware/internal/wait"
+	"github.com/selfware/selfware/node"
 	"github.com/selfware/selfware/tree"
 )
 
@@ -52,6 +54,21 @@ func volumesCommand() *cli.Command {
 					"   The command asks for confirmation only in a terminal.",
 				Flags:  []cli.Flag{yesFlag()},
 				Action: withClient(removeVolume),
+			},
+			{
+				Name: "accept", Usage: "use the older copy of a volume that its node has found", ArgsUsage: "VOLUME",
+				Description: "   If a disk or a machine was put back to a snapshot, the child waits instead of starting on older data.\n" +
+					"   This command lets it start. The changes since the snapshot are lost. It asks for confirmation only\n" +
+					"   in a terminal.",
+				Flags:  []cli.Flag{yesFlag()},
+				Action: withClient(acceptVolume),
+			},
+			{
+				Name: "create-store", Usage: "let this machine's node replace a store that is lost for good",
+				Description: "   A node that has had a store creates no other by itself, because its disk may only be unmounted. Run\n" +
+					"   this on the node's machine after you have replaced that disk. The node may be running. Then import or\n" +
+					"   remove the volumes that were in the lost store.",
+				Action: allowNewStore,
 			},
 		},
 	}
@@ -114,6 +131,39 @@ func removeVolume(c *cli.Context, cl *client.Client) error {
 		return err
 	}
 	fmt.Fprintln(c.App.Writer, done.Message)
+	return nil
+}
+
+func acceptVolume(c *cli.Context, cl *client.Client) error {
+	name, err := volumeArgument(c)
+	if err == nil && shouldPrompt(c) {
+		err = askForConfirmation(c, "This gives up the changes that were made to "+name+" after its older copy. Continue?")
+	}
+	if err != nil {
+		return err
+	}
+	done, err := cl.AcceptVolume(c.Context, name)
+	if err != nil {
+		return err
+	}
+	fmt.Fprintln(c.App.Writer, done.Message)
+	return nil
+}
+
+func allowNewStore(c *cli.Context) error {
+	dir, err := dataDir(c)
+	if err != nil {
+		return err
+	}
+	settings, err := node.Load(dir)
+	if err != nil {
+		return err
+	}
+	store := host.Dir(dir, settings.Store)
+	if err := host.AllowNewStore(dir, store); err != nil {
+		return err
+	}
+	fmt.Fprintf(c.App.Writer, "The node will create an empty store in %s as soon as it needs one.\n", store)
 	return nil
 }
 

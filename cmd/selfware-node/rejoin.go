@@ -44,7 +44,8 @@ func storeAdvice(dir string) string {
 	if err != nil || !host.HasVolumes(store) {
 		return ""
 	}
-	return "\nIts volumes are in " + store + ". Keep that folder until you are sure that their data is not needed."
+	return "\nIts volumes are in " + store + ". Keep that folder until you are sure that their data is not needed.\n" +
+		"Once this machine has joined again, `selfware-node status` says how to import the volumes that children wait for."
 }
 
 // rejoinAdviceForAgent is rejoinAdvice for the agent, which can tell whether its node is the main

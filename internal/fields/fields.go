@@ -106,6 +106,7 @@ var All = []Field{
 	{"Volume.Path", "", NotOfProgram, Shown, anyValue},
 	{"Volume.Generation", "", NotOfProgram, NoText, anyValue},
 	{"Volume.Opened", "", NotOfProgram, NoText, anyValue},
+	{"Volume.Mark", "", NotOfProgram, NoText, anyValue},
 
 	// The command that applies the file reads the image, so no node uses its name. A container sees the machine only
 	// through host mounts and the host network.

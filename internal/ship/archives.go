@@ -145,11 +145,18 @@ func (c *Coordinator) Export(ctx context.Context, name string, w io.Writer) erro
 	if err != nil {
 		return err
 	}
+	if why := c.WhyNoStore(volume.Home); why != "" {
+		return refusalf("cannot export %s from %s: %s", name, volume.HomeName, why)
+	}
 	// A copy that was just committed is put in place when its store gets the next plan.
-	current := volumeFor(volume.Home, volume)
+	isCurrent := func(v plan.Volume) bool {
+		return v.Name == name && v.Generation == volume.Generation && v.Mark >= volume.Mark
+	}
 	brief, cancel := context.WithTimeout(ctx, callTimeout)
 	defer cancel()
-	_, err = t.awaitSnapshot(brief, func(s *snapshot) bool { return slices.Contains(s.store(volume.Home).accepted.Volumes.All, current) })
+	_, err = t.awaitSnapshot(brief, func(s *snapshot) bool {
+		return slices.ContainsFunc(s.store(volume.Home).accepted.Volumes.All, isCurrent)
+	})
 	if err != nil && (ctx.Err() != nil || t.ctx.Err() != nil) {
 		return err
 	}

@@ -93,6 +93,16 @@ func (c *Coordinator) WhyNoImage(node string, ownNetwork bool) string {
 	return t.statusOf(node).whyNoImage(ownNetwork)
 }
 
+// WhyNoStore returns why a node cannot open its store. It returns "" if no reason is known, and on a node that does not
+// lead. It does not block, and may be called in a View.
+func (c *Coordinator) WhyNoStore(node string) string {
+	t := c.current.Load()
+	if t == nil {
+		return ""
+	}
+	return t.statusOf(node).whyUnusable()
+}
+
 // Local returns the client of this node's store, which receives the uploads while this node leads.
 func (c *Coordinator) Local() *store.Client {
 	if t := c.current.Load(); t != nil {

@@ -18,6 +18,7 @@
 //     has never blocks a change. A change of voters and Propose exclude each other.
 //   - A plan allows deleting, so it is sent only after the leadership has been verified.
 //   - A transfer of volumes is committed only when its target has reported that the new generation is on its disk.
+//   - The mark of a volume is recorded only when its home has reported that the mark is on its disk.
 //   - The work for a log entry depends on the paths that it changed. If the cluster has neither files nor volumes, each
 //     store is asked once in a term.
 //
@@ -27,6 +28,7 @@
 //     the imports that were under way. Moves and creations continue.
 //   - A store hangs or cannot be reached: after ten seconds nothing waits for it, except for a majority. A move or an
 //     import is aborted after ten seconds in its final phase, and after a minute before that.
+//   - A node cannot open its store: a move or an import that needs that store is aborted at once, with the reason.
 //   - A store answers, but its fetches make no progress: after two minutes they count as failed.
 //   - The leader's own store hangs: uploads fail once the leader has noticed that, which takes up to a minute.
 //   - A store restarts: it gets its plan again at once.

@@ -128,7 +128,7 @@ func (l *link) hasWork(a assignment) bool {
 		return true
 	}
 	return !a.plan.IsEmpty() || !l.sent.IsEmpty() || l.status.report == nil || !l.status.report.Empty ||
-		a.plan.CheckImages != l.status.accepted.CheckImages || l.status.hasImageLacks()
+		a.plan.CheckImages != l.status.accepted.CheckImages || l.status.hasImageLacks() || l.status.unusable
 }
 
 func (l *link) run() {
@@ -342,7 +342,7 @@ func (l *link) recordReport(report plan.Report) {
 	}
 	l.status.stalled = time.Since(l.progressedAt) >= stalledAfter
 	l.status.report, l.status.have = &report, make(folderSet)
-	l.status.failure, l.status.failingFor, l.failingSince = "", 0, time.Time{}
+	l.status.failure, l.status.failingFor, l.status.unusable, l.failingSince = "", 0, false, time.Time{}
 	for _, f := range report.Have {
 		l.status.have[f] = true
 	}
@@ -365,7 +365,7 @@ func (l *link) recordFailure(ctx context.Context, due time.Time, err error) {
 	if l.failingSince.IsZero() {
 		l.failingSince = due
 	}
-	l.status.timedOut = errors.Is(err, context.DeadlineExceeded)
+	l.status.timedOut, l.status.unusable = errors.Is(err, context.DeadlineExceeded), errors.Is(err, store.ErrUnusable)
 	wasUnreachable := l.status.isUnreachable()
 	l.status.failure, l.status.failingFor = err.Error(), time.Since(l.failingSince)
 	if l.status.isUnreachable() && !wasUnreachable && !l.sent.IsEmpty() {

@@ -74,7 +74,7 @@ func serveStoreOnDemand(ctx context.Context, t *testing.T, running *sync.WaitGro
 	})
 	server := &http.Server{Handler: http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		store.SetCaller(r.Header, store.Caller{ID: "n1"})
-		if !store.Exists(config.Dir) && store.AnswerWithoutStore(w, r, node, "") {
+		if !store.Exists(config.Dir) && store.AnswerWithoutStore(w, r, node, "", func() {}) {
 			return
 		}
 		s, err := open()

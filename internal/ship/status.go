@@ -27,6 +27,15 @@ type status struct {
 	failure    string
 	failingFor time.Duration
 	timedOut   bool // the last call that failed got no answer
+	unusable   bool // the node has answered the last call by saying that it cannot open its store
+}
+
+// whyUnusable returns why the node cannot open its store, or "" if no reason is known.
+func (s *status) whyUnusable() string {
+	if !s.unusable {
+		return ""
+	}
+	return s.failure
 }
 
 // isUnreachable reports whether the store has failed for so long that nothing should wait for it.

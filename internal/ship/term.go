@@ -83,6 +83,7 @@ func newTerm(ctx context.Context, c *Coordinator, number uint64) *term {
 
 // run refreshes the plans after each change, until the term ends.
 func (t *term) run() {
+	t.wg.Go(t.recordMarks)
 	for t.ctx.Err() == nil {
 		changed := t.c.cfg.Cluster.Watch()
 		s := t.refresh()

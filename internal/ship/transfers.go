@@ -93,7 +93,10 @@ func nextStep(s *snapshot, t fsm.Transfer, owner *ownedImport) (op fsm.VolumeOp,
 		patience = finalPatience
 	}
 	for _, id := range []string{t.To, t.From} {
-		if st := s.store(id); st.failingFor >= patience {
+		switch st := s.store(id); {
+		case st.unusable:
+			return fsm.VolumeAbort, s.nodeName(id) + ": " + st.failure
+		case st.failingFor >= patience:
 			return fsm.VolumeAbort, fmt.Sprintf("the store of %s does not answer: %s", s.nodeName(id), st.failure)
 		}
 	}

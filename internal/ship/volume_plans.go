@@ -16,6 +16,8 @@ type volumeState struct {
 	transfers []fsm.Transfer
 	removed   []fsm.RemovedVolume
 	last      uint64
+	// recordsMarks is set from level 3 on.
+	recordsMarks bool
 	// programs has the program of the worker whose volumes a move takes, by the generation of the move.
 	programs map[uint64]*tree.Program
 }
@@ -23,7 +25,8 @@ type volumeState struct {
 // readVolumes returns the current state of volumes. It returns previous if nothing has changed.
 func readVolumes(v fsm.View, previous *volumeState) *volumeState {
 	s := volumeState{volumes: v.Volumes(), transfers: v.Transfers(), removed: v.RemovedVolumes(), last: v.LastGeneration(), programs: movingPrograms(v)}
-	if isSameSlice(s.volumes, previous.volumes) && isSameSlice(s.transfers, previous.transfers) && isSameSlice(s.removed, previous.removed) &&
+	s.recordsMarks = v.Level() >= fsm.VolumeMarks.NeedsLevel().Level
+	if s.recordsMarks == previous.recordsMarks && isSameSlice(s.volumes, previous.volumes) && isSameSlice(s.transfers, previous.transfers) && isSameSlice(s.removed, previous.removed) &&
 		s.last == previous.last && maps.Equal(s.programs, previous.programs) {
 		return previous
 	}
@@ -60,6 +63,15 @@ func movingPrograms(v fsm.View) map[uint64]*tree.Program {
 
 func (s *volumeState) isUsed() bool { return len(s.volumes)+len(s.transfers) > 0 }
 
+// find returns the volume with a full name, or the zero value.
+func (s *volumeState) find(name string) fsm.Volume {
+	i, exists := slices.BinarySearchFunc(s.volumes, name, func(v fsm.Volume, name string) int { return strings.Compare(v.Name, name) })
+	if !exists {
+		return fsm.Volume{}
+	}
+	return s.volumes[i]
+}
+
 func (s *volumeState) hasTransfer(generation uint64) bool {
 	return slices.ContainsFunc(s.transfers, func(t fsm.Transfer) bool { return t.Generation == generation })
 }
@@ -94,6 +106,7 @@ func (s *volumeState) planFor(node string, roster *fsm.Roster) plan.Volumes {
 	p := plan.Volumes{LastGeneration: s.last}
 	for _, v := range s.volumes {
 		p.All = append(p.All, volumeFor(node, v))
+		p.RecordsMarks = p.RecordsMarks || s.recordsMarks && v.Home == node
 		if home := roster.Node(v.Home); home == nil || home.State != fsm.NodeAlive {
 			p.HomeIsDown = append(p.HomeIsDown, v.Name)
 		}
@@ -116,7 +129,11 @@ func (s *volumeState) planFor(node string, roster *fsm.Roster) plan.Volumes {
 }
 
 func volumeFor(node string, v fsm.Volume) plan.Volume {
-	return plan.Volume{Name: v.Name, ID: v.ID, Generation: v.Generation, Here: v.Home == node}
+	p := plan.Volume{Name: v.Name, ID: v.ID, Generation: v.Generation, Here: v.Home == node}
+	if p.Here {
+		p.Mark, p.AcceptsOlder = v.Mark, v.AcceptsOlder
+	}
+	return p
 }
 
 // transferFor describes a transfer to one of its nodes. other is its other node, and may be nil.

@@ -1,6 +1,7 @@
 package store
 
 import (
+	"bytes"
 	"context"
 	"io"
 	"net/http"
@@ -21,6 +22,16 @@ func (c *Client) ExportVolume(ctx context.Context, name string, generation uint6
 	calls := &volumeCalls{transport: c.transport}
 	archive, err := volume.Export(ctx, &http.Client{Transport: calls}, baseURL, name, generation)
 	return archive, calls.withKind(err)
+}
+
+// NoteVolumeUse tells the node's own store that children have started or exited on the volumes at paths. If awaitMarks is
+// set, it returns when the leader has recorded the marks of all volumes.
+func (c *Client) NoteVolumeUse(ctx context.Context, paths []string, awaitMarks bool) error {
+	data, err := encodeMessage(volumeUse{Paths: paths, Wait: awaitMarks})
+	if err != nil {
+		return err
+	}
+	return c.postOnly(ctx, pathVolumeUse, bytes.NewReader(data))
 }
 
 // volumeCalls carries a request of package volume, and remembers the status of the answer.

@@ -14,8 +14,9 @@ import (
 // AnswerWithoutStore answers for a node whose store does not exist (see Exists), and does not create it. It returns false if
 // the request needs a store: a plan that is not empty, or the beginning of an upload. Then it has written
 // nothing, and r can be passed on. SetCaller must have been called. An empty arch stands for runtime.GOARCH.
-func AnswerWithoutStore(w http.ResponseWriter, r *http.Request, node Node, arch string) (answered bool) {
-	answered, err := answerWithoutStore(w, r, node, cmp.Or(arch, runtime.GOARCH))
+// onVolumesHere is called if a plan says that the node has volumes, which proves that it has had a store.
+func AnswerWithoutStore(w http.ResponseWriter, r *http.Request, node Node, arch string, onVolumesHere func()) (answered bool) {
+	answered, err := answerWithoutStore(w, r, node, cmp.Or(arch, runtime.GOARCH), onVolumesHere)
 	if err != nil {
 		WriteError(w, err)
 		return true
@@ -23,7 +24,7 @@ func AnswerWithoutStore(w http.ResponseWriter, r *http.Request, node Node, arch 
 	return answered
 }
 
-func answerWithoutStore(w http.ResponseWriter, r *http.Request, node Node, arch string) (bool, error) {
+func answerWithoutStore(w http.ResponseWriter, r *http.Request, node Node, arch string, onVolumesHere func()) (bool, error) {
 	if _, err := authorizeRoute(r); err != nil {
 		return false, err
 	}
@@ -32,6 +33,9 @@ func answerWithoutStore(w http.ResponseWriter, r *http.Request, node Node, arch 
 	case pathPlan:
 		var body bytes.Buffer
 		p, err := readMessage[plan.Plan](io.TeeReader(r.Body, &body))
+		if p.HasVolumesHere() {
+			onVolumesHere()
+		}
 		if err != nil || !p.IsEmpty() {
 			r.Body = io.NopCloser(&body)
 			return false, err

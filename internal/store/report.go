@@ -149,7 +149,7 @@ func (s *Store) currentReport() plan.Report {
 	defer s.planMu.Unlock()
 	report := s.reportFolders()
 	volumes := s.volumes.Report()
-	report.Free, report.Copies, report.Transfers = free, volumes.Copies, volumes.Transfers
+	report.Free, report.Copies, report.Transfers, report.Orphans = free, volumes.Copies, volumes.Transfers, volumes.Orphans
 	report.Empty = report.Empty && volumes.Empty
 	return report
 }
@@ -173,4 +173,20 @@ func (s *Store) reportFolders() plan.Report {
 		}
 	}
 	return report
+}
+
+// serveVolumeUse passes the node's news about starts and exits on to the volumes.
+func (s *Store) serveVolumeUse(r *http.Request, caller Caller) error {
+	if caller.ID != s.config.NodeID {
+		return errorf(ErrForbidden, "a node may report only the use of its own volumes")
+	}
+	use, err := readMessage[volumeUse](r.Body)
+	if err != nil {
+		return err
+	}
+	s.volumes.NoteUse(use.Paths)
+	if use.Wait {
+		s.volumes.AwaitMarks(r.Context())
+	}
+	return nil
 }

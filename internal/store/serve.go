@@ -48,15 +48,16 @@ func (s *Store) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 
 // isUrgent reports whether a child may be waiting for the answer to a request.
 func isUrgent(r *http.Request) bool {
-	return r.URL.Path == pathPlan || r.URL.Path == pathReport || r.Header.Get(headerUrgent) != ""
+	return r.URL.Path == pathPlan || r.URL.Path == pathReport || r.URL.Path == pathVolumeUse || r.Header.Get(headerUrgent) != ""
 }
 
 // authorizeRoute checks that the caller may use a route at all. A worker node may only fetch files and the volumes that
-// move to it, and the routes for that check what it reads.
+// move to it, and report the use of its own volumes. The routes for that make further checks.
 func authorizeRoute(r *http.Request) (Caller, error) {
 	caller, err := callerOf(r)
 	path := r.URL.Path
-	if err == nil && caller.Worker && path != pathManifest && path != pathBlocks && !strings.HasPrefix(path, volume.Prefix) {
+	isForWorkers := path == pathManifest || path == pathBlocks || path == pathVolumeUse || strings.HasPrefix(path, volume.Prefix)
+	if err == nil && caller.Worker && !isForWorkers {
 		err = errorf(ErrForbidden, "a worker node may only fetch from a store")
 	}
 	return caller, err
@@ -71,6 +72,8 @@ func (s *Store) serveRoute(w http.ResponseWriter, r *http.Request, caller Caller
 		return s.servePlan(w, r)
 	case pathReport:
 		return s.serveReport(w, r)
+	case pathVolumeUse:
+		return s.serveVolumeUse(r, caller)
 	case pathManifest:
 		return s.serveManifest(w, r, caller)
 	case pathBlocks:

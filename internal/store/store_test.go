@@ -144,7 +144,7 @@ func serveOnPipes(t *testing.T, handle http.HandlerFunc) *Client {
 
 func TestCallerMustBeSet(t *testing.T) {
 	r, w := httptest.NewRequest(http.MethodPost, pathReport, nil), httptest.NewRecorder()
-	if !AnswerWithoutStore(w, r, nil, "") || w.Code != http.StatusForbidden {
+	if !AnswerWithoutStore(w, r, nil, "", func() {}) || w.Code != http.StatusForbidden {
 		t.Errorf("a request without a caller got the status %d", w.Code)
 	}
 	r.Header[HeaderWorker], r.Header[HeaderNode] = []string{"false", "false"}, []string{"n1"}
@@ -158,7 +158,7 @@ func TestAnswerWithoutStore(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		var passedOn []byte
 		client := serveOnPipes(t, func(w http.ResponseWriter, r *http.Request) {
-			if !AnswerWithoutStore(w, r, nil, "riscv64") {
+			if !AnswerWithoutStore(w, r, nil, "riscv64", func() {}) {
 				passedOn, _ = io.ReadAll(r.Body)
 				http.Error(w, "no process", http.StatusBadGateway)
 			}

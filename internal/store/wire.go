@@ -18,6 +18,7 @@ const PollTime = 20 * time.Second
 const (
 	pathPlan          = "/v1/plan"
 	pathReport        = "/v1/report"
+	pathVolumeUse     = "/v1/volume-use"
 	pathManifest      = "/v1/files/manifest"
 	pathBlocks        = "/v1/files/blocks"
 	pathFingerprints  = "/v1/files/fingerprints"
@@ -38,6 +39,13 @@ type knownReport struct {
 	Run  uint64       `cbor:"run"`
 	Seq  uint64       `cbor:"seq"`
 	Plan plan.Version `cbor:"plan"`
+}
+
+// volumeUse lists the folders of volumes on which a worker has started or exited.
+type volumeUse struct {
+	Paths []string `cbor:"paths"`
+	// Wait delays the answer until the leader has recorded the marks of all volumes.
+	Wait bool `cbor:"wait"`
 }
 
 func encodeMessage[Message any](m Message) ([]byte, error) { return cbor.Marshal(m) }

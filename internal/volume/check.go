@@ -6,6 +6,7 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"time"
 
 	"golang.org/x/sys/unix"
 
@@ -50,18 +51,18 @@ func checkErrorf(name string, finding Finding, format string, args ...any) error
 }
 
 // Check returns nil if a worker may start on a volume, and otherwise a *CheckError. The name is the full name, and
-// generation and opened are those of the order's tree.Volume.
+// generation, opened and mark are those of the order's tree.Volume.
 //
 // The caller must be listed by Config.InUse before it calls Check, and until its processes have exited. It should not
 // be listed while it waits to try again, because a move or an export would wait for it.
-func (p Place) Check(name string, generation, opened uint64) error {
+func (p Place) Check(name string, generation, opened, mark uint64) error {
 	if !tree.ValidVolumeName(name) || generation == 0 {
 		return checkErrorf(name, Invalid, "has no current generation")
 	}
 	// The lock is tested first. An installation holds it until the old copy is gone, so a stamp that is read
 	// afterwards cannot be that of a copy which is being replaced.
 	busy := isLocked(homeDir(p.Store, name))
-	s, err := p.currentStamp(name, generation)
+	s, err := p.currentStamp(name, generation, mark)
 	switch {
 	case err != nil:
 		return err
@@ -73,8 +74,26 @@ func (p Place) Check(name string, generation, opened uint64) error {
 	return nil
 }
 
-// currentStamp returns the stamp of an installed volume if it has this generation, and otherwise a *CheckError.
-func (p Place) currentStamp(name string, generation uint64) (stamp, error) {
+// currentStamp returns the stamp of an installed volume. The error is a *CheckError unless the copy has this generation,
+// and at least this mark.
+func (p Place) currentStamp(name string, generation, mark uint64) (stamp, error) {
+	s, err := p.stampOfGeneration(name, generation)
+	if err == nil && s.Mark < mark {
+		return s, olderCopyError(name, homeDir(p.Store, name), s)
+	}
+	return s, err
+}
+
+func olderCopyError(name, dir string, s stamp) error {
+	age := ""
+	if s.MarkedAt != 0 {
+		age = " from about " + time.Unix(s.MarkedAt, 0).UTC().Format("2006-01-02 15:04 MST")
+	}
+	return checkErrorf(name, Older, "in %s is an older copy%s, as after a return to a snapshot", dir, age)
+}
+
+// stampOfGeneration is like installedStamp, and also notices that the generation is about to be installed.
+func (p Place) stampOfGeneration(name string, generation uint64) (stamp, error) {
 	s, err := p.installedStamp(name, generation)
 	if err == nil || FindingOf(err) == Newer {
 		return s, err
@@ -98,7 +117,7 @@ func (p Place) installedStamp(name string, generation uint64) (stamp, error) {
 	case s.Node != p.Node:
 		return s, checkErrorf(name, Foreign, "in %s belongs to another node (%q)", dir, s.Node)
 	case s.Generation < generation:
-		return s, checkErrorf(name, Older, "in %s is an older copy: generation %d instead of %d", dir, s.Generation, generation)
+		return s, olderCopyError(name, dir, s)
 	case s.Generation > generation:
 		return s, checkErrorf(name, Newer, "in %s is a newer copy: generation %d instead of %d", dir, s.Generation, generation)
 	}

@@ -35,6 +35,7 @@ type testCluster struct {
 	transfer         *plan.Transfer
 	target           *testNode // of the transfer
 	seq              uint64
+	recordsMarks     bool
 	budget, received atomic.Int64 // connections stall once they have received budget bytes
 }
 
@@ -255,7 +256,7 @@ func (c *testCluster) publish(nodes ...*testNode) {
 	}
 	c.seq++
 	for _, n := range nodes {
-		p := plan.Volumes{LastGeneration: c.last, Removed: c.removed}
+		p := plan.Volumes{LastGeneration: c.last, Removed: c.removed, RecordsMarks: c.recordsMarks}
 		if v := c.volume; c.home != nil {
 			v.Here = n == c.home
 			p.All = []plan.Volume{v}
@@ -297,6 +298,7 @@ func (c *testCluster) freeze() {
 // commit changes the state, but sends no plan.
 func (c *testCluster) commit() {
 	c.home, c.volume.Generation, c.opened, c.transfer = c.target, c.transfer.Generation, c.transfer.Generation, nil
+	c.volume.Mark, c.volume.AcceptsOlder = 0, false
 }
 
 func (c *testCluster) abort() {
@@ -373,7 +375,7 @@ func (c *testCluster) finishMove() {
 }
 
 func (c *testCluster) check(n *testNode) error {
-	return n.place.Check(pgdata, c.volume.Generation, c.opened)
+	return n.place.Check(pgdata, c.volume.Generation, c.opened, c.volume.Mark)
 }
 
 func (c *testCluster) expectFinding(err error, want Finding) {

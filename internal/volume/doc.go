@@ -6,7 +6,7 @@
 // # Layout
 //
 //	STORE/volumes/TREE/NAME[@INSTANCE]/data    what the worker gets
-//	STORE/volumes/TREE/NAME[@INSTANCE]/stamp   cluster, node, volume id, generation and seal
+//	STORE/volumes/TREE/NAME[@INSTANCE]/stamp   cluster, node, volume id, generation, seal and mark
 //	STORE/incoming/OWNER/GENERATION@VOLUME/    a copy that a transfer builds; it has a stamp once it is complete
 //	STORE/retired/TIME@VOLUME+RANDOM/          a copy that is outdated, or had to make way; +moved is added after a move
 //	STORE/discarded/                           copies that are being deleted
@@ -18,6 +18,8 @@
 //   - A copy is renamed into place only when a plan says that its generation is current on this node.
 //   - The last pass of a move reads a volume only after it is sealed on disk and no process uses it. A start is listed
 //     as a user before it reads the seal, so either the start sees the seal or the pass sees the start.
+//   - A mark is reported only when it is on disk. No start, move or export uses a copy whose mark is below the plan's or
+//     the order's mark, until an operator has accepted that copy.
 //   - A copy with a stamp is deleted only if it belongs to this cluster and node, and a plan says that it was removed,
 //     that its transfer was aborted, or that it is outdated.
 //   - An outdated copy is kept for a day. One that a move left behind is deleted earlier if the node has a newer retired
@@ -31,5 +33,6 @@
 //   - It stops during an import: the sender gets an error and must begin again. The volume is unchanged.
 //   - The peer is unreachable or stalls: the last pass fails after 10 seconds, an earlier pass after 30.
 //   - A file cannot be read, or the disk lacks space: the transfer fails, and says so.
+//   - The home's disk is full: its volumes can still be sealed, marked, moved away and removed.
 //   - An outdated plan arrives after a restart: it deletes and replaces nothing that a later plan has made.
 package volume

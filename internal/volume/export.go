@@ -55,7 +55,7 @@ func (m *Manager) serveExport(w http.ResponseWriter, r request) error {
 // waitInstalled returns the stamp of a generation of a volume. It waits if that generation is about to be installed.
 func (m *Manager) waitInstalled(ctx context.Context, name string, generation uint64) (s stamp, err error) {
 	_ = retryFor(ctx, planTimeout, func(context.Context) error {
-		s, err = m.cfg.Place.currentStamp(name, generation)
+		s, err = m.cfg.Place.currentStamp(name, generation, m.recordedMark(name, generation))
 		if FindingOf(err) == Installing {
 			return err
 		}

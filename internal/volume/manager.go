@@ -39,6 +39,7 @@ type Config struct {
 type Report struct {
 	Copies    []plan.Copy
 	Transfers []plan.TransferReport
+	Orphans   []plan.Orphan
 	// Empty is set if the node has no copy of any volume and no transfer. It is not set until Run has looked.
 	Empty bool
 }
@@ -54,15 +55,17 @@ type Manager struct {
 	wakeReconciler, wakeCleaner, wakeMeasurer chan struct{}
 	// copyTurn has an element while a move makes its early passes.
 	copyTurn chan struct{}
-	// diskMu is held while an installed copy is sealed, replaced or retired.
+	// diskMu is held while an installed copy is sealed, marked, replaced or retired.
 	diskMu     sync.Mutex
 	goroutines sync.WaitGroup
 
 	mu      sync.Mutex
 	plan    *indexedPlan  // nil until the first plan
-	changed chan struct{} // closed and replaced when the plan, the jobs or the installed copies change
+	changed chan struct{} // closed and replaced when the plan, the jobs, the installed copies or their marks change
 	jobs    map[uint64]*job
 	copies  []plan.Copy
+	orphans []plan.Orphan
+	marks   markState
 	sizes   map[string]measurement
 	scans   map[scanKey]*scanResult
 	empty   bool
@@ -83,7 +86,7 @@ func New(cfg Config) *Manager {
 	return &Manager{
 		cfg: cfg, syncData: syncEntries, settleTime: time.Second,
 		wakeReconciler: make(chan struct{}, 1), wakeCleaner: make(chan struct{}, 1), wakeMeasurer: make(chan struct{}, 1),
-		copyTurn: make(chan struct{}, 1), changed: make(chan struct{}),
+		copyTurn: make(chan struct{}, 1), changed: make(chan struct{}), marks: newMarkState(),
 		jobs: map[uint64]*job{}, sizes: map[string]measurement{}, scans: map[scanKey]*scanResult{},
 	}
 }
@@ -115,9 +118,10 @@ func (m *Manager) SetPlan(version plan.Version, volumes plan.Volumes) {
 func (m *Manager) Report() Report {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	r := Report{Copies: slices.Clone(m.copies), Empty: m.empty}
+	r := Report{Copies: slices.Clone(m.copies), Orphans: m.orphans, Empty: m.empty}
 	for i := range r.Copies {
-		r.Copies[i].Bytes = m.sizes[r.Copies[i].Name].bytes
+		c := &r.Copies[i]
+		c.Bytes, c.Generation, c.Mark = m.sizes[c.Name].bytes, m.marks.unrecorded[c.Name].generation, m.marks.unrecorded[c.Name].mark
 	}
 	for _, j := range m.jobs {
 		if j.ctx.Err() == nil {
@@ -133,6 +137,7 @@ func (m *Manager) Run(ctx context.Context) {
 	defer m.goroutines.Wait()
 	m.goroutines.Go(func() { m.runCleaner(ctx) })
 	m.goroutines.Go(func() { m.runMeasurer(ctx) })
+	m.goroutines.Go(func() { m.runMarker(ctx) })
 	for ctx.Err() == nil {
 		wait.SleepUntilWoken(ctx, m.wakeReconciler, m.reconcile(ctx))
 	}

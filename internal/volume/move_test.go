@@ -158,7 +158,7 @@ func TestSealLastsUntilTheMoveIsAborted(t *testing.T) {
 		c.expectFinding(c.check(c.a), Sealed)
 		c.abort()
 		c.must(c.check(c.a))
-		c.expectFinding(c.a.place.Check(pgdata, c.volume.Generation, oldOrder), Sealed)
+		c.expectFinding(c.a.place.Check(pgdata, c.volume.Generation, oldOrder, 0), Sealed)
 		if r := c.b.m.Report(); !r.Empty {
 			c.Errorf("after the abort, the target reports %+v", r)
 		}
@@ -339,7 +339,7 @@ func (c *testCluster) moveWithFaults(r *rand.Rand) {
 	c.disturb(r)
 	c.must(c.check(c.home))
 	c.expectTree("P23: after the move", c.home.data(), want)
-	if source.place.Check(pgdata, generation, opened) == nil {
+	if source.place.Check(pgdata, generation, opened, 0) == nil {
 		c.Fatal("P23: an order from before the last pass can still start on the source")
 	}
 }

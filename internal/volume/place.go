@@ -40,6 +40,17 @@ type Place struct {
 // tree.ValidVolumeName holds.
 func Path(store, name string) string { return filepath.Join(homeDir(store, name), dataFolder) }
 
+// nameOfPath is the reverse of Path, and returns "" for the path of anything else. It looks only at the end of the path,
+// because the agent may know the store's folder by another path.
+func nameOfPath(path string) string {
+	parts := strings.Split(filepath.Clean(path), "/")
+	parts = parts[max(0, len(parts)-4):]
+	if len(parts) < 4 || parts[0] != volumesFolder || parts[3] != dataFolder {
+		return ""
+	}
+	return parts[1] + "/" + unflatten(parts[2])
+}
+
 // homeDir returns the folder that has the data and the stamp of an installed volume.
 func homeDir(store, name string) string {
 	treeName, rest, _ := strings.Cut(name, "/")

@@ -13,6 +13,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/selfware/selfware/internal/folder"
 	"github.com/selfware/selfware/internal/store/plan"
 	"github.com/selfware/selfware/internal/wait"
 	"github.com/selfware/selfware/tree"
@@ -138,6 +139,9 @@ func (m *Manager) installCopy(p *indexedPlan, c diskCopy) error {
 	if err := renameDurably(c.dir, home); err != nil {
 		return err
 	}
+	// Once the disk is full, these folders cannot be created any more. Without them, the volume still works.
+	_ = makeDirs(filepath.Join(m.cfg.Place.Store, retiredFolder), privateMode)
+	_ = makeDirs(filepath.Join(m.cfg.Place.Store, discardedFolder), privateMode)
 	m.cfg.Log.Info("installed a volume", "volume", c.name, "generation", c.number)
 	return nil
 }
@@ -162,12 +166,25 @@ func (m *Manager) checkNotSuperseded(name string, next stamp, version plan.Versi
 }
 
 // discardCopy deletes a copy. The copy is first renamed, so that no half-deleted copy has a name that means something.
+// If the disk is too full for that, the data goes first. The stamp then stays until the end, so an interrupted deletion
+// is found and repeated.
 func (m *Manager) discardCopy(dir string) error {
+	defer wait.Wake(m.wakeCleaner)
+	err := m.renameToDiscarded(dir)
+	if !folder.IsNoSpace(err) {
+		return err
+	}
+	if err := removeTree(context.Background(), filepath.Join(dir, dataFolder)); err != nil {
+		return err
+	}
+	return m.renameToDiscarded(dir)
+}
+
+func (m *Manager) renameToDiscarded(dir string) error {
 	root := filepath.Join(m.cfg.Place.Store, discardedFolder)
 	if err := makeDirs(root, privateMode); err != nil {
 		return err
 	}
-	defer wait.Wake(m.wakeCleaner)
 	return renameDurably(dir, filepath.Join(root, rand.Text()))
 }
 
@@ -192,18 +209,20 @@ func (m *Manager) discardAborted(p *indexedPlan) (err error) {
 func (m *Manager) updateCopies(p *indexedPlan) (empty bool) {
 	place := m.cfg.Place
 	var copies []plan.Copy
+	var orphans []plan.Orphan
 	if p != nil {
-		copies = place.describeCopies(p.All)
+		copies, orphans = place.describeCopies(p.All), place.findOrphans(p)
 	}
 	empty = len(copies)+len(place.listInstalled())+len(listNames(place.incomingRoot()))+
 		len(listNames(filepath.Join(place.Store, retiredFolder)))+len(listNames(filepath.Join(place.Store, discardedFolder))) == 0
 	m.mu.Lock()
 	empty = empty && len(m.jobs) == 0 && (m.plan == nil || len(m.plan.Incoming) == 0)
-	changed := empty != m.empty || !slices.Equal(copies, m.copies)
-	m.copies, m.empty = copies, empty
+	changed := empty != m.empty || !slices.Equal(copies, m.copies) || !slices.Equal(orphans, m.orphans)
+	m.copies, m.orphans, m.empty = copies, orphans, empty
 	m.broadcastLocked()
 	m.mu.Unlock()
 	wait.Wake(m.wakeMeasurer)
+	wait.Wake(m.marks.wake)
 	if changed {
 		m.cfg.Changed()
 	}
@@ -216,10 +235,21 @@ func (p Place) describeCopies(volumes []plan.Volume) (copies []plan.Copy) {
 			continue
 		}
 		c := plan.Copy{Name: v.Name, Path: Path(p.Store, v.Name)}
-		if _, err := p.installedStamp(v.Name, v.Generation); err != nil {
-			c.Fault = err.Error()
+		if s, err := p.currentStamp(v.Name, v.Generation, v.Mark); err != nil {
+			c.Fault, c.Older = err.Error(), isOlderCopyOf(v, s, err)
 		}
 		copies = append(copies, c)
 	}
 	return copies
+}
+
+// findOrphans returns the installed copies of the plan's volumes that belong to another node.
+func (p Place) findOrphans(planned *indexedPlan) (orphans []plan.Orphan) {
+	for _, c := range p.listInstalled() {
+		s, err := readStamp(c.dir)
+		if v, exists := planned.current[c.name]; err == nil && exists && v.ID == s.ID && !p.owns(s) {
+			orphans = append(orphans, plan.Orphan{Name: c.name, Path: Path(p.Store, c.name), Generation: s.Generation, Mark: s.Mark})
+		}
+	}
+	return orphans
 }

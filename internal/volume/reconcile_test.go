@@ -195,7 +195,7 @@ func TestOutdatedPlansCreateNothingAgain(t *testing.T) {
 		c.a.restart()
 		c.a.follow(c.a.plans[0])
 		c.a.follow(c.a.plans[1])
-		c.expectFinding(c.a.place.Check(pgdata, 1, 1), Missing)
+		c.expectFinding(c.a.place.Check(pgdata, 1, 1, 0), Missing)
 	})
 }
 
@@ -243,19 +243,19 @@ func TestStoreInMemoryIsRefused(t *testing.T) {
 func TestCheckSaysWhatItFound(t *testing.T) {
 	runCluster(t, func(c *testCluster) {
 		place, home := c.a.place, homeDir(c.a.place.Store, pgdata)
-		c.expectFinding(place.Check(pgdata, 5, 5), Missing)
+		c.expectFinding(place.Check(pgdata, 5, 5, 0), Missing)
 		c.plant(home, ownStamp(3, 5))
-		c.must(place.Check(pgdata, 5, 5))
-		c.expectFinding(place.Check(pgdata, 0, 0), Invalid)
-		c.expectFinding(place.Check("shop/..", 5, 5), Invalid)
-		c.expectFinding(place.Check(pgdata+"/2", 5, 5), Missing)
-		c.expectFinding(place.Check(pgdata, 6, 6), Older)
-		c.expectFinding(place.Check(pgdata, 4, 4), Newer)
-		c.expectFinding(Place{place.Store, "c2", "a"}.Check(pgdata, 5, 5), Foreign)
-		c.expectFinding(Place{place.Store, "c1", "b"}.Check(pgdata, 5, 5), Foreign)
+		c.must(place.Check(pgdata, 5, 5, 0))
+		c.expectFinding(place.Check(pgdata, 0, 0, 0), Invalid)
+		c.expectFinding(place.Check("shop/..", 5, 5, 0), Invalid)
+		c.expectFinding(place.Check(pgdata+"/2", 5, 5, 0), Missing)
+		c.expectFinding(place.Check(pgdata, 6, 6, 0), Older)
+		c.expectFinding(place.Check(pgdata, 4, 4, 0), Newer)
+		c.expectFinding(Place{place.Store, "c2", "a"}.Check(pgdata, 5, 5, 0), Foreign)
+		c.expectFinding(Place{place.Store, "c1", "b"}.Check(pgdata, 5, 5, 0), Foreign)
 		for _, text := range []string{"", "{}", `{"format":2,"cluster":"c1","node":"a","generation":5}`} {
 			c.must(os.WriteFile(filepath.Join(home, stampFile), []byte(text), 0o600))
-			c.expectFinding(place.Check(pgdata, 5, 5), Unreadable)
+			c.expectFinding(place.Check(pgdata, 5, 5, 0), Unreadable)
 		}
 	})
 }
@@ -293,12 +293,12 @@ func TestInterruptedInstallOfSeveralVolumes(t *testing.T) {
 		c.must(errors.Join(os.MkdirAll(filepath.Dir(home), passMode), os.Rename(c.a.place.incomingDir(pgdata, 7), home)))
 		c.a.start()
 		c.a.follow(sentPlan{volumes: creating})
-		c.must(c.a.place.Check(pgdata, 7, 7))
-		c.expectFinding(c.a.place.Check("shop/wal/2", 7, 7), Installing)
+		c.must(c.a.place.Check(pgdata, 7, 7, 0))
+		c.expectFinding(c.a.place.Check("shop/wal/2", 7, 7, 0), Installing)
 		committed := planWith(7, 7, true)
 		committed.All = append(committed.All, plan.Volume{Name: "shop/wal/2", ID: 7, Generation: 7, Here: true})
 		c.a.follow(sentPlan{volumes: committed})
-		c.must(c.a.place.Check("shop/wal/2", 7, 7))
+		c.must(c.a.place.Check("shop/wal/2", 7, 7, 0))
 		if got := c.a.whereabouts(); got != "installed installed " {
 			c.Errorf("the copies are %q", got)
 		}

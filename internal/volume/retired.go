@@ -26,24 +26,28 @@ const (
 
 func (p Place) listRetired() []diskCopy { return listNumbered(filepath.Join(p.Store, retiredFolder)) }
 
-// retireOutdated retires the installed copies that are outdated or removed. An outdated copy stays if the volume's home
-// is this node: the current generation is then missing, and this copy is the best that is left.
+// retireOutdated retires the installed copies that are outdated, and deletes those that are removed. An outdated copy
+// stays if the volume's home is this node: the current generation is then missing, and this copy is the best that is left.
 func (m *Manager) retireOutdated(ctx context.Context, p *indexedPlan) (err error) {
 	for _, c := range m.cfg.Place.listInstalled() {
 		s, stampErr := readStamp(c.dir)
 		if stampErr != nil || !m.cfg.Place.owns(s) {
 			continue
 		}
-		if current := p.current[c.name]; p.isRemoved(c.name, s) || p.isOutdated(c.name, s) && !current.Here {
+		switch current := p.current[c.name]; {
+		case p.isRemoved(c.name, s):
+			err = errors.Join(err, m.whileUnused(ctx, c, func() error { return m.logAndDiscard(c, s) }))
+		case p.isOutdated(c.name, s) && !current.Here:
 			// The move that sealed this copy was committed if its generation has become the current one.
-			err = errors.Join(err, m.retireUnused(ctx, c, s.Sealed == current.Generation))
+			moved := s.Sealed == current.Generation
+			err = errors.Join(err, m.whileUnused(ctx, c, func() error { return m.retireCopy(c.name, moved) }))
 		}
 	}
 	return err
 }
 
-// retireUnused calls retireCopy, unless a process, an import or an export uses the copy.
-func (m *Manager) retireUnused(ctx context.Context, c diskCopy, moved bool) error {
+// whileUnused calls takeAway, unless a process, an import or an export uses the installed copy c.
+func (m *Manager) whileUnused(ctx context.Context, c diskCopy, takeAway func() error) error {
 	unlock, err := lockCopy(c.dir, unix.LOCK_EX)
 	if err != nil {
 		return err
@@ -56,7 +60,7 @@ func (m *Manager) retireUnused(ctx context.Context, c diskCopy, moved bool) erro
 	}
 	m.diskMu.Lock()
 	defer m.diskMu.Unlock()
-	return m.retireCopy(c.name, moved)
+	return takeAway()
 }
 
 // retireCopy moves the installed copy of a volume aside. moved says that a move has taken its data to another node.
@@ -93,11 +97,15 @@ func (m *Manager) discardRetired(p *indexedPlan) (err error) {
 	}
 	for _, c := range all {
 		if m.mayDiscard(p, c, all) {
-			m.cfg.Log.Info("deleting a copy of a volume", "volume", c.name, "generation", c.stamp.Generation)
-			err = errors.Join(err, m.discardCopy(c.dir))
+			err = errors.Join(err, m.logAndDiscard(c.diskCopy, c.stamp))
 		}
 	}
 	return err
+}
+
+func (m *Manager) logAndDiscard(c diskCopy, s stamp) error {
+	m.cfg.Log.Info("deleting a copy of a volume", "volume", c.name, "generation", s.Generation)
+	return m.discardCopy(c.dir)
 }
 
 // mayDiscard reports whether c, which is one of all retired copies, may be deleted.
@@ -120,7 +128,7 @@ func (m *Manager) isCurrentCopyInDoubt(p *indexedPlan, name string) bool {
 	if !current.Here {
 		return slices.Contains(p.HomeIsDown, name)
 	}
-	_, err := m.cfg.Place.installedStamp(name, current.Generation)
+	_, err := m.cfg.Place.currentStamp(name, current.Generation, current.Mark)
 	return err != nil
 }
 

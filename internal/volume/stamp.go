@@ -6,6 +6,7 @@ import (
 	"os"
 	"path/filepath"
 
+	"github.com/selfware/selfware/internal/folder"
 	"github.com/selfware/selfware/internal/linux"
 	"github.com/selfware/selfware/internal/store/plan"
 )
@@ -24,6 +25,9 @@ type stamp struct {
 	Sealed uint64 `json:"sealed"`
 	// Plan is the version of the plan under which the copy was completed: generation, term and sequence number.
 	Plan [3]uint64 `json:"plan"`
+	// Mark grows as the copy is used (marks.go). MarkedAt is when it last grew, in Unix seconds, and is only for messages.
+	Mark     uint64 `json:"mark,omitempty"`
+	MarkedAt int64  `json:"marked_at,omitempty"`
 }
 
 // isAfter reports whether the copy was completed under a plan that is newer than v. The plan v then says nothing about it.
@@ -52,12 +56,18 @@ func readStamp(dir string) (stamp, error) {
 	return s, nil
 }
 
-// writeStamp replaces the stamp of the copy in dir, atomically and durably.
+// writeStamp replaces the stamp of the copy in dir, atomically and durably. If the disk is full, it overwrites the
+// stamp's one sector in place, so that a volume can still be sealed and moved away.
 func writeStamp(dir string, s stamp) error {
 	s.Format = stampFormat
 	text, err := json.Marshal(s)
 	if err != nil {
 		return err
 	}
-	return linux.WriteFileDurably(filepath.Join(dir, stampFile), append(text, '\n'))
+	path, text := filepath.Join(dir, stampFile), append(text, '\n')
+	err = linux.WriteFileDurably(path, text)
+	if folder.IsNoSpace(err) && linux.OverwriteInPlace(path, text) == nil {
+		return nil
+	}
+	return err
 }

@@ -5,8 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
-	"path/filepath"
-	"strings"
+	"slices"
 	"time"
 
 	"golang.org/x/sys/unix"
@@ -25,11 +24,8 @@ func (m *Manager) checkUnused(ctx context.Context, name string) error {
 	if err != nil {
 		return fmt.Errorf("cannot list the node's processes: %w", err)
 	}
-	ending := Path("/", name) // the agent may know the store's folder by another path
-	for _, path := range paths {
-		if strings.HasSuffix("/"+filepath.Clean(path), ending) {
-			return errInUse
-		}
+	if slices.ContainsFunc(paths, func(path string) bool { return nameOfPath(path) == name }) {
+		return errInUse
 	}
 	return nil
 }

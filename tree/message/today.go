@@ -306,6 +306,7 @@ var Today = Catalog{
 	"volume.created":       "tree {0} has a new, empty volume on {2}: {1}",
 	"volume.imported":      "tree {0} has an imported volume on {2}: {1} (by {3})",
 	"volume.removed":       "tree {0} no longer has the volume {1}, whose data is deleted (by {2})",
+	"volume.accepted":      "tree {0} uses an older copy of the volume {1} on {2} (by {3})",
 	"volume.copying":       "tree {0} begins to copy {1} from {2} to {3}[ (by {4})]",
 	"volume.moved":         "tree {0} has moved {1} from {2} to {3}; the last pass took {4}",
 	"volume.stays":         "tree {0} keeps {1} on {2}: the move has ended[ because {3}]",

@@ -31,6 +31,7 @@ type Volume struct {
 	Name               string // the full name, such as shop/cache/2
 	Path               string
 	Generation, Opened uint64
+	Mark               uint64 `json:",omitempty"`
 }
 
 // VolumePaths returns the paths of the volumes. f may be nil.
@@ -83,6 +84,8 @@ type Store interface {
 	CheckFolders(f *Folders, waited time.Duration) *Obstacle
 	// ChangeOwner gives a volume to a user, unless it belongs to that user already.
 	ChangeOwner(v Volume, uid, gid int) error
+	// NoteUse says that a child is starting on the volumes at paths, or has exited. It never blocks.
+	NoteUse(paths []string)
 }
 
 // ContainerStore is a Store on which containers can run.

@@ -25,5 +25,7 @@
 //   - The agent is killed or replaced: the store process exits at once. The next agent kills it if it has not.
 //   - The store's folder cannot be created, or another node uses it: each request fails with the reason, and with the
 //     advice to use --store. A start that needs files fails as unfit, and a start that needs a volume waits.
+//   - The store's folder is gone, as when its disk is not mounted: the same, until it is back. The node creates no other
+//     store unless an operator allows that (missing.go).
 //   - The store has no room for the files of a start: the start fails as unfit, unless the child has volumes.
 package host

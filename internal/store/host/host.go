@@ -46,6 +46,8 @@ type Services interface {
 // Config is what a Host needs.
 type Config struct {
 	Settings
+	// DataDir is the node's data dir, as an absolute path.
+	DataDir string
 	// SocketDir is a private folder for unix sockets. It is created when the first store process starts.
 	SocketDir string
 	// Node answers the store's calls.
@@ -69,6 +71,11 @@ type Host struct {
 	fault atomic.Pointer[error]
 	// keepsImages is set once CheckImages has succeeded.
 	keepsImages atomic.Bool
+	// hadStore is set once the store was seen, or a plan has named a volume in it.
+	hadStore atomic.Bool
+	// storeGone makes runStores check whether the folder of the running store is still there.
+	storeGone chan struct{}
+	used      usedVolumes
 
 	// reportWanted asks followReports to update report.
 	reportWanted chan struct{}
@@ -81,7 +88,7 @@ type offer struct {
 	err     error
 }
 
-// dirError is a fault that CheckDir has found.
+// dirError is a fault of the store's folder, which can be checked again without starting the store.
 type dirError struct{ error }
 
 func (e dirError) Unwrap() error { return e.error }
@@ -98,6 +105,7 @@ type instance struct {
 func New(cfg Config) *Host {
 	cfg.Log = cmp.Or(cfg.Log, slog.New(slog.DiscardHandler))
 	h := &Host{cfg: cfg, local: pipenet.NewListener(), offers: make(chan offer), demand: make(chan struct{}), reportWanted: make(chan struct{}, 1)}
+	h.storeGone, h.used.wake = make(chan struct{}, 1), make(chan struct{}, 1)
 	h.client = store.NewClient(h.DialLocal)
 	return h
 }
@@ -126,12 +134,16 @@ func (h *Host) Run(ctx context.Context, peers net.Listener, services Services) {
 		killEarlierProcesses(services)
 		start = func(ctx context.Context) (*instance, error) { return h.startProcess(ctx, services) }
 	}
+	if store.Exists(h.cfg.Dir) {
+		h.recordStore()
+	}
 	server := h.newServer(ctx)
 	var running sync.WaitGroup
 	for _, listener := range []net.Listener{peers, h.local} {
 		running.Go(func() { _ = server.Serve(listener) }) // it ends when the listener is closed
 	}
 	running.Go(func() { h.followReports(ctx) })
+	running.Go(func() { h.followVolumeUse(ctx) })
 	running.Go(func() { h.runStores(ctx, start) })
 	<-ctx.Done()
 	server.Close()
@@ -147,6 +159,10 @@ func (h *Host) runStores(ctx context.Context, start func(context.Context) (*inst
 		case <-ctx.Done():
 			return
 		}
+		if h.isStoreMissing() {
+			h.offerFailure(ctx, dirError{h.missingStoreError()})
+			continue
+		}
 		if err := CheckDir(h.cfg.Dir); err != nil {
 			h.offerFailure(ctx, dirError{store.Unusable(err)})
 			continue
@@ -157,6 +173,7 @@ func (h *Host) runStores(ctx context.Context, start func(context.Context) (*inst
 			continue
 		}
 		h.fault.Store(nil)
+		h.recordStore()
 		h.offerUntil(ctx, offer{handler: running.handler}, running.ended)
 		running.stop()
 		wait.Sleep(ctx, restartPause)
@@ -165,19 +182,28 @@ func (h *Host) runStores(ctx context.Context, start func(context.Context) (*inst
 
 // offerFailure answers the requests of the next failurePause with err.
 func (h *Host) offerFailure(ctx context.Context, err error) {
+	h.recordFault(ctx, err)
+	pause, cancel := context.WithTimeout(ctx, failurePause)
+	defer cancel()
+	h.offerUntil(ctx, offer{err: err}, pause.Done())
+}
+
+// recordFault keeps why the store cannot start, and logs it if it is new.
+func (h *Host) recordFault(ctx context.Context, err error) {
 	last := h.fault.Swap(&err)
 	if ctx.Err() == nil && (last == nil || (*last).Error() != err.Error()) {
 		h.cfg.Log.Error("cannot start the store", "why", err)
 	}
-	pause, cancel := context.WithTimeout(ctx, failurePause)
-	defer cancel()
-	h.offerUntil(ctx, offer{err: err}, pause.Done())
 }
 
 func (h *Host) offerUntil(ctx context.Context, o offer, end <-chan struct{}) {
 	for {
 		select {
 		case h.offers <- o:
+		case <-h.storeGone:
+			if o.handler != nil && !store.Exists(h.cfg.Dir) {
+				return
+			}
 		case <-end:
 			return
 		case <-ctx.Done():

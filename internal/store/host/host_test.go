@@ -134,10 +134,15 @@ type rig struct {
 }
 
 func newRig(t *testing.T, dir string, services Services) *rig {
+	return newRigWithDataDir(t, dir, t.TempDir(), services)
+}
+
+func newRigWithDataDir(t *testing.T, dir, dataDir string, services Services) *rig {
 	// The path is too long for a unix socket.
 	sockets := filepath.Join(t.TempDir(), strings.Repeat("long", 30))
 	h := New(Config{
 		Settings:  Settings{Dir: dir, ClusterID: "c-1", NodeID: "n1", AllowTmpfs: true},
+		DataDir:   dataDir,
 		SocketDir: sockets, Node: fakeNode{}, HasKeys: func() bool { return true },
 	})
 	g := &rig{Host: h, t: t, peers: pipenet.NewListener()}

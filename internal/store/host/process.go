@@ -8,6 +8,7 @@ import (
 	"log/slog"
 	"net"
 	"os"
+	"path/filepath"
 	"strings"
 	"sync"
 	"time"
@@ -90,7 +91,11 @@ func (p *process) socketPath(suffix string) string {
 // listenForCalls removes the sockets of earlier processes, and creates the socket for the calls of p.
 func (p *process) listenForCalls() (err error) {
 	dir := p.host.cfg.SocketDir
-	if err := errors.Join(os.RemoveAll(dir), os.MkdirAll(dir, 0o700)); err != nil {
+	earlier, _ := os.ReadDir(dir) // the folder itself stays, because a full disk might have no room for a new one
+	for _, socket := range earlier {
+		err = errors.Join(err, os.Remove(filepath.Join(dir, socket.Name())))
+	}
+	if err := errors.Join(err, os.MkdirAll(dir, 0o700)); err != nil {
 		return err
 	}
 	if p.sockets, err = os.Open(dir); err != nil {

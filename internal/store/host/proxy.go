@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/selfware/selfware/internal/store"
+	"github.com/selfware/selfware/internal/wait"
 	"github.com/selfware/selfware/keys"
 )
 
@@ -61,7 +62,7 @@ func (h *Host) serveRequest(w http.ResponseWriter, r *http.Request) {
 	}
 	r = r.Clone(r.Context()) // the server must keep the original body, which AnswerWithoutStore may replace
 	store.SetCaller(r.Header, store.Caller{ID: id, Worker: keys.IsWorker(id)})
-	if !store.Exists(h.cfg.Dir) && store.AnswerWithoutStore(w, r, h.cfg.Node, "") {
+	if !store.Exists(h.cfg.Dir) && h.answerWithoutStore(w, r) {
 		return
 	}
 	handler, err := h.runningStore(r.Context())
@@ -70,6 +71,21 @@ func (h *Host) serveRequest(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 	handler.ServeHTTP(w, r)
+}
+
+// answerWithoutStore answers a request while there is no store. It returns false if the store must be created for it.
+func (h *Host) answerWithoutStore(w http.ResponseWriter, r *http.Request) (answered bool) {
+	wait.Wake(h.storeGone) // a store whose disk was unmounted would write below the mount point
+	if !h.isStoreMissing() && store.AnswerWithoutStore(w, r, h.cfg.Node, "", func() { h.hadStore.Store(true) }) {
+		return true
+	}
+	if !h.isStoreMissing() {
+		return false
+	}
+	err := h.missingStoreError()
+	h.recordFault(r.Context(), dirError{err})
+	store.WriteError(w, err)
+	return true
 }
 
 // newProxy returns a handler that streams requests to a store process, and a function that closes its idle connections.

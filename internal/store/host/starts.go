@@ -49,7 +49,7 @@ func (h *Host) FoldersOf(treeName, instance string, p *tree.Program) *claim.Fold
 	}
 	for _, v := range p.Volumes {
 		name := v.FullName(treeName, instance)
-		f.Volumes = append(f.Volumes, claim.Volume{Name: name, Path: volume.Path(h.cfg.Dir, name), Generation: v.Generation, Opened: v.Opened})
+		f.Volumes = append(f.Volumes, claim.Volume{Name: name, Path: volume.Path(h.cfg.Dir, name), Generation: v.Generation, Opened: v.Opened, Mark: v.Mark})
 	}
 	return &f
 }
@@ -80,9 +80,11 @@ func (h *Host) CheckFolders(f *claim.Folders, waited time.Duration) *claim.Obsta
 	}
 	place := volume.Place{Store: h.cfg.Dir, Cluster: h.cfg.ClusterID, Node: h.cfg.NodeID}
 	for _, v := range f.Volumes {
-		switch err := place.Check(v.Name, v.Generation, v.Opened); {
+		switch err := place.Check(v.Name, v.Generation, v.Opened, v.Mark); {
 		case volume.FindingOf(err) == volume.Invalid:
 			return &claim.Obstacle{Outcome: claim.Fail, Reason: err.Error()}
+		case err != nil && h.isStoreMissing():
+			return &claim.Obstacle{Reason: h.Fault()}
 		case err != nil:
 			return &claim.Obstacle{Reason: textutil.JoinClauses(err.Error(), h.Fault())}
 		}
@@ -112,6 +114,9 @@ func (h *Host) ChangeOwner(v claim.Volume, uid, gid int) error {
 
 // Fault returns why the store could not be started, or "".
 func (h *Host) Fault() string {
+	if h.isStoreMissing() {
+		return h.missingStoreError().Error()
+	}
 	fault := h.fault.Load()
 	if fault == nil {
 		return ""

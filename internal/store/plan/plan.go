@@ -19,8 +19,12 @@ type Plan struct {
 
 // IsEmpty reports whether the plan asks nothing of a node that has no store.
 func (p *Plan) IsEmpty() bool {
-	isHome := slices.ContainsFunc(p.Volumes.All, func(v Volume) bool { return v.Here })
-	return !isHome && len(p.Folders)+len(p.Volumes.Incoming)+len(p.Volumes.Outgoing) == 0
+	return !p.HasVolumesHere() && len(p.Folders)+len(p.Volumes.Incoming)+len(p.Volumes.Outgoing) == 0
+}
+
+// HasVolumesHere reports whether the node is the home of a volume.
+func (p *Plan) HasVolumesHere() bool {
+	return slices.ContainsFunc(p.Volumes.All, func(v Volume) bool { return v.Here })
 }
 
 // Version orders plans. A store ignores a plan that is older than the plan that it has.
@@ -79,6 +83,8 @@ type Volumes struct {
 	LastGeneration uint64     `cbor:"last_generation,omitempty"`
 	Incoming       []Transfer `cbor:"incoming,omitempty"`
 	Outgoing       []Transfer `cbor:"outgoing,omitempty"`
+	// RecordsMarks is set if the node has volumes, and the cluster's level lets the leader record Copy.Mark.
+	RecordsMarks bool `cbor:"records_marks,omitempty"`
 }
 
 // Volume is the current generation of a volume; see fsm.Volume.
@@ -88,6 +94,9 @@ type Volume struct {
 	Generation uint64 `cbor:"generation,omitempty"`
 	// Here is set if the node that receives the plan is the volume's home.
 	Here bool `cbor:"here,omitempty"`
+	// Mark and AcceptsOlder are set only for the home.
+	Mark         uint64 `cbor:"mark,omitempty"`
+	AcceptsOlder bool   `cbor:"accepts_older,omitempty"`
 }
 
 // TransferKind is fsm.TransferKind.
@@ -135,6 +144,7 @@ type Report struct {
 	Fetches   []Fetch          `cbor:"fetches,omitempty"`
 	Copies    []Copy           `cbor:"copies,omitempty"`
 	Transfers []TransferReport `cbor:"transfers,omitempty"`
+	Orphans   []Orphan         `cbor:"orphans,omitempty"`
 }
 
 // ImageLacks says why a node cannot run images, and what to do about it. It is zero if the node lacks nothing.
@@ -170,6 +180,21 @@ type Copy struct {
 	Bytes int64 `cbor:"bytes,omitempty"`
 	// Fault says what the node found instead of the current generation. It is empty if all is well.
 	Fault string `cbor:"fault,omitempty"`
+	// Older is set with Fault if the node has an older copy of the volume, which an operator may accept.
+	Older bool `cbor:"older,omitempty"`
+	// Generation and Mark are set if the copy has a mark on disk that the plan does not have yet.
+	Generation uint64 `cbor:"generation,omitempty"`
+	Mark       uint64 `cbor:"mark,omitempty"`
+}
+
+// Orphan is a copy of one of the plan's volumes that another node has left in this store, usually because the machine
+// has joined again with a new data dir.
+type Orphan struct {
+	Name string `cbor:"name"`
+	// Path is the folder with its data.
+	Path       string `cbor:"path"`
+	Generation uint64 `cbor:"generation"`
+	Mark       uint64 `cbor:"mark,omitempty"`
 }
 
 // TransferReport is the progress of an incoming transfer.

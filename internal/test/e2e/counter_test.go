@@ -33,18 +33,24 @@ const (
 	counterVolume = "shop/data"
 )
 
-// counterCluster is three nodes that run counterProgram.
+// counterCluster is a cluster that runs counterProgram.
 type counterCluster struct {
 	*cluster
 	source string // the folder that is shipped
 	shared string // the program's argument
 }
 
-// startCounterCluster starts a cluster without trees. When the test ends, it checks that no acknowledged value was lost.
+// startCounterCluster starts three nodes without trees.
 func startCounterCluster(t *testing.T) *counterCluster {
 	t.Helper()
 	need.TestAll(t)
-	c := &counterCluster{cluster: startCluster(t, 3, "lan"), source: t.TempDir(), shared: t.TempDir()}
+	return newCounterCluster(t, 3)
+}
+
+// newCounterCluster starts a cluster without trees. When the test ends, it checks that no acknowledged value was lost.
+func newCounterCluster(t *testing.T, nodes int) *counterCluster {
+	t.Helper()
+	c := &counterCluster{cluster: startCluster(t, nodes, "lan"), source: t.TempDir(), shared: t.TempDir()}
 	c.writeFile(c.source, "run", counterProgram)
 	c.writeFile(c.source, "version", "v1")
 	c.writeFile(c.shared, "acknowledged", "")

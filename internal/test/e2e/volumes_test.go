@@ -161,7 +161,7 @@ func TestWipedDataDirLeavesVolume(t *testing.T) {
 	c.remove(home.Dir)
 	c.joinUnderOldName(home)
 	c.expect(counterVolume, "why", counterPath)
-	c.expect(counterVolume, "status")
+	c.expect("tar -C "+data+" -c . | selfware-node volumes import "+counterVolume+" --replace --node "+home.Name, "status")
 	c.expect("unavailable", "volumes")
 	archive := filepath.Join(t.TempDir(), "data.tar")
 	if _, stderr, code := lab.Run(t, "tar", "-C", data, "-cf", archive, "."); code != 0 {
