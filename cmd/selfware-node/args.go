@@ -31,6 +31,9 @@ func reorderArgs(app *cli.App, args []string) ([]string, error) {
 			return nil, err
 		}
 	}
+	if err := a.passGlobalFlagsToCommand(); err != nil {
+		return nil, err
+	}
 	if err := a.checkArgCount(); err != nil {
 		return nil, err
 	}
@@ -175,6 +178,28 @@ func (a *argParser) findFlag(name string) (f cli.Flag, global bool) {
 		return a.app.Flags[i], true
 	}
 	return nil, false
+}
+
+// passGlobalFlagsToCommand handles the global flags that stand before a command which has its own flag of that
+// name. The command reads only its own flag, so they become flags of the command. If the command's flag may be
+// repeated, the value before the command must agree with the first value after it.
+func (a *argParser) passGlobalFlagsToCommand() error {
+	var remaining []string
+	for _, text := range a.globalFlags {
+		flag, _, _ := strings.Cut(text, "=")
+		_, global := a.findFlag(strings.TrimPrefix(flag, "--"))
+		first := slices.IndexFunc(a.commandFlags, func(own string) bool { return strings.HasPrefix(own, flag+"=") })
+		switch {
+		case global:
+			remaining = append(remaining, text)
+		case first < 0:
+			a.commandFlags = slices.Insert(a.commandFlags, 0, text)
+		case a.commandFlags[first] != text:
+			return usagef("flag %s is given before and after the command, with different values; give all of them after %s", flag, a.fullCommandName())
+		}
+	}
+	a.globalFlags = remaining
+	return nil
 }
 
 func (a *argParser) visibleFlagNames() []string {

@@ -5,6 +5,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"github.com/urfave/cli/v2"
 )
 
 func TestArrange(t *testing.T) {
@@ -32,6 +34,10 @@ func TestArrange(t *testing.T) {
 		{"raft --api h:1 transfer n1", "--api=h:1 raft transfer -- n1", ""},
 		{"join host --token T --label a=1 --label b=2", "join --token=T --label=a=1 --label=b=2 -- host", ""},
 		{"recover --data a --data b c", "recover --data=a --data=b -- c", ""},
+		{"--data a recover c", "recover --data=a -- c", ""},
+		{"--data a recover --data a --data b", "recover --data=a --data=b --", ""},
+		{"--data a recover --data b", "", "--data is given before and after the command"},
+		{"--data a dev --data b", "", "--data is given twice"},
 		{"status -json", "status --json --", ""},
 		{"status --json=false", "status --json=false --", ""},
 
@@ -101,6 +107,47 @@ func TestArrange(t *testing.T) {
 				t.Errorf("got %q, %v; want %q", got, err, want)
 			}
 		})
+	}
+}
+
+// TestGlobalFlagsMeanTheSameEverywhere puts each global flag at each position in the name of each command.
+func TestGlobalFlagsMeanTheSameEverywhere(t *testing.T) {
+	app := newApp(nil)
+	app.Setup()
+	var walk func(parent []string, commands []*cli.Command)
+	walk = func(parent []string, commands []*cli.Command) {
+		for _, c := range commands {
+			path := append(slices.Clone(parent), c.Name)
+			walk(path, c.Subcommands)
+			if c.Action == nil {
+				continue
+			}
+			for _, f := range app.Flags {
+				checkFlagPositions(t, app, path, c, f)
+			}
+		}
+	}
+	walk(nil, app.Commands)
+}
+
+// checkFlagPositions checks that cli gets the same command line wherever a global flag stands.
+func checkFlagPositions(t *testing.T, app *cli.App, path []string, c *cli.Command, f cli.Flag) {
+	t.Helper()
+	flag := "--" + f.Names()[0]
+	if f.(cli.DocGenerationFlag).TakesValue() {
+		flag += "=value"
+	}
+	required := slices.DeleteFunc(strings.Fields(c.ArgsUsage), func(w string) bool { return w == "--" || strings.ContainsAny(w, "[]") })
+	var first []string
+	for at := range len(path) + 1 {
+		line := slices.Concat([]string{programName}, path[:at], []string{flag}, path[at:], required)
+		got, err := reorderArgs(app, line)
+		if at == 0 {
+			first = got
+		}
+		if err != nil || !slices.Contains(got, flag) || !slices.Equal(got, first) {
+			t.Errorf("%q becomes %q (error: %v), but with the flag in front it becomes %q", line, got, err, first)
+		}
 	}
 }
 
