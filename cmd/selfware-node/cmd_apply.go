@@ -105,7 +105,9 @@ func applyTrees(c *cli.Context, cl *client.Client) error {
 	}
 	var plans []api.Plan
 	var done api.Done
+	var applied []string
 	err = applyWithFiles(c, cl, files, func(cl *client.Client, texts []string) (err error) {
+		applied = texts
 		if plans == nil { // a repeated attempt may find the change already made
 			plans = previewApply(c.Context, cl, texts)
 		}
@@ -127,7 +129,9 @@ func applyTrees(c *cli.Context, cl *client.Client) error {
 	if !c.Bool("wait") {
 		return nil
 	}
-	return waitUntilSettled(c, cl, awaitedChange{index: done.Index, stableFor: stable}, names...)
+	change := awaitedChange{index: done.Index, stableFor: stable, revisions: awaitedRevisions{names[0]: done.Revision}}
+	change.confirm = func() error { return checkFilesAreCurrent(c.Context, cl, applied) }
+	return waitUntilSettled(c, cl, change, names...)
 }
 
 // revisionMessage returns the value of --message.
@@ -213,6 +217,10 @@ func stableForIfWaiting(c *cli.Context) (time.Duration, error) {
 type awaitedChange struct {
 	index     uint64 // of its log entry
 	stableFor time.Duration
+	// revisions is nil if the change outlasts a new revision, as the value of a secret does.
+	revisions awaitedRevisions
+	// confirm, if set, returns an error if the trees have settled without the change.
+	confirm func() error
 	// isRollback is set if the user has asked for a rollback, which created this revision. A reverted update
 	// is then no failure, unless the tree has a later revision: then the rollback itself was rolled back.
 	isRollback bool
@@ -236,9 +244,15 @@ func waitUntilSettled(c *cli.Context, cl *client.Client, change awaitedChange, t
 	latest := make(map[string]api.TreeStatus)
 	slow := newSlowStarts(c.App.Writer, cl)
 	w := show.Wait{
-		W: c.App.Writer, Style: outputStyle(), Index: change.index, Stable: change.stableFor, Events: newEventPoller(cl),
+		W: c.App.Writer, Style: outputStyle(), Index: change.index, Stable: change.stableFor, Events: newEventPoller(cl), Confirm: change.confirm,
 		Tree: func(ctx context.Context, name string) (api.TreeStatus, error) {
 			t, err := cl.Tree(ctx, name)
+			if isNotFound(err) {
+				return t, deletedTreeError(name)
+			}
+			if err == nil && change.revisions != nil {
+				err = change.revisions.checkNotReplaced(ctx, cl, t)
+			}
 			if err != nil {
 				return t, err
 			}

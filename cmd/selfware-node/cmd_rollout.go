@@ -74,7 +74,10 @@ func controlRollout(c *cli.Context, cl *client.Client, verb tree.RolloutVerb) er
 	if !c.Bool("wait") {
 		return nil
 	}
-	return waitUntilSettled(c, cl, awaitedChange{index: done.Index, stableFor: stable, isRollback: isRollback && version == 0, revision: done.Revision}, name)
+	return waitUntilSettled(c, cl, awaitedChange{
+		index: done.Index, stableFor: stable, revisions: awaitedRevisions{name: done.Revision},
+		isRollback: isRollback && version == 0, revision: done.Revision,
+	}, name)
 }
 
 // explainRefusedRevert says how to go back after a finished update in a cluster below level 2, which needs

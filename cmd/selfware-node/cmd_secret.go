@@ -77,7 +77,7 @@ func setSecrets(c *cli.Context, cl *client.Client) error {
 		return err
 	}
 	fmt.Fprintln(c.App.Writer, done.Message)
-	changed := slices.DeleteFunc(names, func(name string) bool { return slices.Contains(done.Unchanged, name) })
+	changed := slices.DeleteFunc(slices.Clone(names), func(name string) bool { return slices.Contains(done.Unchanged, name) })
 	if unknown == nil && len(changed) > 0 {
 		predictSecretEffects(workers, changed).printAffectedWorkers(c.App.Writer, "will")
 	}
@@ -106,6 +106,7 @@ func waitForSecrets(c *cli.Context, cl *client.Client, change awaitedChange, sec
 	if len(trees) == 0 {
 		return nil
 	}
+	change.confirm = func() error { return checkSecretsAreCurrent(c.Context, cl, secrets, change.index) }
 	return waitUntilSettled(c, cl, change, trees...)
 }
 

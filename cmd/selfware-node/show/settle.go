@@ -35,6 +35,8 @@ type Wait struct {
 	// LastLinesOfRun, if set, is like LastLines for the run with this epoch. After a rollback, the run that
 	// failed is not the child's last run.
 	LastLinesOfRun func(path, node string, epoch uint64) []string
+	// Confirm, if set, is called when the trees have settled. If it returns an error, the wait fails.
+	Confirm func() error
 }
 
 // Settle waits until all children of the trees are up, and those that are new or have crashed have
@@ -71,16 +73,25 @@ func (w *Wait) Settle(ctx context.Context, names ...string) error {
 			}
 		}
 		if done {
-			for _, t := range trees {
-				t.printSettled()
-			}
-			return nil
+			return w.confirmAndPrint(trees)
 		}
 		select {
 		case <-time.After(pollInterval):
 		case <-ctx.Done():
 		}
 	}
+}
+
+func (w *Wait) confirmAndPrint(trees []*settlingTree) error {
+	if w.Confirm != nil {
+		if err := w.Confirm(); err != nil {
+			return err
+		}
+	}
+	for _, t := range trees {
+		t.printSettled()
+	}
+	return nil
 }
 
 // pollTreesAndEvents fetches the trees and then the events. In that order, the events explain every
