@@ -20,6 +20,14 @@ import (
 // and passes the result to the node that answers in headerCaller. The lookup is done only when it is
 // needed.
 
+// A node sends the HTTP health checks of its children with its own account, but a tree file chooses their URLs. So
+// health.HTTP marks them with headerHealthCheck, and they have the rights of an ordinary local account. No grant can
+// have the name healthCheckAccount.
+const (
+	headerHealthCheck  = "X-Selfware-Health-Check"
+	healthCheckAccount = "a health check"
+)
+
 // peerKey is the context key for a function that returns the user id at the other end of a connection.
 // The id is looked up once.
 type peerKey struct{}
@@ -73,6 +81,8 @@ func identifyCaller(r *http.Request) access.Caller {
 		here = err == nil
 		switch {
 		case !here:
+		case r.Header.Get(headerHealthCheck) != "":
+			c.Account = healthCheckAccount
 		case uid == 0, uid == os.Getuid():
 			c.Account, c.Root = loginAccount(r, uid), true
 		default:

@@ -64,6 +64,27 @@ func TestKeysOfAWorkerInOneTree(t *testing.T) {
 	}
 }
 
+func TestHealthChecksAreJudgedAfterExpansion(t *testing.T) {
+	for keys, refused := range map[string]bool{
+		`env: {P: "7402"}, %s: {http: "http://localhost:$(P)/"}`:                                 true,
+		`env: {P: "74$(Q)", Q: "02"}, %s: {http: "https://localhost:$(P)/"}`:                     true,
+		`env: {H: "localhost:7402"}, %s: {http: "http://$(H)/v1/access"}`:                        true,
+		`ports: {a: 8000}, env: {H: "$(PORT)@localhost:7402"}, %s: {http: "http://$(H)/"}`:       true,
+		`volumes: [v], env: {H: "localhost:7402$(VOLUME_V)"}, %s: {http: "http://$(H)/"}`:        true,
+		`image: a, volumes: {v: /v1}, env: {P: "7402$(VOLUME_V)"}, %s: {http: "http://a:$(P)/"}`: true,
+		`env: {P: "8000", API: "7402"}, %s: {http: "http://localhost:$(P)/$(API)"}`:              false,
+		`ports: {a: 8000}, %s: {http: "http://localhost:$(PORT)/"}`:                              false,
+		`uses: {DB: pay/db}, %s: {http: "http://$(DB)/"}`:                                        false,
+	} {
+		for _, kind := range []string{"probe", "readiness", "liveness"} {
+			text := "edition: 2\nname: shop\nchildren: [{id: a, run: a, user: shop, " + fmt.Sprintf(keys, kind) + "}]"
+			if why := checkFile(t, text); (why != "") != refused || refused && !strings.Contains(why, kind+".http` with port 7402") {
+				t.Errorf("%s: got %q", text, why)
+			}
+		}
+	}
+}
+
 func TestRefusalNamesEveryForbiddenKey(t *testing.T) {
 	why := checkFile(t, "name: shop\nafter: pay\nchildren: [{id: a, run: a, user: shop, cpu: 1, env_file: e}, {id: b, run: b}]")
 	for _, want := range []string{"shop/a reserves", "env_file", "shop/b", "`after`"} {

@@ -8,6 +8,7 @@ import (
 	"github.com/selfware/selfware/access"
 	"github.com/selfware/selfware/api"
 	"github.com/selfware/selfware/fsm"
+	"github.com/selfware/selfware/supervisor/health"
 )
 
 // TestEveryWayToChangeOneTreeChecksItsKeys: a caller with rights for one tree cannot bring in a key that an
@@ -52,5 +53,18 @@ func TestEverySecretIsInScope(t *testing.T) {
 	code, body := ask("POST", "/v1/secrets", `{"values":{"shop/a":"YQ==","shopping/b":"Yg=="}}`)
 	if code != 403 || !strings.Contains(body, "shopping/b is not in it") {
 		t.Errorf("%d %s", code, body)
+	}
+}
+
+// TestHealthChecksAreNotRoot covers the URLs that apply cannot refuse, such as the API of a node that joins later.
+func TestHealthChecksAreNotRoot(t *testing.T) {
+	w := closedWorld(t, 2)
+	for _, m := range w.nodes {
+		for path, passes := range map[string]bool{"/v1/health": true, "/v1/status": true, "/v1/trees/shop/spec": false, "/v1/access": false} {
+			got := health.HTTP{URL: "http://" + m.addr + path}.Check(t.Context())
+			if got.IsHealthy() != passes || !passes && !strings.Contains(got.Reason, "403") {
+				t.Errorf("%s on %s: got %v", path, m.self.Name, got)
+			}
+		}
 	}
 }

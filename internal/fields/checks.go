@@ -9,8 +9,10 @@ import (
 	"net/url"
 	"slices"
 	"strconv"
+	"strings"
 	"time"
 
+	"github.com/selfware/selfware/internal/expand"
 	"github.com/selfware/selfware/tree"
 )
 
@@ -167,16 +169,39 @@ func checkIntervals(w scopedWorker) string {
 	return ""
 }
 
-// checkHealthURLs refuses a health check of the API, because its requests would count as root's.
+// checkHealthURLs refuses a health check of the API, because a node of version 0.3 or earlier counts its requests as
+// root's. TCP and gRPC checks cannot send a request that the API serves.
 func checkHealthURLs(w scopedWorker) string {
 	apiPort := portOf(w.caller.APIAddress)
-	for _, c := range healthChecksOf(w.Program) {
+	for _, c := range healthChecksOf(withExpandedURLs(w.Program)) {
 		u, err := url.Parse(c.url)
 		if err == nil && apiPort != 0 && portOf(u.Host) == apiPort {
-			return fmt.Sprintf("has `%s.http` with port %d, where the node would call its own API as root", c.key, apiPort)
+			return fmt.Sprintf("has `%s.http` with port %d, where the node would call its own API", c.key, apiPort)
 		}
 	}
 	return ""
+}
+
+// withExpandedURLs returns p with $(NAME) expanded as its node would do it. A value that only the node knows is
+// replaced by an example of the same form.
+func withExpandedURLs(p *tree.Program) *tree.Program {
+	if !slices.ContainsFunc(healthChecksOf(p), func(c healthCheck) bool { return strings.Contains(c.url, "$(") }) {
+		return p
+	}
+	values := expand.PortsOf(p)
+	for _, name := range slices.Sorted(maps.Keys(p.Uses)) {
+		values[name] = tree.Localhost + ":1"
+	}
+	if len(p.Files) > 0 {
+		values[tree.EnvFiles] = "/files"
+	}
+	for _, v := range p.Volumes {
+		values[v.Variable()] = cmp.Or(v.Path, "/volume")
+	}
+	if p.ExpandEnv {
+		return expand.Program(p, values).Program
+	}
+	return p.With(values)
 }
 
 // portOf returns the port of host:port, or 0 if there is none.
