@@ -27,9 +27,10 @@ import (
 
 const (
 	// maxExecs is how many commands a node runs at once. Callers with rights for one tree get at most
-	// maxScopedExecs of them, so that they cannot lock the administrators out.
+	// maxScopedExecs of them, so that they cannot lock the administrators out. One tree gets at most maxExecsOfTree.
 	maxExecs       = 16
 	maxScopedExecs = 12
+	maxExecsOfTree = 8
 	// maxRecordedProgram is how many characters of a program's name an event has.
 	maxRecordedProgram = 100
 )
@@ -236,15 +237,20 @@ func (s *Server) reserveExec(rights access.Rights) (release func(), err error) {
 	if !isClusterAdmin(rights) {
 		limit = maxScopedExecs
 	}
-	release = func() { s.capacity.execs.Add(-1) }
-	running := s.capacity.execs.Add(1)
-	if running > limit {
-		release()
-		metrics.LimitExecs.Reached()
-		return nil, newProblem(http.StatusServiceUnavailable, CodeBusy,
-			fmt.Sprintf("node %s is already running %d commands for exec, which is the limit; end one of them first", s.cfg.Self.Name, limit))
+	ofTree := &s.scopedTrees.get(rights.Tree).execs
+	release = func() { s.capacity.execs.Add(-1); ofTree.Add(-1) }
+	var full string
+	switch running, runningInTree := s.capacity.execs.Add(1), ofTree.Add(1); {
+	case running > limit:
+		full = fmt.Sprintf("%d commands for exec, which is the limit", limit)
+	case rights.Tree != "" && runningInTree > maxExecsOfTree:
+		full = fmt.Sprintf("%d commands for exec with tokens for the tree %s, which is its share", maxExecsOfTree, rights.Tree)
+	default:
+		return release, nil
 	}
-	return release, nil
+	release()
+	metrics.LimitExecs.Reached()
+	return nil, newProblem(http.StatusServiceUnavailable, CodeBusy, fmt.Sprintf("node %s is already running %s; end one of them first", s.cfg.Self.Name, full))
 }
 
 // passOnExec connects a client to the node that has accepted its exec request, until one of them closes its

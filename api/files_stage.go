@@ -135,7 +135,7 @@ func needsStore(s *tree.Spec) (needs bool) {
 func (s *Server) submitWithFiles(ctx context.Context, cmd fsm.Command) (r fsm.Result, err error) {
 	specs := slices.DeleteFunc(s.specsOf(cmd), func(next *tree.Spec) bool { return next == nil || !needsStore(next) })
 	if len(specs) == 0 {
-		return s.cfg.Cluster.Submit(ctx, cmd)
+		return s.submitWithinShares(ctx, cmd)
 	}
 	c, err := s.fileCoordinator()
 	if err != nil {
@@ -148,7 +148,7 @@ func (s *Server) submitWithFiles(ctx context.Context, cmd fsm.Command) (r fsm.Re
 	}
 	for began := time.Now(); ; {
 		err := c.Propose(ctx, specs, func() (err error) {
-			r, err = s.cfg.Cluster.Submit(ctx, cmd)
+			r, err = s.submitWithinShares(ctx, cmd)
 			return err
 		})
 		if !errors.Is(err, ship.ErrPending) {

@@ -1,12 +1,10 @@
 package api
 
 import (
-	"cmp"
 	"context"
 	"fmt"
 
 	"github.com/selfware/selfware/fsm"
-	"github.com/selfware/selfware/internal/fields"
 	"github.com/selfware/selfware/supervisor"
 	"github.com/selfware/selfware/tree"
 )
@@ -23,49 +21,8 @@ type scaleInput struct {
 }
 
 func (s *Server) scalePool(ctx context.Context, in *scaleInput) (*answer[Done], error) {
-	if requestInfoOf(ctx).rights.Tree != "" {
-		s.scopedScales.Lock() // otherwise several requests could each pass the check
-		defer s.scopedScales.Unlock()
-		if err := s.checkScaledWorkers(tree.TreeName(in.Body.Path), nil, &in.Body); err != nil {
-			return nil, err
-		}
-	}
 	cmd := fsm.Command{Type: fsm.TypeScale, Scale: &fsm.Scale{Path: in.Body.Path, Size: in.Body.Size}}
 	return s.submitWithNote(ctx, in.Written, cmd, fmt.Sprintf("%s is scaled to %d", in.Body.Path, in.Body.Size), s.scaleNote(in.Body))
-}
-
-// checkScaledWorkers is the function of that name, for the current state of a tree.
-func (s *Server) checkScaledWorkers(name string, next *tree.Spec, scale *Scale) (err error) {
-	s.cfg.Cluster.Machine().View(func(v fsm.View) {
-		if t := v.Tree(name); t != nil {
-			err = checkScaledWorkers(t, next, scale)
-		}
-	})
-	return err
-}
-
-// checkScaledWorkers refuses a new file or a scale by a caller with rights for one tree, if the tree would get too many
-// workers with the replicas that operators have set. One of next and scale is nil.
-func checkScaledWorkers(t *supervisor.Tree, next *tree.Spec, scale *Scale) error {
-	current := t.Spec()
-	next = cmp.Or(next, &current)
-	before, after := make(map[string]int), make(map[string]int)
-	for _, scaled := range t.Scaled() {
-		before[scaled.Path] = scaled.Size
-		if size, holds := scaled.Holds(next); holds {
-			after[scaled.Path] = size
-		}
-	}
-	if scale != nil {
-		after[scale.Path] = scale.Size
-	}
-	if fields.CountWorkers(next, after) <= fields.CountWorkers(&current, before) {
-		return nil
-	}
-	if reason := fields.CheckWorkerCount(next, after); reason != "" {
-		return forbidden("%s %s. Your rights are for one tree: use fewer instances, or ask somebody who may use all trees", next.Name, reason)
-	}
-	return nil
 }
 
 // isScalable reports whether scale accepts a path.

@@ -1,7 +1,6 @@
 package api
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -52,7 +51,8 @@ func (s *Server) checkTreeScope(rights access.Rights, in any) error {
 		if err := s.checkFileRights(rights.As, &files[i]); err != nil {
 			return err
 		}
-		if err := s.checkScaledWorkers(files[i].Name, &files[i], nil); err != nil {
+		// This tells plan and uploads early. Only the check in commitWithinShares is safe from other requests.
+		if err := s.checkShares(rights.Tree, fields.Change{File: &files[i]}); err != nil {
 			return err
 		}
 	}
@@ -182,7 +182,7 @@ func (s *Server) checkRolloutAllowed(ctx context.Context, verb tree.RolloutVerb,
 		if verb == tree.RolloutRevert {
 			next = previousRevision(t, ask.Version)
 		}
-		err = cmp.Or(s.checkFileRights(user, &next), checkScaledWorkers(t, &next, nil))
+		err = s.checkFileRights(user, &next)
 	})
 	return err
 }

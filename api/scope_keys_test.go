@@ -104,12 +104,8 @@ func TestRefusalNamesEveryForbiddenKey(t *testing.T) {
 func TestKeysOfOneTree(t *testing.T) {
 	const worker = "run: a, user: shop"
 	for text, want := range map[string]string{
-		"after: pay/db\nchildren: [{id: a, " + worker + "}]":                                     "`after`",
-		"children: [{id: a, replicas: 500, " + worker + "}]":                                     "",
-		"children: [{id: a, replicas: 500, " + worker + "}, {id: b, " + worker + "}]":            "501 workers",
-		"children: [{id: a, pool: {max: 501, template: {" + worker + "}}}]":                      "501 workers",
-		"children: [{id: a, replicas: 257, ports: {a: {at: 8000, each: true}}, " + worker + "}]": "addresses",
-		"children: [{id: a, func: mailer}]":                                                      "user: shop",
+		"after: pay/db\nchildren: [{id: a, " + worker + "}]": "`after`",
+		"children: [{id: a, func: mailer}]":                  "user: shop",
 	} {
 		if why := checkFile(t, "name: shop\n"+text); (why == "") != (want == "") || !strings.Contains(why, want) {
 			t.Errorf("%s: got %q, want %q", text, why, want)

@@ -77,7 +77,9 @@ func (s *Server) getSecrets(ctx context.Context, in *Asked) (*answer[[]Secret], 
 }
 
 func (s *Server) setSecret(ctx context.Context, in *secretValue) (*answer[Done], error) {
-	r, err := s.cfg.SetSecret(ctx, fsm.Command{Request: in.Key, By: in.recordedAuthor(ctx)}, in.Name, in.RawBody)
+	r, err := s.commitWithinShares(ctx, secretsChange(map[string][]byte{in.Name: in.RawBody}), func(ctx context.Context) (fsm.Result, error) {
+		return s.cfg.SetSecret(ctx, fsm.Command{Request: in.Key, By: in.recordedAuthor(ctx)}, in.Name, in.RawBody)
+	})
 	if err != nil {
 		return nil, err
 	}
@@ -97,7 +99,9 @@ func (s *Server) setSecrets(ctx context.Context, in *secretValuesInput) (*answer
 	// The request id does not cover the body, but requests for different secrets must have different ids.
 	sum := sha256.Sum256([]byte(strings.Join(names, " ")))
 	cmd := fsm.Command{Request: fmt.Sprintf("%s.%x", in.Key, sum[:8]), By: in.recordedAuthor(ctx)}
-	r, err := s.cfg.SetSecrets(ctx, cmd, in.Body.Values)
+	r, err := s.commitWithinShares(ctx, secretsChange(in.Body.Values), func(ctx context.Context) (fsm.Result, error) {
+		return s.cfg.SetSecrets(ctx, cmd, in.Body.Values)
+	})
 	if err != nil {
 		return nil, err
 	}

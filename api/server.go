@@ -35,7 +35,7 @@ type Server struct {
 	pages        *web.Dashboard
 	overviews    overviewCache
 	examinations examinations
-	scopedScales sync.Mutex // held while a caller with rights for one tree scales a child
+	scopedTrees  scopedTrees
 
 	stopping    context.Context // canceled when the server stops, which ends all streams
 	stopStreams context.CancelFunc

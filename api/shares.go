@@ -72,8 +72,25 @@ func (s shares) forRights(rights access.Rights) *share {
 		return s.admin
 	case rights.Role == access.None:
 		return s.anonymous
+	case rights.Tree != "":
+		return s.limited.partForTree(rights.Tree)
 	}
 	return s.limited
+}
+
+// partForTree returns the half of a share that the callers with rights for one tree may use.
+func (s *share) partForTree(name string) *share {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if s.byTree == nil {
+		s.byTree = make(map[string]*share)
+	}
+	if s.byTree[name] == nil {
+		part := newShare(cap(s.requests)/2, (cap(s.streams)+1)/2, s.maxBodies/2)
+		part.whole, part.pageStreams = s, s.pageStreams
+		s.byTree[name] = part
+	}
+	return s.byTree[name]
 }
 
 func isClusterAdmin(rights access.Rights) bool {
@@ -85,15 +102,20 @@ type share struct {
 	admin              bool
 	requests, streams  chan struct{}
 	maxBody, maxBodies int64
-	bodies             atomic.Int64 // bytes that are reserved
-	pageStreams        atomic.Int64 // streams of the dashboard
+	bodies             atomic.Int64  // bytes that are reserved
+	pageStreams        *atomic.Int64 // streams of the dashboard
+	whole              *share        // the share that this one is a part of, or nil
 
 	mu        sync.Mutex
 	byAddress map[netip.Prefix]int // open requests; nil if one address may use the whole share
+	byTree    map[string]*share    // see partForTree
 }
 
 func newShare(requests, streams int, bodies int64) *share {
-	return &share{requests: make(chan struct{}, requests), streams: make(chan struct{}, streams), maxBody: MaxSnapshot, maxBodies: bodies}
+	return &share{
+		requests: make(chan struct{}, requests), streams: make(chan struct{}, streams),
+		maxBody: MaxSnapshot, maxBodies: bodies, pageStreams: new(atomic.Int64),
+	}
 }
 
 func newAdminShare(streams int) *share {
@@ -128,7 +150,16 @@ func (s *share) reserveRequest(r *http.Request, k requestKind) (release func(), 
 		metrics.LimitBodies.Reached()
 		return nil, newProblem(http.StatusServiceUnavailable, CodeBusy, "this node is holding as much request data as it can; retry in a moment")
 	}
-	return release, nil
+	if s.whole == nil {
+		return release, nil
+	}
+	releaseWhole, p := s.whole.reserveRequest(r, k)
+	if p != nil {
+		release()
+		return nil, p
+	}
+	releasePart := release
+	return func() { releaseWhole(); releasePart() }, nil
 }
 
 // takeSlot reserves a slot for a request from an address. ok is false if none is free.

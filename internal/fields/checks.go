@@ -18,11 +18,6 @@ import (
 
 // Limits of a tree that is applied with rights for one tree.
 const (
-	// maxScopedWorkers bounds how long a tree in which everything crashes can delay the restarts of other
-	// trees. The cluster restarts 500 children a second.
-	maxScopedWorkers = 500
-	// maxScopedAddresses leaves most of the cluster's tree.MaxAddresses to other trees.
-	maxScopedAddresses = 256
 	// maxScopedStopTime bounds how long a worker can delay the restart of its node, and so of the children
 	// of other trees that wait for that node.
 	maxScopedStopTime = 10 * time.Minute
@@ -53,40 +48,6 @@ func checkAfter(file *tree.Spec) string {
 		return ""
 	}
 	return fmt.Sprintf("has `after`, so a restart of %s would have to wait until this tree has stopped", file.After[0])
-}
-
-// CountWorkers counts a pool at its max, and a worker with each_node once. scaled has the numbers of replicas that
-// operators have set, by path.
-func CountWorkers(file *tree.Spec, scaled map[string]int) (count int) {
-	for path, worker := range workersIn(file.Name, file.Children) {
-		switch {
-		case worker.Pool != nil:
-			count += worker.Pool.Max
-		case worker.Replicas > 0:
-			count += max(worker.Replicas, scaled[path])
-		default:
-			count++
-		}
-	}
-	return count
-}
-
-func checkWorkerCount(file *tree.Spec) string { return CheckWorkerCount(file, nil) }
-
-// CheckWorkerCount returns a Refusal.Reason if CountWorkers is more than a scoped caller may have, and otherwise "".
-func CheckWorkerCount(file *tree.Spec, scaled map[string]int) string {
-	count := CountWorkers(file, scaled)
-	if count <= maxScopedWorkers {
-		return ""
-	}
-	return fmt.Sprintf("can have %d workers, with all `replicas` and the `max` of each pool; more than %d can delay the restarts of other trees", count, maxScopedWorkers)
-}
-
-func checkAddressCount(file *tree.Spec) string {
-	if len(file.Addresses()) <= maxScopedAddresses {
-		return ""
-	}
-	return fmt.Sprintf("has more than %d addresses in `ports`, and all trees together can have only %d", maxScopedAddresses, tree.MaxAddresses)
 }
 
 func checkApartFrom(w scopedWorker) string {

@@ -73,10 +73,10 @@ var All = []Field{
 	{"Program.AfterStop", "child.after_stop", ProcessOnly, NoText, shortStop},
 	{"Program.Reload", "child.reload", ProcessOnly, NoText, anyValue},
 	{"Program.WatchFiles", "child.watch_files", ProcessOnly, Shown, noWatchFiles},
-	{"Program.Ports", "child.ports", ProcessOnly, NoText, fewAddresses},
+	{"Program.Ports", "child.ports", ProcessOnly, NoText, withinShare},
 	{"Program.Uses", "child.uses", ProcessOnly, Shown, anyValue},
 	{"Program.Files", "child.files", ProcessOnly, NoText, anyValue},
-	{"Program.Volumes", "child.volumes", ProcessOnly, NoText, anyValue},
+	{"Program.Volumes", "child.volumes", ProcessOnly, NoText, withinShare},
 	{"Program.Container", "child.image", ProcessOnly, NoText, anyValue},
 
 	{"Program.Argv", "child.run", CheckedSeparately, CommandLine, anyValue},
@@ -154,14 +154,14 @@ var All = []Field{
 	{"Port.Proxy", "ports.proxy", NotOfProgram, NoText, anyValue},
 	{"Port.Protocol", "ports.protocol", NotOfProgram, NoText, anyValue},
 	{"Port.Hold", "ports.hold", NotOfProgram, NoText, anyValue},
-	{"Port.Each", "ports.each", NotOfProgram, NoText, fewAddresses},
+	{"Port.Each", "ports.each", NotOfProgram, NoText, withinShare},
 	{"Port.At", "ports.at", NotOfProgram, NoText, unprivilegedPorts},
 	{"Port.Listen", "ports.listen", NotOfProgram, NoText, unprivilegedPorts},
 	{"Port.Inside", "ports.listen", NotOfProgram, NoText, anyValue},
 	{"Port.Optional", "ports.optional", NotOfProgram, NoText, anyValue},
 	{"Port.Publish", "ports.publish", NotOfProgram, NoText, unprivilegedPorts},
 
-	// Health checks decide only about their own child. The node sends them, as root.
+	// Health checks decide only about their own child. The node sends them, with its own account.
 	{"Probe.TCP", "probe.tcp", NotOfProgram, Shown, anyValue},
 	{"Probe.HTTP", "probe.http", NotOfProgram, Hidden, noCheckOfAPI},
 	{"Probe.GRPC", "probe.grpc", NotOfProgram, Hidden, anyValue},
@@ -203,12 +203,11 @@ var All = []Field{
 	{"Spec.Name", "tree.name", NotOfProgram, Shown, anyValue},
 	{"Spec.After", "tree.after", NotOfProgram, Shown, noAfter},
 
-	// The scale command cannot go beyond pool.max, and pool.size is at most pool.max. For replicas, the API
-	// checks each scale with CheckWorkerCount.
-	{"ChildSpec.Replicas", "child.replicas", NotOfProgram, NoText, fewWorkers},
-	{"ChildSpec.EachNode", "child.each_node", NotOfProgram, NoText, fewWorkers},
-	{"Pool.Size", "pool.size", NotOfProgram, NoText, fewWorkers},
-	{"Pool.Max", "pool.max", NotOfProgram, NoText, fewWorkers},
+	// The API also checks the shares for each scale.
+	{"ChildSpec.Replicas", "child.replicas", NotOfProgram, NoText, withinShare},
+	{"ChildSpec.EachNode", "child.each_node", NotOfProgram, NoText, withinShare},
+	{"Pool.Size", "pool.size", NotOfProgram, NoText, withinShare},
+	{"Pool.Max", "pool.max", NotOfProgram, NoText, withinShare},
 
 	// Structure, restarts, updates and schedules act only within the tree. Another tree waits for this tree only if
 	// its own file says so. The number of workers bounds the rate of restarts.

@@ -42,9 +42,10 @@ var (
 	anyValue = &rule{}
 
 	// A tree does not restart until the trees that come after it have stopped.
-	noAfter      = &rule{checkTree: checkAfter, notForProgram: true}
-	fewWorkers   = &rule{checkTree: checkWorkerCount, notForProgram: true}
-	fewAddresses = &rule{checkTree: checkAddressCount, notForProgram: true}
+	noAfter = &rule{checkTree: checkAfter, notForProgram: true}
+
+	// How much a tree may take depends on what it has already, so Holdings.CheckShares decides.
+	withinShare = &rule{}
 
 	// apart_from works in both directions, and what one tree has reserved no other tree can have.
 	apartWithinTree = &rule{checkWorker: checkApartFrom, notForProgram: true}
@@ -78,8 +79,7 @@ var (
 // firstRules decides the order of the refusals if a file breaks several rules. A rule of the table that is not
 // listed here is checked after these.
 var firstRules = []*rule{
-	noAfter, fewWorkers, fewAddresses,
-	apartWithinTree, noReservations, ownUser, noGroup, noEnvFile, noEnvInherit, noWatchFiles, noCapabilities, inheritedUlimits,
+	noAfter, apartWithinTree, noReservations, ownUser, noGroup, noEnvFile, noEnvInherit, noWatchFiles, noCapabilities, inheritedUlimits,
 	defaultWeights, noLogSettings, noPrivilegedHook, shortStop, longIntervals, noCheckOfAPI, unprivilegedPorts,
 }
 
