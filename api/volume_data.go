@@ -70,6 +70,11 @@ func (s *Server) importVolume(ctx context.Context, in *importInput) (*answer[Don
 	if err := s.checkVolumesWork(); err != nil {
 		return nil, err
 	}
+	release, err := s.reserveImport(ctx, in.Name)
+	if err != nil {
+		return nil, err
+	}
+	defer release()
 	node, err := s.chooseImportNode(ctx, in)
 	if err != nil {
 		return nil, err

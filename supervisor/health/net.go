@@ -54,6 +54,7 @@ func (c HTTP) sendGet(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
+	req.Header.Set("X-Selfware-Health-Check", "1") // the API of a node gives such a request no more than the role view
 	resp, err := httpClient.Do(req)
 	if err != nil {
 		return err

@@ -30,7 +30,7 @@ var layers = map[string][]string{
 	"internal/execstream":   {},
 	"internal/exechelper":   {},
 	"internal/expand":       {"tree"},
-	"internal/fields":       {"tree"},
+	"internal/fields":       {"tree", "internal/expand"},
 	"internal/revision":     {"spec", "tree"},
 	"internal/usagehistory": {"usage"},
 	"internal/pipenet":      {},
