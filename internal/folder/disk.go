@@ -8,6 +8,8 @@ import (
 	"path/filepath"
 
 	"golang.org/x/sys/unix"
+
+	"github.com/selfware/selfware/internal/linux"
 )
 
 // The modes of folders and files while they are being written.
@@ -23,7 +25,8 @@ const writebackBytes = 8 << 20
 type disk interface {
 	writeAt(f *os.File, data []byte, offset int64) error
 	syncFile(f *os.File) error
-	syncFileSystem(f *os.File) error
+	syncWrittenFiles(writes *linux.WriteWatch) error
+	syncFileSystem(writes *linux.WriteWatch) error
 	renameFolder(from, to string) error
 	// link gives the file with a name in one folder the same name in another folder.
 	link(from, to *os.Root, name string) error
@@ -45,7 +48,9 @@ func (realDisk) writeAt(f *os.File, data []byte, offset int64) error {
 
 func (realDisk) syncFile(f *os.File) error { return f.Sync() }
 
-func (realDisk) syncFileSystem(f *os.File) error { return unix.Syncfs(int(f.Fd())) }
+func (realDisk) syncWrittenFiles(writes *linux.WriteWatch) error { return writes.SyncFiles() }
+
+func (realDisk) syncFileSystem(writes *linux.WriteWatch) error { return writes.SyncFileSystem() }
 
 // renameFolder fails with an error that matches fs.ErrExist if the new name is taken.
 func (realDisk) renameFolder(from, to string) error { return os.Rename(from, to) }

@@ -28,9 +28,9 @@
 //   - A file changes while it is scanned or sent, or a stored file is damaged: a [ChangedError] names the file.
 //   - A block arrives damaged: [ErrBadStream]. The block is not written, and the blocks before it are kept.
 //   - A stream ends early: [io.ErrUnexpectedEOF]. The blocks that arrived are kept.
-//   - The process is killed or the power fails: the next Writer hashes the partial folder and keeps what is right.
+//   - The process is killed or the power fails: the next Writer hashes what the disk has, and keeps what is right.
 //   - The process is killed just after the rename: the folder is complete, but a power cut could still undo the
 //     rename. Sync the parent before telling others about a folder that was found at startup.
 //   - The disk is full: [IsNoSpace] is true of the error. The partial folder stays, so the copy can be resumed.
-//   - A sync fails: the partial folder is deleted, because reading it no longer shows what is on the disk.
+//   - The disk refuses a write, even for a moment: Finish fails, and deletes the partial folder.
 package folder

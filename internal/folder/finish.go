@@ -141,13 +141,13 @@ func setSize(f *os.File, size int64) error {
 
 // syncContent saves everything in the partial folder, including what an earlier Writer wrote.
 func (w *Writer) syncContent() error {
-	if len(w.manifest.Entries) > maxSeparateSyncs {
-		f, err := w.root.Open(".")
-		if err != nil {
-			return fileError("sync", w.partial, err)
-		}
-		defer f.Close()
-		return fileError("sync", w.partial, w.disk.syncFileSystem(f))
+	// A link cannot be opened, so only syncfs is certain to save its owner.
+	hasLinkOwners := w.setsOwners && slices.ContainsFunc(w.manifest.Entries, func(e Entry) bool { return e.Kind == Symlink })
+	if len(w.manifest.Entries) > maxSeparateSyncs || hasLinkOwners {
+		return fileError("sync", w.partial, w.disk.syncFileSystem(w.writes))
+	}
+	if err := w.disk.syncWrittenFiles(w.writes); err != nil {
+		return fileError("sync", w.partial, err)
 	}
 	for _, e := range slices.Backward(w.manifest.Entries) {
 		// A link is saved with its folder. Opening it could follow it, even if it is a hard link.

@@ -20,6 +20,8 @@ import (
 	"golang.org/x/sys/unix"
 
 	"github.com/selfware/selfware/internal/image/layout"
+
+	"github.com/selfware/selfware/internal/linux"
 )
 
 // node is an entry of a folder as tests see it, without using the code under test.
@@ -260,8 +262,9 @@ func (d destination) completeFrom(t testing.TB, source sourceFolder, disk disk) 
 // unsyncedDisk keeps tests from waiting for the disk.
 type unsyncedDisk struct{ realDisk }
 
-func (unsyncedDisk) syncFile(*os.File) error       { return nil }
-func (unsyncedDisk) syncFileSystem(*os.File) error { return nil }
+func (unsyncedDisk) syncFile(*os.File) error                  { return nil }
+func (unsyncedDisk) syncWrittenFiles(*linux.WriteWatch) error { return nil }
+func (unsyncedDisk) syncFileSystem(*linux.WriteWatch) error   { return nil }
 
 // receiveStream reads a stream of blocks to its end and calls Put for each, as a store does.
 func receiveStream(w *Writer, r io.Reader) error {

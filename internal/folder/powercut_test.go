@@ -14,6 +14,7 @@ import (
 	"testing"
 
 	"github.com/selfware/selfware/internal/image/layout"
+	"github.com/selfware/selfware/internal/linux"
 	"github.com/selfware/selfware/internal/test/need"
 	"github.com/selfware/selfware/internal/test/seed"
 )
@@ -148,7 +149,10 @@ func (d *modelDisk) syncFile(f *os.File) error {
 	return nil
 }
 
-func (d *modelDisk) syncFileSystem(*os.File) error {
+// syncWrittenFiles saves nothing in the model, which does not tell the content of a file from its mode.
+func (d *modelDisk) syncWrittenFiles(*linux.WriteWatch) error { return nil }
+
+func (d *modelDisk) syncFileSystem(*linux.WriteWatch) error {
 	d.beforeOperation()
 	d.names, d.saved = []string{d.currentName()}, readNodes(d.t, d.currentName())
 	for p := range d.saved {

@@ -8,6 +8,8 @@ import (
 	"os"
 	"path"
 	"slices"
+
+	"github.com/selfware/selfware/internal/linux"
 )
 
 // openPartial opens the partial folder. It creates the folder if necessary. If an interrupted Finish has left the
@@ -27,8 +29,16 @@ func (w *Writer) openPartial() error {
 		return fileError("create", w.partial, err)
 	}
 	root, err := openFolder(w.partial)
+	if err != nil {
+		return fileError("open", w.partial, err)
+	}
+	w.writes, err = linux.WatchWrites(w.partial, maxSeparateSyncs)
+	if err != nil {
+		root.Close()
+		return fileError("open", w.partial, err)
+	}
 	w.root = root
-	return fileError("open", w.partial, err)
+	return nil
 }
 
 // removeForeignPartial removes a partial image that another user has begun. That user could reach the setuid programs in
@@ -47,6 +57,9 @@ func (w *Writer) resumePartial(ctx context.Context) error {
 	var files []int
 	if err := w.resumeFolder(ctx, ".", &files); err != nil {
 		return err
+	}
+	if len(files) > 0 {
+		w.writes.ForgetFailures() // resumeFile finds out what the disk has
 	}
 	for _, entry := range files {
 		if err := w.resumeFile(ctx, entry, buf); err != nil {
@@ -137,6 +150,10 @@ func (w *Writer) resumeFile(ctx context.Context, entry int, buf []byte) error {
 	}
 	if err := w.openFile(entry); err != nil {
 		return err
+	}
+	// The page cache may have data of an earlier Writer that the disk has refused.
+	if err := linux.DropCache(w.file); err != nil {
+		return fileError("read", e.Path, err)
 	}
 	first := w.index.Number(entry, 0)
 	for block, hash := range e.Blocks {

@@ -7,6 +7,9 @@ import (
 	"os"
 	"path/filepath"
 	"sync"
+	"syscall"
+
+	"github.com/selfware/selfware/internal/linux"
 )
 
 // Writer builds a shipped folder or an image under a temporary name, and gives it its final name when it is complete and
@@ -22,6 +25,8 @@ type Writer struct {
 	mu sync.Mutex
 	// root is the partial folder. It is nil after Close and Finish.
 	root *os.Root
+	// writes is open while root is.
+	writes *linux.WriteWatch
 	// written says for each block whether its place on disk has the right content.
 	written      []bool
 	missingBytes int64
@@ -61,6 +66,9 @@ func newWriter(ctx context.Context, partial, final string, m *Manifest, d disk, 
 	}
 	if err := w.resumePartial(ctx); err != nil {
 		w.Close()
+		if errors.Is(err, syscall.EIO) { // every later Writer would fail at the same place
+			err = errors.Join(err, RemoveAll(w.partial))
+		}
 		return nil, err
 	}
 	return w, nil
@@ -81,6 +89,7 @@ func (w *Writer) closeRoot() error {
 		return nil
 	}
 	w.parents.close()
+	w.writes.Close()
 	err := errors.Join(w.closeFile(), w.root.Close())
 	w.root = nil
 	return err
@@ -218,6 +227,7 @@ func (w *Writer) openFile(entry int) error {
 	if err != nil {
 		return fileError("create", path, err)
 	}
+	w.writes.Add(f)
 	w.file, w.entry = f, entry
 	return nil
 }
