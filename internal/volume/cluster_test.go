@@ -15,6 +15,7 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/selfware/selfware/internal/linux"
 	"github.com/selfware/selfware/internal/pipenet"
 	"github.com/selfware/selfware/internal/store/plan"
 	"github.com/selfware/selfware/internal/wait"
@@ -148,8 +149,9 @@ func (n *testNode) start() {
 }
 
 // syncData records what a power cut would keep.
-func (n *testNode) syncData(dir string, paths []string) error {
+func (n *testNode) syncData(writes *linux.WriteWatch, paths []string) error {
 	var hook func() error
+	dir := writes.Dir()
 	n.set(func() {
 		hook = n.onSync
 		for name, content := range readFiles(dir) {

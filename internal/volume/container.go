@@ -88,13 +88,18 @@ func fillEmptyVolume(path string, content *os.File) error {
 	if err := os.RemoveAll(filling); err != nil {
 		return err
 	}
+	writes, err := linux.WatchWrites(filepath.Dir(path), 0)
+	if err != nil {
+		return err
+	}
+	defer writes.Close()
 	copying := exec.Command("cp", "-a", "/proc/self/fd/3/.", filling)
 	copying.ExtraFiles = []*os.File{content}
 	if output, err := copying.CombinedOutput(); err != nil {
 		return fmt.Errorf("cannot copy what the image has at its path: %w: %.200q", err, output)
 	}
 	if !isEmptyFolder(filling) {
-		if err := syncFileSystem(filling); err != nil {
+		if err := writes.SyncFileSystem(); err != nil {
 			return err
 		}
 	}

@@ -3,12 +3,14 @@ package volume
 import (
 	"context"
 	"errors"
+	"fmt"
 	"io"
 	"io/fs"
 	"net/http"
 	"os"
 	"time"
 
+	"github.com/selfware/selfware/internal/linux"
 	"github.com/selfware/selfware/internal/store/plan"
 )
 
@@ -78,10 +80,17 @@ func (j *job) receiveArchive(v plan.Volume) error {
 	if err := j.makeFolders([]plan.Volume{v}); err != nil {
 		return err
 	}
-	var err error
+	writes, err := linux.WatchWrites(j.dataDir(v), 0)
+	if err != nil {
+		return err
+	}
+	defer writes.Close()
 	j.m.cfg.InBackground(func() { err = unpack(j.ctx, j.dataDir(v), a.body, j.m.cfg.Free, j.addProgress) })
 	if err != nil {
 		return err
 	}
-	return j.m.syncData(j.dataDir(v), nil)
+	if err := j.m.syncData(writes, nil); err != nil {
+		return fmt.Errorf("%w: %w", errSync, err)
+	}
+	return nil
 }

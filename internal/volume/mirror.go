@@ -14,6 +14,7 @@ import (
 	"golang.org/x/sys/unix"
 
 	"github.com/selfware/selfware/internal/folder"
+	"github.com/selfware/selfware/internal/linux"
 )
 
 const (
@@ -38,21 +39,39 @@ type mirror struct {
 	dirty map[string]bool
 	// synced is set after the first sync. Until then, what an earlier process wrote may not be on the disk.
 	synced    bool
+	writes    *linux.WriteWatch
 	file      currentFile
 	unflushed int
 }
 
-// openMirror hashes what a folder has. inBackground is scanner.inBackground.
+// openMirror hashes what the disk has of a folder. inBackground is scanner.inBackground. The caller must close the mirror.
 func openMirror(ctx context.Context, root string, inBackground func(work func())) (*mirror, error) {
-	have, err := (&scanner{inBackground: inBackground}).scan(ctx, root)
+	writes, err := linux.WatchWrites(root, maxSeparateSyncs)
 	if err != nil {
 		return nil, err
 	}
-	c := &mirror{root: root, have: have, dirty: map[string]bool{}, synced: len(have.Entries) == 1}
+	if !isEmptyFolder(root) {
+		writes.ForgetFailures() // the scan finds out what an earlier process has really saved
+	}
+	have, err := (&scanner{inBackground: inBackground, fromDisk: true}).scan(ctx, root)
+	if err != nil {
+		writes.Close()
+		return nil, err
+	}
+	c := &mirror{root: root, have: have, dirty: map[string]bool{}, synced: len(have.Entries) == 1, writes: writes}
 	c.file.open = func(name string) (*os.File, error) {
-		return os.OpenFile(c.pathOf(name), os.O_WRONLY|unix.O_NOFOLLOW, 0)
+		f, err := os.OpenFile(c.pathOf(name), os.O_WRONLY|unix.O_NOFOLLOW, 0)
+		if err == nil {
+			writes.Add(f)
+		}
+		return f, err
 	}
 	return c, nil
+}
+
+func (c *mirror) close() {
+	c.file.close()
+	c.writes.Close()
 }
 
 func (c *mirror) pathOf(name string) string { return filepath.Join(c.root, name) }
@@ -230,9 +249,9 @@ func (c *mirror) writeBlock(b folder.Block, data []byte, hash folder.Hash, space
 var errSync = errors.New("cannot sync the copy")
 
 // setAttributesAndSync sets the attributes of the entries that have changed, each before its parent's, and syncs them.
-func (c *mirror) setAttributesAndSync(syncData func(dir string, paths []string) error) error {
+func (c *mirror) setAttributesAndSync(syncData func(writes *linux.WriteWatch, paths []string) error) error {
 	c.file.close()
-	paths := []string{}
+	paths, syncAll := []string{}, !c.synced
 	for i := range slices.Backward(c.have.Entries) {
 		e := &c.have.Entries[i]
 		if !c.dirty[e.Path] || e.Kind == folder.HardLink {
@@ -241,29 +260,30 @@ func (c *mirror) setAttributesAndSync(syncData func(dir string, paths []string) 
 		if err := setAttributes(c.pathOf(e.Path), e); err != nil {
 			return writeError(e.Path, err)
 		}
-		if e.Kind == folder.Symlink {
-			paths = append(paths, path.Dir(e.Path)) // a link cannot be opened, and is saved with its folder
-		} else {
-			paths = append(paths, e.Path)
-		}
+		// Other entries cannot be opened, and syncing their folder need not save their owners.
+		syncAll = syncAll || e.Kind != folder.Dir && e.Kind != folder.File
+		paths = append(paths, e.Path)
 	}
-	if !c.synced || len(paths) > maxSeparateSyncs {
+	if syncAll || len(paths) > maxSeparateSyncs {
 		paths = nil
 	}
-	if err := syncData(c.root, paths); err != nil {
+	if err := syncData(c.writes, paths); err != nil {
 		return fmt.Errorf("%w: %w", errSync, err)
 	}
 	c.dirty, c.synced = map[string]bool{}, true
 	return nil
 }
 
-// syncEntries writes files and folders below dir to disk. If paths is nil, it writes everything.
-func syncEntries(dir string, paths []string) error {
+// syncEntries writes files and folders below the watched folder to disk. If paths is nil, it writes everything.
+func syncEntries(writes *linux.WriteWatch, paths []string) error {
 	if paths == nil {
-		return syncFileSystem(dir)
+		return writes.SyncFileSystem()
+	}
+	if err := writes.SyncFiles(); err != nil {
+		return err
 	}
 	for _, name := range paths {
-		f, err := os.Open(filepath.Join(dir, name))
+		f, err := os.Open(filepath.Join(writes.Dir(), name))
 		if err == nil {
 			err = cmp.Or(f.Sync(), f.Close())
 		}

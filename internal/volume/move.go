@@ -54,7 +54,7 @@ func (j *job) copyFromSource(volumes []plan.Volume) error {
 		err = mv.passWithRetries(j.ctx, true)
 	}
 	for _, c := range mv.mirrors {
-		c.file.close()
+		c.close()
 	}
 	if errors.Is(err, errSync) {
 		for _, v := range volumes {

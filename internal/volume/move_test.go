@@ -57,21 +57,21 @@ func TestMoveFollowsChangesOfKind(t *testing.T) {
 	})
 }
 
-func TestMoveCopiesWritesThroughMmap(t *testing.T) {
-	runCluster(t, func(c *testCluster) {
-		c.create(c.a)
-		c.write("mapped", randomBytes(1, folder.BlockSize))
-		f, err := os.OpenFile(c.path("mapped"), os.O_RDWR, 0)
-		c.must(err)
-		page, err := unix.Mmap(int(f.Fd()), 0, 4096, unix.PROT_WRITE|unix.PROT_READ, unix.MAP_SHARED)
-		c.must(errors.Join(err, f.Close()))
-		page[0]++ // only this first write changes the file's times
-		letFilesSettle()
-		c.precopy()
-		page[0]++
-		c.must(unix.Munmap(page))
-		c.finishMove()
-	})
+func TestMoveCopiesWritesThroughMmap(t *testing.T) { runCluster(t, (*testCluster).moveWhileMapped) }
+
+func (c *testCluster) moveWhileMapped() {
+	c.create(c.a)
+	c.write("mapped", randomBytes(1, folder.BlockSize))
+	f, err := os.OpenFile(c.path("mapped"), os.O_RDWR, 0)
+	c.must(err)
+	page, err := unix.Mmap(int(f.Fd()), 0, 4096, unix.PROT_WRITE|unix.PROT_READ, unix.MAP_SHARED)
+	c.must(errors.Join(err, f.Close()))
+	page[0]++ // only this first write changes the file's times
+	letFilesSettle()
+	c.precopy()
+	page[0]++
+	c.must(unix.Munmap(page))
+	c.finishMove()
 }
 
 func TestOnlySettledFilesAreSkipped(t *testing.T) {

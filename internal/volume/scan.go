@@ -18,6 +18,7 @@ import (
 	"golang.org/x/sys/unix"
 
 	"github.com/selfware/selfware/internal/folder"
+	"github.com/selfware/selfware/internal/linux"
 )
 
 const (
@@ -48,6 +49,8 @@ type scanner struct {
 	settleTime       time.Duration
 	// written, if it is not nil, has the hashes of the files, so that no content is read.
 	written *folder.Manifest
+	// fromDisk bypasses the page cache, which may have data that the disk has refused.
+	fromDisk bool
 	// inBackground, if it is not nil, lowers the priority of the goroutines that hash; see Config.InBackground.
 	inBackground func(work func())
 
@@ -231,6 +234,11 @@ func (s *scanner) addFile(at int, name, entryPath string, st *unix.Stat_t) error
 		}
 		return f.Close()
 	}
+	if s.fromDisk {
+		if err := linux.DropCache(f); err != nil {
+			return errors.Join(err, f.Close())
+		}
+	}
 	if s.settled != nil && now-st.Ctim.Nano() >= int64(s.settleTime) && hasNoWriter(f) {
 		s.settled[inodeOf(st)] = settledFile{ctime: st.Ctim, entry: e}
 	}
@@ -243,6 +251,14 @@ func fileClock() int64 {
 	var now unix.Timespec
 	_ = unix.ClockGettime(unix.CLOCK_REALTIME, &now) // after a failure, no file seems old
 	return now.Nano()
+}
+
+// canSettleFiles reports whether the file system of dir is known to keep the promise of settledFile. Not all do. On tmpfs,
+// a write through a new mapping need not change the ctime. On overlayfs, a mapping does not prevent a lease.
+func canSettleFiles(dir string) bool {
+	var st unix.Statfs_t
+	known := []uint32{unix.EXT4_SUPER_MAGIC, unix.XFS_SUPER_MAGIC, unix.BTRFS_SUPER_MAGIC}
+	return unix.Statfs(dir, &st) == nil && slices.Contains(known, uint32(st.Type))
 }
 
 // hasNoWriter reports whether it is certain that no process has a file open or mapped for writing. The kernel grants a

@@ -90,8 +90,7 @@ func (m *Manager) scanOutgoing(ctx context.Context, v plan.Volume, move uint64, 
 	}
 	key, dir := scanKey{move, v.Name}, Path(m.cfg.Place.Store, v.Name)
 	s := &scanner{live: !result.final, settleTime: m.settleTime, inBackground: m.backgroundUnless(result.final)}
-	// On tmpfs, a write through a new mapping need not change the ctime, so no file counts as settled there.
-	if !result.final && checkFileSystem(dir, false) == nil {
+	if !result.final && canSettleFiles(dir) {
 		s.settled = map[inode]settledFile{}
 	}
 	m.mu.Lock()
