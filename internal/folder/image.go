@@ -70,6 +70,8 @@ func checkImageEntry(e *Entry) error {
 		return fmt.Errorf("an image may have only %q and %q at its top", layout.RootFolder, layout.ConfigFile)
 	case e.Kind == HardLink && !isInRootFolder(e.Target):
 		return errors.New("a hard link must refer to a file of the image")
+	case e.Kind.IsSpecial():
+		return errors.New("an image cannot have pipes or devices")
 	case e.UID >= layout.IDCount || e.GID >= layout.IDCount:
 		return fmt.Errorf("the owner is %d:%d, but the ids in an image must be below %d", e.UID, e.GID, layout.IDCount)
 	}

@@ -44,7 +44,20 @@ const (
 	File
 	Symlink
 	HardLink
+	// Only the manifest of a volume may have these kinds. Version 0.3 does not know them.
+	Pipe
+	CharDevice
+	BlockDevice
 )
+
+// IsDevice reports whether the kind is CharDevice or BlockDevice.
+func (k Kind) IsDevice() bool { return k == CharDevice || k == BlockDevice }
+
+// IsSpecial reports whether the kind is a named pipe or a device.
+func (k Kind) IsSpecial() bool { return k == Pipe || k.IsDevice() }
+
+// DeviceFormat is the format of a device's Target, which has its major and its minor number.
+const DeviceFormat = "%d:%d"
 
 // Xattr is an extended attribute, such as security.capability or system.posix_acl_access.
 type Xattr struct {
@@ -52,7 +65,7 @@ type Xattr struct {
 	Value []byte
 }
 
-// Entry is a folder, a file or a link. A HardLink has only Path, Kind and Target.
+// Entry is a folder, a file, a link, a named pipe or a device. A HardLink has only Path, Kind and Target.
 type Entry struct {
 	// Path is relative to the folder, with slashes. The folder itself is ".". It need not be UTF-8.
 	Path string
@@ -65,7 +78,8 @@ type Entry struct {
 	// Size is the length of a File, and Blocks has the hashes of its BlockCount(Size) blocks.
 	Size   int64
 	Blocks []Hash
-	// Target is the text of a Symlink. For a HardLink it is the Path of an earlier File or Symlink.
+	// Target is the text of a Symlink, or the number of a device. For a HardLink it is the Path of an earlier entry
+	// that is neither a Dir nor a HardLink.
 	Target string
 	// Xattrs are sorted by name.
 	Xattrs []Xattr

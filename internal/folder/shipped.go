@@ -41,6 +41,8 @@ func (m *Manifest) CheckShipped() error {
 		switch {
 		case e.Kind == HardLink:
 			return fmt.Errorf("%q: shipped files cannot be hard links", e.Path)
+		case e.Kind.IsSpecial():
+			return fmt.Errorf("%q: shipped files cannot be pipes or devices", e.Path)
 		case e.UID != 0 || e.GID != 0 || len(e.Xattrs) > 0:
 			return fmt.Errorf("%q: shipped files cannot have an owner or extended attributes", e.Path)
 		case e.Mode != shippedMode(e.Kind, e.Mode):

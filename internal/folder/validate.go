@@ -79,7 +79,7 @@ func (m *Manifest) validateEntry(i int) error {
 		}
 	}
 	switch {
-	case e.Kind < Dir || e.Kind > HardLink:
+	case e.Kind < Dir || e.Kind > BlockDevice:
 		return fmt.Errorf("unknown kind of entry %d", e.Kind)
 	case e.Mode > 0o7777:
 		return fmt.Errorf("invalid mode %#o", e.Mode)
@@ -87,8 +87,8 @@ func (m *Manifest) validateEntry(i int) error {
 		return fmt.Errorf("invalid size %d", e.Size)
 	case len(e.Blocks) != BlockCount(e.Size):
 		return fmt.Errorf("%d blocks do not match a size of %d bytes", len(e.Blocks), e.Size)
-	case (e.Target != "") != (e.Kind == Symlink || e.Kind == HardLink):
-		return errors.New("a link must have a target, and other entries must have none")
+	case (e.Target != "") != (e.Kind == Symlink || e.Kind == HardLink || e.Kind.IsDevice()):
+		return errors.New("a device or a link must have a target, and other entries must have none")
 	case len(e.Target) > maxPathLen || strings.Contains(e.Target, "\x00"):
 		return errors.New("the link's target is too long or contains a zero byte")
 	case e.Kind == HardLink:
@@ -135,7 +135,7 @@ func validateHardLink(earlier *Manifest, e *Entry) error {
 		return errors.New("a hard link has no mode, owner, time or attributes of its own")
 	}
 	i, found := earlier.Find(e.Target)
-	if !found || earlier.Entries[i].Kind != File && earlier.Entries[i].Kind != Symlink {
+	if !found || earlier.Entries[i].Kind == Dir || earlier.Entries[i].Kind == HardLink {
 		return errors.New("a hard link must refer to an earlier file")
 	}
 	return nil

@@ -47,6 +47,7 @@ func TestExportAndImportKeepEverything(t *testing.T) {
 	runCluster(t, func(c *testCluster) {
 		c.create(c.a)
 		c.writeVariety()
+		c.write("large", randomBytes(2, 2<<20))       // more than the buffers hold, so the export lasts until it is read
 		c.must(os.Chmod(c.path("base/table"), 0o750)) // an import does not keep its setuid bit
 		want := describeTree(c.T, c.a.data())
 		stream, err := c.export()
@@ -120,8 +121,8 @@ func TestImportRefusesBadArchives(t *testing.T) {
 func TestImportLeavesOutDevicesAndImpliesFolders(t *testing.T) {
 	runCluster(t, func(c *testCluster) {
 		c.begin(plan.Import, c.a)
-		file := tar.Header{Name: "a/b/file", Size: 3, Uid: 999}
-		c.must(c.sendArchive(c.a, c.last, archiveOf(tar.Header{Name: "null", Typeflag: tar.TypeChar}, file, file)))
+		file, link := tar.Header{Name: "a/b/file", Size: 3, Uid: 999}, tar.Header{Name: "link", Typeflag: tar.TypeLink, Linkname: "null", Uid: 999}
+		c.must(c.sendArchive(c.a, c.last, archiveOf(tar.Header{Name: "null", Typeflag: tar.TypeChar}, link, file, file)))
 		c.complete()
 		info, err := os.Stat(c.a.data())
 		c.must(err)

@@ -32,7 +32,7 @@ func keepSettable(e *folder.Entry, uid, gid int) {
 	})
 }
 
-// setAttributes sets the owner, the extended attributes, the mode and the time of a file, a folder or a symbolic link.
+// setAttributes sets the owner, the extended attributes, the mode and the time of any entry but a hard link.
 // The owner comes first, because changing it clears setuid bits and capabilities.
 func setAttributes(full string, e *folder.Entry) error {
 	if err := os.Lchown(full, int(e.UID), int(e.GID)); err != nil {
@@ -78,13 +78,31 @@ func listXattrs(list func([]byte) (int, error)) ([]string, error) {
 }
 
 // readXattrs returns the portable extended attributes of an open file, sorted by name.
-func readXattrs(fd int) (xattrs []folder.Xattr, err error) {
-	names, err := listXattrs(func(p []byte) (int, error) { return unix.Flistxattr(fd, p) })
+func readXattrs(fd int) ([]folder.Xattr, error) {
+	return collectXattrs(
+		func(p []byte) (int, error) { return unix.Flistxattr(fd, p) },
+		func(name string, p []byte) (int, error) { return unix.Fgetxattr(fd, name, p) })
+}
+
+// readXattrsOfPath is like readXattrs, for an entry that must not be opened.
+func readXattrsOfPath(path string) ([]folder.Xattr, error) {
+	return collectXattrs(
+		func(p []byte) (int, error) { return unix.Llistxattr(path, p) },
+		func(name string, p []byte) (int, error) { return unix.Lgetxattr(path, name, p) })
+}
+
+// pathInOpenFolder returns a path for a name in the open folder at, for the system calls that take no folder.
+func pathInOpenFolder(at int, name string) string {
+	return fmt.Sprintf("/proc/self/fd/%d/%s", at, name)
+}
+
+func collectXattrs(list func([]byte) (int, error), get func(string, []byte) (int, error)) (xattrs []folder.Xattr, err error) {
+	names, err := listXattrs(list)
 	if err != nil {
 		return nil, err
 	}
 	for _, name := range names {
-		value, err := readSized(func(p []byte) (int, error) { return unix.Fgetxattr(fd, name, p) })
+		value, err := readSized(func(p []byte) (int, error) { return get(name, p) })
 		if err != nil {
 			return nil, err
 		}

@@ -42,10 +42,11 @@ type testCluster struct {
 
 // testNode is a Manager with a server, on a disk that can lose power.
 type testNode struct {
-	c     *testCluster
-	place Place
-	plans []sentPlan
-	stop  func()
+	c        *testCluster
+	place    Place
+	plans    []sentPlan
+	isWorker bool
+	stop     func()
 	// backgroundCalls counts the calls of Config.InBackground.
 	backgroundCalls atomic.Int64
 
@@ -265,7 +266,7 @@ func (c *testCluster) publish(nodes ...*testNode) {
 		}
 		if c.transfer != nil && c.target != nil {
 			t := *c.transfer
-			t.Peer = plan.Peer{ID: c.other(n).place.Node, Name: c.other(n).place.Node}
+			t.Peer = plan.Peer{ID: c.other(n).place.Node, Name: c.other(n).place.Node, Worker: c.other(n).isWorker}
 			if n == c.target {
 				p.Incoming = []plan.Transfer{t}
 			} else if t.Kind == plan.Move {

@@ -21,30 +21,42 @@ const fillingFolder = "filling"
 // PrepareForContainer makes the volume at path usable for a container whose user has these ids on the machine.
 //
 // At its first use by a container, an empty volume gets a copy of content, which is the image's folder at the volume's
-// place and may be nil. A volume that has data keeps its owners, as the container sees them. After that, the volume is
-// given to the container's user as by ChangeOwner.
+// place and may be nil. A volume that has data keeps its owners, as the container sees them. The top folder of an imported
+// volume gets the mode that it had in the archive. After that, the volume is given to the container's user as by
+// ChangeOwner.
 func PrepareForContainer(path string, content *os.File, uid, gid int) error {
 	if err := closeToMachineUsers(filepath.Dir(path)); err != nil {
 		return err
 	}
-	var st unix.Stat_t
-	if err := unix.Lstat(path, &st); err != nil {
-		return &fs.PathError{Op: "stat", Path: path, Err: err}
-	}
-	var err error
-	switch {
-	case layout.IsContainerID(st.Uid):
-	case !isEmptyFolder(path):
-		err = changeAllOwners(path, idInContainer, idInContainer)
-	case content != nil:
-		err = fillEmptyVolume(path, content)
-	default:
-		err = errors.Join(os.Chmod(path, 0o755), os.Chown(path, layout.FirstID, layout.FirstID))
-	}
-	if err != nil || uid == layout.FirstID {
+	r, err := finishInterruptedChange(path)
+	if err != nil {
 		return err
 	}
-	return changeOwner(path, uid, gid)
+	top, err := readOwner(path)
+	if err != nil {
+		return err
+	}
+	mayHaveRun := r.mayHaveRunUnrecorded(path)
+	if !top.isInContainer() && isEmptyFolder(path) && (content != nil || r.TopMode == nil) {
+		if err := initializeVolume(path, content); err != nil {
+			return err
+		}
+		r, mayHaveRun = ownerRecord{TopMode: r.TopMode}, false
+	}
+	if r.TopMode != nil {
+		if err := unix.Chmod(path, *r.TopMode); err != nil {
+			return &fs.PathError{Op: "chmod", Path: path, Err: err}
+		}
+	}
+	return giveToUser(path, r, owner{uint32(uid), uint32(gid)}, mayHaveRun)
+}
+
+// initializeVolume gives an empty volume a copy of content. If content is nil, the volume goes to the root of containers.
+func initializeVolume(path string, content *os.File) error {
+	if content != nil {
+		return fillEmptyVolume(path, content)
+	}
+	return errors.Join(os.Chmod(path, 0o755), os.Chown(path, layout.FirstID, layout.FirstID))
 }
 
 // closeToMachineUsers lets only root and containers reach the data in dir, because a container can create setuid programs.

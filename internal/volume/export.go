@@ -10,8 +10,10 @@ import (
 	"net/http"
 	"os"
 	"path"
+	"path/filepath"
 	"slices"
 	"sync"
+	"syscall"
 	"time"
 
 	"golang.org/x/sys/unix"
@@ -68,15 +70,27 @@ func (m *Manager) waitInstalled(ctx context.Context, name string, generation uin
 type packer struct {
 	ctx  context.Context
 	root *os.Root
-	out  *tar.Writer
+	// out writes to raw. writeSparseFile writes to raw itself, between two entries of out.
+	out         *tar.Writer
+	raw         io.Writer
+	sparseFiles int
+	// topMode is ownerRecord.TopMode.
+	topMode *uint32
 	// linked has the first name of each file with several names.
 	linked map[inode]string
 	buffer []byte
 }
 
-// pack writes a folder as a tar archive, without its devices, sockets and pipes.
+// pack writes the data of a volume as a tar archive, without its sockets.
 func pack(ctx context.Context, root *os.Root, w io.Writer) error {
-	p := &packer{ctx: ctx, root: root, out: tar.NewWriter(w), linked: map[inode]string{}, buffer: make([]byte, folder.BlockSize)}
+	record, err := readRecord(root.Name())
+	if err != nil {
+		return err
+	}
+	p := &packer{
+		ctx: ctx, root: root, out: tar.NewWriter(w), raw: w, topMode: record.TopMode,
+		linked: map[inode]string{}, buffer: make([]byte, folder.BlockSize),
+	}
 	if err := p.writeTree("."); err != nil {
 		return err
 	}
@@ -100,17 +114,20 @@ func (p *packer) writeTree(name string) error {
 // writeEntry writes one entry. For a folder, it returns the names in it.
 func (p *packer) writeEntry(name string) (children []string, err error) {
 	info, err := p.root.Lstat(name)
-	if err != nil || info.Mode().Type()&^(fs.ModeDir|fs.ModeSymlink) != 0 {
+	if err != nil || info.Mode().Type() == fs.ModeSocket {
 		return nil, err
 	}
 	st := statOf(info)
 	h := &tar.Header{Format: tar.FormatPAX, Name: name, Mode: int64(st.Mode & 0o7777), Uid: int(st.Uid), Gid: int(st.Gid), ModTime: info.ModTime()}
+	if name == "." && p.topMode != nil {
+		h.Mode = int64(*p.topMode)
+	}
 	file := inode{st.Dev, st.Ino}
 	if first, seen := p.linked[file]; seen {
 		h.Typeflag, h.Linkname = tar.TypeLink, first
 		return nil, p.out.WriteHeader(h)
 	}
-	if st.Nlink > 1 && !info.IsDir() {
+	if st.Nlink > 1 && info.Mode()&(fs.ModeDir|fs.ModeDevice) == 0 { // an import leaves out devices, so nothing may link to them
 		p.linked[file] = name
 	}
 	if info.Mode().Type() == fs.ModeSymlink {
@@ -121,6 +138,9 @@ func (p *packer) writeEntry(name string) (children []string, err error) {
 		}
 		return nil, p.out.WriteHeader(h)
 	}
+	if info.Mode()&(fs.ModeNamedPipe|fs.ModeDevice) != 0 {
+		return nil, p.writeSpecial(h, st)
+	}
 	f, err := p.root.OpenFile(name, os.O_RDONLY|unix.O_NONBLOCK, 0)
 	if err != nil {
 		return nil, err
@@ -130,19 +150,46 @@ func (p *packer) writeEntry(name string) (children []string, err error) {
 	if err != nil {
 		return nil, err
 	}
-	h.PAXRecords = map[string]string{}
-	for _, x := range xattrs {
-		h.PAXRecords[xattrRecord+x.Name] = string(x.Value)
-	}
+	h.PAXRecords = recordsOf(xattrs)
 	if info.IsDir() {
 		h.Typeflag, h.Name = tar.TypeDir, name+"/"
 		children, err = f.Readdirnames(0)
 		return children, cmp.Or(err, p.out.WriteHeader(h))
 	}
 	h.Typeflag, h.Size = tar.TypeReg, info.Size()
-	if err := p.out.WriteHeader(h); err != nil {
-		return nil, err
+	return nil, p.writeFile(h, f)
+}
+
+func recordsOf(xattrs []folder.Xattr) map[string]string {
+	records := map[string]string{}
+	for _, x := range xattrs {
+		records[xattrRecord+x.Name] = string(x.Value)
 	}
-	_, err = io.CopyBuffer(p.out, struct{ io.Reader }{f}, p.buffer) // without WriteTo, which allocates a buffer
-	return nil, cmp.Or(err, p.out.Flush())
+	return records
+}
+
+// writeSpecial writes a pipe or a device.
+func (p *packer) writeSpecial(h *tar.Header, st *syscall.Stat_t) error {
+	xattrs, err := readXattrsOfPath(filepath.Join(p.root.Name(), h.Name))
+	if err != nil {
+		return err
+	}
+	h.Typeflag = map[uint32]byte{unix.S_IFIFO: tar.TypeFifo, unix.S_IFCHR: tar.TypeChar, unix.S_IFBLK: tar.TypeBlock}[st.Mode&unix.S_IFMT]
+	h.Devmajor, h.Devminor, h.PAXRecords = int64(unix.Major(st.Rdev)), int64(unix.Minor(st.Rdev)), recordsOf(xattrs)
+	return p.out.WriteHeader(h)
+}
+
+func (p *packer) writeFile(h *tar.Header, f *os.File) error {
+	regions, err := listDataRegions(f, h.Size, maxRegions)
+	if err != nil {
+		return err
+	}
+	if h.Size-totalSize(regions) >= minSavedBytes {
+		return p.writeSparseFile(h, f, regions)
+	}
+	if err := p.out.WriteHeader(h); err != nil {
+		return err
+	}
+	_, err = io.CopyBuffer(p.out, io.NewSectionReader(f, 0, h.Size+1), p.buffer) // a file that has grown is an error
+	return cmp.Or(err, p.out.Flush())
 }

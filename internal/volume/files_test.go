@@ -33,7 +33,7 @@ func describeTree(t *testing.T, dir string) map[string]string {
 	t.Helper()
 	entries, firstNames := map[string]string{}, map[uint64]string{}
 	err := filepath.Walk(dir, func(full string, info fs.FileInfo, err error) error {
-		if err != nil || info.Mode()&fs.ModeNamedPipe != 0 {
+		if err != nil {
 			return err
 		}
 		name, st := "."+strings.TrimPrefix(full, dir), statOf(info)
@@ -47,7 +47,7 @@ func describeTree(t *testing.T, dir string) map[string]string {
 		target, _ := os.Readlink(full)
 		note := make([]byte, 16)
 		n, _ := unix.Lgetxattr(full, "user.note", note)
-		entries[name] = fmt.Sprintf("%v %d:%d %d %d bytes %.6x -> %q = %q note %q", info.Mode(), st.Uid, st.Gid,
+		entries[name] = fmt.Sprintf("%v %d %d:%d %d %d bytes %.6x -> %q = %q note %q", info.Mode(), st.Rdev, st.Uid, st.Gid,
 			info.ModTime().UnixNano(), len(content), sha256.Sum256(content), target, firstNames[st.Ino], note[:max(n, 0)])
 		return err
 	})
@@ -96,7 +96,8 @@ func (c *testCluster) writeVariety() {
 	_ = unix.Setxattr(c.path("locked/file"), "user.note", []byte("kept"), 0) // not every file system can
 	c.must(errors.Join(
 		os.Truncate(c.path("sparse"), 4<<20), os.Link(c.path("base/table"), c.path("second-name")),
-		os.Symlink("/does/not/exist", c.path("link")), unix.Mkfifo(c.path("pipe"), 0o600),
+		os.Symlink("/does/not/exist", c.path("link")), unix.Mkfifo(c.path("pipe"), 0o640),
+		os.Link(c.path("pipe"), c.path("second-pipe")), os.Mkdir(c.path("shared"), 0o700), unix.Chmod(c.path("shared"), 0o3777),
 		unix.Chmod(c.path("base/table"), 0o4750), os.Chmod(c.path("locked/file"), 0o400), os.Chmod(c.path("locked"), 0o500),
 	))
 }

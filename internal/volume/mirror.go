@@ -201,6 +201,8 @@ func (c *mirror) createEntry(e *folder.Entry) error {
 		return os.Symlink(e.Target, full)
 	case folder.HardLink:
 		return os.Link(c.pathOf(e.Target), full)
+	case folder.Pipe, folder.CharDevice, folder.BlockDevice:
+		return createSpecial(full, e)
 	}
 	f, err := os.OpenFile(full, os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o600)
 	if err != nil {

@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"os"
 	"time"
 
 	"github.com/selfware/selfware/internal/folder"
@@ -155,10 +154,6 @@ func (mv *mover) copyEachVolume(ctx context.Context, final bool) error {
 		if err != nil {
 			return fmt.Errorf("%s: %w", v.Name, err)
 		}
-		uid, gid := os.Geteuid(), os.Getegid()
-		for e := range scan.manifest.Entries {
-			keepSettable(&scan.manifest.Entries[e], uid, gid)
-		}
 		scans[i], growth = scan, growth+mv.mirrors[i].extraSpaceFor(scan.manifest)
 	}
 	if err := (&spaceGuard{free: mv.m.cfg.Free}).take(growth); err != nil {
@@ -188,6 +183,9 @@ func (mv *mover) completeMirror(ctx context.Context, c *mirror, scan remoteScan,
 		if err := mv.receiveBlocks(ctx, c, scan, missing); err != nil {
 			return err
 		}
+	}
+	if err := writeRecord(c.root, scan.record); err != nil {
+		return err
 	}
 	if err := c.setAttributesAndSync(mv.m.syncData); err != nil || !scan.final {
 		return err

@@ -75,7 +75,7 @@ type hashedFile struct {
 	left atomic.Int64
 }
 
-// scan returns the manifest of a folder, without its devices, sockets and pipes. It follows no link.
+// scan returns the manifest of a folder, without its sockets. It follows no link.
 func (s *scanner) scan(ctx context.Context, dir string) (*folder.Manifest, error) {
 	ctx, fail := context.WithCancelCause(ctx)
 	defer fail(nil)
@@ -163,8 +163,10 @@ func (s *scanner) addEntry(at int, name, entryPath string) (*os.File, error) {
 		err = s.addFile(at, name, entryPath, &st)
 	case unix.S_IFLNK:
 		err = s.addSymlink(at, name, entryOf(entryPath, folder.Symlink, &st))
-	default:
+	case unix.S_IFSOCK:
 		return nil, nil
+	default:
+		err = s.addSpecial(at, name, entryPath, &st)
 	}
 	if err == nil && st.Nlink > 1 {
 		s.linked[inodeOf(&st)] = entryPath
@@ -177,6 +179,14 @@ func (s *scanner) addSymlink(at int, name string, e folder.Entry) error {
 	n, err := unix.Readlinkat(at, name, target)
 	if err == nil {
 		e.Target = string(target[:n])
+		s.entries = append(s.entries, e)
+	}
+	return err
+}
+
+func (s *scanner) addSpecial(at int, name, entryPath string, st *unix.Stat_t) error {
+	e, err := readSpecial(pathInOpenFolder(at, name), entryPath, st)
+	if err == nil {
 		s.entries = append(s.entries, e)
 	}
 	return err

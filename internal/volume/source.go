@@ -2,6 +2,7 @@ package volume
 
 import (
 	"context"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
@@ -19,6 +20,9 @@ import (
 )
 
 // This file has the source's side of a move. In each pass the target asks for a manifest, and then for blocks of it.
+//
+// If the request for a manifest has full=true, the answer begins with a line that has the volume's ownerRecord, and the
+// manifest has pipes and devices. Version 0.3 neither sends that parameter nor respects it.
 
 // sourcePlanTimeout is how long the source waits for the plan that allows a request. The target then asks again.
 const sourcePlanTimeout = 2 * time.Second
@@ -31,10 +35,10 @@ type scanKey struct {
 // scanResult is the latest scan of an outgoing volume. It is never modified.
 type scanResult struct {
 	// id is the target's name for the scan.
-	id       string
-	final    bool
-	manifest *folder.Manifest
-	settled  map[inode]settledFile
+	id          string
+	final, full bool
+	manifest    *folder.Manifest
+	settled     map[inode]settledFile
 }
 
 // outgoingVolume returns the volume that a request names, if the plan moves it to the caller.
@@ -57,7 +61,7 @@ func (m *Manager) outgoingVolume(r request, final bool) (plan.Volume, error) {
 }
 
 func (m *Manager) serveManifest(w http.ResponseWriter, r request) error {
-	result := &scanResult{id: r.URL.Query().Get("scan"), final: r.final}
+	result := &scanResult{id: r.URL.Query().Get("scan"), final: r.final, full: r.URL.Query().Get("full") == "true"}
 	v, err := m.outgoingVolume(r, result.final)
 	if err != nil {
 		return err
@@ -66,6 +70,11 @@ func (m *Manager) serveManifest(w http.ResponseWriter, r request) error {
 		if err := m.scanOutgoing(r.Context(), v, r.generation, result); err != nil {
 			return err
 		}
+		if result.full {
+			if err := sendRecord(out, Path(m.cfg.Place.Store, v.Name)); err != nil {
+				return err
+			}
+		}
 		encoded, err := result.manifest.Encode()
 		if err == nil {
 			_, err = out.Write(encoded)
@@ -73,6 +82,14 @@ func (m *Manager) serveManifest(w http.ResponseWriter, r request) error {
 		return err
 	})
 	return nil
+}
+
+func sendRecord(out io.Writer, data string) error {
+	record, err := readRecord(data)
+	if err != nil {
+		return err
+	}
+	return json.NewEncoder(out).Encode(record)
 }
 
 // scanOutgoing completes result, and keeps it for the requests that follow.
@@ -101,6 +118,9 @@ func (m *Manager) scanOutgoing(ctx context.Context, v plan.Volume, move uint64, 
 	result.manifest, err = s.scan(ctx, dir)
 	if err != nil {
 		return err
+	}
+	if !result.full {
+		removeEntries(result.manifest, folder.Kind.IsSpecial)
 	}
 	result.settled = s.settled
 	m.mu.Lock()

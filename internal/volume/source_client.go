@@ -4,11 +4,13 @@ import (
 	"bytes"
 	"context"
 	"crypto/rand"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
 	"net"
 	"net/http"
+	"os"
 	"time"
 
 	"github.com/selfware/selfware/internal/folder"
@@ -37,26 +39,53 @@ type sourceClient struct {
 type remoteScan struct {
 	volume, id string
 	final      bool
+	peer       plan.Peer
+	record     ownerRecord
 	manifest   *folder.Manifest
 	index      *folder.Index
 }
 
+// fetchManifest returns what this node will keep of the volume as it is now.
 func (s *sourceClient) fetchManifest(ctx context.Context, name string, final bool) (remoteScan, error) {
-	scan := remoteScan{volume: name, id: rand.Text(), final: final}
+	scan := remoteScan{volume: name, id: rand.Text(), final: final, peer: s.peer()}
 	stream, err := s.sendRequest(ctx, "manifest", scan, nil)
 	if err != nil {
 		return scan, err
 	}
 	defer stream.Close()
-	encoded, err := io.ReadAll(io.LimitReader(stream, folder.MaxManifestBytes+1))
+	encoded, err := io.ReadAll(io.LimitReader(stream, maxRecordBytes+folder.MaxManifestBytes+1))
 	if err != nil {
 		return scan, err
 	}
-	scan.manifest, err = folder.Decode(encoded)
-	if err == nil {
-		scan.index = folder.NewIndex(scan.manifest)
+	if line, rest, _ := bytes.Cut(encoded, []byte("\n")); bytes.HasPrefix(line, []byte("{")) {
+		if len(line) > maxRecordBytes || json.Unmarshal(line, &scan.record) != nil {
+			return scan, errors.New("the source has sent an invalid record of the volume's owners")
+		}
+		encoded = rest
 	}
-	return scan, err
+	scan.manifest, err = folder.Decode(encoded)
+	if err != nil {
+		return scan, err
+	}
+	scan.keepAllowed(os.Geteuid(), os.Getegid())
+	scan.index = folder.NewIndex(scan.manifest)
+	return scan, nil
+}
+
+// keepAllowed removes what a process of this user and group cannot write, and what a worker node may not send. The role
+// of the source is from the leader's plan, so the source cannot choose it.
+func (scan *remoteScan) keepAllowed(uid, gid int) {
+	if scan.peer.Worker || uid != 0 {
+		removeEntries(scan.manifest, folder.Kind.IsDevice)
+		scan.record.dropPrivileges()
+	}
+	for i := range scan.manifest.Entries {
+		e := &scan.manifest.Entries[i]
+		keepSettable(e, uid, gid)
+		if scan.peer.Worker {
+			dropPrivileges(e)
+		}
+	}
 }
 
 func (s *sourceClient) fetchBlocks(ctx context.Context, scan remoteScan, blocks folder.BlockSet) (io.ReadCloser, error) {
@@ -77,7 +106,7 @@ func (s *sourceClient) peer() plan.Peer {
 
 // sendRequest sends a request on a new connection, and returns the data of the response's frames.
 func (s *sourceClient) sendRequest(ctx context.Context, operation string, scan remoteScan, body []byte) (io.ReadCloser, error) {
-	r := &response{source: s, peer: s.peer()}
+	r := &response{source: s, peer: scan.peer}
 	r.ctx, r.cancel = context.WithCancelCause(ctx)
 	r.watchdog = time.AfterFunc(stallTimeout, func() { r.cancel(errStalled) })
 	defer r.watchdog.Stop()
@@ -85,7 +114,7 @@ func (s *sourceClient) sendRequest(ctx context.Context, operation string, scan r
 		DisableKeepAlives: true, DisableCompression: true,
 		DialContext: func(context.Context, string, string) (net.Conn, error) { return s.job.m.cfg.Dial(r.ctx, r.peer) },
 	}}
-	address := fmt.Sprintf("%s&scan=%s&final=%t", addressOf("http://store", operation, scan.volume, s.job.transfer.Generation), scan.id, scan.final)
+	address := fmt.Sprintf("%s&scan=%s&final=%t&full=true", addressOf("http://store", operation, scan.volume, s.job.transfer.Generation), scan.id, scan.final)
 	var err error
 	r.body, err = callStore(r.ctx, client, http.MethodPost, address, bytes.NewReader(body))
 	if err != nil {

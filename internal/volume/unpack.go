@@ -22,6 +22,7 @@ import (
 	"golang.org/x/sys/unix"
 
 	"github.com/selfware/selfware/internal/folder"
+	"github.com/selfware/selfware/internal/image/layout"
 )
 
 const (
@@ -29,6 +30,8 @@ const (
 	xattrRecord = "SCHILY.xattr."
 	// entryCost is the disk space that an entry is assumed to take besides its content.
 	entryCost = 4096
+	// holeSize is the size of the smallest hole in a file.
+	holeSize = 4096
 )
 
 var errTruncated = errors.New("the archive is truncated")
@@ -42,11 +45,13 @@ type unpacker struct {
 	// folders has every folder that exists, and its header if the archive has one. An entry is written only into one of
 	// these, and they are never replaced, so nothing is written through a link.
 	folders map[string]*tar.Header
+	// devices has the names of the devices, which are left out.
+	devices map[string]bool
 	first   *tar.Header
 	buffer  []byte
 }
 
-// unpack writes a tar archive, plain or compressed with gzip, into the empty folder root.
+// unpack writes a tar archive, plain or compressed with gzip, into the empty folder root, and its ownerRecord beside it.
 func unpack(ctx context.Context, root string, r io.Reader, free func() (int64, error), progress func(int64)) error {
 	plain, err := decompress(r)
 	if err != nil {
@@ -54,7 +59,7 @@ func unpack(ctx context.Context, root string, r io.Reader, free func() (int64, e
 	}
 	u := &unpacker{
 		ctx: ctx, root: root, space: spaceGuard{free: free}, progress: progress,
-		folders: map[string]*tar.Header{".": nil}, buffer: make([]byte, folder.BlockSize),
+		folders: map[string]*tar.Header{".": nil}, devices: map[string]bool{}, buffer: make([]byte, folder.BlockSize),
 	}
 	entries := tar.NewReader(noEOFReader{plain})
 	for {
@@ -152,9 +157,12 @@ func cleanName(name string) (string, error) {
 
 func (u *unpacker) writeEntry(h *tar.Header, content io.Reader) error {
 	switch h.Typeflag {
-	case tar.TypeChar, tar.TypeBlock, tar.TypeFifo, tar.TypeXGlobalHeader:
+	case tar.TypeXGlobalHeader:
 		return nil
-	case tar.TypeDir, tar.TypeReg, tar.TypeCont, tar.TypeGNUSparse, tar.TypeSymlink, tar.TypeLink:
+	case tar.TypeChar, tar.TypeBlock:
+		u.devices[path.Clean(h.Name)] = true
+		return u.space.take(int64(len(h.Name))) // this limits the size of the map
+	case tar.TypeDir, tar.TypeReg, tar.TypeCont, tar.TypeGNUSparse, tar.TypeSymlink, tar.TypeLink, tar.TypeFifo:
 	default:
 		return fmt.Errorf("entries of type %q are not supported", h.Typeflag)
 	}
@@ -168,15 +176,21 @@ func (u *unpacker) writeEntry(h *tar.Header, content io.Reader) error {
 		u.folders[name] = h
 		return err
 	}
+	if h.Typeflag == tar.TypeLink && u.devices[path.Clean(h.Linkname)] {
+		return nil
+	}
 	if err := u.makeRoomFor(name); err != nil {
 		return err
 	}
+	delete(u.devices, name)
 	full := filepath.Join(u.root, name)
 	switch h.Typeflag {
 	case tar.TypeLink:
 		return u.link(h.Linkname, full)
 	case tar.TypeSymlink:
 		err = os.Symlink(h.Linkname, full)
+	case tar.TypeFifo:
+		err = createSpecial(full, &folder.Entry{Kind: folder.Pipe})
 	default:
 		err = u.writeFile(full, h.Size, content)
 	}
@@ -244,36 +258,56 @@ func (u *unpacker) writeFile(full string, size int64, content io.Reader) (err er
 			return cmp.Or(err, u.ctx.Err())
 		}
 		u.progress(int64(len(block)))
-		if isZero(block) {
-			continue
-		}
-		if err := u.space.take(int64(len(block))); err != nil {
-			return err
-		}
-		if _, err := f.WriteAt(block, offset); err != nil {
+		if err := u.writeWithHoles(f, block, offset); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
+// writeWithHoles writes data to a hole of a file, and skips the pages that have only zeros.
+func (u *unpacker) writeWithHoles(f *os.File, data []byte, offset int64) error {
+	for start := 0; start < len(data); {
+		end := start
+		for end < len(data) && !isZero(data[end:min(end+holeSize, len(data))]) {
+			end = min(end+holeSize, len(data))
+		}
+		if end > start {
+			if err := u.space.take(int64(end - start)); err != nil {
+				return err
+			}
+			if _, err := f.WriteAt(data[start:end], offset+int64(start)); err != nil {
+				return err
+			}
+		}
+		start = end + holeSize
+	}
+	return nil
+}
+
 // finishFolders sets the attributes of the folders, each before its parent. A folder that the archive only implies gets
 // the owner of the first entry, so that ChangeOwner finds the owner of the data on the volume's own folder.
+//
+// The top folder is private unless it belongs to a container, because only a container's volume is closed to the users of
+// the machine in another way. The record has the mode, for a container that uses the volume later.
 func (u *unpacker) finishFolders() error {
 	implied := tar.Header{Typeflag: tar.TypeDir, Mode: 0o755, Uid: u.first.Uid, Gid: u.first.Gid, ModTime: u.first.ModTime}
 	top := *cmp.Or(u.folders["."], &implied)
-	top.Mode, implied.Uid, implied.Gid = int64(privateMode), top.Uid, top.Gid
+	implied.Uid, implied.Gid = top.Uid, top.Gid
+	topMode := uint32(top.Mode & 0o7777)
+	if !layout.IsContainerID(uint32(top.Uid)) || os.Geteuid() != 0 {
+		top.Mode = int64(privateMode)
+	}
 	delete(u.folders, ".")
 	for _, name := range slices.Backward(slices.Sorted(maps.Keys(u.folders))) {
 		if err := applyHeader(filepath.Join(u.root, name), cmp.Or(u.folders[name], &implied)); err != nil {
 			return fmt.Errorf("cannot import %q: %w", name, withoutPath(err))
 		}
 	}
-	return applyHeader(u.root, &top)
+	return cmp.Or(applyHeader(u.root, &top), writeRecord(u.root, ownerRecord{TopMode: &topMode}))
 }
 
-// applyHeader gives an entry the attributes that its header has. Files lose setuid and setgid bits and capabilities, or
-// whoever may import into one tree could run programs as any user.
+// applyHeader gives an entry the attributes that its header has. Files lose their privileges.
 func applyHeader(full string, h *tar.Header) error {
 	if min(h.Uid, h.Gid) < 0 || int64(max(h.Uid, h.Gid)) >= math.MaxUint32 {
 		return fmt.Errorf("%d:%d is not a valid owner", h.Uid, h.Gid)
@@ -282,14 +316,15 @@ func applyHeader(full string, h *tar.Header) error {
 	if h.Typeflag == tar.TypeSymlink {
 		e.Kind = folder.Symlink
 	}
-	if h.Typeflag != tar.TypeDir {
-		e.Mode &^= unix.S_ISUID | unix.S_ISGID
+	if h.Typeflag == tar.TypeDir {
+		e.Kind = folder.Dir
 	}
 	for _, record := range slices.Sorted(maps.Keys(h.PAXRecords)) {
-		if name, isXattr := strings.CutPrefix(record, xattrRecord); isXattr && name != capabilityXattr {
+		if name, isXattr := strings.CutPrefix(record, xattrRecord); isXattr {
 			e.Xattrs = append(e.Xattrs, folder.Xattr{Name: name, Value: []byte(h.PAXRecords[record])})
 		}
 	}
+	dropPrivileges(&e)
 	keepSettable(&e, os.Geteuid(), os.Getegid())
 	return setAttributes(full, &e)
 }

@@ -14,7 +14,6 @@ import (
 
 // The administrator of one tree may import its volumes, but may run programs only as one user.
 func TestImportGivesNoProgramMoreRights(t *testing.T) {
-	const netRaw = "\x01\x00\x00\x02\x00\x20\x00\x00\x00\x00\x00\x00\x00\x00\x00\x00\x00\x00\x00\x00"
 	var archive bytes.Buffer
 	w := tar.NewWriter(&archive)
 	for _, h := range []*tar.Header{
