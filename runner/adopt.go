@@ -26,6 +26,7 @@ func (r *Runner) adoptProcs() {
 		p.family = r.familyFromMessage(m)
 		p.restoreFromNote(n)
 		r.adoptContainer(p, n.Container)
+		r.rememberAdoptedRoot(p)
 		if p.notify.watchdog == withoutForGood {
 			r.rememberWatchdogChoice(p, withoutForGood)
 		}

@@ -229,6 +229,9 @@ func (r *Runner) giveVolumesToUser(p *proc, s *Spec) (owned bool, err error) {
 		return false, errCancelled
 	}
 	defer r.endOwnerChange(p)
+	if err := r.recordAdoptedRoots(s.Folders.Volumes); err != nil {
+		return false, err
+	}
 	if s.Container != nil {
 		return true, r.prepareVolumesForContainer(s, l)
 	}

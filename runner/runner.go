@@ -95,6 +95,7 @@ type Runner struct {
 	byID              map[uint64]*proc        // the procs that were forked, by their id in the pollers
 	unsettled         map[string]bool         // keys of procs that have ended, and that the keeper has not been told to forget
 	changingOwners    map[*proc]bool          // the procs whose volumes are being given to their user; see folders.go
+	adoptedRoots      map[string]int          // by the path of a volume; see volume_users.go
 	unfitSpecs        []unfitSpec             // oldest first; see recheck.go
 	storedFiles       map[string][]storedFile // by the name of the child
 	wrappers          map[string]watchdogPID  // see rememberWatchdogChoice
@@ -126,6 +127,7 @@ func New(c Config) (*Runner, error) {
 		slowInspections: make(map[string][]*proc), changingOwners: make(map[*proc]bool), steps: startSteps, pacing: newPacing(),
 	}
 	r.containers.networks, r.containers.place = make(map[string]*network), sync.OnceValues(r.findContainerPlace)
+	r.adoptedRoots = make(map[string]int)
 	r.stepContext, r.cancelSteps = context.WithCancel(context.Background())
 	if err := r.open(); err != nil {
 		r.close()
