@@ -208,7 +208,7 @@ func exportVolume(c *cli.Context, cl *client.Client) error {
 	if file != "-" {
 		err = writeArchive(file, export)
 	} else {
-		err = export(c.App.Writer)
+		err = writeAndSync(c.App.Writer, export)
 	}
 	counter.waiting.End()
 	switch {
@@ -241,7 +241,7 @@ func writeArchive(path string, write func(io.Writer) error) error {
 	if isTerminal(f) {
 		return usagef("cannot write an archive to %s: it is a terminal", path)
 	}
-	return write(f)
+	return writeAndSync(f, write)
 }
 
 func importVolume(c *cli.Context, cl *client.Client) error {

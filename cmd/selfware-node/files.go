@@ -7,8 +7,11 @@ import (
 	"os"
 	"path/filepath"
 	"strings"
+	"syscall"
 
 	"github.com/urfave/cli/v2"
+
+	"github.com/selfware/selfware/internal/linux"
 )
 
 // writeAtomically writes a file that only its owner can read, completely or not at all.
@@ -38,6 +41,10 @@ func streamAtomically(path string, write func(io.Writer) error) error {
 	}
 	if err != nil {
 		os.Remove(f.Name())
+		return fmt.Errorf("cannot write %s: %w", path, err)
+	}
+	// A folder that cannot be read, or is on some network file systems, cannot be synced.
+	if err := linux.SyncDir(filepath.Dir(path)); err != nil && !errors.Is(err, os.ErrPermission) && !errors.Is(err, syscall.EINVAL) {
 		return fmt.Errorf("cannot write %s: %w", path, err)
 	}
 	return nil

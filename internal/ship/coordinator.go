@@ -176,7 +176,9 @@ func (c *Coordinator) leadingTerm() (*term, error) {
 	return t, nil
 }
 
-func peerOf(n *fsm.Node) plan.Peer { return plan.Peer{ID: n.ID, Name: n.Name, Address: n.Address} }
+func peerOf(n *fsm.Node) plan.Peer {
+	return plan.Peer{ID: n.ID, Name: n.Name, Address: n.Address, Worker: n.Worker}
+}
 
 // refusalf returns an error of the kind tree.ErrRefused.
 func refusalf(format string, args ...any) error {

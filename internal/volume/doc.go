@@ -7,6 +7,7 @@
 //
 //	STORE/volumes/TREE/NAME[@INSTANCE]/data    what the worker gets
 //	STORE/volumes/TREE/NAME[@INSTANCE]/stamp   cluster, node, volume id, generation, seal and mark
+//	STORE/volumes/TREE/NAME[@INSTANCE]/owners  the user of the last start, and how to undo the last change of user
 //	STORE/incoming/OWNER/GENERATION@VOLUME/    a copy that a transfer builds; it has a stamp once it is complete
 //	STORE/retired/TIME@VOLUME+RANDOM/          a copy that is outdated, or had to make way; +moved is added after a move
 //	STORE/discarded/                           copies that are being deleted
@@ -27,12 +28,12 @@
 //
 // # Faults
 //
-//   - The store or the machine stops during a copy: the copy resumes, and first hashes what it has.
+//   - The store or the machine stops during a copy: the copy resumes, and first hashes what the disk has.
 //   - It stops after Ready: Ready is reported again, and the copy is installed after the commit.
 //   - It stops during an installation: the next plan completes the installation. The worker waits until then.
 //   - It stops during an import: the sender gets an error and must begin again. The volume is unchanged.
 //   - The peer is unreachable or stalls: the last pass fails after 10 seconds, an earlier pass after 30.
-//   - A file cannot be read, or the disk lacks space: the transfer fails, and says so.
+//   - A file cannot be read, or the disk lacks space or refuses a write: the transfer fails, and says so.
 //   - The home's disk is full: its volumes can still be sealed, marked, moved away and removed.
 //   - An outdated plan arrives after a restart: it deletes and replaces nothing that a later plan has made.
 package volume

@@ -9,6 +9,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/selfware/selfware/internal/linux"
 	"github.com/selfware/selfware/internal/store/plan"
 	"github.com/selfware/selfware/internal/wait"
 	"github.com/selfware/selfware/tree"
@@ -48,7 +49,7 @@ type Report struct {
 type Manager struct {
 	cfg Config
 	// syncData is syncEntries. Tests replace it to model power cuts.
-	syncData func(dir string, paths []string) error
+	syncData func(writes *linux.WriteWatch, paths []string) error
 	// settleTime is how old the last change of a file must be for a later pass to skip the file.
 	settleTime time.Duration
 

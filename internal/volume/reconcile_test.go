@@ -269,7 +269,6 @@ func TestChangeOwner(t *testing.T) {
 		c.write("other", nil)
 		c.must(errors.Join(os.Symlink(outside, c.path("link")), os.Chown(c.path("other"), 7, 0), os.WriteFile(outside+"/file", nil, 0o600)))
 		c.must(ChangeOwner(c.a.data(), 1000, 1001))
-		c.must(ChangeOwner(c.a.data(), 0, 0)) // root takes nothing back
 		for path, want := range map[string][2]uint32{
 			c.path("."): {1000, 1001}, c.path("folder/file"): {1000, 1001}, c.path("link"): {1000, 1001},
 			c.path("other"): {7, 1001}, outside: {0, 0}, outside + "/file": {0, 0},

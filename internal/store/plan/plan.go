@@ -55,6 +55,8 @@ type Peer struct {
 	ID      string `cbor:"id"`
 	Name    string `cbor:"name"`
 	Address string `cbor:"address"` // of its cluster port
+	// Worker is set for a worker node. A leader of version 0.3 never sets it.
+	Worker bool `cbor:"worker,omitempty"`
 }
 
 // Wanted is a folder that a node must keep. The node fetches missing folders in the order of Plan.Folders.

@@ -153,6 +153,7 @@ var layers = map[string][]string{
 	"internal/test/reference":       {},
 	"internal/test/seed":            {},
 	"internal/test/soaktest":        {},
+	"internal/test/thindisk":        {"internal/test/need"},
 	"internal/test/statetest":       {"fsm", "link", "tree"},
 	"internal/test/webtest":         {"internal/usagehistory", "access", "api/web", "fsm", "link", "simulate", "spec", "tree", "usage", "view"},
 	"internal/test/cgrouptest":      {"api", "internal/test/lab"},
