@@ -37,9 +37,9 @@ func readOwner(path string) (owner, error) {
 // ChangeOwner prepares the volume at path, which Path returned, for a program without an image that runs as this user.
 //
 // If another user had the volume before, everything with that user's uid or gid gets the new uid or gid, and so does
-// everything that belonged to a container. A user other than root also gets the top folder. Links are never followed. The
-// kernel clears the setuid bits and the capabilities of the files that change. A change back to the previous user, as in
-// a rollback, restores the owners, setuid bits and capabilities that the files had before.
+// everything that belonged to a container. A user other than root also gets the top folder, and the files of that folder's
+// owner. Links are never followed. The kernel clears the setuid bits and the capabilities of the files that change. A
+// change back to the previous user, as in a rollback, restores the owners, setuid bits and capabilities that the files had.
 //
 // If the previous user is not known, the owner of the top folder counts as that user. Root then takes nothing, because a
 // program that starts as root often gives its data to another user before it drops its rights.
@@ -140,6 +140,9 @@ func giveToUser(path string, r ownerRecord, user owner, guessed bool) error {
 		c.From, c.KeepsFiles = top, user.isRoot()
 	default:
 		c.Undoes = r.Last != nil && r.Last.isUndoneBy(user)
+		if !user.isRoot() && top.UID != user.UID && top.UID != c.From.UID {
+			c.TopOwner = &top
+		}
 	}
 	c.Shifts = user.isInContainer() && !sameSide
 	if err := c.listExceptions(path, r.Last); err != nil {

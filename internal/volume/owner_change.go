@@ -1,6 +1,7 @@
 package volume
 
 import (
+	"cmp"
 	"crypto/sha256"
 	"encoding/hex"
 	"errors"
@@ -25,6 +26,8 @@ const (
 type ownerChange struct {
 	From owner `json:"from"`
 	To   owner `json:"to"`
+	// TopOwner is set if a third user had the top folder. To gets that user's files too.
+	TopOwner *owner `json:"top_owner,omitempty"`
 	// Guessed is set if the volume had data but no record. From is then the owner of the top folder, and the previous user
 	// was either that owner or root.
 	Guessed bool `json:"guessed,omitempty"`
@@ -54,9 +57,12 @@ func (c *ownerChange) isUndoneBy(user owner) bool {
 
 // ownerAfter returns the owner that the change gives an entry. last is the change before it, and may be nil.
 func (c *ownerChange) ownerAfter(entryPath string, now owner, last *ownerChange) owner {
-	next := owner{c.mapID(now.UID, c.From.UID, c.To.UID), c.mapID(now.GID, c.From.GID, c.To.GID)}
+	next := c.mapOwner(now)
 	if c.Undoes && last != nil {
 		next = last.ownerAfterUndo(entryPath, now)
+		if c.TopOwner != nil && next.UID == c.TopOwner.UID {
+			next = c.mapOwner(next)
+		}
 	}
 	if entryPath == "." && !c.To.isRoot() && next.UID != c.To.UID {
 		return c.To
@@ -64,10 +70,16 @@ func (c *ownerChange) ownerAfter(entryPath string, now owner, last *ownerChange)
 	return next
 }
 
-// mapID returns what a uid or a gid becomes. from and to are the uids or the gids of the two users.
-func (c *ownerChange) mapID(id, from, to uint32) uint32 {
+// mapOwner returns what an owner becomes by the common rule.
+func (c *ownerChange) mapOwner(o owner) owner {
+	top := cmp.Or(c.TopOwner, &c.From)
+	return owner{c.mapID(o.UID, c.From.UID, top.UID, c.To.UID), c.mapID(o.GID, c.From.GID, top.GID, c.To.GID)}
+}
+
+// mapID returns what a uid or a gid becomes. from, top and to are the uids or the gids of From, TopOwner and To.
+func (c *ownerChange) mapID(id, from, top, to uint32) uint32 {
 	switch {
-	case id == from && !c.KeepsFiles, layout.IsContainerID(id) && !c.To.isInContainer():
+	case (id == from || id == top) && !c.KeepsFiles, layout.IsContainerID(id) && !c.To.isInContainer():
 		return to
 	case c.Shifts:
 		return idInContainer(id)
@@ -106,7 +118,7 @@ func (c *ownerChange) inheritedOwner(entryPath string) owner {
 	for dir := entryPath; c.From.isRoot() && len(c.Exceptions) > 0 && dir != "."; {
 		dir = path.Dir(dir)
 		before, isException := c.Exceptions[keyOf(dir)]
-		if isException && c.mapID(before.UID, c.From.UID, c.To.UID) == c.To.UID {
+		if isException && c.mapOwner(before).UID == c.To.UID {
 			return before
 		}
 		if isException {
