@@ -38,29 +38,28 @@ func (u *unpacker) unpackDownload(ctx context.Context, file io.ReaderAt, size in
 	if size == 0 {
 		return errors.New("the download is empty")
 	}
+	openRaw := func() (io.Reader, error) { return bufio.NewReader(io.NewSectionReader(file, 0, size)), nil }
 	raw := bufio.NewReader(io.NewSectionReader(file, 0, size))
 	head, _ := raw.Peek(tarBlockSize) // an error comes again with the next read
 	startsWith := func(magic string) bool { return bytes.HasPrefix(head, []byte(magic)) }
 	switch {
 	case isTarHeader(head): // first, because a tar file begins with a file name, which may resemble anything
-		return u.unpackStream(ctx, raw, name)
+		return u.unpackStream(ctx, openRaw, name)
 	case (startsWith("PK\x03\x04") || startsWith("PK\x05\x06")) && !slices.Contains(zipPrograms, path.Ext(name)):
 		return u.unpackZip(ctx, file, size)
 	case startsWith("\x1f\x8b"):
-		stream, err := gzip.NewReader(raw)
-		if err != nil {
-			return damagedError(err)
-		}
-		return u.unpackStream(ctx, stream, strings.TrimSuffix(name, ".gz"))
+		open := func() (io.Reader, error) { return gzip.NewReader(io.NewSectionReader(file, 0, size)) }
+		return u.unpackStream(ctx, open, strings.TrimSuffix(name, ".gz"))
 	case startsWith("BZh"):
-		return u.unpackStream(ctx, bzip2.NewReader(raw), strings.TrimSuffix(name, ".bz2"))
+		open := func() (io.Reader, error) { return bzip2.NewReader(io.NewSectionReader(file, 0, size)), nil }
+		return u.unpackStream(ctx, open, strings.TrimSuffix(name, ".bz2"))
 	}
 	for format, magic := range unsupportedFormats {
 		if startsWith(magic) {
 			return fmt.Errorf("the format %s is not supported; use tar, tar.gz, tar.bz2 or zip, or unpack it yourself and give files the folder", format)
 		}
 	}
-	return u.unpackStream(ctx, raw, name)
+	return u.unpackStream(ctx, openRaw, name)
 }
 
 // isTarHeader reports whether block has the mark of a POSIX or GNU header, or is a valid header of the format before them.
@@ -74,9 +73,18 @@ func isTarHeader(block []byte) bool {
 }
 
 // unpackStream unpacks a tar stream, or stores any other stream as a file with the given name.
-func (u *unpacker) unpackStream(ctx context.Context, stream io.Reader, name string) error {
-	// This second limit also counts what never becomes an entry, such as an endless series of extended headers.
-	stream = limitedReader{ctx, damageReader{stream}, new(u.limit)}
+// open returns the stream from its beginning.
+func (u *unpacker) unpackStream(ctx context.Context, open func() (io.Reader, error), name string) error {
+	limit := u.limit
+	openLimited := func() (io.Reader, error) {
+		stream, err := open()
+		// This second limit also counts what never becomes an entry, such as an endless series of extended headers.
+		return limitedReader{ctx, damageReader{stream}, new(limit)}, damagedError(err)
+	}
+	stream, err := openLimited()
+	if err != nil {
+		return err
+	}
 	head, err := io.ReadAll(io.LimitReader(stream, tarBlockSize))
 	if err != nil {
 		return err
@@ -84,7 +92,7 @@ func (u *unpacker) unpackStream(ctx context.Context, stream io.Reader, name stri
 	stream = io.MultiReader(bytes.NewReader(head), stream)
 	switch {
 	case isTarHeader(head):
-		return u.unpackTar(ctx, tar.NewReader(stream))
+		return u.unpackTar(ctx, tar.NewReader(stream), openLimited)
 	case slices.Contains(archiveExtensions, path.Ext(name)) || strings.Contains(name, ".tar."):
 		return errors.New("it is named like an archive, but is empty or is not one; check that the URL leads to the file itself and not to a web page")
 	case name == "" || name == "." || name == "..":
@@ -94,8 +102,18 @@ func (u *unpacker) unpackStream(ctx context.Context, stream io.Reader, name stri
 	return u.unpackMember(ctx, member{name: name, kind: folder.File, executable: true, modTime: time.Now(), size: unknownSize, content: stream})
 }
 
-func (u *unpacker) unpackTar(ctx context.Context, archive *tar.Reader) error {
-	for {
+// unpackTar writes the members of an archive. If there are many, it first counts them all in a stream from open.
+func (u *unpacker) unpackTar(ctx context.Context, archive *tar.Reader, open func() (io.Reader, error)) error {
+	for members := 0; ; members++ {
+		if members == u.uncountedEntries {
+			again, err := open()
+			if err == nil {
+				err = (&entryCounter{maxEntries: u.maxEntries}).countTar(again)
+			}
+			if err != nil {
+				return err
+			}
+		}
 		h, err := archive.Next()
 		switch {
 		case err == io.EOF:
@@ -123,13 +141,16 @@ func (u *unpacker) unpackTar(ctx context.Context, archive *tar.Reader) error {
 }
 
 func (u *unpacker) unpackZip(ctx context.Context, file io.ReaderAt, size int64) error {
+	if statedZipEntries(file, size) > uint64(u.maxEntries) {
+		return tooManyEntriesError(u.maxEntries)
+	}
 	archive, err := zip.NewReader(file, size)
 	if err != nil && !errors.Is(err, zip.ErrInsecurePath) { // unpackMember checks the names
 		return damagedError(err)
 	}
 	// A zip file states all its sizes at its end, so it can be refused before anything is written.
 	if len(archive.File) > u.maxEntries {
-		return u.tooManyEntriesError()
+		return tooManyEntriesError(u.maxEntries)
 	}
 	limit := u.limit
 	for _, f := range archive.File {

@@ -17,7 +17,8 @@
 // Each of these makes [Open] fail and remove its temporary files:
 //
 //   - The folder is missing or has no files, an ignore file is invalid, or a link leads out of the folder.
-//   - The server answers with an error, sends nothing for a minute, or sends a file with another checksum.
+//   - The server answers with an error, keeps breaking off or sending nothing (see package download), or sends a file
+//     with another checksum.
 //   - An archive is damaged, has a name with ".." or an absolute name, or lists one name as two kinds of entry.
 //   - A download exceeds a limit on its size, its entries or its expansion, or the disk has no room for it.
 //

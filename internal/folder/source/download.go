@@ -11,17 +11,17 @@ import (
 	"net/url"
 	"os"
 	"strings"
-	"time"
 
+	"github.com/selfware/selfware/internal/download"
 	"github.com/selfware/selfware/internal/textutil"
 	"github.com/selfware/selfware/tree"
 )
 
 const maxRedirects = 10
 
-// download returns a file with the verified content of f.URL, and its size. The file has no name, so it is gone when
+// downloadFile returns a file with the verified content of f.URL, and its size. The file has no name, so it is gone when
 // it is closed or the process is killed.
-func download(ctx context.Context, f tree.Files, progress func(done, total int64), lim limits) (*os.File, int64, error) {
+func downloadFile(ctx context.Context, f tree.Files, progress func(done, total int64), lim limits) (*os.File, int64, error) {
 	if f.SHA256 == "" {
 		return nil, 0, errors.New("a URL needs its checksum; add sha256")
 	}
@@ -51,45 +51,31 @@ func tempFileError(err error) error {
 
 // copyFromURL writes the content of a URL to w, and returns its size.
 func copyFromURL(ctx context.Context, address string, w io.Writer, progress func(done, total int64), lim limits) (int64, error) {
-	ctx, cancel := context.WithCancelCause(ctx)
-	defer cancel(nil)
-	idle := time.AfterFunc(lim.idleTimeout, func() {
-		cancel(fmt.Errorf("the server has sent nothing for %s", textutil.Duration(lim.idleTimeout)))
-	})
-	defer idle.Stop()
-	response, err := sendGetRequest(ctx, address)
+	body, err := lim.patience.Open(ctx, newClient(lim.patience), address, download.UnknownSize)
 	if err != nil {
 		return 0, downloadError(ctx, err)
 	}
-	defer response.Body.Close()
-	if response.StatusCode != http.StatusOK {
-		return 0, fmt.Errorf("cannot download it: the server answers %d %s", response.StatusCode, http.StatusText(response.StatusCode))
-	}
+	defer body.Close()
 	limit := lim.onDisk()
-	if response.ContentLength > limit.bytes {
+	if body.Size() > limit.bytes {
 		return 0, limit.exceeded
 	}
 	counter := &progressWriter{report: func(done int64) {
-		idle.Reset(lim.idleTimeout)
 		if progress != nil {
-			progress(done, response.ContentLength)
+			progress(done, body.Size())
 		}
 	}}
-	size, err := io.Copy(io.MultiWriter(w, counter), limitedReader{ctx, response.Body, &limit})
+	size, err := io.Copy(io.MultiWriter(w, counter), limitedReader{ctx, body, &limit})
 	if err != nil {
 		return 0, downloadError(ctx, err)
 	}
 	return size, nil
 }
 
-func sendGetRequest(ctx context.Context, address string) (*http.Response, error) {
-	request, err := http.NewRequestWithContext(ctx, http.MethodGet, address, nil)
-	if err != nil {
-		return nil, errors.New("the URL is invalid")
-	}
-	client := http.Client{
+func newClient(patience download.Policy) *http.Client {
+	return &http.Client{
 		// With compression, a server could make the client unpack a .tar.gz before its checksum is computed.
-		Transport: &http.Transport{Proxy: http.ProxyFromEnvironment, DisableCompression: true, DisableKeepAlives: true},
+		Transport: patience.Guard(&http.Transport{Proxy: http.ProxyFromEnvironment, DisableCompression: true, DisableKeepAlives: true}),
 		CheckRedirect: func(next *http.Request, earlier []*http.Request) error {
 			next.Header.Del("Referer") // it would give the query to the next server
 			if len(earlier) > maxRedirects {
@@ -98,7 +84,6 @@ func sendGetRequest(ctx context.Context, address string) (*http.Response, error)
 			return nil
 		},
 	}
-	return client.Do(request)
 }
 
 // downloadError describes a failed request without the URLs that package net/http puts in its errors.
@@ -109,7 +94,7 @@ func downloadError(ctx context.Context, err error) error {
 	switch {
 	case ctx.Err() != nil:
 		err = context.Cause(ctx)
-	case errors.Is(err, io.ErrUnexpectedEOF) || errors.Is(err, io.EOF):
+	case errors.Is(err, download.ErrBrokenOff) || errors.Is(err, io.ErrUnexpectedEOF) || errors.Is(err, io.EOF):
 		err = errors.New("the connection was closed before the end of the file; try again")
 	case strings.Contains(err.Error(), "Location header"):
 		err = errors.New("the server redirects to an invalid URL")

@@ -12,6 +12,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/selfware/selfware/internal/download"
 	"github.com/selfware/selfware/tree"
 )
 
@@ -86,7 +87,7 @@ func TestChecksumIsCheckedBeforeUnpacking(t *testing.T) {
 
 func TestFailedDownloads(t *testing.T) {
 	small := defaultLimits()
-	small.maxBytes = 1 << 20
+	small.maxBytes, small.patience.Pause = 1<<20, 0
 	for want, handler := range map[string]http.HandlerFunc{
 		"the server answers 404 Not Found": http.NotFound,
 		"redirects more than 10 times":     func(w http.ResponseWriter, r *http.Request) { http.Redirect(w, r, r.RequestURI, http.StatusFound) },
@@ -112,12 +113,26 @@ func TestUntrustedCertificateIsRefused(t *testing.T) {
 	server.Config.ErrorLog = log.New(io.Discard, "", 0)
 	server.StartTLS()
 	defer server.Close()
-	expectDownloadError(t, tree.Files{URL: server.URL + "/a?secret", SHA256: "0"}, defaultLimits(), "certificate")
+	expectDownloadError(t, tree.Files{URL: server.URL + "/a?secret", SHA256: "0"}, defaultLimits(), "name its file in SSL_CERT_FILE")
+}
+
+func TestDownloadThatBreaksOffIsResumed(t *testing.T) {
+	f := serveWith(t, "api", []byte("program"), func(w http.ResponseWriter, r *http.Request) {
+		if r.Header.Get("Range") == "bytes=3-" {
+			http.ServeContent(w, r, "", time.Time{}, strings.NewReader("program"))
+			return
+		}
+		w.Header().Set("Content-Length", "7")
+		io.WriteString(w, "pro")
+	})
+	s, err := tryOpen(t, f, Options{}, defaultLimits())
+	must(t, err)
+	expectFiles(t, s, "api*")
 }
 
 func TestServerThatStopsSendingTimesOut(t *testing.T) {
 	lim := defaultLimits()
-	lim.idleTimeout = 50 * time.Millisecond
+	lim.patience = download.Policy{StallTimeout: 50 * time.Millisecond}
 	for _, sendsHeader := range []bool{false, true} {
 		f := serveWith(t, "a", nil, func(w http.ResponseWriter, r *http.Request) {
 			if sendsHeader {

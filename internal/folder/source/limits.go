@@ -7,8 +7,8 @@ import (
 	"math"
 	"os"
 	"syscall"
-	"time"
 
+	"github.com/selfware/selfware/internal/download"
 	"github.com/selfware/selfware/internal/folder"
 	"github.com/selfware/selfware/internal/textutil"
 )
@@ -19,8 +19,10 @@ type limits struct {
 	maxEntries int
 	// An archive may always expand to minExpansion bytes. Beyond that it may expand to maxRatio times its size.
 	minExpansion, maxRatio int64
-	// idleTimeout is how long a server may send nothing.
-	idleTimeout time.Duration
+	// uncountedEntries is how many entries of a tar archive are unpacked before all its entries are counted, which takes a
+	// second pass.
+	uncountedEntries int
+	patience         download.Policy
 	// room returns how many bytes may be written to the folder for temporary files.
 	room func() int64
 }
@@ -28,7 +30,7 @@ type limits struct {
 func defaultLimits() limits {
 	return limits{
 		maxBytes: folder.MaxShippedBytes, maxEntries: folder.MaxEntries, minExpansion: 256 << 20, maxRatio: 100,
-		idleTimeout: time.Minute, room: roomForTempFiles,
+		uncountedEntries: 10_000, patience: download.DefaultPolicy(), room: roomForTempFiles,
 	}
 }
 

@@ -119,7 +119,7 @@ func (s *Source) listPath(ctx context.Context, path string, opts Options) error 
 		s.Manifest = &folder.Manifest{Entries: []folder.Entry{{Path: ".", Kind: folder.Dir, Mode: folder.ModeExecutable}, file}}
 		return nil
 	}
-	return s.walkWithIgnoreRules(ctx, path, opts, func(ctx context.Context, skip folder.SkipFunc) (err error) {
+	return s.walkWithIgnoreRules(ctx, path, opts, folder.MaxEntries, func(ctx context.Context, skip folder.SkipFunc) (err error) {
 		s.Manifest, err = folder.List(ctx, s.Dir, skip)
 		if err != nil {
 			return err
@@ -153,21 +153,26 @@ func (s *Source) openPath(ctx context.Context, path string, opts Options, lim li
 	if !info.IsDir() {
 		return s.openSingleFile(ctx, path, info, lim)
 	}
-	return s.walkWithIgnoreRules(ctx, path, opts, func(ctx context.Context, skip folder.SkipFunc) error {
+	return s.walkWithIgnoreRules(ctx, path, opts, lim.maxEntries, func(ctx context.Context, skip folder.SkipFunc) error {
 		return s.scanFolder(ctx, skip, "list it in "+ignoreFile)
 	})
 }
 
 // walkWithIgnoreRules sets s.Dir to the folder at path, and calls walk with a function that skips what is ignored there.
-func (s *Source) walkWithIgnoreRules(ctx context.Context, path string, opts Options, walk func(context.Context, folder.SkipFunc) error) (err error) {
+func (s *Source) walkWithIgnoreRules(ctx context.Context, path string, opts Options, maxEntries int, walk func(context.Context, folder.SkipFunc) error) (err error) {
 	s.Dir, err = realPath(path)
 	if err != nil {
 		return withoutPath(err)
 	}
-	rules := newIgnoreRules(s.Dir, opts.TreeFile)
 	ctx, cancel := context.WithCancelCause(ctx)
 	defer cancel(nil)
-	err = walk(ctx, rules.skipFunc(cancel))
+	counter := entryCounter{maxEntries: maxEntries, entries: 1} // the folder itself is an entry
+	err = counter.countFolder(ctx, s.Dir, "", newIgnoreRules(s.Dir, opts.TreeFile).skipFunc(cancel))
+	if err != nil {
+		err = fmt.Errorf("%w; list what is not needed in %s", err, ignoreFile)
+	} else {
+		err = walk(ctx, newIgnoreRules(s.Dir, opts.TreeFile).skipFunc(cancel))
+	}
 	if cause := context.Cause(ctx); cause != nil {
 		return cause
 	}
@@ -201,7 +206,7 @@ func (s *Source) openSingleFile(ctx context.Context, path string, info fs.FileIn
 }
 
 func (s *Source) openURL(ctx context.Context, f tree.Files, opts Options, lim limits) error {
-	file, size, err := download(ctx, f, opts.Progress, lim)
+	file, size, err := downloadFile(ctx, f, opts.Progress, lim)
 	if err != nil {
 		return err
 	}

@@ -38,13 +38,14 @@ type member struct {
 // unpacker writes the members of an archive into an empty folder. It records every entry that it makes, so it never
 // has to follow a link to see where a path leads.
 type unpacker struct {
-	root       *os.Root
-	entries    map[string]writtenEntry
-	limit      sizeLimit
-	maxEntries int
-	count      int      // members and implied folders so far
-	special    []string // members that were left out
-	singleFile string   // the name of a download that is not an archive
+	root             *os.Root
+	entries          map[string]writtenEntry
+	limit            sizeLimit
+	maxEntries       int
+	uncountedEntries int      // as in limits
+	count            int      // members and implied folders so far
+	special          []string // members that were left out
+	singleFile       string   // the name of a download that is not an archive
 }
 
 // writtenEntry is an entry that the unpacker has made.
@@ -66,7 +67,7 @@ func (s *Source) newUnpacker(lim limits, archiveSize int64) (*unpacker, error) {
 		return nil, tempFileError(err)
 	}
 	entries := map[string]writtenEntry{".": {kind: folder.Dir}}
-	return &unpacker{root: root, entries: entries, limit: lim.forUnpacking(archiveSize), maxEntries: lim.maxEntries}, nil
+	return &unpacker{root: root, entries: entries, limit: lim.forUnpacking(archiveSize), maxEntries: lim.maxEntries, uncountedEntries: lim.uncountedEntries}, nil
 }
 
 // unpackMember writes one member. A later member replaces an earlier one of the same name and kind, as with tar. Links that
@@ -144,13 +145,9 @@ func cleanName(name string) (string, error) {
 func (u *unpacker) countEntry() error {
 	u.count++
 	if u.count > u.maxEntries {
-		return u.tooManyEntriesError()
+		return tooManyEntriesError(u.maxEntries)
 	}
 	return u.limit.subtract(entryCost)
-}
-
-func (u *unpacker) tooManyEntriesError() error {
-	return fmt.Errorf("the archive has more than %d entries, which is the limit for files", u.maxEntries)
 }
 
 // makeParents makes the folders above name that the archive has not listed.
