@@ -61,7 +61,7 @@ var imageTable = table[imageDraft]{name: "image", doc: "An image that the cluste
 func imageEntry() entry[draft] {
 	k := imageKind()
 	e := bind(entry[draft]{name: "image", workerOnly: true, restarts: true, field: "Program.Container", examples: []any{"postgres:16", "docker-archive:app.tar"},
-		doc: "A container image: a name in a registry, `docker-daemon:NAME`, or `docker-archive:FILE` relative to the tree file. `apply` uploads it, and the cluster brings it to the nodes. " +
+		doc: "A container image: a name in a registry, `docker-daemon:NAME`, `docker-archive:FILE`, `oci-archive:FILE` or `oci:FOLDER`. Paths are relative to the tree file. `apply` uploads it, and the cluster brings it to the nodes. " +
 			"It cannot be used with `files`, `func`, `pid_file`, `writes`, `watch_files`, `env_inherit`, `notify_socket: abstract` or privileged hooks."},
 		k, tree.Container{}, func(d *draft) *tree.Container { return &d.container })
 	e.read = func(r *reader, n *node, d *draft) {

@@ -12,41 +12,50 @@ import (
 	"os/exec"
 	"path"
 	"path/filepath"
-	"slices"
 	"strings"
 	"time"
 
-	v1 "github.com/google/go-containerregistry/pkg/v1"
-	"github.com/google/go-containerregistry/pkg/v1/tarball"
+	"github.com/klauspost/compress/gzip"
+
+	"github.com/selfware/selfware/internal/textutil"
 )
 
 const (
 	// maxArchiveMembers limits the files in an archive. `docker save` writes at most four for each layer.
 	maxArchiveMembers = 100_000
-	// manifestMember lists the images of an archive. Both the old form and the OCI form of `docker save` have it.
-	manifestMember = "manifest.json"
+	// maxMemberNameBytes limits the memory for their names.
+	maxMemberNameBytes = 16 << 20
 )
 
-// archive is the output of `docker save`, without compression.
+// archive has the positions of the files in a tar archive.
 type archive struct {
-	content *io.SectionReader
+	content *io.SectionReader // without compression
 	files   map[string]extent
 	links   map[string]string // a layer that occurs twice is a link
 }
 
+// checkArchiveExists returns an error unless name is a regular file or an OCI layout.
 func checkArchiveExists(name string) error {
 	info, err := os.Stat(name)
 	switch {
 	case errors.Is(err, fs.ErrNotExist):
-		return fmt.Errorf("there is no file %q; write it with `docker save -o`, or correct the path, which is relative to the tree file", filepath.Clean(name))
+		return fmt.Errorf("there is no file or folder %q; save the image there, or correct the path, which is relative to the tree file", filepath.Clean(name))
 	case err != nil:
 		return withoutPath(err)
-	case !info.Mode().IsRegular():
-		return fmt.Errorf("%q is not a regular file; name a file that `docker save` wrote", filepath.Clean(name))
+	case info.Mode().IsRegular():
+		return nil
+	}
+	_, err = os.Stat(name + "/" + indexMember)
+	if errors.Is(err, fs.ErrPermission) {
+		return withoutPath(err)
+	}
+	if err != nil {
+		return fmt.Errorf("%q is not a regular file, nor a folder with an %s; name an archive or an OCI layout", filepath.Clean(name), indexMember)
 	}
 	return nil
 }
 
+// listArchiveVariants reads an archive or an OCI layout. Its content says what it is, and not the prefix of the name.
 func (r *Reader) listArchiveVariants(ctx context.Context, ref reference, progress func(done int64)) ([]*variant, error) {
 	if err := checkArchiveExists(ref.archive); err != nil {
 		return nil, err
@@ -60,19 +69,24 @@ func (r *Reader) listArchiveVariants(ctx context.Context, ref reference, progres
 	if err != nil {
 		return nil, withoutPath(err)
 	}
+	if info.IsDir() {
+		return savedImages{layoutFolder(ref.archive).findMember, ref}.listVariants()
+	}
 	plain, compressed, err := decompress(file)
 	if err != nil {
 		return nil, explainArchiveError(err)
 	}
 	defer plain.Close()
-	content := io.NewSectionReader(file, 0, info.Size())
+	var a *archive
 	if compressed {
-		content, err = r.spool.addStream(newBoundedReader(ctx, plain, progress))
+		a, err = r.spoolArchive(newBoundedReader(ctx, plain, progress))
+	} else {
+		a, err = indexArchiveInPlace(io.NewSectionReader(file, 0, info.Size()))
 	}
 	if err != nil {
 		return nil, explainArchiveError(err)
 	}
-	return listSavedVariants(content, ref.tag)
+	return savedImages{a.findMember, ref}.listVariants()
 }
 
 func (r *Reader) listDaemonVariants(ctx context.Context, name string, progress func(done int64)) ([]*variant, error) {
@@ -89,146 +103,124 @@ func (r *Reader) listDaemonVariants(ctx context.Context, name string, progress f
 		return nil, fmt.Errorf("cannot run `docker save`: %w; install Docker, or name a registry or an archive instead", err)
 	}
 	defer context.AfterFunc(ctx, func() { output.Close() })()
-	content, err := r.spool.addStream(newBoundedReader(ctx, output, progress))
-	if err != nil {
+	a, err := r.spoolArchive(newBoundedReader(ctx, output, progress))
+	if err != nil && !errors.Is(err, io.ErrUnexpectedEOF) {
 		cancel()
 		_ = save.Wait() // it has been killed, and err says why
-		return nil, err
+		return nil, explainArchiveError(err)
 	}
 	if err := save.Wait(); err != nil {
 		return nil, fmt.Errorf("`docker save %s` has failed (%w): %.500q; check that Docker is running, and build or pull the image first",
 			name, err, strings.TrimSpace(stderr.String()))
 	}
-	return listSavedVariants(content, "")
+	if err != nil {
+		return nil, explainArchiveError(err)
+	}
+	return savedImages{a.findMember, reference{prefix: archivePrefix}}.listVariants()
 }
 
-// listSavedVariants returns the images with a tag in the output of `docker save`. If tag is "", all images must have one name.
-func listSavedVariants(content *io.SectionReader, tag string) (variants []*variant, err error) {
-	a, err := indexArchive(content)
-	if err != nil {
-		return nil, explainArchiveError(err)
-	}
-	if size := a.files[manifestMember].length; size == 0 || size > maxConfigBytes {
-		return nil, errors.New("the archive has no usable " + manifestMember + "; write it with `docker save`, and not with `docker export`")
-	}
-	all, err := tarball.LoadManifest(func() (io.ReadCloser, error) { return rewind(content), nil })
-	if err != nil {
-		return nil, explainArchiveError(err)
-	}
-	chosen, err := chooseSavedImages(all, tag)
+// spoolArchive copies an archive to the spool. It checks each header on the way, and so stops at the first that is wrong.
+func (r *Reader) spoolArchive(from io.Reader) (*archive, error) {
+	start := r.spool.size
+	a, err := indexArchive(io.TeeReader(from, r.spool), func() int64 { return r.spool.size - start })
 	if err != nil {
 		return nil, err
 	}
-	for _, saved := range chosen {
-		c, err := a.readContents(saved)
-		if err != nil {
-			return nil, explainArchiveError(err)
-		}
-		variants = append(variants, variantOf(c))
+	// The checksum of the compression comes last. Some versions of tar add zeros after it.
+	if _, err := io.Copy(io.Discard, from); err != nil && !errors.Is(err, gzip.ErrHeader) {
+		return nil, err
 	}
-	if len(chosen) > 0 {
-		for _, sibling := range a.listSiblings(chosen[0]) {
-			// Docker may have the manifest of a platform without its layers.
-			if c, err := a.readContents(sibling); err == nil {
-				variants = append(variants, variantOf(c))
-			}
-		}
-	}
-	return variants, nil
+	a.content = io.NewSectionReader(r.spool.file, start, r.spool.size-start)
+	return a, nil
 }
 
-// seekableStream lets package tar skip the members that it does not need.
-type seekableStream struct{ *io.SectionReader }
-
-func (seekableStream) Close() error { return nil }
-
-// rewind returns a new reader at the beginning of content.
-func rewind(content *io.SectionReader) seekableStream {
-	return seekableStream{io.NewSectionReader(content, 0, content.Size())}
+func indexArchiveInPlace(content *io.SectionReader) (*archive, error) {
+	a, err := indexArchive(content, func() int64 {
+		offset, _ := content.Seek(0, io.SeekCurrent) // this cannot fail
+		return offset
+	})
+	if err == nil {
+		a.content = content
+	}
+	return a, err
 }
 
-func chooseSavedImages(all tarball.Manifest, tag string) (chosen tarball.Manifest, err error) {
-	var names []string
-	haveOneName := true
-	for _, saved := range all {
-		names = append(names, saved.RepoTags...)
-		haveOneName = haveOneName && len(saved.RepoTags) > 0 && slices.Equal(saved.RepoTags, all[0].RepoTags)
-		if slices.ContainsFunc(saved.RepoTags, func(other string) bool { return fullTagName(other) == fullTagName(tag) }) {
-			chosen = append(chosen, saved)
-		}
-	}
-	names = names[:min(len(names), 20)]
-	switch {
-	case tag == "" && (haveOneName || len(all) == 1):
-		return all, nil
-	case tag == "":
-		return nil, fmt.Errorf("the archive has %d images, with the names %.200q; choose one with %sFILE:NAME:TAG", len(all), names, archivePrefix)
-	case len(chosen) == 0:
-		return nil, fmt.Errorf("the archive has no image %q; use one of the names %.200q", tag, names)
-	}
-	return chosen, nil
-}
-
-// indexArchive finds the members of an archive. Package tarball would read each compressed layer twice, and would take all
-// layers to be compressed like the first.
-func indexArchive(content *io.SectionReader) (*archive, error) {
-	a := &archive{content: content, files: make(map[string]extent), links: make(map[string]string)}
-	stream := rewind(content)
-	members := tar.NewReader(stream)
-	for range maxArchiveMembers {
+// indexArchive finds the members of an archive. position returns how far the stream has been read.
+func indexArchive(stream io.Reader, position func() int64) (*archive, error) {
+	a := &archive{files: make(map[string]extent), links: make(map[string]string)}
+	_, isInPlace := stream.(io.Seeker)
+	members, nameBytes := tar.NewReader(stream), 0
+	for count := 1; ; count++ {
 		header, err := members.Next()
 		if errors.Is(err, io.EOF) {
 			return a, nil
 		}
-		if err != nil {
+		if err != nil && !errors.Is(err, tar.ErrInsecurePath) {
 			return nil, err
+		}
+		nameBytes += len(header.Name) + len(header.Linkname)
+		if count > maxArchiveMembers || nameBytes > maxMemberNameBytes {
+			return nil, limitError(fmt.Sprintf("its archive has more than %d files, or their names take more than %s; "+
+				"write it with `docker save`, and not with `docker export`", maxArchiveMembers, textutil.Bytes(maxMemberNameBytes)))
+		}
+		if !isInPlace && header.Size > maxStreamBytes-position() {
+			return nil, errTooLarge
 		}
 		name := cleanPath(header.Name)
 		switch header.Typeflag {
 		case tar.TypeReg:
-			offset, _ := stream.Seek(0, io.SeekCurrent) // this cannot fail
-			a.files[name] = extent{offset, header.Size}
+			a.files[name] = extent{position(), header.Size}
 		case tar.TypeSymlink:
-			a.links[name] = header.Linkname
+			a.links[name] = strings.Clone(header.Linkname)
 		case tar.TypeLink:
-			a.links[name] = path.Join("/", header.Linkname)
+			a.links[name] = strings.Clone(path.Join("/", header.Linkname))
 		}
 	}
-	return nil, fmt.Errorf("it has more than %d files", maxArchiveMembers)
 }
 
-func (a *archive) findMember(name string) (*io.SectionReader, error) {
+// missingError is the name of a file that an archive or a layout lacks.
+type missingError string
+
+func (e missingError) Error() string { return fmt.Sprintf("it lacks the file %.200q", string(e)) }
+
+// seekableStream lets package tar skip the content that it does not need.
+type seekableStream struct{ *io.SectionReader }
+
+func (seekableStream) Close() error { return nil }
+
+func (a *archive) findMember(name string) (blob, error) {
 	resolved, err := resolveLinks(name, func(name string) string { return a.links[name] })
 	at, found := a.files[resolved]
 	if err != nil || !found {
-		return nil, fmt.Errorf("it lacks the file %.200q", name)
+		return blob{}, missingError(name)
 	}
-	return io.NewSectionReader(a.content, at.offset, at.length), nil
+	open := func() (io.ReadCloser, error) {
+		return seekableStream{io.NewSectionReader(a.content, at.offset, at.length)}, nil
+	}
+	return blob{size: at.length, open: open, isLocal: true}, nil
 }
 
-func (a *archive) readContents(saved tarball.Descriptor) (*contents, error) {
-	config, err := a.findMember(saved.Config)
-	if err != nil {
-		return nil, err
+// layoutFolder is the path of an OCI layout.
+type layoutFolder string
+
+func (dir layoutFolder) findMember(name string) (blob, error) {
+	file := string(dir) + "/" + cleanPath(name)
+	info, err := os.Stat(file)
+	switch {
+	case errors.Is(err, fs.ErrNotExist), err == nil && !info.Mode().IsRegular():
+		return blob{}, missingError(name)
+	case err != nil:
+		return blob{}, err
 	}
-	c := &contents{explain: explainArchiveError}
-	c.config, err = v1.ParseConfigFile(io.LimitReader(config, maxConfigBytes))
-	if err != nil {
-		return nil, err
-	}
-	for _, name := range saved.Layers {
-		member, err := a.findMember(name)
-		if err != nil {
-			return nil, err
-		}
-		c.blobs = append(c.blobs, blob{member.Size(), func() (io.ReadCloser, error) { return rewind(member), nil }})
-	}
-	return c, nil
+	return blob{size: info.Size(), open: func() (io.ReadCloser, error) { return os.Open(file) }, isLocal: true}, nil
 }
 
 func explainArchiveError(err error) error {
 	if isSelfExplanatory(err) {
 		return err
 	}
-	return fmt.Errorf("the archive is damaged or is not from `docker save` (%w); save the image again", withoutPath(err))
+	if failure, found := errors.AsType[*fs.PathError](err); found {
+		return fmt.Errorf("cannot read %q: %w", filepath.Clean(failure.Path), failure.Err)
+	}
+	return fmt.Errorf("the archive is damaged or is not an image (%w); save the image again", err)
 }

@@ -80,6 +80,7 @@ func writeTar(t *testing.T, members []member) []byte {
 
 func newTestReader(t *testing.T) *Reader {
 	r := NewReader(func(string) {})
+	r.policy.Pause = 0
 	t.Cleanup(func() { check(t, r.Close()) })
 	return r
 }
@@ -90,10 +91,12 @@ func mergeMembers(t *testing.T, r *Reader, all ...[]member) (*Image, error) {
 	var layers []layer
 	for _, members := range all {
 		data := writeTar(t, members)
-		l, err := readLayer(t.Context(), bytes.NewReader(data), digestOf(t, data), r.spool, new(usedLimits))
+		logged, err := r.readLayer(t.Context(), bytes.NewReader(data), digestOf(t, data), new(usedLimits))
 		if err != nil {
 			return nil, err
 		}
+		l, err := r.loadEntries(logged)
+		check(t, err)
 		layers = append(layers, l)
 	}
 	return r.assembleImage(layers, layout.Config{})
@@ -156,6 +159,7 @@ func newImage(t *testing.T, platform string, config v1.Config, layers ...v1.Laye
 // testRegistry is a registry on loopback.
 type testRegistry struct {
 	host        string
+	handler     http.Handler                // answers as the registry, without the interceptor
 	interceptor atomic.Pointer[interceptor] // a request that has timed out may still be in progress
 }
 
@@ -178,6 +182,7 @@ func newTestRegistry(t *testing.T) *testRegistry {
 		}
 	}))
 	t.Cleanup(server.Close)
+	r.handler = handler
 	r.host = server.Listener.Addr().String()
 	return r
 }

@@ -82,12 +82,18 @@ func TestLimitsApplyBeforeContentIsRead(t *testing.T) {
 	r := newTestReader(t)
 	var onlyHeader bytes.Buffer
 	check(t, tar.NewWriter(&onlyHeader).WriteHeader(&tar.Header{Name: "huge", Size: folder.MaxShippedBytes + 1}))
-	_, err := readEntries(tar.NewReader(&onlyHeader), r.spool, new(usedLimits))
+	_, err := r.readLayer(t.Context(), &onlyHeader, digestOf(t, nil), new(usedLimits))
 	expectError(t, err, "its layers have more than 16")
-	_, err = readEntries(tar.NewReader(bytes.NewReader(writeTar(t, parseMembers("a b")))), r.spool, &usedLimits{entries: folder.MaxEntries - 1})
+	_, err = r.readLayer(t.Context(), bytes.NewReader(writeTar(t, parseMembers("a b"))), digestOf(t, nil), &usedLimits{entries: folder.MaxEntries - 1})
 	expectError(t, err, "files and folders")
 	_, err = mergeMembers(t, r, parseMembers(strings.Repeat("d/", folder.MaxDepth)))
 	expectError(t, err, "255 levels")
+	_, err = r.readLayer(t.Context(), bytes.NewReader(writeTar(t, parseMembers("not/listed/a"))), digestOf(t, nil), &usedLimits{inodes: folder.MaxEntries - 2})
+	expectError(t, err, "files and folders")
+	_, err = mergeMembers(t, r, parseMembers(strings.Repeat("n", 256)))
+	expectError(t, err, "a name of more than 255 bytes")
+	_, err = mergeMembers(t, r, parseMembers("link->"+strings.Repeat("n", 4096)))
+	expectError(t, err, "has more than 4095 bytes")
 }
 
 // diskImage applies layers to a real folder, so that the kernel resolves links and keeps track of inodes.

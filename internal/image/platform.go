@@ -9,7 +9,11 @@ import (
 	v1 "github.com/google/go-containerregistry/pkg/v1"
 )
 
-const linux = "linux"
+const (
+	linux = "linux"
+	// unknownOS is the operating system with which attestations are listed.
+	unknownOS = "unknown"
+)
 
 // PlatformError means that an image exists, but not for Linux on some architectures.
 type PlatformError struct {
@@ -22,9 +26,8 @@ type PlatformError struct {
 func (e *PlatformError) Error() string {
 	var names []string
 	for _, p := range e.offered {
-		// Attestations are listed with the platform unknown/unknown.
 		name := strconv.Quote(strings.TrimSuffix(p.OS+"/"+p.Architecture+"/"+p.Variant, "/"))
-		if p.OS != "unknown" && !slices.Contains(names, name) {
+		if p.OS != unknownOS && !slices.Contains(names, name) {
 			names = append(names, name)
 		}
 	}
@@ -63,8 +66,7 @@ func chooseVariant(all []*variant, arch string) (*variant, error) {
 	return best, nil
 }
 
-// variantOf returns the variant for an image whose platform is known only from its configuration.
-func variantOf(c *contents) *variant {
-	platform := v1.Platform{OS: c.config.OS, Architecture: c.config.Architecture, Variant: c.config.Variant}
-	return &variant{platform: platform, open: func() (*contents, error) { return c, nil }}
+// platform returns the platform that the configuration of an image states.
+func (c *contents) platform() v1.Platform {
+	return v1.Platform{OS: c.config.OS, Architecture: c.config.Architecture, Variant: c.config.Variant}
 }

@@ -6,23 +6,19 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"io"
 	"os"
 	"path"
 	"slices"
 	"strconv"
 	"strings"
-	"time"
 
 	v1 "github.com/google/go-containerregistry/pkg/v1"
 
+	"github.com/selfware/selfware/internal/download"
 	"github.com/selfware/selfware/internal/folder"
 	"github.com/selfware/selfware/internal/image/layout"
 	"github.com/selfware/selfware/internal/textutil"
 )
-
-// maxConfigBytes limits the configuration of an image, and the list of images in an archive.
-const maxConfigBytes = 8 << 20
 
 // Image is an image for one architecture. Reader.ReadBlock returns its content.
 type Image struct {
@@ -37,12 +33,13 @@ type Image struct {
 // Reader reads images. It resolves each name once, and reads each layer once, even if several images have it.
 // ReadBlock may be called concurrently, but not during another method.
 type Reader struct {
-	progress     func(waitingFor string)
-	stallTimeout time.Duration
-	spool        *spool
-	archives     []*os.File
-	sources      map[sourceKey][]*variant
-	layers       map[v1.Hash]layer // by the digest without compression
+	progress func(waitingFor string)
+	policy   download.Policy
+	spool    *spool
+	entries  entryLog
+	archives []*os.File
+	sources  map[sourceKey][]*variant
+	layers   map[v1.Hash]extent // the parts of entries, by the digest of the layer without compression
 }
 
 // sourceKey identifies what an image's name refers to. archive is the path of an archive, or "".
@@ -57,23 +54,18 @@ type variant struct {
 
 // contents are the parts of an image.
 type contents struct {
-	config *v1.ConfigFile
-	blobs  []blob
+	config       v1.ConfigFile
+	configDigest v1.Hash // zero if it is not known
+	blobs        []blob  // the layers
 	// explain turns an error from reading a blob into a message for the user.
 	explain func(error) error
-}
-
-// blob is a layer as it is stored.
-type blob struct {
-	size int64
-	open func() (io.ReadCloser, error)
 }
 
 // NewReader returns a Reader that calls progress with what it is waiting for. The caller must call Close.
 func NewReader(progress func(waitingFor string)) *Reader {
 	return &Reader{
-		progress: progress, stallTimeout: time.Minute, spool: newSpool(),
-		sources: make(map[sourceKey][]*variant), layers: make(map[v1.Hash]layer),
+		progress: progress, policy: download.DefaultPolicy(), spool: newSpool(),
+		sources: make(map[sourceKey][]*variant), layers: make(map[v1.Hash]extent),
 	}
 }
 
@@ -101,7 +93,7 @@ func (r *Reader) ReadBlock(hash folder.Hash, buf []byte) ([]byte, error) {
 
 // Close releases the content of all images.
 func (r *Reader) Close() error {
-	errs := []error{r.spool.close()}
+	errs := []error{r.spool.close(), r.entries.close()}
 	for _, file := range r.archives {
 		errs = append(errs, file.Close())
 	}
@@ -122,7 +114,7 @@ func (r *Reader) listVariants(ctx context.Context, text, dir string) ([]*variant
 	showBytes := func(done int64) { r.progress("the image " + Name(text) + ": " + textutil.Bytes(done)) }
 	switch {
 	case ref.registry != nil:
-		variants, err = listRegistryVariants(ctx, ref.registry, r.stallTimeout)
+		variants, err = listRegistryVariants(ctx, ref.registry, r.policy)
 	case ref.archive != "":
 		variants, err = r.listArchiveVariants(ctx, ref, showBytes)
 	default:
@@ -143,39 +135,49 @@ func (r *Reader) readVariant(ctx context.Context, v *variant, name string) (*Ima
 	if len(diffIDs) != len(c.blobs) {
 		return nil, fmt.Errorf("the image has %d layers, but its configuration lists %d; build it again", len(c.blobs), len(diffIDs))
 	}
-	var used usedLimits
-	layers := make([]layer, len(c.blobs))
-	for i, b := range c.blobs {
-		layers[i], err = r.loadLayer(ctx, b, diffIDs[i], &used, func(done int64) {
-			r.progress(fmt.Sprintf("layer %d of %d of %s: %s of %s", i+1, len(layers), name, textutil.Bytes(done), textutil.Bytes(b.size)))
-		})
-		if err != nil {
-			return nil, fmt.Errorf("layer %d of %d: %w", i+1, len(layers), c.explain(err))
-		}
+	config := convertConfig(c.config.Config)
+	if encoded, _ := json.Marshal(config); len(encoded) > folder.MaxImageConfigBytes {
+		return nil, errSettingsTooLarge
 	}
-	return r.assembleImage(layers, convertConfig(c.config.Config))
-}
-
-// loadLayer reads a layer, unless it has been read already, and adds it to used.
-func (r *Reader) loadLayer(ctx context.Context, b blob, diffID v1.Hash, used *usedLimits, progress func(done int64)) (layer, error) {
-	if known, found := r.layers[diffID]; found {
-		for i := range known {
-			if err := used.countEntry(&known[i]); err != nil {
-				return nil, err
-			}
-		}
-		return known, nil
-	}
-	content, err := b.open()
-	if err != nil {
+	if err := checkLimitsInAdvance(ctx, c.blobs); err != nil {
 		return nil, err
 	}
+	var used usedLimits
+	for i, b := range c.blobs {
+		err := r.fetchLayer(ctx, b, diffIDs[i], &used, func(done int64) {
+			r.progress(fmt.Sprintf("layer %d of %d of %s: %s of %s", i+1, len(c.blobs), name, textutil.Bytes(done), textutil.Bytes(b.size)))
+		})
+		if err != nil {
+			return nil, fmt.Errorf("layer %d of %d: %w", i+1, len(c.blobs), c.explain(err))
+		}
+	}
+	layers := make([]layer, len(diffIDs))
+	for i, diffID := range diffIDs {
+		if layers[i], err = r.loadEntries(r.layers[diffID]); err != nil {
+			return nil, err
+		}
+	}
+	return r.assembleImage(layers, config)
+}
+
+// fetchLayer puts a layer into r.layers, unless it is there already, and adds it to used.
+func (r *Reader) fetchLayer(ctx context.Context, b blob, diffID v1.Hash, used *usedLimits, progress func(done int64)) error {
+	if known, found := r.layers[diffID]; found {
+		return r.entries.visitLayer(known, func(e *loggedEntry) error { return used.countEntry(&e.Entry) })
+	}
+	if b.digest == diffID {
+		b.digest = v1.Hash{} // the layer is not compressed, and readLayer verifies the same digest
+	}
+	content, err := b.openVerified()
+	if err != nil {
+		return err
+	}
 	defer content.Close()
-	entries, err := readLayer(ctx, newBoundedReader(ctx, content, progress), diffID, r.spool, used)
+	entries, err := r.readLayer(ctx, newBoundedReader(ctx, content, progress), diffID, used)
 	if err == nil {
 		r.layers[diffID] = entries
 	}
-	return entries, err
+	return err
 }
 
 func (r *Reader) assembleImage(layers []layer, config layout.Config) (*Image, error) {
@@ -188,12 +190,12 @@ func (r *Reader) assembleImage(layers []layer, config layout.Config) (*Image, er
 	if err != nil {
 		return nil, err
 	}
-	configFile := folder.Entry{Path: layout.ConfigFile, Kind: folder.File, Mode: folder.ModeReadOnly, Size: int64(len(encoded))}
-	configFile.Blocks, err = r.spool.addFile(bytes.NewReader(encoded), configFile.Size)
+	configFile, err := r.spool.addFile(folder.Entry{Path: layout.ConfigFile, Kind: folder.File, Mode: folder.ModeReadOnly, Size: int64(len(encoded))}, bytes.NewReader(encoded))
 	if err != nil {
 		return nil, err
 	}
-	m := &folder.Manifest{Entries: append([]folder.Entry{{Path: ".", Kind: folder.Dir, Mode: layout.FolderMode}, configFile}, root...)}
+	r.spool.registerBlocks(configFile)
+	m := &folder.Manifest{Entries: append([]folder.Entry{{Path: ".", Kind: folder.Dir, Mode: layout.FolderMode}, configFile.Entry}, root...)}
 	if err := m.CheckImage(); err != nil {
 		return nil, err
 	}

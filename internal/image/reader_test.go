@@ -9,7 +9,6 @@ import (
 	"errors"
 	"fmt"
 	"net/http"
-	"net/http/httptest"
 	"os"
 	"path/filepath"
 	"strings"
@@ -220,8 +219,8 @@ func TestFaultyRegistry(t *testing.T) {
 		timeout time.Duration
 		answer  http.HandlerFunc
 	}{
-		{"has sent nothing", 300 * time.Millisecond, func(_ http.ResponseWriter, req *http.Request) { <-req.Context().Done() }},
-		{"has sent nothing", 300 * time.Millisecond, func(w http.ResponseWriter, req *http.Request) {
+		{"has sent nothing", 200 * time.Millisecond, func(_ http.ResponseWriter, req *http.Request) { <-req.Context().Done() }},
+		{"has sent nothing", 200 * time.Millisecond, func(w http.ResponseWriter, req *http.Request) {
 			_ = http.NewResponseController(w).Flush()
 			<-req.Context().Done()
 		}},
@@ -236,29 +235,8 @@ func TestFaultyRegistry(t *testing.T) {
 			return isLayer
 		})
 		r := newTestReader(t)
-		r.stallTimeout = c.timeout
+		r.policy.StallTimeout = c.timeout
 		_, err := r.Read(t.Context(), text, "", "amd64")
 		expectError(t, err, c.want)
-	}
-}
-
-// offlineTransport answers every request without using the network.
-type offlineTransport struct{}
-
-func (offlineTransport) RoundTrip(*http.Request) (*http.Response, error) {
-	return httptest.NewRecorder().Result(), nil
-}
-
-func TestCredentialsNeedTLS(t *testing.T) {
-	for address, allowed := range map[string]bool{"http://example.com/v2/": false, "https://example.com/v2/": true, "http://localhost:5000/v2/": true} {
-		req := httptest.NewRequest(http.MethodGet, address, nil)
-		req.SetBasicAuth("me", "secret")
-		response, err := guardedTransport{offlineTransport{}, time.Minute}.RoundTrip(req)
-		if err == nil {
-			check(t, response.Body.Close())
-		}
-		if (err == nil) != allowed {
-			t.Errorf("%s: %v", address, err)
-		}
 	}
 }

@@ -3,6 +3,7 @@ package image
 import (
 	"errors"
 	"fmt"
+	"os"
 	"path/filepath"
 	"strconv"
 	"strings"
@@ -11,27 +12,41 @@ import (
 )
 
 const (
-	archivePrefix = "docker-archive:"
-	daemonPrefix  = "docker-daemon:"
+	archivePrefix    = "docker-archive:"
+	daemonPrefix     = "docker-daemon:"
+	ociArchivePrefix = "oci-archive:"
+	layoutPrefix     = "oci:"
 )
 
 // reference says where an image is. Exactly one of registry, archive and daemon is set.
 type reference struct {
 	registry name.Reference
 	daemon   string
-	// archive is the path of a file. tag chooses one of its images, and may be empty.
-	archive, tag string
+	// archive is the path of a file or of an OCI layout. tag chooses one of its images, and may be empty. prefix is what
+	// the name has before the path.
+	archive, tag, prefix string
 }
 
-// IsInRegistry reports whether text names an image in a registry, and not in an archive or in Docker's daemon.
+// IsInRegistry reports whether text lacks the prefix of an archive, of an OCI layout or of Docker's daemon.
 func IsInRegistry(text string) bool {
-	return !strings.HasPrefix(text, archivePrefix) && !strings.HasPrefix(text, daemonPrefix)
+	return findArchivePrefix(text) == "" && !strings.HasPrefix(text, daemonPrefix)
+}
+
+// findArchivePrefix returns the prefix with which text names an archive or an OCI layout, or "".
+func findArchivePrefix(text string) string {
+	for _, prefix := range []string{archivePrefix, ociArchivePrefix, layoutPrefix} {
+		// oci:5000/app is an image in the registry on the host oci.
+		if strings.HasPrefix(text, prefix) && (prefix == archivePrefix || !beginsWithHostAndPort(text)) {
+			return prefix
+		}
+	}
+	return ""
 }
 
 // Name returns the text of an image for messages, without a password that was written before the host.
 func Name(text string) string {
 	at := strings.LastIndexByte(text, '@')
-	if IsInRegistry(text) && at >= 0 {
+	if IsInRegistry(text) && !beginsLikePath(text) && at >= 0 {
 		if strings.HasPrefix(text[at:], "@sha") && !strings.Contains(text[at:], "/") {
 			at = strings.LastIndexByte(text[:at], '@')
 		}
@@ -54,10 +69,15 @@ func CheckLocally(text, dir string) error {
 }
 
 func parseReference(text, dir string) (reference, error) {
-	if rest, found := strings.CutPrefix(text, archivePrefix); found {
-		return parseArchiveReference(rest, dir)
+	if prefix := findArchivePrefix(text); prefix != "" {
+		return parseArchiveReference(prefix, text[len(prefix):], dir)
 	}
 	rest, inDaemon := strings.CutPrefix(text, daemonPrefix)
+	if !inDaemon {
+		if err := checkNotAFile(text, dir); err != nil {
+			return reference{}, err
+		}
+	}
 	parsed, err := name.ParseReference(rest)
 	if err != nil || strings.HasPrefix(rest, "-") {
 		return reference{}, errors.New("the name is invalid; write [HOST/]NAME[:TAG][@sha256:DIGEST] with NAME in lower case, such as postgres:16")
@@ -71,17 +91,37 @@ func parseReference(text, dir string) (reference, error) {
 	return reference{daemon: rest}, nil
 }
 
-func parseArchiveReference(text, dir string) (reference, error) {
+// parseArchiveReference parses PATH[:NAME]. Both may have colons, so the path is the shortest that exists.
+func parseArchiveReference(prefix, text, dir string) (reference, error) {
 	path, tag, hasTag := strings.Cut(text, ":")
+	for end := range len(text) + 1 {
+		if end > 0 && (end == len(text) || text[end] == ':') && pathExists(resolvePath(text[:end], dir)) {
+			path = text[:end]
+			tag, hasTag = strings.CutPrefix(text[end:], ":")
+			break
+		}
+	}
 	switch {
 	case path == "":
-		return reference{}, fmt.Errorf("the path is missing; write %sapp.tar", archivePrefix)
-	case hasTag && fullTagName(tag) == "":
-		return reference{}, fmt.Errorf("%q is not the name of an image; write %sFILE:NAME:TAG", tag, archivePrefix)
-	case !filepath.IsAbs(path) && dir != "":
-		path = dir + "/" + path // Join would resolve ".." wrongly if dir is a link
+		return reference{}, fmt.Errorf("the path is missing; write %sPATH", prefix)
+	case hasTag && (tag == "" || strings.ContainsAny(tag, " \t")):
+		return reference{}, fmt.Errorf("%q is not the name of an image; write %sFILE:NAME:TAG", tag, prefix)
+	case strings.HasPrefix(path, "~") && !pathExists(resolvePath(path, dir)):
+		return reference{}, errors.New("~ does not stand for a home folder here; write the full path, or a path that is relative to the tree file")
 	}
-	return reference{archive: path, tag: tag}, nil
+	return reference{archive: resolvePath(path, dir), tag: tag, prefix: prefix}, nil
+}
+
+func resolvePath(path, dir string) string {
+	if filepath.IsAbs(path) || dir == "" {
+		return path
+	}
+	return dir + "/" + path // Join would resolve ".." wrongly if dir is a link
+}
+
+func pathExists(path string) bool {
+	_, err := os.Stat(path)
+	return err == nil
 }
 
 // fullTagName adds the default registry and the default tag to a name. It returns "" if the name is invalid.

@@ -1,13 +1,23 @@
 package image
 
 import (
+	"bytes"
 	"context"
+	"encoding/json"
 	"errors"
+	"fmt"
+	"io"
+	"net"
 	"net/http"
+	"net/http/httptest"
+	"os"
 	"strings"
+	"sync/atomic"
 	"testing"
+	"time"
 
 	"github.com/google/go-containerregistry/pkg/name"
+	v1 "github.com/google/go-containerregistry/pkg/v1"
 	"github.com/google/go-containerregistry/pkg/v1/remote/transport"
 )
 
@@ -34,5 +44,72 @@ func TestFailedLookupSuggestsTheLocalImage(t *testing.T) {
 		if strings.Contains(got.Error(), daemonPrefix) != c.wantHint {
 			t.Errorf("%s fails with %q; want a hint: %t", c.image, got, c.wantHint)
 		}
+	}
+}
+
+// The token service and the storage are at a second address. The download breaks off, and by then the token and the
+// link to the storage have expired.
+func TestDownloadFromASecondAddressIsResumed(t *testing.T) {
+	registry, l := newTestRegistry(t), newLayer(t, "a=1")
+	text := registry.push(t, "app:1", newImage(t, "linux/amd64", v1.Config{}, l))
+	writeFile(t, os.Getenv("DOCKER_CONFIG"), "config.json", fmt.Appendf(nil, `{"auths": {%q: {"username": "me", "password": "secret"}}}`, registry.host))
+	content, err := l.Compressed()
+	check(t, err)
+	packed, err := io.ReadAll(content)
+	check(t, err)
+	var generation atomic.Int32
+	valid := func() string { return fmt.Sprint("token-", generation.Load()) }
+	second := httptest.NewUnstartedServer(http.HandlerFunc(func(w http.ResponseWriter, req *http.Request) {
+		_, password, _ := req.BasicAuth()
+		switch {
+		case req.URL.Path == "/token" && password == "secret" && req.FormValue("scope") == "repository:app:pull":
+			fmt.Fprintf(w, `{"token": %q}`, valid())
+		case req.URL.Path != "/"+valid() || req.Header.Get("Authorization") != "":
+			w.WriteHeader(http.StatusForbidden)
+		case req.Header.Get("Range") == "bytes=20-":
+			http.ServeContent(w, req, "", time.Time{}, bytes.NewReader(packed))
+		default:
+			generation.Add(1)
+			_, _ = w.Write(packed[:20])
+		}
+	}))
+	check(t, second.Listener.Close())
+	second.Listener, err = net.Listen("tcp", "127.0.0.2:0")
+	check(t, err)
+	second.Start()
+	defer second.Close()
+	registry.intercept(func(w http.ResponseWriter, req *http.Request) bool {
+		switch {
+		case req.Header.Get("Authorization") != "Bearer "+valid():
+			w.Header().Set("WWW-Authenticate", `Bearer realm="`+second.URL+`/token",service="test"`)
+			w.WriteHeader(http.StatusUnauthorized)
+		case strings.HasSuffix(req.URL.Path, digestOf(t, packed).Hex):
+			http.Redirect(w, req, second.URL+"/"+valid(), http.StatusTemporaryRedirect)
+		default:
+			return false
+		}
+		return true
+	})
+	expectImage(t, text, "", "amd64", "a=1")
+	if generation.Load() != 1 {
+		t.Errorf("the download has begun %d times", generation.Load())
+	}
+}
+
+func TestStatedSizesAreRefusedBeforeTheDownload(t *testing.T) {
+	registry, img := newTestRegistry(t), newImage(t, "linux/amd64", v1.Config{}, newLayer(t, "a=1"), newLayer(t, "b=2"))
+	text := registry.push(t, "app:1", img)
+	for want, enlarge := range map[string]func(*v1.Manifest){
+		"its layers have more than 16": func(m *v1.Manifest) { m.Layers[0].Size, m.Layers[1].Size = 9<<30, 9<<30 },
+		"has more than 8.0 MiB":        func(m *v1.Manifest) { m.Config.Size = 1 << 30 },
+		"or 100000 values":             func(m *v1.Manifest) { m.Config.URLs = make([]string, maxDocumentValues) },
+	} {
+		m, err := img.Manifest()
+		check(t, err)
+		enlarge(m)
+		registry.intercept(func(w http.ResponseWriter, req *http.Request) bool {
+			return strings.Contains(req.URL.Path, "/manifests/") && json.NewEncoder(w).Encode(m) == nil
+		})
+		expectImage(t, text, "", "amd64", want)
 	}
 }

@@ -10,11 +10,19 @@ import (
 	"github.com/selfware/selfware/internal/folder"
 )
 
-// spool is a temporary file without a name. It holds each distinct block once, and archives that cannot be read in place.
-// The file is created by the first write.
+// maxTrackedBlocks limits the blocks that addFile remembers in order to store them only once. It keeps the memory small
+// until an image is known to be within the limits.
+const maxTrackedBlocks = 200_000
+
+// tempFile is a temporary file without a name. It is created by the first write.
+type tempFile struct {
+	file *os.File
+	size int64
+}
+
+// spool holds the blocks of files, and archives that cannot be read in place.
 type spool struct {
-	file   *os.File
-	size   int64
+	tempFile
 	blocks map[folder.Hash]extent
 	buf    []byte
 }
@@ -42,7 +50,7 @@ func newSpool() *spool {
 }
 
 // Write appends data to the file.
-func (s *spool) Write(data []byte) (int, error) {
+func (s *tempFile) Write(data []byte) (int, error) {
 	if s.file == nil {
 		file, err := os.CreateTemp("", "selfware-image-")
 		if err != nil {
@@ -61,34 +69,37 @@ func (s *spool) Write(data []byte) (int, error) {
 	return n, nil
 }
 
-// addFile reads size bytes, keeps their blocks, and returns the hashes of those.
-func (s *spool) addFile(content io.Reader, size int64) (hashes []folder.Hash, err error) {
-	for left := size; left > 0; left -= folder.BlockSize {
-		data := s.buf[:min(left, folder.BlockSize)]
+// addFile reads the content of an entry, and keeps its blocks. readBlock is sure to find them only after registerBlocks.
+func (s *spool) addFile(e folder.Entry, content io.Reader) (*loggedEntry, error) {
+	logged := &loggedEntry{Entry: e}
+	for block := range folder.BlockCount(e.Size) {
+		data := s.buf[:e.BlockLen(block)]
 		if _, err := io.ReadFull(content, data); err != nil {
 			return nil, err
 		}
 		hash := folder.HashBlock(data)
-		hashes = append(hashes, hash)
-		if _, known := s.blocks[hash]; known || hash.IsHole() {
-			continue
+		at, known := s.blocks[hash]
+		if !known && !hash.IsHole() {
+			at = extent{s.size, int64(len(data))}
+			if _, err := s.Write(data); err != nil {
+				return nil, err
+			}
+			if len(s.blocks) < maxTrackedBlocks {
+				s.blocks[hash] = at
+			}
 		}
-		at := extent{s.size, int64(len(data))}
-		if _, err := s.Write(data); err != nil {
-			return nil, err
-		}
-		s.blocks[hash] = at
+		logged.Entry.Blocks, logged.Offsets = append(logged.Entry.Blocks, hash), append(logged.Offsets, at.offset)
 	}
-	return hashes, nil
+	return logged, nil
 }
 
-// addStream keeps all that a reader returns, and returns a way to read it in any order.
-func (s *spool) addStream(from io.Reader) (*io.SectionReader, error) {
-	start := s.size
-	if _, err := io.CopyBuffer(s, from, s.buf); err != nil {
-		return nil, err
+// registerBlocks makes the blocks of an entry available to readBlock.
+func (s *spool) registerBlocks(e *loggedEntry) {
+	for block, hash := range e.Entry.Blocks {
+		if !hash.IsHole() {
+			s.blocks[hash] = extent{e.Offsets[block], int64(e.Entry.BlockLen(block))}
+		}
 	}
-	return io.NewSectionReader(s.file, start, s.size-start), nil
 }
 
 func (s *spool) readBlock(hash folder.Hash, buf []byte) ([]byte, error) {
@@ -109,7 +120,7 @@ func (s *spool) readBlock(hash folder.Hash, buf []byte) ([]byte, error) {
 	return data, nil
 }
 
-func (s *spool) close() error {
+func (s *tempFile) close() error {
 	if s.file == nil {
 		return nil
 	}

@@ -171,6 +171,8 @@ func TestLocalWarningsAboutImagesAndMounts(t *testing.T) {
 		"image: 'docker-archive:app.tar', mounts: {/a: empty, /b: app.tar}, run: ./x": "",
 		"image: 'docker-daemon:app', mounts: {/a: gone}":                              `the files for the mount "/a" of shop/a cannot be applied yet`,
 		"image: 'docker-archive:gone.tar'":                                            "there is no file",
+		"image: 'oci:gone'":                                                           "there is no file",
+		"image: ./app.tar":                                                            "write docker-archive:./app.tar",
 		"image: Not Valid":                                                            "the name is invalid",
 	} {
 		parsed, err := spec.Parse("", []byte("name: shop\nchildren: [{id: a, "+keys+"}]"))
