@@ -40,8 +40,9 @@ var layers = map[string][]string{
 
 	"internal/image/layout":  {},
 	"internal/folder":        {"internal/image/layout"},
-	"internal/image":         {"internal/folder", "internal/image/layout"},
-	"internal/folder/source": {"internal/folder", "tree"},
+	"internal/download":      {},
+	"internal/image":         {"internal/download", "internal/folder", "internal/image/layout"},
+	"internal/folder/source": {"internal/download", "internal/folder", "tree"},
 	"internal/cgroupfs":      {},
 	"internal/oci":           {"internal/cgroupfs", "internal/image/layout", "internal/sandbox", "keeper/leftover", "keeper/wire"},
 	"internal/sandbox":       {"internal/image/layout"},
@@ -190,6 +191,7 @@ var layers = map[string][]string{
 var strangers = map[string][]string{
 	"github.com/google/go-containerregistry": {"internal/image", "internal/test/imagetest"},
 	"github.com/klauspost/compress":          {"internal/image", "internal/test/imagetest"},
+	"github.com/ulikunitz/xz":                {"internal/image"},
 
 	"github.com/hashicorp/raft":              {"cluster", "cluster/*", "node", "bench", "internal/*", "jepsen-lite/offline"},
 	"github.com/hashicorp/raft-boltdb/v2":    {"cluster", "cluster/*", "bench", "internal/*"},
@@ -198,7 +200,7 @@ var strangers = map[string][]string{
 	"go.etcd.io/bbolt":                       {"cluster", "cluster/*", "bench", "internal/*"},
 	"github.com/hashicorp/go-hclog":          {"cluster", "cluster/*", "bench", "internal/*"},
 	"github.com/hashicorp/memberlist":        {"gossip", "bench", "internal/*"},
-	"github.com/fxamacker/cbor/v2":           {"link", "fsm", "spec", "gossip", "cluster", "cluster/*", "internal/store", "internal/folder"},
+	"github.com/fxamacker/cbor/v2":           {"link", "fsm", "spec", "gossip", "cluster", "cluster/*", "internal/store", "internal/folder", "internal/image"},
 	"github.com/netresearch/go-cron":         {"schedule"},
 	"github.com/goccy/go-yaml":               {"spec"},
 	"github.com/danielgtaylor/huma/v2":       {"api"},
