@@ -109,7 +109,8 @@ func (r *Runner) createBundle(p *proc) error {
 	if getEnv(l.env, credentialsKey) == oci.SecretsPath && !isMissing(secrets) {
 		start.Secrets = secrets
 	}
-	return r.runInBackground(p, backgroundWork{patience: maxInspectWait, run: func(context.Context) startStep {
+	return r.runInBackground(p, backgroundWork{patience: maxInspectWait, run: func(ctx context.Context) startStep {
+		r.containers.waitForFreedSpace(ctx, bundle)
 		err := bundle.Create(start)
 		return func(r *Runner, p *proc) error {
 			if err != nil {

@@ -25,7 +25,7 @@ import (
 // that the keeper chooses have no leading zero.
 const idPrefix = "0"
 
-// The entries in the disk folder of a bundle.
+// The entries in the layer of a bundle, which is the folder for all that the container writes outside its volumes.
 const (
 	rootFolder  = "root"
 	upperFolder = "upper"
@@ -105,21 +105,16 @@ func (b *Bundle) Create(s *Start) error {
 		b.createLegacyCgroups()
 		return writeJSON(b.memoryPath(processFile), s.Process.toSpec())
 	}
-	if err := b.mountRoot(s.Image.root); err != nil {
-		return err
-	}
-	mounts, err := b.createMounts(s)
+	mounts, err := b.createLayer(s)
 	if err != nil {
 		return err
 	}
-	config, err := newConfig(s, b.diskPath(rootFolder), filepath.Join(cgroupfs.PathInHierarchy(b.place.Cgroups), b.ID, wire.ProgramCgroup), mounts)
+	config, err := newConfig(s, b.layerPath(rootFolder), filepath.Join(cgroupfs.PathInHierarchy(b.place.Cgroups), b.ID, wire.ProgramCgroup), mounts)
 	if err != nil {
 		return err
 	}
 	return writeJSON(b.memoryPath(configFile), config)
 }
-
-func (b *Bundle) diskPath(name string) string { return filepath.Join(b.place.Disk, b.ID, name) }
 
 // makeFolders creates folders that the root of containers may pass through, as the runtime requires. Other users of the
 // machine may not, because a container can create setuid programs.
@@ -145,10 +140,7 @@ func writeJSON[T any](path string, value T) error {
 
 // mountRoot mounts an overlay that shows the image, and takes the container's changes.
 func (b *Bundle) mountRoot(image string) error {
-	root, upper, work := b.diskPath(rootFolder), b.diskPath(upperFolder), b.diskPath(workFolder)
-	if err := makeFolders(b.place.Disk, b.diskPath("")); err != nil {
-		return err
-	}
+	root, upper, work := b.layerPath(rootFolder), b.layerPath(upperFolder), b.layerPath(workFolder)
 	if err := errors.Join(os.Mkdir(root, 0o700), os.Mkdir(work, 0o700), makeContainerFolder(upper, 0o755)); err != nil {
 		return err
 	}
@@ -178,7 +170,7 @@ func (b *Bundle) createMounts(s *Start) (mounts []Mount, err error) {
 		resolvConf = sandbox.ResolvConf(resolvConf)
 	}
 	for _, file := range [][2]string{{hostsFile, s.Container.Hosts}, {"hostname", s.Container.Hostname + "\n"}, {"resolv.conf", resolvConf}} {
-		path := b.diskPath(file[0])
+		path := b.layerPath(file[0])
 		if err := errors.Join(os.WriteFile(path, []byte(file[1]), 0o600), os.Chown(path, layout.FirstID, layout.FirstID), os.Chmod(path, 0o644)); err != nil {
 			return nil, err
 		}
@@ -189,7 +181,7 @@ func (b *Bundle) createMounts(s *Start) (mounts []Mount, err error) {
 			existing.Close()
 			continue
 		}
-		folder := b.diskPath("scratch-" + strconv.Itoa(i))
+		folder := b.layerPath("scratch-" + strconv.Itoa(i))
 		if err := makeContainerFolder(folder, fs.ModeSticky|0o777); err != nil {
 			return nil, err
 		}
@@ -208,7 +200,7 @@ func (b *Bundle) createMounts(s *Start) (mounts []Mount, err error) {
 func (b *Bundle) WriteHosts(text string) error {
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	file, err := os.OpenFile(b.diskPath(hostsFile), os.O_WRONLY|unix.O_NONBLOCK, 0)
+	file, err := os.OpenFile(b.layerPath(hostsFile), os.O_WRONLY|unix.O_NONBLOCK, 0)
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil // the container has ended
 	}
@@ -221,7 +213,7 @@ func (b *Bundle) WriteHosts(text string) error {
 
 // Unmount removes the container's root from the mounts of the machine. A running container keeps its own copy of that
 // mount, which ends with the container.
-func (b *Bundle) Unmount() { _ = unix.Unmount(b.diskPath(rootFolder), unix.MNT_DETACH) }
+func (b *Bundle) Unmount() { _ = unix.Unmount(b.layerPath(rootFolder), unix.MNT_DETACH) }
 
 // Remove deletes all that is left of the run. Its processes must have ended.
 func (b *Bundle) Remove() error {
@@ -235,5 +227,6 @@ func (b *Bundle) Remove() error {
 	for _, path := range copies {
 		_ = unix.Unmount(path, unix.MNT_DETACH)
 	}
-	return errors.Join(os.RemoveAll(b.memoryPath("")), os.RemoveAll(b.diskPath("")))
+	_ = unix.Unmount(b.memoryPath(memoryLayer), unix.MNT_DETACH) // most bundles have none
+	return errors.Join(os.RemoveAll(b.memoryPath("")), os.RemoveAll(b.DiskFolder()))
 }

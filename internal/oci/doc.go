@@ -15,5 +15,6 @@
 // # Faults
 //
 //   - The agent is killed: the next agent removes the bundles that no process uses ([Place.FindUnused]).
-//   - The disk is full: Create fails, or the program's writes do.
+//   - The disk is full: the program's writes fail. A run that starts then gets a small tmpfs instead of the folder in
+//     the store.
 package oci

@@ -16,6 +16,9 @@ func (h *Host) CheckImages() error {
 		return nil
 	}
 	can, err := folder.CanSetOwners(NearestExisting(h.cfg.Dir))
+	if folder.IsNoSpace(err) {
+		return nil // an image that is here has its owners, so its containers can start
+	}
 	if err == nil && !can {
 		return fmt.Errorf("it may not give the files in %s to the users of containers", h.cfg.Dir)
 	}
