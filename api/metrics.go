@@ -10,6 +10,7 @@ import (
 
 	"github.com/selfware/selfware/access"
 	"github.com/selfware/selfware/fsm"
+	"github.com/selfware/selfware/internal/diskreport"
 	"github.com/selfware/selfware/internal/usagehistory"
 	"github.com/selfware/selfware/metrics"
 	"github.com/selfware/selfware/notify"
@@ -297,6 +298,8 @@ func writeChildMetrics(w *metrics.Writer, all []usage.ChildUsage) {
 type Monitoring struct {
 	// Usage measures this node and its children.
 	Usage func() *usage.Sample
+	// Disks reports the full disks of this node.
+	Disks func() diskreport.NodeDisks
 	// Metrics writes the metrics of this node that the API does not know itself.
 	Metrics func(*metrics.Writer)
 	// NotifyKeys is needed for notifications.

@@ -15,6 +15,7 @@ import (
 
 	"github.com/selfware/selfware/access"
 	"github.com/selfware/selfware/fsm"
+	"github.com/selfware/selfware/internal/diskreport"
 	"github.com/selfware/selfware/usage"
 	"github.com/selfware/selfware/view"
 )
@@ -26,6 +27,8 @@ type NodeUsage struct {
 	Error string `json:"error,omitempty" doc:"Why there are no figures"`
 	// Stores is set only in the answer that the leader gives to another node.
 	Stores *view.StoreReport `json:"stores,omitempty" hidden:"true"`
+	// Disks is set only in the answer to another node, because it names the children of all trees.
+	Disks diskreport.NodeDisks `json:"disks,omitzero" hidden:"true"`
 	usage.Sample
 }
 
@@ -54,7 +57,7 @@ func (s *Server) getUsage(ctx context.Context, in *usageInput) (*answer[[]NodeUs
 	}
 	list := s.collectUsage(ctx, nodes.Body, in.All || in.Path != "" || in.Node != "", usageTimeout)
 	for i := range list {
-		list[i].Stores = nil
+		list[i].Stores, list[i].Disks = nil, diskreport.NodeDisks{}
 		list[i].Children = filterChildren(list[i].Children, func(c *usage.ChildUsage) bool { return in.mayShow(c.Path) && in.includesPath(c.Path) })
 	}
 	return &answer[[]NodeUsage]{nodes.Index, list}, nil
@@ -112,6 +115,9 @@ func (s *Server) ownUsage(all bool) NodeUsage {
 		return NodeUsage{Error: "it measures nothing"}
 	}
 	u := NodeUsage{Sample: *s.cfg.Usage()}
+	if s.cfg.Disks != nil {
+		u.Disks = s.cfg.Disks()
+	}
 	if !all {
 		u.Children = filterChildren(u.Children, (*usage.ChildUsage).Notable)
 	}

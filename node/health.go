@@ -25,7 +25,7 @@ const (
 func machineChecks(dir string) []health.HealthCheck {
 	return []health.HealthCheck{
 		health.Memory{Degraded: degradedUsage, Unhealthy: unhealthyUsage},
-		health.Disk{Path: dir, Degraded: degradedUsage, Unhealthy: unhealthyUsage},
+		dataDiskCheck{health.Disk{Path: dir, Degraded: degradedUsage, Unhealthy: unhealthyUsage}},
 		&health.Clock{},
 	}
 }

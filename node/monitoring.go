@@ -41,7 +41,7 @@ func (n *Node) newMonitoring() api.Monitoring {
 		}
 		return &sample
 	}
-	return api.Monitoring{Usage: read, Metrics: n.writeMetrics, NotifyKeys: n.cluster}
+	return api.Monitoring{Usage: read, Disks: n.reportDisks, Metrics: n.writeMetrics, NotifyKeys: n.cluster}
 }
 
 // listUsageRuns lists the children that have a process, or wait for their files or volumes. The functions

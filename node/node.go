@@ -22,6 +22,7 @@ import (
 	"github.com/selfware/selfware/cluster/raftstore"
 	"github.com/selfware/selfware/fsm"
 	"github.com/selfware/selfware/gossip"
+	"github.com/selfware/selfware/internal/diskusage"
 	"github.com/selfware/selfware/internal/ship"
 	"github.com/selfware/selfware/internal/store/host"
 	"github.com/selfware/selfware/internal/waitlist"
@@ -72,6 +73,7 @@ type Node struct {
 	ports    *control.Controller // nil for an embedded node
 	agent    *agent.Agent
 	health   *healthWatcher
+	disks    *diskusage.Watcher
 	metrics  nodeMetrics
 	stopping atomic.Bool // the node is stopping together with its children
 	api      *api.Server
@@ -156,6 +158,7 @@ func (n *Node) openParts(dir string, c Config) error {
 	if n.health, err = newHealthWatcher(machineChecks(dir), n.log); err != nil {
 		return err
 	}
+	n.disks = n.newDiskWatcher()
 	if err := n.openAgent(); err != nil {
 		return err
 	}

@@ -45,6 +45,7 @@ func (n *Node) partsInStartOrder() []part {
 		{name: agentPart, run: n.runAgent},
 		// The agent passes the results of the health checks on to the leader.
 		{name: "health", early: true, run: n.health.Run},
+		{name: "disks", early: true, run: n.disks.Run},
 		{name: "notify", early: true, run: n.runNotifier},
 		{name: "address", early: true, run: n.watchAddress},
 		{name: "stop time", early: true, run: func(ctx context.Context) error { n.refreshStopTime(ctx); <-ctx.Done(); return nil }},

@@ -47,6 +47,8 @@ const (
 	NotReady    Kind = "not_ready"
 	PortClosed  Kind = "port_closed"
 
+	FilesInMemory Kind = "files_in_memory"
+
 	ReplicasShareNode Kind = "replicas_share_node"
 
 	VolumeUnavailable Kind = "volume_unavailable"

@@ -33,6 +33,7 @@ func (s *survey) checkNode(n *fsm.Node) {
 	}
 	s.checkMaintenance(n)
 	s.checkNodeHealth(n)
+	s.checkDisks(n)
 	s.checkSaturation(n)
 	s.checkRelay(n)
 	s.checkPorts(n)
@@ -107,7 +108,7 @@ func (s *survey) checkNodeHealth(n *fsm.Node) {
 	list := func(kind Kind, since time.Duration, headline, cause string) {
 		s.addFinding(kind, n.ID, Watch, since, func(f *finding) {
 			f.Node, f.Headline, f.Cause = n.ID, n.Name+headline, cause
-			f.addRemedies(commandRemedy("Check the machine: run this on "+n.Name, "doctor"))
+			f.addRemedies(checkMachineRemedy(n.Name))
 			if kind != DiskSlow && !n.Draining && s.Nodes > 1 {
 				f.addRemedies(actionRemedy("Drain "+n.Name, "drain", n.Name))
 			}
@@ -178,6 +179,10 @@ func (s *survey) checkPorts(n *fsm.Node) {
 			f.Headline += " and " + formatCount(f.subjects-1, "other node", "other nodes")
 		}
 	}
+}
+
+func checkMachineRemedy(node string) Remedy {
+	return commandRemedy("Check the machine: run this on "+node, "doctor")
 }
 
 func editTreeRemedy(what, name string) Remedy {

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/selfware/selfware/fsm"
+	"github.com/selfware/selfware/internal/diskreport"
 	"github.com/selfware/selfware/supervisor"
 	"github.com/selfware/selfware/tree"
 )
@@ -50,6 +51,8 @@ type NodeReport struct {
 	PressureOn string
 	// RelayFault is why the node serves no ports.
 	RelayFault string
+	// Disks has its full disks. Nodes before version 0.4 do not report them.
+	Disks diskreport.NodeDisks
 	// Children only needs to include the children with limits, and those that no longer serve.
 	Children []ChildReport
 }

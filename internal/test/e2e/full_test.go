@@ -1,16 +1,21 @@
 package e2e
 
 import (
+	"errors"
 	"fmt"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"syscall"
 	"testing"
 
 	"github.com/selfware/selfware/api"
+	"github.com/selfware/selfware/internal/store/host"
 	"github.com/selfware/selfware/internal/test/lab"
 	"github.com/selfware/selfware/internal/test/need"
+	"github.com/selfware/selfware/internal/test/poll"
+	"github.com/selfware/selfware/view"
 )
 
 // TestFullDiskUnderANode: the disk of a node is full while the cluster goes on deciding, and its agent
@@ -57,8 +62,53 @@ func TestFullDiskUnderANode(t *testing.T) {
 		c.RequireSameProcesses("n3 is "+health, before, c.settledOn("the children", paths))
 	}
 	isNow("unhealthy")
+	c.waitForDiskProblem("node_degraded:n3", "files that are not selfware's")
 	if err := os.Remove(other); err != nil {
 		t.Fatal(err)
 	}
 	isNow("healthy")
+}
+
+// waitForDiskProblem waits until the first node lists a critical problem with this id and cause. If cause is "", it waits
+// until the problem is gone.
+func (c *cluster) waitForDiskProblem(id, cause string) {
+	c.T.Helper()
+	poll.Wait(c.T, fmt.Sprintf("the problem %s with the cause %q", id, cause), func() string {
+		var list view.Overview
+		if err := lab.Get(c.Nodes[0].API()+"/v1/problems?fresh=true", &list); err != nil {
+			return err.Error()
+		}
+		i := slices.IndexFunc(list.Problems, func(p view.Problem) bool { return p.ID == id })
+		if i < 0 && cause == "" || i >= 0 && cause != "" && list.Problems[i].Severity == view.Act && strings.Contains(list.Problems[i].Cause, cause) {
+			return ""
+		}
+		return fmt.Sprintf("the list is %+v", list.Problems)
+	})
+}
+
+// The test waits for two checks of the disks, which are 5 s apart.
+func TestFullStoreIsAProblemThatNamesTheVolume(t *testing.T) {
+	need.Root(t)
+	t.Parallel()
+	c := &cluster{lab.NewCluster(t, lab.Config{Nodes: 1, Profile: calm})}
+	n := c.Nodes[0]
+	store := host.Dir(n.Dir, "")
+	if err := errors.Join(os.MkdirAll(store, 0o711), syscall.Mount("tmpfs", store, "tmpfs", 0, "size=4m")); err != nil {
+		t.Skipf("needs the right to mount a tmpfs: %v", err)
+	}
+	t.Cleanup(func() { _ = syscall.Unmount(store, syscall.MNT_DETACH) })
+	n.Env = append(n.Env, host.EnvTemporary+"=1")
+	c.Form(1)
+	c.Apply("{name: shop, children: [{id: db, run: sleep 600, env: MARK, volumes: [data]}]}")
+	c.waitForChildren("first start", "shop/db")
+
+	big := filepath.Join(store, "volumes/shop/data/data/big")
+	if err := os.WriteFile(big, make([]byte, 4<<20), 0o600); !errors.Is(err, syscall.ENOSPC) {
+		t.Fatalf("the disk is not full: %v", err)
+	}
+	c.waitForDiskProblem("node_degraded:n1:store", "the volume shop/data (4.0 MiB)")
+	if err := os.Remove(big); err != nil {
+		t.Fatal(err)
+	}
+	c.waitForDiskProblem("node_degraded:n1:store", "")
 }

@@ -1,0 +1,184 @@
+package view
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/selfware/selfware/fsm"
+	"github.com/selfware/selfware/internal/cmdline"
+	"github.com/selfware/selfware/internal/diskreport"
+	"github.com/selfware/selfware/internal/textutil"
+	"github.com/selfware/selfware/tree"
+)
+
+const (
+	// fullDisk is the share in use above which a disk counts as full, rather than nearly full.
+	fullDisk = 0.99
+	// maxFullDisks and maxConsumers limit what is read of a report, which may come from a worker node.
+	maxFullDisks = 2
+	maxConsumers = 10
+	// remediedConsumers is how many of the largest consumers of a disk get remedies.
+	remediedConsumers = 3
+	// otherTrees stands for the consumers that the reader may not see.
+	otherTrees diskreport.Kind = "other trees"
+)
+
+// checkDisks reports the full disks of a node, and the containers that have started on a full disk.
+func (s *survey) checkDisks(n *fsm.Node) {
+	r := s.r.Nodes[n.ID].Disks
+	for _, disk := range r.Full[:min(len(r.Full), maxFullDisks)] {
+		s.reportFullDisk(n, disk)
+	}
+	for _, layer := range r.MemoryLayers {
+		if isVisible(s.r.Tree, layer.Path) && s.v.Where()[layer.Path] == n.ID {
+			s.reportMemoryLayer(n, layer)
+		}
+	}
+}
+
+// reportFullDisk reports a disk with what has filled it. The disk of the data dir shares the finding about the node's
+// health, which follows a few seconds later.
+func (s *survey) reportFullDisk(n *fsm.Node, disk diskreport.Disk) {
+	severity, state := Watch, "is nearly full"
+	if disk.Share() > fullDisk {
+		severity, state = Act, "is full"
+	}
+	subject, id, headline := n.ID, n.Name, "the disk of "+n.Name+" "+state
+	if disk.StoreOnly {
+		subject, id, headline = n.ID+":store", n.Name+":store", "the disk of the store of "+n.Name+" "+state
+	}
+	f := s.byKey[findingKey{NodeDegraded, subject}]
+	if f != nil {
+		headline = f.Headline + "; its disk " + state
+	} else {
+		f = s.addFinding(NodeDegraded, subject, severity, 0, func(f *finding) { f.ID, f.Node = string(NodeDegraded)+":"+id, n.ID })
+	}
+	if strings.HasPrefix(f.Cause, "disk ") { // the health check has older figures, and names no consumer
+		f.Cause = ""
+	}
+	disk.Consumers = s.hideOtherTrees(disk.Consumers[:min(len(disk.Consumers), maxConsumers)])
+	f.raiseSeverity(severity)
+	f.Headline, f.Cause = headline, textutil.JoinClauses(describeDisk(disk), f.Cause)
+	var remedies []Remedy
+	for _, c := range disk.Consumers[:min(len(disk.Consumers), remediedConsumers)] {
+		remedies = append(remedies, s.remediesForConsumer(n, disk, c)...)
+	}
+	f.Remedies = append(remedies, f.Remedies...)
+	if len(f.Remedies) == 0 {
+		f.addRemedies(checkMachineRemedy(n.Name))
+	}
+}
+
+// hideOtherTrees replaces the consumers that the reader may not see with their sum.
+func (s *survey) hideOtherTrees(all []diskreport.Consumer) (shown []diskreport.Consumer) {
+	for _, c := range all {
+		if c.Name == "" || isVisible(s.r.Tree, c.Name) {
+			shown = append(shown, c)
+		} else if i := slices.IndexFunc(shown, func(c diskreport.Consumer) bool { return c.Kind == otherTrees }); i >= 0 {
+			shown[i].Amount += c.Amount
+		} else {
+			shown = append(shown, diskreport.Consumer{Kind: otherTrees, Amount: c.Amount})
+		}
+	}
+	return shown
+}
+
+func describeDisk(disk diskreport.Disk) string {
+	format, size := textutil.Bytes, textutil.Bytes(disk.Size)+" is"
+	if disk.OfInodes {
+		format = func(n int64) string { return formatCount(int(n), "file", "files") }
+		size = formatNumber(int(disk.Size)) + " inodes are"
+	}
+	text := fmt.Sprintf("disk %s: %.1f%% of %s in use", disk.Dir, 100*disk.Share(), size)
+	var parts []string
+	for _, c := range disk.Consumers {
+		amount := format(c.Amount)
+		if c.Incomplete && c.Kind != diskreport.Other {
+			amount = "at least " + amount
+		}
+		parts = append(parts, describeConsumer(c)+" ("+amount+")")
+	}
+	if len(parts) == 0 {
+		return text
+	}
+	return text + ", by " + textutil.AndList(parts)
+}
+
+func describeConsumer(c diskreport.Consumer) string {
+	if c.Kind == diskreport.Other && c.Incomplete {
+		return "files that are not selfware's or were not counted"
+	}
+	return cmp.Or(map[diskreport.Kind]string{
+		diskreport.Container: "the files in the container of " + c.Name,
+		diskreport.Volume:    "the volume " + c.Name,
+		diskreport.Incoming:  "an incoming copy of the volume " + c.Name,
+		diskreport.Retired:   "a retired copy of the volume " + c.Name,
+		diskreport.Logs:      "the logs of " + c.Name,
+		diskreport.Files:     "the shipped files and images of " + c.Name,
+		diskreport.Deleting:  "data that is being deleted",
+		diskreport.State:     "the raft log and its snapshots",
+		diskreport.Other:     "files that are not selfware's",
+	}[c.Kind], string(c.Kind))
+}
+
+// remediesForConsumer returns the ways to free the space of a consumer, if there are any.
+func (s *survey) remediesForConsumer(n *fsm.Node, disk diskreport.Disk, c diskreport.Consumer) []Remedy {
+	onNode := func(text, command string) []Remedy {
+		return []Remedy{{Text: text + ": run this on " + n.Name, Command: command}}
+	}
+	treeExists := s.v.Tree(tree.TreeName(c.Name)) != nil
+	switch {
+	case c.Kind == diskreport.Container && s.v.Where()[c.Name] == n.ID:
+		return []Remedy{actionRemedy("Restart "+c.Name+", which deletes all that it has written outside its volumes", "restart", c.Name)}
+	case c.Kind == diskreport.Volume:
+		return s.remediesForLargeVolume(n, c.Name)
+	case c.Kind == diskreport.Incoming:
+		return []Remedy{commandRemedy("See the transfer of "+c.Name, "volumes")}
+	case c.Kind == diskreport.Retired:
+		return onNode("If you do not need the retired copy of "+c.Name+", delete it", "rm -r "+cmdline.Quote(c.Folder))
+	case c.Kind == diskreport.Logs:
+		folder := cmdline.Quote(c.Folder) // the node has the newest files open, so removing them would free nothing
+		remedies := onNode("Delete the logs of "+c.Name, "rm -f "+folder+"/*.gz; truncate -c -s 0 "+folder+"/*.log")
+		if treeExists {
+			remedies = append(remedies, editTreeRemedy("Lower log.max_size or log.keep", tree.TreeName(c.Name)))
+		}
+		return remedies
+	case c.Kind == diskreport.Files && treeExists:
+		return []Remedy{commandRemedy("See the revisions of "+c.Name+", whose files and images are kept", "rollout history", c.Name)}
+	case c.Kind == diskreport.Other && disk.OfInodes:
+		return onNode("Find the folders with the most files", "du -x --inodes -d 3 "+cmdline.Quote(disk.MountPoint)+" | sort -n | tail")
+	case c.Kind == diskreport.Other:
+		return onNode("Find the largest files and folders", "du -xah -d 3 "+cmdline.Quote(disk.MountPoint)+" | sort -h | tail")
+	}
+	return nil
+}
+
+func (s *survey) remediesForLargeVolume(n *fsm.Node, name string) []Remedy {
+	volume, exists := s.v.Volume(name)
+	users := s.v.VolumeUsers(name)
+	switch {
+	case !exists || volume.Home != n.ID:
+		return []Remedy{commandRemedy("See whether the cluster still needs this copy of "+name, "volumes")}
+	case len(users) == 0:
+		return []Remedy{commandRemedy("No child uses "+name+": delete its data", "volumes remove", name)}
+	case s.Nodes > 1 && !volume.PerNode:
+		return []Remedy{actionRemedy("Move "+users[0]+" with its volume to another node", "move", users[0])}
+	}
+	return []Remedy{commandRemedy("Make "+users[0]+" delete data, or enlarge the disk; see the folder of "+name, "volumes")}
+}
+
+// reportMemoryLayer reports a container whose files are in memory. It is a warning when little of that memory is left.
+func (s *survey) reportMemoryLayer(n *fsm.Node, layer diskreport.MemoryLayer) {
+	severity := Note
+	if 100*layer.Share() >= nearLimit {
+		severity = Watch
+	}
+	s.addFinding(FilesInMemory, layer.Path, severity, 0, func(f *finding) {
+		f.Path, f.Node = layer.Path, n.ID
+		f.Headline = layer.Path + " can write only " + textutil.Bytes(layer.Size) + " outside its volumes"
+		f.Cause = "the store of " + n.Name + " had no room when it started, so those files are in memory; it has written " + textutil.Bytes(layer.Used)
+		f.addRemedies(actionRemedy("Once the store has room, restart "+layer.Path, "restart", layer.Path))
+	})
+}
