@@ -73,7 +73,18 @@ func (h Head) removeSecrets() error {
 	}
 	var errs []error
 	for _, dir := range secretDirs(h.Token) {
+		unmountAllBelow(dir)
 		errs = append(errs, os.RemoveAll(dir))
 	}
 	return errors.Join(errs...)
+}
+
+// unmountAllBelow detaches the mounts inside dir. A container that has started on a full disk has one there.
+func unmountAllBelow(dir string) {
+	mounts, _ := os.ReadFile("/proc/self/mounts")
+	for line := range strings.Lines(string(mounts)) {
+		if fields := strings.Fields(line); len(fields) > 1 && strings.HasPrefix(fields[1], dir+"/") {
+			_ = unix.Unmount(fields[1], unix.MNT_DETACH|unix.UMOUNT_NOFOLLOW) // removing the folder reports a failure
+		}
+	}
 }

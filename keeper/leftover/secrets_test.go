@@ -1,10 +1,13 @@
 package leftover
 
 import (
+	"errors"
 	"os"
 	"path/filepath"
 	"strings"
 	"testing"
+
+	"golang.org/x/sys/unix"
 )
 
 // TestSecretsDir: never on a disk, and never a folder that somebody else has made.
@@ -47,5 +50,22 @@ func TestSecretsDir(t *testing.T) {
 	}
 	if _, err := os.Stat(elsewhere); err != nil {
 		t.Error("removal follows a link")
+	}
+}
+
+func TestRemoveSecretsDetachesTheMountsOfContainers(t *testing.T) {
+	h := Head{Token: "TESTMOUNTS"}
+	memory, err := SecretsDir(h.Marker())
+	if err != nil {
+		t.Skip(err)
+	}
+	defer os.RemoveAll(memory)
+	layer := filepath.Join(memory, "containers", "01", "layer")
+	if err := errors.Join(os.MkdirAll(layer, 0o700), unix.Mount("tmpfs", layer, "tmpfs", 0, "size=64k")); err != nil {
+		t.Skipf("needs the right to mount a tmpfs: %v", err)
+	}
+	defer unix.Unmount(layer, unix.MNT_DETACH)
+	if err := h.removeSecrets(); err != nil {
+		t.Error(err)
 	}
 }

@@ -13,6 +13,7 @@ var below = []string{
 	"cluster", "cluster/decide", "cluster/raftstore", "cluster/raftnet", "cluster/mux",
 	"relay", "relay/control", "relay/sockets", "relay/system", "usage", "metrics", "notify", "internal/childreport", "internal/execstream",
 	"internal/waitlist", "internal/ship", "internal/store", "internal/store/host", "internal/store/plan", "internal/cgroupfs", "internal/oci", "internal/sandbox",
+	"internal/diskreport", "internal/diskusage",
 }
 
 // helpers are the small packages at the bottom, which every package may import.
@@ -27,6 +28,8 @@ var layers = map[string][]string{
 	"internal/childreport":  {"runner", "usage", "view"},
 	"internal/compose":      {"internal/composeenv", "spec"},
 	"internal/composeenv":   {"internal/expand"},
+	"internal/diskreport":   {},
+	"internal/diskusage":    {"internal/diskreport"},
 	"internal/execstream":   {},
 	"internal/exechelper":   {},
 	"internal/expand":       {"tree"},
@@ -52,8 +55,8 @@ var layers = map[string][]string{
 	"internal/fileapi":       {"internal/folder"},
 	"internal/upload":        {"api", "api/client", "spec", "tree", "tree/rtsignal", "internal/fileapi", "internal/folder", "internal/folder/source", "internal/image", "internal/image/layout"},
 	"internal/backup":        {"api", "api/client", "fsm", "supervisor", "tree", "internal/folder", "internal/upload"},
-	"internal/volume":        {"internal/image/layout", "tree", "internal/folder", "internal/store/plan"},
-	"internal/store":         {"tree", "internal/folder", "internal/image/layout", "internal/store/plan", "internal/volume"},
+	"internal/volume":        {"internal/diskreport", "internal/image/layout", "tree", "internal/folder", "internal/store/plan"},
+	"internal/store":         {"internal/diskreport", "tree", "internal/folder", "internal/image/layout", "internal/store/plan", "internal/volume"},
 	"internal/ship":          {"tree", "supervisor", "placement", "fsm", "cluster", "tree/message", "internal/store", "internal/store/plan"},
 
 	"internal/linux":     {},
@@ -104,10 +107,10 @@ var layers = map[string][]string{
 	"relay/control":     {"internal/sandbox", "tree", "link", "fence", "relay", "relay/sockets"},
 	"relay/system":      {"internal/sandbox", "tree", "runner", "keeper/watcher", "keeper/wire", "relay", "relay/sockets"},
 	"cluster/mux":       {"metrics", "keys"},
-	"api":               {"internal/revision", "internal/usagehistory", "internal/fileapi", "internal/folder", "internal/store", "internal/store/plan", "internal/ship", "internal/execstream", "internal/action", "internal/childreport", "internal/fields", "doctor", "view", "access", "usage", "metrics", "notify", "schedule", "api/peer", "api/web", "tree", "supervisor", "supervisor/breaker", "placement", "spec", "fsm", "cluster", "cluster/decide", "runner", "runner/logs", "link", "fence", "relay"},
+	"api":               {"internal/diskreport", "internal/revision", "internal/usagehistory", "internal/fileapi", "internal/folder", "internal/store", "internal/store/plan", "internal/ship", "internal/execstream", "internal/action", "internal/childreport", "internal/fields", "doctor", "view", "access", "usage", "metrics", "notify", "schedule", "api/peer", "api/web", "tree", "supervisor", "supervisor/breaker", "placement", "spec", "fsm", "cluster", "cluster/decide", "runner", "runner/logs", "link", "fence", "relay"},
 	"api/web":           {"internal/revision", "internal/usagehistory", "spec", "internal/action", "access", "api/peer", "tree", "supervisor", "fsm", "cluster/decide", "usage", "view"},
 	"api/peer":          {"internal/image/layout"},
-	"view":              {"internal/action", "tree", "supervisor", "supervisor/breaker", "fsm", "link", "gossip", "cluster/decide"},
+	"view":              {"internal/diskreport", "internal/action", "tree", "supervisor", "supervisor/breaker", "fsm", "link", "gossip", "cluster/decide"},
 	"api/client":        {"internal/execstream", "internal/certchain", "doctor", "view", "access", "api", "spec", "tree", "supervisor/breaker"},
 	"simulate":          {"tree", "supervisor", "spec", "link", "gossip", "fsm", "cluster/decide", "view"},
 	"node":              below,

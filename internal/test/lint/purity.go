@@ -29,6 +29,7 @@ var pure = []pureRule{
 	{folder: "internal/cronstep"},
 	{folder: "internal/expand"},
 	{folder: "internal/cmdline"},
+	{folder: "internal/diskreport"},
 	{folder: "internal/textutil", allow: []string{"net/url"}},
 	{folder: "fsm", allow: []string{"sync", "context", "io"}},
 }
