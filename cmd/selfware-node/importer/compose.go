@@ -72,7 +72,7 @@ func fromCompose(src *source, d *draft) error {
 		}
 	}
 	if src.usesEdition2() {
-		p.groupIntoStagesAndConnect()
+		return p.groupIntoStagesAndConnect()
 	}
 	return nil
 }
@@ -91,6 +91,7 @@ type composeProject struct {
 	volumesWithDriver map[string]bool
 	privateFiles      []string                   // the files that may have passwords, sorted
 	machinePorts      map[string]*composeService // the service that publishes a port, by "80/tcp"
+	portCount         int                        // of all children
 	steps             []string                   // what the user must do before the tree is applied
 	scannedBytes      int                        // counts the work of the search for host names in files
 }

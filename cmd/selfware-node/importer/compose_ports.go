@@ -197,6 +197,7 @@ func (sp *servicePorts) addPort(port compose.Port) {
 	}
 	sp.declared[inside] = true
 	sp.count++
+	sp.p.portCount++
 	isLocal := port.Published != 0 && port.HostIP.IsLoopback()
 	ip, at := sp.ip, port.Published
 	switch {

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/selfware/selfware/internal/compose"
+	"github.com/selfware/selfware/tree"
 )
 
 // In edition 2, the dependencies of services become stages. A stage is a one_for_one supervisor below a rest_for_one
@@ -12,12 +13,12 @@ import (
 // up, no child of a later stage can start or move, so a tree gets as few stages as possible.
 
 // groupIntoStagesAndConnect completes the children with all that depends on the other services.
-func (p *composeProject) groupIntoStagesAndConnect() {
+func (p *composeProject) groupIntoStagesAndConnect() error {
 	p.findReferences()
 	p.assignStages()
 	p.d.assignChildIDs()
 	if !p.hasImages() {
-		return
+		return nil
 	}
 	aliases := p.listAliases()
 	for _, s := range p.services {
@@ -25,8 +26,13 @@ func (p *composeProject) groupIntoStagesAndConnect() {
 			s.convertPorts()
 			s.convertHostNames(aliases)
 		}
+		if p.portCount > tree.MaxAddresses {
+			return fmt.Errorf("with the service %q (%s), it has more than %d ports, which is the limit of a cluster; remove ports, or use network_mode: host",
+				s.Name, formatPosition(s.Settings.File, s.Settings.Line), tree.MaxAddresses)
+		}
 	}
 	p.addProjectRemarks()
+	return nil
 }
 
 // assignStages puts each service into the latest stage that the services which need it allow. If one stage is enough,

@@ -1,6 +1,7 @@
 package importer
 
 import (
+	"fmt"
 	"os"
 	"path/filepath"
 	"strings"
@@ -99,6 +100,17 @@ func TestComposeServiceWithTooManyInheritedVariablesIsRefused(t *testing.T) {
 	must(t, os.WriteFile(path, []byte(strings.Repeat("SHOP_PROXY\n", maxSettings+1)), 0o600))
 	_, err := Import("compose.yaml", []byte("services: {a: {command: app, env_file: "+path+"}}"), Options{})
 	if err == nil || !strings.Contains(err.Error(), "more than 1000 variables without a value") {
+		t.Error(err)
+	}
+}
+
+func TestComposeProjectWithTooManyPortsIsRefusedAtItsOwnLine(t *testing.T) {
+	text := "services:\n"
+	for i := range 1000 {
+		text += fmt.Sprintf("  s%03d: {image: app, expose: [8001-8005]}\n", i)
+	}
+	_, err := Import("compose.yaml", []byte(text), Options{Edition: 2})
+	if err == nil || !strings.Contains(err.Error(), `"s819"`) || !strings.Contains(err.Error(), "more than 4096 ports") {
 		t.Error(err)
 	}
 }
