@@ -79,9 +79,10 @@ func TestNewerStateOfAnotherCluster(t *testing.T) {
 	h, there := newHarness(t, "old1"), &harness{failer: t, m: New()}
 	h.must(raiseTo(1))
 	there.must(initial("new", 1))
+	tooNew := fmt.Sprintf("this build knows 1 to %d; run a newer selfware-node", Schema+MaxLevel)
 	for want, data := range map[string][]byte{
 		"the cluster is at level 0; finish its upgrade first": h.snapshot(),
-		"this build knows 1 to 3; run a newer selfware-node":  raw(t, map[int]any{1: Schema + MaxLevel + 1, 2: "c", 99: "a field to come"}),
+		tooNew: raw(t, map[int]any{1: Schema + MaxLevel + 1, 2: "c", 99: "a field to come"}),
 	} {
 		err := untouched(t, there, want, func() error { _, err := there.m.Successor(data, 0, 0); return err })
 		if !strings.HasSuffix(err.Error(), want) {
