@@ -1,0 +1,174 @@
+package fsm
+
+import (
+	"fmt"
+	"maps"
+	"reflect"
+	"slices"
+	"strings"
+	"sync"
+	"testing"
+
+	"github.com/fxamacker/cbor/v2"
+
+	"github.com/selfware/selfware/internal/test/need"
+	"github.com/selfware/selfware/tree"
+)
+
+// This file checks that levels 1 and 2 stay as their releases have them: the state after each entry of a
+// recorded log, byte for byte. The README.md files in testdata/level1 and testdata/level2 say how the logs were recorded.
+
+// recordedLevel is a level that was released, with what its logs must contain.
+type recordedLevel struct {
+	level    int
+	version  string
+	lastType Type
+	inputs   map[string]tree.Input
+	read     func() ([]*zeroLog, error)
+}
+
+var recordedLevels = []recordedLevel{
+	{1, "0.2", TypeNotify, levelOneInputs, sync.OnceValues(func() ([]*zeroLog, error) { return readRecordedLogs("testdata/level1") })},
+	{2, "0.3", TypeVolume, levelTwoInputs, sync.OnceValues(func() ([]*zeroLog, error) { return readRecordedLogs("testdata/level2") })},
+}
+
+// TestRecordedLevelsReplay: each recorded entry is accepted or refused as it was by the release, and
+// leads to the same state.
+func TestRecordedLevelsReplay(t *testing.T) {
+	need.NoRaceDetector(t, "it has one goroutine, and would take a minute or more")
+	for _, r := range recordedLevels {
+		for _, log := range r.logs(t) {
+			t.Run(fmt.Sprintf("level %d/%s", r.level, log.Name), func(t *testing.T) {
+				t.Parallel()
+				s := r.restoreStart(t, log)
+				for i, e := range log.Entries {
+					got, err := s.apply(e, make(map[string]int))
+					if err != nil {
+						t.Fatalf("cannot apply entry %d of version %s: %v", e.Index, r.version, err)
+					}
+					if got := errorCodes(got); !slices.Equal(got, e.Answers) {
+						t.Fatalf("entry %d\n%.600s\nversion %s answers %q\nthis build answers  %q", e.Index, worded(e.Data), r.version, e.Answers, got)
+					}
+					log.compare(t, s, i)
+				}
+			})
+		}
+	}
+}
+
+// TestRecordedLevelsAreComplete: the logs contain every type of command and input of their release.
+func TestRecordedLevelsAreComplete(t *testing.T) {
+	for _, r := range recordedLevels {
+		seen := make(map[string]int)
+		for _, log := range r.logs(t) {
+			for _, e := range log.Entries {
+				if err := countTypes(seen, log, e); err != nil {
+					t.Fatalf("level %d, %s, entry %d: %v", r.level, log.Name, e.Index, err)
+				}
+			}
+		}
+		for typ := TypeInit; typ <= r.lastType; typ++ {
+			if seen[fmt.Sprint("type ", typ)] == 0 {
+				t.Errorf("no log of level %d has a command of type %d", r.level, typ)
+			}
+		}
+		for name := range r.inputs {
+			if seen["input "+name] == 0 {
+				t.Errorf("no log of level %d has the input %s", r.level, name)
+			}
+		}
+	}
+}
+
+// countTypes counts the input or the types of the commands in an entry of a log.
+func countTypes(seen map[string]int, log *zeroLog, e zeroEntry) error {
+	if log.Tree {
+		var in timedInput
+		err := decMode.Unmarshal(e.Data, &in)
+		seen["input "+in.Type]++
+		return err
+	}
+	entry, err := decodeEntry(e.Data)
+	for _, c := range entry.Commands {
+		seen[fmt.Sprint("type ", c.Type)]++
+	}
+	return err
+}
+
+func (r recordedLevel) logs(t *testing.T) []*zeroLog {
+	t.Helper()
+	logs, err := r.read()
+	if err != nil || len(logs) == 0 {
+		t.Fatalf("found %d recorded logs of level %d: %v", len(logs), r.level, err)
+	}
+	return logs
+}
+
+// restoreStart returns the replica or the single tree with which a log begins.
+func (r recordedLevel) restoreStart(t *testing.T, log *zeroLog) subject {
+	t.Helper()
+	s := log.begin(t)
+	if single, ok := s.(bareTree); ok {
+		single.SetLevel(r.level)
+		return timedTree{single, r.inputs}
+	}
+	return s
+}
+
+// errorCodes drops the text of each answer. From level 1 on the state has no texts, so they may change.
+func errorCodes(answers []string) (codes []string) {
+	for _, answer := range answers {
+		code, _, _ := strings.Cut(answer, ":")
+		codes = append(codes, code)
+	}
+	return codes
+}
+
+// timedInput is the data of an entry for a single tree.
+type timedInput struct {
+	Type  string          `cbor:"type"`
+	Input cbor.RawMessage `cbor:"input"`
+	At    tree.Stamp      `cbor:"at"`
+	Wall  tree.WallTime   `cbor:"wall"`
+}
+
+// levelOneInputs are the inputs of a tree, by the names that they have in the logs.
+var levelOneInputs = func() map[string]tree.Input {
+	all := map[string]tree.Input{
+		"Nowhere": tree.Nowhere{}, "Evict": tree.Evict{}, "Secrets": tree.Secrets{}, "JobTick": tree.JobTick{}, "RunJob": tree.RunJob{},
+	}
+	maps.Copy(all, zeroInputs)
+	return all
+}()
+
+// levelTwoInputs adds the inputs that came with level 2.
+var levelTwoInputs = func() map[string]tree.Input {
+	all := map[string]tree.Input{"Retry": tree.Retry{}, "Undrain": tree.Undrain{}, "CancelMove": tree.CancelMove{}}
+	maps.Copy(all, levelOneInputs)
+	return all
+}()
+
+// timedTree is a single tree that also receives the time of day with each input.
+type timedTree struct {
+	bareTree
+	inputs map[string]tree.Input
+}
+
+func (l timedTree) apply(e zeroEntry, seen map[string]int) ([]string, error) {
+	var in timedInput
+	if err := decMode.Unmarshal(e.Data, &in); err != nil {
+		return nil, err
+	}
+	input, ok := l.inputs[in.Type]
+	if !ok {
+		return nil, fmt.Errorf("unknown input %q", in.Type)
+	}
+	value := reflect.New(reflect.TypeOf(input))
+	if err := decMode.Unmarshal(in.Input, value.Interface()); err != nil {
+		return nil, err
+	}
+	l.SetWall(in.Wall)
+	decisions, err := l.Step(value.Elem().Interface().(tree.Input), in.At)
+	count(seen, decisions...)
+	return answers(err), nil
+}
