@@ -2,9 +2,17 @@
 
 GO ?= go
 
-# Linters are run at a fixed version and stay out of go.mod.
+# Tools are run at a fixed version and stay out of go.mod.
+GOTESTSUM = gotest.tools/gotestsum@v1.13.0
 STATICCHECK = honnef.co/go/tools/cmd/staticcheck@v0.8.2
 GOVULNCHECK = golang.org/x/vuln/cmd/govulncheck@v1.11.0
+
+# The commits of the releases, oldest first.
+RELEASES = $(shell sed -n 's/^[[:space:]]*Version[0-9]* *= "\(.*\)"$$/\1/p' internal/test/compat/frozen/releases.go)
+
+DOWNLOAD = GO=$(GO) scripts/download.sh
+# Runs go for a tool that DOWNLOAD has fetched. Otherwise go would ask the proxy about the tool on every run.
+GO_OFFLINE = GOPROXY="file://$$($(GO) env GOMODCACHE)/cache/download" $(GO)
 
 # The database of known vulnerabilities. The one here has only an example, since lint must work without
 # a network; before a release: make lint VULNDB=https://vuln.go.dev
@@ -79,6 +87,15 @@ test:
 	@scripts/test-deps.sh test
 	@GO=$(GO) scripts/test.sh $(if $(ONLY),'$(ONLY)')
 
+# Fills Go's module cache with everything that "make test" needs. It is the first step of "make test".
+.PHONY: download
+download:
+	@$(DOWNLOAD) . $(GOTESTSUM) $(STATICCHECK) $(lastword $(RELEASES))
+
+bin/tools/gotestsum: FORCE
+	@$(DOWNLOAD) $(GOTESTSUM)
+	GOBIN='$(CURDIR)/bin/tools' $(GO_OFFLINE) install $(GOTESTSUM)
+
 # Every suite; as root on Debian. ONLY chooses suites by a part of their names.
 .PHONY: test-all
 test-all:
@@ -142,7 +159,8 @@ test-load: build $(JEPSEN) bin/smallwitness
 		--binary $(BIN) --witness bin/smallwitness --dir /tmp/jepsen-lite/load
 
 lint: lint-source
-	$(GO) run $(GOVULNCHECK) -db $(VULNDB) ./...
+	@$(DOWNLOAD) $(GOVULNCHECK)
+	$(GO_OFFLINE) run $(GOVULNCHECK) -db $(VULNDB) ./...
 	$(GO) test -count=1 -run Vulnerabilities ./internal/test/lint
 
 # Lint without govulncheck, which has no cache and finds nothing real without VULNDB.
@@ -150,7 +168,8 @@ lint: lint-source
 lint-source:
 	@unformatted=$$(gofmt -l .); if [ -n "$$unformatted" ]; then printf 'not formatted by gofmt:\n%s\n' "$$unformatted"; exit 1; fi
 	$(GO) vet ./...
-	$(GO) run $(STATICCHECK) ./...
+	@$(DOWNLOAD) $(STATICCHECK)
+	$(GO_OFFLINE) run $(STATICCHECK) ./...
 	$(GO) test -count=1 -skip Vulnerabilities ./internal/test/lint
 
 # The library beside suture, and functions beside processes, each pair in the same run;
@@ -195,9 +214,11 @@ bugs-systemd: test-deps
 mutation:
 	$(MUTATION) -n $(N) -seed $(SEED) $(if $(ONLY),-only $(ONLY))
 
-# All orders of an upgrade, ways back, and versions to come; `make test` has the short form.
+# Upgrades from each release in all orders, downgrades, and versions to come. The tests with containers need root.
+# `make test` has one upgrade from the newest release. ONLY is a pattern for names of tests.
 compat:
-	SELFWARE_COMPAT=1 $(COMPAT)
+	@$(DOWNLOAD) . $(RELEASES)
+	SELFWARE_COMPAT=1 $(COMPAT) $(if $(ONLY),-run '$(value ONLY)')
 
 # Random traces against OTP's supervisor.erl; no difference is allowed.
 otp: test-deps

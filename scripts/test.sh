@@ -65,7 +65,7 @@ real_test() { go_test -exec 'env -u GOGC -u GOMEMLIMIT CGO_ENABLED=0' "$@"; }
 race() { CGO_ENABLED=1 GORACE=atexit_sleep_ms=0 hidden=skipped real_test -race -short -cpu 1 "$@"; }
 
 build() {
-	$go build -o "$SELFWARE_TEST_BIN" ./cmd/selfware-node && GOBIN=$tools $go install gotest.tools/gotestsum@v1.13.0
+	$go build -o "$SELFWARE_TEST_BIN" ./cmd/selfware-node && make --no-print-directory GO="$go" bin/tools/gotestsum
 }
 
 real_time_packages() { real_test -p 3 -parallel 4 "$@"; }
@@ -177,6 +177,9 @@ searching_groups() {
 }
 
 all_groups() {
+	# Nothing else runs yet. At the lowest priority on a busy machine, a download would time out.
+	only='' group 'download' make --no-print-directory GO="$go" download
+	[ ! -e "$logs/failed" ] || return
 	if [ -z "$only" ] && has_docker; then build_images >/dev/null 2>&1 & fi
 	only='' group 'build' build
 	[ ! -e "$logs/failed" ] || return
