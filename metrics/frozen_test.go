@@ -11,10 +11,15 @@ import (
 // TestMetricsOfReleases: alerts and dashboards name metrics, so each one keeps its page, its type
 // and its labels. So do the buckets of histograms and the names of limits.
 func TestMetricsOfReleases(t *testing.T) {
-	was := read(t, "testdata/"+frozen.Version02+"/metrics.txt")
-	if gone := frozen.Missing(was, metricLines()); len(gone) > 0 {
-		t.Errorf("alerts made for version 0.2 need this back:\n%s", strings.Join(gone, "\n"))
-	}
+	frozen.ForEachRelease(t, func(t *testing.T, release string) {
+		if release == frozen.Version01 {
+			return // it has no metrics
+		}
+		was := read(t, "testdata/"+release+"/metrics.txt")
+		if gone := frozen.Missing(was, metricLines()); len(gone) > 0 {
+			t.Errorf("alerts made for %s need this back:\n%s", release, strings.Join(gone, "\n"))
+		}
+	})
 }
 
 // metricLines describes each metric, limit and bucket in a line.

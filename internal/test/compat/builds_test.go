@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/selfware/selfware/internal/test/compat/frozen"
+	"github.com/selfware/selfware/internal/test/imagetest"
 	"github.com/selfware/selfware/internal/test/lab"
 	"github.com/selfware/selfware/internal/test/need"
 	"github.com/selfware/selfware/internal/test/patch"
@@ -48,6 +49,7 @@ func (e errNoHistory) Error() string { return e.why }
 var releaseBuilds = map[string]func() (build, error){
 	frozen.Version01: sync.OnceValues(func() (build, error) { return buildRelease(frozen.Version01) }),
 	frozen.Version02: sync.OnceValues(func() (build, error) { return buildRelease(frozen.Version02) }),
+	frozen.Version03: sync.OnceValues(func() (build, error) { return buildRelease(frozen.Version03) }),
 }
 
 // buildRelease builds a commit of the project's history, unless an earlier run has left its binary.
@@ -82,6 +84,9 @@ func buildRelease(commit string) (build, error) {
 
 // present is the build of this tree.
 var present = sync.OnceValues(func() (build, error) {
+	if bin := os.Getenv(presentVariable); bin != "" {
+		return build{"present", bin}, nil
+	}
 	return compile(lab.Root(), "present", folder("present", "selfware-node"))
 })
 
@@ -134,20 +139,31 @@ func both(t *testing.T) (old, now build) {
 	return releaseAndPresent(t, frozen.Version01)
 }
 
-// fromEachRelease runs a test twice, with version 0.1 and with version 0.2 as the old build. Version 0.2
-// is only in the long form: TestUpgradeWithServices is its upgrade in the short form.
+// fromEachRelease runs a test once for each release, with that release as the old build.
 func fromEachRelease(t *testing.T, test func(t *testing.T, old, now build)) {
 	t.Helper()
 	t.Parallel()
-	t.Run("0.1", func(t *testing.T) {
-		old, now := both(t)
+	frozen.ForEachRelease(t, func(t *testing.T, release string) {
+		old, now := releaseAndPresent(t, release)
 		test(t, old, now)
 	})
-	t.Run("0.2", func(t *testing.T) {
-		needWhole(t)
-		old, now := releaseAndPresent(t, frozen.Version02)
-		test(t, old, now)
-	})
+}
+
+// presentVariable names the build of this tree, in a process that inNamespaces has started.
+const presentVariable = "SELFWARE_COMPAT_PRESENT"
+
+// inNamespaces reports whether the test has its own network and mounts, as nodes with images need. If not,
+// it runs the test in a process that has them, and the caller must return. builds is called first, because
+// that process cannot download modules.
+func inNamespaces(t *testing.T, builds func() (now build)) bool {
+	t.Helper()
+	if os.Getenv(presentVariable) != "" {
+		imagetest.LetContainersPass(t)
+		return true
+	}
+	imagetest.NeedContainers(t)
+	imagetest.RerunInNamespaces(t, t.Name(), presentVariable+"="+builds().bin)
+	return false
 }
 
 // whole tells whether everything is to be tested, or the short form of it.

@@ -36,6 +36,7 @@ type mixed struct {
 	agents map[*lab.Node]int    // how many have begun there
 	marks  map[*lab.Node]int    // what of its log has been read
 	leader string               // as it was last seen
+	level  int                  // at the start
 }
 
 // start starts three nodes of a version, with a tree and a client that writes.
@@ -69,7 +70,7 @@ func start(t *testing.T, b build, children int) *mixed {
 		}
 		return fmt.Sprintf("%d children have %d processes: some still take their locks", children, len(m.calm))
 	})
-	m.Settled()
+	m.level = m.Settled().Cluster.Level
 	m.client = client{tree: m.tree, mark: m.ExpandMark, nodes: m.Nodes}
 	m.client.start(t)
 	return m

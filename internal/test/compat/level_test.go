@@ -19,13 +19,26 @@ func (m *mixed) finish(b build, level int) {
 	m.T.Helper()
 	m.Bin = b.bin
 	m.CLI("upgrade", "--finish", "--yes", "--data", m.Nodes[0].Dir)
-	m.Wait(fmt.Sprintf("level %d", level), func(s api.Status) string {
+	waitForLevel(m.Cluster, level)
+	m.check()
+}
+
+func waitForLevel(c *lab.Cluster, level int) {
+	c.T.Helper()
+	c.Wait(fmt.Sprintf("level %d", level), func(s api.Status) string {
 		if s.Cluster.Level != level {
 			return fmt.Sprintf("the cluster is at level %d", s.Cluster.Level)
 		}
 		return ""
 	})
-	m.check()
+}
+
+// requireFirstLevel fails the test unless the cluster still has the level with which it began.
+func (m *mixed) requireFirstLevel() {
+	m.T.Helper()
+	if level := m.Status().Cluster.Level; level != m.level {
+		m.T.Fatalf("before the upgrade is finished, the cluster is at level %d, want %d", level, m.level)
+	}
 }
 
 // notFinished: the cluster cannot go over to a level yet, for these reasons.

@@ -17,11 +17,22 @@ import (
 	"github.com/selfware/selfware/internal/test/poll"
 )
 
-// TestUpgradeWithServices upgrades three nodes of version 0.2 that have ports, secrets, jobs and
+// TestUpgradeWithServices upgrades three nodes of the newest release that have ports, secrets, jobs and
 // exclusive children, while clients use the ports and the API. No process changes and no request
 // fails. One node goes back and forward again. After the level has risen, no node can go back.
 func TestUpgradeWithServices(t *testing.T) {
+	old, now := releaseAndPresent(t, frozen.Version03)
+	testUpgradeWithServices(t, old, now)
+}
+
+// TestUpgradeWithServicesFromVersion02 skips a release, and so a level.
+func TestUpgradeWithServicesFromVersion02(t *testing.T) {
+	needWhole(t)
 	old, now := releaseAndPresent(t, frozen.Version02)
+	testUpgradeWithServices(t, old, now)
+}
+
+func testUpgradeWithServices(t *testing.T, old, now build) {
 	s := startServices(t, old)
 	order := s.inOrder(false)
 	s.upgradeUnderLoad(order[0], now)
@@ -38,11 +49,20 @@ func TestUpgradeWithServices(t *testing.T) {
 	s.checkServices()
 }
 
-// TestUpgradeWithServicesLeaderFirst has the present version lead nodes of version 0.2, then takes
-// all nodes back under a leader of version 0.2, and forward again.
+// TestUpgradeWithServicesLeaderFirst has the present version lead nodes of a release, then takes
+// all nodes back under a leader of that release, and forward again. Version 0.1 has no ports.
 func TestUpgradeWithServicesLeaderFirst(t *testing.T) {
 	needWhole(t)
-	old, now := releaseAndPresent(t, frozen.Version02)
+	t.Parallel()
+	for _, release := range []string{frozen.Version02, frozen.Version03} {
+		t.Run(release, func(t *testing.T) {
+			old, now := releaseAndPresent(t, release)
+			testUpgradeWithServicesLeaderFirst(t, old, now)
+		})
+	}
+}
+
+func testUpgradeWithServicesLeaderFirst(t *testing.T, old, now build) {
 	s := startServices(t, old)
 	for _, to := range []build{now, old, now} {
 		order := s.inOrder(true)
@@ -178,12 +198,10 @@ func (s *services) runJobOn(p *lab.Node) {
 	}
 }
 
-// raiseLevel finishes the upgrade. Until then the cluster must have kept the level of version 0.2.
+// raiseLevel finishes the upgrade. Until then the cluster must have kept its first level.
 func (s *services) raiseLevel(b build) {
 	s.T.Helper()
-	if level := s.Status().Cluster.Level; level != 1 {
-		s.T.Fatalf("before the upgrade is finished, the cluster is at level %d, want 1", level)
-	}
+	s.requireFirstLevel()
 	s.finish(b, fsm.MaxLevel)
 	for _, p := range s.Nodes {
 		s.runJobOn(p)

@@ -24,36 +24,37 @@ import (
 const storedPrefix = "127.0.173."
 
 // storedDataDirs are the data dirs in testdata, with the last log entry and the hash of the state
-// after it, as version 0.2 computes them.
+// after it, as their release computes them.
 var storedDataDirs = []struct {
-	archive, hash string
-	index         uint64
+	release, archive, hash string
+	index                  uint64
 }{
-	{"log.tar.gz", "e6816e9cbde01b00507a4096f98b087afae954473b6d27e099212ee6633d29ac", 29},
-	{"snapshot.tar.gz", "66d6b10131509a5704fe13a7c39cef7f11d25d508674a743895a52bca1c1394f", 50},
+	{frozen.Version02, "log.tar.gz", "e6816e9cbde01b00507a4096f98b087afae954473b6d27e099212ee6633d29ac", 29},
+	{frozen.Version02, "snapshot.tar.gz", "66d6b10131509a5704fe13a7c39cef7f11d25d508674a743895a52bca1c1394f", 50},
+	{frozen.Version03, "data.tar.gz", "1036abd36edd5fb91d44f9adcb37a46f43538e60f08ba9ef2a2c2cc64a9fc92d", 44},
 }
 
-// storedFile returns the path of a file that version 0.2 has written. The README.md beside it says how.
-func storedFile(name string) string {
-	return filepath.Join(lab.Root(), "internal", "test", "compat", "testdata", frozen.Version02, name)
+// storedFile returns the path of a file that a release has written. The README.md beside it says how.
+func storedFile(release, name string) string {
+	return filepath.Join(lab.Root(), "internal", "test", "compat", "testdata", release, name)
 }
 
-func readStored(t *testing.T, name string) []byte {
+func readStored(t *testing.T, release, name string) []byte {
 	t.Helper()
-	data, err := os.ReadFile(storedFile(name))
+	data, err := os.ReadFile(storedFile(release, name))
 	if err != nil {
 		t.Fatal(err)
 	}
 	return data
 }
 
-func unpackStored(t *testing.T, archive, dir string) {
+func unpackStored(t *testing.T, release, archive, dir string) {
 	t.Helper()
 	need.Program(t, "tar", "gzip")
 	if err := os.MkdirAll(dir, 0o700); err != nil {
 		t.Fatal(err)
 	}
-	if out, err := exec.Command("tar", "xzf", storedFile(archive), "-C", dir).CombinedOutput(); err != nil {
+	if out, err := exec.Command("tar", "xzf", storedFile(release, archive), "-C", dir).CombinedOutput(); err != nil {
 		t.Fatalf("cannot unpack %s: %v\n%s", archive, err, out)
 	}
 	// What shop/api printed under version 0.2 must not pass for its output under this build.
@@ -62,12 +63,12 @@ func unpackStored(t *testing.T, archive, dir string) {
 	}
 }
 
-// TestStoredLogsReplay: the log in a data dir of version 0.2 leads to the same state as it did
+// TestStoredLogsReplay: the log in a data dir of a release leads to the same state as it did
 // there, also after this build has had the store open.
 func TestStoredLogsReplay(t *testing.T) {
 	for _, stored := range storedDataDirs {
 		dir := t.TempDir()
-		unpackStored(t, stored.archive, dir)
+		unpackStored(t, stored.release, stored.archive, dir)
 		for _, opening := range []string{"first", "second"} {
 			store, err := raftstore.Open(raftstore.Config{Dir: filepath.Join(dir, "raft")})
 			if err != nil {
@@ -91,10 +92,13 @@ func TestStoredClusterRuns(t *testing.T) {
 	now := presentBuild(t)
 	config := lab.Config{Bin: now.bin, Block: loopback.ReserveFixed(t, storedPrefix), Nodes: 1, Profile: "lan"}
 	for _, stored := range storedDataDirs {
+		if stored.release != frozen.Version02 {
+			continue
+		}
 		t.Run(stored.archive, func(t *testing.T) {
 			c := lab.NewCluster(t, config)
 			p := c.Nodes[0]
-			unpackStored(t, stored.archive, p.Dir)
+			unpackStored(t, stored.release, stored.archive, p.Dir)
 			for runs := 2; runs <= 3; runs++ { // the second start opens what this build has left
 				c.Start(p)
 				checkStoredTree(c, runs)
@@ -108,16 +112,16 @@ func TestStoredClusterRuns(t *testing.T) {
 	}
 	t.Run("saved state in a new cluster", func(t *testing.T) {
 		c := lab.StartCluster(t, config)
-		c.CLI("raft", "snapshot", "restore", storedFile("saved.state"), "--yes", "--recovery-code-file", storedFile("recovery-code.txt"), "--data", c.Nodes[0].Dir)
+		c.CLI("raft", "snapshot", "restore", storedFile(frozen.Version02, "saved.state"), "--yes", "--recovery-code-file", storedFile(frozen.Version02, "recovery-code.txt"), "--data", c.Nodes[0].Dir)
 		checkStoredTree(c, 2)
 	})
 	t.Run("fields of --json", func(t *testing.T) {
 		c := lab.NewCluster(t, config)
-		unpackStored(t, "snapshot.tar.gz", c.Nodes[0].Dir)
+		unpackStored(t, frozen.Version02, "snapshot.tar.gz", c.Nodes[0].Dir)
 		c.Start(c.Nodes[0])
 		checkStoredTree(c, 2)
 		checkStoredCredentials(c)
-		checkJSONFields(c)
+		checkJSONFields(c, frozen.Version02)
 	})
 }
 
@@ -158,7 +162,7 @@ func checkStoredTree(c *lab.Cluster, runs int) {
 		return ""
 	})
 	var plan api.Plan
-	out := c.CLI("plan", storedFile("shop.yaml"), "--json", "--data", p.Dir)
+	out := c.CLI("plan", storedFile(frozen.Version02, "shop.yaml"), "--json", "--data", p.Dir)
 	if err := json.Unmarshal([]byte(out), &plan); err != nil || plan.New || len(plan.Changes) > 0 {
 		c.T.Errorf("the same file would change the stored tree (%v):\n%s", err, out)
 	}
@@ -168,7 +172,7 @@ func checkStoredTree(c *lab.Cluster, runs int) {
 func checkStoredCredentials(c *lab.Cluster) {
 	c.T.Helper()
 	var credentials map[string]string
-	if err := json.Unmarshal(readStored(c.T, "credentials.json"), &credentials); err != nil {
+	if err := json.Unmarshal(readStored(c.T, frozen.Version02, "credentials.json"), &credentials); err != nil {
 		c.T.Fatal(err)
 	}
 	for _, tt := range []struct {
@@ -187,19 +191,21 @@ func checkStoredCredentials(c *lab.Cluster) {
 	}
 }
 
-// checkJSONFields checks that commands print, with --json, each field that version 0.2 printed for the
+// checkJSONFields checks that commands print, with --json, each field that a release printed for the
 // same state. A line of json_fields.txt has a command, the path of a field, and its type.
-func checkJSONFields(c *lab.Cluster) {
+func checkJSONFields(c *lab.Cluster, release string) {
 	c.T.Helper()
 	fieldsOf := make(map[string]string) // by command
-	for line := range strings.Lines(string(readStored(c.T, "json_fields.txt"))) {
+	for line := range strings.Lines(string(readStored(c.T, release, "json_fields.txt"))) {
 		command, field, _ := strings.Cut(line, ": ")
 		fieldsOf[command] += field
 	}
 	for command, was := range fieldsOf {
 		args := append(strings.Fields(command), "--json")
 		for i := range args {
-			args[i] = strings.Replace(args[i], "shop.yaml", storedFile("shop.yaml"), 1)
+			if strings.HasSuffix(args[i], ".yaml") {
+				args[i] = storedFile(release, args[i])
+			}
 		}
 		c.Wait("the fields of "+command+" --json", func(api.Status) string {
 			var value any

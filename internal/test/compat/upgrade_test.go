@@ -12,33 +12,23 @@ import (
 // TestReleasedAndPresent takes a cluster of the released version over, node by node, and
 // back: with an old leader, which is last, and with a new one, which leads old followers.
 func TestReleasedAndPresent(t *testing.T) {
+	needWhole(t)
 	fromEachRelease(t, testReleasedAndPresent)
 }
 
 func testReleasedAndPresent(t *testing.T, old, now build) {
-	children := 40
-	if whole() {
-		children = 200
-	}
-	m := start(t, old, children)
+	m := start(t, old, 200)
 	m.check()
 	for _, p := range m.inOrder(false) {
 		m.upgrade(p, now)
 	}
-	first := m.inOrder(true)
-	if !whole() {
-		first = first[:1]
-	}
-	for _, p := range first { // the leader first: the others lead, or follow, the former version
+	for _, p := range m.inOrder(true) { // the leader first: the others lead, or follow, the former version
 		m.upgrade(p, old)
 	}
 	defer func() {
 		written, again, _ := m.client.says()
 		t.Logf("%d requests succeeded, %d attempts were made again", written, again)
 	}()
-	if !whole() {
-		return
-	}
 	order := m.inOrder(true)
 	m.upgrade(order[0], now)
 	m.lead(order[0])

@@ -7,9 +7,11 @@
 //   - spec: `selfware-node schema`, and tree files with what was read in them
 //   - cmd/selfware-node: commandLines of the test beside the list, and exit codes
 //   - metrics: metricLines of the test beside the list (version 0.1 has no metrics)
+//   - tree/message: the ids of stored messages, since version 0.3
 //   - node: data dirs of version 0.1
-//   - internal/test/compat: data dirs and a saved state of version 0.2, and the fields of --json
-//   - fsm, in testdata/level0 and testdata/level1: logs with the state after each entry
+//   - internal/test/compat: data dirs and a saved state of version 0.2; a data dir, a store, a backup and
+//     exported volumes of version 0.3; and the fields of --json
+//   - fsm, in testdata/level0, level1 and level2: logs with the state after each entry
 //
 // Package api below this one does the same for exported names.
 package frozen

@@ -3,15 +3,17 @@ package frozen
 import "testing"
 
 // The commits of the releases. Each is also the name of the release's directories in testdata.
+// The Makefile reads these lines.
 const (
 	Version01 = "042555e"
 	Version02 = "75e9a60"
+	Version03 = "51ca6fd5"
 )
 
 // ForEachRelease runs check as a subtest for the commit of each release.
 func ForEachRelease(t *testing.T, check func(t *testing.T, release string)) {
 	t.Helper()
-	for _, release := range []string{Version01, Version02} {
+	for _, release := range []string{Version01, Version02, Version03} {
 		t.Run(release, func(t *testing.T) { check(t, release) })
 	}
 }
