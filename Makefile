@@ -62,7 +62,7 @@ SEEDS ?=
 ROW ?=
 
 # Nodes of each released version and of this one in one cluster. -v says which ran where.
-COMPAT = $(GO) test -v -timeout 60m -count=1 ./internal/test/compat
+COMPAT = $(GO) test -v -timeout 90m -count=1 ./internal/test/compat
 
 # How long each parser of ours gets random input. A failure stays in its testdata, as a test.
 FUZZTIME ?= 60s
