@@ -42,7 +42,7 @@ func (c *cluster) addImage(text string) string {
 	if !usesImages() {
 		return text
 	}
-	letContainersPass(c.T)
+	imagetest.LetContainersPass(c.T)
 	self, _ := os.Executable()
 	program := filepath.Join(c.T.TempDir(), "program")
 	if err := lab.CopyProgram(self, program); err != nil {

@@ -5,12 +5,9 @@ import (
 	"fmt"
 	"net"
 	"os"
-	"os/exec"
 	"path/filepath"
-	"runtime"
 	"slices"
 	"strings"
-	"syscall"
 	"testing"
 
 	"github.com/selfware/selfware/api"
@@ -18,7 +15,6 @@ import (
 	"github.com/selfware/selfware/internal/image/layout"
 	"github.com/selfware/selfware/internal/test/imagetest"
 	"github.com/selfware/selfware/internal/test/lab"
-	"github.com/selfware/selfware/internal/test/need"
 	"github.com/selfware/selfware/internal/test/poll"
 )
 
@@ -27,41 +23,12 @@ const imagesVariable = "SELFWARE_TEST_IMAGES"
 
 func usesImages() bool { return os.Getenv(imagesVariable) != "" }
 
-// ownNetwork gives a new network namespace the default route that pasta needs. It leads nowhere.
-const ownNetwork = `ip link set lo up
-ip link add out up type veth peer name nowhere
-ip link set nowhere up
-ip address add 192.0.2.1/24 dev out
-ip route add default via 192.0.2.2
-exec "$@"`
-
-// rerunWithImages runs a test of this package in another process, in which usesImages is true. That process has its own
-// network and mounts, because nodes with images add a route and mount file systems.
+// rerunWithImages runs a test of this package in another process, in which usesImages is true.
 func rerunWithImages(t *testing.T, test string) {
 	t.Helper()
 	imagetest.NeedContainers(t)
-	need.Program(t, "unshare", "ip")
 	t.Parallel()
-	cmd := exec.CommandContext(t.Context(), "unshare", "--net", "--mount", "sh", "-ec", ownNetwork, "sh", os.Args[0], "-test.v", "-test.run=^"+test+"$")
-	cmd.Env = append(os.Environ(), imagesVariable+"=1", "SELFWARE_TEST_BIN="+lab.Binary(t))
-	cmd.SysProcAttr = &syscall.SysProcAttr{Pdeathsig: syscall.SIGKILL}
-	runtime.LockOSThread() // the kernel sends Pdeathsig when this thread exits
-	defer runtime.UnlockOSThread()
-	output, err := cmd.CombinedOutput()
-	switch {
-	case err == nil && strings.Contains(string(output), "--- SKIP: "+test):
-		t.Skipf("%s", output)
-	case err != nil || !strings.Contains(string(output), "--- PASS: "+test):
-		t.Fatalf("%v\n%s", err, output)
-	}
-}
-
-// letContainersPass lets the root of containers reach the temporary folders of a test.
-func letContainersPass(t *testing.T) {
-	t.Helper()
-	if err := os.Chmod(filepath.Dir(t.TempDir()), 0o711); err != nil {
-		t.Fatal(err)
-	}
+	imagetest.RerunInNamespaces(t, test, imagesVariable+"=1", "SELFWARE_TEST_BIN="+lab.Binary(t))
 }
 
 // containerTree has a server that greets with a mounted file and then echoes, a client that stays connected to it, and a job.
@@ -81,7 +48,7 @@ func TestImages(t *testing.T) {
 		return
 	}
 	c := startCluster(t, 3, "lan")
-	letContainersPass(t)
+	imagetest.LetContainersPass(t)
 	n1, n2, n3 := c.Nodes[0], c.Nodes[1], c.Nodes[2]
 	greet := imagetest.File{Path: "/bin/greet", Data: "#!/bin/sh\necho $(cat /conf/word) from $SELFWARE_NODE\nexec cat\n"}
 	archive, conf := imagetest.Tiny(t, imagetest.Options{Files: []imagetest.File{greet}}).Archive(t, "example.com/box:1"), t.TempDir()
