@@ -173,6 +173,7 @@ func (l *processTable) setAwaitedProcess(c *proc, pid int) {
 	delete(l.byPID, c.pid)
 	c.pid, c.start = pid, stat.Start
 	l.byPID[pid] = c
+	l.listIfExclusive(c)
 	l.sendToAgent(c.waitsMessage())
 }
 

@@ -101,6 +101,9 @@ func (k *Keeper) spawnInCgroup(m *wire.Message, group string, dir int, unenforce
 			files[i] = uintptr(m.FDs[at])
 		}
 	}
+	if m.Exclusive {
+		k.procs.listBeforeFork(m.Key, group)
+	}
 	ownSession := k.terminal || m.Terminal
 	attr := syscall.ProcAttr{Dir: s.Dir, Env: s.Env, Files: files, Sys: &syscall.SysProcAttr{
 		Setsid: ownSession, Setpgid: !ownSession, Setctty: m.Terminal,
@@ -190,24 +193,25 @@ func (k *Keeper) forkAgent() error {
 		// and so that it can raise its session's priority without raising the children.
 		Sys: &syscall.SysProcAttr{Setsid: true, Pdeathsig: syscall.SIGKILL},
 	}
+	k.procs.lock()
+	k.procs.agentStatus = nil
+	k.procs.agentRan = false
+	k.procs.lastWord = ""
+	k.procs.mu.Unlock()
+	k.serveAgent(ours) // before the fork, so that the agent gets the table of leases even if the keeper is frozen then
 	k.forking.Lock()
 	defer k.forking.Unlock()
 	keepOpenOnExec(k.hidden, true)
 	pid, err := syscall.ForkExec("/proc/self/exe", argv, &attr)
 	keepOpenOnExec(k.hidden, false)
 	if err != nil {
-		unix.Close(ours)
-		return err
+		return err // the connection ends when theirs is closed
 	}
 	priority.PassOn(pid)
 	wait.Wake(k.forked)
 	k.procs.lock()
 	k.procs.agent = pid
-	k.procs.agentStatus = nil
-	k.procs.agentRan = false
-	k.procs.lastWord = ""
 	k.procs.mu.Unlock()
-	k.serveAgent(ours)
 	k.writePIDFile("agent.pid", pid)
 	return nil
 }

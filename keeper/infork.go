@@ -7,6 +7,7 @@ import (
 
 	"golang.org/x/sys/unix"
 
+	"github.com/selfware/selfware/internal/leaseguard"
 	"github.com/selfware/selfware/keeper/leftover"
 	"github.com/selfware/selfware/keeper/wire"
 )
@@ -22,9 +23,10 @@ const clockTick = 10 * time.Millisecond
 // meanwhile. Unless the process is killed then, its program would later run for a moment, long after
 // another node has taken over.
 type inFork struct {
-	expected bool          // such a process is being forked, and was not killed yet
-	since    time.Duration // the wire.BootTime at which the fork began
-	late     bool          // its deadline came during the fork
+	expected bool             // such a process is being forked, and was not killed yet
+	since    time.Duration    // the wire.BootTime at which the fork began
+	late     bool             // its deadline came during the fork
+	entry    leaseguard.Entry // see listBeforeFork
 	// These are set from when the fork returns until the process is in the process table:
 	pid    int
 	cgroup string
@@ -33,6 +35,7 @@ type inFork struct {
 // setInFork records that the main thread begins to fork an exclusive process, or with false, that no
 // such fork is in progress. The caller holds mu.
 func (l *processTable) setInFork(exclusive bool) {
+	l.shared.Remove(l.inFork.entry)
 	l.inFork = inFork{expected: exclusive, since: wire.BootTime()}
 }
 

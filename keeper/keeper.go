@@ -208,8 +208,12 @@ func (k *Keeper) mainLoop(ctx context.Context) int {
 	k.threads.Go(k.reapAll)
 	k.threads.Go(k.manager.sendLoop)
 	k.groups.protectNode()
-	k.writePIDFile("keeper.pid", os.Getpid())
+	if err := k.procs.shareLeases(k.groups.base); err != nil {
+		k.log.Warn("cannot share the lease with the agent and the watcher: if the keeper is frozen, an exclusive child may run twice", "err", err)
+	}
+	k.relockMemory()
 	k.startWatcher()
+	k.writePIDFile("keeper.pid", os.Getpid())
 	if len(k.cfg.Agent) > 0 {
 		k.acceptUpgrades()
 	}

@@ -25,7 +25,7 @@ func TestHoldDoesNotRevive(t *testing.T) {
 		t.Fatal(err)
 	}
 	l.addProcess(&proc{key: "x", pid: child.Process.Pid, exclusive: true})
-	k := &Keeper{log: slog.New(slog.DiscardHandler), procs: l, wake: make(chan struct{}, 1)}
+	k := &Keeper{log: slog.New(slog.DiscardHandler), procs: l, groups: new(cgroups), wake: make(chan struct{}, 1)}
 	ours, theirs, err := wire.Pair()
 	if err != nil {
 		t.Fatal(err)

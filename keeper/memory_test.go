@@ -66,8 +66,8 @@ func unlocked(t *testing.T, pid int) (all []string) {
 		case f[0] == "Rss:":
 			resident = f[1]
 		case f[0] == "VmFlags:":
-			ofFile := mapping[4] != "0"
-			needed := mapping[1] == "rw-p" || ofFile && mapping[1][0] == 'r'
+			ofFile := mapping[4] != "0" && !strings.HasPrefix(mapping[5], "/memfd:")
+			needed := strings.HasPrefix(mapping[1], "rw-") || ofFile && mapping[1][0] == 'r'
 			growsDown := strings.Contains(line, " gd") && len(mapping) == 5 // the lowest page of the stack
 			droppable := strings.Contains(line, " dp")                      // the state of getrandom(2), which is never swapped
 			if needed && !growsDown && !droppable && (!strings.Contains(line, " lo") || ofFile && resident != size) {

@@ -8,12 +8,13 @@ import (
 
 	"golang.org/x/sys/unix"
 
+	"github.com/selfware/selfware/internal/leaseguard"
 	"github.com/selfware/selfware/keeper/wire"
 )
 
 // Limits of a keeper. Package wire limits what belongs to one process.
 const (
-	maxProcs    = 32_768
+	maxProcs    = leaseguard.MaxProcesses
 	maxNotes    = 64 << 20 // bytes of all notes together
 	maxStored   = 64 + wire.MaxChildFiles
 	maxLastWord = 4 << 10
@@ -27,8 +28,9 @@ type proc struct {
 	forked    time.Duration // the wire.BootTime of the fork
 	exclusive bool
 	note      []byte
-	kept      []*storedFile // files that are stored with the process
-	group     string        // its cgroup, "" = none
+	kept      []*storedFile    // files that are stored with the process
+	group     string           // its cgroup, "" = none
+	entry     leaseguard.Entry // in processTable.shared, if it is exclusive and has not ended
 	family
 	// endsWithAgent is not part of the state in an upgrade, because the agent exits before that.
 	endsWithAgent bool
@@ -56,6 +58,8 @@ type processTable struct {
 	timer  int    // timerfd, of CLOCK_BOOTTIME
 	marker string // of the keeper, see leftover.Head
 	files  *fileStore
+	// shared is the table of leases.go, or nil if it could not be created. It is set once, before there is an agent.
+	shared *leaseguard.Table
 
 	mu         sync.Mutex
 	byKey      map[string]*proc
@@ -88,9 +92,13 @@ func newProcs() (*processTable, error) {
 }
 
 // lock takes mu. This process may have been suspended, so lock first kills the exclusive processes if
-// their deadline has passed.
+// their deadline has passed. A renewal that the agent has recorded in time counts, even if its message
+// has not been read yet.
 func (l *processTable) lock() {
 	l.mu.Lock()
+	if renewed := l.shared.Deadline(); renewed != 0 && renewed != l.until {
+		l.applyDeadline(renewed)
+	}
 	if l.until != 0 && wire.BootTime() >= l.until {
 		l.killExclusiveProcesses()
 	}
@@ -128,7 +136,14 @@ func (l *processTable) mayRunExclusive() bool {
 
 // setDeadline sets a new deadline, which may be earlier than the previous one. The caller holds mu.
 func (l *processTable) setDeadline(until time.Duration) {
-	l.until = max(until, 1)
+	until = max(until, 1)
+	l.shared.SetDeadline(until)
+	l.applyDeadline(max(until, l.shared.Deadline())) // the agent may have recorded a later renewal already
+}
+
+// applyDeadline makes until the moment at which the keeper kills exclusive processes. The caller holds mu.
+func (l *processTable) applyDeadline(until time.Duration) {
+	l.until = until
 	if err := l.armTimer(l.until); err != nil || wire.BootTime() >= l.until {
 		l.killExclusiveProcesses() // without a timer, no exclusive process may keep running
 	}
@@ -163,6 +178,7 @@ func (l *processTable) addProcess(c *proc) {
 		return
 	}
 	l.byPID[c.pid] = c
+	l.listIfExclusive(c)
 	if c.RuntimeRuns {
 		l.runtimes[c] = true
 	}

@@ -179,6 +179,8 @@ func (l *processTable) markEnded(c *proc) {
 	c.oom = detectOOMKill(c.group, c.status)
 	delete(l.byPID, c.pid)
 	delete(l.leased, c)
+	l.shared.Remove(c.entry)
+	c.entry = 0
 	delete(l.runtimes, c)
 	l.unrecorded = append(l.unrecorded, c)
 	l.sendToAgent(c.exitedMessage())

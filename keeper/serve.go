@@ -18,6 +18,7 @@ func (k *Keeper) serveAgent(fd int) {
 		old.Shut()
 	}
 	k.procs.conn = conn
+	k.procs.sendLeaseTable(k.groups.base)
 	dropped := k.work
 	k.work = nil
 	k.procs.mu.Unlock()

@@ -375,6 +375,10 @@ func (k *Keeper) execWithState(path string, s *state) error {
 		k.score.suspendProtection()
 		defer k.score.resumeProtection()
 	}
+	if s.Version < 3 { // such a binary does not replace the watcher, which would never see another renewal
+		k.procs.shared.SetPaused(true)
+		defer k.procs.shared.SetPaused(false)
+	}
 	k.ipcLock.passOn()
 	defer k.ipcLock.withhold()
 	return syscall.Exec(path, os.Args, append(os.Environ(), watcher.StateKey+"="+strconv.Itoa(memory)))

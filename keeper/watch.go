@@ -9,6 +9,7 @@ import (
 
 	"golang.org/x/sys/unix"
 
+	"github.com/selfware/selfware/internal/leaseguard"
 	"github.com/selfware/selfware/internal/wait"
 	"github.com/selfware/selfware/journal"
 	"github.com/selfware/selfware/keeper/leftover"
@@ -18,12 +19,14 @@ import (
 // When a keeper is killed, the kernel kills the agent and the children. It does not kill the processes
 // that they have started, nor a program that has changed its user. The watcher kills those. The keeper
 // starts it before anything else: package watcher waits for the keeper to exit, and then MaybeAnswer
-// calls killLeftoversIfWatcher.
+// calls killLeftoversIfWatcher. While it waits, the watcher also kills exclusive children for which the keeper is late
+// (leases.go).
 
 // watcherPause is the minimum time between the starts of two watchers.
 const watcherPause = time.Second
 
-// startWatcher starts a watcher. After an upgrade, it replaces the existing watcher.
+// startWatcher starts a watcher. After an upgrade, it replaces the existing watcher, even if no new one can be
+// started: the previous watcher would not see the next renewal, and would kill exclusive children.
 func (k *Keeper) startWatcher() {
 	if os.Getpid() == 1 {
 		return // when process 1 of a container dies, the kernel kills all others
@@ -34,6 +37,9 @@ func (k *Keeper) startWatcher() {
 		k.log.Warn("cannot start a watcher: if the keeper is killed, programs may outlive it until the next start", "err", err)
 	}
 	k.watcherFailed = err != nil
+	if err != nil {
+		k.killWatcher()
+	}
 }
 
 // ensureWatcher starts another watcher if there is none.
@@ -63,12 +69,17 @@ func (k *Keeper) forkWatcher() error {
 	if journal.Connected() {
 		env = append(env, journal.Env+"="+os.Getenv(journal.Env))
 	}
+	files := []uintptr{k.null.Fd(), k.null.Fd(), 2, uintptr(me)}
+	if table := k.procs.shared; table != nil {
+		files = append(files, uintptr(table.Files().Memory), uintptr(table.Files().Timer))
+		env = append(env, leaseguard.WatcherEnv+"=1")
+	}
 	k.forking.Lock()
 	defer k.forking.Unlock()
 	k.ipcLock.passOn()
 	defer k.ipcLock.withhold()
 	pid, err := syscall.ForkExec("/proc/self/exe", argv, &syscall.ProcAttr{
-		Files: []uintptr{k.null.Fd(), k.null.Fd(), 2, uintptr(me)},
+		Files: files,
 		Env:   env,
 		Sys:   &syscall.SysProcAttr{Setsid: true},
 	})

@@ -16,7 +16,6 @@ func (r *Runner) adoptProcs() {
 		p := newProc(m.Key, "", nil)
 		p.setPhase(phaseStarting)
 		p.pid, p.startTime = m.PID, m.Start
-		p.stop.exclusive = m.Exclusive
 		p.start.adopted = true
 		p.start.forkedAt = time.Now().Add(time.Duration(m.Number) - BootTime())
 		var n note

@@ -417,36 +417,6 @@ func TestRegressionProbeOutlivesTheMoment(t *testing.T) {
 	}
 }
 
-// TestSleepingKeeperKillsFirst: a keeper that was stopped kills what is overdue before it does
-// anything else, even what it was asked for in time.
-func TestSleepingKeeperKillsFirst(t *testing.T) {
-	h := newHeirs(t, 1)
-	g := h.next()
-	g.Hold(BootTime() + time.Hour)
-	g.start(exclusive("x"))
-	pid := g.wait("x", Up).PID
-	// The keeper must stand still before the deadline, on a busy machine too.
-	const until = 2 * time.Second
-	g.Hold(BootTime() + until)
-	overdue := time.NewTimer(until + 100*time.Millisecond)
-	defer h.keeper.Process.Signal(unix.SIGCONT) // else nobody can end it
-	poll.StopProcess(t, h.keeper.Process.Pid)
-	g.start(exclusive("y"))
-	g.Hold(BootTime() + time.Hour)
-	g.start(exclusive("z"))
-	<-overdue.C
-	if !running(pid) {
-		t.Fatal("somebody else has killed it")
-	}
-	if err := h.keeper.Process.Signal(unix.SIGCONT); err != nil {
-		t.Fatal(err)
-	}
-	if e := g.wait("x", Exited); !e.Fenced {
-		t.Errorf("got %+v", e)
-	}
-	g.wait("z", Up)
-}
-
 // TestKeeperRefuses: the keeper refuses requests that no agent makes, and nothing is harmed.
 func TestKeeperRefuses(t *testing.T) {
 	h := newHeirs(t, 1)

@@ -23,10 +23,11 @@ type Keeper struct {
 	exits    []*wire.Message // wire.Exited and wire.Waits
 	stored   map[string]int  // descriptors by name
 	stopTime time.Duration   // see StopTime
+	guard    *leaseGuard     // nil if the keeper has shared no table of leases
 }
 
 // Attach connects to the keeper at the other end of fd, and asks for its processes and stored
-// descriptors.
+// descriptors. From then until Close, this process kills exclusive children if the keeper does not.
 func Attach(fd int) (*Keeper, error) {
 	k := &Keeper{conn: wire.NewConn(fd), stored: make(map[string]int)}
 	if err := k.conn.Send(&wire.Message{Op: wire.Attach}); err != nil {
@@ -45,11 +46,16 @@ func (k *Keeper) receiveUntil(op wire.Op) (*wire.Message, error) {
 	for {
 		m, err := k.conn.Recv()
 		if err != nil {
+			k.guard.waitForKeeperExit()
 			return nil, fmt.Errorf("cannot receive from the keeper: %w", err)
 		}
 		switch m.Op {
 		case op:
 			return m, nil
+		case wire.Leases:
+			if k.guard, err = startLeaseGuard(m); err != nil {
+				return nil, fmt.Errorf("cannot watch the lease of exclusive children: %w", err)
+			}
 		case wire.Welcome:
 			k.pid, k.marker, k.cgroups, k.stopTime = m.PID, m.Key, m.Cgroup, time.Duration(m.Number)
 			k.exits = nil // the keeper now repeats the exits that it has sent so far
@@ -125,6 +131,7 @@ func (k *Keeper) Close() {
 	}
 	k.stored, k.procs = nil, nil
 	k.conn.Close()
+	k.guard.stop()
 }
 
 func closeAll(fds []int) {
@@ -153,7 +160,23 @@ func (r *Runner) receiveFromKeeper() {
 		}
 		r.onKeeperMessage(m)
 	}
+	select {
+	case <-r.quit: // this process has ended the connection
+	default:
+		r.keeper.guard.waitForKeeperExit()
+	}
 	close(r.keeperLost)
+}
+
+// isDetachedOrLost reports whether this runner is no longer in charge of the children, because Detach
+// was called or the keeper is gone. Under mu.
+func (r *Runner) isDetachedOrLost() bool {
+	select {
+	case <-r.keeperLost:
+		return true
+	default:
+		return r.detached
+	}
 }
 
 func (r *Runner) onKeeperMessage(m *wire.Message) {

@@ -41,6 +41,9 @@ func TestMain(m *testing.M) {
 		nodeMain(dir, fd, os.Args[1:])
 		return
 	}
+	if _, _, err := keeper.Inherited(); err != nil { // after an upgrade, Run uses the state that this call reads
+		panic(err)
+	}
 	c := keeper.Config{Dir: dir, Agent: os.Args, GroupsOnly: os.Getenv("RUNNER_TEST_GROUPS") != "", Logger: slog.New(slog.NewTextHandler(os.Stderr, nil))}
 	switch os.Getenv("RUNNER_TEST_MODE") {
 	case "node", "pid1":
@@ -96,10 +99,14 @@ func nodeMain(dir string, fd int, commands []string) {
 		fmt.Println("cannot run:", err)
 		os.Exit(1)
 	}
+	leased := os.Getenv("RUNNER_TEST_LEASE") != ""
+	if leased {
+		commands = holdLeaseUntilSignal(r, commands)
+	}
 	for i, command := range commands {
 		argv, err := SplitCommand(command)
 		if err == nil {
-			err = r.Start(Spec{Key: fmt.Sprint(i), Name: fmt.Sprint("child", i), Argv: argv})
+			err = r.Start(Spec{Key: fmt.Sprint(i), Name: fmt.Sprint("child", i), Argv: argv, Exclusive: leased && i > 0})
 		}
 		if err != nil {
 			fmt.Println("cannot run:", err)

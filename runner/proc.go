@@ -208,18 +208,16 @@ type notifyState struct {
 
 // stopState says how a proc is to be stopped, and how far the stop has got.
 type stopState struct {
-	signal    syscall.Signal
-	grace     time.Duration
-	exclusive bool // the proc must not outlive the deadline set by Hold
+	signal syscall.Signal
+	grace  time.Duration
 
 	// requested is set by Stop and Kill, by a failed liveness check and by a failed after_start. It is never
 	// cleared.
-	requested      bool
-	unhealthy      health.HealthStatus // the cause of the stop, if that is a failed liveness check
-	signalledAt    time.Duration       // the BootTime at which the stop signal was sent; 0 = not yet
-	outOfTime      bool                // the stop has gone on to SIGKILL; this is logged at most once
-	ignoredSignal  syscall.Signal      // the stop signal, if the grace period ran out
-	killedByRunner bool                // the lease was over and the keeper was late: see killOverdueChildren
+	requested     bool
+	unhealthy     health.HealthStatus // the cause of the stop, if that is a failed liveness check
+	signalledAt   time.Duration       // the BootTime at which the stop signal was sent; 0 = not yet
+	outOfTime     bool                // the stop has gone on to SIGKILL; this is logged at most once
+	ignoredSignal syscall.Signal      // the stop signal, if the grace period ran out
 }
 
 // endState collects what the last event of a proc will say.

@@ -63,7 +63,7 @@ func (r *Runner) onExited(p *proc, m *wire.Message) {
 	r.killExecCommands(p)
 	r.readPendingNotifications(p)
 	r.closeNotifySocket(p)
-	p.end.fenced = m.Fenced || p.stop.killedByRunner
+	p.end.fenced = m.Fenced
 	delete(r.byID, p.id)
 	left := sanitizeText(string(m.Note), maxStatusBytes)
 	end := Event{Code: -1, Remark: textutil.JoinClauses(p.stop.describeGraceOverrun(left), p.notify.describeErrno())}

@@ -101,8 +101,6 @@ type Runner struct {
 	wrappers          map[string]watchdogPID  // see rememberWatchdogChoice
 	forking           int                     // starts that the keeper has not answered yet
 	nextID            uint64
-	leaseDeadline     time.Duration // the deadline set by Hold
-	leaseTimer        *time.Timer   // calls killOverdueChildren; nil before the first Hold
 	closed            bool
 	ran               bool
 	yielded, detached bool
@@ -210,6 +208,7 @@ func (r *Runner) Run(ctx context.Context) error {
 	r.goroutines.Go(r.spawnLoop)
 	r.goroutines.Go(r.pacingLoop)
 	r.goroutines.Go(r.recheckLoop)
+	r.goroutines.Go(r.logGuardKills)
 	r.goroutines.Go(func() { r.helperPoller.Wait(r.onHelperPipeReadable) })
 	r.goroutines.Go(func() { r.notifyPoller.Wait(r.onNotifySocketReadable) })
 	r.goroutines.Go(r.logs.Run)

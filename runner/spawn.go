@@ -89,7 +89,6 @@ func (r *Runner) beginForking(p *proc, l *launch, files *childFiles) (note []byt
 	if p.health.checks != nil || p.notify.fd >= 0 {
 		p.notify.changed = make(chan struct{}, 1)
 	}
-	p.stop.exclusive = s.Exclusive
 	p.stop.grace = cmp.Or(p.stop.grace, s.Grace, DefaultGrace)
 	if p.stop.signal == 0 { // otherwise Kill or SetStop was called meanwhile
 		p.stop.signal, _ = parseSignal(s.StopSignal) // prepareLaunch has checked it

@@ -92,14 +92,12 @@ func (r *Runner) killProc(p *proc) {
 
 // Hold lets exclusive children run until a deadline, given as a BootTime. At the deadline the keeper
 // kills them and their exec probes, whatever has happened to this process, and their last event has
-// Fenced set. If the keeper is late, this process kills them. The latest call counts, even across a
+// Fenced set. If the keeper is late, this process and the watcher kill them. The latest call counts, even across a
 // change of runners. Before the first call and after the deadline, an exclusive child does not start: it
 // gets a Failed event with Fenced set.
 func (r *Runner) Hold(until time.Duration) {
+	r.keeper.guard.renew(until)
 	r.sendToKeeper(&wire.Message{Op: wire.Hold, Number: int64(until)})
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	r.setLeaseDeadline(until)
 }
 
 // signalGroup asks the keeper to signal the process group of p, and to store the current note for the

@@ -84,11 +84,11 @@ func isStillMapped(m mapping) bool {
 }
 
 // parseMappings returns the mappings in the text of /proc/PID/maps that are to be locked. It leaves
-// out reserved address space, shared mappings and the pages of the kernel.
+// out reserved address space, the pages of the kernel, and shared mappings other than memory files.
 func parseMappings(maps string) (files, anonymous []mapping) {
 	for line := range strings.Lines(maps) {
 		fields := strings.Fields(line)
-		if len(fields) < 5 || fields[1][0] != 'r' || fields[1][3] != 'p' {
+		if len(fields) < 5 || fields[1][0] != 'r' {
 			continue
 		}
 		var m mapping
@@ -96,6 +96,10 @@ func parseMappings(maps string) (files, anonymous []mapping) {
 		m.from, _ = strconv.ParseUint(from, 16, 64)
 		m.to, _ = strconv.ParseUint(to, 16, 64)
 		switch name := strings.Join(fields[5:], " "); {
+		case fields[1][3] != 'p':
+			if strings.HasPrefix(name, "/memfd:") {
+				anonymous = append(anonymous, m)
+			}
 		case strings.HasPrefix(name, "/"):
 			files = append(files, m)
 		case name == "[stack]":

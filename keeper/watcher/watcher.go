@@ -3,9 +3,11 @@ package watcher
 import (
 	"os"
 	"os/signal"
+	"runtime"
 	"strings"
 	"syscall"
 
+	"github.com/selfware/selfware/internal/leaseguard"
 	"github.com/selfware/selfware/internal/memlock"
 )
 
@@ -18,6 +20,9 @@ const (
 	KeeperFD = 3
 )
 
+// leaseFiles are the watcher's descriptors for the keeper's table of leases.
+var leaseFiles = leaseguard.Files{Memory: KeeperFD + 1, Timer: KeeperFD + 2}
+
 func init() {
 	if len(os.Args) < 3 || os.Args[1] != Word {
 		return
@@ -26,8 +31,7 @@ func init() {
 	// A signal to all processes of a node, as from systemctl kill, is not meant for the watcher.
 	signal.Ignore(syscall.SIGHUP, syscall.SIGINT, syscall.SIGTERM, syscall.SIGPIPE)
 	_ = syscall.Setpriority(syscall.PRIO_PROCESS, 0, -20) // if that is allowed
-	_, _ = memlock.Lock()                                 // if this fails, it fails for the keeper too, which logs it
-	if err := waitForExit(KeeperFD); err != nil {
+	if err := guardUntilKeeperExits(os.Args[2]); err != nil {
 		if os.Getenv("JOURNAL_STREAM") != "" { // the keeper has checked that stderr is the journal
 			os.Stderr.WriteString("<3>")
 		}
@@ -37,6 +41,22 @@ func init() {
 	if cgroup := os.Args[2]; cgroup != "" {
 		_ = os.WriteFile(cgroup+"/cgroup.kill", []byte("1"), 0)
 	}
+}
+
+// guardUntilKeeperExits locks the memory of this process, and kills overdue exclusive children until the keeper has exited.
+func guardUntilKeeperExits(cgroups string) (err error) {
+	var table *leaseguard.Table
+	if os.Getenv(leaseguard.WatcherEnv) != "" {
+		if table, err = leaseguard.Open(leaseFiles, cgroups); err != nil {
+			return err
+		}
+	}
+	_, _ = memlock.Lock() // if this fails, it fails for the keeper too, which logs it
+	if table == nil {
+		return waitForExit(KeeperFD)
+	}
+	// The watcher logs no kill, because its standard error may block. The keeper reports the exits when it continues.
+	return table.Guard(func(int) { runtime.GC() }, KeeperFD) // it runs with GOGC=off
 }
 
 // GiveBack does nothing.

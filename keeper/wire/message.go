@@ -98,6 +98,9 @@ const (
 	// Waits says that a process of the child has exited, and that the keeper now waits for PID. Number
 	// is the wait status of the main process, or -1 if the main process still runs.
 	Waits
+	// Leases is the first message of a connection, and does not wait for Attach. It has the descriptors of the
+	// table that the keeper shares with the agent and the watcher. Cgroup is as in Welcome.
+	Leases
 )
 
 // Message is a message in either direction. Its Op tells which fields are used.
