@@ -11,11 +11,12 @@
 //   - Children survive their agent, however it exits, and an upgrade of the keeper. They lose no output,
 //     since the keeper has a copy of each pipe. The next agent gets these copies, a note about each
 //     child, and each exit until it confirms that exit. Only the commands of exec are killed with their agent.
-//   - Nothing outlives the keeper. When the keeper is killed, the kernel kills the agent and the
-//     children. The parent-death signal belongs to the thread that forked, so the main thread forks them
-//     all. The watcher (watch.go) kills everything else that they have started, within about 50 ms.
-//   - Exclusive children are killed at the last deadline that the agent has set, whatever the agent
-//     does. See processTable.
+//   - Nothing outlives the keeper. When the keeper is killed, the kernel kills the children. The
+//     parent-death signal belongs to the thread that forked, so the main thread forks them all. The agent
+//     kills the exclusive children and then itself. The watcher (watch.go) kills everything else, within
+//     about 50 ms.
+//   - Exclusive children are killed at the last deadline that the agent has set, as long as one of
+//     agent, keeper and watcher runs. See processTable and leases.go.
 //   - A fork costs the same however many children there are: it does not copy their pipes (files.go).
 //   - No process is signalled after it was reaped, so no other process that reuses its pid can be hit.
 //   - Only one keeper uses a data dir. It kills the processes that an earlier keeper left behind
@@ -35,11 +36,11 @@
 //     waits for the agent.
 //   - The keeper is killed: everything that it has started dies. If the watcher is killed at the same
 //     moment, processes that the parent-death signal does not reach are killed at the next start. Those
-//     are processes behind a shell, daemons, and programs that have changed their user.
-//   - The keeper is suspended: nothing is forked, signalled or reaped. The agent kills exclusive
-//     children instead (Hold in package runner). If the agent is suspended too, they run until the
-//     keeper or the agent continues. So "at most one run" assumes that one of the two is scheduled
-//     within decide.Times.Kill.
+//     are processes behind a shell, daemons, and programs that have changed their user. The agent
+//     still kills those of exclusive children at once.
+//   - The keeper is suspended: nothing is forked, signalled or reaped. Exclusive children keep running
+//     while the agent renews the lease, and the agent and the watcher each kill them when it expires. So
+//     "at most one run" assumes that one of the three is scheduled within decide.Times.Kill.
 //   - A child starts processes that leave its process group: they are killed with the child. Without a
 //     writable cgroup v2 tree, orphans that also drop their mark (leftover.Family) are killed only when
 //     the keeper exits.

@@ -16,8 +16,8 @@ import (
 	"github.com/selfware/selfware/keeper/watcher"
 )
 
-// When a keeper is killed, the kernel kills the agent and the children. It does not kill the processes
-// that they have started, nor a program that has changed its user. The watcher kills those. The keeper
+// When a keeper is killed, the kernel kills the children, and the agent exits. Neither ends all the processes
+// that children have started, nor a program that has changed its user. The watcher kills those. The keeper
 // starts it before anything else: package watcher waits for the keeper to exit, and then MaybeAnswer
 // calls killLeftoversIfWatcher. While it waits, the watcher also kills exclusive children for which the keeper is late
 // (leases.go).

@@ -46,8 +46,9 @@
 //     (inspect.go). If it begins to hang only at the exec, all starts wait, since one thread forks.
 //   - This process is killed or hangs: the children keep running. They block when their pipes are full,
 //     until the next runner reads the pipes.
-//   - The keeper is killed: this process and all children are killed. If the keeper's watcher was killed
-//     too, New kills what is left.
+//   - The keeper is frozen: this process kills exclusive children at their deadline (lease.go).
+//   - The keeper is killed: this process kills the exclusive children and then itself, and the keeper's
+//     watcher kills all others. If the watcher was killed too, New kills what is left.
 //
 // # How it is tested
 //
