@@ -9,6 +9,7 @@ import (
 	"strings"
 	"sync"
 	"sync/atomic"
+	"time"
 
 	"github.com/selfware/selfware/access"
 	"github.com/selfware/selfware/doctor"
@@ -21,12 +22,16 @@ import (
 const (
 	maxExaminations = 8 // at once
 	maxRefusedHosts = 4
+	// containerTrialTimeout replaces answerTimeout for a request that starts a container.
+	containerTrialTimeout = 150 * time.Second
 )
 
 // Doctor checks this node and its machine.
 type Doctor struct {
 	Examine func(context.Context) doctor.Report
 	Details func(context.Context) doctor.NodeDetails
+	// TryContainer starts a container, and reports only on that. If it is nil, Examine answers such a request.
+	TryContainer func(context.Context) doctor.Report
 }
 
 // examinations is the part of Server that the doctor routes use.
@@ -41,6 +46,16 @@ type examinations struct {
 type OfNode struct {
 	Asked
 	Node string `path:"node" maxLength:"256" doc:"Name or id of the node"`
+}
+
+type doctorInput struct {
+	OfNode
+	Container bool `query:"container" doc:"Instead of the other checks, start a container with a network and remove it again. This may take two minutes."`
+}
+
+// isContainerTrial reports whether a request has doctorInput.Container.
+func isContainerTrial(r *http.Request) bool {
+	return strings.HasSuffix(r.URL.Path, "/doctor") && r.URL.Query().Get("container") == "true"
 }
 
 type detailsInput struct {
@@ -80,8 +95,11 @@ func answerOnNode[T any](ctx context.Context, s *Server, in OfNode, do func() T)
 	return &answer[T]{s.replicaIndex(), do()}, nil
 }
 
-func (s *Server) getDoctorReport(ctx context.Context, in *OfNode) (*answer[doctor.Report], error) {
-	return answerOnNode(ctx, s, *in, func() doctor.Report {
+func (s *Server) getDoctorReport(ctx context.Context, in *doctorInput) (*answer[doctor.Report], error) {
+	return answerOnNode(ctx, s, in.OfNode, func() doctor.Report {
+		if in.Container && s.cfg.Doctor.TryContainer != nil {
+			return s.cfg.Doctor.TryContainer(ctx)
+		}
 		r := s.cfg.Doctor.Examine(ctx)
 		r.Findings = append(r.Findings, s.refusedHostFindings()...)
 		return r

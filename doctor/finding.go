@@ -63,6 +63,8 @@ type Report struct {
 	Machine string `json:"machine,omitempty" doc:"Hash of /etc/machine-id"`
 	Boot    string `json:"boot,omitempty" doc:"Hash of the kernel's boot id"`
 	Relay   bool   `json:"relay,omitempty" doc:"Its relay listens on the usual port"`
+	// CanTryContainer is false in the reports of version 0.3 and earlier.
+	CanTryContainer bool `json:"can_try_container,omitempty" doc:"It has what images need; ask with container=true to learn whether a container really starts"`
 
 	Began time.Time `json:"began" doc:"By the node's clock"`
 	Ended time.Time `json:"ended"`

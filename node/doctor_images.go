@@ -6,6 +6,8 @@ import (
 	"errors"
 	"time"
 
+	"golang.org/x/sys/unix"
+
 	"github.com/selfware/selfware/doctor"
 	"github.com/selfware/selfware/internal/oci"
 	"github.com/selfware/selfware/internal/store/plan"
@@ -16,22 +18,50 @@ import (
 // has any, the leader asks a node that lacks something every few seconds. A worker node has no other way to know.
 const imageCheckMaxAge = 20 * time.Second
 
-// examineImageSupport returns doctor's finding about whether the node can run images.
-func (n *Node) examineImageSupport() []doctor.Finding {
+// examineImageSupport adds doctor's finding about whether the node has what images need.
+func (n *Node) examineImageSupport(r *doctor.Report) {
 	if n.runner == nil {
-		return nil
+		return
 	}
 	asked := n.imagesCheckedAt.Load()
 	lack := n.runner.Check(runner.Spec{Container: new(oci.Container)})
-	return []doctor.Finding{imageSupportFinding(lack, asked != nil && time.Since(*asked) < imageCheckMaxAge)}
+	r.Findings = append(r.Findings, imageSupportFinding(lack, asked != nil && time.Since(*asked) < imageCheckMaxAge))
+	r.CanTryContainer = lack == nil
+}
+
+// tryContainer returns a report with only the finding about images, for which it starts a container if the node has what
+// that needs.
+func (n *Node) tryContainer(ctx context.Context) doctor.Report {
+	r := doctor.Machine{}.Begin()
+	r.Node, r.Version = n.self.Name, n.self.Version
+	n.examineImageSupport(&r)
+	if r.CanTryContainer {
+		r.Findings = []doctor.Finding{trialFinding(n.runner.TryContainer(ctx))}
+	}
+	r.Ended = time.Now()
+	return r
+}
+
+// trialFinding returns the finding for the result of runner.TryContainer. A failure is only a warning, because the machine
+// may have runc and pasta for other reasons.
+func trialFinding(err error) doctor.Finding {
+	switch {
+	case err == nil:
+		return doctor.Found(doctor.OK, doctor.ImagesCheck, "it can run container images: a container with a network has started")
+	case errors.Is(err, unix.ENOSPC):
+		return doctor.Found(doctor.Note, doctor.ImagesCheck, "no container was started, because the disk of the store is nearly full").
+			Mend("free up space on that disk, and run doctor again")
+	}
+	return doctor.Found(doctor.Watch, doctor.ImagesCheck, "cannot start a container with a network: %v", err).
+		Mend("children with an image will fail on this node in the same way; fix the cause, and look in `journalctl -k` for denials by AppArmor or SELinux")
 }
 
 // imageSupportFinding returns a warning about a lack if the cluster has images, and otherwise only a note.
 func imageSupportFinding(lack error, clusterHasImages bool) doctor.Finding {
-	const check = "images"
+	const check = doctor.ImagesCheck
 	switch {
 	case lack == nil:
-		return doctor.Found(doctor.OK, check, "it can run container images")
+		return doctor.Found(doctor.OK, check, "it has the programs that container images need")
 	case clusterHasImages:
 		return doctor.Found(doctor.Watch, check, "%v", lack)
 	}

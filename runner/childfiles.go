@@ -2,6 +2,7 @@ package runner
 
 import (
 	"fmt"
+	"os"
 	"syscall"
 
 	"golang.org/x/sys/unix"
@@ -33,10 +34,13 @@ func (f *childFiles) open(p *proc, l *launch, helper bool) error {
 	}
 	var kept []int // the keeper stores copies of these for the next runner
 	var err error
-	if p.kind != kindProbe {
-		if kept, err = f.openOutputs(p); err != nil {
-			return err
-		}
+	if p.output.unlogged {
+		err = f.openUnloggedOutput(p)
+	} else if p.kind != kindProbe {
+		kept, err = f.openOutputs(p)
+	}
+	if err != nil {
+		return err
 	}
 	if p.output.exec != nil {
 		if err := f.addExecStreams(p.output.exec); err != nil {
@@ -103,6 +107,20 @@ func (f *childFiles) openOutputs(p *proc) (ours []int, err error) {
 		f.places[2] = f.places[1] // the second pipe stays, unused, because the next runner identifies descriptors by position
 	}
 	return ours, nil
+}
+
+// openUnloggedOutput creates one pipe for stdout and stderr, which is read only when p has ended.
+func (f *childFiles) openUnloggedOutput(p *proc) error {
+	out, err := f.addPipe(1)
+	if err != nil {
+		return err
+	}
+	f.places[2] = f.places[1]
+	p.output.unread = os.NewFile(uintptr(out), "output")
+	if f.user == nil {
+		return nil
+	}
+	return p.output.unread.Chown(int(f.user.Uid), int(f.user.Gid))
 }
 
 // addPipe creates a pipe whose write end becomes the child's descriptor childFD. It returns the read

@@ -124,7 +124,9 @@ func (r *Runner) startPasta(n *network) {
 		return
 	}
 	argv := append([]string{"/proc/self/exe"}, n.namespaces.PastaArgs(pasta)...)
-	r.registerAndQueue(newProc(n.key, networkName, &Spec{Key: n.key, Name: networkName, Argv: argv, Tail: true}))
+	p := newProc(n.key, networkName, &Spec{Key: n.key, Name: networkName, Argv: argv, Tail: true})
+	p.output.unlogged = n.child == trialName
+	r.registerAndQueue(p)
 }
 
 // onPastaEnd restarts a pasta that has exited, if a container needs it. Under mu.

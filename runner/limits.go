@@ -74,9 +74,10 @@ var helperAvailable atomic.Bool
 // MaybeExec must be the first call in main, and in TestMain of tests that set limits. If this process
 // was started to set the limits of a child, MaybeExec does not return: the process executes the child's
 // program, usually before main begins, or reports why it cannot. Nor does MaybeExec return in the helper
-// for a container's network. Otherwise it returns at once.
+// for a container's network, or in the container of TryContainer. Otherwise it returns at once.
 func MaybeExec() {
 	sandbox.MaybeHelper()
+	maybeRunTrialProgram()
 	plan, failure := exechelper.Finish()
 	if failure == nil {
 		helperAvailable.Store(true)

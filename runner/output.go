@@ -6,6 +6,8 @@ import (
 	"path/filepath"
 	"time"
 
+	"golang.org/x/sys/unix"
+
 	"github.com/selfware/selfware/internal/textutil"
 	"github.com/selfware/selfware/runner/logs"
 )
@@ -52,9 +54,22 @@ func (r *Runner) startOutputStream(p *proc, kind string, fd int, keepTail bool) 
 	return s
 }
 
+// takeUnreadOutput returns what an unlogged proc has written, and closes its pipe. It returns "" for other procs.
+func (o *outputState) takeUnreadOutput() string {
+	if o.unread == nil {
+		return ""
+	}
+	defer o.unread.Close()
+	buf, n := make([]byte, 64<<10), 0 // all that a pipe holds
+	if raw, err := o.unread.SyscallConn(); err == nil {
+		_ = raw.Control(func(fd uintptr) { n, _ = unix.Read(int(fd), buf) }) // unlike Read, it does not wait for a writer
+	}
+	return string(buf[:max(n, 0)])
+}
+
 // writeEndToLog records in the child's log how its program ended. Under mu.
 func (r *Runner) writeEndToLog(p *proc, end Event) {
-	if p.isProbeOrHook() || logs.CheckName(p.name) != nil {
+	if p.isProbeOrHook() || p.output.unlogged || logs.CheckName(p.name) != nil {
 		return
 	}
 	how := fmt.Sprint("exit code ", end.Code)

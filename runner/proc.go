@@ -1,9 +1,11 @@
 package runner
 
 import (
+	"os"
 	"syscall"
 	"time"
 
+	"github.com/selfware/selfware/internal/oci"
 	"github.com/selfware/selfware/keeper/leftover"
 	"github.com/selfware/selfware/runner/logs"
 	"github.com/selfware/selfware/supervisor/health"
@@ -129,6 +131,10 @@ type outputState struct {
 	changed *logs.Config // config after SetLogAge, or nil. config itself is read without the lock
 	streams []*logs.Stream
 	exec    *execSession // set if Exec has started the proc, whose output then goes to a client instead
+	// unlogged is set for the processes of TryContainer, which must leave no log. Their output stays in the pipe unread,
+	// and becomes the Tail of their last event.
+	unlogged bool
+	unread   *os.File // the read end of that pipe, once it exists
 }
 
 // secretsState describes the secrets that a proc was given.
@@ -155,6 +161,8 @@ type startState struct {
 	minUptime  time.Duration
 	notedUp    bool // the first note already says Up, which saves sending a second note
 	adopted    bool // an earlier runner started the proc
+
+	trialBundle *oci.Bundle // the bundle to use instead of a new one; set only by TryContainer
 }
 
 // endWait cancels the work that the start waits for, if there is any.

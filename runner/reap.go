@@ -1,6 +1,7 @@
 package runner
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"syscall"
@@ -122,6 +123,7 @@ func (r *Runner) finishProc(p *proc, end Event) {
 	}
 	end.Err = p.folders.explainShippedPaths(end.Err)
 	p.addHookFailures(&end)
+	end.Tail = cmp.Or(end.Tail, p.output.takeUnreadOutput())
 	for _, s := range slices.Backward(p.output.streams) { // stderr first
 		if end.Tail == "" && (!end.Requested || p.kind == kindHook) {
 			end.Tail = s.Tail()

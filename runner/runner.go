@@ -79,6 +79,7 @@ type Runner struct {
 	checkSlots   chan struct{} // holds a token for each health check that is running
 
 	containers containers
+	trialTurn  chan struct{} // holds a token while the folder of TryContainer is in use
 
 	steps       []startStep     // startSteps, except in tests
 	stepContext context.Context // the parent of the contexts of backgroundWork; ends just before quit is closed
@@ -126,6 +127,7 @@ func New(c Config) (*Runner, error) {
 	}
 	r.containers.networks, r.containers.place = make(map[string]*network), sync.OnceValues(r.findContainerPlace)
 	r.adoptedRoots = make(map[string]int)
+	r.trialTurn = make(chan struct{}, 1)
 	r.stepContext, r.cancelSteps = context.WithCancel(context.Background())
 	if err := r.open(); err != nil {
 		r.close()
@@ -214,6 +216,7 @@ func (r *Runner) Run(ctx context.Context) error {
 	r.goroutines.Go(r.logs.Run)
 	r.goroutines.Go(func() { r.events.run(r.quit) })
 	r.resumeAdopted()
+	r.containers.startDiskWork(r.removeAbandonedTrial)
 	r.goroutines.Go(r.receiveFromKeeper)
 	select {
 	case <-ctx.Done():

@@ -80,6 +80,17 @@ func (c *Client) Examine(ctx context.Context, node string) (doctor.Report, error
 	return r, err
 }
 
+// TryContainer has a node start a container with a network. Ask only a node whose report has CanTryContainer.
+// Config.Timeout does not apply.
+func (c *Client) TryContainer(ctx context.Context, node string) (doctor.Report, error) {
+	path := "/v1/nodes/" + url.PathEscape(node) + "/doctor"
+	r, err := callJSON[doctor.Report](ctx, c, request{method: http.MethodGet, path: path, query: url.Values{"container": {"true"}}, read: true, noTimeout: true})
+	if err != nil && strings.Contains(err.Error(), "unknown query parameter") { // a node of version 0.3 does not pass the request on
+		err = doctor.ErrTooOld
+	}
+	return r, err
+}
+
 // Details returns the log, goroutines, limits and metrics of a node. With brief it returns only the
 // metrics.
 func (c *Client) Details(ctx context.Context, node string, brief bool) (doctor.NodeDetails, error) {

@@ -23,7 +23,8 @@ func doctorCommand() *cli.Command {
 	return &cli.Command{
 		Name: "doctor", Usage: "check the ports, disks, clocks and setup of all machines, and suggest fixes",
 		Description: "   The command changes nothing and works without a leader. If the node is not running, it checks only this\n" +
-			"   machine. It exits with code 1 if it finds a critical problem (✖).",
+			"   machine. Each node that has what images need starts a small container, and removes it again. The command\n" +
+			"   exits with code 1 if it finds a critical problem (✖).",
 		Flags: []cli.Flag{
 			&cli.StringFlag{Name: "before-join", Usage: "check a machine that has no node yet, and its connection to the node at `ADDR`"},
 			&cli.StringFlag{Name: "token", Usage: "with --before-join: the join `TOKEN`, which lets the nodes test their connections to this machine too [$SELFWARE_TOKEN]"},

@@ -106,6 +106,7 @@ func (s inspectionTarget) runChecks(ctx context.Context) ([]doctor.Finding, erro
 		}
 		return r, err
 	})
+	doctor.TryContainers(ctx, reports, s.cl.TryContainer)
 	return append(missing, doctor.Compare(reports)...), refused
 }
 

@@ -1,0 +1,40 @@
+package doctor
+
+import (
+	"context"
+	"errors"
+	"strings"
+	"testing"
+)
+
+// TestTryContainers: the answer of a node replaces its finding about images, and a node that cannot try is not asked.
+func TestTryContainers(t *testing.T) {
+	findings := func() []Finding { return []Finding{Found(OK, ImagesCheck, "untried"), Found(OK, "kernel", "new")} }
+	reports := []Report{
+		{Node: "old", Findings: findings()},
+		{Node: "broken", Findings: findings(), CanTryContainer: true},
+		{Node: "lost", Findings: findings(), CanTryContainer: true},
+		{Node: "behind old", Findings: findings(), CanTryContainer: true},
+	}
+	TryContainers(t.Context(), reports, func(_ context.Context, node string) (Report, error) {
+		switch node {
+		case "lost":
+			return Report{}, errors.New("connection reset")
+		case "behind old":
+			return Report{}, ErrTooOld
+		}
+		return Report{Findings: []Finding{Found(Watch, ImagesCheck, "runc has failed")}}, nil
+	})
+	if got := reports[3].Findings[1]; got.Level != Note {
+		t.Errorf("through an old node: %+v", got)
+	}
+	for i, want := range []string{"untried; new", "new; runc has failed", "new; cannot tell whether it can start a container: connection reset"} {
+		var texts []string
+		for _, f := range reports[i].Findings {
+			texts = append(texts, f.Text)
+		}
+		if got := strings.Join(texts, "; "); got != want {
+			t.Errorf("%s: got %q, want %q", reports[i].Node, got, want)
+		}
+	}
+}
