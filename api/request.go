@@ -133,6 +133,8 @@ func (s *Server) setTimeLimits(w http.ResponseWriter, r *http.Request, k request
 	limit := s.cfg.HoldFor + answerTimeout
 	if k == restore {
 		limit = s.cfg.HoldFor + restoreTimeout
+	} else if isContainerTrial(r) {
+		limit = s.cfg.HoldFor + containerTrialTimeout
 	}
 	_ = rc.SetWriteDeadline(time.Now().Add(limit + bodyTimeout)) // some writers have no deadline
 	return context.WithTimeout(r.Context(), limit)

@@ -17,17 +17,18 @@ import (
 // process that forks the children and outlives the agent. (If the node is embedded in a
 // program, package function/table does the keeper's part for functions.)
 //
-// An agent sends a renewal at t0 of its own clock. The leader receives it at r, then verifies
-// that it still leads, and only then answers with t0. The agent gives the deadline t0+F to the
-// keeper, which kills the node's exclusive children at that moment of its own clock, whether
-// the agent still runs or not. The times F (Fence), K (Kill) and W are those of the profile;
-// rho is drift.
+// An agent sends a renewal at t0 of its own clock. The leader receives it at r, then verifies that
+// it still leads, and only then answers with t0. The agent gives the deadline t0+F to the keeper,
+// which kills the node's exclusive children at that moment of its own clock, whether the agent
+// still runs or not. The agent and the watcher share that deadline, and each of them kills what the
+// keeper has left after 100 ms, which is part of K (package leaseguard). The times F (Fence), K
+// (Kill) and W are those of the profile; rho is drift.
 //
-// Assumptions: (A1) In any window of W, the clock rates of two machines differ by at most rho.
-// (A2) The keeper gets to run, and its kill takes effect, within K of the deadline. (A3) A
-// majority of the voters keeps its votes on disk. (A4) A data dir is used on one machine at a
-// time. Nothing is assumed about delays, losses, repetition and order of messages, about the
-// scheduling of agents, or about what gossip reports.
+// Assumptions: (A1) In any window of W, the clock rates of two machines differ by at most rho. (A2)
+// One of keeper, agent and watcher gets to run, and its kill takes effect, within K of the
+// deadline. (A3) A majority of the voters keeps its votes on disk. (A4) A data dir is used on one
+// machine at a time. Nothing is assumed about delays, losses, repetition and order of messages,
+// about the scheduling of agents, or about what gossip reports.
 //
 // Claim: while a process of run e of an exclusive child exists, no later run of that child
 // starts. A run starts only by an order, and the order exists only after the log says that run
@@ -55,23 +56,24 @@ import (
 // a voter, since raft changes one server at a time.) A leader of a term above T cannot have answered
 // before L lost its own term; the entry of L, if it is in the log at all, was proposed before that.
 //
-// In both cases p >= t0 + W on L's clock, with W = (F+K)(1+rho)+Slack. So at least F+K have
-// passed on the node's clock since t0 (A1). The keeper killed e at t0+F, and e was dead by
-// t0+F+K (A2). What follows e starts after p.
+// In both cases p >= t0 + W on L's clock, with W = (F+K)(1+rho)+Slack. So at least F+K have passed
+// on the node's clock since t0 (A1). So the deadline t0+F has passed, and e was dead by t0+F+K
+// (A2). What follows e starts after p.
 //
 // A restored snapshot or a forced recovery discards decisions, so the log no longer shows which runs
 // were started in the discarded time. Both therefore set a quarantine: for W no lease is renewed, all
 // exclusive runs end, and none starts, not even where a lease still holds.
 //
 // Limits: If a whole machine is frozen (agent, keeper and child together) for longer than its
-// lease, A2 is broken. Until the keeper's timer fires when the machine continues, in practice
-// at once, the old run may exist beside the new one. The same can happen, for as long as it
-// lasts, if agent and keeper are stopped and the child is not. No supervisor can prevent
-// either; a resource that checks epochs can (package fence). A2 covers only what the keeper can
-// reach: where there is no writable cgroup v2 tree, a helper process that left its child's
-// process group escapes. If the keeper itself is killed, its watcher kills what is left. Only if
-// both are killed at once, nothing enforces the deadline of programs behind a shell, of daemons and
-// of those that have changed their user, until the next keeper starts (package keeper).
+// lease, A2 is broken. Until the keeper's timer fires when the machine continues, in practice at
+// once, the old run may exist beside the new one. The same can happen, for as long as it lasts, if
+// agent, keeper and watcher are all stopped and the child is not. No supervisor can prevent either;
+// a resource that checks epochs can (package fence). A2 covers only what the keeper can reach:
+// where there is no writable cgroup v2 tree, a helper process that left its child's process group
+// escapes. If the keeper itself is killed, the agent and the watcher each kill the exclusive
+// children. Only if all three are killed at once, nothing enforces the deadline of programs behind
+// a shell, of daemons and of those that have changed their user, until the next keeper starts
+// (package keeper).
 //
 // Package internal/test/leasemodel checks this protocol exhaustively in a small scope,
 // internal/test/simtest under random faults, and jepsen-lite with real processes.

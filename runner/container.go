@@ -138,7 +138,7 @@ func (r *Runner) newBundle(p *proc, start *oci.Start) (_ *oci.Bundle, args []str
 		if n := p.container.network; n != nil {
 			start.UserNamespace, start.NetworkNamespace = n.namespaces.Paths()
 		}
-		p.container.bundle = place.NewBundle("")
+		p.container.bundle = cmp.Or(p.start.trialBundle, place.NewBundle(""))
 		return p.container.bundle, p.container.bundle.RunArgs(runtime), nil
 	}
 	child := r.byKey[start.Container.Child]
@@ -194,7 +194,7 @@ func (p *proc) explainRuntimeFailure(end *Event) {
 	if p.stop.requested || p.end.fenced || p.end.failure != "" {
 		return
 	}
-	reason := cmp.Or(p.container.bundle.Failure(), "the container runtime has failed, and logged no reason")
+	reason := cmp.Or(p.container.bundle.Failure(), noRuntimeReason)
 	p.end.failure = "cannot start: " + sanitizeText(reason, maxHealthReason)
 }
 
