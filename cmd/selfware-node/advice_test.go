@@ -29,8 +29,8 @@ func TestAdviceCanBeTyped(t *testing.T) {
 	}
 	known := map[string]bool{"--help": true}
 	for other := range strings.FieldsSeq("--now --property --user --daemonize --nodaemonize --keep-in-foreground --foreground --fork --cacert --rm --no-deps --service-ports --use-aliases --enable-source-maps --daemon --nodaemon --net " +
-		"--cap-add --host --context --config --connection --url --root --runtime --cgroup-manager --previous --it --interactive --replicas --output") {
-		known[other] = true // systemctl, curl, docker, kubectl or a daemon has it
+		"--cap-add --host --context --config --connection --url --root --runtime --cgroup-manager --previous --it --interactive --replicas --output --inodes") {
+		known[other] = true // systemctl, curl, docker, kubectl, du or a daemon has it
 	}
 	for line := range strings.Lines(commandLines(newApp(nil))) {
 		known[strings.Trim(flag.FindString(line), " ")] = true
