@@ -92,6 +92,7 @@ func newConfig(s *Start, root, cgroup string, mounts []Mount) (*specs.Spec, erro
 		Version: "1.0.2", Root: &specs.Root{Path: root}, Hostname: s.Container.Hostname, Process: s.Process.toSpec(),
 		Mounts: systemMounts(s.Container.HostNetwork),
 		Linux: &specs.Linux{
+			// Newer versions of runc warn about mappings beside the path of a user namespace, but runc 1.1.5 requires them.
 			UIDMappings: ids, GIDMappings: ids, CgroupsPath: cgroup, MaskedPaths: maskedPaths, ReadonlyPaths: readOnlyPaths,
 			Namespaces: []specs.LinuxNamespace{
 				{Type: specs.UserNamespace, Path: s.UserNamespace}, {Type: specs.MountNamespace}, {Type: specs.PIDNamespace},

@@ -49,7 +49,9 @@ func (n *Namespaces) Close() error { return errors.Join(n.user.Close(), n.networ
 
 // Paths returns paths at which other processes of root can open the namespaces, until Close is called.
 func (n *Namespaces) Paths() (user, network string) {
-	pathOf := func(f *os.File) string { return fmt.Sprintf("/proc/%d/fd/%d", os.Getpid(), f.Fd()) }
+	// The dot is needed. runc 1.1.11 and later take any path that begins with /proc/PID for the user namespace of that
+	// process. They would compare the container's ids with the ids of this process, and refuse to start.
+	pathOf := func(f *os.File) string { return fmt.Sprintf("/proc/./%d/fd/%d", os.Getpid(), f.Fd()) }
 	return pathOf(n.user), pathOf(n.network)
 }
 

@@ -6,6 +6,7 @@ import (
 	"net/netip"
 	"os"
 	"os/exec"
+	"path/filepath"
 	"runtime"
 	"strings"
 	"syscall"
@@ -29,13 +30,17 @@ var (
 // pasta. Without them it only keeps new namespaces alive until it is killed.
 const helperArg = "__selfware_network"
 
-// The helper mounts a private folder at deviceFolder, for the files that pasta must open.
+// The helper mounts private folders at deviceFolder and usersFolder, for the files that pasta must open.
 const (
 	deviceFolder = "/dev/net"
 	tunDevice    = deviceFolder + "/tun"
 	userFile     = deviceFolder + "/userns"
-	networkFile  = deviceFolder + "/netns"
+	usersFolder  = "/run/user"
 )
+
+// networkFile is where pasta opens the network namespace. The AppArmor profile in the package passt allows a namespace
+// file only in /run/user/UID/netns, where rootless Podman has it.
+var networkFile = fmt.Sprintf("%s/%d/netns/net", usersFolder, layout.FirstID)
 
 // FindPasta returns the path of pasta, or an error that says what this machine lacks.
 func FindPasta() (string, error) {
@@ -117,8 +122,17 @@ func mountFilesForPasta(user, network string) error {
 	if err := unix.Mount("", "/", "", unix.MS_REC|unix.MS_SLAVE, ""); err != nil {
 		return fmt.Errorf("cannot make its mounts private: %w", err)
 	}
-	if err := unix.Mount("tmpfs", deviceFolder, "tmpfs", unix.MS_NOSUID|unix.MS_NOEXEC, "mode=755,size=64k"); err != nil {
-		return fmt.Errorf("cannot mount %s: %w", deviceFolder, err)
+	defer unix.Umask(unix.Umask(0o022)) // pasta's user must be able to enter the new folders
+	for _, folder := range []string{deviceFolder, usersFolder} {
+		if err := os.MkdirAll(folder, 0o755); err != nil { // a machine without systemd may lack usersFolder
+			return err
+		}
+		if err := unix.Mount("tmpfs", folder, "tmpfs", unix.MS_NOSUID|unix.MS_NOEXEC, "mode=755,size=64k"); err != nil {
+			return fmt.Errorf("cannot mount %s: %w", folder, err)
+		}
+	}
+	if err := os.MkdirAll(filepath.Dir(networkFile), 0o755); err != nil {
+		return err
 	}
 	if err := errors.Join(unix.Mknod(tunDevice, unix.S_IFCHR|0o600, int(tun.Rdev)), os.Chown(tunDevice, layout.FirstID, layout.FirstID)); err != nil {
 		return fmt.Errorf("cannot create %s: %w", tunDevice, err)

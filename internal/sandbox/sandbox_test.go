@@ -67,6 +67,22 @@ func TestEnterRefusesALinkWhoseNamespaceHasChanged(t *testing.T) {
 	}
 }
 
+// runc 1.1.11 and later read /proc/PID/uid_map if the path of a user namespace begins with /proc/PID.
+func TestPathOfANamespaceDoesNotLookLikeThatOfAProcess(t *testing.T) {
+	namespaces, err := OfProcess(os.Getpid())
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer namespaces.Close()
+	path, _ := namespaces.Paths()
+	if _, err := fmt.Sscanf(path, "/proc/%d", new(int)); err == nil {
+		t.Errorf("runc would find a pid in %s", path)
+	}
+	if target, err := os.Readlink(path); !strings.HasPrefix(target, "user:") {
+		t.Errorf("%s leads to %q: %v", path, target, err)
+	}
+}
+
 func TestOnlyANameServerOnLoopbackIsForwarded(t *testing.T) {
 	for machine, want := range map[string]string{
 		"nameserver 127.0.0.53":                      "--dns-forward 169.254.1.1",
