@@ -45,7 +45,9 @@ func (b *Bundle) runtimeArgs(runtime string, container *Bundle) []string {
 
 // RunArgs returns the command line that starts the container and then exits.
 func (b *Bundle) RunArgs(runtime string) []string {
-	return append(b.runtimeArgs(runtime, b), "run", "--detach", "--bundle", b.memoryPath(""), b.ID)
+	// runc would create a keyring for each container. All containers share one user, who may own only 200 keys. The
+	// seccomp profile keeps containers from using keyrings anyway.
+	return append(b.runtimeArgs(runtime, b), "run", "--detach", "--no-new-keyring", "--bundle", b.memoryPath(""), b.ID)
 }
 
 // ExecArgs returns the command line that starts the process of b in the container of another bundle. With a terminal
