@@ -122,10 +122,12 @@ type User struct {
 }
 
 // LookUpUser finds a user and a group in the image's /etc/passwd and /etc/group. Each may be a name or a number. If
-// both are empty, the user of the image applies.
+// both are empty, the user of the image applies. As the image specification requires, the user gets its supplementary
+// groups only if no group is named, either here or in the form USER:GROUP.
 func (i *Image) LookUpUser(name, group string) (User, error) {
 	name, impliedGroup, _ := strings.Cut(cmp.Or(name, i.User), ":")
 	name, group = cmp.Or(name, "0"), cmp.Or(group, impliedGroup)
+	namesGroup := group != ""
 	user := User{Home: "/"}
 	account := findAccount(i.readAccounts("/etc/passwd", 6), name)
 	var err error
@@ -144,9 +146,12 @@ func (i *Image) LookUpUser(name, group string) (User, error) {
 		group = found[2]
 	}
 	user.GID, err = parseID("group", cmp.Or(group, "0"))
+	if namesGroup || account == nil {
+		return user, err
+	}
 	for _, g := range groups {
 		id, invalid := parseID("group", g[2])
-		if invalid == nil && account != nil && slices.Contains(strings.Split(g[3], ","), account[0]) {
+		if invalid == nil && slices.Contains(strings.Split(g[3], ","), account[0]) {
 			user.Groups = append(user.Groups, id)
 		}
 	}
@@ -164,10 +169,14 @@ func (i *Image) readAccounts(file string, minFields int) (accounts [][]string) {
 	return accounts
 }
 
-// findAccount returns the first account with this name or number, or nil.
+// findAccount returns the first account with this name or number, or nil. A number is never taken for a name.
 func findAccount(accounts [][]string, name string) []string {
+	column := 0
+	if _, err := strconv.ParseUint(name, 10, 32); err == nil {
+		column = 2
+	}
 	for _, fields := range accounts {
-		if name != "" && (fields[0] == name || fields[2] == name) {
+		if name != "" && fields[column] == name {
 			return fields
 		}
 	}

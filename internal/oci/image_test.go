@@ -48,17 +48,23 @@ func TestCommandFollowsDockersRules(t *testing.T) {
 func TestLookUpUser(t *testing.T) {
 	image := Image{Config: layout.Config{User: "app:staff"}, root: writeFolder(t, map[string]string{
 		"etc/passwd": "root:x:0:0::/root:/bin/sh\nbroken\napp:x:999:998::/home/app:/bin/sh\n",
-		"etc/group":  "app:x:998:\nstaff:x:50:\nssl:x:101:other,app\n",
+		"etc/group":  "app:x:998:\n7:x:60:\nstaff:x:50:\nssl:x:101:other,app\n",
 	})}
 	for user, want := range map[[2]string]string{
-		{"", ""}:        "{999 50 [101] /home/app}",
-		{"app", ""}:     "{999 998 [101] /home/app}",
-		{"999", "7"}:    "{999 7 [101] /home/app}",
-		{"1234", ""}:    "{1234 0 [] /}",
-		{"root", "ssl"}: "{0 101 [] /root}",
-		{"ann", ""}:     `no user "ann"`,
-		{"app", "ann"}:  `no group "ann"`,
-		{"70000", ""}:   "too high",
+		{"", ""}:         "{999 50 [] /home/app}",
+		{"", "app"}:      "{999 998 [] /home/app}",
+		{"app", "staff"}: "{999 50 [] /home/app}",
+		{"app:ssl", ""}:  "{999 101 [] /home/app}",
+		{"999:998", ""}:  "{999 998 [] /home/app}",
+		{"app:", ""}:     "{999 998 [101] /home/app}",
+		{"999", ""}:      "{999 998 [101] /home/app}",
+		{"app", ""}:      "{999 998 [101] /home/app}",
+		{"999", "7"}:     "{999 7 [] /home/app}",
+		{"1234", ""}:     "{1234 0 [] /}",
+		{"root", "ssl"}:  "{0 101 [] /root}",
+		{"ann", ""}:      `no user "ann"`,
+		{"app", "ann"}:   `no group "ann"`,
+		{"70000", ""}:    "too high",
 	} {
 		found, err := image.LookUpUser(user[0], user[1])
 		if got := fmt.Sprint(found, err); !strings.Contains(got, want) {
