@@ -2,6 +2,7 @@ package oci
 
 import (
 	"bytes"
+	"cmp"
 	"encoding/json"
 	"errors"
 	"os"
@@ -17,11 +18,16 @@ func FindRuntime() (string, error) {
 	if os.Geteuid() != 0 {
 		return "", errors.New("the node does not run as root")
 	}
-	names := []string{"crun", "runc", "/usr/sbin/runc"}
-	if len(cgroupfs.LegacyHierarchies()) > 0 { // crun refuses a machine that has cgroup v1 beside v2
-		names = names[1:]
+	if len(cgroupfs.LegacyHierarchies()) == 0 { // crun refuses a machine that has cgroup v1 beside v2
+		if path, err := exec.LookPath("crun"); err == nil {
+			return path, nil
+		}
 	}
-	for _, name := range names {
+	return findRunc()
+}
+
+func findRunc() (string, error) {
+	for _, name := range []string{"runc", "/usr/sbin/runc"} {
 		if path, err := exec.LookPath(name); err == nil {
 			return path, nil
 		}
@@ -38,6 +44,9 @@ const (
 	notifyFile  = "notify"
 )
 
+// runcStateFile is the file in which runc keeps the state of a container. crun uses another name.
+const runcStateFile = "state.json"
+
 // runtimeArgs returns the start of a command line for the container of another bundle, or of b itself.
 func (b *Bundle) runtimeArgs(runtime string, container *Bundle) []string {
 	return []string{runtime, "--root", container.memoryPath(stateFolder), "--log", b.memoryPath(logFile), "--log-format", "json"}
@@ -53,11 +62,24 @@ func (b *Bundle) RunArgs(runtime string) []string {
 // ExecArgs returns the command line that starts the process of b in the container of another bundle. With a terminal
 // the runtime stays, to connect that terminal to one inside the container. Otherwise it exits after the start.
 func (b *Bundle) ExecArgs(runtime string, container *Bundle, terminal bool) []string {
-	args := append(b.runtimeArgs(runtime, container), "exec", "--process", b.memoryPath(processFile), "--cgroup", b.ID)
+	args := append(b.runtimeArgs(container.chooseRuntime(runtime), container), "exec", "--process", b.memoryPath(processFile), "--cgroup", b.ID)
 	if !terminal {
 		args = append(args, "--detach")
 	}
 	return append(args, container.ID)
+}
+
+// chooseRuntime returns the runtime that can enter the running container of b. That is the node's preferred runtime,
+// unless crun was installed after runc had started the container: neither can read the other's state.
+func (b *Bundle) chooseRuntime(preferred string) string {
+	if filepath.Base(preferred) != "crun" {
+		return preferred
+	}
+	if _, err := os.Stat(filepath.Join(b.memoryPath(stateFolder), b.ID, runcStateFile)); err != nil {
+		return preferred
+	}
+	runc, _ := findRunc() // if runc has been removed, crun reports that it does not know the container
+	return cmp.Or(runc, preferred)
 }
 
 // Failure returns the last error that the runtime has logged, or "".
