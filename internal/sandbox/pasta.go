@@ -38,6 +38,8 @@ const (
 	usersFolder  = "/run/user"
 )
 
+const resolvConfFile = "/etc/resolv.conf"
+
 // networkFile is where pasta opens the network namespace. The AppArmor profile in the package passt allows a namespace
 // file only in /run/user/UID/netns, where rootless Podman has it.
 var networkFile = fmt.Sprintf("%s/%d/netns/net", usersFolder, layout.FirstID)
@@ -87,7 +89,8 @@ func execPasta(pasta, user, network string) error {
 	if err != nil {
 		return err
 	}
-	resolvConf, _ := os.ReadFile("/etc/resolv.conf") // without it, there is nothing to forward
+	resolvConf, _ := os.ReadFile(resolvConfFile) // without it, there is nothing to forward
+	mountResolvConfOverLink()
 	// pasta runs as the root of the user namespace, as under rootless Podman. A Go program cannot enter that by itself.
 	// Without --no-map-gw and the four "none", pasta would connect the container to the machine's 127.0.0.1.
 	return syscall.Exec(nsenter, append([]string{
@@ -143,6 +146,21 @@ func mountFilesForPasta(user, network string) error {
 		}
 	}
 	return nil
+}
+
+// mountResolvConfOverLink makes /etc/resolv.conf a regular file in the helper's mount namespace, if it is a symbolic link
+// as with systemd-resolved. Debian 12's AppArmor profile does not let pasta read the target of the link, so pasta would
+// not know where to forward queries. Errors are ignored, because pasta can follow the link on other systems.
+func mountResolvConfOverLink() {
+	if _, err := os.Readlink(resolvConfFile); err != nil {
+		return
+	}
+	target, err := unix.OpenTree(unix.AT_FDCWD, resolvConfFile, unix.OPEN_TREE_CLONE|unix.OPEN_TREE_CLOEXEC)
+	if err != nil {
+		return
+	}
+	defer unix.Close(target)
+	_ = unix.MoveMount(target, "", unix.AT_FDCWD, resolvConfFile, unix.MOVE_MOUNT_F_EMPTY_PATH) // unlike Mount, it does not follow the link
 }
 
 // PastaFailure picks the reason for an exit from the last output of pasta.
