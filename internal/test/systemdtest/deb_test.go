@@ -4,13 +4,13 @@ import (
 	"fmt"
 	"io"
 	"os"
-	"regexp"
 	"runtime"
 	"strings"
 	"testing"
 	"time"
 
 	"github.com/selfware/selfware/api"
+	"github.com/selfware/selfware/internal/test/guide"
 )
 
 // site is machines that have nothing of selfware but the files of two releases.
@@ -57,34 +57,19 @@ func newSite(t *testing.T) *site {
 	return s
 }
 
-var (
-	block   = regexp.MustCompile("(?s)```console (package|cluster)\n.*?```")
-	command = regexp.MustCompile(`(?m)^(?:n(\d))?\$ (.*)$`)
-)
-
 // follow types the commands of one kind under a heading of a page in docs/guides, and returns their number.
-func (s *site) follow(page, heading, kind string, replace ...string) (commands int) {
+func (s *site) follow(page, heading, kind string, replace ...string) int {
 	s.t.Helper()
-	_, text, _ := strings.Cut(host(s.t, "cat docs/guides/"+page), "\n## "+heading+"\n")
-	text, _, _ = strings.Cut(text, "\n## ")
 	here := strings.NewReplacer(append(replace, "10.0.0.", s.subnet+"1", "amd64", runtime.GOARCH)...)
-	for _, b := range block.FindAllStringSubmatch(text, -1) {
-		if b[1] != kind {
-			continue
+	commands := guide.Read(s.t, page, heading).Commands(kind)
+	for _, c := range commands {
+		line := here.Replace(c.Line)
+		if strings.Contains(line, "sw1-…") {
+			line = strings.ReplaceAll(line, "sw1-…", s.machines[0].do("selfware-node token"))
 		}
-		for _, c := range command.FindAllStringSubmatch(b[0], -1) {
-			line := here.Replace(c[2])
-			if strings.Contains(line, "sw1-…") {
-				line = strings.ReplaceAll(line, "sw1-…", s.machines[0].do("selfware-node token"))
-			}
-			s.t.Logf("%s\n%s", c[0], s.machines[strings.Index("123", c[1])].do(line))
-			commands++
-		}
+		s.t.Logf("n%d$ %s\n%s", c.Machine+1, c.Line, s.machines[c.Machine].do(line))
 	}
-	if commands == 0 {
-		s.t.Fatalf("%s has no commands under %q", page, heading)
-	}
-	return commands
+	return len(commands)
 }
 
 // whole waits until so many nodes vote, and the example runs.
