@@ -16,7 +16,7 @@ run_make() { make --no-print-directory GO="$go" ONLY= "$@"; }
 
 # The packages of the test tools, but for those that are groups of their own.
 test_tools() {
-	local own_group='/(e2e|compat|lint|simtest|cgrouptest|daemontest|monitortest|systemdtest|jepsen-lite)$'
+	local own_group='/(e2e|compat|lint|simtest|cgrouptest|daemontest|machinetest|monitortest|systemdtest|jepsen-lite)$'
 	$go test -vet=off -count=1 -timeout 30m $($go list ./internal/test/... ./jepsen-lite/... | grep -v -E "$own_group")
 }
 
@@ -60,6 +60,7 @@ all_groups() {
 	group 'test-monitoring' run_make test-monitoring
 	group 'test-browser' run_make test-browser
 	group 'test-packages' run_make test-packages
+	group 'test-machines' run_make test-machines
 	group 'test-load' run_make test-load SEED=1
 	group 'test-scale' run_make test-scale SEED=1
 }

@@ -4,9 +4,9 @@
 #
 #   scripts/test-deps.sh [SUITE]
 #
-# SUITE is test, daemons, ports, app, packages, bench, browser or monitoring. Without it, the script installs
-# what the long tests of "make test-all" need. For the suite "test" it does nothing unless it runs as
-# root on Debian, because "make test" skips what it cannot run.
+# SUITE is test, daemons, ports, app, packages, bench, browser, monitoring or machines. Without it, the
+# script installs what the long tests of "make test-all" need. For the suite "test" it does nothing unless
+# it runs as root on Debian, because "make test" skips what it cannot run.
 set -euo pipefail
 
 # Each entry is FILE:PACKAGE, where FILE is a command or the pattern of a path.
@@ -41,6 +41,10 @@ app)
 bench) needed=(haproxy:haproxy systemd-socket-activate:systemd rsync:rsync pg_ctlcluster:postgresql runc:runc pasta:passt) ;;
 browser) needed=(chromium:chromium '/usr/share/fonts/truetype/liberation*:fonts-liberation') ;;
 monitoring) needed=(prometheus:prometheus prometheus-alertmanager:prometheus-alertmanager curl:curl) ;;
+machines)
+	needed=(qemu-system-x86_64:qemu-system-x86 qemu-img:qemu-utils mmdebstrap:mmdebstrap mkfs.ext4:e2fsprogs ssh:openssh-client
+		'/usr/share/keyrings/debian-archive-trixie-stable.*:debian-archive-keyring' git:git rpmbuild:rpm redis-server:redis-server)
+	;;
 *)
 	echo "test-deps: there is no suite \"$suite\"; the first lines of $0 list them" >&2
 	exit 2

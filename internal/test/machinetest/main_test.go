@@ -1,0 +1,69 @@
+package machinetest
+
+import (
+	"fmt"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"runtime"
+	"strings"
+	"sync"
+	"testing"
+
+	"github.com/selfware/selfware/internal/test/lab"
+	"github.com/selfware/selfware/internal/test/need"
+)
+
+func TestMain(m *testing.M) { lab.Main(m) }
+
+// needMachines skips the test unless "make test-machines" runs it.
+func needMachines(t *testing.T) {
+	t.Helper()
+	if os.Getenv("SELFWARE_QEMU") == "" {
+		t.Skip("needs make test-machines")
+	}
+	if runtime.GOARCH != "amd64" {
+		t.Skip("needs an x86-64 machine")
+	}
+	need.Root(t)
+}
+
+// system is a release of Debian.
+type system struct{ version, codename string }
+
+var (
+	debian12 = system{"12", "bookworm"}
+	debian13 = system{"13", "trixie"}
+)
+
+// runOnHost runs a program in the checkout, and returns its standard output.
+func runOnHost(program string, args ...string) (string, error) {
+	cmd := exec.Command(program, args...)
+	cmd.Dir = lab.Root()
+	return captureOutput(cmd)
+}
+
+// captureOutput runs a command and returns its standard output. An error has all that the command has printed.
+func captureOutput(cmd *exec.Cmd) (string, error) {
+	var stdout, stderr strings.Builder
+	cmd.Stdout, cmd.Stderr = &stdout, &stderr
+	err := cmd.Run()
+	if err != nil {
+		err = fmt.Errorf("%s: %w\n%s%s", filepath.Base(cmd.Path), err, &stdout, &stderr)
+	}
+	return strings.TrimSpace(stdout.String()), err
+}
+
+// buildDeb returns the path of a deb of this checkout. It has the version that the installation guide names.
+var buildDeb = sync.OnceValues(func() (string, error) {
+	folder := lab.SharedFile("release")
+	_, err := runOnHost("env", "VERSION=v1.0.0", "ARCHES=amd64", "MAKEFLAGS=", "scripts/release.sh", folder)
+	return filepath.Join(folder, "selfware_1.0.0_amd64.deb"), err
+})
+
+func check(t *testing.T, err error) {
+	t.Helper()
+	if err != nil {
+		t.Fatal(err)
+	}
+}

@@ -1,0 +1,80 @@
+#!/usr/bin/env bash
+# Builds the disk of a Debian virtual machine for "make test-machines", and prints the folder that has it. Run it as
+# root on Debian. The packages come from the mirrors in this machine's apt sources.
+#
+#   scripts/machine-disk.sh RELEASE     such as bookworm or trixie
+#
+# The folder has the disk, its kernel and initrd, and root's SSH key. It is in ~/.cache/selfware/machines, and is used
+# again until this script changes. Delete it to get Debian's latest updates.
+set -euo pipefail
+release=${1:?name a release, such as trixie}
+export PATH="$PATH:/usr/sbin:/sbin"
+umask 022
+
+# Debian's kernel recommends apparmor, so a normal installation has it. Cloud servers also have systemd-resolved.
+installed=linux-image-cloud-amd64,apparmor,dbus,libpam-systemd,systemd-resolved,openssh-server,ca-certificates,curl
+# These packages are only downloaded, so that the guides can install them without a network.
+downloaded='runc crun passt'
+
+say() { printf 'machine-disk: %s\n' "$*" >&2; }
+fail() { say "$*"; exit 1; }
+
+# mirror prints the address of the apt source with a label.
+# shellcheck disable=SC2016 # apt expands the field
+mirror() { apt-get indextargets --format '$(REPO_URI)' "Label: $1" | sed -n 1p; }
+
+sources() {
+	local main security
+	[ -n "$(mirror Debian)" ] || apt-get update -q >&2
+	main=$(mirror Debian) security=$(mirror Debian-Security)
+	[ -n "$main" ] || fail "this machine's apt sources have no Debian mirror; add one"
+	echo "deb $main $release main"
+	echo "deb $main $release-updates main"
+	[ -z "$security" ] || echo "deb $security $release-security main"
+}
+
+# add_network_card takes the last byte of the card's MAC address, and the card's settings.
+add_network_card() {
+	printf '%s\n' '[Match]' "MACAddress=52:54:00:00:00:$1" '[Network]' "${@:2}" LinkLocalAddressing=no IPv6AcceptRA=no \
+		>"$root/etc/systemd/network/$1.network"
+}
+
+configure() {
+	# The default route leads to qemu, which forwards nothing. The other card is on the link between two machines.
+	add_network_card 10 Address=10.0.2.15/24 Gateway=10.0.2.2
+	add_network_card 01 Address=10.0.0.1/24
+	add_network_card 02 Address=10.0.0.2/24
+	printf '127.0.0.1 localhost\n10.0.0.1 n1\n10.0.0.2 n2\n' >"$root/etc/hosts"
+	ln -sf ../run/systemd/resolve/stub-resolv.conf "$root/etc/resolv.conf"
+	rm -f "$root/etc/hostname" # the kernel's command line has the name
+	echo '/dev/vda / ext4 errors=remount-ro 0 1' >"$root/etc/fstab"
+	ssh-keygen -q -t ed25519 -N '' -C '' -f "$work/key"
+	install -D -m 600 "$work/key.pub" "$root/root/.ssh/authorized_keys"
+	# Recommended packages, such as criu, would take minutes to install under emulation.
+	echo 'APT::Install-Recommends "false";' >"$root/etc/apt/apt.conf.d/90no-recommends"
+	chroot "$root" systemctl -q enable systemd-networkd systemd-resolved
+	# The timers would start long jobs during a test.
+	chroot "$root" systemctl -q mask apt-daily.timer apt-daily-upgrade.timer e2scrub_all.timer fstrim.timer
+}
+
+cache=${XDG_CACHE_HOME:-$HOME/.cache}/selfware/machines
+folder=$cache/$release-$(sha256sum <"$0" | cut -c 1-12)
+mkdir -p "$cache"
+exec 9>"$cache/$release.lock" && flock 9
+if [ ! -d "$folder" ]; then
+	[ "$(id -u)" = 0 ] || fail "building the disk of $release needs root"
+	say "building $folder"
+	work=$cache/$release.new root=$cache/$release.new/root
+	rm -rf --one-file-system "$work" && mkdir "$work"
+	sources >"$work/sources.list"
+	unshare --mount mmdebstrap --mode=root --variant=important --architectures=amd64 --include="$installed" --skip=cleanup/apt \
+		--customize-hook="export APT_CONFIG=\$MMDEBSTRAP_APT_CONFIG; apt-get clean && apt-get install -q -y --download-only $downloaded" \
+		"$release" "$root" "$work/sources.list" >&2
+	configure
+	cp "$root"/boot/vmlinuz-* "$work/kernel"
+	cp "$root"/boot/initrd.img-* "$work/initrd"
+	mkfs.ext4 -q -d "$root" "$work/disk" 4G >&2
+	rm -rf --one-file-system "$root"
+	mv "$work" "$folder"
+fi
+echo "$folder"
