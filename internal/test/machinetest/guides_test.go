@@ -6,7 +6,6 @@ import (
 	"time"
 
 	"github.com/selfware/selfware/internal/test/guide"
-	"github.com/selfware/selfware/internal/test/imagetest"
 )
 
 // followGuide types the commands under a heading of a page in docs/guides. It leaves out the commands for machines that
@@ -27,7 +26,7 @@ func followGuide(t *testing.T, page, heading string, machines ...*machine) {
 	}
 }
 
-// installCluster boots one or two machines, and follows the guides until they are a cluster that can run images.
+// installCluster boots one or two machines, and follows the installation guide until they are a cluster.
 func installCluster(t *testing.T, systems ...system) []*machine {
 	t.Helper()
 	deb, err := buildDeb()
@@ -41,23 +40,5 @@ func installCluster(t *testing.T, systems ...system) []*machine {
 	}
 	followGuide(t, "install.md", "Install from packages", machines...)
 	machines[0].run("selfware-node delete many --yes --wait") // the guide's example
-	for _, m := range machines {
-		followGuide(t, "images.md", "Prepare the nodes", m)
-	}
 	return machines
 }
-
-// runRedisFromGuide runs the child cache/redis of the guide on images, and returns its tree file. The machine cannot
-// reach a registry, so the image comes from a file.
-func runRedisFromGuide(m *machine) (tree string) {
-	m.t.Helper()
-	m.upload(imagetest.Redis(m.t).Archive(m.t, "redis:7"), "redis.tar")
-	tree = guide.Read(m.t, "images.md", "Run an image").File("cache.yaml")
-	tree = strings.Replace(tree, "image: redis:7", "image: docker-archive:redis.tar", 1)
-	m.writeFile("cache.yaml", tree)
-	followGuide(m.t, "images.md", "Run an image", m)
-	return tree
-}
-
-// inRedis begins a command line that runs in the container of cache/redis.
-const inRedis = "selfware-node exec cache/redis -- "

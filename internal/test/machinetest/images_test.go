@@ -2,9 +2,12 @@ package machinetest
 
 import (
 	"fmt"
+	"strings"
 	"testing"
 
 	"github.com/selfware/selfware/internal/image/layout"
+	"github.com/selfware/selfware/internal/test/guide"
+	"github.com/selfware/selfware/internal/test/imagetest"
 )
 
 func TestImages(t *testing.T) {
@@ -13,10 +16,11 @@ func TestImages(t *testing.T) {
 		t.Run("Debian"+s.version, func(t *testing.T) {
 			t.Parallel()
 			m := installCluster(t, s)[0]
+			followGuide(t, "images.md", "Prepare the nodes", m)
 			tree := runRedisFromGuide(m)
 			m.expect(inRedis+"redis-cli set kills 0", "OK") // Redis keeps it in the volume
 
-			m.writeFile("cache.yaml", tree+"    limits: {memory: 64MiB, required: true}\n    update: {min_ready: 1s}\n")
+			m.writeFile("cache.yaml", tree+"    limits: {memory: 64MiB, required: true}\nupdate: {min_ready: 1s}\n")
 			m.run("selfware-node apply cache.yaml --wait")
 			checkContainer(m, "runc")
 			m.expect(inRedis+"redis-cli incr kills", "1")
@@ -34,6 +38,21 @@ func TestImages(t *testing.T) {
 		})
 	}
 }
+
+// runRedisFromGuide runs the child cache/redis of the guide on images, and returns its tree file. The machine cannot
+// reach a registry, so the image comes from a file.
+func runRedisFromGuide(m *machine) (tree string) {
+	m.t.Helper()
+	m.upload(imagetest.Redis(m.t).Archive(m.t, "redis:7"), "redis.tar")
+	tree = guide.Read(m.t, "images.md", "Run an image").File("cache.yaml")
+	tree = strings.Replace(tree, "image: redis:7", "image: docker-archive:redis.tar", 1)
+	m.writeFile("cache.yaml", tree)
+	followGuide(m.t, "images.md", "Run an image", m)
+	return tree
+}
+
+// inRedis begins a command line that runs in the container of cache/redis.
+const inRedis = "selfware-node exec cache/redis -- "
 
 // stateFiles has the file in which each runtime keeps the state of a container.
 var stateFiles = map[string]string{"runc": "state.json", "crun": "status"}
@@ -53,7 +72,7 @@ func checkContainer(m *machine, runtime string) {
 	m.expect(inRedis+"getent ahostsv4 n2 | awk 'NR == 1 { print $1 }'", "10.0.0.2") // from the machine's systemd-resolved
 	m.expect("selfware-node exec -t cache/redis -- tty", "/dev/pts/0")
 
-	m.run("selfware-node doctor >report && grep '^✔ images ' report || { cat report; false; }")
+	m.run("selfware-node doctor >report && grep '^✔ images .*a container with a network has started' report || { cat report; false; }")
 
 	const oomKills = "selfware-node events | grep 'out of memory: killed at its limit of 64MiB' | wc -l"
 	before := m.run(oomKills)
