@@ -116,6 +116,12 @@ test-cgroup:
 	@command -v linux.uml >/dev/null || scripts/test-deps.sh
 	CGO_ENABLED=0 SELFWARE_UML=1 $(GO) test -trimpath -vet=off -count=1 -timeout 20m ./internal/test/cgrouptest $(if $(ONLY),-v -run '$(ONLY)')
 
+# The deb and an image on Debian 12 and 13 under qemu; as root. ONLY as above.
+.PHONY: test-machines
+test-machines:
+	@scripts/test-deps.sh machines
+	CGO_ENABLED=0 SELFWARE_QEMU=1 $(GO) test -trimpath -vet=off -count=1 -parallel 2 -timeout 60m ./internal/test/machinetest $(if $(ONLY),-v -run '$(ONLY)')
+
 # Rules, board and notify, with Debian's Prometheus and Alertmanager. ONLY as above.
 .PHONY: test-monitoring
 test-monitoring:
