@@ -33,8 +33,8 @@ func TestEveryField(t *testing.T) {
 	collect(byKeys, portTable)
 	byKeys["Port.Name"], byKeys["Port.IP"], byKeys["ChildSpec.Stays"] = true, true, true // in ports, at and move_after
 	collect(byKeys, filesTable)
-	byKeys["Files.Arch"], byKeys["Files.Path"], byKeys["Volume.Name"] = true, true, true // in files and volumes
-	byKeys["Volume.Generation"], byKeys["Volume.Opened"] = true, true                    // only in orders
+	byKeys["Files.Arch"], byKeys["Files.Path"], byKeys["Volume.Name"] = true, true, true           // in files and volumes
+	byKeys["Volume.Generation"], byKeys["Volume.Opened"], byKeys["Volume.Mark"] = true, true, true // only in orders
 	collect(byKeys, imageTable)
 	collect(byKeys, mountTable)
 	byKeys["Mount.Path"], byKeys["Mount.Files"], byKeys["Volume.Path"], byKeys["Port.Inside"] = true, true, true, true // in mounts, volumes and listen
