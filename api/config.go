@@ -114,6 +114,8 @@ type Config struct {
 	// Differed describes, by node id, the last time that a replica differed from the majority. Nil means
 	// that no replica ever differed.
 	Differed func() map[string]string
+	// WentBack returns the ids of the lost nodes whose data dirs have gone back in time. Nil means that there are none.
+	WentBack func() []string
 	// NoMajority returns an error while no decisions are made because the replicas differ. Nil means
 	// that this never happens.
 	NoMajority func() error
@@ -194,6 +196,7 @@ func (c *Config) setDefaults() {
 	defaultToZero(&c.Now)
 	defaultToZero(&c.Unheard)
 	defaultToZero(&c.Differed)
+	defaultToZero(&c.WentBack)
 	defaultToZero(&c.NoMajority)
 	defaultToZero(&c.MoreHosts)
 	defaultToZero(&c.HasKeys)

@@ -3,6 +3,7 @@ package cluster
 import (
 	"fmt"
 	"hash/fnv"
+	"maps"
 	"slices"
 	"sync"
 
@@ -51,6 +52,8 @@ type startTracker struct {
 
 	mu   sync.Mutex
 	seen map[string]seenStart
+	// wentBack has the lost nodes whose last handshake was refused, because their data dir has gone back in time.
+	wentBack map[string]bool
 }
 
 // seenStart is a start with the highest Term and Reach seen since.
@@ -62,7 +65,7 @@ type seenStart struct {
 }
 
 func newStartTracker(m *fsm.Machine, g Gossip) *startTracker {
-	return &startTracker{m: m, gossip: g, seen: make(map[string]seenStart)}
+	return &startTracker{m: m, gossip: g, seen: make(map[string]seenStart), wentBack: make(map[string]bool)}
 }
 
 // ownStart describes this process's own start.
@@ -83,6 +86,27 @@ func bootNumber(boot string) uint64 {
 
 // Check implements mux.Starts.
 func (s *startTracker) Check(node string, now mux.Start) error {
+	err := s.checkStart(node, now)
+	entered, known := nodeRecord(s.m, node)
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if err == nil {
+		delete(s.wentBack, node)
+	} else if known && entered.State == fsm.NodeDown { // while the node runs, the refused start is a copy's
+		s.wentBack[node] = true
+	}
+	return err
+}
+
+// WentBack returns the ids of the lost nodes that this node has refused, because their data dirs were put back to a
+// snapshot or a backup.
+func (n *Node) WentBack() []string {
+	n.starts.mu.Lock()
+	defer n.starts.mu.Unlock()
+	return slices.Sorted(maps.Keys(n.starts.wentBack))
+}
+
+func (s *startTracker) checkStart(node string, now mux.Start) error {
 	if now.Seq == 0 {
 		return nil // it has not joined a cluster yet
 	}

@@ -349,7 +349,7 @@ func (n *Node) openAPI(dir string, c Config) error {
 		Cluster: n.cluster, Levels: n.cluster, Keys: n.cluster, SetSecret: n.cluster.SetSecret, Logs: n.logReader(), Live: n.listProcessesFunc(), Self: n.self, Peers: n.raftServers, Suspects: n.suspectNodes,
 		LastKnown: n.lastKnownState, Ages: n.cluster.Ages, Unheard: n.cluster.Unheard, Differed: n.cluster.Differed, NoMajority: n.cluster.NoMajority, Reload: n.reloadFunc(), Exec: n.execInChild, Relay: n.relayForAPI(),
 		Certificate: n.keys.API, HasKeys: n.keys.hasClusterKeys, Workers: n.cluster, Worker: n.settings.Worker(), Hosts: []string{host, n.settings.Advertise},
-		SetSecrets: n.cluster.SetSecrets, RestoreWithSecrets: n.cluster.RestoreWithSecrets, Shipping: n.shipping,
+		SetSecrets: n.cluster.SetSecrets, RestoreWithSecrets: n.cluster.RestoreWithSecrets, Shipping: n.shipping, WentBack: n.cluster.WentBack,
 		MoreHosts: func() []string { return readAPINames(dir) },
 		Version:   c.Version, Logger: n.log.With("part", "api"), Now: n.cluster.Now, Monitoring: n.newMonitoring(),
 	})

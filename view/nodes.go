@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/selfware/selfware/fsm"
+	"github.com/selfware/selfware/internal/cmdline"
 	"github.com/selfware/selfware/internal/textutil"
 	"github.com/selfware/selfware/link"
 	"github.com/selfware/selfware/supervisor/breaker"
@@ -70,8 +71,22 @@ func (s *survey) reportLostNode(n *fsm.Node) *finding {
 		if votes && s.Margin == 0 {
 			f.Kind, f.Headline = NoMargin, f.Headline+", and the cluster cannot survive the loss of another voter"
 		}
-		f.addRemedies(startNodeRemedy(n.Name), commandRemedy("If it is gone for good, remove it", "leave", n.Name))
+		if slices.Contains(s.r.Stores.WentBack, n.ID) {
+			f.Cause = "its data dir was put back to a snapshot or a backup, so it cannot return as the same node"
+		}
+		f.addRemedies(s.returnRemedy(n.ID, n.Name), commandRemedy("If it is gone for good, remove it", "leave", n.Name))
 	})
+}
+
+// returnRemedy says how to bring back the machine of a lost node.
+func (s *survey) returnRemedy(id, name string) Remedy {
+	if !slices.Contains(s.r.Stores.WentBack, id) {
+		return startNodeRemedy(name)
+	}
+	return Remedy{
+		Text:    "On " + name + ", stop the node, move its data dir away, keep its store, and join again",
+		Command: cmdline.FormatWithFlags("join", []string{"ADDR"}, "--token=TOKEN", "--name="+name),
+	}
 }
 
 // checkMaintenance reports a node that is drained, stopping or paused. It returns nil for other nodes.

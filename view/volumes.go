@@ -28,6 +28,8 @@ type StoreReport struct {
 	// Unusable says, by the id of a node, why that node cannot open its store.
 	Unusable map[string]string `json:"unusable,omitempty"`
 	Orphans  []OrphanedCopy    `json:"orphans,omitempty"`
+	// WentBack has the ids of the lost nodes that the leader refuses, because their machines were put back to a snapshot.
+	WentBack []string `json:"went_back,omitempty"`
 }
 
 // OrphanedCopy is the data of a volume that an earlier node has left in the store of a running node.
@@ -281,7 +283,7 @@ func (w *treeWalk) checkVolumeHome(c supervisor.Inspected, volume fsm.Volume) *f
 		f.Cause = "the only copy is on an earlier node named " + volume.HomeName + ", which is not in this cluster"
 		if mayReturn {
 			f.Node, f.Cause = volume.Home, "the only copy is on "+volume.HomeName+", which is lost"
-			f.addRemedies(startNodeRemedy(volume.HomeName))
+			f.addRemedies(w.returnRemedy(volume.Home, volume.HomeName))
 		}
 		w.offerOrphanedCopies(f, volume, mayReturn)
 		f.addRemedies(replaceVolumeRemedies(volume.Name)...)

@@ -115,3 +115,20 @@ func TestNodeWithoutItsStore(t *testing.T) {
 	c.waitForCounting(home, "v1")
 	lab.MakeFoldersWritable(unmounted)
 }
+
+func TestWholeMachinePutBackToASnapshot(t *testing.T) {
+	c, home, _ := startCounter(t, "nodes: [n2]") // nodes join through n1
+	c.Kill(home)
+	putBack := c.takeSnapshot(home.Dir, home.Dir+".store")
+	c.Start(home)
+	c.waitForCounting(home, "v1")
+	c.Stop(home)
+	c.expect(home.Name+" is lost", "status")
+	putBack()
+	c.Start(home)
+	c.expect("put back to a snapshot", "status")
+	c.WaitForExit(home)
+	c.remove(home.Dir)
+	c.joinUnderOldName(home)
+	c.expect("an older copy is still in "+volume.Path(home.Dir+".store", counterVolume), "status")
+}
