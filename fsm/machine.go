@@ -54,8 +54,9 @@ type Machine struct {
 	roster atomic.Pointer[Roster]
 	// whyNoImage is from SetImageCheck, or nil. It is not replicated, so Apply must never call it.
 	whyNoImage func(node string, ownNetwork bool) string
-	// whyNoStore is from SetStoreCheck, or nil. It is not replicated either.
-	whyNoStore func(node string) string
+	// whyNoStore and isStoreFull are from SetStoreChecks, or nil. They are not replicated either.
+	whyNoStore  func(node string) string
+	isStoreFull func(node string) bool
 }
 
 // state is everything that is replicated, and what is derived from it.

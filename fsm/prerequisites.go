@@ -172,12 +172,12 @@ func (v View) WhyNoImage(node string, ownNetwork bool) string {
 	return v.m.whyNoImage(node, ownNetwork)
 }
 
-// SetStoreCheck sets the function that answers View.WhyNoStore. It must not block. Package node calls it; other programs
-// have no use for it.
-func (m *Machine) SetStoreCheck(whyNoStore func(node string) string) {
+// SetStoreChecks sets the functions that answer View.WhyNoStore and View.IsStoreFull. They must not block. Package node
+// calls it; other programs have no use for it.
+func (m *Machine) SetStoreChecks(whyNoStore func(node string) string, isStoreFull func(node string) bool) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	m.whyNoStore = whyNoStore
+	m.whyNoStore, m.isStoreFull = whyNoStore, isStoreFull
 }
 
 // WhyNoStore returns why a node cannot open its store, or "" if no reason is known. Like WhyNoImage, it has an answer only
@@ -187,4 +187,9 @@ func (v View) WhyNoStore(node string) string {
 		return ""
 	}
 	return v.m.whyNoStore(node)
+}
+
+// IsStoreFull reports whether the store of a node is known to have no room for files or volumes. Only the leader knows that.
+func (v View) IsStoreFull(node string) bool {
+	return v.m != nil && v.m.isStoreFull != nil && v.m.isStoreFull(node)
 }

@@ -60,7 +60,7 @@ func (n *Node) openShipping() {
 	})
 	n.cluster.SetShipping(n.shipping)
 	n.cluster.Machine().SetImageCheck(n.shipping.WhyNoImage)
-	n.cluster.Machine().SetStoreCheck(n.shipping.WhyNoStore)
+	n.cluster.Machine().SetStoreChecks(n.shipping.WhyNoStore, n.shipping.IsStoreFull)
 }
 
 // storePart returns the part that serves the node's store.

@@ -99,6 +99,13 @@ func newSimulation(original *fsm.Machine, state []byte, now time.Duration) (*sim
 		original.View(func(v fsm.View) { why = v.WhyNoImage(node, ownNetwork) })
 		return why
 	})
+	r.m.SetStoreChecks(func(node string) (why string) {
+		original.View(func(v fsm.View) { why = v.WhyNoStore(node) })
+		return why
+	}, func(node string) (isFull bool) {
+		original.View(func(v fsm.View) { isFull = v.IsStoreFull(node) })
+		return isFull
+	})
 	err := r.m.Restore(state)
 	r.m.View(func(v fsm.View) { r.now = max(now, v.Clock()) })
 	return r, err

@@ -116,7 +116,7 @@ func (s *survey) checkFaultyVolume(volume fsm.Volume) *finding {
 		}
 		if users := s.v.VolumeUsers(volume.Name); len(users) > 0 {
 			f.Severity = Act
-			f.addRemedies(actionRemedy("Or stop "+users[0]+", to use one of the next commands", "stop", users[0]))
+			f.addRemedies(actionRemedy("Or stop "+users[0]+" for one of the next commands, and start it afterwards", "stop", users[0]))
 		}
 		f.addRemedies(replaceVolumeRemedies(volume.Name)...)
 	})

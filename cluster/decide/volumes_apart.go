@@ -8,12 +8,14 @@ import (
 	"github.com/selfware/selfware/tree"
 )
 
-// homesToAvoid returns the nodes that should not get the volumes of a worker: those that cannot open their store, and
-// those that apart_from excludes. Placement knows only the workers that have a node. But a worker with volumes, such as a
-// job that makes backups, is tied to their home even while it does not run.
+// homesToAvoid returns the nodes that should not get the volumes of a worker: those that cannot open their store,
+// those whose store is full unless the worker prefers them, and those that apart_from excludes. Placement knows only the
+// workers that have a node. But a worker with volumes, such as a job that makes backups, is tied to their home even while
+// it does not run.
 func homesToAvoid(v fsm.View, r tree.Request) (nodes []string) {
 	for _, n := range v.Roster().All() {
-		if v.WhyNoStore(n.ID) != "" {
+		isPreferred := slices.Contains(r.Placement.Nodes, n.Name) || slices.Contains(r.Placement.Nodes, n.ID)
+		if v.WhyNoStore(n.ID) != "" || v.IsStoreFull(n.ID) && !isPreferred {
 			nodes = append(nodes, n.ID)
 		}
 	}

@@ -373,6 +373,23 @@ func TestVolumesAvoidHomeOfIdleWorkerThatMustBeApart(t *testing.T) {
 	}
 }
 
+func TestNewVolumesAvoidUnusableAndFullStores(t *testing.T) {
+	c := newTestCluster(t, "n1", "n2", "n3")
+	id := func(name string) (id string) {
+		c.M.View(func(v fsm.View) {
+			n, _ := v.Node(name)
+			id = n.ID
+		})
+		return id
+	}
+	unusable, full := map[string]string{id("n1"): "it is missing"}, map[string]bool{id("n2"): true}
+	c.M.SetStoreChecks(func(node string) string { return unusable[node] }, func(node string) bool { return full[node] })
+	c.applyFile("name: shop\nchildren: [{id: a, run: x, volumes: [a]}, {id: c, run: x, volumes: [c], nodes: [n2]}]")
+	c.finishTransfers()
+	c.expectOn("n3", "shop/a")
+	c.expectOn("n2", "shop/c")
+}
+
 func TestLimitOfVolumes(t *testing.T) {
 	c := newDatabaseCluster(t) // it has two volumes
 	applyReplicas := func(count int) fsm.Command {

@@ -152,3 +152,13 @@ func TestScansRestBetweenEachOther(t *testing.T) {
 		}
 	}
 }
+
+func TestScanIsOutdatedSoonerIfAConsumerIsGone(t *testing.T) {
+	fill, dir := diskreport.Fill{Used: 95, Size: 100}, t.TempDir()
+	for folder, want := range map[string]bool{dir: false, dir + "/moved": true} {
+		last := scanResult{fill: fill, took: time.Minute, ended: time.Now().Add(-2 * time.Hour), consumers: []diskreport.Consumer{{Folder: folder}}}
+		if last.isOutdated(fill) != want {
+			t.Errorf("wrong for %s", folder)
+		}
+	}
+}

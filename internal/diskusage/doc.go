@@ -5,7 +5,7 @@
 //   - While a disk has room, none of its folders is read.
 //   - A scan reads a limited number of entries for a limited time. A folder with very many files does not keep the
 //     others from being measured, and is marked as incomplete.
-//   - Scans take at most 1 % of the time, and 0.1 % while the use of the disk does not change.
+//   - Scans take at most 1 % of the time, and 0.1 % while the use of the disk does not change and its consumers stay in place.
 //   - A scan follows no link inside a folder, and enters no other file system.
 //   - Reading the result never waits for a disk.
 //

@@ -4,6 +4,7 @@ import (
 	"context"
 	"math"
 	"path/filepath"
+	"slices"
 	"sync/atomic"
 	"time"
 
@@ -14,7 +15,7 @@ import (
 )
 
 // The rest after a scan is a multiple of the time that the scan took. It is shorter if the use of the disk has changed by
-// rescanChange of its size.
+// rescanChange of its size, or if a reported folder is gone, as after the move of a volume.
 const (
 	restIfChanged   = 100
 	restIfUnchanged = 1000
@@ -99,11 +100,13 @@ func (w *Watcher) checkDisks(ctx context.Context) {
 }
 
 func (r scanResult) isOutdated(now diskreport.Fill) bool {
-	if r.fill.OfInodes != now.OfInodes || math.Abs(r.fill.Share()-now.Share()) >= rescanChange {
+	if r.fill.OfInodes != now.OfInodes || math.Abs(r.fill.Share()-now.Share()) >= rescanChange || slices.ContainsFunc(r.consumers, isGone) {
 		return time.Since(r.ended) >= restIfChanged*r.took
 	}
 	return time.Since(r.ended) >= restIfUnchanged*r.took
 }
+
+func isGone(c diskreport.Consumer) bool { return c.Folder != "" && deviceOf(c.Folder) == 0 }
 
 // MeasureFill returns how full the disk of dir is, or zero if that is unknown. Like df, it leaves out the blocks that
 // are reserved for root.

@@ -103,6 +103,17 @@ func (c *Coordinator) WhyNoStore(node string) string {
 	return t.statusOf(node).whyUnusable()
 }
 
+// IsStoreFull reports whether a node has a store, and has reported that it has no room. It is false on a node that does not
+// lead. It does not block, and may be called in a View.
+func (c *Coordinator) IsStoreFull(node string) bool {
+	t := c.current.Load()
+	if t == nil {
+		return false
+	}
+	report := t.statusOf(node).report
+	return report != nil && !report.Empty && report.Free == 0 // an empty store is not asked again, so its figure may be old
+}
+
 // Local returns the client of this node's store, which receives the uploads while this node leads.
 func (c *Coordinator) Local() *store.Client {
 	if t := c.current.Load(); t != nil {

@@ -82,7 +82,7 @@ func (m *Manager) runMeasurer(ctx context.Context) {
 		m.mu.Unlock()
 		after, changed := map[string]measurement{}, false
 		for _, c := range copies {
-			if c.Fault != "" {
+			if c.Fault != "" && !c.Older {
 				continue
 			}
 			size, generation := before[c.Name], p.current[c.Name].Generation
