@@ -155,6 +155,9 @@ func TestForwardedWritesLeaveAdminsTheirShare(t *testing.T) {
 // of logs allows. It may be served more than its 192, because a stream ends if a slow machine cannot
 // confirm the caller's rights in time.
 func TestOthersLeaveAdminsFollowersOfLogs(t *testing.T) {
+	if testing.Short() {
+		t.Skip("keeps 192 streams open, which takes minutes under the race detector")
+	}
 	m := worldOfRoles(t).nodes[1]
 	m.logs.write("shop/store", "stdout", "hello")
 	follow := func(credential string) (statusLine string) {
