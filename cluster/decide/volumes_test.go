@@ -384,9 +384,9 @@ func TestNewVolumesAvoidUnusableAndFullStores(t *testing.T) {
 	}
 	unusable, full := map[string]string{id("n1"): "it is missing"}, map[string]bool{id("n2"): true}
 	c.M.SetStoreChecks(func(node string) string { return unusable[node] }, func(node string) bool { return full[node] })
-	c.applyFile("name: shop\nchildren: [{id: a, run: x, volumes: [a]}, {id: c, run: x, volumes: [c], nodes: [n2]}]")
+	c.applyFile("name: shop\nchildren: [{id: a, run: x, volumes: [a]}, {id: b, run: x, volumes: [b]}, {id: c, run: x, volumes: [c], nodes: [n2]}]")
 	c.finishTransfers()
-	c.expectOn("n3", "shop/a")
+	c.expectOn("n3", "shop/a shop/b") // without the rule, the second child would go to a node with fewer children
 	c.expectOn("n2", "shop/c")
 }
 

@@ -112,7 +112,7 @@ func (h Holdings) scaledAfter(scale Scale) []tree.Scaled {
 	return all
 }
 
-// fileSize is what a tree file takes of each share, other than that of volumes.
+// fileSize is how much of each share a tree file uses. Volumes are counted separately.
 type fileSize struct{ workers, children, addresses, programBytes int }
 
 // measureFile counts a pool at its max. Except in children, it counts a worker with each_node once.

@@ -101,8 +101,8 @@ func DropCache(f *os.File) error {
 	return os.NewSyscallError("fadvise", unix.Fadvise(int(f.Fd()), 0, 0, unix.FADV_DONTNEED))
 }
 
-// syncfsReportsFailures reports whether syncfs returns the errors of files that were saved in the background. It does so
-// since Linux 5.8, but not on overlayfs, whose files are on another file system.
+// syncfsReportsFailures reports whether syncfs returns the errors of files that were saved in the background. That
+// needs Linux 5.8 or later, and does not work on overlayfs, whose files are on another file system.
 func syncfsReportsFailures(dir *os.File) bool {
 	var system unix.Utsname
 	var st unix.Statfs_t
