@@ -9,7 +9,7 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/selfware/selfware/internal/sandbox"
+	"github.com/selfware/selfware/internal/container/netns"
 	"github.com/selfware/selfware/link"
 	"github.com/selfware/selfware/runner"
 	"github.com/selfware/selfware/tree"
@@ -60,7 +60,7 @@ type Agent struct {
 	// portsAwaited is true if some order waits for Ports.MayStart.
 	portsAwaited bool
 	// services are the addresses that updateHosts has given to the containers.
-	services sandbox.Services
+	services netns.Services
 	// waitingStarts are the keys of the starts that the previous agent has left waiting. It is nil once all orders
 	// have arrived.
 	waitingStarts []string

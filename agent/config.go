@@ -7,7 +7,7 @@ import (
 	"log/slog"
 	"time"
 
-	"github.com/selfware/selfware/internal/store/claim"
+	"github.com/selfware/selfware/internal/shipping/store/claim"
 	"github.com/selfware/selfware/link"
 	"github.com/selfware/selfware/relay/sockets"
 	"github.com/selfware/selfware/runner"

@@ -6,9 +6,9 @@ import (
 	"path/filepath"
 	"slices"
 
-	"github.com/selfware/selfware/internal/oci"
-	"github.com/selfware/selfware/internal/sandbox"
-	"github.com/selfware/selfware/internal/store/claim"
+	"github.com/selfware/selfware/internal/container/netns"
+	"github.com/selfware/selfware/internal/container/oci"
+	"github.com/selfware/selfware/internal/shipping/store/claim"
 	"github.com/selfware/selfware/tree"
 )
 
@@ -16,7 +16,7 @@ import (
 
 // serviceLister is implemented by Ports that give children addresses for containers.
 type serviceLister interface {
-	Services() sandbox.Services
+	Services() netns.Services
 }
 
 // hostsSetter is a process table in which the /etc/hosts of a container can change while it runs.
@@ -53,7 +53,7 @@ func containerOf(p *tree.Program, f *claim.Folders) *oci.Container {
 	return c
 }
 
-func (a *Agent) currentServices() sandbox.Services {
+func (a *Agent) currentServices() netns.Services {
 	if ports, can := a.cfg.Ports.(serviceLister); can {
 		return ports.Services()
 	}
@@ -61,11 +61,11 @@ func (a *Agent) currentServices() sandbox.Services {
 }
 
 // hostsOf returns the host name and the /etc/hosts of the container of an order.
-func hostsOf(path string, o *order, services sandbox.Services) (hostname, hosts string) {
+func hostsOf(path string, o *order, services netns.Services) (hostname, hosts string) {
 	const maxHostnameLen = 64
-	hostname = sandbox.HostName(path, o.instance != "")
+	hostname = netns.HostName(path, o.instance != "")
 	hostname = hostname[:min(len(hostname), maxHostnameLen)]
-	own := sandbox.Address
+	own := netns.Address
 	if o.program.Container.HostNetwork {
 		own = netip.MustParseAddr(tree.Localhost)
 	}

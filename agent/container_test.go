@@ -6,9 +6,9 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/selfware/selfware/internal/oci"
-	"github.com/selfware/selfware/internal/sandbox"
-	"github.com/selfware/selfware/internal/store/claim"
+	"github.com/selfware/selfware/internal/container/netns"
+	"github.com/selfware/selfware/internal/container/oci"
+	"github.com/selfware/selfware/internal/shipping/store/claim"
 	"github.com/selfware/selfware/tree"
 )
 
@@ -69,14 +69,14 @@ func (h hostsTable) setHosts(ref tree.Ref, text string) { h.hosts[ref] = text }
 
 type fixedServices struct {
 	Ports
-	services sandbox.Services
+	services netns.Services
 }
 
-func (f fixedServices) Services() sandbox.Services { return f.services }
+func (f fixedServices) Services() netns.Services { return f.services }
 
 func TestRunningContainersGetNewNames(t *testing.T) {
 	hosts := make(map[tree.Ref]string)
-	services := sandbox.Services{"shop/db": netip.MustParseAddr("198.18.0.1")}
+	services := netns.Services{"shop/db": netip.MustParseAddr("198.18.0.1")}
 	a := &Agent{table: newTable(), cfg: Config{Runner: hostsTable{hosts: hosts}, Ports: fixedServices{services: services}}}
 	image, running := &tree.Program{Container: new(tree.Container)}, []life{{epoch: 1}}
 	a.table.getOrAddEntry("shop/web").child = child{orders: []order{{epoch: 1, program: image}, {epoch: 2, program: image}}, lives: running}

@@ -5,7 +5,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/selfware/selfware/internal/store/claim"
+	"github.com/selfware/selfware/internal/shipping/store/claim"
 	"github.com/selfware/selfware/internal/test/keepertest"
 	"github.com/selfware/selfware/link"
 	"github.com/selfware/selfware/runner"

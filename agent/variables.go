@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/selfware/selfware/internal/expand"
+	"github.com/selfware/selfware/internal/treefile/expand"
 	"github.com/selfware/selfware/tree"
 )
 

@@ -3,7 +3,7 @@ package api
 import (
 	"strings"
 
-	"github.com/selfware/selfware/internal/cmdline"
+	"github.com/selfware/selfware/internal/operator/cmdline"
 	"github.com/selfware/selfware/supervisor"
 )
 

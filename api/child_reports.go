@@ -8,7 +8,7 @@ import (
 
 	"github.com/selfware/selfware/access"
 	"github.com/selfware/selfware/fsm"
-	"github.com/selfware/selfware/internal/childreport"
+	"github.com/selfware/selfware/internal/operator/childreport"
 )
 
 // This file serves what children report about themselves, and the results of their health

@@ -12,8 +12,8 @@ import (
 
 	"github.com/selfware/selfware/cluster"
 	"github.com/selfware/selfware/fsm"
-	"github.com/selfware/selfware/internal/execstream"
-	"github.com/selfware/selfware/internal/ship"
+	"github.com/selfware/selfware/internal/process/execstream"
+	"github.com/selfware/selfware/internal/shipping/leader"
 	"github.com/selfware/selfware/link"
 	"github.com/selfware/selfware/metrics"
 	"github.com/selfware/selfware/runner"
@@ -72,7 +72,7 @@ type Config struct {
 	Exec func(ctx context.Context, worker tree.Ref, command execstream.Command) (execstream.Process, error)
 	Monitoring
 	// Shipping distributes files and moves volumes. If it is nil, this node can do neither.
-	Shipping *ship.Coordinator
+	Shipping *leader.Coordinator
 	// Relay is nil if this node serves no ports.
 	Relay Relay
 	// Doctor is nil if this node cannot check its machine.

@@ -5,7 +5,7 @@ import (
 	"testing"
 
 	"github.com/selfware/selfware/api"
-	"github.com/selfware/selfware/internal/diskreport"
+	"github.com/selfware/selfware/internal/operator/diskreport"
 	"github.com/selfware/selfware/usage"
 )
 

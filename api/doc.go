@@ -41,7 +41,7 @@
 // Each route names the role that its caller must have. If the cluster's API is closed, each node checks
 // the caller before it reserves anything for a request (admit.go). The node that answers decides from
 // the replicated state (rights.go), and restricts a caller with rights for one tree to that tree
-// (scope.go, internal/fields). A forwarding node passes on the identity of the caller (caller.go), never
+// (scope.go, internal/treefile/fields). A forwarding node passes on the identity of the caller (caller.go), never
 // rights of its own. Streams end when the rights of their caller change. A voter whose replica may be
 // out of date refuses remote callers (rights.go). If the API is open, as in clusters that an early
 // version created, anyone who can reach the port may do everything.

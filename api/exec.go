@@ -14,8 +14,8 @@ import (
 
 	"github.com/selfware/selfware/access"
 	"github.com/selfware/selfware/fsm"
-	"github.com/selfware/selfware/internal/cmdline"
-	"github.com/selfware/selfware/internal/execstream"
+	"github.com/selfware/selfware/internal/operator/cmdline"
+	"github.com/selfware/selfware/internal/process/execstream"
 	"github.com/selfware/selfware/metrics"
 	"github.com/selfware/selfware/supervisor"
 	"github.com/selfware/selfware/tree"

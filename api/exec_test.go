@@ -12,7 +12,7 @@ import (
 	"github.com/selfware/selfware/access"
 	"github.com/selfware/selfware/api"
 	"github.com/selfware/selfware/fsm"
-	"github.com/selfware/selfware/internal/execstream"
+	"github.com/selfware/selfware/internal/process/execstream"
 	"github.com/selfware/selfware/internal/test/poll"
 	"github.com/selfware/selfware/tree"
 )

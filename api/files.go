@@ -11,11 +11,11 @@ import (
 
 	"github.com/selfware/selfware/access"
 	"github.com/selfware/selfware/fsm"
-	"github.com/selfware/selfware/internal/fileapi"
-	"github.com/selfware/selfware/internal/folder"
-	"github.com/selfware/selfware/internal/ship"
-	"github.com/selfware/selfware/internal/store"
-	"github.com/selfware/selfware/internal/store/plan"
+	"github.com/selfware/selfware/internal/shipping/fileapi"
+	"github.com/selfware/selfware/internal/shipping/folder"
+	"github.com/selfware/selfware/internal/shipping/leader"
+	"github.com/selfware/selfware/internal/shipping/store"
+	"github.com/selfware/selfware/internal/shipping/store/plan"
 	"github.com/selfware/selfware/tree"
 )
 
@@ -77,7 +77,7 @@ func (s *Server) addFileRoutes() {
 }
 
 // fileCoordinator returns the coordinator, or an error if the cluster cannot ship files.
-func (s *Server) fileCoordinator() (*ship.Coordinator, error) {
+func (s *Server) fileCoordinator() (*leader.Coordinator, error) {
 	if err := s.checkLevel2("`image` or `files`"); err != nil {
 		return nil, err
 	}

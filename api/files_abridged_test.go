@@ -10,8 +10,8 @@ import (
 	"testing"
 
 	"github.com/selfware/selfware/api/client"
+	"github.com/selfware/selfware/internal/shipping/upload"
 	"github.com/selfware/selfware/internal/test/poll"
-	"github.com/selfware/selfware/internal/upload"
 )
 
 // applyAndListBases applies shippedShop, and returns the base of each manifest that was sent. If hideBase is set, the

@@ -6,10 +6,10 @@ import (
 	"io"
 	"slices"
 
-	"github.com/selfware/selfware/internal/fileapi"
-	"github.com/selfware/selfware/internal/folder"
-	"github.com/selfware/selfware/internal/store"
-	"github.com/selfware/selfware/internal/store/plan"
+	"github.com/selfware/selfware/internal/shipping/fileapi"
+	"github.com/selfware/selfware/internal/shipping/folder"
+	"github.com/selfware/selfware/internal/shipping/store"
+	"github.com/selfware/selfware/internal/shipping/store/plan"
 )
 
 // maxPreviews is how many previews of uploads run at once. Each holds two manifests in memory.

@@ -9,8 +9,8 @@ import (
 	"time"
 
 	"github.com/selfware/selfware/fsm"
-	"github.com/selfware/selfware/internal/fileapi"
-	"github.com/selfware/selfware/internal/ship"
+	"github.com/selfware/selfware/internal/shipping/fileapi"
+	"github.com/selfware/selfware/internal/shipping/leader"
 	"github.com/selfware/selfware/tree"
 )
 
@@ -76,7 +76,7 @@ func (s *Server) stageFiles(ctx context.Context, in *stageInput) (*answer[fileap
 	if err != nil {
 		return nil, err
 	}
-	if !p.Ready && !errors.Is(p.Err, ship.ErrPending) {
+	if !p.Ready && !errors.Is(p.Err, leader.ErrPending) {
 		return nil, p.Err
 	}
 	progress := fileapi.StageProgress{Ready: p.Ready, Nodes: []fileapi.FetchingNode{}}
@@ -88,7 +88,7 @@ func (s *Server) stageFiles(ctx context.Context, in *stageInput) (*answer[fileap
 
 // awaitStage stages a spec, and returns its progress when it is ready, or after stageWait. It also waits after a
 // refusal, because the report that corrects it may be on its way.
-func awaitStage(ctx context.Context, c *ship.Coordinator, staged *tree.Spec) (ship.Progress, error) {
+func awaitStage(ctx context.Context, c *leader.Coordinator, staged *tree.Spec) (leader.Progress, error) {
 	ctx, cancel := context.WithTimeout(ctx, stageWait)
 	defer cancel()
 	for {
@@ -151,7 +151,7 @@ func (s *Server) submitWithFiles(ctx context.Context, cmd fsm.Command) (r fsm.Re
 			r, err = s.submitWithinShares(ctx, cmd)
 			return err
 		})
-		if !errors.Is(err, ship.ErrPending) {
+		if !errors.Is(err, leader.ErrPending) {
 			return r, err
 		}
 		if ctx.Err() != nil || time.Since(began) >= fetchWait {

@@ -19,11 +19,11 @@ import (
 	"github.com/selfware/selfware/api"
 	"github.com/selfware/selfware/api/client"
 	"github.com/selfware/selfware/fsm"
-	"github.com/selfware/selfware/internal/backup"
-	"github.com/selfware/selfware/internal/fileapi"
-	"github.com/selfware/selfware/internal/folder"
+	"github.com/selfware/selfware/internal/shipping/backup"
+	"github.com/selfware/selfware/internal/shipping/fileapi"
+	"github.com/selfware/selfware/internal/shipping/folder"
+	"github.com/selfware/selfware/internal/shipping/upload"
 	"github.com/selfware/selfware/internal/test/poll"
-	"github.com/selfware/selfware/internal/upload"
 )
 
 func wantErrorText(t *testing.T, err error, words ...string) {

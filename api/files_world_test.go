@@ -18,11 +18,11 @@ import (
 	"github.com/selfware/selfware/api"
 	"github.com/selfware/selfware/api/client"
 	"github.com/selfware/selfware/fsm"
-	"github.com/selfware/selfware/internal/folder"
-	"github.com/selfware/selfware/internal/ship"
-	"github.com/selfware/selfware/internal/store"
-	"github.com/selfware/selfware/internal/store/plan"
-	"github.com/selfware/selfware/internal/upload"
+	"github.com/selfware/selfware/internal/shipping/folder"
+	"github.com/selfware/selfware/internal/shipping/leader"
+	"github.com/selfware/selfware/internal/shipping/store"
+	"github.com/selfware/selfware/internal/shipping/store/plan"
+	"github.com/selfware/selfware/internal/shipping/upload"
 	"github.com/selfware/selfware/tree"
 )
 
@@ -41,7 +41,7 @@ type memberStore struct {
 	all         map[string]*memberStore
 	dir         string
 	listener    *httptest.Server
-	coordinator *ship.Coordinator
+	coordinator *leader.Coordinator
 	full        atomic.Bool // the disk has no room
 }
 
@@ -67,7 +67,7 @@ func startMemberStore(t *testing.T, m *member, all map[string]*memberStore) *mem
 		running.ServeHTTP(w, r)
 	}))
 	local := store.NewClient(func(ctx context.Context) (net.Conn, error) { return s.DialStore(ctx, plan.Peer{ID: m.self.ID}) })
-	s.coordinator = ship.New(ship.Config{NodeID: m.self.ID, Cluster: s, Local: local, Dial: s.DialStore})
+	s.coordinator = leader.New(leader.Config{NodeID: m.self.ID, Cluster: s, Local: local, Dial: s.DialStore})
 	var run sync.WaitGroup
 	run.Go(func() { _ = running.Run(t.Context()) })
 	t.Cleanup(func() {

@@ -10,8 +10,8 @@ import (
 
 	"github.com/selfware/selfware/api"
 	"github.com/selfware/selfware/fsm"
-	"github.com/selfware/selfware/internal/backup"
-	"github.com/selfware/selfware/internal/fileapi"
+	"github.com/selfware/selfware/internal/shipping/backup"
+	"github.com/selfware/selfware/internal/shipping/fileapi"
 )
 
 var (

@@ -10,8 +10,8 @@ import (
 
 	"github.com/selfware/selfware/access"
 	"github.com/selfware/selfware/fsm"
-	"github.com/selfware/selfware/internal/diskreport"
-	"github.com/selfware/selfware/internal/usagehistory"
+	"github.com/selfware/selfware/internal/operator/diskreport"
+	"github.com/selfware/selfware/internal/operator/usagehistory"
 	"github.com/selfware/selfware/metrics"
 	"github.com/selfware/selfware/notify"
 	"github.com/selfware/selfware/supervisor"

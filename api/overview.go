@@ -19,7 +19,7 @@ import (
 
 	"github.com/selfware/selfware/access"
 	"github.com/selfware/selfware/fsm"
-	"github.com/selfware/selfware/internal/childreport"
+	"github.com/selfware/selfware/internal/operator/childreport"
 	"github.com/selfware/selfware/internal/textutil"
 	"github.com/selfware/selfware/runner/logs"
 	"github.com/selfware/selfware/view"

@@ -18,9 +18,9 @@ import (
 	"github.com/selfware/selfware/access"
 	"github.com/selfware/selfware/api/web"
 	"github.com/selfware/selfware/fsm"
-	"github.com/selfware/selfware/internal/action"
+	"github.com/selfware/selfware/internal/operator/action"
+	"github.com/selfware/selfware/internal/operator/usagehistory"
 	"github.com/selfware/selfware/internal/textutil"
-	"github.com/selfware/selfware/internal/usagehistory"
 	"github.com/selfware/selfware/metrics"
 	"github.com/selfware/selfware/usage"
 )

@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"github.com/selfware/selfware/fsm"
-	"github.com/selfware/selfware/internal/priority"
+	"github.com/selfware/selfware/internal/process/priority"
 	"github.com/selfware/selfware/spec"
 	"github.com/selfware/selfware/tree"
 )

@@ -5,7 +5,7 @@ import (
 	"net/http"
 	"time"
 
-	"github.com/selfware/selfware/internal/priority"
+	"github.com/selfware/selfware/internal/process/priority"
 )
 
 // largeAnswer is the size in bytes from which encoding an answer is bulk work.

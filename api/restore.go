@@ -8,7 +8,7 @@ import (
 
 	"github.com/selfware/selfware/access"
 	"github.com/selfware/selfware/fsm"
-	"github.com/selfware/selfware/internal/cmdline"
+	"github.com/selfware/selfware/internal/operator/cmdline"
 	"github.com/selfware/selfware/internal/textutil"
 	"github.com/selfware/selfware/notify"
 	"github.com/selfware/selfware/tree"

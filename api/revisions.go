@@ -9,8 +9,8 @@ import (
 	"unicode/utf8"
 
 	"github.com/selfware/selfware/access"
-	"github.com/selfware/selfware/internal/cmdline"
-	"github.com/selfware/selfware/internal/revision"
+	"github.com/selfware/selfware/internal/operator/cmdline"
+	"github.com/selfware/selfware/internal/treefile/revision"
 	"github.com/selfware/selfware/spec"
 	"github.com/selfware/selfware/supervisor"
 	"github.com/selfware/selfware/tree"

@@ -9,7 +9,7 @@ import (
 
 	"github.com/selfware/selfware/access"
 	"github.com/selfware/selfware/fsm"
-	"github.com/selfware/selfware/internal/fields"
+	"github.com/selfware/selfware/internal/treefile/fields"
 	"github.com/selfware/selfware/tree"
 )
 

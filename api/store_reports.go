@@ -6,7 +6,7 @@ import (
 	"slices"
 
 	"github.com/selfware/selfware/fsm"
-	"github.com/selfware/selfware/internal/store/plan"
+	"github.com/selfware/selfware/internal/shipping/store/plan"
 	"github.com/selfware/selfware/tree"
 	"github.com/selfware/selfware/view"
 )

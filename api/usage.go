@@ -15,7 +15,7 @@ import (
 
 	"github.com/selfware/selfware/access"
 	"github.com/selfware/selfware/fsm"
-	"github.com/selfware/selfware/internal/diskreport"
+	"github.com/selfware/selfware/internal/operator/diskreport"
 	"github.com/selfware/selfware/usage"
 	"github.com/selfware/selfware/view"
 )

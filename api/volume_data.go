@@ -13,7 +13,7 @@ import (
 	"github.com/selfware/selfware/access"
 	"github.com/selfware/selfware/cluster/decide"
 	"github.com/selfware/selfware/fsm"
-	"github.com/selfware/selfware/internal/store"
+	"github.com/selfware/selfware/internal/shipping/store"
 	"github.com/selfware/selfware/internal/textutil"
 	"github.com/selfware/selfware/tree"
 )

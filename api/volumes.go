@@ -11,7 +11,7 @@ import (
 	"github.com/selfware/selfware/access"
 	"github.com/selfware/selfware/cluster/decide"
 	"github.com/selfware/selfware/fsm"
-	"github.com/selfware/selfware/internal/store/plan"
+	"github.com/selfware/selfware/internal/shipping/store/plan"
 	"github.com/selfware/selfware/tree"
 )
 

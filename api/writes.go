@@ -9,7 +9,7 @@ import (
 	"strings"
 
 	"github.com/selfware/selfware/fsm"
-	"github.com/selfware/selfware/internal/action"
+	"github.com/selfware/selfware/internal/operator/action"
 	"github.com/selfware/selfware/internal/textutil"
 	"github.com/selfware/selfware/tree"
 )

@@ -10,9 +10,9 @@ import (
 
 	"golang.org/x/sys/unix"
 
-	"github.com/selfware/selfware/internal/cgroupfs"
-	"github.com/selfware/selfware/internal/oci"
-	"github.com/selfware/selfware/internal/sandbox"
+	"github.com/selfware/selfware/internal/container/netns"
+	"github.com/selfware/selfware/internal/container/oci"
+	"github.com/selfware/selfware/internal/process/cgroupfs"
 	"github.com/selfware/selfware/keeper/leftover"
 )
 
@@ -25,7 +25,7 @@ type bareRuntime struct {
 	program    string
 	place      oci.Place
 	start      oci.Start
-	namespaces *sandbox.Namespaces
+	namespaces *netns.Namespaces
 	child      int // a pidfd of the running child, or -1
 }
 
@@ -47,7 +47,7 @@ func (l *lab) newBareRuntime(c *realCluster, b *build) (*bareRuntime, error) {
 	if err := os.Mkdir(r.place.Memory, 0o700); err != nil {
 		return nil, err
 	}
-	if r.namespaces, err = sandbox.Create(); err != nil {
+	if r.namespaces, err = netns.Create(); err != nil {
 		return nil, errors.Join(err, os.Remove(r.place.Memory))
 	}
 	r.start = oci.Start{

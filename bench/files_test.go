@@ -8,7 +8,7 @@ import (
 	"sync"
 	"testing"
 
-	"github.com/selfware/selfware/internal/folder"
+	"github.com/selfware/selfware/internal/shipping/folder"
 )
 
 func TestCountBytesCountsBothDirections(t *testing.T) {

@@ -13,9 +13,9 @@ import (
 	"runtime"
 	"strings"
 
-	"github.com/selfware/selfware/internal/image/layout"
-	"github.com/selfware/selfware/internal/oci"
-	"github.com/selfware/selfware/internal/sandbox"
+	"github.com/selfware/selfware/internal/container/layout"
+	"github.com/selfware/selfware/internal/container/netns"
+	"github.com/selfware/selfware/internal/container/oci"
 )
 
 // This file turns builds into container images.
@@ -23,7 +23,7 @@ import (
 // withImages is withStores for a row that runs images. It skips the row on a machine that cannot run them.
 func (l *lab) withImages(ctx context.Context, measure func(*realCluster) error) error {
 	_, noRuntime := oci.FindRuntime()
-	_, noPasta := sandbox.FindPasta()
+	_, noPasta := netns.FindPasta()
 	if err := errors.Join(noRuntime, noPasta); err != nil {
 		l.logProgress("this machine cannot run images, so the row is skipped: %v", err)
 		return nil

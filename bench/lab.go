@@ -12,7 +12,7 @@ import (
 	"syscall"
 
 	"github.com/selfware/selfware/gossip"
-	"github.com/selfware/selfware/internal/folder"
+	"github.com/selfware/selfware/internal/shipping/folder"
 	"github.com/selfware/selfware/node"
 )
 

@@ -12,7 +12,7 @@ import (
 	"golang.org/x/sys/unix"
 
 	"github.com/selfware/selfware/gossip"
-	"github.com/selfware/selfware/internal/folder"
+	"github.com/selfware/selfware/internal/shipping/folder"
 )
 
 // Sample counts of rows (u), (v) and (w).

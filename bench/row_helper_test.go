@@ -7,7 +7,7 @@ import (
 	"strconv"
 	"testing"
 
-	"github.com/selfware/selfware/internal/exechelper"
+	"github.com/selfware/selfware/internal/process/exechelper"
 )
 
 // TestHelperRunsBeforeOtherPackages protects the goal of row (a2) without measuring time. It is in this package

@@ -19,7 +19,7 @@ import (
 	"github.com/selfware/selfware/cluster/raftnet"
 	"github.com/selfware/selfware/fsm"
 	"github.com/selfware/selfware/function"
-	"github.com/selfware/selfware/internal/linux"
+	"github.com/selfware/selfware/internal/process/linux"
 	"github.com/selfware/selfware/internal/wait"
 	"github.com/selfware/selfware/keys"
 	"github.com/selfware/selfware/metrics"

@@ -8,7 +8,7 @@ import (
 
 	"github.com/selfware/selfware/cluster/mux"
 	"github.com/selfware/selfware/fsm"
-	"github.com/selfware/selfware/internal/cmdline"
+	"github.com/selfware/selfware/internal/operator/cmdline"
 	"github.com/selfware/selfware/keys"
 	"github.com/selfware/selfware/tree"
 )

@@ -9,7 +9,7 @@ import (
 	"github.com/selfware/selfware/cluster/decide"
 )
 
-// shipping is the leader's side of files and volumes. Package internal/ship implements it and describes its methods.
+// shipping is the leader's side of files and volumes. Package internal/shipping/leader implements it and describes its methods.
 type shipping interface {
 	decide.FileIndex
 	BeginTerm(ctx context.Context, term uint64) (run func())

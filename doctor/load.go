@@ -5,7 +5,7 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/selfware/selfware/internal/priority"
+	"github.com/selfware/selfware/internal/process/priority"
 )
 
 // checkLoadProtection checks whether this node has precedence over its children. There is no finding for a node that

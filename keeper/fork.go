@@ -10,7 +10,7 @@ import (
 
 	"golang.org/x/sys/unix"
 
-	"github.com/selfware/selfware/internal/priority"
+	"github.com/selfware/selfware/internal/process/priority"
 	"github.com/selfware/selfware/internal/wait"
 	"github.com/selfware/selfware/keeper/leftover"
 	"github.com/selfware/selfware/keeper/wire"

@@ -4,7 +4,7 @@ import (
 	"os"
 	"strconv"
 
-	"github.com/selfware/selfware/internal/linux"
+	"github.com/selfware/selfware/internal/process/linux"
 )
 
 // writePIDFile writes a pid to a file in the run folder. If it cannot, it removes the file, because the old pid may

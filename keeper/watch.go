@@ -9,7 +9,7 @@ import (
 
 	"golang.org/x/sys/unix"
 
-	"github.com/selfware/selfware/internal/leaseguard"
+	"github.com/selfware/selfware/internal/process/leaseguard"
 	"github.com/selfware/selfware/internal/wait"
 	"github.com/selfware/selfware/journal"
 	"github.com/selfware/selfware/keeper/leftover"

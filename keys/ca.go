@@ -12,7 +12,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/selfware/selfware/internal/certchain"
+	"github.com/selfware/selfware/internal/network/certchain"
 )
 
 // apiCertDays is how long a certificate for the API is valid. Some browsers refuse more than 825 days.

@@ -9,8 +9,8 @@ import (
 	"golang.org/x/sys/unix"
 
 	"github.com/selfware/selfware/doctor"
-	"github.com/selfware/selfware/internal/oci"
-	"github.com/selfware/selfware/internal/store/plan"
+	"github.com/selfware/selfware/internal/container/oci"
+	"github.com/selfware/selfware/internal/shipping/store/plan"
 	"github.com/selfware/selfware/runner"
 )
 

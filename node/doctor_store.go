@@ -6,8 +6,8 @@ import (
 	"golang.org/x/sys/unix"
 
 	"github.com/selfware/selfware/doctor"
-	"github.com/selfware/selfware/internal/store"
-	"github.com/selfware/selfware/internal/store/host"
+	"github.com/selfware/selfware/internal/shipping/store"
+	"github.com/selfware/selfware/internal/shipping/store/host"
 	"github.com/selfware/selfware/internal/textutil"
 )
 

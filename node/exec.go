@@ -4,7 +4,7 @@ import (
 	"context"
 	"errors"
 
-	"github.com/selfware/selfware/internal/execstream"
+	"github.com/selfware/selfware/internal/process/execstream"
 	"github.com/selfware/selfware/tree"
 )
 

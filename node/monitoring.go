@@ -12,7 +12,7 @@ import (
 
 	"github.com/selfware/selfware/api"
 	"github.com/selfware/selfware/gossip"
-	"github.com/selfware/selfware/internal/childreport"
+	"github.com/selfware/selfware/internal/operator/childreport"
 	"github.com/selfware/selfware/link"
 	"github.com/selfware/selfware/metrics"
 	"github.com/selfware/selfware/notify"

@@ -22,10 +22,10 @@ import (
 	"github.com/selfware/selfware/cluster/raftstore"
 	"github.com/selfware/selfware/fsm"
 	"github.com/selfware/selfware/gossip"
-	"github.com/selfware/selfware/internal/diskusage"
-	"github.com/selfware/selfware/internal/ship"
-	"github.com/selfware/selfware/internal/store/host"
-	"github.com/selfware/selfware/internal/waitlist"
+	"github.com/selfware/selfware/internal/operator/diskusage"
+	"github.com/selfware/selfware/internal/process/waitlist"
+	"github.com/selfware/selfware/internal/shipping/leader"
+	"github.com/selfware/selfware/internal/shipping/store/host"
 	"github.com/selfware/selfware/link"
 	"github.com/selfware/selfware/link/lineage"
 	"github.com/selfware/selfware/relay/control"
@@ -81,7 +81,7 @@ type Node struct {
 	waitingStarts []string // the keys of the starts that the previous agent has left waiting
 
 	storeHost *host.Host // of the shipped files and volumes
-	shipping  *ship.Coordinator
+	shipping  *leader.Coordinator
 	// imagesCheckedAt is when the leader last asked what the node lacks to run images, or nil.
 	imagesCheckedAt atomic.Pointer[time.Time]
 

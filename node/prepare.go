@@ -16,8 +16,8 @@ import (
 	"strings"
 
 	"github.com/selfware/selfware/cluster/mux"
-	"github.com/selfware/selfware/internal/store"
-	"github.com/selfware/selfware/internal/store/host"
+	"github.com/selfware/selfware/internal/shipping/store"
+	"github.com/selfware/selfware/internal/shipping/store/host"
 	"github.com/selfware/selfware/keeper/leftover"
 )
 

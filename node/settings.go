@@ -14,7 +14,7 @@ import (
 	"syscall"
 
 	"github.com/selfware/selfware/gossip"
-	"github.com/selfware/selfware/internal/linux"
+	"github.com/selfware/selfware/internal/process/linux"
 )
 
 // Format is the version of the data dir that this build reads and writes.

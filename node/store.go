@@ -11,9 +11,9 @@ import (
 
 	"github.com/selfware/selfware/agent"
 	"github.com/selfware/selfware/cluster/mux"
-	"github.com/selfware/selfware/internal/ship"
-	"github.com/selfware/selfware/internal/store/host"
-	"github.com/selfware/selfware/internal/store/plan"
+	"github.com/selfware/selfware/internal/shipping/leader"
+	"github.com/selfware/selfware/internal/shipping/store/host"
+	"github.com/selfware/selfware/internal/shipping/store/plan"
 	"github.com/selfware/selfware/tree"
 )
 
@@ -55,7 +55,7 @@ func (n *Node) newStoreHost() *host.Host {
 // openShipping creates the coordinator, which directs the stores of all nodes while this node leads.
 func (n *Node) openShipping() {
 	n.storePort = n.cluster.StoreListener()
-	n.shipping = ship.New(ship.Config{
+	n.shipping = leader.New(leader.Config{
 		NodeID: n.self.ID, Cluster: n.cluster, Local: n.storeHost.Client(), Dial: storeNode{n}.DialStore, Log: n.log.With("part", "ship"),
 	})
 	n.cluster.SetShipping(n.shipping)

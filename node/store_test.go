@@ -9,8 +9,8 @@ import (
 
 	"golang.org/x/sys/unix"
 
-	"github.com/selfware/selfware/internal/store"
-	"github.com/selfware/selfware/internal/volume"
+	"github.com/selfware/selfware/internal/shipping/store"
+	"github.com/selfware/selfware/internal/shipping/volume"
 )
 
 // makeStoreWithVolume creates what a store with one volume has on disk.

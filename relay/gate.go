@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"github.com/selfware/selfware/fence"
-	"github.com/selfware/selfware/internal/proxyproto"
+	"github.com/selfware/selfware/internal/network/proxyproto"
 	"github.com/selfware/selfware/relay/sockets"
 	"github.com/selfware/selfware/tree"
 )

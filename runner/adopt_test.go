@@ -12,7 +12,7 @@ import (
 
 	"golang.org/x/sys/unix"
 
-	"github.com/selfware/selfware/internal/store/claim"
+	"github.com/selfware/selfware/internal/shipping/store/claim"
 	"github.com/selfware/selfware/internal/test/keepertest"
 	"github.com/selfware/selfware/internal/test/poll"
 	"github.com/selfware/selfware/keeper/leftover"

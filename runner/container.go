@@ -11,9 +11,9 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/selfware/selfware/internal/oci"
-	"github.com/selfware/selfware/internal/sandbox"
-	"github.com/selfware/selfware/internal/store/claim"
+	"github.com/selfware/selfware/internal/container/netns"
+	"github.com/selfware/selfware/internal/container/oci"
+	"github.com/selfware/selfware/internal/shipping/store/claim"
 	"github.com/selfware/selfware/internal/wait"
 	"github.com/selfware/selfware/keeper/leftover"
 )
@@ -181,7 +181,7 @@ func (r *Runner) connectToContainer(p *proc) {
 	if p.kind != kindChild {
 		return
 	}
-	if err := sandbox.WriteLink(r.NetworkOf(p.key), p.pid); err != nil && leftover.Runs(p.pid, p.startTime) {
+	if err := netns.WriteLink(r.NetworkOf(p.key), p.pid); err != nil && leftover.Runs(p.pid, p.startTime) {
 		r.log.Error("the ports of a container cannot be reached", "path", p.name, "err", err)
 	}
 }

@@ -11,11 +11,11 @@ import (
 	"strings"
 	"syscall"
 
-	"github.com/selfware/selfware/internal/expand"
-	"github.com/selfware/selfware/internal/image/layout"
-	"github.com/selfware/selfware/internal/oci"
-	"github.com/selfware/selfware/internal/sandbox"
-	"github.com/selfware/selfware/internal/store/claim"
+	"github.com/selfware/selfware/internal/container/layout"
+	"github.com/selfware/selfware/internal/container/netns"
+	"github.com/selfware/selfware/internal/container/oci"
+	"github.com/selfware/selfware/internal/shipping/store/claim"
+	"github.com/selfware/selfware/internal/treefile/expand"
 )
 
 // This file reads what a start needs from an image. It is the counterpart of prepare.go for containers.
@@ -39,7 +39,7 @@ func (r *Runner) findContainerTools(c *oci.Container) (runtime, pasta string, er
 	case r.keeper.cgroups == "" || !canForkIntoCgroup():
 		err = errors.New("it cannot create cgroups, which needs Linux 5.14 with cgroup v2")
 	case c.NeedsNetwork():
-		pasta, err = sandbox.FindPasta()
+		pasta, err = netns.FindPasta()
 	}
 	if err == nil {
 		err = store.CheckImages()

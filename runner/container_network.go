@@ -9,12 +9,12 @@ import (
 	"strings"
 	"time"
 
-	"github.com/selfware/selfware/internal/sandbox"
+	"github.com/selfware/selfware/internal/container/netns"
 	"github.com/selfware/selfware/internal/wait"
 	"github.com/selfware/selfware/keeper/leftover"
 )
 
-// This file gives containers their networks (package sandbox). Each network has one pasta, which runs as a service. A
+// This file gives containers their networks (package netns). Each network has one pasta, which runs as a service. A
 // network outlives its container for a moment, so that a restart need not wait for a new pasta.
 
 const (
@@ -34,7 +34,7 @@ type network struct {
 	key   string // of its pasta
 	child string // the name of the child that uses it, or has used it last
 	// namespaces is nil while the network is being created. For an adopted network it is nil until reopenNetwork.
-	namespaces *sandbox.Namespaces
+	namespaces *netns.Namespaces
 	inUse      bool
 	connected  bool   // pasta has set up the network at least once
 	failure    string // why the first pasta has exited before that
@@ -82,7 +82,7 @@ func (r *Runner) takeNetwork(p *proc) (_ *network, isNew bool) {
 
 // createNetwork creates the namespaces of n, and waits until pasta has connected them.
 func (r *Runner) createNetwork(ctx context.Context, n *network) error {
-	namespaces, err := sandbox.Create()
+	namespaces, err := netns.Create()
 	if err != nil {
 		return err
 	}
@@ -118,7 +118,7 @@ func (r *Runner) startPasta(n *network) {
 		return
 	}
 	n.started = time.Now()
-	pasta, err := sandbox.FindPasta()
+	pasta, err := netns.FindPasta()
 	if err != nil {
 		r.onPastaEnd(Event{Key: n.key, Err: err.Error()})
 		return
@@ -136,7 +136,7 @@ func (r *Runner) onPastaEnd(e Event) {
 	case !n.inUse:
 		r.closeNetwork(n)
 	case !n.connected:
-		n.failure = "pasta has exited: " + cmp.Or(e.Err, sanitizeText(sandbox.PastaFailure(e.Tail), maxHealthReason))
+		n.failure = "pasta has exited: " + cmp.Or(e.Err, sanitizeText(netns.PastaFailure(e.Tail), maxHealthReason))
 	default:
 		time.AfterFunc(pastaRestartInterval-time.Since(n.started), func() {
 			r.mu.Lock()
@@ -151,7 +151,7 @@ func (r *Runner) reopenNetwork(n *network, p *proc) {
 	if n.namespaces != nil {
 		return
 	}
-	namespaces, err := sandbox.OfProcess(p.pid)
+	namespaces, err := netns.OfProcess(p.pid)
 	if err != nil {
 		return // the program has just exited
 	}

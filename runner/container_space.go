@@ -4,7 +4,7 @@ import (
 	"context"
 	"time"
 
-	"github.com/selfware/selfware/internal/oci"
+	"github.com/selfware/selfware/internal/container/oci"
 	"github.com/selfware/selfware/internal/wait"
 )
 

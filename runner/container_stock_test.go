@@ -9,7 +9,7 @@ import (
 	"syscall"
 	"testing"
 
-	"github.com/selfware/selfware/internal/image/layout"
+	"github.com/selfware/selfware/internal/container/layout"
 	"github.com/selfware/selfware/internal/test/imagetest"
 )
 

@@ -10,8 +10,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/selfware/selfware/internal/execstream"
-	"github.com/selfware/selfware/internal/oci"
+	"github.com/selfware/selfware/internal/container/oci"
+	"github.com/selfware/selfware/internal/process/execstream"
 	"github.com/selfware/selfware/internal/test/imagetest"
 )
 

@@ -13,13 +13,13 @@ import (
 
 	"golang.org/x/sys/unix"
 
-	"github.com/selfware/selfware/internal/execstream"
-	"github.com/selfware/selfware/internal/image/layout"
-	"github.com/selfware/selfware/internal/oci"
-	"github.com/selfware/selfware/internal/store/claim"
+	"github.com/selfware/selfware/internal/container/layout"
+	"github.com/selfware/selfware/internal/container/oci"
+	"github.com/selfware/selfware/internal/process/execstream"
+	"github.com/selfware/selfware/internal/shipping/store/claim"
+	"github.com/selfware/selfware/internal/shipping/volume"
 	"github.com/selfware/selfware/internal/test/imagetest"
 	"github.com/selfware/selfware/internal/test/need"
-	"github.com/selfware/selfware/internal/volume"
 	"github.com/selfware/selfware/keeper/leftover"
 	"github.com/selfware/selfware/relay/sockets"
 )

@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"strings"
 
-	"github.com/selfware/selfware/internal/composeenv"
+	"github.com/selfware/selfware/internal/treefile/composeenv"
 )
 
 // parseComposeEnv returns the KEY=VALUE entries of a file in the syntax of Docker Compose. A value may

@@ -7,7 +7,7 @@ import (
 	"strconv"
 	"syscall"
 
-	"github.com/selfware/selfware/internal/execstream"
+	"github.com/selfware/selfware/internal/process/execstream"
 	"github.com/selfware/selfware/keeper/wire"
 )
 

@@ -10,8 +10,8 @@ import (
 
 	"golang.org/x/sys/unix"
 
-	"github.com/selfware/selfware/internal/execstream"
-	"github.com/selfware/selfware/internal/pty"
+	"github.com/selfware/selfware/internal/process/execstream"
+	"github.com/selfware/selfware/internal/process/pty"
 )
 
 // execStreams holds one end of the standard input, output and error of a command, in that order. With a terminal,

@@ -10,7 +10,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/selfware/selfware/internal/store/claim"
+	"github.com/selfware/selfware/internal/shipping/store/claim"
 	"github.com/selfware/selfware/internal/wait"
 )
 

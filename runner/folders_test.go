@@ -10,7 +10,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/selfware/selfware/internal/store/claim"
+	"github.com/selfware/selfware/internal/shipping/store/claim"
 )
 
 // fakeStore has volumes that are nothing but a seal.

@@ -12,8 +12,8 @@ import (
 	"github.com/landlock-lsm/go-landlock/landlock"
 	"golang.org/x/sys/unix"
 
-	"github.com/selfware/selfware/internal/exechelper"
-	"github.com/selfware/selfware/internal/sandbox"
+	"github.com/selfware/selfware/internal/container/netns"
+	"github.com/selfware/selfware/internal/process/exechelper"
 )
 
 // Unlimited, as a value in a Limit, removes the limit.
@@ -76,7 +76,7 @@ var helperAvailable atomic.Bool
 // program, usually before main begins, or reports why it cannot. Nor does MaybeExec return in the helper
 // for a container's network, or in the container of TryContainer. Otherwise it returns at once.
 func MaybeExec() {
-	sandbox.MaybeHelper()
+	netns.MaybeHelper()
 	maybeRunTrialProgram()
 	plan, failure := exechelper.Finish()
 	if failure == nil {

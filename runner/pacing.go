@@ -6,9 +6,9 @@ import (
 	"slices"
 	"time"
 
-	"github.com/selfware/selfware/internal/priority"
+	"github.com/selfware/selfware/internal/process/priority"
+	"github.com/selfware/selfware/internal/process/waitlist"
 	"github.com/selfware/selfware/internal/wait"
-	"github.com/selfware/selfware/internal/waitlist"
 )
 
 // This file paces the starts of children. If 300 programs start at once, each takes 300 times as long, and their

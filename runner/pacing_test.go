@@ -11,9 +11,9 @@ import (
 	"testing"
 	"time"
 
+	"github.com/selfware/selfware/internal/process/waitlist"
 	"github.com/selfware/selfware/internal/test/poll"
 	"github.com/selfware/selfware/internal/wait"
-	"github.com/selfware/selfware/internal/waitlist"
 )
 
 // pacedRig is a runner on an overloaded machine. Each supervisor may have two busy starts.

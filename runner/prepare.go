@@ -11,7 +11,7 @@ import (
 	"strings"
 	"syscall"
 
-	"github.com/selfware/selfware/internal/expand"
+	"github.com/selfware/selfware/internal/treefile/expand"
 )
 
 // launch is a Spec that is ready for fork and exec. Everything that can be checked has been checked,

@@ -9,8 +9,8 @@ import (
 	"strings"
 	"time"
 
-	"github.com/selfware/selfware/internal/proxyproto"
-	"github.com/selfware/selfware/internal/sandbox"
+	"github.com/selfware/selfware/internal/container/netns"
+	"github.com/selfware/selfware/internal/network/proxyproto"
 	"github.com/selfware/selfware/supervisor/health"
 )
 
@@ -206,7 +206,7 @@ type networkCheck struct {
 func (c networkCheck) Check(ctx context.Context) health.HealthStatus {
 	if c.netns != "" {
 		ctx = proxyproto.WithDialer(ctx, func(ctx context.Context, network, address string) (net.Conn, error) {
-			return sandbox.Dial(ctx, c.netns, network, address)
+			return netns.Dial(ctx, c.netns, network, address)
 		})
 	}
 	return c.HealthCheck.Check(proxyproto.WithPorts(ctx, c.proxyPorts))

@@ -5,7 +5,7 @@ import (
 	"syscall"
 	"time"
 
-	"github.com/selfware/selfware/internal/oci"
+	"github.com/selfware/selfware/internal/container/oci"
 	"github.com/selfware/selfware/keeper/leftover"
 	"github.com/selfware/selfware/runner/logs"
 	"github.com/selfware/selfware/supervisor/health"

@@ -7,7 +7,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/selfware/selfware/internal/store/claim"
+	"github.com/selfware/selfware/internal/shipping/store/claim"
 	"github.com/selfware/selfware/internal/test/need"
 )
 

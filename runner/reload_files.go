@@ -11,7 +11,7 @@ import (
 	"syscall"
 	"time"
 
-	"github.com/selfware/selfware/internal/priority"
+	"github.com/selfware/selfware/internal/process/priority"
 )
 
 // Limits for one entry of WatchFiles.

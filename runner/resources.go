@@ -5,7 +5,7 @@ import (
 	"strings"
 	"sync"
 
-	"github.com/selfware/selfware/internal/linux"
+	"github.com/selfware/selfware/internal/process/linux"
 	"github.com/selfware/selfware/keeper/wire"
 )
 

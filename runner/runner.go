@@ -11,7 +11,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/selfware/selfware/internal/store/claim"
+	"github.com/selfware/selfware/internal/shipping/store/claim"
 	"github.com/selfware/selfware/keeper/wire"
 	"github.com/selfware/selfware/runner/logs"
 )

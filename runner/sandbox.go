@@ -6,7 +6,7 @@ import (
 	"os"
 	"slices"
 
-	"github.com/selfware/selfware/internal/exechelper"
+	"github.com/selfware/selfware/internal/process/exechelper"
 )
 
 // Sandbox takes away permissions that the child's user would otherwise have. The zero value restricts

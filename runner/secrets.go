@@ -13,8 +13,8 @@ import (
 	"strings"
 	"syscall"
 
-	"github.com/selfware/selfware/internal/image/layout"
-	"github.com/selfware/selfware/internal/oci"
+	"github.com/selfware/selfware/internal/container/layout"
+	"github.com/selfware/selfware/internal/container/oci"
 	"github.com/selfware/selfware/keeper/leftover"
 	"github.com/selfware/selfware/keeper/wire"
 )

@@ -4,7 +4,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/selfware/selfware/internal/store/claim"
+	"github.com/selfware/selfware/internal/shipping/store/claim"
 )
 
 func TestStartErrorsPointToTheSourceOfShippedFiles(t *testing.T) {

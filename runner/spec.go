@@ -6,8 +6,8 @@ import (
 	"syscall"
 	"time"
 
-	"github.com/selfware/selfware/internal/oci"
-	"github.com/selfware/selfware/internal/store/claim"
+	"github.com/selfware/selfware/internal/container/oci"
+	"github.com/selfware/selfware/internal/shipping/store/claim"
 	"github.com/selfware/selfware/keeper/wire"
 	"github.com/selfware/selfware/relay/sockets"
 	"github.com/selfware/selfware/runner/logs"

@@ -8,8 +8,8 @@ import (
 	"strings"
 	"time"
 
-	"github.com/selfware/selfware/internal/cgroupfs"
-	"github.com/selfware/selfware/internal/oci"
+	"github.com/selfware/selfware/internal/container/oci"
+	"github.com/selfware/selfware/internal/process/cgroupfs"
 	"github.com/selfware/selfware/internal/wait"
 )
 

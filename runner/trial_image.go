@@ -15,10 +15,10 @@ import (
 
 	"golang.org/x/sys/unix"
 
-	"github.com/selfware/selfware/internal/image/layout"
-	"github.com/selfware/selfware/internal/oci"
-	"github.com/selfware/selfware/internal/sandbox"
-	"github.com/selfware/selfware/internal/store/claim"
+	"github.com/selfware/selfware/internal/container/layout"
+	"github.com/selfware/selfware/internal/container/netns"
+	"github.com/selfware/selfware/internal/container/oci"
+	"github.com/selfware/selfware/internal/shipping/store/claim"
 )
 
 // The image of a trial container (trial.go) has one file, a copy of this binary. A mount would not do, because the file
@@ -36,7 +36,7 @@ func maybeRunTrialProgram() {
 	if len(os.Args) != 2 || os.Args[1] != trialArg {
 		return
 	}
-	if _, err := net.DialUDP("udp4", nil, net.UDPAddrFromAddrPort(netip.AddrPortFrom(sandbox.ServiceRange.Addr(), 1))); err != nil {
+	if _, err := net.DialUDP("udp4", nil, net.UDPAddrFromAddrPort(netip.AddrPortFrom(netns.ServiceRange.Addr(), 1))); err != nil {
 		fmt.Fprintln(os.Stderr, "the container has no network:", err)
 		os.Exit(1)
 	}

@@ -3,8 +3,8 @@ package runner
 import (
 	"fmt"
 
-	"github.com/selfware/selfware/internal/image/layout"
-	"github.com/selfware/selfware/internal/store/claim"
+	"github.com/selfware/selfware/internal/container/layout"
+	"github.com/selfware/selfware/internal/shipping/store/claim"
 )
 
 // Version 0.3 did not record which user a volume had. The owner of the top folder shows that user, unless the user is

@@ -4,7 +4,7 @@ import (
 	"maps"
 	"testing"
 
-	"github.com/selfware/selfware/internal/store/claim"
+	"github.com/selfware/selfware/internal/shipping/store/claim"
 	"github.com/selfware/selfware/internal/test/need"
 )
 

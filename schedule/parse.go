@@ -10,7 +10,7 @@ import (
 
 	cron "github.com/netresearch/go-cron"
 
-	"github.com/selfware/selfware/internal/cronstep"
+	"github.com/selfware/selfware/internal/treefile/cronstep"
 )
 
 // Manual is the schedule of a job that is never due, and runs only on request.

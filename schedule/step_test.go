@@ -7,7 +7,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/selfware/selfware/internal/cronstep"
+	"github.com/selfware/selfware/internal/treefile/cronstep"
 )
 
 func TestFormsThatOnlyCronAccepts(t *testing.T) {

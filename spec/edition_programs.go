@@ -8,8 +8,8 @@ import (
 	"strings"
 	"time"
 
-	"github.com/selfware/selfware/internal/expand"
 	"github.com/selfware/selfware/internal/textutil"
+	"github.com/selfware/selfware/internal/treefile/expand"
 	"github.com/selfware/selfware/tree"
 )
 

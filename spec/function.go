@@ -1,6 +1,6 @@
 package spec
 
-import "github.com/selfware/selfware/internal/fields"
+import "github.com/selfware/selfware/internal/treefile/fields"
 
 // processKeys are keys for processes only, not for functions.
 var processKeys = fields.ProcessKeys()

@@ -7,7 +7,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/selfware/selfware/internal/cronstep"
+	"github.com/selfware/selfware/internal/treefile/cronstep"
 	"github.com/selfware/selfware/tree/rtsignal"
 )
 

@@ -9,8 +9,8 @@ import (
 	"time"
 
 	"github.com/selfware/selfware/fsm"
-	"github.com/selfware/selfware/internal/action"
-	"github.com/selfware/selfware/internal/cmdline"
+	"github.com/selfware/selfware/internal/operator/action"
+	"github.com/selfware/selfware/internal/operator/cmdline"
 )
 
 // ErrAction is the error of an Action that makes no sense in any state.

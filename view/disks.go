@@ -7,8 +7,8 @@ import (
 	"strings"
 
 	"github.com/selfware/selfware/fsm"
-	"github.com/selfware/selfware/internal/cmdline"
-	"github.com/selfware/selfware/internal/diskreport"
+	"github.com/selfware/selfware/internal/operator/cmdline"
+	"github.com/selfware/selfware/internal/operator/diskreport"
 	"github.com/selfware/selfware/internal/textutil"
 	"github.com/selfware/selfware/tree"
 )

@@ -6,7 +6,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/selfware/selfware/internal/cmdline"
+	"github.com/selfware/selfware/internal/operator/cmdline"
 	"github.com/selfware/selfware/tree"
 )
 

@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"github.com/selfware/selfware/fsm"
-	"github.com/selfware/selfware/internal/cmdline"
+	"github.com/selfware/selfware/internal/operator/cmdline"
 	"github.com/selfware/selfware/internal/textutil"
 	"github.com/selfware/selfware/link"
 	"github.com/selfware/selfware/supervisor/breaker"

@@ -8,7 +8,7 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/selfware/selfware/internal/certchain"
+	"github.com/selfware/selfware/internal/network/certchain"
 )
 
 // tlsConfig returns the TLS configuration, or nil if connections are not encrypted.

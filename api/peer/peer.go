@@ -13,7 +13,7 @@ import (
 
 	"golang.org/x/sys/unix"
 
-	"github.com/selfware/selfware/internal/image/layout"
+	"github.com/selfware/selfware/internal/container/layout"
 )
 
 var errNotLocal = errors.New("the other end is not on this machine")

@@ -12,7 +12,7 @@ import (
 	"strings"
 
 	"github.com/selfware/selfware/fsm"
-	"github.com/selfware/selfware/internal/action"
+	"github.com/selfware/selfware/internal/operator/action"
 	"github.com/selfware/selfware/tree"
 	"github.com/selfware/selfware/view"
 )

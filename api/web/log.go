@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"github.com/selfware/selfware/access"
-	"github.com/selfware/selfware/internal/cmdline"
+	"github.com/selfware/selfware/internal/operator/cmdline"
 )
 
 const (

@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"github.com/selfware/selfware/access"
-	"github.com/selfware/selfware/internal/cmdline"
+	"github.com/selfware/selfware/internal/operator/cmdline"
 	"github.com/selfware/selfware/tree"
 	"github.com/selfware/selfware/view"
 )

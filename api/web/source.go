@@ -7,7 +7,7 @@ import (
 
 	"github.com/selfware/selfware/access"
 	"github.com/selfware/selfware/fsm"
-	"github.com/selfware/selfware/internal/usagehistory"
+	"github.com/selfware/selfware/internal/operator/usagehistory"
 	"github.com/selfware/selfware/usage"
 	"github.com/selfware/selfware/view"
 )

@@ -11,7 +11,7 @@ import (
 	"time"
 
 	"github.com/selfware/selfware/fsm"
-	"github.com/selfware/selfware/internal/usagehistory"
+	"github.com/selfware/selfware/internal/operator/usagehistory"
 	"github.com/selfware/selfware/supervisor"
 	"github.com/selfware/selfware/tree"
 )

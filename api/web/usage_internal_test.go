@@ -5,7 +5,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/selfware/selfware/internal/usagehistory"
+	"github.com/selfware/selfware/internal/operator/usagehistory"
 )
 
 func TestChartJoinsNodesAndLeavesGaps(t *testing.T) {

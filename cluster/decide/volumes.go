@@ -14,7 +14,7 @@ import (
 
 // This file takes the steps of a transfer of volumes that follow from the replicated state alone: it begins creations
 // and the moves of a drain, chooses targets, stops workers, and ends transfers that cannot succeed. The steps that
-// depend on a node's disk, VolumeCopied and VolumeCommit, are proposed by package internal/ship.
+// depend on a node's disk, VolumeCopied and VolumeCommit, are proposed by package internal/shipping/leader.
 
 // After a failed move, a drain waits before it tries again, because each attempt may stop the worker. The delay doubles.
 const (

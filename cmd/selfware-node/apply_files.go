@@ -12,7 +12,7 @@ import (
 	"github.com/selfware/selfware/api/client"
 	"github.com/selfware/selfware/cmd/selfware-node/progress"
 	"github.com/selfware/selfware/cmd/selfware-node/show"
-	"github.com/selfware/selfware/internal/upload"
+	"github.com/selfware/selfware/internal/shipping/upload"
 )
 
 // This file has the part of apply and plan that is about the `files`, images and `mounts` of children.

@@ -14,10 +14,10 @@ import (
 	"github.com/selfware/selfware/api"
 	"github.com/selfware/selfware/api/client"
 	"github.com/selfware/selfware/cmd/selfware-node/progress"
-	"github.com/selfware/selfware/internal/backup"
-	"github.com/selfware/selfware/internal/fileapi"
+	"github.com/selfware/selfware/internal/shipping/backup"
+	"github.com/selfware/selfware/internal/shipping/fileapi"
+	"github.com/selfware/selfware/internal/shipping/upload"
 	"github.com/selfware/selfware/internal/textutil"
-	"github.com/selfware/selfware/internal/upload"
 )
 
 // This file has the part of saving and restoring a backup that is about files and volumes.

@@ -16,8 +16,8 @@ import (
 	"golang.org/x/term"
 
 	"github.com/selfware/selfware/api"
-	"github.com/selfware/selfware/internal/execclient"
-	"github.com/selfware/selfware/internal/execstream"
+	"github.com/selfware/selfware/internal/operator/execclient"
+	"github.com/selfware/selfware/internal/process/execstream"
 )
 
 const (

@@ -19,7 +19,7 @@ import (
 	"github.com/selfware/selfware/api"
 	"github.com/selfware/selfware/api/client"
 	"github.com/selfware/selfware/cmd/selfware-node/show"
-	"github.com/selfware/selfware/internal/cmdline"
+	"github.com/selfware/selfware/internal/operator/cmdline"
 	"github.com/selfware/selfware/internal/wait"
 	"github.com/selfware/selfware/tree"
 	"github.com/selfware/selfware/tree/rtsignal"

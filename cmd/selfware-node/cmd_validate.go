@@ -7,7 +7,7 @@ import (
 	"github.com/urfave/cli/v2"
 
 	"github.com/selfware/selfware/api"
-	"github.com/selfware/selfware/internal/upload"
+	"github.com/selfware/selfware/internal/shipping/upload"
 	"github.com/selfware/selfware/spec"
 )
 

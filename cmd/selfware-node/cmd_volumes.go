@@ -16,7 +16,7 @@ import (
 	"github.com/selfware/selfware/api/client"
 	"github.com/selfware/selfware/cmd/selfware-node/progress"
 	"github.com/selfware/selfware/cmd/selfware-node/show"
-	"github.com/selfware/selfware/internal/store/host"
+	"github.com/selfware/selfware/internal/shipping/store/host"
 	"github.com/selfware/selfware/internal/textutil"
 	"github.com/selfware/selfware/internal/wait"
 	"github.com/selfware/selfware/node"

@@ -8,7 +8,7 @@ import (
 
 	"github.com/selfware/selfware/api/client"
 	"github.com/selfware/selfware/cmd/selfware-node/show"
-	"github.com/selfware/selfware/internal/action"
+	"github.com/selfware/selfware/internal/operator/action"
 	"github.com/selfware/selfware/view"
 )
 

@@ -11,7 +11,7 @@ import (
 
 	"github.com/urfave/cli/v2"
 
-	"github.com/selfware/selfware/internal/linux"
+	"github.com/selfware/selfware/internal/process/linux"
 )
 
 // writeAtomically writes a file that only its owner can read, completely or not at all.

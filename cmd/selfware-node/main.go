@@ -10,7 +10,7 @@ import (
 	"runtime"
 
 	"github.com/selfware/selfware/cmd/selfware-node/progress"
-	"github.com/selfware/selfware/internal/store/host"
+	"github.com/selfware/selfware/internal/shipping/store/host"
 	"github.com/selfware/selfware/journal"
 	"github.com/selfware/selfware/keeper"
 	"github.com/selfware/selfware/relay/system"

@@ -13,7 +13,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/selfware/selfware/internal/store/host"
+	"github.com/selfware/selfware/internal/shipping/store/host"
 	"github.com/selfware/selfware/internal/test/lab"
 	"github.com/selfware/selfware/internal/test/poll"
 )

@@ -16,7 +16,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/selfware/selfware/internal/folder"
+	"github.com/selfware/selfware/internal/shipping/folder"
 	"github.com/selfware/selfware/internal/test/lab"
 	"github.com/selfware/selfware/internal/test/loopback"
 	"github.com/selfware/selfware/internal/test/need"

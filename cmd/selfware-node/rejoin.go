@@ -8,7 +8,7 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/selfware/selfware/internal/store/host"
+	"github.com/selfware/selfware/internal/shipping/store/host"
 	"github.com/selfware/selfware/node"
 )
 

@@ -8,8 +8,8 @@ import (
 	"github.com/selfware/selfware/api"
 	"github.com/selfware/selfware/api/client"
 	"github.com/selfware/selfware/cmd/selfware-node/show"
-	"github.com/selfware/selfware/internal/cmdline"
-	"github.com/selfware/selfware/internal/upload"
+	"github.com/selfware/selfware/internal/operator/cmdline"
+	"github.com/selfware/selfware/internal/shipping/upload"
 )
 
 // This file notices that somebody has replaced the change for which --wait waits. The tree may then settle, but

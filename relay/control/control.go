@@ -10,7 +10,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/selfware/selfware/internal/sandbox"
+	"github.com/selfware/selfware/internal/container/netns"
 	"github.com/selfware/selfware/internal/wait"
 	"github.com/selfware/selfware/link"
 	"github.com/selfware/selfware/relay"
@@ -76,7 +76,7 @@ type Controller struct {
 	lease          time.Duration
 	runs           map[string]*run // by path
 	nextPort       uint64
-	services       sandbox.Services // nil until the node is asked to run a container
+	services       netns.Services // nil until the node is asked to run a container
 
 	node     relay.Node
 	sessions map[int]*session // by the number of the relay

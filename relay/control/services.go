@@ -4,7 +4,7 @@ import (
 	"net/netip"
 	"time"
 
-	"github.com/selfware/selfware/internal/sandbox"
+	"github.com/selfware/selfware/internal/container/netns"
 	"github.com/selfware/selfware/link"
 	"github.com/selfware/selfware/relay"
 	"github.com/selfware/selfware/tree"
@@ -20,7 +20,7 @@ type networkFinder interface {
 }
 
 // Services returns the address of each child that has ports, for containers. The result must not be changed.
-func (c *Controller) Services() sandbox.Services {
+func (c *Controller) Services() netns.Services {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	return c.services
@@ -29,7 +29,7 @@ func (c *Controller) Services() sandbox.Services {
 // enableServices makes the relay serve containers from now on. The caller holds mu.
 func (c *Controller) enableServices() {
 	if _, can := c.cfg.Machine.(networkFinder); can && c.services == nil {
-		c.services = make(sandbox.Services)
+		c.services = make(netns.Services)
 		c.updateServices()
 		c.listedAt = time.Now()
 		c.wakeAgentAfterRelayTimeout()

@@ -5,7 +5,7 @@ import (
 	"testing"
 
 	"github.com/selfware/selfware/fence"
-	"github.com/selfware/selfware/internal/sandbox"
+	"github.com/selfware/selfware/internal/container/netns"
 	"github.com/selfware/selfware/link"
 	"github.com/selfware/selfware/relay"
 	"github.com/selfware/selfware/relay/sockets"
@@ -33,7 +33,7 @@ func TestContainersGetServiceAddresses(t *testing.T) {
 	}
 	c.Learn(&link.Down{Orders: containerOrders})
 	ip := c.Services()["shop/db"]
-	if sent := c.nextUpdate(c.sessions[1]).Services; !sandbox.ServiceRange.Contains(ip) || sent == nil || sent.ByPath["shop/db"] != ip {
+	if sent := c.nextUpdate(c.sessions[1]).Services; !netns.ServiceRange.Contains(ip) || sent == nil || sent.ByPath["shop/db"] != ip {
 		t.Fatalf("the database has the address %v, and the relay gets %v", ip, sent)
 	}
 	if c.MayStart(containerOrders[0].Program) || !c.MayStart(new(tree.Program)) {
@@ -56,7 +56,7 @@ func TestNewAgentKeepsTheServiceAddressesOfTheRelay(t *testing.T) {
 	for name, first := range map[string]*link.Down{"relay first": {}, "leader first": {Ports: databasePorts, Orders: containerOrders}} {
 		c := New(Config{Machine: containerMachine{}})
 		c.Learn(first)
-		c.restoreFromReport(relay.Report{Known: databasePorts, KnownServices: &relay.Services{ByPath: sandbox.Services{"shop/db": known}}})
+		c.restoreFromReport(relay.Report{Known: databasePorts, KnownServices: &relay.Services{ByPath: netns.Services{"shop/db": known}}})
 		c.Learn(&link.Down{Ports: databasePorts, Orders: containerOrders})
 		if got := c.Services()["shop/db"]; got != known {
 			t.Errorf("%s: the database has the address %v, want %v", name, got, known)

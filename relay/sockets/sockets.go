@@ -14,7 +14,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/selfware/selfware/internal/sandbox"
+	"github.com/selfware/selfware/internal/container/netns"
 )
 
 // Port is a port number on the network "tcp" or "udp".
@@ -114,7 +114,7 @@ func InNetworkOf(p Port) (all []Socket) {
 	if p.Netns == "" {
 		return slices.Collect(All(p.Network))
 	}
-	_ = sandbox.Enter(p.Netns, func() error { // a container that is not running has no sockets
+	_ = netns.Enter(p.Netns, func() error { // a container that is not running has no sockets
 		all = slices.Collect(All(p.Network))
 		return nil
 	})
@@ -125,7 +125,7 @@ func InNetworkOf(p Port) (all []Socket) {
 func Local(p Port) (Socket, bool) {
 	for _, s := range InNetworkOf(p) {
 		if p.Netns == "" && int(s.Addr.Port()) == p.Number && s.isOnLocalhost() ||
-			p.Netns != "" && s.Overlaps(netip.AddrPortFrom(sandbox.Address, uint16(p.Number))) {
+			p.Netns != "" && s.Overlaps(netip.AddrPortFrom(netns.Address, uint16(p.Number))) {
 			return s, true
 		}
 	}

@@ -13,7 +13,7 @@ import (
 
 	"golang.org/x/sys/unix"
 
-	"github.com/selfware/selfware/internal/sandbox"
+	"github.com/selfware/selfware/internal/container/netns"
 	"github.com/selfware/selfware/relay"
 	"github.com/selfware/selfware/relay/sockets"
 )
@@ -109,8 +109,8 @@ func newBoundSocket(network string, addr netip.AddrPort, options ...int) (int, e
 	for _, option := range options {
 		err = cmp.Or(err, enableSockopt(fd, unix.SOL_SOCKET, option))
 	}
-	if err == nil && sandbox.ServiceRange.Contains(ip) { // on loopback only, or other machines could route to it
-		err = cmp.Or(sandbox.AddServiceRoute(), unix.BindToDevice(fd, "lo"))
+	if err == nil && netns.ServiceRange.Contains(ip) { // on loopback only, or other machines could route to it
+		err = cmp.Or(netns.AddServiceRoute(), unix.BindToDevice(fd, "lo"))
 	}
 	if err = cmp.Or(err, rawBind(fd, addr)); err != nil {
 		unix.Close(fd)
@@ -193,8 +193,8 @@ func (*network) DialProgram(ctx context.Context, port sockets.Port, published bo
 // dialContainer connects to a port of a container from inside its network. It does not use localhost, which many images
 // trust without a password.
 func dialContainer(ctx context.Context, port sockets.Port) (conn net.Conn, err error) {
-	to := netip.AddrPortFrom(sandbox.Address, uint16(port.Number))
-	err = sandbox.Enter(port.Netns, func() (err error) {
+	to := netip.AddrPortFrom(netns.Address, uint16(port.Number))
+	err = netns.Enter(port.Netns, func() (err error) {
 		if port.Network == "udp" {
 			conn, err = net.DialUDP("udp", nil, net.UDPAddrFromAddrPort(to))
 		} else {

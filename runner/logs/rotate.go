@@ -12,7 +12,7 @@ import (
 	"strconv"
 	"syscall"
 
-	"github.com/selfware/selfware/internal/priority"
+	"github.com/selfware/selfware/internal/process/priority"
 )
 
 const (

@@ -6,7 +6,7 @@ import (
 	"net/http"
 	"net/url"
 
-	"github.com/selfware/selfware/internal/proxyproto"
+	"github.com/selfware/selfware/internal/network/proxyproto"
 )
 
 // TCP passes if Address (host:port) accepts a connection.

@@ -4,7 +4,7 @@ import (
 	"reflect"
 	"strings"
 
-	"github.com/selfware/selfware/internal/fields"
+	"github.com/selfware/selfware/internal/treefile/fields"
 	"github.com/selfware/selfware/spec"
 )
 

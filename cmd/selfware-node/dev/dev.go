@@ -13,7 +13,7 @@ import (
 
 	"github.com/selfware/selfware/api"
 	"github.com/selfware/selfware/cmd/selfware-node/show"
-	"github.com/selfware/selfware/internal/upload"
+	"github.com/selfware/selfware/internal/shipping/upload"
 	"github.com/selfware/selfware/internal/wait"
 )
 

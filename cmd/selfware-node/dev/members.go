@@ -14,7 +14,7 @@ import (
 	"time"
 
 	"github.com/selfware/selfware/api/client"
-	"github.com/selfware/selfware/internal/store/host"
+	"github.com/selfware/selfware/internal/shipping/store/host"
 	"github.com/selfware/selfware/node"
 )
 

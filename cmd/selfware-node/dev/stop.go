@@ -8,7 +8,7 @@ import (
 	"syscall"
 	"time"
 
-	"github.com/selfware/selfware/internal/folder"
+	"github.com/selfware/selfware/internal/shipping/folder"
 	"github.com/selfware/selfware/keeper/leftover"
 )
 

@@ -8,7 +8,7 @@ import (
 
 	"pgregory.net/rapid"
 
-	"github.com/selfware/selfware/internal/expand"
+	"github.com/selfware/selfware/internal/treefile/expand"
 )
 
 // imageCase has the keys of a service named a, and the other services of its project.

@@ -1,7 +1,7 @@
 package importer
 
 import (
-	"github.com/selfware/selfware/internal/expand"
+	"github.com/selfware/selfware/internal/treefile/expand"
 	"github.com/selfware/selfware/spec"
 	"github.com/selfware/selfware/tree"
 )

@@ -8,7 +8,7 @@ import (
 	"strings"
 
 	"github.com/selfware/selfware/api"
-	"github.com/selfware/selfware/internal/cmdline"
+	"github.com/selfware/selfware/internal/operator/cmdline"
 	"github.com/selfware/selfware/internal/textutil"
 	"github.com/selfware/selfware/tree"
 )

@@ -9,8 +9,8 @@ import (
 	"strings"
 
 	"github.com/selfware/selfware/api"
+	"github.com/selfware/selfware/internal/shipping/upload"
 	"github.com/selfware/selfware/internal/textutil"
-	"github.com/selfware/selfware/internal/upload"
 	"github.com/selfware/selfware/view"
 )
 

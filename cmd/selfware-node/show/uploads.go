@@ -6,8 +6,8 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/selfware/selfware/internal/shipping/upload"
 	"github.com/selfware/selfware/internal/textutil"
-	"github.com/selfware/selfware/internal/upload"
 )
 
 // maxListedFiles is how many of the files that differ a plan lists for each folder.

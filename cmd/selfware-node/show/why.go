@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"github.com/selfware/selfware/api"
-	"github.com/selfware/selfware/internal/cmdline"
+	"github.com/selfware/selfware/internal/operator/cmdline"
 	"github.com/selfware/selfware/internal/textutil"
 	"github.com/selfware/selfware/tree"
 	"github.com/selfware/selfware/view"

@@ -7,7 +7,7 @@ import (
 
 	"github.com/selfware/selfware/api"
 	"github.com/selfware/selfware/api/client"
-	"github.com/selfware/selfware/internal/action"
+	"github.com/selfware/selfware/internal/operator/action"
 	"github.com/selfware/selfware/tree"
 	"github.com/selfware/selfware/view"
 )

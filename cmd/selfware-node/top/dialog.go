@@ -6,7 +6,7 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/selfware/selfware/internal/action"
+	"github.com/selfware/selfware/internal/operator/action"
 	"github.com/selfware/selfware/view"
 )
 

@@ -14,7 +14,7 @@ import (
 
 	"github.com/selfware/selfware/api"
 	"github.com/selfware/selfware/api/client"
-	"github.com/selfware/selfware/internal/pty"
+	"github.com/selfware/selfware/internal/process/pty"
 	"github.com/selfware/selfware/view"
 )
 

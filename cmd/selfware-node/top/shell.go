@@ -11,9 +11,9 @@ import (
 	"sync"
 
 	"github.com/selfware/selfware/api"
-	"github.com/selfware/selfware/internal/cmdline"
-	"github.com/selfware/selfware/internal/execclient"
-	"github.com/selfware/selfware/internal/execstream"
+	"github.com/selfware/selfware/internal/operator/cmdline"
+	"github.com/selfware/selfware/internal/operator/execclient"
+	"github.com/selfware/selfware/internal/process/execstream"
 )
 
 const (

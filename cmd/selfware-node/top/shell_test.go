@@ -9,7 +9,7 @@ import (
 	"testing"
 
 	"github.com/selfware/selfware/api"
-	"github.com/selfware/selfware/internal/execstream"
+	"github.com/selfware/selfware/internal/process/execstream"
 )
 
 func TestInputForARefusedShellIsNotTakenForKeys(t *testing.T) {

@@ -12,8 +12,8 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/selfware/selfware/internal/image/layout"
-	"github.com/selfware/selfware/internal/sandbox"
+	"github.com/selfware/selfware/internal/container/layout"
+	"github.com/selfware/selfware/internal/container/netns"
 	"github.com/selfware/selfware/internal/test/imagetest"
 	"github.com/selfware/selfware/internal/test/lab"
 	"github.com/selfware/selfware/internal/test/poll"
@@ -76,10 +76,10 @@ func buildWebImage(t *testing.T, release string) imagetest.Image {
 func (s *site) inNetworkOf(n *lab.Node, open func() error) {
 	s.T.Helper()
 	link := filepath.Join(s.T.TempDir(), "network")
-	if err := sandbox.WriteLink(link, n.PID()); err != nil {
+	if err := netns.WriteLink(link, n.PID()); err != nil {
 		s.T.Fatal(err)
 	}
-	if err := sandbox.Enter(link, open); err != nil {
+	if err := netns.Enter(link, open); err != nil {
 		s.T.Fatal(err)
 	}
 }

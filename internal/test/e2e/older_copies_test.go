@@ -8,9 +8,9 @@ import (
 	"testing"
 
 	"github.com/selfware/selfware/api"
+	"github.com/selfware/selfware/internal/shipping/volume"
 	"github.com/selfware/selfware/internal/test/lab"
 	"github.com/selfware/selfware/internal/test/poll"
-	"github.com/selfware/selfware/internal/volume"
 )
 
 // takeSnapshot copies folders of a machine. putBack replaces the folders by those copies.

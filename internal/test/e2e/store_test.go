@@ -9,10 +9,10 @@ import (
 	"testing"
 
 	"github.com/selfware/selfware/api"
+	"github.com/selfware/selfware/internal/shipping/volume"
 	"github.com/selfware/selfware/internal/test/lab"
 	"github.com/selfware/selfware/internal/test/need"
 	"github.com/selfware/selfware/internal/test/poll"
-	"github.com/selfware/selfware/internal/volume"
 )
 
 // shippedProgram records each start in its volume, if it has one.

@@ -8,8 +8,8 @@ import (
 	"testing"
 
 	"github.com/selfware/selfware/api"
+	"github.com/selfware/selfware/internal/shipping/volume"
 	"github.com/selfware/selfware/internal/test/lab"
-	"github.com/selfware/selfware/internal/volume"
 )
 
 var movePhases = []string{"copying", "stopping", "final"}

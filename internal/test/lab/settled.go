@@ -13,7 +13,7 @@ import (
 	"github.com/selfware/selfware/api"
 	"github.com/selfware/selfware/cluster/decide"
 	"github.com/selfware/selfware/gossip"
-	"github.com/selfware/selfware/internal/linux"
+	"github.com/selfware/selfware/internal/process/linux"
 )
 
 // Settled waits until the cluster is ready for the next fault, and returns its status. Then each

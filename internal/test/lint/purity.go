@@ -26,10 +26,10 @@ var pure = []pureRule{
 	{folder: "cluster/decide"},
 	{folder: "tree/message"},
 	{folder: "tree/rtsignal"},
-	{folder: "internal/cronstep"},
-	{folder: "internal/expand"},
-	{folder: "internal/cmdline"},
-	{folder: "internal/diskreport"},
+	{folder: "internal/treefile/cronstep"},
+	{folder: "internal/treefile/expand"},
+	{folder: "internal/operator/cmdline"},
+	{folder: "internal/operator/diskreport"},
 	{folder: "internal/textutil", allow: []string{"net/url"}},
 	{folder: "fsm", allow: []string{"sync", "context", "io"}},
 }
@@ -39,7 +39,7 @@ var pure = []pureRule{
 var impure = []string{
 	"os", "net", "sync", "context", "log", "io", "math/rand", "crypto/rand", "syscall",
 	"runtime", "unsafe", "testing", "embed", "plugin", "golang.org/x/sys",
-	module + "/internal/linux", module + "/internal/priority", module + "/internal/wait",
+	module + "/internal/process/linux", module + "/internal/process/priority", module + "/internal/wait",
 }
 
 // clocks are what must not be used of package time.

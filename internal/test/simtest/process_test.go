@@ -20,7 +20,7 @@ import (
 	"github.com/selfware/selfware/cluster/decide"
 	"github.com/selfware/selfware/cluster/raftstore"
 	"github.com/selfware/selfware/gossip"
-	"github.com/selfware/selfware/internal/ship"
+	"github.com/selfware/selfware/internal/shipping/leader"
 	"github.com/selfware/selfware/internal/test/simtest/simnet"
 	"github.com/selfware/selfware/internal/test/simtest/simproc"
 	"github.com/selfware/selfware/link"
@@ -46,7 +46,7 @@ type process struct {
 	bury    sync.Once
 	leaving atomic.Bool // it ends in peace
 
-	shipping *ship.Coordinator // nil unless the machines have stores
+	shipping *leader.Coordinator // nil unless the machines have stores
 
 	announceReturn func() // Agent.Return
 

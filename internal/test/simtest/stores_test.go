@@ -19,10 +19,10 @@ import (
 	"github.com/selfware/selfware/cluster"
 	"github.com/selfware/selfware/cluster/mux"
 	"github.com/selfware/selfware/fsm"
-	"github.com/selfware/selfware/internal/folder"
-	"github.com/selfware/selfware/internal/ship"
-	"github.com/selfware/selfware/internal/store"
-	"github.com/selfware/selfware/internal/store/plan"
+	"github.com/selfware/selfware/internal/shipping/folder"
+	"github.com/selfware/selfware/internal/shipping/leader"
+	"github.com/selfware/selfware/internal/shipping/store"
+	"github.com/selfware/selfware/internal/shipping/store/plan"
 	"github.com/selfware/selfware/tree"
 )
 
@@ -108,7 +108,7 @@ func (p *process) runStore(ctx context.Context) {
 	}
 	self := plan.Peer{ID: m.id, Address: p.self().Address}
 	local := store.NewClient(func(ctx context.Context) (net.Conn, error) { return storeHost{p}.DialStore(ctx, self) })
-	p.shipping = ship.New(ship.Config{NodeID: m.id, Cluster: p.node, Local: local, Dial: storeHost{p}.DialStore, Log: log})
+	p.shipping = leader.New(leader.Config{NodeID: m.id, Cluster: p.node, Local: local, Dial: storeHost{p}.DialStore, Log: log})
 	p.node.SetShipping(p.shipping)
 	listener, closed := p.node.StoreListener(), make(chan struct{})
 	m.store.closed = closed

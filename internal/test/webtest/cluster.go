@@ -15,7 +15,7 @@ import (
 	"github.com/selfware/selfware/access"
 	"github.com/selfware/selfware/api/web"
 	"github.com/selfware/selfware/fsm"
-	"github.com/selfware/selfware/internal/usagehistory"
+	"github.com/selfware/selfware/internal/operator/usagehistory"
 	"github.com/selfware/selfware/simulate"
 	"github.com/selfware/selfware/spec"
 	"github.com/selfware/selfware/tree"

@@ -1,0 +1,130 @@
+package source
+
+import (
+	"bytes"
+	"encoding/binary"
+	"errors"
+	"fmt"
+	"io/fs"
+	"os"
+	"path"
+	"path/filepath"
+	"slices"
+	"unicode/utf16"
+
+	"github.com/git-pkgs/gitignore"
+
+	"github.com/selfware/selfware/internal/shipping/folder"
+	"github.com/selfware/selfware/internal/textutil"
+)
+
+const (
+	ignoreFile         = ".selfwareignore"
+	maxIgnoreFileBytes = 1 << 20
+)
+
+// alwaysLeftOut are the names that are never shipped, at any depth.
+var alwaysLeftOut = []string{".git", ".hg", ".svn", ".bzr", ".jj", ".DS_Store", ignoreFile}
+
+func isAlwaysLeftOut(entry string) bool { return slices.Contains(alwaysLeftOut, path.Base(entry)) }
+
+// ignoreRules decides which entries of a local folder are left out.
+type ignoreRules struct {
+	dir       string
+	treeFiles map[string]bool // relative to dir
+	patterns  *gitignore.Matcher
+}
+
+// newIgnoreRules returns the rules for dir, which must be an absolute path without links.
+func newIgnoreRules(dir, treeFile string) *ignoreRules {
+	r := &ignoreRules{dir: dir, treeFiles: make(map[string]bool), patterns: gitignore.New("")}
+	if treeFile == "" {
+		return r
+	}
+	// If the tree file is a link, both the link and its target are left out.
+	parent, name := filepath.Split(treeFile)
+	if realParent, err := realPath(parent); err == nil {
+		r.addTreeFile(filepath.Join(realParent, name))
+	}
+	if target, err := realPath(treeFile); err == nil {
+		r.addTreeFile(target)
+	}
+	return r
+}
+
+func (r *ignoreRules) addTreeFile(file string) {
+	if relative, err := filepath.Rel(r.dir, file); err == nil {
+		r.treeFiles[relative] = true
+	}
+}
+
+// skipFunc returns the function for folder.Scan. It reads the ignore file of each folder before Scan enters that
+// folder, and calls fail if it cannot.
+func (r *ignoreRules) skipFunc(fail func(error)) folder.SkipFunc {
+	enter := func(dir string) {
+		if err := r.addIgnoreFile(dir); err != nil {
+			fail(fmt.Errorf("cannot use %q: %w", path.Join(dir, ignoreFile), err))
+		}
+	}
+	enter("")
+	return func(entry string, isDir bool) bool {
+		skip := isAlwaysLeftOut(entry) || r.treeFiles[entry] || r.patterns.MatchPath(entry, isDir)
+		if isDir && !skip {
+			enter(entry)
+		}
+		return skip
+	}
+}
+
+// addIgnoreFile adds the patterns of the ignore file in dir, if there is one. The top folder is "".
+func (r *ignoreRules) addIgnoreFile(dir string) error {
+	file := filepath.Join(r.dir, dir, ignoreFile)
+	if _, err := os.Lstat(file); errors.Is(err, fs.ErrNotExist) || errors.Is(err, fs.ErrPermission) {
+		return nil // Scan reports a folder that cannot be read
+	}
+	text, err := readIgnoreFile(file)
+	if err != nil {
+		return withoutPath(err)
+	}
+	r.patterns.AddPatterns(text, dir)
+	if bad := r.patterns.Errors(); len(bad) > 0 {
+		return fmt.Errorf("line %d: %.100q is not a pattern of gitignore(5): %q", bad[0].Line, bad[0].Pattern, bad[0].Message)
+	}
+	return nil
+}
+
+// readIgnoreFile returns the text of a file in UTF-8, with "\n" after each line. A pattern that is misread would
+// silently ship what it should keep out.
+func readIgnoreFile(file string) ([]byte, error) {
+	info, err := os.Stat(file)
+	if err != nil {
+		return nil, err
+	}
+	if !info.Mode().IsRegular() || info.Size() > maxIgnoreFileBytes {
+		return nil, fmt.Errorf("it must be a text file of at most %s", textutil.Bytes(maxIgnoreFileBytes))
+	}
+	text, err := os.ReadFile(file)
+	if err != nil {
+		return nil, err
+	}
+	switch {
+	case bytes.HasPrefix(text, []byte("\xff\xfe")):
+		text = decodeUTF16(text, binary.LittleEndian)
+	case bytes.HasPrefix(text, []byte("\xfe\xff")):
+		text = decodeUTF16(text, binary.BigEndian)
+	}
+	if bytes.IndexByte(text, 0) >= 0 {
+		return nil, errors.New("it contains a zero byte; save it as text in UTF-8")
+	}
+	text = bytes.ReplaceAll(text, []byte("\r\n"), []byte("\n"))
+	return bytes.ReplaceAll(text, []byte("\r"), []byte("\n")), nil
+}
+
+// decodeUTF16 converts text with a byte order mark, as Windows PowerShell writes it, to UTF-8 without the mark.
+func decodeUTF16(text []byte, order binary.ByteOrder) []byte {
+	var units []uint16
+	for i := 2; i+1 < len(text); i += 2 {
+		units = append(units, order.Uint16(text[i:]))
+	}
+	return []byte(string(utf16.Decode(units)))
+}

@@ -1,0 +1,134 @@
+package image
+
+import (
+	"bytes"
+	"context"
+	"fmt"
+	"io"
+	"net"
+	"net/http"
+	"net/url"
+	"strings"
+
+	"github.com/google/go-containerregistry/pkg/authn"
+	"github.com/google/go-containerregistry/pkg/name"
+	v1 "github.com/google/go-containerregistry/pkg/v1"
+	"github.com/google/go-containerregistry/pkg/v1/remote/transport"
+	"github.com/google/go-containerregistry/pkg/v1/types"
+
+	"github.com/selfware/selfware/internal/network/download"
+)
+
+// maxRegistryLookups limits the requests for the entries of an index that state no platform, such as nested indexes.
+const maxRegistryLookups = 32
+
+// registryImage is a name in a registry. It implements repository.
+type registryImage struct {
+	ctx         context.Context
+	ref         name.Reference
+	policy      download.Policy
+	loggedIn    bool
+	connections *connectionPool
+	client      *http.Client
+	scheme      string
+}
+
+// listRegistryVariants resolves a name. The variants are fetched by their digests, so a tag that moves does not affect them.
+func listRegistryVariants(ctx context.Context, ref name.Reference, policy download.Policy) ([]*variant, error) {
+	r := &registryImage{ctx: ctx, ref: ref, policy: policy}
+	login, err := authn.Resolve(ctx, authn.DefaultKeychain, ref.Context())
+	if err != nil {
+		// The error may quote the file, or the output of a credential helper.
+		return nil, fmt.Errorf("cannot read Docker's stored credentials; check Docker's config.json and the credential helper that it names, or run %s", r.loginCommand())
+	}
+	top, err := r.resolveName(login)
+	if err != nil {
+		return nil, r.explainLookupError(err)
+	}
+	walker := &indexWalker{repository: r, lookupsLeft: maxRegistryLookups}
+	if top.isIndex() {
+		return walker.listEntries(top.Manifests)
+	}
+	c, err := walker.readContents(top)
+	if err != nil {
+		return nil, err
+	}
+	return []*variant{{platform: c.platform(), open: func() (*contents, error) { return c, nil }}}, nil
+}
+
+// resolveName sets r.client, and returns the manifest or the index that the name of the image refers to.
+func (r *registryImage) resolveName(login authn.Authenticator) (*manifest, error) {
+	host := r.ref.Context().RegistryStr()
+	r.loggedIn, r.connections = login != authn.Anonymous, &connectionPool{registry: host, certificateDirs: listCertificateDirs()}
+	base := transport.NewUserAgent(registryTransport{
+		next: r.policy.Guard(r.connections), hostname: hostnameOf(host), loggedIn: r.loggedIn, lookUpHost: net.DefaultResolver.LookupNetIP,
+	}, "selfware")
+	r.client = new(http.Client)
+	err := r.policy.Retry(r.ctx, func() (err error) {
+		r.client.Transport, r.scheme, err = logIn(r.ctx, r.ref.Context(), login, base)
+		return err
+	})
+	if err != nil {
+		return nil, err
+	}
+	return r.fetchManifest(r.ref.Identifier())
+}
+
+func (r *registryImage) urlOf(kind, identifier string) string {
+	repository := r.ref.Context()
+	address := url.URL{Scheme: r.scheme, Host: repository.RegistryStr(), Path: "/v2/" + repository.RepositoryStr() + "/" + kind + "/" + identifier}
+	return address.String()
+}
+
+func (r *registryImage) readManifest(entry v1.Descriptor) (*manifest, error) {
+	if entry.Size > maxDocumentBytes {
+		return nil, errDocumentTooLarge
+	}
+	return r.fetchManifest(entry.Digest.String())
+}
+
+// fetchManifest returns the manifest or the index with a tag or a digest. A download that breaks off is repeated and not
+// resumed, because the tag may have moved.
+func (r *registryImage) fetchManifest(identifier string) (*manifest, error) {
+	digest, _ := v1.NewHash(identifier) // zero for a tag
+	accepted := []string{string(types.OCIImageIndex), string(types.OCIManifestSchema1), string(types.DockerManifestList), string(types.DockerManifestSchema2)}
+	m := new(manifest)
+	err := r.policy.Retry(r.ctx, func() error {
+		request, err := http.NewRequestWithContext(r.ctx, http.MethodGet, r.urlOf("manifests", identifier), nil)
+		if err != nil {
+			return err
+		}
+		request.Header.Set("Accept", strings.Join(accepted, ","))
+		response, err := r.client.Do(request)
+		if err != nil {
+			return err
+		}
+		defer response.Body.Close()
+		if response.StatusCode != http.StatusOK {
+			return download.StatusError(response.StatusCode)
+		}
+		return readDocument(blob{size: response.ContentLength, digest: digest, open: func() (io.ReadCloser, error) { return response.Body, nil }}, m)
+	})
+	return m, err
+}
+
+func (r *registryImage) findBlob(entry v1.Descriptor) (blob, error) {
+	return blob{size: entry.Size, digest: entry.Digest, open: func() (io.ReadCloser, error) { return r.openBlob(entry) }}, nil
+}
+
+// openBlob begins a download. A layer that the registry may not distribute has URLs of other servers.
+func (r *registryImage) openBlob(entry v1.Descriptor) (io.ReadCloser, error) {
+	if entry.Data != nil {
+		return io.NopCloser(bytes.NewReader(entry.Data)), nil
+	}
+	body, err := r.policy.Open(r.ctx, r.client, r.urlOf("blobs", entry.Digest.String()), entry.Size)
+	for _, address := range entry.URLs[:min(len(entry.URLs), maxRegistryLookups)] {
+		if err != nil && (strings.HasPrefix(address, "https://") || r.scheme == "http") {
+			body, err = r.policy.Open(r.ctx, r.client, address, entry.Size)
+		}
+	}
+	if err != nil {
+		return nil, err
+	}
+	return body, nil
+}

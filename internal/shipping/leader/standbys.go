@@ -1,0 +1,63 @@
+package leader
+
+import (
+	"maps"
+	"slices"
+
+	"github.com/selfware/selfware/fsm"
+	"github.com/selfware/selfware/placement"
+	"github.com/selfware/selfware/tree"
+)
+
+// This file chooses the standbys of a worker that has more than maxPrefetchers eligible nodes. A standby stays one for as
+// long as it is eligible and does not run the worker. Otherwise every change of the load would cause downloads. Placement
+// prefers nodes that have a child's files, so the choice stays a good prediction.
+
+// dropStaleStandbys forgets the standbys that no longer qualify, and returns the programs that have too few.
+func (c *treeCache) dropStaleStandbys(roster *fsm.Roster) (short []program) {
+	previous := c.standbys
+	c.standbys = make(map[string][]string)
+	for _, p := range c.current {
+		if !p.failsOver() || len(p.eligibleNodes(roster, maxPrefetchers+1)) <= maxPrefetchers {
+			continue
+		}
+		c.standbys[p.path] = slices.DeleteFunc(previous[p.path], func(id string) bool {
+			n := roster.Node(id)
+			return n == nil || !p.isEligible(n) || c.hosts[p.path][id] > 0
+		})
+		if len(c.standbys[p.path]) < standbyCount {
+			short = append(short, p)
+		}
+	}
+	return short
+}
+
+// addStandbys asks placement for further standbys of the programs.
+func (c *treeCache) addStandbys(programs []program, in placement.Input) {
+	for range standbyCount {
+		programs = slices.DeleteFunc(programs, func(p program) bool { return len(c.standbys[p.path]) >= standbyCount })
+		reqs := make([]tree.Request, len(programs))
+		for i, p := range programs {
+			// Placement considers files only for a child that has run before, so Last must not be empty.
+			reqs[i] = tree.Request{Ref: tree.Ref{Path: p.path}, Placement: p.spec.Placement, Files: p.files(), Last: "elsewhere"}
+			reqs[i].Avoid = slices.AppendSeq(slices.Clone(c.standbys[p.path]), maps.Keys(c.hosts[p.path]))
+		}
+		for i, result := range placement.Choose(reqs, in) {
+			if path := reqs[i].Path; result.Node != "" && !slices.Contains(reqs[i].Avoid, result.Node) {
+				c.standbys[path] = append(c.standbys[path], result.Node)
+			}
+		}
+	}
+}
+
+// placementNodes describes the nodes for the choice of standbys. The result stays valid after the View.
+func placementNodes(v fsm.View) []placement.Node {
+	var nodes []placement.Node
+	for _, n := range v.Roster().All() {
+		nodes = append(nodes, placement.Node{
+			ID: n.ID, Name: n.Name, Labels: n.Labels, CPU: n.CPU, Memory: n.Memory, Eligible: n.Eligible(),
+			Used: placement.Used(v.Used(n.ID)),
+		})
+	}
+	return nodes
+}

@@ -1,0 +1,136 @@
+package leader
+
+import (
+	"errors"
+	"fmt"
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/selfware/selfware/fsm"
+	"github.com/selfware/selfware/internal/shipping/store/plan"
+	"github.com/selfware/selfware/internal/wait"
+	"github.com/selfware/selfware/tree"
+)
+
+const (
+	// A transfer is aborted if one of its stores has not answered for this long. In the final phase a worker is down.
+	finalPatience   = 10 * time.Second
+	copyingPatience = time.Minute
+	// stepRetry is the delay before a step that the log refused is considered again.
+	stepRetry = 100 * time.Millisecond
+)
+
+// transferSteps has what the leader knows about transfers besides the state and the reports.
+type transferSteps struct {
+	mu sync.Mutex
+	// submitting has the generations of the transfers for which a step is on its way into the log.
+	submitting map[uint64]bool
+	// imports has the imports that handlers on this leader own, by the name of the volume.
+	imports map[string]*ownedImport
+}
+
+// ownedImport is an import whose archive this leader receives.
+type ownedImport struct {
+	// streamed is the generation of the import once the whole archive has been passed on.
+	streamed uint64
+	// abortedWhy is the reason that the leader gave when it aborted the import.
+	abortedWhy string
+}
+
+// advanceTransfers submits the steps that are due. The caller holds term.refreshing.
+func (t *term) advanceTransfers(s *snapshot) {
+	t.steps.mu.Lock()
+	defer t.steps.mu.Unlock()
+	for _, transfer := range s.volumes.transfers {
+		owner := t.steps.imports[transfer.Volumes[0]]
+		op, why := nextStep(s, transfer, owner)
+		if op == "" || t.steps.submitting[transfer.Generation] {
+			continue
+		}
+		if owner != nil && transfer.Kind == fsm.TransferImport {
+			owner.abortedWhy = why
+		}
+		t.steps.submitting[transfer.Generation] = true
+		t.wg.Go(func() { t.submitStep(fsm.VolumeChange{Op: op, Transfer: transfer.Generation, Why: why}) })
+	}
+}
+
+func (t *term) submitStep(step fsm.VolumeChange) {
+	_, err := t.c.cfg.Cluster.Submit(t.ctx, fsm.Command{Type: fsm.TypeVolume, Volume: &step})
+	if err != nil && !errors.Is(err, tree.ErrStale) && t.ctx.Err() == nil {
+		t.c.cfg.Log.Warn("cannot advance a transfer of volumes", "step", step.Op, "generation", step.Transfer, "why", err)
+	}
+	if err != nil {
+		wait.Sleep(t.ctx, stepRetry)
+	}
+	t.refresh() // first, so that the step is not taken again from an older snapshot
+	t.steps.mu.Lock()
+	delete(t.steps.submitting, step.Transfer)
+	t.steps.mu.Unlock()
+	wait.Wake(t.wake)
+}
+
+// nextStep returns the step of a transfer that the reports call for, if any, and the reason for an abort. owner is nil
+// unless a handler on this leader imports the transfer's volume.
+func nextStep(s *snapshot, t fsm.Transfer, owner *ownedImport) (op fsm.VolumeOp, why string) {
+	report := s.store(t.To).transferOf(t.Generation)
+	isImport := t.Kind == fsm.TransferImport
+	switch {
+	case t.Phase == fsm.TransferChoosing:
+		return "", ""
+	case isImport && owner == nil:
+		return fsm.VolumeAbort, "the connection that sent the archive has ended"
+	case report.Failed != "" && t.Kind != fsm.TransferCreate:
+		return fsm.VolumeAbort, s.nodeName(t.To) + ": " + report.Failed
+	case report.Ready && t.Phase == fsm.TransferFinal && (!isImport || owner.streamed == t.Generation):
+		return fsm.VolumeCommit, ""
+	case t.Kind == fsm.TransferCreate: // it would only begin again
+		return "", ""
+	}
+	patience := copyingPatience
+	if t.Phase == fsm.TransferFinal {
+		patience = finalPatience
+	}
+	for _, id := range []string{t.To, t.From} {
+		switch st := s.store(id); {
+		case st.unusable:
+			return fsm.VolumeAbort, s.nodeName(id) + ": " + st.failure
+		case st.failingFor >= patience:
+			return fsm.VolumeAbort, fmt.Sprintf("the store of %s does not answer: %s", s.nodeName(id), st.failure)
+		}
+	}
+	if t.Phase != fsm.TransferCopying {
+		return "", ""
+	}
+	switch has, why := targetHasFiles(s, t); {
+	case why != "":
+		return fsm.VolumeAbort, why
+	case has && report.Copied:
+		return fsm.VolumeCopied, ""
+	}
+	return "", ""
+}
+
+// targetHasFiles reports whether the target of a move has the files of the volumes' worker. It returns a reason if the
+// target will not get them.
+func targetHasFiles(s *snapshot, t fsm.Transfer) (has bool, whyNever string) {
+	program, st := s.volumes.programs[t.Generation], s.store(t.To)
+	if !isShipped(program) {
+		return true, ""
+	}
+	if st.report == nil {
+		return false, ""
+	}
+	needed, found := foldersFor(tree.TreeName(t.Volumes[0]), program.ShippedFolders(), st.arch())
+	missing := slices.DeleteFunc(needed, func(f plan.Folder) bool { return st.have[f] })
+	switch n := nodeProgress(s, t.To, missing); {
+	case !found:
+		return false, fmt.Sprintf("the worker has no files for %s, the architecture of %s", st.arch(), n.Name)
+	case n.NoSpace:
+		return false, "the worker's files do not fit on " + n.describe()
+	case s.hasAllReports() && slices.ContainsFunc(missing, func(f plan.Folder) bool { return len(s.holders(f)) == 0 }):
+		return false, "no reachable node has the worker's files"
+	}
+	return len(missing) == 0, ""
+}

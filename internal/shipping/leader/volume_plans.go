@@ -1,0 +1,153 @@
+package leader
+
+import (
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/selfware/selfware/fsm"
+	"github.com/selfware/selfware/internal/shipping/store/plan"
+	"github.com/selfware/selfware/tree"
+)
+
+// volumeState is the replicated state of volumes. It is immutable.
+type volumeState struct {
+	volumes   []fsm.Volume
+	transfers []fsm.Transfer
+	removed   []fsm.RemovedVolume
+	last      uint64
+	// recordsMarks is set from level 3 on.
+	recordsMarks bool
+	// programs has the program of the worker whose volumes a move takes, by the generation of the move.
+	programs map[uint64]*tree.Program
+}
+
+// readVolumes returns the current state of volumes. It returns previous if nothing has changed.
+func readVolumes(v fsm.View, previous *volumeState) *volumeState {
+	s := volumeState{volumes: v.Volumes(), transfers: v.Transfers(), removed: v.RemovedVolumes(), last: v.LastGeneration(), programs: movingPrograms(v)}
+	s.recordsMarks = v.Level() >= fsm.VolumeMarks.NeedsLevel().Level
+	if s.recordsMarks == previous.recordsMarks && isSameSlice(s.volumes, previous.volumes) && isSameSlice(s.transfers, previous.transfers) && isSameSlice(s.removed, previous.removed) &&
+		s.last == previous.last && maps.Equal(s.programs, previous.programs) {
+		return previous
+	}
+	return new(s)
+}
+
+// isSameSlice reports whether two slices that are never modified are the same.
+func isSameSlice[Element any](a, b []Element) bool {
+	return len(a) == len(b) && (len(a) == 0 || &a[0] == &b[0])
+}
+
+// movingPrograms returns volumeState.programs.
+func movingPrograms(v fsm.View) map[uint64]*tree.Program {
+	if len(v.Transfers()) == 0 {
+		return nil
+	}
+	moves := make(map[string]uint64)
+	for _, t := range v.Transfers() {
+		if t.Kind == fsm.TransferMove {
+			moves[t.Volumes[0]] = t.Generation
+		}
+	}
+	programs, users := make(map[uint64]*tree.Program), make(map[uint64]string)
+	for path, names := range v.VolumesByPath() {
+		for _, name := range names {
+			// A volume has two users while the previous one stops. The choice must not depend on the order of the map.
+			if generation, moving := moves[name]; moving && path > users[generation] {
+				users[generation], programs[generation] = path, v.Tree(tree.TreeName(path)).Program(path)
+			}
+		}
+	}
+	return programs
+}
+
+func (s *volumeState) isUsed() bool { return len(s.volumes)+len(s.transfers) > 0 }
+
+// find returns the volume with a full name, or the zero value.
+func (s *volumeState) find(name string) fsm.Volume {
+	i, exists := slices.BinarySearchFunc(s.volumes, name, func(v fsm.Volume, name string) int { return strings.Compare(v.Name, name) })
+	if !exists {
+		return fsm.Volume{}
+	}
+	return s.volumes[i]
+}
+
+func (s *volumeState) hasTransfer(generation uint64) bool {
+	return slices.ContainsFunc(s.transfers, func(t fsm.Transfer) bool { return t.Generation == generation })
+}
+
+// usedBy returns the existing volumes of all instances of a worker.
+func (s *volumeState) usedBy(p program) (volumes []fsm.Volume) {
+	for _, wanted := range p.spec.Program.Volumes {
+		name := wanted.FullName(tree.TreeName(p.path), "")
+		for _, v := range s.volumes {
+			if v.Name == name || strings.HasPrefix(v.Name, name+"/") {
+				volumes = append(volumes, v)
+			}
+		}
+	}
+	return volumes
+}
+
+// involvedNodes returns the ids of the nodes that are the home of a volume or the target of a transfer.
+func (s *volumeState) involvedNodes() map[string]bool {
+	ids := make(map[string]bool)
+	for _, v := range s.volumes {
+		ids[v.Home] = true
+	}
+	for _, t := range s.transfers {
+		ids[t.To] = ids[t.To] || t.Phase != fsm.TransferChoosing
+	}
+	return ids
+}
+
+// planFor returns the part of a node's plan that is about volumes.
+func (s *volumeState) planFor(node string, roster *fsm.Roster) plan.Volumes {
+	p := plan.Volumes{LastGeneration: s.last}
+	for _, v := range s.volumes {
+		p.All = append(p.All, volumeFor(node, v))
+		p.RecordsMarks = p.RecordsMarks || s.recordsMarks && v.Home == node
+		if home := roster.Node(v.Home); home == nil || home.State != fsm.NodeAlive {
+			p.HomeIsDown = append(p.HomeIsDown, v.Name)
+		}
+	}
+	for _, v := range s.removed {
+		p.Removed = append(p.Removed, plan.Volume{Name: v.Name, ID: v.ID})
+	}
+	for _, t := range s.transfers {
+		switch {
+		case t.Phase == fsm.TransferChoosing:
+		case t.To == node:
+			incoming := transferFor(t, p.All, roster.Node(t.From))
+			incoming.Program = s.programs[t.Generation]
+			p.Incoming = append(p.Incoming, incoming)
+		case t.From == node:
+			p.Outgoing = append(p.Outgoing, transferFor(t, p.All, roster.Node(t.To)))
+		}
+	}
+	return p
+}
+
+func volumeFor(node string, v fsm.Volume) plan.Volume {
+	p := plan.Volume{Name: v.Name, ID: v.ID, Generation: v.Generation, Here: v.Home == node}
+	if p.Here {
+		p.Mark, p.AcceptsOlder = v.Mark, v.AcceptsOlder
+	}
+	return p
+}
+
+// transferFor describes a transfer to one of its nodes. other is its other node, and may be nil.
+func transferFor(t fsm.Transfer, all []plan.Volume, other *fsm.Node) plan.Transfer {
+	p := plan.Transfer{Generation: t.Generation, Kind: plan.TransferKind(t.Kind), Final: t.Phase == fsm.TransferFinal}
+	if other != nil {
+		p.Peer = peerOf(other)
+	}
+	for _, name := range t.Volumes {
+		volume := plan.Volume{Name: name, ID: t.Generation}
+		if i := slices.IndexFunc(all, func(v plan.Volume) bool { return v.Name == name }); i >= 0 {
+			volume = all[i]
+		}
+		p.Volumes = append(p.Volumes, volume)
+	}
+	return p
+}

@@ -1,0 +1,56 @@
+package store
+
+import (
+	"bytes"
+	"context"
+	"io"
+	"net/http"
+
+	"github.com/selfware/selfware/internal/shipping/volume"
+)
+
+// ImportVolume sends a tar archive into the incoming transfer with this generation, and returns when the transfer is
+// ready to be committed. If the store refuses the archive, the error is ErrConflict.
+func (c *Client) ImportVolume(ctx context.Context, generation uint64, archive io.Reader) error {
+	calls := &volumeCalls{transport: c.transport}
+	return calls.withKind(volume.Import(ctx, &http.Client{Transport: calls}, baseURL, generation, archive))
+}
+
+// ExportVolume returns a tar archive of a volume, which must have this generation. The reader returns io.EOF only if the
+// archive is complete. If the store refuses, the error is ErrConflict.
+func (c *Client) ExportVolume(ctx context.Context, name string, generation uint64) (io.ReadCloser, error) {
+	calls := &volumeCalls{transport: c.transport}
+	archive, err := volume.Export(ctx, &http.Client{Transport: calls}, baseURL, name, generation)
+	return archive, calls.withKind(err)
+}
+
+// NoteVolumeUse tells the node's own store that children have started or exited on the volumes at paths. If awaitMarks is
+// set, it returns when the leader has recorded the marks of all volumes.
+func (c *Client) NoteVolumeUse(ctx context.Context, paths []string, awaitMarks bool) error {
+	data, err := encodeMessage(volumeUse{Paths: paths, Wait: awaitMarks})
+	if err != nil {
+		return err
+	}
+	return c.postOnly(ctx, pathVolumeUse, bytes.NewReader(data))
+}
+
+// volumeCalls carries a request of package volume, and remembers the status of the answer.
+type volumeCalls struct {
+	transport http.RoundTripper
+	status    int
+}
+
+func (v *volumeCalls) RoundTrip(r *http.Request) (*http.Response, error) {
+	resp, err := v.transport.RoundTrip(r)
+	if err == nil {
+		v.status = resp.StatusCode
+	}
+	return resp, err
+}
+
+func (v *volumeCalls) withKind(err error) error {
+	if kind := kindOfStatus(v.status); kind != nil && err != nil {
+		return errorf(kind, "%v", err)
+	}
+	return err
+}

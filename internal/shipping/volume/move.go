@@ -1,0 +1,223 @@
+package volume
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"time"
+
+	"github.com/selfware/selfware/internal/shipping/folder"
+	"github.com/selfware/selfware/internal/shipping/store/plan"
+	"github.com/selfware/selfware/internal/wait"
+)
+
+// This file has the target's side of a move.
+
+const (
+	maxEarlyPasses = 3
+	// After a pass that took less than quickPass, another early pass would not shorten the downtime by much.
+	quickPass = 200 * time.Millisecond
+	// An early pass is retried for earlyPatience while the source cannot be reached, and the last pass for finalPatience.
+	earlyPatience = 30 * time.Second
+	finalPatience = 10 * time.Second
+	passRetryWait = 200 * time.Millisecond
+)
+
+// mover copies the volumes of a move.
+type mover struct {
+	*job
+	volumes []plan.Volume
+	mirrors []*mirror
+	source  sourceClient
+	space   spaceGuard
+	passes  int
+	// received counts the bytes of all blocks.
+	received int64
+}
+
+// copyFromSource makes all passes of a move. It returns nil when the job's folders are verified and synced copies of the
+// sealed volumes.
+func (j *job) copyFromSource(volumes []plan.Volume) error {
+	if program := j.transfer.Program; program != nil {
+		if err := j.m.cfg.CanStart(j.ctx, program); err != nil {
+			return fmt.Errorf("the target cannot start the program: %w", err)
+		}
+	}
+	if err := j.makeFolders(volumes); err != nil {
+		return err
+	}
+	mv := &mover{job: j, volumes: volumes, source: sourceClient{job: j}, space: spaceGuard{free: j.m.cfg.Free}}
+	err := mv.copyUntilFinal()
+	if err == nil {
+		err = mv.passWithRetries(j.ctx, true)
+	}
+	for _, c := range mv.mirrors {
+		c.close()
+	}
+	if errors.Is(err, errSync) {
+		for _, v := range volumes {
+			err = errors.Join(err, j.m.discardCopy(j.dir(v))) // after a failed sync, the copy may differ from what is on the disk
+		}
+	}
+	return err
+}
+
+// isFinalLocked reports whether the plan calls for the last pass.
+func (j *job) isFinalLocked() bool {
+	t, _ := findTransfer(j.m.plan.Incoming, j.transfer.Generation)
+	return t.Final
+}
+
+// copyUntilFinal makes the early passes, and returns nil as soon as the plan calls for the last pass.
+func (mv *mover) copyUntilFinal() error {
+	if mv.transfer.Final {
+		return nil
+	}
+	early, stop := context.WithCancel(mv.ctx)
+	defer stop()
+	mv.m.goroutines.Go(func() {
+		mv.m.waitUntil(early, mv.isFinalLocked)
+		stop()
+	})
+	var err error
+	mv.m.cfg.InBackground(func() { err = mv.makeEarlyPasses(early) })
+	if err != nil && !errors.Is(err, context.Canceled) {
+		return err
+	}
+	<-early.Done()
+	return mv.ctx.Err()
+}
+
+func (mv *mover) makeEarlyPasses(ctx context.Context) error {
+	select {
+	case mv.m.copyTurn <- struct{}{}:
+		defer func() { <-mv.m.copyTurn }()
+	case <-ctx.Done():
+		return ctx.Err()
+	}
+	var previous time.Duration
+	for {
+		start := time.Now()
+		if err := mv.passWithRetries(ctx, false); err != nil {
+			return err
+		}
+		// The last pass does the same work as this one: it hashes what cannot be skipped, and copies what has changed.
+		took := max(time.Since(start), time.Millisecond)
+		if took < quickPass || mv.passes == maxEarlyPasses || mv.passes > 1 && took > previous*3/4 {
+			mv.updateReport(func(r *plan.TransferReport) { r.Copied, r.Estimate = true, took })
+			return nil
+		}
+		previous = took
+	}
+}
+
+func (mv *mover) passWithRetries(ctx context.Context, final bool) error {
+	patience := earlyPatience
+	if final {
+		patience = finalPatience
+	}
+	mv.passes++
+	mv.updateReport(func(r *plan.TransferReport) { r.Pass, r.Done, r.Total = mv.passes, 0, 0 })
+	for _, v := range mv.volumes[len(mv.mirrors):] {
+		c, err := openMirror(ctx, mv.dataDir(v), mv.m.backgroundUnless(final))
+		if err != nil {
+			return err
+		}
+		mv.mirrors = append(mv.mirrors, c)
+	}
+	var failingSince time.Time
+	for mv.source.lastAnswer = time.Now(); ; {
+		received := mv.received
+		err := mv.copyEachVolume(ctx, final)
+		if _, retry := errors.AsType[linkError](err); !retry {
+			return err
+		}
+		if failingSince.IsZero() || mv.received > received {
+			failingSince = mv.source.lastAnswer
+		}
+		if ctx.Err() == nil && time.Since(failingSince) >= patience {
+			return err
+		}
+		if !wait.Sleep(ctx, passRetryWait) {
+			return ctx.Err()
+		}
+	}
+}
+
+// copyEachVolume copies each volume once. After a linkError, or the end of ctx, the mirrors are fit for another pass.
+func (mv *mover) copyEachVolume(ctx context.Context, final bool) error {
+	scans := make([]remoteScan, len(mv.volumes))
+	var growth int64
+	for i, v := range mv.volumes {
+		scan, err := mv.source.fetchManifest(ctx, v.Name, final)
+		if err != nil {
+			return fmt.Errorf("%s: %w", v.Name, err)
+		}
+		scans[i], growth = scan, growth+mv.mirrors[i].extraSpaceFor(scan.manifest)
+	}
+	if err := (&spaceGuard{free: mv.m.cfg.Free}).take(growth); err != nil {
+		return err
+	}
+	missing := make([]folder.BlockSet, len(scans))
+	var total int64
+	for i, scan := range scans {
+		var err error
+		missing[i], err = mv.mirrors[i].reshape(mv.ctx, scan.manifest) // not ctx, because an interrupted reshape cannot be resumed
+		if err != nil {
+			return fmt.Errorf("%s: %w", scan.volume, err)
+		}
+		total += scan.index.Bytes(missing[i])
+	}
+	mv.updateReport(func(r *plan.TransferReport) { r.Done, r.Total = 0, total })
+	for i, scan := range scans {
+		if err := mv.completeMirror(ctx, mv.mirrors[i], scan, missing[i]); err != nil {
+			return fmt.Errorf("%s: %w", scan.volume, err)
+		}
+	}
+	return nil
+}
+
+func (mv *mover) completeMirror(ctx context.Context, c *mirror, scan remoteScan, missing folder.BlockSet) error {
+	if missing.Len() > 0 {
+		if err := mv.receiveBlocks(ctx, c, scan, missing); err != nil {
+			return err
+		}
+	}
+	if err := writeRecord(c.root, scan.record); err != nil {
+		return err
+	}
+	if err := c.setAttributesAndSync(mv.m.syncData); err != nil || !scan.final {
+		return err
+	}
+	return c.verify(ctx, scan.manifest)
+}
+
+func (mv *mover) receiveBlocks(ctx context.Context, c *mirror, scan remoteScan, missing folder.BlockSet) error {
+	stream, err := mv.source.fetchBlocks(ctx, scan, missing)
+	if err != nil {
+		return err
+	}
+	defer stream.Close()
+	for decoder := folder.NewDecoder(stream); ; {
+		number, data, err := decoder.Next()
+		if errors.Is(err, io.EOF) {
+			return nil
+		}
+		if err != nil {
+			return err
+		}
+		if !missing.Has(number) || len(data) != scan.index.Block(number).Len {
+			return fmt.Errorf("%w: block %d is not one that was requested", folder.ErrBadStream, number)
+		}
+		b, hash := scan.index.Block(number), folder.HashBlock(data)
+		if scan.final && hash != b.Hash {
+			return fmt.Errorf("%q changed during the last pass", scan.manifest.Entries[b.Entry].Path)
+		}
+		if err := c.writeBlock(b, data, hash, &mv.space); err != nil {
+			return err
+		}
+		mv.received += int64(len(data))
+		mv.addProgress(int64(len(data)))
+	}
+}

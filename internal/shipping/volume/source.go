@@ -1,0 +1,229 @@
+package volume
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"net/http"
+	"os"
+	"slices"
+	"time"
+
+	"golang.org/x/sys/unix"
+
+	"github.com/selfware/selfware/internal/process/linux"
+	"github.com/selfware/selfware/internal/shipping/folder"
+	"github.com/selfware/selfware/internal/shipping/store/plan"
+	"github.com/selfware/selfware/tree"
+)
+
+// This file has the source's side of a move. In each pass the target asks for a manifest, and then for blocks of it.
+//
+// If the request for a manifest has full=true, the answer begins with a line that has the volume's ownerRecord, and the
+// manifest has pipes and devices. Version 0.3 neither sends that parameter nor respects it.
+
+// sourcePlanTimeout is how long the source waits for the plan that allows a request. The target then asks again.
+const sourcePlanTimeout = 2 * time.Second
+
+type scanKey struct {
+	generation uint64 // of the move
+	volume     string
+}
+
+// scanResult is the latest scan of an outgoing volume. It is never modified.
+type scanResult struct {
+	// id is the target's name for the scan.
+	id          string
+	final, full bool
+	manifest    *folder.Manifest
+	settled     map[inode]settledFile
+}
+
+// outgoingVolume returns the volume that a request names, if the plan moves it to the caller.
+func (m *Manager) outgoingVolume(r request, final bool) (plan.Volume, error) {
+	ctx, cancel := context.WithTimeout(r.Context(), sourcePlanTimeout)
+	defer cancel()
+	var t plan.Transfer
+	planned := m.waitUntil(ctx, func() (exists bool) {
+		t, exists = findTransfer(m.plan.Outgoing, r.generation)
+		return exists && (t.Final || !final)
+	})
+	if !planned {
+		return plan.Volume{}, errNotPlanned
+	}
+	i := slices.IndexFunc(t.Volumes, func(v plan.Volume) bool { return v.Name == r.volume })
+	if i < 0 || !tree.ValidVolumeName(r.volume) || r.caller.Node == "" || t.Peer.ID != r.caller.Node {
+		return plan.Volume{}, errors.New("only the target of a move may read a volume")
+	}
+	return t.Volumes[i], nil
+}
+
+func (m *Manager) serveManifest(w http.ResponseWriter, r request) error {
+	result := &scanResult{id: r.URL.Query().Get("scan"), final: r.final, full: r.URL.Query().Get("full") == "true"}
+	v, err := m.outgoingVolume(r, result.final)
+	if err != nil {
+		return err
+	}
+	sendFrames(r.Context(), w, func(out io.Writer) error {
+		if err := m.scanOutgoing(r.Context(), v, r.generation, result); err != nil {
+			return err
+		}
+		if result.full {
+			if err := sendRecord(out, Path(m.cfg.Place.Store, v.Name)); err != nil {
+				return err
+			}
+		}
+		encoded, err := result.manifest.Encode()
+		if err == nil {
+			_, err = out.Write(encoded)
+		}
+		return err
+	})
+	return nil
+}
+
+func sendRecord(out io.Writer, data string) error {
+	record, err := readRecord(data)
+	if err != nil {
+		return err
+	}
+	return json.NewEncoder(out).Encode(record)
+}
+
+// scanOutgoing completes result, and keeps it for the requests that follow.
+func (m *Manager) scanOutgoing(ctx context.Context, v plan.Volume, move uint64, result *scanResult) (err error) {
+	if _, err := m.waitInstalled(ctx, v.Name, v.Generation); err != nil {
+		return err
+	}
+	if result.final {
+		if err := m.sealCopy(v, move); err != nil {
+			return fmt.Errorf("cannot seal the volume: %w", err)
+		}
+		if err := m.waitUnused(ctx, v.Name); err != nil {
+			return err
+		}
+	}
+	key, dir := scanKey{move, v.Name}, Path(m.cfg.Place.Store, v.Name)
+	s := &scanner{live: !result.final, settleTime: m.settleTime, inBackground: m.backgroundUnless(result.final)}
+	if !result.final && canSettleFiles(dir) {
+		s.settled = map[inode]settledFile{}
+	}
+	m.mu.Lock()
+	if previous := m.scans[key]; previous != nil {
+		s.earlier = previous.settled
+	}
+	m.mu.Unlock()
+	result.manifest, err = s.scan(ctx, dir)
+	if err != nil {
+		return err
+	}
+	if !result.full {
+		removeEntries(result.manifest, folder.Kind.IsSpecial)
+	}
+	result.settled = s.settled
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	if _, exists := findTransfer(m.plan.Outgoing, move); exists {
+		m.scans[key] = result
+	}
+	return nil
+}
+
+// sealCopy writes the generation of a move into the volume's stamp. A worker whose order is older than the move then
+// cannot start on the volume.
+func (m *Manager) sealCopy(v plan.Volume, move uint64) error {
+	m.diskMu.Lock()
+	defer m.diskMu.Unlock()
+	s, err := m.cfg.Place.installedStamp(v.Name, v.Generation)
+	if err != nil {
+		return err
+	}
+	home := homeDir(m.cfg.Place.Store, v.Name)
+	if s.Sealed >= move {
+		return linux.SyncDir(home) // an earlier process may have been killed before it synced the seal
+	}
+	s.Sealed = move
+	return writeStamp(home, s)
+}
+
+func (m *Manager) serveBlocks(w http.ResponseWriter, r request) error {
+	if _, err := m.outgoingVolume(r, false); err != nil {
+		return err
+	}
+	body, err := io.ReadAll(http.MaxBytesReader(w, r.Body, int64(folder.MaxBlocks)+1))
+	if err != nil {
+		return err
+	}
+	var wanted folder.BlockSet
+	if err := wanted.UnmarshalBinary(body); err != nil {
+		return err
+	}
+	m.mu.Lock()
+	result := m.scans[scanKey{r.generation, r.volume}]
+	m.mu.Unlock()
+	if result == nil || result.id != r.URL.Query().Get("scan") {
+		return errNotPlanned // this store has restarted, so the target must begin the pass again
+	}
+	root, err := os.OpenRoot(Path(m.cfg.Place.Store, r.volume))
+	if err != nil {
+		return err
+	}
+	defer root.Close()
+	sendFrames(r.Context(), w, func(out io.Writer) error { return sendBlocks(root, result, wanted, out) })
+	return nil
+}
+
+// sendBlocks sends blocks as they are now; the target hashes them. Before the last pass it leaves out those that are gone.
+func sendBlocks(root *os.Root, result *scanResult, wanted folder.BlockSet, out io.Writer) error {
+	index, encoder := folder.NewIndex(result.manifest), folder.NewEncoder(out, folder.Fastest)
+	buffer := make([]byte, folder.BlockSize)
+	file := &currentFile{open: func(name string) (*os.File, error) { return root.OpenFile(name, os.O_RDONLY|unix.O_NONBLOCK, 0) }}
+	defer file.close()
+	for number := range wanted.All() {
+		if number >= index.Len() {
+			return folder.ErrUnknownBlock
+		}
+		b := index.Block(number)
+		name := result.manifest.Entries[b.Entry].Path
+		f, err := file.get(name)
+		if err == nil {
+			_, err = f.ReadAt(buffer[:b.Len], b.Offset)
+		}
+		if err != nil && (result.final || errors.Is(err, unix.EIO)) {
+			return readError(name, err)
+		}
+		if err != nil {
+			continue
+		}
+		if err := encoder.Write(number, buffer[:b.Len]); err != nil {
+			return err
+		}
+	}
+	return encoder.Close()
+}
+
+// currentFile keeps one file open, for blocks that come in the order of a manifest.
+type currentFile struct {
+	open func(name string) (*os.File, error)
+	name string
+	file *os.File
+}
+
+func (c *currentFile) get(name string) (_ *os.File, err error) {
+	if c.file == nil || c.name != name {
+		c.close()
+		c.name = name
+		c.file, err = c.open(name)
+	}
+	return c.file, err
+}
+
+// close ignores errors. Those of writes are reported by the sync that follows.
+func (c *currentFile) close() {
+	if c.file != nil {
+		c.file.Close()
+		c.file = nil
+	}
+}

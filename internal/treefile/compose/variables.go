@@ -1,0 +1,148 @@
+package compose
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"path/filepath"
+	"strconv"
+	"strings"
+
+	"github.com/selfware/selfware/internal/treefile/composeenv"
+)
+
+const projectNameVariable = "COMPOSE_PROJECT_NAME"
+
+// scope is the project itself, or a project that it includes. Each has its own folder and variables.
+type scope struct {
+	*loader
+	dir        string
+	lookUp     composeenv.LookUp // finds a variable in the environment or in .env
+	inDotenv   composeenv.LookUp // finds a variable only in .env
+	includedBy []string          // the files on the way from the input to this scope
+	depth      int               // the number of includes on that way
+	extended   map[string]*Value // the files that extends has read, by absolute path
+}
+
+// newScope returns a scope with the variables of some env files. The variables in outer take precedence.
+func (l *loader) newScope(dir string, outer composeenv.LookUp, envFiles []string) *scope {
+	values, fileOf := make(map[string]string), make(map[string]string)
+	for _, path := range envFiles {
+		name := l.relativePath(path)
+		entries, err := l.parseEnvFile(path, outer, composeenv.FromMap(values))
+		if err != nil {
+			l.addProblem(name, err.Error())
+		}
+		for _, e := range entries {
+			if !e.IsBare {
+				values[e.Name], fileOf[e.Name] = e.Value, name
+			}
+		}
+	}
+	lookUpInFiles := func(name string) (string, bool) {
+		value, isSet := values[name]
+		if isSet {
+			l.addRemark("${%s} is filled in from %s.", name, fileOf[name])
+		}
+		return value, isSet
+	}
+	return &scope{loader: l, dir: dir, lookUp: composeenv.FirstOf(outer, lookUpInFiles), inDotenv: composeenv.FromMap(values), extended: make(map[string]*Value)}
+}
+
+func (l *loader) parseEnvFile(path string, overrides, earlier composeenv.LookUp) ([]composeenv.Entry, error) {
+	text, err := l.readText(path)
+	if err != nil {
+		return nil, err
+	}
+	entries, err := composeenv.Parse(text, overrides, earlier)
+	if errors.Is(err, composeenv.ErrTooLarge) {
+		l.countWork(maxWork / 4) // more than the text that was produced
+	}
+	for _, e := range entries {
+		l.countWork(workPerValue + len(e.Value))
+	}
+	return entries, err
+}
+
+// dotenvPaths returns the env files that hold the variables of the project.
+func (l *loader) dotenvPaths() (paths []string) {
+	if list, _ := l.lookUpEnvironment("COMPOSE_ENV_FILES"); list != "" {
+		for name := range strings.SplitSeq(list, ",") {
+			paths = append(paths, joinUnlessAbs(l.Dir, name))
+		}
+		return paths
+	}
+	setting, _ := l.lookUpEnvironment("COMPOSE_DISABLE_ENV_FILE")
+	if isDisabled, err := strconv.ParseBool(setting); err == nil && isDisabled {
+		return nil
+	}
+	return dotenvIn(l.Dir)
+}
+
+// dotenvIn returns the path of .env in a folder, if that file exists.
+func dotenvIn(dir string) []string {
+	if path := filepath.Join(dir, ".env"); fileExists(path) {
+		return []string{path}
+	}
+	return nil
+}
+
+// lookUpEnvironment finds a variable in the environment, and records that the project depends on it.
+func (l *loader) lookUpEnvironment(name string) (string, bool) {
+	value, isSet := l.LookUpEnv(name)
+	if isSet {
+		l.project.Environment[name] = value
+		l.addRemark("${%s} is filled in from the environment of the import.", name)
+	}
+	return value, isSet
+}
+
+func (s *scope) valueOf(name string) string {
+	value, _ := s.lookUp(name)
+	return value
+}
+
+// setProjectName finds the name of the project, and makes it available as a variable.
+func (s *scope) setProjectName(documents []*Value) {
+	name := s.valueOf(projectNameVariable)
+	for i := len(documents) - 1; i >= 0 && name == ""; i-- {
+		name = s.interpolateText(documents[i].Get("name"))
+	}
+	s.project.Name = name
+	normalized := strings.Map(func(r rune) rune {
+		if r >= 'a' && r <= 'z' || r >= '0' && r <= '9' || r == '_' || r == '-' {
+			return r
+		}
+		return -1
+	}, strings.ToLower(cmp.Or(name, filepath.Base(s.dir))))
+	s.project.NormalizedName = strings.TrimLeft(normalized, "_-")
+	s.lookUp = composeenv.FirstOf(composeenv.FromMap(map[string]string{projectNameVariable: s.project.NormalizedName}), s.lookUp)
+}
+
+// interpolateAll replaces the variables in all values, but not in keys.
+func (s *scope) interpolateAll(v *Value) {
+	v.Text = s.interpolateText(v)
+	for _, item := range v.Items {
+		s.interpolateAll(item)
+	}
+}
+
+// interpolateText returns the text of v with its variables replaced. If the syntax is wrong, the text stays.
+func (s *scope) interpolateText(v *Value) string {
+	if !strings.Contains(v.Text, "$") || s.work > maxWork {
+		return v.Text
+	}
+	in := composeenv.Interpolator{LookUp: s.lookUp, OnMissing: func(name string) {
+		s.addProblem(fmt.Sprintf("${%s}", name), "it is empty, since neither the environment nor .env had it during the import")
+	}}
+	text, err := in.Interpolate(v.Text)
+	switch {
+	case errors.Is(err, composeenv.ErrTooLarge):
+		s.countWork(maxWork)
+	case err != nil:
+		s.addProblem(v.labelWithPosition("a variable"), err.Error())
+		return v.Text
+	}
+	s.countWork(len(text))
+	return text
+}
