@@ -179,7 +179,7 @@ lint-source:
 	$(GO) test -count=1 -skip Vulnerabilities ./internal/test/lint
 
 # The library beside suture, and functions beside processes, each pair in the same run;
-# docs/reference/benchmarks.md reads the figures.
+# docs/internals/benchmarks.md reads the figures.
 bench-library:
 	$(GO) test ./supervisor -run '^$$' -bench LocalRestart -benchtime 50x
 	$(GO) test ./supervisor -run '^$$' -bench LocalSize -benchtime 1x
@@ -187,10 +187,10 @@ bench-library:
 	$(GO) test ./supervisor -run '^$$' -bench 'LocalMany/100000' -benchtime 5x
 	$(GO) test ./function/table -run '^$$' -bench Start -benchtime 1000x
 
-# All rows make the table of docs/reference/benchmarks.md; single rows only print.
+# All rows make the table of docs/internals/benchmarks.md; single rows only print.
 bench: build
 	-scripts/test-deps.sh bench
-	$(BIN) bench $(if $(ROW),$(ROW),all --markdown docs/reference/benchmarks.md)
+	$(BIN) bench $(if $(ROW),$(ROW),all --markdown docs/internals/benchmarks.md)
 
 # Everything under the race detector.
 race:
@@ -210,7 +210,7 @@ jepsen: build $(JEPSEN)
 
 # The tests' test: each seeded bug must be caught by its checker.
 bugs:
-	$(BUGS) $(if $(filter 0,$(N)),-seeds 6 -markdown docs/reference/checks.md,-n $(N))
+	$(BUGS) $(if $(filter 0,$(N)),-seeds 6 -markdown docs/internals/checks.md,-n $(N))
 
 # The same for the tests on machines with systemd; as root. ONLY names some.
 bugs-systemd: test-deps

@@ -14,9 +14,9 @@ import (
 var pageFigure = regexp.MustCompile(`(\d+(?:\.(\d+))?) (µs|ms|s|/s|GB/s|KiB|MiB)`)
 
 // TestSummaryPageMatchesReference checks the figures in the tables of docs/benchmarks.md against
-// docs/reference/benchmarks.md. It fails when "make bench" has written new results and the summary is out of date.
+// docs/internals/benchmarks.md. It fails when "make bench" has written new results and the summary is out of date.
 func TestSummaryPageMatchesReference(t *testing.T) {
-	reference := readTableRows(t, "../docs/reference/benchmarks.md")
+	reference := readTableRows(t, "../docs/internals/benchmarks.md")
 	checked := 0
 	for _, cells := range readTableRows(t, "../docs/benchmarks.md") {
 		what, ours, floor, id := cells[0], cells[1], cells[2], cells[len(cells)-1]

@@ -6,7 +6,7 @@
 // SELFWARE_BUG in the environment.
 //
 // Every bug is assigned the checker that must catch it (package hunt, the list is in
-// docs/reference/checks.md). "make bugs" and "make test-all" run all of them.
+// docs/internals/checks.md). "make bugs" and "make test-all" run all of them.
 //
 // # Faults
 //
