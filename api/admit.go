@@ -253,7 +253,7 @@ func (s *unauthenticatedClients) recordRequest(r *http.Request, c access.Caller)
 		one.Changed = r.Method + " " + r.URL.Path
 	}
 	if _, known := s.seen[c.Address]; !known && len(s.seen) >= maxUnauthenticatedClients {
-		delete(s.seen, s.sortedByLastSeen()[0].addr())
+		delete(s.seen, addressOfStranger(s.sortedByLastSeen()[0]))
 	}
 	s.seen[c.Address] = one
 }
@@ -274,7 +274,7 @@ func (s *unauthenticatedClients) snapshot() []Stranger {
 	return s.sortedByLastSeen()
 }
 
-func (s Stranger) addr() netip.Addr {
+func addressOfStranger(s Stranger) netip.Addr {
 	a, _ := netip.ParseAddr(s.From)
 	return a
 }

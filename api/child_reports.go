@@ -15,28 +15,6 @@ import (
 // checks. These are not replicated: they may change many times a second, and no decision
 // depends on them. The node that runs a child keeps its last report and is asked for it.
 
-// Says is the last report of a running child, and the result of its health checks.
-type Says struct {
-	Path string `json:"path" example:"shop/web/api"`
-	Node string `json:"node"` // its name
-	PID  int    `json:"pid"`
-	// Status is its last STATUS= (sd_notify(3)), as valid UTF-8 of at most about 256 bytes.
-	Status string `json:"status,omitempty" example:"412 requests, 3 waiting" doc:"Its last STATUS= (sd_notify(3))"`
-	// NotReady is why its readiness check fails.
-	NotReady string `json:"not_ready,omitempty" doc:"Why its readiness check fails"`
-	// NotEnforced says which of its limits its node does not enforce, and why.
-	NotEnforced string `json:"not_enforced,omitempty" doc:"Which of its limits its node does not enforce, and why"`
-	// Health is the last result of its liveness check, or Unhealthy for a function that was told to stop
-	// and has not returned. Otherwise it is absent.
-	Health   string `json:"health,omitempty" enum:"Healthy,Degraded,Unhealthy" doc:"Result of its liveness check. A function that was asked to stop and does not return is also Unhealthy"`
-	Severity string `json:"severity,omitempty" enum:"Warning,Critical,Fatal" doc:"Severity of the failure, if it is Unhealthy"`
-	Reason   string `json:"reason,omitempty" doc:"Why it is not Healthy"`
-	// Hooks says which hook runs, and why the last reload has failed.
-	Hooks string `json:"hooks,omitempty" doc:"Which hook runs, and why the last reload has failed"`
-	// Waiting says why its start waits for its files, volumes, ports or startup check.
-	Waiting string `json:"waiting,omitempty" example:"fetching its files: 40 of 100 MB" doc:"Why its start waits for its files, volumes, ports or startup check"`
-}
-
 func (s *Server) addChildReportRoutes() {
 	route := newGetOperation("says", "/v1/says", "children", "Get the status texts and health of workers from the node where they run")
 	route.Description = "Covers one worker, or all workers on a node that report a status or have a liveness check. " +

@@ -18,39 +18,6 @@ import (
 // waits.
 const maxExplainedPerPage = 5
 
-// ChildQuery selects a page of children.
-type ChildQuery struct {
-	Path        string `query:"path" maxLength:"8192" doc:"Only children at or below this path" example:"shop/web"`
-	Node        string `query:"node" maxLength:"256" doc:"Only children on this node, by name or id"`
-	Filter      string `query:"filter" maxLength:"256" doc:"Search words. Each must occur in the path, the node or the status; case is ignored"`
-	Supervisors bool   `query:"supervisors" doc:"List trees and supervisors instead of workers"`
-	Sort        string `query:"sort" default:"worst" enum:"worst,tree,cpu,memory,restarts,newest" doc:"Sort order. Ties, and all rows with the order tree, are in start order"`
-	Offset      int    `query:"offset" minimum:"0" doc:"Number of rows to skip"`
-	Limit       int    `query:"limit" default:"100" minimum:"1" maximum:"1000" doc:"Maximum number of children to list"`
-}
-
-// ChildPage is a part of a sorted list of children.
-type ChildPage struct {
-	Total int        `json:"total" doc:"Length of the whole list"`
-	Rows  []ChildRow `json:"rows"`
-	Of    *ChildRow  `json:"of,omitempty" doc:"The row of the path that was asked for"`
-}
-
-// ChildRow is a child with its counts and resource usage. For a supervisor they are summed over all
-// children below it.
-type ChildRow struct {
-	Child       ChildStatus   `json:"child"`
-	Severity    view.Severity `json:"severity,omitempty" enum:"act,watch" doc:"Severity of the worst problem at or below this path"`
-	Running     int           `json:"running"`
-	Wanted      int           `json:"wanted" doc:"Workers that should run"`
-	CPU         float64       `json:"cpu,omitempty" doc:"Cores"`
-	Memory      int64         `json:"memory,omitempty" doc:"Bytes; absent if nothing was measured"`
-	MemoryLimit int64         `json:"memory_limit,omitempty" doc:"Of a worker"`
-	Restarts    int           `json:"restarts_last_hour,omitempty" doc:"Restarts and moves, counted from the events that are kept"`
-	Pool        bool          `json:"pool,omitempty" doc:"Whether it can be scaled"`
-	Rollout     string        `json:"rollout,omitempty" doc:"For a tree: the phase of its update"`
-}
-
 type childrenInput struct {
 	Asked
 	ChildQuery

@@ -149,13 +149,6 @@ func (s *Server) latestEvents(in *eventsInput) []Event {
 	return events
 }
 
-// About reports whether the event concerns a path or anything below it. Every event matches the empty
-// path.
-func (e Event) About(path string) bool {
-	return path == "" || e.Path == path || strings.HasPrefix(e.Path, path+"/") ||
-		e.Kind == string(fsm.KindTree) && strings.HasPrefix(e.Sentence, "tree "+path+" ")
-}
-
 type streamInput struct {
 	Asked
 	Since string `query:"since" maxLength:"40" doc:"Position to begin after: a log index, or an event's id INDEX.N; 0 is the beginning. Without it only new events are sent."`

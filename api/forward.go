@@ -15,6 +15,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/metrics"
 )
 
@@ -109,7 +110,7 @@ func noLeaderProblem(why string) *Problem {
 // checkAnswer inspects the headers of an answer. It returns nil if the answer may be sent to the client,
 // and otherwise the result of the attempt.
 func (s *Server) checkAnswer(j *bufferedRequest, h http.Header) *attemptResult {
-	switch code := h.Get(headerCode); {
+	switch code := h.Get(apitype.HeaderCode); {
 	case j.redirect.id != "" && (h.Get(headerRedirectID) != "" || h.Get("Location") != ""):
 		return &attemptResult{problem: s.unreachableProblem(j.redirect.id, errors.New("it answered with a redirect, which only the leader may do"))}
 	case h.Get(headerRedirectID) != "":
@@ -119,7 +120,7 @@ func (s *Server) checkAnswer(j *bufferedRequest, h http.Header) *attemptResult {
 		return &attemptResult{retry: true, problem: noLeaderProblem("the leader has changed, and there is no new one yet")}
 	case code == CodeUncertain && j.kind.isRetryable():
 		return &attemptResult{retry: true, problem: uncertainProblem(j, "the leader changed while the request was under way")}
-	case j.maybeDone != nil && !isFinalCode(code):
+	case j.maybeDone != nil && !(&Problem{Code: code}).Settles():
 		return &attemptResult{problem: j.maybeDone}
 	}
 	return nil

@@ -8,6 +8,8 @@ import (
 	"net/url"
 	"slices"
 	"strings"
+
+	"github.com/selfware/selfware/api/apitype"
 )
 
 // checkHostAndOrigin keeps other web sites out. A browser lets any web page send requests to this API.
@@ -63,7 +65,7 @@ func isSameOrigin(origin, host string) bool {
 }
 
 // internalHeaders lists the headers that are only for nodes.
-var internalHeaders = []string{headerForwarded, headerCaller, headerHere, headerRedirectID, headerRedirectAddr, headerRedirectRights, headerCode}
+var internalHeaders = []string{headerForwarded, headerCaller, headerHere, headerRedirectID, headerRedirectAddr, headerRedirectRights, apitype.HeaderCode}
 
 func dropInternalHeaders(h http.Header) {
 	for _, name := range internalHeaders {

@@ -85,12 +85,6 @@ func (s *Server) rotateKeys(ctx context.Context, in *Written) (*answer[Done], er
 	return s.changeKeys("all keys are new; `selfware-node token` prints the new join token", func(k Keys) error { return k.Rotate(ctx, in.recordedAuthor(ctx)) })
 }
 
-// States of the lock; see ClusterStatus.
-const (
-	Locked   = "locked"
-	Unlocked = "unlocked"
-)
-
 type unlockInput struct {
 	Body struct {
 		Code string `json:"code" doc:"The recovery code"`

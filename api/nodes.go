@@ -12,17 +12,6 @@ import (
 	"github.com/selfware/selfware/tree"
 )
 
-// PauseNode is a request to pause a node.
-type PauseNode struct {
-	For string `json:"for,omitempty" maxLength:"32" doc:"How long the pause lasts, at most 168h. The default is 1h" example:"30m"`
-	Why string `json:"why,omitempty" maxLength:"512" doc:"The reason; it is recorded with the decision" example:"a new kernel"`
-}
-
-// ResumeNode is a request to end the pause of a node.
-type ResumeNode struct {
-	Why string `json:"why,omitempty" maxLength:"512" doc:"The reason; it is recorded with the decision" example:"it is done"`
-}
-
 // defaultNodePause is how long the pause of a node lasts by default.
 const defaultNodePause = time.Hour
 
@@ -86,20 +75,6 @@ func (p *stateReader) nodePause(n *fsm.Node) *Paused {
 	}
 	until := p.wallTime(n.Paused.Until)
 	return &Paused{Node: n.Name, By: n.Paused.By, Why: n.Paused.Why, Since: p.wallTime(n.Paused.Since), Until: &until}
-}
-
-// Leaving is a child that a drain would move off its node.
-type Leaving struct {
-	Path string `json:"path"`
-	// Nowhere is the reason why the child fits on no other node at the moment. It is empty if the child
-	// fits somewhere.
-	Nowhere string `json:"nowhere,omitempty"`
-	// Stays is true if the child keeps running on the node for that reason, unless the drain is forced.
-	Stays bool `json:"stays,omitempty" doc:"It fits on no other node, and keeps running unless the drain is forced"`
-	// Pinned is true if the child has move_after: never, so that room on another node does not help.
-	Pinned bool `json:"pinned,omitempty" doc:"It has move_after: never, so it moves only to a node that an operator names"`
-	// HasVolumes is true if the child moves together with its data.
-	HasVolumes bool `json:"has_volumes,omitempty" doc:"It moves with its volumes. If it stays, even a forced drain does not stop it"`
 }
 
 type leavingInput struct {

@@ -7,14 +7,12 @@ import (
 	"maps"
 	"net"
 	"net/netip"
-	"path"
 	"slices"
 	"strconv"
 	"strings"
 	"time"
 
 	"github.com/selfware/selfware/access"
-	"github.com/selfware/selfware/cluster/decide"
 	"github.com/selfware/selfware/fsm"
 	"github.com/selfware/selfware/internal/textutil"
 	"github.com/selfware/selfware/link"
@@ -28,38 +26,6 @@ type Relay interface {
 	Addresses() []link.Address
 	Labels(own map[string]string) map[string]string
 	Ask(context.Context, relay.Request) (map[string]relay.Usage, error)
-}
-
-// PortAddress says where a port is reached.
-type PortAddress struct {
-	Name     string `json:"name"`
-	Address  string `json:"address" example:"127.0.0.1:6379" doc:"The same on every node"`
-	Publish  int    `json:"publish,omitempty" doc:"Port at the address of every node"`
-	Protocol string `json:"protocol" enum:"tcp,udp,both"`
-}
-
-// Port is a port with the workers that serve it.
-type Port struct {
-	Path string `json:"path"`
-	PortAddress
-	Status   string        `json:"status" enum:"serving,holding,refusing" doc:"What happens to a new connection"`
-	Backends []PortBackend `json:"backends"`
-	Faults   []Refusal     `json:"faults,omitempty" doc:"Nodes that cannot listen on this port"`
-	Age      time.Duration `json:"age" doc:"How old this is, in nanoseconds: 0 unless the node knows no leader"`
-	Clients  *PortClients  `json:"clients,omitempty" doc:"Left out by the API, see /v1/connections; the command line fills it in"`
-}
-
-// PortBackend is a worker behind a port.
-type PortBackend struct {
-	Path   string `json:"path"`
-	Node   string `json:"node"`
-	Status string `json:"status"`
-}
-
-// PortClients counts the connections of one node to a port.
-type PortClients struct {
-	Open int `json:"open"`
-	Held int `json:"held"`
 }
 
 // Target is an entry for the service discovery of Prometheus (http_sd_configs).
@@ -320,39 +286,4 @@ func movedAddressNotes(v fsm.View, name string, next []tree.Address) (notes []st
 		}
 	}
 	return notes
-}
-
-// ClientWaits says how long each fault can make a new connection to a port wait, if no other instance is
-// running. It does not include the time that the program takes to start.
-type ClientWaits struct {
-	Port    string        `json:"port"`
-	Of      string        `json:"of" doc:"The child that has the address: this one, or the one that it is an instance of"`
-	Hold    time.Duration `json:"hold" doc:"After this time, in nanoseconds, it is reset"`
-	Waits   []Gap         `json:"waits"`
-	Warning string        `json:"warning,omitempty"`
-}
-
-// clientWaits explains the ports of a worker.
-func (e *explainer) clientWaits(worker string, c *tree.ChildSpec, gaps []Gap) (all []ClientWaits) {
-	for _, p := range c.Program.Ports {
-		w := ClientWaits{Port: p.Name, Of: worker, Hold: cmp.Or(p.Hold, tree.DefaultHold(e.profile))}
-		if a := tree.FindAddress(e.addresses, path.Dir(worker)+":"+p.Name); a != nil {
-			w.Of = a.Path
-		}
-		for _, g := range gaps {
-			longest := g.Longest
-			if g.Fault == string(decide.Partition) { // the worker may keep running, but clients on the other side cannot reach it
-				longest = gaps[slices.Index(decide.Faults, decide.LeaderLost)].Longest
-			}
-			w.Waits = append(w.Waits, Gap{Fault: g.Fault, Longest: longest})
-			if longest > w.Hold && w.Warning == "" {
-				w.Warning = fmt.Sprintf("%s may take longer than hold: client connections are then reset", g.Fault)
-			}
-		}
-		if c.Stays || len(c.Program.Volumes) > 0 {
-			w.Warning = "until its node is back, client connections are reset when hold has passed"
-		}
-		all = append(all, w)
-	}
-	return all
 }

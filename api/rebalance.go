@@ -13,25 +13,6 @@ import (
 	"github.com/selfware/selfware/tree"
 )
 
-// Rebalance is a request to spread instances that share a node.
-type Rebalance struct {
-	Path   string `json:"path,omitempty" maxLength:"8192" doc:"Path of a child, a supervisor or a tree; all trees if empty" example:"shop/web"`
-	DryRun bool   `json:"dry_run,omitempty" doc:"Only list the moves"`
-}
-
-// Rebalanced is the answer to Rebalance.
-type Rebalanced struct {
-	Done
-	Moves []Move `json:"moves" doc:"The moves that were planned. The instances of each child take turns"`
-}
-
-// Move is a move of an instance between two nodes, which are given by name.
-type Move struct {
-	Path string `json:"path"`
-	From string `json:"from"`
-	To   string `json:"to"`
-}
-
 type rebalanceInput struct {
 	Written
 	Body Rebalance

@@ -196,7 +196,7 @@ func problems(t *testing.T, p *reference.Page) {
 		}
 	}
 	var rows [][]string
-	for _, c := range reference.Items(t, "problem.go") {
+	for _, c := range reference.Items(t, "apitype/problem.go") {
 		if strings.HasPrefix(c.Name, "Code") {
 			rows = append(rows, []string{"`" + c.Value + "`", strings.Join(slices.Sorted(maps.Keys(statuses[c.Name])), ", "), c.Text})
 		}

@@ -14,17 +14,6 @@ import (
 // This file serves reloads. A reload does not change the replicated state; the request goes to the node
 // that runs the worker.
 
-// Reloadable is a worker that has the key "reload" in its tree file.
-type Reloadable struct {
-	Path string `json:"path" example:"shop/web/api"`
-	Runs bool   `json:"runs" doc:"Whether it has a process that could be reloaded"`
-}
-
-// Reload asks for the reload of one worker.
-type Reload struct {
-	Path string `json:"path" minLength:"1" maxLength:"8192" example:"shop/web/api"`
-}
-
 type reloadInput struct{ Body Reload }
 
 func (s *Server) addReloadRoutes() {
@@ -48,7 +37,7 @@ func (p *stateReader) listReloadable(under string) (list []Reloadable, err error
 	shape.EachProgram(func(path string, program *tree.Program) {
 		if program.Reload != nil && (path == under || strings.HasPrefix(path, under+"/")) {
 			_, st, _ := p.findChild(path)
-			list = append(list, Reloadable{path, st.PID != 0 && st.Phase != tree.PhaseStopping})
+			list = append(list, Reloadable{Path: path, Runs: st.PID != 0 && st.Phase != tree.PhaseStopping})
 		}
 	})
 	if list == nil {

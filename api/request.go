@@ -359,22 +359,6 @@ func (s *Server) kindOf(r *http.Request) requestKind {
 	return s.rules[pattern].kind
 }
 
-// Headers of the API.
-const (
-	// HeaderIndex is the log index of an answer. The answer may include later entries as well.
-	HeaderIndex = "X-Selfware-Index"
-	// HeaderBy says who asks. It is recorded with the decision; "api" if absent.
-	HeaderBy = "X-Selfware-By"
-	// HeaderKey is the id of a write. A write is carried out once for each id and content,
-	// however often it is sent. If there is no id, the node creates one.
-	HeaderKey = "Idempotency-Key"
-	// HeaderNode is the name of the node that a log comes from.
-	HeaderNode = "X-Selfware-Node"
-
-	// headerCode is the code of a Problem.
-	headerCode = "X-Selfware-Code"
-)
-
 // Headers between nodes. They are accepted only on the cluster port, whose peers have proven
 // who they are, and removed from all other requests.
 const (
@@ -393,6 +377,3 @@ const (
 	headerRedirectAddr   = "X-Selfware-Go-Addr"
 	headerRedirectRights = "X-Selfware-Go-Rights"
 )
-
-// KeepAlive is how often a stream sends something if there is nothing to report.
-const KeepAlive = 15 * time.Second

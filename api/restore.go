@@ -17,15 +17,6 @@ import (
 // restorePath is the route for a restore whose request body contains secrets.
 const restorePath = "/v1/raft/restore"
 
-// Restore is the backup of another cluster, together with the values in it that only the recovery code
-// can decrypt. The client decrypts them, so the code is never sent.
-type Restore struct {
-	Snapshot  []byte            `json:"snapshot" doc:"A sealed snapshot, in base64"`
-	Replace   bool              `json:"replace,omitempty" doc:"Allow it to replace the trees of this cluster"`
-	Secrets   map[string][]byte `json:"secrets,omitempty" doc:"The values of its secrets by name, in base64"`
-	NotifyURL string            `json:"notify_url,omitempty" doc:"The URL of its receiver of notifications"`
-}
-
 type restoreInput struct{ Body Restore }
 
 func (s *Server) restoreWithSecrets(ctx context.Context, in *restoreInput) (*answer[Done], error) {

@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"slices"
 	"strings"
-	"time"
 	"unicode/utf8"
 
 	"github.com/selfware/selfware/access"
@@ -15,32 +14,6 @@ import (
 	"github.com/selfware/selfware/supervisor"
 	"github.com/selfware/selfware/tree"
 )
-
-// FileVersion is a current or previous revision of a tree file.
-type FileVersion struct {
-	Number int `json:"version"`
-	// Until is roughly when the revision was replaced, and By is who replaced it. Both are absent for
-	// the current revision.
-	Until *time.Time `json:"until,omitempty"`
-	By    string     `json:"by,omitempty"`
-	// Changes is the number of changes in the revision that replaced this one. Changed lists their
-	// paths, at most 100.
-	Changes int      `json:"changes,omitempty"`
-	Changed []string `json:"changed,omitempty"`
-	// Details describes each entry of Changed for people: "added", "removed", or the keys that changed,
-	// with the new values of run, dir, image and files, and the names of the variables in env. It is absent for callers
-	// who may not read tree files.
-	Details []string `json:"details,omitempty"`
-
-	// The remaining fields are about this revision itself. They are absent if it was applied below level 2.
-	AppliedAt  time.Time `json:"applied_at,omitzero" doc:"When this revision was applied, by the leader's wall clock"`
-	AppliedBy  string    `json:"applied_by,omitempty" doc:"Who applied this revision; auto_revert for an automatic rollback"`
-	Message    string    `json:"message,omitempty" doc:"The message that was given when this revision was applied"`
-	Rollback   bool      `json:"rollback,omitempty" doc:"Whether this revision is a rollback"`
-	Restores   int       `json:"restores,omitempty" doc:"For a rollback: the revision that it restores"`
-	Reason     string    `json:"reason,omitempty" doc:"For an automatic rollback: the failure that caused it"`
-	Unfinished bool      `json:"unfinished,omitempty" doc:"Whether this revision was replaced before its rolling update was complete"`
-}
 
 // mayReadTreeFiles reports whether the caller may see the contents of tree files.
 func mayReadTreeFiles(ctx context.Context) bool {
@@ -128,15 +101,6 @@ func formatVariableNames(names []string) string {
 		text += fmt.Sprintf(" and %d more", more)
 	}
 	return " (" + text + ")"
-}
-
-// RevisionDiff lists the differences between two revisions of a tree file.
-type RevisionDiff struct {
-	Tree string `json:"tree"`
-	From int    `json:"from"`
-	To   int    `json:"to"`
-	// Changes are as in a plan for applying To over From, except that each variable in env is a field.
-	Changes []spec.Change `json:"changes" doc:"As in a plan, except that each variable in env is a field of its own, such as env.PORT"`
 }
 
 type diffInput struct {

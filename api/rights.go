@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"github.com/selfware/selfware/access"
+	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/cluster"
 	"github.com/selfware/selfware/fsm"
 	"github.com/selfware/selfware/metrics"
@@ -276,7 +277,7 @@ func (s *Server) askLeaderForRights(ctx context.Context) (rights access.Rights, 
 		return rights, 0, s.unreachableProblem(id, err)
 	}
 	defer res.Body.Close()
-	if res.Header.Get(headerCode) == CodeBusy {
+	if res.Header.Get(apitype.HeaderCode) == CodeBusy {
 		return rights, 0, errLeaderBusy
 	}
 	index, err = strconv.ParseUint(res.Header.Get(HeaderIndex), 10, 64)

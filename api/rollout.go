@@ -3,37 +3,12 @@ package api
 import (
 	"context"
 	"net/http"
-	"time"
 
 	"github.com/selfware/selfware/access"
 	"github.com/selfware/selfware/fsm"
 	"github.com/selfware/selfware/supervisor"
 	"github.com/selfware/selfware/tree"
 )
-
-// Rollout is a rolling update: the children of a tree are updated to a new tree file, a few at a time.
-// After a rollback it describes the update that was rolled back.
-type Rollout struct {
-	// Status is "halted" if a child failed or an operator paused the update. "reverted" is shown until
-	// the tree is applied again.
-	Status string `json:"status" enum:"updating,halted,reverting,reverted"`
-	// Done of Total children have been updated.
-	Done  int    `json:"done"`
-	Total int    `json:"total"`
-	By    string `json:"by,omitempty"`  // who applied the file
-	Why   string `json:"why,omitempty"` // the reason why it is halted or being reverted
-	// Trying are the children that are being updated.
-	Trying []string `json:"trying,omitempty"`
-	// Until is the next deadline of the update, on the leader's wall clock: the end of min_ready for a
-	// child that is up, or the time by which a child must be up. It is absent if there is no deadline.
-	Until *time.Time `json:"until,omitempty"`
-	// Paused, Canary and OnlySecrets are as in tree.RolloutStatus.
-	Paused      bool `json:"paused,omitempty" doc:"The status is halted although nothing has failed: an operator has paused the update, or it waits after its canary"`
-	Canary      bool `json:"canary,omitempty" doc:"The canary instances are updated, and the update waits to be resumed or rolled back"`
-	OnlySecrets bool `json:"only_secrets,omitempty" doc:"Only secrets have changed, so the update cannot be rolled back"`
-	// RevertedAt is when the rollback finished, if the status is "reverted".
-	RevertedAt time.Time `json:"reverted_at,omitzero" doc:"When the rollback finished, if the status is reverted"`
-}
 
 // maxListedPaths limits how many children an answer names.
 const maxListedPaths = 100

@@ -9,12 +9,6 @@ import (
 	"github.com/selfware/selfware/tree"
 )
 
-// Scale is a request to change the number of instances of a pool, or of a child with replicas.
-type Scale struct {
-	Path string `json:"path" minLength:"1" maxLength:"8192" doc:"Path of a pool, or of a child with replicas" example:"shop/jobs"`
-	Size int    `json:"size" minimum:"0" maximum:"100000" doc:"Number of instances, until size or replicas changes in the tree file" example:"5"`
-}
-
 type scaleInput struct {
 	Written
 	Body Scale

@@ -14,13 +14,6 @@ import (
 	"github.com/selfware/selfware/tree"
 )
 
-// Secret describes a secret of a tree. No request returns its value.
-type Secret struct {
-	Name    string   `json:"name"`
-	Version uint64   `json:"version" doc:"Log index of its last change"`
-	Users   []string `json:"users" doc:"Workers that use it"`
-}
-
 // SecretNamed is the input of a write to a secret.
 type SecretNamed struct {
 	Written
@@ -30,11 +23,6 @@ type SecretNamed struct {
 type secretValue struct {
 	SecretNamed
 	RawBody []byte `contentType:"application/octet-stream" required:"true" doc:"The value, at most 64 KiB"`
-}
-
-// SecretValues are the new values of secrets that are set together.
-type SecretValues struct {
-	Values map[string][]byte `json:"values" doc:"The values by the name of the secret, each in base64 and at most 64 KiB"`
 }
 
 type secretValuesInput struct {

@@ -1,10 +1,7 @@
 package api
 
 import (
-	"bytes"
 	"context"
-	"crypto/sha256"
-	"encoding/binary"
 	"fmt"
 	"net/http"
 	"strings"
@@ -16,56 +13,6 @@ import (
 	"github.com/selfware/selfware/spec"
 	"github.com/selfware/selfware/view"
 )
-
-// MaxSnapshot is the largest size of a sealed snapshot, in bytes.
-const MaxSnapshot = 256 << 20
-
-// A sealed snapshot is: magic, schema (4 bytes, big endian), SHA-256 of the
-// rest, the rest.
-const (
-	// snapshotMagic contains line ends, which a transfer in text mode would change.
-	snapshotMagic = "SELFWARE-SNAP\r\n\x1a"
-	sealSize      = len(snapshotMagic) + 4 + sha256.Size
-)
-
-// SealSnapshot adds the header to a snapshot by which OpenSnapshot recognizes and checks it.
-func SealSnapshot(state []byte) []byte {
-	sum := sha256.Sum256(state)
-	out := make([]byte, 0, sealSize+len(state))
-	out = append(out, snapshotMagic...)
-	out = binary.BigEndian.AppendUint32(out, fsm.Schema)
-	out = append(out, sum[:]...)
-	return append(out, state...)
-}
-
-// OpenSnapshot checks a sealed snapshot and returns the state in it. The error is a *Problem.
-func OpenSnapshot(sealed []byte) ([]byte, error) {
-	refuse := func(format string, args ...any) ([]byte, error) {
-		return nil, newProblem(http.StatusBadRequest, CodeBadRequest, "cannot use the snapshot: "+fmt.Sprintf(format, args...))
-	}
-	if len(sealed) > MaxSnapshot {
-		return nil, newProblem(http.StatusRequestEntityTooLarge, CodeTooLarge,
-			fmt.Sprintf("cannot use the snapshot: it has more than %d MiB", MaxSnapshot>>20))
-	}
-	if !bytes.HasPrefix(sealed, []byte(snapshotMagic)) || len(sealed) < sealSize {
-		return refuse("this file was not written by `raft snapshot save`")
-	}
-	rest := sealed[len(snapshotMagic):]
-	if schema := binary.BigEndian.Uint32(rest); schema != fsm.Schema {
-		return refuse("it has schema %d, this build reads %d; use the selfware-node that wrote it", schema, fsm.Schema)
-	}
-	sum, state := rest[4:4+sha256.Size], rest[4+sha256.Size:]
-	if have := sha256.Sum256(state); !bytes.Equal(have[:], sum) {
-		return refuse("it is damaged or cut short: its SHA-256 differs")
-	}
-	return state, nil
-}
-
-// Saved describes a saved state.
-type Saved = fsm.Saved
-
-// DescribeSnapshot summarizes a state that OpenSnapshot has returned.
-func DescribeSnapshot(state []byte) (Saved, error) { return fsm.Describe(state) }
 
 // SavedSecrets returns the secrets in a saved state, decrypted with the recovery code of its cluster.
 func SavedSecrets(state []byte, code string) (map[string][]byte, error) {

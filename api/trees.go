@@ -16,13 +16,6 @@ import (
 	"github.com/selfware/selfware/tree"
 )
 
-// Changes is a request to apply and delete several trees at once.
-type Changes struct {
-	Apply   []string `json:"apply,omitempty" doc:"Texts of tree files, in YAML or JSON, one for each tree to create or change"`
-	Delete  []string `json:"delete,omitempty" doc:"Names of trees to stop and remove"`
-	Message string   `json:"message,omitempty" maxLength:"512" doc:"A note that is stored with each new revision, and that every role can read. It needs level 2"`
-}
-
 type changesInput struct {
 	Written
 	Body Changes
@@ -128,15 +121,6 @@ func (s *Server) planTrees(ctx context.Context, in *plansInput) (*answer[[]Plan]
 		all.Index, all.Body = index, append(all.Body, p)
 	}
 	return all, nil
-}
-
-// Awaited is a path in the "after" list of a tree that is not up yet. No child of the tree starts until
-// it is up.
-type Awaited struct {
-	Path string `json:"path"`
-	Why  string `json:"why" doc:"What keeps it from being up"`
-	// Missing is true if the tree or child does not exist yet.
-	Missing bool `json:"missing,omitempty"`
 }
 
 func (p *stateReader) awaitedPaths(tree string) []Awaited {

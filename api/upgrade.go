@@ -20,26 +20,6 @@ type Levels interface {
 	FinishUpgrade(ctx context.Context, request string) (level int, err error)
 }
 
-// Upgrade is a higher level of the replicated state that the leader knows, with the nodes that
-// prevent it.
-type Upgrade struct {
-	// Level is the next level. Once the cluster has it, no node can go back to a version that
-	// does not know it.
-	Level int `json:"level"`
-	// In is the time until the level rises by itself; empty if a node prevents that.
-	In string `json:"in,omitempty" example:"42m0s"`
-	// Blocked lists the nodes that must first be upgraded or come back. Held lists the nodes that wait
-	// for `selfware-node upgrade --finish`.
-	Blocked []Blocker `json:"blocked,omitempty"`
-	Held    []Blocker `json:"held,omitempty"`
-}
-
-// Blocker is a node that prevents the next level.
-type Blocker struct {
-	Node string `json:"node"` // its name
-	Why  string `json:"why"`
-}
-
 func convertUpgrade(u cluster.Upgrade) *Upgrade {
 	if u.Next == u.Level {
 		return nil
@@ -58,8 +38,8 @@ func convertBlockers(all []cluster.Blocker) (out []Blocker) {
 	return out
 }
 
-// blockReason returns why a node prevents the next level, or "" if it does not.
-func (u *Upgrade) blockReason(node string) string {
+// whyNodeBlocksUpgrade returns why a node prevents the next level, or "" if it does not.
+func whyNodeBlocksUpgrade(u *Upgrade, node string) string {
 	if u == nil {
 		return ""
 	}

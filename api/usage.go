@@ -17,20 +17,7 @@ import (
 	"github.com/selfware/selfware/fsm"
 	"github.com/selfware/selfware/internal/operator/diskreport"
 	"github.com/selfware/selfware/usage"
-	"github.com/selfware/selfware/view"
 )
-
-// NodeUsage is the resource usage of a node and its children.
-type NodeUsage struct {
-	ID    string `json:"id"`
-	Node  string `json:"node" doc:"Its name"`
-	Error string `json:"error,omitempty" doc:"Why there are no figures"`
-	// Stores is set only in the answer that the leader gives to another node.
-	Stores *view.StoreReport `json:"stores,omitempty" hidden:"true"`
-	// Disks is set only in the answer to another node, because it names the children of all trees.
-	Disks diskreport.NodeDisks `json:"disks,omitzero" hidden:"true"`
-	usage.Sample
-}
 
 type usageInput struct {
 	Asked

@@ -116,11 +116,6 @@ func (s *Server) chooseImportNode(ctx context.Context, in *importInput) (node st
 	return node, nil
 }
 
-// Leave has the options of a request to remove a node.
-type Leave struct {
-	Lose []string `json:"lose,omitempty" maxItems:"1000" doc:"Names of all volumes on the node, whose data is given up. A node with volumes cannot leave otherwise"`
-}
-
 type leaveInput struct {
 	Written
 	Node string `path:"node" maxLength:"256" doc:"Node, by name or id"`

@@ -25,32 +25,6 @@ type Workers interface {
 	ClusterID() string
 }
 
-// WorkerTerms are the options of a token for worker nodes.
-type WorkerTerms struct {
-	Labels map[string]string `json:"labels,omitempty" maxProperties:"32" doc:"Labels of the nodes that join with it"`
-	For    string            `json:"for,omitempty" maxLength:"32" doc:"When the token expires. By default it is valid until the next rotate or lock" example:"1h"`
-	Once   bool              `json:"once,omitempty" doc:"Only one node can join with it"`
-}
-
-// WorkerToken is a token for worker nodes. It cannot be retrieved again.
-type WorkerToken struct {
-	Token string `json:"token"`
-}
-
-// Enrollment is the request of a machine to become a worker node.
-type Enrollment struct {
-	Secret []byte `json:"secret" maxLength:"64" doc:"The secret in the token, in base64"`
-	Name   string `json:"name" pattern:"^[A-Za-z0-9_.-]{1,48}$"`
-	Public []byte `json:"public" maxLength:"512" doc:"The key of the node, on P-256 (SPKI, DER), in base64"`
-}
-
-// Enrolled is the answer to an Enrollment.
-type Enrolled struct {
-	Cluster string    `json:"cluster"`
-	Profile string    `json:"profile"`
-	Keys    link.Keys `json:"keys"`
-}
-
 type workerTokenInput struct {
 	Written
 	Body WorkerTerms
@@ -97,7 +71,7 @@ func (s *Server) createWorkerToken(ctx context.Context, in *workerTokenInput) (*
 		return nil, notFound("this node has no keys")
 	}
 	token.CA = sha256.Sum256(ca[0])
-	return &answer[WorkerToken]{done.Index, WorkerToken{token.Encode()}}, nil
+	return &answer[WorkerToken]{done.Index, WorkerToken{Token: token.Encode()}}, nil
 }
 
 func (s *Server) enrollWorkerNode(ctx context.Context, in *enrollInput) (*answer[Enrolled], error) {

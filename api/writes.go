@@ -253,11 +253,6 @@ func (s *Server) nodeID(nameOrID string) string {
 	return nameOrID
 }
 
-// Drain has the options of a drain.
-type Drain struct {
-	Force bool `json:"force,omitempty" doc:"Move all children at once, and stop those that fit on no other node. The node may be draining already"`
-}
-
 type drainInput struct {
 	Written
 	Node string `path:"node" maxLength:"256" doc:"Node, by name or id"`

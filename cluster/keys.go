@@ -12,6 +12,7 @@ import (
 
 	"github.com/selfware/selfware/cluster/mux"
 	"github.com/selfware/selfware/fsm"
+	"github.com/selfware/selfware/internal/operator/unseal"
 	"github.com/selfware/selfware/keys"
 	"github.com/selfware/selfware/link"
 )
@@ -27,7 +28,6 @@ const (
 	sealedToken     = "token"      // the current join token
 	sealedNextToken = "next token" // the token that all nodes must accept before it becomes current
 	sealedLastToken = "last token" // the previous token, which some nodes may still use
-	sealedStateKey  = "state key " // prefix for an earlier state key; its version follows
 )
 
 // Keyring holds the keys of this node and stores them on its disk.
@@ -63,19 +63,9 @@ func (n *Node) installKeys(part link.Keys) {
 	}
 }
 
-// unsealByName decrypts the item with the given name.
-func unsealByName(key keys.StateKey, all []fsm.Sealed, name string) ([]byte, error) {
-	for _, s := range all {
-		if s.Name == name {
-			return key.Unseal(name, s.Data)
-		}
-	}
-	return nil, fmt.Errorf("the cluster has no %q among its keys", name)
-}
-
 // openCA decrypts and parses the CA of the cluster.
 func openCA(state keys.StateKey, k *fsm.Keys) (*keys.CA, error) {
-	private, err := unsealByName(state, k.Sealed, sealedCA)
+	private, err := unseal.ByName(state, k.Sealed, sealedCA)
 	if err != nil {
 		return nil, err
 	}
@@ -88,7 +78,7 @@ func openTokens(state keys.StateKey, k *fsm.Keys) (tokens []string, err error) {
 		if !k.Has(name) {
 			continue
 		}
-		text, err := unsealByName(state, k.Sealed, name)
+		text, err := unseal.ByName(state, k.Sealed, name)
 		if err != nil {
 			return nil, err
 		}
@@ -315,7 +305,7 @@ func (n *Node) openStateKeyIn(m *fsm.Machine, version uint64) (key keys.StateKey
 	if version == k.State {
 		key, err = n.openEnvelope(&k, envelope)
 	} else if key, err = n.openStateKeyIn(m, k.State); err == nil {
-		key, err = unsealByName(key, k.Sealed, sealedStateKey+strconv.FormatUint(version, 10))
+		key, err = unseal.ByName(key, k.Sealed, unseal.StateKeyPrefix+strconv.FormatUint(version, 10))
 	}
 	if err == nil {
 		n.stateKeys.Store(version, key)

@@ -4,10 +4,9 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"strconv"
 
 	"github.com/selfware/selfware/fsm"
-	"github.com/selfware/selfware/keys"
+	"github.com/selfware/selfware/internal/operator/unseal"
 	"github.com/selfware/selfware/tree"
 )
 
@@ -41,47 +40,11 @@ func (n *Node) SetRecovery(ctx context.Context, public []byte, by string) error 
 // OpenSaved returns the secrets in a saved state, by name. It needs the recovery code of the cluster that
 // was saved.
 func OpenSaved(state []byte, code string) (map[string][]byte, error) {
-	k, secrets, err := fsm.SavedKeys(state)
-	if err != nil {
-		return nil, err
-	}
-	return openWithRecoveryCode(&k, secrets, code)
+	return unseal.SavedSecrets(state, code)
 }
 
 // OpenSavedNotifyURL is like OpenSaved, but returns the URL to which the saved cluster posted its
 // problems, or "" if it had none.
 func OpenSavedNotifyURL(state []byte, code string) (string, error) {
-	saved, err := fsm.Describe(state)
-	if err != nil || saved.Notify.Format == "" {
-		return "", err
-	}
-	k, _, err := fsm.SavedKeys(state)
-	if err != nil {
-		return "", err
-	}
-	values, err := openWithRecoveryCode(&k, []fsm.Sealed{saved.Notify.URL}, code)
-	return string(values[sealedNotifyURL]), err
-}
-
-func openWithRecoveryCode(k *fsm.Keys, secrets []fsm.Sealed, code string) (map[string][]byte, error) {
-	if len(k.Envelope) == 0 {
-		return nil, errors.New("the state was saved before its cluster had a recovery code")
-	}
-	present, err := keys.OpenRecovery(code, k.Envelope)
-	if err != nil {
-		return nil, err
-	}
-	all := make(map[string][]byte, len(secrets))
-	for _, s := range secrets {
-		key := present
-		if s.Key != k.State {
-			if key, err = unsealByName(present, k.Sealed, sealedStateKey+strconv.FormatUint(s.Key, 10)); err != nil {
-				return nil, err
-			}
-		}
-		if all[s.Name], err = key.Unseal(s.Name, s.Data); err != nil {
-			return nil, fmt.Errorf("secret %s: %w", s.Name, err)
-		}
-	}
-	return all, nil
+	return unseal.SavedNotifyURL(state, code)
 }

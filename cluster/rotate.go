@@ -9,6 +9,7 @@ import (
 	"github.com/selfware/selfware/cluster/mux"
 	"github.com/selfware/selfware/fsm"
 	"github.com/selfware/selfware/internal/operator/cmdline"
+	"github.com/selfware/selfware/internal/operator/unseal"
 	"github.com/selfware/selfware/keys"
 	"github.com/selfware/selfware/tree"
 )
@@ -173,7 +174,7 @@ func (n *Node) makeNextKeys(old *fsm.Keys) (*fsm.Keys, keys.StateKey, error) {
 	for version := uint64(1); version <= old.State && err == nil; version++ {
 		var key keys.StateKey
 		if key, err = n.openStateKey(version); err == nil {
-			err = addSealed(next, state, sealedStateKey+strconv.FormatUint(version, 10), key)
+			err = addSealed(next, state, unseal.StateKeyPrefix+strconv.FormatUint(version, 10), key)
 		}
 	}
 	return next, state, err

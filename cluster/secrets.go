@@ -11,6 +11,7 @@ import (
 
 	"github.com/selfware/selfware/fsm"
 	"github.com/selfware/selfware/internal/operator/cmdline"
+	"github.com/selfware/selfware/internal/operator/unseal"
 	"github.com/selfware/selfware/link"
 	"github.com/selfware/selfware/tree"
 )
@@ -167,9 +168,6 @@ func (l *leader) resendOrders(paths []string) {
 	})
 }
 
-// sealedNotifyURL cannot collide with the name of a secret, because those names contain a slash.
-const sealedNotifyURL = "notify url"
-
 // SetNotify encrypts url, adds it to the notification setting and submits the setting. Leader only.
 func (n *Node) SetNotify(ctx context.Context, cmd fsm.Command, setting fsm.Notify, url string) (fsm.Result, error) {
 	if err := n.awaitFirstKeys(ctx); err != nil {
@@ -188,13 +186,13 @@ func (n *Node) SetNotify(ctx context.Context, cmd fsm.Command, setting fsm.Notif
 
 // sealNotifyURL encrypts url with the current state key. The caller must hold sealSlot.
 func (n *Node) sealNotifyURL(url string) (fsm.Sealed, error) {
-	sealed := fsm.Sealed{Name: sealedNotifyURL, Key: n.currentKeys().State}
+	sealed := fsm.Sealed{Name: unseal.NotifyURLName, Key: n.currentKeys().State}
 	if sealed.Key == 0 {
 		return sealed, fmt.Errorf("%w: the cluster has no keys yet to encrypt the URL with; it gets them with: selfware-node secure", tree.ErrRefused)
 	}
 	key, err := n.openStateKey(sealed.Key)
 	if err == nil {
-		sealed.Data, err = key.Seal(sealedNotifyURL, []byte(url))
+		sealed.Data, err = key.Seal(unseal.NotifyURLName, []byte(url))
 	}
 	return sealed, err
 }
@@ -206,6 +204,6 @@ func (n *Node) NotifyURL(m *fsm.Machine, url fsm.Sealed) (string, error) {
 	if err != nil {
 		return "", err
 	}
-	plain, err := key.Unseal(sealedNotifyURL, url.Data)
+	plain, err := key.Unseal(unseal.NotifyURLName, url.Data)
 	return string(plain), err
 }

@@ -15,25 +15,25 @@ import (
 	"slices"
 
 	"github.com/selfware/selfware/access"
-	"github.com/selfware/selfware/api"
+	"github.com/selfware/selfware/api/apitype"
 )
 
 // Access lists who may use the API.
-func (c *Client) Access(ctx context.Context) (api.Grants, error) {
-	return getJSON[api.Grants](ctx, c, "/v1/access", nil)
+func (c *Client) Access(ctx context.Context) (apitype.Grants, error) {
+	return getJSON[apitype.Grants](ctx, c, "/v1/access", nil)
 }
 
 // Grant gives a person or a program access to the API, or changes their rights. The answer contains a
 // secret that cannot be retrieved again.
-func (c *Client) Grant(ctx context.Context, name string, ask api.Grant) (api.Granted, error) {
+func (c *Client) Grant(ctx context.Context, name string, ask apitype.Grant) (apitype.Granted, error) {
 	r := request{method: http.MethodPut, path: "/v1/access/" + url.PathEscape(name), keyless: true}
 	r.setJSONBody(ask)
-	return callJSON[api.Granted](ctx, c, r)
+	return callJSON[apitype.Granted](ctx, c, r)
 }
 
 // Ungrant revokes the access of a person or a program.
-func (c *Client) Ungrant(ctx context.Context, name string) (api.Done, error) {
-	return callJSON[api.Done](ctx, c, request{method: http.MethodDelete, path: "/v1/access/" + url.PathEscape(name)})
+func (c *Client) Ungrant(ctx context.Context, name string) (apitype.Done, error) {
+	return callJSON[apitype.Done](ctx, c, request{method: http.MethodDelete, path: "/v1/access/" + url.PathEscape(name)})
 }
 
 // Account holds what a client needs to use the API from another machine. It contains a secret.
@@ -77,10 +77,10 @@ func Login(ctx context.Context, word access.Login) (Account, error) {
 		return a, err
 	}
 	defer c.Close()
-	ask := api.Login{Invitation: word.InvitationText(), Hash: hex.EncodeToString(access.Hash(a.Credential))}
-	var got api.LoggedIn
+	ask := apitype.Login{Invitation: word.InvitationText(), Hash: hex.EncodeToString(access.Hash(a.Credential))}
+	var got apitype.LoggedIn
 	for range maxLogins {
-		if got, err = postJSON[api.LoggedIn](ctx, c.Once(ask.Hash), "/v1/login", ask); !Uncertain(err) {
+		if got, err = postJSON[apitype.LoggedIn](ctx, c.Once(ask.Hash), "/v1/login", ask); !Uncertain(err) {
 			break
 		}
 	}
@@ -130,21 +130,21 @@ func fetchCA(ctx context.Context, token access.Login) (string, error) {
 }
 
 // WorkerToken makes a token with which machines join as worker nodes.
-func (c *Client) WorkerToken(ctx context.Context, terms api.WorkerTerms) (api.WorkerToken, error) {
-	return postJSON[api.WorkerToken](ctx, c, "/v1/worker-tokens", terms)
+func (c *Client) WorkerToken(ctx context.Context, terms apitype.WorkerTerms) (apitype.WorkerToken, error) {
+	return postJSON[apitype.WorkerToken](ctx, c, "/v1/worker-tokens", terms)
 }
 
 // Enroll asks the API at addr to add a worker node with this name and public key. The secret of the
 // token is sent only to a node whose CA the token names. It is safe to call Enroll again.
-func Enroll(ctx context.Context, addr string, token access.WorkerToken, name string, public []byte) (api.Enrolled, error) {
+func Enroll(ctx context.Context, addr string, token access.WorkerToken, name string, public []byte) (apitype.Enrolled, error) {
 	ca, err := fetchCA(ctx, access.Login{Addresses: []string{addr}, CA: token.CA})
 	if err != nil {
-		return api.Enrolled{}, err
+		return apitype.Enrolled{}, err
 	}
 	c, err := New(Config{API: addr, CA: []byte(ca)})
 	if err != nil {
-		return api.Enrolled{}, err
+		return apitype.Enrolled{}, err
 	}
 	defer c.Close()
-	return postJSON[api.Enrolled](ctx, c, "/v1/enroll", api.Enrollment{Secret: token.Secret[:], Name: name, Public: public})
+	return postJSON[apitype.Enrolled](ctx, c, "/v1/enroll", apitype.Enrollment{Secret: token.Secret[:], Name: name, Public: public})
 }

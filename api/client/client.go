@@ -12,12 +12,12 @@ import (
 	"strings"
 	"time"
 
-	"github.com/selfware/selfware/api"
+	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/tree"
 )
 
 // Client sends requests to one node, which forwards them if necessary. Its methods may be
-// called from any goroutine. If the node answers with an error, that is an *api.Problem.
+// called from any goroutine. If the node answers with an error, that is an *apitype.Problem.
 type Client struct {
 	cfg     Config
 	nodes   *nodeList
@@ -62,35 +62,35 @@ func (c *Client) Once(key string) *Client {
 }
 
 // Status returns the state of the whole cluster.
-func (c *Client) Status(ctx context.Context) (api.Status, error) {
-	return getJSON[api.Status](ctx, c, "/v1/status", nil)
+func (c *Client) Status(ctx context.Context) (apitype.Status, error) {
+	return getJSON[apitype.Status](ctx, c, "/v1/status", nil)
 }
 
 // Nodes lists the nodes by name.
-func (c *Client) Nodes(ctx context.Context) ([]api.NodeStatus, error) {
-	return getJSON[[]api.NodeStatus](ctx, c, "/v1/nodes", nil)
+func (c *Client) Nodes(ctx context.Context) ([]apitype.NodeStatus, error) {
+	return getJSON[[]apitype.NodeStatus](ctx, c, "/v1/nodes", nil)
 }
 
 // Says returns what a worker reports about itself and the results of its health checks; with an
 // empty path, those of all children on a node that report something or have such checks.
-func (c *Client) Says(ctx context.Context, path, node string) ([]api.Says, error) {
+func (c *Client) Says(ctx context.Context, path, node string) ([]apitype.Says, error) {
 	q := url.Values{}
 	for name, value := range map[string]string{"path": path, "node": node} {
 		if value != "" {
 			q.Set(name, value)
 		}
 	}
-	return getJSON[[]api.Says](ctx, c, "/v1/says", q)
+	return getJSON[[]apitype.Says](ctx, c, "/v1/says", q)
 }
 
 // Trees lists the trees by name, each with its workers.
-func (c *Client) Trees(ctx context.Context) ([]api.TreeStatus, error) {
-	return getJSON[[]api.TreeStatus](ctx, c, "/v1/trees", nil)
+func (c *Client) Trees(ctx context.Context) ([]apitype.TreeStatus, error) {
+	return getJSON[[]apitype.TreeStatus](ctx, c, "/v1/trees", nil)
 }
 
 // Tree returns a tree with its supervisors and workers, each after its parent.
-func (c *Client) Tree(ctx context.Context, name string) (api.TreeStatus, error) {
-	return getJSON[api.TreeStatus](ctx, c, "/v1/trees/"+url.PathEscape(name), nil)
+func (c *Client) Tree(ctx context.Context, name string) (apitype.TreeStatus, error) {
+	return getJSON[apitype.TreeStatus](ctx, c, "/v1/trees/"+url.PathEscape(name), nil)
 }
 
 // Spec returns the file of a tree, in canonical YAML.
@@ -106,127 +106,127 @@ func (c *Client) Spec(ctx context.Context, name string) (string, error) {
 
 // Apply creates or changes the tree that the text of a tree file describes; name is its name.
 // by says who asks; if it is empty, Config.By counts.
-func (c *Client) Apply(ctx context.Context, name, text, by string) (api.Done, error) {
+func (c *Client) Apply(ctx context.Context, name, text, by string) (apitype.Done, error) {
 	var query url.Values
 	if c.message != "" {
 		query = url.Values{"message": {c.message}}
 	}
-	return callJSON[api.Done](ctx, c, request{
+	return callJSON[apitype.Done](ctx, c, request{
 		method: http.MethodPut, path: "/v1/trees/" + url.PathEscape(name), query: query,
 		body: []byte(text), contentType: "application/yaml", by: by, conditional: true,
 	})
 }
 
 // Plan returns what applying the text of a tree file would change. It changes nothing.
-func (c *Client) Plan(ctx context.Context, text string) (api.Plan, error) {
-	return callJSON[api.Plan](ctx, c, request{
+func (c *Client) Plan(ctx context.Context, text string) (apitype.Plan, error) {
+	return callJSON[apitype.Plan](ctx, c, request{
 		method: http.MethodPost, path: "/v1/plan", body: []byte(text), contentType: "application/yaml", read: true,
 	})
 }
 
 // ApplyAll creates or changes the trees that the texts of tree files describe: all of them, or
 // none.
-func (c *Client) ApplyAll(ctx context.Context, files []string) (api.Done, error) {
-	return postJSON[api.Done](ctx, c, "/v1/trees", api.Changes{Apply: files, Message: c.message})
+func (c *Client) ApplyAll(ctx context.Context, files []string) (apitype.Done, error) {
+	return postJSON[apitype.Done](ctx, c, "/v1/trees", apitype.Changes{Apply: files, Message: c.message})
 }
 
 // DeleteAll stops and removes trees: all of them, or none.
-func (c *Client) DeleteAll(ctx context.Context, names []string) (api.Done, error) {
-	return postJSON[api.Done](ctx, c, "/v1/trees", api.Changes{Delete: names})
+func (c *Client) DeleteAll(ctx context.Context, names []string) (apitype.Done, error) {
+	return postJSON[apitype.Done](ctx, c, "/v1/trees", apitype.Changes{Delete: names})
 }
 
 // PlanAll returns what ApplyAll would change, for each file. It changes nothing.
-func (c *Client) PlanAll(ctx context.Context, files []string) ([]api.Plan, error) {
+func (c *Client) PlanAll(ctx context.Context, files []string) ([]apitype.Plan, error) {
 	r := request{method: http.MethodPost, path: "/v1/plans", read: true}
-	r.setJSONBody(api.Changes{Apply: files})
-	return callJSON[[]api.Plan](ctx, c, r)
+	r.setJSONBody(apitype.Changes{Apply: files})
+	return callJSON[[]apitype.Plan](ctx, c, r)
 }
 
 // Delete stops and removes a tree.
-func (c *Client) Delete(ctx context.Context, name string) (api.Done, error) {
-	return callJSON[api.Done](ctx, c, request{method: http.MethodDelete, path: "/v1/trees/" + url.PathEscape(name), conditional: true})
+func (c *Client) Delete(ctx context.Context, name string) (apitype.Done, error) {
+	return callJSON[apitype.Done](ctx, c, request{method: http.MethodDelete, path: "/v1/trees/" + url.PathEscape(name), conditional: true})
 }
 
 // Verb starts, stops, restarts or moves a worker, a supervisor or a tree. to is the node to
 // move to, by name or id; it may be empty.
-func (c *Client) Verb(ctx context.Context, verb, path, to string) (api.Done, error) {
-	return postJSON[api.Done](ctx, c, "/v1/"+url.PathEscape(verb), api.Ask{Path: path, To: to})
+func (c *Client) Verb(ctx context.Context, verb, path, to string) (apitype.Done, error) {
+	return postJSON[apitype.Done](ctx, c, "/v1/"+url.PathEscape(verb), apitype.Ask{Path: path, To: to})
 }
 
 // VerbGroup is like Verb, for a restart or a move that also restarts the siblings which a crash of
 // the child would restart.
-func (c *Client) VerbGroup(ctx context.Context, verb, path, to string) (api.Done, error) {
-	return postJSON[api.Done](ctx, c, "/v1/"+url.PathEscape(verb), api.Ask{Path: path, To: to, Group: true})
+func (c *Client) VerbGroup(ctx context.Context, verb, path, to string) (apitype.Done, error) {
+	return postJSON[apitype.Done](ctx, c, "/v1/"+url.PathEscape(verb), apitype.Ask{Path: path, To: to, Group: true})
 }
 
 // Rollout pauses, resumes or reverts the update of a tree. From level 2 on, it also reverts an update that
 // has finished.
-func (c *Client) Rollout(ctx context.Context, verb tree.RolloutVerb, tree string) (api.Done, error) {
-	return postJSON[api.Done](ctx, c, "/v1/rollout/"+url.PathEscape(string(verb)), api.Ask{Path: tree})
+func (c *Client) Rollout(ctx context.Context, verb tree.RolloutVerb, tree string) (apitype.Done, error) {
+	return postJSON[apitype.Done](ctx, c, "/v1/rollout/"+url.PathEscape(string(verb)), apitype.Ask{Path: tree})
 }
 
 // RevertTo rolls a tree back to an earlier revision of its file, even if no update is in progress.
-func (c *Client) RevertTo(ctx context.Context, name string, version int) (api.Done, error) {
-	return postJSON[api.Done](ctx, c, "/v1/rollout/revert", api.Ask{Path: name, Version: version})
+func (c *Client) RevertTo(ctx context.Context, name string, version int) (apitype.Done, error) {
+	return postJSON[apitype.Done](ctx, c, "/v1/rollout/revert", apitype.Ask{Path: name, Version: version})
 }
 
 // Versions lists the stored revisions of a tree file, the current revision first.
-func (c *Client) Versions(ctx context.Context, name string) ([]api.FileVersion, error) {
-	return getJSON[[]api.FileVersion](ctx, c, "/v1/trees/"+url.PathEscape(name)+"/versions", nil)
+func (c *Client) Versions(ctx context.Context, name string) ([]apitype.FileVersion, error) {
+	return getJSON[[]apitype.FileVersion](ctx, c, "/v1/trees/"+url.PathEscape(name)+"/versions", nil)
 }
 
 // Pause suspends starts, restarts and moves at and below a path until Resume. What runs keeps
 // running. why is recorded.
-func (c *Client) Pause(ctx context.Context, path, why string) (api.Done, error) {
-	return postJSON[api.Done](ctx, c, "/v1/pause", api.Ask{Path: path, Why: why})
+func (c *Client) Pause(ctx context.Context, path, why string) (apitype.Done, error) {
+	return postJSON[apitype.Done](ctx, c, "/v1/pause", apitype.Ask{Path: path, Why: why})
 }
 
 // Resume ends a Pause of the same path and starts what should be running. why is recorded.
-func (c *Client) Resume(ctx context.Context, path, why string) (api.Done, error) {
-	return postJSON[api.Done](ctx, c, "/v1/resume", api.Ask{Path: path, Why: why})
+func (c *Client) Resume(ctx context.Context, path, why string) (apitype.Done, error) {
+	return postJSON[apitype.Done](ctx, c, "/v1/resume", apitype.Ask{Path: path, Why: why})
 }
 
 // Reset clears the counted restarts of a worker, or of a supervisor or tree and everything
 // below it. It starts nothing. why is recorded.
-func (c *Client) Reset(ctx context.Context, path, why string) (api.Done, error) {
-	return postJSON[api.Done](ctx, c, "/v1/reset", api.Ask{Path: path, Why: why})
+func (c *Client) Reset(ctx context.Context, path, why string) (apitype.Done, error) {
+	return postJSON[apitype.Done](ctx, c, "/v1/reset", apitype.Ask{Path: path, Why: why})
 }
 
 // Scale changes the number of instances of a pool.
-func (c *Client) Scale(ctx context.Context, path string, size int) (api.Done, error) {
-	return postJSON[api.Done](ctx, c, "/v1/scale", api.Scale{Path: path, Size: size})
+func (c *Client) Scale(ctx context.Context, path string, size int) (apitype.Done, error) {
+	return postJSON[apitype.Done](ctx, c, "/v1/scale", apitype.Scale{Path: path, Size: size})
 }
 
 // Why returns the decisions that led to the state of a worker, a supervisor or a tree.
-func (c *Client) Why(ctx context.Context, path string) (api.Why, error) {
-	return getJSON[api.Why](ctx, c, "/v1/why", url.Values{"path": {path}})
+func (c *Client) Why(ctx context.Context, path string) (apitype.Why, error) {
+	return getJSON[apitype.Why](ctx, c, "/v1/why", url.Values{"path": {path}})
 }
 
 // Epoch returns the fencing token of a worker's present run.
-func (c *Client) Epoch(ctx context.Context, path string) (api.Epoch, error) {
-	return getJSON[api.Epoch](ctx, c, "/v1/epoch/"+url.PathEscape(path), nil)
+func (c *Client) Epoch(ctx context.Context, path string) (apitype.Epoch, error) {
+	return getJSON[apitype.Epoch](ctx, c, "/v1/epoch/"+url.PathEscape(path), nil)
 }
 
 // Explain returns how long each kind of fault can keep the children at and below a path from
 // running; those of all trees if the path is empty.
-func (c *Client) Explain(ctx context.Context, path string) (api.Explanation, error) {
+func (c *Client) Explain(ctx context.Context, path string) (apitype.Explanation, error) {
 	q := url.Values{}
 	if path != "" {
 		q.Set("path", path)
 	}
-	return getJSON[api.Explanation](ctx, c, "/v1/explain", q)
+	return getJSON[apitype.Explanation](ctx, c, "/v1/explain", q)
 }
 
 // Events returns at most limit events (0: 100) after the position since: "INDEX", "INDEX.N", or
 // "0" for the beginning. With an empty since it returns the latest ones. The error has the code
 // gone if the events at that position are no longer kept.
-func (c *Client) Events(ctx context.Context, since string, limit int) ([]api.Event, error) {
+func (c *Client) Events(ctx context.Context, since string, limit int) ([]apitype.Event, error) {
 	return c.EventsOf(ctx, "", since, limit)
 }
 
 // EventsOf is like Events, but returns only the events of a worker, a supervisor or a tree, and of
 // everything below it.
-func (c *Client) EventsOf(ctx context.Context, path, since string, limit int) ([]api.Event, error) {
+func (c *Client) EventsOf(ctx context.Context, path, since string, limit int) ([]apitype.Event, error) {
 	q := url.Values{}
 	if path != "" {
 		q.Set("path", path)
@@ -237,86 +237,86 @@ func (c *Client) EventsOf(ctx context.Context, path, since string, limit int) ([
 	if limit > 0 {
 		q.Set("limit", strconv.Itoa(limit))
 	}
-	return getJSON[[]api.Event](ctx, c, "/v1/events", q)
+	return getJSON[[]apitype.Event](ctx, c, "/v1/events", q)
 }
 
 // Drain moves all children off a node and places no more there.
-func (c *Client) Drain(ctx context.Context, node string) (api.Done, error) {
-	return postJSON[api.Done](ctx, c, "/v1/nodes/"+url.PathEscape(node)+"/drain", nil)
+func (c *Client) Drain(ctx context.Context, node string) (apitype.Done, error) {
+	return postJSON[apitype.Done](ctx, c, "/v1/nodes/"+url.PathEscape(node)+"/drain", nil)
 }
 
 // Leaving lists the children that a drain of a node would move, and those that fit nowhere else.
-func (c *Client) Leaving(ctx context.Context, node string) ([]api.Leaving, error) {
-	return getJSON[[]api.Leaving](ctx, c, "/v1/nodes/"+url.PathEscape(node)+"/drain", nil)
+func (c *Client) Leaving(ctx context.Context, node string) ([]apitype.Leaving, error) {
+	return getJSON[[]apitype.Leaving](ctx, c, "/v1/nodes/"+url.PathEscape(node)+"/drain", nil)
 }
 
 // Undrain lets a node take children again.
-func (c *Client) Undrain(ctx context.Context, node string) (api.Done, error) {
-	return postJSON[api.Done](ctx, c, "/v1/nodes/"+url.PathEscape(node)+"/undrain", nil)
+func (c *Client) Undrain(ctx context.Context, node string) (apitype.Done, error) {
+	return postJSON[apitype.Done](ctx, c, "/v1/nodes/"+url.PathEscape(node)+"/undrain", nil)
 }
 
 // PauseNode suspends starts, restarts and moves on a node for at most the given time (0: an
 // hour); its children stay with it. Calling it again starts the time again.
-func (c *Client) PauseNode(ctx context.Context, node string, long time.Duration, why string) (api.Done, error) {
-	ask := api.PauseNode{Why: why}
+func (c *Client) PauseNode(ctx context.Context, node string, long time.Duration, why string) (apitype.Done, error) {
+	ask := apitype.PauseNode{Why: why}
 	if long != 0 {
 		ask.For = long.String()
 	}
-	return postJSON[api.Done](ctx, c, "/v1/nodes/"+url.PathEscape(node)+"/pause", ask)
+	return postJSON[apitype.Done](ctx, c, "/v1/nodes/"+url.PathEscape(node)+"/pause", ask)
 }
 
 // ResumeNode ends the pause of a node. What should be running starts, there or elsewhere.
-func (c *Client) ResumeNode(ctx context.Context, node, why string) (api.Done, error) {
-	return postJSON[api.Done](ctx, c, "/v1/nodes/"+url.PathEscape(node)+"/resume", api.ResumeNode{Why: why})
+func (c *Client) ResumeNode(ctx context.Context, node, why string) (apitype.Done, error) {
+	return postJSON[apitype.Done](ctx, c, "/v1/nodes/"+url.PathEscape(node)+"/resume", apitype.ResumeNode{Why: why})
 }
 
 // FinishUpgrade raises the cluster to the newest level that all nodes know. After that no node
 // can go back to an older version.
-func (c *Client) FinishUpgrade(ctx context.Context) (api.Done, error) {
-	return postJSON[api.Done](ctx, c, "/v1/upgrade/finish", nil)
+func (c *Client) FinishUpgrade(ctx context.Context) (apitype.Done, error) {
+	return postJSON[apitype.Done](ctx, c, "/v1/upgrade/finish", nil)
 }
 
 // Secure gives keys to a cluster of an earlier version. It also closes the API to requests without a
 // credential from other machines, unless keepOpen is set.
-func (c *Client) Secure(ctx context.Context, keepOpen bool) (api.Done, error) {
+func (c *Client) Secure(ctx context.Context, keepOpen bool) (apitype.Done, error) {
 	path := "/v1/secure"
 	if keepOpen {
 		path += "?keep-api-open=true"
 	}
-	return postJSON[api.Done](ctx, c, path, nil)
+	return postJSON[apitype.Done](ctx, c, path, nil)
 }
 
 // Rotate replaces all keys of the cluster.
-func (c *Client) Rotate(ctx context.Context) (api.Done, error) {
-	return postJSON[api.Done](ctx, c, "/v1/rotate", nil)
+func (c *Client) Rotate(ctx context.Context) (apitype.Done, error) {
+	return postJSON[apitype.Done](ctx, c, "/v1/rotate", nil)
 }
 
 // SetRecovery sets the public half of the recovery code.
-func (c *Client) SetRecovery(ctx context.Context, public []byte) (api.Done, error) {
-	return postJSON[api.Done](ctx, c, "/v1/recovery", map[string][]byte{"public": public})
+func (c *Client) SetRecovery(ctx context.Context, public []byte) (apitype.Done, error) {
+	return postJSON[apitype.Done](ctx, c, "/v1/recovery", map[string][]byte{"public": public})
 }
 
 // Leave removes a node from the cluster for good.
-func (c *Client) Leave(ctx context.Context, node string) (api.Done, error) {
-	return postJSON[api.Done](ctx, c, "/v1/nodes/"+url.PathEscape(node)+"/leave", nil)
+func (c *Client) Leave(ctx context.Context, node string) (apitype.Done, error) {
+	return postJSON[apitype.Done](ctx, c, "/v1/nodes/"+url.PathEscape(node)+"/leave", nil)
 }
 
 // Forget removes a node that has left from the lists of nodes.
-func (c *Client) Forget(ctx context.Context, node string) (api.Done, error) {
-	return postJSON[api.Done](ctx, c, "/v1/nodes/"+url.PathEscape(node)+"/forget", nil)
+func (c *Client) Forget(ctx context.Context, node string) (apitype.Done, error) {
+	return postJSON[apitype.Done](ctx, c, "/v1/nodes/"+url.PathEscape(node)+"/forget", nil)
 }
 
 // Peers lists the servers of raft's configuration.
-func (c *Client) Peers(ctx context.Context) ([]api.Peer, error) {
-	return getJSON[[]api.Peer](ctx, c, "/v1/raft/peers", nil)
+func (c *Client) Peers(ctx context.Context) ([]apitype.Peer, error) {
+	return getJSON[[]apitype.Peer](ctx, c, "/v1/raft/peers", nil)
 }
 
 // Transfer transfers leadership to a voter, by name or id, or to the most advanced one if to is
 // empty.
-func (c *Client) Transfer(ctx context.Context, to string) (api.Done, error) {
+func (c *Client) Transfer(ctx context.Context, to string) (apitype.Done, error) {
 	r := request{method: http.MethodPost, path: "/v1/raft/transfer", keyless: true}
-	r.setJSONBody(api.Transfer{To: to})
-	return callJSON[api.Done](ctx, c, r)
+	r.setJSONBody(apitype.Transfer{To: to})
+	return callJSON[apitype.Done](ctx, c, r)
 }
 
 // SaveSnapshot writes the whole state to w, for RestoreSnapshot. If the snapshot arrived
@@ -327,11 +327,11 @@ func (c *Client) SaveSnapshot(ctx context.Context, w io.Writer) error {
 		return err
 	}
 	defer res.Body.Close()
-	sealed, err := io.ReadAll(io.LimitReader(res.Body, api.MaxSnapshot+1))
+	sealed, err := io.ReadAll(io.LimitReader(res.Body, apitype.MaxSnapshot+1))
 	if err != nil {
 		return c.wrapReadError(err)
 	}
-	if _, err := api.OpenSnapshot(sealed); err != nil {
+	if _, err := apitype.OpenSnapshot(sealed); err != nil {
 		return err
 	}
 	_, err = io.Copy(w, bytes.NewReader(sealed))
@@ -340,43 +340,43 @@ func (c *Client) SaveSnapshot(ctx context.Context, w io.Writer) error {
 
 // RestoreSnapshot restores on all nodes what SaveSnapshot wrote. Everything that happened since
 // is lost. The state of another cluster is refused if there are trees in this one.
-func (c *Client) RestoreSnapshot(ctx context.Context, r io.Reader) (api.Done, error) {
+func (c *Client) RestoreSnapshot(ctx context.Context, r io.Reader) (apitype.Done, error) {
 	return c.uploadSnapshot(ctx, r, nil)
 }
 
 // ReplaceSnapshot is like RestoreSnapshot, but also accepts the state of another cluster, whose trees
 // then replace the existing trees.
-func (c *Client) ReplaceSnapshot(ctx context.Context, r io.Reader) (api.Done, error) {
+func (c *Client) ReplaceSnapshot(ctx context.Context, r io.Reader) (apitype.Done, error) {
 	return c.uploadSnapshot(ctx, r, url.Values{"replace": {"true"}})
 }
 
-func (c *Client) uploadSnapshot(ctx context.Context, r io.Reader, q url.Values) (api.Done, error) {
-	sealed, err := io.ReadAll(io.LimitReader(r, api.MaxSnapshot+1))
+func (c *Client) uploadSnapshot(ctx context.Context, r io.Reader, q url.Values) (apitype.Done, error) {
+	sealed, err := io.ReadAll(io.LimitReader(r, apitype.MaxSnapshot+1))
 	if err != nil {
-		return api.Done{}, err
+		return apitype.Done{}, err
 	}
-	if _, err := api.OpenSnapshot(sealed); err != nil {
-		return api.Done{}, err
+	if _, err := apitype.OpenSnapshot(sealed); err != nil {
+		return apitype.Done{}, err
 	}
-	return callJSON[api.Done](ctx, c, request{
+	return callJSON[apitype.Done](ctx, c, request{
 		method: http.MethodPut, path: "/v1/raft/snapshot", query: q, body: sealed, contentType: "application/octet-stream", slow: true, keyless: true,
 	})
 }
 
 // Health returns what the node itself reports; the node asks no other. A missing leader is no
 // error, but is shown in Status.
-func (c *Client) Health(ctx context.Context) (api.Health, error) {
-	return callJSON[api.Health](ctx, c, request{method: http.MethodGet, path: "/v1/health"})
+func (c *Client) Health(ctx context.Context) (apitype.Health, error) {
+	return callJSON[apitype.Health](ctx, c, request{method: http.MethodGet, path: "/v1/health"})
 }
 
 // Version returns the version of the node.
-func (c *Client) Version(ctx context.Context) (api.Version, error) {
-	return callJSON[api.Version](ctx, c, request{method: http.MethodGet, path: "/v1/version"})
+func (c *Client) Version(ctx context.Context) (apitype.Version, error) {
+	return callJSON[apitype.Version](ctx, c, request{method: http.MethodGet, path: "/v1/version"})
 }
 
 // Hash returns the index and the hash of the node's own replica.
-func (c *Client) Hash(ctx context.Context) (api.Hash, error) {
-	return callJSON[api.Hash](ctx, c, request{method: http.MethodGet, path: "/v1/hash"})
+func (c *Client) Hash(ctx context.Context) (apitype.Hash, error) {
+	return callJSON[apitype.Hash](ctx, c, request{method: http.MethodGet, path: "/v1/hash"})
 }
 
 func getJSON[T any](ctx context.Context, c *Client, path string, q url.Values) (T, error) {
@@ -410,14 +410,14 @@ func apiURL(addr string, encrypt bool) string {
 
 // Reloadable lists the workers at and below a path that have the key "reload", in start order. It fails
 // if there are none.
-func (c *Client) Reloadable(ctx context.Context, path string) ([]api.Reloadable, error) {
-	return getJSON[[]api.Reloadable](ctx, c, "/v1/reload", url.Values{"path": {path}})
+func (c *Client) Reloadable(ctx context.Context, path string) ([]apitype.Reloadable, error) {
+	return getJSON[[]apitype.Reloadable](ctx, c, "/v1/reload", url.Values{"path": {path}})
 }
 
 // Reload makes one worker read its configuration again, and waits until it has done so. Config.Timeout
 // does not apply. If the reload fails, the error has the code refused.
-func (c *Client) Reload(ctx context.Context, path string) (api.Done, error) {
+func (c *Client) Reload(ctx context.Context, path string) (apitype.Done, error) {
 	r := request{method: http.MethodPost, path: "/v1/reload", keyless: true, noTimeout: true}
-	r.setJSONBody(api.Reload{Path: path})
-	return callJSON[api.Done](ctx, c, r)
+	r.setJSONBody(apitype.Reload{Path: path})
+	return callJSON[apitype.Done](ctx, c, r)
 }

@@ -1,5 +1,6 @@
 // Package client uses the API of one node, over TCP or over the unix socket in the node's data
-// dir. The node answers for the whole cluster.
+// dir. The node answers for the whole cluster. Requests and answers have the types of package
+// apitype, so a client links no part of a node.
 //
 //   - From another machine, a client needs a credential and the certificate of the cluster's CA.
 //     `selfware-node access add NAME --print` creates the credential, and `selfware-node access ca`
@@ -16,10 +17,10 @@
 //
 // # Errors
 //
-// An error answer of the node is an *api.Problem, with a stable code and a sentence. Other
+// An error answer of the node is an *apitype.Problem, with a stable code and a sentence. Other
 // errors concern the connection: the node is not there, or went away. Uncertain tells whether a
 // change may have been carried out nevertheless; Client.Once makes it safe to repeat it. A
-// stream that is silent for three times api.KeepAlive counts as broken.
+// stream that is silent for three times apitype.KeepAlive counts as broken.
 //
 // Package api tests this package against a real api.Server.
 package client

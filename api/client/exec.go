@@ -7,18 +7,18 @@ import (
 	"net/http"
 	"net/url"
 
-	"github.com/selfware/selfware/api"
+	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/internal/process/execstream"
 )
 
 // ExecTarget returns the worker at path, or one of its instances, in which Exec can run a command.
-func (c *Client) ExecTarget(ctx context.Context, path string) (api.ExecTarget, error) {
-	return callJSON[api.ExecTarget](ctx, c, request{method: http.MethodGet, path: "/v1/exec", query: url.Values{"path": {path}}})
+func (c *Client) ExecTarget(ctx context.Context, path string) (apitype.ExecTarget, error) {
+	return callJSON[apitype.ExecTarget](ctx, c, request{method: http.MethodGet, path: "/v1/exec", query: url.Values{"path": {path}}})
 }
 
 // Exec starts a command, and returns the connection that carries its input and output in the frames that
 // docs/reference/programs.md describes. Closing the connection kills the command. ctx applies only to the start.
-func (c *Client) Exec(ctx context.Context, command api.Exec) (io.ReadWriteCloser, error) {
+func (c *Client) Exec(ctx context.Context, command apitype.Exec) (io.ReadWriteCloser, error) {
 	ctx, cancel := context.WithTimeout(ctx, c.cfg.Timeout)
 	defer cancel()
 	r := request{method: http.MethodPost, path: "/v1/exec", upgrade: execstream.Protocol, keyless: true}

@@ -14,7 +14,7 @@ import (
 	"strconv"
 	"time"
 
-	"github.com/selfware/selfware/api"
+	"github.com/selfware/selfware/api/apitype"
 )
 
 // maxLogLine limits a line that arrives in parts. Nodes send at most half as much.
@@ -37,7 +37,7 @@ type LogOptions struct {
 	Run   int    // by its number on the node; -1 is the last one
 	Epoch uint64 // of a run
 	Grep  string // a regular expression
-	// Details asks for all fields of api.LogLine, and for the lines with an Event or with Partial.
+	// Details asks for all fields of apitype.LogLine, and for the lines with an Event or with Partial.
 	Details bool
 }
 
@@ -67,7 +67,7 @@ func (o LogOptions) toQuery(path string) url.Values {
 // Logs calls fn for each line of a child's output. With Follow it continues until ctx ends
 // (with its error) or fn fails (with that error). If the child moves to another node, Logs
 // continues there, beginning with the tail. After a lost connection lines may be missing.
-func (c *Client) Logs(ctx context.Context, path string, opt LogOptions, fn func(api.LogLine) error) error {
+func (c *Client) Logs(ctx context.Context, path string, opt LogOptions, fn func(apitype.LogLine) error) error {
 	l := logFollower{c: c, path: path, opt: opt, fn: fn}
 	if !opt.Follow {
 		_, err := l.streamOnce(ctx)
@@ -81,17 +81,17 @@ type logFollower struct {
 	c    *Client
 	path string
 	opt  LogOptions
-	fn   func(api.LogLine) error
+	fn   func(apitype.LogLine) error
 	node string // the node whose log was read last
 	text []byte // the parts of the current line received so far
 }
 
 // logMessage is one line of the answer: a line of the log, or an error.
 type logMessage struct {
-	api.LogLine
-	Problem *api.Problem `json:"problem"`
-	Raw     []byte       `json:"raw"`
-	More    bool         `json:"more"`
+	apitype.LogLine
+	Problem *apitype.Problem `json:"problem"`
+	Raw     []byte           `json:"raw"`
+	More    bool             `json:"more"`
 }
 
 func (l *logFollower) streamOnce(ctx context.Context) (began bool, err error) {
@@ -103,14 +103,14 @@ func (l *logFollower) streamOnce(ctx context.Context) (began bool, err error) {
 	if err != nil {
 		return false, err
 	}
-	if node := res.Header.Get(api.HeaderNode); l.node != "" && node != l.node {
+	if node := res.Header.Get(apitype.HeaderNode); l.node != "" && node != l.node {
 		res.Body.Close() // the child has moved: begin with the tail again
 		if res, r, err = l.openLog(ctx, l.opt); err != nil {
 			return false, err
 		}
 	}
 	defer res.Body.Close()
-	l.node = res.Header.Get(api.HeaderNode)
+	l.node = res.Header.Get(apitype.HeaderNode)
 	return true, l.readLines(r)
 }
 
@@ -119,7 +119,7 @@ func (l *logFollower) streamOnce(ctx context.Context) (began bool, err error) {
 func (l *logFollower) openLog(ctx context.Context, opt LogOptions) (*http.Response, *bufio.Reader, error) {
 	res, r, err := l.c.openStream(ctx, request{method: http.MethodGet, path: "/v1/logs", query: opt.toQuery(l.path), read: true})
 	plain := LogOptions{Follow: opt.Follow, Tail: cmp.Or(opt.Last, opt.Tail), Stream: opt.Stream, Node: opt.Node}
-	var p *api.Problem
+	var p *apitype.Problem
 	switch {
 	case opt == plain || !errors.As(err, &p) || !slices.ContainsFunc(p.Errors, isUnknownParameter):
 		return res, r, err
@@ -131,7 +131,7 @@ func (l *logFollower) openLog(ctx context.Context, opt LogOptions) (*http.Respon
 	return l.openLog(ctx, plain)
 }
 
-func isUnknownParameter(m api.Mistake) bool { return m.Message == "unknown query parameter" }
+func isUnknownParameter(m apitype.Mistake) bool { return m.Message == "unknown query parameter" }
 
 func (l *logFollower) readLines(r *bufio.Reader) error {
 	for {

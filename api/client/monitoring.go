@@ -9,36 +9,36 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/selfware/selfware/api"
+	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/doctor"
 	"github.com/selfware/selfware/view"
 )
 
 // Usage returns what the children at and below a path use, by node. Without a path: all nodes and children.
-func (c *Client) Usage(ctx context.Context, path string) ([]api.NodeUsage, error) {
-	return getJSON[[]api.NodeUsage](ctx, c, "/v1/usage", url.Values{"all": {"true"}, "path": {path}})
+func (c *Client) Usage(ctx context.Context, path string) ([]apitype.NodeUsage, error) {
+	return getJSON[[]apitype.NodeUsage](ctx, c, "/v1/usage", url.Values{"all": {"true"}, "path": {path}})
 }
 
 // Notify returns where notifications are posted, and whether that works.
-func (c *Client) Notify(ctx context.Context) (api.NotifyStatus, error) {
-	return callJSON[api.NotifyStatus](ctx, c, request{method: http.MethodGet, path: "/v1/notify"})
+func (c *Client) Notify(ctx context.Context) (apitype.NotifyStatus, error) {
+	return callJSON[apitype.NotifyStatus](ctx, c, request{method: http.MethodGet, path: "/v1/notify"})
 }
 
 // SetNotify makes the cluster post to a URL when a critical problem begins or ends.
-func (c *Client) SetNotify(ctx context.Context, to api.Notify) (api.Done, error) {
+func (c *Client) SetNotify(ctx context.Context, to apitype.Notify) (apitype.Done, error) {
 	r := request{method: http.MethodPut, path: "/v1/notify"}
 	r.setJSONBody(to)
-	return callJSON[api.Done](ctx, c, r)
+	return callJSON[apitype.Done](ctx, c, r)
 }
 
 // RemoveNotify turns notifications off.
-func (c *Client) RemoveNotify(ctx context.Context) (api.Done, error) {
-	return callJSON[api.Done](ctx, c, request{method: http.MethodDelete, path: "/v1/notify"})
+func (c *Client) RemoveNotify(ctx context.Context) (apitype.Done, error) {
+	return callJSON[apitype.Done](ctx, c, request{method: http.MethodDelete, path: "/v1/notify"})
 }
 
 // TestNotify has the leader post a test message.
-func (c *Client) TestNotify(ctx context.Context) (api.Done, error) {
-	return callJSON[api.Done](ctx, c, request{method: http.MethodPost, path: "/v1/notify/test", keyless: true, slow: true})
+func (c *Client) TestNotify(ctx context.Context) (apitype.Done, error) {
+	return callJSON[apitype.Done](ctx, c, request{method: http.MethodPost, path: "/v1/notify/test", keyless: true, slow: true})
 }
 
 // Problems returns what is wrong with the cluster. Only a Stale client gets an answer without a quorum.
@@ -59,22 +59,22 @@ func (c *Client) DryRun(ctx context.Context, a view.Action) (view.Preview, error
 
 // Children returns a page of children. Unlike Status, it is cheap enough to call every second on a large
 // cluster.
-func (c *Client) Children(ctx context.Context, q api.ChildQuery) (api.ChildPage, error) {
-	return getJSON[api.ChildPage](ctx, c, "/v1/children", url.Values{
+func (c *Client) Children(ctx context.Context, q apitype.ChildQuery) (apitype.ChildPage, error) {
+	return getJSON[apitype.ChildPage](ctx, c, "/v1/children", url.Values{
 		"path": {q.Path}, "node": {q.Node}, "filter": {q.Filter}, "supervisors": {strconv.FormatBool(q.Supervisors)},
 		"sort": {cmp.Or(q.Sort, "worst")}, "offset": {strconv.Itoa(q.Offset)}, "limit": {strconv.Itoa(cmp.Or(q.Limit, 100))},
 	})
 }
 
 // MachineUsage is Usage with only those children that are Notable.
-func (c *Client) MachineUsage(ctx context.Context) ([]api.NodeUsage, error) {
-	return getJSON[[]api.NodeUsage](ctx, c, "/v1/usage", nil)
+func (c *Client) MachineUsage(ctx context.Context) ([]apitype.NodeUsage, error) {
+	return getJSON[[]apitype.NodeUsage](ctx, c, "/v1/usage", nil)
 }
 
 // Examine has a node check its machine and probe the ports of the others.
 func (c *Client) Examine(ctx context.Context, node string) (doctor.Report, error) {
 	r, err := getJSON[doctor.Report](ctx, c, "/v1/nodes/"+url.PathEscape(node)+"/doctor", nil)
-	if p := new(api.Problem); errors.As(err, &p) && strings.HasPrefix(p.Detail, "there is no GET ") {
+	if p := new(apitype.Problem); errors.As(err, &p) && strings.HasPrefix(p.Detail, "there is no GET ") {
 		err = doctor.ErrTooOld
 	}
 	return r, err

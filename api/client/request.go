@@ -17,7 +17,7 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/selfware/selfware/api"
+	"github.com/selfware/selfware/api/apitype"
 )
 
 const (
@@ -165,7 +165,7 @@ func (c *Client) setHeader(h http.Header, r request) {
 		h.Set("Content-Type", r.contentType)
 	}
 	switch {
-	case c.tag == api.TagNone && r.conditional:
+	case c.tag == apitype.TagNone && r.conditional:
 		h.Set("If-None-Match", "*")
 	case c.tag != "" && r.conditional:
 		h.Set("If-Match", strconv.Quote(c.tag))
@@ -174,10 +174,10 @@ func (c *Client) setHeader(h http.Header, r request) {
 		h.Set("Authorization", "Bearer "+c.cfg.Credential)
 	}
 	if !r.read {
-		h.Set(api.HeaderBy, cmp.Or(r.by, c.cfg.By, "api"))
+		h.Set(apitype.HeaderBy, cmp.Or(r.by, c.cfg.By, "api"))
 	}
 	if c.key != "" && r.isWrite() && !r.keyless {
-		h.Set(api.HeaderKey, c.key)
+		h.Set(apitype.HeaderKey, c.key)
 	}
 }
 
@@ -227,12 +227,12 @@ func unwrapURL(err error) error {
 }
 
 // decodeProblem reads an error answer.
-func (c *Client) decodeProblem(res *http.Response) *api.Problem {
-	p := &api.Problem{}
+func (c *Client) decodeProblem(res *http.Response) *apitype.Problem {
+	p := &apitype.Problem{}
 	text, _ := io.ReadAll(io.LimitReader(res.Body, 1<<20))
 	if err := json.Unmarshal(text, p); err != nil || p.Code == "" {
-		return &api.Problem{
-			Title: http.StatusText(res.StatusCode), Status: res.StatusCode, Code: api.CodeInternal,
+		return &apitype.Problem{
+			Title: http.StatusText(res.StatusCode), Status: res.StatusCode, Code: apitype.CodeInternal,
 			Detail: fmt.Sprintf("cannot understand the answer (%s): is this a selfware API?%s", res.Status, c.describeProxy(res.Request)),
 		}
 	}
@@ -282,9 +282,9 @@ const checkFirstAdvice = "; it may or may not have been done; check before you s
 // Uncertain is true if a change may have been carried out although it returned this error. To
 // repeat a change without doing it twice, use the same key for both attempts: see Once.
 func Uncertain(err error) bool {
-	var p *api.Problem
+	var p *apitype.Problem
 	if errors.As(err, &p) {
-		return p.Code == api.CodeUncertain || p.Code == api.CodeInternal
+		return p.Code == apitype.CodeUncertain || p.Code == apitype.CodeInternal
 	}
 	var d uncertainError
 	return errors.As(err, &d)
@@ -301,10 +301,10 @@ func (d uncertainError) Unwrap() error { return d.error }
 
 // resentProblem returns the error for a change that was sent more than once. The actual answer describes
 // only the last attempt.
-func resentProblem() *api.Problem {
-	return &api.Problem{
+func resentProblem() *apitype.Problem {
+	return &apitype.Problem{
 		Title: http.StatusText(http.StatusServiceUnavailable), Status: http.StatusServiceUnavailable,
-		Code: api.CodeUncertain, Detail: "the connection broke while the request was under way" + checkFirstAdvice,
+		Code: apitype.CodeUncertain, Detail: "the connection broke while the request was under way" + checkFirstAdvice,
 	}
 }
 

@@ -5,7 +5,7 @@ import (
 	"net/url"
 	"strconv"
 
-	"github.com/selfware/selfware/api"
+	"github.com/selfware/selfware/api/apitype"
 )
 
 // WithMessage returns a client whose Apply and ApplyAll store a message of at most 512 characters with
@@ -18,7 +18,7 @@ func (c *Client) WithMessage(message string) *Client {
 
 // Diff compares two revisions of a tree file. If to is 0, it is the current revision. If from is 0, it is
 // the revision before to.
-func (c *Client) Diff(ctx context.Context, name string, from, to int) (api.RevisionDiff, error) {
+func (c *Client) Diff(ctx context.Context, name string, from, to int) (apitype.RevisionDiff, error) {
 	q := url.Values{}
 	if from != 0 {
 		q.Set("from", strconv.Itoa(from))
@@ -26,5 +26,5 @@ func (c *Client) Diff(ctx context.Context, name string, from, to int) (api.Revis
 	if to != 0 {
 		q.Set("to", strconv.Itoa(to))
 	}
-	return getJSON[api.RevisionDiff](ctx, c, "/v1/trees/"+url.PathEscape(name)+"/diff", q)
+	return getJSON[apitype.RevisionDiff](ctx, c, "/v1/trees/"+url.PathEscape(name)+"/diff", q)
 }

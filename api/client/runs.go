@@ -8,28 +8,28 @@ import (
 	"strconv"
 	"time"
 
-	"github.com/selfware/selfware/api"
+	"github.com/selfware/selfware/api/apitype"
 )
 
 // RunJob starts a run of a job, with more arguments if there are any. It does not wait for its end.
-func (c *Client) RunJob(ctx context.Context, path string, args ...string) (api.JobRun, error) {
-	return postJSON[api.JobRun](ctx, c, "/v1/runs", api.RunJob{Path: path, Args: args})
+func (c *Client) RunJob(ctx context.Context, path string, args ...string) (apitype.JobRun, error) {
+	return postJSON[apitype.JobRun](ctx, c, "/v1/runs", apitype.RunJob{Path: path, Args: args})
 }
 
 // JobRun returns a run of a job by its number.
-func (c *Client) JobRun(ctx context.Context, path string, number int) (api.JobRun, error) {
-	return getJSON[api.JobRun](ctx, c, "/v1/runs/"+strconv.Itoa(number), url.Values{"path": {path}})
+func (c *Client) JobRun(ctx context.Context, path string, number int) (apitype.JobRun, error) {
+	return getJSON[apitype.JobRun](ctx, c, "/v1/runs/"+strconv.Itoa(number), url.Values{"path": {path}})
 }
 
 // AttemptLog calls fn for each line of an attempt, with details, and returns when the attempt ends.
 // After a lost connection it resumes where it was. If the node of the attempt is lost, it waits until
 // ctx ends.
-func (c *Client) AttemptLog(ctx context.Context, path string, a api.JobAttempt, fn func(api.LogLine) error) error {
+func (c *Client) AttemptLog(ctx context.Context, path string, a apitype.JobAttempt, fn func(apitype.LogLine) error) error {
 	opt := LogOptions{Follow: true, All: true, Details: true, Node: a.Node, Epoch: a.Epoch}
 	given := make(logPositions)
 	err := c.retryStream(ctx, func(ctx context.Context) (bool, error) {
 		before, at := maps.Clone(given), make(logPositions)
-		l := logFollower{c: c, path: path, opt: opt, fn: func(line api.LogLine) error {
+		l := logFollower{c: c, path: path, opt: opt, fn: func(line apitype.LogLine) error {
 			switch {
 			case line.Event == "end":
 				return errAttemptOver
@@ -60,7 +60,7 @@ type logPositions map[string]struct {
 
 // advancePast moves the position past a line, and removes the part of the line that was read before. It
 // reports whether anything is new.
-func (at logPositions) advancePast(line *api.LogLine, before logPositions) bool {
+func (at logPositions) advancePast(line *apitype.LogLine, before logPositions) bool {
 	p, old := at[line.Source], before[line.Source]
 	if !p.partial && !p.time.Equal(line.Time) {
 		p.time, p.bytes = line.Time, 0

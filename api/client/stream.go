@@ -13,13 +13,13 @@ import (
 	"strings"
 	"time"
 
-	"github.com/selfware/selfware/api"
+	"github.com/selfware/selfware/api/apitype"
 )
 
 const (
 	// maxSilence is how long a stream may be silent. The node sends something at least every
-	// api.KeepAlive.
-	maxSilence    = 3 * api.KeepAlive
+	// apitype.KeepAlive.
+	maxSilence    = 3 * apitype.KeepAlive
 	minRetryDelay = 100 * time.Millisecond
 	maxRetryDelay = 2 * time.Second
 	maxLine       = 1 << 20
@@ -32,10 +32,10 @@ type permanentError struct{ error }
 // Follow calls fn for each event after since ("INDEX" or "INDEX.N"; "0" is the beginning, ""
 // means from now on), in order, without gap or repetition, even if the leader changes or the
 // connection breaks. It returns when ctx ends (with its error), when fn fails (with that
-// error), or when the node refuses (with an *api.Problem, whose code is gone if the events at
+// error), or when the node refuses (with an *apitype.Problem, whose code is gone if the events at
 // that position are no longer kept). If the node cannot be reached at the start, that is an
 // error; later Follow keeps trying.
-func (c *Client) Follow(ctx context.Context, since string, fn func(api.Event) error) error {
+func (c *Client) Follow(ctx context.Context, since string, fn func(apitype.Event) error) error {
 	f := eventFollower{c: c, at: since, fn: fn}
 	return c.retryStream(ctx, f.streamOnce)
 }
@@ -68,7 +68,7 @@ func (c *Client) retryStream(ctx context.Context, attempt func(context.Context) 
 
 // isPermanent reports whether another attempt would fail in the same way.
 func isPermanent(err error) bool {
-	var p *api.Problem
+	var p *apitype.Problem
 	var end permanentError
 	switch {
 	case errors.As(err, &end):
@@ -139,7 +139,7 @@ func readLine(r *bufio.Reader) (string, error) {
 type eventFollower struct {
 	c  *Client
 	at string // resume after this
-	fn func(api.Event) error
+	fn func(apitype.Event) error
 }
 
 func (f *eventFollower) streamOnce(ctx context.Context) (began bool, err error) {
@@ -173,13 +173,13 @@ func (f *eventFollower) streamOnce(ctx context.Context) (began bool, err error) 
 func (f *eventFollower) deliverMessage(m sseMessage) error {
 	switch {
 	case m.event == "problem":
-		p := &api.Problem{}
+		p := &apitype.Problem{}
 		if err := json.Unmarshal([]byte(m.data), p); err != nil {
 			return permanentError{fmt.Errorf("cannot decode an error of the stream: %w", err)}
 		}
 		return p
 	case m.data != "":
-		var ev api.Event
+		var ev apitype.Event
 		if err := json.Unmarshal([]byte(m.data), &ev); err != nil {
 			return permanentError{fmt.Errorf("cannot decode an event: %w", err)}
 		}

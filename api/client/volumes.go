@@ -7,22 +7,22 @@ import (
 	"net/url"
 	"strconv"
 
-	"github.com/selfware/selfware/api"
+	"github.com/selfware/selfware/api/apitype"
 )
 
 // Volumes lists the volumes, sorted by name.
-func (c *Client) Volumes(ctx context.Context) ([]api.Volume, error) {
-	return getJSON[[]api.Volume](ctx, c, "/v1/volumes", nil)
+func (c *Client) Volumes(ctx context.Context) ([]apitype.Volume, error) {
+	return getJSON[[]apitype.Volume](ctx, c, "/v1/volumes", nil)
 }
 
 // RemoveVolume removes a volume and deletes its data. The worker that uses it must be stopped, or wait for a node.
-func (c *Client) RemoveVolume(ctx context.Context, name string) (api.Done, error) {
-	return callJSON[api.Done](ctx, c, request{method: http.MethodDelete, path: "/v1/volumes/" + url.PathEscape(name)})
+func (c *Client) RemoveVolume(ctx context.Context, name string) (apitype.Done, error) {
+	return callJSON[apitype.Done](ctx, c, request{method: http.MethodDelete, path: "/v1/volumes/" + url.PathEscape(name)})
 }
 
 // AcceptVolume makes the older copy that the node of a volume has found the current copy. The later changes are lost.
-func (c *Client) AcceptVolume(ctx context.Context, name string) (api.Done, error) {
-	return callJSON[api.Done](ctx, c, request{method: http.MethodPost, path: "/v1/volumes/" + url.PathEscape(name) + "/accept"})
+func (c *Client) AcceptVolume(ctx context.Context, name string) (apitype.Done, error) {
+	return callJSON[apitype.Done](ctx, c, request{method: http.MethodPost, path: "/v1/volumes/" + url.PathEscape(name) + "/accept"})
 }
 
 // ExportVolume writes the data of a volume to w, as a tar archive. The worker that uses the volume must be stopped. After
@@ -46,15 +46,15 @@ type ImportOptions struct {
 }
 
 // ImportVolume fills a volume from a tar archive. No worker may run on the volume. Its tree need not exist yet.
-func (c *Client) ImportVolume(ctx context.Context, name string, archive io.Reader, options ImportOptions) (api.Done, error) {
+func (c *Client) ImportVolume(ctx context.Context, name string, archive io.Reader, options ImportOptions) (apitype.Done, error) {
 	query := url.Values{"replace": {strconv.FormatBool(options.Replace)}}
 	if options.Node != "" {
 		query.Set("node", options.Node)
 	}
-	return callJSON[api.Done](ctx, c, bulkRequest(http.MethodPut, "/v1/volumes/"+url.PathEscape(name), query, archive))
+	return callJSON[apitype.Done](ctx, c, bulkRequest(http.MethodPut, "/v1/volumes/"+url.PathEscape(name), query, archive))
 }
 
 // LeaveAndLose is like Leave, and gives up the data in the node's volumes. volumes must name them all.
-func (c *Client) LeaveAndLose(ctx context.Context, node string, volumes []string) (api.Done, error) {
-	return postJSON[api.Done](ctx, c, "/v1/nodes/"+url.PathEscape(node)+"/leave", api.Leave{Lose: volumes})
+func (c *Client) LeaveAndLose(ctx context.Context, node string, volumes []string) (apitype.Done, error) {
+	return postJSON[apitype.Done](ctx, c, "/v1/nodes/"+url.PathEscape(node)+"/leave", apitype.Leave{Lose: volumes})
 }

@@ -14,8 +14,7 @@ type app struct {
 // allCommands lists every command. Each command is defined in the file cmd_NAME.go, or in the file of its
 // family. A visible command also needs a place in commandGroups and an entry in commandExamples.
 func allCommands(a *app) []*cli.Command {
-	return []*cli.Command{
-		initCommand(a), joinCommand(a), runNodeCommand(a), agentCommand(a),
+	return append(nodeCommands(a),
 		upgradeCommand(), tokenCommand(), leaveCommand(),
 		validateCommand(), planCommand(), applyCommand(), deleteCommand(),
 		rolloutCommand(), importCommand(), schemaCommand(), policyCommand(), simulateCommand(),
@@ -26,14 +25,12 @@ func allCommands(a *app) []*cli.Command {
 		runJobCommand(), scaleCommand(),
 		drainCommand(), undrainCommand(), forgetCommand(), pauseNodeCommand(), resumeNodeCommand(),
 		raftCommand(), accessCommand(), loginCommand(), logoutCommand(),
-		replayCommand(), devCommand(a), recoverCommand(),
 		doctorCommand(), bundleCommand(),
 		completionCommand(), completeCommand(), versionCommand(),
-		benchCommand(), benchPartCommand(),
 		dashboardCommand(), lockCommand(), unlockCommand(), notifyCommand(),
 		portsCommand(), connectCommand(), forwardCommand(), execCommand(a),
 		volumesCommand(), secretCommand(), secureCommand(), rotateCommand(), recoveryCodeCommand(),
-	}
+	)
 }
 
 func newApp(sig *signalHandler) *cli.App {

@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/selfware/selfware/api"
+	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/cmd/selfware-node/show"
 	"github.com/selfware/selfware/spec"
 )
@@ -32,7 +32,7 @@ var appliedEffects = []struct {
 
 // printApplyEffects prints what happens to the children now that the plans have been applied, one line for each
 // kind of effect.
-func printApplyEffects(w io.Writer, plans []api.Plan) {
+func printApplyEffects(w io.Writer, plans []apitype.Plan) {
 	var changes []spec.Change
 	for _, p := range plans {
 		changes = append(changes, p.Changes...)

@@ -8,7 +8,7 @@ import (
 
 	"github.com/urfave/cli/v2"
 
-	"github.com/selfware/selfware/api"
+	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/api/client"
 	"github.com/selfware/selfware/cmd/selfware-node/progress"
 	"github.com/selfware/selfware/cmd/selfware-node/show"
@@ -94,7 +94,7 @@ func warnAboutFetches(c *cli.Context, result upload.Result) {
 
 // treePlan is the output of plan for one tree.
 type treePlan struct {
-	api.Plan
+	apitype.Plan
 	Files []upload.Preview `json:"files,omitempty"`
 }
 

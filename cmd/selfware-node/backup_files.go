@@ -11,7 +11,7 @@ import (
 
 	"github.com/urfave/cli/v2"
 
-	"github.com/selfware/selfware/api"
+	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/api/client"
 	"github.com/selfware/selfware/cmd/selfware-node/progress"
 	"github.com/selfware/selfware/internal/shipping/backup"
@@ -114,7 +114,7 @@ func openBackup(c *cli.Context, path string) (*openedBackup, error) {
 	if head, _ := buffered.Peek(len(backup.Magic)); string(head) == backup.Magic {
 		err = b.readWithFiles(c.Context, path, buffered)
 	} else {
-		b.snapshot, err = readLimited(buffered, path, api.MaxSnapshot)
+		b.snapshot, err = readLimited(buffered, path, apitype.MaxSnapshot)
 	}
 	if err != nil {
 		b.close()
@@ -155,7 +155,7 @@ func (b *openedBackup) copyToTempFile(in io.Reader) error {
 
 // uploadSavedFiles brings the folders of a backup to the voters. It uploads nothing if the restore will be refused
 // because replace is not set.
-func uploadSavedFiles(c *cli.Context, cl *client.Client, deliveries []upload.Delivery, saved api.Saved, replace bool) error {
+func uploadSavedFiles(c *cli.Context, cl *client.Client, deliveries []upload.Delivery, saved apitype.Saved, replace bool) error {
 	if len(deliveries) == 0 {
 		return nil
 	}

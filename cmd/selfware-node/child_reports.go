@@ -5,7 +5,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/selfware/selfware/api"
+	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/api/client"
 )
 
@@ -20,14 +20,14 @@ const (
 
 // fetchChildReports adds to each child's status in trees what the child reports about itself. Nodes that
 // do not answer in time, or are too old for the request, are left out.
-func fetchChildReports(ctx context.Context, cl *client.Client, nodes []api.NodeStatus, trees []api.TreeStatus) {
+func fetchChildReports(ctx context.Context, cl *client.Client, nodes []apitype.NodeStatus, trees []apitype.TreeStatus) {
 	if len(nodes) > maxReportNodes {
 		return
 	}
 	ctx, cancel := context.WithTimeout(ctx, childReportTimeout)
 	defer cancel()
 	var mu sync.Mutex
-	said := make(map[string]*api.Says) // by path and node
+	said := make(map[string]*apitype.Says) // by path and node
 	var asking sync.WaitGroup
 	for _, n := range nodes {
 		if n.Children == 0 || n.Status == "lost" || n.Status == "left" {
@@ -55,7 +55,7 @@ func fetchChildReports(ctx context.Context, cl *client.Client, nodes []api.NodeS
 }
 
 // fetchChildReport adds to one worker's status what the worker reports about itself.
-func fetchChildReport(ctx context.Context, cl *client.Client, ch *api.ChildStatus) {
+func fetchChildReport(ctx context.Context, cl *client.Client, ch *apitype.ChildStatus) {
 	if ch.Supervisor || ch.Node == "" {
 		return
 	}

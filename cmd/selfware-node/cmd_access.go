@@ -11,7 +11,7 @@ import (
 	"github.com/urfave/cli/v2"
 
 	"github.com/selfware/selfware/access"
-	"github.com/selfware/selfware/api"
+	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/api/client"
 	"github.com/selfware/selfware/cmd/selfware-node/show"
 )
@@ -44,7 +44,7 @@ func accessCommand() *cli.Command {
 			{Name: "list", Usage: "list who has access, and when they last used it", Flags: []cli.Flag{jsonFlag()}, Action: withClient(listAccess)},
 			{
 				Name: "remove", Usage: "revoke the access of a person or a program immediately", ArgsUsage: "NAME",
-				Action: withClientPrintingResult(func(ctx context.Context, c *cli.Context, cl *client.Client) (api.Done, error) {
+				Action: withClientPrintingResult(func(ctx context.Context, c *cli.Context, cl *client.Client) (apitype.Done, error) {
 					return cl.Ungrant(ctx, c.Args().First())
 				}),
 			},
@@ -71,7 +71,7 @@ func grantAccess(c *cli.Context, cl *client.Client) error {
 		return err
 	}
 	name := c.Args().First()
-	grant := api.Grant{
+	grant := apitype.Grant{
 		Role: c.String("role"), Tree: c.String("tree"), As: c.String("as"), For: long,
 		Local: c.Bool("local"), From: c.String("from"), Print: c.Bool("print"),
 	}
@@ -98,7 +98,7 @@ func grantAccess(c *cli.Context, cl *client.Client) error {
 }
 
 // describeGrant says which role a grant gives, and to which tree and user it is limited.
-func describeGrant(name string, g api.Grant) string {
+func describeGrant(name string, g apitype.Grant) string {
 	text := name + " has the role " + g.Role
 	if g.Tree != "" {
 		text += " for the tree " + g.Tree
@@ -112,7 +112,7 @@ func describeGrant(name string, g api.Grant) string {
 var errNoKeys = errors.New("this cluster has no keys yet, so it does not accept TLS connections; run `selfware-node secure` to create them")
 
 // printLoginCommand prints the command with which the invited person logs in.
-func printLoginCommand(c *cli.Context, summary string, granted api.Granted) error {
+func printLoginCommand(c *cli.Context, summary string, granted apitype.Granted) error {
 	var addresses []string
 	for _, a := range granted.Addresses[:min(len(granted.Addresses), maxLoginAddresses)] {
 		addresses = append(addresses, strings.TrimSuffix(a, ":7402"))

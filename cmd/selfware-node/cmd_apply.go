@@ -12,7 +12,7 @@ import (
 
 	"github.com/urfave/cli/v2"
 
-	"github.com/selfware/selfware/api"
+	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/api/client"
 	"github.com/selfware/selfware/cmd/selfware-node/show"
 	"github.com/selfware/selfware/internal/shipping/upload"
@@ -66,7 +66,7 @@ func planTrees(c *cli.Context, cl *client.Client) error {
 }
 
 // willBeRefused reports whether a plan says that apply will be refused. Version 0.2 says so only in a note.
-func willBeRefused(p api.Plan) bool {
+func willBeRefused(p apitype.Plan) bool {
 	return p.Refusal != "" || len(p.Notes) > 0 && strings.HasPrefix(p.Notes[0], "an apply will be ")
 }
 
@@ -103,8 +103,8 @@ func applyTrees(c *cli.Context, cl *client.Client) error {
 	if err := checkIfMatchHasOneTree(c, names); err != nil {
 		return err
 	}
-	var plans []api.Plan
-	var done api.Done
+	var plans []apitype.Plan
+	var done apitype.Done
 	var applied []string
 	err = applyWithFiles(c, cl, files, func(cl *client.Client, texts []string) (err error) {
 		applied = texts
@@ -148,7 +148,7 @@ func revisionMessage(c *cli.Context) (string, error) {
 
 // previewApply returns the plans that describe what applying the files will do. A plan assumes that its
 // tree is running, so there are none if a tree is stopped, paused or has failed. The apply reports any error.
-func previewApply(ctx context.Context, cl *client.Client, texts []string) []api.Plan {
+func previewApply(ctx context.Context, cl *client.Client, texts []string) []apitype.Plan {
 	ctx, cancel := context.WithTimeout(ctx, previewTimeout)
 	defer cancel()
 	plans, _ := upload.FetchPlans(ctx, cl, texts)
@@ -165,8 +165,8 @@ func previewApply(ctx context.Context, cl *client.Client, texts []string) []api.
 }
 
 // noteNoneChanged adds to the refusal of one tree that the other trees have not changed either.
-func noteNoneChanged(done api.Done, err error) (api.Done, error) {
-	var p *api.Problem
+func noteNoneChanged(done apitype.Done, err error) (apitype.Done, error) {
+	var p *apitype.Problem
 	if errors.As(err, &p) && !client.Uncertain(err) {
 		p.Detail += "; none of the trees was changed"
 	}
@@ -241,11 +241,11 @@ func waitUntilSettled(c *cli.Context, cl *client.Client, change awaitedChange, t
 	defer cancel(nil)
 	over := time.AfterFunc(limit, func() { cancel(context.DeadlineExceeded) })
 	defer over.Stop()
-	latest := make(map[string]api.TreeStatus)
+	latest := make(map[string]apitype.TreeStatus)
 	slow := newSlowStarts(c.App.Writer, cl)
 	w := show.Wait{
 		W: c.App.Writer, Style: outputStyle(), Index: change.index, Stable: change.stableFor, Events: newEventPoller(cl), Confirm: change.confirm,
-		Tree: func(ctx context.Context, name string) (api.TreeStatus, error) {
+		Tree: func(ctx context.Context, name string) (apitype.TreeStatus, error) {
 			t, err := cl.Tree(ctx, name)
 			if isNotFound(err) {
 				return t, deletedTreeError(name)
@@ -283,20 +283,20 @@ func waitUntilSettled(c *cli.Context, cl *client.Client, change awaitedChange, t
 
 // isInFirstStart reports whether a worker is starting and has not crashed recently. Its earlier runs then
 // say nothing about why it is not up.
-func isInFirstStart(t api.TreeStatus, path string) bool {
-	return slices.ContainsFunc(t.Children, func(ch api.ChildStatus) bool {
+func isInFirstStart(t apitype.TreeStatus, path string) bool {
+	return slices.ContainsFunc(t.Children, func(ch apitype.ChildStatus) bool {
 		return ch.Path == path && ch.Status == "starting" && ch.Budget.Used == 0
 	})
 }
 
 // newEventPoller returns a function that fetches the events since its last call. On the first call, and
 // when it has fallen too far behind, the function fetches the latest events.
-func newEventPoller(cl *client.Client) func(context.Context) ([]api.Event, error) {
+func newEventPoller(cl *client.Client) func(context.Context) ([]apitype.Event, error) {
 	since := ""
-	return func(ctx context.Context) ([]api.Event, error) {
+	return func(ctx context.Context) ([]apitype.Event, error) {
 		events, err := cl.Events(ctx, since, eventPageSize)
-		var p *api.Problem
-		if errors.As(err, &p) && p.Code == api.CodeGone {
+		var p *apitype.Problem
+		if errors.As(err, &p) && p.Code == apitype.CodeGone {
 			events, err = cl.Events(ctx, "", eventPageSize)
 		}
 		if n := len(events); n > 0 {
@@ -314,11 +314,11 @@ func fetchLastLogLines(ctx context.Context, cl *client.Client, path string, wher
 	var lastRun, lastExitedRun []string
 	sawExit := false
 	where.Last, where.Details = quotedLines, true
-	_ = cl.Logs(ctx, path, where, func(l api.LogLine) error {
+	_ = cl.Logs(ctx, path, where, func(l apitype.LogLine) error {
 		switch l.Event {
-		case api.LogStart:
+		case apitype.LogStart:
 			lastRun = nil
-		case api.LogEnd:
+		case apitype.LogEnd:
 			lastExitedRun, sawExit = lastRun, true
 		default:
 			lastRun = append(lastRun, fmt.Sprintf("%.*s", quotedWidth, l.Text))

@@ -11,13 +11,10 @@ import (
 
 	"github.com/urfave/cli/v2"
 
-	"github.com/selfware/selfware/api"
+	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/api/client"
 	"github.com/selfware/selfware/cmd/selfware-node/bundle"
-	"github.com/selfware/selfware/cmd/selfware-node/replay"
 	"github.com/selfware/selfware/doctor"
-	"github.com/selfware/selfware/journal"
-	"github.com/selfware/selfware/node"
 )
 
 // bundleLogLines is how many lines of a child's log go into a bundle.
@@ -88,31 +85,8 @@ func bundleConfig(c *cli.Context) (bundle.Config, error) {
 		return s.bundleConfigFromDataDir(cfg)
 	}
 	cfg.State, cfg.Details = func() (bundle.State, error) { return s.cl, nil }, s.cl.Details
-	cfg.Logs = func(ctx context.Context, path string, each func(api.LogLine) error) error {
+	cfg.Logs = func(ctx context.Context, path string, each func(apitype.LogLine) error) error {
 		return s.cl.Logs(ctx, path, client.LogOptions{Last: bundleLogLines}, each)
-	}
-	return cfg, nil
-}
-
-func (s inspectionTarget) bundleConfigFromDataDir(cfg bundle.Config) (bundle.Config, error) {
-	if len(cfg.Children) > 0 {
-		return cfg, fmt.Errorf("cannot use --logs while the node does not answer: the output of its children is in %s", filepath.Join(s.dir, "logs"))
-	}
-	fmt.Fprintf(cfg.Progress, "cannot get the cluster state from the node, so reading it from %s\n", s.dir)
-	cfg.Origin = fmt.Sprintf("Created by selfware %s from the data dir of %s. It shows the last state that this node stored, which may be out of date.", version, s.nodes[0])
-	cfg.State = func() (bundle.State, error) {
-		m, err := replay.LastState(s.dir)
-		return api.Stored{Machine: m}, err
-	}
-	cfg.Details = func(ctx context.Context, _ string, _ bool) (d doctor.NodeDetails, err error) {
-		m := node.Machine(s.dir)
-		d.System = m.System()
-		if m.Unit() == "" {
-			d.LogError = "it is available only from a running node or from the systemd journal"
-		} else if d.Log, err = journal.OfUnit(ctx, m.Unit()); err != nil {
-			d.LogError = err.Error()
-		}
-		return d, nil
 	}
 	return cfg, nil
 }

@@ -10,7 +10,7 @@ import (
 
 	"github.com/urfave/cli/v2"
 
-	"github.com/selfware/selfware/api"
+	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/api/client"
 )
 
@@ -270,7 +270,7 @@ func (k *completer) commandsOrArgs() []string {
 	return nil
 }
 
-func (k *completer) fetchStatus() api.Status { return fetchOrZero(k, (*client.Client).Status) }
+func (k *completer) fetchStatus() apitype.Status { return fetchOrZero(k, (*client.Client).Status) }
 
 func (k *completer) secretNames() (names []string) {
 	for _, s := range fetchOrZero(k, (*client.Client).Secrets) {

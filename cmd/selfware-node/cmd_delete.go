@@ -9,7 +9,7 @@ import (
 
 	"github.com/urfave/cli/v2"
 
-	"github.com/selfware/selfware/api"
+	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/api/client"
 	"github.com/selfware/selfware/cmd/selfware-node/progress"
 	"github.com/selfware/selfware/cmd/selfware-node/show"
@@ -48,7 +48,7 @@ func deleteTrees(c *cli.Context, cl *client.Client) error {
 	if err := confirmDelete(c, cl, names); err != nil {
 		return err
 	}
-	var done api.Done
+	var done apitype.Done
 	var err error
 	if len(names) > 1 {
 		done, err = noteNoneChanged(cl.DeleteAll(c.Context, names))
@@ -95,7 +95,7 @@ func confirmDelete(c *cli.Context, cl *client.Client, names []string) error {
 		if err != nil {
 			return err
 		}
-		running += len(selectRunningWorkers([]api.TreeStatus{t}, func(api.ChildStatus) bool { return true }).before)
+		running += len(selectRunningWorkers([]apitype.TreeStatus{t}, func(apitype.ChildStatus) bool { return true }).before)
 	}
 	return askForConfirmation(c, fmt.Sprintf("This deletes %s and stops %s. Continue?", strings.Join(names, ", "), textutil.Count(running, "running child", "running children")))
 }
@@ -106,8 +106,8 @@ func waitUntilTreeDeleted(ctx context.Context, c *cli.Context, cl *client.Client
 	defer waiting.End()
 	for {
 		t, err := cl.Tree(ctx, name)
-		var p *api.Problem
-		if errors.As(err, &p) && p.Code == api.CodeNotFound {
+		var p *apitype.Problem
+		if errors.As(err, &p) && p.Code == apitype.CodeNotFound {
 			fmt.Fprintf(c.App.Writer, "tree %s is gone\n", name)
 			return nil
 		}

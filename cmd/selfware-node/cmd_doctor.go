@@ -4,18 +4,13 @@ import (
 	"cmp"
 	"context"
 	"fmt"
-	"net/netip"
-	"os"
 	"slices"
 	"sync"
 
 	"github.com/urfave/cli/v2"
 
-	"github.com/selfware/selfware/access"
-	"github.com/selfware/selfware/cmd/selfware-node/knock"
 	"github.com/selfware/selfware/cmd/selfware-node/show"
 	"github.com/selfware/selfware/doctor"
-	"github.com/selfware/selfware/node"
 	"github.com/selfware/selfware/view"
 )
 
@@ -30,7 +25,7 @@ func doctorCommand() *cli.Command {
 			&cli.StringFlag{Name: "token", Usage: "with --before-join: the join `TOKEN`, which lets the nodes test their connections to this machine too [$SELFWARE_TOKEN]"},
 			&cli.StringFlag{Name: "token-file", Usage: "with --before-join: read the token from `FILE`"},
 			&cli.StringFlag{Name: "bind", Usage: "with --before-join: `IP` address that the node will have (default: the address from which this machine reaches ADDR)"},
-			&cli.IntFlag{Name: "port", Value: node.GossipPort, Usage: "with --before-join: gossip `PORT` that the node will have"},
+			&cli.IntFlag{Name: "port", Value: defaultGossipPort, Usage: "with --before-join: gossip `PORT` that the node will have"},
 			jsonFlag(),
 		},
 		Action: runDoctor,
@@ -93,35 +88,5 @@ func examineCluster(c *cli.Context) (d diagnosis, err error) {
 	found, err := s.runChecks(c.Context)
 	listing.Wait()
 	d.Findings = append(found, unlisted...)
-	return d, err
-}
-
-func examineBeforeJoin(c *cli.Context) (d diagnosis, err error) {
-	who := knock.Candidate{
-		Machine: node.Machine(cmp.Or(c.String("data"), os.Getenv(envData), defaultDataDir)), Version: version,
-		Port: uint16(c.Int("port")), Token: cmp.Or(c.String("token"), os.Getenv(envToken)),
-	}
-	who.Bind, err = netip.ParseAddr(cmp.Or(c.String("bind"), "::"))
-	switch {
-	case err != nil:
-		return d, usagef("cannot use --bind %q: give an IP address of this machine", c.String("bind"))
-	case c.Int("port") < 1 || c.Int("port") > 65532:
-		return d, usagef("cannot use --port %d: it must be between 1 and 65532", c.Int("port"))
-	case c.String("api") != "":
-		return d, usagef("cannot use --api with --before-join, which checks only this machine")
-	case c.IsSet("token") && c.IsSet("token-file"):
-		return d, usagef("cannot use --token and --token-file together")
-	case c.IsSet("token-file"):
-		text, err := waitForTokenFile(c.Context, c.String("token-file"), 0, func(string) {})
-		who.Token = stripBOMAndUTF16(text)
-		if err != nil {
-			return d, err
-		}
-	}
-	who.Worker = access.IsWorkerToken(who.Token)
-	if who.Worker {
-		who.Token = "" // a worker token is not valid on the cluster port
-	}
-	d.Findings, err = knock.Examine(c.Context, who, c.String("before-join"))
 	return d, err
 }

@@ -12,7 +12,7 @@ import (
 
 	"github.com/urfave/cli/v2"
 
-	"github.com/selfware/selfware/api"
+	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/api/client"
 	"github.com/selfware/selfware/cmd/selfware-node/progress"
 	"github.com/selfware/selfware/cmd/selfware-node/show"
@@ -38,7 +38,7 @@ func drainCommand() *cli.Command {
 func undrainCommand() *cli.Command {
 	return &cli.Command{
 		Name: "undrain", Usage: "allow children to run on a drained node again", ArgsUsage: "NODE",
-		Action: withClientPrintingResult(func(ctx context.Context, c *cli.Context, cl *client.Client) (api.Done, error) {
+		Action: withClientPrintingResult(func(ctx context.Context, c *cli.Context, cl *client.Client) (apitype.Done, error) {
 			return cl.Undrain(ctx, c.Args().First())
 		}),
 	}
@@ -59,13 +59,13 @@ func drainNode(c *cli.Context, cl *client.Client) error {
 	if err != nil {
 		return err
 	}
-	e, err := previewEvacuation(c, cl, st, name, func(ch api.Leaving) bool { return !c.Bool("force") || ch.HasVolumes })
+	e, err := previewEvacuation(c, cl, st, name, func(ch apitype.Leaving) bool { return !c.Bool("force") || ch.HasVolumes })
 	if err != nil {
 		return err
 	}
 	// If the node runs, an unavailable volume is on another node of the same name.
-	isLost := slices.ContainsFunc(st.Nodes, func(n api.NodeStatus) bool { return n.Name == e.node && n.Status == "lost" })
-	volumes, err := newVolumeFollower(c, cl, func(v api.Volume) bool { return v.Node == e.node && (v.Status != "unavailable" || isLost) })
+	isLost := slices.ContainsFunc(st.Nodes, func(n apitype.NodeStatus) bool { return n.Name == e.node && n.Status == "lost" })
+	volumes, err := newVolumeFollower(c, cl, func(v apitype.Volume) bool { return v.Node == e.node && (v.Status != "unavailable" || isLost) })
 	if err != nil {
 		return err
 	}
@@ -85,7 +85,7 @@ func drainNode(c *cli.Context, cl *client.Client) error {
 }
 
 // stayingError names the children that keep running on a drained node. It returns nil if there are none.
-func stayingError(node string, staying []api.Leaving) error {
+func stayingError(node string, staying []apitype.Leaving) error {
 	if len(staying) == 0 {
 		return nil
 	}
@@ -93,15 +93,15 @@ func stayingError(node string, staying []api.Leaving) error {
 	for _, ch := range staying {
 		lines = append(lines, show.Clean(ch.Path+": "+ch.Nowhere))
 	}
-	if i := slices.IndexFunc(staying, func(ch api.Leaving) bool { return ch.Pinned }); i >= 0 {
+	if i := slices.IndexFunc(staying, func(ch apitype.Leaving) bool { return ch.Pinned }); i >= 0 {
 		move := cmdline.FormatWithFlags("move", []string{staying[i].Path}, "--to=NODE")
 		lines = append(lines, show.Clean("To move a child with move_after: never, copy its data to another node, then run `"+move+"`."))
 	}
-	if slices.ContainsFunc(staying, func(ch api.Leaving) bool { return !ch.Pinned }) {
+	if slices.ContainsFunc(staying, func(ch apitype.Leaving) bool { return !ch.Pinned }) {
 		lines = append(lines, "A child that lacks room moves as soon as you make room on another node.")
 	}
 	force := "`" + cmdline.FormatWithFlags("drain", []string{node}, "--force") + "` stops these children instead. "
-	if i := slices.IndexFunc(staying, func(ch api.Leaving) bool { return ch.HasVolumes }); i >= 0 {
+	if i := slices.IndexFunc(staying, func(ch apitype.Leaving) bool { return ch.HasVolumes }); i >= 0 {
 		force = show.Clean("Even --force does not stop a child with volumes; `" + cmdline.Format("stop", staying[i].Path) + "` does. ")
 	}
 	lines = append(lines, force+"`"+cmdline.Format("undrain", node)+"` cancels the drain.")
@@ -111,20 +111,20 @@ func stayingError(node string, staying []api.Leaving) error {
 // evacuation describes what happens to the children of a node that is drained or leaves.
 type evacuation struct {
 	movingChildren
-	node     string        // the node's name; empty if there is no such node
-	stranded []string      // paths that stop, and fit on no other node
-	staying  []api.Leaving // children that keep running, because they fit on no other node
+	node     string            // the node's name; empty if there is no such node
+	stranded []string          // paths that stop, and fit on no other node
+	staying  []apitype.Leaving // children that keep running, because they fit on no other node
 }
 
 // previewEvacuation finds the children that must leave a node, and prints those that fit on no other node. mayStay
 // reports whether such a child is allowed to keep running on the node.
-func previewEvacuation(c *cli.Context, cl *client.Client, st api.Status, nameOrID string, mayStay func(api.Leaving) bool) (e evacuation, err error) {
+func previewEvacuation(c *cli.Context, cl *client.Client, st apitype.Status, nameOrID string, mayStay func(apitype.Leaving) bool) (e evacuation, err error) {
 	for _, n := range st.Nodes {
 		if n.Name == nameOrID || n.ID == nameOrID {
 			e.node = n.Name
 		}
 	}
-	e.movingChildren = selectRunningWorkers(st.Trees, func(ch api.ChildStatus) bool { return ch.Node == e.node })
+	e.movingChildren = selectRunningWorkers(st.Trees, func(ch apitype.ChildStatus) bool { return ch.Node == e.node })
 	all, err := fetchLeaving(c.Context, cl, nameOrID)
 	for _, ch := range all {
 		switch {
@@ -138,10 +138,10 @@ func previewEvacuation(c *cli.Context, cl *client.Client, st api.Status, nameOrI
 	return e, err
 }
 
-func fetchLeaving(ctx context.Context, cl drainClient, nameOrID string) ([]api.Leaving, error) {
+func fetchLeaving(ctx context.Context, cl drainClient, nameOrID string) ([]apitype.Leaving, error) {
 	all, err := cl.Leaving(ctx, nameOrID)
-	var p *api.Problem
-	if errors.As(err, &p) && p.Code == api.CodeNotFound {
+	var p *apitype.Problem
+	if errors.As(err, &p) && p.Code == apitype.CodeNotFound {
 		return nil, nil // either the leader is too old for this request, or the node does not exist and the change will be refused
 	}
 	return all, err
@@ -149,8 +149,8 @@ func fetchLeaving(ctx context.Context, cl drainClient, nameOrID string) ([]api.L
 
 // drainClient is the part of *client.Client that following a drain needs.
 type drainClient interface {
-	Status(context.Context) (api.Status, error)
-	Leaving(ctx context.Context, node string) ([]api.Leaving, error)
+	Status(context.Context) (apitype.Status, error)
+	Leaving(ctx context.Context, node string) ([]apitype.Leaving, error)
 }
 
 // drainFollower follows a drain until it is finished or cannot go on.
@@ -200,10 +200,10 @@ func (d *drainFollower) follow(ctx context.Context) error {
 }
 
 // waitUntilNoneLeaves waits until the node is empty, or until it has only children that cannot move, which it returns.
-func (d *drainFollower) waitUntilNoneLeaves(ctx context.Context) ([]api.Leaving, error) {
+func (d *drainFollower) waitUntilNoneLeaves(ctx context.Context) ([]apitype.Leaving, error) {
 	waiting := progress.Begin(ctx, "node "+d.node+" to be empty")
 	defer waiting.End()
-	var staying []api.Leaving
+	var staying []apitype.Leaving
 	for {
 		s, err := d.fetchState(ctx)
 		switch {
@@ -233,7 +233,7 @@ func (d *drainFollower) waitUntilNoneLeaves(ctx context.Context) ([]api.Leaving,
 // drainState is the state of a drain at one poll.
 type drainState struct {
 	remaining []string // a line for each child that still runs on the node
-	staying   []api.Leaving
+	staying   []apitype.Leaving
 	// isStuck is true if all children that should move must stay, and no stopping child is about to free room.
 	isEmpty, isStuck bool
 }
@@ -268,12 +268,12 @@ func (d *drainFollower) fetchState(ctx context.Context) (s drainState, err error
 	}
 	leaving, err := fetchLeaving(ctx, d.cl, d.node)
 	d.volumes.markStayingUsers(leaving)
-	s.staying = slices.DeleteFunc(slices.Clone(leaving), func(ch api.Leaving) bool { return !ch.Stays })
+	s.staying = slices.DeleteFunc(slices.Clone(leaving), func(ch apitype.Leaving) bool { return !ch.Stays })
 	s.isStuck = len(s.staying) > 0 && len(s.staying) == len(leaving) && !stopping && !volumesLeave
 	return s, err
 }
 
-func describeRemaining(ch api.ChildStatus) string {
+func describeRemaining(ch apitype.ChildStatus) string {
 	switch {
 	case ch.Paused != nil:
 		return show.Clean(fmt.Sprintf("%s (%s, paused)", ch.Path, ch.Status))

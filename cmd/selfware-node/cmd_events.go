@@ -10,7 +10,7 @@ import (
 
 	"github.com/urfave/cli/v2"
 
-	"github.com/selfware/selfware/api"
+	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/api/client"
 	"github.com/selfware/selfware/cmd/selfware-node/show"
 )
@@ -43,7 +43,7 @@ func showEvents(c *cli.Context, cl *client.Client) error {
 		return err
 	}
 	s := outputStyle()
-	emit := func(e api.Event) error {
+	emit := func(e apitype.Event) error {
 		if !e.About(path) || e.At.Before(notBefore) {
 			return nil
 		}
@@ -96,9 +96,9 @@ func findLogIndexBefore(ctx context.Context, cl *client.Client, at time.Time) (u
 	for low < high {
 		middle := low + (high-low)/2
 		next, err := cl.Events(ctx, strconv.FormatUint(middle, 10), 1)
-		var p *api.Problem
+		var p *apitype.Problem
 		switch {
-		case errors.As(err, &p) && p.Code == api.CodeGone, len(next) > 0 && next[0].At.Before(at):
+		case errors.As(err, &p) && p.Code == apitype.CodeGone, len(next) > 0 && next[0].At.Before(at):
 			low = middle + 1
 		case err != nil:
 			return 0, err
@@ -121,7 +121,7 @@ func resolveEventsPath(c *cli.Context, cl *client.Client) (string, error) {
 
 // emitPastEvents calls emit for each event of a path after the position since, or for the latest hundred
 // if since is empty. It returns the position of the last event.
-func emitPastEvents(ctx context.Context, cl *client.Client, path, since string, emit func(api.Event) error) (last string, err error) {
+func emitPastEvents(ctx context.Context, cl *client.Client, path, since string, emit func(apitype.Event) error) (last string, err error) {
 	limit := eventPageSize
 	last = since
 	if since == "" {

@@ -15,7 +15,7 @@ import (
 	"github.com/urfave/cli/v2"
 	"golang.org/x/term"
 
-	"github.com/selfware/selfware/api"
+	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/internal/operator/execclient"
 	"github.com/selfware/selfware/internal/process/execstream"
 )
@@ -43,14 +43,14 @@ func execCommand(a *app) *cli.Command {
 }
 
 func (a *app) execInChild(c *cli.Context) error {
-	request := api.Exec{Path: strings.TrimSuffix(c.Args().First(), "/"), Command: c.Args().Tail()}
+	request := apitype.Exec{Path: strings.TrimSuffix(c.Args().First(), "/"), Command: c.Args().Tail()}
 	switch {
 	case c.Bool("tty") && c.Bool("no-tty"):
 		return usagef("cannot use --tty and --no-tty at once")
 	case !utf8.ValidString(strings.Join(request.Command, " ")):
 		return usagef("the command is not valid UTF-8; pass binary data on standard input instead")
 	case c.Bool("tty"), !c.Bool("no-tty") && isTerminal(os.Stdin) && isTerminal(os.Stdout):
-		request.Terminal = &api.ExecTerminal{Type: os.Getenv("TERM")}
+		request.Terminal = &apitype.ExecTerminal{Type: os.Getenv("TERM")}
 		request.Terminal.Columns, request.Terminal.Rows = localTerminalSize()
 	}
 	cl, err := clientFromFlags(c)
@@ -71,7 +71,7 @@ func (a *app) execInChild(c *cli.Context) error {
 	return execResult(c, target, exit, err)
 }
 
-func describeChosenInstance(target api.ExecTarget) string {
+func describeChosenInstance(target apitype.ExecTarget) string {
 	if !target.Ready {
 		return fmt.Sprintf("Using %s on %s. No instance is ready.", target.Path, target.Node)
 	}
@@ -79,7 +79,7 @@ func describeChosenInstance(target api.ExecTarget) string {
 }
 
 // execResult turns the results of attachToCommand into the result of exec.
-func execResult(c *cli.Context, target api.ExecTarget, exit execstream.Exit, err error) error {
+func execResult(c *cli.Context, target apitype.ExecTarget, exit execstream.Exit, err error) error {
 	switch {
 	case errors.Is(err, syscall.EPIPE):
 		return exitCode(signalExitBase + int(syscall.SIGPIPE))

@@ -6,9 +6,10 @@ import (
 
 	"github.com/urfave/cli/v2"
 
-	"github.com/selfware/selfware/api"
+	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/api/client"
 	"github.com/selfware/selfware/cmd/selfware-node/show"
+	"github.com/selfware/selfware/internal/operator/downtime"
 )
 
 func explainCommand() *cli.Command {
@@ -37,7 +38,7 @@ func showExplanation(c *cli.Context) error {
 		return usagef("cannot use --profile without --file: a cluster uses its own profile")
 	}
 	return withClient(func(c *cli.Context, cl *client.Client) error {
-		e, err := readByPathOrShortName(c, cl, func(path string) (api.Explanation, error) { return cl.Explain(c.Context, path) })
+		e, err := readByPathOrShortName(c, cl, func(path string) (apitype.Explanation, error) { return cl.Explain(c.Context, path) })
 		if err != nil {
 			return err
 		}
@@ -46,7 +47,7 @@ func showExplanation(c *cli.Context) error {
 }
 
 // explainTreeFile explains the tree in a file.
-func explainTreeFile(c *cli.Context) (e api.Explanation, err error) {
+func explainTreeFile(c *cli.Context) (e apitype.Explanation, err error) {
 	tree, _, err := readTreeFile(c, c.String("file"))
 	if err != nil {
 		return e, err
@@ -55,13 +56,13 @@ func explainTreeFile(c *cli.Context) (e api.Explanation, err error) {
 	if err != nil {
 		return e, err
 	}
-	if e, err = api.Explain(c.String("profile"), tree, under); err == nil && len(e.Children) == 0 {
+	if e, err = downtime.Explain(c.String("profile"), tree, under); err == nil && len(e.Children) == 0 {
 		err = fmt.Errorf("cannot explain %s: the tree in %s has no worker at that path", under, c.String("file"))
 	}
 	return e, err
 }
 
-func printExplanation(c *cli.Context, e api.Explanation) error {
+func printExplanation(c *cli.Context, e apitype.Explanation) error {
 	if c.Bool("json") {
 		return printJSON(c, e)
 	}

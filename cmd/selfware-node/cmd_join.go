@@ -1,3 +1,5 @@
+//go:build linux && !clientonly
+
 package main
 
 import (
@@ -15,7 +17,7 @@ import (
 	"github.com/urfave/cli/v2"
 
 	"github.com/selfware/selfware/access"
-	"github.com/selfware/selfware/api"
+	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/api/client"
 	"github.com/selfware/selfware/cmd/selfware-node/knock"
 	"github.com/selfware/selfware/cmd/selfware-node/progress"
@@ -129,13 +131,13 @@ func joinAsWorker(c *cli.Context, dir, text string, o node.Options) (node.Settin
 	patience, cancel := context.WithTimeout(c.Context, joinTimeout(c))
 	defer cancel()
 	defer progress.Begin(patience, "the API of a node at "+c.Args().First()).End()
-	return node.JoinAsWorker(dir, c.Args().First(), token.Cluster, o, func(addr, name string, public []byte) (got api.Enrolled, err error) {
+	return node.JoinAsWorker(dir, c.Args().First(), token.Cluster, o, func(addr, name string, public []byte) (got apitype.Enrolled, err error) {
 		for first := true; ; first = false {
 			var at *net.TCPAddr // the API accepts all of its IP addresses, but not all of its host names
 			if at, err = net.ResolveTCPAddr("tcp", addr); err == nil {
 				got, err = client.Enroll(c.Context, at.String(), token, name, public)
 			}
-			var refused *api.Problem
+			var refused *apitype.Problem
 			switch {
 			case err == nil:
 				return got, nil

@@ -5,12 +5,11 @@ import (
 
 	"github.com/urfave/cli/v2"
 
-	"github.com/selfware/selfware/api"
+	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/api/client"
 	"github.com/selfware/selfware/cmd/selfware-node/progress"
 	"github.com/selfware/selfware/cmd/selfware-node/show"
 	"github.com/selfware/selfware/internal/textutil"
-	"github.com/selfware/selfware/node"
 )
 
 func leaveCommand() *cli.Command {
@@ -42,7 +41,7 @@ func removeNode(c *cli.Context, cl *client.Client) error {
 		if t.data == "" {
 			return usagef("NODE is missing: selfware-node leave NODE")
 		}
-		s, err := node.Load(t.data)
+		s, err := loadNodeSettings(t.data)
 		if err != nil {
 			return err
 		}
@@ -52,7 +51,7 @@ func removeNode(c *cli.Context, cl *client.Client) error {
 	if err != nil {
 		return err
 	}
-	d, err := previewEvacuation(c, cl, st, name, func(api.Leaving) bool { return false })
+	d, err := previewEvacuation(c, cl, st, name, func(apitype.Leaving) bool { return false })
 	if err != nil {
 		return err
 	}
@@ -88,7 +87,7 @@ func confirmLeave(c *cli.Context, e evacuation) error {
 	return askForConfirmation(c, text+" Continue?")
 }
 
-func sendLeave(c *cli.Context, cl *client.Client, name string) (api.Done, error) {
+func sendLeave(c *cli.Context, cl *client.Client, name string) (apitype.Done, error) {
 	if c.IsSet("lose") {
 		return cl.LeaveAndLose(c.Context, name, c.StringSlice("lose"))
 	}

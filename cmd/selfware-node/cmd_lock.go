@@ -7,7 +7,7 @@ import (
 
 	"github.com/urfave/cli/v2"
 
-	"github.com/selfware/selfware/api"
+	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/api/client"
 )
 
@@ -52,10 +52,10 @@ func setClusterLock(c *cli.Context, cl *client.Client) error {
 	return adviseReplacingSecrets(c, cl, "Values that were set before the lock may still be readable from disks and backups. Set new values")
 }
 
-func unlockCluster(ctx context.Context, c *cli.Context, cl *client.Client) (api.Done, error) {
+func unlockCluster(ctx context.Context, c *cli.Context, cl *client.Client) (apitype.Done, error) {
 	code, err := readRecoveryCode(c)
 	if err != nil {
-		return api.Done{}, err
+		return apitype.Done{}, err
 	}
 	return cl.Unlock(ctx, code)
 }

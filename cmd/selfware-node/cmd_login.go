@@ -15,7 +15,7 @@ import (
 	"github.com/urfave/cli/v2"
 
 	"github.com/selfware/selfware/access"
-	"github.com/selfware/selfware/api"
+	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/api/client"
 	"github.com/selfware/selfware/cmd/selfware-node/show"
 	"github.com/selfware/selfware/internal/operator/cmdline"
@@ -67,7 +67,7 @@ func runLogin(c *cli.Context) error {
 		return usageError{err.Error()}
 	}
 	account, err := client.Login(c.Context, parsed)
-	var refused *api.Problem
+	var refused *apitype.Problem
 	switch {
 	case errors.As(err, &refused):
 		return problemToError(refused)
@@ -179,7 +179,7 @@ func loadCurrentLogin() (path string, a *client.Account, err error) {
 // explainExpiredLogin returns an error that says what to ask an admin for, if err means that the login
 // is no longer valid. Otherwise it returns nil.
 func explainExpiredLogin(a *client.Account, err error) error {
-	var p *api.Problem
+	var p *apitype.Problem
 	if a == nil || !errors.Is(err, client.ErrForeign) && (!errors.As(err, &p) || p.Status != http.StatusUnauthorized) {
 		return nil
 	}

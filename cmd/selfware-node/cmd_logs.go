@@ -16,7 +16,7 @@ import (
 
 	"github.com/urfave/cli/v2"
 
-	"github.com/selfware/selfware/api"
+	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/api/client"
 	"github.com/selfware/selfware/internal/operator/cmdline"
 	"github.com/selfware/selfware/internal/wait"
@@ -136,8 +136,8 @@ func showLogs(c *cli.Context, cl *client.Client) error {
 		return r.printWorkerLogs(names)
 	}
 	err = r.printWorkerLog(names[0])
-	var p *api.Problem
-	if !errors.As(err, &p) || p.Code != api.CodeNotFound && p.Code != api.CodeBadRequest {
+	var p *apitype.Problem
+	if !errors.As(err, &p) || p.Code != apitype.CodeNotFound && p.Code != apitype.CodeBadRequest {
 		return err
 	}
 	// No worker has this path, so it may be a supervisor, a tree or a short name.
@@ -198,8 +198,8 @@ func (r logReader) flushAfterDelay(ctx context.Context, cancelAll func(error)) {
 
 // explainUnreachableLogs adds advice if err says that the node with a log cannot be reached.
 func explainUnreachableLogs(err error) error {
-	var p *api.Problem
-	if errors.As(err, &p) && p.Code == api.CodeUnreachable {
+	var p *apitype.Problem
+	if errors.As(err, &p) && p.Code == apitype.CodeUnreachable {
 		p.Detail += "\nlogs are stored only on the node where the program ran: try again when that node is back, or read the files in the folder logs of its data dir"
 	}
 	return err
@@ -220,12 +220,12 @@ func (r logReader) optionsForChild(ctx context.Context, path string) client.LogO
 
 // optionsForRun adds the number and the node of the run that --run selects, if the child is a job: the
 // cluster numbers a job's runs and knows where the latest ones ran.
-func optionsForRun(opt client.LogOptions, y api.Why) client.LogOptions {
+func optionsForRun(opt client.LogOptions, y apitype.Why) client.LogOptions {
 	if y.Child.Job == nil || opt.Run == 0 {
 		return opt
 	}
 	asked := opt.Run
-	started := slices.DeleteFunc(y.Child.Job.Runs, func(run api.JobRun) bool { return len(run.Attempts) == 0 })
+	started := slices.DeleteFunc(y.Child.Job.Runs, func(run apitype.JobRun) bool { return len(run.Attempts) == 0 })
 	for i, run := range started {
 		if asked == run.Number || asked == -1-i {
 			opt.Run, opt.Node = run.Number, run.Attempts[len(run.Attempts)-1].Node
@@ -274,7 +274,7 @@ func (r logReader) resolveWorkers(ctx context.Context, names []string) (workers 
 // streamLog sends the lines of a worker on its current node to the printer. If printing fails, it calls
 // cancelAll.
 func (r logReader) streamLog(ctx context.Context, cancelAll func(error), path string) error {
-	return r.cl.Logs(ctx, path, r.optionsForChild(ctx, path), func(l api.LogLine) error {
+	return r.cl.Logs(ctx, path, r.optionsForChild(ctx, path), func(l apitype.LogLine) error {
 		err := r.out.printOrBuffer(pathLine{Path: path, LogLine: l})
 		if err != nil {
 			cancelAll(err)
@@ -319,7 +319,7 @@ func (r logReader) followLogs(names, workers []string) error {
 			}
 			reading[path] = true
 			all.Go(func() {
-				var p *api.Problem
+				var p *apitype.Problem
 				if err := r.streamLog(ctx, cancel, path); errors.As(err, &p) && p.Status < http.StatusNotFound {
 					cancel(err) // the request is invalid or not allowed; after other errors the next scan tries again
 				}
@@ -334,8 +334,8 @@ func (r logReader) followLogs(names, workers []string) error {
 }
 
 func isNotFound(err error) bool {
-	var p *api.Problem
-	return errors.As(err, &p) && p.Code == api.CodeNotFound
+	var p *apitype.Problem
+	return errors.As(err, &p) && p.Code == apitype.CodeNotFound
 }
 
 // noteFailedUpdate tells a person who reads a child's log that a failed update of the child ran on

@@ -8,7 +8,7 @@ import (
 
 	"github.com/urfave/cli/v2"
 
-	"github.com/selfware/selfware/api"
+	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/api/client"
 	"github.com/selfware/selfware/tree"
 )
@@ -53,15 +53,15 @@ func moveChildren(c *cli.Context, cl *client.Client) error {
 	if err != nil {
 		return err
 	}
-	look := func(ctx context.Context) ([]api.TreeStatus, error) {
+	look := func(ctx context.Context) ([]apitype.TreeStatus, error) {
 		t, err := cl.Tree(ctx, tree.TreeName(path))
-		return []api.TreeStatus{t}, err
+		return []apitype.TreeStatus{t}, err
 	}
 	trees, err := look(c.Context)
 	if err != nil {
 		return err
 	}
-	m := selectRunningWorkers(trees, func(ch api.ChildStatus) bool { return isAtOrBelow(path, ch.Path) })
+	m := selectRunningWorkers(trees, func(ch apitype.ChildStatus) bool { return isAtOrBelow(path, ch.Path) })
 	if c.String("to") != "" {
 		nodes, err := cl.Nodes(c.Context)
 		if err != nil {
@@ -69,7 +69,7 @@ func moveChildren(c *cli.Context, cl *client.Client) error {
 		}
 		m.to = resolveNodeName(nodes, c.String("to"))
 	}
-	volumes, err := newVolumeFollower(c, cl, func(v api.Volume) bool { return isAtOrBelow(path, v.User) && !v.EachNode })
+	volumes, err := newVolumeFollower(c, cl, func(v apitype.Volume) bool { return isAtOrBelow(path, v.User) && !v.EachNode })
 	if err != nil {
 		return err
 	}
@@ -104,7 +104,7 @@ func isAtOrBelow(top, path string) bool { return path == top || strings.HasPrefi
 
 // resolveNodeName returns the name of the node with this name or id, or nameOrID itself if there is no
 // such node.
-func resolveNodeName(nodes []api.NodeStatus, nameOrID string) string {
+func resolveNodeName(nodes []apitype.NodeStatus, nameOrID string) string {
 	for _, n := range nodes {
 		if n.Name == nameOrID || n.ID == nameOrID {
 			return n.Name
@@ -113,8 +113,8 @@ func resolveNodeName(nodes []api.NodeStatus, nameOrID string) string {
 	return nameOrID
 }
 
-func newTreeFetcher(cl drainClient) func(context.Context) ([]api.TreeStatus, error) {
-	return func(ctx context.Context) ([]api.TreeStatus, error) {
+func newTreeFetcher(cl drainClient) func(context.Context) ([]apitype.TreeStatus, error) {
+	return func(ctx context.Context) ([]apitype.TreeStatus, error) {
 		st, err := cl.Status(ctx)
 		return st.Trees, err
 	}

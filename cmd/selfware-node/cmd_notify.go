@@ -9,7 +9,7 @@ import (
 
 	"github.com/urfave/cli/v2"
 
-	"github.com/selfware/selfware/api"
+	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/api/client"
 	"github.com/selfware/selfware/notify"
 )
@@ -33,13 +33,13 @@ func notifyCommand() *cli.Command {
 			{Name: "show", Usage: "show where alerts are sent, and whether delivery works", Flags: []cli.Flag{jsonFlag()}, Action: withClient(showNotify)},
 			{
 				Name: "test", Usage: "send a test alert",
-				Action: withClientPrintingResult(func(ctx context.Context, _ *cli.Context, cl *client.Client) (api.Done, error) {
+				Action: withClientPrintingResult(func(ctx context.Context, _ *cli.Context, cl *client.Client) (apitype.Done, error) {
 					return cl.TestNotify(ctx)
 				}),
 			},
 			{
 				Name: "remove", Usage: "stop sending alerts, and delete the webhook URL",
-				Action: withClientPrintingResult(func(ctx context.Context, _ *cli.Context, cl *client.Client) (api.Done, error) {
+				Action: withClientPrintingResult(func(ctx context.Context, _ *cli.Context, cl *client.Client) (apitype.Done, error) {
 					return cl.RemoveNotify(ctx)
 				}),
 			},
@@ -47,22 +47,22 @@ func notifyCommand() *cli.Command {
 	}
 }
 
-func setNotify(ctx context.Context, c *cli.Context, cl *client.Client) (api.Done, error) {
+func setNotify(ctx context.Context, c *cli.Context, cl *client.Client) (apitype.Done, error) {
 	if c.String("format") == "" {
-		return api.Done{}, usagef("--format is missing: choose alertmanager, slack or json")
+		return apitype.Done{}, usagef("--format is missing: choose alertmanager, slack or json")
 	}
 	if err := notify.CheckFormat(c.String("format")); err != nil {
-		return api.Done{}, usageError{err.Error()}
+		return apitype.Done{}, usageError{err.Error()}
 	}
 	url, err := readReceiverURL(c)
 	if err != nil {
-		return api.Done{}, err
+		return apitype.Done{}, err
 	}
 	url = strings.TrimSpace(url)
 	if url == "" {
-		return api.Done{}, usagef("there is no URL on standard input: nothing was changed")
+		return apitype.Done{}, usagef("there is no URL on standard input: nothing was changed")
 	}
-	return cl.SetNotify(ctx, api.Notify{URL: url, Format: c.String("format"), Dashboard: c.String("dashboard")})
+	return cl.SetNotify(ctx, apitype.Notify{URL: url, Format: c.String("format"), Dashboard: c.String("dashboard")})
 }
 
 func readReceiverURL(c *cli.Context) (string, error) {

@@ -6,7 +6,7 @@ import (
 
 	"github.com/urfave/cli/v2"
 
-	"github.com/selfware/selfware/api"
+	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/api/client"
 )
 
@@ -21,7 +21,7 @@ func pauseCommand() *cli.Command {
 			"   restart is counted, and no supervisor gives up. The commands stop, delete, apply and reset\n" +
 			"   still work, but start, restart and move are refused.",
 		Flags: []cli.Flag{whyFlag()},
-		Action: withClientPrintingResult(func(ctx context.Context, c *cli.Context, cl *client.Client) (api.Done, error) {
+		Action: withClientPrintingResult(func(ctx context.Context, c *cli.Context, cl *client.Client) (apitype.Done, error) {
 			return cl.Pause(ctx, c.Args().First(), c.String("why"))
 		}),
 	}
@@ -31,7 +31,7 @@ func resumeCommand() *cli.Command {
 	return &cli.Command{
 		Name: "resume", Usage: "resume supervision after a pause, and start the children that should be running", ArgsUsage: "PATH",
 		Flags: []cli.Flag{whyFlag()},
-		Action: withClientPrintingResult(func(ctx context.Context, c *cli.Context, cl *client.Client) (api.Done, error) {
+		Action: withClientPrintingResult(func(ctx context.Context, c *cli.Context, cl *client.Client) (apitype.Done, error) {
 			return cl.Resume(ctx, c.Args().First(), c.String("why"))
 		}),
 	}
@@ -48,9 +48,9 @@ func pauseNodeCommand() *cli.Command {
 			&cli.DurationFlag{Name: "for", Value: time.Hour, Usage: "`DURATION` after which the pause ends by itself, at most 168h"},
 			whyFlag(),
 		},
-		Action: withClientPrintingResult(func(ctx context.Context, c *cli.Context, cl *client.Client) (api.Done, error) {
+		Action: withClientPrintingResult(func(ctx context.Context, c *cli.Context, cl *client.Client) (apitype.Done, error) {
 			if c.Duration("for") <= 0 {
-				return api.Done{}, usagef("--for %v is not a valid time for a pause; write 30m or 2h", c.Duration("for"))
+				return apitype.Done{}, usagef("--for %v is not a valid time for a pause; write 30m or 2h", c.Duration("for"))
 			}
 			return cl.PauseNode(ctx, c.Args().First(), c.Duration("for"), c.String("why"))
 		}),
@@ -61,7 +61,7 @@ func resumeNodeCommand() *cli.Command {
 	return &cli.Command{
 		Name: "resume-node", Usage: "resume supervision on a paused node, and start the children that should be running", ArgsUsage: "NODE",
 		Flags: []cli.Flag{whyFlag()},
-		Action: withClientPrintingResult(func(ctx context.Context, c *cli.Context, cl *client.Client) (api.Done, error) {
+		Action: withClientPrintingResult(func(ctx context.Context, c *cli.Context, cl *client.Client) (apitype.Done, error) {
 			return cl.ResumeNode(ctx, c.Args().First(), c.String("why"))
 		}),
 	}
@@ -73,7 +73,7 @@ func resetCommand() *cli.Command {
 		Description: "   The next crash counts as the first for max_restarts, backoff and move_after. Restarts that are\n" +
 			"   reserved for disconnected nodes stay reserved. This starts nothing; use start for that.",
 		Flags: []cli.Flag{whyFlag()},
-		Action: withClientPrintingResult(func(ctx context.Context, c *cli.Context, cl *client.Client) (api.Done, error) {
+		Action: withClientPrintingResult(func(ctx context.Context, c *cli.Context, cl *client.Client) (apitype.Done, error) {
 			return cl.Reset(ctx, c.Args().First(), c.String("why"))
 		}),
 	}

@@ -15,11 +15,11 @@ import (
 	"time"
 
 	"github.com/urfave/cli/v2"
-	"golang.org/x/sys/unix"
 
-	"github.com/selfware/selfware/api"
+	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/api/client"
 	"github.com/selfware/selfware/cmd/selfware-node/show"
+	"github.com/selfware/selfware/internal/operator/tty"
 	"github.com/selfware/selfware/tree"
 )
 
@@ -54,7 +54,7 @@ func showPorts(c *cli.Context, cl *client.Client) error {
 		return err
 	}
 	if path := strings.TrimSuffix(c.Args().First(), "/"); path != "" {
-		all = slices.DeleteFunc(all, func(p api.Port) bool {
+		all = slices.DeleteFunc(all, func(p apitype.Port) bool {
 			return !strings.HasPrefix(p.Path+"/", path+"/") && !strings.HasPrefix(path, p.Path+"/") && path != p.Path+":"+p.Name
 		})
 		if len(all) == 0 {
@@ -104,9 +104,8 @@ func connectPort(c *cli.Context, cl *client.Client) error {
 type cancelableStdin struct{ context.Context }
 
 func (ctx cancelableStdin) Read(p []byte) (int, error) {
-	const step = 50 // milliseconds
 	for ctx.Err() == nil {
-		if ready, _ := unix.Poll([]unix.PollFd{{Fd: int32(unix.Stdin), Events: unix.POLLIN}}, step); ready > 0 {
+		if ready, _ := tty.WaitForInput(50*time.Millisecond, syscall.Stdin); ready {
 			return os.Stdin.Read(p)
 		}
 	}
@@ -174,7 +173,7 @@ func parseLocalAddress(arg string) (string, error) {
 	return net.JoinHostPort(host, port), nil
 }
 
-func listenLocal(local string, port api.PortAddress) (net.Listener, error) {
+func listenLocal(local string, port apitype.PortAddress) (net.Listener, error) {
 	if local != "" {
 		return net.Listen("tcp", local)
 	}

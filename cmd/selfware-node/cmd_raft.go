@@ -10,11 +10,12 @@ import (
 
 	"github.com/urfave/cli/v2"
 
-	"github.com/selfware/selfware/api"
+	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/api/client"
 	"github.com/selfware/selfware/cmd/selfware-node/progress"
 	"github.com/selfware/selfware/cmd/selfware-node/show"
 	"github.com/selfware/selfware/internal/operator/cmdline"
+	"github.com/selfware/selfware/internal/operator/unseal"
 	"github.com/selfware/selfware/internal/textutil"
 )
 
@@ -28,7 +29,7 @@ func raftCommand() *cli.Command {
 			},
 			{
 				Name: "transfer", Usage: "make another voter the leader", ArgsUsage: "[NODE]",
-				Action: withClientPrintingResult(func(ctx context.Context, c *cli.Context, cl *client.Client) (api.Done, error) {
+				Action: withClientPrintingResult(func(ctx context.Context, c *cli.Context, cl *client.Client) (apitype.Done, error) {
 					return cl.Transfer(ctx, c.Args().First())
 				}),
 			},
@@ -110,11 +111,11 @@ func restoreSnapshot(c *cli.Context, cl *client.Client) error {
 	}
 	defer opened.close()
 	data := opened.snapshot
-	state, err := api.OpenSnapshot(data)
+	state, err := apitype.OpenSnapshot(data)
 	if err != nil {
 		return err
 	}
-	saved, err := api.DescribeSnapshot(state)
+	saved, err := apitype.DescribeSnapshot(state)
 	if err != nil {
 		return err
 	}
@@ -140,14 +141,14 @@ func restoreSnapshot(c *cli.Context, cl *client.Client) error {
 }
 
 // restoreState restores the snapshot and the secrets of a request.
-func restoreState(c *cli.Context, cl *client.Client, request api.Restore, saved api.Saved) error {
+func restoreState(c *cli.Context, cl *client.Client, request apitype.Restore, saved apitype.Saved) error {
 	data := request.Snapshot
 	defer progress.Begin(c.Context, fmt.Sprintf("the voters to restore %s (%d KiB)", describeTrees(saved.Trees), len(data)>>10+1)).End()
 	inOneStep, err := canRestoreInOneStep(c, cl, request, saved)
 	if err != nil {
 		return err
 	}
-	var done api.Done
+	var done apitype.Done
 	switch {
 	case inOneStep:
 		done, err = cl.RestoreWithSecrets(c.Context, request)
@@ -171,8 +172,8 @@ func restoreState(c *cli.Context, cl *client.Client, request api.Restore, saved 
 
 // canRestoreInOneStep reports whether the decrypted values can be sent together with the snapshot.
 // Otherwise the secrets are set after the restore.
-func canRestoreInOneStep(c *cli.Context, cl *client.Client, request api.Restore, saved api.Saved) (bool, error) {
-	const maxSnapshot = api.MaxSnapshot * 2 / 3 // leaves room for base64 and for the secrets
+func canRestoreInOneStep(c *cli.Context, cl *client.Client, request apitype.Restore, saved apitype.Saved) (bool, error) {
+	const maxSnapshot = apitype.MaxSnapshot * 2 / 3 // leaves room for base64 and for the secrets
 	if request.Secrets == nil || len(request.Snapshot) > maxSnapshot {
 		return false, nil
 	}
@@ -182,7 +183,7 @@ func canRestoreInOneStep(c *cli.Context, cl *client.Client, request api.Restore,
 
 // formatRestorePrompt returns the question that confirms a restore. It says which trees the restore
 // brings and which it stops.
-func formatRestorePrompt(file string, saved api.Saved, now api.Status) string {
+func formatRestorePrompt(file string, saved apitype.Saved, now apitype.Status) string {
 	var present, gone []string
 	for _, t := range now.Trees {
 		present = append(present, t.Name)
@@ -223,18 +224,18 @@ func recoveryCodeFileFlag() cli.Flag {
 // warnIfSecretsUnrecoverable warns if the secrets in a saved state could not be decrypted after the loss
 // of all nodes.
 func warnIfSecretsUnrecoverable(c *cli.Context, sealed []byte) {
-	state, err := api.OpenSnapshot(sealed)
+	state, err := apitype.OpenSnapshot(sealed)
 	if err != nil {
 		return
 	}
-	if saved, err := api.DescribeSnapshot(state); err == nil && len(saved.Secrets) > 0 && !saved.Recoverable {
+	if saved, err := apitype.DescribeSnapshot(state); err == nil && len(saved.Secrets) > 0 && !saved.Recoverable {
 		fmt.Fprintln(c.App.ErrWriter, "Warning: the secrets in this backup cannot be restored in a new cluster. Create a recovery code with `selfware-node recovery-code`, then save the backup again.")
 	}
 }
 
 // decryptSavedValues returns a request with the secrets and the URL for notifications from a saved state.
 // It is called before anything is restored. Without --recovery-code-file the request is empty.
-func decryptSavedValues(c *cli.Context, state []byte, saved api.Saved) (request api.Restore, err error) {
+func decryptSavedValues(c *cli.Context, state []byte, saved apitype.Saved) (request apitype.Restore, err error) {
 	if c.String("recovery-code-file") == "" {
 		return request, nil
 	}
@@ -242,20 +243,20 @@ func decryptSavedValues(c *cli.Context, state []byte, saved api.Saved) (request 
 	if err != nil {
 		return request, err
 	}
-	request.Secrets, err = api.SavedSecrets(state, code)
+	request.Secrets, err = unseal.SavedSecrets(state, code)
 	if err != nil && !saved.Recoverable {
 		return request, fmt.Errorf("%w, so no code can decrypt its secrets; nothing was restored\n"+
 			"restore without --recovery-code-file, then set each secret again with `selfware-node secret set SECRET`", err)
 	}
 	if err == nil {
-		request.NotifyURL, err = api.SavedNotifyURL(state, code)
+		request.NotifyURL, err = unseal.SavedNotifyURL(state, code)
 	}
 	return request, err
 }
 
 // restoreSecrets sets the secrets that were saved in another cluster, or prints which secrets are now
 // missing.
-func restoreSecrets(c *cli.Context, cl *client.Client, saved api.Saved, secrets map[string][]byte) error {
+func restoreSecrets(c *cli.Context, cl *client.Client, saved apitype.Saved, secrets map[string][]byte) error {
 	for _, name := range slices.Sorted(maps.Keys(secrets)) {
 		if _, err := cl.SetSecret(c.Context, name, secrets[name]); err != nil {
 			return fmt.Errorf("the state is restored, but not the secret %s: %w; run the restore again", name, err)
@@ -273,7 +274,7 @@ func restoreSecrets(c *cli.Context, cl *client.Client, saved api.Saved, secrets 
 	}
 	present, err := cl.Secrets(c.Context)
 	missing := slices.DeleteFunc(slices.Clone(saved.Secrets), func(name string) bool {
-		return slices.ContainsFunc(present, func(s api.Secret) bool { return s.Name == name })
+		return slices.ContainsFunc(present, func(s apitype.Secret) bool { return s.Name == name })
 	})
 	if err != nil || len(missing) == 0 {
 		return err

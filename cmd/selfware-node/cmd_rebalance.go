@@ -7,7 +7,7 @@ import (
 
 	"github.com/urfave/cli/v2"
 
-	"github.com/selfware/selfware/api"
+	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/api/client"
 	"github.com/selfware/selfware/cmd/selfware-node/show"
 )
@@ -38,7 +38,7 @@ func rebalance(c *cli.Context, cl *client.Client) error {
 	if err != nil {
 		return err
 	}
-	result, err := cl.Rebalance(c.Context, api.Rebalance{Path: c.Args().First(), DryRun: c.Bool("dry-run")})
+	result, err := cl.Rebalance(c.Context, apitype.Rebalance{Path: c.Args().First(), DryRun: c.Bool("dry-run")})
 	if err != nil {
 		return err
 	}
@@ -53,7 +53,7 @@ func rebalance(c *cli.Context, cl *client.Client) error {
 	}
 	ctx, cancel := context.WithTimeout(c.Context, c.Duration("timeout"))
 	defer cancel()
-	m := selectRunningWorkers(st.Trees, func(ch api.ChildStatus) bool { return moving[ch.Path] })
+	m := selectRunningWorkers(st.Trees, func(ch apitype.ChildStatus) bool { return moving[ch.Path] })
 	arrived, err := m.waitUntilMoved(ctx, newTreeFetcher(cl))
 	if err != nil {
 		return explainInterrupt(c, fmt.Errorf("the rebalance did not succeed:\n%w", err), "the moves continue", "`selfware-node status` shows their progress")
@@ -64,7 +64,7 @@ func rebalance(c *cli.Context, cl *client.Client) error {
 
 // requireLevel2 refuses a feature in a cluster whose upgrade is not finished. The command checks that by itself, because
 // a leader of an earlier version would ignore the feature, or answer that the route is unknown.
-func requireLevel2(st api.Status, feature string) error {
+func requireLevel2(st apitype.Status, feature string) error {
 	if st.Cluster.Level >= 2 {
 		return nil
 	}

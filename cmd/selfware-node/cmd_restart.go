@@ -9,7 +9,7 @@ import (
 
 	"github.com/urfave/cli/v2"
 
-	"github.com/selfware/selfware/api"
+	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/api/client"
 	"github.com/selfware/selfware/cmd/selfware-node/progress"
 	"github.com/selfware/selfware/cmd/selfware-node/show"
@@ -60,20 +60,20 @@ func checkRestartFlags(c *cli.Context) error {
 }
 
 // sendRestart sends a restart with --rolling or --all-at-once. Below level 2, every restart is all at once.
-func sendRestart(ctx context.Context, c *cli.Context, cl *client.Client, path string) (api.Done, error) {
+func sendRestart(ctx context.Context, c *cli.Context, cl *client.Client, path string) (apitype.Done, error) {
 	st, err := cl.Status(ctx)
 	if err == nil && c.Bool("rolling") {
 		err = requireLevel2(st, "a rolling restart")
 	}
 	if err != nil {
-		return api.Done{}, err
+		return apitype.Done{}, err
 	}
-	return cl.Restart(ctx, api.Ask{Path: path, Group: c.Bool("group"), Rolling: c.Bool("rolling"), AtOnce: c.Bool("all-at-once") && st.Cluster.Level >= 2})
+	return cl.Restart(ctx, apitype.Ask{Path: path, Group: c.Bool("group"), Rolling: c.Bool("rolling"), AtOnce: c.Bool("all-at-once") && st.Cluster.Level >= 2})
 }
 
 // restartAndWait restarts the paths, and waits until their workers are ready again.
 func restartAndWait(c *cli.Context, cl *client.Client) error {
-	r := restartingChildren{paths: uniqueArgs(c), before: make(map[string]api.ChildStatus)}
+	r := restartingChildren{paths: uniqueArgs(c), before: make(map[string]apitype.ChildStatus)}
 	fetch := newTreeFetcher(cl)
 	trees, err := fetch(c.Context)
 	if err != nil {
@@ -98,10 +98,10 @@ func restartAndWait(c *cli.Context, cl *client.Client) error {
 // restartingChildren are the workers at and below the paths of a restart.
 type restartingChildren struct {
 	paths  []string
-	before map[string]api.ChildStatus // status before the restart, by path
+	before map[string]apitype.ChildStatus // status before the restart, by path
 }
 
-func (r restartingChildren) selectWorkers(trees []api.TreeStatus) (workers []api.ChildStatus) {
+func (r restartingChildren) selectWorkers(trees []apitype.TreeStatus) (workers []apitype.ChildStatus) {
 	for _, t := range trees {
 		for _, ch := range t.Children {
 			covers := func(path string) bool { return strings.HasPrefix(ch.Path+"/", path+"/") }
@@ -115,7 +115,7 @@ func (r restartingChildren) selectWorkers(trees []api.TreeStatus) (workers []api
 
 // waitUntilReady waits until the workers have restarted and stay ready, and returns their number. It returns an error
 // as soon as one of them fails.
-func (r restartingChildren) waitUntilReady(ctx context.Context, fetchTrees func(context.Context) ([]api.TreeStatus, error)) (int, error) {
+func (r restartingChildren) waitUntilReady(ctx context.Context, fetchTrees func(context.Context) ([]apitype.TreeStatus, error)) (int, error) {
 	waiting := progress.Begin(ctx, "the children to restart")
 	defer waiting.End()
 	var p restartProgress
@@ -150,10 +150,10 @@ func (r restartingChildren) waitUntilReady(ctx context.Context, fetchTrees func(
 type restartProgress struct {
 	ready           int
 	busy            []string // a line for each worker that waits for its turn or is not ready yet
-	failed, skipped []api.ChildStatus
+	failed, skipped []apitype.ChildStatus
 }
 
-func (r restartingChildren) checkProgress(trees []api.TreeStatus) (p restartProgress) {
+func (r restartingChildren) checkProgress(trees []apitype.TreeStatus) (p restartProgress) {
 	for _, ch := range r.selectWorkers(trees) {
 		was, known := r.before[ch.Path]
 		unchanged := known && ch.Epoch == was.Epoch

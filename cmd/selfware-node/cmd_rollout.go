@@ -7,7 +7,7 @@ import (
 
 	"github.com/urfave/cli/v2"
 
-	"github.com/selfware/selfware/api"
+	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/api/client"
 	"github.com/selfware/selfware/cmd/selfware-node/show"
 	"github.com/selfware/selfware/internal/operator/cmdline"
@@ -57,7 +57,7 @@ func controlRollout(c *cli.Context, cl *client.Client, verb tree.RolloutVerb) er
 	if err != nil {
 		return err
 	}
-	var done api.Done
+	var done apitype.Done
 	if version > 0 {
 		done, err = cl.RevertTo(c.Context, name, version)
 	} else {

@@ -1,3 +1,5 @@
+//go:build linux && !clientonly
+
 package main
 
 import (
@@ -59,12 +61,6 @@ func (a *app) runNode(c *cli.Context) error {
 	}
 	return a.runInForeground(c)
 }
-
-// badDataDirError makes a node exit with exitBadDataDir. Its data dir cannot be used, so every start
-// would fail.
-type badDataDirError struct{ error }
-
-func (e badDataDirError) Unwrap() error { return e.error }
 
 // runInForeground runs a node until a signal arrives. This process becomes the node's keeper.
 func (a *app) runInForeground(c *cli.Context) error {

@@ -14,12 +14,12 @@ import (
 	"unicode/utf8"
 
 	"github.com/urfave/cli/v2"
-	"golang.org/x/sys/unix"
 
-	"github.com/selfware/selfware/api"
+	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/api/client"
 	"github.com/selfware/selfware/cmd/selfware-node/show"
 	"github.com/selfware/selfware/internal/operator/cmdline"
+	"github.com/selfware/selfware/internal/process/linux"
 	"github.com/selfware/selfware/internal/wait"
 	"github.com/selfware/selfware/tree"
 	"github.com/selfware/selfware/tree/rtsignal"
@@ -65,7 +65,7 @@ func runJob(c *cli.Context, cl *client.Client) (err error) {
 }
 
 // jobExitCode returns the exit code that a shell would give for a finished run.
-func jobExitCode(run api.JobRun) int {
+func jobExitCode(run apitype.JobRun) int {
 	switch status := tree.RunStatus(run.Status); {
 	case status == tree.RunSucceeded:
 		return exitDone
@@ -75,8 +75,8 @@ func jobExitCode(run api.JobRun) int {
 		return *run.ExitCode
 	case rtsignal.Number(run.Signal) != 0:
 		return 128 + rtsignal.Number(run.Signal)
-	case unix.SignalNum(run.Signal) != 0:
-		return 128 + int(unix.SignalNum(run.Signal))
+	case linux.SignalNumber(run.Signal) != 0:
+		return 128 + linux.SignalNumber(run.Signal)
 	}
 	return exitFailed
 }
@@ -86,7 +86,7 @@ type jobRunWatcher struct {
 	c    *cli.Context
 	cl   *client.Client
 	path string
-	run  api.JobRun // as it was last seen
+	run  apitype.JobRun // as it was last seen
 }
 
 func (w *jobRunWatcher) runName() string { return fmt.Sprintf("run %d of %s", w.run.Number, w.path) }
@@ -102,7 +102,7 @@ func (w *jobRunWatcher) followToEnd() error {
 	var printed uint64 // epoch of the last attempt
 	told, since := "", time.Now()
 	for {
-		if i := slices.IndexFunc(w.run.Attempts, func(a api.JobAttempt) bool { return a.Epoch > printed }); i >= 0 {
+		if i := slices.IndexFunc(w.run.Attempts, func(a apitype.JobAttempt) bool { return a.Epoch > printed }); i >= 0 {
 			printed = w.run.Attempts[i].Epoch
 			if err := w.printAttempt(w.run.Attempts[i]); err != nil {
 				return err
@@ -135,7 +135,7 @@ func (w *jobRunWatcher) refreshRun(ctx context.Context) error {
 	defer cancel()
 	for {
 		run, err := w.cl.JobRun(ctx, w.path, w.run.Number)
-		var p *api.Problem
+		var p *apitype.Problem
 		switch {
 		case err == nil:
 			w.run = run
@@ -152,7 +152,7 @@ const maxIdleOutputSeconds = 5
 
 // printAttempt prints the output of an attempt until the attempt ends. If the output cannot be read, it
 // only prints a notice, because the result of the run still counts.
-func (w *jobRunWatcher) printAttempt(a api.JobAttempt) error {
+func (w *jobRunWatcher) printAttempt(a apitype.JobAttempt) error {
 	if a.Number > 1 {
 		w.printNotice(fmt.Sprintf("is retried on %s: attempt %d", a.Node, a.Number))
 	}
@@ -161,7 +161,7 @@ func (w *jobRunWatcher) printAttempt(a api.JobAttempt) error {
 	var watch sync.WaitGroup
 	watch.Go(func() { cancel(w.waitUntilOutputIdle(ctx, a, &steps)) })
 	var unwritten error
-	err := w.cl.AttemptLog(ctx, w.path, a, func(l api.LogLine) error {
+	err := w.cl.AttemptLog(ctx, w.path, a, func(l apitype.LogLine) error {
 		steps.Add(1)
 		defer steps.Add(1)
 		unwritten = w.printLine(l)
@@ -178,7 +178,7 @@ func (w *jobRunWatcher) printAttempt(a api.JobAttempt) error {
 
 // waitUntilOutputIdle returns when an attempt has finished and steps, which counts its output, has
 // stopped changing.
-func (w *jobRunWatcher) waitUntilOutputIdle(ctx context.Context, a api.JobAttempt, steps *atomic.Int64) error {
+func (w *jobRunWatcher) waitUntilOutputIdle(ctx context.Context, a apitype.JobAttempt, steps *atomic.Int64) error {
 	var before int64
 	for silent := 0; silent < maxIdleOutputSeconds && wait.Sleep(ctx, time.Second); {
 		switch now := steps.Load(); {
@@ -196,7 +196,7 @@ func (w *jobRunWatcher) waitUntilOutputIdle(ctx context.Context, a api.JobAttemp
 }
 
 // printLine writes the program's standard output to our stdout, and all other lines to stderr.
-func (w *jobRunWatcher) printLine(l api.LogLine) error {
+func (w *jobRunWatcher) printLine(l apitype.LogLine) error {
 	to := w.c.App.ErrWriter
 	switch {
 	case l.Event == "start":

@@ -15,7 +15,7 @@ import (
 
 	"github.com/urfave/cli/v2"
 
-	"github.com/selfware/selfware/api"
+	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/api/client"
 	"github.com/selfware/selfware/internal/textutil"
 	"github.com/selfware/selfware/tree"
@@ -40,7 +40,7 @@ func secretCommand() *cli.Command {
 			{Name: "list", Usage: "list the secrets and the children that use them; values are never shown", Flags: []cli.Flag{jsonFlag()}, Action: withClient(listSecrets)},
 			{
 				Name: "remove", Usage: "remove a secret that is no longer in use", ArgsUsage: "SECRET",
-				Action: withClientPrintingResult(func(ctx context.Context, c *cli.Context, cl *client.Client) (api.Done, error) {
+				Action: withClientPrintingResult(func(ctx context.Context, c *cli.Context, cl *client.Client) (apitype.Done, error) {
 					return cl.RemoveSecret(ctx, c.Args().First())
 				}),
 			},
@@ -67,7 +67,7 @@ func setSecrets(c *cli.Context, cl *client.Client) error {
 	ctx, cancel := context.WithTimeout(c.Context, previewTimeout)
 	defer cancel()
 	workers, unknown := fetchWorkersOfSecrets(ctx, cl, names) // before the children begin to restart
-	var done api.Done
+	var done apitype.Done
 	if len(names) == 1 { // nodes of version 0.2 have only this route
 		done, err = cl.SetSecret(c.Context, names[0], values[names[0]])
 	} else {

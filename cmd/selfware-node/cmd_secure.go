@@ -7,7 +7,7 @@ import (
 
 	"github.com/urfave/cli/v2"
 
-	"github.com/selfware/selfware/api"
+	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/api/client"
 	"github.com/selfware/selfware/cmd/selfware-node/progress"
 	"github.com/selfware/selfware/cmd/selfware-node/show"
@@ -33,7 +33,7 @@ func rotateCommand() *cli.Command {
 		Name: "rotate", Usage: "replace all keys of the cluster, including the join token",
 		Description: "   The old join token stops working. No child is restarted, and logins stay valid. A node that is down gets\n" +
 			"   the new keys when it comes back.",
-		Action: withClientPrintingResult(func(ctx context.Context, _ *cli.Context, cl *client.Client) (api.Done, error) {
+		Action: withClientPrintingResult(func(ctx context.Context, _ *cli.Context, cl *client.Client) (apitype.Done, error) {
 			defer progress.Begin(ctx, "all nodes to receive the new keys").End()
 			return cl.Rotate(ctx)
 		}),
@@ -62,14 +62,14 @@ func createRecoveryCode(c *cli.Context, cl *client.Client) error {
 	return nil
 }
 
-func secureCluster(ctx context.Context, c *cli.Context, cl *client.Client) (api.Done, error) {
+func secureCluster(ctx context.Context, c *cli.Context, cl *client.Client) (apitype.Done, error) {
 	open := c.Bool("keep-api-open")
 	if !open {
 		if err := showUnauthenticatedClients(ctx, c, cl); err != nil {
-			return api.Done{}, err
+			return apitype.Done{}, err
 		}
 		if err := askForConfirmation(c, "After this, the API refuses requests from other machines that have no credential. Continue?"); err != nil {
-			return api.Done{}, err
+			return apitype.Done{}, err
 		}
 	}
 	return cl.Secure(ctx, open)

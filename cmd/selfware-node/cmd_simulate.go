@@ -8,8 +8,6 @@ import (
 
 	"github.com/urfave/cli/v2"
 
-	"github.com/selfware/selfware/access"
-	"github.com/selfware/selfware/api/web"
 	"github.com/selfware/selfware/cmd/selfware-node/show"
 	"github.com/selfware/selfware/simulate"
 	"github.com/selfware/selfware/spec"
@@ -157,24 +155,4 @@ func loadOrGenerateFaults(c *cli.Context, cfg *simulate.Config) ([]spec.Fault, e
 		cfg.Files[name] = tree
 		return cfg.WorkersOf(tree), err
 	})
-}
-
-// serveSimulation plays a simulation in real time and shows it in the dashboard.
-func serveSimulation(c *cli.Context, cfg simulate.Config) error {
-	from := c.Duration("at")
-	if from < 0 || from > simulate.MaxFor {
-		return usagef("cannot use --at %v: it must be from 0 to %v", from, simulate.MaxFor)
-	}
-	live, err := simulate.Start(cfg)
-	if err != nil {
-		return err
-	}
-	live.RunUntil(from)
-	began := time.Now()
-	source := web.Offline{Submit: live.Submit, State: func() web.Moment {
-		live.RunUntil(from + time.Since(began))
-		m, now, reports := live.State()
-		return web.Moment{Machine: m, Now: now, Reports: reports, Label: "simulated"}
-	}}
-	return servePages(c, "The simulated cluster", web.New(source).For(web.Viewer{Rights: access.Rights{Role: access.Operate}}))
 }

@@ -10,7 +10,7 @@ import (
 
 	"github.com/urfave/cli/v2"
 
-	"github.com/selfware/selfware/api"
+	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/api/client"
 	"github.com/selfware/selfware/view"
 )
@@ -42,7 +42,7 @@ func sendVerbToAll(c *cli.Context, verb string) error {
 		}
 	}
 	for i, path := range paths {
-		send := withClientPrintingResult(func(ctx context.Context, c *cli.Context, cl *client.Client) (api.Done, error) {
+		send := withClientPrintingResult(func(ctx context.Context, c *cli.Context, cl *client.Client) (apitype.Done, error) {
 			return sendVerb(ctx, c, cl, verb, path)
 		})
 		if err := send(c); err != nil {
@@ -85,7 +85,7 @@ func checkPaths(c *cli.Context, cl *client.Client, verb string, paths []string) 
 
 // sendVerb sends an operation such as "restart" for a path. With --group the
 // operation also covers the path's siblings.
-func sendVerb(ctx context.Context, c *cli.Context, cl *client.Client, verb, path string) (api.Done, error) {
+func sendVerb(ctx context.Context, c *cli.Context, cl *client.Client, verb, path string) (apitype.Done, error) {
 	if c.Bool("rolling") || c.Bool("all-at-once") {
 		return sendRestart(ctx, c, cl, path)
 	}
@@ -104,17 +104,17 @@ func scaleCommand() *cli.Command {
 	}
 }
 
-func scalePool(ctx context.Context, c *cli.Context, cl *client.Client) (api.Done, error) {
+func scalePool(ctx context.Context, c *cli.Context, cl *client.Client) (apitype.Done, error) {
 	size, err := poolSize(c)
 	if err != nil {
-		return api.Done{}, err
+		return apitype.Done{}, err
 	}
 	return cl.Scale(ctx, c.Args().First(), size)
 }
 
 func isRefused(err error) bool {
-	var p *api.Problem
-	return errors.As(err, &p) && p.Code == api.CodeRefused
+	var p *apitype.Problem
+	return errors.As(err, &p) && p.Code == apitype.CodeRefused
 }
 
 func poolSize(c *cli.Context) (int, error) {

@@ -6,7 +6,7 @@ import (
 
 	"github.com/urfave/cli/v2"
 
-	"github.com/selfware/selfware/api"
+	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/api/client"
 	"github.com/selfware/selfware/cmd/selfware-node/show"
 	"github.com/selfware/selfware/view"
@@ -59,7 +59,7 @@ func fetchProblems(ctx context.Context, cl *client.Client) (view.Overview, error
 	if err != nil {
 		o, err = cl.Stale().Problems(ctx)
 	}
-	if p := (*api.Problem)(nil); errors.As(err, &p) && p.Code == api.CodeNotFound {
+	if p := (*apitype.Problem)(nil); errors.As(err, &p) && p.Code == apitype.CodeNotFound {
 		err = errNoProblemList
 	}
 	return o, err

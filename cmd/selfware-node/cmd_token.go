@@ -5,9 +5,8 @@ import (
 
 	"github.com/urfave/cli/v2"
 
-	"github.com/selfware/selfware/api"
+	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/api/client"
-	"github.com/selfware/selfware/node"
 )
 
 func tokenCommand() *cli.Command {
@@ -38,31 +37,8 @@ func tokenCommand() *cli.Command {
 	}
 }
 
-func printJoinToken(c *cli.Context) error {
-	dir, err := dataDir(c)
-	if err != nil {
-		return err
-	}
-	s, err := node.Load(dir)
-	switch {
-	case err != nil:
-		return explainDataDirError(dir, err)
-	case s.Worker():
-		return fmt.Errorf("%s is a worker node, and has no token: run this command on a full node", s.Name)
-	case c.Bool("rotate"):
-		if err := withClient(func(c *cli.Context, cl *client.Client) error { _, err := cl.Rotate(c.Context); return err })(c); err != nil {
-			return err
-		}
-	}
-	token, err := node.Token(dir)
-	if err != nil {
-		return err
-	}
-	return printToken(c, token)
-}
-
 func printWorkerToken(c *cli.Context, cl *client.Client) (err error) {
-	terms := api.WorkerTerms{Once: c.Bool("once")}
+	terms := apitype.WorkerTerms{Once: c.Bool("once")}
 	if terms.Labels, err = labelsFromFlags(c); err != nil {
 		return err
 	}

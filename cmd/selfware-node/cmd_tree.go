@@ -8,7 +8,7 @@ import (
 
 	"github.com/urfave/cli/v2"
 
-	"github.com/selfware/selfware/api"
+	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/api/client"
 	"github.com/selfware/selfware/cmd/selfware-node/show"
 )
@@ -38,11 +38,11 @@ func showTree(c *cli.Context, cl *client.Client) error {
 			names = append(names, t.Name)
 		}
 	}
-	trees := []api.TreeStatus{}
+	trees := []apitype.TreeStatus{}
 	for _, name := range names {
 		t, err := cl.Tree(c.Context, name)
-		var p *api.Problem
-		if errors.As(err, &p) && p.Code == api.CodeNotFound && !c.Args().Present() {
+		var p *apitype.Problem
+		if errors.As(err, &p) && p.Code == apitype.CodeNotFound && !c.Args().Present() {
 			continue // deleted meanwhile
 		}
 		if err != nil {
@@ -83,8 +83,8 @@ func showTreeFile(c *cli.Context, cl *client.Client, names []string) error {
 
 // fetchRootSupervisor returns the status of the tree's top supervisor. Its strategy has to be read from
 // the tree file.
-func fetchRootSupervisor(ctx context.Context, cl *client.Client, t api.TreeStatus) api.ChildStatus {
-	r := api.ChildStatus{Path: t.Name, Supervisor: true, Status: t.Status}
+func fetchRootSupervisor(ctx context.Context, cl *client.Client, t apitype.TreeStatus) apitype.ChildStatus {
+	r := apitype.ChildStatus{Path: t.Name, Supervisor: true, Status: t.Status}
 	if s, err := fetchTreeSpec(ctx, cl, t.Name); err == nil {
 		r.Strategy = string(s.Strategy)
 	}

@@ -6,7 +6,7 @@ import (
 
 	"github.com/urfave/cli/v2"
 
-	"github.com/selfware/selfware/api"
+	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/internal/shipping/upload"
 	"github.com/selfware/selfware/spec"
 )
@@ -21,10 +21,10 @@ func validateCommand() *cli.Command {
 
 // validationResult is the output of validate --json for one file.
 type validationResult struct {
-	File   string        `json:"file"`
-	Valid  bool          `json:"valid"`
-	Tree   string        `json:"tree,omitempty"`
-	Errors []api.Mistake `json:"errors,omitempty"`
+	File   string            `json:"file"`
+	Valid  bool              `json:"valid"`
+	Tree   string            `json:"tree,omitempty"`
+	Errors []apitype.Mistake `json:"errors,omitempty"`
 }
 
 func validateTreeFiles(c *cli.Context) error {
@@ -63,13 +63,13 @@ func validateTreeFiles(c *cli.Context) error {
 	return errors.Join(errs...)
 }
 
-func errorToMistakes(err error) (all []api.Mistake) {
+func errorToMistakes(err error) (all []apitype.Mistake) {
 	var errs spec.Errors
 	if !errors.As(err, &errs) {
-		return []api.Mistake{{Message: err.Error()}}
+		return []apitype.Mistake{{Message: err.Error()}}
 	}
 	for _, e := range errs {
-		all = append(all, api.Mistake{
+		all = append(all, apitype.Mistake{
 			Message: e.Msg, Line: e.Line, Column: e.Column, Text: e.Text, Hint: e.Hint, Path: e.Path,
 		})
 	}

@@ -12,14 +12,12 @@ import (
 
 	"github.com/urfave/cli/v2"
 
-	"github.com/selfware/selfware/api"
+	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/api/client"
 	"github.com/selfware/selfware/cmd/selfware-node/progress"
 	"github.com/selfware/selfware/cmd/selfware-node/show"
-	"github.com/selfware/selfware/internal/shipping/store/host"
 	"github.com/selfware/selfware/internal/textutil"
 	"github.com/selfware/selfware/internal/wait"
-	"github.com/selfware/selfware/node"
 	"github.com/selfware/selfware/tree"
 )
 
@@ -102,7 +100,7 @@ const maxStopWait = 5 * time.Minute
 // for the volume. It ignores errors: the request for the volume is refused if the child still runs.
 func waitWhileUserStops(c *cli.Context, cl *client.Client, name string) {
 	all, _ := cl.Volumes(c.Context)
-	i := slices.IndexFunc(all, func(v api.Volume) bool { return v.Name == name && v.User != "" })
+	i := slices.IndexFunc(all, func(v apitype.Volume) bool { return v.Name == name && v.User != "" })
 	if i < 0 {
 		return
 	}
@@ -150,23 +148,6 @@ func acceptVolume(c *cli.Context, cl *client.Client) error {
 	return nil
 }
 
-func allowNewStore(c *cli.Context) error {
-	dir, err := dataDir(c)
-	if err != nil {
-		return err
-	}
-	settings, err := node.Load(dir)
-	if err != nil {
-		return err
-	}
-	store := host.Dir(dir, settings.Store)
-	if err := host.AllowNewStore(dir, store); err != nil {
-		return err
-	}
-	fmt.Fprintf(c.App.Writer, "The node will create an empty store in %s as soon as it needs one.\n", store)
-	return nil
-}
-
 // confirmRemoveVolume tells a person what will be deleted, and asks for confirmation.
 func confirmRemoveVolume(c *cli.Context, cl *client.Client, name string) error {
 	if !shouldPrompt(c) {
@@ -176,7 +157,7 @@ func confirmRemoveVolume(c *cli.Context, cl *client.Client, name string) error {
 	if err != nil {
 		return err
 	}
-	i := slices.IndexFunc(all, func(v api.Volume) bool { return v.Name == name })
+	i := slices.IndexFunc(all, func(v apitype.Volume) bool { return v.Name == name })
 	if i < 0 {
 		return fmt.Errorf("there is no volume %q; `selfware-node volumes` lists them", name)
 	}

@@ -5,7 +5,7 @@ import (
 
 	"github.com/urfave/cli/v2"
 
-	"github.com/selfware/selfware/api"
+	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/api/client"
 	"github.com/selfware/selfware/cmd/selfware-node/show"
 )
@@ -22,7 +22,7 @@ func whyCommand() *cli.Command {
 }
 
 func showWhy(c *cli.Context, cl *client.Client) error {
-	y, err := readByPathOrShortName(c, cl, func(path string) (api.Why, error) { return cl.Why(c.Context, path) })
+	y, err := readByPathOrShortName(c, cl, func(path string) (apitype.Why, error) { return cl.Why(c.Context, path) })
 	if err != nil {
 		return showRemovedChild(c, cl, err)
 	}
@@ -33,7 +33,7 @@ func showWhy(c *cli.Context, cl *client.Client) error {
 		return printJSON(c, y)
 	}
 	if nodes, err := cl.Nodes(c.Context); err == nil && c.Bool("stale") {
-		one := []api.TreeStatus{{Children: []api.ChildStatus{y.Child}}}
+		one := []apitype.TreeStatus{{Children: []apitype.ChildStatus{y.Child}}}
 		show.Doubt(nodes, one)
 		y.Child = one[0].Children[0]
 	}
@@ -45,15 +45,15 @@ func showWhy(c *cli.Context, cl *client.Client) error {
 // because its update was rolled back. It always returns err, the error from looking the child up.
 func showRemovedChild(c *cli.Context, cl *client.Client, err error) error {
 	name := c.Args().First()
-	var p *api.Problem
-	if !errors.As(err, &p) || p.Code != api.CodeNotFound || c.Bool("json") {
+	var p *apitype.Problem
+	if !errors.As(err, &p) || p.Code != apitype.CodeNotFound || c.Bool("json") {
 		return err
 	}
 	events, failed := cl.EventsOf(c.Context, name, "", removedChildDecisions)
 	if failed != nil {
 		return err
 	}
-	y := api.Why{Child: api.ChildStatus{Path: name, Status: "removed"}}
+	y := apitype.Why{Child: apitype.ChildStatus{Path: name, Status: "removed"}}
 	for _, e := range events {
 		if e.Decision != nil && e.Path == name {
 			y.Decisions, y.DecidedAt = append(y.Decisions, *e.Decision), append(y.DecidedAt, e.At)

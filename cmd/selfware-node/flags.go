@@ -1,13 +1,10 @@
 package main
 
 import (
-	"log/slog"
-	"os"
+	"strings"
 	"time"
 
 	"github.com/urfave/cli/v2"
-
-	"github.com/selfware/selfware/journal"
 )
 
 func jsonFlag() cli.Flag {
@@ -46,21 +43,20 @@ func ifMatchFlag() cli.Flag {
 
 func tokenFileFlag(usage string) cli.Flag { return &cli.StringFlag{Name: "token-file", Usage: usage} }
 
-func logLevelFlag() cli.Flag {
-	return &cli.StringFlag{Name: "log-level", Value: "info", Usage: "log `LEVEL`: debug, info, warn or error"}
-}
-
-func logFormatFlag() cli.Flag {
-	return &cli.StringFlag{
-		Name: "log-format", Value: "text", Usage: "log `FORMAT`: text or json", EnvVars: []string{journal.FormatEnv},
-		Action: func(_ *cli.Context, format string) error {
-			if format != "text" && format != "json" && format != "" {
-				return usagef("cannot use %q as --log-format or %s: choose text or json", format, journal.FormatEnv)
-			}
-			return os.Setenv(journal.FormatEnv, format)
-		},
+// labelsFromFlags returns the labels given with --label, or nil if there are none.
+func labelsFromFlags(c *cli.Context) (labels map[string]string, err error) {
+	for _, l := range c.StringSlice("label") {
+		key, value, ok := strings.Cut(l, "=")
+		if !ok || key == "" {
+			return nil, usagef("cannot use --label %q: write KEY=VALUE", l)
+		}
+		if labels == nil {
+			labels = make(map[string]string)
+		}
+		if _, twice := labels[key]; twice {
+			return nil, usagef("cannot use --label %q: the label %s is given twice", l, key)
+		}
+		labels[key] = value
 	}
+	return labels, nil
 }
-
-// loggerFromFlags returns the logger for a running node, at the level of --log-level.
-func loggerFromFlags(c *cli.Context) (*slog.Logger, error) { return newLogger(c.String("log-level")) }

@@ -2,17 +2,11 @@ package main
 
 import (
 	"errors"
-	"fmt"
 	"io/fs"
 	"os"
-	"os/user"
 	"path/filepath"
-	"strconv"
-	"syscall"
 
 	"golang.org/x/sys/unix"
-
-	"github.com/selfware/selfware/node"
 )
 
 // groupSocketPath returns /run/NAME/api.sock, where the node of the data dir /var/lib/NAME serves its
@@ -41,23 +35,4 @@ func isDeniedButHasGroupSocket(dir string, err error) bool {
 // use the socket.
 func isDeniedButCanUseGroupSocket(dir string, err error) bool {
 	return isDeniedButHasGroupSocket(dir, err) && unix.Access(groupSocketPath("/", dir), unix.W_OK) == nil
-}
-
-// explainGroupSocketDenied adds to a permission error which users may use the group socket.
-func explainGroupSocketDenied(socket string, err error) error {
-	group := node.SharedGroup
-	st, serr := os.Stat(socket)
-	if serr != nil {
-		return err
-	}
-	if stat, ok := st.Sys().(*syscall.Stat_t); ok {
-		if g, gerr := user.LookupGroupId(strconv.Itoa(int(stat.Gid))); gerr == nil {
-			group = g.Name
-		}
-	}
-	if group != node.SharedGroup {
-		return fmt.Errorf("not allowed to use %s: only root may use it, because there is no group %s; as root, run `groupadd -r %s` and then reload the node (%w)",
-			socket, node.SharedGroup, node.SharedGroup, err)
-	}
-	return fmt.Errorf("not allowed to use %s: you are not in the group %s; ask root to run `usermod -aG %s %s`, then log in again (%w)", socket, group, group, currentUserName(), err)
 }

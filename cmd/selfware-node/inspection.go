@@ -6,7 +6,6 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
-	"net"
 	"os"
 	"path/filepath"
 	"slices"
@@ -14,10 +13,9 @@ import (
 
 	"github.com/urfave/cli/v2"
 
-	"github.com/selfware/selfware/api"
+	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/api/client"
 	"github.com/selfware/selfware/doctor"
-	"github.com/selfware/selfware/node"
 )
 
 // nodeListTimeout is how long doctor and bundle wait for the list of nodes.
@@ -31,7 +29,7 @@ type inspectionTarget struct {
 	nodes      []string // this node first, then the nodes that are not alive, then the voters
 
 	dir      string
-	settings node.Settings
+	settings nodeSettings
 }
 
 func findInspectionTarget(c *cli.Context) (s inspectionTarget, err error) {
@@ -44,7 +42,7 @@ func findInspectionTarget(c *cli.Context) (s inspectionTarget, err error) {
 	}
 	s.dir = t.data
 	if s.dir != "" {
-		s.settings, _ = node.Load(s.dir) // newClient reports any error
+		s.settings, _ = loadNodeSettings(s.dir) // newClient reports any error
 	}
 	s.connectErr = s.connectAndListNodes(c.Context, t)
 	if s.connectErr == nil {
@@ -80,10 +78,10 @@ func (s *inspectionTarget) connectAndListNodes(ctx context.Context, t target) er
 	case len(nodes) == 0:
 		return errors.New("the node has not joined its cluster yet")
 	}
-	rank := func(n api.NodeStatus) int {
+	rank := func(n apitype.NodeStatus) int {
 		return slices.Index([]bool{n.ID == s.settings.ID, n.Status != "alive", n.Voter, true}, true)
 	}
-	slices.SortStableFunc(nodes, func(a, b api.NodeStatus) int { return rank(a) - rank(b) })
+	slices.SortStableFunc(nodes, func(a, b apitype.NodeStatus) int { return rank(a) - rank(b) })
 	for _, n := range nodes {
 		if n.Status != "left" && !slices.Contains(s.nodes, n.Name) {
 			s.nodes = append(s.nodes, n.Name)
@@ -101,26 +99,11 @@ func (s inspectionTarget) runChecks(ctx context.Context) ([]doctor.Finding, erro
 	var refused error
 	reports, missing := doctor.Collect(ctx, s.nodes, func(ctx context.Context, name string) (doctor.Report, error) {
 		r, err := s.cl.Examine(ctx, name)
-		if p := new(api.Problem); name == s.nodes[0] && errors.As(err, &p) && p.Code == api.CodeForbidden {
+		if p := new(apitype.Problem); name == s.nodes[0] && errors.As(err, &p) && p.Code == apitype.CodeForbidden {
 			refused = problemToError(p)
 		}
 		return r, err
 	})
 	doctor.TryContainers(ctx, reports, s.cl.TryContainer)
 	return append(missing, doctor.Compare(reports)...), refused
-}
-
-func (s inspectionTarget) runLocalChecks(ctx context.Context) []doctor.Finding {
-	r := node.ExamineDir(ctx, s.dir, s.settings)
-	r.Node = s.nodes[0]
-	switch p := new(api.Problem); {
-	case errors.As(s.connectErr, new(*net.OpError)):
-		stopped := doctor.Found(doctor.Act, "node", "%v", explainNotRunning(s.dir, errors.New("its socket is closed")))
-		r.Findings = append(r.Findings, cmp.Or(node.WhyStopped(ctx, s.dir, s.settings), stopped))
-	case s.settings.Worker() && errors.As(s.connectErr, &p) && p.Code == api.CodeUnauthorized:
-		r.Findings = append(r.Findings, doctor.Found(doctor.Note, "node", "a worker node has no information about the rest of the cluster").Mend("run this on a full node too"))
-	default:
-		r.Findings = append(r.Findings, doctor.Found(doctor.Act, "node", "%v", s.connectErr))
-	}
-	return doctor.Compare([]doctor.Report{r})
 }

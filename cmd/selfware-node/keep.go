@@ -1,3 +1,5 @@
+//go:build linux && !clientonly
+
 package main
 
 import (
@@ -16,12 +18,6 @@ import (
 	"github.com/selfware/selfware/node"
 	"github.com/selfware/selfware/runner"
 )
-
-// exitCode is an error that sets the program's exit code and prints nothing. The reason has already been
-// reported, for example by the agent.
-type exitCode int
-
-func (e exitCode) Error() string { return fmt.Sprintf("the node exited with code %d", int(e)) }
 
 func stopTimeoutFlag() cli.Flag {
 	return &cli.DurationFlag{Name: "stop-timeout", DefaultText: "10s; under systemd the unit's timeout, or as long as the children need",

@@ -8,7 +8,7 @@ import (
 
 	"github.com/urfave/cli/v2"
 
-	"github.com/selfware/selfware/api"
+	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/api/client"
 	"github.com/selfware/selfware/cmd/selfware-node/show"
 )
@@ -26,7 +26,7 @@ var errTooMuchToMerge = fmt.Errorf("cannot merge more than %d MiB of logs: selec
 // print several children.
 type pathLine struct {
 	Path string `json:"path,omitempty"`
-	api.LogLine
+	apitype.LogLine
 	earlierNode string // the node that has the line; "" for the node where the child runs or last ran
 }
 
@@ -96,7 +96,7 @@ func (p *logPrinter) printLine(l pathLine) error {
 		}
 		return printJSONLine(p.c, l)
 	}
-	if l.Event == api.LogElsewhere && !p.text.Timestamps && !p.notedElsewhere[l.Path] {
+	if l.Event == apitype.LogElsewhere && !p.text.Timestamps && !p.notedElsewhere[l.Path] {
 		p.notedElsewhere[l.Path] = true
 		fmt.Fprintf(p.c.App.ErrWriter, "%s: %s, because of the key `log` in its tree file\n", show.Clean(l.Path), show.Clean(l.Text))
 	}

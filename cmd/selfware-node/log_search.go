@@ -10,7 +10,7 @@ import (
 	"strings"
 	"sync"
 
-	"github.com/selfware/selfware/api"
+	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/api/client"
 	"github.com/selfware/selfware/cmd/selfware-node/show"
 )
@@ -81,7 +81,7 @@ func (r logReader) canSearchRemovedChild(ctx context.Context, path string) bool 
 		return false
 	}
 	_, err := r.cl.Why(ctx, path)
-	return isNotFound(err) && r.cl.Logs(ctx, path, client.LogOptions{Tail: -1}, func(api.LogLine) error { return nil }) == nil
+	return isNotFound(err) && r.cl.Logs(ctx, path, client.LogOptions{Tail: -1}, func(apitype.LogLine) error { return nil }) == nil
 }
 
 // forEachInParallel calls f for 0 to n-1, at most maxParallelReads at a time.
@@ -160,7 +160,7 @@ func (e *earlierLogs) readSource(ctx context.Context, cancelAll func(error), s l
 		return
 	}
 	s.opt.Node, s.opt.Follow = s.node, false
-	err := e.cl.Logs(ctx, s.path, s.opt, func(l api.LogLine) error {
+	err := e.cl.Logs(ctx, s.path, s.opt, func(l apitype.LogLine) error {
 		return e.out.printOrBuffer(pathLine{Path: s.path, LogLine: l, earlierNode: s.node})
 	})
 	switch {

@@ -7,24 +7,13 @@ import (
 	"io"
 	"log/slog"
 	"os"
-	"runtime"
 
 	"github.com/selfware/selfware/cmd/selfware-node/progress"
-	"github.com/selfware/selfware/internal/shipping/store/host"
 	"github.com/selfware/selfware/journal"
-	"github.com/selfware/selfware/keeper"
-	"github.com/selfware/selfware/relay/system"
-	"github.com/selfware/selfware/runner"
 )
 
-// A keeper forks its children from the main thread, because that thread lives as long as the process.
-func init() { runtime.LockOSThread() }
-
 func main() {
-	runner.MaybeExec()
-	keeper.MaybeAnswer()
-	system.MaybeRelay()
-	host.MaybeRunStore()
+	maybeRunHelperProcess()
 	os.Exit(runCommandLine(os.Args))
 }
 
@@ -40,12 +29,8 @@ const (
 func runCommandLine(args []string) int {
 	sig, ctx := catchSignals(context.Background())
 	defer sig.stop()
-	words, upgraded, err := keeper.Inherited()
+	upgraded, err := maybeResumeKeeper(ctx, sig)
 	if upgraded {
-		if err == nil {
-			sig.enterNodeMode(false)
-			err = runKeeper(ctx, words)
-		}
 		return reportError(os.Stderr, err)
 	}
 	app := newApp(sig)
@@ -88,3 +73,21 @@ type usageError struct{ text string }
 func (e usageError) Error() string { return e.text }
 
 func usagef(format string, args ...any) error { return usageError{fmt.Sprintf(format, args...)} }
+
+// exitCode is an error that sets the program's exit code and prints nothing. The reason has already been
+// reported, for example by the agent.
+type exitCode int
+
+func (e exitCode) Error() string { return fmt.Sprintf("the node exited with code %d", int(e)) }
+
+// removedError makes a node exit with exitRemoved. The node is no longer in its cluster and must not be
+// restarted.
+type removedError struct{ error }
+
+func (e removedError) Unwrap() error { return e.error }
+
+// badDataDirError makes a node exit with exitBadDataDir. Its data dir cannot be used, so every start
+// would fail.
+type badDataDirError struct{ error }
+
+func (e badDataDirError) Unwrap() error { return e.error }

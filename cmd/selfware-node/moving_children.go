@@ -9,7 +9,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/selfware/selfware/api"
+	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/cmd/selfware-node/progress"
 	"github.com/selfware/selfware/cmd/selfware-node/show"
 	"github.com/selfware/selfware/internal/operator/cmdline"
@@ -27,13 +27,13 @@ const (
 
 // movingChildren are the children that have to leave their node.
 type movingChildren struct {
-	before map[string]api.ChildStatus // status before the move, by path
-	to     string                     // name of the required destination node; empty means any other node
+	before map[string]apitype.ChildStatus // status before the move, by path
+	to     string                         // name of the required destination node; empty means any other node
 }
 
 // selectRunningWorkers returns the running workers for which include returns true. Jobs and extra instances are left out.
-func selectRunningWorkers(trees []api.TreeStatus, include func(api.ChildStatus) bool) movingChildren {
-	m := movingChildren{before: make(map[string]api.ChildStatus)}
+func selectRunningWorkers(trees []apitype.TreeStatus, include func(apitype.ChildStatus) bool) movingChildren {
+	m := movingChildren{before: make(map[string]apitype.ChildStatus)}
 	for _, t := range trees {
 		for _, ch := range t.Children {
 			if !ch.Supervisor && ch.Job == nil && !ch.Extra && ch.PID != 0 && include(ch) {
@@ -57,7 +57,7 @@ func (m movingChildren) allRunOnDestination() bool {
 // waitUntilMoved waits until the children are ready elsewhere. It stops waiting when their state no longer
 // changes or ctx ends, and then returns an error that names each child that has not arrived.
 // Otherwise it returns a line for each child that says where the child runs.
-func (m movingChildren) waitUntilMoved(ctx context.Context, fetchTrees func(context.Context) ([]api.TreeStatus, error)) (arrived []string, err error) {
+func (m movingChildren) waitUntilMoved(ctx context.Context, fetchTrees func(context.Context) ([]apitype.TreeStatus, error)) (arrived []string, err error) {
 	waiting := progress.Begin(ctx, "the children to run elsewhere")
 	defer waiting.End()
 	var f moveProgress
@@ -106,7 +106,7 @@ func printArrivals(w io.Writer, arrived []string) {
 
 // dropUnaffected drops the children that were not ordered to move, such as those that are bound to their
 // node.
-func (m movingChildren) dropUnaffected(trees []api.TreeStatus) {
+func (m movingChildren) dropUnaffected(trees []apitype.TreeStatus) {
 	for _, t := range trees {
 		for _, ch := range t.Children {
 			if was := m.before[ch.Path]; ch.Epoch == was.Epoch && ch.PID == was.PID && ch.Status != "stopping" && ch.WaitsFor == "" {
@@ -132,7 +132,7 @@ func (f moveProgress) misplacedError() error {
 	return errors.New(strings.Join(f.misplaced, "\n"))
 }
 
-func (m movingChildren) checkProgress(trees []api.TreeStatus) (f moveProgress) {
+func (m movingChildren) checkProgress(trees []apitype.TreeStatus) (f moveProgress) {
 	for _, t := range trees {
 		for _, ch := range t.Children {
 			was, ours := m.before[ch.Path]
@@ -157,10 +157,10 @@ func (m movingChildren) checkProgress(trees []api.TreeStatus) (f moveProgress) {
 }
 
 // isReady reports whether a worker has started and passes its readiness check.
-func isReady(ch api.ChildStatus) bool { return ch.Status == "running" && ch.NotReady == "" }
+func isReady(ch apitype.ChildStatus) bool { return ch.Status == "running" && ch.NotReady == "" }
 
 // describeUnready says what a worker that moves or restarts is waiting for.
-func describeUnready(ch api.ChildStatus) string {
+func describeUnready(ch apitype.ChildStatus) string {
 	state, why := ch.Status, strings.TrimPrefix(ch.Reason, ch.Path+" ")
 	switch {
 	case ch.WaitsFor != "":

@@ -11,7 +11,7 @@ import (
 
 	"github.com/urfave/cli/v2"
 
-	"github.com/selfware/selfware/api"
+	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/cmd/selfware-node/progress"
 	"github.com/selfware/selfware/cmd/selfware-node/show"
 	"github.com/selfware/selfware/internal/operator/cmdline"
@@ -21,7 +21,7 @@ import (
 
 // volumeClient is the part of *client.Client that following volumes needs.
 type volumeClient interface {
-	Volumes(context.Context) ([]api.Volume, error)
+	Volumes(context.Context) ([]apitype.Volume, error)
 }
 
 // volumeFollower follows the volumes that move or drain takes along, and prints what happens to them. If there are
@@ -29,15 +29,15 @@ type volumeClient interface {
 type volumeFollower struct {
 	cl            volumeClient
 	out, warnings io.Writer
-	before        map[string]api.Volume // before the command, by name
-	latest        []api.Volume          // the same volumes at the last poll
-	printed       map[string]bool       // the keys of printOnce
+	before        map[string]apitype.Volume // before the command, by name
+	latest        []apitype.Volume          // the same volumes at the last poll
+	printed       map[string]bool           // the keys of printOnce
 	// restartTimeout is nil if the user has chosen the timeout.
 	restartTimeout func()
 }
 
 // fetchVolumes lists the volumes. A leader that is too old to know of volumes has none.
-func fetchVolumes(ctx context.Context, cl volumeClient) ([]api.Volume, error) {
+func fetchVolumes(ctx context.Context, cl volumeClient) ([]apitype.Volume, error) {
 	all, err := cl.Volumes(ctx)
 	if isNotFound(err) {
 		return nil, nil
@@ -46,8 +46,8 @@ func fetchVolumes(ctx context.Context, cl volumeClient) ([]api.Volume, error) {
 }
 
 // newVolumeFollower returns a follower for the volumes for which include returns true. Call it before the move begins.
-func newVolumeFollower(c *cli.Context, cl volumeClient, include func(api.Volume) bool) (volumeFollower, error) {
-	f := volumeFollower{cl: cl, out: c.App.Writer, warnings: c.App.ErrWriter, before: make(map[string]api.Volume), printed: make(map[string]bool)}
+func newVolumeFollower(c *cli.Context, cl volumeClient, include func(apitype.Volume) bool) (volumeFollower, error) {
+	f := volumeFollower{cl: cl, out: c.App.Writer, warnings: c.App.ErrWriter, before: make(map[string]apitype.Volume), printed: make(map[string]bool)}
 	all, err := fetchVolumes(c.Context, cl)
 	for _, v := range all {
 		if include(v) {
@@ -80,7 +80,7 @@ func (f *volumeFollower) countSettledOn(node string) (count int) {
 }
 
 // addWaitingUsers adds to m the users of the volumes that should run but had no process before the command.
-func (f *volumeFollower) addWaitingUsers(m movingChildren, trees []api.TreeStatus) {
+func (f *volumeFollower) addWaitingUsers(m movingChildren, trees []apitype.TreeStatus) {
 	homes := make(map[string]string) // by user
 	for _, v := range f.before {
 		if !v.EachNode {
@@ -90,7 +90,7 @@ func (f *volumeFollower) addWaitingUsers(m movingChildren, trees []api.TreeStatu
 	for _, t := range trees {
 		for _, ch := range t.Children {
 			if homes[ch.Path] != "" && ch.PID == 0 && ch.Job == nil && slices.Contains([]string{"pending", "starting", "backoff"}, ch.Status) {
-				m.before[ch.Path] = api.ChildStatus{Path: ch.Path, Node: homes[ch.Path]}
+				m.before[ch.Path] = apitype.ChildStatus{Path: ch.Path, Node: homes[ch.Path]}
 			}
 		}
 	}
@@ -105,7 +105,7 @@ func (f *volumeFollower) poll(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	f.latest = slices.DeleteFunc(all, func(v api.Volume) bool { return f.before[v.Name].Name == "" })
+	f.latest = slices.DeleteFunc(all, func(v apitype.Volume) bool { return f.before[v.Name].Name == "" })
 	for _, v := range f.latest {
 		switch {
 		case v.Status == "moving":
@@ -117,7 +117,7 @@ func (f *volumeFollower) poll(ctx context.Context) error {
 	return nil
 }
 
-func (f *volumeFollower) reportMove(v api.Volume) {
+func (f *volumeFollower) reportMove(v apitype.Volume) {
 	t := v.Transfer
 	if t.Phase == "choosing" {
 		return
@@ -146,10 +146,10 @@ func (f *volumeFollower) printOnce(w io.Writer, key, line string) {
 	}
 }
 
-func (f *volumeFollower) hasMoved(v api.Volume) bool { return v.Node != f.before[v.Name].Node }
+func (f *volumeFollower) hasMoved(v apitype.Volume) bool { return v.Node != f.before[v.Name].Node }
 
 // hasFailedAgain reports whether a move of the volume has failed since the command began.
-func (f *volumeFollower) hasFailedAgain(v api.Volume) bool {
+func (f *volumeFollower) hasFailedAgain(v apitype.Volume) bool {
 	earlier := f.before[v.Name].Failure
 	return v.Failure != nil && (earlier == nil || earlier.Count != v.Failure.Count)
 }
@@ -212,25 +212,25 @@ func (f *volumeFollower) unfinishedError() (err error) {
 
 // cannotLeave reports whether a volume stays on its drained node. A failure from before the command does not count,
 // because the drain tries again.
-func (f *volumeFollower) cannotLeave(v api.Volume) bool {
+func (f *volumeFollower) cannotLeave(v apitype.Volume) bool {
 	awaitsRetry := v.Failure != nil && !f.hasFailedAgain(v) && strings.HasSuffix(v.Stays, ": "+v.Failure.Why)
 	return v.Status == "unavailable" || v.Stays != "" && !awaitsRetry
 }
 
 // leaving returns the volumes that a drain is moving or is about to move.
-func (f *volumeFollower) leaving() []api.Volume {
-	return slices.DeleteFunc(slices.Clone(f.latest), func(v api.Volume) bool { return f.hasMoved(v) || v.EachNode || f.cannotLeave(v) })
+func (f *volumeFollower) leaving() []apitype.Volume {
+	return slices.DeleteFunc(slices.Clone(f.latest), func(v apitype.Volume) bool { return f.hasMoved(v) || v.EachNode || f.cannotLeave(v) })
 }
 
 // staying returns the volumes that a drain should move but cannot.
-func (f *volumeFollower) staying() []api.Volume {
-	return slices.DeleteFunc(slices.Clone(f.latest), func(v api.Volume) bool { return f.hasMoved(v) || v.EachNode || !f.cannotLeave(v) })
+func (f *volumeFollower) staying() []apitype.Volume {
+	return slices.DeleteFunc(slices.Clone(f.latest), func(v apitype.Volume) bool { return f.hasMoved(v) || v.EachNode || !f.cannotLeave(v) })
 }
 
 // markStayingUsers marks the children that fit on another node, but whose volumes cannot go there.
-func (f *volumeFollower) markStayingUsers(children []api.Leaving) {
+func (f *volumeFollower) markStayingUsers(children []apitype.Leaving) {
 	for _, v := range f.staying() {
-		if i := slices.IndexFunc(children, func(ch api.Leaving) bool { return ch.Path == v.User && !ch.Stays }); i >= 0 {
+		if i := slices.IndexFunc(children, func(ch apitype.Leaving) bool { return ch.Path == v.User && !ch.Stays }); i >= 0 {
 			children[i].Stays, children[i].Nowhere = true, "its volume "+v.Name+" cannot move"
 		}
 	}

@@ -1,3 +1,5 @@
+//go:build linux && !clientonly
+
 package main
 
 import (
@@ -49,24 +51,6 @@ func nodeOptionsFromFlags(c *cli.Context) (node.Options, error) {
 	}
 	o.Memory, err = parseMemory(c.String("memory"))
 	return o, err
-}
-
-// labelsFromFlags returns the labels given with --label, or nil if there are none.
-func labelsFromFlags(c *cli.Context) (labels map[string]string, err error) {
-	for _, l := range c.StringSlice("label") {
-		key, value, ok := strings.Cut(l, "=")
-		if !ok || key == "" {
-			return nil, usagef("cannot use --label %q: write KEY=VALUE", l)
-		}
-		if labels == nil {
-			labels = make(map[string]string)
-		}
-		if _, twice := labels[key]; twice {
-			return nil, usagef("cannot use --label %q: the label %s is given twice", l, key)
-		}
-		labels[key] = value
-	}
-	return labels, nil
 }
 
 // parseNodeFlags validates the flags of init and join, and returns the data dir and the node's settings.

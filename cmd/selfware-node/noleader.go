@@ -10,7 +10,7 @@ import (
 
 	"github.com/urfave/cli/v2"
 
-	"github.com/selfware/selfware/api"
+	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/api/client"
 	"github.com/selfware/selfware/cmd/selfware-node/show"
 	"github.com/selfware/selfware/internal/wait"
@@ -45,7 +45,7 @@ func withClientOrLastKnown(run func(c *cli.Context, cl *client.Client) error) cl
 		note := time.AfterFunc(leaderPatience, func() { noteWaitingForLeader(c, cl) })
 		err := run(c, cl)
 		note.Stop()
-		var p *api.Problem
+		var p *apitype.Problem
 		if !errors.As(err, &p) || p.Status < 500 {
 			return err
 		}

@@ -1,3 +1,5 @@
+//go:build linux && !clientonly
+
 package main
 
 import (
@@ -15,7 +17,7 @@ import (
 
 	"github.com/urfave/cli/v2"
 
-	"github.com/selfware/selfware/api"
+	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/api/client"
 	"github.com/selfware/selfware/cmd/selfware-node/progress"
 	"github.com/selfware/selfware/cmd/selfware-node/show"
@@ -131,7 +133,7 @@ func (r *outdatedRestarter) restartAll() error {
 }
 
 // findOutdatedChild returns a child that runs a replaced file, and the file.
-func (r *outdatedRestarter) findOutdatedChild(trees []api.TreeStatus) (old api.ChildStatus, file string, err error) {
+func (r *outdatedRestarter) findOutdatedChild(trees []apitype.TreeStatus) (old apitype.ChildStatus, file string, err error) {
 	files := scanReplacedFiles(r.keeperPID)
 	for _, t := range trees {
 		for _, ch := range t.Children {
@@ -150,7 +152,7 @@ func (r *outdatedRestarter) findOutdatedChild(trees []api.TreeStatus) (old api.C
 }
 
 // waitUntilRestarted waits until a restarted child runs again.
-func (r *outdatedRestarter) waitUntilRestarted(was api.ChildStatus) error {
+func (r *outdatedRestarter) waitUntilRestarted(was apitype.ChildStatus) error {
 	ctx, cancel := context.WithTimeout(r.c.Context, restartTimeout)
 	defer cancel()
 	defer progress.Begin(ctx, was.Path+" to run again").End()

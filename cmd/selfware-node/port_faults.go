@@ -6,7 +6,7 @@ import (
 	"io"
 	"slices"
 
-	"github.com/selfware/selfware/api"
+	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/api/client"
 	"github.com/selfware/selfware/cmd/selfware-node/show"
 	"github.com/selfware/selfware/tree"
@@ -24,8 +24,8 @@ func warnAboutPortFaults(ctx context.Context, w io.Writer, cl *client.Client, tr
 	printPortFaults(w, ports, trees)
 }
 
-func printPortFaults(w io.Writer, ports []api.Port, trees []string) {
-	ports = slices.DeleteFunc(ports, func(p api.Port) bool { return len(p.Faults) == 0 || !slices.Contains(trees, tree.TreeName(p.Path)) })
+func printPortFaults(w io.Writer, ports []apitype.Port, trees []string) {
+	ports = slices.DeleteFunc(ports, func(p apitype.Port) bool { return len(p.Faults) == 0 || !slices.Contains(trees, tree.TreeName(p.Path)) })
 	for _, p := range ports[:min(len(ports), maxPortWarnings)] {
 		var nodes []string
 		for _, f := range p.Faults {

@@ -1,3 +1,5 @@
+//go:build linux && !clientonly
+
 package main
 
 import (
@@ -11,12 +13,6 @@ import (
 	"github.com/selfware/selfware/internal/shipping/store/host"
 	"github.com/selfware/selfware/node"
 )
-
-// removedError makes a node exit with exitRemoved. The node is no longer in its cluster and must not be
-// restarted.
-type removedError struct{ error }
-
-func (e removedError) Unwrap() error { return e.error }
 
 // rejoinAdvice tells the user what to do with a node that its cluster no longer accepts.
 func rejoinAdvice(dir string, removed *node.RemovedError) string {

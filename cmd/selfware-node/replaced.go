@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/selfware/selfware/api"
+	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/api/client"
 	"github.com/selfware/selfware/cmd/selfware-node/show"
 	"github.com/selfware/selfware/internal/operator/cmdline"
@@ -21,7 +21,7 @@ type awaitedRevisions map[string]int
 
 // checkNotReplaced returns an error if a tree has another revision than the awaited one. The rollback of the awaited
 // update is no error here, because show.Wait reports it together with its cause.
-func (r awaitedRevisions) checkNotReplaced(ctx context.Context, cl *client.Client, t api.TreeStatus) error {
+func (r awaitedRevisions) checkNotReplaced(ctx context.Context, cl *client.Client, t apitype.TreeStatus) error {
 	awaited := r[t.Name]
 	isRolledBack := t.Rollout != nil && (t.Rollout.Status == "reverting" || t.Rollout.Status == "reverted")
 	switch {
@@ -56,9 +56,9 @@ func checkFilesAreCurrent(ctx context.Context, cl *client.Client, texts []string
 }
 
 // describeRevision names a revision, and says where it came from if versions has it.
-func describeRevision(versions []api.FileVersion, number int) string {
+func describeRevision(versions []apitype.FileVersion, number int) string {
 	text := fmt.Sprintf("revision %d", number)
-	i := slices.IndexFunc(versions, func(v api.FileVersion) bool { return v.Number == number })
+	i := slices.IndexFunc(versions, func(v apitype.FileVersion) bool { return v.Number == number })
 	if i < 0 || versions[i].AppliedBy == "" {
 		return text
 	}

@@ -7,7 +7,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/selfware/selfware/api"
+	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/api/client"
 	"github.com/selfware/selfware/cmd/selfware-node/show"
 	"github.com/selfware/selfware/spec"
@@ -23,7 +23,7 @@ type secretEffects struct {
 
 // workerProgram is the status of a worker, with its program from the tree file.
 type workerProgram struct {
-	status  api.ChildStatus
+	status  apitype.ChildStatus
 	program *tree.Program
 }
 

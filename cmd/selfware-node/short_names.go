@@ -9,7 +9,7 @@ import (
 
 	"github.com/urfave/cli/v2"
 
-	"github.com/selfware/selfware/api"
+	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/api/client"
 	"github.com/selfware/selfware/tree"
 )
@@ -93,8 +93,8 @@ func pathWithAncestors(path string) (paths []string) {
 func readByPathOrShortName[T any](c *cli.Context, cl *client.Client, read func(path string) (T, error)) (T, error) {
 	name := c.Args().First()
 	v, err := read(name)
-	var p *api.Problem
-	if !errors.As(err, &p) || p.Code != api.CodeNotFound {
+	var p *apitype.Problem
+	if !errors.As(err, &p) || p.Code != apitype.CodeNotFound {
 		return v, err
 	}
 	f, unclear := resolveName(c.Context, cl, name)
@@ -110,7 +110,7 @@ func readByPathOrShortName[T any](c *cli.Context, cl *client.Client, read func(p
 // explainWithFullPath is explainError for a command that accepts no short names. If the command has failed because
 // name is a short name, the error suggests the full path.
 func explainWithFullPath(c *cli.Context, cl *client.Client, name string, err error) error {
-	if p, ok := errors.AsType[*api.Problem](err); ok && p.Code == api.CodeNotFound {
+	if p, ok := errors.AsType[*apitype.Problem](err); ok && p.Code == apitype.CodeNotFound {
 		if found, unclear := resolveName(c.Context, cl, name); unclear == nil && found.path != name {
 			return fmt.Errorf("%w; write the full path, %s", explainError(c, err), found.path)
 		}

@@ -10,8 +10,6 @@ import (
 	"syscall"
 
 	"github.com/urfave/cli/v2"
-
-	"github.com/selfware/selfware/keeper"
 )
 
 // signalHandler cancels the program's context at the first SIGINT, SIGTERM or SIGHUP. At the second
@@ -68,28 +66,6 @@ func catchSignals(parent context.Context) (*signalHandler, context.Context) {
 		}
 	})
 	return s, ctx
-}
-
-// enterNodeMode switches to the rules for a node's processes. Tools such as systemctl kill and pkill
-// often signal all of these processes, or signal them several times, so only a second Ctrl-C makes a
-// node exit at once. SIGHUP stops a node that has a terminal. Other nodes are services, for which SIGHUP
-// means "reload your configuration". SIGPIPE, from a log that nobody reads any more, never stops a node.
-//
-// The signals are caught rather than ignored, because children would inherit the ignoring.
-func (s *signalHandler) enterNodeMode(agent bool) {
-	role := roleKeeperAsService
-	switch {
-	case agent:
-		role = roleAgent
-	case !s.nohup && keeper.HasTerminal():
-		role = roleKeeperAtTerminal
-	}
-	if s.nohup {
-		os.Setenv(nohupKey, "1")
-	}
-	s.role.Store(role)
-	signal.Notify(s.ch, syscall.SIGHUP)
-	signal.Notify(make(chan os.Signal, 1), syscall.SIGPIPE)
 }
 
 // shouldIgnore reports whether a signal has no effect. first is true if no signal has canceled the

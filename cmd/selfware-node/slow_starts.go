@@ -6,7 +6,7 @@ import (
 	"io"
 	"time"
 
-	"github.com/selfware/selfware/api"
+	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/api/client"
 	"github.com/selfware/selfware/cmd/selfware-node/show"
 )
@@ -31,7 +31,7 @@ func newSlowStarts(w io.Writer, cl *client.Client) *slowStarts {
 }
 
 // explainWaits prints a line for each of the first few workers of a tree that have been starting for some seconds.
-func (s *slowStarts) explainWaits(ctx context.Context, t api.TreeStatus) {
+func (s *slowStarts) explainWaits(ctx context.Context, t apitype.TreeStatus) {
 	if time.Since(s.askedAt[t.Name]) < slowStartInterval {
 		return
 	}
@@ -50,7 +50,7 @@ func (s *slowStarts) explainWaits(ctx context.Context, t api.TreeStatus) {
 	}
 }
 
-func describeFailingCheck(report *api.Says) string {
+func describeFailingCheck(report *apitype.Says) string {
 	switch {
 	case report == nil:
 		return ""

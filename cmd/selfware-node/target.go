@@ -13,10 +13,8 @@ import (
 
 	"github.com/urfave/cli/v2"
 
-	"github.com/selfware/selfware/api"
+	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/api/client"
-	"github.com/selfware/selfware/cmd/selfware-node/dev"
-	"github.com/selfware/selfware/node"
 )
 
 // Variables that the commands read. docs/reference/settings.md has them with these comments.
@@ -65,7 +63,7 @@ func resolveTarget(dataFlag, apiFlag string) (target, error) {
 	if t != (target{}) {
 		return t, nil
 	}
-	_, err := node.Load(defaultDataDir)
+	_, err := loadNodeSettings(defaultDataDir)
 	if err == nil || isDeniedButCanUseGroupSocket(defaultDataDir, err) {
 		return target{data: defaultDataDir}, nil
 	}
@@ -79,32 +77,6 @@ func resolveTarget(dataFlag, apiFlag string) (target, error) {
 		return t, usagef("only root may use %s, and its node currently has no socket for other users; become root, or %s", defaultDataDir, howToChooseNode)
 	}
 	return t, usagef("no node given: %s", howToChooseNode)
-}
-
-// dataDir returns the data dir for commands that need one.
-func dataDir(c *cli.Context) (string, error) {
-	if dir := c.String("data"); dir != "" && c.String("api") == "" {
-		return dir, nil
-	}
-	return dataDirWithoutFlag(c)
-}
-
-// dataDirWithoutFlag returns the data dir from the environment, or else the default.
-func dataDirWithoutFlag(c *cli.Context) (string, error) {
-	if c.String("api") != "" {
-		return "", usagef("cannot use --api here: this command works on a data dir; give --data DIR")
-	}
-	if dir := os.Getenv(envData); dir != "" {
-		return dir, nil
-	}
-	_, err := node.Load(defaultDataDir)
-	switch {
-	case err == nil:
-		return defaultDataDir, nil
-	case errors.Is(err, fs.ErrPermission):
-		return "", usagef("only root may use %s; become root, or give --data DIR", defaultDataDir)
-	}
-	return "", usagef("no data dir: give --data DIR (or SELFWARE_DATA)")
 }
 
 // clientFromFlags returns a client for the node that the command talks to.
@@ -127,15 +99,8 @@ func newClient(t target) (*client.Client, error) {
 	}
 	cfg.By = currentUserName()
 	if t.data != "" {
-		dir, err := dev.Living(t.data)
-		if err != nil {
+		if cfg.Socket, err = findLocalSocket(t.data); err != nil {
 			return nil, err
-		}
-		cfg.Socket = node.Socket(dir)
-		if _, err := node.Load(dir); isDeniedButHasGroupSocket(dir, err) {
-			cfg.Socket = groupSocketPath("/", dir)
-		} else if err != nil {
-			return nil, explainDataDirError(dir, err)
 		}
 	}
 	cl, err := client.New(cfg)
@@ -171,14 +136,6 @@ func clientConfigFor(t target) (client.Config, error) {
 	return cfg, nil
 }
 
-// explainDataDirError adds advice to the error for a directory that is not a data dir.
-func explainDataDirError(dir string, err error) error {
-	if errors.Is(err, fs.ErrNotExist) {
-		return fmt.Errorf("%s is not a data dir (%w); %s", dir, err, howToChooseNode)
-	}
-	return err
-}
-
 func currentUserName() string {
 	if u, err := user.Current(); err == nil && u.Username != "" {
 		return u.Username
@@ -191,7 +148,7 @@ func explainError(c *cli.Context, err error) error {
 	if err == nil || errors.As(err, new(interruptedError)) {
 		return err
 	}
-	var p *api.Problem
+	var p *apitype.Problem
 	t, _ := findTarget(c)
 	switch ended := explainExpiredLogin(t.login, err); {
 	case ended != nil:
@@ -207,30 +164,16 @@ func explainError(c *cli.Context, err error) error {
 	switch {
 	case !errors.As(err, &dial):
 		return err // not about the connection, but about a file or an answer
+	case t.data != "":
+		return explainSocketError(t.data, err)
 	case errors.Is(err, fs.ErrNotExist) || errors.Is(err, syscall.ECONNREFUSED):
-		if t.data != "" {
-			return explainNotRunning(t.data, err)
-		}
 		return fmt.Errorf("no node answers at %s: is it running, and is that its API address? (%w)", t.api, err)
-	case errors.Is(err, fs.ErrPermission) && isDeniedButHasGroupSocket(t.data, err):
-		return explainGroupSocketDenied(groupSocketPath("/", t.data), err)
-	case errors.Is(err, fs.ErrPermission):
-		return fmt.Errorf("not allowed to use %s: become the user that runs the node, or give --api (%w)", node.Socket(t.data), err)
 	}
 	return err
 }
 
-// explainNotRunning returns an error that says how to bring back the node of a data dir.
-func explainNotRunning(dir string, err error) error {
-	if gone := node.Removed(dir); gone != nil {
-		return fmt.Errorf("the node of %s is not running, and cannot rejoin its cluster: %s%s", dir, gone.Why, rejoinAdvice(dir, gone))
-	}
-	start, _ := nodeStartCommands("/", dir)
-	return fmt.Errorf("the node of %s is not running: start it with `%s` (%w)", dir, start, err)
-}
-
 // problemToError returns an error with all details of a node's refusal.
-func problemToError(p *api.Problem) error {
+func problemToError(p *apitype.Problem) error {
 	text := p.Detail
 	for _, m := range p.Errors {
 		if strings.Contains(text, m.Message) {
@@ -262,7 +205,7 @@ func withClient(run func(c *cli.Context, cl *client.Client) error) cli.ActionFun
 
 // withClientPrintingResult is like withClient, for a command that changes something. The action prints
 // the cluster's one-sentence answer.
-func withClientPrintingResult(run func(ctx context.Context, c *cli.Context, cl *client.Client) (api.Done, error)) cli.ActionFunc {
+func withClientPrintingResult(run func(ctx context.Context, c *cli.Context, cl *client.Client) (apitype.Done, error)) cli.ActionFunc {
 	return withClient(func(c *cli.Context, cl *client.Client) error {
 		done, err := run(c.Context, c, cl)
 		if err != nil {

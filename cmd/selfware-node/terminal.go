@@ -12,9 +12,10 @@ import (
 	"unicode/utf8"
 
 	"github.com/urfave/cli/v2"
-	"golang.org/x/sys/unix"
+	"golang.org/x/term"
 
 	"github.com/selfware/selfware/cmd/selfware-node/show"
+	"github.com/selfware/selfware/internal/operator/tty"
 )
 
 var (
@@ -90,10 +91,7 @@ func errorText(err error) string {
 	return "selfware-node: " + strings.Join(lines, "\n  ") + "\n"
 }
 
-func isTerminal(f *os.File) bool {
-	_, err := unix.IoctlGetTermios(int(f.Fd()), unix.TCGETS)
-	return err == nil
-}
+func isTerminal(f *os.File) bool { return term.IsTerminal(int(f.Fd())) }
 
 // shouldPrompt reports whether a person typed the command, and should be asked before something that
 // cannot be undone. Scripts written for 042555e expect no prompts except those of recover, restore and
@@ -121,19 +119,13 @@ func askForConfirmation(c *cli.Context, question string) error {
 
 // promptWithoutEcho prints a question and reads a line from the terminal without showing it.
 func promptWithoutEcho(c *cli.Context, question string) (string, error) {
-	fd := int(os.Stdin.Fd())
-	was, err := unix.IoctlGetTermios(fd, unix.TCGETS)
+	restore, err := tty.DisableEcho(os.Stdin)
 	if err != nil {
 		return "", err
 	}
-	quiet := *was
-	quiet.Lflag &^= unix.ECHO
-	if err := unix.IoctlSetTermios(fd, unix.TCSETS, &quiet); err != nil {
-		return "", err
-	}
-	defer unix.IoctlSetTermios(fd, unix.TCSETS, was)
+	defer restore()
 	stop := context.AfterFunc(c.Context, func() { // nothing else interrupts the read of a terminal
-		unix.IoctlSetTermios(fd, unix.TCSETS, was)
+		restore()
 		os.Exit(reportError(os.Stderr, context.Cause(c.Context)))
 	})
 	defer stop()

@@ -9,7 +9,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/selfware/selfware/api"
+	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/cmd/selfware-node/show"
 	"github.com/selfware/selfware/doctor"
 	"github.com/selfware/selfware/view"
@@ -26,10 +26,10 @@ const (
 
 // State gives access to the replicated state. It is a client of the API, or an api.Stored.
 type State interface {
-	Status(ctx context.Context) (api.Status, error)
+	Status(ctx context.Context) (apitype.Status, error)
 	Problems(ctx context.Context) (view.Overview, error)
-	Events(ctx context.Context, since string, limit int) ([]api.Event, error)
-	Why(ctx context.Context, path string) (api.Why, error)
+	Events(ctx context.Context, since string, limit int) ([]apitype.Event, error)
+	Why(ctx context.Context, path string) (apitype.Why, error)
 	Spec(ctx context.Context, tree string) (string, error)
 }
 
@@ -42,7 +42,7 @@ type Config struct {
 	Details  func(ctx context.Context, node string, brief bool) (doctor.NodeDetails, error)
 	Doctor   func(ctx context.Context) []doctor.Finding
 	Children []string // paths of the children whose output is included
-	Logs     func(ctx context.Context, path string, each func(api.LogLine) error) error
+	Logs     func(ctx context.Context, path string, each func(apitype.LogLine) error) error
 	Progress io.Writer
 }
 
@@ -52,16 +52,16 @@ type collector struct {
 	Config
 	*Bundle
 	filter   *filter
-	status   api.Status
+	status   apitype.Status
 	overview view.Overview
-	events   []api.Event
-	whys     map[string]api.Why
+	events   []apitype.Event
+	whys     map[string]apitype.Why
 	findings []doctor.Finding
 }
 
 // Collect fetches all parts of a bundle concurrently, and then filters them.
 func Collect(ctx context.Context, cfg Config) *Bundle {
-	c := &collector{Config: cfg, Bundle: &Bundle{made: time.Now(), files: make(map[string][]byte)}, filter: newFilter(), whys: make(map[string]api.Why)}
+	c := &collector{Config: cfg, Bundle: &Bundle{made: time.Now(), files: make(map[string][]byte)}, filter: newFilter(), whys: make(map[string]apitype.Why)}
 	c.filter.allowNames(cfg.Names...)
 	c.filter.allowNames(cfg.Nodes...)
 	c.filter.allowNames(cfg.Children...)
@@ -179,7 +179,7 @@ func (c *collector) fetchChildOutput(ctx context.Context, path string) {
 	ctx, cancel := context.WithTimeout(ctx, stateTimeout)
 	defer cancel()
 	var text strings.Builder
-	c.noteIfMissing("the output of "+path, c.Logs(ctx, path, func(line api.LogLine) error {
+	c.noteIfMissing("the output of "+path, c.Logs(ctx, path, func(line apitype.LogLine) error {
 		if text.Len() > maxLogBytes {
 			return fmt.Errorf("it was truncated after %d MiB", maxLogBytes>>20)
 		}

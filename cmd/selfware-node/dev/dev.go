@@ -11,7 +11,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/selfware/selfware/api"
+	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/cmd/selfware-node/show"
 	"github.com/selfware/selfware/internal/shipping/upload"
 	"github.com/selfware/selfware/internal/wait"
@@ -91,18 +91,18 @@ type devCluster struct {
 	wg      sync.WaitGroup
 
 	exits    chan nodeExit
-	events   chan api.Event
+	events   chan apitype.Event
 	statuses chan statusResult
 
 	polling        bool
-	changed        time.Time // when something last happened; zero after the suggestion was printed
-	lastSuggestion string    // the last suggestion
-	lastEvent      api.Event // the last event printed
+	changed        time.Time     // when something last happened; zero after the suggestion was printed
+	lastSuggestion string        // the last suggestion
+	lastEvent      apitype.Event // the last event printed
 }
 
 // statusResult is the cluster's status, or the error from fetching it.
 type statusResult struct {
-	status api.Status
+	status apitype.Status
 	err    error
 }
 
@@ -115,7 +115,7 @@ func Run(ctx context.Context, cfg Config) error {
 	runtime.LockOSThread()
 	defer runtime.UnlockOSThread()
 	d := &devCluster{
-		cfg: cfg, exits: make(chan nodeExit, cfg.Nodes), events: make(chan api.Event, 256), statuses: make(chan statusResult, 1),
+		cfg: cfg, exits: make(chan nodeExit, cfg.Nodes), events: make(chan apitype.Event, 256), statuses: make(chan statusResult, 1),
 	}
 	if err := d.makeDataDir(); err != nil {
 		return err
@@ -214,7 +214,7 @@ func (d *devCluster) waitUntilAllAlive(ctx context.Context) error {
 
 var errStartTimeout = errors.New("the nodes did not find each other")
 
-func countAliveNodes(st api.Status) (n int) {
+func countAliveNodes(st apitype.Status) (n int) {
 	for _, s := range st.Nodes {
 		if s.Status == "alive" {
 			n++
@@ -233,7 +233,7 @@ func (d *devCluster) followEvents(ctx context.Context) {
 		d.wg.Go(func() {
 			at := since
 			for ctx.Err() == nil {
-				err := m.client.Follow(ctx, at, func(e api.Event) error {
+				err := m.client.Follow(ctx, at, func(e apitype.Event) error {
 					at = fmt.Sprintf("%d.%d", e.Index, e.N)
 					select {
 					case d.events <- e:
@@ -241,7 +241,7 @@ func (d *devCluster) followEvents(ctx context.Context) {
 					}
 					return ctx.Err()
 				})
-				if p := (*api.Problem)(nil); errors.As(err, &p) && p.Code == api.CodeGone {
+				if p := (*apitype.Problem)(nil); errors.As(err, &p) && p.Code == apitype.CodeGone {
 					at = ""
 				}
 				wait.Sleep(ctx, time.Second)
@@ -276,7 +276,7 @@ func (d *devCluster) runEventLoop(ctx context.Context) error {
 }
 
 // printEventOnce prints an event, unless it has already arrived from another node.
-func (d *devCluster) printEventOnce(e api.Event) {
+func (d *devCluster) printEventOnce(e apitype.Event) {
 	if e.Index < d.lastEvent.Index || e.Index == d.lastEvent.Index && e.N <= d.lastEvent.N {
 		return
 	}

@@ -6,7 +6,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/selfware/selfware/api"
+	"github.com/selfware/selfware/api/apitype"
 )
 
 func (d *devCluster) printf(format string, args ...any) { fmt.Fprintf(d.cfg.Out, format, args...) }
@@ -60,7 +60,7 @@ func (d *devCluster) countRunningNodes() (n int) {
 
 // isSettled reports whether every node with a running process is alive, there is a leader, and no child
 // is changing its state.
-func isSettled(st api.Status, processes int) bool {
+func isSettled(st apitype.Status, processes int) bool {
 	if st.Cluster.Leader == "" || countAliveNodes(st) != processes {
 		return false
 	}
@@ -76,7 +76,7 @@ func isSettled(st api.Status, processes int) bool {
 }
 
 // formatKillSuggestions returns the commands that kill a child and the leader.
-func (d *devCluster) formatKillSuggestions(st api.Status) string {
+func (d *devCluster) formatKillSuggestions(st apitype.Status) string {
 	var lines []string
 	if ch, ok := chooseChildToKill(st); ok {
 		lines = append(lines, fmt.Sprintf("  kill -9 %-8d # child %s on %s", ch.PID, ch.Path, ch.Node))
@@ -94,7 +94,7 @@ func (d *devCluster) formatKillSuggestions(st api.Status) string {
 
 // chooseChildToKill returns the first running child. It prefers a child without published ports, such as
 // a backend.
-func chooseChildToKill(st api.Status) (first api.ChildStatus, found bool) {
+func chooseChildToKill(st apitype.Status) (first apitype.ChildStatus, found bool) {
 	for _, t := range st.Trees {
 		for _, ch := range t.Children {
 			switch {
@@ -111,7 +111,7 @@ func chooseChildToKill(st api.Status) (first api.ChildStatus, found bool) {
 
 // describePublishedPorts says at which addresses a visitor can watch the trees. It returns "" if they
 // publish no port.
-func describePublishedPorts(st api.Status) string {
+func describePublishedPorts(st apitype.Status) string {
 	var all []string
 	for _, t := range st.Trees {
 		for _, ch := range t.Children {
@@ -127,7 +127,7 @@ func describePublishedPorts(st api.Status) string {
 
 // publishedAddresses returns the addresses of a child's published ports. Ports named http or https are
 // returned as URLs.
-func publishedAddresses(ch api.ChildStatus) (all []string) {
+func publishedAddresses(ch apitype.ChildStatus) (all []string) {
 	if ch.Ports == nil {
 		return nil
 	}

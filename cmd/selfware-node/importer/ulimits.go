@@ -2,8 +2,6 @@ package importer
 
 import (
 	"fmt"
-
-	"golang.org/x/sys/unix"
 )
 
 const (
@@ -48,21 +46,11 @@ func formatLimit(n uint64) string {
 	return fmt.Sprint(n)
 }
 
-// highestUlimit returns the highest limit that root can set on this machine. In most containers root
-// cannot raise a hard limit.
+// highestUlimit returns the highest limit that root can set on this machine.
 func highestUlimit(name string) uint64 {
 	most := unlimited
 	if name == "nofile" {
 		most = maxOpenFiles
 	}
-	resource, bounded := map[string]int{
-		"nofile": unix.RLIMIT_NOFILE, "nproc": unix.RLIMIT_NPROC, "memlock": unix.RLIMIT_MEMLOCK, "core": unix.RLIMIT_CORE,
-		"msgqueue": unix.RLIMIT_MSGQUEUE, "sigpending": unix.RLIMIT_SIGPENDING, "nice": unix.RLIMIT_NICE, "rtprio": unix.RLIMIT_RTPRIO,
-	}[name]
-	mayRaise, err := unix.PrctlRetInt(unix.PR_CAPBSET_READ, unix.CAP_SYS_RESOURCE, 0, 0, 0)
-	var own unix.Rlimit
-	if bounded && err == nil && mayRaise == 0 && unix.Getrlimit(resource, &own) == nil {
-		return min(most, own.Max)
-	}
-	return most
+	return min(most, fixedHardLimit(name))
 }

@@ -4,10 +4,9 @@ import (
 	"fmt"
 	"strconv"
 	"strings"
-	"syscall"
 	"time"
 
-	"golang.org/x/sys/unix"
+	"github.com/selfware/selfware/internal/process/linux"
 )
 
 // converter turns a value of the source into YAML.
@@ -40,7 +39,7 @@ func asUmask(s string) (string, bool) {
 // asSignal accepts a number, or a name with or without SIG.
 func asSignal(s string) (string, bool) {
 	if n, ok := parseCount(s); ok {
-		s = unix.SignalName(syscall.Signal(n))
+		s = linux.SignalName(n)
 	}
 	return yamlQuote("SIG" + strings.TrimPrefix(strings.ToUpper(s), "SIG")), s != ""
 }

@@ -3,11 +3,11 @@ package show
 import (
 	"io"
 
-	"github.com/selfware/selfware/api"
+	"github.com/selfware/selfware/api/apitype"
 )
 
 // Access prints who may use the API.
-func Access(w io.Writer, all api.Grants, s Style) {
+func Access(w io.Writer, all apitype.Grants, s Style) {
 	t := table{style: s, head: []string{"NAME", "ROLE", "TREE", "PROGRAMS AS", "WITH", "USED", "ENDS", "BY"}}
 	for _, g := range all.Grants {
 		with := "credential"

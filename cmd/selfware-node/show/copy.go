@@ -3,13 +3,13 @@ package show
 import (
 	"fmt"
 
-	"github.com/selfware/selfware/api"
+	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/internal/textutil"
 )
 
 // describeOnlyVoter names the only voter, without which nothing can be decided, and says how far behind
 // the other nodes' copies are. It returns "" if several nodes vote, or if there is no other node.
-func describeOnlyVoter(nodes []api.NodeStatus) string {
+func describeOnlyVoter(nodes []apitype.NodeStatus) string {
 	voter, voters, others, copies := "", 0, 0, ""
 	for _, n := range nodes {
 		switch {
@@ -32,7 +32,7 @@ func describeOnlyVoter(nodes []api.NodeStatus) string {
 	return voter + " is the only voter, so the cluster depends on it" + copies
 }
 
-func describeCopyLag(c api.Copy) string {
+func describeCopyLag(c apitype.Copy) string {
 	text := ", up to date"
 	switch {
 	case c.Lacks == nil:

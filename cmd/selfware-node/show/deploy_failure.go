@@ -7,7 +7,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/selfware/selfware/api"
+	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/internal/operator/cmdline"
 	"github.com/selfware/selfware/internal/textutil"
 	"github.com/selfware/selfware/tree"
@@ -91,7 +91,7 @@ func (t *settlingTree) timeoutError(headline string) error {
 	return joinLines(append(lines, "result: "+result)...)
 }
 
-func isStartingWorker(ch api.ChildStatus) bool {
+func isStartingWorker(ch apitype.ChildStatus) bool {
 	return !ch.Supervisor && (ch.Status == "starting" || ch.Status == "backoff" || isUnready(ch))
 }
 

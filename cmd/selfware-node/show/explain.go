@@ -6,12 +6,12 @@ import (
 	"strings"
 	"time"
 
-	"github.com/selfware/selfware/api"
+	"github.com/selfware/selfware/api/apitype"
 )
 
 // Explanation prints how long each fault can keep each child from running. The calculation follows, once
 // for exclusive children and once for the others.
-func Explanation(w io.Writer, e api.Explanation, s Style) {
+func Explanation(w io.Writer, e apitype.Explanation, s Style) {
 	if len(e.Children) == 0 {
 		fmt.Fprintln(w, "there are no children to explain")
 		return
@@ -46,7 +46,7 @@ func Explanation(w io.Writer, e api.Explanation, s Style) {
 	fmt.Fprintln(w, "\nAdd the time that the program itself needs to start.")
 }
 
-func formatExclusive(ch api.Explained) string {
+func formatExclusive(ch apitype.Explained) string {
 	switch {
 	case !ch.Exclusive:
 		return "no"
@@ -57,7 +57,7 @@ func formatExclusive(ch api.Explained) string {
 }
 
 // printDowntimeTerms prints each downtime with the terms that add up to it.
-func printDowntimeTerms(w io.Writer, gaps []api.Gap, s Style) {
+func printDowntimeTerms(w io.Writer, gaps []apitype.Gap, s Style) {
 	for _, g := range gaps {
 		fmt.Fprintf(w, "  %s: %s", Clean(g.Fault), s.colorize(bold, g.Longest.String()))
 		if g.Note != "" {

@@ -7,7 +7,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/selfware/selfware/api"
+	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/internal/textutil"
 	"github.com/selfware/selfware/simulate"
 )
@@ -16,7 +16,7 @@ import (
 const runTimeLayout = "2006-01-02 15:04:05 MST"
 
 // describeJob sums up a job in one line: its state, its next run and its last result.
-func describeJob(ch api.ChildStatus) string {
+func describeJob(ch apitype.ChildStatus) string {
 	text := ""
 	switch {
 	case ch.Status != "scheduled" && ch.Status != "running":
@@ -25,14 +25,14 @@ func describeJob(ch api.ChildStatus) string {
 		text = describePause(ch.Paused)
 	}
 	text = textutil.JoinClauses(text, describeChildReport(ch.Says), describeNextRun(ch.Job))
-	if i := slices.IndexFunc(ch.Job.Runs, func(r api.JobRun) bool { return !r.Ended.IsZero() }); i >= 0 {
+	if i := slices.IndexFunc(ch.Job.Runs, func(r apitype.JobRun) bool { return !r.Ended.IsZero() }); i >= 0 {
 		last := ch.Job.Runs[i]
 		text = textutil.JoinClauses(text, fmt.Sprintf("last run %s at %s", RunEnd(last), last.Ended.Local().Format(runTimeLayout)))
 	}
 	return text
 }
 
-func describeNextRun(j *api.JobStatus) string {
+func describeNextRun(j *apitype.JobStatus) string {
 	switch {
 	case j.Problem != "":
 		return "will not run, because the leader cannot use its schedule: " + j.Problem
@@ -43,13 +43,13 @@ func describeNextRun(j *api.JobStatus) string {
 }
 
 // RunEnd says how a run has ended: "failed (exit code 3)".
-func RunEnd(r api.JobRun) string {
+func RunEnd(r apitype.JobRun) string {
 	verb := strings.NewReplacer("_", " ", "cancelled", "was cancelled").Replace(r.Status)
 	return fmt.Sprintf("%s (%s)", verb, Clean(r.Reason))
 }
 
 // printJobRuns prints the schedule of a job and a table of its runs, oldest first.
-func printJobRuns(w io.Writer, j *api.JobStatus, s Style) {
+func printJobRuns(w io.Writer, j *apitype.JobStatus, s Style) {
 	fmt.Fprintln(w, Clean(textutil.JoinClauses(strings.TrimSpace("schedule: "+j.Schedule+" "+j.TimeZone), describeNextRun(j))))
 	if j.Skipped > 0 {
 		fmt.Fprintf(w, "skipped: %s, because the previous run had not finished\n", textutil.Count(j.Skipped, "scheduled run", "scheduled runs"))
@@ -60,7 +60,7 @@ func printJobRuns(w io.Writer, j *api.JobStatus, s Style) {
 	}
 	t := table{style: s, head: []string{"RUN", "STATUS", "STARTED", "TOOK", "NODE", "ATTEMPTS", "BY", "END"}}
 	for _, r := range slices.Backward(j.Runs) {
-		started, took, by, last := "", "", r.By, api.JobAttempt{}
+		started, took, by, last := "", "", r.By, apitype.JobAttempt{}
 		if len(r.Attempts) > 0 {
 			started, last = r.Started.Local().Format(runTimeLayout), r.Attempts[len(r.Attempts)-1]
 		}
@@ -77,7 +77,7 @@ func printJobRuns(w io.Writer, j *api.JobStatus, s Style) {
 
 // describeRunningCount says how many workers of a tree are running. Jobs are counted separately, because
 // they need not run.
-func describeRunningCount(children []api.ChildStatus) string {
+func describeRunningCount(children []apitype.ChildStatus) string {
 	running, workers, jobs := 0, 0, 0
 	for _, ch := range children {
 		switch {

@@ -7,7 +7,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/selfware/selfware/api"
+	"github.com/selfware/selfware/api/apitype"
 )
 
 // LastKnown prints a notice that the following output is the last state that a node knows, with the time
@@ -25,7 +25,7 @@ const dateTimeLayout = "2006-01-02 15:04:05.000 -07:00"
 
 // Doubt sets the status of children to "unknown" where it cannot be known without a leader: for children
 // on unreachable nodes, and for exclusive children. It does nothing if there is a leader.
-func Doubt(nodes []api.NodeStatus, trees []api.TreeStatus) {
+func Doubt(nodes []apitype.NodeStatus, trees []apitype.TreeStatus) {
 	silent := make(map[string]bool)
 	for _, n := range nodes {
 		if n.Leader {
@@ -55,7 +55,7 @@ func Doubt(nodes []api.NodeStatus, trees []api.TreeStatus) {
 
 // NoMajority explains why there is no leader, if too many voters are unreachable. Otherwise it returns
 // "".
-func NoMajority(nodes []api.NodeStatus) string {
+func NoMajority(nodes []apitype.NodeStatus) string {
 	var silent []string
 	voters, after := 0, "see `selfware-node recover --help`"
 	for _, n := range nodes {

@@ -7,7 +7,7 @@ import (
 	"regexp"
 	"strings"
 
-	"github.com/selfware/selfware/api"
+	"github.com/selfware/selfware/api/apitype"
 )
 
 const logTimeLayout = "2006-01-02T15:04:05.000Z07:00"
@@ -28,7 +28,7 @@ type Logs struct {
 }
 
 // Print prints a line, or part of a line, of the child at path.
-func (p *Logs) Print(path string, l api.LogLine) error {
+func (p *Logs) Print(path string, l apitype.LogLine) error {
 	from := path + " " + l.Source
 	onlyEnd := p.cutLines[from] && l.Text == ""
 	delete(p.cutLines, from)
@@ -53,7 +53,7 @@ func (p *Logs) Print(path string, l api.LogLine) error {
 	return err
 }
 
-func (p *Logs) formatLinePrefix(path string, l api.LogLine) string {
+func (p *Logs) formatLinePrefix(path string, l apitype.LogLine) string {
 	var columns []string
 	if p.Timestamps {
 		at := fmt.Sprintf("%-*s", len(p.Style.Now.Format(logTimeLayout)), "-")
@@ -80,7 +80,7 @@ func (p *Logs) formatLinePrefix(path string, l api.LogLine) string {
 
 // formatLineText returns the text of a line. A program's bytes are unchanged unless they go to a
 // terminal.
-func (p *Logs) formatLineText(l api.LogLine) string {
+func (p *Logs) formatLineText(l apitype.LogLine) string {
 	switch {
 	case l.Event != "":
 		return p.Style.colorize(bold, Clean(l.Text))

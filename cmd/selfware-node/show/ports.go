@@ -7,7 +7,7 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/selfware/selfware/api"
+	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/internal/textutil"
 )
 
@@ -15,7 +15,7 @@ import (
 const maxPortNodesNamed = 5
 
 // Ports prints a table of ports.
-func Ports(w io.Writer, all []api.Port, s Style) {
+func Ports(w io.Writer, all []apitype.Port, s Style) {
 	if len(all) == 0 {
 		fmt.Fprintln(w, "no ports yet: to give a child a port, add `ports: {http: 8080}` to it in the tree file")
 		return
@@ -34,11 +34,11 @@ func Ports(w io.Writer, all []api.Port, s Style) {
 	t.print(w, "")
 }
 
-func formatPortAddress(p api.PortAddress) string {
+func formatPortAddress(p apitype.PortAddress) string {
 	return p.Address + map[string]string{"udp": "/udp", "both": "/tcp+udp"}[p.Protocol]
 }
 
-func formatBackendNodes(p api.Port) string {
+func formatBackendNodes(p apitype.Port) string {
 	var nodes []string
 	for _, b := range p.Backends {
 		nodes = append(nodes, b.Node)
@@ -51,7 +51,7 @@ func formatBackendNodes(p api.Port) string {
 	return strings.Join(nodes, ",")
 }
 
-func describePortFaults(p api.Port) string {
+func describePortFaults(p apitype.Port) string {
 	if len(p.Faults) == 0 {
 		return ""
 	}
@@ -63,7 +63,7 @@ func describePortFaults(p api.Port) string {
 }
 
 // describePortAddresses says where a child can be reached. It returns "" if the child has no ports.
-func describePortAddresses(ch api.ChildStatus) string {
+func describePortAddresses(ch apitype.ChildStatus) string {
 	if ch.Ports == nil {
 		return ""
 	}
@@ -75,7 +75,7 @@ func describePortAddresses(ch api.ChildStatus) string {
 }
 
 // printChildPorts prints the ports that a child has and uses.
-func printChildPorts(w io.Writer, y api.Why) {
+func printChildPorts(w io.Writer, y apitype.Why) {
 	for _, p := range y.Ports {
 		line := "uses " + p.Path + ":" + p.Name
 		if strings.HasPrefix(y.Child.Path+"/", p.Path+"/") {
@@ -90,7 +90,7 @@ func printChildPorts(w io.Writer, y api.Why) {
 }
 
 // printClientWaits prints how long the clients of each port may wait.
-func printClientWaits(w io.Writer, e api.Explanation, s Style) {
+func printClientWaits(w io.Writer, e apitype.Explanation, s Style) {
 	t := table{style: s, head: []string{"PORT", "HOLD"}}
 	for _, g := range e.Children[0].Gaps {
 		t.head = append(t.head, strings.ToUpper(g.Fault))

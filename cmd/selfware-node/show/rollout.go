@@ -8,24 +8,24 @@ import (
 	"strings"
 	"time"
 
-	"github.com/selfware/selfware/api"
+	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/internal/textutil"
 	"github.com/selfware/selfware/spec"
 )
 
 // isRolling reports whether an update is in progress and continues by itself.
-func isRolling(r *api.Rollout) bool {
+func isRolling(r *apitype.Rollout) bool {
 	return r != nil && (r.Status == "updating" || r.Status == "reverting")
 }
 
 // isHalted reports whether an update waits for an operator.
-func isHalted(r *api.Rollout) bool { return r != nil && r.Status == "halted" }
+func isHalted(r *apitype.Rollout) bool { return r != nil && r.Status == "halted" }
 
 // isAtCanary reports whether an update has updated its canary instances, and waits for an operator.
-func isAtCanary(r *api.Rollout) bool { return isHalted(r) && r.Canary }
+func isAtCanary(r *apitype.Rollout) bool { return isHalted(r) && r.Canary }
 
 // describeImage names the container image that a worker runs, or returns "".
-func describeImage(ch api.ChildStatus) string {
+func describeImage(ch apitype.ChildStatus) string {
 	if ch.Image == "" {
 		return ""
 	}
@@ -34,7 +34,7 @@ func describeImage(ch api.ChildStatus) string {
 
 // describeRevision names the revision that a worker runs. It returns "" if the revision is not known, or
 // if the tree has had only one revision.
-func describeRevision(t api.TreeStatus, ch api.ChildStatus) string {
+func describeRevision(t apitype.TreeStatus, ch apitype.ChildStatus) string {
 	if t.Revision <= 1 || ch.Revision == 0 {
 		return ""
 	}
@@ -42,7 +42,7 @@ func describeRevision(t api.TreeStatus, ch api.ChildStatus) string {
 }
 
 // describeUpdateTurn describes the state of a running child in an update.
-func describeUpdateTurn(ch api.ChildStatus) string {
+func describeUpdateTurn(ch apitype.ChildStatus) string {
 	switch ch.Turn {
 	case "waits":
 		return "waiting to be updated"
@@ -53,7 +53,7 @@ func describeUpdateTurn(ch api.ChildStatus) string {
 }
 
 // describeRollout describes an update in one line.
-func describeRollout(r *api.Rollout, s Style) string {
+func describeRollout(r *apitype.Rollout, s Style) string {
 	if isAtCanary(r) {
 		return fmt.Sprintf("%s (%d of %d done): the canary is updated (continue with `rollout resume`, or roll back with `rollout revert`)", s.colorize(yellow, "waiting"), r.Done, r.Total)
 	}
@@ -91,7 +91,7 @@ func describeRollout(r *api.Rollout, s Style) string {
 }
 
 // adviseOnHaltedUpdate returns the commands that end the halt of an update, or "" if it is not halted.
-func adviseOnHaltedUpdate(r *api.Rollout) string {
+func adviseOnHaltedUpdate(r *apitype.Rollout) string {
 	switch {
 	case !isHalted(r):
 		return ""
@@ -106,7 +106,7 @@ func adviseOnHaltedUpdate(r *api.Rollout) string {
 }
 
 // RevisionDiff prints the differences between two revisions of a tree file.
-func RevisionDiff(w io.Writer, d api.RevisionDiff, s Style) {
+func RevisionDiff(w io.Writer, d apitype.RevisionDiff, s Style) {
 	count := "no changes"
 	if len(d.Changes) > 0 {
 		count = textutil.Count(len(d.Changes), "change", "changes")
@@ -130,10 +130,10 @@ func RevisionDiff(w io.Writer, d api.RevisionDiff, s Style) {
 // Versions prints the latest revisions of a tree's file, newest first. The API says who replaced each
 // revision and what that changed, which describes the revision in the row above. The first three
 // columns are those of version 0.2, which scripts may read.
-func Versions(w io.Writer, all []api.FileVersion, s Style) {
+func Versions(w io.Writer, all []apitype.FileVersion, s Style) {
 	t := table{style: s, head: []string{"VERSION", "UNTIL", "REPLACED BY", "APPLIED", "APPLIED BY", "CHANGES IN THIS VERSION"}}
 	for i, v := range all {
-		var previous api.FileVersion
+		var previous apitype.FileVersion
 		if i+1 < len(all) {
 			previous = all[i+1]
 		}
@@ -159,7 +159,7 @@ func Versions(w io.Writer, all []api.FileVersion, s Style) {
 
 // describeOrigin returns the message of a revision or the details of a rollback, followed by a colon. It
 // returns "" for other revisions.
-func describeOrigin(v api.FileVersion) string {
+func describeOrigin(v apitype.FileVersion) string {
 	switch {
 	case v.Message != "":
 		return strconv.Quote(strings.Join(strings.Fields(v.Message), " ")) + ": "
@@ -176,7 +176,7 @@ func describeOrigin(v api.FileVersion) string {
 	return text + ": "
 }
 
-func formatReplacedAt(v api.FileVersion, layout string) string {
+func formatReplacedAt(v apitype.FileVersion, layout string) string {
 	if v.Until == nil {
 		return ""
 	}
@@ -185,7 +185,7 @@ func formatReplacedAt(v api.FileVersion, layout string) string {
 
 // describeVersionChanges names the children in which v differs from the previous revision, and says what
 // changed in each if the API has sent that.
-func describeVersionChanges(v, previous api.FileVersion) string {
+func describeVersionChanges(v, previous apitype.FileVersion) string {
 	switch {
 	case previous.Until == nil && v.Number <= 1:
 		return "created the tree"

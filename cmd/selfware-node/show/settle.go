@@ -10,7 +10,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/selfware/selfware/api"
+	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/cmd/selfware-node/progress"
 	"github.com/selfware/selfware/internal/operator/cmdline"
 	"github.com/selfware/selfware/tree"
@@ -27,9 +27,9 @@ type Wait struct {
 	// after its start would count as running.
 	Stable time.Duration
 
-	Tree func(ctx context.Context, name string) (api.TreeStatus, error)
+	Tree func(ctx context.Context, name string) (apitype.TreeStatus, error)
 	// Events returns the events since the last call, or the latest events on the first call.
-	Events func(context.Context) ([]api.Event, error)
+	Events func(context.Context) ([]apitype.Event, error)
 	// LastLines returns the end of a child's log on a node, or nothing if that cannot be read.
 	LastLines func(path, node string) []string
 	// LastLinesOfRun, if set, is like LastLines for the run with this epoch. After a rollback, the run that
@@ -47,7 +47,7 @@ func (w *Wait) Settle(ctx context.Context, names ...string) error {
 	var trees []*settlingTree
 	for _, name := range names {
 		trees = append(trees, &settlingTree{
-			Wait: w, began: time.Now(), tree: api.TreeStatus{Name: name}, lastNode: make(map[string]string),
+			Wait: w, began: time.Now(), tree: apitype.TreeStatus{Name: name}, lastNode: make(map[string]string),
 			lastEpoch: make(map[string]tree.Epoch), noticed: make(map[string]bool),
 		})
 	}
@@ -121,7 +121,7 @@ func (w *Wait) pollTreesAndEvents(ctx context.Context, trees []*settlingTree) er
 }
 
 // printChildRow prints the path, status and node of a worker, and a note.
-func printChildRow(w io.Writer, ch api.ChildStatus, s Style) {
+func printChildRow(w io.Writer, ch apitype.ChildStatus, s Style) {
 	line := fmt.Sprintf("  %-20s  %s", Clean(ch.Path), s.colorize(colorOf(ch.Status), fmt.Sprintf("%-8s", ch.Status)))
 	if ch.Node != "" {
 		line += "  on " + Clean(ch.Node)
@@ -134,7 +134,7 @@ func printChildRow(w io.Writer, ch api.ChildStatus, s Style) {
 
 // describePausedChildren mentions the children that keep their old specification because they are
 // paused.
-func describePausedChildren(t api.TreeStatus) string {
+func describePausedChildren(t apitype.TreeStatus) string {
 	paused, which := 0, ""
 	for _, ch := range t.Children {
 		if ch.Paused != nil && ch.Turn == "waits" {
@@ -152,7 +152,7 @@ func describePausedChildren(t api.TreeStatus) string {
 
 // Unsettled lists the first few children that are not running as they should, and a command that shows
 // more. Each line starts with a newline.
-func Unsettled(t api.TreeStatus) string {
+func Unsettled(t apitype.TreeStatus) string {
 	text := listUnsettled(t)
 	if text == "" {
 		return "\nthe cluster has not answered"
@@ -164,13 +164,13 @@ func Unsettled(t api.TreeStatus) string {
 	return text + "\n`" + cmdline.Format("why", path) + "` shows the details"
 }
 
-func unsettledWorkers(t api.TreeStatus) []api.ChildStatus {
-	return slices.DeleteFunc(slices.Clone(t.Children), func(ch api.ChildStatus) bool {
+func unsettledWorkers(t apitype.TreeStatus) []apitype.ChildStatus {
+	return slices.DeleteFunc(slices.Clone(t.Children), func(ch apitype.ChildStatus) bool {
 		return ch.Supervisor || !isUnready(ch) && slices.Contains([]string{"running", "finished", "scheduled"}, ch.Status)
 	})
 }
 
-func listUnsettled(t api.TreeStatus) string {
+func listUnsettled(t apitype.TreeStatus) string {
 	var b strings.Builder
 	workers := unsettledWorkers(t)
 	for _, ch := range workers[:min(len(workers), maxListedChildren)] {
@@ -189,7 +189,7 @@ func listUnsettled(t api.TreeStatus) string {
 var statusPhrases = map[string]string{"failed": "has failed", "backoff": "is waiting to restart", "away": "is waiting for its node"}
 
 // describeStatus says what state a child is in and why, such as "shop/web has failed: exit code 1".
-func describeStatus(ch api.ChildStatus) string {
+func describeStatus(ch apitype.ChildStatus) string {
 	if isUnready(ch) {
 		return Clean(ch.Path + " is not ready: " + ch.NotReady)
 	}

@@ -6,7 +6,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/selfware/selfware/api"
+	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/cmd/selfware-node/progress"
 	"github.com/selfware/selfware/internal/operator/cmdline"
 	"github.com/selfware/selfware/internal/textutil"
@@ -20,13 +20,13 @@ const maxListedChildren = 3
 type settlingTree struct {
 	*Wait
 	began     time.Time
-	tree      api.TreeStatus
-	workers   map[string]api.ChildStatus // without scheduled jobs, whose runs come and go
-	lastNode  map[string]string          // where each worker last ran, according to the events
-	lastEpoch map[string]tree.Epoch      // the last run of each worker, according to the events
-	noticed   map[string]bool            // workers whose trouble was printed
-	rollout   string                     // the state of the update that was printed last
-	printedUp bool                       // the notice that all children are up was printed
+	tree      apitype.TreeStatus
+	workers   map[string]apitype.ChildStatus // without scheduled jobs, whose runs come and go
+	lastNode  map[string]string              // where each worker last ran, according to the events
+	lastEpoch map[string]tree.Epoch          // the last run of each worker, according to the events
+	noticed   map[string]bool                // workers whose trouble was printed
+	rollout   string                         // the state of the update that was printed last
+	printedUp bool                           // the notice that all children are up was printed
 
 	upSince time.Time // zero while something is not up
 	waited  bool      // some child was not up at an earlier poll
@@ -38,9 +38,9 @@ type settlingTree struct {
 }
 
 // updateStatus records the tree's current status, and prints what has changed.
-func (t *settlingTree) updateStatus(now api.TreeStatus) {
+func (t *settlingTree) updateStatus(now apitype.TreeStatus) {
 	t.printProgress(now)
-	workers := make(map[string]api.ChildStatus)
+	workers := make(map[string]apitype.ChildStatus)
 	up, renewed := now.Status != "" && !isRolling(now.Rollout), false
 	for _, ch := range now.Children {
 		if ch.Supervisor || ch.Job != nil || waitsBehindCanary(now, ch) {
@@ -61,15 +61,15 @@ func (t *settlingTree) updateStatus(now api.TreeStatus) {
 
 // waitsBehindCanary reports whether a child keeps the previous revision until an operator resumes the
 // update. Its state then says nothing about the new revision.
-func waitsBehindCanary(t api.TreeStatus, ch api.ChildStatus) bool {
+func waitsBehindCanary(t apitype.TreeStatus, ch apitype.ChildStatus) bool {
 	return isAtCanary(t.Rollout) && ch.Turn == "waits"
 }
 
 // isUnready reports whether a child runs but fails its readiness check.
-func isUnready(ch api.ChildStatus) bool { return ch.Status == "running" && ch.NotReady != "" }
+func isUnready(ch apitype.ChildStatus) bool { return ch.Status == "running" && ch.NotReady != "" }
 
 // isSteady reports whether a child is ready, or will stay as it is until somebody acts.
-func isSteady(ch api.ChildStatus) bool {
+func isSteady(ch apitype.ChildStatus) bool {
 	return !isUnready(ch) && slices.Contains([]string{"running", "finished", "stopped", "failed", "away", "paused"}, ch.Status)
 }
 
@@ -93,7 +93,7 @@ func (t *settlingTree) describeWhatIsMissing() string {
 	return fmt.Sprintf("%s to stay up for another %v", t.tree.Name, max(rest.Round(time.Second), time.Second))
 }
 
-func statusOrUnready(ch api.ChildStatus) string {
+func statusOrUnready(ch apitype.ChildStatus) string {
 	if isUnready(ch) {
 		return "not ready"
 	}
@@ -101,7 +101,7 @@ func statusOrUnready(ch api.ChildStatus) string {
 }
 
 // recordEvent records where workers run, and why they fail.
-func (t *settlingTree) recordEvent(e api.Event) {
+func (t *settlingTree) recordEvent(e apitype.Event) {
 	d := e.Decision
 	if d == nil || tree.TreeName(e.Path) != t.tree.Name {
 		return
@@ -121,7 +121,7 @@ func (t *settlingTree) recordEvent(e api.Event) {
 
 // printProgress prints each step of an update, and the first few workers that crash or fit on no node.
 // Other changes are left out, so that they do not bury the reason of a failure.
-func (t *settlingTree) printProgress(now api.TreeStatus) {
+func (t *settlingTree) printProgress(now apitype.TreeStatus) {
 	if r := now.Rollout; isRolling(r) {
 		if state := fmt.Sprint(r.Status, r.Done, r.Total); t.rollout != state {
 			t.rollout = state
@@ -141,7 +141,7 @@ func (t *settlingTree) printProgress(now api.TreeStatus) {
 
 // recordIfCrash records an event if it is a crash. A crash from just before the change counts too,
 // unless the change replaced that child: applying the same file again does not fix a crash loop.
-func (t *settlingTree) recordIfCrash(e api.Event) {
+func (t *settlingTree) recordIfCrash(e apitype.Event) {
 	d, before := e.Decision, e.Index < t.Index
 	ch, worker := t.workers[e.Path]
 	if !worker || d == nil || !isCrash(d) || before && (t.startedSinceChange(ch) || time.Since(e.At) > t.Stable+d.Delay) {
@@ -166,13 +166,13 @@ func isCrash(d *tree.Decision) bool {
 	return false
 }
 
-func (t *settlingTree) startedSinceChange(ch api.ChildStatus) bool {
+func (t *settlingTree) startedSinceChange(ch apitype.ChildStatus) bool {
 	return tree.Epoch(ch.Epoch).Index() >= t.Index
 }
 
 // hasChildWithStatus reports whether any child, other than a scheduled job, has this status.
 func (t *settlingTree) hasChildWithStatus(status string) bool {
-	return slices.ContainsFunc(t.tree.Children, func(ch api.ChildStatus) bool { return ch.Job == nil && ch.Status == status })
+	return slices.ContainsFunc(t.tree.Children, func(ch apitype.ChildStatus) bool { return ch.Job == nil && ch.Status == status })
 }
 
 // isStable reports whether all children have been up for long enough, or no running child is in doubt.

@@ -8,17 +8,17 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/selfware/selfware/api"
+	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/internal/shipping/upload"
 	"github.com/selfware/selfware/internal/textutil"
 	"github.com/selfware/selfware/view"
 )
 
 // Status prints the whole cluster: a summary line, its nodes and its trees.
-func Status(w io.Writer, st api.Status, s Style) { StatusWith(w, st, view.Overview{}, s) }
+func Status(w io.Writer, st apitype.Status, s Style) { StatusWith(w, st, view.Overview{}, s) }
 
 // StatusWith is Status with the problems above the nodes, if they are known.
-func StatusWith(w io.Writer, st api.Status, o view.Overview, s Style) {
+func StatusWith(w io.Writer, st apitype.Status, o view.Overview, s Style) {
 	k, unlimited := st.Cluster, describeUnenforcedLimits(st.Trees)
 	if o.Problems != nil && s.Person { // the list of problems already covers these
 		k.Paced, k.Undecided, k.Lock, unlimited = "", "", "", nil
@@ -44,7 +44,7 @@ func StatusWith(w io.Writer, st api.Status, o view.Overview, s Style) {
 	if k.Open && s.Person {
 		fmt.Fprintf(w, "\n%s", s.colorize(yellow, "OPEN: anyone who can reach the API can run programs on every node; run `selfware-node secure` to require credentials"))
 	}
-	if k.Lock == api.Locked {
+	if k.Lock == apitype.Locked {
 		fmt.Fprintf(w, "\n%s", s.colorize(yellow, "LOCKED: children that need secrets cannot start; run `selfware-node unlock` and enter the recovery code"))
 	}
 	if alone := describeOnlyVoter(st.Nodes); alone != "" && k.Leader != "" && s.Person {
@@ -69,7 +69,7 @@ func StatusWith(w io.Writer, st api.Status, o view.Overview, s Style) {
 }
 
 // Nodes prints a table of nodes.
-func Nodes(w io.Writer, nodes []api.NodeStatus, s Style) {
+func Nodes(w io.Writer, nodes []apitype.NodeStatus, s Style) {
 	t := table{style: s, head: []string{"NODE", "STATUS", "ROLE", "CHILDREN", "ADDRESS", "API", "LABELS", "NOTE"}}
 	for _, n := range nodes {
 		role := "-"
@@ -91,7 +91,7 @@ func Nodes(w io.Writer, nodes []api.NodeStatus, s Style) {
 }
 
 // describeNode describes the pause of a node, and everything else worth mentioning.
-func (s Style) describeNode(n api.NodeStatus) string {
+func (s Style) describeNode(n apitype.NodeStatus) string {
 	why := textutil.JoinClauses(n.Reason, truncateText(n.Replica, maxReplicaDiffLength))
 	if n.Upgrade != "" {
 		why = textutil.JoinClauses(n.Upgrade, why)
@@ -110,7 +110,7 @@ func (s Style) describeNode(n api.NodeStatus) string {
 const maxBlockersNamed = 3
 
 // describeUpgrade describes when the cluster moves to its next level, or which nodes prevent it.
-func describeUpgrade(u *api.Upgrade) string {
+func describeUpgrade(u *apitype.Upgrade) string {
 	waits, until := u.Blocked, ""
 	if len(waits) == 0 {
 		waits, until = u.Held, "; run `selfware-node upgrade --finish` to stop waiting"
@@ -149,7 +149,7 @@ func formatLabels(m map[string]string) string {
 
 // printTreeTable prints a tree with its workers, and why they do not run. It prints the output of a
 // failed update once, or not at all if outputShown is true.
-func printTreeTable(w io.Writer, tr api.TreeStatus, outputShown bool, s Style) {
+func printTreeTable(w io.Writer, tr apitype.TreeStatus, outputShown bool, s Style) {
 	summary := describeRunningCount(tr.Children)
 	if tr.Revision > 1 {
 		summary += fmt.Sprint("  revision ", tr.Revision)
@@ -201,7 +201,7 @@ func printTreeTable(w io.Writer, tr api.TreeStatus, outputShown bool, s Style) {
 
 // describeRestartsUsed says how much of its restart limit a running child has used, or returns "" if
 // none. For a child that is not running, the reason already says this.
-func describeRestartsUsed(ch api.ChildStatus) string {
+func describeRestartsUsed(ch apitype.ChildStatus) string {
 	if ch.Budget.Used == 0 || ch.Status != "running" {
 		return ""
 	}
@@ -209,14 +209,14 @@ func describeRestartsUsed(ch api.ChildStatus) string {
 }
 
 // printWaitsFor prints what a tree, or a child in it, waits for in other trees.
-func printWaitsFor(w io.Writer, indent string, all []api.Awaited) {
+func printWaitsFor(w io.Writer, indent string, all []apitype.Awaited) {
 	for _, a := range all {
 		fmt.Fprintf(w, "%swaits for %s: %s\n", indent, Clean(a.Path), Clean(a.Why))
 	}
 }
 
 // describeChildState explains a state that is not simply healthy.
-func describeChildState(ch api.ChildStatus) string {
+func describeChildState(ch apitype.ChildStatus) string {
 	ch.Says = reportWithReadiness(ch)
 	switch {
 	case ch.Extra && ch.Status == "running":
@@ -240,17 +240,17 @@ const extraNote = "extra instance"
 
 // reportWithReadiness returns what a child reports, or nil. If its node has not said that the child is not
 // ready, the result has the readiness from the cluster's state.
-func reportWithReadiness(ch api.ChildStatus) *api.Says {
+func reportWithReadiness(ch apitype.ChildStatus) *apitype.Says {
 	if ch.NotReady == "" {
 		return ch.Says
 	}
-	says := *cmp.Or(ch.Says, &api.Says{})
+	says := *cmp.Or(ch.Says, &apitype.Says{})
 	says.NotReady = cmp.Or(says.NotReady, ch.NotReady)
 	return &says
 }
 
 // describeChildReport returns what a child reports about itself, and its health if it is not healthy.
-func describeChildReport(s *api.Says) string {
+func describeChildReport(s *apitype.Says) string {
 	if s == nil {
 		return ""
 	}
@@ -272,7 +272,7 @@ func describeChildReport(s *api.Says) string {
 }
 
 // describeHealth returns the result of a child's liveness check.
-func describeHealth(s *api.Says) string {
+func describeHealth(s *apitype.Says) string {
 	text := s.Health
 	if s.Severity != "" {
 		text += " (" + s.Severity + ")"
@@ -284,7 +284,7 @@ func describeHealth(s *api.Says) string {
 }
 
 // describePause describes a pause in one line.
-func describePause(p *api.Paused) string {
+func describePause(p *apitype.Paused) string {
 	line := p.Path + " is paused"
 	if p.Node != "" {
 		line = "node " + p.Node + " is paused"
@@ -300,7 +300,7 @@ func describePause(p *api.Paused) string {
 
 // describeChildInTree returns the note for a child in the output of Tree, which also says whether the
 // child is exclusive.
-func describeChildInTree(ch api.ChildStatus) string {
+func describeChildInTree(ch apitype.ChildStatus) string {
 	switch text := textutil.JoinClauses(describeRestartsUsed(ch), describeChildState(ch)); {
 	case !ch.Exclusive:
 		return text
@@ -311,7 +311,7 @@ func describeChildInTree(ch api.ChildStatus) string {
 }
 
 // Trees prints supervision trees, indented, with strategies and statuses.
-func Trees(w io.Writer, trees []api.TreeStatus, s Style) {
+func Trees(w io.Writer, trees []apitype.TreeStatus, s Style) {
 	if len(trees) == 0 {
 		fmt.Fprintln(w, "no trees yet: deploy one with `selfware-node apply TREE.yaml`")
 	}
@@ -325,7 +325,7 @@ func Trees(w io.Writer, trees []api.TreeStatus, s Style) {
 
 // Tree prints one supervision tree. Children come after their parents, in start
 // order.
-func Tree(w io.Writer, tr api.TreeStatus, s Style) {
+func Tree(w io.Writer, tr apitype.TreeStatus, s Style) {
 	t := table{style: s, head: []string{"", "", "", "", ""}}
 	root := []cell{{Clean(tr.Name), bold}, statusCell(tr.Status), textCell(""), textCell(""), textCell("")}
 	children := tr.Children
@@ -366,7 +366,7 @@ func Tree(w io.Writer, tr api.TreeStatus, s Style) {
 	printWaitsFor(w, "", tr.WaitsFor)
 }
 
-func formatNodeAndPID(ch api.ChildStatus) string {
+func formatNodeAndPID(ch apitype.ChildStatus) string {
 	switch {
 	case ch.Node == "":
 		return ""
@@ -376,7 +376,7 @@ func formatNodeAndPID(ch api.ChildStatus) string {
 	return fmt.Sprintf("on %s pid %d", ch.Node, ch.PID)
 }
 
-func formatRestartsAndMoves(ch api.ChildStatus) string {
+func formatRestartsAndMoves(ch apitype.ChildStatus) string {
 	var parts []string
 	if ch.Restarts > 0 {
 		parts = append(parts, textutil.Count(ch.Restarts, "restart", "restarts"))
@@ -388,7 +388,7 @@ func formatRestartsAndMoves(ch api.ChildStatus) string {
 }
 
 // drawTreeBranch draws the lines in front of the child at index i, one level for each part of its path.
-func drawTreeBranch(children []api.ChildStatus, i int) string {
+func drawTreeBranch(children []apitype.ChildStatus, i int) string {
 	parts := strings.Split(children[i].Path, "/")
 	var b strings.Builder
 	for depth := 2; depth <= len(parts); depth++ {
@@ -408,7 +408,7 @@ func drawTreeBranch(children []api.ChildStatus, i int) string {
 }
 
 // hasLaterSibling reports whether parent has another child in rest, after the child at path.
-func hasLaterSibling(rest []api.ChildStatus, parent, path string) bool {
+func hasLaterSibling(rest []apitype.ChildStatus, parent, path string) bool {
 	for _, ch := range rest {
 		if !strings.HasPrefix(ch.Path, parent+"/") {
 			return false
@@ -421,10 +421,10 @@ func hasLaterSibling(rest []api.ChildStatus, parent, path string) bool {
 }
 
 // Plan prints what an apply would change.
-func Plan(w io.Writer, p api.Plan, s Style) { PlanWithFiles(w, p, nil, s) }
+func Plan(w io.Writer, p apitype.Plan, s Style) { PlanWithFiles(w, p, nil, s) }
 
 // PlanWithFiles is like Plan, and also prints what would be uploaded.
-func PlanWithFiles(w io.Writer, p api.Plan, files []upload.Preview, s Style) {
+func PlanWithFiles(w io.Writer, p apitype.Plan, files []upload.Preview, s Style) {
 	switch {
 	case len(p.Changes) == 0:
 		fmt.Fprintf(w, "tree %s: no changes\n", Clean(p.Tree))
@@ -452,14 +452,14 @@ func PlanWithFiles(w io.Writer, p api.Plan, files []upload.Preview, s Style) {
 	}
 }
 
-func printPlanNotes(w io.Writer, p api.Plan) {
+func printPlanNotes(w io.Writer, p apitype.Plan) {
 	for _, n := range p.Notes {
 		fmt.Fprintf(w, "  %s\n", Clean(n))
 	}
 }
 
 // Peers prints the servers of raft's configuration.
-func Peers(w io.Writer, peers []api.Peer, s Style) {
+func Peers(w io.Writer, peers []apitype.Peer, s Style) {
 	t := table{style: s, head: []string{"NODE", "ID", "ADDRESS", "ROLE"}}
 	for _, p := range peers {
 		role := textCell("observer")
@@ -476,7 +476,7 @@ func Peers(w io.Writer, peers []api.Peer, s Style) {
 
 // describeUnenforcedLimits returns a line for each node on which children run without the limits that
 // they requested.
-func describeUnenforcedLimits(trees []api.TreeStatus) (lines []string) {
+func describeUnenforcedLimits(trees []apitype.TreeStatus) (lines []string) {
 	count := make(map[string]int)
 	for _, t := range trees {
 		for _, ch := range t.Children {

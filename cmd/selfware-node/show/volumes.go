@@ -6,12 +6,12 @@ import (
 	"io"
 	"time"
 
-	"github.com/selfware/selfware/api"
+	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/internal/textutil"
 )
 
 // Volumes prints a table of volumes.
-func Volumes(w io.Writer, all []api.Volume, s Style) {
+func Volumes(w io.Writer, all []apitype.Volume, s Style) {
 	if len(all) == 0 {
 		fmt.Fprintln(w, "no volumes yet: to give a child a volume, add `volumes: [data]` to it in the tree file")
 		return
@@ -28,7 +28,7 @@ func Volumes(w io.Writer, all []api.Volume, s Style) {
 }
 
 // VolumeProgress says how far the transfer of a volume has come, or else what is wrong with the volume.
-func VolumeProgress(v api.Volume) string {
+func VolumeProgress(v apitype.Volume) string {
 	t := v.Transfer
 	switch {
 	case t == nil && v.Stays == "" && v.Failure != nil:

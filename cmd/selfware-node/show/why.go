@@ -9,7 +9,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/selfware/selfware/api"
+	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/internal/operator/cmdline"
 	"github.com/selfware/selfware/internal/textutil"
 	"github.com/selfware/selfware/tree"
@@ -17,7 +17,7 @@ import (
 )
 
 // Event prints one event on one line: time, verdict, path, node, sentence.
-func Event(w io.Writer, e api.Event, s Style) {
+func Event(w io.Writer, e apitype.Event, s Style) {
 	verdict := cmp.Or(e.Verdict, e.Kind)
 	fmt.Fprintf(w, "%s%s  %s  %s  %s%s\n", s.colorize(dim, s.datePrefix(e.At, e.At.Local().Format("15:04:05.000  "))),
 		s.colorize(colorOf(verdict), fmt.Sprintf("%-8s", verdict)), fmt.Sprintf("%-20s", Clean(cmp.Or(e.Path, "-"))),
@@ -26,7 +26,7 @@ func Event(w io.Writer, e api.Event, s Style) {
 
 // Why prints the decisions that led to a child's state. The newest comes first for a person, and last
 // otherwise.
-func Why(w io.Writer, y api.Why, s Style) {
+func Why(w io.Writer, y apitype.Why, s Style) {
 	printChildState(w, y.Child, s)
 	printChildRevision(w, y)
 	printChildPorts(w, y)
@@ -47,7 +47,7 @@ func Why(w io.Writer, y api.Why, s Style) {
 	printObstacles(w, y, s)
 }
 
-func printDecisions(w io.Writer, y api.Why, inOrder iter.Seq2[int, tree.Decision], s Style) {
+func printDecisions(w io.Writer, y apitype.Why, inOrder iter.Seq2[int, tree.Decision], s Style) {
 	for i, d := range inOrder {
 		fmt.Fprintln(w)
 		var at time.Time
@@ -62,7 +62,7 @@ func printDecisions(w io.Writer, y api.Why, inOrder iter.Seq2[int, tree.Decision
 }
 
 // printObstacles prints what a child waits for.
-func printObstacles(w io.Writer, y api.Why, s Style) {
+func printObstacles(w io.Writer, y apitype.Why, s Style) {
 	if len(y.WaitsFor) > 0 {
 		fmt.Fprintln(w, "\nnothing in its tree starts until these dependencies are up:")
 		printWaitsFor(w, "  ", y.WaitsFor)
@@ -83,7 +83,7 @@ func printObstacles(w io.Writer, y api.Why, s Style) {
 }
 
 // printChildState prints the state of a child and what it reports.
-func printChildState(w io.Writer, ch api.ChildStatus, s Style) {
+func printChildState(w io.Writer, ch apitype.ChildStatus, s Style) {
 	fmt.Fprintf(w, "%s: %s", s.colorize(bold, Clean(ch.Path)), s.colorize(colorOf(ch.Status), ch.Status))
 	if at := formatNodeAndPID(ch); at != "" {
 		fmt.Fprintf(w, " %s", Clean(at))
@@ -121,7 +121,7 @@ func printChildState(w io.Writer, ch api.ChildStatus, s Style) {
 }
 
 // printChildRevision prints the revision that a worker runs, with its image, command and folder if they are known.
-func printChildRevision(w io.Writer, y api.Why) {
+func printChildRevision(w io.Writer, y apitype.Why) {
 	if y.Child.Extra {
 		fmt.Fprintln(w, "it is an extra instance, which only runs while the other instances are replaced")
 	}

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/selfware/selfware/api"
+	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/api/client"
 	"github.com/selfware/selfware/internal/operator/action"
 	"github.com/selfware/selfware/tree"
@@ -29,7 +29,7 @@ func (m *model) availableActions() (list []view.Action) {
 				add(view.Action{Operation: p.Remedies[i].Action, Target: p.Remedies[i].Target})
 			}
 		}
-		if i := slices.IndexFunc(s.page.Rows, func(r api.ChildRow) bool { return r.Child.Path == of.path }); i >= 0 {
+		if i := slices.IndexFunc(s.page.Rows, func(r apitype.ChildRow) bool { return r.Child.Path == of.path }); i >= 0 {
 			add(childActions(&s.page.Rows[i])...)
 		} else if s.page.Of != nil {
 			add(childActions(s.page.Of)...)
@@ -40,7 +40,7 @@ func (m *model) availableActions() (list []view.Action) {
 }
 
 // childActions returns the actions that would have an effect on a child.
-func childActions(r *api.ChildRow) (list []view.Action) {
+func childActions(r *apitype.ChildRow) (list []view.Action) {
 	c, phase, rollout := &r.Child, tree.Phase(r.Child.Status), r.Rollout
 	offer := func(operation string, useful bool) {
 		if useful {
@@ -68,7 +68,7 @@ func childActions(r *api.ChildRow) (list []view.Action) {
 	return list
 }
 
-func nodeActions(n api.NodeStatus) (list []view.Action) {
+func nodeActions(n apitype.NodeStatus) (list []view.Action) {
 	operations := []string{"drain", "undrain", "pause-node"} // in other states it is unknown whether the node is drained
 	if n.Paused != nil {
 		operations[2] = "resume-node"
@@ -91,7 +91,7 @@ func nodeActions(n api.NodeStatus) (list []view.Action) {
 type actionResult struct {
 	preview view.Preview
 	changed bool // nothing was done, since more would happen than the dialog showed
-	done    *api.Done
+	done    *apitype.Done
 	err     error
 }
 
@@ -113,7 +113,7 @@ func runDialogRequest(ctx context.Context, cfg Config, d dialog) (o actionResult
 	return o
 }
 
-func sendAction(ctx context.Context, cl *client.Client, a view.Action, by, why string) (api.Done, error) {
+func sendAction(ctx context.Context, cl *client.Client, a view.Action, by, why string) (apitype.Done, error) {
 	r := action.Request{Operation: a.Operation, Target: a.Target, To: a.To, For: a.For, Size: a.Size, Group: a.Group}
 	switch {
 	case action.Find(a.Operation).TakesReason:

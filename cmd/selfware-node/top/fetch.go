@@ -8,7 +8,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/selfware/selfware/api"
+	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/api/client"
 	"github.com/selfware/selfware/cmd/selfware-node/show"
 	"github.com/selfware/selfware/view"
@@ -27,7 +27,7 @@ const (
 
 // query says which data a screen needs from the node.
 type query struct {
-	children      api.ChildQuery // not requested if Limit is 0
+	children      apitype.ChildQuery // not requested if Limit is 0
 	why           string
 	nodes, events bool
 }
@@ -38,12 +38,12 @@ type content struct {
 	loaded  bool
 	missing string // the error message if the subject was not found
 
-	page     api.ChildPage
+	page     apitype.ChildPage
 	offset   int
-	why      api.Why
-	nodeList []api.NodeStatus
-	usage    []api.NodeUsage
-	events   []api.Event // oldest first
+	why      apitype.Why
+	nodeList []apitype.NodeStatus
+	usage    []apitype.NodeUsage
+	events   []apitype.Event // oldest first
 }
 
 func (m *model) currentQuery() query {
@@ -53,19 +53,19 @@ func (m *model) currentQuery() query {
 		q.why = s.path
 	}
 	if s.showsChildren() {
-		q.children = api.ChildQuery{
+		q.children = apitype.ChildQuery{
 			Path: s.path, Node: s.node, Filter: s.filter, Sort: s.sortOrder(), Supervisors: s.kind == treesTab,
 			Offset: max(0, s.top/spareRows-1) * spareRows, Limit: min(m.height+2*spareRows, maxRows),
 		}
 	} else if s.path != "" {
-		q.children = api.ChildQuery{Path: s.path, Limit: 1}
+		q.children = apitype.ChildQuery{Path: s.path, Limit: 1}
 	}
 	return q
 }
 
 // fetchContent answers a query from the node's own replica. oldEvents are the events that the screen
 // already has.
-func fetchContent(ctx context.Context, cl *client.Client, q query, oldEvents []api.Event) (o view.Overview, c content, err error) {
+func fetchContent(ctx context.Context, cl *client.Client, q query, oldEvents []apitype.Event) (o view.Overview, c content, err error) {
 	ctx, cancel := context.WithTimeout(ctx, readTimeout)
 	defer cancel()
 	c, cl = content{asked: q, loaded: true, offset: q.children.Offset}, cl.Stale()
@@ -100,20 +100,20 @@ func fetchContent(ctx context.Context, cl *client.Client, q query, oldEvents []a
 }
 
 func hasStatus(err error, status int) bool {
-	p, ok := errors.AsType[*api.Problem](err)
+	p, ok := errors.AsType[*apitype.Problem](err)
 	return ok && p.Status == status
 }
 
 // markUncertain sets the status of a child to "unknown" if it cannot be known without a leader.
-func (c *content) markUncertain(child *api.ChildStatus) {
-	one := []api.ChildStatus{*child}
-	show.Doubt(c.nodeList, []api.TreeStatus{{Children: one}})
+func (c *content) markUncertain(child *apitype.ChildStatus) {
+	one := []apitype.ChildStatus{*child}
+	show.Doubt(c.nodeList, []apitype.TreeStatus{{Children: one}})
 	*child = one[0]
 }
 
 // fetchEvents returns the latest events. It fetches only the events after oldEvents, unless there are
 // too many or the log index has gone back.
-func fetchEvents(ctx context.Context, cl *client.Client, oldEvents []api.Event, index uint64) ([]api.Event, error) {
+func fetchEvents(ctx context.Context, cl *client.Client, oldEvents []apitype.Event, index uint64) ([]apitype.Event, error) {
 	if n := len(oldEvents); n > 0 && oldEvents[n-1].Index <= index {
 		more, err := cl.Events(ctx, eventPosition(&oldEvents[n-1]), maxEvents)
 		if len(more) < maxEvents && !hasStatus(err, http.StatusGone) {
@@ -143,7 +143,7 @@ type logQuery struct {
 
 type logResult struct {
 	asked logQuery
-	lines []api.LogLine
+	lines []apitype.LogLine
 	err   error
 }
 
@@ -162,7 +162,7 @@ func fetchLog(ctx context.Context, cl *client.Client, q logQuery) logResult {
 	if q.text != "" {
 		opt.Grep = "(?i)" + regexp.QuoteMeta(q.text)
 	}
-	out.err = cl.Stale().Logs(ctx, q.path, opt, func(l api.LogLine) error {
+	out.err = cl.Stale().Logs(ctx, q.path, opt, func(l apitype.LogLine) error {
 		if len(l.Text) > maxLogText {
 			l.Text = l.Text[:maxLogText] + "…"
 		}

@@ -6,7 +6,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/selfware/selfware/api"
+	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/view"
 )
 
@@ -161,9 +161,9 @@ func (m *model) loadedRows() (rows []row, total int) {
 	return rows, place
 }
 
-func eventPosition(e *api.Event) string { return fmt.Sprint(e.Index, ".", e.N) }
+func eventPosition(e *apitype.Event) string { return fmt.Sprint(e.Index, ".", e.N) }
 
-func eventSubject(e *api.Event) subject {
+func eventSubject(e *apitype.Event) subject {
 	if e.Path != "" {
 		return subject{path: e.Path}
 	}

@@ -10,7 +10,7 @@ import (
 	"strings"
 	"sync"
 
-	"github.com/selfware/selfware/api"
+	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/internal/operator/cmdline"
 	"github.com/selfware/selfware/internal/operator/execclient"
 	"github.com/selfware/selfware/internal/process/execstream"
@@ -73,7 +73,7 @@ func (m *model) drawShell() []line {
 }
 
 // applyShellResult tells the user how the shell has ended, or why it has not started.
-func (m *model) applyShellResult(target api.ExecTarget, exit execstream.Exit, err error) {
+func (m *model) applyShellResult(target apitype.ExecTarget, exit execstream.Exit, err error) {
 	switch {
 	case errors.Is(err, execstream.ErrDisconnected):
 		m.shell.failure = execclient.ExplainDisconnect(target).Error()
@@ -96,9 +96,9 @@ func reportsMissingShell(message string) bool {
 
 // startShell sends the request for a shell in the background. When the shell runs, the event loop attaches to it.
 func (s *session) startShell(ctx context.Context, sh *shell) {
-	request := api.Exec{
+	request := apitype.Exec{
 		Path: sh.path, Command: []string{shellPath, "-c", shellScript},
-		Terminal: &api.ExecTerminal{Type: os.Getenv("TERM"), Columns: uint16(s.m.width), Rows: uint16(s.m.height)},
+		Terminal: &apitype.ExecTerminal{Type: os.Getenv("TERM"), Columns: uint16(s.m.width), Rows: uint16(s.m.height)},
 	}
 	wanted, cancel := context.WithCancel(ctx)
 	sh.cancel = cancel
@@ -124,7 +124,7 @@ func (s *session) startShell(ctx context.Context, sh *shell) {
 
 // attachToShell gives the terminal to the shell until the shell has ended. The terminal stays in raw mode, so that it
 // neither echoes nor changes the input that arrives during the switch.
-func (s *session) attachToShell(ctx context.Context, target api.ExecTarget, command *execstream.Client) (exit execstream.Exit, err error) {
+func (s *session) attachToShell(ctx context.Context, target apitype.ExecTarget, command *execstream.Client) (exit execstream.Exit, err error) {
 	s.term.showNormalScreen(fmt.Sprintf("Shell in %s on %s. Type exit to return to top.", target.Path, target.Node))
 	defer s.term.showAlternateScreen()
 	output := io.MultiWriter(s.cfg.Out, &s.m.shell.firstOutput)

@@ -7,7 +7,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/selfware/selfware/api"
+	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/internal/textutil"
 	"github.com/selfware/selfware/tree"
 	"github.com/selfware/selfware/view"
@@ -116,7 +116,7 @@ func (m *model) stateCell(state string, s view.Severity, healthy bool) span {
 	return span{state, severitySymbol(s).style}
 }
 
-func (m *model) childCells(r *api.ChildRow) line {
+func (m *model) childCells(r *apitype.ChildRow) line {
 	c, remark := &r.Child, ""
 	healthy := c.Status == string(tree.PhaseRunning) && c.NotReady == "" && r.Running >= r.Wanted
 	state := m.stateCell(c.Status, r.Severity, healthy)
@@ -172,7 +172,7 @@ func formatMemory(used, limit int64) string {
 	return fmt.Sprintf("%.*f%s", digits, float64(used)/unit, name)
 }
 
-func (m *model) eventCells(e *api.Event) line {
+func (m *model) eventCells(e *apitype.Event) line {
 	var s view.Severity
 	switch d := e.Decision; {
 	case d == nil:
@@ -186,8 +186,8 @@ func (m *model) eventCells(e *api.Event) line {
 }
 
 type nodeRow struct {
-	api.NodeStatus
-	usage    api.NodeUsage
+	apitype.NodeStatus
+	usage    apitype.NodeUsage
 	severity view.Severity
 }
 
@@ -203,9 +203,9 @@ func (m *model) sortedNodeRows() (list []*nodeRow) {
 	return list
 }
 
-func (m *model) newNodeRow(n api.NodeStatus) *nodeRow {
+func (m *model) newNodeRow(n apitype.NodeStatus) *nodeRow {
 	r, all := &nodeRow{NodeStatus: n}, m.currentScreen().usage
-	if i := slices.IndexFunc(all, func(u api.NodeUsage) bool { return u.ID == n.ID }); i >= 0 {
+	if i := slices.IndexFunc(all, func(u apitype.NodeUsage) bool { return u.ID == n.ID }); i >= 0 {
 		r.usage = all[i]
 	}
 	if i := slices.IndexFunc(m.overview.Problems, subject{node: n.Name}.hasProblem); i >= 0 {
@@ -230,7 +230,7 @@ func (n *nodeRow) sortKey(order string) float64 {
 	return 0
 }
 
-func nodeRole(n api.NodeStatus) string {
+func nodeRole(n apitype.NodeStatus) string {
 	switch {
 	case n.Leader:
 		return "leader"
@@ -257,7 +257,7 @@ func (m *model) nodeCells(n *nodeRow) line {
 
 // findNode returns the node with a name. It prefers a current member to a node of the same name that has
 // left.
-func (s *screen) findNode(name string) (found api.NodeStatus) {
+func (s *screen) findNode(name string) (found apitype.NodeStatus) {
 	for _, n := range s.nodeList {
 		if n.Name == name && (found.Name == "" || n.Status != "left") {
 			found = n

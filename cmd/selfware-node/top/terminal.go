@@ -6,11 +6,13 @@ import (
 	"fmt"
 	"io"
 	"os"
-	"runtime"
 	"strings"
+	"syscall"
+	"time"
 
-	"golang.org/x/sys/unix"
 	"golang.org/x/term"
+
+	"github.com/selfware/selfware/internal/operator/tty"
 )
 
 // enterModes and leaveModes switch the alternate screen, the cursor, line wrapping and bracketed paste.
@@ -20,8 +22,8 @@ const (
 	// resetModes undoes what a killed program may have left: colors, a character set, insert mode, a scrolling region,
 	// application keys, and reports of the mouse and the focus.
 	resetModes = "\x1b[m\x1b(B\x0f\x1b[4l\x1b[r\x1b[?1l\x1b>\x1b[?1000;1002;1003;1004;1006l"
-	// escapeWaitMillis is how long to wait for the rest of an escape sequence.
-	escapeWaitMillis = 50
+	// escapeWait is how long to wait for the rest of an escape sequence.
+	escapeWait = 50 * time.Millisecond
 )
 
 type terminal struct {
@@ -66,13 +68,10 @@ func (t *terminal) showAlternateScreen() {
 	t.shown = nil
 }
 
-// suspendProcess does what Ctrl-Z does outside raw mode. It sends the signal to the calling thread, so
-// that the process stops before the call returns.
+// suspendProcess does what Ctrl-Z does outside raw mode.
 func (t *terminal) suspendProcess() error {
 	t.restore()
-	runtime.LockOSThread()
-	defer runtime.UnlockOSThread()
-	return errors.Join(unix.Tgkill(os.Getpid(), unix.Gettid(), unix.SIGTSTP), t.enterRawMode())
+	return errors.Join(tty.Suspend(), t.enterRawMode())
 }
 
 // terminalSizeOr returns the size of the terminal f, or the given size if f has none.
@@ -99,8 +98,8 @@ func (t *terminal) paintChangedLines(lines []string) (err error) {
 }
 
 // readInput sends the terminal's input to a channel until ctx ends or the terminal is gone. If nothing follows an ESC
-// for a while, it sends "". It uses poll(2), because a blocking read could not be interrupted, and non-blocking mode
-// would also affect the user's shell, which shares the file's flags.
+// for a while, it sends "". It waits before it reads, because a blocking read could not be interrupted, and non-blocking
+// mode would also affect the user's shell, which shares the file's flags.
 func (t *terminal) readInput(ctx context.Context, input chan<- string) error {
 	woken, wake, err := os.Pipe()
 	if err != nil {
@@ -108,20 +107,21 @@ func (t *terminal) readInput(ctx context.Context, input chan<- string) error {
 	}
 	defer woken.Close()
 	context.AfterFunc(ctx, func() { wake.Close() })
-	fds := []unix.PollFd{{Fd: int32(t.in.Fd()), Events: unix.POLLIN}, {Fd: int32(woken.Fd()), Events: unix.POLLIN}}
+	descriptors := []int{int(t.in.Fd()), int(woken.Fd())}
 	var data string
 	for buf := make([]byte, 4096); ; {
-		wait := -1
+		wait := time.Duration(-1)
 		if strings.HasSuffix(data, "\x1b") {
-			wait = escapeWaitMillis
+			wait = escapeWait
 		}
-		n, err := unix.Poll(fds, wait)
+		ready, err := tty.WaitForInput(wait, descriptors...)
+		n := 0
 		switch {
 		case ctx.Err() != nil:
 			return ctx.Err()
-		case errors.Is(err, unix.EINTR):
+		case errors.Is(err, syscall.EINTR):
 			continue
-		case n > 0:
+		case ready:
 			n, err = io.ReadAtLeast(t.in, buf, 1)
 		}
 		if err != nil {

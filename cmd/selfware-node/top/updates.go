@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/selfware/selfware/api"
+	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/tree"
 	"github.com/selfware/selfware/view"
 )
@@ -72,7 +72,7 @@ func updateActions(updates []view.Problem) (list []view.Action) {
 }
 
 // updateState names the state of a tree's update. The API reports a paused update as halted too.
-func (m *model) updateState(r *api.ChildRow) string {
+func (m *model) updateState(r *apitype.ChildRow) string {
 	for _, p := range m.overview.Problems {
 		if p.Path == r.Child.Path && p.Kind == view.UpdateHalted && p.Severity != view.Act {
 			return "paused"
@@ -82,7 +82,7 @@ func (m *model) updateState(r *api.ChildRow) string {
 }
 
 // revisionCell shows the revision of a worker, and marks a worker that an update has yet to replace.
-func revisionCell(c *api.ChildStatus) span {
+func revisionCell(c *apitype.ChildStatus) span {
 	switch outdated := c.Turn == string(tree.TurnWaits); {
 	case outdated && c.Revision == 0: // nodes before version 0.3 report no revisions
 		return span{"old", yellow}

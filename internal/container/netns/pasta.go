@@ -1,3 +1,5 @@
+//go:build linux
+
 package netns
 
 import (
@@ -15,15 +17,6 @@ import (
 	"golang.org/x/sys/unix"
 
 	"github.com/selfware/selfware/internal/container/layout"
-)
-
-// Every container has these addresses. They are link-local, so they hide no network that the machine can reach.
-var (
-	// Address is the container's own address.
-	Address = netip.AddrFrom4([4]byte{169, 254, 1, 3})
-	gateway = netip.AddrFrom4([4]byte{169, 254, 1, 2})
-	// resolver stands for a name server on a loopback address of the machine.
-	resolver = netip.AddrFrom4([4]byte{169, 254, 1, 1})
 )
 
 // helperArg is the first argument of this binary when it runs as a helper. With further arguments the helper executes

@@ -7,20 +7,20 @@ import (
 	"io"
 	"strings"
 
-	"github.com/selfware/selfware/api"
+	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/api/client"
 )
 
 // Start starts a command in the worker at request.Path, or in one of its instances. Once a worker has been chosen, it
 // is returned even with an error. ctx applies only to the start.
-func Start(ctx context.Context, cl *client.Client, request api.Exec) (api.ExecTarget, io.ReadWriteCloser, error) {
+func Start(ctx context.Context, cl *client.Client, request apitype.Exec) (apitype.ExecTarget, io.ReadWriteCloser, error) {
 	target, err := cl.ExecTarget(ctx, request.Path)
-	var p *api.Problem
+	var p *apitype.Problem
 	if errors.As(err, &p) && strings.HasPrefix(p.Detail, "there is no GET /v1/exec") {
 		err = errors.New("cannot run a command: exec needs version 0.3 on all nodes, and this node or the leader is older; upgrade it first")
 	}
 	if err != nil {
-		return api.ExecTarget{}, nil, err
+		return apitype.ExecTarget{}, nil, err
 	}
 	request.Path, request.Epoch = target.Path, target.Epoch
 	conn, err := cl.Exec(ctx, request)
@@ -28,7 +28,7 @@ func Start(ctx context.Context, cl *client.Client, request api.Exec) (api.ExecTa
 }
 
 // ExplainDisconnect returns the error that a user sees in place of execstream.ErrDisconnected.
-func ExplainDisconnect(target api.ExecTarget) error {
+func ExplainDisconnect(target apitype.ExecTarget) error {
 	return fmt.Errorf("lost the connection to %s, which kills the command if it is still running; "+
 		"the network may have failed, a node may have been restarted or upgraded, or your access may have changed", target.Node)
 }

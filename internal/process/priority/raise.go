@@ -1,21 +1,17 @@
+//go:build linux
+
 package priority
 
 import (
 	"os"
 	"runtime"
 	"strconv"
-	"sync/atomic"
 
 	"golang.org/x/sys/unix"
 )
 
-// Highest is the nice value of a raised thread. Such a thread weighs as much as 87 ordinary threads.
-const Highest = -20
-
 // maxRounds limits how often raiseThreads looks for threads that were created meanwhile.
 const maxRounds = 8
-
-var raised atomic.Bool
 
 // RaiseAgent raises all threads of this process, which must not start children. It does nothing if the process lacks
 // the right, or if it was started with a low priority on purpose.

@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/selfware/selfware/api"
+	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/fsm"
 	"github.com/selfware/selfware/supervisor"
 	"github.com/selfware/selfware/tree"
@@ -26,7 +26,7 @@ type Needs struct {
 
 // NeedsOf returns what a sealed snapshot refers to.
 func NeedsOf(sealed []byte) (needs Needs, err error) {
-	state, err := api.OpenSnapshot(sealed)
+	state, err := apitype.OpenSnapshot(sealed)
 	if err != nil {
 		return needs, err
 	}

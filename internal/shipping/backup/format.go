@@ -10,7 +10,7 @@ import (
 	"hash"
 	"io"
 
-	"github.com/selfware/selfware/api"
+	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/internal/shipping/folder"
 )
 
@@ -32,7 +32,7 @@ const (
 
 // maxRecordLen has the greatest length of each kind of record.
 var maxRecordLen = map[byte]int{
-	recordSnapshot: api.MaxSnapshot, recordManifest: folder.MaxManifestBytes + 256, recordBlock: folder.BlockSize, recordEnd: sha256.Size,
+	recordSnapshot: apitype.MaxSnapshot, recordManifest: folder.MaxManifestBytes + 256, recordBlock: folder.BlockSize, recordEnd: sha256.Size,
 }
 
 var errDamaged = errors.New("it is damaged or cut short")

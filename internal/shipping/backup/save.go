@@ -6,7 +6,7 @@ import (
 	"fmt"
 	"io"
 
-	"github.com/selfware/selfware/api"
+	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/api/client"
 	"github.com/selfware/selfware/internal/shipping/folder"
 	"github.com/selfware/selfware/internal/shipping/upload"
@@ -33,9 +33,9 @@ func Save(ctx context.Context, cl *client.Client, w io.Writer, sealed []byte, fo
 	}
 	for _, f := range folders {
 		err := s.saveFolder(ctx, upload.Remote{Client: cl, Tree: f.Tree}, f.Digest)
-		p, answered := errors.AsType[*api.Problem](err)
+		p, answered := errors.AsType[*apitype.Problem](err)
 		switch {
-		case answered && p.Code == api.CodeNotFound:
+		case answered && p.Code == apitype.CodeNotFound:
 			missing = append(missing, f)
 		case err != nil:
 			return nil, fmt.Errorf("cannot save the files of %s: %v", f.Tree, err)

@@ -7,7 +7,7 @@ import (
 	"os"
 )
 
-const linux = "Linux"
+const linuxSystem = "Linux"
 
 // binaryKind is the system and the architecture that a program was built for. A field is empty if it is not known.
 type binaryKind struct{ system, arch string }
@@ -25,7 +25,7 @@ var elfArchitectures = map[elfMachine]string{
 }
 
 // elfSystems are values of the field EI_OSABI.
-var elfSystems = map[byte]string{0: linux, 2: "NetBSD", 3: linux, 6: "Solaris", 9: "FreeBSD", 12: "OpenBSD"}
+var elfSystems = map[byte]string{0: linuxSystem, 2: "NetBSD", 3: linuxSystem, 6: "Solaris", 9: "FreeBSD", 12: "OpenBSD"}
 
 // headerLen is how many bytes of a program identifyBinary needs.
 const headerLen = 64

@@ -7,11 +7,9 @@ import (
 	"slices"
 	"strconv"
 	"strings"
-	"syscall"
-
-	"golang.org/x/sys/unix"
 
 	"github.com/selfware/selfware/internal/container/layout"
+	"github.com/selfware/selfware/internal/process/linux"
 	"github.com/selfware/selfware/spec"
 	"github.com/selfware/selfware/tree"
 	"github.com/selfware/selfware/tree/rtsignal"
@@ -24,7 +22,7 @@ func adoptStopSignal(p *tree.Program, ofImage string, warn func(string)) {
 	}
 	name := strings.ToUpper(ofImage)
 	if number, err := strconv.Atoi(name); err == nil {
-		name = cmp.Or(unix.SignalName(syscall.Signal(number)), rtsignal.Name(number))
+		name = cmp.Or(linux.SignalName(number), rtsignal.Name(number))
 	}
 	// Package spec knows which signals a tree file may name, and how it spells them.
 	parsed, err := spec.Parse("", fmt.Appendf(nil, "name: a\nchildren: [{id: a, image: a, stop_signal: %q}]", name))

@@ -8,7 +8,7 @@ import (
 	"path/filepath"
 	"slices"
 
-	"github.com/selfware/selfware/api"
+	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/internal/shipping/folder"
 	"github.com/selfware/selfware/internal/shipping/folder/source"
 	"github.com/selfware/selfware/internal/shipping/image"
@@ -183,7 +183,7 @@ func (d *Deploy) viewPinnedFolders(ctx context.Context, t *treeFile, u imageUse)
 	}
 	for _, f := range c.Folders {
 		v, err := d.viewStoredImage(ctx, t, f.Digest)
-		if hasCode(err, api.CodeForbidden) {
+		if hasCode(err, apitype.CodeForbidden) {
 			v, err = d.viewRegistryInstead(ctx, t, u, f)
 		}
 		if err != nil {

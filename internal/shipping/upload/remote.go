@@ -11,7 +11,7 @@ import (
 	"net/url"
 	"strings"
 
-	"github.com/selfware/selfware/api"
+	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/api/client"
 	"github.com/selfware/selfware/internal/shipping/fileapi"
 	"github.com/selfware/selfware/internal/shipping/folder"
@@ -46,11 +46,11 @@ func newJSONRequest[T any](route string, message T) request {
 // sendRequest returns the body of the answer. If another attempt may succeed, the error is a *temporaryError.
 func (r Remote) sendRequest(ctx context.Context, req request) (io.ReadCloser, error) {
 	body, err := r.Client.Stream(ctx, req.method, "/v1/trees/"+url.PathEscape(r.Tree)+"/files"+req.route, req.query, req.contentType, req.body)
-	p, answered := errors.AsType[*api.Problem](err)
+	p, answered := errors.AsType[*apitype.Problem](err)
 	switch {
 	case err == nil:
 		return body, nil
-	case answered && p.Code == api.CodeNotFound && strings.Contains(p.Detail, "/openapi.json"): // there is no such route
+	case answered && p.Code == apitype.CodeNotFound && strings.Contains(p.Detail, "/openapi.json"): // there is no such route
 		return nil, errors.New("`files` needs level 2, but a node runs an older version of selfware; upgrade all nodes first, see `selfware-node upgrade --help`")
 	case answered && !isTemporaryCode(p.Code):
 		return nil, err

@@ -7,7 +7,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/selfware/selfware/api"
+	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/internal/textutil"
 	"github.com/selfware/selfware/internal/wait"
 )
@@ -30,12 +30,12 @@ func (e *temporaryError) Error() string { return e.text }
 func (e *temporaryError) Unwrap() error { return e.cause }
 
 func isTemporaryCode(code string) bool {
-	return slices.Contains([]string{api.CodeBusy, api.CodeNoLeader, api.CodeUncertain, api.CodeUnreachable, api.CodeConflict}, code)
+	return slices.Contains([]string{apitype.CodeBusy, apitype.CodeNoLeader, apitype.CodeUncertain, apitype.CodeUnreachable, apitype.CodeConflict}, code)
 }
 
 // hasCode reports whether err is an answer of the API with this code.
 func hasCode(err error, code string) bool {
-	p, answered := errors.AsType[*api.Problem](err)
+	p, answered := errors.AsType[*apitype.Problem](err)
 	return answered && p.Code == code
 }
 

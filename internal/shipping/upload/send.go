@@ -9,7 +9,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/selfware/selfware/api"
+	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/api/client"
 	"github.com/selfware/selfware/internal/shipping/fileapi"
 	"github.com/selfware/selfware/internal/shipping/folder"
@@ -88,7 +88,7 @@ func Deliver(ctx context.Context, cl *client.Client, all []Delivery, progress fu
 
 // markTemporary makes Retry repeat a write that may succeed later. The write must have an idempotency key.
 func markTemporary(err error) error {
-	if hasCode(err, api.CodeBusy) || hasCode(err, api.CodeNoLeader) || client.Uncertain(err) && !hasCode(err, api.CodeInternal) {
+	if hasCode(err, apitype.CodeBusy) || hasCode(err, apitype.CodeNoLeader) || client.Uncertain(err) && !hasCode(err, apitype.CodeInternal) {
 		return &temporaryError{err.Error(), err}
 	}
 	return err
@@ -105,7 +105,7 @@ func (s *sender) deliverOnce(ctx context.Context, all []Delivery, trustPresent b
 		if refusal == nil {
 			continue
 		}
-		if !hasCode(refusal, api.CodeRefused) {
+		if !hasCode(refusal, apitype.CodeRefused) {
 			return refusal
 		}
 		// The only node that had a folder may have failed since the upload.
@@ -167,7 +167,7 @@ func (s *sender) uploadFolder(ctx context.Context, r Remote, f Folder) (had bool
 		}
 	}
 	s.progress("the leader to store " + f.Name)
-	_, err = requestJSON[api.Done](ctx, r, request{method: http.MethodPost, route: "/" + f.Digest + "/finish"})
+	_, err = requestJSON[apitype.Done](ctx, r, request{method: http.MethodPost, route: "/" + f.Digest + "/finish"})
 	return false, err
 }
 
@@ -187,7 +187,7 @@ func (s *sender) sendBatch(ctx context.Context, r Remote, f Folder, index *folde
 		})
 		pipe.CloseWithError(readErr)
 	})
-	_, err := requestJSON[api.Done](ctx, r, request{method: http.MethodPost, route: "/" + f.Digest + "/blocks", contentType: binaryType, body: body})
+	_, err := requestJSON[apitype.Done](ctx, r, request{method: http.MethodPost, route: "/" + f.Digest + "/blocks", contentType: binaryType, body: body})
 	body.Close()
 	writing.Wait()
 	if readErr != nil && !errors.Is(readErr, io.ErrClosedPipe) {

@@ -8,7 +8,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/selfware/selfware/api"
+	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/api/client"
 	"github.com/selfware/selfware/internal/shipping/fileapi"
 	"github.com/selfware/selfware/internal/shipping/folder"
@@ -16,7 +16,7 @@ import (
 )
 
 // Apply applies one tree file with its files.
-func Apply(ctx context.Context, cl *client.Client, file File, opts Options) (done api.Done, result Result, err error) {
+func Apply(ctx context.Context, cl *client.Client, file File, opts Options) (done apitype.Done, result Result, err error) {
 	d, err := Prepare(ctx, cl, []File{file}, opts)
 	if err != nil {
 		return done, result, err
@@ -79,9 +79,9 @@ func (d *Deploy) checkApplicable(ctx context.Context, tag string) error {
 }
 
 // Plans returns what applying each tree would change.
-func (d *Deploy) Plans(ctx context.Context) ([]api.Plan, error) {
+func (d *Deploy) Plans(ctx context.Context) ([]apitype.Plan, error) {
 	plans, err := FetchPlans(ctx, d.client, d.Texts())
-	p, answered := errors.AsType[*api.Problem](err)
+	p, answered := errors.AsType[*apitype.Problem](err)
 	if !answered || !d.HasFiles() || len(p.Errors) == 0 {
 		return plans, err
 	}
@@ -94,7 +94,7 @@ func (d *Deploy) Plans(ctx context.Context) ([]api.Plan, error) {
 }
 
 // FetchPlans returns the plan of each tree file, or nil and an error.
-func FetchPlans(ctx context.Context, cl *client.Client, texts []string) ([]api.Plan, error) {
+func FetchPlans(ctx context.Context, cl *client.Client, texts []string) ([]apitype.Plan, error) {
 	if len(texts) > 1 {
 		return cl.PlanAll(ctx, texts)
 	}
@@ -102,7 +102,7 @@ func FetchPlans(ctx context.Context, cl *client.Client, texts []string) ([]api.P
 	if err != nil {
 		return nil, err
 	}
-	return []api.Plan{plan}, nil
+	return []apitype.Plan{plan}, nil
 }
 
 func (t *treeFile) newDelivery() Delivery {

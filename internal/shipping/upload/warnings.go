@@ -139,7 +139,7 @@ func bareNameWarning(u folderUse) string {
 // binaryFault says what a binary is built for, if it cannot run where it should. Otherwise it returns "".
 func binaryFault(u folderUse, b binaryKind, architectures map[string]string) string {
 	switch {
-	case b.system != "" && b.system != linux:
+	case b.system != "" && b.system != linuxSystem:
 		return b.system + ", but the nodes run Linux"
 	case b.arch == "", u.files.Arch != "" && b.runsOn(u.files.Arch):
 		return ""

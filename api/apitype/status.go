@@ -1,6 +1,7 @@
-package api
+package apitype
 
 import (
+	"strings"
 	"time"
 
 	"github.com/selfware/selfware/fsm"
@@ -339,4 +340,11 @@ type Version struct {
 type Hash struct {
 	Index uint64 `json:"index"`
 	Hash  string `json:"hash"` // SHA-256, hexadecimal
+}
+
+// About reports whether the event concerns a path or anything below it. Every event matches the empty
+// path.
+func (e Event) About(path string) bool {
+	return path == "" || e.Path == path || strings.HasPrefix(e.Path, path+"/") ||
+		e.Kind == string(fsm.KindTree) && strings.HasPrefix(e.Sentence, "tree "+path+" ")
 }

@@ -1,0 +1,17 @@
+package apitype
+
+// Notify configures where notifications are posted when a critical problem begins or ends.
+type Notify struct {
+	URL       string `json:"url" doc:"The URL to post to. It is stored as a secret and never returned. For alertmanager its path may be left out"`
+	Format    string `json:"format" enum:"alertmanager,slack,json"`
+	Dashboard string `json:"dashboard,omitempty" doc:"Address at which people open the dashboard, for links" example:"https://n1.example.com:7402"`
+}
+
+// NotifyStatus is the notification setting without its secret URL, and the state of delivery.
+type NotifyStatus struct {
+	Format    string `json:"format,omitempty" doc:"Absent if nothing is posted"`
+	Origin    string `json:"origin,omitempty" doc:"Scheme and host of the URL"`
+	Dashboard string `json:"dashboard,omitempty"`
+	Waiting   int    `json:"waiting" doc:"Messages that are not delivered yet"`
+	Error     string `json:"error,omitempty" doc:"Why the last post of this leader has failed"`
+}

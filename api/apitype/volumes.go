@@ -1,0 +1,44 @@
+package apitype
+
+import (
+	"time"
+)
+
+// Volume is a folder with the data of a worker.
+type Volume struct {
+	Name string `json:"name" example:"shop/pgdata"`
+	Node string `json:"node" doc:"Name of the node that has the volume, or that is creating it"`
+	// Status is unavailable if the node is lost or not in this cluster, and faulty if the node does not find the data.
+	Status   string    `json:"status" enum:"ready,creating,importing,moving,unavailable,faulty"`
+	User     string    `json:"user,omitempty" doc:"Path of the worker that has the volume in its tree file; absent if the volume is unused"`
+	EachNode bool      `json:"each_node,omitempty" doc:"It belongs to an each_node instance, so it never moves"`
+	Bytes    int64     `json:"bytes,omitempty" doc:"Disk space at the last measurement; absent if it is not known"`
+	Path     string    `json:"path,omitempty" doc:"The folder on its node; absent if it is not known"`
+	Since    time.Time `json:"since,omitzero" doc:"When the volume came to its node"`
+	Fault    string    `json:"fault,omitempty" doc:"Why the volume is unavailable or faulty, or is not created"`
+	Stays    string    `json:"stays,omitempty" doc:"Why the volume does not leave its drained node"`
+
+	Transfer *VolumeTransfer `json:"transfer,omitempty"`
+	Failure  *VolumeFailure  `json:"failure,omitempty"`
+}
+
+// VolumeTransfer is the creation, import or move of a volume. The volumes of one worker move in one transfer.
+type VolumeTransfer struct {
+	ID uint64 `json:"id"`
+	To string `json:"to,omitempty" doc:"Name of the target node; absent until it is chosen"`
+	// Phase is copying while the worker still runs, stopping until it has stopped, and final while it is down.
+	Phase    string        `json:"phase" enum:"choosing,copying,stopping,final"`
+	Pass     int           `json:"pass,omitempty" doc:"Number of the current pass over the data, from 1"`
+	Done     int64         `json:"done,omitempty" doc:"Bytes of this pass that are done"`
+	Total    int64         `json:"total,omitempty" doc:"Bytes of this pass"`
+	Estimate time.Duration `json:"estimate,omitempty" doc:"Nanoseconds that the last pass is expected to take, while the worker is down"`
+	Hold     time.Duration `json:"hold,omitempty" doc:"The shortest hold among the ports of the worker, in nanoseconds"`
+}
+
+// VolumeFailure says why the last move of a volume failed.
+type VolumeFailure struct {
+	Why   string    `json:"why"`
+	To    string    `json:"to,omitempty" doc:"Name of the target node, if one was chosen"`
+	At    time.Time `json:"at"`
+	Count int       `json:"count" doc:"How many moves in a row have failed"`
+}

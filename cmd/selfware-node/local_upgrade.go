@@ -1,0 +1,93 @@
+//go:build linux && !clientonly
+
+package main
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io/fs"
+	"net"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"time"
+
+	"github.com/urfave/cli/v2"
+
+	"github.com/selfware/selfware/keeper"
+	"github.com/selfware/selfware/node"
+)
+
+const (
+	// downgradeCheckTimeout limits explainDowngrade, which may have to wait for the election of a leader.
+	downgradeCheckTimeout = 10 * time.Second
+	// highestUnreportedLevel is the level of version 0.2, the last version that does not report its level.
+	highestUnreportedLevel = 1
+)
+
+func upgradeNode(c *cli.Context) error {
+	dir, err := dataDir(c)
+	if err != nil {
+		return err
+	}
+	binary := c.String("binary")
+	if binary == "" {
+		if binary, err = os.Executable(); err != nil {
+			return fmt.Errorf("cannot find the path of this binary: %w", err)
+		}
+	}
+	if _, err := node.Load(dir); err != nil { // this binary may be the new version, and unable to read the data dir
+		return fmt.Errorf("%w%s", explainDataDirError(dir, err), restoreBinaryAdvice(dir, binary))
+	}
+	if c.Bool("hold") {
+		if err := node.HoldLevel(dir); err != nil {
+			return err
+		}
+	}
+	var dial *net.OpError
+	if err := keeper.Upgrade(dir, binary); errors.As(err, &dial) && dial.Op == "dial" && !errors.Is(err, fs.ErrPermission) {
+		return explainNotRunning(dir, err)
+	} else if err != nil {
+		return fmt.Errorf("%w%s", explainDowngrade(c.Context, dir, binary, err), restoreBinaryAdvice(dir, binary))
+	}
+	fmt.Fprintf(c.App.Writer, "The node of %s runs %s now.\n", dir, binary)
+	return nil
+}
+
+// explainDowngrade returns the error of a failed upgrade, with the reason in front of it if the binary
+// is too old for the cluster. The keeper's own error says only that the agent has exited.
+func explainDowngrade(ctx context.Context, dir, binary string, failure error) error {
+	ctx, cancel := context.WithTimeout(ctx, downgradeCheckTimeout)
+	defer cancel()
+	build, err := readBuildInfo(ctx, binary)
+	if err != nil || build.Version == "" || build.Level >= supportedLevel {
+		return failure
+	}
+	cl, err := newClient(target{data: dir})
+	if err != nil {
+		return failure
+	}
+	defer cl.Close()
+	st, err := cl.Status(ctx)
+	if err != nil || build.Level >= st.Cluster.Level {
+		return failure
+	}
+	return fmt.Errorf("cannot go back to an older version: the cluster has finished its upgrade to level %d, which %s does not support\n"+
+		"The node keeps running its current version. Next time, upgrade with --hold to stay able to go back.\nDetails: %w", st.Cluster.Level, binary, failure)
+}
+
+// readBuildInfo asks another binary for its version and level.
+func readBuildInfo(ctx context.Context, binary string) (buildInfo, error) {
+	build := buildInfo{Level: highestUnreportedLevel}
+	path, err := filepath.Abs(binary) // or a bare name would be looked up in PATH
+	if err != nil {
+		return build, err
+	}
+	out, err := exec.CommandContext(ctx, path, "version", "--json").Output()
+	if err == nil {
+		err = json.Unmarshal(out, &build)
+	}
+	return build, err
+}
