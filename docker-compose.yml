@@ -12,7 +12,7 @@
 # cluster survives `down` and `up`. `down -v` deletes all of it.
 #
 # Run commands inside the containers. From the host, the dashboard and the API
-# (except /v1/health) answer 401 until you log in. docs/guides/docker-compose.md
+# (except /v1/health) answer 401 until you log in. docs/guides/cluster-in-containers.md
 # explains how to log in, and how to add a fourth node.
 
 x-node: &node

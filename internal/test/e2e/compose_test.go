@@ -124,7 +124,7 @@ func checkHistory(t *testing.T, before, after api.Status) {
 }
 
 // checkPublished: on the published ports the host is told how each node is, and more if it has a
-// credential, as docs/guides/docker-compose.md has it.
+// credential, as docs/guides/cluster-in-containers.md has it.
 func checkPublished(t *testing.T, d *composed) {
 	t.Helper()
 	access := func(args ...string) string {
