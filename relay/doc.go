@@ -5,8 +5,9 @@
 // Each node has one relay, which is a separate process. The node's agent sends it the addresses, their
 // routes, and the programs that run on the node (see Update and package control). The gate is the part
 // of the relay in front of these programs. Only the gate decides whether a connection reaches a program;
-// a route is a hint. A tunnel is a TLS connection between two relays. Clients share it, so no client
-// needs its own handshake. Each client has a channel with its own window, as in SSH or HTTP/2.
+// a route is a hint, and is not stored in the raft log. A tunnel is a TLS connection between two relays.
+// Clients share it, so no client needs its own handshake. Each client has a channel with its own window,
+// as in SSH or HTTP/2.
 //
 // The relay reaches the outside only through Config. Package system implements that for Linux.
 //
