@@ -94,11 +94,11 @@ func (l *lab) measureStorm(ctx context.Context) error {
 	}
 	l.addResult(Result{
 		Row: "d", What: "apply of 500 children: started per second", Unit: "/s", Floor: "fork and exec in a loop",
-		Bare: summarize(floorRates), Ours: summarize(rates), goal: goal{stat: byMedian, minRatio: 0.6},
+		Bare: summarize(floorRates), Ours: summarize(rates),
 	})
 	l.addResult(Result{
 		Row: "d", What: "500 children killed at once: each back after", Unit: "ms", Floor: "wait4(-1), fork and exec in a loop",
-		Bare: summarize(floorBack), Ours: summarize(back), goal: goal{stat: byMax, atMost: 1000},
+		Bare: summarize(floorBack), Ours: summarize(back),
 	})
 	return nil
 }

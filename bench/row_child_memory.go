@@ -14,11 +14,11 @@ const sparePIDs = 4000
 
 // rowCrowd is row (t): the memory per child with 20,000 processes.
 func (l *lab) rowCrowd(ctx context.Context) error {
-	return l.measureMemoryPerChild(ctx, "t", 5, 20_000, 24, "memory of its own that a node needs for each of its 4,000 children (20,000 on five voters)")
+	return l.measureMemoryPerChild(ctx, "t", 5, 20_000, goal{stat: byMedian, atMost: 24}, "memory of its own that a node needs for each of its 4,000 children (20,000 on five voters)")
 }
 
 // measureMemoryPerChild starts a new cluster and reports how much memory its nodes need for each child.
-func (l *lab) measureMemoryPerChild(ctx context.Context, row string, nodes, children int, goalKiB float64, what string) error {
+func (l *lab) measureMemoryPerChild(ctx context.Context, row string, nodes, children int, want goal, what string) error {
 	if free := freePIDs(); free < children+sparePIDs {
 		l.logProgress("  not measured: %d children, since only %d pids are free; raise kernel.pid_max", children, free)
 		return nil
@@ -41,7 +41,7 @@ func (l *lab) measureMemoryPerChild(ctx context.Context, row string, nodes, chil
 			return err
 		}
 		l.addResult(Result{
-			Row: row, What: what, Unit: "KiB", Ours: summarize(growthPerChild(before, after, children/nodes)), goal: goal{stat: byMedian, atMost: goalKiB},
+			Row: row, What: what, Unit: "KiB", Ours: summarize(growthPerChild(before, after, children/nodes)), goal: want,
 		})
 		return nil
 	})

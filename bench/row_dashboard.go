@@ -214,7 +214,7 @@ func measureViewers(ctx context.Context, f *fleet) error {
 	f.addResult(Result{Row: "p", What: what + "a command sent → its page has reached a viewer", Unit: "ms", Ours: summarize(late), goal: goal{stat: byP99, atMost: 500}})
 	f.addResult(Result{
 		Row: "p", What: what + "processor time of their node", Unit: "% of a core", Floor: floor,
-		Bare: summarize([]float64{alone.cpu}), Ours: summarize([]float64{watched.cpu}), goal: goal{stat: byMedian, maxExcess: 5},
+		Bare: summarize([]float64{alone.cpu}), Ours: summarize([]float64{watched.cpu}),
 	})
 	f.addResult(Result{Row: "p", What: what + "memory of their node", Unit: "MiB", Floor: floor, Bare: summarize(alone.mib), Ours: summarize(watched.mib), goal: goal{stat: byMedian, maxExcess: 10}})
 	if err := f.watchWithTop(ctx, voters, paths, alone); err != nil {

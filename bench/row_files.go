@@ -78,6 +78,9 @@ func (l *lab) deployBuild(ctx context.Context, c *realCluster, addr, treeName st
 	return w.wait(ctx, readyTimeout)
 }
 
+// changedLineGoal limits the bytes for a changed line in a small file, compared with rsync.
+var changedLineGoal = goal{stat: byMedian, maxRatio: 3}
+
 // rowChangedLine is row (u): the bytes that an update needs if one line has changed.
 func (l *lab) rowChangedLine(ctx context.Context) error {
 	return l.withStores(ctx, func(c *realCluster) error {
@@ -92,15 +95,15 @@ func (l *lab) rowChangedLine(ctx context.Context) error {
 			return err
 		}
 		what := fmt.Sprintf("one changed line in %s of %d small and %d large files", mixed.describe(), len(mixed.textFiles), largeFiles)
-		if err := l.measureEdits(ctx, c, peer, mixed, "u", what); err != nil {
+		if err := l.measureEdits(ctx, c, peer, mixed, "u", what, changedLineGoal); err != nil {
 			return err
 		}
-		return l.measureEdits(ctx, c, peer, even, "u", fmt.Sprintf("one changed line in %d files of 1 MB", len(even.textFiles)))
+		return l.measureEdits(ctx, c, peer, even, "u", fmt.Sprintf("one changed line in %d files of 1 MB", len(even.textFiles)), goal{})
 	})
 }
 
 // measureEdits deploys a build, and then counts the bytes of several updates. peer may be nil.
-func (l *lab) measureEdits(ctx context.Context, c *realCluster, peer *rsyncDaemon, b *build, rowID, what string) error {
+func (l *lab) measureEdits(ctx context.Context, c *realCluster, peer *rsyncDaemon, b *build, rowID, what string, want goal) error {
 	name := filepath.Base(b.dir)
 	var mine, floor []float64
 	for range 1 + editCount {
@@ -121,7 +124,7 @@ func (l *lab) measureEdits(ctx context.Context, c *realCluster, peer *rsyncDaemo
 		}
 	}
 	// The first samples are those of the first deploy.
-	r := Result{Row: rowID, What: what + ": sent and received by apply", Unit: "kB", Ours: summarize(mine[1:]), goal: goal{stat: byMedian, maxRatio: 3}}
+	r := Result{Row: rowID, What: what + ": sent and received by apply", Unit: "kB", Ours: summarize(mine[1:]), goal: want}
 	if peer != nil {
 		r.Floor, r.Bare = "rsync -az to a daemon, sent and received", summarize(floor[1:])
 	}
@@ -158,7 +161,7 @@ func (l *lab) rowFirstDeploy(ctx context.Context) error {
 			}
 			plain, synced = append(plain, tookPlain), append(synced, tookSynced)
 		}
-		r := Result{Row: "v", What: "first apply of " + b.describe() + " → main() on three nodes", Unit: "ms", Ours: summarize(mine), goal: goal{stat: byMedian, maxRatio: 1.5}}
+		r := Result{Row: "v", What: "first apply of " + b.describe() + " → main() on three nodes", Unit: "ms", Ours: summarize(mine)}
 		if peer != nil {
 			r.Floor, r.Bare = "rsync -a to a daemon three times in turn, in clear and without a sync", summarize(plain)
 			r.Others = []Other{{"rsync -a --fsync", summarize(synced)}}

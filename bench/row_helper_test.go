@@ -10,8 +10,8 @@ import (
 	"github.com/selfware/selfware/internal/process/exechelper"
 )
 
-// TestHelperRunsBeforeOtherPackages protects the goal of row (a2) without measuring time. It is in this package
-// because its test binary contains a whole node, with the packages that could be initialized first.
+// TestHelperRunsBeforeOtherPackages keeps the restarts of row (a2) quick, without measuring time. It is in this
+// package because its test binary contains a whole node, with the packages that could be initialized first.
 func TestHelperRunsBeforeOtherPackages(t *testing.T) {
 	const maxAllocations = 300 // about twice what os and the packages before it need
 	echo, err := exec.LookPath("echo")

@@ -109,7 +109,7 @@ func (l *lab) rowChangedLayer(ctx context.Context) error {
 		if err := l.makeImage(b); err != nil {
 			return err
 		}
-		err = l.measureEdits(ctx, c, peer, b, "z2", fmt.Sprintf("one changed line in an image with a layer of %s", b.describe()))
+		err = l.measureEdits(ctx, c, peer, b, "z2", fmt.Sprintf("one changed line in an image with a layer of %s", b.describe()), changedLineGoal)
 		return errors.Join(err, c.deleteTree(ctx, filepath.Base(b.dir)))
 	})
 }

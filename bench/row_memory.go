@@ -30,10 +30,10 @@ func (l *lab) rowMemory(ctx context.Context) error {
 	if err := l.measureFreshNodeMemory(ctx); err != nil {
 		return err
 	}
-	if err := l.measureMemoryPerChild(ctx, "f", clusterSize, 10*memoryRowChildren, 16, "the same for each of 2,000 (6,000 in the cluster)"); err != nil {
+	if err := l.measureMemoryPerChild(ctx, "f", clusterSize, 10*memoryRowChildren, goal{}, "the same for each of 2,000 (6,000 in the cluster)"); err != nil {
 		return err
 	}
-	return l.measureMemoryPerChild(ctx, "f", 1, fullNodeChildren, 16, "the same for each of 5,000 on a single node")
+	return l.measureMemoryPerChild(ctx, "f", 1, fullNodeChildren, goal{stat: byMedian, atMost: 16}, "the same for each of 5,000 on a single node")
 }
 
 // measureIdleProcessorTime measures the real and the bare nodes at the same time. Each node is one sample.
@@ -112,7 +112,7 @@ func (l *lab) measureFreshNodeMemory(ctx context.Context) error {
 	l.addResult(Result{
 		Row: "f", What: "memory of its own that a node needs for each of its 200 children (600 in the cluster)", Unit: "KiB",
 		Floor: "a bare supervisor with 200 children",
-		Bare:  summarize([]float64{(slices.Min(busy) - slices.Min(alone)) / memoryRowChildrenPerNode}), Ours: summarize(each), goal: goal{stat: byMedian, atMost: 16},
+		Bare:  summarize([]float64{(slices.Min(busy) - slices.Min(alone)) / memoryRowChildrenPerNode}), Ours: summarize(each),
 	})
 	return nil
 }

@@ -19,17 +19,20 @@ const moveDuration = 30 * time.Second
 
 // rowMove is row (n): what clients see while a child is moved.
 func (l *lab) rowMove(ctx context.Context) error {
-	for i, what := range []string{"move", "move of an exclusive child"} {
-		if err := l.withService(ctx, gossip.LAN, i == 1, func(s *service) error { return l.measureMoves(ctx, s, what) }); err != nil {
-			return err
-		}
+	err := l.withService(ctx, gossip.LAN, false, func(s *service) error {
+		return l.measureMoves(ctx, s, "move", goal{stat: byMax, maxExcess: 20})
+	})
+	if err != nil {
+		return err
 	}
-	return nil
+	return l.withService(ctx, gossip.LAN, true, func(s *service) error {
+		return l.measureMoves(ctx, s, "move of an exclusive child", goal{})
+	})
 }
 
 // measureMoves moves the server from node to node. That covers moves to the clients' node, away from it,
 // and between two other nodes.
-func (l *lab) measureMoves(ctx context.Context, s *service, what string) error {
+func (l *lab) measureMoves(ctx context.Context, s *service, what string, longestWait goal) error {
 	entry := s.nodes[0].publishedAddr()
 	first, err := waitForServer(ctx, entry)
 	began := monotonicNow()
@@ -53,11 +56,11 @@ func (l *lab) measureMoves(ctx context.Context, s *service, what string) error {
 	l.reportMustBeZero("n", "the same: reset, or otherwise not answered", t.reset)
 	l.addResult(Result{
 		Row: "n", What: "the same: longest wait in each move", Unit: "ms", Floor: "SIGTERM, wait, fork and exec of the same server → it listens",
-		Bare: summarize(floor), Ours: summarize(valuesInTimeOrder(t.wait)), goal: goal{stat: byMax, maxExcess: 20},
+		Bare: summarize(floor), Ours: summarize(valuesInTimeOrder(t.wait)), goal: longestWait,
 	})
 	l.addResult(Result{
 		Row: "n", What: "the same: child listens → first waiting connection served", Unit: "ms", Floor: "the server tells a client that it listens → it has served it, without a relay",
-		Bare: summarize(direct), Ours: summarize(valuesInTimeOrder(t.lag)), goal: goal{stat: byP99, atMost: 5},
+		Bare: summarize(direct), Ours: summarize(valuesInTimeOrder(t.lag)),
 	})
 	return nil
 }

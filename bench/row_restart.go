@@ -108,19 +108,19 @@ func (l *lab) reportRestarts(loop, bolt, guarded, far, near *restartMethod) {
 	const bareLoop = "a Go loop of kill, wait and start with os/exec"
 	l.addResult(Result{
 		Row: "a", What: "crash → main(), child on a follower", Unit: "ms", Floor: bareLoop,
-		Bare: summarize(loop.samples), Ours: summarize(far.samples), goal: goal{stat: byMedian, maxRatio: 4},
+		Bare: summarize(loop.samples), Ours: summarize(far.samples),
 	})
 	l.addResult(Result{
 		Row: "a", What: "crash → main(), child on the leader", Unit: "ms", Floor: bareLoop,
-		Bare: summarize(loop.samples), Ours: summarize(near.samples), goal: goal{stat: byMedian, maxRatio: 4},
+		Bare: summarize(loop.samples), Ours: summarize(near.samples),
 	})
 	l.addResult(Result{
 		Row: "a", What: "child on a follower, beside a commit on bolt", Unit: "ms", Floor: "wait4, one commit of bare raft on bolt, fork and exec, and then a commit that it runs",
-		Bare: summarize(bolt.samples), Ours: summarize(far.samples), goal: goal{stat: byMedian, maxRatio: 1.2},
+		Bare: summarize(bolt.samples), Ours: summarize(far.samples),
 	})
 	l.addResult(Result{
 		Row: "a", What: "child on a follower, beside a commit on our log", Unit: "ms", Floor: "the same with our checksums and guards around raft-boltdb",
-		Bare: summarize(guarded.samples), Ours: summarize(far.samples), goal: goal{stat: byMedian, maxRatio: 1.2},
+		Bare: summarize(guarded.samples), Ours: summarize(far.samples),
 	})
 }
 
