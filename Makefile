@@ -96,7 +96,8 @@ bin/tools/gotestsum: FORCE
 	@$(DOWNLOAD) $(GOTESTSUM)
 	GOBIN='$(CURDIR)/bin/tools' $(GO_OFFLINE) install $(GOTESTSUM)
 
-# Every suite; as root on Debian. ONLY chooses suites by a part of their names.
+# Every suite that has not yet passed on these files, or with FORCE=1 every suite; as root on Debian.
+# ONLY chooses suites by a part of their names.
 .PHONY: test-all
 test-all:
 	@GO=$(GO) scripts/test-all.sh $(if $(ONLY),'$(ONLY)')

@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
 # What "make test-all" runs: every suite, one after the other. Run it as root on Debian. It installs
-# what the suites need. Each group's output stays in bin/test-all.
+# what the suites need. Each group's output stays in bin/test-all. A suite that has passed on the same
+# files is skipped, so an interrupted run continues where it stopped. FORCE=1 runs such suites too.
 #
 #   scripts/test-all.sh [part of a group's name]
 set -u
@@ -8,15 +9,17 @@ only=${1-}
 logs=bin/test-all
 # shellcheck source=scripts/lib/groups.sh
 . scripts/lib/groups.sh
+# shellcheck source=scripts/lib/suites.sh
+. scripts/lib/suites.sh
 
 # With this variable, the tests that "make test" leaves out for their length run too.
 export SELFWARE_TEST_ALL=1
 
 run_make() { make --no-print-directory GO="$go" ONLY= "$@"; }
 
-# The packages of the test tools, but for those that are groups of their own.
+# The packages of the test tools, except those that another suite runs.
 test_tools() {
-	local own_group='/(e2e|compat|lint|simtest|cgrouptest|daemontest|machinetest|monitortest|systemdtest|jepsen-lite)$'
+	local own_group='/(e2e|compat|lint|simtest|cgrouptest|daemontest|machinetest|monitortest|scripttest|systemdtest|jepsen-lite)$'
 	$go test -vet=off -count=1 -timeout 30m $($go list ./internal/test/... ./jepsen-lite/... | grep -v -E "$own_group")
 }
 
@@ -39,30 +42,30 @@ make_test() {
 }
 
 all_groups() {
-	group 'make test, with its long tests' make_test
-	group 'lint' run_make lint
-	group 'test tools' test_tools
-	group 'compat' run_make compat
-	group 'race' run_make race
-	group 'fuzz' run_make fuzz FUZZTIME=10000x # with a duration, Go sometimes reports its own deadline as a failure
-	group 'mutation' run_make mutation
-	group 'bugs' $go run ./internal/test/bug/hunt
-	group 'otp' run_make otp SEED=1
-	group 'explore' run_make explore
-	group 'explore, level 1' $go run ./internal/test/explore -quiet -level 1
-	group 'chaos scripts' chaos_scripts
-	group 'test-cgroup' run_make test-cgroup
-	group 'test-systemd' run_make test-systemd
-	group 'bugs-systemd' run_make bugs-systemd
-	group 'test-daemons' run_make test-daemons
-	group 'test-ports' run_make test-ports
-	group 'test-app' run_make test-app
-	group 'test-monitoring' run_make test-monitoring
-	group 'test-browser' run_make test-browser
-	group 'test-packages' run_make test-packages
-	group 'test-machines' run_make test-machines
-	group 'test-load' run_make test-load SEED=1
-	group 'test-scale' run_make test-scale SEED=1
+	suite_with_docs 'make test, with its long tests' make_test
+	suite_with_docs 'lint' run_make lint
+	suite_with_docs 'test tools' test_tools
+	suite 'compat' run_make compat
+	suite 'race' run_make race # its tests of the documentation also run in the suites above
+	suite 'fuzz' run_make fuzz FUZZTIME=10000x # with a duration, Go sometimes reports its own deadline as a failure
+	suite 'mutation' run_make mutation
+	suite 'bugs' $go run ./internal/test/bug/hunt
+	suite 'otp' run_make otp SEED=1
+	suite 'explore' run_make explore
+	suite 'explore, level 1' $go run ./internal/test/explore -quiet -level 1
+	suite 'chaos scripts' chaos_scripts
+	suite 'test-cgroup' run_make test-cgroup
+	suite 'test-systemd' run_make test-systemd
+	suite 'bugs-systemd' run_make bugs-systemd
+	suite 'test-daemons' run_make test-daemons
+	suite 'test-ports' run_make test-ports
+	suite 'test-app' run_make test-app
+	suite 'test-monitoring' run_make test-monitoring
+	suite 'test-browser' run_make test-browser
+	suite_with_docs 'test-packages' run_make test-packages
+	suite_with_docs 'test-machines' run_make test-machines
+	suite 'test-load' run_make test-load SEED=1
+	suite 'test-scale' run_make test-scale SEED=1
 }
 
 if ! is_root; then

@@ -9,6 +9,7 @@
 set -u
 only=${1-}
 logs=bin/test
+rm -rf "$logs"
 # shellcheck source=scripts/lib/groups.sh
 . scripts/lib/groups.sh
 
@@ -99,9 +100,9 @@ other_packages() {
 # draw their own random numbers, so a seed in the test is not enough.
 exact_test() { $go run ./internal/test/simtest/overlay -package "$1" -tests . -runs 1; }
 
-# The model imports nothing from the product and has no random input. So it may use Go's cache of test
-# results, and runs again only when it has changed.
-lease_model() { count=${SELFWARE_TEST_ALL:+-count=1} go_test ./internal/test/leasemodel; }
+# cached_test FOLDER is for tests that use nothing from the product and have no random input. They may use
+# Go's cache of test results, and run again only when they or the files that they read have changed.
+cached_test() { count=${SELFWARE_TEST_ALL:+-count=1} go_test "$1"; }
 
 # Scopes in which nodes act alone are explored completely, the others to their nearest 1,000 states.
 # docs/internals/testing.md says why that is enough.
@@ -168,7 +169,8 @@ searching_groups() {
 	lower_priority
 	group 'simulation' scripts/test-simulation.sh
 	group 'exploration' explore
-	group 'model of leases' lease_model
+	group 'model of leases' cached_test ./internal/test/leasemodel
+	group 'scripts' cached_test ./internal/test/scripttest
 	if has erlc; then
 		group 'OTP' $go run ./internal/test/otp -traces 20000 -seed 1
 	else

@@ -2,7 +2,7 @@
 # The caller sets "only" to a part of the names of the groups to run, and "logs" to a folder.
 
 go=${GO:-go}
-rm -rf "$logs" && mkdir -p "$logs" || exit 2
+mkdir -p "$logs" && rm -f "$logs"/{failed,skipped,finished,matched} || exit 2
 # Every group builds with the flags of a release, so that all share one build cache.
 export CGO_ENABLED=0 GOFLAGS="-trimpath ${GOFLAGS-}"
 export PATH="$PATH:/usr/local/sbin:/usr/sbin:/sbin"
@@ -10,13 +10,15 @@ export PATH="$PATH:/usr/local/sbin:/usr/sbin:/sbin"
 is_chosen() { [[ $1 == *"$only"* ]]; }
 is_root() { [ "$(id -u)" = 0 ]; }
 has() { command -v "$1" >/dev/null; }
+file_name() { echo "${1//[^a-zA-Z0-9]/-}"; }
 
 # group NAME COMMAND... runs a command, and prints a line with its result and its time. If the command
-# fails, its output is printed too.
+# fails, its output is printed too, and the function fails.
 group() {
-	local name=$1 log=$logs/${1//[^a-zA-Z0-9]/-}.log began=$SECONDS result=ok
+	local name=$1 log=$logs/$(file_name "$1").log began=$SECONDS result=ok
 	shift
 	is_chosen "$name" || return 0
+	touch "$logs/matched"
 	"$@" >"$log" 2>&1 </dev/null || result=FAILED
 	[ "$result" = ok ] || echo "[$name]" >>"$logs/failed"
 	skipped_tests "$log" >>"$logs/skipped"
@@ -24,6 +26,7 @@ group() {
 		[ "$result" = ok ] || printf '\n== %s\n%s\n\n' "$name" "$(failure_output "$log")"
 		printf '%-6s %4d s  %-32s %s\n' "$result" $((SECONDS - began)) "$name" "$(last_figures "$log")"
 	} | flock "$logs" cat # two groups may finish at the same time
+	[ "$result" = ok ]
 }
 
 # skip_group NAME REASON lists a group as skipped.
@@ -54,7 +57,7 @@ run_and_summarize() {
 		"$1"
 		touch "$logs/finished"
 	} &
-	trap 'kill -- -$!; exit 130' INT TERM
+	trap 'kill -- -$!; exit 130' INT TERM HUP
 	wait
 	[ -e "$logs/finished" ] || echo '[the run was cut short]' >>"$logs/failed"
 	if [ -s "$logs/skipped" ]; then
@@ -65,7 +68,7 @@ run_and_summarize() {
 	if [ -e "$logs/failed" ]; then
 		echo "FAILED: $(tr '\n' ' ' <"$logs/failed")"
 		exit 1
-	elif ! compgen -G "$logs/*.log" >/dev/null; then
+	elif [ ! -e "$logs/matched" ]; then
 		echo "no group ran${only:+; check the name \"$only\" against the groups in $0}"
 		exit 2
 	fi

@@ -162,6 +162,7 @@ var layers = map[string][]string{
 	"internal/test/patch":           {},
 	"internal/process/pty":          {},
 	"internal/test/reference":       {},
+	"internal/test/scripttest":      {},
 	"internal/test/seed":            {},
 	"internal/test/soaktest":        {},
 	"internal/test/thindisk":        {"internal/test/need"},

@@ -1,0 +1,52 @@
+# Lets scripts/test-all.sh skip a suite that has passed on the same files. Source it after groups.sh.
+# It compares the contents of the files, so a pass still counts after a commit, an amend or a rebase.
+
+# This folder has a file for each suite that passed when it last ran. Outside a git checkout there is no folder.
+passes=
+if [ -e .git ]; then passes=$(git rev-parse --git-common-dir) && passes+=/test-all && mkdir -p "$passes" || passes=; fi
+
+# All passes are forgotten before the first suite, so that a forced run can be continued without FORCE.
+if [ -n "$passes" ] && [ -n "${FORCE-}" ]; then rm -f "$passes"/*"$(file_name "$only")"*; fi
+
+# for_files COMMAND... runs a command on the tracked and untracked files that match the array "paths".
+# A deleted file prints nothing, whether or not the deletion is committed.
+for_files() {
+	git ls-files -z --cached --others --exclude-standard -- "${paths[@]}" | LC_ALL=C sort -z -u | xargs -0 "$@" -- 2>/dev/null
+}
+
+# hash_contents covers the files, Go's version, and the functions that this shell read when it started.
+hash_contents() { { for_files sha256sum; for_files stat -c '%a %n'; $go version; declare -f; } | sha256sum; }
+
+# hash_times also changes if a file is edited and then changed back.
+hash_times() { for_files stat -c '%.Y %n' | sha256sum; }
+
+describe_commit() {
+	echo "commit $(git rev-parse --short HEAD)$(git --no-optional-locks status --porcelain | sed -n '1c\ with uncommitted changes')"
+}
+
+# suite NAME COMMAND... runs a group, unless the group has passed on the same code.
+suite() { run_unless_passed ':!docs :(exclude,glob)*.md :!examples/README.md' "$@"; }
+
+# suite_with_docs NAME COMMAND... is for a suite that also depends on the documentation.
+suite_with_docs() { run_unless_passed . "$@"; }
+
+run_unless_passed() {
+	local name=$2 pass=$passes/$(file_name "$2") paths times contents commit
+	read -r -a paths <<<"$1"
+	shift
+	is_chosen "$name" || return 0
+	[ -n "$passes" ] || { group "$@"; return; }
+	times=$(hash_times) contents=$(hash_contents) commit=$(describe_commit)
+	if [ "$(head -n 1 "$pass" 2>/dev/null)" = "$contents" ]; then
+		touch "$logs/matched"
+		skip_group "$name" "unchanged since it passed on $(tail -n 1 "$pass"); FORCE=1 runs it again"
+		return
+	fi
+	rm -f "$pass"
+	group "$@" || return
+	if [ "$(hash_times)" = "$times" ]; then
+		printf '%s\n' "$contents" "$commit" >"$pass"
+	else
+		echo "Files changed while \"$name\" ran, so it will run again next time."
+	fi
+}
