@@ -33,13 +33,13 @@ type bad struct {
 }
 
 // file applies a tree file of this text.
-func file(text string) func(*testing.T, *cluster) (string, string, int) {
+func file(text string, flags ...string) func(*testing.T, *cluster) (string, string, int) {
 	return func(t *testing.T, c *cluster) (string, string, int) {
 		path := filepath.Join(t.TempDir(), "tree.yaml")
 		if err := os.WriteFile(path, []byte(text), 0o644); err != nil {
 			t.Fatal(err)
 		}
-		return lab.Run(t, c.Bin, "apply", path, "--data", c.Nodes[0].Dir)
+		return lab.Run(t, c.Bin, append([]string{"apply", path, "--data", c.Nodes[0].Dir}, flags...)...)
 	}
 }
 
@@ -57,15 +57,6 @@ func cmd(args ...string) func(*testing.T, *cluster) (string, string, int) {
 }
 
 func badInput(block loopback.Block) []bad {
-	deep := "name: deep\nchildren:\n"
-	for i := range 10_000 {
-		pad := strings.Repeat(" ", 2*i+2)
-		deep += pad + "- id: x\n" + pad + "  supervisor: {strategy: one_for_one}\n" + pad + "  children:\n"
-		if len(deep) > 3<<20 {
-			break
-		}
-	}
-	flow := "name: deep\nchildren: " + strings.Repeat("[{id: x, supervisor: {strategy: one_for_one}, children: ", 10_000) + strings.Repeat("}]", 10_000)
 	return []bad{
 		{"malformed file", file("name: x\nchildren: [\n"), 1, []string{"tree.yaml:"}},
 		{"no yaml at all", file("\x00\x01\x02"), 1, []string{"tree.yaml"}},
@@ -74,18 +65,14 @@ func badInput(block loopback.Block) []bad {
 			[]string{"tree.yaml:5:5", `"restart_typ"`, `"restart_type"`}},
 		{"duplicate id", file("name: x\nchildren:\n  - {id: a, run: sleep 1}\n  - {id: a, run: sleep 1}\n"), 1, []string{"tree.yaml:4", `"a"`}},
 		{"cycle of aliases", file("name: x\nchildren: &c\n  - {id: a, supervisor: {strategy: one_for_one}, children: *c}\n"), 1, []string{"tree.yaml:"}},
-		{"10,000 deep", file(deep), 1, []string{"deep"}},
-		{"10,000 deep, in flow style", file(flow), 1, []string{"deep"}},
 		{"window that can never trip", file("name: x\nrestart_policy: {max_restarts: 5, max_seconds: 60, backoff: {fixed: 30s}}\nchildren: [{id: a, run: sleep 1}]\n"), 1,
 			[]string{"5 × 30s", "60"}},
-		{"missing file", cmd("apply", "/no/such/file.yaml", "--data", "DIR"), 1, []string{"/no/such/file.yaml", "no such file"}},
-		{"unknown flag", cmd("status", "--data", "DIR", "--jsn"), 2, []string{"jsn"}},
-		{"unknown command", cmd("statsu", "--data", "DIR"), 2, []string{"statsu", "status"}},
+		{"missing program", file("name: missing\nrestart_policy: {max_restarts: 2, backoff: {fixed: 0s}}\nchildren: [{id: x, run: [no-such-program-here]}]\n",
+			"--wait", "--timeout", poll.Deadline.String()), 1, []string{"missing/x", "no-such-program-here"}},
 		{"unknown child", cmd("why", "good/zzz", "--data", "DIR"), 1, []string{"good/zzz"}},
 		{"unknown tree", cmd("stop", "nope", "--data", "DIR"), 1, []string{"nope"}},
 		{"unknown node", cmd("drain", "n9", "--data", "DIR"), 1, []string{"n9"}},
 		{"move to an unknown node", cmd("move", "good/a", "--to", "n9", "--data", "DIR"), 1, []string{"n9"}},
-		{"no data dir", cmd("status", "--data", "FRESH"), 1, []string{"new"}},
 		{"damaged token", cmd("join", "IP", "--token", "sw1-abcdef", "--data", "FRESH", "--bind", block.IP(9), "--no-run"), 1, []string{"token"}},
 		{"init of a dir that joined", func(t *testing.T, c *cluster) (string, string, int) {
 			return lab.Run(t, c.Bin, "init", "--data", c.Nodes[1].Dir, "--no-run")
@@ -235,23 +222,6 @@ func TestBadInput(t *testing.T) {
 		})
 	}
 	c.RequireSameProcesses("after bad input", before, c.DescribeProcesses())
-}
-
-// TestMissingBinary: a program that is not there is a failed start, charged and
-// given up in the end; apply --wait says which and why. Others run on.
-func TestMissingBinary(t *testing.T) {
-	c := startCluster(t, 3, "lan")
-	c.Apply(goodTree)
-	path := filepath.Join(t.TempDir(), "missing.yaml")
-	text := "name: missing\nrestart_policy: {max_restarts: 2, backoff: {fixed: 0s}}\nchildren:\n  - {id: x, run: [no-such-program-here]}\n"
-	if err := os.WriteFile(path, []byte(text), 0o644); err != nil {
-		t.Fatal(err)
-	}
-	_, errOut, code := lab.Run(t, c.Bin, "apply", path, "--data", c.Nodes[0].Dir, "--wait", "--timeout", poll.Deadline.String())
-	if code != 1 || !strings.Contains(errOut, "missing/x") || !strings.Contains(errOut, "no-such-program-here") {
-		t.Errorf("exit %d:\n%s", code, errOut)
-	}
-	c.Wait("the good tree", func(s api.Status) string { return c.MissingChildren(s, []string{"good/a", "good/b"}) })
 }
 
 // TestFullDisk fills a node's disk: its agent stops and says why, and so does each

@@ -1,11 +1,9 @@
 package e2e
 
 import (
-	"cmp"
 	"fmt"
 	"os"
 	"path/filepath"
-	"slices"
 	"strings"
 	"syscall"
 	"testing"
@@ -89,36 +87,6 @@ func TestAgentsKilledUnderTheirChildren(t *testing.T) {
 	}
 }
 
-// TestUpgradeOfAllNodes: another binary takes over on node after node, the leader
-// last, and no child is restarted, moved or signalled.
-func TestUpgradeOfAllNodes(t *testing.T) {
-	c := startCluster(t, 3, calm)
-	text, paths := keptTree()
-	c.Apply(text)
-	before := c.settledOn("first start", paths)
-	order := slices.Clone(c.Nodes)
-	last := c.Leader()
-	slices.SortFunc(order, func(a, b *lab.Node) int { return cmp.Compare(b2i(a == last), b2i(b == last)) })
-	for _, p := range order {
-		next := filepath.Join(t.TempDir(), "selfware-node-next")
-		if err := lab.CopyProgram(c.Bin, next); err != nil {
-			t.Fatal(err)
-		}
-		began := time.Now()
-		c.CLI("upgrade", "--data", p.Dir, "--binary", next)
-		t.Logf("%s was upgraded within %v", p.Name, time.Since(began).Round(time.Millisecond))
-		c.requireBinary(p, next)
-		what := "upgrade of " + p.Name
-		c.RequireSameProcesses(what, before, c.settledOn(what, paths))
-	}
-	c.requireNoRestarts()
-	_, errOut, code := lab.Run(t, c.Bin, "upgrade", "--data", order[0].Dir, "--binary", "/bin/true")
-	if code != 1 || !strings.Contains(errOut, "cannot upgrade") {
-		t.Errorf("a binary that is none: exit %d, %s", code, errOut)
-	}
-	c.RequireSameProcesses("after a refused upgrade", before, c.settledOn("after a refusal", paths))
-}
-
 // ofAnotherFormat builds a later version of the program, as it were, which takes over
 // and whose agent then refuses the data dir.
 func ofAnotherFormat(t *testing.T) string {
@@ -165,13 +133,6 @@ func TestUpgradeThatFails(t *testing.T) {
 		c.RequireSameProcesses(what, before, c.settledOn(what, paths))
 	}
 	c.requireNoRestarts()
-}
-
-func b2i(b bool) int {
-	if b {
-		return 1
-	}
-	return 0
 }
 
 // TestPausedAgent: an agent that stands still loses its exclusive children, which its

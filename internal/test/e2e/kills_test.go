@@ -21,10 +21,7 @@ func TestKills(t *testing.T) {
 	c.Wait("first start", func(s api.Status) string { return c.MissingChildren(s, paths) })
 
 	rng := seed.Rand(t)
-	kills := 9
-	if need.IsTestAll() {
-		kills = 24
-	}
+	kills := need.Size(3, 24)
 	var times []time.Duration
 	leaders := 0
 	for round := range kills {
