@@ -71,24 +71,34 @@ build() {
 
 real_time_packages() { real_test -p 3 -parallel 4 "$@"; }
 
-# skipped_under_race prints the package and the name of each test that the group "race detector, processes"
-# has skipped, wholly or in part.
-skipped_under_race() {
-	sed -n -E 's|.*"Action":"skip","Package":"([^"]+)","Test":"([^"/]+).*|\1 \2|p' "$logs/race-detector--processes.json" | sort -u
+# skips_repeats reports whether a test that has run under the race detector is left out of the other groups.
+skips_repeats() { has_c_compiler && [ -z "$only" ] && ! is_test_all; }
+
+# skipped_in GROUP prints the package and the name of each test that a group has skipped, wholly or in part.
+# It leaves out cluster and gossip, whose tests all run in exact_test.
+skipped_in() {
+	sed -n -E 's|.*"Action":"skip","Package":"([^"]+)","Test":"([^"/]+).*|\1 \2|p' "$logs/$(file_name "$1").json" |
+		grep -v -E '/(cluster|gossip) ' | sort -u
 }
 
-# rest_after_race runs only the tests of skipped_under_race. The other tests of those packages have run.
+# rest_after_race GROUP runs only the tests that a group has skipped under the race detector.
 rest_after_race() {
 	local skipped
-	skipped=$(skipped_under_race)
+	skipped=$(skipped_in "$1")
 	real_time_packages -run "^($(cut -d ' ' -f 2 <<<"$skipped" | paste -s -d '|'))\$" $(cut -d ' ' -f 1 <<<"$skipped" | uniq)
 }
+
+# other_packages_with_locks lists the packages of the group "race detector, others". The tests of simulate have
+# no goroutines, and those of supervisor and fsm have few.
+other_packages_with_locks() { packages_with_locks | grep -v -E "$real_time|^\./(simulate|supervisor|fsm)$"; }
 
 # These packages only compute. With one thread, they waste no time on waking another. The properties of
 # package supervisor try 300 cases only in "make test-all".
 other_packages() {
 	local packages
-	packages="$(product_packages | grep -v -E "$real_time|^\./(cluster|gossip)$") ./internal/test/compat/frozen/..."
+	packages=$(product_packages | grep -v -E "$real_time|^\./(cluster|gossip)$")
+	if skips_repeats; then packages=$(grep -v -x -F "$(other_packages_with_locks)" <<<"$packages"); fi
+	packages+=' ./internal/test/compat/frozen/...'
 	if is_test_all; then
 		go_test $packages
 	else
@@ -117,14 +127,13 @@ has_docker() { timeout 10 docker info >/dev/null 2>&1; }
 # build them again from Docker's cache, and report any error. Only "make test-all" compiles inside Docker.
 build_images() { timeout 10m scripts/build-base-images.sh && is_test_all && timeout 10m docker build -q .; }
 
-# A test that has run under the race detector runs again without it only in "make test-all".
 process_groups() {
 	local all with_locks
 	all=$(product_packages | grep -E "$real_time")
 	with_locks=$(packages_with_locks | grep -E "$real_time")
 	if has_c_compiler; then group 'race detector, processes' race -p 3 $with_locks; fi
-	if has_c_compiler && [ -z "$only" ] && ! is_test_all; then
-		group 'packages with processes, long' rest_after_race
+	if skips_repeats; then
+		group 'packages with processes, long' rest_after_race 'race detector, processes'
 		group 'packages with processes, others' real_time_packages $(grep -v -x -F "$with_locks" <<<"$all")
 	else
 		group 'packages with processes' real_time_packages $all
@@ -152,12 +161,14 @@ lower_priority() {
 computing_groups() {
 	lower_priority
 	group 'lint' make --no-print-directory lint-source
+	hidden=skipped group 'seeded bugs still apply' go_test -short ./internal/test/bug
 	group 'other packages' other_packages
 	group 'package cluster' exact_test cluster
 	group 'package gossip' exact_test gossip
 	if has_c_compiler; then
-		group 'race detector, others' race $(packages_with_locks | grep -v -E "$real_time|^\./(supervisor|fsm)$")
-		# The other tests of these two packages have no goroutines.
+		group 'race detector, others' race $(other_packages_with_locks)
+		if skips_repeats; then group 'other packages, long' rest_after_race 'race detector, others'; fi
+		# The other tests of supervisor and fsm have no goroutines.
 		group 'race detector, library' race -run 'Local|Component|Example' ./supervisor
 		group 'race detector, state machine' race -run "$(tests_with_goroutines fsm)" ./fsm
 	else
@@ -167,6 +178,10 @@ computing_groups() {
 
 searching_groups() {
 	lower_priority
+	if ! is_test_all && [ -z "${SELFWARE_DAYS-}" ]; then
+		export SELFWARE_DAYS=0
+		skip_group 'simulation of whole days' 'needs make test-all'
+	fi
 	group 'simulation' scripts/test-simulation.sh
 	group 'exploration' explore
 	group 'model of leases' cached_test ./internal/test/leasemodel

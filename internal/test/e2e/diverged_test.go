@@ -8,24 +8,16 @@ import (
 	"strings"
 	"sync"
 	"testing"
-	"time"
 
 	"github.com/selfware/selfware/api"
 	"github.com/selfware/selfware/internal/test/bug"
 	"github.com/selfware/selfware/internal/test/lab"
 	"github.com/selfware/selfware/internal/test/need"
-	"github.com/selfware/selfware/internal/test/patch"
 )
 
-// crashingTree returns a tree whose children crash all the time. Replicas are compared after 2,048 log
-// entries, and so many crashes keep a core busy for seconds. So outside make test-all the crashes are
-// slower, and the nodes compare their replicas after fewer entries: see buildWithBugs.
-func crashingTree() string {
-	return fmt.Sprintf(crashingTreeFormat, need.Size(100*time.Millisecond, 0))
-}
-
-const crashingTreeFormat = `name: crashing
-restart_policy: {max_restarts: 10000, max_seconds: 1200, backoff: {fixed: %v}}
+// crashingTree has children that crash all the time, because replicas are compared only after 2,048 log entries.
+const crashingTree = `name: crashing
+restart_policy: {max_restarts: 10000, max_seconds: 1200, backoff: {fixed: 0s}}
 children:
   - {id: x, run: [sh, -c, "exit 7"], env: MARK}
   - {id: y, run: [sh, -c, "exit 7"], env: MARK}
@@ -57,7 +49,7 @@ func TestDivergedReplicaIsCopied(t *testing.T) {
 	c.settledWithAllVoters()
 	c.Apply(steadyTree)
 	before := c.steady()
-	c.Submit(crashingTree()) // it never settles
+	c.Submit(crashingTree) // it never settles
 
 	said := c.differs(odd, "")
 	if !strings.Contains(said, "trees[crashing].nodes[crashing/") || !strings.Contains(said, ".window: ") {
@@ -105,7 +97,7 @@ func TestNoMajorityIsEndedByHand(t *testing.T) {
 			c.Kill(p)
 		}
 	}
-	c.Submit(crashingTree())
+	c.Submit(crashingTree)
 	c.Wait("nothing to be decided", func(s api.Status) string {
 		if s.Cluster.Undecided == "" {
 			return "it is"
@@ -172,6 +164,7 @@ func (c *cluster) sameHash() string {
 func withBugs(t *testing.T) string {
 	t.Helper()
 	need.NotShort(t)
+	need.TestAll(t) // the build compiles most of the product again
 	bin, err := buildWithBugs()
 	if err != nil {
 		t.Fatal(err)
@@ -184,11 +177,7 @@ var buildWithBugs = sync.OnceValues(func() (string, error) {
 	if err := os.Mkdir(dir, 0o755); err != nil {
 		return "", err
 	}
-	var sooner []patch.Patch
-	if !need.IsTestAll() {
-		sooner = append(sooner, patch.In("cluster/checksum.go", "checksumEvery = 2048\n", "checksumEvery = 256\n"))
-	}
-	overlay, err := bug.Overlay(lab.Root(), dir, sooner...)
+	overlay, err := bug.Overlay(lab.Root(), dir)
 	if err != nil {
 		return "", err
 	}

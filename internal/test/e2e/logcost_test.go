@@ -26,6 +26,7 @@ children:
 // TestCostOfARestartOnDisk: a crash costs each voter two transactions of raft-boltdb, as strace counts them.
 // Each has two syncs and a few pages. The median leaves out what else the cluster writes now and then.
 func TestCostOfARestartOnDisk(t *testing.T) {
+	need.TestAll(t)
 	need.Root(t) // an agent lets nobody else trace it
 	need.Program(t, "strace")
 	c := startCluster(t, 3, "wan")
