@@ -98,9 +98,10 @@ bin/tools/gotestsum: FORCE
 
 # Every suite that has not yet passed on these files, or with FORCE=1 every suite; as root on Debian.
 # ONLY chooses suites by a part of their names.
+FORCE ?=
 .PHONY: test-all
 test-all:
-	@GO=$(GO) scripts/test-all.sh $(if $(ONLY),'$(ONLY)')
+	@GO=$(GO) FORCE=$(FORCE) scripts/test-all.sh $(if $(ONLY),'$(ONLY)')
 
 test-deps:
 	@scripts/test-deps.sh
