@@ -9,8 +9,8 @@ import (
 	"testing"
 )
 
-// TestLimitsNameTheirTests: every row of docs/reference/limits.md names a package and tests in
-// it that exist.
+// TestLimitsNameTheirTests: every row of docs/internals/limits.md names a package and tests in it that
+// exist, and its rows without figures are exactly the limits of docs/reference/limits.md.
 func TestLimitsNameTheirTests(t *testing.T) {
 	root := moduleRoot(t)
 	src, err := load(root)
@@ -25,32 +25,70 @@ func TestLimitsNameTheirTests(t *testing.T) {
 			}
 		}
 	}
-	text, err := os.ReadFile(filepath.Join(root, "docs", "reference", "limits.md"))
+	untested := make(map[string]bool)
+	for _, row := range readLimitRows(t, filepath.Join(root, "docs", "reference", "limits.md")) {
+		if row.section != "What one cluster carries" { // a summary of other rows
+			untested[row.name()] = true
+		}
+	}
+	for _, row := range readLimitRows(t, filepath.Join(root, "docs", "internals", "limits.md")) {
+		if len(row.cells) == 2 && !untested[row.name()] {
+			t.Errorf("docs/reference/limits.md has no row %q", row.name())
+		}
+		delete(untested, row.name())
+		row.checkTestsExist(t, tests)
+	}
+	for name := range untested {
+		t.Errorf("docs/internals/limits.md names no test for %q", name)
+	}
+}
+
+// limitRow is a row of a table of limits, with the heading above the table.
+type limitRow struct {
+	section string
+	cells   []string
+}
+
+func (r limitRow) name() string { return r.section + ": " + r.cells[0] }
+
+func readLimitRows(t *testing.T, file string) (rows []limitRow) {
+	t.Helper()
+	text, err := os.ReadFile(file)
 	if err != nil {
 		t.Fatal(err)
 	}
-	rows, name := 0, regexp.MustCompile("`([a-z/-]+)`|(Test[A-Za-z0-9]+)")
-	for _, line := range strings.Split(string(text), "\n") {
-		cells := strings.Split(line, "|")
-		if len(cells) != 6 || strings.HasPrefix(line, "|---") || strings.HasPrefix(line, "| what |") {
-			continue
+	section := ""
+	for line := range strings.SplitSeq(string(text), "\n") {
+		if heading, ok := strings.CutPrefix(line, "## "); ok {
+			section = heading
 		}
-		rows++
-		folder, found := "", 0
-		for _, m := range name.FindAllStringSubmatch(cells[4], -1) {
-			if m[1] != "" {
-				folder = m[1]
-				continue
-			}
-			if found++; !tests[folder+" "+m[2]] {
-				t.Errorf("package %s has no %s: %s", folder, m[2], line)
-			}
-		}
-		if found == 0 {
-			t.Errorf("no test: %s", line)
+		if strings.HasPrefix(line, "| ") && !strings.HasPrefix(line, "| what |") {
+			rows = append(rows, limitRow{section, strings.Split(strings.Trim(line, "| "), " | ")})
 		}
 	}
-	if rows < 40 {
-		t.Errorf("%d rows", rows)
+	if len(rows) < 40 {
+		t.Errorf("%s has only %d rows", file, len(rows))
+	}
+	return rows
+}
+
+var packageOrTestName = regexp.MustCompile("`([a-z/-]+)`|(Test[A-Za-z0-9]+)")
+
+// checkTestsExist checks the last cell of the row, in which each package is followed by its tests.
+func (r limitRow) checkTestsExist(t *testing.T, tests map[string]bool) {
+	t.Helper()
+	folder, found := "", 0
+	for _, m := range packageOrTestName.FindAllStringSubmatch(r.cells[len(r.cells)-1], -1) {
+		if m[1] != "" {
+			folder = m[1]
+			continue
+		}
+		found++
+		if !tests[folder+" "+m[2]] {
+			t.Errorf("%s: package %s has no %s", r.name(), folder, m[2])
+		}
+	}
+	if found == 0 {
+		t.Errorf("%s: the row names no test", r.name())
 	}
 }
