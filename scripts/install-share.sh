@@ -54,5 +54,6 @@ copy deploy/grafana selfware/grafana
 copy docs doc/selfware/docs
 ln -sfn ../../selfware/examples "$share/doc/selfware/examples"
 put doc/selfware/README.md <README.md
+put doc/selfware/CHANGELOG.md <CHANGELOG.md
 put doc/selfware/copyright <LICENSE
 licences | gzip -9n | put doc/selfware/third-party-notices.gz
