@@ -24,7 +24,6 @@ type served struct {
 }
 
 type operation struct {
-	OperationID          string `json:"operationId"`
 	Summary, Description string
 	Role                 string `json:"x-role"`
 	Tags                 []string
@@ -90,16 +89,15 @@ func TestReferenceOfRoles(t *testing.T) {
 	if err := json.Unmarshal([]byte(read(t, get(t, "GET", newWorld(t, 1).nodes[0].web.URL+"/openapi.json", ""))), &doc); err != nil {
 		t.Fatal(err)
 	}
-	routes := make(map[string][]string)
-	for _, operations := range doc.Paths {
+	unlisted := make(map[string]string) // a route of each role
+	for at, operations := range doc.Paths {
 		for _, op := range operations {
-			routes[op.Role] = append(routes[op.Role], "`"+op.OperationID+"`")
+			unlisted[op.Role] = at
 		}
 	}
 	p := new(reference.Page)
 	p.Add("## Who may do what")
-	p.Add("Each route of the API names the role that its caller must have. Each role includes the rights of the roles listed above it. " +
-		"The [API reference](api.md) describes the operations.")
+	p.Add("Each role includes the rights of the roles above it. The [API reference](api.md) names the role of each route.")
 	var rows [][]string
 	for _, role := range []struct {
 		access.Role
@@ -110,13 +108,12 @@ func TestReferenceOfRoles(t *testing.T) {
 		{access.Operate, "Read logs and tree files, which may contain passwords. Start, stop, move, pause and connect to existing children."},
 		{access.Admin, "Apply and delete trees, add and remove nodes, and manage secrets and access."},
 	} {
-		list := slices.Sorted(slices.Values(routes[role.String()]))
-		rows = append(rows, []string{"`" + role.String() + "`", role.may, strings.Join(list, ", ")})
-		delete(routes, role.String())
+		rows = append(rows, []string{"`" + role.String() + "`", role.may})
+		delete(unlisted, role.String())
 	}
-	p.Table([]string{"Role", "May", "Operations"}, rows)
-	if len(routes) > 0 {
-		t.Errorf("routes without a role: %v", routes)
+	p.Table([]string{"Role", "May"}, rows)
+	if len(unlisted) > 0 {
+		t.Errorf("routes without a role: %v", unlisted)
 	}
 	p.CheckSection(t, "../docs/reference/security.md")
 }
