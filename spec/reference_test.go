@@ -26,7 +26,8 @@ children:
 
 // TestReference: docs/reference/tree-file.md lists every key.
 func TestReference(t *testing.T) {
-	p := reference.New("Tree file", "This page lists every key of a tree file, the file that you pass to `selfware-node apply`. "+
+	p := keyPage{describedIn: make(map[string]string)}
+	p.Page = reference.New("Tree file", "This page lists every key of a tree file, the file that you pass to `selfware-node apply`. "+
 		"`selfware-node schema` prints the same information as a JSON Schema for editors.")
 	p.Add("```yaml\n" + exampleFile + "```")
 	if _, err := Parse("example.yaml", []byte(exampleFile)); err != nil {
@@ -84,19 +85,41 @@ func TestReference(t *testing.T) {
 	p.Check(t, "../docs/reference/tree-file.md")
 }
 
-func inner[T any](p *reference.Page, t table[T]) { section(p, "### "+t.name, t.doc, t.entries) }
+// keyPage is a page that prints each long description once.
+type keyPage struct {
+	*reference.Page
+	describedIn map[string]string // the heading under which each description was printed first
+}
+
+// maxRepeatedWords is the length up to which a description is easier to read again than to look up.
+const maxRepeatedWords = 10
+
+// describe returns the Markdown for a description under a heading, or a link to where it stands already.
+func (p keyPage) describe(heading, doc string) string {
+	first, repeated := p.describedIn[doc]
+	if !repeated {
+		p.describedIn[doc] = heading
+	}
+	if !repeated || len(strings.Fields(doc)) <= maxRepeatedWords {
+		return reference.Prose(doc)
+	}
+	return "As in [" + first + "](#" + strings.ToLower(strings.ReplaceAll(first, " ", "-")) + ")."
+}
+
+func inner[T any](p keyPage, t table[T]) { section(p, "### "+t.name, t.doc, t.entries) }
 
 // section lists keys. What the text above them says is not repeated in each row.
-func section[T any](p *reference.Page, title, text string, entries []entry[T]) {
+func section[T any](p keyPage, title, text string, entries []entry[T]) {
 	p.Add(title + "\n\n" + reference.Prose(text))
+	heading := strings.TrimLeft(title, "# ")
 	var rows [][]string
 	var restart, others []string
 	for _, e := range entries {
 		doc := strings.TrimSuffix(e.doc, exitsDoc)
-		if e.doc == updateDoc || e.doc == policyDoc {
+		if e.doc == updateDoc || e.doc == policyDoc || e.doc == resourcesTable.doc { // the section of the map has all of it
 			doc = doc[:strings.Index(doc, ". ")+1]
 		}
-		rows = append(rows, []string{"`" + e.name + "`", valueOf(e), usualOf(e), reference.Prose(doc)})
+		rows = append(rows, []string{"`" + e.name + "`", valueOf(e), usualOf(e), p.describe(heading, doc)})
 		if e.restarts {
 			restart = append(restart, "`"+e.name+"`")
 		} else {

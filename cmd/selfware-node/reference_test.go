@@ -1,6 +1,7 @@
 package main
 
 import (
+	"maps"
 	"os"
 	"regexp"
 	"slices"
@@ -20,15 +21,22 @@ func TestCommandReference(t *testing.T) {
 	app := newApp(nil)
 	p := reference.New("Command line", "This page lists every command of `selfware-node` with its flags and examples. `selfware-node COMMAND --help` prints the same text.")
 	p.Add("Flags can come before or after the arguments, as `--name VALUE` or `--name=VALUE`. Everything after `--` is an argument. Arguments in `[ ]` are optional.")
+	var index [][]string
+	flags := flagIndex{commands: make(map[flagRow][]string)}
 	for _, group := range commandGroups {
-		var rows [][]string
+		var links []string
 		forEachLeafCommand(app, group, func(name string, c *cli.Command) {
-			rows = append(rows, []string{"[`" + name + "`](#" + strings.ReplaceAll(name, " ", "-") + ")", reference.Prose(reference.Sentence(c.Usage))})
+			links = append(links, linkToCommand(name))
+			flags.add(name, c)
 		})
-		p.Table([]string{group.title, ""}, rows)
+		index = append(index, []string{group.title, strings.Join(links, ", ")})
 	}
-	p.Add("## Global flags\n\nThese flags select the node that a command talks to. Without them, a command uses the node on this machine, or else your last login.")
-	flagTable(p, app.VisibleFlags())
+	p.Table([]string{"Task", "Commands"}, index)
+	p.Add("## Global flags\n\nThese flags select [the node that a command talks to](nodes.md#which-node-a-command-talks-to). " +
+		"Without them, a command uses the node on this machine, or else your last login.")
+	addFlagTable(p, flagRowsOf(app.VisibleFlags()))
+	p.Add("## Common flags\n\nEach command says which of these flags it accepts.")
+	addFlagTable(p, flags.common)
 	p.Add("## Exit codes")
 	var codes [][]string
 	for _, c := range reference.Items(t, "main.go") {
@@ -38,12 +46,16 @@ func TestCommandReference(t *testing.T) {
 	}
 	p.Table([]string{"Code", "Meaning"}, codes)
 	for _, group := range commandGroups {
-		forEachLeafCommand(app, group, func(name string, c *cli.Command) { addCommandSection(p, name, c) })
+		forEachLeafCommand(app, group, func(name string, c *cli.Command) { addCommandSection(p, name, c, flags) })
 	}
 	p.Check(t, "../../docs/reference/cli.md")
 }
 
-func addCommandSection(p *reference.Page, name string, c *cli.Command) {
+func linkToCommand(name string) string {
+	return "[`" + name + "`](#" + strings.ReplaceAll(name, " ", "-") + ")"
+}
+
+func addCommandSection(p *reference.Page, name string, c *cli.Command, flags flagIndex) {
 	p.Add("## " + name + "\n\n" + reference.Prose(reference.Sentence(c.Usage)))
 	usage := programName + " " + name
 	if len(c.VisibleFlags()) > 0 {
@@ -53,8 +65,54 @@ func addCommandSection(p *reference.Page, name string, c *cli.Command) {
 	if c.Description != "" {
 		p.Add(description(c.Description))
 	}
-	flagTable(p, c.VisibleFlags())
-	p.Add("Examples:\n\n```\n" + formatExamples(examplesOf(name, c), "") + "```")
+	flags.addFlagsOfCommand(p, name, flagRowsOf(c.VisibleFlags()))
+	p.Add("Examples:\n\n```\n" + formatExamples(commandExamples[name], "") + "```")
+}
+
+const (
+	// minCommandsOfCommonFlag is how many commands must have the same flag for it to be a common flag.
+	minCommandsOfCommonFlag = 4
+	// minBorrowedFlags is how many flags a command must share with an earlier command to refer to it.
+	minBorrowedFlags = 3
+)
+
+// flagIndex knows which commands have the same flags, so that the page describes those flags once.
+type flagIndex struct {
+	commands map[flagRow][]string // in the order of the page
+	common   []flagRow
+}
+
+func (x *flagIndex) add(name string, c *cli.Command) {
+	for _, row := range flagRowsOf(c.VisibleFlags()) {
+		x.commands[row] = append(x.commands[row], name)
+		if len(x.commands[row]) == minCommandsOfCommonFlag {
+			x.common = append(x.common, row)
+		}
+	}
+}
+
+// addFlagsOfCommand describes the flags of a command, but only names those that are described above it.
+func (x *flagIndex) addFlagsOfCommand(p *reference.Page, name string, rows []flagRow) {
+	var common []string
+	byFirstCommand := make(map[string][]string)
+	for _, row := range rows {
+		if slices.Contains(x.common, row) {
+			common = append(common, row.name)
+		} else {
+			first := x.commands[row][0]
+			byFirstCommand[first] = append(byFirstCommand[first], row.name)
+		}
+	}
+	maps.DeleteFunc(byFirstCommand, func(first string, names []string) bool { return first == name || len(names) < minBorrowedFlags })
+	addFlagTable(p, slices.DeleteFunc(rows, func(row flagRow) bool {
+		return slices.Contains(x.common, row) || byFirstCommand[x.commands[row][0]] != nil
+	}))
+	for _, first := range slices.Sorted(maps.Keys(byFirstCommand)) {
+		p.Add("Flags as for " + linkToCommand(first) + ": " + strings.Join(byFirstCommand[first], ", ") + ".")
+	}
+	if len(common) > 0 {
+		p.Add("[Common flags](#common-flags): " + strings.Join(common, ", ") + ".")
+	}
 }
 
 // forEachLeafCommand visits the commands and subcommands of a group that do something themselves.
@@ -85,15 +143,25 @@ var (
 	variableText = regexp.MustCompile(` \[(\$\w+)\]`)
 )
 
-func flagTable(p *reference.Page, flags []cli.Flag) {
-	var rows [][]string
+// flagRow is a flag in Markdown: its first name, and the cells of its row in a table.
+type flagRow struct{ name, spellings, usual, meaning string }
+
+func addFlagTable(p *reference.Page, rows []flagRow) {
+	var cells [][]string
+	for _, row := range rows {
+		cells = append(cells, []string{row.spellings, row.usual, row.meaning})
+	}
+	p.Table([]string{"Flag", "Default", "Meaning"}, cells)
+}
+
+func flagRowsOf(flags []cli.Flag) (rows []flagRow) {
 	for _, flag := range flags {
 		f := flag.(cli.DocGenerationFlag)
 		var names []string
 		for _, n := range flag.Names() {
 			names = append(names, "`"+flagWithDashes(n)+"`")
 		}
-		text, usual := f.GetUsage(), ""
+		name, text, usual := names[0], f.GetUsage(), ""
 		if f.TakesValue() {
 			names[0] = strings.TrimSuffix(names[0], "`") + " " + inBackquotes.FindStringSubmatch(text)[1] + "`"
 			usual = usualOf(f)
@@ -104,9 +172,9 @@ func flagTable(p *reference.Page, flags []cli.Flag) {
 				text = strings.Replace(text, m[0], "", 1)
 			}
 		}
-		rows = append(rows, []string{strings.Join(names, ", "), reference.Prose(usual), reference.Prose(reference.Sentence(text))})
+		rows = append(rows, flagRow{name, strings.Join(names, ", "), reference.Prose(usual), reference.Prose(reference.Sentence(text))})
 	}
-	p.Table([]string{"Flag", "Default", "Meaning"}, rows)
+	return rows
 }
 
 // usualOf is the default of a flag, with 1h for 1h0m0s.
