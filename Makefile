@@ -171,11 +171,15 @@ lint: lint-source
 	$(GO_OFFLINE) run $(GOVULNCHECK) -db $(VULNDB) ./...
 	$(GO) test -count=1 -run Vulnerabilities ./internal/test/lint
 
-# Lint without govulncheck, which has no cache and finds nothing real without VULNDB.
+FOR_MACOS = CGO_ENABLED=0 GOOS=darwin $(GO)
+
+# Lint without govulncheck, which has no cache and finds nothing real without VULNDB. The client for macOS is
+# vetted file by file, because its tests need Linux.
 .PHONY: lint-source
 lint-source:
 	@unformatted=$$(gofmt -l .); if [ -n "$$unformatted" ]; then printf 'not formatted by gofmt:\n%s\n' "$$unformatted"; exit 1; fi
 	$(GO) vet ./...
+	$(FOR_MACOS) vet $$($(FOR_MACOS) list -f '{{range .GoFiles}}{{$$.Dir}}/{{.}} {{end}}' ./cmd/selfware-node)
 	@$(DOWNLOAD) $(STATICCHECK)
 	$(GO_OFFLINE) run $(STATICCHECK) ./...
 	$(GO) test -count=1 -skip Vulnerabilities ./internal/test/lint
@@ -295,7 +299,7 @@ dist:
 
 .PHONY: release test-packages
 
-# deb, rpm, tar.gz, SBOM and SHA256SUMS in dist/VERSION. ARCHES is amd64, arm64 or, if empty, both.
+# deb, rpm, tar.gz, the macOS client, SBOMs and SHA256SUMS in dist/VERSION. ARCHES is amd64, arm64 or, if empty, both.
 release:
 	GO=$(GO) VERSION='$(VERSION)' ARCHES='$(ARCHES)' scripts/release.sh
 

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
-# Makes deb, rpm, tar.gz and SBOM for each architecture, and SHA256SUMS. The same commit and the same
-# versions of Go, dpkg and rpm give the same bytes, in any folder and at any time.
+# Makes deb, rpm, tar.gz and the client for macOS for each architecture, with SBOMs and SHA256SUMS. The same
+# commit and the same versions of Go, dpkg and rpm give the same bytes, in any folder and at any time.
 #
 #   scripts/release.sh [FOLDER]     (dist/VERSION); it must be empty or missing
 #
@@ -35,8 +35,16 @@ version_of_commit() {
 # settle gives all files of a folder the time of the release.
 settle() { find "$1" -exec touch -h -d "@$SOURCE_DATE_EPOCH" {} +; }
 
-make_tar() {
-	tar -C "$work/root" --format=gnu --sort=name --owner=0 --group=0 --numeric-owner -c etc usr | gzip -n >"$name.tar.gz"
+# pack FOLDER NAME... prints a tar.gz.
+pack() { tar -C "$1" --format=gnu --sort=name --owner=0 --group=0 --numeric-owner -c "${@:2}" | gzip -n; }
+
+make_macos_client() {
+	local root=$work/macos-$arch name=$work/out/selfware-macos_${number}_$arch
+	GOOS=darwin GOARCH=$arch make -s build GO="$go" BIN="$root/selfware-node" VERSION="$version"
+	install -m 644 -t "$root" "$work"/root/usr/share/doc/selfware/{copyright,third-party-notices.gz}
+	settle "$root"
+	pack "$root" copyright selfware-node third-party-notices.gz >"$name.tar.gz"
+	$go run ./internal/dist sbom "$root/selfware-node" "$version" >"$name.cdx.json"
 }
 
 make_deb() {
@@ -87,9 +95,10 @@ for arch in $arches; do
 	install -m 755 "$work/$arch" "$work/root/usr/bin/selfware-node"
 	$go run ./internal/dist sbom "$work/$arch" "$version" >"$name.cdx.json"
 	settle "$work/root"
-	make_tar
+	pack "$work/root" etc usr >"$name.tar.gz"
 	make_deb
 	make_rpm
+	make_macos_client
 done
 (cd "$work/out" && sha256sum selfware* >SHA256SUMS)
 mkdir -p "$out"

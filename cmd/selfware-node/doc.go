@@ -17,6 +17,9 @@
 //     node that has a terminal, unless nohup started it; other nodes ignore SIGHUP. See signalHandler.
 //   - If the node cannot be reached, the error says where it was expected and how to start it.
 //
+// On macOS, or with the build tag clientonly, the binary is only a client. client_only.go then replaces the
+// files local_*.go and the commands in node_roles.go, which need a node on this machine.
+//
 // Subpackages: show prints the answers of the API; knock checks that a cluster can be joined before a
 // data dir is written; dev runs several nodes as processes; recovery and replay read the data dirs of
 // stopped nodes.

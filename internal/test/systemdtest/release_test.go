@@ -57,7 +57,8 @@ func needRelease(t *testing.T) {
 func complete(prefix string) string {
 	return "cd " + prefix + `/share && ls ../bin/selfware-node man/man1/selfware-node.1.gz man/man5/selfware-tree.5.gz \
 		bash-completion/completions/selfware-node zsh/*/_selfware-node fish/vendor_completions.d/selfware-node.fish \
-		selfware/examples/many.yaml selfware/prometheus/selfware.rules.yaml selfware/grafana/selfware.json doc/selfware/docs/guides/install.md`
+		selfware/examples/many.yaml selfware/prometheus/selfware.rules.yaml selfware/grafana/selfware.json doc/selfware/docs/guides/install.md \
+		doc/selfware/CHANGELOG.md`
 }
 
 func contains(t *testing.T, text string, wants ...string) {
@@ -79,10 +80,16 @@ func TestReleaseIsReproducible(t *testing.T) {
 
 func TestReleaseArchive(t *testing.T) {
 	needRelease(t)
-	host(t, "mkdir $work/tar && tar -xf $new/*.tar.gz -C $work/tar && "+complete("$work/tar/usr"))
+	host(t, "mkdir $work/tar && tar -xf $new/selfware_*.tar.gz -C $work/tar && "+complete("$work/tar/usr"))
 	host(t, "test $($work/tar/usr/bin/selfware-node version) = "+final)
 	host(t, "for page in $work/tar/usr/share/man/man*/*; do mandoc -T lint $page; done")
-	contains(t, host(t, "jq -r '.components[].purl' $new/*.cdx.json"), "pkg:golang/github.com/hashicorp/raft@v", "pkg:golang/stdlib@1.")
+	contains(t, host(t, "jq -r '.components[].purl' $new/selfware_*.cdx.json"), "pkg:golang/github.com/hashicorp/raft@v", "pkg:golang/stdlib@1.")
+}
+
+func TestReleaseMacOSClient(t *testing.T) {
+	needRelease(t)
+	host(t, "mkdir $work/macos && tar -xf $new/selfware-macos_*.tar.gz -C $work/macos && ls $work/macos/copyright")
+	contains(t, host(t, "go version -m $work/macos/selfware-node"), "GOOS=darwin", "GOARCH="+runtime.GOARCH)
 }
 
 func TestReleaseLintian(t *testing.T) {
@@ -137,7 +144,7 @@ func TestReleaseImage(t *testing.T) {
 	contains(t, m.do("head -n 1 /etc/ssl/certs/ca-certificates.crt"), "BEGIN CERTIFICATE") // for notifications over https
 	contains(t, m.do("selfware-node bundle - | tar -xzO --wildcards '*/log.txt'"), `msg="child started"`)
 	if strings.Contains(m.do("selfware-node version --json"), `"`+runtime.Version()+`"`) {
-		contains(t, m.do("sha256sum </usr/local/bin/selfware-node"), run("tar -xOf $new/*.tar.gz usr/bin/selfware-node | sha256sum"))
+		contains(t, m.do("sha256sum </usr/local/bin/selfware-node"), run("tar -xOf $new/selfware_*.tar.gz usr/bin/selfware-node | sha256sum"))
 		t.Log("the binary is compared with that of the release")
 	}
 	run("docker stop $name && docker rm $name && " + start)
