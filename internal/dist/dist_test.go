@@ -10,11 +10,10 @@ import (
 
 func TestManPage(t *testing.T) {
 	for markdown, want := range map[string]string{
-		"## init\n\nFirst.\n\nSecond.":   ".SH INIT\n\\&First.\n.PP\n\\&Second.\n",
-		".yaml, a\\b and µs":             `\&.yaml, a\eb and \[u00B5]s`,
-		"see [`--bind`](#x), a *run*":    `see \fB\-\-bind\fR, a \fIrun\fR`,
-		"```yaml\n# no heading\n```":     ".EX\n\\&# no heading\n.EE\n",
-		"| Nodes |  |\n|---|\n| a | b |": ".SS Nodes\n.TP\n\\&a\n\\&b\n",
+		"## init\n\nFirst.\n\nSecond.": ".SH INIT\n\\&First.\n.PP\n\\&Second.\n",
+		".yaml, a\\b and µs":           `\&.yaml, a\eb and \[u00B5]s`,
+		"see [`--bind`](#x), a *run*":  `see \fB\-\-bind\fR, a \fIrun\fR`,
+		"```yaml\n# no heading\n```":   ".EX\n\\&# no heading\n.EE\n",
 		"| Key | Value | Default | Meaning |\n|---|\n| k | a \\| b |  | Text. |": ".TP\n\\&k\n\\&Text.\n.br\n\\&Value: a | b\n.SH",
 	} {
 		if got := renderManPage(manTitle{"selfware-tree", "5", "2026-01-01", "trees"}, markdown); !strings.Contains(got, want) {

@@ -83,9 +83,6 @@ func (r *roffWriter) startParagraphIfNeeded() {
 func (r *roffWriter) writeTableRow(cells []string) {
 	if r.columns == nil {
 		r.columns = cells
-		if cells[len(cells)-1] == "" { // the first cell is a caption
-			r.addLines(".SS " + convertInlineMarkdown(cells[0]))
-		}
 		return
 	}
 	r.addLines(".TP", `\&`+convertInlineMarkdown(cells[0]))

@@ -54,8 +54,8 @@ func Seeded() (names []string, err error) {
 }
 
 // Overlay writes the module's files with the bugs in them into dir, and gives the file for go
-// build -overlay. It also applies the further patches.
-func Overlay(module, dir string, further ...patch.Patch) (string, error) {
+// build -overlay.
+func Overlay(module, dir string) (string, error) {
 	var patches []patch.Patch
 	err := read(func(diff string) error {
 		some, err := patch.Parse(diff)
@@ -74,7 +74,7 @@ func Overlay(module, dir string, further ...patch.Patch) (string, error) {
 		}
 		switches[path.Join(folder, "seeded.go")] = fmt.Sprintf(switchSource, name)
 	}
-	return patch.Write(module, dir, append(patches, further...), switches)
+	return patch.Write(module, dir, patches, switches)
 }
 
 // LinkerFlags returns the -ldflags that switch a bug on in a build with the Overlay. A node does not pass Variable on to its
