@@ -153,5 +153,5 @@
 // internal/test/otp compares the behaviour with OTP's own supervisor.erl; docs/internals/otp.md lists the
 // differences. Package internal/test/explore visits every state of small trees and their nodes. Random
 // trees of goroutines run in testing/synctest, and are checked against the orders of a second Tree.
-// docs/guides/go-library.md has a comparison with suture.
+// docs/reference/go-library.md has a comparison with suture.
 package supervisor

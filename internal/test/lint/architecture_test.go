@@ -12,6 +12,8 @@ import (
 var (
 	span = regexp.MustCompile("`([^`]+)`")
 	name = regexp.MustCompile(`^(?:\w+\.)?([A-Za-z]\w*)$`)
+	// topFolder matches the folder of a file at the top of the module, or directly below internal.
+	topFolder = regexp.MustCompile(`^(internal/)?[^/]+`)
 )
 
 // TestArchitectureNames: a file that docs/architecture.md names is there, and declares what
@@ -78,4 +80,26 @@ func declares(d ast.Decl) (ids []*ast.Ident) {
 		}
 	}
 	return ids
+}
+
+// TestMapNamesEveryFolder checks the map in CONTRIBUTING.md against the folders that have Go files.
+func TestMapNamesEveryFolder(t *testing.T) {
+	root := moduleRoot(t)
+	src, err := load(root)
+	if err != nil {
+		t.Fatal(err)
+	}
+	text, err := os.ReadFile(filepath.Join(root, "CONTRIBUTING.md"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	folders := make(map[string]bool)
+	for _, s := range src.sources {
+		folders[topFolder.FindString(s.path)] = true
+	}
+	for folder := range folders {
+		if !strings.Contains(string(text), "`"+folder+"`") {
+			t.Errorf("the map in CONTRIBUTING.md lacks the folder %s", folder)
+		}
+	}
 }
