@@ -14,9 +14,9 @@
 //     may be longer if its comment says "flat: why".
 //   - documents: each package has a doc.go, each exported name a comment, no
 //     comment leaves work for later, and no test sleeps real time.
-//   - style: the header of an if or switch does no work, few functions are named
-//     by one word, two central structs stay small, and property tests have a
-//     fixed seed.
+//   - style: the header of an if or switch does no work, a condition has at most
+//     five terms, few functions are named by one word, two central structs stay
+//     small, and property tests have a fixed seed.
 //
 // # Guarantees
 //

@@ -31,6 +31,7 @@ func TestModule(t *testing.T) {
 		{"Sleeps", checkSleeps},
 		{"Seeds", checkSeeds},
 		{"Headers", checkHeaders},
+		{"Conditions", checkConditions},
 		{"OneWordNames", checkOneWordNames},
 		{"FieldCounts", checkFieldCounts},
 	}

@@ -11,6 +11,9 @@ import (
 // maxOneWordPercent limits the share of unexported functions whose name is a single word.
 const maxOneWordPercent = 25
 
+// maxTerms limits the terms that one expression joins with && and ||.
+const maxTerms = 5
+
 // maxFields limits the direct fields of structs that tend to collect the state of every feature.
 var maxFields = map[string]int{"runner.proc": 20, "cluster.leader": 28}
 
@@ -58,6 +61,48 @@ func hasErrorName(e ast.Expr) bool {
 	}
 	id, ok := e.(*ast.Ident)
 	return ok && (id.Name == "err" || id.Name == "errno" || strings.HasSuffix(id.Name, "Err"))
+}
+
+// checkConditions finds boolean expressions with too many terms.
+func checkConditions(t *tree) []finding {
+	var found []finding
+	for _, s := range t.productFiles() {
+		var inspect func(ast.Node) bool
+		inspect = func(n ast.Node) bool {
+			e, ok := n.(ast.Expr)
+			if !ok {
+				return true
+			}
+			terms := splitTerms(e)
+			if len(terms) == 1 {
+				return true
+			}
+			if len(terms) > maxTerms {
+				found = append(found, s.found(e.Pos(), "the condition has %d terms, %d at most: name its parts", len(terms), maxTerms))
+			}
+			for _, term := range terms { // a call's argument is a condition of its own
+				ast.Inspect(term, inspect)
+			}
+			return false
+		}
+		ast.Inspect(s.file, inspect)
+	}
+	return found
+}
+
+// splitTerms returns the operands of && and || in e, also those inside parentheses and negations.
+func splitTerms(e ast.Expr) []ast.Expr {
+	switch e := ast.Unparen(e).(type) {
+	case *ast.UnaryExpr:
+		if e.Op == token.NOT {
+			return splitTerms(e.X)
+		}
+	case *ast.BinaryExpr:
+		if e.Op == token.LAND || e.Op == token.LOR {
+			return append(splitTerms(e.X), splitTerms(e.Y)...)
+		}
+	}
+	return []ast.Expr{e}
 }
 
 // checkOneWordNames measures how many unexported functions are named by a single word.

@@ -14,6 +14,17 @@ func TestHeaders(t *testing.T) {
 	})
 }
 
+func TestConditions(t *testing.T) {
+	run(t, checkConditions, []sample{
+		{"api/a.go", "var x = a && b && c || d && e", ""},
+		{"api/a.go", "var x = a && b && c || d && e && f", "has 6 terms"},
+		{"api/a.go", "var x = a && !(b || (c && d) || e || f || g)", "has 7 terms"},
+		{"api/a.go", "var x = a && b && c && f(d || e || g)", ""},
+		{"api/a.go", "var x = a && f(b || c || d || e || g || h)", "has 6 terms"},
+		{"api/a_test.go", "var x = a && b && c && d && e && f", ""},
+	})
+}
+
 func TestOneWordNames(t *testing.T) {
 	run(t, checkOneWordNames, []sample{
 		{"api/a.go", "func cut() {}\nfunc readA() {}\nfunc readB() {}\nfunc readC() {}\nfunc main() {}", ""},
