@@ -8,6 +8,8 @@ import (
 	"net/netip"
 	"strings"
 	"time"
+
+	"github.com/selfware/selfware/internal/textutil"
 )
 
 // Role is a level of access. Each role includes the rights of all lower roles.
@@ -112,7 +114,7 @@ func (g *Grant) Validate() error {
 
 func isValidName(name string) bool {
 	return name != "" && len(name) <= maxNameLength && !strings.ContainsFunc(name, func(r rune) bool {
-		return !(r >= 'a' && r <= 'z' || r >= 'A' && r <= 'Z' || r >= '0' && r <= '9' || strings.ContainsRune("-_.@", r))
+		return !textutil.IsAlphanumeric(r) && !strings.ContainsRune("-_.@", r)
 	})
 }
 

@@ -62,8 +62,8 @@ func (l *leader) nextChecksum() []fsm.Command {
 	own, _ := m.Sum()
 	doubt := m.Odd() != nil || m.Split() > 0
 	due := l.isChecksumDue(own, doubt)
-	if !due && (own.Index == 0 || l.liveness.roster != nil && !doubt || !doubt && m.Agreed() >= own.Index && !l.hasNewMismatch(own)) {
-		return nil // the reports of all nodes are counted once a tick, not after each entry
+	if !due && !l.needsHashTally(own, doubt) {
+		return nil
 	}
 	cmd := fsm.Command{Type: fsm.TypeChecksum}
 	if own.Index > 0 {
@@ -89,14 +89,32 @@ func (l *leader) nextChecksum() []fsm.Command {
 	return []fsm.Command{cmd}
 }
 
+// needsHashTally reports whether the reported hashes must be counted although no checksum is due.
+func (l *leader) needsHashTally(own link.Sum, doubt bool) bool {
+	switch {
+	case own.Index == 0:
+		return false
+	case doubt:
+		return true
+	case l.liveness.roster != nil:
+		return false // the reports of all nodes are counted once a tick, not after each entry
+	}
+	return l.n.rep.m.Agreed() < own.Index || l.hasNewMismatch(own)
+}
+
 // isChecksumDue reports whether it is time to compare hashes, regardless of the last result. Checksums
 // continue while the leader is halted, so that voters that were away can still form a majority.
 func (l *leader) isChecksumDue(own link.Sum, doubt bool) bool {
 	index := appliedIndexOf(l.n.rep.m)
 	changed := index - min(own.Index, index)
 	extra := l.replicas.extraChecksums
-	return changed >= cmp.Or(l.n.cfg.ChecksumEvery, checksumEvery) || extra == 2 || extra == 1 && l.allHashesReported(own) ||
-		(changed > 0 || doubt) && time.Since(l.replicas.lastChecksum) >= checksumAfter
+	switch {
+	case changed >= cmp.Or(l.n.cfg.ChecksumEvery, checksumEvery):
+		return true
+	case extra == 2 || extra == 1 && l.allHashesReported(own):
+		return true
+	}
+	return (changed > 0 || doubt) && time.Since(l.replicas.lastChecksum) >= checksumAfter
 }
 
 // hasNewMismatch reports whether a node has reported a different hash for the same entry and does not

@@ -11,6 +11,8 @@ import (
 	"strings"
 
 	"github.com/hashicorp/memberlist"
+
+	"github.com/selfware/selfware/internal/textutil"
 )
 
 // Config holds the settings for New. NodeID, BootID, ClusterID, Key and BindAddr are required.
@@ -74,7 +76,7 @@ func (c Config) Validate() error {
 // ids in a gossip name, and no '/', at which memberlist splits names.
 func isValidID(s string) bool {
 	return s != "" && len(s) <= 64 && strings.IndexFunc(s, func(r rune) bool {
-		return !(r == '-' || r == '_' || '0' <= r && r <= '9' || 'a' <= r && r <= 'z' || 'A' <= r && r <= 'Z')
+		return !textutil.IsAlphanumeric(r) && r != '-' && r != '_'
 	}) < 0
 }
 

@@ -95,9 +95,10 @@ func (k *Keeper) reapChild(c *proc) {
 	if c.RuntimeRuns && k.takeOverProgram(c) {
 		return
 	}
+	isStopping := c.StopSig != 0 || c.Killed
 	// If a daemon fails before it is named as the main process, its status is more useful than the 0 of
 	// its starter.
-	unnamed := c.Follows && c.MainEnded && c.status == 0 && c.left != "" && c.StopSig == 0 && !c.Killed
+	unnamed := c.Follows && c.MainEnded && c.status == 0 && c.left != "" && !isStopping
 	next, main := l.nextProcessToAwait(c)
 	status, ok := reapAndGetStatus(c.pid)
 	if !ok {

@@ -56,7 +56,8 @@ func (r Receiver) Validate() error {
 
 func parseURL(text string) (*url.URL, error) {
 	u, err := url.Parse(text)
-	if err != nil || u.Scheme != "http" && u.Scheme != "https" || u.Hostname() == "" || len(text) > maxURLLength || strings.Contains(text, " ") {
+	isWebURL := err == nil && (u.Scheme == "http" || u.Scheme == "https") && u.Hostname() != ""
+	if !isWebURL || len(text) > maxURLLength || strings.Contains(text, " ") {
 		return nil, fmt.Errorf("it must begin with http:// or https:// and a host, and have no spaces and at most %d bytes", maxURLLength)
 	}
 	if port, err := strconv.ParseUint(u.Port(), 10, 16); u.Port() != "" && (err != nil || port == 0) {

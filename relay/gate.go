@@ -208,7 +208,10 @@ func (r *relay) newFlowIfAllowed(q question) (*flow, tree.Port) {
 	}
 	f := &flow{netns: x.Netns, path: q.Path, fence: x.Fence, run: x, isUDP: q.Network == "udp", isDirect: q.Direct}
 	i := x.findPort(q)
-	if i < 0 || q.Published && x.listensOnlyOnIPv6(x.Ports[i]) || f.needsLease() && (!r.holdsLease() || x.Fence.Compare(q.Floor) < 0) {
+	if i < 0 || q.Published && x.listensOnlyOnIPv6(x.Ports[i]) {
+		return nil, tree.Port{}
+	}
+	if f.needsLease() && (!r.holdsLease() || x.Fence.Compare(q.Floor) < 0) {
 		return nil, tree.Port{}
 	}
 	if !q.Check {
@@ -252,7 +255,8 @@ func (r *relay) connectLocalOnce(q question) *flow {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	f.server = server
-	if err != nil || f.run.drained || f.isUDP && !f.run.Shut && !f.run.accepts(q) || r.runs[q.Path] != f.run {
+	isRunGone := f.run.drained || r.runs[q.Path] != f.run
+	if err != nil || isRunGone || f.isUDP && !f.run.Shut && !f.run.accepts(q) {
 		f.cut()
 		r.removeFlow(f)
 		return nil

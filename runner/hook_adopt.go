@@ -133,7 +133,8 @@ func (r *Runner) resumeHooks(p *proc) (done bool) {
 	if h == nil {
 		return false
 	}
-	held := p.pid == 0 || h.ExitEnv != nil || p.stop.signalledAt == 0 && (p.stop.requested || !p.hasReached(phaseStarted) && h.hasBegun(afterStart))
+	awaitsAfterStart := !p.hasReached(phaseStarted) && h.hasBegun(afterStart)
+	held := p.pid == 0 || h.ExitEnv != nil || p.stop.signalledAt == 0 && (p.stop.requested || awaitsAfterStart)
 	switch {
 	case h.command != nil:
 		r.startHookTimer(p)

@@ -57,12 +57,20 @@ func specForChecks(s *Spec) *Spec {
 		Key: s.Key, Name: s.Name, Probe: s.Probe, Readiness: s.Readiness, Liveness: s.Liveness, MinUptime: s.MinUptime, Exclusive: s.Exclusive,
 		ProxyPorts: s.ProxyPorts, Container: s.Container.ForCommand(s.Key, true),
 	}
-	if s.Probe != nil && len(s.Probe.Exec) > 0 || s.Readiness != nil && len(s.Readiness.Exec) > 0 || s.Liveness != nil && len(s.Liveness.Exec) > 0 {
+	if s.hasExecCheck() {
 		p.Env, p.EnvFile, p.Dir, p.User, p.Group, p.Sandbox = s.Env, s.EnvFile, s.Dir, s.User, s.Group, s.Sandbox
 		p.MoreEnvFiles, p.ComposeEnv, p.EnvInherit = s.MoreEnvFiles, s.ComposeEnv, s.EnvInherit
 		p.Secrets.Env, p.Folders = s.Secrets.Env, s.Folders
 	}
 	return p
+}
+
+// hasExecCheck reports whether one of the health checks of s runs a command.
+func (s *Spec) hasExecCheck() bool {
+	startup := s.Probe != nil && len(s.Probe.Exec) > 0
+	readiness := s.Readiness != nil && len(s.Readiness.Exec) > 0
+	liveness := s.Liveness != nil && len(s.Liveness.Exec) > 0
+	return startup || readiness || liveness
 }
 
 // withoutStartupProbe returns the part of a result of specForChecks that is still needed once the
@@ -131,7 +139,7 @@ func (p *proc) fillHealthStatus(to *Process) {
 // setHealth records the health of p. If p is unhealthy with a severity above Warning, it is stopped as
 // by Stop. Under mu.
 func (r *Runner) setHealth(p *proc, found health.HealthStatus) {
-	if p.hasEnded() || p.stop.requested || p.notify.leaving || p.end.failure != "" {
+	if p.isStoppingOrEnded() || p.end.failure != "" {
 		return
 	}
 	p.health.liveness = found

@@ -34,7 +34,8 @@ const (
 
 // needsNotifySocket reports whether a process of s gets a NOTIFY_SOCKET.
 func (s *Spec) needsNotifySocket() bool {
-	return s.Notify || s.NotifySocket != "" || s.Probe != nil && s.Probe.Notify || s.Liveness != nil && s.Liveness.Heartbeat > 0
+	hasNotifyCheck := s.Probe != nil && s.Probe.Notify || s.Liveness != nil && s.Liveness.Heartbeat > 0
+	return s.Notify || s.NotifySocket != "" || hasNotifyCheck
 }
 
 // Variables in the environment of a child that has a NOTIFY_SOCKET. docs/reference/settings.md has
@@ -204,7 +205,7 @@ func (r *Runner) saveStatus(p *proc) {
 // handleStopping handles STOPPING=1, with which p announces its own exit. Its checks stop, and it is
 // killed if it is still running after its grace period. Under mu.
 func (r *Runner) handleStopping(p *proc, value string) {
-	if value != "1" || !p.hasReached(phaseStarted) && !p.notify.ready || p.stop.requested || p.notify.leaving || p.hasEnded() {
+	if value != "1" || !p.hasReached(phaseStarted) && !p.notify.ready || p.isStoppingOrEnded() {
 		return
 	}
 	r.log.Debug("child reports that it is about to exit", "key", p.key)

@@ -125,6 +125,9 @@ func (p *proc) hasReached(wanted phase) bool {
 
 func (p *proc) hasEnded() bool { return p.phase == phaseEnded }
 
+// isStoppingOrEnded reports whether p was asked to stop, has announced its own exit, or has ended. Under mu.
+func (p *proc) isStoppingOrEnded() bool { return p.hasEnded() || p.stop.requested || p.notify.leaving }
+
 // outputState says where the stdout and stderr of a proc go.
 type outputState struct {
 	config  *logs.Config

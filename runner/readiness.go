@@ -58,7 +58,7 @@ func (r *Runner) runReadinessChecks(ctx context.Context, p *proc, s *Spec) {
 func (r *Runner) setReadiness(p *proc, unreadyReason string) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	if p.hasEnded() || p.stop.requested || p.notify.leaving || p.end.failure != "" || p.hasReached(phaseUp) && unreadyReason == p.health.unready {
+	if p.isStoppingOrEnded() || p.end.failure != "" || p.hasReached(phaseUp) && unreadyReason == p.health.unready {
 		return
 	}
 	changed := (unreadyReason == "") != (p.health.unready == "")

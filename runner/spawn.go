@@ -105,8 +105,11 @@ func (r *Runner) beginForking(p *proc, l *launch, files *childFiles) (note []byt
 
 // isUpAtExec reports whether p is up as soon as it is forked. Under mu.
 func (p *proc) isUpAtExec() bool {
-	return p.start.minUptime == 0 && p.health.checks == nil && p.hooks == nil && !p.isProbeOrHook() && p.start.helperPipe < 0 &&
-		p.main.File == "" && p.start.spec.Resources == nil && !p.container.runtimeRuns
+	if p.isProbeOrHook() {
+		return false
+	}
+	waitsToBeUp := p.start.minUptime != 0 || p.health.checks != nil || p.hooks != nil || p.main.File != ""
+	return !waitsToBeUp && p.start.helperPipe < 0 && p.start.spec.Resources == nil && !p.container.runtimeRuns
 }
 
 // onSpawned handles the keeper's report that p was forked. If Stop or Kill was called during the fork,

@@ -110,7 +110,7 @@ func (r *Runner) endWatchdogTrial(p *proc) {
 // Silent to ask for a restart, and waits for the restart as long as for a heartbeat. It returns true if
 // it has done so, and the result of the check must be ignored. Under mu.
 func (r *Runner) retryWithoutWatchdogPID(p *proc, found health.HealthStatus) bool {
-	if found.Kind != health.KindUnhealthy || p.hasEnded() || p.stop.requested || p.notify.leaving {
+	if found.Kind != health.KindUnhealthy || p.isStoppingOrEnded() {
 		return false
 	}
 	if p.notify.watchdog == withoutOnTrial { // withholding did not help, and some libraries need the variable

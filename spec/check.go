@@ -163,7 +163,7 @@ func (c *checker) resolvePath(parent, name string) (path, fault string) {
 	}
 	first, rest, more := strings.Cut(name, "/")
 	for _, part := range strings.Split(name, "/") {
-		if !isValidID(part) {
+		if !tree.ValidID(part) {
 			return "", fmt.Sprintf("%q is not the path of a child", truncateText(name))
 		}
 	}

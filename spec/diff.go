@@ -226,7 +226,9 @@ func (d *differ) diffChild(path string, old, new *draft, by inherited) {
 // hasRollingUpdate reports whether d has its own update policy, so that its instances or children are
 // updated a few at a time.
 func (d *draft) hasRollingUpdate() bool {
-	return d.spec.Update != nil && d.hasInstances() || d.sup != nil && d.sup.Update != nil || d.pool != nil && d.pool.update != nil
+	rollsInstances := d.spec.Update != nil && d.hasInstances() || d.pool != nil && d.pool.update != nil
+	rollsChildren := d.sup != nil && d.sup.Update != nil
+	return rollsInstances || rollsChildren
 }
 
 // diffFields returns the keys whose values differ, and the names of those among them that restart a

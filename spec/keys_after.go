@@ -48,7 +48,7 @@ func (c *checker) checkAfterPaths(root *node, t *treeDraft) {
 
 func isValidPath(path string) bool {
 	for part := range strings.SplitSeq(path, "/") {
-		if !isValidID(part) {
+		if !tree.ValidID(part) {
 			return false
 		}
 	}

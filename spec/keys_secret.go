@@ -24,7 +24,7 @@ func secretEntries() []entry[draft] {
 			doc: "Files with secrets, and the name of the secret for each. The program finds them in the folder CREDENTIALS_DIRECTORY, as from systemd; only its user can read them. " +
 				"They are in memory (tmpfs), on no disk. Set them with `selfware-node secret set NAME`."},
 			dictKind("a map of files, such as {db: shop/db}", secretKind(), func(name string) string {
-				if !isValidID(name) {
+				if !tree.ValidID(name) {
 					return "\"" + truncateText(name) + "\" cannot be the name of the file"
 				}
 				return ""

@@ -6,6 +6,8 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+
+	"github.com/selfware/selfware/tree"
 )
 
 // textKind accepts any scalar that is not empty, and stores it as written.
@@ -39,7 +41,7 @@ func idKind() kind[string] {
 			"pattern": `^[A-Za-z0-9._-]+$`, "not": map[string]any{"enum": []any{".", ".."}}},
 		read: func(r *reader, n *node) (string, bool) {
 			s, ok := readText(r, n)
-			if ok && !isValidID(s) {
+			if ok && !tree.ValidID(s) {
 				r.addMustBeError(n, allowed, "")
 				return "", false
 			}
@@ -47,14 +49,6 @@ func idKind() kind[string] {
 		},
 		write: quoteYAML,
 	}
-}
-
-// isValidID applies the same rules as tree.Spec.Validate.
-func isValidID(id string) bool {
-	bad := strings.ContainsFunc(id, func(c rune) bool {
-		return (c < 'a' || c > 'z') && (c < 'A' || c > 'Z') && (c < '0' || c > '9') && c != '-' && c != '_' && c != '.'
-	})
-	return id != "" && len(id) <= 64 && id != "." && id != ".." && !bad
 }
 
 // enumKind accepts one of words.

@@ -22,7 +22,13 @@ import (
 // hasRestartedOrFailed compares two states of a dependency, and reports whether it has restarted or
 // failed in between.
 func hasRestartedOrFailed(now, before tree.Dependency) bool {
-	return now.Begun != 0 && now.Begun != before.Begun || now.Begun == before.Begun && now.Alone > before.Alone || now.Failed && !before.Failed
+	if now.Failed && !before.Failed {
+		return true
+	}
+	if now.Begun == before.Begun {
+		return now.Alone > before.Alone
+	}
+	return now.Begun != 0
 }
 
 // Dependency returns the state of a path in this tree, for a tree that comes after it.

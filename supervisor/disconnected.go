@@ -107,8 +107,17 @@ type tally struct {
 // than one_for_one need the siblings, an exclusive child needs the lease, and a shared restart limit
 // would have to be delegated to every node.
 func (n *node) mayDelegateRestarts() bool {
-	return n.isWorker() && n.job == nil && n.parent != nil && n.parent.strategy == tree.OneForOne && !n.parent.policy.Shared() && n.spec.RestartType != tree.Temporary &&
-		!n.exclusive && !n.life.Exclusive
+	return n.isRestartableWorker() && n.restartsIndependently() && !n.exclusive && !n.life.Exclusive
+}
+
+// isRestartableWorker reports whether n is a worker that may start more than once, unlike a job or a temporary worker.
+func (n *node) isRestartableWorker() bool {
+	return n.isWorker() && n.job == nil && n.spec.RestartType != tree.Temporary
+}
+
+// restartsIndependently reports whether n restarts without its siblings, and has a restart limit of its own.
+func (n *node) restartsIndependently() bool {
+	return n.parent != nil && n.parent.strategy == tree.OneForOne && !n.parent.policy.Shared()
 }
 
 // delegatedShare returns how many restarts are delegated to the node of n's life: at most half of those

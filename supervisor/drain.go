@@ -93,14 +93,13 @@ func (t *Tree) onEvict(in tree.Evict) error {
 // mayBeEvicted reports whether an Evict would have an effect on n, provided that n is not an each_node instance or its
 // node is being drained.
 func (n *node) mayBeEvicted() bool {
-	active := n.life.Phase == tree.PhaseStarting || n.life.Phase == tree.PhaseRunning
-	return n.isWorker() && n.job == nil && active && n.effectivePause() == nil && !n.waitsToMove()
+	return n.isWorker() && n.job == nil && n.life.isStartingOrRunning() && n.effectivePause() == nil && !n.waitsToMove()
 }
 
 // isEvictable reports whether n is a starting or running worker that another node could take over, and whose move is
 // not planned yet. It does not check for a pause.
 func (n *node) isEvictable() bool {
-	return n.isWorker() && n.home == "" && n.job == nil && (n.life.Phase == tree.PhaseStarting || n.life.Phase == tree.PhaseRunning) && !n.waitsToMove()
+	return n.isWorker() && n.home == "" && n.job == nil && n.life.isStartingOrRunning() && !n.waitsToMove()
 }
 
 // Evictable returns the workers on a node for which an Evict with CauseDrain would have an effect, in start order.

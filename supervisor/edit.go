@@ -171,7 +171,8 @@ func (e *edit) rebuildChildren(s *node, specs []tree.ChildSpec) []*node {
 	nodes := make([]*node, 0, len(specs))
 	e.t.eachChild(s, specs, func(path, home string, c *tree.ChildSpec) {
 		n := e.old[path]
-		if e.onlyInstancesChange() && n != nil && n.parent == s && n.isWorker() && n.nextSpec == nil && n.home == home {
+		samePlace := n != nil && n.parent == s && n.home == home
+		if e.onlyInstancesChange() && samePlace && n.isWorker() && n.nextSpec == nil {
 			n.spec = c
 		} else {
 			n = e.rebuildChild(s, path, home, c)
@@ -275,12 +276,17 @@ func (e *edit) noteChanges(n *node, c *tree.ChildSpec, exclusive bool, home stri
 		over = n.life.Then
 	}
 	revive := c.RestartType == tree.Permanent && (over == tree.PhaseFinished || over == tree.PhaseFailed) &&
-		(n.spec.RestartType != tree.Permanent || !equalJSON(n.spec.Exits, c.Exits) || !equalJSON(n.spec.OnExhausted, c.OnExhausted)) // without such a change, the rule or exit request that ended it still applies
+		!sameRestartRules(n.spec, c) // without such a change, the rule or exit request that ended it still applies
 	now := leaving || revive || moves || n == e.failed || slices.Contains(e.instancesToggled, n.parent)
 	n.home = home
 	if now || !fits || n.exclusive != exclusive || !e.t.sameProgram(n.spec.Program, c.Program) {
 		e.changed = append(e.changed, change{n: n, stay: fits, immediate: now, waited: waited, returns: leaving, previous: previous})
 	}
+}
+
+// sameRestartRules reports whether two specs agree on when a worker that has exited is restarted.
+func sameRestartRules(a, b *tree.ChildSpec) bool {
+	return a.RestartType == b.RestartType && equalJSON(a.Exits, b.Exits) && equalJSON(a.OnExhausted, b.OnExhausted)
 }
 
 // sameProgram reports whether a process that was started with the program before can keep running under

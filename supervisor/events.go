@@ -94,7 +94,7 @@ func (t *Tree) onStarted(n *node, ev tree.ChildEvent) error {
 // different environment at the next start. No sibling restarts, and the restart does not count. Jobs and
 // temporary workers may start only once, so they are left to their liveness check.
 func (t *Tree) onMissingHeartbeat(n *node, nodeUsable bool) error {
-	if n.life.Phase == tree.PhaseStopping || !nodeUsable || n.isUpdateBlocked() || t.startsBlocked || n.job != nil || n.spec.RestartType == tree.Temporary {
+	if n.life.Phase == tree.PhaseStopping || !nodeUsable || n.isUpdateBlocked() || t.startsBlocked || !n.isRestartableWorker() {
 		return tree.ErrStale
 	}
 	t.startNextLife(n, startOptions{stay: true, reason: string(tree.CauseUpdate)})

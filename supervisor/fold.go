@@ -61,15 +61,20 @@ func dropOneDecision(ds []tree.Decision) []tree.Decision {
 // isFirstFailure reports whether d added a restart to an empty window.
 func isFirstFailure(d tree.Decision) bool { return d.Before.Used == 0 && d.After.Used > 0 }
 
-// isRepeatOf reports whether d says the same as an earlier decision, and came soon after it. It ignores
-// the sentences of confirmed starts, which differ only in the pid.
+// isRepeatOf reports whether d says the same as an earlier decision, and came soon after it.
 func isRepeatOf(d, earlier *tree.Decision) bool {
 	within := foldWithin
 	if d.Cause.Kind == tree.CauseOOM { // restartAfterMachineOOM counts these decisions within one period
 		within = d.Before.Period
 	}
-	return d.Verdict == earlier.Verdict && d.FirstTime()-earlier.Time-earlier.Delay <= within &&
-		d.Cause == earlier.Cause && d.Node == earlier.Node && (d.Sentence == earlier.Sentence || d.Verdict == tree.VerdictUp)
+	return d.FirstTime()-earlier.Time-earlier.Delay <= within && saysSameAs(d, earlier)
+}
+
+// saysSameAs reports whether two decisions have the same content. It ignores the sentences of confirmed
+// starts, which differ only in the pid.
+func saysSameAs(d, earlier *tree.Decision) bool {
+	return d.Verdict == earlier.Verdict && d.Cause == earlier.Cause && d.Node == earlier.Node &&
+		(d.Sentence == earlier.Sentence || d.Verdict == tree.VerdictUp)
 }
 
 // mergeDecisions makes d stand for the earlier decision too.

@@ -79,6 +79,11 @@ func (l *life) mayHaveProcess() bool {
 // isActive reports whether a process of this life may exist and is not meant to stop.
 func (l *life) isActive() bool { return l.mayHaveProcess() && l.Phase != tree.PhaseStopping }
 
+// isStartingOrRunning reports whether the life is in one of those two phases, even if it has no process yet.
+func (l *life) isStartingOrRunning() bool {
+	return l.Phase == tree.PhaseStarting || l.Phase == tree.PhaseRunning
+}
+
 // isSettled reports whether the life is neither starting nor stopping, so that it stays as it is until
 // the next input. An each_node instance that waits for its node counts as settled.
 func (l *life) isSettled() bool {

@@ -296,7 +296,9 @@ func (t *Tree) onMove(in tree.Move) error {
 // canMoveTo reports whether the worker n can move to a node. "" means any node but its current one. A worker
 // with volumes moves only with an Evict.
 func (n *node) canMoveTo(to string) bool {
-	return n.home == "" && n.job == nil && !n.hasVolumes() && !n.life.isAtRest() && n.nearestPathPause() == nil && !(to != "" && n.life.Node == to)
+	isMovable := n.home == "" && n.job == nil && !n.hasVolumes()
+	isThereAlready := to != "" && n.life.Node == to
+	return isMovable && !isThereAlready && !n.life.isAtRest() && n.nearestPathPause() == nil
 }
 
 // moveWorker moves a worker to a node. "" means any node but its current one.

@@ -161,7 +161,8 @@ func (p *schedule) putFailingOnTrial(w *rolloutGroup) (found bool) {
 		}
 		seen[s] = true
 		for _, n := range s.children {
-			if n.nextSpec == nil && n.watch == nil && n.shouldServe() && !n.life.isServing() && !t.isExtra(n) && !n.isUpdateBlocked() {
+			isUpdated := n.nextSpec == nil && n.watch == nil
+			if isUpdated && n.shouldServe() && !n.life.isServing() && !t.isExtra(n) && !n.isUpdateBlocked() {
 				found = true
 				p.add(func() { t.repeatTrial(n) })
 			}

@@ -177,15 +177,19 @@ func validatePorts(path string, c *ChildSpec) error {
 }
 
 func (p *Port) isValidFor(c *ChildSpec) bool {
+	if p.Each && c.EachNode {
+		return false
+	}
 	last := MaxPort
 	if p.Each {
 		last -= max(0, c.maxInstances(0)-1)
 	}
-	isListenValid := p.Inside == 0
+	isAddressValid := (p.IP == "" || ValidLoopback(p.IP)) && p.At > 0 && p.Publish >= 0 && max(p.At, p.Publish) <= last
+	isListenValid := p.Inside == 0 && p.Listen >= 0 && p.Listen <= MaxPort
 	if c.Program.HasOwnNetwork() {
 		isListenValid = p.Listen == 0 && p.Inside > 0 && p.Inside <= MaxPort
 	}
-	return isListenValid && ValidPortName(p.Name) && (p.IP == "" || ValidLoopback(p.IP)) && !(p.Each && c.EachNode) &&
-		p.At > 0 && min(p.Publish, p.Listen) >= 0 && max(p.At, p.Publish) <= last && p.Listen <= MaxPort && p.Hold >= 0 && p.Hold <= MaxHold &&
-		(p.Protocol == "" || !p.Proxy && (p.Protocol == ProtocolUDP || p.Protocol == ProtocolBoth))
+	isHoldValid := p.Hold >= 0 && p.Hold <= MaxHold
+	isProtocolValid := p.Protocol == "" || !p.Proxy && (p.Protocol == ProtocolUDP || p.Protocol == ProtocolBoth)
+	return ValidPortName(p.Name) && isAddressValid && isListenValid && isHoldValid && isProtocolValid
 }

@@ -92,5 +92,7 @@ func (c *ChildUsage) NoLongerReady() bool { return !c.ReadyUntil.IsZero() }
 // Notable reports whether the child is close to a limit, has a limit that is not enforced, fails its
 // readiness check, has a closed port, or waits for its files or volumes.
 func (c *ChildUsage) Notable() bool {
-	return c.NotEnforced != "" || c.Fullness() >= 0.8 || c.NoLongerReady() || c.NotReady != "" || c.ClosedPort != "" || c.Waiting != ""
+	hasLimitProblem := c.NotEnforced != "" || c.Fullness() >= 0.8
+	isUnready := c.NoLongerReady() || c.NotReady != ""
+	return hasLimitProblem || isUnready || c.ClosedPort != "" || c.Waiting != ""
 }

@@ -131,8 +131,11 @@ func (p *rebalancer) unevenSets(name string) (sets []instanceSet) {
 
 func mayMoveForBalance(instance supervisor.Inspected) bool {
 	spec := instance.Spec()
-	return instance.Worker() && !instance.Exclusive() && !spec.Stays && spec.Job == nil && len(spec.Program.Volumes) == 0 &&
-		spec.Placement.Mode != tree.Pack && len(spec.Placement.Nodes) == 0
+	if !instance.Worker() || instance.Exclusive() || spec.Job != nil {
+		return false
+	}
+	isPinned := spec.Stays || len(spec.Program.Volumes) > 0 || spec.Placement.Mode == tree.Pack || len(spec.Placement.Nodes) > 0
+	return !isPinned
 }
 
 // fewestOn returns the smallest number of instances that one of the nodes has.

@@ -105,22 +105,25 @@ func (e electorate) canRemoveVoter(healthy int) bool { return e.healthy-healthy 
 func (e electorate) retireVoter() (Change, bool) {
 	spare := e.voters > e.want && e.lasting >= e.want
 	for _, c := range e.cands {
-		if c.Voter && !c.Healthy && !c.Self && !c.Tried && spare && e.canRemoveVoter(0) {
+		if c.mayBeRetired() && !c.Healthy && spare && e.canRemoveVoter(0) {
 			return e.demoteOrRemove(c, "another voter has taken its place"), true
 		}
 	}
 	for _, c := range e.cands {
-		if c.Voter && c.Leaves && !c.Self && !c.Tried && e.canRemoveVoter(boolToInt(c.Healthy)) {
+		if c.mayBeRetired() && c.Leaves && e.canRemoveVoter(boolToInt(c.Healthy)) {
 			return e.demoteOrRemove(c, "it leaves"), true
 		}
 	}
 	for _, c := range slices.Backward(e.sortByMachineVotes(e.cands)) {
-		if c.Voter && !c.Self && !c.Tried && spare && e.canRemoveVoter(boolToInt(c.Healthy)) {
+		if c.mayBeRetired() && spare && e.canRemoveVoter(boolToInt(c.Healthy)) {
 			return e.demoteOrRemove(c, fmt.Sprintf("%d voters are enough", e.want)), true
 		}
 	}
 	return Change{}, false
 }
+
+// mayBeRetired reports whether c is a voter other than the leader, and no change has been tried for it yet.
+func (c Candidate) mayBeRetired() bool { return c.Voter && !c.Self && !c.Tried }
 
 // demoteOrRemove takes the vote from a server. It demotes the server if that should keep a copy of the
 // log, and removes it otherwise.

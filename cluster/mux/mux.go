@@ -58,7 +58,7 @@ func (c Config) Validate() error {
 	if c.Listener == nil {
 		err = errors.Join(err, errors.New("listener is missing"))
 	}
-	if c.HandshakeTimeout < 0 || c.MaxPending < 0 || c.MaxPerIP < 0 || c.Backlog < 0 || c.MaxPerPeer < 0 || c.MaxConns < 0 {
+	if c.HandshakeTimeout < 0 || min(c.MaxPending, c.MaxPerIP, c.Backlog, c.MaxPerPeer, c.MaxConns) < 0 {
 		err = errors.Join(err, errors.New("limits must not be negative"))
 	}
 	return err

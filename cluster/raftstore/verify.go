@@ -173,8 +173,9 @@ func (v *verifier) readMetaPages() (root uint64, err error) {
 		m := head[pageHead:]
 		h := fnv.New64a()
 		h.Write(m[:metaSize-8])
-		if native.Uint64(m[metaSize-8:]) != h.Sum64() || native.Uint32(m) != boltMagic || native.Uint32(m[4:]) != boltVersion ||
-			int(native.Uint32(m[8:])) != v.pageSize || native.Uint64(head[:]) != uint64(i) || native.Uint16(head[8:]) != flagMeta {
+		isMetaPage := native.Uint64(head[:]) == uint64(i) && native.Uint16(head[8:]) == flagMeta
+		isKnownFormat := native.Uint32(m) == boltMagic && native.Uint32(m[4:]) == boltVersion && int(native.Uint32(m[8:])) == v.pageSize
+		if !isMetaPage || !isKnownFormat || native.Uint64(m[metaSize-8:]) != h.Sum64() {
 			return 0, damagedError("the checksum of meta page %d is wrong", i)
 		}
 		txids[i] = native.Uint64(m[48:])

@@ -4,6 +4,19 @@ import "bytes"
 
 // IsUTF16 recognizes UTF-16 by its byte order mark, or by two leading ASCII characters.
 func IsUTF16(b []byte) bool {
-	return bytes.HasPrefix(b, []byte("\xff\xfe")) || bytes.HasPrefix(b, []byte("\xfe\xff")) ||
-		len(b) >= 4 && (b[0]|b[2] == 0 && min(b[1], b[3]) > 0 || b[1]|b[3] == 0 && min(b[0], b[2]) > 0)
+	if bytes.HasPrefix(b, []byte("\xff\xfe")) || bytes.HasPrefix(b, []byte("\xfe\xff")) {
+		return true
+	}
+	if len(b) < 4 {
+		return false
+	}
+	bigEndian := b[0]|b[2] == 0 && min(b[1], b[3]) > 0
+	littleEndian := b[1]|b[3] == 0 && min(b[0], b[2]) > 0
+	return bigEndian || littleEndian
+}
+
+// IsAlphanumeric reports whether r is an ASCII letter or digit.
+func IsAlphanumeric(r rune) bool {
+	isLetter := r >= 'a' && r <= 'z' || r >= 'A' && r <= 'Z'
+	return isLetter || r >= '0' && r <= '9'
 }

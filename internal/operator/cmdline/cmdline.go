@@ -3,6 +3,8 @@ package cmdline
 import (
 	"slices"
 	"strings"
+
+	"github.com/selfware/selfware/internal/textutil"
 )
 
 // Format returns the line that runs a command of selfware-node, such as "secret set", with arguments.
@@ -58,6 +60,5 @@ func Join(words []string) string {
 }
 
 func needsQuotes(r rune) bool {
-	plain := r >= 'a' && r <= 'z' || r >= 'A' && r <= 'Z' || r >= '0' && r <= '9' || strings.ContainsRune("-_./", r)
-	return !plain
+	return !textutil.IsAlphanumeric(r) && !strings.ContainsRune("-_./", r)
 }

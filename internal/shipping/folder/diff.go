@@ -38,7 +38,8 @@ func Diff(before, after *Manifest) Changes {
 }
 
 func equalExceptTime(a, b *Entry) bool {
-	return a.Kind == b.Kind && a.Mode == b.Mode && a.UID == b.UID && a.GID == b.GID && a.Size == b.Size &&
-		a.Target == b.Target && slices.Equal(a.Blocks, b.Blocks) &&
+	sameAccess := a.Mode == b.Mode && a.UID == b.UID && a.GID == b.GID
+	sameContent := a.Kind == b.Kind && a.Size == b.Size && a.Target == b.Target && slices.Equal(a.Blocks, b.Blocks)
+	return sameAccess && sameContent &&
 		slices.EqualFunc(a.Xattrs, b.Xattrs, func(x, y Xattr) bool { return x.Name == y.Name && bytes.Equal(x.Value, y.Value) })
 }

@@ -127,8 +127,12 @@ func (l *link) hasWork(a assignment) bool {
 	if l.id == l.t.c.cfg.NodeID && used != nil && time.Since(*used) < 2*resendInterval {
 		return true
 	}
-	return !a.plan.IsEmpty() || !l.sent.IsEmpty() || l.status.report == nil || !l.status.report.Empty ||
-		a.plan.CheckImages != l.status.accepted.CheckImages || l.status.hasImageLacks() || l.status.unusable
+	if !a.plan.IsEmpty() || !l.sent.IsEmpty() {
+		return true
+	}
+	isKnownEmpty := l.status.report != nil && l.status.report.Empty
+	needsImageCheck := a.plan.CheckImages != l.status.accepted.CheckImages || l.status.hasImageLacks()
+	return !isKnownEmpty || needsImageCheck || l.status.unusable
 }
 
 func (l *link) run() {

@@ -113,7 +113,8 @@ func (s *snapshot) isCurrent(f plan.Folder) bool {
 
 // givesSameFolderPlans reports whether two snapshots agree in all that Plan.Folders depends on.
 func (s *snapshot) givesSameFolderPlans(other *snapshot) bool {
-	return s.roster == other.roster && slices.Equal(s.voters, other.voters) && maps.Equal(s.keepers, other.keepers) &&
+	sameNodes := s.roster == other.roster && slices.Equal(s.voters, other.voters)
+	return sameNodes && maps.Equal(s.keepers, other.keepers) &&
 		maps.Equal(s.trees, other.trees) && maps.EqualFunc(s.staged, other.staged, maps.Equal) &&
 		maps.EqualFunc(s.stores, other.stores, (*status).givesSamePlans)
 }

@@ -109,6 +109,6 @@ func (s *status) givesSamePlans(other *status) bool {
 	if s.report == nil || other.report == nil {
 		return s.report == other.report && s.isUnreachable() == other.isUnreachable()
 	}
-	return s.arch() == other.arch() && s.report.Empty == other.report.Empty && s.isUnreachable() == other.isUnreachable() &&
-		maps.Equal(s.have, other.have) && maps.Equal(s.kept, other.kept) && maps.EqualFunc(s.readers, other.readers, slices.Equal)
+	sameState := s.arch() == other.arch() && s.report.Empty == other.report.Empty && s.isUnreachable() == other.isUnreachable()
+	return sameState && maps.Equal(s.have, other.have) && maps.Equal(s.kept, other.kept) && maps.EqualFunc(s.readers, other.readers, slices.Equal)
 }

@@ -26,8 +26,8 @@ type volumeState struct {
 func readVolumes(v fsm.View, previous *volumeState) *volumeState {
 	s := volumeState{volumes: v.Volumes(), transfers: v.Transfers(), removed: v.RemovedVolumes(), last: v.LastGeneration(), programs: movingPrograms(v)}
 	s.recordsMarks = v.Level() >= fsm.VolumeMarks.NeedsLevel().Level
-	if s.recordsMarks == previous.recordsMarks && isSameSlice(s.volumes, previous.volumes) && isSameSlice(s.transfers, previous.transfers) && isSameSlice(s.removed, previous.removed) &&
-		s.last == previous.last && maps.Equal(s.programs, previous.programs) {
+	sameLists := isSameSlice(s.volumes, previous.volumes) && isSameSlice(s.transfers, previous.transfers) && isSameSlice(s.removed, previous.removed)
+	if sameLists && s.recordsMarks == previous.recordsMarks && s.last == previous.last && maps.Equal(s.programs, previous.programs) {
 		return previous
 	}
 	return new(s)

@@ -56,7 +56,8 @@ func (f *fetchState) followPlan(before, after *plan.Wanted) {
 		f.interrupt() // the next attempt goes on with the normal priority
 	}
 	hasNewSource := slices.ContainsFunc(after.Sources, func(p plan.Peer) bool { return !slices.Contains(before.Sources, p) })
-	if before.Prefetch && !after.Prefetch || after.Urgent && !before.Urgent || hasNewSource && !isNoSpace(f.failure) {
+	hasHigherPriority := before.Prefetch && !after.Prefetch || after.Urgent && !before.Urgent
+	if hasHigherPriority || hasNewSource && !isNoSpace(f.failure) {
 		f.forgetFailures()
 	}
 }

@@ -8,6 +8,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/selfware/selfware/internal/textutil"
 	"github.com/selfware/selfware/internal/treefile/composeenv"
 )
 
@@ -110,7 +111,7 @@ func (s *scope) setProjectName(documents []*Value) {
 	}
 	s.project.Name = name
 	normalized := strings.Map(func(r rune) rune {
-		if r >= 'a' && r <= 'z' || r >= '0' && r <= '9' || r == '_' || r == '-' {
+		if textutil.IsAlphanumeric(r) || r == '_' || r == '-' {
 			return r
 		}
 		return -1

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/selfware/selfware/internal/textutil"
 	"github.com/selfware/selfware/tree"
 )
 
@@ -68,7 +69,8 @@ func replace(s string, valueOf func(name string) string) string {
 func LeadingName(s string) string {
 	for i := range len(s) {
 		c := s[i]
-		if c != '_' && (c < 'a' || c > 'z') && (c < 'A' || c > 'Z') && (c < '0' || c > '9' || i == 0) {
+		isLeadingDigit := i == 0 && c >= '0' && c <= '9'
+		if isLeadingDigit || c != '_' && !textutil.IsAlphanumeric(rune(c)) {
 			return s[:i]
 		}
 	}
