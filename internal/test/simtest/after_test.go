@@ -15,9 +15,9 @@ import (
 	"github.com/selfware/selfware/tree"
 )
 
-// link has a drawn tree come after another one of the plan that was drawn before, or some
-// path of it. It draws from a stream of its own, as replicate does.
-func (p *Plan) link(spec *tree.Spec) {
+// addDependency makes a drawn tree come after an earlier tree of the plan, or after a path in that tree. It
+// draws from a random stream of its own.
+func (p *Plan) addDependency(spec *tree.Spec) {
 	h := fnv.New64a()
 	h.Write([]byte("after " + spec.Name + strings.Join(workers(*spec), " ")))
 	r := chance{rand.New(rand.NewPCG(p.Seed, h.Sum64()))}
@@ -26,8 +26,8 @@ func (p *Plan) link(spec *tree.Spec) {
 			continue
 		}
 		paths := []string{t.Name, t.Name}
-		each(t, func(path string, _ *tree.ChildSpec) { paths = append(paths, path) })
-		spec.After = []string{one(r, paths...)}
+		eachChild(t, func(path string, _ *tree.ChildSpec) { paths = append(paths, path) })
+		spec.After = []string{oneOf(r, paths...)}
 	}
 }
 
@@ -43,7 +43,7 @@ func isUp(v fsm.View, path string) bool {
 		return false
 	}
 	up := true
-	each(t.Shape(), func(p string, c *tree.ChildSpec) {
+	eachChild(t.Shape(), func(p string, c *tree.ChildSpec) {
 		st, _ := t.Child(p)
 		switch {
 		case c.Program == nil || p != path && !strings.HasPrefix(p, path+"/"):
@@ -103,7 +103,7 @@ func (s *sim) afterAllAlong(l *simproc.Life) []string {
 		return nil
 	}
 	after := slices.Clone(spec.After)
-	for _, index := range s.client.edits(name) {
+	for _, index := range s.client.editIndexes(name) {
 		if index >= l.Epoch.Index() {
 			later, _ := s.client.specAt(name, index)
 			after = slices.DeleteFunc(after, func(path string) bool { return !slices.Contains(later.After, path) })
@@ -145,9 +145,9 @@ func (s *sim) endedBefore(path string, trees ...string) (compared int) {
 	return compared
 }
 
-// after gives a tree of two workers what it comes after.
-func after(name string, paths ...string) tree.Spec {
-	spec := flat(name, tree.RestForOne, 2)
+// dependentTree returns a tree of two workers that comes after the given paths.
+func dependentTree(name string, paths ...string) tree.Spec {
+	spec := flatTree(name, tree.RestForOne, 2)
 	spec.RestartPolicy.MaxRestarts, spec.After = 100, paths
 	return spec
 }
@@ -167,48 +167,48 @@ func (s *sim) everyEpoch() map[string]tree.Epoch {
 func TestTreesAfterTrees(t *testing.T) {
 	for seed := range uint64(4) {
 		bubble(t, options{seed: seed + 1, nodes: 3, profile: gossip.LAN, verbose: verbose(), snapshots: 10 * (seed % 2)}, func(s *sim) {
-			s.form()
-			s.apply(after("top", "mid"))
-			s.apply(after("mid", "base/c1"))
-			s.apply(after("base"))
-			s.rests(20 * time.Second)
+			s.formCluster()
+			s.apply(dependentTree("top", "mid"))
+			s.apply(dependentTree("mid", "base/c1"))
+			s.apply(dependentTree("base"))
+			s.waitUntilSettled(20 * time.Second)
 			r := chanceOf(seed)
 			for i := range 8 {
 				before := s.everyEpoch()
 				switch i % 4 {
 				case 0:
-					s.within(10*time.Second, "there is a life to kill", func() bool { return s.killOnce("base/c1") })
+					s.waitUntil(10*time.Second, "there is a life to kill", func() bool { return s.killOnce("base/c1") })
 				case 1:
-					if err := s.verb("move", "base/c1", ""); err != nil {
+					if err := s.runVerb("move", "base/c1", ""); err != nil {
 						s.failf("%v", err)
 					}
 				case 2:
-					s.within(10*time.Second, "there is a life to kill", func() bool { return s.killOnce("base/c1") })
+					s.waitUntil(10*time.Second, "there is a life to kill", func() bool { return s.killOnce("base/c1") })
 					time.Sleep(r.between(0, 100*time.Millisecond))
-					s.flap("leader-flap", 1)
+					s.flapLeadership("leader-flap", 1)
 				case 3:
-					if err := s.verb("restart", "base/c1", ""); err != nil {
+					if err := s.runVerb("restart", "base/c1", ""); err != nil {
 						s.failf("%v", err)
 					}
 				}
-				s.within(20*time.Second, "the trees after it begin anew", func() bool {
-					s.oracle.look()
+				s.waitUntil(20*time.Second, "the trees after it begin anew", func() bool {
+					s.oracle.checkNewEvents()
 					return s.everyEpoch()["top/c2"] > before["top/c2"] && s.everyEpoch()["mid/c1"] > before["mid/c1"]
 				})
-				s.rests(20 * time.Second)
+				s.waitUntilSettled(20 * time.Second)
 			}
 			before := s.everyEpoch()
-			s.within(10*time.Second, "there is a life to kill", func() bool { return s.killOnce("base/c2") })
-			s.within(10*time.Second, "it restarts", func() bool { return s.everyEpoch()["base/c2"] > before["base/c2"] })
-			s.rests(20 * time.Second)
+			s.waitUntil(10*time.Second, "there is a life to kill", func() bool { return s.killOnce("base/c2") })
+			s.waitUntil(10*time.Second, "it restarts", func() bool { return s.everyEpoch()["base/c2"] > before["base/c2"] })
+			s.waitUntilSettled(20 * time.Second)
 			if now := s.everyEpoch(); now["mid/c1"] != before["mid/c1"] || now["top/c1"] != before["top/c1"] {
 				s.failf("a worker that nobody comes after restarted, and the trees did too: %v, before %v", now, before)
 			}
 			if a, b := s.inTurn(), s.endedBefore("base/c1", "mid", "top"); a == 0 || b == 0 {
 				s.failf("nothing was compared: %d, %d", a, b)
 			}
-			s.promised()
-			s.judged(&outcome{})
+			s.checkPromises()
+			s.fillOutcome(&outcome{})
 		})
 	}
 }
@@ -218,16 +218,16 @@ func TestTreesAfterTrees(t *testing.T) {
 func TestTreesAfterALostMachine(t *testing.T) {
 	for seed := range uint64(3) {
 		bubble(t, options{seed: seed + 1, nodes: 3, profile: gossip.Fast, verbose: verbose()}, func(s *sim) {
-			s.form()
-			s.apply(after("base"))
-			s.apply(after("top", "base/c1"))
-			s.rests(20 * time.Second)
+			s.formCluster()
+			s.apply(dependentTree("base"))
+			s.apply(dependentTree("top", "base/c1"))
+			s.waitUntilSettled(20 * time.Second)
 			st, _ := s.status("base/c1")
 			before := s.everyEpoch()
-			m := s.named(st.Node)
+			m := s.machineNamed(st.Node)
 			m.crash()
-			s.within(20*time.Second, "all begin anew elsewhere", func() bool {
-				s.oracle.look()
+			s.waitUntil(20*time.Second, "all begin anew elsewhere", func() bool {
+				s.oracle.checkNewEvents()
 				for path, epoch := range s.everyEpoch() {
 					now, _ := s.status(path)
 					if (strings.HasPrefix(path, "top/") || path == "base/c1") && (epoch == before[path] || now.Phase != tree.PhaseRunning || now.Node == m.id) {
@@ -237,12 +237,12 @@ func TestTreesAfterALostMachine(t *testing.T) {
 				return true
 			})
 			m.boot()
-			s.rests(30 * time.Second)
+			s.waitUntilSettled(30 * time.Second)
 			if n := s.inTurn(); n == 0 {
 				s.failf("nothing was compared")
 			}
-			s.promised()
-			s.judged(&outcome{})
+			s.checkPromises()
+			s.fillOutcome(&outcome{})
 		})
 	}
 }

@@ -19,13 +19,13 @@ import (
 func cutScene(t *testing.T, seed uint64, nodes int, profile gossip.Profile, f func(s *sim)) {
 	t.Helper()
 	bubble(t, options{seed: seed, nodes: nodes, profile: profile, verbose: verbose(), snapshots: 20 * (seed % 2)}, func(s *sim) {
-		s.form()
-		spec := flat("t", tree.OneForOne, 6)
+		s.formCluster()
+		spec := flatTree("t", tree.OneForOne, 6)
 		spec.RestartPolicy.MaxSeconds = 10 * time.Minute
 		s.apply(spec)
-		s.rests(10 * time.Second)
+		s.waitUntilSettled(10 * time.Second)
 		f(s)
-		s.promised()
+		s.checkPromises()
 	})
 }
 
@@ -51,9 +51,9 @@ func (s *sim) aloneOf(path string) (n int) {
 	return n
 }
 
-// spend crashes a child until its tree has failed, and gives how often it was
-// restarted before.
-func (s *sim) spend(path string) (restarts int) {
+// crashUntilTreeFails crashes a child until its tree has failed, and returns how often the child was
+// restarted.
+func (s *sim) crashUntilTreeFails(path string) (restarts int) {
 	s.t.Helper()
 	for {
 		s.crashOnce(path)
@@ -72,15 +72,15 @@ func (s *sim) spendUntilDelayed(path string, allowed int) {
 		s.crashOnce(path)
 	}
 	was, _ := s.status(path)
-	s.named(was.Node).procs.Kill(path, "SIGKILL")
-	s.within(10*time.Second, "the restart of "+path+" waits for the reserved restarts", func() bool {
+	s.machineNamed(was.Node).procs.Kill(path, "SIGKILL")
+	s.waitUntil(10*time.Second, "the restart of "+path+" waits for the reserved restarts", func() bool {
 		now, _ := s.status(path)
 		return now.Phase == tree.PhaseBackoff && now.Budget.Used == allowed && strings.Contains(now.Reason, "it waits because restarts are reserved")
 	})
 }
 
-// told: a decision about a path says that a node acted alone.
-func (s *sim) told(path string) (told bool) {
+// hasLocalRestartDecision reports whether a decision about a path says that a disconnected node restarted it.
+func (s *sim) hasLocalRestartDecision(path string) (told bool) {
 	s.viewTree("t", func(t *supervisor.Tree) {
 		for _, d := range t.History(path) {
 			told = told || d.Cause.Kind == tree.CauseAutonomy
@@ -111,18 +111,18 @@ func TestAutonomyMinority(t *testing.T) {
 					s.failf("while its node is cut off: %s on %s, budget %v", st.Phase, st.Node, st.Budget)
 				}
 				undo()
-				s.rests(30 * time.Second)
-				s.within(5*time.Second, "the budget is whole again", func() bool {
+				s.waitUntilSettled(30 * time.Second)
+				s.waitUntil(5*time.Second, "the budget is whole again", func() bool {
 					st, _ := s.status(path)
 					return st.Budget.Used == 2 && st.Budget.Held == 0
 				})
-				if !s.told(path) {
+				if !s.hasLocalRestartDecision(path) {
 					s.failf("nothing tells what was done alone")
 				}
-				if n := s.spend(path); n != 3 {
+				if n := s.crashUntilTreeFails(path); n != 3 {
 					s.failf("%d restarts after the 2 alone, of 5", n)
 				}
-				s.rests(30 * time.Second)
+				s.waitUntilSettled(30 * time.Second)
 			})
 		}
 	}
@@ -139,7 +139,7 @@ func TestAutonomyNoLeader(t *testing.T) {
 				s.cut(s.machines[2], "alone")
 				time.Sleep(10 * time.Second)
 				index, before := s.machines[0].index(), s.epochs()
-				for _, path := range workers(flat("t", tree.OneForOne, 6)) {
+				for _, path := range workers(flatTree("t", tree.OneForOne, 6)) {
 					s.killOnce(path)
 				}
 				time.Sleep(time.Second)
@@ -151,11 +151,11 @@ func TestAutonomyNoLeader(t *testing.T) {
 					s.failf("without a quorum the state went from %d to %d", index, now)
 				}
 				s.net.HealAll()
-				s.rests(60 * time.Second)
-				s.within(5*time.Second, "all is told", func() bool {
-					return !slices.ContainsFunc(slices.Collect(maps.Keys(before)), func(path string) bool { return !s.told(path) })
+				s.waitUntilSettled(60 * time.Second)
+				s.waitUntil(5*time.Second, "all is told", func() bool {
+					return !slices.ContainsFunc(slices.Collect(maps.Keys(before)), func(path string) bool { return !s.hasLocalRestartDecision(path) })
 				})
-				s.rests(5 * time.Second)
+				s.waitUntilSettled(5 * time.Second)
 				for path, epoch := range before {
 					if st, _ := s.status(path); st.Epoch != epoch || st.Budget.Used != 1 || st.Restarts != 1 {
 						s.failf("%s@%v is now @%v, budget %v, restarts %d", path, epoch, st.Epoch, st.Budget, st.Restarts)
@@ -195,8 +195,8 @@ func TestAutonomyToldTwice(t *testing.T) {
 				time.Sleep(time.Duration(i) * time.Millisecond)
 				m.p.dropSession()
 			}
-			s.rests(30 * time.Second)
-			s.within(5*time.Second, "all is told", func() bool { return s.told(path) })
+			s.waitUntilSettled(30 * time.Second)
+			s.waitUntil(5*time.Second, "all is told", func() bool { return s.hasLocalRestartDecision(path) })
 			if st, _ := s.status(path); st.Budget.Used != 2 || s.aloneOf(path) != 2 {
 				s.failf("%d restarts alone, told over and over: budget %v", s.aloneOf(path), st.Budget)
 			}
@@ -216,7 +216,7 @@ func TestAutonomyInDoubt(t *testing.T) {
 			undo := s.cut(m, "alone")
 			time.Sleep(5 * time.Second) // alone, and lost
 			undo()
-			s.rests(30 * time.Second)
+			s.waitUntilSettled(30 * time.Second)
 			time.Sleep(2 * time.Second)
 			if st, _ := s.status(path); st.Budget.Used != 1 || st.Budget.Held != 0 {
 				s.failf("crashed once, %d restarts alone: budget %v", s.aloneOf(path), st.Budget)

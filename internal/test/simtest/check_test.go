@@ -12,10 +12,10 @@ import (
 	"github.com/selfware/selfware/tree"
 )
 
-// settled says what is not yet as it should be at rest; empty: nothing.
-func (s *sim) settled() (why string) {
+// whyUnsettled says what is not yet as it should be at rest, or returns "" if everything is.
+func (s *sim) whyUnsettled() (why string) {
 	switch {
-	case !s.whole():
+	case !s.isWhole():
 		return "the cluster is not whole"
 	case !s.client.idle():
 		return "a request has no answer"
@@ -28,15 +28,15 @@ func (s *sim) settled() (why string) {
 			return fmt.Sprintf("the keeper of %s still keeps the ends %v", m.name, ends)
 		}
 	}
-	return s.children()
+	return s.whyChildrenUnsettled()
 }
 
-// children says which child is not as it should be at rest; empty: none.
-func (s *sim) children() (why string) {
+// whyChildrenUnsettled says which child is not as it should be at rest, or returns "" if all are.
+func (s *sim) whyChildrenUnsettled() (why string) {
 	s.view(func(v fsm.View) {
 		running := make(map[string][]string) // path -> "node epoch" of its lives
 		for _, l := range s.procs.Running() {
-			running[l.Path] = append(running[l.Path], fmt.Sprintf("%s %v up=%v", s.named(l.Node).id, l.Epoch, !l.Start.IsZero()))
+			running[l.Path] = append(running[l.Path], fmt.Sprintf("%s %v up=%v", s.machineNamed(l.Node).id, l.Epoch, !l.Start.IsZero()))
 		}
 		for _, name := range v.TreeNames() {
 			t := v.Tree(name)
@@ -50,7 +50,7 @@ func (s *sim) children() (why string) {
 				if c.Supervisor {
 					continue
 				}
-				if w := s.wrong(t, c, running[c.Path]); w != "" && why == "" && waitsFor(v, t, c) == "" {
+				if w := s.whyWorkerUnsettled(t, c, running[c.Path]); w != "" && why == "" && waitsFor(v, t, c) == "" {
 					why = w
 				}
 				delete(running, c.Path)
@@ -65,8 +65,8 @@ func (s *sim) children() (why string) {
 	return why
 }
 
-// wrong says what is wrong with a worker at rest.
-func (s *sim) wrong(t *supervisor.Tree, c tree.Status, lives []string) string {
+// whyWorkerUnsettled says what is wrong with a worker at rest, or returns "".
+func (s *sim) whyWorkerUnsettled(t *supervisor.Tree, c tree.Status, lives []string) string {
 	switch c.Phase {
 	case tree.PhaseRunning:
 		if want := fmt.Sprintf("%s %v up=true", c.Node, c.Epoch); len(lives) != 1 || lives[0] != want {
@@ -90,7 +90,7 @@ func (s *sim) wrong(t *supervisor.Tree, c tree.Status, lives []string) string {
 // mustRun: the child is permanent and no supervisor above it is down.
 func mustRun(t *supervisor.Tree, path string) bool {
 	permanent := false
-	each(t.Shape(), func(p string, c *tree.ChildSpec) {
+	eachChild(t.Shape(), func(p string, c *tree.ChildSpec) {
 		if p == path {
 			permanent = c.RestartType == tree.Permanent
 		}
@@ -106,8 +106,9 @@ func mustRun(t *supervisor.Tree, path string) bool {
 	return true
 }
 
-// equal compares the replicas of all machines at the leader's index.
-func (s *sim) equal() string {
+// whyReplicasDiffer compares the replicas of the voters at the leader's index. It returns "" if they are
+// equal.
+func (s *sim) whyReplicasDiffer() string {
 	l := s.leader()
 	if l == nil {
 		return "there is no leader"
@@ -117,7 +118,7 @@ func (s *sim) equal() string {
 		return err.Error()
 	}
 	voters := l.voters()
-	for _, m := range s.up() {
+	for _, m := range s.runningMachines() {
 		if !slices.Contains(voters, m.id) {
 			continue
 		}
@@ -132,15 +133,14 @@ func (s *sim) equal() string {
 	return ""
 }
 
-// promised checks what was acknowledged to the user, and what must never have
-// happened.
-func (s *sim) promised() {
+// checkPromises checks what was acknowledged to the user, and what must never have happened.
+func (s *sim) checkPromises() {
 	c := s.client
 	c.mu.Lock()
 	specs, stopped := c.specs, c.stopped
 	shapes := make(map[string]tree.Spec)
 	for name := range specs {
-		shapes[name] = c.shape(name)
+		shapes[name] = c.acknowledgedSpec(name)
 	}
 	c.mu.Unlock()
 	s.view(func(v fsm.View) {
@@ -155,7 +155,7 @@ func (s *sim) promised() {
 			case t == nil:
 				s.failf("P2: tree %s was applied and is not there", name)
 				continue
-			case fmt.Sprintf("%+v", plain(t.Spec())) != fmt.Sprintf("%+v", plain(spec)):
+			case fmt.Sprintf("%+v", specAsText(t.Spec())) != fmt.Sprintf("%+v", specAsText(spec)):
 				s.failf("P2: tree %s has another spec than was applied last", name)
 			}
 			s.sameInstances(t, shapes[name])
@@ -166,7 +166,7 @@ func (s *sim) promised() {
 			}
 		}
 	})
-	s.heeded()
+	s.checkExitRequestsRespected()
 	if lives := s.procs.Repeats(); len(lives) > 0 {
 		s.failf("P1: an epoch was begun twice: %v", &lives[0])
 	}
@@ -175,8 +175,9 @@ func (s *sim) promised() {
 	}
 }
 
-// alone: of an exclusive child, one life runs at a time (P13).
-func (s *sim) alone() (longest time.Duration) {
+// checkExclusiveLives checks that only one life of an exclusive child runs at a time (P13). It returns the
+// longest overlap.
+func (s *sim) checkExclusiveLives() (longest time.Duration) {
 	for _, o := range s.procs.Doubles() {
 		if !o.Thawed || o.For >= simproc.Thaw {
 			s.failf("P13: two lives of an exclusive child %v", o)
@@ -186,44 +187,44 @@ func (s *sim) alone() (longest time.Duration) {
 	return longest
 }
 
-// plain gives a spec as text without pointers.
-func plain(spec tree.Spec) (out []string) {
+// specAsText returns a spec as text without pointers.
+func specAsText(spec tree.Spec) (out []string) {
 	out = append(out, fmt.Sprint(spec.Name, spec.Strategy, spec.RestartPolicy, spec.RetryAfter, spec.Exclusive, spec.After))
-	each(spec, func(path string, c *tree.ChildSpec) {
+	eachChild(spec, func(path string, c *tree.ChildSpec) {
 		limit := -1
 		if c.MaxRestarts != nil {
 			limit = *c.MaxRestarts
 		}
-		out = append(out, fmt.Sprint(path, c.RestartType, limit, c.MoveAfter, c.Supervisor != nil, c.Placement.ApartFrom, c.Placement.Nodes, c.Exclusive, c.Replicas, c.Placement.Instances, c.Exits.Lists(), c.Pool != nil, c.EachNode, c.Significant, autoOf(spec, parent(path)), c.OnExhausted != nil, exhausted(c)))
+		out = append(out, fmt.Sprint(path, c.RestartType, limit, c.MoveAfter, c.Supervisor != nil, c.Placement.ApartFrom, c.Placement.Nodes, c.Exclusive, c.Replicas, c.Placement.Instances, c.Exits.Lists(), c.Pool != nil, c.EachNode, c.Significant, autoOf(spec, parent(path)), c.OnExhausted != nil, retryAfterOf(c)))
 	})
 	return out
 }
 
-// rests waits until everything is as it should be and the replicas are equal.
-func (s *sim) rests(limit time.Duration) time.Duration {
+// waitUntilSettled waits until everything is as it should be and the replicas are equal.
+func (s *sim) waitUntilSettled(limit time.Duration) time.Duration {
 	s.t.Helper()
 	why := ""
 	began := time.Now()
 	start := began
 	for {
-		s.oracle.look()
+		s.oracle.checkNewEvents()
 		s.listsWhatIsDown()
-		s.operate()
-		if s.rolling() && time.Since(began) < longestRollout { // the limit is for what comes after
+		s.replaceRefusedDisks()
+		if s.isRollingOut() && time.Since(began) < longestRollout { // the limit is for what comes after
 			start = time.Now()
 		}
 		if time.Since(began) < longestDelayedRestart && s.hasDelayedRestart() {
 			start = time.Now()
 		}
-		if why = s.settled(); why == "" {
-			why = s.equal()
+		if why = s.whyUnsettled(); why == "" {
+			why = s.whyReplicasDiffer()
 		}
 		if why == "" {
 			return time.Since(began)
 		}
 		if time.Since(start) > limit {
 			s.failf("not at rest within %v: %s", limit, why)
-			s.t.Fatalf("seed %d: not at rest within %v: %s\n%s", s.opt.seed, limit, why, s.picture())
+			s.t.Fatalf("seed %d: not at rest within %v: %s\n%s", s.opt.seed, limit, why, s.describeCluster())
 		}
 		time.Sleep(50 * time.Millisecond)
 	}

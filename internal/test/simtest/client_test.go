@@ -71,7 +71,7 @@ func (c *client) run() {
 	for {
 		select {
 		case a := <-c.queue:
-			res, err := c.until(a.cmd)
+			res, err := c.submitUntilDefinite(a.cmd)
 			c.mu.Lock()
 			c.open--
 			c.mu.Unlock()
@@ -109,20 +109,20 @@ func (c *client) idle() bool {
 	return c.open == 0
 }
 
-// answered counts the requests that were done.
-func (c *client) answered() int {
+// countAcknowledged returns the number of acknowledged requests.
+func (c *client) countAcknowledged() int {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	return c.acked
 }
 
-// until asks until the answer is definite.
-func (c *client) until(cmd fsm.Command) (fsm.Result, error) {
+// submitUntilDefinite submits a command again and again until the answer is definite.
+func (c *client) submitUntilDefinite(cmd fsm.Command) (fsm.Result, error) {
 	for c.ctx.Err() == nil {
-		res, err := c.try(cmd)
+		res, err := c.submitOnce(cmd)
 		switch {
 		case errors.Is(err, cluster.ErrNotLeader), errors.Is(err, cluster.ErrUncertain), errors.Is(err, cluster.ErrBusy):
-			if name := edited(cmd); name != "" && !errors.Is(err, cluster.ErrNotLeader) {
+			if name := editedTree(cmd); name != "" && !errors.Is(err, cluster.ErrNotLeader) {
 				c.mu.Lock()
 				c.doubt[name] = true
 				c.mu.Unlock()
@@ -131,15 +131,16 @@ func (c *client) until(cmd fsm.Command) (fsm.Result, error) {
 			continue
 		}
 		if err == nil {
-			c.s.stored(res.Index)
+			c.s.checkStoredOnMajority(res.Index)
 		}
-		c.note(cmd, res.Index, err)
+		c.recordAnswer(cmd, res.Index, err)
 		return res, err
 	}
 	return fsm.Result{}, c.ctx.Err()
 }
 
-func (c *client) try(cmd fsm.Command) (fsm.Result, error) {
+// submitOnce submits a command to one leader.
+func (c *client) submitOnce(cmd fsm.Command) (fsm.Result, error) {
 	c.mu.Lock()
 	c.tries++
 	turn := c.tries
@@ -153,8 +154,8 @@ func (c *client) try(cmd fsm.Command) (fsm.Result, error) {
 	return node.Submit(ctx, cmd)
 }
 
-// note keeps what was acknowledged.
-func (c *client) note(cmd fsm.Command, index uint64, err error) {
+// recordAnswer records what was acknowledged.
+func (c *client) recordAnswer(cmd fsm.Command, index uint64, err error) {
 	what := describe(cmd)
 	c.s.notef("user: %s: %v", what, err)
 	c.mu.Lock()
@@ -167,41 +168,42 @@ func (c *client) note(cmd fsm.Command, index uint64, err error) {
 	c.newest = max(c.newest, index)
 	switch {
 	case cmd.Tree != nil:
-		old := workers(c.shape(cmd.Tree.Name))
+		old := workers(c.acknowledgedSpec(cmd.Tree.Name))
 		c.specs[cmd.Tree.Name] = *cmd.Tree
-		c.reapplied(*cmd.Tree)
+		c.recordApply(*cmd.Tree)
 		c.history[cmd.Tree.Name] = append(c.history[cmd.Tree.Name], applied{index, *cmd.Tree})
-		c.unstop(func(path string) bool { return !slices.Contains(old, path) })
+		c.forgetStopped(func(path string) bool { return !slices.Contains(old, path) })
 	case cmd.Type == fsm.TypeDeleteTree:
-		c.mark(cmd.Name, false)
+		c.markStopped(cmd.Name, false)
 		delete(c.specs, cmd.Name)
 		maps.DeleteFunc(c.sizes, func(path string, _ sized) bool { return tree.TreeName(path) == cmd.Name })
 	case cmd.Scale != nil:
-		c.resized(cmd.Scale.Path, cmd.Scale.Size, index)
+		c.recordScale(cmd.Scale.Path, cmd.Scale.Size, index)
 	case cmd.Type == fsm.TypeVerb && cmd.Verb.Verb != "move":
-		c.mark(cmd.Verb.Path, cmd.Verb.Verb == "stop")
+		c.markStopped(cmd.Verb.Path, cmd.Verb.Verb == "stop")
 	}
 }
 
-// mark notes that all workers at and below a path were stopped, or may run again.
-func (c *client) mark(path string, stopped bool) {
-	c.unstop(func(p string) bool { return p == path || strings.HasPrefix(p, path+"/") })
+// markStopped notes that all workers at and below a path were stopped, or may run again.
+func (c *client) markStopped(path string, stopped bool) {
+	c.forgetStopped(func(p string) bool { return p == path || strings.HasPrefix(p, path+"/") })
 	if !stopped {
 		return
 	}
-	for _, p := range workers(c.shape(tree.TreeName(path))) {
+	for _, p := range workers(c.acknowledgedSpec(tree.TreeName(path))) {
 		if p == path || strings.HasPrefix(p, path+"/") {
 			c.stopped[p] = true
 		}
 	}
 }
 
-func (c *client) unstop(which func(path string) bool) {
+// forgetStopped removes the matching paths from those that must stay stopped.
+func (c *client) forgetStopped(which func(path string) bool) {
 	maps.DeleteFunc(c.stopped, func(path string, _ bool) bool { return which(path) })
 }
 
-// edited is the tree whose children a command may change.
-func edited(cmd fsm.Command) string {
+// editedTree returns the tree whose children a command may change.
+func editedTree(cmd fsm.Command) string {
 	switch {
 	case cmd.Tree != nil:
 		return cmd.Tree.Name
@@ -227,9 +229,9 @@ func describe(cmd fsm.Command) string {
 	return "delete " + cmd.Name
 }
 
-// stored checks that what was just acknowledged is on the disks of a majority of
-// voters: neither a minority nor memory alone acknowledges anything (P2, P12).
-func (s *sim) stored(index uint64) {
+// checkStoredOnMajority checks that what was just acknowledged is on the disks of a majority of voters:
+// neither a minority nor memory alone acknowledges anything (P2, P12).
+func (s *sim) checkStoredOnMajority(index uint64) {
 	s.mu.Lock()
 	var voters []string
 	newest := uint64(0)
@@ -331,8 +333,8 @@ func (s *sim) apply(spec tree.Spec) {
 	}
 }
 
-// verb asks for an operator's verb and waits for the answer.
-func (s *sim) verb(verb, path, to string) error {
+// runVerb sends an operator's verb and waits for the answer.
+func (s *sim) runVerb(verb, path, to string) error {
 	_, err := s.client.do(fsm.Command{Type: fsm.TypeVerb, Verb: &fsm.Verb{Verb: verb, Path: path, To: to}})
 	return err
 }

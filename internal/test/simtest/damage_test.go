@@ -20,7 +20,7 @@ func (p *process) stateOf(ctx context.Context, leader, _ string) ([]byte, error)
 		s.failf("P9: the replica of %s differs from the majority's", p.m.name)
 		return nil, errors.New("nobody damaged it")
 	}
-	l := s.named(leader)
+	l := s.machineNamed(leader)
 	if l.p == nil || l.p.dead.Load() {
 		return nil, errors.New("the leader is down")
 	}
@@ -33,10 +33,10 @@ func (m *machine) damage() {
 	m.p.node.Machine().Raise(0)
 }
 
-// copied waits until a damaged replica is as the leader's.
-func (s *sim) copied(m *machine) {
+// waitForReplicaRepair waits until a damaged replica has been replaced with a copy of the leader's.
+func (s *sim) waitForReplicaRepair(m *machine) {
 	s.t.Helper()
-	s.within(2*time.Minute, "the replica of "+m.name+" is copied anew", func() bool {
+	s.waitUntil(2*time.Minute, "the replica of "+m.name+" is copied anew", func() bool {
 		var ours, theirs uint64
 		m.p.node.Machine().View(func(v fsm.View) { ours = v.Generation() })
 		l := s.leader()
@@ -52,14 +52,14 @@ func (s *sim) copied(m *machine) {
 // TestDamagedReplica: the replica of a follower, then that of the leader, is not what the
 // others have. Each gets their state, and no child notices.
 func TestDamagedReplica(t *testing.T) {
-	over(t, 3, func(s *sim) {
-		before := s.where()
+	runScenes(t, 3, func(s *sim) {
+		before := s.describePlacement()
 		for _, m := range []*machine{s.followers()[0], s.leader()} {
 			m.damage()
-			s.copied(m)
-			s.rests(30 * time.Second)
+			s.waitForReplicaRepair(m)
+			s.waitUntilSettled(30 * time.Second)
 		}
-		if now := s.where(); now != before {
+		if now := s.describePlacement(); now != before {
 			s.failf("children were moved or restarted: %s -> %s", before, now)
 		}
 	})
@@ -69,29 +69,29 @@ func TestDamagedReplica(t *testing.T) {
 // Nothing is decided, and a child that crashes is restarted by its node. When the third one is
 // back, two agree, and all go on.
 func TestNoMajorityRunsOn(t *testing.T) {
-	over(t, 3, func(s *sim) {
+	runScenes(t, 3, func(s *sim) {
 		off, odd := s.followers()[0], s.followers()[1]
 		off.crash()
-		s.within(time.Minute, "all children run elsewhere", func() bool {
-			return !slices.ContainsFunc(workers(flat("shop", tree.OneForOne, 6)), func(path string) bool {
+		s.waitUntil(time.Minute, "all children run elsewhere", func() bool {
+			return !slices.ContainsFunc(workers(flatTree("shop", tree.OneForOne, 6)), func(path string) bool {
 				st, _ := s.status(path)
 				return st.Phase != tree.PhaseRunning || st.Node == off.id
 			})
 		})
 		odd.damage()
-		s.within(2*time.Minute, "nobody decides", func() bool { return odd.p.node.NoMajority() != nil && s.leader().p.node.NoMajority() != nil })
+		s.waitUntil(2*time.Minute, "nobody decides", func() bool { return odd.p.node.NoMajority() != nil && s.leader().p.node.NoMajority() != nil })
 		st, _ := s.status("shop/c1")
-		m := s.named(st.Node)
+		m := s.machineNamed(st.Node)
 		if !m.procs.Kill("shop/c1", "SIGKILL") {
 			s.t.Fatalf("shop/c1 does not run on %s", m.name)
 		}
-		s.within(time.Minute, "its node restarts it alone", func() bool { return s.restartedAlone("shop/c1") })
+		s.waitUntil(time.Minute, "its node restarts it alone", func() bool { return s.restartedAlone("shop/c1") })
 		if now, _ := s.status("shop/c1"); now.Epoch != st.Epoch {
 			s.failf("it was decided on: epoch %d, then %d", st.Epoch, now.Epoch)
 		}
 		off.boot()
-		s.copied(odd)
-		s.rests(time.Minute)
+		s.waitForReplicaRepair(odd)
+		s.waitUntilSettled(time.Minute)
 	})
 }
 

@@ -11,27 +11,27 @@ import (
 )
 
 // format gives the machine an empty disk.
-func (m *machine) format() { m.plug(raftstore.NewMem()) }
+func (m *machine) format() { m.replaceDisk(raftstore.NewMem()) }
 
-// plug gives the machine, which is down, another disk.
-func (m *machine) plug(disk *raftstore.Mem) {
+// replaceDisk gives the machine, which is down, another disk.
+func (m *machine) replaceDisk(disk *raftstore.Mem) {
 	m.s.mu.Lock()
 	m.disk = disk
 	m.s.mu.Unlock()
 	m.disk.OnWrite(m.beforeWrite)
 	m.disk.OnStore(func(logs []*raft.Log) {
-		m.s.oracle.stored(m, logs)
+		m.s.oracle.checkLogMatching(m, logs)
 		m.s.checkNewVoters(logs)
 	})
 	m.disk.OnTear(func(entries int) int {
-		keep := int(m.chance() * float64(entries+1))
+		keep := int(m.randomFraction() * float64(entries+1))
 		m.s.count(func(c *faultCounts) { c.torn++ })
 		return keep
 	})
 }
 
-// failing names the fault of the machine's disk; empty: none.
-func (m *machine) failing() string {
+// diskFault returns the fault of the machine's disk, or "" if there is none.
+func (m *machine) diskFault() string {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	return m.broken
@@ -64,7 +64,7 @@ func (m *machine) beforeWrite(string) error {
 	m.met = true
 	m.mu.Unlock()
 	if how != "" && first {
-		m.s.bit(how)
+		m.s.countEffectiveFault(how)
 	}
 	switch how {
 	case "disk-stall":
@@ -75,10 +75,10 @@ func (m *machine) beforeWrite(string) error {
 	case "disk-full":
 		return syscall.ENOSPC
 	case "disk-slow":
-		time.Sleep(time.Duration(m.chance() * float64(400*time.Millisecond)))
+		time.Sleep(time.Duration(m.randomFraction() * float64(400*time.Millisecond)))
 	default:
 		if m.s.opt.fsync > 0 {
-			time.Sleep(time.Duration(m.chance() * float64(m.s.opt.fsync)))
+			time.Sleep(time.Duration(m.randomFraction() * float64(m.s.opt.fsync)))
 		}
 	}
 	return nil

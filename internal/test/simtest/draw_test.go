@@ -15,7 +15,7 @@ import (
 func draw(seed uint64) Plan {
 	r := chanceOf(seed)
 	p := Plan{
-		Seed: seed, Nodes: one(r, 1, 2, 3, 3, 3, 3, 3, 4, 5, 5, 6, 7), Profile: one(r, gossip.LAN, gossip.LAN, gossip.Fast, gossip.Fast, gossip.WAN),
+		Seed: seed, Nodes: oneOf(r, 1, 2, 3, 3, 3, 3, 3, 4, 5, 5, 6, 7), Profile: oneOf(r, gossip.LAN, gossip.LAN, gossip.Fast, gossip.Fast, gossip.WAN),
 		Benign: seed%10 == 0, Upgrade: seed%3 == 1, Latency: 300 * time.Microsecond,
 		Safety:  r.between(60*time.Second, 120*time.Second).Round(time.Second),
 		Scripts: make(map[string]simproc.Script),
@@ -23,32 +23,32 @@ func draw(seed uint64) Plan {
 	if r.odds(30) {
 		p.Snapshots = uint64(5 + r.IntN(30))
 	}
-	p.knobs(r)
+	p.drawSettings(r)
 	size := 3 + r.IntN(10)
 	for i := range 1 + r.IntN(2) {
 		p.Trees = append(p.Trees, p.tree(r, fmt.Sprintf("t%d", i+1), max(1, size/(i+1))))
 	}
-	p.scripts(r)
+	p.drawScripts(r)
 	if p.Benign {
-		p.benign(r)
+		p.drawMildFaults(r)
 	} else {
-		p.malign(r)
+		p.drawFaults(r)
 	}
-	p.scales()
+	p.drawScaling()
 	slices.SortStableFunc(p.Faults, func(a, b Fault) int { return int(a.At - b.At) })
-	p.verdicts()
-	p.exhausts()
-	p.lacks()
+	p.drawExitRules()
+	p.drawOnExhausted()
+	p.drawMissingPrograms()
 	return p
 }
 
 // tree draws a tree that finds room on the plan's nodes.
 func (p *Plan) tree(r chance, name string, size int) tree.Spec {
 	spec := r.tree(name, size)
-	p.replicate(&spec)
-	p.link(&spec)
-	p.roll(&spec)
-	each(spec, func(_ string, c *tree.ChildSpec) {
+	p.drawInstances(&spec)
+	p.addDependency(&spec)
+	p.drawUpdatePolicies(&spec)
+	eachChild(spec, func(_ string, c *tree.ChildSpec) {
 		if p.Nodes < 3 {
 			c.Placement.ApartFrom = nil
 		}
@@ -56,8 +56,8 @@ func (p *Plan) tree(r chance, name string, size int) tree.Spec {
 	return spec
 }
 
-// knobs draws what lasts as long as the plan.
-func (p *Plan) knobs(r chance) {
+// drawSettings draws the settings that last as long as the plan.
+func (p *Plan) drawSettings(r chance) {
 	p.Drift = r.odds(70)
 	if r.odds(40) {
 		p.Repeats = 0.05 + 0.3*r.Float64()
@@ -70,10 +70,10 @@ func (p *Plan) knobs(r chance) {
 	}
 }
 
-// scripts says how the workers behave, mostly well.
-func (p *Plan) scripts(r chance) {
+// drawScripts draws how the workers behave. Most behave well.
+func (p *Plan) drawScripts(r chance) {
 	for _, t := range p.Trees {
-		each(t.Expand(), func(path string, c *tree.ChildSpec) {
+		eachChild(t.Expand(), func(path string, c *tree.ChildSpec) {
 			s := simproc.Script{
 				Latency: r.between(time.Millisecond, 20*time.Millisecond), UpAfter: r.between(0, 50*time.Millisecond),
 				StopTime: r.between(0, 200*time.Millisecond),
@@ -99,28 +99,29 @@ func (p *Plan) scripts(r chance) {
 
 func (p *Plan) add(f Fault) { p.Faults = append(p.Faults, f) }
 
-func (p *Plan) path(r chance) string { return one(r, workers(one(r, p.Trees...))...) }
+func (p *Plan) path(r chance) string { return oneOf(r, workers(oneOf(r, p.Trees...))...) }
 
-// benign draws short pauses, losses and latency only.
-func (p *Plan) benign(r chance) {
+// drawMildFaults draws short pauses, losses and latency only.
+func (p *Plan) drawMildFaults(r chance) {
 	p.Profile = gossip.LAN
-	p.Latency = one(r, 300*time.Microsecond, 20*time.Millisecond, 100*time.Millisecond)
-	p.Loss = one(r, 0, 0.05, 0.10)
+	p.Latency = oneOf(r, 300*time.Microsecond, 20*time.Millisecond, 100*time.Millisecond)
+	p.Loss = oneOf(r, 0, 0.05, 0.10)
 	const longest = 1950 * time.Millisecond
 	for at := r.between(0, 10*time.Second); at < p.Safety; at += r.between(5*time.Second, 20*time.Second) {
-		p.add(Fault{At: at, What: "pause", Who: p.anyone(r), For: r.between(100*time.Millisecond, longest)})
+		p.add(Fault{At: at, What: "pause", Who: p.drawTarget(r), For: r.between(100*time.Millisecond, longest)})
 	}
 	for at := r.between(0, 20*time.Second); at < p.Safety; at += r.between(5*time.Second, 40*time.Second) {
 		p.add(Fault{At: at, What: "kill", Path: p.path(r), Count: 1})
 	}
 }
 
-func (p *Plan) anyone(r chance) string {
-	return one(r, "leader", "follower", "follower", fmt.Sprintf("n%d", 1+r.IntN(p.Nodes)))
+// drawTarget draws the machine that a fault affects.
+func (p *Plan) drawTarget(r chance) string {
+	return oneOf(r, "leader", "follower", "follower", fmt.Sprintf("n%d", 1+r.IntN(p.Nodes)))
 }
 
-// malign draws which kinds of fault a seed has, then when they happen.
-func (p *Plan) malign(r chance) {
+// drawFaults draws which kinds of fault a seed has, then when they happen.
+func (p *Plan) drawFaults(r chance) {
 	if r.odds(20) {
 		p.Loss = 0.02 + 0.1*r.Float64()
 	}
@@ -134,10 +135,10 @@ func (p *Plan) malign(r chance) {
 		}
 	}
 	for at := r.between(0, 5*time.Second); at < p.Safety && len(kinds) > 0; at += r.between(time.Second, 15*time.Second) {
-		one(r, kinds...)(r, p, at)
+		oneOf(r, kinds...)(r, p, at)
 	}
 	for at := r.between(0, 5*time.Second); at < p.Safety; at += r.between(500*time.Millisecond, 10*time.Second) {
-		one(r, kills, kills, verbs, verbs, edits, drains)(r, p, at)
+		oneOf(r, kills, kills, verbs, verbs, edits, drains)(r, p, at)
 	}
 }
 
@@ -154,44 +155,44 @@ var everyKind = []string{
 // kind draws one fault of its kind.
 type kind func(chance, *Plan, time.Duration)
 
-var allKinds = []kind{crashes, crashes, powers, agents, agents, stops, pauses, pauses, winners, freezes, cuts, cuts, parts, breaks, flaps, mutes, storms, disks, disks, tears, wipes, rollbacks, everyone}
+var allKinds = []kind{crashes, crashes, powers, agents, agents, stops, pauses, pauses, winners, freezes, cuts, cuts, parts, breaks, flaps, mutes, storms, disks, disks, tornWrites, wipes, rollbacks, totalOutages}
 
 func (r chance) length() time.Duration {
-	return one(r, r.between(50*time.Millisecond, time.Second), r.between(time.Second, 6*time.Second), r.between(5*time.Second, 40*time.Second))
+	return oneOf(r, r.between(50*time.Millisecond, time.Second), r.between(time.Second, 6*time.Second), r.between(5*time.Second, 40*time.Second))
 }
 
-// on makes a kind of one kind of fault of one machine, for a time.
-func on(what ...string) kind {
+// machineFault returns a kind that draws one of the given faults, for one machine and a limited time.
+func machineFault(what ...string) kind {
 	return func(r chance, p *Plan, at time.Duration) {
-		p.add(Fault{At: at, What: one(r, what...), Who: p.anyone(r), For: r.length()})
+		p.add(Fault{At: at, What: oneOf(r, what...), Who: p.drawTarget(r), For: r.length()})
 	}
 }
 
 // crash is the death of the keeper, with crash-move the node comes back elsewhere;
 // agents die alone, and their children go on.
 var (
-	crashes = on("crash", "crash", "crash-move")
-	powers  = on("power")
-	agents  = on("agent-kill")
-	stops   = on("stop")
-	pauses  = on("pause")
-	winners = on("pause-winner") // just when it has won an election, see process.won
-	freezes = on("freeze")
-	flaps   = on("flapping")
-	parts   = on("raft-cut", "raft-cut-out", "raft-cut-in", "session-cut", "session-cut-out", "session-cut-in", "gossip-cut", "gossip-cut-out", "gossip-cut-in")
-	breaks  = on("reset", "half-open")
-	disks   = on("disk-stall", "disk-stall", "disk-error", "disk-full", "disk-slow")
-	wipes   = on("wipe")
+	crashes = machineFault("crash", "crash", "crash-move")
+	powers  = machineFault("power")
+	agents  = machineFault("agent-kill")
+	stops   = machineFault("stop")
+	pauses  = machineFault("pause")
+	winners = machineFault("pause-winner") // just when it has won an election, see process.won
+	freezes = machineFault("freeze")
+	flaps   = machineFault("flapping")
+	parts   = machineFault("raft-cut", "raft-cut-out", "raft-cut-in", "session-cut", "session-cut-out", "session-cut-in", "gossip-cut", "gossip-cut-out", "gossip-cut-in")
+	breaks  = machineFault("reset", "half-open")
+	disks   = machineFault("disk-stall", "disk-stall", "disk-error", "disk-full", "disk-slow")
+	wipes   = machineFault("wipe")
 )
 
-// tears is the end of a process whose disk is slow, while it writes.
-func tears(r chance, p *Plan, at time.Duration) {
-	who := p.anyone(r)
+// tornWrites draws the end of a process while it writes to a slow disk.
+func tornWrites(r chance, p *Plan, at time.Duration) {
+	who := p.drawTarget(r)
 	p.add(Fault{At: at, What: "disk-slow", Who: who, For: r.between(2*time.Second, 6*time.Second)})
 	for range 4 {
 		p.add(Fault{At: at + r.between(0, 800*time.Millisecond), What: "kill", Path: p.path(r), Count: 2})
 	}
-	p.add(Fault{At: at + r.between(200*time.Millisecond, time.Second), What: one(r, "crash", "power", "agent-kill"), Who: who, For: r.length()})
+	p.add(Fault{At: at + r.between(200*time.Millisecond, time.Second), What: oneOf(r, "crash", "power", "agent-kill"), Who: who, For: r.length()})
 }
 
 // rollbacks puts back an image, mostly of before the machine's present start: every node
@@ -201,42 +202,43 @@ func rollbacks(r chance, p *Plan, at time.Duration) {
 	who, age := fmt.Sprintf("n%d", 1+r.IntN(p.Nodes)), r.between(3*time.Second, 30*time.Second)
 	p.add(Fault{At: at, What: "rollback", Who: who, For: age})
 	if r.odds(70) {
-		p.add(Fault{At: at + age/4, What: one(r, "crash", "power", "agent-kill", "stop"), Who: who, For: r.between(0, age/4)})
+		p.add(Fault{At: at + age/4, What: oneOf(r, "crash", "power", "agent-kill", "stop"), Who: who, For: r.between(0, age/4)})
 	}
 	kills(r, p, at+age/2)
 	if r.odds(50) {
-		p.add(Fault{At: at + age + r.between(0, time.Second), What: one(r, "pause", "alone", "crash"), Who: "leader", For: r.length()})
+		p.add(Fault{At: at + age + r.between(0, time.Second), What: oneOf(r, "pause", "alone", "crash"), Who: "leader", For: r.length()})
 	}
 }
 
 func cuts(r chance, p *Plan, at time.Duration) {
-	what := one(r, "halves", "majority", "alone", "one-way-out", "one-way-in", "pair")
+	what := oneOf(r, "halves", "majority", "alone", "one-way-out", "one-way-in", "pair")
 	if p.Nodes > 3 && r.odds(40) {
-		what = one(r, "ring", "bridge")
+		what = oneOf(r, "ring", "bridge")
 	}
-	p.add(Fault{At: at, What: what, Who: p.anyone(r), For: r.length()})
+	p.add(Fault{At: at, What: what, Who: p.drawTarget(r), For: r.length()})
 }
 
 func mutes(r chance, p *Plan, at time.Duration) {
-	p.add(Fault{At: at, What: "mute", Who: p.anyone(r), For: r.length()})
+	p.add(Fault{At: at, What: "mute", Who: p.drawTarget(r), For: r.length()})
 }
 
 func storms(r chance, p *Plan, at time.Duration) {
-	p.add(Fault{At: at, What: one(r, "drop-session", "leader-flap"), Who: p.anyone(r), Count: 1 + r.IntN(4)})
+	p.add(Fault{At: at, What: oneOf(r, "drop-session", "leader-flap"), Who: p.drawTarget(r), Count: 1 + r.IntN(4)})
 }
 
-func everyone(r chance, p *Plan, at time.Duration) {
-	p.add(Fault{At: at, What: one(r, "crash-all", "crash-all", "crash-all-move", "power-all", "agent-kill-all"), For: r.between(100*time.Millisecond, 5*time.Second)})
+// totalOutages draws a fault that takes all machines down at once.
+func totalOutages(r chance, p *Plan, at time.Duration) {
+	p.add(Fault{At: at, What: oneOf(r, "crash-all", "crash-all", "crash-all-move", "power-all", "agent-kill-all"), For: r.between(100*time.Millisecond, 5*time.Second)})
 }
 
 func kills(r chance, p *Plan, at time.Duration) {
-	p.add(Fault{At: at, What: "kill", Path: p.path(r), Count: one(r, 1, 1, 2, 4, 8)})
+	p.add(Fault{At: at, What: "kill", Path: p.path(r), Count: oneOf(r, 1, 1, 2, 4, 8)})
 }
 
 func verbs(r chance, p *Plan, at time.Duration) {
-	what, path := one(r, "stop", "start", "start", "restart", "move", "reset", "pause", "resume"), p.path(r)
+	what, path := oneOf(r, "stop", "start", "start", "restart", "move", "reset", "pause", "resume"), p.path(r)
 	if r.odds(20) {
-		path = one(r, p.Trees...).Name
+		path = oneOf(r, p.Trees...).Name
 	}
 	f := Fault{At: at, What: "verb-" + what, Path: path}
 	if what == "move" && r.odds(50) {
@@ -246,7 +248,7 @@ func verbs(r chance, p *Plan, at time.Duration) {
 }
 
 func edits(r chance, p *Plan, at time.Duration) {
-	t := one(r, p.Trees...)
+	t := oneOf(r, p.Trees...)
 	if r.odds(15) {
 		p.add(Fault{At: at, What: "delete", Path: t.Name})
 		at += r.between(0, 10*time.Second)
@@ -260,7 +262,7 @@ func edits(r chance, p *Plan, at time.Duration) {
 
 // drains draw the maintenance of a node.
 func drains(r chance, p *Plan, at time.Duration) {
-	p.add(Fault{At: at, What: one(r, "drain", "pause-node"), Who: fmt.Sprintf("n%d", 1+r.IntN(p.Nodes)), For: r.length()})
+	p.add(Fault{At: at, What: oneOf(r, "drain", "pause-node"), Who: fmt.Sprintf("n%d", 1+r.IntN(p.Nodes)), For: r.length()})
 }
 
 // hours is how long a day plan lasts: so long that it costs about as much real time as
@@ -283,11 +285,11 @@ func (p *Plan) hours() time.Duration {
 	return time.Hour
 }
 
-// stir has something happen while a fault lasts: in quiet hours nothing is written that
-// a bad disk could spoil, and nothing is said that a cut could stop.
-func (p *Plan) stir(r chance, at time.Duration) {
+// drawActivity adds some activity while a fault lasts. In quiet hours nothing is written that a bad disk
+// could spoil, and nothing is sent that a cut could stop.
+func (p *Plan) drawActivity(r chance, at time.Duration) {
 	for range 2 {
-		one(r, kills, kills, verbs)(r, p, at+r.between(0, time.Second))
+		oneOf(r, kills, kills, verbs)(r, p, at+r.between(0, time.Second))
 	}
 	if r.odds(30) {
 		p.add(Fault{At: at + r.between(0, 2*time.Second), What: "leader-flap", Who: "leader", Count: 1})
@@ -302,15 +304,15 @@ var rare = []string{
 	"disk-stall", "disk-error", "disk-full", "pause-winner", "drop-session",
 }
 
-// some gives a day plan, if it has peers to lose, some of them.
-func (p *Plan) some(r chance) {
+// drawRareFaults adds some of the rare faults to a day plan with at least three nodes.
+func (p *Plan) drawRareFaults(r chance) {
 	for _, what := range rare {
 		if p.Nodes < 3 || !r.odds(30) || p.Nodes < 4 && (what == "ring" || what == "bridge") {
 			continue
 		}
 		at := r.between(0, p.Safety-10*time.Minute)
-		p.add(Fault{At: at, What: what, Who: p.anyone(r), For: r.between(2*time.Second, 30*time.Second), Count: 1})
-		p.stir(r, at)
+		p.add(Fault{At: at, What: what, Who: p.drawTarget(r), For: r.between(2*time.Second, 30*time.Second), Count: 1})
+		p.drawActivity(r, at)
 	}
 }
 
@@ -320,23 +322,23 @@ func drawDay(seed uint64) Plan {
 	r := chance{rand.New(rand.NewPCG(seed, 0xda1))}
 	p := Plan{
 		Seed: seed, Day: true, Latency: r.between(300*time.Microsecond, 20*time.Millisecond),
-		Nodes: one(r, 1, 2, 2, 3, 3, 3, 4, 5, 6, 7), Profile: one(r, gossip.LAN, gossip.WAN, gossip.WAN, gossip.WAN, gossip.WAN),
+		Nodes: oneOf(r, 1, 2, 2, 3, 3, 3, 4, 5, 6, 7), Profile: oneOf(r, gossip.LAN, gossip.WAN, gossip.WAN, gossip.WAN, gossip.WAN),
 		Scripts: make(map[string]simproc.Script),
 	}
 	p.Safety = p.hours()
-	p.knobs(r)
+	p.drawSettings(r)
 	p.Trees = append(p.Trees, p.tree(r, "t1", 3+r.IntN(6)))
-	p.scripts(r)
+	p.drawScripts(r)
 	for at := r.between(0, 10*time.Minute); at < p.Safety; at += r.between(time.Minute, 30*time.Minute) {
 		if r.odds(60) {
-			one(r, allKinds...)(r, &p, at)
-			p.stir(r, at)
+			oneOf(r, allKinds...)(r, &p, at)
+			p.drawActivity(r, at)
 		} else {
-			one(r, kills, verbs, edits, drains)(r, &p, at)
+			oneOf(r, kills, verbs, edits, drains)(r, &p, at)
 		}
 	}
-	p.some(r)
-	p.scales()
+	p.drawRareFaults(r)
+	p.drawScaling()
 	slices.SortStableFunc(p.Faults, func(a, b Fault) int { return int(a.At - b.At) })
 	return p
 }

@@ -17,7 +17,7 @@ var liveEdits = []struct {
 	do   func([]tree.ChildSpec) []tree.ChildSpec
 }{
 	{"add", func(c []tree.ChildSpec) []tree.ChildSpec {
-		return slices.Insert(c, 2, fleet("v1").Children[5])
+		return slices.Insert(c, 2, fleetTree("v1").Children[5])
 	}},
 	{"remove", func(c []tree.ChildSpec) []tree.ChildSpec { return slices.Delete(c, 0, 1) }},
 	{"reorder", func(c []tree.ChildSpec) []tree.ChildSpec { slices.Reverse(c); return c }},
@@ -49,7 +49,7 @@ func TestEditsOfLostMachines(t *testing.T) {
 			m = s.followers()[0]
 		}
 		m.crash()
-		s.within(10*time.Second, "all run elsewhere", func() bool { s.oracle.look(); return s.client.idle() && s.children() == "" })
+		s.waitUntil(10*time.Second, "all run elsewhere", func() bool { s.oracle.checkNewEvents(); return s.client.idle() && s.whyChildrenUnsettled() == "" })
 		m.boot()
 		return m.id
 	})
@@ -62,14 +62,14 @@ func editedWhile(t *testing.T, strategies []tree.Strategy, happens func(s *sim, 
 	unanswered := 0
 	for seed, strategy := range strategies {
 		bubble(t, options{seed: uint64(seed) + 1, nodes: 3, profile: gossip.LAN, verbose: verbose()}, func(s *sim) {
-			r, spec := chanceOf(uint64(seed)), fleet("v1")
+			r, spec := chanceOf(uint64(seed)), fleetTree("v1")
 			spec.Strategy, spec.Update, spec.Children = strategy, nil, spec.Children[:5]
-			s.form()
+			s.formCluster()
 			s.apply(spec)
-			s.rests(20 * time.Second)
+			s.waitUntilSettled(20 * time.Second)
 			for i, edit := range liveEdits {
 				var next tree.Spec
-				copied(spec, &next)
+				copySpec(spec, &next)
 				next.Children = edit.do(next.Children)
 				before := s.everyWorker()
 				answer := s.client.send(fsm.Command{Type: fsm.TypeApplyTree, Tree: &next})
@@ -79,9 +79,9 @@ func editedWhile(t *testing.T, strategies []tree.Strategy, happens func(s *sim, 
 				if a := <-answer; a.err != nil {
 					s.failf("%s: %v", edit.what, a.err)
 				}
-				s.rests(30 * time.Second)
-				s.promised()
-				was, is := named(spec), named(next)
+				s.waitUntilSettled(30 * time.Second)
+				s.checkPromises()
+				was, is := childrenByPath(spec), childrenByPath(next)
 				kept := s.liveOn(before, func(c tree.Status) bool {
 					return c.Node == lost || is[c.Path] == nil || !reflect.DeepEqual(is[c.Path].Program, was[c.Path].Program)
 				})
@@ -93,7 +93,7 @@ func editedWhile(t *testing.T, strategies []tree.Strategy, happens func(s *sim, 
 			if n := s.versions(); n["v1"] != 4 || n["v2"] != 1 {
 				s.failf("one of five children was changed, and %v run", n)
 			}
-			s.judged(&outcome{})
+			s.fillOutcome(&outcome{})
 		})
 	}
 	if unanswered == 0 {

@@ -29,8 +29,8 @@ type entry struct {
 	state  string // hash of the whole state; empty: not taken
 }
 
-// applied is called by each replica, in its own goroutine, after each entry.
-func (o *oracle) applied(p *process, index, term uint64, data []byte) {
+// onEntryApplied is called by each replica, in its own goroutine, after each entry.
+func (o *oracle) onEntryApplied(p *process, index, term uint64, data []byte) {
 	if p.dead.Load() {
 		return // it may have been given what it cannot store
 	}
@@ -56,8 +56,8 @@ func (o *oracle) applied(p *process, index, term uint64, data []byte) {
 		}
 		e.state = hash
 	}
-	o.levelled(p.m, data)
-	o.s.mark(p.m.name, index, term, e.effect) // the data has times that real clocks show
+	o.checkLevelIsKnown(p.m, data)
+	o.s.addToTraceHash(p.m.name, index, term, e.effect) // the data has times that real clocks show
 	o.compare(p.m, index, e)
 }
 
@@ -100,11 +100,11 @@ func (o *oracle) compare(m *machine, index uint64, e entry) {
 // place is where an entry is in a log.
 type place struct{ index, term uint64 }
 
-// stored is called with all that is written into any log. Raft's promise is that two
-// logs which have an entry of one index and term have the same one there, to the moment
-// at which its leader appended it. With raft#695 a node writes an entry under a term
-// that another led; whether it then counts as committed is only a matter of time.
-func (o *oracle) stored(m *machine, logs []*raft.Log) {
+// checkLogMatching is called with all that is written into any log. Raft's promise is that two logs which
+// have an entry of one index and term have the same one there, to the moment at which its leader appended it.
+// With raft#695 a node writes an entry under a term that another led; whether it then counts as committed is
+// only a matter of time.
+func (o *oracle) checkLogMatching(m *machine, logs []*raft.Log) {
 	o.mu.Lock()
 	defer o.mu.Unlock()
 	for _, l := range logs {
@@ -140,17 +140,16 @@ func (o *oracle) forgetBelow(index uint64) {
 	}
 }
 
-// another: a forced recovery begins another history; the former one is no measure
-// of it.
-func (o *oracle) another() {
+// forgetHistory forgets all entries, because a forced recovery begins a new history.
+func (o *oracle) forgetHistory() {
 	o.mu.Lock()
 	defer o.mu.Unlock()
 	clear(o.entries)
 	clear(o.logs)
 }
 
-// total gives the counts so far.
-func (o *oracle) total() counts {
+// totalCounts returns the counts so far.
+func (o *oracle) totalCounts() counts {
 	o.mu.Lock()
 	defer o.mu.Unlock()
 	return o.counts
@@ -168,15 +167,15 @@ func (o *oracle) oneLeader(m *machine) {
 	o.leaders[term] = m.id
 }
 
-// life checks a decision against what really happened to the lives of its child.
-func (o *oracle) life(d *tree.Decision) {
+// checkLife checks a decision against what really happened to the lives of its child.
+func (o *oracle) checkLife(d *tree.Decision) {
 	was := o.epochs[d.Path]
 	if d.Cause.Kind == tree.CauseAutonomy {
 		return // tells of an older life, and begins none
 	}
 	ref := tree.Ref{Path: d.Path, Epoch: was}
-	o.kept(d, ref)
-	o.groups.take(d, ref)
+	o.checkExitNotLost(d, ref)
+	o.groups.recordDecision(d, ref)
 	switch d.Verdict {
 	case tree.VerdictStart, tree.VerdictRestart, tree.VerdictMove:
 		if d.Epoch < was {
@@ -203,15 +202,15 @@ func (o *oracle) life(d *tree.Decision) {
 	}
 }
 
-// kept: of an end that its keeper kept over the death of an agent, the next agent tells:
-// the leader must not take it for a life that nobody knows of, which is over uncharged.
-func (o *oracle) kept(d *tree.Decision, ref tree.Ref) {
+// checkExitNotLost checks that the next agent reports an exit that the keeper recorded while there was no
+// agent. The leader must not treat it as an unknown life, whose end does not count as a restart.
+func (o *oracle) checkExitNotLost(d *tree.Decision, ref tree.Ref) {
 	displaced := strings.Contains(d.Sentence, "cannot keep running") || strings.Contains(d.Sentence, "loses its place") // at level 0
 	if d.Cause.Kind != tree.CauseNodeLost || !displaced || !strings.Contains(d.Cause.Detail, "its agent restarted") {
 		return
 	}
 	l, begun := o.s.procs.Life(ref)
-	if begun && !l.Start.IsZero() && !l.Forgotten && o.s.named(l.Node).id == d.Cause.Path {
+	if begun && !l.Start.IsZero() && !l.Forgotten && o.s.machineNamed(l.Node).id == d.Cause.Path {
 		o.s.failf("an end, or a life, was lost with an agent: %s: %v", d.Sentence, &l)
 	}
 }

@@ -9,24 +9,24 @@ import (
 	"github.com/selfware/selfware/tree"
 )
 
-// lone is a scene with a tree "one" of three exclusive children besides, on machines
-// whose clocks differ. f gets a machine that one of them runs on: the leader's, or
-// another.
-func lone(t *testing.T, leads bool, f func(s *sim, m *machine, path string)) {
+// runExclusiveScenes runs scenes that also have a tree "one" of three exclusive children, on machines whose
+// clocks drift. f receives a machine on which one of the children runs: the leader's if leads is set,
+// otherwise another.
+func runExclusiveScenes(t *testing.T, leads bool, f func(s *sim, m *machine, path string)) {
 	t.Helper()
 	for _, profile := range []gossip.Profile{gossip.LAN, gossip.Fast} {
 		for seed := range uint64(4) {
 			scene(t, options{seed: seed + 1, nodes: 3, profile: profile, drift: true}, func(s *sim) {
-				spec := flat("one", tree.OneForOne, 3) // one on each
+				spec := flatTree("one", tree.OneForOne, 3) // one on each
 				spec.Exclusive = true
 				s.apply(spec)
-				s.rests(20 * time.Second)
+				s.waitUntilSettled(20 * time.Second)
 				for _, path := range workers(spec) {
 					st, _ := s.status(path)
-					if m := s.named(st.Node); (m == s.leader()) == leads {
+					if m := s.machineNamed(st.Node); (m == s.leader()) == leads {
 						f(s, m, path)
-						s.rests(30 * time.Second)
-						s.promised()
+						s.waitUntilSettled(30 * time.Second)
+						s.checkPromises()
 						return
 					}
 				}
@@ -36,10 +36,10 @@ func lone(t *testing.T, leads bool, f func(s *sim, m *machine, path string)) {
 	}
 }
 
-// elsewhere waits until a child runs on another machine, and no longer than promised.
-func (s *sim) elsewhere(m *machine, path string) {
+// waitUntilMoved waits until a child runs on another machine, and no longer than promised.
+func (s *sim) waitUntilMoved(m *machine, path string) {
 	s.t.Helper()
-	took := s.within(s.fenceBound(), path+" runs elsewhere", func() bool {
+	took := s.waitUntil(s.fenceBound(), path+" runs elsewhere", func() bool {
 		st, _ := s.status(path)
 		return st.Phase == tree.PhaseRunning && st.Node != m.id
 	})
@@ -50,9 +50,9 @@ func (s *sim) elsewhere(m *machine, path string) {
 // ends the exclusive life before another begins.
 func TestExclusiveOfPausedAgent(t *testing.T) {
 	for _, leads := range []bool{false, true} {
-		lone(t, leads, func(s *sim, m *machine, path string) {
+		runExclusiveScenes(t, leads, func(s *sim, m *machine, path string) {
 			m.pause()
-			s.elsewhere(m, path)
+			s.waitUntilMoved(m, path)
 			if s.procs.Counts().Fenced == 0 {
 				s.failf("no keeper has ended an exclusive life")
 			}
@@ -65,26 +65,26 @@ func TestExclusiveOfPausedAgent(t *testing.T) {
 // TestExclusiveOfKilledAgent: an agent that is soon back finds its children as they
 // were; of one that stays away, the keeper ends the exclusive ones.
 func TestExclusiveOfKilledAgent(t *testing.T) {
-	lone(t, false, func(s *sim, m *machine, path string) {
+	runExclusiveScenes(t, false, func(s *sim, m *machine, path string) {
 		was, _ := s.status(path)
 		m.killAgent()
 		time.Sleep(100 * time.Millisecond)
 		m.boot()
-		s.rests(20 * time.Second)
+		s.waitUntilSettled(20 * time.Second)
 		if now, _ := s.status(path); now.Epoch != was.Epoch || s.procs.Counts().Adopted == 0 {
 			s.failf("%s@%v is @%v after the agent's restart; %d lives adopted", path, was.Epoch, now.Epoch, s.procs.Counts().Adopted)
 		}
 		m.killAgent()
-		s.elsewhere(m, path)
+		s.waitUntilMoved(m, path)
 		m.boot()
 	})
 }
 
 // TestExclusiveOfDeadLeader: the machine that leads loses its power.
 func TestExclusiveOfDeadLeader(t *testing.T) {
-	lone(t, true, func(s *sim, m *machine, path string) {
-		m.power()
-		s.elsewhere(m, path)
+	runExclusiveScenes(t, true, func(s *sim, m *machine, path string) {
+		m.cutPower()
+		s.waitUntilMoved(m, path)
 		m.boot()
 	})
 }
@@ -94,14 +94,14 @@ func TestExclusiveOfDeadLeader(t *testing.T) {
 // does: else this would show nothing.
 func TestExclusiveOfFrozenMachine(t *testing.T) {
 	longest, runs := time.Duration(0), 0
-	lone(t, false, func(s *sim, m *machine, path string) {
+	runExclusiveScenes(t, false, func(s *sim, m *machine, path string) {
 		s.procs.Script(path, simproc.Script{Hang: true})
 		m.freeze()
-		s.elsewhere(m, path)
+		s.waitUntilMoved(m, path)
 		time.Sleep(5 * time.Second)
 		m.thaw()
 		time.Sleep(time.Second)
-		longest = max(longest, s.alone())
+		longest = max(longest, s.checkExclusiveLives())
 		runs++
 	})
 	t.Logf("longest overlap after a thaw, of %d: %v", runs, longest)
@@ -114,9 +114,9 @@ func TestExclusiveOfFrozenMachine(t *testing.T) {
 // until it is lost, its exclusive ones do not.
 func TestExclusiveOfCutSession(t *testing.T) {
 	for _, way := range []string{"", "-in", "-out"} {
-		lone(t, false, func(s *sim, m *machine, path string) {
+		runExclusiveScenes(t, false, func(s *sim, m *machine, path string) {
 			undo := s.cutClass(m, "session", way)
-			s.elsewhere(m, path)
+			s.waitUntilMoved(m, path)
 			undo()
 		})
 	}

@@ -14,29 +14,30 @@ import (
 
 // This file has children with a rule for when they cannot be kept running.
 
-// exhausts gives some children of a plan such a rule. Its chance is its own: what else a seed draws
-// stays as it is. A cluster that begins with older builds would refuse the tree.
-func (p *Plan) exhausts() {
+// drawOnExhausted gives some children of a plan an on_exhausted rule. It draws from a random stream of its
+// own, so the rest of the plan stays the same. A cluster that begins with older builds would refuse the tree.
+func (p *Plan) drawOnExhausted() {
 	r := chance{rand.New(rand.NewPCG(p.Seed, 0xe8a57))}
 	if p.Upgrade {
 		return
 	}
 	rule := func(_ string, c *tree.ChildSpec) {
 		if c.RestartType != tree.Temporary && r.odds(25) {
-			c.OnExhausted = &tree.Exhausted{RetryAfter: one(r, 0, r.between(2*time.Second, 15*time.Second))}
+			c.OnExhausted = &tree.Exhausted{RetryAfter: oneOf(r, 0, r.between(2*time.Second, 15*time.Second))}
 		}
 	}
 	for _, t := range p.Trees {
-		each(t, rule)
+		eachChild(t, rule)
 	}
 	for _, f := range p.Faults {
 		if f.Tree != nil {
-			each(*f.Tree, rule)
+			eachChild(*f.Tree, rule)
 		}
 	}
 }
 
-func exhausted(c *tree.ChildSpec) (after time.Duration) {
+// retryAfterOf returns the delay of a child's on_exhausted rule, or 0.
+func retryAfterOf(c *tree.ChildSpec) (after time.Duration) {
 	if c.OnExhausted != nil {
 		after = c.OnExhausted.RetryAfter
 	}
@@ -50,7 +51,7 @@ func byRule(d *tree.Decision) bool {
 
 // gaveUp: the worker is down for good because of its rule.
 func gaveUp(t *supervisor.Tree, c tree.Status) (gave bool) {
-	each(t.Shape(), func(path string, spec *tree.ChildSpec) {
+	eachChild(t.Shape(), func(path string, spec *tree.ChildSpec) {
 		gave = gave || path == c.Path && c.Phase == tree.PhaseFailed && spec.OnExhausted != nil && spec.OnExhausted.RetryAfter == 0
 	})
 	return gave
@@ -61,8 +62,8 @@ func gaveUp(t *supervisor.Tree, c tree.Status) (gave bool) {
 func TestExhausted(t *testing.T) {
 	for seed := range uint64(4) {
 		bubble(t, options{seed: seed + 1, nodes: 3, profile: gossip.LAN, verbose: verbose(), snapshots: 20 * (seed % 2)}, func(s *sim) {
-			s.form()
-			spec := flat("t", tree.OneForOne, 4)
+			s.formCluster()
+			spec := flatTree("t", tree.OneForOne, 4)
 			spec.RestartPolicy = tree.RestartPolicy{MaxRestarts: 2, MaxSeconds: 10 * time.Second}
 			spec.Children[0].OnExhausted = &tree.Exhausted{}
 			spec.Children[1].OnExhausted = &tree.Exhausted{RetryAfter: 30 * time.Second}
@@ -72,18 +73,18 @@ func TestExhausted(t *testing.T) {
 			s.apply(spec)
 			time.Sleep(20 * time.Second)
 			if seed > 1 {
-				s.flap("leader-flap", 1)
+				s.flapLeadership("leader-flap", 1)
 			}
 			time.Sleep(30 * time.Second)
 			for path, lives := range map[string]int{"t/c1": 3, "t/c2": 6, "t/c3": 1, "t/c4": 1} {
-				if st, _ := s.status(path); s.lives(path) != lives {
-					s.failf("%s ran %d times, not %d; it is %s", path, s.lives(path), lives, st.Phase)
+				if st, _ := s.status(path); s.countLives(path) != lives {
+					s.failf("%s ran %d times, not %d; it is %s", path, s.countLives(path), lives, st.Phase)
 				}
 			}
 			if st, _ := s.status("t/c1"); st.Phase != tree.PhaseFailed {
 				s.failf("t/c1 is %s", st.Phase)
 			}
-			s.promised()
+			s.checkPromises()
 		})
 	}
 }

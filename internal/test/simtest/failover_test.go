@@ -19,7 +19,7 @@ func TestCrashedLeaderIsReplacedAtOnce(t *testing.T) {
 				s.client.send(drainCommand(old.id, false))
 				<-time.After(time.Duration(seed) * 300 * time.Microsecond)
 				old.crash()
-				s.within(decide.TimesOf(gossip.LAN).Heartbeat/4, "a new leader", func() bool { return s.leader() != nil })
+				s.waitUntil(decide.TimesOf(gossip.LAN).Heartbeat/4, "a new leader", func() bool { return s.leader() != nil })
 				s.awayFrom(old, 500*time.Millisecond)
 				if got := s.leader().p.node.Term(); got != term+1 {
 					s.failf("the term went from %d to %d", term, got)

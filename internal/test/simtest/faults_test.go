@@ -8,40 +8,40 @@ import (
 	"github.com/selfware/selfware/fsm"
 )
 
-// inflict makes a fault happen and gives what ends it, if anything does.
-func (s *sim) inflict(f Fault) (undo func()) {
+// injectFault makes a fault happen, and returns a function that ends it, if there is one.
+func (s *sim) injectFault(f Fault) (undo func()) {
 	if verb, ok := strings.CutPrefix(f.What, "verb-"); ok {
-		s.ask(f, fsm.Command{Type: fsm.TypeVerb, Verb: &fsm.Verb{Verb: verb, Path: f.Path, To: f.To}})
+		s.sendAsFault(f, fsm.Command{Type: fsm.TypeVerb, Verb: &fsm.Verb{Verb: verb, Path: f.Path, To: f.To}})
 		return nil
 	}
 	switch f.What {
 	case "kill":
 		return s.kill(f)
 	case "apply":
-		s.ask(f, fsm.Command{Type: fsm.TypeApplyTree, Tree: f.Tree})
+		s.sendAsFault(f, fsm.Command{Type: fsm.TypeApplyTree, Tree: f.Tree})
 		return nil
 	case "delete":
-		s.ask(f, fsm.Command{Type: fsm.TypeDeleteTree, Name: f.Path})
+		s.sendAsFault(f, fsm.Command{Type: fsm.TypeDeleteTree, Name: f.Path})
 		return nil
 	case "scale":
-		s.ask(f, scaleCommand(f))
+		s.sendAsFault(f, scaleCommand(f))
 		return nil
 	case "drain":
-		s.ask(f, drainCommand(s.named(f.Who).id, true))
-		return func() { s.client.send(drainCommand(s.named(f.Who).id, false)) }
+		s.sendAsFault(f, drainCommand(s.machineNamed(f.Who).id, true))
+		return func() { s.client.send(drainCommand(s.machineNamed(f.Who).id, false)) }
 	case "pause-node":
-		id := s.named(f.Who).id // with an empty disk the machine gets another, and the old one would stay paused
-		s.ask(f, pauseNodeCommand(id, time.Hour))
+		id := s.machineNamed(f.Who).id // with an empty disk the machine gets another, and the old one would stay paused
+		s.sendAsFault(f, pauseNodeCommand(id, time.Hour))
 		return func() { s.client.send(pauseNodeCommand(id, 0)) }
 	case "crash-all", "crash-all-move", "power-all", "agent-kill-all":
-		return s.everyone(f.What)
+		return s.takeAllDown(f.What)
 	}
-	m := s.who(f.Who)
+	m := s.resolveTarget(f.Who)
 	if m == nil {
 		return nil
 	}
 	if bitesAtOnce[f.What] {
-		s.bit(f.What)
+		s.countEffectiveFault(f.What)
 	}
 	switch f.What {
 	case "crash", "crash-move", "power", "agent-kill", "stop":
@@ -69,14 +69,14 @@ func (s *sim) inflict(f Fault) (undo func()) {
 		return s.rollback(m)
 	case "drop-session":
 		if m.p.dropSession() {
-			s.bit(f.What)
+			s.countEffectiveFault(f.What)
 		}
 		return nil
 	case "leader-flap":
-		s.flap(f.What, f.Count)
+		s.flapLeadership(f.What, f.Count)
 		return nil
 	}
-	return s.disturb(m, f)
+	return s.injectNetworkFault(m, f)
 }
 
 // bitesAtOnce are the faults that need nothing but a machine that is up. The others are
@@ -85,14 +85,14 @@ var bitesAtOnce = map[string]bool{
 	"crash": true, "crash-move": true, "power": true, "agent-kill": true, "stop": true, "pause": true, "freeze": true,
 }
 
-// ask has the user ask for something: a fault of sorts, once it is done.
-func (s *sim) ask(f Fault, cmd fsm.Command) {
+// sendAsFault sends a user's request, and counts it as an effective fault once it has succeeded.
+func (s *sim) sendAsFault(f Fault, cmd fsm.Command) {
 	answer := s.client.send(cmd)
 	s.wg.Go(func() {
 		select {
 		case a := <-answer:
 			if a.err == nil {
-				s.bit(f.What)
+				s.countEffectiveFault(f.What)
 			}
 		case <-s.client.ctx.Done():
 		}
@@ -110,7 +110,7 @@ func (s *sim) takeDown(m *machine, how string) (undo func()) {
 	case "stop":
 		m.stop()
 	case "power":
-		m.power()
+		m.cutPower()
 	case "agent-kill":
 		m.killAgent()
 	default:
@@ -122,21 +122,21 @@ func (s *sim) takeDown(m *machine, how string) (undo func()) {
 			return
 		}
 		if how == "crash-move" {
-			m.move()
+			m.changeAddress()
 		}
 		m.boot()
 	}
 }
 
-// everyone takes all machines down at once.
-func (s *sim) everyone(how string) (undo func()) {
-	if len(s.up()) > 0 {
-		s.bit(how)
+// takeAllDown takes all machines down at once.
+func (s *sim) takeAllDown(how string) (undo func()) {
+	if len(s.runningMachines()) > 0 {
+		s.countEffectiveFault(how)
 	}
 	for _, m := range s.machines {
 		switch how {
 		case "power-all":
-			m.power()
+			m.cutPower()
 		case "agent-kill-all":
 			m.killAgent()
 		default:
@@ -146,7 +146,7 @@ func (s *sim) everyone(how string) (undo func()) {
 	return func() {
 		for _, m := range s.machines {
 			if m.p == nil && how == "crash-all-move" {
-				m.move()
+				m.changeAddress()
 			}
 		}
 		s.bootAll()
@@ -166,12 +166,12 @@ func (s *sim) breakDisk(m *machine, how string) (undo func()) {
 
 // wipe takes a machine and its disk, if the cluster is whole and can bear it.
 func (s *sim) wipe(m *machine) (undo func()) {
-	if len(s.machines) < 3 || !s.whole() {
+	if len(s.machines) < 3 || !s.isWhole() {
 		return nil
 	}
 	m.crash()
 	m.wipe()
-	s.bit("wipe")
+	s.countEffectiveFault("wipe")
 	return func() {
 		if m.reap(); m.p == nil {
 			m.boot()
@@ -185,7 +185,7 @@ func (s *sim) kill(f Fault) (undo func()) {
 		for range f.Count {
 			for range 40 { // until there is one
 				if s.killOnce(f.Path) {
-					s.bit(f.What)
+					s.countEffectiveFault(f.What)
 					break
 				}
 				time.Sleep(50 * time.Millisecond)
@@ -214,11 +214,11 @@ func (s *sim) pauseWinner(length time.Duration) {
 	s.mu.Lock()
 	s.winner = min(length, 5*time.Second)
 	s.mu.Unlock()
-	s.flap("leader-flap for pause-winner", 1)
+	s.flapLeadership("leader-flap for pause-winner", 1)
 }
 
-// flap hands leadership round, in quick succession, for a fault of a kind.
-func (s *sim) flap(kind string, times int) {
+// flapLeadership passes the leadership on several times in quick succession, for a fault of the given kind.
+func (s *sim) flapLeadership(kind string, times int) {
 	for range times {
 		if l := s.leader(); l != nil {
 			node := l.p.node
@@ -226,7 +226,7 @@ func (s *sim) flap(kind string, times int) {
 				ctx, cancel := context.WithTimeout(context.Background(), time.Second)
 				defer cancel()
 				if node.Transfer(ctx, "") == nil {
-					s.bit(kind)
+					s.countEffectiveFault(kind)
 				}
 			})
 		}

@@ -17,7 +17,7 @@ import (
 func withStores(t *testing.T, nodes int, profile gossip.Profile, f func(s *sim)) {
 	t.Helper()
 	bubble(t, options{seed: 1, nodes: nodes, profile: profile, stores: true, verbose: verbose()}, func(s *sim) {
-		s.form()
+		s.formCluster()
 		f(s)
 	})
 }
@@ -63,9 +63,9 @@ func TestFilesSurviveLossesDuringAnApply(t *testing.T) {
 						s.deploy(b, b.spec())
 					}()
 					time.Sleep(delay * time.Millisecond)
-					s.who(who).power()
+					s.resolveTarget(who).cutPower()
 					<-done
-					s.form()
+					s.formCluster()
 				}
 			})
 		})
@@ -116,9 +116,9 @@ func TestFilesFollowTheVoters(t *testing.T) {
 
 		followers[1].store.full.Store(false)
 		for _, m := range []*machine{followers[1], s.leader()} {
-			m.power()
+			m.cutPower()
 			m.wipe()
-			s.form()
+			s.formCluster()
 		}
 		s.checkFolders("all voters were replaced", s.leader().p.node.Servers())
 		if s.shipped.voterChanges < 6 {
@@ -160,7 +160,7 @@ func TestRollbackAfterGarbageCollection(t *testing.T) {
 
 func TestUnusedStoresAreAskedOnce(t *testing.T) {
 	withStores(t, 3, gossip.WAN, func(s *sim) {
-		s.apply(flat("shop", tree.OneForOne, 3))
+		s.apply(flatTree("shop", tree.OneForOne, 3))
 		time.Sleep(5 * time.Minute)
 		for _, m := range s.machines {
 			if n := m.store.requests.Load(); n != 1 {

@@ -14,32 +14,32 @@ import (
 func TestForms(t *testing.T) {
 	for seed := range uint64(6) {
 		bubble(t, options{seed: seed + 1, nodes: 3, profile: gossip.LAN, verbose: verbose(), snapshots: 20 * (seed % 2)}, func(s *sim) {
-			s.form()
+			s.formCluster()
 			forms := []func(*tree.ChildSpec){
 				func(*tree.ChildSpec) {},
 				func(c *tree.ChildSpec) { c.Replicas = 3 },
 				func(c *tree.ChildSpec) {
-					inner := flat("c1", tree.OneForAll, 2)
+					inner := flatTree("c1", tree.OneForAll, 2)
 					c.Program, c.Children = nil, inner.Children
 					c.Supervisor = &tree.SupervisorSpec{Strategy: inner.Strategy, RestartPolicy: inner.RestartPolicy}
 				},
 				func(*tree.ChildSpec) {},
 			}
 			for i, form := range forms {
-				spec := flat("t", tree.RestForOne, 2)
+				spec := flatTree("t", tree.RestForOne, 2)
 				form(&spec.Children[0])
 				s.apply(spec)
 				switch {
 				case seed > 3 && i == 1: // before the old one has ended
-					s.flap("leader-flap", 1)
+					s.flapLeadership("leader-flap", 1)
 				case seed > 1:
 					time.Sleep(time.Duration(seed) * 200 * time.Millisecond)
-					s.flap("leader-flap", 1)
+					s.flapLeadership("leader-flap", 1)
 				}
-				s.rests(60 * time.Second)
+				s.waitUntilSettled(60 * time.Second)
 			}
 			s.oneFormAtATime("t/c1")
-			s.promised()
+			s.checkPromises()
 		})
 	}
 }

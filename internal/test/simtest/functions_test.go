@@ -35,7 +35,7 @@ func (p *process) table(ctx context.Context) (agent.Processes, func() map[string
 		Node: p.m.name, Functions: funcs, Clock: p.m.clock,
 		Fatal: func(err error) {
 			s.notef("%s ends itself: %v", p.m.name, err)
-			s.bit("fail-stop")
+			s.countEffectiveFault("fail-stop")
 			p.die()
 		},
 	})
@@ -85,12 +85,12 @@ func (c *cast) act(p *process, ctx context.Context, life function.Life) error {
 	}
 }
 
-// where is the machine that a path runs on, nil if none.
-func (c *cast) where(path string) *machine {
+// machineOf returns the machine on which a path runs, or nil.
+func (c *cast) machineOf(path string) *machine {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if on := c.inside[path]; on != "" {
-		return c.s.named(on)
+		return c.s.machineNamed(on)
 	}
 	return nil
 }
@@ -102,8 +102,8 @@ func (c *cast) calls() int {
 	return c.begun
 }
 
-// awake counts the nodes that are alive.
-func (s *sim) awake() (n int) {
+// countAliveNodes counts the nodes that are alive.
+func (s *sim) countAliveNodes() (n int) {
 	s.view(func(v fsm.View) {
 		for _, node := range v.Nodes() {
 			if node.State == fsm.NodeAlive {
@@ -124,8 +124,8 @@ func TestExclusiveFunctions(t *testing.T) {
 			opt := options{seed: seed + 1, nodes: 5, profile: profile, function: c.act}
 			bubble(t, opt, func(s *sim) {
 				c.s = s
-				s.form()
-				spec := flat("one", tree.OneForOne, 3)
+				s.formCluster()
+				spec := flatTree("one", tree.OneForOne, 3)
 				spec.Exclusive = true
 				for i := range spec.Children {
 					spec.Children[i].Program = &tree.Program{Func: "f", Grace: 2 * time.Second}
@@ -146,9 +146,9 @@ func TestExclusiveFunctions(t *testing.T) {
 // hurt harms the machine that a path runs on, waits for another life and heals it.
 func (c *cast) hurt(round int, path string) {
 	s := c.s
-	s.within(s.fenceBound(), path+" runs", func() bool { return c.where(path) != nil })
-	s.within(20*time.Second, "all are alive", func() bool { return s.awake() == len(s.machines) })
-	m := c.where(path)
+	s.waitUntil(s.fenceBound(), path+" runs", func() bool { return c.machineOf(path) != nil })
+	s.waitUntil(20*time.Second, "all are alive", func() bool { return s.countAliveNodes() == len(s.machines) })
+	m := c.machineOf(path)
 	if m == nil { // it has ended since
 		return
 	}
@@ -160,11 +160,11 @@ func (c *cast) hurt(round int, path string) {
 		m.crash()
 	case 2: // it must begin anew to be deaf
 		c.deafen(m, true)
-		if err := s.verb("restart", path, ""); err != nil {
+		if err := s.runVerb("restart", path, ""); err != nil {
 			s.t.Fatal(err)
 		}
 		time.Sleep(decide.TimesOf(s.opt.profile).Fence)
-		if m = c.where(path); m == nil {
+		if m = c.machineOf(path); m == nil {
 			s.failf("%s does not run", path)
 			return
 		}
@@ -176,8 +176,8 @@ func (c *cast) hurt(round int, path string) {
 			m.boot()
 		}
 	}
-	s.within(s.fenceBound()+time.Second, path+" runs elsewhere", func() bool {
-		now := c.where(path)
+	s.waitUntil(s.fenceBound()+time.Second, path+" runs elsewhere", func() bool {
+		now := c.machineOf(path)
 		return now != nil && now != m
 	})
 	heal()
@@ -198,18 +198,18 @@ func TestProgramWithoutItsFunction(t *testing.T) {
 	opt := options{seed: 1, nodes: 3, profile: gossip.Fast, function: c.act, lacks: func(name string) bool { return name == lacking }}
 	bubble(t, opt, func(s *sim) {
 		c.s = s
-		s.form()
-		spec := flat("one", tree.OneForOne, 1)
+		s.formCluster()
+		spec := flatTree("one", tree.OneForOne, 1)
 		spec.RestartPolicy.MaxRestarts = 0
 		spec.Children[0].Program = &tree.Program{Func: "f"}
 		s.apply(spec)
-		s.within(10*time.Second, "it runs", func() bool { return c.where("one/c1") != nil })
-		m := c.where("one/c1")
+		s.waitUntil(10*time.Second, "it runs", func() bool { return c.machineOf("one/c1") != nil })
+		m := c.machineOf("one/c1")
 		lacking = m.name
 		m.crash()
 		m.boot()
-		s.within(30*time.Second, "it begins again", func() bool { return c.calls() == 2 && c.where("one/c1") != nil })
-		if on := c.where("one/c1"); on == m {
+		s.waitUntil(30*time.Second, "it begins again", func() bool { return c.calls() == 2 && c.machineOf("one/c1") != nil })
+		if on := c.machineOf("one/c1"); on == m {
 			s.failf("it runs on %s, which has not registered it", m.name)
 		}
 		s.view(func(v fsm.View) {

@@ -26,7 +26,7 @@ func (s *sim) bootAndRest(m *machine) {
 	s.t.Helper()
 	m.boot()
 	time.Sleep(5 * time.Second)
-	s.rests(30 * time.Second)
+	s.waitUntilSettled(30 * time.Second)
 }
 
 // TestOrderlyEndReservesNoRestarts: each node, the leader included, ends in order three times. A child
@@ -52,10 +52,10 @@ func TestOrderlyEndReservesNoRestarts(t *testing.T) {
 							s.failf("round %d, %s: %d restarts are reserved", round, m.name, held)
 						}
 					}
-					if n := s.spend(s.procs.Running()[0].Path); n != 5 {
+					if n := s.crashUntilTreeFails(s.procs.Running()[0].Path); n != 5 {
 						s.failf("%d restarts, want 5", n)
 					}
-					s.rests(30 * time.Second)
+					s.waitUntilSettled(30 * time.Second)
 				})
 			})
 		}
@@ -96,6 +96,6 @@ func TestUpgradeWithUnreportedRestarts(t *testing.T) {
 		s.bootAndRest(m)
 		s.spendUntilDelayed(path, 3)
 		time.Sleep(10 * time.Minute) // the period of the restart limit
-		s.rests(30 * time.Second)
+		s.waitUntilSettled(30 * time.Second)
 	})
 }

@@ -18,7 +18,7 @@ import (
 func (s *sim) heldBy(id string) map[string]bool {
 	on := make(map[string]bool)
 	for _, name := range []string{"shop", "more", "again"} {
-		for _, path := range workers(flat(name, tree.OneForOne, 12)) {
+		for _, path := range workers(flatTree(name, tree.OneForOne, 12)) {
 			if st, ok := s.status(path); ok && st.Node == id {
 				on[path] = true
 			}
@@ -37,16 +37,16 @@ func (s *sim) circuit(id string) (state breaker.State) {
 // TestUnwellNodeGetsNothing: a node that says it is unhealthy gets no child, neither of a new
 // tree nor of a lost node, whoever leads; what it has stays. Well again, it gets some.
 func TestUnwellNodeGetsNothing(t *testing.T) {
-	over(t, 3, func(s *sim) {
+	runScenes(t, 3, func(s *sim) {
 		m := s.followers()[0]
 		m.p.health <- link.Health{Level: link.HealthUnhealthy, Reason: "disk: full"}
-		s.within(5*time.Second, "the log knows", func() bool { return s.circuit(m.id) == breaker.Open })
+		s.waitUntil(5*time.Second, "the log knows", func() bool { return s.circuit(m.id) == breaker.Open })
 		had := s.heldBy(m.id)
-		s.apply(flat("more", tree.OneForOne, 6))
-		s.rests(10 * time.Second)
+		s.apply(flatTree("more", tree.OneForOne, 6))
+		s.waitUntilSettled(10 * time.Second)
 		old := s.leader()
 		old.crash()
-		s.within(10*time.Second, "its children are elsewhere", func() bool {
+		s.waitUntil(10*time.Second, "its children are elsewhere", func() bool {
 			return s.leader() != nil && len(s.heldBy(old.id)) == 0
 		})
 		for path := range s.heldBy(m.id) {
@@ -58,11 +58,11 @@ func TestUnwellNodeGetsNothing(t *testing.T) {
 			s.failf("of %d children %d are left on the unhealthy node", len(had), len(s.heldBy(m.id)))
 		}
 		old.boot()
-		s.rests(30 * time.Second)
+		s.waitUntilSettled(30 * time.Second)
 		m.p.health <- link.Health{}
 		time.Sleep(31 * time.Second) // the circuit lets trials in
-		s.apply(flat("again", tree.OneForOne, 6))
-		s.rests(10 * time.Second)
+		s.apply(flatTree("again", tree.OneForOne, 6))
+		s.waitUntilSettled(10 * time.Second)
 		if len(s.heldBy(m.id)) == len(had) {
 			s.failf("the node is well and got nothing")
 		}
@@ -74,17 +74,17 @@ func TestUnwellNodeGetsNothing(t *testing.T) {
 // the node is as any other.
 func TestDrainToNodeOnTrial(t *testing.T) {
 	scene(t, options{seed: 1, nodes: 3, profile: gossip.LAN}, func(s *sim) {
-		more := flat("more", tree.OneForOne, 12)
+		more := flatTree("more", tree.OneForOne, 12)
 		for i, path := range workers(more) {
 			s.procs.Script(path, simproc.Script{StopTime: time.Duration(i) * 300 * time.Millisecond})
 		}
 		s.apply(more)
-		s.rests(10 * time.Second)
+		s.waitUntilSettled(10 * time.Second)
 		bad := s.followers()[0]
 		for _, path := range slices.Sorted(maps.Keys(s.heldBy(bad.id)))[:5] {
 			s.crashOnce(path)
 		}
-		s.within(time.Second, "the log knows", func() bool { return s.circuit(bad.id) == breaker.Open })
+		s.waitUntil(time.Second, "the log knows", func() bool { return s.circuit(bad.id) == breaker.Open })
 		time.Sleep(31 * time.Second)
 		if err := s.drain(s.followers()[1].id, true); err != nil {
 			s.t.Fatal(err)
@@ -93,7 +93,7 @@ func TestDrainToNodeOnTrial(t *testing.T) {
 			time.Sleep(time.Second)
 			s.apply(more)
 		}
-		s.rests(10 * time.Second)
+		s.waitUntilSettled(10 * time.Second)
 		if is := s.circuit(bad.id); is != breaker.Closed {
 			s.failf("the circuit of a node that does well is %v", is)
 		}

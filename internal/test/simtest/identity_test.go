@@ -13,7 +13,7 @@ import (
 // TestExclusiveOfSwappedMachines: two machines come back with each other's address.
 func TestExclusiveOfSwappedMachines(t *testing.T) {
 	need.NoRaceDetector(t, raftAddressRace)
-	lone(t, false, func(s *sim, m *machine, _ string) {
+	runExclusiveScenes(t, false, func(s *sim, m *machine, _ string) {
 		other := s.followers()[0]
 		if other == m {
 			other = s.followers()[1]
@@ -29,7 +29,7 @@ func TestExclusiveOfSwappedMachines(t *testing.T) {
 // TestExclusiveOfMovedMachines: all machines come back, each with a new address.
 func TestExclusiveOfMovedMachines(t *testing.T) {
 	need.NoRaceDetector(t, raftAddressRace)
-	lone(t, true, func(s *sim, _ *machine, _ string) { s.everyone("crash-all-move")() })
+	runExclusiveScenes(t, true, func(s *sim, _ *machine, _ string) { s.takeAllDown("crash-all-move")() })
 }
 
 // TestExclusiveOfCopiedMachine: a machine is stopped and copied. Either one is started first, at
@@ -37,13 +37,13 @@ func TestExclusiveOfMovedMachines(t *testing.T) {
 func TestExclusiveOfCopiedMachine(t *testing.T) {
 	need.NoRaceDetector(t, raftAddressRace)
 	for _, copyFirst := range []bool{false, true} {
-		lone(t, false, func(s *sim, m *machine, _ string) {
+		runExclusiveScenes(t, false, func(s *sim, m *machine, _ string) {
 			m.stop()
-			img := m.image()
+			img := m.copyDisk()
 			twin := newMachine(s, len(s.machines))
 			twin.id, twin.name, twin.twin, twin.seq, twin.lineage = m.id, m.name, true, img.seq, img.Lineage
-			twin.plug(img.disk)
-			m.move()
+			twin.replaceDisk(img.disk)
+			m.changeAddress()
 			first, second := m, twin
 			if copyFirst {
 				first, second = twin, m
@@ -72,19 +72,19 @@ func TestExclusiveOfCopiedMachine(t *testing.T) {
 // TestExclusiveOfRecoveredCluster: one node is recovered alone, and runs everything. Then the
 // majority that it left behind comes back.
 func TestExclusiveOfRecoveredCluster(t *testing.T) {
-	lone(t, true, func(s *sim, m *machine, path string) {
+	runExclusiveScenes(t, true, func(s *sim, m *machine, path string) {
 		lost := s.followers()
 		for _, x := range append(lost, m) {
 			x.crash()
 		}
 		m.recover()
 		m.boot()
-		s.elsewhere(lost[0], path)
+		s.waitUntilMoved(lost[0], path)
 		for _, x := range lost {
 			x.boot()
 		}
 		for _, x := range lost {
-			s.within(5*time.Second, x.name+" is told to stop", func() bool {
+			s.waitUntil(5*time.Second, x.name+" is told to stop", func() bool {
 				select {
 				case <-x.p.node.Left():
 					return true

@@ -9,16 +9,17 @@ import (
 
 // This file has nodes that lack the program of a child.
 
-// lacks takes the programs of some children off all nodes but one or two. Its chance is its own: what
-// else a seed decides stays as it is. A cluster that begins with older builds would give them up. Where
-// children must be apart, there may be no other node.
-func (p *Plan) lacks() {
+// drawMissingPrograms removes the programs of some children from all nodes but one or two. It draws from a
+// random stream of its own, so the rest of the plan stays the same. A cluster that begins with older builds
+// would give up on these children. Children that must be apart are left out, since there may be no other node
+// for them.
+func (p *Plan) drawMissingPrograms() {
 	r := chance{rand.New(rand.NewPCG(p.Seed, 0x1ac5))}
 	if p.Upgrade || p.Day {
 		return
 	}
 	for _, t := range p.Trees {
-		each(t, func(path string, c *tree.ChildSpec) {
+		eachChild(t, func(path string, c *tree.ChildSpec) {
 			if c.Program == nil || c.Many() || len(c.Placement.ApartFrom) > 0 || !r.odds(30) {
 				return
 			}

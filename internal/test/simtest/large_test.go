@@ -12,7 +12,7 @@ import (
 
 // TestLarge runs one plan with 100 nodes and 10,000 children; SELFWARE_LARGE is its seed.
 func TestLarge(t *testing.T) {
-	seed, ok := number(t, "SELFWARE_LARGE")
+	seed, ok := numberFromEnv(t, "SELFWARE_LARGE")
 	if !ok {
 		t.Skip("SELFWARE_LARGE is not set: make test-scale")
 	}
@@ -33,12 +33,12 @@ func drawLarge(seed uint64) Plan {
 	for i := range 10 { // groups and supervisors, with programs that misbehave
 		p.Trees = append(p.Trees, r.tree(fmt.Sprint("t", i), 10))
 	}
-	p.scripts(r)
+	p.drawScripts(r)
 	for i := range 99 { // one after the other: the oracle must read all records before they are dropped
-		bulk := flat(fmt.Sprint("bulk", i), tree.OneForOne, 100)
+		bulk := flatTree(fmt.Sprint("bulk", i), tree.OneForOne, 100)
 		bulk.Exclusive = i%10 == 0
 		p.add(Fault{At: time.Duration(i) * 50 * time.Millisecond, What: "apply", Tree: &bulk})
-		p.add(Fault{At: r.between(15*time.Second, p.Safety), What: "kill", Path: one(r, workers(bulk)...), Count: 1})
+		p.add(Fault{At: r.between(15*time.Second, p.Safety), What: "kill", Path: oneOf(r, workers(bulk)...), Count: 1})
 	}
 	anyone := func() string { return fmt.Sprint("n", 1+r.IntN(p.Nodes)) }
 	for i, f := range []Fault{

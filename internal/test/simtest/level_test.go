@@ -9,18 +9,18 @@ import (
 // raiseAfter is how long the cluster waits for somebody to go back.
 const raiseAfter = 5 * time.Second
 
-// build is the newest level that the machine's build knows; nil: all there are. In an upgrade,
+// maxLevel returns the newest level that the machine's build knows, or nil if it knows all. In an upgrade,
 // n1, n3 and so on begin with a build of level 0.
-func (m *machine) build() *int {
+func (m *machine) maxLevel() *int {
 	if m.s.opt.upgrade && !m.twin && m.boots == 1 && m.name[len(m.name)-1]%2 == 1 {
 		return new(int)
 	}
 	return nil
 }
 
-// levelled checks that no build is given entries of a level that it does not know: a real one
-// would stop.
-func (o *oracle) levelled(m *machine, data []byte) {
+// checkLevelIsKnown checks that no build is given entries of a level that it does not know: a real one would
+// stop.
+func (o *oracle) checkLevelIsKnown(m *machine, data []byte) {
 	e, err := fsm.DecodeEntry(data)
 	if err != nil || !o.s.opt.upgrade {
 		return
@@ -29,7 +29,7 @@ func (o *oracle) levelled(m *machine, data []byte) {
 		if c.Type != fsm.TypeLevel {
 			continue
 		}
-		if most := m.build(); most != nil && c.Scale.Size > *most {
+		if most := m.maxLevel(); most != nil && c.Scale.Size > *most {
 			o.s.failf("%s knows level %d, and the cluster went over to %d", m.name, *most, c.Scale.Size)
 		}
 		o.mu.Lock()

@@ -116,11 +116,11 @@ func (s *sim) notIn(o view.Overview, v fsm.View, runs map[string]bool, trees ...
 // TestListHasWhatIsDown: a child fits nowhere, and so the one after it does not start.
 func TestListHasWhatIsDown(t *testing.T) {
 	bubble(t, options{seed: 1, nodes: 3, profile: gossip.Fast}, func(s *sim) {
-		s.form()
+		s.formCluster()
 		spec := statetest.Shop("a", "b")
 		spec.Strategy, spec.Children[0].Placement.Needs = tree.RestForOne, map[string]string{"gpu": "yes"}
 		s.client.send(fsm.Command{Type: fsm.TypeApplyTree, Tree: spec})
-		s.safety(Plan{Safety: 3 * s.longestGap()})
+		s.runFaultPhase(Plan{Safety: 3 * s.longestGap()})
 		if s.list.listed == 0 {
 			s.failf("nothing was down")
 		}

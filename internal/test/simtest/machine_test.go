@@ -70,17 +70,17 @@ func newMachine(s *sim, i int) *machine {
 	kill := decide.TimesOf(s.opt.profile).Kill
 	m.procs = s.procs.TableOn(m.name, simproc.Machine{
 		Clock: m.clock, Rate: m.rate, Serve: m.serve,
-		Lag: func() time.Duration { return time.Duration(m.chance() * 0.9 * float64(kill)) },
+		Lag: func() time.Duration { return time.Duration(m.randomFraction() * 0.9 * float64(kill)) },
 	})
 	m.format()
-	m.move()
+	m.changeAddress()
 	m.relays = simrelay.New(s.net, m.ip, m.clock, m.procs.Serves)
 	m.relays.Loopback.ResetByDefault()
 	return m
 }
 
-// chance draws from 0 to 1.
-func (m *machine) chance() float64 {
+// randomFraction draws a number from 0 to 1.
+func (m *machine) randomFraction() float64 {
 	m.rngMu.Lock()
 	defer m.rngMu.Unlock()
 	return m.rng.Float64()
@@ -103,8 +103,9 @@ func (m *machine) reboot() {
 // raftAddressRace is a race in hashicorp/raft v1.8.0. It is harmless, because the id that is read does not change.
 const raftAddressRace = "raft reads the id of a peer without a lock while it replaces the address of that peer"
 
-// move gives a machine that is down another address. Under the race detector it keeps its address; see raftAddressRace.
-func (m *machine) move() {
+// changeAddress gives a machine that is down another address. Under the race detector it keeps its address;
+// see raftAddressRace.
+func (m *machine) changeAddress() {
 	if need.HasRaceDetector && m.ip != "" {
 		return
 	}
@@ -147,7 +148,7 @@ func (m *machine) voters() (ids []string) {
 // boot starts the machine's node: a new process on the same disk.
 func (m *machine) boot() {
 	s := m.s
-	if how := m.failing(); how != "" && how != "disk-slow" {
+	if how := m.diskFault(); how != "" && how != "disk-slow" {
 		s.notef("%s cannot boot: %s", m.name, how) // whoever mends the disk boots it
 		return
 	}
@@ -180,8 +181,8 @@ func (m *machine) set(p *process) {
 // may be called again.
 func (m *machine) crash() { m.end("crash", (*process).crash) }
 
-// power takes the machine's power: nobody hears of its end, and its clock begins anew.
-func (m *machine) power() {
+// cutPower turns the machine off. No other machine is notified, and its clock restarts.
+func (m *machine) cutPower() {
 	m.relays.Halt((*simnet.Host).PowerOff)
 	m.end("power", (*process).powerOff)
 	m.reboot()
@@ -304,7 +305,7 @@ func (m *machine) freeze() {
 // thaw lets it go on. Its keeper gets to run in an order of its own with the agent.
 func (m *machine) thaw() {
 	const latest = 50 * time.Millisecond
-	m.procs.Thaw(time.Duration(m.chance() * float64(latest)))
+	m.procs.Thaw(time.Duration(m.randomFraction() * float64(latest)))
 	m.relays.Thaw(latest)
 	m.resume()
 }

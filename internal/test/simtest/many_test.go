@@ -17,15 +17,15 @@ import (
 	"github.com/selfware/selfware/tree"
 )
 
-// replicate gives some workers of a drawn tree instances. It draws from a stream of its
-// own, so that what else a seed decides stays as it was. Such a worker has an id of its
-// own: in the next tree of that name it may be alone again, and one cannot become many.
-func (p *Plan) replicate(spec *tree.Spec) {
+// drawInstances gives some workers of a drawn tree instances. It draws from a stream of its own, so that what
+// else a seed decides stays as it was. Such a worker has an id of its own: in the next tree of that name it
+// may be alone again, and one cannot become many.
+func (p *Plan) drawInstances(spec *tree.Spec) {
 	h := fnv.New64a()
 	h.Write([]byte(strings.Join(workers(*spec), " ")))
 	r := chance{rand.New(rand.NewPCG(p.Seed, h.Sum64()))}
 	crowds := make(map[string]bool) // that others could hardly be apart from
-	each(*spec, func(path string, c *tree.ChildSpec) {
+	eachChild(*spec, func(path string, c *tree.ChildSpec) {
 		if c.Program == nil || !r.odds(12) {
 			return
 		}
@@ -46,14 +46,14 @@ func (p *Plan) replicate(spec *tree.Spec) {
 			c.Placement.Instances = tree.ApartStrictly
 		}
 	})
-	each(*spec, func(_ string, c *tree.ChildSpec) {
+	eachChild(*spec, func(_ string, c *tree.ChildSpec) {
 		c.Placement.ApartFrom = slices.DeleteFunc(c.Placement.ApartFrom, func(path string) bool { return crowds[path] })
 	})
 }
 
-// scales draws sizes for the pools of the plan's trees, those of later applies among
-// them, from a stream of its own.
-func (p *Plan) scales() {
+// drawScaling draws sizes for the pools of the plan's trees, those of later applies among them, from a stream
+// of its own.
+func (p *Plan) drawScaling() {
 	r := chance{rand.New(rand.NewPCG(p.Seed, 0x5ca1e))}
 	trees := slices.Clone(p.Trees)
 	for _, f := range p.Faults {
@@ -72,7 +72,7 @@ func (p *Plan) scales() {
 
 // poolsOf lists the paths of a spec's pools.
 func poolsOf(spec tree.Spec) (paths []string) {
-	each(spec, func(path string, c *tree.ChildSpec) {
+	eachChild(spec, func(path string, c *tree.ChildSpec) {
 		if c.Pool != nil {
 			paths = append(paths, path)
 		}
@@ -87,20 +87,20 @@ func scaleCommand(f Fault) fsm.Command {
 // sized is a pool's size as the user set it, and the size that the file had then.
 type sized struct{ size, file int }
 
-// resized follows an acknowledged scale.
-func (c *client) resized(path string, size int, index uint64) {
+// recordScale records an acknowledged scale.
+func (c *client) recordScale(path string, size int, index uint64) {
 	name := tree.TreeName(path)
 	spec := c.specs[name]
 	if p := spec.Pool(path); p != nil {
 		c.sizes[path] = sized{size, p.Size}
 	}
-	below := workers(c.shape(name))
-	c.unstop(func(p string) bool { return strings.HasPrefix(p, path+"/") && !slices.Contains(below, p) })
+	below := workers(c.acknowledgedSpec(name))
+	c.forgetStopped(func(p string) bool { return strings.HasPrefix(p, path+"/") && !slices.Contains(below, p) })
 	c.history[name] = append(c.history[name], applied{index, spec})
 }
 
-// reapplied follows an acknowledged apply: a size holds until the file's changes.
-func (c *client) reapplied(spec tree.Spec) {
+// recordApply records an acknowledged apply. A pool keeps its size until the size in the file changes.
+func (c *client) recordApply(spec tree.Spec) {
 	for path, s := range c.sizes {
 		if tree.TreeName(path) != spec.Name {
 			continue
@@ -113,11 +113,11 @@ func (c *client) reapplied(spec tree.Spec) {
 	}
 }
 
-// shape is what was acknowledged of a tree: its spec, with the sizes that pools have.
-func (c *client) shape(name string) tree.Spec {
+// acknowledgedSpec returns the acknowledged spec of a tree, with the current sizes of its pools.
+func (c *client) acknowledgedSpec(name string) tree.Spec {
 	var data tree.Spec
-	copied(c.specs[name], &data)
-	each(data, func(path string, child *tree.ChildSpec) {
+	copySpec(c.specs[name], &data)
+	eachChild(data, func(path string, child *tree.ChildSpec) {
 		if s, ok := c.sizes[path]; ok {
 			child.Pool.Size = s.size
 		}
@@ -125,8 +125,8 @@ func (c *client) shape(name string) tree.Spec {
 	return data
 }
 
-// copied makes a copy that shares nothing.
-func copied(spec tree.Spec, into *tree.Spec) {
+// copySpec makes a deep copy of a spec.
+func copySpec(spec tree.Spec, into *tree.Spec) {
 	data, err := json.Marshal(spec)
 	if err == nil {
 		err = json.Unmarshal(data, into)
@@ -138,7 +138,7 @@ func copied(spec tree.Spec, into *tree.Spec) {
 
 // eachOf lists the paths of the children that have an instance on each node.
 func eachOf(spec tree.Spec) (paths []string) {
-	each(spec, func(path string, c *tree.ChildSpec) {
+	eachChild(spec, func(path string, c *tree.ChildSpec) {
 		if c.EachNode {
 			paths = append(paths, path)
 		}
@@ -150,7 +150,7 @@ func eachOf(spec tree.Spec) (paths []string) {
 // on its node, or on none while that is not there.
 func (s *sim) oneOnEach(t *supervisor.Tree, shape tree.Spec, has []string) {
 	var want []string
-	each(shape, func(path string, c *tree.ChildSpec) {
+	eachChild(shape, func(path string, c *tree.ChildSpec) {
 		if !c.EachNode {
 			return
 		}
@@ -167,7 +167,7 @@ func (s *sim) oneOnEach(t *supervisor.Tree, shape tree.Spec, has []string) {
 	}
 	for _, path := range has {
 		name := path[strings.LastIndex(path, "/")+1:]
-		if st, _ := t.Child(path); st.Node != "" && s.named(name).id != st.Node {
+		if st, _ := t.Child(path); st.Node != "" && s.machineNamed(name).id != st.Node {
 			s.failf("%s is on %s", path, st.Node)
 		}
 	}
@@ -192,8 +192,8 @@ func (s *sim) sameInstances(t *supervisor.Tree, shape tree.Spec) {
 // TestEachNodeFollowsTheCluster: an instance on each node; a node that is killed has none
 // until it is back, nobody else notices, and one that leaves takes its instance away.
 func TestEachNodeFollowsTheCluster(t *testing.T) {
-	over(t, 4, func(s *sim) {
-		spec := flat("each", tree.RestForOne, 2)
+	runScenes(t, 4, func(s *sim) {
+		spec := flatTree("each", tree.RestForOne, 2)
 		spec.Children[0].EachNode = true
 		s.apply(spec)
 		agent := func(m *machine) string { return "each/c1/" + m.name }
@@ -201,14 +201,14 @@ func TestEachNodeFollowsTheCluster(t *testing.T) {
 			st, ok := s.status(agent(m))
 			return ok && st.Phase == tree.PhaseRunning && st.Node == m.id
 		}
-		s.within(20*time.Second, "an instance runs on each node", func() bool {
+		s.waitUntil(20*time.Second, "an instance runs on each node", func() bool {
 			return !slices.ContainsFunc(s.machines, func(m *machine) bool { return !runs(m) })
 		})
-		s.rests(20 * time.Second)
-		others, lives := s.followers(), s.lives("each/c2")
+		s.waitUntilSettled(20 * time.Second)
+		others, lives := s.followers(), s.countLives("each/c2")
 		m := others[len(others)-1]
 		m.crash()
-		s.within(20*time.Second, "its instance waits for it", func() bool {
+		s.waitUntil(20*time.Second, "its instance waits for it", func() bool {
 			st, ok := s.status(agent(m))
 			return ok && st.Phase == tree.PhaseAway && st.Node == ""
 		})
@@ -216,17 +216,17 @@ func TestEachNodeFollowsTheCluster(t *testing.T) {
 			s.failf("the loss of a node is felt by all instances: %+v", st)
 		}
 		m.boot()
-		s.within(30*time.Second, "the node has its instance again", func() bool { return runs(m) })
-		s.rests(30 * time.Second)
-		if c2, _ := s.status("each/c2"); s.lives("each/c2") > lives+1 {
+		s.waitUntil(30*time.Second, "the node has its instance again", func() bool { return runs(m) })
+		s.waitUntilSettled(30 * time.Second)
+		if c2, _ := s.status("each/c2"); s.countLives("each/c2") > lives+1 {
 			s.failf("%+v was restarted because of an instance before it", c2)
 		}
 		for _, other := range s.machines {
-			if n := s.lives(agent(other)); other != m && n != 1 {
+			if n := s.countLives(agent(other)); other != m && n != 1 {
 				s.failf("%s had %d lives", agent(other), n)
 			}
 		}
-		s.promised()
+		s.checkPromises()
 	})
 }
 
@@ -236,7 +236,7 @@ func (s *sim) spread(path string) map[string]int {
 	s.viewTree(tree.TreeName(path), func(t *supervisor.Tree) {
 		for _, c := range t.Children() {
 			if t.Kin(c.Path) == path && c.Phase == tree.PhaseRunning {
-				on[s.named(c.Node).name]++
+				on[s.machineNamed(c.Node).name]++
 			}
 		}
 	})
@@ -250,13 +250,13 @@ func (s *sim) spread(path string) map[string]int {
 func TestReplicasStaySpread(t *testing.T) {
 	for seed := range uint64(4) {
 		bubble(t, options{seed: seed + 1, nodes: 4, profile: gossip.Fast, verbose: verbose()}, func(s *sim) {
-			spec := flat("shop", tree.OneForOne, 2)
+			spec := flatTree("shop", tree.OneForOne, 2)
 			spec.Children[0].Replicas, spec.Children[1].Replicas = 4, 4
 			spec.Children[0].Placement.Mode = tree.Pack // alone, they would be where most is
 			spec.Children[1].Placement.Instances = tree.ApartStrictly
-			s.form()
+			s.formCluster()
 			s.apply(spec)
-			s.rests(20 * time.Second)
+			s.waitUntilSettled(20 * time.Second)
 			m := s.leader()
 			if seed%2 == 1 {
 				m = s.followers()[0]
@@ -264,8 +264,8 @@ func TestReplicasStaySpread(t *testing.T) {
 			for range 2 {
 				m = s.spreadWithout(m)
 			}
-			s.promised()
-			s.judged(&outcome{})
+			s.checkPromises()
+			s.fillOutcome(&outcome{})
 		})
 	}
 }
@@ -279,15 +279,15 @@ func (s *sim) spreadWithout(m *machine) (crowded *machine) {
 	time.Sleep(10 * time.Second)
 	softly, strictly := s.spread("shop/c1"), s.spread("shop/c2")
 	if fmt.Sprint(slices.Sorted(maps.Values(softly))) != "[1 1 2]" || fmt.Sprint(slices.Sorted(maps.Values(strictly))) != "[1 1 1]" {
-		s.t.Fatalf("seed %d: without %s there are the instances %v, and strictly spread %v\n%s", s.opt.seed, m.name, softly, strictly, s.picture())
+		s.t.Fatalf("seed %d: without %s there are the instances %v, and strictly spread %v\n%s", s.opt.seed, m.name, softly, strictly, s.describeCluster())
 	}
 	for name, n := range softly {
 		if n == 2 {
-			crowded = s.named(name)
+			crowded = s.machineNamed(name)
 		}
 	}
 	m.boot()
-	s.rests(30 * time.Second)
+	s.waitUntilSettled(30 * time.Second)
 	if strictly = s.spread("shop/c2"); len(strictly) != 4 {
 		s.failf("%s is back, and strictly spread instances are %v", m.name, strictly)
 	}

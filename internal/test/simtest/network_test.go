@@ -7,8 +7,8 @@ import (
 	"time"
 )
 
-// disturb is a fault of the network around a machine.
-func (s *sim) disturb(m *machine, f Fault) (undo func()) {
+// injectNetworkFault injects a fault of the network around a machine.
+func (s *sim) injectNetworkFault(m *machine, f Fault) (undo func()) {
 	others := s.others(m)
 	class, way, isPart := strings.Cut(f.What, "-cut")
 	switch {
@@ -22,25 +22,25 @@ func (s *sim) disturb(m *machine, f Fault) (undo func()) {
 			}
 			s.count(func(c *faultCounts) { c.resets += broken })
 			if broken > 0 {
-				s.bit(f.What)
+				s.countEffectiveFault(f.What)
 			}
 		}
 		return nil
 	case f.What == "flapping":
-		return s.held(f, s.flapping(m, f.For))
+		return s.healAndCountCut(f, s.flapConnection(m, f.For))
 	case isPart:
-		return s.held(f, s.cutClass(m, class, way))
+		return s.healAndCountCut(f, s.cutClass(m, class, way))
 	}
-	return s.held(f, s.cut(m, f.What))
+	return s.healAndCountCut(f, s.cut(m, f.What))
 }
 
-// held ends a cut that has bitten if it held anything up.
-func (s *sim) held(f Fault, heal func()) (undo func()) {
+// healAndCountCut returns a function that heals a cut, and counts it as effective if it held up any traffic.
+func (s *sim) healAndCountCut(f Fault, heal func()) (undo func()) {
 	before := s.net.Stopped()
 	return func() {
 		heal()
 		if s.net.Stopped() > before {
-			s.bit(f.What)
+			s.countEffectiveFault(f.What)
 		}
 	}
 }
@@ -74,10 +74,10 @@ func (s *sim) addresses(of []*machine) (ips []string) {
 	return ips
 }
 
-// flapping cuts a machine off and lets it back, again and again.
-func (s *sim) flapping(m *machine, length time.Duration) (undo func()) {
+// flapConnection cuts a machine off and lets it back, again and again.
+func (s *sim) flapConnection(m *machine, length time.Duration) (undo func()) {
 	ip, others := m.ip, s.addresses(s.others(m))
-	end, pause := time.Now().Add(length), time.Duration(100+m.chance()*2900)*time.Millisecond
+	end, pause := time.Now().Add(length), time.Duration(100+m.randomFraction()*2900)*time.Millisecond
 	over := make(chan struct{})
 	stop := sync.OnceFunc(func() { close(over) })
 	s.flaps = append(s.flaps, stop)

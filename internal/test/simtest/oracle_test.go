@@ -78,10 +78,10 @@ func newOracle(s *sim) *oracle {
 	}
 }
 
-// look is called often: it reads on in the event stream, checks windows, and
-// notes who leads.
-func (o *oracle) look() {
-	for _, m := range o.s.up() {
+// checkNewEvents reads the new part of the event stream, checks the restart windows, and notes who leads. It
+// is called often.
+func (o *oracle) checkNewEvents() {
+	for _, m := range o.s.runningMachines() {
 		o.oneLeader(m)
 	}
 	if l := o.s.leader(); l != nil {
@@ -92,7 +92,7 @@ func (o *oracle) look() {
 		}
 	}
 	var best *machine
-	for _, m := range o.s.up() {
+	for _, m := range o.s.runningMachines() {
 		if best == nil || m.index() > best.index() {
 			best = m
 		}
@@ -113,18 +113,19 @@ func (o *oracle) look() {
 			return
 		}
 		for _, r := range records {
-			o.take(r)
+			o.checkRecord(r)
 		}
 	}
 }
 
-func (o *oracle) take(r fsm.Record) {
+// checkRecord checks one record of the event stream.
+func (o *oracle) checkRecord(r fsm.Record) {
 	o.index, o.n = r.Index, r.N
 	o.counts.records++
 	o.s.notef("[%d.%d] %s", r.Index, r.N, r.Sentence)
 	if r.Kind == fsm.KindNode {
-		o.groups.shake(r.Sentence, r.Index)
-		o.rest(r)
+		o.groups.recordNodeEvent(r.Sentence, r.Index)
+		o.trackPausedNodes(r)
 	}
 	switch {
 	case r.Kind == fsm.KindNode && strings.Contains(r.Sentence, " is lost "):
@@ -134,14 +135,15 @@ func (o *oracle) take(r fsm.Record) {
 		o.counts.fenced++
 	case r.Kind == fsm.KindTree:
 		if strings.Contains(r.Sentence, "is new") || strings.Contains(r.Sentence, "was applied") || strings.Contains(r.Sentence, "is deleted") {
-			o.forget(r.Sentence)
+			o.forgetTree(r.Sentence)
 		}
 	case r.Decision != nil:
-		o.decision(r.Decision)
+		o.checkDecision(r.Decision)
 	}
 }
 
-func (o *oracle) decision(d *tree.Decision) {
+// checkDecision checks one decision against all that the oracle knows.
+func (o *oracle) checkDecision(d *tree.Decision) {
 	switch d.Verdict {
 	case tree.VerdictMove:
 		o.counts.moves++
@@ -158,16 +160,16 @@ func (o *oracle) decision(d *tree.Decision) {
 	if d.Cause.Kind == tree.CauseAutonomy {
 		o.counts.alone++
 	}
-	o.calm(d)
-	o.idle(d)
-	o.life(d)
-	purse := o.purse(d.Path)
+	o.checkPausedPath(d)
+	o.checkPausedNode(d)
+	o.checkLife(d)
+	purse := o.windowKey(d.Path)
 	w := o.windows[purse]
 	if w == nil {
 		w = &window{shared: purse != d.Path}
 		o.windows[purse] = w
 	}
-	if err := w.take(d); err != nil {
+	if err := w.checkDecision(d); err != nil {
 		o.s.failf("P3: %s at %d: %v (%s)", d.Path, d.Index, err, d.Sentence)
 	}
 	if d.Verdict == tree.VerdictEscalate && d.Cause.Kind == tree.CauseCrash && d.Before.Used < d.Before.Max && !o.s.opt.upgrade {
@@ -207,8 +209,8 @@ func (o *oracle) renewed(d *tree.Decision) {
 	}
 }
 
-// forget drops what is known of a tree that was edited.
-func (o *oracle) forget(sentence string) {
+// forgetTree drops what is known of a tree that was edited.
+func (o *oracle) forgetTree(sentence string) {
 	name, _, _ := strings.Cut(strings.TrimPrefix(sentence, "tree "), " ")
 	o.paused.forget(name, !strings.Contains(sentence, "was applied"))
 	for path, w := range o.windows {

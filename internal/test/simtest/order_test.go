@@ -29,8 +29,8 @@ func (c *client) specAt(tree string, index uint64) (spec tree.Spec, ok bool) {
 	return spec, ok && !c.doubt[tree]
 }
 
-// edits lists the entries that brought the specs of a tree.
-func (c *client) edits(tree string) (indexes []uint64) {
+// editIndexes returns the indexes of the entries that set the spec of a tree.
+func (c *client) editIndexes(tree string) (indexes []uint64) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	for _, a := range c.history[tree] {
@@ -62,7 +62,7 @@ func (s *sim) inOrder() (compared int) {
 			return slices.Index(order, a.Path) - slices.Index(order, b.Path)
 		})
 		for j := 1; j < len(lives); j++ {
-			s.follows(&lives[j-1], &lives[j])
+			s.checkStartOrder(&lives[j-1], &lives[j])
 			compared++
 		}
 	}
@@ -72,7 +72,7 @@ func (s *sim) inOrder() (compared int) {
 // strategyOf gives the strategy of a supervisor, or of the tree itself.
 func strategyOf(spec tree.Spec, of string) tree.Strategy {
 	strategy := spec.Strategy
-	each(spec.Expand(), func(path string, c *tree.ChildSpec) {
+	eachChild(spec.Expand(), func(path string, c *tree.ChildSpec) {
 		if path == of && c.Supervisor != nil {
 			strategy = c.Supervisor.Strategy
 		}
@@ -80,8 +80,8 @@ func strategyOf(spec tree.Spec, of string) tree.Strategy {
 	return strategy
 }
 
-// follows checks two neighbours of one batch.
-func (s *sim) follows(a, b *simproc.Life) {
+// checkStartOrder checks two neighbours of one batch.
+func (s *sim) checkStartOrder(a, b *simproc.Life) {
 	switch {
 	case a.Path == b.Path || b.Start.IsZero() || b.Alone > 0:
 	case a.Begun.After(b.Begun):
@@ -100,17 +100,17 @@ func TestStartWaitsForReady(t *testing.T) {
 		bubble(t, options{seed: seed + 1, nodes: 3, profile: gossip.LAN, verbose: verbose()}, func(s *sim) {
 			const ready = 3 * time.Second
 			s.procs.Otherwise(simproc.Script{UpAfter: ready, StopTime: 20 * time.Millisecond})
-			s.form()
-			s.apply(flat("shop", tree.RestForOne, 4))
+			s.formCluster()
+			s.apply(flatTree("shop", tree.RestForOne, 4))
 			path := []string{"shop/c2", "shop/c3"}[seed%2]
 			var l simproc.Life
-			s.within(20*time.Second, path+" has begun", func() bool {
+			s.waitUntil(20*time.Second, path+" has begun", func() bool {
 				st, _ := s.status(path)
 				l, _ = s.procs.Life(tree.Ref{Path: path, Epoch: st.Epoch})
 				return !l.Start.IsZero()
 			})
 			time.Sleep(chanceOf(seed).between(0, ready-100*time.Millisecond))
-			m := s.named(l.Node)
+			m := s.machineNamed(l.Node)
 			if seed < 3 {
 				m.procs.Kill(path, "SIGKILL")
 			} else {
@@ -118,13 +118,13 @@ func TestStartWaitsForReady(t *testing.T) {
 				time.Sleep(10 * time.Second)
 				m.boot()
 			}
-			s.rests(30 * time.Second)
+			s.waitUntilSettled(30 * time.Second)
 			if l, _ = s.procs.Life(l.Ref); !l.Up.IsZero() || l.End.IsZero() {
 				s.failf("%v was to end before it was ready, so nothing is shown", &l)
 			}
-			s.readyInOrder(workers(flat("shop", tree.RestForOne, 4)))
-			s.promised()
-			s.judged(&outcome{})
+			s.readyInOrder(workers(flatTree("shop", tree.RestForOne, 4)))
+			s.checkPromises()
+			s.fillOutcome(&outcome{})
 		})
 	}
 }

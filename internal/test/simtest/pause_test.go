@@ -15,8 +15,8 @@ import (
 // pausedPaths are the paths that the event stream tells to be paused.
 type pausedPaths map[string]bool
 
-// over tells whether a path is at or below one that is paused.
-func (p pausedPaths) over(path string) bool {
+// covers reports whether a path is at or below a paused path.
+func (p pausedPaths) covers(path string) bool {
 	for top := range p {
 		if path == top || strings.HasPrefix(path, top+"/") {
 			return true
@@ -35,8 +35,8 @@ func (p pausedPaths) forget(name string, gone bool) {
 	}
 }
 
-// rest follows which nodes are paused, and since which index.
-func (o *oracle) rest(r fsm.Record) {
+// trackPausedNodes records which nodes are paused, and since which index.
+func (o *oracle) trackPausedNodes(r fsm.Record) {
 	switch {
 	case strings.Contains(r.Sentence, " is paused for ") && o.resting[r.Node] == 0:
 		o.resting[r.Node] = r.Index
@@ -46,8 +46,8 @@ func (o *oracle) rest(r fsm.Record) {
 	}
 }
 
-// idle: no life begins on a node that is paused. One that was ordered before may come up.
-func (o *oracle) idle(d *tree.Decision) {
+// checkPausedNode checks that no life begins on a paused node. A life that was ordered earlier may come up.
+func (o *oracle) checkPausedNode(d *tree.Decision) {
 	since := o.resting[d.Node]
 	begun := d.Verdict == tree.VerdictPlace || d.Verdict == tree.VerdictUp && d.Epoch.Index() > since
 	if since > 0 && begun {
@@ -55,8 +55,8 @@ func (o *oracle) idle(d *tree.Decision) {
 	}
 }
 
-// calm: below a pause nothing begins, moves, is placed or gives up.
-func (o *oracle) calm(d *tree.Decision) {
+// checkPausedPath checks that nothing below a paused path begins, moves, is placed or gives up.
+func (o *oracle) checkPausedPath(d *tree.Decision) {
 	if (d.Verdict == tree.VerdictPause || d.Verdict == tree.VerdictResume) && d.Cause.Path != d.Path {
 		return // of its node
 	}
@@ -72,7 +72,7 @@ func (o *oracle) calm(d *tree.Decision) {
 	default:
 		return
 	}
-	if o.paused.over(d.Path) && d.Cause.Kind != tree.CauseAutonomy {
+	if o.paused.covers(d.Path) && d.Cause.Kind != tree.CauseAutonomy {
 		o.s.failf("%s is below a pause (%v), and at %d: %s", d.Path, o.paused, d.Index, d.Sentence)
 	}
 }
@@ -121,10 +121,10 @@ func (s *sim) pauseNode(id string, long time.Duration) {
 	}
 }
 
-// waitFor lists the children that wait for a machine, or run on it.
-func (s *sim) waitFor(m *machine) (with map[string]tree.Phase) {
+// childrenWaitingFor lists the children that wait for a machine, or run on it.
+func (s *sim) childrenWaitingFor(m *machine) (with map[string]tree.Phase) {
 	with = make(map[string]tree.Phase)
-	for _, path := range workers(flat("shop", tree.OneForOne, 6)) {
+	for _, path := range workers(flatTree("shop", tree.OneForOne, 6)) {
 		if st, ok := s.status(path); ok && st.Paused != nil && st.Paused.Node == m.id {
 			with[path] = st.Phase
 		}
@@ -136,28 +136,28 @@ func (s *sim) waitFor(m *machine) (with map[string]tree.Phase) {
 // is unplugged, and is back. Its children wait for it, the others run on; after the resume
 // all run, and nothing was charged.
 func TestMaintenance(t *testing.T) {
-	for name, down := range map[string]func(*machine){"rebooted": (*machine).stop, "unplugged": (*machine).power} {
+	for name, down := range map[string]func(*machine){"rebooted": (*machine).stop, "unplugged": (*machine).cutPower} {
 		t.Run(name, func(t *testing.T) {
-			over(t, 3, func(s *sim) {
+			runScenes(t, 3, func(s *sim) {
 				m := s.followers()[0]
 				s.pauseNode(m.id, time.Hour)
-				had := s.waitFor(m)
+				had := s.childrenWaitingFor(m)
 				down(m)
 				time.Sleep(time.Minute)
-				if now := s.waitFor(m); len(had) == 0 || len(now) != len(had) {
-					s.failf("%d children were there, %d wait for it (%s)", len(had), len(now), s.where())
+				if now := s.childrenWaitingFor(m); len(had) == 0 || len(now) != len(had) {
+					s.failf("%d children were there, %d wait for it (%s)", len(had), len(now), s.describePlacement())
 				}
 				s.stillRun(had)
 				m.boot()
 				time.Sleep(10 * time.Second)
 				s.pauseNode(m.id, 0)
-				s.rests(30 * time.Second)
+				s.waitUntilSettled(30 * time.Second)
 				for path := range had {
 					if st, _ := s.status(path); st.Restarts > 0 || st.Budget.Used > 0 {
 						s.failf("%s was charged: %+v", path, st)
 					}
 				}
-				s.promised()
+				s.checkPromises()
 			})
 		})
 	}
@@ -166,7 +166,7 @@ func TestMaintenance(t *testing.T) {
 // stillRun: all children but these run.
 func (s *sim) stillRun(but map[string]tree.Phase) {
 	s.t.Helper()
-	for _, path := range workers(flat("shop", tree.OneForOne, 6)) {
+	for _, path := range workers(flatTree("shop", tree.OneForOne, 6)) {
 		if st, _ := s.status(path); but[path] == "" && st.Phase != tree.PhaseRunning {
 			s.failf("%s is %s", path, st.Phase)
 		}
@@ -176,24 +176,24 @@ func (s *sim) stillRun(but map[string]tree.Phase) {
 // TestMaintenanceEnds: a machine that was paused and is not back in time loses its children
 // to others, whoever leads by then.
 func TestMaintenanceEnds(t *testing.T) {
-	over(t, 3, func(s *sim) {
+	runScenes(t, 3, func(s *sim) {
 		m := s.followers()[0]
 		s.pauseNode(m.id, time.Minute)
-		m.power()
+		m.cutPower()
 		time.Sleep(30 * time.Second)
-		if len(s.waitFor(m)) == 0 {
-			s.failf("nothing waits for %s (%s)", m.name, s.where())
+		if len(s.childrenWaitingFor(m)) == 0 {
+			s.failf("nothing waits for %s (%s)", m.name, s.describePlacement())
 		}
 		s.awayFrom(m, 31*time.Second+s.silenceBound())
 		m.boot()
-		s.rests(30 * time.Second)
-		s.promised()
+		s.waitUntilSettled(30 * time.Second)
+		s.checkPromises()
 	})
 }
 
 // parted is a tree of three workers after a supervisor "db" of nine.
 func parted() tree.Spec {
-	spec, db := flat("shop", tree.OneForOne, 3), flat("db", tree.OneForOne, 9)
+	spec, db := flatTree("shop", tree.OneForOne, 3), flatTree("db", tree.OneForOne, 9)
 	part := tree.ChildSpec{
 		ID: "db", RestartType: tree.Permanent, Children: db.Children,
 		Supervisor: &tree.SupervisorSpec{Strategy: db.Strategy, RestartPolicy: db.RestartPolicy},
@@ -210,11 +210,11 @@ func TestPausedPath(t *testing.T) {
 	for seed := range uint64(4) {
 		opt := options{seed: seed + 1, nodes: 3, profile: gossip.LAN, snapshots: 5 * (seed / 2), verbose: verbose()}
 		bubble(t, opt, func(s *sim) {
-			s.form()
+			s.formCluster()
 			s.apply(parted())
-			s.rests(20 * time.Second)
+			s.waitUntilSettled(20 * time.Second)
 			path := []string{"shop", "shop/db"}[seed%2]
-			if err := s.verb("pause", path, ""); err != nil {
+			if err := s.runVerb("pause", path, ""); err != nil {
 				s.t.Fatal(err)
 			}
 			time.Sleep(time.Second) // the nodes have heard of it
@@ -233,18 +233,18 @@ func TestPausedPath(t *testing.T) {
 				return was.Path == crashed || was.Node == old.id || was.Node == others[1].id
 			}
 			s.waits(path, before, ended)
-			if err := s.verb("resume", path, ""); err != nil {
+			if err := s.runVerb("resume", path, ""); err != nil {
 				s.failf("cannot resume: %v", err)
 			}
-			s.rests(20 * time.Second)
+			s.waitUntilSettled(20 * time.Second)
 			s.liveOn(before, ended)
 			for at, now := range s.everyWorker() {
 				if now.Phase != tree.PhaseRunning || now.Budget.Used > 0 || now.Restarts > 0 {
 					s.failf("%s was resumed, and %s is %s, budget %v", path, at, now.Phase, now.Budget)
 				}
 			}
-			s.promised()
-			s.judged(&outcome{})
+			s.checkPromises()
+			s.fillOutcome(&outcome{})
 		})
 	}
 }
@@ -261,8 +261,8 @@ func (s *sim) waits(path string, before map[string]tree.Status, ended func(tree.
 		if below && ended(was) {
 			want = tree.PhasePaused
 		}
-		if now, _ := s.status(at); now.Phase != want || below && s.lives(at) != 1 {
-			s.failf("%s is paused, and %s is %s after %d lives: %s", path, at, now.Phase, s.lives(at), now.Reason)
+		if now, _ := s.status(at); now.Phase != want || below && s.countLives(at) != 1 {
+			s.failf("%s is paused, and %s is %s after %d lives: %s", path, at, now.Phase, s.countLives(at), now.Reason)
 		}
 	}
 }

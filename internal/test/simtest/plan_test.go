@@ -68,7 +68,7 @@ func (f Fault) String() string {
 		out += fmt.Sprintf(" for %v", f.For)
 	}
 	if f.Tree != nil {
-		out += fmt.Sprintf(" %v", plain(*f.Tree))
+		out += fmt.Sprintf(" %v", specAsText(*f.Tree))
 	}
 	return out
 }
@@ -78,7 +78,7 @@ func (p Plan) String() string {
 	fmt.Fprintf(&b, "seed %d: %d nodes, %s, snapshots every %d, latency %v, loss %.2f, twice %.2f, late %.2f, repeats %.2f, drift %v, fsync %v, benign %v, upgrade %v, %v of faults\n",
 		p.Seed, p.Nodes, p.Profile, p.Snapshots, p.Latency, p.Loss, p.Twice, p.Late, p.Repeats, p.Drift, p.Fsync, p.Benign, p.Upgrade, p.Safety)
 	for _, t := range p.Trees {
-		fmt.Fprintf(&b, "tree %v\n", plain(t))
+		fmt.Fprintf(&b, "tree %v\n", specAsText(t))
 		for _, path := range workers(t) {
 			if s, ok := p.Scripts[path]; ok {
 				fmt.Fprintf(&b, "  script %s %+v\n", path, s)
@@ -111,8 +111,8 @@ func readPlan(t *testing.T, file string) (p Plan) {
 	return p
 }
 
-// calm is how long a healed cluster may take to be at rest (P5).
-func (p Plan) calm() time.Duration {
+// settleLimit returns how long a healed cluster may take to be at rest (P5).
+func (p Plan) settleLimit() time.Duration {
 	if p.Profile == gossip.WAN {
 		return 150 * time.Second
 	}

@@ -13,7 +13,7 @@ import (
 
 // pooled is a tree of a pool of three jobs, six at most, and of a worker of a version.
 func pooled(version string) tree.Spec {
-	spec := flat("shop", tree.OneForOne, 2)
+	spec := flatTree("shop", tree.OneForOne, 2)
 	spec.Children[0].ID = "jobs"
 	spec.Children[0].Pool = &tree.Pool{Size: 3, Max: 6, RestartPolicy: spec.RestartPolicy}
 	spec.Children[1].Program.Argv = []string{"sim", version}
@@ -33,15 +33,15 @@ func TestPoolScales(t *testing.T) {
 		bubble(t, opt, func(s *sim) {
 			r, end := chanceOf(seed), (*machine).crash
 			if seed%2 == 1 {
-				end = (*machine).power
+				end = (*machine).cutPower
 			}
-			s.form()
+			s.formCluster()
 			s.apply(pooled("v1"))
-			s.rests(20 * time.Second)
+			s.waitUntilSettled(20 * time.Second)
 			for i, sizes := range [][]int{{6}, {2}, {0, 6}, {1}, {4}} { // {0, 6}: all are wanted again while they stop
 				m := s.leader()
 				if st, _ := s.status("shop/jobs/1"); i%2 == 1 {
-					m = s.named(st.Node)
+					m = s.machineNamed(st.Node)
 				}
 				unanswered += s.scaledWhile(sizes, m, func() {
 					time.Sleep(r.between(0, 2*time.Millisecond))
@@ -49,10 +49,10 @@ func TestPoolScales(t *testing.T) {
 				})
 			}
 			s.apply(pooled("v2"))
-			s.rests(20 * time.Second)
-			s.promised()
+			s.waitUntilSettled(20 * time.Second)
+			s.checkPromises()
 			s.mostAtOnce("shop/jobs/", 6)
-			s.judged(&outcome{})
+			s.fillOutcome(&outcome{})
 		})
 	}
 	if unanswered == 0 {
@@ -73,16 +73,16 @@ func (s *sim) scaledWhile(sizes []int, m *machine, end func()) (unanswered int) 
 	for _, a := range answers {
 		unanswered += 1 - len(a)
 	}
-	s.within(10*time.Second, "all requests are answered", s.client.idle)
+	s.waitUntil(10*time.Second, "all requests are answered", s.client.idle)
 	for i, a := range answers {
 		if a := <-a; a.err != nil {
 			s.failf("scale to %d: %v", sizes[i], a.err)
 		}
 	}
-	s.within(10*time.Second, "all instances run elsewhere", func() bool { s.oracle.look(); return s.children() == "" })
+	s.waitUntil(10*time.Second, "all instances run elsewhere", func() bool { s.oracle.checkNewEvents(); return s.whyChildrenUnsettled() == "" })
 	m.boot()
-	s.rests(30 * time.Second)
-	s.promised()
+	s.waitUntilSettled(30 * time.Second)
+	s.checkPromises()
 	s.liveOn(before, func(was tree.Status) bool {
 		number := 0
 		_, _ = fmt.Sscanf(was.Path, "shop/jobs/%d", &number)

@@ -24,7 +24,7 @@ func served(version string) tree.Spec {
 		c.Exclusive = port == storePort
 		return c
 	}
-	spec := flat(servedTree, tree.OneForOne, 0)
+	spec := flatTree(servedTree, tree.OneForOne, 0)
 	spec.RestartPolicy.MaxRestarts, spec.RetryAfter = 100, time.Second
 	spec.Children = []tree.ChildSpec{child("store", storePort), child("web", webPort)}
 	return spec
@@ -35,10 +35,10 @@ func drawPorts(seed uint64) Plan {
 	p, r := draw(seed), chanceOf(^seed)
 	p.Ports, p.Upgrade, p.Benign = true, false, false
 	for at := r.between(time.Second, 10*time.Second); at < p.Safety; at += r.between(5*time.Second, 25*time.Second) {
-		what := one(r, "freeze", "freeze", "one-way-out", "one-way-in", "pair", "relay-cut-out", "relay-cut-in", "agent-kill", "power", "session-cut")
+		what := oneOf(r, "freeze", "freeze", "one-way-out", "one-way-in", "pair", "relay-cut-out", "relay-cut-in", "agent-kill", "power", "session-cut")
 		p.add(Fault{At: at, What: what, Who: "store", For: r.between(time.Second, 20*time.Second)})
-		p.add(Fault{At: at + r.between(0, 8*time.Second), What: "relay-kill", Who: one(r, "store", p.anyone(r))})
-		p.add(Fault{At: at + r.between(0, 15*time.Second), What: one(r, "verb-move", "kill"), Path: one(r, storePath, webPath), Count: 1})
+		p.add(Fault{At: at + r.between(0, 8*time.Second), What: "relay-kill", Who: oneOf(r, "store", p.drawTarget(r))})
+		p.add(Fault{At: at + r.between(0, 15*time.Second), What: oneOf(r, "verb-move", "kill"), Path: oneOf(r, storePath, webPath), Count: 1})
 	}
 	slices.SortStableFunc(p.Faults, func(a, b Fault) int { return int(a.At - b.At) })
 	return p
@@ -46,7 +46,7 @@ func drawPorts(seed uint64) Plan {
 
 // TestPorts runs such plans.
 func TestPorts(t *testing.T) {
-	if seed, ok := number(t, "SELFWARE_SEED"); ok {
+	if seed, ok := numberFromEnv(t, "SELFWARE_SEED"); ok {
 		runShown(t, drawPorts(seed))
 		return
 	}
@@ -55,7 +55,7 @@ func TestPorts(t *testing.T) {
 	if testing.Short() {
 		seeds = 2
 	}
-	if n, ok := number(t, "SELFWARE_SEEDS"); ok {
+	if n, ok := numberFromEnv(t, "SELFWARE_SEEDS"); ok {
 		seeds = n
 	}
 	total := runSeeds(t, "ports", 0, seeds, drawPorts)
@@ -101,7 +101,7 @@ func (s *sim) startClients() {
 func (s *sim) storeMachine() *machine {
 	for _, l := range slices.Backward(s.procs.Running()) {
 		if l.Path == storePath {
-			return s.who(l.Node)
+			return s.resolveTarget(l.Node)
 		}
 	}
 	return nil
@@ -114,25 +114,25 @@ func (s *sim) plannedChanges(calm time.Duration) {
 			s.t.Fatal(err)
 		}
 	}
-	s.within(calm, "every machine has a relay", func() bool {
+	s.waitUntil(calm, "every machine has a relay", func() bool {
 		return !slices.ContainsFunc(s.machines, func(m *machine) bool { return len(m.relays.Relays()) == 0 })
 	})
-	s.planned("restart", s.machines, func() { must(s.verb("restart", servedTree, "")) })
+	s.planned("restart", s.machines, func() { must(s.runVerb("restart", servedTree, "")) })
 	s.planned("update", s.machines, func() { s.apply(served("2")) })
 	s.traffic.callSlowly()
 	if len(s.machines) < 3 {
-		s.rests(calm)
+		s.waitUntilSettled(calm)
 		return
 	}
-	s.planned("move", s.machines, func() { must(s.verb("move", webPath, "")); must(s.verb("move", storePath, "")) })
+	s.planned("move", s.machines, func() { must(s.runVerb("move", webPath, "")); must(s.runVerb("move", storePath, "")) })
 	m := s.storeMachine()
 	s.planned("drain", s.machines, func() { must(s.drain(m.id, true)) })
 	must(s.drain(m.id, false))
-	s.rests(calm)
+	s.waitUntilSettled(calm)
 	m = s.storeMachine()
 	s.planned("stop of a node", s.others(m), m.stop)
 	m.boot()
-	s.rests(calm)
+	s.waitUntilSettled(calm)
 }
 
 // planned does something that replaces the store's process, while clients on some machines keep connecting.
@@ -147,7 +147,7 @@ func (s *sim) planned(what string, on []*machine, do func()) {
 	}
 	time.Sleep(100 * time.Millisecond)
 	do()
-	s.within(s.hold(), "the store runs again after the "+what, func() bool {
+	s.waitUntil(s.hold(), "the store runs again after the "+what, func() bool {
 		store, _ := s.status(storePath)
 		web, _ := s.status(webPath)
 		return store.Epoch > before.Epoch && store.Phase == tree.PhaseRunning && web.Phase == tree.PhaseRunning

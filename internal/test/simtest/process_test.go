@@ -85,9 +85,9 @@ func (p *process) open() error {
 		Store: store, Listener: lis, Dial: p.host.Dial, Gossip: p.gossip, SnapshotEvery: s.opt.snapshots,
 		ChecksumEvery: 64, // every run compares its replicas often (P9)
 		Lineage:       m.lineage, Accepted: p.accepted,
-		Applied: func(index, term uint64, data []byte) { s.oracle.applied(p, index, term, data) },
+		Applied: func(index, term uint64, data []byte) { s.oracle.onEntryApplied(p, index, term, data) },
 		State:   p.stateOf,
-		Clock:   m.clock, Level: m.build(), RaiseAfter: raiseAfter, Fatal: p.fatal, Logger: log,
+		Clock:   m.clock, Level: m.maxLevel(), RaiseAfter: raiseAfter, Fatal: p.fatal, Logger: log,
 	})
 	return err
 }
@@ -130,7 +130,7 @@ func (p *process) fatal(err error) {
 	if p.dead.Load() {
 		return
 	}
-	if p.m.failing() == "" {
+	if p.m.diskFault() == "" {
 		p.m.s.failf("%s must not go on: %v", p.m.name, err)
 		return
 	}
@@ -224,7 +224,7 @@ func (p *process) dial(ctx context.Context) (link.Link, error) {
 	p.m.gate.wait()
 	l, err := p.node.Connect(ctx)
 	if err != nil {
-		p.accuse(err)
+		p.recordStaleRefusal(err)
 		return nil, err
 	}
 	p.linkMu.Lock()
@@ -328,7 +328,7 @@ type gossipPort struct {
 // WriteToAddress drops the packet while the machine's gossip is mute.
 func (g *gossipPort) WriteToAddress(b []byte, a memberlist.Address) (time.Time, error) {
 	if g.p.m.mute.Load() {
-		g.p.m.s.bit("mute")
+		g.p.m.s.countEffectiveFault("mute")
 		return time.Now(), nil
 	}
 	return g.Transport.WriteToAddress(b, a)

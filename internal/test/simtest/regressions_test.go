@@ -49,12 +49,12 @@ func TestRegressions(t *testing.T) {
 func pauseLeader(t *testing.T) {
 	scene(t, options{seed: 1, nodes: 3, profile: gossip.Fast}, func(s *sim) {
 		for i := range 100 {
-			s.within(10*time.Second, "a leader", func() bool { return s.leader() != nil })
+			s.waitUntil(10*time.Second, "a leader", func() bool { return s.leader() != nil })
 			m := s.leader()
 			if i%2 == 0 {
 				s.pauseWinner(800 * time.Millisecond)
-				s.within(10*time.Second, "a leader after the one that stands still", func() bool {
-					_, paused := s.winning()
+				s.waitUntil(10*time.Second, "a leader after the one that stands still", func() bool {
+					_, paused := s.pausedWinners()
 					return !paused && s.leader() != nil
 				})
 			} else {
@@ -65,25 +65,25 @@ func pauseLeader(t *testing.T) {
 				time.Sleep(100 * time.Millisecond)
 			}
 			m.resume()
-			s.oracle.look()
+			s.oracle.checkNewEvents()
 			time.Sleep(100 * time.Millisecond)
 		}
 		for _, m := range s.machines {
 			s.client.send(drainCommand(m.id, false))
 		}
-		s.rests(60 * time.Second)
-		s.promised()
-		if n, _ := s.winning(); n < 40 {
+		s.waitUntilSettled(60 * time.Second)
+		s.checkPromises()
+		if n, _ := s.pausedWinners(); n < 40 {
 			s.t.Errorf("only %d winners were paused", n)
 		}
-		if c := s.oracle.total(); c.elections < 50 || c.compared < 100 {
+		if c := s.oracle.totalCounts(); c.elections < 50 || c.compared < 100 {
 			s.t.Errorf("nothing is shown by %v", c)
 		}
 	})
 }
 
-// winning counts the winners that were paused, and tells whether the next will be.
-func (s *sim) winning() (paused int, next bool) {
+// pausedWinners returns how many winners of an election were paused, and whether the next one will be.
+func (s *sim) pausedWinners() (paused int, next bool) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	return s.faults.winners, s.winner > 0
@@ -96,14 +96,14 @@ func stallFollower(t *testing.T) {
 		m := s.followers()[0]
 		s.net.Pause(m.ip)
 		for range 60 {
-			if err := s.verb("restart", "shop/c1", ""); err != nil {
+			if err := s.runVerb("restart", "shop/c1", ""); err != nil {
 				s.t.Fatal(err)
 			}
 			time.Sleep(500 * time.Millisecond)
 		}
 		s.net.Resume(m.ip)
-		s.within(10*time.Second, "the follower has caught up", func() bool { return m.index() == s.leader().index() })
-		s.rests(30 * time.Second)
+		s.waitUntil(10*time.Second, "the follower has caught up", func() bool { return m.index() == s.leader().index() })
+		s.waitUntilSettled(30 * time.Second)
 	})
 }
 
@@ -113,20 +113,20 @@ func killAfterSnapshot(t *testing.T) {
 	for seed := range uint64(4) {
 		scene(t, options{seed: seed + 1, nodes: 3, profile: gossip.Fast, snapshots: 5}, func(s *sim) {
 			for i := range 6 {
-				spec := flat(fmt.Sprintf("more%d", i), tree.OneForOne, 1)
+				spec := flatTree(fmt.Sprintf("more%d", i), tree.OneForOne, 1)
 				s.apply(spec)
 				before := s.snapshots()
-				s.within(60*time.Second, "another snapshot", func() bool {
-					_ = s.verb("restart", spec.Name+"/c1", "")
+				s.waitUntil(60*time.Second, "another snapshot", func() bool {
+					_ = s.runVerb("restart", spec.Name+"/c1", "")
 					return s.snapshots() > before
 				})
 				s.leader().crash()
-				s.within(10*time.Second, "another leader", func() bool { return s.leader() != nil })
-				s.promised()
+				s.waitUntil(10*time.Second, "another leader", func() bool { return s.leader() != nil })
+				s.checkPromises()
 				s.bootAll()
-				s.rests(30 * time.Second)
+				s.waitUntilSettled(30 * time.Second)
 			}
-			s.promised()
+			s.checkPromises()
 		})
 	}
 }
@@ -149,11 +149,11 @@ func readsOfFreshLeaders(t *testing.T) {
 	scene(t, options{seed: 1, nodes: 3, profile: gossip.Fast}, func(s *sim) {
 		reads := 0
 		for i := range 60 {
-			s.within(10*time.Second, "a leader", func() bool { return s.leader() != nil })
+			s.waitUntil(10*time.Second, "a leader", func() bool { return s.leader() != nil })
 			old := s.leader()
 			s.net.Pause(old.ip)
 			name := fmt.Sprintf("t%d", i)
-			s.apply(flat(name, tree.OneForOne, 1)) // acknowledged by a successor
+			s.apply(flatTree(name, tree.OneForOne, 1)) // acknowledged by a successor
 			s.net.Resume(old.ip)
 			for range 30 {
 				for _, m := range s.machines {
@@ -200,18 +200,18 @@ func crashInCompaction(t *testing.T) {
 				}
 				time.Sleep(time.Duration(i*37%200) * time.Millisecond)
 				m.crash()
-				s.within(10*time.Second, "the others go on from where they were", func() bool {
+				s.waitUntil(10*time.Second, "the others go on from where they were", func() bool {
 					l := s.leader()
 					return l != nil && l.index() >= high
 				})
 				m.boot()
-				s.within(20*time.Second, "it has caught up", func() bool { return m.index() >= high })
+				s.waitUntil(20*time.Second, "it has caught up", func() bool { return m.index() >= high })
 			}
 			for _, m := range s.machines {
 				s.client.send(drainCommand(m.id, false))
 			}
-			s.rests(60 * time.Second)
-			s.promised()
+			s.waitUntilSettled(60 * time.Second)
+			s.checkPromises()
 		})
 	}
 }
@@ -229,7 +229,7 @@ func watchElsewhere(t *testing.T) {
 		for i := range 90 {
 			s.client.send(fsm.Command{Type: fsm.TypeVerb, Verb: &fsm.Verb{Verb: "restart", Path: "shop/c1"}})
 			if i%10 == 5 {
-				s.flap("leader-flap", 1)
+				s.flapLeadership("leader-flap", 1)
 			}
 			time.Sleep(100 * time.Millisecond)
 			m := s.machines[i%3] // who is behind has nothing new
@@ -252,7 +252,7 @@ func watchElsewhere(t *testing.T) {
 				m.boot()
 			}
 		}
-		s.rests(30 * time.Second)
+		s.waitUntilSettled(30 * time.Second)
 		var whole []place
 		s.view(func(v fsm.View) {
 			records, _ := v.Records(0, 0, 100_000)
@@ -270,11 +270,11 @@ func watchElsewhere(t *testing.T) {
 // eligible for a while.
 func limitsWhileUnplaced(t *testing.T) {
 	bubble(t, options{seed: 1, nodes: 3, profile: gossip.LAN, verbose: verbose()}, func(s *sim) {
-		s.form()
-		spec := flat("shop", tree.OneForOne, 1)
+		s.formCluster()
+		spec := flatTree("shop", tree.OneForOne, 1)
 		spec.RestartPolicy.MaxSeconds = 10 * time.Minute
 		s.apply(spec)
-		s.rests(10 * time.Second)
+		s.waitUntilSettled(10 * time.Second)
 		for range 3 {
 			s.crashOnce("shop/c1")
 		}
@@ -290,7 +290,7 @@ func limitsWhileUnplaced(t *testing.T) {
 		if err := s.drain("n2", false); err != nil {
 			s.t.Fatal(err)
 		}
-		s.within(10*time.Second, "it runs again", func() bool { return s.children() == "" })
+		s.waitUntil(10*time.Second, "it runs again", func() bool { return s.whyChildrenUnsettled() == "" })
 		for range 2 {
 			s.crashOnce("shop/c1")
 		}
@@ -298,7 +298,7 @@ func limitsWhileUnplaced(t *testing.T) {
 			s.failf("after 5 crashes the budget is %v", st.Budget)
 		}
 		s.crashOnce("shop/c1")
-		s.within(5*time.Second, "the tree has failed", func() bool { return s.treeStatus("shop") == tree.TreeFailed })
+		s.waitUntil(5*time.Second, "the tree has failed", func() bool { return s.treeStatus("shop") == tree.TreeFailed })
 	})
 }
 
@@ -321,7 +321,7 @@ func twoLeaders(t *testing.T) {
 				})
 				time.Sleep(20 * time.Millisecond)
 			}
-			s.within(5*time.Second, "another leads, and the old one has noticed", func() bool {
+			s.waitUntil(5*time.Second, "another leads, and the old one has noticed", func() bool {
 				return s.leader() != nil && s.leader() != old && !node.Leads()
 			})
 			time.Sleep(5 * time.Second)
@@ -334,8 +334,8 @@ func twoLeaders(t *testing.T) {
 				s.failf("the leader without a quorum applied up to %d, from %d", now, index)
 			}
 			undo()
-			s.rests(30 * time.Second)
-			s.promised()
+			s.waitUntilSettled(30 * time.Second)
+			s.checkPromises()
 		})
 	}
 }
@@ -344,15 +344,15 @@ func twoLeaders(t *testing.T) {
 // late. Cut off, a node ends its exclusive children by itself, before the others
 // begin them.
 func selfStop(t *testing.T) {
-	over(t, 3, func(s *sim) {
-		spec := flat("one", tree.OneForOne, 3)
+	runScenes(t, 3, func(s *sim) {
+		spec := flatTree("one", tree.OneForOne, 3)
 		spec.Exclusive = true
 		s.apply(spec)
-		s.rests(20 * time.Second)
+		s.waitUntilSettled(20 * time.Second)
 		st, _ := s.status("one/c1")
-		m := s.named(st.Node)
+		m := s.machineNamed(st.Node)
 		undo := s.cut(m, "alone")
-		took := s.within(s.fenceBound(), "all exclusive children run elsewhere", func() bool {
+		took := s.waitUntil(s.fenceBound(), "all exclusive children run elsewhere", func() bool {
 			for _, path := range workers(spec) {
 				if st, ok := s.status(path); !ok || st.Phase != tree.PhaseRunning || st.Node == m.id {
 					return false
@@ -363,13 +363,13 @@ func selfStop(t *testing.T) {
 		s.t.Logf("seed %d: exclusive children ran elsewhere after %v", s.opt.seed, took)
 		time.Sleep(10 * time.Second)
 		undo()
-		s.rests(30 * time.Second)
+		s.waitUntilSettled(30 * time.Second)
 		for _, both := range s.procs.Overlaps(true) {
 			if both[:4] == "one/" {
 				s.failf("P13: %s", both)
 			}
 		}
-		s.promised()
+		s.checkPromises()
 	})
 }
 
@@ -386,14 +386,14 @@ func (s *sim) fenceBound() time.Duration {
 func restartOfSeven(t *testing.T) {
 	for seed := range uint64(3) {
 		scene(t, options{seed: seed + 1, nodes: 7, profile: gossip.LAN}, func(s *sim) {
-			s.everyone("crash-all")
+			s.takeAllDown("crash-all")
 			time.Sleep(time.Second)
 			r := chanceOf(seed)
 			for _, i := range r.Perm(7) {
 				s.machines[i].boot()
 				time.Sleep(r.between(0, 500*time.Millisecond))
 			}
-			s.within(30*time.Second, "everybody sees everybody", func() bool {
+			s.waitUntil(30*time.Second, "everybody sees everybody", func() bool {
 				for _, m := range s.machines {
 					alive := 0
 					for _, g := range m.p.gossip.Members() {
@@ -407,7 +407,7 @@ func restartOfSeven(t *testing.T) {
 				}
 				return true
 			})
-			s.rests(30 * time.Second)
+			s.waitUntilSettled(30 * time.Second)
 		})
 	}
 }
@@ -422,7 +422,7 @@ func probesOfThree(t *testing.T) {
 			s.net.Pause(m.ip)
 			s.awayFrom(m, s.silenceBound())
 			s.net.Resume(m.ip)
-			s.rests(30 * time.Second)
+			s.waitUntilSettled(30 * time.Second)
 		})
 	}
 }
@@ -433,7 +433,7 @@ func probesOfThree(t *testing.T) {
 func twoOfOneID(t *testing.T) {
 	for seed := range uint64(4) {
 		scene(t, options{seed: seed + 1, nodes: 3, profile: gossip.LAN}, func(s *sim) {
-			before := s.where()
+			before := s.describePlacement()
 			original := s.followers()[0]
 			twin := newMachine(s, len(s.machines))
 			twin.id, twin.name, twin.twin, twin.seq = original.id, original.name, true, original.seq-1
@@ -453,8 +453,8 @@ func twoOfOneID(t *testing.T) {
 				s.failf("the original was at %d and is at %d: its raft traffic goes to the copy", index, original.index())
 			}
 			twin.crash()
-			s.rests(30 * time.Second)
-			if now := s.where(); now != before {
+			s.waitUntilSettled(30 * time.Second)
+			if now := s.describePlacement(); now != before {
 				s.failf("a copied node changed lives: %s -> %s", before, now)
 			}
 		})
@@ -465,10 +465,10 @@ func twoOfOneID(t *testing.T) {
 // hundred children crash at once on a slow network; all run soon after.
 func restartStorm(t *testing.T) {
 	bubble(t, options{seed: 1, nodes: 3, profile: gossip.LAN, verbose: verbose()}, func(s *sim) {
-		s.form()
-		spec := flat("shop", tree.OneForOne, 500)
+		s.formCluster()
+		spec := flatTree("shop", tree.OneForOne, 500)
 		s.apply(spec)
-		s.rests(60 * time.Second)
+		s.waitUntilSettled(60 * time.Second)
 		s.net.SetLatency(20*time.Millisecond, 10*time.Millisecond)
 		for range 3 {
 			for _, path := range workers(spec) {
@@ -477,11 +477,11 @@ func restartStorm(t *testing.T) {
 			time.Sleep(2 * time.Second)
 		}
 		s.net.SetLatency(300*time.Microsecond, 0)
-		if took := s.rests(30 * time.Second); took > 10*time.Second {
+		if took := s.waitUntilSettled(30 * time.Second); took > 10*time.Second {
 			s.failf("at rest only %v after the storm", took)
 		}
 		s.noLoss()
-		if c := s.oracle.total(); c.restarts < 1000 {
+		if c := s.oracle.totalCounts(); c.restarts < 1000 {
 			s.t.Errorf("%d restarts: nothing is shown", c.restarts)
 		}
 	})
@@ -490,8 +490,8 @@ func restartStorm(t *testing.T) {
 // TestFlappingEndsWithTheHeal: it went on, and a node was lost during the planned changes that followed.
 func TestFlappingEndsWithTheHeal(t *testing.T) {
 	bubble(t, options{seed: 1, nodes: 3, profile: gossip.Fast}, func(s *sim) {
-		s.form()
-		s.flapping(s.machines[0], time.Hour)
+		s.formCluster()
+		s.flapConnection(s.machines[0], time.Hour)
 		time.Sleep(time.Second)
 		s.heal(Plan{})
 		before := s.net.Stopped()

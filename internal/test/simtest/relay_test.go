@@ -52,7 +52,7 @@ func (s *sim) hold() time.Duration { return tree.DefaultHold(string(s.opt.profil
 func (m *machine) killRelay() {
 	for number := range m.relays.Relays() {
 		m.relays.KillRelay(number)
-		m.s.bit("relay-kill")
+		m.s.countEffectiveFault("relay-kill")
 	}
 }
 
@@ -102,7 +102,7 @@ func (v *server) answer(conn simnet.Conn) {
 	for drop := v.signalled; binary.Read(conn, binary.BigEndian, &q) == nil; drop = nil {
 		r := reply{Epoch: v.Epoch, Asked: q.Asked}
 		if v.Path == storePath {
-			v.s.traffic.reached(r)
+			v.s.traffic.checkRequest(r)
 		}
 		if !wait(drop, q.Work) {
 			return

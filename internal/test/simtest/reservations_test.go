@@ -34,25 +34,25 @@ func TestCrashDuringPauseLeavesRestartLimitWhole(t *testing.T) {
 	cutScene(t, 1, 3, gossip.LAN, func(s *sim) {
 		m := s.followers()[0]
 		path := s.anyOn(m)
-		if err := s.verb("pause", path, ""); err != nil {
+		if err := s.runVerb("pause", path, ""); err != nil {
 			t.Fatal(err)
 		}
 		m.p.procs.Kill(path, "SIGKILL")
-		s.within(5*time.Second, path+" waits for the resume", func() bool {
+		s.waitUntil(5*time.Second, path+" waits for the resume", func() bool {
 			st, _ := s.status(path)
 			return st.Phase == tree.PhasePaused
 		})
-		s.within(5*time.Second, "no restarts are reserved", func() bool {
+		s.waitUntil(5*time.Second, "no restarts are reserved", func() bool {
 			st, _ := s.status(path)
 			return st.Budget.Held == 0
 		})
-		if err := s.verb("resume", path, ""); err != nil {
+		if err := s.runVerb("resume", path, ""); err != nil {
 			t.Fatal(err)
 		}
-		s.rests(10 * time.Second)
-		if n := s.spend(path); n != 5 {
+		s.waitUntilSettled(10 * time.Second)
+		if n := s.crashUntilTreeFails(path); n != 5 {
 			s.failf("%d restarts after the pause, want all 5", n)
 		}
-		s.rests(30 * time.Second)
+		s.waitUntilSettled(30 * time.Second)
 	})
 }

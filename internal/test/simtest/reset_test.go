@@ -13,10 +13,10 @@ import (
 // loseLeader kills the leader and waits for another one.
 func (s *sim) loseLeader() (old *machine) {
 	s.t.Helper()
-	s.within(20*time.Second, "a leader", func() bool { return s.leader() != nil })
+	s.waitUntil(20*time.Second, "a leader", func() bool { return s.leader() != nil })
 	old = s.leader()
 	old.crash()
-	s.within(20*time.Second, "another leader", func() bool { return s.leader() != nil })
+	s.waitUntil(20*time.Second, "another leader", func() bool { return s.leader() != nil })
 	return old
 }
 
@@ -31,7 +31,7 @@ func TestResetOverLeaders(t *testing.T) {
 			m := s.followers()[0]
 			path := s.anyOn(m)
 			undo := s.cut(m, "alone")
-			s.within(10*time.Second, "it runs elsewhere", func() bool {
+			s.waitUntil(10*time.Second, "it runs elsewhere", func() bool {
 				st, _ := s.status(path)
 				return st.Node != m.id && st.Phase == tree.PhaseRunning
 			})
@@ -40,10 +40,10 @@ func TestResetOverLeaders(t *testing.T) {
 			if st, _ := s.status(path); st.Phase != tree.PhaseBackoff {
 				s.failf("a reset starts nothing, and %s is %s", path, st.Phase)
 			}
-			if err := s.verb("restart", path, ""); err != nil {
+			if err := s.runVerb("restart", path, ""); err != nil {
 				s.failf("cannot restart: %v", err)
 			}
-			s.within(10*time.Second, "the tree runs again", func() bool { return s.treeStatus("t") == tree.TreeRunning })
+			s.waitUntil(10*time.Second, "the tree runs again", func() bool { return s.treeStatus("t") == tree.TreeRunning })
 			for range 5 {
 				m.procs.Kill(path, "SIGKILL")
 				time.Sleep(time.Second)
@@ -56,18 +56,18 @@ func TestResetOverLeaders(t *testing.T) {
 			}
 			undo()
 			old.boot()
-			s.rests(60 * time.Second)
-			s.within(5*time.Second, "all is told", func() bool { return s.told(path) })
+			s.waitUntilSettled(60 * time.Second)
+			s.waitUntil(5*time.Second, "all is told", func() bool { return s.hasLocalRestartDecision(path) })
 			if st, _ := s.status(path); st.Budget.Used != 5 || st.Budget.Held != 0 {
 				s.failf("5 restarts since the reset, and the budget is %v", st.Budget)
 			}
 			s.reset(path, "a new release").boot()
-			s.rests(30 * time.Second)
-			if n := s.spend(path); n != 5 {
+			s.waitUntilSettled(30 * time.Second)
+			if n := s.crashUntilTreeFails(path); n != 5 {
 				s.failf("%d restarts after a reset, of 5", n)
 			}
-			s.rests(30 * time.Second)
-			s.judged(&outcome{})
+			s.waitUntilSettled(30 * time.Second)
+			s.fillOutcome(&outcome{})
 		})
 	}
 }

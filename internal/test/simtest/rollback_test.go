@@ -21,7 +21,8 @@ type image struct {
 	lineage.Lineage
 }
 
-func (m *machine) image() image {
+// copyDisk returns an image of the machine's disk.
+func (m *machine) copyDisk() image {
 	m.s.mu.Lock()
 	defer m.s.mu.Unlock()
 	return image{m.id, m.disk.Copy(), m.seq, m.lineage}
@@ -30,7 +31,7 @@ func (m *machine) image() image {
 // rollback keeps an image of a machine's disk and gives what puts it back, as soon as
 // the cluster can bear that.
 func (s *sim) rollback(m *machine) (undo func()) {
-	img := m.image()
+	img := m.copyDisk()
 	return func() { s.rollWhenBearable(m, img, time.Now().Add(rollPatience)) }
 }
 
@@ -39,38 +40,38 @@ const rollPatience = 30 * time.Second
 
 func (s *sim) rollWhenBearable(m *machine, img image, until time.Time) {
 	switch {
-	case s.bears(m, img):
+	case s.toleratesRollback(m, img):
 		m.putBack(img)
 	case time.Now().Before(until):
-		s.after(500*time.Millisecond, func() { s.rollWhenBearable(m, img, until) })
+		s.scheduleAfter(500*time.Millisecond, func() { s.rollWhenBearable(m, img, until) })
 	}
 }
 
-// bears: the cluster is whole, and the disks of a majority of the voters suffice without
-// this one, as they must for one that is wiped. One that is put back votes and counts
-// on, though, with all that it forgot, so each of that majority must know of it
-// (cluster/starts.go has what a node knows), or have all that it forgets.
-func (s *sim) bears(m *machine, img image) bool {
-	if len(s.machines) < 3 || img.id != m.id || !s.whole() || !img.lacks(m) {
+// toleratesRollback reports whether the cluster is whole, and a majority of the voters can do without the
+// disk of m, as for a wiped disk. A machine with an older image still votes, although it has forgotten
+// entries. So each voter of that majority must know of its newer start (see cluster/starts.go), or have all
+// that it forgets.
+func (s *sim) toleratesRollback(m *machine, img image) bool {
+	if len(s.machines) < 3 || img.id != m.id || !s.isWhole() || !img.isOlderThan(m) {
 		return false
 	}
 	voters, fit := s.leader().voters(), 0
 	for _, x := range s.machines {
-		if x != m && slices.Contains(voters, x.id) && (img.seq < m.seq && x.knows(m) || x.hasAllOf(m)) {
+		if x != m && slices.Contains(voters, x.id) && (img.seq < m.seq && x.knowsCurrentStartOf(m) || x.hasAllOf(m)) {
 			fit++
 		}
 	}
 	return 2*fit > len(voters)
 }
 
-// lacks: the machine's disk has more than the image.
-func (i image) lacks(m *machine) bool {
+// isOlderThan reports whether the machine's disk has more than the image.
+func (i image) isOlderThan(m *machine) bool {
 	last := m.lastLog()
 	return i.seq < m.seq || last > 0 && !i.disk.Holds(last)
 }
 
-// knows: this machine's replica names the present start of another.
-func (m *machine) knows(x *machine) (known bool) {
+// knowsCurrentStartOf reports whether this machine's replica names the current start of x.
+func (m *machine) knowsCurrentStartOf(x *machine) (known bool) {
 	m.p.node.Machine().View(func(v fsm.View) {
 		n, err := v.Node(x.id)
 		known = err == nil && n.Boot == x.p.boot
@@ -95,19 +96,19 @@ func (m *machine) lastLog() (index uint64) {
 func (m *machine) putBack(img image) {
 	s := m.s
 	s.notef("%s gets back an older disk: start %d of %d", m.name, img.seq, m.seq)
-	m.power()
+	m.cutPower()
 	s.mu.Lock()
 	s.retired[m.id] = m.disk
 	m.newest, m.seq, m.lineage = max(m.newest, m.seq), img.seq, img.Lineage
 	s.mu.Unlock()
-	m.plug(img.disk)
-	s.bit("rollback")
+	m.replaceDisk(img.disk)
+	s.countEffectiveFault("rollback")
 	m.boot()
 }
 
-// accuse notes that one node refuses another, or itself is refused, for a data dir that
-// is older than it was. Any goroutine may call it.
-func (p *process) accuse(err error) {
+// recordStaleRefusal records that a node refuses another, or is refused, because a data directory has gone
+// back in time. Any goroutine may call it.
+func (p *process) recordStaleRefusal(err error) {
 	s := p.m.s
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -152,9 +153,9 @@ const (
 	operatorTime = 10 * time.Second
 )
 
-// operate does what the log of a refused node asks for. A node whose disk never went
-// back must not be refused.
-func (s *sim) operate() {
+// replaceRefusedDisks does what the log of a refused node asks for: it gives the machine an empty disk. A
+// node whose disk never went back must not be refused.
+func (s *sim) replaceRefusedDisks() {
 	for _, m := range s.machines {
 		s.mu.Lock()
 		refused := time.Since(m.refused) < refusedLately && !m.refused.IsZero() && !m.twin
@@ -166,7 +167,7 @@ func (s *sim) operate() {
 			s.failf("%s is refused for a disk that is older than it was, and it never was newer", m.name)
 		case waited >= operatorTime:
 			s.notef("the operator gives %s an empty disk", m.name)
-			s.bit("rollback refused")
+			s.countEffectiveFault("rollback refused")
 			m.crash()
 			m.wipe()
 			m.boot()

@@ -35,7 +35,7 @@ func runPlan(t *testing.T, p Plan, verbose bool) (out outcome) {
 		drift: p.Drift, repeats: p.Repeats, fsync: p.Fsync}
 	bubble(t, opt, func(s *sim) {
 		start := time.Now()
-		s.form()
+		s.formCluster()
 		if p.Ports {
 			s.startClients()
 		}
@@ -49,15 +49,15 @@ func runPlan(t *testing.T, p Plan, verbose bool) (out outcome) {
 		s.net.SetLoss(p.Loss)
 		s.net.SetPackets(p.Twice, p.Late)
 		s.client.readEvery(p.lookEvery() * 10)
-		s.safety(p)
+		s.runFaultPhase(p)
 		s.heal(p)
-		out.healed = s.rests(p.calm())
+		out.healed = s.waitUntilSettled(p.settleLimit())
 		if p.Ports {
-			s.plannedChanges(p.calm())
+			s.plannedChanges(p.settleLimit())
 		}
-		s.promised()
-		s.oracle.look()
-		s.judged(&out)
+		s.checkPromises()
+		s.oracle.checkNewEvents()
+		s.fillOutcome(&out)
 		if p.Benign && len(s.oracle.lost) > 0 {
 			s.failf("P16: %s", strings.Join(s.oracle.lost, "; "))
 		}
@@ -75,15 +75,15 @@ func (p Plan) lookEvery() time.Duration {
 	return 100 * time.Millisecond
 }
 
-// judged fills in what a run was like.
-func (s *sim) judged(out *outcome) {
-	out.overlap, out.ordered, out.stopped = s.alone(), s.inOrder()+s.inTurn(), s.stopsInOrder()
+// fillOutcome runs the final checks, and records the figures of the run in out.
+func (s *sim) fillOutcome(out *outcome) {
+	out.overlap, out.ordered, out.stopped = s.checkExclusiveLives(), s.inOrder()+s.inTurn(), s.stopsInOrder()
 	for _, l := range s.procs.Lives() {
 		if l.Exclusive {
 			out.exclusive++
 		}
 	}
-	out.counts, out.acked, out.reads = s.oracle.total(), s.client.answered(), s.client.reads
+	out.counts, out.acked, out.reads = s.oracle.totalCounts(), s.client.countAcknowledged(), s.client.reads
 	out.keepers = s.procs.Counts()
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -109,21 +109,21 @@ func (a *agenda) add(at time.Time, do func()) {
 	*a = slices.Insert(*a, i, step{at, do})
 }
 
-// safety lets the faults happen.
-func (s *sim) safety(p Plan) {
+// runFaultPhase lets the faults of the plan happen.
+func (s *sim) runFaultPhase(p Plan) {
 	start := time.Now()
 	for _, f := range p.Faults {
-		s.after(f.At, func() {
+		s.scheduleAfter(f.At, func() {
 			s.notef("fault %v", f)
-			if undo := s.inflict(f); undo != nil {
-				s.after(f.For, undo)
+			if undo := s.injectFault(f); undo != nil {
+				s.scheduleAfter(f.For, undo)
 			}
 		})
 	}
 	for time.Since(start) < p.Safety {
-		s.oracle.look()
+		s.oracle.checkNewEvents()
 		s.listsWhatIsDown()
-		s.operate()
+		s.replaceRefusedDisks()
 		for len(s.todo) > 0 && !s.todo[0].at.After(time.Now()) {
 			do := s.todo[0].do
 			s.todo = s.todo[1:]
@@ -137,8 +137,8 @@ func (s *sim) safety(p Plan) {
 	}
 }
 
-// after has something done, if the faults last that long.
-func (s *sim) after(d time.Duration, do func()) { s.todo.add(time.Now().Add(d), do) }
+// scheduleAfter runs do after d, if the fault phase lasts that long.
+func (s *sim) scheduleAfter(d time.Duration, do func()) { s.todo.add(time.Now().Add(d), do) }
 
 // heal ends all faults.
 func (s *sim) heal(p Plan) {
@@ -175,8 +175,8 @@ func (s *sim) heal(p Plan) {
 // healthy is how a program behaves that has no fault.
 var healthy = simproc.Script{Latency: 3 * time.Millisecond, UpAfter: 10 * time.Millisecond, StopTime: 20 * time.Millisecond}
 
-// who resolves a fault's machine; nil if there is none just now.
-func (s *sim) who(name string) *machine {
+// resolveTarget returns the machine that a fault names, or nil if there is none right now.
+func (s *sim) resolveTarget(name string) *machine {
 	switch name {
 	case "leader":
 		return s.leader()
@@ -188,7 +188,7 @@ func (s *sim) who(name string) *machine {
 		}
 		return nil
 	}
-	if m := s.named(name); m.p != nil {
+	if m := s.machineNamed(name); m.p != nil {
 		return m
 	}
 	return nil

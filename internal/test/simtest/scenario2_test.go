@@ -17,12 +17,12 @@ import (
 func (s *sim) crashOnce(path string) {
 	s.t.Helper()
 	var was tree.Status
-	s.within(10*time.Second, "there is a life of "+path+" to kill", func() bool {
+	s.waitUntil(10*time.Second, "there is a life of "+path+" to kill", func() bool {
 		was, _ = s.status(path)
-		return was.Node != "" && s.named(was.Node).procs.Kill(path, "SIGKILL")
+		return was.Node != "" && s.machineNamed(was.Node).procs.Kill(path, "SIGKILL")
 	})
-	s.within(10*time.Second, "the crash of "+path+" is decided on", func() bool {
-		s.oracle.look()
+	s.waitUntil(10*time.Second, "the crash of "+path+" is decided on", func() bool {
+		s.oracle.checkNewEvents()
 		now, _ := s.status(path)
 		return now.Epoch != was.Epoch && now.Phase == tree.PhaseRunning || now.Phase == tree.PhaseFailed
 	})
@@ -36,26 +36,26 @@ func TestWindowSurvivesLeaderChange(t *testing.T) {
 		scene(t, opt, func(s *sim) {
 			path := "shop/c1"
 			if st, _ := s.status(path); st.Node == s.leader().id { // the child itself is to stay where it is
-				if err := s.verb("move", path, ""); err != nil {
+				if err := s.runVerb("move", path, ""); err != nil {
 					s.t.Fatal(err)
 				}
-				s.rests(10 * time.Second)
+				s.waitUntilSettled(10 * time.Second)
 			}
 			for range 4 {
 				s.crashOnce(path)
 			}
 			old := s.leader()
 			old.crash()
-			s.within(10*time.Second, "another leader", func() bool { return s.leader() != nil })
+			s.waitUntil(10*time.Second, "another leader", func() bool { return s.leader() != nil })
 			s.crashOnce(path)
 			if st, _ := s.status(path); st.Phase != tree.PhaseRunning || st.Budget.Used != 5 {
 				s.failf("after 5 crashes it is %s, budget %v", st.Phase, st.Budget)
 			}
 			old.boot()
-			s.rests(30 * time.Second)
+			s.waitUntilSettled(30 * time.Second)
 			s.crashOnce(path)
-			s.within(5*time.Second, "the tree has failed", func() bool { return s.treeStatus("shop") == tree.TreeFailed })
-			s.rests(30 * time.Second)
+			s.waitUntil(5*time.Second, "the tree has failed", func() bool { return s.treeStatus("shop") == tree.TreeFailed })
+			s.waitUntilSettled(30 * time.Second)
 			if lives := s.procs.Running(); len(lives) > 0 {
 				s.failf("the tree has failed and %v runs", &lives[0])
 			}
@@ -67,14 +67,14 @@ func TestWindowSurvivesLeaderChange(t *testing.T) {
 // children, and one that only lost its session keeps their lives.
 func TestAgentRestartKeepsNode(t *testing.T) {
 	scene(t, options{seed: 1, nodes: 3, profile: gossip.LAN}, func(s *sim) {
-		before := s.where()
+		before := s.describePlacement()
 		for range 3 {
 			s.followers()[0].p.dropSession()
 			time.Sleep(3 * time.Second)
 		}
 		s.leader().p.dropSession()
 		time.Sleep(3 * time.Second)
-		if now := s.where(); now != before {
+		if now := s.describePlacement(); now != before {
 			s.failf("a lost session changed lives: %s -> %s", before, now)
 		}
 		m := s.followers()[0]
@@ -82,7 +82,7 @@ func TestAgentRestartKeepsNode(t *testing.T) {
 		m.crash()
 		time.Sleep(100 * time.Millisecond)
 		m.boot()
-		s.rests(20 * time.Second)
+		s.waitUntilSettled(20 * time.Second)
 		s.noLoss()
 		for path := range mine {
 			if st, _ := s.status(path); st.Node != m.id {
@@ -92,14 +92,14 @@ func TestAgentRestartKeepsNode(t *testing.T) {
 		if len(mine) == 0 {
 			s.t.Error("the node had no children, so nothing is shown")
 		}
-		s.promised()
+		s.checkPromises()
 	})
 }
 
 // nodesOf gives the paths on a node.
 func nodesOf(s *sim, id string) map[string]bool {
 	on := make(map[string]bool)
-	for _, path := range workers(flat("shop", tree.OneForOne, 6)) {
+	for _, path := range workers(flatTree("shop", tree.OneForOne, 6)) {
 		if st, _ := s.status(path); st.Node == id {
 			on[path] = true
 		}
@@ -124,11 +124,11 @@ func TestHangUpIsNoDeath(t *testing.T) {
 // handOver transfers leadership until another machine has it.
 func (s *sim) handOver() (old *machine) {
 	s.t.Helper()
-	s.within(20*time.Second, "a leader", func() bool { return s.leader() != nil })
+	s.waitUntil(20*time.Second, "a leader", func() bool { return s.leader() != nil })
 	old = s.leader()
 	for range 20 { // raft may give the same node another term
-		s.flap("leader-flap", 1)
-		s.within(20*time.Second, "a leader", func() bool { return s.leader() != nil })
+		s.flapLeadership("leader-flap", 1)
+		s.waitUntil(20*time.Second, "a leader", func() bool { return s.leader() != nil })
 		if s.leader() != old {
 			return old
 		}
@@ -156,9 +156,9 @@ func TestFormerLeaderIsNotCondemned(t *testing.T) {
 		s.client.send(drainCommand(b.id, false)) // an entry that only B has
 		time.Sleep(time.Second)
 		s.net.Heal(a.ip, b.ip)
-		s.within(20*time.Second, "the same leader again", func() bool { return s.leader() == b && b.p.node.Term() > term })
+		s.waitUntil(20*time.Second, "the same leader again", func() bool { return s.leader() == b && b.p.node.Term() > term })
 		time.Sleep(2 * time.Second)
-		s.oracle.look()
+		s.oracle.checkNewEvents()
 		if len(s.oracle.lost) != 1 {
 			s.failf("lost, of one that died: %v", s.oracle.lost)
 		}
@@ -171,8 +171,8 @@ func TestDrainEmptiesNode(t *testing.T) {
 			if err := s.drain(m.name, true); err != nil {
 				s.t.Fatal(err)
 			}
-			s.within(10*time.Second, m.name+" is empty", func() bool { return len(nodesOf(s, m.id)) == 0 })
-			s.rests(10 * time.Second)
+			s.waitUntil(10*time.Second, m.name+" is empty", func() bool { return len(nodesOf(s, m.id)) == 0 })
+			s.waitUntilSettled(10 * time.Second)
 			for _, l := range s.procs.Running() {
 				if l.Node == m.name {
 					s.failf("%v runs on a drained node", &l)
@@ -182,9 +182,9 @@ func TestDrainEmptiesNode(t *testing.T) {
 				s.t.Fatal(err)
 			}
 		}
-		s.oracle.look()
+		s.oracle.checkNewEvents()
 		if s.oracle.counts.restarts > 0 {
-			s.failf("a drain was charged or restarted something: %v", s.oracle.total())
+			s.failf("a drain was charged or restarted something: %v", s.oracle.totalCounts())
 		}
 	})
 }
@@ -200,14 +200,14 @@ func TestDuplicateRequestIsDoneOnce(t *testing.T) {
 			if _, err := s.client.do(refused); !errors.Is(err, tree.ErrUnknown) {
 				s.t.Errorf("restart of nobody, time %d: %v", i+1, err)
 			}
-			s.rests(30 * time.Second)
-			if n := s.lives("shop/c1"); n != 2 {
+			s.waitUntilSettled(30 * time.Second)
+			if n := s.countLives("shop/c1"); n != 2 {
 				s.failf("a restart asked for %d times under one id made %d lives", i+1, n)
 			}
 			if i == 1 { // ask the next leader, too
 				s.leader().crash()
-				s.within(10*time.Second, "another leader", func() bool { return s.leader() != nil })
-				if n := s.lives("shop/c1"); n != 2 {
+				s.waitUntil(10*time.Second, "another leader", func() bool { return s.leader() != nil })
+				if n := s.countLives("shop/c1"); n != 2 {
 					return // it was on the dead leader: its new life is no repeat
 				}
 				s.bootAll()
@@ -220,31 +220,31 @@ func TestDuplicateRequestIsDoneOnce(t *testing.T) {
 // itself fails if a goroutine stays.
 func leaderFlap(t *testing.T) {
 	scene(t, options{seed: 1, nodes: 3, profile: gossip.Fast}, func(s *sim) {
-		before := s.where()
+		before := s.describePlacement()
 		for range 20 {
-			s.flap("leader-flap", 10)
-			s.oracle.look()
+			s.flapLeadership("leader-flap", 10)
+			s.oracle.checkNewEvents()
 		}
-		s.rests(30 * time.Second)
+		s.waitUntilSettled(30 * time.Second)
 		s.noLoss()
 		if s.oracle.counts.elections < 20 {
 			s.t.Errorf("only %d elections: nothing is shown", s.oracle.counts.elections)
 		}
-		if now := s.where(); now != before {
+		if now := s.describePlacement(); now != before {
 			s.failf("changes of leadership moved children: %s -> %s", before, now)
 		}
-		s.promised()
+		s.checkPromises()
 	})
 }
 
 // noMassMove: nomad#3840. A leader change alone touches nobody
 // that lives.
 func noMassMove(t *testing.T) {
-	over(t, 5, func(s *sim) {
+	runScenes(t, 5, func(s *sim) {
 		old := s.leader()
 		mine := nodesOf(s, old.id)
 		before := make(map[string]tree.Status)
-		for _, path := range workers(flat("shop", tree.OneForOne, 6)) {
+		for _, path := range workers(flatTree("shop", tree.OneForOne, 6)) {
 			before[path], _ = s.status(path)
 		}
 		old.crash()
@@ -267,10 +267,10 @@ func diesDuringLeaderChange(t *testing.T) {
 			s.leader().crash()
 			time.Sleep(time.Duration(seed) * 300 * time.Millisecond)
 			follower.crash()
-			s.within(6*time.Second, "all children run on the three that are left", func() bool { return s.children() == "" })
+			s.waitUntil(6*time.Second, "all children run on the three that are left", func() bool { return s.whyChildrenUnsettled() == "" })
 			s.bootAll()
-			s.rests(30 * time.Second)
-			s.promised()
+			s.waitUntilSettled(30 * time.Second)
+			s.checkPromises()
 		})
 	}
 }
@@ -287,8 +287,8 @@ func flapBeforeMove(t *testing.T) {
 				m.boot()
 				time.Sleep(after)
 			}
-			s.rests(30 * time.Second)
-			s.promised()
+			s.waitUntilSettled(30 * time.Second)
+			s.checkPromises()
 		})
 	}
 }
@@ -302,12 +302,12 @@ func partialPartition(t *testing.T) {
 				scene(t, options{seed: seed + 1, nodes: 5, profile: gossip.LAN}, func(s *sim) {
 					undo := s.cut(s.leader(), shape)
 					time.Sleep(40 * time.Second)
-					if err := s.verb("restart", "shop/c1", ""); err != nil {
+					if err := s.runVerb("restart", "shop/c1", ""); err != nil {
 						s.failf("restart under a partial partition: %v", err)
 					}
 					undo()
-					s.rests(30 * time.Second)
-					s.promised()
+					s.waitUntilSettled(30 * time.Second)
+					s.checkPromises()
 				})
 			}
 		})
@@ -335,17 +335,17 @@ func TestRecoverAfterLostQuorum(t *testing.T) {
 		for _, lost := range []*machine{s.machines[0], s.machines[2]} {
 			lost.id, lost.name, lost.first, lost.disk, lost.seq = lost.id+"new", lost.name+"new", false, raftstore.NewMem(), 0
 		}
-		s.oracle.another()
+		s.oracle.forgetHistory()
 		m.boot()
-		s.within(30*time.Second, "all children run on the one node", func() bool { return s.children() == "" })
+		s.waitUntil(30*time.Second, "all children run on the one node", func() bool { return s.whyChildrenUnsettled() == "" })
 		s.view(func(v fsm.View) {
 			if v.Generation() < 2 {
 				s.failf("the generation is %d", v.Generation())
 			}
 		})
 		s.bootAll()
-		s.rests(30 * time.Second)
-		s.promised()
+		s.waitUntilSettled(30 * time.Second)
+		s.checkPromises()
 	})
 }
 
@@ -365,7 +365,7 @@ func TestPauseDuringLeaderChange(t *testing.T) {
 			time.Sleep(10 * time.Second)
 			s.noLoss()
 			s.net.SetLatency(300*time.Microsecond, 0)
-			s.rests(20 * time.Second)
+			s.waitUntilSettled(20 * time.Second)
 		})
 	}
 }

@@ -17,16 +17,16 @@ func scene(t *testing.T, opt options, f func(s *sim)) {
 	t.Helper()
 	opt.verbose = opt.verbose || verbose()
 	bubble(t, opt, func(s *sim) {
-		s.form()
-		s.apply(flat("shop", tree.OneForOne, 6))
-		s.rests(10 * time.Second)
+		s.formCluster()
+		s.apply(flatTree("shop", tree.OneForOne, 6))
+		s.waitUntilSettled(10 * time.Second)
 		f(s)
-		s.judged(&outcome{})
+		s.fillOutcome(&outcome{})
 	})
 }
 
-// over makes a scene for each seed and both profiles.
-func over(t *testing.T, nodes int, f func(s *sim)) {
+// runScenes runs a scene for each seed and both profiles.
+func runScenes(t *testing.T, nodes int, f func(s *sim)) {
 	t.Helper()
 	for _, profile := range []gossip.Profile{gossip.LAN, gossip.Fast} {
 		t.Run(string(profile), func(t *testing.T) {
@@ -58,9 +58,9 @@ func (s *sim) deathBound() time.Duration {
 // runs on m, and the log says why it was lost.
 func (s *sim) awayFrom(m *machine, limit time.Duration) {
 	s.t.Helper()
-	took := s.within(limit, "all children run elsewhere", func() bool {
-		s.oracle.look()
-		for _, path := range workers(flat("shop", tree.OneForOne, 6)) {
+	took := s.waitUntil(limit, "all children run elsewhere", func() bool {
+		s.oracle.checkNewEvents()
+		for _, path := range workers(flatTree("shop", tree.OneForOne, 6)) {
 			if st, ok := s.status(path); !ok || st.Phase != tree.PhaseRunning || st.Node == m.id {
 				return false
 			}
@@ -70,8 +70,8 @@ func (s *sim) awayFrom(m *machine, limit time.Duration) {
 	s.t.Logf("seed %d: children ran elsewhere after %v (%s)", s.opt.seed, took, strings.Join(s.oracle.lost, "; "))
 }
 
-// lives counts the lives of a path that were ever begun.
-func (s *sim) lives(path string) (n int) {
+// countLives counts the lives of a path that were ever begun.
+func (s *sim) countLives(path string) (n int) {
 	for _, l := range s.procs.Lives() {
 		if l.Path == path {
 			n++
@@ -80,10 +80,10 @@ func (s *sim) lives(path string) (n int) {
 	return n
 }
 
-// where maps the tree's workers to nodes.
-func (s *sim) where() string {
+// describePlacement returns the epoch and the node of each worker of the tree "shop".
+func (s *sim) describePlacement() string {
 	out := ""
-	for _, path := range workers(flat("shop", tree.OneForOne, 6)) {
+	for _, path := range workers(flatTree("shop", tree.OneForOne, 6)) {
 		st, _ := s.status(path)
 		out += fmt.Sprintf("%s@%v on %s, ", path, st.Epoch, st.Node)
 	}
@@ -92,61 +92,61 @@ func (s *sim) where() string {
 
 func (s *sim) noLoss() {
 	s.t.Helper()
-	s.oracle.look()
+	s.oracle.checkNewEvents()
 	if len(s.oracle.lost) > 0 {
 		s.failf("a node was lost: %v", s.oracle.lost)
 	}
 }
 
 func TestLeaderLossMovesItsChildren(t *testing.T) {
-	over(t, 3, func(s *sim) {
+	runScenes(t, 3, func(s *sim) {
 		m := s.leader()
 		m.crash()
 		s.awayFrom(m, s.deathBound())
-		if why := s.children(); why != "" {
+		if why := s.whyChildrenUnsettled(); why != "" {
 			s.failf("%s", why)
 		}
 		m.boot()
-		s.rests(30 * time.Second)
-		s.promised()
+		s.waitUntilSettled(30 * time.Second)
+		s.checkPromises()
 	})
 }
 
 func TestFollowerLoss(t *testing.T) {
-	over(t, 3, func(s *sim) {
+	runScenes(t, 3, func(s *sim) {
 		m := s.followers()[0]
 		m.crash()
 		s.awayFrom(m, 500*time.Millisecond)
-		if why := s.children(); why != "" {
+		if why := s.whyChildrenUnsettled(); why != "" {
 			s.failf("%s", why)
 		}
 		m.boot()
-		s.rests(30 * time.Second)
-		s.promised()
+		s.waitUntilSettled(30 * time.Second)
+		s.checkPromises()
 	})
 }
 
 func TestPausedLeader(t *testing.T) {
-	over(t, 3, func(s *sim) {
+	runScenes(t, 3, func(s *sim) {
 		m := s.leader()
 		s.net.Pause(m.ip)
 		s.awayFrom(m, s.silenceBound())
 		time.Sleep(5 * time.Second)
 		s.net.Resume(m.ip)
-		s.rests(30 * time.Second)
-		s.promised()
+		s.waitUntilSettled(30 * time.Second)
+		s.checkPromises()
 	})
 }
 
 func TestFollowerSilence(t *testing.T) {
-	over(t, 3, func(s *sim) {
+	runScenes(t, 3, func(s *sim) {
 		m := s.followers()[0]
 		s.net.Pause(m.ip)
 		s.awayFrom(m, s.silenceBound())
 		time.Sleep(5 * time.Second)
 		s.net.Resume(m.ip)
-		s.rests(30 * time.Second)
-		s.promised()
+		s.waitUntilSettled(30 * time.Second)
+		s.checkPromises()
 	})
 }
 
@@ -161,7 +161,7 @@ func TestShortPauseLosesNobody(t *testing.T) {
 				s.net.Resume(m.ip)
 				time.Sleep(8 * time.Second)
 			}
-			s.rests(10 * time.Second)
+			s.waitUntilSettled(10 * time.Second)
 			s.noLoss()
 		})
 	}
@@ -173,9 +173,9 @@ func TestPartitionHealsAndHashesAgree(t *testing.T) {
 			undo := s.cut(s.leader(), "halves") // the leader is with the minority
 			time.Sleep(45 * time.Second)        // longer than memberlist remembers the dead
 			undo()
-			s.rests(30 * time.Second)
-			s.promised()
-			s.oracle.look()
+			s.waitUntilSettled(30 * time.Second)
+			s.checkPromises()
+			s.oracle.checkNewEvents()
 			if len(s.oracle.lost) != 2 {
 				s.failf("lost, of a minority of two: %v", s.oracle.lost)
 			}
@@ -219,38 +219,38 @@ func TestMinorityActsOnNothing(t *testing.T) {
 		if a := <-answer; a.err != nil {
 			s.failf("drain, once there is a quorum: %v", a.err)
 		}
-		s.rests(30 * time.Second)
+		s.waitUntilSettled(30 * time.Second)
 	})
 }
 
 func TestRestartWithNewAddress(t *testing.T) {
 	need.NoRaceDetector(t, raftAddressRace)
-	over(t, 3, func(s *sim) {
+	runScenes(t, 3, func(s *sim) {
 		for _, name := range []string{"n1", "n2", "n3", "n1"} { // one after another: in the end nobody is where it was
-			m := s.named(name)
+			m := s.machineNamed(name)
 			m.crash()
 			time.Sleep(time.Second)
-			m.move()
+			m.changeAddress()
 			m.boot()
-			s.rests(60 * time.Second)
+			s.waitUntilSettled(60 * time.Second)
 			for _, server := range s.leader().p.node.Servers() {
-				if want := s.named(string(server.ID)).ip + ":7401"; string(server.Address) != want {
-					s.within(10*time.Second, "raft knows the new address "+want, func() bool { return s.addressed() })
+				if want := s.machineNamed(string(server.ID)).ip + ":7401"; string(server.Address) != want {
+					s.waitUntil(10*time.Second, "raft knows the new address "+want, func() bool { return s.hasCurrentAddresses() })
 				}
 			}
 		}
-		s.promised()
+		s.checkPromises()
 	})
 }
 
-// addressed: raft's configuration has everybody's present address.
-func (s *sim) addressed() bool {
+// hasCurrentAddresses reports whether raft's configuration has the current address of every machine.
+func (s *sim) hasCurrentAddresses() bool {
 	l := s.leader()
 	if l == nil {
 		return false
 	}
 	for _, server := range l.p.node.Servers() {
-		if string(server.Address) != s.named(string(server.ID)).ip+":7401" {
+		if string(server.Address) != s.machineNamed(string(server.ID)).ip+":7401" {
 			return false
 		}
 	}
@@ -263,17 +263,17 @@ func TestAllNodesRestart(t *testing.T) {
 		t.Run(fmt.Sprintf("new addresses %v", move), func(t *testing.T) {
 			for seed := range uint64(3) {
 				scene(t, options{seed: seed + 1, nodes: 5, profile: gossip.LAN}, func(s *sim) {
-					s.everyone("crash-all")
+					s.takeAllDown("crash-all")
 					time.Sleep(time.Duration(seed+1) * 10 * time.Second)
 					for _, m := range s.machines {
 						if move {
-							m.move()
+							m.changeAddress()
 						}
 						m.boot()
 						time.Sleep(100 * time.Millisecond)
 					}
-					s.rests(30 * time.Second)
-					s.promised()
+					s.waitUntilSettled(30 * time.Second)
+					s.checkPromises()
 				})
 			}
 		})

@@ -17,14 +17,14 @@ func TestSharedWindow(t *testing.T) {
 	for seed := range uint64(6) {
 		bubble(t, options{seed: seed + 1, nodes: 3, profile: gossip.Fast, shared: true, verbose: verbose()}, func(s *sim) {
 			r := chanceOf(seed + 1)
-			s.form()
-			spec := flat("one", tree.OneForOne, 3)
+			s.formCluster()
+			spec := flatTree("one", tree.OneForOne, 3)
 			spec.RestartPolicy.Scope, spec.RestartPolicy.MaxRestarts, spec.RestartPolicy.MaxSeconds = tree.ScopeSupervisor, budget, time.Hour
 			s.apply(spec)
-			s.rests(20 * time.Second)
+			s.waitUntilSettled(20 * time.Second)
 			hosts := make(map[string]bool)
 			for used := range budget + 1 {
-				path := one(r, workers(spec)...)
+				path := oneOf(r, workers(spec)...)
 				if used < 3 {
 					path = workers(spec)[used]
 				}
@@ -33,7 +33,7 @@ func TestSharedWindow(t *testing.T) {
 				m, before := s.leader(), st.Epoch
 				s.killOnce(path)
 				if m.id == st.Node { // else the crash would be what ended the child, and charge nothing
-					s.within(10*time.Second, "it is decided", func() bool {
+					s.waitUntil(10*time.Second, "it is decided", func() bool {
 						now, _ := s.status(path)
 						return now.Epoch != before || now.Phase == tree.PhaseFailed
 					})
@@ -42,28 +42,28 @@ func TestSharedWindow(t *testing.T) {
 				m.crash()
 				time.Sleep(100 * time.Millisecond) // too short to lose the node
 				m.boot()
-				s.within(30*time.Second, "all are back", s.whole)
+				s.waitUntil(30*time.Second, "all are back", s.isWhole)
 				if used == budget {
 					break
 				}
-				s.rests(30 * time.Second)
+				s.waitUntilSettled(30 * time.Second)
 				for _, other := range workers(spec) {
 					if st, _ := s.status(other); st.Budget.Used != used+1 || st.Budget.Max != budget {
 						s.failf("after %d failures the window of %s has %+v", used+1, other, st.Budget)
 					}
 				}
 			}
-			s.within(30*time.Second, "the tree has failed", func() bool { return s.treeStatus("one") == tree.TreeFailed })
+			s.waitUntil(30*time.Second, "the tree has failed", func() bool { return s.treeStatus("one") == tree.TreeFailed })
 			if len(hosts) < 2 {
 				s.failf("all failed on one node: the test shows little")
 			}
-			s.oracle.look()
+			s.oracle.checkNewEvents()
 		})
 	}
 }
 
-// purse is whose window a child's failures are charged to.
-func (o *oracle) purse(path string) string {
+// windowKey returns the key of the restart window in which a child's failures count.
+func (o *oracle) windowKey(path string) string {
 	if o.s.opt.shared && strings.Contains(path, "/") {
 		return parent(path) + "/*"
 	}

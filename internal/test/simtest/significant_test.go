@@ -13,14 +13,14 @@ import (
 
 // signify makes children significant, and has their supervisors end with them.
 func (r chance) signify(children []tree.ChildSpec) tree.AutoShutdown {
-	auto := one(r, tree.AutoNever, tree.AutoAny, tree.AutoAll, tree.AutoAll)
+	auto := oneOf(r, tree.AutoNever, tree.AutoAny, tree.AutoAll, tree.AutoAll)
 	for i := range children {
 		c := &children[i]
 		if c.Supervisor != nil {
 			c.Supervisor.AutoShutdown = r.signify(c.Children)
 		}
 		if auto.Shuts() && r.odds(65) {
-			c.RestartType, c.Significant = one(r, tree.Transient, tree.Transient, tree.Temporary), true
+			c.RestartType, c.Significant = oneOf(r, tree.Transient, tree.Transient, tree.Temporary), true
 		}
 	}
 	return auto
@@ -46,14 +46,14 @@ func TestAutoShutdown(t *testing.T) {
 		bubble(t, options{seed: seed + 1, nodes: 3, profile: gossip.Fast, verbose: verbose()}, func(s *sim) {
 			r := chanceOf(seed + 1)
 			spec := r.jobs("shop")
-			s.form()
+			s.formCluster()
 			s.apply(spec)
-			s.rests(20 * time.Second)
+			s.waitUntilSettled(20 * time.Second)
 			for range 6 {
 				s.round(r, spec, seen)
 			}
-			s.promised()
-			s.judged(&outcome{})
+			s.checkPromises()
+			s.fillOutcome(&outcome{})
 		})
 	}
 	t.Logf("%v", seen)
@@ -69,10 +69,10 @@ func (s *sim) round(r chance, spec tree.Spec, seen shutdowns) {
 	s.t.Helper()
 	ends := s.significant(spec)
 	if len(ends) == 0 {
-		if err := s.verb("start", "shop", ""); err != nil {
+		if err := s.runVerb("start", "shop", ""); err != nil {
 			s.failf("cannot start: %v", err)
 		}
-		s.rests(20 * time.Second)
+		s.waitUntilSettled(20 * time.Second)
 		if s.treeStatus("shop") == tree.TreeFinished {
 			s.failf("the tree was started and is finished")
 		}
@@ -107,7 +107,7 @@ func (s *sim) round(r chance, spec tree.Spec, seen shutdowns) {
 		m.boot()
 		seen["meanwhile"]++
 	}
-	s.rests(30 * time.Second)
+	s.waitUntilSettled(30 * time.Second)
 	s.checkShutdowns(spec, since, seen)
 }
 
@@ -122,7 +122,7 @@ func (s *sim) exitOnce(path string) {
 
 // significant lists the significant workers that run.
 func (s *sim) significant(spec tree.Spec) (paths []string) {
-	each(spec, func(path string, c *tree.ChildSpec) {
+	eachChild(spec, func(path string, c *tree.ChildSpec) {
 		if st, _ := s.status(path); c.Significant && c.Program != nil && st.Phase == tree.PhaseRunning {
 			paths = append(paths, path)
 		}
@@ -134,7 +134,7 @@ func (s *sim) significant(spec tree.Spec) (paths []string) {
 func (s *sim) checkShutdowns(spec tree.Spec, since uint64, seen shutdowns) {
 	s.t.Helper()
 	s.viewTree("shop", func(t *supervisor.Tree) {
-		for path, c := range named(spec) {
+		for path, c := range childrenByPath(spec) {
 			auto := autoOf(spec, parent(path))
 			for _, d := range t.History(path) {
 				switch itself := d.Cause.Kind == tree.CauseExit; {
@@ -160,7 +160,7 @@ func (s *sim) checkLast(spec tree.Spec, d tree.Decision) {
 	at, known := s.oracle.when[d.Index]
 	s.oracle.mu.Unlock()
 	for _, l := range s.procs.Lives() {
-		c := named(spec)[l.Path]
+		c := childrenByPath(spec)[l.Path]
 		beside := l.Path != d.Path && parent(l.Path) == parent(d.Path) && c.Significant && c.RestartType == tree.Transient
 		if known && beside && l.Epoch < d.Stamp.Epoch() && !l.Start.IsZero() && (l.End.IsZero() || l.End.After(at)) {
 			s.failf("%s was not the last significant child: %v ran: %s", d.Path, &l, d.Sentence)
@@ -172,7 +172,7 @@ func (s *sim) checkLast(spec tree.Spec, d tree.Decision) {
 func (s *sim) checkShutdown(t *supervisor.Tree, spec tree.Spec, d tree.Decision, seen shutdowns) {
 	s.t.Helper()
 	top, followed := parent(d.Path), ""
-	for path := range named(spec) {
+	for path := range childrenByPath(spec) {
 		for _, x := range t.History(path) {
 			if x.Index == d.Index && strings.HasPrefix(path, top+"/") && x.Before != x.After {
 				s.failf("%s shut down, and %s was charged: %s", top, path, x.Sentence)
@@ -189,7 +189,7 @@ func (s *sim) checkShutdown(t *supervisor.Tree, spec tree.Spec, d tree.Decision,
 		seen["tree"]++
 	}
 	st, _ := t.Child(top)
-	if followed == "" || followed == string(tree.VerdictFinish) && top == spec.Name && t.Status() != tree.TreeFinished && !begun(t, spec, top, d.Index) {
+	if followed == "" || followed == string(tree.VerdictFinish) && top == spec.Name && t.Status() != tree.TreeFinished && !hasStartedSince(t, spec, top, d.Index) {
 		s.failf("%s shut down (%s); it is %s and what followed is %q", top, d.Sentence, st.Phase, followed)
 	}
 	for _, l := range s.procs.Running() {
@@ -199,9 +199,9 @@ func (s *sim) checkShutdown(t *supervisor.Tree, spec tree.Spec, d tree.Decision,
 	}
 }
 
-// begun: something below a supervisor began anew after an index.
-func begun(t *supervisor.Tree, spec tree.Spec, top string, index uint64) bool {
-	for path := range named(spec) {
+// hasStartedSince reports whether anything below a supervisor started after an index.
+func hasStartedSince(t *supervisor.Tree, spec tree.Spec, top string, index uint64) bool {
+	for path := range childrenByPath(spec) {
 		for _, d := range t.History(path) {
 			if d.Index > index && d.Verdict == tree.VerdictStart && strings.HasPrefix(path, top+"/") {
 				return true
@@ -211,10 +211,10 @@ func begun(t *supervisor.Tree, spec tree.Spec, top string, index uint64) bool {
 	return false
 }
 
-// named are the children of a spec by path.
-func named(spec tree.Spec) map[string]*tree.ChildSpec {
+// childrenByPath returns the children of a spec by path.
+func childrenByPath(spec tree.Spec) map[string]*tree.ChildSpec {
 	all := make(map[string]*tree.ChildSpec)
-	each(spec, func(path string, c *tree.ChildSpec) { all[path] = c })
+	eachChild(spec, func(path string, c *tree.ChildSpec) { all[path] = c })
 	return all
 }
 
@@ -223,17 +223,17 @@ func autoOf(spec tree.Spec, path string) tree.AutoShutdown {
 	if path == spec.Name {
 		return spec.AutoShutdown
 	}
-	return named(spec)[path].Supervisor.AutoShutdown
+	return childrenByPath(spec)[path].Supervisor.AutoShutdown
 }
 
 // TestFinishedTree: a tree whose work is done has finished, through the loss of its leader
 // and a restart of everybody, and begins anew when it is started, and not before.
 func TestFinishedTree(t *testing.T) {
 	bubble(t, options{seed: 1, nodes: 3, profile: gossip.LAN, snapshots: 5, verbose: verbose()}, func(s *sim) {
-		spec := flat("shop", tree.RestForOne, 3)
+		spec := flatTree("shop", tree.RestForOne, 3)
 		spec.AutoShutdown, spec.RetryAfter = tree.AutoAll, time.Second
 		job := tree.ChildSpec{
-			ID: "job", RestartType: tree.Transient, Significant: true, Children: flat("job", tree.OneForOne, 2).Children,
+			ID: "job", RestartType: tree.Transient, Significant: true, Children: flatTree("job", tree.OneForOne, 2).Children,
 			Supervisor: &tree.SupervisorSpec{
 				Strategy: tree.OneForAll, RestartPolicy: spec.RestartPolicy, AutoShutdown: tree.AutoAny,
 			},
@@ -242,13 +242,13 @@ func TestFinishedTree(t *testing.T) {
 		spec.Children[2].RestartType, spec.Children[2].Significant = tree.Transient, true
 		spec.Children = append(spec.Children, job)
 		seen := make(shutdowns)
-		s.form()
+		s.formCluster()
 		s.apply(spec)
 		for range 2 {
-			s.rests(20 * time.Second)
+			s.waitUntilSettled(20 * time.Second)
 			since := s.leader().index()
 			s.exitOnce("shop/job/c1")
-			s.within(5*time.Second, "the job has finished", func() bool {
+			s.waitUntil(5*time.Second, "the job has finished", func() bool {
 				st, _ := s.status("shop/job")
 				return st.Phase == tree.PhaseFinished
 			})
@@ -256,29 +256,29 @@ func TestFinishedTree(t *testing.T) {
 				s.failf("the tree has finished too early")
 			}
 			s.exitOnce("shop/c3")
-			s.within(5*time.Second, "the tree has finished", func() bool { return s.treeStatus("shop") == tree.TreeFinished })
+			s.waitUntil(5*time.Second, "the tree has finished", func() bool { return s.treeStatus("shop") == tree.TreeFinished })
 			s.checkShutdowns(spec, since, seen)
 			old := s.leader()
 			old.crash()
 			time.Sleep(5 * time.Second)
 			old.boot()
-			s.rests(30 * time.Second)
-			s.everyone("crash-all")
+			s.waitUntilSettled(30 * time.Second)
+			s.takeAllDown("crash-all")
 			time.Sleep(5 * time.Second)
 			s.bootAll()
-			s.rests(60 * time.Second)
+			s.waitUntilSettled(60 * time.Second)
 			if st := s.treeStatus("shop"); st != tree.TreeFinished || len(s.procs.Running()) > 0 {
 				s.failf("the tree had finished and is %s; %d run", st, len(s.procs.Running()))
 			}
-			if err := s.verb("start", "shop", ""); err != nil {
+			if err := s.runVerb("start", "shop", ""); err != nil {
 				s.failf("cannot start: %v", err)
 			}
 		}
-		s.rests(20 * time.Second)
+		s.waitUntilSettled(20 * time.Second)
 		if st := s.treeStatus("shop"); st != tree.TreeRunning || seen["tree"] != 2 {
 			s.failf("it is %s after %v", st, seen)
 		}
-		s.promised()
+		s.checkPromises()
 	})
 }
 
@@ -290,7 +290,7 @@ func TestJobsAreTrees(t *testing.T) {
 		if err := spec.Validate(); err != nil {
 			t.Fatal(err)
 		}
-		each(spec, func(_ string, c *tree.ChildSpec) {
+		eachChild(spec, func(_ string, c *tree.ChildSpec) {
 			if c.Significant {
 				kinds[fmt.Sprint(c.RestartType, c.Supervisor != nil)]++
 			}

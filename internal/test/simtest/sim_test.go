@@ -16,7 +16,7 @@ const allBite, allBiteInDays = 80, 20
 
 // TestSim runs many plans; see the package comment.
 func TestSim(t *testing.T) {
-	if seed, ok := number(t, "SELFWARE_SEED"); ok {
+	if seed, ok := numberFromEnv(t, "SELFWARE_SEED"); ok {
 		runShown(t, draw(seed))
 		return
 	}
@@ -24,7 +24,7 @@ func TestSim(t *testing.T) {
 	if testing.Short() {
 		seeds = 16
 	}
-	if n, ok := number(t, "SELFWARE_SEEDS"); ok {
+	if n, ok := numberFromEnv(t, "SELFWARE_SEEDS"); ok {
 		seeds = n
 	}
 	total := runSeeds(t, "dense", 0, seeds, draw)
@@ -40,7 +40,7 @@ func TestDays(t *testing.T) {
 	if testing.Short() {
 		t.Skip("simulates days")
 	}
-	if n, ok := number(t, "SELFWARE_DAYS"); ok {
+	if n, ok := numberFromEnv(t, "SELFWARE_DAYS"); ok {
 		seeds = n * 3
 	}
 	total := runSeeds(t, "days", 0, seeds, drawDay)
@@ -51,7 +51,7 @@ func TestDays(t *testing.T) {
 
 // TestSoak runs fresh seeds, dense ones, those with ports, and days, for SELFWARE_HOURS.
 func TestSoak(t *testing.T) {
-	hours, ok := number(t, "SELFWARE_HOURS")
+	hours, ok := numberFromEnv(t, "SELFWARE_HOURS")
 	if !ok {
 		t.Skip("SELFWARE_HOURS is not set")
 	}
@@ -77,7 +77,7 @@ func TestPlan(t *testing.T) {
 
 // TestReplay runs one plan for internal/test/simtest/overlay, and prints the hash of its trace.
 func TestReplay(t *testing.T) {
-	seed, ok := number(t, "SELFWARE_REPLAY")
+	seed, ok := numberFromEnv(t, "SELFWARE_REPLAY")
 	if !ok {
 		t.Skip("SELFWARE_REPLAY is not set")
 	}
@@ -216,7 +216,8 @@ func (o outcome) mustHaveBitten(t *testing.T) {
 	}
 }
 
-func number(t *testing.T, key string) (uint64, bool) {
+// numberFromEnv reads a number from an environment variable.
+func numberFromEnv(t *testing.T, key string) (uint64, bool) {
 	text := os.Getenv(key)
 	if text == "" {
 		return 0, false

@@ -37,8 +37,8 @@ func newGroups() groups {
 	}
 }
 
-// take notes a decision about a child whose newest life is was.
-func (g *groups) take(d *tree.Decision, was tree.Ref) {
+// recordDecision records a decision about a child. was is the newest life of the child.
+func (g *groups) recordDecision(d *tree.Decision, was tree.Ref) {
 	switch d.Verdict {
 	case tree.VerdictRestart, tree.VerdictMove, tree.VerdictStart:
 		if next := (tree.Ref{Path: d.Path, Epoch: d.Epoch}); next != was {
@@ -58,8 +58,8 @@ func (g *groups) take(d *tree.Decision, was tree.Ref) {
 	g.batches[key] = append(g.batches[key], was)
 }
 
-// shake notes a record about a node.
-func (g *groups) shake(sentence string, index uint64) {
+// recordNodeEvent notes a record about a node.
+func (g *groups) recordNodeEvent(sentence string, index uint64) {
 	words := strings.Fields(sentence) // "node NAME is lost"
 	if len(words) > 1 {
 		g.shaken[words[1]] = append(g.shaken[words[1]], shake{index, time.Now()})
@@ -83,8 +83,8 @@ func (s *sim) lastHeld(ref tree.Ref) (l simproc.Life, ok bool) {
 // noticed is how late the oracle may hear of what happened to a node.
 const noticed = 30 * time.Second
 
-// over: the life had ended by then, or its node's trouble excuses it.
-func (s *sim) over(l *simproc.Life, by time.Time) bool {
+// hasEndedBy reports whether a life had ended by the given time, or trouble on its node excuses it.
+func (s *sim) hasEndedBy(l *simproc.Life, by time.Time) bool {
 	if l.Start.IsZero() || l.Alone > 0 || !l.End.IsZero() && !l.End.After(by) {
 		return true
 	}
@@ -116,16 +116,16 @@ func (s *sim) stopsOf(key batchKey, spec tree.Spec, members []tree.Ref) (compare
 				continue
 			}
 			asked, stopped := s.procs.Life(x)
-			if stopped && at < other && s.orderedBy(key, &asked) && !s.edited(key.tree, x.Epoch, asked.Asked) {
+			if stopped && at < other && s.orderedBy(key, &asked) && !s.wasEditedBetween(key.tree, x.Epoch, asked.Asked) {
 				compared++
-				if !s.over(&old, asked.Asked) {
+				if !s.hasEndedBy(&old, asked.Asked) {
 					s.failf("P4: %v was asked to stop (%v) before its younger sibling had ended: %v", &asked, asked.Asked, &old)
 				}
 			}
 			next, begun := s.procs.Life(tree.Ref{Path: x.Path, Epoch: key.epoch})
-			if begun && next.Alone == 0 && !old.Asked.IsZero() && old.Epoch != key.epoch && !s.edited(key.tree, key.epoch, next.Begun) {
+			if begun && next.Alone == 0 && !old.Asked.IsZero() && old.Epoch != key.epoch && !s.wasEditedBetween(key.tree, key.epoch, next.Begun) {
 				compared++
-				if !s.over(&old, next.Begun) {
+				if !s.hasEndedBy(&old, next.Begun) {
 					s.failf("P4: %v was begun (%v) before its sibling, which was ended with it, had ended: %v", &next, next.Begun, &old)
 				}
 			}
@@ -139,11 +139,11 @@ func (s *sim) orderedBy(key batchKey, l *simproc.Life) bool {
 	return l.Why == "ordered to stop" && l.Asked.After(s.oracle.appliedAt(key.epoch.Index()))
 }
 
-// edited: the tree was edited after an epoch, by then. An edit does not make children
-// wait for each other that were ending side by side, and nobody waits for those that it
+// wasEditedBetween reports whether a tree was edited after an epoch and by the given time. An edit does not
+// make children wait for each other that were ending side by side, and nobody waits for the children that it
 // removes.
-func (s *sim) edited(tree string, after tree.Epoch, by time.Time) bool {
-	for _, at := range s.client.edits(tree) {
+func (s *sim) wasEditedBetween(tree string, after tree.Epoch, by time.Time) bool {
+	for _, at := range s.client.editIndexes(tree) {
 		if at > after.Index() && !s.oracle.appliedAt(at).After(by) {
 			return true
 		}
@@ -167,7 +167,7 @@ func gated(s tree.Strategy) bool {
 
 func anyGated(spec tree.Spec) (any bool) {
 	any = gated(spec.Strategy)
-	each(spec, func(_ string, c *tree.ChildSpec) {
+	eachChild(spec, func(_ string, c *tree.ChildSpec) {
 		any = any || c.Supervisor != nil && gated(c.Supervisor.Strategy)
 	})
 	return any

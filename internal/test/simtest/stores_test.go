@@ -145,7 +145,7 @@ func (s *sim) newBuild(content string) build {
 
 // spec returns a tree with one worker, which runs the build.
 func (b build) spec() *tree.Spec {
-	spec := flat(b.Tree, tree.OneForOne, 1)
+	spec := flatTree(b.Tree, tree.OneForOne, 1)
 	spec.Children[0].Program.Files = []tree.Files{{Digest: b.Digest}}
 	return &spec
 }

@@ -51,7 +51,7 @@ func (c *clients) end() {
 
 // pause lasts mean on average; false if the clients are to end.
 func (c *clients) pause(m *machine, mean time.Duration) bool {
-	return wait(c.ctx.Done(), time.Duration(2*m.chance()*float64(mean)))
+	return wait(c.ctx.Done(), time.Duration(2*m.randomFraction()*float64(mean)))
 }
 
 // keepCalling opens connections on a machine, however long earlier ones wait.
@@ -71,11 +71,11 @@ func (c *clients) judgeCall(m *machine, port int) {
 	case err != nil && c.planned != "":
 		s.failf("P18: a planned %s lost a connection to port %d on %s, made at %v: %v", c.planned, port, m.name, began, err)
 	case c.planned != "":
-		s.bit("served in a planned " + c.planned)
+		s.countEffectiveFault("served in a planned " + c.planned)
 	case err == nil && s.now()-began > time.Second:
-		s.bit("held and served")
+		s.countEffectiveFault("held and served")
 	case err != nil && s.now()-began == s.hold():
-		s.bit("held in vain")
+		s.countEffectiveFault("held in vain")
 	}
 }
 
@@ -141,13 +141,14 @@ func (c *clients) await(m *machine, port int, conn simnet.Conn, asked time.Durat
 	case r.Asked != asked:
 		c.s.failf("a client on %s asked at %v, and got the answer to a request of %v", m.name, asked, r.Asked)
 	case port == storePort:
-		c.heard(m, r)
+		c.checkAnswer(m, r)
 	}
 	return err
 }
 
-// heard checks an answer of the store. One that was under way may arrive late, but not where a later run was heard.
-func (t *traffic) heard(m *machine, r reply) {
+// checkAnswer checks an answer of the store. An answer that was under way may arrive late, but not at a
+// machine that has had an answer from a later run.
+func (t *traffic) checkAnswer(m *machine, r reply) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	now := t.s.now()
@@ -160,11 +161,11 @@ func (t *traffic) heard(m *machine, r reply) {
 	if h := (hearer{m.name, r.Epoch}); t.first[h] == 0 {
 		t.first[h] = now
 	}
-	t.s.bit("heard the exclusive child")
+	t.s.countEffectiveFault("heard the exclusive child")
 }
 
-// reached checks a request that the store has got.
-func (t *traffic) reached(r reply) {
+// checkRequest checks a request that the store has received.
+func (t *traffic) checkRequest(r reply) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	for h, at := range t.first {

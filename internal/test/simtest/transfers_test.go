@@ -46,7 +46,7 @@ func (s *sim) volume() (volume fsm.Volume, transfer fsm.Transfer) {
 // awaitVolumeUser waits until shop/c1 runs on a machine, and its volume is there and at rest.
 func (s *sim) awaitVolumeUser(limit time.Duration, on *machine) {
 	s.t.Helper()
-	s.within(limit, "shop/c1 runs on "+on.name, func() bool {
+	s.waitUntil(limit, "shop/c1 runs on "+on.name, func() bool {
 		volume, transfer := s.volume()
 		st, _ := s.status("shop/c1")
 		return volume.Home == on.id && transfer.Generation == 0 && st.Phase == tree.PhaseRunning && st.Node == on.id
@@ -85,14 +85,14 @@ func TestVolumeIsImportedMovedAndExported(t *testing.T) {
 		}
 
 		s.mustDo("move", target.id)
-		s.within(5*time.Second, "the worker stops", func() bool {
+		s.waitUntil(5*time.Second, "the worker stops", func() bool {
 			volume, transfer := s.volume()
 			return transfer.Phase == fsm.TransferStopping || transfer.Phase == fsm.TransferFinal || volume.Home == target.id
 		})
 		s.awaitVolumeUser(200*time.Millisecond, target) // no step waits for a timer
 
 		s.mustDo("stop", "")
-		s.within(time.Second, "the worker has stopped", func() bool {
+		s.waitUntil(time.Second, "the worker has stopped", func() bool {
 			st, _ := s.status("shop/c1")
 			return st.Phase == tree.PhaseStopped
 		})
@@ -116,17 +116,17 @@ func TestTransfersThatCannotSucceedAreAborted(t *testing.T) {
 		if _, err := s.client.do(fsm.Command{Type: fsm.TypeVolume, Volume: &begin}); err != nil {
 			s.t.Fatal(err)
 		}
-		s.within(time.Second, "an import without a handler is aborted", func() bool {
+		s.waitUntil(time.Second, "an import without a handler is aborted", func() bool {
 			_, transfer := s.volume()
 			return transfer.Generation == 0
 		})
 		s.deployWithVolume()
-		s.within(time.Second, "the volume is created", func() bool {
+		s.waitUntil(time.Second, "the volume is created", func() bool {
 			volume, _ := s.volume()
 			return volume.Home != ""
 		})
 		volume, _ := s.volume()
-		home, target := s.named(volume.Home), s.followers()[0]
+		home, target := s.machineNamed(volume.Home), s.followers()[0]
 		if target == home {
 			target = s.followers()[1]
 		}
@@ -145,7 +145,7 @@ func TestTransfersThatCannotSucceedAreAborted(t *testing.T) {
 		}
 
 		target.store.hang.open()
-		s.within(3*time.Second, "the store answers again", func() bool { return len(s.leader().p.shipping.Reports()) == 3 })
+		s.waitUntil(3*time.Second, "the store answers again", func() bool { return len(s.leader().p.shipping.Reports()) == 3 })
 		s.mustDo("move", target.id)
 		if err := s.leader().p.node.Transfer(s.t.Context(), ""); err != nil {
 			s.t.Fatal(err)

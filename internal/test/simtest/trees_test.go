@@ -16,8 +16,8 @@ func worker(id string) tree.ChildSpec {
 	}
 }
 
-// flat is a tree of permanent workers c1, c2, and so on, restarted at once.
-func flat(name string, strategy tree.Strategy, workers int) tree.Spec {
+// flatTree returns a tree of permanent workers c1, c2 and so on, which are restarted at once.
+func flatTree(name string, strategy tree.Strategy, workers int) tree.Spec {
 	policy := tree.DefaultRestartPolicy()
 	policy.Backoff = tree.Backoff{Kind: tree.Fixed}
 	spec := tree.Spec{Name: name, Strategy: strategy, RestartPolicy: policy}
@@ -30,7 +30,7 @@ func flat(name string, strategy tree.Strategy, workers int) tree.Spec {
 // workers lists the paths of a spec's workers in start order.
 func workers(spec tree.Spec) []string {
 	var paths []string
-	each(spec.Expand(), func(path string, c *tree.ChildSpec) {
+	eachChild(spec.Expand(), func(path string, c *tree.ChildSpec) {
 		if c.Program != nil {
 			paths = append(paths, path)
 		}
@@ -38,8 +38,8 @@ func workers(spec tree.Spec) []string {
 	return paths
 }
 
-// each visits all children of a spec in start order.
-func each(spec tree.Spec, visit func(path string, c *tree.ChildSpec)) {
+// eachChild visits all children of a spec in start order.
+func eachChild(spec tree.Spec, visit func(path string, c *tree.ChildSpec)) {
 	var down func(prefix string, children []tree.ChildSpec)
 	down = func(prefix string, children []tree.ChildSpec) {
 		for i := range children {
@@ -63,16 +63,17 @@ func (r chance) between(a, b time.Duration) time.Duration {
 	return a + time.Duration(r.Int64N(int64(b-a)+1)).Round(time.Millisecond)
 }
 
-func one[T any](r chance, of ...T) T { return of[r.IntN(len(of))] }
+// oneOf draws one of the values.
+func oneOf[T any](r chance, of ...T) T { return of[r.IntN(len(of))] }
 
 func (r chance) strategy() tree.Strategy {
-	return one(r, tree.OneForOne, tree.OneForOne, tree.OneForAll, tree.RestForOne)
+	return oneOf(r, tree.OneForOne, tree.OneForOne, tree.OneForAll, tree.RestForOne)
 }
 
 func (r chance) policy() tree.RestartPolicy {
 	return tree.RestartPolicy{
-		MaxRestarts: 2 + r.IntN(4), MaxSeconds: one(r, 20*time.Second, 60*time.Second),
-		Backoff: one(r,
+		MaxRestarts: 2 + r.IntN(4), MaxSeconds: oneOf(r, 20*time.Second, 60*time.Second),
+		Backoff: oneOf(r,
 			tree.Backoff{Kind: tree.Fixed},
 			tree.Backoff{Kind: tree.Fixed, Base: 200 * time.Millisecond},
 			tree.Backoff{Kind: tree.Exponential, Base: 100 * time.Millisecond, Max: 2 * time.Second}),
@@ -107,7 +108,7 @@ func (r chance) children(path string, next *int, size, depth int) []tree.ChildSp
 		below := 1 + r.IntN(size)
 		id := fmt.Sprintf("s%d", *next)
 		out = append(out, tree.ChildSpec{
-			ID: id, RestartType: one(r, tree.Permanent, tree.Permanent, tree.Transient),
+			ID: id, RestartType: oneOf(r, tree.Permanent, tree.Permanent, tree.Transient),
 			Supervisor: &tree.SupervisorSpec{Strategy: r.strategy(), RestartPolicy: r.policy()},
 			Exclusive:  r.odds(15),
 			Children:   r.children(path+"/"+id, next, below, depth+1),

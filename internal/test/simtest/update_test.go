@@ -20,10 +20,9 @@ import (
 // deadline.
 const longestRollout = 10 * time.Minute
 
-// roll gives some supervisors of a drawn tree a policy for updates, and its workers a
-// version, so that an edit rolls. It draws from a stream of its own, so that what else a
-// seed decides stays as it was.
-func (p *Plan) roll(spec *tree.Spec) {
+// drawUpdatePolicies gives some supervisors of a drawn tree a policy for updates, and its workers a version,
+// so that an edit rolls. It draws from a stream of its own, so that what else a seed decides stays as it was.
+func (p *Plan) drawUpdatePolicies(spec *tree.Spec) {
 	h := fnv.New64a()
 	fmt.Fprint(h, "update ", workers(*spec), spec.RestartPolicy)
 	r := chance{rand.New(rand.NewPCG(p.Seed, h.Sum64()))}
@@ -34,7 +33,7 @@ func (p *Plan) roll(spec *tree.Spec) {
 		return &tree.UpdatePolicy{Parallel: 1 + r.IntN(2), MinReady: r.between(0, 2*time.Second), Deadline: 20 * time.Second}
 	}
 	spec.Update = policy()
-	each(*spec, func(_ string, c *tree.ChildSpec) {
+	eachChild(*spec, func(_ string, c *tree.ChildSpec) {
 		if c.Supervisor != nil {
 			c.Supervisor.Update = policy()
 			return
@@ -42,12 +41,12 @@ func (p *Plan) roll(spec *tree.Spec) {
 		if c.Many() {
 			c.Update = policy()
 		}
-		c.Program.Argv = []string{"sim", one(r, "v1", "v2", "v3")}
+		c.Program.Argv = []string{"sim", oneOf(r, "v1", "v2", "v3")}
 	})
 }
 
-// rolling tells whether a rollout goes on by itself.
-func (s *sim) rolling() (moves bool) {
+// isRollingOut reports whether a rollout continues by itself.
+func (s *sim) isRollingOut() (moves bool) {
 	s.view(func(v fsm.View) {
 		for _, name := range v.TreeNames() {
 			_, next := v.Tree(name).NextAt()
@@ -57,9 +56,9 @@ func (s *sim) rolling() (moves bool) {
 	return moves
 }
 
-// fleet is a tree of six workers of a version, two of which may be down for an update.
-func fleet(version string) tree.Spec {
-	spec := flat("shop", tree.OneForOne, 6)
+// fleetTree returns a tree of six workers of a version, two of which may be down during an update.
+func fleetTree(version string) tree.Spec {
+	spec := flatTree("shop", tree.OneForOne, 6)
 	spec.Update = &tree.UpdatePolicy{Parallel: 2, MinReady: 3 * time.Second, Deadline: time.Minute, AutoRevert: true}
 	for i := range spec.Children {
 		spec.Children[i].Program.Argv = []string{"sim", version}
@@ -87,11 +86,11 @@ func (s *sim) rollout() (r tree.RolloutStatus) {
 func rolls(t *testing.T, seed uint64, profile gossip.Profile, f func(s *sim)) {
 	t.Helper()
 	bubble(t, options{seed: seed, nodes: 3, profile: profile, verbose: verbose()}, func(s *sim) {
-		s.form()
-		s.apply(fleet("v1"))
-		s.rests(10 * time.Second)
+		s.formCluster()
+		s.apply(fleetTree("v1"))
+		s.waitUntilSettled(10 * time.Second)
 		f(s)
-		s.judged(&outcome{})
+		s.fillOutcome(&outcome{})
 	})
 }
 
@@ -101,18 +100,18 @@ func TestUpdateKeepsServing(t *testing.T) {
 	for _, version := range []string{"v2", simproc.Bad} {
 		rolls(t, 1, gossip.LAN, func(s *sim) {
 			s.procs.Otherwise(simproc.Script{StopTime: 300 * time.Millisecond, UpAfter: 400 * time.Millisecond})
-			s.apply(fleet(version))
+			s.apply(fleetTree(version))
 			least := 6
-			s.within(time.Minute, "the update ends", func() bool {
+			s.waitUntil(time.Minute, "the update ends", func() bool {
 				up := 0
 				for _, n := range s.versions() {
 					up += n
 				}
 				least = min(least, up)
-				s.oracle.look()
-				return !s.rolling()
+				s.oracle.checkNewEvents()
+				return !s.isRollingOut()
 			})
-			s.rests(10 * time.Second)
+			s.waitUntilSettled(10 * time.Second)
 			want := version
 			if version == simproc.Bad {
 				want = "v1"
@@ -143,10 +142,10 @@ func (s *sim) onlyInTurn(most int) {
 // children run the new version or all the former, as the tree says.
 func TestUpdateUnderFaults(t *testing.T) {
 	for seed := range uint64(6) {
-		version := one(chanceOf(seed), "v2", "v2", simproc.Bad)
+		version := oneOf(chanceOf(seed), "v2", "v2", simproc.Bad)
 		rolls(t, seed+1, gossip.Fast, func(s *sim) {
 			r := chanceOf(seed + 100)
-			s.client.send(fsm.Command{Type: fsm.TypeApplyTree, Tree: ptr(fleet(version))})
+			s.client.send(fsm.Command{Type: fsm.TypeApplyTree, Tree: ptr(fleetTree(version))})
 			for range 4 {
 				s.waitTurns(r.between(500*time.Millisecond, 4*time.Second))
 				m := s.machines[r.IntN(3)]
@@ -162,8 +161,8 @@ func TestUpdateUnderFaults(t *testing.T) {
 					m.boot()
 				}
 			}
-			s.within(3*time.Minute, "the update ends", func() bool { s.turns(); return s.leader() != nil && s.client.idle() && !s.rolling() })
-			s.rests(30 * time.Second)
+			s.waitUntil(3*time.Minute, "the update ends", func() bool { s.turns(); return s.leader() != nil && s.client.idle() && !s.isRollingOut() })
+			s.waitUntilSettled(30 * time.Second)
 			s.uniform(version)
 		})
 	}
@@ -179,7 +178,7 @@ func (s *sim) waitTurns(d time.Duration) {
 }
 
 func (s *sim) turns() {
-	s.oracle.look()
+	s.oracle.checkNewEvents()
 	if r := s.rollout(); len(r.Trying) > 2 {
 		s.failf("%v have their turn", r.Trying)
 	}
@@ -241,7 +240,7 @@ func TestUpdateByWord(t *testing.T) {
 	for seed := range uint64(4) {
 		rolls(t, seed+1, gossip.Fast, func(s *sim) {
 			r := chanceOf(seed)
-			s.apply(fleet("v2"))
+			s.apply(fleetTree("v2"))
 			s.waitTurns(r.between(time.Second, 4*time.Second))
 			s.word("pause", r)
 			left := s.waiting("v2")
@@ -250,18 +249,18 @@ func TestUpdateByWord(t *testing.T) {
 				s.failf("the update is %s; %v waited for their turn, and now %v", st.Phase, left, now)
 			}
 			s.word("resume", r)
-			s.within(time.Minute, "another has its turn", func() bool { s.turns(); return len(s.waiting("v2")) < len(left) })
+			s.waitUntil(time.Minute, "another has its turn", func() bool { s.turns(); return len(s.waiting("v2")) < len(left) })
 			version, phase := "v2", tree.RolloutPhase("")
 			if seed%2 == 1 {
 				s.word("revert", r)
 				version, phase = "v1", tree.RolloutReverted
 			}
-			s.within(3*time.Minute, "the update ends", func() bool { s.turns(); return s.leader() != nil && !s.rolling() })
-			s.rests(30 * time.Second)
+			s.waitUntil(3*time.Minute, "the update ends", func() bool { s.turns(); return s.leader() != nil && !s.isRollingOut() })
+			s.waitUntilSettled(30 * time.Second)
 			if n, st := s.versions(), s.rollout(); n[version] != 6 || st.Phase != phase {
 				s.failf("%v run, the update is %q", n, st.Phase)
 			}
-			s.promised()
+			s.checkPromises()
 		})
 	}
 }

@@ -16,9 +16,9 @@ import (
 // This file has children that say what should follow from their end, by a word or by
 // their exit code.
 
-// verdicts gives some workers of a plan exit rules, and has some say something. Its
-// chance is its own: what else a seed draws stays as it is.
-func (p *Plan) verdicts() {
+// drawExitRules gives some workers of a plan exit rules, and lets some request a verdict. It draws from a
+// random stream of its own, so the rest of the plan stays the same.
+func (p *Plan) drawExitRules() {
 	r := chance{rand.New(rand.NewPCG(p.Seed, 0x7e2d))}
 	trees := slices.Clone(p.Trees)
 	for _, f := range p.Faults {
@@ -27,16 +27,16 @@ func (p *Plan) verdicts() {
 		}
 	}
 	for _, t := range trees {
-		each(t, func(path string, c *tree.ChildSpec) {
+		eachChild(t, func(path string, c *tree.ChildSpec) {
 			if c.Program != nil && r.odds(25) {
-				p.speaks(r, path, c)
+				p.drawExitBehavior(r, path, c)
 			}
 		})
 	}
 }
 
-// speaks has a worker end in one of the ways that mean something, or ask to be moved.
-func (p *Plan) speaks(r chance, path string, c *tree.ChildSpec) {
+// drawExitBehavior makes a worker exit in a way that a rule covers, or ask to be moved.
+func (p *Plan) drawExitBehavior(r chance, path string, c *tree.ChildSpec) {
 	codes := rand.New(r).Perm(4)
 	exit := func(i int) []tree.Exit {
 		return []tree.Exit{[]tree.Exit{"0", "3", "4", "SIGKILL"}[codes[i]]}
@@ -53,17 +53,17 @@ func (p *Plan) speaks(r chance, path string, c *tree.ChildSpec) {
 	case r.odds(30):
 		s.Asks = r.between(time.Second, 30*time.Second)
 	case r.odds(60):
-		s.Exit, s.ExitAfter, s.Code = true, r.between(time.Second, 40*time.Second), one(r, 0, 3, 4, 5)
+		s.Exit, s.ExitAfter, s.Code = true, r.between(time.Second, 40*time.Second), oneOf(r, 0, 3, 4, 5)
 		if r.odds(40) {
-			s.Word = string(one(r, tree.VerdictFinish, tree.VerdictFail, tree.VerdictMove, "sing"))
+			s.Word = string(oneOf(r, tree.VerdictFinish, tree.VerdictFail, tree.VerdictMove, "sing"))
 		}
 	}
 	p.Scripts[path] = s
 }
 
-// final tells whether nothing was to follow from the end of a life: by its own word, else
-// by rules.
-func final(l simproc.Life, rules *tree.ExitRules) bool {
+// isFinalExit reports whether no restart should follow the end of a life, by its own request or else by the
+// rules.
+func isFinalExit(l simproc.Life, rules *tree.ExitRules) bool {
 	switch tree.Verdict(l.Word) {
 	case tree.VerdictFinish, tree.VerdictFail:
 		return true
@@ -82,14 +82,15 @@ func (s *sim) endedForGood(t *supervisor.Tree, c tree.Status) (good bool) {
 		return false
 	}
 	described := cmp.Or(t.Kin(c.Path), c.Path) // an instance by the child that it is one of
-	each(t.Spec(), func(path string, spec *tree.ChildSpec) {
-		good = good || path == described && final(l, spec.Exits)
+	eachChild(t.Spec(), func(path string, spec *tree.ChildSpec) {
+		good = good || path == described && isFinalExit(l, spec.Exits)
 	})
 	return good
 }
 
-// heeded: no node begins a life again, alone, that said what should follow.
-func (s *sim) heeded() {
+// checkExitRequestsRespected checks that no node restarts a life by itself after the life has requested
+// another verdict.
+func (s *sim) checkExitRequestsRespected() {
 	last := make(map[tree.Ref]simproc.Life)
 	for _, l := range s.procs.Lives() {
 		if was, again := last[l.Ref]; again && slices.Contains([]string{"finish", "fail", "move", "escalate"}, was.Word) {
@@ -102,7 +103,7 @@ func (s *sim) heeded() {
 // spoken is a tree of independent children, each of which ends after a second in a way of
 // its own, once or always.
 func spoken() (tree.Spec, map[string]simproc.Script) {
-	spec := flat("t", tree.OneForOne, 6)
+	spec := flatTree("t", tree.OneForOne, 6)
 	spec.RestartPolicy.MaxSeconds = 10 * time.Minute
 	rules := &tree.ExitRules{
 		FinishOn: []tree.Exit{"0", "SIGTERM"}, NeverRestartOn: []tree.Exit{"2", "SIGABRT"}, MoveOn: []tree.Exit{"75"},
@@ -123,7 +124,7 @@ func spoken() (tree.Spec, map[string]simproc.Script) {
 func TestVerdicts(t *testing.T) {
 	for seed := range uint64(4) {
 		bubble(t, options{seed: seed + 1, nodes: 3, profile: gossip.LAN, verbose: verbose(), snapshots: 20 * (seed % 2)}, func(s *sim) {
-			s.form()
+			s.formCluster()
 			spec, scripts := spoken()
 			for path, script := range scripts {
 				s.procs.Script(path, script)
@@ -131,11 +132,11 @@ func TestVerdicts(t *testing.T) {
 			s.apply(spec)
 			if seed > 1 {
 				time.Sleep(900 * time.Millisecond)
-				s.flap("leader-flap", 1)
+				s.flapLeadership("leader-flap", 1)
 			}
-			s.rests(30 * time.Second)
+			s.waitUntilSettled(30 * time.Second)
 			time.Sleep(10 * time.Second)
-			s.rests(30 * time.Second)
+			s.waitUntilSettled(30 * time.Second)
 			phases := map[string]tree.Phase{
 				"t/c1": tree.PhaseFinished, "t/c2": tree.PhaseFailed, "t/c3": tree.PhaseFinished, "t/c4": tree.PhaseRunning,
 			}
@@ -145,19 +146,19 @@ func TestVerdicts(t *testing.T) {
 					s.failf("%s is %s, restarts %d, budget %v; want %s for nothing", path, st.Phase, st.Restarts, st.Budget, phase)
 				}
 			}
-			if st, _ := s.status("t/c4"); st.Moves != 1 || s.lives("t/c4") != 2 {
-				s.failf("t/c4 asks to be moved in each life: %d moves, %d lives", st.Moves, s.lives("t/c4"))
+			if st, _ := s.status("t/c4"); st.Moves != 1 || s.countLives("t/c4") != 2 {
+				s.failf("t/c4 asks to be moved in each life: %d moves, %d lives", st.Moves, s.countLives("t/c4"))
 			}
 			st, _ := s.status("t/c5")
 			for _, m := range s.machines {
 				m.p.procs.Exit("t/c5", 75)
 			}
-			s.within(10*time.Second, "it runs elsewhere, charged", func() bool {
+			s.waitUntil(10*time.Second, "it runs elsewhere, charged", func() bool {
 				now, _ := s.status("t/c5")
 				return now.Phase == tree.PhaseRunning && now.Node != st.Node && now.Budget.Used == 1 && now.Moves == 1
 			})
-			s.rests(10 * time.Second)
-			s.promised()
+			s.waitUntilSettled(10 * time.Second)
+			s.checkPromises()
 		})
 	}
 }
@@ -167,13 +168,13 @@ func TestVerdicts(t *testing.T) {
 func TestVerdictsAlone(t *testing.T) {
 	for seed := range uint64(4) {
 		cutScene(t, seed+1, 3, gossip.Fast, func(s *sim) {
-			spec := flat("t", tree.OneForOne, 6)
+			spec := flatTree("t", tree.OneForOne, 6)
 			spec.RestartPolicy.MaxSeconds = 10 * time.Minute
 			for i := range spec.Children {
 				spec.Children[i].Exits = &tree.ExitRules{FinishOn: []tree.Exit{"3"}}
 			}
 			s.apply(spec)
-			s.rests(10 * time.Second)
+			s.waitUntilSettled(10 * time.Second)
 			m := s.machines[0]
 			s.cut(s.machines[0], "alone") // without a quorum nobody moves what ends
 			s.cut(s.machines[1], "pair")
@@ -182,11 +183,11 @@ func TestVerdictsAlone(t *testing.T) {
 			path := s.anyOn(m)
 			m.p.procs.Exit(path, 3)
 			time.Sleep(20 * time.Second)
-			if n := s.lives(path); n != 1 || s.aloneOf(path) != 0 {
+			if n := s.countLives(path); n != 1 || s.aloneOf(path) != 0 {
 				s.failf("%s ended with a code of finish_on and was begun again: %d lives", path, n)
 			}
 			s.net.HealAll()
-			s.rests(60 * time.Second)
+			s.waitUntilSettled(60 * time.Second)
 			if st, _ := s.status(path); st.Phase != tree.PhaseFinished || st.Budget.Used != 0 {
 				s.failf("%s is %s, budget %v", path, st.Phase, st.Budget)
 			}

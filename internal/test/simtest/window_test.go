@@ -19,8 +19,8 @@ type window struct {
 	renewed  tree.Stamp
 }
 
-// take checks a decision against the charges before it.
-func (w *window) take(d *tree.Decision) error {
+// checkDecision checks a decision against the restarts that counted before it.
+func (w *window) checkDecision(d *tree.Decision) error {
 	if d.Verdict == tree.VerdictReset {
 		return w.reset(d)
 	}

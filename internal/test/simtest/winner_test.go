@@ -23,7 +23,7 @@ func (e ear) WithGroup(name string) slog.Handler { return ear{e.Handler.WithGrou
 // Handle passes on what somebody wants to read.
 func (e ear) Handle(ctx context.Context, r slog.Record) error {
 	if r.Message == "entering leader state" {
-		e.p.won()
+		e.p.onElectionWon()
 	}
 	if e.Handler.Enabled(ctx, r.Level) {
 		return e.Handler.Handle(ctx, r)
@@ -31,10 +31,10 @@ func (e ear) Handle(ctx context.Context, r slog.Record) error {
 	return nil
 }
 
-// won is called when the process has won an election and has not yet written its first
-// entry. If the next winner is to be paused, this is when. Of a paused process, some
-// goroutines go on sooner than others: this one, later than those of the network.
-func (p *process) won() {
+// onElectionWon is called when the process has won an election and has not yet written its first entry. If
+// the next winner is to be paused, this is when. Of a paused process, some goroutines go on sooner than
+// others: this one, later than those of the network.
+func (p *process) onElectionWon() {
 	s := p.m.s
 	s.mu.Lock()
 	length := s.winner
@@ -44,10 +44,10 @@ func (p *process) won() {
 		return
 	}
 	s.count(func(c *faultCounts) { c.winners++ })
-	s.bit("pause-winner")
+	s.countEffectiveFault("pause-winner")
 	s.notef("%s wins and stands still for %v", p.m.name, length)
 	p.m.pause()
 	time.AfterFunc(length, p.m.resume)
 	p.m.gate.wait()
-	time.Sleep(time.Duration(p.m.chance() * float64(30*time.Millisecond)))
+	time.Sleep(time.Duration(p.m.randomFraction() * float64(30*time.Millisecond)))
 }

@@ -74,7 +74,7 @@ func (w *wire) Recv() (link.Down, error) {
 	d, err := w.Link.Recv()
 	w.p.m.gate.wait()
 	if d.Refused != "" {
-		w.p.accuse(errors.New(d.Refused))
+		w.p.recordStaleRefusal(errors.New(d.Refused))
 	}
 	w.mu.Lock()
 	defer w.mu.Unlock()

@@ -88,8 +88,8 @@ type faultCounts struct {
 	agents, disks, stalled, torn, wiped, repeated, resets, winners int
 }
 
-// bit notes that a fault of a kind did something.
-func (s *sim) bit(kind string) {
+// countEffectiveFault notes that a fault of this kind had an effect.
+func (s *sim) countEffectiveFault(kind string) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.bites[kind]++
@@ -166,7 +166,7 @@ func (s *sim) end() {
 // notef adds a line to the trace.
 func (s *sim) notef(format string, args ...any) {
 	line := fmt.Sprintf("%9.3fs ", time.Since(s.began).Seconds()) + fmt.Sprintf(format, args...)
-	s.mark(line)
+	s.addToTraceHash(line)
 	s.mu.Lock()
 	s.lines = append(s.lines, line)
 	s.mu.Unlock()
@@ -175,8 +175,8 @@ func (s *sim) notef(format string, args ...any) {
 	}
 }
 
-// mark enters something into the hash of the trace.
-func (s *sim) mark(what ...any) {
+// addToTraceHash adds values to the hash of the trace.
+func (s *sim) addToTraceHash(what ...any) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	fmt.Fprint(s.hash, time.Since(s.began).Nanoseconds(), what)
@@ -213,8 +213,8 @@ func (s *sim) bootAll() {
 	}
 }
 
-// up lists the machines that run, and takes away those that have ended themselves.
-func (s *sim) up() []*machine {
+// runningMachines returns the machines that run, and reaps those that have ended by themselves.
+func (s *sim) runningMachines() []*machine {
 	for _, m := range s.machines {
 		m.reap()
 	}
@@ -225,7 +225,7 @@ func (s *sim) up() []*machine {
 // none does.
 func (s *sim) leader() *machine {
 	var best *machine
-	for _, m := range s.up() {
+	for _, m := range s.runningMachines() {
 		if m.p.node.Leads() && (best == nil || m.p.node.Term() > best.p.node.Term()) {
 			best = m
 		}
@@ -236,10 +236,11 @@ func (s *sim) leader() *machine {
 // followers lists the running machines that do not lead.
 func (s *sim) followers() []*machine {
 	l := s.leader()
-	return slices.DeleteFunc(s.up(), func(m *machine) bool { return m == l })
+	return slices.DeleteFunc(s.runningMachines(), func(m *machine) bool { return m == l })
 }
 
-func (s *sim) named(name string) *machine {
+// machineNamed returns the machine with this name or id.
+func (s *sim) machineNamed(name string) *machine {
 	for _, m := range s.machines {
 		if m.name == name || m.id == name {
 			return m
@@ -253,7 +254,7 @@ func (s *sim) named(name string) *machine {
 func (s *sim) view(look func(fsm.View)) {
 	m := s.leader()
 	if m == nil {
-		for _, x := range s.up() {
+		for _, x := range s.runningMachines() {
 			if m == nil || x.index() > m.index() {
 				m = x
 			}
@@ -264,33 +265,32 @@ func (s *sim) view(look func(fsm.View)) {
 	}
 }
 
-// within waits for a condition and gives the time it took; after the limit the
-// test ends.
-func (s *sim) within(limit time.Duration, what string, cond func() bool) time.Duration {
+// waitUntil waits for a condition, and returns how long that took. After the limit the test ends.
+func (s *sim) waitUntil(limit time.Duration, what string, cond func() bool) time.Duration {
 	s.t.Helper()
 	start := time.Now()
 	for !cond() {
 		if time.Since(start) > limit {
 			s.notef("not within %v: %s", limit, what)
-			s.t.Fatalf("not within %v: %s\n%s", limit, what, s.picture())
+			s.t.Fatalf("not within %v: %s\n%s", limit, what, s.describeCluster())
 		}
 		time.Sleep(20 * time.Millisecond)
 	}
 	return time.Since(start)
 }
 
-// form boots all machines and waits until they are a cluster with all its voters.
-func (s *sim) form() {
+// formCluster boots all machines and waits until they are a cluster with all its voters.
+func (s *sim) formCluster() {
 	s.t.Helper()
 	s.bootAll()
-	s.within(60*time.Second, "all nodes joined and all voters chosen", s.whole)
+	s.waitUntil(60*time.Second, "all nodes joined and all voters chosen", s.isWhole)
 }
 
-// whole: one leader, every machine alive in the state, in session, and as many
-// voters as there should be, none of which has lost its disk.
-func (s *sim) whole() bool {
+// isWhole reports whether there is one leader, every machine is alive and has a session, and there are as
+// many voters as there should be, none of which has lost its disk.
+func (s *sim) isWhole() bool {
 	l := s.leader()
-	if l == nil || len(s.up()) != len(s.machines) || len(l.voters()) != wantVoters(len(s.machines)) {
+	if l == nil || len(s.runningMachines()) != len(s.machines) || len(l.voters()) != wantVoters(len(s.machines)) {
 		return false
 	}
 	for _, id := range l.voters() {
@@ -319,8 +319,8 @@ func wantVoters(nodes int) int {
 	return 1
 }
 
-// picture describes the cluster to people.
-func (s *sim) picture() string {
+// describeCluster describes the cluster for people.
+func (s *sim) describeCluster() string {
 	var b strings.Builder
 	for _, m := range s.machines {
 		fmt.Fprintf(&b, "%s\n", m)
