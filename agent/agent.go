@@ -459,7 +459,8 @@ func (a *Agent) sendPending() {
 		s.stopsSent = s.stopsSent || up.Stops
 		up.Pong, s.pong = s.pong, 0
 		up.Renew = a.takeDueRenewal()
-		if up.Events == nil && up.Pong == 0 && up.Renew == 0 && !up.Obeyed && !up.Stops && up.Health == nil && up.Ports == nil {
+		hasNews := up.Events != nil || up.Obeyed || up.Stops || up.Health != nil || up.Ports != nil
+		if !hasNews && up.Pong == 0 && up.Renew == 0 {
 			return
 		}
 	}

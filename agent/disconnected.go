@@ -57,7 +57,10 @@ func planDisconnected(c *child, now time.Time) (acts []action, wake time.Time) {
 		}
 	}
 	l := c.findLife(o.epoch)
-	if l == nil || !l.pending || l.unknown || l.stopping || l.exit.Fatal || o.local.Transient && l.exitedNormally() {
+	if l == nil || !l.pending || l.unknown || l.stopping {
+		return nil, wake
+	}
+	if l.exit.Fatal || o.local.Transient && l.exitedNormally() {
 		return nil, wake
 	}
 	if l.exit.Type == tree.EventFenced {

@@ -118,7 +118,9 @@ func (a *Agent) leaseDeadlines() (at []time.Time) {
 	if a.lease.state == leaseHeld {
 		at = append(at, in(a.lease.from+a.cfg.Lease.Soft))
 	}
-	if s := a.ses; s != nil && s.settled && !s.writing && !s.isClosing() && a.lease.wanted && a.cfg.Lease != (Lease{}) {
+	s := a.ses
+	canSend := s != nil && s.settled && !s.writing && !s.isClosing()
+	if canSend && a.lease.wanted && a.cfg.Lease != (Lease{}) {
 		at = append(at, in(a.lease.asked+a.cfg.Lease.Renew))
 	}
 	return at

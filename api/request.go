@@ -338,7 +338,11 @@ const (
 
 // isLongLived reports whether a request of this kind has no overall time limit.
 func (k requestKind) isLongLived() bool {
-	return k == follow || k == readLogs || k == await || k == tunnel || k == execute || k == bulk
+	switch k {
+	case follow, readLogs, await, tunnel, execute, bulk:
+		return true
+	}
+	return false
 }
 
 // isRetryable reports whether a request may be repeated although it may have been carried out.

@@ -15,6 +15,7 @@ import (
 
 	"github.com/selfware/selfware/gossip"
 	"github.com/selfware/selfware/internal/process/linux"
+	"github.com/selfware/selfware/internal/textutil"
 )
 
 // Format is the version of the data dir that this build reads and writes.
@@ -130,7 +131,7 @@ func (s Settings) validate() error {
 // isValidName reports whether s is not empty and has only ASCII letters, digits, '-', '_' and '.'.
 func isValidName(s string) bool {
 	return s != "" && !strings.ContainsFunc(s, func(r rune) bool {
-		return !(r >= 'a' && r <= 'z' || r >= 'A' && r <= 'Z' || r >= '0' && r <= '9' || strings.ContainsRune("-_.", r))
+		return !textutil.IsAlphanumeric(r) && !strings.ContainsRune("-_.", r)
 	})
 }
 

@@ -4,6 +4,7 @@ import (
 	"strings"
 
 	"github.com/selfware/selfware/fsm"
+	"github.com/selfware/selfware/internal/textutil"
 )
 
 // Names maps node ids to names. The state and its sentences contain ids, since a name can pass
@@ -62,5 +63,5 @@ func (n Names) Text(sentence string) string {
 // isWordChar reports whether r can be part of an id or a path. A path counts as one word, so a child
 // with the same name as a node is not replaced.
 func isWordChar(r rune) bool {
-	return r >= 'a' && r <= 'z' || r >= 'A' && r <= 'Z' || r >= '0' && r <= '9' || strings.ContainsRune("-_./", r)
+	return textutil.IsAlphanumeric(r) || strings.ContainsRune("-_./", r)
 }

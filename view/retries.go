@@ -119,7 +119,8 @@ func (w *treeWalk) firstRetryTime(c supervisor.Inspected, gaveUp func(tree.Decis
 // worker's first delay.
 func isRetry(d tree.Decision, retryAfter time.Duration) bool {
 	counted := d.After.Used > d.Before.Used
-	return isCrash(d) && d.Verdict != tree.VerdictEscalate && !counted && d.Delay > 0 && (d.Before.Spent() || d.Delay >= retryAfter)
+	waitsAtLimit := d.Delay > 0 && (d.Before.Spent() || d.Delay >= retryAfter)
+	return isCrash(d) && d.Verdict != tree.VerdictEscalate && !counted && waitsAtLimit
 }
 
 func (w *treeWalk) addMemoryRemedy(f *finding, crash tree.Decision) {

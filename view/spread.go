@@ -104,7 +104,8 @@ func (s *survey) instancesOnOneHome(child string) (instances []supervisor.Inspec
 			return nil
 		}
 		_, moving := s.v.TransferOf(volumes[0])
-		if moving || node == nil || node.Draining || s.absent[node.ID] != nil || len(instances) > 0 && instances[0].Node() != node.ID {
+		isNodeUsable := node != nil && !node.Draining && s.absent[node.ID] == nil
+		if moving || !isNodeUsable || len(instances) > 0 && instances[0].Node() != node.ID {
 			return nil
 		}
 		instances = append(instances, c)

@@ -89,8 +89,9 @@ func (c Config) Validate() error {
 
 func (c Config) validateAddress(addr string) error {
 	u, err := url.Parse(apiURL(addr, c.CA != nil))
+	isWebURL := err == nil && (u.Scheme == "http" || u.Scheme == "https") && u.Hostname() != ""
 	switch {
-	case err != nil || u.Hostname() == "" || u.Scheme != "http" && u.Scheme != "https" || u.Path != "" || u.RawQuery != "":
+	case !isWebURL || u.Path != "" || u.RawQuery != "":
 		return fmt.Errorf("cannot use %q as the address of a node: write host:port, such as 127.0.0.1:7402", addr)
 	case c.HTTP != nil:
 		return nil // the HTTP client handles encryption itself

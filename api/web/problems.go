@@ -59,8 +59,11 @@ func (p *page) markProblems(shownAs func(path string) string) {
 // affectsPath reports whether a problem concerns a path, or anything below it.
 func affectsPath(q *view.Problem, top string) bool {
 	below := func(path string) bool { return isAtOrBelow(top, path) }
-	return below(q.Path) || below(q.Culprit) || slices.ContainsFunc(q.Affects, below) ||
-		len(q.Affects) == 0 && q.Culprit == "" && q.Path != "" && isAtOrBelow(q.Path, top)
+	if below(q.Path) || below(q.Culprit) || slices.ContainsFunc(q.Affects, below) {
+		return true
+	}
+	namesOnlyPath := q.Path != "" && q.Culprit == "" && len(q.Affects) == 0
+	return namesOnlyPath && isAtOrBelow(q.Path, top)
 }
 
 // listProblems lists the problems that a page is about.

@@ -119,7 +119,10 @@ func renderRow(name string, data any) template.HTML {
 // with escape sequences.
 func escapeControlChars(text string) string {
 	hidden := func(r rune) bool {
-		return r < ' ' && r != '\n' && r != '\t' || r > '~' && (unicode.IsControl(r) || unicode.Is(unicode.Bidi_Control, r))
+		if r < ' ' {
+			return r != '\n' && r != '\t'
+		}
+		return r > '~' && (unicode.IsControl(r) || unicode.Is(unicode.Bidi_Control, r))
 	}
 	if !strings.ContainsFunc(text, hidden) {
 		return text

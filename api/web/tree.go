@@ -176,7 +176,8 @@ func (p *page) offerChildActions(h *head, t *supervisor.Tree, c supervisor.Outli
 	down := isDown(c.Phase)
 	_, job := t.Job(c.Path)
 	found, exists := t.Find(c.Path)
-	scalable := exists && c.Supervisor && c.Path != t.Name() && (found.Spec().Pool != nil || found.Spec().Replicas > 0 && p.v.Level() >= 2)
+	isInnerSupervisor := exists && c.Supervisor && c.Path != t.Name()
+	scalable := isInnerSupervisor && (found.Spec().Pool != nil || found.Spec().Replicas > 0 && p.v.Level() >= 2)
 	for _, verb := range []struct {
 		label string
 		makes bool

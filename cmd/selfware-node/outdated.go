@@ -137,7 +137,8 @@ func (r *outdatedRestarter) findOutdatedChild(trees []apitype.TreeStatus) (old a
 	files := scanReplacedFiles(r.keeperPID)
 	for _, t := range trees {
 		for _, ch := range t.Children {
-			if ch.Node != r.node || ch.PID == 0 || ch.Job != nil || r.done[ch.Path] || r.below != "" && !strings.HasPrefix(ch.Path+"/", r.below+"/") {
+			runsHere := ch.Node == r.node && ch.PID != 0
+			if !runsHere || ch.Job != nil || r.done[ch.Path] || r.below != "" && !strings.HasPrefix(ch.Path+"/", r.below+"/") {
 				continue
 			}
 			switch f := files[processGroupKey(ch.PID, r.keeperPID)]; {

@@ -9,6 +9,7 @@ import (
 	"github.com/urfave/cli/v2"
 
 	"github.com/selfware/selfware/cmd/selfware-node/show"
+	"github.com/selfware/selfware/internal/textutil"
 )
 
 func outputStyle() show.Style {
@@ -50,7 +51,7 @@ func shortList(names []string) string {
 // which are common in addresses and labels.
 func shellQuote(text string) string {
 	plain := func(r rune) bool {
-		return r >= 'a' && r <= 'z' || r >= 'A' && r <= 'Z' || r >= '0' && r <= '9' || strings.ContainsRune("-_./:@%+=,", r)
+		return textutil.IsAlphanumeric(r) || strings.ContainsRune("-_./:@%+=,", r)
 	}
 	if text != "" && !strings.ContainsFunc(text, func(r rune) bool { return !plain(r) }) {
 		return text

@@ -144,13 +144,17 @@ func (t *settlingTree) printProgress(now apitype.TreeStatus) {
 func (t *settlingTree) recordIfCrash(e apitype.Event) {
 	d, before := e.Decision, e.Index < t.Index
 	ch, worker := t.workers[e.Path]
-	if !worker || d == nil || !isCrash(d) || before && (t.startedSinceChange(ch) || time.Since(e.At) > t.Stable+d.Delay) {
+	if !worker || d == nil || !isCrash(d) {
+		return
+	}
+	if before && (t.startedSinceChange(ch) || time.Since(e.At) > t.Stable+d.Delay) {
 		return
 	}
 	t.crashed, t.lastCrash = time.Now(), childFailure{path: e.Path, node: t.lastNode[e.Path], cause: d.Cause.Detail}
 	retriesLater := d.Before.Period > 0 && d.Before.Spent() && d.Delay > 0
+	givesUp := d.Verdict == tree.VerdictEscalate || d.Verdict == tree.VerdictFail || retriesLater
 	// An update judges its own children, and one that waits for its turn fails with the previous revision.
-	if !before && ch.Turn == "" && t.gaveUp.path == "" && (d.Verdict == tree.VerdictEscalate || d.Verdict == tree.VerdictFail || retriesLater) {
+	if !before && ch.Turn == "" && t.gaveUp.path == "" && givesUp {
 		t.gaveUp = t.lastCrash
 	}
 }

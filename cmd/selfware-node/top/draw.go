@@ -255,7 +255,9 @@ func (m *model) drawProblem(p view.Problem) (lines []line) {
 
 // hasProblem reports whether p is about the subject.
 func (of subject) hasProblem(p view.Problem) bool {
-	return p.ID == of.problem || of.path != "" && (p.Path == of.path || p.Culprit == of.path) || of.node != "" && p.Node == of.node && p.Path == ""
+	isAboutPath := of.path != "" && (p.Path == of.path || p.Culprit == of.path)
+	isAboutNode := of.node != "" && p.Node == of.node && p.Path == ""
+	return p.ID == of.problem || isAboutPath || isAboutNode
 }
 
 // drawSubjectText draws the problems and the explanation of the screen's subject, or the help text.

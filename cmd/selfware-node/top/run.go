@@ -193,7 +193,8 @@ func (s *session) startDueRequests(ctx context.Context) {
 			return func() { s.state.busy = false; m.applyContent(screen, o, c, err) }
 		})
 	}
-	if q := m.currentLogQuery(); screen.showsLog() && m.connectionError == "" && !s.log.busy && (s.log.due && !q.whole || q != screen.log.asked) {
+	mayFetchLog := screen.showsLog() && m.connectionError == "" && !s.log.busy
+	if q := m.currentLogQuery(); mayFetchLog && (s.log.due && !q.whole || q != screen.log.asked) {
 		s.log = pollState{busy: true}
 		s.runInBackground(ctx, func() func() {
 			out := fetchLog(ctx, s.cfg.Client, q)
