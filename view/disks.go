@@ -55,7 +55,7 @@ func (s *survey) reportFullDisk(n *fsm.Node, disk diskreport.Disk) {
 	} else {
 		f = s.addFinding(NodeDegraded, subject, severity, 0, func(f *finding) { f.ID, f.Node = string(NodeDegraded)+":"+id, n.ID })
 	}
-	if strings.HasPrefix(f.Cause, "disk ") { // the health check has older figures, and names no consumer
+	if isReasonOfDiskCheck(f.Cause) { // the health check has older figures, and names no consumer
 		f.Cause = ""
 	}
 	disk.Consumers = s.hideOtherTrees(disk.Consumers[:min(len(disk.Consumers), maxConsumers)])
@@ -155,18 +155,22 @@ func (s *survey) remediesForConsumer(n *fsm.Node, disk diskreport.Disk, c diskre
 	return nil
 }
 
+// isReasonOfDiskCheck reports whether a node's health is about its disk. The state stores only the node's text, which
+// begins with the name of the check.
+func isReasonOfDiskCheck(reason string) bool { return strings.HasPrefix(reason, "disk ") }
+
 func (s *survey) remediesForLargeVolume(n *fsm.Node, name string) []Remedy {
-	volume, exists := s.v.Volume(name)
-	users := s.v.VolumeUsers(name)
+	volume := s.volumes.Find(name)
+	user := volume.MainUser()
 	switch {
-	case !exists || volume.Home != n.ID:
+	case volume.Home != n.ID:
 		return []Remedy{commandRemedy("See whether the cluster still needs this copy of "+name, "volumes")}
-	case len(users) == 0:
+	case user == "":
 		return []Remedy{commandRemedy("No child uses "+name+": delete its data", "volumes remove", name)}
 	case s.Nodes > 1 && !volume.PerNode:
-		return []Remedy{actionRemedy("Move "+users[0]+" with its volume to another node", "move", users[0])}
+		return []Remedy{actionRemedy("Move "+user+" with its volume to another node", "move", user)}
 	}
-	return []Remedy{commandRemedy("Make "+users[0]+" delete data, or enlarge the disk; see the folder of "+name, "volumes")}
+	return []Remedy{commandRemedy("Make "+user+" delete data, or enlarge the disk; see the folder of "+name, "volumes")}
 }
 
 // reportMemoryLayer reports a container whose files are in memory. It is a warning when little of that memory is left.

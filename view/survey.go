@@ -7,6 +7,7 @@ import (
 	"github.com/selfware/selfware/cluster/decide"
 	"github.com/selfware/selfware/fsm"
 	"github.com/selfware/selfware/gossip"
+	"github.com/selfware/selfware/internal/shipping/volumestatus"
 	"github.com/selfware/selfware/tree"
 )
 
@@ -21,11 +22,12 @@ const (
 // exactly one finding.
 type survey struct {
 	Overview
-	v     fsm.View
-	r     Reports
-	now   time.Duration
-	nodes []*fsm.Node
-	names Names
+	v       fsm.View
+	r       Reports
+	now     time.Duration
+	nodes   []*fsm.Node
+	names   Names
+	volumes volumestatus.List
 
 	findings []*finding
 	// found counts the findings by their initial severity. omitted counts, by severity, the problems
@@ -64,7 +66,7 @@ type findingKey struct {
 
 func newSurvey(v fsm.View, r Reports, now time.Duration) *survey {
 	s := &survey{
-		v: v, r: r, now: max(now, v.Clock()), nodes: v.Nodes(), names: NamesOf(v),
+		v: v, r: r, now: max(now, v.Clock()), nodes: v.Nodes(), names: NamesOf(v), volumes: volumestatus.Describe(v),
 		byKey: map[findingKey]*finding{}, absent: map[string]*finding{}, walks: map[string]*treeWalk{}, reserved: map[string]reservationCounts{},
 		unready: map[string]ChildReport{}, notReadyYet: map[string]string{}, waiting: map[string]ChildReport{}, serving: map[string]bool{},
 	}

@@ -9,6 +9,7 @@ import (
 	"github.com/selfware/selfware/cluster/decide"
 	"github.com/selfware/selfware/fsm"
 	"github.com/selfware/selfware/internal/operator/cmdline"
+	"github.com/selfware/selfware/internal/shipping/volumestatus"
 	"github.com/selfware/selfware/internal/textutil"
 	"github.com/selfware/selfware/supervisor"
 	"github.com/selfware/selfware/tree"
@@ -57,17 +58,16 @@ func (s *survey) checkVolumes() {
 	for _, n := range s.nodes {
 		s.checkStore(n.ID)
 	}
-	for _, volume := range s.v.Volumes() {
-		s.pinned = true
-		if _, busy := s.v.TransferOf(volume.Name); busy || !isVisible(s.r.Tree, volume.Name) {
+	for _, volume := range s.volumes {
+		s.pinned = s.pinned || volume.Exists()
+		if volume.Availability != volumestatus.Available || volume.Transfer != nil {
 			continue
 		}
-		home := s.v.Roster().Node(volume.Home)
-		if home == nil || s.absent[home.ID] != nil || home.State != fsm.NodeAlive {
+		if s.absent[volume.Home] != nil || !isVisible(s.r.Tree, volume.Name) {
 			continue
 		}
 		s.checkFaultyVolume(volume)
-		if home.Draining {
+		if volume.HomeNode.Draining {
 			s.checkDrainedVolume(volume)
 		} else {
 			s.checkFailedMove(volume)
@@ -98,7 +98,7 @@ func (s *survey) checkStore(node string) *finding {
 }
 
 // checkFaultyVolume reports a volume whose node does not find its current copy. It returns nil for other volumes.
-func (s *survey) checkFaultyVolume(volume fsm.Volume) *finding {
+func (s *survey) checkFaultyVolume(volume volumestatus.Status) *finding {
 	if f := s.checkStore(volume.Home); f != nil {
 		return f
 	}
@@ -107,16 +107,16 @@ func (s *survey) checkFaultyVolume(volume fsm.Volume) *finding {
 		return nil
 	}
 	return s.addFinding(VolumeFaulty, volume.Name, Watch, 0, func(f *finding) {
-		f.Path, f.Node, f.Cause = s.ownerOf(volume.Name), volume.Home, fault
+		f.Path, f.Node, f.Cause = ownerOf(volume), volume.Home, fault
 		f.Headline = "the volume " + volume.Name + " cannot be used on " + volume.HomeName
 		f.addRemedies(commandRemedy("See where its folder belongs, and put the folder back if you have it", "volumes"))
 		if slices.Contains(s.r.Stores.Older, volume.Name) {
 			f.Headline = volume.HomeName + " has only an older copy of the volume " + volume.Name
 			f.Remedies = []Remedy{commandRemedy("If you have no newer copy, use this one, without the later changes", "volumes accept", volume.Name)}
 		}
-		if users := s.v.VolumeUsers(volume.Name); len(users) > 0 {
+		for _, user := range volume.Users {
 			f.Severity = Act
-			f.addRemedies(actionRemedy("Or stop "+users[0]+" for one of the next commands, and start it afterwards", "stop", users[0]))
+			f.addRemedies(actionRemedy("Or stop "+user+" for one of the next commands, and start it afterwards", "stop", user))
 		}
 		f.addRemedies(replaceVolumeRemedies(volume.Name)...)
 	})
@@ -131,16 +131,13 @@ func replaceVolumeRemedies(name string) []Remedy {
 }
 
 // ownerOf returns the path of the worker that uses a volume, or else the name of the volume's tree.
-func (s *survey) ownerOf(volume string) string {
-	if users := s.v.VolumeUsers(volume); len(users) > 0 {
-		return users[0]
-	}
-	return tree.TreeName(volume)
+func ownerOf(volume volumestatus.Status) string {
+	return cmp.Or(volume.MainUser(), tree.TreeName(volume.Name))
 }
 
 // checkDrainedVolume reports a volume that cannot leave its drained node. The volume of an each_node instance is not
 // meant to leave.
-func (s *survey) checkDrainedVolume(volume fsm.Volume) {
+func (s *survey) checkDrainedVolume(volume volumestatus.Status) {
 	if s.explained >= maxExplained || volume.PerNode {
 		return
 	}
@@ -150,10 +147,10 @@ func (s *survey) checkDrainedVolume(volume fsm.Volume) {
 		return
 	}
 	s.addFinding(DrainBlocked, volume.Name+" volume", Watch, 0, func(f *finding) {
-		f.Path, f.Node, f.Cause = s.ownerOf(volume.Name), volume.Home, why
+		f.Path, f.Node, f.Cause = ownerOf(volume), volume.Home, why
 		f.Headline = volume.HomeName + " is drained, but still has the volume " + volume.Name
 		f.addRemedies(commandRemedy("See the volumes that are left; each moves as soon as it can", "volumes"))
-		if len(s.v.VolumeUsers(volume.Name)) == 0 {
+		if len(volume.Users) == 0 {
 			f.addRemedies(commandRemedy("No child uses it: delete its data", "volumes remove", volume.Name))
 		}
 		f.addRemedies(actionRemedy("Cancel the drain", "undrain", volume.HomeName))
@@ -161,19 +158,19 @@ func (s *survey) checkDrainedVolume(volume fsm.Volume) {
 }
 
 // checkFailedMove reports a recent move that has failed. The volumes of one worker share a finding.
-func (s *survey) checkFailedMove(volume fsm.Volume) {
+func (s *survey) checkFailedMove(volume volumestatus.Status) {
 	failure := volume.Failure
 	if failure == nil || s.now-failure.At >= recentWindow {
 		return
 	}
-	users := s.v.VolumeUsers(volume.Name)
-	if len(users) == 0 {
+	user := volume.MainUser()
+	if user == "" {
 		return // only a drain moves an unused volume, and that drain has been cancelled
 	}
-	s.addFinding(VolumeMoveFailed, users[0], Watch, failure.At, func(f *finding) {
-		f.Path, f.Node, f.Cause = users[0], volume.Home, failure.Why
+	s.addFinding(VolumeMoveFailed, user, Watch, failure.At, func(f *finding) {
+		f.Path, f.Node, f.Cause = user, volume.Home, failure.Why
 		f.Headline = "the volume " + volume.Name + " could not be moved, and stays on " + volume.HomeName
-		f.addRemedies(actionRemedy("Try again", "move", users[0]))
+		f.addRemedies(actionRemedy("Try again", "move", user))
 	})
 }
 
@@ -182,32 +179,25 @@ func (s *survey) checkFailedMove(volume fsm.Volume) {
 func (w *treeWalk) checkVolumesOfWorker(c supervisor.Inspected) *finding {
 	var first fsm.Volume
 	for _, name := range w.v.VolumesByPath()[c.Path()] {
-		volume, exists := w.v.Volume(name)
 		var f *finding
-		switch t, busy := w.v.TransferOf(name); {
-		case !exists && c.Phase() == tree.PhaseStarting:
-			f = w.checkCreation(c, name, busy)
-		case busy && t.Kind != fsm.TransferCreate && (t.Phase == fsm.TransferStopping || t.Phase == fsm.TransferFinal):
-			f = w.checkTransferWait(c, t)
-		case !exists:
+		switch volume := w.volumes.Find(name); {
+		case !volume.Exists() && c.Phase() == tree.PhaseStarting:
+			f = w.checkCreation(c, name, volume.Transfer != nil)
+		case volume.WaitsForTransfer():
+			f = w.checkTransferWait(c, *volume.Transfer)
+		case !volume.Exists():
 		case c.Phase() == tree.PhaseStarting:
 			f = w.checkFaultyVolume(volume)
-		case first.Name != "" && first.Home != volume.Home && w.isInCluster(volume.Home) && !w.isLost(volume.Home):
-			f = w.reportSplitVolumes(c, first, volume)
+		case first.Name != "" && first.Home != volume.Home && volume.IsHomeRunning():
+			f = w.reportSplitVolumes(c, first, volume.Volume)
 		default:
-			first, f = volume, w.checkVolumeHome(c, volume)
+			first, f = volume.Volume, w.checkVolumeHome(c, volume)
 		}
 		if f != nil {
 			return f
 		}
 	}
 	return nil
-}
-
-// isInCluster reports whether the node with this id runs or can return.
-func (s *survey) isInCluster(id string) bool {
-	n := s.v.Roster().Node(id)
-	return n != nil && n.State != fsm.NodeGone && !n.Succeeded
 }
 
 // checkCreation reports a volume that a starting worker needs, and that its node does not create in time.
@@ -233,7 +223,7 @@ func (w *treeWalk) checkCreation(c supervisor.Inspected, name string, begun bool
 
 func (s *survey) countMissingVolumes(path string) (count int) {
 	for _, name := range s.v.VolumesByPath()[path] {
-		if _, exists := s.v.Volume(name); !exists {
+		if !s.volumes.Find(name).Exists() {
 			count++
 		}
 	}
@@ -270,10 +260,10 @@ func (w *treeWalk) reportSplitVolumes(c supervisor.Inspected, a, b fsm.Volume) *
 }
 
 // checkVolumeHome reports a volume that a pending worker needs, and whose node is lost or not in the cluster.
-func (w *treeWalk) checkVolumeHome(c supervisor.Inspected, volume fsm.Volume) *finding {
-	mayReturn, severity := w.isInCluster(volume.Home), Act
+func (w *treeWalk) checkVolumeHome(c supervisor.Inspected, volume volumestatus.Status) *finding {
+	mayReturn, severity := volume.Availability != volumestatus.HomeGone, Act
 	switch {
-	case mayReturn && (!w.isLost(volume.Home) || c.PerNode() || w.r.NoLeader):
+	case mayReturn && (volume.IsHomeRunning() || c.PerNode() || w.r.NoLeader):
 		return nil
 	case mayReturn:
 		severity = w.severityByAge(c.Since(), waitTolerance, Watch, Act)
@@ -285,7 +275,7 @@ func (w *treeWalk) checkVolumeHome(c supervisor.Inspected, volume fsm.Volume) *f
 			f.Node, f.Cause = volume.Home, "the only copy is on "+volume.HomeName+", which is lost"
 			f.addRemedies(w.returnRemedy(volume.Home, volume.HomeName))
 		}
-		w.offerOrphanedCopies(f, volume, mayReturn)
+		w.offerOrphanedCopies(f, volume.Volume, mayReturn)
 		f.addRemedies(replaceVolumeRemedies(volume.Name)...)
 	}).addSubject(c.Path())
 }

@@ -3,9 +3,11 @@ package web
 import (
 	"cmp"
 	"context"
+	"slices"
 	"time"
 
 	"github.com/selfware/selfware/fsm"
+	"github.com/selfware/selfware/internal/shipping/volumestatus"
 	"github.com/selfware/selfware/internal/textutil"
 	"github.com/selfware/selfware/tree"
 )
@@ -22,19 +24,14 @@ type volumeRow struct {
 
 // addVolumesBlock lists the volumes of the workers at or below a path. A tree also gets its unused volumes.
 func (p *page) addVolumesBlock(path string) {
-	users := make(map[string]string)
-	for user, names := range p.v.VolumesByPath() {
-		for _, name := range names {
-			users[name] = max(users[name], user) // the order of the map must not matter
-		}
-	}
-	var volumes []fsm.Volume
-	for _, v := range p.v.Volumes() {
-		if tree.TreeName(v.Name) == path || isAtOrBelow(path, users[v.Name]) {
+	isBelowPath := func(user string) bool { return isAtOrBelow(path, user) }
+	var volumes []volumestatus.Status
+	for _, v := range volumestatus.Describe(p.v) {
+		if v.Exists() && (tree.TreeName(v.Name) == path || slices.ContainsFunc(v.Users, isBelowPath)) {
 			volumes = append(volumes, v)
 		}
 	}
-	rows := addTable(p, "volumes", volumes, func(v fsm.Volume) volumeRow { return p.describeVolume(v, users[v.Name]) })
+	rows := addTable(p, "volumes", volumes, p.describeVolume)
 	if len(rows) > 0 && !p.moment.isStale() { // only the leader has the reports
 		p.afterView = append(p.afterView, func(ctx context.Context, f *frame) { f.addVolumeReports(ctx, rows) })
 	}
@@ -66,19 +63,17 @@ func (f *frame) addVolumeReports(ctx context.Context, rows []volumeRow) {
 	}
 }
 
-func (p *page) describeVolume(v fsm.Volume, user string) volumeRow {
-	home := p.v.Roster().Node(v.Home)
-	row := volumeRow{Shape: shapeUp, Name: v.Name, User: user, Node: v.HomeName, State: "ready", Size: notMeasured}
-	row.NodeExists = home != nil && home.State != fsm.NodeGone && !home.Succeeded
-	transfer, busy := p.v.TransferOf(v.Name)
+func (p *page) describeVolume(v volumestatus.Status) volumeRow {
+	row := volumeRow{Shape: shapeUp, Name: v.Name, User: v.MainUser(), Node: v.HomeName, State: "ready", Size: notMeasured}
+	row.NodeExists = v.Availability != volumestatus.HomeGone
 	switch {
-	case busy && transfer.Kind == fsm.TransferMove:
-		row.Shape, row.State = shapeStarting, "moving to "+cmp.Or(p.names.Of(transfer.To), "another node")
-	case busy:
+	case v.Transfer != nil && v.Transfer.Kind == fsm.TransferMove:
+		row.Shape, row.State = shapeStarting, "moving to "+cmp.Or(p.names.Of(v.Transfer.To), "another node")
+	case v.Transfer != nil:
 		row.Shape, row.State = shapeStarting, "importing"
-	case !row.NodeExists:
+	case v.Availability == volumestatus.HomeGone:
 		row.Shape, row.State = shapeAct, "unavailable: it is on an earlier node, which is not in this cluster"
-	case home.State != fsm.NodeAlive:
+	case v.Availability == volumestatus.HomeLost:
 		row.Shape, row.State = shapeAct, "unavailable: its node is lost"
 	}
 	return row

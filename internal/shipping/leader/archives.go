@@ -12,6 +12,7 @@ import (
 	"github.com/selfware/selfware/cluster"
 	"github.com/selfware/selfware/fsm"
 	"github.com/selfware/selfware/internal/shipping/store/plan"
+	"github.com/selfware/selfware/internal/shipping/volumestatus"
 	"github.com/selfware/selfware/tree"
 	"github.com/selfware/selfware/tree/message"
 )
@@ -178,20 +179,20 @@ func (c *Coordinator) Export(ctx context.Context, name string, w io.Writer) erro
 
 // exportableVolume returns a volume, or the reason why it cannot be exported now.
 func exportableVolume(v fsm.View, name string) (fsm.Volume, error) {
-	volume, exists := v.Volume(name)
-	if !exists {
-		return volume, message.Refuse(tree.ErrUnknown, "volume.unknown", message.Plain(name))
+	volume := volumestatus.Describe(v).Find(name)
+	if !volume.Exists() {
+		return fsm.Volume{}, message.Refuse(tree.ErrUnknown, "volume.unknown", message.Plain(name))
 	}
-	for _, path := range v.VolumeUsers(name) {
+	for _, path := range volume.Users {
 		if v.Where()[path] != "" {
-			return volume, message.Refuse(tree.ErrRefused, "volume.in-use", message.Plain(name), message.Plain(path))
+			return fsm.Volume{}, message.Refuse(tree.ErrRefused, "volume.in-use", message.Plain(name), message.Plain(path))
 		}
 	}
-	if transfer, busy := v.TransferOf(name); busy {
-		return volume, refusalf("the %s of the volume %s is still under way; export it afterwards", transfer.Kind, name)
+	if volume.Transfer != nil {
+		return fsm.Volume{}, refusalf("the %s of the volume %s is still under way; export it afterwards", volume.Transfer.Kind, name)
 	}
-	if home := v.Roster().Node(volume.Home); home == nil || home.State != fsm.NodeAlive {
-		return volume, refusalf("the volume %s is on %s, which is not running", name, volume.HomeName)
+	if !volume.IsHomeRunning() {
+		return fsm.Volume{}, refusalf("the volume %s is on %s, which is not running", name, volume.HomeName)
 	}
-	return volume, nil
+	return volume.Volume, nil
 }

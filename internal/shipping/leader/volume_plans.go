@@ -7,6 +7,7 @@ import (
 
 	"github.com/selfware/selfware/fsm"
 	"github.com/selfware/selfware/internal/shipping/store/plan"
+	"github.com/selfware/selfware/internal/shipping/volumestatus"
 	"github.com/selfware/selfware/tree"
 )
 
@@ -43,19 +44,10 @@ func movingPrograms(v fsm.View) map[uint64]*tree.Program {
 	if len(v.Transfers()) == 0 {
 		return nil
 	}
-	moves := make(map[string]uint64)
+	volumes, programs := volumestatus.Describe(v), make(map[uint64]*tree.Program)
 	for _, t := range v.Transfers() {
-		if t.Kind == fsm.TransferMove {
-			moves[t.Volumes[0]] = t.Generation
-		}
-	}
-	programs, users := make(map[uint64]*tree.Program), make(map[uint64]string)
-	for path, names := range v.VolumesByPath() {
-		for _, name := range names {
-			// A volume has two users while the previous one stops. The choice must not depend on the order of the map.
-			if generation, moving := moves[name]; moving && path > users[generation] {
-				users[generation], programs[generation] = path, v.Tree(tree.TreeName(path)).Program(path)
-			}
+		if user := volumes.Find(t.Volumes[0]).MainUser(); t.Kind == fsm.TransferMove && user != "" {
+			programs[t.Generation] = v.Tree(tree.TreeName(user)).Program(user)
 		}
 	}
 	return programs
@@ -107,7 +99,7 @@ func (s *volumeState) planFor(node string, roster *fsm.Roster) plan.Volumes {
 	for _, v := range s.volumes {
 		p.All = append(p.All, volumeFor(node, v))
 		p.RecordsMarks = p.RecordsMarks || s.recordsMarks && v.Home == node
-		if home := roster.Node(v.Home); home == nil || home.State != fsm.NodeAlive {
+		if volumestatus.AvailabilityOn(roster.Node(v.Home)) != volumestatus.Available {
 			p.HomeIsDown = append(p.HomeIsDown, v.Name)
 		}
 	}

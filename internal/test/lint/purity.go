@@ -30,6 +30,8 @@ var pure = []pureRule{
 	{folder: "internal/treefile/expand"},
 	{folder: "internal/operator/cmdline"},
 	{folder: "internal/operator/diskreport"},
+	{folder: "internal/operator/eventcode"},
+	{folder: "internal/shipping/volumestatus"},
 	{folder: "internal/textutil", allow: []string{"net/url"}},
 	{folder: "fsm", allow: []string{"sync", "context", "io"}},
 }

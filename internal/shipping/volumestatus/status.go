@@ -1,0 +1,129 @@
+package volumestatus
+
+import (
+	"cmp"
+	"maps"
+	"slices"
+
+	"github.com/selfware/selfware/fsm"
+	"github.com/selfware/selfware/tree"
+)
+
+// Availability says whether a worker can use a volume, or else why not.
+type Availability int
+
+// If several reasons apply to a volume, it has the first of them.
+const (
+	// NotCreated means that the volume does not exist. A transfer may be creating or importing it.
+	NotCreated Availability = iota
+	// HomeGone means that the volume's node is not in this cluster, and cannot return.
+	HomeGone
+	// HomeLost means that the volume's node is lost, but may return.
+	HomeLost
+	// Transferring means that an import or the end of a move keeps the users of the volume stopped.
+	Transferring
+	// Available means that a worker can start on the volume's node.
+	Available
+)
+
+// Status describes one volume. If the volume does not exist yet, its record has only a name.
+type Status struct {
+	fsm.Volume
+	Availability Availability
+	// HomeNode is the record of the volume's node, or nil if the state has none.
+	HomeNode *fsm.Node
+	// Transfer is the transfer that the volume is part of, or nil.
+	Transfer *fsm.Transfer
+	// Users has the paths of all workers that use the volume. There are several only while an update gives the volume
+	// to another worker. The worker that has the volume in the current tree file comes first.
+	Users []string
+}
+
+// Exists reports whether the volume has been created or imported.
+func (s Status) Exists() bool { return s.Availability != NotCreated }
+
+// IsHomeRunning reports whether the volume exists on a node that is running.
+func (s Status) IsHomeRunning() bool {
+	return s.Availability == Available || s.Availability == Transferring
+}
+
+// WaitsForTransfer reports whether a transfer keeps the users of the volume stopped. Unlike Transferring, it also
+// applies to a volume that is unavailable for another reason.
+func (s Status) WaitsForTransfer() bool {
+	t := s.Transfer
+	return t != nil && t.Kind != fsm.TransferCreate && (t.Phase == fsm.TransferStopping || t.Phase == fsm.TransferFinal)
+}
+
+// MainUser returns the first of Users, or "" if the volume is unused.
+func (s Status) MainUser() string {
+	if len(s.Users) == 0 {
+		return ""
+	}
+	return s.Users[0]
+}
+
+// List describes volumes, sorted by name.
+type List []Status
+
+// Find returns the status of a volume. A name that is not in the list is NotCreated.
+func (l List) Find(name string) Status {
+	if i, found := slices.BinarySearchFunc(l, name, func(s Status, name string) int { return cmp.Compare(s.Name, name) }); found {
+		return l[i]
+	}
+	return Status{Volume: fsm.Volume{Name: name}}
+}
+
+// Describe returns all volumes that exist, are part of a transfer, or are used by a worker. The result stays valid
+// after the View.
+func Describe(v fsm.View) List {
+	byName := make(map[string]Status)
+	for _, volume := range v.Volumes() {
+		home := v.Roster().Node(volume.Home)
+		byName[volume.Name] = Status{Volume: volume, HomeNode: home, Availability: AvailabilityOn(home)}
+	}
+	for _, t := range v.Transfers() {
+		for _, name := range t.Volumes {
+			s := byName[name]
+			s.Transfer = &t
+			if s.Availability == Available && s.WaitsForTransfer() {
+				s.Availability = Transferring
+			}
+			byName[name] = s
+		}
+	}
+	for path, names := range v.VolumesByPath() { // order-free: sorted below
+		for _, name := range names {
+			s := byName[name]
+			s.Users = append(s.Users, path)
+			byName[name] = s
+		}
+	}
+	all := make(List, 0, len(byName))
+	for _, name := range slices.Sorted(maps.Keys(byName)) {
+		s := byName[name]
+		s.Name = name
+		slices.SortFunc(s.Users, func(a, b string) int {
+			return cmp.Or(cmp.Compare(revisionOf(v, b), revisionOf(v, a)), cmp.Compare(a, b))
+		})
+		all = append(all, s)
+	}
+	return all
+}
+
+// AvailabilityOn returns Available, HomeLost or HomeGone for the volumes of a node. home is nil if the state has no
+// record of the node.
+func AvailabilityOn(home *fsm.Node) Availability {
+	switch {
+	case home == nil || home.State == fsm.NodeGone || home.Succeeded:
+		return HomeGone
+	case home.State != fsm.NodeAlive:
+		return HomeLost
+	}
+	return Available
+}
+
+// revisionOf returns the revision of the tree file that a worker has.
+func revisionOf(v fsm.View, path string) int {
+	worker, _ := v.Tree(tree.TreeName(path)).Child(path)
+	return worker.Revision
+}
