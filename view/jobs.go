@@ -3,11 +3,11 @@ package view
 import (
 	"fmt"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/selfware/selfware/supervisor"
 	"github.com/selfware/selfware/tree"
+	"github.com/selfware/selfware/tree/message"
 )
 
 // This file finds jobs that fail, hang, or have not succeeded when they were due.
@@ -30,6 +30,8 @@ const (
 
 // jobRuns holds the recent runs of a job.
 type jobRuns struct {
+	// all has the recent runs, newest first.
+	all []tree.JobRun
 	// current is the run in progress, or else a queued run. It is nil if there is neither.
 	current *tree.JobRun
 	// unsuccessful has the runs that have ended since the last success, newest first.
@@ -40,7 +42,8 @@ type jobRuns struct {
 }
 
 func summarizeRuns(j supervisor.Job) (r jobRuns) {
-	for _, run := range j.Runs(recentRuns) {
+	r.all = j.Runs(recentRuns)
+	for _, run := range r.all {
 		switch run.Status {
 		case tree.RunQueued, tree.RunStarting, tree.RunRunning:
 			r.current = &run
@@ -72,7 +75,7 @@ func (w *treeWalk) checkJob(c supervisor.Inspected, in supervisorScope) {
 	runs := summarizeRuns(j)
 	w.checkStuckRun(c, j, runs)
 	failed := slices.DeleteFunc(slices.Clone(runs.unsuccessful), func(r tree.JobRun) bool { return r.Status == tree.RunCancelled })
-	replaced := slices.DeleteFunc(slices.Clone(runs.unsuccessful), func(r tree.JobRun) bool { return !wasReplaced(r) })
+	replaced := slices.DeleteFunc(slices.Clone(runs.unsuccessful), func(r tree.JobRun) bool { return !wasReplaced(r, runs.all) })
 	isDismissed := func(at tree.WallTime) bool {
 		reset := max(in.reset, w.lastDecision(c, tree.VerdictReset).Time)
 		return reset > 0 && !w.wallTime(reset).Before(at.Time())
@@ -89,9 +92,12 @@ func (w *treeWalk) checkJob(c supervisor.Inspected, in supervisorScope) {
 	}
 }
 
-// wasReplaced reports whether the next run has cancelled a scheduled run (overlap: replace).
-func wasReplaced(r tree.JobRun) bool {
-	return r.Status == tree.RunCancelled && r.Due != 0 && strings.Contains(r.Reason, "replaced by run")
+// wasReplaced reports whether one of the runs has cancelled the scheduled run r (overlap: replace). Job.Runs renders
+// the reasons as sentences, so this function renders the message that it looks for in the same way.
+func wasReplaced(r tree.JobRun, runs []tree.JobRun) bool {
+	return r.Status == tree.RunCancelled && r.Due != 0 && slices.ContainsFunc(runs, func(later tree.JobRun) bool {
+		return r.Reason == message.Today.Words(message.New("job.replaced", message.Number(later.Number)))
+	})
 }
 
 // checkStuckRun reports a run that takes much longer than the schedule or the earlier runs suggest.

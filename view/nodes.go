@@ -10,6 +10,7 @@ import (
 
 	"github.com/selfware/selfware/fsm"
 	"github.com/selfware/selfware/internal/operator/cmdline"
+	"github.com/selfware/selfware/internal/operator/eventcode"
 	"github.com/selfware/selfware/internal/textutil"
 	"github.com/selfware/selfware/link"
 	"github.com/selfware/selfware/supervisor/breaker"
@@ -99,7 +100,7 @@ func (s *survey) checkMaintenance(n *fsm.Node) (found *finding) {
 				f.addRemedies(commandRemedy("Follow its children", "events --follow"))
 				return
 			}
-			f.since, _ = s.v.LastOfNode(n.ID, " is draining")
+			f.since = eventcode.LastChange(s.v, n.ID, eventcode.Draining)
 			f.Severity, f.Headline = s.severityByAge(f.since, forgottenAfter, Note, Watch), n.Name+" is drained, so no children are placed there"
 			s.addStayingChildren(n, f)
 			f.addRemedies(actionRemedy("Undrain "+n.Name, "undrain", n.Name))
@@ -135,7 +136,7 @@ func (s *survey) checkNodeHealth(n *fsm.Node) {
 	case c.State == breaker.Open:
 		list(CircuitOpen, c.Since, " gets no new children, because its circuit breaker is open", c.Why)
 	case n.Health.Level == link.HealthDegraded:
-		since, _ := s.v.LastOfNode(n.ID, n.Health.Level.String())
+		since := eventcode.LastChange(s.v, n.ID, eventcode.Degraded)
 		list(NodeDegraded, since, " is degraded, so other nodes are preferred for new children", n.Health.Reason)
 	}
 	if p99 := s.r.Nodes[n.ID].DiskP99; p99 > slowDisk {

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/selfware/selfware/fsm"
+	"github.com/selfware/selfware/internal/operator/eventcode"
 	"github.com/selfware/selfware/tree"
 	"github.com/selfware/selfware/view"
 )
@@ -41,8 +42,7 @@ func (f eventFilter) matches(r *fsm.Record) bool {
 	if d := r.Decision; d != nil {
 		return (f.path == "" || isAtOrBelow(f.path, d.Path)) && (f.node == "" || d.Node == f.node)
 	}
-	return (f.node == "" || r.Node == f.node) &&
-		(f.path == "" || r.Kind == fsm.KindTree && strings.HasPrefix(r.InWords().Sentence, "tree "+f.path+" "))
+	return (f.node == "" || r.Node == f.node) && (f.path == "" || eventcode.TreeOf(r) == f.path)
 }
 
 func (p *page) newEventFilter(path, node string) eventFilter {
@@ -72,15 +72,14 @@ func shapeOfDecision(d *tree.Decision) shape {
 	return shapeNote
 }
 
-func (p *page) shapeOfRecord(r *fsm.Record) shape {
+func shapeOfRecord(r *fsm.Record) shape {
 	if r.Decision != nil {
 		return shapeOfDecision(r.Decision)
 	}
-	state, _ := strings.CutPrefix(r.InWords().Sentence, "node "+p.names.Of(r.Node)+" is ")
-	switch word, _, _ := strings.Cut(state, " "); word {
-	case string(fsm.NodeDown):
+	switch eventcode.NodeChangeOf(r) {
+	case eventcode.Lost:
 		return shapeAct
-	case "degraded:", "unhealthy:":
+	case eventcode.Degraded, eventcode.Unhealthy:
 		return shapeWatch
 	}
 	return shapeNote
@@ -149,7 +148,7 @@ func (p *page) listEvents(f eventFilter, from eventPosition, limit int) (list []
 		shown, more = append(shown, r), append(more, 0)
 	}
 	for i, r := range shown {
-		e := event{Key: fmt.Sprint(r.Index, ".", r.N), At: p.formatTime(time.UnixMilli(r.Wall)), Shape: p.shapeOfRecord(r), Text: p.sentenceForViewer(r.InWords().Sentence)}
+		e := event{Key: fmt.Sprint(r.Index, ".", r.N), At: p.formatTime(time.UnixMilli(r.Wall)), Shape: shapeOfRecord(r), Text: p.sentenceForViewer(r.InWords().Sentence)}
 		e.Current = r.Index == from.index && from.n == newest.n
 		if d := r.Decision; d != nil && strings.HasPrefix(e.Text, d.Path+" ") {
 			e.Subject, e.Text = link{Text: d.Path, URL: pathURL(d.Path)}, e.Text[len(d.Path):]
@@ -177,7 +176,7 @@ func (p *page) lastHourChart() chart {
 	from := p.list.Now.Add(-time.Hour)
 	var l lane
 	for r := range p.recordsSince(from) {
-		m := mark{Shape: p.shapeOfRecord(r)}
+		m := mark{Shape: shapeOfRecord(r)}
 		switch {
 		case m.Shape.severity() == 0:
 			continue
@@ -255,7 +254,7 @@ func (p *page) treeLanesChart(f eventFilter, long time.Duration) chart {
 		} else {
 			l = c.findOrAddLane("node "+p.names.Of(r.Node), func(string) string { return withQuery(timePath, "node", p.names.Of(r.Node)) })
 		}
-		l.addMark(mark{X: scaleToWidth(time.UnixMilli(r.Wall).Sub(from), long, 99.5), Shape: shapeNote.worseOf(p.shapeOfRecord(r))})
+		l.addMark(mark{X: scaleToWidth(time.UnixMilli(r.Wall).Sub(from), long, 99.5), Shape: shapeNote.worseOf(shapeOfRecord(r))})
 		c.Lanes = c.Lanes[:min(len(c.Lanes), maxLanes)]
 	}
 	slices.SortFunc(c.Lanes, func(a, b lane) int { return cmp.Compare(a.URL, b.URL) })
