@@ -42,8 +42,8 @@ var joinErrorCauses = []struct {
 	{"broken pipe", ErrWrongCluster},
 }
 
-// joinError explains why a join with one address failed.
-func joinError(addr string, err error) error {
+// explainMemberlistJoinError explains why a join with one address failed.
+func explainMemberlistJoinError(addr string, err error) error {
 	text := err.Error()
 	for _, c := range joinErrorCauses {
 		if strings.Contains(text, c.words) {
@@ -56,8 +56,8 @@ func joinError(addr string, err error) error {
 // collapseWhitespace puts the list that hashicorp/go-multierror prints on one line.
 func collapseWhitespace(s string) string { return strings.Join(strings.Fields(s), " ") }
 
-// startError explains why memberlist could not start.
-func startError(c Config, err error) error {
+// explainMemberlistStartError explains why memberlist could not start.
+func explainMemberlistStartError(c Config, err error) error {
 	text := collapseWhitespace(err.Error())
 	switch {
 	case strings.Contains(text, "address already in use"):

@@ -54,7 +54,7 @@ func New(c Config) (*Gossip, error) {
 		return nil, err
 	}
 	if g.list, err = memberlist.Create(c.memberlistConfig(g.delegate, g.ring, c.Logger)); err != nil {
-		return nil, startError(c, err)
+		return nil, explainMemberlistStartError(c, err)
 	}
 	g.addr = g.list.LocalNode().Address()
 	return g, nil

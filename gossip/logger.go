@@ -83,15 +83,15 @@ func parseLogLine(line string) (slog.Level, string) {
 		}
 	}
 	line = strings.TrimPrefix(line, "memberlist: ")
-	if isRoutineLogLine(line) {
+	if isRoutineMemberlistLine(line) {
 		level = slog.LevelDebug
 	}
 	return level, "gossip: " + line
 }
 
-// isRoutineLogLine reports whether a line is only about a node that has just started or stopped. Such
+// isRoutineMemberlistLine reports whether a line is only about a node that has just started or stopped. Such
 // lines are not needed: the table of members says who is alive, and the leader decides who is lost.
-func isRoutineLogLine(line string) bool {
+func isRoutineMemberlistLine(line string) bool {
 	for _, begin := range []string{"Got ping for unexpected node ", "Refuting a suspect message ", "Failed fallback TCP ping: "} {
 		if strings.HasPrefix(line, begin) {
 			return true

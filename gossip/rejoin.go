@@ -188,7 +188,7 @@ func (g *Gossip) joinAll(ctx context.Context, addrs []string) (joined int, err e
 // unknown, but does not check the name in this exchange.
 func (g *Gossip) joinAddress(addr string) error {
 	if _, err := g.list.Join([]string{"seed/" + addr}); err != nil {
-		return joinError(addr, err)
+		return explainMemberlistJoinError(addr, err)
 	}
 	return nil
 }

@@ -115,7 +115,7 @@ func (f settingsFile) explain(err error) error {
 	var mismatch *json.UnmarshalTypeError
 	switch {
 	case errors.As(err, &syntax):
-		offset, cause := f.findSyntaxCause(syntax)
+		offset, cause := f.explainJSONSyntaxError(syntax)
 		return f.errorAt(offset, errors.New(cause))
 	case errors.As(err, &mismatch):
 		what := cmp.Or(strings.ToLower(mismatch.Field), "the file")
@@ -141,8 +141,8 @@ func describeJSONType(t reflect.Type) string {
 	return "a whole number of at most 18 digits, without quotes or a unit"
 }
 
-// findSyntaxCause returns the offset and a description of the mistake behind a syntax error.
-func (f settingsFile) findSyntaxCause(err *json.SyntaxError) (offset int, cause string) {
+// explainJSONSyntaxError returns the offset and a description of the mistake behind a syntax error.
+func (f settingsFile) explainJSONSyntaxError(err *json.SyntaxError) (offset int, cause string) {
 	const space = " \t\r\n"
 	msg := err.Error()
 	if strings.Contains(msg, "unexpected end") {

@@ -28,12 +28,17 @@ func openSnapshots(cfg Config) (raft.SnapshotStore, error) {
 	log.RegisterSink(logSink{cfg.Logger})
 	s, err := raft.NewFileSnapshotStoreWithLogger(cfg.Dir, keepSnaps, log)
 	if err != nil {
-		if strings.HasPrefix(err.Error(), "permissions test failed") {
+		if raftReportsNoPermission(err) {
 			err = fmt.Errorf("cannot write to %s: %w", filepath.Join(cfg.Dir, snapDir), err)
 		}
 		return nil, err
 	}
 	return s, nil
+}
+
+// raftReportsNoPermission recognizes the text with which raft reports that it cannot write to its folder.
+func raftReportsNoPermission(err error) bool {
+	return strings.HasPrefix(err.Error(), "permissions test failed")
 }
 
 // removeUnfinishedSnapshots removes snapshots that a crash or a full disk has left unfinished. Upstream would

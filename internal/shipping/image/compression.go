@@ -56,12 +56,17 @@ func decompress(from io.Reader) (plain io.ReadCloser, compressed bool, err error
 // decoderReader tells the settings that a decoder does not support from damage.
 type decoderReader struct{ io.ReadCloser }
 
+// xzReportsUnknownFilter recognizes the texts with which package xz refuses a filter.
+func xzReportsUnknownFilter(err error) bool {
+	return strings.HasPrefix(err.Error(), "xz: ") && strings.Contains(err.Error(), "filter")
+}
+
 func (r decoderReader) Read(p []byte) (int, error) {
 	n, err := r.ReadCloser.Read(p)
 	if _, isTooLarge := errors.AsType[*lzma.ErrDictSize](err); isTooLarge || errors.Is(err, zstd.ErrWindowSizeExceeded) || errors.Is(err, zstd.ErrDecoderSizeExceeded) {
 		return n, errWindowTooLarge
 	}
-	if err != nil && strings.HasPrefix(err.Error(), "xz: ") && strings.Contains(err.Error(), "filter") {
+	if err != nil && xzReportsUnknownFilter(err) {
 		return n, errXZFilter
 	}
 	return n, err

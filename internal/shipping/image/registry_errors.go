@@ -77,6 +77,11 @@ func (r *registryImage) explainError(err error) error {
 			err = withURL.Err
 		}
 	}
+	return explainRegistryLibraryError(host, err)
+}
+
+// explainRegistryLibraryError explains an error for which go-containerregistry or net/http has only a text.
+func explainRegistryLibraryError(host string, err error) error {
 	text, _, _ := strings.Cut(err.Error(), "\n")
 	if strings.Contains(text, "private or link-local") {
 		return fmt.Errorf("the token service of the registry %s redirects to a private address; configure it with host names, %s", host, pullWithDockerHint)

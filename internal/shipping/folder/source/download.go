@@ -53,7 +53,7 @@ func tempFileError(err error) error {
 func copyFromURL(ctx context.Context, address string, w io.Writer, progress func(done, total int64), lim limits) (int64, error) {
 	body, err := lim.patience.Open(ctx, newClient(lim.patience), address, download.UnknownSize)
 	if err != nil {
-		return 0, downloadError(ctx, err)
+		return 0, explainNetHTTPError(ctx, err)
 	}
 	defer body.Close()
 	limit := lim.onDisk()
@@ -67,7 +67,7 @@ func copyFromURL(ctx context.Context, address string, w io.Writer, progress func
 	}}
 	size, err := io.Copy(io.MultiWriter(w, counter), limitedReader{ctx, body, &limit})
 	if err != nil {
-		return 0, downloadError(ctx, err)
+		return 0, explainNetHTTPError(ctx, err)
 	}
 	return size, nil
 }
@@ -86,8 +86,8 @@ func newClient(patience download.Policy) *http.Client {
 	}
 }
 
-// downloadError describes a failed request without the URLs that package net/http puts in its errors.
-func downloadError(ctx context.Context, err error) error {
+// explainNetHTTPError describes a failed request without the URLs that package net/http puts in its errors.
+func explainNetHTTPError(ctx context.Context, err error) error {
 	if withURL, ok := errors.AsType[*url.Error](err); ok {
 		err = withURL.Err
 	}
