@@ -8,6 +8,8 @@ import (
 	"time"
 
 	"golang.org/x/sys/unix"
+
+	"github.com/selfware/selfware/internal/textutil"
 )
 
 // This file runs one command of a hook. The keeper forks it like any other process, but it produces no
@@ -209,7 +211,7 @@ func (h *hookState) describeFailure(hook Hook, end Event) string {
 		how += fmt.Sprintf(" ended with exit code %d", end.Code)
 	}
 	if tail := strings.TrimSpace(end.Tail); tail != "" {
-		how += fmt.Sprintf(", and wrote %q", sanitizeText(tail[strings.LastIndexByte(tail, '\n')+1:], maxQuotedBytes))
+		how += fmt.Sprintf(textutil.OutputQuote+"%q", sanitizeText(tail[strings.LastIndexByte(tail, '\n')+1:], maxQuotedBytes))
 	}
 	if n := len(h.commandsOfHook(h.Name)); n > 1 {
 		return fmt.Sprintf("%s failed at command %d of %d: %s", h.Name, h.Index+1, n, how)

@@ -89,7 +89,7 @@ func (r *Runner) runTrial(ctx context.Context, p *proc, limit time.Duration) err
 func explainTrialEnd(end Event) error {
 	reason := strings.TrimPrefix(end.Err, "cannot start: ")
 	switch {
-	case end.Kind == Failed && reason != noRuntimeReason:
+	case end.Kind == Failed && !strings.HasSuffix(end.Err, noRuntimeReason):
 		return errors.New(reason)
 	case end.Kind == Failed:
 		reason = "the container runtime has failed"

@@ -79,7 +79,7 @@ func (c *checker) registerPaths(parent string, children []*draft) {
 		path := parent + "/" + d.spec.ID
 		if first := c.paths[path]; first != nil {
 			c.path = path
-			c.addError(d.nodeFor("id"), "ids are unique among siblings", "duplicate id %q in %s: it is also on line %d",
+			c.addError(d.nodeFor("id"), "ids are unique among siblings", "duplicate id %q in %s"+alsoOnLine+"%d",
 				d.spec.ID, parent, first.nodeFor("id").line)
 			continue
 		}

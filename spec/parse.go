@@ -264,6 +264,9 @@ func keysOfAllMaps() []mapKeys {
 	}
 }
 
+// alsoOnLine comes before the line of the first occurrence in an error about a duplicate. Check leaves that part out.
+const alsoOnLine = ": it is also on line "
+
 // Check applies the checks of Parse to a tree that was built in Go code. It returns nil if a tree file
 // could describe the tree. Check is stricter than tree.Spec.Validate, which accepts everything that a
 // cluster has ever stored. The error is either of type [Errors], without positions, or the error of
@@ -276,7 +279,7 @@ func Check(s tree.Spec) error {
 	}
 	for i := range errs {
 		errs[i].Line, errs[i].Column = 0, 0
-		errs[i].Msg, _, _ = strings.Cut(errs[i].Msg, ": it is also on line ")
+		errs[i].Msg, _, _ = strings.Cut(errs[i].Msg, alsoOnLine)
 	}
 	return errs
 }

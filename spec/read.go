@@ -171,7 +171,7 @@ func (t *table[T]) readPair(r *reader, p pair, seen map[string]*node, into *T) {
 	case !known:
 		r.addError(p.key, r.unknownKeyHint(name, t.keyNames()), "unknown key %q in %s", truncateText(name), r.owner)
 	case first != nil:
-		r.addError(p.key, "", "duplicate key %q in %s: it is also on line %d", name, r.owner, first.line)
+		r.addError(p.key, "", "duplicate key %q in %s"+alsoOnLine+"%d", name, r.owner, first.line)
 	case p.value.typ == nullValue:
 		r.addError(p.key, "", "%s in %s has no value", name, r.owner)
 	default:

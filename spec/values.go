@@ -214,7 +214,7 @@ func readDict[V any](r *reader, n *node, each kind[V], checkName func(string) st
 		if fault := checkName(name); fault != "" {
 			r.addError(p.key, "", "%s: %s", r.key, fault)
 		} else if first := places[name]; first != nil {
-			r.addError(p.key, "", "duplicate key %q in %s: it is also on line %d", truncateText(name), r.key, first.line)
+			r.addError(p.key, "", "duplicate key %q in %s"+alsoOnLine+"%d", truncateText(name), r.key, first.line)
 		} else {
 			outer := r.key
 			r.key += "." + truncateText(name)

@@ -108,13 +108,16 @@ type PanicError struct {
 	Stack []byte
 }
 
+// panicPrefix begins the text of every PanicError.
+const panicPrefix = "panic: "
+
 func (e *PanicError) Error() (words string) {
 	defer func() {
 		if recover() != nil { // fmt recovers from one panic in the methods of the value, but not from two
-			words = fmt.Sprintf("panic: a %T, which panics when it is formatted", e.Value)
+			words = fmt.Sprintf(panicPrefix+"a %T, which panics when it is formatted", e.Value)
 		}
 	}()
-	return fmt.Sprintf("panic: %v", e.Value)
+	return fmt.Sprintf(panicPrefix+"%v", e.Value)
 }
 
 func (e *PanicError) Unwrap() error {

@@ -92,8 +92,8 @@ func (l *eventLoop) logUnexpectedEnd(ev *tree.ChildEvent, err error, ds []tree.D
 	switch panicked, ok := err.(*PanicError); {
 	case ev.Type == tree.EventExited && ev.Reason == tree.ExitNormal:
 		how = "ended: " + ev.Detail
-	case ok && ev.Type == tree.EventCrashed && strings.HasPrefix(ev.Detail, "panic: "):
-		how = "panicked: " + strings.TrimPrefix(ev.Detail, "panic: ")
+	case ok && ev.Type == tree.EventCrashed && strings.HasPrefix(ev.Detail, panicPrefix):
+		how = "panicked: " + strings.TrimPrefix(ev.Detail, panicPrefix)
 		args = append(args, "at", panicked.Place(), "stack", string(panicked.Stack))
 	}
 	for i := range ds {

@@ -190,7 +190,7 @@ func (l *eventLoop) warnSlowListener() {
 
 // logListenerPanic logs that a function of WithEvents has panicked.
 func (l *eventLoop) logListenerPanic(p *PanicError) {
-	line := "a function of WithEvents panicked: " + strings.TrimPrefix(p.Error(), "panic: ")
+	line := "a function of WithEvents panicked: " + strings.TrimPrefix(p.Error(), panicPrefix)
 	l.enqueueCall(func() { l.logger.logLine(slog.LevelError, line, "at", p.Place(), "stack", string(p.Stack)) })
 }
 

@@ -15,6 +15,7 @@ import (
 
 	"github.com/selfware/selfware/access"
 	"github.com/selfware/selfware/fsm"
+	"github.com/selfware/selfware/internal/textutil"
 	"github.com/selfware/selfware/tree"
 	"github.com/selfware/selfware/usage"
 	"github.com/selfware/selfware/view"
@@ -184,7 +185,9 @@ func (p *page) offerAction(h *head, label, operation, target string) {
 }
 
 // quotedOutput matches where a reason quotes what a program wrote, also if the quote was cut short.
-var quotedOutput = sync.OnceValue(func() *regexp.Regexp { return regexp.MustCompile(`, and wrote "(\\.?|[^"\\])*"?`) })
+var quotedOutput = sync.OnceValue(func() *regexp.Regexp {
+	return regexp.MustCompile(textutil.OutputQuote + `"(\\.?|[^"\\])*"?`)
+})
 
 // sentenceForViewer replaces the node ids in a sentence with names, and removes program output that the
 // viewer may not see.

@@ -8,6 +8,7 @@ import (
 	"github.com/selfware/selfware/fsm"
 	"github.com/selfware/selfware/gossip"
 	"github.com/selfware/selfware/internal/test/statetest"
+	"github.com/selfware/selfware/internal/textutil"
 )
 
 func TestJudge(t *testing.T) {
@@ -41,6 +42,9 @@ func TestJudge(t *testing.T) {
 			why, lost := detectNodeLoss(times, tt.seen)
 			if lost != (tt.why != "") || !strings.Contains(why, tt.why) {
 				t.Errorf("lost %v (%s), want %q", lost, why, tt.why)
+			}
+			if strings.ContainsAny(why, "0123456789") && textutil.PastNodeLoss(why) == why {
+				t.Errorf("textutil.PastNodeLoss does not recognize the duration in %q", why)
 			}
 		})
 	}

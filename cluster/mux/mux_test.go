@@ -15,6 +15,8 @@ import (
 	"testing"
 	"testing/synctest"
 	"time"
+
+	"github.com/selfware/selfware/journal"
 )
 
 var testKey = []byte("0123456789abcdef0123456789abcdef")
@@ -168,6 +170,9 @@ func testRefusals(t *testing.T, crypt *TLS) {
 			_, err := d.DialNode(t.Context(), tc.node, addr, tc.purpose)
 			if !errors.Is(err, tc.want) || !strings.Contains(err.Error(), tc.text) {
 				t.Errorf("got %v", err)
+			}
+			if journal.IsAbsence(fmt.Sprint(err)) != (tc.want == ErrNoService) { // raft's log has only the text
+				t.Errorf("journal.IsAbsence is wrong about %q", err)
 			}
 			if strings.Contains(fmt.Sprint(err), string(testKey)) {
 				t.Error("the error shows the key")
