@@ -9,6 +9,7 @@ import (
 	"github.com/selfware/selfware/cluster/decide"
 	"github.com/selfware/selfware/fence"
 	"github.com/selfware/selfware/fsm"
+	"github.com/selfware/selfware/internal/shipping/volumestatus"
 	"github.com/selfware/selfware/internal/textutil"
 	"github.com/selfware/selfware/link"
 	"github.com/selfware/selfware/supervisor"
@@ -61,10 +62,11 @@ func (s *Server) gatherFacts() nodeFacts {
 type stateReader struct {
 	nodeFacts
 	Asked
-	v         fsm.View
-	names     nodeNames
-	explained int
-	planned   map[string][]tree.Planned // by path, for the trees that addPlanned has seen
+	v          fsm.View
+	names      nodeNames
+	explained  int
+	planned    map[string][]tree.Planned // by path, for the trees that addPlanned has seen
+	volumeList volumestatus.List         // see volumes
 	// afterUnlock holds functions that complete the answer once the state is no longer locked.
 	afterUnlock []func()
 }

@@ -5,13 +5,13 @@ import (
 	"context"
 	"fmt"
 	"net/http"
-	"slices"
 	"time"
 
 	"github.com/selfware/selfware/access"
 	"github.com/selfware/selfware/cluster/decide"
 	"github.com/selfware/selfware/fsm"
 	"github.com/selfware/selfware/internal/shipping/store/plan"
+	"github.com/selfware/selfware/internal/shipping/volumestatus"
 	"github.com/selfware/selfware/tree"
 )
 
@@ -57,50 +57,46 @@ type volumeLister struct {
 
 func (l volumeLister) listVolumes() []Volume {
 	all := []Volume{}
-	for _, volume := range l.v.Volumes() {
-		if l.mayShow(volume.Name) {
-			all = append(all, l.describeVolume(volume))
+	for _, volume := range l.volumes() {
+		if !l.mayShow(volume.Name) || !volume.Exists() && volume.Transfer == nil {
+			continue
 		}
+		out := l.describeVolume(volume)
+		l.addUserAndTransfer(&out, volume)
+		all = append(all, out)
 	}
-	for _, t := range l.v.Transfers() {
-		for _, name := range t.Volumes {
-			if _, exists := l.v.Volume(name); !exists && l.mayShow(name) {
-				all = append(all, Volume{Name: name, Node: l.names.nameOf(t.To)})
-			}
-		}
-	}
-	users := make(map[string]string)
-	for _, path := range sortedKeys(l.v.VolumesByPath()) {
-		for _, name := range l.v.VolumesByPath()[path] {
-			users[name] = path
-		}
-	}
-	for i := range all {
-		l.addUserAndTransfer(&all[i], users[all[i].Name])
-	}
-	slices.SortFunc(all, func(a, b Volume) int { return cmp.Compare(a.Name, b.Name) })
 	return all
 }
 
-func (l volumeLister) describeVolume(volume fsm.Volume) Volume {
+// volumes returns the description of all volumes, which it computes on the first call.
+func (p *stateReader) volumes() volumestatus.List {
+	if p.volumeList == nil {
+		p.volumeList = volumestatus.Describe(p.v)
+	}
+	return p.volumeList
+}
+
+func (l volumeLister) describeVolume(volume volumestatus.Status) Volume {
+	if !volume.Exists() {
+		return Volume{Name: volume.Name, Node: l.names.nameOf(volume.Transfer.To)}
+	}
 	out := Volume{Name: volume.Name, Node: volume.HomeName, Status: "ready", EachNode: volume.PerNode, Since: time.UnixMilli(volume.Since).UTC()}
 	if f := volume.Failure; f != nil {
 		out.Failure = &VolumeFailure{Why: l.names.replaceIDs(f.Why), To: l.names.nameOf(f.To), At: l.wallTime(f.At), Count: f.Count}
 	}
-	found := findCopy(l.reports, volume)
+	found := findCopy(l.reports, volume.Volume)
 	out.Bytes, out.Path, out.Fault = found.Bytes, found.Path, cmp.Or(l.v.WhyNoStore(volume.Home), found.Fault)
-	home := l.v.Roster().Node(volume.Home)
 	switch {
-	case home == nil || home.State == fsm.NodeGone || home.Succeeded:
+	case volume.Availability == volumestatus.HomeGone:
 		out.Status, out.Fault = "unavailable", "its node is not in this cluster"
 		return out
-	case home.State != fsm.NodeAlive:
+	case volume.Availability == volumestatus.HomeLost:
 		out.Status, out.Fault = "unavailable", "its node is lost"
 		return out
 	case out.Fault != "":
 		out.Status = "faulty"
 	}
-	if home.Draining && !volume.PerNode && l.explained < maxExplained {
+	if volume.HomeNode.Draining && !volume.PerNode && l.explained < maxExplained {
 		out.Stays = l.names.replaceIDs(decide.WhyVolumeStays(l.v, volume.Name))
 		l.explained += min(len(out.Stays), 1)
 	}
@@ -109,17 +105,17 @@ func (l volumeLister) describeVolume(volume fsm.Volume) Volume {
 
 var statusOfTransfer = map[fsm.TransferKind]string{fsm.TransferCreate: "creating", fsm.TransferImport: "importing", fsm.TransferMove: "moving"}
 
-func (l volumeLister) addUserAndTransfer(out *Volume, user string) {
+func (l volumeLister) addUserAndTransfer(out *Volume, volume volumestatus.Status) {
 	var ports []tree.Port
-	if user != "" {
+	if user := volume.MainUser(); user != "" {
 		if c, found := l.v.Tree(tree.TreeName(user)).Find(user); found {
 			out.User, ports = user, c.Spec().Program.Ports
 		}
 	}
-	t, busy := l.v.TransferOf(out.Name)
-	if !busy {
+	if volume.Transfer == nil {
 		return
 	}
+	t := *volume.Transfer
 	report := findTransferReport(l.reports, t)
 	out.Status = statusOfTransfer[t.Kind]
 	out.Transfer = &VolumeTransfer{
@@ -173,17 +169,16 @@ func (s *Server) acceptVolume(ctx context.Context, in *acceptInput) (*answer[Don
 // describeVolumeWait says for which import, move or creation of its volumes a worker waits, or returns "".
 func (p *stateReader) describeVolumeWait(c tree.Status) string {
 	for _, name := range p.v.VolumesByPath()[c.Path] {
-		_, exists := p.v.Volume(name)
-		switch t, busy := p.v.TransferOf(name); {
-		case c.Phase == tree.PhaseStarting && !exists && !busy && !p.v.HasRoomForVolumes(1):
+		switch volume := p.volumes().Find(name); {
+		case c.Phase == tree.PhaseStarting && !volume.Exists() && volume.Transfer == nil && !p.v.HasRoomForVolumes(1):
 			return "its volume " + name + " cannot be created, because the cluster has too many volumes"
-		case c.Phase == tree.PhaseStarting && !exists:
+		case c.Phase == tree.PhaseStarting && !volume.Exists():
 			return "its volume " + name + " is being created"
-		case c.Phase != tree.PhasePending:
-		case t.Kind == fsm.TransferImport:
+		case c.Phase != tree.PhasePending || !volume.WaitsForTransfer():
+		case volume.Transfer.Kind == fsm.TransferImport:
 			return "its volume " + name + " is being imported"
-		case t.Kind == fsm.TransferMove && (t.Phase == fsm.TransferStopping || t.Phase == fsm.TransferFinal):
-			return "its volume " + name + " is being moved to " + p.names.nameOf(t.To)
+		default:
+			return "its volume " + name + " is being moved to " + p.names.nameOf(volume.Transfer.To)
 		}
 	}
 	return ""
