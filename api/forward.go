@@ -142,7 +142,7 @@ func uncertainProblem(j *bufferedRequest, why string) *Problem {
 	advice := "send it again"
 	switch {
 	case j.kind == write:
-		advice = "it may or may not have been done; check before you send it again, or send it with the same " + HeaderKey
+		advice = checkFirstAdvice + ", or send it with the same " + HeaderKey
 	case !j.kind.isRetryable():
 		advice = checkFirstAdvice
 	}

@@ -389,7 +389,7 @@ func redactOutput(sentence string) (redacted string) {
 // quotedOutput matches the part of a JSON-encoded reason that quotes the output of a hook or of a failed
 // update. A truncated reason has no closing quote.
 var quotedOutput = sync.OnceValue(func() *regexp.Regexp {
-	return regexp.MustCompile(`, and wrote \\"(\\\\(\\.)?|\\[^"\\]|[^"\\])*(\\")?`)
+	return regexp.MustCompile(textutil.OutputQuote + `\\"(\\\\(\\.)?|\\[^"\\]|[^"\\])*(\\")?`)
 })
 
 // outputRedactor removes quoted program output from an answer, for callers who may not read logs. Each

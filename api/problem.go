@@ -13,6 +13,7 @@ import (
 
 	"github.com/selfware/selfware/cluster"
 	"github.com/selfware/selfware/fsm"
+	"github.com/selfware/selfware/internal/textutil"
 	"github.com/selfware/selfware/runner/logs"
 	"github.com/selfware/selfware/spec"
 	"github.com/selfware/selfware/tree"
@@ -25,7 +26,7 @@ func newProblem(status int, code, detail string) *Problem {
 
 // checkFirstAdvice is the advice for requests that are not safe to send again. See uncertainProblem for
 // requests that are.
-const checkFirstAdvice = "it may or may not have been done; check before you send it again"
+const checkFirstAdvice = textutil.CheckFirstAdvice
 
 // errorMappings maps errors to answers. The first match is used.
 var errorMappings = []struct {

@@ -9,6 +9,7 @@ import (
 	"github.com/selfware/selfware/cluster/decide"
 	"github.com/selfware/selfware/fence"
 	"github.com/selfware/selfware/fsm"
+	"github.com/selfware/selfware/internal/operator/eventcode"
 	"github.com/selfware/selfware/internal/shipping/volumestatus"
 	"github.com/selfware/selfware/internal/textutil"
 	"github.com/selfware/selfware/link"
@@ -451,6 +452,9 @@ func (p *stateReader) convertEvent(r fsm.Record) Event {
 	ev := Event{
 		Index: r.Index, N: r.N, At: time.UnixMilli(r.Wall).UTC(), Kind: string(r.Kind), Node: p.names.nameOf(r.Node),
 		Sentence: p.names.replaceIDs(r.Sentence),
+	}
+	if r.Kind == fsm.KindTree {
+		ev.Tree = eventcode.TreeOf(eventcode.FindStored(p.v, r))
 	}
 	if r.Decision != nil {
 		d := p.names.inDecision(*r.Decision)

@@ -97,7 +97,9 @@ func (l volumeLister) describeVolume(volume volumestatus.Status) Volume {
 		out.Status = "faulty"
 	}
 	if volume.HomeNode.Draining && !volume.PerNode && l.explained < maxExplained {
-		out.Stays = l.names.replaceIDs(decide.WhyVolumeStays(l.v, volume.Name))
+		why := decide.WhyVolumeStays(l.v, volume.Name)
+		out.Stays = l.names.replaceIDs(why)
+		out.AwaitsRetry = volume.Failure != nil && why == volumestatus.WhyRetryIsAwaited(volume.Failure)
 		l.explained += min(len(out.Stays), 1)
 	}
 	return out

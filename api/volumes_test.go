@@ -67,6 +67,10 @@ func TestVolumeIsListedThroughAFailedMove(t *testing.T) {
 	if v := must(c.Volumes(ctx))(t)[0]; v.Status != "ready" || v.Failure == nil || v.Failure.Why != "no space" || v.Failure.To != "n2" {
 		t.Errorf("%+v", v)
 	}
+	w.must(fsm.Command{Type: fsm.TypeDrain, Node: &fsm.NodeRef{ID: w.nodes[0].self.ID, On: true}})
+	if v := must(c.Volumes(ctx))(t)[0]; !v.AwaitsRetry {
+		t.Errorf("on a drained node: %+v", v)
+	}
 	_, err := c.RemoveVolume(ctx, "t/data")
 	wantCode(t, err, api.CodeRefused, "stop it first")
 	must(c.RemoveVolume(ctx, "t/old"))(t)

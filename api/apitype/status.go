@@ -212,6 +212,7 @@ type Event struct {
 	Verdict  string         `json:"verdict,omitempty"`
 	Sentence string         `json:"sentence"`
 	Decision *tree.Decision `json:"decision,omitempty"`
+	Tree     string         `json:"tree,omitempty" doc:"Name of the tree, in an event of the kind tree"`
 }
 
 // Why has the decisions that led to a child's present state, oldest first.
@@ -345,6 +346,10 @@ type Hash struct {
 // About reports whether the event concerns a path or anything below it. Every event matches the empty
 // path.
 func (e Event) About(path string) bool {
-	return path == "" || e.Path == path || strings.HasPrefix(e.Path, path+"/") ||
-		e.Kind == string(fsm.KindTree) && strings.HasPrefix(e.Sentence, "tree "+path+" ")
+	return path == "" || e.Path == path || strings.HasPrefix(e.Path, path+"/") || e.Tree == path || e.olderNodeNamesTree(path)
+}
+
+// olderNodeNamesTree reads the sentence of an event from a node that does not send Tree.
+func (e Event) olderNodeNamesTree(name string) bool {
+	return e.Tree == "" && e.Kind == string(fsm.KindTree) && strings.HasPrefix(e.Sentence, "tree "+name+" ")
 }

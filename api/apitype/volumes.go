@@ -18,6 +18,8 @@ type Volume struct {
 	Fault    string    `json:"fault,omitempty" doc:"Why the volume is unavailable or faulty, or is not created"`
 	Stays    string    `json:"stays,omitempty" doc:"Why the volume does not leave its drained node"`
 
+	AwaitsRetry bool `json:"awaits_retry,omitempty" doc:"Only a failed move keeps the volume on its drained node, and the drain will try again"`
+
 	Transfer *VolumeTransfer `json:"transfer,omitempty"`
 	Failure  *VolumeFailure  `json:"failure,omitempty"`
 }

@@ -10,11 +10,11 @@ import (
 	"io"
 	"net/http"
 	"net/url"
-	"slices"
 	"strconv"
 	"time"
 
 	"github.com/selfware/selfware/api/apitype"
+	"github.com/selfware/selfware/internal/operator/oldnode"
 )
 
 // maxLogLine limits a line that arrives in parts. Nodes send at most half as much.
@@ -121,7 +121,7 @@ func (l *logFollower) openLog(ctx context.Context, opt LogOptions) (*http.Respon
 	plain := LogOptions{Follow: opt.Follow, Tail: cmp.Or(opt.Last, opt.Tail), Stream: opt.Stream, Node: opt.Node}
 	var p *apitype.Problem
 	switch {
-	case opt == plain || !errors.As(err, &p) || !slices.ContainsFunc(p.Errors, isUnknownParameter):
+	case opt == plain || !errors.As(err, &p) || !oldnode.LacksQueryParameter(p):
 		return res, r, err
 	case opt.All || !opt.Since.IsZero() || opt.Run != 0 || opt.Epoch != 0 || opt.Grep != "":
 		p.Detail = "cannot select lines of " + l.path + " by time, run or text: its node, the leader or the node that was asked " +
@@ -130,8 +130,6 @@ func (l *logFollower) openLog(ctx context.Context, opt LogOptions) (*http.Respon
 	}
 	return l.openLog(ctx, plain)
 }
-
-func isUnknownParameter(m apitype.Mistake) bool { return m.Message == "unknown query parameter" }
 
 func (l *logFollower) readLines(r *bufio.Reader) error {
 	for {

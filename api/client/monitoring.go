@@ -3,14 +3,13 @@ package client
 import (
 	"cmp"
 	"context"
-	"errors"
 	"net/http"
 	"net/url"
 	"strconv"
-	"strings"
 
 	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/doctor"
+	"github.com/selfware/selfware/internal/operator/oldnode"
 	"github.com/selfware/selfware/view"
 )
 
@@ -74,7 +73,7 @@ func (c *Client) MachineUsage(ctx context.Context) ([]apitype.NodeUsage, error) 
 // Examine has a node check its machine and probe the ports of the others.
 func (c *Client) Examine(ctx context.Context, node string) (doctor.Report, error) {
 	r, err := getJSON[doctor.Report](ctx, c, "/v1/nodes/"+url.PathEscape(node)+"/doctor", nil)
-	if p := new(apitype.Problem); errors.As(err, &p) && strings.HasPrefix(p.Detail, "there is no GET ") {
+	if oldnode.LacksRoute(err) {
 		err = doctor.ErrTooOld
 	}
 	return r, err
@@ -85,7 +84,7 @@ func (c *Client) Examine(ctx context.Context, node string) (doctor.Report, error
 func (c *Client) TryContainer(ctx context.Context, node string) (doctor.Report, error) {
 	path := "/v1/nodes/" + url.PathEscape(node) + "/doctor"
 	r, err := callJSON[doctor.Report](ctx, c, request{method: http.MethodGet, path: path, query: url.Values{"container": {"true"}}, read: true, noTimeout: true})
-	if err != nil && strings.Contains(err.Error(), "unknown query parameter") { // a node of version 0.3 does not pass the request on
+	if oldnode.LacksQueryParameter(err) { // a node of version 0.3 does not pass the request on
 		err = doctor.ErrTooOld
 	}
 	return r, err

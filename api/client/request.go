@@ -18,6 +18,7 @@ import (
 	"time"
 
 	"github.com/selfware/selfware/api/apitype"
+	"github.com/selfware/selfware/internal/textutil"
 )
 
 const (
@@ -277,7 +278,7 @@ func (c *cancelOnClose) Close() error {
 	return c.ReadCloser.Close()
 }
 
-const checkFirstAdvice = "; it may or may not have been done; check before you send it again"
+const checkFirstAdvice = "; " + textutil.CheckFirstAdvice
 
 // Uncertain is true if a change may have been carried out although it returned this error. To
 // repeat a change without doing it twice, use the same key for both attempts: see Once.

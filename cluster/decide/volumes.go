@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/selfware/selfware/fsm"
+	"github.com/selfware/selfware/internal/shipping/volumestatus"
 	"github.com/selfware/selfware/placement"
 	"github.com/selfware/selfware/tree"
 )
@@ -333,7 +334,7 @@ func WhyVolumeStays(v fsm.View, name string) string {
 		return result.Why
 	}
 	if volume.Failure != nil {
-		return "its last move failed: " + volume.Failure.Why
+		return volumestatus.WhyRetryIsAwaited(volume.Failure)
 	}
 	return ""
 }

@@ -65,9 +65,14 @@ func planTrees(c *cli.Context, cl *client.Client) error {
 	return nil
 }
 
-// willBeRefused reports whether a plan says that apply will be refused. Version 0.2 says so only in a note.
+// willBeRefused reports whether a plan says that apply will be refused.
 func willBeRefused(p apitype.Plan) bool {
-	return p.Refusal != "" || len(p.Notes) > 0 && strings.HasPrefix(p.Notes[0], "an apply will be ")
+	return p.Refusal != "" || olderNodeNotesRefusal(p)
+}
+
+// olderNodeNotesRefusal reads a plan of version 0.2, which announces a refusal only in a note.
+func olderNodeNotesRefusal(p apitype.Plan) bool {
+	return len(p.Notes) > 0 && strings.HasPrefix(p.Notes[0], "an apply will be ")
 }
 
 func applyCommand() *cli.Command {

@@ -213,8 +213,13 @@ func (f *volumeFollower) unfinishedError() (err error) {
 // cannotLeave reports whether a volume stays on its drained node. A failure from before the command does not count,
 // because the drain tries again.
 func (f *volumeFollower) cannotLeave(v apitype.Volume) bool {
-	awaitsRetry := v.Failure != nil && !f.hasFailedAgain(v) && strings.HasSuffix(v.Stays, ": "+v.Failure.Why)
+	awaitsRetry := (v.AwaitsRetry || olderNodeAwaitsRetry(v)) && !f.hasFailedAgain(v)
 	return v.Status == "unavailable" || v.Stays != "" && !awaitsRetry
+}
+
+// olderNodeAwaitsRetry reads the answer of a node that does not send AwaitsRetry.
+func olderNodeAwaitsRetry(v apitype.Volume) bool {
+	return v.Failure != nil && v.Stays == "its last move failed: "+v.Failure.Why
 }
 
 // leaving returns the volumes that a drain is moving or is about to move.

@@ -37,6 +37,8 @@ func TestMoveAndDrainFollowAVolume(t *testing.T) {
 	moved.Node = "n2"
 	failed.Failure, failed.Stays = &api.VolumeFailure{Why: "no space", Count: 1}, "its last move failed: no space"
 	failedAgain.Failure, failedAgain.Stays = &api.VolumeFailure{Why: "n2 is not running", Count: 2}, "its last move failed: n2 is not running"
+	reworded := failed
+	reworded.Stays, reworded.AwaitsRetry = "other words", true
 	longCopy := slices.Repeat(volumeHistory{moving}, int(3*time.Minute/pollInterval))
 	for _, c := range []struct {
 		name      string
@@ -49,7 +51,8 @@ func TestMoveAndDrainFollowAVolume(t *testing.T) {
 			[]string{"copying volume a/data from n1 to n2", "downtime of a/db: about 40s", "held for only 30s", "volume a/data is on n2"}, ""},
 		{"a move fails", false, volumeHistory{home, moving, failed}, nil, "the volume a/data stays on n1: no space"},
 		{"a move is cancelled", false, volumeHistory{home, moving, home}, nil, "the move was cancelled"},
-		{"a drain waits for a retry", true, volumeHistory{failed, failed, moving, moved}, []string{"is on n2\nn1 is drained"}, ""},
+		{"a drain waits for a retry", true, volumeHistory{reworded, reworded, moving, moved}, []string{"is on n2\nn1 is drained"}, ""},
+		{"an older node waits for a retry", true, volumeHistory{failed, failed, moving, moved}, []string{"is on n2\nn1 is drained"}, ""},
 		{"a drain fails", true, volumeHistory{failed, moving, failedAgain}, nil, "still has these volumes:\na/data: its last move failed: n2 is not running"},
 		{"a drain times out", true, volumeHistory{home}, nil, "the volume a/data is still on n1"},
 	} {

@@ -26,7 +26,7 @@ func rejoinAdvice(dir string, removed *node.RemovedError) string {
 	}
 	old := strings.TrimRight(dir, "/") + ".left"
 	again := formatJoinCommand(s, joinAddr, dir, old)
-	if start, _ := nodeStartCommands("/", dir); !strings.HasPrefix(start, "selfware-node ") {
+	if start, _ := nodeStartCommands("/", dir); start != formatRunCommand(dir) {
 		again += " --no-run\n  " + start
 	}
 	return fmt.Sprintf("\nTo join again, as a new node:\n  mv %s %s\n  %s\nOtherwise, delete %s and disable the service that starts the node.",

@@ -42,11 +42,14 @@ var initSystems = []initSystem{
 	},
 }
 
+// formatRunCommand returns the command that runs the node of a data dir without an init system.
+func formatRunCommand(dir string) string { return "selfware-node run --data " + shellQuote(dir) }
+
 // nodeStartCommands returns the shell commands that start the node of a data dir: start for now only,
 // and enable for each boot as well. They use the init system if it has a service for that node. root is
 // the machine's root directory.
 func nodeStartCommands(root, dir string) (start, enable string) {
-	itself := "selfware-node run --data " + shellQuote(dir)
+	itself := formatRunCommand(dir)
 	there := func(path string) bool {
 		_, err := os.Stat(filepath.Join(root, path))
 		return err == nil

@@ -7,6 +7,7 @@ import (
 	"strings"
 	"sync"
 
+	"github.com/selfware/selfware/internal/textutil"
 	"github.com/selfware/selfware/view"
 )
 
@@ -14,7 +15,9 @@ import (
 const maxJoinedLines = 3
 
 // trailingQuote matches the program output at the end of the reason of a failed update.
-var trailingQuote = sync.OnceValue(func() *regexp.Regexp { return regexp.MustCompile(`, and wrote ("(?:\\.|[^"\\])*")$`) })
+var trailingQuote = sync.OnceValue(func() *regexp.Regexp {
+	return regexp.MustCompile(textutil.OutputQuote + `("(?:\\.|[^"\\])*")$`)
+})
 
 // splitQuotedOutput separates the reason of a failed update from the lines of output that it quotes.
 func splitQuotedOutput(why string) (reason string, output []string) {

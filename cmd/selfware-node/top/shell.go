@@ -77,7 +77,7 @@ func (m *model) applyShellResult(target apitype.ExecTarget, exit execstream.Exit
 	switch {
 	case errors.Is(err, execstream.ErrDisconnected):
 		m.shell.failure = execclient.ExplainDisconnect(target).Error()
-	case exit.Code != 0 && reportsMissingShell(string(m.shell.firstOutput)):
+	case exit.Code != 0 && runtimeReportsMissingShell(string(m.shell.firstOutput)):
 		m.shell.failure = fmt.Sprintf("%s has no %s. To run another program in it, use: %s -- PROGRAM", target.Path, shellPath, cmdline.Format("exec", target.Path))
 	case err != nil:
 		m.shell.failure = strings.ReplaceAll(err.Error(), "\n", "; ")
@@ -88,9 +88,9 @@ func (m *model) applyShellResult(target apitype.ExecTarget, exit execstream.Exit
 	}
 }
 
-// reportsMissingShell recognizes the messages with which runc and crun report that an image has no shell. If the
-// command has a terminal, its start succeeds, and the runtime prints the message there.
-func reportsMissingShell(message string) bool {
+// runtimeReportsMissingShell recognizes the messages with which runc and crun report that an image has no shell. If
+// the command has a terminal, its start succeeds, and the runtime prints the message there.
+func runtimeReportsMissingShell(message string) bool {
 	return strings.Contains(message, "stat "+shellPath+": no such file") || strings.Contains(message, "`"+shellPath+"` not found")
 }
 

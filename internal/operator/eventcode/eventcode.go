@@ -1,6 +1,7 @@
 package eventcode
 
 import (
+	"cmp"
 	"slices"
 	"strconv"
 	"strings"
@@ -65,6 +66,15 @@ func LastChange(v fsm.View, node string, change NodeChange) time.Duration {
 		}
 	}
 	return 0
+}
+
+// FindStored returns the stored form of a record that v.Records has returned.
+func FindStored(v fsm.View, rendered fsm.Record) *fsm.Record {
+	all := v.StoredRecords()
+	i, _ := slices.BinarySearchFunc(all, rendered, func(a, b fsm.Record) int {
+		return cmp.Or(cmp.Compare(a.Index, b.Index), cmp.Compare(a.N, b.N))
+	})
+	return &all[i]
 }
 
 // argumentAt returns an argument of a message, by rendering the message with a template that has nothing else.

@@ -5,18 +5,17 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"strings"
 
 	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/api/client"
+	"github.com/selfware/selfware/internal/operator/oldnode"
 )
 
 // Start starts a command in the worker at request.Path, or in one of its instances. Once a worker has been chosen, it
 // is returned even with an error. ctx applies only to the start.
 func Start(ctx context.Context, cl *client.Client, request apitype.Exec) (apitype.ExecTarget, io.ReadWriteCloser, error) {
 	target, err := cl.ExecTarget(ctx, request.Path)
-	var p *apitype.Problem
-	if errors.As(err, &p) && strings.HasPrefix(p.Detail, "there is no GET /v1/exec") {
+	if oldnode.LacksRoute(err) {
 		err = errors.New("cannot run a command: exec needs version 0.3 on all nodes, and this node or the leader is older; upgrade it first")
 	}
 	if err != nil {

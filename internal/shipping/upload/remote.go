@@ -13,8 +13,10 @@ import (
 
 	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/api/client"
+	"github.com/selfware/selfware/internal/operator/oldnode"
 	"github.com/selfware/selfware/internal/shipping/fileapi"
 	"github.com/selfware/selfware/internal/shipping/folder"
+	"github.com/selfware/selfware/internal/textutil"
 )
 
 const (
@@ -50,13 +52,13 @@ func (r Remote) sendRequest(ctx context.Context, req request) (io.ReadCloser, er
 	switch {
 	case err == nil:
 		return body, nil
-	case answered && p.Code == apitype.CodeNotFound && strings.Contains(p.Detail, "/openapi.json"): // there is no such route
+	case oldnode.LacksRoute(err):
 		return nil, errors.New("`files` needs level 2, but a node runs an older version of selfware; upgrade all nodes first, see `selfware-node upgrade --help`")
 	case answered && !isTemporaryCode(p.Code):
 		return nil, err
 	}
 	// Repeating these requests does no harm, so the client's advice to check first would mislead.
-	text, _, _ := strings.Cut(err.Error(), "; it may or may not have been done")
+	text, _, _ := strings.Cut(err.Error(), "; "+textutil.CheckFirstAdvice)
 	return nil, &temporaryError{text, err}
 }
 

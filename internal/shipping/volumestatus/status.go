@@ -110,6 +110,10 @@ func Describe(v fsm.View) List {
 	return all
 }
 
+// WhyRetryIsAwaited is the reason that decide.WhyVolumeStays gives if nothing but a failed move keeps a volume on its
+// drained node.
+func WhyRetryIsAwaited(f *fsm.MoveFailure) string { return "its last move failed: " + f.Why }
+
 // AvailabilityOn returns Available, HomeLost or HomeGone for the volumes of a node. home is nil if the state has no
 // record of the node.
 func AvailabilityOn(home *fsm.Node) Availability {
