@@ -94,6 +94,9 @@ func (a *argParser) parseCommandOrArg(word string) error {
 	for _, c := range commands {
 		if c.HasName(word) {
 			a.chain, a.path = append(a.chain, c), append(a.path, c.Name)
+			if c.SkipFlagParsing { // this build lacks the command, and refuses it whatever follows
+				a.rest = nil
+			}
 			return nil
 		}
 		if !c.Hidden {

@@ -35,7 +35,9 @@ func nodeCommands(*app) (commands []*cli.Command) {
 	return commands
 }
 
-func printJoinToken(*cli.Context) error  { return refuseWithoutNode("token") }
+func printJoinToken(*cli.Context) error {
+	return fmt.Errorf("%w, or add --worker", refuseWithoutNode("token"))
+}
 func upgradeNode(*cli.Context) error     { return refuseWithoutNode("upgrade") }
 func allowNewStore(*cli.Context) error   { return refuseWithoutNode("volumes create-store") }
 func restartOutdated(*cli.Context) error { return refuseWithoutNode("restart --outdated") }
@@ -48,19 +50,21 @@ func examineBeforeJoin(*cli.Context) (diagnosis, error) {
 var errPagesNeedLinux = errors.New("cannot serve the dashboard here: it must check which account opens it, and that needs Linux")
 
 func serveDashboard(*cli.Context, *client.Client) error {
-	return fmt.Errorf("%w; use `selfware-node top`, or reach the dashboard of a node with ssh -L", errPagesNeedLinux)
+	return fmt.Errorf("%w; use `selfware-node top`, or open https://NODE:7402/ui/login", errPagesNeedLinux)
 }
 
 func serveSimulation(*cli.Context, simulate.Config) error {
 	return fmt.Errorf("%w; leave out --serve", errPagesNeedLinux)
 }
 
+const howToChooseNode = "log in (selfware-node login --help), or give --api URL (or SELFWARE_API)"
+
 const defaultGossipPort = 0 // only doctor --before-join would use it
 
 type nodeSettings struct{ ID, Name, ClusterID string }
 
 func refuseDataDir(dir string) error {
-	return fmt.Errorf("cannot use the data dir %s: %w; log in (selfware-node login --help), or give --api URL", dir, errNeedsLinux)
+	return fmt.Errorf("cannot use the data dir %s: %w; %s", dir, errNeedsLinux, howToChooseNode)
 }
 
 func loadNodeSettings(dir string) (nodeSettings, error) { return nodeSettings{}, refuseDataDir(dir) }

@@ -37,7 +37,7 @@ func TestClientOnly(t *testing.T) {
 	}
 	for _, command := range nodeCommands(&app{}) {
 		if !command.Hidden {
-			expect(exitFailed, "nodes need Linux", command.Name+" --data d")
+			expect(exitFailed, "nodes need Linux", command.Name+" 127.0.0.1 --bind 127.0.0.2 --data d")
 		}
 	}
 	for _, line := range []string{"token", "upgrade", "restart --outdated", "volumes create-store", "doctor --before-join 127.0.0.1", "status --data " + l.data} {

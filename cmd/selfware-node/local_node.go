@@ -22,6 +22,8 @@ import (
 // defaultGossipPort is the default of the flags --port.
 const defaultGossipPort = node.GossipPort
 
+const howToChooseNode = "give --data DIR (or SELFWARE_DATA) for a node on this machine, give --api URL (or SELFWARE_API) for any node, or log in (selfware-node login --help)"
+
 // nodeSettings is what a data dir says about its node.
 type nodeSettings = node.Settings
 

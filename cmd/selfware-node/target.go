@@ -34,8 +34,6 @@ const (
 
 const defaultDataDir = "/var/lib/selfware"
 
-const howToChooseNode = "give --data DIR (or SELFWARE_DATA) for a node on this machine, give --api URL (or SELFWARE_API) for any node, or log in (selfware-node login --help)"
-
 // target is the node that a command talks to. Exactly one field is set.
 type target struct {
 	data, api string
