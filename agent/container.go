@@ -14,11 +14,6 @@ import (
 
 // This file describes the container of a program that runs from an image, and keeps its host names current.
 
-// serviceLister is implemented by Ports that give children addresses for containers.
-type serviceLister interface {
-	Services() netns.Services
-}
-
 // hostsSetter is a process table in which the /etc/hosts of a container can change while it runs.
 type hostsSetter interface {
 	setHosts(ref tree.Ref, text string)
@@ -54,8 +49,8 @@ func containerOf(p *tree.Program, f *claim.Folders) *oci.Container {
 }
 
 func (a *Agent) currentServices() netns.Services {
-	if ports, can := a.cfg.Ports.(serviceLister); can {
-		return ports.Services()
+	if a.opt.serviceLister != nil {
+		return a.opt.serviceLister.Services()
 	}
 	return nil
 }
@@ -74,9 +69,8 @@ func hostsOf(path string, o *order, services netns.Services) (hostname, hosts st
 
 // updateHosts gives running containers the names of children that have been added or removed.
 func (a *Agent) updateHosts() {
-	table, can := a.cfg.Runner.(hostsSetter)
 	services := a.currentServices()
-	if !can || maps.Equal(services, a.services) {
+	if a.opt.hostsSetter == nil || maps.Equal(services, a.services) {
 		return
 	}
 	a.services = services
@@ -85,7 +79,7 @@ func (a *Agent) updateHosts() {
 			o := &e.child.orders[i]
 			if o.program != nil && o.program.Container != nil && e.findLife(o.epoch) != nil {
 				_, hosts := hostsOf(path, o, services)
-				table.setHosts(tree.Ref{Path: path, Epoch: o.epoch}, hosts)
+				a.opt.hostsSetter.setHosts(tree.Ref{Path: path, Epoch: o.epoch}, hosts)
 			}
 		}
 	}

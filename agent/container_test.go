@@ -77,7 +77,7 @@ func (f fixedServices) Services() netns.Services { return f.services }
 func TestRunningContainersGetNewNames(t *testing.T) {
 	hosts := make(map[tree.Ref]string)
 	services := netns.Services{"shop/db": netip.MustParseAddr("198.18.0.1")}
-	a := &Agent{table: newTable(), cfg: Config{Runner: hostsTable{hosts: hosts}, Ports: fixedServices{services: services}}}
+	a := &Agent{table: newTable(), opt: findOptional(hostsTable{hosts: hosts}, fixedServices{services: services})}
 	image, running := &tree.Program{Container: new(tree.Container)}, []life{{epoch: 1}}
 	a.table.getOrAddEntry("shop/web").child = child{orders: []order{{epoch: 1, program: image}, {epoch: 2, program: image}}, lives: running}
 	a.table.getOrAddEntry("shop/plain").child = child{orders: []order{{epoch: 1, program: new(tree.Program)}}, lives: running}

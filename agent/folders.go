@@ -63,14 +63,13 @@ func (a adapter) updateFolders(ref tree.Ref, f *claim.Folders) { a.r.UpdateFolde
 // updateWaitingStarts gives lives that are starting the volumes of their latest orders. After a move was aborted, only
 // the new order may open the volume that the move has sealed.
 func (a *Agent) updateWaitingStarts(orders []link.Order) {
-	table, can := a.cfg.Runner.(folderUpdater)
-	if !can {
+	if a.opt.folderUpdater == nil {
 		return
 	}
 	for i := range orders {
 		o := &orders[i]
 		if o.Action != tree.Halt && o.Program != nil && len(o.Program.Volumes) > 0 {
-			table.updateFolders(o.Ref, a.foldersOf(o.Path, o.Instance, o.Program))
+			a.opt.folderUpdater.updateFolders(o.Ref, a.foldersOf(o.Path, o.Instance, o.Program))
 		}
 	}
 }

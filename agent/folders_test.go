@@ -42,7 +42,7 @@ func TestProcessGetsItsFolders(t *testing.T) {
 	}{{false, "", "/files/shop"}, {true, "web/static", "/files/shop/web/static"}, {true, "/srv", "/srv"}} {
 		a, n := still(t)
 		table := &folderTable{notes: n}
-		a.cfg.Runner, a.cfg.Folders = table, foldersForTest
+		a.cfg.Runner, a.opt, a.cfg.Folders = table, findOptional(table, nil), foldersForTest
 		program := tree.Program{
 			Argv: []string{"./api", "$(FILES)/conf", "$(VOLUME_MY_DATA)"}, Dir: tt.dir, ExpandEnv: tt.expandEnv, Writes: &tree.Only{List: []string{"/tmp"}},
 			Files: []tree.Files{{Digest: "d"}}, Volumes: []tree.Volume{{Name: "my-data", Generation: 3, Opened: 4}},

@@ -43,20 +43,19 @@ func runnerHooksOf(p *tree.Program) *runner.Hooks {
 
 // limitHooksToLease tells the process table how much of the lease is left for the stop hooks of a life.
 func (a *Agent) limitHooksToLease(ref tree.Ref) {
-	if table, can := a.cfg.Runner.(HookRunner); can {
-		table.Hurry(ref, a.lease.from+a.cfg.Lease.Fence-a.cfg.Clock())
+	if a.opt.hookRunner != nil {
+		a.opt.hookRunner.Hurry(ref, a.lease.from+a.cfg.Lease.Fence-a.cfg.Clock())
 	}
 }
 
 // onFilesChanged reloads a life, or asks the leader to restart it. If neither is possible now, the
 // process table sends the event again later.
 func (a *Agent) onFilesChanged(e *entry, l *life, which string) {
-	table, can := a.cfg.Runner.(HookRunner)
 	switch o := e.findOrder(l.epoch); {
 	case o == nil || l.stopping:
-	case o.reloads && can:
+	case o.reloads && a.opt.hookRunner != nil:
 		a.log.Info("reloading", "path", e.path, "why", which)
-		table.ReloadFiles(tree.Ref{Path: e.path, Epoch: l.epoch})
+		a.opt.hookRunner.ReloadFiles(tree.Ref{Path: e.path, Epoch: l.epoch})
 	case a.hasSettledSession() && !a.out.isFull():
 		a.out.add(tree.ChildEvent{
 			Path: e.path, Epoch: l.epoch, Type: tree.EventAsked, PID: l.pid, Restarts: l.local.count, Word: tree.VerdictRestart, Because: sanitizeText(which),

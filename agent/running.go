@@ -18,14 +18,13 @@ type StopSetter interface {
 
 // updateStopSettings gives running lives the stop signal and the grace of their latest orders.
 func (a *Agent) updateStopSettings(orders []link.Order) {
-	table, can := a.cfg.Runner.(StopSetter)
-	if !can {
+	if a.opt.stopSetter == nil {
 		return
 	}
 	for i := range orders {
 		o := &orders[i]
 		if e := a.table.children[o.Path]; e != nil && e.findLife(o.Epoch) != nil && o.Program != nil {
-			table.SetStop(o.Ref, o.Program)
+			a.opt.stopSetter.SetStop(o.Ref, o.Program)
 		}
 	}
 }
@@ -37,13 +36,12 @@ type logAgeSetter interface {
 
 // updateLogAges gives running lives the maximum age of logs from their latest orders.
 func (a *Agent) updateLogAges(orders []link.Order) {
-	table, can := a.cfg.Runner.(logAgeSetter)
-	if !can {
+	if a.opt.logAgeSetter == nil {
 		return
 	}
 	for i := range orders {
 		if o := &orders[i]; o.Program != nil {
-			table.setLogAge(o.Ref, cmp.Or(o.Program.Log, &tree.Log{}).MaxAge)
+			a.opt.logAgeSetter.setLogAge(o.Ref, cmp.Or(o.Program.Log, &tree.Log{}).MaxAge)
 		}
 	}
 }
@@ -57,11 +55,10 @@ type Retainer interface {
 // freeUnneededResources frees what the process table keeps for children that, according to the orders
 // and the lease, will not start here again. Otherwise their ports or locks would stay taken.
 func (a *Agent) freeUnneededResources() {
-	table, can := a.cfg.Runner.(Retainer)
-	if !can {
+	if a.opt.retainer == nil {
 		return
 	}
-	table.Retain(func(path string) bool {
+	a.opt.retainer.Retain(func(path string) bool {
 		e := a.table.children[path]
 		if e == nil || len(e.child.orders) == 0 {
 			return !a.hasSettledSession() || a.cfg.Placed != nil && a.cfg.Placed(path)

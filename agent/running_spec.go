@@ -19,11 +19,6 @@ type specAnswer struct {
 	err  error
 }
 
-// portVariables is implemented by Ports that can return the result of Open again, for a process that is running.
-type portVariables interface {
-	Variables(ref tree.Ref, p *tree.Program) (tree.Variables, error)
-}
-
 // RunningSpec returns the Spec of a running child, for runner.Runner.Exec. The Spec is built again from the child's
 // order, because an earlier agent may have started the child. Any goroutine may call RunningSpec.
 func (a *Agent) RunningSpec(ctx context.Context, ref tree.Ref) (runner.Spec, error) {
@@ -51,8 +46,8 @@ func (a *Agent) buildRunningSpec(ref tree.Ref) (runner.Spec, error) {
 	}
 	var values tree.Variables
 	var err error
-	if ports, can := a.cfg.Ports.(portVariables); can {
-		if values, err = ports.Variables(ref, o.program); err != nil {
+	if a.opt.portVariables != nil {
+		if values, err = a.opt.portVariables.Variables(ref, o.program); err != nil {
 			return runner.Spec{}, err
 		}
 	}

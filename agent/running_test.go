@@ -23,7 +23,7 @@ func (f *follower) Retain(wanted func(string) bool) { f.retained = wanted("shop/
 func TestOrdersReachWhatRuns(t *testing.T) {
 	a, n := still(t)
 	f := &follower{notes: n}
-	a.cfg.Runner = f
+	a.opt = findOptional(f, nil)
 	index := uint64(0)
 	tell := func(orders ...link.Order) {
 		index++

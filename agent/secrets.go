@@ -72,7 +72,7 @@ func (o *order) secretsFor(p *tree.Program) (s runner.Secrets) {
 // renewSecrets gives a running life the current secrets.
 func (a *Agent) renewSecrets(ref tree.Ref, o *order) {
 	o.hasNewSecrets = false
-	if r, can := a.cfg.Runner.(Renewer); can {
-		r.Renew(Launch{Ref: ref, Program: o.program, Secrets: o.secretsFor(o.program)})
+	if a.opt.renewer != nil {
+		a.opt.renewer.Renew(Launch{Ref: ref, Program: o.program, Secrets: o.secretsFor(o.program)})
 	}
 }

@@ -25,6 +25,14 @@ type Leveled interface {
 	NeedsLevel() Need
 }
 
+var (
+	_ Leveled = Type(0)
+	_ Leveled = VolumeOp("")
+	_ Leveled = tree.Exit("")
+	_ Leveled = tree.Program{}
+	_ Leveled = tree.Job{}
+)
+
 // Needs returns the part of the command that needs the highest level; the zero Need if level 0 is
 // enough.
 func (c *Command) Needs() (most Need) {

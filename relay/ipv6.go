@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/selfware/selfware/internal/network/relayext"
 	"github.com/selfware/selfware/relay/sockets"
 	"github.com/selfware/selfware/tree"
 )
@@ -12,16 +13,10 @@ import (
 // are not connected to them: IPv6 has only one loopback address, so these clients would appear to come
 // from localhost, which many servers trust.
 
-// listenerInspector is a Network that can tell on which addresses a program listens.
-type listenerInspector interface {
-	// ListensOnlyOnIPv6 reports whether a port has a listener on ::1, and none that 127.0.0.1 reaches.
-	ListensOnlyOnIPv6(sockets.Port) bool
-}
-
 // startWatchingListeners starts watchListeners when a run with a published port is up for the first time.
 // The caller holds mu.
 func (r *relay) startWatchingListeners(x *run) {
-	network, can := r.cfg.Network.(listenerInspector)
+	network, can := r.cfg.Network.(relayext.ListenerInspector)
 	if !can || !x.Up || x.watched || x.Netns != "" {
 		return
 	}
@@ -33,7 +28,7 @@ func (r *relay) startWatchingListeners(x *run) {
 }
 
 // watchListeners keeps x.onlyIPv6 up to date, until it is empty or the run has ended.
-func (r *relay) watchListeners(x *run, network listenerInspector, ports []sockets.Port) {
+func (r *relay) watchListeners(x *run, network relayext.ListenerInspector, ports []sockets.Port) {
 	for {
 		ports = slices.DeleteFunc(slices.Clone(ports), func(p sockets.Port) bool { return !network.ListensOnlyOnIPv6(p) })
 		r.mu.Lock()

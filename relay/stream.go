@@ -6,6 +6,8 @@ import (
 	"sync"
 	"sync/atomic"
 	"syscall"
+
+	"github.com/selfware/selfware/internal/network/netconn"
 )
 
 // stream is the socket of a client or of a program.
@@ -22,11 +24,8 @@ type stream struct {
 	closed sync.Once
 }
 
-// lingerer is a connection whose Close is a reset after SetLinger(0).
-type lingerer interface{ SetLinger(seconds int) error }
-
 func newStream(conn net.Conn, isUDP bool) *stream {
-	if l, can := conn.(lingerer); can {
+	if l, can := conn.(netconn.Lingerer); can {
 		_ = l.SetLinger(0) // set at once, so that the peer gets a reset if this process is killed
 	}
 	return &stream{conn: conn, raw: newRawConn(conn), isUDP: isUDP}
@@ -77,7 +76,7 @@ func (s *stream) handleWriteError(err error) error {
 }
 
 func (s *stream) closeWrite() error {
-	if half, can := s.conn.(interface{ CloseWrite() error }); can {
+	if half, can := s.conn.(netconn.HalfCloser); can {
 		err := half.CloseWrite()
 		s.shut = err == nil
 		return err
@@ -95,7 +94,7 @@ func (s *stream) cut() { s.closed.Do(func() { s.conn.Close() }) }
 
 func (s *stream) closeCleanly() {
 	s.closed.Do(func() {
-		if l, can := s.conn.(lingerer); can {
+		if l, can := s.conn.(netconn.Lingerer); can {
 			_ = l.SetLinger(-1)
 		}
 		if s.raw != nil && s.shut {

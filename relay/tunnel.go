@@ -8,6 +8,7 @@ import (
 	"sync"
 	"sync/atomic"
 
+	"github.com/selfware/selfware/internal/network/netconn"
 	"github.com/selfware/selfware/internal/wait"
 )
 
@@ -49,20 +50,13 @@ func newTunnel(ctx context.Context, conn net.Conn, grown *atomic.Int64, serve fu
 		conn: conn, serve: serve, grown: grown,
 		turn: make(chan struct{}, 1), posted: make(chan struct{}, 1), channels: make(map[uint32]*channel),
 	}
-	t.batcher, _ = innermostConn(conn).(*batchConn)
+	t.batcher, _ = netconn.Innermost(conn).(*batchConn)
 	t.ctx, t.cut = context.WithCancel(ctx)
 	context.AfterFunc(t.ctx, func() {
-		innermostConn(conn).Close() // first, or TLS would block while it sends its close alert
+		netconn.Innermost(conn).Close() // first, or TLS would block while it sends its close alert
 		conn.Close()
 	})
 	return t
-}
-
-func innermostConn(conn net.Conn) net.Conn {
-	if wrapper, is := conn.(interface{ NetConn() net.Conn }); is {
-		return innermostConn(wrapper.NetConn())
-	}
-	return conn
 }
 
 // run carries frames until the tunnel ends. Data that has arrived by then can still be read from the

@@ -79,6 +79,11 @@ type nilChecker interface {
 	describeNil() string
 }
 
+var (
+	_ nilChecker = service{}
+	_ nilChecker = actor{}
+)
+
 // describeNilComponent explains why running c would certainly panic, or returns "" if c may run. A nil
 // pointer is accepted, since its method may work, unless the method has a value receiver.
 func describeNilComponent(c any) string {

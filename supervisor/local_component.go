@@ -20,11 +20,16 @@ type Signs struct{ Ready, Beat func() }
 // lifeKey is the context key for a reporter.
 type lifeKey struct{}
 
-// reporter receives a component's calls of Ready and Beat. It is a *localLife or a *heard.
+// reporter receives a component's calls of Ready and Beat.
 type reporter interface {
 	reportReady()
 	reportHeartbeat()
 }
+
+var (
+	_ reporter = (*localLife)(nil)
+	_ reporter = (*heard)(nil)
+)
 
 // heard adapts Signs to the interface reporter.
 type heard Signs

@@ -4,6 +4,8 @@ import (
 	"crypto/tls"
 	"net"
 	"sync"
+
+	"github.com/selfware/selfware/internal/network/netconn"
 )
 
 // Conn is an authenticated connection.
@@ -16,6 +18,11 @@ type Conn struct {
 	byToken bool
 	remove  func() // removes the connection from its openConns; nil if it is in none
 }
+
+var (
+	_ netconn.Wrapper       = (*Conn)(nil)
+	_ netconn.Authenticated = (*Conn)(nil)
+)
 
 // Close closes the connection.
 func (c *Conn) Close() error {

@@ -13,6 +13,7 @@ import (
 	"sync"
 	"syscall"
 
+	"github.com/selfware/selfware/internal/network/netconn"
 	"github.com/selfware/selfware/keys"
 )
 
@@ -197,6 +198,8 @@ type peekedConn struct {
 	first      []byte
 	onAnswered func() // if set, called once when the first answer has been computed
 }
+
+var _ netconn.Wrapper = (*peekedConn)(nil)
 
 // NetConn returns the connection that the listener has accepted.
 func (c *peekedConn) NetConn() net.Conn { return c.Conn }

@@ -75,6 +75,8 @@ type Table struct {
 	idle          chan struct{} // closed once the table is closed and lives is empty
 }
 
+var _ agent.StopSetter = (*Table)(nil)
+
 // New returns an empty table.
 func New(c Config) (*Table, error) {
 	if err := c.Validate(); err != nil {

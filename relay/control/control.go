@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/selfware/selfware/internal/container/netns"
+	"github.com/selfware/selfware/internal/network/relayext"
 	"github.com/selfware/selfware/internal/wait"
 	"github.com/selfware/selfware/link"
 	"github.com/selfware/selfware/relay"
@@ -84,6 +85,11 @@ type Controller struct {
 	failures int              // consecutive relays that exited soon after their start
 	leaving  bool
 }
+
+var (
+	_ relayext.ServiceLister = (*Controller)(nil)
+	_ relayext.PortVariables = (*Controller)(nil)
+)
 
 // New returns a Controller. Run starts it.
 func New(cfg Config) *Controller {

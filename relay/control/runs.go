@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/selfware/selfware/fence"
+	"github.com/selfware/selfware/internal/network/relayext"
 	"github.com/selfware/selfware/relay"
 	"github.com/selfware/selfware/relay/sockets"
 	"github.com/selfware/selfware/tree"
@@ -44,7 +45,7 @@ func (c *Controller) Open(ref tree.Ref, p *tree.Program, token fence.Token) (tre
 		return values, nil, "", err
 	}
 	x := &run{Run: relay.Run{Ref: ref, Fence: token, Ports: slices.Clone(p.Ports), Checked: p.Probe != nil || p.Readiness != nil}}
-	if machine, can := c.cfg.Machine.(networkFinder); can && p.HasOwnNetwork() {
+	if machine, can := c.cfg.Machine.(relayext.NetworkFinder); can && p.HasOwnNetwork() {
 		x.Netns = machine.NetworkOf(ref)
 	}
 	for i := range x.Ports {

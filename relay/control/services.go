@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/selfware/selfware/internal/container/netns"
+	"github.com/selfware/selfware/internal/network/relayext"
 	"github.com/selfware/selfware/link"
 	"github.com/selfware/selfware/relay"
 	"github.com/selfware/selfware/tree"
@@ -12,12 +13,6 @@ import (
 
 // This file gives children the addresses at which containers reach them. A node has such addresses only once it has been
 // asked to run a container. The relay remembers them for the next agent.
-
-// networkFinder is a Machine that can run containers.
-type networkFinder interface {
-	// NetworkOf returns the value of sockets.Port.Netns for the ports of a container.
-	NetworkOf(tree.Ref) string
-}
 
 // Services returns the address of each child that has ports, for containers. The result must not be changed.
 func (c *Controller) Services() netns.Services {
@@ -28,7 +23,7 @@ func (c *Controller) Services() netns.Services {
 
 // enableServices makes the relay serve containers from now on. The caller holds mu.
 func (c *Controller) enableServices() {
-	if _, can := c.cfg.Machine.(networkFinder); can && c.services == nil {
+	if _, can := c.cfg.Machine.(relayext.NetworkFinder); can && c.services == nil {
 		c.services = make(netns.Services)
 		c.updateServices()
 		c.listedAt = time.Now()

@@ -9,6 +9,8 @@ import (
 	"time"
 
 	"golang.org/x/sys/unix"
+
+	"github.com/selfware/selfware/internal/network/netconn"
 )
 
 // This file accepts connections from clients and dials programs. Package net would need twice as many
@@ -20,6 +22,11 @@ type tcpConn struct {
 	*os.File
 	local, remote netip.AddrPort
 }
+
+var (
+	_ netconn.HalfCloser = (*tcpConn)(nil)
+	_ netconn.Lingerer   = (*tcpConn)(nil)
+)
 
 // LocalAddr implements net.Conn.
 func (c *tcpConn) LocalAddr() net.Addr { return net.TCPAddrFromAddrPort(c.local) }

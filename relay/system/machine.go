@@ -13,6 +13,7 @@ import (
 
 	"golang.org/x/sys/unix"
 
+	"github.com/selfware/selfware/internal/network/relayext"
 	"github.com/selfware/selfware/relay/sockets"
 	"github.com/selfware/selfware/runner"
 	"github.com/selfware/selfware/tree"
@@ -26,6 +27,8 @@ type Machine struct {
 	// Dir is the folder for the unix sockets of relays. The first relay creates it.
 	Dir string
 }
+
+var _ relayext.NetworkFinder = Machine{}
 
 const relayKey = runner.ServiceMark + Word + " "
 

@@ -14,6 +14,7 @@ import (
 	"golang.org/x/sys/unix"
 
 	"github.com/selfware/selfware/internal/container/netns"
+	"github.com/selfware/selfware/internal/network/relayext"
 	"github.com/selfware/selfware/relay"
 	"github.com/selfware/selfware/relay/sockets"
 )
@@ -33,6 +34,8 @@ type network struct {
 	claimed   sync.Once
 	owners    map[sockets.Socket]string
 }
+
+var _ relayext.ListenerInspector = (*network)(nil)
 
 func newNetwork() *network {
 	return &network{open: make(map[string]*os.File), inherited: make(map[string]int), owners: make(map[sockets.Socket]string)}

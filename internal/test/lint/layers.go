@@ -17,7 +17,7 @@ var below = []string{
 }
 
 // helpers are the small packages at the bottom, which every package may import.
-var helpers = []string{"internal/operator/cmdline", "internal/process/linux", "internal/process/priority", "internal/textutil", "internal/wait"}
+var helpers = []string{"internal/network/netconn", "internal/operator/cmdline", "internal/process/linux", "internal/process/priority", "internal/textutil", "internal/wait"}
 
 // layers says which of our packages each may import. Nothing imports upwards,
 // and agent and cluster know each other only through link.
@@ -37,6 +37,8 @@ var layers = map[string][]string{
 	"internal/treefile/fields":       {"tree", "internal/treefile/expand"},
 	"internal/treefile/revision":     {"spec", "tree"},
 	"internal/operator/usagehistory": {"usage"},
+	"internal/network/netconn":       {},
+	"internal/network/relayext":      {"internal/container/netns", "relay/sockets", "tree"},
 	"internal/network/pipenet":       {},
 	"internal/network/proxyproto":    {},
 	"internal/process/waitlist":      {},
@@ -94,7 +96,7 @@ var layers = map[string][]string{
 	"keys":                       {"internal/network/certchain"},
 	"internal/network/certchain": {},
 	"fsm":                        {"access", "tree", "supervisor", "supervisor/breaker", "link", "tree/message"},
-	"agent":                      {"internal/container/oci", "internal/container/netns", "internal/shipping/store/claim", "internal/treefile/expand", "metrics", "tree", "supervisor/health", "link", "runner", "fence", "relay/sockets"},
+	"agent":                      {"internal/network/relayext", "internal/container/oci", "internal/container/netns", "internal/shipping/store/claim", "internal/treefile/expand", "metrics", "tree", "supervisor/health", "link", "runner", "fence", "relay/sockets"},
 	"function":                   {"tree", "supervisor", "fence"},
 	"function/table":             {"tree", "supervisor", "supervisor/health", "fence", "link", "runner", "agent", "function"},
 	"cluster": {
@@ -104,11 +106,11 @@ var layers = map[string][]string{
 	"cluster/decide":             {"internal/shipping/volumestatus", "tree", "schedule", "supervisor", "supervisor/breaker", "placement", "fsm", "gossip", "link"},
 	"cluster/raftstore":          {"journal", "cluster/raftnet"},
 	"cluster/raftnet":            {"journal"},
-	"relay":                      {"tree", "link", "fence", "keys", "cluster/mux", "relay/route", "relay/sockets", "internal/network/proxyproto"},
+	"relay":                      {"internal/network/relayext", "tree", "link", "fence", "keys", "cluster/mux", "relay/route", "relay/sockets", "internal/network/proxyproto"},
 	"relay/route":                {"fence", "link"},
 	"relay/sockets":              {"internal/container/netns"},
-	"relay/control":              {"internal/container/netns", "tree", "link", "fence", "relay", "relay/sockets"},
-	"relay/system":               {"internal/container/netns", "tree", "runner", "keeper/watcher", "keeper/wire", "relay", "relay/sockets"},
+	"relay/control":              {"internal/network/relayext", "internal/container/netns", "tree", "link", "fence", "relay", "relay/sockets"},
+	"relay/system":               {"internal/network/relayext", "internal/container/netns", "tree", "runner", "keeper/watcher", "keeper/wire", "relay", "relay/sockets"},
 	"cluster/mux":                {"metrics", "keys"},
 	"api":                        {"internal/operator/eventcode", "internal/shipping/volumestatus", "api/apitype", "internal/operator/downtime", "internal/operator/diskreport", "internal/treefile/revision", "internal/operator/usagehistory", "internal/shipping/fileapi", "internal/shipping/folder", "internal/shipping/store", "internal/shipping/store/plan", "internal/shipping/leader", "internal/process/execstream", "internal/operator/action", "internal/operator/childreport", "internal/treefile/fields", "doctor", "view", "access", "usage", "metrics", "notify", "schedule", "api/peer", "api/web", "tree", "supervisor", "supervisor/breaker", "placement", "spec", "fsm", "cluster", "cluster/decide", "runner", "runner/logs", "link", "fence", "relay"},
 	"api/web":                    {"internal/operator/eventcode", "internal/shipping/volumestatus", "internal/treefile/revision", "internal/operator/usagehistory", "spec", "internal/operator/action", "access", "api/peer", "tree", "supervisor", "fsm", "cluster/decide", "usage", "view"},

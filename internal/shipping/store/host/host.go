@@ -14,6 +14,7 @@ import (
 
 	"github.com/selfware/selfware/internal/network/pipenet"
 	"github.com/selfware/selfware/internal/shipping/store"
+	"github.com/selfware/selfware/internal/shipping/store/claim"
 	"github.com/selfware/selfware/internal/wait"
 )
 
@@ -81,6 +82,11 @@ type Host struct {
 	reportWanted chan struct{}
 	report       atomic.Pointer[timedReport]
 }
+
+var (
+	_ claim.ContainerStore = (*Host)(nil)
+	_ claim.UserRecorder   = (*Host)(nil)
+)
 
 // offer is the running store, or the reason why there is none.
 type offer struct {

@@ -10,6 +10,7 @@ import (
 	"net/http/httputil"
 	"time"
 
+	"github.com/selfware/selfware/internal/network/netconn"
 	"github.com/selfware/selfware/internal/shipping/store"
 	"github.com/selfware/selfware/internal/wait"
 	"github.com/selfware/selfware/keys"
@@ -20,12 +21,6 @@ const (
 	// idleTimeout is longer than the idle timeout of store.Client, so that the client closes an idle connection first.
 	idleTimeout = 2 * time.Minute
 )
-
-// peerConn is a connection from the cluster port; see mux.Conn.
-type peerConn interface {
-	Peer() string
-	ByToken() bool
-}
 
 // connKey is the key of the net.Conn in the context of a request.
 type connKey struct{}
@@ -45,7 +40,7 @@ func (h *Host) callerID(r *http.Request) string {
 	switch c := r.Context().Value(connKey{}).(type) {
 	case localConn:
 		return h.cfg.NodeID
-	case peerConn:
+	case netconn.Authenticated:
 		if !c.ByToken() || !h.cfg.HasKeys() {
 			return c.Peer()
 		}
