@@ -147,7 +147,6 @@ func (l *leader) allHashesReported(own link.Sum) bool {
 type hashReport struct {
 	sum   link.Sum
 	voter bool
-	self  bool
 }
 
 // collectHashReports returns one report per server, with a zero sum for a server that has not reported.
@@ -159,7 +158,7 @@ func (l *leader) collectHashReports(own link.Sum, diverged bool) []hashReport {
 		voters[string(s.ID)] = true
 	}
 	self := l.n.cfg.Self.ID
-	rs := []hashReport{{own, voters[self], true}}
+	rs := []hashReport{{own, voters[self]}}
 	delete(voters, self)
 	for id, c := range l.contacts { // order-free: tallyHashes only counts
 		if id != self && (diverged || !c.replica.Odd) {

@@ -34,7 +34,6 @@ const apiCertRenewalAge = 30 * 24 * time.Hour
 // cluster.Keyring.
 type keyring struct {
 	dir        string
-	log        *slog.Logger
 	own        *keys.NodeKey
 	startToken mux.Token // the join token with which the node was started
 	port       *mux.TLS
@@ -48,7 +47,7 @@ type keyring struct {
 
 // openKeyring reads the keys in the data dir and sets them on the cluster port.
 func openKeyring(dir string, token mux.Token, port *mux.TLS, log *slog.Logger) (*keyring, error) {
-	r := &keyring{dir: dir, startToken: token, port: port, log: log}
+	r := &keyring{dir: dir, startToken: token, port: port}
 	var err error
 	if r.own, err = loadOrCreateNodeKey(filepath.Join(dir, nodeKeyFile)); err != nil {
 		return nil, err

@@ -25,11 +25,10 @@ type containerLaunch struct {
 	image   *oci.Image
 	user    oci.User
 	runtime string // the path of runc or crun
-	pasta   string // the path of pasta; "" if no network has to be created
 }
 
-// findContainerTools returns the programs that a container needs, or an error that says what this node lacks.
-func (r *Runner) findContainerTools(c *oci.Container) (runtime, pasta string, err error) {
+// findContainerTools returns the path of the container runtime, or an error that says what this node lacks to run c.
+func (r *Runner) findContainerTools(c *oci.Container) (runtime string, err error) {
 	runtime, err = oci.FindRuntime()
 	store, hasStore := r.cfg.Store.(claim.ContainerStore)
 	switch {
@@ -39,20 +38,20 @@ func (r *Runner) findContainerTools(c *oci.Container) (runtime, pasta string, er
 	case r.keeper.cgroups == "" || !canForkIntoCgroup():
 		err = errors.New("it cannot create cgroups, which needs Linux 5.14 with cgroup v2")
 	case c.NeedsNetwork():
-		pasta, err = netns.FindPasta()
+		_, err = netns.FindPasta()
 	}
 	if err == nil {
 		err = store.CheckImages()
 	}
 	if err != nil {
-		return "", "", fmt.Errorf("this node cannot run images: %w", err)
+		return "", fmt.Errorf("this node cannot run images: %w", err)
 	}
-	return runtime, pasta, nil
+	return runtime, nil
 }
 
 // checkContainer returns what this node lacks to run a container. The image need not be there yet.
 func (r *Runner) checkContainer(c *oci.Container) error {
-	if _, _, err := r.findContainerTools(c); err != nil {
+	if _, err := r.findContainerTools(c); err != nil {
 		return err
 	}
 	for _, m := range c.Mounts {
@@ -76,7 +75,7 @@ func (r *Runner) prepareContainerLaunch(s *Spec) (*launch, error) {
 	}
 	l, err := openImageOf(s)
 	if err == nil {
-		l.container.runtime, l.container.pasta, err = r.findContainerTools(s.Container)
+		l.container.runtime, err = r.findContainerTools(s.Container)
 	}
 	if err == nil {
 		err = l.setContainerCommand(s)

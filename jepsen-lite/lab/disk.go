@@ -26,16 +26,15 @@ const unsyncedText = "not synced"
 // disk holds a node's data dir. It is a tmpfs, or an ext4 image whose power can be cut. With Config.RealDisk
 // or without root, it is a plain folder.
 type disk struct {
-	dir    string
-	image  string // the path of the ext4 image; empty if there is none
-	size   int64
-	cuts   int
-	mounts bool
+	dir   string
+	image string // the path of the ext4 image; empty if there is none
+	size  int64
+	cuts  int
 }
 
 // makeDisk creates the disk of a node, as an ext4 image if cfg needs one.
 func (b *labDir) makeDisk(name string, cfg Config) (*disk, error) {
-	d := &disk{dir: filepath.Join(b.path, name), size: diskSize, mounts: b.isRoot}
+	d := &disk{dir: filepath.Join(b.path, name), size: diskSize}
 	if cfg.Stores {
 		d.size = storeDiskSize
 	}

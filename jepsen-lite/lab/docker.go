@@ -76,7 +76,6 @@ type containerInfo struct {
 	NetworkSettings struct {
 		Networks map[string]struct{ IPAddress string }
 	}
-	Mounts []struct{ Source, Destination string }
 }
 
 func (d *dockerClient) inspectContainer(id string) (c containerInfo, err error) {

@@ -8,8 +8,6 @@ import (
 // Changes is the difference between two manifests. The paths are in the order of the manifests.
 type Changes struct {
 	Added, Changed, Removed []string
-	// NewBytes is the size of the blocks that must be sent to a node that has the old folder, before compression.
-	NewBytes int64
 }
 
 // Diff compares two valid manifests, ignoring times. If before is nil, everything in after is added. Folders are
@@ -18,8 +16,7 @@ func Diff(before, after *Manifest) Changes {
 	if before == nil {
 		before = &Manifest{Entries: after.Entries[:1]}
 	}
-	index := NewIndex(after)
-	changes := Changes{NewBytes: index.Bytes(index.Needed(NewIndex(before)))}
+	var changes Changes
 	for i := range after.Entries {
 		e := &after.Entries[i]
 		old, found := before.Find(e.Path)

@@ -92,15 +92,13 @@ func (x *Index) numbersOf(hash Hash) []int32 {
 	return all[:sort.Search(len(all), func(i int) bool { return *x.hashOf(all[i]) != hash })]
 }
 
-// Needed returns the blocks that a receiver needs if it has the other folders. A block that occurs several times is
-// listed once, and holes are not listed.
-func (x *Index) Needed(others ...*Index) BlockSet {
+// Needed returns the blocks that a receiver needs. A block that occurs several times is listed once, and holes are
+// not listed.
+func (x *Index) Needed() BlockSet {
 	var set BlockSet
 	for n := range x.Len() {
-		hash := *x.hashOf(int32(n))
-		first, found := x.Find(hash)
-		hasBlock := func(other *Index) bool { return len(other.numbersOf(hash)) > 0 }
-		if found && first == n && !slices.ContainsFunc(others, hasBlock) {
+		first, found := x.Find(*x.hashOf(int32(n)))
+		if found && first == n {
 			set.Add(n)
 		}
 	}

@@ -126,11 +126,6 @@ func commonPrefixLen(a, b string) int {
 	return i
 }
 
-// Sort puts the entries in the order that a manifest requires.
-func (m *Manifest) Sort() {
-	slices.SortFunc(m.Entries, func(a, b Entry) int { return ComparePaths(a.Path, b.Path) })
-}
-
 // Find returns the position of a path in Entries.
 func (m *Manifest) Find(path string) (int, bool) {
 	return slices.BinarySearchFunc(m.Entries, path, func(e Entry, path string) int { return ComparePaths(e.Path, path) })

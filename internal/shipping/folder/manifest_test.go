@@ -210,10 +210,15 @@ func FuzzDecode(f *testing.F) {
 		if !reflect.DeepEqual(m, again) {
 			t.Errorf("%+v became %+v", m, again)
 		}
-		if m.CheckShipped() == nil && Diff(nil, m).NewBytes > m.Size() {
+		if index := NewIndex(m); m.CheckShipped() == nil && index.Bytes(index.Needed()) > m.Size() {
 			t.Error("more bytes are needed than the folder has")
 		}
 	})
+}
+
+// Sort puts the entries in the order that a manifest requires.
+func (m *Manifest) Sort() {
+	slices.SortFunc(m.Entries, func(a, b Entry) int { return ComparePaths(a.Path, b.Path) })
 }
 
 func TestCheckShipped(t *testing.T) {
@@ -255,11 +260,14 @@ func TestDiff(t *testing.T) {
 	before := manifestOf(fileEntry("big", block+"old"), fileEntry("gone", "moved"), fileEntry("same", "same"))
 	after := manifestOf(fileEntry("big", block+"new"), fileEntry("copy", "new"), fileEntry("here", "moved"),
 		fileEntry("same", "same"), fileEntry("zeros", "\x00\x00"))
-	want := Changes{Added: []string{"copy", "here", "zeros"}, Changed: []string{"big"}, Removed: []string{"gone"}, NewBytes: 3}
+	want := Changes{Added: []string{"copy", "here", "zeros"}, Changed: []string{"big"}, Removed: []string{"gone"}}
 	if got := Diff(before, after); !reflect.DeepEqual(got, want) {
 		t.Errorf("got %+v", got)
 	}
-	if got := Diff(nil, before); len(got.Added) != 3 || got.NewBytes != before.Size() {
+	if index := NewIndex(after); index.Bytes(index.Needed()) != int64(len(block+"new"+"moved"+"same")) {
+		t.Error("a receiver should need each block once, and no hole")
+	}
+	if got := Diff(nil, before); len(got.Added) != 3 {
 		t.Errorf("without an earlier manifest: got %+v", got)
 	}
 }

@@ -28,10 +28,9 @@ type Progress struct {
 
 // NodeProgress is the progress of one node.
 type NodeProgress struct {
-	ID, Name string
-	Voter    bool
-	// Folders is the number of folders that the node should have, and Missing is how many of them it lacks.
-	Folders, Missing int
+	Name string
+	// Missing is the number of folders that the node should have, but lacks.
+	Missing int
 	// Done and Total are the bytes of the missing folders, as far as they are known.
 	Done, Total int64
 	// Failed says why the node cannot be reached, or why a fetch has failed. NoSpace is set if it lacks space.
@@ -100,7 +99,7 @@ func wantedForStaged(s *snapshot, staged []*stagedSpec) map[string]folderSet {
 // nodeProgress returns how far a node has come with some folders.
 func nodeProgress(s *snapshot, id string, folders []plan.Folder) NodeProgress {
 	st := s.store(id)
-	n := NodeProgress{ID: id, Name: s.nodeName(id), Voter: slices.Contains(s.voters, id), Folders: len(folders)}
+	n := NodeProgress{Name: s.nodeName(id)}
 	for _, f := range folders {
 		if st.have[f] {
 			continue

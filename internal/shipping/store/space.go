@@ -77,29 +77,22 @@ func (s *Store) availableSpace() (int64, error) {
 	return max(balance, 0), err
 }
 
-// room is the answer to the question whether a folder fits.
-type room struct {
-	// balance is the space for the folder now, and gain is what deleting the victims would add.
-	balance, gain int64
-	victims       []*folderState
-}
-
 // findRoom looks for prefetched folders to delete, if the balance is less than needed. A folder that is itself only
 // prefetched displaces nothing. Any other folder may also use what prefetches have claimed; they stop when they notice.
-func (s *Store) findRoom(ctx context.Context, id plan.Folder, needed int64) (room, error) {
+func (s *Store) findRoom(ctx context.Context, id plan.Folder, needed int64) (victims []*folderState, err error) {
 	isPrefetch := len(s.selectFolders(func(f *folderState) bool { return f.id == id && f.isPrefetch() })) > 0
 	balance, err := s.spaceBalance(func(f *folderState) bool { return f.id == id || !isPrefetch && f.isPrefetch() })
-	r := room{balance: balance}
 	if err != nil || balance >= needed {
-		return r, err
+		return nil, err
 	}
+	var gain int64
 	if !isPrefetch {
-		r.victims, r.gain = s.chooseVictims(ctx, needed-balance)
+		victims, gain = s.chooseVictims(ctx, needed-balance)
 	}
-	if balance+r.gain < needed {
-		return r, &spaceError{id: id, needed: needed, free: max(balance+r.gain, 0)}
+	if balance+gain < needed {
+		return victims, &spaceError{id: id, needed: needed, free: max(balance+gain, 0)}
 	}
-	return r, nil
+	return victims, nil
 }
 
 // chooseVictims returns prefetched folders that no process uses, from the end of the plan, until they take shortage bytes.
@@ -132,14 +125,14 @@ func (s *Store) claimSpace(ctx context.Context, f *folderState, needed int64) er
 		return err
 	}
 	defer s.spaceGate.leave()
-	r, err := s.findRoom(ctx, f.id, needed)
+	victims, err := s.findRoom(ctx, f.id, needed)
 	if err != nil {
 		return err
 	}
-	for _, victim := range r.victims {
+	for _, victim := range victims {
 		s.dropPrefetched(ctx, victim)
 	}
-	if len(r.victims) > 0 {
+	if len(victims) > 0 {
 		// A victim may have got a user in the meantime.
 		balance, err := s.spaceBalance(func(other *folderState) bool { return other == f || other.isPrefetch() })
 		if err != nil {
