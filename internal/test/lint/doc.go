@@ -17,12 +17,16 @@
 //   - style: the header of an if or switch does no work, a condition has at most
 //     five terms, few functions are named by one word, two central structs stay
 //     small, and property tests have a fixed seed.
+//   - optional interfaces: an interface of ours in a type assertion has a name
+//     and a compile-time check.
+//   - exports: an exported name outside internal/ that no release has is listed
+//     with a reason in new_names.txt.
 //
 // # Guarantees
 //
 // Layers, purity and sizes concern what is shipped: files that are no tests.
-// Layers and clocks are read from the source, so build tags hide nothing. Maps
-// are told from slices by their types, for which the packages must compile.
+// Layers and clocks are read from the source, so build tags hide nothing. The
+// checks of map order and of exports need types, so the packages must compile.
 //
 // # Faults
 //
