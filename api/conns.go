@@ -8,6 +8,8 @@ import (
 	"sync"
 	"time"
 
+	"github.com/selfware/selfware/cluster"
+	"github.com/selfware/selfware/internal/network/netconn"
 	"github.com/selfware/selfware/metrics"
 )
 
@@ -146,16 +148,7 @@ func (t *connTable) closeAll() {
 
 // closeSocket closes the socket below a connection. Unlike the Close of a TLS connection, it never waits
 // for a peer that does not read. The http.Server then closes the layers above.
-func closeSocket(c net.Conn) {
-	for {
-		layer, ok := c.(interface{ NetConn() net.Conn })
-		if !ok {
-			c.Close()
-			return
-		}
-		c = layer.NetConn()
-	}
-}
+func closeSocket(c net.Conn) { netconn.Innermost(c).Close() }
 
 // closeAllLayers is closeSocket for a connection that no http.Server closes afterwards. The cluster port keeps a
 // connection in memory, and counts it against its limits, until its own layer is closed.
@@ -208,10 +201,16 @@ func waitForRequests(tables []*connTable, limit time.Duration) {
 	}
 }
 
-// hasLeftCluster reports whether this node was removed from its cluster. *cluster.Node can tell; other
-// implementations of Cluster need not.
+// removalNotifier is a Cluster that can tell when this node has been removed.
+type removalNotifier interface {
+	Left() <-chan struct{}
+}
+
+var _ removalNotifier = (*cluster.Node)(nil)
+
+// hasLeftCluster reports whether this node was removed from its cluster, if the Cluster can tell.
 func (s *Server) hasLeftCluster() bool {
-	node, ok := s.cfg.Cluster.(interface{ Left() <-chan struct{} })
+	node, ok := s.cfg.Cluster.(removalNotifier)
 	if !ok {
 		return false
 	}

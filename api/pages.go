@@ -19,6 +19,7 @@ import (
 	"github.com/selfware/selfware/api/web"
 	"github.com/selfware/selfware/fsm"
 	"github.com/selfware/selfware/internal/operator/action"
+	"github.com/selfware/selfware/internal/operator/pagesource"
 	"github.com/selfware/selfware/internal/operator/usagehistory"
 	"github.com/selfware/selfware/internal/textutil"
 	"github.com/selfware/selfware/metrics"
@@ -217,6 +218,8 @@ type claimedNameKey struct{}
 
 // pageSource implements web.Source for this node.
 type pageSource struct{ *Server }
+
+var _ pagesource.Running = pageSource{}
 
 func (s pageSource) Moment() web.Moment {
 	k := s.stateWithoutLeader(Asked{Stale: true})

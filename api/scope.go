@@ -41,7 +41,7 @@ func (s *Server) checkTreeScope(rights access.Rights, in any) error {
 			return forbidden("%s may only use the tree %s, and %s is not in it", rights.Name, rights.Tree, path)
 		}
 	}
-	if list, ok := in.(interface{ restrictToTree(string) }); ok {
+	if list, ok := in.(listRequest); ok {
 		list.restrictToTree(rights.Tree)
 	}
 	if rights.Role < access.Admin {
@@ -58,6 +58,23 @@ func (s *Server) checkTreeScope(rights access.Rights, in any) error {
 	}
 	return nil
 }
+
+// The inputs of requests implement these interfaces, some by embedding Asked or PortInput.
+type (
+	listRequest  interface{ restrictToTree(string) }
+	portRequest  interface{ portPath() string }
+	filesRequest interface{ treeOfFiles() string }
+)
+
+var (
+	_ listRequest  = (*Asked)(nil)
+	_ portRequest  = (*PortInput)(nil)
+	_ filesRequest = (*treeFilesInput)(nil)
+	_ filesRequest = (*folderInput)(nil)
+	_ filesRequest = (*beginUploadInput)(nil)
+	_ filesRequest = (*readBlocksInput)(nil)
+	_ filesRequest = (*previewInput)(nil)
+)
 
 // targetsOfInput returns the paths and the tree files that a request names. A request for a list may
 // name neither. An input type that is not listed here concerns the whole cluster, and gets an error.
@@ -87,9 +104,9 @@ func targetsOfInput(in any) (paths []string, files []tree.Spec, err error) {
 		paths = []string{in.Name}
 	case *treeNameInput:
 		paths = []string{in.Name}
-	case interface{ portPath() string }:
+	case portRequest:
 		paths = []string{in.portPath()}
-	case interface{ treeOfFiles() string }:
+	case filesRequest:
 		paths = []string{in.treeOfFiles()}
 	case *PathInput:
 		paths = []string{in.Path}

@@ -9,6 +9,8 @@ import (
 	"net"
 	"net/http"
 	"sync/atomic"
+
+	"github.com/selfware/selfware/internal/network/netconn"
 )
 
 // tlsHandshakeByte is the first byte that a TLS client sends. No HTTP request begins with it.
@@ -62,6 +64,11 @@ type clientConn struct {
 	tls   atomic.Pointer[tls.Conn] // nil for a plain connection
 }
 
+var (
+	_ netconn.Wrapper    = (*clientConn)(nil)
+	_ netconn.HalfCloser = (*clientConn)(nil)
+)
+
 // NetConn returns the underlying connection, like tls.Conn.NetConn.
 func (c *clientConn) NetConn() net.Conn { return c.Conn }
 
@@ -99,7 +106,7 @@ func (c *clientConn) Close() error { return c.activeConn().Close() }
 
 // CloseWrite lets http.Server end an answer before the client has sent all of its request.
 func (c *clientConn) CloseWrite() error {
-	if half, ok := c.activeConn().(interface{ CloseWrite() error }); ok {
+	if half, ok := c.activeConn().(netconn.HalfCloser); ok {
 		return half.CloseWrite()
 	}
 	return nil

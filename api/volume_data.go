@@ -11,6 +11,7 @@ import (
 	"github.com/danielgtaylor/huma/v2"
 
 	"github.com/selfware/selfware/access"
+	"github.com/selfware/selfware/cluster"
 	"github.com/selfware/selfware/cluster/decide"
 	"github.com/selfware/selfware/fsm"
 	"github.com/selfware/selfware/internal/shipping/store"
@@ -122,10 +123,12 @@ type leaveInput struct {
 	Body *Leave
 }
 
-// volumeLoser is a Cluster whose nodes can leave without their volumes; *cluster.Node implements it.
+// volumeLoser is a Cluster whose nodes can leave without their volumes.
 type volumeLoser interface {
 	LeaveAndLose(ctx context.Context, node, request string, lose []string) error
 }
+
+var _ volumeLoser = (*cluster.Node)(nil)
 
 func (s *Server) removeNodeWithVolumes(ctx context.Context, in *leaveInput) (*answer[Done], error) {
 	if err := s.checkLevel2("a volume"); err != nil {

@@ -14,6 +14,7 @@ import (
 	"golang.org/x/sys/unix"
 
 	"github.com/selfware/selfware/internal/container/layout"
+	"github.com/selfware/selfware/internal/network/netconn"
 )
 
 var errNotLocal = errors.New("the other end is not on this machine")
@@ -72,10 +73,7 @@ func LoginUID(conn net.Conn) (uid int, ok bool) {
 }
 
 func socketOf(conn net.Conn) (syscall.RawConn, error) {
-	switch c := conn.(type) {
-	case interface{ NetConn() net.Conn }: // TLS
-		return socketOf(c.NetConn())
-	case syscall.Conn:
+	if c, ok := netconn.Innermost(conn).(syscall.Conn); ok {
 		return c.SyscallConn()
 	}
 	return nil, errNotLocal

@@ -11,6 +11,7 @@ import (
 	"github.com/selfware/selfware/access"
 	"github.com/selfware/selfware/cluster/decide"
 	"github.com/selfware/selfware/internal/operator/cmdline"
+	"github.com/selfware/selfware/internal/operator/pagesource"
 	"github.com/selfware/selfware/supervisor"
 	"github.com/selfware/selfware/tree"
 	"github.com/selfware/selfware/usage"
@@ -59,7 +60,7 @@ func waitsForEarlierChildren(c supervisor.Outline) bool {
 
 // addWhyStarting adds a line about the hook or the health check for which a worker waits, if its node answers.
 func (f *frame) addWhyStarting(ctx context.Context, h *head, path string) {
-	source, running := f.source.(runningSource)
+	source, running := f.source.(pagesource.Running)
 	if !running {
 		return
 	}

@@ -7,7 +7,6 @@ import (
 
 	"github.com/selfware/selfware/access"
 	"github.com/selfware/selfware/fsm"
-	"github.com/selfware/selfware/internal/operator/usagehistory"
 	"github.com/selfware/selfware/usage"
 	"github.com/selfware/selfware/view"
 )
@@ -23,17 +22,6 @@ type Source interface {
 	DryRun(ctx context.Context, rights access.Rights, a view.Action) (view.Preview, error)
 	// Do carries out an action, and says what was done.
 	Do(ctx context.Context, o Order) (string, error)
-}
-
-// runningSource has the further methods of a Source with running nodes. They are not part of Source, because other
-// programs may implement that interface.
-type runningSource interface {
-	// UsageHistory returns the last hour of a worker or, if path is empty, of a node.
-	UsageHistory(ctx context.Context, path, node string) ([]usagehistory.NodeHistory, error)
-	// WhyStarting returns what the node of a worker says about its hooks and health checks.
-	WhyStarting(ctx context.Context, path string) (string, error)
-	// EachVolume visits what the nodes report about each volume: its size, and why it is faulty.
-	EachVolume(ctx context.Context, visit func(name string, bytes int64, fault string)) error
 }
 
 // Moment is a state at a cluster time.

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/selfware/selfware/fsm"
+	"github.com/selfware/selfware/internal/operator/pagesource"
 	"github.com/selfware/selfware/internal/operator/usagehistory"
 	"github.com/selfware/selfware/supervisor"
 	"github.com/selfware/selfware/tree"
@@ -127,7 +128,7 @@ func (p *page) addUsageCharts(s chartSubject) {
 	charts, now := new(usageCharts), p.list.Now
 	p.addBlock("usage", charts)
 	p.afterView = append(p.afterView, func(ctx context.Context, f *frame) {
-		source, running := f.source.(runningSource)
+		source, running := f.source.(pagesource.Running)
 		if !running {
 			charts.Notes = []string{"Only running nodes measure the use of processor and memory."}
 			return

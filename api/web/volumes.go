@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/selfware/selfware/fsm"
+	"github.com/selfware/selfware/internal/operator/pagesource"
 	"github.com/selfware/selfware/internal/shipping/volumestatus"
 	"github.com/selfware/selfware/internal/textutil"
 	"github.com/selfware/selfware/tree"
@@ -44,7 +45,7 @@ type volumeReport struct {
 
 // addVolumeReports adds sizes and faults to the rows. If the leader does not answer, the sizes stay unknown.
 func (f *frame) addVolumeReports(ctx context.Context, rows []volumeRow) {
-	source, running := f.source.(runningSource)
+	source, running := f.source.(pagesource.Running)
 	if !running {
 		return
 	}

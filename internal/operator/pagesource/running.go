@@ -1,0 +1,17 @@
+package pagesource
+
+import (
+	"context"
+
+	"github.com/selfware/selfware/internal/operator/usagehistory"
+)
+
+// Running is a web.Source that has running nodes.
+type Running interface {
+	// UsageHistory returns the last hour of a worker or, if path is empty, of a node.
+	UsageHistory(ctx context.Context, path, node string) ([]usagehistory.NodeHistory, error)
+	// WhyStarting returns what the node of a worker says about its hooks and health checks.
+	WhyStarting(ctx context.Context, path string) (string, error)
+	// EachVolume visits what the nodes report about each volume: its size, and why it is faulty.
+	EachVolume(ctx context.Context, visit func(name string, bytes int64, fault string)) error
+}
