@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/selfware/selfware/fsm"
+	"github.com/selfware/selfware/internal/operator/diskreport"
 	"github.com/selfware/selfware/internal/shipping/store/plan"
 	"github.com/selfware/selfware/tree"
 	"github.com/selfware/selfware/view"
@@ -66,12 +67,12 @@ func (s *Server) ownStoreProblems() *view.StoreReport {
 }
 
 // describeOrphans returns those copies on a node that an operator may need, because the home of their volume is not running.
-func describeOrphans(v fsm.View, node string, orphans []plan.Orphan) (all []view.OrphanedCopy) {
+func describeOrphans(v fsm.View, node string, orphans []plan.Orphan) (all []diskreport.OrphanedCopy) {
 	for _, o := range orphans {
 		volume, exists := v.Volume(o.Name)
 		if home := v.Roster().Node(volume.Home); exists && path.IsAbs(o.Path) && (home == nil || home.State != fsm.NodeAlive) {
 			older := o.Generation < volume.Generation || o.Generation == volume.Generation && o.Mark < volume.Mark
-			all = append(all, view.OrphanedCopy{Volume: o.Name, Node: node, Path: o.Path, Older: older})
+			all = append(all, diskreport.OrphanedCopy{Volume: o.Name, Node: node, Path: o.Path, Older: older})
 		}
 	}
 	return all

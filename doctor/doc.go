@@ -4,5 +4,5 @@
 // Each node checks its own machine (Machine) and probes the ports of the other nodes (Prober). The
 // result is its Report. The caller gets the reports of all nodes concurrently (Collect) and compares
 // them (Compare), to find blocked ports, clock skew, different versions and cloned machines. Nodes that
-// have what images need also start a container (TryContainers). This needs no leader and leaves nothing behind.
+// have what images need also start a container. This needs no leader and leaves nothing behind.
 package doctor

@@ -10,6 +10,7 @@ import (
 
 	"github.com/selfware/selfware/doctor"
 	"github.com/selfware/selfware/internal/container/oci"
+	"github.com/selfware/selfware/internal/operator/imagecheck"
 	"github.com/selfware/selfware/internal/shipping/store/plan"
 	"github.com/selfware/selfware/runner"
 )
@@ -47,18 +48,18 @@ func (n *Node) tryContainer(ctx context.Context) doctor.Report {
 func trialFinding(err error) doctor.Finding {
 	switch {
 	case err == nil:
-		return doctor.Found(doctor.OK, doctor.ImagesCheck, "it can run container images: a container with a network has started")
+		return doctor.Found(doctor.OK, imagecheck.Name, "it can run container images: a container with a network has started")
 	case errors.Is(err, unix.ENOSPC):
-		return doctor.Found(doctor.Note, doctor.ImagesCheck, "no container was started, because the disk of the store is nearly full").
+		return doctor.Found(doctor.Note, imagecheck.Name, "no container was started, because the disk of the store is nearly full").
 			Mend("free up space on that disk, and run doctor again")
 	}
-	return doctor.Found(doctor.Watch, doctor.ImagesCheck, "cannot start a container with a network: %v", err).
+	return doctor.Found(doctor.Watch, imagecheck.Name, "cannot start a container with a network: %v", err).
 		Mend("children with an image will fail on this node in the same way; fix the cause, and look in `journalctl -k` for denials by AppArmor or SELinux")
 }
 
 // imageSupportFinding returns a warning about a lack if the cluster has images, and otherwise only a note.
 func imageSupportFinding(lack error, clusterHasImages bool) doctor.Finding {
-	const check = doctor.ImagesCheck
+	const check = imagecheck.Name
 	switch {
 	case lack == nil:
 		return doctor.Found(doctor.OK, check, "it has the programs that container images need")

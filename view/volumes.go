@@ -9,6 +9,7 @@ import (
 	"github.com/selfware/selfware/cluster/decide"
 	"github.com/selfware/selfware/fsm"
 	"github.com/selfware/selfware/internal/operator/cmdline"
+	"github.com/selfware/selfware/internal/operator/diskreport"
 	"github.com/selfware/selfware/internal/shipping/volumestatus"
 	"github.com/selfware/selfware/internal/textutil"
 	"github.com/selfware/selfware/supervisor"
@@ -27,18 +28,10 @@ type StoreReport struct {
 	// Older names the volumes in Faults whose node has an older copy.
 	Older []string `json:"older,omitempty"`
 	// Unusable says, by the id of a node, why that node cannot open its store.
-	Unusable map[string]string `json:"unusable,omitempty"`
-	Orphans  []OrphanedCopy    `json:"orphans,omitempty"`
+	Unusable map[string]string         `json:"unusable,omitempty"`
+	Orphans  []diskreport.OrphanedCopy `json:"orphans,omitempty"`
 	// WentBack has the ids of the lost nodes that the leader refuses, because their machines were put back to a snapshot.
 	WentBack []string `json:"went_back,omitempty"`
-}
-
-// OrphanedCopy is the data of a volume that an earlier node has left in the store of a running node.
-type OrphanedCopy struct {
-	Volume string `json:"volume"`
-	Node   string `json:"node" doc:"Id of the running node"`
-	Path   string `json:"path" doc:"The folder with the data"`
-	Older  bool   `json:"older,omitempty" doc:"The volume was used after this copy was made"`
 }
 
 // ScarceFiles are shipped files of a current revision that less than a majority of the voters has.

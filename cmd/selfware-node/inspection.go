@@ -16,6 +16,7 @@ import (
 	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/api/client"
 	"github.com/selfware/selfware/doctor"
+	"github.com/selfware/selfware/internal/operator/imagecheck"
 )
 
 // nodeListTimeout is how long doctor and bundle wait for the list of nodes.
@@ -104,6 +105,6 @@ func (s inspectionTarget) runChecks(ctx context.Context) ([]doctor.Finding, erro
 		}
 		return r, err
 	})
-	doctor.TryContainers(ctx, reports, s.cl.TryContainer)
+	imagecheck.TryContainers(ctx, reports, s.cl.TryContainer)
 	return append(missing, doctor.Compare(reports)...), refused
 }

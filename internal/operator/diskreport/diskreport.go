@@ -65,3 +65,11 @@ type MemoryLayer struct {
 	Fill
 	Path string
 }
+
+// OrphanedCopy is the data of a volume that an earlier node has left in the store of a running node.
+type OrphanedCopy struct {
+	Volume string `json:"volume"`
+	Node   string `json:"node" doc:"Id of the running node"`
+	Path   string `json:"path" doc:"The folder with the data"`
+	Older  bool   `json:"older,omitempty" doc:"The volume was used after this copy was made"`
+}

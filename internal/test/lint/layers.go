@@ -13,7 +13,7 @@ var below = []string{
 	"cluster", "cluster/decide", "cluster/raftstore", "cluster/raftnet", "cluster/mux",
 	"relay", "relay/control", "relay/sockets", "relay/system", "usage", "metrics", "notify", "internal/operator/childreport", "internal/process/execstream",
 	"internal/process/waitlist", "internal/shipping/leader", "internal/shipping/store", "internal/shipping/store/host", "internal/shipping/store/plan", "internal/process/cgroupfs", "internal/container/oci", "internal/container/netns",
-	"internal/operator/diskreport", "internal/operator/diskusage",
+	"internal/operator/diskreport", "internal/operator/diskusage", "internal/operator/imagecheck",
 }
 
 // helpers are the small packages at the bottom, which every package may import.
@@ -40,6 +40,7 @@ var layers = map[string][]string{
 	"internal/network/netconn":       {},
 	"internal/network/relayext":      {"internal/container/netns", "relay/sockets", "tree"},
 	"internal/operator/pagesource":   {"internal/operator/usagehistory"},
+	"internal/operator/imagecheck":   {"doctor"},
 	"internal/network/pipenet":       {},
 	"internal/network/proxyproto":    {},
 	"internal/process/waitlist":      {},
@@ -126,7 +127,7 @@ var layers = map[string][]string{
 	"node":                       below,
 	"bench":                      append([]string{"node", "api/client", "api/web", "internal/process/pty", "internal/shipping/folder", "internal/container/layout"}, below...),
 	"cmd/selfware-node": {
-		"api/apitype", "internal/operator/downtime", "internal/operator/tty", "internal/operator/unseal", "internal/shipping/backup", "internal/shipping/fileapi", "internal/shipping/upload", "notify", "view", "access", "keys", "journal", "node", "api", "api/client", "api/web", "spec", "tree", "tree/rtsignal", "runner", "keeper", "keeper/watcher", "relay/system", "bench", "simulate",
+		"internal/operator/imagecheck", "api/apitype", "internal/operator/downtime", "internal/operator/tty", "internal/operator/unseal", "internal/shipping/backup", "internal/shipping/fileapi", "internal/shipping/upload", "notify", "view", "access", "keys", "journal", "node", "api", "api/client", "api/web", "spec", "tree", "tree/rtsignal", "runner", "keeper", "keeper/watcher", "relay/system", "bench", "simulate",
 		"internal/shipping/store/host", "doctor", "cmd/selfware-node/bundle", "internal/operator/action", "internal/operator/execclient", "internal/process/execstream", "internal/treefile/expand",
 		"cmd/selfware-node/progress", "cmd/selfware-node/top",
 		"cmd/selfware-node/dev", "cmd/selfware-node/importer", "cmd/selfware-node/knock", "cmd/selfware-node/recovery", "cmd/selfware-node/replay", "cmd/selfware-node/show",

@@ -1,4 +1,4 @@
-package doctor
+package imagecheck
 
 import (
 	"context"
@@ -7,11 +7,13 @@ import (
 	"slices"
 	"sync"
 	"time"
+
+	"github.com/selfware/selfware/doctor"
 )
 
 const (
-	// ImagesCheck is the name of the check that says whether a node can run container images.
-	ImagesCheck = "images"
+	// Name is the name of the check that says whether a node can run container images.
+	Name = "images"
 	// containerTimeout limits the wait for a node that starts a container. The node itself gives up earlier.
 	containerTimeout = 3 * time.Minute
 )
@@ -19,7 +21,7 @@ const (
 // TryContainers asks each node whose report has CanTryContainer to start a container, concurrently. The findings of the
 // answer replace the node's finding about images. This is a step of its own, because it may take much longer than the
 // other checks, and would disturb their measurements.
-func TryContainers(ctx context.Context, reports []Report, try func(ctx context.Context, node string) (Report, error)) {
+func TryContainers(ctx context.Context, reports []doctor.Report, try func(ctx context.Context, node string) (doctor.Report, error)) {
 	ctx, cancel := context.WithTimeout(ctx, containerTimeout)
 	defer cancel()
 	var asking sync.WaitGroup
@@ -33,13 +35,13 @@ func TryContainers(ctx context.Context, reports []Report, try func(ctx context.C
 			if err != nil && ctx.Err() != nil {
 				err = fmt.Errorf("no answer within %v", containerTimeout)
 			}
-			if errors.Is(err, ErrTooOld) {
-				answer.Findings = []Finding{Found(Note, ImagesCheck, "no container was started, because the node that passes on doctor's requests is too old for that").
+			if errors.Is(err, doctor.ErrTooOld) {
+				answer.Findings = []doctor.Finding{doctor.Found(doctor.Note, Name, "no container was started, because the node that passes on doctor's requests is too old for that").
 					Mend("run `selfware-node doctor` on an upgraded node")}
 			} else if err != nil {
-				answer.Findings = []Finding{Found(Watch, ImagesCheck, "cannot tell whether it can start a container: %v", err).Mend("run `selfware-node doctor` on its machine")}
+				answer.Findings = []doctor.Finding{doctor.Found(doctor.Watch, Name, "cannot tell whether it can start a container: %v", err).Mend("run `selfware-node doctor` on its machine")}
 			}
-			r.Findings = append(slices.DeleteFunc(r.Findings, func(f Finding) bool { return f.Check == ImagesCheck }), answer.Findings...)
+			r.Findings = append(slices.DeleteFunc(r.Findings, func(f doctor.Finding) bool { return f.Check == Name }), answer.Findings...)
 		})
 	}
 	asking.Wait()

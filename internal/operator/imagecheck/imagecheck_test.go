@@ -1,31 +1,35 @@
-package doctor
+package imagecheck
 
 import (
 	"context"
 	"errors"
 	"strings"
 	"testing"
+
+	"github.com/selfware/selfware/doctor"
 )
 
 // TestTryContainers: the answer of a node replaces its finding about images, and a node that cannot try is not asked.
 func TestTryContainers(t *testing.T) {
-	findings := func() []Finding { return []Finding{Found(OK, ImagesCheck, "untried"), Found(OK, "kernel", "new")} }
-	reports := []Report{
+	findings := func() []doctor.Finding {
+		return []doctor.Finding{doctor.Found(doctor.OK, Name, "untried"), doctor.Found(doctor.OK, "kernel", "new")}
+	}
+	reports := []doctor.Report{
 		{Node: "old", Findings: findings()},
 		{Node: "broken", Findings: findings(), CanTryContainer: true},
 		{Node: "lost", Findings: findings(), CanTryContainer: true},
 		{Node: "behind old", Findings: findings(), CanTryContainer: true},
 	}
-	TryContainers(t.Context(), reports, func(_ context.Context, node string) (Report, error) {
+	TryContainers(t.Context(), reports, func(_ context.Context, node string) (doctor.Report, error) {
 		switch node {
 		case "lost":
-			return Report{}, errors.New("connection reset")
+			return doctor.Report{}, errors.New("connection reset")
 		case "behind old":
-			return Report{}, ErrTooOld
+			return doctor.Report{}, doctor.ErrTooOld
 		}
-		return Report{Findings: []Finding{Found(Watch, ImagesCheck, "runc has failed")}}, nil
+		return doctor.Report{Findings: []doctor.Finding{doctor.Found(doctor.Watch, Name, "runc has failed")}}, nil
 	})
-	if got := reports[3].Findings[1]; got.Level != Note {
+	if got := reports[3].Findings[1]; got.Level != doctor.Note {
 		t.Errorf("through an old node: %+v", got)
 	}
 	for i, want := range []string{"untried; new", "new; runc has failed", "new; cannot tell whether it can start a container: connection reset"} {
