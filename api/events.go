@@ -20,9 +20,7 @@ import (
 )
 
 const (
-	defaultEvents = 100
-	maxEvents     = 1000
-	eventBatch    = 256 // events written to a stream at once
+	eventBatch = 256 // events written to a stream at once
 )
 
 func (s *Server) addEventRoutes() {

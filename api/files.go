@@ -182,7 +182,7 @@ func (s *Server) beginUpload(ctx context.Context, in *beginUploadInput) (*answer
 		return nil, err
 	}
 	f := plan.Folder{Tree: in.Name, Digest: in.Digest}
-	upload, err := c.Local().BeginAbridgedUpload(c.WhileLocalAnswers(ctx), f, in.Base, io.LimitReader(bulkBodyOf(ctx), folder.MaxManifestBytes+1))
+	upload, err := c.Local().BeginUpload(c.WhileLocalAnswers(ctx), f, in.Base, io.LimitReader(bulkBodyOf(ctx), folder.MaxManifestBytes+1))
 	if err != nil {
 		return nil, storeProblem(s.cfg.Self.Name, err)
 	}

@@ -12,7 +12,7 @@ import (
 func (n *testNode) beginAbridged(f, base *testFolder, fingerprints []byte) (Upload, error) {
 	data, err := f.manifest.EncodeAbridged(fingerprints)
 	check(f.t, err)
-	return n.client.BeginAbridgedUpload(f.t.Context(), f.id, base.id.Digest, bytes.NewReader(data))
+	return n.client.BeginUpload(f.t.Context(), f.id, base.id.Digest, bytes.NewReader(data))
 }
 
 // withSecondFile returns a copy of a folder that also has the file of newFolder(content).

@@ -19,23 +19,19 @@ type Upload struct {
 	MissingBytes int64           `cbor:"missing_bytes,omitempty"`
 }
 
-// BeginUpload begins or resumes the upload of a folder. The manifest is the result of folder.Manifest.Encode.
-func (c *Client) BeginUpload(ctx context.Context, f plan.Folder, manifest io.Reader) (Upload, error) {
-	return postForAnswer[Upload](ctx, c, folderPath(pathUploadBegin, f), manifest)
-}
-
 // Fingerprints returns the result of folder.Manifest.Fingerprints for a folder that the store has.
 func (c *Client) Fingerprints(ctx context.Context, f plan.Folder) (io.ReadCloser, error) {
 	return c.post(ctx, folderPath(pathFingerprints, f), nil)
 }
 
-// BeginAbridgedUpload is like BeginUpload, but the manifest is the result of folder.Manifest.EncodeAbridged. base is the
-// digest of the tree's folder whose Fingerprints were used. If base is empty, the manifest is not abridged.
-func (c *Client) BeginAbridgedUpload(ctx context.Context, f plan.Folder, base string, manifest io.Reader) (Upload, error) {
+// BeginUpload begins or resumes the upload of a folder. If base is empty, the manifest is the result of
+// folder.Manifest.Encode. Otherwise it is the result of EncodeAbridged, and base is the digest of the tree's folder whose
+// Fingerprints were used.
+func (c *Client) BeginUpload(ctx context.Context, f plan.Folder, base string, manifest io.Reader) (Upload, error) {
 	return postForAnswer[Upload](ctx, c, folderPath(pathUploadBegin, f)+"&base="+url.QueryEscape(base), manifest)
 }
 
-// PreviewUpload is like BeginUpload, but the store changes nothing.
+// PreviewUpload is like BeginUpload without a base, but the store changes nothing.
 func (c *Client) PreviewUpload(ctx context.Context, f plan.Folder, manifest io.Reader) (Upload, error) {
 	return postForAnswer[Upload](ctx, c, folderPath(pathUploadPreview, f), manifest)
 }

@@ -204,7 +204,7 @@ func TestWorkerNodesReadOnlyWhatThePlanAllows(t *testing.T) {
 		}
 		_, planErr := worker.SendPlan(ctx, plan.Plan{Version: plan.Version{Term: 9}})
 		_, reportErr := worker.WaitReport(ctx, plan.Report{})
-		_, beginErr := worker.BeginUpload(ctx, allowed.id, nil)
+		_, beginErr := worker.BeginUpload(ctx, allowed.id, "", nil)
 		_, previewErr := worker.PreviewUpload(ctx, allowed.id, nil)
 		for _, err := range []error{
 			planErr, reportErr, beginErr, previewErr, worker.UploadBlocks(ctx, allowed.id, nil), worker.FinishUpload(ctx, allowed.id),

@@ -403,7 +403,7 @@ func (f *testFolder) streamOf(set folder.BlockSet) []byte {
 }
 
 func (n *testNode) begin(f *testFolder) (Upload, error) {
-	return n.client.BeginUpload(f.t.Context(), f.id, bytes.NewReader(f.encoded))
+	return n.client.BeginUpload(f.t.Context(), f.id, "", bytes.NewReader(f.encoded))
 }
 
 func (n *testNode) preview(f *testFolder) (Upload, error) {

@@ -114,7 +114,7 @@ func TestRunEndsRequests(t *testing.T) {
 		defer feed.Close()
 		id, failed := newFolder(t, "shop", "a").id, make(chan error, 1)
 		go func() {
-			_, err := client.BeginUpload(t.Context(), id, body)
+			_, err := client.BeginUpload(t.Context(), id, "", body)
 			failed <- err
 		}()
 		_, _ = feed.Write([]byte("S"))
@@ -183,7 +183,7 @@ func TestAnswerWithoutStore(t *testing.T) {
 		if sent, _ := encodeMessage(p); !bytes.Equal(passedOn, sent) || err == nil || !strings.Contains(err.Error(), "not available") {
 			t.Errorf("the plan was not passed on whole (error: %v)", err)
 		}
-		_, _ = client.BeginUpload(ctx, f.id, bytes.NewReader(f.encoded))
+		_, _ = client.BeginUpload(ctx, f.id, "", bytes.NewReader(f.encoded))
 		if !bytes.Equal(passedOn, f.encoded) {
 			t.Error("the upload was not passed on")
 		}

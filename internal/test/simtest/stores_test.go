@@ -155,7 +155,7 @@ func (b build) upload(ctx context.Context, to *store.Client) error {
 	if err != nil {
 		return err
 	}
-	upload, err := to.BeginUpload(ctx, b.Folder, bytes.NewReader(encoded))
+	upload, err := to.BeginUpload(ctx, b.Folder, "", bytes.NewReader(encoded))
 	if err != nil || upload.Complete {
 		return err
 	}
