@@ -19,9 +19,7 @@ import (
 	"github.com/selfware/selfware/fsm"
 )
 
-const (
-	eventBatch = 256 // events written to a stream at once
-)
+const eventBatch = 256 // events written to a stream at once
 
 func (s *Server) addEventRoutes() {
 	addRoute(s, read, access.View, newGetOperation("events", "/v1/events", "events", "List the events after a position, or the latest events"), s.listEvents)
