@@ -31,6 +31,7 @@ var (
 	_ Leveled = tree.Exit("")
 	_ Leveled = tree.Program{}
 	_ Leveled = tree.Job{}
+	_ Leveled = tree.Port{}
 )
 
 // Needs returns the part of the command that needs the highest level; the zero Need if level 0 is

@@ -51,6 +51,10 @@ func (c *portChecker) checkDeclaredPorts(_ string, d *draft) {
 	}
 	for i, p := range d.program.Ports {
 		switch n := at.pairs[i].value; {
+		case p.At == 0 && p.Inside == 0 && d.program.HasOwnNetwork():
+			c.addError(n, "write listen: 80 for the port inside the container", "ports.%s needs at or listen", p.Name)
+		case p.At == 0 && p.Inside == 0:
+			c.addError(n, "add at: 8080; only a container with a network of its own may leave it out", "ports.%s needs at", p.Name)
 		case p.Each && child.EachNode:
 			c.addError(n, "leave it out: the address leads to the instance on the client's own node", "ports.%s: each needs instances with numbers, and those of each_node have none", p.Name)
 		case p.Proxy && p.Protocol != "":
@@ -96,12 +100,22 @@ func (c *portChecker) checkPortVariables(parent string, d *draft) {
 		}
 		if pair, is := at.get(name); is && d.program.Uses[name] != "" {
 			d.program.Uses[name] = c.resolveUse(parent, pair)
+			c.checkUseIsReachable(d, pair)
 		}
 	}
 	for _, key := range []string{"probe", "readiness", "liveness"} {
 		if check := d.nodeFor(key); check != d.node {
 			c.checkHealthTargets(key, check, d)
 		}
+	}
+}
+
+// checkUseIsReachable reports a use of a port that only containers reach, by a program that is no such container.
+func (c *portChecker) checkUseIsReachable(d *draft, p pair) {
+	use := d.program.Uses[p.key.text]
+	path, _, _ := strings.Cut(use, ":")
+	if a := tree.FindAddress(c.addressesByPath[path], use); a != nil && a.At == 0 && !d.program.HasOwnNetwork() {
+		c.addError(p.value, "add at to that port", "uses.%s: %s has no at, so only containers reach it", p.key.text, a.ID())
 	}
 }
 

@@ -14,8 +14,17 @@ import (
 // value.
 type portDraft struct {
 	tree.Port
-	at portAddress
+	at    portAddress
+	ready portReadiness
 }
+
+// portReadiness is a value of the port key ready.
+type portReadiness string
+
+const (
+	readyHealthy   portReadiness = "healthy"
+	readyListening portReadiness = "listening"
+)
 
 type portAddress struct {
 	ip     string
@@ -23,8 +32,9 @@ type portAddress struct {
 }
 
 var portTable = table[portDraft]{name: "port", doc: "A port on which a program accepts connections.", entries: []entry[portDraft]{
-	bind(entry[portDraft]{name: "at", required: true, field: "Port.At", examples: []any{6379, "127.0.1.2:5432"},
-		doc: "The address at which clients connect, on every node: a port on 127.0.0.1, or another loopback address with a port."},
+	bind(entry[portDraft]{name: "at", field: "Port.At", examples: []any{6379, "127.0.1.2:5432"},
+		doc: "The address at which clients connect, on every node: a port on 127.0.0.1, or another loopback address with a port. " +
+			"A container with a network of its own may have `listen` instead. Then other containers reach the port by name, and it takes no port of the machine."},
 		portAddressKind(), portAddress{}, func(p *portDraft) *portAddress { return &p.at }),
 	bind(entry[portDraft]{name: "each", field: "Port.Each", examples: []any{true},
 		doc: "Gives each instance an address of its own: the first instance gets the ports in `at` and `publish`, the second gets the next higher ports, and so on."},
@@ -37,7 +47,7 @@ var portTable = table[portDraft]{name: "port", doc: "A port on which a program a
 		doc: "The program counts as started even if it does not listen on this port. The ports that `expose` adds are optional."},
 		boolKind(), false, func(p *portDraft) *bool { return &p.Optional }),
 	bind(entry[portDraft]{name: "publish", field: "Port.Publish", examples: []any{80},
-		doc: "Port on which every node accepts connections from other machines. The program sees them come from 127.66.0.1, and a container from its own address."},
+		doc: "Port on which every node accepts connections from other machines. A container sees the address of the client, and any other program sees 127.66.0.1."},
 		omitZero(intKind(1, tree.MaxPort)), 0, func(p *portDraft) *int { return &p.Publish }),
 	bind(entry[portDraft]{name: "proxy", field: "Port.Proxy", examples: []any{true},
 		doc: "Begins every connection with a header of the PROXY protocol, version 2, which has the address of the client."},
@@ -48,6 +58,10 @@ var portTable = table[portDraft]{name: "port", doc: "A port on which a program a
 	bind(entry[portDraft]{name: "hold", field: "Port.Hold", examples: []any{"1m"},
 		doc: "How long a new connection waits while the program starts or moves, up to 5m. Then it is reset. The default is 15s, with the profile `wan` 45s."},
 		omitZero(durationKind(time.Millisecond, tree.MaxHold)), 0, func(p *portDraft) *time.Duration { return &p.Hold }),
+	bind(entry[portDraft]{name: "ready", field: "Port.OnceListening", examples: []any{"listening"},
+		doc: "When connections pass. With `healthy` they wait for the health checks. With `listening` they pass as soon as the program listens, until it has been " +
+			"ready for the first time. After that they wait for the health checks too, but pass when `hold` ends."},
+		enumKind(readyHealthy, readyListening), readyHealthy, func(p *portDraft) *portReadiness { return &p.ready }),
 }}
 
 // protocolTCP is the default protocol. In a spec it is stored as an empty string.
@@ -126,13 +140,17 @@ func portKind() kind[tree.Port] {
 			}
 			d.IP = d.at.ip
 			d.At = d.at.number
+			d.OnceListening = d.ready == readyListening
 			if d.Protocol == protocolTCP {
 				d.Protocol = ""
 			}
 			return d.Port, ok
 		},
 		write: func(p tree.Port) string {
-			d := portDraft{p, portAddress{p.IP, p.At}}
+			d := portDraft{p, portAddress{p.IP, p.At}, readyHealthy}
+			if p.OnceListening {
+				d.ready = readyListening
+			}
 			if p == (tree.Port{Name: p.Name, IP: p.IP, At: p.At}) {
 				return at.write(d.at)
 			}
@@ -149,7 +167,7 @@ func portsKind() kind[[]tree.Port] {
 		if !tree.ValidPortName(name) {
 			return fmt.Sprintf("%q cannot be the name of a port: use 1 to 32 letters, digits, '-' and '_'", truncateText(name))
 		}
-		if _, key := portTable.findEntry(name); key && name != "proxy" {
+		if _, key := portTable.findEntry(name); key && name != "proxy" && name != "ready" {
 			return fmt.Sprintf("%q is a key of a port, which needs a name first: write {http: {at: 8080, publish: 80}}", name)
 		}
 		return ""

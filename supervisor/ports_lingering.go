@@ -46,7 +46,9 @@ func (n *node) addressOf(p tree.Port) tree.Address {
 	switch {
 	case !isInstance:
 	case p.Each && err == nil:
-		a.At += instance - 1
+		if a.At != 0 {
+			a.At += instance - 1
+		}
 		if a.Publish != 0 {
 			a.Publish += instance - 1
 		}

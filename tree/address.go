@@ -67,12 +67,7 @@ func (c *ChildSpec) Addresses(path string) (all []Address) {
 			continue
 		}
 		for i := 0; i < c.maxInstances(0) && len(all) <= MaxAddresses; i++ {
-			a := Address{Path: path + "/" + strconv.Itoa(i+1), Port: p}
-			a.At += i
-			if a.Publish != 0 {
-				a.Publish += i
-			}
-			all = append(all, a)
+			all = append(all, Address{Path: path + "/" + strconv.Itoa(i+1), Port: p.forInstance(i + 1)})
 		}
 	}
 	return all

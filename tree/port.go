@@ -44,7 +44,7 @@ func (p Protocol) Networks() []string {
 type Port struct {
 	Name string `json:"name"`
 	// IP and At are the address at which other programs reach the port, on every node. IP is a loopback
-	// address; empty means Localhost.
+	// address; empty means Localhost. At may be 0 if Inside is set: then only containers reach the port, by name.
 	IP string `json:"ip,omitempty"`
 	At int    `json:"at"`
 	// Each gives instance i an address of its own: At+i-1, and Publish+i-1.
@@ -63,6 +63,17 @@ type Port struct {
 	Protocol Protocol `json:"protocol,omitempty"`
 	// Hold is how long a new connection waits for the program. 0 means DefaultHold.
 	Hold time.Duration `json:"hold,omitempty"`
+	// OnceListening lets connections pass without the program's health checks: at once until the child has been ready
+	// for the first time, and later when Hold ends.
+	OnceListening bool `json:"once_listening,omitempty" level:"3" key:"ready"`
+}
+
+// NeedsLevel returns the level that a port without At needs, or the zero Need for any other port.
+func (p Port) NeedsLevel() Need {
+	if p.At == 0 && p.Inside != 0 {
+		return Need{What: `a port without "at"`, Level: 3}
+	}
+	return Need{}
 }
 
 // DefaultHold returns the default of Port.Hold for a cluster with this profile.
@@ -73,8 +84,24 @@ func DefaultHold(profile string) time.Duration {
 	return 15 * time.Second
 }
 
-// HostPort returns the address at which other programs reach the port, as "ip:port".
-func (p *Port) HostPort() string { return cmp.Or(p.IP, Localhost) + ":" + strconv.Itoa(p.At) }
+// HostPort returns the address at which other programs reach the port, as "ip:port". For the port of a container that
+// has no At, it returns ":port" with the port inside.
+func (p *Port) HostPort() string {
+	if p.At == 0 && p.Inside != 0 {
+		return ":" + strconv.Itoa(p.Inside)
+	}
+	return cmp.Or(p.IP, Localhost) + ":" + strconv.Itoa(p.At)
+}
+
+// forInstance returns a port with Each as the instance with this number has it.
+func (p Port) forInstance(number int) Port {
+	for _, own := range []*int{&p.At, &p.Publish} {
+		if *own != 0 {
+			*own += number - 1
+		}
+	}
+	return p
+}
 
 // ServicePort returns the port at which containers reach the port, on the address that its child has for them.
 func (p *Port) ServicePort() int { return cmp.Or(p.Inside, p.At) }
@@ -184,7 +211,8 @@ func (p *Port) isValidFor(c *ChildSpec) bool {
 	if p.Each {
 		last -= max(0, c.maxInstances(0)-1)
 	}
-	isAddressValid := (p.IP == "" || ValidLoopback(p.IP)) && p.At > 0 && p.Publish >= 0 && max(p.At, p.Publish) <= last
+	isAtValid := p.At > 0 || p.At == 0 && p.IP == "" && p.Inside > 0
+	isAddressValid := (p.IP == "" || ValidLoopback(p.IP)) && isAtValid && p.Publish >= 0 && max(p.At, p.Publish) <= last
 	isListenValid := p.Inside == 0 && p.Listen >= 0 && p.Listen <= MaxPort
 	if c.Program.HasOwnNetwork() {
 		isListenValid = p.Listen == 0 && p.Inside > 0 && p.Inside <= MaxPort

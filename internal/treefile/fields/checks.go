@@ -182,7 +182,7 @@ func checkPorts(w scopedWorker) string {
 			setting = ".publish"
 		case port.Listen != 0:
 			setting = ".listen"
-		case port.At < 1024:
+		case port.At != 0 && port.At < 1024:
 			setting = " below 1024"
 		default:
 			continue
