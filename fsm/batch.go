@@ -27,6 +27,8 @@ func (t Type) NeedsLevel() Need {
 		return Need{What: "a job", Level: 1}
 	case TypeAccess:
 		return Need{What: "access for people and programs", Level: 1}
+	case TypeNetwork:
+		return Need{What: "a range of addresses for containers", Level: networkLevel}
 	case TypeExec:
 		return Need{What: "exec", Level: 2}
 	case TypeNotify:

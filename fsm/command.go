@@ -49,6 +49,7 @@ const (
 	TypeNotify
 	TypeExec
 	TypeVolume
+	TypeNetwork
 	typeEnd
 )
 
@@ -104,6 +105,8 @@ type Command struct {
 	Volume *VolumeChange `cbor:"61,keyasint,omitempty" json:"volumes" level:"2"`
 	// Lose, for TypeNodeLeft, names the volumes of the node, which are removed.
 	Lose []string `cbor:"62,keyasint,omitempty" json:"lose" level:"2"`
+
+	Network *NetworkChange `cbor:"70,keyasint,omitempty"`
 }
 
 // Init is the first command of a cluster.
@@ -322,6 +325,8 @@ func (c *Command) validate() error {
 		ok = c.Notify != nil
 	case TypeExec:
 		ok = c.Exec != nil
+	case TypeNetwork:
+		ok = c.Network != nil
 	case TypeVolume:
 		ok = c.Volume != nil
 	case TypeJobTick:

@@ -82,6 +82,7 @@ type state struct {
 	monitoring monitoring
 	origin     origin
 	volumes    volumeTable
+	network    ContainerNetwork
 
 	// The following fields are derived from the replicated fields.
 	placed        placedChildren
@@ -246,6 +247,8 @@ func (s *state) dispatchCommand(c *Command) Result {
 		return s.changeNotify(c.Notify, c.By)
 	case TypeExec:
 		return s.recordExec(c.Exec, c.By)
+	case TypeNetwork:
+		return s.changeNetwork(c.Network, c.By)
 	case TypeVolume:
 		return s.changeVolumes(c.Volume, c.By)
 	case TypeJobTick:

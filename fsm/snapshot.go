@@ -45,6 +45,9 @@ type snapshot struct {
 	// From level 2 on.
 	Origin  origin      `cbor:"31,keyasint,omitzero"`
 	Volumes volumeTable `cbor:"32,keyasint,omitzero"`
+
+	// From level 3 on.
+	Network ContainerNetwork `cbor:"40,keyasint,omitzero"`
 }
 
 // The CBOR keys of the fields of snapshot that are written or read separately.
@@ -75,6 +78,7 @@ func (s *state) baseSnapshot() *snapshot {
 		Wall: s.wall, Requests: s.requests, Storm: s.stormUntil,
 		LostIndex: lost.index, LostN: lost.n, Quarantine: s.quarantine,
 		Access: s.access, Keys: s.keys, Secrets: s.secrets, Monitoring: s.monitoring, Origin: s.origin, Volumes: s.volumes,
+		Network: s.network,
 	}
 	for _, id := range s.nodeIDs() {
 		snap.Nodes = append(snap.Nodes, s.nodes[id])
@@ -139,6 +143,7 @@ func (snap *snapshot) buildState(trees ...*supervisor.Tree) (state, error) {
 	s.secrets = snap.Secrets
 	s.origin = snap.Origin
 	s.volumes = snap.Volumes
+	s.network = snap.Network
 	for _, n := range snap.Nodes {
 		if n == nil {
 			return s, errors.New("cannot restore a snapshot: it holds an empty node record")
@@ -224,6 +229,7 @@ func (m *Machine) SuccessorWith(values Resealed, by string, data []byte, now, wa
 	s.keepCurrentAccess(&m.s)
 	s.keepHandledJobTimes(&m.s)
 	s.keepCurrentVolumes(&m.s)
+	s.network = m.s.network // running containers have their addresses from it
 	s.monitoring = m.s.monitoring.filteredTo(s.trees) // keep the counters: a decrease would look like many restarts
 	s.quarantine = max(s.quarantine, m.s.quarantine)
 	s.beginGeneration(max(s.generation, m.s.generation)+1, wait)

@@ -1,0 +1,71 @@
+package fsm
+
+import (
+	"slices"
+
+	"github.com/selfware/selfware/tree"
+)
+
+// This file holds what the containers' network needs from the log: addresses that no two nodes share. Everything else
+// about that network is a hint (package internal/container/netmap).
+
+// networkLevel is the first level that has a ContainerNetwork.
+const networkLevel = 3
+
+// ContainerNetwork is the range from which containers get their addresses, and its division among the nodes. A value
+// is replaced, never modified.
+type ContainerNetwork struct {
+	// Range is a prefix such as 10.208.0.0/12. It is empty until an operator or the first container has set it.
+	Range string `cbor:"1,keyasint,omitempty"`
+	// Blocks is how many blocks of addresses the range has.
+	Blocks int `cbor:"2,keyasint,omitempty"`
+	// Owners has the id of a node for each block that has been used, in the order of the blocks.
+	Owners []string `cbor:"3,keyasint,omitempty"`
+}
+
+// NetworkChange is the body of TypeNetwork. With Node, it gives that node a block, and sets the range only if there is
+// none yet. Without Node, it replaces the range, and all nodes lose their blocks.
+type NetworkChange struct {
+	Range  string `cbor:"1,keyasint,omitempty"`
+	Blocks int    `cbor:"2,keyasint,omitempty"`
+	Node   string `cbor:"3,keyasint,omitempty"`
+}
+
+// ContainerNetwork returns the range of addresses for containers. The caller must not change the result.
+func (v View) ContainerNetwork() ContainerNetwork { return v.s.network }
+
+func (s *state) changeNetwork(c *NetworkChange, by string) Result {
+	if s.level < networkLevel {
+		return Result{Err: tree.ErrStale}
+	}
+	if c.Range != s.network.Range && (c.Node == "" || s.network.Range == "") {
+		s.network = ContainerNetwork{Range: c.Range, Blocks: c.Blocks}
+		s.nodesChanged = true
+		if c.Node == "" {
+			s.appendRecord(Record{Kind: KindNode, Sentence: s.storedText(newMessage("network.range", plainText(c.Range), plainText(by)))})
+		}
+	}
+	if c.Node == "" || slices.Contains(s.network.Owners, c.Node) {
+		return Result{}
+	}
+	return s.assignBlock(c.Node)
+}
+
+// assignBlock gives a node an unused block. If there is none, it reuses the block of a node that has left.
+func (s *state) assignBlock(nodeID string) Result {
+	hasLeft := func(id string) bool { return s.nodes[id] == nil || s.nodes[id].State == NodeGone }
+	owners := slices.Clone(s.network.Owners)
+	switch free := slices.IndexFunc(owners, hasLeft); {
+	case hasLeft(nodeID):
+		return Result{Err: tree.ErrStale}
+	case len(owners) < s.network.Blocks:
+		owners = append(owners, nodeID)
+	case free >= 0:
+		owners[free] = nodeID
+	default:
+		return Result{Err: refusalError("network.full", plainText(s.network.Range))}
+	}
+	s.network.Owners = owners
+	s.nodesChanged = true
+	return Result{}
+}
