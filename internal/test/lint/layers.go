@@ -55,6 +55,7 @@ var layers = map[string][]string{
 	"internal/process/cgroupfs":       {},
 	"internal/container/oci":          {"internal/process/cgroupfs", "internal/container/layout", "internal/container/netns", "keeper/leftover", "keeper/wire"},
 	"internal/container/netns":        {"internal/container/layout"},
+	"internal/container/uplink":       {},
 	"internal/shipping/store/plan":    {"tree"},
 	"internal/shipping/volumestatus":  {"fsm", "tree"},
 	"internal/shipping/store/claim":   {},
@@ -210,6 +211,10 @@ var strangers = map[string][]string{
 	"github.com/google/go-containerregistry": {"internal/shipping/image", "internal/test/imagetest"},
 	"github.com/klauspost/compress":          {"internal/shipping/image", "internal/test/imagetest"},
 	"github.com/ulikunitz/xz":                {"internal/shipping/image"},
+
+	"github.com/google/nftables":     {"internal/container/*"},
+	"github.com/vishvananda/netlink": {"internal/container/*"},
+	"github.com/vishvananda/netns":   {"internal/container/*"},
 
 	"github.com/hashicorp/raft":              {"cluster", "cluster/*", "node", "bench", "internal/*", "jepsen-lite/offline"},
 	"github.com/hashicorp/raft-boltdb/v2":    {"cluster", "cluster/*", "bench", "internal/*"},

@@ -1,0 +1,27 @@
+// Package uplink connects a node's router, which is a network namespace, to the machine. It is the only package that
+// changes the machine's interfaces, forwarding settings and firewalls.
+//
+// Each node has a veth pair with a /30 from 198.19.0.0/17, and an nftables table that masquerades it. The table has the
+// flag "owner": it survives `nft flush ruleset`, and the kernel removes it when the last copy of its netlink socket is
+// closed. So an uplink is in use exactly as long as its table exists.
+//
+// The nodes of one network namespace share the rest, and the last node to leave undoes it:
+//
+//   - Forwarding is on for each interface, because replies may arrive on any of them. ip_forward is left alone. Every
+//     node's table drops what others send through the interfaces on which a node has turned forwarding on.
+//   - An iptables firewall gets three rules, and firewalld gets the uplinks in its zone "trusted". A table cannot
+//     accept what another table drops.
+//
+// A file in /run records these shared changes before they are made, and its lock makes the nodes take turns.
+//
+// # Faults and their outcome
+//
+// The agent is killed: the keeper holds the socket, so nothing changes, and the next agent calls [Adopt]. The keeper is
+// killed: the kernel removes the table, and the watcher, the systemd unit or the next node undoes the rest. A firewall
+// is reloaded, an interface appears, or another program changes ip_forward: [Uplink.Restore] adapts.
+//
+// # How it is tested
+//
+// Each test builds a machine, its neighbours and its routers from new network namespaces, and sends packets through
+// them. "make test-all" adds the real ufw and firewalld.
+package uplink

@@ -1,0 +1,90 @@
+//go:build linux
+
+package uplink
+
+import (
+	"encoding/binary"
+	"slices"
+
+	"github.com/google/nftables"
+	"github.com/google/nftables/expr"
+	"github.com/vishvananda/netlink"
+	"golang.org/x/sys/unix"
+)
+
+// A chain is a base chain with the policy accept.
+type chain struct {
+	name     string
+	kind     nftables.ChainType
+	hook     uint32
+	priority nftables.ChainPriority
+	rules    []rule
+}
+
+// A rule, or a part of one, is a list of expressions.
+type rule = []expr.Any
+
+// statusDNAT is the kernel's IPS_DST_NAT.
+const statusDNAT = 1 << 5
+
+// buildChains returns the content of an uplink's table. opened has the interfaces that forward only for the nodes.
+func buildChains(uplink string, opened []netlink.Link) []chain {
+	accept, drop := rule{&expr.Verdict{Kind: expr.VerdictAccept}}, rule{&expr.Verdict{Kind: expr.VerdictDrop}}
+	guard := []rule{
+		slices.Concat(matchConnection(expr.CtKeySTATE, expr.CtStateBitESTABLISHED|expr.CtStateBitRELATED), accept),
+		slices.Concat(matchName(expr.MetaKeyOIFNAME, uplink), drop),
+		slices.Concat(matchConnection(expr.CtKeySTATUS, statusDNAT), accept),
+	}
+	for _, link := range opened {
+		from := matchIndex(expr.MetaKeyIIF, link)
+		if link.Type() == "bridge" {
+			// With br_netfilter, the frames that a bridge passes between its ports come through this chain too.
+			guard = append(guard, slices.Concat(from, matchIndex(expr.MetaKeyOIF, link), matchFrameForOthers(link), accept))
+		}
+		guard = append(guard, slices.Concat(from, drop))
+	}
+	masquerade := slices.Concat(matchName(expr.MetaKeyIIFNAME, uplink), rule{&expr.Masq{}})
+	return []chain{
+		{"guard", nftables.ChainTypeFilter, unix.NF_INET_FORWARD, *nftables.ChainPriorityFilter, guard},
+		{"outgoing", nftables.ChainTypeNAT, unix.NF_INET_POST_ROUTING, *nftables.ChainPriorityNATSource, []rule{masquerade}},
+	}
+}
+
+func encodeHostOrder(n uint32) []byte { return binary.NativeEndian.AppendUint32(nil, n) }
+
+// matchConnection matches a connection that has any of these bits in its state or status.
+func matchConnection(key expr.CtKey, bits uint32) rule {
+	return rule{
+		&expr.Ct{Key: key, Register: 1},
+		&expr.Bitwise{SourceRegister: 1, DestRegister: 1, Len: 4, Mask: encodeHostOrder(bits), Xor: encodeHostOrder(0)},
+		&expr.Cmp{Op: expr.CmpOpNeq, Register: 1, Data: encodeHostOrder(0)},
+	}
+}
+
+func matchName(key expr.MetaKey, name string) rule {
+	padded := make([]byte, unix.IFNAMSIZ)
+	copy(padded, name)
+	return rule{&expr.Meta{Key: key, Register: 1}, &expr.Cmp{Op: expr.CmpOpEq, Register: 1, Data: padded}}
+}
+
+// matchIndex matches an interface by its index, which a rename does not change. It compares the index with a high bit
+// set, so that `nft list ruleset` prints a number. Otherwise nft would print the interface's name, and a saved copy of
+// the machine's whole firewall would fail to load at boot, when that interface may not exist yet.
+func matchIndex(key expr.MetaKey, link netlink.Link) rule {
+	const highBit = uint32(1 << 30)
+	return rule{
+		&expr.Meta{Key: key, Register: 1},
+		&expr.Bitwise{SourceRegister: 1, DestRegister: 1, Len: 4, Mask: encodeHostOrder(^highBit), Xor: encodeHostOrder(highBit)},
+		&expr.Cmp{Op: expr.CmpOpEq, Register: 1, Data: encodeHostOrder(uint32(link.Attrs().Index) | highBit)},
+	}
+}
+
+// matchFrameForOthers matches an Ethernet frame that is not addressed to the bridge itself.
+func matchFrameForOthers(bridge netlink.Link) rule {
+	address := make([]byte, 6)
+	copy(address, bridge.Attrs().HardwareAddr)
+	return rule{
+		&expr.Payload{DestRegister: 1, Base: expr.PayloadBaseLLHeader, Len: 6},
+		&expr.Cmp{Op: expr.CmpOpNeq, Register: 1, Data: address},
+	}
+}

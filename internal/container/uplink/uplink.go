@@ -1,0 +1,133 @@
+//go:build linux
+
+package uplink
+
+import (
+	"errors"
+	"fmt"
+	"os"
+	"slices"
+	"time"
+)
+
+// RouterInterface is the name of the router's end.
+const RouterInterface = "uplink"
+
+// How long a node waits for the other nodes of its machine, which may be waiting for firewalld.
+const (
+	lockTimeout        = time.Minute
+	restoreLockTimeout = 5 * time.Second
+)
+
+// An Uplink is the connection of one router to the machine. Its methods must not be called concurrently.
+type Uplink struct {
+	name      string // of the machine's end
+	table     *ownedTable
+	firewalls firewallCache
+}
+
+// Create connects a router's network namespace to the machine. After an error nothing is left. A firewall that cannot
+// be opened is no error here, because it may let the traffic pass anyway. Restore reports it.
+func Create(router *os.File) (*Uplink, error) {
+	u, err := createUplink(router)
+	if err != nil {
+		return nil, fmt.Errorf("cannot connect containers to the machine's network: %w", err)
+	}
+	return u, nil
+}
+
+func createUplink(router *os.File) (*Uplink, error) {
+	rec, err := lockRecord(lockTimeout)
+	if err != nil {
+		return nil, err
+	}
+	defer rec.unlock()
+	u := new(Uplink)
+	if err := u.connectRouter(router, rec); err != nil {
+		defer u.Close()
+		return nil, errors.Join(err, u.removeLocked(rec))
+	}
+	_ = u.firewalls.openAll(rec)
+	return u, nil
+}
+
+func (u *Uplink) connectRouter(router *os.File, rec *record) error {
+	tables, err := listUplinkTables()
+	if err != nil {
+		return err
+	}
+	if err := deleteUnusedLinks(tables); err != nil {
+		return err
+	}
+	slot, err := findFreeSlot(tables)
+	if err != nil {
+		return err
+	}
+	u.name = slot.interfaceName()
+	if u.table, err = newOwnedTable(u.name); err != nil {
+		return err
+	}
+	if err := createPair(slot, router); err != nil {
+		return err
+	}
+	return u.enableForwarding(rec)
+}
+
+// Adopt takes over the uplink of an earlier agent, which may have been another binary. It takes ownership of table, also
+// if it fails. It changes nothing: the first Restore replaces the earlier agent's rules.
+func Adopt(router, table *os.File) (*Uplink, error) {
+	owned, name, err := adoptOwnedTable(table)
+	if err == nil {
+		err = checkPair(name, router)
+	}
+	if err != nil {
+		table.Close()
+		return nil, fmt.Errorf("cannot take over the containers' connection to the machine's network: %w", err)
+	}
+	return &Uplink{name: name, table: owned}, nil
+}
+
+// Table returns the netlink socket that owns the nftables table. The caller stores a copy in the keeper.
+func (u *Uplink) Table() *os.File { return u.table.socket }
+
+// Restore puts back what a firewall reload has removed, and handles interfaces that are new or renamed. While nothing
+// changes, it runs no program, except on a machine with a legacy iptables firewall.
+func (u *Uplink) Restore() error {
+	rec, err := lockRecord(restoreLockTimeout)
+	if err != nil {
+		return err
+	}
+	defer rec.unlock()
+	return errors.Join(u.enableForwarding(rec), u.firewalls.openAll(rec))
+}
+
+// Close releases this process's descriptors, and changes nothing while another copy of the table's socket is open.
+func (u *Uplink) Close() {
+	if u.table != nil {
+		u.table.socket.Close()
+	}
+}
+
+// Remove undoes everything that no other node needs, and closes u. Other copies of the table's socket may still be open.
+func (u *Uplink) Remove() error {
+	defer u.Close()
+	rec, err := lockRecord(lockTimeout)
+	if err != nil {
+		return err
+	}
+	defer rec.unlock()
+	return u.removeLocked(rec)
+}
+
+func (u *Uplink) removeLocked(rec *record) error {
+	tables, err := listUplinkTables()
+	if err != nil {
+		return err
+	}
+	if u.table == nil {
+		return undoUnusedChanges(rec, tables)
+	}
+	// The table goes last, because it guards the machine until forwarding is off.
+	others := slices.DeleteFunc(tables, func(t tableName) bool { return t == u.table.name })
+	return errors.Join(undoUnusedChanges(rec, others), u.table.deleteTable())
+}
