@@ -20,15 +20,19 @@ import (
 // recordDir is not /run/selfware, which systemd removes when one node stops.
 const recordDir = "/run/selfware.uplinks"
 
-// A record lists the changes that the nodes of one network namespace share. Nodes of different versions read it.
-type record struct {
+// sharedChanges lists the changes that the nodes of one network namespace share. Nodes of different versions read it.
+type sharedChanges struct {
 	// Opened has the indexes of the interfaces on which a node has turned forwarding on.
 	Opened []int `json:"opened,omitempty"`
 	// IPForward is the value of ip_forward that a node has last seen.
 	IPForward bool `json:"ip_forward,omitempty"`
 	// Firewalls has the firewalls to which a node has added something.
 	Firewalls []firewall `json:"firewalls,omitempty"`
+}
 
+// A record is the locked file that stores the shared changes.
+type record struct {
+	sharedChanges
 	file  *os.File
 	saved []byte
 }
@@ -109,7 +113,7 @@ func readRecord(file *os.File) (*record, error) {
 	var err error
 	if rec.saved, err = io.ReadAll(file); err == nil && len(rec.saved) > 0 {
 		// A decoder ignores the end of a longer record, which remains if a node is killed in saveChanges.
-		err = json.NewDecoder(bytes.NewReader(rec.saved)).Decode(rec)
+		err = json.NewDecoder(bytes.NewReader(rec.saved)).Decode(&rec.sharedChanges)
 	}
 	if err != nil {
 		file.Close()
@@ -120,7 +124,7 @@ func readRecord(file *os.File) (*record, error) {
 
 // saveChanges writes the record in place, because the lock belongs to the file.
 func (r *record) saveChanges() error {
-	text, err := json.Marshal(r)
+	text, err := json.Marshal(r.sharedChanges)
 	if err != nil || bytes.Equal(text, r.saved) {
 		return err
 	}

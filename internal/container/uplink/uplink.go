@@ -24,30 +24,24 @@ type Uplink struct {
 	name      string // of the machine's end
 	table     *ownedTable
 	firewalls firewallCache
+	lastSeen  sharedChanges
 }
 
 // Create connects a router's network namespace to the machine. After an error nothing is left. A firewall that cannot
 // be opened is no error here, because it may let the traffic pass anyway. Restore reports it.
 func Create(router *os.File) (*Uplink, error) {
-	u, err := createUplink(router)
+	u := new(Uplink)
+	err := u.withRecord(lockTimeout, func(rec *record) error {
+		if err := u.connectRouter(router, rec); err != nil {
+			return errors.Join(err, u.removeLocked(rec))
+		}
+		_ = u.firewalls.openAll(rec)
+		return nil
+	})
 	if err != nil {
+		u.Close()
 		return nil, fmt.Errorf("cannot connect containers to the machine's network: %w", err)
 	}
-	return u, nil
-}
-
-func createUplink(router *os.File) (*Uplink, error) {
-	rec, err := lockRecord(lockTimeout)
-	if err != nil {
-		return nil, err
-	}
-	defer rec.unlock()
-	u := new(Uplink)
-	if err := u.connectRouter(router, rec); err != nil {
-		defer u.Close()
-		return nil, errors.Join(err, u.removeLocked(rec))
-	}
-	_ = u.firewalls.openAll(rec)
 	return u, nil
 }
 
@@ -93,12 +87,25 @@ func (u *Uplink) Table() *os.File { return u.table.socket }
 // Restore puts back what a firewall reload has removed, and handles interfaces that are new or renamed. While nothing
 // changes, it runs no program, except on a machine with a legacy iptables firewall.
 func (u *Uplink) Restore() error {
-	rec, err := lockRecord(restoreLockTimeout)
+	return u.withRecord(restoreLockTimeout, func(rec *record) error {
+		return errors.Join(u.enableForwarding(rec), u.firewalls.openAll(rec))
+	})
+}
+
+// withRecord calls do with the locked record. If someone has deleted the record, it starts from this node's copy.
+// Otherwise the node would stop guarding the interfaces that still forward.
+func (u *Uplink) withRecord(timeout time.Duration, do func(*record) error) error {
+	rec, err := lockRecord(timeout)
 	if err != nil {
 		return err
 	}
 	defer rec.unlock()
-	return errors.Join(u.enableForwarding(rec), u.firewalls.openAll(rec))
+	if len(rec.saved) == 0 {
+		rec.sharedChanges = u.lastSeen
+	}
+	err = do(rec)
+	u.lastSeen = rec.sharedChanges
+	return err
 }
 
 // Close releases this process's descriptors, and changes nothing while another copy of the table's socket is open.
@@ -111,12 +118,7 @@ func (u *Uplink) Close() {
 // Remove undoes everything that no other node needs, and closes u. Other copies of the table's socket may still be open.
 func (u *Uplink) Remove() error {
 	defer u.Close()
-	rec, err := lockRecord(lockTimeout)
-	if err != nil {
-		return err
-	}
-	defer rec.unlock()
-	return u.removeLocked(rec)
+	return u.withRecord(lockTimeout, u.removeLocked)
 }
 
 func (u *Uplink) removeLocked(rec *record) error {
