@@ -15,12 +15,13 @@ var unitFolders = []string{"/etc/systemd/system", "/run/systemd/system", "/usr/l
 // effectIfChanged says, for the most important settings of the shipped unit, what goes wrong without
 // them.
 var effectIfChanged = map[string]string{
-	"Type":       "systemctl start returns before the node is ready",
-	"ExecReload": "a reload does not upgrade the node in place",
-	"Restart":    "the node may stay down",
-	"KillMode":   "children may lose their grace period, or outlive the node",
-	"Delegate":   "no limits",
-	"OOMPolicy":  "one child that runs out of memory stops the whole node",
+	"Type":         "systemctl start returns before the node is ready",
+	"ExecReload":   "a reload does not upgrade the node in place",
+	"ExecStopPost": "a killed node with containers leaves forwarding on",
+	"Restart":      "the node may stay down",
+	"KillMode":     "children may lose their grace period, or outlive the node",
+	"Delegate":     "no limits",
+	"OOMPolicy":    "one child that runs out of memory stops the whole node",
 }
 
 // Unit returns the name of the shipped systemd unit that runs a node in the data dir. It returns "" if

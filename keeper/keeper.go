@@ -445,6 +445,7 @@ func (k *Keeper) killAllAndClose() {
 	k.doWork()
 	k.killWatcherAndWait()
 	k.record.KillRest()
+	k.removeNetworkLeftovers()
 	k.finishUpgrade(errors.New("the node has stopped"))
 	k.groups.close()
 	k.record.Close()

@@ -2,13 +2,16 @@ package keeper
 
 import (
 	"log/slog"
+	"maps"
 	"os"
+	"slices"
 	"strconv"
 	"syscall"
 	"time"
 
 	"golang.org/x/sys/unix"
 
+	"github.com/selfware/selfware/internal/container/uplink"
 	"github.com/selfware/selfware/internal/process/leaseguard"
 	"github.com/selfware/selfware/internal/wait"
 	"github.com/selfware/selfware/journal"
@@ -20,7 +23,7 @@ import (
 // that children have started, nor a program that has changed its user. The watcher kills those. The keeper
 // starts it before anything else: package watcher waits for the keeper to exit, and then MaybeAnswer
 // calls killLeftoversIfWatcher. While it waits, the watcher also kills exclusive children for which the keeper is late
-// (leases.go).
+// (leases.go). Afterwards it undoes the node's changes to the machine's network.
 
 // watcherPause is the minimum time between the starts of two watchers.
 const watcherPause = time.Second
@@ -131,6 +134,28 @@ func killLeftoversIfWatcher(args []string) {
 	}
 	session, _ := strconv.Atoi(args[5])
 	h := leftover.Head{Cgroup: args[2], Token: args[4], Session: session}
-	h.KillAll(args[3], slog.New(journal.NewHandler(slog.LevelInfo)).With("part", "keeper"))
+	log := slog.New(journal.NewHandler(slog.LevelInfo)).With("part", "keeper")
+	h.KillAll(args[3], log)
+	logNetworkCleanup(log, uplink.RemoveLeftoversAfterKill())
 	os.Exit(0)
+}
+
+// removeNetworkLeftovers undoes the node's changes to the machine's network if the last agent has not, for example
+// because it was killed while the node stopped.
+func (k *Keeper) removeNetworkLeftovers() {
+	k.procs.lock()
+	stored := slices.Collect(maps.Values(k.procs.stored))
+	clear(k.procs.stored)
+	k.procs.mu.Unlock()
+	k.procs.files.dropFiles(stored...) // an uplink is in use as long as its socket is open
+	k.procs.files.closeDropped()
+	k.reaping.Lock() // or reapAll would take the exit status of iptables
+	defer k.reaping.Unlock()
+	logNetworkCleanup(k.log, uplink.RemoveLeftovers())
+}
+
+func logNetworkCleanup(log *slog.Logger, err error) {
+	if err != nil {
+		log.Warn("cannot clean up the machine's network; the next start of a node tries again", "err", err)
+	}
 }

@@ -4,12 +4,14 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"strings"
 	"time"
 
 	"golang.org/x/sys/unix"
 
 	"github.com/selfware/selfware/doctor"
 	"github.com/selfware/selfware/internal/container/oci"
+	"github.com/selfware/selfware/internal/container/uplink"
 	"github.com/selfware/selfware/internal/operator/imagecheck"
 	"github.com/selfware/selfware/internal/shipping/store/plan"
 	"github.com/selfware/selfware/runner"
@@ -26,8 +28,25 @@ func (n *Node) examineImageSupport(r *doctor.Report) {
 	}
 	asked := n.imagesCheckedAt.Load()
 	lack := n.runner.Check(runner.Spec{Container: new(oci.Container)})
-	r.Findings = append(r.Findings, imageSupportFinding(lack, asked != nil && time.Since(*asked) < imageCheckMaxAge))
+	clusterHasImages := asked != nil && time.Since(*asked) < imageCheckMaxAge
+	r.Findings = append(r.Findings, imageSupportFinding(lack, clusterHasImages))
 	r.CanTryContainer = lack == nil
+	if lack == nil {
+		closed, _ := uplink.FindClosedChains() // without nftables, the trial container fails and says why
+		for _, chain := range closed {
+			r.Findings = append(r.Findings, closedChainFinding(chain, clusterHasImages))
+		}
+	}
+}
+
+// closedChainFinding returns a warning about a firewall's chain if the cluster has images, and otherwise only a note.
+func closedChainFinding(chain uplink.ClosedChain, clusterHasImages bool) doctor.Finding {
+	level := doctor.Note
+	if clusterHasImages {
+		level = doctor.Watch
+	}
+	return doctor.Found(level, "firewall", "the nftables chain %q drops the traffic of containers", chain.Name).
+		Mend("add this at the top of the chain, usually in /etc/nftables.conf, and reload the firewall: %s", strings.Join(chain.Lines, "; "))
 }
 
 // tryContainer returns a report with only the finding about images, for which it starts a container if the node has what

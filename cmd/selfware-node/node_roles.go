@@ -12,6 +12,7 @@ import (
 
 	"github.com/urfave/cli/v2"
 
+	"github.com/selfware/selfware/internal/container/uplink"
 	"github.com/selfware/selfware/internal/shipping/store/host"
 	"github.com/selfware/selfware/journal"
 	"github.com/selfware/selfware/keeper"
@@ -36,6 +37,7 @@ func maybeRunHelperProcess() {
 	keeper.MaybeAnswer()
 	system.MaybeRelay()
 	host.MaybeRunStore()
+	uplink.MaybeCleanUp()
 }
 
 // maybeResumeKeeper runs the keeper if an upgrade has executed this binary in place of the previous keeper.

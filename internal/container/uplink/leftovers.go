@@ -38,10 +38,26 @@ func RemoveLeftovers() error {
 	return nil
 }
 
-// RemoveLeftoversAfterKill is RemoveLeftovers for the moment after a keeper was killed. Its table exists until the agent
-// has exited too, so this function keeps trying for a few seconds while any uplink is in use.
+// CleanupWord is the only argument of a process that calls RemoveLeftovers and exits. The systemd units run it after a
+// node has stopped, because systemd kills the watcher as soon as the keeper has died.
+const CleanupWord = "__selfware_network_cleanup"
+
+// MaybeCleanUp does not return if this process was started with CleanupWord.
+func MaybeCleanUp() {
+	if len(os.Args) != 2 || os.Args[1] != CleanupWord {
+		return
+	}
+	if err := RemoveLeftovers(); err != nil {
+		fmt.Fprintln(os.Stderr, "selfware-node:", err)
+		os.Exit(1)
+	}
+	os.Exit(0)
+}
+
+// RemoveLeftoversAfterKill is RemoveLeftovers for the moment after a keeper was killed. Its table exists until the kernel
+// has killed the agent too, so this function keeps trying for two seconds while any uplink is in use.
 func RemoveLeftoversAfterKill() error {
-	for deadline := time.Now().Add(3 * time.Second); ; time.Sleep(50 * time.Millisecond) {
+	for deadline := time.Now().Add(2 * time.Second); ; time.Sleep(50 * time.Millisecond) {
 		if err := RemoveLeftovers(); err != nil || !recordExists() || time.Now().After(deadline) {
 			return err
 		}

@@ -13,7 +13,7 @@ var below = []string{
 	"cluster", "cluster/decide", "cluster/raftstore", "cluster/raftnet", "cluster/mux",
 	"relay", "relay/control", "relay/sockets", "relay/system", "usage", "metrics", "notify", "internal/operator/childreport", "internal/process/execstream",
 	"internal/process/waitlist", "internal/shipping/leader", "internal/shipping/store", "internal/shipping/store/host", "internal/shipping/store/plan", "internal/process/cgroupfs", "internal/container/oci", "internal/container/netns",
-	"internal/operator/diskreport", "internal/operator/diskusage", "internal/operator/imagecheck",
+	"internal/operator/diskreport", "internal/operator/diskusage", "internal/operator/imagecheck", "internal/container/uplink",
 }
 
 // helpers are the small packages at the bottom, which every package may import.
@@ -91,7 +91,7 @@ var layers = map[string][]string{
 	"keeper/wire":                {"tree/rtsignal"},
 	"keeper/leftover":            {"internal/process/cgroupfs"},
 	"keeper/watcher":             {"internal/process/leaseguard", "internal/process/memlock"},
-	"keeper":                     {"journal", "keeper/wire", "keeper/leftover", "keeper/watcher", "internal/process/leaseguard", "internal/process/memlock"},
+	"keeper":                     {"internal/container/uplink", "journal", "keeper/wire", "keeper/leftover", "keeper/watcher", "internal/process/leaseguard", "internal/process/memlock"},
 	"runner":                     {"internal/process/cgroupfs", "internal/process/leaseguard", "internal/process/waitlist", "internal/process/exechelper", "internal/container/layout", "internal/container/oci", "internal/container/netns", "internal/treefile/composeenv", "internal/shipping/store/claim", "internal/process/execstream", "internal/treefile/expand", "internal/process/pty", "metrics", "keeper/wire", "keeper/leftover", "runner/logs", "supervisor/health", "relay/sockets", "internal/network/proxyproto"},
 	"runner/logs":                {"metrics"},
 	"gossip":                     {"journal", "link/lineage"},
@@ -129,7 +129,7 @@ var layers = map[string][]string{
 	"bench":                      append([]string{"node", "api/client", "api/web", "internal/process/pty", "internal/shipping/folder", "internal/container/layout"}, below...),
 	"cmd/selfware-node": {
 		"internal/operator/imagecheck", "api/apitype", "internal/operator/downtime", "internal/operator/tty", "internal/operator/unseal", "internal/shipping/backup", "internal/shipping/fileapi", "internal/shipping/upload", "notify", "view", "access", "keys", "journal", "node", "api", "api/client", "api/web", "spec", "tree", "tree/rtsignal", "runner", "keeper", "keeper/watcher", "relay/system", "bench", "simulate",
-		"internal/shipping/store/host", "doctor", "cmd/selfware-node/bundle", "internal/operator/action", "internal/operator/execclient", "internal/process/execstream", "internal/treefile/expand",
+		"internal/container/uplink", "internal/shipping/store/host", "doctor", "cmd/selfware-node/bundle", "internal/operator/action", "internal/operator/execclient", "internal/process/execstream", "internal/treefile/expand",
 		"cmd/selfware-node/progress", "cmd/selfware-node/top",
 		"cmd/selfware-node/dev", "cmd/selfware-node/importer", "cmd/selfware-node/knock", "cmd/selfware-node/recovery", "cmd/selfware-node/replay", "cmd/selfware-node/show",
 	},
