@@ -11,7 +11,7 @@ set -euo pipefail
 
 # Each entry is FILE:PACKAGE, where FILE is a command or the pattern of a path.
 for_test=(
-	docker:docker.io docker-compose:docker-compose curl:curl jq:jq iptables:iptables ip:iproute2 ps:procps
+	docker:docker.io docker-compose:docker-compose curl:curl jq:jq iptables:iptables nft:nftables ip:iproute2 ps:procps
 	redis-server:redis-server erlc:erlang-base '/usr/lib/erlang/lib/stdlib-*/src/supervisor.erl:erlang-src'
 	runc:runc pasta:passt /usr/share/doc/busybox-static/copyright:busybox-static
 )
@@ -26,7 +26,7 @@ suite=${1-all}
 uses_docker=false
 case $suite in
 test) needed=("${for_test[@]}") uses_docker=true ;;
-all) needed=("${for_all[@]}") uses_docker=true ;;
+all) needed=("${for_all[@]}" ufw:ufw firewalld:firewalld) uses_docker=true ;;
 packages) needed=("${for_all[@]}" git:git lintian:lintian rpmbuild:rpm mandoc:mandoc) uses_docker=true ;;
 ports) needed=("${for_all[@]}" pg_ctlcluster:postgresql haproxy:haproxy caddy:caddy keepalived:keepalived etcd:etcd-server etcdctl:etcd-client) ;;
 daemons)
@@ -81,6 +81,8 @@ install() {
 	apt-get update -q >&2 || say "apt-get update failed; trying with the lists there are"
 	# A fresh machine may be busy with its own updates.
 	apt-get install -o DPkg::Lock::Timeout=300 -q -y --no-install-recommends "$@" >&2 || fail "cannot install $*: see above"
+	# It would close the machine's ports at the next boot. The tests start it in a network namespace.
+	if [[ " $* " = *" firewalld "* ]]; then systemctl disable firewalld >&2 || true; fi
 }
 
 docker_answers() { timeout 10 docker info >/dev/null 2>&1; }
