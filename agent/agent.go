@@ -398,7 +398,7 @@ func (a *Agent) performAction(e *entry, act action) {
 
 // startLife starts a life for the first time.
 func (a *Agent) startLife(e *entry, ref tree.Ref) {
-	if a.mustWaitForPorts(e.findOrder(ref.Epoch)) {
+	if a.mustWaitForPorts(ref.Path, e.findOrder(ref.Epoch)) {
 		return
 	}
 	a.launchProcess(e, a.table.getOrAddLife(e, ref.Epoch), ref, e.findOrder(ref.Epoch))

@@ -6,6 +6,7 @@ import (
 	"path/filepath"
 	"slices"
 
+	"github.com/selfware/selfware/internal/container/netmap"
 	"github.com/selfware/selfware/internal/container/netns"
 	"github.com/selfware/selfware/internal/container/oci"
 	"github.com/selfware/selfware/internal/shipping/store/claim"
@@ -26,7 +27,7 @@ func containerOf(p *tree.Program, f *claim.Folders) *oci.Container {
 	if p.Container == nil {
 		return nil
 	}
-	c := &oci.Container{Scratch: p.Container.Scratch, HostNetwork: p.Container.HostNetwork}
+	c := &oci.Container{Scratch: p.Container.Scratch, HostNetwork: p.Container.HostNetwork, Aliases: p.Container.Hosts}
 	if e := p.Container.Entrypoint; e != nil {
 		c.Entrypoint, c.SetsEntrypoint = e.List, true
 	}
@@ -58,9 +59,9 @@ func (a *Agent) currentServices() netns.Services {
 // hostsOf returns the host name and the /etc/hosts of the container of an order.
 func hostsOf(path string, o *order, services netns.Services) (hostname, hosts string) {
 	const maxHostnameLen = 64
-	hostname = netns.HostName(path, o.instance != "")
+	hostname = netmap.HostName(path, o.instance != "")
 	hostname = hostname[:min(len(hostname), maxHostnameLen)]
-	own := netns.Address
+	own := netmap.Self
 	if o.program.Container.HostNetwork {
 		own = netip.MustParseAddr(tree.Localhost)
 	}

@@ -91,3 +91,5 @@ func TestRunningContainersGetNewNames(t *testing.T) {
 		t.Errorf("no name has changed, but the hosts were written again: %v", hosts)
 	}
 }
+
+func (fixedServices) PrepareContainer(string, *tree.Container) bool { return true }

@@ -51,8 +51,11 @@ func (noPorts) Open(tree.Ref, *tree.Program, fence.Token) (tree.Variables, []soc
 
 // mustWaitForPorts reports whether an order cannot start yet because of its ports. The order is planned
 // again when that may have changed.
-func (a *Agent) mustWaitForPorts(o *order) bool {
+func (a *Agent) mustWaitForPorts(path string, o *order) bool {
 	waits := o.program != nil && !a.cfg.Ports.MayStart(o.program)
+	if o.program != nil && o.program.Container != nil && a.opt.serviceLister != nil {
+		waits = !a.opt.serviceLister.PrepareContainer(path, o.program.Container) || waits
+	}
 	a.portsAwaited = a.portsAwaited || waits
 	return waits
 }

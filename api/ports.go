@@ -14,6 +14,7 @@ import (
 
 	"github.com/selfware/selfware/access"
 	"github.com/selfware/selfware/fsm"
+	"github.com/selfware/selfware/internal/container/netmap"
 	"github.com/selfware/selfware/internal/textutil"
 	"github.com/selfware/selfware/link"
 	"github.com/selfware/selfware/relay"
@@ -46,7 +47,7 @@ func (s *Server) addPortRoutes() {
 }
 
 func portAddress(a *tree.Address) PortAddress {
-	return PortAddress{Name: a.Name, Address: a.HostPort(), Publish: a.Publish, Protocol: cmp.Or(string(a.Protocol), "tcp")}
+	return PortAddress{Name: a.Name, Address: netmap.ClientAddress(a), Publish: a.Publish, Protocol: cmp.Or(string(a.Protocol), "tcp")}
 }
 
 func (s *Server) getPorts(ctx context.Context, in *Asked) (*answer[[]Port], error) {
@@ -212,7 +213,7 @@ func (p *stateReader) prometheusTargets(a *tree.Address, backends []tree.Backend
 		return Target{[]string{addr}, map[string]string{"instance": path + ":" + a.Name, meta + "tree": tree.TreeName(path), meta + "path": path, meta + "port": a.Name}}
 	}
 	if !a.EachNode || a.Publish == 0 {
-		return []Target{target(a.HostPort(), a.Path)}
+		return []Target{target(netmap.ClientAddress(a), a.Path)}
 	}
 	for _, b := range backends {
 		if n, err := p.v.Node(b.Node); err == nil {
@@ -278,11 +279,11 @@ func movedAddressNotes(v fsm.View, name string, next []tree.Address) (notes []st
 	}
 	now := make(map[string]string, len(next))
 	for i := range next {
-		now[next[i].ID()] = next[i].HostPort()
+		now[next[i].ID()] = netmap.ClientAddress(&next[i])
 	}
 	for _, a := range t.Addresses() {
-		if to := now[a.ID()]; to != "" && to != a.HostPort() {
-			notes = append(notes, fmt.Sprintf("%s moves from %s to %s: restart the programs that use it", a.ID(), a.HostPort(), to))
+		if to := now[a.ID()]; to != "" && to != netmap.ClientAddress(&a) {
+			notes = append(notes, fmt.Sprintf("%s moves from %s to %s: restart the programs that use it", a.ID(), netmap.ClientAddress(&a), to))
 		}
 	}
 	return notes

@@ -141,15 +141,20 @@ func (s *Server) dialPort(ctx context.Context, portName string) (*net.TCPConn, e
 		return nil, err
 	}
 	var conn net.Conn
-	switch usage, failed := s.cfg.Relay.Ask(ctx, relay.Request{Usage: true}); {
+	request := relay.Request{Usage: true}
+	if a.At == 0 {
+		request = relay.Request{Open: a.ID()}
+	}
+	usage, failed := s.cfg.Relay.Ask(ctx, request)
+	switch listens := usage[a.ID()].Listens; {
 	case !a.Wanted:
 		err = errors.New("it is not supposed to be running; see `" + cmdline.Format("why", a.Path) + "`")
 	case failed != nil:
 		err = failed
-	case usage[a.ID()].Listens != a.HostPort(): // whoever listens there instead would mistake the caller for the user of this node
+	case listens == "" || a.At != 0 && listens != a.HostPort(): // whoever listens there instead would mistake the caller for the user of this node
 		err = errors.New("node " + s.cfg.Self.Name + " does not listen for it; see `selfware-node ports`")
 	default:
-		conn, err = new(net.Dialer).DialContext(ctx, "tcp", a.HostPort())
+		conn, err = new(net.Dialer).DialContext(ctx, "tcp", listens)
 	}
 	if err != nil {
 		return nil, newProblem(http.StatusBadGateway, CodeUnreachable, "cannot connect to "+a.ID()+": "+err.Error())

@@ -14,7 +14,6 @@ import (
 	"strings"
 
 	"github.com/selfware/selfware/internal/container/layout"
-	"github.com/selfware/selfware/internal/container/netns"
 	"github.com/selfware/selfware/internal/container/oci"
 )
 
@@ -22,9 +21,7 @@ import (
 
 // withImages is withStores for a row that runs images. It skips the row on a machine that cannot run them.
 func (l *lab) withImages(ctx context.Context, measure func(*realCluster) error) error {
-	_, noRuntime := oci.FindRuntime()
-	_, noPasta := netns.FindPasta()
-	if err := errors.Join(noRuntime, noPasta); err != nil {
+	if _, err := oci.FindRuntime(); err != nil {
 		l.logProgress("this machine cannot run images, so the row is skipped: %v", err)
 		return nil
 	}

@@ -43,6 +43,7 @@ type contact struct {
 	sum        link.Sum  // the last hash that its replica reported; see nextChecksum
 	replica    link.Replica
 	ports      portSubscription
+	network    networkSubscription
 	reserved   reservationCheck
 	// level and hold come from the node's hello. levelSince is when it first reported that level.
 	level, hold int

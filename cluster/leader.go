@@ -65,6 +65,7 @@ type leader struct {
 	voters   voterChanges
 	keys     keyDistribution
 	ports    portTable
+	network  networkTable
 	gone     goneList
 }
 
@@ -242,6 +243,7 @@ func (l *leader) run() {
 			l.onTick()
 		}
 		l.drainQueues()
+		l.sendNetworkNews()
 		l.verifyForRenewals()
 		if l.queue.inFlight == nil {
 			l.proposeNext()
@@ -298,6 +300,7 @@ func (l *leader) onTick() {
 	l.pings++
 	l.provideKeysIfChanged()
 	l.announceServers()
+	l.network.isStale = l.network.isStale || l.network.awaitsLevel
 	for _, c := range l.contacts {
 		if c.session != nil {
 			l.checkReservations(c)

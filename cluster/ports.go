@@ -8,21 +8,23 @@ import (
 
 	"github.com/selfware/selfware/fsm"
 	"github.com/selfware/selfware/link"
+	"github.com/selfware/selfware/supervisor"
 	"github.com/selfware/selfware/tree"
 )
 
 // This file sends nodes the addresses of the cluster's ports, and the backends of each address that a
 // node follows. All of it is computed from the state, and none of it goes into the log. Nothing is sent
-// if no tree has a port.
+// if no tree has a port or an image.
 
 // portTable is what the leader last sent about ports. Values that have been sent are replaced, never
 // modified.
 type portTable struct {
-	byTree    map[string][]link.Address // nil until it is first computed from the state
-	addresses link.Addresses
-	routes    map[string][]link.Backend // by the ID of the address
-	absent    link.Absent
-	gates     map[string]string // by node id
+	byTree     map[string][]link.Address // nil until it is first computed from the state
+	containers map[string][]string       // by tree: the paths of the children with images
+	addresses  link.Addresses
+	routes     map[string][]link.Backend // by the ID of the address
+	absent     link.Absent
+	gates      map[string]string // by node id
 }
 
 // portSubscription is what a node has reported about ports in its session.
@@ -38,6 +40,7 @@ func (l *leader) sendPorts(v fsm.View, paths []string, nodesChanged bool) {
 	p := &l.ports
 	if p.byTree == nil {
 		p.byTree, p.routes = make(map[string][]link.Address), make(map[string][]link.Backend)
+		p.containers = make(map[string][]string)
 		paths = v.TreeNames()
 	} else if nodesChanged {
 		paths = slices.Concat(paths, slices.Sorted(maps.Keys(p.byTree)))
@@ -50,6 +53,7 @@ func (l *leader) sendPorts(v fsm.View, paths []string, nodesChanged bool) {
 			listed = p.updateTree(v, name, &update) || listed
 		}
 	}
+	l.network.isStale = l.network.isStale || nodesChanged
 	if listed {
 		p.rebuildAddresses()
 		update.Addresses = new(p.addresses)
@@ -69,11 +73,14 @@ func (l *leader) sendPorts(v fsm.View, paths []string, nodesChanged bool) {
 // changed.
 func (p *portTable) updateTree(v fsm.View, name string, update *link.PortsDown) bool {
 	var list []link.Address
+	var containers []string
 	if t := v.Tree(name); t != nil {
+		containers = listContainers(t.Spec())
 		current, unhealthy := t.Addresses(), isUnhealthyWhenDrained(t.Spec())
 		for i, a := range slices.Concat(current, t.LingeringAddresses()) {
 			backends, wanted := t.Backends(a.Path)
 			list = append(list, link.Address{Address: a, Wanted: wanted, Lingering: i >= len(current), UnhealthyWhenDrained: unhealthy && a.Publish != 0})
+			list[i].WasReady = a.OnceListening && (p.wasReady(&a) || hasReadyBackend(t, backends))
 			if a.EachNode {
 				continue
 			}
@@ -84,14 +91,38 @@ func (p *portTable) updateTree(v fsm.View, name string, update *link.PortsDown) 
 			}
 		}
 	}
-	if slices.Equal(list, p.byTree[name]) {
+	if slices.Equal(list, p.byTree[name]) && slices.Equal(containers, p.containers[name]) {
 		return false
 	}
-	p.byTree[name] = list
-	if list == nil {
+	p.byTree[name], p.containers[name] = list, containers
+	if list == nil && containers == nil {
 		delete(p.byTree, name)
+		delete(p.containers, name)
 	}
 	return true
+}
+
+// listContainers returns the paths of a tree's children that have an image, without their instances.
+func listContainers(s tree.Spec) (paths []string) {
+	s.EachProgram(func(path string, p *tree.Program) {
+		if p.Container != nil {
+			paths = append(paths, path)
+		}
+	})
+	return paths
+}
+
+// wasReady reports whether this leader has seen a ready instance of the child behind an address. A new leader sees the
+// instances of a lost leader as ready until it declares that node lost.
+func (p *portTable) wasReady(a *tree.Address) bool {
+	return slices.ContainsFunc(p.byTree[tree.TreeName(a.Path)], func(known link.Address) bool { return known.WasReady && known.Path == a.Path })
+}
+
+func hasReadyBackend(t *supervisor.Tree, backends []tree.Backend) bool {
+	return slices.ContainsFunc(backends, func(b tree.Backend) bool {
+		child, _ := t.Child(b.Path)
+		return child.Phase == tree.PhaseRunning && child.NotReady == ""
+	})
 }
 
 // isUnhealthyWhenDrained reports whether the health route of a tree's published ports fails on a drained
@@ -128,9 +159,11 @@ func (p *portTable) rebuildAddresses() {
 			ids[a.ID()] = !a.EachNode
 			fmt.Fprintln(sum, a)
 		}
+		p.addresses.Containers = append(p.addresses.Containers, p.containers[name]...)
+		fmt.Fprintln(sum, p.containers[name])
 	}
 	p.addresses.List = append(p.addresses.List, lingering...)
-	if len(ids) > 0 {
+	if len(p.byTree) > 0 {
 		p.addresses.Sum = fmt.Sprintf("%x", sum.Sum(nil)[:16])
 	}
 	maps.DeleteFunc(p.routes, func(id string, _ []link.Backend) bool { return !ids[id] })
@@ -165,11 +198,15 @@ func (c *contact) sendPortUpdate(update link.PortsDown) {
 	if own.Addresses == nil && own.Absent == nil && len(own.Routes) == 0 {
 		return
 	}
+	c.queuePorts(own)
+}
+
+func (c *contact) queuePorts(update link.PortsDown) {
 	c.session.updateOutbox(func(o *outbox) {
 		if o.ports == nil {
 			o.ports = new(link.PortsDown)
 		}
-		o.ports.Merge(own)
+		o.ports.Merge(update)
 	})
 }
 
@@ -178,6 +215,7 @@ func (c *contact) sendPortUpdate(update link.PortsDown) {
 func (l *leader) sendInitialPorts(v fsm.View, c *contact) {
 	p := &l.ports
 	l.sendPorts(v, nil, false)
+	l.network.isStale = true
 	update := link.PortsDown{Routes: p.routes}
 	if c.ports.sum != p.addresses.Sum {
 		update.Addresses = new(p.addresses)
@@ -193,6 +231,7 @@ func (l *leader) onPortsReport(id string, c *contact, up *link.PortsUp) {
 	if up == nil || up.Seq < c.ports.seq {
 		return
 	}
+	l.onNetworkReport(id, c, up.Network)
 	p, was := &l.ports, c.ports.follow
 	c.ports = portSubscription{seq: up.Seq, sum: up.Sum, follow: make(map[string]bool)}
 	update := link.PortsDown{Routes: make(map[string][]link.Backend)}

@@ -1,6 +1,9 @@
 package link
 
-import "github.com/selfware/selfware/tree"
+import (
+	"github.com/selfware/selfware/internal/container/netmap"
+	"github.com/selfware/selfware/tree"
+)
 
 // Address is an address of the cluster. Wanted is false if nothing is meant to run behind it.
 type Address struct {
@@ -10,6 +13,8 @@ type Address struct {
 	Lingering bool `cbor:"lingering,omitempty"`
 	// UnhealthyWhenDrained is true if the health route must fail on the nodes in Absent.Draining.
 	UnhealthyWhenDrained bool `cbor:"unhealthy_when_drained,omitempty"`
+	// WasReady is true if a port with OnceListening has had a ready instance.
+	WasReady bool `cbor:"was_ready,omitempty"`
 }
 
 // Addresses lists all addresses of a cluster. Equal lists have the same Sum. The Sum of an empty list is
@@ -17,6 +22,8 @@ type Address struct {
 type Addresses struct {
 	Sum  string    `cbor:"sum,omitempty"`
 	List []Address `cbor:"list,omitempty"`
+	// Containers has the paths of the children with images, which need a service address even without ports.
+	Containers []string `cbor:"containers,omitempty"`
 }
 
 // Backend is a run behind an address. Gate is the host:port of the relay on its node, or empty if that
@@ -41,6 +48,8 @@ type PortsDown struct {
 	// Routes has the backends of the addresses that the node follows, by address ID.
 	Routes map[string][]Backend `cbor:"routes,omitempty"`
 	Absent *Absent              `cbor:"absent,omitempty"`
+	// Network is for nodes with containers.
+	Network netmap.News `cbor:"network,omitzero"`
 }
 
 // Merge merges a later message into d.
@@ -51,6 +60,7 @@ func (d *PortsDown) Merge(later PortsDown) {
 	if later.Absent != nil {
 		d.Absent = later.Absent
 	}
+	d.Network.Merge(later.Network)
 	for id, route := range later.Routes {
 		if d.Routes == nil {
 			d.Routes = make(map[string][]Backend)
@@ -69,4 +79,6 @@ type PortsUp struct {
 	Gate string `cbor:"gate,omitempty"`
 	// Follow lists the IDs of the addresses whose routes the node wants.
 	Follow []string `cbor:"follow,omitempty"`
+	// Network is nil if the node cannot run containers, or has nothing new to say about them.
+	Network *netmap.Report `cbor:"network,omitempty"`
 }

@@ -2,6 +2,7 @@ package link
 
 import (
 	"fmt"
+	"net/netip"
 	"reflect"
 	"testing"
 )
@@ -39,6 +40,13 @@ func (f *filler) fill(v reflect.Value) {
 		v.Set(reflect.MakeMap(v.Type()))
 		v.SetMapIndex(key, value)
 	case reflect.Struct:
+		prefix := netip.PrefixFrom(netip.AddrFrom4([4]byte{10, byte(f.n)}), 16)
+		for _, opaque := range []reflect.Value{reflect.ValueOf(prefix), reflect.ValueOf(prefix.Addr())} {
+			if v.Type() == opaque.Type() {
+				v.Set(opaque)
+				return
+			}
+		}
 		for i := range v.NumField() {
 			if !v.Type().Field(i).IsExported() {
 				f.t.Fatalf("%v.%s would not be sent", v.Type(), v.Type().Field(i).Name)

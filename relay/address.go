@@ -28,6 +28,8 @@ type address struct {
 	changed    signal // fires when the instances behind the address may have changed
 	queue      queue
 	refused    refusal
+	// passesUnready is true if the hold of a port with OnceListening has ended, and its instances are still not ready.
+	passesUnready bool
 }
 
 // newQuestion returns a question for the port behind a. The caller holds relay.mu.
@@ -118,6 +120,7 @@ func (r *relay) setRoute(id string, route []link.Backend) {
 		}
 	}
 	if a := r.addresses[id]; a != nil {
+		a.passesUnready = false
 		a.changed.fire()
 	}
 }

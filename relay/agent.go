@@ -24,6 +24,8 @@ func (r *relay) serveAgent(conn net.Conn) {
 	case err != nil:
 	case q.Check != "":
 		_ = s.Write(map[string]Usage{q.Check: {Serves: r.hasReadyProgram(q.Check)}})
+	case q.Open != "":
+		_ = s.Write(map[string]Usage{q.Open: {Listens: r.listenForOneClient(q.Open)}})
 	case q.Usage:
 		_ = s.Write(r.usageByAddress())
 	default:
@@ -53,7 +55,8 @@ func (r *relay) applyUpdate(u *Update) error {
 	r.setLease(u.Lease)
 	r.known.Merge(u.Ports)
 	r.services = cmp.Or(u.Services, r.services)
-	if r.known.Addresses != nil && (u.Ports.Addresses != nil || u.Services != nil) {
+	needsOtherSockets := r.setContainerView(u.Network)
+	if r.known.Addresses != nil && (u.Ports.Addresses != nil || u.Services != nil || needsOtherSockets) {
 		r.setAddresses(r.known.Addresses.List)
 	}
 	if u.Ports.Absent != nil {
@@ -107,6 +110,9 @@ func (r *relay) sendHeartbeats(ctx context.Context, s *link.Stream, changed <-ch
 // changed. The caller holds mu.
 func (r *relay) buildReport() Report {
 	out := Report{Gate: r.gate.port, Lease: time.Duration(r.lease.Load()), Retired: r.retired, ServesContainers: r.services != nil}
+	if view := r.containers.view; view != nil {
+		out.Network = view.AsServed()
+	}
 	if r.known.Addresses != nil {
 		out.Sum = r.known.Addresses.Sum
 	}

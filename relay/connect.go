@@ -42,8 +42,8 @@ func (r *relay) serveClient(at *frontend, client endpoint, from, to net.Addr, tr
 	}
 	a := at.address
 	q := a.newQuestion(at.network)
-	q.Published, q.Direct = at.published, a.Each && !at.published
-	q.From, q.To = tcpAddrPortOf(from), tcpAddrPortOf(to)
+	q.Published, q.Direct = at.published, a.Each && !at.published || a.OnceListening && !a.WasReady
+	q.From, q.To = addrPortOf(from), addrPortOf(to)
 	ctx, cancel := context.WithTimeout(a.ctx, cmp.Or(a.Hold, r.node.Hold))
 	attempt := r.tryBackends
 	if a.refused.network == q.Network && time.Now().Before(a.refused.until) {
@@ -52,15 +52,35 @@ func (r *relay) serveClient(at *frontend, client endpoint, from, to net.Addr, tr
 	} else if a.held > 0 {
 		attempt = r.tryBackendsInTurn // new clients must not overtake those that have waited
 	}
+	mayPassUnready, passesUnready, wanted := a.OnceListening && !q.Direct, a.passesUnready, a.ctx
 	r.wg.Go(func() {
 		defer cancel()
 		f := attempt(ctx, a, q)
+		if f == nil && mayPassUnready && passesUnready {
+			f = r.connectUnready(ctx, a, q)
+		} else if passesUnready {
+			r.withLock(func() { a.passesUnready = false })
+		}
 		tried()
 		if f == nil {
 			f = r.waitForProgram(ctx, a, q)
 		}
+		if f == nil && mayPassUnready && ctx.Err() != nil {
+			f = r.connectUnready(wanted, a, q)
+		}
 		r.forwardOrReset(f, client)
 	})
+}
+
+// connectUnready connects to an instance that listens, whatever its health checks say. If that works, later clients do not
+// wait either, because two children whose checks need each other could otherwise wait for ever.
+func (r *relay) connectUnready(ctx context.Context, a *address, q question) *flow {
+	ctx, cancel := context.WithTimeout(ctx, checkTime)
+	defer cancel()
+	q.Direct = true
+	f := r.tryBackends(ctx, a, q)
+	r.withLock(func() { a.passesUnready = f != nil })
+	return f
 }
 
 // forwardOrReset forwards a counted connection. If f is nil, no gate has admitted the client, and it is
@@ -74,9 +94,14 @@ func (r *relay) forwardOrReset(f *flow, client endpoint) {
 	r.startForwarding(f, client)
 }
 
-func tcpAddrPortOf(addr net.Addr) netip.AddrPort {
-	if tcp, is := addr.(*net.TCPAddr); is {
-		return netip.AddrPortFrom(tcp.AddrPort().Addr().Unmap(), uint16(tcp.Port))
+// ipAddr is a net.Addr of TCP or UDP.
+type ipAddr interface{ AddrPort() netip.AddrPort }
+
+var _, _ ipAddr = (*net.TCPAddr)(nil), (*net.UDPAddr)(nil)
+
+func addrPortOf(addr net.Addr) netip.AddrPort {
+	if ip, is := addr.(ipAddr); is {
+		return netip.AddrPortFrom(ip.AddrPort().Addr().Unmap(), ip.AddrPort().Port())
 	}
 	return netip.AddrPort{}
 }

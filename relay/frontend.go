@@ -7,7 +7,9 @@ import (
 	"net"
 	"net/netip"
 	"slices"
+	"strings"
 
+	"github.com/selfware/selfware/internal/network/relayext"
 	"github.com/selfware/selfware/link"
 	"github.com/selfware/selfware/tree"
 )
@@ -18,6 +20,8 @@ type binding struct {
 	addr    netip.AddrPort
 	group   string
 }
+
+func (b binding) isInRouter() bool { return strings.HasPrefix(b.group, relayext.RouterGroup) }
 
 // frontend is a socket to which clients connect. It is guarded by relay.mu.
 type frontend struct {
@@ -37,7 +41,7 @@ type frontend struct {
 // serviceAddressOf returns the address at which containers reach a. It returns false if there is none. The caller holds
 // mu.
 func (r *relay) serviceAddressOf(a *link.Address) (netip.AddrPort, bool) {
-	if r.services == nil || a.At == 0 {
+	if r.services == nil || !relayext.HasServiceAddress(a) {
 		return netip.AddrPort{}, false
 	}
 	ip, has := r.services.ByPath[a.Path]
@@ -55,7 +59,7 @@ func (r *relay) sharedPorts(list []link.Address) map[int]bool {
 		if a := &list[i]; a.Inside != 0 && published[a.At] {
 			shared[a.At] = true
 		}
-		if service, has := r.serviceAddressOf(&list[i]); has && published[int(service.Port())] {
+		if service, has := r.serviceAddressOf(&list[i]); has && published[int(service.Port())] && r.containers.isOnMachine(list[i].Path) {
 			shared[int(service.Port())] = true
 		}
 	}
@@ -83,8 +87,12 @@ func (r *relay) frontendsOf(a *address, shared map[int]bool) (all []*frontend) {
 		if a.Publish != 0 {
 			all = append(all, &frontend{binding: on(r.node.Bind, a.Publish), address: a, published: true})
 		}
-		if service, has := r.serviceAddressOf(&a.Address); has {
+		service, has := r.serviceAddressOf(&a.Address)
+		if has && r.containers.isOnMachine(a.Path) {
 			all = append(all, &frontend{binding: on(service.Addr(), int(service.Port())), address: a, forContainers: true})
+		}
+		if group := r.containers.routerGroup; has && group != "" {
+			all = append(all, &frontend{binding: binding{network, service, group}, address: a, forContainers: true})
 		}
 	}
 	return all
@@ -104,6 +112,9 @@ func (r *relay) setFrontends(list []link.Address) {
 	for i := range list {
 		for _, f := range r.frontendsOf(r.addresses[list[i].ID()], shared) {
 			socket := binding{network: f.network, addr: f.addr}
+			if f.isInRouter() {
+				socket = f.binding
+			}
 			if taken[socket] {
 				continue
 			}
@@ -130,7 +141,7 @@ func (r *relay) setFrontends(list []link.Address) {
 func (r *relay) reconcileFrontend(f *frontend) {
 	var err error
 	switch {
-	case slices.Contains(r.node.Reserved, int(f.addr.Port())):
+	case slices.Contains(r.node.Reserved, int(f.addr.Port())) && !f.isInRouter():
 		err = errors.New("the node itself needs this port")
 	case f.network == "udp":
 		err = r.listenUDP(f)

@@ -2,6 +2,7 @@ package relay
 
 import (
 	"context"
+	"net"
 	"net/netip"
 	"path"
 	"slices"
@@ -10,6 +11,7 @@ import (
 
 	"github.com/selfware/selfware/fence"
 	"github.com/selfware/selfware/internal/network/proxyproto"
+	"github.com/selfware/selfware/internal/network/relayext"
 	"github.com/selfware/selfware/relay/sockets"
 	"github.com/selfware/selfware/tree"
 )
@@ -47,7 +49,7 @@ type question struct {
 	Publish int    `json:",omitzero"`
 	// Direct means that a client inside the cluster has chosen this instance by its own address. It gets
 	// through even if the health checks of the instance fail, since the instance may need its peers to
-	// pass them.
+	// pass them. It is also set for a port with tree.Port.OnceListening, when that port does not wait.
 	Direct bool `json:",omitzero"`
 }
 
@@ -193,7 +195,9 @@ func (x *run) hasNumberOf(p tree.Port, q question) bool {
 	if instance, err := strconv.Atoi(path.Base(x.Path)); err == nil && p.Each {
 		offset = instance - 1
 	}
-	p.At += offset
+	if p.At != 0 {
+		p.At += offset
+	}
 	return p.HostPort() == q.At || q.Published && p.Publish != 0 && p.Publish+offset == q.Publish
 }
 
@@ -244,7 +248,7 @@ func (r *relay) connectLocalOnce(q question) *flow {
 	}
 	ctx, cancel := context.WithTimeout(r.ctx, programDialTimeout)
 	defer cancel()
-	conn, err := r.cfg.Network.DialProgram(ctx, sockets.Port{Network: q.Network, Number: port.Listen, Netns: f.netns}, q.Published)
+	conn, err := r.dialProgram(ctx, sockets.Port{Network: q.Network, Number: port.Listen, Netns: f.netns}, q)
 	var server endpoint
 	if err == nil {
 		server = newStream(conn, f.isUDP)
@@ -263,4 +267,11 @@ func (r *relay) connectLocalOnce(q question) *flow {
 	}
 	r.flows[f] = true
 	return f
+}
+
+func (r *relay) dialProgram(ctx context.Context, port sockets.Port, q question) (net.Conn, error) {
+	if network, can := r.cfg.Network.(relayext.RouterNetwork); can && port.Netns != "" {
+		return network.DialContainer(ctx, port, q.From.Addr())
+	}
+	return r.cfg.Network.DialProgram(ctx, port, q.Published)
 }

@@ -90,7 +90,7 @@ func (r *relay) openGate(port int) error {
 		stop()
 		return err
 	}
-	r.gate = gate{port: int(tcpAddrPortOf(lis.Addr()).Port()), stop: stop}
+	r.gate = gate{port: int(addrPortOf(lis.Addr()).Port()), stop: stop}
 	tunnels := m.Listener(mux.Relay)
 	r.wg.Go(func() { _ = m.Run(ctx) }) // it fails only when lis is closed
 	r.wg.Go(func() { r.acceptLoop(tunnels, r.serveTunnel) })

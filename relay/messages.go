@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/selfware/selfware/fence"
+	"github.com/selfware/selfware/internal/container/netmap"
 	"github.com/selfware/selfware/link"
 	"github.com/selfware/selfware/relay/sockets"
 	"github.com/selfware/selfware/tree"
@@ -19,6 +20,8 @@ type Request struct {
 	// Usage asks for the usage of all addresses. Check names one address, and asks whether it is served.
 	Usage bool
 	Check string
+	// Open names an address without At. The relay accepts one TCP connection for it, at Usage.Listens.
+	Open string
 }
 
 // Usage is the state of an address on one node.
@@ -81,6 +84,8 @@ type Update struct {
 	Runs  *Runs
 	// Services has the address at which containers reach each child, by its path. It is nil on a node without containers.
 	Services *Services
+	// Network has the router and the names of the node's containers.
+	Network *netmap.RelayView
 	// Lease is the time until which exclusive runs may exchange data with clients. It never moves back.
 	Lease time.Duration
 	// Retire tells the relay to accept no more connections, and to exit when the last one has ended.
@@ -105,6 +110,8 @@ type Report struct {
 	// KnownServices is set in the first Report too. ServesContainers is true if the relay has received any Services.
 	KnownServices    *Services
 	ServesContainers bool
+	// Network says which Update.Network the relay serves.
+	Network netmap.Served
 	// Lease and Retired repeat what the relay has received in Updates.
 	Lease   time.Duration
 	Retired bool

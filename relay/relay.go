@@ -28,19 +28,20 @@ type relay struct {
 	// grown is the counter that tunnel.grown points to.
 	grown atomic.Int64
 
-	mu        sync.Mutex // never held while waiting for the network
-	node      *Node      // nil before the first Update
-	known     link.PortsDown
-	services  *Services           // nil on a node without containers
-	addresses map[string]*address // by ID
-	frontends map[binding]*frontend
-	runs      map[string]*run    // by path
-	peers     map[string]*peer   // by node id
-	tunnels   map[*tunnel]string // with the id of the other node
-	gate      gate
-	table     route.Table
-	rng       *rand.Rand
-	flows     map[*flow]bool
+	mu         sync.Mutex // never held while waiting for the network
+	node       *Node      // nil before the first Update
+	known      link.PortsDown
+	services   *Services // nil on a node without containers
+	containers containerService
+	addresses  map[string]*address // by ID
+	frontends  map[binding]*frontend
+	runs       map[string]*run    // by path
+	peers      map[string]*peer   // by node id
+	tunnels    map[*tunnel]string // with the id of the other node
+	gate       gate
+	table      route.Table
+	rng        *rand.Rand
+	flows      map[*flow]bool
 	// busy counts the connections from clients and from other relays, from the moment they arrive. held
 	// counts those that wait for a program.
 	busy, held    int
@@ -132,6 +133,7 @@ func (r *relay) isClosedElsePause(err error) bool {
 // maintainFrontends restores the wanted state of all sockets and forgets idle UDP clients. The caller
 // holds mu.
 func (r *relay) maintainFrontends() {
+	r.openNameServer()
 	for _, f := range r.frontends {
 		r.reconcileFrontend(f)
 		f.dropIdleUDPClients(r.cfg.Clock())
@@ -178,6 +180,7 @@ func (r *relay) retire() {
 		f.close()
 	}
 	clear(r.frontends)
+	r.closeNameServer()
 	r.closeGate()
 	r.quitIfIdle()
 	r.wg.Go(func() {

@@ -74,7 +74,7 @@ func (r *relay) onDatagram(f *frontend, from net.Addr, data []byte) {
 		s = &udpClient{r: r, socket: f.packets, addr: from, more: make(chan struct{}, 1)}
 		s.ctx, s.cancel = context.WithCancel(context.Background())
 		f.udpClients[key] = s
-		r.serveClient(f, s, nil, nil, func() {})
+		r.serveClient(f, s, from, nil, func() {})
 	}
 	s.enqueueDatagram(data)
 }

@@ -17,7 +17,7 @@ func (r *Runner) adoptProcs() {
 		p.setPhase(phaseStarting)
 		p.pid, p.startTime = m.PID, m.Start
 		p.start.adopted = true
-		p.output.unlogged = isNetworkKey(m.Key) && len(m.FDs) == 0 // the pasta of a trial
+		p.output.unlogged = isPastaKey(m.Key) && len(m.FDs) == 0 // the pasta of a trial
 		p.start.forkedAt = time.Now().Add(time.Duration(m.Number) - BootTime())
 		var n note
 		if err := json.Unmarshal(m.Note, &n); err != nil && p.kind != kindProbe {
@@ -74,6 +74,7 @@ func (r *Runner) resumeAdopted() {
 		}
 	}
 	r.removeUnusedContainers()
+	r.matchPastasToContainers()
 	r.mu.Unlock()
 	for _, m := range r.keeper.exits {
 		r.onKeeperMessage(m)

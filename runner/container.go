@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"net/netip"
 	"os"
 	"path/filepath"
 	"sync"
@@ -12,6 +13,7 @@ import (
 	"time"
 
 	"github.com/selfware/selfware/internal/container/netns"
+	"github.com/selfware/selfware/internal/container/nodenet"
 	"github.com/selfware/selfware/internal/container/oci"
 	"github.com/selfware/selfware/internal/shipping/store/claim"
 	"github.com/selfware/selfware/internal/wait"
@@ -29,6 +31,8 @@ import (
 type containerState struct {
 	bundle  *oci.Bundle // nil until createBundle, and after releaseContainer
 	network *network    // nil unless the proc has a network of its own
+	names   containerNames
+	pasta   string // the key of its pasta, if version 0.3 has started the container
 	// runtimeRuns is true from the fork until the keeper has reported the program.
 	runtimeRuns bool
 	// hosts is the text from SetHosts, or "" if the Spec is still current.
@@ -38,23 +42,36 @@ type containerState struct {
 // containerNote is the part of containerState that the next runner gets.
 type containerNote struct {
 	Bundle, Inside string `json:",omitempty"`
-	Network        string `json:",omitempty"` // its key
 	RuntimeRuns    bool   `json:",omitempty"`
+	Pasta          string `json:"Network,omitempty"`
+	// Addr and Exclusive describe its network in the router.
+	Addr      netip.Addr     `json:",omitzero"`
+	Exclusive bool           `json:",omitempty"`
+	Names     containerNames `json:",omitzero"`
 }
 
 func (c *containerState) toNote() (n containerNote) {
 	if c.bundle != nil {
-		n = containerNote{Bundle: c.bundle.ID, Inside: c.bundle.Inside, RuntimeRuns: c.runtimeRuns}
+		n = containerNote{Bundle: c.bundle.ID, Inside: c.bundle.Inside, RuntimeRuns: c.runtimeRuns, Pasta: c.pasta, Names: c.names}
 	}
 	if c.network != nil {
-		n.Network = c.network.key
+		n.Addr, n.Exclusive = c.network.addr, c.network.Exclusive
 	}
 	return n
 }
 
+// address returns the container's address in the router, or the zero Addr.
+func (c *containerState) address() netip.Addr {
+	if c.network == nil {
+		return netip.Addr{}
+	}
+	return c.network.addr
+}
+
 // containers is what all containers of a runner share.
 type containers struct {
-	networks map[string]*network // by key; guarded by Runner.mu
+	nodeNetwork *nodenet.Network
+	networks    map[*network]bool // guarded by Runner.mu
 	// diskWork has the goroutines of startDiskWork, and unfinished counts them.
 	diskWork   sync.WaitGroup
 	unfinished atomic.Int32
@@ -137,7 +154,9 @@ func (r *Runner) newBundle(p *proc, start *oci.Start) (_ *oci.Bundle, args []str
 	if !start.Container.Joins {
 		if n := p.container.network; n != nil {
 			start.UserNamespace, start.NetworkNamespace = n.namespaces.Paths()
+			start.Address = n.addr
 		}
+		p.container.names = namesOf(p.name, start.Container)
 		p.container.bundle = cmp.Or(p.start.trialBundle, place.NewBundle(""))
 		return p.container.bundle, p.container.bundle.RunArgs(runtime), nil
 	}
@@ -174,14 +193,16 @@ func (r *Runner) connectToContainer(p *proc) {
 	if c.hosts != "" {
 		r.containers.startDiskWork(func() { r.writeHosts(p) })
 	}
-	if c.network == nil || !leftover.Runs(p.pid, p.startTime) {
+	if c.network == nil && c.pasta == "" || !leftover.Runs(p.pid, p.startTime) {
 		return
 	}
-	r.reopenNetwork(c.network, p)
+	if c.network != nil {
+		r.reopenNetwork(c.network, p)
+	}
 	if p.kind != kindChild {
 		return
 	}
-	if err := netns.WriteLink(r.NetworkOf(p.key), p.pid); err != nil && leftover.Runs(p.pid, p.startTime) {
+	if err := netns.WriteLink(r.NetworkOf(p.key), p.pid, c.address()); err != nil && leftover.Runs(p.pid, p.startTime) {
 		r.log.Error("the ports of a container cannot be reached", "path", p.name, "err", err)
 	}
 }
@@ -202,10 +223,13 @@ func (p *proc) explainRuntimeFailure(end *Event) {
 func (r *Runner) releaseContainer(p *proc) {
 	c := p.container
 	p.container = containerState{}
-	if c.network != nil {
+	if c.network != nil || c.pasta != "" {
 		os.Remove(r.NetworkOf(p.key))
+	}
+	if c.network != nil {
 		r.releaseNetwork(c.network)
 	}
+	r.killProc(r.byKey[c.pasta])
 	if c.bundle != nil {
 		r.removeBundle(c.bundle)
 	}
@@ -238,12 +262,12 @@ func (r *Runner) writeHosts(p *proc) {
 	r.containers.writingHosts.Lock()
 	defer r.containers.writingHosts.Unlock()
 	r.mu.Lock()
-	c := p.container
+	c, addr := p.container, p.container.address()
 	r.mu.Unlock()
 	if c.bundle == nil {
 		return
 	}
-	if err := c.bundle.WriteHosts(c.hosts); err != nil {
+	if err := c.bundle.WriteHosts(netns.WithOwnAddress(c.hosts, addr)); err != nil {
 		r.log.Warn("cannot update the /etc/hosts of a container", "path", p.name, "err", err)
 	}
 }
@@ -254,22 +278,19 @@ func (r *Runner) adoptContainer(p *proc, n containerNote) {
 		return
 	}
 	place, _ := r.containers.place() // the earlier runner has found it
-	p.container = containerState{bundle: place.Bundle(n.Bundle, n.Inside), runtimeRuns: n.RuntimeRuns}
-	if n.Network != "" {
-		p.container.network = &network{key: n.Network, child: p.name, inUse: true}
-		r.containers.networks[n.Network] = p.container.network
+	p.container = containerState{bundle: place.Bundle(n.Bundle, n.Inside), runtimeRuns: n.RuntimeRuns, pasta: n.Pasta, names: n.Names}
+	if n.Addr.IsValid() {
+		p.container.network = &network{Member: nodenet.Member{Path: p.name, Exclusive: n.Exclusive}, names: n.Names, addr: n.Addr, user: p}
+		r.containers.networks[p.container.network] = true
 	}
 }
 
-// removeUnusedContainers removes the bundles and kills the networks that no adopted proc uses. Under mu.
+// removeUnusedContainers removes the bundles that no adopted proc uses. Under mu.
 func (r *Runner) removeUnusedContainers() {
 	inUse := make(map[string]bool)
-	for key, p := range r.byKey {
+	for _, p := range r.byKey {
 		if p.container.bundle != nil {
 			inUse[p.container.bundle.ID] = true
-		}
-		if isNetworkKey(key) && r.containers.networks[key] == nil {
-			r.killProc(p)
 		}
 	}
 	if place, used := r.usedContainerPlace(); used {
@@ -293,10 +314,14 @@ func (r *Runner) usedContainerPlace() (_ oci.Place, used bool) {
 // removed; the next runner removes the rest.
 func (r *Runner) closeContainers() {
 	r.mu.Lock()
-	for _, n := range r.containers.networks {
+	for n := range r.containers.networks {
 		r.forgetNetwork(n)
 	}
+	staysForNextAgent := r.detached
 	r.mu.Unlock()
+	if !staysForNextAgent {
+		r.containers.nodeNetwork.Remove()
+	}
 	ctx, cancel := context.WithTimeout(context.Background(), maxRemovalWait)
 	defer cancel()
 	for r.containers.unfinished.Load() > 0 {

@@ -12,7 +12,6 @@ import (
 	"syscall"
 
 	"github.com/selfware/selfware/internal/container/layout"
-	"github.com/selfware/selfware/internal/container/netns"
 	"github.com/selfware/selfware/internal/container/oci"
 	"github.com/selfware/selfware/internal/shipping/store/claim"
 	"github.com/selfware/selfware/internal/treefile/expand"
@@ -27,8 +26,8 @@ type containerLaunch struct {
 	runtime string // the path of runc or crun
 }
 
-// findContainerTools returns the path of the container runtime, or an error that says what this node lacks to run c.
-func (r *Runner) findContainerTools(c *oci.Container) (runtime string, err error) {
+// findContainerTools returns the path of the container runtime, or an error that says what this node lacks to run images.
+func (r *Runner) findContainerTools() (runtime string, err error) {
 	runtime, err = oci.FindRuntime()
 	store, hasStore := r.cfg.Store.(claim.ContainerStore)
 	switch {
@@ -37,8 +36,6 @@ func (r *Runner) findContainerTools(c *oci.Container) (runtime string, err error
 		err = errors.New("it is not a complete node")
 	case r.keeper.cgroups == "" || !canForkIntoCgroup():
 		err = errors.New("it cannot create cgroups, which needs Linux 5.14 with cgroup v2")
-	case c.NeedsNetwork():
-		_, err = netns.FindPasta()
 	}
 	if err == nil {
 		err = store.CheckImages()
@@ -51,7 +48,7 @@ func (r *Runner) findContainerTools(c *oci.Container) (runtime string, err error
 
 // checkContainer returns what this node lacks to run a container. The image need not be there yet.
 func (r *Runner) checkContainer(c *oci.Container) error {
-	if _, err := r.findContainerTools(c); err != nil {
+	if _, err := r.findContainerTools(); err != nil {
 		return err
 	}
 	for _, m := range c.Mounts {
@@ -75,7 +72,7 @@ func (r *Runner) prepareContainerLaunch(s *Spec) (*launch, error) {
 	}
 	l, err := openImageOf(s)
 	if err == nil {
-		l.container.runtime, err = r.findContainerTools(s.Container)
+		l.container.runtime, err = r.findContainerTools()
 	}
 	if err == nil {
 		err = l.setContainerCommand(s)

@@ -1,48 +1,55 @@
 package runner
 
 import (
-	"cmp"
 	"context"
-	"crypto/rand"
 	"errors"
 	"fmt"
+	"net/netip"
+	"os"
+	"path"
+	"slices"
 	"strings"
 	"time"
 
+	"golang.org/x/sys/unix"
+
+	"github.com/selfware/selfware/internal/container/netmap"
 	"github.com/selfware/selfware/internal/container/netns"
-	"github.com/selfware/selfware/internal/wait"
+	"github.com/selfware/selfware/internal/container/nodenet"
+	"github.com/selfware/selfware/internal/container/oci"
 	"github.com/selfware/selfware/keeper/leftover"
+	"github.com/selfware/selfware/keeper/wire"
 )
 
-// This file gives containers their networks (package netns). Each network has one pasta, which runs as a service. A
-// network outlives its container for a moment, so that a restart need not wait for a new pasta.
+// This file gives containers their networks. A network outlives its container for a moment, so that a restart need not
+// wait for a new one.
 
-const (
-	// networkIdleTime is how long a network waits for the next run of its child.
-	networkIdleTime = 2 * time.Second
-	// maxNetworkStartTime limits the wait for a new pasta, and networkPollInterval is how often its work is checked.
-	maxNetworkStartTime = 20 * time.Second
-	networkPollInterval = 2 * time.Millisecond
-	// A pasta that has exited is restarted at once, but at most once in pastaRestartInterval.
-	pastaRestartInterval = time.Second
-
-	networkName = ServiceMark + "network"
-)
+// networkIdleTime is how long a network waits for the next run of its child.
+const networkIdleTime = 2 * time.Second
 
 // network is the network of a container. It is guarded by Runner.mu.
 type network struct {
-	key   string // of its pasta
-	child string // the name of the child that uses it, or has used it last
-	// namespaces is nil while the network is being created. For an adopted network it is nil until reopenNetwork.
+	nodenet.Member
+	names containerNames
+	// addr is the zero Addr and namespaces is nil while the network is being created. For an adopted network, namespaces is
+	// nil until reopenNetwork.
+	addr       netip.Addr
 	namespaces *netns.Namespaces
-	inUse      bool
-	connected  bool   // pasta has set up the network at least once
-	failure    string // why the first pasta has exited before that
-	started    time.Time
+	user       *proc // nil while the network is idle
 	idleTimer  *time.Timer
 }
 
-func isNetworkKey(key string) bool { return strings.HasPrefix(key, networkName+" ") }
+// containerNames is what the name server must know about a container. It is part of the container's note.
+type containerNames struct {
+	// Known is false in the notes of version 0.3.
+	Known  bool              `json:",omitempty"`
+	OfMany bool              `json:",omitempty"`
+	Hosts  map[string]string `json:",omitempty"`
+}
+
+func namesOf(childPath string, c *oci.Container) containerNames {
+	return containerNames{Known: true, OfMany: !strings.HasPrefix(path.Base(childPath), c.Hostname), Hosts: c.Aliases}
+}
 
 // joinNetwork is the start step that gives a container its network.
 func (r *Runner) joinNetwork(p *proc) error {
@@ -68,85 +75,46 @@ func (r *Runner) joinNetwork(p *proc) error {
 func (r *Runner) takeNetwork(p *proc) (_ *network, isNew bool) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	for _, n := range r.containers.networks {
-		if !n.inUse && n.child == p.name {
+	member, names := nodenet.Member{Path: p.name, Exclusive: p.start.spec.Exclusive}, namesOf(p.name, p.start.spec.Container)
+	if p.name == trialName {
+		member.Path = ""
+	}
+	for n := range r.containers.networks {
+		if n.user == nil && n.Member == member && r.containers.nodeNetwork.IsInBlock(n.addr) {
 			n.idleTimer.Stop()
-			n.inUse, p.container.network = true, n
+			n.user, n.names, p.container.network = p, names, n
 			return n, false
 		}
 	}
-	n := &network{key: networkName + " " + rand.Text(), child: p.name, inUse: true}
-	r.containers.networks[n.key], p.container.network = n, n
+	n := &network{Member: member, names: names, user: p}
+	r.containers.networks[n], p.container.network = true, n
 	return n, true
 }
 
-// createNetwork creates the namespaces of n, and waits until pasta has connected them.
+// createNetwork creates the namespaces of n, and connects them to the node's router.
 func (r *Runner) createNetwork(ctx context.Context, n *network) error {
 	namespaces, err := netns.Create()
 	if err != nil {
 		return err
 	}
-	r.mu.Lock()
-	if r.containers.networks[n.key] == nil {
-		r.mu.Unlock()
-		return errors.Join(errCancelled, namespaces.Close())
-	}
-	n.namespaces = namespaces
-	r.startPasta(n)
-	r.mu.Unlock()
-	ctx, cancel := context.WithTimeout(ctx, maxNetworkStartTime)
-	defer cancel()
-	for wait.Sleep(ctx, networkPollInterval) {
-		connected := namespaces.IsConnected()
-		r.mu.Lock()
-		n.connected = connected
-		failure := n.failure
-		r.mu.Unlock()
-		if failure != "" {
-			return errors.New(failure)
-		}
-		if connected {
-			return nil
-		}
-	}
-	return fmt.Errorf("pasta has not set it up within %s", maxNetworkStartTime)
-}
-
-// startPasta starts the pasta of n, unless it runs. Under mu.
-func (r *Runner) startPasta(n *network) {
-	if r.closed || r.byKey[n.key] != nil || r.containers.networks[n.key] == nil || n.namespaces == nil {
-		return
-	}
-	n.started = time.Now()
-	pasta, err := netns.FindPasta()
+	addr, err := r.containers.nodeNetwork.Attach(namespaces.Network(), n.Member)
 	if err != nil {
-		r.onPastaEnd(Event{Key: n.key, Err: err.Error()})
-		return
+		return errors.Join(err, namespaces.Close())
 	}
-	argv := append([]string{"/proc/self/exe"}, n.namespaces.PastaArgs(pasta)...)
-	p := newProc(n.key, networkName, &Spec{Key: n.key, Name: networkName, Argv: argv, Tail: true})
-	p.output.unlogged = n.child == trialName
-	r.registerAndQueue(p)
-}
-
-// onPastaEnd restarts a pasta that has exited, if a container needs it. Under mu.
-func (r *Runner) onPastaEnd(e Event) {
-	switch n := r.containers.networks[e.Key]; {
-	case n == nil:
-	case !n.inUse:
+	r.mu.Lock()
+	n.namespaces, n.addr = namespaces, addr
+	isWanted := r.containers.networks[n]
+	if !isWanted {
 		r.closeNetwork(n)
-	case !n.connected:
-		n.failure = "pasta has exited: " + cmp.Or(e.Err, sanitizeText(netns.PastaFailure(e.Tail), maxHealthReason))
-	default:
-		time.AfterFunc(pastaRestartInterval-time.Since(n.started), func() {
-			r.mu.Lock()
-			defer r.mu.Unlock()
-			r.startPasta(n)
-		})
 	}
+	r.mu.Unlock()
+	if isWanted && n.Path != "" {
+		r.containers.nodeNetwork.WaitUntilServed(ctx, addr)
+	}
+	return nil
 }
 
-// reopenNetwork opens the namespaces of an adopted network through the container p. Under mu.
+// reopenNetwork opens the namespaces of an adopted network through the container p, for the child's next run. Under mu.
 func (r *Runner) reopenNetwork(n *network, p *proc) {
 	if n.namespaces != nil {
 		return
@@ -159,14 +127,13 @@ func (r *Runner) reopenNetwork(n *network, p *proc) {
 		namespaces.Close()
 		return
 	}
-	n.namespaces, n.connected, n.failure = namespaces, true, ""
-	r.startPasta(n)
+	n.namespaces = namespaces
 }
 
 // releaseNetwork is called when the container of n has ended. Under mu.
 func (r *Runner) releaseNetwork(n *network) {
-	n.inUse = false
-	if !n.connected || r.byKey[n.key] == nil || r.closed {
+	n.user = nil
+	if n.namespaces == nil || n.Path == "" || r.closed {
 		r.closeNetwork(n)
 		return
 	}
@@ -174,25 +141,112 @@ func (r *Runner) releaseNetwork(n *network) {
 	timer = time.AfterFunc(networkIdleTime, func() {
 		r.mu.Lock()
 		defer r.mu.Unlock()
-		if !n.inUse && n.idleTimer == timer {
+		if n.user == nil && n.idleTimer == timer && r.containers.networks[n] {
 			r.closeNetwork(n)
 		}
 	})
 	n.idleTimer = timer
 }
 
-// closeNetwork kills the pasta of n, and releases its namespaces. Under mu.
+// closeNetwork frees the address and the namespaces of n, as far as it has them. Under mu.
 func (r *Runner) closeNetwork(n *network) {
-	if r.containers.networks[n.key] != nil {
-		r.forgetNetwork(n)
-		r.killProc(r.byKey[n.key])
+	r.forgetNetwork(n)
+	if n.addr.IsValid() {
+		r.containers.nodeNetwork.Detach(n.addr)
 	}
 }
 
 // forgetNetwork releases the runner's own hold on n. Under mu.
 func (r *Runner) forgetNetwork(n *network) {
-	delete(r.containers.networks, n.key)
+	delete(r.containers.networks, n)
 	if n.namespaces != nil {
 		n.namespaces.Close()
 	}
 }
+
+// openNodeNetwork takes over the node's router, with the networks of the adopted containers.
+func (r *Runner) openNodeNetwork() {
+	running := make(map[netip.Addr]nodenet.Member)
+	for n := range r.containers.networks {
+		running[n.addr] = n.Member
+	}
+	r.containers.nodeNetwork = nodenet.New(nodenet.Config{Keeper: networkKeeper{r.keeper}, WireGuard: wireGuardProgram{r}, Logger: r.log}, running)
+}
+
+// ContainerNetwork returns the network of the node's containers.
+func (r *Runner) ContainerNetwork() *nodenet.Network { return r.containers.nodeNetwork }
+
+// Containers returns the containers of children that run or are starting, and the networks that wait for the next run. The
+// list is sorted.
+func (r *Runner) Containers() (all []netmap.Container) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	for n := range r.containers.networks {
+		c := netmap.Container{Instance: netmap.Instance{Path: n.Path, OfMany: n.names.OfMany, Addr: n.addr}, Hosts: n.names.Hosts}
+		if p := n.user; p != nil && p.kind == kindChild {
+			c.Running, c.Ready = p.pid != 0, p.isServing()
+		}
+		if n.Path != "" {
+			all = append(all, c)
+		}
+	}
+	for _, p := range r.byKey {
+		if c, has := p.describeContainerWithoutAddress(); has {
+			all = append(all, c)
+		}
+	}
+	slices.SortFunc(all, func(a, b netmap.Container) int {
+		if a.Path == b.Path {
+			return a.Addr.Compare(b.Addr)
+		}
+		return strings.Compare(a.Path, b.Path)
+	})
+	return all
+}
+
+// describeContainerWithoutAddress returns false unless p is a child with an image that has no network in the router.
+func (p *proc) describeContainerWithoutAddress() (netmap.Container, bool) {
+	c, state := netmap.Container{Instance: netmap.Instance{Path: p.name}}, &p.container
+	switch s := p.start.spec; {
+	case p.kind != kindChild || state.network != nil:
+		return c, false
+	case state.bundle != nil:
+		c.OnMachine, c.IsOld, c.Hosts = true, !state.names.Known, state.names.Hosts
+	case s != nil && s.Container != nil:
+		c.OnMachine, c.Hosts = s.Container.HostNetwork, s.Container.Aliases
+	default:
+		return c, false
+	}
+	return c, true
+}
+
+// networkKeeper implements nodenet.Keeper.
+type networkKeeper struct{ *Keeper }
+
+// Store sends the keeper a copy of fd, so that the caller may close fd at any time.
+func (k networkKeeper) Store(name string, fd int) error {
+	copied, err := unix.FcntlInt(uintptr(fd), unix.F_DUPFD_CLOEXEC, 0)
+	if err != nil {
+		return os.NewSyscallError("dup", err)
+	}
+	return k.conn.Send(&wire.Message{Op: wire.Store, Key: name, FDs: []int{copied}})
+}
+
+// wireGuardProgram implements mesh.Program with a service.
+type wireGuardProgram struct{ r *Runner }
+
+const wireGuardKey = ServiceMark + "wireguard"
+
+// Start implements mesh.Program.
+func (w wireGuardProgram) Start(argv []string) error {
+	return w.r.Start(Spec{Key: wireGuardKey, Name: wireGuardKey, Argv: argv, Tail: true})
+}
+
+// Runs implements mesh.Program.
+func (w wireGuardProgram) Runs() bool {
+	_, runs := w.r.Services()[wireGuardKey]
+	return runs
+}
+
+// Kill implements mesh.Program.
+func (w wireGuardProgram) Kill() { w.r.Kill(wireGuardKey) }

@@ -116,7 +116,7 @@ func (r *Runner) waitForFolders(p *proc) error {
 		return unfitError{fmt.Errorf("cannot start %s: this node has no store for files and volumes", p.name)}
 	}
 	if spec.Container != nil { // a node that cannot run the image must not wait for it
-		if _, err := r.findContainerTools(spec.Container); err != nil {
+		if _, err := r.findContainerTools(); err != nil {
 			return unfitError{fmt.Errorf("cannot start: %v", err)}
 		}
 	}

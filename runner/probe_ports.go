@@ -79,5 +79,10 @@ func (r *Runner) Serves(key string) bool {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	p := r.byKey[key]
-	return p != nil && p.hasReached(phaseUp) && p.health.unready == "" && !p.stop.requested && !p.notify.leaving
+	return p != nil && p.isServing()
+}
+
+// isServing reports whether p is up and ready, and not about to end. Under mu.
+func (p *proc) isServing() bool {
+	return p.hasReached(phaseUp) && p.health.unready == "" && !p.stop.requested && !p.notify.leaving
 }

@@ -125,7 +125,7 @@ func New(c Config) (*Runner, error) {
 		byKey: make(map[string]*proc), byID: make(map[uint64]*proc), unsettled: make(map[string]bool),
 		slowInspections: make(map[string][]*proc), changingOwners: make(map[*proc]bool), steps: startSteps, pacing: newPacing(),
 	}
-	r.containers.networks, r.containers.place = make(map[string]*network), sync.OnceValues(r.findContainerPlace)
+	r.containers.networks, r.containers.place = make(map[*network]bool), sync.OnceValues(r.findContainerPlace)
 	r.adoptedRoots = make(map[string]int)
 	r.trialTurn = make(chan struct{}, 1)
 	r.stepContext, r.cancelSteps = context.WithCancel(context.Background())
@@ -148,6 +148,7 @@ func (r *Runner) open() error {
 		return err
 	}
 	r.adoptProcs()
+	r.openNodeNetwork()
 	r.adoptStoredFiles()
 	r.openWaitlist()
 	r.sendToKeeper(&wire.Message{Op: wire.Sweep})
@@ -168,6 +169,9 @@ func (r *Runner) close() {
 	}
 	if r.logs != nil {
 		r.logs.Close()
+	}
+	if r.containers.nodeNetwork != nil {
+		r.containers.nodeNetwork.Close()
 	}
 	r.closeStoredFiles()
 	r.keeper.Close()
@@ -210,6 +214,7 @@ func (r *Runner) Run(ctx context.Context) error {
 	r.goroutines.Go(r.spawnLoop)
 	r.goroutines.Go(r.pacingLoop)
 	r.goroutines.Go(r.recheckLoop)
+	r.goroutines.Go(func() { r.containers.nodeNetwork.Run(r.stepContext) })
 	r.goroutines.Go(r.logGuardKills)
 	r.goroutines.Go(func() { r.helperPoller.Wait(r.onHelperPipeReadable) })
 	r.goroutines.Go(func() { r.notifyPoller.Wait(r.onNotifySocketReadable) })

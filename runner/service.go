@@ -5,7 +5,7 @@ import (
 	"strings"
 )
 
-// A service is a process that runs the node's own binary and belongs to no tree. Like a child it
+// A service is a process that runs the node's own binary or wireguard-go, and belongs to no tree. Like a child it
 // outlives the agent, but it does not appear in Live or Events.
 
 // ServiceMark is the prefix of the keys of services. No path of a child begins with it.
@@ -33,7 +33,7 @@ func (r *Runner) Services() map[string]string {
 
 // argvForSpec returns the arguments that the process gets, and that ps shows.
 func argvForSpec(s *Spec) []string {
-	if isServiceKey(s.Key) {
+	if isServiceKey(s.Key) && s.Key != wireGuardKey {
 		return append([]string{os.Args[0]}, s.Argv[1:]...)
 	}
 	return s.Argv
@@ -45,7 +45,7 @@ func (r *Runner) onServiceEvent(e Event) {
 		return
 	}
 	r.forgetEndedProc(e.Key)
-	r.onPastaEnd(e)
+	r.onPastaEnd(e.Key)
 	if !e.Requested && (e.Code != 0 || e.Err != "") {
 		r.log.Error("a process of the node has failed", "how", e, "wrote", e.Tail)
 	}

@@ -111,8 +111,8 @@ func (r *Runner) describeTrialDelay(p *proc) string {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	switch c := p.container; {
-	case c.network != nil && !c.network.connected:
-		return "pasta has not set up its network"
+	case c.network != nil && !c.network.addr.IsValid():
+		return "the node has not set up its network"
 	case p.pid == 0:
 		return "the node has not started the container runtime"
 	case c.runtimeRuns:
@@ -121,34 +121,16 @@ func (r *Runner) describeTrialDelay(p *proc) string {
 	return "its program has not finished"
 }
 
-// endTrial kills p and its pasta, and waits a limited time until both have exited.
+// endTrial kills p, and waits a limited time until it has exited.
 func (r *Runner) endTrial(p *proc) {
 	r.Kill(p.key)
 	ctx, cancel := context.WithTimeout(r.stepContext, maxTrialExitTime)
 	defer cancel()
-	for !r.closeNetworkOfTrial(p) {
-		if !wait.Sleep(ctx, trialPollInterval) {
-			return
-		}
+	for hasEnded := false; !hasEnded && wait.Sleep(ctx, trialPollInterval); {
+		r.mu.Lock()
+		hasEnded = p.hasEnded()
+		r.mu.Unlock()
 	}
-}
-
-// closeNetworkOfTrial closes the network of p once p has ended, because no next run needs that network. It reports
-// whether all processes of the trial have exited.
-func (r *Runner) closeNetworkOfTrial(p *proc) (exited bool) {
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	for _, n := range r.containers.networks {
-		if n.child == trialName && !n.inUse {
-			r.closeNetwork(n)
-		}
-	}
-	for _, other := range r.byKey {
-		if other.output.unlogged {
-			return false
-		}
-	}
-	return p.hasEnded()
 }
 
 // removeIdleLegacyCgroups removes the copies of the keeper's cgroup that runc has created in the hierarchies of cgroup

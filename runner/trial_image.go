@@ -16,7 +16,7 @@ import (
 	"golang.org/x/sys/unix"
 
 	"github.com/selfware/selfware/internal/container/layout"
-	"github.com/selfware/selfware/internal/container/netns"
+	"github.com/selfware/selfware/internal/container/netmap"
 	"github.com/selfware/selfware/internal/container/oci"
 	"github.com/selfware/selfware/internal/shipping/store/claim"
 )
@@ -36,7 +36,7 @@ func maybeRunTrialProgram() {
 	if len(os.Args) != 2 || os.Args[1] != trialArg {
 		return
 	}
-	if _, err := net.DialUDP("udp4", nil, net.UDPAddrFromAddrPort(netip.AddrPortFrom(netns.ServiceRange.Addr(), 1))); err != nil {
+	if _, err := net.DialUDP("udp4", nil, net.UDPAddrFromAddrPort(netip.AddrPortFrom(netmap.ServiceRange.Addr(), 1))); err != nil {
 		fmt.Fprintln(os.Stderr, "the container has no network:", err)
 		os.Exit(1)
 	}

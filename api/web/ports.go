@@ -6,6 +6,7 @@ import (
 	"strconv"
 
 	"github.com/selfware/selfware/fsm"
+	"github.com/selfware/selfware/internal/container/netmap"
 	"github.com/selfware/selfware/tree"
 )
 
@@ -29,7 +30,7 @@ func (p *page) addPortsBlock(addresses []tree.Address, nodes []*fsm.Node) {
 		}
 	}
 	addTable(p, "ports", addresses, func(a tree.Address) portRow {
-		row := portRow{Path: a.Path, Name: a.Name, Address: a.HostPort()}
+		row := portRow{Path: a.Path, Name: a.Name, Address: netmap.ClientAddress(&a)}
 		row.Shape, row.State = p.portState(&a)
 		if a.Protocol == "udp" {
 			row.Address += " (UDP)"

@@ -78,6 +78,7 @@ type Controller struct {
 	runs           map[string]*run // by path
 	nextPort       uint64
 	services       netns.Services // nil until the node is asked to run a container
+	network        containerNetwork
 
 	node     relay.Node
 	sessions map[int]*session // by the number of the relay
@@ -96,6 +97,7 @@ func New(cfg Config) *Controller {
 	return &Controller{
 		cfg: cfg, changed: make(chan struct{}, 1), kick: make(chan struct{}, 1), known: link.PortsDown{Addresses: new(link.Addresses)},
 		follow: make(map[string]bool), runs: make(map[string]*run), sessions: make(map[int]*session), nextPort: cfg.Seed,
+		network: newContainerNetwork(cfg.Machine),
 	}
 }
 
@@ -128,6 +130,10 @@ func (c *Controller) Learn(d *link.Down) {
 func (c *Controller) mergePorts(news link.PortsDown) {
 	c.known.Merge(news)
 	c.queueUpdate(func(s *session) { s.next.Ports.Merge(news) })
+	if news.Network.Mesh != nil || news.Network.Neighbors != nil {
+		c.network.isStale = true
+		wait.Wake(c.network.wake)
+	}
 	if news.Addresses == nil {
 		return
 	}
@@ -182,7 +188,7 @@ func (c *Controller) followAddress(id string) {
 func (c *Controller) findAddress(use string) *link.Address {
 	list := c.known.Addresses.List
 	for i := range list {
-		if list[i].Is(use) && list[i].At != 0 {
+		if list[i].Is(use) && relayext.HasServiceAddress(&list[i]) {
 			return &list[i]
 		}
 	}
@@ -191,13 +197,17 @@ func (c *Controller) findAddress(use string) *link.Address {
 
 // Tell implements agent.Ports.
 func (c *Controller) Tell(hello bool) *link.PortsUp {
+	if hello && c.network.host != nil {
+		c.sendNodeIfChanged() // Run may not have begun, and the key of the mesh depends on it
+	}
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if !c.leaderOutdated && (!hello || c.known.Addresses.Sum == "" && c.gate == 0) {
+	network := c.takeNetworkReport(hello)
+	if !c.leaderOutdated && network == nil && (!hello || c.known.Addresses.Sum == "" && c.gate == 0) {
 		return nil
 	}
 	c.seq++
-	up := &link.PortsUp{Seq: c.seq, Follow: slices.Sorted(maps.Keys(c.follow))}
+	up := &link.PortsUp{Seq: c.seq, Follow: slices.Sorted(maps.Keys(c.follow)), Network: network}
 	c.leaderOutdated = false
 	if c.fromLeader {
 		up.Sum = c.known.Addresses.Sum

@@ -34,6 +34,10 @@ const (
 func (c *Controller) Run(ctx context.Context) error {
 	defer c.wg.Wait()
 	var described time.Time
+	if c.network.host != nil {
+		c.sendNodeIfChanged() // the service addresses and the key of the mesh depend on it
+		c.wg.Go(func() { c.followContainers(ctx) })
+	}
 	for kicked := true; ; {
 		var look <-chan time.Time
 		c.mu.Lock()
@@ -41,7 +45,7 @@ func (c *Controller) Run(ctx context.Context) error {
 			c.reconcileRelays(ctx)
 		}
 		c.pollReadiness()
-		if len(c.sessions) > 0 || c.known.Addresses.Sum != "" {
+		if len(c.sessions) > 0 || c.needsRelay() {
 			look = time.After(readinessInterval)
 		}
 		c.mu.Unlock()
@@ -67,7 +71,7 @@ func (c *Controller) sendNodeIfChanged() {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if !reflect.DeepEqual(node, c.node) {
-		c.node = node
+		c.node, c.network.isStale = node, true
 		c.queueUpdate(func(s *session) { s.next.Node = &node })
 	}
 }
@@ -103,7 +107,7 @@ func (c *Controller) reconcileRelays(ctx context.Context) {
 			c.openSession(ctx, number, running[number])
 		}
 	}
-	active, needed := c.activeRelay(), c.known.Addresses.Sum != ""
+	active, needed := c.activeRelay(), c.needsRelay()
 	switch {
 	case c.leaving || c.fromLeader && !needed:
 		c.retireRelays(numbers, nil)
@@ -112,6 +116,12 @@ func (c *Controller) reconcileRelays(ctx context.Context) {
 	case needed && c.servesCurrentAddresses(active):
 		c.retireRelays(numbers, active)
 	}
+}
+
+// needsRelay reports whether the cluster has addresses, or this node has containers that need a name server. The caller
+// holds mu.
+func (c *Controller) needsRelay() bool {
+	return c.known.Addresses.Sum != "" || len(c.network.report.Trees) > 0
 }
 
 // activeRelay returns the session of the relay that should accept new connections, or nil. The caller

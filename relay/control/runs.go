@@ -100,6 +100,9 @@ func (c *Controller) addressVariables(p *tree.Program) (tree.Variables, error) {
 		if why := c.labels[tree.TakenLabel+a.ID()]; why != "" {
 			return nil, fmt.Errorf("it uses %s, and its node %s", a.ID(), why)
 		}
+		if a.At == 0 && !p.HasOwnNetwork() {
+			return nil, fmt.Errorf("it uses %s, which only containers reach; add `at` to that port", a.ID())
+		}
 		values[name] = c.addressFor(p, a)
 	}
 	c.followUsedAddresses(p)

@@ -2,6 +2,7 @@ package control
 
 import (
 	"net/netip"
+	"slices"
 	"time"
 
 	"github.com/selfware/selfware/internal/container/netns"
@@ -14,7 +15,7 @@ import (
 // This file gives children the addresses at which containers reach them. A node has such addresses only once it has been
 // asked to run a container. The relay remembers them for the next agent.
 
-// Services returns the address of each child that has ports, for containers. The result must not be changed.
+// Services returns the address of each child that has ports or an image, for containers. The result must not be changed.
 func (c *Controller) Services() netns.Services {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -33,15 +34,23 @@ func (c *Controller) enableServices() {
 
 // updateServices adapts the addresses for containers to the current ports, if they are enabled. The caller holds mu.
 func (c *Controller) updateServices() {
-	if c.services == nil || c.known.Addresses.Sum == "" {
+	if c.services == nil || c.known.Addresses.Sum == "" && !c.fromLeader {
 		return
 	}
-	var paths []string
+	paths := slices.Clone(c.known.Addresses.Containers)
 	for _, a := range c.known.Addresses.List {
-		if a.At != 0 {
+		if relayext.HasServiceAddress(&a) {
 			paths = append(paths, a.Path)
 		}
 	}
+	if len(c.known.Addresses.Containers) == 0 { // a leader of version 0.3 lists none
+		for _, local := range c.network.local {
+			if local.Addr.IsValid() {
+				paths = append(paths, local.Child())
+			}
+		}
+	}
+	c.network.isStale = true
 	c.services = c.services.For(c.node.Cluster, paths)
 	c.queueUpdate(func(s *session) { s.next.Services = &relay.Services{ByPath: c.services} })
 }

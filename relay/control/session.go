@@ -8,6 +8,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/selfware/selfware/internal/container/netmap"
 	"github.com/selfware/selfware/internal/wait"
 	"github.com/selfware/selfware/link"
 	"github.com/selfware/selfware/relay"
@@ -81,11 +82,11 @@ func (c *Controller) serveRelayConn(ctx context.Context, s *session, conn net.Co
 func (c *Controller) sendUpdates(ctx context.Context, s *session, stream *link.Stream) {
 	node := c.cfg.Node()
 	c.mu.Lock()
-	s.next = relay.Update{Node: &node, Runs: new(relay.Runs)}
+	s.next = relay.Update{Node: &node, Runs: new(relay.Runs), Network: c.network.view}
 	if c.fromLeader || c.known.Addresses.Sum != "" {
 		s.next.Ports.Merge(c.known)
 	}
-	if len(c.services) > 0 {
+	if c.services != nil {
 		s.next.Services = &relay.Services{ByPath: c.services}
 	}
 	c.mu.Unlock()
@@ -127,6 +128,7 @@ func (c *Controller) onReport(s *session, r relay.Report) {
 		wait.Wake(c.kick)
 	}
 	s.report = r
+	c.noteServedContainers(s)
 	s.retired = s.retired || r.Retired
 	for _, id := range r.Follow {
 		c.followAddress(id)
@@ -160,6 +162,15 @@ func (c *Controller) restoreFromReport(r relay.Report) {
 		}
 		c.followAddress(id)
 	}
+	if c.known.Network.Mesh != nil {
+		old.Network.Mesh = nil
+	}
+	maps.DeleteFunc(old.Network.Neighbors, func(id string, _ *netmap.Neighbor) bool {
+		_, newer := c.known.Network.Neighbors[id]
+		return newer
+	})
+	c.network.isRestored = true
+	wait.Wake(c.network.wake)
 	c.lease = max(c.lease, r.Lease)
 	if r.KnownServices != nil {
 		c.services = r.KnownServices.ByPath // containers know these addresses

@@ -14,6 +14,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/selfware/selfware/internal/container/netmap"
 	"github.com/selfware/selfware/internal/container/netns"
 )
 
@@ -123,9 +124,15 @@ func InNetworkOf(p Port) (all []Socket) {
 
 // Local returns the socket that is reached at a port of localhost, or at that port of a container's address.
 func Local(p Port) (Socket, bool) {
+	isReached := Socket.isOnLocalhost
+	if p.Netns != "" {
+		own := netns.AddressOf(p.Netns)
+		isReached = func(s Socket) bool {
+			return s.Addr.Addr().IsUnspecified() || s.Addr.Addr() == own || s.Addr.Addr() == netmap.Self
+		}
+	}
 	for _, s := range InNetworkOf(p) {
-		if p.Netns == "" && int(s.Addr.Port()) == p.Number && s.isOnLocalhost() ||
-			p.Netns != "" && s.Overlaps(netip.AddrPortFrom(netns.Address, uint16(p.Number))) {
+		if int(s.Addr.Port()) == p.Number && isReached(s) {
 			return s, true
 		}
 	}

@@ -102,6 +102,11 @@ func dialLocal(ctx context.Context, addr netip.AddrPort, published bool) (net.Co
 	if err != nil {
 		return nil, err
 	}
+	return connectSocket(ctx, fd, addr, published)
+}
+
+// connectSocket connects a new TCP socket, and takes ownership of it.
+func connectSocket(ctx context.Context, fd int, addr netip.AddrPort, published bool) (_ net.Conn, err error) {
 	if err = beginConnect(fd, addr, published); err != nil && err != unix.EALREADY {
 		rawClose(fd)
 		return nil, err

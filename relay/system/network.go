@@ -11,9 +11,10 @@ import (
 	"sync"
 	"syscall"
 
+	"github.com/vishvananda/netlink"
 	"golang.org/x/sys/unix"
 
-	"github.com/selfware/selfware/internal/container/netns"
+	"github.com/selfware/selfware/internal/container/netmap"
 	"github.com/selfware/selfware/internal/network/relayext"
 	"github.com/selfware/selfware/relay"
 	"github.com/selfware/selfware/relay/sockets"
@@ -33,6 +34,7 @@ type network struct {
 	inherited map[string]int
 	claimed   sync.Once
 	owners    map[sockets.Socket]string
+	router    openRouter
 }
 
 var _ relayext.ListenerInspector = (*network)(nil)
@@ -80,7 +82,7 @@ func (s *socket) bind() error {
 		if s.group != "" {
 			options = append(options, unix.SO_REUSEPORT)
 		}
-		fd, err := newBoundSocket(s.network, s.addr, options...)
+		fd, err := s.createFD(options)
 		if err != nil {
 			return err
 		}
@@ -112,8 +114,8 @@ func newBoundSocket(network string, addr netip.AddrPort, options ...int) (int, e
 	for _, option := range options {
 		err = cmp.Or(err, enableSockopt(fd, unix.SOL_SOCKET, option))
 	}
-	if err == nil && netns.ServiceRange.Contains(ip) { // on loopback only, or other machines could route to it
-		err = cmp.Or(netns.AddServiceRoute(), unix.BindToDevice(fd, "lo"))
+	if err == nil && netmap.ServiceRange.Contains(ip) { // on loopback only, or other machines could route to it
+		err = cmp.Or(netlink.RouteReplace(serviceRoute), unix.BindToDevice(fd, "lo"))
 	}
 	if err = cmp.Or(err, rawBind(fd, addr)); err != nil {
 		unix.Close(fd)
@@ -161,7 +163,11 @@ func (s *socket) Close() error {
 	s.n.mu.Lock()
 	defer s.n.mu.Unlock()
 	delete(s.n.open, s.name())
-	return s.file.Close()
+	err := s.file.Close()
+	if s.isServiceOnMachine() {
+		s.n.removeServiceRouteIfUnused()
+	}
+	return err
 }
 
 // Dial implements relay.Network.
@@ -176,7 +182,7 @@ func (*network) Dial(ctx context.Context, from netip.Addr, addr string) (net.Con
 // DialProgram implements relay.Network.
 func (*network) DialProgram(ctx context.Context, port sockets.Port, published bool) (net.Conn, error) {
 	if port.Netns != "" {
-		return dialContainer(ctx, port)
+		return dialInsideContainer(ctx, port)
 	}
 	to := netip.AddrPortFrom(localhost, uint16(port.Number))
 	if port.Network == "udp" {
@@ -191,24 +197,6 @@ func (*network) DialProgram(ctx context.Context, port sockets.Port, published bo
 		return dialLocal(ctx, netip.AddrPortFrom(netip.IPv6Loopback(), to.Port()), false)
 	}
 	return conn, err
-}
-
-// dialContainer connects to a port of a container from inside its network. It does not use localhost, which many images
-// trust without a password.
-func dialContainer(ctx context.Context, port sockets.Port) (conn net.Conn, err error) {
-	to := netip.AddrPortFrom(netns.Address, uint16(port.Number))
-	err = netns.Enter(port.Netns, func() (err error) {
-		if port.Network == "udp" {
-			conn, err = net.DialUDP("udp", nil, net.UDPAddrFromAddrPort(to))
-		} else {
-			conn, err = dialLocal(ctx, to, false)
-		}
-		return err
-	})
-	if err != nil {
-		return nil, err
-	}
-	return conn, nil
 }
 
 // ListensOnlyOnIPv6 reports whether a port has a listener on ::1, and none that 127.0.0.1 reaches.

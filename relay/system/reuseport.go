@@ -67,7 +67,7 @@ func (s *socket) findForeignSocket() (sockets.Socket, bool) {
 // joinGroup marks the socket as a member of its group, and fails if a foreign socket has the address.
 // Call it before the socket receives traffic, and leaveGroup afterwards.
 func (s *socket) joinGroup() (err error) {
-	if s.group == "" || s.unmark != nil {
+	if s.group == "" || s.unmark != nil || s.isInRouter() {
 		return nil
 	}
 	if !s.inService() {
@@ -103,7 +103,7 @@ func (s *socket) explainBindError(err error) error {
 	switch {
 	case errors.Is(err, unix.EACCES):
 		return errors.New("a port below 1024 needs root, or the capability net_bind_service")
-	case !errors.Is(err, unix.EADDRINUSE):
+	case !errors.Is(err, unix.EADDRINUSE) || s.isInRouter():
 		return err
 	}
 	other, found := s.findForeignSocket()

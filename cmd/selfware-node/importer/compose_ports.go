@@ -8,7 +8,7 @@ import (
 	"strings"
 
 	"github.com/selfware/selfware/internal/container/layout"
-	"github.com/selfware/selfware/internal/container/netns"
+	"github.com/selfware/selfware/internal/container/netmap"
 	"github.com/selfware/selfware/internal/treefile/compose"
 	"github.com/selfware/selfware/tree"
 )
@@ -88,8 +88,8 @@ func (sp *servicePorts) addReadinessForOnlyPort() {
 		}
 	}
 	if len(numbers) == 1 && !sp.mustFinish && sp.c.findKey("readiness") == nil {
-		sp.c.setKey("readiness.tcp", fmt.Sprintf(`"%s:%s"`, netns.Address, numbers[0]), nil)
-		sp.c.addRemark("It is ready once it listens on port %s. %s is the container's own address.", numbers[0], netns.Address)
+		sp.c.setKey("readiness.tcp", fmt.Sprintf(`"%s:%s"`, netmap.Self, numbers[0]), nil)
+		sp.c.addRemark("It is ready once it listens on port %s. %s is the container's own address.", numbers[0], netmap.Self)
 	}
 }
 

@@ -5,10 +5,9 @@ package netns
 import (
 	"errors"
 	"fmt"
-	"net"
-	"net/netip"
 	"os"
 	"syscall"
+	"time"
 
 	"golang.org/x/sys/unix"
 
@@ -57,13 +56,32 @@ func (n *Namespaces) Paths() (user, network string) {
 	return pathOf(n.user), pathOf(n.network)
 }
 
-// IsConnected reports whether pasta has set up the network. It sends no packet.
-func (n *Namespaces) IsConnected() bool {
-	return enterNamespace(n.network, func() error {
-		conn, err := net.DialUDP("udp4", nil, net.UDPAddrFromAddrPort(netip.AddrPortFrom(ServiceRange.Addr(), 1)))
-		if err != nil {
-			return err
+// Network returns the network namespace. It stays open until Close is called.
+func (n *Namespaces) Network() *os.File { return n.network }
+
+// helperArg is the only argument of this binary when it keeps new namespaces alive until they are opened.
+const helperArg = "__selfware_network"
+
+// MaybeHelper makes this process the helper of Create if it was started as one, and then does not return.
+func MaybeHelper() {
+	if len(os.Args) == 2 && os.Args[1] == helperArg {
+		time.Sleep(time.Minute)
+		os.Exit(1)
+	}
+}
+
+// CreateNetwork returns a new network namespace that belongs to the machine's root.
+func CreateNetwork() (namespace *os.File, err error) {
+	own, err := ownNamespace()
+	if err != nil {
+		return nil, err
+	}
+	err = Within(own, func() error {
+		if err := unix.Unshare(unix.CLONE_NEWNET); err != nil {
+			return fmt.Errorf("cannot create a network namespace: %w", err)
 		}
-		return conn.Close()
-	}) == nil
+		namespace, err = os.Open(threadNamespace)
+		return err
+	})
+	return namespace, err
 }

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"io/fs"
 	"math/rand/v2"
+	"net/netip"
 	"os"
 	"path/filepath"
 	"slices"
@@ -84,6 +85,8 @@ type Start struct {
 	Process   Process
 	// UserNamespace and NetworkNamespace are the paths from netns.Namespaces, unless the container has HostNetwork.
 	UserNamespace, NetworkNamespace string
+	// Address is the container's address in that network.
+	Address netip.Addr
 	// Secrets is the folder that the container gets at SecretsPath, or "".
 	Secrets string
 	// Notify says that the container gets the bundle's NotifySocket.
@@ -169,7 +172,8 @@ func (b *Bundle) createMounts(s *Start) (mounts []Mount, err error) {
 	if !s.Container.HostNetwork {
 		resolvConf = netns.ResolvConf(resolvConf)
 	}
-	for _, file := range [][2]string{{hostsFile, s.Container.Hosts}, {"hostname", s.Container.Hostname + "\n"}, {"resolv.conf", resolvConf}} {
+	hosts := netns.WithOwnAddress(s.Container.Hosts, s.Address)
+	for _, file := range [][2]string{{hostsFile, hosts}, {"hostname", s.Container.Hostname + "\n"}, {"resolv.conf", resolvConf}} {
 		path := b.layerPath(file[0])
 		if err := errors.Join(os.WriteFile(path, []byte(file[1]), 0o600), os.Chown(path, layout.FirstID, layout.FirstID), os.Chmod(path, 0o644)); err != nil {
 			return nil, err

@@ -14,6 +14,8 @@ type Container struct {
 	Hostname    string
 	// Hosts is the content of /etc/hosts.
 	Hosts string `json:",omitempty"`
+	// Aliases is tree.Container.Hosts, for the name server.
+	Aliases map[string]string `json:",omitempty"`
 
 	// Child is set for a hook, a health check or an exec command. It is the key of the child for which the command runs.
 	Child string `json:",omitempty"`
@@ -39,7 +41,7 @@ func (c *Container) ForCommand(child string, joins bool) *Container {
 	command.Child, command.Joins = child, joins
 	command.Entrypoint, command.SetsEntrypoint = nil, true
 	if joins {
-		command.Hosts = ""
+		command.Hosts, command.Aliases = "", nil
 	}
 	return &command
 }

@@ -1,7 +1,14 @@
 package relayext
 
 import (
+	"context"
+	"net"
+	"net/netip"
+
+	"github.com/selfware/selfware/internal/container/netmap"
 	"github.com/selfware/selfware/internal/container/netns"
+	"github.com/selfware/selfware/internal/container/nodenet"
+	"github.com/selfware/selfware/link"
 	"github.com/selfware/selfware/relay/sockets"
 	"github.com/selfware/selfware/tree"
 )
@@ -9,6 +16,8 @@ import (
 // ServiceLister is an agent.Ports that gives children addresses for containers.
 type ServiceLister interface {
 	Services() netns.Services
+	// PrepareContainer asks for the names and addresses that a container needs. It returns false while they are on their way.
+	PrepareContainer(path string, c *tree.Container) (isReady bool)
 }
 
 // PortVariables is an agent.Ports that can return the result of Open again, for a process that is running.
@@ -27,3 +36,24 @@ type ListenerInspector interface {
 	// ListensOnlyOnIPv6 reports whether a port has a listener on ::1, and none that 127.0.0.1 reaches.
 	ListensOnlyOnIPv6(sockets.Port) bool
 }
+
+// ContainerHost is a control.Machine whose containers have a network.
+type ContainerHost interface {
+	// Containers returns the node's containers, sorted by path.
+	Containers() []netmap.Container
+	ContainerNetwork() *nodenet.Network
+}
+
+// RouterGroup, followed by the ID of a router, is the group of the sockets that a RouterNetwork binds in that router.
+const RouterGroup = "router "
+
+// RouterNetwork is a relay.Network that can reach the containers in a router.
+type RouterNetwork interface {
+	// SetRouter opens the router with this ID, and closes the previous router. Both arguments are empty if there is none.
+	SetRouter(id, link string) error
+	// DialContainer connects to the port of a container, which sees the address of the client.
+	DialContainer(ctx context.Context, port sockets.Port, client netip.Addr) (net.Conn, error)
+}
+
+// HasServiceAddress reports whether containers reach a port through the relay.
+func HasServiceAddress(a *link.Address) bool { return a.At != 0 || a.Inside != 0 && !a.Lingering }

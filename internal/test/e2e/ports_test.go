@@ -21,7 +21,7 @@ import (
 	"time"
 
 	"github.com/selfware/selfware/api"
-	"github.com/selfware/selfware/internal/container/netns"
+	"github.com/selfware/selfware/internal/container/netmap"
 	"github.com/selfware/selfware/internal/test/lab"
 	"github.com/selfware/selfware/internal/test/need"
 	"github.com/selfware/selfware/internal/test/poll"
@@ -76,7 +76,7 @@ func (c withPort) greeted(addr, want string) net.Conn {
 	c.T.Helper()
 	conn, line, err := greeted(addr)
 	if usesImages() { // the relay connects from inside a container
-		want = strings.Fields(want)[0] + " " + netns.Address.String()
+		want = strings.Fields(want)[0] + " " + netmap.Self.String()
 	}
 	if err != nil || line != want {
 		c.T.Fatalf("%s says %q, %v; want %q", addr, line, err, want)

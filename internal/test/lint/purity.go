@@ -28,6 +28,7 @@ var pure = []pureRule{
 	{folder: "tree/rtsignal"},
 	{folder: "internal/treefile/cronstep"},
 	{folder: "internal/treefile/expand"},
+	{folder: "internal/container/netmap", allow: []string{"net/netip"}},
 	{folder: "internal/operator/cmdline"},
 	{folder: "internal/operator/diskreport"},
 	{folder: "internal/operator/eventcode"},
