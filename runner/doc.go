@@ -28,8 +28,8 @@
 //     is missing, Unfit is set, and Found follows when it appears on this node (recheck.go).
 //   - The shipped files or a volume of a child are not there yet: its start waits, Live says what for, and
 //     the others go on. Two children never have the same volume at a time (folders.go).
-//   - The program runs from an image, and the node lacks runc or pasta: the event is Failed, with Unfit. If
-//     pasta exits later, it is restarted (container.go, container_network.go).
+//   - The program runs from an image, and the node lacks runc or cannot create its network: the event is
+//     Failed, with Unfit (container.go, container_network.go).
 //   - The program goes into the background: it is killed, since it would be in the way of the next
 //     start. The last event says how to keep it in the foreground (background.go).
 //   - The startup check (Probe) does not pass within its StartTimeout: the child is killed, and Failed
