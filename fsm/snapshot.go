@@ -229,7 +229,7 @@ func (m *Machine) SuccessorWith(values Resealed, by string, data []byte, now, wa
 	s.keepCurrentAccess(&m.s)
 	s.keepHandledJobTimes(&m.s)
 	s.keepCurrentVolumes(&m.s)
-	s.network = m.s.network // running containers have their addresses from it
+	s.network = m.s.network                           // running containers have their addresses from it
 	s.monitoring = m.s.monitoring.filteredTo(s.trees) // keep the counters: a decrease would look like many restarts
 	s.quarantine = max(s.quarantine, m.s.quarantine)
 	s.beginGeneration(max(s.generation, m.s.generation)+1, wait)

@@ -6,11 +6,13 @@ import (
 	"slices"
 	"testing"
 
+	"github.com/selfware/selfware/internal/container/netmap"
+	"github.com/selfware/selfware/internal/network/relayext"
 	"github.com/selfware/selfware/link"
 	"github.com/selfware/selfware/tree"
 )
 
-func TestSocketsForContainers(t *testing.T) {
+func TestSocketsForContainersOnTheMachine(t *testing.T) {
 	list := []link.Address{
 		{Address: tree.Address{Path: "shop/front", Port: tree.Port{At: 8080, Publish: 80}}},
 		{Address: tree.Address{Path: "shop/web", Port: tree.Port{IP: "127.1.0.1", At: 80, Inside: 80}}},
@@ -33,6 +35,7 @@ func TestSocketsForContainers(t *testing.T) {
 		},
 	} {
 		r := &relay{node: &Node{Cluster: "c", Bind: netip.MustParseAddr(tc.bind)}, services: tc.services}
+		r.containers.view = &netmap.RelayView{MachineTrees: []string{"shop"}}
 		var got []string
 		for _, a := range tc.list {
 			for _, f := range r.frontendsOf(&address{Address: a}, r.sharedPorts(tc.list)) {
@@ -44,5 +47,15 @@ func TestSocketsForContainers(t *testing.T) {
 		if !slices.Equal(got, tc.want) {
 			t.Errorf("%s: got %q, want %q", name, got, tc.want)
 		}
+	}
+}
+
+func TestPortOfAContainerTakesNothingFromTheMachine(t *testing.T) {
+	a := link.Address{Address: tree.Address{Path: "shop/web", Port: tree.Port{Inside: 7402}}}
+	r := &relay{node: &Node{Cluster: "c"}, services: &Services{ByPath: map[string]netip.Addr{"shop/web": netip.MustParseAddr("198.18.0.2")}}}
+	r.containers = containerService{view: &netmap.RelayView{MachineTrees: []string{"other"}}, routerGroup: relayext.RouterGroup + "a"}
+	all := r.frontendsOf(&address{Address: a}, nil)
+	if len(all) != 1 || !all[0].isInRouter() || all[0].addr.String() != "198.18.0.2:7402" {
+		t.Errorf("the sockets are %+v", all)
 	}
 }

@@ -55,6 +55,7 @@ func (c *portChecker) checkDeclaredPorts(_ string, d *draft) {
 			c.addError(n, "write listen: 80 for the port inside the container", "ports.%s needs at or listen", p.Name)
 		case p.At == 0 && p.Inside == 0:
 			c.addError(n, "add at: 8080; only a container with a network of its own may leave it out", "ports.%s needs at", p.Name)
+			return // its listen would cause further errors
 		case p.Each && child.EachNode:
 			c.addError(n, "leave it out: the address leads to the instance on the client's own node", "ports.%s: each needs instances with numbers, and those of each_node have none", p.Name)
 		case p.Proxy && p.Protocol != "":

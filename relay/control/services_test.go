@@ -4,6 +4,7 @@ import (
 	"net/netip"
 	"testing"
 
+	"github.com/selfware/selfware/internal/container/netmap"
 	"github.com/selfware/selfware/fence"
 	"github.com/selfware/selfware/internal/container/netns"
 	"github.com/selfware/selfware/link"
@@ -33,7 +34,7 @@ func TestContainersGetServiceAddresses(t *testing.T) {
 	}
 	c.Learn(&link.Down{Orders: containerOrders})
 	ip := c.Services()["shop/db"]
-	if sent := c.nextUpdate(c.sessions[1]).Services; !netns.ServiceRange.Contains(ip) || sent == nil || sent.ByPath["shop/db"] != ip {
+	if sent := c.nextUpdate(c.sessions[1]).Services; !netmap.ServiceRange.Contains(ip) || sent == nil || sent.ByPath["shop/db"] != ip {
 		t.Fatalf("the database has the address %v, and the relay gets %v", ip, sent)
 	}
 	if c.MayStart(containerOrders[0].Program) || !c.MayStart(new(tree.Program)) {

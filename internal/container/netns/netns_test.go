@@ -10,6 +10,8 @@ import (
 	"testing"
 
 	"golang.org/x/sys/unix"
+
+	"github.com/selfware/selfware/internal/container/netmap"
 )
 
 func TestServicesKeepTheirAddressesWhenHashesCollide(t *testing.T) {
@@ -20,7 +22,7 @@ func TestServicesKeepTheirAddressesWhenHashesCollide(t *testing.T) {
 	before := Services{}.For("cluster", paths[2048:])
 	after, seen := before.For("cluster", paths), make(map[netip.Addr]bool)
 	for path, ip := range after {
-		if old, had := before[path]; had && old != ip || seen[ip] || !ServiceRange.Contains(ip) {
+		if old, had := before[path]; had && old != ip || seen[ip] || !netmap.ServiceRange.Contains(ip) {
 			t.Fatalf("%s has %s, and had %s", path, ip, old)
 		}
 		seen[ip] = true
@@ -36,7 +38,7 @@ func TestHostsFile(t *testing.T) {
 		services[path] = netip.AddrFrom4([4]byte{198, 18, 0, byte(i + 1)})
 	}
 	extra := map[string]string{"pg": "data/pg", "mail": "192.0.2.7", "gone": "shop/gone"}
-	got := services.HostsFile("shop/b/api/1", "api-1", Address, extra)
+	got := services.HostsFile("shop/b/api/1", "api-1", netmap.Self, extra)
 	want := "169.254.1.3\tapi-1\n192.0.2.7\tmail\n198.18.0.6\tpg\n198.18.0.3\tapi\n198.18.0.2\tdb\n198.18.0.4\tqueue-2\n"
 	if _, rest, _ := strings.Cut(got, "ip6-loopback\n"); rest != want {
 		t.Errorf("got\n%s\nwant\n%s", got, want)
@@ -45,11 +47,11 @@ func TestHostsFile(t *testing.T) {
 
 func TestResolvConf(t *testing.T) {
 	for machine, want := range map[string]string{
-		"# note\nnameserver 127.0.0.53\noptions edns0\nsearch example.com\n": "nameserver 169.254.1.1\noptions edns0\nsearch example.com\n",
-		"nameserver 192.0.2.1\r\nnameserver 127.0.0.1\nnameserver 192.0.2.2": "nameserver 192.0.2.1\nnameserver 192.0.2.2\n",
-		"nameserver ::1\nnameserver\nnameserver fe80::1%eth0\n":              "",
+		"# note\nnameserver 127.0.0.53\noptions edns0\nsearch example.com\n": "options edns0\nsearch example.com\n",
+		"nameserver 192.0.2.1\r\ndomain lan\r\noptions ndots:2":              "domain lan\noptions ndots:2\n",
+		"nameserver ::1\nsearch .\n":                                         "",
 	} {
-		if got := ResolvConf(machine); got != want {
+		if got := ResolvConf(machine); got != "nameserver 127.0.0.11\noptions ndots:0\n"+want {
 			t.Errorf("%q became %q, want %q", machine, got, want)
 		}
 	}
@@ -83,14 +85,22 @@ func TestPathOfANamespaceDoesNotLookLikeThatOfAProcess(t *testing.T) {
 	}
 }
 
-func TestOnlyANameServerOnLoopbackIsForwarded(t *testing.T) {
-	for machine, want := range map[string]string{
-		"nameserver 127.0.0.53":                      "--dns-forward 169.254.1.1",
-		"nameserver 192.0.2.1\nnameserver 127.0.0.1": "",
-		"": "",
-	} {
-		if got := strings.Join(forwardingArgs(machine), " "); got != want {
-			t.Errorf("%q: got %q, want %q", machine, got, want)
+func TestOwnNamesLeadToTheContainersAddress(t *testing.T) {
+	services := Services{"shop/api": netip.MustParseAddr("198.18.0.1")}
+	hosts := services.HostsFile("shop/api", "api", netmap.Self, map[string]string{"shop_api": "shop/api"})
+	if got := WithOwnAddress(hosts, netip.MustParseAddr("10.208.0.2")); !strings.HasSuffix(got, "loopback\n10.208.0.2\tapi\n10.208.0.2\tshop_api\n") {
+		t.Errorf("got\n%s", got)
+	}
+	if got := WithOwnAddress(hosts, netip.Addr{}); got != hosts {
+		t.Errorf("a container without an address got\n%s", got)
+	}
+}
+
+func TestLinkHasTheAddressOfItsContainer(t *testing.T) {
+	link := filepath.Join(t.TempDir(), "link")
+	for _, want := range []netip.Addr{netip.MustParseAddr("10.208.0.2"), {}} {
+		if err := WriteLink(link, os.Getpid(), want); err != nil || AddressOf(link) != want {
+			t.Errorf("got %v, %v; want %v", AddressOf(link), err, want)
 		}
 	}
 }

@@ -217,9 +217,12 @@ var strangers = map[string][]string{
 	"github.com/klauspost/compress":          {"internal/shipping/image", "internal/test/imagetest"},
 	"github.com/ulikunitz/xz":                {"internal/shipping/image"},
 
-	"github.com/google/nftables":     {"internal/container/*"},
-	"github.com/vishvananda/netlink": {"internal/container/*"},
-	"github.com/vishvananda/netns":   {"internal/container/*"},
+	"github.com/google/nftables":        {"internal/container/*"},
+	"github.com/vishvananda/netlink":    {"internal/container/*", "relay/system"},
+	"github.com/mdlayher/netlink":       {"internal/container/router"},
+	"github.com/miekg/dns":              {"internal/container/nameserver"},
+	"golang.zx2c4.com/wireguard/wgctrl": {"internal/container/mesh"},
+	"github.com/vishvananda/netns":      {"internal/container/*"},
 
 	"github.com/hashicorp/raft":              {"cluster", "cluster/*", "node", "bench", "internal/*", "jepsen-lite/offline"},
 	"github.com/hashicorp/raft-boltdb/v2":    {"cluster", "cluster/*", "bench", "internal/*"},
