@@ -43,6 +43,7 @@ type containerNetwork struct {
 	isStale, isRestored, isAwaited bool
 
 	view             *netmap.RelayView // nil until the first container
+	plannedBlock     netip.Prefix      // from which the router takes addresses
 	servedVersion    uint64
 	key              mesh.Key
 	publicKey        string
@@ -89,7 +90,7 @@ func (c *Controller) isPrepared(request *containerRequest) bool {
 	n, own, waited := &c.network, c.known.Network.Mesh, time.Since(request.first)
 	expectsNews := !request.OnMachine && len(c.known.Addresses.Containers) > 0 // a leader of version 0.3 lists none
 	switch {
-	case expectsNews && own == nil:
+	case expectsNews && (own == nil || own.Block != n.plannedBlock):
 		return waited >= maxBlockWait
 	case n.view == nil || n.isStale:
 		return waited >= relayTimeout
@@ -223,7 +224,7 @@ func (c *Controller) updateViewAndPlan() {
 	peers, remote := c.known.Network.Reachable()
 	view.Directory = netmap.Directory{Range: own.Range, Services: c.services, Local: n.local, Remote: remote}
 	view.Version = uint64(time.Now().UnixNano()) // a relay outlives agents, so a counter would repeat
-	n.view, n.isStale = view, false
+	n.view, n.plannedBlock, n.isStale = view, own.Block, false
 	c.queueUpdate(func(s *session) { s.next.Network = view })
 	n.host.ContainerNetwork().SetPlan(&nodenet.Plan{
 		Directory: &view.Directory, Declared: c.declaredPorts(),
