@@ -140,6 +140,12 @@ test-ports:
 	@scripts/test-deps.sh ports
 	SELFWARE_DAEMONS=1 $(GO) test -trimpath -count=1 -timeout 30m -v ./internal/test/daemontest -run '^TestPorts.*$(ONLY)'
 
+# The network of containers, on three nodes that have a network namespace each; as root. ONLY as above.
+.PHONY: test-network
+test-network:
+	@scripts/test-deps.sh network
+	CGO_ENABLED=0 SELFWARE_NETWORK=1 $(GO) test -trimpath -vet=off -count=1 -parallel 3 -timeout 30m ./internal/test/nettest $(if $(ONLY),-v -run '$(ONLY)')
+
 # examples/orders and a Compose project, each on three nodes under client load; as root. ONLY is a pattern for
 # names of steps of examples/orders, or compose, or compose/PATTERN. The logs stay in bin/test-app.
 APP_STEPS = $(if $(filter compose%,$(value ONLY)),FromCompose)$$/($(patsubst compose,,$(patsubst compose/%,%,$(value ONLY))))

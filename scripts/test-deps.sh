@@ -4,8 +4,8 @@
 #
 #   scripts/test-deps.sh [SUITE]
 #
-# SUITE is test, daemons, ports, app, packages, bench, browser, monitoring or machines. Without it, the
-# script installs what the long tests of "make test-all" need. For the suite "test" it does nothing unless
+# SUITE is test, daemons, ports, network, app, packages, bench, browser, monitoring or machines. Without it,
+# the script installs what the long tests of "make test-all" need. For the suite "test" it does nothing unless
 # it runs as root on Debian, because "make test" skips what it cannot run.
 set -euo pipefail
 
@@ -13,7 +13,8 @@ set -euo pipefail
 for_test=(
 	docker:docker.io docker-compose:docker-compose curl:curl jq:jq iptables:iptables nft:nftables ip:iproute2 ps:procps
 	redis-server:redis-server erlc:erlang-base '/usr/lib/erlang/lib/stdlib-*/src/supervisor.erl:erlang-src'
-	runc:runc pasta:passt /usr/share/doc/busybox-static/copyright:busybox-static
+	runc:runc wireguard-go:wireguard-go /usr/share/doc/busybox-static/copyright:busybox-static
+	pasta:passt # only the released versions in internal/test/compat use it
 )
 for_all=(
 	"${for_test[@]}" nginx:nginx-light python3:python3 systemd-notify:systemd
@@ -36,9 +37,13 @@ daemons)
 app)
 	needed=(ip:iproute2 ps:procps curl:curl systemd-tmpfiles:systemd nginx:nginx-light redis-server:redis-server
 		gunicorn:gunicorn /usr/lib/python3/dist-packages/redis:python3-redis /usr/lib/python3/dist-packages/psycopg2:python3-psycopg2
-		pg_ctlcluster:postgresql docker-registry:docker-registry runc:runc pasta:passt)
+		pg_ctlcluster:postgresql docker-registry:docker-registry runc:runc wireguard-go:wireguard-go)
 	;;
-bench) needed=(haproxy:haproxy systemd-socket-activate:systemd rsync:rsync pg_ctlcluster:postgresql runc:runc pasta:passt) ;;
+network)
+	needed=(ip:iproute2 nft:nftables iptables:iptables runc:runc wireguard-go:wireguard-go /usr/share/doc/busybox-static/copyright:busybox-static
+		redis-server:redis-server prometheus-alertmanager:prometheus-alertmanager erl:erlang-base)
+	;;
+bench) needed=(haproxy:haproxy systemd-socket-activate:systemd rsync:rsync pg_ctlcluster:postgresql runc:runc ip:iproute2) ;;
 browser) needed=(chromium:chromium '/usr/share/fonts/truetype/liberation*:fonts-liberation') ;;
 monitoring) needed=(prometheus:prometheus prometheus-alertmanager:prometheus-alertmanager curl:curl) ;;
 machines)

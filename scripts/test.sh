@@ -143,8 +143,10 @@ process_groups() {
 cluster_groups() {
 	if is_root; then
 		group 'five nodes under faults' real_test ./jepsen-lite
+		group 'containers on two nodes' real_test -run AcrossNodes ./internal/test/nettest
 	else
 		skip_group 'five nodes under faults' 'needs root'
+		skip_group 'containers on two nodes' 'needs root'
 	fi
 	# "make test-all" runs the same tests as its suite "compat".
 	is_test_all || group 'two versions in one cluster' real_test ./internal/test/compat

@@ -9,6 +9,7 @@ import (
 	"sync"
 	"syscall"
 	"testing"
+	"time"
 )
 
 // ownNetworkVariable is set for a process that this package has put into namespaces, and for its children.
@@ -55,6 +56,9 @@ func RerunInNamespaces(t *testing.T, test string, env ...string) {
 	t.Helper()
 	NeedContainers(t)
 	argv := inNamespaces(os.Args[0], "-test.v", "-test.run=^"+strings.ReplaceAll(test, "/", "$/^")+"$")
+	if deadline, has := t.Deadline(); has { // the other process must time out first, or its output would be lost
+		argv = append(argv, "-test.timeout="+(time.Until(deadline)*9/10).String())
+	}
 	cmd := exec.CommandContext(t.Context(), argv[0], argv[1:]...)
 	cmd.Env = append(os.Environ(), env...)
 	cmd.SysProcAttr = &syscall.SysProcAttr{Pdeathsig: syscall.SIGKILL}

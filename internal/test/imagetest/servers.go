@@ -61,6 +61,12 @@ func debianWith(t testing.TB, added machineFiles, isZstd bool) Image {
 	}
 }
 
+// Debian returns an image with a small Debian and the given packages, without their files in /etc and /var.
+func Debian(t testing.TB, packages ...string) Image {
+	t.Helper()
+	return debianWith(t, collectPackages(t, packages, nil), false)
+}
+
 // Nginx returns an image like the official nginx. It serves /usr/share/nginx/html on port 80, includes
 // /etc/nginx/conf.d/*.conf, runs /docker-entrypoint.d/*.sh first, logs through links to /dev/stdout and /dev/stderr, and has
 // curl. It starts only if a whiteout and an opaque folder in its last layer are applied.

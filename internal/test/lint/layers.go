@@ -170,6 +170,7 @@ var layers = map[string][]string{
 	"internal/test/monitortest":     {},
 	"internal/test/lab":             {"api", "cluster/decide", "gossip", "internal/test/loopback", "internal/test/need", "internal/test/poll"},
 	"internal/test/loopback":        {},
+	"internal/test/nettest":         {},
 	"internal/test/need":            {},
 	"internal/test/poll":            {},
 	"internal/test/patch":           {},

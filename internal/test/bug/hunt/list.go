@@ -33,6 +33,13 @@ func (b bug) inVolumeRun(finding string) bug {
 	}
 }
 
+// inNetworkSuite returns b with a checker of P27, which runs on real nodes.
+func (b bug) inNetworkSuite(test string) bug {
+	b.promise, b.pkg, b.test, b.says = "P27", "internal/test/nettest", test, "P27: "
+	b.env, b.budget = []string{"SELFWARE_NETWORK=1"}, 6*time.Minute
+	return b
+}
+
 // exploration is that checker.
 func (b bug) exploration() bug {
 	return bug{
@@ -185,6 +192,9 @@ var bugs = []bug{
 	{name: "failed-change-escalates", promise: "P24", what: "crashes with a broken change count, and stop the other instances", pkg: "simulate", test: "TestPairs", says: "P24: ", budget: time.Minute},
 	{name: "unready-child-not-listed", promise: "P25", what: "a child that runs but does not answer is in no problem", pkg: "simulate", test: "TestPairs", says: "P25: ", budget: time.Minute},
 	{name: "node-not-protected", promise: "P26", what: "the keeper and the agent have no precedence over the children", pkg: "jepsen-lite", test: "TestLoadRun", says: "undisturbed   P26      NOT VALID", budget: 10 * time.Minute},
+	bug{name: "client-address-not-marked", what: "a container sees the router instead of the relay's client"}.inNetworkSuite("TestExactBytesAndRealAddresses"),
+	bug{name: "tree-not-checked", what: "a container reaches the containers of other trees"}.inNetworkSuite("TestOthersReachNoUndeclaredPort"),
+	bug{name: "forwarding-not-guarded", what: "the machine forwards packets for other machines"}.inNetworkSuite("TestOthersReachNoUndeclaredPort"),
 
 	{name: "queued-child-not-listed", promise: "P5", what: "a child that waits for a sibling is in no problem", pkg: "internal/test/simtest", test: "TestListHasWhatIsDown", says: "is not in the list of problems"},
 	{name: "window-forgotten-on-leader-change", promise: "P3", what: "a new leader's cluster time jumps", pkg: "internal/test/simtest", test: "TestWindowSurvivesLeaderChange"},
