@@ -64,9 +64,8 @@ func checkContainer(m *machine, runtime string) {
 	m.t.Log(m.run(runtime + " --version"))
 	m.run("ls /run/selfware-*/containers/*/state/*/" + stateFiles[runtime])
 	m.expect(fmt.Sprintf("grep '^%d:' /proc/key-users | wc -l", layout.FirstID), "0")
-	m.expect("ps -e -o label=,comm= | awk '$NF ~ /^pas(st|ta)/ { print $2 }' | sort -u", "(enforce)")
 
-	// The port, from the machine and from the container. The second connection goes through pasta.
+	// The port, from the machine and from the container.
 	m.expect(`exec 3<>/dev/tcp/127.0.0.1/6379 && printf 'PING\r\n' >&3 && head -n 1 <&3`, "+PONG")
 	m.expect(inRedis+"redis-cli -h redis ping", "PONG")
 	m.expect(inRedis+"getent ahostsv4 n2 | awk 'NR == 1 { print $1 }'", "10.0.0.2") // from the machine's systemd-resolved

@@ -61,7 +61,6 @@ func (m *machine) hostPath(name string) string { return filepath.Join(m.folder, 
 func (m *machine) powerOn() {
 	m.t.Helper()
 	peer := filepath.Join(m.folder, fmt.Sprintf("n%d.link", 3-m.number))
-	// With "-cpu max", pasta runs its build for AVX2, as it does on a real server.
 	m.qemu = exec.Command("qemu-system-x86_64", "-accel", "tcg", "-cpu", "max", "-m", "1024", "-nodefaults", "-display", "none",
 		"-serial", "stdio", "-kernel", m.image+"/kernel", "-initrd", m.image+"/initrd",
 		"-append", "root=/dev/vda ro console=ttyS0 quiet mitigations=off systemd.default_timeout_start_sec=600 systemd.hostname="+m.name,
