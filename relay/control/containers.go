@@ -137,8 +137,7 @@ func (c *Controller) updateContainers() (hasContainers bool) {
 		c.updateServices()
 	}
 	c.updateNetworkReport()
-	// Until a new agent has heard from the relay or the leader, it must not replace what the router has.
-	if isInformed := n.isRestored || c.fromLeader && len(c.cfg.Machine.Relays()) == 0; isInformed {
+	if c.mayReplacePlan() {
 		c.updateViewAndPlan()
 	}
 	if n.isAwaited {
@@ -146,6 +145,14 @@ func (c *Controller) updateContainers() (hasContainers bool) {
 		wait.Wake(c.changed)
 	}
 	return len(local)+len(n.requests) > 0
+}
+
+// mayReplacePlan is false while a new agent may know less than the router and the relay of its predecessor. A node without
+// containers does not wait for its relay, which may be slow to start. The caller holds mu.
+func (c *Controller) mayReplacePlan() bool {
+	n := &c.network
+	hasNothingToLose := len(n.local) == 0 && n.status.RouterID == ""
+	return n.view != nil || n.isRestored || c.fromLeader && (hasNothingToLose || len(c.cfg.Machine.Relays()) == 0)
 }
 
 // allContainers returns the node's containers, and those that are about to start. The caller holds mu.
