@@ -14,7 +14,7 @@ import (
 
 // newSmallImageStore returns a store on a file system of its own.
 func newSmallImageStore(t *testing.T) imageStore {
-	imagetest.NeedContainers(t)
+	imagetest.NeedOwnNetwork(t)
 	s := imageStore{t.TempDir()}
 	if err := errors.Join(os.Chmod(filepath.Dir(s.dir), 0o711), unix.Mount("tmpfs", s.dir, "tmpfs", 0, "size=160m,nr_inodes=3000,mode=711")); err != nil {
 		t.Skipf("needs the right to mount a tmpfs: %v", err)

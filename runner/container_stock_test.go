@@ -1,10 +1,7 @@
 package runner
 
 import (
-	"fmt"
-	"os"
 	"os/exec"
-	"regexp"
 	"strings"
 	"syscall"
 	"testing"
@@ -15,21 +12,6 @@ import (
 
 // These tests check that containers stay within the rules of a stock system, on any machine that can run them.
 // "make test-machines" runs containers on such systems.
-
-func TestPastaOpensItsNamespaceWhereAppArmorAllowsIt(t *testing.T) {
-	s := newImageStore(t, imagetest.Options{})
-	g := newRig(t, Config{Store: s})
-	g.start(s.spec("exec sleep 1000"))
-	g.wait("c", Up)
-	args, err := os.ReadFile(fmt.Sprintf("/proc/%d/cmdline", g.pastaPID()))
-	found := regexp.MustCompile(`--netns\x00(/run/user/\d+/netns/\w+)\x00`).FindSubmatch(args)
-	if found == nil {
-		t.Fatalf("pasta has the arguments %q: %v", args, err)
-	}
-	if path := string(found[1]); !isMissing(path) {
-		t.Errorf("other processes can see %s", path)
-	}
-}
 
 func TestContainerTakesNoKeyFromTheQuotaOfItsUser(t *testing.T) {
 	s := newImageStore(t, imagetest.Options{})

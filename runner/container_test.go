@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"net/netip"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -14,6 +15,7 @@ import (
 	"golang.org/x/sys/unix"
 
 	"github.com/selfware/selfware/internal/container/layout"
+	"github.com/selfware/selfware/internal/container/netmap"
 	"github.com/selfware/selfware/internal/container/oci"
 	"github.com/selfware/selfware/internal/process/execstream"
 	"github.com/selfware/selfware/internal/shipping/store/claim"
@@ -39,7 +41,7 @@ func (imageStore) PrepareForContainer(v claim.Volume, content *os.File, uid, gid
 
 func newImageStore(t testing.TB, options imagetest.Options) imageStore {
 	t.Helper()
-	imagetest.NeedContainers(t)
+	imagetest.NeedOwnNetwork(t)
 	s := imageStore{t.TempDir()}
 	for _, dir := range []string{s.dir, filepath.Dir(s.dir)} {
 		if err := os.Chmod(dir, 0o711); err != nil {
@@ -95,15 +97,20 @@ func (g *rig) execIn(child Spec, script string, terminal *execstream.Terminal) (
 	return strings.TrimSpace(string(text)), command.Wait().Code
 }
 
-func (g *rig) pastaPID() (pid int) {
+// addressOf returns the address of a container in the router.
+func (g *rig) addressOf(key string) netip.Addr {
 	g.mu.Lock()
 	defer g.mu.Unlock()
-	for key, p := range g.byKey {
-		if isNetworkKey(key) {
-			pid = p.pid
-		}
+	return g.byKey[key].container.address()
+}
+
+// expectNetwork checks that a container has this address, and reaches the router.
+func (g *rig) expectNetwork(child Spec, addr netip.Addr) {
+	g.Helper()
+	text, _ := g.execIn(child, "ip -o -4 address show dev eth0; nc -w 30 "+netmap.Gateway.String()+" 1 2>&1", nil)
+	if !strings.Contains(text, " "+addr.String()+"/") || !strings.Contains(text, "Connection refused") || g.addressOf(child.Key) != addr {
+		g.Errorf("the container should have the address %s, and be refused by the router:\n%s", addr, text)
 	}
-	return pid
 }
 
 func TestContainerGetsItsSettings(t *testing.T) {
@@ -253,25 +260,16 @@ func TestNextRunnerTakesOverContainerAndNetwork(t *testing.T) {
 	g := h.next()
 	spec := s.spec("exec sleep 1000")
 	g.start(spec)
-	pid, pasta := g.wait("c", Up).PID, g.pastaPID()
-	if !runsAsUser(pasta, layout.FirstID) {
-		t.Errorf("pasta (pid %d) does not run as the user of containers", pasta)
-	}
+	pid, addr := g.wait("c", Up).PID, g.addressOf("c")
 	starting := s.spec("exec sleep 1000")
 	starting.Key, starting.Container.HostNetwork = "starting", true
 	g.start(starting)
 	eventually(t, "the runtime is forked", func() bool { return len(g.Live()) == 2 && g.Live()[1].PID != 0 })
 	h.crash(g)
-	if err := unix.Kill(pasta, unix.SIGKILL); err != nil {
-		t.Fatal(err)
-	}
 
 	g = h.next()
 	eventually(t, "both are up", func() bool { return len(g.Live()) == 2 && g.Live()[1].Up })
-	eventually(t, "a new pasta has restored the network", func() bool {
-		routes, _ := os.ReadFile(fmt.Sprintf("/proc/%d/net/route", pid))
-		return g.pastaPID() != pasta && strings.Contains(string(routes), "eth0\t00000000")
-	})
+	g.expectNetwork(spec, addr)
 	if text, _ := g.execIn(starting, "cat /proc/1/comm", nil); text != "sleep" || g.Live()[0].PID != pid {
 		t.Errorf("exec wrote %q; running: %+v", text, g.Live())
 	}
@@ -289,6 +287,59 @@ func TestNextRunnerTakesOverContainerAndNetwork(t *testing.T) {
 		}
 	}
 	g.expectNothingLeft(s)
+}
+
+// TestContainerOfVersion03EndsWithItsPasta gives a container the note that version 0.3 writes. A sleep stands in for pasta.
+func TestContainerOfVersion03EndsWithItsPasta(t *testing.T) {
+	const pastaKey = ServiceMark + "network 0123"
+	s := newImageStore(t, imagetest.Options{})
+	h := newHeirs(t, 2)
+	h.store = s
+	g := h.next()
+	spec := s.spec("exec sleep 1000")
+	spec.Container.HostNetwork = true // so that it has no address in the router
+	g.start(spec)
+	pid := g.wait("c", Up).PID
+	g.start(Spec{Key: pastaKey, Name: pastaKey, Argv: []string{"sleep", "1000"}})
+	pasta := g.waitForService(pastaKey)
+	g.mu.Lock()
+	p := g.byKey["c"]
+	p.container.pasta, p.container.names = pastaKey, containerNames{}
+	g.saveNote(p)
+	g.mu.Unlock()
+	g.execIn(spec, "true", nil) // the keeper handles messages in order, so it has the note now
+	h.crash(g)
+
+	g = h.next()
+	if text, _ := g.execIn(spec, "cat /proc/1/comm", nil); text != "sleep" || !running(pid) || !running(pasta) {
+		t.Fatalf("the container or its pasta was not adopted: exec wrote %q; running: %+v", text, g.Live())
+	}
+	if all := g.Containers(); len(all) != 1 || !all[0].IsOld {
+		t.Errorf("the runner lists %+v", all)
+	}
+	if err := unix.Kill(pasta, unix.SIGKILL); err != nil {
+		t.Fatal(err)
+	}
+	if e := g.wait("c", Exited, Failed); e.Requested || !strings.Contains(e.Err, "pasta has exited") {
+		t.Errorf("got %+v", e)
+	}
+	g.seen, spec.Container.HostNetwork = nil, false
+	g.start(spec)
+	g.wait("c", Up)
+	g.expectNetwork(spec, g.addressOf("c"))
+}
+
+// waitForService returns the pid of a service, once it has one.
+func (g *rig) waitForService(key string) (pid int) {
+	eventually(g, "the service runs", func() bool {
+		g.mu.Lock()
+		defer g.mu.Unlock()
+		if p := g.byKey[key]; p != nil {
+			pid = p.pid
+		}
+		return pid != 0
+	})
+	return pid
 }
 
 func TestExclusiveContainerEndsWithItsLease(t *testing.T) {

@@ -13,6 +13,7 @@ import (
 
 	"golang.org/x/sys/unix"
 
+	"github.com/selfware/selfware/internal/test/imagetest"
 	"github.com/selfware/selfware/internal/test/keepertest"
 	"github.com/selfware/selfware/internal/test/poll"
 	"github.com/selfware/selfware/keeper"
@@ -48,6 +49,7 @@ func TestMain(m *testing.M) {
 	switch os.Getenv("RUNNER_TEST_MODE") {
 	case "node", "pid1":
 	default:
+		imagetest.RestartInNamespaces()
 		os.Exit(m.Run())
 	}
 	ctx, stop := signal.NotifyContext(context.Background(), unix.SIGTERM)

@@ -43,6 +43,7 @@ func (g *rig) expectNoTrialFiles(s imageStore) {
 		}
 	}
 	g.expectNothingLeft(s)
+	eventually(g, "the trial's router is removed", func() bool { return g.ContainerNetwork().Status().RouterID == "" })
 }
 
 // waitForHangingTool returns the pid of the fake tool of a trial, once it runs sleep.
@@ -82,16 +83,14 @@ func TestTrialsDisturbNoContainer(t *testing.T) {
 	spec := s.spec("exec sleep 1000")
 	g.start(spec)
 	g.wait("c", Up)
-	pasta, results := g.pastaPID(), make(chan error)
+	addr, results := g.addressOf("c"), make(chan error)
 	for range 2 {
 		go func() { results <- g.TryContainer(t.Context()) }()
 	}
 	if err := errors.Join(<-results, <-results); err != nil {
 		t.Error(err)
 	}
-	if text, code := g.execIn(spec, "cat /etc/hostname", nil); text != "box" || code != 0 || g.pastaPID() != pasta {
-		t.Errorf("the container says %q with code %d; its pasta was %d, and is %d", text, code, pasta, g.pastaPID())
-	}
+	g.expectNetwork(spec, addr)
 }
 
 func TestTrialQuotesTheError(t *testing.T) {
@@ -99,7 +98,6 @@ func TestTrialQuotesTheError(t *testing.T) {
 		{"runc", "echo no such mapping >&2; exit 1", "the container runtime has failed: no such mapping"},
 		{"runc", `echo '{"level":"error","msg":"runc run failed: bad path"}' >$4; exit 1`, "bad path"},
 		{"runc", "exit 0", "the container runtime has failed"},
-		{"pasta", "echo cannot open the namespace >&2; exit 1", "cannot create its network: pasta has exited: cannot open the namespace"},
 	} {
 		t.Run(c.tool, func(t *testing.T) {
 			s := newImageStore(t, imagetest.Options{})
@@ -114,27 +112,23 @@ func TestTrialQuotesTheError(t *testing.T) {
 }
 
 func TestCancelledTrialLeavesNothing(t *testing.T) {
-	for _, tool := range []string{"runc", "pasta"} {
-		t.Run(tool, func(t *testing.T) {
-			s := newImageStore(t, imagetest.Options{})
-			installFakeTool(t, s, tool, "exec sleep 1000")
-			g := newRig(t, Config{Store: s})
-			ctx, cancel := context.WithCancel(t.Context())
-			result := make(chan error, 1)
-			go func() { result <- g.TryContainer(ctx) }()
-			pid := g.waitForHangingTool()
-			cancel()
-			if err := <-result; !errors.Is(err, context.Canceled) || running(pid) {
-				t.Errorf("got %v; the tool runs: %v", err, running(pid))
-			}
-			g.expectNoTrialFiles(s)
-		})
+	s := newImageStore(t, imagetest.Options{})
+	installFakeTool(t, s, "runc", "exec sleep 1000")
+	g := newRig(t, Config{Store: s})
+	ctx, cancel := context.WithCancel(t.Context())
+	result := make(chan error, 1)
+	go func() { result <- g.TryContainer(ctx) }()
+	pid := g.waitForHangingTool()
+	cancel()
+	if err := <-result; !errors.Is(err, context.Canceled) || running(pid) {
+		t.Errorf("got %v; the tool runs: %v", err, running(pid))
 	}
+	g.expectNoTrialFiles(s)
 }
 
 func TestTrialHasATimeLimit(t *testing.T) {
 	s := newImageStore(t, imagetest.Options{})
-	installFakeTool(t, s, "pasta", "exec sleep 1000")
+	installFakeTool(t, s, "runc", "exec sleep 1000")
 	g := newRig(t, Config{Store: s})
 	spec := s.spec("true")
 	p := newProc(probeKeyPrefix+trialName, trialName, &spec)

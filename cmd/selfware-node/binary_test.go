@@ -14,6 +14,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/selfware/selfware/internal/test/imagetest"
 	"github.com/selfware/selfware/internal/test/lab"
 	"github.com/selfware/selfware/node"
 )
@@ -22,6 +23,7 @@ import (
 var binary string
 
 func TestMain(m *testing.M) {
+	imagetest.RestartInNamespaces() // as root, doctor starts a container
 	// Under nohup the programs that the tests start would ignore hangups as well.
 	signal.Notify(make(chan os.Signal, 1), syscall.SIGHUP)
 	os.Exit(buildAndRun(m))

@@ -9,6 +9,7 @@ import (
 
 	"github.com/miekg/dns"
 
+	"github.com/selfware/selfware/internal/container/netmap"
 	"github.com/selfware/selfware/internal/test/lab"
 )
 
@@ -21,10 +22,7 @@ const (
 	loopbackResolver = "127.0.0.53"
 )
 
-// addressesOfPasta are the gateway and the name server that a container sees.
-var addressesOfPasta = []string{"169.254.1.2", "169.254.1.1"}
-
-// prepareForContainers gives a machine a name server, and the default route that pasta needs. The route ends at the visitor,
+// prepareForContainers gives a machine a name server, and a default route. The route ends at the visitor,
 // which forwards nothing.
 func prepareForContainers(s *site, n *lab.Node) {
 	resolver := visitor
@@ -113,10 +111,7 @@ func (s *shop) expectAnswer(child, address, want string) {
 func (s *shop) checkMachineIsHidden() {
 	s.expect("on n1 /usr/bin/python3 "+networkSource+"/code/echo.py ask 127.0.0.1"+echoPort, "tcp machine\nudp machine")
 	s.expectAnswer("first", "127.0.0.1"+echoPort, "failed")
-	for _, ip := range addressesOfPasta {
-		s.sh("ip address add " + ip + " dev lan") // so that packets which leave the machine end at the visitor
-		s.expectAnswer("first", ip+echoPort, "failed")
-	}
+	s.expectAnswer("first", netmap.Gateway.String()+echoPort, "failed")
 	n, _ := s.find(shopNginx)
 	request := "curl -sS -m 10 -w ' %{http_code}' " + n.API() + "/v1/secrets"
 	if out := s.operate("on "+n.Name+" "+request, 0); !strings.HasSuffix(out, " 200") {

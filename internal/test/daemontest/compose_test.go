@@ -7,7 +7,6 @@ import (
 	"net/http/httputil"
 	"net/url"
 	"os"
-	"path/filepath"
 	"strconv"
 	"strings"
 	"testing"
@@ -75,11 +74,12 @@ func buildWebImage(t *testing.T, release string) imagetest.Image {
 // inNetworkOf calls open in the network namespace of a running node. The sockets that open creates stay there.
 func (s *site) inNetworkOf(n *lab.Node, open func() error) {
 	s.T.Helper()
-	link := filepath.Join(s.T.TempDir(), "network")
-	if err := netns.WriteLink(link, n.PID()); err != nil {
+	namespace, err := os.Open(fmt.Sprintf("/proc/%d/ns/net", n.PID()))
+	if err != nil {
 		s.T.Fatal(err)
 	}
-	if err := netns.Enter(link, open); err != nil {
+	defer namespace.Close()
+	if err := netns.Within(namespace, open); err != nil {
 		s.T.Fatal(err)
 	}
 }
@@ -265,13 +265,13 @@ func (s *shop) cutPowerOfDatabase() {
 
 // deleteTree must be the last step.
 func (s *shop) deleteTree() {
-	// Containers and pasta have the user ids from layout.FirstID on. Bundles are in the stores and in each node's /run.
+	// Containers have the user ids from layout.FirstID on. Bundles are in the stores and in each node's /run.
 	// Zombies are from the power cuts: the test inherits them as process 1, and does not reap them.
 	leftovers := fmt.Sprintf(`ps -e -o uid=,state=,args= | awk '$1 >= %d && $2 != "Z"'; find %s/*/containers -mindepth 1`, layout.FirstID, s.stores)
 	for _, n := range s.Nodes {
 		leftovers += fmt.Sprintf(`; grep /containers/ /proc/%d/mountinfo || true; find /proc/%[1]d/root/run -path '*/containers/*'`, n.PID())
 	}
-	if before := s.sh(leftovers); !strings.Contains(before, "pasta") || !strings.Contains(before, "config.json") {
+	if before := s.sh(leftovers); !strings.Contains(before, "nginx") || !strings.Contains(before, "config.json") {
 		s.T.Fatalf("the search for leftovers does not find the running containers:\n%s", before)
 	}
 	s.outage("delete", func() {

@@ -67,8 +67,7 @@ func TestImages(t *testing.T) {
 	c.waitForUsage("box/client", 3)
 
 	c.CLI("move", "box/server", "--to", n3.Name, "--data", n1.Dir)
-	// The job does not half-close its connection, because many versions of pasta then repeat the answer.
-	stdout, stderr, code := lab.Run(t, c.Bin, "run-job", "--data", n1.Dir, "box/job", "nc server 7000 -e sh -c 'head -n 1 >&2'; echo $$; exit 3")
+	stdout, stderr, code := lab.Run(t, c.Bin, "run-job", "--data", n1.Dir, "box/job", "nc server 7000 </dev/null >&2; echo $$; exit 3")
 	if stdout != "1\n" || !strings.Contains(stderr, "hello from n3\n") || code != 3 {
 		t.Errorf("run-job: exit code %d, stdout %q, stderr %q", code, stdout, stderr)
 	}
@@ -76,8 +75,8 @@ func TestImages(t *testing.T) {
 
 	killed := c.tracesOf(n3)
 	bundles := killed.bundlesInStore()
-	if len(bundles) == 0 || len(killed.processes()) < 2 || len(killed.inKernel()) == 0 {
-		t.Fatalf("the test does not find the container and the pasta on n3: %s", killed.describeAll())
+	if len(bundles) == 0 || len(killed.processes()) == 0 || len(killed.inKernel()) == 0 {
+		t.Fatalf("the test does not find the container on n3: %s", killed.describeAll())
 	}
 	c.Kill(n3)
 	poll.Wait(t, "the end of the containers of a killed keeper", func() string {
@@ -170,7 +169,7 @@ func (k containerTraces) bundlesInStore() []string {
 	return globAll(k.node.Dir + ".store/containers/*")
 }
 
-// processes lists the processes of containers, and each pasta.
+// processes lists the processes of containers.
 func (k containerTraces) processes() (found []string) {
 	for _, folder := range globAll("/proc/[0-9]*") {
 		cgroup, _ := os.ReadFile(folder + "/cgroup") // the process may have exited
