@@ -171,7 +171,10 @@ func (m *Mesh) startProgram() error {
 		return fmt.Errorf("cannot start wireguard-go: %w", err)
 	}
 	waitUntil(func() bool {
-		_, err := os.Stat(m.socketPath())
+		conn, err := net.Dial("unix", m.socketPath()) // the socket exists a moment before it listens
+		if err == nil {
+			conn.Close()
+		}
 		return err == nil || !m.program.Runs()
 	})
 	link, err := netlink.LinkByName(m.machineName)
