@@ -47,7 +47,8 @@ func TestStoppedNodeLeavesNothing(t *testing.T) {
 			t.Fatal("the test does not see what a node changes")
 		}
 		s.applyWitnesses("legacy", "id: client, network: host, nodes: [n1], run: sleep 1d", "id: server, nodes: [n2], "+declare)
-		s.operate("pause", "shop", "legacy")
+		s.operate("pause", "shop")
+		s.operate("pause", "legacy")
 		s.Stop(s.Nodes[0])
 		requireUnchanged(s.Nodes[0], "after it has stopped")
 		s.Kill(s.Nodes[1])
@@ -80,10 +81,11 @@ func TestRestartsLeaveNothing(t *testing.T) {
 		s.waitForGreeting(b, joinPort("a", declaredPort), a)
 		n1, before := s.Nodes[0], s.countResources(s.Nodes[0])
 
-		// Each run leaves a byte if it has reached the other node.
-		crash := fmt.Sprintf(`run: [sh, -c, "nslookup -type=a peer && nc -w 5 peer %d </dev/null && echo >>/shared/runs || echo >>/shared/failures; exit 1"]`, undeclaredPort)
-		s.applyWitnesses("loop", "id: peer, nodes: [n2]")
-		s.Submit(s.formatWitnesses("loop", "id: peer, nodes: [n2]", "id: crash, nodes: [n1], min_uptime: 0s, "+crash) + unlimited)
+		const script = "until test -e /shared/begin; do sleep 0.1; done; nc -w 30 peer 7001 </dev/null || echo >>/shared/failures; echo >>/shared/runs; exit 1"
+		text := s.formatWitnesses("loop", "id: peer, nodes: [n2]", fmt.Sprintf("id: crash, nodes: [n1], min_uptime: 0s, run: [sh, -c, %q]", script))
+		s.Submit(strings.Replace(text, "edition: 2\n", unlimited, 1))
+		s.waitForGreeting(s.findContainer("loop/crash"), joinPort("peer", undeclaredPort), s.findContainer("loop/peer"))
+		check(t, os.WriteFile(s.shared+"/begin", nil, 0o644))
 		for goal := step; goal <= restarts; goal += step {
 			poll.Until(t, fmt.Sprint(goal, " runs"), func() bool {
 				runs, _ := os.ReadFile(s.shared + "/runs")

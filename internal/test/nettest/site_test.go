@@ -8,6 +8,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"runtime"
 	"strings"
 	"sync"
 	"testing"
@@ -19,6 +20,9 @@ import (
 	"github.com/selfware/selfware/internal/test/lab"
 	"github.com/selfware/selfware/internal/test/need"
 )
+
+// The main thread must never enter another network, because /proc/self shows the namespace of that thread.
+func init() { runtime.LockOSThread() }
 
 func TestMain(m *testing.M) {
 	if len(os.Args) > 1 && os.Args[1] == witnessWord {
@@ -235,7 +239,7 @@ func (s *site) findContainer(path string) (h host) {
 // moveChild moves a child, and waits until it has a process on the other node only.
 func (s *site) moveChild(path, node string) {
 	s.T.Helper()
-	s.operate("move", path, "--to", node)
+	s.operate("move", path, "--to", node, "--timeout", "0")
 	s.Wait("the move of "+path, func(api.Status) string {
 		if now := s.findContainer(path).node; now != node {
 			return "it is on " + now
