@@ -38,6 +38,8 @@ type clusterUsage struct {
 	bytes   int // a lower bound, since the checks of the whole tree still fill in some fields
 	volumes int
 	secrets map[string]bool
+
+	sharedVolumes []string // the names that volumes includes
 }
 
 // clusterLimits says which trees are refused.
@@ -178,7 +180,13 @@ func (u *clusterUsage) addChild(r *reader, d *draft) {
 		if child.Pool != nil {
 			instances = child.Pool.Size
 		}
-		u.volumes += instances * len(child.Program.Volumes)
+		for _, v := range child.Program.Volumes {
+			if !v.Shared {
+				u.volumes += instances
+			} else if !slices.Contains(u.sharedVolumes, v.Name) {
+				u.volumes, u.sharedVolumes = u.volumes+1, append(u.sharedVolumes, v.Name)
+			}
+		}
 		for _, name := range child.Program.UsesSecrets() {
 			u.secrets[name] = true
 		}

@@ -269,7 +269,7 @@ func (c *checker) checkPathsInFiles(d *draft) {
 		return
 	}
 	if name := firstRelativePath(p.Writes.List); name != "" {
-		c.addError(d.nodeFor("writes"), "keep data in a volume, such as volumes: [data], or write an absolute path",
+		c.addError(d.nodeFor("writes"), "keep data in a volume, such as volumes: [data], list the folder in scratch, or write an absolute path",
 			"writes: %q would be in the folder of files, which is read-only", truncateText(name))
 	}
 }

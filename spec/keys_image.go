@@ -27,8 +27,8 @@ func containerEntries() []entry[draft] {
 			entrypointKind(), nil, func(d *draft) **tree.Only { return &d.container.Entrypoint }),
 		mountsEntry(),
 		bind(entry[draft]{name: "scratch", workerOnly: true, restarts: true, field: "Container.Scratch", examples: []any{[]any{"/var/cache/nginx"}},
-			doc: "Folders inside the container whose content is lost when the process exits, one or a list."},
-			checkedListKind("a path or a list of paths", tree.MaxMounts, mountPathHint), nil, func(d *draft) *[]string { return &d.container.Scratch }),
+			doc: "Writable folders whose content is lost when the process exits, one or a list. They are absolute paths inside the container, or relative paths inside `files`."},
+			checkedListKind("a path or a list of paths", tree.MaxMounts, nil), nil, func(d *draft) *[]string { return &d.container.Scratch }),
 		bind(entry[draft]{name: "network", workerOnly: true, restarts: true, field: "Container.HostNetwork", examples: []any{networkHost},
 			doc: "With `own`, the container has a network of its own. With `host`, it uses the network of the machine, like a program without an image."},
 			networkKind(), false, func(d *draft) *bool { return &d.container.HostNetwork }),
@@ -207,6 +207,10 @@ func (d *draft) defaultStopSignal() string {
 func resolveContainerKeys(r *reader, n *node, d *draft) {
 	if _, hasImage := n.get("image"); !hasImage {
 		checkKeysWithoutImage(r, n)
+		d.program.Scratch = d.container.Scratch
+		if _, isFunction := n.get("func"); !isFunction {
+			checkWritablePathsInFiles(r, d)
+		}
 		return
 	}
 	if _, isFunction := n.get("func"); isFunction {
@@ -229,6 +233,7 @@ func resolveContainerKeys(r *reader, n *node, d *draft) {
 // setContainerKeys is the reverse of resolveContainerKeys, for a draft that was converted from a spec.
 func (d *draft) setContainerKeys() {
 	if d.program.Container == nil {
+		d.container.Scratch = d.program.Scratch
 		return
 	}
 	d.container, d.program.Ports = *d.program.Container, slices.Clone(d.program.Ports)
@@ -244,12 +249,8 @@ func (d *draft) setContainerKeys() {
 func checkKeysWithoutImage(r *reader, n *node) {
 	for _, p := range n.pairs {
 		switch name := p.key.text; name {
-		case "entrypoint", "mounts", "scratch", "network", "hosts", "expose":
+		case "entrypoint", "mounts", "network", "hosts", "expose":
 			r.addError(p.key, "add image, or leave it out", "%q is for containers, and %s has no image", name, r.owner)
-		case "volumes":
-			if p.value.typ == mapValue {
-				r.addError(p.value, "write volumes: [data], and give the program the path $(VOLUME_DATA)", "volumes cannot give a volume a path, because %s has no image", r.owner)
-			}
 		}
 	}
 }

@@ -55,7 +55,7 @@ func TestContainerLimits(t *testing.T) {
 	}{
 		{64, func(n int) string { return "image: a, mounts: {" + items(n, "/m%d: ./a") + "}" }},
 		{64, func(n int) string { return "image: a, scratch: [" + items(n, "/s%d") + "]" }},
-		{32, func(n int) string { return "image: a, volumes: {" + items(n, "v%d: /v%[1]d") + "}" }},
+		{64, func(n int) string { return "image: a, volumes: {" + items(n, "v%d: /v%[1]d") + "}" }},
 		{256, func(n int) string { return "image: a, hosts: {" + items(n, "h%d: 192.0.2.1") + "}" }},
 		{1024, func(n int) string { return "image: " + strings.Repeat("a", n) }},
 		{1024, func(n int) string { return "image: a, scratch: /" + strings.Repeat("a", n-1) }},

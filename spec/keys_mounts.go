@@ -132,11 +132,6 @@ func summarizeMount(m tree.Mount) string {
 	return summarizeSource(m.Files)
 }
 
-// mountPathKind accepts a path at which a container may have a volume.
-func mountPathKind() kind[string] {
-	return checkedTextKind("a path inside the container", mountPathHint)
-}
-
 // mountPathHint returns a hint if name cannot be the path of a mount, a volume or a scratch folder, and otherwise "".
 func mountPathHint(name string) string {
 	if tree.ValidHostPath(name) && !tree.ValidMountPath(name) {
@@ -165,8 +160,8 @@ func fileNameHint(name string) string {
 	return "write a name without a folder, such as nginx.conf"
 }
 
-// checkMountPaths reports volumes of a container that have no path, and paths that are used twice among its mounts,
-// volumes and scratch folders.
+// checkMountPaths reports volumes and scratch folders of a container that have no valid path, and paths that are used
+// twice among them and its mounts.
 func checkMountPaths(r *reader, d *draft) {
 	keys := make(map[string]string) // by path
 	claim := func(key, name string) {
@@ -179,13 +174,22 @@ func checkMountPaths(r *reader, d *draft) {
 		claim("mounts", m.Path)
 	}
 	for _, name := range d.container.Scratch {
+		if hint := mountPathHint(name); hint != "" {
+			r.addError(d.nodeFor("scratch"), hint, "scratch cannot have %q", truncateText(name))
+			continue
+		}
 		claim("scratch", name)
 	}
-	for _, v := range d.program.Volumes {
-		if v.Path == "" {
+	for i, v := range d.program.Volumes {
+		switch hint := mountPathHint(v.Path); {
+		case v.Path == "":
 			r.addError(d.nodeFor("volumes"), "write volumes: {"+v.Name+": /path/inside/the/container}", "with image, each volume needs a path")
 			return
+		case hint != "":
+			at := d.volumeKeyNode(i, "path")
+			r.addError(at, hint, "volumes.%s must be a path inside the container, not %s", v.Name, at.describe())
+		default:
+			claim("volumes", v.Path)
 		}
-		claim("volumes", v.Path)
 	}
 }

@@ -31,7 +31,7 @@ var updateTable = table[tree.UpdatePolicy]{name: "update", doc: updateDoc,
 		bind(entry[tree.UpdatePolicy]{name: "order", field: "UpdatePolicy.Order", examples: []any{"start_first"},
 			doc: "How instances of `replicas` or a pool are replaced: `start_first` starts an extra instance that serves meanwhile, `stop_first` does not. The nearest `order` above counts. " +
 				"Without any, instances that have ports start first in edition 2 if they can, and all others stop first. `start_first` is refused with `exclusive`, `move_after: never`, " +
-				"`volumes`, `listen`, `each` and `each_node`. A single worker with its own `start_first` becomes `replicas: 1`, so its process has a path such as shop/web/1."},
+				"`volumes` that are not shared, `listen`, `each` and `each_node`. A single worker with its own `start_first` becomes `replicas: 1`, so its process has a path such as shop/web/1."},
 			omitZero(enumKind(tree.StartFirst, tree.StopFirst)), "", func(p *tree.UpdatePolicy) *tree.UpdateOrder { return &p.Order }),
 		bind(entry[tree.UpdatePolicy]{name: "canary", field: "UpdatePolicy.Canary", examples: []any{1},
 			doc: "Updates this many workers, then pauses the update until `selfware-node rollout resume TREE` or `selfware-node rollout revert TREE`. With `none` it does not pause."},
@@ -251,7 +251,7 @@ func startFirstObstacle(key string) string {
 	case "move_after: never":
 		return "the old and the new process would share the data on their node"
 	case "volumes":
-		return "only one process at a time can use a volume"
+		return "only one process at a time can use a volume that is not shared"
 	case "each_node":
 		return "each node runs exactly one instance"
 	case "schedule":

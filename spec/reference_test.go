@@ -71,6 +71,7 @@ func TestReference(t *testing.T) {
 	inner(p, filesTable)
 	inner(p, imageTable)
 	inner(p, mountTable)
+	inner(p, volumeTable)
 	inner(p, portTable)
 	inner(p, logTable)
 	inner(p, logFileTable)

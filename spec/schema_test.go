@@ -37,7 +37,8 @@ func TestEveryField(t *testing.T) {
 	byKeys["Volume.Generation"], byKeys["Volume.Opened"], byKeys["Volume.Mark"] = true, true, true // only in orders
 	collect(byKeys, imageTable)
 	collect(byKeys, mountTable)
-	byKeys["Mount.Path"], byKeys["Mount.Files"], byKeys["Volume.Path"], byKeys["Port.Inside"] = true, true, true, true // in mounts, volumes and listen
+	collect(byKeys, volumeTable)
+	byKeys["Mount.Path"], byKeys["Mount.Files"], byKeys["Program.Scratch"], byKeys["Port.Inside"] = true, true, true, true // in mounts, scratch and listen
 	collect(byKeys, probeTable)
 	collect(byKeys, readinessTable)
 	collect(byKeys, livenessTable)

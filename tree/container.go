@@ -131,10 +131,10 @@ func isValidHostTarget(target string) bool {
 func validateContainer(worker string, p *Program) error {
 	c := p.Container
 	if c == nil {
-		if slices.ContainsFunc(p.Volumes, func(v Volume) bool { return v.Path != "" }) {
+		if len(p.Files) == 0 && p.hasVolumePathsInFiles() {
 			return specError("spec.image.missing", text(worker))
 		}
-		return nil
+		return validatePathsInFiles(worker, p)
 	}
 	switch conflict := p.settingExcludedByImage(); {
 	case !ValidImageName(c.Image), slices.ContainsFunc(c.Folders, func(f Files) bool { return f.Arch == "" || f != Files{Arch: f.Arch, Digest: f.Digest} }):
@@ -164,6 +164,8 @@ func (p *Program) settingExcludedByImage() string {
 		return "func"
 	case len(p.Files) > 0:
 		return "files"
+	case len(p.Scratch) > 0:
+		return "scratch folders inside files"
 	case p.PIDFile != "":
 		return "pid_file"
 	case p.Writes != nil:

@@ -335,7 +335,12 @@ func (x Exit) NeedsLevel() Need {
 }
 
 // NeedsLevel returns the level that the stop signal needs, or the zero Need if level 0 supports it.
-func (p Program) NeedsLevel() Need { return Exit(p.StopSignal).NeedsLevel() }
+func (p Program) NeedsLevel() Need {
+	if p.hasVolumePathsInFiles() {
+		return Need{What: "the path of a volume without an image", Level: 3}
+	}
+	return Exit(p.StopSignal).NeedsLevel()
+}
 
 // NeedsLevel returns the level that the schedule needs, or the zero Need if a leader at level 1 can
 // parse it.

@@ -147,7 +147,9 @@ func (p *Program) Variables() (names []string) {
 		names = append(names, EnvFiles)
 	}
 	for _, v := range p.Volumes {
-		names = append(names, v.Variable())
+		if !v.Shared || !slices.Contains(names, v.Variable()) {
+			names = append(names, v.Variable())
+		}
 	}
 	return append(names, slices.Sorted(maps.Keys(p.Uses))...)
 }

@@ -95,6 +95,9 @@ type Program struct {
 	Files []Files `json:"files,omitempty" level:"2"`
 	// Volumes keep the data of the worker.
 	Volumes []Volume `json:"volumes,omitempty" level:"2"`
+	// Scratch lists relative paths inside Files that are writable folders. Their content is lost when the process ends.
+	// A container has Container.Scratch instead.
+	Scratch []string `json:"scratch,omitempty" level:"3"`
 	// Container is nil unless the program runs from a container image.
 	Container *Container `json:"container,omitempty" level:"2" key:"image"`
 }

@@ -59,7 +59,7 @@ func (c *ChildSpec) StartFirstConflict(exclusive bool) string {
 		return "schedule"
 	case c.Program == nil:
 		return "supervisor"
-	case c.hasVolumes():
+	case c.hasUnsharedVolumes():
 		return "volumes"
 	}
 	for _, p := range c.Program.Ports {

@@ -291,7 +291,7 @@ func (s Spec) Validate() error {
 	if err := validateEdition(&s); err != nil {
 		return err
 	}
-	if err := validateVolumes(s.Name, s.Children, make(map[string]string)); err != nil {
+	if err := validateVolumes(s.Name, s.Children, make(map[string]volumeListing)); err != nil {
 		return err
 	}
 	return validateSignificant(s.Name, s.AutoShutdown, s.Children)
