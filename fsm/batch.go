@@ -121,7 +121,7 @@ func (s *state) checkBatchSpecs(batch []Command, next specsByName) error {
 	if err := s.checkChildLimit(next); err != nil {
 		return err
 	}
-	if err := s.checkVolumeLimit(next); err != nil {
+	if err := s.checkVolumesOfSpecs(next); err != nil {
 		return err
 	}
 	trees := len(s.trees)

@@ -89,8 +89,10 @@ type state struct {
 	faultsByNode  map[string]map[string]bool // node id -> paths whose failures count against the node
 	pending       map[string]tree.Epoch
 	indexes       indexes
-	volumesByPath map[string][]string // full names, for each worker with volumes
-	changed       map[string]bool     // paths that changed since TakeChanged
+	volumesByPath map[string][]string     // full names, for each worker with volumes
+	sharers       map[string]sharer       // by path
+	volumeGroups  map[string]*VolumeGroup // by the full name of each volume
+	changed       map[string]bool         // paths that changed since TakeChanged
 	// graph says which trees come after which. affected holds the trees whose neighbours may need an
 	// update at the end of the entry (after.go).
 	graph    dependencyGraph
@@ -135,6 +137,7 @@ func newState() state {
 		pending: make(map[string]tree.Epoch), changed: make(map[string]bool),
 		faults: make(map[string]fault), circuits: make(map[string]circuit), faultsByNode: make(map[string]map[string]bool),
 		graph: newDependencyGraph(nil), affected: make(map[string]bool), volumesByPath: make(map[string][]string),
+		sharers: make(map[string]sharer), volumeGroups: make(map[string]*VolumeGroup),
 	}
 }
 
@@ -310,22 +313,27 @@ func (s *state) stepAllTrees(in tree.Input) []tree.Decision {
 // the tree was deleted and has no lives left.
 func (s *state) updateDerivedState(t *supervisor.Tree) {
 	s.indexes.markTreeTouched(t.Name())
+	volumesChanged := false
 	for _, path := range t.Changed() {
 		s.digests.unhashed++
 		was := s.placed.where[path]
 		s.updatePlacement(t, path)
-		s.updateVolumeUser(t, path)
+		volumesChanged = s.updateVolumeUser(t, path) || volumesChanged
 		s.updatePending(t, path, was != "" && was != s.placed.where[path])
 		s.changed[path] = true
 	}
 	if t.Gone() {
 		delete(s.trees, t.Name())
 		maps.DeleteFunc(s.volumesByPath, func(path string, _ []string) bool { return tree.TreeName(path) == t.Name() })
+		maps.DeleteFunc(s.sharers, func(path string, _ sharer) bool { return tree.TreeName(path) == t.Name() })
 		s.monitoring = s.monitoring.filteredTo(s.trees)
 		if s.graph.hasTree(t.Name()) {
 			s.rebuildGraph()
 		}
 		s.appendTreeRecord("tree.deleted", t.Name(), "")
+	}
+	if volumesChanged || t.Gone() {
+		s.rebuildVolumeGroups(t.Name())
 	}
 }
 

@@ -59,7 +59,7 @@ func (s *state) checkAndApplyEdit(edit tree.Edit) Result {
 	if err := s.checkChildLimit(specsByName{spec.Name: spec}); err != nil {
 		return Result{Err: err}
 	}
-	if err := s.checkVolumeLimit(specsByName{spec.Name: spec}); err != nil {
+	if err := s.checkVolumesOfSpecs(specsByName{spec.Name: spec}); err != nil {
 		return Result{Err: err}
 	}
 	if err := s.checkNoCycle(spec, nil); err != nil {

@@ -10,10 +10,13 @@ import (
 
 // This file turns an operator's move of workers with volumes into transfers.
 
-// moveWithVolumes carries out an operator's move. The workers without volumes move at once. For each other worker, it
-// begins a transfer. A move to the node where the volumes are cancels their transfer.
+// moveWithVolumes carries out an operator's move. The workers without volumes move at once. For each other worker or
+// group, it begins a transfer. A move to the node where the volumes are cancels their transfer.
 func (s *state) moveWithVolumes(t *supervisor.Tree, in tree.Move) Result {
 	users, err := t.MovableVolumeUsers(in.Path)
+	if err == nil {
+		users, err = s.keepOneUserPerGroup(t, users)
+	}
 	if err != nil {
 		return Result{Err: err}
 	}
@@ -40,11 +43,37 @@ func (s *state) moveWithVolumes(t *supervisor.Tree, in tree.Move) Result {
 	return Result{Decisions: ds}
 }
 
+// keepOneUserPerGroup leaves out the workers that move with an earlier one. It returns an error if any user of their
+// groups may not move.
+func (s *state) keepOneUserPerGroup(t *supervisor.Tree, users []string) (kept []string, err error) {
+	seen := make(map[*VolumeGroup]bool)
+	for _, path := range users {
+		g := s.groupOfWorker(path)
+		if seen[g] {
+			continue
+		}
+		kept = append(kept, path)
+		if g == nil {
+			continue
+		}
+		seen[g] = true
+		for _, other := range g.Users {
+			if _, err := t.MovableVolumeUsers(other); err != nil {
+				return nil, err
+			}
+		}
+	}
+	return kept, nil
+}
+
 // planVolumeMoves returns the transfers to begin and to cancel for an operator's move of the workers.
 func (s *state) planVolumeMoves(users []string, in tree.Move) (begin, cancel []Transfer, err error) {
 	for _, path := range users {
-		first := len(begin)
-		for _, name := range s.volumesByPath[path] {
+		first, names := len(begin), s.volumesByPath[path]
+		if g := s.groupOfWorker(path); g != nil {
+			names = g.Volumes
+		}
+		for _, name := range names {
 			volume, exists := s.volumes.find(name)
 			other, busy := s.volumes.transferOf(name)
 			switch home := s.nodes[volume.Home]; {

@@ -10,7 +10,7 @@ import (
 // This file applies the rules of volumes.go to the requests and the orders of workers.
 
 // TieToVolumes restricts a request to the home of the worker's volumes. If the worker cannot be placed now, it returns
-// the reason. A worker whose volumes do not exist yet may go to any node.
+// the reason. A worker whose volumes do not exist yet goes to the node of its group, or else to any node.
 func (v View) TieToVolumes(r *tree.Request) (waitsFor string) {
 	names := v.s.volumesByPath[r.Path]
 	if len(names) == 0 {
@@ -18,7 +18,7 @@ func (v View) TieToVolumes(r *tree.Request) (waitsFor string) {
 	}
 	var first Volume
 	for _, name := range names {
-		if t, found := v.s.volumes.transferOf(name); found && t.keepsUsersStopped() {
+		if t, found := v.s.volumes.transferOf(name); found && v.s.keepsWorkerStopped(t, r.Path) {
 			return v.s.describeTransfer(t, name)
 		}
 		switch volume, exists := v.s.volumes.find(name); {
@@ -29,7 +29,12 @@ func (v View) TieToVolumes(r *tree.Request) (waitsFor string) {
 			return fmt.Sprintf("its volume %s is on %s, but %s is on %s; move it to one of these nodes", first.Name, first.HomeName, name, volume.HomeName)
 		}
 	}
+	if g := v.s.groupOfWorker(r.Path); g != nil && first.Name == "" {
+		first, waitsFor = v.s.findHomeOfGroup(g, r.Path)
+	}
 	switch {
+	case waitsFor != "":
+		return waitsFor
 	case first.Name == "":
 		r.Stays, r.Volume = false, ""
 	case v.s.nodes[first.Home] == nil:
@@ -106,6 +111,8 @@ func (s *state) addVolumesToOrder(nodeID string, o *tree.Order) bool {
 			continue
 		}
 		program.Volumes[i].Generation, program.Volumes[i].Opened, program.Volumes[i].Mark = volume.Generation, volume.Opened, volume.Mark
+		// While an update makes a volume shared or undoes that, its users must not wait for each other to exit.
+		program.Volumes[i].Shared = wanted.Shared || s.volumeGroups[name].IsShared(name)
 	}
 	o.Program = &program
 	c, found := s.trees[treeName].Find(o.Path)

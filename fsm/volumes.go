@@ -124,13 +124,15 @@ func (s *state) keepCurrentVolumes(current *state) {
 	s.volumes.Counter = max(s.volumes.Counter, saved.Counter)
 }
 
-// updateVolumeUser updates the volumes of one path in s.volumesByPath.
-func (s *state) updateVolumeUser(t *supervisor.Tree, path string) {
-	if names := t.Volumes(path); names != nil {
+// updateVolumeUser updates one path in s.volumesByPath and s.sharers, and reports whether its volumes have changed.
+func (s *state) updateVolumeUser(t *supervisor.Tree, path string) (changed bool) {
+	before, names := s.volumesByPath[path], t.Volumes(path)
+	if names != nil {
 		s.volumesByPath[path] = names
 	} else {
 		delete(s.volumesByPath, path)
 	}
+	return s.updateSharer(t, path) || !slices.Equal(before, names)
 }
 
 // usersOfVolumes returns the paths of the workers that use one of the volumes, sorted.
@@ -146,12 +148,7 @@ func (s *state) usersOfVolumes(names []string) (paths []string) {
 
 // placedUserOf returns a worker that uses one of the volumes and has a node, or "" if there is none.
 func (s *state) placedUserOf(names []string) string {
-	for _, path := range s.usersOfVolumes(names) {
-		if s.placed.where[path] != "" {
-			return path
-		}
-	}
-	return ""
+	return s.firstPlaced(s.usersOfVolumes(names))
 }
 
 // markVolumesChanged makes the leader send the orders of the volumes' users again, and try to place those that wait.
@@ -159,13 +156,21 @@ func (s *state) markVolumesChanged(names []string) {
 	for _, path := range s.usersOfVolumes(names) {
 		s.changed[path] = true
 	}
+	if len(names) > 0 && s.volumeGroups[names[0]] != nil { // a worker whose volumes do not exist waits for those of its group
+		for _, path := range s.volumeGroups[names[0]].Users {
+			s.changed[path] = true
+		}
+	}
 }
 
-// checkVolumeLimit refuses specs that would take the cluster above MaxVolumes.
-func (s *state) checkVolumeLimit(next specsByName) error {
+// checkVolumesOfSpecs refuses specs that would take the cluster above MaxVolumes, or link volumes on different nodes.
+func (s *state) checkVolumesOfSpecs(next specsByName) error {
 	added := 0
 	for _, name := range slices.Sorted(maps.Keys(next)) {
-		added += s.countNewVolumes(name, next[name].Children)
+		if err := s.checkLinkedVolumes(next[name]); err != nil {
+			return err
+		}
+		added += s.countNewVolumes(name, next[name].Children, make(map[string]bool))
 	}
 	if added > 0 && len(s.volumes.Volumes)+added > MaxVolumes {
 		return refusalError("cluster.volumes", numberText(MaxVolumes))
@@ -174,24 +179,33 @@ func (s *state) checkVolumeLimit(next specsByName) error {
 }
 
 // countNewVolumes counts the volumes that the workers need at the least, for names that the tree has not used before.
-func (s *state) countNewVolumes(treeName string, children []tree.ChildSpec) (count int) {
+// counted has the shared volumes that have been counted.
+func (s *state) countNewVolumes(treeName string, children []tree.ChildSpec, counted map[string]bool) (count int) {
 	for i := range children {
 		c := &children[i]
-		count += s.countNewVolumes(treeName, c.Children)
+		count += s.countNewVolumes(treeName, c.Children, counted)
 		if c.Program == nil {
 			continue
 		}
-		instances := max(1, c.Replicas)
-		if c.Pool != nil {
-			instances = c.Pool.Size
-		}
 		for _, v := range c.Program.Volumes {
-			if _, exists := s.volumes.find(v.FullName(treeName, "")); !exists {
-				count += instances
+			switch _, exists := s.volumes.find(v.FullName(treeName, "")); {
+			case exists || counted[v.Name]:
+			case v.Shared:
+				count, counted[v.Name] = count+1, true
+			default:
+				count += initialInstances(c)
 			}
 		}
 	}
 	return count
+}
+
+// initialInstances returns how many instances a worker has until an operator scales it.
+func initialInstances(c *tree.ChildSpec) int {
+	if c.Pool != nil {
+		return c.Pool.Size
+	}
+	return max(1, c.Replicas)
 }
 
 // removeVolume forgets a volume that no worker uses at the moment, and lets the nodes delete it.
@@ -274,6 +288,6 @@ func (v View) LastGeneration() uint64 { return v.s.volumes.Counter }
 // yet. The caller must not change the result.
 func (v View) VolumesByPath() map[string][]string { return v.s.volumesByPath }
 
-// VolumeUsers returns the paths of the workers that use one of the volumes, sorted. A volume has one user at most,
-// except while its previous user stops.
+// VolumeUsers returns the paths of the workers that use one of the volumes, sorted. A volume that is not shared has one
+// user at most, except while its previous user stops.
 func (v View) VolumeUsers(names ...string) []string { return v.s.usersOfVolumes(names) }

@@ -13,22 +13,7 @@ import (
 // fittingNodes returns the indexes of the nodes that fit, and the refusals of the other nodes. The next
 // call reuses the slice of indexes.
 func (p *planner) fittingNodes(req tree.Request) ([]int, []Refusal) {
-	q := query{
-		Request: req,
-		rules:   p.apart.rulesFor(req),
-		only:    -1,
-		ports:   p.ports,
-		terse:   p.terse,
-	}
-	if req.Kin != "" && req.Placement.Instances == tree.ApartStrictly {
-		q.otherInstances = p.otherInstanceCounter(req)
-	}
-	if req.Starts.Container {
-		q.whyNoImage = p.whyNoImage
-	}
-	if req.Only != "" {
-		q.only = p.findNode(req.Only)
-	}
+	q := p.newQuery(req)
 	p.fit = p.fit[:0]
 	var refusals []Refusal
 	g := p.groupOf(&q)
@@ -43,6 +28,27 @@ func (p *planner) fittingNodes(req tree.Request) ([]int, []Refusal) {
 		}
 	}
 	return p.fit, refusals
+}
+
+func (p *planner) newQuery(req tree.Request) query {
+	q := query{
+		Request:    req,
+		rules:      p.apart.rulesFor(req),
+		only:       -1,
+		ports:      p.ports,
+		terse:      p.terse,
+		companions: p.companionQueries(req),
+	}
+	if req.Kin != "" && req.Placement.Instances == tree.ApartStrictly {
+		q.otherInstances = p.otherInstanceCounter(req)
+	}
+	if req.Starts.Container {
+		q.whyNoImage = p.whyNoImage
+	}
+	if req.Only != "" {
+		q.only = p.findNode(req.Only)
+	}
+	return q
 }
 
 // findNode returns the index of the node with this id, or else with this name. It returns -1 if there is
@@ -147,6 +153,7 @@ type query struct {
 	otherInstances func(node int) int
 	// whyNoImage is Input.WhyNoImage. It is nil if the child has no image.
 	whyNoImage func(node string, ownNetwork bool) string
+	companions []query // for Request.With
 }
 
 // terseReason replaces a reason that nobody will read.
@@ -192,7 +199,7 @@ func (q *query) refusalReason(i int, n *Node) string {
 	if q.otherInstances != nil && q.otherInstances(i) > 0 {
 		return "has an instance of " + q.Kin + ", and each must be on a node of its own"
 	}
-	return ""
+	return q.companionRefusalReason(i, n)
 }
 
 func (q *query) imageRefusalReason(n *Node) string {

@@ -160,7 +160,7 @@ type planner struct {
 
 func newPlanner(reqs []tree.Request, in Input) *planner {
 	p := &planner{nodes: slices.Clone(in.Nodes), index: make(map[string]int, len(in.Nodes)), where: in.Where, hasFiles: in.HasFiles}
-	p.whyNoImage = in.WhyNoImage
+	p.whyNoImage, reqs = in.WhyNoImage, withCompanions(reqs)
 	for i := range p.nodes {
 		p.nodes[i].Name = cmp.Or(p.nodes[i].Name, p.nodes[i].ID)
 	}
@@ -219,6 +219,9 @@ func (p *planner) placeRequest(req tree.Request) Result {
 	case len(kept) > 0:
 		why += ", without " + formatRefusedNodes(kept) + " (" + kept[0].Reason + ")"
 	}
+	if len(req.With) > 0 {
+		why += "; the children that share its volumes fit there too"
+	}
 	return Result{Node: p.nodes[best].ID, Why: why, Refusals: refusals}
 }
 
@@ -236,10 +239,7 @@ func (p *planner) recordPlacement(req tree.Request, node string) {
 		return
 	}
 	i := p.index[node]
-	u := &p.nodes[i].Used
-	u.CPU = addSaturating(u.CPU, nonNegative(req.Placement.CPU))
-	u.Memory = addSaturating(u.Memory, nonNegative(req.Placement.Memory))
-	u.Children++
+	p.nodes[i].Used.add(&req.Placement)
 	if c := &p.nodes[i].Circuit; c.Room > 0 {
 		c.Room--
 	}
@@ -248,6 +248,9 @@ func (p *planner) recordPlacement(req tree.Request, node string) {
 	p.ports.add(req.Path, &p.nodes[i], req.Listens)
 	for _, g := range p.groups {
 		g.updateRefusalReason(i, &p.nodes[i])
+	}
+	for _, other := range req.With {
+		p.recordPlacement(other, node)
 	}
 }
 

@@ -45,6 +45,9 @@ type application struct {
 	queues int
 }
 
+// sharesSpool reports whether the replicas of queue, front and the job all write to one volume.
+func (a application) sharesSpool() bool { return a.queues == 3 }
+
 func drawApplication(r *rand.Rand, edition int) application {
 	a := application{
 		edition: edition, replicas: oneOf(r, 1, 2, 3, 3, 4, 5), parallel: oneOf(r, 1, 1, 2),
@@ -90,10 +93,14 @@ func (a application) file(r release) string {
 	if a.edition != tree.EditionServices {
 		head += fmt.Sprintf("restart_policy: {max_restarts: %d, max_seconds: %v}\n", restartLimit, restartPeriod.Seconds())
 	}
-	dbVolume, queue := "", ""
+	dbVolume, queue, spool, sharedSpool := "", "", ", volumes: [spool]", ""
+	if a.sharesSpool() {
+		sharedSpool = ", volumes: {spool: {shared: true}}"
+		spool = sharedSpool
+	}
 	if a.queues > 0 {
 		dbVolume = ", volumes: [data]"
-		queue = fmt.Sprintf("  - {id: queue, run: [queue, %s], replicas: %d, volumes: [spool]}\n", r.db, a.queues)
+		queue = fmt.Sprintf("  - {id: queue, run: [queue, %s], replicas: %d%s}\n", r.db, a.queues, spool)
 	}
 	return head + fmt.Sprintf(`children:
   - {id: cache, run: [cache, v0], each_node: true, ports: {memcache: 11211}}
@@ -101,9 +108,9 @@ func (a application) file(r release) string {
   - {id: web, run: [web, %s], replicas: %d, ports: {http: 8000}, uses: {DB: shop/db, CACHE: shop/cache},
      env: {KEY: {secret: shop/key}}, watch_files: [/etc/web.conf], readiness: {exec: [ready]}%s}
   - {id: mailer, run: [mailer, %s], replicas: %d, uses: {DB: shop/db}, env: {KEY: {secret: shop/key}}, readiness: {exec: [ready]}}
-  - {id: front, run: [front, v0], ports: {http: 8080}, uses: {WEB: shop/web}}
-  - {id: report, run: [report, v0], schedule: every 20s}
-`, r.db, dbVolume, r.web, a.replicas, webPolicy, r.mailer, mailers) + queue
+  - {id: front, run: [front, v0], ports: {http: 8080}, uses: {WEB: shop/web}%s}
+  - {id: report, run: [report, v0], schedule: every 20s%s}
+`, r.db, dbVolume, r.web, a.replicas, webPolicy, r.mailer, mailers, sharedSpool, sharedSpool) + queue
 }
 
 // flaw is what is wrong with a change. The empty flaw means that the change works.
@@ -133,6 +140,8 @@ type program struct {
 	child string
 	// number is the number of a replica, and 0 for other processes.
 	number int
+	// sharesSpool is set if the process writes to the shared volume.
+	sharesSpool bool
 	// secret and file are nil if the program does not read them.
 	version, secret, file *change
 	startedAt             time.Duration

@@ -125,6 +125,9 @@ func (s *scene) checkPlannedStop(p *program) {
 	if p.number == 0 || isSurplus || wasReplaced || isNew || p.flawOf() != "" || s.mayGiveUp {
 		return
 	}
+	if p.sharesSpool && s.isSpoolMoving() { // its writers must all stop at once
+		return
+	}
 	s.plannedStops++
 	s.stoppedWhileServing[p.path] = true
 	available, wanted := s.countAvailable(p.child), s.wanted(p.child)
@@ -134,6 +137,14 @@ func (s *scene) checkPlannedStop(p *program) {
 	if available == 0 && p.child == webPath && s.app.startsFirst() {
 		s.failf("P24: %s was stopped before another instance served its clients", p.path)
 	}
+}
+
+func (s *scene) isSpoolMoving() (moving bool) {
+	s.machine.View(func(v fsm.View) {
+		t, _ := v.TransferOf("shop/spool")
+		moving = t.Phase == fsm.TransferStopping || t.Phase == fsm.TransferFinal
+	})
+	return moving
 }
 
 // checkSpread checks the second half of P24 when a process starts: a change that fails, or waits for an operator,
@@ -164,8 +175,8 @@ func (s *scene) checkSpread(p *program) {
 	}
 }
 
-// checkVolumes checks P23 when a process starts: its node has the current generation of its volumes, and no other
-// process uses them.
+// checkVolumes checks P23 when a process starts: its node has the current generation of its volumes, no other
+// process uses them, and the other writers of a shared volume are on the same node.
 func (s *scene) checkVolumes(p *program, o tree.Order) {
 	for _, wanted := range o.Program.Volumes {
 		var current fsm.Volume
@@ -177,6 +188,13 @@ func (s *scene) checkVolumes(p *program, o tree.Order) {
 			return other.path == p.path && other.process != p.process && other.isRunning()
 		}) {
 			s.failf("P23: %s starts on %s while it still runs", p.path, p.host.id)
+		}
+		p.sharesSpool = wanted.Shared
+		for _, other := range s.programs {
+			// A node that was cut off has processes that the leader cannot know of. Its store waits for those.
+			if p.sharesSpool && other.sharesSpool && other.isRunning() && other.host != p.host && other.cutOffAt == 0 {
+				s.failf("P23: %s starts on %s while %s still writes to their volume on %s", p.path, p.host.id, other.path, other.host.id)
+			}
 		}
 		if current.Generation != current.ID {
 			s.startsAfterMove++

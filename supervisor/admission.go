@@ -14,6 +14,8 @@ import (
 //     whatever the reason why they are out. Instances that are not meant to run do not count.
 //   - With StartFirst, an extra instance must also serve in its place (extra.go).
 //
+// The move of workers that share volumes is exempt, because they must all be down at once (volumes.go).
+//
 // turns.go asks this rule about each worker that waits. It also limits how many workers try a change at once.
 
 // admissionLevel is the first level that has this rule.

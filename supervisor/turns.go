@@ -224,7 +224,10 @@ func (p *schedule) chooseMoves() {
 		}
 		cause := n.plannedMove().Cause.Kind
 		_, policy := t.plannedPolicy(n, cause)
-		answer := p.admit(n, policy, cause == tree.CauseDrain && t.spec.Edition < tree.EditionServices)
+		answer := admitted
+		if !n.movesWithGroup() || cause != tree.CauseDrain && cause != tree.CauseOperator {
+			answer = p.admit(n, policy, cause == tree.CauseDrain && t.spec.Edition < tree.EditionServices)
+		}
 		switch {
 		case answer != admitted:
 			p.offerTurn(n, answer, nil, extraRequest{})

@@ -1,6 +1,10 @@
 package supervisor
 
-import "github.com/selfware/selfware/tree"
+import (
+	"slices"
+
+	"github.com/selfware/selfware/tree"
+)
 
 // This file is about workers with volumes. A tree does not know where volumes are; package fsm does. So a tree never
 // moves such a worker by itself, neither for a drain nor for an operator. The leader copies the volumes first, and then
@@ -9,11 +13,58 @@ import "github.com/selfware/selfware/tree"
 func (n *node) hasVolumes() bool { return n.isWorker() && len(n.spec.Program.Volumes) > 0 }
 
 // volumeNames returns the full names of the volumes of n.
-func (n *node) volumeNames() (names []string) {
-	for _, v := range n.spec.Program.Volumes {
-		names = append(names, v.FullName(tree.TreeName(n.path), n.instanceName()))
+func (n *node) volumeNames() []string { return n.fullVolumeNames(n.spec.Program.Volumes) }
+
+// fullVolumeNames returns the names that the volumes have for n. It names a volume with several paths once.
+func (n *node) fullVolumeNames(volumes []tree.Volume) (names []string) {
+	for _, v := range volumes {
+		if name := v.FullName(tree.TreeName(n.path), n.instanceName()); !v.Shared || !slices.Contains(names, name) {
+			names = append(names, name)
+		}
 	}
 	return names
+}
+
+// listsSharedVolume reports whether c is a worker with a shared volume. c may be nil.
+func listsSharedVolume(c *tree.ChildSpec) bool {
+	return c != nil && c.Program != nil && slices.ContainsFunc(c.Program.Volumes, func(v tree.Volume) bool { return v.Shared })
+}
+
+// movesWithGroup reports whether n moves together with other workers, which may include the other instances of its
+// child. The last pass of that move waits for all of them, so they cannot take turns.
+func (n *node) movesWithGroup() bool {
+	return n.hasVolumes() && (listsSharedVolume(n.spec) || listsSharedVolume(n.nextSpec))
+}
+
+// SharedVolumes returns the full names of the shared volumes of the worker at path. If the worker waits for an update
+// after which it has a shared volume, afterUpdate names all volumes that it has then.
+func (t *Tree) SharedVolumes(path string) (shared, afterUpdate []string) {
+	n := t.byPath[path]
+	if n == nil || n.parent == nil {
+		return nil, nil
+	}
+	if listsSharedVolume(n.spec) {
+		shared = n.fullVolumeNames(slices.DeleteFunc(slices.Clone(n.spec.Program.Volumes), func(v tree.Volume) bool { return !v.Shared }))
+	}
+	if listsSharedVolume(n.nextSpec) {
+		afterUpdate = n.fullVolumeNames(n.nextSpec.Program.Volumes)
+	}
+	return shared, afterUpdate
+}
+
+// WhyCannotMoveNow says why a planned move of the worker at path would have to wait, whatever the other workers do. It
+// returns words that can follow the path, or "" if the worker can move or has no process to stop.
+func (t *Tree) WhyCannotMoveNow(path string) string {
+	switch n := t.byPath[path]; {
+	case n == nil || n.job != nil || !n.life.isStartingOrRunning():
+	case n.effectivePause() != nil:
+		return "is paused"
+	case t.startsBlocked:
+		return "could not start again, because its tree waits for another tree"
+	case n.life.isServing() && n.waitsForUntriedChange():
+		return "waits for its turn to restart with a new secret or a changed file"
+	}
+	return ""
 }
 
 // Volumes returns the full names of the volumes of the worker at path. A worker that is leaving the tree has none.

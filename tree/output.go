@@ -192,6 +192,9 @@ type Request struct {
 	Stays bool `json:"stays,omitempty"`
 	// Volume, with Stays, is the full name of a volume that keeps the child on that node.
 	Volume string `json:"volume,omitempty"`
+	// With has the requests of the children that must run on the same node, because volumes link them. Only their needs
+	// count; they cannot name a node.
+	With []Request `json:"with,omitempty"`
 	// Files are Program.Files.
 	Files []Files `json:"files,omitempty"`
 	// Home, if set, is the id of the one node that this instance belongs to.

@@ -165,6 +165,9 @@ func Explain(v fsm.View, path string) (r placement.Result, ok bool) {
 	if waitsFor := v.TieToVolumes(&req); waitsFor != "" {
 		return placement.Result{Why: waitsFor}, true
 	}
+	if isUntied(req) {
+		req = withGroup(v, req)
+	}
 	in := placementInput(v, v.Clock())
 	denied := dropRequestedNode(&req, in)
 	r = placement.Place(req, in)

@@ -189,8 +189,10 @@ func Leavers(v fsm.View, node string) []Leaving {
 	in.Nodes = slices.DeleteFunc(in.Nodes, func(n placement.Node) bool { return n.ID == node })
 	expected := slices.DeleteFunc(expectedRequests(v, drainingNodes(v)), func(r tree.Request) bool { return v.Where()[r.Path] == node })
 	all := make([]Leaving, len(workers))
-	for i, nowhere := range whyNowhere(v, in, expected, workers) {
-		path := workers[i].Path
+	merged, index := mergeGroups(v, workers, hasVolume)
+	reasons := whyNowhere(v, in, expected, merged)
+	for i := range workers {
+		path, nowhere := workers[i].Path, reasons[index[i]]
 		stays := hasVolume(workers[i]) || undecided[path] && staysWithoutRoom(v, path)
 		all[i] = Leaving{Path: path, Nowhere: nowhere, Stays: nowhere != "" && stays}
 	}

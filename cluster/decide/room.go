@@ -112,18 +112,20 @@ func movesServedByExtras(v fsm.View, reqs []tree.Request) (moves []tree.Request)
 	return moves
 }
 
-// placeInOrderOfNeed is like placement.Choose, but keeps room for each_node instances and for planned moves.
+// placeInOrderOfNeed is like placement.Choose, but keeps room for each_node instances and for planned moves. The
+// workers of a group that has no node yet get one node together.
 func placeInOrderOfNeed(v fsm.View, reqs []tree.Request, in placement.Input) []placement.Result {
 	kept := keepRoomForEachNode(v, &in)
 	others := slices.DeleteFunc(slices.Clone(reqs), func(r tree.Request) bool { return r.Home != "" })
 	first := slices.Concat(kept.claims, volumeMoveClaims(v), movesServedByExtras(v, others))
-	placed := placement.Choose(slices.Concat(first, others), in)[len(first):]
+	merged, index := mergeGroups(v, others, isUntied)
+	placed := placement.Choose(slices.Concat(first, merged), in)[len(first):]
 	results := make([]placement.Result, len(reqs))
 	for i, r := range reqs {
 		if r.Home != "" {
 			results[i] = kept.results[r.Path]
 		} else {
-			results[i], placed = placed[0], placed[1:]
+			results[i], index = placed[index[0]], index[1:]
 		}
 	}
 	return results

@@ -1,6 +1,7 @@
 package decide
 
 import (
+	"cmp"
 	"fmt"
 	"maps"
 	"slices"
@@ -106,6 +107,9 @@ func whyTransferEnds(v fsm.View, t fsm.Transfer) (why string, ends bool) {
 	if t.Phase == fsm.TransferFinal {
 		return "", false
 	}
+	if why := whyGroupMoveEnds(v, t); why != "" {
+		return why, true
+	}
 	for _, path := range users {
 		if name := volumeLeftBehind(v, t, path); name != "" {
 			return fmt.Sprintf("%s has got another volume, %s", path, name), true
@@ -129,6 +133,9 @@ func stopCommands(v fsm.View, t fsm.Transfer) (cmds []fsm.Command) {
 	how := fsm.Evict{Cause: tree.CauseOperator, Why: t.By, To: t.To}
 	if t.Drain {
 		how = fsm.Evict{Cause: tree.CauseDrain}
+	}
+	if v.VolumeGroup(t.Volumes[0]) != nil {
+		return stopGroupCommands(v, t, how)
 	}
 	for _, path := range v.VolumeUsers(t.Volumes...) {
 		cmds = append(cmds, evictIfPossible(v, path, how)...)
@@ -163,10 +170,13 @@ func placedWorkerCommands(v fsm.View) (cmds []fsm.Command) {
 		if node == nil || node.State != fsm.NodeAlive || !found || !worker.Worker() || worker.Phase() == tree.PhaseStopping {
 			continue
 		}
-		switch missing, elsewhere := missingVolumes(v, path, node.ID, created); {
+		missing, elsewhere := missingVolumes(v, path, node.ID, created)
+		groupElsewhere, waits := checkNodeOfGroup(v, path, node.ID)
+		elsewhere = cmp.Or(elsewhere, groupElsewhere)
+		switch {
 		case elsewhere != "":
 			cmds = append(cmds, evictIfPossible(v, path, fsm.Evict{Why: "its volume " + elsewhere + " is on another node"})...)
-		case len(missing) > 0 && v.HasRoomForVolumes(len(created)+len(missing)):
+		case !waits && len(missing) > 0 && v.HasRoomForVolumes(len(created)+len(missing)):
 			created = append(created, missing...)
 			cmds = append(cmds, volumeCommand(fsm.VolumeChange{Op: fsm.VolumeCreate, Volumes: missing, Node: node.ID}))
 		}
@@ -221,7 +231,7 @@ func nextMoveAttempt(f *fsm.MoveFailure) time.Duration {
 }
 
 // movesOffDrainedNodes returns the moves that would empty the drained nodes, without their targets. The volumes of one
-// worker move together. Those of each_node instances and of paused workers stay.
+// worker or group move together. Those of each_node instances and of paused workers stay.
 func movesOffDrainedNodes(v fsm.View) (moves []fsm.Transfer) {
 	together := make(map[string]*fsm.Transfer) // by node, and worker or unused volume
 	for _, volume := range v.Volumes() {
@@ -229,12 +239,14 @@ func movesOffDrainedNodes(v fsm.View) (moves []fsm.Transfer) {
 		if home == nil || !home.IsOnlyDraining() || volume.PerNode {
 			continue
 		}
-		users := v.VolumeUsers(volume.Name)
-		if slices.ContainsFunc(users, func(path string) bool { return !mayLeaveWithVolumes(v, path) }) {
+		users, g := usersMovingWith(v, volume.Name), v.VolumeGroup(volume.Name)
+		if slices.ContainsFunc(users, func(path string) bool { return !mayLeaveWithVolumes(v, path) }) || whyGroupCannotStop(v, g) != "" {
 			continue
 		}
 		key := fmt.Sprint(volume.Home, users)
-		if len(users) == 0 {
+		if len(users) == 0 && g != nil {
+			key += g.Volumes[0]
+		} else if len(users) == 0 {
 			key += volume.Name
 		}
 		if _, busy := v.TransferOf(volume.Name); busy {
@@ -273,7 +285,7 @@ func chooseTargets(v fsm.View, now time.Duration, moves []fsm.Transfer) []placem
 	first := len(reqs)
 	for _, t := range moves {
 		r := requestOnTarget(v, t)
-		r.Avoid = homesToAvoid(v, r)
+		r.Avoid = slices.Concat(r.Avoid, homesToAvoid(v, r))
 		if volume, _ := v.Volume(t.Volumes[0]); volume.Failure != nil {
 			r.Avoid = append(r.Avoid, volume.Failure.To)
 		}
@@ -282,18 +294,29 @@ func chooseTargets(v fsm.View, now time.Duration, moves []fsm.Transfer) []placem
 	return placement.PlaceAll(reqs, in)[first:]
 }
 
-// requestOnTarget returns what the user of a move's volumes needs of the target. Unused volumes fit on any node that
+// requestOnTarget returns what the users of a move's volumes need of the target. Unused volumes fit on any node that
 // runs processes.
 func requestOnTarget(v fsm.View, t fsm.Transfer) tree.Request {
 	r := tree.Request{Ref: tree.Ref{Path: t.Volumes[0]}}
-	for _, path := range v.VolumeUsers(t.Volumes...) {
+	users, g := v.VolumeUsers(t.Volumes...), v.VolumeGroup(t.Volumes[0])
+	if g != nil {
+		users = g.Users
+	}
+	for _, path := range slices.Backward(users) {
 		if asked, found := v.Tree(tree.TreeName(path)).Asks(path); found {
 			r = asked
 			missingRequirement(v, &r) // for its uses; if something is missing, it is missing on every node
+			break
 		}
 	}
+	if g != nil && len(users) > 1 && isIdleJob(v, r.Path) {
+		r.Placement.CPU, r.Placement.Memory = 0, 0
+	}
 	r.Stays, r.Volume, r.Last, r.Avoid, r.Only = false, "", "", nil, t.To
-	return r
+	if g == nil || len(users) == 0 { // r.Path may be the name of a volume
+		return r
+	}
+	return withGroup(v, r)
 }
 
 // volumeMoveClaims returns requests that keep room for the workers whose volumes are being moved: on the target, and on
@@ -305,9 +328,11 @@ func volumeMoveClaims(v fsm.View) (claims []tree.Request) {
 		}
 		r := requestOnTarget(v, t)
 		claims = append(claims, r)
-		if t.Phase != fsm.TransferCopying && v.Where()[r.Path] == "" {
-			r.Only = t.From
-			claims = append(claims, r)
+		for _, user := range append([]tree.Request{r}, r.With...) {
+			if t.Phase != fsm.TransferCopying && v.Where()[user.Path] == "" && v.RunningJobOf(v.VolumeGroupOf(user.Path)) == "" {
+				user.Only, user.With = t.From, nil
+				claims = append(claims, user)
+			}
 		}
 	}
 	return claims
@@ -322,10 +347,13 @@ func WhyVolumeStays(v fsm.View, name string) string {
 	if volume.PerNode {
 		return "it belongs to an each_node instance"
 	}
-	for _, path := range v.VolumeUsers(name) {
+	for _, path := range usersMovingWith(v, name) {
 		if worker, found := v.Tree(tree.TreeName(path)).Find(path); found && worker.Paused() != nil {
 			return worker.Paused().String()
 		}
+	}
+	if why := whyGroupCannotStop(v, v.VolumeGroup(name)); why != "" {
+		return why
 	}
 	if home := v.Roster().Node(volume.Home); home != nil && !home.Eligible() && !home.IsOnlyDraining() {
 		return "it cannot be copied while " + home.Name + " is paused, stopping or unreachable"
@@ -340,11 +368,15 @@ func WhyVolumeStays(v fsm.View, name string) string {
 }
 
 // NodeForImport returns the id of the node on which a volume should be imported if the operator names none, or else the
-// reason why no node fits. It keeps a volume where it is, and together with the other volumes of its worker.
+// reason why no node fits. It keeps a volume where it is, and together with the other volumes of its worker
+// or group.
 func NodeForImport(v fsm.View, name string) (node, why string) {
 	related := []string{name}
 	for _, path := range v.VolumeUsers(name) {
 		related = append(related, v.VolumesByPath()[path]...)
+	}
+	if g := v.VolumeGroup(name); g != nil {
+		related = append(related, g.Volumes...)
 	}
 	instance := instanceOfVolume(name)
 	for _, other := range v.Volumes() {

@@ -27,28 +27,46 @@ var volumeRevisions = []string{
 	"{id: db, run: x, volumes: [a]}, {id: all, run: x, each_node: true, volumes: [e]}",
 }
 
+// sharedVolumeRevisions are like volumeRevisions. They share volumes, link groups and split them again.
+var sharedVolumeRevisions = []string{
+	"{id: db, run: x, volumes: {a: {shared: true}}, replicas: 3}, {id: api, run: x, volumes: {a: {shared: true}}}",
+	"{id: db, run: x, volumes: {a: {shared: true}, b: {shared: true}}, replicas: 2}, {id: api, run: x, volumes: {b: {shared: true}, c: {}}}",
+	"{id: db, run: y, volumes: {a: {shared: true}}, replicas: 2, update: {order: start_first}}, {id: api, run: y, volumes: {a: {shared: true}}}",
+	"{id: db2, run: x, volumes: {a: {shared: true}}, exclusive: true}, {id: job, run: x, schedule: manual, volumes: {a: {shared: true}}}",
+	"{id: db, run: x, volumes: [a]}, {id: api, run: x, volumes: [c]}",
+	"{id: db, run: x, replicas: 2}, {id: api, run: x}",
+}
+
 var volumeNodes = []string{"n1", "n2", "n3"}
 
 // volumeWorld takes random steps of operators, nodes and stores, and lets the leader act only now and then.
 type volumeWorld struct {
 	*testCluster
-	rng      *rand.Rand
-	header   string
-	volumes  map[string]fsm.Volume // after the previous step
-	moves    int
-	revision int
+	rng       *rand.Rand
+	header    string
+	revisions []string
+	volumes   map[string]fsm.Volume // after the previous step
+	frozen    map[uint64]bool       // the moves that have reached their last pass
+	moves     int
+	revision  int
 }
 
 // TestVolumesUnderRandomSteps checks the part of P23 that the replicated state is responsible for.
 func TestVolumesUnderRandomSteps(t *testing.T) {
 	rng, moves := seed.Rand(t), 0
-	for run := range 240 {
-		w := &volumeWorld{testCluster: newTestCluster(t, volumeNodes...), rng: rng, volumes: make(map[string]fsm.Volume)}
+	for run := range 300 {
+		w := &volumeWorld{testCluster: newTestCluster(t, volumeNodes...), rng: rng, volumes: make(map[string]fsm.Volume), frozen: make(map[uint64]bool)}
 		w.header = fmt.Sprintf("edition: %d\nname: shop\nstrategy: %s\n", 1+run%2, []string{"one_for_one", "rest_for_one", "one_for_all"}[run%3])
+		w.revisions = volumeRevisions
+		if run >= 180 {
+			w.revisions = sharedVolumeRevisions
+			w.Apply(fsm.Command{Type: fsm.TypeLevel, Scale: &fsm.Scale{Size: 3}})
+		}
 		w.applyRevision(0)
 		for range 250 {
 			w.takeRandomStep()
 			w.M.View(w.checkOrders)
+			w.M.View(w.checkLastPasses)
 			w.M.View(w.checkVolumes)
 		}
 		w.checkSnapshot()
@@ -61,7 +79,7 @@ func TestVolumesUnderRandomSteps(t *testing.T) {
 }
 
 func (w *volumeWorld) applyRevision(i int) {
-	parsed, err := spec.Parse("tree.yaml", []byte(w.header+"children: ["+volumeRevisions[i]+"]\n"))
+	parsed, err := spec.Parse("tree.yaml", []byte(w.header+"children: ["+w.revisions[i]+"]\n"))
 	if err != nil {
 		w.T.Fatal(err)
 	}
@@ -96,7 +114,7 @@ func (w *volumeWorld) takeRandomStep() {
 	case n < 93:
 		w.bringBack(node)
 	case n < 95:
-		w.applyRevision(w.rng.IntN(len(volumeRevisions)))
+		w.applyRevision(w.rng.IntN(len(w.revisions)))
 	default:
 		w.Clock += time.Duration(w.rng.IntN(20)) * time.Second
 	}
@@ -123,8 +141,23 @@ func (w *volumeWorld) checkOrders(v fsm.View) {
 				volume, _ := v.Volume(name)
 				transfer, _ := v.TransferOf(name)
 				if used.Generation != 0 && (used.Generation != volume.Generation || volume.Home != node || transfer.Phase == fsm.TransferFinal) {
-					w.T.Fatalf("%s has the order %+v with %+v, but the state has %+v and %+v", node, o, used, volume, transfer)
+					w.T.Fatalf("P23: %s has the order %+v with %+v, but the state has %+v and %+v", node, o, used, volume, transfer)
 				}
+			}
+		}
+	}
+}
+
+// checkLastPasses checks that no user of a volume has a node during its last pass.
+func (w *volumeWorld) checkLastPasses(v fsm.View) {
+	for _, t := range v.Transfers() {
+		if t.Kind != fsm.TransferMove || t.Phase != fsm.TransferFinal || w.frozen[t.Generation] {
+			continue
+		}
+		w.frozen[t.Generation] = true // later, an update may give the volume to a worker that runs
+		for _, path := range v.VolumeUsers(t.Volumes...) {
+			if v.Where()[path] != "" {
+				w.T.Fatalf("P23: the last pass of %+v has begun while %s is on %s", t, path, v.Where()[path])
 			}
 		}
 	}
@@ -161,6 +194,11 @@ func (w *volumeWorld) checkSnapshot() {
 			if !reflect.DeepEqual(v.VolumesByPath(), r.VolumesByPath()) || len(v.Volumes()) != len(r.Volumes()) || len(v.Transfers()) != len(r.Transfers()) {
 				w.T.Fatalf("the users of volumes are %v, and after a restore %v", v.VolumesByPath(), r.VolumesByPath())
 			}
+			for path := range v.VolumesByPath() {
+				if !reflect.DeepEqual(v.VolumeGroupOf(path), r.VolumeGroupOf(path)) {
+					w.T.Fatalf("the group of %s is %+v, and after a restore %+v", path, v.VolumeGroupOf(path), r.VolumeGroupOf(path))
+				}
+			}
 		})
 	})
 }
@@ -176,6 +214,13 @@ func (w *volumeWorld) healAndCheck() {
 			_ = w.Try(verbCommand(verb, path, ""))
 		}
 	}
+	if w.revisions[0] == sharedVolumeRevisions[0] { // a revision may have linked an unused volume on another node
+		w.settle()
+		w.finishTransfers()
+		_ = w.Try(verbCommand("move", "shop", "n1"))
+		w.settle()
+		w.finishTransfers()
+	}
 	w.applyRevision(pick(w.rng, 0, 2, 3, 5)) // in these, no worker has two volumes that could be on different nodes
 	for range 12 {
 		w.Clock += 20 * time.Second
@@ -185,9 +230,9 @@ func (w *volumeWorld) healAndCheck() {
 	w.M.View(func(v fsm.View) {
 		workers := slices.Collect(v.Tree("shop").Inspect())
 		for _, c := range workers {
-			if c.Worker() && c.Phase() != tree.PhaseRunning || len(v.Transfers()) > 0 {
+			if c.Worker() && c.Spec().Job == nil && c.Phase() != tree.PhaseRunning || len(v.Transfers()) > 0 {
 				why, _ := Explain(v, c.Path())
-				w.T.Fatalf("%s%s: %s is %s (%s), with the transfers %+v", w.header, volumeRevisions[w.revision], c.Path(), c.Phase(), why.Why, v.Transfers())
+				w.T.Fatalf("%s%s: %s is %s (%s), with the transfers %+v", w.header, w.revisions[w.revision], c.Path(), c.Phase(), why.Why, v.Transfers())
 			}
 		}
 	})

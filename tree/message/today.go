@@ -318,6 +318,7 @@ var Today = Catalog{
 	"volume.in-use":        "refused: {1} is using the volume {0}; stop it first: selfware-node stop {1}",
 	"volume.busy":          "refused: another {1} of the volume {0} is under way; see selfware-node volumes",
 	"volume.exists":        "refused: the volume {0} exists on {1}; add --replace to replace its data",
+	"volume.linked":        "refused: the children that share volumes must run on one node, but {0} is on {1} and {2} is on {3}; first run: selfware-node move {4} --to {1}",
 	"move.volume.paused":   "refused: {0} or its node is paused, so it cannot be stopped to move its volumes; resume it first",
 	"move.volume.group":    "refused: {0} has volumes, so it cannot move together with a restart of its group; leave out --group",
 	"move.volume.down":     "refused: the volume {0} cannot be copied, because its node {1} is not running; see selfware-node status",

@@ -1,6 +1,7 @@
 package leader
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"slices"
@@ -112,10 +113,20 @@ func nextStep(s *snapshot, t fsm.Transfer, owner *ownedImport) (op fsm.VolumeOp,
 	return "", ""
 }
 
-// targetHasFiles reports whether the target of a move has the files of the volumes' worker. It returns a reason if the
+// targetHasFiles reports whether the target of a move has the files of the volumes' workers. It returns a reason if the
 // target will not get them.
 func targetHasFiles(s *snapshot, t fsm.Transfer) (has bool, whyNever string) {
-	program, st := s.volumes.programs[t.Generation], s.store(t.To)
+	has = true
+	for _, program := range s.volumes.programs[t.Generation] {
+		hasThese, why := targetHasFilesOf(s, t, program)
+		has, whyNever = has && hasThese, cmp.Or(whyNever, why)
+	}
+	return has, whyNever
+}
+
+// targetHasFilesOf is like targetHasFiles, for one program.
+func targetHasFilesOf(s *snapshot, t fsm.Transfer, program *tree.Program) (has bool, whyNever string) {
+	st := s.store(t.To)
 	if !isShipped(program) {
 		return true, ""
 	}

@@ -1,6 +1,7 @@
 package leader
 
 import (
+	"cmp"
 	"maps"
 	"slices"
 	"strings"
@@ -19,8 +20,8 @@ type volumeState struct {
 	last      uint64
 	// recordsMarks is set from level 3 on.
 	recordsMarks bool
-	// programs has the program of the worker whose volumes a move takes, by the generation of the move.
-	programs map[uint64]*tree.Program
+	// programs has the programs of the children whose volumes a move takes, by the generation of the move.
+	programs map[uint64][]*tree.Program
 }
 
 // readVolumes returns the current state of volumes. It returns previous if nothing has changed.
@@ -28,7 +29,7 @@ func readVolumes(v fsm.View, previous *volumeState) *volumeState {
 	s := volumeState{volumes: v.Volumes(), transfers: v.Transfers(), removed: v.RemovedVolumes(), last: v.LastGeneration(), programs: movingPrograms(v)}
 	s.recordsMarks = v.Level() >= fsm.VolumeMarks.NeedsLevel().Level
 	sameLists := isSameSlice(s.volumes, previous.volumes) && isSameSlice(s.transfers, previous.transfers) && isSameSlice(s.removed, previous.removed)
-	if sameLists && s.recordsMarks == previous.recordsMarks && s.last == previous.last && maps.Equal(s.programs, previous.programs) {
+	if sameLists && s.recordsMarks == previous.recordsMarks && s.last == previous.last && maps.EqualFunc(s.programs, previous.programs, slices.Equal) {
 		return previous
 	}
 	return new(s)
@@ -40,14 +41,25 @@ func isSameSlice[Element any](a, b []Element) bool {
 }
 
 // movingPrograms returns volumeState.programs.
-func movingPrograms(v fsm.View) map[uint64]*tree.Program {
+func movingPrograms(v fsm.View) map[uint64][]*tree.Program {
 	if len(v.Transfers()) == 0 {
 		return nil
 	}
-	volumes, programs := volumestatus.Describe(v), make(map[uint64]*tree.Program)
+	volumes, programs := volumestatus.Describe(v), make(map[uint64][]*tree.Program)
 	for _, t := range v.Transfers() {
-		if user := volumes.Find(t.Volumes[0]).MainUser(); t.Kind == fsm.TransferMove && user != "" {
-			programs[t.Generation] = v.Tree(tree.TreeName(user)).Program(user)
+		if t.Kind != fsm.TransferMove {
+			continue
+		}
+		first := volumes.Find(t.Volumes[0])
+		users := first.Users[:min(1, len(first.Users))]
+		if first.Group != nil {
+			users = v.VolumeUsers(t.Volumes...)
+		}
+		owner, seen := v.Tree(tree.TreeName(first.Name)), make(map[string]bool)
+		for _, user := range users {
+			if child := cmp.Or(owner.Kin(user), user); !seen[child] {
+				seen[child], programs[t.Generation] = true, append(programs[t.Generation], owner.Program(user))
+			}
 		}
 	}
 	return programs
@@ -111,7 +123,9 @@ func (s *volumeState) planFor(node string, roster *fsm.Roster) plan.Volumes {
 		case t.Phase == fsm.TransferChoosing:
 		case t.To == node:
 			incoming := transferFor(t, p.All, roster.Node(t.From))
-			incoming.Program = s.programs[t.Generation]
+			if programs := s.programs[t.Generation]; len(programs) > 0 {
+				incoming.Program, incoming.OtherPrograms = programs[0], programs[1:]
+			}
 			p.Incoming = append(p.Incoming, incoming)
 		case t.From == node:
 			p.Outgoing = append(p.Outgoing, transferFor(t, p.All, roster.Node(t.To)))

@@ -10,6 +10,7 @@ import (
 	"github.com/selfware/selfware/internal/shipping/folder"
 	"github.com/selfware/selfware/internal/shipping/store/plan"
 	"github.com/selfware/selfware/internal/wait"
+	"github.com/selfware/selfware/tree"
 )
 
 // This file has the target's side of a move.
@@ -39,7 +40,10 @@ type mover struct {
 // copyFromSource makes all passes of a move. It returns nil when the job's folders are verified and synced copies of the
 // sealed volumes.
 func (j *job) copyFromSource(volumes []plan.Volume) error {
-	if program := j.transfer.Program; program != nil {
+	for _, program := range append([]*tree.Program{j.transfer.Program}, j.transfer.OtherPrograms...) {
+		if program == nil {
+			continue
+		}
 		if err := j.m.cfg.CanStart(j.ctx, program); err != nil {
 			return fmt.Errorf("the target cannot start the program: %w", err)
 		}

@@ -34,9 +34,11 @@ type Status struct {
 	HomeNode *fsm.Node
 	// Transfer is the transfer that the volume is part of, or nil.
 	Transfer *fsm.Transfer
-	// Users has the paths of all workers that use the volume. There are several only while an update gives the volume
-	// to another worker. The worker that has the volume in the current tree file comes first.
+	// Users has the paths of all workers that use the volume. Unless the volume is shared, there are several only while
+	// an update gives it to another worker. The workers that have the volume in the current tree file come first.
 	Users []string
+	// Group is the group that the volume is part of, or nil.
+	Group *fsm.VolumeGroup
 }
 
 // Exists reports whether the volume has been created or imported.
@@ -101,10 +103,8 @@ func Describe(v fsm.View) List {
 	all := make(List, 0, len(byName))
 	for _, name := range slices.Sorted(maps.Keys(byName)) {
 		s := byName[name]
-		s.Name = name
-		slices.SortFunc(s.Users, func(a, b string) int {
-			return cmp.Or(cmp.Compare(revisionOf(v, b), revisionOf(v, a)), cmp.Compare(a, b))
-		})
+		s.Name, s.Group = name, v.VolumeGroup(name)
+		sortByRevision(v, s.Users)
 		all = append(all, s)
 	}
 	return all
@@ -126,8 +126,24 @@ func AvailabilityOn(home *fsm.Node) Availability {
 	return Available
 }
 
-// revisionOf returns the revision of the tree file that a worker has.
-func revisionOf(v fsm.View, path string) int {
-	worker, _ := v.Tree(tree.TreeName(path)).Child(path)
-	return worker.Revision
+// sortByRevision sorts workers by the revision of the tree file that they have, the newest first, and then by path.
+func sortByRevision(v fsm.View, paths []string) {
+	if len(paths) < 2 {
+		return
+	}
+	revisions := make(map[string]int, len(paths))
+	for _, path := range paths {
+		worker, _ := v.Tree(tree.TreeName(path)).Child(path)
+		revisions[path] = worker.Revision
+	}
+	slices.SortFunc(paths, func(a, b string) int { return cmp.Or(cmp.Compare(revisions[b], revisions[a]), cmp.Compare(a, b)) })
+}
+
+// ChildrenOf returns the sorted paths of workers, with the path of its child in place of each instance.
+func ChildrenOf(v fsm.View, workers []string) (children []string) {
+	for _, path := range workers {
+		children = append(children, cmp.Or(v.Tree(tree.TreeName(path)).Kin(path), path))
+	}
+	slices.Sort(children)
+	return slices.Compact(children)
 }

@@ -124,6 +124,8 @@ type Transfer struct {
 	Final bool `cbor:"final,omitempty"`
 	// Program, for an incoming move, is what the target must be able to start, if the volumes have a worker.
 	Program *tree.Program `cbor:"program,omitempty"`
+	// OtherPrograms are like Program, for the other children that shared volumes link to the first.
+	OtherPrograms []*tree.Program `cbor:"other_programs,omitempty"`
 }
 
 // Report says what a store has.
