@@ -44,7 +44,7 @@ func containerOf(p *tree.Program, f *claim.Folders) *oci.Container {
 		}
 	}
 	for i, v := range f.Volumes {
-		c.Mounts = append(c.Mounts, oci.Mount{Source: v.Path, Path: p.Volumes[i].Path})
+		c.Mounts = append(c.Mounts, oci.Mount{Source: v.Path, Subfolder: v.Subfolder, Path: p.Volumes[i].Path, ReadOnly: v.ReadOnly})
 	}
 	return c
 }

@@ -1,7 +1,6 @@
 package agent
 
 import (
-	"cmp"
 	"maps"
 	"path/filepath"
 	"slices"
@@ -20,7 +19,11 @@ func (a *Agent) foldersOf(path, instance string, p *tree.Program) *claim.Folders
 	if a.cfg.Folders == nil || len(p.Files)+len(p.Volumes) == 0 && p.Container == nil {
 		return nil
 	}
-	return a.cfg.Folders(tree.TreeName(path), instance, p)
+	f := a.cfg.Folders(tree.TreeName(path), instance, p)
+	if f != nil && f.WorkDir != "" {
+		f.Child = path
+	}
+	return f
 }
 
 // withFolderVariables returns values together with the variables that hold the paths of the folders of p.
@@ -31,25 +34,32 @@ func withFolderVariables(values tree.Variables, p *tree.Program, f *claim.Folder
 	all := make(tree.Variables)
 	maps.Copy(all, values)
 	if len(p.Files) > 0 {
-		all[tree.EnvFiles] = f.Files
+		all[tree.EnvFiles] = f.ProgramFolder()
 	}
-	for i, v := range p.Volumes {
-		all[v.Variable()] = cmp.Or(v.Path, f.Volumes[i].Path)
+	for i, v := range slices.Backward(p.Volumes) { // a volume with several paths gets the first
+		all[v.Variable()] = f.Volumes[i].Path
+		if p.Container != nil {
+			all[v.Variable()] = v.Path
+		}
 	}
 	return all
 }
 
-// addFoldersToSpec makes the shipped files the working directory, and lets a sandbox write to the volumes.
+// addFoldersToSpec makes the shipped files the working directory, and lets a sandbox write to the volumes and the
+// scratch folders.
 func addFoldersToSpec(s *runner.Spec, f *claim.Folders) {
 	if f == nil {
 		return
 	}
 	s.Folders = f
 	if f.Files != "" && s.Container == nil && !filepath.IsAbs(s.Dir) {
-		s.Dir = filepath.Join(f.Files, s.Dir)
+		s.Dir = filepath.Join(f.ProgramFolder(), s.Dir)
 	}
 	if s.Writes != nil {
 		s.Writes = &runner.Only{List: slices.Concat(s.Writes.List, f.VolumePaths())}
+	}
+	if s.Writes != nil && len(f.Scratch) > 0 {
+		s.Writes.List = append(s.Writes.List, f.ScratchFolder())
 	}
 }
 

@@ -75,6 +75,7 @@ func (r *Runner) resumeAdopted() {
 	}
 	r.removeUnusedContainers()
 	r.matchPastasToContainers()
+	r.removeUnusedWorkFolders()
 	r.mu.Unlock()
 	for _, m := range r.keeper.exits {
 		r.onKeeperMessage(m)

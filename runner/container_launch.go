@@ -169,10 +169,13 @@ func (l *launch) containerProcess(s *Spec) oci.Process {
 }
 
 // prepareVolumesForContainer fills the new volumes of s from its image, and gives them to the container's user.
-func (r *Runner) prepareVolumesForContainer(s *Spec, l *launch) error {
-	for _, v := range s.Folders.Volumes {
+func (r *Runner) prepareVolumesForContainer(s *Spec, volumes []claim.Volume, l *launch) error {
+	for _, v := range volumes {
 		var content *os.File
-		if i := slices.IndexFunc(s.Container.Mounts, func(m oci.Mount) bool { return m.Source == v.Path }); i >= 0 {
+		isMountOfVolume := func(m oci.Mount) bool {
+			return m.Source == v.Path && m.Subfolder == v.Subfolder && m.ReadOnly == v.ReadOnly
+		}
+		if i := slices.IndexFunc(s.Container.Mounts, isMountOfVolume); i >= 0 {
 			content = l.container.image.OpenFolder(s.Container.Mounts[i].Path)
 		}
 		err := r.cfg.Store.(claim.ContainerStore).PrepareForContainer(v, content, int(l.cred.Uid), int(l.cred.Gid))

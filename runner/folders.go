@@ -131,6 +131,9 @@ func (r *Runner) waitForFolders(p *proc) error {
 		if err == nil {
 			owned, err = r.giveVolumesToUser(p, spec)
 		}
+		if err == nil {
+			err = r.prepareWorkFolder(ctx, p, spec, checked)
+		}
 		return func(_ *Runner, p *proc) error {
 			p.folders.checked, p.folders.owned = err == nil, owned
 			return err
@@ -192,7 +195,7 @@ func (r *Runner) noteEndOfVolumeUse(p *proc) {
 	}
 }
 
-// listVolumes lists all volumes of p, or none if another proc uses one of them.
+// listVolumes lists all volumes of p, or none if another proc uses one of them that is not shared.
 func (r *Runner) listVolumes(p *proc, volumes []claim.Volume) (obstacle *claim.Obstacle) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -200,7 +203,7 @@ func (r *Runner) listVolumes(p *proc, volumes []claim.Volume) (obstacle *claim.O
 	for _, v := range volumes {
 		paths = append(paths, v.Path)
 		r.visitFolderUsers(func(other *proc) {
-			if slices.Contains(other.folders.volumes, v.Path) {
+			if !v.Shared && slices.Contains(other.folders.volumes, v.Path) {
 				obstacle = &claim.Obstacle{Reason: "volume " + v.Name + " is still used by " + cmp.Or(other.name, "another process")}
 			}
 		})
@@ -214,7 +217,7 @@ func (r *Runner) listVolumes(p *proc, volumes []claim.Volume) (obstacle *claim.O
 // giveVolumesToUser changes the owner of the volumes that p has claimed. It returns false if the child's user does not
 // exist. before_start may still create the user, and otherwise prepareLaunch reports the error.
 func (r *Runner) giveVolumesToUser(p *proc, s *Spec) (owned bool, err error) {
-	if len(s.Folders.Volumes) == 0 {
+	if len(s.Folders.Volumes)+len(s.Folders.Scratch) == 0 {
 		return true, nil
 	}
 	l, err := launchWithUser(s)
@@ -225,17 +228,20 @@ func (r *Runner) giveVolumesToUser(p *proc, s *Spec) (owned bool, err error) {
 	if l.cred != nil {
 		uid, gid = int(l.cred.Uid), int(l.cred.Gid)
 	}
-	if !r.beginOwnerChange(p) {
+	if !r.beginOwnerChange(p, "giving its volumes to its user") {
 		return false, errCancelled
 	}
 	defer r.endOwnerChange(p)
 	if err := r.recordAdoptedRoots(s.Folders.Volumes); err != nil {
 		return false, err
 	}
+	r.mu.Lock()
+	volumes := cmp.Or(p.folders.wanted, s.Folders).Volumes // a newer order may have made one of them shared
+	r.mu.Unlock()
 	if s.Container != nil {
-		return true, r.prepareVolumesForContainer(s, l)
+		return true, r.prepareVolumesForContainer(s, volumes, l)
 	}
-	for _, v := range s.Folders.Volumes {
+	for _, v := range volumes {
 		if err := r.cfg.Store.ChangeOwner(v, uid, gid); err != nil {
 			return false, fmt.Errorf("cannot start: cannot give volume %s to the child's user: %w", v.Name, err)
 		}
@@ -244,15 +250,15 @@ func (r *Runner) giveVolumesToUser(p *proc, s *Spec) (owned bool, err error) {
 }
 
 // beginOwnerChange keeps the volumes of p listed until endOwnerChange, even if p is stopped meanwhile. It returns false
-// if p has been stopped already.
-func (r *Runner) beginOwnerChange(p *proc) bool {
+// if p has been stopped already. reason says what the start waits for meanwhile.
+func (r *Runner) beginOwnerChange(p *proc, reason string) bool {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	if p.hasEnded() {
 		return false
 	}
 	r.changingOwners[p] = true
-	p.folders.setWaitReason("giving its volumes to its user")
+	p.folders.setWaitReason(reason)
 	return true
 }
 

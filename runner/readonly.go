@@ -14,5 +14,5 @@ func (l *launch) folderToProtect(s *Spec) string {
 	if s.Folders == nil || os.Getuid() != 0 || !ignoresModes || !helperAvailable.Load() {
 		return ""
 	}
-	return s.Folders.Files
+	return s.Folders.ProgramFolder()
 }

@@ -107,6 +107,9 @@ func (r *Runner) finishProc(p *proc, end Event) {
 	}
 	delete(r.byKey, p.key)
 	r.noteEndOfVolumeUse(p)
+	if p.kind == kindChild && len(p.folders.files) > 0 {
+		r.removeUnusedWorkFolders()
+	}
 	end.Kind = Exited
 	end.Requested = p.stop.requested
 	end.BeforeUp = !p.hasReached(phaseUp)

@@ -215,6 +215,8 @@ type volumeUser struct {
 	path, volume string
 	line         int
 	isShared     bool
+	// container and unprivileged are the paths of a child with an image, and of one without that has a user other than root.
+	container, unprivileged string
 }
 
 // checkVolumes reports volumes that are listed twice in the tree without being shared, and the keys that would move a
@@ -233,7 +235,7 @@ func (c *checker) checkVolumes(d *draft) {
 		}
 		switch first, used := c.volumeUsers[v.Variable()]; {
 		case !used:
-			c.volumeUsers[v.Variable()] = volumeUser{c.path, v.Name, at.line, v.Shared}
+			c.volumeUsers[v.Variable()] = volumeUser{path: c.path, volume: v.Name, line: at.line, isShared: v.Shared}
 		case first.volume != v.Name:
 			c.addError(at, "rename one of them", "volumes: %s and %s on line %d would both be $(%s)", v.Name, first.volume, first.line, v.Variable())
 		case isRepeated && d.program.Container == nil, first.path == c.path && !v.Shared && !isRepeated:
@@ -248,9 +250,29 @@ func (c *checker) checkVolumes(d *draft) {
 			c.addError(at, "give each child its own volume, or add shared: true to both",
 				"%s cannot have the volume %s, because %s has it on line %d", c.path, v.Name, first.path, first.line)
 		}
+		if v.Shared {
+			c.checkReachesSharedVolume(d, v, at)
+		}
 	}
 	c.checkStaysWithVolumes(d)
 	c.checkSharesNode(d)
+}
+
+// checkReachesSharedVolume reports a volume that containers share with a user of the machine other than root. The node
+// closes the volumes of containers to such users.
+func (c *checker) checkReachesSharedVolume(d *draft, v tree.Volume, at *node) {
+	users := c.volumeUsers[v.Variable()]
+	wasReported := users.container != "" && users.unprivileged != ""
+	if d.program.Container != nil {
+		users.container = c.path
+	} else if !slices.Contains([]string{"", "root", "0"}, d.program.User) {
+		users.unprivileged = c.path
+	}
+	c.volumeUsers[v.Variable()] = users
+	if !wasReported && users.container != "" && users.unprivileged != "" {
+		c.addError(at, "give it an image too, or leave out its user",
+			"%s cannot share the volume %s with the container %s, because only root can reach it from the machine", users.unprivileged, v.Name, users.container)
+	}
 }
 
 // checkSharesNode reports the keys that would keep the instances of a worker with a shared volume on different nodes.

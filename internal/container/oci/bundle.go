@@ -109,6 +109,9 @@ func (b *Bundle) Create(s *Start) error {
 		return writeJSON(b.memoryPath(processFile), s.Process.toSpec())
 	}
 	mounts, err := b.createLayer(s)
+	if err == nil {
+		err = b.mountSubfolders(mounts)
+	}
 	if err != nil {
 		return err
 	}
@@ -215,9 +218,12 @@ func (b *Bundle) WriteHosts(text string) error {
 	return errors.Join(err, file.Truncate(int64(len(text))), file.Close())
 }
 
-// Unmount removes the container's root from the mounts of the machine. A running container keeps its own copy of that
-// mount, which ends with the container.
-func (b *Bundle) Unmount() { _ = unix.Unmount(b.layerPath(rootFolder), unix.MNT_DETACH) }
+// Unmount removes the container's root and subfolders from the mounts of the machine. A running container keeps its own
+// copies of these mounts, which end with the container.
+func (b *Bundle) Unmount() {
+	_ = unix.Unmount(b.layerPath(rootFolder), unix.MNT_DETACH)
+	b.detachSubfolders()
+}
 
 // Remove deletes all that is left of the run. Its processes must have ended.
 func (b *Bundle) Remove() error {
@@ -226,6 +232,9 @@ func (b *Bundle) Remove() error {
 	b.removed = true
 	b.Unmount()
 	b.removeLegacyCgroups()
+	if err := b.removeSubfolderPoints(); err != nil {
+		return err
+	}
 	// runc mounts its own binary here for a moment, and may have been killed meanwhile.
 	copies, _ := filepath.Glob(filepath.Join(b.memoryPath(stateFolder), b.ID, "runc.*"))
 	for _, path := range copies {

@@ -28,6 +28,8 @@ type Mount struct {
 	Source   string
 	Path     string
 	ReadOnly bool `json:",omitempty"`
+	// Subfolder, if set, is the folder inside Source that appears instead of Source.
+	Subfolder string `json:",omitempty"`
 	// OfMachine is true unless Source is in the node's store.
 	OfMachine bool `json:",omitempty"`
 }

@@ -71,7 +71,7 @@ func (i *Image) ReadFile(name string, limit int64) ([]byte, error) {
 		return nil, fmt.Errorf("%s is not a regular file of at most %d bytes", name, limit)
 	}
 	// The file was opened with O_PATH, because opening a device or a pipe for reading could have effects.
-	reader, err := os.Open("/proc/self/fd/" + strconv.Itoa(int(file.Fd())))
+	reader, err := os.Open(pathOfOpenFile(file))
 	if err != nil {
 		return nil, err
 	}
@@ -90,6 +90,13 @@ func (i *Image) openPath(name string) (*os.File, error) {
 	switch {
 	case innermost.OfMachine:
 		return nil, errors.New("it is in a folder of the machine; the node does not read those for a container")
+	case innermost.Subfolder != "":
+		subfolder, err := innermost.openSubfolder()
+		if err != nil {
+			return nil, err
+		}
+		defer subfolder.Close()
+		return openInRoot(pathOfOpenFile(subfolder), "/"+strings.TrimPrefix(name, innermost.Path), unix.O_PATH)
 	case name == innermost.Path:
 		return openInRoot(filepath.Dir(innermost.Source), filepath.Base(innermost.Source), unix.O_PATH)
 	}

@@ -23,6 +23,7 @@ const maxLinkDepth = 40
 var (
 	errShippedTooLarge = fmt.Errorf("%w: its files have more than %d GiB", ErrTooLarge, MaxShippedBytes>>30)
 	errLinkLeadsOut    = errors.New("leads out of the folder: replace it with a copy, or use a relative link within the folder, or list it in .selfwareignore")
+	errPythonLeadsOut  = errors.New("leads out of the folder: create the virtual environment with `python3 -m venv --copies`, or install the packages with `pip install --target`")
 	errLinkLoop        = errors.New("leads through a loop or through too many other links")
 )
 
@@ -109,7 +110,11 @@ func checkLinks(m *Manifest) error {
 		if e.Kind != Symlink {
 			continue
 		}
-		if _, err := r.resolveLink(i, 1); err != nil {
+		_, err := r.resolveLink(i, 1)
+		if isPython, _ := path.Match("python*", path.Base(e.Path)); isPython && err == errLinkLeadsOut {
+			err = errPythonLeadsOut
+		}
+		if err != nil {
 			return fmt.Errorf("the link %q to %q %w", e.Path, e.Target, err)
 		}
 	}

@@ -105,10 +105,8 @@ func fillEmptyVolume(path string, content *os.File) error {
 		return err
 	}
 	defer writes.Close()
-	copying := exec.Command("cp", "-a", "/proc/self/fd/3/.", filling)
-	copying.ExtraFiles = []*os.File{content}
-	if output, err := copying.CombinedOutput(); err != nil {
-		return fmt.Errorf("cannot copy what the image has at its path: %w: %.200q", err, output)
+	if err := copyWithOwners(content, filling); err != nil {
+		return err
 	}
 	if !isEmptyFolder(filling) {
 		if err := writes.SyncFileSystem(); err != nil {
@@ -120,4 +118,14 @@ func fillEmptyVolume(path string, content *os.File) error {
 		return &os.LinkError{Op: "rename", Old: filling, New: path, Err: err}
 	}
 	return linux.SyncDir(filepath.Dir(path))
+}
+
+// copyWithOwners creates the folder dir as a copy of an image's folder.
+func copyWithOwners(content *os.File, dir string) error {
+	copying := exec.Command("cp", "-a", "/proc/self/fd/3/.", dir)
+	copying.ExtraFiles = []*os.File{content}
+	if output, err := copying.CombinedOutput(); err != nil {
+		return fmt.Errorf("cannot copy what the image has at its path: %w: %.200q", err, output)
+	}
+	return nil
 }

@@ -1,7 +1,7 @@
 // Package volume keeps the volumes on a node's disk, and copies them between nodes.
 //
-// The agent calls Place.Check and ChangeOwner before it starts a worker; they need no other process. Everything else is
-// the Manager, which is part of the node's store and follows the leader's plan.
+// The agent calls Place.Check and PrepareForUse before it starts a worker; they need no other process. Everything else
+// is the Manager, which is part of the node's store and follows the leader's plan.
 //
 // # Layout
 //

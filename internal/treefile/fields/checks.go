@@ -157,7 +157,10 @@ func withExpandedURLs(p *tree.Program) *tree.Program {
 		values[tree.EnvFiles] = "/files"
 	}
 	for _, v := range p.Volumes {
-		values[v.Variable()] = cmp.Or(v.Path, "/volume")
+		values[v.Variable()] = "/volume"
+		if p.Container != nil {
+			values[v.Variable()] = v.Path
+		}
 	}
 	if p.ExpandEnv {
 		return expand.Program(p, values).Program

@@ -18,6 +18,11 @@ type Folders struct {
 	Volumes []Volume `json:",omitempty"`
 	// Mounts has the shipped files of a container's mounts, in their order. Mounts of the machine are left out.
 	Mounts []Mount `json:",omitempty"`
+	// WorkDir is set if a program without an image has Scratch folders or volumes inside its files. It then runs in a work
+	// folder below WorkDir, which belongs to the child with the path Child.
+	WorkDir string   `json:",omitempty"`
+	Child   string   `json:",omitempty"`
+	Scratch []string `json:",omitempty"`
 }
 
 // Mount is a shipped folder that a container mounts.
@@ -32,6 +37,10 @@ type Volume struct {
 	Path               string
 	Generation, Opened uint64
 	Mark               uint64 `json:",omitempty"`
+	Shared, ReadOnly   bool   `json:",omitempty"`
+	Subfolder          string `json:",omitempty"`
+	// InFiles is the relative path of the volume inside the shipped files, or "".
+	InFiles string `json:",omitempty"`
 }
 
 // VolumePaths returns the paths of the volumes. f may be nil.
@@ -82,7 +91,7 @@ type Store interface {
 	// CheckFolders returns nil if the files are complete and each volume is the ordered copy. waited is how long the
 	// start has waited so far.
 	CheckFolders(f *Folders, waited time.Duration) *Obstacle
-	// ChangeOwner gives a volume to a user, unless it belongs to that user already.
+	// ChangeOwner gives a volume to a user, unless it belongs to that user already, or is shared and has had a user.
 	ChangeOwner(v Volume, uid, gid int) error
 	// NoteUse says that a child is starting on the volumes at paths, or has exited. It never blocks.
 	NoteUse(paths []string)
@@ -96,6 +105,6 @@ type ContainerStore interface {
 	// ContainersDir returns the folder for the files that containers write outside their volumes. It may not exist yet.
 	ContainersDir() string
 	// PrepareForContainer gives a volume to a container's user. If the volume is new, it first gets a copy of the folder
-	// content, unless that is nil.
+	// content, unless that is nil. A shared volume goes only to its first user.
 	PrepareForContainer(v Volume, content *os.File, uid, gid int) error
 }

@@ -31,5 +31,5 @@ func (h *Host) ContainersDir() string { return filepath.Join(h.cfg.Dir, "contain
 
 // PrepareForContainer implements claim.ContainerStore.
 func (h *Host) PrepareForContainer(v claim.Volume, content *os.File, uid, gid int) error {
-	return volume.PrepareForContainer(v.Path, content, uid, gid)
+	return volume.PrepareForUse(v.Path, volume.Use{UID: uid, GID: gid, Shared: v.Shared, ReadOnly: v.ReadOnly, Subfolder: v.Subfolder, Content: content})
 }

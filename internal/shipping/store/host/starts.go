@@ -5,6 +5,7 @@ import (
 	"context"
 	"fmt"
 	"os"
+	"path/filepath"
 	"runtime"
 	"slices"
 	"time"
@@ -49,7 +50,15 @@ func (h *Host) FoldersOf(treeName, instance string, p *tree.Program) *claim.Fold
 	}
 	for _, v := range p.Volumes {
 		name := v.FullName(treeName, instance)
-		f.Volumes = append(f.Volumes, claim.Volume{Name: name, Path: volume.Path(h.cfg.Dir, name), Generation: v.Generation, Opened: v.Opened, Mark: v.Mark})
+		used := claim.Volume{Name: name, Path: volume.Path(h.cfg.Dir, name), Generation: v.Generation, Opened: v.Opened, Mark: v.Mark}
+		used.Shared, used.ReadOnly, used.Subfolder = v.Shared, v.ReadOnly, v.Subfolder
+		if p.Container == nil {
+			used.InFiles = v.Path
+		}
+		f.Volumes = append(f.Volumes, used)
+	}
+	if f.Files != "" && (len(p.Scratch) > 0 || slices.ContainsFunc(f.Volumes, func(v claim.Volume) bool { return v.InFiles != "" })) {
+		f.WorkDir, f.Scratch = filepath.Join(h.cfg.Dir, workDir), p.Scratch
 	}
 	return &f
 }
@@ -109,7 +118,7 @@ func (h *Host) CheckFolders(f *claim.Folders, waited time.Duration) *claim.Obsta
 
 // ChangeOwner implements claim.Store.
 func (h *Host) ChangeOwner(v claim.Volume, uid, gid int) error {
-	return volume.ChangeOwner(v.Path, uid, gid)
+	return volume.PrepareForUse(v.Path, volume.Use{UID: uid, GID: gid, Shared: v.Shared})
 }
 
 // Fault returns why the store could not be started, or "".

@@ -1,0 +1,151 @@
+package volume
+
+import (
+	"io/fs"
+	"os"
+	"path/filepath"
+	"sync"
+
+	"golang.org/x/sys/unix"
+
+	"github.com/selfware/selfware/internal/container/layout"
+)
+
+// This file prepares a volume that other processes may be using. So its top folder is never replaced, and its files
+// change their owner only at the first use.
+
+// Use describes the process that is about to start on a volume.
+type Use struct {
+	// UID and GID are the ids that the machine sees.
+	UID, GID int
+	Shared   bool
+	// ReadOnly, Subfolder and Content are for containers. Content is the image's folder at the volume's place, or nil.
+	ReadOnly  bool
+	Subfolder string
+	Content   *os.File
+}
+
+// preparing has a *sync.Mutex for the path of each volume, so that processes which start at once take turns.
+var preparing sync.Map
+
+func lockPreparation(path string) (unlock func()) {
+	lock, _ := preparing.LoadOrStore(path, new(sync.Mutex))
+	lock.(*sync.Mutex).Lock()
+	return lock.(*sync.Mutex).Unlock
+}
+
+// PrepareForUse makes the volume at path usable for a process. A volume that is not shared is prepared as by ChangeOwner
+// or PrepareForContainer.
+//
+// A shared volume is given to the first user that may write to all of it, and keeps its owners afterwards. The exception
+// is a user that could not reach the volume otherwise, because the volume goes from containers to programs without an
+// image, or the other way round. As long as a shared volume or a subfolder has no files, each container copies its
+// Content there.
+func PrepareForUse(path string, u Use) error {
+	defer lockPreparation(path)()
+	user := owner{uint32(u.UID), uint32(u.GID)}
+	var err error
+	switch {
+	case u.Shared && user.isInContainer():
+		err = prepareSharedForContainer(path, user, u)
+	case u.Shared:
+		err = prepareSharedForProcess(path, user)
+	case !user.isInContainer():
+		err = ChangeOwner(path, u.UID, u.GID)
+	case u.Subfolder == "":
+		err = PrepareForContainer(path, u.Content, u.UID, u.GID)
+	default:
+		err = PrepareForContainer(path, nil, u.UID, u.GID)
+	}
+	if err != nil || u.Subfolder == "" {
+		return err
+	}
+	return prepareSubfolder(path, user, u)
+}
+
+func prepareSharedForProcess(path string, user owner) error {
+	r, err := finishInterruptedChange(path)
+	if err != nil {
+		return err
+	}
+	top, err := readOwner(path)
+	switch {
+	case err != nil:
+		return err
+	case top.isInContainer() && user.isRoot(), !top.isInContainer() && r.User != nil:
+		return nil
+	}
+	return ChangeOwner(path, int(user.UID), int(user.GID))
+}
+
+func prepareSharedForContainer(path string, user owner, u Use) error {
+	r, err := openToContainers(path)
+	if err == nil {
+		err = finishFilling(path)
+	}
+	if err != nil || u.Subfolder != "" {
+		return err
+	}
+	isFirstUse := r.User == nil
+	if u.Content != nil {
+		err = fillFromImage(path, filling{TakesOwners: isFirstUse}, u.Content, nil)
+	}
+	if err != nil || !isFirstUse || u.ReadOnly {
+		return err
+	}
+	return giveToUser(path, r, user, false)
+}
+
+// openToContainers lets containers see the owners and the mode of a shared volume, and returns its record. If containers
+// have not had the volume before, the record has no user afterwards.
+func openToContainers(path string) (ownerRecord, error) {
+	if err := closeToMachineUsers(filepath.Dir(path)); err != nil {
+		return ownerRecord{}, err
+	}
+	r, err := finishInterruptedChange(path)
+	if err != nil {
+		return r, err
+	}
+	top, err := readOwner(path)
+	if err != nil || top.isInContainer() && r.TopMode == nil {
+		return r, err
+	}
+	mode := uint32(0o755)
+	if r.TopMode != nil {
+		mode = *r.TopMode
+	}
+	if err := unix.Chmod(path, mode); err != nil {
+		return r, &fs.PathError{Op: "chmod", Path: path, Err: err}
+	}
+	if err := giveToUser(path, ownerRecord{}, owner{layout.FirstID, layout.FirstID}, false); err != nil {
+		return r, err
+	}
+	return ownerRecord{}, writeRecordIfItFits(path, ownerRecord{})
+}
+
+// prepareSubfolder creates the subfolder that a container mounts. A container that may write to it gets the subfolder
+// if that belongs to root and has no files.
+func prepareSubfolder(path string, user owner, u Use) error {
+	if err := finishFilling(path); err != nil {
+		return err
+	}
+	dir, err := openSubfolder(path, u.Subfolder)
+	if err != nil {
+		return err
+	}
+	defer dir.Close()
+	var st unix.Stat_t
+	if err := unix.Fstat(int(dir.Fd()), &st); err != nil {
+		return err
+	}
+	isUnclaimed := ownerOf(&st).isRoot() && !u.ReadOnly && !user.isRoot()
+	switch {
+	case u.Content != nil && isUnclaimed:
+		return fillFromImage(path, filling{Subfolder: u.Subfolder, TakesOwners: true}, u.Content, &user)
+	case u.Content != nil:
+		return fillFromImage(path, filling{Subfolder: u.Subfolder, TakesOwners: ownerOf(&st).isRoot()}, u.Content, nil)
+	case isUnclaimed && !hasFiles(int(dir.Fd()), "."):
+		return dir.Chown(u.UID, u.GID)
+	}
+	return nil
+}
