@@ -9,6 +9,7 @@ import (
 
 	"github.com/selfware/selfware/fsm"
 	"github.com/selfware/selfware/internal/operator/cmdline"
+	"github.com/selfware/selfware/internal/shipping/volumestatus"
 	"github.com/selfware/selfware/internal/textutil"
 	"github.com/selfware/selfware/tree"
 )
@@ -79,7 +80,7 @@ func (s *Server) scaleNote(scale Scale) string {
 				left = append(left, v.VolumesByPath()[user]...)
 			}
 		}
-		return describeKeptData(slices.DeleteFunc(left, func(name string) bool { return !volumeExists(v, name) }))
+		return describeKeptData(slices.DeleteFunc(left, func(name string) bool { return !volumeExists(v, name) || v.VolumeGroup(name).IsShared(name) }))
 	})
 }
 
@@ -99,18 +100,32 @@ func (s *Server) rollbackNote(treeName string) string {
 }
 
 // volumeMove has the volumes that an operator's move will copy, and those whose move it cancels.
-type volumeMove struct{ copied, cancelled []string }
+type volumeMove struct {
+	copied, cancelled []string
+	// others are the children outside the path of the move that go along, because they share volumes.
+	others []string
+}
 
 // predictVolumeMove must be called before the move.
 func (s *Server) predictVolumeMove(ask Ask) (m volumeMove) {
 	to := s.nodeID(ask.To)
 	s.cfg.Cluster.Machine().View(func(v fsm.View) {
+		seen := make(map[*fsm.VolumeGroup]bool)
 		for _, user := range sortedKeys(v.VolumesByPath()) {
 			c, found := v.Tree(tree.TreeName(user)).Find(user)
 			if !found || c.PerNode() || !strings.HasPrefix(user+"/", ask.Path+"/") {
 				continue
 			}
-			for _, name := range v.VolumesByPath()[user] {
+			names, g := v.VolumesByPath()[user], v.VolumeGroupOf(user)
+			if seen[g] {
+				continue
+			}
+			if g != nil {
+				names, seen[g] = g.Volumes, true
+				outside := slices.DeleteFunc(slices.Clone(g.Users), func(other string) bool { return strings.HasPrefix(other+"/", ask.Path+"/") })
+				m.others = append(m.others, volumestatus.ChildrenOf(v, outside)...)
+			}
+			for _, name := range names {
 				volume, exists := v.Volume(name)
 				switch t, _ := v.TransferOf(name); {
 				case t.Kind == fsm.TransferMove && t.From == to:
@@ -129,6 +144,9 @@ func (m volumeMove) addToAnswer(text string, ask Ask) string {
 	switch {
 	case len(m.cancelled) > 0:
 		return "the move of " + nameVolumes(m.cancelled) + " is cancelled; the data stays on " + ask.To
+	case len(m.copied) > 0 && len(m.others) > 0:
+		const format = "%s; shared volumes take %s along; the data in %s is being copied, and the children stop only for the last pass"
+		return fmt.Sprintf(format, text, textutil.AndList(m.others), nameVolumes(m.copied))
 	case len(m.copied) > 0:
 		return text + "; the data in " + nameVolumes(m.copied) + " is being copied, and a child stops only for the last pass"
 	}
@@ -164,7 +182,7 @@ func volumeNotes(v fsm.View, next *tree.Spec) (notes []string) {
 		}
 	}
 	for _, declared := range wanted.eachNode {
-		if !slices.ContainsFunc(existing, func(name string) bool { return declaredName(name) == declared }) {
+		if !slices.ContainsFunc(existing, func(name string) bool { return declaredName(name) == declared && isPerNode(v, name) }) {
 			created = append(created, next.Name+"/"+declared+"/NODE")
 		}
 	}
@@ -172,7 +190,7 @@ func volumeNotes(v fsm.View, next *tree.Spec) (notes []string) {
 		if !wanted.declared[declaredName(name)] {
 			undeclared = append(undeclared, name)
 		}
-		isWanted := slices.Contains(wanted.names, name) || slices.Contains(wanted.eachNode, declaredName(name))
+		isWanted := slices.Contains(wanted.names, name) || slices.Contains(wanted.eachNode, declaredName(name)) && isPerNode(v, name)
 		if !isWanted && len(v.VolumeUsers(name)) > 0 {
 			dropped = append(dropped, name)
 		}
@@ -186,10 +204,38 @@ func volumeNotes(v fsm.View, next *tree.Spec) (notes []string) {
 	switch {
 	case hasNewName && len(undeclared) > 0:
 		notes = append(notes, "warning: no child will use "+nameVolumes(undeclared)+", whose data is kept; if a name under `volumes` is mistyped, correct it")
+	case len(created) > 0 && len(dropped) > 0:
+		notes = append(notes, "warning: no child will use "+nameVolumes(dropped)+", whose data is kept, but is not copied to the new volumes")
 	case len(dropped) > 0:
 		notes = append(notes, describeKeptData(dropped))
 	}
-	return append(notes, separateDataWarnings(v, wanted)...)
+	return slices.Concat(notes, separateDataWarnings(v, wanted), volumesApartWarnings(v, wanted))
+}
+
+// volumesApartWarnings warns about each child with a shared volume that cannot start, because its volumes are on
+// different nodes. The state machine refuses such a file only if the volumes are in use.
+func volumesApartWarnings(v fsm.View, next wantedVolumes) (warnings []string) {
+	for _, child := range sortedKeys(next.ofSharers) {
+		var first fsm.Volume
+		for _, listed := range next.ofSharers[child] {
+			volume, exists := v.Volume(listed.FullName(next.tree, ""))
+			if first.Name == "" {
+				first = volume
+			} else if exists && volume.Home != first.Home {
+				const format = "warning: %s cannot start while %s is on %s and %s is on %s; afterwards run `%s`"
+				move := cmdline.FormatWithFlags("move", []string{child}, "--to="+first.HomeName)
+				warnings = append(warnings, fmt.Sprintf(format, child, first.Name, first.HomeName, volume.Name, volume.HomeName, move))
+				break
+			}
+		}
+	}
+	return warnings
+}
+
+// isPerNode reports whether a volume exists, and has the name of an each_node instance.
+func isPerNode(v fsm.View, name string) bool {
+	volume, _ := v.Volume(name)
+	return volume.PerNode
 }
 
 // declaredName returns the name that a tree file has for a volume: cache for shop/cache/2.
@@ -202,14 +248,18 @@ type wantedVolumes struct {
 	names    []string       // full names, without the volumes of each_node instances
 	eachNode []string       // declared names
 	declared map[string]bool
-	// behindOneAddress has the number of instances of each child that has volumes, and a port that its instances share.
+	// behindOneAddress has the number of instances of each child that has a port that its instances share, and volumes
+	// that they do not share.
 	behindOneAddress map[string]int
+	// ofSharers has all volumes of each child that has a shared volume.
+	ofSharers map[string][]tree.Volume
 }
 
 // findWantedVolumes returns the volumes that a tree file needs. It respects the sizes that operators have set, and then
 // scale, which may be nil.
 func findWantedVolumes(v fsm.View, file *tree.Spec, scale *Scale) wantedVolumes {
 	wanted := wantedVolumes{tree: file.Name, sizes: make(map[string]int), declared: make(map[string]bool), behindOneAddress: make(map[string]int)}
+	wanted.ofSharers = make(map[string][]tree.Volume)
 	if t := v.Tree(file.Name); t != nil {
 		for _, scaled := range t.Scaled() {
 			if size, holds := scaled.Holds(file); holds {
@@ -241,11 +291,18 @@ func (w *wantedVolumes) addChildren(parent string, children []tree.ChildSpec) {
 		}
 		// The address of an each_node child leads only to the instance on the client's node.
 		sharesAddress := !c.EachNode && slices.ContainsFunc(c.Program.Ports, func(p tree.Port) bool { return !p.Each })
-		if sharesAddress && len(c.Program.Volumes) > 0 {
+		if sharesAddress && slices.ContainsFunc(c.Program.Volumes, func(v tree.Volume) bool { return !v.Shared }) {
 			w.behindOneAddress[at] = size
 		}
 		for _, volume := range c.Program.Volumes {
+			if volume.Shared && !w.declared[volume.Name] {
+				w.names = append(w.names, volume.FullName(w.tree, ""))
+			}
 			w.declared[volume.Name] = true
+			if volume.Shared {
+				w.ofSharers[at] = c.Program.Volumes
+				continue
+			}
 			if c.EachNode {
 				w.eachNode = append(w.eachNode, volume.Name)
 				continue

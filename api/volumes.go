@@ -5,9 +5,11 @@ import (
 	"context"
 	"fmt"
 	"net/http"
+	"slices"
 	"time"
 
 	"github.com/selfware/selfware/access"
+	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/cluster/decide"
 	"github.com/selfware/selfware/fsm"
 	"github.com/selfware/selfware/internal/shipping/store/plan"
@@ -111,8 +113,17 @@ func (l volumeLister) addUserAndTransfer(out *Volume, volume volumestatus.Status
 	var ports []tree.Port
 	if user := volume.MainUser(); user != "" {
 		if c, found := l.v.Tree(tree.TreeName(user)).Find(user); found {
-			out.User, ports = user, c.Spec().Program.Ports
+			out.User, ports = user, slices.Clip(c.Spec().Program.Ports)
 		}
+	}
+	if g := volume.Group; g != nil {
+		out.Group = &apitype.VolumeGroup{Children: append([]string{}, volumestatus.ChildrenOf(l.v, g.Users)...)}
+		for _, user := range g.Users {
+			ports = append(ports, l.v.Tree(tree.TreeName(user)).Program(user).Ports...)
+		}
+	}
+	if volume.Group.IsShared(volume.Name) {
+		out.Group.SharedBy = volumestatus.ChildrenOf(l.v, volume.Users)
 	}
 	if volume.Transfer == nil {
 		return
@@ -123,6 +134,9 @@ func (l volumeLister) addUserAndTransfer(out *Volume, volume volumestatus.Status
 	out.Transfer = &VolumeTransfer{
 		ID: t.Generation, To: l.names.nameOf(t.To), Phase: string(t.Phase),
 		Pass: report.Pass, Done: report.Done, Total: report.Total, Estimate: report.Estimate,
+	}
+	if t.Phase == fsm.TransferStopping {
+		out.Transfer.Job = l.v.RunningJobOf(volume.Group)
 	}
 	if t.Kind == fsm.TransferCreate {
 		out.Fault = report.Failed
@@ -142,6 +156,10 @@ func (s *Server) removeVolume(ctx context.Context, in *volumeInput) (*answer[Don
 		text := "Removed the volume " + in.Name + "; its data is being deleted"
 		s.cfg.Cluster.Machine().View(func(v fsm.View) {
 			for _, path := range v.VolumeUsers(in.Name) {
+				if v.VolumeGroup(in.Name).IsShared(in.Name) {
+					text += "; the children that share it get a new, empty volume when they start"
+					break
+				}
 				text += "; " + path + " gets a new, empty volume when it starts"
 			}
 		})

@@ -112,6 +112,28 @@ func TestAnswersSayWhatHappensToData(t *testing.T) {
 	}
 }
 
+func TestNotesAboutSharedVolumes(t *testing.T) {
+	w := worldAtLevel2(t)
+	c, ctx := w.nodes[0].client(t), t.Context()
+	file := func(keys string) string {
+		return "name: t\nchildren: [{id: web, run: x, replicas: 2, ports: {http: 80}, volumes: {html: {shared: true}}}, {id: cron, run: x, " + keys + "}]\n"
+	}
+	plan := func(keys string) string { return strings.Join(must(c.Plan(ctx, file(keys)))(t).Notes, "\n") }
+	const sharing = "volumes: {html: {shared: true}, logs: {}}"
+	if notes := plan(sharing); strings.Contains(notes, "warning") || !strings.Contains(notes, "the volumes t/html and t/logs will be created empty") {
+		t.Errorf("the notes are %q", notes)
+	}
+	w.addVolume("t/html", "n1")
+	w.addVolume("t/logs", "n2")
+	wantWords(t, plan(sharing), "warning: t/cron cannot start while t/html is on n1 and t/logs is on n2")
+	must(c.Apply(ctx, "t", file(sharing), "ann"))(t)
+	if html := must(c.Volumes(ctx))(t)[0]; strings.Join(html.SharedBy(), " ") != "t/cron t/web" {
+		t.Errorf("%+v", html)
+	}
+	wantWords(t, plan("each_node: true, volumes: logs"), "t/logs/NODE will be created empty", "warning: no child will use the volume t/logs")
+	wantWords(t, must(c.Verb(ctx, "move", "t/web", "n1"))(t).Message, "take t/cron along", "the volume t/logs is being copied")
+}
+
 func TestWarningAboutSeparateDataBehindOneAddress(t *testing.T) {
 	c, ctx := worldAtLevel2(t).nodes[0].client(t), t.Context()
 	file := func(keys string) string { return "name: t\nchildren: [{id: db, run: x, " + keys + "}]\n" }

@@ -60,11 +60,11 @@ func (s *survey) reportSharedNode(move decide.Rebalance) {
 }
 
 // checkSpreadOfVolumes reports the children whose instances have volumes and all share a node, although another node
-// fits. Neither rebalance nor a failure moves such an instance.
+// fits. Neither rebalance nor a failure moves such an instance. Instances that share a volume are meant to share a node.
 func (s *survey) checkSpreadOfVolumes() {
 	children := make(map[string]bool)
 	for path := range s.v.VolumesByPath() { // order-free: sorted below
-		if t := s.v.Tree(tree.TreeName(path)); t != nil && t.Kin(path) != "" && isVisible(s.r.Tree, path) {
+		if t := s.v.Tree(tree.TreeName(path)); t != nil && t.Kin(path) != "" && s.v.VolumeGroupOf(path) == nil && isVisible(s.r.Tree, path) {
 			children[t.Kin(path)] = true
 		}
 	}

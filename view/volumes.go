@@ -107,7 +107,11 @@ func (s *survey) checkFaultyVolume(volume volumestatus.Status) *finding {
 			f.Headline = volume.HomeName + " has only an older copy of the volume " + volume.Name
 			f.Remedies = []Remedy{commandRemedy("If you have no newer copy, use this one, without the later changes", "volumes accept", volume.Name)}
 		}
-		for _, user := range volume.Users {
+		users := volume.Users
+		if volume.Group.IsShared(volume.Name) {
+			users = volumestatus.ChildrenOf(s.v, users)
+		}
+		for _, user := range users {
 			f.Severity = Act
 			f.addRemedies(actionRemedy("Or stop "+user+" for one of the next commands, and start it afterwards", "stop", user))
 		}

@@ -1,6 +1,7 @@
 package apitype
 
 import (
+	"cmp"
 	"time"
 )
 
@@ -20,11 +21,24 @@ type Volume struct {
 
 	AwaitsRetry bool `json:"awaits_retry,omitempty" doc:"Only a failed move keeps the volume on its drained node, and the drain will try again"`
 
+	Group    *VolumeGroup    `json:"group,omitempty" doc:"Absent unless the volume is shared, or its child has a shared volume"`
 	Transfer *VolumeTransfer `json:"transfer,omitempty"`
 	Failure  *VolumeFailure  `json:"failure,omitempty"`
 }
 
-// VolumeTransfer is the creation, import or move of a volume. The volumes of one worker move in one transfer.
+// VolumeGroup names the children that shared volumes link to a volume.
+type VolumeGroup struct {
+	Children []string `json:"children" doc:"Paths of all children that run and move with the volume"`
+	SharedBy []string `json:"shared_by,omitempty" doc:"Paths of the children that use the volume; absent unless it is shared"`
+}
+
+// MovesWith returns Group.Children, or nil if the volume has no group.
+func (v Volume) MovesWith() []string { return cmp.Or(v.Group, &VolumeGroup{}).Children }
+
+// SharedBy returns Group.SharedBy, or nil if the volume has no group.
+func (v Volume) SharedBy() []string { return cmp.Or(v.Group, &VolumeGroup{}).SharedBy }
+
+// VolumeTransfer is the creation, import or move of a volume. The volumes of one worker or group move in one transfer.
 type VolumeTransfer struct {
 	ID uint64 `json:"id"`
 	To string `json:"to,omitempty" doc:"Name of the target node; absent until it is chosen"`
@@ -35,6 +49,7 @@ type VolumeTransfer struct {
 	Total    int64         `json:"total,omitempty" doc:"Bytes of this pass"`
 	Estimate time.Duration `json:"estimate,omitempty" doc:"Nanoseconds that the last pass is expected to take, while the worker is down"`
 	Hold     time.Duration `json:"hold,omitempty" doc:"The shortest hold among the ports of the worker, in nanoseconds"`
+	Job      string        `json:"job,omitempty" doc:"Path of a job whose run must end before the children that share the volume stop"`
 }
 
 // VolumeFailure says why the last move of a volume failed.

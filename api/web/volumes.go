@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/selfware/selfware/fsm"
@@ -17,10 +18,11 @@ import (
 const volumeReportAge = 5 * time.Second
 
 type volumeRow struct {
-	Shape            shape
-	Name, User, Node string
-	NodeExists       bool
-	State, Size      string
+	Shape       shape
+	Name, Node  string
+	Users       string // paths, separated by spaces, because a row must be comparable
+	NodeExists  bool
+	State, Size string
 }
 
 // addVolumesBlock lists the volumes of the workers at or below a path. A tree also gets its unused volumes.
@@ -65,7 +67,11 @@ func (f *frame) addVolumeReports(ctx context.Context, rows []volumeRow) {
 }
 
 func (p *page) describeVolume(v volumestatus.Status) volumeRow {
-	row := volumeRow{Shape: shapeUp, Name: v.Name, User: v.MainUser(), Node: v.HomeName, State: "ready", Size: notMeasured}
+	row := volumeRow{Shape: shapeUp, Name: v.Name, Node: v.HomeName, State: "ready", Size: notMeasured}
+	row.Users = v.MainUser()
+	if v.Group.IsShared(v.Name) {
+		row.Users = strings.Join(volumestatus.ChildrenOf(p.v, v.Users), " ")
+	}
 	row.NodeExists = v.Availability != volumestatus.HomeGone
 	switch {
 	case v.Transfer != nil && v.Transfer.Kind == fsm.TransferMove:

@@ -3,6 +3,7 @@ package main
 import (
 	"context"
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 
@@ -20,7 +21,7 @@ func moveCommand() *cli.Command {
 			"   In edition 2, the instances of a child take turns.\n\n" +
 			"   Volumes are copied while the child still runs, and it stops only for the last pass. To cancel such a\n" +
 			"   move, run the command again with --to and the node where the volumes are. Other files that the program\n" +
-			"   has written stay on the old node.",
+			"   has written stay on the old node. Children that share volumes move together.",
 		Flags:  []cli.Flag{&cli.StringFlag{Name: "to", Usage: "`NODE` to move to (default: the best other node)"}, groupFlag(), moveTimeoutFlag(), hiddenDeadlineFlag()},
 		Action: withClient(moveChildren),
 	}
@@ -69,10 +70,11 @@ func moveChildren(c *cli.Context, cl *client.Client) error {
 		}
 		m.to = resolveNodeName(nodes, c.String("to"))
 	}
-	volumes, err := newVolumeFollower(c, cl, func(v apitype.Volume) bool { return isAtOrBelow(path, v.User) && !v.EachNode })
+	volumes, err := newVolumeFollower(c, cl, func(v apitype.Volume) bool { return movesWithPath(v, path) })
 	if err != nil {
 		return err
 	}
+	volumes.addLinkedChildren(m, trees)
 	done, err := sendVerb(c.Context, c, cl, "move", path)
 	if isRefused(err) && m.allRunOnDestination() && len(volumes.before) == volumes.countSettledOn(m.to) {
 		return fmt.Errorf("%s already runs on %s, so there is nothing to move", path, m.to)
@@ -97,6 +99,12 @@ func moveChildren(c *cli.Context, cl *client.Client) error {
 	}
 	printArrivals(c.App.Writer, arrived)
 	return nil
+}
+
+// movesWithPath reports whether a move of the children at and below path takes a volume along.
+func movesWithPath(v apitype.Volume, path string) bool {
+	isLinked := slices.ContainsFunc(v.MovesWith(), func(child string) bool { return isAtOrBelow(path, child) || isAtOrBelow(child, path) })
+	return isLinked || isAtOrBelow(path, v.User) && !v.EachNode
 }
 
 // isAtOrBelow reports whether path is top or below it.

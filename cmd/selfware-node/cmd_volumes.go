@@ -8,6 +8,7 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/urfave/cli/v2"
@@ -96,7 +97,7 @@ func volumeArgument(c *cli.Context) (string, error) {
 // maxStopWait is how long a command waits for the child of a volume to finish stopping.
 const maxStopWait = 5 * time.Minute
 
-// waitWhileUserStops waits while the child of a volume is stopping, so that a script can follow `stop` with a command
+// waitWhileUserStops waits while a child of a volume is stopping, so that a script can follow `stop` with a command
 // for the volume. It ignores errors: the request for the volume is refused if the child still runs.
 func waitWhileUserStops(c *cli.Context, cl *client.Client, name string) {
 	all, _ := cl.Volumes(c.Context)
@@ -106,10 +107,14 @@ func waitWhileUserStops(c *cli.Context, cl *client.Client, name string) {
 	}
 	ctx, cancel := context.WithTimeout(c.Context, maxStopWait)
 	defer cancel()
-	defer progress.Begin(ctx, all[i].User+" to stop").End()
+	defer progress.Begin(ctx, cmp.Or(strings.Join(all[i].SharedBy(), ", "), all[i].User)+" to stop").End()
+	isStoppingUser := func(ch apitype.ChildStatus) bool {
+		isSharer := slices.ContainsFunc(all[i].SharedBy(), func(child string) bool { return isAtOrBelow(child, ch.Path) })
+		return ch.Status == "stopping" && (isSharer || ch.Path == all[i].User)
+	}
 	for {
-		y, err := cl.Why(ctx, all[i].User)
-		if err != nil || y.Child.Status != "stopping" || !wait.Sleep(ctx, pollInterval) {
+		t, err := cl.Tree(ctx, tree.TreeName(name))
+		if err != nil || !slices.ContainsFunc(t.Children, isStoppingUser) || !wait.Sleep(ctx, pollInterval) {
 			return
 		}
 	}
@@ -166,7 +171,7 @@ func confirmRemoveVolume(c *cli.Context, cl *client.Client, name string) error {
 		size = ", " + textutil.Bytes(v.Bytes)
 	}
 	const format = "This permanently deletes the data in %s (on %s%s, used by %s). Continue?"
-	return askForConfirmation(c, show.Clean(fmt.Sprintf(format, name, v.Node, size, cmp.Or(v.User, "no child"))))
+	return askForConfirmation(c, show.Clean(fmt.Sprintf(format, name, v.Node, size, cmp.Or(strings.Join(v.SharedBy(), ", "), v.User, "no child"))))
 }
 
 func exportVolume(c *cli.Context, cl *client.Client) error {

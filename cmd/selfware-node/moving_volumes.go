@@ -1,10 +1,12 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"io"
+	"maps"
 	"slices"
 	"strings"
 	"time"
@@ -79,18 +81,35 @@ func (f *volumeFollower) countSettledOn(node string) (count int) {
 	return count
 }
 
-// addWaitingUsers adds to m the users of the volumes that should run but had no process before the command.
-func (f *volumeFollower) addWaitingUsers(m movingChildren, trees []apitype.TreeStatus) {
-	homes := make(map[string]string) // by user
+// isUserOf reports whether the worker at path runs and moves with a volume.
+func isUserOf(v apitype.Volume, path string) bool {
+	return path == v.User || slices.ContainsFunc(v.MovesWith(), func(child string) bool { return isAtOrBelow(child, path) })
+}
+
+// findHome returns the node that had the volumes of a worker before the command, or "" if they do not move.
+func (f *volumeFollower) findHome(path string) string {
 	for _, v := range f.before {
-		if !v.EachNode {
-			homes[v.User] = v.Node
+		if !v.EachNode && isUserOf(v, path) {
+			return v.Node
 		}
 	}
+	return ""
+}
+
+// addLinkedChildren adds to m the running workers that move because they share volumes with the others.
+func (f *volumeFollower) addLinkedChildren(m movingChildren, trees []apitype.TreeStatus) {
+	maps.Copy(m.before, selectRunningWorkers(trees, func(ch apitype.ChildStatus) bool { return f.findHome(ch.Path) != "" }).before)
+}
+
+// addWaitingUsers adds to m the users of the volumes that should run but had no process before the command.
+func (f *volumeFollower) addWaitingUsers(m movingChildren, trees []apitype.TreeStatus) {
 	for _, t := range trees {
 		for _, ch := range t.Children {
-			if homes[ch.Path] != "" && ch.PID == 0 && ch.Job == nil && slices.Contains([]string{"pending", "starting", "backoff"}, ch.Status) {
-				m.before[ch.Path] = apitype.ChildStatus{Path: ch.Path, Node: homes[ch.Path]}
+			if ch.PID != 0 || ch.Job != nil || ch.Extra || !slices.Contains([]string{"pending", "starting", "backoff"}, ch.Status) {
+				continue
+			}
+			if home := f.findHome(ch.Path); home != "" {
+				m.before[ch.Path] = apitype.ChildStatus{Path: ch.Path, Node: home}
 			}
 		}
 	}
@@ -129,13 +148,13 @@ func (f *volumeFollower) reportMove(v apitype.Volume) {
 	if t.Estimate == 0 || v.User == "" {
 		return
 	}
-	downtime := show.RoughDuration(t.Estimate)
-	f.printOnce(f.out, fmt.Sprint("estimate ", t.ID), fmt.Sprintf("  expected downtime of %s: about %s, plus its stop and start", v.User, downtime))
+	downtime, users := show.RoughDuration(t.Estimate), cmp.Or(shortList(v.MovesWith()), v.User)
+	f.printOnce(f.out, fmt.Sprint("estimate ", t.ID), fmt.Sprintf("  expected downtime of %s: about %s, plus its stop and start", users, downtime))
 	if t.Hold == 0 || t.Estimate <= t.Hold {
 		return
 	}
 	const format = "warning: %s will be down for about %s, but its clients are held for only %s (hold), so their connections will be reset"
-	warning := fmt.Sprintf(format, v.User, downtime, textutil.Duration(t.Hold))
+	warning := fmt.Sprintf(format, users, downtime, textutil.Duration(t.Hold))
 	f.printOnce(f.warnings, fmt.Sprint("hold ", t.ID), warning)
 }
 
@@ -235,8 +254,10 @@ func (f *volumeFollower) staying() []apitype.Volume {
 // markStayingUsers marks the children that fit on another node, but whose volumes cannot go there.
 func (f *volumeFollower) markStayingUsers(children []apitype.Leaving) {
 	for _, v := range f.staying() {
-		if i := slices.IndexFunc(children, func(ch apitype.Leaving) bool { return ch.Path == v.User && !ch.Stays }); i >= 0 {
-			children[i].Stays, children[i].Nowhere = true, "its volume "+v.Name+" cannot move"
+		for i, ch := range children {
+			if isUserOf(v, ch.Path) && !ch.Stays {
+				children[i].Stays, children[i].Nowhere = true, "its volume "+v.Name+" cannot move"
+			}
 		}
 	}
 }

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"io"
+	"strings"
 	"time"
 
 	"github.com/selfware/selfware/api/apitype"
@@ -22,7 +23,7 @@ func Volumes(w io.Writer, all []apitype.Volume, s Style) {
 		if v.Path != "" {
 			size = textutil.Bytes(v.Bytes)
 		}
-		t.addRow(textCell(v.Name), textCell(v.Node), statusCell(v.Status), textCell(cmp.Or(v.User, "unused")), cellOrDash(size), cellOrDash(v.Path), textCell(VolumeProgress(v)))
+		t.addRow(textCell(v.Name), textCell(v.Node), statusCell(v.Status), textCell(cmp.Or(strings.Join(v.SharedBy(), ", "), v.User, "unused")), cellOrDash(size), cellOrDash(v.Path), textCell(VolumeProgress(v)))
 	}
 	t.print(w, "")
 }
@@ -44,6 +45,10 @@ func VolumeProgress(v apitype.Volume) string {
 	}
 	text := "to " + t.To
 	switch {
+	case t.Job != "":
+		text += ", copied; waits for the run of " + t.Job + " to end"
+	case t.Phase == "stopping" && len(v.MovesWith()) > 0:
+		text += ", copied; waits for its children to stop"
 	case t.Phase == "stopping":
 		text += ", copied; waits for its child to stop"
 	case t.Phase == "final":
