@@ -28,6 +28,13 @@ func containerOf(p *tree.Program, f *claim.Folders) *oci.Container {
 		return nil
 	}
 	c := &oci.Container{Scratch: p.Container.Scratch, HostNetwork: p.Container.HostNetwork, Aliases: p.Container.Hosts}
+	c.Init, c.SignalsFirst = p.Container.Init, p.Container.SignalsFirst
+	if len(p.Container.SecretAccess) > 0 {
+		c.SecretAccess = make(map[string]oci.FileAccess)
+	}
+	for file, access := range p.Container.SecretAccess { // order-free: a copy
+		c.SecretAccess[file] = oci.FileAccess(access)
+	}
 	if e := p.Container.Entrypoint; e != nil {
 		c.Entrypoint, c.SetsEntrypoint = e.List, true
 	}

@@ -90,7 +90,11 @@ func (l *processTable) sendStopSignal(c *proc, sig unix.Signal) error {
 		l.killChildren(c)
 		return nil
 	}
-	err := unix.Kill(-group, sig)
+	target := -group
+	if c.SignalsFirst && !ignoresSignalAsInit(c.pid, sig) { // a shell without a handler would pass nothing on
+		target = c.pid
+	}
+	err := unix.Kill(target, sig)
 	if c.Main != 0 && leftover.Runs(c.Main, c.MainStart) {
 		l.stopGroupOf(c, c.Main, members)
 	}

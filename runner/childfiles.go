@@ -102,6 +102,11 @@ func (f *childFiles) openOutputs(p *proc) (ours []int, err error) {
 				return nil, fmt.Errorf("cannot give it its output: %v", err)
 			}
 		}
+		if p.start.spec.Container != nil { // many images start as root, and open /dev/stdout as another user
+			if err := unix.Fchmod(out, 0o666); err != nil {
+				return nil, fmt.Errorf("cannot give it its output: %v", err)
+			}
+		}
 	}
 	if p.start.spec.Log.Merge || p.start.spec.Log.Source != "" {
 		f.places[2] = f.places[1] // the second pipe stays, unused, because the next runner identifies descriptors by position

@@ -24,6 +24,8 @@ type containerLaunch struct {
 	image   *oci.Image
 	user    oci.User
 	runtime string // the path of runc or crun
+	// secretOwners has the owner of each file in Container.SecretAccess.
+	secretOwners map[string]oci.User
 }
 
 // findContainerTools returns the path of the container runtime, or an error that says what this node lacks to run images.
@@ -50,6 +52,11 @@ func (r *Runner) findContainerTools() (runtime string, err error) {
 func (r *Runner) checkContainer(c *oci.Container) error {
 	if _, err := r.findContainerTools(); err != nil {
 		return err
+	}
+	if c.Init {
+		if _, err := oci.FindInit(); err != nil {
+			return err
+		}
 	}
 	for _, m := range c.Mounts {
 		if m.OfMachine && !c.Joins && isMissing(m.Source) {
@@ -80,6 +87,9 @@ func (r *Runner) prepareContainerLaunch(s *Spec) (*launch, error) {
 	if err == nil {
 		err = l.buildContainerEnv(s)
 	}
+	if err == nil {
+		err = l.container.lookUpSecretOwners(s)
+	}
 	if err != nil {
 		return nil, fmt.Errorf("cannot start: %v", err)
 	}
@@ -101,6 +111,21 @@ func openImageOf(s *Spec) (*launch, error) {
 	}
 	cred := &syscall.Credential{Uid: layout.FirstID + user.UID, Gid: layout.FirstID + user.GID}
 	return &launch{cred: cred, container: &containerLaunch{image: image, user: user}}, nil
+}
+
+// lookUpSecretOwners finds the owners of secret files in the image.
+func (c *containerLaunch) lookUpSecretOwners(s *Spec) (err error) {
+	c.secretOwners = make(map[string]oci.User)
+	for file, access := range s.Container.SecretAccess {
+		user, group := access.Owner, access.Group
+		if user == "" {
+			user, group = s.User, cmp.Or(group, s.Group)
+		}
+		if c.secretOwners[file], err = c.image.LookUpUser(user, group); err != nil {
+			return fmt.Errorf("cannot give the secret file %s its owner: %w", file, err)
+		}
+	}
+	return nil
 }
 
 func (l *launch) setContainerCommand(s *Spec) (err error) {
@@ -155,6 +180,9 @@ func (l *launch) buildContainerEnv(s *Spec) error {
 // containerProcess returns the process that the runtime must start for l.
 func (l *launch) containerProcess(s *Spec) oci.Process {
 	process := oci.Process{Argv: l.argv, Env: l.env, Dir: l.dir, User: l.container.user, Umask: s.Umask, NoNewPrivs: s.NoNewPrivs}
+	if s.Container.Init {
+		process.Argv = slices.Concat([]string{oci.InitPath, "--"}, l.argv)
+	}
 	if s.Capabilities != nil {
 		process.Capabilities = append([]string{}, s.Capabilities.List...)
 	}

@@ -1,6 +1,7 @@
 package runner
 
 import (
+	"cmp"
 	"crypto/sha256"
 	"encoding/hex"
 	"errors"
@@ -84,7 +85,7 @@ func (r *Runner) giveSecretsTo(p *proc, l *launch) error {
 		err = writeSecrets(dir, &s.Secrets, l.cred)
 	}
 	if err == nil && s.Container != nil {
-		err = shareSecretsInContainer(dir, &s.Secrets)
+		err = shareSecretsInContainer(dir, s, l.container)
 	}
 	if err != nil {
 		return unfitError{fmt.Errorf("cannot start %q: cannot give it its secrets: %w", s.commandName(), err)}
@@ -106,14 +107,19 @@ func (s *Spec) credentialsVariable(dir string) string {
 }
 
 // shareSecretsInContainer lets all users of a container read its secret files, because many images start as root and
-// then change their user. It closes the folder to the users of the machine.
-func shareSecretsInContainer(dir string, s *Secrets) error {
+// then change their user. A file in Container.SecretAccess gets its own owner and mode instead. The folder is closed to
+// the users of the machine.
+func shareSecretsInContainer(dir string, s *Spec, c *containerLaunch) error {
 	if err := errors.Join(os.Chown(dir, -1, layout.FirstID), os.Chmod(dir, 0o710)); err != nil {
 		return err
 	}
 	errs := []error{os.Chmod(filepath.Join(dir, secretFiles), 0o755)}
-	for name := range s.Files {
-		errs = append(errs, os.Chmod(filepath.Join(dir, secretFiles, name), 0o444))
+	for name := range s.Secrets.Files {
+		path := filepath.Join(dir, secretFiles, name)
+		if owner, isSet := c.secretOwners[name]; isSet {
+			errs = append(errs, os.Chown(path, layout.FirstID+int(owner.UID), layout.FirstID+int(owner.GID)))
+		}
+		errs = append(errs, os.Chmod(path, fs.FileMode(cmp.Or(s.Container.SecretAccess[name].Mode, 0o444))))
 	}
 	return errors.Join(errs...)
 }
@@ -251,7 +257,11 @@ func replaceSecrets(dir string, files map[string][]byte) error {
 			return err
 		}
 		owner := info.Sys().(*syscall.Stat_t)
-		if err := writeSecretFile(dir, name, files[name], int(owner.Uid), int(owner.Gid), 0o400|info.Mode()&0o044); err != nil {
+		mode := 0o400 | info.Mode()&0o044
+		if layout.IsContainerID(owner.Uid) { // the folder is read-only in a container, so the mode is still that of the tree file
+			mode = info.Mode().Perm()
+		}
+		if err := writeSecretFile(dir, name, files[name], int(owner.Uid), int(owner.Gid), mode); err != nil {
 			return err
 		}
 	}

@@ -52,6 +52,9 @@ func (r *Runner) requestFork(p *proc) (err error) {
 		if s.Container.Joins {
 			m.Spec.Limits = nil // it shares those of the container
 		}
+		if s.Container.SignalsFirst {
+			m.Number = wire.SignalsFirst
+		}
 	}
 	files.forKeeper = nil // Send closes them
 	m.Note = r.beginForking(p, l, &files)

@@ -13,7 +13,7 @@ set -euo pipefail
 for_test=(
 	docker:docker.io docker-compose:docker-compose curl:curl jq:jq iptables:iptables nft:nftables ip:iproute2 ps:procps
 	redis-server:redis-server erlc:erlang-base '/usr/lib/erlang/lib/stdlib-*/src/supervisor.erl:erlang-src'
-	runc:runc wireguard-go:wireguard-go /usr/share/doc/busybox-static/copyright:busybox-static
+	runc:runc wireguard-go:wireguard-go tini-static:tini /usr/share/doc/busybox-static/copyright:busybox-static
 	pasta:passt # only the released versions in internal/test/compat use it
 )
 for_all=(

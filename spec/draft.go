@@ -27,12 +27,14 @@ type draft struct {
 	container tree.Container
 	env       map[string]envValue
 	envFiles  []string
-	exits     tree.ExitRules
-	job       tree.Job
-	sup       *tree.SupervisorSpec
-	pool      *poolDraft
-	children  []*draft
-	defaults  contextDefaults // for a pool, they are in the template
+	// secretFiles is the key secrets, from which program.Secrets and container.SecretAccess are set.
+	secretFiles map[string]secretFile
+	exits       tree.ExitRules
+	job         tree.Job
+	sup         *tree.SupervisorSpec
+	pool        *poolDraft
+	children    []*draft
+	defaults    contextDefaults // for a pool, they are in the template
 
 	expand, envFormat string // the values of these keys; "" if they are not given
 }
@@ -121,6 +123,7 @@ func newChildDraft(c tree.ChildSpec) *draft {
 	}
 	if c.Program != nil {
 		d.program, d.env, d.envFiles = *c.Program, envOf(c.Program), c.Program.EnvFiles()
+		d.secretFiles = secretFilesOf(c.Program)
 		d.setProgramKeys()
 		d.setContainerKeys()
 		d.program.StopSignal = cmp.Or(d.program.StopSignal, d.defaultStopSignal())

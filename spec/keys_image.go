@@ -18,6 +18,12 @@ const (
 	networkHost = "host"
 )
 
+// The values of the key stop_signal_to.
+const (
+	signalToAll   = "all"
+	signalToFirst = "first"
+)
+
 // containerEntries returns the keys of a worker that runs from a container image.
 func containerEntries() []entry[draft] {
 	return []entry[draft]{
@@ -31,7 +37,7 @@ func containerEntries() []entry[draft] {
 			checkedListKind("a path or a list of paths", tree.MaxMounts, nil), nil, func(d *draft) *[]string { return &d.container.Scratch }),
 		bind(entry[draft]{name: "network", workerOnly: true, restarts: true, field: "Container.HostNetwork", examples: []any{networkHost},
 			doc: "With `own`, the container has a network of its own. With `host`, it uses the network of the machine, like a program without an image."},
-			networkKind(), false, func(d *draft) *bool { return &d.container.HostNetwork }),
+			twoWordsKind(networkOwn, networkHost), false, func(d *draft) *bool { return &d.container.HostNetwork }),
 		bind(entry[draft]{name: "hosts", workerOnly: true, restarts: true, field: "Container.Hosts", examples: []any{map[string]any{"db": "data/postgres", "mail": "192.0.2.25"}},
 			doc: "Further host names inside the container. Each stands for an IP address, or for a worker that is named as in `uses`."},
 			limitedMapKind(dictKind("a map of host names, such as {db: postgres}", textKind(), checkHostName), tree.MaxHosts),
@@ -39,6 +45,12 @@ func containerEntries() []entry[draft] {
 		bind(entry[draft]{name: "expose", workerOnly: true, restarts: true, field: "Container.Expose", examples: []any{true},
 			doc: "Makes `apply` add the ports that the image exposes to `ports`."},
 			boolKind(), false, func(d *draft) *bool { return &d.container.Expose }),
+		bind(entry[draft]{name: "init", workerOnly: true, restarts: true, field: "Container.Init", examples: []any{true},
+			doc: "Starts the program below an init process, which reaps orphans and passes signals on to the program. The node needs the package tini or catatonit."},
+			boolKind(), false, func(d *draft) *bool { return &d.container.Init }),
+		bind(entry[draft]{name: "stop_signal_to", workerOnly: true, restarts: true, field: "Container.SignalsFirst", examples: []any{signalToFirst},
+			doc: "With `all`, the stop signal goes to the program's process group. With `first`, it goes only to the container's first process, as in Docker."},
+			twoWordsKind(signalToAll, signalToFirst), false, func(d *draft) *bool { return &d.container.SignalsFirst }),
 	}
 }
 
@@ -176,20 +188,20 @@ func entrypointKind() kind[*tree.Only] {
 	})
 }
 
-// networkKind accepts the value of the key network, and stores Container.HostNetwork.
-func networkKind() kind[bool] {
-	words := enumKind(networkOwn, networkHost)
+// twoWordsKind accepts one of two words, and stores whether it is the second.
+func twoWordsKind(ifFalse, ifTrue string) kind[bool] {
+	words := enumKind(ifFalse, ifTrue)
 	return kind[bool]{
 		schema: words.schema,
 		read: func(r *reader, n *node) (bool, bool) {
 			word, ok := words.read(r, n)
-			return word == networkHost, ok
+			return word == ifTrue, ok
 		},
-		write: func(isHost bool) string {
-			if isHost {
-				return networkHost
+		write: func(isTrue bool) string {
+			if isTrue {
+				return ifTrue
 			}
-			return networkOwn
+			return ifFalse
 		},
 	}
 }
@@ -205,6 +217,7 @@ func (d *draft) defaultStopSignal() string {
 // resolveContainerKeys checks the keys of the worker n that need an image or exclude one. If there is an image, it
 // sets Program.Container and the defaults that differ for a container.
 func resolveContainerKeys(r *reader, n *node, d *draft) {
+	resolveSecretFiles(r, n, d)
 	if _, hasImage := n.get("image"); !hasImage {
 		checkKeysWithoutImage(r, n)
 		d.program.Scratch = d.container.Scratch
@@ -249,7 +262,7 @@ func (d *draft) setContainerKeys() {
 func checkKeysWithoutImage(r *reader, n *node) {
 	for _, p := range n.pairs {
 		switch name := p.key.text; name {
-		case "entrypoint", "mounts", "network", "hosts", "expose":
+		case "entrypoint", "mounts", "network", "hosts", "expose", "init", "stop_signal_to":
 			r.addError(p.key, "add image, or leave it out", "%q is for containers, and %s has no image", name, r.owner)
 		}
 	}
@@ -273,6 +286,9 @@ func checkKeysWithImage(r *reader, n *node, d *draft) {
 	}
 	if p.NotifySocket == "abstract" {
 		r.addError(d.nodeFor("notify_socket"), "write notify: true", "notify_socket: abstract cannot be used with image")
+	}
+	if to, given := n.get("stop_signal_to"); given && to.value.text == signalToAll && d.container.Init {
+		r.addError(to.value, "leave out stop_signal_to", "with init, the stop signal goes only to the first process of the program")
 	}
 	if p.HasPrivilegedHook() {
 		r.addError(findPrivilegedKey(n), "leave out privileged, or run the command as a child without an image", "a hook of a worker with image runs inside the container, and cannot be privileged")

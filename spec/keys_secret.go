@@ -20,19 +20,117 @@ var secretTable = table[envValue]{name: "the value", doc: "The value of a secret
 // secretEntries returns the keys that give a program secrets as files.
 func secretEntries() []entry[draft] {
 	return []entry[draft]{
-		bind(entry[draft]{name: "secrets", workerOnly: true, restarts: true, field: "Program.Secrets", examples: []any{map[string]any{"db": "shop/db"}},
-			doc: "Files with secrets, and the name of the secret for each. The program finds them in the folder CREDENTIALS_DIRECTORY, as from systemd; only its user can read them. " +
-				"They are in memory (tmpfs), on no disk. Set them with `selfware-node secret set NAME`."},
-			dictKind("a map of files, such as {db: shop/db}", secretKind(), func(name string) string {
-				if !tree.ValidID(name) {
-					return "\"" + truncateText(name) + "\" cannot be the name of the file"
-				}
-				return ""
-			}), nil, func(d *draft) *map[string]string { return &d.program.Secrets }),
+		secretFilesEntry(),
 		bind(entry[draft]{name: "on_secret", workerOnly: true, restarts: true, field: "Program.OnSecret", examples: []any{"SIGHUP"},
 			doc: "Signal that tells the program that a file of `secrets` has a new value. Without it the program restarts, as after a change of the tree file."},
 			omitZero(signalKind("such as SIGHUP or USR1")), "", func(d *draft) *string { return &d.program.OnSecret }),
 	}
+}
+
+// secretFile is the value of a file in secrets.
+type secretFile struct {
+	secret string
+	tree.FileAccess
+}
+
+var secretFileTable = table[secretFile]{name: "secrets", doc: "A file of `secrets` with an owner or a mode of its own. It needs `image`.",
+	entries: []entry[secretFile]{
+		bind(entry[secretFile]{name: "secret", required: true, field: "Program.Secrets", doc: "Name of the secret. It begins with the name of the tree.", examples: []any{"shop/key"}},
+			secretKind(), "", func(f *secretFile) *string { return &f.secret }),
+		bind(entry[secretFile]{name: "owner", field: "FileAccess.Owner", doc: "Name or number of the user in the image who owns the file. The default is the user of the program.", examples: []any{"postgres"}},
+			omitZero(textKind()), "", func(f *secretFile) *string { return &f.Owner }),
+		bind(entry[secretFile]{name: "group", field: "FileAccess.Group", doc: "Name or number of the file's group in the image. The default is the group of the owner.", examples: []any{"ssl-cert"}},
+			omitZero(textKind()), "", func(f *secretFile) *string { return &f.Group }),
+		bind(entry[secretFile]{name: "mode", field: "FileAccess.Mode", doc: "Permissions of the file, in octal digits. The default is 444.", examples: []any{"400"}},
+			fileModeKind(), 0, func(f *secretFile) *int { return &f.Mode }),
+	}}
+
+// secretFilesEntry returns the key secrets, which sets Program.Secrets and Container.SecretAccess.
+func secretFilesEntry() entry[draft] {
+	files := dictKind("a map of files, such as {db: shop/db}", secretFileKind(), func(name string) string {
+		if !tree.ValidID(name) {
+			return "\"" + truncateText(name) + "\" cannot be the name of the file"
+		}
+		return ""
+	})
+	return bind(entry[draft]{name: "secrets", workerOnly: true, restarts: true, field: "Program.Secrets", examples: []any{map[string]any{"db": "shop/db"}},
+		doc: "Files with secrets, and the name of the secret for each. The program finds them in the folder CREDENTIALS_DIRECTORY, as from systemd; only its user can read them. " +
+			"They are in memory (tmpfs), on no disk. Set them with `selfware-node secret set NAME`. With `image`, a file can have an owner and a mode: `{key: {secret: shop/key, mode: 400}}`."},
+		files, nil, func(d *draft) *map[string]secretFile { return &d.secretFiles })
+}
+
+// secretFileKind accepts the name of a secret, or a map with the keys of secretFileTable.
+func secretFileKind() kind[secretFile] {
+	name, long := secretKind(), secretFileTable.asKind()
+	return kind[secretFile]{
+		schema: map[string]any{"anyOf": []any{name.schema, long.schema}},
+		read: func(r *reader, n *node) (secretFile, bool) {
+			if n.typ == mapValue {
+				return long.read(r, n)
+			}
+			secret, ok := name.read(r, n)
+			return secretFile{secret: secret}, ok
+		},
+		write: func(f secretFile) string {
+			if f.FileAccess == (tree.FileAccess{}) {
+				return name.write(f.secret)
+			}
+			return long.write(f)
+		},
+	}
+}
+
+// fileModeKind accepts permissions that let someone read a file.
+func fileModeKind() kind[int] {
+	k := umaskKind()
+	read := k.read
+	k.read = func(r *reader, n *node) (int, bool) {
+		mode, ok := read(r, n)
+		if ok && mode&0o444 == 0 {
+			r.addMustBeError(n, "a mode that lets someone read the file", "such as 400")
+			return 0, false
+		}
+		return mode, ok
+	}
+	return omitZero(k)
+}
+
+// resolveSecretFiles splits the key secrets of the worker n into Program.Secrets and Container.SecretAccess.
+// secretFilesOf does the reverse.
+func resolveSecretFiles(r *reader, n *node, d *draft) {
+	_, hasImage := n.get("image")
+	for _, name := range slices.Sorted(maps.Keys(d.secretFiles)) {
+		file := d.secretFiles[name]
+		if d.program.Secrets == nil {
+			d.program.Secrets = make(map[string]string)
+		}
+		d.program.Secrets[name] = file.secret
+		switch {
+		case file.FileAccess == tree.FileAccess{}:
+		case !hasImage:
+			r.addError(d.nodeFor("secrets"), "write "+name+": "+file.secret+"; the file then belongs to the program's user, with mode 400",
+				"secrets.%s: owner, group and mode are for containers, and %s has no image", name, r.owner)
+		case d.container.SecretAccess == nil:
+			d.container.SecretAccess = map[string]tree.FileAccess{name: file.FileAccess}
+		default:
+			d.container.SecretAccess[name] = file.FileAccess
+		}
+	}
+}
+
+func secretFilesOf(p *tree.Program) map[string]secretFile {
+	if len(p.Secrets) == 0 {
+		return nil
+	}
+	files := make(map[string]secretFile, len(p.Secrets))
+	for name, secret := range p.Secrets { // order-free: a copy
+		file := secretFile{secret: secret}
+		if p.Container != nil {
+			file.FileAccess = p.Container.SecretAccess[name]
+		}
+		files[name] = file
+	}
+	return files
 }
 
 // secretKind accepts the name of a secret.

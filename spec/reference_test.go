@@ -70,6 +70,7 @@ func TestReference(t *testing.T) {
 	inner(p, updateTable)
 	inner(p, filesTable)
 	inner(p, imageTable)
+	inner(p, secretFileTable)
 	inner(p, mountTable)
 	inner(p, volumeTable)
 	inner(p, portTable)

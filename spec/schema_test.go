@@ -36,6 +36,8 @@ func TestEveryField(t *testing.T) {
 	byKeys["Files.Arch"], byKeys["Files.Path"], byKeys["Volume.Name"] = true, true, true           // in files and volumes
 	byKeys["Volume.Generation"], byKeys["Volume.Opened"], byKeys["Volume.Mark"] = true, true, true // only in orders
 	collect(byKeys, imageTable)
+	collect(byKeys, secretFileTable)
+	byKeys["Container.SecretAccess"] = true // in secrets
 	collect(byKeys, mountTable)
 	collect(byKeys, volumeTable)
 	byKeys["Mount.Path"], byKeys["Mount.Files"], byKeys["Program.Scratch"], byKeys["Port.Inside"] = true, true, true, true // in mounts, scratch and listen

@@ -39,6 +39,21 @@ type Container struct {
 	// Expose asks the command that applies the tree file to add the ports that the image exposes to Program.Ports. That
 	// command then clears it.
 	Expose bool `json:"expose,omitempty"`
+	// Init starts the program as the child of an init process, which reaps orphans and passes signals on.
+	Init bool `json:"init,omitempty" level:"3"`
+	// SignalsFirst sends the stop signal only to the first process, instead of its process group.
+	SignalsFirst bool `json:"signals_first,omitempty" level:"3" key:"stop_signal_to"`
+	// SecretAccess has the owner and the mode of those files of Program.Secrets that do not have the defaults.
+	SecretAccess map[string]FileAccess `json:"secret_access,omitempty" level:"3" key:"the owner or mode of a secret"`
+}
+
+// FileAccess says who may read a file inside a container.
+type FileAccess struct {
+	// Owner and Group are looked up in the image. If both are empty, the file belongs to the user of the program.
+	Owner string `json:"owner,omitempty"`
+	Group string `json:"group,omitempty"`
+	// Mode has the permission bits. 0 stands for 0o444.
+	Mode int `json:"mode,omitempty"`
 }
 
 // Mount is a folder or a file that appears inside a container. It has either Files or Host.
@@ -149,6 +164,11 @@ func validateContainer(worker string, p *Program) error {
 	for _, name := range slices.Sorted(maps.Keys(c.Hosts)) {
 		if !ValidHostName(name) || !isValidHostTarget(c.Hosts[name]) {
 			return specError("spec.image.host", text(worker), plainText(name))
+		}
+	}
+	for _, file := range slices.Sorted(maps.Keys(c.SecretAccess)) {
+		if mode := c.SecretAccess[file].Mode; p.Secrets[file] == "" || mode < 0 || mode > 0o777 {
+			return specError("spec.secret.access", text(worker), plainText(file))
 		}
 	}
 	if err := validateFiles(worker, c.Folders); err != nil {

@@ -15,7 +15,7 @@ License: MPL-2.0
 URL: https://github.com/selfware/selfware
 AutoReqProv: no
 Requires(post): /usr/sbin/groupadd, coreutils, grep
-Recommends: ca-certificates, (crun or runc), passt
+Recommends: ca-certificates, (crun or runc), passt, (catatonit or tini-static)
 
 %description
 selfware keeps ordinary programs running on several machines, with supervision

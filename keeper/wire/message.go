@@ -37,7 +37,7 @@ const (
 	Sweep
 	// Running says that the node has begun its work.
 	Running
-	// Spawn starts a process: Spec, Exclusive, Note. The answer is Spawned or Failed.
+	// Spawn starts a process: Spec, Exclusive, Note. Number is 0 or SignalsFirst. The answer is Spawned or Failed.
 	Spawn
 	// Signal sends the signal Number to the process group. If Note is set, it replaces the stored note.
 	Signal
@@ -152,6 +152,10 @@ type Spec struct {
 	Cgroup   string
 	Detaches bool
 }
+
+// SignalsFirst is the Number of a Spawn for a container in which only the first process gets the stop signal. Keepers of
+// earlier versions ignore it.
+const SignalsFirst = 1
 
 // ProgramCgroup is the cgroup below Spec.Cgroup into which a runtime must put a new container.
 const ProgramCgroup = "program"

@@ -214,6 +214,7 @@ var Today = Catalog{
 	"spec.secret.name":         "{0q} is not a valid name for a secret: write the name of its tree, a slash and an id, such as shop/db",
 	"spec.secret.file":         "cannot use {0}: {1q} cannot be the name of a file",
 	"spec.secret.tree":         "cannot use {0}: the secret {1q} does not belong to this tree: its name must begin with {2}/",
+	"spec.secret.access":       "cannot use {0}: {1q} is not a file of its secrets, or its mode is not valid",
 	"spec.secret.signal":       "cannot use {0}: on_secret has no effect without secrets",
 	"spec.after.self":          "cannot use tree {0}: after: {1q} is in the tree itself",
 	"spec.after.twice":         "cannot use tree {0}: after: {1q} is listed twice",

@@ -200,6 +200,13 @@ func (b *Bundle) createMounts(s *Start) (mounts []Mount, err error) {
 	if s.Notify {
 		mounts = append(mounts, Mount{Source: b.NotifySocket(), Path: NotifyPath})
 	}
+	if s.Container.Init {
+		program, err := FindInit()
+		if err != nil {
+			return nil, err
+		}
+		mounts = append(mounts, Mount{Source: program, Path: InitPath, ReadOnly: true})
+	}
 	return append(mounts, s.Container.Mounts...), nil
 }
 

@@ -14,6 +14,12 @@ type Container struct {
 	Hostname    string
 	// Hosts is the content of /etc/hosts.
 	Hosts string `json:",omitempty"`
+	// Init starts the program as the child of the node's init program.
+	Init bool `json:",omitempty"`
+	// SignalsFirst sends the stop signal only to the first process.
+	SignalsFirst bool `json:",omitempty"`
+	// SecretAccess has the owner and the mode of some files in SecretsPath, by name.
+	SecretAccess map[string]FileAccess `json:",omitempty"`
 	// Aliases is tree.Container.Hosts, for the name server.
 	Aliases map[string]string `json:",omitempty"`
 
@@ -21,6 +27,12 @@ type Container struct {
 	Child string `json:",omitempty"`
 	// Joins says that the command runs in the container of Child. Otherwise it gets a container of its own.
 	Joins bool `json:",omitempty"`
+}
+
+// FileAccess is tree.FileAccess.
+type FileAccess struct {
+	Owner, Group string `json:",omitempty"`
+	Mode         int    `json:",omitempty"`
 }
 
 // Mount is a folder or a file of the machine that appears inside a container.
@@ -42,6 +54,7 @@ func (c *Container) ForCommand(child string, joins bool) *Container {
 	command := *c
 	command.Child, command.Joins = child, joins
 	command.Entrypoint, command.SetsEntrypoint = nil, true
+	command.Init, command.SignalsFirst = false, false
 	if joins {
 		command.Hosts, command.Aliases = "", nil
 	}
@@ -55,4 +68,5 @@ func (c *Container) NeedsNetwork() bool { return c != nil && !c.HostNetwork && !
 const (
 	SecretsPath = "/run/secrets"
 	NotifyPath  = "/run/selfware/notify"
+	InitPath    = "/dev/init"
 )

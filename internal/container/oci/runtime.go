@@ -35,6 +35,19 @@ func findRunc() (string, error) {
 	return "", errors.New("runc is not installed; install the package runc")
 }
 
+// initPrograms are the init programs of distributions that are linked statically, and so run in any image.
+var initPrograms = []string{"tini-static", "catatonit", "/usr/libexec/catatonit/catatonit", "/usr/libexec/podman/catatonit"}
+
+// FindInit returns the path of the program that a container with Init runs as its first process.
+func FindInit() (string, error) {
+	for _, name := range initPrograms {
+		if path, err := exec.LookPath(name); err == nil {
+			return path, nil
+		}
+	}
+	return "", errors.New("init: true needs tini-static or catatonit on this node; install the package tini or catatonit")
+}
+
 // The files in the memory folder of a bundle.
 const (
 	configFile  = "config.json"

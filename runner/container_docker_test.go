@@ -1,0 +1,64 @@
+package runner
+
+import (
+	"testing"
+	"time"
+
+	"github.com/selfware/selfware/internal/container/oci"
+	"github.com/selfware/selfware/internal/test/imagetest"
+)
+
+func TestInitReapsOrphansAndPassesOnTheStopSignal(t *testing.T) {
+	s := newImageStore(t, imagetest.Options{})
+	if _, err := oci.FindInit(); err != nil {
+		t.Skip(err)
+	}
+	g := newRig(t, Config{Store: s})
+	spec := s.spec("echo ready; exec sleep 1000")
+	spec.Container.Init, spec.Grace = true, time.Hour
+	g.start(spec)
+	g.wait("c", Up)
+	g.output("c", "stdout", nil)
+	const waitUntilReaped = `pid=$(true & echo $!); for i in $(seq 500); do test -e /proc/$pid || exit 0; sleep 0.01; done; exit 1`
+	if text, code := g.execIn(spec, waitUntilReaped, nil); code != 0 {
+		t.Errorf("an orphan was not reaped: %s", text)
+	}
+	g.Stop("c", "test")
+	if e := g.wait("c", Exited); e.Code != 128+15 || !e.Requested {
+		t.Errorf("got %+v", e)
+	}
+	g.expectNothingLeft(s)
+}
+
+func TestStopSignalToTheFirstProcess(t *testing.T) {
+	s := newImageStore(t, imagetest.Options{})
+	g := newRig(t, Config{Store: s})
+	const server = `sleep 1000 & trap 'kill -USR1 $!; wait $!; exit $?' TERM; echo ready; wait`
+	for _, c := range []struct {
+		key, script string
+		code        int
+	}{
+		{"handler", server, 128 + 10},
+		{"shell", `sh -c "trap 'exit 3' TERM; echo ready; sleep 1000 & wait"; exit $?`, 3},
+	} {
+		spec := s.spec(c.script)
+		spec.Key, spec.Name, spec.Container.SignalsFirst, spec.Grace = c.key, c.key, true, time.Hour
+		g.start(spec)
+		g.output(c.key, "stdout", nil)
+		g.Stop(c.key, "test")
+		if e := g.wait(c.key, Exited); e.Code != c.code {
+			t.Errorf("%s: got %+v, want code %d", c.key, e, c.code)
+		}
+	}
+}
+
+func TestOwnersOfSecretsAndOutputInAContainer(t *testing.T) {
+	s := newImageStore(t, imagetest.Options{})
+	g := newRig(t, Config{Store: s})
+	spec := s.spec(`cd /run/secrets; su -s /bin/sh app -c 'echo $(stat -c "%a %U" a b c) >/dev/stdout'`)
+	spec.Secrets.Files = map[string][]byte{"a": nil, "b": nil, "c": nil}
+	spec.Container.SecretAccess = map[string]oci.FileAccess{"b": {Mode: 0o400}, "c": {Owner: "app", Mode: 0o640}}
+	if got, want := g.run(spec), "444 root 400 root 640 app\n"; got != want {
+		t.Errorf("got %q, want %q", got, want)
+	}
+}
