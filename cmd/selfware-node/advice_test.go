@@ -33,7 +33,7 @@ func TestAdviceCanBeTyped(t *testing.T) {
 		known[other] = true // systemctl, curl, docker, kubectl, du or a daemon has it
 	}
 	for line := range strings.Lines(commandLines(newApp(nil))) {
-		known[strings.Trim(flag.FindString(line), " ")] = true
+		known[strings.Trim(flagInText.FindString(line), " ")] = true
 	}
 	for _, f := range flags {
 		if !known[f.line] {
@@ -68,7 +68,7 @@ func adviceIn(t *testing.T) (all, flags []advised) {
 		}
 		for _, text := range textsOf(file) {
 			at := name + ":" + strconv.Itoa(files.Position(text.at).Line)
-			for _, f := range flag.FindAllString(text.text, -1) {
+			for _, f := range flagInText.FindAllString(text.text, -1) {
 				flags = append(flags, advised{at: at, line: strings.Trim(f, " (`\"")})
 			}
 			for _, line := range commandsIn(text.text) {
@@ -123,10 +123,10 @@ func joinedText(e ast.Expr) string {
 }
 
 var (
-	flag     = regexp.MustCompile("(?:^|[ (`\"])--[a-z][a-z-]*")
-	quoted   = regexp.MustCompile("`([^`]+)`")
-	bare     = regexp.MustCompile("(?m)(?:^|[^`\\w/])(selfware-node [a-z][^`\n;,:()\"]*)")
-	inserted = regexp.MustCompile(`%[-+# 0-9.]*[a-zA-Z]|\{\w+\}|…`)
+	flagInText = regexp.MustCompile("(?:^|[ (`\"])--[a-z][a-z-]*")
+	quoted     = regexp.MustCompile("`([^`]+)`")
+	bare       = regexp.MustCompile("(?m)(?:^|[^`\\w/])(selfware-node [a-z][^`\n;,:()\"]*)")
+	inserted   = regexp.MustCompile(`%[-+# 0-9.]*[a-zA-Z]|\{\w+\}|…`)
 	// prose are words that follow the name of the program in a sentence.
 	prose = regexp.MustCompile(`^selfware-node (that|to|on|runs|wrote|of|is|and|can|has|x)\b`)
 )

@@ -40,6 +40,7 @@ func newApp(sig *signalHandler) *cli.App {
 	cli.HelpPrinter = printHelp
 	commands := allCommands(&app{signals: sig})
 	addDryRuns(commands, "")
+	acceptPathsWithoutSupervisors(commands)
 	applyCommandDefaults(commands)
 	return &cli.App{
 		Name: programName, HelpName: programName,

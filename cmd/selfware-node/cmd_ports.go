@@ -58,7 +58,7 @@ func showPorts(c *cli.Context, cl *client.Client) error {
 			return !strings.HasPrefix(p.Path+"/", path+"/") && !strings.HasPrefix(path, p.Path+"/") && path != p.Path+":"+p.Name
 		})
 		if len(all) == 0 {
-			return fmt.Errorf("there is no port at or below %q; `selfware-node ports` lists all ports", path)
+			return notFoundError{fmt.Errorf("there is no port at or below %q; `selfware-node ports` lists all ports", path)}
 		}
 	}
 	ctx, cancel := context.WithTimeout(c.Context, childReportTimeout)

@@ -175,6 +175,15 @@ children:
 			t.Errorf("%s: exit code %d, %s; want %q", line, r.code, r.err, want)
 		}
 	}
+	for _, line := range []string{"why mill/cat", "restart mill/cat --dry-run", "pause mill/cat", "resume mill/cat", "stop mill/wheel mill/cat"} {
+		if out := l.run(t, line); !strings.Contains(out, "mill/shed/cat") {
+			t.Errorf("%s prints\n%s", line, out)
+		}
+	}
+	l.run(t, "start mill/wheel")
+	if r := runBinary(t, l.dir, "", "exec", "--data", l.data, "mill/bake", "--", "echo", "mill/cat"); r.out != "mill/cat\n" {
+		t.Errorf("exec without the supervisor: %s%s", r.out, r.err)
+	}
 	if r := runBinary(t, l.dir, "", "exec", "--data", l.data, "wheel", "--", "true"); !strings.Contains(r.err, "write the full path, mill/wheel") {
 		t.Errorf("exec with a short name: %s", r.err)
 	}

@@ -21,6 +21,7 @@ func TestCommandReference(t *testing.T) {
 	app := newApp(nil)
 	p := reference.New("Command line", "This page lists every command of `selfware-node` with its flags and examples. `selfware-node COMMAND --help` prints the same text.")
 	p.Add("Flags can come before or after the arguments, as `--name VALUE` or `--name=VALUE`. Everything after `--` is an argument. Arguments in `[ ]` are optional.")
+	p.Add("A `PATH` may leave out the supervisors after its tree, as in `shop/db` for `shop/stage-1/db`, if only one child fits.")
 	var index [][]string
 	flags := flagIndex{commands: make(map[flagRow][]string)}
 	for _, group := range commandGroups {

@@ -1,8 +1,10 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"errors"
+	"flag"
 	"fmt"
 	"slices"
 	"strings"
@@ -15,6 +17,7 @@ import (
 )
 
 // This file resolves short names, such as web for shop/web. Only read-only commands accept short names.
+// All commands accept a path that begins with its tree and leaves out supervisors, such as shop/db for shop/stage-1/db.
 // A full path always means itself.
 
 // resolvedName is the full path that a name stands for.
@@ -47,14 +50,29 @@ func resolveName(ctx context.Context, cl *client.Client, name string) (resolvedN
 	return f, nil
 }
 
-// expandShortName returns the only path that ends with name, and an error if there are several. If name
-// is a full path, or no path ends with it, name is returned unchanged.
+// expandShortName returns the only path that name stands for, and an error if there are several. If name
+// is a full path, or stands for no path, it is returned unchanged.
 func expandShortName(name string, paths []string) (string, error) {
+	if slices.ContainsFunc(paths, func(p string) bool { return strings.HasSuffix(p, "/"+name) }) {
+		return chooseOnlyPath(name, paths, func(p string) bool { return strings.HasSuffix(p, "/"+name) })
+	}
+	return addSupervisorsToPath(name, paths)
+}
+
+// addSupervisorsToPath is expandShortName for a name that begins with its tree.
+func addSupervisorsToPath(name string, paths []string) (string, error) {
+	treeName, rest, _ := strings.Cut(name, "/")
+	isInstance := strings.Trim(rest, "0123456789") == "" // shop/2 does not stand for shop/web/2
+	return chooseOnlyPath(name, paths, func(p string) bool {
+		return !isInstance && tree.TreeName(p) == treeName && strings.HasSuffix(p, "/"+rest)
+	})
+}
+
+func chooseOnlyPath(name string, paths []string, fits func(string) bool) (string, error) {
 	if slices.Contains(paths, name) {
 		return name, nil
 	}
-	slices.Sort(paths)
-	fit := slices.DeleteFunc(slices.Compact(paths), func(p string) bool { return !strings.HasSuffix(p, "/"+name) })
+	fit := slices.DeleteFunc(slices.Compact(slices.Sorted(slices.Values(paths))), func(p string) bool { return !fits(p) })
 	switch len(fit) {
 	case 0:
 		return name, nil
@@ -62,6 +80,64 @@ func expandShortName(name string, paths []string) (string, error) {
 		return fit[0], nil
 	}
 	return name, fmt.Errorf("%q is ambiguous: write the full path, one of %s", name, shortList(fit))
+}
+
+// acceptPathsWithoutSupervisors makes each command with a PATH run again with the full path, if it has not found the
+// path as it was given. A command has changed nothing at that point.
+func acceptPathsWithoutSupervisors(commands []*cli.Command) {
+	for _, cmd := range commands {
+		action := cmd.Action
+		if !strings.HasPrefix(strings.TrimPrefix(cmd.ArgsUsage, "["), "PATH") {
+			continue
+		}
+		cmd.Action = func(c *cli.Context) error {
+			err := action(c)
+			if !errors.As(err, new(notFoundError)) {
+				return err
+			}
+			args, unclear := completePathArguments(c)
+			if unclear != nil || slices.Equal(args, c.Args().Slice()) {
+				return cmp.Or(unclear, err)
+			}
+			set := flag.NewFlagSet(cmd.Name, flag.ContinueOnError)
+			if err := set.Parse(append([]string{"--"}, args...)); err != nil {
+				return err
+			}
+			again := cli.NewContext(c.App, set, c) // it has the flags of c
+			again.Command = c.Command
+			return action(again)
+		}
+	}
+}
+
+// completePathArguments returns the arguments of a command, with the supervisors that its paths leave out. A path that
+// it cannot look up stays as it is.
+func completePathArguments(c *cli.Context) ([]string, error) {
+	args := c.Args().Slice()
+	cl, err := clientFromFlags(c)
+	if err != nil {
+		return args, nil
+	}
+	defer cl.Close()
+	for i, arg := range args {
+		name, _, _ := strings.Cut(arg, ":") // a port may follow
+		if i > 0 && c.Command.ArgsUsage != "PATH..." {
+			break
+		}
+		t, _ := cl.Tree(c.Context, tree.TreeName(name))
+		var paths []string
+		for _, child := range t.Children {
+			paths = append(paths, child.Path)
+		}
+		full, err := addSupervisorsToPath(strings.TrimSuffix(name, "/"), paths)
+		if err != nil {
+			return nil, err
+		}
+		if full != strings.TrimSuffix(name, "/") {
+			args[i] = full + arg[len(name):]
+		}
+	}
+	return args, nil
 }
 
 // expandShortNameInTree is expandShortName for a tree that was read from a file.

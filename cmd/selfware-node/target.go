@@ -186,8 +186,14 @@ func problemToError(p *apitype.Problem) error {
 			text += "; " + m.Hint
 		}
 	}
+	if p.Code == apitype.CodeNotFound {
+		return notFoundError{errors.New(text)}
+	}
 	return errors.New(text)
 }
+
+// notFoundError says that something which the command line names does not exist.
+type notFoundError struct{ error }
 
 // withClient returns an action that connects to the node, calls run, and adds advice to its error.
 func withClient(run func(c *cli.Context, cl *client.Client) error) cli.ActionFunc {
