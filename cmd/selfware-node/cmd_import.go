@@ -9,7 +9,9 @@ import (
 	"github.com/urfave/cli/v2"
 
 	"github.com/selfware/selfware/cmd/selfware-node/importer"
+	"github.com/selfware/selfware/cmd/selfware-node/show"
 	"github.com/selfware/selfware/internal/textutil"
+	"github.com/selfware/selfware/internal/treefile/composedata"
 )
 
 func importCommand() *cli.Command {
@@ -20,7 +22,7 @@ func importCommand() *cli.Command {
 			"   with a comment for each setting that was not carried over. No cluster is needed, and nothing is started.\n\n" +
 			"   In edition 2, each service of a compose file becomes a child that runs its image, with its\n" +
 			"   ports, host names, volumes and health check. Save the tree file beside the compose file. Its first\n" +
-			"   comments say what to do before you apply it, such as building images and setting secrets.",
+			"   comments say what to do before you apply it, such as building images and copying data.",
 		Flags: []cli.Flag{
 			&cli.StringFlag{Name: "format", Aliases: []string{"from"}, Usage: "`FORMAT` of the file, if it is not detected: " + strings.Join(importer.Formats(), ", ")},
 			&cli.StringFlag{Name: "name", Usage: "`NAME` of the tree (default: the name of the file or its folder)"},
@@ -56,6 +58,9 @@ func importFile(c *cli.Context) error {
 	for warning := range strings.Lines(result.Warnings) {
 		fmt.Fprintf(c.App.ErrWriter, "%s: warning: %s", file, warning)
 	}
+	if note := describeDataToCopy(result.Data); note != "" {
+		fmt.Fprintf(c.App.ErrWriter, "%s: %s\n", file, show.Clean(note))
+	}
 	if result.Skipped > 0 && isTerminal(os.Stderr) {
 		fmt.Fprintf(c.App.ErrWriter, "%s: %s not carried over. Read the comments before you apply the tree\n", file, textutil.Count(result.Skipped, "setting was", "settings were"))
 	}
@@ -63,4 +68,25 @@ func importFile(c *cli.Context) error {
 		fmt.Fprintf(c.App.ErrWriter, "%s: import with `--edition 2` to get %s, or with `--edition 1` to silence this hint\n", file, editionBenefits)
 	}
 	return nil
+}
+
+// describeDataToCopy reminds the user to copy the data of a Compose project. plan may be nil. Whether Docker's volumes have
+// data is not known here, so only a person at a terminal is reminded of those.
+func describeDataToCopy(plan *composedata.Plan) string {
+	if plan == nil || plan.CopyCommand == "" {
+		return ""
+	}
+	var paths []string
+	for _, v := range plan.Volumes {
+		if v.HasContent {
+			paths = append(paths, strings.Replace(v.Path, plan.Dir+"/", "./", 1))
+		}
+	}
+	switch {
+	case len(paths) > 0:
+		return fmt.Sprintf("the volumes start empty. Before you apply the tree, copy the data in %s with `%s`", shortList(paths), plan.CopyCommand)
+	case isTerminal(os.Stderr):
+		return fmt.Sprintf("the volumes start empty. If the project has data, copy it with `%s` before you apply the tree", plan.CopyCommand)
+	}
+	return ""
 }

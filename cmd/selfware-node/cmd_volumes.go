@@ -37,11 +37,15 @@ func volumesCommand() *cli.Command {
 				Action: withClient(exportVolume),
 			},
 			{
-				Name: "import", Usage: "fill a volume from a tar archive", ArgsUsage: "VOLUME [FILE]",
+				Name: "import", Usage: "fill a volume from a tar archive, or all volumes of a tree from its Compose project", ArgsUsage: "VOLUME [FILE]",
 				Description: "   Without FILE, the archive is read from standard input. The tree need not exist yet, so you can import\n" +
 					"   data before the first apply. A child that runs on the volume must be stopped first. If the import\n" +
-					"   fails, the volume is unchanged.",
+					"   fails, the volume is unchanged.\n\n" +
+					"   With --compose, name a tree instead of a volume. Each volume that `import --edition 2` gives that tree is\n" +
+					"   filled from the project's folder or from Docker's volume. Run it on the project's machine, after\n" +
+					"   `docker compose stop`, as a user who may read the data.",
 				Flags: []cli.Flag{
+					&cli.StringFlag{Name: "compose", Usage: "copy the data of the project in this Compose `FILE`"},
 					&cli.StringFlag{Name: "node", Usage: "put the volume on this `NODE` (default: its current node, or else a suitable node)"},
 					&cli.BoolFlag{Name: "replace", Usage: "replace the data of an existing volume", DisableDefaultText: true},
 				},
@@ -231,6 +235,9 @@ func writeArchive(path string, write func(io.Writer) error) error {
 }
 
 func importVolume(c *cli.Context, cl *client.Client) error {
+	if c.IsSet("compose") {
+		return importComposeVolumes(c, cl)
+	}
 	name, err := volumeArgument(c)
 	if err != nil {
 		return err
@@ -247,10 +254,15 @@ func importVolume(c *cli.Context, cl *client.Client) error {
 	case isTerminal(os.Stdin):
 		return usagef("cannot read an archive from a terminal: name a FILE, or redirect the input")
 	}
+	return sendArchive(c, cl, name, archive, c.Bool("replace"))
+}
+
+// sendArchive fills a volume from an archive, and prints the result.
+func sendArchive(c *cli.Context, cl *client.Client, name string, archive io.Reader, replace bool) error {
 	waitWhileUserStops(c, cl, name)
 	counter := &progressCounter{what: "the import of " + name, waiting: progress.Begin(c.Context, "the import of "+name)}
 	defer counter.waiting.End()
-	done, err := cl.ImportVolume(c.Context, name, io.TeeReader(archive, counter), client.ImportOptions{Node: c.String("node"), Replace: c.Bool("replace")})
+	done, err := cl.ImportVolume(c.Context, name, io.TeeReader(archive, counter), client.ImportOptions{Node: c.String("node"), Replace: replace})
 	if err != nil {
 		return err
 	}

@@ -95,6 +95,7 @@ var commandExamples = map[string][]example{
 	"volumes export": {{"volumes export shop/pgdata pgdata.tar", "Save the data of a stopped database"}},
 	"volumes import": {
 		{"volumes import shop/pgdata pgdata.tar", "Bring existing data, before the first apply"},
+		{"volumes import shop --compose compose.yaml", "Bring all data of a Compose project"},
 		{"volumes import shop/pgdata pgdata.tar --replace --node n2", "Restore a backup on n2, after the volume's node was lost"},
 	},
 	"volumes accept":       {{"volumes accept shop/pgdata", "Start a database on the snapshot that its disk was put back to"}},

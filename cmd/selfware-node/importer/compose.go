@@ -8,7 +8,9 @@ import (
 	"strings"
 
 	"github.com/selfware/selfware/internal/treefile/compose"
+	"github.com/selfware/selfware/internal/treefile/composedata"
 	"github.com/selfware/selfware/spec"
+	"github.com/selfware/selfware/tree"
 )
 
 // Package compose reads and merges the files. This file, and the others whose names begin with compose,
@@ -48,13 +50,16 @@ func fromCompose(src *source, d *draft) error {
 	}
 	d.name = cmp.Or(project.Name, d.name)
 	d.remarks = append(d.remarks, project.Remarks...)
-	for _, problem := range project.Problems {
-		d.noteSkipped(problem.What, problem.Why)
-	}
+	d.noteComposeProblems(project)
 	p := &composeProject{
 		Project: project, src: src, d: d, byName: make(map[string]*composeService),
-		volumeNames: make(map[string]bool), volumeUsers: make(map[string]*composeService), machinePorts: make(map[string]*composeService),
-		volumesWithDriver: findVolumesWithDriver(project), privateFiles: listPrivateFiles(project, src.dir),
+		machinePorts: make(map[string]*composeService), privateFiles: listPrivateFiles(project, src.dir),
+	}
+	if src.usesEdition2() {
+		if p.data, err = composedata.New(project, src.dir); err != nil {
+			return err
+		}
+		d.data = p.data
 	}
 	for _, service := range project.Services {
 		s := &composeService{Service: service, section: sectionFromCompose("", service.Settings), p: p, c: &child{id: service.Name}}
@@ -77,6 +82,23 @@ func fromCompose(src *source, d *draft) error {
 	return nil
 }
 
+// noteComposeProblems notes what could not be read. In edition 2 it also warns, unless Compose would do the same.
+func (d *draft) noteComposeProblems(project *compose.Project) {
+	isEdition2 := d.edition == tree.EditionServices
+	for _, problem := range project.Problems {
+		if isEdition2 && !problem.IsHarmless {
+			d.warnOfSkipped(problem.What, problem.Why)
+		} else {
+			d.noteSkipped(problem.What, problem.Why)
+		}
+	}
+	for _, name := range project.MissingVariables {
+		if isEdition2 {
+			d.addWarning("${%s} is required, but has no value, so it is empty in the tree file; set it in .env or in the environment, and import again", name)
+		}
+	}
+}
+
 // composeProject is a project that is being converted.
 type composeProject struct {
 	*compose.Project
@@ -86,14 +108,12 @@ type composeProject struct {
 	byName   map[string]*composeService
 
 	// The following fields are used for children with images.
-	volumeNames       map[string]bool            // the variables of the volumes that the tree has
-	volumeUsers       map[string]*composeService // the first service that mounts a volume or a folder, by its source
-	volumesWithDriver map[string]bool
-	privateFiles      []string                   // the files that may have passwords, sorted
-	machinePorts      map[string]*composeService // the service that publishes a port, by "80/tcp"
-	portCount         int                        // of all children
-	steps             []string                   // what the user must do before the tree is applied
-	scannedBytes      int                        // counts the work of the search for host names in files
+	data         *composedata.Plan
+	privateFiles []string                   // the files that may have passwords, sorted
+	machinePorts map[string]*composeService // the service that publishes a port, by "80/tcp"
+	portCount    int                        // of all children
+	steps        []string                   // what the user must do before the tree is applied
+	scannedBytes int                        // counts the work of the search for host names in files
 }
 
 // noteTopLevelKeys notes the top-level keys that no service has used.
@@ -120,6 +140,7 @@ type composeService struct {
 	isDependency   bool
 	mentionedBy    []*composeService // the services that have one of its host names in their settings or files
 	laterStages    int               // the number of stages after its own stage
+	unsetVariables []string          // the variables without a value that the environment of the import did not have
 	// inferredPorts has the service that mentions each port of this service, as in db:5433.
 	inferredPorts map[int]*composeService
 }

@@ -38,7 +38,7 @@ func (s *composeService) inheritVariable(name string, from *setting) {
 			s.c.setEnv(name, s.p.src.countExpansion(value), from)
 			s.c.addRemark("%s is filled in from the environment of the import.", truncateText(name))
 		} else if s.p.src.countCopies(1) {
-			s.c.addRemark("%s is not set, because the environment of the import did not have it.", truncateText(name))
+			s.unsetVariables = append(s.unsetVariables, truncateText(name))
 		}
 		return
 	}

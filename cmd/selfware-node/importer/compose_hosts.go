@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/selfware/selfware/internal/treefile/composedata"
 	"github.com/selfware/selfware/tree"
 )
 
@@ -93,7 +94,7 @@ func (p *composeProject) listAliases() (aliases []hostName) {
 
 // isUsedByOthers reports whether other services probably connect to this service.
 func (s *composeService) isUsedByOthers() bool {
-	return s.isDependency || len(s.mentionedBy) > 0 || knownVolumes(s.Image) != nil && len(s.Dependencies) == 0 && len(s.p.services) > 1
+	return s.isDependency || len(s.mentionedBy) > 0 || composedata.KnownVolumes(s.Image) != nil && len(s.Dependencies) == 0 && len(s.p.services) > 1
 }
 
 // findReferences looks for the host names and ports of services in the settings and files of each service. Compose lets

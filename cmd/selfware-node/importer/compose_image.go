@@ -15,19 +15,19 @@ import (
 // See also compose_storage.go, compose_ports.go, compose_hosts.go and compose_stages.go.
 
 // unneededKeys have no effect on how a child with an image works.
-const unneededKeys = "annotations label* deploy.labels develop attach pull_* shm_size tty init cgroup* isolation logging* " +
+const unneededKeys = "annotations label* deploy.labels develop attach pull_* shm_size tty cgroup* isolation logging* " +
 	"healthcheck.* deploy.endpoint_mode volume_driver"
 
 // unsupportedKeys ask for something that a child with an image cannot have, and without which it will probably fail.
 var unsupportedKeys = []skipReason{
-	{"privileged userns_mode", "a container has no privileges on its machine"},
-	{"devices device_cgroup_rules gpus deploy.resources.reservations.devices", "a container gets no devices"},
+	{"privileged userns_mode", "a container has no privileges on its machine" + runOnMachine},
+	{"devices device_cgroup_rules gpus deploy.resources.reservations.devices", "a container gets no devices" + runOnMachine},
 	{"use_api_socket", noDockerAPI},
-	{"pid ipc uts", "a container shares no namespace with its machine or with another container"},
-	{"network_mode", "a container has a network of its own, or the network of its machine with network: host"},
-	{"volumes_from", oneChildPerVolume},
+	{"pid ipc uts", "a container shares no namespace with its machine or with another container; if the service needs that, keep it in Docker"},
+	{"network_mode", "a container has a network of its own, or the network of its machine with network: host; " +
+		"let it reach the other service by its name instead of localhost"},
 	{"external_links", "add the name to hosts, with an address or with a child"},
-	{"platform runtime", "nodes run only Linux images, with runc or crun"},
+	{"platform runtime", "nodes run only Linux images, with runc or crun; keep this service in Docker"},
 }
 
 // imageReasons take the place of composeReasons for a child with an image.
@@ -39,8 +39,9 @@ var imageReasons = slices.Concat([]skipReason{
 }, composeReasons)
 
 const (
-	noDockerAPI       = "Docker does not run the containers, so its API knows nothing about them"
-	oneChildPerVolume = "a volume belongs to one child, and cannot be shared"
+	noDockerAPI = "Docker does not run the containers, so its API knows nothing about them; " +
+		"configure the service with the names of the other services instead, or remove it"
+	runOnMachine = "; run this program as a child without an image, or keep it in Docker"
 )
 
 func (p *composeProject) hasImages() bool {
@@ -52,6 +53,12 @@ func (p *composeProject) addStep(format string, args ...any) {
 	p.steps = append(p.steps, p.src.countExpansion(fmt.Sprintf(format, args...)))
 }
 
+// addUrgentStep is addStep with a warning, for a step that the user would not expect and that the tree needs.
+func (p *composeProject) addUrgentStep(format string, args ...any) {
+	p.addStep(format, args...)
+	p.d.addWarning("%s", p.steps[len(p.steps)-1])
+}
+
 // convertAsImage converts the settings of a service that need no knowledge of the other services.
 func (s *composeService) convertAsImage() {
 	s.convertImageName()
@@ -59,16 +66,43 @@ func (s *composeService) convertAsImage() {
 	s.c.setFromSetting("dir", s.takeSetting("working_dir"), asText)
 	s.convertUser()
 	s.copyAllEnvFiles(s.convertEnvironment())
+	if len(s.unsetVariables) > 0 {
+		s.c.addRemark("Not set, because the environment of the import did not have them: %s.", strings.Join(s.unsetVariables, ", "))
+	}
 	s.convertOpenInput()
 	s.convertStorage()
 	s.convertSecrets()
 	s.convertNetworkMode()
 	s.convertProcessControls()
+	s.convertFirstProcess()
 	s.convertCapabilities()
 	s.convertSecurityOptions()
 	s.convertLogDriver()
 	s.convertReplicas()
-	s.noteVolumesOfInstances()
+	s.checkProxyLabels()
+}
+
+// convertFirstProcess sends the stop signal where Docker sends it. An init process passes it on to the program alone.
+func (s *composeService) convertFirstProcess() {
+	if s.takeEnabled("init") {
+		s.c.setKey("init", "true", s.peekSetting("init"))
+	} else {
+		s.c.setKey("stop_signal_to", "first", nil)
+	}
+}
+
+// checkProxyLabels warns if a proxy learns its route to the service from Docker.
+func (s *composeService) checkProxyLabels() {
+	for _, key := range []string{"labels", "deploy.labels"} {
+		from := s.peekSetting(key)
+		if slices.ContainsFunc(from.itemTexts(), func(label string) bool {
+			return matchesRegexp(`^(traefik\.(http|tcp|udp|frontend)\.|caddy(_\d+)?(\.|=|$))`, label)
+		}) {
+			s.takeSetting(key)
+			s.c.warnOfSkipped(fmt.Sprintf("the routes in %s (%s)", key, formatPosition(from.file, from.Line)),
+				"a proxy cannot read labels here; add the routes to the proxy's own configuration, or publish the port of this service")
+		}
+	}
 }
 
 // convertImageName names the image in a registry, or in Docker if the image is built or may not be pulled.
@@ -152,7 +186,7 @@ func (s *composeService) convertCapabilities() {
 	for _, name := range mapStrings(add.itemTexts(), capabilityName) {
 		needsMachine := matchesRegexp(`^(all|sys_(module|time|rawio|boot)|syslog|bpf|perfmon)$`, name)
 		if needsMachine || s.usesHostNetwork() && matchesRegexp(`^net_(admin|raw)$`, name) {
-			s.c.warnOfSkipped(fmt.Sprintf("%s in %v", name, add), "capabilities apply only inside the container, never to its machine")
+			s.c.warnOfSkipped(fmt.Sprintf("%s in %v", name, add), "capabilities apply only inside the container, never to its machine"+runOnMachine)
 		} else {
 			kept = append(kept, name)
 		}
@@ -195,9 +229,6 @@ func (s *composeService) noteRemainingKeysOfImage() {
 	if slices.Equal(s.peekSetting("sysctls").itemTexts(), []string{"net.ipv4.ip_unprivileged_port_start"}) {
 		s.takeSetting("sysctls") // any user of a container may listen on any port
 	}
-	if s.takeEnabled("init") {
-		s.c.addRemark("The program runs as process 1, without an init process.")
-	}
 	for _, reason := range unsupportedKeys {
 		for _, from := range s.takeMatchingKeys(reason.keys) {
 			if from.Text != "" || len(from.Items) > 0 {
@@ -211,28 +242,6 @@ func (s *composeService) noteRemainingKeysOfImage() {
 	}
 	if len(unneeded) > 0 {
 		s.c.addRemark("Not needed here: %s.", strings.Join(unneeded, ", "))
-	}
-}
-
-// convertSecrets gives the child a secret of the tree for each secret of the service.
-func (s *composeService) convertSecrets() {
-	from := s.takeSetting("secrets")
-	for _, secret := range s.Secrets {
-		dir, file := path.Split(secret.Target)
-		if dir != compose.SecretsDir+"/" {
-			s.c.warnOfSkipped(describeComposeItem("secrets", secret.Name, secret.From), "a secret can only appear directly in "+compose.SecretsDir)
-			continue
-		}
-		name := s.p.treeName() + "/" + toIdentifier(secret.Name)
-		s.c.setKey("secrets."+file, yamlQuote(name), from)
-		switch {
-		case secret.File != "":
-			s.p.addStep("Set a secret: selfware-node secret set %s < %s", name, quoteForShell(s.p.pathFromTreeFile(secret.File)))
-		case secret.Variable != "":
-			s.p.addStep("Set a secret to the value of %s: selfware-node secret set %s", secret.Variable, name)
-		default:
-			s.p.addStep("Set a secret: selfware-node secret set %s", name)
-		}
 	}
 }
 

@@ -20,12 +20,13 @@ func (c imageCase) composeFile() string {
 		image = ""
 	}
 	return "services: {a: {" + image + c.keys + "}, " + c.others + "}\n" +
-		"secrets: {key: {environment: KEY}}\nconfigs: {site: {file: conf/site.conf}, inline: {content: x}}\nvolumes: {nfs: {driver_opts: {type: nfs}}}"
+		"secrets: {key: {environment: KEY}, ssh: {file: id_rsa}}\nconfigs: {site: {file: conf/site.conf}, inline: {content: x}}\nvolumes: {nfs: {driver_opts: {type: nfs}}}"
 }
 
 // imageCaseFiles are the other files of the project of an imageCase.
 var imageCaseFiles = map[string]string{
 	"conf/site.conf": "upstream b:9000;", "pg/PG_VERSION": "16", "empty/.gitkeep": "", "app.env": "A=file\nB=$$(id)", "ui/package.json": "{}",
+	"id_rsa": "-----BEGIN OPENSSH PRIVATE KEY-----",
 }
 
 // workingImageCases are imported without a warning, and without a setting that is not carried over.
@@ -38,13 +39,16 @@ var workingImageCases = []imageCase{
 	{`entrypoint: [""], command: app`, "", "entrypoint: [] run: [app]", "root"},
 	{"user: '70:71', working_dir: /app", "", `dir: /app user: "70" group: "71"`, "root"},
 	{"env_file: [app.env, {path: none.env, required: false}], environment: [A=own]", "", `env: A: own B: "$$(id)"`, "env_file:"},
-	{"environment: [SHOP_SET, SHOP_NONE]", "", "env: SHOP_SET: here restart_type", "env_inherit"},
+	{"environment: [SHOP_SET, SHOP_NONE]", "", "env: SHOP_SET: here stop_signal_to", "env_inherit"},
 	{"build: ui, stdin_open: true, tty: true", "", `CI: "true"`, "no input"},
 	{"cap_drop: [ALL], cap_add: [CHOWN]", "", "capabilities: [chown]", "kill"},
 	{"cap_drop: [MKNOD], cap_add: [NET_ADMIN]", "", "kill, net_admin,", "mknod"},
 	{"secrets: [{source: key, target: api.key}]", "", "secrets: api.key: shop/key", "<"},
 	{"labels: [x], shm_size: 1g, platform: linux/amd64, privileged: false", "", "Not needed here: labels, shm_size.", "platform"},
-	{"init: true", "", "restart_type: transient #", "temporary"},
+	{"init: true", "", "init: true restart_type: transient", "stop_signal_to"},
+	{"init: false", "", "stop_signal_to: first", "init:"},
+	{"secrets: [{source: key, uid: '70', mode: 0440}]", "", `key: {secret: shop/key, owner: "70", mode: 440}`, "group"},
+	{"secrets: [ssh]", "", "ssh: {secret: shop/ssh, ", "mode: 444"},
 	{"restart: 'no'", "", "max_restarts: 0 on_exhausted: give_up", "temporary"},
 	{"healthcheck: {test: [NONE]}", "", "image: app", "probe"},
 	{"healthcheck: {test: [CMD, ok], start_period: 1h}", "", "start_timeout: 2h", "liveness:"},
@@ -58,27 +62,26 @@ var workingImageCases = []imageCase{
 	{"expose: [80]", "b: {image: b, ports: ['80:80']}", `:80", optional: true}`, "10080"},
 	{"ports: ['1:1', '2:2'], environment: {PORT: 2}", "", "ports: tcp-2:", "PORT:"},
 	{"environment: {PORT: 2}", "", `PORT: "2"`, "ports:"},
-	{"network_mode: host, ports: ['80:80']", "", "network: host", "publish"},
 	{"environment: {DB_HOST: b, DB_PORT: 5433}", "b: {image: b}", "Port 5433 is declared because a refers to it", "publish"},
-	{"volumes: ['./conf:/etc/app:ro']", "b: {image: b}", "tcp-9000:", "read-only"},
+	{"volumes: ['./conf:/etc/app:ro']", "b: {image: b}", "tcp-9000:", "is data"},
 	{"command: jobs", "b: {image: b, ports: ['1:1']}", "run: [jobs]", "expose: true"},
 	{"links: ['b:db'], extra_hosts: ['mail:192.0.2.1']", "b: {image: b}", `hosts: mail: "192.0.2.1" db: b`, " b: b"},
 	{"ports: ['1:1']", "shop: {image: b, container_name: main}", "main: shop/shop", "stage"},
 	{"hostname: front", "b: {image: b, container_name: tool, profiles: [x]}", "front: a", "stage"},
 
 	{"volumes: ['data:/data', /app/cache], tmpfs: ['/tmp:size=1m']", "", "volumes: data: /data a-cache: /app/cache scratch: - /tmp", "mounts"},
-	{"volumes: ['a.b:/x', 'A-b:/y']", "", "a-b: /x A-b-2: /y", "mounts"},
+	{"volumes: ['a.b:/x', 'A-b:/y']", "", "a-b: /x A-b-", "mounts"},
 	{"volumes: ['./none:/srv/x', './empty:/srv/y']", "", "volumes: a-x: /srv/x a-y: /srv/y", "mounts"},
 	{"volumes: ['./conf/site.conf:/etc/a.conf']", "", "mounts: /etc/a.conf: ./conf/site.conf", "Create"},
-	{"volumes: ['./none.conf:/etc/a.conf']", "", "Create ./none.conf", "volumes:"},
-	{"volumes: ['./conf:/app', /app/deps]", "", "mkdir -p ./conf/deps", "scratch"},
-	{"volumes: ['.:/app'], env_file: app.env", "", "Move ./app.env if it has passwords", "volumes:"},
+	{"volumes: ['.:/app:ro'], env_file: app.env", "", "Move ./app.env if it has passwords", "is data"},
+	{"volumes: ['d:/d']", "b: {image: b, volumes: ['d:/e:ro']}", "d: {path: /e, shared: true, read_only: true}", "mounts:"},
+	{"volumes: ['d:/d', 'd:/e', /own], scale: 2", "", "d: [{path: /d, shared: true}, {path: /e, shared: true}] a-own: /own", "mounts:"},
+	{"volumes: ['./pg/PG_VERSION:/v']", "", "a-v: {path: /v, subfolder: PG_VERSION}", "mounts:"},
 	{"configs: [site]", "", "mounts: /site: ./conf/site.conf", "read-only"},
 	{"volumes: ['/etc/localtime:/etc/localtime']", "", "{host: /etc/localtime, read_only: true}", "Before"},
-	{"volumes: ['/srv/media:/media:ro']", "", "Put /srv/media on every node", "volumes:"},
-	{"volumes: ['/srv/media:/media']", "", "volumes: a-media: /media", "Before"},
-	{"image: postgres:16, volumes: ['./pg:/var/lib/postgresql/data']", "", "volumes import shop/a-data a-data.tar", "mounts"},
-	{"image: postgres:16, volumes: ['./pg:/docker-entrypoint-initdb.d']", "", "a-data: /var/lib/postgresql/data", "volumes import shop"},
+	{"volumes: ['/srv/media:/media']", "", "/srv/media is data in the volume a-media", "mounts:"},
+	{"image: postgres:16, volumes: ['./pg:/var/lib/postgresql/data']", "", "volumes import shop --compose compose.yaml", "mounts"},
+	{"image: postgres:16, volumes: ['./pg:/docker-entrypoint-initdb.d']", "", "a-data: /var/lib/postgresql/data", "is data"},
 	{"image: postgres, volumes: ['d:/var/lib/postgresql/data']", "", "PGDATA: /var/lib/postgresql/data", "mounts"},
 	{"image: redis, tmpfs: /data", "", "scratch: - /data", "volumes"},
 
@@ -92,8 +95,12 @@ var workingImageCases = []imageCase{
 var unsupportedImageCases = []imageCase{
 	{"volumes: ['/var/run/docker.sock:/var/run/docker.sock:ro']", "", "Docker does not run", "mounts:"},
 	{"volumes: ['/dev/dri:/dev/dri']", "", "the devices", "mounts:"},
-	{"volumes: ['d:/d']", "b: {image: b, volumes: ['d:/e']}", "a mounts it too", "d: /e"},
-	{"volumes: ['d:/d'], scale: 2", "", "each replica gets a separate volume", "mounts:"},
+	{"volumes: ['./none.conf:/etc/a.conf']", "", "Create ./none.conf", "a-conf"},
+	{"volumes: ['./conf:/app:ro', /app/deps]", "", "mkdir -p ./conf/deps", "scratch"},
+	{"volumes: ['.:/app:ro', './pg:/data']", "", "echo '/pg/*' >> ./.selfwareignore", "mkdir"},
+	{"volumes: ['/srv/media:/media:ro']", "", "Put /srv/media on every node", "a-media"},
+	{"volumes_from: ['container:old']", "", "mount a named volume in both", "mounts:"},
+	{"labels: ['traefik.http.routers.a.rule=Host(`a`)']", "", "a proxy cannot read labels", "Not needed"},
 	{"volumes: ['nfs:/d']", "", "the driver of", "mounts:"},
 	{"volumes: ['d:/proc/d']", "", "must be a path inside the container", "d: /proc"},
 	{"configs: [inline]", "", "save its content in a file", "mounts:"},
@@ -145,6 +152,22 @@ func TestComposeSettingsThatCannotWorkGetAWarning(t *testing.T) {
 	}
 }
 
+func TestComposeProjectThatCannotWorkGetsAWarningInEdition2(t *testing.T) {
+	for services, want := range map[string]string{
+		"a: {image: app, command: '${SHOP_NONE} ${SHOP_NONE:?set it}'}": "${SHOP_NONE} is required",
+		"a: {image: app}, b: {image: app, extends: none}":               "b is left out of the tree",
+		"a: {image: app, network_mode: host}":                           "below 1024",
+		"a: {image: app, command: '${SHOP_NONE}'}":                      "",
+	} {
+		for edition, want := range map[int]string{1: "", 2: want} {
+			r, err := Import("compose.yaml", []byte("services: {"+services+"}"), Options{Edition: edition})
+			if err != nil || !strings.Contains(r.Warnings, want) || want == "" && r.Warnings != "" {
+				t.Errorf("want the warning %q for %s in edition %d, got %q and %v", want, services, edition, r.Warnings, err)
+			}
+		}
+	}
+}
+
 func TestComposeTextReachesAnImageUnchanged(t *testing.T) {
 	words := []string{"$(PORT)", "$(A)", "$(id -u)", "$$(PORT)", "$$$(x)", "$A"}
 	for _, word := range words {
@@ -159,18 +182,6 @@ func TestComposeTextReachesAnImageUnchanged(t *testing.T) {
 		}
 		if p.Argv[1] != word || p.Container.Entrypoint.List[1] != word {
 			t.Errorf("%s becomes %q and %q:\n%s", word, p.Argv, p.Container.Entrypoint.List, text)
-		}
-	}
-}
-
-func TestKnownVolumes(t *testing.T) {
-	for image, want := range map[string]string{
-		"postgres:17.2-alpine": oldPostgresVolume, "postgres:18": newPostgresVolume, "postgres:alpine3.20": newPostgresVolume,
-		"timescale/timescaledb:2.20-pg18": newPostgresVolume, "example.com:5000/library/redis:7@sha256:00": "/data",
-		"mongo": "/data/db /data/configdb", "bitnami/redis": "", "example.com/app": "", "": "",
-	} {
-		if got := strings.Join(knownVolumes(image), " "); got != want {
-			t.Errorf("%s has the volumes %q, want %q", image, got, want)
 		}
 	}
 }

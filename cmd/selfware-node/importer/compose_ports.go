@@ -22,6 +22,8 @@ func (s *composeService) convertNetworkMode() {
 	s.takeIfMatches("network_mode", "bridge|default")
 	if from := s.peekSetting("network_mode"); s.takeIfMatches("network_mode", "host") {
 		s.c.setKey("network", "host", from)
+		s.c.addWarning("with network: host, a container cannot listen on a port below 1024; if this one does, remove network_mode and publish its ports, " +
+			"or set the sysctl net.ipv4.ip_unprivileged_port_start=0 on the nodes")
 	} else if s.takeIfMatches("network_mode", "none") {
 		s.c.noteSkipped(from, "every container has a network")
 	}

@@ -115,9 +115,7 @@ func (p *composeProject) addProjectRemarks() {
 	if networks := p.Other.Get("networks").Items; len(networks) > 1 || len(networks) == 1 && !networks[0].Get("internal").IsNull {
 		d.addRemark("There are no separate networks: every service can reach the others, and whatever its node can reach.")
 	}
-	if len(p.volumeUsers) > 0 {
-		d.addRemark("The volumes are new. To keep the data that Docker has, see selfware-node volumes import --help.")
-	}
+	p.addDataRemarks()
 	if len(p.steps) > 0 {
 		d.addRemark("Before you apply this file:")
 	}

@@ -9,7 +9,8 @@
 //     becomes a comment with the reason (validate.go).
 //
 // It reads what the other tool would read with the file: drop-ins, includes, .env, the environment
-// and the accounts of this machine. It writes and runs nothing.
+// and the accounts of this machine. For Compose it also looks at the mounted folders.
+// It writes and runs nothing.
 //
 // # Faults
 //

@@ -7,6 +7,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/selfware/selfware/internal/treefile/composedata"
 	"github.com/selfware/selfware/tree"
 )
 
@@ -35,6 +36,11 @@ func (n *notes) warnOfSkipped(what any, why string) {
 	n.warnings = append(n.warnings, n.skipped[len(n.skipped)-1])
 }
 
+// addWarning records a warning that has no comment of its own.
+func (n *notes) addWarning(format string, args ...any) {
+	n.warnings = append(n.warnings, fmt.Sprintf(format, args...))
+}
+
 // draft is the tree that a converter fills.
 type draft struct {
 	notes
@@ -43,6 +49,7 @@ type draft struct {
 	children []*child
 	// hasStages is true if the converter has ordered the children, and has put each into the group of its stage.
 	hasStages bool
+	data      *composedata.Plan // as in Result
 }
 
 func (d *draft) addChild(id string) *child {

@@ -9,6 +9,8 @@ import (
 	"slices"
 	"strings"
 	"sync"
+
+	"github.com/selfware/selfware/internal/treefile/composedata"
 )
 
 const (
@@ -41,6 +43,8 @@ type Result struct {
 	Skipped int
 	// Warnings has a line for each of those settings without which a service will probably not work.
 	Warnings string
+	// Data says where a Compose project has the data for the volumes of the tree. It is nil for other formats and for edition 1.
+	Data *composedata.Plan
 }
 
 // format is a kind of file, with regular expressions for its usual paths and for a typical line.

@@ -36,6 +36,9 @@ func (d *draft) validateAndRender() (Result, error) {
 			continue
 		}
 		d.noteSkipped("all of "+c.id, c.leftOutBecause)
+		if d.data != nil {
+			d.addWarning("%s is left out of the tree: %s; fix that and import again", c.id, c.leftOutBecause)
+		}
 		causes = append(causes, c.id+": "+c.leftOutBecause)
 	}
 	d.children = fit
@@ -56,12 +59,19 @@ func (d *draft) validateAndRender() (Result, error) {
 	if _, err := spec.Parse("the result", []byte(p.String())); err != nil {
 		return Result{}, err
 	}
-	return Result{Text: p.String(), Skipped: p.skipped, Warnings: d.joinWarnings()}, nil
+	return Result{Text: p.String(), Skipped: p.skipped, Warnings: d.joinWarnings(), Data: d.data}, nil
 }
 
-// joinWarnings returns the warnings of all children, one on each line.
+// joinWarnings returns the warnings of the tree and of all children, one on each line.
 func (d *draft) joinWarnings() string {
 	var lines strings.Builder
+	seen := make(map[string]bool)
+	for _, warning := range d.warnings {
+		if !seen[warning] {
+			seen[warning] = true
+			fmt.Fprintln(&lines, blankUnprintable(warning))
+		}
+	}
 	for _, c := range d.children {
 		for _, warning := range c.warnings {
 			fmt.Fprintf(&lines, "%s: %s\n", c.id, blankUnprintable(warning))

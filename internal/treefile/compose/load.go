@@ -60,10 +60,16 @@ type Project struct {
 	Remarks []string
 	// Problems lists what could not be read as it is written.
 	Problems []Problem
+	// MissingVariables are required with ${NAME:?} and have no value. Compose would refuse the project.
+	MissingVariables []string
 }
 
 // Problem is a part of a file that was not used, or is empty.
-type Problem struct{ What, Why string }
+type Problem struct {
+	What, Why string
+	// IsHarmless is true if Compose does the same, as with a variable that is not set.
+	IsHarmless bool
+}
 
 // loader holds the state of one call of Load.
 type loader struct {
@@ -254,7 +260,7 @@ func (l *loader) addRemark(format string, args ...any) {
 
 func (l *loader) addProblem(what, why string) {
 	if l.isNewNote(what + why) {
-		l.project.Problems = append(l.project.Problems, Problem{what, why})
+		l.project.Problems = append(l.project.Problems, Problem{What: what, Why: why})
 	}
 }
 

@@ -92,6 +92,9 @@ func (v *Value) withoutKey(key string) *Value {
 	return v.withItems(slices.DeleteFunc(slices.Clone(v.Items), func(item *Value) bool { return item.Key == key }))
 }
 
+// PathOf returns the absolute form of a path that v contains.
+func (v *Value) PathOf(path string) string { return v.absPath(path) }
+
 // absPath returns the absolute form of a path that v contains.
 func (v *Value) absPath(path string) string {
 	if rest, ok := strings.CutPrefix(path, "~"); ok {

@@ -128,14 +128,22 @@ func (s *scope) interpolateAll(v *Value) {
 	}
 }
 
+func (l *loader) noteMissingVariable(name string, isRequired bool) {
+	problem := Problem{What: fmt.Sprintf("${%s}", name), Why: "it is empty, since neither the environment nor .env had it during the import", IsHarmless: true}
+	if l.isNewNote(problem.What + problem.Why) {
+		l.project.Problems = append(l.project.Problems, problem)
+	}
+	if isRequired && l.isNewNote("required "+name) {
+		l.project.MissingVariables = append(l.project.MissingVariables, name)
+	}
+}
+
 // interpolateText returns the text of v with its variables replaced. If the syntax is wrong, the text stays.
 func (s *scope) interpolateText(v *Value) string {
 	if !strings.Contains(v.Text, "$") || s.work > maxWork {
 		return v.Text
 	}
-	in := composeenv.Interpolator{LookUp: s.lookUp, OnMissing: func(name string) {
-		s.addProblem(fmt.Sprintf("${%s}", name), "it is empty, since neither the environment nor .env had it during the import")
-	}}
+	in := composeenv.Interpolator{LookUp: s.lookUp, OnMissing: s.noteMissingVariable}
 	text, err := in.Interpolate(v.Text)
 	switch {
 	case errors.Is(err, composeenv.ErrTooLarge):

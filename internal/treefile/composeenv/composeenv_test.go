@@ -30,7 +30,7 @@ func TestInterpolate(t *testing.T) {
 		{"$A${B}${C?why}${EMPTY:?why}${EMPTY?why}$EMPTY", "", []string{"A", "B", "C", "EMPTY"}},
 	} {
 		var missing []string
-		in := Interpolator{LookUp: FromMap(map[string]string{"SET": "v", "EMPTY": ""}), OnMissing: func(name string) { missing = append(missing, name) }}
+		in := Interpolator{LookUp: FromMap(map[string]string{"SET": "v", "EMPTY": ""}), OnMissing: func(name string, _ bool) { missing = append(missing, name) }}
 		got, err := in.Interpolate(c.text)
 		if err != nil || got != c.want || !slices.Equal(missing, c.missing) {
 			t.Errorf("%s gives %q and lacks %q: %v", c.text, got, missing, err)

@@ -47,7 +47,7 @@ type Interpolator struct {
 	LookUp LookUp
 	// OnMissing, if it is set, is called for each variable that has neither a value nor a default. Without
 	// it, such a variable is empty, and one that is required with ? is an error.
-	OnMissing func(name string)
+	OnMissing func(name string, isRequired bool)
 	added     int // bytes that variables have added
 }
 
@@ -121,7 +121,7 @@ func (in *Interpolator) evaluate(expr string, depth int) (string, error) {
 	case strings.HasPrefix(operation, "-") && !isSet, strings.HasPrefix(operation, "+") && isSet:
 		return in.interpolate(operation[1:], depth+1)
 	case !isSet && (isPlain || isRequired) && in.OnMissing != nil:
-		in.OnMissing(name)
+		in.OnMissing(name, isRequired)
 	case !isSet && isRequired:
 		return "", errors.New("a variable that the line requires with ? has no value")
 	}

@@ -1,7 +1,8 @@
-package importer
+package composedata
 
 import (
 	"path"
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -33,13 +34,13 @@ var knownImages = []struct{ names, volumes string }{
 
 // The VOLUME of PostgreSQL's images, before version 18 and since then.
 const (
-	oldPostgresVolume = "/var/lib/postgresql/data"
-	newPostgresVolume = "/var/lib/postgresql"
+	OldPostgresVolume = "/var/lib/postgresql/data"
+	NewPostgresVolume = "/var/lib/postgresql"
 )
 
-// knownVolumes returns the VOLUMEs of an image, or nil if the image is not known. A tag without a version stands for
+// KnownVolumes returns the VOLUMEs of an image, or nil if the image is not known. A tag without a version stands for
 // the newest version.
-func knownVolumes(image string) []string {
+func KnownVolumes(image string) []string {
 	image, _, _ = strings.Cut(image, "@")
 	name, tag, _ := strings.Cut(path.Base(image), ":")
 	switch owner := path.Base(path.Dir(image)); {
@@ -49,9 +50,9 @@ func knownVolumes(image string) []string {
 		return []string{"/config"}
 	case slices.Contains([]string{"postgres", "postgis", "pgvector", "timescaledb"}, name):
 		if version := majorVersion(tag); version > 0 && version < 18 {
-			return []string{oldPostgresVolume}
+			return []string{OldPostgresVolume}
 		}
-		return []string{newPostgresVolume}
+		return []string{NewPostgresVolume}
 	case name == "influxdb" && majorVersion(tag) == 1:
 		return []string{"/var/lib/influxdb"}
 	case name == "influxdb" && majorVersion(tag) == 2:
@@ -69,7 +70,7 @@ func knownVolumes(image string) []string {
 
 // majorVersion returns 16 for tags such as 16.4-alpine and 2.17-pg16, and 0 for a tag without a version.
 func majorVersion(tag string) int {
-	m := cachedRegexp(`^(?:.*\bpg)?(\d+)`).FindStringSubmatch(tag)
+	m := regexp.MustCompile(`^(?:.*\bpg)?(\d+)`).FindStringSubmatch(tag)
 	if m == nil {
 		return 0
 	}

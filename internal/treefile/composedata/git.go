@@ -1,0 +1,122 @@
+package composedata
+
+import (
+	"bytes"
+	"encoding/binary"
+	"os"
+	"path"
+	"path/filepath"
+	"slices"
+	"strings"
+)
+
+// This file finds out what git tracks. It reads the index itself, so that the result is the same for every user of the
+// machine, whether git is installed or not. The format is described in gitformat-index(5).
+
+const maxIndexBytes = 256 << 20
+
+// gitIndexes has the repository of each folder that has been looked at.
+type gitIndexes map[string]*gitIndex
+
+// gitIndex lists the files that a repository tracks. It is empty for a folder outside any repository.
+type gitIndex struct {
+	dir   string
+	files []string // relative to dir, sorted, and without placeholders
+}
+
+// tracksAny reports whether git tracks a file, or any file in a folder. name is an absolute path without links.
+func (g gitIndexes) tracksAny(name string) bool {
+	index := g.findIndex(name)
+	if name == index.dir {
+		return len(index.files) > 0
+	}
+	relative := strings.TrimPrefix(name, index.dir+"/")
+	_, isFile := slices.BinarySearch(index.files, relative)
+	return isFile || hasPathInside(index.files, relative)
+}
+
+// hasPathInside reports whether one of the sorted paths is below dir.
+func hasPathInside(paths []string, dir string) bool {
+	i, _ := slices.BinarySearch(paths, dir+"/")
+	return i < len(paths) && IsWithin(paths[i], dir)
+}
+
+// findIndex returns the index of the innermost repository that has a path.
+func (g gitIndexes) findIndex(name string) *gitIndex {
+	if g[name] != nil {
+		return g[name]
+	}
+	gitDir := filepath.Join(name, ".git")
+	switch info, err := os.Stat(gitDir); {
+	case filepath.Dir(name) == name:
+		g[name] = new(gitIndex)
+	case err != nil:
+		g[name] = g.findIndex(filepath.Dir(name))
+	default:
+		if !info.IsDir() { // a submodule or a further work tree
+			gitDir = strings.TrimSpace(strings.TrimPrefix(string(readRegularFile(gitDir)), "gitdir:"))
+		}
+		if !filepath.IsAbs(gitDir) {
+			gitDir = filepath.Join(name, gitDir)
+		}
+		g[name] = &gitIndex{dir: name, files: parseIndex(readRegularFile(filepath.Join(gitDir, "index")))}
+	}
+	return g[name]
+}
+
+// readRegularFile returns nil if a file cannot be read, or is too large.
+func readRegularFile(name string) []byte {
+	if info, err := os.Stat(name); err != nil || !info.Mode().IsRegular() || info.Size() > maxIndexBytes {
+		return nil
+	}
+	data, _ := os.ReadFile(name)
+	return data
+}
+
+// parseIndex returns the value of gitIndex.files, or nil if the index is damaged.
+func parseIndex(index []byte) []string {
+	for _, hashSize := range []int{20, 32} { // the index does not say whether the repository uses SHA-1 or SHA-256
+		if files, ok := parseIndexEntries(index, hashSize); ok {
+			slices.Sort(files)
+			return slices.DeleteFunc(files, func(name string) bool { return isPlaceholder(path.Base(name)) })
+		}
+	}
+	return nil
+}
+
+func parseIndexEntries(index []byte, hashSize int) (files []string, ok bool) {
+	const headerSize, statSize, hasMoreFlags, lengthMask = 12, 40, 0x4000, 0xfff
+	if len(index) < headerSize || string(index[:4]) != "DIRC" {
+		return nil, false
+	}
+	sharesPrefixes, rest, previous := binary.BigEndian.Uint32(index[4:]) == 4, index[headerSize:], ""
+	for range binary.BigEndian.Uint32(index[8:]) {
+		start := statSize + hashSize + 2
+		if len(rest) < start+4 {
+			return nil, false
+		}
+		flags, prefix := binary.BigEndian.Uint16(rest[start-2:]), ""
+		if flags&hasMoreFlags != 0 {
+			start += 2
+		}
+		if sharesPrefixes { // one or two bytes say how much to cut from the previous name
+			cut := int(rest[start] & 0x7f)
+			if rest[start]&0x80 != 0 {
+				start++
+				cut = (cut+1)<<7 | int(rest[start])
+			}
+			prefix, start = previous[:max(len(previous)-cut, 0)], start+1
+		}
+		name, _, _ := bytes.Cut(rest[start:], []byte{0})
+		previous = prefix + string(name)
+		end := start + len(name) + 1
+		if !sharesPrefixes {
+			end = (end + 7) &^ 7
+		}
+		if previous == "" || len(previous) != int(flags&lengthMask) || end > len(rest) {
+			return nil, false
+		}
+		files, rest = append(files, previous), rest[end:]
+	}
+	return files, true
+}

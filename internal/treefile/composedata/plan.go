@@ -1,0 +1,351 @@
+package composedata
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"path"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"github.com/selfware/selfware/internal/treefile/compose"
+	"github.com/selfware/selfware/tree"
+)
+
+// Extension is the top-level key of a Compose file that chooses the Kind of some paths.
+const Extension = "x-selfware-volumes"
+
+// MaxMounts is more than the volumes, mounts and scratch folders that a child can have. The plan has no mounts for a
+// service that lists more.
+const MaxMounts = 3 * tree.MaxMounts
+
+// Kind says what a mount becomes. The values other than Other are also those of Extension.
+type Kind string
+
+// The values of Kind.
+const (
+	Other   Kind = ""        // a mount that has no data of the project, such as tmpfs or a device
+	Data    Kind = "data"    // a volume
+	Shipped Kind = "shipped" // a read-only copy that apply uploads
+	Host    Kind = "host"    // the same path on the node
+)
+
+// Plan says where the data of a project is, and where its services find it in the tree.
+type Plan struct {
+	// Project is the name that Compose gives the project, and Dir is its folder.
+	Project, Dir string
+	// Volumes are sorted by name.
+	Volumes []*Volume
+	// Mounts has the mounts of each service with an image, by the name of the service.
+	Mounts map[string][]Mount
+	// Choices lists the decision for each path of this machine, sorted by path.
+	Choices []Choice
+	// CopyCommand is the command line that copies the data. The importer sets it.
+	CopyCommand string
+}
+
+// Volume is a volume of the tree.
+type Volume struct {
+	Name string
+	// Path is the folder or the file of this machine that has the data, or "" if Docker has it.
+	Path string
+	// IsFile is true if Path is a file. The volume then has only that file, under the same name.
+	IsFile bool
+	// HasContent is true if Path exists, and is not an empty folder.
+	HasContent bool
+	// Excluded lists the paths inside Path that have volumes of their own.
+	Excluded []string
+	// DockerName is the name of Docker's volume, or "" if that is anonymous. Subpath is the folder in it that has the data.
+	DockerName, Subpath string
+	// Service mounts the volume at Target.
+	Service, Target string
+	// IsShared is true if several services, replicas or paths have the volume.
+	IsShared bool
+}
+
+// Mount is a mount of a child.
+type Mount struct {
+	// Mount is the entry of the Compose file. For a path inside that entry, Source and Target are those of the path.
+	compose.Mount
+	Kind Kind
+	// Volume and Subfolder are set for Data.
+	Volume    *Volume
+	Subfolder string
+	// IsOfImage is true if the service lists no mount here, but its image is known to keep data here.
+	IsOfImage bool
+}
+
+// Choice says what has become of a path of this machine.
+type Choice struct {
+	Path   string
+	Kind   Kind
+	Volume *Volume // for Data
+	// Reason completes a sentence that begins with "because".
+	Reason string
+}
+
+// source is a folder, a file or a volume of Docker that has at least one use, or is inside one that has.
+type source struct {
+	// key is the path without links. For a volume of Docker it is like a relative path, so that nesting works the same way.
+	key    string
+	path   string // as the Compose file has it; "" for a volume of Docker
+	isFile bool
+	uses   []*use
+
+	kind   Kind
+	reason string
+	// root is the source that has the volume: this one, or one around it. It is set for Data.
+	root *source
+	// takesAll is true for a root whose volume also holds the folders in it that services mount by themselves.
+	takesAll bool
+	// isImplied is true if the source was found inside a shipped folder.
+	isImplied bool
+	// hasOnlyData is true for a folder that is not data itself, but has nothing except the data of other mounts. A backup
+	// service often mounts such a folder.
+	hasOnlyData bool
+	// tracked has the names of the entries of a root that stay shipped, and are mounted over the volume.
+	tracked []string
+	volume  Volume
+	listed  []listing // the mounts that have the volume of this root
+}
+
+// use is an entry in the volumes of a service.
+type use struct {
+	compose.Mount
+	service *compose.Service
+	source  *source // nil for Other
+	// order is the position among all uses of the project.
+	order                 int
+	isOfImage, isBorrowed bool // isBorrowed: it comes from volumes_from
+}
+
+type planner struct {
+	project *compose.Project
+	dir     string
+	sources map[string]*source // by key
+	keys    []string           // of sources, sorted
+	uses    map[string][]*use  // by service
+	count   int                // of all uses
+	git     gitIndexes
+}
+
+// New returns the plan for a project whose Compose file is in dir.
+func New(project *compose.Project, dir string) (*Plan, error) {
+	pl := &planner{project: project, dir: dir, sources: make(map[string]*source), uses: make(map[string][]*use), git: make(gitIndexes)}
+	services := slices.DeleteFunc(slices.Clone(project.Services), func(s *compose.Service) bool {
+		return s.Image == "" && !s.HasBuild || len(s.Mounts) > MaxMounts
+	})
+	for _, s := range services {
+		for _, m := range s.Mounts {
+			pl.addUse(&use{Mount: m, service: s})
+		}
+	}
+	for _, s := range services {
+		pl.addVolumesOfImage(s)
+	}
+	visited := make(map[string]bool)
+	for _, s := range services {
+		pl.addVolumesFrom(s, services, visited)
+	}
+	if err := pl.applyExtension(); err != nil {
+		return nil, err
+	}
+	pl.keys = slices.Sorted(maps.Keys(pl.sources))
+	for _, key := range pl.keys { // a folder comes before what is in it
+		pl.classifySource(pl.sources[key])
+	}
+	pl.keys = slices.Sorted(maps.Keys(pl.sources)) // with the data that was found in shipped folders
+	for _, s := range pl.sources {
+		s.hasOnlyData = pl.enclosesOnlyData(s)
+	}
+	plan := &Plan{Project: project.NormalizedName, Dir: dir, Mounts: make(map[string][]Mount)}
+	for _, s := range services {
+		plan.Mounts[s.Name] = pl.listMounts(s)
+	}
+	plan.Volumes, plan.Choices = pl.completeVolumes(), pl.listChoices()
+	return plan, nil
+}
+
+func (pl *planner) addUse(u *use) {
+	u.order = pl.count
+	pl.count++
+	pl.uses[u.service.Name] = append(pl.uses[u.service.Name], u)
+	if !u.isBorrowed {
+		u.source = pl.findSource(u)
+	}
+	if u.source != nil {
+		u.source.uses = append(u.source.uses, u)
+	}
+}
+
+// findSource returns the source of a use, or nil if it has no data of the project.
+func (pl *planner) findSource(u *use) *source {
+	switch {
+	case !path.IsAbs(u.Target), u.IsBind && !pl.isInProject(u.Mount) && (IsMachineOnly(u.Source) || IsSystemPath(u.Source)):
+		return nil
+	case u.IsBind:
+		return pl.sourceAtPath(u.Source, IsFileMount(u.Mount))
+	case u.Type != "" && u.Type != "volume":
+		return nil
+	case u.Source == "":
+		return pl.sourceWithKey("anonymous:" + strings.ReplaceAll(u.service.Name+u.Target, "/", ":"))
+	}
+	definition, subpath := pl.project.Other.Get("volumes").Get(u.Source), path.Join("/", u.Subpath)
+	if folder := BoundFolder(definition); folder != "" {
+		s := pl.sourceAtPath(definition.PathOf(folder+subpath), false)
+		s.chooseKind(Data, "it is a named volume")
+		return s
+	}
+	name := cmp.Or(definition.Get("name").Text, definition.Get("external").Get("name").Text)
+	if strings.EqualFold(definition.Get("external").Text, "true") {
+		name = cmp.Or(name, u.Source)
+	}
+	name = cmp.Or(name, pl.project.NormalizedName+"_"+u.Source)
+	s := pl.sourceWithKey(path.Join("volume:"+name, subpath))
+	s.volume.DockerName, s.volume.Subpath = name, subpath[1:]
+	return s
+}
+
+// BoundFolder returns the folder of the machine for which the definition of a named volume stands, or "".
+func BoundFolder(definition *compose.Value) string {
+	options := definition.Get("driver_opts")
+	if !slices.Contains(strings.Split(options.Get("o").Text, ","), "bind") {
+		return ""
+	}
+	return options.Get("device").Text
+}
+
+func (pl *planner) isInProject(m compose.Mount) bool {
+	return m.IsRelative || pl.dir != "/" && IsWithin(m.Source, pl.dir)
+}
+
+func (pl *planner) sourceAtPath(name string, isFile bool) *source {
+	s := pl.sourceWithKey(resolveLinks(name))
+	if s.path == "" {
+		s.path, s.isFile = name, isFile
+	}
+	return s
+}
+
+func (pl *planner) sourceWithKey(key string) *source {
+	if pl.sources[key] == nil {
+		pl.sources[key] = &source{key: key}
+	}
+	return pl.sources[key]
+}
+
+// resolveLinks returns an absolute path without the links in that part of it which exists.
+func resolveLinks(name string) string {
+	if resolved, err := filepath.EvalSymlinks(name); err == nil {
+		return resolved
+	}
+	const maxMissingDepth = 64
+	if filepath.Dir(name) == name || strings.Count(name, "/") > maxMissingDepth {
+		return name
+	}
+	return filepath.Join(resolveLinks(filepath.Dir(name)), filepath.Base(name))
+}
+
+// addVolumesOfImage adds an anonymous volume for each known VOLUME of the image at which the service mounts nothing.
+func (pl *planner) addVolumesOfImage(s *compose.Service) {
+	targets := tmpfsTargets(s)
+	for _, m := range s.Mounts {
+		targets = append(targets, m.Target)
+	}
+	for _, target := range KnownVolumes(s.Image) {
+		if !slices.ContainsFunc(targets, func(mounted string) bool { return IsWithin(target, mounted) }) {
+			pl.addUse(&use{Mount: compose.Mount{Target: target, From: s.Settings.Get("image")}, service: s, isOfImage: true})
+		}
+	}
+}
+
+func tmpfsTargets(s *compose.Service) (targets []string) {
+	tmpfs := s.Settings.Get("tmpfs")
+	for _, v := range append([]*compose.Value{tmpfs}, tmpfs.Items...) {
+		if target, _, _ := strings.Cut(v.Text, ":"); target != "" {
+			targets = append(targets, path.Clean(target))
+		}
+	}
+	return targets
+}
+
+// addVolumesFrom gives a service the volumes of the services in its volumes_from.
+func (pl *planner) addVolumesFrom(s *compose.Service, services []*compose.Service, visited map[string]bool) {
+	if visited[s.Name] {
+		return
+	}
+	visited[s.Name] = true
+	for _, item := range s.Settings.Get("volumes_from").Items {
+		name, mode, _ := strings.Cut(item.Text, ":")
+		if i := slices.IndexFunc(services, func(other *compose.Service) bool { return other.Name == name }); i >= 0 {
+			pl.addVolumesFrom(services[i], services, visited)
+		}
+		for _, lent := range pl.uses[name] {
+			pl.borrowUse(s, *lent, mode == "ro")
+		}
+	}
+}
+
+func (pl *planner) borrowUse(s *compose.Service, u use, isReadOnly bool) {
+	own := pl.uses[s.Name]
+	u.service, u.isBorrowed, u.isOfImage, u.IsReadOnly = s, true, false, u.IsReadOnly || isReadOnly
+	i := slices.IndexFunc(own, func(other *use) bool { return other.Target == u.Target })
+	if u.Type == "tmpfs" || len(own) > MaxMounts || i >= 0 && !own[i].isOfImage {
+		return
+	}
+	if i >= 0 {
+		pl.uses[s.Name] = slices.Delete(own, i, i+1)
+	}
+	pl.addUse(&u)
+}
+
+// applyExtension makes the choices that the Compose file asks for.
+func (pl *planner) applyExtension() error {
+	const example = "such as {./config: shipped, ./state: data}"
+	choices := pl.project.Other.Get(Extension)
+	if !choices.IsNull && !choices.IsMap {
+		return fmt.Errorf("%s (line %d) must be a map of paths, %s", Extension, choices.Line, example)
+	}
+	for _, v := range choices.Items {
+		name, kind := v.PathOf(v.Key), Kind(v.Text)
+		key := resolveLinks(name)
+		isMounted := pl.sources[key] != nil || pl.findEnclosing(key, func(*source) bool { return true }) != nil
+		switch {
+		case kind != Data && kind != Shipped && kind != Host:
+			return fmt.Errorf("%s (line %d): %.100q must be data, shipped or host, %s", Extension, v.Line, v.Key, example)
+		case !isMounted:
+			return fmt.Errorf("%s (line %d): no service mounts %.100q or a folder around it; correct the path, or remove it", Extension, v.Line, v.Key)
+		}
+		s := pl.sourceAtPath(name, IsFileMount(compose.Mount{Source: name, Target: name}))
+		s.chooseKind(kind, Extension+" says so")
+	}
+	return nil
+}
+
+// findEnclosing returns the innermost source around key that matches, or nil.
+func (pl *planner) findEnclosing(key string, matches func(*source) bool) *source {
+	for above := path.Dir(key); above != key; key, above = above, path.Dir(above) {
+		if s := pl.sources[above]; s != nil && matches(s) {
+			return s
+		}
+	}
+	return nil
+}
+
+// listChoices returns the decisions about paths. It leaves out data that no child gets, because other mounts cover it.
+func (pl *planner) listChoices() (choices []Choice) {
+	for _, key := range pl.keys {
+		switch s := pl.sources[key]; {
+		case s.path == "":
+		case s.kind != Data && !s.hasOnlyData:
+			choices = append(choices, Choice{Path: s.path, Kind: s.kind, Reason: s.reason})
+		case s.kind == Data && len(s.root.listed) > 0:
+			choices = append(choices, Choice{Path: s.path, Kind: Data, Volume: &s.root.volume, Reason: s.reason})
+		}
+	}
+	return choices
+}
+
+// IsWithin reports whether a clean path is dir itself, or is below it.
+func IsWithin(name, dir string) bool { return strings.HasPrefix(name+"/", dir+"/") }
