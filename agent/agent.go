@@ -56,7 +56,7 @@ type Agent struct {
 	health              *link.Health // the node's health; nil if unknown
 	// introduce asks for a new session, because the description of the node has changed.
 	introduce chan struct{}
-	// specRequests carries the calls of RunningSpec.
+	// specRequests carries the calls of RunningSpec and SpecOfOrder.
 	specRequests chan specRequest
 	// portsAwaited is true if some order waits for Ports.MayStart.
 	portsAwaited bool
@@ -157,7 +157,7 @@ func (a *Agent) handleNextInput(ctx context.Context) error {
 	case <-a.cfg.Ports.Changed():
 		a.onPortsChanged()
 	case r := <-a.specRequests:
-		spec, err := a.buildRunningSpec(r.ref)
+		spec, err := r.build()
 		r.answer <- specAnswer{spec, err}
 	case <-a.timer.C:
 	case <-unplanned:

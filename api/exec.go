@@ -99,7 +99,7 @@ func (s *Server) chooseExecWorker(p *stateReader, rights access.Rights, path str
 	if node == nil {
 		return best, nil, notRunningForExecError(t, st)
 	}
-	return best, node, s.checkExecRights(rights, t, best.Path)
+	return best, node, s.checkExecRights(rights, t, best.Path, "")
 }
 
 // rankForExec prefers instances that are ready, and among those the instances that an update will not remove.
@@ -116,6 +116,9 @@ func rankForExec(worker tree.Status) int {
 func notRunningForExecError(t *supervisor.Tree, st tree.Status) error {
 	_, isJob := t.Job(st.Path)
 	why := cmdline.Format("why", st.Path)
+	if program := t.Program(st.Path); program != nil && program.Container != nil && st.Phase != tree.PhaseRunning {
+		return cannotExecError(st.Path, "it is not running (status: %s); add --new to use a new container with its volumes, or see: %s", st.Phase, why)
+	}
 	switch {
 	case isJob && !st.Supervisor:
 		return cannotExecError(st.Path, "it is a job, and is not running now; to start a run, use: %s", cmdline.Format("run-job", st.Path))
@@ -129,15 +132,54 @@ func notRunningForExecError(t *supervisor.Tree, st tree.Status) error {
 	return cannotExecError(st.Path, "it is not running (status: %s); see: %s", st.Phase, why)
 }
 
+// chooseNodeForNewContainer returns the worker at path, which must not be running, and the node that has its volumes.
+// Without volumes it returns the node on which the worker ran last, or else this node.
+func (s *Server) chooseNodeForNewContainer(p *stateReader, path string) (worker tree.Status, node *fsm.Node, err error) {
+	t, worker, err := p.findChild(path)
+	if err != nil {
+		return worker, nil, err
+	}
+	switch program := t.Program(path); {
+	case program == nil:
+		return worker, nil, cannotExecError(path, "name one worker or instance, such as: %s", formatFirstWorkers(t, path))
+	case program.Container == nil:
+		return worker, nil, cannotExecError(path, "it has no image, so it cannot have a new container; its volumes are the folders that %s lists", cmdline.Format("volumes"))
+	case worker.Phase == tree.PhaseRunning || worker.Phase == tree.PhaseStopping || worker.PID != 0 && worker.Phase == tree.PhaseStarting:
+		return worker, nil, cannotExecError(path, "it is %s; leave out --new, or wait until it has stopped after: %s", worker.Phase, cmdline.Format("stop", path))
+	}
+	node, err = p.v.Node(worker.Node)
+	if err != nil || node.State != fsm.NodeAlive || node.Worker {
+		node, err = p.v.Node(s.cfg.Self.ID)
+	}
+	for _, name := range p.v.VolumesByPath()[path] {
+		volume, exists := p.v.Volume(name)
+		node, err = p.v.Node(volume.Home)
+		switch {
+		case !exists:
+			return worker, nil, cannotExecError(path, "the volume %s does not exist yet; the child's first start creates it", name)
+		case err != nil || node.State != fsm.NodeAlive:
+			return worker, nil, cannotExecError(path, "the node of the volume %s is unreachable; see: %s", name, cmdline.Format("volumes"))
+		case node.Worker:
+			return worker, nil, cannotExecError(path, "the volume %s is on a worker node, which knows only its running children; move the child to another node first", name)
+		}
+	}
+	return worker, node, err
+}
+
 // checkExecRights refuses a caller with rights for one tree if the worker runs with more rights than that caller
-// could give it in a tree file.
-func (s *Server) checkExecRights(rights access.Rights, t *supervisor.Tree, path string) error {
+// could give it in a tree file. user is Exec.User.
+func (s *Server) checkExecRights(rights access.Rights, t *supervisor.Tree, path, user string) error {
 	if rights.Tree == "" {
 		return nil
 	}
 	program := t.Program(path)
 	if program == nil {
 		return cannotExecError(path, "it is not running")
+	}
+	if user != "" {
+		asUser := *program
+		asUser.User, asUser.Group, _ = strings.Cut(user, ":")
+		program = &asUser
 	}
 	file := tree.Spec{Name: t.Name(), Children: []tree.ChildSpec{{ID: strings.TrimPrefix(path, t.Name()+"/"), Program: program}}}
 	if err := s.checkProgramRights(rights.As, &file); err != nil {
@@ -150,6 +192,11 @@ func (s *Server) execInWorker(ctx context.Context, in *execInput) (*huma.StreamR
 	if in.Body.Command[0] == "" || strings.ContainsRune(strings.Join(in.Body.Command, ""), 0) {
 		return nil, badRequest("cannot run the command: its first word is empty, or a word contains a zero byte")
 	}
+	command := execstream.Command{Argv: in.Body.Command, Terminal: (*execstream.Terminal)(in.Body.Terminal), NewContainer: in.Body.NewContainer}
+	command.User, command.Group, _ = strings.Cut(in.Body.User, ":")
+	if in.Body.User != "" && command.User == "" {
+		return nil, badRequest("cannot run the command as %q: name a user before the colon", in.Body.User)
+	}
 	if !requestInfoOf(ctx).here {
 		if err := s.admitExec(ctx, in); err != nil {
 			return nil, err
@@ -159,7 +206,6 @@ func (s *Server) execInWorker(ctx context.Context, in *execInput) (*huma.StreamR
 	if err != nil {
 		return nil, err
 	}
-	command := execstream.Command{Argv: in.Body.Command, Terminal: (*execstream.Terminal)(in.Body.Terminal)}
 	process, err := s.cfg.Exec(ctx, tree.Ref{Path: in.Body.Path, Epoch: tree.Epoch(in.Body.Epoch)}, command)
 	if err != nil {
 		release()
@@ -181,12 +227,20 @@ func (s *Server) admitExec(ctx context.Context, in *execInput) (err error) {
 	var worker tree.Status
 	var node *fsm.Node
 	s.readState(func(p *stateReader) {
-		worker, node, err = s.chooseExecWorker(p, requestInfoOf(ctx).rights, in.Body.Path)
+		rights := requestInfoOf(ctx).rights
+		if in.Body.NewContainer {
+			worker, node, err = s.chooseNodeForNewContainer(p, in.Body.Path)
+		} else {
+			worker, node, err = s.chooseExecWorker(p, rights, in.Body.Path)
+		}
+		if err == nil {
+			err = s.checkExecRights(rights, p.v.Tree(tree.TreeName(worker.Path)), worker.Path, in.Body.User)
+		}
 	})
 	if err != nil {
 		return err
 	}
-	if worker.Path != in.Body.Path || uint64(worker.Epoch) != in.Body.Epoch {
+	if worker.Path != in.Body.Path || uint64(worker.Epoch) != in.Body.Epoch && !in.Body.NewContainer {
 		return newProblem(http.StatusConflict, CodeConflict, "cannot run a command in "+in.Body.Path+": it has been restarted meanwhile; try again")
 	}
 	event := &fsm.Exec{Path: worker.Path, Epoch: worker.Epoch, Program: recordedProgram(in.Body.Command[0])}

@@ -136,6 +136,21 @@ func TestExecRights(t *testing.T) {
 	}
 }
 
+func TestExecAsAnotherUserOrInANewContainerIsChecked(t *testing.T) {
+	w := closedWorld(t, 3)
+	startExecTree(t, w)
+	ask, owner := w.nodes[2].tls(t), w.grant(access.Grant{Name: "owner", Role: access.Admin, Tree: "shop", As: "shop"})
+	for field, want := range map[string]string{
+		`"user":"shop"`: "runs no processes", `"user":"root"`: "must have `user: shop`", `"user":"shop:disk"`: "group",
+		`"user":":disk"`: "name a user", `"new_container":true`: "it has no image",
+	} {
+		body := fmt.Sprintf(`{"path":"shop/web/2","epoch":%d,"command":["sh"],%s}`, w.epoch("shop/web/2"), field)
+		if code, text := ask("POST", "/v1/exec", body, owner, header("Upgrade", execstream.Protocol)); !strings.Contains(text, want) {
+			t.Errorf("%s: got %d %s, want %q", field, code, text, want)
+		}
+	}
+}
+
 func TestExecsAreCounted(t *testing.T) {
 	w := execWorld(t)
 	c, request := w.nodes[2].client(t), w.execRequest("shop/web/2", "sh")

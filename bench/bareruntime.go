@@ -67,7 +67,7 @@ func (r *bareRuntime) timeRestart(ctx context.Context) (float64, error) {
 	}
 	w := r.starts.expectStarts(bareRuntimeChild)
 	r.killChild()
-	args := bundle.RunArgs(r.program)
+	args := bundle.RunArgs(r.program, false)
 	if err := newCommand(context.WithoutCancel(ctx), args[0], args[1:]...).Run(); err != nil {
 		return 0, fmt.Errorf("%s failed: %w: %s", r.program, err, bundle.Failure())
 	}

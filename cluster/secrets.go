@@ -137,15 +137,23 @@ func (l *leader) openSecrets(s *session, names []string) (open []link.Secret, er
 		return nil, errors.New("it has not proved its key, or its connection is not encrypted")
 	}
 	var sealed []fsm.Sealed
-	l.n.rep.m.View(func(v fsm.View) {
-		for _, name := range names {
-			if x, found := v.Secret(name); found {
-				sealed = append(sealed, x)
-			}
+	l.n.rep.m.View(func(v fsm.View) { sealed = findSealedSecrets(v, names) })
+	return l.n.unsealSecrets(sealed)
+}
+
+func findSealedSecrets(v fsm.View, names []string) (sealed []fsm.Sealed) {
+	for _, name := range names {
+		if x, found := v.Secret(name); found {
+			sealed = append(sealed, x)
 		}
-	})
+	}
+	return sealed
+}
+
+// unsealSecrets decrypts secrets. With an error, it still returns those that it could decrypt.
+func (n *Node) unsealSecrets(sealed []fsm.Sealed) (open []link.Secret, err error) {
 	for _, x := range sealed {
-		key, no := l.n.openStateKey(x.Key)
+		key, no := n.openStateKey(x.Key)
 		var value []byte
 		if no == nil {
 			value, no = key.Unseal(x.Name, x.Data)

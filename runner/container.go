@@ -158,7 +158,7 @@ func (r *Runner) newBundle(p *proc, start *oci.Start) (_ *oci.Bundle, args []str
 		}
 		p.container.names = namesOf(p.name, start.Container)
 		p.container.bundle = cmp.Or(p.start.trialBundle, place.NewBundle(""))
-		return p.container.bundle, p.container.bundle.RunArgs(runtime), nil
+		return p.container.bundle, p.container.bundle.RunArgs(runtime, p.hasTerminal()), nil
 	}
 	child := r.byKey[start.Container.Child]
 	if child == nil || child.container.bundle == nil || child.pid == 0 || child.container.runtimeRuns {

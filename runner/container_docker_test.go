@@ -1,10 +1,14 @@
 package runner
 
 import (
+	"bufio"
+	"io"
+	"strings"
 	"testing"
 	"time"
 
 	"github.com/selfware/selfware/internal/container/oci"
+	"github.com/selfware/selfware/internal/process/execstream"
 	"github.com/selfware/selfware/internal/test/imagetest"
 )
 
@@ -61,4 +65,38 @@ func TestOwnersOfSecretsAndOutputInAContainer(t *testing.T) {
 	if got, want := g.run(spec), "444 root 400 root 640 app\n"; got != want {
 		t.Errorf("got %q, want %q", got, want)
 	}
+}
+
+func TestCommandInANewContainerHoldsTheVolume(t *testing.T) {
+	s := newImageStore(t, imagetest.Options{})
+	g := newRig(t, Config{Store: s})
+	spec := s.spec("cat /data/note; stat -c %U /data")
+	spec.User, spec.Secrets.Files = "app", map[string][]byte{"key": []byte("s3cret")}
+	s.addVolume(t, &spec, "/data")
+	const script = "echo $(id -un) $(cat /run/secrets/key); read word; echo $word >/data/note; exit 3"
+	for _, terminal := range []*execstream.Terminal{nil, {Columns: 80, Rows: 24}} {
+		command, err := g.Exec(t.Context(), spec, execstream.Command{Argv: []string{"sh", "-c", script}, User: "root", NewContainer: true, Terminal: terminal})
+		if err != nil {
+			t.Fatal(err)
+		}
+		stdin, stdout, _ := command.Streams()
+		if line, _ := bufio.NewReader(stdout).ReadString('\n'); strings.TrimSpace(line) != "root s3cret" {
+			t.Errorf("the command wrote %q", line)
+		}
+		spec.Key, spec.Name, g.seen = spec.Key+"x", spec.Name+"x", nil
+		g.start(spec)
+		eventually(t, "the child waits for the volume", func() bool {
+			g.mu.Lock()
+			defer g.mu.Unlock()
+			return strings.Contains(g.byKey[spec.Key].folders.waitsFor, "is still used")
+		})
+		io.WriteString(stdin, "repaired\n")
+		if exit := command.Wait(); exit.Code != 3 {
+			t.Errorf("got %+v", exit)
+		}
+		command.Close()
+		g.wait(spec.Key, Exited)
+		g.output(spec.Name, "stdout", func(text string) bool { return text == "repaired\napp\n" })
+	}
+	g.expectNothingLeft(s)
 }

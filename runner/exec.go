@@ -7,6 +7,7 @@ import (
 	"strconv"
 	"syscall"
 
+	"github.com/selfware/selfware/internal/container/oci"
 	"github.com/selfware/selfware/internal/process/execstream"
 	"github.com/selfware/selfware/keeper/wire"
 )
@@ -19,6 +20,8 @@ type execSession struct {
 	r        *Runner
 	proc     *proc
 	terminal *execstream.Terminal // nil = pipes
+	// stoppedChild is set if the command has a new container. Its volumes belong to the user of that child.
+	stoppedChild *Spec
 
 	started chan struct{} // closed when the program is running
 	ended   chan struct{} // closed when end is set
@@ -34,6 +37,9 @@ type execSession struct {
 // child is the Spec of that child; its Secrets are not used, because the command gets those that the child has.
 // Exec returns when the program is running. The command is killed when the child or this process exits. The caller
 // must close the result.
+//
+// With command.NewContainer, the child is not running. The command gets a container with the Secrets of child, and
+// claims the volumes as the child would. So the child cannot start meanwhile, unless all its volumes are shared.
 func (r *Runner) Exec(ctx context.Context, child Spec, command execstream.Command) (execstream.Process, error) {
 	c, err := r.queueExecCommand(&child, command)
 	if err != nil {
@@ -63,6 +69,10 @@ func (r *Runner) queueExecCommand(child *Spec, command execstream.Command) (*exe
 	switch {
 	case r.closed:
 		return nil, ErrClosed
+	case command.NewContainer && child.Container == nil:
+		return nil, errors.New("it has no image")
+	case command.NewContainer:
+		return r.queueExecSession(newContainerSpec(child, command), command, child), nil
 	case owner == nil || owner.pid == 0 || owner.hasEnded() || owner.container.runtimeRuns:
 		return nil, errors.New("it is not running")
 	}
@@ -78,12 +88,35 @@ func (r *Runner) queueExecCommand(child *Spec, command execstream.Command) (*exe
 			spec.Env = append(spec.Env, child.credentialsVariable(dir))
 		}
 	}
+	c := r.queueExecSession(spec, command, nil)
+	owner.end.execs = append(slices.DeleteFunc(owner.end.execs, (*proc).hasEnded), c.proc)
+	return c, nil
+}
+
+// queueExecSession queues the process of a command. Under mu.
+func (r *Runner) queueExecSession(spec *Spec, command execstream.Command, stoppedChild *Spec) *execSession {
 	// The BootTime keeps the key apart from those of an earlier runner's commands.
-	p := newProc(probeKeyPrefix+"exec "+strconv.FormatUint(r.nextID, 10)+" at "+BootTime().String(), child.Name, spec)
-	p.output.exec = &execSession{r: r, proc: p, terminal: command.Terminal, started: make(chan struct{}), ended: make(chan struct{}), closed: make(chan struct{})}
-	owner.end.execs = append(slices.DeleteFunc(owner.end.execs, (*proc).hasEnded), p)
+	p := newProc(probeKeyPrefix+"exec "+strconv.FormatUint(r.nextID, 10)+" at "+BootTime().String(), spec.Name, spec)
+	p.output.exec = &execSession{
+		r: r, proc: p, terminal: command.Terminal, stoppedChild: stoppedChild,
+		started: make(chan struct{}), ended: make(chan struct{}), closed: make(chan struct{}),
+	}
 	r.registerAndQueue(p)
-	return p.output.exec, nil
+	return p.output.exec
+}
+
+// newContainerSpec returns the Spec that runs a command in a new container of child.
+func newContainerSpec(child *Spec, command execstream.Command) *Spec {
+	s := execSpec(child, command)
+	s.Secrets, s.Exclusive, s.Container = child.Secrets, false, child.Container.ForCommand("", false)
+	_, err := oci.FindInit()
+	s.Container.Init = err == nil // as process 1, most commands would ignore Ctrl-C
+	return s
+}
+
+// hasNewContainer reports whether p is a command that runs in place of a child.
+func (p *proc) hasNewContainer() bool {
+	return p.output.exec != nil && p.output.exec.stoppedChild != nil
 }
 
 // execSpec returns the Spec that runs a command like a hook of child, but without secrets.
@@ -91,6 +124,9 @@ func execSpec(child *Spec, command execstream.Command) *Spec {
 	s := specForCommand(child, command.Argv)
 	s.Secrets, s.Container = Secrets{}, child.Container.ForCommand(child.Key, true)
 	s.Env = slices.Clone(s.Env)
+	if command.User != "" {
+		s.User, s.Group = command.User, command.Group
+	}
 	if t := command.Terminal; t != nil && t.Type != "" {
 		s.Env = append(s.Env, "TERM="+t.Type)
 	}

@@ -27,6 +27,9 @@ const (
 	maxFolderPoll = 250 * time.Millisecond
 )
 
+// maxCommandFolderWait is how long a command in a new container waits for its folders. Then it tells its user why.
+const maxCommandFolderWait = 5 * time.Second
+
 // folderState says which folders of the store a proc uses.
 type folderState struct {
 	// files is listed from the moment the proc is queued. volumes is empty until a child has claimed its volumes.
@@ -52,10 +55,13 @@ func (p *proc) listFolders(f *claim.Folders) {
 		return
 	}
 	p.folders.wanted, p.folders.files = f, f.ShippedPaths()
-	if p.kind != kindChild {
+	if !p.claimsFolders() {
 		p.folders.volumes = f.VolumePaths()
 	}
 }
+
+// claimsFolders reports whether p waits for its folders and claims its volumes, instead of using those of a child.
+func (p *proc) claimsFolders() bool { return p.kind == kindChild || p.hasNewContainer() }
 
 // listFoldersOfAdoptedProbes makes each adopted health check or exec command list all folders that are in use. These
 // procs have no note that says which ones they use, and they are killed at once.
@@ -109,8 +115,11 @@ func (r *Runner) UpdateFolders(key string, f *claim.Folders) {
 // to the child's user.
 func (r *Runner) waitForFolders(p *proc) error {
 	spec := p.start.spec
-	if spec.Folders == nil || p.kind != kindChild || p.folders.owned {
+	if spec.Folders == nil || !p.claimsFolders() || p.folders.owned {
 		return nil
+	}
+	if p.hasNewContainer() {
+		spec = p.output.exec.stoppedChild
 	}
 	if r.cfg.Store == nil {
 		return unfitError{fmt.Errorf("cannot start %s: this node has no store for files and volumes", p.name)}
@@ -157,6 +166,9 @@ func (r *Runner) pollFolders(ctx context.Context, p *proc) error {
 		case claim.Fail:
 			return errors.New("cannot start: " + obstacle.Reason)
 		}
+		if p.kind != kindChild && waited > maxCommandFolderWait {
+			return errors.New("cannot start: " + obstacle.Reason)
+		}
 		r.setWaitReason(p, obstacle.Reason)
 		if !wait.Sleep(ctx, min(max(waited/10, minFolderPoll), maxFolderPoll)) {
 			return errCancelled
@@ -190,7 +202,7 @@ func (r *Runner) tryToClaimFolders(p *proc, waited time.Duration) *claim.Obstacl
 
 // noteEndOfVolumeUse tells the store that a child with volumes has exited. Under mu.
 func (r *Runner) noteEndOfVolumeUse(p *proc) {
-	if p.kind == kindChild && len(p.folders.volumes) > 0 && r.cfg.Store != nil {
+	if p.claimsFolders() && len(p.folders.volumes) > 0 && r.cfg.Store != nil {
 		r.cfg.Store.NoteUse(p.folders.volumes)
 	}
 }

@@ -74,7 +74,7 @@ func (r *Runner) giveSecrets(p *proc) error { return r.giveSecretsTo(p, p.start.
 // giveSecretsTo writes the secrets of p for the user of l, and adds their folder to the environment.
 func (r *Runner) giveSecretsTo(p *proc, l *launch) error {
 	s := p.start.spec
-	if s.Secrets.isZero() || p.isProbeOrHook() || p.secrets.hasFolder {
+	if s.Secrets.isZero() || p.isProbeOrHook() && !p.hasNewContainer() || p.secrets.hasFolder {
 		return nil
 	}
 	r.mu.Lock()

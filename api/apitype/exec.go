@@ -10,10 +10,12 @@ type ExecTarget struct {
 
 // Exec asks to run a command in the environment of a worker.
 type Exec struct {
-	Path     string        `json:"path" minLength:"1" maxLength:"8192" example:"shop/web/2" doc:"The worker, from GET /v1/exec"`
-	Epoch    uint64        `json:"epoch" doc:"Its run, from GET /v1/exec"`
-	Command  []string      `json:"command" minItems:"1" maxItems:"4096" doc:"The program and its arguments; no shell is used"`
-	Terminal *ExecTerminal `json:"terminal,omitempty" doc:"Gives the command a terminal instead of pipes"`
+	Path         string        `json:"path" minLength:"1" maxLength:"8192" example:"shop/web/2" doc:"The worker, from GET /v1/exec"`
+	Epoch        uint64        `json:"epoch" doc:"Its run, from GET /v1/exec"`
+	Command      []string      `json:"command" minItems:"1" maxItems:"4096" doc:"The program and its arguments; no shell is used"`
+	Terminal     *ExecTerminal `json:"terminal,omitempty" doc:"Gives the command a terminal instead of pipes"`
+	User         string        `json:"user,omitempty" maxLength:"256" example:"www-data" doc:"Runs the command as this USER or USER:GROUP, instead of the worker's user"`
+	NewContainer bool          `json:"new_container,omitempty" doc:"Runs the command in a new container of a worker that is not running. The epoch is then ignored"`
 }
 
 // ExecTerminal describes the terminal of a command.

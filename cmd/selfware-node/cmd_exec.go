@@ -30,11 +30,13 @@ const (
 func execCommand(a *app) *cli.Command {
 	return &cli.Command{
 		Name: "exec", Usage: "run a command with the user, folder and variables of a child, on its node", ArgsUsage: "PATH -- COMMAND...",
-		Description: "   PATH is a running child. If it has several instances, one that is ready is chosen. The command gets a\n" +
-			"   terminal if standard input and output are terminals. It is killed, with everything that it has started,\n" +
-			"   when the connection ends or the child exits. The exit code is that of the command.\n" +
+		Description: "   PATH is a running child, unless you add --new. If it has several instances, one that is ready is chosen.\n" +
+			"   The command gets a terminal if standard input and output are terminals. It is killed, with everything\n" +
+			"   that it has started, when the connection ends or the child exits. The exit code is that of the command.\n" +
 			"   This needs the role admin, and is recorded as an event, without the command's arguments.",
 		Flags: []cli.Flag{
+			&cli.StringFlag{Name: "user", Aliases: []string{"u"}, Usage: "run the command as this `USER` or USER:GROUP (default: the child's user)"},
+			&cli.BoolFlag{Name: "new", Usage: "run it in a new container of a child that is not running, with the child's volumes", DisableDefaultText: true},
 			&cli.BoolFlag{Name: "tty", Aliases: []string{"t"}, Usage: "always give the command a terminal", DisableDefaultText: true},
 			&cli.BoolFlag{Name: "no-tty", Aliases: []string{"T"}, Usage: "never give the command a terminal", DisableDefaultText: true},
 		},
@@ -43,7 +45,7 @@ func execCommand(a *app) *cli.Command {
 }
 
 func (a *app) execInChild(c *cli.Context) error {
-	request := apitype.Exec{Path: strings.TrimSuffix(c.Args().First(), "/"), Command: c.Args().Tail()}
+	request := apitype.Exec{Path: strings.TrimSuffix(c.Args().First(), "/"), Command: c.Args().Tail(), User: c.String("user"), NewContainer: c.Bool("new")}
 	switch {
 	case c.Bool("tty") && c.Bool("no-tty"):
 		return usagef("cannot use --tty and --no-tty at once")

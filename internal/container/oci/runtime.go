@@ -65,11 +65,15 @@ func (b *Bundle) runtimeArgs(runtime string, container *Bundle) []string {
 	return []string{runtime, "--root", container.memoryPath(stateFolder), "--log", b.memoryPath(logFile), "--log-format", "json"}
 }
 
-// RunArgs returns the command line that starts the container and then exits.
-func (b *Bundle) RunArgs(runtime string) []string {
+// RunArgs returns the command line that starts the container. The runtime exits or stays as for ExecArgs.
+func (b *Bundle) RunArgs(runtime string, terminal bool) []string {
 	// runc would create a keyring for each container. All containers share one user, who may own only 200 keys. The
 	// seccomp profile keeps containers from using keyrings anyway.
-	return append(b.runtimeArgs(runtime, b), "run", "--detach", "--no-new-keyring", "--bundle", b.memoryPath(""), b.ID)
+	args := append(b.runtimeArgs(runtime, b), "run", "--no-new-keyring", "--bundle", b.memoryPath(""))
+	if !terminal {
+		args = append(args, "--detach")
+	}
+	return append(args, b.ID)
 }
 
 // ExecArgs returns the command line that starts the process of b in the container of another bundle. With a terminal

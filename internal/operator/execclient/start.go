@@ -14,6 +14,10 @@ import (
 // Start starts a command in the worker at request.Path, or in one of its instances. Once a worker has been chosen, it
 // is returned even with an error. ctx applies only to the start.
 func Start(ctx context.Context, cl *client.Client, request apitype.Exec) (apitype.ExecTarget, io.ReadWriteCloser, error) {
+	if request.NewContainer {
+		conn, err := cl.Exec(ctx, request)
+		return apitype.ExecTarget{Path: request.Path, Node: "its node"}, conn, explainOldNode(err)
+	}
 	target, err := cl.ExecTarget(ctx, request.Path)
 	if oldnode.LacksRoute(err) {
 		err = errors.New("cannot run a command: exec needs version 0.3 on all nodes, and this node or the leader is older; upgrade it first")
@@ -23,7 +27,15 @@ func Start(ctx context.Context, cl *client.Client, request apitype.Exec) (apityp
 	}
 	request.Path, request.Epoch = target.Path, target.Epoch
 	conn, err := cl.Exec(ctx, request)
-	return target, conn, err
+	return target, conn, explainOldNode(err)
+}
+
+// explainOldNode adds advice to the error with which version 0.3 refuses the fields that it does not know.
+func explainOldNode(err error) error {
+	if oldnode.LacksField(err) {
+		return errors.New("cannot run the command: --user and --new need version 0.4 on the leader and on the child's node; upgrade them first")
+	}
+	return err
 }
 
 // ExplainDisconnect returns the error that a user sees in place of execstream.ErrDisconnected.

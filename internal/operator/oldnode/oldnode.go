@@ -19,3 +19,9 @@ func LacksQueryParameter(err error) bool {
 	p, answered := errors.AsType[*apitype.Problem](err)
 	return answered && slices.ContainsFunc(p.Errors, func(m apitype.Mistake) bool { return m.Message == "unknown query parameter" })
 }
+
+// LacksField reports whether err says that a node does not know a field in the body of a request.
+func LacksField(err error) bool {
+	p, answered := errors.AsType[*apitype.Problem](err)
+	return answered && slices.ContainsFunc(p.Errors, func(m apitype.Mistake) bool { return m.Message == "unexpected property" })
+}

@@ -13,6 +13,10 @@ type Command struct {
 	Argv []string
 	// Terminal is nil if the command gets pipes instead of a terminal.
 	Terminal *Terminal
+	// User and Group replace those of the child, unless User is empty.
+	User, Group string
+	// NewContainer says that the child is not running, and that the command gets a container of its own.
+	NewContainer bool
 }
 
 // Terminal describes the client's terminal.
