@@ -3,6 +3,8 @@ package runner
 import (
 	"bufio"
 	"io"
+	"os"
+	"path/filepath"
 	"strings"
 	"testing"
 	"time"
@@ -99,4 +101,20 @@ func TestCommandInANewContainerHoldsTheVolume(t *testing.T) {
 		g.output(spec.Name, "stdout", func(text string) bool { return text == "repaired\napp\n" })
 	}
 	g.expectNothingLeft(s)
+}
+
+func TestFileOfAVolumeAsSubfolder(t *testing.T) {
+	s := newImageStore(t, imagetest.Options{})
+	g := newRig(t, Config{Store: s})
+	spec := s.spec("echo second >>/app/orders.db && cat /app/orders.db")
+	file := filepath.Join(s.addVolume(t, &spec, "/app/orders.db"), "orders")
+	spec.Folders.Volumes[0].Subfolder, spec.Container.Mounts[0].Subfolder = "orders", "orders"
+	if err := os.WriteFile(file, []byte("first\n"), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	got := g.run(spec)
+	g.expectNothingLeft(s)
+	if kept, _ := os.ReadFile(file); got != "first\nsecond\n" || string(kept) != got {
+		t.Errorf("the program wrote %q, and the volume has %q", got, kept)
+	}
 }

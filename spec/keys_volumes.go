@@ -25,7 +25,7 @@ var volumeTable = table[tree.Volume]{name: "volume", doc: "The long form of a vo
 		bind(entry[tree.Volume]{name: "read_only", field: "Volume.ReadOnly", examples: []any{true}, doc: "The container cannot change the volume. It needs `image`."},
 			boolKind(), false, func(v *tree.Volume) *bool { return &v.ReadOnly }),
 		bind(entry[tree.Volume]{name: "subfolder", field: "Volume.Subfolder", examples: []any{"wp-content/uploads"},
-			doc: "The container sees only this folder of the volume, which is created if it is missing. It needs `image`."},
+			doc: "The container sees only this folder of the volume, which is created if it is missing. It may also be a file that the volume has. It needs `image`."},
 			checkedTextKind("a folder inside the volume", subpathHint), "", func(v *tree.Volume) *string { return &v.Subfolder }),
 	}}
 

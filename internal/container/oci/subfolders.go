@@ -17,14 +17,14 @@ import (
 // subfolderPrefix begins the names of these mount points in the memory folder of a bundle.
 const subfolderPrefix = "subfolder-"
 
-// openSubfolder opens the Subfolder of a mount with O_PATH. It follows no link inside the Source.
+// openSubfolder opens the Subfolder of a mount with O_PATH, which may also be a file. It follows no link inside the Source.
 func (m Mount) openSubfolder() (*os.File, error) {
 	source, err := unix.Open(m.Source, unix.O_PATH|unix.O_DIRECTORY|unix.O_CLOEXEC, 0)
 	if err != nil {
 		return nil, err
 	}
 	defer unix.Close(source)
-	how := &unix.OpenHow{Flags: unix.O_PATH | unix.O_DIRECTORY | unix.O_CLOEXEC, Resolve: unix.RESOLVE_BENEATH | unix.RESOLVE_NO_SYMLINKS}
+	how := &unix.OpenHow{Flags: unix.O_PATH | unix.O_CLOEXEC, Resolve: unix.RESOLVE_BENEATH | unix.RESOLVE_NO_SYMLINKS}
 	fd, err := unix.Openat2(source, m.Subfolder, how)
 	if err != nil {
 		return nil, err
@@ -43,7 +43,7 @@ func (b *Bundle) mountSubfolders(mounts []Mount) error {
 		point := b.memoryPath(subfolderPrefix + strconv.Itoa(i))
 		folder, err := m.openSubfolder()
 		if err == nil {
-			err = errors.Join(os.Mkdir(point, 0o700), unix.Mount(pathOfOpenFile(folder), point, "", unix.MS_BIND, ""), folder.Close())
+			err = errors.Join(createMountPoint(point, folder), unix.Mount(pathOfOpenFile(folder), point, "", unix.MS_BIND, ""), folder.Close())
 		}
 		if err != nil {
 			return fmt.Errorf("cannot mount the subfolder %s of a volume: %w", m.Subfolder, err)
@@ -51,6 +51,20 @@ func (b *Bundle) mountSubfolders(mounts []Mount) error {
 		mounts[i].Source, mounts[i].Subfolder = point, ""
 	}
 	return nil
+}
+
+// createMountPoint creates a folder or a file on which source can be mounted.
+func createMountPoint(point string, source *os.File) error {
+	info, err := source.Stat()
+	switch {
+	case err != nil:
+		return err
+	case info.IsDir():
+		return os.Mkdir(point, 0o700)
+	case info.Mode().IsRegular():
+		return os.WriteFile(point, nil, 0o600)
+	}
+	return errors.New("it is neither a folder nor a regular file")
 }
 
 func (b *Bundle) listSubfolderPoints() (points []string) {
@@ -73,8 +87,8 @@ func (b *Bundle) detachSubfolders() {
 // removeSubfolderPoints fails if a subfolder is still mounted. Deleting the bundle would then delete data of a volume.
 func (b *Bundle) removeSubfolderPoints() error {
 	for _, point := range b.listSubfolderPoints() {
-		if err := unix.Rmdir(point); err != nil {
-			return fmt.Errorf("cannot remove %s: %w", point, err)
+		if err := os.Remove(point); err != nil {
+			return err
 		}
 	}
 	return nil

@@ -124,10 +124,13 @@ func openToContainers(path string) (ownerRecord, error) {
 }
 
 // prepareSubfolder creates the subfolder that a container mounts. A container that may write to it gets the subfolder
-// if that belongs to root and has no files.
+// if that belongs to root and has no files. A file in its place is mounted as it is.
 func prepareSubfolder(path string, user owner, u Use) error {
 	if err := finishFilling(path); err != nil {
 		return err
+	}
+	if hasRegularFile(path, u.Subfolder) {
+		return nil
 	}
 	dir, err := openSubfolder(path, u.Subfolder)
 	if err != nil {
@@ -148,4 +151,15 @@ func prepareSubfolder(path string, user owner, u Use) error {
 		return dir.Chown(u.UID, u.GID)
 	}
 	return nil
+}
+
+// hasRegularFile reports whether name is a regular file in the volume at path.
+func hasRegularFile(path, name string) bool {
+	root, err := os.OpenRoot(path)
+	if err != nil {
+		return false
+	}
+	defer root.Close()
+	info, err := root.Lstat(name)
+	return err == nil && info.Mode().IsRegular()
 }

@@ -107,6 +107,9 @@ func TestSubfolderGoesToItsWriter(t *testing.T) {
 	f.expectOwner("a/b/uploads/seed", otherUser)
 	f.expectOwner("c", webUser)
 
+	f.check(f.prepare(webUser, Use{Subfolder: "a/b/uploads/seed"}))
+	f.expectOwner("a/b/uploads/seed", otherUser)
+
 	f.check(os.Symlink(t.TempDir(), f.data+"/link"))
 	if err := f.prepare(webUser, Use{Subfolder: "link/x"}); err == nil || !strings.Contains(err.Error(), "link is a file or a symbolic link") {
 		t.Errorf("a subfolder behind a link gives the error %v", err)
