@@ -42,9 +42,7 @@ func containerEntries() []entry[draft] {
 			doc: "Further host names inside the container. Each stands for an IP address, or for a worker that is named as in `uses`."},
 			limitedMapKind(dictKind("a map of host names, such as {db: postgres}", textKind(), checkHostName), tree.MaxHosts),
 			nil, func(d *draft) *map[string]string { return &d.container.Hosts }),
-		bind(entry[draft]{name: "expose", workerOnly: true, restarts: true, field: "Container.Expose", examples: []any{true},
-			doc: "Makes `apply` add the ports that the image exposes to `ports`."},
-			boolKind(), false, func(d *draft) *bool { return &d.container.Expose }),
+		exposeEntry(),
 		bind(entry[draft]{name: "init", workerOnly: true, restarts: true, field: "Container.Init", examples: []any{true},
 			doc: "Starts the program below an init process, which reaps orphans and passes signals on to the program. The node needs the package tini or catatonit."},
 			boolKind(), false, func(d *draft) *bool { return &d.container.Init }),
@@ -52,6 +50,35 @@ func containerEntries() []entry[draft] {
 			doc: "With `all`, the stop signal goes to the program's process group. With `first`, it goes only to the container's first process, as in Docker."},
 			twoWordsKind(signalToAll, signalToFirst), false, func(d *draft) *bool { return &d.container.SignalsFirst }),
 	}
+}
+
+// exposeInside is the value of the key expose that sets Container.ExposeInside.
+const exposeInside = "inside"
+
+// exposeEntry returns the key expose, which sets Container.Expose and Container.ExposeInside.
+func exposeEntry() entry[draft] {
+	e := bind(entry[draft]{name: "expose", workerOnly: true, restarts: true, field: "Container.Expose", examples: []any{true, exposeInside},
+		doc: "Makes `apply` add the ports that the image exposes to `ports`. With `inside` they have no `at`, so only containers reach them, " +
+			"and those of a worker without instances have `ready: listening`."},
+		boolKind(), false, func(d *draft) *bool { return &d.container.Expose })
+	delete(e.schema, "type")
+	e.schema["enum"] = []any{false, true, exposeInside}
+	read, write := e.read, e.write
+	e.read = func(r *reader, n *node, d *draft) {
+		if n.text == exposeInside {
+			d.container.Expose, d.container.ExposeInside = true, true
+		} else {
+			read(r, n, d)
+		}
+	}
+	e.write = func(d *draft) string {
+		if d.container.Expose && d.container.ExposeInside {
+			return exposeInside
+		}
+		return write(d)
+	}
+	e.reset = func(d *draft) { d.container.Expose, d.container.ExposeInside = false, false }
+	return e
 }
 
 // imageDraft is the value of the key image.

@@ -38,6 +38,7 @@ func TestEveryField(t *testing.T) {
 	collect(byKeys, imageTable)
 	collect(byKeys, secretFileTable)
 	byKeys["Container.SecretAccess"] = true // in secrets
+	byKeys["Container.ExposeInside"] = true // expose sets it too
 	collect(byKeys, mountTable)
 	collect(byKeys, volumeTable)
 	byKeys["Mount.Path"], byKeys["Mount.Files"], byKeys["Program.Scratch"], byKeys["Port.Inside"] = true, true, true, true // in mounts, scratch and listen

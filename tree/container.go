@@ -39,6 +39,8 @@ type Container struct {
 	// Expose asks the command that applies the tree file to add the ports that the image exposes to Program.Ports. That
 	// command then clears it.
 	Expose bool `json:"expose,omitempty"`
+	// ExposeInside, with Expose, asks for ports without Port.At, and with Port.OnceListening unless the child has instances.
+	ExposeInside bool `json:"expose_inside,omitempty" level:"3" key:"expose: inside"`
 	// Init starts the program as the child of an init process, which reaps orphans and passes signals on.
 	Init bool `json:"init,omitempty" level:"3"`
 	// SignalsFirst sends the stop signal only to the first process, instead of its process group.

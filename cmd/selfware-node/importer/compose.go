@@ -141,8 +141,8 @@ type composeService struct {
 	mentionedBy    []*composeService // the services that have one of its host names in their settings or files
 	laterStages    int               // the number of stages after its own stage
 	unsetVariables []string          // the variables without a value that the environment of the import did not have
-	// inferredPorts has the service that mentions each port of this service, as in db:5433.
-	inferredPorts map[int]*composeService
+	// inferredPorts has the ports of this service that any service mentions, as in db:5433.
+	inferredPorts map[int]bool
 }
 
 // flattenedKeys are the maps whose items are settings of their own, such as deploy.replicas.

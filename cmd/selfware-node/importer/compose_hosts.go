@@ -97,12 +97,12 @@ func (s *composeService) isUsedByOthers() bool {
 	return s.isDependency || len(s.mentionedBy) > 0 || composedata.KnownVolumes(s.Image) != nil && len(s.Dependencies) == 0 && len(s.p.services) > 1
 }
 
-// findReferences looks for the host names and ports of services in the settings and files of each service. Compose lets
-// a service connect to any port of another service, but a child can only be reached at the ports that it declares.
+// findReferences looks for the host names and ports of services in the settings and files of each service. Those ports
+// are declared, so that connections to them are held and balanced.
 func (p *composeProject) findReferences() {
 	byHostName := make(map[string]*composeService)
 	for _, s := range p.services {
-		s.inferredPorts = make(map[int]*composeService)
+		s.inferredPorts = make(map[int]bool)
 		for _, name := range s.HostNames {
 			byHostName[name] = s
 		}
@@ -144,9 +144,7 @@ func (s *composeService) addReference(other *composeService, port string) {
 		return
 	}
 	s.addMention(other)
-	if other.inferredPorts[number] == nil {
-		other.inferredPorts[number] = s
-	}
+	other.inferredPorts[number] = true
 }
 
 // joinHostAndPortVariables returns "db:5433" for each pair of variables such as DB_HOST=db and DB_PORT=5433.

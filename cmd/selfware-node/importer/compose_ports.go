@@ -42,10 +42,11 @@ func (s *composeService) convertNetworkMode() {
 // servicePorts converts the ports of one service.
 type servicePorts struct {
 	*composeService
-	ip       string          // the loopback address of the child
-	declared map[string]bool // the ports inside the container, such as "80/tcp"
-	usedAt   map[string]bool // the ports of ip that are in use, in the same form
-	count    int
+	// declared has the name of each port inside the container, by a key such as "80/tcp".
+	declared map[string]string
+	// isOnlyLocal is true while all ports are published only on the loopback address, as those for debugging are.
+	isOnlyLocal bool
+	count       int
 }
 
 // convertPorts declares the ports of the service, and the ports at which other services refer to it.
@@ -56,23 +57,20 @@ func (s *composeService) convertPorts() {
 		}
 		return
 	}
-	sp := &servicePorts{
-		composeService: s, ip: layout.LoopbackIP(s.p.treeName() + "/" + s.c.pathInTree()),
-		declared: make(map[string]bool), usedAt: make(map[string]bool),
-	}
+	sp := &servicePorts{composeService: s, declared: make(map[string]string), isOnlyLocal: true}
 	for _, port := range s.Ports {
 		sp.convertPortRange(port)
 	}
 	for _, number := range slices.Sorted(maps.Keys(s.inferredPorts)) {
-		if !sp.declared[portKey(number, "tcp")] && !sp.declared[portKey(number, "udp")] && sp.count < tree.MaxPorts {
+		sp.isOnlyLocal = false
+		if !sp.hasPort(number, "tcp") && !sp.hasPort(number, "udp") && sp.count < tree.MaxPorts {
 			sp.addPort(compose.Port{Target: number, Protocol: "tcp"})
-			s.c.addRemark("Port %d is declared because %s refers to it.", number, s.inferredPorts[number].Name)
 		}
 	}
 	// A service with another command is often a background worker that shares the image of a server.
 	mayBeServer := len(s.Ports)+len(s.Command.Words)+len(s.Entrypoint.Words) == 0
 	if len(s.p.services) > 1 && !s.mustFinish && (mayBeServer || s.isUsedByOthers()) {
-		s.c.setKey("expose", "true", nil)
+		s.c.setKey("expose", "inside", nil)
 	}
 	if sp.count > 0 || s.c.valueOf("expose") != "" {
 		sp.replacePortVariable()
@@ -82,6 +80,7 @@ func (s *composeService) convertPorts() {
 
 // addReadinessForOnlyPort checks the port of a service that has one TCP port and no healthcheck. Otherwise an update to
 // an image that never listens would not be rolled back. Unlike a startup check, it kills no program that starts slowly.
+// A port that is only published locally may be unused, if the image can have further ports.
 func (sp *servicePorts) addReadinessForOnlyPort() {
 	var numbers []string
 	for key := range sp.declared {
@@ -89,7 +88,8 @@ func (sp *servicePorts) addReadinessForOnlyPort() {
 			numbers = append(numbers, number)
 		}
 	}
-	if len(numbers) == 1 && !sp.mustFinish && sp.c.findKey("readiness") == nil {
+	mayBeUnused := sp.isOnlyLocal && sp.isUsedByOthers()
+	if len(numbers) == 1 && !sp.mustFinish && !mayBeUnused && sp.c.findKey("readiness") == nil {
 		sp.c.setKey("readiness.tcp", fmt.Sprintf(`"%s:%s"`, netmap.Self, numbers[0]), nil)
 		sp.c.addRemark("It is ready once it listens on port %s. %s is the container's own address.", numbers[0], netmap.Self)
 	}
@@ -104,20 +104,23 @@ func (sp *servicePorts) replacePortVariable() {
 	}
 	number, _ := parseCount(strings.Trim(variable.value, `"`))
 	variable.value = ""
-	if number < 1 || number > tree.MaxPort || sp.count == tree.MaxPorts && !sp.declared[portKey(number, "tcp")] {
+	if number < 1 || number > tree.MaxPort || sp.count == tree.MaxPorts && !sp.hasPort(number, "tcp") {
 		sp.c.warnOfSkipped("the variable PORT", "the node sets it to the first port of the child")
 		return
 	}
-	if !sp.declared[portKey(number, "udp")] {
+	if !sp.hasPort(number, "udp") {
 		sp.addPort(compose.Port{Target: number, Protocol: "tcp"})
 	}
 	ports := sp.c.findKey("ports")
-	i := slices.IndexFunc(ports.below, func(e *yamlEntry) bool { return e.key == portName(number, "tcp") || e.key == portName(number, "udp") })
+	name := cmp.Or(sp.declared[portKey(number, "tcp")], sp.declared[portKey(number, "udp")])
+	i := slices.IndexFunc(ports.below, func(e *yamlEntry) bool { return e.key == name })
 	ports.below = slices.Concat(ports.below[i:i+1], ports.below[:i], ports.below[i+1:])
 	sp.c.addRemark("PORT is %d as before: the node sets it to the first port.", number)
 }
 
-func portName(number int, protocol string) string { return fmt.Sprintf("%s-%d", protocol, number) }
+func (sp *servicePorts) hasPort(number int, protocol string) bool {
+	return sp.declared[portKey(number, protocol)] != ""
+}
 
 func portKey(number int, protocol string) string { return fmt.Sprintf("%d/%s", number, protocol) }
 
@@ -133,6 +136,8 @@ func (sp *servicePorts) convertPortRange(port compose.Port) {
 	switch {
 	case port.Err != nil:
 		sp.c.warnOfSkipped(describePort(port), port.Err.Error())
+		return
+	case sp.count+port.Count > tree.MaxPorts && !port.IsPublished: // other services reach these ports anyway
 		return
 	case sp.count+port.Count > tree.MaxPorts:
 		sp.c.warnOfSkipped(describePort(port), fmt.Sprintf("a child has at most %d ports; use network: host if it needs more", tree.MaxPorts))
@@ -170,57 +175,35 @@ func (sp *servicePorts) claimMachinePort(port compose.Port, number int) bool {
 	return false
 }
 
-// chooseAt returns the port at which the child's loopback address leads to a port of the container. It is the same
-// number, unless the child uses that number already because the port is published twice.
-func (sp *servicePorts) chooseAt(port compose.Port) int {
-	const step = 10000 // so that 80 becomes 10080
-	at := port.Target
-	for range tree.MaxPort {
-		if !sp.usedAt[portKey(at, port.Protocol)] {
-			break
-		}
-		if at < step {
-			at += step
-		} else {
-			at = at%tree.MaxPort + 1
-		}
-	}
-	return at
-}
-
-// addPort declares a single port, unless it adds nothing to the ports that the child has.
+// addPort declares a single port, unless it adds nothing to the ports that the child has. Other services reach every port,
+// but only a declared port holds their connections while the child restarts or moves.
 func (sp *servicePorts) addPort(port compose.Port) {
-	inside, name := portKey(port.Target, port.Protocol), portName(port.Target, port.Protocol)
-	if sp.declared[inside] && port.Published == 0 {
+	isLocal := port.Published != 0 && port.HostIP.IsLoopback()
+	sp.isOnlyLocal = sp.isOnlyLocal && isLocal
+	inside := portKey(port.Target, port.Protocol)
+	if sp.declared[inside] != "" && port.Published == 0 {
 		return
 	}
-	if sp.declared[inside] {
-		name += fmt.Sprint("-", port.Published)
-	}
-	sp.declared[inside] = true
+	name := layout.PortName(port.Target, port.Protocol, func(name string) bool { return sp.c.findOrAddKey("ports").findKey(name) != nil })
+	sp.declared[inside] = cmp.Or(sp.declared[inside], name)
 	sp.count++
 	sp.p.portCount++
-	isLocal := port.Published != 0 && port.HostIP.IsLoopback()
-	ip, at := sp.ip, port.Published
+	keys := []string{fmt.Sprint("listen: ", port.Target)}
 	switch {
-	case isLocal && port.HostIP.Is4():
-		ip = port.HostIP.String()
+	case isLocal && port.HostIP.Is4() && port.HostIP.String() != tree.Localhost:
+		keys = append(keys, fmt.Sprintf(`at: "%s:%d"`, port.HostIP, port.Published))
 	case isLocal:
-		ip = tree.Localhost
-	default:
-		at = sp.chooseAt(port)
-		sp.usedAt[portKey(at, port.Protocol)] = true
-	}
-	keys := []string{fmt.Sprintf(`at: "%s:%d"`, ip, at)}
-	if at != port.Target {
-		keys = append(keys, fmt.Sprint("listen: ", port.Target))
-	}
-	if port.Published != 0 && !isLocal {
+		keys = append(keys, fmt.Sprint("at: ", port.Published))
+	case port.Published != 0:
 		keys = append(keys, fmt.Sprint("publish: ", port.Published))
 	}
 	if port.Protocol != "tcp" {
 		keys = append(keys, "protocol: "+port.Protocol)
 	}
 	keys = append(keys, "optional: true") // Compose never waits for a port
+	// Compose passes connections whatever the health check says. Among instances, it is better to choose a healthy one.
+	if sp.c.valueOf("replicas")+sp.c.valueOf("each_node") == "" {
+		keys = append(keys, "ready: listening")
+	}
 	sp.c.setKey("ports."+name, "{"+strings.Join(keys, ", ")+"}", sp.peekSetting("ports", "expose"))
 }

@@ -109,9 +109,6 @@ func (p *composeProject) addProjectRemarks() {
 	if slices.ContainsFunc(d.children, func(c *child) bool { return c.findKey("mounts") != nil }) {
 		d.addRemark("Save this file in the folder of the compose file, because relative paths start there.")
 	}
-	if len(p.services) > 1 {
-		d.addRemark("Services reach each other by name, at the ports that ports declares or that expose takes from the image.")
-	}
 	if networks := p.Other.Get("networks").Items; len(networks) > 1 || len(networks) == 1 && !networks[0].Get("internal").IsNull {
 		d.addRemark("There are no separate networks: every service can reach the others, and whatever its node can reach.")
 	}

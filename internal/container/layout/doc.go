@@ -3,4 +3,6 @@
 //
 // An image is a folder with two entries: [RootFolder] has the merged layers, and [ConfigFile] has a [Config] as JSON.
 // The manifest has the owners that the image states. On disk, [FirstID] is added to each of them.
+//
+// The package also has the addresses and the names of ports that `import` and `apply` choose for a container.
 package layout

@@ -40,7 +40,8 @@ func addExposedPorts(u imageUse, views []*imageView, warn func(string)) error {
 	if !p.Container.Expose {
 		return nil
 	}
-	p.Container.Expose = false
+	isInside := p.Container.ExposeInside
+	p.Container.Expose, p.Container.ExposeInside = false, false
 	if !p.HasOwnNetwork() {
 		warn("`expose` has no effect with `network: host`; list the ports in `ports`")
 		return nil
@@ -55,6 +56,10 @@ func addExposedPorts(u imageUse, views []*imageView, warn func(string)) error {
 			len(undeclared), tree.MaxPorts)
 	}
 	for _, number := range slices.Sorted(maps.Keys(undeclared)) {
+		if isInside {
+			p.Ports = append(p.Ports, newInsidePort(u.child, number, undeclared[number]))
+			continue
+		}
 		port := tree.Port{Name: unusedPortName(p.Ports, number), IP: ip, At: number, Inside: number, Optional: true, Protocol: undeclared[number]}
 		taken := slices.IndexFunc(p.Ports, func(other tree.Port) bool {
 			return other.HostPort() == port.HostPort() && slices.ContainsFunc(port.Protocol.Networks(), carriedBy(other))
@@ -67,6 +72,15 @@ func addExposedPorts(u imageUse, views []*imageView, warn func(string)) error {
 		p.Ports = append(p.Ports, port)
 	}
 	return nil
+}
+
+// newInsidePort returns a port for `expose: inside`.
+func newInsidePort(c *tree.ChildSpec, number int, protocol tree.Protocol) tree.Port {
+	name := layout.PortName(number, string(protocol), func(name string) bool {
+		return slices.ContainsFunc(c.Program.Ports, func(p tree.Port) bool { return p.Variable() == (&tree.Port{Name: name}).Variable() })
+	})
+	hasInstances := c.Replicas > 0 || c.EachNode || c.Pool != nil
+	return tree.Port{Name: name, Inside: number, Optional: true, Protocol: protocol, OnceListening: !hasInstances}
 }
 
 // carriedBy returns a function that reports whether a port carries "tcp" or "udp".

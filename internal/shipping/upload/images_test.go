@@ -132,6 +132,15 @@ func TestExposeAddsPorts(t *testing.T) {
 			t.Errorf("%s: got %q, want %q", keys, got, want)
 		}
 	}
+	for keys, want := range map[string]tree.Port{
+		"ports: {https: {listen: 8}}": {Name: "https-443", Inside: 443, Optional: true, OnceListening: true},
+		"replicas: 2":                 {Name: "https", Inside: 443, Optional: true},
+	} {
+		p, _ := resolveChild(t, strings.Replace(child, "expose: true", "expose: inside, "+keys, 1), oneNode(), "")
+		if got := p.Ports[len(p.Ports)-1]; got != want || p.Container.ExposeInside {
+			t.Errorf("%s: got %+v, want %+v", keys, got, want)
+		}
+	}
 	for i := range 2000 {
 		ip := netip.MustParseAddr(layout.LoopbackIP(fmt.Sprint("shop/", i)))
 		if last := ip.As4()[3]; !netip.MustParsePrefix("127.64.0.0/10").Contains(ip) || last == 0 || last == 255 {

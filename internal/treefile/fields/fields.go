@@ -122,6 +122,7 @@ var All = []Field{
 	{"Container.HostNetwork", "child.network", NotOfProgram, NoText, noHostNetwork},
 	{"Container.Hosts", "child.hosts", NotOfProgram, Shown, anyValue},
 	{"Container.Expose", "child.expose", NotOfProgram, NoText, anyValue},
+	{"Container.ExposeInside", "child.expose", NotOfProgram, NoText, anyValue},
 	{"Container.Init", "child.init", NotOfProgram, NoText, anyValue},
 	{"Container.SignalsFirst", "child.stop_signal_to", NotOfProgram, NoText, anyValue},
 	{"Container.SecretAccess", "secrets.secret", NotOfProgram, NoText, anyValue},
