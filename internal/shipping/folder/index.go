@@ -3,6 +3,7 @@ package folder
 import (
 	"bytes"
 	"cmp"
+	"encoding/binary"
 	"fmt"
 	"slices"
 	"sort"
@@ -14,8 +15,15 @@ import (
 type Index struct {
 	manifest  *Manifest
 	positions []blockPosition
-	// byHash returns the numbers of all blocks but holes, sorted by hash and then by number.
-	byHash func() []int32
+	byHash    func() hashOrder
+}
+
+// hashOrder finds the blocks that have the same hash.
+type hashOrder struct {
+	// numbers has all blocks but holes, sorted by hash and then by number.
+	numbers []int32
+	// groupStart has, for each block but holes, the position in numbers of the first block with its hash.
+	groupStart []int32
 }
 
 type blockPosition struct {
@@ -33,7 +41,7 @@ type Block struct {
 
 // NewIndex returns the index of a manifest.
 func NewIndex(m *Manifest) *Index {
-	x := &Index{manifest: m}
+	x := &Index{manifest: m, positions: make([]blockPosition, 0, len(m.Entries))}
 	for entry := range m.Entries {
 		for block := range m.Entries[entry].Blocks {
 			x.positions = append(x.positions, blockPosition{int32(entry), int32(block)})
@@ -43,17 +51,38 @@ func NewIndex(m *Manifest) *Index {
 	return x
 }
 
-func (x *Index) sortByHash() []int32 {
-	numbers := make([]int32, 0, len(x.positions))
+func (x *Index) sortByHash() hashOrder {
+	// Integers sort much faster than hashes that must be looked up. A key is the beginning of a hash, followed by the number.
+	const numberMask = 1<<32 - 1
+	keys := make([]uint64, 0, len(x.positions))
 	for n := range int32(len(x.positions)) {
-		if !x.hashOf(n).IsHole() {
-			numbers = append(numbers, n)
+		if hash := x.hashOf(n); !hash.IsHole() {
+			keys = append(keys, binary.BigEndian.Uint64(hash[:])&^numberMask|uint64(n))
 		}
 	}
-	slices.SortFunc(numbers, func(a, b int32) int {
+	slices.Sort(keys)
+	order := hashOrder{numbers: make([]int32, len(keys)), groupStart: make([]int32, len(x.positions))}
+	for start, end := 0, 0; start < len(keys); start = end {
+		for ; end < len(keys) && keys[end]&^numberMask == keys[start]&^numberMask; end++ {
+			order.numbers[end] = int32(keys[end] & numberMask)
+		}
+		x.sortSimilarHashes(order, start, end)
+	}
+	return order
+}
+
+// sortSimilarHashes sorts a part of order.numbers whose hashes begin alike, and sets their groupStart.
+func (x *Index) sortSimilarHashes(order hashOrder, start, end int) {
+	slices.SortFunc(order.numbers[start:end], func(a, b int32) int {
 		return cmp.Or(bytes.Compare(x.hashOf(a)[:], x.hashOf(b)[:]), cmp.Compare(a, b))
 	})
-	return numbers
+	group := start
+	for i := start; i < end; i++ {
+		if i > group && *x.hashOf(order.numbers[i]) != *x.hashOf(order.numbers[group]) {
+			group = i
+		}
+		order.groupStart[order.numbers[i]] = int32(group)
+	}
 }
 
 func (x *Index) hashOf(number int32) *Hash {
@@ -87,9 +116,26 @@ func (x *Index) Find(hash Hash) (int, bool) {
 
 // numbersOf returns the numbers of all blocks with this hash, in ascending order.
 func (x *Index) numbersOf(hash Hash) []int32 {
-	all := x.byHash()
+	all := x.byHash().numbers
 	all = all[sort.Search(len(all), func(i int) bool { return bytes.Compare(x.hashOf(all[i])[:], hash[:]) >= 0 }):]
 	return all[:sort.Search(len(all), func(i int) bool { return *x.hashOf(all[i]) != hash })]
+}
+
+// isFirstOfHash reports whether a block is no hole, and has the lowest number among the blocks with its hash.
+func (x *Index) isFirstOfHash(number int) bool {
+	order := x.byHash()
+	return len(order.numbers) > 0 && int(order.numbers[order.groupStart[number]]) == number
+}
+
+// duplicatesOf is a faster numbersOf for the hash of a block, which must not be a hole.
+func (x *Index) duplicatesOf(number int) []int32 {
+	order := x.byHash()
+	start := order.groupStart[number]
+	end := int(start) + 1
+	for end < len(order.numbers) && order.groupStart[order.numbers[end]] == start {
+		end++
+	}
+	return order.numbers[start:end]
 }
 
 // Needed returns the blocks that a receiver needs. A block that occurs several times is listed once, and holes are
@@ -97,8 +143,7 @@ func (x *Index) numbersOf(hash Hash) []int32 {
 func (x *Index) Needed() BlockSet {
 	var set BlockSet
 	for n := range x.Len() {
-		first, found := x.Find(*x.hashOf(int32(n)))
-		if found && first == n {
+		if x.isFirstOfHash(n) {
 			set.Add(n)
 		}
 	}

@@ -165,9 +165,9 @@ func TestDecodeIsStrict(t *testing.T) {
 }
 
 func TestSharedPrefixesCannotExhaustMemory(t *testing.T) {
-	first := mustSucceed(cborEncoding.Marshal(toWireEntry(&Entry{}, &Entry{Path: strings.Repeat("n", 4000)})))
-	next := mustSucceed(cborEncoding.Marshal(wireEntry{Shared: 4000}))
-	body := slices.Concat(mustSucceed(cborEncoding.Marshal(MaxEntries)), first, bytes.Repeat(next, 40_000))
+	long := &Entry{Path: strings.Repeat("n", 4000)}
+	first, next := appendEntry(nil, &Entry{}, long, true), appendEntry(nil, long, long, true)
+	body := slices.Concat(appendHead(nil, cborUnsigned, MaxEntries), first, bytes.Repeat(next, 40_000))
 	if _, err := Decode(compressBody(body)); !errors.Is(err, ErrTooLarge) {
 		t.Errorf("got %v", err)
 	}

@@ -3,7 +3,6 @@ package folder
 import (
 	"errors"
 	"fmt"
-	"path"
 	"strings"
 )
 
@@ -123,8 +122,8 @@ func validatePosition(previous, e *Entry) error {
 	if ComparePaths(previous.Path, e.Path) >= 0 {
 		return errors.New("the entry is listed twice or out of order")
 	}
-	parent := path.Dir(e.Path)
-	if parent == "." || parent == previous.Path && previous.Kind == Dir || strings.HasPrefix(previous.Path, parent+"/") {
+	slash := strings.LastIndexByte(e.Path, '/')
+	if slash < 0 || e.Path[:slash] == previous.Path && previous.Kind == Dir || strings.HasPrefix(previous.Path, e.Path[:slash+1]) {
 		return nil
 	}
 	return errors.New("the entry's parent is missing or is not a folder")
