@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"os"
+	"path/filepath"
 	"slices"
 
 	"github.com/urfave/cli/v2"
@@ -48,9 +49,19 @@ func (p *transferProgress) end() {
 func prepareFiles(c *cli.Context, cl *client.Client, files []upload.File, shown *transferProgress) (*upload.Deploy, error) {
 	return upload.Prepare(c.Context, cl, files, upload.Options{
 		Pull:     c.Bool("pull"),
+		CacheDir: imageCacheDir(),
 		Progress: shown.update,
 		Warn:     func(path, warning string) { printWarnings(c, path, []string{"warning: " + show.Clean(warning)}) },
 	})
+}
+
+// imageCacheDir returns the folder for upload.Options.CacheDir, or "" if the user has no folder for caches.
+func imageCacheDir() string {
+	dir, err := os.UserCacheDir()
+	if err != nil {
+		return ""
+	}
+	return filepath.Join(dir, "selfware", "images")
 }
 
 // applyWithFiles brings the files of the trees to the nodes. Then it calls apply with the texts to send, perhaps

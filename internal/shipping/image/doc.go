@@ -12,6 +12,8 @@
 //
 // A name that looks like a file, but has none of these prefixes, is refused.
 //
+// [Reader.Identify] recognizes an image on this machine without reading its layers.
+//
 // # Guarantees
 //
 // The digest of the manifest depends only on the content of the image, and not on its source or its compression. Each

@@ -40,6 +40,8 @@ type Reader struct {
 	archives []*os.File
 	sources  map[sourceKey][]*variant
 	layers   map[v1.Hash]extent // the parts of entries, by the digest of the layer without compression
+	// versions has the version of each source that has been identified, or "" if it has none; see Identify.
+	versions map[sourceKey]string
 }
 
 // sourceKey identifies what an image's name refers to. archive is the path of an archive, or "".
@@ -65,7 +67,7 @@ type contents struct {
 func NewReader(progress func(waitingFor string)) *Reader {
 	return &Reader{
 		progress: progress, policy: download.DefaultPolicy(), spool: newSpool(),
-		sources: make(map[sourceKey][]*variant), layers: make(map[v1.Hash]extent),
+		sources: make(map[sourceKey][]*variant), layers: make(map[v1.Hash]extent), versions: make(map[sourceKey]string),
 	}
 }
 
@@ -120,10 +122,14 @@ func (r *Reader) listVariants(ctx context.Context, text, dir string) ([]*variant
 	default:
 		variants, err = r.listDaemonVariants(ctx, ref.daemon, showBytes)
 	}
-	if err == nil {
-		r.sources[key] = variants
+	if err != nil {
+		return nil, err
 	}
-	return variants, err
+	if r.versions[key] != "" && r.versions[key] != readVersion(ctx, ref) {
+		r.versions[key] = "" // it was replaced, so the variants may be of either version
+	}
+	r.sources[key] = variants
+	return variants, nil
 }
 
 func (r *Reader) readVariant(ctx context.Context, v *variant, name string) (*Image, error) {

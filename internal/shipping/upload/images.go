@@ -93,7 +93,7 @@ func (t *treeFile) currentImageFolders(u imageUse) (folders []tree.Files) {
 	return folders
 }
 
-// pinnedFolders is like currentImageFolders, but only for an image in a registry. Other images are read every time.
+// pinnedFolders is like currentImageFolders, but only for an image in a registry. Other images are never pinned.
 func (t *treeFile) pinnedFolders(u imageUse) []tree.Files {
 	if !image.IsInRegistry(u.child.Program.Container.Image) {
 		return nil
@@ -133,7 +133,7 @@ func (d *Deploy) readImage(ctx context.Context, t *treeFile, u imageUse) (views 
 	slices.Sort(wanted)
 	var lacking *image.PlatformError
 	for _, arch := range slices.Compact(wanted) {
-		read, err := d.images.Read(ctx, c.Image, filepath.Dir(t.Path), arch)
+		digest, view, err := d.openImage(ctx, t, c.Image, arch)
 		if missing, isMissing := errors.AsType[*image.PlatformError](err); isMissing {
 			lacking = missing
 			continue
@@ -141,8 +141,8 @@ func (d *Deploy) readImage(ctx context.Context, t *treeFile, u imageUse) (views 
 		if err != nil {
 			return nil, err
 		}
-		c.Folders = append(c.Folders, tree.Files{Arch: arch, Digest: d.registerImage(t, c.Image, arch, read)})
-		views = append(views, d.viewLocalImage(read))
+		c.Folders = append(c.Folders, tree.Files{Arch: arch, Digest: digest})
+		views = append(views, view)
 	}
 	switch nodes := t.nodesWithoutImage(u); {
 	case len(nodes) == len(t.cluster.Architectures):
@@ -154,19 +154,36 @@ func (d *Deploy) readImage(ctx context.Context, t *treeFile, u imageUse) (views 
 	return views, nil
 }
 
-// registerImage makes an image available for the upload, and returns its digest.
-func (d *Deploy) registerImage(t *treeFile, text, arch string, read *image.Image) string {
+// openImage makes an image for one architecture available for the upload. It reads the image, unless it recognizes it as one
+// that the cluster has.
+func (d *Deploy) openImage(ctx context.Context, t *treeFile, text, arch string) (digest string, view *imageView, err error) {
+	identity := d.identifyImage(ctx, t, text, arch)
+	if digest, view := d.openKnownImage(ctx, t, text, arch, identity); view != nil {
+		return digest, view, nil
+	}
+	read, err := d.images.Read(ctx, text, filepath.Dir(t.Path), arch)
+	if err != nil {
+		return "", nil, err
+	}
+	if identity != "" && identity == d.identifyImage(ctx, t, text, arch) {
+		imageCache(d.opts.CacheDir).saveEntry(identity, cacheEntry{Digest: read.Digest, Warnings: read.Warnings})
+	}
+	d.registerImage(t, text, arch, read, d.images.ReadBlock)
+	return read.Digest, d.viewLocalImage(read), nil
+}
+
+// registerImage makes an image available for the upload, and reports its warnings.
+func (d *Deploy) registerImage(t *treeFile, text, arch string, read *image.Image, readBlock func(folder.Hash, []byte) ([]byte, error)) {
 	if d.imageFolders[read.Digest] != nil {
-		return read.Digest
+		return
 	}
 	name := image.Name(text)
 	for _, warning := range read.Warnings {
 		d.opts.Warn(t.Path, name+": "+warning)
 	}
 	d.imageFolders[read.Digest] = &localFolder{
-		Source: &source.Source{Manifest: read.Manifest}, name: name + " for " + arch, digest: read.Digest, readBlock: d.images.ReadBlock,
+		Source: &source.Source{Manifest: read.Manifest}, name: name + " for " + arch, digest: read.Digest, readBlock: readBlock,
 	}
-	return read.Digest
 }
 
 // viewPinnedFolders returns the images in Container.Folders, which are those of the current revision. It does not add an

@@ -29,6 +29,8 @@ type File struct {
 type Options struct {
 	// Pull reads images from their registries even if the current revision has an image of the same name.
 	Pull bool
+	// CacheDir is the folder that remembers the digests of local images. If it is "", or Pull is set, they are always read.
+	CacheDir string
 	// Progress is called with what the upload is waiting for, such as "the upload of ./build: 1.0 MiB of 9.5 MiB".
 	Progress func(waitingFor string)
 	// Warn is called with a sentence about the tree file at path.
@@ -199,6 +201,7 @@ func (d *Deploy) resolveTree(ctx context.Context, t *treeFile) error {
 			return fmt.Errorf("%s: cannot use %s: %w", t.Path, u.describe(), err)
 		}
 	}
+	d.inspectDaemonImages(ctx, t)
 	for _, u := range t.images {
 		if err := d.resolveImage(ctx, t, u); err != nil {
 			return fmt.Errorf("%s: cannot use the image %s for %s: %w", t.Path, image.Name(u.child.Program.Container.Image), u.path, err)
