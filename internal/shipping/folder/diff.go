@@ -2,6 +2,7 @@ package folder
 
 import (
 	"bytes"
+	"iter"
 	"slices"
 )
 
@@ -32,6 +33,23 @@ func Diff(before, after *Manifest) Changes {
 		}
 	}
 	return changes
+}
+
+// unchangedFiles returns the files that old has too, perhaps with another time: the position of each, and its entry in old.
+func (m *Manifest) unchangedFiles(old *Manifest) iter.Seq2[int, *Entry] {
+	return func(yield func(int, *Entry) bool) {
+		rest := old.Entries
+		for i := range m.Entries {
+			e := &m.Entries[i]
+			for len(rest) > 0 && ComparePaths(rest[0].Path, e.Path) < 0 {
+				rest = rest[1:]
+			}
+			isUnchanged := len(rest) > 0 && e.Kind == File && rest[0].Path == e.Path && equalExceptTime(e, &rest[0])
+			if isUnchanged && !yield(i, &rest[0]) {
+				return
+			}
+		}
+	}
 }
 
 func equalExceptTime(a, b *Entry) bool {

@@ -30,8 +30,8 @@ type disk interface {
 	syncWrittenFiles(writes *linux.WriteWatch) error
 	syncFileSystem(writes *linux.WriteWatch) error
 	renameFolder(from, to string) error
-	// link gives the file with a name in one folder the same name in another folder.
-	link(from, to *os.Root, name string) error
+	// link gives the file with a name in one folder the same name in another folder. The folders are file descriptors.
+	link(from, to int, name string) error
 }
 
 type realDisk struct{}

@@ -5,8 +5,8 @@
 //
 //  1. The sender calls [Scan] and sends [Manifest.Encode]. If the receiver has an earlier version of the folder,
 //     [Manifest.EncodeAbridged] is shorter.
-//  2. The receiver calls [Decode] and [NewWriter], takes what it can from older folders with [Writer.CopyFrom], and
-//     answers with [Writer.Missing].
+//  2. The receiver calls [Decode] and [NewWriter], takes what it can from older folders with [Writer.LinkFrom] and
+//     [Writer.CopyFrom], and answers with [Writer.Missing].
 //  3. The sender calls [Reader.Send], and the receiver passes each block from a [Decoder] to [Writer.Put]. This may
 //     be repeated in batches.
 //  4. The receiver calls [Writer.Finish].
@@ -15,7 +15,7 @@
 //
 // A folder may also be a container image; see [Manifest.CheckImage] and package layout. A Writer gives an image its
 // owners, modes and capabilities if [CanSetOwners] allows that, and never follows its links. Only root and the containers'
-// root can enter the folder, finished or not. [Writer.LinkFrom] shares unchanged files with an earlier image.
+// root can enter the folder, finished or not.
 //
 // # Guarantees
 //

@@ -224,8 +224,9 @@ func (s sourceFolder) streamOf(t testing.TB, set BlockSet) *bytes.Buffer {
 // imageOptions say how an image is written.
 type imageOptions struct {
 	setsOwners bool
-	// earlier is nil, or an image to link from.
-	earlier *Reader
+	// earlier is nil, or a folder to link from. trustedBefore is the argument of LinkFrom.
+	earlier       *Reader
+	trustedBefore time.Time
 }
 
 // destination has the paths for a Writer, in two different parents.
@@ -246,7 +247,7 @@ func (d destination) openWriter(t testing.TB, m *Manifest, disk disk) *Writer {
 	check(t, err)
 	t.Cleanup(func() { w.Close() })
 	if d.earlier != nil {
-		check(t, w.LinkFrom(t.Context(), d.earlier))
+		check(t, w.LinkFrom(t.Context(), d.earlier, d.trustedBefore))
 	}
 	return w
 }

@@ -253,7 +253,7 @@ func TestUnchangedFilesAreLinked(t *testing.T) {
 // linklessDisk refuses hard links to other folders.
 type linklessDisk struct{ unsyncedDisk }
 
-func (linklessDisk) link(_, _ *os.Root, _ string) error { return syscall.EMLINK }
+func (linklessDisk) link(_, _ int, _ string) error { return syscall.EMLINK }
 
 func TestResumedWriterNeverChangesALinkedFile(t *testing.T) {
 	withAndWithoutOwners(t, func(t *testing.T, setsOwners bool) {

@@ -6,24 +6,25 @@ import (
 	"context"
 	"errors"
 	"io/fs"
-	"os"
+	"iter"
 	"strings"
+	"time"
 
 	"golang.org/x/sys/unix"
 
 	"github.com/selfware/selfware/internal/container/layout"
 )
 
-// LinkFrom makes hard links to the files of another image on this machine that have the same path, content, mode, owner,
-// time and capabilities. It reads each file first, and skips those that are damaged or cannot be linked. The source must
-// be a finished folder. LinkFrom does nothing unless both folders are images. After an error, the Writer must be closed.
+// LinkFrom makes hard links to the files of another folder on this machine that have the same path, content, mode, owner,
+// time and capabilities. It skips files that are damaged or cannot be linked. The source must be a finished folder. An
+// image and a shipped folder share nothing. After an error, the Writer must be closed.
 //
-// A Writer never changes a linked file, and the next Writer removes the link if it finds one in the partial folder.
-func (w *Writer) LinkFrom(ctx context.Context, source *Reader) error {
-	old := source.index.manifest
-	if !w.manifest.IsImage() || !old.IsImage() {
-		return nil
-	}
+// Each file is read and verified first, with one exception: a shipped file whose size, mode, owner and time are right, and
+// whose inode was last changed before trustedBefore. With the zero time, all files are read.
+//
+// A Writer never changes a linked file, and the next Writer removes the link if it finds one in the partial folder. The
+// caller must make sure that no other process changes the files of either folder.
+func (w *Writer) LinkFrom(ctx context.Context, source *Reader, trustedBefore time.Time) error {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	if w.root == nil {
@@ -32,56 +33,92 @@ func (w *Writer) LinkFrom(ctx context.Context, source *Reader) error {
 	if err := w.closeFile(); err != nil {
 		return err
 	}
-	var sourceParents parentCache
-	defer sourceParents.close()
+	from, to := descriptorStack{root: source.root}, descriptorStack{root: w.root}
+	defer from.close()
+	defer to.close()
 	buf := make([]byte, BlockSize)
-	for entry := range w.manifest.Entries {
+	for entry := range w.manifest.ShareableFiles(source.index.manifest) {
 		if err := ctx.Err(); err != nil {
 			return err
 		}
+		if w.linked[entry] {
+			continue
+		}
 		e := &w.manifest.Entries[entry]
-		if w.linked[entry] || !mayShareFile(e, old) {
+		sourceParent, name, err := from.openParent(e.Path)
+		if err != nil {
 			continue
 		}
-		parent, name, err := sourceParents.openParent(source.root, e.Path)
-		if err != nil || !w.matchesEntry(ctx, parent, name, e, buf) {
+		if !w.isUntouched(sourceParent, name, e, trustedBefore) && !w.matchesEntry(ctx, sourceParent, name, e, buf) {
 			continue
 		}
-		if err := w.linkFile(parent, entry); err != nil {
-			return err
+		parent, _, err := to.openParent(e.Path)
+		if err == nil {
+			err = w.linkFile(sourceParent, parent, name, entry)
+		}
+		if err != nil {
+			return fileError("replace", e.Path, err)
 		}
 	}
 	return w.completeDuplicates(buf)
 }
 
-// mayShareFile reports whether an entry is a file that is unchanged since the old image, and may have a second name. Cron
-// and mail servers refuse their files if those have several names, so /etc and /var/spool are copied.
-func mayShareFile(e *Entry, old *Manifest) bool {
-	inImage := strings.TrimPrefix(e.Path, layout.RootFolder)
-	if e.Size == 0 || strings.HasPrefix(inImage, "/etc/") || strings.HasPrefix(inImage, "/var/spool/") {
-		return false
+// ShareableFiles returns the positions of the entries that Writer.LinkFrom would try to link to the folder of old.
+func (m *Manifest) ShareableFiles(old *Manifest) iter.Seq[int] {
+	return func(yield func(int) bool) {
+		if m.IsImage() != old.IsImage() {
+			return
+		}
+		for entry, before := range m.unchangedFiles(old) {
+			e := &m.Entries[entry]
+			if e.Size == 0 || e.ModTime != before.ModTime || m.IsImage() && needsSingleName(e.Path) {
+				continue
+			}
+			if !yield(entry) {
+				return
+			}
+		}
 	}
-	i, found := old.Find(e.Path)
-	return found && equalExceptTime(e, &old.Entries[i]) && e.ModTime == old.Entries[i].ModTime
 }
 
-// matchesEntry reports whether the file with this name in parent is exactly what Finish would make of an entry.
-func (w *Writer) matchesEntry(ctx context.Context, parent *os.Root, name string, e *Entry, buf []byte) bool {
-	info, err := parent.Lstat(name)
-	if err != nil || !info.Mode().IsRegular() || info.Size() != e.Size || info.ModTime().UnixNano() != e.ModTime {
+// needsSingleName reports whether a file of an image must be copied. Cron and mail servers refuse their files if those have
+// several names.
+func needsSingleName(entryPath string) bool {
+	inImage := strings.TrimPrefix(entryPath, layout.RootFolder)
+	return strings.HasPrefix(inImage, "/etc/") || strings.HasPrefix(inImage, "/var/spool/")
+}
+
+// isUntouched reports whether a shipped file has the status of its entry, and has not been changed since a time.
+func (w *Writer) isUntouched(parent int, name string, e *Entry, since time.Time) bool {
+	var stat unix.Stat_t
+	if since.IsZero() || w.manifest.IsImage() || unix.Fstatat(parent, name, &stat, unix.AT_SYMLINK_NOFOLLOW) != nil {
 		return false
 	}
-	f, err := parent.Open(name)
+	return stat.Ctim.Nano() < since.UnixNano() && stat.Mode == unix.S_IFREG|e.Mode && w.matchesStatus(&stat, e)
+}
+
+// matchesStatus checks the size and the time of a file. A shipped file must also belong to this process: if the node ran as
+// another user before, that user could still change the file.
+func (w *Writer) matchesStatus(stat *unix.Stat_t, e *Entry) bool {
+	return stat.Size == e.Size && stat.Mtim.Nano() == e.ModTime && (w.manifest.IsImage() || stat.Uid == w.user)
+}
+
+// matchesEntry reports whether the file with this name in parent is exactly what Finish would make of an entry. It uses
+// system calls directly, because an os.File makes several more of them for each file.
+func (w *Writer) matchesEntry(ctx context.Context, parent int, name string, e *Entry, buf []byte) bool {
+	fd, err := openRetrying(parent, name, unix.O_NONBLOCK|unix.O_NOCTTY|unix.O_NOATIME)
 	if err != nil {
 		return false
 	}
-	defer f.Close()
-	if !w.attributesOf(e).matchFile(f) {
+	defer unix.Close(fd)
+	var stat unix.Stat_t
+	if unix.Fstat(fd, &stat) != nil || !w.matchesStatus(&stat, e) || !w.attributesOf(e).matchFile(fd, &stat) {
 		return false
 	}
 	for block, hash := range e.Blocks {
 		data := buf[:e.BlockLen(block)]
-		if _, err := f.ReadAt(data, int64(block)*BlockSize); err != nil || HashBlock(data) != hash || ctx.Err() != nil {
+		n, err := unix.Pread(fd, data, int64(block)*BlockSize)
+		if err != nil || n != len(data) || HashBlock(data) != hash || ctx.Err() != nil {
 			return false
 		}
 	}
@@ -90,35 +127,32 @@ func (w *Writer) matchesEntry(ctx context.Context, parent *os.Root, name string,
 
 // linkFile replaces what the partial folder has of an entry with a link to the file of that name in sourceParent. If the
 // file system refuses the link, the entry's blocks are missing afterwards.
-func (w *Writer) linkFile(sourceParent *os.Root, entry int) error {
-	e := &w.manifest.Entries[entry]
-	parent, name, err := w.parents.openParent(w.root, e.Path)
-	if err == nil {
-		err = parent.Remove(name)
+func (w *Writer) linkFile(sourceParent, parent int, name string, entry int) error {
+	linkErr := w.disk.link(sourceParent, parent, name)
+	if errors.Is(linkErr, fs.ErrExist) {
+		if err := unix.Unlinkat(parent, name, 0); err != nil {
+			return err
+		}
+		linkErr = w.disk.link(sourceParent, parent, name)
 	}
-	if err != nil && !errors.Is(err, fs.ErrNotExist) {
-		return fileError("replace", e.Path, err)
-	}
-	w.linked[entry] = w.disk.link(sourceParent, parent, name) == nil
+	w.linked[entry] = linkErr == nil
 	first := w.index.Number(entry, 0)
-	for block := range e.Blocks {
+	for block := range w.manifest.Entries[entry].Blocks {
 		w.written[first+block] = w.linked[entry]
 	}
 	return nil
 }
 
-func (realDisk) link(from, to *os.Root, name string) error {
-	return withDescriptor(from, func(fromFD int) error {
-		return withDescriptor(to, func(toFD int) error { return unix.Linkat(fromFD, name, toFD, name, 0) })
-	})
+// MissingDiskSize estimates the space that the blocks will take that have been neither written nor linked.
+func (w *Writer) MissingDiskSize() (size int64) {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	for number, isWritten := range w.written {
+		if !isWritten {
+			size += roundToPages(w.index.Block(number).Len)
+		}
+	}
+	return size
 }
 
-// withDescriptor calls use with a file descriptor of a folder, for the system calls that os.Root lacks.
-func withDescriptor(dir *os.Root, use func(fd int) error) error {
-	f, err := dir.Open(".")
-	if err != nil {
-		return err
-	}
-	defer f.Close()
-	return use(int(f.Fd()))
-}
+func (realDisk) link(from, to int, name string) error { return unix.Linkat(from, name, to, name, 0) }

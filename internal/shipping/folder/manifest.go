@@ -140,19 +140,27 @@ func (m *Manifest) Size() int64 {
 	return size
 }
 
+// pageSize is the unit in which a file system is assumed to allocate space.
+const pageSize = 4 << 10
+
+func roundToPages(bytes int) int64 { return int64(bytes+pageSize-1) / pageSize * pageSize }
+
 // DiskSize estimates the space that the folder takes on a file system with pages of 4 KiB.
-func (m *Manifest) DiskSize() int64 {
-	const page = 4 << 10
-	var size int64
+func (m *Manifest) DiskSize() (size int64) {
 	for i := range m.Entries {
-		e := &m.Entries[i]
-		if e.Kind == Dir {
-			size += page
-		}
-		for block, hash := range e.Blocks {
-			if !hash.IsHole() {
-				size += int64(e.BlockLen(block)+page-1) / page * page
-			}
+		size += m.Entries[i].DiskSize()
+	}
+	return size
+}
+
+// DiskSize is like Manifest.DiskSize for one entry.
+func (e *Entry) DiskSize() (size int64) {
+	if e.Kind == Dir {
+		return pageSize
+	}
+	for block, hash := range e.Blocks {
+		if !hash.IsHole() {
+			size += roundToPages(e.BlockLen(block))
 		}
 	}
 	return size

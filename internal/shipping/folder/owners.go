@@ -60,17 +60,16 @@ func (a attributes) applyTo(f *os.File) error {
 	return unix.Fsetxattr(int(f.Fd()), CapabilityXattr, a.capability, 0)
 }
 
-// matchFile reports whether an open file has these attributes.
-func (a attributes) matchFile(f *os.File) bool {
-	var stat unix.Stat_t
-	if unix.Fstat(int(f.Fd()), &stat) != nil || stat.Mode != unix.S_IFREG|a.mode {
+// matchFile reports whether an open file, whose status is stat, has these attributes.
+func (a attributes) matchFile(fd int, stat *unix.Stat_t) bool {
+	if stat.Mode != unix.S_IFREG|a.mode {
 		return false
 	}
 	if !a.hasOwner {
 		return !layout.IsContainerID(stat.Uid)
 	}
 	capability := make([]byte, capabilityLenV3)
-	length, err := unix.Fgetxattr(int(f.Fd()), CapabilityXattr, capability)
+	length, err := unix.Fgetxattr(fd, CapabilityXattr, capability)
 	if errors.Is(err, unix.ENODATA) {
 		length, err = 0, nil
 	}
@@ -100,7 +99,8 @@ func CanSetOwners(dir string) (bool, error) {
 	if errors.Is(err, fs.ErrPermission) || errors.Is(err, unix.EINVAL) || errors.Is(err, errors.ErrUnsupported) {
 		return false, nil
 	}
-	return err == nil && trial.matchFile(f), fileError("set the owner of a file in", dir, err)
+	var stat unix.Stat_t
+	return err == nil && unix.Fstat(int(f.Fd()), &stat) == nil && trial.matchFile(int(f.Fd()), &stat), fileError("set the owner of a file in", dir, err)
 }
 
 // HasContainerOwner reports whether a file or a folder belongs to a user of containers. That is true of the folder of an

@@ -108,7 +108,7 @@ func (d *modelDisk) writeAt(f *os.File, data []byte, offset int64) error {
 	return realDisk{}.writeAt(f, data, offset)
 }
 
-func (d *modelDisk) link(from, to *os.Root, name string) error {
+func (d *modelDisk) link(from, to int, name string) error {
 	d.beforeOperation()
 	return realDisk{}.link(from, to, name)
 }

@@ -11,6 +11,8 @@ import (
 	"path"
 	"slices"
 
+	"golang.org/x/sys/unix"
+
 	"github.com/selfware/selfware/internal/process/linux"
 )
 
@@ -68,6 +70,15 @@ func (w *Writer) resumePartial(ctx context.Context) error {
 			return err
 		}
 	}
+	if err := w.createFolders(ctx); err != nil {
+		return err
+	}
+	return w.completeDuplicates(buf)
+}
+
+func (w *Writer) createFolders(ctx context.Context) error {
+	parents := descriptorStack{root: w.root}
+	defer parents.close()
 	for i := range w.manifest.Entries[1:] {
 		if err := ctx.Err(); err != nil {
 			return err
@@ -76,11 +87,15 @@ func (w *Writer) resumePartial(ctx context.Context) error {
 		if e.Kind != Dir {
 			continue
 		}
-		if err := w.root.Mkdir(e.Path, workDirMode); err != nil && !errors.Is(err, fs.ErrExist) {
+		parent, name, err := parents.openParent(e.Path)
+		if err == nil {
+			err = unix.Mkdirat(parent, name, workDirMode)
+		}
+		if err != nil && !errors.Is(err, fs.ErrExist) {
 			return fileError("create", e.Path, err)
 		}
 	}
-	return w.completeDuplicates(buf)
+	return nil
 }
 
 // completeDuplicates copies the blocks that the partial folder has to all places that need them, and counts what is still
@@ -184,9 +199,12 @@ func (w *Writer) resumeFile(ctx context.Context, entry int, buf []byte) error {
 // copyToDuplicates copies a block that occurs several times from a place that has it to the places that lack it. It does
 // nothing unless number is the first of these places, so the work is done once.
 func (w *Writer) copyToDuplicates(number int, buf []byte) error {
-	numbers := w.index.numbersOf(w.index.Block(number).Hash)
+	if !w.index.isFirstOfHash(number) {
+		return nil
+	}
+	numbers := w.index.duplicatesOf(number)
 	isMissing := func(n int32) bool { return !w.written[n] }
-	if int(numbers[0]) != number || !slices.ContainsFunc(numbers, isMissing) {
+	if !slices.ContainsFunc(numbers, isMissing) {
 		return nil
 	}
 	for _, source := range numbers {

@@ -23,6 +23,8 @@ type Writer struct {
 	disk           disk
 	// setsOwners is true for an image that gets its owners, modes and capabilities.
 	setsOwners bool
+	// user is the effective user id of this process.
+	user uint32
 
 	mu sync.Mutex
 	// root is the partial folder. It is nil after Close and Finish.
@@ -62,6 +64,7 @@ func newWriter(ctx context.Context, partial, final string, m *Manifest, d disk, 
 		return nil, err
 	}
 	w := &Writer{partial: filepath.Clean(partial), final: filepath.Clean(final), manifest: m, index: NewIndex(m), disk: d, setsOwners: setsOwners}
+	w.user = uint32(os.Geteuid())
 	w.written, w.linked = make([]bool, w.index.Len()), make([]bool, len(m.Entries))
 	if err := w.openPartial(); err != nil {
 		return nil, err
@@ -129,11 +132,7 @@ func (w *Writer) MissingBytes() int64 {
 // isFirstMissing reports whether a block is missing and is the first with its hash. storeBlock writes that place
 // last, so it is missing for as long as any other place with the same hash is.
 func (w *Writer) isFirstMissing(number int) bool {
-	if w.written[number] {
-		return false
-	}
-	first, _ := w.index.Find(w.index.Block(number).Hash)
-	return first == number
+	return !w.written[number] && w.index.isFirstOfHash(number)
 }
 
 // Put verifies a block, and writes it to every place where it occurs. A block that is already there is ignored.

@@ -29,6 +29,11 @@ type build struct {
 	final string
 	// unowned is set for an image that is written without its owners.
 	unowned bool
+	// sharesFiles is set if unchanged files are linked to the tree's other folders. dependsOnLinks is set if the build has
+	// claimed no space for those files.
+	sharesFiles, dependsOnLinks bool
+	// trustedBefore is the argument of folder.Writer.LinkFrom.
+	trustedBefore time.Time
 	// total is the size of all distinct blocks. diskPerByte is the disk space that a byte of the missing blocks takes.
 	total       int64
 	diskPerByte float64
@@ -60,7 +65,13 @@ func (s *Store) openBuild(ctx context.Context, f *folderState, offered manifest)
 	if err != nil {
 		return nil, err
 	}
-	if err := s.copyLocalBlocks(ctx, f, b); err != nil {
+	if b.dependsOnLinks {
+		err = s.linkFilesAndClaimRest(ctx, f, b)
+	}
+	if err == nil {
+		err = s.copyLocalBlocks(ctx, f, b)
+	}
+	if err != nil {
 		s.closeBuild(f, b)
 		return nil, err
 	}
@@ -69,14 +80,14 @@ func (s *Store) openBuild(ctx context.Context, f *folderState, offered manifest)
 
 // createBuild claims space, saves the manifest and opens the partial folder. The caller is in the folder's gate.
 func (s *Store) createBuild(ctx context.Context, f *folderState, offered manifest) (*build, error) {
-	m, loadErr := s.dir.loadManifest(f.id)
+	m, loadErr := s.loadManifest(f.id)
 	if loadErr != nil {
 		if offered.Manifest == nil {
 			return nil, errNoManifest
 		}
 		m = offered
 	}
-	needed := s.spaceNeeded(ctx, f.id, m)
+	needed, dependsOnLinks := s.spaceNeeded(ctx, f.id, m)
 	if err := s.claimSpace(ctx, f, needed); err != nil {
 		return nil, err
 	}
@@ -85,11 +96,13 @@ func (s *Store) createBuild(ctx context.Context, f *folderState, offered manifes
 		if err := s.dir.saveManifest(f.id, m); err != nil {
 			return nil, err
 		}
+		s.manifests.addManifest(f.id, m)
 	}
 	b, err := s.openWriter(ctx, f.id, m.Manifest)
 	if err != nil {
 		return nil, err
 	}
+	b.sharesFiles, b.dependsOnLinks, b.trustedBefore = s.mayShareFiles(m.Manifest), dependsOnLinks, s.filesTrustedBefore(f.id)
 	b.missing = b.writer.MissingBytes()
 	b.total = b.writer.Index().Bytes(b.writer.Index().Needed())
 	b.diskPerByte = float64(needed) / float64(max(b.missing, 1))
@@ -164,12 +177,12 @@ func (s *Store) copyLocalBlocks(ctx context.Context, f *folderState, b *build) e
 		if b.writer.MissingBytes() == 0 {
 			break
 		}
-		if other == f && !s.matchesNow(f, isComplete) {
+		if other == f && !s.matchesNow(f, isComplete) || !s.isWorthSearching(other, f, b) {
 			continue
 		}
 		err := s.readRelated(other, func(source readableFolder) error {
-			if source.complete {
-				if err := b.writer.LinkFrom(ctx, source.Reader); err != nil {
+			if source.complete && b.sharesFiles {
+				if err := b.writer.LinkFrom(ctx, source.Reader, b.trustedBefore); err != nil {
 					return err
 				}
 			}
@@ -185,6 +198,20 @@ func (s *Store) copyLocalBlocks(ctx context.Context, f *folderState, b *build) e
 		s.recordProgress(f, b)
 	}
 	return nil
+}
+
+// smallManifestBytes is the size up to which reading a manifest takes only a few milliseconds.
+const smallManifestBytes = 256 << 10
+
+// isWorthSearching reports whether the build of f should look for blocks in another folder. It should not if the other
+// folder's manifest is large, and larger than all that is missing: an update with one new block would read the manifest of
+// every revision. A damaged folder searches everywhere, because no other node may have its blocks.
+func (s *Store) isWorthSearching(other, f *folderState, b *build) bool {
+	info, err := os.Stat(s.dir.path(manifestsDir, other.id))
+	if err != nil || info.Size() <= smallManifestBytes || s.matchesNow(f, isComplete) {
+		return true
+	}
+	return info.Size() < b.writer.MissingDiskSize()
 }
 
 // receiveBlocks writes a stream of blocks into a build. The stream may be cut short because another upload or the fetch

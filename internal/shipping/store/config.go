@@ -23,6 +23,8 @@ type Config struct {
 	MeasureDisk func() (Disk, error)
 	// CanSetOwners replaces folder.CanSetOwners. It is for tests.
 	CanSetOwners func(dir string) (bool, error)
+	// CanProtectFiles replaces the check whether the node can keep its children from writing to shipped files. It is for tests.
+	CanProtectFiles func() bool
 	// AllowTmpfs permits volumes on a file system that is kept in memory.
 	AllowTmpfs bool
 	// InBackground calls work with a low priority, and returns when work has. Goroutines that work starts have the normal

@@ -19,13 +19,16 @@
 //   - A complete folder is deleted only if no process uses it, and only for two reasons: a plan arrives after the folder
 //     has been missing from all plans and uploads for [KeepTime], or the folder is only prefetched and another needs
 //     the space. The time is counted in memory, so a restart only delays a deletion.
-//   - An image at [FilesPath] has its owners. It shares unchanged files with other images of its tree by hard links.
+//   - An image at [FilesPath] has its owners.
+//   - An image shares unchanged files with other images of its tree by hard links. So do shipped folders, unless they are
+//     small or the node's children could write to them. A file is verified before it is linked, unless it is a shipped file
+//     whose status shows no change.
 //   - Trees share no folder and no block, so an upload reveals nothing about another tree.
 //   - A worker node may read only the folders for which the plan lists it. It may not send plans or uploads.
 //   - Uploads and fetches leave 5 % of the disk, and at least 1 GiB, free.
 //   - An urgent fetch has the normal priority, on the node that fetches and on its source. So have plans and reports. Other
 //     fetches, uploads and deletions go through [Config.InBackground].
-//   - The content of files is streamed, and manifests are in memory only while they are used.
+//   - The content of files is streamed, and manifests are in memory only while they are used and for a few seconds more.
 //
 // # Faults
 //

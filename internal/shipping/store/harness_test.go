@@ -49,7 +49,7 @@ type testNode struct {
 	inBackground atomic.Int64
 	// room is the space above the reserve when the store has no folders.
 	room atomic.Int64
-	// notRoot makes the store keep images without their owners.
+	// notRoot makes the store keep images without their owners, and copy all shipped files.
 	notRoot atomic.Bool
 
 	mu       sync.Mutex
@@ -107,6 +107,7 @@ func (n *testNode) config() Config {
 	return Config{
 		Dir: n.dir, ClusterID: "cluster", NodeID: n.name, Node: n, AllowTmpfs: true,
 		MeasureDisk: n.measureDisk, InBackground: n.runInBackground, CanSetOwners: n.canSetOwners,
+		CanProtectFiles: func() bool { return !n.notRoot.Load() },
 	}
 }
 
@@ -124,7 +125,8 @@ func (n *testNode) runInBackground(work func()) {
 }
 
 func (n *testNode) measureDisk() (Disk, error) {
-	used := volume.DiskUsage(context.Background(), filepath.Join(n.dir, filesDir)) + volume.DiskUsage(context.Background(), filepath.Join(n.dir, partialDir))
+	used := volume.DiskUsage(context.Background(), filepath.Join(n.dir, filesDir))
+	used += make(linkCounts).measureFreed(context.Background(), filepath.Join(n.dir, partialDir))
 	return Disk{Size: 1 << 30, Free: reserveBytes + n.room.Load() - used}, nil
 }
 

@@ -1,6 +1,7 @@
 package store
 
 import (
+	"bytes"
 	"errors"
 	"io"
 	"os"
@@ -22,6 +23,10 @@ func readManifest(r io.Reader, f plan.Folder) (manifest, error) {
 	if err != nil {
 		return manifest{}, err
 	}
+	return decodeManifest(encoded, f)
+}
+
+func decodeManifest(encoded []byte, f plan.Folder) (manifest, error) {
 	m, err := folder.Decode(encoded)
 	if err != nil {
 		return manifest{}, errorf(ErrBadInput, "%v", err)
@@ -42,14 +47,35 @@ func checkManifest(m *folder.Manifest, f plan.Folder) error {
 	return nil
 }
 
-// loadManifest reads a manifest from the disk. The store keeps manifests in memory only while it uses them.
-func (l layout) loadManifest(f plan.Folder) (manifest, error) {
-	file, err := os.Open(l.path(manifestsDir, f))
+// loadManifest reads a manifest from the disk. It reads the file even if the manifest is in the cache, to notice damage.
+func (s *Store) loadManifest(f plan.Folder) (manifest, error) {
+	encoded, err := s.dir.readEncodedManifest(f)
 	if err != nil {
 		return manifest{}, err
 	}
+	m, isCached := s.manifests.findManifest(f, encoded)
+	if !isCached {
+		if m, err = decodeManifest(encoded, f); err != nil {
+			return manifest{}, err
+		}
+	}
+	s.manifests.addManifest(f, m)
+	return m, nil
+}
+
+func (l layout) readEncodedManifest(f plan.Folder) ([]byte, error) {
+	file, err := os.Open(l.path(manifestsDir, f))
+	if err != nil {
+		return nil, err
+	}
 	defer file.Close()
-	return readManifest(file, f)
+	info, err := file.Stat()
+	if err != nil {
+		return nil, err
+	}
+	encoded := bytes.NewBuffer(make([]byte, 0, min(info.Size(), folder.MaxManifestBytes)+bytes.MinRead))
+	_, err = encoded.ReadFrom(io.LimitReader(file, folder.MaxManifestBytes+1))
+	return encoded.Bytes(), err
 }
 
 func (l layout) saveManifest(f plan.Folder, m manifest) error {
@@ -76,7 +102,7 @@ func (s *Store) loadManifestOf(f *folderState) (manifest, copyInfo, error) {
 	s.mu.Lock()
 	info := copyInfo{copyNumber: f.copyNumber, complete: f.complete, intact: f.isIntact(), unowned: f.unowned}
 	s.mu.Unlock()
-	m, err := s.dir.loadManifest(f.id)
+	m, err := s.loadManifest(f.id)
 	if info.complete && (isDamage(err) || errors.Is(err, ErrBadInput)) {
 		s.markDamaged(f, info.copyNumber, err)
 	}

@@ -4,6 +4,8 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io/fs"
+	"path/filepath"
 	"slices"
 	"time"
 
@@ -11,7 +13,6 @@ import (
 
 	"github.com/selfware/selfware/internal/shipping/folder"
 	"github.com/selfware/selfware/internal/shipping/store/plan"
-	"github.com/selfware/selfware/internal/shipping/volume"
 	"github.com/selfware/selfware/internal/textutil"
 )
 
@@ -48,9 +49,39 @@ func (l layout) measureDisk() (Disk, error) {
 	return Disk{Size: int64(stat.Blocks) * int64(stat.Frsize), Free: int64(stat.Bavail) * int64(stat.Frsize)}, nil
 }
 
-// spaceNeeded returns the space that a folder needs in addition to its partial folder.
-func (s *Store) spaceNeeded(ctx context.Context, id plan.Folder, m manifest) int64 {
-	return max(0, m.DiskSize()-volume.DiskUsage(ctx, s.dir.path(partialDir, id)))
+// spaceNeeded returns the space that a folder needs in addition to its partial folder. If space is short, it leaves out the
+// files that the folder can share with others, and then dependsOnLinks is true.
+func (s *Store) spaceNeeded(ctx context.Context, id plan.Folder, m manifest) (needed int64, dependsOnLinks bool) {
+	needed = max(0, m.DiskSize()-make(linkCounts).measureFreed(ctx, s.dir.path(partialDir, id)))
+	available, err := s.availableSpace()
+	if err != nil || needed <= available || !s.mayShareFiles(m.Manifest) {
+		return needed, false
+	}
+	shared := s.measureShareableFiles(id.Tree, m.Manifest)
+	return max(0, needed-shared), shared > 0
+}
+
+// linkCounts has, for each inode with several names, how many of those names have been seen.
+type linkCounts map[uint64]uint64
+
+// measureFreed returns the space that deleting a folder would free, after the folders that were measured before. A file
+// counts when its last name is seen.
+func (seen linkCounts) measureFreed(ctx context.Context, dir string) (bytes int64) {
+	_ = filepath.WalkDir(dir, func(path string, entry fs.DirEntry, err error) error { // what cannot be read does not count
+		var stat unix.Stat_t
+		if err != nil || unix.Lstat(path, &stat) != nil {
+			return ctx.Err()
+		}
+		if stat.Nlink > 1 && !entry.IsDir() {
+			seen[stat.Ino]++
+			if seen[stat.Ino] < uint64(stat.Nlink) {
+				return ctx.Err()
+			}
+		}
+		bytes += stat.Blocks * 512
+		return ctx.Err()
+	})
+	return bytes
 }
 
 // spaceBalance returns the free space less the reserve and the claims of builds. It may be negative. The function ignore
@@ -95,7 +126,7 @@ func (s *Store) findRoom(ctx context.Context, id plan.Folder, needed int64) (vic
 	return victims, nil
 }
 
-// chooseVictims returns prefetched folders that no process uses, from the end of the plan, until they take shortage bytes.
+// chooseVictims returns prefetched folders that no process uses, from the end of the plan, until they free shortage bytes.
 func (s *Store) chooseVictims(ctx context.Context, shortage int64) (victims []*folderState, gain int64) {
 	s.mu.Lock()
 	candidates := slices.DeleteFunc(slices.Clone(s.wanted), func(f *folderState) bool { return !f.isPrefetch() || !f.isOnDisk() })
@@ -103,11 +134,11 @@ func (s *Store) chooseVictims(ctx context.Context, shortage int64) (victims []*f
 	if len(candidates) == 0 {
 		return nil, 0
 	}
-	isUsed := s.listUsers(ctx)
+	isUsed, links := s.listUsers(ctx), make(linkCounts)
 	for _, f := range slices.Backward(candidates) {
 		if gain < shortage && !isUsed(f) {
 			victims = append(victims, f)
-			gain += volume.DiskUsage(ctx, s.dir.path(filesDir, f.id)) + volume.DiskUsage(ctx, s.dir.path(partialDir, f.id))
+			gain += links.measureFreed(ctx, s.dir.path(filesDir, f.id)) + links.measureFreed(ctx, s.dir.path(partialDir, f.id))
 		}
 	}
 	return victims, gain

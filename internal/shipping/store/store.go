@@ -32,6 +32,8 @@ type Store struct {
 	// run is plan.Report.Run.
 	run uint64
 
+	manifests manifestCache
+
 	volumes       *volume.Manager
 	volumeHandler http.Handler
 
@@ -82,6 +84,9 @@ func New(config Config) (*Store, error) {
 	}
 	if config.CanSetOwners == nil {
 		s.config.CanSetOwners = folder.CanSetOwners
+	}
+	if config.CanProtectFiles == nil {
+		s.config.CanProtectFiles = canProtectFiles
 	}
 	if config.InBackground == nil {
 		s.config.InBackground = func(work func()) { work() }

@@ -64,6 +64,6 @@ func (s *Store) hasLostOwners(id plan.Folder) bool {
 	if err != nil || info.Mode().Perm() != imagelayout.FolderMode || folder.HasContainerOwner(info) {
 		return false
 	}
-	m, err := s.dir.loadManifest(id)
+	m, err := s.loadManifest(id)
 	return err != nil || m.IsImage()
 }

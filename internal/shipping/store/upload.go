@@ -107,7 +107,8 @@ func (s *Store) serveUploadPreview(w http.ResponseWriter, r *http.Request) error
 	if len(s.selectFolders(func(f *folderState) bool { return f.id == id && f.isIntact() })) > 0 {
 		return writeMessage(w, Upload{Complete: true})
 	}
-	if err := s.previewSpace(r.Context(), id, s.spaceNeeded(r.Context(), id, m)); err != nil {
+	needed, _ := s.spaceNeeded(r.Context(), id, m)
+	if err := s.previewSpace(r.Context(), id, needed); err != nil {
 		return err
 	}
 	index := folder.NewIndex(m.Manifest)

@@ -1,0 +1,66 @@
+package folder
+
+import (
+	"maps"
+	"os"
+	"testing"
+	"time"
+)
+
+// writeRevision lets a Writer build a shipped folder, checks the result, and returns it.
+func writeRevision(t *testing.T, all nodes, options imageOptions) sourceFolder {
+	t.Helper()
+	to := newDestination(t, tempDir(t))
+	to.imageOptions = options
+	to.completeFrom(t, newSource(t, all), unsyncedDisk{})
+	wantFolder(t, to.final, all)
+	return openSource(t, to.final)
+}
+
+// overwriteFile changes the content of a read-only file in place, and gives it a time.
+func overwriteFile(t *testing.T, name, data string, modTime int64) {
+	check(t, os.Chmod(name, 0o644))
+	check(t, os.WriteFile(name, []byte(data), 0))
+	check(t, os.Chmod(name, ModeReadOnly))
+	check(t, os.Chtimes(name, time.Time{}, time.Unix(0, modTime)))
+}
+
+func TestUnchangedShippedFilesAreLinked(t *testing.T) {
+	before := nodes{".": dirNode(), "etc": dirNode()}
+	for _, name := range []string{"same", "etc/same", "content", "mode", "time", "written", "chmod", "chown"} {
+		before[name] = fileNode(name)
+	}
+	after := maps.Clone(before)
+	after["content"], after["copy"] = fileNode("CONTENT"), fileNode("same")
+	after["mode"] = node{mode: ModeExecutable, data: "mode", modTime: someTime}
+	after["time"] = node{mode: ModeReadOnly, data: "time", modTime: someTime + 1}
+	old := writeRevision(t, before, imageOptions{})
+	overwriteFile(t, old.dir+"/written", "WRITTEN", someTime+1)
+	check(t, os.Chmod(old.dir+"/chmod", 0o666))
+	keepsOwner := os.Chown(old.dir+"/chown", os.Geteuid()+1, -1) != nil // only root can give a file away
+
+	for _, trustedBefore := range []time.Time{{}, time.Now().Add(time.Hour)} {
+		fresh := writeRevision(t, after, imageOptions{earlier: old.Reader, trustedBefore: trustedBefore})
+		for name := range before {
+			wantSameFile(t, old.dir+"/"+name, fresh.dir+"/"+name, name == "same" || name == "etc/same" || name == "chown" && keepsOwner)
+		}
+	}
+}
+
+func TestTouchedFileIsVerifiedBeforeItIsLinked(t *testing.T) {
+	all := nodes{".": dirNode(), "same": fileNode("same"), "damaged": fileNode("damaged")}
+	trustedBefore := time.Now().Add(-time.Minute)
+	old := writeRevision(t, all, imageOptions{})
+	overwriteFile(t, old.dir+"/damaged", "DAMAGED", someTime)
+	fresh := writeRevision(t, all, imageOptions{earlier: old.Reader, trustedBefore: trustedBefore})
+	wantSameFile(t, old.dir+"/same", fresh.dir+"/same", true)
+}
+
+func TestLinkReplacesAPartlyWrittenFile(t *testing.T) {
+	all := nodes{".": dirNode(), "a": fileNode("whole")}
+	old, to := writeRevision(t, all, imageOptions{}), newDestination(t, tempDir(t))
+	nodes{".": dirNode(), "a": fileNode("wh")}.writeTo(t, to.partial)
+	to.earlier = old.Reader
+	to.completeFrom(t, old, unsyncedDisk{})
+	wantSameFile(t, old.dir+"/a", to.final+"/a", true)
+}
