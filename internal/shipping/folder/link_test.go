@@ -64,3 +64,23 @@ func TestLinkReplacesAPartlyWrittenFile(t *testing.T) {
 	to.completeFrom(t, old, unsyncedDisk{})
 	wantSameFile(t, old.dir+"/a", to.final+"/a", true)
 }
+
+func TestOnlyUnchangedFilesKeepTheirTimes(t *testing.T) {
+	previous := manifestOf(fileEntry("changed", "old"), fileEntry("same", "same"))
+	for last, want := range map[string]int64{"z.py": 0, "z.pyc": 7, "z.jsa": 7} {
+		m := manifestOf(fileEntry("changed", "new"), fileEntry("same", "same"), fileEntry(last, "same"))
+		for i := range m.Entries {
+			m.Entries[i].ModTime = 7
+		}
+		m.KeepUnchangedTimes(previous)
+		if changed, same, added := m.Entries[1].ModTime, m.Entries[2].ModTime, m.Entries[3].ModTime; changed != 7 || same != want || added != 7 {
+			t.Errorf("with %s the times are %d, %d and %d", last, changed, same, added)
+		}
+	}
+	image, later := imageOf(nodes{"a": fileNode("a")}).manifest(), imageOf(nodes{"a": {mode: ModeReadOnly, data: "a"}}).manifest()
+	checksum := later.Checksum()
+	later.KeepUnchangedTimes(image)
+	if later.Checksum() != checksum {
+		t.Error("the times of an image were changed")
+	}
+}

@@ -58,7 +58,7 @@ func (s *Store) readPossiblyAbridgedManifest(r *http.Request) (plan.Folder, mani
 	return id, m, err
 }
 
-// readAbridgedManifest is like readManifest for an abridged manifest.
+// readAbridgedManifest is like readManifest for an abridged manifest. base is the folder that the upload replaces.
 func readAbridgedManifest(r io.Reader, f plan.Folder, base *folder.Manifest) (manifest, error) {
 	abridged, err := io.ReadAll(io.LimitReader(r, folder.MaxManifestBytes+1))
 	if err != nil {
@@ -71,6 +71,7 @@ func readAbridgedManifest(r io.Reader, f plan.Folder, base *folder.Manifest) (ma
 	if err := checkManifest(m, f); err != nil {
 		return manifest{}, err
 	}
+	m.KeepUnchangedTimes(base)
 	encoded, err := m.Encode()
 	if err != nil {
 		return manifest{}, errorf(ErrBadInput, "%v", err)

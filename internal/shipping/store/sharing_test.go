@@ -69,6 +69,22 @@ func TestSmallFoldersShareNoFiles(t *testing.T) {
 	})
 }
 
+func TestFreshCheckoutSharesFilesOnEveryNode(t *testing.T) {
+	inCluster(t, "n1 n2", func(t *testing.T, _ *testCluster, n []*testNode) {
+		old, next := newRevision(t, "a"), newFolder(t, "shop", "12345678").withSecondFile("b")
+		n[0].upload(old)
+		n[1].follow(old.from(n[0]))
+		_, err := n[0].beginAbridged(next, old, old.manifest.Fingerprints())
+		check(t, err)
+		n[0].upload(next)
+		n[1].follow(old.from(n[0]), next.from(n[0]))
+		for _, node := range n {
+			node.wantHave(old, next)
+			node.wantShared(old, next, true)
+		}
+	})
+}
+
 func TestChangedFileIsNotPassedToTheNextRevision(t *testing.T) {
 	inCluster(t, "n1", func(t *testing.T, _ *testCluster, n []*testNode) {
 		old, next := newRevision(t, "a"), newRevision(t, "b")

@@ -30,7 +30,7 @@ type Folder struct {
 	// Name is the folder's name in messages.
 	Name   string
 	Digest string
-	// Base is the digest of a folder in the cluster that probably has most of the same files, or "".
+	// Base is the digest of the folder that this one replaces in the current revision, or "".
 	Base string
 	// Open returns the manifest. It is a function so that not all manifests of a backup are in memory at once.
 	Open func() (*folder.Manifest, error)
