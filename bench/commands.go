@@ -48,9 +48,11 @@ func runCommand(cmd *exec.Cmd, started func(pid int)) (string, error) {
 
 func (m *realNode) apiAddr() string { return fmt.Sprint(m.ip, ":", node.APIPort) }
 
-// command returns a selfware-node command that uses the API at addr.
+// command returns a selfware-node command that uses the API at addr. Its cache is in the cluster's folder.
 func (c *realCluster) command(ctx context.Context, addr string, args ...string) *exec.Cmd {
-	return newCommand(ctx, c.binary, append([]string{"--api", addr}, args...)...)
+	cmd := newCommand(ctx, c.binary, append([]string{"--api", addr}, args...)...)
+	cmd.Env = append(os.Environ(), "XDG_CACHE_HOME="+filepath.Join(c.dir, "cache"))
+	return cmd
 }
 
 // applyFile writes a tree file, and runs `selfware-node apply` on it. started is as for runCommand.

@@ -44,6 +44,8 @@ var rows = []row{
 	{"y", "memory and leases while 2 GB are shipped and moved", (*lab).rowBulk},
 	{"z1", "time to restart an image, compared with the container runtime alone and with Docker", (*lab).rowImageRestart},
 	{"z2", "bytes that apply sends for one changed line in a layer of 100 MB, compared with rsync", (*lab).rowChangedLayer},
+	{"z5", "time of an apply with unchanged local images, compared with pinned images", (*lab).rowUnchangedImages},
+	{"z6", "processor time and disk space for one changed file among 50,000, compared with a first deploy", (*lab).rowOneChangedFile},
 }
 
 // allRows is the name that selects all rows.
