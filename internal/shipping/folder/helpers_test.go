@@ -224,9 +224,8 @@ func (s sourceFolder) streamOf(t testing.TB, set BlockSet) *bytes.Buffer {
 // imageOptions say how an image is written.
 type imageOptions struct {
 	setsOwners bool
-	// earlier is nil, or a folder to link from. trustedBefore is the argument of LinkFrom.
-	earlier       *Reader
-	trustedBefore time.Time
+	// earlier is nil, or a folder to link from.
+	earlier *Reader
 }
 
 // destination has the paths for a Writer, in two different parents.
@@ -247,7 +246,7 @@ func (d destination) openWriter(t testing.TB, m *Manifest, disk disk) *Writer {
 	check(t, err)
 	t.Cleanup(func() { w.Close() })
 	if d.earlier != nil {
-		check(t, w.LinkFrom(t.Context(), d.earlier, d.trustedBefore))
+		check(t, w.LinkFrom(t.Context(), d.earlier))
 	}
 	return w
 }

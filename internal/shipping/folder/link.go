@@ -8,7 +8,6 @@ import (
 	"io/fs"
 	"iter"
 	"strings"
-	"time"
 
 	"golang.org/x/sys/unix"
 
@@ -16,15 +15,12 @@ import (
 )
 
 // LinkFrom makes hard links to the files of another folder on this machine that have the same path, content, mode, owner,
-// time and capabilities. It skips files that are damaged or cannot be linked. The source must be a finished folder. An
-// image and a shipped folder share nothing. After an error, the Writer must be closed.
-//
-// Each file is read and verified first, with one exception: a shipped file whose size, mode, owner and time are right, and
-// whose inode was last changed before trustedBefore. With the zero time, all files are read.
+// time and capabilities. It reads each file first, and skips those that are damaged or cannot be linked. The source
+// must be a finished folder. An image and a shipped folder share nothing. After an error, the Writer must be closed.
 //
 // A Writer never changes a linked file, and the next Writer removes the link if it finds one in the partial folder. The
 // caller must make sure that no other process changes the files of either folder.
-func (w *Writer) LinkFrom(ctx context.Context, source *Reader, trustedBefore time.Time) error {
+func (w *Writer) LinkFrom(ctx context.Context, source *Reader) error {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	if w.root == nil {
@@ -49,7 +45,7 @@ func (w *Writer) LinkFrom(ctx context.Context, source *Reader, trustedBefore tim
 		if err != nil {
 			continue
 		}
-		if !w.isUntouched(sourceParent, name, e, trustedBefore) && !w.matchesEntry(ctx, sourceParent, name, e, buf) {
+		if !w.matchesEntry(ctx, sourceParent, name, e, buf) {
 			continue
 		}
 		parent, _, err := to.openParent(e.Path)
@@ -86,15 +82,6 @@ func (m *Manifest) ShareableFiles(old *Manifest) iter.Seq[int] {
 func needsSingleName(entryPath string) bool {
 	inImage := strings.TrimPrefix(entryPath, layout.RootFolder)
 	return strings.HasPrefix(inImage, "/etc/") || strings.HasPrefix(inImage, "/var/spool/")
-}
-
-// isUntouched reports whether a shipped file has the status of its entry, and has not been changed since a time.
-func (w *Writer) isUntouched(parent int, name string, e *Entry, since time.Time) bool {
-	var stat unix.Stat_t
-	if since.IsZero() || w.manifest.IsImage() || unix.Fstatat(parent, name, &stat, unix.AT_SYMLINK_NOFOLLOW) != nil {
-		return false
-	}
-	return stat.Ctim.Nano() < since.UnixNano() && stat.Mode == unix.S_IFREG|e.Mode && w.matchesStatus(&stat, e)
 }
 
 // matchesStatus checks the size and the time of a file. A shipped file must also belong to this process: if the node ran as

@@ -39,20 +39,17 @@ func TestUnchangedShippedFilesAreLinked(t *testing.T) {
 	check(t, os.Chmod(old.dir+"/chmod", 0o666))
 	keepsOwner := os.Chown(old.dir+"/chown", os.Geteuid()+1, -1) != nil // only root can give a file away
 
-	for _, trustedBefore := range []time.Time{{}, time.Now().Add(time.Hour)} {
-		fresh := writeRevision(t, after, imageOptions{earlier: old.Reader, trustedBefore: trustedBefore})
-		for name := range before {
-			wantSameFile(t, old.dir+"/"+name, fresh.dir+"/"+name, name == "same" || name == "etc/same" || name == "chown" && keepsOwner)
-		}
+	fresh := writeRevision(t, after, imageOptions{earlier: old.Reader})
+	for name := range before {
+		wantSameFile(t, old.dir+"/"+name, fresh.dir+"/"+name, name == "same" || name == "etc/same" || name == "chown" && keepsOwner)
 	}
 }
 
-func TestTouchedFileIsVerifiedBeforeItIsLinked(t *testing.T) {
+func TestFileIsVerifiedBeforeItIsLinked(t *testing.T) {
 	all := nodes{".": dirNode(), "same": fileNode("same"), "damaged": fileNode("damaged")}
-	trustedBefore := time.Now().Add(-time.Minute)
 	old := writeRevision(t, all, imageOptions{})
 	overwriteFile(t, old.dir+"/damaged", "DAMAGED", someTime)
-	fresh := writeRevision(t, all, imageOptions{earlier: old.Reader, trustedBefore: trustedBefore})
+	fresh := writeRevision(t, all, imageOptions{earlier: old.Reader})
 	wantSameFile(t, old.dir+"/same", fresh.dir+"/same", true)
 }
 

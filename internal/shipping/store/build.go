@@ -32,8 +32,6 @@ type build struct {
 	// sharesFiles is set if unchanged files are linked to the tree's other folders. dependsOnLinks is set if the build has
 	// claimed no space for those files.
 	sharesFiles, dependsOnLinks bool
-	// trustedBefore is the argument of folder.Writer.LinkFrom.
-	trustedBefore time.Time
 	// total is the size of all distinct blocks. diskPerByte is the disk space that a byte of the missing blocks takes.
 	total       int64
 	diskPerByte float64
@@ -102,7 +100,7 @@ func (s *Store) createBuild(ctx context.Context, f *folderState, offered manifes
 	if err != nil {
 		return nil, err
 	}
-	b.sharesFiles, b.dependsOnLinks, b.trustedBefore = s.mayShareFiles(m.Manifest), dependsOnLinks, s.filesTrustedBefore(f.id)
+	b.sharesFiles, b.dependsOnLinks = s.mayShareFiles(m.Manifest), dependsOnLinks
 	b.missing = b.writer.MissingBytes()
 	b.total = b.writer.Index().Bytes(b.writer.Index().Needed())
 	b.diskPerByte = float64(needed) / float64(max(b.missing, 1))
@@ -182,7 +180,7 @@ func (s *Store) copyLocalBlocks(ctx context.Context, f *folderState, b *build) e
 		}
 		err := s.readRelated(other, func(source readableFolder) error {
 			if source.complete && b.sharesFiles {
-				if err := b.writer.LinkFrom(ctx, source.Reader, b.trustedBefore); err != nil {
+				if err := b.writer.LinkFrom(ctx, source.Reader); err != nil {
 					return err
 				}
 			}

@@ -21,8 +21,7 @@
 //     the space. The time is counted in memory, so a restart only delays a deletion.
 //   - An image at [FilesPath] has its owners.
 //   - An image shares unchanged files with other images of its tree by hard links. So do shipped folders, unless they are
-//     small or the node's children could write to them. A file is verified before it is linked, unless it is a shipped file
-//     whose status shows no change.
+//     small or the node's children could write to them. A file is verified before it is linked.
 //   - Trees share no folder and no block, so an upload reveals nothing about another tree.
 //   - A worker node may read only the folders for which the plan lists it. It may not send plans or uploads.
 //   - Uploads and fetches leave 5 % of the disk, and at least 1 GiB, free.

@@ -3,13 +3,10 @@ package store
 import (
 	"context"
 	"os"
-	"path/filepath"
-	"time"
 
 	"golang.org/x/sys/unix"
 
 	"github.com/selfware/selfware/internal/shipping/folder"
-	"github.com/selfware/selfware/internal/shipping/store/plan"
 )
 
 // This file decides when the folders of a tree share their unchanged files by hard links.
@@ -30,18 +27,6 @@ func canProtectFiles() bool {
 	var sets [2]unix.CapUserData
 	err := unix.Capget(&unix.CapUserHeader{Version: unix.LINUX_CAPABILITY_VERSION_3}, &sets[0])
 	return os.Geteuid() == 0 && err == nil && sets[0].Effective&(1<<unix.CAP_SYS_ADMIN) != 0
-}
-
-// filesTrustedBefore returns when the store last added or deleted a folder of id's tree. Both change the inodes of shared files,
-// so only a later change of an inode suggests that somebody else has touched the file. While a folder of the tree is damaged,
-// no file is trusted, because other folders may have the same damaged file. The result is then zero.
-func (s *Store) filesTrustedBefore(id plan.Folder) time.Time {
-	damaged := s.selectFolders(func(f *folderState) bool { return f.id.Tree == id.Tree && f.damaged })
-	info, err := os.Stat(filepath.Dir(s.dir.path(filesDir, id)))
-	if err != nil || len(damaged) > 0 {
-		return time.Time{}
-	}
-	return info.ModTime()
 }
 
 // measureShareableFiles estimates the disk space of the files that a folder can share with the complete folders of a tree.
@@ -73,7 +58,7 @@ func (s *Store) linkFilesAndClaimRest(ctx context.Context, f *folderState, b *bu
 			if !source.complete {
 				return nil
 			}
-			return b.writer.LinkFrom(ctx, source.Reader, b.trustedBefore)
+			return b.writer.LinkFrom(ctx, source.Reader)
 		})
 		if err != nil {
 			return err

@@ -104,8 +104,6 @@ func TestRebuildTrustsNoSharedFile(t *testing.T) {
 		old, next := newRevision(t, "a"), newRevision(t, "b")
 		n[0].upload(old, next)
 		n[0].damageKeptFile(old)
-		// Now nothing in the file's status shows the damage, as after a fault of the disk.
-		check(t, os.Chtimes(filepath.Dir(n[0].path(old)), time.Time{}, time.Unix(1<<32, 0)))
 		if _, err := readBlocks(n[0].client, old, folder.NewIndex(old.manifest).Needed()); err == nil {
 			t.Fatal("the store served a damaged file")
 		}
