@@ -120,6 +120,8 @@ func Part(args []string) error {
 		return runPart(args[0], runHost)
 	case roleCopier:
 		return runCopyingProxy(args[0], args[1])
+	case roleImageRow:
+		return runPart(args[0], runImageRow)
 	case rolePort:
 		return runPart(args[0], runClusterPort)
 	}

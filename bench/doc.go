@@ -18,6 +18,7 @@
 //   - For the rows about files and volumes: the commands apply and move, and an rsync daemon and two
 //     PostgreSQL servers if they are installed.
 //   - For the rows about images: the container runtime alone, and `docker run` if Docker is installed.
+//     Each of these rows runs in a process with its own network namespace.
 //
 // The real nodes and the bare supervisor run the same child: a program of about 350 bytes that first
 // reads CLOCK_MONOTONIC and sends it to the benchmark as a datagram. So a figure covers supervision and

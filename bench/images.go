@@ -19,12 +19,8 @@ import (
 
 // This file turns builds into container images.
 
-// withImages is withStores for a row that runs images. It skips the row on a machine that cannot run them.
+// withImages is withStores for an imageRow.
 func (l *lab) withImages(ctx context.Context, measure func(*realCluster) error) error {
-	if _, err := oci.FindRuntime(); err != nil {
-		l.logProgress("this machine cannot run images, so the row is skipped: %v", err)
-		return nil
-	}
 	return l.withStores(ctx, func(c *realCluster) error {
 		// The root of containers must reach the stores, and send to the socket.
 		if err := errors.Join(os.Chmod(l.dir, 0o711), os.Chmod(c.dir, 0o711), os.Chown(l.childStarts.path(), layout.FirstID, -1)); err != nil {

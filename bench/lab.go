@@ -26,6 +26,9 @@ type lab struct {
 	argv        []string // command line of a child; the child's name is appended
 	percent     int
 	logDir      string
+	child       string // see Config.Child
+	// hasOwnNetwork is true in the process that measures an imageRow.
+	hasOwnNetwork bool
 
 	profile      gossip.Profile
 	clusterCount int // number of clusters started; each has its own folder
@@ -40,7 +43,7 @@ func newLab(cfg Config) (*lab, error) {
 	if err != nil {
 		return nil, fmt.Errorf("cannot make a temporary folder: %w", err)
 	}
-	l := &lab{binary: cfg.Self, dir: dir, log: cfg.Progress, percent: cmp.Or(cfg.Percent, 100), logDir: cfg.Logs}
+	l := &lab{binary: cfg.Self, dir: dir, log: cfg.Progress, percent: cmp.Or(cfg.Percent, 100), logDir: cfg.Logs, child: cfg.Child}
 	socket := filepath.Join(dir, "births")
 	l.argv, err = childArgv(cfg.Child, cfg.Self, dir, socket)
 	if err == nil {

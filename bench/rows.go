@@ -42,9 +42,11 @@ var rows = []row{
 	{"w", "failover of a program with files, compared with an installed program", (*lab).rowPrefetched},
 	{"x", "downtime when PostgreSQL moves with a volume of 200 MB", (*lab).rowDatabaseMove},
 	{"y", "memory and leases while 2 GB are shipped and moved", (*lab).rowBulk},
-	{"z1", "time to restart an image, compared with the container runtime alone and with Docker", (*lab).rowImageRestart},
-	{"z2", "bytes that apply sends for one changed line in a layer of 100 MB, compared with rsync", (*lab).rowChangedLayer},
-	{"z5", "time of an apply with unchanged local images, compared with pinned images", (*lab).rowUnchangedImages},
+	imageRow("z1", "time to restart an image, compared with the container runtime alone and with Docker", (*lab).rowImageRestart),
+	imageRow("z2", "bytes that apply sends for one changed line in a layer of 100 MB, compared with rsync", (*lab).rowChangedLayer),
+	imageRow("z3", "latency and throughput of an undeclared port between containers, compared with a plain bridge", (*lab).rowUndeclaredPort),
+	imageRow("z4", "latency and throughput of a declared port between containers, compared with other programs", (*lab).rowDeclaredPort),
+	imageRow("z5", "time of an apply with unchanged local images, compared with pinned images", (*lab).rowUnchangedImages),
 	{"z6", "processor time and disk space for one changed file among 50,000, compared with a first deploy", (*lab).rowOneChangedFile},
 }
 
