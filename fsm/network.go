@@ -2,6 +2,7 @@ package fsm
 
 import (
 	"slices"
+	"strings"
 
 	"github.com/selfware/selfware/tree"
 )
@@ -24,7 +25,8 @@ type ContainerNetwork struct {
 }
 
 // NetworkChange is the body of TypeNetwork. With Node, it gives that node a block, and sets the range only if there is
-// none yet. Without Node, it replaces the range, and all nodes lose their blocks.
+// none yet. Without Node, it replaces the range. All nodes then lose their blocks, unless the new range begins at the same
+// address and has room for them.
 type NetworkChange struct {
 	Range  string `cbor:"1,keyasint,omitempty"`
 	Blocks int    `cbor:"2,keyasint,omitempty"`
@@ -39,7 +41,11 @@ func (s *state) changeNetwork(c *NetworkChange, by string) Result {
 		return Result{Err: tree.ErrStale}
 	}
 	if c.Range != s.network.Range && (c.Node == "" || s.network.Range == "") {
-		s.network = ContainerNetwork{Range: c.Range, Blocks: c.Blocks}
+		next := ContainerNetwork{Range: c.Range, Blocks: c.Blocks}
+		if firstAddressOf(c.Range) == firstAddressOf(s.network.Range) && len(s.network.Owners) <= c.Blocks {
+			next.Owners = s.network.Owners // or a node could get the addresses that the containers of another node still have
+		}
+		s.network = next
 		s.nodesChanged = true
 		if c.Node == "" {
 			s.appendRecord(Record{Kind: KindNode, Sentence: s.storedText(newMessage("network.range", plainText(c.Range), plainText(by)))})
@@ -49,6 +55,11 @@ func (s *state) changeNetwork(c *NetworkChange, by string) Result {
 		return Result{}
 	}
 	return s.assignBlock(c.Node)
+}
+
+func firstAddressOf(prefix string) string {
+	address, _, _ := strings.Cut(prefix, "/")
+	return address
 }
 
 // assignBlock gives a node an unused block. If there is none, it reuses the block of a node that has left.
