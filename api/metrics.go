@@ -10,6 +10,7 @@ import (
 
 	"github.com/selfware/selfware/access"
 	"github.com/selfware/selfware/fsm"
+	"github.com/selfware/selfware/internal/container/netmap"
 	"github.com/selfware/selfware/internal/operator/diskreport"
 	"github.com/selfware/selfware/internal/operator/usagehistory"
 	"github.com/selfware/selfware/metrics"
@@ -300,6 +301,8 @@ type Monitoring struct {
 	Usage func() *usage.Sample
 	// Disks reports the full disks of this node.
 	Disks func() diskreport.NodeDisks
+	// Network reports the faults of the network of this node's containers.
+	Network func() netmap.Faults
 	// Metrics writes the metrics of this node that the API does not know itself.
 	Metrics func(*metrics.Writer)
 	// NotifyKeys is needed for notifications.

@@ -151,7 +151,10 @@ func (s *Server) collectReports(k *leaderlessState) view.Reports {
 func nodeReports(figures []NodeUsage) map[string]view.NodeReport {
 	all := make(map[string]view.NodeReport, len(figures))
 	for _, u := range figures {
-		r := view.NodeReport{Pressure: u.Machine.SustainedPressure, PressureOn: u.Machine.SustainedPressureOn, RelayFault: u.Machine.RelayFault, Disks: u.Disks}
+		r := view.NodeReport{
+			Pressure: u.Machine.SustainedPressure, PressureOn: u.Machine.SustainedPressureOn, RelayFault: u.Machine.RelayFault,
+			Disks: u.Disks, Network: u.Network,
+		}
 		if u.Machine.DiskWrites >= minDiskWrites {
 			r.DiskP99 = time.Duration(u.Machine.DiskP99 * float64(time.Second))
 		}

@@ -15,6 +15,7 @@ import (
 
 	"github.com/selfware/selfware/access"
 	"github.com/selfware/selfware/fsm"
+	"github.com/selfware/selfware/internal/container/netmap"
 	"github.com/selfware/selfware/internal/operator/diskreport"
 	"github.com/selfware/selfware/usage"
 )
@@ -44,7 +45,7 @@ func (s *Server) getUsage(ctx context.Context, in *usageInput) (*answer[[]NodeUs
 	}
 	list := s.collectUsage(ctx, nodes.Body, in.All || in.Path != "" || in.Node != "", usageTimeout)
 	for i := range list {
-		list[i].Stores, list[i].Disks = nil, diskreport.NodeDisks{}
+		list[i].Stores, list[i].Disks, list[i].Network = nil, diskreport.NodeDisks{}, netmap.Faults{}
 		list[i].Children = filterChildren(list[i].Children, func(c *usage.ChildUsage) bool { return in.mayShow(c.Path) && in.includesPath(c.Path) })
 	}
 	return &answer[[]NodeUsage]{nodes.Index, list}, nil
@@ -104,6 +105,9 @@ func (s *Server) ownUsage(all bool) NodeUsage {
 	u := NodeUsage{Sample: *s.cfg.Usage()}
 	if s.cfg.Disks != nil {
 		u.Disks = s.cfg.Disks()
+	}
+	if s.cfg.Network != nil {
+		u.Network = s.cfg.Network()
 	}
 	if !all {
 		u.Children = filterChildren(u.Children, (*usage.ChildUsage).Notable)

@@ -56,10 +56,13 @@ func (r Report) hasOpenProbe(node string, match func(PortProbe) bool) bool {
 func blockedPortFinding(p PortProbe, from []string, target Report) Finding {
 	if p.Service == "" {
 		return Found(Act, "ports", "no port is reachable from %s: %s", joinFirstNames(from), p.Result).
-			Mend("start its node, or open %d to %d/tcp and %[1]d/udp in the firewalls between the nodes", p.Port-1, p.Port+2)
+			Mend("start its node, or open %d to %d/tcp, %[1]d/udp and %[2]d/udp in the firewalls between the nodes", p.Port-1, p.Port+2)
 	}
 	f := Found(Act, "ports", "%s (%s) from %s: %s", p.formatPort(), p.Service, joinFirstNames(from), p.Result).
 		Mend("open the port in the firewalls between the nodes, for example: ufw allow %s", p.formatPort())
+	if p.Service == serviceRelay {
+		f.Remedy += fmt.Sprintf("; containers also need %d/udp", p.Port)
+	}
 	switch {
 	case p.Result == resultTooLarge:
 		f.Level, f.Remedy = Watch, "gossip packets will be fragmented: set an MTU of at least 1450 on the links between the nodes: ip link set DEVICE mtu 1450"

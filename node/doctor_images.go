@@ -36,6 +36,7 @@ func (n *Node) examineImageSupport(r *doctor.Report) {
 		for _, chain := range closed {
 			r.Findings = append(r.Findings, closedChainFinding(chain, clusterHasImages))
 		}
+		r.Findings = append(r.Findings, n.examineContainerNetwork()...)
 	}
 }
 

@@ -12,6 +12,7 @@ import (
 
 	"github.com/selfware/selfware/api"
 	"github.com/selfware/selfware/gossip"
+	"github.com/selfware/selfware/internal/container/netmap"
 	"github.com/selfware/selfware/internal/operator/childreport"
 	"github.com/selfware/selfware/link"
 	"github.com/selfware/selfware/metrics"
@@ -41,7 +42,11 @@ func (n *Node) newMonitoring() api.Monitoring {
 		}
 		return &sample
 	}
-	return api.Monitoring{Usage: read, Disks: n.reportDisks, Metrics: n.writeMetrics, NotifyKeys: n.cluster}
+	m := api.Monitoring{Usage: read, Disks: n.reportDisks, Metrics: n.writeMetrics, NotifyKeys: n.cluster}
+	if n.runner != nil {
+		m.Network = func() netmap.Faults { return n.runner.ContainerNetwork().Status().Faults() }
+	}
+	return m
 }
 
 // listUsageRuns lists the children that have a process, or wait for their files or volumes. The functions

@@ -20,6 +20,11 @@ const (
 	PortTaken        Kind = "port_taken"
 	LimitNotEnforced Kind = "limit_not_enforced"
 
+	ContainersOffline Kind = "containers_offline"
+	NoWireGuard       Kind = "no_wireguard"
+	PeerUnreachable   Kind = "peer_unreachable"
+	AddressOutdated   Kind = "address_outdated"
+
 	TreeFailed     Kind = "tree_failed"
 	ChildFailed    Kind = "child_failed"
 	JobFailed      Kind = "job_failed"

@@ -39,6 +39,7 @@ func (s *survey) checkNode(n *fsm.Node) {
 	s.checkSaturation(n)
 	s.checkRelay(n)
 	s.checkPorts(n)
+	s.checkContainerNetwork(n)
 	for _, c := range s.r.Nodes[n.ID].Children {
 		if !isVisible(s.r.Tree, c.Path) || s.v.Where()[c.Path] != n.ID {
 			continue

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/selfware/selfware/fsm"
+	"github.com/selfware/selfware/internal/container/netmap"
 	"github.com/selfware/selfware/internal/operator/diskreport"
 	"github.com/selfware/selfware/supervisor"
 	"github.com/selfware/selfware/tree"
@@ -53,6 +54,8 @@ type NodeReport struct {
 	RelayFault string
 	// Disks has its full disks. Nodes before version 0.4 do not report them.
 	Disks diskreport.NodeDisks
+	// Network has the faults of its containers' network.
+	Network netmap.Faults
 	// Children only needs to include the children with limits, and those that no longer serve.
 	Children []ChildReport
 }

@@ -39,6 +39,7 @@ type survey struct {
 	unready        map[string]ChildReport // by path
 	notReadyYet    map[string]string      // ChildReport.NotReadyYet, by path
 	waiting        map[string]ChildReport // the children that wait for their files or volumes, by path
+	cutPairs       []string               // see checkPeers
 	serving        map[string]bool        // the results of treeWalk.serves
 
 	reserved    map[string]reservationCounts // by node id

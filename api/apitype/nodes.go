@@ -1,6 +1,7 @@
 package apitype
 
 import (
+	"github.com/selfware/selfware/internal/container/netmap"
 	"github.com/selfware/selfware/internal/operator/diskreport"
 	"github.com/selfware/selfware/usage"
 	"github.com/selfware/selfware/view"
@@ -79,6 +80,8 @@ type NodeUsage struct {
 	Stores *view.StoreReport `json:"stores,omitempty" hidden:"true"`
 	// Disks is set only in the answer to another node, because it names the children of all trees.
 	Disks diskreport.NodeDisks `json:"disks,omitzero" hidden:"true"`
+	// Network is set only in the answer to another node, like Disks.
+	Network netmap.Faults `json:"network,omitzero" hidden:"true"`
 	usage.Sample
 }
 

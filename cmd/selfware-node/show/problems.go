@@ -13,6 +13,9 @@ const ShownProblems = 10
 
 var severityMarks = map[view.Severity]cell{view.Act: {"✖", red}, view.Watch: {"▲", yellow}, view.Note: {"·", dim}}
 
+// lastingNotes has the kinds of info that do not go away by themselves, so that their cause and their fix are printed.
+var lastingNotes = map[view.Kind]bool{view.NoWireGuard: true, view.PeerUnreachable: true, view.AddressOutdated: true}
+
 // Problems prints the summary sentence of an overview, and up to most of its problems. No line begins
 // with the name of a child or a node, because scripts find the rows of the tables by those names.
 func Problems(w io.Writer, o view.Overview, most int, s Style) {
@@ -24,7 +27,7 @@ func Problems(w io.Writer, o view.Overview, most int, s Style) {
 			since = "  (for " + view.Span(o.Now.Sub(p.Since)) + ")"
 		}
 		fmt.Fprintf(w, "%s %s%s\n", s.colorize(shape.color, shape.text), Clean(p.Headline), s.colorize(dim, since))
-		if p.Severity != view.Note {
+		if p.Severity != view.Note || lastingNotes[p.Kind] {
 			printProblemDetails(w, p, s)
 		}
 	}

@@ -35,6 +35,15 @@ const (
 // ErrNoWireGuard means that this machine cannot create the interface.
 var ErrNoWireGuard = errors.New("its kernel has no WireGuard, and wireguard-go is not installed; install the package wireguard-go")
 
+// HasWireGuard reports whether this machine can create the interface. The kernel may load its module to answer.
+func HasWireGuard() bool {
+	if _, err := exec.LookPath("wireguard-go"); err == nil {
+		return true
+	}
+	_, err := netlink.GenlFamilyGet(unix.WG_GENL_NAME)
+	return err == nil
+}
+
 // Program runs wireguard-go as a process that outlives the agent. Its methods do not block.
 type Program interface {
 	Start(argv []string) error

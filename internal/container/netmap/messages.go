@@ -15,6 +15,12 @@ import (
 // MaxRoutes is how many routes a Report has at most.
 const MaxRoutes = 256
 
+// The names under which the keeper holds the router, and the socket that owns the machine's table.
+const (
+	RouterFile = "router"
+	TableFile  = "router-table"
+)
+
 // Instance is a container with an address.
 type Instance struct {
 	Path string

@@ -6,8 +6,10 @@ import (
 	"context"
 	"log/slog"
 	"math/rand/v2"
+	"net"
 	"net/netip"
 	"os"
+	"strconv"
 	"sync"
 	"time"
 
@@ -53,6 +55,12 @@ type Status struct {
 	RouterID, RouterLink string
 	// Port is the UDP port of the mesh, or 0.
 	Port int
+	// Range is the cluster's range if the node has a block of it, and otherwise the zero Prefix.
+	Range netip.Prefix
+	// HasPeers is true if another node has containers of the same trees.
+	HasPeers bool
+	// NoWireGuard is true if MeshFault is mesh.ErrNoWireGuard.
+	NoWireGuard bool
 	// MachineFault says why containers may not reach the outside, and MeshFault why they cannot reach other nodes.
 	MachineFault, MeshFault string
 	// Unreachable has the peers from which no packet arrives.
@@ -60,6 +68,21 @@ type Status struct {
 	// Stranded has the paths of the containers that other nodes cannot reach, because their addresses are not in the node's
 	// block. They have started before the node had that block.
 	Stranded []string
+}
+
+// Faults returns what an operator should know of s. The mesh does not matter on a node without peers.
+func (s Status) Faults() netmap.Faults {
+	f := netmap.Faults{Machine: s.MachineFault}
+	if !s.HasPeers {
+		return f
+	}
+	f.Mesh, f.NoWireGuard, f.Stranded = s.MeshFault, s.NoWireGuard, s.Stranded
+	for _, p := range s.Unreachable {
+		_, digits, _ := net.SplitHostPort(p.Endpoint)
+		port, _ := strconv.ParseUint(digits, 10, 16)
+		f.Unreachable = append(f.Unreachable, netmap.UnreachablePeer{ID: p.ID, Port: uint16(port)})
+	}
+	return f
 }
 
 // Network is the network of a node's containers.
@@ -164,6 +187,14 @@ func (n *Network) Run(ctx context.Context) {
 			isCheckDue = true
 		}
 	}
+}
+
+// Retire is Remove while Run is running. It does not wait: Status has no RouterID once the router is gone.
+func (n *Network) Retire() {
+	n.work.Lock()
+	defer n.work.Unlock()
+	n.isClosed = true
+	wait.Wake(n.wake)
 }
 
 // Close releases the network, and leaves it as it is for the next agent. Run must have returned.

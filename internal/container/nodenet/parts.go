@@ -21,12 +21,6 @@ import (
 // This file creates, takes over, repairs and removes the router with its uplink and its mesh. The caller of each function
 // holds Network.work, unless its comment says otherwise.
 
-// The names under which the keeper holds the router, and the socket that owns the machine's table.
-const (
-	routerFile = "router"
-	tableFile  = "router-table"
-)
-
 // parts is a router with its two ways out.
 type parts struct {
 	router *router.Router
@@ -55,7 +49,7 @@ func (n *Network) createRouter() error {
 	}
 	n.parts = &parts{router: r}
 	if n.parts.uplink, err = uplink.Create(r.Namespace()); err == nil {
-		err = errors.Join(n.cfg.Keeper.Store(routerFile, int(r.Namespace().Fd())), n.cfg.Keeper.Store(tableFile, int(n.parts.uplink.Table().Fd())))
+		err = errors.Join(n.cfg.Keeper.Store(netmap.RouterFile, int(r.Namespace().Fd())), n.cfg.Keeper.Store(netmap.TableFile, int(n.parts.uplink.Table().Fd())))
 	}
 	if err == nil {
 		err = n.finishOpening()
@@ -68,11 +62,11 @@ func (n *Network) createRouter() error {
 
 // adoptRouter takes over what the keeper holds, and detaches the containers that have ended meanwhile.
 func (n *Network) adoptRouter(running map[netip.Addr]Member) error {
-	namespace, table := n.cfg.Keeper.Stored(routerFile), n.cfg.Keeper.Stored(tableFile)
+	namespace, table := n.cfg.Keeper.Stored(netmap.RouterFile), n.cfg.Keeper.Stored(netmap.TableFile)
 	if namespace == nil || table == nil {
 		if namespace != nil { // the earlier agent has exited between the two
 			namespace.Close()
-			return n.cfg.Keeper.Drop(routerFile)
+			return n.cfg.Keeper.Drop(netmap.RouterFile)
 		}
 		return nil
 	}
@@ -107,7 +101,7 @@ func (n *Network) finishOpening() (err error) {
 }
 
 func (n *Network) removeRouterIfIdle() {
-	if len(n.members) == 0 && time.Since(n.usedAt) >= idleTime {
+	if n.isClosed || len(n.members) == 0 && time.Since(n.usedAt) >= idleTime {
 		n.removeRouter()
 	}
 }
@@ -126,7 +120,7 @@ func (n *Network) removeRouter() {
 		}
 	}
 	p.router.Close()
-	_ = errors.Join(n.cfg.Keeper.Drop(tableFile), n.cfg.Keeper.Drop(routerFile)) // they end with the keeper too
+	_ = errors.Join(n.cfg.Keeper.Drop(netmap.TableFile), n.cfg.Keeper.Drop(netmap.RouterFile)) // they end with the keeper too
 	n.parts = nil
 	clear(n.groups)
 	n.updateStatus(func(s *Status) { *s = Status{} })
@@ -191,7 +185,8 @@ func (n *Network) applyMesh(plan *Plan, isCheck bool) {
 		return
 	}
 	p.meshConfig = plan.Mesh
-	fault := describeFault(p.mesh.Apply(&plan.Mesh))
+	err := p.mesh.Apply(&plan.Mesh)
+	fault := describeFault(err)
 	n.logNewFault(n.Status().MeshFault, fault, "containers reach other nodes only through declared ports")
 	var stranded []string
 	for addr, m := range n.members {
@@ -200,7 +195,10 @@ func (n *Network) applyMesh(plan *Plan, isCheck bool) {
 		}
 	}
 	slices.Sort(stranded)
-	n.updateStatus(func(s *Status) { s.MeshFault, s.Port, s.Stranded = fault, p.mesh.Port(), stranded })
+	n.updateStatus(func(s *Status) {
+		s.MeshFault, s.NoWireGuard = fault, errors.Is(err, mesh.ErrNoWireGuard)
+		s.Port, s.Range, s.HasPeers, s.Stranded = p.mesh.Port(), plan.Mesh.Range, len(plan.Mesh.Peers) > 0, stranded
+	})
 }
 
 func (n *Network) logNewFault(before, now, effect string) {
