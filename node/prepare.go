@@ -222,7 +222,7 @@ func (o Options) withDefaultsFrom(old Settings) Options {
 	o.Name, o.Bind = cmp.Or(o.Name, old.Name), cmp.Or(o.Bind, old.Bind)
 	o.Advertise, o.Profile = cmp.Or(o.Advertise, old.Advertise), cmp.Or(o.Profile, string(old.Profile))
 	o.CPU, o.Memory, o.Port = cmp.Or(o.CPU, old.CPU), cmp.Or(o.Memory, old.Memory), cmp.Or(o.Port, old.Port)
-	o.Store = cmp.Or(o.Store, old.Store)
+	o.Store, o.ContainerRange = cmp.Or(o.Store, old.Store), cmp.Or(o.ContainerRange, old.ContainerRange)
 	if o.Labels == nil {
 		o.Labels = old.Labels
 	}
@@ -245,6 +245,9 @@ func (s Settings) checkOptionsMatch(o Options) error {
 	}
 	if o.Port != 0 && o.Port != s.Port {
 		errs = append(errs, differ("--port", strconv.Itoa(o.Port), strconv.Itoa(s.Port)))
+	}
+	if o.ContainerRange != "" && o.ContainerRange != s.ContainerRange {
+		errs = append(errs, fmt.Errorf("cannot change --container-range of a cluster that has run: start the node without the flag, and run `selfware-node network --range %s`", o.ContainerRange))
 	}
 	if o.Labels != nil && !maps.Equal(o.Labels, s.Labels) {
 		errs = append(errs, differ("--label", fmt.Sprint(o.Labels), fmt.Sprint(s.Labels)))

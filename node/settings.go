@@ -14,6 +14,7 @@ import (
 	"syscall"
 
 	"github.com/selfware/selfware/gossip"
+	"github.com/selfware/selfware/internal/container/netmap"
 	"github.com/selfware/selfware/internal/process/linux"
 	"github.com/selfware/selfware/internal/textutil"
 )
@@ -48,6 +49,9 @@ type Options struct {
 	Port int
 	// Store is the folder for shipped files and volumes. The default is the data dir's path with ".store" added.
 	Store string
+	// ContainerRange is the range of addresses for the containers of a new cluster, such as 10.208.0.0/12. Only Init uses it.
+	// By default the cluster chooses a range when its first container starts.
+	ContainerRange string
 }
 
 // Settings is the content of node.json. docs/reference/settings.md is generated from the comments on its
@@ -75,6 +79,9 @@ type Settings struct {
 	// Folder for shipped files and volumes, as an absolute path. The default is the data dir's path with `.store`
 	// added.
 	Store string `json:"store,omitempty"`
+	// Range of addresses for containers, from `init --container-range`. It has no effect once the cluster has a range; use
+	// `selfware-node network` then.
+	ContainerRange string `json:"container_range,omitempty"`
 }
 
 // Socket returns the path of the API's unix socket in a data dir.
@@ -89,7 +96,7 @@ func (s Settings) addrAtPortOffset(host string, offset int) string {
 func (o Options) newSettings() (Settings, error) {
 	s := Settings{
 		Format: Format, Name: o.Name, Bind: o.Bind, Advertise: o.Advertise, Port: o.Port,
-		Labels: o.Labels, CPU: o.CPU, Memory: o.Memory, Store: o.Store,
+		Labels: o.Labels, CPU: o.CPU, Memory: o.Memory, Store: o.Store, ContainerRange: o.ContainerRange,
 	}
 	if s.Name == "" {
 		s.Name, _ = os.Hostname()
@@ -119,6 +126,9 @@ func (s Settings) validate() error {
 		return settingError{"port", fmt.Errorf("cannot use port %d: it must be between 1 and 65533", s.Port)}
 	case s.Store != "" && !filepath.IsAbs(s.Store):
 		return settingError{"store", fmt.Errorf("cannot use the store %q: it must be an absolute path", s.Store)}
+	}
+	if _, err := netmap.ParseRange(s.ContainerRange); err != nil && s.ContainerRange != "" {
+		return settingError{"container_range", fmt.Errorf("cannot use the range for containers: %w", err)}
 	}
 	for k := range s.Labels {
 		if !isValidName(k) {

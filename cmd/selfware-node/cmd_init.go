@@ -10,6 +10,7 @@ import (
 
 	"github.com/urfave/cli/v2"
 
+	"github.com/selfware/selfware/internal/container/netmap"
 	"github.com/selfware/selfware/journal"
 	"github.com/selfware/selfware/node"
 )
@@ -22,7 +23,8 @@ func initCommand(a *app) *cli.Command {
 			"   If the data dir is already prepared, the same command starts the node again. Until the node has run for\n" +
 			"   the first time, you can correct any setting by repeating the command with other flags. After that, only\n" +
 			"   --bind, --advertise, --port and --store can be changed this way.",
-		Flags:  append(settingsFlags(), tokenFileFlag("also write the join token to `FILE` (mode 0600)")),
+		Flags: append(settingsFlags(), tokenFileFlag("also write the join token to `FILE` (mode 0600)"),
+			&cli.StringFlag{Name: "container-range", Usage: "range of addresses for containers, as `CIDR` (default: 10.208.0.0/12, or another range if a node has a route to it)"}),
 		Action: a.initNode,
 	}
 }
@@ -31,6 +33,12 @@ func (a *app) initNode(c *cli.Context) error {
 	dir, o, err := parseNodeFlags(c)
 	if err != nil {
 		return err
+	}
+	o.ContainerRange = c.String("container-range")
+	if c.IsSet("container-range") {
+		if _, err := netmap.ParseRange(o.ContainerRange); err != nil {
+			return usagef("cannot use --container-range: %v", err)
+		}
 	}
 	was, _ := node.Load(dir)
 	s, err := node.Init(dir, o)

@@ -105,6 +105,7 @@ var commandExamples = map[string][]example{
 	"secret remove":        {{"secret remove shop/old-key", "Remove a secret that is no longer used"}},
 	"delete":               {{"delete shop --wait", "Remove the tree shop, and wait until its programs have stopped"}},
 
+	"network": {{"network", "Show the range and each node's block"}, {"network --range 172.28.0.0/14", "Give new containers addresses from another range"}},
 	"ports":   {{"ports shop", "List the ports of the programs in shop"}},
 	"forward": {{"forward shop/db 15432", "Make the database available on this machine at 127.0.0.1:15432"}},
 	"exec": {
