@@ -15,7 +15,8 @@ License: MPL-2.0
 URL: https://github.com/selfware/selfware
 AutoReqProv: no
 Requires(post): /usr/sbin/groupadd, coreutils, grep
-Recommends: ca-certificates, (crun or runc), passt, (catatonit or tini-static)
+Recommends: ca-certificates, (crun or runc), (catatonit or tini-static)
+Suggests: wireguard-go
 
 %description
 selfware keeps ordinary programs running on several machines, with supervision
