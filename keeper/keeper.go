@@ -229,6 +229,7 @@ func (k *Keeper) mainLoop(ctx context.Context) int {
 	for {
 		k.doWork()
 		k.ensureWatcher()
+		k.cancelRefusedDowngrade()
 		if k.heap.collectIfLarge() {
 			k.relockMemory()
 		}

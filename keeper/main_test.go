@@ -165,11 +165,18 @@ func (a *agent) listen(what string) {
 			if what == "lingers" && m.Key == "before" {
 				a.spawnWhileCloseHangs()
 			}
+			if what == "router-crashes" {
+				a.end <- 3
+			}
 		case wire.Failed:
 			fmt.Println("failed", m.Key, m.Number)
 		case wire.Exited:
 			a.send(&wire.Message{Op: wire.Forget, Key: m.Key}) // first: who reads the word may kill this
 			fmt.Println("exited", m.Key, m.Number, m.Fenced)
+		case wire.Stored:
+			fmt.Println("stored", m.Key)
+		case wire.Downgrade:
+			a.answerDowngrade()
 		case wire.Yield:
 			fmt.Println("yields")
 			a.end <- 9
@@ -197,6 +204,8 @@ func (a *agent) begin(what string) {
 				a.spawn(key, i%2 == 1, "/proc/self/exe", "echo", filepath.Join(a.dir, key))
 			}
 		}
+	case "router", "router-crashes":
+		a.startRouter()
 	case "sleepers":
 		for i := range n {
 			if key := strconv.Itoa(i); a.lives[key] == 0 {

@@ -79,6 +79,7 @@ type processTable struct {
 	agentStatus *unix.WaitStatus // how the agent exited, until checkAgent handles that
 	agentRan    bool             // the current agent has sent Running
 	anyAgentRan bool             // any agent has sent Running
+	refusal     string           // from a wire.Refuse that the main thread has not handled yet
 	lastWord    string           // the agent's reason for exiting, from wire.LastWord
 	stopTime    time.Duration    // from wire.StopTime; 0 = no agent has sent it
 }

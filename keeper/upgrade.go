@@ -38,13 +38,15 @@ import (
 // After that, agents are restarted as usual until one keeps running: there is no second rollback. A
 // keeper with state version 1 passes no descriptor on, so no rollback to it is possible.
 //
+// Before a binary without a router runs, the router's containers end (downgrade.go).
+//
 // If the new binary cannot be executed, the keeper continues with its own binary (see restoreFileLimit).
 // If the new binary crashes before it has read the state, the keeper is dead, and so are its children.
 
 const (
 	// stateVersions are the versions of state that this binary reads and writes. It prints them
 	// when it is started with versionWord.
-	stateVersions = "1,2,3"
+	stateVersions = "1,2,3,4"
 	versionWord   = "__selfware_keeper_versions"
 	// replyTimeout limits the wait for another binary to print its versions, and for a keeper to answer.
 	// yieldTime is how long an agent may take to exit without its children. upgradeTime limits a whole
@@ -74,33 +76,39 @@ func MaybeAnswer() {
 // agent of that binary has proved itself, or the keeper has rolled back. If it returns an error,
 // nothing has changed, unless the error says so.
 func Upgrade(dir, binary string) error {
+	answer, err := sendUpgradeRequest(dir, "upgrade", binary)
+	if err == nil && answer != "done" {
+		err = errors.New("cannot upgrade: " + answer)
+	}
+	return err
+}
+
+// sendUpgradeRequest sends the keeper of a data dir a request about a binary, and returns the line that it answers.
+func sendUpgradeRequest(dir, verb, binary string) (string, error) {
 	path, err := filepath.Abs(binary)
 	if err == nil {
 		path, err = filepath.EvalSymlinks(path)
 	}
 	if err != nil {
-		return fmt.Errorf("cannot upgrade: %w", err)
+		return "", fmt.Errorf("cannot upgrade: %w", err)
 	}
 	versions, err := queryStateVersions(path)
 	if err != nil {
-		return fmt.Errorf("cannot upgrade: %s is not a selfware binary that supports upgrades: %w", path, err)
+		return "", fmt.Errorf("cannot upgrade: %s is not a selfware binary that supports upgrades: %w", path, err)
 	}
 	preloadBinary(path)
 	conn, err := net.Dial("unix", Socket(dir))
 	if err != nil {
-		return fmt.Errorf("cannot upgrade: no node is running in %s: %w", dir, err)
+		return "", fmt.Errorf("cannot upgrade: no node is running in %s: %w", dir, err)
 	}
 	defer conn.Close()
-	conn.SetDeadline(time.Now().Add(upgradeTime + replyTimeout))
-	fmt.Fprintf(conn, "upgrade %s %s\n", versions, path)
+	conn.SetDeadline(time.Now().Add(routerRemovalTime + upgradeTime + replyTimeout))
+	fmt.Fprintf(conn, "%s %s %s\n", verb, versions, path)
 	answer, err := bufio.NewReader(conn).ReadString('\n')
-	switch {
-	case err != nil:
-		return fmt.Errorf("cannot tell whether the upgrade succeeded: the keeper did not answer: %w", err)
-	case answer != "done\n":
-		return errors.New("cannot upgrade: " + strings.TrimSpace(answer))
+	if err != nil {
+		return "", fmt.Errorf("cannot tell whether the upgrade succeeded: the keeper did not answer: %w", err)
 	}
-	return nil
+	return strings.TrimSpace(answer), nil
 }
 
 // queryStateVersions asks a binary for its stateVersions.
@@ -126,6 +134,7 @@ type upgradeRequest struct {
 	// In the previous binary:
 	path     string // of the new binary
 	yielding bool   // the agent was told to yield
+	preview  bool   // the request only asks which containers would restart
 	// In the new binary:
 	former int  // a descriptor of the previous binary, for a rollback; 0 = none
 	runs   bool // the new agent has sent Running
@@ -172,6 +181,10 @@ func (k *Keeper) acceptUpgrades() {
 				(&upgradeRequest{conn: conn}).sendReply(err)
 				continue
 			}
+			if r.preview {
+				k.answerPreview(r)
+				continue
+			}
 			select {
 			case k.requests <- r:
 			case <-time.After(replyTimeout):
@@ -188,14 +201,14 @@ func readUpgradeRequest(conn *net.UnixConn) (*upgradeRequest, error) {
 		return nil, err
 	}
 	w := strings.SplitN(strings.TrimSpace(line), " ", 3)
-	if len(w) != 3 || w[0] != "upgrade" || !filepath.IsAbs(w[2]) {
+	if len(w) != 3 || w[0] != "upgrade" && w[0] != previewVerb || !filepath.IsAbs(w[2]) {
 		return nil, fmt.Errorf("the keeper does not understand %q", line)
 	}
 	version := newestCommonVersion(w[1])
 	if version == 0 {
 		return nil, fmt.Errorf("%s reads states of version %s, this keeper writes %s", w[2], w[1], stateVersions)
 	}
-	return &upgradeRequest{conn: conn, path: w[2], version: version}, unix.Access(w[2], unix.X_OK)
+	return &upgradeRequest{conn: conn, path: w[2], version: version, preview: w[0] == previewVerb}, unix.Access(w[2], unix.X_OK)
 }
 
 // newestCommonVersion returns the newest state version that both binaries know, or 0.
@@ -220,13 +233,17 @@ func (k *Keeper) beginUpgrade(r *upgradeRequest) {
 	k.log.Info("upgrading", "binary", r.path)
 	k.procs.lock()
 	alive := k.procs.agent != 0
-	k.procs.sendToAgent(&wire.Message{Op: wire.Yield})
+	request, limit := &wire.Message{Op: wire.Yield}, yieldTime
+	if k.procs.losesRouter(r.version) {
+		request, limit = &wire.Message{Op: wire.Downgrade, Number: int64(containerStopTime)}, routerRemovalTime+yieldTime
+	}
+	k.procs.sendToAgent(request)
 	k.procs.mu.Unlock()
 	if !alive {
 		k.performUpgrade()
 		return
 	}
-	k.due.Reset(yieldTime)
+	k.due.Reset(limit)
 }
 
 // state is what a binary passes to the next binary, as JSON in a memory file. So the names of its fields
@@ -334,6 +351,7 @@ func (k *Keeper) execNewBinary(r *upgradeRequest) (err error) {
 
 // execWithState fills in s and executes the binary at path, which reads s.
 func (k *Keeper) execWithState(path string, s *state) error {
+	k.removeRouterIfUnsupported(s.Version)
 	if conn := k.upgrade.conn; conn != nil {
 		file, err := conn.File() // a copy that outlives the exec
 		if err != nil {

@@ -82,16 +82,26 @@ func (n *Node) Run(ctx context.Context) error {
 // waitForShutdown returns when the node must stop. It reports whether the children keep running for
 // another agent.
 func (n *Node) waitForShutdown(ctx context.Context, ended, yield <-chan struct{}) (stay bool) {
-	select {
-	case <-ctx.Done():
-		return false
-	case <-ended:
-		return ctx.Err() == nil && n.keeper != nil // the keeper starts another agent
-	case <-n.cluster.Left():
-		n.log.Error("this node is not in the cluster any more; its data dir is of no more use", "why", n.cluster.Departure().Why)
-		return false
-	case <-yield:
-		return true
+	var downgrades <-chan time.Duration
+	if n.runner != nil {
+		downgrades = n.runner.Downgrades()
+	}
+	for {
+		select {
+		case <-ctx.Done():
+			return false
+		case <-ended:
+			return ctx.Err() == nil && n.keeper != nil // the keeper starts another agent
+		case <-n.cluster.Left():
+			n.log.Error("this node is not in the cluster any more; its data dir is of no more use", "why", n.cluster.Departure().Why)
+			return false
+		case <-yield:
+			return true
+		case stopTime := <-downgrades:
+			if n.prepareDowngrade(ctx, stopTime) {
+				return ctx.Err() == nil
+			}
+		}
 	}
 }
 

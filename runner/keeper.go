@@ -103,6 +103,11 @@ func (k *Keeper) LastWord(why error) {
 	_ = k.conn.Send(&wire.Message{Op: wire.LastWord, Note: []byte(text[:min(len(text), wire.MaxNote)])})
 }
 
+// RefuseDowngrade tells the keeper that this process keeps running. The keeper passes the reason on to whoever asked.
+func (k *Keeper) RefuseDowngrade(why string) {
+	_ = k.conn.Send(&wire.Message{Op: wire.Refuse, Note: []byte(why)})
+}
+
 // Status sets the line of text that the node's service manager shows, for example in systemctl status.
 // It goes through the keeper, because the manager accepts it from no other process. It has no effect
 // with a keeper of version 0.1, without a service manager, or in an embedded node (a nil Keeper).
@@ -188,6 +193,10 @@ func (r *Runner) onKeeperMessage(m *wire.Message) {
 			r.yielded = true
 			close(r.yield)
 		}
+		return
+	}
+	if m.Op == wire.Downgrade && len(r.downgrades) == 0 {
+		r.downgrades <- time.Duration(m.Number)
 		return
 	}
 	if m.Op == wire.Spawned || m.Op == wire.Failed {

@@ -20,7 +20,9 @@ func upgradeCommand() *cli.Command {
 			"   the node goes back to the previous binary.\n\n" +
 			"   One hour after the last node was upgraded, the cluster turns on the features of the new version. From\n" +
 			"   then on, no node can go back to the previous version. Use --finish to do this immediately. If you\n" +
-			"   upgraded with --hold, the cluster waits for --finish.",
+			"   upgraded with --hold, the cluster waits for --finish.\n\n" +
+			"   Going back to version 0.3 or older restarts the containers that a newer version has started, except\n" +
+			"   those with `network: host`. The command lists them first, and asks at a terminal.",
 		Flags: []cli.Flag{
 			&cli.StringFlag{Name: "binary", Usage: "`PATH` of the new binary (default: the binary that runs this command)"},
 			&cli.BoolFlag{Name: "hold", Usage: "stay able to go back to the previous version until you run upgrade --finish", DisableDefaultText: true},

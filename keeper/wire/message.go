@@ -62,6 +62,8 @@ const (
 	Stop
 	// Follow makes the process with PID and Start the main process of the child. It implies Follows.
 	Follow
+	// Refuse answers Downgrade if the agent keeps running. Note says why, for people.
+	Refuse
 )
 
 // Messages of a keeper to its agent.
@@ -101,6 +103,9 @@ const (
 	// Leases is the first message of a connection, and does not wait for Attach. It has the descriptors of the
 	// table that the keeper shares with the agent and the watcher. Cgroup is as in Welcome.
 	Leases
+	// Downgrade is Yield for a binary that has no router. The agent first stops the router's containers, which have
+	// Number nanoseconds to exit, and removes the router.
+	Downgrade
 )
 
 // Message is a message in either direction. Its Op tells which fields are used.

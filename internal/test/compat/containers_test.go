@@ -7,7 +7,9 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"strconv"
 	"strings"
+	"syscall"
 	"testing"
 	"time"
 
@@ -16,19 +18,15 @@ import (
 	"github.com/selfware/selfware/internal/test/compat/frozen"
 	"github.com/selfware/selfware/internal/test/imagetest"
 	"github.com/selfware/selfware/internal/test/lab"
+	"github.com/selfware/selfware/internal/test/need"
 	"github.com/selfware/selfware/internal/test/poll"
 )
 
 // TestUpgradeWithContainers upgrades three nodes of version 0.3 that have containers, shipped files, volumes and a
 // paused update, takes them back, and upgrades them again. No upgrade restarts a child or closes a connection. Each
-// version manages the containers that the other has started, and uses the volumes that the other has written.
+// version uses the volumes that the other has written. After the level has risen, a downgrade changes nothing.
 func TestUpgradeWithContainers(t *testing.T) {
-	needWhole(t)
-	builds := func() build {
-		_, now := releaseAndPresent(t, frozen.Version03)
-		return now
-	}
-	if !inNamespaces(t, builds) {
+	if !inNamespacesWithVersion03(t) {
 		return
 	}
 	old, now := releaseAndPresent(t, frozen.Version03)
@@ -41,15 +39,26 @@ func TestUpgradeWithContainers(t *testing.T) {
 	c.restartContainers()
 	c.moveVolumes(c.nodeAfter(home))
 
-	c.upgradeAll(old)
+	for _, p := range c.inOrder(true) {
+		c.upgrade(p, old) // with the command of version 0.3, as after a downgrade of the package
+		c.checkContainers()
+	}
+	c.Bin = old.bin
 	c.restartContainers()
 	c.moveVolumes(home)
 
 	c.upgradeAll(now)
 	c.requireFirstLevel()
+	c.restartContainers()
 	c.keepingContainers(func() {
 		c.finish(now, fsm.MaxLevel)
-		c.staysBeside(home, old)
+		for _, command := range []build{old, now} {
+			_, errOut, code := lab.Run(t, command.bin, "upgrade", "--data", home.Dir, "--binary", old.bin)
+			if code != 1 || !strings.Contains(errOut, "the cluster has finished its upgrade") || strings.Contains(errOut, "will restart") {
+				t.Fatalf("a downgrade at level 3 with the command of %s: exit code %d: %s", command.version, code, errOut)
+			}
+		}
+		c.check()
 	})
 	c.restartContainers()
 	c.moveVolumes(c.nodeAfter(home))
@@ -60,6 +69,107 @@ func TestUpgradeWithContainers(t *testing.T) {
 	poll.Wait(t, "the end of all containers", func() string {
 		return strings.Join(slices.DeleteFunc(c.DescribeProcesses(), func(p string) bool { return !strings.HasPrefix(p, "box/") }), "\n")
 	})
+}
+
+// TestDowngradeRestartsContainers mixes containers of version 0.3 with containers in the router, and then takes the nodes
+// back to version 0.3. Only the containers in the router restart, and nothing is left of the routers.
+func TestDowngradeRestartsContainers(t *testing.T) {
+	if !inNamespacesWithVersion03(t) {
+		return
+	}
+	old, now := releaseAndPresent(t, frozen.Version03)
+	machine := describeMachineNetwork(t)
+	c := startContainers(t, old)
+	home := c.homeOf("box/db")
+	c.upgradeAll(now)
+	web := c.killPasta(c.nodeAfter(home))
+	c.checkContainers() // a new container reaches an old one
+	c.restartContainers()
+	if describeMachineNetwork(t) == machine {
+		t.Fatal("no node has a router")
+	}
+
+	restarts := map[*lab.Node]string{home: "box/db", c.nodeAfter(home): web}
+	for _, p := range c.Nodes {
+		before := c.mainProcesses()
+		c.downgradeNode(p, now, old, restarts[p])
+		c.checkContainers()
+		for i, line := range c.mainProcesses() {
+			if path, _, _ := strings.Cut(line, " "); (line != before[i]) != (path == restarts[p]) {
+				t.Fatalf("the downgrade of %s must restart only %q; before: %s; after: %s", p.Name, restarts[p], before[i], line)
+			}
+		}
+	}
+	if used := lab.Workers(c.Status())["box/db"].Budget; used.Used != 0 {
+		t.Errorf("the downgrade counts as a restart of box/db: %+v", used)
+	}
+	if after := describeMachineNetwork(t); after != machine {
+		t.Errorf("the machine's network was:\n%s\nand is:\n%s", machine, after)
+	}
+}
+
+// inNamespacesWithVersion03 is inNamespaces for a test in which version 0.3 runs containers.
+func inNamespacesWithVersion03(t *testing.T) bool {
+	t.Helper()
+	needWhole(t)
+	need.Program(t, "pasta")
+	return inNamespaces(t, func() build {
+		_, now := releaseAndPresent(t, frozen.Version03)
+		return now
+	})
+}
+
+// describeMachineNetwork returns the interfaces of the test's network, and whether each forwards packets.
+func describeMachineNetwork(t *testing.T) (text string) {
+	t.Helper()
+	files, _ := filepath.Glob("/proc/sys/net/ipv4/conf/*/forwarding")
+	for _, file := range files {
+		value, err := os.ReadFile(file)
+		if err != nil {
+			t.Fatal(err)
+		}
+		text += file + ": " + string(value)
+	}
+	return text
+}
+
+// killPasta kills the pasta of a node's only container, waits until that container has restarted, and returns its path.
+func (c *containers) killPasta(p *lab.Node) (path string) {
+	c.T.Helper()
+	var pid int
+	for _, worker := range lab.Workers(c.Status()) {
+		if worker.Node == p.Name && strings.HasPrefix(worker.Path, "box/web") {
+			path, pid = worker.Path, worker.PID
+		}
+	}
+	children, _ := os.ReadFile(fmt.Sprintf("/proc/%d/task/%[1]d/children", p.PID()))
+	for _, child := range strings.Fields(string(children)) {
+		name, _ := os.ReadFile("/proc/" + child + "/comm")
+		if pasta, _ := strconv.Atoi(child); strings.HasPrefix(string(name), "pas") { // pasta, or passt.avx2
+			_ = syscall.Kill(pasta, syscall.SIGKILL) // the wait below checks the effect
+		}
+	}
+	c.Wait("the restart of "+path, func(s api.Status) string {
+		if worker := lab.Workers(s)[path]; worker.Status != "running" || worker.PID == pid {
+			return fmt.Sprintf("it is %s with pid %d", worker.Status, worker.PID)
+		}
+		return ""
+	})
+	return path
+}
+
+// downgradeNode takes a node to old with the command of now, which must list the given child, or none, and must not ask.
+func (c *containers) downgradeNode(p *lab.Node, now, old build, child string) {
+	c.T.Helper()
+	_, errOut, code := lab.Run(c.T, now.bin, "upgrade", "--data", p.Dir, "--binary", old.bin)
+	if _, list, _ := strings.Cut(errOut, "They will restart:"); code != 0 || strings.TrimSpace(list) != child {
+		message := fmt.Sprintf("the downgrade of %s must list %q; exit code %d: %s", p.Name, child, code, errOut)
+		c.SkipIfStarved(message)
+		c.T.Fatal(message)
+	}
+	c.runs[p] = old.version
+	c.agents[p]++
+	c.check()
 }
 
 // containersTree is the format of a tree file. It takes an image, a second image that only the instances
