@@ -382,7 +382,7 @@ func (a *Agent) performAction(e *entry, act action) {
 		a.log.Info("stopping", "path", ref.Path, "epoch", ref.Epoch, "why", act.why)
 		e.findLife(ref.Epoch).stopping = true
 		e.findLife(ref.Epoch).fenced = act.verb == doFence
-		a.drainAndStop(ref, act)
+		a.drainAndStop(ref, e.findLife(ref.Epoch), act)
 		if act.verb == doFence {
 			a.limitHooksToLease(ref)
 		}

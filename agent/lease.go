@@ -107,6 +107,7 @@ func (a *Agent) expireLeaseIfDue() {
 	}
 	l.state = leaseExpired
 	a.log.Warn("the lease has expired: stopping exclusive children", "since", a.cfg.Clock()-l.from)
+	a.endExclusiveDrains()
 	a.table.markAllDirty()
 }
 

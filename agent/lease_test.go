@@ -255,3 +255,31 @@ func TestLeaseAge(t *testing.T) {
 		}
 	})
 }
+
+// busyPorts are ports whose connections stay in use, so that a stop waits until EndDrain.
+type busyPorts struct {
+	agent.Ports
+	stops map[tree.Ref]func()
+}
+
+func (p busyPorts) Shut(ref tree.Ref, stop func()) { p.stops[ref] = stop }
+func (p busyPorts) EndDrain(ref tree.Ref)          { p.stops[ref]() }
+
+func TestExpiredLeaseEndsTheWaitForConnections(t *testing.T) {
+	leased(t, func(t *testing.T, n *tenant) {
+		n.run(func(c *agent.Config) {
+			c.Lease, c.Clock, c.Ports = leaseTimes, n.clock, busyPorts{agent.NoPorts, make(map[tree.Ref]func())}
+		})
+		p := n.connect(1, 1, exclusive("a", 1), run("b", 1))
+		p.grant(1, 1)
+		n.running(ref("b", 1), ref("a", 1))
+		haltExclusive := halt("a", 1)
+		haltExclusive.Exclusive = true
+		p.send(link.Down{Term: 1, Index: 2, Orders: []link.Order{haltExclusive, halt("b", 1)}})
+		n.running(ref("b", 1), ref("a", 1))
+		n.down.Store(true)
+		p.Close()
+		<-time.After(leaseTimes.Soft + 100*time.Millisecond)
+		n.running(ref("b", 1))
+	})
+}

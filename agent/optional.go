@@ -25,6 +25,7 @@ type optional struct {
 
 	serviceLister relayext.ServiceLister
 	portVariables relayext.PortVariables
+	drainEnder    relayext.DrainEnder
 }
 
 func findOptional(table Processes, ports Ports) (o optional) {
@@ -37,5 +38,6 @@ func findOptional(table Processes, ports Ports) (o optional) {
 	o.logAgeSetter, _ = table.(logAgeSetter)
 	o.serviceLister, _ = ports.(relayext.ServiceLister)
 	o.portVariables, _ = ports.(relayext.PortVariables)
+	o.drainEnder, _ = ports.(relayext.DrainEnder)
 	return o
 }

@@ -1,6 +1,8 @@
 package agent
 
 import (
+	"maps"
+	"slices"
 	"time"
 
 	"github.com/selfware/selfware/fence"
@@ -92,14 +94,28 @@ func (a *Agent) openPorts(e *entry, l *life, o *order, how *Launch) (tree.Variab
 
 // drainAndStop stops a life once no connection is on its way to it. A life whose lease runs out has no
 // time for that, and is stopped at once.
-func (a *Agent) drainAndStop(ref tree.Ref, act action) {
+func (a *Agent) drainAndStop(ref tree.Ref, l *life, act action) {
 	if act.verb != doFence && a.leavesStopToNode(ref) {
 		return
 	}
 	stop := func() { a.cfg.Runner.Stop(ref, act.why) }
-	if act.verb == doFence {
+	if act.verb == doFence || a.lease.state == leaseExpired && l.exclusive {
 		stop()
 		stop = func() {}
 	}
 	a.cfg.Ports.Shut(ref, stop)
+}
+
+// endExclusiveDrains stops the exclusive lives that still wait for their connections, because the lease has expired.
+func (a *Agent) endExclusiveDrains() {
+	if a.opt.drainEnder == nil {
+		return
+	}
+	for _, path := range slices.Sorted(maps.Keys(a.table.children)) {
+		for _, l := range a.table.children[path].lives {
+			if l.exclusive && l.phase != ended {
+				a.opt.drainEnder.EndDrain(tree.Ref{Path: path, Epoch: l.epoch})
+			}
+		}
+	}
 }

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"time"
 
 	"github.com/selfware/selfware/fsm"
 	"github.com/selfware/selfware/link"
@@ -81,8 +82,12 @@ func (p *portTable) updateTree(v fsm.View, name string, update *link.PortsDown) 
 			backends, wanted := t.Backends(a.Path)
 			list = append(list, link.Address{Address: a, Wanted: wanted, Lingering: i >= len(current), UnhealthyWhenDrained: unhealthy && a.Publish != 0})
 			list[i].WasReady = a.OnceListening && (p.wasReady(&a) || hasReadyBackend(t, backends))
-			if a.EachNode {
+			list[i].DefaultDrain = defaultDrainOf(t.Spec())
+			if !hasRoute(&a) {
 				continue
+			}
+			if a.EachNode {
+				backends = backendsForDrainedNodes(v, t, backends)
 			}
 			id, route := a.ID(), p.liveBackends(v, backends)
 			if was, had := p.routes[id]; !had || !slices.Equal(route, was) {
@@ -134,6 +139,39 @@ func isUnhealthyWhenDrained(s tree.Spec) bool {
 	return s.Edition >= tree.EditionServices
 }
 
+// servicesDrain is the default of tree.Port.Drain in edition 2.
+const servicesDrain = 5 * time.Second
+
+// defaultDrainOf returns link.Address.DefaultDrain for a tree. The default is not stored in the ports, because applying an
+// unchanged file from version 0.3 would then restart its children.
+func defaultDrainOf(s tree.Spec) time.Duration {
+	if s.Edition >= tree.EditionServices {
+		return servicesDrain
+	}
+	return 0
+}
+
+// hasRoute reports whether the clients of an address can reach other nodes.
+func hasRoute(a *tree.Address) bool { return !a.EachNode || a.Publish != 0 }
+
+// maxBackendsForDrainedNodes limits the route of an each_node child, which every node receives.
+const maxBackendsForDrainedNodes = 8
+
+// backendsForDrainedNodes returns the each_node instances that serve the published port for nodes that are drained or
+// shutting down. It returns none if there is no such node.
+func backendsForDrainedNodes(v fsm.View, t *supervisor.Tree, backends []tree.Backend) (chosen []tree.Backend) {
+	isLeaving := func(n *fsm.Node) bool { return n.State == fsm.NodeAlive && (n.Draining || n.Stopping) }
+	if !slices.ContainsFunc(v.Roster().All(), isLeaving) {
+		return nil
+	}
+	for i := 0; i < len(backends) && len(chosen) < maxBackendsForDrainedNodes; i++ {
+		if n := v.Roster().Node(backends[i].Node); n != nil && !isLeaving(n) && hasReadyBackend(t, backends[i:i+1]) {
+			chosen = append(chosen, backends[i])
+		}
+	}
+	return chosen
+}
+
 func (p *portTable) liveBackends(v fsm.View, backends []tree.Backend) (route []link.Backend) {
 	for _, b := range backends {
 		if n, err := v.Node(b.Node); err == nil && n.State == fsm.NodeAlive {
@@ -156,7 +194,7 @@ func (p *portTable) rebuildAddresses() {
 			} else {
 				p.addresses.List = append(p.addresses.List, a)
 			}
-			ids[a.ID()] = !a.EachNode
+			ids[a.ID()] = hasRoute(&a.Address)
 			fmt.Fprintln(sum, a)
 		}
 		p.addresses.Containers = append(p.addresses.Containers, p.containers[name]...)

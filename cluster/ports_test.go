@@ -82,5 +82,37 @@ func TestDrainedNodesAreAnnounced(t *testing.T) {
 		if list[0].UnhealthyWhenDrained != c.want || list[1].UnhealthyWhenDrained || len(l.ports.absent.Draining) != 1 {
 			t.Errorf("%+v: %+v, %+v", c, list, l.ports.absent)
 		}
+		if (list[1].DefaultDrain == servicesDrain) != (c.edition == tree.EditionServices) {
+			t.Errorf("in edition %d, the default of drain is %v", c.edition, list[1].DefaultDrain)
+		}
+	}
+}
+
+func TestEachNodeChildHasRouteWhileNodeIsDrained(t *testing.T) {
+	s, l := statetest.New(t), new(leader)
+	spec := tree.Spec{Name: "t", Strategy: tree.OneForOne, RestartPolicy: tree.DefaultRestartPolicy(), Children: []tree.ChildSpec{
+		{ID: "a", RestartType: tree.Permanent, EachNode: true, Program: &tree.Program{Argv: []string{"a"}, Ports: []tree.Port{{Name: "p", At: 80, Publish: 81}}}},
+	}}
+	routeAfter := func(cmds ...fsm.Command) []link.Backend {
+		s.Apply(cmds...)
+		paths, nodes := s.M.TakeChanged()
+		s.M.View(func(v fsm.View) { l.sendPorts(v, paths, nodes) })
+		return l.ports.routes["t/a:p"]
+	}
+	s.Apply(fsm.Command{Type: fsm.TypeLevel, Scale: &fsm.Scale{Size: 2}})
+	for _, name := range []string{"n1", "n2", "n3"} {
+		s.Node(name, nil)
+	}
+	s.Apply(fsm.Command{Type: fsm.TypeApplyTree, Tree: &spec})
+	for _, name := range []string{"n1", "n2"} { // the instance on n3 does not serve
+		var c tree.Status
+		s.M.View(func(v fsm.View) { c, _ = v.Tree("t").Child("t/a/" + name) })
+		s.Apply(fsm.Command{Type: fsm.TypeAssign, Assign: []tree.Assign{{Path: c.Path, Epoch: c.Epoch, Node: name}}})
+		if route := routeAfter(fsm.Command{Type: fsm.TypeEvents, Events: []tree.ChildEvent{{Path: c.Path, Epoch: c.Epoch, Type: tree.EventStarted}}}); route != nil {
+			t.Fatalf("without a drain, the route is %v", route)
+		}
+	}
+	if route := routeAfter(fsm.Command{Type: fsm.TypeDrain, Node: &fsm.NodeRef{ID: "n1", On: true}}); len(route) != 1 || route[0].Node != "n2" {
+		t.Fatalf("the route is %v", route)
 	}
 }

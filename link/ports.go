@@ -1,6 +1,8 @@
 package link
 
 import (
+	"time"
+
 	"github.com/selfware/selfware/internal/container/netmap"
 	"github.com/selfware/selfware/tree"
 )
@@ -15,6 +17,8 @@ type Address struct {
 	UnhealthyWhenDrained bool `cbor:"unhealthy_when_drained,omitempty"`
 	// WasReady is true if a port with OnceListening has had a ready instance.
 	WasReady bool `cbor:"was_ready,omitempty"`
+	// DefaultDrain is the default of tree.Port.Drain in the address's tree. 0 means relay.DrainTime.
+	DefaultDrain time.Duration `cbor:"default_drain,omitempty"`
 }
 
 // Addresses lists all addresses of a cluster. Equal lists have the same Sum. The Sum of an empty list is

@@ -79,6 +79,10 @@ func (n *Node) relayForAPI() api.Relay {
 	return n.ports
 }
 
+// maxShutdownDrain limits how long a stopping node waits for the connections of a child. The keeper takes over if the agent
+// has stopped no child after 5 s.
+const maxShutdownDrain = 3 * time.Second
+
 // stopChild stops a child because the node stops. The child is stopped only once no connection is on its
 // way to it. began is when the node began to stop.
 func (n *Node) stopChild(ref tree.Ref, began time.Time) {
@@ -91,4 +95,6 @@ func (n *Node) stopChild(ref tree.Ref, began time.Time) {
 		stop()
 		n.runner.Hurry(agent.Key(ref), n.childStopTimeout()-time.Since(began).Truncate(time.Second))
 	})
+	left := n.childStopTimeout() - time.Since(began)
+	time.AfterFunc(min(maxShutdownDrain, left/3), func() { n.ports.EndDrain(ref) })
 }

@@ -113,13 +113,15 @@ const maxPredialedInstances = 8
 // setRoute applies a new route of an address, and wakes the clients that wait for it. The caller holds
 // mu.
 func (r *relay) setRoute(id string, route []link.Backend) {
+	a := r.addresses[id]
+	predials := len(route) <= maxPredialedInstances && (a == nil || !a.EachNode || r.isDrained())
 	for _, b := range route {
 		r.noteExclusiveRun(b.Path, fenceTokenOf(b))
 		if b.Node != r.node.ID && b.Gate != "" {
-			r.setPeerGate(b.Node, b.Gate, len(route) <= maxPredialedInstances)
+			r.setPeerGate(b.Node, b.Gate, predials)
 		}
 	}
-	if a := r.addresses[id]; a != nil {
+	if a != nil {
 		a.passesUnready = false
 		a.changed.fire()
 	}
@@ -127,15 +129,29 @@ func (r *relay) setRoute(id string, route []link.Backend) {
 
 // backendsOf returns a copy of the route of an address, and marks the address as used. Until the leader
 // has sent a route, it returns the instances on this node. The caller holds mu.
-func (r *relay) backendsOf(a *address) (route []link.Backend, complete bool) {
+func (r *relay) backendsOf(a *address, q question) (route []link.Backend, complete bool) {
 	if !a.used {
 		a.used = true
 		r.reportChanged.fire()
 	}
-	if route, known := r.known.Routes[a.id]; known && !a.EachNode {
+	if route, known := r.known.Routes[a.id]; known && (!a.EachNode || r.passesToOtherNodes(a, q)) {
 		return slices.Clone(route), true
 	}
 	return slices.Clone(a.local), a.EachNode
+}
+
+// passesToOtherNodes reports whether a client of an each_node child goes to another node. That is so for a published port,
+// once a drain or a shutdown has stopped this node's instance. The caller holds mu.
+func (r *relay) passesToOtherNodes(a *address, q question) bool {
+	if !a.EachNode || !q.Published || q.Check || !r.isDrained() {
+		return false
+	}
+	return !slices.ContainsFunc(a.local, func(b link.Backend) bool { return !r.runs[b.Path].Shut })
+}
+
+// isDrained reports whether this node is drained or shutting down. The caller holds mu.
+func (r *relay) isDrained() bool {
+	return r.known.Absent != nil && slices.Contains(r.known.Absent.Draining, r.node.ID)
 }
 
 // noteExclusiveRun records a run of an exclusive worker. If the run is new, connections to older runs

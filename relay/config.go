@@ -28,7 +28,7 @@ const (
 // Times of a relay.
 const (
 	// DrainTime limits how long the stop of a program is delayed so that it can serve the connections
-	// that have just arrived.
+	// that have just arrived. For connections that are in use, tree.Port.Drain can allow more.
 	DrainTime = 100 * time.Millisecond
 	// StaleTime is how long the last bytes of an exclusive run may still be in transit once a later run
 	// is known. Meanwhile no client of this node is connected to the later run.

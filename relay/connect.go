@@ -46,10 +46,12 @@ func (r *relay) serveClient(at *frontend, client endpoint, from, to net.Addr, tr
 	q.From, q.To = addrPortOf(from), addrPortOf(to)
 	ctx, cancel := context.WithTimeout(a.ctx, cmp.Or(a.Hold, r.node.Hold))
 	attempt := r.tryBackends
-	if a.refused.network == q.Network && time.Now().Before(a.refused.until) {
+	switch {
+	case r.passesToOtherNodes(a, q): // it must not queue behind clients that wait for this node's instance
+	case a.refused.network == q.Network && time.Now().Before(a.refused.until):
 		a.changed.fire() // the first waiting client retries instead of this one
 		attempt = func(context.Context, *address, question) *flow { return nil }
-	} else if a.held > 0 {
+	case a.held > 0:
 		attempt = r.tryBackendsInTurn // new clients must not overtake those that have waited
 	}
 	mayPassUnready, passesUnready, wanted := a.OnceListening && !q.Direct, a.passesUnready, a.ctx
@@ -177,7 +179,7 @@ func (r *relay) tryBackendsInTurn(ctx context.Context, a *address, q question) *
 func (r *relay) tryBackends(ctx context.Context, a *address, q question) *flow {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	left, _ := r.backendsOf(a)
+	left, _ := r.backendsOf(a, q)
 	for q.Wait = q.Wait && len(left) == 1; len(left) > 0 && ctx.Err() == nil; {
 		i := r.table.Next(left, r.cfg.Clock(), r.rng.IntN)
 		b := left[i]
@@ -255,7 +257,7 @@ func (r *relay) admitFlow(ctx context.Context, a *address, f *flow) bool {
 func (r *relay) hasReadyProgram(addressID string) bool {
 	r.mu.Lock()
 	a := r.addresses[addressID]
-	if a == nil || r.retired || r.isDrainedFor(a) {
+	if a == nil || r.retired || a.UnhealthyWhenDrained && r.isDrained() {
 		r.mu.Unlock()
 		return false
 	}
@@ -264,7 +266,7 @@ func (r *relay) hasReadyProgram(addressID string) bool {
 	q := a.newQuestion(a.Protocol.Networks()[0])
 	q.Check, q.Published = true, a.Publish != 0
 	changed := a.changed.nextFiring()
-	_, complete := r.backendsOf(a)
+	_, complete := r.backendsOf(a, q)
 	r.mu.Unlock()
 	if !complete {
 		sleepOrWake(ctx, checkTime/3, changed)
@@ -274,10 +276,4 @@ func (r *relay) hasReadyProgram(addressID string) bool {
 		r.withLock(func() { r.table.Count(f.path, -1) })
 	}
 	return f != nil
-}
-
-// isDrainedFor reports whether this node is drained or shutting down, and the load balancers of a should
-// therefore stop using it. The caller holds mu.
-func (r *relay) isDrainedFor(a *address) bool {
-	return a.UnhealthyWhenDrained && r.known.Absent != nil && slices.Contains(r.known.Absent.Draining, r.node.ID)
 }

@@ -18,7 +18,7 @@
 //     that did not end cleanly never looks as if it had. Waiting connections continue in the order in
 //     which they arrived.
 //   - Once a run is reported as drained, it gets no new connections, and its existing connections have
-//     had a moment to be served (P18).
+//     had a moment to be served (P18). Those that are in use have had up to the drain time of their port.
 //   - Bytes pass to and from an exclusive run only while its node holds the lease. Once any client of
 //     this relay has received data from a later run, no client receives data from the earlier run (P19;
 //     package route).

@@ -44,6 +44,9 @@ type flow struct {
 	// onAnswer, if set before startForwarding, is called after each piece that was written to the
 	// client.
 	onAnswer func()
+	// usage and drain, which is tree.Port.Drain, are set if run is.
+	usage connUsage
+	drain time.Duration
 }
 
 func (f *flow) needsLease() bool { return f.run != nil && f.fence != fence.Token{} }
@@ -163,6 +166,11 @@ func (r *relay) forwardDirection(f *flow, to, from endpoint) bool {
 // copyPieces copies pieces until it cannot continue, and returns the reason.
 func (r *relay) copyPieces(f *flow, to, from endpoint) error {
 	allowed := func() bool { return !f.needsLease() || r.holdsLease() }
+	noteData := func() {
+		if f.run != nil {
+			f.usage.noteData(from == f.client)
+		}
+	}
 	for long := false; ; {
 		p, err := readNextPiece(to, from, long)
 		switch {
@@ -171,6 +179,7 @@ func (r *relay) copyPieces(f *flow, to, from endpoint) error {
 		case err != nil:
 			return err
 		}
+		noteData()
 		long = p.isLarge()
 		err = to.writePiece(p)
 		p.free()
@@ -181,7 +190,7 @@ func (r *relay) copyPieces(f *flow, to, from endpoint) error {
 			f.onAnswer()
 		}
 		if long {
-			if err := spliceWhileLarge(to, from, allowed); err != nil {
+			if err := spliceWhileLarge(to, from, func() bool { noteData(); return allowed() }); err != nil {
 				return err
 			}
 		}

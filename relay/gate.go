@@ -21,9 +21,6 @@ import (
 const (
 	// programDialTimeout limits the time to connect to a program, whose accept queue may be full.
 	programDialTimeout = 1500 * time.Millisecond
-	// Draining waits for connections that are younger than recentConnAge, for at most DrainTime.
-	recentConnAge     = time.Second
-	drainPollInterval = time.Millisecond
 	// maxGateWait limits how long a gate retries for question.Wait. Meanwhile the asking relay does not
 	// react to changes of its route.
 	maxGateWait = 20 * time.Millisecond
@@ -112,31 +109,6 @@ func (x *run) dropUDPClients(match func(*flow) bool) {
 	}
 }
 
-// drainRun waits until a shut run may get its stop signal, and then reports the run as drained. The wait
-// is needed because a program that closes its listener resets the connections in its accept queue, and
-// many programs drop a connection whose request is still in transit.
-func (r *relay) drainRun(x *run, ports []sockets.Port) {
-	ctx, cancel := context.WithTimeout(r.ctx, DrainTime)
-	defer cancel()
-	for r.hasPendingConns(x, ports) && sleepOrWake(ctx, drainPollInterval, nil) {
-	}
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	x.drained = true
-	x.dropUDPClients(anyFlow)
-	r.reportChanged.fire()
-}
-
-func (r *relay) hasPendingConns(x *run, ports []sockets.Port) bool {
-	r.mu.Lock()
-	open, fresh := len(x.entered) > 0, false
-	for f, at := range x.entered {
-		fresh = fresh || !f.isUDP && time.Since(at) < recentConnAge
-	}
-	r.mu.Unlock()
-	return fresh || open && slices.ContainsFunc(ports, r.cfg.Network.Queued)
-}
-
 // holdsLease reports whether the lease is valid, so that exclusive runs may exchange data with clients.
 func (r *relay) holdsLease() bool { return r.cfg.Clock() < time.Duration(r.lease.Load()) }
 
@@ -220,6 +192,7 @@ func (r *relay) newFlowIfAllowed(q question) (*flow, tree.Port) {
 	}
 	if !q.Check {
 		x.entered[f] = time.Now()
+		f.usage.began, f.drain = x.entered[f], x.Ports[i].Drain
 	}
 	return f, x.Ports[i]
 }

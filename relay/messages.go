@@ -64,6 +64,8 @@ type Run struct {
 	Shut bool
 	// Netns is as in sockets.Port.
 	Netns string `json:",omitempty"`
+	// DefaultDrain is as in link.Address.
+	DefaultDrain time.Duration `json:",omitempty"`
 }
 
 // Listens returns the ports on which the run's program listens.

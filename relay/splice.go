@@ -57,7 +57,7 @@ type splicer struct {
 }
 
 // spliceWhileLarge forwards data with splice(2) as long as it arrives in large pieces. It returns nil if
-// the caller should continue by copying.
+// the caller should continue by copying. It calls allowed before it passes each piece on.
 func spliceWhileLarge(to, from endpoint, allowed func() bool) error {
 	dst, _ := to.(*stream)
 	src, _ := from.(*stream)

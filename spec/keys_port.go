@@ -3,6 +3,7 @@ package spec
 import (
 	"cmp"
 	"fmt"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -58,6 +59,9 @@ var portTable = table[portDraft]{name: "port", doc: "A port on which a program a
 	bind(entry[portDraft]{name: "hold", field: "Port.Hold", examples: []any{"1m"},
 		doc: "How long a new connection waits while the program starts or moves, up to 5m. Then it is reset. The default is 15s, with the profile `wan` 45s."},
 		omitZero(durationKind(time.Millisecond, tree.MaxHold)), 0, func(p *portDraft) *time.Duration { return &p.Hold }),
+	bind(entry[portDraft]{name: "drain", field: "Port.Drain", examples: []any{"30s"},
+		doc: "How long a planned stop waits for connections that are in use, before `before_stop` and the stop signal. The default is 5s in edition 2, and 100ms in edition 1."},
+		omitZero(durationKind(100*time.Millisecond, tree.MaxHold)), 0, func(p *portDraft) *time.Duration { return &p.Drain }),
 	bind(entry[portDraft]{name: "ready", field: "Port.OnceListening", examples: []any{"listening"},
 		doc: "When connections pass. With `healthy` they wait for the health checks. With `listening` they pass as soon as the program listens, until it has been " +
 			"ready for the first time. After that they wait for the health checks too, but pass when `hold` ends."},
@@ -167,7 +171,7 @@ func portsKind() kind[[]tree.Port] {
 		if !tree.ValidPortName(name) {
 			return fmt.Sprintf("%q cannot be the name of a port: use 1 to 32 letters, digits, '-' and '_'", truncateText(name))
 		}
-		if _, key := portTable.findEntry(name); key && name != "proxy" && name != "ready" {
+		if _, key := portTable.findEntry(name); key && !slices.Contains([]string{"proxy", "ready", "drain"}, name) {
 			return fmt.Sprintf("%q is a key of a port, which needs a name first: write {http: {at: 8080, publish: 80}}", name)
 		}
 		return ""

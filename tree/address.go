@@ -11,7 +11,8 @@ import (
 type Address struct {
 	Path string `json:"path"`
 	Port
-	// EachNode says that the address leads only to the instance on the client's node.
+	// EachNode says that the address leads only to the instance on the client's node. Only Publish on a drained node
+	// leads to others.
 	EachNode bool `json:"each_node,omitempty"`
 }
 

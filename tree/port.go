@@ -15,7 +15,7 @@ const (
 	MaxUses      = 64   // of one program
 	MaxAddresses = 4096 // of a cluster
 	MaxPort      = 65535
-	MaxHold      = 5 * time.Minute
+	MaxHold      = 5 * time.Minute // also of Port.Drain
 )
 
 // Localhost is the default of Port.IP.
@@ -66,6 +66,8 @@ type Port struct {
 	// OnceListening lets connections pass without the program's health checks: at once until the child has been ready
 	// for the first time, and later when Hold ends.
 	OnceListening bool `json:"once_listening,omitempty" level:"3" key:"ready"`
+	// Drain is how long a planned stop waits for connections that are in use. With 0, the tree's edition decides.
+	Drain time.Duration `json:"drain,omitempty" level:"3"`
 }
 
 // NeedsLevel returns the level that a port without At needs, or the zero Need for any other port.
@@ -219,7 +221,7 @@ func (p *Port) isValidFor(c *ChildSpec) bool {
 	if c.Program.HasOwnNetwork() {
 		isListenValid = p.Listen == 0 && p.Inside > 0 && p.Inside <= MaxPort
 	}
-	isHoldValid := p.Hold >= 0 && p.Hold <= MaxHold
+	areTimesValid := min(p.Hold, p.Drain) >= 0 && max(p.Hold, p.Drain) <= MaxHold
 	isProtocolValid := p.Protocol == "" || !p.Proxy && (p.Protocol == ProtocolUDP || p.Protocol == ProtocolBoth)
-	return ValidPortName(p.Name) && isAddressValid && isListenValid && isHoldValid && isProtocolValid
+	return ValidPortName(p.Name) && isAddressValid && isListenValid && areTimesValid && isProtocolValid
 }

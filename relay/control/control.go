@@ -75,7 +75,8 @@ type Controller struct {
 	seq            uint64 // of the last message to the leader
 	labels         map[string]string
 	lease          time.Duration
-	runs           map[string]*run // by path
+	runs           map[string]*run          // by path
+	defaultDrains  map[string]time.Duration // by tree
 	nextPort       uint64
 	services       netns.Services // nil until the node is asked to run a container
 	network        containerNetwork
@@ -90,6 +91,7 @@ type Controller struct {
 var (
 	_ relayext.ServiceLister = (*Controller)(nil)
 	_ relayext.PortVariables = (*Controller)(nil)
+	_ relayext.DrainEnder    = (*Controller)(nil)
 )
 
 // New returns a Controller. Run starts it.
@@ -151,6 +153,7 @@ func (c *Controller) mergePorts(news link.PortsDown) {
 		}
 	}
 	c.updateServices()
+	c.updateDefaultDrains()
 	followed := len(c.follow)
 	maps.DeleteFunc(c.follow, func(id string, _ bool) bool { return !ids[id] })
 	maps.DeleteFunc(c.known.Routes, func(id string, _ []link.Backend) bool { return !ids[id] })

@@ -1,6 +1,7 @@
 package control
 
 import (
+	"cmp"
 	"encoding/json"
 	"fmt"
 	"maps"
@@ -62,6 +63,7 @@ func (c *Controller) Open(ref tree.Ref, p *tree.Program, token fence.Token) (tre
 		x.releases = append(x.releases, release)
 	}
 	x.addPortVariables(values)
+	x.DefaultDrain = c.defaultDrains[tree.TreeName(ref.Path)]
 	c.runs[ref.Path] = x
 	c.queueRunsUpdate()
 	memo, err := json.Marshal(x.Run)
@@ -198,7 +200,7 @@ func (c *Controller) Shut(ref tree.Ref, stop func()) {
 	found := c.updateRun(ref, func(x *run) {
 		x.Shut, x.stops = true, append(x.stops, stop)
 		c.stopIfDrained(x)
-		time.AfterFunc(relayTimeout, func() {
+		time.AfterFunc(x.longestDrain()+relayTimeout, func() {
 			c.mu.Lock()
 			defer c.mu.Unlock()
 			x.drained = true
@@ -207,6 +209,37 @@ func (c *Controller) Shut(ref tree.Ref, stop func()) {
 	})
 	if !found {
 		stop()
+	}
+}
+
+// EndDrain implements relayext.DrainEnder.
+func (c *Controller) EndDrain(ref tree.Ref) {
+	c.updateRun(ref, func(x *run) {
+		x.drained = x.Shut
+		c.stopIfDrained(x)
+	})
+}
+
+// longestDrain returns how long a relay may wait for the connections of a run that are in use.
+func (x *run) longestDrain() (longest time.Duration) {
+	for _, p := range x.Ports {
+		longest = max(longest, cmp.Or(p.Drain, x.DefaultDrain))
+	}
+	return longest
+}
+
+// updateDefaultDrains takes the default drain time of each tree from the addresses. A run whose tree has no address any
+// more keeps its default. The caller holds mu.
+func (c *Controller) updateDefaultDrains() {
+	c.defaultDrains = make(map[string]time.Duration)
+	for _, a := range c.known.Addresses.List {
+		c.defaultDrains[tree.TreeName(a.Path)] = a.DefaultDrain
+	}
+	for _, x := range c.runs {
+		if drain, known := c.defaultDrains[tree.TreeName(x.Path)]; known && drain != x.DefaultDrain && !x.Shut {
+			x.DefaultDrain = drain
+			c.queueRunsUpdate()
+		}
 	}
 }
 

@@ -25,6 +25,12 @@ type PortVariables interface {
 	Variables(ref tree.Ref, p *tree.Program) (tree.Variables, error)
 }
 
+// DrainEnder is an agent.Ports whose Shut can take seconds.
+type DrainEnder interface {
+	// EndDrain calls the stop functions that were passed to Shut now, even if connections are still in use.
+	EndDrain(tree.Ref)
+}
+
 // NetworkFinder is a control.Machine that can run containers.
 type NetworkFinder interface {
 	// NetworkOf returns the value of sockets.Port.Netns for the ports of a container.

@@ -165,6 +165,7 @@ var All = []Field{
 	{"Port.Proxy", "ports.proxy", NotOfProgram, NoText, anyValue},
 	{"Port.Protocol", "ports.protocol", NotOfProgram, NoText, anyValue},
 	{"Port.Hold", "ports.hold", NotOfProgram, NoText, anyValue},
+	{"Port.Drain", "ports.drain", NotOfProgram, NoText, anyValue},
 	{"Port.OnceListening", "ports.ready", NotOfProgram, NoText, anyValue},
 	{"Port.Each", "ports.each", NotOfProgram, NoText, withinShare},
 	{"Port.At", "ports.at", NotOfProgram, NoText, unprivilegedPorts},

@@ -1,0 +1,4 @@
+package agent
+
+// NoPorts lets the tests outside the package override single methods of Ports.
+var NoPorts Ports = noPorts{}
