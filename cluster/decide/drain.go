@@ -49,24 +49,12 @@ func drainingNodes(v fsm.View) (ids []string) {
 
 // drainCommands returns one command for each of the nodes that has workers which may leave now.
 func drainCommands(v fsm.View, now time.Duration, nodes []string) (cmds []fsm.Command) {
-	leaving := make(map[string][]tree.Ref)
-	var workers []tree.Request
-	for _, id := range nodes {
-		if v.Used(id).Children == 0 {
-			continue
-		}
-		others, eachNode, busy := evictableOn(v, id)
-		workers = append(workers, slices.DeleteFunc(others, hasVolume)...) // volumes.go evicts these
-		if !busy {
-			leaving[id] = eachNode
-		}
-	}
-	if len(workers) > 0 {
-		for i, nowhere := range whyNowhere(v, placementInput(v, now), expectedRequests(v, nodes), workers) {
-			if r := workers[i]; nowhere == "" || !staysWithoutRoom(v, r.Path) {
-				id := v.Where()[r.Path]
-				leaving[id] = append(leaving[id], r.Ref)
-			}
+	workers, leaving := findLeavers(v, now, nodes)
+	order := newDrainOrder(v, now, workers)
+	for _, r := range workers {
+		if !order.mustWait(r.Path) {
+			id := v.Where()[r.Path]
+			leaving[id] = append(leaving[id], r.Ref)
 		}
 	}
 	for _, id := range nodes {
@@ -76,6 +64,31 @@ func drainCommands(v fsm.View, now time.Duration, nodes []string) (cmds []fsm.Co
 		}
 	}
 	return cmds
+}
+
+// findLeavers returns the workers without volumes that can leave the nodes, and by node the each_node instances that may
+// stop.
+func findLeavers(v fsm.View, now time.Duration, nodes []string) (leavers []tree.Request, stopping map[string][]tree.Ref) {
+	stopping = make(map[string][]tree.Ref)
+	var workers []tree.Request
+	for _, id := range nodes {
+		if v.Used(id).Children == 0 {
+			continue
+		}
+		others, eachNode, busy := evictableOn(v, id)
+		workers = append(workers, slices.DeleteFunc(others, hasVolume)...) // volumes.go evicts these
+		if !busy {
+			stopping[id] = eachNode
+		}
+	}
+	if len(workers) > 0 {
+		for i, nowhere := range whyNowhere(v, placementInput(v, now), expectedRequests(v, nodes), workers) {
+			if r := workers[i]; nowhere == "" || !staysWithoutRoom(v, r.Path) {
+				leavers = append(leavers, r)
+			}
+		}
+	}
+	return leavers, stopping
 }
 
 // evictableOn is supervisor.Tree.Evictable for all trees.

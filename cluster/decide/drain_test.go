@@ -77,7 +77,7 @@ func (c *testCluster) nodeEvents() (cmds []fsm.Command) {
 				switch status, _ := v.Tree(tree.TreeName(o.Path)).Child(o.Path); {
 				case o.Action == tree.Halt && !c.slow[o.Path]:
 					e.Type, e.Ordered = tree.EventExited, true
-				case o.Action == tree.Halt || status.Phase == tree.PhaseRunning || status.Phase == tree.PhaseStopping:
+				case o.Action == tree.Halt || status.Phase == tree.PhaseRunning || status.Phase == tree.PhaseStopping || status.Supervisor:
 					continue
 				}
 				cmds = []fsm.Command{{Type: fsm.TypeEvents, Events: []tree.ChildEvent{e}}}

@@ -213,12 +213,16 @@ func (d *drainFollower) waitUntilNoneLeaves(ctx context.Context) ([]apitype.Leav
 		case s.isEmpty, s.isStuck:
 			return s.staying, nil
 		case len(s.remaining) > 0 && !slices.Equal(s.remaining, d.printed):
+			if len(s.remaining) < len(d.printed) && d.volumes.restartTimeout != nil {
+				d.volumes.restartTimeout() // children that need each other move one after the other
+			}
 			d.printed, staying = s.remaining, s.staying
 			fmt.Fprintf(d.out, "  %d left: %s\n", len(s.remaining), shortList(s.remaining))
-			waiting.For(progress.Left(s.remaining, len(d.children.before), "children to leave "+d.node))
 		}
 		if text := d.volumes.describeProgress(); text != "" {
 			waiting.For(text)
+		} else if len(d.printed) > 0 {
+			waiting.For(progress.Left(d.printed, len(d.children.before), "children to leave "+d.node))
 		}
 		if !wait.Sleep(ctx, pollInterval) {
 			if len(d.volumes.leaving()) > 0 {

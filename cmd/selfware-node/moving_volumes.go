@@ -62,7 +62,7 @@ func newVolumeFollower(c *cli.Context, cl volumeClient, include func(apitype.Vol
 // withTimeout returns the context for waiting. The default timeout begins again whenever data is being copied, because
 // a large volume can take any time, and the leader ends a copy that fails.
 func (f *volumeFollower) withTimeout(c *cli.Context, timeout time.Duration) (context.Context, context.CancelFunc) {
-	if len(f.before) == 0 || c.IsSet("timeout") || c.IsSet("deadline") {
+	if c.IsSet("timeout") || c.IsSet("deadline") {
 		return context.WithTimeout(c.Context, timeout)
 	}
 	ctx, cancel := context.WithCancelCause(c.Context)
