@@ -104,6 +104,9 @@ func (p *stateReader) portStatus(t *supervisor.Tree, a *tree.Address, faults map
 	backends, wanted := t.Backends(a.Path)
 	for _, b := range backends {
 		st, _ := t.Child(b.Path)
+		if st.Supervisor { // a single worker that serves until its instances do
+			st.Phase = tree.PhaseRunning
+		}
 		child := ChildStatus{Status: string(st.Phase), Node: p.names.nameOf(b.Node)}
 		p.leaderless.correctLocalChild(&child, st)
 		if child.Status == string(tree.PhaseRunning) {

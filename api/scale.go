@@ -19,7 +19,7 @@ func (s *Server) scalePool(ctx context.Context, in *scaleInput) (*answer[Done], 
 	return s.submitWithNote(ctx, in.Written, cmd, fmt.Sprintf("%s is scaled to %d", in.Body.Path, in.Body.Size), s.scaleNote(in.Body))
 }
 
-// isScalable reports whether scale accepts a path.
+// isScalable reports whether a path has instances whose number scale can change.
 func isScalable(v fsm.View, t *supervisor.Tree, path string) bool {
 	c, found := t.Find(path)
 	return found && c.Spec() != nil && (c.Spec().Pool != nil || c.Spec().Replicas > 0 && v.Level() >= 2)
@@ -39,6 +39,8 @@ func scaleNotes(scaled []tree.Scaled, next *tree.Spec) []string {
 	var notes []string
 	for _, s := range scaled {
 		switch size, holds := s.Holds(next); {
+		case s.Replicas && holds && s.File == 0:
+			notes = append(notes, fmt.Sprintf("%s keeps %d replicas (scaled by %s); the file still has no replicas", s.Path, size, s.By))
 		case s.Replicas && holds:
 			notes = append(notes, fmt.Sprintf("%s keeps %d replicas (scaled by %s); the file still says %d", s.Path, size, s.By, s.File))
 		case s.Replicas && size > 0 && size != s.Size:

@@ -186,10 +186,10 @@ func (w *walk) freeToStart(n *node) bool {
 	return w.freeOf(n, n.life.Epoch) && w.formerOver(n)
 }
 
-// formerOver: of n, and of what is above it, nothing runs any more that had another form.
+// formerOver: of n, and of what is above it, nothing runs any more that had another form, unless it lingers.
 func (w *walk) formerOver(n *node) bool {
 	for _, l := range everyone(w.tree) {
-		if l.parent != nil || l == w.tree.root || w.level == 0 {
+		if l.parent != nil || l == w.tree.root || w.level == 0 || l.life.Lingers {
 			continue
 		}
 		for x := n; x != nil; x = x.parent {

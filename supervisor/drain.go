@@ -33,7 +33,7 @@ func (t *Tree) onDrain(in tree.Drain) error {
 			leaving = append(leaving, n)
 		default:
 			l := n.life
-			l.Stay = false
+			l.Stay, l.Lingers = false, l.Lingers && byOperator && !in.Force
 			t.setLife(n, l)
 		}
 	}

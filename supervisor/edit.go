@@ -21,7 +21,7 @@ func (t *Tree) onEdit(in tree.Edit) error {
 	}
 	t.members = sh.Members
 	base := t.spec
-	r := &rollout{Phase: tree.RolloutUpdating, By: in.By, Base: &base, Policies: updatePolicies(in.Spec.Expand())}
+	r := &rollout{Phase: tree.RolloutUpdating, By: in.By, Base: &base, Policies: updatePolicies(sh.WithScaledWorkers(in.Spec).Expand())}
 	if t.level >= admissionLevel {
 		r.BaseRevision = t.Version()
 	}
@@ -172,7 +172,7 @@ func (e *edit) rebuildChildren(s *node, specs []tree.ChildSpec) []*node {
 	e.t.eachChild(s, specs, func(path, home string, c *tree.ChildSpec) {
 		n := e.old[path]
 		samePlace := n != nil && n.parent == s && n.home == home
-		if e.onlyInstancesChange() && samePlace && n.isWorker() && n.nextSpec == nil {
+		if e.onlyInstancesChange() && samePlace && n.isWorker() && c.Program != nil && n.nextSpec == nil {
 			n.spec = c
 		} else {
 			n = e.rebuildChild(s, path, home, c)

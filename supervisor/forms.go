@@ -10,7 +10,7 @@ import (
 // instances or a supervisor, or the reverse. The path stays the same, so this is a restart of the child:
 // the processes of the old form end first, then the new form starts. If an operator had stopped the
 // child, it stays stopped. Such an Edit is refused at level 0, and while a paused process of the child
-// runs.
+// runs. takeover.go has the one case in which the two forms overlap.
 //
 // The workers of the old form leave the tree, like workers that an Edit removes. If the path of such a
 // worker now belongs to a supervisor, Tree.byPath has the supervisor, so the worker is kept in
@@ -37,6 +37,9 @@ func (e *edit) nodeForNewForm(old *node) *node {
 	}
 	n := t.outgoing[path]
 	delete(t.outgoing, path)
+	if n != nil && n.life.Lingers {
+		t.reinstateLingering(n, old)
+	}
 	return n
 }
 
@@ -77,6 +80,9 @@ func (e *edit) removeOldForms() {
 		if n.parent == nil {
 			n.ord = t.size // keep it after all other nodes, as in a restored tree
 		}
+		if n.life.Lingers && !t.mayOverlapWithInstances(n) {
+			t.stopLingering(n)
+		}
 		switch {
 		case t.outgoing[n.path] == nil:
 		case t.byPath[n.path] == nil: // the supervisor has left, too
@@ -84,8 +90,10 @@ func (e *edit) removeOldForms() {
 			t.byPath[n.path] = n
 			t.markChanged(n)
 		case n.parent != nil:
+			lingers := e.needsTakeover(n)
 			n.detachFromTree(t.size)
 			t.stopLife(n, phaseRemoved, startOptions{})
+			n.life.Lingers = lingers
 		}
 	}
 }
@@ -104,7 +112,11 @@ func (e *edit) restartInNewForm(n *node) bool {
 	case n.spec.Many():
 		as = newMessage("form.instances", numberText(len(n.children)))
 	}
-	e.t.recordDecision(n, tree.VerdictRestart, e.cause, newMessage("turns", as))
+	what := "turns"
+	if e.t.lingeringAt(n.path) != nil {
+		what = "turns.lingers"
+	}
+	e.t.recordDecision(n, tree.VerdictRestart, e.cause, newMessage(what, as))
 	return true
 }
 
@@ -163,7 +175,7 @@ func (t *Tree) waitsForOldForm(n *node) bool {
 		return false
 	}
 	for x := n; x != nil; x = x.parent {
-		if t.oldFormWorkers[x.path] > 0 {
+		if t.oldFormWorkers[x.path] > 0 && t.lingeringAt(x.path) == nil {
 			return true
 		}
 	}

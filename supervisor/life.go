@@ -295,7 +295,7 @@ func (t *Tree) releaseOrders() {
 // hold:
 //
 //   - The paths that the tree comes after are up, and the trees that come after n have stopped.
-//   - The workers of n's old form have stopped.
+//   - The workers of n's old form have stopped, unless they linger.
 //   - If a supervisor above n restarted in this batch, all its children have stopped.
 //   - In each supervisor above n that orders its children, every earlier sibling is settled, and no life
 //     of n's batch below another sibling is still stopping.
@@ -329,8 +329,11 @@ func (t *Tree) mayStart(n *node) bool {
 
 // mayStop reports whether n may stop now. If not, it lists n under its blocker. In each supervisor above
 // n that orders its children, all later siblings must have finished stopping. So must the trees that
-// come after a path which restarts together with n.
+// come after a path which restarts together with n. A worker that lingers does not stop at all.
 func (t *Tree) mayStop(n *node) bool {
+	if n.life.Lingers {
+		return t.blockOn(n, byTree, batch{})
+	}
 	if t.waitsForDependents(n, n.life.Next) {
 		return t.blockOn(n, byTree, batch{})
 	}

@@ -66,6 +66,8 @@ type life struct {
 	// Unheeded is set for a significant child that ended for good during a pause. Its supervisor may end
 	// on resume.
 	Unheeded bool `json:"unheeded,omitempty"`
+	// Lingers, while stopping, holds back the order to stop until an instance has taken over (takeover.go).
+	Lingers bool `json:"lingers,omitempty"`
 }
 
 // phaseRemoved is the phase after the last life of a child that was removed from the spec.

@@ -169,6 +169,7 @@ func (t *Tree) stopSubtree(n *node, cause tree.Cause) {
 // onDelete stops the tree for good.
 func (t *Tree) onDelete(in tree.Delete) error {
 	t.failed, t.deleting = false, true
+	t.stopAllLingering()
 	t.stopSubtree(t.root, operatorCause(in.By))
 	return nil
 }

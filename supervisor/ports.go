@@ -40,6 +40,9 @@ func (t *Tree) Backends(path string) (all []tree.Backend, wanted bool) {
 		}
 		all = append(all, b)
 	})
+	if n := t.lingeringAt(path); n != nil {
+		all, wanted = append(all, tree.Backend{Path: path, Node: n.life.Node}), true
+	}
 	return all, wanted
 }
 

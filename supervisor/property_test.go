@@ -18,7 +18,7 @@ var allNodes = []string{"n1", "n2", "n3", "n4"}
 func TestProperties(t *testing.T) {
 	rapid.Check(t, func(rt *rapid.T) {
 		w := newWalk(rt, drawSpec(rt))
-		w.level = max(w.level, rapid.SampledFrom([]int{0, 0, admissionLevel}).Draw(rt, "first level"))
+		w.level = max(w.level, rapid.SampledFrom([]int{0, 0, admissionLevel, takeoverLevel}).Draw(rt, "first level"))
 		for range rapid.IntRange(1, 80).Draw(rt, "steps") {
 			w.random(rt)
 		}
@@ -266,8 +266,11 @@ func turnToStart(n *node) bool {
 }
 
 // turnToStop: in each supervisor above that orders its children, nothing ends
-// below a later child.
+// below a later child. A worker that lingers waits for its instances.
 func turnToStop(n *node) bool {
+	if n.life.Lingers {
+		return false
+	}
 	for x := n; x.parent != nil; x = x.parent {
 		if x.parent.strategy == tree.OneForOne {
 			continue

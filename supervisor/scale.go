@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/selfware/selfware/tree"
+	"github.com/selfware/selfware/tree/message"
 )
 
 // Scaled lists the pools and replicas whose size an operator has set, by path.
@@ -56,18 +57,19 @@ func (t *Tree) onScale(in tree.Scale) error {
 	if err != nil {
 		return err
 	}
-	was := len(n.children) - t.extras[n.path]
+	was := len(n.children) - t.extras[n.path] + boolToInt(n.isWorker())
 	if was == in.Size {
 		return nil
 	}
 	cause := operatorCause(in.By)
 	sh := t.shapeForSpec(&t.spec)
 	delete(sh.Scaled, in.Path)
-	scaled := tree.Scaled{Path: in.Path, Size: in.Size, File: n.spec.Replicas, By: in.By, Replicas: n.spec.Pool == nil}
+	inFile, _ := childAt(t.spec, n.path)
+	scaled := tree.Scaled{Path: in.Path, Size: in.Size, File: inFile.Replicas, By: in.By, Replicas: n.spec.Pool == nil}
 	if n.spec.Pool != nil {
 		scaled.File = n.spec.Pool.Size
 	}
-	if in.Size != scaled.File {
+	if in.Size != scaled.File || !inFile.Many() { // a single worker keeps its instances, even if it has only one
 		sh.Scaled[in.Path] = scaled
 	}
 	t.recordDecision(n, tree.VerdictScale, cause, newMessage("scaled", numberText(was), numberText(in.Size)))
@@ -91,6 +93,10 @@ func (t *Tree) validateScale(n *node, size int) error {
 		return nil
 	case t.level < admissionLevel:
 		return refusalError("scale.no-pool", text(n.path))
+	case t.level >= takeoverLevel && n.isWorker() && n.instanceParentPath() == "":
+		if err := t.validateScaleOfSingle(n); err != nil {
+			return err
+		}
 	case n.spec == nil || n.spec.Replicas == 0:
 		return refusalError("scale.no-set", text(n.path))
 	}
@@ -103,6 +109,19 @@ func (t *Tree) validateScale(n *node, size int) error {
 		return refusalError("scale.replicas", text(n.path), numberText(most), numberText(size), why)
 	}
 	return nil
+}
+
+// validateScaleOfSingle returns an error if the single worker n cannot become a set of instances.
+func (t *Tree) validateScaleOfSingle(n *node) error {
+	c, exclusive := childAt(t.spec, n.path)
+	if conflict := c.SeveralInstancesConflict(exclusive); conflict != "" {
+		return refusalError("scale.single", text(n.path), text(conflict))
+	}
+	sh := tree.Shape{Scaled: map[string]tree.Scaled{n.path: {Path: n.path, Size: 1, Replicas: true}}}
+	if err := sh.WithScaledWorkers(t.spec).Validate(); err != nil {
+		return refusalError("spec", message.Of(err))
+	}
+	return n.refuseNewFormIfPaused()
 }
 
 // continueWithNewInstances continues the rollout after instances were added or removed. It does not wait for

@@ -39,7 +39,7 @@ func (t *Tree) onSecrets(in tree.Secrets) error {
 	if !restarts {
 		return nil
 	}
-	r := &rollout{Phase: tree.RolloutUpdating, By: in.By, Policies: updatePolicies(t.spec.Expand())}
+	r := &rollout{Phase: tree.RolloutUpdating, By: in.By, Policies: updatePolicies(t.currentShape().WithScaledWorkers(t.spec).Expand())}
 	if t.rollout.isActive() {
 		r.Base, r.Stopped = t.rollout.Base, t.rollout.Stopped
 	}

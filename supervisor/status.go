@@ -347,7 +347,7 @@ func (t *Tree) statusWithReason(n *node, reason string) tree.Status {
 	}
 	if !n.isWorker() {
 		s.Supervisor, s.Phase = true, n.supervisorPhase()
-		if t.outgoing[n.path] != nil {
+		if t.outgoing[n.path] != nil && t.lingeringAt(n.path) == nil {
 			s.Phase = tree.PhaseStopping
 		}
 		return s

@@ -44,7 +44,7 @@ func (p *schedule) add(action func()) { p.actions = append(p.actions, action) }
 // the schedule ends with the first stage that has something to do.
 func (t *Tree) scheduleAt(now time.Duration, inStep bool) *schedule {
 	p := &schedule{t: t, now: now, inStep: inStep}
-	for _, stage := range []func(){p.finishPlanned, p.removeExtras, p.chooseUpdates, p.chooseRestarts, p.chooseMoves, p.haltAfterCanaries} {
+	for _, stage := range []func(){p.finishPlanned, p.finishTakeovers, p.removeExtras, p.chooseUpdates, p.chooseRestarts, p.chooseMoves, p.haltAfterCanaries} {
 		if len(p.actions) == 0 {
 			stage()
 		}
@@ -53,7 +53,7 @@ func (t *Tree) scheduleAt(now time.Duration, inStep bool) *schedule {
 }
 
 func (t *Tree) hasTurnsToTake() bool {
-	return t.level >= admissionLevel && !t.deleting && (t.rollout.isProgressing() || len(t.planned) > 0 || len(t.extras) > 0)
+	return t.level >= admissionLevel && !t.deleting && (t.rollout.isProgressing() || len(t.planned)+len(t.extras)+len(t.outgoing) > 0)
 }
 
 // nextTurnAt returns the first cluster time at which a schedule has something to do.

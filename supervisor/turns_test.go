@@ -17,7 +17,7 @@ import (
 func TestPropertiesOfTurns(t *testing.T) {
 	rapid.Check(t, func(rt *rapid.T) {
 		w := newWalk(rt, drawApplication(rt))
-		w.level = admissionLevel
+		w.level = rapid.IntRange(admissionLevel, takeoverLevel).Draw(rt, "first level")
 		for did := true; did; {
 			did, _ = w.obey(allNodes)
 			w.checkGroups()
@@ -81,6 +81,9 @@ func (w *walk) drawOperation(rt *rapid.T) tree.Input {
 			if c := &spec.Children[i]; c.Program != nil && c.Program.Func == "" && rapid.Bool().Draw(rt, "changes") {
 				c.Program = shallowCopy(c.Program)
 				c.Program.Argv = []string{fmt.Sprint("v", w.index)}
+			}
+			if c := &spec.Children[i]; c.Program != nil && c.Update == nil && rapid.IntRange(0, 3).Draw(rt, "changes its replicas") == 0 {
+				c.Replicas = rapid.IntRange(0, 3).Draw(rt, "replicas")
 			}
 		}
 		return tree.Edit{Spec: spec, By: "ann", Members: w.members}
@@ -158,7 +161,7 @@ func (w *walk) checkNothingPlanned() {
 			return // that may keep the others waiting
 		}
 	}
-	if planned := w.tree.Planned(); len(planned) > 0 || len(w.tree.extras) > 0 || w.tree.rollout.isActive() {
+	if planned := w.tree.Planned(); len(planned)+len(w.tree.extras)+len(w.tree.outgoing) > 0 || w.tree.rollout.isActive() {
 		w.Fatalf("left: %+v, extra instances %v, rollout %+v: %+v", planned, w.tree.extras, w.tree.rollout, w.tree.Children())
 	}
 }

@@ -104,7 +104,7 @@ func (sh Shape) Instances(path string, set *ChildSpec) []string {
 type instanceNamer func(path string, c *ChildSpec) []string
 
 func (sh Shape) expandWithNames(s Spec, names instanceNamer) Spec {
-	s.Children, _ = sh.setSecretVersions(s.Children)
+	s.Children, _ = sh.setSecretVersions(sh.WithScaledWorkers(s).Children)
 	s.Children, _ = names.expandChildren(s.Name, s.RestartPolicy, s.Children)
 	return s
 }

@@ -97,8 +97,9 @@ func sendVerb(ctx context.Context, c *cli.Context, cl *client.Client, verb, path
 
 func scaleCommand() *cli.Command {
 	return &cli.Command{
-		Name: "scale", Usage: "change the number of instances of a child with replicas, or of a pool", ArgsUsage: "PATH SIZE",
+		Name: "scale", Usage: "change the number of instances of a worker or a pool", ArgsUsage: "PATH SIZE",
 		Description: "   New instances start, or the instances with the highest numbers stop. The others keep running.\n" +
+			"   A worker without replicas keeps serving until one of its new instances is ready.\n" +
 			"   The new size lasts until you change the key replicas or size in the tree file. Other changes to the file keep it.",
 		Action: withClientPrintingResult(scalePool),
 	}

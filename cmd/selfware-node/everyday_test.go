@@ -130,7 +130,7 @@ func TestRefusalsSayWhatToDo(t *testing.T) {
 	l.expect(t, "apply lab.yaml", 0, "no changes since the last apply")
 	l.expect(t, "delete lab/cup", 1, `(?s)takes a whole tree.*stop [^\n]*lab/cup.*restart [^\n]*lab/cup`)
 	l.expect(t, "move lab/cup --to n1", 1, "lab/cup already runs on n1")
-	l.expect(t, "scale lab/cup 5", 1, "replicas")
+	l.expect(t, "scale lab 5", 1, "replicas")
 	l.expect(t, "rollout revert lab", 1, "no earlier revision")
 	if out := l.run(t, "plan secret.yaml"); !strings.Contains(out, "refused") || strings.Contains(out, "--if-match") {
 		t.Errorf("the plan of a file that will be refused is\n%s", out)

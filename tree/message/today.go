@@ -59,6 +59,7 @@ var Today = Catalog{
 	"retry.used":        "{0}, which it uses, is up again",
 	"scale.no-set":      "refused: {0} has no replicas and is not a pool; add replicas to it in the tree file",
 	"scale.replicas":    "refused: {0} can have 0 to {1} instances, not {2}[; {3}]",
+	"scale.single":      "refused: {0} runs as one process because it has {1}; add replicas in the tree file if it is safe to run several",
 	"scale.each":        "each instance has its own address, so add replicas in the tree file",
 
 	// Children that a node cannot start.
@@ -139,6 +140,7 @@ var Today = Catalog{
 
 	// Children that get another form.
 	"turns":           "{path} restarts as {0} ({because})",
+	"turns.lingers":   "{path} becomes {0}, and its process keeps running until an instance serves ({because})",
 	"form.instances":  "a group of instances ({0} in all)",
 	"form.supervisor": "a supervisor",
 	"form.worker":     "one worker",

@@ -105,7 +105,7 @@ func (h Holdings) scaledAfter(scale Scale) []tree.Scaled {
 		case path != scale.Path:
 		case worker.Pool != nil:
 			all = append(all, tree.Scaled{Path: path, Size: scale.Size, File: worker.Pool.Size})
-		case worker.Replicas > 0:
+		case !worker.EachNode:
 			all = append(all, tree.Scaled{Path: path, Size: scale.Size, File: worker.Replicas, Replicas: true})
 		}
 	}
