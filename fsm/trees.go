@@ -230,7 +230,10 @@ func (s *state) scalePool(in *Scale, by string) Result {
 	if t == nil {
 		return Result{Err: unknownTreeError(tree.TreeName(in.Path))}
 	}
-	if c, found := t.Find(in.Path); found && s.level >= 2 && c.Spec() != nil && (c.Spec().Replicas > 0 || s.level >= 3 && c.Worker()) {
+	c, found := t.Find(in.Path)
+	hasReplicas := found && c.Spec() != nil && c.Spec().Replicas > 0
+	getsReplicas := found && s.level >= 3 && c.Worker()
+	if hasReplicas && s.level >= 2 || getsReplicas {
 		if total := s.countChildrenExcept(nil) + min(in.Size, tree.MaxChildren) - c.Len(); in.Size > c.Len() && total > MaxLives {
 			return Result{Err: refusalError("cluster.children", numberText(total), numberText(MaxLives))}
 		}
