@@ -24,11 +24,15 @@ func (s *site) applyImage(name string, image imagetest.Image, children string) {
 	s.waitUntilRunning(name)
 }
 
-// findInstances returns the three instances of a child.
+// findInstances returns the three instances of a child that runs. It uses the status, because Redis overwrites the environment
+// by which findContainer knows a process.
 func (s *site) findInstances(path string) (instances []host) {
 	s.T.Helper()
 	for i := range 3 {
-		instances = append(instances, s.findContainer(fmt.Sprint(path, "/", i+1)))
+		child := lab.Workers(s.Status())[fmt.Sprint(path, "/", i+1)]
+		h := host{name: child.Path, namespace: fmt.Sprintf("/proc/%d/ns/net", child.PID), node: child.Node}
+		h.addr = h.findAddress("eth0")
+		instances = append(instances, h)
 	}
 	return instances
 }
