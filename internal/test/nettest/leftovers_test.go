@@ -74,7 +74,7 @@ func (s *site) countResources(n *lab.Node) string {
 func TestRestartsLeaveNothing(t *testing.T) {
 	needSuite(t)
 	runOnSite(t, 3, func(s *site) {
-		const restarts, step = 1000, 50
+		const restarts, step = 1000, 10
 		const unlimited = "restart_policy: {max_restarts: 10000, max_seconds: 1, backoff: {fixed: 0s}}\n"
 		a, b := s.startPair()
 		s.waitForGreeting(a, joinPort("b", undeclaredPort), b)
