@@ -75,8 +75,8 @@ func (c withPort) health(want int) {
 func (c withPort) greeted(addr, want string) net.Conn {
 	c.T.Helper()
 	conn, line, err := greeted(addr)
-	if usesImages() { // the relay connects from inside a container
-		want = strings.Fields(want)[0] + " " + netmap.Self.String()
+	if usesImages() { // a container sees the router for a client on a loopback address
+		want = strings.Fields(want)[0] + " " + netmap.Gateway.String()
 	}
 	if err != nil || line != want {
 		c.T.Fatalf("%s says %q, %v; want %q", addr, line, err, want)
