@@ -4,8 +4,8 @@ import (
 	"net/netip"
 	"testing"
 
-	"github.com/selfware/selfware/internal/container/netmap"
 	"github.com/selfware/selfware/fence"
+	"github.com/selfware/selfware/internal/container/netmap"
 	"github.com/selfware/selfware/internal/container/netns"
 	"github.com/selfware/selfware/link"
 	"github.com/selfware/selfware/relay"
