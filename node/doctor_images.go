@@ -64,7 +64,7 @@ func (n *Node) tryContainer(ctx context.Context) doctor.Report {
 }
 
 // trialFinding returns the finding for the result of runner.TryContainer. A failure is only a warning, because the machine
-// may have runc and pasta for other reasons.
+// may have runc for other reasons.
 func trialFinding(err error) doctor.Finding {
 	switch {
 	case err == nil:
