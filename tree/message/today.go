@@ -168,7 +168,7 @@ var Today = Catalog{
 	"keys.recovery":     "the cluster has a new recovery code (by {0})",
 	"notify.set":        "problems are posted to a new receiver, in the format {0} (by {1})",
 	"network.range":     "new containers get their addresses from {0} (by {1})",
-	"network.full":      "the range {0} has no addresses left for another node; choose a larger range with `selfware-node network --range`",
+	"network.full":      "the range {0} has no addresses left for another node; choose a larger range with `selfware-node network --range CIDR`",
 	"exec":              "tree {0} is accessed with exec: {1q} in {2} (by {3})",
 	"notify.off":        "problems are no longer posted (by {0})",
 	"secret.set":        "secret {0} has a new value (by {1})",
