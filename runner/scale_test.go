@@ -34,6 +34,8 @@ func threads(t testing.TB) int {
 func TestFiveHundredChildren(t *testing.T) {
 	g := newRig(t, Config{})
 	const children = 500
+	g.start(Spec{Key: "first", Name: "first", Argv: []string{"true"}})
+	g.wait("first", Exited) // by now Run has started the goroutines that do not depend on the number of children
 	threadsBefore, goroutinesBefore := threads(t), runtime.NumGoroutine()
 	var before, after runtime.MemStats
 	runtime.GC()

@@ -62,7 +62,7 @@ func exposeEntry() entry[draft] {
 			"and those of a worker without instances have `ready: listening`."},
 		boolKind(), false, func(d *draft) *bool { return &d.container.Expose })
 	delete(e.schema, "type")
-	e.schema["enum"] = []any{false, true, exposeInside}
+	e.schema["anyOf"] = []any{boolKind().schema, enumKind(exposeInside).schema}
 	read, write := e.read, e.write
 	e.read = func(r *reader, n *node, d *draft) {
 		if n.text == exposeInside {
