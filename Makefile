@@ -146,13 +146,15 @@ test-network:
 	@scripts/test-deps.sh network
 	CGO_ENABLED=0 SELFWARE_NETWORK=1 $(GO) test -trimpath -vet=off -count=1 -parallel 3 -timeout 30m ./internal/test/nettest $(if $(ONLY),-v -run '$(ONLY)')
 
-# examples/orders and a Compose project, each on three nodes under client load; as root. ONLY is a pattern for
-# names of steps of examples/orders, or compose, or compose/PATTERN. The logs stay in bin/test-app.
-APP_STEPS = $(if $(filter compose%,$(value ONLY)),FromCompose)$$/($(patsubst compose,,$(patsubst compose/%,%,$(value ONLY))))
+# examples/orders, a Compose project and WordPress, each on three nodes under client load; as root. ONLY is a pattern for
+# names of steps of examples/orders, or compose or wordpress, each with an optional /PATTERN. The logs stay in bin/test-app.
+APP_TEST = $(if $(filter compose%,$(value ONLY)),FromCompose)$(if $(filter wordpress%,$(value ONLY)),WordPress)
+APP_STEPS = $(APP_TEST)$$/($(if $(APP_TEST),$(word 2,$(subst /, ,$(value ONLY))),$(value ONLY)))
 .PHONY: test-app
 test-app:
 	@scripts/test-deps.sh app
-	CGO_ENABLED=0 SELFWARE_DAEMONS=1 $(GO) test -trimpath -vet=off -count=1 -timeout 30m -v ./internal/test/daemontest -run '^TestApp$(if $(value ONLY),$(APP_STEPS))'
+	$(if $(filter wordpress%,$(or $(value ONLY),wordpress)),scripts/wordpress-roots.sh)
+	CGO_ENABLED=0 SELFWARE_DAEMONS=1 $(GO) test -trimpath -vet=off -count=1 -timeout 45m -v ./internal/test/daemontest -run '^TestApp$(if $(value ONLY),$(APP_STEPS))'
 
 # The dashboard in Chromium. ONLY as above; UPDATE=1 takes the pictures of docs/images anew.
 test-browser:

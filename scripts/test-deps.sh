@@ -37,7 +37,8 @@ daemons)
 app)
 	needed=(ip:iproute2 ps:procps curl:curl systemd-tmpfiles:systemd nginx:nginx-light redis-server:redis-server
 		gunicorn:gunicorn /usr/lib/python3/dist-packages/redis:python3-redis /usr/lib/python3/dist-packages/psycopg2:python3-psycopg2
-		pg_ctlcluster:postgresql docker-registry:docker-registry runc:runc wireguard-go:wireguard-go)
+		pg_ctlcluster:postgresql docker-registry:docker-registry runc:runc wireguard-go:wireguard-go
+		dockerd:docker.io docker-compose:docker-compose tini:tini mmdebstrap:mmdebstrap)
 	;;
 network)
 	needed=(ip:iproute2 nft:nftables iptables:iptables runc:runc wireguard-go:wireguard-go /usr/share/doc/busybox-static/copyright:busybox-static

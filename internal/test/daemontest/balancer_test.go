@@ -29,6 +29,10 @@ const (
 // request has its own connection, and is never retried.
 type balancer struct {
 	nodes []*lab.Node
+	// A test may change these three before startRequests. send returns a number that grows with each request.
+	interval     time.Duration
+	send         func(ctx context.Context, n *lab.Node, turn int) (order int, release string, err error)
+	usesAllNodes bool // also those that fail the health check, as clients do with one DNS record for each node
 
 	mu        sync.Mutex
 	isHealthy map[*lab.Node]bool
@@ -50,13 +54,30 @@ type progress struct {
 type tally struct {
 	inFlight sync.WaitGroup
 	requests int
-	failures []string
+	failures []failure
 	slowest  time.Duration // of the requests that succeeded
+}
+
+// failure is a request that has failed.
+type failure struct {
+	began, ended time.Time
+	err          error
+}
+
+// formatFailures returns one line for each failure.
+func formatFailures(failures []failure) (lines string) {
+	for _, f := range failures {
+		lines += fmt.Sprintf("%s to %s %v\n", f.began.Format(clockFormat), f.ended.Format(clockFormat), f.err)
+	}
+	return lines
 }
 
 // startBalancer starts the health checks, which run until the test ends.
 func startBalancer(t *testing.T, nodes []*lab.Node, healthRoute string) *balancer {
-	b := &balancer{nodes: nodes, isHealthy: make(map[*lab.Node]bool), current: new(tally), orders: make(map[int]bool)}
+	b := &balancer{
+		nodes: nodes, interval: requestInterval, send: placeOrder,
+		isHealthy: make(map[*lab.Node]bool), current: new(tally), orders: make(map[int]bool),
+	}
 	for _, n := range nodes {
 		repeatUntilEnd(t, healthInterval, func(ctx context.Context) {
 			_, err := fetch(ctx, http.MethodGet, n.API()+healthRoute, healthTimeout)
@@ -70,15 +91,18 @@ func startBalancer(t *testing.T, nodes []*lab.Node, healthRoute string) *balance
 
 // startRequests starts the clients, which run until the test ends.
 func (b *balancer) startRequests(t *testing.T) {
-	repeatUntilEnd(t, requestInterval, func(ctx context.Context) {
+	repeatUntilEnd(t, b.interval, func(ctx context.Context) {
 		nodes := b.healthyNodes()
+		if b.usesAllNodes {
+			nodes = b.nodes
+		}
 		b.mu.Lock()
 		defer b.mu.Unlock()
 		b.turn++
 		counts, turn := b.current, b.turn
 		counts.inFlight.Go(func() {
 			began := time.Now()
-			order, release, err := placeOrder(ctx, nodes, turn)
+			order, release, err := b.sendToNextNode(ctx, nodes, turn)
 			b.recordResponse(counts, began, order, release, err)
 		})
 	})
@@ -102,19 +126,24 @@ func repeatUntilEnd(t *testing.T, interval time.Duration, do func(context.Contex
 	})
 }
 
-func placeOrder(ctx context.Context, healthy []*lab.Node, turn int) (order int, release string, err error) {
+func (b *balancer) sendToNextNode(ctx context.Context, healthy []*lab.Node, turn int) (order int, release string, err error) {
 	if len(healthy) == 0 {
 		return 0, "", errors.New("no node passes the health check")
 	}
 	n := healthy[turn%len(healthy)]
-	body, err := fetch(ctx, http.MethodPost, "http://"+n.IP+"/orders", requestTimeout)
-	if err == nil {
-		_, err = fmt.Sscanf(body, "order %d taken by %s", &order, &release)
-	}
+	order, release, err = b.send(ctx, n, turn)
 	if err != nil {
 		return 0, "", fmt.Errorf("through %s: %w", n.Name, err)
 	}
 	return order, release, nil
+}
+
+func placeOrder(ctx context.Context, n *lab.Node, _ int) (order int, release string, err error) {
+	body, err := fetch(ctx, http.MethodPost, "http://"+n.IP+"/orders", requestTimeout)
+	if err == nil {
+		_, err = fmt.Sscanf(body, "order %d taken by %s", &order, &release)
+	}
+	return order, release, err
 }
 
 // fetch returns the body of a response. Any status but 200 is an error.
@@ -141,7 +170,7 @@ func (b *balancer) recordResponse(counts *tally, began time.Time, order int, rel
 	defer b.mu.Unlock()
 	counts.requests++
 	if err != nil {
-		counts.failures = append(counts.failures, fmt.Sprintf("%s %v", began.Format(clockFormat), err))
+		counts.failures = append(counts.failures, failure{began, time.Now(), err})
 		b.progress.inARow = 0
 		return
 	}

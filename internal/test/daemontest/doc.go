@@ -14,5 +14,6 @@
 // "make test-app" runs TestApp on three such nodes. It takes the application in examples/orders through
 // updates, drains, a power cut, an upgrade and a restore, while clients send requests all the time. The nodes get
 // the code only through the cluster, and Redis keeps its data in a volume. It also runs TestAppFromCompose,
-// which imports testdata/shop and runs its container images in the same way.
+// which imports testdata/shop and runs its container images in the same way, and TestAppWordPress, which
+// runs testdata/blog under docker-compose and then brings it into the cluster with its data.
 package daemontest

@@ -32,6 +32,9 @@ type app struct {
 	// What should be running.
 	release string
 	drained *lab.Node
+
+	// isExcused, if it is set during a planned row, says which requests may fail in that row.
+	isExcused func(failure) bool
 }
 
 // newApp starts the nodes for a tree. front is the path of the child that publishes port 80. prepareMachine is as in site.
@@ -100,6 +103,10 @@ func (a *app) runRow(name string, mayFail bool, do func()) {
 	fmt.Fprintf(a.commands, "\n%s === %s\n", began.Format(clockFormat), name)
 	defer func() { // also after a fatal error, so that the table shows where it happened
 		counts, repeated := a.balancer.takeTally(), a.balancer.takeRepeatedOrders()
+		unexcused := counts.failures
+		if a.isExcused != nil {
+			unexcused, a.isExcused = slices.DeleteFunc(slices.Clone(unexcused), a.isExcused), nil
+		}
 		result := "ok"
 		switch {
 		case !isComplete:
@@ -109,11 +116,13 @@ func (a *app) runRow(name string, mayFail bool, do func()) {
 			a.T.Errorf("%s: the database has given out %d order numbers twice, the first is %d", name, len(repeated), repeated[0])
 		case mayFail:
 			result = "ok, requests may fail"
-		case len(counts.failures) > 0:
+		case len(unexcused) > 0:
 			result = "FAIL: requests failed"
-			a.T.Errorf("%s: %d requests failed, first:\n%s", name, len(counts.failures), strings.Join(counts.failures[:min(10, len(counts.failures))], "\n"))
+			a.T.Errorf("%s: %d requests failed, first:\n%s", name, len(unexcused), formatFailures(unexcused[:min(10, len(unexcused))]))
+		case len(counts.failures) > 0:
+			result = "ok, the failures were expected"
 		}
-		fmt.Fprintln(a.commands, strings.Join(counts.failures, "\n"))
+		fmt.Fprint(a.commands, formatFailures(counts.failures))
 		fmt.Fprintf(a.table, "%s\t%.0f s\t%d\t%d\t%.1f s\t%s\n",
 			name, time.Since(began).Seconds(), counts.requests, len(counts.failures), counts.slowest.Seconds(), result)
 		if strings.HasPrefix(result, "FAIL") {
@@ -181,7 +190,7 @@ func (a *app) waitForBalancer() {
 // waitUntilServing waits until the expected release has answered a further second of requests in a row.
 func (a *app) waitUntilServing() {
 	a.T.Helper()
-	const want = int(time.Second / requestInterval)
+	want := int(time.Second / a.balancer.interval)
 	a.waitForBalancer()
 	began := a.balancer.latest()
 	poll.Wait(a.T, "responses from "+a.release, func() string {

@@ -68,11 +68,17 @@ func newSiteWith(t *testing.T, logs string, prepareMachine func(*site, *lab.Node
 // connect gives a machine a new network namespace, with a link to the bridge.
 func (s *site) connect(n *lab.Node) {
 	s.T.Helper()
-	s.sh(fmt.Sprintf(`n=%s; ip netns add $n; ip link add $n up master lan type veth peer name eth0 netns $n
-		ip -n $n address add %s/24 dev eth0; ip -n $n link set eth0 up; ip -n $n link set lo up`, n.Name, n.IP))
+	s.addToNetwork(n.Name, n.IP)
 	if s.prepareMachine != nil {
 		s.prepareMachine(s, n)
 	}
+}
+
+// addToNetwork creates a named network namespace that has an address on the bridge.
+func (s *site) addToNetwork(name, ip string) {
+	s.T.Helper()
+	s.sh(fmt.Sprintf(`n=%s; ip netns add $n; ip link add $n up master lan type veth peer name eth0 netns $n
+		ip -n $n address add %s/24 dev eth0; ip -n $n link set eth0 up; ip -n $n link set lo up`, name, ip))
 }
 
 // formCluster starts all nodes, which have no data dirs yet, as a new cluster.
