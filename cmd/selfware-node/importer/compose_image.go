@@ -1,6 +1,7 @@
 package importer
 
 import (
+	"cmp"
 	"fmt"
 	"path"
 	"path/filepath"
@@ -105,17 +106,23 @@ func (s *composeService) checkProxyLabels() {
 	}
 }
 
-// convertImageName names the image in a registry, or in Docker if the image is built or may not be pulled.
+// taggedImageName returns the name that the image of a service has in Docker, with its tag.
+func (p *composeProject) taggedImageName(s *compose.Service) string {
+	name := cmp.Or(s.Image, p.NormalizedName+"-"+strings.ToLower(s.Name))
+	if !strings.ContainsAny(path.Base(name), ":@") {
+		name += ":latest"
+	}
+	return name
+}
+
+// convertImageName names the image in a registry, or in Docker if any service builds it or if it may not be pulled.
 func (s *composeService) convertImageName() {
 	name := s.Image
-	if name == "" {
-		name = s.p.NormalizedName + "-" + strings.ToLower(s.Name)
-	}
-	if s.HasBuild || s.takeIfMatches("pull_policy", "never") {
-		if !strings.ContainsAny(path.Base(name), ":@") {
-			name += ":latest"
-		}
-		name = "docker-daemon:" + name
+	isBuilt := slices.ContainsFunc(s.p.Services, func(builder *compose.Service) bool {
+		return builder.HasBuild && s.p.taggedImageName(builder) == s.p.taggedImageName(s.Service)
+	})
+	if isBuilt || s.takeIfMatches("pull_policy", "never") {
+		name = "docker-daemon:" + s.p.taggedImageName(s.Service)
 	}
 	switch {
 	case s.HasBuild && s.IsEnabled:

@@ -35,6 +35,8 @@ var workingImageCases = []imageCase{
 	{"build: ., entrypoint: ./api", "", `image: "docker-daemon:shop-a:latest" entrypoint: [./api]`, "run:"},
 	{"build: ., image: example.com/app:2", "", "docker-daemon:example.com/app:2", "latest"},
 	{"build: ., profiles: [x]", "", "docker compose build a", "images"},
+	{"command: worker", "b: {build: ., image: 'app:latest'}", `image: "docker-daemon:app:latest" run: [worker]`, "image: app"},
+	{"command: worker", "b: {build: ., image: 'app:2'}", "image: app run: [worker]", "latest"},
 	{"pull_policy: never", "", "docker-daemon:app:latest", "Build"},
 	{`entrypoint: [""], command: app`, "", "entrypoint: [] run: [app]", "root"},
 	{"user: '70:71', working_dir: /app", "", `dir: /app user: "70" group: "71"`, "root"},
