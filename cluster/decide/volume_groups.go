@@ -8,7 +8,7 @@ import (
 )
 
 // This file is about the groups of workers that shared volumes link (fsm.VolumeGroup). A group gets its first node and
-// the target of a move as one request, and all its workers stop at once for the last pass of a move.
+// the target of a move as one request, and all its workers stop for the last pass of a move.
 
 // withGroup returns r with the other users of its group as companions. It returns r itself if the worker is in no group.
 func withGroup(v fsm.View, r tree.Request) tree.Request {
@@ -120,13 +120,44 @@ func whyGroupMoveEnds(v fsm.View, t fsm.Transfer) string {
 	return ""
 }
 
-// stopGroupCommands returns the commands that stop the users of a group's volumes at once. While one of them runs as a
+// nextToStop returns the users of a group's volumes that must stop now. Workers with a published port stop before the
+// servers behind them, which they need to finish their requests. Workers without ports stop first, so that no client waits
+// while they use up their grace. But if no server has a port, those workers may be the servers, with sockets in the volume.
+func nextToStop(v fsm.View, users []string) []string {
+	var withoutPorts, published, servers []string
+	hasServers := false
+	for _, path := range users {
+		worker, found := v.Tree(tree.TreeName(path)).Find(path)
+		if !found {
+			continue
+		}
+		kind := &withoutPorts
+		switch ports := worker.Spec().Program.Ports; {
+		case slices.ContainsFunc(ports, func(p tree.Port) bool { return p.Publish != 0 }):
+			kind = &published
+		case len(ports) > 0:
+			kind, hasServers = &servers, true
+		}
+		if v.Where()[path] != "" {
+			*kind = append(*kind, path)
+		}
+	}
+	switch {
+	case hasServers && len(withoutPorts) > 0:
+		return withoutPorts
+	case len(published) > 0:
+		return published
+	}
+	return append(servers, withoutPorts...)
+}
+
+// stopGroupCommands returns the commands that stop the next users of a group's volumes. While one of the users runs as a
 // job, the others keep running.
 func stopGroupCommands(v fsm.View, t fsm.Transfer, how fsm.Evict) (cmds []fsm.Command) {
 	if v.RunningJobOf(v.VolumeGroup(t.Volumes[0])) != "" {
 		return nil
 	}
-	for _, path := range v.VolumeUsers(t.Volumes...) {
+	for _, path := range nextToStop(v, v.VolumeUsers(t.Volumes...)) {
 		for _, cmd := range evictIfPossible(v, path, how) {
 			if last := len(cmds) - 1; last >= 0 && cmds[last].Evict.Node == cmd.Evict.Node && len(cmds[last].Evict.Lives) < maxAssigns {
 				cmds[last].Evict.Lives = append(cmds[last].Evict.Lives, cmd.Evict.Lives...)

@@ -84,6 +84,46 @@ func TestLastPassWaitsForAllWorkersOfAGroup(t *testing.T) {
 	c.expectGroupOn("n2")
 }
 
+func TestGroupStopsInTheOrderThatCutsNoRequest(t *testing.T) {
+	const file = `edition: 2
+name: shop
+strategy: STRATEGY
+children:
+  - {id: cron, run: x, volumes: {html: {shared: true}}}
+  - {id: php, run: x, nodes: [n1], ports: PORTS, volumes: {html: {shared: true}}}
+  - {id: web, run: x, ports: {http: {at: 8080, publish: 80}}, volumes: {html: {shared: true}}}
+`
+	for _, test := range []struct {
+		strategy, portsOfPHP string
+		stages               []string // what is on the old node after each round of stops
+	}{
+		{"one_for_one", "{fcgi: 9000}", []string{"shop/cron! shop/php shop/web", "shop/php shop/web!", "shop/php!"}},
+		{"one_for_one", "{}", []string{"shop/cron shop/php shop/web!", "shop/cron! shop/php!"}},
+		{"rest_for_one", "{fcgi: 9000}", nil}, // the strategy orders the stops, and the move must still finish
+		{"one_for_all", "{}", nil},
+	} {
+		c := newSharingCluster(t)
+		c.applyFile(strings.NewReplacer("STRATEGY", test.strategy, "PORTS", test.portsOfPHP).Replace(file))
+		c.finishTransfers()
+		c.do(verbCommand("move", "shop/php", "n2"))
+		c.slow["shop/cron"], c.slow["shop/php"], c.slow["shop/web"] = true, true, true
+		c.reportCopied()
+		for _, stage := range test.stages {
+			c.expectOn("n1", stage)
+			for _, worker := range strings.Fields(stage) {
+				if path, isStopping := strings.CutSuffix(worker, "!"); isStopping {
+					delete(c.slow, path)
+				}
+			}
+			c.settle()
+		}
+		clear(c.slow)
+		c.settle()
+		c.finishTransfers()
+		c.expectOn("n2", "shop/cron shop/php shop/web")
+	}
+}
+
 func TestDrainOfAGroupWaitsForItsJobWithoutDowntime(t *testing.T) {
 	c := newGroupCluster(t)
 	c.do(fsm.Command{Type: fsm.TypeRunJob, Run: &tree.RunJob{Path: "shop/cron"}})
