@@ -120,9 +120,18 @@ func (w *Wait) pollTreesAndEvents(ctx context.Context, trees []*settlingTree) er
 	return err
 }
 
+// pathColumnWidth returns the width that aligns the rows of a tree's children.
+func pathColumnWidth(t apitype.TreeStatus) int {
+	width := 20
+	for _, ch := range t.Children {
+		width = max(width, len(ch.Path))
+	}
+	return width
+}
+
 // printChildRow prints the path, status and node of a worker, and a note.
-func printChildRow(w io.Writer, ch apitype.ChildStatus, s Style) {
-	line := fmt.Sprintf("  %-20s  %s", Clean(ch.Path), s.colorize(colorOf(ch.Status), fmt.Sprintf("%-8s", ch.Status)))
+func printChildRow(w io.Writer, ch apitype.ChildStatus, pathWidth int, s Style) {
+	line := fmt.Sprintf("  %-*s  %s", pathWidth, Clean(ch.Path), s.colorize(colorOf(ch.Status), fmt.Sprintf("%-8s", ch.Status)))
 	if ch.Node != "" {
 		line += "  on " + Clean(ch.Node)
 	}

@@ -134,7 +134,7 @@ func (t *settlingTree) printProgress(now apitype.TreeStatus) {
 		inTrouble := ch.Status == "backoff" && !isHalted(now.Rollout) || ch.Nowhere
 		if inTrouble && !ch.Supervisor && !t.noticed[ch.Path] && len(t.noticed) < maxListedChildren {
 			t.noticed[ch.Path] = true
-			printChildRow(t.W, ch, t.Style)
+			printChildRow(t.W, ch, pathColumnWidth(now), t.Style)
 		}
 	}
 }
@@ -230,9 +230,10 @@ func (t *settlingTree) permanentFailure() error {
 
 // printSettled prints the state of a tree that has settled.
 func (t *settlingTree) printSettled() {
+	width := pathColumnWidth(t.tree)
 	for _, ch := range t.tree.Children {
 		if !ch.Supervisor {
-			printChildRow(t.W, ch, t.Style)
+			printChildRow(t.W, ch, width, t.Style)
 		}
 	}
 	if r := t.tree.Rollout; isAtCanary(r) {

@@ -231,12 +231,15 @@ func waits(t api.TreeStatus) api.TreeStatus {
 
 func TestSettle(t *testing.T) {
 	pending, running := statusOf("degraded", "pending", "", 1), statusOf("running", "running", "", 1)
+	staged := statusOf("running", "running", "", 1)
+	staged.Children = append(staged.Children, api.ChildStatus{Path: "shop/stage-2/wordpress", Status: "running"})
 	tests := []struct {
 		name  string
 		steps steps
 		err   string
 		out   string
 	}{
+		{"it has a long path", steps{staged}, "", "shop/a                  running   on n1\n  shop/stage-2/wordpress  running"},
 		{"it starts", steps{pending, running}, "", "shop/a                running   on n1\ntree shop is running"},
 		{"it is done", steps{statusOf("running", "finished", "", 1)}, "", "tree shop is running"},
 		{"it is paused", steps{waits(running)}, "", "; shop/web is paused and will be updated when you resume it\n"},
