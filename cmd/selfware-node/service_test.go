@@ -47,7 +47,7 @@ func TestService(t *testing.T) {
 func TestMissingAddressHasACommand(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()
-	runBinary(t, dir, "", "init", "--no-run", "--data", "d", "--bind", "192.0.2.1")
+	runBinary(t, dir, "", "init", "--no-run", "--data", "d", "--bind", "203.0.113.1")
 	r := runBinary(t, dir, "", "run", "--data", "d")
 	advice := regexp.MustCompile(`:\n +selfware-node (init --data d --no-run --bind) \S+\n +selfware-node run --data d\n`).FindStringSubmatch(r.err)
 	if r.code != 1 || advice == nil || !strings.Contains(r.err, "this machine has no such address") {
