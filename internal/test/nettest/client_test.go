@@ -8,6 +8,7 @@ import (
 	"errors"
 	"fmt"
 	"net"
+	"net/http"
 	"net/netip"
 	"os"
 	"slices"
@@ -182,4 +183,10 @@ func (s *site) requireOpen(when string, conns ...net.Conn) {
 			s.T.Fatalf("%s, the connection to %s has failed: %v", when, conn.RemoteAddr(), err)
 		}
 	}
+}
+
+// newTransport returns a transport for HTTP that connects from the host's network.
+func (h host) newTransport() *http.Transport {
+	dial := func(_ context.Context, network, address string) (net.Conn, error) { return h.dial(network, address) }
+	return &http.Transport{DialContext: dial, DisableKeepAlives: true}
 }

@@ -101,7 +101,7 @@ const alertmanagerChildren = `
 func callAlertmanager[Answer any](h host, method, path, body string) (answer Answer, err error) {
 	question, _ := http.NewRequest(method, "http://127.0.0.1:9093/api/v2/"+path, strings.NewReader(body))
 	question.Header.Set("Content-Type", "application/json")
-	response, err := (&http.Transport{Dial: h.dial, DisableKeepAlives: true}).RoundTrip(question)
+	response, err := h.newTransport().RoundTrip(question)
 	if err != nil {
 		return answer, err
 	}

@@ -155,8 +155,7 @@ func (s *site) checkForward(n *lab.Node) {
 func (s *site) checkAPIRefuses(container host, n *lab.Node) {
 	s.T.Helper()
 	for client, want := range map[host]int{machineOf(n): http.StatusOK, container: http.StatusUnauthorized} {
-		transport := &http.Transport{Dial: client.dial, DisableKeepAlives: true}
-		answer, err := (&http.Client{Transport: transport}).Get(n.API() + "/v1/secrets")
+		answer, err := (&http.Client{Transport: client.newTransport()}).Get(n.API() + "/v1/secrets")
 		check(s.T, err)
 		answer.Body.Close()
 		if answer.StatusCode != want {
