@@ -57,6 +57,6 @@ func TestContainersReachEachOther(t *testing.T) {
 // waitForContainerToReach waits until a child of the tree pair gets an answer from another, which must see the child's address.
 func waitForContainerToReach(m *machine, client, server string) {
 	m.t.Helper()
-	const script = `wget -q -T 20 -O - http://%s:8000/cgi-bin/who | grep -E "^%[1]s .*\b$(hostname -i)\b"`
+	const script = `timeout 20 wget -q -O - http://%s:8000/cgi-bin/who | grep -E "^%[1]s .*\b$(hostname -i)\b"`
 	m.waitFor(client+" reaches "+server, fmt.Sprintf("selfware-node exec pair/%s -- sh -c '%s'", client, fmt.Sprintf(script, server)))
 }
