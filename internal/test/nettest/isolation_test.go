@@ -90,14 +90,14 @@ func (s *site) checkIsolation(when string, behind host) {
 		}
 		service, err := sibling.lookUp(path.Base(server.name))
 		check(s.T, err)
-		strangers := outsiders
+		unauthorized := outsiders
 		for _, other := range containers {
 			if !strings.HasPrefix(other.name, path.Dir(server.name)) {
 				s.waitForGreeting(other, joinPort(service[0], declaredPort), server)
-				strangers = append(strangers, other)
+				unauthorized = append(unauthorized, other)
 			}
 		}
-		for _, client := range strangers {
+		for _, client := range unauthorized {
 			for _, address := range []string{joinPort(server.addr, declaredPort), joinPort(server.addr, undeclaredPort), joinPort(service[0], undeclaredPort)} {
 				forbidden = append(forbidden, route{client: client, address: address})
 			}
