@@ -119,7 +119,7 @@ func (st *serviceStorage) addVolume(m composedata.Mount) {
 	}
 }
 
-// hasDriver reports whether the definition of a volume is not that of an ordinary folder of Docker, as for an NFS share.
+// hasDriver reports whether a volume has a driver or options for one, as an NFS share does.
 func hasDriver(definition *compose.Value) bool {
 	return !definition.Get("driver_opts").IsNull || cmp.Or(definition.Get("driver").Text, "local") != "local"
 }

@@ -84,7 +84,7 @@ func HostName(childPath string, isInstance bool) string {
 	return path.Base(childPath)
 }
 
-// ServiceName returns the host name for the path of a service address, which may be that of a numbered instance.
+// ServiceName returns the host name for the path of a service address, which may name a numbered instance.
 func ServiceName(servicePath string) string {
 	_, notNumber := strconv.Atoi(path.Base(servicePath))
 	return HostName(servicePath, notNumber == nil && strings.Count(servicePath, "/") > 1)

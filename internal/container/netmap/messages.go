@@ -24,7 +24,7 @@ const (
 // Instance is a container with an address.
 type Instance struct {
 	Path string
-	// OfMany is true if the path is that of one instance of a child, such as shop/web/2.
+	// OfMany is true if the path names one instance of a child, such as shop/web/2.
 	OfMany bool `json:",omitempty"`
 	Addr   netip.Addr
 	// Running is false while the address is kept for the next run, or serves a hook.

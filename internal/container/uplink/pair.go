@@ -39,7 +39,7 @@ func (s slot) hostAddress(host int) netip.Addr {
 	return netip.AddrFrom4([4]byte{198, 19, byte(n >> 8), byte(n)})
 }
 
-// isUplinkName reports whether name is that of the machine's end of an uplink.
+// isUplinkName reports whether name belongs to the machine's end of an uplink.
 func isUplinkName(name string) bool {
 	n, err := strconv.Atoi(strings.TrimPrefix(name, namePrefix))
 	return err == nil && slot(n).interfaceName() == name

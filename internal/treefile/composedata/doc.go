@@ -1,4 +1,4 @@
-// Package composedata decides what becomes of the volumes, folders and files that the services of a Compose project
+// Package composedata decides how to import the volumes, folders and files that the services of a Compose project
 // mount. `import` writes the resulting [Plan] as a tree file, and `volumes import --compose` copies the data by it.
 //
 // It guarantees that no data is left behind or split:
