@@ -33,7 +33,12 @@ const (
 // TryContainer starts a container with its own network, and returns nil if the program in it has found that network. It
 // needs no image, and removes all that it has created before it returns, also if ctx ends. Concurrent calls take turns.
 // If the disk has no room for the container's program, the error is ENOSPC.
-func (r *Runner) TryContainer(ctx context.Context) (err error) {
+func (r *Runner) TryContainer(ctx context.Context) error {
+	return r.tryContainerWithin(ctx, maxTrialTime)
+}
+
+// tryContainerWithin is TryContainer with an upper limit on the time that the container may take.
+func (r *Runner) tryContainerWithin(ctx context.Context, maxTime time.Duration) (err error) {
 	if err := r.checkContainer(new(oci.Container)); err != nil {
 		return err
 	}
@@ -61,7 +66,7 @@ func (r *Runner) TryContainer(ctx context.Context) (err error) {
 	}
 	p := newProc(probeKeyPrefix+trialName+" "+bundle.ID, trialName, spec)
 	p.start.trialBundle, p.output.unlogged = bundle, true
-	return r.runTrial(ctx, p, min(minTrialTime+trialTimeFactor*copyTime, maxTrialTime).Round(time.Second))
+	return r.runTrial(ctx, p, min((minTrialTime+trialTimeFactor*copyTime).Round(time.Second), maxTime))
 }
 
 // runTrial runs p for at most the given time, and then ends p and its network.

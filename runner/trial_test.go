@@ -130,9 +130,7 @@ func TestTrialHasATimeLimit(t *testing.T) {
 	s := newImageStore(t, imagetest.Options{})
 	installFakeTool(t, s, "runc", "exec sleep 1000")
 	g := newRig(t, Config{Store: s})
-	spec := s.spec("true")
-	p := newProc(probeKeyPrefix+trialName, trialName, &spec)
-	if err := g.runTrial(t.Context(), p, 100*time.Millisecond); err == nil || !strings.HasSuffix(err.Error(), " within 100ms") {
+	if err := g.tryContainerWithin(t.Context(), 100*time.Millisecond); err == nil || !strings.HasSuffix(err.Error(), " within 100ms") {
 		t.Errorf("got %v", err)
 	}
 	g.expectNoTrialFiles(s)
