@@ -12,6 +12,7 @@ import (
 	"github.com/selfware/selfware/fsm"
 	"github.com/selfware/selfware/internal/container/netmap"
 	"github.com/selfware/selfware/internal/operator/diskreport"
+	"github.com/selfware/selfware/internal/operator/notice"
 	"github.com/selfware/selfware/internal/operator/usagehistory"
 	"github.com/selfware/selfware/metrics"
 	"github.com/selfware/selfware/notify"
@@ -303,6 +304,8 @@ type Monitoring struct {
 	Disks func() diskreport.NodeDisks
 	// Network reports the faults of the network of this node's containers.
 	Network func() netmap.Faults
+	// Notices lists the other problems that only this node knows.
+	Notices func() []notice.Notice
 	// Metrics writes the metrics of this node that the API does not know itself.
 	Metrics func(*metrics.Writer)
 	// NotifyKeys is needed for notifications.

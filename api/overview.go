@@ -153,7 +153,7 @@ func nodeReports(figures []NodeUsage) map[string]view.NodeReport {
 	for _, u := range figures {
 		r := view.NodeReport{
 			Pressure: u.Machine.SustainedPressure, PressureOn: u.Machine.SustainedPressureOn, RelayFault: u.Machine.RelayFault,
-			Disks: u.Disks, Network: u.Network,
+			Disks: u.Disks, Network: u.Network, Notices: u.Notices,
 		}
 		if u.Machine.DiskWrites >= minDiskWrites {
 			r.DiskP99 = time.Duration(u.Machine.DiskP99 * float64(time.Second))

@@ -45,7 +45,7 @@ func (s *Server) getUsage(ctx context.Context, in *usageInput) (*answer[[]NodeUs
 	}
 	list := s.collectUsage(ctx, nodes.Body, in.All || in.Path != "" || in.Node != "", usageTimeout)
 	for i := range list {
-		list[i].Stores, list[i].Disks, list[i].Network = nil, diskreport.NodeDisks{}, netmap.Faults{}
+		list[i].Stores, list[i].Disks, list[i].Network, list[i].Notices = nil, diskreport.NodeDisks{}, netmap.Faults{}, nil
 		list[i].Children = filterChildren(list[i].Children, func(c *usage.ChildUsage) bool { return in.mayShow(c.Path) && in.includesPath(c.Path) })
 	}
 	return &answer[[]NodeUsage]{nodes.Index, list}, nil
@@ -108,6 +108,9 @@ func (s *Server) ownUsage(all bool) NodeUsage {
 	}
 	if s.cfg.Network != nil {
 		u.Network = s.cfg.Network()
+	}
+	if s.cfg.Notices != nil {
+		u.Notices = s.cfg.Notices()
 	}
 	if !all {
 		u.Children = filterChildren(u.Children, (*usage.ChildUsage).Notable)

@@ -42,7 +42,7 @@ func (n *Node) newMonitoring() api.Monitoring {
 		}
 		return &sample
 	}
-	m := api.Monitoring{Usage: read, Disks: n.reportDisks, Metrics: n.writeMetrics, NotifyKeys: n.cluster}
+	m := api.Monitoring{Usage: read, Disks: n.reportDisks, Notices: n.listNotices, Metrics: n.writeMetrics, NotifyKeys: n.cluster}
 	if n.runner != nil {
 		m.Network = func() netmap.Faults { return n.runner.ContainerNetwork().Status().Faults() }
 	}

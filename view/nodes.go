@@ -40,6 +40,7 @@ func (s *survey) checkNode(n *fsm.Node) {
 	s.checkRelay(n)
 	s.checkPorts(n)
 	s.checkContainerNetwork(n)
+	s.checkNotices(n)
 	for _, c := range s.r.Nodes[n.ID].Children {
 		if !isVisible(s.r.Tree, c.Path) || s.v.Where()[c.Path] != n.ID {
 			continue

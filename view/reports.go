@@ -8,6 +8,7 @@ import (
 	"github.com/selfware/selfware/fsm"
 	"github.com/selfware/selfware/internal/container/netmap"
 	"github.com/selfware/selfware/internal/operator/diskreport"
+	"github.com/selfware/selfware/internal/operator/notice"
 	"github.com/selfware/selfware/supervisor"
 	"github.com/selfware/selfware/tree"
 )
@@ -56,6 +57,8 @@ type NodeReport struct {
 	Disks diskreport.NodeDisks
 	// Network has the faults of its containers' network.
 	Network netmap.Faults
+	// Notices has its other problems.
+	Notices []notice.Notice
 	// Children only needs to include the children with limits, and those that no longer serve.
 	Children []ChildReport
 }

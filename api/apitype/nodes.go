@@ -3,6 +3,7 @@ package apitype
 import (
 	"github.com/selfware/selfware/internal/container/netmap"
 	"github.com/selfware/selfware/internal/operator/diskreport"
+	"github.com/selfware/selfware/internal/operator/notice"
 	"github.com/selfware/selfware/usage"
 	"github.com/selfware/selfware/view"
 )
@@ -82,6 +83,8 @@ type NodeUsage struct {
 	Disks diskreport.NodeDisks `json:"disks,omitzero" hidden:"true"`
 	// Network is set only in the answer to another node, like Disks.
 	Network netmap.Faults `json:"network,omitzero" hidden:"true"`
+	// Notices is set only in the answer to another node, like Disks.
+	Notices []notice.Notice `json:"notices,omitempty" hidden:"true"`
 	usage.Sample
 }
 

@@ -17,7 +17,7 @@ var below = []string{
 }
 
 // helpers are the small packages at the bottom, which every package may import.
-var helpers = []string{"internal/network/netconn", "internal/operator/cmdline", "internal/process/linux", "internal/process/priority", "internal/textutil", "internal/wait"}
+var helpers = []string{"internal/operator/notice", "internal/network/netconn", "internal/operator/cmdline", "internal/process/linux", "internal/process/priority", "internal/textutil", "internal/wait"}
 
 // layers says which of our packages each may import. Nothing imports upwards,
 // and agent and cluster know each other only through link.
@@ -65,6 +65,7 @@ var layers = map[string][]string{
 	"internal/container/uplink":       {},
 	"internal/shipping/store/plan":    {"tree"},
 	"internal/shipping/volumestatus":  {"fsm", "tree"},
+	"internal/operator/notice":        {},
 	"internal/shipping/store/claim":   {},
 	"internal/shipping/store/host":    {"internal/shipping/folder", "tree", "keys", "runner", "keeper/watcher", "internal/network/pipenet", "internal/shipping/store", "internal/shipping/store/claim", "internal/shipping/store/plan", "internal/shipping/volume"},
 	"internal/shipping/fileapi":       {"internal/shipping/folder"},

@@ -24,7 +24,7 @@ const maxFrame = 64 << 20
 type callKind string
 
 const (
-	callAttach     callKind = "attach" // the connection then carries notices, and stays open as long as both sides run
+	callAttach     callKind = "attach" // the connection then carries bulletins, and stays open as long as both sides run
 	callDial       callKind = "dial"   // the connection then leads to the peer
 	callInUse      callKind = "in use"
 	callCanStart   callKind = "can start"
@@ -45,14 +45,14 @@ type answer struct {
 	Debug      bool            `json:",omitempty"` // the node logs at the level debug
 }
 
-// notice is a message of the store's process: a line of its log, or else the result of opening the store.
-type notice struct {
+// bulletin is a message of the store's process: a line of its log, or else the result of opening the store.
+type bulletin struct {
 	Log       *logLine `json:",omitempty"`
 	OpenError string   `json:",omitempty"`
 }
 
 // writeFrame writes m with a single Write, so goroutines may share a connection.
-func writeFrame[Message call | answer | notice](w io.Writer, m Message) error {
+func writeFrame[Message call | answer | bulletin](w io.Writer, m Message) error {
 	text, err := json.Marshal(m)
 	if err != nil {
 		return err
@@ -62,7 +62,7 @@ func writeFrame[Message call | answer | notice](w io.Writer, m Message) error {
 }
 
 // readFrame reads one frame, and no byte beyond it.
-func readFrame[Message call | answer | notice](r io.Reader) (m Message, err error) {
+func readFrame[Message call | answer | bulletin](r io.Reader) (m Message, err error) {
 	var size uint32
 	if err := binary.Read(r, binary.BigEndian, &size); err != nil {
 		return m, err

@@ -36,7 +36,7 @@ func (f logForwarder) Enabled(_ context.Context, level slog.Level) bool {
 
 func (f logForwarder) Handle(_ context.Context, r slog.Record) error {
 	line := logLine{Level: r.Level, Message: r.Message, Attrs: f.attrsWith(slices.Collect(r.Attrs))}
-	return writeFrame(f.agent, notice{Log: &line})
+	return writeFrame(f.agent, bulletin{Log: &line})
 }
 
 func (f logForwarder) WithAttrs(attrs []slog.Attr) slog.Handler {

@@ -63,7 +63,7 @@ func serveStore(ctx context.Context, socket string, settings Settings, node remo
 		return err
 	}
 	s, openErr := openStore(ctx, settings, store.Config{Node: node, Log: log, InBackground: newBackgroundRunner(log)})
-	if err := writeFrame(agent, notice{OpenError: textOfError(openErr)}); err != nil || openErr != nil {
+	if err := writeFrame(agent, bulletin{OpenError: textOfError(openErr)}); err != nil || openErr != nil {
 		return err // the agent logs openErr
 	}
 	server := &http.Server{Handler: s, ErrorLog: slog.NewLogLogger(log.Handler(), slog.LevelWarn)}

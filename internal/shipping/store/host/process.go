@@ -168,8 +168,8 @@ func (p *process) serveControl(ctx context.Context, conn net.Conn) {
 	log := p.host.cfg.Log
 	err := writeFrame(conn, answer{Settings: p.host.cfg.Settings, Debug: log.Enabled(ctx, slog.LevelDebug)})
 	for opened := false; err == nil; {
-		var n notice
-		n, err = readFrame[notice](conn)
+		var n bulletin
+		n, err = readFrame[bulletin](conn)
 		switch {
 		case err != nil:
 		case n.Log != nil:

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/selfware/selfware/internal/operator/notice"
 	"github.com/selfware/selfware/tree"
 )
 
@@ -149,6 +150,8 @@ type Report struct {
 	Copies    []Copy           `cbor:"copies,omitempty"`
 	Transfers []TransferReport `cbor:"transfers,omitempty"`
 	Orphans   []Orphan         `cbor:"orphans,omitempty"`
+	// Notices are the problems that the store's node passes on to the list of problems.
+	Notices []notice.Notice `cbor:"notices,omitempty"`
 }
 
 // ImageLacks says why a node cannot run images, and what to do about it. It is zero if the node lacks nothing.

@@ -1,0 +1,22 @@
+package notice
+
+import "time"
+
+// MaxPerNode is how many notices of one node are shown.
+const MaxPerNode = 100
+
+// Kind says what a notice is about. It is also the kind of the resulting problem, so it never changes. A node ignores the
+// kinds of newer nodes.
+type Kind string
+
+// Notice is a problem that a node reports. Nodes send it to each other as JSON, so the field names must not change.
+type Notice struct {
+	Kind Kind `json:"kind" cbor:"kind"`
+	// Subject is the path of a child or the name of a volume. Only readers who may see its tree see the notice. It is
+	// empty for a notice about the node itself.
+	Subject string `json:"subject,omitempty" cbor:"subject,omitempty"`
+	// Since is by the clock of the node. It is zero if that time is not known.
+	Since time.Time `json:"since,omitzero" cbor:"since,omitzero"`
+	// Detail is what the row for the kind needs, usually the cause.
+	Detail string `json:"detail,omitempty" cbor:"detail,omitempty"`
+}

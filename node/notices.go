@@ -1,0 +1,15 @@
+package node
+
+import (
+	"slices"
+
+	"github.com/selfware/selfware/internal/operator/notice"
+)
+
+// listNotices returns the problems that only this node knows. Each part must answer within a fraction of a second.
+func (n *Node) listNotices() []notice.Notice {
+	all := slices.Concat(
+		n.storeHost.Notices(),
+	)
+	return all[:min(len(all), notice.MaxPerNode)]
+}

@@ -1,0 +1,55 @@
+package view
+
+import (
+	"github.com/selfware/selfware/fsm"
+	"github.com/selfware/selfware/internal/operator/notice"
+	"github.com/selfware/selfware/tree"
+	"github.com/selfware/selfware/tree/message"
+)
+
+// This file turns the notices of nodes into problems.
+
+// maxNoticeDetail limits the text that a node can put into a problem.
+const maxNoticeDetail = 1024
+
+// noticeRow says how the notices of one kind are shown.
+type noticeRow struct {
+	severity Severity
+	// describe sets the headline and the remedies. node is the name of the node that has sent the notice. The cause is the
+	// notice's detail, unless describe changes it.
+	describe func(f *finding, n notice.Notice, node string)
+}
+
+// noticeRows has a row for each kind of notice. Each kind is also listed in kinds.go.
+var noticeRows = map[notice.Kind]noticeRow{}
+
+func (s *survey) checkNotices(node *fsm.Node) {
+	all := s.r.Nodes[node.ID].Notices
+	for _, n := range all[:min(len(all), notice.MaxPerNode)] {
+		row, isKnown := noticeRows[n.Kind]
+		if !isKnown || n.Subject != "" && !isVisible(s.r.Tree, n.Subject) {
+			continue
+		}
+		n.Detail = message.Clip(n.Detail, maxNoticeDetail)
+		subject := node.ID
+		if n.Subject != "" {
+			subject = n.Subject + " on " + node.Name
+		}
+		s.addFinding(Kind(n.Kind), subject, row.severity, 0, func(f *finding) {
+			f.Path, f.Node, f.Since, f.Cause = s.pathOfSubject(n.Subject), node.ID, n.Since.UTC(), n.Detail
+			row.describe(f, n, node.Name)
+		})
+	}
+}
+
+// pathOfSubject returns the child or the tree that the subject of a notice belongs to, or "".
+func (s *survey) pathOfSubject(subject string) string {
+	t := s.v.Tree(tree.TreeName(subject))
+	if t == nil {
+		return ""
+	}
+	if _, isChild := t.Find(subject); isChild && !s.volumes.Find(subject).Exists() {
+		return subject
+	}
+	return ownerOf(s.volumes.Find(subject))
+}
