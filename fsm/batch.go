@@ -29,6 +29,8 @@ func (t Type) NeedsLevel() Need {
 		return Need{What: "access for people and programs", Level: 1}
 	case TypeNetwork:
 		return Need{What: "a range of addresses for containers", Level: networkLevel}
+	case TypeBackup:
+		return Need{What: "a backup of volumes", Level: backupLevel}
 	case TypeExec:
 		return Need{What: "exec", Level: 2}
 	case TypeNotify:

@@ -50,6 +50,7 @@ const (
 	TypeExec
 	TypeVolume
 	TypeNetwork
+	TypeBackup
 	typeEnd
 )
 
@@ -107,6 +108,7 @@ type Command struct {
 	Lose []string `cbor:"62,keyasint,omitempty" json:"lose" level:"2"`
 
 	Network *NetworkChange `cbor:"70,keyasint,omitempty"`
+	Backup  *BackupChange  `cbor:"71,keyasint,omitempty"`
 }
 
 // Init is the first command of a cluster.
@@ -327,6 +329,8 @@ func (c *Command) validate() error {
 		ok = c.Exec != nil
 	case TypeNetwork:
 		ok = c.Network != nil
+	case TypeBackup:
+		ok = c.Backup != nil
 	case TypeVolume:
 		ok = c.Volume != nil
 	case TypeJobTick:

@@ -23,6 +23,7 @@
 //   - storm.go: the rate limit for restarts
 //   - text.go: how texts are stored in the state
 //   - volumes.go, transfers.go: where volumes are, and how they move
+//   - backups.go, backup_jobs.go, backup_restores.go: where their backups are, and how those are made and restored
 //
 // # Nodes and their leases
 //

@@ -83,6 +83,7 @@ type state struct {
 	origin     origin
 	volumes    volumeTable
 	network    ContainerNetwork
+	backups    backupTable
 
 	// The following fields are derived from the replicated fields.
 	placed        placedChildren
@@ -92,7 +93,8 @@ type state struct {
 	volumesByPath map[string][]string     // full names, for each worker with volumes
 	sharers       map[string]sharer       // by path
 	volumeGroups  map[string]*VolumeGroup // by the full name of each volume
-	changed       map[string]bool         // paths that changed since TakeChanged
+	backupIndex   backupIndex
+	changed       map[string]bool // paths that changed since TakeChanged
 	// graph says which trees come after which. affected holds the trees whose neighbours may need an
 	// update at the end of the entry (after.go).
 	graph    dependencyGraph
@@ -138,6 +140,7 @@ func newState() state {
 		faults: make(map[string]fault), circuits: make(map[string]circuit), faultsByNode: make(map[string]map[string]bool),
 		graph: newDependencyGraph(nil), affected: make(map[string]bool), volumesByPath: make(map[string][]string),
 		sharers: make(map[string]sharer), volumeGroups: make(map[string]*VolumeGroup),
+		backupIndex: backupIndex{settings: make(map[string]*tree.Backup)},
 	}
 }
 
@@ -252,6 +255,8 @@ func (s *state) dispatchCommand(c *Command) Result {
 		return s.recordExec(c.Exec, c.By)
 	case TypeNetwork:
 		return s.changeNetwork(c.Network, c.By)
+	case TypeBackup:
+		return s.changeBackups(c)
 	case TypeVolume:
 		return s.changeVolumes(c.Volume, c.By)
 	case TypeJobTick:
@@ -313,12 +318,13 @@ func (s *state) stepAllTrees(in tree.Input) []tree.Decision {
 // the tree was deleted and has no lives left.
 func (s *state) updateDerivedState(t *supervisor.Tree) {
 	s.indexes.markTreeTouched(t.Name())
-	volumesChanged := false
+	volumesChanged, backupsChanged := false, false
 	for _, path := range t.Changed() {
 		s.digests.unhashed++
 		was := s.placed.where[path]
 		s.updatePlacement(t, path)
 		volumesChanged = s.updateVolumeUser(t, path) || volumesChanged
+		backupsChanged = s.updateBackupUser(t, path) || backupsChanged
 		s.updatePending(t, path, was != "" && was != s.placed.where[path])
 		s.changed[path] = true
 	}
@@ -334,6 +340,9 @@ func (s *state) updateDerivedState(t *supervisor.Tree) {
 	}
 	if volumesChanged || t.Gone() {
 		s.rebuildVolumeGroups(t.Name())
+	}
+	if volumesChanged || backupsChanged || t.Gone() {
+		s.rebuildBackupSets()
 	}
 }
 

@@ -251,6 +251,7 @@ func (s *state) applyNodeLeft(in *NodeRef, lose []string, by string) Result {
 		return Result{Err: err}
 	}
 	s.forgetVolumes(s.volumesOn(n.ID), by)
+	s.dropCopies(n.Name+" has left the cluster", func(c BackupCopy) bool { return c.Node == n.ID })
 	return s.markLostOrLeft(n, NodeGone, in)
 }
 

@@ -66,13 +66,15 @@ func secretsOfTree(all []Sealed, treeName string) (own []tree.Secret) {
 
 // checkSecretsExist refuses a spec that needs a secret which does not exist.
 func (s *state) checkSecretsExist(spec *tree.Spec) (err error) {
-	spec.EachProgram(func(path string, p *tree.Program) {
-		for _, name := range p.UsesSecrets() {
+	check := func(path string, names []string) {
+		for _, name := range names {
 			if _, found := s.findSecret(name); !found && err == nil {
 				err = refusalError("secret.missing", text(path), plainText(name))
 			}
 		}
-	})
+	}
+	spec.EachProgram(func(path string, p *tree.Program) { check(path, p.UsesSecrets()) })
+	spec.EachBackup(func(path string, b *tree.Backup) { check(path, b.UsesSecrets()) })
 	return err
 }
 
@@ -124,7 +126,11 @@ func (s *state) removeSecret(name, by string) error {
 		return refusalError("secret.unknown", plainText(name))
 	}
 	if t := s.trees[tree.TreeName(name)]; t != nil {
-		switch users := t.SecretUsers(name); len(users) {
+		users := t.SecretUsers(name)
+		if len(users) == 0 {
+			users = s.backupUsersOfSecret(name)
+		}
+		switch len(users) {
 		case 0:
 		case 1:
 			return refusalError("secret.used", plainText(name), text(users[0]))

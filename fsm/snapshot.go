@@ -48,6 +48,7 @@ type snapshot struct {
 
 	// From level 3 on.
 	Network ContainerNetwork `cbor:"40,keyasint,omitzero"`
+	Backups backupTable      `cbor:"41,keyasint,omitzero"`
 }
 
 // The CBOR keys of the fields of snapshot that are written or read separately.
@@ -78,7 +79,7 @@ func (s *state) baseSnapshot() *snapshot {
 		Wall: s.wall, Requests: s.requests, Storm: s.stormUntil,
 		LostIndex: lost.index, LostN: lost.n, Quarantine: s.quarantine,
 		Access: s.access, Keys: s.keys, Secrets: s.secrets, Monitoring: s.monitoring, Origin: s.origin, Volumes: s.volumes,
-		Network: s.network,
+		Network: s.network, Backups: s.backups,
 	}
 	for _, id := range s.nodeIDs() {
 		snap.Nodes = append(snap.Nodes, s.nodes[id])
@@ -144,6 +145,7 @@ func (snap *snapshot) buildState(trees ...*supervisor.Tree) (state, error) {
 	s.origin = snap.Origin
 	s.volumes = snap.Volumes
 	s.network = snap.Network
+	s.backups = snap.Backups
 	for _, n := range snap.Nodes {
 		if n == nil {
 			return s, errors.New("cannot restore a snapshot: it holds an empty node record")

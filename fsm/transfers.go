@@ -10,10 +10,10 @@ import (
 )
 
 // This file has the transfers of volumes. A transfer builds the next generation of some volumes on one node: from
-// nothing, from an archive, or from their current home. One command commits it, once that node has the data on its
+// nothing, from an archive or a backup, or from their current home. One command commits it, once that node has the data on its
 // disk. Until then the previous generation stays current, so a fault at any moment loses nothing.
 //
-// A move has all four phases. The other kinds begin in TransferFinal.
+// A move has all four phases, and a restore the last three (backup_restores.go). The other kinds begin in TransferFinal.
 
 // TransferKind says where the data of a transfer comes from.
 type TransferKind string
@@ -124,10 +124,8 @@ func (s *state) changeVolumes(c *VolumeChange, by string) Result {
 	if len(c.Volumes) == 0 {
 		return Result{Err: tree.ErrStale}
 	}
-	for i, name := range c.Volumes {
-		if !tree.ValidVolumeName(name) || tree.TreeName(name) != tree.TreeName(c.Volumes[0]) || slices.Contains(c.Volumes[:i], name) {
-			return Result{Err: refusalError("volume.name", plainText(name))}
-		}
+	if err := checkVolumeNames(c.Volumes); err != nil {
+		return Result{Err: err}
 	}
 	if c.Op == VolumeRemove {
 		return s.removeVolume(c.Volumes[0], by)
@@ -136,10 +134,23 @@ func (s *state) changeVolumes(c *VolumeChange, by string) Result {
 		return s.acceptOlderCopy(c.Volumes[0], by)
 	}
 	t, err := s.newTransfer(c, by)
-	if err == nil {
+	switch {
+	case err == nil && t.Kind == TransferRestore: // only beginRestore has what that needs
+		err = tree.ErrStale
+	case err == nil:
 		s.beginTransfer(t)
 	}
 	return Result{Err: err}
+}
+
+// checkVolumeNames accepts different volumes of one tree.
+func checkVolumeNames(names []string) error {
+	for i, name := range names {
+		if !tree.ValidVolumeName(name) || tree.TreeName(name) != tree.TreeName(names[0]) || slices.Contains(names[:i], name) {
+			return refusalError("volume.name", plainText(name))
+		}
+	}
+	return nil
 }
 
 // newTransfer returns the transfer that a change asks for, or the reason why it cannot begin.
@@ -169,6 +180,8 @@ func (s *state) newTransfer(c *VolumeChange, by string) (Transfer, error) {
 	case c.Op == VolumeCreate && existing == 0:
 	case c.Op == VolumeDrain && target.ID != first.Home && s.areAllOn(c.Volumes, first.Home):
 		t.Kind, t.From, t.Phase, t.Drain = TransferMove, first.Home, TransferCopying, true
+	case c.Op == volumeRestore:
+		t.Phase = TransferCopying
 	case c.Op != VolumeImport:
 		return Transfer{}, tree.ErrStale
 	case existing > 0 && !c.Replace:
@@ -189,10 +202,11 @@ func (s *state) areAllOn(names []string, nodeID string) bool {
 }
 
 func (s *state) beginTransfer(t Transfer) {
+	s.postponeBackups(t.Volumes)
 	t.Generation, t.Since = s.nextVolumeNumber(), s.clock
 	s.volumes.Transfers = append(slices.Clip(s.volumes.Transfers), t)
 	s.markVolumesChanged(t.Volumes)
-	if t.Phase == TransferCopying {
+	if t.Kind == TransferMove && t.Phase == TransferCopying {
 		s.appendMoveRecord("volume.copying", t, plainText(t.By))
 	}
 }
@@ -247,6 +261,8 @@ func (s *state) commitTransfer(t Transfer) {
 		s.appendVolumeRecord("volume.created", t.Volumes, plainText(home.Name))
 	case TransferImport:
 		s.appendVolumeRecord("volume.imported", t.Volumes, plainText(home.Name), plainText(t.By))
+	case TransferRestore:
+		s.commitRestore(t)
 	case TransferMove:
 		s.appendMoveRecord("volume.moved", t, durationText((s.clock - t.Since).Round(time.Millisecond)))
 	}
@@ -258,7 +274,7 @@ func isNumber(s string) bool { return strings.Trim(s, "0123456789") == "" }
 func (s *state) abortTransfer(t Transfer, why string) []tree.Decision {
 	s.endTransfer(t, why)
 	owner := s.trees[tree.TreeName(t.Volumes[0])]
-	if owner == nil || t.Phase != TransferStopping {
+	if owner == nil || t.Kind != TransferMove || t.Phase != TransferStopping {
 		return nil
 	}
 	ds, _ := s.stepTree(owner, tree.CancelMove{Paths: s.usersOfVolumes(t.Volumes)}) // stale if they have all stopped
@@ -269,6 +285,9 @@ func (s *state) abortTransfer(t Transfer, why string) []tree.Decision {
 // the volumes, so they are opened again with a higher number.
 func (s *state) endTransfer(t Transfer, why string) {
 	s.dropTransfer(t)
+	if t.Kind == TransferRestore {
+		s.failRestore(t, why)
+	}
 	if t.Kind != TransferMove {
 		return
 	}

@@ -48,8 +48,11 @@ func (v View) TieToVolumes(r *tree.Request) (waitsFor string) {
 }
 
 func (s *state) describeTransfer(t Transfer, name string) string {
-	if t.Kind == TransferImport {
+	switch t.Kind {
+	case TransferImport:
 		return "its volume " + name + " is being imported"
+	case TransferRestore:
+		return "its volume " + name + " is being restored"
 	}
 	return "its volume " + name + " is being moved to " + s.nodeName(t.To)
 }

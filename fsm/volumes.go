@@ -47,6 +47,8 @@ type Volume struct {
 	Mark uint64 `cbor:"10,keyasint,omitempty"`
 	// AcceptsOlder is set from an operator's VolumeAccept until the home reports a higher mark.
 	AcceptsOlder bool `cbor:"11,keyasint,omitempty"`
+	// RestoredFrom is the instant of the backup from which this generation was restored, or 0.
+	RestoredFrom tree.WallTime `cbor:"71,keyasint,omitempty"`
 }
 
 // MoveFailure says why a volume could not be moved.
@@ -111,7 +113,7 @@ func (t *volumeTable) put(v Volume) {
 // their workers wait until an operator imports or removes them.
 func (s *state) keepCurrentVolumes(current *state) {
 	saved := s.volumes
-	s.volumes = current.volumes
+	s.volumes, s.backups = current.volumes, current.backups
 	if s.clusterID == current.clusterID {
 		return
 	}
@@ -223,6 +225,7 @@ func (s *state) removeVolume(name, by string) Result {
 
 // forgetVolumes removes volumes, which must exist, and ends their transfers.
 func (s *state) forgetVolumes(names []string, by string) {
+	s.postponeBackups(names)
 	for _, name := range names {
 		if t, found := s.volumes.transferOf(name); found {
 			s.endTransfer(t, "")
@@ -246,8 +249,13 @@ func (s *state) volumesOn(nodeID string) (names []string) {
 	return names
 }
 
-// CheckLeave returns an error unless lose names exactly the volumes whose home is the node.
+// CheckLeave returns an error unless lose names exactly the volumes whose home is the node, and the backups on it
+// that are all that is left of their data.
 func (v View) CheckLeave(n *Node, lose []string) error {
+	lose, err := v.s.checkBackupsOfLeaver(n, lose)
+	if err != nil {
+		return err
+	}
 	at := v.s.volumesOn(n.ID)
 	for _, name := range lose {
 		if !slices.Contains(at, name) {

@@ -16,6 +16,7 @@ type checker struct {
 	expandedBytes int               // text of the programs checked so far, with $(NAME) expanded
 	// volumeUsers has the volumes of the children checked so far, by their variable.
 	volumeUsers map[string]volumeUser
+	hasBackups  bool
 	// unexpandable has the errors about $(NAME). They are added last, so that they hide no other error.
 	unexpandable []Error
 }
@@ -34,6 +35,7 @@ func checkTree(r *reader, root *node, t *treeDraft) {
 	c.registerPaths(c.tree, t.children)
 	c.checkChildren(c.tree, t.spec.RestartPolicy, t.children)
 	c.checkReloadConfigured(c.tree, t.spec.Update.HowOr(""), t.children)
+	c.checkBackupsOfGroups(t)
 	c.checkPorts(t.children)
 	c.checkStartFirst(c.tree, root.find("update", "order"), t.spec.Exclusive, t.children)
 	c.checkRebalance(c.tree, t.spec.Exclusive, t.children)
@@ -112,6 +114,7 @@ func (c *checker) checkChildren(parent string, policy tree.RestartPolicy, childr
 		c.checkPathsInFiles(d)
 		c.checkFolderVariables(d)
 		c.checkVolumes(d)
+		c.checkBackup(d)
 		c.resolveProgramKeys(d)
 		c.resolveApartFrom(parent, d, children)
 		c.resolveHosts(parent, d, children)

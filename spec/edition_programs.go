@@ -240,7 +240,7 @@ func describeExpiringLogs(changes []Change) (sentences []string) {
 		if n := len(who) - maxNamed; n > 0 {
 			who = append(who[:maxNamed], fmt.Sprintf("%d more", n))
 		}
-		if day := 24 * time.Hour; age%day == 0 {
+		if age%day == 0 {
 			howOld = textutil.Count(int(age/day), "day", "days")
 		}
 		sentences = append(sentences, fmt.Sprintf("%s: logs will expire after %s, and existing logs that are older will be deleted; "+

@@ -73,6 +73,7 @@ func TestReference(t *testing.T) {
 	inner(p, secretFileTable)
 	inner(p, mountTable)
 	inner(p, volumeTable)
+	inner(p, backupTable)
 	inner(p, portTable)
 	inner(p, logTable)
 	inner(p, logFileTable)

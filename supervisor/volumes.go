@@ -113,3 +113,16 @@ func (t *Tree) onCancelMove(in tree.CancelMove) error {
 	}
 	return err
 }
+
+// IsStoppedByOperator reports whether the worker at path is stopped or is stopping, and will not start by itself. That also
+// holds in a tree that is being deleted.
+func (t *Tree) IsStoppedByOperator(path string) bool {
+	n := t.byPath[path]
+	return t.deleting || n != nil && n.life.isStoppedByOperator()
+}
+
+// HasFailed reports whether the worker at path is down because of its failures, for good or until a retry. A job never is.
+func (t *Tree) HasFailed(path string) bool {
+	n := t.byPath[path]
+	return n != nil && n.job == nil && (n.life.Phase == tree.PhaseFailed || t.waitsForRetry(n))
+}

@@ -196,6 +196,8 @@ type ChildSpec struct {
 	Rebalance bool `json:"rebalance,omitempty" level:"2"`
 	// Job makes a worker run by a schedule.
 	Job *Job `json:"schedule,omitempty" level:"1"`
+	// Backup copies the volumes of a worker by a schedule.
+	Backup *Backup `json:"backup,omitempty" level:"3"`
 
 	// Exits are the exit rules, which say what follows from certain exit codes and signals of a worker.
 	// With nil, only the restart type decides.
@@ -294,6 +296,9 @@ func (s Spec) Validate() error {
 	if err := validateVolumes(s.Name, s.Children, make(map[string]volumeListing)); err != nil {
 		return err
 	}
+	if first, second := s.FindBackupConflict(); second != "" {
+		return specError("spec.backup.differs", text(second), text(first))
+	}
 	return validateSignificant(s.Name, s.AutoShutdown, s.Children)
 }
 
@@ -363,6 +368,9 @@ func validateChild(path string, c *ChildSpec) error {
 		return specError("spec.exits", text(path), message.Of(err))
 	}
 	if err := validateJob(path, c); err != nil {
+		return err
+	}
+	if err := validateBackup(path, c); err != nil {
 		return err
 	}
 	if err := validatePorts(path, c); err != nil {

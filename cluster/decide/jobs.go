@@ -25,6 +25,8 @@ const maxTicks = 512
 // anything; replicas get the result through the log. The zero value is ready for use.
 type Scheduler struct {
 	parsed map[[2]string]parsedSchedule // by schedule and zone
+	// nextReplacementSearch is in cluster time; see replacementSearchInterval.
+	nextReplacementSearch time.Duration
 }
 
 type parsedSchedule struct {
@@ -32,11 +34,11 @@ type parsedSchedule struct {
 	err error
 }
 
-// Due returns the commands that the leader must propose for jobs, before the commands of its Decider.
+// Due returns the commands that the leader must propose for jobs and backups, before the commands of its Decider.
 // now is cluster time, and wall is the leader's wall clock.
 func (s *Scheduler) Due(v fsm.View, now time.Duration, wall time.Time) []fsm.Command {
 	var cmds []fsm.Command
-	jobs := 0
+	jobs := len(v.BackupSets())
 	v.EachJob(func(j supervisor.Job) {
 		jobs++
 		tick, ok := s.timerTick(j, v.Generation(), tree.WallTimeOf(wall))
@@ -51,7 +53,7 @@ func (s *Scheduler) Due(v fsm.View, now time.Duration, wall time.Time) []fsm.Com
 	slices.SortFunc(cmds, func(a, b fsm.Command) int { // the job that has waited longest comes first
 		return cmp.Or(cmp.Compare(a.Tick.Version, b.Tick.Version), cmp.Compare(a.Tick.Path, b.Tick.Path))
 	})
-	return cmds[:min(len(cmds), maxTicks)]
+	return append(cmds[:min(len(cmds), maxTicks)], s.dueBackupCommands(v, now, tree.WallTimeOf(wall))...)
 }
 
 // timerTick returns the tick that sets the timer of a job, or false if the timer does not change.

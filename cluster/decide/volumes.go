@@ -86,12 +86,8 @@ func nextTransferCommands(v fsm.View, now time.Duration, t fsm.Transfer) []fsm.C
 // failed, but is no longer needed.
 func whyTransferEnds(v fsm.View, t fsm.Transfer) (why string, ends bool) {
 	for _, id := range []string{t.From, t.To} {
-		switch n := v.Roster().Node(id); {
-		case id == "":
-		case n == nil:
-			return "its node is no longer in the cluster", true
-		case n.State != fsm.NodeAlive:
-			return n.Name + " is not running", true
+		if why := whyNodeIsDown(v, id); id != "" && why != "" {
+			return why, true
 		}
 	}
 	users := v.VolumeUsers(t.Volumes...)
@@ -130,6 +126,9 @@ func volumeLeftBehind(v fsm.View, t fsm.Transfer, path string) string {
 
 // stopCommands returns the commands that make the users of a move's volumes stop when their turn comes.
 func stopCommands(v fsm.View, t fsm.Transfer) (cmds []fsm.Command) {
+	if t.Kind == fsm.TransferRestore {
+		return restoreStopCommands(v, t)
+	}
 	how := fsm.Evict{Cause: tree.CauseOperator, Why: t.By, To: t.To}
 	if t.Drain {
 		how = fsm.Evict{Cause: tree.CauseDrain}

@@ -282,6 +282,17 @@ var All = []Field{
 	{"Job.Missed", "child.missed", NotOfProgram, NoText, anyValue},
 	{"Job.Timeout", "child.timeout", NotOfProgram, NoText, anyValue},
 	{"Job.Keep", "child.keep", NotOfProgram, NoText, anyValue},
+
+	// restic runs with the node's rights, and its variables and back ends can run commands. A longer pause lets a backup
+	// use more of the node's disk at once.
+	{"ChildSpec.Backup", "child.backup", NotOfProgram, NoText, anyValue},
+	{"Backup.Schedule", "backup.schedule", NotOfProgram, Shown, anyValue},
+	{"Backup.TimeZone", "backup.time_zone", NotOfProgram, Shown, anyValue},
+	{"Backup.Keep", "backup.keep", NotOfProgram, NoText, anyValue},
+	{"Backup.MaxPause", "backup.max_pause", NotOfProgram, NoText, plainBackup},
+	{"Backup.To", "backup.to", NotOfProgram, Hidden, plainBackup},
+	{"Backup.Env", "backup.env", NotOfProgram, Hidden, plainBackup},
+	{"Backup.SecretEnv", "env.secret", NotOfProgram, Shown, plainBackup},
 }
 
 // ProcessKeys returns the keys of a child that a function cannot have.

@@ -34,6 +34,7 @@ type rule struct {
 type scopedWorker struct {
 	*tree.Program
 	placement tree.Placement
+	backup    *tree.Backup
 	tree      string
 	caller    ScopedCaller
 }
@@ -74,6 +75,8 @@ var (
 	shortStop     = &rule{checkWorker: checkStopTime, notForProgram: true}
 	longIntervals = &rule{checkWorker: checkIntervals, notForProgram: true}
 	noCheckOfAPI  = &rule{checkWorker: checkHealthURLs, notForProgram: true}
+
+	plainBackup = &rule{checkWorker: checkBackup, notForProgram: true}
 )
 
 // firstRules decides the order of the refusals if a file breaks several rules. A rule of the table that is not
@@ -106,7 +109,7 @@ func (c ScopedCaller) CheckProgramRights(file *tree.Spec) []Refusal {
 
 func (c ScopedCaller) checkRules(rules []*rule, file *tree.Spec) (refusals []Refusal) {
 	for path, child := range workersIn(file.Name, file.Children) {
-		w := scopedWorker{Program: child.Program, placement: child.Placement, tree: file.Name, caller: c}
+		w := scopedWorker{Program: child.Program, placement: child.Placement, backup: child.Backup, tree: file.Name, caller: c}
 		for _, rule := range rules {
 			if rule.checkWorker == nil {
 				continue

@@ -1,0 +1,220 @@
+package decide
+
+import (
+	"slices"
+	"time"
+
+	"github.com/selfware/selfware/fsm"
+	"github.com/selfware/selfware/internal/shipping/volumestatus"
+	"github.com/selfware/selfware/placement"
+	"github.com/selfware/selfware/tree"
+)
+
+// This file takes the steps of backups and restores that follow from the replicated state and the clock. The steps that
+// depend on a node's disk are proposed by package internal/shipping/leader.
+
+const (
+	// replacementSearchInterval is how often the leader looks for copies that belong on another node.
+	replacementSearchInterval = time.Second
+	// replacementRetry is the delay after a run that has failed, before another run replaces such a copy.
+	replacementRetry = 10 * time.Minute
+	// maxBackupCommands limits the commands about backups in one log entry, since each may need a placement.
+	maxBackupCommands = 32
+)
+
+func backupCommand(c fsm.BackupChange) fsm.Command {
+	return fsm.Command{Type: fsm.TypeBackup, Backup: &c}
+}
+
+// dueBackupCommands returns at most one command for each set, and the commands that start workers after a restore.
+func (s *Scheduler) dueBackupCommands(v fsm.View, now time.Duration, wall tree.WallTime) (cmds []fsm.Command) {
+	for _, r := range v.Restores() {
+		for _, path := range r.ToStart {
+			if r.Ended {
+				cmds = append(cmds, backupCommand(fsm.BackupChange{Op: fsm.RestoreStarts, Step: r.Number, Path: path}))
+			}
+		}
+	}
+	for _, job := range v.BackupJobs() {
+		if _, exists := v.BackupSet(job.Path); !exists {
+			cmds = append(cmds, backupCommand(fsm.BackupChange{Op: fsm.BackupForget, Path: job.Path}))
+		}
+	}
+	searches := now >= s.nextReplacementSearch
+	if searches {
+		s.nextReplacementSearch = now + replacementSearchInterval
+	}
+	for _, set := range v.BackupSets() {
+		if len(cmds) >= maxBackupCommands {
+			return cmds[:maxBackupCommands]
+		}
+		job := v.BackupJob(set.Path)
+		switch timer, changes := s.nextBackupTimer(job.Timer, set.Settings, wall); {
+		case changes:
+			cmds = append(cmds, backupCommand(fsm.BackupChange{Op: fsm.BackupTick, Path: set.Path, Timer: &timer}))
+		case job.Run != nil:
+			cmds = append(cmds, nextRunCommands(v, now, set, *job.Run)...)
+		case searches && mayReplaceCopy(v, set, wall) && WouldReplaceBackup(v, now, set):
+			cmd := backupCommand(fsm.BackupChange{Op: fsm.BackupRequest, Path: set.Path})
+			cmd.By = "the cluster"
+			cmds = append(cmds, cmd)
+		}
+	}
+	return cmds[:min(len(cmds), maxBackupCommands)]
+}
+
+// nextBackupTimer returns the timer after a tick, or false if no tick is needed. If several due times have passed, one run
+// makes up for all of them.
+func (s *Scheduler) nextBackupTimer(was fsm.BackupTimer, b *tree.Backup, now tree.WallTime) (_ fsm.BackupTimer, changes bool) {
+	timer := fsm.BackupTimer{Version: was.Version + 1, Schedule: b.Schedule, TimeZone: b.TimeZone, Last: was.Last, SetAt: now}
+	p := s.parseCached(&tree.Job{Schedule: b.Schedule, TimeZone: b.TimeZone})
+	isNew := was.Schedule != b.Schedule || was.TimeZone != b.TimeZone
+	if p.err != nil {
+		timer.Problem = p.err.Error()
+		return timer, isNew || was.Problem != timer.Problem
+	}
+	switch {
+	case isNew || was.Problem != "":
+	case was.Next == 0:
+		return was, false
+	case now >= was.Next:
+		timer.Last = tree.WallTimeOf(p.Latest(was.Next.Time(), now.Time()))
+		if p.Interval() > 0 {
+			now = timer.Last // so delays do not add up
+		}
+	case now >= was.SetAt-tree.WallTime(maxLateness.Milliseconds()):
+		return was, false
+	default: // the clock has gone back, and backups must not pause until it has caught up
+		timer.Next = tree.WallTimeOf(p.Next(now.Time()))
+		return timer, timer.Next < was.Next
+	}
+	timer.Next = tree.WallTimeOf(p.Next(now.Time()))
+	return timer, true
+}
+
+// nextRunCommands returns the next step of a run, if the leader can take it now.
+func nextRunCommands(v fsm.View, now time.Duration, set fsm.BackupSet, run fsm.BackupRun) []fsm.Command {
+	step := fsm.BackupChange{Op: fsm.BackupFail, Path: set.Path, Step: run.Step}
+	switch {
+	case run.Phase == fsm.BackupWaiting && v.WhatBackupWaitsFor(set) != "":
+		return nil
+	case run.Phase == fsm.BackupWaiting:
+		step.Op, step.Node, step.Why = decideBeginning(v, now, set, run)
+	case run.Phase == fsm.BackupStoring && set.Settings.To == "":
+		step.Op = fsm.BackupStored
+	case whyNodeIsDown(v, run.To) != "":
+		step.Op, step.Why = fsm.BackupRetry, whyNodeIsDown(v, run.To)
+	case run.Phase == fsm.BackupCopying && whyNodeIsDown(v, run.From) != "":
+		step.Why = whyNodeIsDown(v, run.From)
+	default:
+		return nil
+	}
+	return []fsm.Command{backupCommand(step)}
+}
+
+// whyNodeIsDown returns "" if the node is running.
+func whyNodeIsDown(v fsm.View, id string) string {
+	switch n := v.Roster().Node(id); {
+	case n == nil:
+		return "its node is no longer in the cluster"
+	case n.State != fsm.NodeAlive:
+		return n.Name + " is not running"
+	}
+	return ""
+}
+
+// decideBeginning chooses the node for the copy. The copy stays on the home only if a repository gets it afterwards, or if
+// the cluster has no other node.
+func decideBeginning(v fsm.View, now time.Duration, set fsm.BackupSet, run fsm.BackupRun) (op fsm.BackupOp, node, why string) {
+	volumes := v.ExistingVolumes(set.Volumes)
+	if len(volumes) == 0 {
+		return fsm.BackupCancel, "", "its volumes do not exist yet"
+	}
+	if why := whyNodeIsDown(v, volumes[0].Home); why != "" {
+		return fsm.BackupFail, "", why
+	}
+	failedNode := ""
+	if run.Retries > 0 {
+		failedNode = run.To
+	}
+	result := chooseOtherNode(v, now, volumes, failedNode)
+	isOtherMember := func(n *fsm.Node) bool {
+		return n.ID != volumes[0].Home && volumestatus.AvailabilityOn(n) != volumestatus.HomeGone
+	}
+	switch {
+	case result.Node != "":
+		return fsm.BackupBegin, result.Node, ""
+	case set.Settings.To != "" || !slices.ContainsFunc(v.Roster().All(), isOtherMember):
+		return fsm.BackupBegin, volumes[0].Home, ""
+	}
+	return fsm.BackupFail, "", "the copy needs another node that could run " + set.Child() + ": " + result.Why
+}
+
+// chooseOtherNode chooses a node other than their home that could run the users of volumes. It prefers the node with the
+// previous copy, which needs only the changes.
+func chooseOtherNode(v fsm.View, now time.Duration, volumes []fsm.Volume, avoid string) placement.Result {
+	if volumes[0].PerNode {
+		return placement.Result{Why: "an each_node instance runs only on its own node"}
+	}
+	in := placementInput(v, now)
+	for i := range in.Nodes {
+		if n := &in.Nodes[i]; n.ID == volumes[0].Home {
+			n.Eligible, n.Why = false, "has the volume"
+		}
+	}
+	var names []string
+	for _, volume := range volumes {
+		names = append(names, volume.Name)
+	}
+	r := requestOnTarget(v, fsm.Transfer{From: volumes[0].Home, Volumes: names})
+	r.Avoid = slices.Concat(r.Avoid, homesToAvoid(v, r))
+	if avoid != "" {
+		r.Avoid = append(r.Avoid, avoid)
+	}
+	if previous, exists := v.BackupOf(volumes[0]); exists && !slices.Contains(r.Avoid, previous.Node) {
+		r.Last = previous.Node
+	}
+	return placement.Place(r, in)
+}
+
+// mayReplaceCopy is false for a while after a run has failed, unless the volumes have come to another node since.
+func mayReplaceCopy(v fsm.View, set fsm.BackupSet, wall tree.WallTime) bool {
+	results := v.BackupJob(set.Path).Results
+	if len(results) == 0 || results[0].Status != tree.RunFailed {
+		return true
+	}
+	last := results[0]
+	volume, _ := v.Volume(set.Volumes[0])
+	return tree.WallTime(volume.Since) >= last.Ended || wall.Time().Sub(last.Ended.Time()).Abs() >= replacementRetry
+}
+
+// WouldReplaceBackup reports whether a set needs a run before its next due time, and could get it now. That is so if its
+// copy has been restored or has left with its node, or is on the volumes' home or on a drained node.
+func WouldReplaceBackup(v fsm.View, now time.Duration, set fsm.BackupSet) bool {
+	volumes := v.ExistingVolumes(set.Volumes)
+	if len(volumes) == 0 || whyNodeIsDown(v, volumes[0].Home) != "" || v.WhatBackupWaitsFor(set) != "" {
+		return false
+	}
+	c, exists := v.BackupOf(volumes[0])
+	holder := v.Roster().Node(c.Node)
+	switch {
+	case !exists && volumes[0].RestoredFrom == 0 && v.BackupJob(set.Path).LastSuccess < tree.WallTime(volumes[0].Since):
+		return false // it has never had a copy
+	case volumestatus.AvailabilityOn(holder) == volumestatus.HomeGone:
+		op, _, _ := decideBeginning(v, now, set, fsm.BackupRun{})
+		return op == fsm.BackupBegin
+	case len(v.Roster().All()) == 1 || c.Node != volumes[0].Home && !holder.Draining:
+		return false
+	}
+	return chooseOtherNode(v, now, volumes, "").Node != ""
+}
+
+// restoreStopCommands returns the commands that stop the next users of a restore's volumes.
+func restoreStopCommands(v fsm.View, t fsm.Transfer) (cmds []fsm.Command) {
+	for _, path := range nextToStop(v, v.VolumeUsers(t.Volumes...)) {
+		if v.MustStopForRestore(t, path) {
+			cmds = append(cmds, backupCommand(fsm.BackupChange{Op: fsm.RestoreStops, Step: t.Generation, Path: path}))
+		}
+	}
+	return cmds
+}
