@@ -25,6 +25,7 @@
 //     family.go.
 //   - The limits of a child apply before its program runs. Otherwise the agent learns which limits are
 //     not enforced (limits.go).
+//   - A child that was frozen for a backup is thawed at its deadline, or as soon as its agent is gone (freeze.go).
 //   - The keeper notifies systemd when the node runs and when it stops (sd_notify(3)), because systemd
 //     listens only to the main process.
 //

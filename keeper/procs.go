@@ -34,6 +34,8 @@ type proc struct {
 	family
 	// endsWithAgent is not part of the state in an upgrade, because the agent exits before that.
 	endsWithAgent bool
+	// thawTimer is set while the child is frozen. It is not part of that state either, since thawAll follows the agent's exit.
+	thawTimer *time.Timer
 
 	ended  bool
 	fenced bool // it was killed at the deadline

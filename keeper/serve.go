@@ -18,6 +18,7 @@ func (k *Keeper) serveAgent(fd int) {
 		old.Shut()
 	}
 	k.procs.conn = conn
+	k.procs.thawAll()
 	k.procs.sendLeaseTable(k.groups.base)
 	dropped := k.work
 	k.work = nil
@@ -58,6 +59,7 @@ func (k *Keeper) readMessages(conn *wire.Conn) {
 	if k.procs.conn == conn {
 		k.procs.conn = nil
 		k.procs.killProcessesOfAgent()
+		k.procs.thawAll()
 	}
 	k.procs.mu.Unlock()
 	conn.Close()
@@ -154,6 +156,10 @@ func (k *Keeper) applyMessage(m *wire.Message, files []*storedFile) (unused []*s
 	case wire.Follow:
 		l.setMainProcess(c, m.PID, m.Start)
 		wait.Wake(k.wake)
+	case wire.Freeze:
+		l.freezeChild(c, time.Duration(m.Number))
+	case wire.Thaw:
+		l.thawChild(c)
 	case wire.Note:
 		l.replaceNote(c, m.Note)
 	case wire.Forget:
@@ -165,6 +171,7 @@ func (k *Keeper) applyMessage(m *wire.Message, files []*storedFile) (unused []*s
 // signalChild does what a Signal or a Stop message asks for. The caller holds procs.mu.
 func (k *Keeper) signalChild(c *proc, op wire.Op, sig unix.Signal) {
 	l := k.procs
+	l.thawChild(c) // or it could not act on the signal
 	var err error
 	switch {
 	case c.ended:

@@ -222,6 +222,7 @@ func (r *Runner) listVolumes(p *proc, volumes []claim.Volume) (obstacle *claim.O
 	}
 	if obstacle == nil {
 		p.folders.volumes = paths
+		r.interruptFreezes(p)
 	}
 	return obstacle
 }

@@ -61,6 +61,7 @@ func (r *Runner) onExited(p *proc, m *wire.Message) {
 	r.readHelperPipe(p)
 	r.closeHelperPipe(p) // still open if the helper was killed
 	p.setPhase(phaseEnded)
+	r.interruptFreezes(p)
 	r.killExecCommands(p)
 	r.readPendingNotifications(p)
 	r.closeNotifySocket(p)

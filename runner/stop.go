@@ -106,6 +106,7 @@ func (r *Runner) signalGroup(p *proc, op wire.Op, sig unix.Signal) {
 	if p.pid == 0 || p.hasEnded() {
 		return
 	}
+	r.interruptFreezes(p)
 	m := &wire.Message{Op: op, Key: p.key, Number: int64(sig)}
 	if p.kind != kindProbe {
 		m.Note = p.encodeNote()

@@ -64,6 +64,10 @@ const (
 	Follow
 	// Refuse answers Downgrade if the agent keeps running. Note says why, for people.
 	Refuse
+	// Freeze freezes the cgroup of the child until Number, a BootTime in nanoseconds. The keeper also thaws it at Thaw, and
+	// when the agent's connection ends. There is no answer: the agent reads the cgroup's files.
+	Freeze
+	Thaw
 )
 
 // Messages of a keeper to its agent.
