@@ -24,7 +24,7 @@ func (n *Node) OrderForCommand(worker string) (order tree.Order, secrets []link.
 	if err != nil {
 		return order, nil, err
 	}
-	secrets, err = n.unsealSecrets(sealed)
+	secrets, err = n.UnsealSecrets(sealed)
 	return order, secrets, err
 }
 

@@ -138,7 +138,7 @@ func (l *leader) openSecrets(s *session, names []string) (open []link.Secret, er
 	}
 	var sealed []fsm.Sealed
 	l.n.rep.m.View(func(v fsm.View) { sealed = findSealedSecrets(v, names) })
-	return l.n.unsealSecrets(sealed)
+	return l.n.UnsealSecrets(sealed)
 }
 
 func findSealedSecrets(v fsm.View, names []string) (sealed []fsm.Sealed) {
@@ -150,8 +150,8 @@ func findSealedSecrets(v fsm.View, names []string) (sealed []fsm.Sealed) {
 	return sealed
 }
 
-// unsealSecrets decrypts secrets. With an error, it still returns those that it could decrypt.
-func (n *Node) unsealSecrets(sealed []fsm.Sealed) (open []link.Secret, err error) {
+// UnsealSecrets decrypts secrets. With an error, it still returns those that it could decrypt.
+func (n *Node) UnsealSecrets(sealed []fsm.Sealed) (open []link.Secret, err error) {
 	for _, x := range sealed {
 		key, no := n.openStateKey(x.Key)
 		var value []byte

@@ -8,6 +8,7 @@ import (
 	"net"
 	"os"
 	"path/filepath"
+	"time"
 
 	"github.com/selfware/selfware/agent"
 	"github.com/selfware/selfware/cluster/mux"
@@ -56,7 +57,8 @@ func (n *Node) newStoreHost() *host.Host {
 func (n *Node) openShipping() {
 	n.storePort = n.cluster.StoreListener()
 	n.shipping = leader.New(leader.Config{
-		NodeID: n.self.ID, Cluster: n.cluster, Local: n.storeHost.Client(), Dial: storeNode{n}.DialStore, Log: n.log.With("part", "ship"),
+		NodeID: n.self.ID, Cluster: n.cluster, Local: n.storeHost.Client(), Dial: storeNode{n}.DialStore,
+		ClusterID: mux.FirstID(n.settings.ClusterID), Unseal: n.cluster.UnsealSecrets, Log: n.log.With("part", "ship"),
 	})
 	n.cluster.SetShipping(n.shipping)
 	n.cluster.Machine().SetImageCheck(n.shipping.WhyNoImage)
@@ -92,6 +94,14 @@ func (s storeNode) FoldersInUse(context.Context) ([]string, error) {
 		return nil, nil
 	}
 	return s.n.runner.FoldersInUse()
+}
+
+// Freeze implements store.Node.
+func (s storeNode) Freeze(ctx context.Context, paths []string, limit time.Duration) (thaw func() bool, err error) {
+	if s.n.runner == nil {
+		return func() bool { return true }, nil
+	}
+	return s.n.runner.FreezeVolumes(ctx, paths, limit)
 }
 
 // CanStart implements store.Node.

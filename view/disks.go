@@ -115,6 +115,7 @@ func describeConsumer(c diskreport.Consumer) string {
 		diskreport.Volume:    "the volume " + c.Name,
 		diskreport.Incoming:  "an incoming copy of the volume " + c.Name,
 		diskreport.Retired:   "a retired copy of the volume " + c.Name,
+		diskreport.Backup:    "a backup of the volume " + c.Name,
 		diskreport.Logs:      "the logs of " + c.Name,
 		diskreport.Files:     "the shipped files and images of " + c.Name,
 		diskreport.Deleting:  "data that is being deleted",
@@ -136,6 +137,8 @@ func (s *survey) remediesForConsumer(n *fsm.Node, disk diskreport.Disk, c diskre
 		return s.remediesForLargeVolume(n, c.Name)
 	case c.Kind == diskreport.Incoming:
 		return []Remedy{commandRemedy("See the transfer of "+c.Name, "volumes")}
+	case c.Kind == diskreport.Backup:
+		return []Remedy{commandRemedy("See the backups of "+c.Name, "volumes backups", c.Name)}
 	case c.Kind == diskreport.Retired:
 		return onNode("If you do not need the retired copy of "+c.Name+", delete it", "rm -r "+cmdline.Quote(c.Folder))
 	case c.Kind == diskreport.Logs:

@@ -53,6 +53,7 @@ const (
 	Volume    Kind = "volume"
 	Incoming  Kind = "incoming" // a copy of a volume that is being moved or imported
 	Retired   Kind = "retired"  // an outdated copy of a volume
+	Backup    Kind = "backup"   // a backup of a volume, or its spare
 	Logs      Kind = "logs"
 	Files     Kind = "files"    // the shipped files and the images of a tree
 	Deleting  Kind = "deleting" // ended containers, and copies of volumes that are being deleted

@@ -20,3 +20,12 @@ type Notice struct {
 	// Detail is what the row for the kind needs, usually the cause.
 	Detail string `json:"detail,omitempty" cbor:"detail,omitempty"`
 }
+
+// The kinds of notices.
+const (
+	// BackupMissing: the node does not find a backup that it should have. Subject is the volume.
+	BackupMissing Kind = "backup_missing"
+	// ReplacedDataKept: the node has data of the volume Subject that a restore has replaced. Detail is its folder, and Since
+	// is when it was set aside.
+	ReplacedDataKept Kind = "replaced_data_kept"
+)

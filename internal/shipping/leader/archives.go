@@ -131,8 +131,8 @@ func (t *term) abortImport(transfer fsm.Transfer, why error) {
 	_, _ = t.c.cfg.Cluster.Submit(ctx, fsm.Command{Type: fsm.TypeVolume, Volume: &abort})
 }
 
-// Export writes the volume with the full name as a tar stream. It is refused while the volume's worker has a node. A
-// worker that is started meanwhile waits until the export has ended.
+// Export writes the volume with the full name as a tar stream. If a worker of the volume has a node, the archive
+// has a snapshot, as a backup does. Otherwise a worker that is started meanwhile waits until the export has ended.
 func (c *Coordinator) Export(ctx context.Context, name string, w io.Writer) error {
 	t, err := c.leadingTerm()
 	if err != nil {
@@ -142,7 +142,8 @@ func (c *Coordinator) Export(ctx context.Context, name string, w io.Writer) erro
 		return err
 	}
 	var volume fsm.Volume
-	c.cfg.Cluster.Machine().View(func(v fsm.View) { volume, err = exportableVolume(v, name) })
+	var maxPause time.Duration
+	c.cfg.Cluster.Machine().View(func(v fsm.View) { volume, maxPause, err = exportableVolume(v, name) })
 	if err != nil {
 		return err
 	}
@@ -166,7 +167,7 @@ func (c *Coordinator) Export(ctx context.Context, name string, w io.Writer) erro
 	}
 	client := c.clientFor(volume.Home)
 	defer c.closeClient(client)
-	archive, err := client.ExportVolume(ctx, name, volume.Generation)
+	archive, err := client.ExportVolume(ctx, name, volume.Generation, maxPause)
 	if err == nil {
 		defer archive.Close()
 		_, err = io.Copy(w, archive)
@@ -177,22 +178,28 @@ func (c *Coordinator) Export(ctx context.Context, name string, w io.Writer) erro
 	return nil
 }
 
-// exportableVolume returns a volume, or the reason why it cannot be exported now.
-func exportableVolume(v fsm.View, name string) (fsm.Volume, error) {
+// exportableVolume returns a volume, or the reason why it cannot be exported now. maxPause is 0 if no worker uses it.
+func exportableVolume(v fsm.View, name string) (_ fsm.Volume, maxPause time.Duration, err error) {
 	volume := volumestatus.Describe(v).Find(name)
 	if !volume.Exists() {
-		return fsm.Volume{}, message.Refuse(tree.ErrUnknown, "volume.unknown", message.Plain(name))
+		return fsm.Volume{}, 0, message.Refuse(tree.ErrUnknown, "volume.unknown", message.Plain(name))
 	}
 	for _, path := range volume.Users {
-		if v.Where()[path] != "" {
-			return fsm.Volume{}, message.Refuse(tree.ErrRefused, "volume.in-use", message.Plain(name), message.Plain(path))
+		switch set, hasBackup := v.BackupSetOf(name); {
+		case v.Where()[path] == "":
+		case v.Level() < fsm.TypeBackup.NeedsLevel().Level:
+			return fsm.Volume{}, 0, message.Refuse(tree.ErrRefused, "volume.in-use", message.Plain(name), message.Plain(path))
+		case hasBackup:
+			maxPause = set.Settings.MaxPause
+		default:
+			maxPause = tree.DefaultMaxPause
 		}
 	}
 	if volume.Transfer != nil {
-		return fsm.Volume{}, refusalf("the %s of the volume %s is still under way; export it afterwards", volume.Transfer.Kind, name)
+		return fsm.Volume{}, 0, refusalf("the %s of the volume %s is still under way; export it afterwards", volume.Transfer.Kind, name)
 	}
 	if !volume.IsHomeRunning() {
-		return fsm.Volume{}, refusalf("the volume %s is on %s, which is not running", name, volume.HomeName)
+		return fsm.Volume{}, 0, refusalf("the volume %s is on %s, which is not running", name, volume.HomeName)
 	}
-	return volume.Volume, nil
+	return volume.Volume, maxPause, nil
 }

@@ -15,6 +15,7 @@ import (
 	"github.com/selfware/selfware/internal/shipping/store"
 	"github.com/selfware/selfware/internal/shipping/store/plan"
 	"github.com/selfware/selfware/internal/wait"
+	nodelink "github.com/selfware/selfware/link"
 	"github.com/selfware/selfware/tree"
 )
 
@@ -32,16 +33,20 @@ type Cluster interface {
 
 // Config is the configuration of a Coordinator.
 type Config struct {
-	// NodeID is the id of this node.
-	NodeID  string
-	Cluster Cluster
+	// NodeID is the id of this node. ClusterID is the id that the stores write into their stamps.
+	NodeID, ClusterID string
+	Cluster           Cluster
 	// Local reaches this node's store. The Coordinator does not close it.
 	Local *store.Client
 	// Dial connects to the store of another node.
-	Dial func(ctx context.Context, peer plan.Peer) (net.Conn, error)
+	Dial   func(ctx context.Context, peer plan.Peer) (net.Conn, error)
+	Unseal Unsealer
 	// Log may be nil.
 	Log *slog.Logger
 }
+
+// Unsealer decrypts secrets; see cluster.Node.UnsealSecrets.
+type Unsealer func([]fsm.Sealed) ([]nodelink.Secret, error)
 
 // Coordinator directs the stores of all nodes while this node leads. Pass it to cluster.Node.SetShipping, which runs it
 // in each term. Methods that need the leader fail with cluster.ErrNotLeader on other nodes.

@@ -79,7 +79,7 @@ func newLink(t *term, id string) *link { return &link{t: t, id: id, wake: make(c
 // volumePlan returns the part of the node's plan that is about volumes.
 func (l *link) volumePlan(s *snapshot) plan.Volumes {
 	if l.volumesState != s.volumes || l.volumesRoster != s.roster {
-		l.volumes, l.volumesState, l.volumesRoster = s.volumes.planFor(l.id, s.roster), s.volumes, s.roster
+		l.volumes, l.volumesState, l.volumesRoster = s.volumes.planFor(l.id, s.roster, l.t.c.cfg.Unseal), s.volumes, s.roster
 	}
 	return l.volumes
 }

@@ -25,7 +25,8 @@ const (
 // transferSteps has what the leader knows about transfers besides the state and the reports.
 type transferSteps struct {
 	mu sync.Mutex
-	// submitting has the generations of the transfers for which a step is on its way into the log.
+	// submitting has the generations of the transfers for which a step is on its way into the log, and likewise the
+	// steps of backups.
 	submitting map[uint64]bool
 	// imports has the imports that handlers on this leader own, by the name of the volume.
 	imports map[string]*ownedImport
@@ -53,21 +54,24 @@ func (t *term) advanceTransfers(s *snapshot) {
 			owner.abortedWhy = why
 		}
 		t.steps.submitting[transfer.Generation] = true
-		t.wg.Go(func() { t.submitStep(fsm.VolumeChange{Op: op, Transfer: transfer.Generation, Why: why}) })
+		step := fsm.VolumeChange{Op: op, Transfer: transfer.Generation, Why: why}
+		t.wg.Go(func() { t.submitStep(transfer.Generation, fsm.Command{Type: fsm.TypeVolume, Volume: &step}) })
 	}
+	t.advanceBackups(s)
 }
 
-func (t *term) submitStep(step fsm.VolumeChange) {
-	_, err := t.c.cfg.Cluster.Submit(t.ctx, fsm.Command{Type: fsm.TypeVolume, Volume: &step})
+// submitStep submits a step of the transfer or the backup that has this key in transferSteps.submitting.
+func (t *term) submitStep(key uint64, step fsm.Command) {
+	_, err := t.c.cfg.Cluster.Submit(t.ctx, step)
 	if err != nil && !errors.Is(err, tree.ErrStale) && t.ctx.Err() == nil {
-		t.c.cfg.Log.Warn("cannot advance a transfer of volumes", "step", step.Op, "generation", step.Transfer, "why", err)
+		t.c.cfg.Log.Warn("cannot advance a transfer of volumes", "generation", key, "why", err)
 	}
 	if err != nil {
 		wait.Sleep(t.ctx, stepRetry)
 	}
 	t.refresh() // first, so that the step is not taken again from an older snapshot
 	t.steps.mu.Lock()
-	delete(t.steps.submitting, step.Transfer)
+	delete(t.steps.submitting, key)
 	t.steps.mu.Unlock()
 	wait.Wake(t.wake)
 }
@@ -93,13 +97,8 @@ func nextStep(s *snapshot, t fsm.Transfer, owner *ownedImport) (op fsm.VolumeOp,
 	if t.Phase == fsm.TransferFinal {
 		patience = finalPatience
 	}
-	for _, id := range []string{t.To, t.From} {
-		switch st := s.store(id); {
-		case st.unusable:
-			return fsm.VolumeAbort, s.nodeName(id) + ": " + st.failure
-		case st.failingFor >= patience:
-			return fsm.VolumeAbort, fmt.Sprintf("the store of %s does not answer: %s", s.nodeName(id), st.failure)
-		}
+	if why := whyStoresFail(s, []string{t.To, t.From}, patience); why != "" {
+		return fsm.VolumeAbort, why
 	}
 	if t.Phase != fsm.TransferCopying {
 		return "", ""
@@ -111,6 +110,19 @@ func nextStep(s *snapshot, t fsm.Transfer, owner *ownedImport) (op fsm.VolumeOp,
 		return fsm.VolumeCopied, ""
 	}
 	return "", ""
+}
+
+// whyStoresFail describes the first of the nodes whose store is unusable or has not answered for a time, or returns "".
+func whyStoresFail(s *snapshot, nodes []string, patience time.Duration) string {
+	for _, id := range nodes {
+		switch st := s.store(id); {
+		case st.unusable:
+			return s.nodeName(id) + ": " + st.failure
+		case st.failingFor >= patience:
+			return fmt.Sprintf("the store of %s does not answer: %s", s.nodeName(id), st.failure)
+		}
+	}
+	return ""
 }
 
 // targetHasFiles reports whether the target of a move has the files of the volumes' workers. It returns a reason if the

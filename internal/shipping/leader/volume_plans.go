@@ -20,15 +20,17 @@ type volumeState struct {
 	last      uint64
 	// recordsMarks is set from level 3 on.
 	recordsMarks bool
-	// programs has the programs of the children whose volumes a move takes, by the generation of the move.
+	// programs has the programs of the children whose volumes a move or a restore takes, by the generation of the transfer.
 	programs map[uint64][]*tree.Program
+	backups  backupState
 }
 
 // readVolumes returns the current state of volumes. It returns previous if nothing has changed.
 func readVolumes(v fsm.View, previous *volumeState) *volumeState {
 	s := volumeState{volumes: v.Volumes(), transfers: v.Transfers(), removed: v.RemovedVolumes(), last: v.LastGeneration(), programs: movingPrograms(v)}
 	s.recordsMarks = v.Level() >= fsm.VolumeMarks.NeedsLevel().Level
-	sameLists := isSameSlice(s.volumes, previous.volumes) && isSameSlice(s.transfers, previous.transfers) && isSameSlice(s.removed, previous.removed)
+	s.backups = readBackups(v)
+	sameLists := s.backups.isSame(&previous.backups) && isSameSlice(s.volumes, previous.volumes) && isSameSlice(s.transfers, previous.transfers) && isSameSlice(s.removed, previous.removed)
 	if sameLists && s.recordsMarks == previous.recordsMarks && s.last == previous.last && maps.EqualFunc(s.programs, previous.programs, slices.Equal) {
 		return previous
 	}
@@ -47,7 +49,7 @@ func movingPrograms(v fsm.View) map[uint64][]*tree.Program {
 	}
 	volumes, programs := volumestatus.Describe(v), make(map[uint64][]*tree.Program)
 	for _, t := range v.Transfers() {
-		if t.Kind != fsm.TransferMove {
+		if t.Kind != fsm.TransferMove && t.Kind != fsm.TransferRestore {
 			continue
 		}
 		first := volumes.Find(t.Volumes[0])
@@ -65,7 +67,7 @@ func movingPrograms(v fsm.View) map[uint64][]*tree.Program {
 	return programs
 }
 
-func (s *volumeState) isUsed() bool { return len(s.volumes)+len(s.transfers) > 0 }
+func (s *volumeState) isUsed() bool { return len(s.volumes)+len(s.transfers)+len(s.backups.copies) > 0 }
 
 // find returns the volume with a full name, or the zero value.
 func (s *volumeState) find(name string) fsm.Volume {
@@ -93,7 +95,7 @@ func (s *volumeState) usedBy(p program) (volumes []fsm.Volume) {
 	return volumes
 }
 
-// involvedNodes returns the ids of the nodes that are the home of a volume or the target of a transfer.
+// involvedNodes returns the ids of the nodes that are the home of a volume, the target of a transfer, or have or get a backup.
 func (s *volumeState) involvedNodes() map[string]bool {
 	ids := make(map[string]bool)
 	for _, v := range s.volumes {
@@ -102,11 +104,17 @@ func (s *volumeState) involvedNodes() map[string]bool {
 	for _, t := range s.transfers {
 		ids[t.To] = ids[t.To] || t.Phase != fsm.TransferChoosing
 	}
+	for _, c := range s.backups.copies {
+		ids[c.Node] = true
+	}
+	for _, run := range s.backups.activeRuns() {
+		ids[run.To] = true
+	}
 	return ids
 }
 
 // planFor returns the part of a node's plan that is about volumes.
-func (s *volumeState) planFor(node string, roster *fsm.Roster) plan.Volumes {
+func (s *volumeState) planFor(node string, roster *fsm.Roster, unseal Unsealer) plan.Volumes {
 	p := plan.Volumes{LastGeneration: s.last}
 	for _, v := range s.volumes {
 		p.All = append(p.All, volumeFor(node, v))
@@ -131,11 +139,12 @@ func (s *volumeState) planFor(node string, roster *fsm.Roster) plan.Volumes {
 			p.Outgoing = append(p.Outgoing, transferFor(t, p.All, roster.Node(t.To)))
 		}
 	}
+	s.backups.addToPlan(&p, node, roster, unseal)
 	return p
 }
 
 func volumeFor(node string, v fsm.Volume) plan.Volume {
-	p := plan.Volume{Name: v.Name, ID: v.ID, Generation: v.Generation, Here: v.Home == node}
+	p := plan.Volume{Name: v.Name, ID: v.ID, Generation: v.Generation, Here: v.Home == node, Restored: v.RestoredFrom != 0}
 	if p.Here {
 		p.Mark, p.AcceptsOlder = v.Mark, v.AcceptsOlder
 	}

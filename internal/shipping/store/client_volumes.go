@@ -5,7 +5,10 @@ import (
 	"context"
 	"io"
 	"net/http"
+	"time"
 
+	"github.com/selfware/selfware/internal/shipping/restic"
+	"github.com/selfware/selfware/internal/shipping/store/plan"
 	"github.com/selfware/selfware/internal/shipping/volume"
 )
 
@@ -17,11 +20,16 @@ func (c *Client) ImportVolume(ctx context.Context, generation uint64, archive io
 }
 
 // ExportVolume returns a tar archive of a volume, which must have this generation. The reader returns io.EOF only if the
-// archive is complete. If the store refuses, the error is ErrConflict.
-func (c *Client) ExportVolume(ctx context.Context, name string, generation uint64) (io.ReadCloser, error) {
+// archive is complete. maxPause is that of volume.Export. If the store refuses, the error is ErrConflict.
+func (c *Client) ExportVolume(ctx context.Context, name string, generation uint64, maxPause time.Duration) (io.ReadCloser, error) {
 	calls := &volumeCalls{transport: c.transport}
-	archive, err := volume.Export(ctx, &http.Client{Transport: calls}, baseURL, name, generation)
+	archive, err := volume.Export(ctx, &http.Client{Transport: calls}, baseURL, name, generation, maxPause)
 	return archive, calls.withKind(err)
+}
+
+// ListSnapshots is volume.ListSnapshots for this store.
+func (c *Client) ListSnapshots(ctx context.Context, name string, r plan.Repository) (backups [][]restic.Snapshot, refused bool, err error) {
+	return volume.ListSnapshots(ctx, &http.Client{Transport: c.transport}, baseURL, name, r)
 }
 
 // NoteVolumeUse tells the node's own store that children have started or exited on the volumes at paths. If awaitMarks is

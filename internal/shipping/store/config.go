@@ -4,6 +4,7 @@ import (
 	"context"
 	"log/slog"
 	"net"
+	"time"
 
 	"github.com/selfware/selfware/internal/shipping/store/plan"
 	"github.com/selfware/selfware/tree"
@@ -44,6 +45,9 @@ type Node interface {
 	FoldersInUse(ctx context.Context) ([]string, error)
 	// CanStart returns nil if the node can start the program, and otherwise says what the node lacks.
 	CanStart(ctx context.Context, program *tree.Program) error
+	// Freeze stops all processes that use the volumes at paths, for limit at most. With a limit of 0, it fails if there are
+	// any. thaw must be called, and reports whether nothing could change the volumes in between.
+	Freeze(ctx context.Context, paths []string, limit time.Duration) (thaw func() (held bool), err error)
 	// FindImageLacks returns what the node lacks to run images.
 	FindImageLacks(ctx context.Context) (plan.ImageLacks, error)
 }

@@ -150,6 +150,7 @@ func (s *Store) currentReport() plan.Report {
 	report := s.reportFolders()
 	volumes := s.volumes.Report()
 	report.Free, report.Copies, report.Transfers, report.Orphans = free, volumes.Copies, volumes.Transfers, volumes.Orphans
+	report.MissingBackups, report.Notices = volumes.MissingBackups, volumes.Notices
 	report.Empty = report.Empty && volumes.Empty
 	return report
 }

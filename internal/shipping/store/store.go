@@ -104,6 +104,7 @@ func New(config Config) (*Store, error) {
 		Dial:         config.Node.DialStore,
 		InUse:        config.Node.FoldersInUse,
 		CanStart:     config.Node.CanStart,
+		Freeze:       config.Node.Freeze,
 		Free:         s.availableSpace,
 		Changed:      s.announceVolumeChange,
 		InBackground: s.config.InBackground,

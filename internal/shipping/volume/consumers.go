@@ -20,5 +20,8 @@ func ListConsumers(store string) []diskreport.Consumer {
 	for _, owner := range listNames(incoming) {
 		add(diskreport.Incoming, listNumbered(filepath.Join(incoming, owner)))
 	}
+	for _, owner := range listNames(filepath.Join(store, backupsFolder)) {
+		add(diskreport.Backup, listNumbered(filepath.Join(store, backupsFolder, owner)))
+	}
 	return all
 }

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"io"
 	"io/fs"
+	"math/rand/v2"
 	"net/http"
 	"os"
 	"path"
@@ -18,17 +19,25 @@ import (
 
 	"golang.org/x/sys/unix"
 
+	"github.com/selfware/selfware/internal/process/linux"
 	"github.com/selfware/selfware/internal/shipping/folder"
+	"github.com/selfware/selfware/internal/shipping/store/plan"
 	"github.com/selfware/selfware/tree"
 )
 
-// serveExport sends a tar archive of a volume that no process uses.
+// serveExport sends a tar archive of a volume.
 func (m *Manager) serveExport(w http.ResponseWriter, r request) error {
 	if !tree.ValidVolumeName(r.volume) {
 		return fmt.Errorf("%q is not the name of a volume", r.volume)
 	}
-	if _, err := m.waitInstalled(r.Context(), r.volume, r.generation); err != nil {
+	s, err := m.waitInstalled(r.Context(), r.volume, r.generation)
+	if err != nil {
 		return err
+	}
+	if maxPause, _ := time.ParseDuration(r.URL.Query().Get("max_pause")); maxPause > 0 {
+		v := plan.Volume{Name: r.volume, ID: s.ID, Generation: r.generation}
+		sendFrames(r.Context(), w, func(out io.Writer) error { return m.exportSnapshot(r.Context(), v, maxPause, out) })
+		return nil
 	}
 	release, err := m.holdInstalled(r.Context(), r.volume, time.Second) // a start takes the lock for a moment
 	if err != nil {
@@ -52,6 +61,56 @@ func (m *Manager) serveExport(w http.ResponseWriter, r request) error {
 		return pack(r.Context(), root, out)
 	})
 	return nil
+}
+
+// exportSnapshot makes a backup of a volume in the scratch folder, and writes that as an archive.
+func (m *Manager) exportSnapshot(ctx context.Context, v plan.Volume, maxPause time.Duration, out io.Writer) error {
+	dir, err := m.makeScratchFolder()
+	if err != nil {
+		return err
+	}
+	defer func() { _ = m.discardCopy(dir) }() // the next start of the store deletes what is left
+	const aboveAllGenerations = 1 << 63
+	j := &job{m: m, ctx: ctx, scratchDir: dir, transfer: plan.Transfer{
+		Generation: aboveAllGenerations | rand.Uint64(), Kind: plan.Backup, Volumes: []plan.Volume{v}, MaxPause: maxPause,
+		Peer: plan.Peer{ID: m.cfg.Place.Node, Name: "its node"},
+	}}
+	if err := j.copyForExport(v); err != nil {
+		return err
+	}
+	root, err := os.OpenRoot(j.dataDir(v))
+	if err != nil {
+		return err
+	}
+	defer root.Close()
+	return pack(ctx, root, out)
+}
+
+// copyForExport makes the passes of a backup that no plan has. This node is both its source and its target.
+func (j *job) copyForExport(v plan.Volume) error {
+	m := j.m
+	planned := m.waitUntil(j.ctx, func() bool {
+		m.backups.exports[j.transfer.Generation] = j.transfer
+		return true
+	})
+	if !planned {
+		return errNotPlanned
+	}
+	defer func() {
+		m.mu.Lock()
+		defer m.mu.Unlock()
+		delete(m.backups.exports, j.transfer.Generation)
+		m.forgetScansLocked()
+	}()
+	if err := os.Mkdir(j.dataDir(v), privateMode); err != nil {
+		return err
+	}
+	mv := j.newMover(j.transfer.Volumes)
+	mv.syncData = func(*linux.WriteWatch, []string) error { return nil } // the copy need not survive a crash
+	mv.openMirror = func(ctx context.Context, v plan.Volume, _ bool) (*mirror, error) {
+		return openMirror(ctx, j.dataDir(v), nil)
+	}
+	return mv.closeMirrors(mv.makeAllPasses())
 }
 
 // waitInstalled returns the stamp of a generation of a volume. It waits if that generation is about to be installed.

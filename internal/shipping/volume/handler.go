@@ -52,6 +52,7 @@ func (m *Manager) Handler(identify func(*http.Request) Caller) http.Handler {
 	}
 	route("POST "+Prefix+"import", false, m.serveImport)
 	route("GET "+Prefix+"export", false, m.serveExport)
+	route("POST "+Prefix+"snapshots", false, m.serveSnapshots)
 	route("POST "+Prefix+"manifest", true, m.serveManifest)
 	route("POST "+Prefix+"blocks", true, m.serveBlocks)
 	return mux
@@ -121,10 +122,10 @@ func Import(ctx context.Context, client *http.Client, base string, generation ui
 }
 
 // Export returns a tar archive of a generation of a volume. base is the URL of the store of its home, without a path.
-// The reader returns io.EOF only if the archive is complete. No worker starts on the volume until the archive has been
-// sent or the reader is closed.
-func Export(ctx context.Context, client *http.Client, base, name string, generation uint64) (io.ReadCloser, error) {
-	body, err := callStore(ctx, client, http.MethodGet, addressOf(base, "export", name, generation), nil)
+// The reader returns io.EOF only if the archive is complete. If the volume is unused, no worker starts on it until the
+// archive has been sent or the reader is closed. Otherwise its users are frozen for maxPause at most; 0 refuses that.
+func Export(ctx context.Context, client *http.Client, base, name string, generation uint64, maxPause time.Duration) (io.ReadCloser, error) {
+	body, err := callStore(ctx, client, http.MethodGet, addressOf(base, "export", name, generation)+"&max_pause="+url.QueryEscape(maxPause.String()), nil)
 	if err != nil {
 		return nil, err
 	}

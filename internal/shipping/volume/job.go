@@ -1,6 +1,7 @@
 package volume
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -24,13 +25,15 @@ const progressEvery = 250 * time.Millisecond
 // job carries out an incoming transfer. It lasts until a plan no longer has the transfer.
 type job struct {
 	m *Manager
-	// transfer is the transfer as the job first saw it. Only Final, Peer and Program change later.
+	// transfer is the transfer as the job first saw it. Only Final, Peer, Program, Recorded and Repository change later.
 	transfer plan.Transfer
 	ctx      context.Context
 	cancel   context.CancelFunc
 	archives chan *archive
 	// ended is closed when the job is Ready or has failed for good.
 	ended chan struct{}
+	// scratchDir is the folder of the job's only volume if the job is for an export, and otherwise "".
+	scratchDir string
 	// releases end the job's locks on the copies that it will replace.
 	releases []func()
 
@@ -73,9 +76,16 @@ func (m *Manager) updateJobs(ctx context.Context, p *indexedPlan) {
 }
 
 func (j *job) run() {
+	build := j.buildCopies
+	if j.transfer.Kind == plan.Backup {
+		build = j.makeBackup
+	}
 	for {
-		err := j.buildCopies()
+		err := build()
 		j.reportResult(err)
+		if err == nil && j.transfer.Kind == plan.Backup {
+			j.storeInRepository()
+		}
 		if err == nil || j.transfer.Kind != plan.Create || !wait.Sleep(j.ctx, retryEvery) {
 			break
 		}
@@ -85,6 +95,7 @@ func (j *job) run() {
 	j.releaseLocks()
 	j.m.mu.Lock()
 	delete(j.m.jobs, j.transfer.Generation)
+	j.m.broadcastLocked()
 	j.m.mu.Unlock()
 	wait.Wake(j.m.wakeReconciler)
 }
@@ -139,6 +150,9 @@ func (j *job) addProgress(bytes int64) {
 
 // dir returns the folder in which the job builds a volume, and dataDir the folder of its data.
 func (j *job) dir(v plan.Volume) string {
+	if j.transfer.Kind == plan.Backup {
+		return cmp.Or(j.scratchDir, j.m.cfg.Place.backupDir(v.Name, v.ID, j.transfer.Generation))
+	}
 	return j.m.cfg.Place.incomingDir(v.Name, j.transfer.Generation)
 }
 
@@ -197,7 +211,7 @@ func (j *job) listPendingVolumes() (pending, unfinished []plan.Volume, err error
 func (j *job) stampFor(v plan.Volume) stamp {
 	place, version := j.m.cfg.Place, j.m.currentPlan().version
 	return stamp{
-		Cluster: place.Cluster, Node: place.Node, ID: v.ID, Generation: j.transfer.Generation,
+		Cluster: place.Cluster, Node: place.Node, ID: v.ID, Generation: j.transfer.Generation, FromBackup: j.transfer.FromCopy,
 		Plan: [3]uint64{version.Generation, version.Term, version.Seq},
 	}
 }
@@ -230,6 +244,8 @@ func (j *job) writeData(volumes []plan.Volume) error {
 		return j.receiveArchive(volumes[0])
 	case kind == plan.Move:
 		return j.copyFromSource(volumes)
+	case kind == plan.Restore:
+		return j.prepareRestore(volumes)
 	}
 	return fmt.Errorf("this node cannot carry out a transfer of kind %q with %d volumes", j.transfer.Kind, len(volumes))
 }
@@ -239,6 +255,9 @@ func (j *job) makeFolders(volumes []plan.Volume) error {
 	for _, v := range volumes {
 		if err := makeDirs(j.dir(v), passMode); err != nil {
 			return err
+		}
+		if _, err := os.Lstat(j.dataDir(v)); err == nil && j.transfer.Kind == plan.Backup {
+			continue // a spare, whose manifest has its mode
 		}
 		if err := makeDirs(j.dataDir(v), privateMode); err != nil {
 			return err

@@ -4,11 +4,13 @@ import (
 	"cmp"
 	"context"
 	"log/slog"
+	"maps"
 	"net"
 	"slices"
 	"sync"
 	"time"
 
+	"github.com/selfware/selfware/internal/operator/notice"
 	"github.com/selfware/selfware/internal/process/linux"
 	"github.com/selfware/selfware/internal/shipping/store/plan"
 	"github.com/selfware/selfware/internal/wait"
@@ -25,6 +27,8 @@ type Config struct {
 	InUse func(context.Context) ([]string, error)
 	// CanStart returns the reason why this node cannot start a program, or nil.
 	CanStart func(context.Context, *tree.Program) error
+	// Freeze is store.Node.Freeze.
+	Freeze func(ctx context.Context, paths []string, limit time.Duration) (thaw func() (held bool), err error)
 	// Free returns how many bytes may be written before the disk's reserve is reached.
 	Free func() (int64, error)
 	// Changed is called when the Report has changed. It must not block. No lock of the Manager is held.
@@ -41,6 +45,9 @@ type Report struct {
 	Copies    []plan.Copy
 	Transfers []plan.TransferReport
 	Orphans   []plan.Orphan
+	// MissingBackups and Notices are those of plan.Report.
+	MissingBackups []uint64
+	Notices        []notice.Notice
 	// Empty is set if the node has no copy of any volume and no transfer. It is not set until Run has looked.
 	Empty bool
 }
@@ -54,8 +61,10 @@ type Manager struct {
 	settleTime time.Duration
 
 	wakeReconciler, wakeCleaner, wakeMeasurer chan struct{}
-	// copyTurn has an element while a move makes its early passes.
-	copyTurn chan struct{}
+	// copyTurn has an element while a move makes its early passes, and backupTurn while a backup makes its passes.
+	copyTurn, backupTurn chan struct{}
+	// clearScratch deletes what an earlier process has left in the scratch folder. Only its first call has an effect.
+	clearScratch func()
 	// diskMu is held while an installed copy is sealed, marked, replaced or retired.
 	diskMu     sync.Mutex
 	goroutines sync.WaitGroup
@@ -70,6 +79,7 @@ type Manager struct {
 	sizes   map[string]measurement
 	scans   map[scanKey]*scanResult
 	empty   bool
+	backups backupState
 }
 
 // indexedPlan is a plan with indexes. It is never modified.
@@ -84,12 +94,15 @@ func New(cfg Config) *Manager {
 	if cfg.Log == nil {
 		cfg.Log = slog.New(slog.DiscardHandler)
 	}
-	return &Manager{
+	m := &Manager{
 		cfg: cfg, syncData: syncEntries, settleTime: time.Second,
 		wakeReconciler: make(chan struct{}, 1), wakeCleaner: make(chan struct{}, 1), wakeMeasurer: make(chan struct{}, 1),
 		copyTurn: make(chan struct{}, 1), changed: make(chan struct{}), marks: newMarkState(),
 		jobs: map[uint64]*job{}, sizes: map[string]measurement{}, scans: map[scanKey]*scanResult{},
+		backupTurn: make(chan struct{}, 1), backups: backupState{snapshots: map[uint64]*snapshotSlot{}, exports: map[uint64]plan.Transfer{}},
 	}
+	m.clearScratch = sync.OnceFunc(m.discardScratch)
+	return m
 }
 
 // SetPlan gives the Manager a plan, and returns at once. A plan that is older than the last one is ignored. The caller
@@ -106,20 +119,39 @@ func (m *Manager) SetPlan(version plan.Version, volumes plan.Volumes) {
 	}
 	m.plan = next
 	m.empty = m.empty && len(volumes.Incoming) == 0
-	for key := range m.scans {
-		if _, exists := findTransfer(volumes.Outgoing, key.generation); !exists {
-			delete(m.scans, key)
-		}
-	}
+	m.forgetScansLocked()
 	m.broadcastLocked()
 	wait.Wake(m.wakeReconciler)
+}
+
+// forgetScansLocked forgets the scans and the snapshots of the transfers that have ended.
+func (m *Manager) forgetScansLocked() {
+	hasEnded := func(generation uint64) bool {
+		_, exists := m.findOutgoingLocked(generation)
+		return !exists
+	}
+	maps.DeleteFunc(m.scans, func(key scanKey, _ *scanResult) bool { return hasEnded(key.generation) })
+	for generation, slot := range m.backups.snapshots {
+		if hasEnded(generation) {
+			slot.cancel()
+			delete(m.backups.snapshots, generation)
+		}
+	}
+}
+
+// findOutgoingLocked returns a transfer of which this node is the source. There must be a plan.
+func (m *Manager) findOutgoingLocked(generation uint64) (plan.Transfer, bool) {
+	if t, isExport := m.backups.exports[generation]; isExport {
+		return t, true
+	}
+	return findTransfer(m.plan.Outgoing, generation)
 }
 
 // Report returns what the node has.
 func (m *Manager) Report() Report {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	r := Report{Copies: slices.Clone(m.copies), Orphans: m.orphans, Empty: m.empty}
+	r := Report{Copies: slices.Clone(m.copies), Orphans: m.orphans, Empty: m.empty, MissingBackups: m.backups.missing, Notices: m.backups.notices}
 	for i := range r.Copies {
 		c := &r.Copies[i]
 		c.Bytes, c.Generation, c.Mark = m.sizes[c.Name].bytes, m.marks.unrecorded[c.Name].generation, m.marks.unrecorded[c.Name].mark
@@ -136,6 +168,9 @@ func (m *Manager) Report() Report {
 // Run follows the plans until ctx ends, and returns when all its goroutines have. It may be called once.
 func (m *Manager) Run(ctx context.Context) {
 	defer m.goroutines.Wait()
+	m.clearScratch()
+	m.allowSnapshots(true)
+	defer m.allowSnapshots(false)
 	m.goroutines.Go(func() { m.runCleaner(ctx) })
 	m.goroutines.Go(func() { m.runMeasurer(ctx) })
 	m.goroutines.Go(func() { m.runMarker(ctx) })

@@ -42,6 +42,8 @@ type mirror struct {
 	writes    *linux.WriteWatch
 	file      currentFile
 	unflushed int
+	// base is set for a backup, whose unchanged files are links to those of the previous backup (backup_base.go).
+	base *backupBase
 }
 
 // openMirror hashes what the disk has of a folder. inBackground is scanner.inBackground. The caller must close the mirror.
@@ -58,7 +60,12 @@ func openMirror(ctx context.Context, root string, inBackground func(work func())
 		writes.Close()
 		return nil, err
 	}
-	c := &mirror{root: root, have: have, dirty: map[string]bool{}, synced: len(have.Entries) == 1, writes: writes}
+	return newMirror(root, have, len(have.Entries) == 1, writes), nil
+}
+
+// newMirror returns the mirror of a folder that have describes. The mirror closes writes.
+func newMirror(root string, have *folder.Manifest, synced bool, writes *linux.WriteWatch) *mirror {
+	c := &mirror{root: root, have: have, dirty: map[string]bool{}, synced: synced, writes: writes}
 	c.file.open = func(name string) (*os.File, error) {
 		f, err := os.OpenFile(c.pathOf(name), os.O_WRONLY|unix.O_NOFOLLOW, 0)
 		if err == nil {
@@ -66,7 +73,7 @@ func openMirror(ctx context.Context, root string, inBackground func(work func())
 		}
 		return f, err
 	}
-	return c, nil
+	return c
 }
 
 func (c *mirror) close() {
@@ -99,14 +106,23 @@ func (c *mirror) findReusable(want *folder.Manifest, e *folder.Entry) *folder.En
 	if old == nil || old.Kind != e.Kind || old.Target != e.Target {
 		return nil
 	}
-	if e.Kind == folder.HardLink && c.findReusable(want, findEntry(want, e.Target)) == nil {
+	if e.Kind == folder.HardLink && !c.keepsInode(want, findEntry(want, e.Target)) {
 		return nil
 	}
 	return old
 }
 
+// keepsInode reports whether reshape leaves the inode of an entry in place, so that the links to it stay valid.
+func (c *mirror) keepsInode(want *folder.Manifest, e *folder.Entry) bool {
+	old := c.findReusable(want, e)
+	return old != nil && !c.base.replacesFile(old, e)
+}
+
 // extraSpaceFor returns the disk space that the folder needs in addition, to match a manifest.
 func (c *mirror) extraSpaceFor(want *folder.Manifest) int64 {
+	if c.base != nil { // each copied file is counted when it is made
+		return want.DiskSize() - max(c.have.DiskSize(), c.base.manifest.DiskSize())
+	}
 	return want.DiskSize() - c.have.DiskSize()
 }
 
@@ -155,12 +171,17 @@ func (c *mirror) reshape(ctx context.Context, want *folder.Manifest) (missing fo
 }
 
 // reshapeEntry creates an entry, or changes old into it. It returns the hashes of what a file then contains.
-func (c *mirror) reshapeEntry(old, e *folder.Entry) ([]folder.Hash, error) {
+func (c *mirror) reshapeEntry(old, e *folder.Entry) (_ []folder.Hash, err error) {
+	if c.base.replacesFile(old, e) {
+		if old, err = c.takeFromBase(old, e); err != nil {
+			return nil, err
+		}
+	}
 	if old == nil {
 		c.dirty[e.Path] = true
 		return make([]folder.Hash, len(e.Blocks)), cmp.Or(c.markDirty(path.Dir(e.Path)), c.createEntry(e))
 	}
-	sameContent := old.Size == e.Size && slices.Equal(old.Blocks, e.Blocks)
+	sameContent := haveSameContent(old, e)
 	if sameContent && haveSameAttributes(old, e) {
 		return old.Blocks, nil
 	}
@@ -182,6 +203,10 @@ func (c *mirror) reshapeEntry(old, e *folder.Entry) ([]folder.Hash, error) {
 		}
 	}
 	return blocks, err
+}
+
+func haveSameContent(a, b *folder.Entry) bool {
+	return a.Size == b.Size && slices.Equal(a.Blocks, b.Blocks)
 }
 
 func haveSameAttributes(a, b *folder.Entry) bool {
@@ -299,7 +324,12 @@ func syncEntries(writes *linux.WriteWatch, paths []string) error {
 // verify checks that the folder matches a manifest. It reads everything from the disk again except the contents, whose
 // hashes are those of the bytes that were written.
 func (c *mirror) verify(ctx context.Context, want *folder.Manifest) error {
-	got, err := (&scanner{written: c.have}).scan(ctx, c.root)
+	return compareWithDisk(ctx, &scanner{written: c.have, trustsWritten: c.base != nil}, c.root, want)
+}
+
+// compareWithDisk returns an error unless a scan of a folder gives a manifest.
+func compareWithDisk(ctx context.Context, s *scanner, root string, want *folder.Manifest) error {
+	got, err := s.scan(ctx, root)
 	if err != nil || got.Checksum() == want.Checksum() {
 		return err
 	}

@@ -7,13 +7,14 @@ import (
 	"io"
 	"time"
 
+	"github.com/selfware/selfware/internal/process/linux"
 	"github.com/selfware/selfware/internal/shipping/folder"
 	"github.com/selfware/selfware/internal/shipping/store/plan"
 	"github.com/selfware/selfware/internal/wait"
 	"github.com/selfware/selfware/tree"
 )
 
-// This file has the target's side of a move.
+// This file has the target's side of a move. A backup makes the same passes (backup.go).
 
 const (
 	maxEarlyPasses = 3
@@ -33,6 +34,11 @@ type mover struct {
 	source  sourceClient
 	space   spaceGuard
 	passes  int
+	// openMirror returns the mirror for a volume, and syncData syncs it.
+	openMirror func(ctx context.Context, v plan.Volume, final bool) (*mirror, error)
+	syncData   func(writes *linux.WriteWatch, paths []string) error
+	// instant is that of the last pass of a backup.
+	instant plan.Instant
 	// received counts the bytes of all blocks.
 	received int64
 }
@@ -40,6 +46,25 @@ type mover struct {
 // copyFromSource makes all passes of a move. It returns nil when the job's folders are verified and synced copies of the
 // sealed volumes.
 func (j *job) copyFromSource(volumes []plan.Volume) error {
+	if err := j.checkPrograms(); err != nil {
+		return err
+	}
+	if err := j.makeFolders(volumes); err != nil {
+		return err
+	}
+	mv := j.newMover(volumes)
+	mv.openMirror = func(ctx context.Context, v plan.Volume, final bool) (*mirror, error) {
+		return openMirror(ctx, j.dataDir(v), j.m.backgroundUnless(final))
+	}
+	err := mv.copyUntilFinal()
+	if err == nil {
+		err = mv.passWithRetries(j.ctx, true)
+	}
+	return mv.closeMirrors(err)
+}
+
+// checkPrograms returns an error unless this node can start the users of the volumes.
+func (j *job) checkPrograms() error {
 	for _, program := range append([]*tree.Program{j.transfer.Program}, j.transfer.OtherPrograms...) {
 		if program == nil {
 			continue
@@ -48,20 +73,22 @@ func (j *job) copyFromSource(volumes []plan.Volume) error {
 			return fmt.Errorf("the target cannot start the program: %w", err)
 		}
 	}
-	if err := j.makeFolders(volumes); err != nil {
-		return err
-	}
-	mv := &mover{job: j, volumes: volumes, source: sourceClient{job: j}, space: spaceGuard{free: j.m.cfg.Free}}
-	err := mv.copyUntilFinal()
-	if err == nil {
-		err = mv.passWithRetries(j.ctx, true)
-	}
+	return nil
+}
+
+// newMover returns a mover whose openMirror is not set yet.
+func (j *job) newMover(volumes []plan.Volume) *mover {
+	return &mover{job: j, volumes: volumes, source: sourceClient{job: j}, space: spaceGuard{free: j.m.cfg.Free}, syncData: j.m.syncData}
+}
+
+// closeMirrors ends the passes, whose result is err. It returns that result.
+func (mv *mover) closeMirrors(err error) error {
 	for _, c := range mv.mirrors {
 		c.close()
 	}
 	if errors.Is(err, errSync) {
-		for _, v := range volumes {
-			err = errors.Join(err, j.m.discardCopy(j.dir(v))) // after a failed sync, the copy may differ from what is on the disk
+		for _, v := range mv.volumes {
+			err = errors.Join(err, mv.m.discardCopy(mv.dir(v))) // after a failed sync, the copy may differ from what is on the disk
 		}
 	}
 	return err
@@ -85,7 +112,7 @@ func (mv *mover) copyUntilFinal() error {
 		stop()
 	})
 	var err error
-	mv.m.cfg.InBackground(func() { err = mv.makeEarlyPasses(early) })
+	mv.m.cfg.InBackground(func() { err = takeTurn(early, mv.m.copyTurn, func() error { return mv.makeEarlyPasses(early) }) })
 	if err != nil && !errors.Is(err, context.Canceled) {
 		return err
 	}
@@ -93,22 +120,28 @@ func (mv *mover) copyUntilFinal() error {
 	return mv.ctx.Err()
 }
 
-func (mv *mover) makeEarlyPasses(ctx context.Context) error {
+// takeTurn calls work while it holds turn, which is a lock with the capacity 1.
+func takeTurn(ctx context.Context, turn chan struct{}, work func() error) error {
 	select {
-	case mv.m.copyTurn <- struct{}{}:
-		defer func() { <-mv.m.copyTurn }()
+	case turn <- struct{}{}:
+		defer func() { <-turn }()
+		return work()
 	case <-ctx.Done():
 		return ctx.Err()
 	}
+}
+
+func (mv *mover) makeEarlyPasses(ctx context.Context) error {
 	var previous time.Duration
 	for {
-		start := time.Now()
+		start, received := time.Now(), mv.received
 		if err := mv.passWithRetries(ctx, false); err != nil {
 			return err
 		}
 		// The last pass does the same work as this one: it hashes what cannot be skipped, and copies what has changed.
 		took := max(time.Since(start), time.Millisecond)
-		if took < quickPass || mv.passes == maxEarlyPasses || mv.passes > 1 && took > previous*3/4 {
+		isQuick := took < quickPass || mv.transfer.Kind == plan.Backup && mv.received == received
+		if isQuick || mv.passes == maxEarlyPasses || mv.passes > 1 && took > previous*3/4 {
 			mv.updateReport(func(r *plan.TransferReport) { r.Copied, r.Estimate = true, took })
 			return nil
 		}
@@ -124,7 +157,7 @@ func (mv *mover) passWithRetries(ctx context.Context, final bool) error {
 	mv.passes++
 	mv.updateReport(func(r *plan.TransferReport) { r.Pass, r.Done, r.Total = mv.passes, 0, 0 })
 	for _, v := range mv.volumes[len(mv.mirrors):] {
-		c, err := openMirror(ctx, mv.dataDir(v), mv.m.backgroundUnless(final))
+		c, err := mv.openMirror(ctx, v, final)
 		if err != nil {
 			return err
 		}
@@ -159,7 +192,11 @@ func (mv *mover) copyEachVolume(ctx context.Context, final bool) error {
 			return fmt.Errorf("%s: %w", v.Name, err)
 		}
 		scans[i], growth = scan, growth+mv.mirrors[i].extraSpaceFor(scan.manifest)
+		if scan.instant != scans[0].instant {
+			return linkError("the source has restarted between two volumes")
+		}
 	}
+	mv.instant = scans[0].instant
 	if err := (&spaceGuard{free: mv.m.cfg.Free}).take(growth); err != nil {
 		return err
 	}
@@ -191,7 +228,7 @@ func (mv *mover) completeMirror(ctx context.Context, c *mirror, scan remoteScan,
 	if err := writeRecord(c.root, scan.record); err != nil {
 		return err
 	}
-	if err := c.setAttributesAndSync(mv.m.syncData); err != nil || !scan.final {
+	if err := c.setAttributesAndSync(mv.syncData); err != nil || !scan.final {
 		return err
 	}
 	return c.verify(ctx, scan.manifest)

@@ -4,6 +4,7 @@ import (
 	"crypto/sha256"
 	"encoding/hex"
 	"errors"
+	"fmt"
 	"io/fs"
 	"os"
 	"path/filepath"
@@ -19,6 +20,10 @@ const (
 	incomingFolder  = "incoming"
 	retiredFolder   = "retired"
 	discardedFolder = "discarded"
+	backupsFolder   = "backups"
+	scratchFolder   = "scratch"
+	resticFolder    = "restic"
+	manifestFile    = "manifest"
 	dataFolder      = "data"
 	stampFile       = "stamp"
 )
@@ -63,10 +68,23 @@ func unflatten(name string) string { return strings.ReplaceAll(name, "@", "/") }
 
 // incomingRoot returns the folder of this node's transfers. A node of another cluster, or with another id, gets another
 // folder, because an unfinished copy has no stamp that could say whose it is.
-func (p Place) incomingRoot() string {
+func (p Place) incomingRoot() string { return filepath.Join(p.Store, incomingFolder, p.ownerName()) }
+
+func (p Place) ownerName() string {
 	sum := sha256.Sum256([]byte(p.Cluster + "\x00" + p.Node))
-	return filepath.Join(p.Store, incomingFolder, hex.EncodeToString(sum[:8]))
+	return hex.EncodeToString(sum[:8])
 }
+
+// backupsRoot is like incomingRoot, for the backups that this node has or is making.
+func (p Place) backupsRoot() string { return filepath.Join(p.Store, backupsFolder, p.ownerName()) }
+
+// backupDir returns the folder of the backup of a volume that has this number.
+func (p Place) backupDir(name string, id, number uint64) string {
+	return filepath.Join(p.backupsRoot(), fmt.Sprintf("%d@%s+%d", number, flatten(name), id))
+}
+
+// scratchPath returns a path in the folder whose content is deleted when the store starts.
+func (p Place) scratchPath(name string) string { return filepath.Join(p.Store, scratchFolder, name) }
 
 // incomingDir returns the folder in which a transfer builds a generation of a volume.
 func (p Place) incomingDir(name string, generation uint64) string {

@@ -13,6 +13,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/selfware/selfware/internal/operator/notice"
 	"github.com/selfware/selfware/internal/shipping/folder"
 	"github.com/selfware/selfware/internal/shipping/store/plan"
 	"github.com/selfware/selfware/internal/wait"
@@ -34,7 +35,7 @@ func (m *Manager) reconcile(ctx context.Context) time.Duration {
 		// Installing comes first, because a worker waits for it, and because a job holds the lock on the old copy.
 		err = m.installCommitted(p)
 		m.updateJobs(ctx, p)
-		err = errors.Join(err, m.discardAborted(p), m.retireOutdated(ctx, p), m.discardRetired(p))
+		err = errors.Join(err, m.discardAborted(p), m.retireOutdated(ctx, p), m.discardRetired(p), m.discardOldBackups(p), m.removeSettledExcept(p.All))
 	}
 	empty := m.updateCopies(p)
 	switch {
@@ -128,6 +129,11 @@ func (m *Manager) installCopy(p *indexedPlan, c diskCopy) error {
 	if err := m.checkNotSuperseded(c.name, next, p.version); err != nil {
 		return err
 	}
+	if next.FromBackup != 0 {
+		if err := m.takeDataFromBackup(c, next.FromBackup); err != nil {
+			return err
+		}
+	}
 	if err := errors.Join(makeDirs(filepath.Dir(home), passMode), closeCopyOfContainer(c.dir)); err != nil {
 		return err
 	}
@@ -210,15 +216,19 @@ func (m *Manager) updateCopies(p *indexedPlan) (empty bool) {
 	place := m.cfg.Place
 	var copies []plan.Copy
 	var orphans []plan.Orphan
+	var missing []uint64
+	var notices []notice.Notice
 	if p != nil {
 		copies, orphans = place.describeCopies(p.All), place.findOrphans(p)
+		missing, notices = place.inspectBackups(p)
 	}
-	empty = len(copies)+len(place.listInstalled())+len(listNames(place.incomingRoot()))+
+	empty = len(copies)+len(place.listInstalled())+len(listNames(place.incomingRoot()))+len(listNames(place.backupsRoot()))+len(missing)+
 		len(listNames(filepath.Join(place.Store, retiredFolder)))+len(listNames(filepath.Join(place.Store, discardedFolder))) == 0
 	m.mu.Lock()
 	empty = empty && len(m.jobs) == 0 && (m.plan == nil || len(m.plan.Incoming) == 0)
 	changed := empty != m.empty || !slices.Equal(copies, m.copies) || !slices.Equal(orphans, m.orphans)
-	m.copies, m.orphans, m.empty = copies, orphans, empty
+	changed = changed || !slices.Equal(missing, m.backups.missing) || !slices.Equal(notices, m.backups.notices)
+	m.copies, m.orphans, m.empty, m.backups.missing, m.backups.notices = copies, orphans, empty, missing, notices
 	m.broadcastLocked()
 	m.mu.Unlock()
 	wait.Wake(m.wakeMeasurer)

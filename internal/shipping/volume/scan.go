@@ -53,6 +53,14 @@ type scanner struct {
 	fromDisk bool
 	// inBackground, if it is not nil, lowers the priority of the goroutines that hash; see Config.InBackground.
 	inBackground func(work func())
+	// trustsWritten also takes the extended attributes of files from written, so that no file is opened.
+	trustsWritten bool
+	// capture, if it is not nil, gets each file instead of the hashers. It must close the file.
+	capture func(f *os.File, e folder.Entry) error
+	// unsettledBytes is the size of the files that are not settled. hasNewSettled is set if settled has a file that earlier
+	// lacks.
+	unsettledBytes int64
+	hasNewSettled  bool
 
 	ctx     context.Context
 	entries []folder.Entry
@@ -77,9 +85,16 @@ type hashedFile struct {
 
 // scan returns the manifest of a folder, without its sockets. It follows no link.
 func (s *scanner) scan(ctx context.Context, dir string) (*folder.Manifest, error) {
+	s.linked = map[inode]string{}
+	err := s.withHashers(ctx, func() error { return s.addTree(unix.AT_FDCWD, dir, ".") })
+	return &folder.Manifest{Entries: s.entries}, err
+}
+
+// withHashers calls work, and returns when the chunks that it has queued are hashed.
+func (s *scanner) withHashers(ctx context.Context, work func() error) error {
 	ctx, fail := context.WithCancelCause(ctx)
 	defer fail(nil)
-	s.ctx, s.linked, s.chunks = ctx, map[inode]string{}, make(chan chunk, 2*maxHashers)
+	s.ctx, s.chunks = ctx, make(chan chunk, 2*maxHashers)
 	hash := func() {
 		buffer := make([]byte, folder.BlockSize)
 		for c := range s.chunks {
@@ -96,12 +111,12 @@ func (s *scanner) scan(ctx context.Context, dir string) (*folder.Manifest, error
 			hashers.Go(func() { s.inBackground(hash) })
 		}
 	}
-	if err := s.addTree(unix.AT_FDCWD, dir, "."); err != nil {
+	if err := work(); err != nil {
 		fail(err)
 	}
 	close(s.chunks)
 	hashers.Wait()
-	return &folder.Manifest{Entries: s.entries}, context.Cause(ctx)
+	return context.Cause(ctx)
 }
 
 func readError(name string, err error) error {
@@ -141,7 +156,7 @@ func entryOf(entryPath string, kind folder.Kind, st *unix.Stat_t) folder.Entry {
 // addEntry adds one entry. If that is a folder, it returns the open folder.
 func (s *scanner) addEntry(at int, name, entryPath string) (*os.File, error) {
 	if len(s.entries) >= folder.MaxEntries || len(entryPath) >= unix.PathMax {
-		return nil, fmt.Errorf("%w: a move is limited to %d entries, and paths of %d bytes", folder.ErrTooLarge, folder.MaxEntries, unix.PathMax-1)
+		return nil, fmt.Errorf("%w: a move or a backup is limited to %d entries, and paths of %d bytes", folder.ErrTooLarge, folder.MaxEntries, unix.PathMax-1)
 	}
 	var st unix.Stat_t
 	if err := unix.Fstatat(at, name, &st, unix.AT_SYMLINK_NOFOLLOW); err != nil {
@@ -224,6 +239,10 @@ func (s *scanner) addFile(at int, name, entryPath string, st *unix.Stat_t) error
 		}
 		return nil
 	}
+	if s.trustsWritten {
+		s.addWrittenFile(entryPath, st)
+		return nil
+	}
 	// The clock is read before the ctime, and the content after the lease. So a write that the hashes miss comes from
 	// a later open, and gives the file a later ctime.
 	now := fileClock()
@@ -234,7 +253,7 @@ func (s *scanner) addFile(at int, name, entryPath string, st *unix.Stat_t) error
 	e.Size, s.blocks = st.Size, s.blocks+folder.BlockCount(st.Size)
 	if s.blocks > folder.MaxBlocks {
 		f.Close()
-		return fmt.Errorf("%w: a move is limited to %d GiB", folder.ErrTooLarge, folder.MaxBlocks/(1<<30/folder.BlockSize))
+		return fmt.Errorf("%w: a move or a backup is limited to %d GiB", folder.ErrTooLarge, folder.MaxBlocks/(1<<30/folder.BlockSize))
 	}
 	e.Blocks = make([]folder.Hash, folder.BlockCount(e.Size))
 	s.entries = append(s.entries, e)
@@ -249,11 +268,27 @@ func (s *scanner) addFile(at int, name, entryPath string, st *unix.Stat_t) error
 			return errors.Join(err, f.Close())
 		}
 	}
+	if s.capture != nil {
+		return s.capture(f, e)
+	}
 	if s.settled != nil && now-st.Ctim.Nano() >= int64(s.settleTime) && hasNoWriter(f) {
 		s.settled[inodeOf(st)] = settledFile{ctime: st.Ctim, entry: e}
+		s.hasNewSettled = true
+	} else {
+		s.unsettledBytes += e.Size
 	}
 	s.queueChunks(&hashedFile{File: f, entry: e, ctime: st.Ctim})
 	return nil
+}
+
+func (s *scanner) addWrittenFile(entryPath string, st *unix.Stat_t) {
+	e := entryOf(entryPath, folder.File, st)
+	e.Size, e.Blocks = st.Size, make([]folder.Hash, folder.BlockCount(st.Size))
+	if written := findEntry(s.written, entryPath); written != nil {
+		e.Xattrs = written.Xattrs
+		copy(e.Blocks, written.Blocks)
+	}
+	s.entries = append(s.entries, e)
 }
 
 // fileClock returns the kernel's time in nanoseconds, which file times come from even if package time is simulated.

@@ -21,7 +21,7 @@ import (
 
 // This file has the source's side of a move. In each pass the target asks for a manifest, and then for blocks of it.
 //
-// If the request for a manifest has full=true, the answer begins with a line that has the volume's ownerRecord, and the
+// If the request for a manifest has full=true, the answer begins with a line that has a scanHeader, and the
 // manifest has pipes and devices. Version 0.3 neither sends that parameter nor respects it.
 
 // sourcePlanTimeout is how long the source waits for the plan that allows a request. The target then asks again.
@@ -39,39 +39,51 @@ type scanResult struct {
 	final, full bool
 	manifest    *folder.Manifest
 	settled     map[inode]settledFile
+	header      scanHeader
+	// took is how long the scan took, and unsettledBytes is scanner.unsettledBytes.
+	took           time.Duration
+	unsettledBytes int64
+	// captured, for the last pass of a backup, has the paths of the copies in its snapshot, by the path of their entry.
+	captured map[string]string
 }
 
-// outgoingVolume returns the volume that a request names, if the plan moves it to the caller.
-func (m *Manager) outgoingVolume(r request, final bool) (plan.Volume, error) {
+// scanHeader is the first line of the answer to a request for a manifest.
+type scanHeader struct {
+	ownerRecord
+	Instant plan.Instant `json:"instant,omitzero"`
+}
+
+// outgoingVolume returns the volume that a request names, and its transfer, if the plan copies it to the caller.
+func (m *Manager) outgoingVolume(r request, final bool) (plan.Volume, plan.Transfer, error) {
 	ctx, cancel := context.WithTimeout(r.Context(), sourcePlanTimeout)
 	defer cancel()
 	var t plan.Transfer
 	planned := m.waitUntil(ctx, func() (exists bool) {
-		t, exists = findTransfer(m.plan.Outgoing, r.generation)
-		return exists && (t.Final || !final)
+		t, exists = m.findOutgoingLocked(r.generation)
+		return exists && (t.Final || !final || t.Kind == plan.Backup)
 	})
 	if !planned {
-		return plan.Volume{}, errNotPlanned
+		return plan.Volume{}, t, errNotPlanned
 	}
 	i := slices.IndexFunc(t.Volumes, func(v plan.Volume) bool { return v.Name == r.volume })
 	if i < 0 || !tree.ValidVolumeName(r.volume) || r.caller.Node == "" || t.Peer.ID != r.caller.Node {
-		return plan.Volume{}, errors.New("only the target of a move may read a volume")
+		return plan.Volume{}, t, errors.New("only the target of a move or a backup may read a volume")
 	}
-	return t.Volumes[i], nil
+	return t.Volumes[i], t, nil
 }
 
 func (m *Manager) serveManifest(w http.ResponseWriter, r request) error {
 	result := &scanResult{id: r.URL.Query().Get("scan"), final: r.final, full: r.URL.Query().Get("full") == "true"}
-	v, err := m.outgoingVolume(r, result.final)
+	v, t, err := m.outgoingVolume(r, result.final)
 	if err != nil {
 		return err
 	}
 	sendFrames(r.Context(), w, func(out io.Writer) error {
-		if err := m.scanOutgoing(r.Context(), v, r.generation, result); err != nil {
+		if err := m.scanOutgoing(r.Context(), v, t, result); err != nil {
 			return err
 		}
 		if result.full {
-			if err := sendRecord(out, Path(m.cfg.Place.Store, v.Name)); err != nil {
+			if err := json.NewEncoder(out).Encode(result.header); err != nil {
 				return err
 			}
 		}
@@ -84,51 +96,63 @@ func (m *Manager) serveManifest(w http.ResponseWriter, r request) error {
 	return nil
 }
 
-func sendRecord(out io.Writer, data string) error {
-	record, err := readRecord(data)
-	if err != nil {
-		return err
-	}
-	return json.NewEncoder(out).Encode(record)
-}
-
 // scanOutgoing completes result, and keeps it for the requests that follow.
-func (m *Manager) scanOutgoing(ctx context.Context, v plan.Volume, move uint64, result *scanResult) (err error) {
+func (m *Manager) scanOutgoing(ctx context.Context, v plan.Volume, t plan.Transfer, result *scanResult) (err error) {
 	if _, err := m.waitInstalled(ctx, v.Name, v.Generation); err != nil {
 		return err
 	}
+	if t.Kind == plan.Backup && result.final {
+		err = m.readFromSnapshot(ctx, v, t, result)
+	} else {
+		err = m.scanVolume(ctx, v, t, result)
+	}
+	if err != nil {
+		return err
+	}
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	if _, exists := m.findOutgoingLocked(t.Generation); exists {
+		m.scans[scanKey{t.Generation, v.Name}] = result
+	}
+	return nil
+}
+
+// scanVolume completes result from the volume's own folder.
+func (m *Manager) scanVolume(ctx context.Context, v plan.Volume, t plan.Transfer, result *scanResult) (err error) {
 	if result.final {
-		if err := m.sealCopy(v, move); err != nil {
+		if err := m.sealCopy(v, t.Generation); err != nil {
 			return fmt.Errorf("cannot seal the volume: %w", err)
 		}
 		if err := m.waitUnused(ctx, v.Name); err != nil {
 			return err
 		}
 	}
-	key, dir := scanKey{move, v.Name}, Path(m.cfg.Place.Store, v.Name)
-	s := &scanner{live: !result.final, settleTime: m.settleTime, inBackground: m.backgroundUnless(result.final)}
+	dir := Path(m.cfg.Place.Store, v.Name)
+	s := &scanner{live: !result.final, settleTime: m.settleTime, inBackground: m.backgroundUnless(result.final), earlier: m.findSettled(v, t)}
 	if !result.final && canSettleFiles(dir) {
-		s.settled = map[inode]settledFile{}
+		s.settled = make(map[inode]settledFile, len(s.earlier))
 	}
-	m.mu.Lock()
-	if previous := m.scans[key]; previous != nil {
-		s.earlier = previous.settled
-	}
-	m.mu.Unlock()
+	start := time.Now()
 	result.manifest, err = s.scan(ctx, dir)
 	if err != nil {
 		return err
 	}
+	result.settled, result.took, result.unsettledBytes = s.settled, time.Since(start), s.unsettledBytes
+	if t.Kind == plan.Backup && s.hasNewSettled {
+		m.saveSettled(v, result)
+	}
 	if !result.full {
 		removeEntries(result.manifest, folder.Kind.IsSpecial)
 	}
-	result.settled = s.settled
+	result.header.ownerRecord, err = readRecord(dir)
+	return err
+}
+
+// lastScan returns the previous scan of a volume in a transfer, or nil.
+func (m *Manager) lastScan(v plan.Volume, t plan.Transfer) *scanResult {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	if _, exists := findTransfer(m.plan.Outgoing, move); exists {
-		m.scans[key] = result
-	}
-	return nil
+	return m.scans[scanKey{t.Generation, v.Name}]
 }
 
 // sealCopy writes the generation of a move into the volume's stamp. A worker whose order is older than the move then
@@ -149,7 +173,7 @@ func (m *Manager) sealCopy(v plan.Volume, move uint64) error {
 }
 
 func (m *Manager) serveBlocks(w http.ResponseWriter, r request) error {
-	if _, err := m.outgoingVolume(r, false); err != nil {
+	if _, _, err := m.outgoingVolume(r, false); err != nil {
 		return err
 	}
 	body, err := io.ReadAll(http.MaxBytesReader(w, r.Body, int64(folder.MaxBlocks)+1))
@@ -179,7 +203,12 @@ func (m *Manager) serveBlocks(w http.ResponseWriter, r request) error {
 func sendBlocks(root *os.Root, result *scanResult, wanted folder.BlockSet, out io.Writer) error {
 	index, encoder := folder.NewIndex(result.manifest), folder.NewEncoder(out, folder.Fastest)
 	buffer := make([]byte, folder.BlockSize)
-	file := &currentFile{open: func(name string) (*os.File, error) { return root.OpenFile(name, os.O_RDONLY|unix.O_NONBLOCK, 0) }}
+	file := &currentFile{open: func(name string) (*os.File, error) {
+		if copied, isCaptured := result.captured[name]; isCaptured {
+			return os.Open(copied)
+		}
+		return root.OpenFile(name, os.O_RDONLY|unix.O_NONBLOCK, 0)
+	}}
 	defer file.close()
 	for number := range wanted.All() {
 		if number >= index.Len() {

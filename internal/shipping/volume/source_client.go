@@ -41,6 +41,7 @@ type remoteScan struct {
 	final      bool
 	peer       plan.Peer
 	record     ownerRecord
+	instant    plan.Instant // of the last pass of a backup
 	manifest   *folder.Manifest
 	index      *folder.Index
 }
@@ -58,10 +59,11 @@ func (s *sourceClient) fetchManifest(ctx context.Context, name string, final boo
 		return scan, err
 	}
 	if line, rest, _ := bytes.Cut(encoded, []byte("\n")); bytes.HasPrefix(line, []byte("{")) {
-		if len(line) > maxRecordBytes || json.Unmarshal(line, &scan.record) != nil {
+		var header scanHeader
+		if len(line) > maxRecordBytes || json.Unmarshal(line, &header) != nil {
 			return scan, errors.New("the source has sent an invalid record of the volume's owners")
 		}
-		encoded = rest
+		scan.record, scan.instant, encoded = header.ownerRecord, header.Instant, rest
 	}
 	scan.manifest, err = folder.Decode(encoded)
 	if err != nil {

@@ -8,6 +8,7 @@ import (
 
 // below is everything that is put together by node, in no package of its own.
 var below = []string{
+	"internal/shipping/restic", "internal/shipping/volumestatus",
 	"doctor", "access", "keys", "journal", "tree", "supervisor", "supervisor/health", "supervisor/breaker", "placement", "spec", "link", "link/lineage", "fence",
 	"keeper/wire", "keeper/leftover", "keeper/watcher", "keeper", "runner", "runner/logs", "gossip", "fsm", "agent", "api", "api/peer", "function", "function/table",
 	"cluster", "cluster/decide", "cluster/raftstore", "cluster/raftnet", "cluster/mux",
@@ -66,14 +67,15 @@ var layers = map[string][]string{
 	"internal/shipping/store/plan":    {"tree"},
 	"internal/shipping/volumestatus":  {"fsm", "tree"},
 	"internal/operator/notice":        {},
+	"internal/shipping/restic":        {"tree", "internal/shipping/store/plan"},
 	"internal/shipping/store/claim":   {},
 	"internal/shipping/store/host":    {"internal/shipping/folder", "tree", "keys", "runner", "keeper/watcher", "internal/network/pipenet", "internal/shipping/store", "internal/shipping/store/claim", "internal/shipping/store/plan", "internal/shipping/volume"},
 	"internal/shipping/fileapi":       {"internal/shipping/folder"},
 	"internal/shipping/upload":        {"internal/operator/oldnode", "api/apitype", "api/client", "spec", "tree", "tree/rtsignal", "internal/shipping/fileapi", "internal/shipping/folder", "internal/shipping/folder/source", "internal/shipping/image", "internal/container/layout"},
 	"internal/shipping/backup":        {"api/apitype", "api/client", "fsm", "supervisor", "tree", "internal/shipping/folder", "internal/shipping/upload"},
-	"internal/shipping/volume":        {"internal/operator/diskreport", "internal/container/layout", "tree", "internal/shipping/folder", "internal/shipping/store/plan"},
-	"internal/shipping/store":         {"internal/operator/diskreport", "tree", "internal/shipping/folder", "internal/container/layout", "internal/shipping/store/plan", "internal/shipping/volume"},
-	"internal/shipping/leader":        {"internal/shipping/volumestatus", "tree", "supervisor", "placement", "fsm", "cluster", "tree/message", "internal/shipping/store", "internal/shipping/store/plan"},
+	"internal/shipping/volume":        {"internal/shipping/restic", "internal/operator/diskreport", "internal/container/layout", "tree", "internal/shipping/folder", "internal/shipping/store/plan"},
+	"internal/shipping/store":         {"internal/shipping/restic", "internal/operator/diskreport", "tree", "internal/shipping/folder", "internal/container/layout", "internal/shipping/store/plan", "internal/shipping/volume"},
+	"internal/shipping/leader":        {"link", "internal/shipping/restic", "internal/shipping/volumestatus", "tree", "supervisor", "placement", "fsm", "cluster", "tree/message", "internal/shipping/store", "internal/shipping/store/plan"},
 
 	"internal/process/linux":     {},
 	"internal/process/priority":  {},
@@ -123,7 +125,7 @@ var layers = map[string][]string{
 	"relay/control":              {"internal/container/netmap", "internal/container/mesh", "internal/container/nodenet", "internal/container/router", "internal/network/relayext", "internal/container/netns", "tree", "link", "fence", "relay", "relay/sockets"},
 	"relay/system":               {"internal/container/netmap", "internal/container/nodenet", "internal/container/router", "internal/network/relayext", "internal/container/netns", "tree", "runner", "keeper/watcher", "keeper/wire", "relay", "relay/sockets"},
 	"cluster/mux":                {"metrics", "keys"},
-	"api":                        {"internal/container/netmap", "internal/operator/pagesource", "internal/operator/eventcode", "internal/shipping/volumestatus", "api/apitype", "internal/operator/downtime", "internal/operator/diskreport", "internal/treefile/revision", "internal/operator/usagehistory", "internal/shipping/fileapi", "internal/shipping/folder", "internal/shipping/store", "internal/shipping/store/plan", "internal/shipping/leader", "internal/process/execstream", "internal/operator/action", "internal/operator/childreport", "internal/treefile/fields", "doctor", "view", "access", "usage", "metrics", "notify", "schedule", "api/peer", "api/web", "tree", "supervisor", "supervisor/breaker", "placement", "spec", "fsm", "cluster", "cluster/decide", "runner", "runner/logs", "link", "fence", "relay"},
+	"api":                        {"internal/shipping/restic", "internal/container/netmap", "internal/operator/pagesource", "internal/operator/eventcode", "internal/shipping/volumestatus", "api/apitype", "internal/operator/downtime", "internal/operator/diskreport", "internal/treefile/revision", "internal/operator/usagehistory", "internal/shipping/fileapi", "internal/shipping/folder", "internal/shipping/store", "internal/shipping/store/plan", "internal/shipping/leader", "internal/process/execstream", "internal/operator/action", "internal/operator/childreport", "internal/treefile/fields", "doctor", "view", "access", "usage", "metrics", "notify", "schedule", "api/peer", "api/web", "tree", "supervisor", "supervisor/breaker", "placement", "spec", "fsm", "cluster", "cluster/decide", "runner", "runner/logs", "link", "fence", "relay"},
 	"api/web":                    {"internal/container/netmap", "internal/operator/pagesource", "internal/operator/eventcode", "internal/shipping/volumestatus", "internal/treefile/revision", "internal/operator/usagehistory", "spec", "internal/operator/action", "access", "api/peer", "tree", "supervisor", "fsm", "cluster/decide", "usage", "view"},
 	"api/apitype":                {"internal/container/netmap", "internal/operator/diskreport", "fsm", "link", "spec", "tree", "usage", "view"},
 	"internal/operator/downtime": {"api/apitype", "cluster/decide", "tree"},

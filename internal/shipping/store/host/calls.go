@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"io"
 	"net"
+	"time"
 
 	"github.com/selfware/selfware/internal/shipping/store"
 	"github.com/selfware/selfware/internal/shipping/store/plan"
@@ -28,6 +29,7 @@ const (
 	callDial       callKind = "dial"   // the connection then leads to the peer
 	callInUse      callKind = "in use"
 	callCanStart   callKind = "can start"
+	callFreeze     callKind = "freeze" // a second call on the connection then thaws, and so does closing the connection
 	callImageLacks callKind = "image lacks"
 )
 
@@ -35,6 +37,8 @@ type call struct {
 	Kind    callKind
 	Peer    plan.Peer     `json:",omitzero"`
 	Program *tree.Program `json:",omitempty"`
+	Paths   []string      `json:",omitempty"`
+	Limit   time.Duration `json:",omitempty"`
 }
 
 type answer struct {
@@ -42,6 +46,7 @@ type answer struct {
 	Paths      []string        `json:",omitempty"`
 	ImageLacks plan.ImageLacks `json:",omitzero"`
 	Settings   Settings        `json:",omitzero"`
+	Held       bool            `json:",omitempty"` // the result of a thaw
 	Debug      bool            `json:",omitempty"` // the node logs at the level debug
 }
 
@@ -96,6 +101,7 @@ func errorFromText(text string) error {
 func answerCall(ctx context.Context, conn net.Conn, c call, node store.Node) {
 	var a answer
 	var peer net.Conn
+	var thaw func() bool
 	var err error
 	switch {
 	case c.Kind == callDial:
@@ -104,6 +110,8 @@ func answerCall(ctx context.Context, conn net.Conn, c call, node store.Node) {
 		a.Paths, err = node.FoldersInUse(ctx)
 	case c.Kind == callCanStart && c.Program != nil:
 		err = node.CanStart(ctx, c.Program)
+	case c.Kind == callFreeze:
+		thaw, err = node.Freeze(ctx, c.Paths, c.Limit)
 	case c.Kind == callImageLacks:
 		a.ImageLacks, err = node.FindImageLacks(ctx)
 	default:
@@ -113,6 +121,10 @@ func answerCall(ctx context.Context, conn net.Conn, c call, node store.Node) {
 	_ = writeFrame(conn, a) // if the caller is gone, the copying ends at once
 	if c.Kind == callDial && err == nil {
 		copyBothWays(ctx, conn, peer)
+	}
+	if thaw != nil {
+		_, _ = readFrame[call](conn) // whatever happens, the children are thawed
+		_ = writeFrame(conn, answer{Held: thaw()})
 	}
 }
 
@@ -151,6 +163,22 @@ func (n remoteNode) FoldersInUse(ctx context.Context) ([]string, error) {
 func (n remoteNode) CanStart(ctx context.Context, program *tree.Program) error {
 	_, err := n.callAndClose(ctx, call{Kind: callCanStart, Program: program})
 	return err
+}
+
+// Freeze implements store.Node.
+func (n remoteNode) Freeze(ctx context.Context, paths []string, limit time.Duration) (thaw func() bool, err error) {
+	conn, _, err := n.callAndKeepOpen(ctx, call{Kind: callFreeze, Paths: paths, Limit: limit})
+	if err != nil {
+		return nil, err
+	}
+	return func() bool {
+		defer conn.Close()
+		if writeFrame(conn, call{Kind: callFreeze}) != nil {
+			return false
+		}
+		a, err := readFrame[answer](conn)
+		return err == nil && a.Held
+	}, nil
 }
 
 // FindImageLacks implements store.Node.

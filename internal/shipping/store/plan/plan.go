@@ -20,7 +20,7 @@ type Plan struct {
 
 // IsEmpty reports whether the plan asks nothing of a node that has no store.
 func (p *Plan) IsEmpty() bool {
-	return !p.HasVolumesHere() && len(p.Folders)+len(p.Volumes.Incoming)+len(p.Volumes.Outgoing) == 0
+	return !p.HasVolumesHere() && len(p.Folders)+len(p.Volumes.Incoming)+len(p.Volumes.Outgoing)+len(p.Volumes.Backups) == 0
 }
 
 // HasVolumesHere reports whether the node is the home of a volume.
@@ -88,6 +88,8 @@ type Volumes struct {
 	Outgoing       []Transfer `cbor:"outgoing,omitempty"`
 	// RecordsMarks is set if the node has volumes, and the cluster's level lets the leader record Copy.Mark.
 	RecordsMarks bool `cbor:"records_marks,omitempty"`
+	// Backups are the backups that the node must keep. The Generation of each is its fsm.BackupCopy.Number.
+	Backups []Volume `cbor:"backups,omitempty"`
 }
 
 // Volume is the current generation of a volume; see fsm.Volume.
@@ -100,6 +102,8 @@ type Volume struct {
 	// Mark and AcceptsOlder are set only for the home.
 	Mark         uint64 `cbor:"mark,omitempty"`
 	AcceptsOlder bool   `cbor:"accepts_older,omitempty"`
+	// Restored is set if this generation was restored from a backup.
+	Restored bool `cbor:"restored,omitempty"`
 }
 
 // TransferKind is fsm.TransferKind.
@@ -107,9 +111,12 @@ type TransferKind string
 
 // The kinds of transfers.
 const (
-	Create TransferKind = "create"
-	Import TransferKind = "import"
-	Move   TransferKind = "move"
+	Create  TransferKind = "create"
+	Import  TransferKind = "import"
+	Move    TransferKind = "move"
+	Restore TransferKind = "restore"
+	// Backup is an fsm.BackupRun. It copies like a move, but its result becomes a backup, and the volumes stay as they are.
+	Backup TransferKind = "backup"
 )
 
 // Transfer builds the next generation of volumes on a node; see fsm.Transfer.
@@ -127,6 +134,28 @@ type Transfer struct {
 	Program *tree.Program `cbor:"program,omitempty"`
 	// OtherPrograms are like Program, for the other children that shared volumes link to the first.
 	OtherPrograms []*tree.Program `cbor:"other_programs,omitempty"`
+
+	// MaxPause, for a backup, is how long the source may freeze the users of the volumes.
+	MaxPause time.Duration `cbor:"max_pause,omitempty"`
+	// Recorded is set once the copies of a backup are in Volumes.Backups.
+	Recorded bool `cbor:"recorded,omitempty"`
+	// Repository is set when it is the turn of a recorded backup to be stored there, and for a restore of Snapshots.
+	Repository *Repository `cbor:"repository,omitempty"`
+	// FromCopy, Snapshots and Bytes are the Copy, Snapshots and Bytes of an fsm.Restore.
+	Bytes     int64    `cbor:"bytes,omitempty"`
+	FromCopy  uint64   `cbor:"from_copy,omitempty"`
+	Snapshots []string `cbor:"snapshots,omitempty"`
+}
+
+// Repository is a repository of restic; see tree.Backup.
+type Repository struct {
+	Address string        `cbor:"address" json:"address"`
+	Keep    time.Duration `cbor:"keep,omitempty" json:"keep,omitempty"`
+	// Env and SecretEnv have NAME=value for each variable. The values in SecretEnv must not appear in any message.
+	Env       []string `cbor:"env,omitempty" json:"env,omitempty"`
+	SecretEnv [][]byte `cbor:"secret_env,omitempty" json:"secret_env,omitempty"`
+	// Fault is set if the leader cannot read one of the secrets. It says why.
+	Fault string `cbor:"fault,omitempty" json:"fault,omitempty"`
 }
 
 // Report says what a store has.
@@ -150,6 +179,8 @@ type Report struct {
 	Copies    []Copy           `cbor:"copies,omitempty"`
 	Transfers []TransferReport `cbor:"transfers,omitempty"`
 	Orphans   []Orphan         `cbor:"orphans,omitempty"`
+	// MissingBackups has the numbers of those Volumes.Backups that the node does not find.
+	MissingBackups []uint64 `cbor:"missing_backups,omitempty"`
 	// Notices are the problems that the store's node passes on to the list of problems.
 	Notices []notice.Notice `cbor:"notices,omitempty"`
 }
@@ -219,4 +250,16 @@ type TransferReport struct {
 	Ready bool `cbor:"ready,omitempty"`
 	// Failed says why the transfer cannot succeed. A creation keeps trying; the other kinds must be aborted.
 	Failed string `cbor:"failed,omitempty"`
+	// Instant is set for a backup that is Ready. Stored is set once that backup is in its Repository.
+	Instant Instant `cbor:"instant,omitzero"`
+	Stored  bool    `cbor:"stored,omitempty"`
+}
+
+// Instant describes the moment whose data a backup has. It is also stored in the backup's stamp.
+type Instant struct {
+	// At is by the clock of the volumes' home. Paused is how long their users were frozen.
+	At     tree.WallTime `cbor:"at" json:"at"`
+	Paused time.Duration `cbor:"paused,omitempty" json:"paused,omitempty"`
+	// Bytes is the size of all volumes.
+	Bytes int64 `cbor:"bytes,omitempty" json:"bytes,omitempty"`
 }

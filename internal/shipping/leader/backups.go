@@ -1,0 +1,203 @@
+package leader
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"maps"
+	"slices"
+
+	"github.com/selfware/selfware/fsm"
+	"github.com/selfware/selfware/internal/shipping/restic"
+	"github.com/selfware/selfware/internal/shipping/store/plan"
+	"github.com/selfware/selfware/tree"
+)
+
+// This file puts backups and restores into the plans, and proposes the steps of a backup that depend on a report.
+
+// backupState is the replicated state of backups. It is immutable.
+type backupState struct {
+	copies   []fsm.BackupCopy
+	jobs     []fsm.BackupJob
+	restores []fsm.Restore
+	sets     []fsm.BackupSet
+	secrets  []fsm.Sealed // nil unless there are sets or restores
+}
+
+func readBackups(v fsm.View) backupState {
+	b := backupState{copies: v.BackupCopies(), jobs: v.BackupJobs(), restores: v.Restores(), sets: v.BackupSets()}
+	if len(b.sets)+len(b.restores) > 0 {
+		b.secrets = v.Secrets()
+	}
+	return b
+}
+
+func (b *backupState) isSame(other *backupState) bool {
+	sameRecords := isSameSlice(b.copies, other.copies) && isSameSlice(b.jobs, other.jobs) && isSameSlice(b.restores, other.restores)
+	return sameRecords && isSameSlice(b.sets, other.sets) && isSameSlice(b.secrets, other.secrets)
+}
+
+// activeRun is a run that has nodes, with the settings of its set.
+type activeRun struct {
+	*fsm.BackupRun
+	path     string
+	settings *tree.Backup
+}
+
+func (b *backupState) activeRuns() (runs []activeRun) {
+	for _, job := range b.jobs {
+		if job.Run == nil || job.Run.Phase == fsm.BackupWaiting {
+			continue
+		}
+		if i := slices.IndexFunc(b.sets, func(set fsm.BackupSet) bool { return set.Path == job.Path }); i >= 0 {
+			runs = append(runs, activeRun{job.Run, job.Path, b.sets[i].Settings})
+		}
+	}
+	return runs
+}
+
+// hasTurnToStore reports whether a run may use its repository. Runs take turns, so that they do not meet each other's locks,
+// and so that no two of them create the repository at once.
+func hasTurnToStore(run activeRun, all []activeRun) bool {
+	isEarlier := func(other activeRun) bool {
+		return other.Phase == fsm.BackupStoring && other.settings.To == run.settings.To && other.Step < run.Step
+	}
+	return run.Phase == fsm.BackupStoring && run.settings.To != "" && !slices.ContainsFunc(all, isEarlier)
+}
+
+// addToPlan adds the backups and the restores that concern a node to its plan, which has its volumes and transfers.
+func (b *backupState) addToPlan(p *plan.Volumes, node string, roster *fsm.Roster, unseal Unsealer) {
+	for _, c := range b.copies {
+		if c.Node == node {
+			p.Backups = append(p.Backups, plan.Volume{Name: c.Volume, ID: c.VolumeID, Generation: c.Number})
+		}
+	}
+	for _, r := range b.restores {
+		i := slices.IndexFunc(p.Incoming, func(t plan.Transfer) bool { return t.Generation == r.Number })
+		if i >= 0 {
+			p.Incoming[i].FromCopy, p.Incoming[i].Snapshots, p.Incoming[i].Bytes = r.Copy, r.Snapshots, r.Bytes
+		}
+		if i >= 0 && r.Settings != nil {
+			p.Incoming[i].Repository = new(openRepository(r.Settings, b.secrets, unseal))
+		}
+	}
+	runs := b.activeRuns()
+	for _, run := range runs {
+		if run.From == node && run.Phase == fsm.BackupCopying {
+			p.Outgoing = append(p.Outgoing, run.transferWith(roster.Node(run.To), p.All))
+		}
+		if run.To != node {
+			continue
+		}
+		incoming := run.transferWith(roster.Node(run.From), p.All)
+		if incoming.Recorded { // the volumes may have been removed since
+			incoming.Volumes = slices.DeleteFunc(slices.Clone(p.Backups), func(v plan.Volume) bool { return v.Generation != run.Number })
+		}
+		if hasTurnToStore(run, runs) {
+			incoming.Repository = new(openRepository(run.settings, b.secrets, unseal))
+		}
+		p.Incoming = append(p.Incoming, incoming)
+	}
+}
+
+// transferWith describes a run to one of its nodes. other is its other node, and may be nil.
+func (run activeRun) transferWith(other *fsm.Node, all []plan.Volume) plan.Transfer {
+	t := transferFor(fsm.Transfer{Generation: run.Number, Volumes: run.Volumes}, all, other)
+	t.Kind, t.MaxPause, t.Recorded = plan.Backup, run.settings.MaxPause, run.Phase == fsm.BackupStoring
+	return t
+}
+
+// openRepository returns the repository of some settings, with the values of its secrets.
+func openRepository(b *tree.Backup, secrets []fsm.Sealed, unseal Unsealer) plan.Repository {
+	r := plan.Repository{Address: b.To, Keep: b.Keep}
+	for _, name := range slices.Sorted(maps.Keys(b.Env)) {
+		r.Env = append(r.Env, name+"="+b.Env[name])
+	}
+	for _, name := range slices.Sorted(maps.Keys(b.SecretEnv)) {
+		i := slices.IndexFunc(secrets, func(s fsm.Sealed) bool { return s.Name == b.SecretEnv[name] })
+		if i < 0 {
+			return plan.Repository{Fault: "the secret " + b.SecretEnv[name] + " is not set"}
+		}
+		open, err := unseal(secrets[i : i+1])
+		if err != nil {
+			return plan.Repository{Fault: "cannot read the secret " + err.Error()}
+		}
+		r.SecretEnv = append(r.SecretEnv, append([]byte(name+"="), open[0].Value...))
+	}
+	return r
+}
+
+// advanceBackups submits the steps of backups that are due. The caller holds term.refreshing and steps.mu.
+func (t *term) advanceBackups(s *snapshot) {
+	for _, run := range s.volumes.backups.activeRuns() {
+		step := nextBackupStep(s, run)
+		if step.Op != "" && !t.steps.submitting[run.Step] {
+			t.steps.submitting[run.Step] = true
+			t.wg.Go(func() { t.submitStep(run.Step, fsm.Command{Type: fsm.TypeBackup, Backup: &step}) })
+		}
+	}
+}
+
+// nextBackupStep returns the step of a run that the reports call for. Its Op is "" if there is none.
+func nextBackupStep(s *snapshot, run activeRun) fsm.BackupChange {
+	step, report := fsm.BackupChange{Path: run.path, Step: run.Step}, s.store(run.To).transferOf(run.Number)
+	nodes := []string{run.To}
+	switch isCopying := run.Phase == fsm.BackupCopying; {
+	case report.Failed != "" && isCopying:
+		step.Op, step.Why = fsm.BackupFail, s.nodeName(run.To)+": "+report.Failed
+	case report.Failed != "":
+		step.Op, step.Why = fsm.BackupFail, "the copy on "+s.nodeName(run.To)+" is complete, but not the one in the repository: "+report.Failed
+	case report.Ready && isCopying:
+		step.Op, step.Copy = fsm.BackupCopied, &fsm.BackupCopy{At: report.Instant.At, Bytes: report.Instant.Bytes, Paused: report.Instant.Paused}
+	case report.Stored:
+		step.Op = fsm.BackupStored
+	case isCopying:
+		nodes = append(nodes, run.From)
+	}
+	if why := whyStoresFail(s, nodes, copyingPatience); step.Op == "" && why != "" {
+		step.Op, step.Why = fsm.BackupRetry, why
+	}
+	return step
+}
+
+// maxRepositoryReaders is how many nodes are asked to list a repository if they lack restic or do not answer.
+const maxRepositoryReaders = 5
+
+// ListSnapshots returns the backups that the repository of some settings has for the tree of a volume, as
+// restic.Client.List does. A node that has restic lists them: this node, or else another.
+func (c *Coordinator) ListSnapshots(ctx context.Context, volume string, settings *tree.Backup) (backups [][]restic.Snapshot, err error) {
+	if _, err := c.leadingTerm(); err != nil {
+		return nil, err
+	}
+	var secrets []fsm.Sealed
+	nodes := []*fsm.Node{}
+	c.cfg.Cluster.Machine().View(func(v fsm.View) {
+		secrets = v.Secrets()
+		for _, n := range v.Roster().All() {
+			if n.ID == c.cfg.NodeID {
+				nodes = slices.Insert(nodes, 0, n)
+			} else if n.State == fsm.NodeAlive && !n.Worker {
+				nodes = append(nodes, n)
+			}
+		}
+	})
+	repository := openRepository(settings, secrets, c.cfg.Unseal)
+	for _, n := range nodes[:min(len(nodes), maxRepositoryReaders)] {
+		client := c.clientFor(n.ID)
+		backups, refused, failure := client.ListSnapshots(ctx, volume, repository)
+		c.closeClient(client)
+		if failure == nil {
+			return backups, nil
+		}
+		if err = fmt.Errorf("on %s: %w", n.Name, failure); refused || ctx.Err() != nil {
+			break
+		}
+	}
+	return nil, cmp.Or(err, errors.New("no node is running"))
+}
+
+// IdentityOf returns the restic.Snapshot.Identity of the backups of a volume.
+func (c *Coordinator) IdentityOf(volume fsm.Volume) string {
+	return restic.NameInCluster(c.cfg.ClusterID, volume.ID)
+}

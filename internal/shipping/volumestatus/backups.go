@@ -1,0 +1,55 @@
+package volumestatus
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+
+	"github.com/selfware/selfware/fsm"
+	"github.com/selfware/selfware/internal/textutil"
+)
+
+// DescribeBackupRun says what a run is doing, in words that can follow its name.
+func DescribeBackupRun(v fsm.View, set fsm.BackupSet, run fsm.BackupRun) string {
+	node := run.To
+	if n := v.Roster().Node(run.To); n != nil {
+		node = n.Name
+	}
+	switch run.Phase {
+	case fsm.BackupCopying:
+		return "is copying the volumes to " + node
+	case fsm.BackupStoring:
+		return "has its copy on " + node + ", which is storing it in the repository"
+	}
+	return "waits, because " + cmp.Or(v.WhatBackupWaitsFor(set), "it has no node yet")
+}
+
+// FindBackupSets returns the sets that an operator may mean by a path: the set with that path, or else those of the workers
+// at or below it. A path may end in /backup in both cases.
+func FindBackupSets(v fsm.View, path string) (sets []fsm.BackupSet) {
+	if set, exists := v.BackupSet(path); exists {
+		return []fsm.BackupSet{set}
+	}
+	child := fsm.BackupSet{Path: path}.Child()
+	for _, set := range v.BackupSets() {
+		if slices.ContainsFunc(set.Users, func(user string) bool { return strings.HasPrefix(user+"/", child+"/") }) {
+			sets = append(sets, set)
+		}
+	}
+	return sets
+}
+
+// maxAdvisedVolumes limits how many volumes AdviseBackup names.
+const maxAdvisedVolumes = 5
+
+// AdviseBackup returns what to say about volumes without the key backup, and what to do. names must not be empty.
+func AdviseBackup(names []string) (fact, remedy string) {
+	remedy = `add backup: {schedule: "@daily"} to `
+	if len(names) == 1 {
+		return "the volume " + names[0] + " has no backup", remedy + "its child"
+	}
+	if more := len(names) - maxAdvisedVolumes; more > 0 {
+		names = append(slices.Clone(names[:maxAdvisedVolumes]), textutil.Count(more, "other", "others"))
+	}
+	return "the volumes " + textutil.AndList(names) + " have no backup", remedy + "their children"
+}
