@@ -18,7 +18,8 @@ type jobFigures struct {
 	running          time.Duration
 }
 
-// collectJobFigures returns the figures of the first maxPathSeries jobs, by tree and in start order.
+// collectJobFigures returns the figures of the first maxPathSeries jobs, by tree and in start order. Backups
+// count as jobs, and come last.
 func collectJobFigures(v fsm.View, now time.Duration) (all []jobFigures) {
 	for _, name := range v.TreeNames() {
 		for j := range v.Tree(name).Jobs() {
@@ -32,7 +33,19 @@ func collectJobFigures(v fsm.View, now time.Duration) (all []jobFigures) {
 			all = append(all, f)
 		}
 	}
+	for _, set := range v.BackupSets()[:min(len(v.BackupSets()), maxPathSeries-len(all))] {
+		all = append(all, collectBackupFigures(v.BackupJob(set.Path), tree.WallTime(v.WallAt(now))))
+	}
 	return all
+}
+
+func collectBackupFigures(j fsm.BackupJob, now tree.WallTime) jobFigures {
+	f := jobFigures{path: j.Path, skipped: j.Skipped, lastDue: j.Timer.Last, nextDue: j.Timer.Next}
+	f.Succeeded, f.Failed, f.Cancelled, f.LastSuccess, f.LastDuration = j.Succeeded, j.Failed, j.Cancelled, j.LastSuccess, j.LastDuration
+	if j.Run != nil {
+		f.running = max(0, now.Time().Sub(j.Run.Result.Started.Time()))
+	}
+	return f
 }
 
 func unixSeconds(t tree.WallTime) float64 { return float64(t) / 1000 }

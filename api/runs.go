@@ -31,13 +31,23 @@ type runInput struct {
 }
 
 func (s *Server) addJobRunRoutes() {
-	addRoute(s, write, access.Operate, newOperation(http.MethodPost, "run-job", "/v1/runs", "children", "Start a run of a job now"), s.runJob)
+	addRoute(s, write, access.Operate, newOperation(http.MethodPost, "run-job", "/v1/runs", "children", "Start a run of a job or of a backup now"), s.runJob)
 	addRoute(s, read, access.Operate, newGetOperation("run", "/v1/runs/{number}", "children", "Get one run of a job"), s.getRun)
 }
 
 func (s *Server) runJob(ctx context.Context, in *runJobInput) (_ *answer[JobRun], err error) {
 	cmd := fsm.Command{Type: fsm.TypeRunJob, Run: &tree.RunJob{Path: in.Body.Path, Args: in.Body.Args}}
-	if len(in.Body.Args) > 0 {
+	var set fsm.BackupSet
+	var isBackup bool
+	s.cfg.Cluster.Machine().View(func(v fsm.View) { set, isBackup, err = findBackupToRun(v, in.Body.Path) })
+	switch {
+	case err != nil:
+		return nil, err
+	case isBackup && len(in.Body.Args) > 0:
+		return nil, badRequest("%s is a backup, which takes no arguments", set.Path)
+	case isBackup:
+		cmd = fsm.Command{Type: fsm.TypeBackup, Backup: &fsm.BackupChange{Op: fsm.BackupRequest, Path: set.Path}}
+	case len(in.Body.Args) > 0:
 		if cmd.If, err = s.checkJobArgsAllowed(requestInfoOf(ctx).rights, in.Body.Path); err != nil {
 			return nil, err
 		}
@@ -81,6 +91,13 @@ func (s *Server) getRun(ctx context.Context, in *runInput) (*answer[JobRun], err
 // findRun returns the first matching run of a job, with its arguments and the reason why it has not
 // started yet.
 func (p *stateReader) findRun(path string, matches func(tree.JobRun) bool) (JobRun, error) {
+	if set, isBackup, _ := findBackupToRun(p.v, path); isBackup {
+		runs := p.listBackupRuns(set)
+		if i := slices.IndexFunc(runs, matches); i >= 0 {
+			return p.convertJobRun(runs[i]), nil
+		}
+		return JobRun{}, notFound("%s has no such run, or does not keep it any more", set.Path)
+	}
 	t, st, err := p.findChild(path)
 	if err != nil {
 		return JobRun{}, err
@@ -134,10 +151,11 @@ func (p *stateReader) convertJobRun(r tree.JobRun) JobRun {
 	return run
 }
 
-// scheduleNotes says when jobs are next due, for each job that a new file adds or reschedules.
+// scheduleNotes says when jobs and backups are next due, for each one that a new file adds or reschedules.
 func scheduleNotes(next *tree.Spec, changes []spec.Change, now time.Time) (notes []string) {
-	changed := make(map[string]bool)
+	changed, changedBackup := make(map[string]bool), make(map[string]bool)
 	for _, c := range changes {
+		changedBackup[c.Path] = c.Kind == spec.Add || slices.ContainsFunc(c.Fields, func(f spec.FieldChange) bool { return f.Name == "backup" })
 		if c.Kind == spec.Add || slices.ContainsFunc(c.Fields, func(f spec.FieldChange) bool { return f.Name == "schedule" || f.Name == "time_zone" }) {
 			changed[c.Path] = true
 		}
@@ -149,6 +167,9 @@ func scheduleNotes(next *tree.Spec, changes []spec.Change, now time.Time) (notes
 			walk(path, c.Children)
 			if c.Job != nil && changed[path] {
 				notes = append(notes, path+" "+describeNextRuns(c.Job, now))
+			}
+			if b := c.Backup; b != nil && changedBackup[path] {
+				notes = append(notes, "the backup of "+path+" "+describeNextRuns(&tree.Job{Schedule: b.Schedule, TimeZone: b.TimeZone}, now))
 			}
 		}
 	}

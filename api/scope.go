@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"net/http"
+	"slices"
 	"strings"
 
 	"golang.org/x/sys/unix"
@@ -142,6 +143,23 @@ func targetsOfInput(in any) (paths []string, files []tree.Spec, err error) {
 		paths = []string{in.Body.Path}
 	case *runInput:
 		paths = []string{in.Path}
+	default:
+		return targetsOfBackups(in)
+	}
+	return paths, nil, nil
+}
+
+// targetsOfBackups is targetsOfInput for the inputs about backups, and for the remaining inputs.
+func targetsOfBackups(in any) (paths []string, files []tree.Spec, err error) {
+	switch in := in.(type) {
+	case *backupsInput:
+		paths = slices.DeleteFunc([]string{in.Volume}, func(name string) bool { return name == "" })
+	case *backupInput:
+		paths = []string{in.Name}
+	case *volumeRestoreInput:
+		paths = []string{in.Volume}
+	case *cancelRestoreInput:
+		paths = []string{in.Volume}
 	default:
 		return targetsOfTreeFiles(in)
 	}

@@ -35,7 +35,7 @@ type importInput struct {
 }
 
 func (s *Server) addVolumeDataRoutes(muxPath string) {
-	export := newGetOperation("export-volume", muxPath, "volumes", "Get the data of a volume as a tar archive; its worker must be stopped")
+	export := newGetOperation("export-volume", muxPath, "volumes", "Get the data of a volume as a tar archive; workers that run on it are frozen for a moment")
 	export.Description = "If the export fails after it has begun, the connection is broken."
 	export.Responses = rawResponse(tarType, "The archive")
 	addRoute(s, bulk, access.Admin, export, s.exportVolume)

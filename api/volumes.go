@@ -39,6 +39,7 @@ func (s *Server) addVolumeRoutes() {
 	addRoute(s, write, access.Admin, newOperation(http.MethodPost, "accept-volume", "/v1/volumes/{name}/accept", "volumes",
 		"Use the older copy of a volume that its node has found, and give up the later changes"), s.acceptVolume)
 	s.addVolumeDataRoutes(muxPath)
+	s.addBackupRoutes()
 	s.renameOpenAPIPath(muxPath, documentedPath)
 }
 
@@ -86,6 +87,9 @@ func (l volumeLister) describeVolume(volume volumestatus.Status) Volume {
 	if f := volume.Failure; f != nil {
 		out.Failure = &VolumeFailure{Why: l.names.replaceIDs(f.Why), To: l.names.nameOf(f.To), At: l.wallTime(f.At), Count: f.Count}
 	}
+	if c, exists := l.v.BackupOf(volume.Volume); exists {
+		out.Backup = new(describeCopy(l.v, c, l.reports))
+	}
 	found := findCopy(l.reports, volume.Volume)
 	out.Bytes, out.Path, out.Fault = found.Bytes, found.Path, cmp.Or(l.v.WhyNoStore(volume.Home), found.Fault)
 	switch {
@@ -107,7 +111,9 @@ func (l volumeLister) describeVolume(volume volumestatus.Status) Volume {
 	return out
 }
 
-var statusOfTransfer = map[fsm.TransferKind]string{fsm.TransferCreate: "creating", fsm.TransferImport: "importing", fsm.TransferMove: "moving"}
+var statusOfTransfer = map[fsm.TransferKind]string{
+	fsm.TransferCreate: "creating", fsm.TransferImport: "importing", fsm.TransferMove: "moving", fsm.TransferRestore: "restoring",
+}
 
 func (l volumeLister) addUserAndTransfer(out *Volume, volume volumestatus.Status) {
 	var ports []tree.Port
@@ -155,6 +161,11 @@ func (s *Server) removeVolume(ctx context.Context, in *volumeInput) (*answer[Don
 	return s.submitAndDescribe(ctx, in.Written, cmd, func(fsm.Result) string {
 		text := "Removed the volume " + in.Name + "; its data is being deleted"
 		s.cfg.Cluster.Machine().View(func(v fsm.View) {
+			for _, c := range v.BackupCopies() {
+				if c.Volume == in.Name {
+					text += "; its backup " + c.Name() + " stays"
+				}
+			}
 			for _, path := range v.VolumeUsers(in.Name) {
 				if v.VolumeGroup(in.Name).IsShared(in.Name) {
 					text += "; the children that share it get a new, empty volume when they start"
@@ -197,6 +208,8 @@ func (p *stateReader) describeVolumeWait(c tree.Status) string {
 		case c.Phase != tree.PhasePending || !volume.WaitsForTransfer():
 		case volume.Transfer.Kind == fsm.TransferImport:
 			return "its volume " + name + " is being imported"
+		case volume.Transfer.Kind == fsm.TransferRestore:
+			return "its volume " + name + " is being restored"
 		default:
 			return "its volume " + name + " is being moved to " + p.names.nameOf(volume.Transfer.To)
 		}

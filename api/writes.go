@@ -264,7 +264,8 @@ func (s *Server) drainNode(ctx context.Context, in *drainInput) (*answer[Done], 
 	if err := s.checkLevel2("a forced drain"); err != nil && ref.Force {
 		return nil, err
 	}
-	return s.submitCommand(ctx, in.Written, fsm.Command{Type: fsm.TypeDrain, Node: &ref}, "node "+in.Node+" is draining")
+	note := s.volumeNote(func(v fsm.View) string { return describeBackupsOn(v, in.Node) })
+	return s.submitWithNote(ctx, in.Written, fsm.Command{Type: fsm.TypeDrain, Node: &ref}, "node "+in.Node+" is draining", note)
 }
 
 func (s *Server) undrainNode(ctx context.Context, in *nodeInput) (*answer[Done], error) {

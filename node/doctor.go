@@ -34,6 +34,7 @@ func (n *Node) runDoctorChecks(ctx context.Context) doctor.Report {
 	m.InNode = true
 	r := m.Examine(ctx, n.newProber(), n.peersToProbe())
 	r.Findings = append(r.Findings, examineStore(n.dir, n.settings, n.storeHost.Fault())...)
+	r.Findings = append(r.Findings, n.examineBackups()...)
 	n.examineImageSupport(&r)
 	n.addNodeInfo(&r)
 	for _, other := range n.gossip.Members() {

@@ -72,6 +72,7 @@ func (s *survey) checkCluster() {
 	}
 	s.checkVersions()
 	s.checkVolumes()
+	s.checkBackups()
 	s.checkFiles()
 	s.checkFailoverRoom()
 	s.checkSpread()

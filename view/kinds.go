@@ -65,6 +65,11 @@ const (
 	StoreUnusable     Kind = "store_unusable"
 	FilesMissing      Kind = "files_missing"
 
+	BackupFailed     Kind = "backup_failed"
+	BackupOverdue    Kind = "backup_overdue"
+	BackupMissing    Kind = "backup_missing"
+	ReplacedDataKept Kind = "replaced_data_kept"
+
 	Updating       Kind = "updating"
 	UpdateHalted   Kind = "update_halted"
 	UpdateReverted Kind = "update_reverted"

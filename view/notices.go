@@ -21,7 +21,10 @@ type noticeRow struct {
 }
 
 // noticeRows has a row for each kind of notice. Each kind is also listed in kinds.go.
-var noticeRows = map[notice.Kind]noticeRow{}
+var noticeRows = map[notice.Kind]noticeRow{
+	notice.BackupMissing:    {Watch, describeMissingBackup},
+	notice.ReplacedDataKept: {Note, describeReplacedData},
+}
 
 func (s *survey) checkNotices(node *fsm.Node) {
 	all := s.r.Nodes[node.ID].Notices

@@ -107,6 +107,7 @@ func (s *survey) checkFaultyVolume(volume volumestatus.Status) *finding {
 			f.Headline = volume.HomeName + " has only an older copy of the volume " + volume.Name
 			f.Remedies = []Remedy{commandRemedy("If you have no newer copy, use this one, without the later changes", "volumes accept", volume.Name)}
 		}
+		f.addRemedies(s.restoreRemedies(volume.Volume)...)
 		users := volume.Users
 		if volume.Group.IsShared(volume.Name) {
 			users = volumestatus.ChildrenOf(s.v, users)
@@ -122,7 +123,7 @@ func (s *survey) checkFaultyVolume(volume volumestatus.Status) *finding {
 // replaceVolumeRemedies returns the two ways to go on without the data of a volume.
 func replaceVolumeRemedies(name string) []Remedy {
 	return []Remedy{
-		{Text: "Replace the volume with a backup", Command: cmdline.FormatWithFlags("volumes import", []string{name, "FILE"}, "--replace")},
+		{Text: "Replace the volume with an archive", Command: cmdline.FormatWithFlags("volumes import", []string{name, "FILE"}, "--replace")},
 		commandRemedy("Give up the data, and start with an empty volume", "volumes remove", name),
 	}
 }
@@ -237,6 +238,9 @@ func (w *treeWalk) checkTransferWait(c supervisor.Inspected, t fsm.Transfer) *fi
 		f.Path, f.Node, f.singular = c.Path(), t.To, "waits while its data is imported"
 		f.Cause = strings.Join(t.Volumes, ", ") + " will be on " + w.names.Of(t.To)
 		f.addRemedies(commandRemedy("See the progress", "volumes"))
+		if t.Kind == fsm.TransferRestore {
+			f.singular = "waits while its data is restored"
+		}
 		if t.Kind == fsm.TransferMove {
 			cancel := Action{Operation: "move", Target: c.Path(), To: w.names.Of(t.From)}
 			f.singular = "waits while the last of its data is copied"
@@ -267,11 +271,12 @@ func (w *treeWalk) checkVolumeHome(c supervisor.Inspected, volume volumestatus.S
 	}
 	return w.addFinding(VolumeUnavailable, volume.Name, severity, c.Since(), func(f *finding) {
 		f.Path, f.singular = c.Path(), "waits for its volume "+volume.Name
-		f.Cause = "the only copy is on an earlier node named " + volume.HomeName + ", which is not in this cluster"
+		f.Cause = w.describeLostCopy(volume.Volume) + "an earlier node named " + volume.HomeName + ", which is not in this cluster"
 		if mayReturn {
-			f.Node, f.Cause = volume.Home, "the only copy is on "+volume.HomeName+", which is lost"
+			f.Node, f.Cause = volume.Home, w.describeLostCopy(volume.Volume)+volume.HomeName+", which is lost"
 			f.addRemedies(w.returnRemedy(volume.Home, volume.HomeName))
 		}
+		f.addRemedies(w.restoreRemedies(volume.Volume)...)
 		w.offerOrphanedCopies(f, volume.Volume, mayReturn)
 		f.addRemedies(replaceVolumeRemedies(volume.Name)...)
 	}).addSubject(c.Path())

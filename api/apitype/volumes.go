@@ -10,7 +10,7 @@ type Volume struct {
 	Name string `json:"name" example:"shop/pgdata"`
 	Node string `json:"node" doc:"Name of the node that has the volume, or that is creating it"`
 	// Status is unavailable if the node is lost or not in this cluster, and faulty if the node does not find the data.
-	Status   string    `json:"status" enum:"ready,creating,importing,moving,unavailable,faulty"`
+	Status   string    `json:"status" enum:"ready,creating,importing,moving,restoring,unavailable,faulty"`
 	User     string    `json:"user,omitempty" doc:"Path of the worker that has the volume in its tree file; absent if the volume is unused"`
 	EachNode bool      `json:"each_node,omitempty" doc:"It belongs to an each_node instance, so it never moves"`
 	Bytes    int64     `json:"bytes,omitempty" doc:"Disk space at the last measurement; absent if it is not known"`
@@ -22,6 +22,7 @@ type Volume struct {
 	AwaitsRetry bool `json:"awaits_retry,omitempty" doc:"Only a failed move keeps the volume on its drained node, and the drain will try again"`
 
 	Group    *VolumeGroup    `json:"group,omitempty" doc:"Absent unless the volume is shared, or its child has a shared volume"`
+	Backup   *Backup         `json:"backup,omitempty" doc:"The latest copy of the volume; absent if it has none"`
 	Transfer *VolumeTransfer `json:"transfer,omitempty"`
 	Failure  *VolumeFailure  `json:"failure,omitempty"`
 }
@@ -38,7 +39,7 @@ func (v Volume) MovesWith() []string { return cmp.Or(v.Group, &VolumeGroup{}).Ch
 // SharedBy returns Group.SharedBy, or nil if the volume has no group.
 func (v Volume) SharedBy() []string { return cmp.Or(v.Group, &VolumeGroup{}).SharedBy }
 
-// VolumeTransfer is the creation, import or move of a volume. The volumes of one worker or group move in one transfer.
+// VolumeTransfer is the creation, import, move or restore of a volume. The volumes of one worker or group move in one transfer.
 type VolumeTransfer struct {
 	ID uint64 `json:"id"`
 	To string `json:"to,omitempty" doc:"Name of the target node; absent until it is chosen"`

@@ -25,7 +25,7 @@ func (c *Client) AcceptVolume(ctx context.Context, name string) (apitype.Done, e
 	return callJSON[apitype.Done](ctx, c, request{method: http.MethodPost, path: "/v1/volumes/" + url.PathEscape(name) + "/accept"})
 }
 
-// ExportVolume writes the data of a volume to w, as a tar archive. The worker that uses the volume must be stopped. After
+// ExportVolume writes the data of a volume to w, as a tar archive. Workers that run on it are frozen for a moment. After
 // an error, w may have a part of the archive.
 func (c *Client) ExportVolume(ctx context.Context, name string, w io.Writer) error {
 	res, err := c.sendRequest(ctx, bulkRequest(http.MethodGet, "/v1/volumes/"+url.PathEscape(name), nil, nil))

@@ -12,6 +12,7 @@ import (
 	"github.com/selfware/selfware/internal/shipping/volumestatus"
 	"github.com/selfware/selfware/internal/textutil"
 	"github.com/selfware/selfware/tree"
+	"github.com/selfware/selfware/view"
 )
 
 // volumeReportAge is how long a page reuses what the leader has said about volumes.
@@ -23,6 +24,7 @@ type volumeRow struct {
 	Users       string // paths, separated by spaces, because a row must be comparable
 	NodeExists  bool
 	State, Size string
+	Backup      string
 }
 
 // addVolumesBlock lists the volumes of the workers at or below a path. A tree also gets its unused volumes.
@@ -68,7 +70,7 @@ func (f *frame) addVolumeReports(ctx context.Context, rows []volumeRow) {
 
 func (p *page) describeVolume(v volumestatus.Status) volumeRow {
 	row := volumeRow{Shape: shapeUp, Name: v.Name, Node: v.HomeName, State: "ready", Size: notMeasured}
-	row.Users = v.MainUser()
+	row.Users, row.Backup = v.MainUser(), p.describeBackup(v.Volume)
 	if v.Group.IsShared(v.Name) {
 		row.Users = strings.Join(volumestatus.ChildrenOf(p.v, v.Users), " ")
 	}
@@ -76,6 +78,8 @@ func (p *page) describeVolume(v volumestatus.Status) volumeRow {
 	switch {
 	case v.Transfer != nil && v.Transfer.Kind == fsm.TransferMove:
 		row.Shape, row.State = shapeStarting, "moving to "+cmp.Or(p.names.Of(v.Transfer.To), "another node")
+	case v.Transfer != nil && v.Transfer.Kind == fsm.TransferRestore:
+		row.Shape, row.State = shapeStarting, "being restored on "+p.names.Of(v.Transfer.To)
 	case v.Transfer != nil:
 		row.Shape, row.State = shapeStarting, "importing"
 	case v.Availability == volumestatus.HomeGone:
@@ -84,4 +88,14 @@ func (p *page) describeVolume(v volumestatus.Status) volumeRow {
 		row.Shape, row.State = shapeAct, "unavailable: its node is lost"
 	}
 	return row
+}
+
+func (p *page) describeBackup(volume fsm.Volume) string {
+	if c, exists := p.v.BackupOf(volume); exists {
+		return view.Span(p.wallTime(p.moment.Now).Sub(c.At.Time())) + " old, on " + c.NodeName
+	}
+	if _, hasSchedule := p.v.BackupSetOf(volume.Name); hasSchedule {
+		return "none yet"
+	}
+	return "none"
 }

@@ -24,7 +24,7 @@ func leaveCommand() *cli.Command {
 			"   lost starts on another node with an empty volume.",
 		Flags: []cli.Flag{
 			yesFlag(),
-			&cli.StringSliceFlag{Name: "lose", Usage: "give up the data in this `VOLUME` of the node; may be repeated"},
+			&cli.StringSliceFlag{Name: "lose", Usage: "give up the data in this `VOLUME` or backup of the node; may be repeated"},
 			&cli.BoolFlag{Name: "stolen", Usage: "also replace all keys of the cluster; use this if somebody else may have the node's data dir", DisableDefaultText: true},
 		},
 		Action: withClient(removeNode),

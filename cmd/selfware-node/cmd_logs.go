@@ -90,9 +90,13 @@ func logOptionsFromFlags(c *cli.Context) (opt client.LogOptions, err error) {
 	return opt, err
 }
 
-// parseSince parses the value of --since, which is a duration before now or a point in time. A time
-// without a zone is in the zone of now. A time of day means its most recent occurrence.
 func parseSince(text string, now time.Time) (time.Time, error) {
+	return parsePastTime("since", text, now)
+}
+
+// parsePastTime parses the value of a flag, which is a duration before now or a point in time. A time
+// without a zone is in the zone of now. A time of day means its most recent occurrence.
+func parsePastTime(flag, text string, now time.Time) (time.Time, error) {
 	if d, err := time.ParseDuration(text); err == nil && d >= 0 {
 		return now.Add(-d), nil
 	}
@@ -114,7 +118,7 @@ func parseSince(text string, now time.Time) (time.Time, error) {
 			return t, nil
 		}
 	}
-	return time.Time{}, usagef("cannot use --since %q: write how long ago, such as 10m or 2d, or a time, such as 15:04, 2026-11-04 or 2026-11-04T03:00:00Z", text)
+	return time.Time{}, usagef("cannot use --%s %q: write how long ago, such as 10m or 2d, or a time, such as 15:04, 2026-11-04 or 2026-11-04T03:00:00Z", flag, text)
 }
 
 // logReader holds the state of one run of the logs command.

@@ -33,10 +33,11 @@ const (
 
 func runJobCommand() *cli.Command {
 	return &cli.Command{
-		Name: "run-job", Usage: "run a job now, print its output, and exit with its exit code", ArgsUsage: "PATH [-- ARGS...]",
+		Name: "run-job", Usage: "run a job or a backup now, print its output, and exit with its exit code", ArgsUsage: "PATH [-- ARGS...]",
 		Description: "   ARGS are added to the arguments in the tree file; passing them needs the role admin. The exit code\n" +
 			"   is 128 plus the signal number if a signal killed the program, 124 if the run timed out, and 1 if\n" +
-			"   it failed in another way. If you interrupt this command, the job keeps running.",
+			"   it failed in another way. If you interrupt this command, the job keeps running.\n\n" +
+			"   To back up the volumes of a child, add /backup to its path, as in shop/db/backup.",
 		Flags:  []cli.Flag{&cli.BoolFlag{Name: "detach", Usage: "only start the run, and print its number", DisableDefaultText: true}},
 		Action: withClient(runJob),
 	}

@@ -24,16 +24,19 @@ import (
 
 func volumesCommand() *cli.Command {
 	return &cli.Command{
-		Name: "volumes", Usage: "list the volumes, or import, export or remove the data of one",
-		Description: "   Without a command, it lists each volume with its node, its child and the progress of its move. VOLUME is\n" +
-			"   a name from that list, such as shop/pgdata.",
+		Name: "volumes", Usage: "list the volumes, or restore, import, export or remove the data of one",
+		Description: "   Without a command, it lists each volume with its node, its child, its backup and the progress of its move.\n" +
+			"   VOLUME is a name from that list, such as shop/pgdata.",
 		Flags:  []cli.Flag{jsonFlag()},
 		Action: withClient(listVolumes),
 		Subcommands: []*cli.Command{
+			backupsCommand(),
+			restoreVolumeCommand(),
 			{
 				Name: "export", Usage: "save the data of a volume as a tar archive", ArgsUsage: "VOLUME [FILE]",
-				Description: "   Stop the volume's child first. It cannot start until the export has ended. Without FILE, the archive\n" +
-					"   goes to standard output. An existing FILE is replaced, but only when the export is complete.",
+				Description: "   A child that runs is frozen for a moment, as for a backup, and its node needs room for a copy of the volume.\n" +
+					"   A child that is stopped cannot start until the export has ended. Without FILE, the archive goes to\n" +
+					"   standard output. An existing FILE is replaced, but only when the export is complete.",
 				Action: withClient(exportVolume),
 			},
 			{
@@ -52,9 +55,10 @@ func volumesCommand() *cli.Command {
 				Action: withClient(importVolume),
 			},
 			{
-				Name: "remove", Usage: "delete a volume and its data", ArgsUsage: "VOLUME",
+				Name: "remove", Usage: "delete a volume and its data, or a backup on a node", ArgsUsage: "VOLUME|BACKUP",
 				Description: "   A child that runs on the volume must be stopped first. It gets a new, empty volume at its next start.\n" +
-					"   The command asks for confirmation only in a terminal.",
+					"   The volume's backup stays until you remove it by its own name, such as shop/pgdata@17. The command asks\n" +
+					"   for confirmation only in a terminal.",
 				Flags:  []cli.Flag{yesFlag()},
 				Action: withClient(removeVolume),
 			},
@@ -125,6 +129,9 @@ func waitWhileUserStops(c *cli.Context, cl *client.Client, name string) {
 }
 
 func removeVolume(c *cli.Context, cl *client.Client) error {
+	if strings.Contains(c.Args().First(), "@") {
+		return removeBackup(c, cl)
+	}
 	name, err := volumeArgument(c)
 	if err != nil {
 		return err

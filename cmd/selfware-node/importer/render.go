@@ -75,6 +75,9 @@ func (p *treeWriter) writeChild(indent int, c *child) {
 			p.writeEntry(inner, e)
 		}
 	}
+	if slices.ContainsFunc(c.below, func(e *yamlEntry) bool { return e.key == "volumes" && len(e.below) > 0 }) {
+		p.writeLine(inner, `# backup: {schedule: "@daily"} # copies its volumes to another node`, nil)
+	}
 	p.writeNotes(indent+1, c.notes)
 }
 

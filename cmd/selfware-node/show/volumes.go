@@ -17,13 +17,14 @@ func Volumes(w io.Writer, all []apitype.Volume, s Style) {
 		fmt.Fprintln(w, "no volumes yet: to give a child a volume, add `volumes: [data]` to it in the tree file")
 		return
 	}
-	t := table{style: s, head: []string{"VOLUME", "NODE", "STATUS", "USED BY", "SIZE", "PATH", "NOTE"}}
+	t := table{style: s, head: []string{"VOLUME", "NODE", "STATUS", "USED BY", "SIZE", "BACKUP", "PATH", "NOTE"}}
 	for _, v := range all {
 		size := ""
 		if v.Path != "" {
 			size = textutil.Bytes(v.Bytes)
 		}
-		t.addRow(textCell(v.Name), textCell(v.Node), statusCell(v.Status), textCell(cmp.Or(strings.Join(v.SharedBy(), ", "), v.User, "unused")), cellOrDash(size), cellOrDash(v.Path), textCell(VolumeProgress(v)))
+		t.addRow(textCell(v.Name), textCell(v.Node), statusCell(v.Status), textCell(cmp.Or(strings.Join(v.SharedBy(), ", "), v.User, "unused")), cellOrDash(size),
+			textCell(describeLatestBackup(v.Backup, s)), cellOrDash(v.Path), textCell(VolumeProgress(v)))
 	}
 	t.print(w, "")
 }
@@ -38,7 +39,7 @@ func VolumeProgress(v apitype.Volume) string {
 		return textutil.JoinClauses(v.Fault, "stays on its drained node: "+v.Stays)
 	case t == nil || v.Status == "creating":
 		return v.Fault
-	case v.Status == "importing":
+	case v.Status == "importing" || v.Status == "restoring":
 		return "to " + t.To
 	case t.Phase == "choosing":
 		return "a node is being chosen"

@@ -1,0 +1,42 @@
+package apitype
+
+import "time"
+
+// Backups lists the backups of volumes, and the runs that make them.
+type Backups struct {
+	Backups []Backup    `json:"backups" doc:"Sorted by volume, and then the oldest first"`
+	Jobs    []BackupJob `json:"jobs"`
+	Faults  []string    `json:"faults,omitempty" doc:"Why the backups in some repositories are not listed"`
+}
+
+// Backup is the data of one volume at one instant, on a node or in a repository.
+type Backup struct {
+	Name    string        `json:"name" example:"shop/pgdata@17"`
+	Volume  string        `json:"volume" example:"shop/pgdata"`
+	At      time.Time     `json:"at" doc:"The instant whose data it has"`
+	With    []string      `json:"with,omitempty" doc:"The other volumes of that instant, which are restored together with it"`
+	Bytes   int64         `json:"bytes" doc:"Size of all volumes of that instant"`
+	Node    string        `json:"node,omitempty" doc:"Name of the node that has the copy; absent for a snapshot in the repository"`
+	Paused  time.Duration `json:"paused,omitempty" doc:"Nanoseconds for which the children were frozen; only for a copy on a node"`
+	Earlier bool          `json:"earlier,omitempty" doc:"It belongs to another volume that had this name, in this cluster or in another"`
+	Fault   string        `json:"fault,omitempty" doc:"Why it cannot be restored now"`
+}
+
+// BackupJob is the schedule and the runs of the backups of one child or group.
+type BackupJob struct {
+	Path    string   `json:"path" doc:"The path by which a run is started, like that of a job" example:"shop/db/backup"`
+	Volumes []string `json:"volumes"`
+	JobStatus
+}
+
+// VolumeRestore is a restore of volumes.
+type VolumeRestore struct {
+	ID      uint64    `json:"id"`
+	Volumes []string  `json:"volumes"`
+	At      time.Time `json:"at" doc:"The instant of the backup"`
+	Node    string    `json:"node,omitempty" doc:"Name of the node that gets the volumes"`
+	// Status is preparing while the children still run.
+	Status  string   `json:"status" enum:"preparing,stopping,installing,starting,done,failed"`
+	Failure string   `json:"failure,omitempty" doc:"Why the restore has changed nothing"`
+	Down    []string `json:"down,omitempty" doc:"When it is done: the users of the volumes that stay stopped"`
+}

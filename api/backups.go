@@ -1,0 +1,239 @@
+package api
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"net/http"
+	"slices"
+	"time"
+
+	"github.com/selfware/selfware/access"
+	"github.com/selfware/selfware/api/apitype"
+	"github.com/selfware/selfware/fsm"
+	"github.com/selfware/selfware/internal/shipping/restic"
+	"github.com/selfware/selfware/internal/shipping/store/plan"
+	"github.com/selfware/selfware/internal/shipping/volumestatus"
+	"github.com/selfware/selfware/internal/textutil"
+	"github.com/selfware/selfware/tree"
+)
+
+// This file lists and removes the backups of volumes, and starts their runs. backup_restores.go restores them.
+
+// repositoryTimeout is how long the repositories of one request may take to list their snapshots.
+const repositoryTimeout = time.Minute
+
+type backupsInput struct {
+	Asked
+	Volume     string `query:"volume" maxLength:"256" doc:"Only the backups of the volumes that have or had this name" example:"shop/pgdata"`
+	CopiesOnly bool   `query:"copies_only" doc:"Do not ask the repositories"`
+}
+
+func (in *backupsInput) includes(volume string) bool {
+	return in.mayShow(volume) && (in.Volume == "" || in.Volume == volume)
+}
+
+type backupInput struct {
+	Written
+	Name string `path:"name" maxLength:"300" doc:"Name of the backup, with its slashes as %2F" example:"shop/pgdata@17"`
+}
+
+func (s *Server) addBackupRoutes() {
+	list := newGetOperation("backups", "/v1/backups", "volumes", "List the backups of volumes, on nodes and in repositories")
+	addRoute(s, await, access.Operate, list, s.getBackups)
+	addRoute(s, write, access.Admin, newOperation(http.MethodDelete, "remove-backup", "/v1/backups/{name}", "volumes", "Delete the copy of a volume that a node has as its backup"), s.removeBackup)
+	s.addRestoreOfVolumesRoutes()
+}
+
+func (s *Server) getBackups(ctx context.Context, in *backupsInput) (*answer[apitype.Backups], error) {
+	reports := s.storeReports()
+	var sets []fsm.BackupSet
+	var volumes volumestatus.List
+	a, err := answerRead(ctx, s, in.Asked, func(p *stateReader) (apitype.Backups, error) {
+		list := apitype.Backups{Backups: []apitype.Backup{}, Jobs: []apitype.BackupJob{}}
+		for _, c := range p.v.BackupCopies() {
+			if in.includes(c.Volume) {
+				list.Backups = append(list.Backups, describeCopy(p.v, c, reports))
+			}
+		}
+		for _, set := range p.v.BackupSets() {
+			if slices.ContainsFunc(set.Volumes, in.includes) {
+				sets, list.Jobs = append(sets, set), append(list.Jobs, p.describeBackupJob(set))
+			}
+		}
+		volumes = p.volumes()
+		return list, nil
+	})
+	if err != nil {
+		return nil, err
+	}
+	if !in.CopiesOnly {
+		s.addSnapshots(ctx, &a.Body, in, sets, volumes)
+	}
+	slices.SortStableFunc(a.Body.Backups, func(a, b apitype.Backup) int { return cmp.Or(cmp.Compare(a.Volume, b.Volume), a.At.Compare(b.At)) })
+	return a, nil
+}
+
+// describeCopy converts a copy. reports are those of the stores, by node id.
+func describeCopy(v fsm.View, c fsm.BackupCopy, reports map[string]plan.Report) apitype.Backup {
+	volume, _ := v.Volume(c.Volume)
+	b := apitype.Backup{Name: c.Name(), Volume: c.Volume, At: c.At.Time(), Bytes: c.Bytes, Node: c.NodeName, Paused: c.Paused, Earlier: volume.ID != c.VolumeID}
+	b.With = slices.DeleteFunc(volumesOfCopy(v, c), func(name string) bool { return name == c.Volume })
+	switch where := volumestatus.AvailabilityOn(v.Roster().Node(c.Node)); {
+	case where == volumestatus.HomeGone:
+		b.Fault = "its node is not in this cluster"
+	case where == volumestatus.HomeLost:
+		b.Fault = "its node is lost"
+	case slices.Contains(reports[c.Node].MissingBackups, c.Number):
+		b.Fault = "its node does not find it"
+	default:
+		b.Fault = v.WhyNoStore(c.Node)
+	}
+	return b
+}
+
+// volumesOfCopy returns the volumes whose copies have the instant of c, sorted.
+func volumesOfCopy(v fsm.View, c fsm.BackupCopy) (names []string) {
+	for _, other := range v.BackupCopies() {
+		if other.Number == c.Number {
+			names = append(names, other.Volume)
+		}
+	}
+	return names
+}
+
+// addSnapshots adds what the repositories of some sets have for their volumes.
+func (s *Server) addSnapshots(ctx context.Context, list *apitype.Backups, in *backupsInput, sets []fsm.BackupSet, volumes volumestatus.List) {
+	ctx, cancel := context.WithTimeout(ctx, repositoryTimeout)
+	defer cancel()
+	known := make(map[[2]string][][]restic.Snapshot) // by tree and repository
+	for _, set := range sets {
+		key := [2]string{tree.TreeName(set.Path), set.Settings.To}
+		if _, isKnown := known[key]; !isKnown && set.Settings.To != "" {
+			var err error
+			if known[key], err = s.listSnapshots(ctx, set); err != nil {
+				list.Faults = append(list.Faults, err.Error())
+			}
+		}
+		for _, backup := range known[key] {
+			for _, snapshot := range backup {
+				if in.includes(snapshot.Volume) && slices.Contains(set.Volumes, snapshot.Volume) {
+					b := describeSnapshot(snapshot, backup)
+					b.Earlier = snapshot.Identity != s.cfg.Shipping.IdentityOf(volumes.Find(b.Volume).Volume)
+					list.Backups = append(list.Backups, b)
+				}
+			}
+		}
+	}
+}
+
+func (s *Server) listSnapshots(ctx context.Context, set fsm.BackupSet) ([][]restic.Snapshot, error) {
+	if err := s.checkVolumesWork(); err != nil {
+		return nil, err
+	}
+	backups, err := s.cfg.Shipping.ListSnapshots(ctx, set.Volumes[0], set.Settings)
+	if err != nil {
+		return nil, fmt.Errorf("cannot read the repository of %s: %w", set.Child(), err)
+	}
+	return backups, nil
+}
+
+// snapshotIDLength is how much of the id of a snapshot restic shows.
+const snapshotIDLength = 8
+
+func describeSnapshot(s restic.Snapshot, backup []restic.Snapshot) apitype.Backup {
+	b := apitype.Backup{Name: s.Volume + "@" + s.ID[:min(len(s.ID), snapshotIDLength)], Volume: s.Volume, At: s.At.Time(), Bytes: s.Bytes}
+	for _, other := range backup {
+		if other.Volume != s.Volume {
+			b.With = append(b.With, other.Volume)
+		}
+	}
+	return b
+}
+
+func (p *stateReader) describeBackupJob(set fsm.BackupSet) apitype.BackupJob {
+	job := p.v.BackupJob(set.Path)
+	out := apitype.BackupJob{Path: set.Path, Volumes: set.Volumes}
+	out.JobStatus = JobStatus{
+		Schedule: set.Settings.Schedule, TimeZone: set.Settings.TimeZone, Problem: job.Timer.Problem, Skipped: job.Skipped,
+		NextRun: job.Timer.Next.Time(), Runs: []JobRun{},
+	}
+	for _, run := range p.listBackupRuns(set) {
+		out.Runs = append(out.Runs, p.convertJobRun(run))
+	}
+	return out
+}
+
+// listBackupRuns returns the runs of a set, the newest first. The Reason of a run that is under way says what it is doing.
+func (p *stateReader) listBackupRuns(set fsm.BackupSet) []tree.JobRun {
+	job := p.v.BackupJob(set.Path)
+	if job.Run == nil {
+		return job.Results
+	}
+	current := job.Run.Result
+	current.Reason = "it " + volumestatus.DescribeBackupRun(p.v, set, *job.Run)
+	return append([]tree.JobRun{current}, job.Results...)
+}
+
+// findBackupToRun returns the set that run-job means by a path. It returns false if the path is a job, or has no backups.
+func findBackupToRun(v fsm.View, path string) (set fsm.BackupSet, found bool, err error) {
+	if _, isJob := v.Job(path); isJob {
+		return set, false, nil
+	}
+	switch sets := volumestatus.FindBackupSets(v, path); len(sets) {
+	case 0:
+		return set, false, nil
+	case 1:
+		return sets[0], true, nil
+	default:
+		return set, false, badRequest("%s has %d separate backups; name one of them, such as %s", path, len(sets), sets[0].Path)
+	}
+}
+
+func (s *Server) removeBackup(ctx context.Context, in *backupInput) (*answer[Done], error) {
+	cmd := fsm.Command{Type: fsm.TypeBackup, Backup: &fsm.BackupChange{Op: fsm.BackupRemove, Path: in.Name}}
+	return s.submitCommand(ctx, in.Written, cmd, "Removed the backup "+in.Name+"; its data is being deleted")
+}
+
+// backupAdvice names the volumes of a tree file that have no backup. It returns nil if there are none.
+func backupAdvice(v fsm.View, next *tree.Spec) []string {
+	var names []string
+	settings := next.BackupsByVolume()
+	for _, name := range sortedKeys(settings) {
+		if settings[name] == nil {
+			names = append(names, next.Name+"/"+name)
+		}
+	}
+	if len(names) == 0 || v.Level() < fsm.TypeBackup.NeedsLevel().Level {
+		return nil
+	}
+	fact, remedy := volumestatus.AdviseBackup(names)
+	return []string{fact + " (" + remedy + ")"}
+}
+
+// describeBackupsOn says what happens to the backups on a node that is drained, or returns "" if it has none.
+func describeBackupsOn(v fsm.View, nameOrID string) string {
+	n, err := v.Node(nameOrID)
+	if err != nil {
+		return ""
+	}
+	var replaced, others []string
+	for _, c := range v.BackupCopies() {
+		volume, _ := v.Volume(c.Volume)
+		switch _, hasSet := v.BackupSetOf(c.Volume); {
+		case c.Node != n.ID:
+		case hasSet && volume.ID == c.VolumeID:
+			replaced = append(replaced, c.Volume)
+		default:
+			others = append(others, c.Name())
+		}
+	}
+	var clauses []string
+	if len(replaced) > 0 {
+		clauses = append(clauses, "it has the backup of "+nameVolumes(replaced)+", so another node that fits gets a new backup")
+	}
+	if len(others) > 0 {
+		clauses = append(clauses, "no new backup replaces its copy "+textutil.AndList(others[:min(len(others), maxNamedVolumes)]))
+	}
+	return textutil.JoinClauses(clauses...)
+}

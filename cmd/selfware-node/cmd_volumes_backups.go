@@ -1,0 +1,241 @@
+package main
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"net/http"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/urfave/cli/v2"
+
+	"github.com/selfware/selfware/api/apitype"
+	"github.com/selfware/selfware/api/client"
+	"github.com/selfware/selfware/cmd/selfware-node/progress"
+	"github.com/selfware/selfware/cmd/selfware-node/show"
+	"github.com/selfware/selfware/internal/operator/cmdline"
+	"github.com/selfware/selfware/internal/textutil"
+	"github.com/selfware/selfware/internal/wait"
+	"github.com/selfware/selfware/tree"
+)
+
+const (
+	// repositoryGlance is how long restore waits for the repository if it has a copy on a node anyway.
+	repositoryGlance = 3 * time.Second
+	// restorePollInterval is short, because the command ends when the children start.
+	restorePollInterval = 20 * time.Millisecond
+	// restoreRetryTimeout is how long restore keeps asking a cluster that does not answer.
+	restoreRetryTimeout = time.Minute
+)
+
+func backupsCommand() *cli.Command {
+	return &cli.Command{
+		Name: "backups", Usage: "list the backups of volumes, and their last runs", ArgsUsage: "[VOLUME]",
+		Description: "   It lists the copies on the nodes and the snapshots in the repositories. `run-job CHILD/backup` makes a\n" +
+			"   backup now. The exit code is 1 if a repository cannot be read.",
+		Flags:  []cli.Flag{jsonFlag()},
+		Action: withClient(listBackups),
+	}
+}
+
+func restoreVolumeCommand() *cli.Command {
+	return &cli.Command{
+		Name: "restore", Usage: "replace the data of a volume by a backup", ArgsUsage: "VOLUME|BACKUP",
+		Description: "   It says what will be lost and asks for confirmation. Then it stops the volume's children, restores all\n" +
+			"   volumes that were backed up at the same instant, and starts the children again. The data that it replaces\n" +
+			"   is kept for a day. If the restore fails or you interrupt it, nothing is changed.\n\n" +
+			"   It takes the latest backup of VOLUME, or the BACKUP that `volumes backups` lists, such as shop/pgdata@17.",
+		Flags: []cli.Flag{
+			&cli.StringFlag{Name: "at", Usage: "take the last backup at or before this `TIME`, such as 2h, 15:04 or 2026-11-04T03:00:00Z"},
+			yesFlag(),
+		},
+		Action: withClient(restoreVolume),
+	}
+}
+
+func listBackups(c *cli.Context, cl *client.Client) (err error) {
+	volume := ""
+	if c.Args().Present() {
+		if volume, err = volumeArgument(c); err != nil {
+			return err
+		}
+	}
+	list, err := fetchBackups(c.Context, cl, volume, false)
+	switch {
+	case err != nil:
+		return err
+	case c.Bool("json"):
+		err = printJSON(c, list)
+	default:
+		show.Backups(c.App.Writer, list, volume != "", outputStyle())
+	}
+	return errors.Join(err, repositoryError(list))
+}
+
+func fetchBackups(ctx context.Context, cl *client.Client, volume string, copiesOnly bool) (apitype.Backups, error) {
+	defer progress.Begin(ctx, "the list of backups").End()
+	list, err := cl.Backups(ctx, volume, copiesOnly)
+	if isNotFound(err) {
+		err = errors.New("the leader is too old for backups of volumes; upgrade all nodes first")
+	}
+	return list, err
+}
+
+func repositoryError(list apitype.Backups) (err error) {
+	for _, fault := range list.Faults {
+		err = errors.Join(err, errors.New(show.Clean(fault)))
+	}
+	return err
+}
+
+func removeBackup(c *cli.Context, cl *client.Client) error {
+	name := c.Args().First()
+	if shouldPrompt(c) {
+		if err := askForConfirmation(c, "This permanently deletes the backup "+show.Clean(name)+" on its node. Continue?"); err != nil {
+			return err
+		}
+	}
+	done, err := cl.RemoveBackup(c.Context, name)
+	if err != nil {
+		return err
+	}
+	fmt.Fprintln(c.App.Writer, done.Message)
+	return nil
+}
+
+// backupChoice says which backup of a volume the user wants: the one with a name, the last one until a time, or the latest.
+type backupChoice struct {
+	volume, name string
+	until        time.Time
+}
+
+func parseBackupChoice(c *cli.Context) (choice backupChoice, err error) {
+	volume, _, isNamed := strings.Cut(c.Args().First(), "@")
+	switch choice.volume = volume; {
+	case !tree.ValidVolumeName(volume):
+		_, err = volumeArgument(c)
+	case isNamed && c.IsSet("at"):
+		err = usagef("name a backup, or a volume with --at, but not both")
+	case isNamed:
+		choice.name = c.Args().First()
+	case c.IsSet("at"):
+		choice.until, err = parsePastTime("at", c.String("at"), time.Now())
+	}
+	return choice, err
+}
+
+// pick returns the best of the backups that can be restored. Without a time, a backup of the present volume comes before any
+// of an earlier volume with its name. Of two with the same instant, the copy on a node is quicker.
+func (choice backupChoice) pick(all []apitype.Backup) (best apitype.Backup, found bool) {
+	for _, b := range all {
+		isLater := b.At.After(best.At) || b.At.Equal(best.At) && b.Node != ""
+		switch {
+		case choice.name != "":
+			if b.Name == choice.name {
+				return b, true
+			}
+		case b.Fault != "":
+		case !choice.until.IsZero():
+			if isLater && !b.At.Truncate(time.Second).After(choice.until) { // times are listed in seconds
+				best, found = b, true
+			}
+		case !found || best.Earlier && !b.Earlier || best.Earlier == b.Earlier && isLater:
+			best, found = b, true
+		}
+	}
+	return best, found
+}
+
+// find asks the cluster for the backup. It also returns the other backups of the volume, as far as they are known.
+func (choice backupChoice) find(ctx context.Context, cl *client.Client) (apitype.Backup, []apitype.Backup, error) {
+	list, err := fetchBackups(ctx, cl, choice.volume, true)
+	if err != nil {
+		return apitype.Backup{}, nil, err
+	}
+	// No snapshot of the present volume is newer than its copy, so a repository that is down must not delay the restore.
+	if b, found := choice.pick(list.Backups); found && choice.until.IsZero() && (!b.Earlier || choice.name != "") {
+		ctx, cancel := context.WithTimeout(ctx, repositoryGlance)
+		defer cancel()
+		more, _ := fetchBackups(ctx, cl, choice.volume, false) // it only adds to the warning about earlier volumes
+		return b, append(list.Backups, more.Backups...), nil
+	}
+	if list, err = fetchBackups(ctx, cl, choice.volume, false); err != nil {
+		return apitype.Backup{}, nil, err
+	}
+	b, found := choice.pick(list.Backups)
+	switch seeList := "`" + cmdline.Format("volumes backups", choice.volume) + "` lists what there is"; {
+	case len(list.Faults) > 0: // the repository may have a better backup
+		err = fmt.Errorf("%w\nTo restore a copy on a node all the same, give its name: %s", repositoryError(list), seeList)
+	case found:
+	case len(list.Backups)+len(list.Jobs) == 0:
+		err = fmt.Errorf("%s has no backup; to restore it from a repository, first apply a tree file that has its `backup` with `to`", choice.volume)
+	default:
+		err = fmt.Errorf("%s has no such backup that can be restored now; %s", choice.volume, seeList)
+	}
+	return b, list.Backups, err
+}
+
+func restoreVolume(c *cli.Context, cl *client.Client) error {
+	choice, err := parseBackupChoice(c)
+	if err != nil {
+		return err
+	}
+	backup, all, err := choice.find(c.Context, cl)
+	if err != nil {
+		return err
+	}
+	volumes, err := cl.Volumes(c.Context)
+	if err != nil {
+		return err
+	}
+	show.RestorePlan(c.App.Writer, backup, all, volumes, outputStyle())
+	if err := askForConfirmation(c, "Restore it?"); err != nil {
+		return err
+	}
+	r, err := cl.RestoreBackup(c.Context, backup.Name)
+	if err == nil {
+		r, err = followRestore(c.Context, cl, r)
+	}
+	switch {
+	case err != nil:
+		return err
+	case r.Status == "failed":
+		return fmt.Errorf("the restore has failed, and nothing was changed: %s", show.Clean(r.Failure))
+	}
+	fmt.Fprintln(c.App.Writer, show.Clean("Restored "+textutil.AndList(r.Volumes)+" on "+r.Node+"."))
+	for _, path := range r.Down {
+		fmt.Fprintln(c.App.Writer, show.Clean(path+" was not running, and stays stopped; `"+cmdline.Format("start", path)+"` starts it."))
+	}
+	return nil
+}
+
+// followRestore waits until a restore has ended, also across a change of leader. If ctx ends, it cancels the restore.
+func followRestore(ctx context.Context, cl *client.Client, r apitype.VolumeRestore) (apitype.VolumeRestore, error) {
+	waiting := progress.Begin(ctx, "the restore")
+	defer waiting.End()
+	began, answered := time.Now(), time.Now()
+	for !slices.Contains([]string{"done", "failed"}, r.Status) {
+		waiting.For("the restore (" + r.Status + ")")
+		if !wait.Sleep(ctx, min(max(time.Since(began)/20, restorePollInterval), pollInterval)) {
+			return r, cancelRestore(ctx, cl, r)
+		}
+		next, err := cl.VolumeRestore(ctx, r)
+		p, isProblem := errors.AsType[*apitype.Problem](err)
+		switch {
+		case err == nil:
+			r, answered = next, time.Now()
+		case isProblem && p.Status < http.StatusInternalServerError, time.Since(answered) > restoreRetryTimeout:
+			return r, fmt.Errorf("%w\nThe restore may still be under way: see `%s`", err, cmdline.Format("volumes"))
+		}
+	}
+	return r, nil
+}
+
+func cancelRestore(interrupted context.Context, cl *client.Client, r apitype.VolumeRestore) error {
+	if _, err := cl.CancelRestore(context.WithoutCancel(interrupted), r); err != nil {
+		return fmt.Errorf("%w, but the restore could not be cancelled (%v): see `%s`", context.Cause(interrupted), err, cmdline.Format("volumes"))
+	}
+	return fmt.Errorf("%w: the restore is cancelled, and nothing was changed", context.Cause(interrupted))
+}

@@ -1,0 +1,136 @@
+package view
+
+import (
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/selfware/selfware/fsm"
+	"github.com/selfware/selfware/internal/operator/cmdline"
+	"github.com/selfware/selfware/internal/operator/notice"
+	"github.com/selfware/selfware/internal/shipping/volumestatus"
+	"github.com/selfware/selfware/tree"
+)
+
+// This file finds the problems of backups. Their runs are in the replicated state, so a failure is still listed when the
+// node that has seen it is lost.
+
+// minBackupOverrun is how long a run must have taken before it can be overdue, and maxBackupWait how long it may wait.
+const (
+	minBackupOverrun = time.Minute
+	maxBackupWait    = time.Hour
+)
+
+func (s *survey) checkBackups() {
+	for _, set := range s.v.BackupSets() {
+		volumes := s.v.ExistingVolumes(set.Volumes)
+		if len(volumes) == 0 || !isVisible(s.r.Tree, set.Path) || !s.volumes.Find(volumes[0].Name).IsHomeRunning() {
+			continue // a lost home is a problem of its own
+		}
+		job := s.v.BackupJob(set.Path)
+		if !s.checkFailedBackup(set, job, volumes[0]) {
+			s.checkOverdueBackup(set, job, volumes[0])
+		}
+	}
+}
+
+// checkFailedBackup reports runs that have failed since the last success, and returns whether there are any.
+func (s *survey) checkFailedBackup(set fsm.BackupSet, job fsm.BackupJob, first fsm.Volume) bool {
+	if why := job.Timer.Problem; why != "" {
+		s.addFinding(BackupFailed, set.Child(), Act, 0, func(f *finding) {
+			f.Path, f.Headline, f.Cause = set.Child(), set.Child()+" will never be backed up on its schedule", why
+			f.addRemedies(editTreeRemedy("Correct its schedule", tree.TreeName(set.Path)))
+		})
+		return true
+	}
+	var failed []tree.JobRun
+	for _, run := range job.Results {
+		if run.Status == tree.RunSucceeded {
+			break
+		}
+		if run.Status == tree.RunFailed {
+			failed = append(failed, run)
+		}
+	}
+	if len(failed) == 0 {
+		return false
+	}
+	severity, which := Watch, "the last backup of "+set.Child()+" has failed"
+	if len(failed) > 1 {
+		which = fmt.Sprintf("the last %d backups of %s have failed", len(failed), set.Child())
+	}
+	if len(failed) >= criticalFailedRuns {
+		severity = Act
+	}
+	s.addFinding(BackupFailed, set.Child(), severity, 0, func(f *finding) {
+		f.Path, f.Since, f.Cause = set.Child(), failed[len(failed)-1].Ended.Time(), failed[0].Reason
+		f.Headline = which + "; " + s.describeLatestBackup(first)
+		if job.Run == nil {
+			f.addRemedies(commandRemedy("Try again", "run-job", set.Path))
+		}
+		f.addRemedies(commandRemedy("See its backups and runs", "volumes backups", first.Name))
+	})
+	return true
+}
+
+// checkOverdueBackup reports a run that has waited for long, or that keeps later runs from starting and takes much longer
+// than the last run.
+func (s *survey) checkOverdueBackup(set fsm.BackupSet, job fsm.BackupJob, first fsm.Volume) {
+	run := job.Run
+	if run == nil {
+		return
+	}
+	taken := s.Now.Sub(run.Result.Started.Time())
+	isLate := run.SkippedDue != 0 && taken >= max(overrunFactor*job.LastDuration, minBackupOverrun)
+	if !isLate && (run.Phase != fsm.BackupWaiting || taken < maxBackupWait) {
+		return
+	}
+	s.addFinding(BackupOverdue, set.Child(), Watch, 0, func(f *finding) {
+		f.Path, f.Since = set.Child(), run.Result.Started.Time()
+		f.Headline = "the backup of " + set.Child() + " is overdue; " + s.describeLatestBackup(first)
+		f.Cause = fmt.Sprintf("run %d began %s ago, and %s", run.Result.Number, Span(taken), volumestatus.DescribeBackupRun(s.v, set, *run))
+		f.addRemedies(commandRemedy("See its backups and runs", "volumes backups", first.Name))
+	})
+}
+
+func (s *survey) describeLatestBackup(volume fsm.Volume) string {
+	if c, exists := s.v.BackupOf(volume); exists {
+		return "its latest copy is " + Span(s.Now.Sub(c.At.Time())) + " old"
+	}
+	return "it has no copy"
+}
+
+// restoreRemedies returns the command that restores a volume, if it has a copy on a running node or may have a snapshot.
+func (s *survey) restoreRemedies(volume fsm.Volume) []Remedy {
+	c, hasCopy := s.v.BackupOf(volume)
+	holder := s.v.Roster().Node(c.Node)
+	set, hasSet := s.v.BackupSetOf(volume.Name)
+	switch {
+	case hasCopy && holder != nil && holder.State == fsm.NodeAlive:
+		text := fmt.Sprintf("Restore its backup on %s, which is %s old; the later changes are lost", c.NodeName, Span(s.Now.Sub(c.At.Time())))
+		return []Remedy{commandRemedy(text, "volumes restore", volume.Name)}
+	case hasSet && set.Settings.To != "":
+		return []Remedy{commandRemedy("Restore its latest backup from the repository; the later changes are lost", "volumes restore", volume.Name)}
+	}
+	return nil
+}
+
+// describeLostCopy says where a volume is, whose node cannot be used.
+func (s *survey) describeLostCopy(volume fsm.Volume) string {
+	if slices.ContainsFunc(s.v.BackupCopies(), func(c fsm.BackupCopy) bool { return c.Volume == volume.Name && c.Node != volume.Home }) {
+		return "the current copy is on "
+	}
+	return "the only copy is on "
+}
+
+func describeMissingBackup(f *finding, n notice.Notice, node string) {
+	f.Headline = node + " does not find its backup of the volume " + n.Subject
+	f.addRemedies(commandRemedy("See what is left; the next run of its backup makes a new copy", "volumes backups", n.Subject))
+}
+
+func describeReplacedData(f *finding, n notice.Notice, node string) {
+	f.Headline = node + " keeps the data of " + n.Subject + " from before its restore for a day"
+	f.Cause = "that data is in " + n.Detail + ", and has the changes that were made after the backup"
+	command := "tar -C " + cmdline.Quote(n.Detail) + " -c . | " + cmdline.FormatWithFlags("volumes import", []string{n.Subject}, "--replace")
+	f.addRemedies(Remedy{Text: "To go back to that data, stop the children that use the volume, and run this on " + node, Command: command})
+}
