@@ -73,7 +73,8 @@ func (s *Server) planRestoreOfSnapshot(ctx context.Context, name string) (_ *fsm
 	var set fsm.BackupSet
 	var why string
 	s.cfg.Cluster.Machine().View(func(v fsm.View) {
-		if set, _ = v.BackupSetOf(volume); set.Settings != nil {
+		set, _ = v.BackupSetOf(volume)
+		if set.Settings != nil {
 			node, why = decide.NodeForImport(v, volume)
 		}
 	})

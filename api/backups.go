@@ -195,20 +195,32 @@ func (s *Server) removeBackup(ctx context.Context, in *backupInput) (*answer[Don
 	return s.submitCommand(ctx, in.Written, cmd, "Removed the backup "+in.Name+"; its data is being deleted")
 }
 
-// backupAdvice names the volumes of a tree file that have no backup. It returns nil if there are none.
-func backupAdvice(v fsm.View, next *tree.Spec) []string {
+// backupAdvice names the volumes of tree files that have no backup. It returns "" if there are none.
+func (s *Server) backupAdvice(files ...tree.Spec) string {
 	var names []string
-	settings := next.BackupsByVolume()
-	for _, name := range sortedKeys(settings) {
-		if settings[name] == nil {
-			names = append(names, next.Name+"/"+name)
+	for _, file := range files {
+		settings := file.BackupsByVolume()
+		for _, name := range sortedKeys(settings) {
+			if settings[name] == nil {
+				names = append(names, file.Name+"/"+name)
+			}
 		}
 	}
-	if len(names) == 0 || v.Level() < fsm.TypeBackup.NeedsLevel().Level {
-		return nil
+	level := 0
+	s.cfg.Cluster.Machine().View(func(v fsm.View) { level = v.Level() })
+	if len(names) == 0 || level < fsm.TypeBackup.NeedsLevel().Level {
+		return ""
 	}
 	fact, remedy := volumestatus.AdviseBackup(names)
-	return []string{fact + " (" + remedy + ")"}
+	return fact + ": " + remedy
+}
+
+// withBackupAdvice adds a line with the backupAdvice to the answer to an apply, which may be nil.
+func (s *Server) withBackupAdvice(a *answer[Done], files ...tree.Spec) *answer[Done] {
+	if advice := s.backupAdvice(files...); a != nil && advice != "" {
+		a.Body.Message += "\n  " + advice
+	}
+	return a
 }
 
 // describeBackupsOn says what happens to the backups on a node that is drained, or returns "" if it has none.

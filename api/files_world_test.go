@@ -12,6 +12,7 @@ import (
 	"sync"
 	"sync/atomic"
 	"testing"
+	"time"
 
 	"github.com/hashicorp/raft"
 
@@ -100,6 +101,11 @@ func (s *memberStore) DialStore(ctx context.Context, peer plan.Peer) (net.Conn, 
 }
 
 func (s *memberStore) FoldersInUse(context.Context) ([]string, error) { return nil, nil }
+
+func (s *memberStore) Freeze(context.Context, []string, time.Duration) (func() bool, error) {
+	return func() bool { return true }, nil
+}
+
 func (s *memberStore) FindImageLacks(context.Context) (plan.ImageLacks, error) {
 	return plan.ImageLacks{}, nil
 }

@@ -149,6 +149,9 @@ func (s *Server) computePlan(ctx context.Context, in Asked, next *tree.Spec, oth
 	}
 	notes = slices.Concat(notes, editionNotes(old, next), spec.Reasons(changes), s.scaleNotes(next), s.labelMismatchNotes(next.Name), s.applyNotes(next, others))
 	notes = append(notes, scheduleNotes(next, changes, time.Now())...)
+	if advice := s.backupAdvice(*next); advice != "" {
+		notes = append(notes, advice)
+	}
 	tag := fsm.TagNone
 	if old != nil {
 		tag = fsm.Tag(*old)

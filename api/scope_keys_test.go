@@ -47,10 +47,13 @@ func TestKeysOfAWorkerInOneTree(t *testing.T) {
 		"ports: {a: {at: 8000, publish: 8001}}":        "ports.a.publish",
 		"ports: {a: {at: 8000, listen: 8001}}":         "ports.a.listen",
 
-		"apart_from: shop/other, nodes: [n1], needs: {a: b}, placement: pack":   "",
-		"ulimits: {rtprio: 0, core: 0, nofile: 256}, limits: {cpu_weight: 100}": "",
-		"grace: 5m, before_stop: a, after_stop: b, capabilities: []":            "",
-		"ports: {a: 8000}, uses: {DB: pay/db}, log: {merge: true}":              "",
+		"apart_from: shop/other, nodes: [n1], needs: {a: b}, placement: pack":                   "",
+		"volumes: data, backup: {schedule: manual, max_pause: 1s}":                              "",
+		"volumes: data, backup: {schedule: manual, max_pause: 3s}":                              "max_pause",
+		"volumes: data, backup: {schedule: manual, to: /r, env: {RESTIC_PASSWORD_COMMAND: id}}": "backup.to",
+		"ulimits: {rtprio: 0, core: 0, nofile: 256}, limits: {cpu_weight: 100}":                 "",
+		"grace: 5m, before_stop: a, after_stop: b, capabilities: []":                            "",
+		"ports: {a: 8000}, uses: {DB: pay/db}, log: {merge: true}":                              "",
 		"log: {max_age: 720h}": "",
 		"readiness: {http: 'http://localhost:8000/', interval: 100ms}, dir: /home": "",
 	} {

@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"slices"
 	"strings"
 
 	"github.com/selfware/selfware/access"
@@ -50,7 +49,7 @@ func (s *Server) changeTrees(ctx context.Context, in *changesInput) (*answer[Don
 	if len(trees) == 0 {
 		return s.submitWithNote(ctx, in.Written, cmd, describeDeleted(in.Body.Delete), s.deleteNote(in.Body.Delete...))
 	}
-	return s.submitAndDescribe(ctx, in.Written, cmd, func(r fsm.Result) string {
+	done, err := s.submitAndDescribe(ctx, in.Written, cmd, func(r fsm.Result) string {
 		var sentences []string
 		for i := range trees {
 			text, _ := s.describeApplied(trees[i].Name, in.Body.Message, r)
@@ -58,6 +57,7 @@ func (s *Server) changeTrees(ctx context.Context, in *changesInput) (*answer[Don
 		}
 		return textutil.JoinClauses(strings.Join(sentences, ". "), describeDeleted(in.Body.Delete), s.deleteNote(in.Body.Delete...))
 	})
+	return s.withBackupAdvice(done, trees...), err
 }
 
 // describeDeleted says that the trees are being deleted, or returns "" if there are none.
@@ -174,7 +174,7 @@ func missingAfterNotes(v fsm.View, after []string, others map[string]*tree.Spec)
 func (s *Server) applyNotes(next *tree.Spec, others map[string]*tree.Spec) (notes []string) {
 	s.cfg.Cluster.Machine().View(func(v fsm.View) {
 		notes = append(missingAfterNotes(v, next.After, others), s.portNotes(v, next, others)...)
-		notes = slices.Concat(notes, volumeNotes(v, next), backupAdvice(v, next))
+		notes = append(notes, volumeNotes(v, next)...)
 	})
 	return notes
 }

@@ -94,7 +94,7 @@ func TestWhyExplainsAWaitForAVolume(t *testing.T) {
 func TestAnswersSayWhatHappensToData(t *testing.T) {
 	w := worldAtLevel2(t)
 	c, ctx := w.nodes[0].client(t), t.Context()
-	const file = "name: t\nchildren: [{id: q, run: x, replicas: 2, volumes: [data]}]\n"
+	const file = "name: t\nchildren: [{id: q, run: x, replicas: 2, volumes: [data], backup: {schedule: manual}}]\n"
 	w.addVolume("t/data", "n1")
 	wantWords(t, must(c.Apply(ctx, "t", file, "ann"))(t).Message, "the volume t/data/2 will be created empty")
 	w.addVolume("t/data/2", "n2")

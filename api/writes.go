@@ -141,7 +141,7 @@ func (s *Server) applyTree(ctx context.Context, in *applyInput) (*answer[Done], 
 	if err == nil {
 		done.Body.Revision = revision
 	}
-	return done, err
+	return s.withBackupAdvice(done, tree), err
 }
 
 type treeInput struct {

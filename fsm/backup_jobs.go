@@ -239,13 +239,23 @@ func (s *state) endBackupRun(job BackupJob, status tree.RunStatus, why string) {
 }
 
 // postponeBackups sends the runs that are copying one of the volumes back to BackupWaiting. It must be called before the
-// volumes get another generation or are removed.
+// volumes get another generation or are removed, and when a job with the key backup gets a node.
 func (s *state) postponeBackups(volumes []string) {
 	for _, job := range s.backups.Jobs {
 		if job.Run != nil && job.Run.Phase == BackupCopying && haveCommonName(job.Run.Volumes, volumes) {
 			s.enterBackupPhase(job, *job.Run, BackupWaiting)
 		}
 	}
+}
+
+// isJobWithBackup reports whether the worker at path is a job that has the key backup. Its volumes are not copied while it
+// runs, because half a dump would replace the copy of the previous dump.
+func (s *state) isJobWithBackup(path string) bool {
+	if s.backupIndex.settings[path] == nil {
+		return false
+	}
+	_, isJob := View{s: s}.Job(path)
+	return isJob
 }
 
 func haveCommonName(a, b []string) bool {
@@ -259,8 +269,8 @@ func (v View) WhatBackupWaitsFor(set BackupSet) string {
 			return "the " + string(t.Kind) + " of " + t.Volumes[0] + " has not ended"
 		}
 	}
-	for _, path := range set.Users { // a copy of half a dump would replace the copy of the previous dump
-		if _, isJob := v.Job(path); isJob && v.s.backupIndex.settings[path] != nil && v.s.placed.where[path] != "" {
+	for _, path := range set.Users {
+		if v.s.isJobWithBackup(path) && (v.s.placed.where[path] != "" || v.s.pending[path] != 0) {
 			return "the job " + path + " is running"
 		}
 	}

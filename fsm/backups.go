@@ -49,6 +49,9 @@ type backupTable struct {
 	Restores []Restore    `cbor:"3,keyasint,omitempty"` // oldest first
 }
 
+// IsZero lets a snapshot leave out a table that has become empty, as it leaves out one that was never used (P8).
+func (t backupTable) IsZero() bool { return len(t.Copies)+len(t.Jobs)+len(t.Restores) == 0 }
+
 // BackupOp is the operation of a BackupChange.
 type BackupOp string
 

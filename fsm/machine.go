@@ -421,6 +421,9 @@ func (s *state) applyAssignments(assigns []tree.Assign) Result {
 		if err == nil {
 			s.beginTrial(a.Node, tree.Ref{Path: a.Path, Epoch: a.Epoch})
 		}
+		if err == nil && s.isJobWithBackup(a.Path) {
+			s.postponeBackups(s.volumesByPath[a.Path])
+		}
 		if err != nil && !errors.Is(err, tree.ErrStale) && !errors.Is(err, tree.ErrUnknown) {
 			res.Err = err
 		}

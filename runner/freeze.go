@@ -26,8 +26,8 @@ const (
 	frozenPoll    = 200 * time.Microsecond
 )
 
-// freeze is one call of FreezeVolumes. Runner.mu guards it.
-type freeze struct {
+// volumeFreeze is one call of FreezeVolumes. Runner.mu guards it.
+type volumeFreeze struct {
 	volumes []string
 	procs   []*proc
 	cgroups []string      // of procs
@@ -69,10 +69,10 @@ func (r *Runner) FreezeVolumes(ctx context.Context, paths []string, limit time.D
 	}
 }
 
-func (r *Runner) beginFreeze(paths []string, limit time.Duration) (_ *freeze, err error) {
+func (r *Runner) beginFreeze(paths []string, limit time.Duration) (_ *volumeFreeze, err error) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	f := &freeze{volumes: paths, until: BootTime() + limit}
+	f := &volumeFreeze{volumes: paths, until: BootTime() + limit}
 	r.visitFolderUsers(func(p *proc) {
 		if err == nil && f.concerns(p) {
 			err = r.checkFreezable(p, limit)
@@ -96,7 +96,7 @@ func (r *Runner) beginFreeze(paths []string, limit time.Duration) (_ *freeze, er
 	return f, nil
 }
 
-func (f *freeze) concerns(p *proc) bool {
+func (f *volumeFreeze) concerns(p *proc) bool {
 	return slices.ContainsFunc(p.folders.volumes, func(path string) bool { return slices.Contains(f.volumes, path) })
 }
 
@@ -114,7 +114,7 @@ func (r *Runner) checkFreezable(p *proc, limit time.Duration) error {
 		return notQuietError{errors.New("a hook or a health check on the volume has not ended")}
 	case !isSettled || p.isStoppingOrEnded() || p.end.failure != "" || r.changingOwners[p]:
 		return notQuietError{errors.New(p.name + " is still starting or stopping")}
-	case slices.ContainsFunc(r.freezes, func(other *freeze) bool { return other.concerns(p) }), !cgroupHas(p.family.Cgroup, "cgroup.freeze", "0"):
+	case slices.ContainsFunc(r.freezes, func(other *volumeFreeze) bool { return other.concerns(p) }), !cgroupHas(p.family.Cgroup, "cgroup.freeze", "0"):
 		return notQuietError{errors.New(p.name + " is frozen already")}
 	}
 	return nil
@@ -126,12 +126,12 @@ func cgroupHas(cgroup, file, line string) bool {
 }
 
 // isFrozen reports whether the kernel has stopped all processes.
-func (f *freeze) isFrozen() bool {
+func (f *volumeFreeze) isFrozen() bool {
 	return !slices.ContainsFunc(f.cgroups, func(cgroup string) bool { return !cgroupHas(cgroup, "cgroup.events", "frozen 1") })
 }
 
 // waitUntilFrozen ends the freeze if it returns an error. A process in a system call freezes only when the call returns.
-func (r *Runner) waitUntilFrozen(ctx context.Context, f *freeze, limit time.Duration) error {
+func (r *Runner) waitUntilFrozen(ctx context.Context, f *volumeFreeze, limit time.Duration) error {
 	for !f.isFrozen() {
 		r.mu.Lock()
 		ended := f.ended
@@ -149,7 +149,7 @@ func (r *Runner) waitUntilFrozen(ctx context.Context, f *freeze, limit time.Dura
 
 // thaw ends a freeze, and reports whether it has held until now. The keeper thaws by itself only after the deadline, or
 // when it has lost this runner.
-func (r *Runner) thaw(f *freeze) (held bool) {
+func (r *Runner) thaw(f *volumeFreeze) (held bool) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	held = !f.ended && !r.closed && f.isFrozen() && (len(f.procs) == 0 || BootTime() < f.until)
@@ -158,12 +158,12 @@ func (r *Runner) thaw(f *freeze) (held bool) {
 }
 
 // endFreeze thaws the processes, and starts their health checks again. Under mu.
-func (r *Runner) endFreeze(f *freeze) {
+func (r *Runner) endFreeze(f *volumeFreeze) {
 	if f.ended {
 		return
 	}
 	f.ended = true
-	r.freezes = slices.DeleteFunc(slices.Clone(r.freezes), func(other *freeze) bool { return other == f })
+	r.freezes = slices.DeleteFunc(slices.Clone(r.freezes), func(other *volumeFreeze) bool { return other == f })
 	if f.timer != nil {
 		f.timer.Stop()
 	}

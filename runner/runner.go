@@ -98,7 +98,7 @@ type Runner struct {
 	unsettled         map[string]bool         // keys of procs that have ended, and that the keeper has not been told to forget
 	changingOwners    map[*proc]bool          // the procs whose volumes are being given to their user; see folders.go
 	adoptedRoots      map[string]int          // by the path of a volume; see volume_users.go
-	freezes           []*freeze               // replaced, never modified
+	freezes           []*volumeFreeze         // replaced, never modified
 	unfitSpecs        []unfitSpec             // oldest first; see recheck.go
 	storedFiles       map[string][]storedFile // by the name of the child
 	wrappers          map[string]watchdogPID  // see rememberWatchdogChoice

@@ -18,7 +18,7 @@ for_test=(
 )
 for_all=(
 	"${for_test[@]}" nginx:nginx-light python3:python3 systemd-notify:systemd
-	knotd:knot strace:strace '/usr/sbin/php-fpm*:php-fpm' docker-registry:docker-registry
+	knotd:knot strace:strace '/usr/sbin/php-fpm*:php-fpm' docker-registry:docker-registry restic:restic mkfs.xfs:xfsprogs
 )
 # Debian has user-mode-linux for x86 only.
 [ "$(uname -m)" != x86_64 ] || for_all+=(linux.uml:user-mode-linux)

@@ -132,9 +132,9 @@ func (c *checker) checkBackup(d *draft) {
 	case d.nodeFor("volumes") == d.node:
 		c.addError(at, "give it volumes for its data, or leave it out", "backup copies volumes, and %s has none", c.path)
 	case b.To == "" && (b.Keep > 0 || len(b.Env)+len(b.SecretEnv) > 0):
-		c.addError(at, addRepository+"; without one, only the latest copy is kept", "backup: keep and env need to")
+		c.addError(at, addRepository+"; without one, only the latest copy is kept", "backup has keep or env, but not the key to")
 	case b.To == "" && d.spec.EachNode:
-		c.addError(at, addRepository, "backup needs to with each_node, because no other node could run an instance")
+		c.addError(at, addRepository, "backup needs the key to with each_node, because no other node could run an instance")
 	case b.To != "" && !givesPassword(b):
 		c.addError(at, "add env: {RESTIC_PASSWORD: {secret: "+c.tree+"/backup}}", "backup: the repository needs a password")
 	}

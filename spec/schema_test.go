@@ -50,6 +50,8 @@ func TestEveryField(t *testing.T) {
 	byKeys["Program.MoreEnvFiles"] = true // env_file sets it too
 	collect(byKeys, updateTable)
 	collect(byKeys, hookTable)
+	collect(byKeys, backupTable)
+	byKeys["Backup.SecretEnv"] = true // env sets it too
 	byKeys["Reload.Signal"], byKeys["Reload.Run"] = true, true // the two forms of one key
 	collect(byKeys, *poolTable())
 	delete(byKeys, "Pool.Template") // it is the child itself

@@ -181,6 +181,14 @@ func (w *world) command(v fsm.View, verb, rest string) fsm.Command {
 			cmd.Volume.Transfer = v.Transfers()[0].Generation
 		}
 		return cmd
+	case "backup":
+		cmd := fsm.Command{Type: fsm.TypeBackup}
+		w.must(json.Unmarshal([]byte(more), &cmd.Backup))
+		cmd.Backup.Path = name + "/backup"
+		if run := v.BackupJob(cmd.Backup.Path).Run; run != nil {
+			cmd.Backup.Step = run.Step
+		}
+		return cmd
 	case "run-job":
 		return fsm.Command{Type: fsm.TypeRunJob, Run: &tree.RunJob{Path: name}}
 	case "keys":

@@ -113,7 +113,8 @@ type backupChoice struct {
 
 func parseBackupChoice(c *cli.Context) (choice backupChoice, err error) {
 	volume, _, isNamed := strings.Cut(c.Args().First(), "@")
-	switch choice.volume = volume; {
+	choice.volume = volume
+	switch {
 	case !tree.ValidVolumeName(volume):
 		_, err = volumeArgument(c)
 	case isNamed && c.IsSet("at"):

@@ -138,7 +138,8 @@ func describeEffectsOfRestore(b apitype.Backup, volumes []apitype.Volume) (lines
 		}
 	}
 	slices.Sort(users)
-	if users = slices.Compact(users); len(users) > 0 {
+	users = slices.Compact(users)
+	if len(users) > 0 {
 		lines = append(lines, strings.TrimSuffix(textutil.AndList(users)+" will be restarted on "+b.Node, " on ")+".")
 	}
 	return lines

@@ -211,7 +211,7 @@ func TestWorkerNodesReadOnlyWhatThePlanAllows(t *testing.T) {
 		} {
 			wantError(t, err, ErrForbidden, "worker node")
 		}
-		_, err := worker.ExportVolume(ctx, "shop/data", 1)
+		_, err := worker.ExportVolume(ctx, "shop/data", 1, 0)
 		wantError(t, err, ErrForbidden, "worker node")
 		wantError(t, worker.ImportVolume(ctx, 1, strings.NewReader("")), ErrForbidden, "worker node")
 

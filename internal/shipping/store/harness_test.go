@@ -244,6 +244,10 @@ func (n *testNode) FoldersInUse(context.Context) ([]string, error) {
 	return users()
 }
 
+func (n *testNode) Freeze(context.Context, []string, time.Duration) (func() bool, error) {
+	return func() bool { return true }, nil
+}
+
 func (n *testNode) FindImageLacks(context.Context) (plan.ImageLacks, error) {
 	return plan.ImageLacks{}, nil
 }

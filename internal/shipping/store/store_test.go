@@ -210,7 +210,7 @@ func TestVolumeIsImportedAndExported(t *testing.T) {
 		if copies := n[0].report().Copies; len(copies) != 1 || copies[0].Path != volume.Path(n[0].dir, name) {
 			t.Fatalf("the copies are %+v", copies)
 		}
-		exported, err := n[0].client.ExportVolume(t.Context(), name, 1)
+		exported, err := n[0].client.ExportVolume(t.Context(), name, 1, 0)
 		check(t, err)
 		defer exported.Close()
 		if data, err := io.ReadAll(exported); err != nil || !bytes.Contains(data, []byte("counter")) {

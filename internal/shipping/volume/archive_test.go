@@ -40,7 +40,7 @@ func (c *testCluster) sendArchive(n *testNode, generation uint64, archive []byte
 }
 
 func (c *testCluster) export() (io.ReadCloser, error) {
-	return Export(c.Context(), c.home.client("leader"), "http://store", pgdata, c.volume.Generation)
+	return Export(c.Context(), c.home.client("leader"), "http://store", pgdata, c.volume.Generation, 0)
 }
 
 func TestExportAndImportKeepEverything(t *testing.T) {
@@ -180,11 +180,11 @@ func TestExportFails(t *testing.T) {
 				c.Errorf("the error is %v, want %q", err, says)
 			}
 		}
-		_, err := Export(c.Context(), c.a.client("worker"), "http://store", pgdata, 1)
+		_, err := Export(c.Context(), c.a.client("worker"), "http://store", pgdata, 1, 0)
 		expect(err, "a worker node may not")
-		_, err = Export(c.Context(), c.a.client("leader"), "http://store", pgdata, 2)
+		_, err = Export(c.Context(), c.a.client("leader"), "http://store", pgdata, 2, 0)
 		expect(err, "older copy")
-		_, err = Export(c.Context(), c.a.client("leader"), "http://store", "../pgdata", 1)
+		_, err = Export(c.Context(), c.a.client("leader"), "http://store", "../pgdata", 1, 0)
 		expect(err, "not the name of a volume")
 		c.a.set(func() { c.a.inUse = true })
 		_, err = c.export()

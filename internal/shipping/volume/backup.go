@@ -117,7 +117,8 @@ func (j *job) takeSpare(v plan.Volume) (have *folder.Manifest, err error) {
 	defer j.m.diskMu.Unlock()
 	dir := j.dir(v)
 	if _, err := os.Lstat(dir); errors.Is(err, fs.ErrNotExist) {
-		if dir = j.m.findSpare(v, j.transfer.Generation); dir == "" {
+		dir = j.m.findSpare(v, j.transfer.Generation)
+		if dir == "" {
 			return nil, nil
 		}
 	}

@@ -37,7 +37,8 @@ type testCluster struct {
 	target           *testNode // of the transfer
 	seq              uint64
 	recordsMarks     bool
-	budget, received atomic.Int64 // connections stall once they have received budget bytes
+	backups          []plan.Volume // recorded on b
+	budget, received atomic.Int64  // connections stall once they have received budget bytes
 }
 
 // testNode is a Manager with a server, on a disk that can lose power.
@@ -57,6 +58,7 @@ type testNode struct {
 	free     int64
 	lacks    error
 	onSync   func() error
+	onFreeze func(limit time.Duration) (thaw func() bool, err error)
 	saved    map[string][]byte // the synced content of incoming files
 }
 
@@ -115,7 +117,13 @@ func (n *testNode) start() {
 	m := New(Config{
 		Place: n.place, AllowTmpfs: true, Changed: func() {},
 		InBackground: func(work func()) { n.backgroundCalls.Add(1); work() },
-		Dial:         func(ctx context.Context, _ plan.Peer) (net.Conn, error) { return n.c.other(n).dial(ctx, n.place.Node) },
+		Dial: func(ctx context.Context, peer plan.Peer) (net.Conn, error) {
+			if peer.ID == n.place.Node {
+				return n.dial(ctx, n.place.Node)
+			}
+			return n.c.other(n).dial(ctx, n.place.Node)
+		},
+		Freeze: n.freeze,
 		InUse: func(context.Context) (paths []string, _ error) {
 			n.set(func() {
 				if n.inUse {
@@ -187,6 +195,9 @@ func readFiles(dir string) map[string][]byte {
 func (n *testNode) cutPower() {
 	n.stop()
 	for _, c := range listNumbered(n.place.incomingRoot()) {
+		if s, _ := readStamp(c.dir); s.FromBackup != 0 {
+			continue // its data was synced as a backup
+		}
 		for name, content := range readFiles(filepath.Join(c.dir, dataFolder)) {
 			if !slices.Equal(content, n.saved[name]) {
 				n.c.must(errors.Join(os.Chmod(name, 0o600), os.WriteFile(name, n.saved[name], 0)))
@@ -264,12 +275,15 @@ func (c *testCluster) publish(nodes ...*testNode) {
 			v.Here = n == c.home
 			p.All = []plan.Volume{v}
 		}
+		if n == c.b {
+			p.Backups = c.backups
+		}
 		if c.transfer != nil && c.target != nil {
 			t := *c.transfer
 			t.Peer = plan.Peer{ID: c.other(n).place.Node, Name: c.other(n).place.Node, Worker: c.other(n).isWorker}
 			if n == c.target {
 				p.Incoming = []plan.Transfer{t}
-			} else if t.Kind == plan.Move {
+			} else if t.Kind == plan.Move || t.Kind == plan.Backup {
 				p.Outgoing = []plan.Transfer{t}
 			}
 		}
@@ -284,7 +298,7 @@ func (c *testCluster) begin(kind plan.TransferKind, target *testNode) {
 	if c.home == nil {
 		c.volume = plan.Volume{Name: pgdata, ID: c.last}
 	}
-	c.transfer = &plan.Transfer{Generation: c.last, Kind: kind, Volumes: []plan.Volume{c.volume}, Final: kind != plan.Move}
+	c.transfer = &plan.Transfer{Generation: c.last, Kind: kind, Volumes: []plan.Volume{c.volume}, Final: kind == plan.Create || kind == plan.Import}
 	if kind == plan.Move {
 		c.transfer.Program, c.target = &tree.Program{}, nil
 		c.publish()

@@ -10,12 +10,17 @@
 //	STORE/volumes/TREE/NAME[@INSTANCE]/owners  the user of the last start, and how to undo the last change of user
 //	STORE/incoming/OWNER/GENERATION@VOLUME/    a copy that a transfer builds; it has a stamp once it is complete
 //	STORE/retired/TIME@VOLUME+RANDOM/          a copy that is outdated, or had to make way; +moved is added after a move
+//	STORE/backups/OWNER/NUMBER@VOLUME+ID/      a backup, or the spare in which the next is built; it also has a manifest
+//	STORE/scratch/                             snapshots, and the hashes of unchanged files; deleted at each start
+//	STORE/restic/                              the cache of restic
 //	STORE/discarded/                           copies that are being deleted
 //
 // # Guarantees
 //
 //   - A copy gets its stamp only after its data is synced, and a transfer is Ready only when the stamps are synced.
-//     A copy with a stamp is never written by a transfer again.
+//     A copy with a stamp is never written by a transfer again. A spare loses its stamp before it is reused.
+//   - A backup never writes to a file that it shares with another backup. A restore deletes the spare, which would share
+//     files with the volume.
 //   - A copy is renamed into place only when a plan says that its generation is current on this node.
 //   - The last pass of a move reads a volume only after it is sealed on disk and no process uses it. A start is listed
 //     as a user before it reads the seal, so either the start sees the seal or the pass sees the start.

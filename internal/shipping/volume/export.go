@@ -19,7 +19,6 @@ import (
 
 	"golang.org/x/sys/unix"
 
-	"github.com/selfware/selfware/internal/process/linux"
 	"github.com/selfware/selfware/internal/shipping/folder"
 	"github.com/selfware/selfware/internal/shipping/store/plan"
 	"github.com/selfware/selfware/tree"
@@ -106,7 +105,7 @@ func (j *job) copyForExport(v plan.Volume) error {
 		return err
 	}
 	mv := j.newMover(j.transfer.Volumes)
-	mv.syncData = func(*linux.WriteWatch, []string) error { return nil } // the copy need not survive a crash
+	mv.isTemporary = true
 	mv.openMirror = func(ctx context.Context, v plan.Volume, _ bool) (*mirror, error) {
 		return openMirror(ctx, j.dataDir(v), nil)
 	}

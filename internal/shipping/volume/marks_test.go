@@ -90,7 +90,7 @@ func TestOlderCopyIsUsedOnlyAfterItIsAccepted(t *testing.T) {
 			c.Fatalf("P23: the move of an older copy reports %+v", r)
 		}
 		c.abort()
-		_, err := Export(c.Context(), c.a.client("leader"), "http://store", pgdata, c.volume.Generation)
+		_, err := Export(c.Context(), c.a.client("leader"), "http://store", pgdata, c.volume.Generation, 0)
 		if err == nil || !strings.Contains(err.Error(), "older copy") {
 			c.Fatalf("the export of an older copy returned %v", err)
 		}

@@ -34,9 +34,10 @@ type mover struct {
 	source  sourceClient
 	space   spaceGuard
 	passes  int
-	// openMirror returns the mirror for a volume, and syncData syncs it.
+	// openMirror returns the mirror for a volume.
 	openMirror func(ctx context.Context, v plan.Volume, final bool) (*mirror, error)
-	syncData   func(writes *linux.WriteWatch, paths []string) error
+	// isTemporary is set if the copy need not survive a crash.
+	isTemporary bool
 	// instant is that of the last pass of a backup.
 	instant plan.Instant
 	// received counts the bytes of all blocks.
@@ -78,7 +79,7 @@ func (j *job) checkPrograms() error {
 
 // newMover returns a mover whose openMirror is not set yet.
 func (j *job) newMover(volumes []plan.Volume) *mover {
-	return &mover{job: j, volumes: volumes, source: sourceClient{job: j}, space: spaceGuard{free: j.m.cfg.Free}, syncData: j.m.syncData}
+	return &mover{job: j, volumes: volumes, source: sourceClient{job: j}, space: spaceGuard{free: j.m.cfg.Free}}
 }
 
 // closeMirrors ends the passes, whose result is err. It returns that result.
@@ -228,7 +229,11 @@ func (mv *mover) completeMirror(ctx context.Context, c *mirror, scan remoteScan,
 	if err := writeRecord(c.root, scan.record); err != nil {
 		return err
 	}
-	if err := c.setAttributesAndSync(mv.syncData); err != nil || !scan.final {
+	syncData := mv.m.syncData
+	if mv.isTemporary {
+		syncData = func(*linux.WriteWatch, []string) error { return nil }
+	}
+	if err := c.setAttributesAndSync(syncData); err != nil || !scan.final {
 		return err
 	}
 	return c.verify(ctx, scan.manifest)

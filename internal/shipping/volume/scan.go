@@ -231,7 +231,8 @@ func openEntry(at int, name, entryPath string, kind folder.Kind, st *unix.Stat_t
 
 func (s *scanner) addFile(at int, name, entryPath string, st *unix.Stat_t) error {
 	old, known := s.earlier[inodeOf(st)]
-	if known && old.ctime == st.Ctim && old.entry.Size == st.Size {
+	// The target lacks a file whose folder has been renamed, so a snapshot must have a copy of it.
+	if known && old.ctime == st.Ctim && old.entry.Size == st.Size && (s.capture == nil || old.entry.Path == entryPath) {
 		old.entry.Path = entryPath
 		s.entries, s.blocks = append(s.entries, old.entry), s.blocks+len(old.entry.Blocks)
 		if s.settled != nil {

@@ -84,6 +84,17 @@ func (m *Manager) readFromSnapshot(ctx context.Context, v plan.Volume, t plan.Tr
 	return nil
 }
 
+// endSnapshot ends the snapshot of a transfer, if it has one. A target that has begun again with an early pass needs a new
+// one, because that pass replaces files of which the snapshot has no copy.
+func (m *Manager) endSnapshot(generation uint64) {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	if slot := m.backups.snapshots[generation]; slot != nil {
+		slot.cancel()
+		delete(m.backups.snapshots, generation)
+	}
+}
+
 // allowSnapshots is called when Run begins and ends. It then ends the snapshots that are left.
 func (m *Manager) allowSnapshots(allowed bool) {
 	m.mu.Lock()
@@ -120,7 +131,8 @@ var errInterrupted = errors.New("its users started or stopped each time that the
 func (m *Manager) takeSnapshot(ctx context.Context, t plan.Transfer) (s *snapshot, err error) {
 	earlier := make(map[string]*scanResult)
 	for _, v := range t.Volumes {
-		if earlier[v.Name] = m.lastScan(v, t); earlier[v.Name] == nil { // this store has restarted since the last early pass
+		earlier[v.Name] = m.lastScan(v, t)
+		if earlier[v.Name] == nil { // this store has restarted since the last early pass
 			earlier[v.Name] = new(scanResult)
 			if err := m.scanOutgoing(ctx, v, t, earlier[v.Name]); err != nil {
 				return nil, err
@@ -230,7 +242,7 @@ func (m *Manager) captureWithin(ctx context.Context, limit time.Duration, t plan
 	}
 	s, space := &snapshot{dir: dir, volumes: make(map[string]*scanResult)}, &spaceGuard{free: m.cfg.Free}
 	for _, v := range t.Volumes {
-		result := &scanResult{final: true, full: true, captured: make(map[string]string)}
+		result := &scanResult{final: true, full: true, settled: earlier[v.Name].settled, captured: make(map[string]string)}
 		walk := &scanner{live: live, earlier: earlier[v.Name].settled, entries: make([]folder.Entry, 0, len(earlier[v.Name].manifest.Entries))}
 		walk.capture = func(f *os.File, e folder.Entry) error {
 			defer f.Close()

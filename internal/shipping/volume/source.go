@@ -78,6 +78,9 @@ func (m *Manager) serveManifest(w http.ResponseWriter, r request) error {
 	if err != nil {
 		return err
 	}
+	if !result.final {
+		m.endSnapshot(t.Generation)
+	}
 	sendFrames(r.Context(), w, func(out io.Writer) error {
 		if err := m.scanOutgoing(r.Context(), v, t, result); err != nil {
 			return err

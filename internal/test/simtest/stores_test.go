@@ -64,10 +64,18 @@ func (f *shipped) storeDir(id string) string { return filepath.Join(f.root, id) 
 type storeHost struct{ p *process }
 
 func (h storeHost) DialStore(ctx context.Context, peer plan.Peer) (net.Conn, error) {
+	if peer.ID == h.p.m.id { // a real node reaches its own store without an address
+		peer.Address = h.p.self().Address
+	}
 	return h.p.node.DialStore(ctx, peer.ID, peer.Address)
 }
 
 func (storeHost) FoldersInUse(context.Context) ([]string, error) { return nil, nil }
+
+func (storeHost) Freeze(context.Context, []string, time.Duration) (func() bool, error) {
+	return func() bool { return true }, nil
+}
+
 func (storeHost) FindImageLacks(context.Context) (plan.ImageLacks, error) {
 	return plan.ImageLacks{}, nil
 }
@@ -108,7 +116,7 @@ func (p *process) runStore(ctx context.Context) {
 	}
 	self := plan.Peer{ID: m.id, Address: p.self().Address}
 	local := store.NewClient(func(ctx context.Context) (net.Conn, error) { return storeHost{p}.DialStore(ctx, self) })
-	p.shipping = leader.New(leader.Config{NodeID: m.id, Cluster: p.node, Local: local, Dial: storeHost{p}.DialStore, Log: log})
+	p.shipping = leader.New(leader.Config{NodeID: m.id, ClusterID: m.cluster, Cluster: p.node, Local: local, Dial: storeHost{p}.DialStore, Log: log})
 	p.node.SetShipping(p.shipping)
 	listener, closed := p.node.StoreListener(), make(chan struct{})
 	m.store.closed = closed

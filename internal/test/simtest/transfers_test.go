@@ -60,6 +60,15 @@ func (s *sim) mustDo(verb, to string) {
 	}
 }
 
+// expectVolumeText checks that an export of simVolume has volumeText.
+func (s *sim) expectVolumeText(when string) {
+	s.t.Helper()
+	var exported bytes.Buffer
+	if err := s.leader().p.shipping.Export(s.t.Context(), simVolume, &exported); err != nil || !strings.Contains(exported.String(), volumeText) {
+		s.failf("%s, the export has %d bytes and lacks the data: %v", when, exported.Len(), err)
+	}
+}
+
 func (s *sim) deployWithVolume() {
 	b := s.newBuild("database")
 	spec := b.spec()
@@ -77,7 +86,7 @@ func TestVolumeIsImportedMovedAndExported(t *testing.T) {
 		}
 		s.deployWithVolume()
 		s.awaitVolumeUser(time.Second, home)
-		s.wantError(leader.p.shipping.Export(s.t.Context(), simVolume, io.Discard), tree.ErrRefused, "shop/c1 is using the volume")
+		s.expectVolumeText("while its worker runs")
 		voters := leader.voters()
 		s.wantError(leader.p.node.Leave(s.t.Context(), home.name, ""), tree.ErrRefused, "--lose shop/data")
 		if now := leader.voters(); strings.Join(now, " ") != strings.Join(voters, " ") {
@@ -96,10 +105,7 @@ func TestVolumeIsImportedMovedAndExported(t *testing.T) {
 			st, _ := s.status("shop/c1")
 			return st.Phase == tree.PhaseStopped
 		})
-		var exported bytes.Buffer
-		if err := leader.p.shipping.Export(s.t.Context(), simVolume, &exported); err != nil || !strings.Contains(exported.String(), volumeText) {
-			s.failf("the export has %d bytes and lacks the data: %v", exported.Len(), err)
-		}
+		s.expectVolumeText("after a move")
 		if err := leader.p.node.LeaveAndLose(s.t.Context(), target.name, "", []string{simVolume}); err != nil {
 			s.t.Fatal(err)
 		}

@@ -107,6 +107,10 @@ func (fakeNode) DialStore(_ context.Context, peer plan.Peer) (net.Conn, error) {
 
 func (fakeNode) FoldersInUse(context.Context) ([]string, error) { return []string{"/a", "/b"}, nil }
 
+func (fakeNode) Freeze(context.Context, []string, time.Duration) (func() bool, error) {
+	return func() bool { return true }, nil
+}
+
 func (fakeNode) FindImageLacks(context.Context) (plan.ImageLacks, error) {
 	return plan.ImageLacks{}, nil
 }

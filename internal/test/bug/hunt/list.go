@@ -186,6 +186,8 @@ var bugs = []bug{
 	{name: "files-skipped-by-time", promise: "P23", what: "the last pass of a move skips a file whose times are unchanged, although it was open for writing", pkg: "internal/shipping/volume", test: "TestMoveCopiesWritesThroughMmap", says: "P23: ", volumeRun: "with an older mapped file"},
 	{name: "ready-before-sync", promise: "P23", what: "the target of a move reports that it is ready before its copy is on disk", pkg: "internal/shipping/volume", test: "TestReadySurvivesAPowerCut", says: "P23: "},
 	{name: "last-pass-waits-for-one-writer", promise: "P23", what: "the last pass of a move begins when the first user of a shared volume has stopped", pkg: "cluster/decide", test: "TestLastPassWaitsForAllWorkersOfAGroup", says: "P23: "},
+	{name: "thaw-before-snapshot", promise: "P28", what: "the users of a volume run again before the last pass of a backup has copied their files", pkg: "internal/shipping/volume", test: "TestBackupHasOneInstant", says: "P28: "},
+	{name: "backup-writes-shared-file", promise: "P28", what: "a backup changes a file that the previous backup has too", pkg: "internal/shipping/volume", test: "TestBackupHasOneInstant", says: "P28: "},
 	bug{name: "lost-node-forgets-volumes", promise: "P23", what: "the child of a lost node starts on another node, with a new volume"}.inVolumeRun("with an empty volume"),
 
 	{name: "admission-ignores-failures", promise: "P24", what: "instances that have crashed or are not ready do not count as out of service", pkg: "simulate", test: "TestPairs", says: "P24: ", budget: time.Minute},

@@ -1,0 +1,107 @@
+package e2e
+
+import (
+	"fmt"
+	"os"
+	"path/filepath"
+	"strconv"
+	"strings"
+	"testing"
+
+	"github.com/selfware/selfware/api"
+	"github.com/selfware/selfware/internal/test/lab"
+	"github.com/selfware/selfware/internal/test/need"
+	"github.com/selfware/selfware/internal/test/poll"
+)
+
+// twoVolumeProgram appends each value to a file in one volume, and then to a file in another. A daemon does that, so that a
+// freeze of the main process is not enough. After a restore, it first records how many lines it has found.
+const twoVolumeProgram = `#!/bin/sh
+cat "$VOLUME_WAL/n" | wc -l >"$1/found-wal"
+cat "$VOLUME_DATA/n" | wc -l >"$1/found-data"
+echo "$SELFWARE_NODE" >"$1/started-on"
+setsid sh -c 'while :; do echo x >>"$VOLUME_WAL/n"; echo x >>"$VOLUME_DATA/n"; done' &
+exec sleep 1000
+`
+
+// backUp makes a backup of counterPath, and skips the test on a machine that cannot freeze.
+func (c *counterCluster) backUp() {
+	c.T.Helper()
+	stdout, stderr, code := lab.Run(c.T, c.Bin, "--data", c.RunningNodes()[0].Dir, "run-job", counterPath+"/backup")
+	if strings.Contains(stdout+stderr, "the node has no cgroups") {
+		c.T.Skip("needs cgroup v2")
+	}
+	if code != 0 {
+		c.T.Fatalf("the backup has failed:\n%s%s", stdout, stderr)
+	}
+}
+
+func (c *counterCluster) readShared(name string) string {
+	text, _ := os.ReadFile(filepath.Join(c.shared, name)) // the program may not have written it yet
+	return strings.TrimSpace(string(text))
+}
+
+func TestBackupIsRestoredAfterItsHomeIsLost(t *testing.T) {
+	c := startCounterCluster(t)
+	c.writeFile(c.source, "run", twoVolumeProgram)
+	const file = "edition: 2\nname: shop\nchildren: [{id: db, files: %q, run: [./run, %q], volumes: [data, wal], backup: {schedule: manual, max_pause: 20s}}]"
+	c.Apply(fmt.Sprintf(file, c.source, c.shared))
+	home, _ := c.homeAndOther()
+	written := filepath.Join(c.waitForVolume("its path", func(v api.Volume) bool { return v.Path != "" }).Path, "n")
+	var confirmed int
+	poll.Until(t, "a write", func() bool {
+		text, _ := os.ReadFile(written)
+		confirmed = strings.Count(string(text), "\n")
+		return confirmed > 0
+	})
+	c.backUp()
+	holder := c.waitForVolume("its backup", func(v api.Volume) bool { return v.Backup != nil }).Backup.Node
+
+	c.Kill(home)
+	c.expect("volumes restore shop/", "status")
+	c.run("volumes", "restore", counterVolume, "--yes")
+	poll.Until(t, "the start on "+holder, func() bool { return c.readShared("started-on") == holder })
+	wal, _ := strconv.Atoi(c.readShared("found-wal"))
+	data, _ := strconv.Atoi(c.readShared("found-data"))
+	if data < confirmed || wal != data && wal != data+1 {
+		t.Errorf("P28: the volumes have %d and %d lines, and %d were written before the backup", wal, data, confirmed)
+	}
+
+	c.Start(home)
+	c.expect(home.Name+" keeps the data of shop/data", "status")
+}
+
+func TestBackupsGoOnThroughPlannedChanges(t *testing.T) {
+	need.Program(t, "restic")
+	c := startCounterCluster(t)
+	setSecret := func(name, value string) { c.CLIWithInput(value, nil, "secret", "set", name, "--data", c.Nodes[0].Dir) }
+	setSecret("shop/word", "-first")
+	setSecret("shop/backup", "password")
+	keys := fmt.Sprintf("exclusive: true, health: {run: 'true', interval: 100ms}, env: {WORD: {secret: shop/word}}, "+
+		"backup: {schedule: every 1s, to: %q, env: {RESTIC_PASSWORD: {secret: shop/backup}}}", t.TempDir())
+	c.Apply(c.tree(keys))
+	home, _ := c.homeAndOther()
+	waitForBackup := func(on *lab.Node, version string) {
+		t.Helper()
+		c.waitForCounting(on, version)
+		before := c.waitForVolume("a backup", func(v api.Volume) bool { return v.Backup != nil }).Backup.At
+		c.waitForVolume("a newer backup on another node", func(v api.Volume) bool {
+			return v.Backup != nil && v.Backup.At.After(before) && v.Backup.Node != on.Name
+		})
+	}
+	waitForBackup(home, "v1-first")
+	c.writeFile(c.source, "version", "v2")
+	c.Submit(c.tree(keys))
+	waitForBackup(home, "v2-first")
+	setSecret("shop/word", "-second")
+	waitForBackup(home, "v2-second")
+	for _, n := range c.Nodes {
+		c.CLI("upgrade", "--data", n.Dir, "--binary", c.Bin)
+	}
+	waitForBackup(home, "v2-second")
+	c.run("drain", home.Name)
+	home, _ = c.homeAndOther()
+	waitForBackup(home, "v2-second")
+	c.expect("repository", "volumes", "backups", counterVolume)
+	c.waitForNoProblem()
+}
