@@ -55,7 +55,7 @@ func volumesCommand() *cli.Command {
 				Action: withClient(importVolume),
 			},
 			{
-				Name: "remove", Usage: "delete a volume and its data, or a backup on a node", ArgsUsage: "VOLUME|BACKUP",
+				Name: "remove", Usage: "delete a volume and its data, or a backup on a node", ArgsUsage: "VOLUME",
 				Description: "   A child that runs on the volume must be stopped first. It gets a new, empty volume at its next start.\n" +
 					"   The volume's backup stays until you remove it by its own name, such as shop/pgdata@17. The command asks\n" +
 					"   for confirmation only in a terminal.",

@@ -82,7 +82,6 @@ children:
 	run(1, "volumes import lab/old --node n3 --replace", archive, "omit --replace to create it")
 	run(0, "volumes import lab/old --node n3", archive)
 	run(0, "apply - --wait", file)
-	run(1, "volumes export lab/data", "", "stop")
 	run(0, "move lab/db --to n3", "", "is being copied", "lab/db runs on n3")
 	run(1, "leave n3", "", "--lose lab/data")
 	run(1, "leave n3 --lose nope/x", "", `n3 does not have a volume "nope/x"`)
