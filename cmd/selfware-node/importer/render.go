@@ -75,10 +75,10 @@ func (p *treeWriter) writeChild(indent int, c *child) {
 			p.writeEntry(inner, e)
 		}
 	}
+	p.writeNotes(indent+1, c.notes)
 	if slices.ContainsFunc(c.below, func(e *yamlEntry) bool { return e.key == "volumes" && len(e.below) > 0 }) {
 		p.writeLine(inner, `# backup: {schedule: "@daily"} # copies its volumes to another node`, nil)
 	}
-	p.writeNotes(indent+1, c.notes)
 }
 
 func (d *draft) render() *treeWriter {

@@ -77,7 +77,7 @@ func TestBackupsGoOnThroughPlannedChanges(t *testing.T) {
 	setSecret := func(name, value string) { c.CLIWithInput(value, nil, "secret", "set", name, "--data", c.Nodes[0].Dir) }
 	setSecret("shop/word", "-first")
 	setSecret("shop/backup", "password")
-	keys := fmt.Sprintf("exclusive: true, health: {run: 'true', interval: 100ms}, env: {WORD: {secret: shop/word}}, "+
+	keys := fmt.Sprintf("exclusive: true, liveness: {exec: 'true', interval: 100ms}, env: {WORD: {secret: shop/word}}, "+
 		"backup: {schedule: every 1s, to: %q, env: {RESTIC_PASSWORD: {secret: shop/backup}}}", t.TempDir())
 	c.Apply(c.tree(keys))
 	home, _ := c.homeAndOther()
@@ -99,9 +99,11 @@ func TestBackupsGoOnThroughPlannedChanges(t *testing.T) {
 		c.CLI("upgrade", "--data", n.Dir, "--binary", c.Bin)
 	}
 	waitForBackup(home, "v2-second")
-	c.run("drain", home.Name)
+	drained := home
+	c.run("drain", drained.Name)
 	home, _ = c.homeAndOther()
 	waitForBackup(home, "v2-second")
 	c.expect("repository", "volumes", "backups", counterVolume)
+	c.run("undrain", drained.Name)
 	c.waitForNoProblem()
 }
