@@ -77,6 +77,18 @@ func (l *lab) writeEvenBuild(dir string) (*build, error) {
 	return b, nil
 }
 
+// writeManyFiles writes small text files into many folders.
+func writeManyFiles(dir string, count int) (*build, error) {
+	b := newBuild(dir)
+	for i := range count {
+		name := fmt.Sprintf("lib/package%d/%s%d.txt", i/manyFilesPerDir, b.words[i%len(b.words)], i%manyFilesPerDir)
+		if err := b.addText(name, 100+b.random.IntN(2*manyFileBytes-200)); err != nil {
+			return nil, err
+		}
+	}
+	return b, nil
+}
+
 // describe returns the size of the folder, such as "100 MB".
 func (b *build) describe() string { return fmt.Sprintf("%.0f MB", float64(b.size)/megabyte) }
 

@@ -14,6 +14,8 @@ import (
 	"strconv"
 	"strings"
 	"syscall"
+
+	"golang.org/x/sys/unix"
 )
 
 // This file runs the programs of PostgreSQL.
@@ -29,6 +31,8 @@ type postgres struct {
 	dir, password string
 	// account is nil if the server runs as the benchmark's own user.
 	account *syscall.Credential
+	// settings are further arguments of the server.
+	settings []string
 }
 
 // findPostgres returns the newest installed version, and creates dir for it. It returns nil if there is none.
@@ -77,7 +81,8 @@ func (p *postgres) initArgv(data string) []string {
 
 // serverArgv returns the command line of a server.
 func (p *postgres) serverArgv(data, ip, port string) []string {
-	return []string{filepath.Join(p.bin, "postgres"), "-D", data, "-h", ip, "-p", port, "-k", "", "-c", "hba_file=" + p.accessFile()}
+	argv := []string{filepath.Join(p.bin, "postgres"), "-D", data, "-h", ip, "-p", port, "-k", "", "-c", "hba_file=" + p.accessFile()}
+	return append(argv, p.settings...)
 }
 
 // serverCommand returns a command that runs under the server's account.
@@ -99,19 +104,23 @@ func (p *postgres) runClient(ctx context.Context, addr, program string, args ...
 	return runCommand(cmd, nil)
 }
 
-// fill waits for the server at addr, and gives it the tables of pgbench, at the given scale.
-func (p *postgres) fill(ctx context.Context, addr string, scale int) error {
-	err := retryUntilReady(ctx, func() error {
+// waitForAnswer waits until the server at addr answers a query.
+func (p *postgres) waitForAnswer(ctx context.Context, addr string) error {
+	return retryUntilReady(ctx, func() error {
 		_, err := p.queryNumber(ctx, addr, "select 1")
 		return err
 	})
-	if err != nil {
+}
+
+// fill waits for the server at addr, and gives it the tables of pgbench, at the given scale.
+func (p *postgres) fill(ctx context.Context, addr string, scale int) error {
+	if err := p.waitForAnswer(ctx, addr); err != nil {
 		return err
 	}
 	if _, err := p.runClient(ctx, addr, "pgbench", "--initialize", "--quiet", "--scale", fmt.Sprint(scale)); err != nil {
 		return err
 	}
-	_, err = p.runClient(ctx, addr, "psql", "--no-psqlrc", "--command", "checkpoint")
+	_, err := p.runClient(ctx, addr, "psql", "--no-psqlrc", "--command", "checkpoint")
 	return err
 }
 
@@ -121,6 +130,23 @@ func (p *postgres) queryNumber(ctx context.Context, addr, query string) (float64
 		return 0, err
 	}
 	return strconv.ParseFloat(strings.TrimSpace(out), 64)
+}
+
+// prepareCrash returns the pid of the server that runs in the folder data. It makes the kernel free the server's shared memory
+// when its last process has exited, which a server that is killed cannot do itself.
+func prepareCrash(data string) (pid int, err error) {
+	const memoryLine = 6 // it has the key and the id of the memory
+	text, err := os.ReadFile(filepath.Join(data, "postmaster.pid"))
+	if err != nil {
+		return 0, err
+	}
+	lines := strings.Split(string(text), "\n")
+	var key, id int
+	if _, err := fmt.Sscan(lines[0]+" "+lines[min(memoryLine, len(lines)-1)], &pid, &key, &id); err != nil {
+		return 0, fmt.Errorf("cannot read the pid file of PostgreSQL: %w", err)
+	}
+	_, err = unix.SysvShmCtl(id, unix.IPC_RMID, nil)
+	return pid, err
 }
 
 // barePostgres is a server that runs without a node.

@@ -78,12 +78,9 @@ func (l *lab) rowOneChangedFile(ctx context.Context) error {
 		return nil
 	}
 	return l.withStores(ctx, func(c *realCluster) error {
-		b := newBuild(filepath.Join(c.dir, "many"))
-		for i := range l.scaleSize(manyFiles, 1) {
-			name := fmt.Sprintf("lib/package%d/%s%d.txt", i/manyFilesPerDir, b.words[i%len(b.words)], i%manyFilesPerDir)
-			if err := b.addText(name, 100+b.random.IntN(2*manyFileBytes-200)); err != nil {
-				return err
-			}
+		b, err := writeManyFiles(filepath.Join(c.dir, "many"), l.scaleSize(manyFiles, 1))
+		if err != nil {
+			return err
 		}
 		first, err := l.measureDeploys(ctx, c, b, 1)
 		if err != nil {
