@@ -133,12 +133,19 @@ test-monitoring:
 # Debian's daemons, run from what import makes of their units; as root. ONLY as above.
 test-daemons:
 	@scripts/test-deps.sh daemons
-	SELFWARE_DAEMONS=1 $(GO) test -trimpath -count=1 -timeout 20m ./internal/test/daemontest -skip '^Test(Ports|App)' $(if $(ONLY),-v -run '$(ONLY)')
+	SELFWARE_DAEMONS=1 $(GO) test -trimpath -count=1 -timeout 20m ./internal/test/daemontest -skip '^Test(Ports|App|Backups)' $(if $(ONLY),-v -run '$(ONLY)')
 
 # The examples with proxies and databases on three nodes, and 100 moves each of Redis and PostgreSQL; as root. ONLY as above.
 test-ports:
 	@scripts/test-deps.sh ports
 	SELFWARE_DAEMONS=1 $(GO) test -trimpath -count=1 -timeout 30m -v ./internal/test/daemontest -run '^TestPorts.*$(ONLY)'
+
+# 30 backups each of PostgreSQL, MariaDB and SQLite on three nodes, under writes and kills; as root. ONLY is postgres,
+# mariadb or sqlite.
+.PHONY: test-backups
+test-backups:
+	@scripts/test-deps.sh backups
+	CGO_ENABLED=0 SELFWARE_DAEMONS=1 $(GO) test -trimpath -vet=off -count=1 -timeout 45m -v ./internal/test/daemontest -run '^TestBackups$$/$(ONLY)'
 
 # The network of containers, on three nodes that have a network namespace each; as root. ONLY as above.
 .PHONY: test-network

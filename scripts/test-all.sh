@@ -59,6 +59,7 @@ all_groups() {
 	suite 'bugs-systemd' run_make bugs-systemd
 	suite 'test-daemons' run_make test-daemons
 	suite 'test-ports' run_make test-ports
+	suite 'test-backups' run_make test-backups
 	suite 'test-network' run_make test-network
 	suite 'test-app' run_make test-app
 	suite 'test-monitoring' run_make test-monitoring

@@ -4,7 +4,7 @@
 #
 #   scripts/test-deps.sh [SUITE]
 #
-# SUITE is test, daemons, ports, network, app, packages, bench, browser, monitoring or machines. Without it,
+# SUITE is test, daemons, ports, backups, network, app, packages, bench, browser, monitoring or machines. Without it,
 # the script installs what the long tests of "make test-all" need. For the suite "test" it does nothing unless
 # it runs as root on Debian, because "make test" skips what it cannot run.
 set -euo pipefail
@@ -39,6 +39,10 @@ app)
 		gunicorn:gunicorn /usr/lib/python3/dist-packages/redis:python3-redis /usr/lib/python3/dist-packages/psycopg2:python3-psycopg2
 		pg_ctlcluster:postgresql docker-registry:docker-registry runc:runc wireguard-go:wireguard-go
 		dockerd:docker.io docker-compose:docker-compose tini:tini mmdebstrap:mmdebstrap)
+	;;
+backups)
+	needed=(ip:iproute2 systemd-tmpfiles:systemd pg_ctlcluster:postgresql mariadbd:mariadb-server sqlite3:sqlite3
+		/usr/bin/python3:python3 restic:restic)
 	;;
 network)
 	needed=(ip:iproute2 nft:nftables iptables:iptables runc:runc wireguard-go:wireguard-go /usr/share/doc/busybox-static/copyright:busybox-static

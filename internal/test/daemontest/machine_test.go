@@ -20,7 +20,7 @@ const binaryVar = "SELFWARE_DAEMONS_BINARY"
 func TestMain(m *testing.M) {
 	switch {
 	case os.Getenv("SELFWARE_DAEMONS") == "":
-		fmt.Println("needs make test-daemons, make test-ports or make test-app")
+		fmt.Println("needs make test-daemons, make test-ports, make test-backups or make test-app")
 	case os.Getenv(binaryVar) != "" && os.Getpid() == 1:
 		m.Run()
 	default:

@@ -79,7 +79,8 @@ type writers struct {
 
 	mu                 sync.Mutex
 	acknowledged       []int64
-	refusals           []error // of connections whose greeting has failed, in whatever way
+	acknowledgedAt     []time.Time // of each of those
+	refusals           []error     // of connections whose greeting has failed, in whatever way
 	connections, ended int
 	longest            time.Duration // until a greeting was answered
 }
@@ -145,7 +146,9 @@ func (w *writers) session(writes int, latest *atomic.Int64) error {
 			w.note(func() { w.ended++ })
 			break
 		}
-		w.note(func() { w.acknowledged = append(w.acknowledged, n) })
+		w.note(func() {
+			w.acknowledged, w.acknowledgedAt = append(w.acknowledged, n), append(w.acknowledgedAt, time.Now())
+		})
 		latest.Store(n)
 	}
 	return nil
