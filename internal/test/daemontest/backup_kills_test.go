@@ -134,14 +134,14 @@ func (tr *trial) run() {
 }
 
 // ask calls the API of a running node until that succeeds. Unlike a command, it is quick enough to follow a run.
-func (tr *trial) ask(what string, call func(*client.Client) error) {
-	tr.T.Helper()
-	cl, err := client.New(client.Config{Socket: node.Socket(tr.RunningNodes()[0].Dir)})
+func (s *site) ask(what string, call func(*client.Client) error) {
+	s.T.Helper()
+	cl, err := client.New(client.Config{Socket: node.Socket(s.RunningNodes()[0].Dir)})
 	if err != nil {
-		tr.T.Fatal(err)
+		s.T.Fatal(err)
 	}
 	defer cl.Close()
-	poll.NoError(tr.T, what, func() error { return call(cl) })
+	poll.NoError(s.T, what, func() error { return call(cl) })
 }
 
 // startRun returns the number of a new run. It waits if the cluster has started a run by itself.

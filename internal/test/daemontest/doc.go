@@ -11,9 +11,13 @@
 // move PostgreSQL with its volume while nodes are killed, and test the backups and migrations of
 // examples/postgres and examples/backup.
 //
+// "make test-backups" runs TestBackups on three such nodes. It backs up PostgreSQL, MariaDB and SQLite while
+// clients write and nodes are killed, and checks each backup with the database itself.
+//
 // "make test-app" runs TestApp on three such nodes. It takes the application in examples/orders through
 // updates, drains, a power cut, an upgrade and a restore, while clients send requests all the time. The nodes get
 // the code only through the cluster, and Redis keeps its data in a volume. It also runs TestAppFromCompose,
 // which imports testdata/shop and runs its container images in the same way, and TestAppWordPress, which
-// runs testdata/blog under docker-compose and then brings it into the cluster with its data.
+// runs testdata/blog under docker-compose and then brings it into the cluster with its data. Finally it
+// restores that site from its backups.
 package daemontest

@@ -44,6 +44,7 @@ func TestAppWordPress(t *testing.T) {
 		{"scale", b.scaleWebTier},
 		{"drain", b.drainEachNode},
 		{"cron", b.waitForScheduledPost},
+		{"restore", b.loseMachines},
 	})
 }
 
