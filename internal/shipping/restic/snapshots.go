@@ -86,6 +86,9 @@ func (c Client) listAll(ctx context.Context, treeName string) (all []Snapshot, e
 // List returns the complete backups of a tree, the oldest first. Each has one snapshot for each volume, sorted by volume.
 func (c Client) List(ctx context.Context, treeName string) (backups [][]Snapshot, err error) {
 	all, err := c.listAll(ctx, treeName)
+	if resticSaysNoRepository(err) {
+		return nil, fmt.Errorf("it cannot be reached, or does not exist until the first backup creates it (%w)", err)
+	}
 	all = slices.CompactFunc(all, func(a, b Snapshot) bool { return a.Backup == b.Backup && a.Volume == b.Volume })
 	for len(all) > 0 {
 		count := 1
