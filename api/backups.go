@@ -84,6 +84,8 @@ func describeCopy(v fsm.View, c fsm.BackupCopy, reports map[string]plan.Report) 
 		b.Fault = "its node is not in this cluster"
 	case where == volumestatus.HomeLost:
 		b.Fault = "its node is lost"
+	case c.HasReplacedData(volume):
+		b.Fault = "it has the data that a restore has replaced"
 	case slices.Contains(reports[c.Node].MissingBackups, c.Number):
 		b.Fault = "its node does not find it"
 	default:

@@ -94,7 +94,9 @@ func (p *stateReader) findRun(path string, matches func(tree.JobRun) bool) (JobR
 	if set, isBackup, _ := findBackupToRun(p.v, path); isBackup {
 		runs := p.listBackupRuns(set)
 		if i := slices.IndexFunc(runs, matches); i >= 0 {
-			return p.convertJobRun(runs[i]), nil
+			run := p.convertJobRun(runs[i])
+			run.Volumes = set.Volumes
+			return run, nil
 		}
 		return JobRun{}, notFound("%s has no such run, or does not keep it any more", set.Path)
 	}

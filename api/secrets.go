@@ -58,6 +58,7 @@ func (s *Server) getSecrets(ctx context.Context, in *Asked) (*answer[[]Secret], 
 			if t := p.v.Tree(tree.TreeName(x.Name)); t != nil {
 				one.Users = append(one.Users, t.SecretUsers(x.Name)...)
 			}
+			one.Users = append(one.Users, p.v.BackupsUsingSecret(x.Name)...)
 			all = append(all, one)
 		}
 		return all, nil

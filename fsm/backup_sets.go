@@ -96,11 +96,11 @@ func (v View) BackupSetOf(volume string) (BackupSet, bool) {
 // Child returns the path of the child that has the key backup.
 func (set BackupSet) Child() string { return strings.TrimSuffix(set.Path, backupSuffix) }
 
-// backupUsersOfSecret returns the workers whose backups use a secret.
-func (s *state) backupUsersOfSecret(name string) (paths []string) {
-	for _, set := range s.backupIndex.sets {
+// BackupsUsingSecret returns the paths of the backups that use a secret.
+func (v View) BackupsUsingSecret(name string) (paths []string) {
+	for _, set := range v.s.backupIndex.sets {
 		if slices.Contains(set.Settings.UsesSecrets(), name) {
-			paths = append(paths, set.Child())
+			paths = append(paths, set.Path)
 		}
 	}
 	return paths

@@ -52,6 +52,11 @@ type backupTable struct {
 // IsZero lets a snapshot leave out a table that has become empty, as it leaves out one that was never used (P8).
 func (t backupTable) IsZero() bool { return len(t.Copies)+len(t.Jobs)+len(t.Restores) == 0 }
 
+// HasReplacedData reports whether the volume of a copy has been restored from another backup since the copy was made.
+func (c BackupCopy) HasReplacedData(volume Volume) bool {
+	return c.VolumeID == volume.ID && volume.RestoredFrom != 0 && c.Number < volume.Generation
+}
+
 // BackupOp is the operation of a BackupChange.
 type BackupOp string
 

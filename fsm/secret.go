@@ -128,7 +128,7 @@ func (s *state) removeSecret(name, by string) error {
 	if t := s.trees[tree.TreeName(name)]; t != nil {
 		users := t.SecretUsers(name)
 		if len(users) == 0 {
-			users = s.backupUsersOfSecret(name)
+			users = View{s: s}.BackupsUsingSecret(name)
 		}
 		switch len(users) {
 		case 0:

@@ -106,7 +106,7 @@ func (s *survey) restoreRemedies(volume fsm.Volume) []Remedy {
 	holder := s.v.Roster().Node(c.Node)
 	set, hasSet := s.v.BackupSetOf(volume.Name)
 	switch {
-	case hasCopy && holder != nil && holder.State == fsm.NodeAlive:
+	case hasCopy && !c.HasReplacedData(volume) && holder != nil && holder.State == fsm.NodeAlive:
 		text := fmt.Sprintf("Restore its backup on %s, which is %s old; the later changes are lost", c.NodeName, Span(s.Now.Sub(c.At.Time())))
 		return []Remedy{commandRemedy(text, "volumes restore", volume.Name)}
 	case hasSet && set.Settings.To != "":
@@ -129,8 +129,8 @@ func describeMissingBackup(f *finding, n notice.Notice, node string) {
 }
 
 func describeReplacedData(f *finding, n notice.Notice, node string) {
-	f.Headline = node + " keeps the data of " + n.Subject + " from before its restore for a day"
-	f.Cause = "that data is in " + n.Detail + ", and has the changes that were made after the backup"
+	f.Headline = node + " keeps the data of " + n.Subject + " from before its restore"
+	f.Cause = "that data is in " + n.Detail + ", has the changes that were made after the backup, and is deleted after a day"
 	command := "tar -C " + cmdline.Quote(n.Detail) + " -c . | " + cmdline.FormatWithFlags("volumes import", []string{n.Subject}, "--replace")
 	f.addRemedies(Remedy{Text: "To go back to that data, stop the children that use the volume, and run this on " + node, Command: command})
 }

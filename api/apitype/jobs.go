@@ -27,6 +27,7 @@ type JobRun struct {
 	Signal   string       `json:"signal,omitempty"`
 	Reason   string       `json:"reason,omitempty" doc:"How it ended, or what it waits for"`
 	Attempts []JobAttempt `json:"attempts,omitempty" doc:"The last 8 starts of the program, oldest first"`
+	Volumes  []string     `json:"volumes,omitempty" doc:"What the run copies, if it is a backup; only in answers of /v1/runs"`
 }
 
 // JobAttempt is one start of the program of a job.

@@ -189,7 +189,8 @@ func mayReplaceCopy(v fsm.View, set fsm.BackupSet, wall tree.WallTime) bool {
 }
 
 // WouldReplaceBackup reports whether a set needs a run before its next due time, and could get it now. That is so if its
-// copy has been restored or has left with its node, or is on the volumes' home or on a drained node.
+// copy has been restored or has left with its node, is on the volumes' home or on a drained node, or has the data that a
+// restore from the repository has replaced.
 func WouldReplaceBackup(v fsm.View, now time.Duration, set fsm.BackupSet) bool {
 	volumes := v.ExistingVolumes(set.Volumes)
 	if len(volumes) == 0 || whyNodeIsDown(v, volumes[0].Home) != "" || v.WhatBackupWaitsFor(set) != "" {
@@ -200,7 +201,7 @@ func WouldReplaceBackup(v fsm.View, now time.Duration, set fsm.BackupSet) bool {
 	switch {
 	case !exists && volumes[0].RestoredFrom == 0 && v.BackupJob(set.Path).LastSuccess < tree.WallTime(volumes[0].Since):
 		return false // it has never had a copy
-	case volumestatus.AvailabilityOn(holder) == volumestatus.HomeGone:
+	case volumestatus.AvailabilityOn(holder) == volumestatus.HomeGone, c.HasReplacedData(volumes[0]):
 		op, _, _ := decideBeginning(v, now, set, fsm.BackupRun{})
 		return op == fsm.BackupBegin
 	case len(v.Roster().All()) == 1 || c.Node != volumes[0].Home && !holder.Draining:

@@ -221,6 +221,26 @@ func TestRestoreAfterALostHome(t *testing.T) {
 	c.complete("n3") // the backup has become the volume, so it is made again at once
 }
 
+func TestCopyIsReplacedAfterARestoreFromTheRepository(t *testing.T) {
+	c := newBackupCluster(t, strings.Replace(fmt.Sprintf(backupFile, "manual"), "}}", ", to: /r, env: {RESTIC_PASSWORD: x}}}", 1), "n1", "n2")
+	c.request(backupPath)
+	c.complete("n2")
+	c.do(backupCommand(fsm.BackupChange{Op: fsm.BackupStored, Path: backupPath, Step: c.job(backupPath).Run.Step}))
+	var settings *tree.Backup
+	c.M.View(func(v fsm.View) { settings = v.BackupSets()[0].Settings })
+	restore := &fsm.Restore{Volumes: []string{"shop/pg", "shop/wal"}, Snapshots: []string{"1", "2"}, Settings: settings, At: 1}
+	c.do(backupCommand(fsm.BackupChange{Op: fsm.BackupRestore, Restore: restore, Node: "n1"}))
+	c.finishTransfers()
+	c.schedule()
+	if !c.copies()[0].HasReplacedData(c.volume("shop/pg")) {
+		t.Error("the copy counts as current")
+	}
+	c.complete("n2")
+	if c.copies()[0].HasReplacedData(c.volume("shop/pg")) {
+		t.Error("the new copy counts as outdated")
+	}
+}
+
 func TestFailedRestoreChangesNothing(t *testing.T) {
 	c := newBackedUpCluster(t)
 	before, restore := c.volume("shop/pg"), restoreCommand(c.copies(), c.copies()[0].Number)

@@ -56,11 +56,18 @@ func runJob(c *cli.Context, cl *client.Client) (err error) {
 		return nil
 	}
 	if err := w.followToEnd(); err != nil {
-		return fmt.Errorf("%w\n%s may still be running: `%s` shows its result", interruptedError{explainError(c, err)}, w.runName(), cmdline.Format("why", w.path))
+		showResult := cmdline.Format("why", w.path)
+		if w.isBackup() {
+			showResult = cmdline.Format("volumes backups", w.run.Volumes[0])
+		}
+		return fmt.Errorf("%w\n%s may still be running: `%s` shows its result", interruptedError{explainError(c, err)}, w.runName(), showResult)
 	}
 	if code := jobExitCode(w.run); code != exitDone {
 		w.printNotice(show.RunEnd(w.run))
 		return exitCode(code)
+	}
+	if w.isBackup() {
+		fmt.Fprintln(c.App.Writer, "The backup is complete.")
 	}
 	return nil
 }
@@ -92,9 +99,20 @@ type jobRunWatcher struct {
 
 func (w *jobRunWatcher) runName() string { return fmt.Sprintf("run %d of %s", w.run.Number, w.path) }
 
+func (w *jobRunWatcher) isBackup() bool { return len(w.run.Volumes) > 0 }
+
 // printNotice prints a message about the run on stderr.
 func (w *jobRunWatcher) printNotice(what string) {
 	fmt.Fprintf(w.c.App.ErrWriter, "selfware-node: %s %s\n", w.runName(), show.Clean(what))
+}
+
+// printReason says why the run has not ended yet.
+func (w *jobRunWatcher) printReason() {
+	if w.isBackup() {
+		w.printNotice("is under way: " + w.run.Reason)
+	} else {
+		w.printNotice("is waiting: " + w.run.Reason)
+	}
 }
 
 // followToEnd prints the output of each attempt until the run ends. If the run has to wait for a while,
@@ -119,7 +137,7 @@ func (w *jobRunWatcher) followToEnd() error {
 			interval = pollInterval
 			if w.run.Reason != told && w.run.Reason != "" {
 				told = w.run.Reason
-				w.printNotice("is waiting: " + told)
+				w.printReason()
 			}
 		}
 		wait.Sleep(w.c.Context, interval)

@@ -68,6 +68,8 @@ func listBackups(c *cli.Context, cl *client.Client) (err error) {
 		return err
 	case c.Bool("json"):
 		err = printJSON(c, list)
+	case volume != "" && len(list.Backups)+len(list.Jobs) == 0:
+		return noBackupError(volume)
 	default:
 		show.Backups(c.App.Writer, list, volume != "", outputStyle())
 	}
@@ -166,16 +168,35 @@ func (choice backupChoice) find(ctx context.Context, cl *client.Client) (apitype
 		return apitype.Backup{}, nil, err
 	}
 	b, found := choice.pick(list.Backups)
-	switch seeList := "`" + cmdline.Format("volumes backups", choice.volume) + "` lists what there is"; {
-	case len(list.Faults) > 0: // the repository may have a better backup
-		err = fmt.Errorf("%w\nTo restore a copy on a node all the same, give its name: %s", repositoryError(list), seeList)
-	case found:
-	case len(list.Backups)+len(list.Jobs) == 0:
-		err = fmt.Errorf("%s has no backup; to restore it from a repository, first apply a tree file that has its `backup` with `to`", choice.volume)
-	default:
-		err = fmt.Errorf("%s has no such backup that can be restored now; %s", choice.volume, seeList)
+	if !found || len(list.Faults) > 0 { // the repository may have a better backup
+		err = choice.explainFailure(list)
 	}
 	return b, list.Backups, err
+}
+
+// explainFailure says why find has no result.
+func (choice backupChoice) explainFailure(list apitype.Backups) error {
+	seeList := "`" + cmdline.Format("volumes backups", choice.volume) + "` lists its backups"
+	switch {
+	case len(list.Faults) > 0 && len(list.Backups) > 0:
+		return fmt.Errorf("%w\nTo restore the copy on a node instead, give its name: %s", repositoryError(list), seeList)
+	case len(list.Faults) > 0:
+		return repositoryError(list)
+	case len(list.Backups)+len(list.Jobs) == 0:
+		return noBackupError(choice.volume)
+	case len(list.Backups) == 0:
+		return fmt.Errorf("%s has no backup yet; `%s` makes one", choice.volume, cmdline.Format("run-job", list.Jobs[0].Path))
+	case choice.name != "":
+		return fmt.Errorf("there is no backup %s; %s", choice.name, seeList)
+	case !choice.until.IsZero():
+		return fmt.Errorf("%s has no usable backup that is so old; %s", choice.volume, seeList)
+	}
+	return fmt.Errorf("no backup of %s can be restored now; %s, with the reasons", choice.volume, seeList)
+}
+
+func noBackupError(volume string) error {
+	return fmt.Errorf("no volume with the name %s has a backup or the key backup; `%s` lists the names, and a repository is "+
+		"read only after you have applied a tree file that names it", volume, cmdline.Format("volumes"))
 }
 
 func restoreVolume(c *cli.Context, cl *client.Client) error {
@@ -184,6 +205,9 @@ func restoreVolume(c *cli.Context, cl *client.Client) error {
 		return err
 	}
 	backup, all, err := choice.find(c.Context, cl)
+	if c.Context.Err() != nil {
+		return fmt.Errorf("%w: nothing was changed", context.Cause(c.Context))
+	}
 	if err != nil {
 		return err
 	}

@@ -147,7 +147,7 @@ func nextBackupStep(s *snapshot, run activeRun) fsm.BackupChange {
 	case report.Failed != "" && isCopying:
 		step.Op, step.Why = fsm.BackupFail, s.nodeName(run.To)+": "+report.Failed
 	case report.Failed != "":
-		step.Op, step.Why = fsm.BackupFail, "the copy on "+s.nodeName(run.To)+" is complete, but not the one in the repository: "+report.Failed
+		step.Op, step.Why = fsm.BackupFail, s.nodeName(run.To)+" has the copy, but cannot store it in the repository: "+report.Failed
 	case report.Ready && isCopying:
 		step.Op, step.Copy = fsm.BackupCopied, &fsm.BackupCopy{At: report.Instant.At, Bytes: report.Instant.Bytes, Paused: report.Instant.Paused}
 	case report.Stored:

@@ -7,13 +7,14 @@ import (
 	"net/http"
 	"runtime"
 
+	"github.com/selfware/selfware/internal/shipping/volume"
 	"github.com/selfware/selfware/internal/shipping/store/plan"
 	"github.com/selfware/selfware/internal/wait"
 )
 
 // AnswerWithoutStore answers for a node whose store does not exist (see Exists), and does not create it. It returns false if
-// the request needs a store: a plan that is not empty, or the beginning of an upload. Then it has written
-// nothing, and r can be passed on. SetCaller must have been called. An empty arch stands for runtime.GOARCH.
+// the request needs a store: a plan that is not empty, the beginning of an upload, or a list of a repository.
+// Then it has written nothing, and r can be passed on. SetCaller must have been called. An empty arch stands for runtime.GOARCH.
 // onVolumesHere is called if a plan says that the node has volumes, which proves that it has had a store.
 func AnswerWithoutStore(w http.ResponseWriter, r *http.Request, node Node, arch string, onVolumesHere func()) (answered bool) {
 	answered, err := answerWithoutStore(w, r, node, cmp.Or(arch, runtime.GOARCH), onVolumesHere)
@@ -25,7 +26,8 @@ func AnswerWithoutStore(w http.ResponseWriter, r *http.Request, node Node, arch 
 }
 
 func answerWithoutStore(w http.ResponseWriter, r *http.Request, node Node, arch string, onVolumesHere func()) (bool, error) {
-	if _, err := authorizeRoute(r); err != nil {
+	caller, err := authorizeRoute(r)
+	if err != nil || r.URL.Path == volume.SnapshotsPath && !caller.Worker {
 		return false, err
 	}
 	report := plan.Report{Seq: 1, Arch: arch, Empty: true}

@@ -187,6 +187,10 @@ func TestAnswerWithoutStore(t *testing.T) {
 		if !bytes.Equal(passedOn, f.encoded) {
 			t.Error("the upload was not passed on")
 		}
+		_, _, _ = client.ListSnapshots(ctx, "shop/data", plan.Repository{Address: "/backups"})
+		if !bytes.Contains(passedOn, []byte("/backups")) {
+			t.Error("the request for the snapshots of a repository was not passed on")
+		}
 	})
 }
 

@@ -180,6 +180,9 @@ func (m *Manager) serveSnapshots(w http.ResponseWriter, r request) error {
 	return json.NewEncoder(w).Encode(backups)
 }
 
+// SnapshotsPath is the path of the request that ListSnapshots sends.
+const SnapshotsPath = Prefix + "snapshots"
+
 // ListSnapshots asks a store for the result of restic.Client.List for the tree of a volume. base is the URL of the store,
 // without a path. refused is true if restic has failed there, so that it is of no use to ask another store.
 func ListSnapshots(ctx context.Context, client *http.Client, base, name string, repository plan.Repository) (backups [][]restic.Snapshot, refused bool, err error) {
