@@ -153,6 +153,12 @@ test-network:
 	@scripts/test-deps.sh network
 	CGO_ENABLED=0 SELFWARE_NETWORK=1 $(GO) test -trimpath -vet=off -count=1 -parallel 3 -timeout 30m ./internal/test/nettest $(if $(ONLY),-v -run '$(ONLY)')
 
+# URLs and their certificates on real nodes, with pebble as the CA and chromium as a client; as root. ONLY is a pattern for names of tests.
+.PHONY: test-https
+test-https:
+	@scripts/test-deps.sh https
+	CGO_ENABLED=0 SELFWARE_HTTPS=1 $(GO) test -trimpath -vet=off -count=1 -parallel 3 -timeout 30m ./internal/test/httpstest $(if $(ONLY),-v -run '$(ONLY)')
+
 # examples/orders, a Compose project and WordPress, each on three nodes under client load; as root. ONLY is a pattern for
 # names of steps of examples/orders, or compose or wordpress, each with an optional /PATTERN. The logs stay in bin/test-app.
 APP_TEST = $(if $(filter compose%,$(value ONLY)),FromCompose)$(if $(filter wordpress%,$(value ONLY)),WordPress)

@@ -9,6 +9,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/selfware/selfware/internal/https/site"
 	"github.com/selfware/selfware/internal/textutil"
 )
 
@@ -86,6 +87,8 @@ type Grant struct {
 	Used  time.Duration `cbor:"12,keyasint,omitempty" json:"-"`
 	// By names who created the grant.
 	By string `cbor:"13,keyasint,omitempty" json:"by,omitempty"`
+	// Hosts lists the host names that an admin of one tree may add to it. "*.example.com" stands for all names below example.com.
+	Hosts []string `cbor:"90,keyasint,omitempty" json:"hosts,omitempty" level:"3" key:"access add --url"`
 }
 
 // maxNameLength limits the names of people and programs.
@@ -107,6 +110,12 @@ func (g *Grant) Validate() error {
 		_, err := parseAddrOrPrefix(g.From)
 		bad(err != nil, "%q is no address and no network", g.From)
 		bad(g.Role > View, "an address may view at most: others can use it, too")
+	}
+	bad(len(g.Hosts) > 0 && (g.Role != Admin || g.Tree == ""), "host names (url) are only for an admin of one tree")
+	bad(len(g.Hosts) > site.MaxListed, "at most %d host names can be granted", site.MaxListed)
+	for _, name := range g.Hosts {
+		host, err := site.ParseHost(name)
+		bad(err != nil || host != name, "%q is not a host name in lower case, such as shop.example.com or *.example.com", name)
 	}
 	bad(g.Until < 0 || g.Idle < 0 || g.Used < 0 || g.Invited < 0, "times must not be negative")
 	return errors.Join(errs...)

@@ -7,6 +7,7 @@ import (
 	"encoding/pem"
 	"net/http"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/selfware/selfware/access"
@@ -81,7 +82,7 @@ func (s *Server) getAccess(ctx context.Context, in *Asked) (*answer[Grants], err
 				continue
 			}
 			st := GrantStatus{
-				Name: g.Name, Role: g.Role.String(), Tree: g.Tree, As: g.As, Local: g.Local, From: g.From, By: g.By,
+				Name: g.Name, Role: g.Role.String(), Tree: g.Tree, As: g.As, Hosts: strings.Join(g.Hosts, ","), Local: g.Local, From: g.From, By: g.By,
 				Invited: g.Invitation != nil && p.v.Clock() < g.Invited, Used: p.wallTime(g.Used),
 			}
 			if end := g.End(); end > 0 {
@@ -119,6 +120,9 @@ func (s *Server) grantAccess(ctx context.Context, in *grantInput) (*answer[Grant
 	}
 	ask, now := in.Body, s.lastKnownClusterTime()
 	g := access.Grant{Name: in.Name, Role: role, Tree: ask.Tree, As: ask.As, Local: ask.Local, From: ask.From}
+	if ask.Hosts != "" {
+		g.Hosts = strings.Split(strings.ToLower(ask.Hosts), ",")
+	}
 	if g.Until, err = s.parseExpiry(ask.For); err != nil {
 		return nil, err
 	}

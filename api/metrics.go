@@ -152,6 +152,7 @@ func (s *Server) writeClusterMetrics(ctx context.Context, w *metrics.Writer) {
 		writeNodeStatusMetrics(w, p)
 		windows = writeTreeMetrics(w, p.v, max(now, p.v.Clock()))
 		writeJobMetrics(w, p.v, max(now, p.v.Clock()))
+		writeCertificateMetrics(w, p.v)
 		if p.v.Level() > 0 { // level 0 has no counters, and zeros would be wrong
 			writeCounters(w, p.v, metrics.Restarts, tree.VerdictRestart, fsm.RestartCauses)
 			writeCounters(w, p.v, metrics.Moves, tree.VerdictMove, fsm.MoveCauses)
@@ -253,6 +254,7 @@ func (s *Server) writeOwnMetrics(w *metrics.Writer) {
 	w.Limits()
 	w.Put(metrics.Notifications, float64(s.notifier.Sent.Load()), "sent")
 	w.Put(metrics.Notifications, float64(s.notifier.Failed.Load()), "failed")
+	s.writeTrafficMetrics(w)
 	writeChildMetrics(w, filterChildren(s.ownUsage(true).Children, func(c *usage.ChildUsage) bool { return c.Waiting == "" }))
 }
 

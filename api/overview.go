@@ -19,6 +19,7 @@ import (
 
 	"github.com/selfware/selfware/access"
 	"github.com/selfware/selfware/fsm"
+	"github.com/selfware/selfware/internal/https/site"
 	"github.com/selfware/selfware/internal/operator/childreport"
 	"github.com/selfware/selfware/internal/textutil"
 	"github.com/selfware/selfware/runner/logs"
@@ -153,7 +154,7 @@ func nodeReports(figures []NodeUsage) map[string]view.NodeReport {
 	for _, u := range figures {
 		r := view.NodeReport{
 			Pressure: u.Machine.SustainedPressure, PressureOn: u.Machine.SustainedPressureOn, RelayFault: u.Machine.RelayFault,
-			Disks: u.Disks, Network: u.Network, Notices: u.Notices,
+			Disks: u.Disks, Network: u.Network, Notices: u.Notices, Traffic: u.Traffic,
 		}
 		if u.Machine.DiskWrites >= minDiskWrites {
 			r.DiskP99 = time.Duration(u.Machine.DiskP99 * float64(time.Second))
@@ -200,10 +201,13 @@ func (s *Server) DryRun(ctx context.Context, rights access.Rights, a view.Action
 }
 
 // schemaName names the schemas of the OpenAPI document. It renames view.Problem, which would collide
-// with Problem.
+// with Problem, and the types of package site, whose names are too general.
 func schemaName(t reflect.Type, hint string) string {
 	if t == reflect.TypeFor[view.Problem]() {
 		return "ClusterProblem"
+	}
+	if t.PkgPath() == reflect.TypeFor[site.Report]().PkgPath() {
+		return "Site" + t.Name()
 	}
 	return huma.DefaultSchemaNamer(t, hint)
 }

@@ -18,6 +18,7 @@ import (
 	"github.com/selfware/selfware/access"
 	"github.com/selfware/selfware/api/web"
 	"github.com/selfware/selfware/fsm"
+	"github.com/selfware/selfware/internal/https/site"
 	"github.com/selfware/selfware/internal/operator/action"
 	"github.com/selfware/selfware/internal/operator/pagesource"
 	"github.com/selfware/selfware/internal/operator/usagehistory"
@@ -232,6 +233,13 @@ func (s pageSource) Usage(ctx context.Context, children bool) map[string]usage.S
 		all[u.ID] = u.Sample
 	}
 	return all
+}
+
+func (s pageSource) Traffic(ctx context.Context, treeName string, history bool) (urls []site.Traffic, err error) {
+	for _, sum := range s.sumTraffic(ctx, site.Query{Tree: treeName, History: history}) {
+		urls = append(urls, *sum)
+	}
+	return urls, ctx.Err()
 }
 
 func (s pageSource) UsageHistory(ctx context.Context, path, node string) (list []usagehistory.NodeHistory, err error) {

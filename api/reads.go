@@ -169,6 +169,9 @@ func (s *Server) predictRefusal(next *tree.Spec, others map[string]*tree.Spec) (
 			refusal = err.Error()
 		}
 	})
+	if err := s.checkCertificatesOf(next); err != nil && refusal == "" {
+		return "refused: " + err.Error()
+	}
 	return refusal
 }
 

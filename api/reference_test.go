@@ -124,7 +124,7 @@ func (doc served) common() map[string]parameter {
 	for _, operations := range doc.Paths {
 		for _, op := range operations {
 			for _, f := range op.Parameters {
-				if used[f.Name+f.Description]++; used[f.Name+f.Description] > 5 {
+				if used[f.Name+f.Description]++; used[f.Name+f.Description] > 5 && f.Name != "path" { // only some routes have a path
 					common[f.Name] = f
 				}
 			}

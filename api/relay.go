@@ -42,7 +42,7 @@ type bareStatus struct{ Status int }
 func (s *Server) addRelayRoutes() {
 	const muxPath, documentedPath = "/v1/ports/{path...}", "/v1/ports/{path}/health"
 	health := newGetOperation("port-health", muxPath, "ports", "Check whether a connection to this node would reach a program that is ready: 200 or 503, without a body")
-	health.Description, health.DefaultStatus = "For load balancers. A port without `publish` requires the role view.", http.StatusOK
+	health.Description, health.DefaultStatus = "For load balancers. A port without `publish` or `url` requires the role view.", http.StatusOK
 	addRoute(s, local, access.None, health, s.getPortHealth)
 	s.renameOpenAPIPath(muxPath, documentedPath)
 	addRoute(s, local, access.View, newGetOperation("connections", "/v1/connections", "ports", "Count the connected and the waiting clients of each port on this node"), s.getConnections)
@@ -76,9 +76,9 @@ func (s *Server) getPortHealth(ctx context.Context, in *portHealthInput) (*bareS
 	if !is {
 		return nil, notFound("there is only /v1/ports/PATH/health")
 	}
-	a, err := s.findAddress(use, func(a *link.Address) bool { return a.Publish != 0 })
+	a, err := s.findAddress(use, func(a *link.Address) bool { return a.Publish != 0 || a.HasURL })
 	label := tree.UnpublishedLabel
-	if err != nil || a.Publish == 0 {
+	if err != nil || a.Publish == 0 && !a.HasURL {
 		r := &http.Request{Method: http.MethodGet}
 		rights, p := s.authorizeRequest(r.WithContext(ctx), routeRule{kind: local, role: access.View})
 		label = tree.TakenLabel

@@ -96,6 +96,7 @@ func (s *Server) addAllRoutes() {
 	s.addLogRoutes()
 	s.addChildReportRoutes()
 	s.addPortRoutes()
+	s.addURLRoutes()
 	s.addNetworkRoutes()
 	s.addMonitoringRoutes()
 	s.addReloadRoutes()

@@ -52,6 +52,9 @@ func (s *Server) checkTreeScope(rights access.Rights, in any) error {
 		if err := s.checkFileRights(rights.As, &files[i]); err != nil {
 			return err
 		}
+		if err := s.checkURLRights(rights, &files[i]); err != nil {
+			return err
+		}
 		// This tells plan and uploads early. Only the check in commitWithinShares is safe from other requests.
 		if err := s.checkShares(rights.Tree, fields.Change{File: &files[i]}); err != nil {
 			return err
@@ -185,7 +188,7 @@ func targetsOfTreeFiles(in any) (paths []string, files []tree.Spec, err error) {
 		paths = in.Body.Delete
 		files, err = parseTreeFiles(in.Body.Apply)
 	default:
-		err = wholeClusterRefusal()
+		paths, err = targetsOfTraffic(in)
 	}
 	return paths, files, err
 }

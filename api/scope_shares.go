@@ -68,6 +68,16 @@ func (s *Server) commitWithinShares(ctx context.Context, change fields.Change, c
 	if err := s.checkShares(name, change); err != nil {
 		return fsm.Result{}, err
 	}
+	if change.File != nil && len(change.File.Routes()) > 0 { // or two trees could each find a host free
+		release, err := acquireSlot(ctx, s.claimingURLs)
+		if err != nil {
+			return fsm.Result{}, err
+		}
+		defer release()
+		if err := s.checkURLRights(requestInfoOf(ctx).rights, change.File); err != nil {
+			return fsm.Result{}, err
+		}
+	}
 	// A command is committed even if its client goes away, so the next check must still wait for it.
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), maxCommitWait)
 	defer cancel()

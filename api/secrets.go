@@ -57,6 +57,11 @@ func (s *Server) getSecrets(ctx context.Context, in *Asked) (*answer[[]Secret], 
 			one := Secret{Name: x.Name, Version: x.Version, Users: []string{}}
 			if t := p.v.Tree(tree.TreeName(x.Name)); t != nil {
 				one.Users = append(one.Users, t.SecretUsers(x.Name)...)
+				for _, r := range t.Routes() {
+					if r.Secret == x.Name && !slices.Contains(one.Users, r.Child()) {
+						one.Users = append(one.Users, r.Child())
+					}
+				}
 			}
 			one.Users = append(one.Users, p.v.BackupsUsingSecret(x.Name)...)
 			all = append(all, one)
@@ -66,6 +71,9 @@ func (s *Server) getSecrets(ctx context.Context, in *Asked) (*answer[[]Secret], 
 }
 
 func (s *Server) setSecret(ctx context.Context, in *secretValue) (*answer[Done], error) {
+	if err := s.prepareSitesForSecrets(ctx, map[string][]byte{in.Name: in.RawBody}); err != nil {
+		return nil, err
+	}
 	r, err := s.commitWithinShares(ctx, secretsChange(map[string][]byte{in.Name: in.RawBody}), func(ctx context.Context) (fsm.Result, error) {
 		return s.cfg.SetSecret(ctx, fsm.Command{Request: in.Key, By: in.recordedAuthor(ctx)}, in.Name, in.RawBody)
 	})
@@ -84,6 +92,9 @@ func (s *Server) setSecrets(ctx context.Context, in *secretValuesInput) (*answer
 		if err := tree.CheckSecret(name); err != nil {
 			return nil, badRequest("%v", err)
 		}
+	}
+	if err := s.prepareSitesForSecrets(ctx, in.Body.Values); err != nil {
+		return nil, err
 	}
 	// The request id does not cover the body, but requests for different secrets must have different ids.
 	sum := sha256.Sum256([]byte(strings.Join(names, " ")))

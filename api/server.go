@@ -15,6 +15,7 @@ import (
 
 	"github.com/selfware/selfware/access"
 	"github.com/selfware/selfware/api/web"
+	"github.com/selfware/selfware/internal/https/judge"
 )
 
 // Server is the API of one node. Create it with New; Run serves it.
@@ -36,6 +37,9 @@ type Server struct {
 	overviews    overviewCache
 	examinations examinations
 	scopedTrees  scopedTrees
+	judge        *judge.Judge
+	// claimingURLs is held while a caller with rights for one tree applies a file with URLs.
+	claimingURLs chan struct{}
 
 	stopping    context.Context // canceled when the server stops, which ends all streams
 	stopStreams context.CancelFunc
@@ -62,6 +66,7 @@ func New(cfg Config) (*Server, error) {
 	s.stopping, s.stopStreams = context.WithCancel(context.Background())
 	s.otherNodes.transport = newNodeTransport(s.dialNode)
 	s.pages = web.New(pageSource{s})
+	s.judge, s.claimingURLs = judge.New(cfg.Cluster, judgedRelays{s}), make(chan struct{}, 1)
 	s.setUpHuma()
 	s.addAllRoutes()
 	s.inner = http.HandlerFunc(s.serveLocally)
@@ -112,6 +117,7 @@ func (s *Server) Run(ctx context.Context, listeners ...net.Listener) error {
 	}
 	s.wg.Go(s.recordGrantUses)
 	s.wg.Go(s.recordUsageHistory)
+	s.wg.Go(func() { s.judge.Run(s.stopping) })
 	var err error
 	select {
 	case <-ctx.Done():

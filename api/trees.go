@@ -175,6 +175,7 @@ func (s *Server) applyNotes(next *tree.Spec, others map[string]*tree.Spec) (note
 	s.cfg.Cluster.Machine().View(func(v fsm.View) {
 		notes = append(missingAfterNotes(v, next.After, others), s.portNotes(v, next, others)...)
 		notes = append(notes, volumeNotes(v, next)...)
+		notes = append(notes, s.urlNotes(v, next)...)
 	})
 	return notes
 }

@@ -46,6 +46,7 @@ func (s *Server) getUsage(ctx context.Context, in *usageInput) (*answer[[]NodeUs
 	list := s.collectUsage(ctx, nodes.Body, in.All || in.Path != "" || in.Node != "", usageTimeout)
 	for i := range list {
 		list[i].Stores, list[i].Disks, list[i].Network, list[i].Notices = nil, diskreport.NodeDisks{}, netmap.Faults{}, nil
+		list[i].Traffic = nil
 		list[i].Children = filterChildren(list[i].Children, func(c *usage.ChildUsage) bool { return in.mayShow(c.Path) && in.includesPath(c.Path) })
 	}
 	return &answer[[]NodeUsage]{nodes.Index, list}, nil
@@ -102,7 +103,7 @@ func (s *Server) ownUsage(all bool) NodeUsage {
 	if s.cfg.Usage == nil {
 		return NodeUsage{Error: "it measures nothing"}
 	}
-	u := NodeUsage{Sample: *s.cfg.Usage()}
+	u := NodeUsage{Sample: *s.cfg.Usage(), Traffic: s.ownTraffic()}
 	if s.cfg.Disks != nil {
 		u.Disks = s.cfg.Disks()
 	}

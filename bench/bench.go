@@ -116,6 +116,8 @@ func Part(args []string) error {
 		return runPart(args[0], runBareSupervisor)
 	case roleServer:
 		return runPart(args[0], runServer)
+	case roleWebServer:
+		return runPart(args[0], runWebServer)
 	case roleHost:
 		return runPart(args[0], runHost)
 	case roleCopier:

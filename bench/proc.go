@@ -24,6 +24,7 @@ const (
 	rolePort       = "port"
 	roleServer     = "server"
 	roleCopier     = "copier"
+	roleWebServer  = "web"
 )
 
 // proc is a process that the benchmark started.

@@ -44,6 +44,7 @@ type contact struct {
 	replica    link.Replica
 	ports      portSubscription
 	network    networkSubscription
+	sites      siteSubscription
 	reserved   reservationCheck
 	// level and hold come from the node's hello. levelSince is when it first reported that level.
 	level, hold int

@@ -66,6 +66,7 @@ type leader struct {
 	keys     keyDistribution
 	ports    portTable
 	network  networkTable
+	sites    siteTable
 	gone     goneList
 }
 
@@ -244,6 +245,7 @@ func (l *leader) run() {
 		}
 		l.drainQueues()
 		l.sendNetworkNews()
+		l.sendSiteNews()
 		l.verifyForRenewals()
 		if l.queue.inFlight == nil {
 			l.proposeNext()
@@ -301,6 +303,7 @@ func (l *leader) onTick() {
 	l.provideKeysIfChanged()
 	l.announceServers()
 	l.network.isStale = l.network.isStale || l.network.awaitsLevel
+	l.sites.isStale = l.sites.isStale || l.sites.isLocked
 	for _, c := range l.contacts {
 		if c.session != nil {
 			l.checkReservations(c)
@@ -370,6 +373,7 @@ func (l *leader) onCommitted(o commitResult) {
 		l.idle = false
 		l.sendChangedOrders() // first: a restart waits for its order, but nothing waits for an acknowledgement
 		l.logFailures(o.results)
+		l.sites.noteCommands(l.queue.inFlight)
 	}
 	l.answerInFlight(o)
 	runtime.Gosched() // the sessions send before this loop looks for more work

@@ -52,9 +52,11 @@ func (l *leader) sendPorts(v fsm.View, paths []string, nodesChanged bool) {
 		if name := tree.TreeName(path); name != last {
 			last = name
 			listed = p.updateTree(v, name, &update) || listed
+			l.sites.noteTree(name, v.Tree(name))
 		}
 	}
 	l.network.isStale = l.network.isStale || nodesChanged
+	l.sites.isStale = l.sites.isStale || nodesChanged
 	if listed {
 		p.rebuildAddresses()
 		update.Addresses = new(p.addresses)
@@ -80,16 +82,20 @@ func (p *portTable) updateTree(v fsm.View, name string, update *link.PortsDown) 
 		current, unhealthy := t.Addresses(), isUnhealthyWhenDrained(t.Spec())
 		for i, a := range slices.Concat(current, t.LingeringAddresses()) {
 			backends, wanted := t.Backends(a.Path)
-			list = append(list, link.Address{Address: a, Wanted: wanted, Lingering: i >= len(current), UnhealthyWhenDrained: unhealthy && a.Publish != 0})
+			list = append(list, link.Address{Address: a, Wanted: wanted, Lingering: i >= len(current), HasURL: hasURL(t, &a)})
+			list[i].UnhealthyWhenDrained = unhealthy && (a.Publish != 0 || list[i].HasURL)
 			list[i].WasReady = a.OnceListening && (p.wasReady(&a) || hasReadyBackend(t, backends))
 			list[i].DefaultDrain = defaultDrainOf(t.Spec())
-			if !hasRoute(&a) {
+			if !hasRoute(&list[i]) {
 				continue
 			}
-			if a.EachNode {
+			if a.EachNode && !list[i].HasURL {
 				backends = backendsForDrainedNodes(v, t, backends)
 			}
 			id, route := a.ID(), p.liveBackends(v, backends)
+			if list[i].HasURL {
+				markOutdated(t, route)
+			}
 			if was, had := p.routes[id]; !had || !slices.Equal(route, was) {
 				p.routes[id] = route
 				update.Merge(link.PortsDown{Routes: map[string][]link.Backend{id: route}})
@@ -152,7 +158,7 @@ func defaultDrainOf(s tree.Spec) time.Duration {
 }
 
 // hasRoute reports whether the clients of an address can reach other nodes.
-func hasRoute(a *tree.Address) bool { return !a.EachNode || a.Publish != 0 }
+func hasRoute(a *link.Address) bool { return !a.EachNode || a.Publish != 0 || a.HasURL }
 
 // maxBackendsForDrainedNodes limits the route of an each_node child, which every node receives.
 const maxBackendsForDrainedNodes = 8
@@ -194,7 +200,7 @@ func (p *portTable) rebuildAddresses() {
 			} else {
 				p.addresses.List = append(p.addresses.List, a)
 			}
-			ids[a.ID()] = hasRoute(&a.Address)
+			ids[a.ID()] = hasRoute(&a)
 			fmt.Fprintln(sum, a)
 		}
 		p.addresses.Containers = append(p.addresses.Containers, p.containers[name]...)
@@ -254,6 +260,7 @@ func (l *leader) sendInitialPorts(v fsm.View, c *contact) {
 	p := &l.ports
 	l.sendPorts(v, nil, false)
 	l.network.isStale = true
+	l.sites.isStale, c.sites = true, siteSubscription{}
 	update := link.PortsDown{Routes: p.routes}
 	if c.ports.sum != p.addresses.Sum {
 		update.Addresses = new(p.addresses)

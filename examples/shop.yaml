@@ -37,7 +37,10 @@ children: # in start order
     run: ./shopd page --listen 127.0.0.1:$(PORT) --api $(API) # the node chooses a free PORT
     replicas: 2
     ports:
-      http: {at: 7480, publish: 7480} # reachable at 127.0.0.1, and from outside at the address of any node
+      http:
+        at: 7480 # reachable at 127.0.0.1
+        publish: 7480 # and from outside, at the address of any node
+        url: https://shop.localhost # and with HTTPS; on real machines, write a name that you own
     uses: {API: shop/web/api} # sets API=127.0.0.1:7482
     grace: 2s
 

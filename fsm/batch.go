@@ -33,6 +33,8 @@ func (t Type) NeedsLevel() Need {
 		return Need{What: "a backup of volumes", Level: backupLevel}
 	case TypeExec:
 		return Need{What: "exec", Level: 2}
+	case TypeSites:
+		return Need{What: "settings and certificates of sites", Level: sitesLevel}
 	case TypeNotify:
 		return Need{What: "notify", Level: 1}
 	case TypeKeys, TypeSecret:
@@ -136,6 +138,9 @@ func (s *state) checkBatchSpecs(batch []Command, next specsByName) error {
 			return err
 		}
 		if err := s.checkPortsFree(spec, next); err != nil {
+			return err
+		}
+		if err := s.checkSites(spec, next); err != nil {
 			return err
 		}
 		if err := s.checkSecretsExist(spec); err != nil {

@@ -51,6 +51,7 @@ const (
 	TypeVolume
 	TypeNetwork
 	TypeBackup
+	TypeSites
 	typeEnd
 )
 
@@ -109,6 +110,8 @@ type Command struct {
 
 	Network *NetworkChange `cbor:"70,keyasint,omitempty"`
 	Backup  *BackupChange  `cbor:"71,keyasint,omitempty"`
+
+	Sites *SitesChange `cbor:"90,keyasint,omitempty"`
 }
 
 // Init is the first command of a cluster.
@@ -333,6 +336,8 @@ func (c *Command) validate() error {
 		ok = c.Backup != nil
 	case TypeVolume:
 		ok = c.Volume != nil
+	case TypeSites:
+		ok = c.Sites != nil
 	case TypeJobTick:
 		ok = c.Tick != nil
 	case TypeRunJob:

@@ -78,6 +78,7 @@ type state struct {
 	circuits   map[string]circuit // by node id
 	access     Access
 	keys       Keys
+	sites      Sites
 	secrets    []Sealed // sorted by name
 	monitoring monitoring
 	origin     origin
@@ -259,6 +260,8 @@ func (s *state) dispatchCommand(c *Command) Result {
 		return s.changeBackups(c)
 	case TypeVolume:
 		return s.changeVolumes(c.Volume, c.By)
+	case TypeSites:
+		return s.changeSites(c.Sites, c.By)
 	case TypeJobTick:
 		return s.applyJobTick(c.Tick)
 	case TypeRunJob:

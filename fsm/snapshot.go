@@ -49,6 +49,8 @@ type snapshot struct {
 	// From level 3 on.
 	Network ContainerNetwork `cbor:"40,keyasint,omitzero"`
 	Backups backupTable      `cbor:"41,keyasint,omitzero"`
+
+	Sites Sites `cbor:"49,keyasint,omitzero"`
 }
 
 // The CBOR keys of the fields of snapshot that are written or read separately.
@@ -76,7 +78,7 @@ func (s *state) baseSnapshot() *snapshot {
 	lost := s.lastDroppedPos()
 	snap := snapshot{
 		Schema: uint8(Schema + s.level), ClusterID: s.clusterID, Generation: s.generation, Index: s.index, Clock: s.clock,
-		Wall: s.wall, Requests: s.requests, Storm: s.stormUntil,
+		Wall: s.wall, Requests: s.requests, Storm: s.stormUntil, Sites: s.sites,
 		LostIndex: lost.index, LostN: lost.n, Quarantine: s.quarantine,
 		Access: s.access, Keys: s.keys, Secrets: s.secrets, Monitoring: s.monitoring, Origin: s.origin, Volumes: s.volumes,
 		Network: s.network, Backups: s.backups,
@@ -141,6 +143,7 @@ func (snap *snapshot) buildState(trees ...*supervisor.Tree) (state, error) {
 	s.stormUntil = snap.Storm
 	s.access = snap.Access
 	s.keys = snap.Keys
+	s.sites = snap.Sites
 	s.secrets = snap.Secrets
 	s.origin = snap.Origin
 	s.volumes = snap.Volumes
@@ -229,6 +232,7 @@ func (m *Machine) SuccessorWith(values Resealed, by string, data []byte, now, wa
 	s.level, s.clock = m.s.level, clock
 	left := s.nodesThatLeftLater(&m.s)
 	s.keepCurrentAccess(&m.s)
+	s.keepCurrentSites(&m.s)
 	s.keepHandledJobTimes(&m.s)
 	s.keepCurrentVolumes(&m.s)
 	s.network = m.s.network                           // running containers have their addresses from it

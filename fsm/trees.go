@@ -68,6 +68,9 @@ func (s *state) checkAndApplyEdit(edit tree.Edit) Result {
 	if err := s.checkPortsFree(spec, nil); err != nil {
 		return Result{Err: err}
 	}
+	if err := s.checkSites(spec, nil); err != nil {
+		return Result{Err: err}
+	}
 	if err := s.checkSecretsExist(spec); err != nil {
 		return Result{Err: err}
 	}

@@ -1,9 +1,12 @@
 package link
 
 import (
+	"maps"
+	"slices"
 	"time"
 
 	"github.com/selfware/selfware/internal/container/netmap"
+	"github.com/selfware/selfware/internal/https/site"
 	"github.com/selfware/selfware/tree"
 )
 
@@ -19,6 +22,8 @@ type Address struct {
 	WasReady bool `cbor:"was_ready,omitempty"`
 	// DefaultDrain is the default of tree.Port.Drain in the address's tree. 0 means relay.DrainTime.
 	DefaultDrain time.Duration `cbor:"default_drain,omitempty"`
+	// HasURL is true if a route of PortsDown.Sites leads to the address.
+	HasURL bool `cbor:"has_url,omitempty"`
 }
 
 // Addresses lists all addresses of a cluster. Equal lists have the same Sum. The Sum of an empty list is
@@ -35,6 +40,8 @@ type Addresses struct {
 type Backend struct {
 	tree.Backend
 	Gate string `cbor:"gate,omitempty"`
+	// Outdated is true if the worker waits for its update. It is set only behind an address with HasURL.
+	Outdated bool `cbor:"outdated,omitempty"`
 }
 
 // Absent has the ids of the nodes that are lost, and of the nodes that have left for good.
@@ -54,6 +61,10 @@ type PortsDown struct {
 	Absent *Absent              `cbor:"absent,omitempty"`
 	// Network is for nodes with containers.
 	Network netmap.News `cbor:"network,omitzero"`
+	// Sites is sent while an address has HasURL. Certificates has those that are new to the node, by the values of
+	// site.CertificateNames.
+	Sites        *site.Table             `cbor:"sites,omitempty"`
+	Certificates map[string]site.KeyPair `cbor:"certificates,omitempty"`
 }
 
 // Merge merges a later message into d.
@@ -70,6 +81,23 @@ func (d *PortsDown) Merge(later PortsDown) {
 			d.Routes = make(map[string][]Backend)
 		}
 		d.Routes[id] = route
+	}
+	d.mergeSites(later)
+}
+
+// mergeSites merges the sites and certificates of a later message into d, and drops those that are no longer needed.
+func (d *PortsDown) mergeSites(later PortsDown) {
+	if len(later.Certificates) > 0 && d.Certificates == nil {
+		d.Certificates = make(map[string]site.KeyPair)
+	}
+	maps.Copy(d.Certificates, later.Certificates)
+	if later.Sites != nil {
+		d.Sites = later.Sites
+		d.Sites.DropUnused(d.Certificates)
+	}
+	isNews := later.Addresses != nil || later.Sites != nil
+	if isNews && d.Addresses != nil && !slices.ContainsFunc(d.Addresses.List, func(a Address) bool { return a.HasURL }) {
+		d.Sites, d.Certificates = nil, nil
 	}
 }
 

@@ -34,11 +34,20 @@ func (h *Histogram) Observe(d time.Duration) {
 
 // Histogram writes all samples of h.
 func (w *Writer) Histogram(f *Family, h *Histogram, labels ...string) {
+	var counts [len(buckets)]int64
+	for i := range counts {
+		counts[i] = int64(h.counts[i].Load())
+	}
+	w.Buckets(f, counts, time.Duration(h.sum.Load()).Seconds(), labels...)
+}
+
+// Buckets writes a histogram that another process has counted, with the same bounds as a Histogram.
+func (w *Writer) Buckets(f *Family, counts [len(buckets)]int64, sumSeconds float64, labels ...string) {
 	var count float64
 	for i, b := range buckets {
-		count += float64(h.counts[i].Load())
+		count += float64(counts[i])
 		w.writeSample(f, "_bucket", labels, b.label, count)
 	}
-	w.writeSample(f, "_sum", labels, "", time.Duration(h.sum.Load()).Seconds())
+	w.writeSample(f, "_sum", labels, "", sumSeconds)
 	w.writeSample(f, "_count", labels, "", count)
 }

@@ -74,6 +74,13 @@ var (
 	JobNextDue      = ClusterPage.register(TypeGauge, "job_next_due_timestamp_seconds", "Unix time at which a job is due next; absent if it is stopped or runs only on request.", "tree", "path")
 )
 
+// The metrics of URLs.
+var (
+	CertificateExpiry = ClusterPage.register(TypeGauge, "certificate_expiry_timestamp_seconds", "Unix time at which the certificate of a host expires; 0 while it has none.", "tree", "host")
+	HTTPRequests      = NodePage.register(TypeCounter, "http_requests_total", "Answers to the requests for a URL that this node has accepted. Code: 1xx to 5xx.", "tree", "url", "code")
+	HTTPLatency       = NodePage.register(TypeHistogram, "http_request_seconds", "Time from the arrival of a request for a URL until its answer began.", "tree", "url")
+)
+
 // The metrics of a node.
 var (
 	BuildInfo       = NodePage.register(TypeGauge, "build_info", "Always 1. The label gives the version of the node.", "version")

@@ -11,6 +11,7 @@ import (
 
 	"github.com/selfware/selfware/agent"
 	"github.com/selfware/selfware/api"
+	"github.com/selfware/selfware/internal/https/issuer"
 	"github.com/selfware/selfware/relay"
 	"github.com/selfware/selfware/relay/control"
 	"github.com/selfware/selfware/relay/system"
@@ -42,9 +43,11 @@ func (n *Node) relayNodeInfo() relay.Node {
 	if len(k.Token) == 0 {
 		k.Token = n.keys.startToken.Key
 	}
+	requestLog, _ := filepath.Abs(filepath.Join(n.dir, "requests.log")) // without a path, requests are not logged
 	return relay.Node{
 		Cluster: s.ClusterID, ID: s.ID, Bind: bind.Unmap(), Gate: n.relayGatePort(bind), Reserved: []int{s.Port, s.Port + 1, s.Port + 2},
 		Hold: tree.DefaultHold(string(s.Profile)), Key: key, Certificate: k.Certificate, CA: k.CA, Token: k.Token,
+		RequestLog: requestLog,
 	}
 }
 
@@ -97,4 +100,11 @@ func (n *Node) stopChild(ref tree.Ref, began time.Time) {
 	})
 	left := n.childStopTimeout() - time.Since(began)
 	time.AfterFunc(min(maxShutdownDrain, left/3), func() { n.ports.EndDrain(ref) })
+}
+
+// runIssuer gets and renews the certificates of sites whenever this node leads.
+func (n *Node) runIssuer(ctx context.Context) error {
+	bind, _ := netip.ParseAddr(n.settings.Bind)
+	issuer.Run(ctx, issuer.Config{Cluster: n.cluster, Authority: issuer.ACME{}, OnLoopback: bind.IsLoopback(), Logger: n.log.With("part", "certificates")})
+	return nil
 }

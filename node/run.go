@@ -47,6 +47,7 @@ func (n *Node) partsInStartOrder() []part {
 		{name: "health", early: true, run: n.health.Run},
 		{name: "disks", early: true, run: n.disks.Run},
 		{name: "notify", early: true, run: n.runNotifier},
+		{name: "certificates", early: true, run: n.runIssuer},
 		{name: "range", early: true, run: func(ctx context.Context) error { n.storeInitialRange(ctx); <-ctx.Done(); return nil }},
 		{name: "address", early: true, run: n.watchAddress},
 		{name: "stop time", early: true, run: func(ctx context.Context) error { n.refreshStopTime(ctx); <-ctx.Done(); return nil }},

@@ -134,7 +134,7 @@ func (r *relay) backendsOf(a *address, q question) (route []link.Backend, comple
 		a.used = true
 		r.reportChanged.fire()
 	}
-	if route, known := r.known.Routes[a.id]; known && (!a.EachNode || r.passesToOtherNodes(a, q)) {
+	if route, known := r.known.Routes[a.id]; known && (!a.EachNode || q.Use != "" || r.passesToOtherNodes(a, q)) {
 		return slices.Clone(route), true
 	}
 	return slices.Clone(a.local), a.EachNode

@@ -26,6 +26,8 @@ func (r *relay) serveAgent(conn net.Conn) {
 		_ = s.Write(map[string]Usage{q.Check: {Serves: r.hasReadyProgram(q.Check)}})
 	case q.Open != "":
 		_ = s.Write(map[string]Usage{q.Open: {Listens: r.listenForOneClient(q.Open)}})
+	case q.Sites != nil:
+		_ = s.Write(map[string]Usage{"": {Sites: r.answerSiteQuery(ctx, q.Sites)}})
 	case q.Usage:
 		_ = s.Write(r.usageByAddress())
 	default:
@@ -56,6 +58,9 @@ func (r *relay) applyUpdate(u *Update) error {
 	r.known.Merge(u.Ports)
 	r.services = cmp.Or(u.Services, r.services)
 	needsOtherSockets := r.setContainerView(u.Network)
+	if u.Ports.Addresses != nil || u.Ports.Sites != nil || u.Ports.Certificates != nil {
+		needsOtherSockets = r.updateSites() || needsOtherSockets
+	}
 	if r.known.Addresses != nil && (u.Ports.Addresses != nil || u.Services != nil || needsOtherSockets) {
 		r.setAddresses(r.known.Addresses.List)
 	}
@@ -122,7 +127,9 @@ func (r *relay) buildReport() Report {
 		}
 	}
 	for _, f := range r.frontends {
-		if f.fault != "" && !f.optional {
+		if f.fault != "" && f.sitePort != 0 {
+			out.Faults = append(out.Faults, r.siteFaults(f)...)
+		} else if f.fault != "" && !f.optional {
 			out.Faults = append(out.Faults, Fault{ID: f.address.id, Published: f.published, Why: f.fault})
 		}
 	}
@@ -142,6 +149,9 @@ func (r *relay) usageByAddress() map[string]Usage {
 	defer r.mu.Unlock()
 	all := make(map[string]Usage, len(r.addresses))
 	for _, f := range r.frontends {
+		if f.sitePort != 0 {
+			continue
+		}
 		u := all[f.address.id]
 		u.Open, u.Held = f.address.open, f.address.held
 		if f.listener != nil && !f.published && !f.optional && !f.forContainers {

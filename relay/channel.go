@@ -45,6 +45,10 @@ type channel struct {
 	writeErr error // what writePiece returns
 
 	bulk, closed bool
+
+	// lastRequest is called when frameLastRequest arrives. isLastRequest is true if that happened before it was set.
+	lastRequest   func()
+	isLastRequest bool
 }
 
 // newChannel adds a channel to the tunnel. The caller holds mu.
@@ -61,6 +65,12 @@ func (c *channel) handleFrame(f frame, p *piece) error {
 	case frameWindow:
 		c.credit += f.n
 		c.writable.Signal()
+		return nil
+	case frameLastRequest:
+		if c.lastRequest != nil && !c.isLastRequest {
+			c.lastRequest()
+		}
+		c.isLastRequest = true
 		return nil
 	case frameEOF:
 		c.readErr = cmp.Or(c.readErr, io.EOF)
@@ -84,6 +94,24 @@ func (c *channel) handleFrame(f frame, p *piece) error {
 	}
 	c.readable.Signal()
 	return nil
+}
+
+// onLastRequest arranges that do is called when the gate sends frameLastRequest. do must not block. If the frame has already
+// arrived, onLastRequest returns false instead.
+func (c *channel) onLastRequest(do func()) bool {
+	c.t.mu.Lock()
+	defer c.t.mu.Unlock()
+	c.lastRequest = do
+	return !c.isLastRequest
+}
+
+// announceLastRequest sends frameLastRequest. Unlike postFrame, it leaves the window alone, because data may follow.
+func (c *channel) announceLastRequest() {
+	c.t.mu.Lock()
+	defer c.t.mu.Unlock()
+	if c.writeErr == nil {
+		c.t.postFrame(frame{kind: frameLastRequest, channel: c.id}, nil)
+	}
 }
 
 func (c *channel) markBulkTransfer() {

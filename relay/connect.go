@@ -8,6 +8,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/selfware/selfware/internal/https/proxy"
 	"github.com/selfware/selfware/keys"
 	"github.com/selfware/selfware/link"
 	"github.com/selfware/selfware/relay/route"
@@ -180,6 +181,9 @@ func (r *relay) tryBackends(ctx context.Context, a *address, q question) *flow {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	left, _ := r.backendsOf(a, q)
+	if q.admits != nil {
+		left = slices.DeleteFunc(left, func(b link.Backend) bool { return !q.admits(b) })
+	}
 	for q.Wait = q.Wait && len(left) == 1; len(left) > 0 && ctx.Err() == nil; {
 		i := r.table.Next(left, r.cfg.Clock(), r.rng.IntN)
 		b := left[i]
@@ -257,7 +261,8 @@ func (r *relay) admitFlow(ctx context.Context, a *address, f *flow) bool {
 func (r *relay) hasReadyProgram(addressID string) bool {
 	r.mu.Lock()
 	a := r.addresses[addressID]
-	if a == nil || r.retired || a.UnhealthyWhenDrained && r.isDrained() {
+	lacksSite := a != nil && a.HasURL && a.Publish == 0 && !r.servesURLsOf(a)
+	if a == nil || r.retired || a.UnhealthyWhenDrained && r.isDrained() || lacksSite {
 		r.mu.Unlock()
 		return false
 	}
@@ -265,6 +270,9 @@ func (r *relay) hasReadyProgram(addressID string) bool {
 	defer cancel()
 	q := a.newQuestion(a.Protocol.Networks()[0])
 	q.Check, q.Published = true, a.Publish != 0
+	if a.HasURL && a.Publish == 0 {
+		q.Use = proxy.OneRequest
+	}
 	changed := a.changed.nextFiring()
 	_, complete := r.backendsOf(a, q)
 	r.mu.Unlock()

@@ -9,6 +9,8 @@
 // Clients share it, so no client needs its own handshake. Each client has a channel with its own window,
 // as in SSH or HTTP/2.
 //
+// Requests for URLs go through package internal/https/proxy, which is a client of the gates like any other.
+//
 // The relay reaches the outside only through Config. Package system implements that for Linux.
 //
 // # Guarantees

@@ -6,6 +6,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/selfware/selfware/internal/https/proxy"
 	"github.com/selfware/selfware/relay/sockets"
 )
 
@@ -57,9 +58,11 @@ func (u *connUsage) isInUse(shutAt time.Time) bool {
 // many programs drop the requests that they are working on.
 func (r *relay) drainRun(x *run, ports []sockets.Port) {
 	shutAt := time.Now()
+	var requestDrain time.Duration
+	r.withLock(func() { requestDrain = r.requestDrainOf(x) })
 	for time.Since(shutAt) < DrainTime && r.hasPendingConns(x, ports) && sleepOrWake(r.ctx, drainPollInterval, nil) {
 	}
-	for r.hasConnsInUse(x, shutAt) && sleepOrWake(r.ctx, slowDrainPollInterval, nil) {
+	for r.hasConnsInUse(x, shutAt, requestDrain) && sleepOrWake(r.ctx, slowDrainPollInterval, nil) {
 	}
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -80,13 +83,15 @@ func (r *relay) hasPendingConns(x *run, ports []sockets.Port) bool {
 }
 
 // hasConnsInUse reports whether a TCP connection is in use, and its port's drain time has not passed. A port with the
-// shortest drain time waits only for pending connections.
-func (r *relay) hasConnsInUse(x *run, shutAt time.Time) bool {
+// shortest drain time waits only for pending connections. requestDrain is the default drain time for the proxy's connections.
+func (r *relay) hasConnsInUse(x *run, shutAt time.Time, requestDrain time.Duration) bool {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	waited := max(time.Since(shutAt), DrainTime)
 	for f := range x.entered {
-		if !f.isUDP && waited < cmp.Or(f.drain, x.DefaultDrain) && f.usage.isInUse(shutAt) {
+		hasRequest := f.use != "" && f.use != proxy.Stream && waited < cmp.Or(f.drain, requestDrain)
+		isInUse := f.use == "" && !f.isUDP && waited < cmp.Or(f.drain, x.DefaultDrain) && f.usage.isInUse(shutAt)
+		if hasRequest || isInUse {
 			return true
 		}
 	}

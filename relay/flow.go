@@ -6,6 +6,8 @@ import (
 	"time"
 
 	"github.com/selfware/selfware/fence"
+	"github.com/selfware/selfware/internal/https/proxy"
+	"github.com/selfware/selfware/tree"
 )
 
 // This file forwards the bytes of a connection.
@@ -47,6 +49,11 @@ type flow struct {
 	// usage and drain, which is tree.Port.Drain, are set if run is.
 	usage connUsage
 	drain time.Duration
+	// use is question.Use, and epoch is that of the run.
+	use   proxy.Use
+	epoch tree.Epoch
+	// isIdle is true while the proxy of this node keeps the flow for another request. isLastRequest is true if it must not.
+	isIdle, isLastRequest bool
 }
 
 func (f *flow) needsLease() bool { return f.run != nil && f.fence != fence.Token{} }
@@ -97,6 +104,9 @@ func (r *relay) removeFlow(f *flow) {
 func (r *relay) startForwarding(f *flow, client endpoint) {
 	r.withLock(func() {
 		f.client = client
+		if f.isLastRequest || r.retired {
+			f.endReuse()
+		}
 		if f.broken || r.ctx.Err() != nil {
 			f.cut()
 		}

@@ -15,9 +15,10 @@ const (
 	frameBlocked                     // data that uses up the window
 	frameEOF
 	frameAbort
-	frameReset  // the sender has abandoned the channel
-	frameWindow // its length is how much more may be sent, and no data follows
-	frameGoAway // from the gate: open no more channels; to the gate: no channel is left, so close the tunnel
+	frameReset       // the sender has abandoned the channel
+	frameWindow      // its length is how much more may be sent, and no data follows
+	frameGoAway      // from the gate: open no more channels; to the gate: no channel is left, so close the tunnel
+	frameLastRequest // from the gate, for proxy.ManyRequests: close the channel as soon as it has no request
 
 	frameHeader = 8
 )
@@ -43,7 +44,7 @@ func readFrame(r io.Reader, header *[frameHeader]byte) (f frame, p *piece, err e
 	all := binary.BigEndian.Uint64(header[:])
 	f = frame{header[0], int(all >> 32 & (1<<24 - 1)), uint32(all)}
 	switch {
-	case f.kind == frameWindow || f.kind > frameBlocked && f.kind <= frameGoAway && f.n == 0:
+	case f.kind == frameWindow || f.kind > frameBlocked && f.kind <= frameLastRequest && f.n == 0:
 		return f, nil, nil
 	case f.kind < frameQuestion || f.kind > frameBlocked || f.n > bulkPiece:
 		return f, nil, errFrame

@@ -28,6 +28,7 @@ type frontend struct {
 	binding
 	address       *address
 	published     bool
+	sitePort      sitePort
 	forContainers bool   // its address is from Services
 	optional      bool   // failing to bind it is not reported as a fault
 	fault         string // why it does not listen, although it should
@@ -49,9 +50,13 @@ func (r *relay) serviceAddressOf(a *link.Address) (netip.AddrPort, bool) {
 }
 
 // sharedPorts returns the published ports that images use at other addresses too. If the node publishes on all its
-// addresses, the sockets of such a port overlap, so they must be in one group. The caller holds mu.
+// addresses, the sockets of such a port overlap, so they must be in one group. The same holds for the ports of sites.
+// The caller holds mu.
 func (r *relay) sharedPorts(list []link.Address) map[int]bool {
 	published, shared := make(map[int]bool), make(map[int]bool)
+	for _, port := range r.sites.ports {
+		shared[port] = true
+	}
 	for i := range list {
 		published[list[i].Publish] = r.node.Bind.IsUnspecified()
 	}
@@ -109,24 +114,26 @@ func (r *relay) setFrontends(list []link.Address) {
 	var all []*frontend
 	taken := make(map[binding]bool) // without groups; if two addresses want a socket, the first gets it
 	shared := r.sharedPorts(list)
+	wanted := r.siteFrontends()
 	for i := range list {
-		for _, f := range r.frontendsOf(r.addresses[list[i].ID()], shared) {
-			socket := binding{network: f.network, addr: f.addr}
-			if f.isInRouter() {
-				socket = f.binding
-			}
-			if taken[socket] {
-				continue
-			}
-			taken[socket] = true
-			if old := former[f.binding]; old != nil {
-				old.address, old.published, old.optional = f.address, f.published, f.optional
-				f = old
-			}
-			delete(former, f.binding)
-			r.frontends[f.binding] = f
-			all = append(all, f)
+		wanted = append(wanted, r.frontendsOf(r.addresses[list[i].ID()], shared)...)
+	}
+	for _, f := range wanted {
+		socket := binding{network: f.network, addr: f.addr}
+		if f.isInRouter() {
+			socket = f.binding
 		}
+		if taken[socket] {
+			continue
+		}
+		taken[socket] = true
+		if old := former[f.binding]; old != nil {
+			old.address, old.published, old.optional, old.sitePort = f.address, f.published, f.optional, f.sitePort
+			f = old
+		}
+		delete(former, f.binding)
+		r.frontends[f.binding] = f
+		all = append(all, f)
 	}
 	for _, f := range former {
 		f.close()
@@ -195,6 +202,9 @@ func (r *relay) acceptClients(f *frontend, lis net.Listener) {
 	})
 	fresh := make(chan struct{}, maxFirstAttempts)
 	r.acceptLoop(lis, func(conn net.Conn) {
+		if r.serveSiteClient(f, conn) {
+			return
+		}
 		fresh <- struct{}{}
 		client := newStream(conn, false)
 		r.withLock(func() { r.serveClient(f, client, conn.RemoteAddr(), conn.LocalAddr(), func() { <-fresh }) })

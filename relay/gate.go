@@ -10,8 +10,10 @@ import (
 	"time"
 
 	"github.com/selfware/selfware/fence"
+	"github.com/selfware/selfware/internal/https/proxy"
 	"github.com/selfware/selfware/internal/network/proxyproto"
 	"github.com/selfware/selfware/internal/network/relayext"
+	"github.com/selfware/selfware/link"
 	"github.com/selfware/selfware/relay/sockets"
 	"github.com/selfware/selfware/tree"
 )
@@ -48,12 +50,18 @@ type question struct {
 	// through even if the health checks of the instance fail, since the instance may need its peers to
 	// pass them. It is also set for a port with tree.Port.OnceListening, when that port does not wait.
 	Direct bool `json:",omitzero"`
+	// Use is set if the client is the proxy for URLs.
+	Use proxy.Use `json:",omitzero"`
+
+	// admits, if set, selects the instances to ask. It is not sent.
+	admits func(link.Backend) bool
 }
 
 // answer is a gate's reply to a question.
 type answer struct {
 	Yes   bool
 	Fence fence.Token `json:",omitzero"`
+	Epoch tree.Epoch  `json:",omitzero"`
 }
 
 // run is a Run with its connections. It is guarded by relay.mu.
@@ -80,6 +88,11 @@ func (r *relay) setRuns(list []Run) {
 		}
 		if in.Shut && !x.Shut {
 			r.wg.Go(func() { r.drainRun(x, in.Listens()) })
+		}
+		if in.Shut && !x.Shut || x.Up && !in.Up {
+			for f := range x.entered {
+				f.endReuse()
+			}
 		}
 		if x.Up && !in.Up && !in.Shut {
 			x.dropUDPClients(func(f *flow) bool { return !f.isDirect })
@@ -182,7 +195,7 @@ func (r *relay) newFlowIfAllowed(q question) (*flow, tree.Port) {
 	if x == nil || !x.accepts(q) {
 		return nil, tree.Port{}
 	}
-	f := &flow{netns: x.Netns, path: q.Path, fence: x.Fence, run: x, isUDP: q.Network == "udp", isDirect: q.Direct}
+	f := &flow{netns: x.Netns, path: q.Path, fence: x.Fence, run: x, isUDP: q.Network == "udp", isDirect: q.Direct, use: q.Use, epoch: x.Epoch}
 	i := x.findPort(q)
 	if i < 0 || q.Published && x.listensOnlyOnIPv6(x.Ports[i]) {
 		return nil, tree.Port{}

@@ -130,7 +130,7 @@ func (r *relay) answerQuestion(c *channel, node string) *flow {
 	f := r.connectLocal(r.ctx, q)
 	a := answer{Yes: f != nil}
 	if a.Yes {
-		a.Fence = f.fence
+		a.Fence, a.Epoch = f.fence, f.epoch
 		r.withLock(func() { f.node = node })
 	}
 	_ = c.sendJSON(frameData, a) // if this fails, the next read fails too

@@ -6,6 +6,7 @@ import (
 
 	"github.com/selfware/selfware/fence"
 	"github.com/selfware/selfware/internal/container/netmap"
+	"github.com/selfware/selfware/internal/https/site"
 	"github.com/selfware/selfware/link"
 	"github.com/selfware/selfware/relay/sockets"
 	"github.com/selfware/selfware/tree"
@@ -22,6 +23,8 @@ type Request struct {
 	Check string
 	// Open names an address without At. The relay accepts one TCP connection for it, at Usage.Listens.
 	Open string
+	// Sites asks the proxy for URLs. Its answer is in Usage.Sites of the empty ID.
+	Sites *site.Query
 }
 
 // Usage is the state of an address on one node.
@@ -32,6 +35,8 @@ type Usage struct {
 	Listens string
 	// Serves is true if a connection would find a program that is ready.
 	Serves bool
+	// Sites is the answer to Request.Sites.
+	Sites *site.Report
 }
 
 // Node is what a relay must know of its node.
@@ -48,6 +53,8 @@ type Node struct {
 	// Key is the node's key in PEM format. The other fields are as in mux.Keys.
 	Key, Certificate, Token []byte
 	CA                      [][]byte
+	// RequestLog is the file to which requests for URLs are logged. If it is empty, they are not.
+	RequestLog string
 }
 
 // Run is a process on this node that has ports.

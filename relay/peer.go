@@ -109,7 +109,7 @@ func (r *relay) askPeerOnce(ctx context.Context, p *peer, q question) (f *flow, 
 	if !a.Yes {
 		return nil, false
 	}
-	return &flow{server: c, path: q.Path, fence: a.Fence, node: p.id}, false
+	return &flow{server: c, path: q.Path, fence: a.Fence, node: p.id, use: q.Use, epoch: a.Epoch}, false
 }
 
 // drainAfterFailure drains all tunnels to the peer after t has failed. A firewall or a rebooted machine

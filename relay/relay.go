@@ -33,6 +33,7 @@ type relay struct {
 	known      link.PortsDown
 	services   *Services // nil on a node without containers
 	containers containerService
+	sites      siteService
 	addresses  map[string]*address // by ID
 	frontends  map[binding]*frontend
 	runs       map[string]*run    // by path
@@ -87,6 +88,9 @@ func Serve(ctx context.Context, cfg Config) error {
 		r.retire()
 		r.cutMatchingFlows(anyFlow)
 	})
+	if server := r.currentProxy(); server != nil {
+		server.Close()
+	}
 	r.wg.Wait()
 	if err := context.Cause(r.ctx); ctx.Err() == nil && !errors.Is(err, context.Canceled) {
 		return err
@@ -159,7 +163,7 @@ func (r *relay) releaseConnSlot() {
 
 // quitIfIdle stops a retired relay once it has no connections. The caller holds mu.
 func (r *relay) quitIfIdle() {
-	if !r.retired || r.busy+r.accepting > 0 {
+	if !r.retired || r.busy+r.accepting+r.sites.conns > 0 {
 		return
 	}
 	for t := range r.tunnels { // a tunnel may still hold the last bytes of a client
@@ -182,6 +186,7 @@ func (r *relay) retire() {
 	clear(r.frontends)
 	r.closeNameServer()
 	r.closeGate()
+	r.retireSites()
 	r.quitIfIdle()
 	r.wg.Go(func() {
 		sleepOrWake(r.ctx, RetireTime, nil)

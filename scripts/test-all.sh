@@ -19,7 +19,7 @@ run_make() { make --no-print-directory GO="$go" ONLY= "$@"; }
 
 # The packages of the test tools, except those that another suite runs.
 test_tools() {
-	local own_group='/(e2e|compat|lint|simtest|cgrouptest|daemontest|machinetest|monitortest|nettest|scripttest|systemdtest|jepsen-lite)$'
+	local own_group='/(e2e|compat|lint|simtest|cgrouptest|daemontest|httpstest|machinetest|monitortest|nettest|scripttest|systemdtest|jepsen-lite)$'
 	$go test -vet=off -count=1 -timeout 30m $($go list ./internal/test/... ./jepsen-lite/... | grep -v -E "$own_group")
 }
 
@@ -61,6 +61,7 @@ all_groups() {
 	suite 'test-ports' run_make test-ports
 	suite 'test-backups' run_make test-backups
 	suite 'test-network' run_make test-network
+	suite 'test-https' run_make test-https
 	suite 'test-app' run_make test-app
 	suite 'test-monitoring' run_make test-monitoring
 	suite 'test-browser' run_make test-browser

@@ -4,9 +4,9 @@
 #
 #   scripts/test-deps.sh [SUITE]
 #
-# SUITE is test, daemons, ports, backups, network, app, packages, bench, browser, monitoring or machines. Without it,
-# the script installs what the long tests of "make test-all" need. For the suite "test" it does nothing unless
-# it runs as root on Debian, because "make test" skips what it cannot run.
+# SUITE is test, daemons, ports, backups, network, https, app, packages, bench, browser, monitoring or machines.
+# Without it, the script installs what the long tests of "make test-all" need. For the suite "test" it does nothing
+# unless it runs as root on Debian, because "make test" skips what it cannot run.
 set -euo pipefail
 
 # Each entry is FILE:PACKAGE, where FILE is a command or the pattern of a path.
@@ -48,7 +48,8 @@ network)
 	needed=(ip:iproute2 nft:nftables iptables:iptables runc:runc wireguard-go:wireguard-go /usr/share/doc/busybox-static/copyright:busybox-static
 		redis-server:redis-server prometheus-alertmanager:prometheus-alertmanager erl:erlang-base)
 	;;
-bench) needed=(haproxy:haproxy systemd-socket-activate:systemd rsync:rsync pg_ctlcluster:postgresql runc:runc ip:iproute2) ;;
+https) needed=(ip:iproute2 pebble:pebble chromium:chromium runc:runc nginx:nginx-light) ;;
+bench) needed=(haproxy:haproxy systemd-socket-activate:systemd rsync:rsync pg_ctlcluster:postgresql runc:runc ip:iproute2 caddy:caddy nginx:nginx-light) ;;
 browser) needed=(chromium:chromium '/usr/share/fonts/truetype/liberation*:fonts-liberation') ;;
 monitoring) needed=(prometheus:prometheus prometheus-alertmanager:prometheus-alertmanager curl:curl) ;;
 machines)

@@ -15,11 +15,12 @@ type portChecker struct {
 	addresses       []tree.Address
 	addressesByPath map[string][]tree.Address
 	numbers         tree.Numbers
+	urlOwners       map[string]string // the IDs of addresses, by site.URL.Key
 }
 
 func (c *checker) checkPorts(children []*draft) {
-	p := portChecker{checker: c, addressesByPath: make(map[string][]tree.Address), numbers: make(tree.Numbers)}
-	for _, check := range []func(parent string, d *draft){p.checkDeclaredPorts, p.checkPortVariables} {
+	p := portChecker{checker: c, addressesByPath: make(map[string][]tree.Address), numbers: make(tree.Numbers), urlOwners: make(map[string]string)}
+	for _, check := range []func(parent string, d *draft){p.checkDeclaredPorts, p.checkPortVariables, p.checkSites} {
 		if len(c.errs) == 0 { // a port with an error is left out, which must not cause a second error
 			p.forEachChild(c.tree, children, check)
 		}

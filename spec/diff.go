@@ -243,7 +243,7 @@ func diffFields[T any](entries []entry[T], old, new *T) (fields []FieldChange, r
 				was, is = e.summarize(old), e.summarize(new)
 			}
 			fields = append(fields, FieldChange{Name: e.name, Old: was, New: is})
-			if e.restarts {
+			if e.restarts && (e.keepsRunning == nil || !e.keepsRunning(old, new)) {
 				restarts = append(restarts, e.name)
 			}
 		}

@@ -17,6 +17,7 @@ type portDraft struct {
 	tree.Port
 	at    portAddress
 	ready portReadiness
+	site  tree.Site
 }
 
 // portReadiness is a value of the port key ready.
@@ -32,7 +33,7 @@ type portAddress struct {
 	number int
 }
 
-var portTable = table[portDraft]{name: "port", doc: "A port on which a program accepts connections.", entries: []entry[portDraft]{
+var portTable = table[portDraft]{name: "port", doc: "A port on which a program accepts connections.", entries: append([]entry[portDraft]{
 	bind(entry[portDraft]{name: "at", field: "Port.At", examples: []any{6379, "127.0.1.2:5432"},
 		doc: "The address at which clients connect, on every node: a port on 127.0.0.1, or another loopback address with a port. " +
 			"A container with a network of its own may have `listen` instead. Then other containers reach the port by name, and it takes no port of the machine."},
@@ -60,13 +61,13 @@ var portTable = table[portDraft]{name: "port", doc: "A port on which a program a
 		doc: "How long a new connection waits while the program starts or moves, up to 5m. Then it is reset. The default is 15s, with the profile `wan` 45s."},
 		omitZero(durationKind(time.Millisecond, tree.MaxHold)), 0, func(p *portDraft) *time.Duration { return &p.Hold }),
 	bind(entry[portDraft]{name: "drain", field: "Port.Drain", examples: []any{"30s"},
-		doc: "How long a planned stop waits for connections that are in use, before `before_stop` and the stop signal. The default is 5s in edition 2, and 100ms in edition 1."},
+		doc: "How long a planned stop waits for connections that are in use, before `before_stop` and the stop signal. The default is 5s in edition 2, and 100ms in edition 1. For requests to a `url` it is 30s."},
 		omitZero(durationKind(100*time.Millisecond, tree.MaxHold)), 0, func(p *portDraft) *time.Duration { return &p.Drain }),
 	bind(entry[portDraft]{name: "ready", field: "Port.OnceListening", examples: []any{"listening"},
 		doc: "When connections pass. With `healthy` they wait for the health checks. With `listening` they pass as soon as the program listens, until it has been " +
 			"ready for the first time. After that they wait for the health checks too, but pass when `hold` ends."},
 		enumKind(readyHealthy, readyListening), readyHealthy, func(p *portDraft) *portReadiness { return &p.ready }),
-}}
+}, siteEntries()...)}
 
 // protocolTCP is the default protocol. In a spec it is stored as an empty string.
 const protocolTCP tree.Protocol = "tcp"
@@ -74,11 +75,7 @@ const protocolTCP tree.Protocol = "tcp"
 // portEntries returns the keys ports and uses, through which programs find each other.
 func portEntries() []entry[draft] {
 	return []entry[draft]{
-		bind(entry[draft]{name: "ports", workerOnly: true, restarts: true, field: "Program.Ports",
-			examples: []any{map[string]any{"redis": 6379}, map[string]any{"http": map[string]any{"at": 8080, "publish": 80}}},
-			doc: "Ports by name, each with an address that is the same on every node, wherever the program runs (docs/guides/service-discovery.md). The program itself listens on the port " +
-				"in the variable PORT_NAME; PORT holds the first port. `$(PORT)` is expanded in `run`, `env`, health checks and hooks. Without `probe`, the program has started once it listens."},
-			portsKind(), nil, func(d *draft) *[]tree.Port { return &d.program.Ports }),
+		portsEntry(),
 		bind(entry[draft]{name: "uses", workerOnly: true, restarts: true, field: "Program.Uses", examples: []any{map[string]any{"DB": "data/postgres:sql"}},
 			doc: "Variables with the addresses of other children, such as DB=127.0.0.1:5432; `$(DB)` is expanded too. A child is named as in `apart_from`; " +
 				"without `:NAME` its first port is meant. The program waits until there is such a port."},
@@ -89,6 +86,26 @@ func portEntries() []entry[draft] {
 				return ""
 			}), nil, func(d *draft) *map[string]string { return &d.program.Uses }),
 	}
+}
+
+// portsEntry returns the key ports, which sets Program.Ports and ChildSpec.Sites.
+func portsEntry() entry[draft] {
+	k := portsKind()
+	e := bind(entry[draft]{name: "ports", workerOnly: true, restarts: true, field: "Program.Ports",
+		examples: []any{map[string]any{"redis": 6379}, map[string]any{"http": map[string]any{"at": 8080, "publish": 80}}},
+		doc: "Ports by name, each with an address that is the same on every node, wherever the program runs (docs/guides/service-discovery.md). The program itself listens on the port " +
+			"in the variable PORT_NAME; PORT holds the first port. `$(PORT)` is expanded in `run`, `env`, health checks and hooks. Without `probe`, the program has started once it listens."},
+		k, nil, func(*draft) *[]portDraft { return new([]portDraft) })
+	e.read = func(r *reader, n *node, d *draft) {
+		if ports, ok := k.read(r, n); ok {
+			d.setPortsWithSites(ports)
+		}
+	}
+	e.write = func(d *draft) string { return k.write(d.portsWithSites()) }
+	e.isDefault = func(d *draft) bool { return len(d.program.Ports) == 0 }
+	e.reset = func(d *draft) { d.setPortsWithSites(nil) }
+	e.keepsRunning = func(old, new *draft) bool { return slices.Equal(old.program.Ports, new.program.Ports) }
+	return e
 }
 
 // unhealthyWhenDrainedEntry returns the key unhealthy_when_drained. It belongs to the tree and not to a port,
@@ -131,14 +148,14 @@ func portAddressKind() kind[portAddress] {
 }
 
 // portKind accepts a port without its name: a map, or only the value of the key at.
-func portKind() kind[tree.Port] {
+func portKind() kind[portDraft] {
 	long, at := portTable.asKind(), portAddressKind()
-	return kind[tree.Port]{
+	return kind[portDraft]{
 		schema: map[string]any{"anyOf": append(at.schema["anyOf"].([]any), long.schema)},
-		read: func(r *reader, n *node) (_ tree.Port, ok bool) {
-			var d portDraft
+		read: func(r *reader, n *node) (d portDraft, ok bool) {
 			if n.typ == mapValue {
 				d, ok = long.read(r, n)
+				ok = ok && checkSiteKeys(r, n, &d)
 			} else {
 				d.at, ok = at.read(r, n)
 			}
@@ -148,14 +165,15 @@ func portKind() kind[tree.Port] {
 			if d.Protocol == protocolTCP {
 				d.Protocol = ""
 			}
-			return d.Port, ok
+			return d, ok
 		},
-		write: func(p tree.Port) string {
-			d := portDraft{p, portAddress{p.IP, p.At}, readyHealthy}
+		write: func(d portDraft) string {
+			p := d.Port
+			d.at, d.ready = portAddress{p.IP, p.At}, readyHealthy
 			if p.OnceListening {
 				d.ready = readyListening
 			}
-			if p == (tree.Port{Name: p.Name, IP: p.IP, At: p.At}) {
+			if p == (tree.Port{Name: p.Name, IP: p.IP, At: p.At}) && len(d.site.URLs) == 0 {
 				return at.write(d.at)
 			}
 			d.Protocol = cmp.Or(d.Protocol, protocolTCP)
@@ -165,20 +183,20 @@ func portKind() kind[tree.Port] {
 }
 
 // portsKind accepts a map of ports by name, and keeps their order.
-func portsKind() kind[[]tree.Port] {
+func portsKind() kind[[]portDraft] {
 	one := portKind()
 	dict := dictKind("a map of ports by name, such as {http: 8080}", one, func(name string) string {
 		if !tree.ValidPortName(name) {
 			return fmt.Sprintf("%q cannot be the name of a port: use 1 to 32 letters, digits, '-' and '_'", truncateText(name))
 		}
-		if _, key := portTable.findEntry(name); key && !slices.Contains([]string{"proxy", "ready", "drain"}, name) {
+		if slices.Contains([]string{"at", "each", "listen", "optional", "publish", "protocol", "hold"}, name) { // later keys stay valid names
 			return fmt.Sprintf("%q is a key of a port, which needs a name first: write {http: {at: 8080, publish: 80}}", name)
 		}
 		return ""
 	})
-	return kind[[]tree.Port]{
+	return kind[[]portDraft]{
 		schema: dict.schema,
-		read: func(r *reader, n *node) (ports []tree.Port, _ bool) {
+		read: func(r *reader, n *node) (ports []portDraft, _ bool) {
 			byName, ok := dict.read(r, n)
 			for _, pair := range n.pairs {
 				p := byName[pair.key.text]
@@ -187,7 +205,7 @@ func portsKind() kind[[]tree.Port] {
 			}
 			return ports, ok
 		},
-		write: func(ports []tree.Port) string {
+		write: func(ports []portDraft) string {
 			var parts []string
 			for _, p := range ports {
 				parts = append(parts, quoteYAML(p.Name)+": "+one.write(p))

@@ -36,6 +36,9 @@ var updateTable = table[tree.UpdatePolicy]{name: "update", doc: updateDoc,
 		bind(entry[tree.UpdatePolicy]{name: "canary", field: "UpdatePolicy.Canary", examples: []any{1},
 			doc: "Updates this many workers, then pauses the update until `selfware-node rollout resume TREE` or `selfware-node rollout revert TREE`. With `none` it does not pause."},
 			canaryKind(), 0, func(p *tree.UpdatePolicy) *int { return &p.Canary }),
+		bind(entry[tree.UpdatePolicy]{name: "max_errors", field: "UpdatePolicy.MaxErrors", examples: []any{"20%"},
+			doc: "An updated worker has failed if it clearly raises the share of 5xx answers of a `url` by more than this during `min_ready`. The default is 5%. With `none`, answers are not checked."},
+			maxErrorsKind(), 0, func(p *tree.UpdatePolicy) *int { return &p.MaxErrors }),
 		bind(entry[tree.UpdatePolicy]{name: "how", field: "UpdatePolicy.How", examples: []any{"reload"},
 			doc: "What a worker does when one of its `watch_files` changes. The nearest `how` above it counts; without any, it restarts. A worker without instances may have only this key and `order`."},
 			enumKind(tree.UpdateByRestart, tree.UpdateByReload), "", func(p *tree.UpdatePolicy) *tree.UpdateHow { return &p.How }),
@@ -168,6 +171,7 @@ func fillMissingUpdateKeys(p *tree.UpdatePolicy, n *node, defaults tree.UpdatePo
 	fillIfMissing(n, "auto_revert", &p.AutoRevert, defaults.AutoRevert)
 	fillIfMissing(n, "order", &p.Order, defaults.Order)
 	fillIfMissing(n, "canary", &p.Canary, defaults.Canary)
+	fillIfMissing(n, "max_errors", &p.MaxErrors, defaults.MaxErrors)
 }
 
 func fillIfMissing[V any](n *node, key string, field *V, value V) {

@@ -75,6 +75,8 @@ type entry[T any] struct {
 	reset     func(*T)        // sets the default value
 	// unchanged, if set, reports whether Diff should leave the key out even though write differs.
 	unchanged func(old, new *T) bool
+	// keepsRunning, if set, reports whether a change restarts nothing although restarts is set.
+	keepsRunning func(old, new *T) bool
 	// summarize, if set, returns the value as Diff shows it.
 	summarize func(*T) string
 }

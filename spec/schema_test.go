@@ -32,6 +32,7 @@ func TestEveryField(t *testing.T) {
 	collect(byKeys, logTable)
 	collect(byKeys, portTable)
 	byKeys["Port.Name"], byKeys["Port.IP"], byKeys["ChildSpec.Stays"] = true, true, true // in ports, at and move_after
+	byKeys["ChildSpec.Sites"], byKeys["Site.Port"] = true, true                          // in ports
 	collect(byKeys, filesTable)
 	byKeys["Files.Arch"], byKeys["Files.Path"], byKeys["Volume.Name"] = true, true, true           // in files and volumes
 	byKeys["Volume.Generation"], byKeys["Volume.Opened"], byKeys["Volume.Mark"] = true, true, true // only in orders
@@ -51,7 +52,7 @@ func TestEveryField(t *testing.T) {
 	collect(byKeys, updateTable)
 	collect(byKeys, hookTable)
 	collect(byKeys, backupTable)
-	byKeys["Backup.SecretEnv"] = true // env sets it too
+	byKeys["Backup.SecretEnv"] = true                          // env sets it too
 	byKeys["Reload.Signal"], byKeys["Reload.Run"] = true, true // the two forms of one key
 	collect(byKeys, *poolTable())
 	delete(byKeys, "Pool.Template") // it is the child itself

@@ -94,6 +94,9 @@ func TestLinksNoServer(t *testing.T) {
 		t.Fatal(err)
 	}
 	for _, p := range strings.Fields(string(out)) {
+		if p == "net/netip" || p == "net/url" { // they only parse text
+			continue
+		}
 		first, _, _ := strings.Cut(p, "/")
 		if own := strings.HasPrefix(p, "github.com/selfware/selfware/"); p == "net" || strings.HasPrefix(p, "net/") || !own && strings.Contains(first, ".") {
 			t.Errorf("it needs %s", p)

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/selfware/selfware/internal/https/site"
 	"github.com/selfware/selfware/tree"
 	"github.com/selfware/selfware/tree/message"
 )
@@ -27,6 +28,7 @@ type Tree struct {
 	eachNodeChildren int            // the number of children with each_node
 
 	addresses []tree.Address // of spec
+	routes    []site.Route   // of spec
 
 	size    int                    // nodes in the spec, including the root
 	members []tree.Member          // of the cluster, by id; none if there is no each_node
@@ -267,7 +269,7 @@ func (t *Tree) renumberNodes() {
 		}
 	})
 	t.size, t.maxChildren, t.eachNodeChildren = ord, t.spec.SizeOn(len(t.members))+t.countAddedReplicas(), countEachNodeChildren(t.spec.Children)
-	t.addresses = t.spec.Addresses()
+	t.addresses, t.routes = t.spec.Addresses(), t.spec.Routes()
 }
 
 // isWorker reports whether n runs a program, and so is not a supervisor.
@@ -336,6 +338,8 @@ func (t *Tree) dispatchInput(in tree.Input) error {
 		return t.onJobTick(in)
 	case tree.Advance:
 		return t.onRolloutAdvance()
+	case tree.FailUpdate:
+		return t.onFailUpdate(in)
 	case tree.Depend:
 		return t.onDependencyStates(in)
 	case tree.Follow:

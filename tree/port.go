@@ -187,8 +187,8 @@ func ValidUse(use string) bool {
 // validatePorts checks the settings ports and uses of a worker.
 func validatePorts(path string, c *ChildSpec) error {
 	p := c.Program
-	if p == nil || len(p.Ports)+len(p.Uses) == 0 {
-		return nil
+	if err := validateSites(path, c); err != nil || p == nil || len(p.Ports)+len(p.Uses) == 0 {
+		return err
 	}
 	names := p.Variables()
 	slices.Sort(names)

@@ -33,6 +33,9 @@ type UpdatePolicy struct {
 	Order UpdateOrder `json:"order,omitempty" level:"2" key:"update.order"`
 	// Canary, if set, pauses the update of a changed file after this number of workers.
 	Canary int `json:"canary,omitempty" level:"2" key:"update.canary"`
+	// MaxErrors is by how many percentage points an update may raise a site's share of 5xx answers. 0 means
+	// DefaultMaxErrors, and NoErrorLimit switches the check off.
+	MaxErrors int `json:"max_errors,omitempty" level:"3" key:"update.max_errors"`
 }
 
 // UpdateOrder says how the instances of replicas or of a pool are replaced.
@@ -83,6 +86,8 @@ func validateUpdatePolicy(path string, p *UpdatePolicy) error {
 		return specError("spec.update.order", text(path), plainText(p.Order))
 	case p.Canary < 0 || p.Canary > MaxChildren:
 		return specError("spec.update.canary", text(path), numberText(MaxChildren))
+	case p.MaxErrors < NoErrorLimit || p.MaxErrors > 99:
+		return specError("spec.update.max_errors", text(path))
 	case p.Parallel < 1 || p.Parallel > MaxChildren:
 		return specError("spec.update.parallel", text(path), numberText(MaxChildren))
 	case p.MinReady < 0 || p.MinReady > MaxUpdateWait:

@@ -202,6 +202,8 @@ type ChildSpec struct {
 	// Exits are the exit rules, which say what follows from certain exit codes and signals of a worker.
 	// With nil, only the restart type decides.
 	Exits *ExitRules `json:"exits,omitempty"`
+	// Sites makes ports of a worker reachable at URLs.
+	Sites []Site `json:"sites,omitempty" level:"3" key:"url"`
 
 	Placement  Placement       `json:"placement"`
 	Program    *Program        `json:"program,omitempty"`

@@ -25,6 +25,11 @@ const (
 	PeerUnreachable   Kind = "peer_unreachable"
 	AddressOutdated   Kind = "address_outdated"
 
+	SiteFailing         Kind = "site_failing"
+	SitesUnserved       Kind = "sites_unserved"
+	CertificateMissing  Kind = "certificate_missing"
+	CertificateExpiring Kind = "certificate_expiring"
+
 	TreeFailed     Kind = "tree_failed"
 	ChildFailed    Kind = "child_failed"
 	JobFailed      Kind = "job_failed"

@@ -58,12 +58,13 @@ func Summarize(v fsm.View, r Reports, now time.Duration) Overview {
 		s.checkTree(name)
 	}
 	s.checkCluster()
+	s.checkSites()
 	s.buildOverview()
 	return s.Overview
 }
 
-// buildOverview sorts and counts the findings. Within a severity, problems of the whole cluster come
-// first, because they may explain the others.
+// buildOverview sorts and counts the findings. Within a severity, it sorts by the effect on users. After that,
+// problems of the whole cluster come first, because they may explain the others.
 func (s *survey) buildOverview() {
 	var by [3][]*finding
 	var kept [3]int // slots that each severity leaves for the next
@@ -77,8 +78,8 @@ func (s *survey) buildOverview() {
 	s.Act, s.Watch, s.Notes = len(by[0])+s.omitted[0], len(by[1])+s.omitted[1], len(by[2])+s.omitted[2]
 	for rank, all := range by {
 		slices.SortFunc(all, func(a, b *finding) int {
-			if a.Path != b.Path {
-				return strings.Compare(a.Path, b.Path)
+			if order := cmp.Or(cmp.Compare(a.impactRank(), b.impactRank()), strings.Compare(a.Path, b.Path)); order != 0 {
+				return order
 			}
 			return cmp.Or(cmp.Compare(s.names.Of(a.Node), s.names.Of(b.Node)), cmp.Compare(a.ID, b.ID))
 		})

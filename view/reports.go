@@ -7,6 +7,7 @@ import (
 
 	"github.com/selfware/selfware/fsm"
 	"github.com/selfware/selfware/internal/container/netmap"
+	"github.com/selfware/selfware/internal/https/site"
 	"github.com/selfware/selfware/internal/operator/diskreport"
 	"github.com/selfware/selfware/internal/operator/notice"
 	"github.com/selfware/selfware/supervisor"
@@ -59,6 +60,8 @@ type NodeReport struct {
 	Network netmap.Faults
 	// Notices has its other problems.
 	Notices []notice.Notice
+	// Traffic has the requests that it has accepted for each URL.
+	Traffic []site.Traffic
 	// Children only needs to include the children with limits, and those that no longer serve.
 	Children []ChildReport
 }

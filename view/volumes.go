@@ -262,14 +262,11 @@ func (w *treeWalk) reportSplitVolumes(c supervisor.Inspected, a, b fsm.Volume) *
 
 // checkVolumeHome reports a volume that a pending worker needs, and whose node is lost or not in the cluster.
 func (w *treeWalk) checkVolumeHome(c supervisor.Inspected, volume volumestatus.Status) *finding {
-	mayReturn, severity := volume.Availability != volumestatus.HomeGone, Act
-	switch {
-	case mayReturn && (volume.IsHomeRunning() || c.PerNode() || w.r.NoLeader):
+	mayReturn := volume.Availability != volumestatus.HomeGone
+	if mayReturn && (volume.IsHomeRunning() || c.PerNode() || w.r.NoLeader) {
 		return nil
-	case mayReturn:
-		severity = w.severityByAge(c.Since(), waitTolerance, Watch, Act)
 	}
-	return w.addFinding(VolumeUnavailable, volume.Name, severity, c.Since(), func(f *finding) {
+	return w.addFinding(VolumeUnavailable, volume.Name, Act, c.Since(), func(f *finding) {
 		f.Path, f.singular = c.Path(), "waits for its volume "+volume.Name
 		f.Cause = w.describeLostCopy(volume.Volume) + "an earlier node named " + volume.HomeName + ", which is not in this cluster"
 		if mayReturn {

@@ -189,6 +189,13 @@ func (w *world) command(v fsm.View, verb, rest string) fsm.Command {
 			cmd.Backup.Step = run.Step
 		}
 		return cmd
+	case "sites":
+		cmd := fsm.Command{Type: fsm.TypeSites}
+		w.must(json.Unmarshal([]byte(rest), &cmd.Sites))
+		if put := cmd.Sites.Put; put != nil {
+			put.Version = new(v.Sites()).Certificate(put.Host).Version
+		}
+		return cmd
 	case "run-job":
 		return fsm.Command{Type: fsm.TypeRunJob, Run: &tree.RunJob{Path: name}}
 	case "keys":

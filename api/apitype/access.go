@@ -11,6 +11,7 @@ type Grant struct {
 	Role  string `json:"role" enum:"view,operate,admin" doc:"The role to grant"`
 	Tree  string `json:"tree,omitempty" maxLength:"64" doc:"Restrict the access to this tree"`
 	As    string `json:"as,omitempty" maxLength:"64" doc:"With the role admin for one tree: the user that all programs of the tree must run as" example:"shop"`
+	Hosts string `json:"hosts,omitempty" maxLength:"8192" doc:"With the role admin for one tree: the host names that its URLs may use, separated by commas" example:"*.shop.example.com"`
 	Local bool   `json:"local,omitempty" doc:"Grant the role to the Unix account with this name on the nodes' machines. It needs no credential there"`
 	From  string `json:"from,omitempty" maxLength:"64" doc:"Grant the role to all requests from this address or network, without a credential. The highest role allowed is view" example:"10.0.0.9"`
 	For   string `json:"for,omitempty" maxLength:"32" doc:"When the access expires. By default, a login expires after 30 days without use, and other access never expires" example:"2160h"`
@@ -55,6 +56,7 @@ type GrantStatus struct {
 	Role  string `json:"role"`
 	Tree  string `json:"tree,omitempty"`
 	As    string `json:"as,omitempty"`
+	Hosts string `json:"hosts,omitempty"`
 	Local bool   `json:"local,omitempty"`
 	From  string `json:"from,omitempty"`
 	By    string `json:"by,omitempty"`

@@ -2,6 +2,7 @@ package apitype
 
 import (
 	"github.com/selfware/selfware/internal/container/netmap"
+	"github.com/selfware/selfware/internal/https/site"
 	"github.com/selfware/selfware/internal/operator/diskreport"
 	"github.com/selfware/selfware/internal/operator/notice"
 	"github.com/selfware/selfware/usage"
@@ -85,6 +86,8 @@ type NodeUsage struct {
 	Network netmap.Faults `json:"network,omitzero" hidden:"true"`
 	// Notices is set only in the answer to another node, like Disks.
 	Notices []notice.Notice `json:"notices,omitempty" hidden:"true"`
+	// Traffic is set only in the answer to another node, like Disks.
+	Traffic []site.Traffic `json:"traffic,omitempty" hidden:"true"`
 	usage.Sample
 }
 

@@ -18,7 +18,7 @@ import (
 func TestPagesShowTheApplication(t *testing.T) {
 	base := webtest.Canary(t).Serve(webtest.Operator)
 	for page, texts := range map[string][]string{
-		"/ui/": {"blog one_for_one db running on n1 rev 2 web 3 replicas web/1 running", "old rev 1", "no crashes in the last hour", "waits after its canary", "1.7 of 8 cores used 2.5 reserved"},
+		"/ui/": {"blog independent db running on n1 rev 2 web 3 replicas web/1 running", "old rev 1", "no crashes in the last hour", "waits after its canary", "1.7 of 8 cores used 2.5 reserved"},
 		"/ui/t/blog": {
 			"1 of 3 done", "Resume the update…", "Roll back the update…", "!Pause the update", "!If the canaries work", "blog/web uses blog/db serving blog/backup uses",
 			"blog/web http serving 127.0.0.1:8080 10.0.0.1:80 10.0.0.2:80", "succeeded 01:40:00, for 10 s 02:00:00", "blog/data blog/db ready n1 3.0 GiB",
@@ -34,6 +34,15 @@ func TestPagesShowTheApplication(t *testing.T) {
 	if !strings.Contains(fetch(t, base+"/ui/t/blog", nil).body, `href="http://10.0.0.1:80/"`) {
 		t.Error("the published port is not a link")
 	}
+}
+
+func TestPagesShowSites(t *testing.T) {
+	base := webtest.New(t, nil, strings.Replace(webtest.Blog, "publish: 80", "url: [https://blog.test, 'http://*.blog.test']", 1)).Serve(webtest.Operator)
+	home := fetch(t, base+"/ui/", nil)
+	if home.says(http.StatusOK, "blog.test blog/web 600 2.0%", "being ordered", "none (HTTP)"); strings.Count(home.body, `rel="noreferrer"`) != 1 {
+		t.Errorf("only the URL without a wildcard must be a link:\n%s", home.body)
+	}
+	fetch(t, base+"/ui/t/blog", nil).says(http.StatusOK, "Requests (per minute) peak 2,000", "Errors (% with 5xx) peak 2", "Latency (p95, ms)")
 }
 
 func TestTreeFilesNeedTheRoleOperate(t *testing.T) {

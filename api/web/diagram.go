@@ -3,8 +3,10 @@ package web
 import (
 	"path"
 	"slices"
+	"strings"
 
 	"github.com/selfware/selfware/supervisor"
+	"github.com/selfware/selfware/tree"
 )
 
 // This file draws a supervision tree as nested lists of boxes. The style sheet adds the lines between them.
@@ -37,6 +39,7 @@ type box struct {
 	// Strategy is set for a supervisor, and the other fields for a worker.
 	Strategy    string
 	State, Node string
+	Image       string // without its registry and its digest
 	Revision    int
 	Outdated    bool
 }
@@ -136,9 +139,12 @@ func (p *page) boxOf(t *supervisor.Tree, child supervisor.Inspected) box {
 	case hasInstances(child):
 		b.Strategy = describeInstances(t, child)
 	case c.Supervisor:
-		b.Strategy = string(c.Strategy)
+		b.Strategy = describeStrategy(c.Strategy)
 	default:
 		b.State, b.Node, b.Revision, b.Outdated = p.describeState(c.Status), p.names.Of(c.Node), c.Revision, c.Revision != t.Version()
+		if program := child.Spec().Program; program != nil && program.Container != nil {
+			b.Image, _, _ = strings.Cut(path.Base(strings.TrimPrefix(program.Container.Image, "docker-daemon:")), "@")
+		}
 		if c.Extra {
 			b.State = "extra, " + b.State
 		}
@@ -147,6 +153,17 @@ func (p *page) boxOf(t *supervisor.Tree, child supervisor.Inspected) box {
 		}
 	}
 	return b
+}
+
+// describeStrategy says in plain words how the children of a supervisor restart.
+func describeStrategy(s tree.Strategy) string {
+	switch s {
+	case tree.OneForAll:
+		return "restart together"
+	case tree.RestForOne:
+		return "start in order"
+	}
+	return "independent"
 }
 
 // describeInstances says how many instances a child has, without the extra instances of an update.

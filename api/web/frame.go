@@ -10,6 +10,7 @@ import (
 
 	"github.com/selfware/selfware/access"
 	"github.com/selfware/selfware/fsm"
+	"github.com/selfware/selfware/internal/https/site"
 )
 
 // beat is how often a page is computed while the state changes. Otherwise it is computed once a second,
@@ -36,6 +37,7 @@ type frame struct {
 
 	log         fetchCache[[]LogLine]
 	usage       fetchCache[usageHistory]
+	traffic     fetchCache[[]site.Traffic]
 	volumes     fetchCache[map[string]volumeReport]
 	whyStarting fetchCache[string]
 	revisions   specCache[[]revisionDiff]
@@ -81,6 +83,7 @@ func (d *Dashboard) releaseFrame(f *frame) {
 		f.log.fetcher.Wait()
 		f.whyStarting.fetcher.Wait()
 		f.usage.fetcher.Wait()
+		f.traffic.fetcher.Wait()
 		f.volumes.fetcher.Wait()
 	}
 }

@@ -31,6 +31,7 @@ func (p *page) buildHomePage() {
 		}
 	}
 	p.addBlock("problems", list)
+	p.addSitesBlock(nil, "", maxHomeSites)
 	p.addBlock("trees", p.buildTreeCards())
 	p.addBlock("nodes", p.buildNodeCards())
 	p.addBlock("hour", p.lastHourChart())

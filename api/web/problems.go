@@ -34,6 +34,7 @@ type problem struct {
 	Age         string
 	Remedies    []remedy
 	Links       []link
+	AlsoOn      []link // other nodes with the same problem
 	Off         string
 }
 
@@ -66,11 +67,27 @@ func affectsPath(q *view.Problem, top string) bool {
 	return namesOnlyPath && isAtOrBelow(q.Path, top)
 }
 
+// mergedKinds are the problems that usually hit many nodes for one reason. The home page shows one card for each kind.
+var mergedKinds = []view.Kind{view.DiskSlow, view.NodeSaturated, view.LimitNotEnforced, view.NoWireGuard, view.ContainersOffline}
+
+// addNode adds another node with the same problem to a card.
+func (card *problem) addNode(q *view.Problem) {
+	card.AlsoOn = append(card.AlsoOn, link{Text: q.Node, URL: nodeURL(q.Node)})
+}
+
 // listProblems lists the problems that a page is about.
 func (p *page) listProblems(home bool, about func(*view.Problem) bool) problemList {
-	list := problemList{Home: home}
+	type position struct{ problem, card int }
+	list, cards := problemList{Home: home}, make(map[view.Kind]position)
 	for i := range p.list.Problems {
 		if q := &p.list.Problems[i]; about(q) || q.Kind == view.NoQuorum {
+			if at, found := cards[q.Kind]; found && q.Severity == p.list.Problems[at.problem].Severity {
+				list.Problems[at.card].addNode(q)
+				continue
+			}
+			if home && q.Path == "" && q.Node != "" && slices.Contains(mergedKinds, q.Kind) {
+				cards[q.Kind] = position{i, len(list.Problems)}
+			}
 			one := p.convertProblem(q)
 			one.Minor = !home || q.Severity != view.Act && i > 0 || q.Severity == view.Note
 			list.Problems = append(list.Problems, one)

@@ -55,8 +55,10 @@ func (p *page) buildPathPage(path string) {
 	case tab == fileTab:
 		p.addTreeFileBlock(t)
 	case c.Supervisor:
+		p.addSitesBlock(t, c.Path, pageSize)
 		p.addSupervisorBlocks(t, c, n)
 	default:
+		p.addSitesBlock(t, c.Path, pageSize)
 		p.addWorkerBlocks(t, c)
 	}
 }
@@ -148,9 +150,9 @@ func describeSupervisor(h *head, c supervisor.Outline, n workerCounts) {
 	if text, ok := with[c.Strategy]; ok {
 		subject := "A child that crashes"
 		if hasOnlySupervisors(c.Below) {
-			subject = "A supervisor below it that gives up"
+			subject = "A group of children that keeps failing"
 		}
-		h.Lines = append(h.Lines, fmt.Sprintf("%s restarts %s (%s).", subject, text, c.Strategy))
+		h.Lines = append(h.Lines, subject+" restarts "+text+".")
 	}
 	if idle := n.All - n.Wanted; idle > 0 && n.Wanted > 0 {
 		h.Lines = append(h.Lines, "Stopped, finished or scheduled: "+formatChildCount(idle)+".")
@@ -224,7 +226,7 @@ func (p *page) childRow(path string, explained *int) childRow {
 	c, _ := p.v.Tree(tree.TreeName(path)).Outline(path, p.moment.Now)
 	row := childRow{Shape: p.shapeOf(c.Status), Path: path, Name: path, State: p.describeState(c.Status), Budget: restartMeter(c.Budget)}
 	if c.Supervisor {
-		row.Note = string(c.Strategy)
+		row.Note = describeStrategy(c.Strategy)
 		return row
 	}
 	row.Node, row.Age, row.Revision = p.names.Of(c.Node), p.formatAge(c.Since), c.Revision

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/selfware/selfware/fsm"
+	"github.com/selfware/selfware/internal/https/site"
 	"github.com/selfware/selfware/internal/operator/pagesource"
 	"github.com/selfware/selfware/internal/operator/usagehistory"
 	"github.com/selfware/selfware/supervisor"
@@ -32,6 +33,7 @@ const (
 type usagePoint struct {
 	at          time.Time
 	cpu, memory float64
+	answers     *site.Figures // only in the charts of sites
 }
 
 // usageHistory is the points from all nodes, oldest first. missing has a sentence for each node that did not answer.
@@ -72,7 +74,7 @@ type plot struct {
 func (p *page) addWorkerCharts(t *supervisor.Tree, c supervisor.Outline, history []tree.Decision) {
 	s := chartSubject{path: c.Path, limitName: "limit"}
 	if u := p.usageOf(c.Status); u != nil && u.Waiting == "" {
-		s.current = &usagePoint{p.list.Now, u.CPU, float64(u.Memory)}
+		s.current = &usagePoint{at: p.list.Now, cpu: u.CPU, memory: float64(u.Memory)}
 		s.limit = usagePoint{cpu: u.CPULimit, memory: float64(u.MemoryLimit)}
 	}
 	for _, d := range p.decisionsOf(c.Path, history) {
@@ -85,7 +87,7 @@ func (p *page) addWorkerCharts(t *supervisor.Tree, c supervisor.Outline, history
 func (p *page) addNodeCharts(n *fsm.Node) {
 	s := chartSubject{node: n.ID, limitName: "capacity"}
 	if m := p.usage[n.ID].Machine; m.Cores > 0 {
-		s.current = &usagePoint{p.list.Now, m.CPU, float64(m.Memory)}
+		s.current = &usagePoint{at: p.list.Now, cpu: m.CPU, memory: float64(m.Memory)}
 		s.limit = usagePoint{cpu: float64(m.Cores), memory: float64(m.MemoryTotal)}
 	}
 	trees := make(map[string]bool)
@@ -150,7 +152,7 @@ func mergeHistories(nodes []usagehistory.NodeHistory, now time.Time) (h usageHis
 			h.missing = append(h.missing, withFullStop("The history on "+n.Node+" is missing: "+n.Error))
 		}
 		for _, point := range n.Points {
-			h.points = append(h.points, usagePoint{now.Add(-point.Age), point.CPU, float64(point.Memory)})
+			h.points = append(h.points, usagePoint{at: now.Add(-point.Age), cpu: point.CPU, memory: float64(point.Memory)})
 		}
 	}
 	slices.SortStableFunc(h.points, func(a, b usagePoint) int { return a.at.Compare(b.at) })
@@ -165,13 +167,26 @@ func (s *chartSubject) drawCharts(history usageHistory, now time.Time) usageChar
 	if len(points) == 0 {
 		return usageCharts{Notes: append([]string{"No use of processor or memory was measured in the last hour."}, history.missing...)}
 	}
+	c, x := s.newCharts(points[0].at, now)
+	c.Notes = history.missing
+	memory := quantity{"Memory", "MiB", 1, func(p usagePoint) float64 { return p.memory / (1 << 20) }}
+	if s.path == "" {
+		memory = quantity{"Memory", "GiB", 1, func(p usagePoint) float64 { return p.memory / (1 << 30) }}
+	}
+	cpu := quantity{"Processor", "cores", 0.1, func(p usagePoint) float64 { return p.cpu }}
+	c.Plots = []plot{s.drawPlot(cpu, points, x), s.drawPlot(memory, points, x)}
+	return c
+}
+
+// newCharts returns the axis and the marks for points from oldest to now. x converts a time to a position.
+func (s *chartSubject) newCharts(oldest, now time.Time) (c usageCharts, x func(time.Time) float64) {
 	length := usagehistory.Length
-	if now.Sub(points[0].at) < shortChart {
+	if now.Sub(oldest) < shortChart {
 		length = shortChart
 	}
 	from := now.Add(-length)
-	x := func(at time.Time) float64 { return scaleToWidth(at.Sub(from), length, 100) }
-	c := usageCharts{chart: chart{Ticks: axisTicks(from, now, 100), Lanes: make([]lane, 2)}, Notes: history.missing}
+	x = func(at time.Time) float64 { return scaleToWidth(at.Sub(from), length, 100) }
+	c = usageCharts{chart: chart{Ticks: axisTicks(from, now, 100), Lanes: make([]lane, 2)}}
 	c.Ticks = slices.DeleteFunc(c.Ticks, func(t tick) bool { return t.X > 78 }) // leaves room for the label "now"
 	slices.SortStableFunc(s.events, func(a, b chartEvent) int { return a.at.Compare(b.at) })
 	for _, e := range s.events {
@@ -186,13 +201,7 @@ func (s *chartSubject) drawCharts(history usageHistory, now time.Time) usageChar
 	}
 	c.addLegend(mark{Shape: shapeDeploy, Text: "deploy"}, mark{Shape: shapeRestart, Text: "restart or move"}, mark{Shape: shapeWatch, Text: "crash"},
 		mark{Shape: shapeOOM, Text: "out of memory"}, mark{Shape: shapeAct, Text: "gave up"})
-	memory := quantity{"Memory", "MiB", 1, func(p usagePoint) float64 { return p.memory / (1 << 20) }}
-	if s.path == "" {
-		memory = quantity{"Memory", "GiB", 1, func(p usagePoint) float64 { return p.memory / (1 << 30) }}
-	}
-	cpu := quantity{"Processor", "cores", 0.1, func(p usagePoint) float64 { return p.cpu }}
-	c.Plots = []plot{s.drawPlot(cpu, points, x), s.drawPlot(memory, points, x)}
-	return c
+	return c, x
 }
 
 // addDeployMark adds a mark. Deploys that would overlap share a mark, whose text names them all.
@@ -213,7 +222,10 @@ type quantity struct {
 
 func (s *chartSubject) drawPlot(q quantity, points []usagePoint, x func(time.Time) float64) plot {
 	peak := q.of(slices.MaxFunc(points, func(a, b usagePoint) int { return cmp.Compare(q.of(a), q.of(b)) }))
-	limit, top := q.of(s.limit), roundScaleUp(max(peak, q.minScale))
+	limit, top := 0.0, roundScaleUp(max(peak, q.minScale))
+	if s.limitName != "" {
+		limit = q.of(s.limit)
+	}
 	out := plot{Title: q.title + " (" + q.unit + ")", Summary: "peak " + formatChartValue(peak), HasLimit: limit >= peak && limit > 0 && limit <= 4*top}
 	if s.current != nil {
 		out.Summary = "now " + formatChartValue(q.of(*s.current)) + ", " + out.Summary

@@ -28,7 +28,7 @@ func allCommands(a *app) []*cli.Command {
 		doctorCommand(), bundleCommand(),
 		completionCommand(), completeCommand(), versionCommand(),
 		dashboardCommand(), lockCommand(), unlockCommand(), notifyCommand(),
-		portsCommand(), networkCommand(), connectCommand(), forwardCommand(), execCommand(a),
+		portsCommand(), urlsCommand(), networkCommand(), connectCommand(), forwardCommand(), execCommand(a),
 		volumesCommand(), secretCommand(), secureCommand(), rotateCommand(), recoveryCodeCommand(),
 	)
 }

@@ -34,6 +34,7 @@ func accessCommand() *cli.Command {
 					&cli.StringFlag{Name: "role", Usage: "`ROLE` to give: view, operate or admin (required)"},
 					&cli.StringFlag{Name: "tree", Usage: "limit the access to this `TREE`"},
 					&cli.StringFlag{Name: "as", Usage: "`USER` that the tree's programs must run as; required for the role admin with --tree"},
+					&cli.StringSliceFlag{Name: "url", Usage: "let the admin of one tree add URLs with this `HOST`, such as shop.example.com or '*.example.com'; can be repeated"},
 					&cli.StringFlag{Name: "for", Usage: "let the access expire after this `DURATION`, such as 8h or 90d (default: a login expires after 30 days without use)"},
 					&cli.BoolFlag{Name: "print", Usage: "print a credential for a script or another program, instead of a login command", DisableDefaultText: true},
 					&cli.BoolFlag{Name: "local", Usage: "give the role to the Unix user NAME on the nodes' machines, who then needs no login there", DisableDefaultText: true},
@@ -73,7 +74,7 @@ func grantAccess(c *cli.Context, cl *client.Client) error {
 	name := c.Args().First()
 	grant := apitype.Grant{
 		Role: c.String("role"), Tree: c.String("tree"), As: c.String("as"), For: long,
-		Local: c.Bool("local"), From: c.String("from"), Print: c.Bool("print"),
+		Local: c.Bool("local"), From: c.String("from"), Print: c.Bool("print"), Hosts: strings.Join(c.StringSlice("url"), ","),
 	}
 	got, err := cl.Grant(c.Context, name, grant)
 	summary := describeGrant(name, grant)
@@ -105,6 +106,9 @@ func describeGrant(name string, g apitype.Grant) string {
 	}
 	if g.As != "" {
 		text += ", whose programs must run as the user " + g.As
+	}
+	if g.Hosts != "" {
+		text += ", and whose URLs may use " + g.Hosts
 	}
 	return show.Clean(text)
 }

@@ -136,7 +136,11 @@ func applyTrees(c *cli.Context, cl *client.Client) error {
 	}
 	change := awaitedChange{index: done.Index, stableFor: stable, revisions: awaitedRevisions{names[0]: done.Revision}}
 	change.confirm = func() error { return checkFilesAreCurrent(c.Context, cl, applied) }
-	return waitUntilSettled(c, cl, change, names...)
+	if err := waitUntilSettled(c, cl, change, names...); err != nil {
+		return err
+	}
+	awaitCertificates(c, cl, names)
+	return nil
 }
 
 // revisionMessage returns the value of --message.

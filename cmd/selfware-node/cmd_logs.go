@@ -54,6 +54,7 @@ func logsCommand() *cli.Command {
 			&cli.BoolFlag{Name: "timestamps", Aliases: []string{"t"}, Usage: "print the time and source of each line, and mark where runs start and exit; on by default at a terminal"},
 			&cli.StringFlag{Name: "stream", Value: "both", Usage: "`STREAM` to print: stdout, stderr or both"},
 			&cli.StringFlag{Name: "node", Usage: "read only the logs on this `NODE`"},
+			&cli.BoolFlag{Name: "requests", Usage: "print the HTTP requests for the URLs of PATH, instead of the output of its programs", DisableDefaultText: true},
 			jsonFlag(),
 		},
 		Action: withClient(showLogs),
@@ -134,6 +135,9 @@ func showLogs(c *cli.Context, cl *client.Client) error {
 	opt, err := logOptionsFromFlags(c)
 	if err != nil {
 		return err
+	}
+	if c.Bool("requests") {
+		return showRequests(c, cl, opt)
 	}
 	r, names := logReader{c, cl, opt, newLogPrinter(c, opt)}, c.Args().Slice()
 	if len(names) > 1 {

@@ -110,9 +110,13 @@ var commandExamples = map[string][]example{
 	"secret remove":        {{"secret remove shop/old-key", "Remove a secret that is no longer used"}},
 	"delete":               {{"delete shop --wait", "Remove the tree shop, and wait until its programs have stopped"}},
 
-	"network": {{"network", "Show the range and each node's block"}, {"network --range 172.28.0.0/14", "Give new containers addresses from another range"}},
-	"ports":   {{"ports shop", "List the ports of the programs in shop"}},
-	"forward": {{"forward shop/db 15432", "Make the database available on this machine at 127.0.0.1:15432"}},
+	"network":    {{"network", "Show the range and each node's block"}, {"network --range 172.28.0.0/14", "Give new containers addresses from another range"}},
+	"urls":       {{"urls", "List all URLs, with their certificates"}},
+	"urls set":   {{"urls set --email ops@example.com", "Give the CA a contact address"}, {"urls set --trust 10.0.0.0/24 --proxy-protocol", "Get the addresses of clients from a load balancer"}},
+	"urls renew": {{"urls renew shop.example.com", "Order the certificate again, after fixing its DNS record"}},
+	"urls ca":    {{"urls ca > sites-ca.pem", "Save the certificate, to import it into a browser"}},
+	"ports":      {{"ports shop", "List the ports of the programs in shop"}},
+	"forward":    {{"forward shop/db 15432", "Make the database available on this machine at 127.0.0.1:15432"}},
 	"exec": {
 		{"exec shop/web -- sh", "Open a shell with the user, folder and variables of shop/web"},
 		{"exec shop/db -- pg_dump shop > shop.sql", "Run a command on the node of shop/db, and save its output here"},

@@ -28,7 +28,7 @@ var commandGroups = []commandGroup{
 	{"Everyday commands", []string{"apply", "status", "tree", "logs", "why", "restart", "rollout", "top"}},
 	{"Write and check tree files", []string{"dev", "validate", "plan", "import", "schema"}},
 	{"Manage programs", []string{"start", "stop", "reload", "scale", "move", "rebalance", "run-job", "pause", "resume", "reset", "secret", "volumes", "delete"}},
-	{"Connect to programs", []string{"exec", "ports", "forward", "connect"}},
+	{"Connect to programs", []string{"exec", "urls", "ports", "forward", "connect"}},
 	{"Monitor and troubleshoot", []string{"nodes", "events", "dashboard", "notify", "doctor", "bundle", "replay"}},
 	{"Set up a cluster", []string{"init", "token", "join", "run", "network"}},
 	{"Maintain nodes", []string{"drain", "undrain", "pause-node", "resume-node", "upgrade", "leave", "forget"}},

@@ -89,3 +89,22 @@ groups:
         annotations:
           summary: 'writes to the raft log of {{ $labels.instance }} take more than 50 ms'
           dashboard: '{{ $externalLabels.selfware_dashboard }}/ui/n/{{ $labels.instance }}'
+
+      - alert: SelfwareSiteErrors
+        expr: >-
+          sum by (cluster, tree, url) (rate(selfware_http_requests_total{code="5xx"}[5m]))
+          / sum by (cluster, tree, url) (rate(selfware_http_requests_total[5m])) > 0.05
+        for: 10m
+        labels: {severity: ticket}
+        annotations:
+          summary: 'more than 5 % of the answers of {{ $labels.url }} are errors'
+          dashboard: *page
+
+      # Lower the 14 days if your CA issues certificates for less than 45 days.
+      - alert: SelfwareCertificateExpires
+        expr: min by (cluster, tree, host) (selfware_certificate_expiry_timestamp_seconds) - time() < 14 * 86400
+        for: 1h
+        labels: {severity: ticket}
+        annotations:
+          summary: 'the certificate of {{ $labels.host }} is missing, or expires within 14 days'
+          dashboard: *page

@@ -148,7 +148,7 @@ func (c *Controller) mergePorts(news link.PortsDown) {
 		c.declared[a.Publish] = true
 		c.declared[a.Listen] = true
 		c.declared[a.Inside] = true
-		if a.Publish != 0 {
+		if a.Publish != 0 || a.HasURL {
 			c.followAddress(a.ID())
 		}
 	}

@@ -11,6 +11,7 @@ import (
 
 	"github.com/selfware/selfware/fence"
 	"github.com/selfware/selfware/internal/network/relayext"
+	"github.com/selfware/selfware/link"
 	"github.com/selfware/selfware/relay"
 	"github.com/selfware/selfware/relay/sockets"
 	"github.com/selfware/selfware/tree"
@@ -121,7 +122,7 @@ func (c *Controller) reservePort(p *tree.Port) (release func(), err error) {
 	for range all {
 		c.nextPort++
 		p.Listen = FirstPort + int(c.nextPort%all)
-		if c.declared[p.Listen] {
+		if c.declared[p.Listen] || c.isSitePort(p.Listen) {
 			continue
 		}
 		if release, err = c.cfg.Machine.Reserve(p.Listen, false); err == nil {
@@ -129,6 +130,15 @@ func (c *Controller) reservePort(p *tree.Port) (release func(), err error) {
 		}
 	}
 	return nil, fmt.Errorf("no port from %d to %d is free: %w", FirstPort, LastPort, err)
+}
+
+// isSitePort reports whether nodes listen on a port for requests. The caller holds mu.
+func (c *Controller) isSitePort(port int) bool {
+	if c.known.Sites == nil {
+		return false
+	}
+	plain, secure := c.known.Sites.Settings.Ports()
+	return port == plain || port == secure
 }
 
 // checkPortFree returns an error if a program's fixed port is in use. Otherwise the other listener would
@@ -200,7 +210,7 @@ func (c *Controller) Shut(ref tree.Ref, stop func()) {
 	found := c.updateRun(ref, func(x *run) {
 		x.Shut, x.stops = true, append(x.stops, stop)
 		c.stopIfDrained(x)
-		time.AfterFunc(x.longestDrain()+relayTimeout, func() {
+		time.AfterFunc(c.longestDrainOf(x)+relayTimeout, func() {
 			c.mu.Lock()
 			defer c.mu.Unlock()
 			x.drained = true
@@ -220,10 +230,14 @@ func (c *Controller) EndDrain(ref tree.Ref) {
 	})
 }
 
-// longestDrain returns how long a relay may wait for the connections of a run that are in use.
-func (x *run) longestDrain() (longest time.Duration) {
+// longestDrainOf returns how long a relay may wait for the connections of a run that are in use. The caller holds mu.
+func (c *Controller) longestDrainOf(x *run) (longest time.Duration) {
+	byDefault := x.DefaultDrain
+	if slices.ContainsFunc(c.known.Addresses.List, func(a link.Address) bool { return a.HasURL && a.Serves(x.Path) }) {
+		byDefault = relay.RequestDrainTime
+	}
 	for _, p := range x.Ports {
-		longest = max(longest, cmp.Or(p.Drain, x.DefaultDrain))
+		longest = max(longest, cmp.Or(p.Drain, byDefault))
 	}
 	return longest
 }

@@ -162,6 +162,12 @@ func (c *Controller) restoreFromReport(r relay.Report) {
 		}
 		c.followAddress(id)
 	}
+	if c.known.Sites != nil {
+		old.Sites = nil
+	}
+	for name := range c.known.Certificates {
+		delete(old.Certificates, name)
+	}
 	if c.known.Network.Mesh != nil {
 		old.Network.Mesh = nil
 	}

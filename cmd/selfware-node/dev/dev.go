@@ -104,6 +104,7 @@ type devCluster struct {
 type statusResult struct {
 	status apitype.Status
 	err    error
+	urls   []apitype.URL
 }
 
 // Run runs the cluster until ctx ends, and leaves nothing behind.
@@ -156,6 +157,7 @@ func (d *devCluster) startAndSupervise(ctx context.Context) error {
 	if err := d.waitUntilAllAlive(ctx); err != nil || ctx.Err() != nil {
 		return err
 	}
+	d.setSitePorts(ctx)
 	d.printBanner()
 	d.followEvents(ctx)
 	if d.cfg.Tree != "" {
@@ -325,7 +327,8 @@ func (d *devCluster) pollIfQuiet(ctx context.Context) {
 			d.polling = true
 			d.wg.Go(func() {
 				st, err := m.client.Status(ctx)
-				d.statuses <- statusResult{st, err}
+				sites, _ := m.client.URLs(ctx) // they only add to the suggestion
+				d.statuses <- statusResult{st, err, sites.URLs}
 			})
 			return
 		}

@@ -43,6 +43,9 @@ func (d *devCluster) suggestNextKill(l statusResult) {
 	}
 	d.changed = time.Time{}
 	text := d.formatKillSuggestions(l.status)
+	if text != "" {
+		text = d.describeURLs(l.urls) + text
+	}
 	if text != "" && text != d.lastSuggestion {
 		d.printf("\n%s\n", text)
 	}

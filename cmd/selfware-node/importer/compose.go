@@ -143,6 +143,7 @@ type composeService struct {
 	unsetVariables []string          // the variables without a value that the environment of the import did not have
 	// inferredPorts has the ports of this service that any service mentions, as in db:5433.
 	inferredPorts map[int]bool
+	routes        []*proxyRoute // that a proxy has to this service
 }
 
 // flattenedKeys are the maps whose items are settings of their own, such as deploy.replicas.

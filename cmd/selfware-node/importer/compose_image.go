@@ -92,16 +92,16 @@ func (s *composeService) convertFirstProcess() {
 	}
 }
 
-// checkProxyLabels warns if a proxy learns its route to the service from Docker.
+// checkProxyLabels warns of the routes of a proxy that findProxyRoutes does not read.
 func (s *composeService) checkProxyLabels() {
 	for _, key := range []string{"labels", "deploy.labels"} {
 		from := s.peekSetting(key)
 		if slices.ContainsFunc(from.itemTexts(), func(label string) bool {
-			return matchesRegexp(`^(traefik\.(http|tcp|udp|frontend)\.|caddy(_\d+)?(\.|=|$))`, label)
+			return matchesRegexp(`^traefik\.(tcp|udp|frontend)\.`, label)
 		}) {
 			s.takeSetting(key)
 			s.c.warnOfSkipped(fmt.Sprintf("the routes in %s (%s)", key, formatPosition(from.file, from.Line)),
-				"a proxy cannot read labels here; add the routes to the proxy's own configuration, or publish the port of this service")
+				"import reads only the HTTP routers of Traefik 2 and 3; give the port of this service url or publish")
 		}
 	}
 }

@@ -104,7 +104,7 @@ var unsupportedImageCases = []imageCase{
 	{"volumes: ['.:/app:ro', './pg:/data']", "", "echo '/pg/*' >> ./.selfwareignore", "mkdir"},
 	{"volumes: ['/srv/media:/media:ro']", "", "Put /srv/media on every node", "a-media"},
 	{"volumes_from: ['container:old']", "", "mount a named volume in both", "mounts:"},
-	{"labels: ['traefik.http.routers.a.rule=Host(`a`)']", "", "a proxy cannot read labels", "Not needed"},
+	{"labels: ['traefik.tcp.routers.a.rule=HostSNI(`a`)']", "", "import reads only the HTTP routers", "Not needed"},
 	{"volumes: ['nfs:/d']", "", "the driver of", "mounts:"},
 	{"volumes: ['d:/proc/d']", "", "must be a path inside the container", "d: /proc"},
 	{"configs: [inline]", "", "save its content in a file", "mounts:"},

@@ -52,6 +52,9 @@ type servicePorts struct {
 // convertPorts declares the ports of the service, and the ports at which other services refer to it.
 func (s *composeService) convertPorts() {
 	if s.usesHostNetwork() { // Compose ignores the ports of such a service
+		if len(s.routes) > 0 {
+			s.c.warnOfSkipped("the routes of the proxy", "with network: host, add a port with at, listen and url")
+		}
 		if s.isUsedByOthers() {
 			s.c.addRemark("With network: host, other services reach it by its name only at ports that you add to ports, with listen.")
 		}
@@ -66,6 +69,9 @@ func (s *composeService) convertPorts() {
 		if !sp.hasPort(number, "tcp") && !sp.hasPort(number, "udp") && sp.count < tree.MaxPorts {
 			sp.addPort(compose.Port{Target: number, Protocol: "tcp"})
 		}
+	}
+	if len(s.routes) > 0 {
+		sp.convertRoutes()
 	}
 	// A service with another command is often a background worker that shares the image of a server.
 	mayBeServer := len(s.Ports)+len(s.Command.Words)+len(s.Entrypoint.Words) == 0

@@ -15,6 +15,7 @@ import (
 // groupIntoStagesAndConnect completes the children with all that depends on the other services.
 func (p *composeProject) groupIntoStagesAndConnect() error {
 	p.findReferences()
+	p.findProxyRoutes()
 	p.assignStages()
 	p.d.assignChildIDs()
 	if !p.hasImages() {

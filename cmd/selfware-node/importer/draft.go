@@ -100,6 +100,7 @@ type child struct {
 	awaited         bool       // others start only when it is up
 	dormant         bool       // it does not start by itself
 	leftOutBecause  string     // why the child is left out; empty if it is not
+	isUnneeded      bool       // leftOutBecause is no fault
 	composeEnvFiles bool       // its env files have the syntax of Compose
 	anyRetryDelay   bool       // it is restarted for ever, and the source does not say after what delay
 	hosts           []hostName // further host names of a child with an image
@@ -290,4 +291,12 @@ func (h hook) String() string {
 		text += ", privileged: true"
 	}
 	return text + "}"
+}
+
+// describeLeftOut says why the child is left out, and what to do if that is a fault.
+func (c *child) describeLeftOut() string {
+	if c.isUnneeded {
+		return c.leftOutBecause
+	}
+	return c.leftOutBecause + "; fix that and import again"
 }

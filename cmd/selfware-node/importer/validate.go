@@ -37,7 +37,7 @@ func (d *draft) validateAndRender() (Result, error) {
 		}
 		d.noteSkipped("all of "+c.id, c.leftOutBecause)
 		if d.data != nil {
-			d.addWarning("%s is left out of the tree: %s; fix that and import again", c.id, c.leftOutBecause)
+			d.addWarning("%s is left out of the tree: %s", c.id, c.describeLeftOut())
 		}
 		causes = append(causes, c.id+": "+c.leftOutBecause)
 	}

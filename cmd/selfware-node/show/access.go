@@ -2,6 +2,7 @@ package show
 
 import (
 	"io"
+	"strings"
 
 	"github.com/selfware/selfware/api/apitype"
 )
@@ -26,7 +27,7 @@ func Access(w io.Writer, all apitype.Grants, s Style) {
 		if !g.Until.IsZero() {
 			ends = "in " + formatShortDuration(max(0, g.Until.Sub(s.Now)))
 		}
-		t.addRow(textCell(g.Name), textCell(g.Role), cellOrDash(g.Tree), cellOrDash(g.As), textCell(with), textCell(used), textCell(ends), textCell(g.By))
+		t.addRow(textCell(g.Name), textCell(g.Role), cellOrDash(strings.TrimSpace(g.Tree+" "+g.Hosts)), cellOrDash(g.As), textCell(with), textCell(used), textCell(ends), textCell(g.By))
 	}
 	if len(t.rows) > 0 {
 		t.print(w, "")

@@ -1,3 +1,3 @@
 // Package proxyproto writes the header of version 2 of the PROXY protocol, for the relay and for health
-// checks.
+// checks. It reads both versions, for sites behind a load balancer.
 package proxyproto

@@ -8,15 +8,18 @@ import (
 	"slices"
 )
 
+// The fixed parts of a header of version 2.
+const (
+	signature = "\r\n\r\n\x00\r\nQUIT\n"
+	local     = 0x20 // version 2, for the sender itself
+	proxied   = 0x21 // version 2, on behalf of a client
+	tcp4      = 0x11
+	tcp6      = 0x21
+)
+
 // Header returns the header that tells a program the addresses of a client's connection, in version
 // 2 of the PROXY protocol.
 func Header(from, to netip.AddrPort) []byte {
-	const (
-		signature = "\r\n\r\n\x00\r\nQUIT\n"
-		proxied   = 0x21 // version 2, on behalf of a client
-		tcp4      = 0x11
-		tcp6      = 0x21
-	)
 	src, dst, family := from.Addr(), to.Addr(), byte(tcp4)
 	if !src.Is4() || !dst.Is4() {
 		src, dst, family = netip.AddrFrom16(src.As16()), netip.AddrFrom16(dst.As16()), tcp6

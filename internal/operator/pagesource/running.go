@@ -3,6 +3,7 @@ package pagesource
 import (
 	"context"
 
+	"github.com/selfware/selfware/internal/https/site"
 	"github.com/selfware/selfware/internal/operator/usagehistory"
 )
 
@@ -10,6 +11,8 @@ import (
 type Running interface {
 	// UsageHistory returns the last hour of a worker or, if path is empty, of a node.
 	UsageHistory(ctx context.Context, path, node string) ([]usagehistory.NodeHistory, error)
+	// Traffic returns the requests for the URLs of a tree, or of all trees if treeName is empty.
+	Traffic(ctx context.Context, treeName string, history bool) ([]site.Traffic, error)
 	// WhyStarting returns what the node of a worker says about its hooks and health checks.
 	WhyStarting(ctx context.Context, path string) (string, error)
 	// EachVolume visits what the nodes report about each volume: its size, and why it is faulty.

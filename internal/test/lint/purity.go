@@ -29,6 +29,8 @@ var pure = []pureRule{
 	{folder: "internal/treefile/cronstep"},
 	{folder: "internal/treefile/expand"},
 	{folder: "internal/container/netmap", allow: []string{"net/netip"}},
+	{folder: "internal/https/site", allow: []string{"net/netip"}},
+	{folder: "internal/https/sitestatus"},
 	{folder: "internal/operator/cmdline"},
 	{folder: "internal/operator/diskreport"},
 	{folder: "internal/operator/eventcode"},

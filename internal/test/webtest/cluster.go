@@ -15,6 +15,8 @@ import (
 	"github.com/selfware/selfware/access"
 	"github.com/selfware/selfware/api/web"
 	"github.com/selfware/selfware/fsm"
+	"github.com/selfware/selfware/internal/https/site"
+	"github.com/selfware/selfware/internal/operator/pagesource"
 	"github.com/selfware/selfware/internal/operator/usagehistory"
 	"github.com/selfware/selfware/simulate"
 	"github.com/selfware/selfware/spec"
@@ -42,6 +44,8 @@ type Cluster struct {
 	output map[string][]web.LogLine
 	slow   string // the node with a slow disk
 }
+
+var _ pagesource.Running = (*Cluster)(nil)
 
 // New returns a cluster in which trees have run for a minute.
 func New(t testing.TB, faults []spec.Fault, files ...string) *Cluster {
@@ -200,6 +204,24 @@ func (c *Cluster) UsageHistory(_ context.Context, path, _ string) ([]usagehistor
 		points = append(points, usagehistory.UsagePoint{Age: age, CPU: cpu * (1 + wave/2), Memory: int64(memory * (1 - age.Hours()/2))})
 	}
 	return []usagehistory.NodeHistory{{Points: points}}, nil
+}
+
+// Traffic makes up 20 minutes of requests for each URL. In the last minute, 2 % of them have failed.
+func (c *Cluster) Traffic(_ context.Context, _ string, history bool) (all []site.Traffic, _ error) {
+	minutes := make([]site.Figures, 20)
+	for i := range minutes {
+		minutes[i].Counts = site.Counts{Requests: int64(500 + 100*(i%6)), Errors: int64(12 * (i / 19))}
+		minutes[i].Latencies.Observe(time.Duration(20+i) * time.Millisecond)
+	}
+	c.View(func(v fsm.View) {
+		for _, r := range v.Routes() {
+			all = append(all, site.Traffic{Key: r.Key(), Tree: r.Tree(), Recent: minutes[len(minutes)-1]})
+			if history {
+				all[len(all)-1].Minutes = append(make([]site.Figures, site.HistoryMinutes-len(minutes)), minutes...)
+			}
+		}
+	})
+	return all, nil
 }
 
 // EachVolume gives every volume the same size.

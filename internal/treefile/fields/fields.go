@@ -174,6 +174,17 @@ var All = []Field{
 	{"Port.Optional", "ports.optional", NotOfProgram, NoText, anyValue},
 	{"Port.Publish", "ports.publish", NotOfProgram, NoText, unprivilegedPorts},
 
+	// Package api compares each new URL with the host names that the caller was granted, and with those of other trees.
+	{"ChildSpec.Sites", "child.ports", NotOfProgram, NoText, anyValue},
+	{"Site.Port", "", NotOfProgram, Shown, anyValue},
+	{"Site.URLs", "ports.url", NotOfProgram, Hidden, anyValue},
+	{"Site.RedirectFrom", "ports.redirect_from", NotOfProgram, Shown, anyValue},
+	{"Site.StripPath", "ports.strip_path", NotOfProgram, NoText, anyValue},
+	{"Site.Certificate", "ports.certificate", NotOfProgram, Shown, anyValue},
+	{"Site.Allow", "ports.allow", NotOfProgram, Shown, anyValue},
+	{"Site.HTTP2", "ports.http2", NotOfProgram, NoText, anyValue},
+	{"UpdatePolicy.MaxErrors", "update.max_errors", NotOfProgram, NoText, anyValue},
+
 	// Health checks decide only about their own child. The node sends them, with its own account.
 	{"Probe.TCP", "probe.tcp", NotOfProgram, Shown, anyValue},
 	{"Probe.HTTP", "probe.http", NotOfProgram, Hidden, noCheckOfAPI},

@@ -199,6 +199,11 @@ var bugs = []bug{
 	bug{name: "tree-not-checked", what: "a container reaches the containers of other trees"}.inNetworkSuite("TestOthersReachNoUndeclaredPort"),
 	bug{name: "forwarding-not-guarded", what: "the machine forwards packets for other machines"}.inNetworkSuite("TestOthersReachNoUndeclaredPort"),
 
+	{name: "stop-ignores-requests", promise: "P31", what: "a planned stop does not wait for the requests to a URL", pkg: "relay", test: "TestPlannedStopsFailNoRequest", says: "P31: "},
+	{name: "post-repeated", promise: "P31", what: "a POST is repeated after the program has closed the connection", pkg: "relay", test: "TestOnlySafeRequestsAreRepeated", says: "P31: "},
+	{name: "wildcard-has-no-owner", promise: "P31", what: "a token takes a host that the wildcard of another tree covers", pkg: "api", test: "TestTokensTakeNoRequestsFromOtherTrees", says: "P31: "},
+	{name: "attempt-stored-late", promise: "P32", what: "the delay until the next order is stored only when an order has failed", pkg: "internal/https/issuer", test: "TestYearWithElectionsAndOutages", says: "P32: "},
+
 	{name: "queued-child-not-listed", promise: "P5", what: "a child that waits for a sibling is in no problem", pkg: "internal/test/simtest", test: "TestListHasWhatIsDown", says: "is not in the list of problems"},
 	{name: "window-forgotten-on-leader-change", promise: "P3", what: "a new leader's cluster time jumps", pkg: "internal/test/simtest", test: "TestWindowSurvivesLeaderChange"},
 }

@@ -98,3 +98,24 @@ tests:
         exp_alerts:
           - exp_labels: {severity: ticket, tree: ops, path: ops/backup}
             exp_annotations: {summary: "ops/backup was due over an hour ago, and has not succeeded since", dashboard: /ui/t/ops}
+
+  - name: one site has errors and an old certificate, and another is fine
+    interval: 1m
+    input_series:
+      - {series: 'selfware_http_requests_total{tree="shop",url="shop.test",code="2xx"}', values: 0+90x80}
+      - {series: 'selfware_http_requests_total{tree="shop",url="shop.test",code="5xx"}', values: 0+10x80}
+      - {series: 'selfware_http_requests_total{tree="blog",url="blog.test",code="2xx"}', values: 0+99x80}
+      - {series: 'selfware_http_requests_total{tree="blog",url="blog.test",code="5xx"}', values: 0+1x80}
+      - {series: 'selfware_certificate_expiry_timestamp_seconds{tree="shop",host="shop.test"}', values: 864000x80}
+      - {series: 'selfware_certificate_expiry_timestamp_seconds{tree="blog",host="blog.test"}', values: 2592000x80}
+    alert_rule_test:
+      - alertname: SelfwareSiteErrors
+        eval_time: 20m
+        exp_alerts:
+          - exp_labels: {severity: ticket, tree: shop, url: shop.test}
+            exp_annotations: {summary: more than 5 % of the answers of shop.test are errors, dashboard: /ui/t/shop}
+      - alertname: SelfwareCertificateExpires
+        eval_time: 70m
+        exp_alerts:
+          - exp_labels: {severity: ticket, tree: shop, host: shop.test}
+            exp_annotations: {summary: "the certificate of shop.test is missing, or expires within 14 days", dashboard: /ui/t/shop}

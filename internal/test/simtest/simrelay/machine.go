@@ -129,7 +129,7 @@ type network struct {
 }
 
 func (n *network) host(ip string) *simnet.Host {
-	if ip == n.wide.Addr() {
+	if ip == n.wide.Addr() || ip == "0.0.0.0" {
 		return n.wide
 	}
 	n.mu.Lock()

@@ -1,0 +1,209 @@
+package api
+
+import (
+	"context"
+	"fmt"
+	"maps"
+	"net/http"
+	"net/netip"
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/selfware/selfware/access"
+	"github.com/selfware/selfware/cluster"
+	"github.com/selfware/selfware/fsm"
+	"github.com/selfware/selfware/internal/https/issuer"
+	"github.com/selfware/selfware/internal/https/site"
+	"github.com/selfware/selfware/tree"
+)
+
+// This file checks the URLs of a tree file in the ways that the state machine cannot: against the rights of the caller, and
+// against the decrypted certificates.
+
+// maxScopedHosts and maxScopedRoutes are the share of a tree whose file is applied with rights for only that tree.
+const (
+	maxScopedHosts  = site.MaxHosts / 10
+	maxScopedRoutes = site.MaxRoutes / 10
+)
+
+// valueOpener is a Cluster that can decrypt secrets.
+type valueOpener interface {
+	OpenValue(fsm.Sealed) ([]byte, error)
+}
+
+var _ valueOpener = (*cluster.Node)(nil)
+
+// checkURLRights refuses a file that adds a URL which the caller, who has rights for one tree, may not use. The tree may keep
+// the URLs that it has, because an administrator has allowed them.
+func (s *Server) checkURLRights(rights access.Rights, file *tree.Spec) (err error) {
+	wanted := file.Routes()
+	if len(wanted) == 0 {
+		return nil
+	}
+	s.cfg.Cluster.Machine().View(func(v fsm.View) {
+		var granted []string
+		if i := slices.IndexFunc(v.Access().Grants, func(g access.Grant) bool { return g.Name == rights.Name }); i >= 0 {
+			granted = v.Access().Grants[i].Hosts
+		}
+		var all []site.Route
+		for _, name := range v.TreeNames() {
+			all = append(append(all, v.Tree(name).Routes()...), v.Tree(name).FormerRoutes()...)
+		}
+		err = refuseNewRoutes(rights, granted, wanted, all)
+	})
+	return err
+}
+
+// refuseNewRoutes is checkURLRights for the routes that a file wants, and all routes that the cluster has.
+func refuseNewRoutes(rights access.Rights, granted []string, wanted, all []site.Route) error {
+	hosts, existing := make(map[string]bool), make(map[string]bool)
+	for i := range wanted {
+		hosts[wanted[i].Host] = true
+	}
+	for i := range all {
+		existing[all[i].Key()] = existing[all[i].Key()] || all[i].Tree() == rights.Tree
+	}
+	for i := range wanted {
+		r := &wanted[i]
+		switch {
+		case existing[r.Key()]:
+			continue
+		case len(hosts) > maxScopedHosts || len(wanted) > maxScopedRoutes:
+			return forbidden("%s would have more than %d host names or %d URLs. Your rights are for one tree: use fewer, or ask somebody who may apply all trees",
+				rights.Tree, maxScopedHosts, maxScopedRoutes)
+		case rights.Role >= access.Admin && !site.IsGranted(granted, r.Host): // an operator can only roll back to a file that an admin has applied
+			return forbidden("%s may not add a URL with the host %s. Your rights are for one tree: ask for access with --url %s", rights.Name, r.Host, r.Host)
+		}
+		if other := site.FindForeignRoute(all, r); other != nil {
+			return forbidden("%s belongs to the tree %s. Only somebody who may apply all trees can give %s a URL there", other.Host, other.Tree(), rights.Tree)
+		}
+	}
+	return nil
+}
+
+// checkCertificatesOf refuses a file whose own certificates do not fit their hosts. It leaves the tree's current pairs of host
+// and secret alone, so that an expired certificate blocks no deploy.
+func (s *Server) checkCertificatesOf(file *tree.Spec) error {
+	hosts, secrets := hostsBySecret(file.Routes()), make(map[string]fsm.Sealed)
+	opener, canOpen := s.cfg.Cluster.(valueOpener)
+	if len(hosts) == 0 || !canOpen {
+		return nil
+	}
+	s.cfg.Cluster.Machine().View(func(v fsm.View) {
+		var current map[string][]string
+		if t := v.Tree(file.Name); t != nil {
+			current = hostsBySecret(t.Routes())
+		}
+		for name := range hosts {
+			if sealed, exists := v.Secret(name); exists && !slices.Equal(hosts[name], current[name]) { // the state machine refuses a missing secret
+				secrets[name] = sealed
+			}
+		}
+	})
+	for _, name := range sortedKeys(secrets) {
+		pair, err := opener.OpenValue(secrets[name])
+		if err == nil {
+			_, err = issuer.CheckPair(pair, hosts[name], time.Now())
+		}
+		if err != nil {
+			return certificateRefusal(name, err)
+		}
+	}
+	return nil
+}
+
+func certificateRefusal(secret string, why error) *Problem {
+	return newProblem(http.StatusConflict, CodeRefused, fmt.Sprintf("cannot use the secret %s as a certificate: %v", secret, why))
+}
+
+func hostsBySecret(routes []site.Route) map[string][]string {
+	hosts := make(map[string][]string)
+	for _, r := range routes {
+		if r.Secure && r.Secret != "" {
+			hosts[r.Secret] = append(hosts[r.Secret], r.Host)
+		}
+	}
+	return hosts
+}
+
+// prepareSitesForSecrets refuses new values that do not fit the hosts whose certificates they replace. It also measures the
+// sites of the trees that the values may update.
+func (s *Server) prepareSitesForSecrets(ctx context.Context, values map[string][]byte) error {
+	var hosts map[string][]string
+	updated := make(map[string]bool)
+	s.cfg.Cluster.Machine().View(func(v fsm.View) {
+		hosts = hostsBySecret(v.Routes())
+		for name := range values {
+			if t := v.Tree(tree.TreeName(name)); t != nil && len(t.Routes()) > 0 && len(t.SecretUsers(name)) > 0 {
+				updated[t.Name()] = true
+			}
+		}
+	})
+	for _, name := range sortedKeys(values) {
+		if len(hosts[name]) == 0 {
+			continue
+		}
+		if _, err := issuer.CheckPair(values[name], hosts[name], time.Now()); err != nil {
+			return certificateRefusal(name, err)
+		}
+	}
+	s.recordBaselines(ctx, sortedKeys(updated))
+	return nil
+}
+
+// prepareSitesForSpecs checks the certificates of the files, and measures the sites of the trees that they change. An element
+// of specs may be nil.
+func (s *Server) prepareSitesForSpecs(ctx context.Context, specs []*tree.Spec) error {
+	var updated []string
+	for _, file := range specs {
+		if file == nil {
+			continue
+		}
+		if err := s.checkCertificatesOf(file); err != nil {
+			return err
+		}
+		s.cfg.Cluster.Machine().View(func(v fsm.View) {
+			if t := v.Tree(file.Name); t != nil && len(t.Routes()) > 0 && fsm.Tag(t.Spec()) != fsm.Tag(*file) {
+				updated = append(updated, file.Name)
+			}
+		})
+	}
+	s.recordBaselines(ctx, updated)
+	return nil
+}
+
+func (s *Server) recordBaselines(ctx context.Context, treeNames []string) {
+	var measuring sync.WaitGroup
+	for _, name := range treeNames {
+		measuring.Go(func() { s.judge.RecordBaseline(ctx, name) })
+	}
+	measuring.Wait()
+}
+
+// urlNotes says what applying a file means for its new hosts.
+func (s *Server) urlNotes(v fsm.View, next *tree.Spec) []string {
+	wanted := next.Routes()
+	if len(wanted) == 0 {
+		return nil
+	}
+	stored, all, notes := v.Sites(), v.Routes(), make(map[string]bool)
+	self, _ := netip.ParseAddrPort(s.cfg.Self.Address)
+	for i := range wanted {
+		r := &wanted[i]
+		if slices.ContainsFunc(all, func(has site.Route) bool { return has.Host == r.Host && has.Tree() == next.Name }) {
+			continue
+		}
+		if other := site.FindForeignRoute(all, r); other != nil && len(notes) < maxPortNotes {
+			notes["it shares "+other.Host+" with the tree "+other.Tree()] = true
+		}
+		switch authority := stored.Settings.IssuerFor(r.Host, self.Addr().IsLoopback()); {
+		case !r.Secure || r.Secret != "":
+		case authority == site.LetsEncrypt && stored.Account.Public == "":
+			notes["its certificates come from Let's Encrypt, whose terms you accept by using them: https://letsencrypt.org/repository/"] = true
+		case authority == site.PrivateCA && !site.IsPrivate(r.Host) && stored.Settings.ACME == "":
+			notes["the nodes listen only on loopback, so its certificates come from the private CA"] = true
+		}
+	}
+	return slices.Sorted(maps.Keys(notes))
+}

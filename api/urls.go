@@ -1,0 +1,88 @@
+package api
+
+import (
+	"context"
+	"crypto/x509"
+	"fmt"
+	"net/http"
+	"strings"
+
+	"github.com/selfware/selfware/access"
+	"github.com/selfware/selfware/api/apitype"
+	"github.com/selfware/selfware/fsm"
+	"github.com/selfware/selfware/internal/https/site"
+	"github.com/selfware/selfware/internal/https/sitestatus"
+)
+
+// This file lists the cluster's URLs, and changes their settings.
+
+type urlSettingsInput struct {
+	Written
+	Body site.Settings
+}
+
+type renewInput struct {
+	Written
+	Host string `path:"host" maxLength:"253" doc:"A host name of a URL" example:"shop.example.com"`
+}
+
+func (s *Server) addURLRoutes() {
+	addRoute(s, read, access.View, newGetOperation("urls", "/v1/urls", "ports", "List all URLs, with their certificates and the requests of the last minute"), s.getURLs)
+	addRoute(s, write, access.Admin, newOperation(http.MethodPut, "set-url-settings", "/v1/urls/settings", "ports", "Replace the settings for all URLs"), s.setURLSettings)
+	addRoute(s, write, access.Admin, newOperation(http.MethodPost, "renew-certificate", "/v1/certificates/{host}/renew", "ports", "Order a new certificate for a host now"), s.renewCertificate)
+	addRoute(s, read, access.View, newGetOperation("traffic", "/v1/traffic", "monitoring", "Count the requests for each URL, with their errors and latencies"), s.getTraffic)
+	addRoute(s, read, access.Operate, newGetOperation("requests", "/v1/requests", "children", "Get the last requests for the URLs of a child or a tree, from all nodes"), s.getRequests)
+}
+
+func (s *Server) getURLs(ctx context.Context, in *Asked) (*answer[apitype.URLs], error) {
+	traffic := s.sumTraffic(ctx, site.Query{Tree: in.tree})
+	return answerRead(ctx, s, *in, func(p *stateReader) (apitype.URLs, error) {
+		stored := p.v.Sites()
+		out := apitype.URLs{Settings: stored.Settings, PrivateCA: stored.CA.Public, URLs: []apitype.URL{}}
+		for _, st := range sitestatus.List(p.v, in.tree, traffic) {
+			out.URLs = append(out.URLs, describeURL(&st))
+		}
+		return out, nil
+	})
+}
+
+func describeURL(st *sitestatus.Status) apitype.URL {
+	recent := &st.Traffic.Recent
+	out := apitype.URL{
+		URL: st.String(), Link: st.Link, Path: st.Child(), Port: strings.TrimPrefix(st.Address, st.Child()+":"), RedirectTo: st.RedirectTo,
+		Requests: recent.Requests, Errors: recent.Errors, P95: recent.Latencies.Quantile(0.95),
+	}
+	if c := st.Certificate; c != nil {
+		out.Certificate = &apitype.Certificate{Secret: c.Secret, Issuer: c.Issuer, Expires: c.NotAfter, RenewAt: c.RenewAt, Error: c.Error, NextAttempt: c.NextAttemptAt}
+	}
+	return out
+}
+
+func (s *Server) setURLSettings(ctx context.Context, in *urlSettingsInput) (*answer[Done], error) {
+	if err := in.Body.Validate(); err != nil {
+		return nil, badRequest("cannot change the settings of sites: %v", err)
+	}
+	if root := in.Body.ACMERoot; root != "" && (strings.Contains(root, "PRIVATE KEY") || !x509.NewCertPool().AppendCertsFromPEM([]byte(root))) {
+		return nil, badRequest("cannot change the settings of sites: the root of the ACME server must be a certificate in PEM format, without a key")
+	}
+	plain, secure := in.Body.Ports()
+	cmd := fsm.Command{Type: fsm.TypeSites, Sites: &fsm.SitesChange{Settings: &in.Body}}
+	return s.submitCommand(ctx, in.Written, cmd, fmt.Sprintf("the settings are changed; sites are served on the ports %d and %d", plain, secure))
+}
+
+func (s *Server) renewCertificate(ctx context.Context, in *renewInput) (*answer[Done], error) {
+	if err := s.cfg.Cluster.Verify(ctx); err != nil {
+		return nil, err
+	}
+	host, _ := site.HostOfRequest(in.Host)
+	var name string
+	s.cfg.Cluster.Machine().View(func(v fsm.View) { name = site.CertificateNames(v.Routes())[host] })
+	switch {
+	case name == "":
+		return nil, notFound("no url with HTTPS has the host %q; `selfware-node urls` lists them", in.Host)
+	case site.IsSecret(name):
+		return nil, badRequest("the cluster cannot renew the certificate of %s, because it is your own; store a new one with `selfware-node secret set %s`", host, name)
+	}
+	cmd := fsm.Command{Type: fsm.TypeSites, Sites: &fsm.SitesChange{Renew: host}}
+	return s.submitCommand(ctx, in.Written, cmd, "a new certificate for "+host+" is being ordered; `selfware-node urls` shows the result")
+}

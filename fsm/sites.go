@@ -1,0 +1,265 @@
+package fsm
+
+import (
+	"cmp"
+	"maps"
+	"slices"
+
+	"github.com/selfware/selfware/internal/https/site"
+	"github.com/selfware/selfware/tree"
+)
+
+// This file holds the settings and the certificates of HTTPS sites, and checks the URLs of a tree against the rest of the
+// cluster. Package internal/https/issuer decides when a certificate changes.
+
+// sitesLevel is the first level that has Sites.
+const sitesLevel = 3
+
+// maxCertificates leaves room for the certificates of hosts that no tree has any more.
+const maxCertificates = 2 * site.MaxHosts
+
+// Sites is the replicated state of all sites. Its slices are replaced, never modified.
+type Sites struct {
+	Settings site.Settings `cbor:"1,keyasint,omitzero"`
+	// Account has the key of the ACME account, and its thumbprint. CA has the key of the private CA, and its certificate.
+	Account SiteKey `cbor:"2,keyasint,omitzero"`
+	CA      SiteKey `cbor:"3,keyasint,omitzero"`
+	// Certificates is sorted by host.
+	Certificates []Certificate `cbor:"4,keyasint,omitempty"`
+}
+
+// SiteKey is an encrypted private key, with the public text that belongs to it.
+type SiteKey struct {
+	Private Sealed `cbor:"1,keyasint"`
+	Public  string `cbor:"2,keyasint"`
+}
+
+// Certificate is the certificate that the cluster gets for a host, and the state of its orders. Times are Unix seconds.
+type Certificate struct {
+	Host string `cbor:"1,keyasint"`
+	// Version is the log index of the last change.
+	Version uint64 `cbor:"2,keyasint,omitempty"`
+	// Pair is the encrypted site.KeyPair. It is zero until the first order has succeeded.
+	Pair Sealed `cbor:"3,keyasint,omitzero"`
+	// Issuer is the result of site.Settings.IssuerFor when Pair was issued.
+	Issuer    string `cbor:"4,keyasint,omitempty"`
+	NotBefore int64  `cbor:"5,keyasint,omitempty"`
+	NotAfter  int64  `cbor:"6,keyasint,omitempty"`
+	RenewAt   int64  `cbor:"7,keyasint,omitempty"`
+	// NextAttempt is the earliest time of the next order. Attempts counts the orders since the last success, and Error says
+	// why the last of them failed.
+	NextAttempt int64  `cbor:"8,keyasint,omitempty"`
+	Attempts    int    `cbor:"9,keyasint,omitempty"`
+	Error       string `cbor:"10,keyasint,omitempty"`
+}
+
+// SitesChange is the body of TypeSites. Exactly one of its fields is set.
+type SitesChange struct {
+	Settings *site.Settings `cbor:"1,keyasint,omitempty"`
+	Account  *SiteKey       `cbor:"2,keyasint,omitempty"`
+	CA       *SiteKey       `cbor:"3,keyasint,omitempty"`
+	// Put stores a certificate, if the stored one still has the same Version. That is 0 for a new host.
+	Put *Certificate `cbor:"4,keyasint,omitempty"`
+	// Remove and Renew name a host. Renew makes its next order due at once.
+	Remove string           `cbor:"5,keyasint,omitempty"`
+	Renew  string           `cbor:"6,keyasint,omitempty"`
+	Fail   *tree.FailUpdate `cbor:"7,keyasint,omitempty"`
+}
+
+// Sites returns the settings and the certificates of all sites. The caller must not change them.
+func (v View) Sites() Sites { return v.s.sites }
+
+// Routes returns the routes of all trees, in the order of the trees' names.
+func (v View) Routes() (all []site.Route) {
+	for _, t := range v.s.trees { // order-free: sorted below
+		all = append(all, t.Routes()...)
+	}
+	slices.SortStableFunc(all, func(a, b site.Route) int { return cmp.Compare(a.Tree(), b.Tree()) })
+	return all
+}
+
+// Certificate returns the certificate of a host. If there is none, only its Host is set.
+func (s *Sites) Certificate(host string) Certificate {
+	if i, found := s.findCertificate(host); found {
+		return s.Certificates[i]
+	}
+	return Certificate{Host: host}
+}
+
+func (s *Sites) findCertificate(host string) (int, bool) {
+	return slices.BinarySearchFunc(s.Certificates, host, func(c Certificate, host string) int { return cmp.Compare(c.Host, host) })
+}
+
+func (s *state) changeSites(c *SitesChange, by string) Result {
+	switch {
+	case s.level < sitesLevel:
+		return Result{Err: tree.ErrStale}
+	case c.Settings != nil:
+		return Result{Err: s.setSiteSettings(*c.Settings, by)}
+	case c.Account != nil:
+		s.sites.Account = *c.Account
+	case c.CA != nil:
+		s.sites.CA = *c.CA
+	case c.Put != nil:
+		return Result{Err: s.putCertificate(*c.Put)}
+	case c.Renew != "":
+		next := s.sites.Certificate(c.Renew)
+		next.RenewAt, next.NextAttempt, next.Error = 0, 0, ""
+		return Result{Err: s.putCertificate(next)}
+	case c.Fail != nil:
+		return s.failUpdate(*c.Fail)
+	default:
+		s.sites.Certificates = slices.DeleteFunc(slices.Clone(s.sites.Certificates), func(x Certificate) bool { return x.Host == c.Remove })
+	}
+	return Result{}
+}
+
+func (s *state) failUpdate(in tree.FailUpdate) Result {
+	t := s.trees[tree.TreeName(in.Path)]
+	if t == nil {
+		return Result{Err: tree.ErrStale}
+	}
+	ds, err := s.stepTree(t, in)
+	return Result{Err: err, Decisions: ds}
+}
+
+func (s *state) setSiteSettings(next site.Settings, by string) error {
+	if err := next.Validate(); err != nil {
+		return refusalError("site.bad", plainText(err.Error()))
+	}
+	if routes, addresses := s.routesAndAddressesWith(nil); len(routes) > 0 {
+		if err := checkSitePortsFree(&next, addresses); err != nil {
+			return err
+		}
+	}
+	if was := &s.sites.Settings; next.ACME != was.ACME || next.ACMERoot != was.ACMERoot { // the delays were for another CA
+		all := slices.Clone(s.sites.Certificates)
+		for i := range all {
+			all[i].Version, all[i].NextAttempt, all[i].Attempts, all[i].Error = s.index, 0, 0, ""
+		}
+		s.sites.Certificates = all
+	}
+	s.sites.Settings = next
+	s.appendRecord(Record{Kind: KindNode, Sentence: s.storedText(newMessage("site.settings", plainText(by)))})
+	return nil
+}
+
+func (s *state) putCertificate(next Certificate) error {
+	was := s.sites.Certificate(next.Host)
+	i, found := s.sites.findCertificate(next.Host)
+	if next.Version != was.Version || !found && len(s.sites.Certificates) >= maxCertificates {
+		return tree.ErrStale
+	}
+	next.Version = s.index
+	if len(next.Pair.Data) > 0 && next.Pair.Version == 0 {
+		next.Pair.Version = s.index
+		s.appendRecord(Record{Kind: KindNode, Sentence: s.storedText(newMessage("site.issued", plainText(next.Host)))})
+	}
+	all := slices.Clone(s.sites.Certificates)
+	if !found {
+		all = slices.Insert(all, i, next)
+	}
+	all[i], s.sites.Certificates = next, all
+	return nil
+}
+
+// routesAndAddressesWith returns the routes and the addresses that the cluster has once the specs in next are applied. They
+// include those that the rollback of another tree would bring back.
+func (s *state) routesAndAddressesWith(next specsByName) (routes []site.Route, addresses []tree.Address) {
+	for _, name := range slices.Sorted(maps.Keys(s.trees)) {
+		if t := s.trees[name]; next[name] == nil {
+			routes = append(append(routes, t.Routes()...), t.FormerRoutes()...)
+			addresses = append(append(addresses, t.Addresses()...), t.FormerAddresses()...)
+		}
+	}
+	for _, name := range slices.Sorted(maps.Keys(next)) {
+		routes, addresses = append(routes, next[name].Routes()...), append(addresses, next[name].Addresses()...)
+	}
+	return routes, addresses
+}
+
+// checkSites refuses a spec whose URLs or ports conflict with the sites of the cluster. others holds the specs that the same
+// command applies, or is nil.
+func (s *state) checkSites(spec *tree.Spec, others specsByName) error {
+	own := spec.Routes()
+	if len(own) == 0 && checkSitePortsFree(&s.sites.Settings, spec.Addresses()) == nil {
+		return nil
+	}
+	next := specsByName{spec.Name: spec}
+	maps.Copy(next, others)
+	routes, addresses := s.routesAndAddressesWith(next)
+	if len(routes) == 0 {
+		return nil
+	}
+	return cmp.Or(s.checkCertificatesExist(own), checkURLsFree(own, routes), checkSitePortsFree(&s.sites.Settings, addresses))
+}
+
+func (s *state) checkCertificatesExist(routes []site.Route) error {
+	for i := range routes {
+		if _, found := s.findSecret(routes[i].Secret); routes[i].Secret != "" && !found {
+			return refusalError("secret.missing", text(routes[i].Child()), plainText(routes[i].Secret))
+		}
+	}
+	return nil
+}
+
+// checkURLsFree refuses the routes of one tree if another port has one of their URLs, or the cluster has too many. all
+// includes own.
+func checkURLsFree(own, all []site.Route) error {
+	owners, hosts, keys := make(map[string]*site.Route), make(map[string]bool), make(map[string]bool)
+	for i := range all {
+		hosts[all[i].Host], keys[all[i].Key()] = true, true
+		if len(own) > 0 && all[i].Tree() != own[0].Tree() {
+			owners[all[i].Key()] = &all[i]
+		}
+	}
+	if len(hosts) > site.MaxHosts || len(keys) > site.MaxRoutes {
+		return refusalError("site.many", numberText(site.MaxHosts), numberText(site.MaxRoutes))
+	}
+	for i := range own {
+		if owner := owners[own[i].Key()]; owner != nil {
+			return refusalError("site.owned", plainText(own[i].Address), plainText(own[i].Key()), plainText(owner.Address))
+		}
+		owners[own[i].Key()] = &own[i]
+	}
+	return nil
+}
+
+// checkSitePortsFree refuses an address that needs one of the ports on which nodes listen for requests.
+func checkSitePortsFree(settings *site.Settings, addresses []tree.Address) error {
+	plain, secure := settings.Ports()
+	for _, a := range addresses {
+		taken := []int{a.Publish, a.Listen}
+		if a.Inside == 0 { // the relay lets the address of a container overlap with these ports
+			taken = append(taken, a.At)
+		}
+		if i := slices.IndexFunc(taken, func(n int) bool { return n == plain || n == secure }); i >= 0 && a.Protocol != tree.ProtocolUDP {
+			return refusalError("site.port", plainText(a.ID()), numberText(taken[i]))
+		}
+	}
+	return nil
+}
+
+// checkNotCertificate refuses to remove a secret that is the certificate of a site.
+func (s *state) checkNotCertificate(secret string) error {
+	t := s.trees[tree.TreeName(secret)]
+	if t == nil {
+		return nil
+	}
+	for _, r := range slices.Concat(t.Routes(), t.FormerRoutes()) {
+		if r.Secret == secret {
+			return refusalError("secret.used", plainText(secret), text(r.Child()))
+		}
+	}
+	return nil
+}
+
+// keepCurrentSites copies the keys and certificates from the current state, so that a restore neither brings back expired
+// certificates nor forgets the delays between orders. A cluster without settings takes those of the snapshot.
+func (s *state) keepCurrentSites(current *state) {
+	saved := s.sites.Settings
+	s.sites = current.sites
+	if string(must(encMode.Marshal(s.sites.Settings))) == string(must(encMode.Marshal(site.Settings{}))) {
+		s.sites.Settings = saved
+	}
+}

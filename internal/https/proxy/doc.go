@@ -1,0 +1,20 @@
+// Package proxy serves the HTTP and HTTPS requests for the cluster's URLs. It runs in the relay, which gives it the clients'
+// connections and, through Gates, connections to programs. Package net/http does all parsing.
+//
+// # Guarantees
+//
+//   - A request reaches only the port of the route that matches its host and path. An exact host wins over a wildcard,
+//     even if none of its paths matches.
+//   - A GET or HEAD without a body may use a connection again, and is sent to at most two instances, and to one more after a
+//     404 during an update. Every other request gets a new connection and is sent once (P31).
+//   - Only the proxy closes a connection that it keeps for later requests. A gate that wants it closed says so and waits, so
+//     a planned stop never meets a request that is on its way (P31).
+//   - Headers that name the client are kept only if a trusted proxy has sent them.
+//
+// # Faults and their outcome
+//
+//   - No instance is ready: the request waits for the port's hold time, and then gets 503.
+//   - The program closes the connection without an answer: 502, unless the request can be repeated.
+//   - A host has no certificate: the handshake fails. Clients cannot make the cluster order certificates.
+//   - The request log cannot be written, or the disk is slow: lines are dropped, and requests do not wait.
+package proxy

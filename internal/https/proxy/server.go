@@ -1,0 +1,192 @@
+package proxy
+
+import (
+	"context"
+	"crypto/tls"
+	"errors"
+	"io"
+	"log"
+	"net"
+	"net/http"
+	"net/http/httputil"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"github.com/selfware/selfware/internal/https/site"
+)
+
+// Limits of a node.
+const (
+	MaxConnections = 10_000
+	// MaxRequests does not include WebSockets and event streams, of which there may be MaxConnections.
+	MaxRequests = 4096
+	// MaxHeaderBytes limits the headers of a request, and HeaderTimeout the time for them and for the handshake.
+	MaxHeaderBytes = 64 << 10
+	HeaderTimeout  = 10 * time.Second
+	// IdleTimeout is how long a client may keep a connection without a request, or may leave an answer unread.
+	IdleTimeout = 2 * time.Minute
+
+	maxAnswerHeaderBytes = 1 << 20
+)
+
+// Target says which instances may get a request.
+type Target struct {
+	// Address is the ID of the port's address.
+	Address string
+	Use     Use
+	// Only, if set, is the only instance to ask. OtherRevisionThan, if set, admits only the instances that run another
+	// revision than this instance. With either, the request does not wait for an instance.
+	Only, OtherRevisionThan string
+}
+
+// Use says what a connection to a program carries. Relays of different versions exchange its values.
+type Use string
+
+// The values of Use.
+const (
+	// OneRequest is a single request, for which a planned stop waits.
+	OneRequest Use = "request"
+	// ManyRequests is a connection that the proxy keeps for later requests. A planned stop waits until the proxy closes it.
+	ManyRequests Use = "requests"
+	// Stream is a WebSocket or an event stream, for which a planned stop does not wait.
+	Stream Use = "stream"
+)
+
+// ErrNoInstance means that no gate has accepted a request, so no program has received it.
+var ErrNoInstance = errors.New("no instance is ready")
+
+// Gates connects to the programs behind ports.
+type Gates interface {
+	// ChooseInstance returns the instance that should get the next request for an address, or "".
+	ChooseInstance(address string) string
+	// Connect returns a new connection, or ErrNoInstance.
+	Connect(context.Context, Target) (Conn, error)
+	// NoteError makes an instance get fewer requests for a moment.
+	NoteError(instance string)
+}
+
+// Conn is a connection to a program. It has no deadlines and no addresses.
+type Conn interface {
+	io.ReadWriteCloser
+	Run() site.Run
+	// Suspend says that the connection waits for another request, and Resume that it has one. If either returns false, the
+	// caller must close the connection. A suspended connection may be closed at any time.
+	Suspend() bool
+	Resume() bool
+}
+
+// Server is the proxy of one relay.
+type Server struct {
+	gates    Gates
+	sites    atomic.Pointer[siteTable]
+	http     *http.Server
+	tls      *tls.Config
+	proxy    *httputil.ReverseProxy
+	clients  *clientQueue
+	pool     connPool
+	traffic  trafficRecorder
+	log      requestLog
+	retired  atomic.Bool
+	requests atomic.Int64
+	streams  atomic.Int64
+	wg       sync.WaitGroup
+
+	http1, http2 *http.Transport
+}
+
+// New starts a Server without sites. logFile is the path of the request log; if it is empty, there is none.
+func New(gates Gates, logFile string) *Server {
+	s := &Server{gates: gates, clients: newClientQueue(), log: requestLog{file: logFile}}
+	s.sites.Store(newSiteTable(new(site.Table), nil, nil))
+	quiet, both := log.New(io.Discard, "", 0), new(http.Protocols)
+	both.SetHTTP1(true)
+	both.SetHTTP2(true)
+	s.http = &http.Server{
+		Handler: http.HandlerFunc(s.serveRequest), Protocols: both, ErrorLog: quiet,
+		ReadHeaderTimeout: HeaderTimeout, IdleTimeout: IdleTimeout, MaxHeaderBytes: MaxHeaderBytes,
+	}
+	s.tls = &tls.Config{NextProtos: []string{"h2", "http/1.1"}, GetCertificate: func(hello *tls.ClientHelloInfo) (*tls.Certificate, error) {
+		host, _ := site.HostOfRequest(hello.ServerName)
+		return s.sites.Load().findHost(host).loadCertificate(), nil
+	}}
+	s.proxy = &httputil.ReverseProxy{
+		Rewrite: rewriteRequest, Transport: roundTripper(s.sendRequest), ErrorHandler: answerFailure, BufferPool: new(bufferPool), ErrorLog: quiet,
+	}
+	s.http1, s.http2 = newTransport(false), newTransport(true)
+	s.wg.Go(func() { _ = s.http.Serve(s.clients) }) // it returns when the queue is closed
+	return s
+}
+
+// SetSites replaces the routes and the certificates. Open connections stay open. table may be nil.
+func (s *Server) SetSites(table *site.Table, certificates map[string]site.KeyPair) {
+	if table == nil {
+		table = new(site.Table)
+	}
+	s.sites.Store(newSiteTable(table, certificates, s.sites.Load()))
+	s.traffic.keepOnly(table.Routes)
+}
+
+// HasCertificates reports whether every host of an address that needs a certificate has one that has not expired.
+func (s *Server) HasCertificates(address string) bool {
+	for _, h := range s.sites.Load().hosts {
+		for _, r := range h.routes {
+			if r.Address != address || !r.Secure || r.RedirectTo != "" {
+				continue
+			}
+			if c := h.loadCertificate(); c == nil || time.Now().After(c.Leaf.NotAfter) {
+				return false
+			}
+		}
+	}
+	return true
+}
+
+// ServeConn serves a client in the background, and calls closed once its connection is closed.
+func (s *Server) ServeConn(conn net.Conn, isSecure bool, closed func()) {
+	client := newClientConn(conn, s.sites.Load(), closed)
+	if isSecure {
+		s.clients.add(tls.Server(client, s.tls))
+	} else {
+		s.clients.add(client)
+	}
+}
+
+// Answer answers a query of the agent.
+func (s *Server) Answer(ctx context.Context, q *site.Query) *site.Report {
+	switch {
+	case q.Probe != nil:
+		return &site.Report{Probed: s.sendProbes(ctx, q.Probe)}
+	case q.Log != nil:
+		return &site.Report{Log: s.log.search(q.Log)}
+	}
+	return s.traffic.buildReport(q, time.Now())
+}
+
+// Retire makes clients leave after their next answer, so that they connect to the next relay. Unlike http.Server.Shutdown,
+// it closes no idle connection, because a POST may be on its way there.
+func (s *Server) Retire() { s.retired.Store(true) }
+
+// Close closes all connections except WebSockets, which end with their connections to programs.
+func (s *Server) Close() {
+	s.clients.Close()
+	s.wg.Wait()
+	s.http.Close()
+	s.log.flush()
+}
+
+// bufferPool implements httputil.BufferPool.
+type bufferPool struct{ pool sync.Pool }
+
+const bufferSize = 32 << 10
+
+// Get implements httputil.BufferPool.
+func (p *bufferPool) Get() []byte {
+	if b, found := p.pool.Get().(*[bufferSize]byte); found {
+		return b[:]
+	}
+	return make([]byte, bufferSize)
+}
+
+// Put implements httputil.BufferPool.
+func (p *bufferPool) Put(b []byte) { p.pool.Put((*[bufferSize]byte)(b)) }

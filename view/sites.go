@@ -1,0 +1,128 @@
+package view
+
+import (
+	"slices"
+	"time"
+
+	"github.com/selfware/selfware/fsm"
+	"github.com/selfware/selfware/internal/https/site"
+	"github.com/selfware/selfware/internal/https/sitestatus"
+	"github.com/selfware/selfware/internal/operator/cmdline"
+	"github.com/selfware/selfware/tree"
+)
+
+// This file finds the problems of URLs and their certificates.
+
+// A certificate that is not being renewed is a warning from certificateWarning before it expires, and critical from
+// certificateAlarm.
+const (
+	certificateWarning = 21 * 24 * time.Hour
+	certificateAlarm   = 7 * 24 * time.Hour
+)
+
+// checkSites must run after the checks of the trees, whose findings may explain why a site fails.
+func (s *survey) checkSites() {
+	var reports [][]site.Traffic
+	for _, n := range s.nodes {
+		reports = append(reports, s.r.Nodes[n.ID].Traffic)
+	}
+	all := sitestatus.List(s.v, s.r.Tree, sitestatus.SumTraffic(reports...))
+	for i := range all {
+		s.checkAnswers(&all[i])
+		if all[i].Certificate != nil {
+			s.checkCertificate(&all[i])
+		}
+	}
+	settings := s.v.Sites().Settings
+	listens := func(n *fsm.Node) bool { return n.State == fsm.NodeAlive && settings.Selects(n.Labels, n.Worker) }
+	if len(all) > 0 && settings.Nodes != "" && !slices.ContainsFunc(s.nodes, listens) {
+		s.addFinding(SitesUnserved, "", Act, 0, func(f *finding) {
+			f.ID, f.Headline = string(SitesUnserved), "no node accepts requests for the cluster's URLs"
+			f.Cause = "only nodes with the label " + settings.Nodes + " listen, and none of them is up"
+			f.addRemedies(Remedy{Text: "Give a node that label, or let all nodes listen", Command: "selfware-node urls set --nodes ''"})
+		})
+	}
+}
+
+// checkAnswers reports a URL that mostly answers with errors. All URLs of a tree share one finding.
+func (s *survey) checkAnswers(st *sitestatus.Status) {
+	if !st.Traffic.IsFailing() {
+		return
+	}
+	if child, _ := s.v.Tree(st.Tree()).Child(st.Child()); child.Phase == tree.PhaseStopped { // an operator wants it so
+		return
+	}
+	recent := st.Traffic.Recent
+	f := s.addFinding(SiteFailing, st.Tree(), Act, 0, func(f *finding) {
+		f.Path = st.Child()
+		f.Cause = formatNumber(int(recent.Errors)) + " of its " + formatNumber(int(recent.Requests)) + " answers in the last minute had a 5xx status"
+		if cause := s.findOutageIn(st.Tree()); cause != nil {
+			f.Cause += "; " + s.toProblem(cause).Headline
+		}
+		f.addRemedies(commandRemedy("Read what the programs of "+st.Tree()+" write", "logs", st.Tree()),
+			Remedy{Text: "See which requests fail", Command: cmdline.FormatWithFlags("logs", []string{st.Child()}, "--requests")})
+	})
+	f.addSubject(st.Key()).Headline = f.first + " answers with errors"
+	if f.subjects > 1 {
+		f.Headline = f.first + " and " + formatCount(f.subjects-1, "other URL", "other URLs") + " answer with errors"
+	}
+}
+
+// findOutageIn returns the first finding because of which a worker of a tree is down, or nil.
+func (s *survey) findOutageIn(treeName string) *finding {
+	for _, f := range s.findings {
+		if f.Down > 0 && slices.ContainsFunc(f.Affects, func(path string) bool { return tree.TreeName(path) == treeName }) {
+			return f
+		}
+	}
+	return nil
+}
+
+func (s *survey) checkCertificate(st *sitestatus.Status) {
+	c, now := st.Certificate, s.wallTime(s.now)
+	kind, severity, headline := CertificateExpiring, Watch, "the certificate of "+st.Host+" expires in "+Span(c.NotAfter.Sub(now))
+	switch {
+	case !c.Exists() && c.Error == "" && s.v.Keys().State > 0:
+		kind, headline = CertificateMissing, st.Host+" is waiting for its certificate"
+	case !c.Exists():
+		kind, severity, headline = CertificateMissing, Act, st.Host+" has no certificate"
+	case now.After(c.NotAfter):
+		severity, headline = Act, "the certificate of "+st.Host+" has expired"
+	case c.ExpiresWithin(now, certificateAlarm, 12):
+		severity = Act
+	case c.Error == "" && (c.Secret == "" || !c.ExpiresWithin(now, certificateWarning, 4)):
+		return
+	}
+	if s.byKey[findingKey{kind, st.Host}] != nil || s.omitIfListFull(severity) {
+		return
+	}
+	s.addFinding(kind, st.Host, severity, 0, func(f *finding) {
+		f.Path, f.Headline, f.Cause = st.Child(), headline, c.Error
+		switch {
+		case s.v.Keys().State == 0:
+			f.Cause = "the cluster has no keys with which to encrypt a certificate"
+			f.addRemedies(commandRemedy("Create the keys", "secure"))
+		case c.Secret != "":
+			f.addRemedies(commandRemedy("Store a new key and certificate chain", "secret set", c.Secret))
+		case c.Error != "":
+			f.Cause += "; the next attempt is in " + Span(max(0, c.NextAttemptAt.Sub(now)))
+			f.addRemedies(commandRemedy("Point the name at your nodes and open their port 80, then try again", "urls renew", st.Host))
+		default:
+			f.addRemedies(commandRemedy("See the state of all certificates", "urls"))
+		}
+	})
+}
+
+// impactRank orders the findings of one severity by their effect on users, the worst first. Without a quorum, the other
+// findings may be out of date, so that comes first.
+func (f *finding) impactRank() int {
+	switch {
+	case f.Kind == NoQuorum:
+		return 0
+	case f.Kind == SiteFailing, f.Kind == SitesUnserved, f.Kind == CertificateMissing:
+		return 1
+	case f.Kind == DiskSlow, f.Kind == NodeSaturated, f.Kind == LimitNotEnforced, f.Kind == VersionsDiffer, f.Kind == NoFailoverRoom:
+		return 3 // everything still runs
+	}
+	return 2
+}
