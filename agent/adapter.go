@@ -57,7 +57,7 @@ func runnerSpecOf(l Launch) runner.Spec {
 		MoreEnvFiles: p.MoreEnvFiles, EnvInherit: p.EnvInherit, Resources: (*runner.Resources)(p.Resources),
 		User: p.User, Group: p.Group, Umask: p.Umask, Secrets: l.Secrets,
 		Sandbox:    runner.Sandbox{NoNewPrivs: p.NoNewPrivs, Capabilities: (*runner.Only)(p.Capabilities), Writes: (*runner.Only)(p.Writes)},
-		StopSignal: p.StopSignal, Grace: p.Grace, MinUptime: p.MinUptime, Exclusive: l.Exclusive, Notify: p.Notify, Tail: l.Tail,
+		StopSignal: p.StopSignal, Grace: p.Grace, MinUptime: p.MinUptime, Exclusive: l.Exclusive, LeaseOnly: l.LeaseOnly, Notify: p.Notify, Tail: l.Tail,
 	}
 	s.ComposeEnv = p.ComposeEnv
 	s.PIDFile, s.NotifySocket = p.PIDFile, p.NotifySocket

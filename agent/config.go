@@ -37,6 +37,8 @@ type Launch struct {
 	Program *tree.Program
 	// Exclusive means that the process may run only until the deadline set by Processes.Hold.
 	Exclusive bool
+	// LeaseOnly is that of tree.Order.
+	LeaseOnly bool
 	// Tail means that if the process fails, its last event must include the end of its output.
 	Tail bool
 	// Restarts is how often the node has restarted this life without a leader. The same life may be

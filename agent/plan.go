@@ -72,6 +72,7 @@ type order struct {
 	attempt   int
 	instance  string // SELFWARE_INSTANCE
 	exclusive bool
+	leaseOnly bool
 	// generation is for the fencing token, with the epoch.
 	generation uint64
 	// local is the limit for restarts without a leader. since is when that limit first arrived.

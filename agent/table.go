@@ -88,7 +88,7 @@ func (t *table) putOrder(in link.Order, now time.Time) {
 	o.program = in.Program
 	o.reason = in.StartReason
 	o.attempt = in.Attempt
-	o.exclusive = in.Exclusive
+	o.exclusive, o.leaseOnly = in.Exclusive, in.LeaseOnly
 	o.generation = in.Generation
 	o.instance = in.Instance
 	o.exits = in.Exits

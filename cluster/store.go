@@ -15,3 +15,11 @@ func (n *Node) StoreListener() net.Listener { return n.mux.Listener(mux.Store) }
 func (n *Node) DialStore(ctx context.Context, node, addr string) (net.Conn, error) {
 	return n.dialNode(ctx, node, addr, mux.Store)
 }
+
+// MirrorListener returns the listener for the requests of nodes with mirrored volumes.
+func (n *Node) MirrorListener() net.Listener { return n.mux.Listener(mux.Mirror) }
+
+// DialMirror connects to the MirrorListener of a node.
+func (n *Node) DialMirror(ctx context.Context, node, addr string) (net.Conn, error) {
+	return n.dialNode(ctx, node, addr, mux.Mirror)
+}

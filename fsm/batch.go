@@ -31,6 +31,8 @@ func (t Type) NeedsLevel() Need {
 		return Need{What: "a range of addresses for containers", Level: networkLevel}
 	case TypeBackup:
 		return Need{What: "a backup of volumes", Level: backupLevel}
+	case TypeMirror:
+		return Need{What: "a mirrored volume", Level: mirrorLevel}
 	case TypeExec:
 		return Need{What: "exec", Level: 2}
 	case TypeSites:

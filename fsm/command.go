@@ -6,6 +6,7 @@ import (
 
 	"github.com/fxamacker/cbor/v2"
 
+	"github.com/selfware/selfware/internal/mirror/record"
 	"github.com/selfware/selfware/link"
 	"github.com/selfware/selfware/tree"
 )
@@ -52,6 +53,7 @@ const (
 	TypeNetwork
 	TypeBackup
 	TypeSites
+	TypeMirror
 	typeEnd
 )
 
@@ -111,7 +113,8 @@ type Command struct {
 	Network *NetworkChange `cbor:"70,keyasint,omitempty"`
 	Backup  *BackupChange  `cbor:"71,keyasint,omitempty"`
 
-	Sites *SitesChange `cbor:"90,keyasint,omitempty"`
+	Sites  *SitesChange   `cbor:"90,keyasint,omitempty"`
+	Mirror *record.Change `cbor:"80,keyasint,omitempty"`
 }
 
 // Init is the first command of a cluster.
@@ -334,6 +337,8 @@ func (c *Command) validate() error {
 		ok = c.Network != nil
 	case TypeBackup:
 		ok = c.Backup != nil
+	case TypeMirror:
+		ok = c.Mirror != nil
 	case TypeVolume:
 		ok = c.Volume != nil
 	case TypeSites:

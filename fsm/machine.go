@@ -258,6 +258,8 @@ func (s *state) dispatchCommand(c *Command) Result {
 		return s.changeNetwork(c.Network, c.By)
 	case TypeBackup:
 		return s.changeBackups(c)
+	case TypeMirror:
+		return s.changeMirror(c.Mirror, c.By)
 	case TypeVolume:
 		return s.changeVolumes(c.Volume, c.By)
 	case TypeSites:

@@ -339,6 +339,7 @@ func (m *Machine) Raise(wait time.Duration) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	m.s.clearNodeBoots()
+	m.s.doubtMirrors()
 	m.s.beginGeneration(Recovered(m.s.generation), wait)
 	m.updateIndexes()
 }

@@ -203,6 +203,7 @@ func (s *state) areAllOn(names []string, nodeID string) bool {
 
 func (s *state) beginTransfer(t Transfer) {
 	s.postponeBackups(t.Volumes)
+	s.cancelConversions(t.Volumes)
 	t.Generation, t.Since = s.nextVolumeNumber(), s.clock
 	s.volumes.Transfers = append(slices.Clip(s.volumes.Transfers), t)
 	s.markVolumesChanged(t.Volumes)
@@ -226,6 +227,8 @@ func (s *state) advanceTransfer(t Transfer, c *VolumeChange) Result {
 		t.Phase = TransferStopping
 	case c.Op == VolumeFreeze && t.Phase == TransferStopping && s.placedUserOf(t.Volumes) == "":
 		t.Phase = TransferFinal
+	case c.Op == VolumeCommit && !s.areMirrorsReleased(t):
+		return Result{Err: tree.ErrStale}
 	case c.Op == VolumeCommit && t.Phase == TransferFinal && s.nodes[t.To] != nil && s.nodes[t.To].State == NodeAlive:
 		s.commitTransfer(t)
 		return Result{}
@@ -249,6 +252,9 @@ func (s *state) commitTransfer(t Transfer) {
 	s.dropTransfer(t)
 	home := s.nodes[t.To]
 	for _, name := range t.Volumes {
+		if s.swapMirror(t, name) {
+			continue
+		}
 		next := Volume{Name: name, ID: t.Generation, Home: home.ID, HomeName: home.Name, Generation: t.Generation, Opened: t.Generation, Since: s.wall}
 		if old, exists := s.volumes.find(name); exists {
 			next.ID = old.ID

@@ -36,7 +36,7 @@ func (v View) TieToVolumes(r *tree.Request) (waitsFor string) {
 	case waitsFor != "":
 		return waitsFor
 	case first.Name == "":
-		r.Stays, r.Volume = false, ""
+		r.Stays, r.Volume, r.Mirrored = false, "", v.s.trees[tree.TreeName(r.Path)].Program(r.Path).Mirror > 0
 	case v.s.nodes[first.Home] == nil:
 		return fmt.Sprintf("its volume %s is on a node %s that is no longer in this cluster", first.Name, first.HomeName)
 	case r.Home != "" && r.Home != first.Home:
@@ -109,7 +109,7 @@ func (s *state) addVolumesToOrder(nodeID string, o *tree.Order) bool {
 		volume, exists := s.volumes.find(name)
 		transfer, _ := s.volumes.transferOf(name)
 		isOwn := slices.Contains(s.volumesByPath[o.Path], name) // false for a worker that is leaving its tree
-		if !exists || !isOwn || volume.Home != nodeID || transfer.Phase == TransferFinal {
+		if !exists || !isOwn || volume.Home != nodeID || transfer.Phase == TransferFinal || s.keepsMirrorFromStarting(volume, o) {
 			usable = false
 			continue
 		}

@@ -7,6 +7,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/selfware/selfware/internal/mirror/record"
 	"github.com/selfware/selfware/supervisor"
 	"github.com/selfware/selfware/tree"
 )
@@ -49,6 +50,8 @@ type Volume struct {
 	AcceptsOlder bool `cbor:"11,keyasint,omitempty"`
 	// RestoredFrom is the instant of the backup from which this generation was restored, or 0.
 	RestoredFrom tree.WallTime `cbor:"71,keyasint,omitempty"`
+	// Mirror is nil for a plain volume (mirrors.go).
+	Mirror *record.Mirror `cbor:"80,keyasint,omitempty"`
 }
 
 // MoveFailure says why a volume could not be moved.
@@ -76,6 +79,8 @@ type volumeTable struct {
 	Removed []RemovedVolume `cbor:"3,keyasint,omitempty"`
 	// Counter is the last number that nextVolumeNumber returned.
 	Counter uint64 `cbor:"4,keyasint,omitempty"`
+	// MirrorHosts has the nodes that can keep mirrors.
+	MirrorHosts []record.Host `cbor:"80,keyasint,omitempty"`
 }
 
 // numbersPerGeneration is the range of volume numbers that one generation of the cluster may use.
@@ -119,7 +124,7 @@ func (s *state) keepCurrentVolumes(current *state) {
 	}
 	for _, v := range saved.Volumes {
 		if _, exists := s.volumes.find(v.Name); !exists {
-			v.Failure = nil
+			v.Failure, v.Mirror = nil, nil
 			s.volumes.put(v)
 		}
 	}
@@ -169,7 +174,7 @@ func (s *state) markVolumesChanged(names []string) {
 func (s *state) checkVolumesOfSpecs(next specsByName) error {
 	added := 0
 	for _, name := range slices.Sorted(maps.Keys(next)) {
-		if err := s.checkLinkedVolumes(next[name]); err != nil {
+		if err := cmp.Or(s.checkLinkedVolumes(next[name]), s.checkMirrorsOfSpec(name, next[name].Children)); err != nil {
 			return err
 		}
 		added += s.countNewVolumes(name, next[name].Children, make(map[string]bool))

@@ -82,6 +82,7 @@ type Node struct {
 
 	storeHost *host.Host // of the shipped files and volumes
 	shipping  *leader.Coordinator
+	mirrors   mirrorParts
 	// imagesCheckedAt is when the leader last asked what the node lacks to run images, or nil.
 	imagesCheckedAt atomic.Pointer[time.Time]
 
@@ -309,6 +310,7 @@ func (n *Node) openCluster(dir string, t mux.Token, fatal func(error)) error {
 		return err
 	}
 	n.openShipping()
+	n.openMirrors()
 	return nil
 }
 

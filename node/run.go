@@ -42,6 +42,7 @@ func (n *Node) partsInStartOrder() []part {
 		{name: "runner", run: n.runChildTable, leave: n.dropStoredClusterPort},
 		n.relayPart(),
 		n.storePart(),
+		{name: "mirrors", run: n.mirrors.run, leave: n.mirrors.local.Stop},
 		{name: agentPart, run: n.runAgent},
 		// The agent passes the results of the health checks on to the leader.
 		{name: "health", early: true, run: n.health.Run},
@@ -147,6 +148,7 @@ func (n *Node) stopAllChildren() {
 		<-look.C
 	}
 	n.storeHost.AwaitMarks()
+	n.mirrors.local.Stop() // before the leader learns that the node has stopped, and lets the standbys take over
 }
 
 // partGroup holds the parts that have been started.

@@ -185,6 +185,9 @@ func (q *query) refusalReason(i int, n *Node) string {
 	if reason := q.imageRefusalReason(n); reason != "" {
 		return reason
 	}
+	if q.Mirrored && !n.CanMirror {
+		return "cannot keep a mirrored volume; see selfware-node doctor"
+	}
 	if why, lacks := n.Lacks[q.Starts]; lacks {
 		return why
 	}

@@ -38,6 +38,8 @@ type Node struct {
 	// Machine is the same for nodes that share their ports. It is empty if the node shares them with no
 	// other node.
 	Machine string
+	// CanMirror is true if the node can keep mirrored volumes.
+	CanMirror bool
 	// Degraded is the problem that the node reports about itself, if any.
 	Degraded string
 }

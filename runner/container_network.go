@@ -75,7 +75,7 @@ func (r *Runner) joinNetwork(p *proc) error {
 func (r *Runner) takeNetwork(p *proc) (_ *network, isNew bool) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	member, names := nodenet.Member{Path: p.name, Exclusive: p.start.spec.Exclusive}, namesOf(p.name, p.start.spec.Container)
+	member, names := nodenet.Member{Path: p.name, Exclusive: p.start.spec.Exclusive && !p.start.spec.LeaseOnly}, namesOf(p.name, p.start.spec.Container)
 	if p.name == trialName {
 		member.Path = ""
 	}

@@ -64,6 +64,7 @@ type Spec struct {
 	Memo string `json:",omitempty"`
 
 	Exclusive bool // runs only until the deadline set by Hold
+	LeaseOnly bool // with Exclusive: other containers may still connect to it directly
 	Notify    bool // gets a NOTIFY_SOCKET even if neither Probe nor Liveness needs one
 	Tail      bool // its last event has the last bytes of its output, unless Stop or Kill was called
 

@@ -192,6 +192,9 @@ func (d *differ) diffChild(path string, old, new *draft, by inherited) {
 		fields, restarts = diffInstanceFields(old, new)
 	}
 	restarts = d.diffLogAge(path, old, new, restarts)
+	if (old.templateOrSelf().program.Mirror > 0) != (new.templateOrSelf().program.Mirror > 0) {
+		restarts = append(restarts, "mirror") // another size restarts nothing
+	}
 	for _, f := range fields {
 		if key := strings.TrimPrefix(f.Name, "pool.template."); d.level == 0 && (key == "stop_signal" || key == "grace") {
 			restarts = append(restarts, key)

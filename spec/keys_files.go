@@ -49,7 +49,7 @@ func shippingEntries() []entry[draft] {
 			"The folder is read-only. It is the working directory of the program, and its path is in `$(FILES)`."},
 		filesKind(), nil, func(d *draft) *[]tree.Files { return &d.program.Files })
 	files.summarize = func(d *draft) string { return formatByArchitecture(d.program.Files, summarizeSource) }
-	return []entry[draft]{files, volumesEntry(), backupEntry()}
+	return []entry[draft]{files, volumesEntry(), backupEntry(), mirrorEntry()}
 }
 
 // filesKind accepts one source, or a map with a source for each architecture. It sorts the sources by architecture,

@@ -107,7 +107,7 @@ type tally struct {
 // than one_for_one need the siblings, an exclusive child needs the lease, and a shared restart limit
 // would have to be delegated to every node.
 func (n *node) mayDelegateRestarts() bool {
-	return n.isRestartableWorker() && n.restartsIndependently() && !n.exclusive && !n.life.Exclusive
+	return n.isRestartableWorker() && n.restartsIndependently() && !n.needsLease() && !n.life.Exclusive
 }
 
 // isRestartableWorker reports whether n is a worker that may start more than once, unlike a job or a temporary worker.

@@ -298,6 +298,9 @@ func (t *Tree) sameProgram(before, after *tree.Program) bool {
 	}
 	rest := *after
 	rest.StopSignal, rest.Grace = before.StopSignal, before.Grace
+	if before.Mirror > 0 && after.Mirror > 0 { // a mirror grows while it is in use
+		rest.Mirror = before.Mirror
+	}
 	if t.level >= 2 && equalJSON(before.Log.WithMaxAge(0), after.Log.WithMaxAge(0)) {
 		rest.Log = before.Log
 	}

@@ -78,7 +78,7 @@ func (t *Tree) retryOrEndRun(n *node, result tree.RunStatus, cause tree.Cause, a
 	}
 	delay, _ := t.rateLimitDelay(n, n.parent.policy.Backoff.Duration(n.life.Restarts-1))
 	next := t.nextLife(n.life, startOptions{avoid: avoid, notBefore: t.at.Time + delay, reason: n.startReason(cause, string(tree.CauseCrash))})
-	next.Exclusive = n.exclusive
+	next.Exclusive = n.needsLease()
 	t.setLife(n, next)
 	t.storeDecision(n, tree.Decision{
 		Stamp: t.at, Path: n.path, Verdict: tree.VerdictRestart, Epoch: t.epoch, Node: host, Cause: cause, Before: b, After: b, Delay: delay,

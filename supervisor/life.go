@@ -192,7 +192,7 @@ func (t *Tree) startNextLife(n *node, r startOptions) {
 		return
 	}
 	next := t.nextLife(l, r)
-	next.Exclusive = n.exclusive
+	next.Exclusive = n.needsLease()
 	t.setLife(n, next)
 }
 
@@ -238,7 +238,7 @@ func (t *Tree) finishStop(n *node, nodeLost bool) {
 	next := life{
 		Phase: tree.PhasePending, Epoch: l.Next, Last: l.Node,
 		Avoid: l.Avoid, Only: l.Only, NotBefore: l.NotBefore, Delayed: l.Delayed, Start: l.Start,
-		Restarts: l.Restarts, Moves: l.Moves, Crashes: l.Crashes, Reason: l.Reason, Exclusive: n.exclusive,
+		Restarts: l.Restarts, Moves: l.Moves, Crashes: l.Crashes, Reason: l.Reason, Exclusive: n.needsLease(),
 	}
 	if l.Stay && !nodeLost {
 		next.Phase, next.Node = tree.PhaseStarting, l.Node

@@ -35,6 +35,7 @@ func (t *Tree) orderFor(n *node) (string, tree.Order, bool) {
 		Ref:    tree.Ref{Path: n.path, Epoch: l.Epoch}, Program: n.currentProgram(), StartReason: l.Start, Attempt: l.Restarts - l.Alone,
 		Exclusive: l.Exclusive, Generation: l.Generation, Instance: n.instanceName(), Reloads: t.reloadsOnFileChange(n),
 	}
+	o.LeaseOnly = l.Exclusive && n.needsLeaseOnlyForMirror()
 	if l.Phase == tree.PhaseStarting {
 		o.NotBefore = l.NotBefore
 	}
@@ -343,7 +344,7 @@ func (t *Tree) statusWithReason(n *node, reason string) tree.Status {
 	s := tree.Status{
 		Path: n.path, Phase: l.Phase, Node: l.Node, Epoch: l.Epoch, Restarts: l.Restarts, Moves: l.Moves,
 		Since: l.Since, Budget: n.restartBudget(), Reason: reason,
-		Exclusive: n.exclusive || l.Exclusive, Generation: l.Generation, Turn: n.rolloutTurn(), Paused: n.effectivePause(),
+		Exclusive: n.exclusive || l.Exclusive && !n.needsLeaseOnlyForMirror(), Generation: l.Generation, Turn: n.rolloutTurn(), Paused: n.effectivePause(),
 	}
 	if !n.isWorker() {
 		s.Supervisor, s.Phase = true, n.supervisorPhase()

@@ -44,7 +44,7 @@ func (t *Tree) mayOverlapWithInstances(n *node) bool {
 	if s == nil || !s.spec.Many() || s.spec.EachNode {
 		return false
 	}
-	return n.spec.SeveralInstancesConflict(n.life.Exclusive) == "" && s.spec.Children[0].SeveralInstancesConflict(s.exclusive) == ""
+	return n.spec.SeveralInstancesConflict(n.life.Exclusive && !n.needsLeaseOnlyForMirror()) == "" && s.spec.Children[0].SeveralInstancesConflict(s.exclusive) == ""
 }
 
 // stopLingering lets the order to stop go to the outgoing worker n.

@@ -12,6 +12,14 @@ import (
 
 func (n *node) hasVolumes() bool { return n.isWorker() && len(n.spec.Program.Volumes) > 0 }
 
+// needsLease reports whether the next life of n may run only while its node has a lease. A mirrored worker needs that
+// too, so that it has stopped before its standby takes over.
+func (n *node) needsLease() bool { return n.exclusive || n.needsLeaseOnlyForMirror() }
+
+func (n *node) needsLeaseOnlyForMirror() bool {
+	return !n.exclusive && n.isWorker() && n.spec.Program.Mirror > 0
+}
+
 // volumeNames returns the full names of the volumes of n.
 func (n *node) volumeNames() []string { return n.fullVolumeNames(n.spec.Program.Volumes) }
 

@@ -151,6 +151,8 @@ type Order struct {
 	Instance string `json:"instance,omitempty"`
 	// Exclusive: the life may only start and run while the node has a lease.
 	Exclusive bool `json:"exclusive,omitempty"`
+	// LeaseOnly, with Exclusive, means that the child is not exclusive, but needs the lease for its mirrored volumes.
+	LeaseOnly bool `json:"lease_only,omitempty"`
 	// Generation completes the epoch: the pair of both is never used twice, and only grows.
 	Generation uint64 `json:"generation,omitempty"`
 	// Local limits the restarts that the node may make while disconnected. They do not apply to ends
@@ -192,6 +194,8 @@ type Request struct {
 	Stays bool `json:"stays,omitempty"`
 	// Volume, with Stays, is the full name of a volume that keeps the child on that node.
 	Volume string `json:"volume,omitempty"`
+	// Mirrored says that the node must be able to keep mirrored volumes.
+	Mirrored bool `json:"mirrored,omitempty"`
 	// With has the requests of the children that must run on the same node, because volumes link them. Only their needs
 	// count; they cannot name a node.
 	With []Request `json:"with,omitempty"`

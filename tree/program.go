@@ -95,6 +95,8 @@ type Program struct {
 	Files []Files `json:"files,omitempty" level:"2"`
 	// Volumes keep the data of the worker.
 	Volumes []Volume `json:"volumes,omitempty" level:"2"`
+	// Mirror is the size of each volume in bytes, if the volumes are kept on two nodes. The worker then needs a lease.
+	Mirror int64 `json:"mirror,omitempty" level:"3"`
 	// Scratch lists relative paths inside Files that are writable folders. Their content is lost when the process ends.
 	// A container has Container.Scratch instead.
 	Scratch []string `json:"scratch,omitempty" level:"3"`

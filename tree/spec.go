@@ -301,6 +301,9 @@ func (s Spec) Validate() error {
 	if first, second := s.FindBackupConflict(); second != "" {
 		return specError("spec.backup.differs", text(second), text(first))
 	}
+	if err := validateMirrors(s.Name, s.Children, make(map[string]int64)); err != nil {
+		return err
+	}
 	return validateSignificant(s.Name, s.AutoShutdown, s.Children)
 }
 

@@ -46,6 +46,9 @@ func (s *volumeSearch) dueCommands(v fsm.View, now time.Duration, periodic bool)
 	if len(cmds) == 0 { // the other searches need the state after these
 		cmds = placedWorkerCommands(v)
 	}
+	if len(cmds) == 0 {
+		cmds = mirrorCommands(v, now, periodic)
+	}
 	if len(cmds) == 0 && len(v.Volumes()) > 0 && (periodic || s.roster != v.Roster()) {
 		s.roster, cmds = v.Roster(), drainVolumeCommands(v, now)
 	}
@@ -288,7 +291,7 @@ func chooseTargets(v fsm.View, now time.Duration, moves []fsm.Transfer) []placem
 		if volume, _ := v.Volume(t.Volumes[0]); volume.Failure != nil {
 			r.Avoid = append(r.Avoid, volume.Failure.To)
 		}
-		reqs = append(reqs, r)
+		reqs = append(reqs, preferStandby(v, t, r, in))
 	}
 	return placement.PlaceAll(reqs, in)[first:]
 }
@@ -312,6 +315,7 @@ func requestOnTarget(v fsm.View, t fsm.Transfer) tree.Request {
 		r.Placement.CPU, r.Placement.Memory = 0, 0
 	}
 	r.Stays, r.Volume, r.Last, r.Avoid, r.Only = false, "", "", nil, t.To
+	r.Mirrored = hasMirrorImage(v, t.Volumes)
 	if g == nil || len(users) == 0 { // r.Path may be the name of a volume
 		return r
 	}

@@ -19,13 +19,14 @@ const (
 	API                        // an API client that a worker node forwards without authenticating it
 	Relay                      // between relays, on a port of their own
 	Store                      // HTTP to the store that has a node's shipped files and volumes
+	Mirror                     // HTTP from a node with mirrored volumes to the leader
 )
 
-var purposeNames = [...]string{Raft: "raft", Session: "session", HTTP: "http", Join: "join", API: "api", Relay: "relay", Store: "store"}
+var purposeNames = [...]string{Raft: "raft", Session: "session", HTTP: "http", Join: "join", API: "api", Relay: "relay", Store: "store", Mirror: "mirror"}
 
 // workerMayDial and workerMayServe report whether a worker node may open, or accept, a connection for p.
 func (p Purpose) workerMayDial() bool {
-	return p == Session || p == Join || p == API || p == Relay || p == Store
+	return p != Raft && p != HTTP && p.validate() == nil
 }
 
 func (p Purpose) workerMayServe() bool { return p == HTTP || p == Join || p == Relay || p == Store }
@@ -38,7 +39,7 @@ func (p Purpose) String() string {
 }
 
 func (p Purpose) validate() error {
-	if p < Raft || p > Store {
+	if p < Raft || p > Mirror {
 		return fmt.Errorf("unknown purpose %d", byte(p))
 	}
 	return nil

@@ -61,7 +61,7 @@ func foldersFor(treeName string, files []tree.Files, arch string) ([]plan.Folder
 
 // failsOver reports whether the cluster may start the worker on another node without notice.
 func (p program) failsOver() bool {
-	return !p.spec.EachNode && !p.spec.Stays && len(p.spec.Program.Volumes) == 0
+	return !p.spec.EachNode && !p.spec.Stays && (len(p.spec.Program.Volumes) == 0 || p.spec.Program.Mirror > 0)
 }
 
 // isEligible reports whether a node may get the worker, if it has room.

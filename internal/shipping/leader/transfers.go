@@ -79,7 +79,7 @@ func (t *term) submitStep(key uint64, step fsm.Command) {
 // nextStep returns the step of a transfer that the reports call for, if any, and the reason for an abort. owner is nil
 // unless a handler on this leader imports the transfer's volume.
 func nextStep(s *snapshot, t fsm.Transfer, owner *ownedImport) (op fsm.VolumeOp, why string) {
-	report := s.store(t.To).transferOf(t.Generation)
+	report := s.volumes.withMirrors(t, s.store(t.To).transferOf(t.Generation))
 	isImport := t.Kind == fsm.TransferImport
 	switch {
 	case t.Phase == fsm.TransferChoosing:

@@ -100,6 +100,9 @@ func (s *volumeState) involvedNodes() map[string]bool {
 	ids := make(map[string]bool)
 	for _, v := range s.volumes {
 		ids[v.Home] = true
+		if v.Mirror.HasImage() && v.Mirror.Standby != "" {
+			ids[v.Mirror.Standby] = true
+		}
 	}
 	for _, t := range s.transfers {
 		ids[t.To] = ids[t.To] || t.Phase != fsm.TransferChoosing
@@ -118,6 +121,7 @@ func (s *volumeState) planFor(node string, roster *fsm.Roster, unseal Unsealer) 
 	p := plan.Volumes{LastGeneration: s.last}
 	for _, v := range s.volumes {
 		p.All = append(p.All, volumeFor(node, v))
+		p.IsStandby = p.IsStandby || v.Mirror.HasImage() && v.Mirror.Standby == node
 		p.RecordsMarks = p.RecordsMarks || s.recordsMarks && v.Home == node
 		if volumestatus.AvailabilityOn(roster.Node(v.Home)) != volumestatus.Available {
 			p.HomeIsDown = append(p.HomeIsDown, v.Name)
@@ -127,8 +131,8 @@ func (s *volumeState) planFor(node string, roster *fsm.Roster, unseal Unsealer) 
 		p.Removed = append(p.Removed, plan.Volume{Name: v.Name, ID: v.ID})
 	}
 	for _, t := range s.transfers {
-		switch {
-		case t.Phase == fsm.TransferChoosing:
+		switch t.Volumes = s.copiedVolumes(t); {
+		case t.Phase == fsm.TransferChoosing, len(t.Volumes) == 0:
 		case t.To == node:
 			incoming := transferFor(t, p.All, roster.Node(t.From))
 			if programs := s.programs[t.Generation]; len(programs) > 0 {

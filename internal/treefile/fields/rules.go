@@ -52,6 +52,9 @@ var (
 	apartWithinTree = &rule{checkWorker: checkApartFrom, notForProgram: true}
 	noReservations  = &rule{checkWorker: checkReservations, notForProgram: true}
 
+	// A mirror reserves its whole size on the disks of two nodes.
+	noMirror = &rule{checkWorker: refuseIf("mirror", func(p *tree.Program) bool { return p.Mirror > 0 }), notForProgram: true}
+
 	// A function has no user, so it is refused as well. A container may have any user and group, because they exist only
 	// inside it: the machine sees ids that none of its own users has.
 	ownUser = &rule{checkWorker: checkUser}

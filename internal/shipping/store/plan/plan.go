@@ -20,7 +20,7 @@ type Plan struct {
 
 // IsEmpty reports whether the plan asks nothing of a node that has no store.
 func (p *Plan) IsEmpty() bool {
-	return !p.HasVolumesHere() && len(p.Folders)+len(p.Volumes.Incoming)+len(p.Volumes.Outgoing)+len(p.Volumes.Backups) == 0
+	return !p.HasVolumesHere() && !p.Volumes.IsStandby && len(p.Folders)+len(p.Volumes.Incoming)+len(p.Volumes.Outgoing)+len(p.Volumes.Backups) == 0
 }
 
 // HasVolumesHere reports whether the node is the home of a volume.
@@ -90,6 +90,8 @@ type Volumes struct {
 	RecordsMarks bool `cbor:"records_marks,omitempty"`
 	// Backups are the backups that the node must keep. The Generation of each is its fsm.BackupCopy.Number.
 	Backups []Volume `cbor:"backups,omitempty"`
+	// IsStandby is set if the node keeps the second copy of a mirrored volume, for which it needs a store.
+	IsStandby bool `cbor:"is_standby,omitempty"`
 }
 
 // Volume is the current generation of a volume; see fsm.Volume.

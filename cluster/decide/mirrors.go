@@ -1,0 +1,174 @@
+package decide
+
+import (
+	"slices"
+	"time"
+
+	"github.com/selfware/selfware/fsm"
+	"github.com/selfware/selfware/internal/mirror/record"
+	"github.com/selfware/selfware/placement"
+	"github.com/selfware/selfware/tree"
+)
+
+// This file has the leader's decisions about mirrored volumes: when to convert or grow them, and which node is their
+// standby. Everything that depends on a disk, including a failover, is proposed by the two nodes.
+
+// standbyPatience is how long a standby may be lost before another node replaces it. A node that has refused to be the
+// standby is not asked again for as long.
+const standbyPatience = 5 * time.Minute
+
+// mirrorCommands returns the commands about mirrors that are due. It looks for new standbys only if periodic is set.
+func mirrorCommands(v fsm.View, now time.Duration, periodic bool) (cmds []fsm.Command) {
+	if len(v.MirrorHosts()) == 0 {
+		return nil
+	}
+	wanted := make(map[string]bool)
+	for path, names := range v.VolumesByPath() { // order-free: fills a set
+		if p := v.Tree(tree.TreeName(path)).Program(path); p != nil && p.Mirror > 0 {
+			for _, name := range names {
+				wanted[name] = true
+			}
+		}
+	}
+	for _, volume := range v.Volumes() {
+		if volume.Mirror == nil && !wanted[volume.Name] {
+			continue
+		}
+		due := conversionCommands(v, volume)
+		if len(due) == 0 && volume.Mirror.HasImage() {
+			due = standbyCommands(v, now, volume, periodic)
+		}
+		cmds = append(cmds, due...)
+	}
+	return cmds[:min(len(cmds), maxVolumeCommands)]
+}
+
+func mirrorCommand(op record.Op, volume, node string) []fsm.Command {
+	return []fsm.Command{{Type: fsm.TypeMirror, Mirror: &record.Change{Op: op, Volume: volume, Node: node}}}
+}
+
+// conversionCommands begins, cancels or makes way for the conversion of a volume, and grows its mirror.
+func conversionCommands(v fsm.View, volume fsm.Volume) []fsm.Command {
+	m := volume.Mirror
+	switch size, isAgreed := v.WantedMirrorSize(volume.Name); {
+	case v.IsConversionDue(volume):
+		return mirrorCommand(record.Convert, volume.Name, "")
+	case m == nil:
+	case m.IsConverting() && (!isAgreed || (size > 0) == m.HasImage()):
+		return mirrorCommand(record.Cancel, volume.Name, "")
+	case m.IsConverting():
+		return stopUsersForConversion(v, volume.Name)
+	case m.Failure != "" && (size != m.FailedSize || areUsersStopped(v, volume.Name)):
+		return mirrorCommand(record.Cancel, volume.Name, "")
+	case m.HasImage() && size > m.Size:
+		return mirrorCommand(record.Grow, volume.Name, "")
+	}
+	return nil
+}
+
+// stopUsersForConversion stops the workers that still run on a volume. The home waits for the runs of jobs.
+func stopUsersForConversion(v fsm.View, name string) (cmds []fsm.Command) {
+	for _, path := range v.VolumeUsers(name) {
+		if worker, found := v.Tree(tree.TreeName(path)).Find(path); found && worker.Spawned() {
+			cmds = append(cmds, evictIfPossible(v, path, fsm.Evict{Why: "its volume " + name + " is being converted"})...)
+		}
+	}
+	return cmds
+}
+
+// areUsersStopped reports whether an operator has stopped all workers that use a volume. Jobs do not count.
+func areUsersStopped(v fsm.View, name string) (areStopped bool) {
+	for _, path := range v.VolumeUsers(name) {
+		switch worker, found := v.Tree(tree.TreeName(path)).Find(path); {
+		case found && worker.Phase() == tree.PhaseStopped:
+			areStopped = true
+		case !isIdleJob(v, path):
+			return false
+		}
+	}
+	return areStopped
+}
+
+// standbyCommands gives a mirror another standby if it needs one. The present standby must have been dropped first.
+func standbyCommands(v fsm.View, now time.Duration, volume fsm.Volume, periodic bool) []fsm.Command {
+	m, home := volume.Mirror, v.Roster().Node(volume.Home)
+	if m.Sync != record.Behind || m.InDoubt || home == nil || home.State != fsm.NodeAlive {
+		return nil
+	}
+	next := RequiredStandby(v, volume)
+	if next == "" && periodic && !isStandbyExpected(v.Roster().Node(m.Standby), now) {
+		next = ChooseStandby(v, now, volume).Node
+	}
+	if next == "" || next == m.Standby || next == volume.Home {
+		return nil
+	}
+	return mirrorCommand(record.Assign, volume.Name, next)
+}
+
+// isStandbyExpected reports whether a standby runs, or may return soon. n may be nil.
+func isStandbyExpected(n *fsm.Node, now time.Duration) bool {
+	if n == nil || n.Succeeded || n.State == fsm.NodeGone {
+		return false
+	}
+	return n.State == fsm.NodeAlive || n.Paused != nil || now < n.Since+standbyPatience
+}
+
+// RequiredStandby returns the node that must be the standby of a volume, or "" if any node will do. That is the target of
+// its move, or else the standby of an earlier volume that moves with it.
+func RequiredStandby(v fsm.View, volume fsm.Volume) string {
+	if t, found := v.TransferOf(volume.Name); found && t.Kind == fsm.TransferMove && t.Phase != fsm.TransferChoosing {
+		return t.To
+	}
+	for _, other := range v.VolumesMovingWith(volume.Name) {
+		if other.Name == volume.Name {
+			break
+		}
+		if other.Mirror.HasImage() && other.Home == volume.Home && !hasRefused(volume.Mirror, other.Mirror.Standby, v.Clock()) {
+			return other.Mirror.Standby
+		}
+	}
+	return ""
+}
+
+func hasRefused(m *record.Mirror, node string, now time.Duration) bool {
+	return slices.ContainsFunc(m.Refusals, func(r record.Refusal) bool { return r.Node == node && now < r.At+standbyPatience })
+}
+
+// ChooseStandby chooses a node that fits the users of a mirrored volume, or says why there is none.
+func ChooseStandby(v fsm.View, now time.Duration, volume fsm.Volume) placement.Result {
+	in := placementInput(v, now)
+	for i := range in.Nodes {
+		n := &in.Nodes[i]
+		for _, r := range volume.Mirror.Refusals {
+			if r.Node == n.ID && now < r.At+standbyPatience {
+				n.Eligible, n.Why = false, r.Why
+			}
+		}
+		if n.ID == volume.Home {
+			n.Eligible, n.Why = false, "has the first copy"
+		}
+	}
+	return placement.Place(requestOnTarget(v, fsm.Transfer{From: volume.Home, Volumes: []string{volume.Name}}), in)
+}
+
+// preferStandby makes the standby the target of a mirrored volume's move, if no target is named and the standby fits.
+func preferStandby(v fsm.View, t fsm.Transfer, r tree.Request, in placement.Input) tree.Request {
+	volume, _ := v.Volume(t.Volumes[0])
+	if t.To != "" || !volume.Mirror.HasImage() || volume.Mirror.Standby == "" {
+		return r
+	}
+	onStandby := r
+	onStandby.Only = volume.Mirror.Standby
+	if placement.Place(onStandby, in).Node == "" {
+		return r
+	}
+	return onStandby
+}
+
+// hasMirrorImage reports whether one of the volumes is in an image, so that only a node that can mirror can take it.
+func hasMirrorImage(v fsm.View, names []string) bool {
+	return slices.ContainsFunc(names, func(name string) bool {
+		volume, _ := v.Volume(name)
+		return volume.Mirror.HasImage()
+	})
+}

@@ -1,0 +1,165 @@
+package drbd
+
+import (
+	"context"
+	"fmt"
+	"net/netip"
+	"os"
+	"strconv"
+	"strings"
+
+	"github.com/selfware/selfware/internal/mirror/steps"
+)
+
+// The fencing policies. With the first, a primary device freezes when it loses its peer, and a disk that is attached
+// without a connection does not count as up to date.
+const (
+	freezesAlone = "--fencing=resource-and-stonith"
+	worksAlone   = "--fencing=dont-care"
+)
+
+// Device names a DRBD device, which need not exist.
+type Device struct {
+	Minor int
+	// Dir is the folder with the image and DRBD's metadata.
+	Dir string
+}
+
+func (d Device) minor() string    { return strconv.Itoa(d.Minor) }
+func (d Device) resource() string { return "selfware" + d.minor() }
+func (d Device) path() string     { return "/dev/drbd" + d.minor() }
+
+func (d Device) settingPath(name string) string { return "/sys/block/drbd" + d.minor() + "/" + name }
+
+func (d Device) readState() (state steps.Device, exists bool, err error) {
+	all, err := ReadDevices()
+	state, exists = all[d.Minor]
+	return state, exists, err
+}
+
+// Attach creates the device if necessary, and attaches the image.
+func (d Device) Attach(ctx context.Context) error { return d.attachWith(ctx, freezesAlone) }
+
+func (d Device) attachWith(ctx context.Context, fencing string) error {
+	data, err := openLoop(ctx, d.imagePath())
+	if err != nil {
+		return err
+	}
+	metadata, err := openLoop(ctx, d.metadataPath())
+	if err != nil {
+		return err
+	}
+	if _, exists, _ := d.readState(); !exists {
+		if err := runSetup(ctx, "new-resource", d.resource(), "--on-no-data-accessible=io-error"); err != nil {
+			return err
+		}
+		if err := runSetup(ctx, "new-minor", d.resource(), d.minor(), "0"); err != nil {
+			return err
+		}
+	}
+	if _, err := runQuickly(ctx, "drbdmeta", d.minor(), "v08", metadata, "flex-external", "apply-al"); err != nil {
+		return err
+	}
+	return runSetup(ctx, "attach", d.minor(), data, metadata, "flexible", fencing, "--on-io-error=detach",
+		"--resync-rate=100M", "--c-plan-ahead=0", "--c-min-rate=0")
+}
+
+// Connect makes the device connect to its peer, now and whenever the connection is lost.
+func (d Device) Connect(ctx context.Context, own, peer netip.AddrPort, secret string) error {
+	if err := runSetup(ctx, "disk-options", d.minor(), freezesAlone); err != nil {
+		return err
+	}
+	// A peer is lost if it answers no ping for a second, or completes no write for six seconds.
+	return runSetup(ctx, "connect", d.resource(), "ipv4:"+own.String(), "ipv4:"+peer.String(), "--protocol=C",
+		"--timeout=20", "--ko-count=3", "--ping-int=1", "--ping-timeout=10", "--connect-int=3", "--max-buffers=8000",
+		"--cram-hmac-alg=sha256", "--shared-secret="+secret, "--verify-alg=crc32c")
+}
+
+// Disconnect closes the connection without asking the peer, and keeps the device from connecting again.
+func (d Device) Disconnect(ctx context.Context) error {
+	settings, err := runQuickly(ctx, "drbdsetup-84", "show", d.resource())
+	if err != nil {
+		return err
+	}
+	own, peer := addressAfter(settings, "_this_host"), addressAfter(settings, "_remote_host")
+	if own == "" || peer == "" {
+		return nil
+	}
+	return runSetup(ctx, "disconnect", own, peer, "--force")
+}
+
+// addressAfter returns the address in a section of the output of "drbdsetup show", or "" if there is none.
+func addressAfter(settings, section string) string {
+	_, rest, _ := strings.Cut(settings, section)
+	_, rest, _ = strings.Cut(rest, "ipv4 ")
+	if address, _, found := strings.Cut(rest, ";"); found {
+		return "ipv4:" + strings.TrimSpace(address)
+	}
+	return ""
+}
+
+// Resume lets a frozen device go on without its peer.
+func (d Device) Resume(ctx context.Context) error {
+	if state, _, err := d.readState(); err != nil || !state.IsFrozen {
+		return err
+	}
+	return runSetup(ctx, "resume-io", d.minor())
+}
+
+// Promote makes a connected device primary. DRBD refuses if the connection is lost meanwhile.
+func (d Device) Promote(ctx context.Context) error { return runSetup(ctx, "primary", d.minor()) }
+
+// Demote makes an unmounted device secondary.
+func (d Device) Demote(ctx context.Context) error { return runSetup(ctx, "secondary", d.minor()) }
+
+// PromoteAlone makes a device primary that has no connection, whatever DRBD knows about its disk.
+func (d Device) PromoteAlone(ctx context.Context) error {
+	state, _, err := d.readState()
+	switch {
+	case err != nil:
+	case state.Disk == steps.UpToDate:
+		err = runSetup(ctx, "disk-options", d.minor(), worksAlone)
+	default:
+		if err = d.Remove(ctx); err == nil {
+			err = d.attachWith(ctx, worksAlone)
+		}
+	}
+	if err != nil {
+		return err
+	}
+	// The flag has an effect only on a disk that is not up to date: a new image, or one that has had a write error.
+	return runSetup(ctx, "primary", d.minor(), "--force")
+}
+
+// Remove removes a device that is not mounted, and its loop devices.
+func (d Device) Remove(ctx context.Context) error {
+	_, exists, err := d.readState()
+	if err == nil && exists {
+		if err = d.Disconnect(ctx); err == nil {
+			err = runSetup(ctx, "down", d.resource())
+		}
+	}
+	if err != nil {
+		return err
+	}
+	return d.closeLoops(ctx)
+}
+
+// Verify begins to compare the two disks. Blocks that differ then show as steps.Device.Differs. Call it only on a secondary
+// device: a primary device would wait for its writes, and for ever if its peer is lost at that moment.
+func (d Device) Verify(ctx context.Context) error { return runSetup(ctx, "verify", d.minor()) }
+
+// Size returns the size of the device in bytes, or 0.
+func (d Device) Size() (bytes int64) {
+	text, _ := os.ReadFile(d.settingPath("size"))
+	_, _ = fmt.Sscan(string(text), &bytes)
+	return bytes * 512
+}
+
+// Resize makes a device that has no connection as large as its image.
+func (d Device) Resize(ctx context.Context) error {
+	if err := d.refreshLoop(ctx); err != nil {
+		return err
+	}
+	return runSetup(ctx, "resize", d.minor(), "--assume-peer-has-space")
+}

@@ -1,0 +1,143 @@
+package drbd
+
+import (
+	"bytes"
+	"context"
+	"errors"
+	"fmt"
+	"os"
+	"path/filepath"
+	"slices"
+	"strconv"
+	"time"
+
+	"golang.org/x/sys/unix"
+
+	"github.com/selfware/selfware/internal/mirror/steps"
+	"github.com/selfware/selfware/internal/wait"
+)
+
+const (
+	// deviceMajor is the major number of all DRBD devices.
+	deviceMajor = 147
+	// maxDirtyPercent limits the device's share of the memory for unwritten data, which a freeze makes unreclaimable.
+	maxDirtyPercent = "10"
+	// exitPatience is how long GiveUp waits for the killed processes to release the file system.
+	exitPatience = 5 * time.Second
+)
+
+func (d Device) number() uint64 { return unix.Mkdev(deviceMajor, uint32(d.Minor)) }
+
+// hasFile reports whether a file is on the device. It reads only what the kernel has cached for an open file or a mount.
+func (d Device) hasFile(path string) bool {
+	var st unix.Statx_t
+	err := unix.Statx(unix.AT_FDCWD, path, unix.AT_STATX_DONT_SYNC, 0, &st) // an unreachable NFS server must not delay it
+	return err == nil && unix.Mkdev(st.Dev_major, st.Dev_minor) == d.number()
+}
+
+// IsMountedAt reports whether the device is mounted at dir. It does not wait for a frozen device.
+func (d Device) IsMountedAt(dir string) bool { return d.hasFile(dir) }
+
+// Mount mounts a primary device.
+func (d Device) Mount(ctx context.Context, dir string) error {
+	if err := os.WriteFile(d.settingPath("queue/write_cache"), []byte("write through"), 0); err != nil {
+		return err
+	}
+	// Neither setting is needed for safety. A discard would free blocks of the image, which a full disk could not give back.
+	_ = os.WriteFile(d.settingPath("queue/discard_max_bytes"), []byte("0"), 0)
+	_ = os.WriteFile(d.settingPath("bdi/max_ratio"), []byte(maxDirtyPercent), 0)
+	_, err := runProgram(ctx, "mount", "-t", "ext4", "-o", "barrier=0,noatime,noinit_itable,errors=remount-ro", d.path(), dir)
+	return err
+}
+
+// Unmount unmounts the device, and removes its mount point.
+func (d Device) Unmount(ctx context.Context, dir string) error {
+	if !d.IsMountedAt(dir) {
+		return nil
+	}
+	if _, err := runProgram(ctx, "umount", dir); err != nil {
+		return err
+	}
+	_ = unix.Rmdir(dir) // the store may have put another copy there already
+	return nil
+}
+
+// GrowFileSystem makes the mounted file system as large as the device.
+func (d Device) GrowFileSystem(ctx context.Context) error {
+	_, err := runProgram(ctx, "resize2fs", d.path())
+	return err
+}
+
+// GiveUp removes the device, even if it is frozen or in use. dir is where it may be mounted. Writes that are not
+// confirmed yet may be lost.
+func (d Device) GiveUp(ctx context.Context, dir string) error {
+	state, _, err := d.readState()
+	if err != nil {
+		return err
+	}
+	if !state.IsPrimary {
+		return d.Remove(ctx)
+	}
+	d.killUsers() // first, so that a program does not act on the errors that follow
+	if err := d.Disconnect(ctx); err != nil {
+		return err
+	}
+	if state.Disk != steps.Diskless {
+		if err := runSetup(ctx, "detach", d.minor(), "--force"); err != nil {
+			return err
+		}
+	}
+	// Resume reports success for the frozen writes that have reached this node's disk. No further write can get there now.
+	d.killUsers()
+	if err := d.Resume(ctx); err != nil {
+		return err
+	}
+	patience, cancel := context.WithTimeout(ctx, exitPatience)
+	defer cancel()
+	for {
+		err := d.Unmount(patience, dir)
+		if err == nil {
+			err = d.Demote(patience)
+		}
+		if err == nil {
+			return d.Remove(ctx)
+		}
+		if !wait.Sleep(patience, 50*time.Millisecond) {
+			return errors.Join(fmt.Errorf("%s is still in use, perhaps in another mount namespace", d.path()), err)
+		}
+		d.killUsers()
+	}
+}
+
+// killUsers kills all other processes that have a file of the device open or mapped, or have their working directory there.
+func (d Device) killUsers() {
+	entries, _ := os.ReadDir("/proc")
+	mapping := fmt.Appendf(nil, " %02x:%02x ", deviceMajor, d.Minor)
+	for _, entry := range entries {
+		pid, err := strconv.Atoi(entry.Name())
+		if err != nil || pid == os.Getpid() {
+			continue
+		}
+		dir := filepath.Join("/proc", entry.Name())
+		files, _ := filepath.Glob(dir + "/fd/*")
+		if slices.ContainsFunc(append(files, dir+"/cwd", dir+"/exe"), d.hasFile) || mayHaveMapping(dir, mapping) {
+			_ = unix.Kill(pid, unix.SIGKILL) // it may have exited
+		}
+	}
+}
+
+// mayHaveMapping reports whether the list of a process's mappings has a text. The kernel may keep that list locked while
+// the process waits for a frozen device, so the function does not wait for long.
+func mayHaveMapping(processDir string, text []byte) bool {
+	found := make(chan bool, 1)
+	go func() {
+		mappings, _ := os.ReadFile(processDir + "/maps")
+		found <- bytes.Contains(mappings, text)
+	}()
+	select {
+	case has := <-found:
+		return has
+	case <-time.After(time.Second):
+		return false // a worker has been killed with its lease anyway
+	}
+}

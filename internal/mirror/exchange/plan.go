@@ -1,0 +1,69 @@
+package exchange
+
+import (
+	"crypto/sha256"
+	"fmt"
+	"slices"
+
+	"github.com/selfware/selfware/cluster/decide"
+	"github.com/selfware/selfware/fsm"
+	"github.com/selfware/selfware/internal/mirror/steps"
+)
+
+// planFor returns the plan of a node that has reported these images.
+func planFor(v fsm.View, node string, reports []steps.Report) steps.Plan {
+	var p steps.Plan
+	p.Self, _ = v.MirrorHost(node)
+	for _, volume := range v.Volumes() {
+		m := volume.Mirror
+		if (m.HasImage() || m.IsConverting()) && (volume.Home == node || m.Standby == node) {
+			p.Tasks = append(p.Tasks, taskFor(v, node, volume))
+		}
+	}
+	for _, r := range reports {
+		if !slices.ContainsFunc(p.Tasks, func(t steps.Task) bool { return t.ID == r.ID }) {
+			p.Leftovers = append(p.Leftovers, describeLeftover(v, node, r))
+		}
+	}
+	p.Digest = fmt.Sprintf("%.16x", sha256.Sum256(fmt.Append(nil, p)))
+	p.Generation, p.Index = v.Generation(), v.Index()
+	return p
+}
+
+func taskFor(v fsm.View, node string, volume fsm.Volume) steps.Task {
+	t := steps.Task{
+		Mirror: *volume.Mirror, Volume: volume.Name, VolumeID: volume.ID, Generation: volume.Generation,
+		IsHome: volume.Home == node, IsFailoverDue: v.IsFailoverDue(volume),
+	}
+	if !t.IsHome {
+		t.Peer, _ = v.MirrorHost(volume.Home)
+		return t
+	}
+	t.Peer, _ = v.MirrorHost(t.Standby)
+	required := decide.RequiredStandby(v, volume)
+	t.ReplacesStandby = required != "" && required != t.Standby
+	if t.IsConverting() {
+		t.Mark = volume.Mark
+	}
+	if move, found := v.TransferOf(volume.Name); found && move.Kind == fsm.TransferMove && move.Phase == fsm.TransferFinal {
+		t.Move = move.Generation
+	}
+	return t
+}
+
+// describeLeftover decides about an image of a mirror in which the node has no part. The image stays as long as it may
+// be the best copy that is left.
+func describeLeftover(v fsm.View, node string, r steps.Report) steps.Leftover {
+	l := steps.Leftover{ID: r.ID, IsUnneeded: slices.Contains(v.RemovedVolumes(), fsm.RemovedVolume{Name: r.Volume, ID: r.VolumeID})}
+	volume, exists := v.Volume(r.Volume)
+	if !exists || volume.ID != r.VolumeID {
+		return l
+	}
+	if volume.Home == node && !volume.Mirror.HasImage() {
+		l.Generation = volume.Generation
+	}
+	home := v.Roster().Node(volume.Home)
+	l.IsUnneeded = volume.Mirror.IsProtected() && volume.Mirror.ID == r.ID
+	l.IsOutdated = volume.Generation > r.ID && home != nil && home.State == fsm.NodeAlive
+	return l
+}

@@ -1,0 +1,166 @@
+package local
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"net/netip"
+	"time"
+
+	"github.com/selfware/selfware/internal/mirror/drbd"
+	"github.com/selfware/selfware/internal/mirror/record"
+	"github.com/selfware/selfware/internal/mirror/steps"
+	"github.com/selfware/selfware/internal/mirror/tunnel"
+	"github.com/selfware/selfware/internal/wait"
+)
+
+// This file carries out the steps that package steps has chosen.
+
+const (
+	// firstPort is the TCP port of the mirror with slot 0, inside the tunnel. All ports are below Linux's ephemeral ports.
+	firstPort = 27800
+	// rejectionPause is the delay before a device connects again after DRBD has ended its connection.
+	rejectionPause = time.Second
+	// unmountPatience is how long a node that stops waits for an orderly unmount.
+	unmountPatience = 10 * time.Second
+)
+
+// takeStep proposes the change of a step, and runs its commands once that is committed.
+func (w *worker) takeStep(ctx context.Context, self record.Host, t steps.Task, step steps.Step) error {
+	if step.Op != "" {
+		if err := w.proposeChange(ctx, t, record.Change{Op: step.Op, Number: t.Move}); err != nil {
+			return err
+		}
+		w.log.Info("changed a mirror", "change", step.Op)
+	}
+	if step.Op == record.Renew {
+		w.link.rejections, w.link.renewedAt = 0, time.Now()
+	}
+	for _, command := range step.Commands {
+		if err := w.runCommand(ctx, self, t, command); err != nil {
+			return w.giveUpTask(ctx, t, fmt.Errorf("cannot %s: %w", command, err))
+		}
+	}
+	return nil
+}
+
+func (w *worker) runCommand(ctx context.Context, self record.Host, t steps.Task, command steps.Command) error {
+	switch command {
+	case steps.Attach:
+		return w.attachImage(ctx, w.device.Attach)
+	case steps.PromoteAlone:
+		return w.attachImage(ctx, w.device.PromoteAlone)
+	case steps.Connect:
+		return w.connectDevice(ctx, self, t)
+	case steps.Disconnect:
+		w.link.isOpen = false
+		return w.device.Disconnect(ctx)
+	case steps.Resume:
+		return w.device.Resume(ctx)
+	case steps.Promote:
+		return w.device.Promote(ctx)
+	case steps.GiveUp:
+		return w.giveUpDevice(ctx)
+	case steps.Reset:
+		return w.resetImage(ctx, t)
+	case steps.Extend:
+		return w.device.Extend(ctx, imageSizeOf(t))
+	case steps.Resize:
+		return w.device.Resize(ctx)
+	case steps.Unmount:
+		if !w.startJob(ctx, "unmount it", func(ctx context.Context) (func() error, error) { return nil, w.device.Unmount(ctx, w.folder) }) {
+			wait.Sleep(ctx, retryInterval/4) // the last attempt has failed, and this step is taken again at once
+		}
+		return nil
+	case steps.Demote:
+		if w.job != nil { // it still unmounts, and wakes the worker
+			return nil
+		}
+		return w.device.Demote(ctx)
+	}
+	return errors.ErrUnsupported
+}
+
+// attachImage prepares the machine and the image's state, and then calls attach.
+func (w *worker) attachImage(ctx context.Context, attach func(context.Context) error) error {
+	if err := drbd.LoadModule(ctx); err != nil {
+		return err
+	}
+	if err := w.saveState(func(s *imageState) { s.WasUsed, s.OutdatedAt = true, 0 }); err != nil {
+		return err
+	}
+	return attach(ctx)
+}
+
+func (w *worker) connectDevice(ctx context.Context, self record.Host, t steps.Task) error {
+	if t.Peer.Key == "" {
+		return errors.New("the other node cannot keep mirrors at the moment")
+	}
+	secret, err := w.node.key.SharedSecret(t.Peer.Key, t.ID, t.Pair)
+	if err != nil {
+		return err
+	}
+	if err := w.updateTunnel(t); err != nil {
+		return err
+	}
+	if err := w.saveState(func(s *imageState) { s.Pair = t.Pair }); err != nil {
+		return err
+	}
+	if w.link.rejections > 0 {
+		wait.Sleep(ctx, rejectionPause)
+	}
+	port := uint16(firstPort + t.Slot)
+	err = w.device.Connect(ctx, netip.AddrPortFrom(tunnel.AddressOf(self), port), netip.AddrPortFrom(tunnel.AddressOf(t.Peer), port), secret)
+	w.link.isOpen = err == nil
+	return err
+}
+
+func (w *worker) updateTunnel(t steps.Task) error {
+	err := w.node.applyTunnel()
+	if err == nil {
+		w.link.peer = t.Peer
+	}
+	return err
+}
+
+func (w *worker) giveUpDevice(ctx context.Context) error {
+	if w.local.IsPrimary {
+		w.log.Warn("giving up a mirrored volume, and killing the processes that still use it")
+	}
+	w.link.isOpen = false
+	w.cancelJob()
+	w.releaseCopy()
+	return w.device.GiveUp(ctx, w.folder)
+}
+
+// resetImage gives a standby an image that receives all data at the next connection.
+func (w *worker) resetImage(ctx context.Context, t steps.Task) error {
+	if err := w.giveUpDevice(ctx); err != nil {
+		return err
+	}
+	if err := w.saveState(func(s *imageState) { s.IsComplete = false }); err != nil {
+		return err
+	}
+	if err := w.device.Extend(ctx, imageSizeOf(t)); err != nil {
+		return err
+	}
+	if err := w.device.ResetMetadata(ctx); err != nil {
+		return err
+	}
+	w.link.rejections = 0
+	return w.saveState(func(s *imageState) { s.IsComplete, s.Pair, s.VerifiedAt = true, t.Pair, time.Now().Unix() })
+}
+
+// shutDown removes the device when the node stops. The worker's goroutine has ended.
+func (w *worker) shutDown() {
+	ctx, cancel := context.WithTimeout(context.Background(), unmountPatience)
+	defer cancel()
+	if devices, _ := drbd.ReadDevices(); devices[w.device.Minor].IsPrimary && !devices[w.device.Minor].IsFrozen {
+		if w.device.Unmount(ctx, w.folder) == nil {
+			_ = w.device.Demote(ctx) // otherwise GiveUp does that
+		}
+	}
+	if err := w.device.GiveUp(context.Background(), w.folder); err != nil {
+		w.log.Warn("cannot remove the device of a mirrored volume", "why", err)
+	}
+}

@@ -1,0 +1,183 @@
+package local
+
+import (
+	"context"
+	"errors"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"slices"
+	"time"
+
+	"github.com/selfware/selfware/internal/mirror/drbd"
+	"github.com/selfware/selfware/internal/mirror/record"
+	"github.com/selfware/selfware/internal/mirror/steps"
+)
+
+// This file copies a volume into an image or out of it, and deletes the images that are no longer needed. The copy that a
+// conversion reads is held from before the first read until it has been replaced, or the conversion is over.
+
+// keepOutdated is how long an outdated image stays on the disk, like an outdated plain copy.
+const keepOutdated = 24 * time.Hour
+
+func (w *worker) plainDir() string { return filepath.Join(w.device.Dir, plainFolder) }
+
+func (w *worker) releaseCopy() {
+	if w.release != nil {
+		w.release()
+		w.release = nil
+	}
+}
+
+// conversion describes one direction of a conversion.
+type conversion struct {
+	// generation is the generation that it builds.
+	generation uint64
+	isComplete bool
+	build      func(context.Context) error
+	// markComplete records that build has succeeded.
+	markComplete func(*imageState)
+}
+
+// convertVolume takes the next step of a conversion, and reports whether the worker should look again at once.
+func (w *worker) convertVolume(ctx context.Context, t steps.Task, c conversion) bool {
+	done := record.Change{Op: record.Converted, Number: c.generation}
+	switch {
+	case c.isComplete:
+		return w.attemptStep(ctx, "commit the conversion", func() error { return w.proposeChange(ctx, t, done) })
+	case w.release == nil:
+		w.startJob(ctx, "begin the conversion", func(ctx context.Context) (func() error, error) {
+			release, err := w.node.folders.Hold(ctx, t.Volume, t.Generation, t.Mark)
+			return func() error { w.release = release; return nil }, err
+		})
+	default:
+		w.startJob(ctx, "convert it", func(ctx context.Context) (func() error, error) {
+			err := c.build(ctx)
+			if err != nil && ctx.Err() == nil {
+				done.Why = err.Error()
+				_ = w.proposeChange(ctx, t, done) // otherwise the conversion is tried again
+			}
+			return func() error { return w.saveState(c.markComplete) }, err
+		})
+	}
+	return false
+}
+
+// fillImage converts a plain volume.
+func (w *worker) fillImage(ctx context.Context, t steps.Task) bool {
+	return w.convertVolume(ctx, t, conversion{
+		generation: t.ID, isComplete: w.state.IsComplete, markComplete: func(s *imageState) { s.IsComplete = true },
+		build: func(ctx context.Context) error {
+			return w.device.Format(ctx, imageSizeOf(t), w.folder, func(dir string) error { return w.node.folders.Stamp(dir, t.VolumeID, t.ID) })
+		},
+	})
+}
+
+// emptyImage converts a mounted volume to a plain folder.
+func (w *worker) emptyImage(ctx context.Context, t steps.Task) bool {
+	dir := w.plainDir()
+	return w.convertVolume(ctx, t, conversion{
+		generation: t.Next, isComplete: w.state.Plain == t.Next, markComplete: func(s *imageState) { s.Plain = t.Next },
+		build: func(ctx context.Context) error {
+			if err := errors.Join(os.RemoveAll(dir), os.Mkdir(dir, 0o700)); err != nil {
+				return err
+			}
+			if err := drbd.CopyFolder(ctx, w.folder, dir); err != nil {
+				return errors.Join(err, os.RemoveAll(dir))
+			}
+			_ = os.Remove(filepath.Join(dir, "lost+found")) // it stays if it has files
+			return w.node.folders.Stamp(dir, t.VolumeID, t.Next)
+		},
+	})
+}
+
+// forgetPlainCopy cleans up after a conversion, while the volume is and stays in its image.
+func (w *worker) forgetPlainCopy(ctx context.Context) {
+	if w.local.IsMounted || w.state.Plain != 0 { // otherwise the plain folder that was converted is still in place
+		w.releaseCopy()
+	}
+	if w.job != nil && w.job.what == "convert it" {
+		w.cancelJob()
+	}
+	if _, err := os.Lstat(w.plainDir()); err == nil && w.saveState(func(s *imageState) { s.Plain = 0 }) == nil {
+		w.startJob(ctx, "delete a plain copy", func(context.Context) (func() error, error) { return nil, os.RemoveAll(w.plainDir()) })
+	}
+}
+
+// clearLeftover removes the device of an image that the plan has no task for, and reports whether it has deleted the image.
+func (w *worker) clearLeftover(ctx context.Context, plan *steps.Plan) (isDeleted bool) {
+	w.waitsFor = ""
+	w.cancelJob()
+	i := slices.IndexFunc(plan.Leftovers, func(l steps.Leftover) bool { return l.ID == w.id })
+	if i < 0 {
+		return false // the answer to the next report has it
+	}
+	w.attemptStep(ctx, "remove its image", func() (err error) {
+		if err = w.takeDownLeftover(ctx, plan.Leftovers[i]); err == nil && w.job == nil {
+			w.jobRetry = retry{}
+			isDeleted, err = w.deleteIfDue(plan.Leftovers[i])
+		}
+		return err
+	})
+	return isDeleted
+}
+
+// takeDownLeftover removes the device. If a conversion to a plain folder has been committed, it puts that folder in place.
+func (w *worker) takeDownLeftover(ctx context.Context, l steps.Leftover) error {
+	devices, err := drbd.ReadDevices()
+	if err != nil {
+		return err
+	}
+	_, noPlainCopy := os.Lstat(w.plainDir())
+	mustInstall := w.state.Plain != 0 && w.state.Plain == l.Generation && noPlainCopy == nil
+	device, exists := devices[w.device.Minor]
+	w.local = steps.Local{Device: device}
+	if mustInstall && w.release != nil && !device.IsFrozen {
+		_ = w.node.folders.Invalidate(w.state.Volume) // only a worker with an outdated order could start, in the next moment
+	}
+	if exists || w.release != nil || w.device.HasLoops() {
+		if err := w.giveUpDevice(ctx); err != nil {
+			return err
+		}
+		w.local = steps.Local{}
+	}
+	if !mustInstall {
+		return w.device.UnmountStaging(ctx)
+	}
+	if err := w.node.folders.Install(w.state.Volume, w.plainDir()); err != nil {
+		return err
+	}
+	w.log.Info("installed the plain copy of a volume", "generation", l.Generation)
+	_ = w.node.askLeader(ctx, &record.Change{Op: record.Mounted, Volume: w.state.Volume}) // the store notices it within a minute anyway
+	return nil
+}
+
+// deleteIfDue deletes the image if the leader allows that, or if it has never had data that exists nowhere else.
+func (w *worker) deleteIfDue(l steps.Leftover) (isDeleted bool, err error) {
+	if l.IsOutdated && w.state.OutdatedAt == 0 && w.state.WasUsed {
+		return false, w.saveState(func(s *imageState) { s.OutdatedAt = time.Now().Unix() })
+	}
+	hasExpired := l.IsOutdated && time.Since(time.Unix(w.state.OutdatedAt, 0)) > keepOutdated
+	if w.state.WasUsed && !l.IsUnneeded && !hasExpired {
+		return false, nil
+	}
+	if !w.hasFolder {
+		return true, nil
+	}
+	// The state goes last, so that the next agent completes an interrupted deletion.
+	if err := w.saveState(func(s *imageState) { s.IsComplete, s.WasUsed, s.Plain = false, false, 0 }); err != nil {
+		return false, err
+	}
+	entries, err := os.ReadDir(w.device.Dir)
+	for _, e := range entries {
+		if e.Name() != stateFile {
+			err = errors.Join(err, os.RemoveAll(filepath.Join(w.device.Dir, e.Name())))
+		}
+	}
+	if err != nil && !errors.Is(err, fs.ErrNotExist) {
+		return false, err
+	}
+	w.log.Info("deleted an image of a volume")
+	w.hasFolder = false
+	return true, os.RemoveAll(w.device.Dir)
+}

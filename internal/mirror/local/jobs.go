@@ -1,0 +1,126 @@
+package local
+
+import (
+	"context"
+	"fmt"
+	"time"
+
+	"github.com/selfware/selfware/internal/mirror/record"
+	"github.com/selfware/selfware/internal/mirror/steps"
+	"github.com/selfware/selfware/internal/wait"
+)
+
+// This file has the work on a volume's file system, which may take long or wait for a frozen device.
+
+// verifyInterval is how often the two copies of a volume are compared.
+const verifyInterval = 7 * 24 * time.Hour
+
+// job is work that runs beside a worker's goroutine. A worker has one job at most.
+type job struct {
+	what   string
+	cancel context.CancelFunc
+	done   chan struct{}
+	// These are set when done is closed. If finish is not nil, the worker calls it in its own goroutine.
+	finish func() error
+	err    error
+}
+
+// startJob starts a job, unless another job runs or this job has failed a moment ago. work must not use the worker's state.
+func (w *worker) startJob(ctx context.Context, what string, work func(context.Context) (finish func() error, err error)) bool {
+	if w.job != nil || w.jobRetry.isDelayed(what) {
+		return false
+	}
+	ctx, cancel := context.WithCancel(ctx)
+	j := &job{what: what, cancel: cancel, done: make(chan struct{})}
+	w.job = j
+	go func() {
+		defer wait.Wake(w.wake)
+		defer close(j.done)
+		defer cancel()
+		if j.finish, j.err = work(ctx); j.err != nil {
+			j.err = fmt.Errorf("cannot %s: %w", what, j.err)
+		}
+	}()
+	return true
+}
+
+// collectJob handles the result of the worker's job, if that has ended.
+func (w *worker) collectJob() {
+	j := w.job
+	if j == nil {
+		return
+	}
+	select {
+	case <-j.done:
+	default:
+		return
+	}
+	w.job = nil
+	if j.finish != nil && j.err == nil {
+		j.err = j.finish()
+	}
+	if w.jobRetry.noteResult(j.what, j.err) {
+		w.log.Warn("cannot update a mirrored volume; trying again", "why", j.err)
+	}
+}
+
+// cancelJob asks the worker's job to end, and does not wait for it.
+func (w *worker) cancelJob() {
+	if w.job != nil {
+		w.job.cancel()
+	}
+}
+
+// maintainVolume does what is due while the device needs nothing. It reports whether the worker should look again at once.
+func (w *worker) maintainVolume(ctx context.Context, t steps.Task) bool {
+	isVerifyDue := !t.IsHome && t.Sync == record.InSync && time.Since(time.Unix(w.state.VerifiedAt, 0)) > verifyInterval
+	isInUse := t.IsHome && w.local.IsMounted && w.local.IsAnnounced && t.Move == 0
+	if t.Phase != record.Emptying {
+		w.forgetPlainCopy(ctx)
+	}
+	switch size := w.device.Size(); {
+	case w.local.Link != steps.StandAlone && t.Peer != w.link.peer: // the peer's address may have changed
+		return w.attemptStep(ctx, "set up the tunnel", func() error { return w.updateTunnel(t) })
+	case isVerifyDue && w.local.IsSynced():
+		return w.attemptStep(ctx, "compare the copies", func() error { return w.compareCopies(ctx) })
+	case steps.MustMount(t, w.local):
+		w.startJob(ctx, "mount it", func(ctx context.Context) (func() error, error) {
+			return func() error { w.announced = t.Epoch + 1; return nil }, w.mountVolume(ctx, t)
+		})
+	case isInUse && t.Phase == record.Emptying:
+		return w.emptyImage(ctx, t)
+	case isInUse && w.local.IsTooSmall:
+		w.startJob(ctx, "grow its image", func(ctx context.Context) (func() error, error) { return nil, w.device.Extend(ctx, imageSizeOf(t)) })
+	case isInUse && w.fileSystemSize != size:
+		w.startJob(ctx, "grow its file system", func(ctx context.Context) (func() error, error) {
+			return func() error { w.fileSystemSize = size; return nil }, w.device.GrowFileSystem(ctx)
+		})
+	case w.job == nil:
+		w.jobRetry = retry{}
+	}
+	w.stepRetry = retry{}
+	return false
+}
+
+func (w *worker) compareCopies(ctx context.Context) error {
+	if err := w.device.Verify(ctx); err != nil {
+		return err
+	}
+	return w.saveState(func(s *imageState) { s.VerifiedAt = time.Now().Unix() })
+}
+
+// mountVolume puts the volume's files at their usual place, and tells the leader.
+func (w *worker) mountVolume(ctx context.Context, t steps.Task) error {
+	if !w.device.IsMountedAt(w.folder) {
+		if err := w.node.folders.MakeMountPoint(t.Volume, t.Generation); err != nil {
+			return err
+		}
+		if err := w.device.Mount(ctx, w.folder); err != nil {
+			return err
+		}
+	}
+	if err := w.node.folders.Adopt(t.Volume); err != nil {
+		return err
+	}
+	return w.proposeChange(ctx, t, record.Change{Op: record.Mounted})
+}

@@ -1,0 +1,251 @@
+package local
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"log/slog"
+	"sync/atomic"
+	"time"
+
+	"golang.org/x/sys/unix"
+
+	"github.com/selfware/selfware/internal/mirror/drbd"
+	"github.com/selfware/selfware/internal/mirror/record"
+	"github.com/selfware/selfware/internal/mirror/steps"
+	"github.com/selfware/selfware/internal/wait"
+)
+
+const (
+	// reviewInterval is how often a worker looks at its image when nothing has woken it.
+	reviewInterval = time.Second
+	// maxFailures is how often the same step may fail on a standby before the node refuses that role.
+	maxFailures = 5
+	// renewInterval is the shortest time between two attempts to replace a copy that DRBD rejects.
+	renewInterval = 10 * time.Minute
+)
+
+// worker keeps one image. Except for the first group of fields, its fields belong to its goroutine.
+type worker struct {
+	node   *Node
+	id     uint64
+	device drbd.Device
+	// folder is where the volume is mounted on its home.
+	folder string
+	log    *slog.Logger
+	wake   chan struct{}
+	report atomic.Pointer[steps.Report]
+
+	state     imageState
+	hasFolder bool
+	// local is the last observation, and waitsFor is the last steps.Step.WaitsFor.
+	local    steps.Local
+	waitsFor string
+	// stepRetry and jobRetry delay the step and the job that have failed last.
+	stepRetry, jobRetry retry
+	job                 *job // nil if none runs
+	link                linkState
+	// announced is 1 plus the epoch in which the mounted volume was announced. fileSystemSize is how far it has been grown.
+	announced      uint64
+	fileSystemSize int64
+	// release lets workers start on the copy that a conversion reads. It is nil unless that copy is held.
+	release func()
+}
+
+// linkState is what a worker knows about its connections.
+type linkState struct {
+	// isOpen is set from Connect until the device is found StandAlone.
+	isOpen     bool
+	rejections int
+	renewedAt  time.Time
+	// peer is the peer for which the tunnel was last set up.
+	peer record.Host
+}
+
+// retry delays the repetition of something that has failed.
+type retry struct {
+	what      string
+	err       error
+	failures  int
+	notBefore time.Time
+}
+
+func (r *retry) isDelayed(what string) bool { return r.what == what && time.Now().Before(r.notBefore) }
+
+// noteResult records the result of an attempt, and reports whether it is a new error.
+func (r *retry) noteResult(what string, err error) (isNews bool) {
+	isNews = err != nil && (r.err == nil || r.err.Error() != err.Error())
+	if err == nil || r.what != what {
+		*r = retry{what: what}
+	}
+	if err != nil {
+		r.err, r.failures = err, r.failures+1
+		r.notBefore = time.Now().Add(min(retryInterval<<min(r.failures-1, 8), 10*time.Second))
+	}
+	return isNews
+}
+
+func newWorker(n *Node, image imageState, isStored bool) *worker {
+	w := &worker{
+		node: n, id: image.ID, device: drbd.Device{Minor: image.Minor, Dir: n.imageDir(image.ID)}, folder: n.folders.Folder(image.Volume),
+		log: n.cfg.Log.With("volume", image.Volume), wake: make(chan struct{}, 1), state: image,
+	}
+	w.hasFolder = isStored
+	w.publishReport()
+	return w
+}
+
+// run returns true when the image has been deleted, and false when ctx ends.
+func (w *worker) run(ctx context.Context) (isDeleted bool) {
+	defer w.releaseCopy()
+	defer w.cancelJob()
+	for ctx.Err() == nil {
+		w.collectJob()
+		plan, hasActed := w.node.plan.Load(), false
+		if task, found := findTask(plan, w.id); found {
+			hasActed = w.followTask(ctx, plan.Self, task)
+		} else if plan != nil && w.clearLeftover(ctx, plan) {
+			return true
+		}
+		w.publishReport()
+		switch {
+		case hasActed:
+		case w.stepRetry.err != nil || w.jobRetry.err != nil:
+			wait.SleepUntilWoken(ctx, w.wake, retryInterval)
+		default:
+			wait.SleepUntilWoken(ctx, w.wake, reviewInterval)
+		}
+	}
+	return false
+}
+
+// attemptStep calls act, unless the same step has failed a moment ago. It reports whether the worker should look again at once.
+func (w *worker) attemptStep(ctx context.Context, what string, act func() error) bool {
+	if w.stepRetry.isDelayed(what) {
+		return false
+	}
+	err := act()
+	if errors.Is(err, errRefused) {
+		return false // the new plan wakes the worker
+	}
+	if w.stepRetry.noteResult(what, err) && ctx.Err() == nil && !errors.Is(err, errNoStore) {
+		w.log.Warn("cannot update a mirrored volume; trying again", "step", what, "why", err)
+	}
+	if errors.As(err, new(leaderError)) { // writes may be frozen until the next attempt
+		w.stepRetry.failures, w.stepRetry.notBefore = 0, time.Now().Add(retryInterval/2)
+	}
+	return err == nil
+}
+
+// followTask takes the next step of a task, and reports whether it has taken one.
+func (w *worker) followTask(ctx context.Context, self record.Host, t steps.Task) bool {
+	if !w.hasFolder {
+		return w.attemptStep(ctx, "create its folder", func() error {
+			if err := w.claimFolder(); err != nil {
+				return w.giveUpTask(ctx, t, err)
+			}
+			return nil
+		})
+	}
+	if t.Phase == record.Filling {
+		return w.fillImage(ctx, t)
+	}
+	if err := w.observeDevice(t); err != nil {
+		return w.attemptStep(ctx, "read its state", func() error { return err })
+	}
+	step := steps.Next(t, w.local)
+	w.waitsFor = step.WaitsFor
+	if step.Op == "" && len(step.Commands) == 0 {
+		return w.maintainVolume(ctx, t)
+	}
+	return w.attemptStep(ctx, fmt.Sprint(step.Op, step.Commands), func() error { return w.takeStep(ctx, self, t, step) }) && w.job == nil
+}
+
+// giveUpTask returns err. If the same step has failed too often, it first tells the leader that this node cannot convert
+// the volume, or cannot be its standby.
+func (w *worker) giveUpTask(ctx context.Context, t steps.Task, err error) error {
+	if w.stepRetry.failures+1 < maxFailures || errors.Is(err, errNoStore) && w.stepRetry.failures < 2*maxFailures {
+		return err
+	}
+	switch {
+	case t.Phase == record.Filling:
+		_ = w.proposeChange(ctx, t, record.Change{Op: record.Converted, Number: t.ID, Why: err.Error()}) // the next failure tries again
+	case !t.IsHome:
+		t, _ = findTask(w.node.plan.Load(), w.id) // its own Rejoin has changed the version
+		_ = w.proposeChange(ctx, t, record.Change{Op: record.Refuse, Why: err.Error()})
+	}
+	return err
+}
+
+// leaderError is an error of a request to the leader.
+type leaderError struct{ error }
+
+// proposeChange returns nil if the change has been committed.
+func (w *worker) proposeChange(ctx context.Context, t steps.Task, c record.Change) error {
+	c.Volume, c.ID, c.Epoch, c.Version = t.Volume, t.ID, t.Epoch, t.Version
+	err := w.node.askLeader(ctx, &c)
+	if err != nil && !errors.Is(err, errRefused) {
+		return leaderError{err}
+	}
+	return err
+}
+
+// observeDevice updates w.local.
+func (w *worker) observeDevice(t steps.Task) error {
+	devices, err := drbd.ReadDevices()
+	if err != nil {
+		return err
+	}
+	device, imageSize := devices[w.device.Minor], w.device.ImageSize()
+	switch {
+	case device.Link == steps.StandAlone && w.link.isOpen:
+		w.link.isOpen, w.link.rejections = false, w.link.rejections+1
+	case device.Link >= steps.CatchingUp:
+		w.link.rejections = 0
+	}
+	w.local = steps.Local{
+		Device: device, HasImage: w.state.IsComplete && imageSize > 0, Pair: w.state.Pair,
+		IsTooSmall: imageSize < imageSizeOf(t), MustResize: device.IsPrimary && w.device.Size() < imageSize,
+		IsMounted: w.device.IsMountedAt(w.folder), IsAnnounced: w.announced == t.Epoch+1,
+	}
+	if time.Since(w.link.renewedAt) > renewInterval {
+		w.local.Rejections = w.link.rejections
+	}
+	if !w.local.IsMounted && w.job == nil {
+		w.announced, w.fileSystemSize = 0, 0
+	}
+	if t.IsHome && device.Differs && device.PeerDisk == steps.UpToDate {
+		w.log.Warn("the two copies of a volume differ; sending the home's blocks again")
+		_ = w.saveState(func(s *imageState) { s.DifferedAt = time.Now().Unix() }) // the repair matters more than its report
+	}
+	return nil
+}
+
+// imageSizeOf returns the size of a mirror's image, which consists of whole mebibytes.
+func imageSizeOf(t steps.Task) int64 { return (t.Size + 1<<20 - 1) &^ (1<<20 - 1) }
+
+// publishReport updates what the leader and the list of problems learn about the image.
+func (w *worker) publishReport() {
+	r := steps.Report{
+		ID: w.id, Volume: w.state.Volume, VolumeID: w.state.VolumeID, Disk: w.local.Disk, Percent: w.local.Percent,
+		IsConnected: w.local.Link >= steps.CatchingUp, IsMounted: w.local.IsMounted, Fault: w.waitsFor, DifferedAt: w.state.DifferedAt,
+	}
+	if err := cmp.Or(w.stepRetry.err, w.jobRetry.err); err != nil {
+		r.Fault = err.Error()
+	} else if w.link.rejections >= maxFailures {
+		r.Fault = "DRBD keeps closing the connection; see the kernel's log"
+	}
+	if previous := w.report.Load(); r.Fault != "" {
+		r.FaultSince = time.Now().Unix()
+		if previous != nil && previous.Fault != "" {
+			r.FaultSince = previous.FaultSince
+		}
+	}
+	var space unix.Statfs_t
+	if r.IsMounted && unix.Statfs(w.folder, &space) == nil { // it reads only counters, so it works on a frozen device
+		r.Used = int64(space.Blocks-space.Bfree) * int64(space.Bsize)
+		r.Capacity = r.Used + int64(space.Bavail)*int64(space.Bsize)
+	}
+	w.report.Store(&r)
+}

@@ -1,0 +1,75 @@
+package steps
+
+import "github.com/selfware/selfware/internal/mirror/record"
+
+// Request is what a node sends to the leader. The answer is a Plan.
+type Request struct {
+	// Change is committed first, if it is set.
+	Change *record.Change `json:",omitempty"`
+	// Known is the Digest of the node's plan. Without a Change, the leader waits a while for a plan that differs.
+	Known   string   `json:",omitempty"`
+	Reports []Report `json:",omitempty"`
+}
+
+// Report describes an image that a node has.
+type Report struct {
+	// ID is that of the mirror, and VolumeID that of its volume.
+	ID       uint64
+	Volume   string
+	VolumeID uint64
+	Disk     Disk `json:",omitempty"`
+	// Percent says how far the standby has caught up.
+	Percent                int  `json:",omitempty"`
+	IsConnected, IsMounted bool `json:",omitempty"`
+	// Used and Capacity are the bytes of the mounted file system.
+	Used, Capacity int64 `json:",omitempty"`
+	// Fault says why the node cannot go on.
+	Fault string `json:",omitempty"`
+	// FaultSince is when the node last had no Fault, and DifferedAt when the two copies last differed, in Unix seconds.
+	FaultSince, DifferedAt int64 `json:",omitempty"`
+}
+
+// Plan says which mirrors a node must keep. It was current at some moment after the node sent its request.
+type Plan struct {
+	// Generation and Index order the plans of a cluster.
+	Generation, Index uint64
+	// Digest is equal for two plans that ask for the same.
+	Digest string
+	// IsRefused is set if the Change of the request has had no effect.
+	IsRefused bool `json:",omitempty"`
+	// Self is the node's record. It has no Key until the node has registered.
+	Self      record.Host
+	Tasks     []Task     `json:",omitempty"`
+	Leftovers []Leftover `json:",omitempty"`
+}
+
+// IsOlderThan reports whether p comes from an earlier state of the cluster than other.
+func (p *Plan) IsOlderThan(other *Plan) bool {
+	return p.Generation < other.Generation || p.Generation == other.Generation && p.Index < other.Index
+}
+
+// Task is a mirror of which a node is the home or the standby.
+type Task struct {
+	record.Mirror
+	// Volume is the full name. VolumeID and Generation are those of the volume. Mark is set only during a conversion.
+	Volume                     string
+	VolumeID, Generation, Mark uint64
+	IsHome                     bool
+	// Peer is the other node. It has no Key if there is none.
+	Peer record.Host
+	// IsFailoverDue is set while the standby should take over.
+	IsFailoverDue bool
+	// ReplacesStandby is set while another node should become the standby.
+	ReplacesStandby bool
+	// Move is the number of the volume's move, once its workers have stopped.
+	Move uint64
+}
+
+// Leftover says what happens to a reported image that belongs to no Task. An image that is not listed is kept.
+type Leftover struct {
+	ID uint64
+	// Generation is the generation of the volume, if the node is its home and the volume is a plain folder.
+	Generation uint64 `json:",omitempty"`
+	// IsUnneeded is set if the image may be deleted at once, and IsOutdated if it may be deleted after a day.
+	IsUnneeded, IsOutdated bool `json:",omitempty"`
+}

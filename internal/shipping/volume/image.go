@@ -1,0 +1,88 @@
+package volume
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io/fs"
+	"log/slog"
+	"os"
+	"path/filepath"
+
+	"github.com/selfware/selfware/internal/process/linux"
+)
+
+// This file is for mirrored volumes. The file system of such a volume is mounted in place of its folder, so it has the
+// stamp, the owners and the data, and everything else in this package treats it like a plain copy.
+
+// ImageHelper prepares the folders of a node's mirrored volumes. It runs in the agent.
+type ImageHelper struct{ m *Manager }
+
+// NewImageHelper returns an ImageHelper. inUse is Config.InUse.
+func NewImageHelper(place Place, inUse func(context.Context) ([]string, error), log *slog.Logger) ImageHelper {
+	return ImageHelper{New(Config{Place: place, InUse: inUse, Log: log})}
+}
+
+// Folder returns the folder that has the stamp and the data of an installed volume.
+func (h ImageHelper) Folder(name string) string { return homeDir(h.m.cfg.Place.Store, name) }
+
+// Hold returns when no process uses the current copy of a volume. No worker starts on it until release is called.
+func (h ImageHelper) Hold(ctx context.Context, name string, generation, mark uint64) (release func(), err error) {
+	if _, err := h.m.cfg.Place.currentStamp(name, generation, mark); err != nil {
+		return nil, err
+	}
+	release, err = h.m.holdInstalled(ctx, name, processTimeout)
+	if err != nil {
+		return nil, err
+	}
+	if err := h.m.waitUnused(ctx, name); err != nil {
+		release()
+		return nil, err
+	}
+	return release, nil
+}
+
+// Stamp marks the complete copy in dir as a new generation of the volume with this id.
+func (h ImageHelper) Stamp(dir string, id, generation uint64) error {
+	return writeStamp(dir, stamp{Cluster: h.m.cfg.Place.Cluster, Node: h.m.cfg.Place.Node, ID: id, Generation: generation})
+}
+
+// Adopt makes the mounted copy of a volume belong to this node, so that workers can start on it.
+func (h ImageHelper) Adopt(name string) error {
+	s, err := readStamp(h.Folder(name))
+	if err != nil || s.Node == h.m.cfg.Place.Node {
+		return err
+	}
+	s.Node = h.m.cfg.Place.Node
+	return writeStamp(h.Folder(name), s)
+}
+
+// Invalidate keeps all workers from starting on the installed copy of a volume, which is no longer current.
+func (h ImageHelper) Invalidate(name string) error {
+	return os.Remove(filepath.Join(h.Folder(name), stampFile))
+}
+
+// MakeMountPoint leaves an empty folder in place of a volume. It retires a copy that is older than generation.
+func (h ImageHelper) MakeMountPoint(name string, generation uint64) error {
+	dir := h.Folder(name)
+	if s, err := readStamp(dir); err == nil && h.m.cfg.Place.owns(s) && s.Generation >= generation {
+		return fmt.Errorf("%s has generation %d, which generation %d must not replace", dir, s.Generation, generation)
+	}
+	if len(listNames(dir)) > 0 {
+		if err := h.m.retireCopy(name, false); err != nil {
+			return err
+		}
+	}
+	return makeDirs(dir, passMode)
+}
+
+// Install renames the complete copy in dir into place. The volume's folder must be empty or missing.
+func (h ImageHelper) Install(name, dir string) error {
+	if err := os.Remove(h.Folder(name)); err != nil && !errors.Is(err, fs.ErrNotExist) {
+		return err
+	}
+	if err := linux.SyncDir(filepath.Dir(h.Folder(name))); err != nil {
+		return err
+	}
+	return renameDurably(dir, h.Folder(name))
+}

@@ -1,0 +1,47 @@
+package node
+
+import (
+	"context"
+	"net"
+	"sync"
+
+	"github.com/selfware/selfware/cluster/mux"
+	"github.com/selfware/selfware/doctor"
+	"github.com/selfware/selfware/internal/mirror/exchange"
+	"github.com/selfware/selfware/internal/mirror/local"
+	"github.com/selfware/selfware/internal/shipping/volume"
+)
+
+// mirrorParts are the two sides of mirrored volumes: the node's own devices, and its answers while it leads.
+type mirrorParts struct {
+	local    *local.Node
+	exchange *exchange.Exchange
+	port     net.Listener
+}
+
+func (n *Node) openMirrors() {
+	log := n.log.With("part", "mirrors")
+	n.mirrors.exchange, n.mirrors.port = exchange.New(n.self.ID, n.cluster, n.keys.hasClusterKeys), n.cluster.MirrorListener()
+	n.mirrors.local = local.New(local.Config{
+		Place:   volume.Place{Store: n.settings.storeDir(n.dir), Cluster: mux.FirstID(n.settings.ClusterID), Node: n.self.ID},
+		DataDir: n.dir, IsEmbedded: n.runner == nil,
+		Endpoint: n.self.API, // WireGuard uses the UDP port with the number of the API's TCP port
+		Send:     n.mirrors.exchange.Send, InUse: storeNode{n}.FoldersInUse, Log: log,
+	})
+}
+
+func (m mirrorParts) run(ctx context.Context) error {
+	var both sync.WaitGroup
+	both.Go(func() { m.exchange.Serve(ctx, m.port) })
+	m.local.Run(ctx)
+	both.Wait()
+	return nil
+}
+
+// examineMirrors returns doctor's finding about whether the node can keep mirrored volumes.
+func (n *Node) examineMirrors(ctx context.Context) []doctor.Finding {
+	if err := n.mirrors.local.Check(ctx); err != nil {
+		return []doctor.Finding{doctor.Found(doctor.Note, "mirror", "it cannot keep mirrored volumes: %v", err)}
+	}
+	return []doctor.Finding{doctor.Found(doctor.OK, "mirror", "it can keep mirrored volumes; other nodes must reach UDP port %d", n.settings.Port+2)}
+}
