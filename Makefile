@@ -118,6 +118,12 @@ test-cgroup:
 	@command -v linux.uml >/dev/null || scripts/test-deps.sh
 	CGO_ENABLED=0 SELFWARE_UML=1 $(GO) test -trimpath -vet=off -count=1 -timeout 20m ./internal/test/cgrouptest $(if $(ONLY),-v -run '$(ONLY)')
 
+# Faults of mirrored volumes, on real nodes in two guests; as root. ONLY as above. FAULTS is the number of random faults.
+.PHONY: test-mirror
+test-mirror:
+	@scripts/test-deps.sh mirror
+	CGO_ENABLED=0 SELFWARE_MIRROR=$(or $(FAULTS),20) $(GO) test -trimpath -vet=off -count=1 -timeout 3h ./internal/test/mirrortest $(if $(ONLY),-v -run '$(ONLY)')
+
 # The deb and an image on Debian 12 and 13 under qemu; as root. ONLY as above.
 .PHONY: test-machines
 test-machines:

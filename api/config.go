@@ -12,6 +12,7 @@ import (
 
 	"github.com/selfware/selfware/cluster"
 	"github.com/selfware/selfware/fsm"
+	"github.com/selfware/selfware/internal/mirror/steps"
 	"github.com/selfware/selfware/internal/process/execstream"
 	"github.com/selfware/selfware/internal/shipping/leader"
 	"github.com/selfware/selfware/link"
@@ -73,6 +74,8 @@ type Config struct {
 	Monitoring
 	// Shipping distributes files and moves volumes. If it is nil, this node can do neither.
 	Shipping *leader.Coordinator
+	// MirrorReport returns what a node has reported about the image of a mirror. It may be nil.
+	MirrorReport func(node string, mirrorID uint64) (steps.Report, bool)
 	// Relay is nil if this node serves no ports.
 	Relay Relay
 	// Doctor is nil if this node cannot check its machine.

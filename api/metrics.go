@@ -153,6 +153,7 @@ func (s *Server) writeClusterMetrics(ctx context.Context, w *metrics.Writer) {
 		windows = writeTreeMetrics(w, p.v, max(now, p.v.Clock()))
 		writeJobMetrics(w, p.v, max(now, p.v.Clock()))
 		writeCertificateMetrics(w, p.v)
+		writeMirrorMetrics(w, p.v)
 		if p.v.Level() > 0 { // level 0 has no counters, and zeros would be wrong
 			writeCounters(w, p.v, metrics.Restarts, tree.VerdictRestart, fsm.RestartCauses)
 			writeCounters(w, p.v, metrics.Moves, tree.VerdictMove, fsm.MoveCauses)

@@ -12,6 +12,8 @@ import (
 	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/cluster/decide"
 	"github.com/selfware/selfware/fsm"
+	"github.com/selfware/selfware/internal/mirror/status"
+	"github.com/selfware/selfware/internal/mirror/steps"
 	"github.com/selfware/selfware/internal/shipping/store/plan"
 	"github.com/selfware/selfware/internal/shipping/volumestatus"
 	"github.com/selfware/selfware/tree"
@@ -38,6 +40,8 @@ func (s *Server) addVolumeRoutes() {
 	addRoute(s, write, access.Admin, newOperation(http.MethodDelete, "remove-volume", muxPath, "volumes", "Remove a volume that no worker runs on, and delete its data"), s.removeVolume)
 	addRoute(s, write, access.Admin, newOperation(http.MethodPost, "accept-volume", "/v1/volumes/{name}/accept", "volumes",
 		"Use the older copy of a volume that its node has found, and give up the later changes"), s.acceptVolume)
+	addRoute(s, write, access.Admin, newOperation(http.MethodPost, "promote-volume", "/v1/volumes/{name}/promote", "volumes",
+		"Use a copy of a mirrored volume that may lack confirmed writes"), s.promoteVolume)
 	s.addVolumeDataRoutes(muxPath)
 	s.addBackupRoutes()
 	s.renameOpenAPIPath(muxPath, documentedPath)
@@ -46,7 +50,7 @@ func (s *Server) addVolumeRoutes() {
 func (s *Server) getVolumes(ctx context.Context, in *Asked) (*answer[[]Volume], error) {
 	reports := s.storeReports()
 	return answerRead(ctx, s, *in, func(p *stateReader) ([]Volume, error) {
-		l := volumeLister{stateReader: p, reports: reports, profile: profileOrDefault(s.cfg.Self.Profile)}
+		l := volumeLister{stateReader: p, reports: reports, mirrorReport: s.mirrorReport, profile: profileOrDefault(s.cfg.Self.Profile)}
 		return l.listVolumes(), nil
 	})
 }
@@ -56,6 +60,8 @@ type volumeLister struct {
 	*stateReader
 	reports map[string]plan.Report // by node id
 	profile string
+	// mirrorReport is Server.mirrorReport.
+	mirrorReport func(node string, volume fsm.Volume) (steps.Report, bool)
 }
 
 func (l volumeLister) listVolumes() []Volume {
@@ -65,6 +71,7 @@ func (l volumeLister) listVolumes() []Volume {
 			continue
 		}
 		out := l.describeVolume(volume)
+		l.addMirror(&out, volume.Volume)
 		l.addUserAndTransfer(&out, volume)
 		all = append(all, out)
 	}
@@ -205,6 +212,8 @@ func (p *stateReader) describeVolumeWait(c tree.Status) string {
 			return "its volume " + name + " cannot be created, because the cluster has too many volumes"
 		case c.Phase == tree.PhaseStarting && !volume.Exists():
 			return "its volume " + name + " is being created"
+		case (c.Phase == tree.PhaseStarting || c.Phase == tree.PhasePending) && status.WhyUsersWait(p.v, volume.Volume) != "":
+			return "its volume " + name + " " + status.WhyUsersWait(p.v, volume.Volume)
 		case c.Phase != tree.PhasePending || !volume.WaitsForTransfer():
 		case volume.Transfer.Kind == fsm.TransferImport:
 			return "its volume " + name + " is being imported"

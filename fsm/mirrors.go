@@ -89,7 +89,7 @@ func (s *state) applyMirrorReport(volume Volume, c record.Change) Result {
 	if ok && c.Op == record.Converted {
 		return s.endConversion(volume, c)
 	}
-	if !ok || !next.HasImage() {
+	if !ok || !next.HasImage() || c.Op == record.Offer && !(View{s: s}).IsFailoverDue(volume) {
 		return Result{Err: tree.ErrStale}
 	}
 	if c.Op == record.Refuse {
@@ -202,7 +202,8 @@ func (s *state) forceCopy(volume Volume, node, by string) Result {
 		if !other.Mirror.HasImage() {
 			return Result{Err: refusalError("mirror.plain", text(other.Name))}
 		}
-		if home.ID != other.Home && home.ID != other.Mirror.Standby {
+		hasCopy := home.ID == other.Mirror.Standby && (other.Mirror.HasSynced || other.Mirror.InDoubt)
+		if home.ID != other.Home && !hasCopy {
 			return Result{Err: refusalError("mirror.no-copy", text(other.Name), plainText(home.Name))}
 		}
 	}

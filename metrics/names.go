@@ -60,6 +60,8 @@ var (
 	BudgetUsed  = ClusterPage.register(TypeGauge, "budget_used_ratio",
 		"Fraction of a restart limit that is used, for the 1,000 highest. A limit that siblings share has the path of the first sibling.", "tree", "path")
 	PauseStart = ClusterPage.register(TypeGauge, "pause_start_timestamp_seconds", "Unix time at which a path was paused, for the 1,000 oldest pauses.", "path")
+
+	VolumeProtected = ClusterPage.register(TypeGauge, "volume_protected", "1 while a mirrored volume has a standby that can take over.", "tree", "volume")
 )
 
 // The metrics of the first 1,000 jobs of the cluster.

@@ -352,8 +352,9 @@ func (n *Node) openAPI(dir string, c Config) error {
 		LastKnown: n.lastKnownState, Ages: n.cluster.Ages, Unheard: n.cluster.Unheard, Differed: n.cluster.Differed, NoMajority: n.cluster.NoMajority, Reload: n.reloadFunc(), Exec: n.execInChild, Relay: n.relayForAPI(),
 		Certificate: n.keys.API, HasKeys: n.keys.hasClusterKeys, Workers: n.cluster, Worker: n.settings.Worker(), Hosts: []string{host, n.settings.Advertise},
 		SetSecrets: n.cluster.SetSecrets, RestoreWithSecrets: n.cluster.RestoreWithSecrets, Shipping: n.shipping, WentBack: n.cluster.WentBack,
-		MoreHosts: func() []string { return readAPINames(dir) },
-		Version:   c.Version, Logger: n.log.With("part", "api"), Now: n.cluster.Now, Monitoring: n.newMonitoring(),
+		MirrorReport: n.mirrors.exchange.Report,
+		MoreHosts:    func() []string { return readAPINames(dir) },
+		Version:      c.Version, Logger: n.log.With("part", "api"), Now: n.cluster.Now, Monitoring: n.newMonitoring(),
 	})
 	return err
 }

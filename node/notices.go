@@ -10,6 +10,7 @@ import (
 func (n *Node) listNotices() []notice.Notice {
 	all := slices.Concat(
 		n.storeHost.Notices(),
+		n.mirrors.local.Notices(),
 	)
 	return all[:min(len(all), notice.MaxPerNode)]
 }

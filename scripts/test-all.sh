@@ -19,7 +19,7 @@ run_make() { make --no-print-directory GO="$go" ONLY= "$@"; }
 
 # The packages of the test tools, except those that another suite runs.
 test_tools() {
-	local own_group='/(e2e|compat|lint|simtest|cgrouptest|daemontest|httpstest|machinetest|monitortest|nettest|scripttest|systemdtest|jepsen-lite)$'
+	local own_group='/(e2e|compat|lint|simtest|cgrouptest|daemontest|httpstest|machinetest|mirrortest|monitortest|nettest|scripttest|systemdtest|jepsen-lite)$'
 	$go test -vet=off -count=1 -timeout 30m $($go list ./internal/test/... ./jepsen-lite/... | grep -v -E "$own_group")
 }
 
@@ -55,6 +55,7 @@ all_groups() {
 	suite 'explore, level 1' $go run ./internal/test/explore -quiet -level 1
 	suite 'chaos scripts' chaos_scripts
 	suite 'test-cgroup' run_make test-cgroup
+	suite 'test-mirror' run_make test-mirror
 	suite 'test-systemd' run_make test-systemd
 	suite 'bugs-systemd' run_make bugs-systemd
 	suite 'test-daemons' run_make test-daemons

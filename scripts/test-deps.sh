@@ -4,7 +4,7 @@
 #
 #   scripts/test-deps.sh [SUITE]
 #
-# SUITE is test, daemons, ports, backups, network, https, app, packages, bench, browser, monitoring or machines.
+# SUITE is test, daemons, ports, backups, network, https, app, packages, bench, browser, monitoring, mirror or machines.
 # Without it, the script installs what the long tests of "make test-all" need. For the suite "test" it does nothing
 # unless it runs as root on Debian, because "make test" skips what it cannot run.
 set -euo pipefail
@@ -52,6 +52,10 @@ https) needed=(ip:iproute2 pebble:pebble chromium:chromium runc:runc nginx:nginx
 bench) needed=(haproxy:haproxy systemd-socket-activate:systemd rsync:rsync pg_ctlcluster:postgresql runc:runc ip:iproute2 caddy:caddy nginx:nginx-light) ;;
 browser) needed=(chromium:chromium '/usr/share/fonts/truetype/liberation*:fonts-liberation') ;;
 monitoring) needed=(prometheus:prometheus prometheus-alertmanager:prometheus-alertmanager curl:curl) ;;
+mirror)
+	needed=(linux.uml:user-mode-linux drbdmeta:drbd-utils /usr/share/doc/busybox-static/copyright:busybox-static modprobe:kmod dmsetup:dmsetup
+		ip:iproute2 ps:procps mkfs.ext4:e2fsprogs pg_ctlcluster:postgresql mariadbd:mariadb-server sqlite3:sqlite3 python3:python3)
+	;;
 machines)
 	needed=(qemu-system-x86_64:qemu-system-x86 qemu-img:qemu-utils mmdebstrap:mmdebstrap mkfs.ext4:e2fsprogs ssh:openssh-client
 		'/usr/share/keyrings/debian-archive-trixie-stable.*:debian-archive-keyring' git:git rpmbuild:rpm redis-server:redis-server)

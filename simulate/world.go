@@ -125,6 +125,7 @@ func (w *world) bootstrapCluster() error {
 		cmds = append(cmds, fsm.Command{Type: fsm.TypeNodeUp, Up: h.nodeUpCommand()})
 		w.lead.addContact(h)
 	}
+	cmds = append(cmds, w.registerMirrorHosts()...)
 	for _, name := range w.secretNames() {
 		cmds = append(cmds, fsm.Command{Type: fsm.TypeSecret, By: "simulation", Secret: &fsm.SecretChange{Name: name, Data: []byte("any")}})
 	}

@@ -75,6 +75,11 @@ const (
 	BackupMissing    Kind = "backup_missing"
 	ReplacedDataKept Kind = "replaced_data_kept"
 
+	VolumeUnprotected  Kind = "volume_unprotected"
+	VolumeStuck        Kind = "volume_stuck"
+	VolumeNearlyFull   Kind = "volume_nearly_full"
+	VolumeCopiesDiffer Kind = "volume_copies_differ"
+
 	Updating       Kind = "updating"
 	UpdateHalted   Kind = "update_halted"
 	UpdateReverted Kind = "update_reverted"

@@ -22,8 +22,11 @@ type noticeRow struct {
 
 // noticeRows has a row for each kind of notice. Each kind is also listed in kinds.go.
 var noticeRows = map[notice.Kind]noticeRow{
-	notice.BackupMissing:    {Watch, describeMissingBackup},
-	notice.ReplacedDataKept: {Note, describeReplacedData},
+	notice.BackupMissing:      {Watch, describeMissingBackup},
+	notice.ReplacedDataKept:   {Note, describeReplacedData},
+	notice.VolumeStuck:        {Act, describeStuckMirror},
+	notice.VolumeNearlyFull:   {Watch, describeFullMirror},
+	notice.VolumeCopiesDiffer: {Watch, describeDifferentCopies},
 }
 
 func (s *survey) checkNotices(node *fsm.Node) {

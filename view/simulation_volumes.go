@@ -5,6 +5,7 @@ import (
 
 	"github.com/selfware/selfware/cluster/decide"
 	"github.com/selfware/selfware/fsm"
+	"github.com/selfware/selfware/internal/mirror/status"
 	"github.com/selfware/selfware/tree"
 )
 
@@ -12,9 +13,12 @@ import (
 
 // simulateStores returns what the leader would propose once the nodes have copied or created the volumes.
 func (r *simulation) simulateStores(v fsm.View) (cmds []fsm.Command) {
+	cmds = status.PredictChanges(v, func(id string) bool { return v.Roster().Node(id) != nil && v.Roster().Node(id).State == fsm.NodeAlive })
 	for _, t := range v.Transfers() {
 		change := fsm.VolumeChange{Op: fsm.VolumeCommit, Transfer: t.Generation}
 		switch {
+		case status.WaitsForMirrors(v, t):
+			continue
 		case t.Phase == fsm.TransferCopying:
 			change.Op = fsm.VolumeCopied
 			for _, name := range t.Volumes {

@@ -8,6 +8,7 @@ import (
 
 	"github.com/selfware/selfware/cluster/decide"
 	"github.com/selfware/selfware/fsm"
+	"github.com/selfware/selfware/internal/mirror/status"
 	"github.com/selfware/selfware/internal/operator/cmdline"
 	"github.com/selfware/selfware/internal/operator/diskreport"
 	"github.com/selfware/selfware/internal/shipping/volumestatus"
@@ -52,7 +53,8 @@ func (s *survey) checkVolumes() {
 		s.checkStore(n.ID)
 	}
 	for _, volume := range s.volumes {
-		s.pinned = s.pinned || volume.Exists()
+		s.pinned = s.pinned || volume.Exists() && !volume.Mirror.IsProtected()
+		s.checkMirror(volume)
 		if volume.Availability != volumestatus.Available || volume.Transfer != nil {
 			continue
 		}
@@ -96,7 +98,7 @@ func (s *survey) checkFaultyVolume(volume volumestatus.Status) *finding {
 		return f
 	}
 	fault := s.r.Stores.Faults[volume.Name]
-	if fault == "" {
+	if fault == "" || volume.Mirror.HasImage() && !slices.Contains(s.r.Stores.Older, volume.Name) { // its node says why it is not mounted
 		return nil
 	}
 	return s.addFinding(VolumeFaulty, volume.Name, Watch, 0, func(f *finding) {
@@ -184,6 +186,8 @@ func (w *treeWalk) checkVolumesOfWorker(c supervisor.Inspected) *finding {
 		case volume.WaitsForTransfer():
 			f = w.checkTransferWait(c, *volume.Transfer)
 		case !volume.Exists():
+		case status.WhyUsersWait(w.v, volume.Volume) != "":
+			f = w.checkMirrorWait(c, volume)
 		case c.Phase() == tree.PhaseStarting:
 			f = w.checkFaultyVolume(volume)
 		case first.Name != "" && first.Home != volume.Home && volume.IsHomeRunning():
@@ -273,6 +277,7 @@ func (w *treeWalk) checkVolumeHome(c supervisor.Inspected, volume volumestatus.S
 			f.Node, f.Cause = volume.Home, w.describeLostCopy(volume.Volume)+volume.HomeName+", which is lost"
 			f.addRemedies(w.returnRemedy(volume.Home, volume.HomeName))
 		}
+		w.offerStandbyCopy(f, volume)
 		f.addRemedies(w.restoreRemedies(volume.Volume)...)
 		w.offerOrphanedCopies(f, volume.Volume, mayReturn)
 		f.addRemedies(replaceVolumeRemedies(volume.Name)...)

@@ -25,6 +25,16 @@ type Volume struct {
 	Backup   *Backup         `json:"backup,omitempty" doc:"The latest copy of the volume; absent if it has none"`
 	Transfer *VolumeTransfer `json:"transfer,omitempty"`
 	Failure  *VolumeFailure  `json:"failure,omitempty"`
+	Mirror   *VolumeMirror   `json:"mirror,omitempty" doc:"Absent unless the volume is mirrored, or its worker has the key mirror"`
+}
+
+// VolumeMirror says whether a mirrored volume would survive the loss of its node.
+type VolumeMirror struct {
+	State   string `json:"state" enum:"protected,catching_up,unprotected,converting" doc:"Only a protected volume fails over"`
+	Size    int64  `json:"size" doc:"Size of each copy in bytes"`
+	Standby string `json:"standby,omitempty" doc:"Name of the node with the second copy"`
+	Percent int    `json:"percent,omitempty" doc:"How far the standby has caught up"`
+	Why     string `json:"why,omitempty" doc:"Why the volume is unprotected, or does not catch up"`
 }
 
 // VolumeGroup names the children that shared volumes link to a volume.

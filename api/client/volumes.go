@@ -25,6 +25,12 @@ func (c *Client) AcceptVolume(ctx context.Context, name string) (apitype.Done, e
 	return callJSON[apitype.Done](ctx, c, request{method: http.MethodPost, path: "/v1/volumes/" + url.PathEscape(name) + "/accept"})
 }
 
+// PromoteVolume makes the copy of a mirrored volume on a node the current copy. The writes that it lacks are lost.
+func (c *Client) PromoteVolume(ctx context.Context, name, node string) (apitype.Done, error) {
+	query := url.Values{"node": {node}, "lose_writes": {"true"}}
+	return callJSON[apitype.Done](ctx, c, request{method: http.MethodPost, path: "/v1/volumes/" + url.PathEscape(name) + "/promote", query: query})
+}
+
 // ExportVolume writes the data of a volume to w, as a tar archive. Workers that run on it are frozen for a moment. After
 // an error, w may have a part of the archive.
 func (c *Client) ExportVolume(ctx context.Context, name string, w io.Writer) error {

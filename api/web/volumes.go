@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/selfware/selfware/fsm"
+	"github.com/selfware/selfware/internal/mirror/status"
 	"github.com/selfware/selfware/internal/operator/pagesource"
 	"github.com/selfware/selfware/internal/shipping/volumestatus"
 	"github.com/selfware/selfware/internal/textutil"
@@ -86,6 +87,8 @@ func (p *page) describeVolume(v volumestatus.Status) volumeRow {
 		row.Shape, row.State = shapeAct, "unavailable: it is on an earlier node, which is not in this cluster"
 	case v.Availability == volumestatus.HomeLost:
 		row.Shape, row.State = shapeAct, "unavailable: its node is lost"
+	default:
+		row.addMirror(status.Describe(p.v, v.Volume))
 	}
 	return row
 }
@@ -98,4 +101,18 @@ func (p *page) describeBackup(volume fsm.Volume) string {
 		return "none yet"
 	}
 	return "none"
+}
+
+// addMirror makes the row of a ready volume say whether its mirror protects it.
+func (row *volumeRow) addMirror(m status.Mirror) {
+	switch m.State {
+	case status.Protected:
+		row.State = "protected by " + m.Standby
+	case status.CatchingUp:
+		row.Shape, row.State = shapeStarting, "unprotected: "+m.Standby+" is catching up"
+	case status.Converting:
+		row.Shape, row.State = shapeStarting, "converting"
+	case status.Unprotected:
+		row.Shape, row.State = shapeWatch, "unprotected: "+m.Why
+	}
 }

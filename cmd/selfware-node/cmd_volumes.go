@@ -70,6 +70,7 @@ func volumesCommand() *cli.Command {
 				Flags:  []cli.Flag{yesFlag()},
 				Action: withClient(acceptVolume),
 			},
+			promoteVolumeCommand(),
 			{
 				Name: "create-store", Usage: "let this machine's node replace a store that is lost for good",
 				Description: "   A node that has had a store creates no other by itself, because its disk may only be unmounted. Run\n" +

@@ -104,6 +104,7 @@ var commandExamples = map[string][]example{
 		{"volumes import shop/pgdata pgdata.tar --replace --node n2", "Use an archive on n2, after the volume's node was lost"},
 	},
 	"volumes accept":       {{"volumes accept shop/pgdata", "Start a database on the snapshot that its disk was put back to"}},
+	"volumes promote":      {{"volumes promote shop/pgdata --node n2 --lose-writes", "Start a database on its standby, although that has fallen behind"}},
 	"volumes create-store": {{"volumes create-store", "Use a node again after its data disk was replaced"}},
 	"volumes remove":       {{"volumes remove shop/old-data", "Delete a volume that is no longer needed"}},
 	"secret list":          {{"secret list", "See which secrets exist, and which programs use them"}},

@@ -345,7 +345,7 @@ var Today = Catalog{
 	"mirror.failover":      "tree {0} has failed over {1} from {2} to {3}",
 	"mirror.forced":        "tree {0} uses the copy of {1} on {2}, which may lack writes (by {3})",
 	"mirror.plain":         "refused: the volume {0} is not mirrored, so it has no other copy",
-	"mirror.no-copy":       "refused: {1} has no copy of {0}; find its two nodes with: selfware-node volumes",
+	"mirror.no-copy":       "refused: {1} has no complete copy of {0}; find its two nodes with: selfware-node volumes",
 	"mirror.no-host":       "refused: {0} has mirror, but no node can keep a mirror; a node needs root, Linux 6.0 or later, the kernel modules drbd and wireguard, and the package drbd-utils; see what each node lacks with: selfware-node doctor",
 	"move.volume.paused":   "refused: {0} or its node is paused, so it cannot be stopped to move its volumes; resume it first",
 	"move.volume.group":    "refused: {0} has volumes, so it cannot move together with a restart of its group; leave out --group",

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"io"
+	"slices"
 	"strings"
 	"time"
 
@@ -18,13 +19,21 @@ func Volumes(w io.Writer, all []apitype.Volume, s Style) {
 		return
 	}
 	t := table{style: s, head: []string{"VOLUME", "NODE", "STATUS", "USED BY", "SIZE", "BACKUP", "PATH", "NOTE"}}
+	hasMirrors := slices.ContainsFunc(all, func(v apitype.Volume) bool { return v.Mirror != nil })
+	if hasMirrors {
+		t.head = slices.Insert(t.head, 2, "STANDBY")
+	}
 	for _, v := range all {
 		size := ""
 		if v.Path != "" {
 			size = textutil.Bytes(v.Bytes)
 		}
-		t.addRow(textCell(v.Name), textCell(v.Node), statusCell(v.Status), textCell(cmp.Or(strings.Join(v.SharedBy(), ", "), v.User, "unused")), cellOrDash(size),
-			textCell(describeLatestBackup(v.Backup, s)), cellOrDash(v.Path), textCell(VolumeProgress(v)))
+		row := []cell{textCell(v.Name), textCell(v.Node), statusCell(v.Status), textCell(cmp.Or(strings.Join(v.SharedBy(), ", "), v.User, "unused")), cellOrDash(size),
+			textCell(describeLatestBackup(v.Backup, s)), cellOrDash(v.Path), textCell(VolumeProgress(v))}
+		if hasMirrors {
+			row = slices.Insert(row, 2, cellOrDash(describeStandby(v.Mirror)))
+		}
+		t.addRow(row...)
 	}
 	t.print(w, "")
 }
@@ -37,6 +46,8 @@ func VolumeProgress(v apitype.Volume) string {
 		return textutil.JoinClauses(v.Fault, "its last move failed: "+v.Failure.Why)
 	case t == nil && v.Stays != "":
 		return textutil.JoinClauses(v.Fault, "stays on its drained node: "+v.Stays)
+	case t == nil && v.Mirror != nil:
+		return textutil.JoinClauses(v.Fault, v.Mirror.Why)
 	case t == nil || v.Status == "creating":
 		return v.Fault
 	case v.Status == "importing" || v.Status == "restoring":
@@ -52,6 +63,10 @@ func VolumeProgress(v apitype.Volume) string {
 		text += ", copied; waits for its children to stop"
 	case t.Phase == "stopping":
 		text += ", copied; waits for its child to stop"
+	case v.Mirror != nil && v.Mirror.Standby != "" && t.Phase == "final":
+		text += ", swapping roles"
+	case v.Mirror != nil && v.Mirror.Standby != "":
+		text += ", which catches up first"
 	case t.Phase == "final":
 		text += ", last pass"
 	case t.Pass == 0:
@@ -74,4 +89,21 @@ func RoughDuration(d time.Duration) string {
 		return fmt.Sprintf("%.1fs", max(d.Seconds(), 0.1))
 	}
 	return textutil.Duration(d.Round(time.Second))
+}
+
+// describeStandby returns the text of the column STANDBY. m may be nil.
+func describeStandby(m *apitype.VolumeMirror) string {
+	switch {
+	case m == nil:
+		return ""
+	case m.State == "converting":
+		return "none (converting)"
+	case m.Standby == "":
+		return "none"
+	case m.State == "protected":
+		return m.Standby
+	case m.State == "catching_up" && m.Why == "":
+		return fmt.Sprintf("%s (catching up, %d %%)", m.Standby, m.Percent)
+	}
+	return m.Standby + " (not in sync)"
 }

@@ -73,13 +73,14 @@ func CheckFileSystem(dir string) error {
 	return nil
 }
 
-// LoadModule loads DRBD, and replaces its handler by a program that fails. That setting applies to the whole machine.
+// LoadModule loads DRBD, and replaces its handler by a program that does nothing. That setting applies to the whole machine.
 func LoadModule(ctx context.Context) error {
 	if _, err := os.Stat(statusFile); err != nil {
 		if _, err := runQuickly(ctx, "modprobe", "drbd"); err != nil {
 			return err
 		}
 	}
-	// The exit codes 3 to 7 would end a freeze. With code 1, DRBD logs that the handler is broken, and stays frozen.
-	return os.WriteFile(handlerFile, []byte(findProgram("false")), 0)
+	// The exit codes 3 to 7 would end a freeze. With code 0, DRBD logs that the handler is broken, and stays frozen. It also
+	// calls the handler before it updates a disk, and then needs code 0.
+	return os.WriteFile(handlerFile, []byte(findProgram("true")), 0)
 }

@@ -109,6 +109,7 @@ func (m Mirror) Apply(home string, c Change) (_ Mirror, ok bool) {
 
 func (m Mirror) withSync(sync Sync) Mirror {
 	m.Version++
+	m.HasSynced = m.HasSynced || sync == InSync
 	m.Sync, m.Yielded, m.Offered, m.Released = sync, false, false, 0
 	return m
 }
@@ -116,7 +117,7 @@ func (m Mirror) withSync(sync Sync) Mirror {
 // WithStandby returns the record with another standby, or with none. ok is false unless the home is known to have all data.
 func (m Mirror) WithStandby(node string) (_ Mirror, ok bool) {
 	ok = m.Sync == Behind && !m.InDoubt
-	m.Standby, m.Pair = node, m.Pair+1
+	m.Standby, m.Pair, m.HasSynced = node, m.Pair+1, false
 	return m.withSync(Behind), ok
 }
 
@@ -135,6 +136,6 @@ func (m Mirror) AfterSwap(previousHome string) Mirror {
 // AfterForce returns the record after an operator has chosen one copy. The other copy is never used again.
 func (m Mirror) AfterForce() Mirror {
 	m.Standby, m.Pair, m.Epoch = "", m.Pair+1, m.Epoch+1
-	m.InDoubt, m.Forced = false, true
+	m.InDoubt, m.Forced, m.HasSynced = false, true, false
 	return m.withSync(Behind)
 }

@@ -45,6 +45,8 @@ type Mirror struct {
 	Standby string `cbor:"7,keyasint,omitempty"`
 	Pair    uint64 `cbor:"8,keyasint,omitempty"`
 	Sync    Sync   `cbor:"9,keyasint,omitempty"`
+	// HasSynced is set once the standby has been InSync in this Pair. Until then it may be about to discard its copy.
+	HasSynced bool `cbor:"20,keyasint,omitempty"`
 	// Since is the cluster time at which the volume last became protected or unprotected.
 	Since time.Duration `cbor:"10,keyasint,omitempty"`
 

@@ -56,7 +56,7 @@ func Next(t Task, l Local) Step {
 	case l.IsPrimary:
 		return nextOnPrimary(t, l)
 	case t.Sync == record.Behind:
-		return nextWithOnlyCopy(l)
+		return nextWithOnlyCopy(t, l)
 	}
 	return nextOnIdleHome(t, l)
 }
@@ -143,12 +143,16 @@ func MustMount(t Task, l Local) bool {
 }
 
 // nextWithOnlyCopy handles a home that is not primary, and whose standby is behind.
-func nextWithOnlyCopy(l Local) Step {
+func nextWithOnlyCopy(t Task, l Local) Step {
 	switch {
 	case !l.HasImage:
 		return Step{WaitsFor: "its image is missing, and the standby's copy is not current"}
 	case l.Link != StandAlone:
 		return runCommands(Disconnect)
+	case t.Forced && l.Disk == Diskless:
+		return runCommands(GiveUp, Attach)
+	case t.Forced && l.Disk == Inconsistent:
+		return Step{WaitsFor: "the promoted copy is incomplete, because it was catching up; restore a backup"}
 	}
 	return proposeThen(record.Drop, PromoteAlone) // the Drop keeps an earlier Add from being committed late
 }

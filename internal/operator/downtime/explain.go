@@ -78,12 +78,14 @@ func (e *explainer) explainChildren(parent, exclusiveBy string, strategy tree.St
 		if path != e.under && !strings.HasPrefix(path, e.under+"/") {
 			continue
 		}
-		x := apitype.Explained{Path: path, Exclusive: own != "", By: own, Gaps: e.gaps[boolToInt(own != "")]}
+		x := apitype.Explained{Path: path, Exclusive: own != "", By: own, Gaps: e.gaps[boolToInt(own != "" || c.Program.Mirror > 0)]}
 		switch {
 		case c.Job != nil:
 			x.Note = "a job: a run that is lost has failed, and is repeated only as its restart_type says"
 		case c.RestartType == tree.Temporary:
 			x.Note = "temporary: it is not started again"
+		case c.Program.Mirror > 0:
+			x.Note = "mirrored: it needs a lease, and fails over only while its standby is in sync; add about a second for the mount"
 		case len(c.Program.Volumes) > 0:
 			x.Note = "it has volumes: it waits for their node, however long that takes"
 		case c.Stays:
@@ -98,7 +100,7 @@ func (e *explainer) explainChildren(parent, exclusiveBy string, strategy tree.St
 }
 
 func anyExclusive(c tree.ChildSpec) bool {
-	return c.Exclusive || slices.ContainsFunc(c.Children, anyExclusive)
+	return c.Exclusive || c.Program != nil && c.Program.Mirror > 0 || slices.ContainsFunc(c.Children, anyExclusive)
 }
 
 // addHooks adds the timeouts of a program's hooks to the explanation. The program is not running during
@@ -139,7 +141,7 @@ func (e *explainer) clientWaits(worker string, c *tree.ChildSpec, gaps []apitype
 				w.Warning = fmt.Sprintf("%s may take longer than hold: client connections are then reset", g.Fault)
 			}
 		}
-		if c.Stays || len(c.Program.Volumes) > 0 {
+		if c.Program.Mirror == 0 && (c.Stays || len(c.Program.Volumes) > 0) {
 			w.Warning = "until its node is back, client connections are reset when hold has passed"
 		}
 		all = append(all, w)

@@ -9,6 +9,13 @@ const MaxPerNode = 100
 // kinds of newer nodes.
 type Kind string
 
+// The kinds for mirrored volumes. The subject is the volume.
+const (
+	VolumeStuck        Kind = "volume_stuck"
+	VolumeNearlyFull   Kind = "volume_nearly_full"
+	VolumeCopiesDiffer Kind = "volume_copies_differ"
+)
+
 // Notice is a problem that a node reports. Nodes send it to each other as JSON, so the field names must not change.
 type Notice struct {
 	Kind Kind `json:"kind" cbor:"kind"`

@@ -28,6 +28,9 @@ func (h ImageHelper) Folder(name string) string { return homeDir(h.m.cfg.Place.S
 
 // Hold returns when no process uses the current copy of a volume. No worker starts on it until release is called.
 func (h ImageHelper) Hold(ctx context.Context, name string, generation, mark uint64) (release func(), err error) {
+	if _, err := h.m.waitInstalled(ctx, name, generation); err != nil {
+		return nil, err
+	}
 	if _, err := h.m.cfg.Place.currentStamp(name, generation, mark); err != nil {
 		return nil, err
 	}

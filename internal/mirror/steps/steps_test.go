@@ -1,0 +1,85 @@
+package steps
+
+import (
+	"os"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/selfware/selfware/internal/mirror/record"
+)
+
+// TestNoConfirmedWriteIsLost checks P29 in the model, and that the volume recovers by itself from every state (P30).
+func TestNoConfirmedWriteIsLost(t *testing.T) {
+	faults := 1
+	if os.Getenv("SELFWARE_TEST_ALL") != "" {
+		faults = 2
+	}
+	story, states := explore(realRules, faults, true)
+	if story != nil {
+		t.Errorf("a promise is broken:\n%s", strings.Join(story, "\n"))
+	}
+	t.Logf("%d states with up to %d faults", states, faults)
+}
+
+// withChangedSteps returns rules in which change may alter each step.
+func withChangedSteps(change func(Task, Local, *Step)) rules {
+	return rules{apply: realRules.apply, next: func(t Task, l Local) Step {
+		step := Next(t, l)
+		change(t, l, &step)
+		return step
+	}}
+}
+
+var seededBugs = map[string]rules{
+	"rule 2: the home resumes without a drop": withChangedSteps(func(_ Task, _ Local, s *Step) {
+		if slices.Contains(s.Commands, Resume) {
+			s.Op = ""
+		}
+	}),
+	"rule 3: a late add is accepted": {next: Next, apply: func(m record.Mirror, home string, c record.Change) (record.Mirror, bool) {
+		if c.Op == record.Add {
+			c.Version = m.Version
+		}
+		return m.Apply(home, c)
+	}},
+	"rule 4: a standby offers a disk that it has lost": withChangedSteps(func(t Task, l Local, s *Step) {
+		if !t.IsHome && t.IsFailoverDue && l.Disk == Diskless && l.Link == StandAlone {
+			*s = proposeThen(record.Offer)
+		}
+	}),
+	"rule 4: a restarted home trusts its disk": withChangedSteps(func(_ Task, _ Local, s *Step) {
+		if s.Op == record.Yield {
+			*s = proposeThen(record.Drop, PromoteAlone)
+		}
+	}),
+	"rule 5: a standby attaches its disk without a rejoin": withChangedSteps(func(_ Task, _ Local, s *Step) {
+		if s.Op == record.Rejoin && slices.Contains(s.Commands, Attach) {
+			s.Op = ""
+		}
+	}),
+	"rule 6: a replaced home resumes before it kills": withChangedSteps(func(_ Task, l Local, s *Step) {
+		if l.IsFrozen && slices.Equal(s.Commands, []Command{GiveUp}) {
+			s.Commands = []Command{Resume, GiveUp}
+		}
+	}),
+	"rule 7: a standby keeps its copy after a split brain": withChangedSteps(func(_ Task, _ Local, s *Step) {
+		if slices.Contains(s.Commands, Reset) {
+			s.Commands = []Command{GiveUp, Attach, Connect}
+		}
+	}),
+}
+
+func TestModelFindsSeededBugs(t *testing.T) {
+	for name, buggy := range seededBugs {
+		t.Run(name, func(t *testing.T) {
+			for faults := range 3 {
+				if story, _ := explore(buggy, faults, strings.HasPrefix(name, "rule 7")); story != nil { // the other bugs must lose a write
+					t.Log(strings.Join(story, "; "))
+					return
+				}
+			}
+			t.Error("the model has not found the bug")
+		})
+	}
+}

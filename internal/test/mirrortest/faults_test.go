@@ -1,0 +1,224 @@
+package mirrortest
+
+import (
+	"fmt"
+	"maps"
+	"os"
+	"slices"
+	"strings"
+	"syscall"
+	"testing"
+	"time"
+
+	"github.com/selfware/selfware/internal/test/seed"
+	"github.com/selfware/selfware/internal/wait"
+)
+
+// scene is where a fault happens: the two nodes of one database.
+type scene struct {
+	*cluster
+	path          string
+	home, standby *guest
+}
+
+func (g *guest) killProcess(role string) {
+	_, _ = g.tryRun("kill -9 $(cat /run/system/node/run/" + role + ".pid)") // an earlier fault may have ended it
+}
+
+// failStoreDisk makes the store's disk fail for a while. The file system on it works again only after a reboot.
+func (s scene) failStoreDisk(g *guest) {
+	g.setStoreDisk("error")
+	s.letFaultLast()
+	g.cutPower()
+}
+
+// letFaultLast lets a fault last longer than a lease.
+func (s scene) letFaultLast() { wait.Sleep(s.t.Context(), 12*time.Second) }
+
+// beginCatchUp leaves the standby with a slow disk, in the middle of catching up.
+func (s scene) beginCatchUp() {
+	s.standby.setLink("nomaster")
+	s.letFaultLast()
+	s.standby.setStoreDisk("delay $disk 0 0 $disk 0 100")
+	s.standby.setLink("master lab")
+	s.waitUntilEither("cs:Sync")
+}
+
+// waitUntilEither waits until a guest's DRBD shows a state, or the volumes are protected without having shown it.
+func (s scene) waitUntilEither(state string) {
+	for range 100 {
+		if status, _ := s.home.tryRun("cat /proc/drbd"); strings.Contains(status, state) {
+			return
+		}
+		wait.Sleep(s.t.Context(), 200*time.Millisecond)
+	}
+}
+
+func (s scene) beginMove() {
+	_, _ = s.tryCommand("move", s.path, "--timeout", "0") // an election may refuse it, and the fault still counts
+	wait.Sleep(s.t.Context(), time.Duration(time.Now().UnixNano()%2000)*time.Millisecond)
+}
+
+func (s scene) killLeader() {
+	for _, g := range s.guests {
+		if nodes, _ := s.tryCommand("nodes"); slices.ContainsFunc(strings.Split(nodes, "\n"), func(line string) bool {
+			return strings.HasPrefix(line, g.name()) && strings.Contains(line, "leader")
+		}) {
+			g.killProcess("agent")
+			return
+		}
+	}
+	s.killOutside()
+}
+
+func (s scene) cutLinkBetweenGuests() {
+	for _, g := range s.guests {
+		g.setLink("type bridge_slave isolated on")
+	}
+}
+
+func (g *guest) beginUpgrade() {
+	g.run("selfware-node upgrade --data /run/system/node >/dev/null 2>&1 &")
+}
+
+var faults = map[string]func(scene){
+	"power cut of the home":    func(s scene) { s.home.cutPower() },
+	"power cut of the standby": func(s scene) { s.standby.cutPower() },
+	"power cut of both":        func(s scene) { s.home.cutPower(); s.standby.cutPower() },
+	"quick reboot of the home": func(s scene) { s.home.cutPower(); s.home.powerOn() },
+	"home cut off":             func(s scene) { s.home.setLink("nomaster") },
+	"standby cut off":          func(s scene) { s.standby.setLink("nomaster") },
+	"link between the two cut": scene.cutLinkBetweenGuests,
+	"home frozen":              func(s scene) { s.home.sendSignal(syscall.SIGSTOP) },
+	"standby frozen":           func(s scene) { s.standby.sendSignal(syscall.SIGSTOP) },
+	"home's agent killed":      func(s scene) { s.home.killProcess("agent") },
+	"home's keeper killed":     func(s scene) { s.home.killProcess("keeper") },
+	"leader killed":            scene.killLeader,
+	"home's disk fails":        func(s scene) { s.failStoreDisk(s.home) },
+	"standby's disk fails":     func(s scene) { s.failStoreDisk(s.standby) },
+	"home's disk slow, standby cut off": func(s scene) {
+		s.home.setStoreDisk("delay $disk 0 0 $disk 0 0 $disk 0 100")
+		s.standby.setLink("nomaster")
+	},
+	"standby's disk slow, power cut of the home": func(s scene) {
+		s.standby.setStoreDisk("delay $disk 0 0 $disk 0 50")
+		s.home.cutPower()
+	},
+	"standby cut off, home's agent killed":  func(s scene) { s.standby.setLink("nomaster"); s.home.killProcess("agent") },
+	"standby cut off, home's keeper killed": func(s scene) { s.standby.setLink("nomaster"); s.home.killProcess("keeper") },
+	"quorum lost, link cut":                 func(s scene) { s.killOutside(); s.cutLinkBetweenGuests() },
+	"catch-up, power cut of the home":       func(s scene) { s.beginCatchUp(); s.home.cutPower() },
+	"catch-up, power cut of the standby":    func(s scene) { s.beginCatchUp(); s.standby.cutPower() },
+	"move, power cut of the home":           func(s scene) { s.beginMove(); s.home.cutPower() },
+	"move, standby cut off":                 func(s scene) { s.beginMove(); s.standby.setLink("nomaster") },
+	"upgrade of the home, standby cut off":  func(s scene) { s.home.beginUpgrade(); s.standby.setLink("nomaster") },
+	"upgrade of the standby, home cut off":  func(s scene) { s.standby.beginUpgrade(); s.home.setLink("nomaster") },
+}
+
+// TestRandomFaults checks P29 and P30 under three databases. It goes through all kinds of faults in a random order before
+// it repeats one. SELFWARE_MIRROR_FAULT selects the kinds that contain a text.
+func TestRandomFaults(t *testing.T) {
+	random, c := seed.Rand(t), newCluster(t)
+	c.applyTree(sqlite.child(sqlite.size), postgres.child(postgres.size), mariadb.child(mariadb.size))
+	writers := []*writer{c.startWriter(sqlite), c.startWriter(postgres), c.startWriter(mariadb)}
+	for _, w := range writers {
+		w.pause.Store(int64(200 * time.Millisecond))
+		w.waitForWrites()
+	}
+	var kinds []string
+	for round := 1; round <= randomFaults; round++ {
+		if len(kinds) == 0 {
+			kinds = slices.DeleteFunc(slices.Sorted(maps.Keys(faults)), func(kind string) bool { return !strings.Contains(kind, os.Getenv("SELFWARE_MIRROR_FAULT")) })
+			random.Shuffle(len(kinds), func(i, j int) { kinds[i], kinds[j] = kinds[j], kinds[i] })
+		}
+		target := c.waitForVolumes("all volumes are protected", isProtected)[random.IntN(len(writers))]
+		s := scene{c, target.User, c.guests[0], c.guests[1]}
+		if target.Node != s.home.name() {
+			s.home, s.standby = s.standby, s.home
+		}
+		t.Logf("%s: fault %d: %s, for %s on %s", time.Now().Format(time.TimeOnly), round, kinds[0], s.path, s.home.name())
+		faults[kinds[0]](s)
+		s.letFaultLast()
+		c.repairEverything()
+		for _, g := range c.guests {
+			g.setStoreDisk("linear $disk 0")
+		}
+		var counts []string
+		for _, w := range writers {
+			w.checkNothingIsLost()
+			counts = append(counts, fmt.Sprint(len(w.confirmedSoFar())))
+		}
+		c.checkNothingHangs()
+		if round%5 == 0 || round == randomFaults {
+			c.checkCopiesAreIdentical()
+			t.Log("the copies are identical")
+		}
+		t.Logf("passed: %s; confirmed rows: %s", kinds[0], strings.Join(counts, ", "))
+		kinds = kinds[1:]
+	}
+}
+
+// checkNothingHangs fails the test unless both guests can sync all their file systems, which a frozen device prevents (P30).
+func (c *cluster) checkNothingHangs() {
+	c.t.Helper()
+	for _, g := range c.guests {
+		g.run("sync")
+	}
+}
+
+// TestLostLinkUnderMemoryPressure freezes a volume while nearly all memory of its home is taken, and the rest is waiting
+// to be written to that volume. Each round must end without a reboot.
+func TestLostLinkUnderMemoryPressure(t *testing.T) {
+	c := newCluster(t)
+	c.applyTree(sqlite.child("192MiB"))
+	w := c.startWriter(sqlite)
+	for round := 1; round <= randomFaults; round++ {
+		w.waitForWrites()
+		home, standby := c.waitUntilProtected()
+		available := home.run(`mkdir -p /run/ballast; mount -t tmpfs -o size=100% tmpfs /run/ballast; ` +
+			`fallocate -l $(awk '/MemAvailable/ {print $2 - 30000}' /proc/meminfo)K /run/ballast/file; ` +
+			`(while [ -e /run/ballast/file ]; do dd if=/dev/zero of=/run/disk/store/volumes/t/sqlite/data/big bs=1M count=60; done) >/dev/null 2>&1 & ` +
+			`sleep 1; grep -E 'MemAvailable|Dirty' /proc/meminfo | xargs`)
+		w.takeLongestGap()
+		standby.setLink("nomaster")
+		c.waitForVolumes("the standby is dropped", func(v volume) bool { return !isProtected(v) })
+		w.waitForWrites()
+		gap := w.takeLongestGap()
+		home.run("rm /run/ballast/file; umount /run/ballast")
+		c.repairEverything()
+		w.checkNothingIsLost()
+		c.checkNothingHangs()
+		t.Logf("round %d passed: %s; no commit for %v", round, available, gap)
+	}
+}
+
+// TestWritesWaitForTheStandbysFlush checks rule 1, and that this check finds an image that is not synchronous.
+func TestWritesWaitForTheStandbysFlush(t *testing.T) {
+	c := newCluster(t)
+	c.applyTree("  - {id: idle, run: sleep 100000, volumes: [data], mirror: 64MiB, nodes: [n1]}\n")
+	home, standby := c.waitUntilProtected()
+	const writeBlock = "dd if=/dev/zero of=/run/disk/store/volumes/t/data/data/file bs=4k count=1 conv=notrunc,fdatasync status=none"
+	home.run(writeBlock + "; sync")
+	// The sixteenth counter of a disk is the number of its completed flushes. Only the real disk counts them.
+	countFlushes := func() (count int) {
+		_, err := fmt.Sscan(standby.run(`awk '{print $16}' /sys/block/$(basename $(cat /run/store-disk))/stat`), &count)
+		check(t, err)
+		return count
+	}
+	flushesFor := func(writes int) int {
+		before := countFlushes()
+		home.run(fmt.Sprintf("for i in $(seq %d); do %s; done", writes, writeBlock))
+		return countFlushes() - before
+	}
+	if cache := home.run("cat /sys/block/drbd0/queue/write_cache; grep -c 'drbd0.*nobarrier' /proc/mounts"); cache != "write through\n1" {
+		t.Errorf("DRBD may receive flushes: %q", cache)
+	}
+	standby.run("drbdsetup disk-options 0 --disk-flushes=no") // DRBD's own flushes follow the confirmation, so they must not count
+	if flushes := flushesFor(100); flushes < 100 {
+		t.Errorf("100 confirmed writes have caused only %d flushes of the standby's disk", flushes)
+	}
+	standby.run("chattr -S /run/disk/store/mirrors/*/image")
+	if flushes := flushesFor(100); flushes >= 100 {
+		t.Errorf("the check does not notice the seeded bug: it has counted %d flushes", flushes)
+	}
+}

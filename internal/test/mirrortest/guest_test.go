@@ -1,0 +1,156 @@
+package mirrortest
+
+import (
+	"bufio"
+	"fmt"
+	"net"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"runtime"
+	"strings"
+	"syscall"
+	"testing"
+	"time"
+)
+
+// outsideAddress is the address of the node that runs beside the guests. It cannot keep mirrors.
+const outsideAddress = "10.9.0.1"
+
+func runOnHost(script string) error {
+	if output, err := exec.Command("sh", "-ec", script).CombinedOutput(); err != nil {
+		return fmt.Errorf("%s: %w: %s", script, err, output)
+	}
+	return nil
+}
+
+func check(t *testing.T, err error) {
+	t.Helper()
+	if err != nil {
+		t.Fatal(err)
+	}
+}
+
+// guest is a virtual machine with a node.
+type guest struct {
+	t      *testing.T
+	number int
+	dir    string
+	cmd    *exec.Cmd // nil while the power is off
+}
+
+func newGuest(t *testing.T, number int, dir string) *guest {
+	g := &guest{t: t, number: number, dir: filepath.Join(dir, fmt.Sprint(number))}
+	check(t, runOnHost("mkdir "+g.dir+"; cd "+g.dir+"; truncate -s 1G system; truncate -s 4G store; "+
+		"for disk in system store; do mkfs.ext4 -q -b 4096 -E lazy_itable_init=0 $disk; done"))
+	return g
+}
+
+func (g *guest) name() string    { return fmt.Sprint("n", g.number) }
+func (g *guest) address() string { return fmt.Sprint("10.9.0.1", g.number) }
+
+func (g *guest) commandLine() string {
+	device, settings := fmt.Sprintf("guest%d", g.number), fmt.Sprintf("NUMBER=%d LAB=%s", g.number, programs)
+	mac := fmt.Sprint("02:00:00:00:00:0", g.number)
+	if kernelDir == "" { // its kernel and its processes take turns at each system call, which is faster on one processor
+		return fmt.Sprintf("exec taskset -c %d linux.uml mem=640M uml_dir=. root=/dev/root rootfstype=hostfs ro ubd0=system ubd1=store eth0=tuntap,%s,%s "+
+			"con=null ssl=null con0=null,fd:1 init=%s/init MODULES=/usr/lib/uml/modules %s", g.number%runtime.NumCPU(), device, mac, programs, settings)
+	}
+	return fmt.Sprintf("exec qemu-system-x86_64 -m 640 -nodefaults -display none -serial stdio -no-reboot -kernel %[1]s/boot/vmlinuz-* -initrd %[2]s/initrd "+
+		"-netdev tap,id=net,ifname=%[3]s,script=no,downscript=no -device virtio-net,netdev=net,mac=%[4]s "+
+		"-drive file=system,format=raw,if=virtio,cache=unsafe -drive file=store,format=raw,if=virtio,cache=unsafe "+
+		"-virtfs local,path=/,mount_tag=host,security_model=none,readonly=on,multidevs=remap "+
+		"-append 'console=ttyS0 mitigations=off MODULES=%[1]s/lib/modules %[5]s'", kernelDir, programs, device, mac, settings)
+}
+
+// powerOn starts the guest unless it runs, and does not wait for it.
+func (g *guest) powerOn() {
+	if g.cmd != nil {
+		return
+	}
+	console, err := os.OpenFile(filepath.Join(g.dir, "console"), os.O_CREATE|os.O_WRONLY|os.O_APPEND, 0o644)
+	check(g.t, err)
+	defer console.Close()
+	g.cmd = exec.Command("sh", "-c", g.commandLine())
+	g.cmd.Dir, g.cmd.Stdout, g.cmd.Stderr, g.cmd.Env = g.dir, console, console, append(os.Environ(), "TMPDIR="+g.dir)
+	g.cmd.SysProcAttr = &syscall.SysProcAttr{Setsid: true}
+	check(g.t, g.cmd.Start())
+}
+
+func (g *guest) cutPower() {
+	if g.cmd == nil {
+		return
+	}
+	group := g.cmd.Process.Pid
+	_ = syscall.Kill(-group, syscall.SIGKILL)
+	_ = g.cmd.Wait()
+	g.cmd = nil
+	waitUntil(g.t, "the disks of "+g.name()+" are free", func() bool { // its other processes hold them a moment longer
+		return runOnHost(fmt.Sprintf("! ps -o stat= -s %d | grep -qv Z", group)) == nil
+	})
+}
+
+// sendSignal freezes the guest with SIGSTOP, or lets it continue with SIGCONT.
+func (g *guest) sendSignal(signal syscall.Signal) {
+	if g.cmd != nil {
+		check(g.t, g.cmd.Process.Signal(signal))
+	}
+}
+
+// setLink changes the guest's port on the bridge, with the arguments of "ip link set".
+func (g *guest) setLink(settings string) {
+	check(g.t, runOnHost(fmt.Sprintf("ip link set guest%d %s", g.number, settings)))
+}
+
+// tryRun runs a shell script in the guest, and returns its output.
+func (g *guest) tryRun(script string) (string, error) {
+	conn, err := net.DialTimeout("tcp", g.address()+":2000", 2*time.Second)
+	if err != nil {
+		return "", err
+	}
+	defer conn.Close()
+	_ = conn.SetDeadline(time.Now().Add(patience))
+	fmt.Fprintf(conn, "( %s\n) </dev/null 2>&1; printf '\\n\\0%%d\\n' $?; exit\n", script)
+	reader := bufio.NewReader(conn)
+	output, err := reader.ReadString(0)
+	output = strings.TrimSpace(strings.TrimSuffix(output, "\x00"))
+	if code, _ := reader.ReadString('\n'); err == nil && code != "0\n" {
+		err = fmt.Errorf("exit code %s", strings.TrimSpace(code))
+	}
+	if err != nil {
+		return output, fmt.Errorf("%s on %s: %w: %s", script, g.name(), err, output)
+	}
+	return output, nil
+}
+
+func (g *guest) run(script string) string {
+	g.t.Helper()
+	output, err := g.tryRun(script)
+	check(g.t, err)
+	return output
+}
+
+func (g *guest) waitForBoot() {
+	waitFor(g.t, g.name()+" has booted", func() error { _, err := g.tryRun("true"); return err })
+}
+
+// setStoreDisk replaces the mapping of the store's disk. In target, $disk stands for the real disk.
+func (g *guest) setStoreDisk(target string) {
+	g.run(`disk=$(cat /run/store-disk); dmsetup load store --table "0 $(blockdev --getsz $disk) ` + target + `" && ` +
+		`dmsetup suspend --nolockfs --noudevsync store && dmsetup resume --noudevsync store`)
+}
+
+// describe returns what helps to understand a failure.
+func (g *guest) describe() string {
+	state, err := g.tryRun("cat /proc/drbd; ps -eo pid,stat,wchan:20,args | grep -v ' [SI][<Nsl]* .*\\]$'; tail -n 70 /run/system/log")
+	console, _ := exec.Command("tail", "-n", "60", filepath.Join(g.dir, "console")).Output()
+	return fmt.Sprintf("=== %s (%v)\n%s\n%s", g.name(), err, state, console)
+}
+
+func (g *guest) acceptsConnections(port int) bool {
+	conn, err := net.DialTimeout("tcp", net.JoinHostPort(g.address(), fmt.Sprint(port)), time.Second)
+	if err == nil {
+		conn.Close()
+	}
+	return err == nil
+}
