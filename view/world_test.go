@@ -11,6 +11,7 @@ import (
 
 	"github.com/selfware/selfware/cluster/decide"
 	"github.com/selfware/selfware/fsm"
+	"github.com/selfware/selfware/internal/mirror/record"
 	"github.com/selfware/selfware/link"
 	"github.com/selfware/selfware/spec"
 	"github.com/selfware/selfware/tree"
@@ -99,6 +100,10 @@ func (w *world) do(lines ...string) (printed []string) {
 			w.settle()
 		case "report":
 			w.must(json.Unmarshal([]byte(rest), &w.r))
+		case "mirror-hosts":
+			for node := range strings.FieldsSeq(rest) {
+				w.apply(fsm.Command{Type: fsm.TypeMirror, Mirror: &record.Change{Op: record.Register, Host: &record.Host{Node: node, Key: "key"}}})
+			}
 		case "restore-elsewhere":
 			w.restoreElsewhere()
 		default:
@@ -196,6 +201,13 @@ func (w *world) command(v fsm.View, verb, rest string) fsm.Command {
 			put.Version = new(v.Sites()).Certificate(put.Host).Version
 		}
 		return cmd
+	case "mirror": // an operation, a volume, and a node other than the volume's home
+		words := strings.Fields(rest)
+		volume, _ := v.Volume(words[1])
+		m, node := volume.Mirror, append(words, volume.Home)[2]
+		return fsm.Command{Type: fsm.TypeMirror, Mirror: &record.Change{
+			Op: record.Op(words[0]), Volume: volume.Name, Node: node, ID: m.ID, Epoch: m.Epoch, Version: m.Version, Number: m.ID,
+		}}
 	case "run-job":
 		return fsm.Command{Type: fsm.TypeRunJob, Run: &tree.RunJob{Path: name}}
 	case "keys":

@@ -20,8 +20,8 @@ import (
 const (
 	// metadataSize has room for the bitmap of an image of 1 TiB.
 	metadataSize = 40 << 20
-	// spareSpace is what an image must leave free on its disk, for the node's log among other things.
-	spareSpace = 256 << 20
+	// An image must leave the store's reserve free: a twentieth of the disk, and at least minReserve.
+	minReserve = 1 << 30
 	// synchronousFlag is FS_SYNC_FL, which chattr calls S.
 	synchronousFlag = 0x8
 )
@@ -50,9 +50,10 @@ func allocateFile(path string, size int64) error {
 	if err := errors.Join(unix.Fstat(int(f.Fd()), &file), unix.Fstatfs(int(f.Fd()), &disk)); err != nil {
 		return err
 	}
-	needed, free := size-file.Blocks*512, int64(disk.Bavail)*int64(disk.Bsize)-spareSpace
+	reserve := max(minReserve, int64(disk.Blocks)*int64(disk.Bsize)/20)
+	needed, free := size-file.Blocks*512, int64(disk.Bavail)*int64(disk.Bsize)-reserve
 	if needed > 0 && needed > free {
-		return fmt.Errorf("not enough disk space: the image needs %s more, and %s is free", textutil.Bytes(needed), textutil.Bytes(max(free, 0)))
+		return fmt.Errorf("not enough disk space: the image needs %s more, and %s is free above the reserve", textutil.Bytes(needed), textutil.Bytes(max(free, 0)))
 	}
 	if err := unix.Fallocate(int(f.Fd()), 0, 0, size); err != nil {
 		return &fs.PathError{Op: "allocate", Path: path, Err: err}

@@ -15,7 +15,7 @@ func startDatabase(t *testing.T, d database) (c *cluster, w *writer, home, stand
 }
 
 func TestFailoverReturnMoveAndDrain(t *testing.T) {
-	c, w, first, second := startDatabase(t, sqlite)
+	c, w, first, second := startDatabase(t, postgres)
 	finishStep := func(what string, home *guest) {
 		t.Helper()
 		c.waitUntilHomeIs(home)
@@ -33,9 +33,9 @@ func TestFailoverReturnMoveAndDrain(t *testing.T) {
 	second.setLink("nomaster")
 	c.waitForVolumes("the standby is dropped", func(v volume) bool { return !isProtected(v) })
 	finishStep("the standby is cut off", first)
-	c.command("restart", "t/sqlite")
+	c.command("restart", "t/postgres")
 	finishStep("restart", first)
-	c.command("move", "t/sqlite")
+	c.command("move", "t/postgres")
 	finishStep("move", second)
 	c.command("drain", second.name())
 	finishStep("drain", first)

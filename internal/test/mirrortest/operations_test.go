@@ -1,9 +1,13 @@
 package mirrortest
 
 import (
+	"errors"
+	"fmt"
 	"path/filepath"
 	"strings"
 	"testing"
+
+	"github.com/selfware/selfware/internal/test/imagetest"
 )
 
 func isPlain(v volume) bool { return v.Status == "ready" && v.Mirror == nil }
@@ -129,4 +133,29 @@ func TestGroupFailsOverTogether(t *testing.T) {
 	c.waitUntilHomeIs(home)
 	w.checkNothingIsLost()
 	c.checkCopiesAreIdentical()
+}
+
+// TestContainerFailsOver has an image with content at the volume's path, which a new volume gets.
+func TestContainerFailsOver(t *testing.T) {
+	c := newCluster(t)
+	image := imagetest.Tiny(t, imagetest.Options{Files: []imagetest.File{{Path: "/data/"}, {Path: "/data/log", Data: "image\n"}}})
+	const child = "  - {id: box, image: %q, user: app, network: host, run: [sh, -c, 'echo started >>/data/log; sync; exec sleep 100000'], volumes: {data: /data}, mirror: 64MiB}\n"
+	c.applyTree(fmt.Sprintf(child, "docker-archive:"+image.Archive(t, "example.com/box:1")))
+	waitForLog := func(g *guest, starts int) {
+		waitFor(t, "the container has written on "+g.name(), func() error {
+			log, err := g.tryRun("cat /run/disk/store/volumes/t/data/data/log && sync")
+			if err == nil && (!strings.HasPrefix(log, "image\n") || strings.Count(log, "started") < starts) {
+				err = errors.New(log)
+			}
+			return err
+		})
+	}
+	home, standby := c.waitUntilProtected()
+	waitForLog(home, 1)
+	home.setLink("nomaster")
+	waitForLog(standby, 2)
+	c.repairEverything()
+	c.waitUntilProtected()
+	c.command("move", "t/box")
+	waitForLog(home, 3)
 }

@@ -1,0 +1,101 @@
+package exchange
+
+import (
+	"context"
+	"testing"
+
+	"github.com/selfware/selfware/fsm"
+	"github.com/selfware/selfware/internal/mirror/record"
+	"github.com/selfware/selfware/internal/mirror/steps"
+	"github.com/selfware/selfware/internal/test/statetest"
+	"github.com/selfware/selfware/spec"
+)
+
+// leadingCluster is a cluster whose log is a state in memory.
+type leadingCluster struct {
+	Cluster
+	*statetest.State
+}
+
+func (c leadingCluster) Machine() *fsm.Machine        { return c.M }
+func (c leadingCluster) Watch() <-chan struct{}       { return nil }
+func (c leadingCluster) Verify(context.Context) error { return nil }
+func (c leadingCluster) Submit(_ context.Context, cmd fsm.Command) (fsm.Result, error) {
+	return fsm.Result{}, c.Try(cmd)
+}
+
+func (c leadingCluster) changeMirror(op record.Op, node string) {
+	c.Apply(fsm.Command{Type: fsm.TypeMirror, Mirror: &record.Change{Op: op, Volume: "shop/data", Node: node}})
+}
+
+type testLeader struct {
+	leadingCluster
+	*Exchange
+}
+
+// propose sends a change with the numbers of the current record, and reports whether it was committed.
+func (l testLeader) propose(node string, op record.Op) bool {
+	m := l.volume().Mirror
+	change := record.Change{Op: op, Volume: "shop/data", Node: "n1", ID: m.ID, Epoch: m.Epoch, Version: m.Version, Number: m.ID}
+	plan, err := l.answerRequest(context.Background(), node, steps.Request{Change: &change})
+	return err == nil && !plan.IsRefused
+}
+
+func (l testLeader) volume() (volume fsm.Volume) {
+	l.M.View(func(v fsm.View) { volume, _ = v.Volume("shop/data") })
+	return volume
+}
+
+// newTestLeader returns a leader with a mirror on n1, whose standby n2 has not caught up.
+func newTestLeader(t *testing.T) testLeader {
+	c := leadingCluster{State: statetest.New(t)}
+	c.Apply(fsm.Command{Type: fsm.TypeLevel, Scale: &fsm.Scale{Size: fsm.MaxLevel}})
+	l := testLeader{c, New("n1", c, nil)}
+	for _, node := range []string{"n1", "n2", "n3"} {
+		c.Node(node, nil)
+		if _, err := l.answerRequest(t.Context(), node, steps.Request{Change: &record.Change{Op: record.Register, Host: &record.Host{Key: node}}}); err != nil {
+			t.Fatal(err)
+		}
+	}
+	shop, err := spec.Parse("shop.yaml", []byte("{name: shop, children: [{id: db, run: x, volumes: [data], mirror: 1GiB}]}"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	c.Apply(fsm.Command{Type: fsm.TypeApplyTree, Tree: &shop},
+		fsm.Command{Type: fsm.TypeVolume, Volume: &fsm.VolumeChange{Op: fsm.VolumeCreate, Volumes: []string{"shop/data"}, Node: "n1"}},
+		fsm.Command{Type: fsm.TypeVolume, Volume: &fsm.VolumeChange{Op: fsm.VolumeCommit, Transfer: 1}})
+	c.changeMirror(record.Convert, "")
+	l.propose("n1", record.Converted)
+	c.changeMirror(record.Assign, "n2")
+	return l
+}
+
+func TestNodeProposesOnlyInItsOwnName(t *testing.T) {
+	l := newTestLeader(t)
+	if l.propose("n2", record.Add) || l.propose("n3", record.Rejoin) || l.propose("n1", record.Force) || l.propose("n3", record.Assign) {
+		t.Error("a node has proposed a change of another node, of the leader or of an operator")
+	}
+	if !l.propose("n1", record.Add) {
+		t.Error("the home cannot add its standby")
+	}
+}
+
+func TestReplacedCopyStaysUntilTheNewStandbyIsInSync(t *testing.T) {
+	l := newTestLeader(t)
+	volume := l.volume()
+	leftoverOnN2 := func() steps.Leftover {
+		plan, err := l.answerRequest(t.Context(), "n2", steps.Request{Reports: []steps.Report{{ID: volume.Mirror.ID, Volume: volume.Name, VolumeID: volume.ID}}})
+		if err != nil || len(plan.Leftovers) != 1 {
+			t.Fatalf("got the plan %+v and the error %v", plan, err)
+		}
+		return plan.Leftovers[0]
+	}
+	l.changeMirror(record.Assign, "n3")
+	if got := leftoverOnN2(); got.IsUnneeded || got.IsOutdated {
+		t.Errorf("the previous copy may be deleted too early: %+v", got)
+	}
+	l.propose("n1", record.Add)
+	if got := leftoverOnN2(); !got.IsUnneeded {
+		t.Errorf("the previous copy stays: %+v", got)
+	}
+}

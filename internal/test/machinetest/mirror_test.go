@@ -1,0 +1,30 @@
+package machinetest
+
+import "testing"
+
+// TestMirrorFailsOverThroughWireGuard has two machines, so the first one runs a second node to keep the quorum.
+func TestMirrorFailsOverThroughWireGuard(t *testing.T) {
+	needMachines(t)
+	machines := installCluster(t, debian12, debian13)
+	n1, n2 := machines[0], machines[1]
+	for _, m := range machines {
+		m.run("apt-get install -qy --no-install-recommends drbd-utils")
+	}
+	n1.waitFor("both nodes can keep mirrors", "selfware-node doctor | grep 'n1, n2: it can keep mirrored volumes'")
+	n1.run("systemd-run selfware-node join $(hostname -I | cut -d' ' -f1) --name third --port 7410 --data /var/lib/third --token $(selfware-node token)")
+	n1.waitFor("three nodes vote", "test $(selfware-node nodes | grep -cE 'voter|leader') = 3")
+
+	n1.writeFile("notes.yaml", "edition: 2\nname: notes\nchildren:\n  - {id: writer, run: sleep 1d, volumes: [data], mirror: 64MiB, nodes: [n2]}\n")
+	n1.run("selfware-node apply notes.yaml --wait --timeout 5m")
+	n1.waitFor("n1 is in sync", "selfware-node volumes | grep -E 'notes/data +n2 +n1 +ready'")
+	const inChild = "selfware-node exec notes/writer -- sh -c "
+	n1.run(inChild + "'hostname >>$VOLUME_DATA/log && sync $VOLUME_DATA/log $VOLUME_DATA'")
+	n1.run("test $(cat /sys/class/net/swmirror/statistics/rx_bytes) -gt 60000000")
+
+	n2.cutPower()
+	n1.waitFor("the child runs on n1", inChild+"'hostname | grep n1'")
+	n1.expect(inChild+"'cat $VOLUME_DATA/log'", "n2")
+	n2.powerOn()
+	n2.waitForBoot()
+	n1.waitFor("n2 has caught up", "selfware-node volumes | grep -E 'notes/data +n1 +n2 +ready'")
+}
