@@ -78,7 +78,7 @@ func (s *Server) checkPromotion(v fsm.View, name, nodeName string) error {
 	}
 	for _, volume := range v.VolumesMovingWith(name) {
 		m := volume.Mirror
-		if !m.HasImage() || node.State != fsm.NodeAlive || node.ID != volume.Home && node.ID != m.Standby || m.Forced && node.ID == volume.Home {
+		if !m.HasImage() || node.State != fsm.NodeAlive || node.ID != volume.Home && node.ID != m.Standby {
 			continue
 		}
 		home, _ := s.mirrorReport(volume.Home, volume)

@@ -91,8 +91,8 @@ func (s *state) endConversion(volume Volume, c record.Change) Result {
 	if !isFilling && (m.Phase != record.Emptying || c.Number != m.Next) {
 		return Result{Err: tree.ErrStale}
 	}
-	m.Phase, m.Since = record.Active, s.clock
-	switch volume.Mirror = &m; {
+	m.Phase, m.Since, volume.Mirror = record.Active, s.clock, &m
+	switch {
 	case c.Why != "":
 		m.Failure, m.FailedSize, volume.Opened = c.Why, 0, s.nextVolumeNumber()
 		if isFilling {

@@ -186,7 +186,7 @@ func (q *query) refusalReason(i int, n *Node) string {
 		return reason
 	}
 	if q.Mirrored && !n.CanMirror {
-		return "cannot keep a mirrored volume; see selfware-node doctor"
+		return "cannot keep a mirrored volume"
 	}
 	if why, lacks := n.Lacks[q.Starts]; lacks {
 		return why

@@ -22,6 +22,9 @@ func (r *simulation) simulateStores(v fsm.View) (cmds []fsm.Command) {
 		case t.Phase == fsm.TransferCopying:
 			change.Op = fsm.VolumeCopied
 			for _, name := range t.Volumes {
+				if volume, _ := v.Volume(name); volume.Mirror.HasImage() {
+					continue // its standby has the data by now
+				}
 				r.steps = append(r.steps, step{Step: Step{Round: r.round, Does: copies, Path: name, Node: t.To, Why: "a volume, from " + t.From}})
 			}
 		case t.Phase != fsm.TransferFinal:

@@ -53,7 +53,7 @@ func (s *survey) checkVolumes() {
 		s.checkStore(n.ID)
 	}
 	for _, volume := range s.volumes {
-		s.pinned = s.pinned || volume.Exists() && !volume.Mirror.IsProtected()
+		s.pinned = s.pinned || volume.Exists()
 		s.checkMirror(volume)
 		if volume.Availability != volumestatus.Available || volume.Transfer != nil {
 			continue

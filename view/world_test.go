@@ -201,13 +201,11 @@ func (w *world) command(v fsm.View, verb, rest string) fsm.Command {
 			put.Version = new(v.Sites()).Certificate(put.Host).Version
 		}
 		return cmd
-	case "mirror": // an operation, a volume, and a node other than the volume's home
+	case "mirror": // an operation of the home, and a volume
 		words := strings.Fields(rest)
 		volume, _ := v.Volume(words[1])
-		m, node := volume.Mirror, append(words, volume.Home)[2]
-		return fsm.Command{Type: fsm.TypeMirror, Mirror: &record.Change{
-			Op: record.Op(words[0]), Volume: volume.Name, Node: node, ID: m.ID, Epoch: m.Epoch, Version: m.Version, Number: m.ID,
-		}}
+		m := volume.Mirror
+		return fsm.Command{Type: fsm.TypeMirror, Mirror: &record.Change{Op: record.Op(words[0]), Volume: volume.Name, Node: volume.Home, ID: m.ID, Epoch: m.Epoch, Version: m.Version}}
 	case "run-job":
 		return fsm.Command{Type: fsm.TypeRunJob, Run: &tree.RunJob{Path: name}}
 	case "keys":

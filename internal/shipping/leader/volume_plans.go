@@ -131,7 +131,8 @@ func (s *volumeState) planFor(node string, roster *fsm.Roster, unseal Unsealer) 
 		p.Removed = append(p.Removed, plan.Volume{Name: v.Name, ID: v.ID})
 	}
 	for _, t := range s.transfers {
-		switch t.Volumes = s.copiedVolumes(t); {
+		t.Volumes = s.copiedVolumes(t)
+		switch {
 		case t.Phase == fsm.TransferChoosing, len(t.Volumes) == 0:
 		case t.To == node:
 			incoming := transferFor(t, p.All, roster.Node(t.From))

@@ -201,7 +201,7 @@ func (c *cluster) waitUntilHomeIs(g *guest) {
 func (c *cluster) waitForProblem(kind string) {
 	c.t.Helper()
 	waitFor(c.t, "status has the problem "+kind, func() error {
-		if output, _ := c.tryCommand("status", "--json"); !strings.Contains(output, `"`+kind+`"`) {
+		if output, _ := c.tryCommand("status", "--check", "--json"); !strings.Contains(output, `"`+kind+`"`) {
 			return errors.New(output)
 		}
 		return nil
