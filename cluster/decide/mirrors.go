@@ -1,6 +1,7 @@
 package decide
 
 import (
+	"cmp"
 	"slices"
 	"time"
 
@@ -97,12 +98,22 @@ func standbyCommands(v fsm.View, now time.Duration, volume fsm.Volume, periodic 
 	}
 	next := RequiredStandby(v, volume)
 	if next == "" && periodic && !isStandbyExpected(v.Roster().Node(m.Standby), now) {
-		next = ChooseStandby(v, now, volume).Node
+		next = cmp.Or(standbyOfOtherVolume(v, now, volume), ChooseStandby(v, now, volume).Node)
 	}
 	if next == "" || next == m.Standby || next == volume.Home {
 		return nil
 	}
 	return mirrorCommand(record.Assign, volume.Name, next)
+}
+
+// standbyOfOtherVolume returns a node that protects a volume that moves with this one, or "". A new volume joins that node.
+func standbyOfOtherVolume(v fsm.View, now time.Duration, volume fsm.Volume) string {
+	for _, other := range v.VolumesMovingWith(volume.Name) {
+		if other.Mirror.IsProtected() && !hasRefused(volume.Mirror, other.Mirror.Standby, now) {
+			return other.Mirror.Standby
+		}
+	}
+	return ""
 }
 
 // isStandbyExpected reports whether a standby runs, or may return soon. n may be nil.

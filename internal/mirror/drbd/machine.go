@@ -43,13 +43,13 @@ func CheckMachine(ctx context.Context) error {
 			return fmt.Errorf("the program %s is missing; install the package %s", program[0], program[1])
 		}
 	}
-	return checkModule(ctx)
+	return checkModule(ctx, unix.ByteSliceToString(name.Release[:]))
 }
 
-func checkModule(ctx context.Context) error {
+func checkModule(ctx context.Context, kernel string) error {
 	status, err := os.ReadFile(statusFile)
 	version, _, _ := strings.Cut(strings.TrimPrefix(string(status), "version: "), " ")
-	if err != nil {
+	if modules, _ := os.Stat("/lib/modules/" + kernel); err != nil && modules != nil {
 		version, err = runQuickly(ctx, "modinfo", "--field=version", "drbd")
 	}
 	switch {

@@ -167,8 +167,8 @@ func (n *Node) followPlans(ctx context.Context) {
 			continue
 		}
 		wait.Sleep(ctx, pause)
-		if change != nil { // the cluster's level may be too low for a long time
-			pause = min(2*pause, 10*time.Second)
+		if len(n.listWorkers()) == 0 { // the leader's version or the cluster's level may be too low for a long time
+			pause = min(2*pause, 3*time.Second)
 		}
 	}
 }

@@ -163,7 +163,7 @@ func (w *worker) followTask(ctx context.Context, self record.Host, t steps.Task)
 }
 
 // giveUpTask returns err. If the same step has failed too often, it first tells the leader that this node cannot convert
-// the volume, or cannot be its standby.
+// the volume, has no store for it, or cannot be its standby.
 func (w *worker) giveUpTask(ctx context.Context, t steps.Task, err error) error {
 	if w.stepRetry.failures+1 < maxFailures || errors.Is(err, errNoStore) && w.stepRetry.failures < 2*maxFailures {
 		return err
@@ -171,6 +171,8 @@ func (w *worker) giveUpTask(ctx context.Context, t steps.Task, err error) error 
 	switch {
 	case t.Phase == record.Filling:
 		_ = w.proposeChange(ctx, t, record.Change{Op: record.Converted, Number: t.ID, Why: err.Error()}) // the next failure tries again
+	case t.IsHome && !w.hasFolder && t.Sync == record.InSync && !t.Yielded:
+		_ = w.proposeChange(ctx, t, record.Change{Op: record.Yield})
 	case !t.IsHome:
 		t, _ = findTask(w.node.plan.Load(), w.id) // its own Rejoin has changed the version
 		_ = w.proposeChange(ctx, t, record.Change{Op: record.Refuse, Why: err.Error()})

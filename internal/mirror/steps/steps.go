@@ -105,6 +105,9 @@ func nextWithFailedDisk(t Task, l Local) Step {
 	if t.Sync != record.InSync && l.Link == Connected && l.PeerDisk == UpToDate && l.Pair == t.Pair {
 		return proposeThen(record.Add)
 	}
+	if t.Sync == record.InSync && !t.Yielded { // first, because a broken disk may keep GiveUp from ending
+		return proposeThen(record.Yield, GiveUp)
+	}
 	return runCommands(GiveUp)
 }
 

@@ -48,8 +48,8 @@ var seededBugs = map[string]rules{
 			*s = proposeThen(record.Offer)
 		}
 	}),
-	"rule 4: a restarted home trusts its disk": withChangedSteps(func(_ Task, _ Local, s *Step) {
-		if s.Op == record.Yield {
+	"rule 4: a restarted home trusts its disk": withChangedSteps(func(_ Task, l Local, s *Step) {
+		if s.Op == record.Yield && !l.IsPrimary {
 			*s = proposeThen(record.Drop, PromoteAlone)
 		}
 	}),

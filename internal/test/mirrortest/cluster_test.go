@@ -28,7 +28,7 @@ func waitFor(t *testing.T, what string, try func() error) {
 	ctx, cancel := context.WithTimeout(context.Background(), patience)
 	defer cancel()
 	for err := try(); err != nil; err = try() {
-		if !wait.Sleep(ctx, 250*time.Millisecond) {
+		if !wait.Sleep(ctx, time.Second) {
 			t.Fatalf("gave up waiting until %s: %v", what, err)
 		}
 	}
@@ -59,11 +59,7 @@ func newCluster(t *testing.T) *cluster {
 	check(t, err)
 	c := &cluster{t: t, dir: dir, guests: []*guest{newGuest(t, 1, dir), newGuest(t, 2, dir)}}
 	t.Cleanup(c.close)
-	profile := "lan"
-	if kernelDir != "" {
-		profile = "wan"
-	}
-	c.startOutside("init", "--name", "outside", "--bind", outsideAddress, "--profile", profile, "--token-file", dir+"/token")
+	c.startOutside("init", "--name", "outside", "--bind", outsideAddress, "--profile", string(profile), "--token-file", dir+"/token")
 	c.repairEverything()
 	for _, g := range c.guests {
 		const join = "selfware-node join %s --name %s --data /run/system/node --store /run/disk/store --token-file %s/token"

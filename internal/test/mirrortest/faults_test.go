@@ -10,6 +10,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/selfware/selfware/cluster/decide"
 	"github.com/selfware/selfware/internal/test/seed"
 	"github.com/selfware/selfware/internal/wait"
 )
@@ -33,24 +34,24 @@ func (s scene) failStoreDisk(g *guest) {
 }
 
 // letFaultLast lets a fault last longer than a lease.
-func (s scene) letFaultLast() { wait.Sleep(s.t.Context(), 12*time.Second) }
+func (s scene) letFaultLast() { wait.Sleep(s.t.Context(), decide.TimesOf(profile).W()+4*time.Second) }
 
 // beginCatchUp leaves the standby with a slow disk, in the middle of catching up.
 func (s scene) beginCatchUp() {
 	s.standby.setLink("nomaster")
-	s.letFaultLast()
+	s.waitForState("DUnknown C r")
 	s.standby.setStoreDisk("delay $disk 0 0 $disk 0 100")
 	s.standby.setLink("master lab")
-	s.waitUntilEither("cs:Sync")
+	s.waitForState("cs:Sync")
 }
 
-// waitUntilEither waits until a guest's DRBD shows a state, or the volumes are protected without having shown it.
-func (s scene) waitUntilEither(state string) {
-	for range 100 {
+// waitForState waits a while for the home's DRBD to show a state. It may be over too quickly to be seen.
+func (s scene) waitForState(state string) {
+	for range 30 {
 		if status, _ := s.home.tryRun("cat /proc/drbd"); strings.Contains(status, state) {
 			return
 		}
-		wait.Sleep(s.t.Context(), 200*time.Millisecond)
+		wait.Sleep(s.t.Context(), 500*time.Millisecond)
 	}
 }
 

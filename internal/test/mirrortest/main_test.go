@@ -1,6 +1,7 @@
 package mirrortest
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"os"
@@ -9,6 +10,7 @@ import (
 	"strconv"
 	"testing"
 
+	"github.com/selfware/selfware/gossip"
 	"github.com/selfware/selfware/internal/test/imagetest"
 	"github.com/selfware/selfware/internal/test/lab"
 )
@@ -18,6 +20,8 @@ var (
 	randomFaults, _ = strconv.Atoi(os.Getenv("SELFWARE_MIRROR"))
 	// kernelDir is empty unless the guests run in qemu.
 	kernelDir = os.Getenv("SELFWARE_MIRROR_KERNEL")
+	// profile is wan by default, because slow guests keep losing the short leases of lan.
+	profile = gossip.Profile(cmp.Or(os.Getenv("SELFWARE_MIRROR_PROFILE"), "wan"))
 	// programs is the folder with the node's binary and the guests' first process.
 	programs string
 )
