@@ -7,6 +7,7 @@ import (
 
 	"github.com/selfware/selfware/cluster/mux"
 	"github.com/selfware/selfware/doctor"
+	"github.com/selfware/selfware/gossip"
 	"github.com/selfware/selfware/internal/mirror/exchange"
 	"github.com/selfware/selfware/internal/mirror/local"
 	"github.com/selfware/selfware/internal/shipping/volume"
@@ -22,9 +23,13 @@ type mirrorParts struct {
 func (n *Node) openMirrors() {
 	log := n.log.With("part", "mirrors")
 	n.mirrors.exchange, n.mirrors.port = exchange.New(n.self.ID, n.cluster, n.keys.hasClusterKeys), n.cluster.MirrorListener()
+	pingSeconds := 1
+	if n.settings.Profile == gossip.WAN {
+		pingSeconds = 5
+	}
 	n.mirrors.local = local.New(local.Config{
 		Place:   volume.Place{Store: n.settings.storeDir(n.dir), Cluster: mux.FirstID(n.settings.ClusterID), Node: n.self.ID},
-		DataDir: n.dir, IsEmbedded: n.runner == nil,
+		DataDir: n.dir, IsEmbedded: n.runner == nil, PingSeconds: pingSeconds,
 		Endpoint: n.self.API, // WireGuard uses the UDP port with the number of the API's TCP port
 		Send:     n.mirrors.exchange.Send, InUse: storeNode{n}.FoldersInUse, Log: log,
 	})

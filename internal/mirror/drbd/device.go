@@ -64,15 +64,15 @@ func (d Device) attachWith(ctx context.Context, fencing string) error {
 		"--resync-rate=100M", "--c-plan-ahead=0", "--c-min-rate=0")
 }
 
-// Connect makes the device connect to its peer, now and whenever the connection is lost.
-func (d Device) Connect(ctx context.Context, own, peer netip.AddrPort, secret string) error {
+// Connect makes the device connect to its peer, now and whenever the connection is lost. The peer is lost if it answers no ping
+// for patience seconds, or completes no write for six times as long.
+func (d Device) Connect(ctx context.Context, own, peer netip.AddrPort, secret string, patience int) error {
 	if err := runSetup(ctx, "disk-options", d.minor(), freezesAlone); err != nil {
 		return err
 	}
-	// A peer is lost if it answers no ping for a second, or completes no write for six seconds.
 	return runSetup(ctx, "connect", d.resource(), "ipv4:"+own.String(), "ipv4:"+peer.String(), "--protocol=C",
-		"--timeout=20", "--ko-count=3", "--ping-int=1", "--ping-timeout=10", "--connect-int=3", "--max-buffers=8000",
-		"--cram-hmac-alg=sha256", "--shared-secret="+secret, "--verify-alg=crc32c")
+		fmt.Sprint("--timeout=", 20*patience), "--ko-count=3", "--ping-int=1", fmt.Sprint("--ping-timeout=", 10*patience), // in tenths of a second
+		"--connect-int=3", "--max-buffers=8000", "--cram-hmac-alg=sha256", "--shared-secret="+secret, "--verify-alg=crc32c")
 }
 
 // Disconnect closes the connection without asking the peer, and keeps the device from connecting again.

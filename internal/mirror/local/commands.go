@@ -110,7 +110,8 @@ func (w *worker) connectDevice(ctx context.Context, self record.Host, t steps.Ta
 		wait.Sleep(ctx, rejectionPause)
 	}
 	port := uint16(firstPort + t.Slot)
-	err = w.device.Connect(ctx, netip.AddrPortFrom(tunnel.AddressOf(self), port), netip.AddrPortFrom(tunnel.AddressOf(t.Peer), port), secret)
+	own, peer := netip.AddrPortFrom(tunnel.AddressOf(self), port), netip.AddrPortFrom(tunnel.AddressOf(t.Peer), port)
+	err = w.device.Connect(ctx, own, peer, secret, w.node.cfg.PingSeconds)
 	w.link.isOpen = err == nil
 	return err
 }

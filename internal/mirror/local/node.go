@@ -35,6 +35,8 @@ type Config struct {
 	IsEmbedded bool
 	// Endpoint is the node's address and UDP port for WireGuard.
 	Endpoint string
+	// PingSeconds is how long a peer may take to answer a ping.
+	PingSeconds int
 	// Send sends a request to the leader.
 	Send func(context.Context, steps.Request) (steps.Plan, error)
 	// InUse is volume.Config.InUse.
