@@ -269,6 +269,11 @@ func (v View) WhatBackupWaitsFor(set BackupSet) string {
 			return "the " + string(t.Kind) + " of " + t.Volumes[0] + " has not ended"
 		}
 	}
+	for _, volume := range v.ExistingVolumes(set.Volumes) {
+		if volume.Mirror.IsConverting() || volume.Mirror.HasImage() && !volume.Mirror.IsMounted {
+			return "the mirror of " + volume.Name + " is not ready"
+		}
+	}
 	for _, path := range set.Users {
 		if v.s.isJobWithBackup(path) && (v.s.placed.where[path] != "" || v.s.pending[path] != 0) {
 			return "the job " + path + " is running"

@@ -70,6 +70,7 @@ func (s *state) beginConversion(volume Volume) bool {
 		next.Phase, next.Next, next.Failure = record.Emptying, number, ""
 	}
 	s.putMirror(volume, next)
+	s.postponeBackups([]string{volume.Name})
 	s.markVolumesChanged([]string{volume.Name})
 	return true
 }

@@ -172,12 +172,13 @@ func volumeNames(volumes []Volume) (names []string) {
 	return names
 }
 
-// endWorkOnHome ends the move or the conversion of a volume that is about to get another home.
+// endWorkOnHome ends the move or the conversion of a volume that is about to get another home. Its backup begins again.
 func (s *state) endWorkOnHome(name, why string) (ds []tree.Decision) {
 	if t, found := s.volumes.transferOf(name); found && t.Kind == TransferMove {
 		ds = s.abortTransfer(t, why)
 	}
 	s.cancelConversions([]string{name})
+	s.postponeBackups([]string{name})
 	return ds
 }
 

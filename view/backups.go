@@ -117,7 +117,8 @@ func (s *survey) restoreRemedies(volume fsm.Volume) []Remedy {
 
 // describeLostCopy says where a volume is, whose node cannot be used.
 func (s *survey) describeLostCopy(volume fsm.Volume) string {
-	if slices.ContainsFunc(s.v.BackupCopies(), func(c fsm.BackupCopy) bool { return c.Volume == volume.Name && c.Node != volume.Home }) {
+	isOtherCopy := func(c fsm.BackupCopy) bool { return c.Volume == volume.Name && c.Node != volume.Home }
+	if volume.Mirror.HasImage() || slices.ContainsFunc(s.v.BackupCopies(), isOtherCopy) {
 		return "the current copy is on "
 	}
 	return "the only copy is on "

@@ -101,7 +101,7 @@ func (m Mirror) Apply(home string, c Change) (_ Mirror, ok bool) {
 	case Release:
 		m.Released = c.Number
 	case Mounted, Converted:
-		m.Forced = false
+		m.Forced, m.IsMounted = false, m.IsMounted || c.Op == Mounted
 		return m, true
 	}
 	return m, m.Sync == InSync
@@ -123,19 +123,19 @@ func (m Mirror) WithStandby(node string) (_ Mirror, ok bool) {
 
 // AfterFailover returns the record after the standby, which has Offered, has become the home.
 func (m Mirror) AfterFailover(previousHome string) Mirror {
-	m.Standby, m.Epoch = previousHome, m.Epoch+1
+	m.Standby, m.Epoch, m.IsMounted = previousHome, m.Epoch+1, false
 	return m.withSync(Behind)
 }
 
 // AfterSwap returns the record after the standby has become the home, which has Released the volume.
 func (m Mirror) AfterSwap(previousHome string) Mirror {
-	m.Standby, m.Epoch = previousHome, m.Epoch+1
+	m.Standby, m.Epoch, m.IsMounted = previousHome, m.Epoch+1, false
 	return m.withSync(InSync)
 }
 
 // AfterForce returns the record after an operator has chosen one copy. The other copy is never used again.
 func (m Mirror) AfterForce() Mirror {
 	m.Standby, m.Pair, m.Epoch = "", m.Pair+1, m.Epoch+1
-	m.InDoubt, m.Forced, m.HasSynced = false, true, false
+	m.InDoubt, m.Forced, m.HasSynced, m.IsMounted = false, true, false, false
 	return m.withSync(Behind)
 }

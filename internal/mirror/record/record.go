@@ -61,6 +61,9 @@ type Mirror struct {
 	InDoubt bool `cbor:"14,keyasint,omitempty"`
 	Forced  bool `cbor:"15,keyasint,omitempty"`
 
+	// IsMounted is set once the home has mounted the volume in this Epoch. Backups wait for that.
+	IsMounted bool `cbor:"21,keyasint,omitempty"`
+
 	// Next is the generation of the plain folder that Emptying builds.
 	Next uint64 `cbor:"16,keyasint,omitempty"`
 	// Failure says why the last conversion has failed. It is not tried again while the tree file asks for FailedSize.

@@ -26,6 +26,8 @@ func PredictChanges(v fsm.View, canPropose func(nodeID string) bool) (cmds []fsm
 		case !canPropose(volume.Home) || v.IsFailoverDue(volume):
 		case m.IsConverting():
 			c.Op, c.Number = record.Converted, max(m.ID, m.Next)
+		case m.HasImage() && !m.IsMounted:
+			c.Op = record.Mounted
 		case m.Sync != record.Behind && !hasStandby:
 			c.Op = record.Drop
 		case m.Sync != record.InSync && hasStandby:

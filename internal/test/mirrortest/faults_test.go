@@ -117,11 +117,17 @@ var faults = map[string]func(scene){
 }
 
 // TestRandomFaults checks P29 and P30 under three databases. It goes through all kinds of faults in a random order before
-// it repeats one. SELFWARE_MIRROR_FAULT selects the kinds that contain a text.
+// it repeats one. SELFWARE_MIRROR_FAULT selects the kinds that contain a text, and SELFWARE_MIRROR_DATABASE one database.
 func TestRandomFaults(t *testing.T) {
 	random, c := seed.Rand(t), newCluster(t)
-	c.applyTree(sqlite.child(sqlite.size), postgres.child(postgres.size), mariadb.child(mariadb.size))
-	writers := []*writer{c.startWriter(sqlite), c.startWriter(postgres), c.startWriter(mariadb)}
+	var children []string
+	var writers []*writer
+	for _, d := range []database{sqlite, postgres, mariadb} {
+		if only := os.Getenv("SELFWARE_MIRROR_DATABASE"); only == "" || only == d.name {
+			children, writers = append(children, d.child(d.size)), append(writers, c.startWriter(d))
+		}
+	}
+	c.applyTree(children...)
 	for _, w := range writers {
 		w.pause.Store(int64(200 * time.Millisecond))
 		w.waitForWrites()
@@ -139,7 +145,11 @@ func TestRandomFaults(t *testing.T) {
 		}
 		t.Logf("%s: fault %d: %s, for %s on %s", time.Now().Format(time.TimeOnly), round, kinds[0], s.path, s.home.name())
 		faults[kinds[0]](s)
-		s.letFaultLast()
+		if random.IntN(2) == 0 {
+			s.letFaultLast()
+		} else { // the fault ends while the nodes are still reacting to it
+			wait.Sleep(t.Context(), time.Duration(random.IntN(10))*time.Second)
+		}
 		c.repairEverything()
 		for _, g := range c.guests {
 			g.setStoreDisk("linear $disk 0")

@@ -6,6 +6,7 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/selfware/selfware/internal/test/imagetest"
 )
@@ -158,4 +159,20 @@ func TestContainerFailsOver(t *testing.T) {
 	c.waitUntilProtected()
 	c.command("move", "t/box")
 	waitForLog(home, 3)
+}
+
+func TestBackupAndRestore(t *testing.T) {
+	c := newCluster(t)
+	c.applyTree(sqlite.child(sqlite.size) + "    backup: {schedule: manual, max_pause: 20s}\n")
+	w := c.startWriter(sqlite)
+	w.waitForWrites()
+	c.waitUntilProtected()
+	w.pause.Store(int64(time.Hour)) // the last row is confirmed long before the backup
+	c.command("run-job", "t/sqlite/backup")
+	c.waitUntilProtected()
+	c.command("volumes", "restore", "t/sqlite", "--yes")
+	c.waitUntilProtected()
+	if lost := w.findLostWrites(); len(lost) > 0 {
+		t.Errorf("the restored volume lacks %d rows from before its backup", len(lost))
+	}
 }
