@@ -86,7 +86,7 @@ func (s *Server) checkPromotion(v fsm.View, name, nodeName string) error {
 		isHomeRunning := v.Roster().Node(volume.Home) != nil && v.Roster().Node(volume.Home).State == fsm.NodeAlive
 		switch {
 		case volume.Name == name && isHomeRunning && home.IsMounted && !m.InDoubt:
-			return fmt.Errorf("%w: %s is in use on %s, which has all its writes; use selfware-node move instead", tree.ErrRefused, name, volume.HomeName)
+			return fmt.Errorf("%w: %s is in use on %s, which has all its writes; move its child instead", tree.ErrRefused, name, volume.HomeName)
 		case own.Disk == steps.Diskless:
 			return fmt.Errorf("%w: %s has not reported a copy of %s; try again in a few seconds, and see selfware-node status", tree.ErrRefused, node.Name, volume.Name)
 		case own.Disk == steps.Inconsistent:
