@@ -72,7 +72,10 @@ func (d Device) Connect(ctx context.Context, own, peer netip.AddrPort, secret st
 	}
 	return runSetup(ctx, "connect", d.resource(), "ipv4:"+own.String(), "ipv4:"+peer.String(), "--protocol=C",
 		fmt.Sprint("--timeout=", 20*patience), "--ko-count=3", "--ping-int=1", fmt.Sprint("--ping-timeout=", 10*patience), // in tenths of a second
-		"--connect-int=3", "--max-buffers=8000", "--cram-hmac-alg=sha256", "--shared-secret="+secret, "--verify-alg=crc32c")
+		"--connect-int=3", "--max-buffers=8000", "--cram-hmac-alg=sha256", "--shared-secret="+secret, "--verify-alg=crc32c",
+		// To DRBD, a home that has given up looks like a split brain. This policy applies only if both bitmaps begin at the
+		// same state, so that they cover all differences. The flag --discard-my-data would apply in any case.
+		"--after-sb-1pri=discard-secondary")
 }
 
 // Disconnect closes the connection without asking the peer, and keeps the device from connecting again.

@@ -14,7 +14,8 @@
 //  5. A standby whose disk has failed does not freeze the home. So the home drops it, and the standby proposes Rejoin
 //     before it attaches the disk again.
 //  6. A replaced home gives up. Its processes are killed before its frozen writes are released.
-//  7. No copy is repaired after a split brain. The standby receives all data again.
+//  7. After a split brain, the primary device overwrites the other one. If DRBD does not know which blocks differ, it
+//     refuses that, and the standby receives all data again.
 //
 // The model in this package's tests checks rules 2 to 7 for every order of a few faults, and finds a seeded bug for each.
 package steps

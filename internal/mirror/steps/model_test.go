@@ -165,7 +165,7 @@ func (w *world) loseLink() {
 	}
 }
 
-// shakeHands connects the devices. DRBD refuses after a split brain, and never updates a primary device.
+// shakeHands connects the devices. DRBD may refuse after a split brain, and never updates a primary device.
 func (w *world) shakeHands() {
 	a, b := &w.nodes[0], &w.nodes[1]
 	if a.Link != Connecting || b.Link != Connecting || a.Disk == Diskless || b.Disk == Diskless {
@@ -353,6 +353,15 @@ var ordinaryActions = []action{
 		w.catchUp()
 		w.assignStandby()
 		return "and a make progress"
+	},
+	func(w *world, _ rules, i int) string {
+		n, peer := &w.nodes[i], &w.nodes[1-i]
+		canConnect := n.Link == Connecting && peer.Link == Connecting && n.pair == peer.pair && peer.Disk != Diskless
+		if canConnect && n.IsPrimary && n.isAhead && n.Disk == UpToDate && !peer.IsPrimary {
+			peer.isAhead = false
+			w.shakeHands()
+		}
+		return "overwrites its peer after a split brain"
 	},
 	func(w *world, _ rules, i int) string {
 		w.isFenced = w.isFenced != (i == w.log.home)
