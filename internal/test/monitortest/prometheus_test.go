@@ -69,7 +69,7 @@ func TestPrometheus(t *testing.T) {
 	status := l.Wait("a status", func(api.Status) string { return "" })
 	l.boardHasData(status.Cluster.ID)
 	for _, f := range metrics.All() {
-		if f != metrics.ChildThrottled && f != metrics.ChildMemoryLimit && f != metrics.UnmeasuredCPU { // these take limits, or 2,000 children
+		if f != metrics.ChildThrottled && f != metrics.ChildMemoryLimit && f != metrics.UnmeasuredCPU && f != metrics.VolumeProtected { // these take limits, 2,000 children or DRBD
 			l.has(`{__name__=~"` + f.Name + `(_count)?"}`)
 		}
 	}
