@@ -110,7 +110,7 @@ func TestWeeklyComparisonRepairsTheStandby(t *testing.T) {
 // TestGroupFailsOverTogether has mirror on one child only. The other child shares a volume with it.
 func TestGroupFailsOverTogether(t *testing.T) {
 	c := newCluster(t)
-	const appender = `  - {id: appender, run: 'while echo x >>"$VOLUME_UPLOADS/log" && sync "$VOLUME_UPLOADS/log"; do sleep 1; done', volumes: {uploads: {shared: true}}}` + "\n"
+	const appender = `  - {id: appender, run: [sh, -c, 'while echo x >>"$VOLUME_UPLOADS/log" && sync "$VOLUME_UPLOADS/log"; do sleep 3; done'], volumes: {uploads: {shared: true}}}` + "\n"
 	shared := func(size string) string {
 		return strings.Replace(sqlite.child(size), "[sqlite]", "{sqlite: {shared: false}, uploads: {shared: true}}", 1)
 	}
