@@ -49,6 +49,8 @@ func (w *worker) runCommand(ctx context.Context, self record.Host, t steps.Task,
 	case steps.Attach:
 		return w.attachImage(ctx, w.device.Attach)
 	case steps.PromoteAlone:
+		// After a conversion, the store must not offer the plain folder as an older copy. mountVolume reports an error.
+		_ = w.node.folders.MakeMountPoint(t.Volume, t.Generation)
 		return w.attachImage(ctx, w.device.PromoteAlone)
 	case steps.Connect:
 		return w.connectDevice(ctx, self, t)

@@ -83,10 +83,7 @@ func (w *worker) maintainVolume(ctx context.Context, t steps.Task) bool {
 		return w.attemptStep(ctx, "set up the tunnel", func() error { return w.updateTunnel(t) })
 	case isVerifyDue && w.local.IsSynced():
 		return w.attemptStep(ctx, "compare the copies", func() error { return w.compareCopies(ctx) })
-	case steps.MustMount(t, w.local):
-		w.startJob(ctx, "mount it", func(ctx context.Context) (func() error, error) {
-			return func() error { w.announced = t.Epoch + 1; return nil }, w.mountVolume(ctx, t)
-		})
+	case steps.MustMount(t, w.local): // mountIfDue has begun that, or waits after a failure
 	case isInUse && t.Phase == record.Emptying:
 		return w.emptyImage(ctx, t)
 	case isInUse && w.local.IsTooSmall:
@@ -107,6 +104,15 @@ func (w *worker) compareCopies(ctx context.Context) error {
 		return err
 	}
 	return w.saveState(func(s *imageState) { s.VerifiedAt = time.Now().Unix() })
+}
+
+// mountIfDue mounts the volume whatever the next step is, so that a connection that fails never keeps a worker down.
+func (w *worker) mountIfDue(ctx context.Context, t steps.Task) {
+	if steps.MustMount(t, w.local) {
+		w.startJob(ctx, "mount it", func(ctx context.Context) (func() error, error) {
+			return func() error { w.announced = t.Epoch + 1; return nil }, w.mountVolume(ctx, t)
+		})
+	}
 }
 
 // mountVolume puts the volume's files at their usual place, and tells the leader.

@@ -154,6 +154,7 @@ func (w *worker) followTask(ctx context.Context, self record.Host, t steps.Task)
 	if err := w.observeDevice(t); err != nil {
 		return w.attemptStep(ctx, "read its state", func() error { return err })
 	}
+	w.mountIfDue(ctx, t)
 	step := steps.Next(t, w.local)
 	w.waitsFor = step.WaitsFor
 	if step.Op == "" && len(step.Commands) == 0 {

@@ -333,6 +333,11 @@ var ordinaryActions = []action{
 	(*world).advanceNode,
 	func(w *world, _ rules, i int) string { w.readPlan(i); return "reads the plan" },
 	func(w *world, _ rules, i int) string {
+		n := &w.nodes[i]
+		n.isMounted = n.isMounted || MustMount(n.known.taskFor(i), Local{Device: n.Device})
+		return "mounts"
+	},
+	func(w *world, _ rules, i int) string {
 		if !w.confirmWrite(i) {
 			return lostWrite
 		}
