@@ -103,6 +103,8 @@ func (p *Program) processOnlySetting() string {
 		return "files"
 	case len(p.Volumes) > 0:
 		return "volumes"
+	case p.Mirror > 0:
+		return "mirror"
 	case len(p.Scratch) > 0:
 		return "scratch"
 	case p.Readiness != nil:
