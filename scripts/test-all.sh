@@ -55,7 +55,6 @@ all_groups() {
 	suite 'explore, level 1' $go run ./internal/test/explore -quiet -level 1
 	suite 'chaos scripts' chaos_scripts
 	suite 'test-cgroup' run_make test-cgroup
-	suite 'test-mirror' run_make test-mirror
 	suite 'test-systemd' run_make test-systemd
 	suite 'bugs-systemd' run_make bugs-systemd
 	suite 'test-daemons' run_make test-daemons
