@@ -7,8 +7,8 @@ import (
 	"net/http"
 	"runtime"
 
-	"github.com/selfware/selfware/internal/shipping/volume"
 	"github.com/selfware/selfware/internal/shipping/store/plan"
+	"github.com/selfware/selfware/internal/shipping/volume"
 	"github.com/selfware/selfware/internal/wait"
 )
 
