@@ -78,7 +78,9 @@ func newWorld(t *testing.T, n int, opts ...option) *world {
 	for i := range n {
 		w.join(i+1, opts)
 	}
+	w.mu.Lock() // the servers are running
 	w.leader = w.nodes[0]
+	w.mu.Unlock()
 	w.must(fsm.Command{Type: fsm.TypeInit, Init: &fsm.Init{ClusterID: "test", Generation: 1}})
 	for _, m := range w.nodes {
 		w.must(fsm.Command{Type: fsm.TypeNodeUp, Up: &fsm.NodeUp{Node: m.self}})
