@@ -42,6 +42,7 @@ var specInheritance = map[string]struct{ hook, probe inheritance }{
 	"NotifySocket":  {cleared, cleared},
 	"Memo":          {inherited, cleared},
 	"Exclusive":     {inherited, inherited},
+	"LeaseOnly":     {inherited, cleared}, // it is about the network, which a probe shares with its child
 	"Notify":        {cleared, cleared},
 	"Tail":          {inherited, cleared}, // a hook has it even if its child does not
 	"MinUptime":     {cleared, cleared},

@@ -97,7 +97,8 @@ func TestRestartKeys(t *testing.T) {
 	for _, e := range childTable().entries {
 		part := strings.HasPrefix(e.field, "Program.") || strings.HasPrefix(e.field, "Placement.") || strings.HasPrefix(e.field, "Container.")
 		ofStop := e.name == "stop_signal" || e.name == "grace" // they count for the process that runs
-		if e.restarts != (part && !ofStop) || part && !e.workerOnly {
+		byValue := e.name == "mirror"                          // adding or removing it restarts, but another size does not
+		if e.restarts != (part && !ofStop && !byValue) || part && !e.workerOnly {
 			t.Errorf("%s sets %s: restarts %v, worker %v", e.name, e.field, e.restarts, e.workerOnly)
 		}
 	}
