@@ -210,20 +210,6 @@ func (s *state) dispatchCommand(c *Command) Result {
 		return s.applyChildEvents(s.permittedEvents(c))
 	case TypeAssign:
 		return s.applyAssignments(c.Assign)
-	case TypeNodeUp:
-		return s.applyNodeUp(c.Up)
-	case TypeNodeLost:
-		return s.applyNodeLost(c.Node)
-	case TypeNodeLeft:
-		return s.applyNodeLeft(c.Node, c.Lose, c.By)
-	case TypeNodeFenced:
-		return s.applyNodeFenced(c.Node)
-	case TypeDrain:
-		return s.setDraining(c.Node, c.By)
-	case TypeNodeStops:
-		return s.applyNodeStops(c.Node)
-	case TypeForget:
-		return s.forgetNode(c.Node.ID, c.By)
 	case TypeEvict:
 		return Result{Decisions: s.stepAllTrees(tree.Evict(*c.Evict))}
 	case TypeApplyTree:
@@ -236,12 +222,6 @@ func (s *state) dispatchCommand(c *Command) Result {
 		return s.applyVerb(c.Verb, c.By)
 	case TypeScale:
 		return s.scalePool(c.Scale, c.By)
-	case TypeReturned:
-		return s.applyNodeReturned(c.Node)
-	case TypeNodeHealth:
-		return s.applyNodeHealth(c.Node, *c.Health)
-	case TypePauseNode:
-		return s.pauseNode(c.Pause, c.By)
 	case TypeLevel:
 		return s.raiseLevel(c.Scale.Size, c.By)
 	case TypeAccess:
@@ -270,6 +250,33 @@ func (s *state) dispatchCommand(c *Command) Result {
 		return s.runJob(c)
 	case TypeChecksum:
 		return Result{} // it changes nothing; see checksum.go
+	}
+	return s.dispatchNodeCommand(c)
+}
+
+// dispatchNodeCommand applies the remaining types, each of which is about one node.
+func (s *state) dispatchNodeCommand(c *Command) Result {
+	switch c.Type {
+	case TypeNodeUp:
+		return s.applyNodeUp(c.Up)
+	case TypeNodeLost:
+		return s.applyNodeLost(c.Node)
+	case TypeNodeLeft:
+		return s.applyNodeLeft(c.Node, c.Lose, c.By)
+	case TypeNodeFenced:
+		return s.applyNodeFenced(c.Node)
+	case TypeDrain:
+		return s.setDraining(c.Node, c.By)
+	case TypeNodeStops:
+		return s.applyNodeStops(c.Node)
+	case TypeForget:
+		return s.forgetNode(c.Node.ID, c.By)
+	case TypeReturned:
+		return s.applyNodeReturned(c.Node)
+	case TypeNodeHealth:
+		return s.applyNodeHealth(c.Node, *c.Health)
+	case TypePauseNode:
+		return s.pauseNode(c.Pause, c.By)
 	}
 	panic(fmt.Sprintf("fsm: command type %d passed decode", c.Type))
 }
