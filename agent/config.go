@@ -37,7 +37,7 @@ type Launch struct {
 	Program *tree.Program
 	// Exclusive means that the process may run only until the deadline set by Processes.Hold.
 	Exclusive bool
-	// LeaseOnly is that of tree.Order.
+	// LeaseOnly is copied from tree.Order.LeaseOnly.
 	LeaseOnly bool
 	// Tail means that if the process fails, its last event must include the end of its output.
 	Tail bool

@@ -41,7 +41,7 @@ type Restore struct {
 	Failure string `cbor:"11,keyasint,omitempty"`
 }
 
-// beginRestore begins the restore of the copies r.Copy on their node, or that of r.Snapshots on the given node.
+// beginRestore begins to restore the copies r.Copy on their node, or r.Snapshots on the given node.
 func (s *state) beginRestore(r Restore, node string, cmd *Command) (err error) {
 	if len(r.Volumes) == 0 || r.Copy == 0 && (len(r.Snapshots) != len(r.Volumes) || r.Settings == nil) {
 		return tree.ErrStale

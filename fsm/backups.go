@@ -193,7 +193,7 @@ func (s *state) checkBackupsOfLeaver(n *Node, lose []string) (rest []string, err
 // BackupCopies returns all copies, sorted by volume. The result stays valid after the View, and must not be changed.
 func (v View) BackupCopies() []BackupCopy { return v.s.backups.Copies }
 
-// BackupOf returns the copy of a volume, but not that of an earlier volume with the same name.
+// BackupOf returns the copy of a volume. It ignores copies of earlier volumes with the same name.
 func (v View) BackupOf(volume Volume) (BackupCopy, bool) {
 	if i, found := slices.BinarySearchFunc(v.s.backups.Copies, BackupCopy{Volume: volume.Name, VolumeID: volume.ID}, compareCopies); found {
 		return v.s.backups.Copies[i], true

@@ -16,7 +16,7 @@ func (c *Client) Backups(ctx context.Context, volume string, copiesOnly bool) (a
 	return callJSON[apitype.Backups](ctx, c, request{method: http.MethodGet, path: "/v1/backups", query: query, read: true, noTimeout: true})
 }
 
-// RemoveBackup deletes the copy that a node has as the backup of a volume. name is that of an apitype.Backup.
+// RemoveBackup deletes the copy that a node has as the backup of a volume. name is an apitype.Backup.Name.
 func (c *Client) RemoveBackup(ctx context.Context, name string) (apitype.Done, error) {
 	return callJSON[apitype.Done](ctx, c, request{method: http.MethodDelete, path: "/v1/backups/" + url.PathEscape(name)})
 }

@@ -26,7 +26,7 @@ type Order struct {
 	Directory string
 	Settings  *site.Settings
 	Host      string
-	// Account is the key of the account, and Key that of the new certificate.
+	// Account is the account's key, and Key is the new certificate's key.
 	Account, Key crypto.Signer
 	// Replaces is the current certificate, or nil.
 	Replaces *x509.Certificate

@@ -13,7 +13,7 @@ type Request struct {
 
 // Report describes an image that a node has.
 type Report struct {
-	// ID is that of the mirror, and VolumeID that of its volume.
+	// ID identifies the mirror, and VolumeID identifies its volume.
 	ID       uint64
 	Volume   string
 	VolumeID uint64

@@ -20,7 +20,7 @@ func (c *Client) ImportVolume(ctx context.Context, generation uint64, archive io
 }
 
 // ExportVolume returns a tar archive of a volume, which must have this generation. The reader returns io.EOF only if the
-// archive is complete. maxPause is that of volume.Export. If the store refuses, the error is ErrConflict.
+// archive is complete. maxPause limits the freeze. If the store refuses, the error is ErrConflict.
 func (c *Client) ExportVolume(ctx context.Context, name string, generation uint64, maxPause time.Duration) (io.ReadCloser, error) {
 	calls := &volumeCalls{transport: c.transport}
 	archive, err := volume.Export(ctx, &http.Client{Transport: calls}, baseURL, name, generation, maxPause)

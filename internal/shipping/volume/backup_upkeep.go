@@ -32,7 +32,7 @@ type backupState struct {
 	notices []notice.Notice
 }
 
-// backupCopy is a folder below backupsRoot. Its number is that of the backup.
+// backupCopy is a folder below backupsRoot. It has the backup's number.
 type backupCopy struct {
 	diskCopy
 	id uint64 // of the volume

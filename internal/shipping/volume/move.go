@@ -38,7 +38,7 @@ type mover struct {
 	openMirror func(ctx context.Context, v plan.Volume, final bool) (*mirror, error)
 	// isTemporary is set if the copy need not survive a crash.
 	isTemporary bool
-	// instant is that of the last pass of a backup.
+	// instant says when the source was frozen for the last pass of a backup.
 	instant plan.Instant
 	// received counts the bytes of all blocks.
 	received int64
