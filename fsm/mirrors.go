@@ -203,7 +203,7 @@ func (s *state) forceCopy(volume Volume, node, by string) Result {
 		if !other.Mirror.HasImage() {
 			return Result{Err: refusalError("mirror.plain", text(other.Name))}
 		}
-		hasCopy := home.ID == other.Mirror.Standby && (other.Mirror.HasSynced || other.Mirror.InDoubt)
+		hasCopy := home.ID == other.Mirror.Standby && other.Mirror.MayHaveSecondCopy()
 		if home.ID != other.Home && !hasCopy {
 			return Result{Err: refusalError("mirror.no-copy", text(other.Name), plainText(home.Name))}
 		}

@@ -63,7 +63,7 @@ func promoteRemedy(text, volume, node string) Remedy {
 
 // offerStandbyCopy adds the command that promotes the standby of a volume, if it has one that runs.
 func (s *survey) offerStandbyCopy(f *finding, volume volumestatus.Status) {
-	if m := volume.Mirror; !m.HasImage() || !m.HasSynced && !m.InDoubt {
+	if !volume.Mirror.MayHaveSecondCopy() {
 		return
 	}
 	if standby := s.v.Roster().Node(volume.Mirror.Standby); volumestatus.AvailabilityOn(standby) == volumestatus.Available {

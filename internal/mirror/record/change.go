@@ -7,6 +7,9 @@ type Op string
 const (
 	// Drop: the home has all data on its own disk, and goes on without the standby.
 	Drop Op = "drop"
+	// CatchUp: the home is about to update the standby's disk. From the end of that update on, a home whose disk fails
+	// writes only to the standby.
+	CatchUp Op = "catch up"
 	// Add: the home is connected to the standby, and both disks are up to date.
 	Add Op = "add"
 	// Yield: the home has restarted or lost its disk, so the standby should take over.
@@ -61,7 +64,7 @@ type Change struct {
 // IsFromHome reports whether only the home of a volume may propose op.
 func (op Op) IsFromHome() bool {
 	switch op {
-	case Drop, Add, Yield, Release, Renew, Mounted, Converted:
+	case Drop, CatchUp, Add, Yield, Release, Renew, Mounted, Converted:
 		return true
 	}
 	return false
@@ -88,6 +91,8 @@ func (m Mirror) Apply(home string, c Change) (_ Mirror, ok bool) {
 			return m.withSync(Behind), true
 		}
 		return m.withSync(Rejoining), true
+	case CatchUp:
+		return m.withSync(Rejoining), m.Standby != ""
 	case Add:
 		return m.withSync(InSync), m.Standby != ""
 	case Renew:

@@ -22,7 +22,8 @@ const (
 	Behind Sync = ""
 	// InSync means that the standby may take over.
 	InSync Sync = "in sync"
-	// Rejoining means that an InSync standby has lost its disk or its connection. Either copy may be the newer one.
+	// Rejoining means that the standby is catching up, or has lost its disk or its connection while it was InSync. Either
+	// copy may be the newer one.
 	Rejoining Sync = "rejoining"
 )
 
@@ -95,6 +96,11 @@ func (m *Mirror) HasImage() bool { return m != nil && (m.Phase == Active || m.Ph
 
 // IsConverting reports whether the home is copying the data into an image or out of it. m may be nil.
 func (m *Mirror) IsConverting() bool { return m != nil && (m.Phase == Filling || m.Phase == Emptying) }
+
+// MayHaveSecondCopy reports whether the standby may have a complete copy, current or not. m may be nil.
+func (m *Mirror) MayHaveSecondCopy() bool {
+	return m.HasImage() && (m.HasSynced || m.Sync == Rejoining || m.InDoubt)
+}
 
 // IsProtected reports whether the standby may take over. m may be nil.
 func (m *Mirror) IsProtected() bool { return m.HasImage() && m.Sync == InSync && !m.InDoubt }

@@ -26,7 +26,9 @@ const (
 type Device struct {
 	IsPrimary bool
 	// IsFrozen is set while DRBD holds back all reads and writes, because it has lost its peer.
-	IsFrozen       bool
+	IsFrozen bool
+	// IsHeld is set while the device does not update its peer's disk, even if it is connected.
+	IsHeld         bool
 	Link           Link
 	Disk, PeerDisk Disk
 	// Differs is set if a finished comparison has found blocks that the two disks do not have in common.

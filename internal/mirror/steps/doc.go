@@ -8,7 +8,8 @@
 //
 //  1. Every write is synchronous, and DRBD never receives a flush. Package drbd keeps this rule.
 //  2. A home that loses its standby freezes. It disconnects, and resumes only after its Drop is committed.
-//  3. The home proposes Add only while it is connected and both disks are up to date.
+//  3. The home holds back a catch-up until its CatchUp is committed. It proposes Add only while it is connected and both
+//     disks are up to date.
 //  4. The standby proposes Offer only while it is disconnected and its disk is up to date. A home that has restarted
 //     does not trust its own disk while the standby may have newer data.
 //  5. A standby whose disk has failed does not freeze the home. So the home drops it, and the standby proposes Rejoin

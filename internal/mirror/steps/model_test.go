@@ -193,7 +193,7 @@ func (w *world) catchUp() {
 	for i := range w.nodes {
 		source, target := &w.nodes[i], &w.nodes[1-i]
 		switch {
-		case source.Link != CatchingUp || source.PeerDisk != Inconsistent || source.Disk != UpToDate:
+		case source.Link != CatchingUp || source.PeerDisk != Inconsistent || source.Disk != UpToDate || source.IsHeld:
 		case target.isPartial:
 			target.Disk, target.isPartial, target.hasAll = UpToDate, false, source.hasAll
 			return
@@ -209,7 +209,9 @@ func (w *world) failDisk(i int) {
 	n.Disk, w.diskErrors = Diskless, w.diskErrors+1
 	if w.isLinked() {
 		n.Link, peer.Link, peer.PeerDisk = Connected, Connected, Diskless
-		peer.isAhead = peer.isAhead || peer.Disk == UpToDate && (n.IsPrimary || peer.IsPrimary)
+		if peer.Disk == UpToDate && (n.IsPrimary || peer.IsPrimary) { // the peer's bitmap now begins at this disk's state
+			n.isAhead, peer.isAhead = false, true
+		}
 	}
 }
 
@@ -245,6 +247,8 @@ func (w *world) runCommand(i int, c Command) (ok bool) {
 		}
 	case Connect:
 		n.Link, n.pair = max(n.Link, Connecting), n.known.pair
+	case Hold, Unhold:
+		n.IsHeld = c == Hold
 	case Disconnect:
 		w.loseLink()
 		n.Link = StandAlone
@@ -388,9 +392,7 @@ var faultActions = []action{
 		return "gives up its step, as when its agent or the leader is killed"
 	},
 	func(w *world, _ rules, i int) string {
-		if i != w.log.home || w.log.sync != record.Behind { // nothing is promised about the disk of an unprotected volume
-			w.failDisk(i)
-		}
+		w.failDisk(i)
 		return "has a disk error"
 	},
 	func(w *world, _ rules, i int) string {
@@ -398,7 +400,7 @@ var faultActions = []action{
 		return "is asked to move, or to stay"
 	},
 	func(w *world, _ rules, i int) string {
-		if n := &w.nodes[i]; w.nodes[1-i].isDown && !n.isPartial && (i == w.log.home || w.log.hasSynced) {
+		if n := &w.nodes[i]; w.nodes[1-i].isDown && !n.isPartial && (i == w.log.home || new(w.log.toRecord()).MayHaveSecondCopy()) {
 			w.log.setRecord(w.log.toRecord().AfterForce())
 			w.log.home, w.log.isMoving, w.isFenced, n.hasAll, w.nodes[1-i].hasAll = i, false, false, true, false
 		}

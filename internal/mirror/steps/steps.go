@@ -7,8 +7,10 @@ type Command string
 
 // The commands.
 const (
-	Attach     Command = "attach"     // attaches the image; it counts as up to date only after a connection
-	Connect    Command = "connect"    // records the mirror's Pair, and connects
+	Attach     Command = "attach"  // attaches the image; it counts as up to date only after a connection
+	Connect    Command = "connect" // records the mirror's Pair, and connects
+	Hold       Command = "hold"    // keeps the device from updating its peer's disk
+	Unhold     Command = "end the hold"
 	Disconnect Command = "disconnect" // freezes a primary device that was connected
 	Resume     Command = "resume"     // ends a freeze
 	Promote    Command = "promote"    // makes a connected device primary
@@ -102,7 +104,7 @@ func nextOnStandby(t Task, l Local) Step {
 
 // nextWithFailedDisk handles a home whose disk has failed. Until it gives up, DRBD writes only to the standby.
 func nextWithFailedDisk(t Task, l Local) Step {
-	if t.Sync != record.InSync && l.Link == Connected && l.PeerDisk == UpToDate && l.Pair == t.Pair {
+	if t.Sync == record.Rejoining && l.Link == Connected && l.PeerDisk == UpToDate && l.Pair == t.Pair {
 		return proposeThen(record.Add)
 	}
 	if t.Sync == record.InSync && !t.Yielded { // first, because a broken disk may keep GiveUp from ending
@@ -114,7 +116,8 @@ func nextWithFailedDisk(t Task, l Local) Step {
 func nextOnPrimary(t Task, l Local) Step {
 	isPaired := t.Peer.Key != "" && !t.ReplacesStandby
 	isSynced := isPaired && l.IsSynced() && l.Pair == t.Pair
-	mustDrop := l.IsFrozen || t.Sync != record.Behind && !isSynced
+	isCatchingUp := isPaired && t.Sync == record.Rejoining && l.Link == CatchingUp
+	mustDrop := l.IsFrozen || t.Sync != record.Behind && !isSynced && !isCatchingUp
 	hasWrongPeer := !isPaired || l.Pair != t.Pair
 	mustResend := l.Link == Connected && l.PeerDisk == UpToDate && l.Differs // DRBD resends blocks after the next connection
 	switch {
@@ -124,6 +127,8 @@ func nextOnPrimary(t Task, l Local) Step {
 		return proposeThen(record.Drop, Resume)
 	case l.MustResize:
 		return runCommands(Resize)
+	case l.IsHeld && l.Link >= CatchingUp:
+		return proposeThen(record.CatchUp, Unhold)
 	case isSynced && t.Sync != record.InSync:
 		return proposeThen(record.Add)
 	case t.Move != 0 && isSynced && l.IsMounted:
@@ -133,7 +138,7 @@ func nextOnPrimary(t Task, l Local) Step {
 	case l.Link == StandAlone && isPaired && l.Rejections >= maxRejections:
 		return proposeThen(record.Renew)
 	case l.Link == StandAlone && isPaired:
-		return runCommands(Connect)
+		return runCommands(Hold, Connect)
 	}
 	return Step{}
 }

@@ -37,6 +37,11 @@ var seededBugs = map[string]rules{
 			s.Op = ""
 		}
 	}),
+	"rule 3: a catch-up begins without a commit": withChangedSteps(func(_ Task, _ Local, s *Step) {
+		if s.Op == record.CatchUp {
+			s.Op = ""
+		}
+	}),
 	"rule 3: a late add is accepted": {next: Next, apply: func(m record.Mirror, home string, c record.Change) (record.Mirror, bool) {
 		if c.Op == record.Add {
 			c.Version = m.Version
