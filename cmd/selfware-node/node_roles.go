@@ -13,6 +13,7 @@ import (
 	"github.com/urfave/cli/v2"
 
 	"github.com/selfware/selfware/internal/container/uplink"
+	"github.com/selfware/selfware/internal/mirror/drbd"
 	"github.com/selfware/selfware/internal/shipping/store/host"
 	"github.com/selfware/selfware/journal"
 	"github.com/selfware/selfware/keeper"
@@ -38,6 +39,7 @@ func maybeRunHelperProcess() {
 	system.MaybeRelay()
 	host.MaybeRunStore()
 	uplink.MaybeCleanUp()
+	drbd.MaybeRescue()
 }
 
 // maybeResumeKeeper runs the keeper if an upgrade has executed this binary in place of the previous keeper.

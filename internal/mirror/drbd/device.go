@@ -3,7 +3,6 @@ package drbd
 import (
 	"context"
 	"fmt"
-	"net/netip"
 	"os"
 	"strconv"
 	"strings"
@@ -41,6 +40,9 @@ func (d Device) readState() (state steps.Device, exists bool, err error) {
 func (d Device) Attach(ctx context.Context) error { return d.attachWith(ctx, freezesAlone) }
 
 func (d Device) attachWith(ctx context.Context, fencing string) error {
+	if err := d.checkNoRescue(); err != nil {
+		return err
+	}
 	data, err := openLoop(ctx, d.imagePath())
 	if err != nil {
 		return err
@@ -64,18 +66,15 @@ func (d Device) attachWith(ctx context.Context, fencing string) error {
 		"--resync-rate=100M", "--c-plan-ahead=0", "--c-min-rate=0")
 }
 
-// Connect makes the device connect to its peer, now and whenever the connection is lost. The peer is lost if it answers no ping
-// for patience seconds, or completes no write for six times as long.
-func (d Device) Connect(ctx context.Context, own, peer netip.AddrPort, secret string, patience int) error {
-	if err := runSetup(ctx, "disk-options", d.minor(), freezesAlone); err != nil {
+// HoldCatchUp keeps the device from updating its peer's disk, or ends that hold. The hold outlasts connections.
+func (d Device) HoldCatchUp(ctx context.Context, isHeld bool) error {
+	if state, _, err := d.readState(); err != nil || state.IsHeld == isHeld {
 		return err
 	}
-	return runSetup(ctx, "connect", d.resource(), "ipv4:"+own.String(), "ipv4:"+peer.String(), "--protocol=C",
-		fmt.Sprint("--timeout=", 20*patience), "--ko-count=3", "--ping-int=1", fmt.Sprint("--ping-timeout=", 10*patience), // in tenths of a second
-		"--connect-int=3", "--max-buffers=8000", "--cram-hmac-alg=sha256", "--shared-secret="+secret, "--verify-alg=crc32c",
-		// To DRBD, a home that has given up looks like a split brain. This policy applies only if both bitmaps begin at the
-		// same state, so that they cover all differences. The flag --discard-my-data would apply in any case.
-		"--after-sb-1pri=discard-secondary")
+	if isHeld {
+		return runSetup(ctx, "pause-sync", d.minor())
+	}
+	return runSetup(ctx, "resume-sync", d.minor())
 }
 
 // Disconnect closes the connection without asking the peer, and keeps the device from connecting again.

@@ -1,5 +1,5 @@
 // Package drbd has all commands with which a node controls DRBD 8.4, its loop devices and its file systems. It uses no
-// configuration file, and no handler: when the kernel loses a peer, the device stays frozen until Resume.
+// configuration file. When the kernel loses a peer, the device stays frozen until Resume or GiveUp.
 //
 //	program → ext4 → DRBD → loop device → image file
 //	                   └─ WireGuard → DRBD → loop device → image file
@@ -12,5 +12,6 @@
 //     on otherwise.
 //   - A device connects only with the fencing policy that freezes it when the connection is lost.
 //   - GiveUp frees all processes that wait for a frozen device, and none of them sees such a write succeed.
+//   - If no agent attends to a frozen device for 30 seconds, a process that the kernel has started frees them in the same way.
 //   - Each method may be interrupted, and called again.
 package drbd

@@ -194,8 +194,7 @@ func (d Device) stagingPath() string { return filepath.Join(d.Dir, "staging") }
 
 // UnmountStaging unmounts the file system that an interrupted Format has left mounted, if there is one.
 func (d Device) UnmountStaging(ctx context.Context) error {
-	var outer, inner unix.Stat_t
-	if unix.Stat(d.Dir, &outer) != nil || unix.Stat(d.stagingPath(), &inner) != nil || outer.Dev == inner.Dev {
+	if !isMountPoint(d.stagingPath()) {
 		return nil
 	}
 	_, err := runProgram(ctx, "umount", d.stagingPath())

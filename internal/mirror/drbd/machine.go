@@ -6,13 +6,13 @@ import (
 	"fmt"
 	"os"
 	"strings"
+	"sync"
 
 	"golang.org/x/sys/unix"
 )
 
 const (
-	statusFile  = "/proc/drbd"
-	handlerFile = "/sys/module/drbd/parameters/usermode_helper"
+	statusFile = "/proc/drbd"
 	// firstPIDNamespace is the same on every Linux machine.
 	firstPIDNamespace = "pid:[4026531836]"
 )
@@ -73,14 +73,17 @@ func CheckFileSystem(dir string) error {
 	return nil
 }
 
-// LoadModule loads DRBD, and replaces its handler by a program that does nothing. That setting applies to the whole machine.
+// loading is held by LoadModule.
+var loading sync.Mutex
+
+// LoadModule loads DRBD, and installs its handler.
 func LoadModule(ctx context.Context) error {
+	loading.Lock()
+	defer loading.Unlock()
 	if _, err := os.Stat(statusFile); err != nil {
 		if _, err := runQuickly(ctx, "modprobe", "drbd"); err != nil {
 			return err
 		}
 	}
-	// The exit codes 3 to 7 would end a freeze. With code 0, DRBD logs that the handler is broken, and stays frozen. It also
-	// calls the handler before it updates a disk, and then needs code 0.
-	return os.WriteFile(handlerFile, []byte(findProgram("true")), 0)
+	return installHandler()
 }

@@ -38,6 +38,11 @@ func (d Device) hasFile(path string) bool {
 // IsMountedAt reports whether the device is mounted at dir. It does not wait for a frozen device.
 func (d Device) IsMountedAt(dir string) bool { return d.hasFile(dir) }
 
+func isMountPoint(dir string) bool {
+	var outer, inner unix.Stat_t
+	return unix.Stat(filepath.Dir(dir), &outer) == nil && unix.Stat(dir, &inner) == nil && outer.Dev != inner.Dev
+}
+
 // Mount mounts a primary device.
 func (d Device) Mount(ctx context.Context, dir string) error {
 	if err := os.WriteFile(d.settingPath("queue/write_cache"), []byte("write through"), 0); err != nil {
@@ -46,7 +51,9 @@ func (d Device) Mount(ctx context.Context, dir string) error {
 	// Neither setting is needed for safety. A discard would free blocks of the image, which a full disk could not give back.
 	_ = os.WriteFile(d.settingPath("queue/discard_max_bytes"), []byte("0"), 0)
 	_ = os.WriteFile(d.settingPath("bdi/max_ratio"), []byte(maxDirtyPercent), 0)
-	_, err := runProgram(ctx, "mount", "-t", "ext4", "-o", "barrier=0,noatime,noinit_itable,errors=remount-ro", d.path(), dir)
+	// Few programs call fsync for an upload. With nodelalloc and commit=1, new data is saved within a second instead of 30.
+	const options = "barrier=0,nodelalloc,commit=1,noatime,noinit_itable,errors=remount-ro"
+	_, err := runProgram(ctx, "mount", "-t", "ext4", "-o", options, d.path(), dir)
 	return err
 }
 
@@ -78,18 +85,7 @@ func (d Device) GiveUp(ctx context.Context, dir string) error {
 	if !state.IsPrimary {
 		return d.Remove(ctx)
 	}
-	d.killUsers() // first, so that a program does not act on the errors that follow
-	if err := d.Disconnect(ctx); err != nil {
-		return err
-	}
-	if state.Disk != steps.Diskless {
-		if err := runSetup(ctx, "detach", d.minor(), "--force"); err != nil {
-			return err
-		}
-	}
-	// Resume reports success for the frozen writes that have reached this node's disk. No further write can get there now.
-	d.killUsers()
-	if err := d.Resume(ctx); err != nil {
+	if err := d.failWrites(ctx); err != nil {
 		return err
 	}
 	patience, cancel := context.WithTimeout(ctx, exitPatience)
@@ -107,6 +103,24 @@ func (d Device) GiveUp(ctx context.Context, dir string) error {
 		}
 		d.killUsers()
 	}
+}
+
+// failWrites kills the users of a primary device, takes its peer and its disk away, and ends its freeze.
+func (d Device) failWrites(ctx context.Context) error {
+	d.killUsers() // first, so that a program does not act on the errors that follow
+	if err := d.Disconnect(ctx); err != nil {
+		return err
+	}
+	state, _, err := d.readState()
+	if err == nil && state.Disk != steps.Diskless {
+		err = runSetup(ctx, "detach", d.minor(), "--force")
+	}
+	if err != nil {
+		return err
+	}
+	// Resume reports success for the frozen writes that have reached this node's disk. No further write can get there now.
+	d.killUsers()
+	return d.Resume(ctx)
 }
 
 // killUsers kills all other processes that have a file of the device open or mapped, or have their working directory there.

@@ -28,7 +28,8 @@ func parseStatus(text string) map[int]steps.Device {
 		words := strings.Fields(line)
 		if len(words) > 1 && strings.HasPrefix(words[1], "cs:") {
 			minor, _ = strconv.Atoi(strings.TrimSuffix(words[0], ":"))
-			devices[minor] = steps.Device{IsFrozen: strings.HasPrefix(words[len(words)-1], "s")}
+			flags := words[len(words)-1]
+			devices[minor] = steps.Device{IsFrozen: strings.HasPrefix(flags, "s"), IsHeld: strings.Index(flags, "u") == 3}
 		}
 		d, isDevice := devices[minor]
 		if !isDevice {

@@ -54,6 +54,8 @@ func (w *worker) runCommand(ctx context.Context, self record.Host, t steps.Task,
 		return w.attachImage(ctx, w.device.PromoteAlone)
 	case steps.Connect:
 		return w.connectDevice(ctx, self, t)
+	case steps.Hold, steps.Unhold:
+		return w.device.HoldCatchUp(ctx, command == steps.Hold)
 	case steps.Disconnect:
 		w.link.isOpen = false
 		return w.device.Disconnect(ctx)

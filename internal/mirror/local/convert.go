@@ -66,7 +66,8 @@ func (w *worker) convertVolume(ctx context.Context, t steps.Task, c conversion) 
 // fillImage converts a plain volume.
 func (w *worker) fillImage(ctx context.Context, t steps.Task) bool {
 	return w.convertVolume(ctx, t, conversion{
-		generation: t.ID, isComplete: w.state.IsComplete, markComplete: func(s *imageState) { s.IsComplete = true },
+		generation: t.ID, isComplete: w.state.IsComplete,
+		markComplete: func(s *imageState) { s.IsComplete, s.VerifiedAt = true, time.Now().Unix() },
 		build: func(ctx context.Context) error {
 			return w.device.Format(ctx, imageSizeOf(t), w.folder, func(dir string) error { return w.node.folders.Stamp(dir, t.VolumeID, t.ID) })
 		},

@@ -102,6 +102,7 @@ func (w *worker) run(ctx context.Context) (isDeleted bool) {
 	defer w.cancelJob()
 	for ctx.Err() == nil {
 		w.collectJob()
+		w.device.MarkAttended()
 		plan, hasActed := w.node.plan.Load(), false
 		if task, found := findTask(plan, w.id); found {
 			hasActed = w.followTask(ctx, plan.Self, task)

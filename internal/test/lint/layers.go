@@ -160,7 +160,7 @@ var layers = map[string][]string{
 	"bench":                      append([]string{"internal/https/site", "node", "api/client", "api/web", "internal/process/pty", "internal/shipping/folder", "internal/container/layout"}, below...),
 	"cmd/selfware-node": {
 		"internal/https/site", "internal/operator/imagecheck", "api/apitype", "internal/operator/downtime", "internal/operator/tty", "internal/operator/unseal", "internal/shipping/backup", "internal/shipping/fileapi", "internal/shipping/upload", "notify", "view", "access", "keys", "journal", "node", "api", "api/client", "api/web", "spec", "tree", "tree/rtsignal", "runner", "keeper", "keeper/watcher", "relay/system", "bench", "simulate",
-		"internal/container/netmap", "internal/container/uplink", "internal/shipping/store/host", "doctor", "cmd/selfware-node/bundle", "internal/operator/action", "internal/operator/execclient", "internal/process/execstream", "internal/treefile/expand",
+		"internal/container/netmap", "internal/container/uplink", "internal/mirror/drbd", "internal/shipping/store/host", "doctor", "cmd/selfware-node/bundle", "internal/operator/action", "internal/operator/execclient", "internal/process/execstream", "internal/treefile/expand",
 		"cmd/selfware-node/progress", "cmd/selfware-node/top",
 		"internal/shipping/composecopy", "internal/treefile/composedata",
 		"cmd/selfware-node/dev", "cmd/selfware-node/importer", "cmd/selfware-node/knock", "cmd/selfware-node/recovery", "cmd/selfware-node/replay", "cmd/selfware-node/show",
@@ -179,6 +179,7 @@ var layers = map[string][]string{
 	"internal/test/compat/frozen":   {},
 	"internal/test/compat/frozen/*": {},
 	"internal/test/daemontest":      {},
+	"internal/test/wordpress":       {},
 	"internal/test/e2e":             append([]string{"node"}, below...),
 	"tree/message":                  {},
 	"internal/test/bug":             {"internal/test/patch"},
@@ -248,7 +249,7 @@ var strangers = map[string][]string{
 	"github.com/mholt/acmez/v3": {"internal/https/issuer"},
 
 	"github.com/google/nftables":        {"internal/container/*"},
-	"github.com/vishvananda/netlink":    {"internal/container/*", "relay/system", "internal/mirror/tunnel"},
+	"github.com/vishvananda/netlink":    {"internal/container/*", "relay/system", "internal/mirror/drbd", "internal/mirror/tunnel"},
 	"github.com/mdlayher/netlink":       {"internal/container/router"},
 	"github.com/miekg/dns":              {"internal/container/nameserver"},
 	"golang.zx2c4.com/wireguard/wgctrl": {"internal/container/mesh", "internal/mirror/tunnel"},
