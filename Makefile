@@ -119,10 +119,26 @@ test-cgroup:
 	CGO_ENABLED=0 SELFWARE_UML=1 $(GO) test -trimpath -vet=off -count=1 -timeout 20m ./internal/test/cgrouptest $(if $(ONLY),-v -run '$(ONLY)')
 
 # Faults of mirrored volumes, on real nodes in two guests; as root. ONLY as above. FAULTS is the number of random faults.
-.PHONY: test-mirror
-test-mirror:
+# KERNEL is the unpacked package of the guests' kernel.
+KERNEL ?= bin/kernel
+MIRROR_LAB = CGO_ENABLED=0 SELFWARE_FAULTS=$(or $(FAULTS),26) SELFWARE_MIRROR_KERNEL=$(abspath $(KERNEL)) \
+	$(GO) test -trimpath -vet=off -count=1 -timeout 3h ./internal/test/mirrortest
+.PHONY: test-mirror bench-mirror
+test-mirror: $(KERNEL)
 	@scripts/test-deps.sh mirror
-	CGO_ENABLED=0 SELFWARE_MIRROR=$(or $(FAULTS),20) $(GO) test -trimpath -vet=off -count=1 -timeout 3h ./internal/test/mirrortest $(if $(ONLY),-v -run '$(ONLY)')
+	$(if $(findstring WordPress,$(or $(ONLY),WordPress)),scripts/wordpress-roots.sh)
+	$(MIRROR_LAB) $(if $(ONLY),-v -run '$(ONLY)')
+
+bench-mirror: $(KERNEL)
+	@scripts/test-deps.sh mirror
+	$(MIRROR_LAB) -run '^$$' -bench Pauses -benchtime 3x
+	$(MIRROR_LAB) -run '^$$' -bench Commits -benchtime 20x
+
+# Debian's kernel, unpacked and not installed.
+bin/kernel:
+	rm -rf $@.new && mkdir -p $@.new && apt-get update -q
+	cd $@.new && apt-get download $$(apt-cache depends linux-image-amd64 | awk '/Depends:/ {print $$2}') && dpkg-deb -x *.deb . && rm *.deb
+	mv $@.new $@
 
 # The deb and an image on Debian 12 and 13 under qemu; as root. ONLY as above.
 .PHONY: test-machines

@@ -63,6 +63,7 @@ all_groups() {
 	suite 'test-network' run_make test-network
 	suite 'test-https' run_make test-https
 	suite 'test-app' run_make test-app
+	suite 'test-mirror' run_make test-mirror
 	suite 'test-monitoring' run_make test-monitoring
 	suite 'test-browser' run_make test-browser
 	suite_with_docs 'test-packages' run_make test-packages

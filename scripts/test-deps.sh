@@ -53,8 +53,9 @@ bench) needed=(haproxy:haproxy systemd-socket-activate:systemd rsync:rsync pg_ct
 browser) needed=(chromium:chromium '/usr/share/fonts/truetype/liberation*:fonts-liberation') ;;
 monitoring) needed=(prometheus:prometheus prometheus-alertmanager:prometheus-alertmanager curl:curl) ;;
 mirror)
-	needed=(linux.uml:user-mode-linux drbdmeta:drbd-utils /usr/share/doc/busybox-static/copyright:busybox-static modprobe:kmod dmsetup:dmsetup
-		ip:iproute2 ps:procps mkfs.ext4:e2fsprogs pg_ctlcluster:postgresql mariadbd:mariadb-server sqlite3:sqlite3 python3:python3)
+	needed=(qemu-system-x86_64:qemu-system-x86 drbdmeta:drbd-utils /usr/share/doc/busybox-static/copyright:busybox-static modprobe:kmod dmsetup:dmsetup
+		ip:iproute2 ps:procps mkfs.ext4:e2fsprogs pg_ctlcluster:postgresql mariadbd:mariadb-server sqlite3:sqlite3 runc:runc
+		dockerd:docker.io docker-compose:docker-compose tini:tini mmdebstrap:mmdebstrap)
 	;;
 machines)
 	needed=(qemu-system-x86_64:qemu-system-x86 qemu-img:qemu-utils mmdebstrap:mmdebstrap mkfs.ext4:e2fsprogs ssh:openssh-client

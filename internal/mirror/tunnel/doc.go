@@ -4,7 +4,4 @@
 // The interface is on the machine itself, and has nothing to do with the network of containers. Its key is a file of its
 // own. So it outlives the agent and the keeper, and a rotation of the cluster's keys does not interrupt it. No process
 // is part of the path of a write.
-//
-// With the build tag mirrorlab there is no tunnel, and DRBD connects directly. That is for tests in user-mode-linux, whose
-// kernel has no WireGuard. No setting has that effect on another build.
 package tunnel

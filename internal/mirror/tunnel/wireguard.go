@@ -1,5 +1,3 @@
-//go:build !mirrorlab
-
 package tunnel
 
 import (

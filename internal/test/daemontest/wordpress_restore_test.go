@@ -83,7 +83,7 @@ func (b *blog) restoreAfterLostDatabase() {
 	// The readers keep asking the lost machine too, so their requests cannot show that the blog is back.
 	for _, n := range b.RunningNodes() {
 		poll.NoError(b.T, "the blog on "+n.Name, func() error {
-			_, err := b.articles[0].readFrom(b.T.Context(), n.IP)
+			_, err := b.articles[0].ReadFrom(b.T.Context(), n.IP)
 			return err
 		})
 		b.requireArticles(n.IP)

@@ -10,6 +10,7 @@ import (
 
 	"github.com/selfware/selfware/internal/test/lab"
 	"github.com/selfware/selfware/internal/test/poll"
+	"github.com/selfware/selfware/internal/test/wordpress"
 )
 
 const (
@@ -28,8 +29,8 @@ const (
 // blog is a site that runs the Compose project in testdata/blog.
 type blog struct {
 	*app
-	articles  []article // all that are published
-	scheduled article   // it was written under Docker, and cron must publish it in the cluster
+	articles  []wordpress.Article // all that are published
+	scheduled wordpress.Article   // it was written under Docker, and cron must publish it in the cluster
 }
 
 // TestAppWordPress runs WordPress under docker-compose, and brings it into a cluster with the commands of
@@ -65,13 +66,13 @@ func (b *blog) runUnderCompose() {
 		b.release = "v1"
 		b.operateInProject("docker-compose up -d", 0)
 		b.expect("get http://"+dockerHost+"/wp-admin/install.php", "weblog_title")
-		if err := installWordPress(b.T.Context(), dockerHost); err != nil {
+		if err := wordpress.Install(b.T.Context(), dockerHost); err != nil {
 			b.T.Fatal(err)
 		}
 		b.addArticle(dockerHost)
 		b.requireArticles(dockerHost)
 		var err error
-		b.scheduled, err = publishArticle(b.T.Context(), dockerHost, "Published by cron", time.Now().Add(90*time.Second))
+		b.scheduled, err = wordpress.PublishArticle(b.T.Context(), dockerHost, "Published by cron", time.Now().Add(90*time.Second))
 		if err != nil {
 			b.T.Fatal(err)
 		}
@@ -90,7 +91,7 @@ func (b *blog) importWithData() {
 		if out := b.operateInProject(copyData, 1); !strings.Contains(out, "compose stop") {
 			b.T.Errorf("volumes import does not say that the containers must stop:\n%s", out)
 		}
-		if _, err := b.scheduled.readFrom(b.T.Context(), dockerHost); err == nil {
+		if _, err := b.scheduled.ReadFrom(b.T.Context(), dockerHost); err == nil {
 			b.T.Fatal("the scheduled post is already published, so it cannot show that cron works in the cluster")
 		}
 		b.operateInProject("docker-compose stop; "+copyData, 0)
@@ -102,7 +103,7 @@ func (b *blog) importWithData() {
 		// The health route fails on all nodes while nginx moves with its volume, although they hold the connections.
 		b.balancer.interval, b.balancer.usesAllNodes = readerInterval, true
 		b.balancer.send = func(ctx context.Context, n *lab.Node, turn int) (int, string, error) {
-			release, err := first.readFrom(ctx, n.IP)
+			release, err := first.ReadFrom(ctx, n.IP)
 			return turn, release, err
 		}
 		b.balancer.startRequests(b.T)
@@ -113,7 +114,7 @@ func (b *blog) importWithData() {
 // addArticle publishes an article through a machine.
 func (b *blog) addArticle(ip string) {
 	b.T.Helper()
-	added, err := publishArticle(b.T.Context(), ip, fmt.Sprintf("This is article %d.", len(b.articles)+1), time.Now())
+	added, err := wordpress.PublishArticle(b.T.Context(), ip, fmt.Sprintf("This is article %d.", len(b.articles)+1), time.Now())
 	if err != nil {
 		b.T.Fatal(err)
 	}
@@ -123,12 +124,12 @@ func (b *blog) addArticle(ip string) {
 // requireArticles checks that a machine serves all posts and uploads, and a front page with the newest post.
 func (b *blog) requireArticles(ip string) {
 	b.T.Helper()
-	newest := b.articles[len(b.articles)-1].text
-	if page, _, err := requestPage(b.T.Context(), "http://"+ip, "", ""); !strings.Contains(page, newest) {
+	newest := b.articles[len(b.articles)-1].Text
+	if page, _, err := wordpress.RequestPage(b.T.Context(), "http://"+ip, "", ""); !strings.Contains(page, newest) {
 		b.T.Fatalf("the front page on %s lacks the text %q: %v", ip, newest, err)
 	}
 	for _, a := range b.articles {
-		if _, err := a.readFrom(b.T.Context(), ip); err != nil {
+		if _, err := a.ReadFrom(b.T.Context(), ip); err != nil {
 			b.T.Fatalf("through %s: %v", ip, err)
 		}
 	}
@@ -223,14 +224,14 @@ func (b *blog) excuseRequestsInDatabase(n *lab.Node) {
 		b.T.Fatalf("MariaDB has not logged a normal shutdown: %v", err)
 	}
 	b.isExcused = func(f failure) bool { // MariaDB logs whole seconds
-		return errors.Is(f.err, errWrongPage) && f.began.Before(stopped.Add(time.Second)) && f.ended.After(stopped)
+		return errors.Is(f.err, wordpress.ErrWrongPage) && f.began.Before(stopped.Add(time.Second)) && f.ended.After(stopped)
 	}
 }
 
 func (b *blog) waitForScheduledPost() {
 	b.planned("cron publishes a post", func() {
 		poll.NoError(b.T, "the scheduled post", func() error {
-			_, err := b.scheduled.readFrom(b.T.Context(), b.Nodes[0].IP)
+			_, err := b.scheduled.ReadFrom(b.T.Context(), b.Nodes[0].IP)
 			return err
 		})
 	})

@@ -23,7 +23,7 @@ import (
 const patience = 4 * time.Minute
 
 // waitFor waits until try returns nil.
-func waitFor(t *testing.T, what string, try func() error) {
+func waitFor(t testing.TB, what string, try func() error) {
 	t.Helper()
 	ctx, cancel := context.WithTimeout(context.Background(), patience)
 	defer cancel()
@@ -34,7 +34,7 @@ func waitFor(t *testing.T, what string, try func() error) {
 	}
 }
 
-func waitUntil(t *testing.T, what string, holds func() bool) {
+func waitUntil(t testing.TB, what string, holds func() bool) {
 	t.Helper()
 	waitFor(t, what, func() error {
 		if !holds() {
@@ -48,18 +48,20 @@ type volume = apitype.Volume
 
 // cluster has the nodes n1 and n2 in guests, and the node outside.
 type cluster struct {
-	t       *testing.T
+	t       testing.TB
 	dir     string
 	guests  []*guest
 	outside *exec.Cmd
 }
 
-func newCluster(t *testing.T) *cluster {
+func newCluster(t testing.TB) *cluster { return newClusterWithMemory(t, 640) }
+
+func newClusterWithMemory(t testing.TB, mebibytes int) *cluster {
 	dir, err := os.MkdirTemp(programs, "")
 	check(t, err)
-	c := &cluster{t: t, dir: dir, guests: []*guest{newGuest(t, 1, dir), newGuest(t, 2, dir)}}
+	c := &cluster{t: t, dir: dir, guests: []*guest{newGuest(t, 1, mebibytes, dir), newGuest(t, 2, mebibytes, dir)}}
 	t.Cleanup(c.close)
-	c.startOutside("init", "--name", "outside", "--bind", outsideAddress, "--profile", string(profile), "--token-file", dir+"/token")
+	c.startOutside("init", "--name", "outside", "--bind", outsideAddress, "--token-file", dir+"/token")
 	c.repairEverything()
 	for _, g := range c.guests {
 		const join = "selfware-node join %s --name %s --data /run/system/node --store /run/disk/store --token-file %s/token"

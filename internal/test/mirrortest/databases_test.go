@@ -18,10 +18,12 @@ import (
 // database is a child with a volume, and the command line of a client that reads SQL and prints one line for each row.
 // The client must exit at the first error. In it, HOST stands for the address of a guest.
 type database struct {
-	name, user, size string
-	script           string
-	client           string
-	port             int
+	name, size string
+	// keys are further lines of the child.
+	keys   string
+	script string
+	client string
+	port   int
 	// intact is a query that fails or returns a row other than "ok" if the database is damaged.
 	intact string
 }
@@ -32,7 +34,7 @@ var (
 		script: `exec busybox nc -ll -p 7000 -e sqlite3 -bail -cmd ".timeout 5000" -cmd "pragma synchronous=extra" "$VOLUME_SQLITE/db"`,
 	}
 	postgres = database{
-		name: "postgres", port: 5432, user: "postgres", size: "192MiB", client: "psql -qAtX -v ON_ERROR_STOP=1 -h HOST -U postgres", intact: "select 'ok';",
+		name: "postgres", port: 5432, keys: "    user: postgres\n    stop_signal: SIGINT\n", size: "192MiB", client: "psql -qAtX -v ON_ERROR_STOP=1 -h HOST -U postgres", intact: "select 'ok';",
 		script: `PATH=$PATH:$(echo /usr/lib/postgresql/*/bin); cd "$VOLUME_POSTGRES"; ` +
 			`if [ ! -e db ]; then rm -rf new; initdb -N -k --wal-segsize=1 --no-locale new && echo host all all all trust >>new/pg_hba.conf && ` +
 			`sync -f . && mv new db || exit; fi; rm -f db/postmaster.pid; ` +
@@ -47,10 +49,7 @@ var (
 
 // child returns the database as a child of a tree file. Its volume is plain if size is empty.
 func (d database) child(size string) string {
-	text := fmt.Sprintf("  - id: %s\n    run: [sh, -c, %q]\n    volumes: [%[1]s]\n    nodes: [n1, n2]\n", d.name, strings.ReplaceAll(d.script, "$(", "$$("))
-	if d.user != "" {
-		text += "    user: " + d.user + "\n"
-	}
+	text := fmt.Sprintf("  - id: %s\n    run: [sh, -c, %q]\n    volumes: [%[1]s]\n    nodes: [n1, n2]\n", d.name, strings.ReplaceAll(d.script, "$(", "$$(")) + d.keys
 	if size != "" {
 		text += "    mirror: " + size + "\n"
 	}

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/selfware/selfware/cluster/decide"
+	"github.com/selfware/selfware/gossip"
 	"github.com/selfware/selfware/internal/test/seed"
 	"github.com/selfware/selfware/internal/wait"
 )
@@ -34,7 +35,9 @@ func (s scene) failStoreDisk(g *guest) {
 }
 
 // letFaultLast lets a fault last longer than a lease.
-func (s scene) letFaultLast() { wait.Sleep(s.t.Context(), decide.TimesOf(profile).W()+4*time.Second) }
+func (s scene) letFaultLast() {
+	wait.Sleep(s.t.Context(), decide.TimesOf(gossip.LAN).W()+4*time.Second)
+}
 
 // beginCatchUp leaves the standby with a slow disk, in the middle of catching up.
 func (s scene) beginCatchUp() {
@@ -53,6 +56,16 @@ func (s scene) waitForState(state string) {
 		}
 		wait.Sleep(s.t.Context(), 500*time.Millisecond)
 	}
+}
+
+// freezeWithoutAgent lets a write wait for a frozen volume while no agent runs. DRBD's handler must end that.
+func (s scene) freezeWithoutAgent() {
+	s.home.run("rm /run/enabled; kill -9 $(cat /run/system/node/run/keeper.pid); while pgrep -x selfware-node; do sleep 0.1; done")
+	s.standby.cutPower()
+	if output, err := s.home.tryRun("dd if=/dev/zero of=/run/disk/store/volumes/" + s.path + "/data/frozen count=1 conv=fsync"); err == nil {
+		s.t.Fatalf("a write has succeeded without the standby: %s", output)
+	}
+	s.home.run("sync; touch /run/enabled")
 }
 
 func (s scene) beginMove() {
@@ -105,15 +118,16 @@ var faults = map[string]func(scene){
 		s.standby.setStoreDisk("delay $disk 0 0 $disk 0 50")
 		s.home.cutPower()
 	},
-	"standby cut off, home's agent killed":  func(s scene) { s.standby.setLink("nomaster"); s.home.killProcess("agent") },
-	"standby cut off, home's keeper killed": func(s scene) { s.standby.setLink("nomaster"); s.home.killProcess("keeper") },
-	"quorum lost, link cut":                 func(s scene) { s.killOutside(); s.cutLinkBetweenGuests() },
-	"catch-up, power cut of the home":       func(s scene) { s.beginCatchUp(); s.home.cutPower() },
-	"catch-up, power cut of the standby":    func(s scene) { s.beginCatchUp(); s.standby.cutPower() },
-	"move, power cut of the home":           func(s scene) { s.beginMove(); s.home.cutPower() },
-	"move, standby cut off":                 func(s scene) { s.beginMove(); s.standby.setLink("nomaster") },
-	"upgrade of the home, standby cut off":  func(s scene) { s.home.beginUpgrade(); s.standby.setLink("nomaster") },
-	"upgrade of the standby, home cut off":  func(s scene) { s.standby.beginUpgrade(); s.home.setLink("nomaster") },
+	"standby cut off, home's agent killed":    func(s scene) { s.standby.setLink("nomaster"); s.home.killProcess("agent") },
+	"standby cut off, home's keeper killed":   func(s scene) { s.standby.setLink("nomaster"); s.home.killProcess("keeper") },
+	"standby cut off, home's node stays down": scene.freezeWithoutAgent,
+	"quorum lost, link cut":                   func(s scene) { s.killOutside(); s.cutLinkBetweenGuests() },
+	"catch-up, power cut of the home":         func(s scene) { s.beginCatchUp(); s.home.cutPower() },
+	"catch-up, power cut of the standby":      func(s scene) { s.beginCatchUp(); s.standby.cutPower() },
+	"move, power cut of the home":             func(s scene) { s.beginMove(); s.home.cutPower() },
+	"move, standby cut off":                   func(s scene) { s.beginMove(); s.standby.setLink("nomaster") },
+	"upgrade of the home, standby cut off":    func(s scene) { s.home.beginUpgrade(); s.standby.setLink("nomaster") },
+	"upgrade of the standby, home cut off":    func(s scene) { s.standby.beginUpgrade(); s.home.setLink("nomaster") },
 }
 
 // TestRandomFaults checks P29 and P30 under three databases. It goes through all kinds of faults in a random order before
@@ -174,62 +188,5 @@ func (c *cluster) checkNothingHangs() {
 	c.t.Helper()
 	for _, g := range c.guests {
 		g.run("sync")
-	}
-}
-
-// TestLostLinkUnderMemoryPressure freezes a volume while nearly all memory of its home is taken, and the rest is waiting
-// to be written to that volume. Each round must end without a reboot.
-func TestLostLinkUnderMemoryPressure(t *testing.T) {
-	c := newCluster(t)
-	c.applyTree(sqlite.child("192MiB"))
-	w := c.startWriter(sqlite)
-	for round := 1; round <= randomFaults; round++ {
-		w.waitForWrites()
-		home, standby := c.waitUntilProtected()
-		available := home.run(`mkdir -p /run/ballast; mount -t tmpfs -o size=100% tmpfs /run/ballast; ` +
-			`fallocate -l $(awk '/MemAvailable/ {print $2 - 30000}' /proc/meminfo)K /run/ballast/file; ` +
-			`(while [ -e /run/ballast/file ]; do dd if=/dev/zero of=/run/disk/store/volumes/t/sqlite/data/big bs=1M count=60; done) >/dev/null 2>&1 & ` +
-			`sleep 1; grep -E 'MemAvailable|Dirty' /proc/meminfo | xargs`)
-		w.takeLongestGap()
-		standby.setLink("nomaster")
-		c.waitForVolumes("the standby is dropped", func(v volume) bool { return !isProtected(v) })
-		w.waitForWrites()
-		gap := w.takeLongestGap()
-		home.run("rm /run/ballast/file; umount /run/ballast")
-		c.repairEverything()
-		w.checkNothingIsLost()
-		c.checkNothingHangs()
-		t.Logf("round %d passed: %s; no commit for %v", round, available, gap)
-	}
-}
-
-// TestWritesWaitForTheStandbysFlush checks rule 1, and that this check finds an image that is not synchronous.
-func TestWritesWaitForTheStandbysFlush(t *testing.T) {
-	c := newCluster(t)
-	c.applyTree("  - {id: idle, run: sleep 100000, volumes: [data], mirror: 64MiB, nodes: [n1]}\n")
-	home, standby := c.waitUntilProtected()
-	const writeBlock = "dd if=/dev/zero of=/run/disk/store/volumes/t/data/data/file bs=4k count=1 conv=notrunc,fdatasync status=none"
-	home.run(writeBlock + "; sync")
-	// The sixteenth counter of a disk is the number of its completed flushes. Only the real disk counts them.
-	countFlushes := func() (count int) {
-		_, err := fmt.Sscan(standby.run(`awk '{print $16}' /sys/block/$(basename $(cat /run/store-disk))/stat`), &count)
-		check(t, err)
-		return count
-	}
-	flushesFor := func(writes int) int {
-		before := countFlushes()
-		home.run(fmt.Sprintf("for i in $(seq %d); do %s; done", writes, writeBlock))
-		return countFlushes() - before
-	}
-	if cache := home.run("cat /sys/block/drbd0/queue/write_cache; grep -c 'drbd0.*nobarrier' /proc/mounts"); cache != "write through\n1" {
-		t.Errorf("DRBD may receive flushes: %q", cache)
-	}
-	standby.run("drbdsetup disk-options 0 --disk-flushes=no") // DRBD's own flushes follow the confirmation, so they must not count
-	if flushes := flushesFor(100); flushes < 100 {
-		t.Errorf("100 confirmed writes have caused only %d flushes of the standby's disk", flushes)
-	}
-	standby.run("chattr -S /run/disk/store/mirrors/*/image")
-	if flushes := flushesFor(100); flushes >= 100 {
-		t.Errorf("the check does not notice the seeded bug: it has counted %d flushes", flushes)
 	}
 }

@@ -7,7 +7,6 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
-	"runtime"
 	"strings"
 	"syscall"
 	"testing"
@@ -24,7 +23,7 @@ func runOnHost(script string) error {
 	return nil
 }
 
-func check(t *testing.T, err error) {
+func check(t testing.TB, err error) {
 	t.Helper()
 	if err != nil {
 		t.Fatal(err)
@@ -33,15 +32,17 @@ func check(t *testing.T, err error) {
 
 // guest is a virtual machine with a node.
 type guest struct {
-	t      *testing.T
+	t      testing.TB
 	number int
 	dir    string
+	// memory is its size in MiB.
+	memory int
 	cmd    *exec.Cmd // nil while the power is off
 }
 
-func newGuest(t *testing.T, number int, dir string) *guest {
-	g := &guest{t: t, number: number, dir: filepath.Join(dir, fmt.Sprint(number))}
-	check(t, runOnHost("mkdir "+g.dir+"; cd "+g.dir+"; truncate -s 1G system; truncate -s 4G store; "+
+func newGuest(t testing.TB, number, memory int, dir string) *guest {
+	g := &guest{t: t, number: number, memory: memory, dir: filepath.Join(dir, fmt.Sprint(number))}
+	check(t, runOnHost("mkdir "+g.dir+"; cd "+g.dir+"; truncate -s 1G system; truncate -s 12G store; "+
 		"for disk in system store; do mkfs.ext4 -q -b 4096 -E lazy_itable_init=0 $disk; done"))
 	return g
 }
@@ -52,15 +53,11 @@ func (g *guest) address() string { return fmt.Sprint("10.9.0.1", g.number) }
 func (g *guest) commandLine() string {
 	device, settings := fmt.Sprintf("guest%d", g.number), fmt.Sprintf("NUMBER=%d LAB=%s", g.number, programs)
 	mac := fmt.Sprint("02:00:00:00:00:0", g.number)
-	if kernelDir == "" { // its kernel and its processes take turns at each system call, which is faster on one processor
-		return fmt.Sprintf("exec taskset -c %d linux.uml mem=640M uml_dir=. root=/dev/root rootfstype=hostfs ro ubd0=system ubd1=store eth0=tuntap,%s,%s "+
-			"con=null ssl=null con0=null,fd:1 init=%s/init MODULES=/usr/lib/uml/modules %s", g.number%runtime.NumCPU(), device, mac, programs, settings)
-	}
-	return fmt.Sprintf("exec qemu-system-x86_64 -m 640 -nodefaults -display none -serial stdio -no-reboot -kernel %[1]s/boot/vmlinuz-* -initrd %[2]s/initrd "+
+	return fmt.Sprintf("exec qemu-system-x86_64 -m %[6]d -nodefaults -display none -serial stdio -no-reboot -kernel %[1]s/boot/vmlinuz-* -initrd %[2]s/initrd "+
 		"-netdev tap,id=net,ifname=%[3]s,script=no,downscript=no -device virtio-net,netdev=net,mac=%[4]s "+
 		"-drive file=system,format=raw,if=virtio,cache=unsafe -drive file=store,format=raw,if=virtio,cache=unsafe "+
 		"-virtfs local,path=/,mount_tag=host,security_model=none,readonly=on,multidevs=remap "+
-		"-append 'console=ttyS0 mitigations=off MODULES=%[1]s/lib/modules %[5]s'", kernelDir, programs, device, mac, settings)
+		"-append 'console=ttyS0 mitigations=off MODULES=%[1]s/lib/modules %[5]s'", kernelDir, programs, device, mac, settings, g.memory)
 }
 
 // powerOn starts the guest unless it runs, and does not wait for it.
@@ -71,23 +68,19 @@ func (g *guest) powerOn() {
 	console, err := os.OpenFile(filepath.Join(g.dir, "console"), os.O_CREATE|os.O_WRONLY|os.O_APPEND, 0o644)
 	check(g.t, err)
 	defer console.Close()
-	g.cmd = exec.Command("sh", "-c", g.commandLine())
-	g.cmd.Dir, g.cmd.Stdout, g.cmd.Stderr, g.cmd.Env = g.dir, console, console, append(os.Environ(), "TMPDIR="+g.dir)
+	// The guest gets precedence over other work on the host, which would otherwise cost it its lease.
+	g.cmd = exec.Command("sh", "-c", "echo -10 >/proc/self/autogroup; "+g.commandLine())
+	g.cmd.Dir, g.cmd.Stdout, g.cmd.Stderr = g.dir, console, console
 	g.cmd.SysProcAttr = &syscall.SysProcAttr{Setsid: true}
 	check(g.t, g.cmd.Start())
 }
 
 func (g *guest) cutPower() {
-	if g.cmd == nil {
-		return
+	if g.cmd != nil {
+		_ = g.cmd.Process.Kill()
+		_ = g.cmd.Wait()
+		g.cmd = nil
 	}
-	group := g.cmd.Process.Pid
-	_ = syscall.Kill(-group, syscall.SIGKILL)
-	_ = g.cmd.Wait()
-	g.cmd = nil
-	waitUntil(g.t, "the disks of "+g.name()+" are free", func() bool { // its other processes hold them a moment longer
-		return runOnHost(fmt.Sprintf("! ps -o stat= -s %d | grep -qv Z", group)) == nil
-	})
 }
 
 // sendSignal freezes the guest with SIGSTOP, or lets it continue with SIGCONT.
@@ -136,7 +129,7 @@ func (g *guest) waitForBoot() {
 
 // setStoreDisk replaces the mapping of the store's disk. In target, $disk stands for the real disk.
 func (g *guest) setStoreDisk(target string) {
-	g.run(`disk=$(cat /run/store-disk); dmsetup load store --table "0 $(blockdev --getsz $disk) ` + target + `" && ` +
+	g.run(`disk=/dev/vdb; dmsetup load store --table "0 $(blockdev --getsz $disk) ` + target + `" && ` +
 		`dmsetup suspend --nolockfs --noudevsync store && dmsetup resume --noudevsync store`)
 }
 

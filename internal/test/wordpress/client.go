@@ -1,4 +1,4 @@
-package daemontest
+package wordpress
 
 import (
 	"context"
@@ -21,20 +21,20 @@ const (
 	pageTimeout = 30 * time.Second
 )
 
-// errWrongPage means that nginx and PHP have done their part, but WordPress has answered with an error or with an
+// ErrWrongPage means that nginx and PHP have done their part, but WordPress has answered with an error or with an
 // incomplete page. It does that when a query fails.
-var errWrongPage = errors.New("WordPress has sent the wrong page")
+var ErrWrongPage = errors.New("WordPress has sent the wrong page")
 
-// article is a post and the file that was uploaded for it.
-type article struct {
-	text       string // in the post, and in the file
+// Article is a post and the file that was uploaded for it.
+type Article struct {
+	Text       string // in the post, and in the file
 	postPath   string // in the REST API, which needs a fraction of the processor time of a page
 	uploadPath string
 }
 
-// requestPage sends one request on a new connection, and returns the body and the release of the image that answered. It
+// RequestPage sends one request on a new connection, and returns the body and the release of the image that answered. It
 // sends a POST request if it has a body. Any status but 200 is an error.
-func requestPage(ctx context.Context, address, contentType, body string) (page, release string, err error) {
+func RequestPage(ctx context.Context, address, contentType, body string) (page, release string, err error) {
 	method := http.MethodGet
 	if body != "" {
 		method = http.MethodPost
@@ -56,37 +56,37 @@ func requestPage(ctx context.Context, address, contentType, body string) (page, 
 	case response.StatusCode == http.StatusOK:
 		return page, release, err
 	case release != "":
-		return "", "", fmt.Errorf("%s: %w", response.Status, errWrongPage)
+		return "", "", fmt.Errorf("%s: %w", response.Status, ErrWrongPage)
 	}
 	return "", "", fmt.Errorf("%s: %.60q", response.Status, page)
 }
 
-// readFrom gets the post and the upload from a machine, and returns the release that has sent the post.
-func (a article) readFrom(ctx context.Context, ip string) (release string, err error) {
-	page, release, err := requestPage(ctx, "http://"+ip+a.postPath, "", "")
+// ReadFrom gets the post and the upload from a machine, and returns the release that has sent the post.
+func (a Article) ReadFrom(ctx context.Context, ip string) (release string, err error) {
+	page, release, err := RequestPage(ctx, "http://"+ip+a.postPath, "", "")
 	if err != nil {
 		return "", fmt.Errorf("%s: %w", a.postPath, err)
 	}
-	if !strings.Contains(page, a.text) {
-		return "", fmt.Errorf("%s lacks the text %q: %w", a.postPath, a.text, errWrongPage)
+	if !strings.Contains(page, a.Text) {
+		return "", fmt.Errorf("%s lacks the text %q: %w", a.postPath, a.Text, ErrWrongPage)
 	}
-	file, _, err := requestPage(ctx, "http://"+ip+a.uploadPath, "", "")
+	file, _, err := RequestPage(ctx, "http://"+ip+a.uploadPath, "", "")
 	if err != nil {
 		return "", fmt.Errorf("%s: %w", a.uploadPath, err)
 	}
-	if file != a.text {
-		return "", fmt.Errorf("%s has %.60q, want %q", a.uploadPath, file, a.text)
+	if file != a.Text {
+		return "", fmt.Errorf("%s has %.60q, want %q", a.uploadPath, file, a.Text)
 	}
 	return release, nil
 }
 
-// installWordPress fills in the form that a new blog shows.
-func installWordPress(ctx context.Context, ip string) error {
+// Install fills in the form that a new blog shows.
+func Install(ctx context.Context, ip string) error {
 	form := url.Values{
 		"weblog_title": {"Blog"}, "admin_email": {"editor@blog.example"}, "user_name": {blogUser},
 		"admin_password": {blogPassword}, "admin_password2": {blogPassword},
 	}
-	page, _, err := requestPage(ctx, "http://"+ip+"/wp-admin/install.php?step=2", "application/x-www-form-urlencoded", form.Encode())
+	page, _, err := RequestPage(ctx, "http://"+ip+"/wp-admin/install.php?step=2", "application/x-www-form-urlencoded", form.Encode())
 	if err == nil && !strings.Contains(page, "WordPress has been installed") {
 		return fmt.Errorf("the installation has failed:\n%s", page)
 	}
@@ -101,7 +101,7 @@ func callWordPress(ctx context.Context, ip, method, pattern string, members ...s
 		<param><value><string>%s</string></value></param>
 		<param><value><struct>%s</struct></value></param>
 		</params></methodCall>`, method, blogUser, blogPassword, strings.Join(members, ""))
-	answer, _, err := requestPage(ctx, "http://"+ip+"/xmlrpc.php", "text/xml", call)
+	answer, _, err := RequestPage(ctx, "http://"+ip+"/xmlrpc.php", "text/xml", call)
 	if err != nil {
 		return "", fmt.Errorf("%s: %w", method, err)
 	}
@@ -117,18 +117,18 @@ func formatMember(name, kind, value string) string {
 	return fmt.Sprintf("<member><name>%s</name><value><%s>%s</%[2]s></value></member>", name, kind, value)
 }
 
-// publishArticle uploads a file and writes a post. If the date is more than a minute ahead, WordPress leaves it to cron to
+// PublishArticle uploads a file and writes a post. If the date is more than a minute ahead, WordPress leaves it to cron to
 // publish the post.
-func publishArticle(ctx context.Context, ip, text string, date time.Time) (article, error) {
+func PublishArticle(ctx context.Context, ip, text string, date time.Time) (Article, error) {
 	uploadPath, err := callWordPress(ctx, ip, "wp.uploadFile", `(/wp-content/uploads/[^<]+)<`,
 		formatMember("name", "string", "attachment.txt"), formatMember("type", "string", "text/plain"),
 		formatMember("bits", "base64", base64.StdEncoding.EncodeToString([]byte(text))))
 	if err != nil {
-		return article{}, err
+		return Article{}, err
 	}
 	id, err := callWordPress(ctx, ip, "wp.newPost", `<string>(\d+)</string>`,
 		formatMember("post_title", "string", "News"), formatMember("post_content", "string", text),
 		formatMember("post_status", "string", "publish"),
 		formatMember("post_date_gmt", "dateTime.iso8601", date.UTC().Format("20060102T15:04:05")))
-	return article{text: text, postPath: "/?rest_route=/wp/v2/posts/" + id, uploadPath: uploadPath}, err
+	return Article{Text: text, postPath: "/?rest_route=/wp/v2/posts/" + id, uploadPath: uploadPath}, err
 }
