@@ -30,6 +30,7 @@ const (
 	sharedSecret     = 1
 	secretAlgorithm  = 2
 	verifyAlgorithm  = 4
+	resendAlgorithm  = 5
 	wireProtocol     = 6
 	connectInterval  = 7  // in seconds
 	writeTimeout     = 8  // in tenths of a second
@@ -54,7 +55,10 @@ func (d Device) Connect(ctx context.Context, own, peer netip.AddrPort, secret st
 	target.AddRtAttr(ownAddress, encodeAddress(own))
 	target.AddRtAttr(peerAddress, encodeAddress(peer))
 	network := nl.NewRtAttr(groupNetwork|unix.NLA_F_NESTED, nil)
-	for setting, value := range map[int]string{sharedSecret: secret, secretAlgorithm: "sha256", verifyAlgorithm: "crc32c"} {
+	for setting, value := range map[int]string{
+		sharedSecret: secret, secretAlgorithm: "sha256", verifyAlgorithm: "crc32c",
+		resendAlgorithm: "sha256", // a catch-up then skips the blocks that are equal, as most are after a crash or in a new image
+	} {
 		network.AddRtAttr(setting, nl.ZeroTerminated(value))
 	}
 	for setting, value := range map[int]int{

@@ -16,6 +16,7 @@ import (
 	"time"
 
 	"github.com/selfware/selfware/api/apitype"
+	"github.com/selfware/selfware/gossip"
 	"github.com/selfware/selfware/internal/wait"
 )
 
@@ -54,14 +55,14 @@ type cluster struct {
 	outside *exec.Cmd
 }
 
-func newCluster(t testing.TB) *cluster { return newClusterWithMemory(t, 640) }
+func newCluster(t testing.TB) *cluster { return newClusterWith(t, 640, gossip.LAN) }
 
-func newClusterWithMemory(t testing.TB, mebibytes int) *cluster {
+func newClusterWith(t testing.TB, mebibytes int, profile gossip.Profile) *cluster {
 	dir, err := os.MkdirTemp(programs, "")
 	check(t, err)
 	c := &cluster{t: t, dir: dir, guests: []*guest{newGuest(t, 1, mebibytes, dir), newGuest(t, 2, mebibytes, dir)}}
 	t.Cleanup(c.close)
-	c.startOutside("init", "--name", "outside", "--bind", outsideAddress, "--token-file", dir+"/token")
+	c.startOutside("init", "--name", "outside", "--bind", outsideAddress, "--profile", string(profile), "--token-file", dir+"/token")
 	c.repairEverything()
 	for _, g := range c.guests {
 		const join = "selfware-node join %s --name %s --data /run/system/node --store /run/disk/store --token-file %s/token"

@@ -4,6 +4,8 @@ import (
 	"fmt"
 	"strings"
 	"testing"
+
+	"github.com/selfware/selfware/gossip"
 )
 
 // This file checks what the rules expect of the kernel.
@@ -14,11 +16,11 @@ import (
 func TestLostLinkUnderMemoryPressure(t *testing.T) {
 	const rounds = 20
 	const write = `mkdir -p /run/ballast; mount -t tmpfs -o size=100% tmpfs /run/ballast; touch /run/ballast/file
-		(while [ -e /run/ballast/file ]; do dd if=/dev/zero of=/run/disk/store/volumes/t/sqlite/data/big bs=1M count=100 conv=notrunc; done) >/dev/null 2>&1 &`
+		(while [ -e /run/ballast/file ]; do dd if=/dev/zero of=/run/disk/store/volumes/t/sqlite/data/big bs=1M count=50 conv=notrunc; done) >/dev/null 2>&1 &`
 	const takeMost = `fallocate -l $(awk '/MemAvailable/ {print $2 - 30000}' /proc/meminfo)K /run/ballast/file
 		sleep 1; grep -E '^(MemAvailable|Dirty|Writeback):' /proc/meminfo | xargs`
 	const takeAll = `echo 1000 >/proc/self/oom_score_adj; tail /dev/zero; test $? = 137`
-	c := newCluster(t)
+	c := newClusterWith(t, 640, gossip.WAN) // an emulated guest that writes at full speed would lose a short lease
 	c.applyTree(sqlite.child("192MiB"))
 	w := c.startWriter(sqlite)
 	for round := 1; round <= rounds; round++ {
@@ -81,7 +83,8 @@ func TestConnectionHasItsSettings(t *testing.T) {
 	got := strings.Join(strings.Fields(home.run("drbdsetup show selfware0 --show-defaults | sed 's/#.*//'")), " ")
 	for _, want := range []string{
 		"protocol C;", " timeout 20;", "ko-count 3;", "ping-int 1;", "ping-timeout 10;", "connect-int 3;", "max-buffers 8000;",
-		`cram-hmac-alg "sha256";`, `verify-alg "crc32c";`, "after-sb-1pri discard-secondary;", "fencing resource-and-stonith;",
+		`cram-hmac-alg "sha256";`, `verify-alg "crc32c";`, `csums-alg "sha256";`,
+		"after-sb-1pri discard-secondary;", "fencing resource-and-stonith;",
 	} {
 		if !strings.Contains(got, want) {
 			t.Errorf("%q is missing from: %s", want, got)

@@ -10,6 +10,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/selfware/selfware/gossip"
 	"github.com/selfware/selfware/internal/test/lab"
 	"github.com/selfware/selfware/internal/test/wordpress"
 	"github.com/selfware/selfware/internal/wait"
@@ -35,7 +36,7 @@ func (c *cluster) importBlog() {
 
 // TestWordPressFailsOver cuts the power of the database's machine, and later that of the shared folder's machine.
 func TestWordPressFailsOver(t *testing.T) {
-	c := newClusterWithMemory(t, 2048)
+	c := newClusterWith(t, 2048, gossip.WAN) // an emulated guest that unpacks images would lose a short lease
 	c.importBlog()
 	waitFor(t, "the images have arrived", func() error {
 		_, err := c.tryCommand("apply", c.dir+"/blog/blog.yaml", "--wait", "--timeout", "10m")
