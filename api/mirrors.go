@@ -43,7 +43,9 @@ func (l volumeLister) addMirror(out *Volume, volume fsm.Volume) {
 		standby, _ := l.mirrorReport(volume.Mirror.Standby, volume)
 		out.Mirror.Percent, out.Mirror.Why = home.Percent, standby.Fault
 		if isReported && !home.IsConnected {
-			out.Mirror.Why = cmp.Or(standby.Fault, "the two nodes are not connected")
+			peer, _ := l.v.MirrorHost(volume.Mirror.Standby)
+			out.Mirror.Why = cmp.Or(standby.Fault, "the two nodes are not connected; if that lasts, check that no firewall blocks UDP to "+
+				peer.Endpoint+", or the interface swmirror")
 		}
 	}
 	if home.IsMounted {

@@ -41,28 +41,21 @@ func (s scene) letFaultLast() {
 
 // beginCatchUp leaves the standby with a slow disk, in the middle of catching up.
 func (s scene) beginCatchUp() {
-	s.standby.setLink("nomaster")
-	s.waitForState("DUnknown C r")
 	s.standby.setStoreDisk("delay $disk 0 0 $disk 0 100")
+	s.standby.setLink("nomaster")
+	s.waitForVolumes("the standby is dropped", func(v volume) bool { return !isProtected(v) })
+	_, _ = s.home.tryRun("dd if=/dev/urandom of=" + s.dataDir() + "/filler bs=1M count=16 conv=fsync") // the home may lose its lease too
 	s.standby.setLink("master lab")
-	s.waitForState("cs:Sync")
+	s.home.run("timeout 200 sh -c 'until grep -q cs:SyncSource /proc/drbd; do sleep 0.2; done'")
 }
 
-// waitForState waits a while for the home's DRBD to show a state. It may be over too quickly to be seen.
-func (s scene) waitForState(state string) {
-	for range 30 {
-		if status, _ := s.home.tryRun("cat /proc/drbd"); strings.Contains(status, state) {
-			return
-		}
-		wait.Sleep(s.t.Context(), 500*time.Millisecond)
-	}
-}
+func (s scene) dataDir() string { return "/run/disk/store/volumes/" + s.path + "/data" }
 
 // freezeWithoutAgent lets a write wait for a frozen volume while no agent runs. DRBD's handler must end that.
 func (s scene) freezeWithoutAgent() {
 	s.home.run("rm /run/enabled; kill -9 $(cat /run/system/node/run/keeper.pid); while pgrep -x selfware-node; do sleep 0.1; done")
 	s.standby.cutPower()
-	if output, err := s.home.tryRun("dd if=/dev/zero of=/run/disk/store/volumes/" + s.path + "/data/frozen count=1 conv=fsync"); err == nil {
+	if output, err := s.home.tryRun("dd if=/dev/zero of=" + s.dataDir() + "/frozen count=1 conv=fsync"); err == nil {
 		s.t.Fatalf("a write has succeeded without the standby: %s", output)
 	}
 	s.home.run("sync; touch /run/enabled")

@@ -2,6 +2,7 @@ package mirrortest
 
 import (
 	"bufio"
+	"errors"
 	"fmt"
 	"net"
 	"os"
@@ -116,16 +117,20 @@ func (g *guest) tryRun(script string) (string, error) {
 	return output, nil
 }
 
-func (g *guest) run(script string) string {
+// run is like tryRun, but waits until the guest accepts the script.
+func (g *guest) run(script string) (output string) {
 	g.t.Helper()
-	output, err := g.tryRun(script)
-	check(g.t, err)
+	waitFor(g.t, g.name()+" answers", func() (err error) {
+		output, err = g.tryRun(script)
+		if failure, isNetwork := errors.AsType[*net.OpError](err); !isNetwork || failure.Op != "dial" {
+			check(g.t, err)
+		}
+		return err
+	})
 	return output
 }
 
-func (g *guest) waitForBoot() {
-	waitFor(g.t, g.name()+" has booted", func() error { _, err := g.tryRun("true"); return err })
-}
+func (g *guest) waitForBoot() { g.run("true") }
 
 // setStoreDisk replaces the mapping of the store's disk. In target, $disk stands for the real disk.
 func (g *guest) setStoreDisk(target string) {
