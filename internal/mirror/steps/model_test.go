@@ -1,4 +1,4 @@
-package steps
+package steps_test
 
 import (
 	"fmt"
@@ -6,11 +6,12 @@ import (
 	"slices"
 
 	"github.com/selfware/selfware/internal/mirror/record"
+	"github.com/selfware/selfware/internal/mirror/steps"
+	"github.com/selfware/selfware/internal/test/drbdmodel"
 )
 
 // This file is a model of two nodes, their DRBD devices and the log. The nodes run the real Next, and the log runs the real
-// record.Mirror.Apply. DRBD is modelled after its source: when it freezes, when a disk counts as up to date, and who updates
-// whom after a connection.
+// record.Mirror.Apply. Package drbdmodel has the devices.
 
 // entry is the comparable part of the replicated state.
 type entry struct {
@@ -41,8 +42,8 @@ func (e *entry) setRecord(m record.Mirror) {
 	e.sync, e.yielded, e.offered, e.released, e.hasSynced = m.Sync, m.Yielded, m.Offered, m.Released != 0, m.HasSynced
 }
 
-func (e entry) taskFor(i int) Task {
-	t := Task{Mirror: e.toRecord(), IsHome: e.home == i, IsFailoverDue: e.isFailoverDue}
+func (e entry) taskFor(i int) steps.Task {
+	t := steps.Task{Mirror: e.toRecord(), IsHome: e.home == i, IsFailoverDue: e.isFailoverDue}
 	if e.hasStandby {
 		t.Peer.Key = "key"
 	}
@@ -59,19 +60,13 @@ type proposal struct {
 }
 
 type modelNode struct {
-	Device
-	isMounted, isDown bool
-	rejections        uint8
+	drbdmodel.Copy
+	isDown bool
 	// known is the last plan. commands remain of the current step, and wait for proposed if that is set. late is a proposal
 	// that the node has stopped waiting for.
 	known          entry
-	commands       [4]Command
+	commands       [4]steps.Command
 	proposed, late proposal
-
-	// These fields are on the disk. hasAll means that it has every confirmed write, isAhead that DRBD knows of writes that
-	// the peer lacks, and isPartial that an update from the peer has begun.
-	hasAll, isAhead, isPartial bool
-	pair                       uint8
 }
 
 type world struct {
@@ -92,18 +87,19 @@ func (w *world) toKey() key { return key(maphash.Comparable(keySeed, *w)) }
 
 // rules are the parts that a seeded bug replaces.
 type rules struct {
-	next  func(Task, Local) Step
+	next  func(steps.Task, steps.Local) steps.Step
 	apply func(record.Mirror, string, record.Change) (record.Mirror, bool)
 }
 
-var realRules = rules{Next, record.Mirror.Apply}
+var realRules = rules{steps.Next, record.Mirror.Apply}
 
 func newWorld(faults int) world {
 	w := world{log: entry{hasStandby: true, hasSynced: true, sync: record.InSync}, faults: uint8(faults)}
 	for i := range w.nodes {
-		w.nodes[i] = modelNode{Device: Device{Link: Connected, Disk: UpToDate, PeerDisk: UpToDate}, hasAll: true, known: w.log}
+		w.nodes[i] = modelNode{known: w.log}
+		w.nodes[i].Device, w.nodes[i].HasAll = steps.Device{Link: steps.Connected, Disk: steps.UpToDate, PeerDisk: steps.UpToDate}, true
 	}
-	w.nodes[0].IsPrimary, w.nodes[0].isMounted = true, true
+	w.nodes[0].IsPrimary, w.nodes[0].IsMounted = true, true
 	return w
 }
 
@@ -122,7 +118,7 @@ func (w *world) normalize() {
 		isCurrent(&n.known.version, w.log.version)
 		isCurrent(&n.known.epoch, w.log.epoch)
 		isCurrent(&n.known.pair, w.log.pair)
-		isCurrent(&n.pair, w.log.pair)
+		isCurrent(&n.Pair, w.log.pair)
 		for _, p := range []*proposal{&n.proposed, &n.late} {
 			if p.op != "" {
 				isCurrent(&p.version, w.log.version)
@@ -151,127 +147,7 @@ func (w *world) commit(r rules, i int, p proposal) bool {
 	return true
 }
 
-func (w *world) isLinked() bool { return w.nodes[0].Link >= CatchingUp }
-
-// loseLink freezes a primary device, unless it knows that its peer is being updated.
-func (w *world) loseLink() {
-	if !w.isLinked() {
-		return
-	}
-	for i := range w.nodes {
-		n := &w.nodes[i]
-		n.IsFrozen = n.IsPrimary && n.Disk != Diskless && n.PeerDisk != Inconsistent
-		n.Link, n.PeerDisk = Connecting, Diskless
-	}
-}
-
-// shakeHands connects the devices. DRBD may refuse after a split brain, and never updates a primary device.
-func (w *world) shakeHands() {
-	a, b := &w.nodes[0], &w.nodes[1]
-	if a.Link != Connecting || b.Link != Connecting || a.Disk == Diskless || b.Disk == Diskless {
-		return
-	}
-	if a.isPartial && !b.isPartial || a.isPartial == b.isPartial && b.isAhead {
-		a, b = b, a // a is the source
-	}
-	mustUpdate := a.isAhead || b.isPartial
-	isSplit := a.isAhead && b.isAhead && !b.isPartial
-	if isSplit || a.isPartial || a.pair != b.pair || b.IsPrimary && (a.IsPrimary || mustUpdate) {
-		a.Link, b.Link = StandAlone, StandAlone
-		a.rejections, b.rejections = maxRejections, maxRejections
-		return
-	}
-	a.Link, b.Link, a.Disk, b.Disk, a.IsFrozen, b.IsFrozen = Connected, Connected, UpToDate, UpToDate, false, false
-	if mustUpdate {
-		a.Link, b.Link, b.Disk, b.isPartial, b.isAhead, b.hasAll = CatchingUp, CatchingUp, Inconsistent, true, false, false
-	}
-	a.PeerDisk, b.PeerDisk, a.rejections, b.rejections = b.Disk, a.Disk, 0, 0
-}
-
-// catchUp ends an update in two steps: first on its target, and then on its source.
-func (w *world) catchUp() {
-	for i := range w.nodes {
-		source, target := &w.nodes[i], &w.nodes[1-i]
-		switch {
-		case source.Link != CatchingUp || source.PeerDisk != Inconsistent || source.Disk != UpToDate || source.IsHeld:
-		case target.isPartial:
-			target.Disk, target.isPartial, target.hasAll = UpToDate, false, source.hasAll
-			return
-		default:
-			source.Link, target.Link, source.PeerDisk, source.isAhead = Connected, Connected, UpToDate, false
-			return
-		}
-	}
-}
-
-func (w *world) failDisk(i int) {
-	n, peer := &w.nodes[i], &w.nodes[1-i]
-	n.Disk, w.diskErrors = Diskless, w.diskErrors+1
-	if w.isLinked() {
-		n.Link, peer.Link, peer.PeerDisk = Connected, Connected, Diskless
-		if peer.Disk == UpToDate && (n.IsPrimary || peer.IsPrimary) { // the peer's bitmap now begins at this disk's state
-			n.isAhead, peer.isAhead = false, true
-		}
-	}
-}
-
-func (w *world) removeDevice(i int) {
-	w.loseLink()
-	w.nodes[i].Device, w.nodes[i].isMounted = Device{}, false
-}
-
-// confirmWrite lets the program on a node write, and reports whether the data that the program has seen was current.
-func (w *world) confirmWrite(i int) (wasCurrent bool) {
-	n, peer := &w.nodes[i], &w.nodes[1-i]
-	reachesPeer := w.isLinked() && peer.Disk != Diskless
-	switch {
-	case !n.isMounted || !n.IsPrimary || n.IsFrozen:
-		return true
-	case n.Disk == UpToDate:
-		peer.hasAll, n.isAhead = peer.hasAll && reachesPeer, n.isAhead || !reachesPeer
-		return n.hasAll
-	case reachesPeer && peer.Disk == UpToDate:
-		n.hasAll, peer.isAhead = false, true
-		return peer.hasAll
-	}
-	return true
-}
-
-func (w *world) runCommand(i int, c Command) (ok bool) {
-	n, peer := &w.nodes[i], &w.nodes[1-i]
-	switch c {
-	case Attach:
-		n.Disk = Consistent
-		if n.isPartial {
-			n.Disk = Inconsistent
-		}
-	case Connect:
-		n.Link, n.pair = max(n.Link, Connecting), n.known.pair
-	case Hold, Unhold:
-		n.IsHeld = c == Hold
-	case Disconnect:
-		w.loseLink()
-		n.Link = StandAlone
-	case Resume:
-		n.isAhead, n.IsFrozen = n.isAhead || n.IsFrozen, false
-	case Promote:
-		ok = n.Link == Connected && !peer.IsPrimary && n.Disk == UpToDate
-		n.IsPrimary = ok
-		return ok
-	case PromoteAlone:
-		n.Disk, n.IsPrimary, n.isAhead = UpToDate, true, true
-	case Demote:
-		n.IsPrimary, n.IsFrozen = false, false
-	case Unmount:
-		n.isMounted = n.IsFrozen
-	case GiveUp:
-		w.removeDevice(i)
-	case Reset:
-		w.removeDevice(i)
-		n.hasAll, n.isAhead, n.isPartial, n.pair = false, false, true, n.known.pair
-	}
-	return true
-}
+func (w *world) copies() (a, b *drbdmodel.Copy) { return &w.nodes[0].Copy, &w.nodes[1].Copy }
 
 // advanceNode takes the next small step of a node, and describes it.
 func (w *world) advanceNode(r rules, i int) string {
@@ -283,7 +159,7 @@ func (w *world) advanceNode(r rules, i int) string {
 	case n.proposed.op != "":
 		op := n.proposed.op
 		if !w.commit(r, i, n.proposed) {
-			n.commands = [4]Command{}
+			n.commands = [4]steps.Command{}
 		}
 		n.proposed = proposal{}
 		if n.commands[0] == "" {
@@ -292,26 +168,26 @@ func (w *world) advanceNode(r rules, i int) string {
 		return "gets the answer to " + string(op)
 	case n.commands[0] != "":
 		c := n.commands[0]
-		n.commands = [4]Command{n.commands[1], n.commands[2], n.commands[3]}
-		if !w.runCommand(i, c) {
-			n.commands = [4]Command{}
+		n.commands = [4]steps.Command{n.commands[1], n.commands[2], n.commands[3]}
+		if !n.Run(c, &w.nodes[1-i].Copy, n.known.pair) {
+			n.commands = [4]steps.Command{}
 		}
 		return "runs " + string(c)
 	case !n.known.hasStandby && n.known.home != i:
 		return ""
 	}
 	task := n.known.taskFor(i)
-	local := Local{Device: n.Device, HasImage: true, Pair: uint64(n.pair), IsMounted: n.isMounted, IsAnnounced: true, Rejections: int(n.rejections)}
+	local := n.Local()
 	step := r.next(task, local)
 	copy(n.commands[:], step.Commands)
 	if step.Op != "" {
 		n.proposed = proposal{step.Op, n.known.epoch, n.known.version}
-	} else if len(step.Commands) == 0 && MustMount(task, local) {
-		n.isMounted = true
+	} else if len(step.Commands) == 0 && steps.MustMount(task, local) {
+		n.IsMounted = true
 		return "mounts"
 	}
 	if step.Op == record.Renew {
-		n.rejections = 0
+		n.Rejections = 0
 	}
 	return "decides"
 }
@@ -338,11 +214,12 @@ var ordinaryActions = []action{
 	func(w *world, _ rules, i int) string { w.readPlan(i); return "reads the plan" },
 	func(w *world, _ rules, i int) string {
 		n := &w.nodes[i]
-		n.isMounted = n.isMounted || MustMount(n.known.taskFor(i), Local{Device: n.Device})
+		n.IsMounted = n.IsMounted || steps.MustMount(n.known.taskFor(i), steps.Local{Device: n.Device})
 		return "mounts"
 	},
 	func(w *world, _ rules, i int) string {
-		if !w.confirmWrite(i) {
+		_, wasCurrent := w.nodes[i].ConfirmWrite(&w.nodes[1-i].Copy)
+		if !wasCurrent {
 			return lostWrite
 		}
 		return "confirms a write"
@@ -356,20 +233,15 @@ var ordinaryActions = []action{
 	},
 	func(w *world, _ rules, i int) string {
 		if i == 0 {
-			w.shakeHands()
+			drbdmodel.ShakeHands(w.copies())
 			return "and b connect"
 		}
-		w.catchUp()
+		drbdmodel.CatchUp(w.copies())
 		w.assignStandby()
 		return "and a make progress"
 	},
 	func(w *world, _ rules, i int) string {
-		n, peer := &w.nodes[i], &w.nodes[1-i]
-		canConnect := n.Link == Connecting && peer.Link == Connecting && n.pair == peer.pair && peer.Disk != Diskless
-		if canConnect && n.IsPrimary && n.isAhead && n.Disk == UpToDate && !peer.IsPrimary {
-			peer.isAhead = false
-			w.shakeHands()
-		}
+		w.nodes[i].OverwriteAfterSplitBrain(&w.nodes[1-i].Copy)
 		return "overwrites its peer after a split brain"
 	},
 	func(w *world, _ rules, i int) string {
@@ -379,20 +251,24 @@ var ordinaryActions = []action{
 }
 
 var faultActions = []action{
-	func(w *world, _ rules, _ int) string { w.loseLink(); return "loses the link" },
+	func(w *world, _ rules, _ int) string {
+		w.nodes[0].LoseLink(&w.nodes[1].Copy)
+		return "loses the link"
+	},
 	func(w *world, _ rules, i int) string {
-		w.removeDevice(i)
+		w.nodes[i].RemoveDevice(&w.nodes[1-i].Copy)
 		n := &w.nodes[i]
-		n.isDown, n.commands, n.proposed, n.rejections = true, [4]Command{}, proposal{}, 0
+		n.isDown, n.commands, n.proposed, n.Rejections = true, [4]steps.Command{}, proposal{}, 0
 		return "loses its power"
 	},
 	func(w *world, _ rules, i int) string {
 		n := &w.nodes[i]
-		n.late, n.proposed, n.commands = n.proposed, proposal{}, [4]Command{}
+		n.late, n.proposed, n.commands = n.proposed, proposal{}, [4]steps.Command{}
 		return "gives up its step, as when its agent or the leader is killed"
 	},
 	func(w *world, _ rules, i int) string {
-		w.failDisk(i)
+		w.nodes[i].FailDisk(&w.nodes[1-i].Copy)
+		w.diskErrors++
 		return "has a disk error"
 	},
 	func(w *world, _ rules, i int) string {
@@ -400,9 +276,9 @@ var faultActions = []action{
 		return "is asked to move, or to stay"
 	},
 	func(w *world, _ rules, i int) string {
-		if n := &w.nodes[i]; w.nodes[1-i].isDown && !n.isPartial && (i == w.log.home || new(w.log.toRecord()).MayHaveSecondCopy()) {
+		if n := &w.nodes[i]; w.nodes[1-i].isDown && !n.IsPartial && (i == w.log.home || new(w.log.toRecord()).MayHaveSecondCopy()) {
 			w.log.setRecord(w.log.toRecord().AfterForce())
-			w.log.home, w.log.isMoving, w.isFenced, n.hasAll, w.nodes[1-i].hasAll = i, false, false, true, false
+			w.log.home, w.log.isMoving, w.isFenced, n.HasAll, w.nodes[1-i].HasAll = i, false, false, true, false
 		}
 		return "is promoted by an operator"
 	},
@@ -419,7 +295,7 @@ func (w world) recovers(r rules, known map[key]bool) bool {
 	for range 100 {
 		w.normalize()
 		home := w.nodes[w.log.home]
-		isWell := home.isMounted && home.IsSynced() && w.log.sync == record.InSync && !w.nodes[1-w.log.home].isMounted
+		isWell := home.IsMounted && home.IsSynced() && w.log.sync == record.InSync && !w.nodes[1-w.log.home].IsMounted
 		if isWell || known[w.toKey()] {
 			for _, earlier := range path {
 				known[earlier] = true
@@ -434,8 +310,8 @@ func (w world) recovers(r rules, known map[key]bool) bool {
 				w.advanceNode(r, i)
 			}
 		}
-		w.shakeHands()
-		w.catchUp()
+		drbdmodel.ShakeHands(w.copies())
+		drbdmodel.CatchUp(w.copies())
 		w.assignStandby()
 	}
 	return false

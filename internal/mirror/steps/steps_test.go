@@ -1,4 +1,4 @@
-package steps
+package steps_test
 
 import (
 	"os"
@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"github.com/selfware/selfware/internal/mirror/record"
+	"github.com/selfware/selfware/internal/mirror/steps"
 )
 
 // TestNoConfirmedWriteIsLost checks P29 in the model, and that the volume recovers by itself from every state (P30).
@@ -23,54 +24,54 @@ func TestNoConfirmedWriteIsLost(t *testing.T) {
 }
 
 // withChangedSteps returns rules in which change may alter each step.
-func withChangedSteps(change func(Task, Local, *Step)) rules {
-	return rules{apply: realRules.apply, next: func(t Task, l Local) Step {
-		step := Next(t, l)
+func withChangedSteps(change func(steps.Task, steps.Local, *steps.Step)) rules {
+	return rules{apply: realRules.apply, next: func(t steps.Task, l steps.Local) steps.Step {
+		step := steps.Next(t, l)
 		change(t, l, &step)
 		return step
 	}}
 }
 
 var seededBugs = map[string]rules{
-	"rule 2: the home resumes without a drop": withChangedSteps(func(_ Task, _ Local, s *Step) {
-		if slices.Contains(s.Commands, Resume) {
+	"rule 2: the home resumes without a drop": withChangedSteps(func(_ steps.Task, _ steps.Local, s *steps.Step) {
+		if slices.Contains(s.Commands, steps.Resume) {
 			s.Op = ""
 		}
 	}),
-	"rule 3: a catch-up begins without a commit": withChangedSteps(func(_ Task, _ Local, s *Step) {
+	"rule 3: a catch-up begins without a commit": withChangedSteps(func(_ steps.Task, _ steps.Local, s *steps.Step) {
 		if s.Op == record.CatchUp {
 			s.Op = ""
 		}
 	}),
-	"rule 3: a late add is accepted": {next: Next, apply: func(m record.Mirror, home string, c record.Change) (record.Mirror, bool) {
+	"rule 3: a late add is accepted": {next: steps.Next, apply: func(m record.Mirror, home string, c record.Change) (record.Mirror, bool) {
 		if c.Op == record.Add {
 			c.Version = m.Version
 		}
 		return m.Apply(home, c)
 	}},
-	"rule 4: a standby offers a disk that it has lost": withChangedSteps(func(t Task, l Local, s *Step) {
-		if !t.IsHome && t.IsFailoverDue && l.Disk == Diskless && l.Link == StandAlone {
-			*s = proposeThen(record.Offer)
+	"rule 4: a standby offers a disk that it has lost": withChangedSteps(func(t steps.Task, l steps.Local, s *steps.Step) {
+		if !t.IsHome && t.IsFailoverDue && l.Disk == steps.Diskless && l.Link == steps.StandAlone {
+			*s = steps.Step{Op: record.Offer}
 		}
 	}),
-	"rule 4: a restarted home trusts its disk": withChangedSteps(func(_ Task, l Local, s *Step) {
+	"rule 4: a restarted home trusts its disk": withChangedSteps(func(_ steps.Task, l steps.Local, s *steps.Step) {
 		if s.Op == record.Yield && !l.IsPrimary {
-			*s = proposeThen(record.Drop, PromoteAlone)
+			*s = steps.Step{Op: record.Drop, Commands: []steps.Command{steps.PromoteAlone}}
 		}
 	}),
-	"rule 5: a standby attaches its disk without a rejoin": withChangedSteps(func(_ Task, _ Local, s *Step) {
-		if s.Op == record.Rejoin && slices.Contains(s.Commands, Attach) {
+	"rule 5: a standby attaches its disk without a rejoin": withChangedSteps(func(_ steps.Task, _ steps.Local, s *steps.Step) {
+		if s.Op == record.Rejoin && slices.Contains(s.Commands, steps.Attach) {
 			s.Op = ""
 		}
 	}),
-	"rule 6: a replaced home resumes before it kills": withChangedSteps(func(_ Task, l Local, s *Step) {
-		if l.IsFrozen && slices.Equal(s.Commands, []Command{GiveUp}) {
-			s.Commands = []Command{Resume, GiveUp}
+	"rule 6: a replaced home resumes before it kills": withChangedSteps(func(_ steps.Task, l steps.Local, s *steps.Step) {
+		if l.IsFrozen && slices.Equal(s.Commands, []steps.Command{steps.GiveUp}) {
+			s.Commands = []steps.Command{steps.Resume, steps.GiveUp}
 		}
 	}),
-	"rule 7: a standby keeps its copy after a split brain": withChangedSteps(func(_ Task, _ Local, s *Step) {
-		if slices.Contains(s.Commands, Reset) {
-			s.Commands = []Command{GiveUp, Attach, Connect}
+	"rule 7: a standby keeps its copy after a split brain": withChangedSteps(func(_ steps.Task, _ steps.Local, s *steps.Step) {
+		if slices.Contains(s.Commands, steps.Reset) {
+			s.Commands = []steps.Command{steps.GiveUp, steps.Attach, steps.Connect}
 		}
 	}),
 }

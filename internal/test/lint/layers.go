@@ -188,6 +188,7 @@ var layers = map[string][]string{
 	"internal/test/explore":         {"tree", "supervisor", "fsm"},
 	"internal/test/guide":           {"internal/test/lab"},
 	"internal/test/imagetest":       {"internal/shipping/folder", "internal/container/layout", "internal/test/loopback", "internal/test/need", "internal/test/poll"},
+	"internal/test/drbdmodel":       {"internal/mirror/steps"},
 	"internal/test/leasemodel":      {},
 	"internal/test/keepertest":      {"keeper", "keeper/wire"},
 	"internal/test/lint":            {},
