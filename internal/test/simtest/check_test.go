@@ -1,6 +1,7 @@
 package simtest
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -28,7 +29,10 @@ func (s *sim) whyUnsettled() (why string) {
 			return fmt.Sprintf("the keeper of %s still keeps the ends %v", m.name, ends)
 		}
 	}
-	return s.whyChildrenUnsettled()
+	if s.opt.mirrors {
+		why = s.whyMirrorsUnsettled()
+	}
+	return cmp.Or(why, s.whyChildrenUnsettled())
 }
 
 // whyChildrenUnsettled says which child is not as it should be at rest, or returns "" if all are.

@@ -11,7 +11,8 @@
 // faults last, and liveness, after all is healed. TestDays does so with quiet hours
 // between the faults. TestPorts adds real relays, two children with ports and clients on
 // every machine, and ends with planned changes. P24 and P25 need far more runs than whole
-// clusters allow, so TestPairs in package simulate checks them.
+// clusters allow, so TestPairs in package simulate checks them. TestMirrors adds real stores
+// and mirrored volumes on a modelled DRBD (package drbdmodel), whose links and disks fail too.
 //
 // # Faults
 //
@@ -65,6 +66,8 @@
 //     hears what one says from then on, and that client's machine hears none at all (P19).
 //   - In scenes with real stores: after each acknowledged apply, at each change of the voters, and after the
 //     garbage collection, a majority of the voters has every retained folder on disk (P21).
+//   - No program runs on a copy of a mirrored volume that lacks a confirmed write (P29). After the heal, every such
+//     volume is protected, and if its home is then lost, its workers run on the standby within 2 s of the lease's end (P30).
 //   - No goroutine is left: a bubble ends only when all of its own have.
 //   - Every kind of fault did something, in the dense plans and in those of days (an
 //     entry is written on a bad disk, a cut holds a packet up, a request is done), and

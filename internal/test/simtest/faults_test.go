@@ -40,6 +40,11 @@ func (s *sim) injectFault(f Fault) (undo func()) {
 	if m == nil {
 		return nil
 	}
+	return s.injectMachineFault(m, f)
+}
+
+// injectMachineFault is injectFault for the faults that strike one running machine.
+func (s *sim) injectMachineFault(m *machine, f Fault) (undo func()) {
 	if bitesAtOnce[f.What] {
 		s.countEffectiveFault(f.What)
 	}
@@ -63,6 +68,11 @@ func (s *sim) injectFault(f Fault) (undo func()) {
 		return func() { m.mute.Store(false) }
 	case "disk-stall", "disk-error", "disk-full", "disk-slow":
 		return s.breakDisk(m, f.What)
+	case "image-error":
+		if s.devices.failDisk(m, f.Path, f.For) {
+			s.countEffectiveFault(f.What)
+		}
+		return nil
 	case "wipe":
 		return s.wipe(m)
 	case "rollback":

@@ -69,7 +69,7 @@ func newMachine(s *sim, i int) *machine {
 	}
 	kill := decide.TimesOf(s.opt.profile).Kill
 	m.procs = s.procs.TableOn(m.name, simproc.Machine{
-		Clock: m.clock, Rate: m.rate, Serve: m.serve,
+		Clock: m.clock, Rate: m.rate, Serve: m.serve, MustWait: m.lacksMount,
 		Lag: func() time.Duration { return time.Duration(m.randomFraction() * 0.9 * float64(kill)) },
 	})
 	m.format()
@@ -185,6 +185,7 @@ func (m *machine) crash() { m.end("crash", (*process).crash) }
 func (m *machine) cutPower() {
 	m.relays.Halt((*simnet.Host).PowerOff)
 	m.end("power", (*process).powerOff)
+	m.removeDevices()
 	m.reboot()
 }
 
@@ -235,6 +236,7 @@ func (m *machine) stop() {
 		time.Sleep(2 * decide.TimesOf(m.s.opt.profile).Election)
 	}
 	m.crash()
+	m.removeDevices()
 }
 
 // handOver ends the node's process as an upgrade does: first its agent, then its leadership.

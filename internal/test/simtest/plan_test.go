@@ -34,7 +34,9 @@ type Plan struct {
 	// gets the present one at its next start.
 	Upgrade bool `json:",omitempty"`
 	// Ports: clients use one more tree through relays, under the faults and then under planned changes.
-	Ports   bool `json:",omitempty"`
+	Ports bool `json:",omitempty"`
+	// Mirrors: the machines keep mirrored volumes, and a home is lost once more after the heal.
+	Mirrors bool `json:",omitempty"`
 	Safety  time.Duration
 	Trees   []tree.Spec
 	Scripts map[string]simproc.Script
@@ -42,7 +44,7 @@ type Plan struct {
 }
 
 // Fault is one thing that happens at a time, for a time. Who is a machine, or
-// "leader", "follower" or "store", chosen when it happens.
+// "leader", "follower", "store", "home of VOLUME" or "standby of VOLUME", chosen when it happens.
 type Fault struct {
 	At    time.Duration
 	What  string

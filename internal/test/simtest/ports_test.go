@@ -46,27 +46,10 @@ func drawPorts(seed uint64) Plan {
 
 // TestPorts runs such plans.
 func TestPorts(t *testing.T) {
-	if seed, ok := numberFromEnv(t, "SELFWARE_SEED"); ok {
-		runShown(t, drawPorts(seed))
-		return
-	}
-	const enough = 12
-	seeds := uint64(enough)
-	if testing.Short() {
-		seeds = 2
-	}
-	if n, ok := numberFromEnv(t, "SELFWARE_SEEDS"); ok {
-		seeds = n
-	}
-	total := runSeeds(t, "ports", 0, seeds, drawPorts)
-	for _, what := range []string{
+	runFeaturePlans(t, "ports", 12, drawPorts, []string{
 		"relay-kill", "freeze", "one-way-out", "heard the exclusive child", "held and served", "held in vain", "served in a planned restart",
 		"served in a planned update", "served in a planned move", "served in a planned drain", "served in a planned stop of a node",
-	} {
-		if seeds >= enough && total.bites[what] == 0 {
-			t.Errorf("no %q in all seeds", what)
-		}
-	}
+	})
 }
 
 // TestPortsUnderOneFault strikes the store's machine for longer than a lease and a hold.

@@ -175,6 +175,9 @@ func (p *process) run() {
 	if s.opt.stores {
 		p.runStore(ctx)
 	}
+	if s.opt.mirrors {
+		p.runMirrors(ctx)
+	}
 	s.mu.Lock()
 	reported := slices.Clone(p.m.reported)
 	s.mu.Unlock()

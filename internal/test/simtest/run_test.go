@@ -32,12 +32,15 @@ type outcome struct {
 // runPlan carries out a plan in a bubble.
 func runPlan(t *testing.T, p Plan, verbose bool) (out outcome) {
 	opt := options{seed: p.Seed, nodes: p.Nodes, profile: p.Profile, snapshots: p.Snapshots, upgrade: p.Upgrade, verbose: verbose,
-		drift: p.Drift, repeats: p.Repeats, fsync: p.Fsync}
+		drift: p.Drift, repeats: p.Repeats, fsync: p.Fsync, stores: p.Mirrors, mirrors: p.Mirrors}
 	bubble(t, opt, func(s *sim) {
 		start := time.Now()
 		s.formCluster()
 		if p.Ports {
 			s.startClients()
+		}
+		if p.Mirrors {
+			s.waitForMirrorHosts()
 		}
 		for path, script := range p.Scripts {
 			s.procs.Script(path, script)
@@ -54,6 +57,9 @@ func runPlan(t *testing.T, p Plan, verbose bool) (out outcome) {
 		out.healed = s.waitUntilSettled(p.settleLimit())
 		if p.Ports {
 			s.plannedChanges(p.settleLimit())
+		}
+		if p.Mirrors {
+			s.checkFailover(p.settleLimit())
 		}
 		s.checkPromises()
 		s.oracle.checkNewEvents()
@@ -177,6 +183,9 @@ var healthy = simproc.Script{Latency: 3 * time.Millisecond, UpAfter: 10 * time.M
 
 // resolveTarget returns the machine that a fault names, or nil if there is none right now.
 func (s *sim) resolveTarget(name string) *machine {
+	if strings.Contains(name, " of ") {
+		return s.machineWithCopy(name)
+	}
 	switch name {
 	case "leader":
 		return s.leader()

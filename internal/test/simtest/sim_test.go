@@ -49,7 +49,7 @@ func TestDays(t *testing.T) {
 	}
 }
 
-// TestSoak runs fresh seeds, dense ones, those with ports, and days, for SELFWARE_HOURS.
+// TestSoak runs fresh seeds, dense ones, those with ports, those with mirrors, and days, for SELFWARE_HOURS.
 func TestSoak(t *testing.T) {
 	hours, ok := numberFromEnv(t, "SELFWARE_HOURS")
 	if !ok {
@@ -61,6 +61,7 @@ func TestSoak(t *testing.T) {
 	for batch := uint64(0); time.Now().Before(end) && !t.Failed(); batch++ {
 		all.add(runSeeds(t, "dense", from+batch*200, 200, draw))
 		all.add(runSeeds(t, "ports", from+batch*50, 50, drawPorts))
+		all.add(runSeeds(t, "mirrors", from+batch*50, 50, drawMirrors))
 		all.add(runSeeds(t, "days", from+batch*6, 6, drawDay))
 	}
 	t.Logf("in all %.2f days; %v", all.simulated.Hours()/24, all)
@@ -110,6 +111,28 @@ func runShown(t *testing.T, p Plan) {
 	fmt.Fprintln(os.Stderr, p)
 	out := runPlan(t, p, true)
 	t.Logf("seed %d: %v", p.Seed, out)
+}
+
+// runFeaturePlans runs the plans of one feature, by default for enough seeds. With at least that many, each of the wanted
+// faults and events must have happened.
+func runFeaturePlans(t *testing.T, name string, enough uint64, draw func(uint64) Plan, wanted []string) {
+	if seed, ok := numberFromEnv(t, "SELFWARE_SEED"); ok {
+		runShown(t, draw(seed))
+		return
+	}
+	seeds := enough
+	if testing.Short() {
+		seeds = 2
+	}
+	if n, ok := numberFromEnv(t, "SELFWARE_SEEDS"); ok {
+		seeds = n
+	}
+	total := runSeeds(t, name, 0, seeds, draw)
+	for _, what := range wanted {
+		if seeds >= enough && total.bites[what] == 0 {
+			t.Errorf("no %q in all seeds", what)
+		}
+	}
 }
 
 // runSeeds runs the plans of n seeds after from.

@@ -50,6 +50,8 @@ type options struct {
 	upgrade bool
 	// stores gives each machine a real store in a temporary folder.
 	stores bool
+	// mirrors gives each machine modelled DRBD devices. It needs stores, which create the volumes and commit their moves.
+	mirrors bool
 	// verbose prints the trace and the nodes' log.
 	verbose bool
 }
@@ -70,6 +72,7 @@ type sim struct {
 	client   *client
 	traffic  *traffic
 	shipped  *shipped // nil unless the machines have stores
+	devices  *devices // nil unless the machines keep mirrors
 	flaps    []func() // each ends a fault that would go on cutting
 
 	mu      sync.Mutex
@@ -138,6 +141,9 @@ func newSim(t *testing.T, opt options) *sim {
 	}
 	for i := range opt.nodes {
 		s.machines = append(s.machines, newMachine(s, i))
+	}
+	if opt.mirrors {
+		s.devices = newDevices(s)
 	}
 	return s
 }

@@ -188,6 +188,9 @@ var bugs = []bug{
 	{name: "last-pass-waits-for-one-writer", promise: "P23", what: "the last pass of a move begins when the first user of a shared volume has stopped", pkg: "cluster/decide", test: "TestLastPassWaitsForAllWorkersOfAGroup", says: "P23: "},
 	{name: "thaw-before-snapshot", promise: "P28", what: "the users of a volume run again before the last pass of a backup has copied their files", pkg: "internal/shipping/volume", test: "TestBackupHasOneInstant", says: "P28: "},
 	{name: "backup-writes-shared-file", promise: "P28", what: "a backup changes a file that the previous backup has too", pkg: "internal/shipping/volume", test: "TestBackupHasOneInstant", says: "P28: "},
+	{name: "failover-after-one-offer", promise: "P29", what: "the standby takes over when it has offered one of a child's volumes", pkg: "internal/test/simtest", test: "TestMirrorsWithOneCurrentCopy/standby", says: "P29: "},
+	{name: "rejoin-trusts-home", promise: "P29", what: "a standby that has restarted counts as behind, although the home's disk may have failed", pkg: "internal/test/simtest", test: "TestMirrorsWithOneCurrentCopy/home", says: "P29: "},
+	{name: "failover-ignores-lease", promise: "P30", what: "the standby does not take over when the home's lease has ended", pkg: "internal/test/simtest", test: "TestMirrorsWithOneCurrentCopy/home", says: "P30: "},
 	bug{name: "lost-node-forgets-volumes", promise: "P23", what: "the child of a lost node starts on another node, with a new volume"}.inVolumeRun("with an empty volume"),
 
 	{name: "admission-ignores-failures", promise: "P24", what: "instances that have crashed or are not ready do not count as out of service", pkg: "simulate", test: "TestPairs", says: "P24: ", budget: time.Minute},

@@ -30,6 +30,14 @@ func (n *Net) CutClass(a, b, class string, oneWay bool) {
 	}
 }
 
+// IsCut reports whether a cut stops a class of traffic from one address to another. It is for traffic that a test models
+// without a stream.
+func (n *Net) IsCut(from, to, class string) bool {
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	return n.cut(from, to, class)
+}
+
 // Reject turns a firewall rule on or off that refuses the dials from one address to another. Open streams are not
 // affected.
 func (n *Net) Reject(from, to string, on bool) {

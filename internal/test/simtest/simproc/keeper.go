@@ -141,6 +141,13 @@ func (t *Table) Freeze() {
 	t.world.freeze(t.node)
 }
 
+// IsFrozen reports whether the machine's processes stand still.
+func (t *Table) IsFrozen() bool {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	return t.frozen
+}
+
 // Thaw lets the machine go on. What fell due meanwhile happens a little later.
 func (t *Table) Thaw(late time.Duration) {
 	t.mu.Lock()

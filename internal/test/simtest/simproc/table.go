@@ -18,6 +18,8 @@ import (
 // maxUnread bounds the events that wait for the agent.
 const maxUnread = 1 << 16
 
+const volumePoll = 20 * time.Millisecond
+
 // Table is the keeper of one node and all that it holds. It outlives the agent.
 type Table struct {
 	world   *World
@@ -47,6 +49,8 @@ type Machine struct {
 	Lag func() time.Duration
 	// Serve, if set, is called when a process with ports is up. It may return nil.
 	Serve func(agent.Launch) Server
+	// MustWait, if set, reports whether a start must wait for its volumes. It is called again after volumePoll.
+	MustWait func(agent.Launch) bool
 }
 
 // process is a life that has not ended.
@@ -216,6 +220,9 @@ func (t *Table) killAfter(key string, p *process, d time.Duration) {
 func (t *Table) execute(key string, p *process) {
 	s := p.script
 	switch {
+	case t.machine.MustWait != nil && t.machine.MustWait(p.launch):
+		t.after(key, p, volumePoll, func() { t.execute(key, p) })
+		return
 	case s.Fail != "":
 		t.fail(key, p, agent.Event{Err: s.Fail})
 		return

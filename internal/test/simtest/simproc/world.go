@@ -53,6 +53,7 @@ type Life struct {
 	Node      string
 	Argv      []string
 	Env       []string
+	Volumes   []string // their full names
 	Exclusive bool
 	Alone     int       // how often its node had restarted it alone
 	Begun     time.Time // when the agent asked for it
@@ -214,10 +215,18 @@ func (w *World) begin(node string, launch agent.Launch) (*Life, Script, int) {
 	w.begun[ref.Path]++
 	w.pid++
 	l := &Life{Ref: ref, Node: node, Argv: launch.Program.Argv, Env: slices.Clone(launch.Env), Alone: launch.Restarts,
-		Exclusive: launch.Exclusive, Begun: time.Now()}
+		Exclusive: launch.Exclusive, Volumes: VolumesOf(launch), Begun: time.Now()}
 	w.lives = append(w.lives, l)
 	w.byRef[ref] = l
 	return l, s, w.pid
+}
+
+// VolumesOf returns the full names of the volumes of a launch, whose child must have only one instance.
+func VolumesOf(l agent.Launch) (names []string) {
+	for _, v := range l.Program.Volumes {
+		names = append(names, v.FullName(tree.TreeName(l.Ref.Path), ""))
+	}
+	return names
 }
 
 func (w *World) executed(l *Life) {
