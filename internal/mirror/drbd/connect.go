@@ -3,24 +3,17 @@ package drbd
 import (
 	"context"
 	"encoding/binary"
-	"errors"
-	"fmt"
 	"net/netip"
 	"slices"
 
-	"github.com/vishvananda/netlink"
 	"github.com/vishvananda/netlink/nl"
 	"golang.org/x/sys/unix"
 )
 
-// This file sends the request of "drbdsetup connect" to the kernel itself. That program accepts the secret only on its
-// command line, where every user of the machine could read it.
+// This file opens and closes the connection of a device.
 
-// The numbers of the kernel's interface, from linux/drbd_genl.h and linux/drbd.h.
+// The numbers of attributes and their values, from linux/drbd_genl.h and linux/drbd.h.
 const (
-	commandConnect = 10
-	resultNoError  = 101
-
 	groupContext = 2
 	resourceName = 2
 	ownAddress   = 3
@@ -39,6 +32,8 @@ const (
 	timeoutsToGiveUp = 13
 	maxBuffers       = 14
 	afterSplitBrain  = 18 // if one device is primary
+
+	groupDisconnect = 12
 
 	protocolC        = 3
 	discardSecondary = 8
@@ -70,16 +65,8 @@ func (d Device) Connect(ctx context.Context, own, peer netip.AddrPort, secret st
 	} {
 		network.AddRtAttr(setting, nl.Uint32Attr(uint32(value)))
 	}
-	ctx, cancel := context.WithTimeout(ctx, commandTimeout)
-	defer cancel()
-	ended := make(chan error, 1)
-	go func() { ended <- sendRequest(commandConnect, slices.Concat(target.Serialize(), network.Serialize())) }()
-	select {
-	case err := <-ended:
-		return err
-	case <-ctx.Done():
-		return ctx.Err()
-	}
+	_, err := sendRequest(ctx, commandConnect, noMinor, target, network)
+	return err
 }
 
 // encodeAddress returns a struct sockaddr_in.
@@ -88,27 +75,17 @@ func encodeAddress(address netip.AddrPort) []byte {
 	return slices.Concat(familyAndPort, address.Addr().AsSlice(), make([]byte, 8))
 }
 
-func sendRequest(command byte, attributes []byte) error {
-	family, err := netlink.GenlFamilyGet("drbd")
-	if err != nil {
-		return fmt.Errorf("cannot reach DRBD: %w", err)
-	}
-	// The header has the command, the version, two unused bytes, a minor number, and the flags. In the answer, the result
-	// replaces the flags.
-	const noMinor, resultOffset = ^uint32(0), 8
-	header := slices.Concat([]byte{command, 1, 0, 0}, nl.Uint32Attr(noMinor), nl.Uint32Attr(0))
-	request := nl.NewNetlinkRequest(int(family.ID), 0)
-	request.AddRawData(append(header, attributes...))
-	answers, err := request.Execute(unix.NETLINK_GENERIC, 0)
-	if err != nil {
+// Disconnect closes the connection without asking the peer, and keeps the device from connecting again.
+func (d Device) Disconnect(ctx context.Context) error {
+	status, err := sendRequest(ctx, commandStatus, uint32(d.Minor))
+	settings := findAttribute(status, groupContext)
+	own, peer := findAttribute(settings, ownAddress), findAttribute(settings, peerAddress)
+	if err != nil || own == nil || peer == nil {
 		return err
 	}
-	if len(answers) != 1 || len(answers[0]) < len(header) {
-		return errors.New("DRBD has sent no result")
-	}
-	// The result of a change of state is positive if it has succeeded.
-	if result := int32(binary.NativeEndian.Uint32(answers[0][resultOffset:])); result <= 0 || result > resultNoError {
-		return fmt.Errorf("DRBD has refused with code %d; see the kernel's log", result)
-	}
-	return nil
+	target := nl.NewRtAttr(groupContext|unix.NLA_F_NESTED, nil)
+	target.AddRtAttr(ownAddress, own)
+	target.AddRtAttr(peerAddress, peer)
+	_, err = sendRequest(ctx, commandDisconnect, noMinor, target, newForceOption(groupDisconnect))
+	return err
 }

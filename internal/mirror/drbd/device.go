@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"os"
 	"strconv"
-	"strings"
 
 	"github.com/selfware/selfware/internal/mirror/steps"
 )
@@ -77,35 +76,13 @@ func (d Device) HoldCatchUp(ctx context.Context, isHeld bool) error {
 	return runSetup(ctx, "resume-sync", d.minor())
 }
 
-// Disconnect closes the connection without asking the peer, and keeps the device from connecting again.
-func (d Device) Disconnect(ctx context.Context) error {
-	settings, err := runQuickly(ctx, "drbdsetup-84", "show", d.resource())
-	if err != nil {
-		return err
-	}
-	own, peer := addressAfter(settings, "_this_host"), addressAfter(settings, "_remote_host")
-	if own == "" || peer == "" {
-		return nil
-	}
-	return runSetup(ctx, "disconnect", own, peer, "--force")
-}
-
-// addressAfter returns the address in a section of the output of "drbdsetup show", or "" if there is none.
-func addressAfter(settings, section string) string {
-	_, rest, _ := strings.Cut(settings, section)
-	_, rest, _ = strings.Cut(rest, "ipv4 ")
-	if address, _, found := strings.Cut(rest, ";"); found {
-		return "ipv4:" + strings.TrimSpace(address)
-	}
-	return ""
-}
-
 // Resume lets a frozen device go on without its peer.
 func (d Device) Resume(ctx context.Context) error {
 	if state, _, err := d.readState(); err != nil || !state.IsFrozen {
 		return err
 	}
-	return runSetup(ctx, "resume-io", d.minor())
+	_, err := sendRequest(ctx, commandResume, uint32(d.Minor))
+	return err
 }
 
 // Promote makes a connected device primary. DRBD refuses if the connection is lost meanwhile.

@@ -113,7 +113,7 @@ func (d Device) failWrites(ctx context.Context) error {
 	}
 	state, _, err := d.readState()
 	if err == nil && state.Disk != steps.Diskless {
-		err = runSetup(ctx, "detach", d.minor(), "--force")
+		_, err = sendRequest(ctx, commandDetach, uint32(d.Minor), newForceOption(groupDetach))
 	}
 	if err != nil {
 		return err

@@ -53,12 +53,12 @@ func (s scene) dataDir() string { return "/run/disk/store/volumes/" + s.path + "
 
 // freezeWithoutAgent lets a write wait for a frozen volume while no agent runs. DRBD's handler must end that.
 func (s scene) freezeWithoutAgent() {
-	s.home.run("rm /run/enabled; kill -9 $(cat /run/system/node/run/keeper.pid); while pgrep -x selfware-node; do sleep 0.1; done")
+	s.home.run("touch /run/disabled; kill -9 $(cat /run/system/node/run/keeper.pid); while pgrep -f '^selfware-node agent' >/dev/null; do sleep 0.1; done")
 	s.standby.cutPower()
 	if output, err := s.home.tryRun("dd if=/dev/zero of=" + s.dataDir() + "/frozen count=1 conv=fsync"); err == nil {
 		s.t.Fatalf("a write has succeeded without the standby: %s", output)
 	}
-	s.home.run("sync; touch /run/enabled")
+	s.home.run("sync; rm /run/disabled")
 }
 
 func (s scene) beginMove() {

@@ -12,7 +12,8 @@ import (
 
 // TestLostLinkUnderMemoryPressure freezes a volume while as much memory as the kernel allows is waiting to be written to
 // it. Meanwhile the rest of the home's memory is taken: all but 30 MB in one round, and in the next so much that the
-// kernel must kill a process. Each round must end without a reboot.
+// kernel must kill a process. Each round must end without a reboot. Without drbd.MemoryGuard, the second kind of round
+// stalls the guest for minutes, and sometimes for good.
 func TestLostLinkUnderMemoryPressure(t *testing.T) {
 	const rounds = 20
 	const write = `mkdir -p /run/ballast; mount -t tmpfs -o size=100% tmpfs /run/ballast; touch /run/ballast/file
