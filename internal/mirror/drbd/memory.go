@@ -22,9 +22,10 @@ const (
 
 // MemoryGuard watches the machine's memory while a device is frozen. The zero value is ready to use.
 type MemoryGuard struct {
-	// since is when the current period began, and stalled was the machine's total stall then.
+	// since is when the current period began. stalled and kills were the machine's totals then.
 	since   time.Time
 	stalled time.Duration
+	kills   int64
 }
 
 // KillIfStalled starts the kernel's OOM killer if the machine is stalled, and reports whether it has tried that. Call it often.
@@ -39,9 +40,11 @@ func (g *MemoryGuard) KillIfStalled(isAnyFrozen bool) (hasTried bool, err error)
 	}
 	pressure, _ := os.ReadFile("/proc/pressure/memory") // a kernel without it never counts as stalled
 	memory, _ := os.ReadFile("/proc/meminfo")
+	counters, _ := os.ReadFile("/proc/vmstat")
 	previous := *g
-	*g = MemoryGuard{since: time.Now(), stalled: parseTotalStall(string(pressure))}
-	if previous.since.IsZero() || g.stalled-previous.stalled < period/2 || parseSpareMemory(string(memory)) >= minSpareMemory {
+	*g = MemoryGuard{since: time.Now(), stalled: parseTotalStall(string(pressure)), kills: numberAfter(string(counters), "\noom_kill ")}
+	isStalled := !previous.since.IsZero() && g.stalled-previous.stalled >= period/2 && parseSpareMemory(string(memory)) < minSpareMemory
+	if !isStalled || g.kills != previous.kills { // a recent kill may have ended the stall
 		return false, nil
 	}
 	return true, os.WriteFile("/proc/sysrq-trigger", []byte("f"), 0)

@@ -198,7 +198,10 @@ func (n *Node) superviseWorkers(ctx context.Context, all *sync.WaitGroup) {
 		seenDevices = devices
 		isAnyFrozen := slices.ContainsFunc(workers, func(w *worker) bool { return devices[w.device.Minor].IsFrozen })
 		if hasTried, err := memory.KillIfStalled(isAnyFrozen); hasTried {
-			n.cfg.Log.Error("the machine has run out of memory while a mirrored volume is frozen; starting the kernel's OOM killer", "error", err)
+			n.cfg.Log.Error("the machine has run out of memory while a mirrored volume is frozen; starting the kernel's OOM killer")
+			if err != nil {
+				n.cfg.Log.Error("cannot start the kernel's OOM killer", "why", err)
+			}
 		}
 		if len(workers) == 0 {
 			wait.SleepUntilWoken(ctx, n.wake, 0)

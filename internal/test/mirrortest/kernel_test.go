@@ -20,7 +20,7 @@ func TestLostLinkUnderMemoryPressure(t *testing.T) {
 		(while [ -e /run/ballast/file ]; do dd if=/dev/zero of=/run/disk/store/volumes/t/sqlite/data/big bs=1M count=50 conv=notrunc; done) >/dev/null 2>&1 &`
 	const takeMost = `fallocate -l $(awk '/MemAvailable/ {print $2 - 30000}' /proc/meminfo)K /run/ballast/file
 		sleep 1; grep -E '^(MemAvailable|Dirty|Writeback):' /proc/meminfo | xargs`
-	const takeAll = `echo 1000 >/proc/self/oom_score_adj; tail /dev/zero; test $? = 137`
+	const takeAll = `(echo 1000 >/proc/self/oom_score_adj; exec tail /dev/zero); test $? = 137`
 	c := newClusterWith(t, 640, gossip.WAN) // an emulated guest that writes at full speed would lose a short lease
 	c.applyTree(sqlite.child("192MiB"))
 	w := c.startWriter(sqlite)
