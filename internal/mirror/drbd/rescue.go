@@ -17,7 +17,8 @@ import (
 
 // This file ends a freeze that no agent attends to. The node may be down. Or its agent was killed while one of its threads
 // was waiting for the device, so that it can neither exit nor be replaced. The kernel starts the rescue, which therefore
-// depends on no process of the node, and is not in the node's cgroup.
+// depends on no process of the node, and is not in the node's cgroup. An ordinary freeze is ended by the agent, so that it
+// does not depend on the start of a program.
 
 const (
 	handlerSetting = "/sys/module/drbd/parameters/usermode_helper"
