@@ -99,9 +99,9 @@ func (s *Server) rollbackNote(treeName string) string {
 	})
 }
 
-// volumeMove has the volumes that an operator's move will copy, and those whose move it cancels.
+// volumeMove has the volumes that an operator's move will copy, those whose two nodes swap their roles, and those whose move it cancels.
 type volumeMove struct {
-	copied, cancelled []string
+	copied, mirrored, cancelled []string
 	// others are the children outside the path of the move that go along, because they share volumes.
 	others []string
 }
@@ -130,6 +130,8 @@ func (s *Server) predictVolumeMove(ask Ask) (m volumeMove) {
 				switch t, _ := v.TransferOf(name); {
 				case t.Kind == fsm.TransferMove && t.From == to:
 					m.cancelled = append(m.cancelled, name)
+				case exists && volume.Home != to && volume.Mirror.HasImage():
+					m.mirrored = append(m.mirrored, name)
 				case exists && volume.Home != to:
 					m.copied = append(m.copied, name)
 				}
@@ -149,6 +151,8 @@ func (m volumeMove) addToAnswer(text string, ask Ask) string {
 		return fmt.Sprintf(format, text, textutil.AndList(m.others), nameVolumes(m.copied))
 	case len(m.copied) > 0:
 		return text + "; the data in " + nameVolumes(m.copied) + " is being copied, and a child stops only for the last pass"
+	case len(m.mirrored) > 0:
+		return text + "; the children that use " + nameVolumes(m.mirrored) + " stop when the target is its standby, and in sync"
 	}
 	return text
 }

@@ -29,6 +29,14 @@ func (v View) WantedMirrorSize(name string) (size int64, isAgreed bool) {
 	return v.s.wantedMirrorSize(name)
 }
 
+// DueMirrorSize returns the size to which the mirror of a volume should grow, or 0.
+func (v View) DueMirrorSize(volume Volume) int64 {
+	if size, _ := v.s.wantedMirrorSize(volume.Name); volume.Mirror.HasImage() && size > volume.Mirror.Size {
+		return size
+	}
+	return 0
+}
+
 // IsConversionDue reports whether a volume should now become a mirror, or a plain folder again.
 func (v View) IsConversionDue(volume Volume) bool {
 	m := volume.Mirror

@@ -64,12 +64,9 @@ func (s *state) putMirror(volume Volume, next record.Mirror) {
 // applyMirrorDecision applies a change that the leader has proposed, and reports whether it was still due.
 func (s *state) applyMirrorDecision(volume Volume, c record.Change) bool {
 	m := *volume.Mirror
-	switch size, _ := s.wantedMirrorSize(volume.Name); {
+	switch {
 	case c.Op == record.Cancel && (m.IsConverting() || m.Failure != ""):
 		s.cancelConversion(volume)
-	case c.Op == record.Grow && m.HasImage() && size > m.Size:
-		m.Size = size
-		s.putMirror(volume, m)
 	case c.Op == record.Assign && m.HasImage() && c.Node != volume.Home && c.Node != m.Standby:
 		next, ok := m.WithStandby(c.Node)
 		if ok {
@@ -90,6 +87,9 @@ func (s *state) applyMirrorReport(volume Volume, c record.Change) Result {
 		return s.endConversion(volume, c)
 	}
 	if !ok || !next.HasImage() || c.Op == record.Offer && !(View{s: s}).IsFailoverDue(volume) {
+		return Result{Err: tree.ErrStale}
+	}
+	if c.Op == record.Grow && int64(c.Number) != (View{s: s}).DueMirrorSize(volume) {
 		return Result{Err: tree.ErrStale}
 	}
 	if c.Op == record.Refuse {

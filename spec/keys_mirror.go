@@ -11,7 +11,7 @@ func mirrorEntry() entry[draft] {
 		doc: "Keeps each volume of the worker on two nodes, with this size, so that the worker fails over with every confirmed write. " +
 			"It applies to all children that share volumes with the worker. A larger size grows the volumes while they are in use; they never shrink. " +
 			"Adding or removing the key restarts the worker, and copies its data. It is a preview; see [Mirrored volumes](../guides/mirrors.md)."},
-		withMinimum(memoryKind(), tree.MinMirror, "a number without a unit is bytes"), 0, func(d *draft) *int64 { return &d.program.Mirror })
+		withMinimum(memoryKind(), tree.MinMirror, "write a size with its unit, such as 20GiB"), 0, func(d *draft) *int64 { return &d.program.Mirror })
 }
 
 // workersWithVolumes appends the workers among and below children that list volumes.

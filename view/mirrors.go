@@ -39,7 +39,7 @@ func (s *survey) checkMirror(volume volumestatus.Status) {
 		case m.State == status.CatchingUp:
 			f.addRemedies(commandRemedy("See the progress", "volumes"))
 		case volume.Mirror != nil && volume.Mirror.Phase == record.Plain:
-			f.addRemedies(actionRemedy("Make room, or raise mirror. To try again with the same size, stop it and start it", "stop", f.Path))
+			f.addRemedies(actionRemedy("Make room, or correct the size in mirror. To try again with the same size, stop it and start it", "stop", f.Path))
 		case m.Standby != "":
 			f.addRemedies(startNodeRemedy(m.Standby))
 		default:

@@ -11,7 +11,7 @@ import (
 	"github.com/selfware/selfware/tree"
 )
 
-// This file has the leader's decisions about mirrored volumes: when to convert or grow them, and which node is their
+// This file has the leader's decisions about mirrored volumes: when to convert them, and which node is their
 // standby. Everything that depends on a disk, including a failover, is proposed by the two nodes.
 
 // standbyPatience is how long a standby may be lost before another node replaces it. A node that has refused to be the
@@ -48,7 +48,7 @@ func mirrorCommand(op record.Op, volume, node string) []fsm.Command {
 	return []fsm.Command{{Type: fsm.TypeMirror, Mirror: &record.Change{Op: op, Volume: volume, Node: node}}}
 }
 
-// conversionCommands begins, cancels or makes way for the conversion of a volume, and grows its mirror.
+// conversionCommands begins, cancels or makes way for the conversion of a volume.
 func conversionCommands(v fsm.View, volume fsm.Volume) []fsm.Command {
 	m := volume.Mirror
 	switch size, isAgreed := v.WantedMirrorSize(volume.Name); {
@@ -61,8 +61,6 @@ func conversionCommands(v fsm.View, volume fsm.Volume) []fsm.Command {
 		return stopUsersForConversion(v, volume.Name)
 	case m.Failure != "" && (size != m.FailedSize || areUsersStopped(v, volume.Name)):
 		return mirrorCommand(record.Cancel, volume.Name, "")
-	case m.HasImage() && size > m.Size:
-		return mirrorCommand(record.Grow, volume.Name, "")
 	}
 	return nil
 }

@@ -43,6 +43,13 @@ func (c *testCluster) proposeForDatabase(op record.Op) {
 	}
 }
 
+// proposeGrowth proposes a size for the home. The change is refused unless the tree asks for that size.
+func (c *testCluster) proposeGrowth(size uint64) {
+	cmd := c.changeFromNode(record.Grow, "shop/pg")
+	cmd.Mirror.Number = size
+	_ = c.Try(cmd)
+}
+
 func (c *testCluster) expectStandby(node string, sync record.Sync) {
 	c.T.Helper()
 	for _, name := range databaseVolumes {
@@ -155,8 +162,14 @@ func TestMoveToThirdNodeWaitsForTheDrop(t *testing.T) {
 func TestMirrorGrowsWithoutRestartAndIsRemovedWithOne(t *testing.T) {
 	c := newMirroredCluster(t)
 	epoch := c.order("shop/db").Epoch
+	c.applyFile(strings.Replace(mirroredFile, "mirror: 1GiB", "mirror: 100GiB", 1))
+	if got := c.volume("shop/pg").Mirror.Size; got != 1<<30 {
+		t.Fatalf("the mirror has %d bytes, although its home has not confirmed that it has room", got)
+	}
 	for _, size := range []string{"2GiB", "1GiB"} {
 		c.applyFile(strings.Replace(mirroredFile, "mirror: 1GiB", "mirror: "+size, 1))
+		c.proposeGrowth(100 << 30) // it is late
+		c.proposeGrowth(2 << 30)
 		if got := c.volume("shop/pg").Mirror.Size; got != 2<<30 || c.order("shop/db").Epoch != epoch {
 			t.Fatalf("with %s, the mirror has %d bytes, or the worker has restarted", size, got)
 		}

@@ -38,6 +38,23 @@ func (d Device) ImageSize() int64 {
 	return info.Size()
 }
 
+// MaxSize returns the size to which the image could grow, or 0 if there is none.
+func (d Device) MaxSize() int64 {
+	allocated, free, _ := measureSpace(d.imagePath())
+	return allocated + free
+}
+
+// measureSpace returns the bytes that a file takes, and those that its disk has above the reserve.
+func measureSpace(path string) (allocated, free int64, err error) {
+	var file unix.Stat_t
+	var disk unix.Statfs_t
+	if err := errors.Join(unix.Stat(path, &file), unix.Statfs(path, &disk)); err != nil {
+		return 0, 0, err
+	}
+	reserve := max(minReserve, int64(disk.Blocks)*int64(disk.Bsize)/20)
+	return file.Blocks * 512, max(0, int64(disk.Bavail)*int64(disk.Bsize)-reserve), nil
+}
+
 // allocateFile gives a file at least this size, and all its blocks.
 func allocateFile(path string, size int64) error {
 	f, err := os.OpenFile(path, os.O_RDWR|os.O_CREATE, 0o600)
@@ -45,15 +62,12 @@ func allocateFile(path string, size int64) error {
 		return err
 	}
 	defer f.Close()
-	var file unix.Stat_t
-	var disk unix.Statfs_t
-	if err := errors.Join(unix.Fstat(int(f.Fd()), &file), unix.Fstatfs(int(f.Fd()), &disk)); err != nil {
+	allocated, free, err := measureSpace(path)
+	if err != nil {
 		return err
 	}
-	reserve := max(minReserve, int64(disk.Blocks)*int64(disk.Bsize)/20)
-	needed, free := size-file.Blocks*512, int64(disk.Bavail)*int64(disk.Bsize)-reserve
-	if needed > 0 && needed > free {
-		return fmt.Errorf("not enough disk space: the image needs %s more, and %s is free above the reserve", textutil.Bytes(needed), textutil.Bytes(max(free, 0)))
+	if needed := size - allocated; needed > free {
+		return fmt.Errorf("not enough disk space: the image needs %s more, and %s is free above the reserve", textutil.Bytes(needed), textutil.Bytes(free))
 	}
 	if err := unix.Fallocate(int(f.Fd()), 0, 0, size); err != nil {
 		return &fs.PathError{Op: "allocate", Path: path, Err: err}

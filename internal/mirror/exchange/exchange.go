@@ -179,7 +179,7 @@ func (e *Exchange) answerRequest(ctx context.Context, node string, req steps.Req
 	defer cancel()
 	for {
 		changed := e.cluster.Watch()
-		e.cluster.Machine().View(func(v fsm.View) { plan = planFor(v, node, req.Reports) })
+		e.cluster.Machine().View(func(v fsm.View) { plan = e.planFor(v, node, req.Reports) })
 		plan.IsRefused = isRefused
 		if plan.Digest != req.Known || ctx.Err() != nil {
 			return plan, nil

@@ -11,13 +11,13 @@ import (
 )
 
 // planFor returns the plan of a node that has reported these images.
-func planFor(v fsm.View, node string, reports []steps.Report) steps.Plan {
+func (e *Exchange) planFor(v fsm.View, node string, reports []steps.Report) steps.Plan {
 	var p steps.Plan
 	p.Self, _ = v.MirrorHost(node)
 	for _, volume := range v.Volumes() {
 		m := volume.Mirror
 		if (m.HasImage() || m.IsConverting()) && (volume.Home == node || m.Standby == node) {
-			p.Tasks = append(p.Tasks, taskFor(v, node, volume))
+			p.Tasks = append(p.Tasks, e.taskFor(v, node, volume))
 		}
 	}
 	for _, r := range reports {
@@ -30,7 +30,7 @@ func planFor(v fsm.View, node string, reports []steps.Report) steps.Plan {
 	return p
 }
 
-func taskFor(v fsm.View, node string, volume fsm.Volume) steps.Task {
+func (e *Exchange) taskFor(v fsm.View, node string, volume fsm.Volume) steps.Task {
 	t := steps.Task{
 		Mirror: *volume.Mirror, Volume: volume.Name, VolumeID: volume.ID, Generation: volume.Generation,
 		IsHome: volume.Home == node, IsFailoverDue: v.IsFailoverDue(volume),
@@ -42,6 +42,14 @@ func taskFor(v fsm.View, node string, volume fsm.Volume) steps.Task {
 	t.Peer, _ = v.MirrorHost(t.Standby)
 	required := decide.RequiredStandby(v, volume)
 	t.ReplacesStandby = required != "" && required != t.Standby
+	// A mirror never shrinks, so it must not outgrow a standby that protects it.
+	switch standby, isReported := e.Report(t.Standby, t.ID); {
+	case !t.IsProtected():
+		t.GrowTo = v.DueMirrorSize(volume)
+	case isReported:
+		t.GrowTo = v.DueMirrorSize(volume)
+		t.IsStandbyFull = standby.MaxSize < t.GrowTo
+	}
 	if t.IsConverting() {
 		t.Mark = volume.Mark
 	}

@@ -7,6 +7,7 @@ import (
 
 	"github.com/selfware/selfware/internal/mirror/record"
 	"github.com/selfware/selfware/internal/mirror/steps"
+	"github.com/selfware/selfware/internal/textutil"
 	"github.com/selfware/selfware/internal/wait"
 )
 
@@ -92,11 +93,25 @@ func (w *worker) maintainVolume(ctx context.Context, t steps.Task) bool {
 		w.startJob(ctx, "grow its file system", func(ctx context.Context) (func() error, error) {
 			return func() error { w.fileSystemSize = size; return nil }, w.device.GrowFileSystem(ctx)
 		})
+	case isInUse && t.GrowTo > 0:
+		return w.attemptStep(ctx, "grow it", func() error { return w.proposeGrowth(ctx, t) })
 	case w.job == nil:
 		w.jobRetry = retry{}
 	}
 	w.stepRetry = retry{}
 	return false
+}
+
+// proposeGrowth raises the size in the record only if both nodes have room, because that cannot be undone.
+func (w *worker) proposeGrowth(ctx context.Context, t steps.Task) error {
+	const format = "it keeps its size, because %s has no room for %s; free disk space there, or lower mirror"
+	switch {
+	case w.device.MaxSize() < t.GrowTo:
+		return fmt.Errorf(format, "its home", textutil.Bytes(t.GrowTo))
+	case t.IsStandbyFull:
+		return fmt.Errorf(format, "its standby", textutil.Bytes(t.GrowTo))
+	}
+	return w.proposeChange(ctx, t, record.Change{Op: record.Grow, Number: uint64(t.GrowTo)})
 }
 
 func (w *worker) compareCopies(ctx context.Context) error {

@@ -234,6 +234,7 @@ func (w *worker) publishReport() {
 	r := steps.Report{
 		ID: w.id, Volume: w.state.Volume, VolumeID: w.state.VolumeID, Disk: w.local.Disk, Percent: w.local.Percent,
 		IsConnected: w.local.Link >= steps.CatchingUp, IsMounted: w.local.IsMounted, Fault: w.waitsFor, DifferedAt: w.state.DifferedAt,
+		MaxSize: w.device.MaxSize(),
 	}
 	if err := cmp.Or(w.stepRetry.err, w.jobRetry.err); err != nil {
 		r.Fault = err.Error()

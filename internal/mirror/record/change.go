@@ -18,6 +18,8 @@ const (
 	Release Op = "release"
 	// Renew: DRBD refuses to update the standby's copy, so the standby must receive all data again.
 	Renew Op = "renew"
+	// Grow raises Size to Change.Number. Both nodes have room for that.
+	Grow Op = "grow"
 	// Mounted: the files of the volume are at their usual place.
 	Mounted Op = "mounted"
 	// Converted ends the conversion that builds the generation in Change.Number. It has failed if there is a Why.
@@ -38,7 +40,6 @@ const (
 const (
 	Convert  Op = "convert"  // begins Filling or Emptying
 	Cancel   Op = "cancel"   // ends a conversion that is no longer wanted, and forgets one that has failed
-	Grow     Op = "grow"     // raises Size
 	Assign   Op = "assign"   // makes Change.Node the standby; "" removes the standby
 	Register Op = "register" // records Change.Host; a host without a key is removed
 )
@@ -64,7 +65,7 @@ type Change struct {
 // IsFromHome reports whether only the home of a volume may propose op.
 func (op Op) IsFromHome() bool {
 	switch op {
-	case Drop, CatchUp, Add, Yield, Release, Renew, Mounted, Converted:
+	case Drop, CatchUp, Add, Yield, Release, Renew, Grow, Mounted, Converted:
 		return true
 	}
 	return false
@@ -99,6 +100,9 @@ func (m Mirror) Apply(home string, c Change) (_ Mirror, ok bool) {
 		return m.WithStandby(m.Standby)
 	case Refuse:
 		return m.WithStandby("")
+	case Grow:
+		m.Size = max(m.Size, int64(c.Number))
+		return m, true
 	case Yield:
 		m.Yielded = true
 	case Offer:

@@ -28,6 +28,8 @@ func PredictChanges(v fsm.View, canPropose func(nodeID string) bool) (cmds []fsm
 			c.Op, c.Number = record.Converted, max(m.ID, m.Next)
 		case m.HasImage() && !m.IsMounted:
 			c.Op = record.Mounted
+		case v.DueMirrorSize(volume) > 0:
+			c.Op, c.Number = record.Grow, uint64(v.DueMirrorSize(volume))
 		case m.Sync != record.Behind && !hasStandby:
 			c.Op = record.Drop
 		case m.Sync != record.InSync && hasStandby:

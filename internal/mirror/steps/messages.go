@@ -23,6 +23,8 @@ type Report struct {
 	IsConnected, IsMounted bool `json:",omitempty"`
 	// Used and Capacity are the bytes of the mounted file system.
 	Used, Capacity int64 `json:",omitempty"`
+	// MaxSize is the size to which the image could grow on its disk.
+	MaxSize int64 `json:",omitempty"`
 	// Fault says why the node cannot go on.
 	Fault string `json:",omitempty"`
 	// FaultSince is when the node last had no Fault, and DifferedAt when the two copies last differed, in Unix seconds.
@@ -61,6 +63,9 @@ type Task struct {
 	IsFailoverDue bool
 	// ReplacesStandby is set while another node should become the standby.
 	ReplacesStandby bool
+	// GrowTo is the size to which the home should grow the mirror, or 0. IsStandbyFull is set if the standby has no room for it.
+	GrowTo        int64
+	IsStandbyFull bool
 	// Move is the number of the volume's move, once its workers have stopped.
 	Move uint64
 }

@@ -78,7 +78,8 @@ func (e *explainer) explainChildren(parent, exclusiveBy string, strategy tree.St
 		if path != e.under && !strings.HasPrefix(path, e.under+"/") {
 			continue
 		}
-		x := apitype.Explained{Path: path, Exclusive: own != "", By: own, Gaps: e.gaps[boolToInt(own != "" || c.Program.Mirror > 0)]}
+		needsLease := own != "" || c.Program.Mirror > 0
+		x := apitype.Explained{Path: path, Exclusive: needsLease, By: own, Gaps: e.gaps[boolToInt(needsLease)]}
 		switch {
 		case c.Job != nil:
 			x.Note = "a job: a run that is lost has failed, and is repeated only as its restart_type says"

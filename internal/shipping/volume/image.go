@@ -72,7 +72,7 @@ func (h ImageHelper) MakeMountPoint(name string, generation uint64) error {
 		return fmt.Errorf("%s has generation %d, which generation %d must not replace", dir, s.Generation, generation)
 	}
 	if len(listNames(dir)) > 0 {
-		if err := h.m.retireCopy(name, false); err != nil {
+		if err := h.m.retireCopy(name, true); err != nil { // the conversion has moved its data into the image
 			return err
 		}
 	}

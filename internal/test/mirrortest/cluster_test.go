@@ -133,7 +133,11 @@ func (c *cluster) repairEverything() {
 
 // tryCommand runs selfware-node against the node outside.
 func (c *cluster) tryCommand(args ...string) (string, error) {
-	ctx, cancel := context.WithTimeout(context.Background(), patience)
+	return c.tryCommandFor(patience, args...)
+}
+
+func (c *cluster) tryCommandFor(limit time.Duration, args ...string) (string, error) {
+	ctx, cancel := context.WithTimeout(context.Background(), limit)
 	defer cancel()
 	output, err := exec.CommandContext(ctx, filepath.Join(programs, "selfware-node"), append([]string{"--data", c.dir + "/outside"}, args...)...).CombinedOutput()
 	if err != nil {

@@ -91,5 +91,8 @@ func TestConnectionHasItsSettings(t *testing.T) {
 			t.Errorf("%q is missing from: %s", want, got)
 		}
 	}
-	home.run("dmesg | grep 'Began resync as PausedSyncS'") // the catch-up has waited for its commit
+	const heldUntilConnected = "user_isp( 0 -> 1 ) Handshake successful user_isp( 1 -> 0 )"
+	if order := home.run(`dmesg | grep -oE 'user_isp[(] . -> . [)]|Handshake successful' | xargs`); !strings.HasPrefix(order, heldUntilConnected) {
+		t.Errorf("the home has not held back the catch-up: %s", order)
+	}
 }

@@ -30,6 +30,11 @@ func TestConversionGrowthExportAndImport(t *testing.T) {
 	home, _ := c.waitUntilProtected()
 	w.checkNothingIsLost()
 
+	t.Log("a size that does not fit can be taken back")
+	c.applyTree(sqlite.child("100GiB"))
+	c.waitForProblem("volume_stuck")
+	c.waitForVolumes("the mirror keeps its size", func(v volume) bool { return isProtected(v) && v.Mirror.Size == 64<<20 })
+
 	t.Log("a full mirror grows while it is in use")
 	const folder = "/run/disk/store/volumes/t/sqlite/data"
 	home.run("fallocate -l $(($(df -k --output=avail " + folder + " | tail -1) - 4000))K " + folder + "/filler")

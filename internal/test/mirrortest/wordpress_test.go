@@ -2,7 +2,6 @@ package mirrortest
 
 import (
 	"fmt"
-	"os"
 	"os/exec"
 	"path/filepath"
 	"slices"
@@ -20,9 +19,10 @@ import (
 // project, with mirror on its database and its shared folder.
 func (c *cluster) importBlog() {
 	c.t.Setenv("DOCKER_HOST", "unix://"+c.dir+"/docker.sock")
-	daemon := exec.Command("unshare", "--net", "--pid", "--mount-proc", "--kill-child", "tini", "--", "dockerd", "--config-file=/dev/null",
-		"--bridge=none", "--iptables=false", "--host", os.Getenv("DOCKER_HOST"), "--data-root", c.dir+"/docker", "--exec-root", c.dir+"/exec",
-		"--pidfile", c.dir+"/docker.pid")
+	daemon := exec.Command("unshare", "--net", "--pid", "--mount-proc", "--kill-child", "tini", "--", "sh", "-ec",
+		`mount -t tmpfs tmpfs /run; echo {} >/run/docker.json
+		exec dockerd --config-file /run/docker.json --bridge none --iptables=false --host "$DOCKER_HOST" --data-root "$PWD/docker"`)
+	daemon.Dir = c.dir
 	check(c.t, daemon.Start())
 	defer func() { _ = daemon.Process.Kill(); _ = daemon.Wait() }()
 	waitFor(c.t, "Docker answers", func() error { return runOnHost("docker info") })
@@ -31,17 +31,16 @@ func (c *cluster) importBlog() {
 		COMPOSE_DOCKER_CLI_BUILD=0 docker-compose build
 		%s/selfware-node import --edition 2 compose.yaml >blog.yaml
 		sed -i -E 's/^( *)- id: (db|wordpress)$/&\n\1  mirror: 512MiB\n\1  nodes: [n1, n2]/' blog.yaml`, c.dir, lab.Root(), programs)))
-	c.command("apply", filepath.Join(c.dir, "blog/blog.yaml"))
+	// The emulated guests need many minutes for the images, and for the files that WordPress copies into its volume.
+	_, err := c.tryCommandFor(time.Hour, "apply", filepath.Join(c.dir, "blog/blog.yaml"), "--wait", "--timeout", "45m")
+	check(c.t, err)
 }
 
 // TestWordPressFailsOver cuts the power of the database's machine, and later that of the shared folder's machine.
 func TestWordPressFailsOver(t *testing.T) {
 	c := newClusterWith(t, 2048, gossip.WAN) // an emulated guest that unpacks images would lose a short lease
 	c.importBlog()
-	waitFor(t, "the images have arrived", func() error {
-		_, err := c.tryCommand("apply", c.dir+"/blog/blog.yaml", "--wait", "--timeout", "10m")
-		return err
-	})
+	wordpress.PageTimeout = patience
 	waitFor(t, "WordPress is installed", func() error { return wordpress.Install(t.Context(), c.guests[0].address()) })
 	var articles []wordpress.Article
 	addArticle := func(g *guest) {

@@ -16,10 +16,10 @@ import (
 const (
 	blogUser     = "editor"
 	blogPassword = "only-for-tests"
-
-	// pageTimeout is generous, because new instances of PHP must first compile WordPress, all on the same processors.
-	pageTimeout = 30 * time.Second
 )
+
+// PageTimeout is generous, because new instances of PHP must first compile WordPress, all on the same processors.
+var PageTimeout = 30 * time.Second
 
 // ErrWrongPage means that nginx and PHP have done their part, but WordPress has answered with an error or with an
 // incomplete page. It does that when a query fails.
@@ -44,7 +44,7 @@ func RequestPage(ctx context.Context, address, contentType, body string) (page, 
 		return "", "", err
 	}
 	request.Header.Set("Content-Type", contentType)
-	client := http.Client{Timeout: pageTimeout, Transport: &http.Transport{DisableKeepAlives: true}}
+	client := http.Client{Timeout: PageTimeout, Transport: &http.Transport{DisableKeepAlives: true}}
 	response, err := client.Do(request)
 	if err != nil {
 		return "", "", err
