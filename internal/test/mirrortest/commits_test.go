@@ -41,7 +41,7 @@ func BenchmarkCommits(b *testing.B) {
 	setUpByHand(c.waitUntilProtected())
 	c.applyTree(children...)
 	runClient := func(i int, input string, argv ...string) (string, error) {
-		cmd := exec.Command(argv[0], append(argv[1:], "-h", home.address(), "-p", fmt.Sprint(postgres.port+i), "-U", "postgres")...)
+		cmd := exec.Command(argv[0], append(argv[1:], "-h", home.address(), "-p", fmt.Sprint(postgres.port+i), "-U", "postgres", "postgres")...)
 		cmd.Stdin = strings.NewReader(input)
 		output, err := cmd.CombinedOutput()
 		return string(output), err
