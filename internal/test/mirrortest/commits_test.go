@@ -9,7 +9,8 @@ import (
 	"testing"
 )
 
-// setUpByHand mounts a DRBD device at /run/by-hand on the home, with the settings of package drbd and without selfware.
+// setUpByHand mounts a DRBD device at /run/by-hand on the home, without selfware. It has the same safety
+// settings as a mirror, and connects through the same WireGuard interface.
 func setUpByHand(home, standby *guest) {
 	const create = `set -e; cd /run/disk; fallocate -l 192M image; fallocate -l 40M metadata; chattr +S image metadata
 		image=$(losetup --direct-io=on --find --show image) metadata=$(losetup --direct-io=on --find --show metadata)
@@ -17,8 +18,10 @@ func setUpByHand(home, standby *guest) {
 		drbdsetup new-resource by-hand --on-no-data-accessible=io-error; drbdsetup new-minor by-hand 9 0
 		drbdsetup attach 9 $image $metadata flexible --fencing=resource-and-stonith --on-io-error=detach
 		drbdsetup connect by-hand ipv4:%s:7789 ipv4:%s:7789 --protocol=C --max-buffers=8000`
-	home.run(fmt.Sprintf(create, home.address(), standby.address()))
-	standby.run(fmt.Sprintf(create, standby.address(), home.address()))
+	const findAddress = `ip -4 -brief address show swmirror | grep -o '169[0-9.]*'`
+	here, there := home.run(findAddress), standby.run(findAddress)
+	home.run(fmt.Sprintf(create, here, there))
+	standby.run(fmt.Sprintf(create, there, here))
 	home.run(`set -e; drbdsetup wait-connect 9; drbdsetup new-current-uuid 9 --clear-bitmap; drbdsetup primary 9
 		echo write through >/sys/block/drbd9/queue/write_cache
 		mkfs.ext4 -q -b 4096 -E nodiscard,lazy_itable_init=0,lazy_journal_init=0 /dev/drbd9
