@@ -158,7 +158,7 @@ func (s *state) failOverIfOffered(name string) (ds []tree.Decision) {
 		ds = append(ds, s.endWorkOnHome(name, "its standby has taken over")...)
 		volume, _ := s.volumes.find(name)
 		next := volume.Mirror.AfterFailover(volume.Home)
-		next.Since = s.clock
+		next.Since, next.FailedOverFrom = s.clock, volume.HomeName
 		s.putOnNewHome(volume, standby, next)
 	}
 	s.appendVolumeRecord("mirror.failover", names, plainText(all[0].HomeName), plainText(standby.Name))

@@ -138,13 +138,13 @@ func (m Mirror) AfterFailover(previousHome string) Mirror {
 
 // AfterSwap returns the record after the standby has become the home, which has Released the volume.
 func (m Mirror) AfterSwap(previousHome string) Mirror {
-	m.Standby, m.Epoch, m.IsMounted = previousHome, m.Epoch+1, false
+	m.Standby, m.Epoch, m.IsMounted, m.FailedOverFrom = previousHome, m.Epoch+1, false, ""
 	return m.withSync(InSync)
 }
 
 // AfterForce returns the record after an operator has chosen one copy. The other copy is never used again.
 func (m Mirror) AfterForce() Mirror {
-	m.Standby, m.Pair, m.Epoch = "", m.Pair+1, m.Epoch+1
+	m.Standby, m.Pair, m.Epoch, m.FailedOverFrom = "", m.Pair+1, m.Epoch+1, ""
 	m.InDoubt, m.Forced, m.HasSynced, m.IsMounted = false, true, false, false
 	return m.withSync(Behind)
 }

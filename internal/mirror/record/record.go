@@ -65,6 +65,9 @@ type Mirror struct {
 	// IsMounted is set once the home has mounted the volume in this Epoch. Backups wait for that.
 	IsMounted bool `cbor:"21,keyasint,omitempty"`
 
+	// FailedOverFrom is the name of the previous home, if the volume has come to its home by a failover.
+	FailedOverFrom string `cbor:"22,keyasint,omitempty"`
+
 	// Next is the generation of the plain folder that Emptying builds.
 	Next uint64 `cbor:"16,keyasint,omitempty"`
 	// Failure says why the last conversion has failed. It is not tried again while the tree file asks for FailedSize.
