@@ -39,6 +39,12 @@ func (l volumeLister) addMirror(out *Volume, volume fsm.Volume) {
 	}
 	home, isReported := l.mirrorReport(volume.Home, volume)
 	out.Mirror = &apitype.VolumeMirror{State: string(m.State), Size: m.Size, Standby: m.Standby, Why: l.names.replaceIDs(m.Why)}
+	if stored := volume.Mirror; stored != nil {
+		out.Mirror.FailedOverFrom = stored.FailedOverFrom
+		if size, _ := l.v.WantedMirrorSize(volume.Name); size == stored.FailedSize {
+			out.Mirror.ConversionError = stored.Failure
+		}
+	}
 	if m.State == status.CatchingUp {
 		standby, _ := l.mirrorReport(volume.Mirror.Standby, volume)
 		out.Mirror.Percent, out.Mirror.Why = home.Percent, standby.Fault
@@ -54,6 +60,42 @@ func (l volumeLister) addMirror(out *Volume, volume fsm.Volume) {
 	if volume.Mirror.HasImage() && !home.IsMounted && out.Status == "faulty" && isReported { // the store sees only an empty folder
 		out.Fault = cmp.Or(home.Fault, status.WhyUsersWait(l.v, volume), "it is not mounted yet")
 	}
+}
+
+// listMirrorsOf describes the volumes of a worker that are mirrored, or should be.
+func (l volumeLister) listMirrorsOf(path string) (all []Volume) {
+	for _, name := range l.v.VolumesByPath()[path] {
+		if volume := l.volumes().Find(name); volume.Exists() && status.Describe(l.v, volume.Volume).State != status.NotMirrored {
+			all = append(all, l.describeInFull(volume))
+		}
+	}
+	return all
+}
+
+// mirrorNotes says what a tree file does to existing volumes through the key mirror, unless they just grow.
+func mirrorNotes(v fsm.View, next wantedVolumes) (notes []string) {
+	var filled, emptied, larger []string
+	for _, name := range next.names {
+		volume, exists := v.Volume(name)
+		switch size, hasImage := next.mirrorSizes[declaredName(name)], volume.Mirror.HasImage(); {
+		case exists && size > 0 && !hasImage:
+			filled = append(filled, name)
+		case size == 0 && hasImage:
+			emptied = append(emptied, name)
+		case hasImage && size < volume.Mirror.Size:
+			larger = append(larger, name)
+		}
+	}
+	if len(filled) > 0 {
+		notes = append(notes, nameVolumes(filled)+" will be mirrored, and the children stop while the data is copied")
+	}
+	if len(emptied) > 0 {
+		notes = append(notes, "warning: "+nameVolumes(emptied)+" will no longer be mirrored, and the children stop while the data is copied")
+	}
+	if len(larger) > 0 {
+		notes = append(notes, "warning: the size in mirror is ignored for "+nameVolumes(larger)+", because a mirror never shrinks")
+	}
+	return notes
 }
 
 func (s *Server) promoteVolume(ctx context.Context, in *promoteInput) (*answer[Done], error) {

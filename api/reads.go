@@ -182,8 +182,10 @@ type PathInput struct {
 }
 
 func (s *Server) getWhy(ctx context.Context, in *PathInput) (*answer[Why], error) {
+	reports := s.storeReports()
 	a, err := answerRead(ctx, s, in.Asked, func(p *stateReader) (Why, error) {
 		w, err := p.explainChildState(in.Path)
+		w.Mirrors = s.newVolumeLister(p, reports).listMirrorsOf(in.Path)
 		if err == nil && mayReadTreeFiles(ctx) {
 			w.Command, w.Dir = p.commandOf(in.Path)
 		}

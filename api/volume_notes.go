@@ -152,7 +152,10 @@ func (m volumeMove) addToAnswer(text string, ask Ask) string {
 	case len(m.copied) > 0:
 		return text + "; the data in " + nameVolumes(m.copied) + " is being copied, and a child stops only for the last pass"
 	case len(m.mirrored) > 0:
-		return text + "; the children that use " + nameVolumes(m.mirrored) + " stop when the target is its standby, and in sync"
+		if len(m.others) > 0 {
+			text += "; shared volumes take " + textutil.AndList(m.others) + " along"
+		}
+		return text + "; the children keep running until the target has a current copy of " + nameVolumes(m.mirrored)
 	}
 	return text
 }
@@ -213,7 +216,7 @@ func volumeNotes(v fsm.View, next *tree.Spec) (notes []string) {
 	case len(dropped) > 0:
 		notes = append(notes, describeKeptData(dropped))
 	}
-	return slices.Concat(notes, separateDataWarnings(v, wanted), volumesApartWarnings(v, wanted))
+	return slices.Concat(notes, mirrorNotes(v, wanted), separateDataWarnings(v, wanted), volumesApartWarnings(v, wanted))
 }
 
 // volumesApartWarnings warns about each child with a shared volume that cannot start, because its volumes are on
@@ -252,6 +255,8 @@ type wantedVolumes struct {
 	names    []string       // full names, without the volumes of each_node instances
 	eachNode []string       // declared names
 	declared map[string]bool
+	// mirrorSizes has the value of the key mirror for each declared name.
+	mirrorSizes map[string]int64
 	// behindOneAddress has the number of instances of each child that has a port that its instances share, and volumes
 	// that they do not share.
 	behindOneAddress map[string]int
@@ -262,7 +267,7 @@ type wantedVolumes struct {
 // findWantedVolumes returns the volumes that a tree file needs. It respects the sizes that operators have set, and then
 // scale, which may be nil.
 func findWantedVolumes(v fsm.View, file *tree.Spec, scale *Scale) wantedVolumes {
-	wanted := wantedVolumes{tree: file.Name, sizes: make(map[string]int), declared: make(map[string]bool), behindOneAddress: make(map[string]int)}
+	wanted := wantedVolumes{tree: file.Name, sizes: make(map[string]int), declared: make(map[string]bool), mirrorSizes: make(map[string]int64), behindOneAddress: make(map[string]int)}
 	wanted.ofSharers = make(map[string][]tree.Volume)
 	if t := v.Tree(file.Name); t != nil {
 		for _, scaled := range t.Scaled() {
@@ -302,7 +307,7 @@ func (w *wantedVolumes) addChildren(parent string, children []tree.ChildSpec) {
 			if volume.Shared && !w.declared[volume.Name] {
 				w.names = append(w.names, volume.FullName(w.tree, ""))
 			}
-			w.declared[volume.Name] = true
+			w.declared[volume.Name], w.mirrorSizes[volume.Name] = true, c.Program.Mirror
 			if volume.Shared {
 				w.ofSharers[at] = c.Program.Volumes
 				continue

@@ -50,9 +50,12 @@ func (s *Server) addVolumeRoutes() {
 func (s *Server) getVolumes(ctx context.Context, in *Asked) (*answer[[]Volume], error) {
 	reports := s.storeReports()
 	return answerRead(ctx, s, *in, func(p *stateReader) ([]Volume, error) {
-		l := volumeLister{stateReader: p, reports: reports, mirrorReport: s.mirrorReport, profile: profileOrDefault(s.cfg.Self.Profile)}
-		return l.listVolumes(), nil
+		return s.newVolumeLister(p, reports).listVolumes(), nil
 	})
+}
+
+func (s *Server) newVolumeLister(p *stateReader, reports map[string]plan.Report) volumeLister {
+	return volumeLister{stateReader: p, reports: reports, mirrorReport: s.mirrorReport, profile: profileOrDefault(s.cfg.Self.Profile)}
 }
 
 // volumeLister combines the replicated state of volumes with the reports of the stores.
@@ -70,12 +73,16 @@ func (l volumeLister) listVolumes() []Volume {
 		if !l.mayShow(volume.Name) || !volume.Exists() && volume.Transfer == nil {
 			continue
 		}
-		out := l.describeVolume(volume)
-		l.addMirror(&out, volume.Volume)
-		l.addUserAndTransfer(&out, volume)
-		all = append(all, out)
+		all = append(all, l.describeInFull(volume))
 	}
 	return all
+}
+
+func (l volumeLister) describeInFull(volume volumestatus.Status) Volume {
+	out := l.describeVolume(volume)
+	l.addMirror(&out, volume.Volume)
+	l.addUserAndTransfer(&out, volume)
+	return out
 }
 
 // volumes returns the description of all volumes, which it computes on the first call.

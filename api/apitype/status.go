@@ -231,6 +231,8 @@ type Why struct {
 	FirstAt []time.Time `json:"first_at,omitempty"`
 	// Ports lists the ports that the child declares or uses.
 	Ports []Port `json:"ports,omitempty"`
+	// Mirrors lists the volumes of a worker that are mirrored, or should be.
+	Mirrors []Volume `json:"mirrors,omitempty" doc:"The volumes of a worker that are mirrored, or should be"`
 	// Waiting tells, for a child without a node, why each node refuses it. It is also set while a child waits for its
 	// volumes.
 	Waiting *Waiting `json:"waiting,omitempty"`

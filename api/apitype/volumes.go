@@ -35,6 +35,9 @@ type VolumeMirror struct {
 	Standby string `json:"standby,omitempty" doc:"Name of the node with the second copy"`
 	Percent int    `json:"percent,omitempty" doc:"How far the standby has caught up"`
 	Why     string `json:"why,omitempty" doc:"Why the volume is unprotected, or does not catch up"`
+
+	FailedOverFrom  string `json:"failed_over_from,omitempty" doc:"Name of the previous node, if the volume came to its node by a failover"`
+	ConversionError string `json:"conversion_error,omitempty" doc:"Why the volume could not be given the form that its tree file asks for"`
 }
 
 // VolumeGroup names the children that shared volumes link to a volume.

@@ -140,7 +140,7 @@ func applyTrees(c *cli.Context, cl *client.Client) error {
 		return err
 	}
 	awaitCertificates(c, cl, names)
-	return nil
+	return checkDeployedMirrors(c, cl, names)
 }
 
 // revisionMessage returns the value of --message.

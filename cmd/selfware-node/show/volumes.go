@@ -107,3 +107,26 @@ func describeStandby(m *apitype.VolumeMirror) string {
 	}
 	return m.Standby + " (not in sync)"
 }
+
+// DescribeProtection says whether a volume that has a Mirror would survive the loss of its node.
+func DescribeProtection(m *apitype.VolumeMirror) string {
+	switch {
+	case m.State == "protected":
+		return "protected by " + m.Standby
+	case m.State == "converting":
+		return "not protected, because it is being converted"
+	case m.State == "catching_up":
+		return textutil.JoinClauses("not protected until "+m.Standby+" has caught up", m.Why)
+	}
+	return "not protected: " + m.Why
+}
+
+// printChildMirrors prints the state of the mirrored volumes of a child, and their last failover.
+func printChildMirrors(w io.Writer, volumes []apitype.Volume) {
+	for _, v := range volumes {
+		fmt.Fprintln(w, Clean("volume "+v.Name+": "+DescribeProtection(v.Mirror)))
+		if from := v.Mirror.FailedOverFrom; from != "" {
+			fmt.Fprintln(w, Clean(fmt.Sprintf("  it failed over from %s to %s at %s", from, v.Node, v.Since.Local().Format(dateTimeLayout))))
+		}
+	}
+}

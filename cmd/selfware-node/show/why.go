@@ -30,6 +30,7 @@ func Why(w io.Writer, y apitype.Why, s Style) {
 	printChildState(w, y.Child, s)
 	printChildRevision(w, y)
 	printChildPorts(w, y)
+	printChildMirrors(w, y.Mirrors)
 	if y.Child.Job != nil {
 		printJobRuns(w, y.Child.Job, s)
 	} else if y.Budget.Max > 0 || y.Budget.Period > 0 {

@@ -42,7 +42,7 @@ const (
 // Connect makes the device connect to its peer, now and whenever the connection is lost. The peer is lost if it answers no ping
 // for patience seconds, or completes no write for six times as long.
 func (d Device) Connect(ctx context.Context, own, peer netip.AddrPort, secret string, patience int) error {
-	if err := runSetup(ctx, "disk-options", d.minor(), freezesAlone); err != nil {
+	if err := d.runSetup(ctx, "disk-options", d.minor(), freezesAlone); err != nil {
 		return err
 	}
 	target := nl.NewRtAttr(groupContext|unix.NLA_F_NESTED, nil)
@@ -65,7 +65,7 @@ func (d Device) Connect(ctx context.Context, own, peer netip.AddrPort, secret st
 	} {
 		network.AddRtAttr(setting, nl.Uint32Attr(uint32(value)))
 	}
-	_, err := sendRequest(ctx, commandConnect, noMinor, target, network)
+	_, err := d.sendRequest(ctx, commandConnect, noMinor, target, network)
 	return err
 }
 
@@ -77,7 +77,7 @@ func encodeAddress(address netip.AddrPort) []byte {
 
 // Disconnect closes the connection without asking the peer, and keeps the device from connecting again.
 func (d Device) Disconnect(ctx context.Context) error {
-	status, err := sendRequest(ctx, commandStatus, uint32(d.Minor))
+	status, err := d.sendRequest(ctx, commandStatus, uint32(d.Minor))
 	settings := findAttribute(status, groupContext)
 	own, peer := findAttribute(settings, ownAddress), findAttribute(settings, peerAddress)
 	if err != nil || own == nil || peer == nil {
@@ -86,6 +86,6 @@ func (d Device) Disconnect(ctx context.Context) error {
 	target := nl.NewRtAttr(groupContext|unix.NLA_F_NESTED, nil)
 	target.AddRtAttr(ownAddress, own)
 	target.AddRtAttr(peerAddress, peer)
-	_, err = sendRequest(ctx, commandDisconnect, noMinor, target, newForceOption(groupDisconnect))
+	_, err = d.sendRequest(ctx, commandDisconnect, noMinor, target, newForceOption(groupDisconnect))
 	return err
 }

@@ -51,17 +51,17 @@ func (d Device) attachWith(ctx context.Context, fencing string) error {
 		return err
 	}
 	if _, exists, _ := d.readState(); !exists {
-		if err := runSetup(ctx, "new-resource", d.resource(), "--on-no-data-accessible=io-error"); err != nil {
+		if err := d.runSetup(ctx, "new-resource", d.resource(), "--on-no-data-accessible=io-error"); err != nil {
 			return err
 		}
-		if err := runSetup(ctx, "new-minor", d.resource(), d.minor(), "0"); err != nil {
+		if err := d.runSetup(ctx, "new-minor", d.resource(), d.minor(), "0"); err != nil {
 			return err
 		}
 	}
 	if _, err := runQuickly(ctx, "drbdmeta", d.minor(), "v08", metadata, "flex-external", "apply-al"); err != nil {
 		return err
 	}
-	return runSetup(ctx, "attach", d.minor(), data, metadata, "flexible", fencing, "--on-io-error=detach",
+	return d.runSetup(ctx, "attach", d.minor(), data, metadata, "flexible", fencing, "--on-io-error=detach",
 		"--resync-rate=100M", "--c-plan-ahead=0", "--c-min-rate=0")
 }
 
@@ -71,9 +71,9 @@ func (d Device) HoldCatchUp(ctx context.Context, isHeld bool) error {
 		return err
 	}
 	if isHeld {
-		return runSetup(ctx, "pause-sync", d.minor())
+		return d.runSetup(ctx, "pause-sync", d.minor())
 	}
-	return runSetup(ctx, "resume-sync", d.minor())
+	return d.runSetup(ctx, "resume-sync", d.minor())
 }
 
 // Resume lets a frozen device go on without its peer.
@@ -81,15 +81,15 @@ func (d Device) Resume(ctx context.Context) error {
 	if state, _, err := d.readState(); err != nil || !state.IsFrozen {
 		return err
 	}
-	_, err := sendRequest(ctx, commandResume, uint32(d.Minor))
+	_, err := d.sendRequest(ctx, commandResume, uint32(d.Minor))
 	return err
 }
 
 // Promote makes a connected device primary. DRBD refuses if the connection is lost meanwhile.
-func (d Device) Promote(ctx context.Context) error { return runSetup(ctx, "primary", d.minor()) }
+func (d Device) Promote(ctx context.Context) error { return d.runSetup(ctx, "primary", d.minor()) }
 
 // Demote makes an unmounted device secondary.
-func (d Device) Demote(ctx context.Context) error { return runSetup(ctx, "secondary", d.minor()) }
+func (d Device) Demote(ctx context.Context) error { return d.runSetup(ctx, "secondary", d.minor()) }
 
 // PromoteAlone makes a device primary that has no connection, whatever DRBD knows about its disk.
 func (d Device) PromoteAlone(ctx context.Context) error {
@@ -97,7 +97,7 @@ func (d Device) PromoteAlone(ctx context.Context) error {
 	switch {
 	case err != nil:
 	case state.Disk == steps.UpToDate:
-		err = runSetup(ctx, "disk-options", d.minor(), worksAlone)
+		err = d.runSetup(ctx, "disk-options", d.minor(), worksAlone)
 	default:
 		if err = d.Remove(ctx); err == nil {
 			err = d.attachWith(ctx, worksAlone)
@@ -107,7 +107,7 @@ func (d Device) PromoteAlone(ctx context.Context) error {
 		return err
 	}
 	// The flag has an effect only on a disk that is not up to date: a new image, or one that has had a write error.
-	return runSetup(ctx, "primary", d.minor(), "--force")
+	return d.runSetup(ctx, "primary", d.minor(), "--force")
 }
 
 // Remove removes a device that is not mounted, and its loop devices.
@@ -115,7 +115,7 @@ func (d Device) Remove(ctx context.Context) error {
 	_, exists, err := d.readState()
 	if err == nil && exists {
 		if err = d.Disconnect(ctx); err == nil {
-			err = runSetup(ctx, "down", d.resource())
+			err = d.runSetup(ctx, "down", d.resource())
 		}
 	}
 	if err != nil {
@@ -126,7 +126,7 @@ func (d Device) Remove(ctx context.Context) error {
 
 // Verify begins to compare the two disks. Blocks that differ then show as steps.Device.Differs. Call it only on a secondary
 // device: a primary device would wait for its writes, and for ever if its peer is lost at that moment.
-func (d Device) Verify(ctx context.Context) error { return runSetup(ctx, "verify", d.minor()) }
+func (d Device) Verify(ctx context.Context) error { return d.runSetup(ctx, "verify", d.minor()) }
 
 // Size returns the size of the device in bytes, or 0.
 func (d Device) Size() (bytes int64) {
@@ -140,5 +140,5 @@ func (d Device) Resize(ctx context.Context) error {
 	if err := d.refreshLoop(ctx); err != nil {
 		return err
 	}
-	return runSetup(ctx, "resize", d.minor(), "--assume-peer-has-space")
+	return d.runSetup(ctx, "resize", d.minor(), "--assume-peer-has-space")
 }

@@ -38,10 +38,10 @@ func (d Device) ImageSize() int64 {
 	return info.Size()
 }
 
-// MaxSize returns the size to which the image could grow, or 0 if there is none.
-func (d Device) MaxSize() int64 {
-	allocated, free, _ := measureSpace(d.imagePath())
-	return allocated + free
+// MeasureSpace returns the bytes that the image takes, and those by which it could grow. Both are 0 if there is no image.
+func (d Device) MeasureSpace() (allocated, free int64) {
+	allocated, free, _ = measureSpace(d.imagePath())
+	return allocated, free
 }
 
 // measureSpace returns the bytes that a file takes, and those that its disk has above the reserve.

@@ -30,24 +30,30 @@ type MemoryGuard struct {
 
 // KillIfStalled starts the kernel's OOM killer if the machine is stalled, and reports whether it has tried that. Call it often.
 func (g *MemoryGuard) KillIfStalled(isAnyFrozen bool) (hasTried bool, err error) {
-	if !isAnyFrozen {
-		g.since = time.Time{}
-		return false, nil
-	}
-	period := time.Since(g.since)
-	if period < stallTime {
-		return false, nil
-	}
-	pressure, _ := os.ReadFile("/proc/pressure/memory") // a kernel without it never counts as stalled
-	memory, _ := os.ReadFile("/proc/meminfo")
-	counters, _ := os.ReadFile("/proc/vmstat")
-	previous := *g
-	*g = MemoryGuard{since: time.Now(), stalled: parseTotalStall(string(pressure)), kills: numberAfter(string(counters), "\noom_kill ")}
-	isStalled := !previous.since.IsZero() && g.stalled-previous.stalled >= period/2 && parseSpareMemory(string(memory)) < minSpareMemory
-	if !isStalled || g.kills != previous.kills { // a recent kill may have ended the stall
+	if !g.isStalled(isAnyFrozen, os.ReadFile) {
 		return false, nil
 	}
 	return true, os.WriteFile("/proc/sysrq-trigger", []byte("f"), 0)
+}
+
+func (g *MemoryGuard) isStalled(isAnyFrozen bool, readFile func(string) ([]byte, error)) bool {
+	if !isAnyFrozen {
+		g.since = time.Time{}
+		return false
+	}
+	period := time.Since(g.since)
+	if period < stallTime {
+		return false
+	}
+	pressure, _ := readFile("/proc/pressure/memory") // a kernel without it never counts as stalled
+	memory, _ := readFile("/proc/meminfo")
+	counters, _ := readFile("/proc/vmstat")
+	previous := *g
+	*g = MemoryGuard{since: time.Now(), stalled: parseTotalStall(string(pressure)), kills: numberAfter(string(counters), "\noom_kill ")}
+	if previous.since.IsZero() || g.kills != previous.kills { // a recent kill may have ended the stall
+		return false
+	}
+	return g.stalled-previous.stalled >= period/2 && parseSpareMemory(string(memory)) < minSpareMemory
 }
 
 // parseTotalStall returns for how long all programs have waited for memory, according to /proc/pressure/memory.

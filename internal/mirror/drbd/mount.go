@@ -113,7 +113,7 @@ func (d Device) failWrites(ctx context.Context) error {
 	}
 	state, _, err := d.readState()
 	if err == nil && state.Disk != steps.Diskless {
-		_, err = sendRequest(ctx, commandDetach, uint32(d.Minor), newForceOption(groupDetach))
+		_, err = d.sendRequest(ctx, commandDetach, uint32(d.Minor), newForceOption(groupDetach))
 	}
 	if err != nil {
 		return err

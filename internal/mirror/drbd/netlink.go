@@ -39,28 +39,14 @@ func newForceOption(group int) *nl.RtAttr {
 	return options
 }
 
-// sendRequest returns the attributes of DRBD's answer. It returns after commandTimeout, even if the kernel has not answered.
-func sendRequest(ctx context.Context, command byte, minor uint32, groups ...*nl.RtAttr) ([]byte, error) {
+// sendRequest returns the attributes of DRBD's answer.
+func (d Device) sendRequest(ctx context.Context, command byte, minor uint32, groups ...*nl.RtAttr) ([]byte, error) {
 	// The header has the command, the version, two unused bytes, the minor number, and flags.
 	message := slices.Concat([]byte{command, 1, 0, 0}, nl.Uint32Attr(minor), nl.Uint32Attr(0))
 	for _, group := range groups {
 		message = append(message, group.Serialize()...)
 	}
-	ctx, cancel := context.WithTimeout(ctx, commandTimeout)
-	defer cancel()
-	var attributes []byte
-	ended := make(chan error, 1)
-	go func() {
-		var err error
-		attributes, err = exchangeMessage(message)
-		ended <- err
-	}()
-	select {
-	case err := <-ended:
-		return attributes, err
-	case <-ctx.Done():
-		return nil, fmt.Errorf("DRBD does not answer: %w", ctx.Err())
-	}
+	return d.runCommand(ctx, func(context.Context) ([]byte, error) { return exchangeMessage(message) })
 }
 
 func exchangeMessage(message []byte) (attributes []byte, err error) {

@@ -1,14 +1,15 @@
 package drbd
 
 import (
-	"bytes"
 	"context"
+	"errors"
 	"fmt"
 	"os"
 	"os/exec"
 	"path/filepath"
 	"runtime"
 	"strings"
+	"sync"
 	"syscall"
 	"time"
 )
@@ -38,32 +39,80 @@ func runQuickly(ctx context.Context, name string, args ...string) (string, error
 
 // runProgram returns the output of a program. It returns when ctx ends, even if the program is stuck in the kernel.
 func runProgram(ctx context.Context, name string, args ...string) (string, error) {
-	path := findProgram(name)
-	if path == "" {
-		return "", fmt.Errorf("the program %s is not installed", name)
-	}
-	var output bytes.Buffer
-	cmd := exec.CommandContext(ctx, path, args...)
-	cmd.Env, cmd.Dir, cmd.Stdout, cmd.Stderr = []string{"PATH=" + searchPath, "LC_ALL=C"}, "/", &output, &output
-	cmd.SysProcAttr = &syscall.SysProcAttr{Pdeathsig: syscall.SIGKILL} // the next agent must not meet its work
+	output, err := awaitOutput(ctx, name, func() ([]byte, error) { return runToEnd(ctx, name, args...) })
+	return strings.TrimSpace(string(output)), err
+}
+
+// awaitOutput returns the result of work, or an error with its name if ctx ends first.
+func awaitOutput(ctx context.Context, name string, work func() ([]byte, error)) ([]byte, error) {
+	var output []byte
 	ended := make(chan error, 1)
 	go func() {
-		runtime.LockOSThread() // the signal is sent when the forking thread exits
-		defer runtime.UnlockOSThread()
-		ended <- cmd.Run()
+		var err error
+		output, err = work()
+		ended <- err
 	}()
 	select {
 	case err := <-ended:
-		if err != nil {
-			return "", fmt.Errorf("%s %s: %w: %.300s", name, args[0], err, strings.Join(strings.Fields(output.String()), " "))
-		}
-		return strings.TrimSpace(output.String()), nil
+		return output, err
 	case <-ctx.Done():
-		return "", fmt.Errorf("%s %s: %w", name, args[0], ctx.Err())
+		return nil, fmt.Errorf("%s does not answer: %w", name, ctx.Err())
 	}
 }
 
-func runSetup(ctx context.Context, args ...string) error {
-	_, err := runQuickly(ctx, "drbdsetup-84", args...)
+// runToEnd kills the program when ctx ends, and returns only when it has exited.
+func runToEnd(ctx context.Context, name string, args ...string) ([]byte, error) {
+	path := findProgram(name)
+	if path == "" {
+		return nil, fmt.Errorf("the program %s is not installed", name)
+	}
+	cmd := exec.CommandContext(ctx, path, args...)
+	cmd.Env, cmd.Dir = []string{"PATH=" + searchPath, "LC_ALL=C"}, "/"
+	cmd.SysProcAttr = &syscall.SysProcAttr{Pdeathsig: syscall.SIGKILL} // the next agent must not meet its work
+	runtime.LockOSThread()                                             // the signal is sent when the forking thread exits
+	defer runtime.UnlockOSThread()
+	output, err := cmd.CombinedOutput()
+	if err != nil {
+		return nil, fmt.Errorf("%s %s: %w: %.300s", name, args[0], err, strings.Join(strings.Fields(string(output)), " "))
+	}
+	return output, nil
+}
+
+func (d Device) runSetup(ctx context.Context, args ...string) error {
+	_, err := d.runCommand(ctx, func(ctx context.Context) ([]byte, error) { return runToEnd(ctx, "drbdsetup-84", args...) })
 	return err
+}
+
+// openCommands counts the commands that have not ended, by the minor number of their device.
+var openCommands = struct {
+	sync.Mutex
+	count map[int]int
+}{count: make(map[int]int)}
+
+func (d Device) addOpenCommands(change int) (count int) {
+	openCommands.Lock()
+	defer openCommands.Unlock()
+	openCommands.count[d.Minor] += change
+	return openCommands.count[d.Minor]
+}
+
+// runCommand gives DRBD a command, and waits for at most commandTimeout.
+func (d Device) runCommand(ctx context.Context, command func(context.Context) ([]byte, error)) ([]byte, error) {
+	ctx, cancel := context.WithTimeout(ctx, commandTimeout)
+	defer cancel()
+	d.addOpenCommands(1)
+	return awaitOutput(ctx, "DRBD", func() ([]byte, error) {
+		defer d.addOpenCommands(-1)
+		return command(ctx)
+	})
+}
+
+// CheckNoLateCommand returns an error while a command that has timed out may still take effect. The kernel cannot cancel one,
+// so decide nothing about the device until then. A late Resume could otherwise end a later freeze, whose loss of the peer is
+// not committed.
+func (d Device) CheckNoLateCommand() error {
+	if d.addOpenCommands(0) > 0 {
+		return errors.New("DRBD has not answered an earlier command; see the kernel's log")
+	}
+	return nil
 }

@@ -57,17 +57,32 @@ func newTestLeader(t *testing.T) testLeader {
 			t.Fatal(err)
 		}
 	}
-	shop, err := spec.Parse("shop.yaml", []byte("{name: shop, children: [{id: db, run: x, volumes: [data], mirror: 1GiB}]}"))
+	l.applyChildren(t, "{id: db, run: x, volumes: [data], mirror: 1GiB}")
+	l.addMirror("shop/data")
+	c.changeMirror(record.Assign, "n2")
+	return l
+}
+
+func (l testLeader) applyChildren(t *testing.T, children string) {
+	shop, err := spec.Parse("shop.yaml", []byte("{name: shop, children: ["+children+"]}"))
 	if err != nil {
 		t.Fatal(err)
 	}
-	c.Apply(fsm.Command{Type: fsm.TypeApplyTree, Tree: &shop},
-		fsm.Command{Type: fsm.TypeVolume, Volume: &fsm.VolumeChange{Op: fsm.VolumeCreate, Volumes: []string{"shop/data"}, Node: "n1"}},
-		fsm.Command{Type: fsm.TypeVolume, Volume: &fsm.VolumeChange{Op: fsm.VolumeCommit, Transfer: 1}})
-	c.changeMirror(record.Convert, "")
-	l.propose("n1", record.Converted)
-	c.changeMirror(record.Assign, "n2")
-	return l
+	l.Apply(fsm.Command{Type: fsm.TypeApplyTree, Tree: &shop})
+}
+
+// addMirror creates a volume on n1, converts it, and returns the id of its mirror.
+func (l testLeader) addMirror(name string) uint64 {
+	var number uint64
+	l.Apply(fsm.Command{Type: fsm.TypeVolume, Volume: &fsm.VolumeChange{Op: fsm.VolumeCreate, Volumes: []string{name}, Node: "n1"}})
+	l.M.View(func(v fsm.View) { number = v.LastGeneration() })
+	l.Apply(fsm.Command{Type: fsm.TypeVolume, Volume: &fsm.VolumeChange{Op: fsm.VolumeCommit, Transfer: number}},
+		fsm.Command{Type: fsm.TypeMirror, Mirror: &record.Change{Op: record.Convert, Volume: name}})
+	var volume fsm.Volume
+	l.M.View(func(v fsm.View) { volume, _ = v.Volume(name) })
+	id := volume.Mirror.ID
+	l.Apply(fsm.Command{Type: fsm.TypeMirror, Mirror: &record.Change{Op: record.Converted, Volume: name, Node: "n1", ID: id, Number: id}})
+	return id
 }
 
 func TestNodeProposesOnlyInItsOwnName(t *testing.T) {

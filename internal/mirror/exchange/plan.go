@@ -42,14 +42,7 @@ func (e *Exchange) taskFor(v fsm.View, node string, volume fsm.Volume) steps.Tas
 	t.Peer, _ = v.MirrorHost(t.Standby)
 	required := decide.RequiredStandby(v, volume)
 	t.ReplacesStandby = required != "" && required != t.Standby
-	// A mirror never shrinks, so it must not outgrow a standby that protects it.
-	switch standby, isReported := e.Report(t.Standby, t.ID); {
-	case !t.IsProtected():
-		t.GrowTo = v.DueMirrorSize(volume)
-	case isReported:
-		t.GrowTo = v.DueMirrorSize(volume)
-		t.IsStandbyFull = standby.MaxSize < t.GrowTo
-	}
+	t.GrowTo, t.FullNode = e.planGrowth(v, volume)
 	if t.IsConverting() {
 		t.Mark = volume.Mark
 	}

@@ -125,7 +125,7 @@ func (w *worker) clearLeftover(ctx context.Context, plan *steps.Plan) (isDeleted
 
 // takeDownLeftover removes the device. If a conversion to a plain folder has been committed, it puts that folder in place.
 func (w *worker) takeDownLeftover(ctx context.Context, l steps.Leftover) error {
-	devices, err := drbd.ReadDevices()
+	devices, err := w.readSettledDevices()
 	if err != nil {
 		return err
 	}

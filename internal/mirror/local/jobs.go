@@ -104,12 +104,9 @@ func (w *worker) maintainVolume(ctx context.Context, t steps.Task) bool {
 
 // proposeGrowth raises the size in the record only if both nodes have room, because that cannot be undone.
 func (w *worker) proposeGrowth(ctx context.Context, t steps.Task) error {
-	const format = "it keeps its size, because %s has no room for %s; free disk space there, or lower mirror"
-	switch {
-	case w.device.MaxSize() < t.GrowTo:
-		return fmt.Errorf(format, "its home", textutil.Bytes(t.GrowTo))
-	case t.IsStandbyFull:
-		return fmt.Errorf(format, "its standby", textutil.Bytes(t.GrowTo))
+	if t.FullNode != "" {
+		const format = "it keeps its size, because %s has no room for %s; free disk space there, or lower mirror"
+		return fmt.Errorf(format, t.FullNode, textutil.Bytes(t.GrowTo))
 	}
 	return w.proposeChange(ctx, t, record.Change{Op: record.Grow, Number: uint64(t.GrowTo)})
 }

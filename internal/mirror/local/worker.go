@@ -195,9 +195,17 @@ func (w *worker) proposeChange(ctx context.Context, t steps.Task, c record.Chang
 	return err
 }
 
+// readSettledDevices returns the states of all devices, unless an earlier command may still change the worker's device.
+func (w *worker) readSettledDevices() (map[int]steps.Device, error) {
+	if err := w.device.CheckNoLateCommand(); err != nil {
+		return nil, err
+	}
+	return drbd.ReadDevices()
+}
+
 // observeDevice updates w.local.
 func (w *worker) observeDevice(t steps.Task) error {
-	devices, err := drbd.ReadDevices()
+	devices, err := w.readSettledDevices()
 	if err != nil {
 		return err
 	}
@@ -234,8 +242,8 @@ func (w *worker) publishReport() {
 	r := steps.Report{
 		ID: w.id, Volume: w.state.Volume, VolumeID: w.state.VolumeID, Disk: w.local.Disk, Percent: w.local.Percent,
 		IsConnected: w.local.Link >= steps.CatchingUp, IsMounted: w.local.IsMounted, Fault: w.waitsFor, DifferedAt: w.state.DifferedAt,
-		MaxSize: w.device.MaxSize(),
 	}
+	r.Allocated, r.Free = w.device.MeasureSpace()
 	if err := cmp.Or(w.stepRetry.err, w.jobRetry.err); err != nil {
 		r.Fault = err.Error()
 	} else if w.link.rejections >= maxFailures {

@@ -23,8 +23,8 @@ type Report struct {
 	IsConnected, IsMounted bool `json:",omitempty"`
 	// Used and Capacity are the bytes of the mounted file system.
 	Used, Capacity int64 `json:",omitempty"`
-	// MaxSize is the size to which the image could grow on its disk.
-	MaxSize int64 `json:",omitempty"`
+	// Allocated is the disk space of the image, and Free is the space that its disk had at that moment.
+	Allocated, Free int64 `json:",omitempty"`
 	// Fault says why the node cannot go on.
 	Fault string `json:",omitempty"`
 	// FaultSince is when the node last had no Fault, and DifferedAt when the two copies last differed, in Unix seconds.
@@ -63,9 +63,9 @@ type Task struct {
 	IsFailoverDue bool
 	// ReplacesStandby is set while another node should become the standby.
 	ReplacesStandby bool
-	// GrowTo is the size to which the home should grow the mirror, or 0. IsStandbyFull is set if the standby has no room for it.
-	GrowTo        int64
-	IsStandbyFull bool
+	// GrowTo is the size to which the home should grow the mirror, or 0. FullNode is the name of a node that has no room for it.
+	GrowTo   int64
+	FullNode string
 	// Move is the number of the volume's move, once its workers have stopped.
 	Move uint64
 }

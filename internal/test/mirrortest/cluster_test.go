@@ -156,10 +156,12 @@ func (c *cluster) command(args ...string) (output string) {
 	return output
 }
 
+func (c *cluster) treeFile() string { return filepath.Join(c.dir, "t.yaml") }
+
 // applyTree applies the tree "t" with these children, and does not wait for them.
 func (c *cluster) applyTree(children ...string) {
 	c.t.Helper()
-	path := filepath.Join(c.dir, "t.yaml")
+	path := c.treeFile()
 	check(c.t, os.WriteFile(path, []byte("edition: 2\nname: t\nchildren:\n"+strings.Join(children, "")), 0o644))
 	_, err := c.tryCommand("validate", path)
 	check(c.t, err)

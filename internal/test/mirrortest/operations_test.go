@@ -23,6 +23,9 @@ func TestConversionGrowthExportAndImport(t *testing.T) {
 	c.applyTree(sqlite.child("100GiB"))
 	c.waitForVolumes("the conversion has failed", func(v volume) bool { return v.Mirror != nil && strings.Contains(v.Mirror.Why, "not enough disk space") })
 	c.waitForProblem("volume_unprotected")
+	if _, err := c.tryCommand("apply", c.treeFile(), "--wait"); err == nil || !strings.Contains(err.Error(), "cannot convert the volume t/sqlite") {
+		t.Errorf("apply --wait after a failed conversion: %v", err)
+	}
 	w.checkNothingIsLost()
 
 	t.Log("a plain volume becomes a mirror")
@@ -160,10 +163,19 @@ func TestContainerFailsOver(t *testing.T) {
 	waitForLog(home, 1)
 	home.setLink("nomaster")
 	waitForLog(standby, 2)
+	if why := c.command("why", "t/box"); !strings.Contains(why, "it failed over from "+home.name()) || !strings.Contains(why, "not protected") {
+		t.Errorf("why does not show the failover:\n%s", why)
+	}
 	c.repairEverything()
 	c.waitUntilProtected()
 	c.command("move", "t/box")
 	waitForLog(home, 3)
+
+	t.Log("a new image keeps the data")
+	image = imagetest.Tiny(t, imagetest.Options{Files: []imagetest.File{{Path: "/data/"}, {Path: "/data/log", Data: "other\n"}}})
+	c.applyTree(fmt.Sprintf(child, "docker-archive:"+image.Archive(t, "example.com/box:2")))
+	waitForLog(home, 4)
+	c.waitUntilProtected()
 }
 
 func TestBackupAndRestore(t *testing.T) {

@@ -1,0 +1,39 @@
+package main
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"slices"
+
+	"github.com/urfave/cli/v2"
+
+	"github.com/selfware/selfware/api/apitype"
+	"github.com/selfware/selfware/api/client"
+	"github.com/selfware/selfware/cmd/selfware-node/show"
+	"github.com/selfware/selfware/tree"
+)
+
+// checkDeployedMirrors prints whether the mirrored volumes of the trees are protected. It returns an error if a conversion
+// has failed, because the children then run without what their file asks for.
+func checkDeployedMirrors(c *cli.Context, cl *client.Client, trees []string) error {
+	ctx, cancel := context.WithTimeout(c.Context, previewTimeout)
+	defer cancel()
+	volumes, _ := cl.Volumes(ctx) // a node of an earlier version has none
+	return reportMirrors(c.App.Writer, volumes, trees)
+}
+
+func reportMirrors(w io.Writer, volumes []apitype.Volume, trees []string) (err error) {
+	for _, v := range volumes {
+		switch {
+		case v.Mirror == nil || v.User == "" || !slices.Contains(trees, tree.TreeName(v.Name)):
+		case v.Mirror.ConversionError != "":
+			const format = "cannot convert the volume %s, so it keeps its previous form: %s; `selfware-node status` says how to try again"
+			err = errors.Join(err, fmt.Errorf(format, v.Name, show.Clean(v.Mirror.ConversionError)))
+		default:
+			fmt.Fprintln(w, show.Clean("volume "+v.Name+": "+show.DescribeProtection(v.Mirror)))
+		}
+	}
+	return err
+}
