@@ -39,7 +39,7 @@ func maybeRunHelperProcess() {
 	system.MaybeRelay()
 	host.MaybeRunStore()
 	uplink.MaybeCleanUp()
-	drbd.MaybeRescue()
+	drbd.MaybeRunGuard()
 }
 
 // maybeResumeKeeper runs the keeper if an upgrade has executed this binary in place of the previous keeper.

@@ -42,6 +42,9 @@ const (
 // Connect makes the device connect to its peer, now and whenever the connection is lost. The peer is lost if it answers no ping
 // for patience seconds, or completes no write for six times as long.
 func (d Device) Connect(ctx context.Context, own, peer netip.AddrPort, secret string, patience int) error {
+	if err := StartGuard(ctx); err != nil {
+		return err
+	}
 	if err := d.runSetup(ctx, "disk-options", d.minor(), freezesAlone); err != nil {
 		return err
 	}

@@ -11,7 +11,7 @@ import (
 //
 // Linux counts the data that waits for the device as memory that it will soon get back, so it does not start its OOM
 // killer. It keeps evicting the code of running programs instead. Then no program makes progress, not even those that would
-// end the freeze. The agent's code is locked in memory, so the agent can still start the OOM killer.
+// end the freeze. The guard's code is locked in memory, so the guard can still start the OOM killer.
 
 const (
 	// stallTime is for how long a device must be frozen, and all programs must have waited for memory half of the time.
@@ -20,23 +20,26 @@ const (
 	minSpareMemory = 32 << 20
 )
 
-// MemoryGuard watches the machine's memory while a device is frozen. The zero value is ready to use.
-type MemoryGuard struct {
+// memoryGuard watches the machine's memory while a device is frozen. The zero value is ready to use.
+type memoryGuard struct {
 	// since is when the current period began. stalled and kills were the machine's totals then.
 	since   time.Time
 	stalled time.Duration
 	kills   int64
 }
 
-// KillIfStalled starts the kernel's OOM killer if the machine is stalled, and reports whether it has tried that. Call it often.
-func (g *MemoryGuard) KillIfStalled(isAnyFrozen bool) (hasTried bool, err error) {
+// killIfStalled starts the kernel's OOM killer if the machine is stalled. Call it often.
+func (g *memoryGuard) killIfStalled(isAnyFrozen bool) {
 	if !g.isStalled(isAnyFrozen, os.ReadFile) {
-		return false, nil
+		return
 	}
-	return true, os.WriteFile("/proc/sysrq-trigger", []byte("f"), 0)
+	logToKernel("the machine has run out of memory while a mirrored volume is frozen; starting the OOM killer")
+	if err := os.WriteFile("/proc/sysrq-trigger", []byte("f"), 0); err != nil {
+		logToKernel("cannot start the OOM killer: " + err.Error())
+	}
 }
 
-func (g *MemoryGuard) isStalled(isAnyFrozen bool, readFile func(string) ([]byte, error)) bool {
+func (g *memoryGuard) isStalled(isAnyFrozen bool, readFile func(string) ([]byte, error)) bool {
 	if !isAnyFrozen {
 		g.since = time.Time{}
 		return false
@@ -49,7 +52,7 @@ func (g *MemoryGuard) isStalled(isAnyFrozen bool, readFile func(string) ([]byte,
 	memory, _ := readFile("/proc/meminfo")
 	counters, _ := readFile("/proc/vmstat")
 	previous := *g
-	*g = MemoryGuard{since: time.Now(), stalled: parseTotalStall(string(pressure)), kills: numberAfter(string(counters), "\noom_kill ")}
+	*g = memoryGuard{since: time.Now(), stalled: parseTotalStall(string(pressure)), kills: numberAfter(string(counters), "\noom_kill ")}
 	if previous.since.IsZero() || g.kills != previous.kills { // a recent kill may have ended the stall
 		return false
 	}

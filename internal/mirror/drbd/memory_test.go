@@ -33,7 +33,7 @@ func TestGuardKillsOnlyIfTheWholeMachineIsStalled(t *testing.T) {
 		"the kernel's kills": {isFrozen: true, stalledSeconds: 9, spareMB: 10, kills: 1},
 	} {
 		synctest.Test(t, func(t *testing.T) {
-			var guard MemoryGuard
+			var guard memoryGuard
 			isStalledWith := func(stalledSeconds, kills int) bool {
 				const format = "\nfull total=%d000000\nMemAvailable: %d000 kB\noom_kill %d\n"
 				return guard.isStalled(c.isFrozen, func(string) ([]byte, error) { return fmt.Appendf(nil, format, stalledSeconds, c.spareMB, kills), nil })

@@ -3,11 +3,8 @@ package drbd
 import (
 	"context"
 	"errors"
-	"fmt"
 	"os"
 	"path/filepath"
-	"strconv"
-	"strings"
 	"time"
 
 	"golang.org/x/sys/unix"
@@ -16,24 +13,22 @@ import (
 )
 
 // This file ends a freeze that no agent attends to. The node may be down. Or its agent was killed while one of its threads
-// was waiting for the device, so that it can neither exit nor be replaced. The kernel starts the rescue, which therefore
-// depends on no process of the node, and is not in the node's cgroup. An ordinary freeze is ended by the agent, so that it
-// does not depend on the start of a program.
+// was waiting for the device, so that it can neither exit nor be replaced. The rescue runs in the guard. An ordinary freeze is
+// ended by the agent.
 
 const (
 	handlerSetting = "/sys/module/drbd/parameters/usermode_helper"
 	// handlerDir is a file system of its own, because /run does not allow programs.
 	handlerDir = "/run/selfware-mirror"
-	rescueWord = "__selfware_mirror_rescue"
 	// rescuePatience is how long a frozen device may be without a call of MarkAttended.
-	rescuePatience = 20 * time.Second
+	rescuePatience = 30 * time.Second
 )
 
 // handlerScript runs whenever a primary device loses its peer, and at other events. The exit codes 3 to 7 would end the freeze.
-// With code 0, DRBD logs that the handler is broken, and stays frozen. The other events need code 0 too. Most freezes
-// are over before the large program starts.
+// With code 0, DRBD logs that the handler is broken, and stays frozen. The other events need code 0 too. The script
+// starts a guard in case the previous one was killed together with the node. Most freezes are over before that large program starts.
 const handlerScript = `#!/bin/sh
-if [ "$1" = fence-peer ]; then (sleep 10; exec ` + handlerDir + `/selfware-node ` + rescueWord + ` "$2" 2>/dev/kmsg) & fi
+if [ "$1" = fence-peer ]; then (sleep 10; exec ` + handlerDir + `/selfware-node ` + guardWord + `) & fi
 exit 0
 `
 
@@ -79,25 +74,9 @@ func (d Device) checkNoRescue() error {
 	}
 	defer f.Close()
 	if unix.Flock(int(f.Fd()), unix.LOCK_SH|unix.LOCK_NB) != nil {
-		return errors.New("DRBD's handler is still ending a freeze of the device")
+		return errors.New("the guard is still ending a freeze of the device")
 	}
 	return unix.Flock(int(f.Fd()), unix.LOCK_UN)
-}
-
-// MaybeRescue does not return if DRBD's handler has started this process.
-func MaybeRescue() {
-	if len(os.Args) != 3 || os.Args[1] != rescueWord {
-		return
-	}
-	minor, err := strconv.Atoi(strings.TrimPrefix(os.Args[2], "selfware"))
-	if err == nil {
-		err = Device{Minor: minor}.rescueIfUnattended(context.Background())
-	}
-	if err != nil {
-		fmt.Fprintf(os.Stderr, "selfware-node: cannot end the freeze of %s: %v\n", os.Args[2], err)
-		os.Exit(1)
-	}
-	os.Exit(0)
 }
 
 // rescueIfUnattended returns when the device is no longer frozen.
@@ -112,15 +91,16 @@ func (d Device) rescueIfUnattended(ctx context.Context) error {
 		state, _, readErr := d.readState()
 		info, err := f.Stat()
 		switch err := errors.Join(readErr, err); {
+		case d.CheckNoLateCommand() != nil: // the lock must outlast that command
 		case err != nil || !state.IsFrozen:
 			return err
 		case !info.ModTime().Equal(lastMark):
 			lastMark, markedAt = info.ModTime(), time.Now()
 		case time.Since(markedAt) > rescuePatience && unix.Flock(int(f.Fd()), unix.LOCK_EX|unix.LOCK_NB) == nil:
-			fmt.Fprintf(os.Stderr, "selfware-node: no agent attends to the frozen device %s; killing its users and failing its writes\n", d.path())
+			logToKernel("no agent attends to the frozen device " + d.path() + "; killing its users and failing its writes")
 			markedAt = time.Now()
 			if err := d.failWrites(ctx); err != nil {
-				fmt.Fprintf(os.Stderr, "selfware-node: %v; trying again\n", err)
+				logToKernel(err.Error() + "; trying again")
 			}
 		}
 	}

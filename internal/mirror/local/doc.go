@@ -14,7 +14,7 @@
 // # Faults
 //
 //   - The agent is killed: the next agent goes on from the state of the devices. A freeze lasts until then, or
-//     until DRBD's handler ends it.
+//     until the guard of package drbd ends it.
 //   - There is no leader: nothing changes. A home that has lost its standby stays frozen, and its lease ends its workers.
 //   - A conversion is interrupted: it begins again, unless its copy was complete. A complete copy may have been committed.
 //   - The standby has no room, or its disk keeps failing: it refuses its role, and the leader chooses another node.

@@ -175,12 +175,10 @@ func (n *Node) followPlans(ctx context.Context) {
 	}
 }
 
-// superviseWorkers starts a worker for each new task, and wakes the workers whose plan or device has changed. It
-// also watches the machine's memory during a freeze.
+// superviseWorkers starts a worker for each new task, and wakes the workers whose plan or device has changed.
 func (n *Node) superviseWorkers(ctx context.Context, all *sync.WaitGroup) {
 	var seenPlan string
 	var seenDevices map[int]steps.Device
-	var memory drbd.MemoryGuard
 	for ctx.Err() == nil {
 		plan := n.plan.Load()
 		hasNewPlan := plan != nil && plan.Digest != seenPlan
@@ -196,13 +194,6 @@ func (n *Node) superviseWorkers(ctx context.Context, all *sync.WaitGroup) {
 			}
 		}
 		seenDevices = devices
-		isAnyFrozen := slices.ContainsFunc(workers, func(w *worker) bool { return devices[w.device.Minor].IsFrozen })
-		if hasTried, err := memory.KillIfStalled(isAnyFrozen); hasTried {
-			n.cfg.Log.Error("the machine has run out of memory while a mirrored volume is frozen; starting the kernel's OOM killer")
-			if err != nil {
-				n.cfg.Log.Error("cannot start the kernel's OOM killer", "why", err)
-			}
-		}
 		if len(workers) == 0 {
 			wait.SleepUntilWoken(ctx, n.wake, 0)
 		} else {

@@ -1,5 +1,5 @@
 // Package memlock keeps the memory of a process in RAM, so that the process can run while its disks
-// hang. The keeper and the watcher use it, because they must kill processes in time.
+// hang. The keeper and the watcher use it, because they must kill processes in time. So does the guard of mirrors.
 //
 // The code and data of the binary are read in and locked. Heap and stacks are locked page by page as
 // they are first used, so the address space that Go only reserves takes no memory. Locks are not

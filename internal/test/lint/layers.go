@@ -54,7 +54,7 @@ var layers = map[string][]string{
 
 	"internal/mirror/record":   {},
 	"internal/mirror/steps":    {"internal/mirror/record"},
-	"internal/mirror/drbd":     {"internal/mirror/steps"},
+	"internal/mirror/drbd":     {"internal/mirror/steps", "internal/process/memlock"},
 	"internal/mirror/tunnel":   {"internal/mirror/record"},
 	"internal/mirror/status":   {"internal/mirror/record", "cluster/decide", "fsm"},
 	"internal/mirror/exchange": {"internal/mirror/record", "internal/mirror/steps", "cluster/decide", "fsm", "tree"},

@@ -21,6 +21,8 @@ func TestMirrorFailsOverThroughWireGuard(t *testing.T) {
 	n1.run(inChild + "'hostname >>$VOLUME_DATA/log && sync $VOLUME_DATA/log $VOLUME_DATA'")
 	n1.run("test $(cat /sys/class/net/swmirror/statistics/rx_bytes) -gt 60000000")
 
+	n2.expect("cat /proc/$(pgrep -x selfware-guard)/cgroup", "0::/")
+
 	n2.cutPower()
 	n1.waitFor("the child runs on n1", inChild+"'hostname | grep n1'")
 	n1.expect(inChild+"'cat $VOLUME_DATA/log'", "n2")

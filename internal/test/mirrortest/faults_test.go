@@ -51,7 +51,7 @@ func (s scene) beginCatchUp() {
 
 func (s scene) dataDir() string { return "/run/disk/store/volumes/" + s.path + "/data" }
 
-// freezeWithoutAgent lets a write wait for a frozen volume while no agent runs. DRBD's handler must end that.
+// freezeWithoutAgent lets a write wait for a frozen volume while no agent runs. The guard must end that.
 func (s scene) freezeWithoutAgent() {
 	s.home.run("touch /run/disabled; kill -9 $(cat /run/system/node/run/keeper.pid); while pgrep -f '^selfware-node agent' >/dev/null; do sleep 0.1; done")
 	s.standby.cutPower()

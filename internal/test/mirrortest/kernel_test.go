@@ -10,29 +10,33 @@ import (
 
 // This file checks what the rules expect of the kernel.
 
+// These scripts put a guest under memory pressure.
+const (
+	keepWriting = `mkdir -p /run/ballast; mount -t tmpfs -o size=100% tmpfs /run/ballast; touch /run/ballast/file
+		(while [ -e /run/ballast/file ]; do dd if=/dev/zero of=/run/disk/store/volumes/t/sqlite/data/big bs=1M count=50 conv=notrunc; done) >/dev/null 2>&1 &`
+	takeMostMemory = `fallocate -l $(awk '/MemAvailable/ {print $2 - 30000}' /proc/meminfo)K /run/ballast/file
+		sleep 1; grep -E '^(MemAvailable|Dirty|Writeback):' /proc/meminfo | xargs`
+	takeAllMemory = `(echo 1000 >/proc/self/oom_score_adj; exec tail /dev/zero); test $? = 137`
+)
+
 // TestLostLinkUnderMemoryPressure freezes a volume while as much memory as the kernel allows is waiting to be written to
 // it. Meanwhile the rest of the home's memory is taken: all but 30 MB in one round, and in the next so much that the
-// kernel must kill a process. Each round must end without a reboot. Without drbd.MemoryGuard, the second kind of round
+// kernel must kill a process. Each round must end without a reboot. Without the guard, the second kind of round
 // stalls the guest for minutes, and sometimes for good.
 func TestLostLinkUnderMemoryPressure(t *testing.T) {
 	const rounds = 20
-	const write = `mkdir -p /run/ballast; mount -t tmpfs -o size=100% tmpfs /run/ballast; touch /run/ballast/file
-		(while [ -e /run/ballast/file ]; do dd if=/dev/zero of=/run/disk/store/volumes/t/sqlite/data/big bs=1M count=50 conv=notrunc; done) >/dev/null 2>&1 &`
-	const takeMost = `fallocate -l $(awk '/MemAvailable/ {print $2 - 30000}' /proc/meminfo)K /run/ballast/file
-		sleep 1; grep -E '^(MemAvailable|Dirty|Writeback):' /proc/meminfo | xargs`
-	const takeAll = `(echo 1000 >/proc/self/oom_score_adj; exec tail /dev/zero); test $? = 137`
 	c := newClusterWith(t, 640, gossip.WAN) // an emulated guest that writes at full speed would lose a short lease
 	c.applyTree(sqlite.child("192MiB"))
 	w := c.startWriter(sqlite)
 	for round := 1; round <= rounds; round++ {
 		w.waitForWrites()
 		home, standby := c.waitUntilProtected()
-		home.run(write)
-		memory := home.run(takeMost)
+		home.run(keepWriting)
+		memory := home.run(takeMostMemory)
 		w.takeLongestGap()
 		standby.setLink("nomaster")
 		if round%2 == 0 {
-			home.run(takeAll)
+			home.run(takeAllMemory)
 		}
 		c.waitForVolumes("the standby is dropped", func(v volume) bool { return !isProtected(v) })
 		w.waitForWrites()
@@ -42,6 +46,31 @@ func TestLostLinkUnderMemoryPressure(t *testing.T) {
 		w.checkNothingIsLost()
 		c.checkNothingHangs()
 		t.Logf("round %d passed: %s; no commit for %v", round, memory, gap)
+	}
+}
+
+// TestLostLinkWithoutMemoryOrNode is like the second kind of those rounds, but all processes of the node are killed first. In the
+// second round, the guard has been killed earlier too, and the agent must have replaced it.
+func TestLostLinkWithoutMemoryOrNode(t *testing.T) {
+	c := newClusterWith(t, 640, gossip.WAN)
+	c.applyTree(sqlite.child("192MiB"))
+	w := c.startWriter(sqlite)
+	for round := 1; round <= 2; round++ {
+		w.waitForWrites()
+		home, standby := c.waitUntilProtected()
+		if round == 2 {
+			home.run("pkill -9 -x selfware-guard; sleep 1; timeout 60 sh -c 'until pgrep -x selfware-guard; do sleep 1; done'")
+		}
+		home.run(keepWriting)
+		home.run(takeMostMemory)
+		standby.setLink("nomaster")
+		home.run("touch /run/disabled; kill -9 $(pgrep -f '^selfware-node (run|agent)'); " + takeAllMemory)
+		home.run("rm /run/ballast/file; umount /run/ballast; timeout 120 sh -c 'while grep \" s.....$\" /proc/drbd; do sleep 1; done'; sync")
+		t.Log(home.run("dmesg -c | grep selfware-node:"))
+		home.run("rm /run/disabled")
+		c.repairEverything()
+		w.checkNothingIsLost()
+		c.checkNothingHangs()
 	}
 }
 

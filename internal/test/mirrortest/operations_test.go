@@ -73,7 +73,7 @@ func TestConversionGrowthExportAndImport(t *testing.T) {
 	c.command("volumes", "remove", "t/sqlite")
 	for _, g := range c.guests {
 		waitFor(t, g.name()+" has no images", func() error {
-			_, err := g.tryRun(`test -z "$(ls /run/disk/store/mirrors; losetup; grep cs: /proc/drbd)"`)
+			_, err := g.tryRun(`test -z "$(ls /run/disk/store/mirrors; losetup; grep cs: /proc/drbd; pgrep -x selfware-guard)"`)
 			return err
 		})
 	}
