@@ -50,7 +50,7 @@ func describeURL(st *sitestatus.Status) apitype.URL {
 	recent := &st.Traffic.Recent
 	out := apitype.URL{
 		URL: st.String(), Link: st.Link, Path: st.Child(), Port: strings.TrimPrefix(st.Address, st.Child()+":"), RedirectTo: st.RedirectTo,
-		Requests: recent.Requests, Errors: recent.Errors, P95: recent.Latencies.Quantile(0.95),
+		Down: st.IsDown, Requests: recent.Requests, Errors: recent.Errors, P95: recent.Latencies.Quantile(0.95),
 	}
 	if c := st.Certificate; c != nil {
 		out.Certificate = &apitype.Certificate{Secret: c.Secret, Issuer: c.Issuer, Expires: c.NotAfter, RenewAt: c.RenewAt, Error: c.Error, NextAttempt: c.NextAttemptAt}

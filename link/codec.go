@@ -10,13 +10,19 @@ import (
 )
 
 var (
-	encMode = must(cbor.CoreDetEncOptions().UserBufferEncMode())
+	encMode = must(encodingOptions().UserBufferEncMode())
 	// Text need not be valid UTF-8, because some text comes from programs. A refused message would be
 	// sent again for ever.
 	decMode = must(cbor.DecOptions{
 		MaxArrayElements: 1 << 20, MaxMapPairs: 1 << 16, MaxNestedLevels: 64, UTF8: cbor.UTF8DecodeInvalid,
 	}.DecMode())
 )
+
+func encodingOptions() cbor.EncOptions {
+	options := cbor.CoreDetEncOptions()
+	options.Time = cbor.TimeRFC3339Nano // the default keeps only whole seconds
+	return options
+}
 
 func must[T any](v T, err error) T {
 	if err != nil {

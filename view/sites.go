@@ -1,6 +1,7 @@
 package view
 
 import (
+	"cmp"
 	"slices"
 	"time"
 
@@ -8,6 +9,7 @@ import (
 	"github.com/selfware/selfware/internal/https/site"
 	"github.com/selfware/selfware/internal/https/sitestatus"
 	"github.com/selfware/selfware/internal/operator/cmdline"
+	"github.com/selfware/selfware/supervisor"
 	"github.com/selfware/selfware/tree"
 )
 
@@ -32,6 +34,9 @@ func (s *survey) checkSites() {
 		if all[i].Certificate != nil {
 			s.checkCertificate(&all[i])
 		}
+	}
+	for i := range all {
+		s.nameSiteInItsOutage(&all[i])
 	}
 	settings := s.v.Sites().Settings
 	listens := func(n *fsm.Node) bool { return n.State == fsm.NodeAlive && settings.Selects(n.Labels, n.Worker) }
@@ -58,6 +63,9 @@ func (s *survey) checkAnswers(st *sitestatus.Status) {
 		f.Cause = formatNumber(int(recent.Errors)) + " of its " + formatNumber(int(recent.Requests)) + " answers in the last minute had a 5xx status"
 		if cause := s.findOutageIn(st.Tree()); cause != nil {
 			f.Cause += "; " + s.toProblem(cause).Headline
+		} else if stopped := s.findStoppedServiceIn(st.Tree()); stopped != "" {
+			f.Cause += "; " + stopped + " is stopped"
+			f.addRemedies(actionRemedy("If the site needs it, start it", "start", stopped))
 		}
 		f.addRemedies(commandRemedy("Read what the programs of "+st.Tree()+" write", "logs", st.Tree()),
 			Remedy{Text: "See which requests fail", Command: cmdline.FormatWithFlags("logs", []string{st.Child()}, "--requests")})
@@ -66,6 +74,31 @@ func (s *survey) checkAnswers(st *sitestatus.Status) {
 	if f.subjects > 1 {
 		f.Headline = f.first + " and " + formatCount(f.subjects-1, "other URL", "other URLs") + " answer with errors"
 	}
+}
+
+// nameSiteInItsOutage adds a URL that no instance serves to the critical finding that keeps its child down. Its requests are
+// held at first, so no answer shows the outage yet.
+func (s *survey) nameSiteInItsOutage(st *sitestatus.Status) {
+	if !st.IsDown || s.byKey[findingKey{SiteFailing, st.Tree()}] != nil {
+		return
+	}
+	for _, f := range s.findings {
+		if f.Severity == Act && f.Down > 0 && slices.ContainsFunc(f.Affects, func(path string) bool { return isAtOrBelow(path, st.Child()) }) {
+			f.siteDown = cmp.Or(f.siteDown, st.Key())
+			return
+		}
+	}
+}
+
+// findStoppedServiceIn returns the first worker of a tree that has ports and is stopped, or "".
+func (s *survey) findStoppedServiceIn(treeName string) (path string) {
+	t := s.v.Tree(treeName)
+	t.EachStatus(func(st tree.Status, _ supervisor.Reason) {
+		if path == "" && !st.Supervisor && st.Phase == tree.PhaseStopped && len(t.Program(st.Path).Ports) > 0 {
+			path = st.Path
+		}
+	})
+	return path
 }
 
 // findOutageIn returns the first finding because of which a worker of a tree is down, or nil.
@@ -119,7 +152,7 @@ func (f *finding) impactRank() int {
 	switch {
 	case f.Kind == NoQuorum:
 		return 0
-	case f.Kind == SiteFailing, f.Kind == SitesUnserved, f.Kind == CertificateMissing:
+	case f.Kind == SiteFailing, f.Kind == SitesUnserved, f.Kind == CertificateMissing, f.siteDown != "":
 		return 1
 	case f.Kind == DiskSlow, f.Kind == NodeSaturated, f.Kind == LimitNotEnforced, f.Kind == VersionsDiffer, f.Kind == NoFailoverRoom:
 		return 3 // everything still runs

@@ -58,6 +58,8 @@ type finding struct {
 	subjects         int
 	first            string
 	singular, plural string
+	// siteDown is a URL that no instance serves because of the problem, or "".
+	siteDown string
 }
 
 type findingKey struct {
@@ -165,6 +167,9 @@ func (s *survey) toProblem(f *finding) Problem {
 	}
 	if p.Down > f.subjects {
 		p.Headline += ": " + formatCount(p.Down, "child does not run", "children do not run")
+	}
+	if f.siteDown != "" {
+		p.Headline = f.siteDown + " is down: " + p.Headline
 	}
 	return p
 }

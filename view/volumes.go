@@ -270,8 +270,8 @@ func (w *treeWalk) checkVolumeHome(c supervisor.Inspected, volume volumestatus.S
 	if mayReturn && (volume.IsHomeRunning() || c.PerNode() || w.r.NoLeader) {
 		return nil
 	}
-	return w.addFinding(VolumeUnavailable, volume.Name, Act, c.Since(), func(f *finding) {
-		f.Path, f.singular = c.Path(), "waits for its volume "+volume.Name
+	f := w.addFinding(VolumeUnavailable, volume.Name, Act, c.Since(), func(f *finding) {
+		f.Path, f.singular, f.plural = c.Path(), "waits for its volume "+volume.Name, "wait for the volume "+volume.Name
 		f.Cause = w.describeLostCopy(volume.Volume) + "an earlier node named " + volume.HomeName + ", which is not in this cluster"
 		if mayReturn {
 			f.Node, f.Cause = volume.Home, w.describeLostCopy(volume.Volume)+volume.HomeName+", which is lost"
@@ -282,6 +282,10 @@ func (w *treeWalk) checkVolumeHome(c supervisor.Inspected, volume volumestatus.S
 		w.offerOrphanedCopies(f, volume.Volume, mayReturn)
 		f.addRemedies(replaceVolumeRemedies(volume.Name)...)
 	}).addSubject(c.Path())
+	if f.subjects > 1 { // they share the volume
+		f.Path = w.name
+	}
+	return f
 }
 
 // offerOrphanedCopies adds the commands that import a volume from the store of a machine that has joined again as a new

@@ -21,6 +21,7 @@ type URL struct {
 	Port        string       `json:"port" doc:"The name of the child's port"`
 	RedirectTo  string       `json:"redirect_to,omitempty"`
 	Certificate *Certificate `json:"certificate,omitempty" doc:"Absent for a URL without HTTPS"`
+	Down        bool         `json:"down,omitempty" doc:"No instance of the child is ready, so requests wait or fail"`
 
 	Requests int64         `json:"requests" doc:"Answers of all nodes in the last minute"`
 	Errors   int64         `json:"errors" doc:"How many of them had a 5xx status"`

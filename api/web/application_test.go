@@ -148,6 +148,6 @@ children:
   - {id: stage-2, supervisor: {}, children: [{id: web, run: x}]}
 `)
 	base := c.Serve(webtest.Operator)
-	fetch(t, base+"/ui/t/app", nil).says(http.StatusOK, "app/stage-2 starts after app/stage-1 starting", "waits for the children that start before it", "!A child that crashes")
+	fetch(t, base+"/ui/t/app", nil).says(http.StatusOK, "app/stage-2 starts after app/stage-1 starting", "waits for the children that start before it", "!If a child crashes")
 	fetch(t, base+"/ui/c/app/stage-1/db", nil).says(http.StatusOK, "Its start waits: its startup check has not passed: 503.")
 }

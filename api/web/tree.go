@@ -148,11 +148,11 @@ func describeSupervisor(h *head, c supervisor.Outline, n workerCounts) {
 	}
 	with := map[tree.Strategy]string{tree.OneForOne: "alone", tree.OneForAll: "with all its siblings", tree.RestForOne: "with the siblings listed after it"}
 	if text, ok := with[c.Strategy]; ok {
-		subject := "A child that crashes"
+		condition := "If a child crashes"
 		if hasOnlySupervisors(c.Below) {
-			subject = "A group of children that keeps failing"
+			condition = "If a group of children keeps failing"
 		}
-		h.Lines = append(h.Lines, subject+" restarts "+text+".")
+		h.Lines = append(h.Lines, condition+", it restarts "+text+".")
 	}
 	if idle := n.All - n.Wanted; idle > 0 && n.Wanted > 0 {
 		h.Lines = append(h.Lines, "Stopped, finished or scheduled: "+formatChildCount(idle)+".")

@@ -63,9 +63,14 @@ func expandShortName(name string, paths []string) (string, error) {
 func addSupervisorsToPath(name string, paths []string) (string, error) {
 	treeName, rest, _ := strings.Cut(name, "/")
 	isInstance := strings.Trim(rest, "0123456789") == "" // shop/2 does not stand for shop/web/2
-	return chooseOnlyPath(name, paths, func(p string) bool {
+	full, err := chooseOnlyPath(name, paths, func(p string) bool {
 		return !isInstance && tree.TreeName(p) == treeName && strings.HasSuffix(p, "/"+rest)
 	})
+	if child, isBackup := strings.CutSuffix(name, "/backup"); isBackup && err == nil && !slices.Contains(paths, full) {
+		full, err = addSupervisorsToPath(child, paths) // the backup of a child is not a child itself
+		return full + "/backup", err
+	}
+	return full, err
 }
 
 func chooseOnlyPath(name string, paths []string, fits func(string) bool) (string, error) {

@@ -42,6 +42,9 @@ func (t *settlingTree) updateError() error {
 	if t.failedUpdate.path == "" {
 		return joinLines("the update of "+name+" did not finish", "cause:  "+Clean(r.Why), "result: "+result, "next:   "+next)
 	}
+	if isHalted(r) && !r.Paused {
+		result += "; nothing was rolled back, so " + Clean(t.failedUpdate.path) + " still has the change that failed"
+	}
 	return t.failureReport(t.failedUpdate, result, next)
 }
 

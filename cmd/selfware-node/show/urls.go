@@ -21,6 +21,8 @@ func URLs(w io.Writer, all apitype.URLs, now time.Time, s Style) {
 		child, errorShare, latency := u.Path, "", ""
 		if u.RedirectTo != "" {
 			child = "(redirect)"
+		} else if u.Down {
+			child += " (down)"
 		}
 		if u.Requests > 0 {
 			errorShare, latency = sitestatus.FormatShare(site.Counts{Requests: u.Requests, Errors: u.Errors}), sitestatus.FormatLatency(u.P95)

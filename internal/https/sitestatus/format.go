@@ -22,7 +22,9 @@ func FormatShare(c site.Counts) string {
 
 // FormatLatency formats an estimate from a histogram, which is not exact enough for more digits.
 func FormatLatency(d time.Duration) string {
-	switch {
+	switch bounds := site.LatencyBounds(); {
+	case d >= bounds[len(bounds)-1]:
+		return fmt.Sprintf(">%.0fs", d.Seconds())
 	case d < time.Millisecond:
 		return "<1ms"
 	case d < time.Second:

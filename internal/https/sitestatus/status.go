@@ -12,6 +12,8 @@ type Status struct {
 	site.Route
 	// Link is the address for a browser.
 	Link string
+	// IsDown is set if no instance of the child is ready. A redirect needs none.
+	IsDown bool
 	// Certificate is nil for a URL without HTTPS.
 	Certificate *Certificate
 	Traffic     site.Traffic
@@ -36,7 +38,8 @@ func List(v fsm.View, treeName string, traffic map[string]*site.Traffic) (all []
 		if treeName != "" && r.Tree() != treeName {
 			continue
 		}
-		st := Status{Route: r, Link: stored.Settings.Link(r.URL)}
+		_, serves := v.Tree(r.Tree()).ServingSince(r.Child())
+		st := Status{Route: r, Link: stored.Settings.Link(r.URL), IsDown: !serves && r.RedirectTo == ""}
 		if t := traffic[r.Key()]; t != nil {
 			st.Traffic = *t
 		}
