@@ -53,6 +53,13 @@ func (l *stack) boardHasData(cluster string) {
 	}
 }
 
+// requestSite gives the metrics of URLs a value. The node itself answers the request, with a redirect to HTTPS.
+func (l *stack) requestSite() {
+	l.do("", "urls", "set", "--ports", "7080,7443")
+	l.do("{name: site, children: [{id: web, run: [sleep, '600'], ports: {http: {at: 7081, url: 'https://site.test'}}}]}", "apply", "-")
+	run(l.T, "", "curl", "-sf", "--retry", "60", "--retry-delay", "1", "--retry-all-errors", "-H", "Host: site.test", "http://"+l.Nodes[1].IP+":7080/")
+}
+
 func TestPrometheus(t *testing.T) {
 	l := newLab(t)
 	worker := l.Nodes[3]
@@ -65,6 +72,7 @@ func TestPrometheus(t *testing.T) {
 	l.do("{name: chores, children: [{id: backup, run: 'true', schedule: every 5s}]}", "apply", "-")
 	l.has(`count(count by (instance) (selfware_child_memory_bytes{tree="shop"} > 0)) == 4 and sum(selfware_leads) == 1`)
 	l.do("", "pause", "shop")
+	l.requestSite()
 
 	status := l.Wait("a status", func(api.Status) string { return "" })
 	l.boardHasData(status.Cluster.ID)
