@@ -11,7 +11,7 @@ func TestMirrorFailsOverThroughWireGuard(t *testing.T) {
 		m.run("apt-get install -qy --no-install-recommends drbd-utils")
 	}
 	n1.waitFor("both nodes can keep mirrors", "selfware-node doctor | grep 'n1, n2: it can keep mirrored volumes'")
-	n1.run("systemd-run selfware-node join $(hostname -I | cut -d' ' -f1) --name third --port 7410 --data /var/lib/third --token $(selfware-node token)")
+	n1.run("systemd-run selfware-node join 10.0.0.1 --bind 10.0.0.1 --name third --port 7410 --data /var/lib/third --token $(selfware-node token)")
 	n1.waitFor("three nodes vote", "test $(selfware-node nodes | grep -cE 'voter|leader') = 3")
 
 	n1.writeFile("notes.yaml", "edition: 2\nname: notes\nchildren:\n  - {id: writer, run: sleep 1d, volumes: [data], mirror: 64MiB, nodes: [n2]}\n")
