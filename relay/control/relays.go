@@ -113,7 +113,7 @@ func (c *Controller) reconcileRelays(ctx context.Context) {
 		c.retireRelays(numbers, nil)
 	case needed && active == nil:
 		c.startRelay(ctx, numbers)
-	case needed && c.servesCurrentAddresses(active):
+	case needed && c.mayReplaceOthers(active):
 		c.retireRelays(numbers, active)
 	}
 }
@@ -138,6 +138,17 @@ func (c *Controller) activeRelay() (newest *session) {
 // servesCurrentAddresses reports whether a relay has the current addresses. The caller holds mu.
 func (c *Controller) servesCurrentAddresses(s *session) bool {
 	return s != nil && s.report.Sum == c.known.Addresses.Sum
+}
+
+// mayReplaceOthers reports whether a relay has taken over from the others. An empty list of addresses proves nothing until all
+// relays have reported: the new relay may not have the sockets yet, and the previous relay may know addresses. The caller holds mu.
+func (c *Controller) mayReplaceOthers(active *session) bool {
+	for _, s := range c.sessions {
+		if !s.hasReported && !s.retired && c.known.Addresses.Sum == "" {
+			return false
+		}
+	}
+	return c.servesCurrentAddresses(active)
 }
 
 func (c *Controller) startRelay(ctx context.Context, numbers []int) {

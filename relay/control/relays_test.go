@@ -3,6 +3,8 @@ package control
 import (
 	"slices"
 	"testing"
+
+	"github.com/selfware/selfware/relay"
 )
 
 type killer struct {
@@ -11,6 +13,26 @@ type killer struct {
 }
 
 func (k *killer) KillRelay(number int) { k.killed = append(k.killed, number) }
+
+func (k *killer) Relays() map[int]bool { return map[int]bool{1: false, 2: true} }
+
+// After an upgrade, a node with containers needs a relay before it knows any address.
+func TestPreviousRelayKeepsItsSocketsUntilTheNextRelayHasThem(t *testing.T) {
+	for _, order := range [][]int{{1, 2}, {2, 1}} {
+		c := New(Config{Machine: new(killer)})
+		c.network.report.Trees = []string{"shop"}
+		c.sessions = map[int]*session{1: {number: 1}, 2: {number: 2, current: true}}
+		for _, number := range order {
+			if c.reconcileRelays(t.Context()); c.sessions[1].retired {
+				t.Errorf("the previous relay is retired before relay %d has reported", number)
+			}
+			c.onReport(c.sessions[number], relay.Report{})
+		}
+		if c.reconcileRelays(t.Context()); !c.sessions[1].retired {
+			t.Error("the previous relay is never retired")
+		}
+	}
+}
 
 func TestOldestRelayGivesWay(t *testing.T) {
 	m := new(killer)

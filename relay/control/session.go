@@ -27,7 +27,8 @@ type session struct {
 	next         relay.Update
 	wake         chan struct{} // capacity 1
 	report       relay.Report  // the relay's last report
-	missedChecks int           // calls of killUnresponsiveRelays since its last message
+	hasReported  bool
+	missedChecks int // calls of killUnresponsiveRelays since its last message
 }
 
 // queueUpdate changes the next update of every relay, and wakes the senders. The caller holds mu.
@@ -124,10 +125,10 @@ func (c *Controller) onReport(s *session, r relay.Report) {
 	if r.Known != nil {
 		c.restoreFromReport(r)
 	}
-	if r.Sum != s.report.Sum || r.Retired && !s.retired {
+	if !s.hasReported || r.Sum != s.report.Sum || r.Retired && !s.retired {
 		wait.Wake(c.kick)
 	}
-	s.report = r
+	s.report, s.hasReported = r, true
 	c.noteServedContainers(s)
 	s.retired = s.retired || r.Retired
 	for _, id := range r.Follow {
