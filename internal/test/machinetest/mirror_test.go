@@ -18,8 +18,9 @@ func TestMirrorFailsOverThroughWireGuard(t *testing.T) {
 	n1.run("selfware-node apply notes.yaml --wait --timeout 5m")
 	n1.waitFor("n1 is in sync", "selfware-node volumes | grep -E 'notes/data +n2 +n1 +ready'")
 	const inChild = "selfware-node exec notes/writer -- sh -c "
-	n1.run(inChild + "'hostname >>$VOLUME_DATA/log && sync $VOLUME_DATA/log $VOLUME_DATA'")
-	n1.run("test $(cat /sys/class/net/swmirror/statistics/rx_bytes) -gt 60000000")
+	n1.waitFor("the child has written", inChild+"'head -c 10000000 /dev/urandom >$VOLUME_DATA/noise && hostname >$VOLUME_DATA/log && sync'")
+	n1.waitFor("n1 is in sync again", "selfware-node volumes | grep -E 'notes/data +n2 +n1 +ready'") // an emulated machine may miss a ping
+	n1.run("test $(cat /sys/class/net/swmirror/statistics/rx_bytes) -gt 10000000")
 
 	n2.expect("cat /proc/$(pgrep -x selfware-guard)/cgroup", "0::/")
 
