@@ -1,6 +1,7 @@
 # One nginx in front of the shop (../shop.yaml), reachable on port 80 of every node.
 # nginx cannot read its port from a variable, so `listen` names the fixed port that it
 # uses. With `proxy: true`, it receives each client's address through the PROXY protocol.
+# The shop's url uses port 80 too, so first run: selfware-node urls set --ports 7080,7443
 edition: 2
 name: nginx
 children:

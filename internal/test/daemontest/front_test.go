@@ -17,6 +17,7 @@ func TestPortsProxies(t *testing.T) {
 		t.Run(proxy, func(t *testing.T) {
 			s := newSite(t)
 			s.apply("shop")
+			s.sh("sw urls set --ports 7080,7443")
 			s.apply("front/" + proxy)
 			defer s.visit(want)()
 			s.sh("for child in page/1 store web/api; do sw move shop/$child; done")
