@@ -15,7 +15,9 @@ func TestMirrorFailsOverThroughWireGuard(t *testing.T) {
 	n1.waitFor("three nodes vote", "test $(selfware-node nodes | grep -cE 'voter|leader') = 3")
 
 	n1.writeFile("notes.yaml", "edition: 2\nname: notes\nchildren:\n  - {id: writer, run: sleep 1d, volumes: [data], mirror: 64MiB, nodes: [n2]}\n")
-	n1.run("selfware-node apply notes.yaml --wait --timeout 5m")
+	// A node may take 30 seconds to notice the package, so the first home can be either node.
+	n1.waitFor("the tree runs", "selfware-node apply notes.yaml --wait --timeout 5m")
+	n1.waitFor("the child is on n2", "selfware-node volumes | grep -E 'notes/data +n2 ' || selfware-node move notes/writer --to n2")
 	n1.waitFor("n1 is in sync", "selfware-node volumes | grep -E 'notes/data +n2 +n1 +ready'")
 	const inChild = "selfware-node exec notes/writer -- sh -c "
 	n1.waitFor("the child has written", inChild+"'head -c 10000000 /dev/urandom >$VOLUME_DATA/noise && hostname >$VOLUME_DATA/log && sync'")
