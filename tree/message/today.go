@@ -172,7 +172,7 @@ var Today = Catalog{
 	"site.bad":               "cannot change the settings of sites: {0}",
 	"site.many":              "a cluster can have at most {0} host names and {1} URLs",
 	"site.owned":             "{0} cannot use {1}: it belongs to {2}",
-	"site.port":              "{0} cannot use port {1} while a tree has a url, because the nodes listen there; give that port a url too, or another number, or let the nodes listen elsewhere with: selfware-node urls set --ports",
+	"site.port":              "{0} cannot use port {1} while a tree has a url, because the nodes listen there; give that port a url too, or another number, or let the nodes listen elsewhere with: selfware-node urls set --ports 7080,7443",
 	"errors.own":             "{0} of its {1} answers had a 5xx status, compared with {2}% without the update",
 	"errors.site":            "{0} of {1} answers of {3} had a 5xx status, compared with {2}% before the update",
 	"errors.volume":          "{0} has a volume, whose data the previous revision may no longer understand",
