@@ -51,11 +51,12 @@ sentinel failover-timeout main 10000
 `
 
 // The primary has a declared port, so its replicas reach it through relays. Sentinel finds them at the addresses that it sees.
+// A lost sentinel stays down, because a new one would know only the lost primary, and a client might always ask that one.
 const redisChildren = `
   - {id: primary, IMAGE, scratch: [/data], nodes: [n3], restart_type: temporary, run: redis-server --repl-diskless-sync-delay 0, ports: {redis: {listen: 6379}}}
   - {id: first, IMAGE, scratch: [/data], nodes: [n1], run: redis-server --replicaof primary 6379 --repl-diskless-sync-delay 0}
   - {id: second, IMAGE, scratch: [/data], nodes: [n2], run: redis-server --replicaof primary 6379 --repl-diskless-sync-delay 0}
-  - {id: sentinel, IMAGE, scratch: [/data], replicas: 3, run: [sh, -c, "cp /etc/sentinel.conf /tmp && exec redis-server /tmp/sentinel.conf --sentinel"]}
+  - {id: sentinel, IMAGE, scratch: [/data], replicas: 3, restart_type: temporary, run: [sh, -c, "cp /etc/sentinel.conf /tmp && exec redis-server /tmp/sentinel.conf --sentinel"]}
 `
 
 // waitForRedis repeats a command of redis-cli in a container, until its words contain the wanted text.
