@@ -74,7 +74,7 @@ func (l volumeLister) listMirrorsOf(path string) (all []Volume) {
 
 // mirrorNotes says what a tree file does to existing volumes through the key mirror, unless they just grow.
 func mirrorNotes(v fsm.View, next wantedVolumes) (notes []string) {
-	var filled, emptied, larger []string
+	var filled, emptied, lowered []string
 	for _, name := range next.names {
 		volume, exists := v.Volume(name)
 		switch size, hasImage := next.mirrorSizes[declaredName(name)], volume.Mirror.HasImage(); {
@@ -83,7 +83,7 @@ func mirrorNotes(v fsm.View, next wantedVolumes) (notes []string) {
 		case size == 0 && hasImage:
 			emptied = append(emptied, name)
 		case hasImage && size < volume.Mirror.Size:
-			larger = append(larger, name)
+			lowered = append(lowered, name)
 		}
 	}
 	if len(filled) > 0 {
@@ -92,8 +92,8 @@ func mirrorNotes(v fsm.View, next wantedVolumes) (notes []string) {
 	if len(emptied) > 0 {
 		notes = append(notes, "warning: "+nameVolumes(emptied)+" will no longer be mirrored, and the children stop while the data is copied")
 	}
-	if len(larger) > 0 {
-		notes = append(notes, "warning: the size in mirror is ignored for "+nameVolumes(larger)+", because a mirror never shrinks")
+	if len(lowered) > 0 {
+		notes = append(notes, "warning: the size in mirror is ignored for "+nameVolumes(lowered)+", because a mirror never shrinks")
 	}
 	return notes
 }

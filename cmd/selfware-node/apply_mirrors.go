@@ -29,8 +29,8 @@ func reportMirrors(w io.Writer, volumes []apitype.Volume, trees []string) (err e
 		switch {
 		case v.Mirror == nil || v.User == "" || !slices.Contains(trees, tree.TreeName(v.Name)):
 		case v.Mirror.ConversionError != "":
-			const format = "cannot convert the volume %s, so it keeps its previous form: %s; `selfware-node status` says how to try again"
-			err = errors.Join(err, fmt.Errorf(format, v.Name, show.Clean(v.Mirror.ConversionError)))
+			const format = "cannot convert the volume %s, so it keeps its previous form: %s; fix that, and then stop and start its children, such as %s"
+			err = errors.Join(err, fmt.Errorf(format, v.Name, show.Clean(v.Mirror.ConversionError), v.User))
 		default:
 			fmt.Fprintln(w, show.Clean("volume "+v.Name+": "+show.DescribeProtection(v.Mirror)))
 		}

@@ -23,12 +23,14 @@ func TestPreviousRelayKeepsItsSocketsUntilTheNextRelayHasThem(t *testing.T) {
 		c.network.report.Trees = []string{"shop"}
 		c.sessions = map[int]*session{1: {number: 1}, 2: {number: 2, current: true}}
 		for _, number := range order {
-			if c.reconcileRelays(t.Context()); c.sessions[1].retired {
+			c.reconcileRelays(t.Context())
+			if c.sessions[1].retired {
 				t.Errorf("the previous relay is retired before relay %d has reported", number)
 			}
 			c.onReport(c.sessions[number], relay.Report{})
 		}
-		if c.reconcileRelays(t.Context()); !c.sessions[1].retired {
+		c.reconcileRelays(t.Context())
+		if !c.sessions[1].retired {
 			t.Error("the previous relay is never retired")
 		}
 	}

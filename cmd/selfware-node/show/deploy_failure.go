@@ -43,7 +43,7 @@ func (t *settlingTree) updateError() error {
 		return joinLines("the update of "+name+" did not finish", "cause:  "+Clean(r.Why), "result: "+result, "next:   "+next)
 	}
 	if isHalted(r) && !r.Paused {
-		result += "; nothing was rolled back, so " + Clean(t.failedUpdate.path) + " still has the change that failed"
+		result += "; " + Clean(t.failedUpdate.path) + " still has the change that failed"
 	}
 	return t.failureReport(t.failedUpdate, result, next)
 }
