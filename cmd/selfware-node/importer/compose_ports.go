@@ -202,6 +202,9 @@ func (sp *servicePorts) addPort(port compose.Port) {
 		keys = append(keys, fmt.Sprint("at: ", port.Published))
 	case port.Published != 0:
 		keys = append(keys, fmt.Sprint("publish: ", port.Published))
+		if port.Published == 80 && port.Protocol == "tcp" && len(sp.routes) == 0 {
+			sp.c.addRemark("For HTTPS, replace publish: 80 with url: https://www.example.com.")
+		}
 	}
 	if port.Protocol != "tcp" {
 		keys = append(keys, "protocol: "+port.Protocol)

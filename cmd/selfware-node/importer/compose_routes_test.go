@@ -66,3 +66,25 @@ func TestRestrictedRoutesBecomeComments(t *testing.T) {
 		}
 	}
 }
+
+func TestURLIsSuggestedForPort80(t *testing.T) {
+	for ports, want := range map[string]bool{"'80:8000'": true, "'8080:80'": false, "'127.0.0.1:80:80'": false, "'80:80/udp'": false} {
+		text, _ := importRoutes(t, imageCase{keys: "ports: [" + ports + "]"})
+		if strings.Contains(text, "replace publish: 80 with url") != want {
+			t.Errorf("%s: the suggestion should be there: %v\n%s", ports, want, text)
+		}
+	}
+}
+
+func TestBackupIsSuggestedOnceForASharedVolume(t *testing.T) {
+	for volumes, want := range map[string]int{"'files:/a'": 1, "'files:/a', 'own:/b'": 2} {
+		file := "services: {a: {image: app, volumes: ['files:/a']}, b: {image: app, volumes: [" + volumes + "]}}\nvolumes: {files: {}, own: {}}"
+		result, err := Import(filepath.Join(t.TempDir(), "compose.yaml"), []byte(file), Options{Edition: 2})
+		if err != nil {
+			t.Fatal(err)
+		}
+		if got := strings.Count(result.Text, "# backup:"); got != want {
+			t.Errorf("%d suggestions, want %d:\n%s", got, want, result.Text)
+		}
+	}
+}

@@ -14,6 +14,8 @@ type treeWriter struct {
 	lines   []string
 	entries []*yamlEntry // the entry of each line, or nil
 	skipped int
+	// volumesWithBackup are the volumes for which a backup has been suggested.
+	volumesWithBackup []string
 }
 
 func (p *treeWriter) String() string { return strings.Join(p.lines, "\n") + "\n" }
@@ -76,8 +78,19 @@ func (p *treeWriter) writeChild(indent int, c *child) {
 		}
 	}
 	p.writeNotes(indent+1, c.notes)
-	if slices.ContainsFunc(c.below, func(e *yamlEntry) bool { return e.key == "volumes" && len(e.below) > 0 }) {
-		p.writeLine(inner, `# backup: {schedule: "@daily"} # copies its volumes to another node`, nil)
+	p.suggestBackup(inner, c)
+}
+
+// suggestBackup writes the key backup as a comment, unless the backups of earlier children would have all volumes of c.
+func (p *treeWriter) suggestBackup(indent int, c *child) {
+	before := len(p.volumesWithBackup)
+	for _, volume := range c.findOrAddKey("volumes").below {
+		if !slices.Contains(p.volumesWithBackup, volume.key) {
+			p.volumesWithBackup = append(p.volumesWithBackup, volume.key)
+		}
+	}
+	if len(p.volumesWithBackup) > before {
+		p.writeLine(indent, `# backup: {schedule: "@daily"} # copies its volumes to another node`, nil)
 	}
 }
 

@@ -51,7 +51,7 @@ func (b *blog) addBackupKeys(repository string) {
 
 // backUpVolumes backs up the database and the shared folder. A run that the cluster has started by itself must end first.
 func (b *blog) backUpVolumes() {
-	for _, path := range []string{blogDB, blogCron} {
+	for _, path := range []string{blogDB, blogWordPress} {
 		b.ask("the end of all runs", func(cl *client.Client) error {
 			list, err := cl.Backups(b.T.Context(), "", true)
 			for _, job := range list.Jobs {
