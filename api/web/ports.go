@@ -7,6 +7,7 @@ import (
 
 	"github.com/selfware/selfware/fsm"
 	"github.com/selfware/selfware/internal/container/netmap"
+	"github.com/selfware/selfware/internal/https/site"
 	"github.com/selfware/selfware/tree"
 )
 
@@ -38,8 +39,27 @@ func (p *page) addPortsBlock(addresses []tree.Address, nodes []*fsm.Node) {
 		for i := 0; a.Publish != 0 && i < len(hosts); i++ {
 			row.Published[i] = publishedLink(a.Port, hosts[i])
 		}
+		if a.Publish == 0 {
+			copy(row.Published[:], p.linkURLs(&a))
+		}
 		return row
 	})
+}
+
+// linkURLs returns the URLs of a port. A URL with a wildcard is only text.
+func (p *page) linkURLs(a *tree.Address) (links []link) {
+	settings := p.v.Sites().Settings
+	for _, r := range p.v.Tree(tree.TreeName(a.Path)).Routes() {
+		if r.Address != a.ID() || r.RedirectTo != "" {
+			continue
+		}
+		l := link{Text: settings.Link(r.URL)}
+		if !site.IsWildcard(r.Host) {
+			l.URL = l.Text
+		}
+		links = append(links, l)
+	}
+	return links
 }
 
 // publishedLink returns the address of a published port on a host. A tree file does not say whether a port speaks

@@ -119,8 +119,9 @@ func (s *chartSubject) drawTraffic(minutes []site.Figures, now time.Time) usageC
 		}
 	}
 	c, x := s.newCharts(points[0].at, now)
+	c.Plots = append(c.Plots, s.drawPlot(quantity{"Requests", "per minute", 10, func(p usagePoint) float64 { return float64(p.answers.Requests) }}, points, x))
+	points = slices.DeleteFunc(points, func(p usagePoint) bool { return p.answers.Requests == 0 }) // such a minute has no latency, so it is a gap
 	for _, q := range []quantity{
-		{"Requests", "per minute", 10, func(p usagePoint) float64 { return float64(p.answers.Requests) }},
 		{"Errors", "% with 5xx", 10, func(p usagePoint) float64 { return 100 * p.answers.ErrorShare() }},
 		{"Latency", "p95, ms", 10, func(p usagePoint) float64 { return 1000 * p.answers.Latencies.Quantile(0.95).Seconds() }},
 	} {

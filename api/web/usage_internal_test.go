@@ -2,9 +2,11 @@ package web
 
 import (
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
+	"github.com/selfware/selfware/internal/https/site"
 	"github.com/selfware/selfware/internal/operator/usagehistory"
 )
 
@@ -27,5 +29,14 @@ func TestChartJoinsNodesAndLeavesGaps(t *testing.T) {
 	}
 	if !slices.Equal(c.Notes, []string{"The history on n3 is missing: it is unreachable."}) {
 		t.Errorf("the notes are %q", c.Notes)
+	}
+}
+
+func TestLatencyHasAGapWithoutRequests(t *testing.T) {
+	minutes := make([]site.Figures, 5)
+	minutes[0].Requests, minutes[4].Requests = 1, 1
+	plots := new(chartSubject).drawTraffic(minutes, time.Unix(1e9, 0)).Plots
+	if requests, latency := strings.Count(plots[0].Line, "M"), strings.Count(plots[2].Line, "M"); requests != 1 || latency != 2 {
+		t.Errorf("the requests are drawn as %d lines and the latency as %d, want 1 and 2", requests, latency)
 	}
 }
