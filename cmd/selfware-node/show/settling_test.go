@@ -125,3 +125,17 @@ func TestUsefulLinesKeepTheException(t *testing.T) {
 		}
 	}
 }
+
+func TestReportOfAHaltedUpdateSaysWhereTheChangeStays(t *testing.T) {
+	for status, want := range map[string]bool{"halted": true, "reverted": false} {
+		failed := &tree.Decision{Verdict: tree.VerdictUpdate, Cause: tree.Cause{Kind: tree.CauseUpdate, Path: "shop/a", Detail: "exit code 1"}}
+		synctest.Test(t, func(t *testing.T) {
+			w := waitThrough(nil, []stage{{0, 11, "running", failed}})
+			w.Tree = func(context.Context, string) (api.TreeStatus, error) { return rolls(status, 0, "shop/a failed"), nil }
+			err := w.Settle(t.Context(), "shop")
+			if err == nil || strings.Contains(err.Error(), "shop/a still has the change that failed") != want {
+				t.Errorf("%s: the report is: %v", status, err)
+			}
+		})
+	}
+}

@@ -1,0 +1,23 @@
+package show
+
+import (
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/selfware/selfware/api/apitype"
+)
+
+func TestURLsShowWhatIsDownOrSlow(t *testing.T) {
+	var out strings.Builder
+	URLs(&out, apitype.URLs{URLs: []apitype.URL{
+		{Link: "http://a.test", Path: "shop/a", Requests: 10, P95: 20 * time.Millisecond},
+		{Link: "http://b.test", Path: "shop/b", Down: true, Requests: 4, Errors: 4, P95: 10 * time.Second},
+	}}, time.Time{}, Style{})
+	got := strings.Join(strings.Fields(out.String()), " ")
+	for _, want := range []string{"http://a.test shop/a 10 0% 20ms", "http://b.test shop/b (down) 4 100% >10s"} {
+		if !strings.Contains(got, want) {
+			t.Errorf("want %q in:\n%s", want, out.String())
+		}
+	}
+}
