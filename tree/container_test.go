@@ -23,6 +23,10 @@ func containerProgram() *Program {
 	}
 }
 
+func setSecretMode(p *Program, mode int) {
+	p.Secrets, p.Container.SecretAccess = map[string]string{"key": "shop/key"}, map[string]FileAccess{"key": {Mode: mode}}
+}
+
 func TestValidateContainer(t *testing.T) {
 	for i, c := range []struct {
 		want   string
@@ -35,6 +39,12 @@ func TestValidateContainer(t *testing.T) {
 		{"one folder for each", func(p *Program) { p.Container.Folders[0].Arch = "arm64" }},
 		{"cannot have func", func(p *Program) { p.Func = "f" }},
 		{"cannot have files", func(p *Program) { p.Files = []Files{{Path: "a"}} }},
+		{"cannot have scratch", func(p *Program) { p.Scratch = []string{"a"} }},
+		{"", func(p *Program) { setSecretMode(p, 0) }},
+		{"", func(p *Program) { setSecretMode(p, 0o777) }},
+		{"mode is not valid", func(p *Program) { setSecretMode(p, -1) }},
+		{"mode is not valid", func(p *Program) { setSecretMode(p, 0o1000) }},
+		{"not a file of its secrets", func(p *Program) { p.Container.SecretAccess = map[string]FileAccess{"key": {}} }},
 		{"cannot have pid_file", func(p *Program) { p.PIDFile = "/a" }},
 		{"cannot have writes", func(p *Program) { p.Writes = new(Only) }},
 		{"cannot have watch_files", func(p *Program) { p.WatchFiles = []string{"/a"} }},

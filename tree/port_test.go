@@ -152,3 +152,24 @@ func TestDefaultHold(t *testing.T) {
 		t.Errorf("lan: %v, wan: %v", lan, wan)
 	}
 }
+
+func TestPortWithoutAt(t *testing.T) {
+	container := &ChildSpec{Program: &Program{Container: new(Container)}}
+	for _, c := range []struct {
+		port    Port
+		address string
+		level   int
+		valid   bool
+	}{
+		{Port{Inside: 1}, ":1", 3, true},
+		{Port{Inside: 1, IP: "127.0.0.2"}, ":1", 3, false},
+		{Port{Inside: 80, At: 1}, "127.0.0.1:1", 0, true},
+		{Port{Inside: 80, At: -1}, "127.0.0.1:-1", 0, false},
+		{Port{}, "127.0.0.1:0", 0, false},
+	} {
+		c.port.Name = "http"
+		if address, need, valid := c.port.HostPort(), c.port.NeedsLevel(), c.port.isValidFor(container); address != c.address || need.Level != c.level || valid != c.valid {
+			t.Errorf("%+v: got %s, level %d, valid: %v", c, address, need.Level, valid)
+		}
+	}
+}

@@ -1,6 +1,9 @@
 package tree
 
-import "testing"
+import (
+	"reflect"
+	"testing"
+)
 
 // TestScaledReplicasHold checks when the number of replicas that an operator has set outlasts a new spec.
 func TestScaledReplicasHold(t *testing.T) {
@@ -31,5 +34,46 @@ func TestMaxScaleOfPool(t *testing.T) {
 	pool := ChildSpec{Pool: &Pool{Size: 1, Max: 7}, Program: &Program{}}
 	if got := pool.MaxScale(); got != 7 {
 		t.Errorf("got %d, want 7", got)
+	}
+}
+
+func TestScaledSingleWorkerHolds(t *testing.T) {
+	for name, c := range map[string]struct {
+		holds  bool
+		change func(s *Spec, web *ChildSpec)
+	}{
+		"unchanged":            {true, func(*Spec, *ChildSpec) {}},
+		"listen":               {true, func(_ *Spec, web *ChildSpec) { web.Program.Ports = []Port{{Listen: 80}} }},
+		"a pool":               {false, func(_ *Spec, web *ChildSpec) { web.Pool = &Pool{Max: 9} }},
+		"exclusive tree":       {false, func(s *Spec, _ *ChildSpec) { s.Exclusive = true }},
+		"exclusive supervisor": {false, func(s *Spec, _ *ChildSpec) { s.Children[0].Exclusive = true }},
+	} {
+		s := nestedSpec(volumeUser("web", nil))
+		c.change(&s, &s.Children[0].Children[0])
+		scaled := Scaled{Path: "shop/inner/web", Size: 3, Replicas: true}
+		_, holds := scaled.Holds(&s)
+		web := Shape{Scaled: map[string]Scaled{scaled.Path: scaled}}.WithScaledWorkers(s).Children[0].Children[0]
+		if holds != c.holds || (web.Replicas == 1) != c.holds || s.Children[0].Children[0].Replicas != 0 {
+			t.Errorf("%s: the size holds: %v, and the worker has %d replicas", name, holds, web.Replicas)
+		}
+	}
+}
+
+func TestEachAfterListenKeepsAWorkerSingle(t *testing.T) {
+	c := ChildSpec{Program: &Program{Ports: []Port{{Listen: 80}, {Each: true}}}}
+	if got := c.SeveralInstancesConflict(false); got != "each" {
+		t.Errorf("got %q, want each", got)
+	}
+}
+
+func TestScaledSingleWorkerInheritsTheNearestUpdatePolicy(t *testing.T) {
+	web := volumeUser("web", nil)
+	web.Update = &UpdatePolicy{How: UpdateByReload}
+	s := nestedSpec(web)
+	s.Update, s.Children[0].Supervisor.Update = &UpdatePolicy{Parallel: 2}, &UpdatePolicy{Parallel: 3, Order: StopFirst}
+	sh := Shape{Scaled: map[string]Scaled{"shop/inner/web": {Path: "shop/inner/web", Size: 3, Replicas: true}}}
+	got := sh.WithScaledWorkers(s).Children[0].Children[0].Update
+	if want := (&UpdatePolicy{Parallel: 3, Order: StopFirst, How: UpdateByReload}); !reflect.DeepEqual(got, want) {
+		t.Errorf("got %+v, want %+v", got, want)
 	}
 }

@@ -1,6 +1,7 @@
 package tree
 
 import (
+	"fmt"
 	"strings"
 	"testing"
 )
@@ -80,5 +81,88 @@ func TestFilesOfProgram(t *testing.T) {
 	}
 	if got := strings.Join(p.Variables(), " "); got != "FILES VOLUME_PG" {
 		t.Errorf("the variables are %s", got)
+	}
+}
+
+func TestValidateSharedVolumes(t *testing.T) {
+	const unshared = "each listing must be shared"
+	inImage := func(c *ChildSpec, volumes ...Volume) {
+		c.Program.Container, c.Program.Volumes = &Container{Image: "app"}, volumes
+	}
+	at := func(path, subfolder string) Volume {
+		return Volume{Name: "data", Shared: true, Path: path, Subfolder: subfolder}
+	}
+	for name, c := range map[string]struct {
+		want   string
+		change func(a, b *ChildSpec)
+	}{
+		"two workers":           {"", func(_, _ *ChildSpec) {}},
+		"twice in an image":     {"", func(a, _ *ChildSpec) { inImage(a, at("/a", ""), at("/b", "sub")) }},
+		"twice without":         {unshared, func(a, _ *ChildSpec) { a.Program.Volumes = []Volume{at("", ""), at("", "")} }},
+		"first is not shared":   {unshared, func(a, _ *ChildSpec) { a.Program.Volumes[0].Shared = false }},
+		"second is not shared":  {unshared, func(_, b *ChildSpec) { b.Program.Volumes[0].Shared = false }},
+		"other spelling":        {unshared, func(_, b *ChildSpec) { b.Program.Volumes[0].Name = "DATA" }},
+		"each_node":             {"run on one node", func(a, _ *ChildSpec) { a.EachNode = true }},
+		"strict spread":         {"run on one node", func(a, _ *ChildSpec) { a.Replicas, a.Placement.Instances = 2, ApartStrictly }},
+		"subfolder outside":     {"cannot be a subfolder", func(a, _ *ChildSpec) { inImage(a, at("/a", "../x")) }},
+		"subfolder of no image": {"only in a worker with an image", func(a, _ *ChildSpec) { a.Program.Volumes[0].Subfolder = "x" }},
+		"read_only of no image": {"only in a worker with an image", func(a, _ *ChildSpec) { a.Program.Volumes[0].ReadOnly = true }},
+		"opened":                {"not a valid name", func(a, _ *ChildSpec) { a.Program.Volumes[0].Opened = 1 }},
+		"mark":                  {"not a valid name", func(a, _ *ChildSpec) { a.Program.Volumes[0].Mark = 1 }},
+	} {
+		t.Run(name, func(t *testing.T) {
+			a, b := volumeUser("a", nil, "data"), volumeUser("b", nil, "data")
+			c.change(&a, &b)
+			checkSpec(t, nestedSpec(a, b), c.want)
+		})
+	}
+}
+
+func TestSharedVolumeHasOneNameAndOneVariable(t *testing.T) {
+	p := volumeUser("a", nil, "data", "logs", "data").Program
+	if name, variables := p.Volumes[0].FullName("shop", "2"), strings.Join(p.Variables(), " "); name != "shop/data" || variables != "VOLUME_DATA VOLUME_LOGS" {
+		t.Errorf("the name is %s, and the variables are %s", name, variables)
+	}
+}
+
+func TestValidatePathsInFiles(t *testing.T) {
+	const badPath = "cannot be the path of a volume or a scratch folder"
+	var most []string
+	for i := range MaxMounts {
+		most = append(most, fmt.Sprint("tmp", i))
+	}
+	for _, c := range []struct {
+		scratch      []string
+		volume, want string
+	}{
+		{[]string{"tmp", "data2"}, "data", ""},
+		{most, "", ""},
+		{append(most, "more"), "", "at most 64 scratch folders"},
+		{[]string{""}, "", badPath},
+		{[]string{"/tmp"}, "", badPath},
+		{nil, "../data", badPath},
+		{[]string{"data"}, "data", badPath},
+		{[]string{"data"}, "data/a", badPath},
+		{[]string{"data/a"}, "data", badPath},
+	} {
+		checkWorker(t, c.want, func(w *ChildSpec) {
+			w.Program.Files, w.Program.Scratch, w.Program.Volumes = []Files{{Path: "x"}}, c.scratch, []Volume{{Name: "data", Path: c.volume}}
+		})
+	}
+	checkWorker(t, "with files can have scratch folders", func(w *ChildSpec) { w.Program.Scratch = []string{"tmp"} })
+	s := nestedSpec(ChildSpec{ID: "a", RestartType: Permanent, Program: &Program{Func: "f", Scratch: []string{"tmp"}}})
+	if err := s.Validate(); err == nil || !strings.Contains(err.Error(), "func") || !strings.Contains(err.Error(), "scratch") {
+		t.Errorf("a function with a scratch folder: %v", err)
+	}
+}
+
+func TestVolumeInsideFilesNeedsLevel3(t *testing.T) {
+	p := Program{Volumes: []Volume{{Name: "data", Path: "data"}}}
+	if need := p.NeedsLevel(); need.Level != 3 {
+		t.Errorf("without an image it needs %+v", need)
+	}
+	p.Container = new(Container)
+	if need := p.NeedsLevel(); need.Level != 0 {
+		t.Errorf("with an image it needs %+v", need)
 	}
 }
