@@ -162,3 +162,65 @@ func TestScaledSingleWorkerKeepsItsInstances(t *testing.T) {
 	w.expectOrder("t/web", tree.Run)
 	w.expectOrder("t/web/1", "")
 }
+
+func TestWhenASingleWorkerServesDuringAnEdit(t *testing.T) {
+	type changes = []func(*tree.Spec)
+	noPolicy := func(s *tree.Spec) { s.Update = nil }
+	eachNode := func(s *tree.Spec) { s.Children[0].EachNode = true }
+	for name, c := range map[string]struct {
+		replicas int
+		after    changes
+		want     tree.Action
+	}{
+		"stop_first":                  {2, changes{stopFirst, newProgram}, tree.Run},
+		"stop_first, one instance":    {1, changes{stopFirst}, tree.Halt},
+		"no policy, the same program": {2, changes{noPolicy}, tree.Run},
+		"no policy, a new program":    {2, changes{noPolicy, newProgram}, tree.Halt},
+		"each_node":                   {0, changes{eachNode}, tree.Halt},
+	} {
+		t.Run(name, func(t *testing.T) {
+			w := runSingleWeb(t, takeoverLevel)
+			w.must(tree.Edit{Spec: webSpec(c.replicas, c.after...), By: "ann", Members: w.members})
+			w.expectOrder("t/web", c.want)
+			if status, _ := w.tree.Child("t/web"); (status.Phase == tree.PhaseStopping) != (c.want == tree.Halt) {
+				t.Errorf("the child is %s", status.Phase)
+			}
+		})
+	}
+}
+
+func TestRollbackDoesNotReviveAStoppedChild(t *testing.T) {
+	w := runSingleWeb(t, takeoverLevel)
+	w.must(tree.Edit{Spec: webSpec(3), By: "ann"})
+	w.must(tree.Stop{Path: "t/web", By: "ann"})
+	w.must(tree.Edit{Spec: webSpec(0), By: "ann"})
+	w.obeyAll()
+	w.expectOrder("t/web", "")
+}
+
+func TestSingleWorkerStopsWhenItsSharedVolumeMoves(t *testing.T) {
+	w := runSingleWeb(t, takeoverLevel, withVolumes(sharedVolume))
+	w.must(tree.Scale{Path: "t/web", Size: 2, By: "ann"})
+	instance := w.placeInstance()
+	w.expectOrder("t/web", tree.Run)
+	w.must(tree.Evict{Node: "n2", Lives: []tree.Ref{instance}, Cause: tree.CauseDrain, To: "n3"})
+	w.expectOrder("t/web", tree.Halt)
+}
+
+func TestScaleRefusesAWorkerThatCannotHaveReplicas(t *testing.T) {
+	w := runSingleWeb(t, takeoverLevel, func(s *tree.Spec) {
+		s.AutoShutdown, s.Children[0].Significant, s.Children[0].RestartType = "any", true, tree.Transient
+	})
+	if _, err := w.step(tree.Scale{Path: "t/web", Size: 2}); !errors.Is(err, tree.ErrRefused) || !strings.Contains(err.Error(), "significant") {
+		t.Errorf("got %v", err)
+	}
+}
+
+func TestScalingUpKeepsTheExtraInstanceOfAnUpdate(t *testing.T) {
+	w := runWeb(t, 2)
+	w.must(tree.Edit{Spec: webSpec(2, newProgram), By: "ann"})
+	w.must(tree.Scale{Path: "t/web", Size: 3, By: "ann"}) // the rig checks that Changed names t/web/3
+	if kept, _ := w.tree.Child("t/web/3"); kept.Extra || kept.Path == "" {
+		t.Errorf("the children are %+v", w.tree.Children())
+	}
+}

@@ -129,7 +129,8 @@ func (t *Tree) IsStoppedByOperator(path string) bool {
 	return t.deleting || n != nil && n.life.isStoppedByOperator()
 }
 
-// HasFailed reports whether the worker at path is down because of its failures, for good or until a retry. A job never is.
+// HasFailed reports whether the worker at path is down because of its failures, for good or until a retry with a growing
+// delay. A job never is.
 func (t *Tree) HasFailed(path string) bool {
 	n := t.byPath[path]
 	return n != nil && n.job == nil && (n.life.Phase == tree.PhaseFailed || t.waitsForRetry(n))
