@@ -1,8 +1,7 @@
 #!/usr/bin/env bash
-# Sees to it that the base images of the Dockerfile exist: golang:1.26-bookworm
-# and debian:bookworm-slim. What is there stays; what a registry has is pulled;
-# otherwise both are made from Debian packages, and the Go of this machine. Takes
-# about a minute the first time, then nothing. --make asks no registry.
+# Provides the base images of the Dockerfile, golang:1.26-bookworm and debian:bookworm-slim. It keeps an image
+# that exists, and pulls a missing one. If that fails, it builds the image from Debian's packages and this
+# machine's Go, which takes about a minute. With --make it never contacts a registry; the tests use that.
 #
 #   scripts/build-base-images.sh [--make]
 #
@@ -39,7 +38,7 @@ have() {
 
 # debian makes a minimal root file system in $1. Like the official image, it has no root certificates.
 debian() {
-	[ "$(id -u)" = 0 ] || fail "make images: debootstrap needs root"
+	[ "$(id -u)" = 0 ] || fail "make images without root: run scripts/build-base-images.sh as root, or without --make to pull them"
 	if ! command -v debootstrap >/dev/null; then
 		say "installing debootstrap"
 		apt-get install -q -y --no-install-recommends debootstrap >&2 ||

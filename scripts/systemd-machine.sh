@@ -38,7 +38,7 @@ address() { docker inspect -f '{{range .NetworkSettings.Networks}}{{.IPAMConfig.
 image() {
 	local said
 	exec 9>"${TMPDIR:-/tmp}/$image.lock" && flock 9 # who comes second finds it made
-	docker image inspect debian:bookworm-slim >/dev/null 2>&1 || "$root/scripts/build-base-images.sh"
+	docker image inspect debian:bookworm-slim >/dev/null 2>&1 || "$root/scripts/build-base-images.sh" --make
 	said=$(docker build -t "$image" - 2>&1 <<-'DOCKERFILE'
 		FROM debian:bookworm-slim
 		ENV DEBIAN_FRONTEND=noninteractive

@@ -26,6 +26,7 @@ test_tools() {
 # The chaos scripts that make a cluster of their own. The end-to-end tests run the others.
 chaos_scripts() {
 	local name status=0
+	scripts/build-base-images.sh --make || return
 	for name in partition pause disk-full clock; do
 		"scripts/chaos-$name.sh" --seed 1 || status=1
 	done

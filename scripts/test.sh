@@ -125,7 +125,7 @@ has_docker() { timeout 10 docker info >/dev/null 2>&1; }
 
 # Much of the time for the images is disk and network, so they are built early. The end-to-end tests
 # build them again from Docker's cache, and report any error. Only "make test-all" compiles inside Docker.
-build_images() { timeout 10m scripts/build-base-images.sh && is_test_all && timeout 10m docker build -q .; }
+build_images() { timeout 10m scripts/build-base-images.sh --make && is_test_all && timeout 10m docker build -q .; }
 
 process_groups() {
 	local all with_locks

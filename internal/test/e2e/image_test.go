@@ -14,7 +14,7 @@ import (
 // everything without a cache, which takes minutes, so only make test-all runs that stage.
 func (d *composed) buildImage() {
 	d.t.Helper()
-	d.must(5*time.Minute, "scripts/build-base-images.sh")
+	d.must(5*time.Minute, "scripts/build-base-images.sh", "--make")
 	if need.IsTestAll() {
 		d.must(15*time.Minute, d.compose("build", "node1")...)
 		return

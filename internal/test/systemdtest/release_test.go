@@ -135,7 +135,7 @@ func TestReleaseImage(t *testing.T) {
 	needRelease(t)
 	m := &machine{t: t, name: fmt.Sprint("selfware-image-", os.Getpid())}
 	run := func(script string) string { return host(t, "name="+m.name+"\n"+script) }
-	run("scripts/build-base-images.sh && docker build -q --build-arg VERSION=" + final + " -t $name $work/repo")
+	run("scripts/build-base-images.sh --make && docker build -q --build-arg VERSION=" + final + " -t $name $work/repo")
 	t.Cleanup(func() { run("docker rm -f $name && docker volume rm $name && docker rmi --no-prune $name") })
 	const start = "docker run -d --name $name -v $name:/var/lib/selfware $name"
 	run(start)
