@@ -71,6 +71,9 @@ func (b *blog) runUnderCompose() {
 		}
 		b.addArticle(dockerHost)
 		b.requireArticles(dockerHost)
+		// WordPress keeps all scheduled events in one value without a lock, so a run of cron could overwrite the new event.
+		b.operateInProject("docker-compose stop -t 0 cron", 0)
+		defer b.operateInProject("docker-compose start cron", 0)
 		var err error
 		b.scheduled, err = wordpress.PublishArticle(b.T.Context(), dockerHost, "Published by cron", time.Now().Add(90*time.Second))
 		if err != nil {
