@@ -75,6 +75,13 @@ func TestLingeringAddressesOfInstances(t *testing.T) {
 	}
 }
 
+func TestPortWithoutAtGetsNoNumberFromItsInstance(t *testing.T) {
+	instance := &node{path: "shop/web/3", spec: new(tree.ChildSpec)}
+	if a := instance.addressOf(tree.Port{Inside: 80, Each: true}); a.At != 0 {
+		t.Errorf("the address is %+v", a)
+	}
+}
+
 // TestRenumberedPortLingersForTheWholeUpdate checks the time after its worker has been updated. A port that is no
 // longer published is closed to the outside then.
 func TestRenumberedPortLingersForTheWholeUpdate(t *testing.T) {

@@ -202,7 +202,9 @@ func TestSingleWorkerStopsWhenItsSharedVolumeMoves(t *testing.T) {
 	w := runSingleWeb(t, takeoverLevel, withVolumes(sharedVolume))
 	w.must(tree.Scale{Path: "t/web", Size: 2, By: "ann"})
 	instance := w.placeInstance()
-	w.expectOrder("t/web", tree.Run)
+	if at, _ := w.tree.NextAt(); at < placementWait {
+		t.Fatalf("the single worker stops at %v, before any move", at)
+	}
 	w.must(tree.Evict{Node: "n2", Lives: []tree.Ref{instance}, Cause: tree.CauseDrain, To: "n3"})
 	w.expectOrder("t/web", tree.Halt)
 }
@@ -222,5 +224,31 @@ func TestScalingUpKeepsTheExtraInstanceOfAnUpdate(t *testing.T) {
 	w.must(tree.Scale{Path: "t/web", Size: 3, By: "ann"}) // the rig checks that Changed names t/web/3
 	if kept, _ := w.tree.Child("t/web/3"); kept.Extra || kept.Path == "" {
 		t.Errorf("the children are %+v", w.tree.Children())
+	}
+}
+
+func TestOnlyAGentleDrainLetsTheSingleWorkerServe(t *testing.T) {
+	for drain, want := range map[tree.Drain]tree.Action{{Node: "n1"}: tree.Run, {Node: "n1", Why: "it is shutting down"}: tree.Halt} {
+		w := runSingleWeb(t, takeoverLevel)
+		w.must(tree.Scale{Path: "t/web", Size: 3, By: "ann"})
+		w.must(drain)
+		w.expectOrder("t/web", want)
+	}
+}
+
+func TestLeaseOfAMirrorDoesNotPreventATakeover(t *testing.T) {
+	w := runSingleWeb(t, takeoverLevel, withMirror(tree.MinMirror), withVolumes(sharedVolume))
+	w.must(tree.Scale{Path: "t/web", Size: 2, By: "ann"})
+	w.expectOrder("t/web", tree.Run)
+}
+
+func TestScalingToTheSizeInTheFileIsForgottenOnlyForReplicas(t *testing.T) {
+	for replicas, want := range map[int]int{0: 1, 2: 0} {
+		w := runWeb(t, replicas)
+		w.must(tree.Scale{Path: "t/web", Size: 3, By: "ann"})
+		w.must(tree.Scale{Path: "t/web", Size: replicas, By: "ann"})
+		if scaled := w.tree.Scaled(); len(scaled) != want {
+			t.Errorf("with %d replicas in the file, the tree keeps %+v", replicas, scaled)
+		}
 	}
 }

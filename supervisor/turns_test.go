@@ -165,3 +165,17 @@ func (w *walk) checkNothingPlanned() {
 		w.Fatalf("left: %+v, extra instances %v, rollout %+v: %+v", planned, w.tree.extras, w.tree.rollout, w.tree.Children())
 	}
 }
+
+func TestMoveIsOverIfTheInstanceReturnsToItsNode(t *testing.T) {
+	w := runWeb(t, 2, stopFirst)
+	run := w.expectOrder("t/web/1", tree.Run)
+	w.must(tree.Drain{Node: "n1"})
+	w.must(tree.Evict{Node: "n1", Lives: []tree.Ref{run.Ref}, Cause: tree.CauseDrain})
+	w.must(tree.ChildEvent{Path: run.Path, Epoch: run.Epoch, Type: tree.EventExited, Reason: tree.ExitNormal, Ordered: true})
+	next, _ := w.tree.Request(run.Path)
+	w.must(tree.Assign{Path: next.Path, Epoch: next.Epoch, Node: "n1"}) // the drain was cancelled meanwhile
+	w.obeyAll()
+	if now := w.expectOrder(run.Path, tree.Run); now.Ref != next.Ref {
+		t.Errorf("the run %v was replaced by %v", next.Ref, now.Ref)
+	}
+}

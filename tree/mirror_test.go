@@ -17,7 +17,7 @@ func TestValidateMirrors(t *testing.T) {
 		"each_node":  {invalid, func(a, _ *ChildSpec) { a.Program.Volumes, a.EachNode = []Volume{{Name: "own"}}, true }},
 		"two sizes":  {differs, func(_, b *ChildSpec) { b.Program.Mirror++ }},
 		"only one":   {differs, func(_, b *ChildSpec) { b.Program.Mirror = 0 }},
-		"function":   {"mirror", func(a, _ *ChildSpec) { a.Program = &Program{Func: "f", Mirror: MinMirror} }},
+		"function":   {"mirror is for processes", func(a, _ *ChildSpec) { a.Program = &Program{Func: "f", Mirror: MinMirror} }},
 	} {
 		t.Run(name, func(t *testing.T) {
 			a, b := volumeUser("a", nil, "data"), volumeUser("b", nil, "data")

@@ -52,9 +52,12 @@ func TestScaledSingleWorkerHolds(t *testing.T) {
 		c.change(&s, &s.Children[0].Children[0])
 		scaled := Scaled{Path: "shop/inner/web", Size: 3, Replicas: true}
 		_, holds := scaled.Holds(&s)
-		web := Shape{Scaled: map[string]Scaled{scaled.Path: scaled}}.WithScaledWorkers(s).Children[0].Children[0]
-		if holds != c.holds || (web.Replicas == 1) != c.holds || s.Children[0].Children[0].Replicas != 0 {
+		inner := Shape{Scaled: map[string]Scaled{scaled.Path: scaled}}.WithScaledWorkers(s).Children[0]
+		if web := inner.Children[0]; holds != c.holds || (web.Replicas == 1) != c.holds {
 			t.Errorf("%s: the size holds: %v, and the worker has %d replicas", name, holds, web.Replicas)
+		}
+		if inner.Replicas != 0 || s.Children[0].Children[0].Replicas != 0 {
+			t.Errorf("%s: the supervisor or the original spec has got replicas", name)
 		}
 	}
 }

@@ -150,10 +150,7 @@ func TestValidatePathsInFiles(t *testing.T) {
 		})
 	}
 	checkWorker(t, "with files can have scratch folders", func(w *ChildSpec) { w.Program.Scratch = []string{"tmp"} })
-	s := nestedSpec(ChildSpec{ID: "a", RestartType: Permanent, Program: &Program{Func: "f", Scratch: []string{"tmp"}}})
-	if err := s.Validate(); err == nil || !strings.Contains(err.Error(), "func") || !strings.Contains(err.Error(), "scratch") {
-		t.Errorf("a function with a scratch folder: %v", err)
-	}
+	checkWorker(t, "scratch is for processes", func(w *ChildSpec) { w.Program = &Program{Func: "f", Scratch: []string{"tmp"}} })
 }
 
 func TestVolumeInsideFilesNeedsLevel3(t *testing.T) {
