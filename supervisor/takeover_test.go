@@ -202,7 +202,7 @@ func TestSingleWorkerStopsWhenItsSharedVolumeMoves(t *testing.T) {
 	w := runSingleWeb(t, takeoverLevel, withVolumes(sharedVolume))
 	w.must(tree.Scale{Path: "t/web", Size: 2, By: "ann"})
 	instance := w.placeInstance()
-	if at, _ := w.tree.NextAt(); at < placementWait {
+	if at, isDue := w.tree.NextAt(); isDue {
 		t.Fatalf("the single worker stops at %v, before any move", at)
 	}
 	w.must(tree.Evict{Node: "n2", Lives: []tree.Ref{instance}, Cause: tree.CauseDrain, To: "n3"})
