@@ -141,6 +141,22 @@ func TestAFailedRevisionIsMarked(t *testing.T) {
 	fetch(t, base+"/ui/c/pay/worker", nil).says(http.StatusOK, "pay, revision 2 pay, revision 3")
 }
 
+func TestStageWithoutRunningChildren(t *testing.T) {
+	c := webtest.New(t, nil, `name: app
+strategy: rest_for_one
+children:
+  - {id: stage-1, supervisor: {}, children: [{id: db, run: x}, {id: cache, run: x}]}
+  - {id: stage-2, supervisor: {}, children: [{id: web, run: x}]}
+`)
+	page := c.Serve(webtest.Operator) + "/ui/t/app"
+	c.Verb("stop", "app/stage-1/db", "")
+	c.Pass(time.Second)
+	fetch(t, page, nil).says(http.StatusOK, "starts after app/stage-1 running")
+	c.Verb("stop", "app/stage-1/cache", "")
+	c.Pass(time.Second)
+	fetch(t, page, nil).says(http.StatusOK, "starts after app/stage-1 no child runs")
+}
+
 func TestPagesSayWhatAStartWaitsFor(t *testing.T) {
 	c := webtest.New(t, nil, `name: app
 strategy: rest_for_one
