@@ -181,9 +181,8 @@ func TestAdoptedClocksGoOn(t *testing.T) {
 	g.start(Spec{Key: "never", Argv: []string{"sleep", "1000"}, Probe: &Probe{TCP: address, StartTimeout: clock}})
 	g.start(Spec{Key: "grace", Argv: stubborn, Grace: clock})
 	g.output("grace", "stdout", nil)
-	g.wait("min", Spawned)
-	for _, key := range []string{"tcp", "exec", "never"} {
-		g.wait(key, Spawned)
+	for _, key := range []string{"min", "tcp", "exec", "never", "grace"} {
+		g.wait(key, Spawned) // a child can write before the runner knows its pid, and until then Stop sends nothing
 	}
 	asking := func(r *Runner) bool {
 		r.mu.Lock()
