@@ -1,6 +1,7 @@
 package e2e
 
 import (
+	"encoding/json"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -35,13 +36,43 @@ func (c *counterCluster) takeSnapshot(dirs ...string) (putBack func()) {
 	}
 }
 
+func stampPath(home *lab.Node) string {
+	return filepath.Join(filepath.Dir(volume.Path(home.Dir+".store", counterVolume)), "stamp")
+}
+
+func (c *counterCluster) readMark(home *lab.Node) uint64 {
+	c.T.Helper()
+	var stamp struct{ Mark uint64 }
+	text, err := os.ReadFile(stampPath(home))
+	if err == nil {
+		err = json.Unmarshal(text, &stamp)
+	}
+	if err != nil {
+		c.T.Fatal(err)
+	}
+	return stamp.Mark
+}
+
+// outdateSnapshots waits until every earlier snapshot counts as an older copy. A stop of the node is not enough on a
+// busy machine, because it waits only briefly for the leader. The home raises a mark only when the leader has recorded
+// the previous one, so the second raise proves that the first is in the log.
+func (c *counterCluster) outdateSnapshots(home *lab.Node) {
+	c.T.Helper()
+	for range 2 {
+		before := c.readMark(home)
+		c.run("restart", counterPath)
+		c.waitForCounting(home, "v1")
+		poll.Until(c.T, "the home raises the mark", func() bool { return c.readMark(home) > before })
+	}
+}
+
 // The snapshot is from the child's last run, so only the mark that the node raises when it stops can show its age.
 func TestStorePutBackToASnapshot(t *testing.T) {
 	c := newCounterCluster(t, 1)
 	c.Apply(c.tree(""))
 	home := c.Nodes[0]
 	c.waitForCounting(home, "v1")
-	stamp := filepath.Join(filepath.Dir(volume.Path(home.Dir+".store", counterVolume)), "stamp")
+	stamp := stampPath(home)
 	c.expectFile(stamp, `"mark"`)
 	putBack := c.takeSnapshot(volume.Path(home.Dir+".store", counterVolume), stamp)
 	c.waitForCounting(home, "v1")
@@ -78,6 +109,7 @@ func TestOlderCopyIsNotMovedByADrain(t *testing.T) {
 	c.Settled()
 	c.run("start", counterPath)
 	c.waitForCounting(home, "v1")
+	c.outdateSnapshots(home)
 	c.Stop(home)
 	putBack()
 	c.Start(home)
@@ -122,6 +154,7 @@ func TestWholeMachinePutBackToASnapshot(t *testing.T) {
 	putBack := c.takeSnapshot(home.Dir, home.Dir+".store")
 	c.Start(home)
 	c.waitForCounting(home, "v1")
+	c.outdateSnapshots(home)
 	c.Stop(home)
 	c.expect(home.Name+" is lost", "status")
 	putBack()
