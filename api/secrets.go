@@ -58,7 +58,7 @@ func (s *Server) getSecrets(ctx context.Context, in *Asked) (*answer[[]Secret], 
 			if t := p.v.Tree(tree.TreeName(x.Name)); t != nil {
 				one.Users = append(one.Users, t.SecretUsers(x.Name)...)
 				for _, r := range t.Routes() {
-					if r.Secret == x.Name && !slices.Contains(one.Users, r.Child()) {
+					if r.UsesSecret(x.Name) && !slices.Contains(one.Users, r.Child()) {
 						one.Users = append(one.Users, r.Child())
 					}
 				}

@@ -130,6 +130,9 @@ func hostsBySecret(routes []site.Route) map[string][]string {
 // prepareSitesForSecrets refuses new values that do not fit the hosts whose certificates they replace. It also measures the
 // sites of the trees that the values may update.
 func (s *Server) prepareSitesForSecrets(ctx context.Context, values map[string][]byte) error {
+	if err := s.checkNewPasswordFiles(values); err != nil {
+		return err
+	}
 	var hosts map[string][]string
 	updated := make(map[string]bool)
 	s.cfg.Cluster.Machine().View(func(v fsm.View) {
@@ -159,6 +162,9 @@ func (s *Server) prepareSitesForSpecs(ctx context.Context, specs []*tree.Spec) e
 	for _, file := range specs {
 		if file == nil {
 			continue
+		}
+		if err := s.checkPasswordFilesOf(file); err != nil {
+			return err
 		}
 		if err := s.checkCertificatesOf(file); err != nil {
 			return err

@@ -112,6 +112,11 @@ func (l *leader) refreshSites() {
 				sealed[name] = x
 			}
 		}
+		for _, name := range site.PasswordFileNames(next.Routes) {
+			if x, exists := v.Secret(name); exists {
+				sealed[name] = x
+			}
+		}
 	})
 	if len(next.Routes) == 0 {
 		s.table = nil

@@ -138,7 +138,7 @@ func (s *state) removeSecret(name, by string) error {
 			return refusalError("secret.used", plainText(name), text(users[0]), numberText(len(users)-1))
 		}
 	}
-	if err := s.checkNotCertificate(name); err != nil {
+	if err := s.checkNotUsedBySite(name); err != nil {
 		return err
 	}
 	s.secrets = slices.Delete(slices.Clone(s.secrets), i, i+1)

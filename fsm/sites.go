@@ -191,13 +191,15 @@ func (s *state) checkSites(spec *tree.Spec, others specsByName) error {
 	if len(routes) == 0 {
 		return nil
 	}
-	return cmp.Or(s.checkCertificatesExist(own), checkURLsFree(own, routes), checkSitePortsFree(&s.sites.Settings, addresses))
+	return cmp.Or(s.checkSiteSecretsExist(own), checkURLsFree(own, routes), checkSitePortsFree(&s.sites.Settings, addresses))
 }
 
-func (s *state) checkCertificatesExist(routes []site.Route) error {
+func (s *state) checkSiteSecretsExist(routes []site.Route) error {
 	for i := range routes {
-		if _, found := s.findSecret(routes[i].Secret); routes[i].Secret != "" && !found {
-			return refusalError("secret.missing", text(routes[i].Child()), plainText(routes[i].Secret))
+		for _, name := range []string{routes[i].Secret, routes[i].BasicAuth} {
+			if _, found := s.findSecret(name); name != "" && !found {
+				return refusalError("secret.missing", text(routes[i].Child()), plainText(name))
+			}
 		}
 	}
 	return nil
@@ -240,14 +242,14 @@ func checkSitePortsFree(settings *site.Settings, addresses []tree.Address) error
 	return nil
 }
 
-// checkNotCertificate refuses to remove a secret that is the certificate of a site.
-func (s *state) checkNotCertificate(secret string) error {
+// checkNotUsedBySite refuses to remove a secret that has the certificate or the passwords of a site.
+func (s *state) checkNotUsedBySite(secret string) error {
 	t := s.trees[tree.TreeName(secret)]
 	if t == nil {
 		return nil
 	}
 	for _, r := range slices.Concat(t.Routes(), t.FormerRoutes()) {
-		if r.Secret == secret {
+		if r.UsesSecret(secret) {
 			return refusalError("secret.used", plainText(secret), text(r.Child()))
 		}
 	}

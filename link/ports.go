@@ -62,7 +62,7 @@ type PortsDown struct {
 	// Network is for nodes with containers.
 	Network netmap.News `cbor:"network,omitzero"`
 	// Sites is sent while an address has HasURL. Certificates has those that are new to the node, by the values of
-	// site.CertificateNames.
+	// site.CertificateNames. It also has the password files, by site.PasswordFileNames.
 	Sites        *site.Table             `cbor:"sites,omitempty"`
 	Certificates map[string]site.KeyPair `cbor:"certificates,omitempty"`
 }

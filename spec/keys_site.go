@@ -4,6 +4,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"time"
 
 	"github.com/selfware/selfware/internal/https/site"
 	"github.com/selfware/selfware/tree"
@@ -14,7 +15,7 @@ func siteEntries() []entry[portDraft] {
 	return []entry[portDraft]{
 		bind(entry[portDraft]{name: "url", field: "Site.URLs", examples: []any{"https://shop.example.com"},
 			doc: "One or several URLs at which the nodes serve this port, on their ports 80 and 443 (docs/guides/https.md). A URL may have a path, and its host may begin with `*.`. " +
-				"For `https://`, the cluster gets and renews the certificate. Changing this key or the next five restarts nothing."},
+				"For `https://`, the cluster gets and renews the certificate. Changing this key or the next seven restarts nothing."},
 			parsedListKind("a URL or a list of URLs", canonicalURL), nil, func(p *portDraft) *[]string { return &p.site.URLs }),
 		bind(entry[portDraft]{name: "redirect_from", field: "Site.RedirectFrom", examples: []any{"www.shop.example.com"},
 			doc: "Host names that redirect to the first `url`."},
@@ -28,6 +29,12 @@ func siteEntries() []entry[portDraft] {
 		bind(entry[portDraft]{name: "allow", field: "Site.Allow", examples: []any{"10.0.0.0/8"},
 			doc: "The addresses and networks of the clients that may use the `url`. All others get the status 403."},
 			parsedListKind("a network or a list of networks", checkedNetwork), nil, func(p *portDraft) *[]string { return &p.site.Allow }),
+		bind(entry[portDraft]{name: "basic_auth", field: "Site.BasicAuth", examples: []any{"shop/users"},
+			doc: "A secret with the users who may use the `url`, in the lines that `htpasswd -nB NAME` prints. Browsers then ask for a name and a password."},
+			omitZero(secretKind()), "", func(p *portDraft) *string { return &p.site.BasicAuth }),
+		bind(entry[portDraft]{name: "response_timeout", field: "Site.ResponseTimeout", examples: []any{"30s"},
+			doc: "How long the program may take to begin its answer to a request for the `url`. Then the client gets the status 504. By default there is no limit."},
+			omitZero(durationKind(100*time.Millisecond, 24*time.Hour)), 0, func(p *portDraft) *time.Duration { return &p.site.ResponseTimeout }),
 		bind(entry[portDraft]{name: "http2", field: "Site.HTTP2", examples: []any{true},
 			doc: "Sends requests to the program in HTTP/2 without TLS, as gRPC needs. Browsers can use HTTP/2 without this key."},
 			boolKind(), false, func(p *portDraft) *bool { return &p.site.HTTP2 }),
@@ -77,7 +84,7 @@ func parsedListKind(what string, parse func(string) (string, error)) kind[[]stri
 func checkSiteKeys(r *reader, n *node, p *portDraft) bool {
 	before := len(r.errs)
 	if len(p.site.URLs) == 0 {
-		for _, key := range []string{"redirect_from", "strip_path", "certificate", "allow", "http2"} {
+		for _, key := range []string{"redirect_from", "strip_path", "certificate", "allow", "basic_auth", "response_timeout", "http2"} {
 			if pair, given := n.get(key); given {
 				r.addError(pair.key, "add url: https://shop.example.com", "%s: %s needs url", r.key, key)
 			}
@@ -94,6 +101,8 @@ func checkSiteKeys(r *reader, n *node, p *portDraft) bool {
 		r.addError(at, "list a URL without * first", "%s: redirect_from cannot redirect to %s", r.key, first)
 	case len(p.site.Allow) > 0 && p.Publish != 0:
 		r.addError(at, "leave publish out", "%s: allow does not apply to publish, so everybody could still reach the port", r.key)
+	case p.site.BasicAuth != "" && p.Publish != 0:
+		r.addError(at, "leave publish out", "%s: basic_auth does not apply to publish, so everybody could still reach the port", r.key)
 	}
 	return len(r.errs) == before
 }
@@ -107,6 +116,8 @@ func (c *portChecker) checkSites(_ string, d *draft) {
 			c.addError(at, "leave it out", "ports.%s: a job cannot have a url", s.Port)
 		case s.Certificate != "" && tree.TreeName(s.Certificate) != c.tree:
 			c.addError(at, "name it "+c.tree+"/tls", "ports.%s: the secret %s belongs to another tree", s.Port, s.Certificate)
+		case s.BasicAuth != "" && tree.TreeName(s.BasicAuth) != c.tree:
+			c.addError(at, "name it "+c.tree+"/users", "ports.%s: the secret %s belongs to another tree", s.Port, s.BasicAuth)
 		}
 		one := tree.Spec{Children: []tree.ChildSpec{{Sites: []tree.Site{s}}}}
 		for _, route := range one.Routes() {

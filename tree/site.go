@@ -2,6 +2,7 @@ package tree
 
 import (
 	"slices"
+	"time"
 
 	"github.com/selfware/selfware/internal/https/site"
 )
@@ -21,6 +22,10 @@ type Site struct {
 	Allow []string `json:"allow,omitempty"`
 	// HTTP2 says that the program speaks HTTP/2 without TLS.
 	HTTP2 bool `json:"http2,omitempty"`
+	// BasicAuth names a secret in the format of htpasswd. If it is set, only the users in that secret get through.
+	BasicAuth string `json:"basic_auth,omitempty" level:"4"`
+	// ResponseTimeout is how long the program may take to begin an answer. 0 means no limit.
+	ResponseTimeout time.Duration `json:"response_timeout,omitempty" level:"4"`
 }
 
 // Routes returns a route for each URL of the tree and each host that redirects, in the order of the file.
@@ -40,7 +45,10 @@ func appendRoutes(all []site.Route, parent string, children []ChildSpec) []site.
 }
 
 func (s *Site) routesOf(path string) (all []site.Route) {
-	common := site.Route{Address: path + ":" + s.Port, StripPath: s.StripPath, HTTP2: s.HTTP2, Allow: s.Allow, Secret: s.Certificate}
+	common := site.Route{
+		Address: path + ":" + s.Port, StripPath: s.StripPath, HTTP2: s.HTTP2, Allow: s.Allow, Secret: s.Certificate,
+		BasicAuth: s.BasicAuth, ResponseTimeout: s.ResponseTimeout,
+	}
 	for _, text := range s.URLs {
 		common.URL, _ = site.ParseURL(text) // validateSites refuses a spec with a bad URL
 		all = append(all, common)
@@ -59,11 +67,13 @@ func validateSites(path string, c *ChildSpec) error {
 		fitsPort := c.Program != nil && slices.ContainsFunc(c.Program.Ports, func(p Port) bool {
 			return p.Name == s.Port && !p.Proxy && !p.Each && p.Protocol == ""
 		})
-		if !fitsPort || c.Job != nil || !s.isValid() {
+		if !fitsPort || c.Job != nil || !s.isValid() || s.ResponseTimeout < 0 {
 			return specError("spec.port", text(path), plainText(s.Port))
 		}
-		if s.Certificate != "" && (CheckSecret(s.Certificate) != nil || TreeName(s.Certificate) != TreeName(path)) {
-			return specError("spec.secret.tree", text(path), plainText(s.Certificate), text(TreeName(path)))
+		for _, secret := range []string{s.Certificate, s.BasicAuth} {
+			if secret != "" && (CheckSecret(secret) != nil || TreeName(secret) != TreeName(path)) {
+				return specError("spec.secret.tree", text(path), plainText(secret), text(TreeName(path)))
+			}
 		}
 	}
 	return nil

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"errors"
-	"io"
 	"net/http"
 	"net/http/httputil"
 	"net/netip"
@@ -16,13 +15,11 @@ import (
 	"time"
 
 	"github.com/selfware/selfware/internal/https/site"
-	"github.com/selfware/selfware/internal/textutil"
 )
 
 // This file decides what happens to a request: it is refused, redirected, or rewritten for a program.
 
 const (
-	challengePrefix = "/.well-known/acme-challenge/"
 	// statusClientLeft is logged for a client that has left before the answer, as in nginx.
 	statusClientLeft = 499
 )
@@ -52,8 +49,7 @@ func (s *Server) serveRequest(w http.ResponseWriter, r *http.Request) {
 	name, _ := site.HostOfRequest(r.Host)
 	h := sites.findHost(name)
 	x := &exchange{ResponseWriter: w, server: s, began: time.Now(), use: useOf(r)}
-	if token, found := strings.CutPrefix(r.URL.Path, challengePrefix); found && h != nil && h.isAutomatic && r.TLS == nil {
-		answerChallenge(x, token, sites.thumbprint)
+	if s.serveChallenge(x, r, sites, h) {
 		return
 	}
 	// A program may clean the path itself. So the path must lead to the same route either way, or allow could be bypassed.
@@ -130,19 +126,6 @@ func cleanPath(p string) string {
 func redirect(w http.ResponseWriter, location string) {
 	w.Header().Set("Location", location)
 	w.WriteHeader(http.StatusPermanentRedirect)
-}
-
-// answerChallenge answers an HTTP-01 challenge of the CA (RFC 8555, section 8.3). The answer repeats the token, so the token
-// must be base64url.
-func answerChallenge(w http.ResponseWriter, token, thumbprint string) {
-	isOdd := strings.ContainsFunc(token, func(r rune) bool { return !textutil.IsAlphanumeric(r) && r != '-' && r != '_' })
-	if isOdd || token == "" || len(token) > 128 || thumbprint == "" {
-		http.Error(w, "There is no such challenge.", http.StatusNotFound)
-		return
-	}
-	w.Header().Set("Content-Type", "text/plain")
-	w.Header().Set("X-Content-Type-Options", "nosniff")
-	_, _ = io.WriteString(w, token+"."+thumbprint) // the CA reports it if this fails
 }
 
 // identifyClient finds the client's address and scheme. Behind trusted proxies, the client is the last address in

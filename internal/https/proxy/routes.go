@@ -34,12 +34,6 @@ type route struct {
 	allowed []netip.Prefix
 }
 
-// certificate is a key pair that is parsed when the first client needs it.
-type certificate struct {
-	pair  site.KeyPair
-	parse func() (tls.Certificate, error)
-}
-
 // newSiteTable builds a table. It takes unchanged certificates from previous, which may be nil.
 func newSiteTable(in *site.Table, pairs map[string]site.KeyPair, previous *siteTable) *siteTable {
 	t := &siteTable{
@@ -100,16 +94,4 @@ func (h *host) findRoute(path string) *route {
 		}
 	}
 	return nil
-}
-
-// loadCertificate returns the host's certificate, or nil. h may be nil.
-func (h *host) loadCertificate() *tls.Certificate {
-	if h == nil || h.certificate == nil {
-		return nil
-	}
-	parsed, err := h.certificate.parse()
-	if err != nil {
-		return nil
-	}
-	return &parsed
 }

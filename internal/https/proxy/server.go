@@ -106,10 +106,7 @@ func New(gates Gates, logFile string) *Server {
 		Handler: http.HandlerFunc(s.serveRequest), Protocols: both, ErrorLog: quiet,
 		ReadHeaderTimeout: HeaderTimeout, IdleTimeout: IdleTimeout, MaxHeaderBytes: MaxHeaderBytes,
 	}
-	s.tls = &tls.Config{NextProtos: []string{"h2", "http/1.1"}, GetCertificate: func(hello *tls.ClientHelloInfo) (*tls.Certificate, error) {
-		host, _ := site.HostOfRequest(hello.ServerName)
-		return s.sites.Load().findHost(host).loadCertificate(), nil
-	}}
+	s.tls = &tls.Config{NextProtos: []string{"h2", "http/1.1"}, GetCertificate: s.chooseCertificate}
 	s.proxy = &httputil.ReverseProxy{
 		Rewrite: rewriteRequest, Transport: roundTripper(s.sendRequest), ErrorHandler: answerFailure, BufferPool: new(bufferPool), ErrorLog: quiet,
 	}
@@ -125,21 +122,6 @@ func (s *Server) SetSites(table *site.Table, certificates map[string]site.KeyPai
 	}
 	s.sites.Store(newSiteTable(table, certificates, s.sites.Load()))
 	s.traffic.keepOnly(table.Routes)
-}
-
-// HasCertificates reports whether every host of an address that needs a certificate has one that has not expired.
-func (s *Server) HasCertificates(address string) bool {
-	for _, h := range s.sites.Load().hosts {
-		for _, r := range h.routes {
-			if r.Address != address || !r.Secure || r.RedirectTo != "" {
-				continue
-			}
-			if c := h.loadCertificate(); c == nil || time.Now().After(c.Leaf.NotAfter) {
-				return false
-			}
-		}
-	}
-	return true
 }
 
 // ServeConn serves a client in the background, and calls closed once its connection is closed.

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"time"
 )
 
 // Route says where the requests for a URL go.
@@ -20,7 +21,13 @@ type Route struct {
 	Allow      []string `cbor:"allow,omitempty"`
 	// Secret names the secret with the user's own certificate. Without it, the cluster gets a certificate.
 	Secret string `cbor:"secret,omitempty"`
+	// BasicAuth names the secret with the users and their passwords.
+	BasicAuth       string        `cbor:"basic_auth,omitempty"`
+	ResponseTimeout time.Duration `cbor:"response_timeout,omitempty"`
 }
+
+// UsesSecret reports whether the route takes its certificate or its passwords from a secret.
+func (r *Route) UsesSecret(name string) bool { return r.Secret == name || r.BasicAuth == name }
 
 // Child returns the path of the child that serves the route.
 func (r *Route) Child() string {
@@ -44,6 +51,17 @@ func CertificateNames(routes []Route) map[string]string {
 		}
 	}
 	return names
+}
+
+// PasswordFileNames returns the secrets that the routes name in BasicAuth, sorted. Nodes receive them with the certificates.
+func PasswordFileNames(routes []Route) (names []string) {
+	for i := range routes {
+		if name := routes[i].BasicAuth; name != "" {
+			names = append(names, name)
+		}
+	}
+	slices.Sort(names)
+	return slices.Compact(names)
 }
 
 // IsSecret reports whether a value from CertificateNames is the name of a secret.
@@ -145,10 +163,13 @@ type Table struct {
 // KeyPair is a private key and its certificate chain, in PEM format.
 type KeyPair []byte
 
-// DropUnused removes the certificates that no route of the table needs.
+// DropUnused removes the certificates and password files that no route of the table needs.
 func (t *Table) DropUnused(certificates map[string]KeyPair) {
 	used := make(map[string]bool)
 	for _, name := range CertificateNames(t.Routes) { // order-free: a set
+		used[name] = t.Listens
+	}
+	for _, name := range PasswordFileNames(t.Routes) {
 		used[name] = t.Listens
 	}
 	for name := range certificates { // order-free: each is removed alone

@@ -183,6 +183,8 @@ var All = []Field{
 	{"Site.StripPath", "ports.strip_path", NotOfProgram, NoText, anyValue},
 	{"Site.Certificate", "ports.certificate", NotOfProgram, Shown, anyValue},
 	{"Site.Allow", "ports.allow", NotOfProgram, Shown, anyValue},
+	{"Site.BasicAuth", "ports.basic_auth", NotOfProgram, Shown, anyValue},
+	{"Site.ResponseTimeout", "ports.response_timeout", NotOfProgram, NoText, anyValue},
 	{"Site.HTTP2", "ports.http2", NotOfProgram, NoText, anyValue},
 	{"UpdatePolicy.MaxErrors", "update.max_errors", NotOfProgram, NoText, anyValue},
 
