@@ -15,7 +15,7 @@ type keptConst struct {
 
 // TestConstantsStay: files, logs and programs of users hold these values.
 func TestConstantsStay(t *testing.T) {
-	for _, c := range slices.Concat(constants, constantsOf75e9a60, constantsOf51ca6fd5) {
+	for _, c := range slices.Concat(constants, constantsOf75e9a60, constantsOf51ca6fd5, constantsOfb9f76db3) {
 		if c.is != c.was {
 			t.Errorf("%s was %T %v, and is %T %v now: give it back what it was", c.name, c.was, c.was, c.is, c.is)
 		}
@@ -30,7 +30,7 @@ type keptTags struct {
 
 // TestJSONTagsStay: each field has its name in JSON, and is still written whenever it was before.
 func TestJSONTagsStay(t *testing.T) {
-	for _, kept := range slices.Concat(jsonTagsOf75e9a60, jsonTagsOf51ca6fd5) {
+	for _, kept := range slices.Concat(jsonTagsOf75e9a60, jsonTagsOf51ca6fd5, jsonTagsOfb9f76db3) {
 		typ := reflect.TypeOf(kept.pointer).Elem()
 		for name, was := range kept.tags {
 			field, _ := typ.FieldByName(name)
