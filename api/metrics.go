@@ -253,9 +253,9 @@ func (s *Server) writeOwnMetrics(w *metrics.Writer) {
 		w.Histogram(metrics.APIRequest, &s.requestTimes[k], name)
 	}
 	w.Limits()
+	s.writeTrafficMetrics(w)
 	w.Put(metrics.Notifications, float64(s.notifier.Sent.Load()), "sent")
 	w.Put(metrics.Notifications, float64(s.notifier.Failed.Load()), "failed")
-	s.writeTrafficMetrics(w)
 	writeChildMetrics(w, filterChildren(s.ownUsage(true).Children, func(c *usage.ChildUsage) bool { return c.Waiting == "" }))
 }
 

@@ -11,6 +11,7 @@ import (
 	"github.com/selfware/selfware/fsm"
 	"github.com/selfware/selfware/internal/https/site"
 	"github.com/selfware/selfware/internal/https/sitestatus"
+	"github.com/selfware/selfware/internal/operator/notice"
 	"github.com/selfware/selfware/link"
 	"github.com/selfware/selfware/metrics"
 	"github.com/selfware/selfware/relay"
@@ -172,15 +173,37 @@ func (r judgedRelays) Probe(ctx context.Context, p site.Probe) site.Counts {
 	return r.s.askOwnRelay(ctx, site.Query{Probe: &p}).Probed
 }
 
-// ownTraffic returns the traffic of this node's relay.
-func (s *Server) ownTraffic() []site.Traffic {
+// ownTraffic returns the traffic of this node's relay, and the limits that it has reached.
+func (s *Server) ownTraffic() *site.Report {
 	ctx, cancel := context.WithTimeout(s.stopping, trafficTimeout)
 	defer cancel()
-	return s.askOwnRelay(ctx, site.Query{}).URLs
+	return s.askOwnRelay(ctx, site.Query{Limits: true})
 }
 
+// noticesOfLimits returns a notice for each limit at which a site or a client has just had to give way.
+func noticesOfLimits(limits map[site.Limit]site.LimitReport) (all []notice.Notice) {
+	for _, row := range site.Limits() {
+		r := limits[row.Limit]
+		if r.Since.IsZero() {
+			continue
+		}
+		who := cmp.Or(r.Key, r.Child, "connections without a request, from many addresses")
+		if r.Client != "" {
+			who = "the address " + r.Client
+		}
+		detail := "the limit for " + row.What + " is reached, mostly because of " + who
+		all = append(all, notice.Notice{Kind: notice.SiteLimitReached, Subject: r.Child, Since: r.Since, Detail: detail})
+	}
+	return all
+}
+
+// writeTrafficMetrics must directly follow metrics.Writer.Limits, whose family it continues.
 func (s *Server) writeTrafficMetrics(w *metrics.Writer) {
-	all := s.ownTraffic()
+	report := s.ownTraffic()
+	for _, row := range site.Limits() {
+		w.Put(metrics.LimitReached, float64(report.Limits[row.Limit].Times), string(row.Limit))
+	}
+	all := report.URLs
 	for _, t := range all {
 		for class, count := range t.Statuses {
 			w.Put(metrics.HTTPRequests, float64(count), t.Tree, t.Key, strconv.Itoa(class+1)+"xx")

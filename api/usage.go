@@ -103,7 +103,8 @@ func (s *Server) ownUsage(all bool) NodeUsage {
 	if s.cfg.Usage == nil {
 		return NodeUsage{Error: "it measures nothing"}
 	}
-	u := NodeUsage{Sample: *s.cfg.Usage(), Traffic: s.ownTraffic()}
+	traffic := s.ownTraffic()
+	u := NodeUsage{Sample: *s.cfg.Usage(), Traffic: traffic.URLs, Notices: noticesOfLimits(traffic.Limits)}
 	if s.cfg.Disks != nil {
 		u.Disks = s.cfg.Disks()
 	}
@@ -111,7 +112,7 @@ func (s *Server) ownUsage(all bool) NodeUsage {
 		u.Network = s.cfg.Network()
 	}
 	if s.cfg.Notices != nil {
-		u.Notices = s.cfg.Notices()
+		u.Notices = append(s.cfg.Notices(), u.Notices...)
 	}
 	if !all {
 		u.Children = filterChildren(u.Children, (*usage.ChildUsage).Notable)

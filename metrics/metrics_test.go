@@ -2,10 +2,12 @@ package metrics
 
 import (
 	"os"
+	"slices"
 	"strings"
 	"testing"
 	"time"
 
+	"github.com/selfware/selfware/internal/https/site"
 	"github.com/selfware/selfware/internal/test/reference"
 )
 
@@ -67,7 +69,11 @@ func TestReference(t *testing.T) {
 		p.Table([]string{"name", "type", "labels", "meaning"}, rows[page])
 	}
 	var counted [][]string
-	for _, l := range Limits() {
+	all := slices.Clone(Limits())
+	for _, row := range site.Limits() { // the relay counts these
+		all = append(all, &Limit{Name: string(row.Limit), Row: row.What})
+	}
+	for _, l := range all {
 		if counted = append(counted, []string{"`" + l.Name + "`", l.Row}); !strings.Contains(read(t, "../docs/reference/limits.md"), "\n| "+l.Row) {
 			t.Errorf("docs/reference/limits.md has no row %q", l.Row)
 		}

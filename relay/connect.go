@@ -114,16 +114,20 @@ func addrPortOf(addr net.Addr) netip.AddrPort {
 func (r *relay) waitForProgram(ctx context.Context, a *address, q question) (f *flow) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	if a.held >= MaxHeld || r.held >= MaxHeldInAll {
+	heldInAll := &r.held
+	if q.Use != "" { // sites that are down must not keep the clients of other ports from waiting
+		heldInAll = &r.sites.held
+	}
+	if a.held >= MaxHeld || *heldInAll >= MaxHeldInAll {
 		return nil
 	}
 	a.held++
-	r.held++
+	*heldInAll++
 	for f == nil && ctx.Err() == nil {
 		f = r.waitAndConnect(ctx, a, q, &a.queue.idle)
 	}
 	a.held--
-	r.held--
+	*heldInAll--
 	return f
 }
 

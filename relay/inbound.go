@@ -127,7 +127,10 @@ func (r *relay) answerQuestion(c *channel, node string) *flow {
 	if c.receiveJSON(&q) != nil {
 		return nil
 	}
-	f := r.connectLocal(r.ctx, q)
+	var f *flow
+	if q.Use == "" || q.Check || r.admitForwardedRequest(q) {
+		f = r.connectLocal(r.ctx, q)
+	}
 	a := answer{Yes: f != nil}
 	if a.Yes {
 		a.Fence, a.Epoch = f.fence, f.epoch

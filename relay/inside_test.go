@@ -9,6 +9,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/selfware/selfware/internal/https/proxy"
 	"github.com/selfware/selfware/link"
 )
 
@@ -64,5 +65,20 @@ func TestLimitsOfConnectionsAndSenders(t *testing.T) {
 	}
 	if f.dropIdleUDPClients(now + SenderIdle); r.queued.Load() != 0 || len(f.udpClients) != 0 {
 		t.Fatal(r.queued.Load(), len(f.udpClients))
+	}
+}
+
+func TestForwardedRequestsLeaveRoomForOtherPorts(t *testing.T) {
+	hung := &run{entered: make(map[*flow]time.Time)}
+	for range manyRequests {
+		hung.entered[new(flow)] = time.Time{}
+	}
+	r := &relay{runs: map[string]*run{"slow/web": hung, "shop/web": new(run)}, sites: siteService{proxy: proxy.New(nil, "")}}
+	defer r.sites.proxy.Close()
+	for busy, want := range map[int][2]bool{crowdedConnections: {true, true}, maxForwardedConnections: {false, true}, maxForwardedConnections + 1: {false, false}} {
+		r.busy = busy
+		if got := [2]bool{r.admitForwardedRequest(question{Path: "slow/web"}), r.admitForwardedRequest(question{Path: "shop/web"})}; got != want {
+			t.Errorf("with %d connections, the hung site and the other are admitted: %v", busy, got)
+		}
 	}
 }

@@ -19,6 +19,11 @@ const (
 	RequestDrainTime = 30 * time.Second
 	// errorPenalty is for how long an error counts as an open connection when instances are compared.
 	errorPenalty = time.Second
+	// A relay with crowdedConnections refuses requests of other nodes for an instance that has manyRequests. With
+	// maxForwardedConnections it refuses all of them, and keeps the rest of MaxConnections for other ports.
+	crowdedConnections      = MaxConnections * 3 / 4
+	maxForwardedConnections = MaxConnections * 7 / 8
+	manyRequests            = 256
 )
 
 // requestGates implements proxy.Gates.
@@ -75,6 +80,27 @@ func (g requestGates) Connect(ctx context.Context, target proxy.Target) (proxy.C
 		}
 	}
 	return &requestConn{r: r, f: f}, nil
+}
+
+// admitForwardedRequest reports whether this node has room for a request that the proxy of another node has admitted. Several
+// proxies together could otherwise fill the node of a program that hangs.
+func (r *relay) admitForwardedRequest(q question) bool {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	x, server := r.runs[q.Path], r.sites.proxy
+	if x == nil || server == nil {
+		return true
+	}
+	mustGiveWay := len(x.entered) >= manyRequests && (r.busy > crowdedConnections || server.IsShortOfMemory())
+	if !mustGiveWay && r.busy <= maxForwardedConnections {
+		return true
+	}
+	for _, a := range r.addresses {
+		if a.HasURL && a.Serves(q.Path) && a.Name == q.Port {
+			server.NoteRefusedAtGate(a.id)
+		}
+	}
+	return false
 }
 
 // instanceFilter returns the value of question.admits for a target.

@@ -22,6 +22,7 @@ type siteService struct {
 	// hasLocalName is true if a host is below "localhost", which clients resolve to 127.0.0.1.
 	hasLocalName bool
 	conns        int // of clients; they are counted apart from relay.busy, so that a flood cannot lock out other ports
+	held         int // requests that wait for a program, apart from relay.held
 }
 
 // updateSites gives the proxy the known sites, and reports whether the frontends must change. The caller holds mu.
@@ -75,20 +76,15 @@ const (
 // serveSiteClient passes a new client to the proxy. It returns false if the frontend is not for sites.
 func (r *relay) serveSiteClient(f *frontend, conn net.Conn) bool {
 	r.mu.Lock()
-	port, server, hasRoom := f.sitePort, r.sites.proxy, r.sites.conns < proxy.MaxConnections
-	if port != 0 && hasRoom {
+	port, server := f.sitePort, r.sites.proxy
+	if port != 0 {
 		r.sites.conns++
 	}
 	r.mu.Unlock()
-	switch {
-	case port == 0:
-		return false
-	case !hasRoom:
-		conn.Close()
-	default:
+	if port != 0 {
 		server.ServeConn(conn, port == securePort, r.releaseSiteClient)
 	}
-	return true
+	return port != 0
 }
 
 func (r *relay) releaseSiteClient() {

@@ -26,6 +26,7 @@ const (
 	AddressOutdated   Kind = "address_outdated"
 
 	SiteFailing         Kind = "site_failing"
+	SiteLimitReached    Kind = "site_limit_reached"
 	SitesUnserved       Kind = "sites_unserved"
 	CertificateMissing  Kind = "certificate_missing"
 	CertificateExpiring Kind = "certificate_expiring"

@@ -27,6 +27,18 @@ var noticeRows = map[notice.Kind]noticeRow{
 	notice.VolumeStuck:        {Act, describeStuckMirror},
 	notice.VolumeNearlyFull:   {Watch, describeFullMirror},
 	notice.VolumeCopiesDiffer: {Watch, describeDifferentCopies},
+	notice.SiteLimitReached:   {Watch, describeSiteLimit},
+}
+
+func describeSiteLimit(f *finding, n notice.Notice, node string) {
+	if n.Subject == "" {
+		f.Headline = node + " turns away its busiest clients, so that it can serve the others"
+		f.addRemedies(Remedy{Text: "If they are your load balancer or CDN, add their network to `urls set --trust`. Otherwise you can block them in a firewall"})
+		return
+	}
+	f.Headline = node + " turns away clients of " + n.Subject + ", so that it can serve the other sites"
+	f.addRemedies(commandRemedy("See whether the program hangs", "logs", n.Subject),
+		Remedy{Text: "Set response_timeout in its port, so that requests do not pile up"})
 }
 
 func (s *survey) checkNotices(node *fsm.Node) {

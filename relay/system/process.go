@@ -9,11 +9,13 @@ import (
 	"os"
 	"os/signal"
 	"runtime"
+	"runtime/debug"
 	"sync"
 	"syscall"
 
 	"golang.org/x/sys/unix"
 
+	"github.com/selfware/selfware/internal/https/proxy"
 	"github.com/selfware/selfware/keeper/watcher"
 	"github.com/selfware/selfware/keeper/wire"
 	"github.com/selfware/selfware/relay"
@@ -30,7 +32,8 @@ func MaybeRelay() {
 	}
 	watcher.TakeName()
 	runtime.UnlockOSThread()
-	_ = unix.Setrlimit(unix.RLIMIT_CORE, new(unix.Rlimit)) // no core file: the memory holds the node's key
+	_ = unix.Setrlimit(unix.RLIMIT_CORE, new(unix.Rlimit))                     // no core file: the memory holds the node's key
+	debug.SetMemoryLimit(min(debug.SetMemoryLimit(-1), proxy.SoftMemoryLimit)) // a lower GOMEMLIMIT stays
 	if err := runRelay(os.Args[2], os.Args[3], os.Args[4]); err != nil {
 		fmt.Fprintln(os.Stderr, err)
 		os.Exit(1)

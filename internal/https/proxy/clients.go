@@ -1,108 +1,152 @@
 package proxy
 
 import (
+	"context"
 	"errors"
+	"io"
 	"net"
 	"net/netip"
 	"os"
 	"sync"
+	"sync/atomic"
 	"time"
 
+	"github.com/selfware/selfware/internal/https/share"
+	"github.com/selfware/selfware/internal/network/netconn"
 	"github.com/selfware/selfware/internal/network/proxyproto"
 )
 
-// This file adapts the relay's connections from clients to http.Server.
+// This file has the socket of a client, below TLS and HTTP.
 
-// clientQueue is a net.Listener for connections that the relay has accepted.
-type clientQueue struct {
-	conns  chan net.Conn
-	closed chan struct{}
-	once   sync.Once
-}
-
-func newClientQueue() *clientQueue {
-	return &clientQueue{conns: make(chan net.Conn), closed: make(chan struct{})}
-}
-
-func (q *clientQueue) add(conn net.Conn) {
-	select {
-	case q.conns <- conn:
-	case <-q.closed:
-		conn.Close()
-	}
-}
-
-// Accept implements net.Listener.
-func (q *clientQueue) Accept() (net.Conn, error) {
-	select {
-	case conn := <-q.conns:
-		return conn, nil
-	case <-q.closed:
-		return nil, net.ErrClosed
-	}
-}
-
-// Close implements net.Listener.
-func (q *clientQueue) Close() error {
-	q.once.Do(func() { close(q.closed) })
-	return nil
-}
-
-// Addr implements net.Listener.
-func (q *clientQueue) Addr() net.Addr { return new(net.TCPAddr) }
+const (
+	// minIdleTime is how long a connection must have had no request before a full node takes it for idle.
+	minIdleTime = time.Second
+	// lingerTime is how long the rest of an upload is discarded after its answer. Many clients read only when they have sent
+	// everything, and a reset would cost them the answer.
+	lingerTime = 10 * time.Second
+)
 
 // clientConn is the connection of a client, or of a load balancer.
 type clientConn struct {
 	net.Conn
-	closed func()
-	// remote returns the client's address. Its first call reads the header of the PROXY protocol, if one is expected.
-	remote func() (net.Addr, error)
+	limits *limits
+	place  place
+	opened time.Time
+	// remote and client come from the header of the PROXY protocol, if there is one.
+	remote net.Addr
+	client netip.Prefix
+	// closeNow closes the socket and frees its place. Only its first call has an effect.
+	closeNow func()
+	// closed ends with closeNow. It ends the requests that do not read from the socket because their program reads nothing.
+	closed context.Context
+
+	requests atomic.Int32 // in progress
+	// lastRequest is when the last request ended, as the time since opened.
+	lastRequest atomic.Int64
+	sinceIdle   struct{ requests, received, sent atomic.Int64 }
+	// lingers is true if the client may still be sending a request that has been answered.
+	lingers, isHijacked, isClosing atomic.Bool
 }
 
-func newClientConn(conn net.Conn, sites *siteTable, closed func()) *clientConn {
-	return &clientConn{Conn: conn, closed: sync.OnceFunc(closed), remote: sync.OnceValues(func() (net.Addr, error) {
-		peer := conn.RemoteAddr()
-		if !sites.settings.ProxyProtocol || !containsAddress(sites.trusted, parseAddress(peer.String())) {
-			return peer, nil
-		}
-		_ = conn.SetReadDeadline(time.Now().Add(HeaderTimeout))
-		client, err := proxyproto.ReadHeader(conn)
-		_ = conn.SetReadDeadline(time.Time{})
-		if err != nil || !client.IsValid() {
-			return peer, err
-		}
-		return net.TCPAddrFromAddrPort(client), nil
-	})}
+func newClientConn(conn net.Conn, l *limits, sites *siteTable, closed func()) *clientConn {
+	c := &clientConn{Conn: conn, limits: l, opened: time.Now(), remote: conn.RemoteAddr()}
+	c.client = sites.clientOf(parseAddress(c.remote.String()))
+	ctx, cancel := context.WithCancel(context.Background())
+	c.closed = ctx
+	c.closeNow = sync.OnceFunc(func() {
+		cancel()
+		conn.Close()
+		l.releasePlace(&c.place)
+		closed()
+	})
+	return c
 }
 
-// RemoteAddr implements net.Conn. http.Server calls it in the connection's own goroutine, before it sets any deadline.
-func (c *clientConn) RemoteAddr() net.Addr {
-	addr, _ := c.remote()
-	return addr
+// readProxyHeader reads the header of the PROXY protocol, if one is expected.
+func (c *clientConn) readProxyHeader(sites *siteTable) error {
+	if !sites.settings.ProxyProtocol || !containsAddress(sites.trusted, parseAddress(c.remote.String())) {
+		return nil
+	}
+	from, err := proxyproto.ReadHeader(c.Conn)
+	if err == nil && from.IsValid() {
+		c.remote = net.TCPAddrFromAddrPort(from)
+		c.client = sites.clientOf(from.Addr().Unmap())
+		c.limits.setHolder(&c.place, share.Holder{Client: c.client})
+	}
+	return err
 }
+
+// beginRequest makes the connection count for the site of its latest request.
+func (c *clientConn) beginRequest(to *route) {
+	c.requests.Add(1)
+	c.limits.setHolder(&c.place, share.Holder{Site: to.Address, Client: c.client})
+}
+
+func (c *clientConn) endRequest() {
+	c.lastRequest.Store(int64(time.Since(c.opened)))
+	c.requests.Add(-1)
+}
+
+// StalledFor implements share.User.
+func (c *clientConn) StalledFor(now time.Time) time.Duration {
+	if c.requests.Load() > 0 {
+		return 0
+	}
+	return max(0, now.Sub(c.opened)-time.Duration(c.lastRequest.Load())-minIdleTime)
+}
+
+// GiveWay implements share.User.
+func (c *clientConn) GiveWay(share.Blame) {
+	c.isClosing.Store(true)
+	go c.closeNow()
+}
+
+// RemoteAddr implements net.Conn.
+func (c *clientConn) RemoteAddr() net.Addr { return c.remote }
 
 // Read implements net.Conn.
 func (c *clientConn) Read(b []byte) (int, error) {
-	if _, err := c.remote(); err != nil {
-		return 0, err
-	}
 	n, err := c.Conn.Read(b)
 	if err != nil && errors.Is(err, os.ErrDeadlineExceeded) {
-		err = os.ErrDeadlineExceeded // net/http expects a net.Error, and the relay's sockets return an *os.PathError
+		return n, os.ErrDeadlineExceeded // net/http expects a net.Error, and the relay's sockets return an *os.PathError
+	}
+	c.sinceIdle.received.Add(int64(n))
+	c.limits.checkMemory(time.Now())
+	if c.isClosing.Load() {
+		return 0, net.ErrClosed
 	}
 	return n, err
 }
 
 // Write implements net.Conn.
 func (c *clientConn) Write(b []byte) (int, error) {
-	_ = c.SetWriteDeadline(time.Now().Add(IdleTimeout))
+	now := time.Now()
+	c.sinceIdle.sent.Add(int64(len(b)))
+	c.limits.checkMemory(now)
+	if c.isClosing.Load() {
+		return 0, net.ErrClosed
+	}
+	_ = c.SetWriteDeadline(now.Add(IdleTimeout))
 	return c.Conn.Write(b)
 }
 
 // Close implements net.Conn.
 func (c *clientConn) Close() error {
-	defer c.closed()
-	return c.Conn.Close()
+	if c.isClosing.Swap(true) {
+		return nil
+	}
+	half, canHalfClose := c.Conn.(netconn.HalfCloser)
+	if !c.lingers.Load() || !canHalfClose || half.CloseWrite() != nil {
+		c.closeNow()
+		return nil
+	}
+	go func() {
+		defer c.closeNow()
+		defer time.AfterFunc(lingerTime, c.closeNow).Stop()
+		_ = c.SetReadDeadline(time.Time{})
+		_, _ = io.Copy(io.Discard, c.Conn)
+	}()
+	return nil
 }
 
 // parseAddress returns the IP address in "ip" or "ip:port". The result is invalid if there is none.

@@ -9,6 +9,7 @@
 //     404 during an update. Every other request gets a new connection and is sent once (P31).
 //   - Only the proxy closes a connection that it keeps for later requests. A gate that wants it closed says so and waits, so
 //     a planned stop never meets a request that is on its way (P31).
+//   - A request is passed on only if it passes allow and basic_auth of every route that a program could take it for.
 //   - Headers that name the client are kept only if a trusted proxy has sent them.
 //
 // # Faults and their outcome
@@ -16,5 +17,8 @@
 //   - No instance is ready: the request waits for the port's hold time, and then gets 503.
 //   - The program closes the connection without an answer: 502, unless the request can be repeated.
 //   - A host has no certificate: the handshake fails. Clients cannot make the cluster order certificates.
+//   - A program hangs, or a client holds connections: nothing happens until the node is full. Then the site or the address
+//     that holds the most gives way (package share).
+//   - The node lacks the secret of basic_auth: 503.
 //   - The request log cannot be written, or the disk is slow: lines are dropped, and requests do not wait.
 package proxy

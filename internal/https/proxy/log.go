@@ -14,7 +14,7 @@ import (
 )
 
 // This file writes and searches the request log. A line has the fields of a site.Request, separated by spaces. No field can
-// contain a space or a control character: net/http refuses them in methods and hosts, and paths are escaped.
+// contain a space or a control character: isWellFormed refuses them in methods and hosts, and paths are escaped.
 
 const (
 	// MaxLogSize is the size at which the log is rotated. One earlier file is kept.

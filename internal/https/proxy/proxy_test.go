@@ -116,6 +116,7 @@ func TestRequestsFindTheirRoute(t *testing.T) {
 		"GET SHOP.test.:80 /":                                   "logged shop/web",
 		"GET shop.test /api":                                    "shop.test /\n|X-Forwarded-Prefix: /api|logged shop/api",
 		"GET shop.test /api/a%2Fb":                              "shop.test /a%2Fb\n",
+		"GET shop.test /api%2Fa":                                "shop.test /a\n",
 		"GET shop.test /apiary":                                 "logged shop/web",
 		"GET shop.test /admin/":                                 "403",
 		"GET shop.test /%61dmin":                                "403",
@@ -172,17 +173,6 @@ func TestOnlyTrustedProxiesNameTheClient(t *testing.T) {
 	} {
 		expectParts(t, c.header, send(s, c.from, c.header+request), c.want)
 	}
-}
-
-func TestLimitsOfRequests(t *testing.T) {
-	s := startServer(t, site.Table{Routes: []site.Route{routeTo("shop/web", "http://shop.test")}})
-	const request = "GET / HTTP/1.1|Host: shop.test"
-	expectParts(t, "large headers", send(s, "192.0.2.1", request+"|Cookie: "+strings.Repeat("x", 2*MaxHeaderBytes)), "431")
-	s.requests.Add(MaxRequests - 1)
-	expectParts(t, "the last request", send(s, "192.0.2.1", request), "200 OK|!Connection: close\r\n\r\n<html>")
-	s.requests.Add(1)
-	expectParts(t, "one more", send(s, "192.0.2.1", request), "503")
-	expectParts(t, "a stream", send(s, "192.0.2.1", request+"|Accept: text/event-stream"), "200 OK")
 }
 
 func TestRequestLogIsRotatedAndSearched(t *testing.T) {

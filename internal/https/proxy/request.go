@@ -3,52 +3,26 @@ package proxy
 import (
 	"cmp"
 	"context"
-	"errors"
 	"net/http"
 	"net/http/httputil"
 	"net/netip"
 	"net/url"
 	"path"
 	"slices"
-	"strconv"
 	"strings"
-	"time"
 
+	"github.com/selfware/selfware/internal/https/share"
 	"github.com/selfware/selfware/internal/https/site"
 )
 
 // This file decides what happens to a request: it is refused, redirected, or rewritten for a program.
 
-const (
-	// statusClientLeft is logged for a client that has left before the answer, as in nginx.
-	statusClientLeft = 499
-)
-
-// exchange is one request and its answer. It is the http.ResponseWriter of the request, and a value in its context.
-type exchange struct {
-	http.ResponseWriter
-	server *Server
-	route  *route
-	began  time.Time
-	// peer is the other end of the connection. client differs from it if peer is a trusted proxy.
-	peer, client netip.Addr
-	isTrusted    bool
-	isSecure     bool
-	use          Use
-	run          site.Run // that has answered
-	status       int
-	bytes        int64
-}
-
-type exchangeKey struct{}
-
-func exchangeOf(r *http.Request) *exchange { return r.Context().Value(exchangeKey{}).(*exchange) }
-
 func (s *Server) serveRequest(w http.ResponseWriter, r *http.Request) {
 	sites := s.sites.Load()
 	name, _ := site.HostOfRequest(r.Host)
 	h := sites.findHost(name)
-	x := &exchange{ResponseWriter: w, server: s, began: time.Now(), use: useOf(r)}
+	x := s.newExchange(w, r)
+	defer x.markEnded()
 	if s.serveChallenge(x, r, sites, h) {
 		return
 	}
@@ -58,6 +32,11 @@ func (s *Server) serveRequest(w http.ResponseWriter, r *http.Request) {
 	switch {
 	case r.Method == http.MethodConnect:
 		http.Error(x, "This server is not a forward proxy.", http.StatusMethodNotAllowed)
+	case hasTooManyHeaders(r):
+		s.limits.countTooManyHeaders()
+		http.Error(x, "The request has too many headers.", http.StatusRequestHeaderFieldsTooLarge)
+	case h != nil && !isWellFormed(r):
+		http.Error(x, "The request is malformed.", http.StatusBadRequest)
 	case clean != r.URL.Path && found != h.findRoute(r.URL.Path):
 		redirect(x, (&url.URL{Path: clean, RawQuery: r.URL.RawQuery}).RequestURI())
 	case found == nil:
@@ -65,35 +44,59 @@ func (s *Server) serveRequest(w http.ResponseWriter, r *http.Request) {
 	default:
 		x.route = found
 		x.identifyClient(r, sites.trusted)
+		x.holder = share.Holder{Site: found.Address, Client: sites.clientOf(x.client)}
 		defer s.log.addRequest(x, r) // also if the answer breaks off, which is a panic
-		s.serveRoute(x, r, &sites.settings)
+		x.conn.beginRequest(found)
+		defer x.conn.endRequest()
+		if len(h.restricted) > 0 {
+			removePathOverrides(r.Header)
+		}
+		s.serveRoute(x, r, &sites.settings, sites.findRestrictions(x, r, h))
 	}
 }
 
-func (s *Server) serveRoute(x *exchange, r *http.Request, settings *site.Settings) {
-	active, limit := &s.requests, int64(MaxRequests)
-	if x.use == Stream {
-		active, limit = &s.streams, MaxConnections
-	}
-	isFull := active.Add(1) > limit
-	defer active.Add(-1)
+func (s *Server) serveRoute(x *exchange, r *http.Request, settings *site.Settings, restrictions []*route) {
 	name, hasPort := site.HostOfRequest(r.Host)
 	if !hasPort { // the client has used the default port, perhaps of a load balancer
 		settings = new(site.Settings)
 	}
 	switch {
-	case len(x.route.allowed) > 0 && !containsAddress(x.route.allowed, x.client):
+	case slices.ContainsFunc(restrictions, func(to *route) bool { return len(to.allowed) > 0 && !containsAddress(to.allowed, x.client) }):
 		http.Error(x, "Your address may not use this site.", http.StatusForbidden)
 	case x.route.RedirectTo != "":
 		target, _ := site.ParseURL(x.route.RedirectTo)
 		redirect(x, settings.Link(target)+r.URL.RequestURI())
-	case x.route.Secure && !x.isSecure:
+	case !x.isSecure && (x.route.Secure || slices.ContainsFunc(restrictions, func(to *route) bool { return to.Secure })):
 		redirect(x, settings.Link(site.URL{Secure: true, Host: name})+r.URL.RequestURI())
-	case isFull:
-		http.Error(x, "The server has too many requests. Try again in a moment.", http.StatusServiceUnavailable)
 	default:
-		s.proxy.ServeHTTP(x, r.WithContext(context.WithValue(r.Context(), exchangeKey{}, x)))
+		s.passToProgram(x, r, restrictions)
 	}
+}
+
+// passToProgram passes a request on, if the node has room for it and it has the passwords that it needs.
+func (s *Server) passToProgram(x *exchange, r *http.Request, restrictions []*route) {
+	ctx, cancel := context.WithCancel(r.Context())
+	defer cancel()
+	x.cancel = cancel
+	r = r.WithContext(context.WithValue(ctx, exchangeKey{}, x))
+	pool, proxy := &s.limits.requests, s.proxy
+	if x.use == Stream {
+		pool, proxy = &s.limits.streams, s.streamProxy
+	}
+	if blame, hasPlace := s.limits.takePlace(&x.place, pool, x, x.holder); !hasPlace {
+		answerOverload(x, blame)
+		return
+	}
+	defer s.limits.releasePlace(&x.place)
+	for _, to := range restrictions {
+		if to.passwords != nil && !s.checkPassword(x, r, to.passwords) {
+			return
+		}
+	}
+	if r.ContentLength != 0 {
+		r.Body = upload{r.Body, x}
+	}
+	proxy.ServeHTTP(x, r)
 }
 
 func useOf(r *http.Request) Use {
@@ -108,10 +111,11 @@ func useOf(r *http.Request) Use {
 }
 
 // isUpgrade reports whether a request asks for another protocol. Some clients offer h2c with every request. The proxy never
-// passes that on, because later requests on such a connection would bypass the routes.
+// passes that on, because later requests on such a connection would bypass the routes. So would a request inside the body
+// of an upgrade, if the program left that body unread.
 func isUpgrade(r *http.Request) bool {
 	protocol := r.Header.Get("Upgrade")
-	return protocol != "" && !strings.Contains(strings.ToLower(protocol), "h2c")
+	return protocol != "" && r.ContentLength == 0 && !strings.Contains(strings.ToLower(protocol), "h2c")
 }
 
 // cleanPath is like path.Clean, but keeps a trailing slash.
@@ -167,8 +171,15 @@ func rewriteRequest(p *httputil.ProxyRequest) {
 		}
 	}
 	out.Header["X-Forwarded-For"], out.Header["X-Forwarded-Host"], out.Header["X-Forwarded-Proto"] = []string{forwardedFor}, []string{host}, []string{scheme}
+	if x.user != "" {
+		delete(out.Header, "Authorization")
+		out.Header["X-Forwarded-User"] = []string{x.user}
+	}
 	if prefix := x.route.Path; x.route.StripPath && prefix != "" {
 		out.URL.Path, out.URL.RawPath = cmp.Or(strings.TrimPrefix(out.URL.Path, prefix), "/"), strings.TrimPrefix(out.URL.RawPath, prefix)
+		if !strings.HasPrefix(out.URL.RawPath, "/") { // the slash after the prefix was encoded
+			out.URL.RawPath = ""
+		}
 		out.Header.Set("X-Forwarded-Prefix", prefix)
 	}
 }
@@ -181,50 +192,3 @@ func isForwardingHeader(canonicalName string) bool {
 	name := strings.ToLower(strings.ReplaceAll(canonicalName, "_", "-"))
 	return strings.HasPrefix(name, "x-forwarded-") || name == "x-real-ip"
 }
-
-// answerFailure answers a request for which no program has sent an answer.
-func answerFailure(w http.ResponseWriter, r *http.Request, err error) {
-	switch {
-	case r.Context().Err() != nil:
-		w.WriteHeader(statusClientLeft)
-	case errors.Is(err, ErrNoInstance):
-		w.Header().Set("Retry-After", strconv.Itoa(retryAfterSeconds))
-		http.Error(w, "This site is not available right now. Try again in a moment.", http.StatusServiceUnavailable)
-	default:
-		http.Error(w, "The site's program did not answer.", http.StatusBadGateway)
-	}
-}
-
-const retryAfterSeconds = 5
-
-// WriteHeader implements http.ResponseWriter.
-func (x *exchange) WriteHeader(status int) {
-	if status >= http.StatusOK {
-		x.recordStatus(status)
-		if _, isSet := x.Header()["Content-Type"]; !isSet {
-			x.Header()["Content-Type"] = nil // or net/http would guess one
-		}
-		if x.server.retired.Load() {
-			x.Header().Set("Connection", "close")
-		}
-	}
-	x.ResponseWriter.WriteHeader(status)
-}
-
-// recordStatus counts the answer when it begins, so that a long download does not count as slow.
-func (x *exchange) recordStatus(status int) {
-	if x.status == 0 && x.route != nil {
-		x.server.traffic.addAnswer(x.route, x.run, status, x.began)
-	}
-	x.status = status
-}
-
-// Write implements http.ResponseWriter.
-func (x *exchange) Write(b []byte) (int, error) {
-	n, err := x.ResponseWriter.Write(b)
-	x.bytes += int64(n)
-	return n, err
-}
-
-// Unwrap is for http.ResponseController.
-func (x *exchange) Unwrap() http.ResponseWriter { return x.ResponseWriter }

@@ -8,6 +8,7 @@ import (
 	"slices"
 	"sync"
 
+	"github.com/selfware/selfware/internal/https/share"
 	"github.com/selfware/selfware/internal/https/site"
 )
 
@@ -18,11 +19,16 @@ type siteTable struct {
 	trusted      []netip.Prefix
 	hosts        map[string]*host
 	certificates map[string]*certificate // by the values of site.CertificateNames
+
+	passwords       map[string]*passwordFile // by the name of the secret
+	firstKeys       map[string]string        // the key of the first route of each address
+	hasRestrictions bool
 }
 
 // host has the routes of a host name or a wildcard, the longest path first.
 type host struct {
 	routes      []*route
+	restricted  []*route     // those with allow or basic_auth
 	certificate *certificate // nil if it has none
 	// isAutomatic is true if the cluster gets the certificate, so that challenges are meant for the proxy.
 	isAutomatic bool
@@ -30,15 +36,23 @@ type host struct {
 
 type route struct {
 	site.Route
-	key     string
-	allowed []netip.Prefix
+	key       string
+	allowed   []netip.Prefix
+	passwords *passwordFile // nil without basic_auth
+	segments  []string      // of the path, in lower case
 }
+
+func (r *route) isRestricted() bool { return len(r.allowed) > 0 || r.passwords != nil }
 
 // newSiteTable builds a table. It takes unchanged certificates from previous, which may be nil.
 func newSiteTable(in *site.Table, pairs map[string]site.KeyPair, previous *siteTable) *siteTable {
 	t := &siteTable{
 		settings: in.Settings, thumbprint: in.Thumbprint, trusted: parseNetworks(in.Settings.Trust),
 		hosts: make(map[string]*host), certificates: make(map[string]*certificate),
+		passwords: make(map[string]*passwordFile), firstKeys: make(map[string]string),
+	}
+	for _, name := range site.PasswordFileNames(in.Routes) {
+		t.passwords[name] = loadPasswordFile(pairs[name], previous.passwords[name])
 	}
 	for name, pair := range pairs {
 		c := previous.certificates[name]
@@ -54,12 +68,30 @@ func newSiteTable(in *site.Table, pairs map[string]site.KeyPair, previous *siteT
 			h = &host{certificate: t.certificates[names[r.Host]], isAutomatic: names[r.Host] == r.Host}
 			t.hosts[r.Host] = h
 		}
-		h.routes = append(h.routes, &route{Route: r, key: r.Key(), allowed: parseNetworks(r.Allow)})
+		t.addRoute(h, r)
 	}
 	for _, h := range t.hosts {
 		slices.SortFunc(h.routes, func(a, b *route) int { return cmp.Compare(len(b.Path), len(a.Path)) })
 	}
 	return t
+}
+
+func (t *siteTable) addRoute(h *host, in site.Route) {
+	r := &route{Route: in, key: in.Key(), allowed: parseNetworks(in.Allow), passwords: t.passwords[in.BasicAuth], segments: readLoosely(in.Path).segments}
+	h.routes = append(h.routes, r)
+	t.firstKeys[r.Address] = cmp.Or(t.firstKeys[r.Address], r.key)
+	if r.isRestricted() {
+		h.restricted = append(h.restricted, r)
+		t.hasRestrictions = true
+	}
+}
+
+// clientOf returns share.Holder.Client for an address.
+func (t *siteTable) clientOf(ip netip.Addr) netip.Prefix {
+	if containsAddress(t.trusted, ip) {
+		return netip.Prefix{}
+	}
+	return share.ClientOf(ip)
 }
 
 // parseNetworks parses networks that have been validated. One that is invalid anyway contains no address.

@@ -6,7 +6,6 @@ import (
 	"errors"
 	"io"
 	"log"
-	"net"
 	"net/http"
 	"net/http/httputil"
 	"sync"
@@ -16,18 +15,13 @@ import (
 	"github.com/selfware/selfware/internal/https/site"
 )
 
-// Limits of a node.
+// Settings of HTTP/2. The defaults of net/http would let each connection take several MiB more.
 const (
-	MaxConnections = 10_000
-	// MaxRequests does not include WebSockets and event streams, of which there may be MaxConnections.
-	MaxRequests = 4096
-	// MaxHeaderBytes limits the headers of a request, and HeaderTimeout the time for them and for the handshake.
-	MaxHeaderBytes = 64 << 10
-	HeaderTimeout  = 10 * time.Second
-	// IdleTimeout is how long a client may keep a connection without a request, or may leave an answer unread.
-	IdleTimeout = 2 * time.Minute
-
-	maxAnswerHeaderBytes = 1 << 20
+	maxHTTP2Streams = 250
+	maxHTTP2Frame   = 16 << 10
+	// uploadWindow is for all uploads of a client's connection, and answerWindow for one answer of a program.
+	uploadWindow = 1 << 20
+	answerWindow = 256 << 10
 )
 
 // Target says which instances may get a request.
@@ -78,26 +72,31 @@ type Conn interface {
 
 // Server is the proxy of one relay.
 type Server struct {
-	gates    Gates
-	sites    atomic.Pointer[siteTable]
-	http     *http.Server
-	tls      *tls.Config
-	proxy    *httputil.ReverseProxy
-	clients  *clientQueue
-	pool     connPool
-	traffic  trafficRecorder
-	log      requestLog
-	retired  atomic.Bool
-	requests atomic.Int64
-	streams  atomic.Int64
-	wg       sync.WaitGroup
+	gates     Gates
+	sites     atomic.Pointer[siteTable]
+	http      *http.Server
+	tls       *tls.Config
+	buffers   bufferPool
+	clients   *clientQueue
+	pool      connPool
+	traffic   trafficRecorder
+	log       requestLog
+	retired   atomic.Bool
+	limits    *limits
+	passwords passwordQueue
+	// ctx ends with Close.
+	ctx    context.Context
+	cancel context.CancelFunc
+	wg     sync.WaitGroup
 
-	http1, http2 *http.Transport
+	proxy, streamProxy *httputil.ReverseProxy
+	http1, http2       *http.Transport
 }
 
 // New starts a Server without sites. logFile is the path of the request log; if it is empty, there is none.
 func New(gates Gates, logFile string) *Server {
-	s := &Server{gates: gates, clients: newClientQueue(), log: requestLog{file: logFile}}
+	s := &Server{gates: gates, clients: newClientQueue(), log: requestLog{file: logFile}, limits: newLimits()}
+	s.ctx, s.cancel = context.WithCancel(context.Background())
 	s.sites.Store(newSiteTable(new(site.Table), nil, nil))
 	quiet, both := log.New(io.Discard, "", 0), new(http.Protocols)
 	both.SetHTTP1(true)
@@ -105,11 +104,15 @@ func New(gates Gates, logFile string) *Server {
 	s.http = &http.Server{
 		Handler: http.HandlerFunc(s.serveRequest), Protocols: both, ErrorLog: quiet,
 		ReadHeaderTimeout: HeaderTimeout, IdleTimeout: IdleTimeout, MaxHeaderBytes: MaxHeaderBytes,
+		ConnContext: addClientToContext, ConnState: noteConnState,
+		HTTP2: &http.HTTP2Config{MaxConcurrentStreams: maxHTTP2Streams, MaxReadFrameSize: maxHTTP2Frame, MaxReceiveBufferPerConnection: uploadWindow},
 	}
-	s.tls = &tls.Config{NextProtos: []string{"h2", "http/1.1"}, GetCertificate: s.chooseCertificate}
+	s.tls = &tls.Config{NextProtos: []string{"h2", "http/1.1", "http/1.0"}, GetCertificate: s.chooseCertificate}
 	s.proxy = &httputil.ReverseProxy{
-		Rewrite: rewriteRequest, Transport: roundTripper(s.sendRequest), ErrorHandler: answerFailure, BufferPool: new(bufferPool), ErrorLog: quiet,
+		Rewrite: rewriteRequest, Transport: roundTripper(s.sendRequest), ErrorHandler: answerFailure, BufferPool: &s.buffers, ErrorLog: quiet,
 	}
+	s.streamProxy = new(*s.proxy)
+	s.streamProxy.BufferPool = smallBuffers{}
 	s.http1, s.http2 = newTransport(false), newTransport(true)
 	s.wg.Go(func() { _ = s.http.Serve(s.clients) }) // it returns when the queue is closed
 	return s
@@ -124,16 +127,6 @@ func (s *Server) SetSites(table *site.Table, certificates map[string]site.KeyPai
 	s.traffic.keepOnly(table.Routes)
 }
 
-// ServeConn serves a client in the background, and calls closed once its connection is closed.
-func (s *Server) ServeConn(conn net.Conn, isSecure bool, closed func()) {
-	client := newClientConn(conn, s.sites.Load(), closed)
-	if isSecure {
-		s.clients.add(tls.Server(client, s.tls))
-	} else {
-		s.clients.add(client)
-	}
-}
-
 // Answer answers a query of the agent.
 func (s *Server) Answer(ctx context.Context, q *site.Query) *site.Report {
 	switch {
@@ -142,7 +135,11 @@ func (s *Server) Answer(ctx context.Context, q *site.Query) *site.Report {
 	case q.Log != nil:
 		return &site.Report{Log: s.log.search(q.Log)}
 	}
-	return s.traffic.buildReport(q, time.Now())
+	report := s.traffic.buildReport(q, time.Now())
+	if q.Limits {
+		report.Limits = s.limits.buildReport(s.sites.Load(), time.Now())
+	}
+	return report
 }
 
 // Retire makes clients leave after their next answer, so that they connect to the next relay. Unlike http.Server.Shutdown,
@@ -151,24 +148,9 @@ func (s *Server) Retire() { s.retired.Store(true) }
 
 // Close closes all connections except WebSockets, which end with their connections to programs.
 func (s *Server) Close() {
+	s.cancel()
 	s.clients.Close()
 	s.wg.Wait()
 	s.http.Close()
 	s.log.flush()
 }
-
-// bufferPool implements httputil.BufferPool.
-type bufferPool struct{ pool sync.Pool }
-
-const bufferSize = 32 << 10
-
-// Get implements httputil.BufferPool.
-func (p *bufferPool) Get() []byte {
-	if b, found := p.pool.Get().(*[bufferSize]byte); found {
-		return b[:]
-	}
-	return make([]byte, bufferSize)
-}
-
-// Put implements httputil.BufferPool.
-func (p *bufferPool) Put(b []byte) { p.pool.Put((*[bufferSize]byte)(b)) }

@@ -25,6 +25,8 @@ const (
 	reuseTime = time.Second
 	// maxIdlePerInstance limits the connections that wait for another request.
 	maxIdlePerInstance = 256
+	// earlyAnswerTime is how long an answer may still be read after the program has stopped reading.
+	earlyAnswerTime = time.Second
 
 	probeTimeout     = 1500 * time.Millisecond
 	probeConcurrency = 4
@@ -42,6 +44,11 @@ func (s *Server) sendRequest(r *http.Request) (*http.Response, error) {
 	x := exchangeOf(r)
 	target := Target{Address: x.route.Address, Use: x.use}
 	answer, run, err := s.sendOnce(r, target, s.takeIdleConn(x))
+	if errors.Is(err, errResponseTimeout) { // a second attempt would double the time, and the load
+		x.run = run
+		s.gates.NoteError(run.Path)
+		return nil, err
+	}
 	if x.use == ManyRequests && err != nil && !errors.Is(err, ErrNoInstance) && r.Context().Err() == nil {
 		answer, run, err = s.sendOnce(r, target, nil)
 	}
@@ -51,9 +58,12 @@ func (s *Server) sendRequest(r *http.Request) (*http.Response, error) {
 	x.run = run
 	if err == nil && answer.StatusCode == http.StatusSwitchingProtocols {
 		x.recordStatus(answer.StatusCode)
+		body := answer.Body
+		context.AfterFunc(r.Context(), func() { body.Close() }) // httputil leaves it open if it refuses the upgrade
 	}
 	// An instance that fails quickly has the fewest requests in progress, and would attract most new ones.
-	if run.Path != "" && r.Context().Err() == nil && (err != nil || answer.StatusCode >= http.StatusInternalServerError) {
+	isClientsFault := r.Context().Err() != nil || x.hasBadUpload.Load()
+	if run.Path != "" && !isClientsFault && (err != nil || answer.StatusCode >= http.StatusInternalServerError) {
 		s.gates.NoteError(run.Path)
 	}
 	return answer, err
@@ -78,8 +88,9 @@ func (s *Server) tryOtherRevision(r *http.Request, notFound *http.Response, run 
 // sendOnce sends a request on c. If c is nil, it opens a new connection.
 func (s *Server) sendOnce(r *http.Request, target Target, c *programConn) (*http.Response, site.Run, error) {
 	if c == nil {
+		http2 := exchangeOf(r).route.HTTP2 && !isUpgrade(r) // only HTTP/1.1 has upgrades
 		var err error
-		if c, err = s.openConn(r.Context(), target, exchangeOf(r).route.HTTP2); err != nil {
+		if c, err = s.openConn(r.Context(), target, http2); err != nil {
 			return nil, site.Run{}, err
 		}
 	}
@@ -87,14 +98,17 @@ func (s *Server) sendOnce(r *http.Request, target Target, c *programConn) (*http
 		r = r.WithContext(r.Context()) // a copy, because the transport may still read the request of an earlier attempt
 		r.Close = true
 	}
-	answer, err := c.http.RoundTrip(r)
-	switch {
-	case err != nil:
+	answer, err := c.awaitAnswer(r)
+	if err != nil {
 		c.close()
-	case answer.StatusCode != http.StatusSwitchingProtocols: // with that status, the body is the connection
+		return nil, c.gate.Run(), err
+	}
+	if upgraded, isConn := answer.Body.(io.ReadWriteCloser); isConn {
+		answer.Body = upgradedConn{upgraded, &s.buffers}
+	} else {
 		answer.Body = &answerBody{ReadCloser: answer.Body, server: s, conn: c, mayReuse: target.Use == ManyRequests}
 	}
-	return answer, c.gate.Run(), err
+	return answer, c.gate.Run(), nil
 }
 
 // programConn is an HTTP connection to a program.
@@ -120,8 +134,10 @@ func newTransport(http2 bool) *http.Transport {
 	protocols.SetUnencryptedHTTP2(http2)
 	return &http.Transport{
 		Protocols: protocols, DisableCompression: true, MaxResponseHeaderBytes: maxAnswerHeaderBytes,
+		HTTP2: &http.HTTP2Config{MaxReadFrameSize: maxHTTP2Frame, MaxReceiveBufferPerStream: answerWindow},
 		DialContext: func(ctx context.Context, _, _ string) (net.Conn, error) {
-			return gateConn{ctx.Value(gateKey{}).(Conn)}, nil
+			closed, cancel := context.WithCancel(context.Background())
+			return gateConn{ctx.Value(gateKey{}).(Conn), closed.Done(), cancel}, nil
 		},
 	}
 }
@@ -144,7 +160,30 @@ func (s *Server) openConn(ctx context.Context, target Target, http2 bool) (*prog
 }
 
 // gateConn makes a Conn a net.Conn.
-type gateConn struct{ Conn }
+type gateConn struct {
+	Conn
+	closed     <-chan struct{}
+	markClosed func()
+}
+
+// Write implements net.Conn. A program that refuses an upload answers and closes at once. The error of the next write is
+// delayed, because the transport would otherwise drop that answer.
+func (c gateConn) Write(b []byte) (int, error) {
+	n, err := c.Conn.Write(b)
+	if err != nil {
+		select {
+		case <-c.closed:
+		case <-time.After(earlyAnswerTime):
+		}
+	}
+	return n, err
+}
+
+// Close implements net.Conn.
+func (c gateConn) Close() error {
+	c.markClosed()
+	return c.Conn.Close()
+}
 
 // LocalAddr implements net.Conn.
 func (gateConn) LocalAddr() net.Addr { return new(net.TCPAddr) }

@@ -148,8 +148,10 @@ type Query struct {
 	// Tree limits the traffic to one tree, and adds Report.Runs. History adds Traffic.Minutes.
 	Tree    string
 	History bool
-	Probe   *Probe
-	Log     *LogQuery
+	// Limits adds Report.Limits.
+	Limits bool
+	Probe  *Probe
+	Log    *LogQuery
 }
 
 // Probe asks a relay to send GET requests for a URL. They appear in no figures and no log.
@@ -168,8 +170,9 @@ type LogQuery struct {
 
 // Report is the answer to a Query.
 type Report struct {
-	URLs   []Traffic    `json:"urls,omitempty"`
-	Runs   []RunTraffic `json:"runs,omitempty"`
-	Probed Counts       `json:"probed,omitzero"`
-	Log    []Request    `json:"log,omitempty"`
+	URLs   []Traffic             `json:"urls,omitempty"`
+	Runs   []RunTraffic          `json:"runs,omitempty"`
+	Probed Counts                `json:"probed,omitzero"`
+	Log    []Request             `json:"log,omitempty"`
+	Limits map[Limit]LimitReport `json:"limits,omitempty" hidden:"true"`
 }

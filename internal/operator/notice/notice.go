@@ -35,4 +35,6 @@ const (
 	// ReplacedDataKept: the node has data of the volume Subject that a restore has replaced. Detail is its folder, and Since
 	// is when it was set aside.
 	ReplacedDataKept Kind = "replaced_data_kept"
+	// SiteLimitReached: a site or a client has to give way in the proxy. Subject is the child of the site, or empty.
+	SiteLimitReached Kind = "site_limit_reached"
 )

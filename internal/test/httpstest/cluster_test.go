@@ -46,13 +46,18 @@ type cluster struct {
 
 func startCluster(t *testing.T, nodes int) *cluster {
 	t.Helper()
+	t.Parallel()
+	return startClusterAlone(t, nodes)
+}
+
+func startClusterAlone(t *testing.T, nodes int) *cluster {
+	t.Helper()
 	if os.Getenv(suiteVariable) == "" {
 		t.Skip("needs make test-https")
 	}
 	if !imagetest.HasOwnNetwork() {
 		t.Fatal("cannot create a network namespace; run the suite as root")
 	}
-	t.Parallel()
 	return &cluster{Cluster: lab.StartCluster(t, lab.Config{Nodes: nodes}), shared: t.TempDir(), roots: x509.NewCertPool()}
 }
 

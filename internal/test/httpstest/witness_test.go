@@ -50,6 +50,10 @@ func runWitness() {
 	})
 	http.HandleFunc("/page", func(w http.ResponseWriter, _ *http.Request) { fmt.Fprint(w, witnessPage) })
 	http.HandleFunc("/socket", serveWebSocket)
+	http.HandleFunc("/echo", serveEcho)
+	http.HandleFunc("/wait", func(_ http.ResponseWriter, r *http.Request) { io.Copy(io.Discard, r.Body) })
+	much := make([]byte, 160<<10)
+	http.HandleFunc("/much", func(w http.ResponseWriter, r *http.Request) { w.Write(much) })
 	var handler http.Handler = http.DefaultServeMux
 	if backend := os.Getenv("BACKEND"); backend != "" {
 		handler = httputil.NewSingleHostReverseProxy(&url.URL{Scheme: "http", Host: backend})
@@ -69,5 +73,18 @@ func serveWebSocket(w http.ResponseWriter, r *http.Request) {
 		base64.StdEncoding.EncodeToString(accept[:]))
 	for ; err == nil; _, err = conn.Write([]byte("\x81\x02hi")) {
 		<-time.After(200 * time.Millisecond)
+	}
+}
+
+// serveEcho upgrades a connection, and sends back what it receives.
+func serveEcho(w http.ResponseWriter, _ *http.Request) {
+	conn, in, err := http.NewResponseController(w).Hijack()
+	if err != nil {
+		return
+	}
+	defer conn.Close()
+	io.WriteString(conn, "HTTP/1.1 101 Switching Protocols\r\nUpgrade: echo\r\nConnection: Upgrade\r\n\r\n")
+	for b, err := in.ReadByte(); err == nil; b, err = in.ReadByte() {
+		conn.Write([]byte{b})
 	}
 }

@@ -91,10 +91,11 @@ var layers = map[string][]string{
 	"internal/shipping/store":         {"internal/shipping/restic", "internal/operator/diskreport", "tree", "internal/shipping/folder", "internal/container/layout", "internal/shipping/store/plan", "internal/shipping/volume"},
 	"internal/shipping/leader":        {"link", "internal/shipping/restic", "internal/shipping/volumestatus", "tree", "supervisor", "placement", "fsm", "cluster", "tree/message", "internal/shipping/store", "internal/shipping/store/plan"},
 
+	"internal/https/share":      {},
 	"internal/https/htpasswd":   {},
 	"internal/https/site":       {},
 	"internal/https/sitestatus": {"internal/https/site", "fsm"},
-	"internal/https/proxy":      {"internal/network/proxyproto", "internal/https/htpasswd", "internal/https/site"},
+	"internal/https/proxy":      {"internal/network/netconn", "internal/network/proxyproto", "internal/https/htpasswd", "internal/https/share", "internal/https/site"},
 	"internal/https/issuer":     {"fsm", "internal/https/site", "tree", "tree/message"},
 	"internal/https/judge":      {"internal/https/site", "fsm", "supervisor", "tree"},
 	"internal/test/httpstest":   {},
@@ -145,7 +146,7 @@ var layers = map[string][]string{
 	"relay/route":                {"fence", "link"},
 	"relay/sockets":              {"internal/container/netmap", "internal/container/netns"},
 	"relay/control":              {"internal/container/netmap", "internal/container/mesh", "internal/container/nodenet", "internal/container/router", "internal/network/relayext", "internal/container/netns", "tree", "link", "fence", "relay", "relay/sockets"},
-	"relay/system":               {"internal/container/netmap", "internal/container/nodenet", "internal/container/router", "internal/network/relayext", "internal/container/netns", "tree", "runner", "keeper/watcher", "keeper/wire", "relay", "relay/sockets"},
+	"relay/system":               {"internal/https/proxy", "internal/container/netmap", "internal/container/nodenet", "internal/container/router", "internal/network/relayext", "internal/container/netns", "tree", "runner", "keeper/watcher", "keeper/wire", "relay", "relay/sockets"},
 	"cluster/mux":                {"metrics", "keys"},
 	"api":                        {"internal/mirror/record", "internal/mirror/status", "internal/mirror/steps", "internal/shipping/restic", "internal/https/site", "internal/https/htpasswd", "internal/https/judge", "internal/https/sitestatus", "internal/https/issuer", "internal/container/netmap", "internal/operator/pagesource", "internal/operator/eventcode", "internal/shipping/volumestatus", "api/apitype", "internal/operator/downtime", "internal/operator/diskreport", "internal/treefile/revision", "internal/operator/usagehistory", "internal/shipping/fileapi", "internal/shipping/folder", "internal/shipping/store", "internal/shipping/store/plan", "internal/shipping/leader", "internal/process/execstream", "internal/operator/action", "internal/operator/childreport", "internal/treefile/fields", "doctor", "view", "access", "usage", "metrics", "notify", "schedule", "api/peer", "api/web", "tree", "supervisor", "supervisor/breaker", "placement", "spec", "fsm", "cluster", "cluster/decide", "runner", "runner/logs", "link", "fence", "relay"},
 	"api/web":                    {"internal/mirror/status", "internal/https/site", "internal/https/sitestatus", "internal/container/netmap", "internal/operator/pagesource", "internal/operator/eventcode", "internal/shipping/volumestatus", "internal/treefile/revision", "internal/operator/usagehistory", "spec", "internal/operator/action", "access", "api/peer", "tree", "supervisor", "fsm", "cluster/decide", "usage", "view"},
@@ -249,6 +250,7 @@ var strangers = map[string][]string{
 	"github.com/ulikunitz/xz":                {"internal/shipping/image"},
 
 	"github.com/mholt/acmez/v3": {"internal/https/issuer"},
+	"golang.org/x/crypto":       {"internal/https/proxy"},
 
 	"github.com/google/nftables":        {"internal/container/*"},
 	"github.com/vishvananda/netlink":    {"internal/container/*", "relay/system", "internal/mirror/drbd", "internal/mirror/tunnel"},
