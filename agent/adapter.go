@@ -92,6 +92,7 @@ func runnerSpecOf(l Launch) runner.Spec {
 	s.Container = containerOf(p, l.Folders)
 	if s.Container != nil {
 		s.Container.Hostname, s.Container.Hosts = l.Hostname, l.Hosts
+		s.Container.Access = l.access
 	}
 	addFoldersToSpec(&s, l.Folders)
 	return s

@@ -7,6 +7,7 @@ import (
 	"log/slog"
 	"time"
 
+	"github.com/selfware/selfware/internal/container/netmap"
 	"github.com/selfware/selfware/internal/shipping/store/claim"
 	"github.com/selfware/selfware/link"
 	"github.com/selfware/selfware/relay/sockets"
@@ -56,6 +57,8 @@ type Launch struct {
 	Folders *claim.Folders
 	// Hostname and Hosts are the name and the /etc/hosts of a container.
 	Hostname, Hosts string
+
+	access *netmap.Access // nil without a container
 }
 
 // Processes is the process table of this node. Its methods do not block. The results arrive as events,

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/selfware/selfware/internal/container/netmap"
 	"github.com/selfware/selfware/internal/treefile/expand"
 	"github.com/selfware/selfware/tree"
 )
@@ -37,6 +38,7 @@ func (a *Agent) expandVariables(o *order, ports tree.Variables, how *Launch) err
 	}
 	if o.program.Container != nil {
 		how.Hostname, how.Hosts = hostsOf(how.Path, o, a.currentServices())
+		how.access = netmap.NewAccess(how.Path, o.program.Uses, ports)
 	}
 	how.Program = filled.program
 	how.Env = buildEnv(a.cfg.Env, a.cfg.Node.Name, how.Ref, &filled)

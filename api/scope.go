@@ -55,6 +55,9 @@ func (s *Server) checkTreeScope(rights access.Rights, in any) error {
 		if err := s.checkURLRights(rights, &files[i]); err != nil {
 			return err
 		}
+		if err := s.checkPortRights(rights, &files[i]); err != nil {
+			return err
+		}
 		// This tells plan and uploads early. Only the check in commitWithinShares is safe from other requests.
 		if err := s.checkShares(rights.Tree, fields.Change{File: &files[i]}); err != nil {
 			return err

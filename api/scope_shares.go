@@ -68,6 +68,9 @@ func (s *Server) commitWithinShares(ctx context.Context, change fields.Change, c
 	if err := s.checkShares(name, change); err != nil {
 		return fsm.Result{}, err
 	}
+	if err := s.checkPortRights(requestInfoOf(ctx).rights, change.File); err != nil {
+		return fsm.Result{}, err
+	}
 	if change.File != nil && len(change.File.Routes()) > 0 { // or two trees could each find a host free
 		release, err := acquireSlot(ctx, s.claimingURLs)
 		if err != nil {

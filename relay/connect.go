@@ -36,7 +36,7 @@ const (
 // serveClient starts to serve a new client. It calls tried after the client's first attempt. The caller
 // holds mu.
 func (r *relay) serveClient(at *frontend, client endpoint, from, to net.Addr, tried func()) {
-	if !r.acquireConnSlot() {
+	if !r.containers.admitsClient(at, from) || !r.acquireConnSlot() {
 		tried()
 		client.cut()
 		return

@@ -11,7 +11,8 @@ import (
 	"github.com/selfware/selfware/internal/network/relayext"
 )
 
-// This file has what the relay does only for containers: it follows the node's router, and runs the name server there.
+// This file has what the relay does only for containers: it follows the node's router, runs the name server there, and keeps
+// trees apart.
 
 // containerService is guarded by relay.mu.
 type containerService struct {
@@ -26,6 +27,12 @@ type containerService struct {
 // it binds none, because a container's ports must take nothing from the machine.
 func (s *containerService) isOnMachine(path string) bool {
 	return s.view != nil && s.view.IsOnMachine(path)
+}
+
+// admitsClient is false for a container that may not reach the port behind f. The router drops packets with a forged source,
+// so the client's address identifies the container.
+func (s *containerService) admitsClient(f *frontend, from net.Addr) bool {
+	return !f.isInRouter() || s.view.Directory.MayConnect(addrPortOf(from).Addr(), &f.address.Address.Address, f.addr)
 }
 
 // setContainerView applies Update.Network, which may be nil, and reports whether the frontends must change. The caller

@@ -67,6 +67,9 @@ func (r *relay) onDatagram(f *frontend, from net.Addr, data []byte) {
 	}
 	key := from.String()
 	s := f.udpClients[key]
+	if s == nil && !r.containers.admitsClient(f, from) { // it must not displace another client
+		return
+	}
 	if s == nil && len(f.udpClients) >= MaxSenders {
 		f.dropOldestUDPClient()
 	}

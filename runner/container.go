@@ -280,7 +280,7 @@ func (r *Runner) adoptContainer(p *proc, n containerNote) {
 	place, _ := r.containers.place() // the earlier runner has found it
 	p.container = containerState{bundle: place.Bundle(n.Bundle, n.Inside), runtimeRuns: n.RuntimeRuns, pasta: n.Pasta, names: n.Names}
 	if n.Addr.IsValid() {
-		p.container.network = &network{Member: nodenet.Member{Path: p.name, Exclusive: n.Exclusive}, names: n.Names, addr: n.Addr, user: p}
+		p.container.network = &network{Member: newMember(p.name, n.Exclusive, n.Names), names: n.Names, addr: n.Addr, user: p}
 		r.containers.networks[p.container.network] = true
 	}
 }

@@ -39,16 +39,21 @@ type network struct {
 	idleTimer  *time.Timer
 }
 
-// containerNames is what the name server must know about a container. It is part of the container's note.
+// containerNames is what the relay must know about a container. It is part of the container's note.
 type containerNames struct {
 	// Known is false in the notes of version 0.3.
 	Known  bool              `json:",omitempty"`
 	OfMany bool              `json:",omitempty"`
 	Hosts  map[string]string `json:",omitempty"`
+	Access *netmap.Access    `json:",omitempty"`
 }
 
 func namesOf(childPath string, c *oci.Container) containerNames {
-	return containerNames{Known: true, OfMany: !strings.HasPrefix(path.Base(childPath), c.Hostname), Hosts: c.Aliases}
+	return containerNames{Known: true, OfMany: !strings.HasPrefix(path.Base(childPath), c.Hostname), Hosts: c.Aliases, Access: c.Access}
+}
+
+func newMember(childPath string, isExclusive bool, names containerNames) nodenet.Member {
+	return nodenet.Member{Path: childPath, Exclusive: isExclusive, AccessKey: netmap.AccessKey(childPath, names.Access, names.Hosts)}
 }
 
 // joinNetwork is the start step that gives a container its network.
@@ -75,7 +80,8 @@ func (r *Runner) joinNetwork(p *proc) error {
 func (r *Runner) takeNetwork(p *proc) (_ *network, isNew bool) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	member, names := nodenet.Member{Path: p.name, Exclusive: p.start.spec.Exclusive && !p.start.spec.LeaseOnly}, namesOf(p.name, p.start.spec.Container)
+	names := namesOf(p.name, p.start.spec.Container)
+	member := newMember(p.name, p.start.spec.Exclusive && !p.start.spec.LeaseOnly, names)
 	if p.name == trialName {
 		member.Path = ""
 	}
@@ -182,7 +188,7 @@ func (r *Runner) Containers() (all []netmap.Container) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	for n := range r.containers.networks {
-		c := netmap.Container{Instance: netmap.Instance{Path: n.Path, OfMany: n.names.OfMany, Addr: n.addr}, Hosts: n.names.Hosts}
+		c := netmap.Container{Instance: netmap.Instance{Path: n.Path, OfMany: n.names.OfMany, Addr: n.addr}, Hosts: n.names.Hosts, Access: n.names.Access}
 		if p := n.user; p != nil && p.kind == kindChild {
 			c.Running, c.Ready = p.pid != 0, p.isServing()
 		}

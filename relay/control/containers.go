@@ -38,6 +38,8 @@ type containerNetwork struct {
 	local    []netmap.Container
 	requests map[string]*containerRequest // by path
 	status   nodenet.Status
+	// adoptedUses has the paths of the children that each container of version 0.4 uses, by the path of the container.
+	adoptedUses map[string]map[string]bool
 	// isStale is true if the view and the plan must be computed again. isRestored is true once a relay has sent what an
 	// earlier agent knew. isAwaited is true if the agent waits for PrepareContainer.
 	isStale, isRestored, isAwaited bool
@@ -59,7 +61,9 @@ type containerRequest struct {
 
 func newContainerNetwork(m Machine) containerNetwork {
 	host, _ := m.(relayext.ContainerHost)
-	return containerNetwork{host: host, wake: make(chan struct{}, 1), requests: make(map[string]*containerRequest)}
+	return containerNetwork{
+		host: host, wake: make(chan struct{}, 1), requests: make(map[string]*containerRequest), adoptedUses: make(map[string]map[string]bool),
+	}
 }
 
 // PrepareContainer implements relayext.ServiceLister.
@@ -229,7 +233,7 @@ func (c *Controller) updateViewAndPlan() {
 	}
 	own := cmp.Or(c.known.Network.Mesh, &netmap.Mesh{Block: netmap.LocalBlock})
 	peers, remote := c.known.Network.Reachable()
-	view.Directory = netmap.Directory{Range: own.Range, Services: c.services, Local: n.local, Remote: remote}
+	view.Directory = netmap.Directory{Range: own.Range, Services: c.services, Local: c.containersWithAccess(), Remote: remote}
 	view.Version = uint64(time.Now().UnixNano()) // a relay outlives agents, so a counter would repeat
 	n.view, n.plannedBlock, n.isStale = view, own.Block, false
 	c.queueUpdate(func(s *session) { s.next.Network = view })

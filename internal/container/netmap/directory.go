@@ -1,7 +1,6 @@
 package netmap
 
 import (
-	"maps"
 	"net/netip"
 	"path"
 	"slices"
@@ -16,6 +15,8 @@ type Container struct {
 	Instance
 	// Hosts maps further names to IP addresses, or to the paths of children.
 	Hosts map[string]string `json:",omitempty"`
+	// Access is nil while the node does not know what a container of version 0.4 uses. Such a container reaches all declared ports.
+	Access *Access `json:",omitempty"`
 	// OnMachine is true if the container has `network: host`. It then needs the service addresses of its trees there.
 	OnMachine bool `json:",omitempty"`
 	// IsOld is true if version 0.3 has started the container. It needs all service addresses on the machine.
@@ -25,10 +26,8 @@ type Container struct {
 // TreesInReach returns the container's own tree, and the trees to which its further names lead.
 func (c *Container) TreesInReach() []string {
 	trees := []string{c.Tree()}
-	for _, target := range slices.Sorted(maps.Values(c.Hosts)) {
-		if _, err := netip.ParseAddr(target); err != nil {
-			trees = append(trees, tree.TreeName(target))
-		}
+	for _, target := range ChildrenOfOtherTrees(c.Tree(), c.Hosts) {
+		trees = append(trees, tree.TreeName(target))
 	}
 	return trees
 }

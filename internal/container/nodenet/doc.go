@@ -7,7 +7,8 @@
 //
 //   - A node without containers has no router, and changes nothing on its machine.
 //   - The router's sets know a container before its program starts.
-//   - A child keeps its address while it stays on the node. Other addresses are used in rotation.
+//   - A child keeps its address while it stays on the node and uses the same ports of other trees. Other addresses are used
+//     in rotation.
 //
 // # Faults
 //

@@ -27,7 +27,13 @@ type Member struct {
 	// Path is the path of its child. It is empty for the trial of `doctor`, which belongs to no tree.
 	Path      string
 	Exclusive bool
+	// AccessKey is from netmap.AccessKey. The relay tells containers apart by their addresses, so a child gets another address
+	// when this key changes. Otherwise its next run could begin with the access of the previous run.
+	AccessKey string
 }
+
+// addressKey returns the name under which the addressBook remembers the member's address.
+func (m Member) addressKey() string { return m.Path + " " + m.AccessKey }
 
 func (m Member) treeName() string { return tree.TreeName(m.Path) }
 
@@ -38,20 +44,20 @@ type member struct {
 
 // addressBook chooses the addresses of containers.
 type addressBook struct {
-	next   int
-	byPath map[string]netip.Addr // the address that each child has had last
+	next  int
+	byKey map[string]netip.Addr // the address that each child has had last, by Member.addressKey
 }
 
 // choose returns a free address of a block: the child's previous address, or else the next in turn.
-func (b *addressBook) choose(path string, block netip.Prefix, inUse map[netip.Addr]*member) (netip.Addr, error) {
-	if addr := b.byPath[path]; block.Contains(addr) && inUse[addr] == nil {
+func (b *addressBook) choose(key string, block netip.Prefix, inUse map[netip.Addr]*member) (netip.Addr, error) {
+	if addr := b.byKey[key]; block.Contains(addr) && inUse[addr] == nil {
 		return addr, nil
 	}
 	for range netmap.MaxContainers {
 		b.next++
 		if addr := netmap.ContainerAt(block, b.next); inUse[addr] == nil {
-			maps.DeleteFunc(b.byPath, func(_ string, other netip.Addr) bool { return other == addr })
-			b.byPath[path] = addr
+			maps.DeleteFunc(b.byKey, func(_ string, other netip.Addr) bool { return other == addr })
+			b.byKey[key] = addr
 			return addr, nil
 		}
 	}
@@ -76,7 +82,7 @@ func (n *Network) Attach(namespace *os.File, m Member) (netip.Addr, error) {
 	if plan != nil && m.Path != "" {
 		block, whole = plan.Mesh.Block, plan.Mesh.Range
 	}
-	addr, err := n.addresses.choose(m.Path, block, n.members)
+	addr, err := n.addresses.choose(m.addressKey(), block, n.members)
 	if err != nil {
 		return addr, err
 	}

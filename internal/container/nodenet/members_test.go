@@ -11,7 +11,7 @@ import (
 )
 
 func TestAddressesAreKeptAndUsedInRotation(t *testing.T) {
-	book, inUse := addressBook{byPath: make(map[string]netip.Addr)}, make(map[netip.Addr]*member)
+	book, inUse := addressBook{byKey: make(map[string]netip.Addr)}, make(map[netip.Addr]*member)
 	choose := func(path string, block netip.Prefix) netip.Addr {
 		addr, err := book.choose(path, block, inUse)
 		if err != nil {

@@ -114,7 +114,7 @@ func New(cfg Config, members map[netip.Addr]Member) *Network {
 	n := &Network{
 		cfg: cfg, changed: make(chan struct{}, 1), wake: make(chan struct{}, 1), onServed: make(chan struct{}),
 		members: make(map[netip.Addr]*member), groups: make(map[string]uint32), usedAt: time.Now(),
-		addresses: addressBook{next: rand.N(netmap.MaxContainers), byPath: make(map[string]netip.Addr)},
+		addresses: addressBook{next: rand.N(netmap.MaxContainers), byKey: make(map[string]netip.Addr)},
 	}
 	if os.Geteuid() == 0 {
 		if err := uplink.RemoveLeftovers(); err != nil {

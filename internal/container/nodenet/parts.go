@@ -81,7 +81,7 @@ func (n *Network) adoptRouter(running map[netip.Addr]Member) error {
 		m, runs := running[a.Addr]
 		n.members[a.Addr], n.lastGroup = &member{Member: m, group: a.Group}, max(n.lastGroup, a.Group)
 		if runs {
-			n.groups[m.treeName()], n.addresses.byPath[m.Path] = a.Group, a.Addr
+			n.groups[m.treeName()], n.addresses.byKey[m.addressKey()] = a.Group, a.Addr
 		} else {
 			n.leaving = append(n.leaving, a.Addr)
 		}

@@ -1,5 +1,7 @@
 package oci
 
+import "github.com/selfware/selfware/internal/container/netmap"
+
 // Container says how a program runs from an image. A value is never modified once it is shared. The keeper stores it
 // for the next agent, so the field names must not change.
 type Container struct {
@@ -22,6 +24,8 @@ type Container struct {
 	SecretAccess map[string]FileAccess `json:",omitempty"`
 	// Aliases is tree.Container.Hosts, for the name server.
 	Aliases map[string]string `json:",omitempty"`
+	// Access says which ports of other trees the container uses. It is nil if an agent of version 0.4 has stored the value.
+	Access *netmap.Access `json:",omitempty"`
 
 	// Child is set for a hook, a health check or an exec command. It is the key of the child for which the command runs.
 	Child string `json:",omitempty"`
@@ -56,7 +60,7 @@ func (c *Container) ForCommand(child string, joins bool) *Container {
 	command.Entrypoint, command.SetsEntrypoint = nil, true
 	command.Init, command.SignalsFirst = false, false
 	if joins {
-		command.Hosts, command.Aliases = "", nil
+		command.Hosts, command.Aliases, command.Access = "", nil, nil
 	}
 	return &command
 }

@@ -84,6 +84,7 @@ func (s *site) checkIsolation(when string, behind host) {
 		// First check what must work, so that a broken network does not pass for an isolated network.
 		sibling := containers[i^1]
 		s.waitForGreeting(sibling, joinPort(path.Base(server.name), undeclaredPort), server)
+		s.waitForGreeting(sibling, joinPort(path.Base(server.name), declaredPort), server)
 		s.waitForOutside(server, visitor)
 		if server.node == "n1" {
 			s.waitForOutside(server, behind)
@@ -93,7 +94,7 @@ func (s *site) checkIsolation(when string, behind host) {
 		unauthorized := outsiders
 		for _, other := range containers {
 			if !strings.HasPrefix(other.name, path.Dir(server.name)) {
-				s.waitForGreeting(other, joinPort(service[0], declaredPort), server)
+				forbidden = append(forbidden, route{client: other, address: joinPort(service[0], declaredPort)})
 				unauthorized = append(unauthorized, other)
 			}
 		}
