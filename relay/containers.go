@@ -35,6 +35,19 @@ func (s *containerService) admitsClient(f *frontend, from net.Addr) bool {
 	return !f.isInRouter() || s.view.Directory.MayConnect(addrPortOf(from).Addr(), &f.address.Address.Address, f.addr)
 }
 
+// clientAddressOf returns the address in whose name the gate connects to a container.
+func (r *relay) clientAddressOf(q question) netip.Addr {
+	if q.Use == "" {
+		return q.From.Addr()
+	}
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	if r.containers.view == nil {
+		return netmap.Gateway
+	}
+	return netmap.ProxyAddress(r.containers.view.Directory.Range)
+}
+
 // setContainerView applies Update.Network, which may be nil, and reports whether the frontends must change. The caller
 // holds mu.
 func (r *relay) setContainerView(view *netmap.RelayView) (needsOtherSockets bool) {

@@ -257,7 +257,7 @@ func (r *relay) connectLocalOnce(q question) *flow {
 
 func (r *relay) dialProgram(ctx context.Context, port sockets.Port, q question) (net.Conn, error) {
 	if network, can := r.cfg.Network.(relayext.RouterNetwork); can && port.Netns != "" {
-		return network.DialContainer(ctx, port, q.From.Addr())
+		return network.DialContainer(ctx, port, r.clientAddressOf(q))
 	}
 	return r.cfg.Network.DialProgram(ctx, port, q.Published)
 }

@@ -83,6 +83,16 @@ func BlockAt(whole netip.Prefix, number int) netip.Prefix {
 // RouterOf returns the address that a node's router has in its block.
 func RouterOf(block netip.Prefix) netip.Addr { return block.Addr().Next() }
 
+// ProxyAddress returns the address from which containers receive the requests to a URL, on every node. It is in the cluster's
+// range, because frameworks trust only private addresses as proxies. It belongs to a router, so no container gets it. whole is
+// the zero Prefix in a cluster without a range.
+func ProxyAddress(whole netip.Prefix) netip.Addr {
+	if !whole.IsValid() {
+		return Gateway
+	}
+	return RouterOf(BlockAt(whole, 0))
+}
+
 // ContainerAt returns an address of a block for a container. The number wraps around at MaxContainers.
 func ContainerAt(block netip.Prefix, number int) netip.Addr {
 	return addToAddress(block.Addr(), 2+number%MaxContainers)
