@@ -13,11 +13,12 @@ import (
 	"github.com/selfware/selfware/internal/container/netmap"
 )
 
-// This file shows and changes the range from which containers get their addresses.
+// This file shows and changes the range from which containers get their addresses, and the setting for their firewalls.
 
 func (s *Server) addNetworkRoutes() {
 	addRoute(s, read, access.View, newGetOperation("network", "/v1/network", "cluster", "Get the range of addresses for containers, and each node's block"), s.getNetwork)
 	addRoute(s, write, access.Admin, newOperation(http.MethodPut, "set-network", "/v1/network", "cluster", "Change the range from which new containers get their addresses"), s.setNetworkRange)
+	addRoute(s, write, access.Admin, newOperation(http.MethodPut, "set-network-firewall", "/v1/network/firewall", "cluster", "Turn the rules in DOCKER-USER on or off for containers"), s.setNetworkFirewall)
 }
 
 func (s *Server) getNetwork(ctx context.Context, in *Asked) (*answer[apitype.Network], error) {
@@ -26,7 +27,7 @@ func (s *Server) getNetwork(ctx context.Context, in *Asked) (*answer[apitype.Net
 
 func describeNetwork(v fsm.View) apitype.Network {
 	stored := v.ContainerNetwork()
-	out := apitype.Network{Range: stored.Range, MaxNodes: stored.Blocks, Nodes: []apitype.NodeBlock{}}
+	out := apitype.Network{Range: stored.Range, MaxNodes: stored.Blocks, Nodes: []apitype.NodeBlock{}, DockerUser: stored.DockerUser}
 	whole, _ := netip.ParsePrefix(stored.Range) // without a range there are no owners
 	for _, n := range v.Nodes() {
 		if n.State == fsm.NodeGone || n.Succeeded {
@@ -78,4 +79,14 @@ func checkNewRange(v fsm.View, next netip.Prefix) error {
 		return nil
 	}
 	return newProblem(http.StatusConflict, CodeRefused, fmt.Sprintf("cannot use the range %s: %s", next, reason))
+}
+
+type networkFirewallInput struct {
+	Written
+	Body apitype.NetworkFirewall
+}
+
+func (s *Server) setNetworkFirewall(ctx context.Context, in *networkFirewallInput) (*answer[Done], error) {
+	cmd := fsm.Command{Type: fsm.TypeNetwork, Network: &fsm.NetworkChange{DockerUser: &in.Body.DockerUser}}
+	return s.submitCommand(ctx, in.Written, cmd, fmt.Sprintf("the rules in DOCKER-USER are turned %s for containers", netmap.DockerUserOf(in.Body.DockerUser)))
 }

@@ -160,6 +160,7 @@ func (l *leader) findMesh(id string, c *contact) *netmap.Mesh {
 			}
 		}
 	})
+	mesh.DockerUser = netmap.DockerUserOf(stored.DockerUser)
 	l.network.awaitsLevel = isLevelTooLow
 	isRefused := stored.Range != "" && c.network.refusedIn == stored.Range
 	if mesh.Block != netmap.LocalBlock || isRefused || isLevelTooLow {

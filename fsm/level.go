@@ -39,6 +39,7 @@ func (s *state) raiseLevel(level int, by string) Result {
 		s.indexes.markTreeTouched(name)
 	}
 	s.closeAPIOfNewCluster()
+	s.enableDockerUserInNewCluster()
 	s.appendRecord(Record{Kind: KindNode, Sentence: s.storedText(newMessage("level", numberText(level), plainText(by)))})
 	return Result{}
 }

@@ -7,11 +7,14 @@ import (
 	"github.com/selfware/selfware/tree"
 )
 
-// This file holds what the containers' network needs from the log: addresses that no two nodes share. Everything else
-// about that network is a hint (package internal/container/netmap).
+// This file holds what the containers' network needs from the log: addresses that no two nodes share, and one setting for
+// the firewalls. Everything else about that network is a hint (package internal/container/netmap).
 
 // networkLevel is the first level that has a ContainerNetwork.
 const networkLevel = 3
+
+// dockerUserLevel is the first level that has ContainerNetwork.DockerUser.
+const dockerUserLevel = 4
 
 // ContainerNetwork is the range from which containers get their addresses, and its division among the nodes. A value
 // is replaced, never modified.
@@ -22,6 +25,8 @@ type ContainerNetwork struct {
 	Blocks int `cbor:"2,keyasint,omitempty"`
 	// Owners has the id of a node for each block that has been used, in the order of the blocks.
 	Owners []string `cbor:"3,keyasint,omitempty"`
+	// DockerUser is true if the iptables chain DOCKER-USER applies to the new outgoing connections of containers.
+	DockerUser bool `cbor:"4,keyasint,omitempty"`
 }
 
 // NetworkChange is the body of TypeNetwork. With Node, it gives that node a block, and sets the range only if there is
@@ -31,6 +36,8 @@ type NetworkChange struct {
 	Range  string `cbor:"1,keyasint,omitempty"`
 	Blocks int    `cbor:"2,keyasint,omitempty"`
 	Node   string `cbor:"3,keyasint,omitempty"`
+	// DockerUser, if it is set, replaces ContainerNetwork.DockerUser. The other fields are then ignored.
+	DockerUser *bool `cbor:"4,keyasint,omitempty" level:"4" key:"--docker-user"`
 }
 
 // ContainerNetwork returns the range of addresses for containers. The caller must not change the result.
@@ -40,8 +47,11 @@ func (s *state) changeNetwork(c *NetworkChange, by string) Result {
 	if s.level < networkLevel {
 		return Result{Err: tree.ErrStale}
 	}
+	if c.DockerUser != nil {
+		return s.setDockerUser(*c.DockerUser, by)
+	}
 	if c.Range != s.network.Range && (c.Node == "" || s.network.Range == "") {
-		next := ContainerNetwork{Range: c.Range, Blocks: c.Blocks}
+		next := ContainerNetwork{Range: c.Range, Blocks: c.Blocks, DockerUser: s.network.DockerUser}
 		if firstAddressOf(c.Range) == firstAddressOf(s.network.Range) && len(s.network.Owners) <= c.Blocks {
 			next.Owners = s.network.Owners // or a node could get the addresses that the containers of another node still have
 		}
@@ -55,6 +65,31 @@ func (s *state) changeNetwork(c *NetworkChange, by string) Result {
 		return Result{}
 	}
 	return s.assignBlock(c.Node)
+}
+
+func (s *state) setDockerUser(isOn bool, by string) Result {
+	if s.level < dockerUserLevel {
+		return Result{Err: tree.ErrStale}
+	}
+	if isOn == s.network.DockerUser {
+		return Result{}
+	}
+	s.network.DockerUser = isOn
+	s.nodesChanged = true
+	event := newMessage("network.docker_user.off", plainText(by))
+	if isOn {
+		event = newMessage("network.docker_user.on", plainText(by))
+	}
+	s.appendRecord(Record{Kind: KindNode, Sentence: s.storedText(event)})
+	return Result{}
+}
+
+// enableDockerUserInNewCluster turns the setting on if no node has joined yet. In an existing cluster, the rules of the chain
+// could cut running containers off.
+func (s *state) enableDockerUserInNewCluster() {
+	if len(s.nodes) == 0 && s.level >= dockerUserLevel {
+		s.network.DockerUser = true
+	}
 }
 
 func firstAddressOf(prefix string) string {

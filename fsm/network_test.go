@@ -39,3 +39,32 @@ func TestOnlyAnOperatorReplacesTheRange(t *testing.T) {
 	h.must(blockFor("n1"), replace, blockFor("n2"), replace)
 	h.expectBlocks("172.28.0.0/14", "n2")
 }
+
+func (h *harness) expectDockerUser(when string, want bool) {
+	h.Helper()
+	h.restored().m.View(func(v View) {
+		if got := v.ContainerNetwork().DockerUser; got != want {
+			h.Fatalf("%s, DockerUser is %v", when, got)
+		}
+	})
+}
+
+func TestDockerUserIsOnOnlyInNewClusters(t *testing.T) {
+	for _, level := range []int{networkLevel, dockerUserLevel} {
+		h := newHarness(t)
+		h.must(raiseTo(level))
+		h.expectDockerUser("in a new cluster", level == dockerUserLevel)
+	}
+	turn := func(isOn bool) Command { return Command{Type: TypeNetwork, Network: &NetworkChange{DockerUser: &isOn}} }
+	if need := new(turn(false)).Needs(); need.Level != dockerUserLevel {
+		t.Errorf("the command needs %+v", need)
+	}
+	h := newHarness(t, "n1")
+	h.must(raiseTo(dockerUserLevel))
+	h.expectDockerUser("after an upgrade", false)
+	h.must(turn(true), blockFor("n1"))
+	h.expectDockerUser("after the range was set", true)
+	h.must(turn(false))
+	h.expectDockerUser("after it was turned off", false)
+	h.expectBlocks("10.208.0.0/21", "n1")
+}

@@ -7,7 +7,9 @@ import (
 	"github.com/selfware/selfware/doctor"
 	"github.com/selfware/selfware/fsm"
 	"github.com/selfware/selfware/internal/container/mesh"
+	"github.com/selfware/selfware/internal/container/netmap"
 	"github.com/selfware/selfware/internal/container/nodenet"
+	"github.com/selfware/selfware/internal/container/uplink"
 	"github.com/selfware/selfware/internal/textutil"
 )
 
@@ -17,12 +19,21 @@ const networkCheck = "network"
 // examineContainerNetwork returns doctor's findings about the network of containers.
 func (n *Node) examineContainerNetwork() []doctor.Finding {
 	status := n.runner.ContainerNetwork().Status()
+	dockerUser := n.runner.ContainerNetwork().DockerUser()
 	n.cluster.Machine().View(func(v fsm.View) { // a worker node has no state, and a node without containers no status
 		if stored, err := netip.ParsePrefix(v.ContainerNetwork().Range); err == nil {
 			status.Range = stored
 		}
+		if len(v.Nodes()) > 0 {
+			dockerUser = netmap.DockerUserOf(v.ContainerNetwork().DockerUser)
+		}
 	})
-	return containerNetworkFindings(status, mesh.HasWireGuard(), nodenet.MachineRoutes())
+	all := containerNetworkFindings(status, mesh.HasWireGuard(), nodenet.MachineRoutes())
+	if dockerUser == netmap.DockerUserOff && uplink.HasDockerUserChain() {
+		all = append(all, doctor.Found(doctor.Note, "firewall", "the rules in the iptables chain DOCKER-USER are turned off for the containers of this cluster").
+			Mend("check that the rules allow what the containers need, and then run: selfware-node network --docker-user on"))
+	}
+	return all
 }
 
 func containerNetworkFindings(status nodenet.Status, hasWireGuard bool, routes []netip.Prefix) (all []doctor.Finding) {

@@ -18,3 +18,10 @@ func (c *Client) SetNetworkRange(ctx context.Context, cidr string) (apitype.Done
 	r.setJSONBody(apitype.NetworkRange{Range: cidr})
 	return callJSON[apitype.Done](ctx, c, r)
 }
+
+// SetNetworkFirewall changes how the firewalls of the machines treat containers.
+func (c *Client) SetNetworkFirewall(ctx context.Context, settings apitype.NetworkFirewall) (apitype.Done, error) {
+	r := request{method: http.MethodPut, path: "/v1/network/firewall"}
+	r.setJSONBody(settings)
+	return callJSON[apitype.Done](ctx, c, r)
+}

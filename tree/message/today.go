@@ -178,6 +178,9 @@ var Today = Catalog{
 	"errors.volume":          "{0} has a volume, whose data the previous revision may no longer understand",
 	"spec.update.max_errors": "cannot use {0}: update.max_errors must be from 1% to 99%, or none",
 
+	"network.docker_user.on":  "the rules in DOCKER-USER are turned on for containers (by {0})",
+	"network.docker_user.off": "the rules in DOCKER-USER are turned off for containers (by {0})",
+
 	"network.range":  "new containers get their addresses from {0} (by {1})",
 	"network.full":   "the range {0} has no addresses left for another node; choose a larger range with `selfware-node network --range CIDR`",
 	"exec":           "tree {0} is accessed with exec: {1q} in {2} (by {3})",

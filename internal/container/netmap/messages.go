@@ -81,11 +81,35 @@ type Mesh struct {
 	Trees []string `json:",omitempty"`
 	// Blocks has the blocks of the other nodes that are alive, by the id of the node.
 	Blocks map[string]netip.Prefix `json:",omitempty"`
+	// DockerUser is the cluster's setting. A leader or relay of version 0.4 leaves it unknown.
+	DockerUser DockerUser `json:",omitempty"`
+}
+
+// DockerUser says whether the new outgoing connections of containers pass through the iptables chain DOCKER-USER.
+type DockerUser string
+
+// A node that does not know the setting keeps its firewall as it is.
+const (
+	DockerUserUnknown DockerUser = ""
+	DockerUserOn      DockerUser = "on"
+	DockerUserOff     DockerUser = "off"
+)
+
+// DockerUserOf converts the setting that the cluster stores.
+func DockerUserOf(isOn bool) DockerUser {
+	if isOn {
+		return DockerUserOn
+	}
+	return DockerUserOff
 }
 
 // Equal reports whether two values say the same.
 func (m *Mesh) Equal(other *Mesh) bool {
-	return other != nil && m.Range == other.Range && m.Block == other.Block && slices.Equal(m.Trees, other.Trees) && maps.Equal(m.Blocks, other.Blocks)
+	if other == nil {
+		return false
+	}
+	return m.Range == other.Range && m.Block == other.Block && m.DockerUser == other.DockerUser &&
+		slices.Equal(m.Trees, other.Trees) && maps.Equal(m.Blocks, other.Blocks)
 }
 
 // News is what the leader tells a node about containers. Each part that is set replaces its previous value.

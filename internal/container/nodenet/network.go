@@ -46,7 +46,8 @@ type Plan struct {
 	Directory *netmap.Directory
 	Declared  []router.Port
 	// Mesh has the block from which new containers get their addresses. With netmap.LocalBlock the node has no mesh.
-	Mesh mesh.Config
+	Mesh       mesh.Config
+	DockerUser netmap.DockerUser
 }
 
 // Status is the state of a node's network.
@@ -158,6 +159,14 @@ func (n *Network) currentPlan() *Plan {
 	return n.plan
 }
 
+// DockerUser returns the cluster's setting, which a node receives with its first container.
+func (n *Network) DockerUser() netmap.DockerUser {
+	if plan := n.currentPlan(); plan != nil {
+		return plan.DockerUser
+	}
+	return netmap.DockerUserUnknown
+}
+
 // Run applies plans, detaches containers and repairs the network, until ctx ends. Without a router it uses no timer.
 func (n *Network) Run(ctx context.Context) {
 	var check <-chan time.Time
@@ -170,7 +179,7 @@ func (n *Network) Run(ctx context.Context) {
 			n.reconcile(isCheckDue)
 		}
 		n.work.Unlock()
-		if open != nil && isCheckDue {
+		if open != nil && (isCheckDue || open.dockerUser != n.DockerUser()) {
 			n.restoreUplink(open)
 		}
 		if open == nil {

@@ -29,6 +29,8 @@ type parts struct {
 	// wholeRange and meshConfig are what has been applied last.
 	wholeRange netip.Prefix
 	meshConfig mesh.Config
+	// dockerUser is what the uplink has received last. Once the router exists, only Run uses it.
+	dockerUser netmap.DockerUser
 }
 
 func (p *parts) close() {
@@ -47,8 +49,8 @@ func (n *Network) createRouter() error {
 	if err != nil {
 		return err
 	}
-	n.parts = &parts{router: r}
-	if n.parts.uplink, err = uplink.Create(r.Namespace()); err == nil {
+	n.parts = &parts{router: r, dockerUser: n.DockerUser()}
+	if n.parts.uplink, err = uplink.Create(r.Namespace(), n.parts.dockerUser); err == nil {
 		err = errors.Join(n.cfg.Keeper.Store(netmap.RouterFile, int(r.Namespace().Fd())), n.cfg.Keeper.Store(netmap.TableFile, int(n.parts.uplink.Table().Fd())))
 	}
 	if err == nil {
@@ -144,7 +146,9 @@ func (n *Network) reconcile(isCheck bool) {
 // restoreUplink may wait for the machine's firewall, so Run calls it without holding work.
 func (n *Network) restoreUplink(p *parts) {
 	fault := "the node could not take over their uplink; restart the node"
+	p.dockerUser = n.DockerUser()
 	if p.uplink != nil {
+		p.uplink.SetDockerUser(p.dockerUser)
 		fault = describeFault(p.uplink.Restore())
 	}
 	n.logNewFault(n.Status().MachineFault, fault, "containers may not reach the outside")

@@ -11,6 +11,7 @@
 //     node's table drops what others send through the interfaces on which a node has turned forwarding on.
 //   - An iptables firewall gets three rules, and firewalld gets the uplinks in its zone "trusted". A table cannot
 //     accept what another table drops.
+//   - If the cluster asks for it, a further rule for each uplink sends its new connections through DOCKER-USER.
 //
 // A file in /run records these shared changes before they are made, and its lock makes the nodes take turns.
 //

@@ -7,6 +7,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io"
 	"os/exec"
 	"slices"
 	"strings"
@@ -42,18 +43,19 @@ type firewallCache struct {
 	err        error
 }
 
-// openAll lets the uplinks through the firewalls that exist in this network namespace. It creates no firewall.
-func (c *firewallCache) openAll(rec *record) error {
+// openFirewalls lets the uplinks through the firewalls that exist in this network namespace. It creates no firewall.
+func (u *Uplink) openFirewalls(rec *record) error {
+	c := &u.firewalls
 	generation, err := readRulesetGeneration()
 	if err != nil {
 		return err
 	}
 	if !bytes.Equal(generation, c.generation) || c.err != nil && time.Since(c.checked) > retryPause {
-		c.err = openNftablesFirewalls(rec)
+		c.err = u.openNftablesFirewalls(rec)
 		c.generation, c.checked = generation, time.Now()
 	}
 	if err = c.err; hasLegacyFilterTable() {
-		err = errors.Join(err, addIptablesRules(rec, iptablesLegacy))
+		err = errors.Join(err, u.addIptablesRules(rec, iptablesLegacy))
 	}
 	if err != nil {
 		return fmt.Errorf("cannot let containers through the machine's firewall: %w", err)
@@ -61,13 +63,13 @@ func (c *firewallCache) openAll(rec *record) error {
 	return nil
 }
 
-func openNftablesFirewalls(rec *record) error {
+func (u *Uplink) openNftablesFirewalls(rec *record) error {
 	chains, err := new(nftables.Conn).ListChains()
 	if err != nil {
 		return err
 	}
-	if slices.ContainsFunc(chains, isIptablesChain) {
-		err = addIptablesRules(rec, iptablesNft)
+	if slices.ContainsFunc(chains, isIptablesChain) || slices.ContainsFunc(chains, isDockerUserChain) {
+		err = u.addIptablesRules(rec, iptablesNft)
 	}
 	if slices.ContainsFunc(chains, isFirewalldChain) {
 		err = errors.Join(err, addFirewalldEntry(rec))
@@ -124,11 +126,16 @@ func findProgram(name string) string {
 
 // runProgram returns the standard output of a program.
 func runProgram(path string, args ...string) (string, error) {
+	return runProgramWithInput(path, nil, args...)
+}
+
+// runProgramWithInput is runProgram with a standard input, which may be nil.
+func runProgramWithInput(path string, input io.Reader, args ...string) (string, error) {
 	ctx, cancel := context.WithTimeout(context.Background(), programTimeout)
 	defer cancel()
 	var stderr strings.Builder
 	cmd := exec.CommandContext(ctx, path, args...)
-	cmd.Stderr, cmd.WaitDelay = &stderr, time.Second
+	cmd.Stdin, cmd.Stderr, cmd.WaitDelay = input, &stderr, time.Second
 	output, err := cmd.Output()
 	if err != nil {
 		return "", fmt.Errorf("`%s` failed (%w): %s", cmd, err, strings.Join(strings.Fields(stderr.String()), " "))

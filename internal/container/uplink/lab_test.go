@@ -15,6 +15,7 @@ import (
 
 	"golang.org/x/sys/unix"
 
+	"github.com/selfware/selfware/internal/container/netmap"
 	"github.com/selfware/selfware/internal/container/uplink"
 	"github.com/selfware/selfware/internal/test/need"
 	"github.com/selfware/selfware/internal/test/poll"
@@ -157,7 +158,7 @@ func (l lab) addNeighbour(link, gateway, address string) *host {
 func (l lab) newRouter() (*host, *uplink.Uplink) {
 	l.Helper()
 	router := l.newHost("")
-	u, err := uplink.Create(router.namespace)
+	u, err := uplink.Create(router.namespace, netmap.DockerUserOn)
 	l.check(err)
 	l.Cleanup(u.Close)
 	return router, u

@@ -16,6 +16,7 @@ import (
 	"golang.org/x/sys/unix"
 
 	"github.com/selfware/selfware/deploy"
+	"github.com/selfware/selfware/internal/container/netmap"
 	"github.com/selfware/selfware/internal/container/uplink"
 	"github.com/selfware/selfware/internal/test/poll"
 	"github.com/selfware/selfware/keeper"
@@ -31,7 +32,7 @@ func maybeRunNode() {
 		if err != nil {
 			log.Fatal(err)
 		}
-		u, err := uplink.Create(router)
+		u, err := uplink.Create(router, netmap.DockerUserOn)
 		if err != nil {
 			log.Fatal(err)
 		}

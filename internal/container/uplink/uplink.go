@@ -8,6 +8,8 @@ import (
 	"os"
 	"slices"
 	"time"
+
+	"github.com/selfware/selfware/internal/container/netmap"
 )
 
 // RouterInterface is the name of the router's end.
@@ -21,21 +23,22 @@ const (
 
 // An Uplink is the connection of one router to the machine. Its methods must not be called concurrently.
 type Uplink struct {
-	name      string // of the machine's end
-	table     *ownedTable
-	firewalls firewallCache
-	lastSeen  sharedChanges
+	name       string // of the machine's end
+	table      *ownedTable
+	dockerUser netmap.DockerUser
+	firewalls  firewallCache
+	lastSeen   sharedChanges
 }
 
 // Create connects a router's network namespace to the machine. After an error nothing is left. A firewall that cannot
 // be opened is no error here, because it may let the traffic pass anyway. Restore reports it.
-func Create(router *os.File) (*Uplink, error) {
-	u := new(Uplink)
+func Create(router *os.File, dockerUser netmap.DockerUser) (*Uplink, error) {
+	u := &Uplink{dockerUser: dockerUser}
 	err := u.withRecord(lockTimeout, func(rec *record) error {
 		if err := u.connectRouter(router, rec); err != nil {
 			return errors.Join(err, u.removeLocked(rec))
 		}
-		_ = u.firewalls.openAll(rec)
+		_ = u.openFirewalls(rec)
 		return nil
 	})
 	if err != nil {
@@ -84,11 +87,18 @@ func Adopt(router, table *os.File) (*Uplink, error) {
 // Table returns the netlink socket that owns the nftables table. The caller stores a copy in the keeper.
 func (u *Uplink) Table() *os.File { return u.table.socket }
 
+// SetDockerUser changes the setting for the next Restore.
+func (u *Uplink) SetDockerUser(setting netmap.DockerUser) {
+	if setting != u.dockerUser {
+		u.dockerUser, u.firewalls = setting, firewallCache{}
+	}
+}
+
 // Restore puts back what a firewall reload has removed, and handles interfaces that are new or renamed. While nothing
 // changes, it runs no program, except on a machine with a legacy iptables firewall.
 func (u *Uplink) Restore() error {
 	return u.withRecord(restoreLockTimeout, func(rec *record) error {
-		return errors.Join(u.enableForwarding(rec), u.firewalls.openAll(rec))
+		return errors.Join(u.enableForwarding(rec), u.openFirewalls(rec))
 	})
 }
 

@@ -8,6 +8,7 @@ import (
 	"sync"
 	"testing"
 
+	"github.com/selfware/selfware/internal/container/netmap"
 	"github.com/selfware/selfware/internal/container/uplink"
 )
 
@@ -47,7 +48,7 @@ func TestFailedCreateLeavesNothing(t *testing.T) {
 		notNamespace, err := os.Open(os.DevNull)
 		l.check(err)
 		for _, router := range []*os.File{l.left.namespace, notNamespace} {
-			if _, err := uplink.Create(router); err == nil {
+			if _, err := uplink.Create(router, netmap.DockerUserOn); err == nil {
 				l.Fatal("Create has succeeded")
 			}
 			l.wantMachine(before)
@@ -75,7 +76,7 @@ func TestSeveralUplinks(t *testing.T) {
 		uplinks, errs := make([]*uplink.Uplink, len(routers)), make([]error, len(routers))
 		var starting sync.WaitGroup
 		for i, router := range routers {
-			starting.Go(func() { uplinks[i], errs[i] = uplink.Create(router.namespace) })
+			starting.Go(func() { uplinks[i], errs[i] = uplink.Create(router.namespace, netmap.DockerUserOn) })
 		}
 		starting.Wait()
 		for i, router := range routers {
@@ -134,7 +135,7 @@ func TestCreateAfterKill(t *testing.T) {
 		before := l.describeMachine()
 		router, first := l.newRouter()
 		first.Close()
-		second, err := uplink.Create(router.namespace)
+		second, err := uplink.Create(router.namespace, netmap.DockerUserOn)
 		l.check(err)
 		l.wantGuarded(router)
 		l.check(second.Remove())
