@@ -9,6 +9,7 @@ import (
 
 	"github.com/selfware/selfware/internal/treefile/compose"
 	"github.com/selfware/selfware/internal/treefile/composedata"
+	"github.com/selfware/selfware/internal/treefile/composeroute"
 	"github.com/selfware/selfware/spec"
 	"github.com/selfware/selfware/tree"
 )
@@ -60,6 +61,7 @@ func fromCompose(src *source, d *draft) error {
 			return err
 		}
 		d.data = p.data
+		p.networks = composeroute.ReadNetworks(project)
 	}
 	for _, service := range project.Services {
 		s := &composeService{Service: service, section: sectionFromCompose("", service.Settings), p: p, c: &child{id: service.Name}}
@@ -114,6 +116,9 @@ type composeProject struct {
 	portCount    int                        // of all children
 	steps        []string                   // what the user must do before the tree is applied
 	scannedBytes int                        // counts the work of the search for host names in files
+
+	networks  map[string]composeroute.Attachment // by the name of the service
+	userLists []composeroute.Users               // those that have a secret
 }
 
 // noteTopLevelKeys notes the top-level keys that no service has used.
@@ -143,7 +148,7 @@ type composeService struct {
 	unsetVariables []string          // the variables without a value that the environment of the import did not have
 	// inferredPorts has the ports of this service that any service mentions, as in db:5433.
 	inferredPorts map[int]bool
-	routes        []*proxyRoute // that a proxy has to this service
+	routes        []*routeGroup // that a proxy has to this service
 }
 
 // flattenedKeys are the maps whose items are settings of their own, such as deploy.replicas.

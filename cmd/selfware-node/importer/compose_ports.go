@@ -24,8 +24,11 @@ func (s *composeService) convertNetworkMode() {
 		s.c.setKey("network", "host", from)
 		s.c.addWarning("with network: host, a container cannot listen on a port below 1024; if this one does, remove network_mode and publish its ports, " +
 			"or set the sysctl net.ipv4.ip_unprivileged_port_start=0 on the nodes")
-	} else if s.takeIfMatches("network_mode", "none") {
-		s.c.noteSkipped(from, "every container has a network")
+	}
+	s.takeIfMatches("network_mode", "none")
+	if isolation := s.p.networks[s.Name].Isolation; isolation != "" {
+		s.c.warnOfSkipped("its isolation", "in Compose "+isolation+", but here it can reach the other services, and whatever its node can reach; "+
+			"keep it in Docker if it must stay isolated")
 	}
 	for _, network := range s.Settings.Get("networks").Items {
 		for _, key := range []string{"ipv4_address", "ipv6_address"} {
@@ -36,6 +39,20 @@ func (s *composeService) convertNetworkMode() {
 	}
 	if name := s.Settings.Get("hostname").Text; name != "" && name != s.Name {
 		s.c.addRemark("The name %s leads to this child, but is not the host name that the program itself sees.", truncateText(name))
+	}
+}
+
+// warnOfJoinedNetworks names the first two services that the networks of Compose keep apart.
+func (p *composeProject) warnOfJoinedNetworks() {
+	kept := slices.DeleteFunc(slices.Clone(p.services), func(s *composeService) bool { return s.c.leftOutBecause != "" })
+	for i, a := range kept {
+		for _, b := range kept[i+1:] {
+			if first, second := p.networks[a.Name], p.networks[b.Name]; !first.CanReach(second) && !second.CanReach(first) {
+				p.d.addWarning("the networks of Compose isolate %s from %s, but all children of a tree can reach each other; "+
+					"put services that must stay apart into separate trees", a.Name, b.Name)
+				return
+			}
+		}
 	}
 }
 
@@ -52,9 +69,6 @@ type servicePorts struct {
 // convertPorts declares the ports of the service, and the ports at which other services refer to it.
 func (s *composeService) convertPorts() {
 	if s.usesHostNetwork() { // Compose ignores the ports of such a service
-		if len(s.routes) > 0 {
-			s.c.warnOfSkipped("the routes of the proxy", "with network: host, add a port with at, listen and url")
-		}
 		if s.isUsedByOthers() {
 			s.c.addRemark("With network: host, other services reach it by its name only at ports that you add to ports, with listen.")
 		}
@@ -70,9 +84,7 @@ func (s *composeService) convertPorts() {
 			sp.addPort(compose.Port{Target: number, Protocol: "tcp"})
 		}
 	}
-	if len(s.routes) > 0 {
-		sp.convertRoutes()
-	}
+	sp.declareRoutePorts()
 	// A service with another command is often a background worker that shares the image of a server.
 	mayBeServer := len(s.Ports)+len(s.Command.Words)+len(s.Entrypoint.Words) == 0
 	if len(s.p.services) > 1 && !s.mustFinish && (mayBeServer || s.isUsedByOthers()) {
@@ -139,7 +151,7 @@ func describePort(port compose.Port) string {
 }
 
 func (sp *servicePorts) convertPortRange(port compose.Port) {
-	switch {
+	switch network := sp.p.networks[sp.Name]; {
 	case port.Err != nil:
 		sp.c.warnOfSkipped(describePort(port), port.Err.Error())
 		return
@@ -153,6 +165,10 @@ func (sp *servicePorts) convertPortRange(port compose.Port) {
 	case port.HostIP.IsValid() && !port.HostIP.IsLoopback():
 		sp.c.warnOfSkipped("the publishing of "+describePort(port), fmt.Sprintf("a port is published on the address of every node; "+
 			"add publish: %d if that is safe", port.Published))
+		port.Published = 0
+	case port.IsPublished && network.NotPublished != "" && (network.Isolation != "" || !port.HostIP.IsLoopback()):
+		sp.c.warnOfSkipped("the publishing of "+describePort(port), fmt.Sprintf("other machines could not reach the port, because %s; "+
+			"add publish: %d if that is safe", network.NotPublished, port.Published))
 		port.Published = 0
 	}
 	for i := range port.Count {

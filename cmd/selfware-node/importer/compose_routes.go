@@ -3,198 +3,195 @@ package importer
 import (
 	"cmp"
 	"fmt"
-	"path"
+	"os"
 	"slices"
 	"strings"
 
 	"github.com/selfware/selfware/internal/container/layout"
 	"github.com/selfware/selfware/internal/https/site"
 	"github.com/selfware/selfware/internal/treefile/compose"
+	"github.com/selfware/selfware/internal/treefile/composeroute"
 	"github.com/selfware/selfware/tree"
 )
 
-// This file turns the routes that Traefik, Caddy and nginx-proxy read from Docker into the port key url. compose_labels.go
-// reads them.
+// This file turns the routes of Traefik, Caddy and nginx-proxy into the port key url. Package composeroute reads them, and
+// decides which were public.
 
-// proxyImages matches the last part of the names of images that do nothing but follow such routes.
-const proxyImages = `^(traefik|caddy-docker-proxy|nginx-proxy|acme-companion|letsencrypt-nginx-proxy-companion)([:@]|$)`
-
-// proxyRoute is a route of a proxy to a service.
-type proxyRoute struct {
-	urls []site.URL
-	routeOptions
-	// obstacle says why url cannot do what the route does. It is empty if url can.
+// routeGroup has the routes of a service that become one port, or one comment.
+type routeGroup struct {
+	composeroute.Options
 	obstacle string
+	urls     []string
+	warnings []string
+	port     *yamlEntry // gets the url; nil if there is no such port
 }
-
-// routeOptions is what the routes of one port must have in common.
-type routeOptions struct {
-	port             int // 0 if the proxy finds it in the image
-	stripPath, http2 bool
-	allow            string // networks, separated by commas
-}
-
-func (r *proxyRoute) addObstacle(format string, args ...any) {
-	r.obstacle = cmp.Or(r.obstacle, fmt.Sprintf(format, args...))
-}
-
-func (r *proxyRoute) addURL(isSecure bool, hostAndPath string) {
-	u, err := site.ParseURL("http://" + hostAndPath)
-	u.Secure = isSecure
-	switch {
-	case err != nil:
-		r.addObstacle("%s cannot be a url: %v", truncateText(hostAndPath), err)
-		return
-	case isSecure && site.IsWildcard(u.Host) && !site.IsPrivate(u.Host):
-		r.addObstacle("a wildcard needs the key certificate")
-	case len(r.urls) >= site.MaxListed:
-		r.addObstacle("it has more than %d URLs", site.MaxListed)
-		return
-	}
-	r.urls = append(r.urls, u)
-}
-
-func (s *composeService) isProxy() bool { return matchesRegexp(proxyImages, path.Base(s.Image)) }
 
 // findProxyRoutes reads the routes of all services, and leaves out the proxies that they were for.
 func (p *composeProject) findProxyRoutes() {
-	middlewares, restriction, hasRoutes := p.listMiddlewares(), p.findRestrictionOfProxy(), false
-	owners := make(map[string]*composeService) // by site.URL.Key
-	for _, s := range p.services {
-		if !s.c.hasImage() || s.isProxy() {
-			continue
-		}
-		s.routes = slices.Concat(s.readTraefikRoutes(middlewares), s.readCaddyRoutes(), s.readVirtualHosts())
-		for _, r := range s.routes {
-			hasRoutes = true
-			if restriction != "" {
-				r.addObstacle("%s", restriction)
-			}
-			for _, u := range r.urls {
-				if owner := cmp.Or(owners[u.Key()], s); owner != s {
-					r.addObstacle("%s has %s too", owner.Name, u.Key())
-				}
-				owners[u.Key()] = cmp.Or(owners[u.Key()], s)
-			}
-		}
-	}
-	if !hasRoutes {
+	files := &source{dir: p.src.dir} // with a size limit of its own, so that a large file of the proxy does not fail the import
+	routes := composeroute.Find(composeroute.Input{Project: p.Project, ReadFile: files.readFile, LookUpEnv: os.LookupEnv})
+	if !slices.ContainsFunc(routes, func(r *composeroute.Route) bool { return !composeroute.IsProxyImage(p.byName[r.Service].Image) }) {
 		return
 	}
-	p.d.addWarning("the routes of the proxy became the key url; import does not read the proxy's own configuration files, so check them for passwords and address lists")
+	for _, r := range routes {
+		p.byName[r.Service].addRoute(r)
+	}
 	for _, s := range p.services {
-		if s.isProxy() {
+		if composeroute.IsProxyImage(s.Image) {
 			s.c.isUnneeded, s.c.warnings = true, nil
 			s.c.leftOutBecause = "the proxy is no longer needed: the nodes serve each url themselves, and get its certificate"
-		} else if slices.ContainsFunc(s.Ports, func(port compose.Port) bool { return port.Published == 80 || port.Published == 443 }) {
-			s.c.addWarning("the nodes need the ports 80 and 443 for url, so this child cannot publish them; remove it if it is the proxy, or give it a url")
 		}
 	}
 }
 
-// findRestrictionOfProxy returns an obstacle for all routes if the proxy service itself limits who gets through, or "".
-func (p *composeProject) findRestrictionOfProxy() string {
-	for _, s := range p.services {
-		if !s.isProxy() {
+func (s *composeService) addRoute(r *composeroute.Route) {
+	i := slices.IndexFunc(s.routes, func(g *routeGroup) bool {
+		return g.Options == r.Options && g.obstacle == r.Obstacle && len(g.urls) < site.MaxListed
+	})
+	if i < 0 {
+		i = len(s.routes)
+		s.routes = append(s.routes, &routeGroup{Options: r.Options, obstacle: r.Obstacle})
+	}
+	g := s.routes[i]
+	g.warnings = append(g.warnings, r.Warnings...)
+	if r.URL.Host != "" {
+		g.urls = append(g.urls, r.URL.String())
+	}
+}
+
+// declareRoutePorts finds a port for each group of routes. It uses the declared port with that number if it can, and
+// otherwise adds one.
+func (sp *servicePorts) declareRoutePorts() {
+	for _, g := range sp.routes {
+		if g.Port == 0 || sp.count >= tree.MaxPorts {
 			continue
 		}
-		settings := slices.Clone(s.Command.Words)
-		for _, v := range s.Environment {
-			settings = append(settings, v.Name)
+		sp.addPort(compose.Port{Target: g.Port, Protocol: "tcp"})
+		ports := sp.c.findOrAddKey("ports")
+		port := ports.findKey(sp.declared[portKey(g.Port, "tcp")])
+		isTaken := slices.ContainsFunc(sp.routes, func(other *routeGroup) bool { return other.port == port })
+		if isTaken || g.Restrictions != (composeroute.Restrictions{}) && strings.Contains(port.value, "publish: ") {
+			if g.obstacle != "" {
+				continue
+			}
+			name := layout.PortName(g.Port, "tcp", func(name string) bool { return ports.findKey(name) != nil })
+			sp.count++
+			sp.p.portCount++
+			sp.c.setKey("ports."+name, fmt.Sprintf("{listen: %d, optional: true}", g.Port), nil)
+			port = ports.findKey(name)
 		}
-		isLocal := func(port compose.Port) bool {
-			return port.HostIP.IsValid() && (port.Target == 80 || port.Target == 443)
-		}
-		switch {
-		case slices.ContainsFunc(settings, func(text string) bool { return matchesRegexp(`(?i)entrypoints.*(middlewares|tls.options)`, text) }):
-			return "the entry points of " + s.Name + " have middlewares or TLS options"
-		case slices.ContainsFunc(s.Mounts, func(m compose.Mount) bool { return strings.Contains(m.Target, "/nginx/htpasswd") }):
-			return s.Name + " may ask for a password"
-		case slices.ContainsFunc(s.Ports, isLocal):
-			return s.Name + " listens on only one address, and the nodes listen on all"
+		g.port = port
+	}
+}
+
+// findLostRoute returns an obstacle for all routes if the port or the child of a public route is not in the tree. The
+// requests for that route would go to another one.
+func (p *composeProject) findLostRoute() string {
+	for _, s := range p.services {
+		for _, g := range s.routes {
+			if g.obstacle == "" && (s.c.leftOutBecause != "" || !slices.Contains(s.c.findOrAddKey("ports").below, g.port) || g.port.isEmpty()) {
+				return fmt.Sprintf("the tree cannot have port %d of %s, whose route may protect others", g.Port, s.Name)
+			}
 		}
 	}
 	return ""
 }
 
-// convertRoutes adds the routes of the service to its ports. If one of them has an obstacle, all become comments, because a
-// route without a password could otherwise lead to the pages that another route protects.
-func (sp *servicePorts) convertRoutes() {
-	var order []routeOptions
-	urls, obstacle := make(map[routeOptions][]string), ""
-	seen := make(map[string]routeOptions) // by site.URL.Key
-	slices.SortStableFunc(sp.routes, func(a, b *proxyRoute) int { return cmp.Compare(schemeRankOf(a), schemeRankOf(b)) })
-	for _, r := range sp.routes {
-		r.port = cmp.Or(r.port, sp.guessRoutePort())
-		for _, u := range r.urls {
-			first, isRepeated := seen[u.Key()]
-			switch {
-			case !isRepeated:
-				seen[u.Key()], urls[r.routeOptions] = r.routeOptions, append(urls[r.routeOptions], u.String())
-			case r.allow != "" && r.allow != first.allow:
-				r.addObstacle("its routes for %s allow different addresses", u.Key())
+// writeRoutes writes each group of routes as keys of its port, or as a comment.
+func (p *composeProject) writeRoutes() {
+	lost, hasURL := p.findLostRoute(), false
+	for _, s := range p.services {
+		for _, g := range s.routes {
+			if obstacle := cmp.Or(g.obstacle, lost); obstacle != "" {
+				s.writeRouteComment(g, obstacle)
+				continue
+			}
+			hasURL = true
+			g.port.value = strings.TrimSuffix(g.port.value, "}") + ", " + p.formatRouteKeys(g) + "}"
+			p.addPasswordStep(g.Users)
+			for _, warning := range g.warnings {
+				if !slices.Contains(s.c.warnings, warning) {
+					s.c.addWarning("%s", warning)
+				}
 			}
 		}
-		if !slices.Contains(order, r.routeOptions) && len(urls[r.routeOptions]) > 0 {
-			order = append(order, r.routeOptions)
+	}
+	if !hasURL {
+		return
+	}
+	p.d.addWarning("the public routes of the proxy became the key url; import cannot see whether a firewall, another project or a file in a Docker volume restricted them")
+	for _, s := range p.services {
+		if slices.ContainsFunc(s.Ports, func(port compose.Port) bool { return port.Published == 80 || port.Published == 443 }) {
+			s.c.addWarning("the nodes need the ports 80 and 443 for url, so this child cannot publish them; remove it if it is the proxy, or give it a url")
 		}
-		obstacle = cmp.Or(obstacle, r.obstacle)
-	}
-	if sp.count+len(order) > tree.MaxPorts || len(seen) > site.MaxListed {
-		order, obstacle = nil, "it has too many ports or URLs"
-	}
-	for _, options := range order {
-		sp.addRoutePort(options, urls[options], obstacle != "")
-	}
-	if obstacle != "" {
-		sp.c.warnOfSkipped("the routes of the proxy", obstacle+"; the url is only a comment, so add it to the port once the program may be public without that")
 	}
 }
 
-// schemeRankOf puts routes with HTTPS first. A second route without it usually only redirects.
-func schemeRankOf(r *proxyRoute) int {
-	if len(r.urls) > 0 && r.urls[0].Secure {
-		return 0
+func (s *composeService) writeRouteComment(g *routeGroup, obstacle string) {
+	what := "a route"
+	if len(g.urls) > 0 {
+		what = "the route for " + truncateText(strings.Join(g.urls, ", "))
 	}
-	return 1
+	if s.c.leftOutBecause != "" {
+		s.p.d.warnOfSkipped(s.c.id+": "+what, obstacle)
+		return
+	}
+	if len(g.urls) == 0 {
+		s.c.warnOfSkipped(what, obstacle+"; give its port a url if the program may be public")
+		return
+	}
+	port := "the port that the program listens on"
+	if g.port != nil {
+		port = "the port " + g.port.key
+	} else if g.Port != 0 {
+		port = fmt.Sprint("a new port that listens on ", g.Port)
+	}
+	s.c.addRemark("For %s: %s", port, s.p.formatRouteKeys(g))
+	s.c.warnOfSkipped(what, obstacle+"; the url is only a comment, so add it to the port once you have checked who may reach it")
 }
 
-// guessRoutePort returns the port for a route that names none: the service's only port, or else 80.
-func (sp *servicePorts) guessRoutePort() int {
-	if len(sp.Ports) == 1 && sp.Ports[0].Err == nil && sp.Ports[0].Protocol == "tcp" {
-		return sp.Ports[0].Target
+func (p *composeProject) formatRouteKeys(g *routeGroup) string {
+	keys := "url: " + yamlList(g.urls)
+	if len(g.urls) == 1 {
+		keys = "url: " + yamlQuote(g.urls[0])
 	}
-	sp.c.addRemark("The proxy took the port from the image. If the program does not listen on port 80, change listen.")
-	return 80
-}
-
-// addRoutePort gives a port the keys of a route. It uses the declared port with that number if it can, and otherwise adds one.
-func (sp *servicePorts) addRoutePort(options routeOptions, urls []string, isComment bool) {
-	keys := "url: " + yamlList(urls)
-	if len(urls) == 1 {
-		keys = "url: " + yamlQuote(urls[0])
-	}
-	if options.stripPath {
+	if g.StripPath {
 		keys += ", strip_path: true"
 	}
-	if options.http2 {
+	if g.HTTP2 {
 		keys += ", http2: true"
 	}
-	if options.allow != "" {
-		keys += ", allow: " + yamlList(strings.Split(options.allow, ","))
+	if g.Allow != "" {
+		keys += ", allow: " + yamlList(strings.Split(g.Allow, ","))
 	}
-	sp.addPort(compose.Port{Target: options.port, Protocol: "tcp"})
-	ports := sp.c.findOrAddKey("ports")
-	port := ports.findKey(sp.declared[portKey(options.port, "tcp")])
+	if g.Users != (composeroute.Users{}) {
+		keys += ", basic_auth: " + yamlQuote(p.nameUsersSecret(g.Users))
+	}
+	return keys
+}
+
+// nameUsersSecret returns the secret for a list of users. No other list and no secret of the project has that name.
+func (p *composeProject) nameUsersSecret(users composeroute.Users) string {
+	if !slices.Contains(p.userLists, users) {
+		p.userLists = append(p.userLists, users)
+	}
+	name := "htpasswd"
+	if i := slices.Index(p.userLists, users); i > 0 {
+		name = fmt.Sprint(name, "-", i+1)
+	}
+	base := name
+	for n := 2; slices.ContainsFunc(p.Other.Get("secrets").Items, func(v *compose.Value) bool { return toIdentifier(v.Key) == name }); n++ {
+		name = fmt.Sprint(base, ".", n)
+	}
+	return p.treeName() + "/" + name
+}
+
+func (p *composeProject) addPasswordStep(users composeroute.Users) {
 	switch {
-	case isComment:
-		sp.c.addRemark("For the port %s: %s", port.key, keys)
-	case strings.Contains(port.value, "url: ") || options.allow != "" && strings.Contains(port.value, "publish: "):
-		name := layout.PortName(options.port, "tcp", func(name string) bool { return ports.findKey(name) != nil })
-		sp.count++
-		sp.p.portCount++
-		sp.c.setKey("ports."+name, fmt.Sprintf("{listen: %d, optional: true, %s}", options.port, keys), nil)
-	default:
-		port.value = strings.TrimSuffix(port.value, "}") + ", " + keys + "}"
+	case users.File != "":
+		p.addUrgentStep("Set the users for basic_auth: selfware-node secret set %s < %s", p.nameUsersSecret(users), quoteForShell(p.pathFromTreeFile(users.File)))
+	case users.Origin != "":
+		p.addUrgentStep("Set the users for basic_auth to those of %s, with one NAME:HASH on each line and $ in place of $$: selfware-node secret set %s",
+			truncateText(users.Origin), p.nameUsersSecret(users))
 	}
 }

@@ -33,6 +33,11 @@ func (p *composeProject) groupIntoStagesAndConnect() error {
 		}
 	}
 	p.addProjectRemarks()
+	p.warnOfJoinedNetworks()
+	p.d.afterValidation = func() {
+		p.writeRoutes()
+		p.writeSteps()
+	}
 	return nil
 }
 
@@ -114,10 +119,14 @@ func (p *composeProject) addProjectRemarks() {
 		d.addRemark("There are no separate networks: every service can reach the others, and whatever its node can reach.")
 	}
 	p.addDataRemarks()
+}
+
+// writeSteps lists what the user must do, at the end of the remarks of the tree.
+func (p *composeProject) writeSteps() {
 	if len(p.steps) > 0 {
-		d.addRemark("Before you apply this file:")
+		p.d.addRemark("Before you apply this file:")
 	}
 	for _, step := range p.steps {
-		d.addRemark("  - %s", step)
+		p.d.addRemark("  - %s", step)
 	}
 }

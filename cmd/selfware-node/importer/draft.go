@@ -50,6 +50,8 @@ type draft struct {
 	// hasStages is true if the converter has ordered the children, and has put each into the group of its stage.
 	hasStages bool
 	data      *composedata.Plan // as in Result
+	// afterValidation, if it is set, is called once it is known which children and keys the tree keeps.
+	afterValidation func()
 }
 
 func (d *draft) addChild(id string) *child {

@@ -49,6 +49,9 @@ func (d *draft) validateAndRender() (Result, error) {
 		causes = append([]string{"it has no program that can run here"}, causes[:min(len(causes), spec.MaxErrors)]...)
 		return Result{}, errors.New(strings.Join(mapStrings(causes, blankUnprintable), "\n  "))
 	}
+	if d.afterValidation != nil {
+		d.afterValidation()
+	}
 	if d.edition == tree.EditionServices {
 		for _, c := range fit {
 			d.adjustForEdition2(c)

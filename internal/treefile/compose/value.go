@@ -19,6 +19,8 @@ type Value struct {
 	// File is the name of the value's file, relative to Input.Dir. It is empty for the input itself.
 	File string
 	Line int
+	// UnsetVariable names a variable that had neither a value nor a default, and so is missing from Text.
+	UnsetVariable string
 
 	dir     string // the folder at which a relative path in the value starts
 	tag     string // tagReset, tagOverride or empty

@@ -143,7 +143,10 @@ func (s *scope) interpolateText(v *Value) string {
 	if !strings.Contains(v.Text, "$") || s.work > maxWork {
 		return v.Text
 	}
-	in := composeenv.Interpolator{LookUp: s.lookUp, OnMissing: s.noteMissingVariable}
+	in := composeenv.Interpolator{LookUp: s.lookUp, OnMissing: func(name string, isRequired bool) {
+		v.UnsetVariable = name
+		s.noteMissingVariable(name, isRequired)
+	}}
 	text, err := in.Interpolate(v.Text)
 	switch {
 	case errors.Is(err, composeenv.ErrTooLarge):
