@@ -4,6 +4,8 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+
+	"github.com/selfware/selfware/internal/https/site"
 )
 
 // traefikLabels returns the key labels. A space separates the labels, and "traefik.http." is left out.
@@ -220,19 +222,19 @@ func TestRestrictionsInTraefikLabelsCloseTheHost(t *testing.T) {
 }
 
 func TestOtherSettingsCloseTheHost(t *testing.T) {
-	site, public := traefikLabels(siteRoute), traefikWith("", "")
+	labels, public := traefikLabels(siteRoute), traefikWith("", "")
 	guard := traefikLabels(adminFolderRule + otherPort + officeOnly + "routers.b.middlewares=lan")
 	for _, c := range [][3]string{
 		{traefikLabels(hostRule), public, "port is not certain"},
 		{"ports: ['127.0.0.1:9229:9229'], " + traefikLabels(hostRule), public, "port is not certain"},
 		{"build: app, expose: [9229], " + traefikLabels(hostRule), public, "port is not certain"},
-		{"label_file: sso.labels, " + site, public, "the middleware sso"},
-		{"label_file: none.labels, " + site, public, "cannot read the label_file"},
-		{"build: labelled, " + site, public, "into its image"},
-		{"profiles: [x], " + site, public, "a is not started"},
-		{site, public + "b: {image: b, network_mode: host, " + guard + "}", "a route of b"},
-		{site, public + "b: {image: b, command: 'x (', " + guard + "}", "cannot have port 81 of b"},
-		{site, public + "b: {image: b, command: '--upstream=http://a', " + traefikLabels(adminRule+otherPort) + "}", "b may guard a"},
+		{"label_file: sso.labels, " + labels, public, "the middleware sso"},
+		{"label_file: none.labels, " + labels, public, "cannot read the label_file"},
+		{"build: labelled, " + labels, public, "into its image"},
+		{"profiles: [x], " + labels, public, "a is not started"},
+		{labels, public + "b: {image: b, network_mode: host, " + guard + "}", "a route of b"},
+		{labels, public + "b: {image: b, command: 'x (', " + guard + "}", "cannot have port 81 of b"},
+		{labels, public + "b: {image: b, command: '--upstream=http://a', " + traefikLabels(adminRule+otherPort) + "}", "b may guard a"},
 		{caddyLabels(""), "proxy: {image: caddy-docker-proxy, ports: ['80:80']}", "port 443"},
 		{caddyLabels("caddy.import: sso"), caddyWith(""), "the directive import"},
 		{caddyLabels("caddy.basic_auth: /x*, caddy.basic_auth.bob: '" + escapedHash + "'"), caddyWith(""), "the directive basic_auth"},
@@ -295,4 +297,12 @@ func TestBackupIsSuggestedOnceForASharedVolume(t *testing.T) {
 			t.Errorf("%d suggestions, want %d:\n%s", got, want, result.Text)
 		}
 	}
+}
+
+func TestLimitsOfRoutes(t *testing.T) {
+	hosts := strings.Repeat("a.test,", site.MaxRoutes+1)
+	checkNoURL(t, "environment: {VIRTUAL_PORT: 82, VIRTUAL_HOST: '"+hosts+"'}", nginxWith(""), "more than 4096 routes")
+
+	dir := writeProject(t, map[string]string{"default": strings.Repeat("\n", MaxFile+1)})
+	checkNoURL(t, nginxVariables(""), nginxWith("volumes: ['"+dir+":/etc/nginx/vhost.d']"), "larger than")
 }
