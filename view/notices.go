@@ -33,12 +33,13 @@ var noticeRows = map[notice.Kind]noticeRow{
 func describeSiteLimit(f *finding, n notice.Notice, node string) {
 	if n.Subject == "" {
 		f.Headline = node + " turns away its busiest clients, so that it can serve the others"
-		f.addRemedies(Remedy{Text: "If they are your load balancer or CDN, add their network to `urls set --trust`. Otherwise you can block them in a firewall"})
+		f.addRemedies(Remedy{
+			Text: "Block them in a firewall. If they are your load balancer or CDN, trust its networks instead", Command: "selfware-node urls set --trust CIDR",
+		})
 		return
 	}
 	f.Headline = node + " turns away clients of " + n.Subject + ", so that it can serve the other sites"
-	f.addRemedies(commandRemedy("See whether the program hangs", "logs", n.Subject),
-		Remedy{Text: "Set response_timeout in its port, so that requests do not pile up"})
+	f.addRemedies(commandRemedy("See whether the program hangs. With response_timeout in its port, requests do not pile up", "logs", n.Subject))
 }
 
 func (s *survey) checkNotices(node *fsm.Node) {

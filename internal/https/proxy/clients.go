@@ -111,7 +111,7 @@ func (c *clientConn) Read(b []byte) (int, error) {
 		return n, os.ErrDeadlineExceeded // net/http expects a net.Error, and the relay's sockets return an *os.PathError
 	}
 	c.sinceIdle.received.Add(int64(n))
-	c.limits.checkMemory(time.Now())
+	c.waitWhileOverloaded()
 	if c.isClosing.Load() {
 		return 0, net.ErrClosed
 	}
@@ -122,7 +122,7 @@ func (c *clientConn) Read(b []byte) (int, error) {
 func (c *clientConn) Write(b []byte) (int, error) {
 	now := time.Now()
 	c.sinceIdle.sent.Add(int64(len(b)))
-	c.limits.checkMemory(now)
+	c.limits.checkLoad(now)
 	if c.isClosing.Load() {
 		return 0, net.ErrClosed
 	}

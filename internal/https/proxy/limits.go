@@ -35,8 +35,8 @@ const (
 type limits struct {
 	connections, requests, streams share.Pool
 	// files counts the claims of the other pools together, because each may need a file descriptor.
-	files  share.Pool
-	memory memoryGuard
+	files    share.Pool
+	overload overloadGuard
 
 	mu      sync.Mutex
 	reached map[site.Limit]reachedLimit
@@ -58,7 +58,8 @@ func newLimits() *limits {
 	setUp(&l.requests, site.LimitRequests, MaxRequests)
 	setUp(&l.streams, site.LimitStreams, MaxStreams)
 	setUp(&l.files, site.LimitFiles, filesForSites())
-	l.memory.measure = measureMemory
+	l.overload.measure = measureLoad
+	l.overload.turns = make(chan struct{}, readsPerRound)
 	return l
 }
 

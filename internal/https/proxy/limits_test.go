@@ -98,8 +98,10 @@ func TestClientWithMostMemoryGivesWay(t *testing.T) {
 			w.open("192.0.2.1", large).Write(make([]byte, uploadWindow))
 		}
 		pass(time.Second)
-		w.s.limits.memory.measure = func() (uint64, uint64) { return maxLiveMemory + 1, 1 }
-		w.expect(w.open("192.0.2.3", getShop), 200)
+		w.s.limits.overload.measure = func() load { return load{memory: maxUsedMemory + 1, runnable: maxRunnable + 1} }
+		other := w.open("192.0.2.3", getShop)
+		pass(releaseTime)
+		w.expect(other, 200)
 		w.expect(quiet, isOpen)
 		w.expectBlame(site.LimitMemory, "192.0.2.1")
 	})

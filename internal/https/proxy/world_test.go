@@ -40,6 +40,7 @@ func inWorld(t *testing.T, table site.Table, test func(*world)) {
 		})}
 		go program.Serve(w.program)
 		w.s = New(w, "")
+		w.s.limits.overload.measure = func() load { return load{} }
 		w.s.SetSites(&table, nil)
 		defer pass(time.Minute)
 		defer program.Close()

@@ -11,6 +11,7 @@ import (
 	"os"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -87,6 +88,27 @@ func (c *cluster) sendFloods(n *lab.Node, floods ...flood) (all []net.Conn) {
 	return all
 }
 
+// watchDeclaredPort requests the port of the shop on new connections, until one fails or stop is called.
+func (c *cluster) watchDeclaredPort() (stop func() (slowest time.Duration, failure error)) {
+	client := &http.Client{Transport: &http.Transport{DisableKeepAlives: true}, Timeout: poll.Deadline}
+	var slowest time.Duration
+	var failure error
+	var isStopped atomic.Bool
+	var watching sync.WaitGroup
+	watching.Go(func() {
+		for pace := time.Tick(100 * time.Millisecond); failure == nil && !isStopped.Load(); <-pace {
+			began := time.Now()
+			_, _, failure = fetch(client, http.MethodGet, "http://"+c.Block.IP(100)+":8080/")
+			slowest = max(slowest, time.Since(began))
+		}
+	})
+	return func() (time.Duration, error) {
+		isStopped.Store(true)
+		watching.Wait()
+		return slowest.Round(time.Millisecond), failure
+	}
+}
+
 // takePeakMemory returns the most MiB that a process has had since the last call.
 func takePeakMemory(t *testing.T, pid int) (peak int) {
 	status, _ := os.ReadFile(fmt.Sprintf("/proc/%d/status", pid))
@@ -111,15 +133,16 @@ func TestFloodsLeaveOthersServed(t *testing.T) {
 	io.WriteString(quiet, openSocket)
 	http.ReadResponse(bufio.NewReader(quiet), nil)
 	expectOthersServed := func(name string, floods ...flood) {
+		stopWatching := c.watchDeclaredPort()
 		for _, conn := range c.sendFloods(n, floods...) {
 			defer conn.Close()
 		}
-		_, _, atPort := fetch(&http.Client{Transport: &http.Transport{DisableKeepAlives: true}}, http.MethodGet, "http://"+c.Block.IP(100)+":8080/")
 		atURL := getPage(c.clientVia(n, true), 0)
 		io.WriteString(quiet, "x")
 		_, atSocket := quiet.Read(make([]byte, 1))
+		slowest, atPort := stopWatching()
 		peak := takePeakMemory(t, relay)
-		t.Logf("%s: the relay had up to %d MiB", name, peak)
+		t.Logf("%s: the relay had up to %d MiB, and the declared port took up to %v", name, peak, slowest)
 		if peak >= 1024 || atPort != nil || atURL != nil || atSocket != nil {
 			t.Errorf("P33: %s: %d MiB; the declared port: %v; the URL: %v; a quiet WebSocket: %v", name, peak, atPort, atURL, atSocket)
 		}
