@@ -15,8 +15,8 @@ import (
 	"github.com/selfware/selfware/tree"
 )
 
-// This file checks that levels 1 and 2 stay as their releases have them: the state after each entry of a
-// recorded log, byte for byte. The README.md files in testdata/level1 and testdata/level2 say how the logs were recorded.
+// This file checks that the levels from 1 on stay as their releases have them: the state after each entry of a
+// recorded log, byte for byte. The README.md in each level's folder in testdata says how the logs were recorded.
 
 // recordedLevel is a level that was released, with what its logs must contain.
 type recordedLevel struct {
@@ -30,6 +30,7 @@ type recordedLevel struct {
 var recordedLevels = []recordedLevel{
 	{1, "0.2", TypeNotify, levelOneInputs, sync.OnceValues(func() ([]*zeroLog, error) { return readRecordedLogs("testdata/level1") })},
 	{2, "0.3", TypeVolume, levelTwoInputs, sync.OnceValues(func() ([]*zeroLog, error) { return readRecordedLogs("testdata/level2") })},
+	{3, "0.4", TypeMirror, levelThreeInputs, sync.OnceValues(func() ([]*zeroLog, error) { return readRecordedLogs("testdata/level3") })},
 }
 
 // TestRecordedLevelsReplay: each recorded entry is accepted or refused as it was by the release, and
@@ -145,6 +146,13 @@ var levelOneInputs = func() map[string]tree.Input {
 var levelTwoInputs = func() map[string]tree.Input {
 	all := map[string]tree.Input{"Retry": tree.Retry{}, "Undrain": tree.Undrain{}, "CancelMove": tree.CancelMove{}}
 	maps.Copy(all, levelOneInputs)
+	return all
+}()
+
+// levelThreeInputs adds the input that came with level 3.
+var levelThreeInputs = func() map[string]tree.Input {
+	all := map[string]tree.Input{"FailUpdate": tree.FailUpdate{}}
+	maps.Copy(all, levelTwoInputs)
 	return all
 }()
 
