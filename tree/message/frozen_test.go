@@ -15,8 +15,13 @@ import (
 
 // TestMessagesOfReleases: a state stores the id and the arguments of a message. Each id of a release still has a
 // template, and that template needs no argument that the stored message may lack.
-func TestMessagesOfReleases(t *testing.T) {
-	was, err := os.ReadFile("testdata/" + frozen.Version03 + "/messages.txt")
+func TestMessagesOfReleases(t *testing.T) { frozen.ForEachRelease(t, checkMessagesOfRelease) }
+
+func checkMessagesOfRelease(t *testing.T, release string) {
+	if release == frozen.Version01 || release == frozen.Version02 {
+		return // the lists begin with version 0.3
+	}
+	was, err := os.ReadFile("testdata/" + release + "/messages.txt")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -28,9 +33,9 @@ func TestMessagesOfReleases(t *testing.T) {
 			t.Fatalf("cannot read the line %q: %v", line, err)
 		}
 		if needed, known := is[id]; !known {
-			t.Errorf("version 0.3 stores the message %q: keep its template", id)
+			t.Errorf("the release stores the message %q: keep its template", id)
 		} else if needed > stored {
-			t.Errorf("the message %q needs %d arguments, but only %d in version 0.3: put the others in [ ], or use a new id", id, needed, stored)
+			t.Errorf("the message %q needs %d arguments, but only %d in the release: put the others in [ ], or use a new id", id, needed, stored)
 		}
 	}
 }

@@ -50,6 +50,7 @@ var releaseBuilds = map[string]func() (build, error){
 	frozen.Version01: sync.OnceValues(func() (build, error) { return buildRelease(frozen.Version01) }),
 	frozen.Version02: sync.OnceValues(func() (build, error) { return buildRelease(frozen.Version02) }),
 	frozen.Version03: sync.OnceValues(func() (build, error) { return buildRelease(frozen.Version03) }),
+	frozen.Version04: sync.OnceValues(func() (build, error) { return buildRelease(frozen.Version04) }),
 }
 
 // buildRelease builds a commit of the project's history, unless an earlier run has left its binary.

@@ -22,28 +22,40 @@ import (
 	"github.com/selfware/selfware/internal/test/poll"
 )
 
-// TestUpgradeWithContainers upgrades three nodes of version 0.3 that have containers, shipped files, volumes and a
+// TestUpgradeWithContainers upgrades three nodes of a release that have containers, shipped files, volumes and a
 // paused update, takes them back, and upgrades them again. No upgrade restarts a child or closes a connection. Each
 // version uses the volumes that the other has written. After the level has risen, a downgrade changes nothing.
 func TestUpgradeWithContainers(t *testing.T) {
-	if !inNamespacesWithVersion03(t) {
+	needWhole(t)
+	t.Parallel()
+	for _, release := range []string{frozen.Version03, frozen.Version04} {
+		t.Run(release, func(t *testing.T) { testUpgradeWithContainers(t, release) })
+	}
+}
+
+func testUpgradeWithContainers(t *testing.T, release string) {
+	if !inNamespacesWithRelease(t, release) {
 		return
 	}
-	old, now := releaseAndPresent(t, frozen.Version03)
+	old, now := releaseAndPresent(t, release)
 	c := startContainers(t, old)
 	home := c.homeOf("box/db")
 	c.upgradeKeepingContainers(home, now)
-	c.moveVolumes(c.nodeAfter(home)) // to version 0.3
+	c.moveVolumes(c.nodeAfter(home)) // to the release
 	c.moveVolumes(home)              // and from it
 	c.upgradeAll(now)
 	c.restartContainers()
 	c.moveVolumes(c.nodeAfter(home))
 
-	for _, p := range c.inOrder(true) {
-		c.upgrade(p, old) // with the command of version 0.3, as after a downgrade of the package
-		c.checkContainers()
+	if release == frozen.Version03 { // going back to this version restarts containers
+		for _, p := range c.inOrder(true) {
+			c.upgrade(p, old) // with the command of version 0.3, as after a downgrade of the package
+			c.checkContainers()
+		}
+		c.Bin = old.bin
+	} else {
+		c.upgradeAll(old)
 	}
-	c.Bin = old.bin
 	c.restartContainers()
 	c.moveVolumes(home)
 
@@ -52,10 +64,14 @@ func TestUpgradeWithContainers(t *testing.T) {
 	c.restartContainers()
 	c.keepingContainers(func() {
 		c.finish(now, fsm.MaxLevel)
+		if release != frozen.Version03 {
+			c.staysBeside(home, old)
+			return
+		}
 		for _, command := range []build{old, now} {
 			_, errOut, code := lab.Run(t, command.bin, "upgrade", "--data", home.Dir, "--binary", old.bin)
 			if code != 1 || !strings.Contains(errOut, "the cluster has finished its upgrade") || strings.Contains(errOut, "will restart") {
-				t.Fatalf("a downgrade at level 3 with the command of %s: exit code %d: %s", command.version, code, errOut)
+				t.Fatalf("a downgrade at the newest level with the command of %s: exit code %d: %s", command.version, code, errOut)
 			}
 		}
 		c.check()
@@ -74,7 +90,7 @@ func TestUpgradeWithContainers(t *testing.T) {
 // TestDowngradeRestartsContainers mixes containers of version 0.3 with containers in the router, and then takes the nodes
 // back to version 0.3. Only the containers in the router restart, and nothing is left of the routers.
 func TestDowngradeRestartsContainers(t *testing.T) {
-	if !inNamespacesWithVersion03(t) {
+	if !inNamespacesWithRelease(t, frozen.Version03) {
 		return
 	}
 	old, now := releaseAndPresent(t, frozen.Version03)
@@ -108,13 +124,15 @@ func TestDowngradeRestartsContainers(t *testing.T) {
 	}
 }
 
-// inNamespacesWithVersion03 is inNamespaces for a test in which version 0.3 runs containers.
-func inNamespacesWithVersion03(t *testing.T) bool {
+// inNamespacesWithRelease is inNamespaces for a test in which a release runs containers.
+func inNamespacesWithRelease(t *testing.T, release string) bool {
 	t.Helper()
 	needWhole(t)
-	need.Program(t, "pasta")
+	if release == frozen.Version03 {
+		need.Program(t, "pasta")
+	}
 	return inNamespaces(t, func() build {
-		_, now := releaseAndPresent(t, frozen.Version03)
+		_, now := releaseAndPresent(t, release)
 		return now
 	})
 }

@@ -17,19 +17,24 @@ import (
 	"github.com/selfware/selfware/internal/test/poll"
 )
 
-// TestUpgradeWithServices upgrades three nodes of the newest release that have ports, secrets, jobs and
+// TestUpgradeWithServices upgrades three nodes of the newest release that have ports, a URL, secrets, jobs and
 // exclusive children, while clients use the ports and the API. No process changes and no request
 // fails. One node goes back and forward again. After the level has risen, no node can go back.
 func TestUpgradeWithServices(t *testing.T) {
-	old, now := releaseAndPresent(t, frozen.Version03)
+	old, now := releaseAndPresent(t, frozen.Version04)
 	testUpgradeWithServices(t, old, now)
 }
 
-// TestUpgradeWithServicesFromVersion02 skips a release, and so a level.
-func TestUpgradeWithServicesFromVersion02(t *testing.T) {
+// TestUpgradeWithServicesFromOlderReleases skips releases, and so levels.
+func TestUpgradeWithServicesFromOlderReleases(t *testing.T) {
 	needWhole(t)
-	old, now := releaseAndPresent(t, frozen.Version02)
-	testUpgradeWithServices(t, old, now)
+	t.Parallel()
+	for _, release := range []string{frozen.Version02, frozen.Version03} {
+		t.Run(release, func(t *testing.T) {
+			old, now := releaseAndPresent(t, release)
+			testUpgradeWithServices(t, old, now)
+		})
+	}
 }
 
 func testUpgradeWithServices(t *testing.T, old, now build) {
@@ -54,7 +59,7 @@ func testUpgradeWithServices(t *testing.T, old, now build) {
 func TestUpgradeWithServicesLeaderFirst(t *testing.T) {
 	needWhole(t)
 	t.Parallel()
-	for _, release := range []string{frozen.Version02, frozen.Version03} {
+	for _, release := range []string{frozen.Version02, frozen.Version03, frozen.Version04} {
 		t.Run(release, func(t *testing.T) {
 			old, now := releaseAndPresent(t, release)
 			testUpgradeWithServicesLeaderFirst(t, old, now)
@@ -140,7 +145,11 @@ func startServices(t *testing.T, b build) *services {
 	if s.servers = s.serverProcesses(); len(s.servers) != 3 {
 		t.Fatalf("want three servers, have %q", s.servers)
 	}
-	s.traffic = startTraffic(t, s.addresses)
+	targets := echoTargets(s.addresses)
+	if s.level >= urlLevel {
+		targets = append(targets, startSite(s.Cluster, self)...)
+	}
+	s.traffic = startTraffic(t, targets)
 	return s
 }
 
@@ -209,7 +218,7 @@ func (s *services) raiseLevel(b build) {
 	s.checkServices()
 }
 
-// checkServices checks that the ports, the scheduled job and the credential still work, that no
+// checkServices checks that the ports, the URL, the scheduled job and the credential still work, that no
 // request has failed, and that the servers have their first processes.
 func (s *services) checkServices() {
 	s.T.Helper()
@@ -221,7 +230,7 @@ func (s *services) checkServices() {
 		}
 		for i, n := range s.traffic.counts() {
 			if n < answered[i]+3 {
-				return s.addresses[i] + " does not answer"
+				return s.traffic.targets[i].address + " does not answer"
 			}
 		}
 		if len(s.tickRuns()) == ticks {

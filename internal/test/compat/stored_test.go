@@ -32,6 +32,7 @@ var storedDataDirs = []struct {
 	{frozen.Version02, "log.tar.gz", "e6816e9cbde01b00507a4096f98b087afae954473b6d27e099212ee6633d29ac", 29},
 	{frozen.Version02, "snapshot.tar.gz", "66d6b10131509a5704fe13a7c39cef7f11d25d508674a743895a52bca1c1394f", 50},
 	{frozen.Version03, "data.tar.gz", "1036abd36edd5fb91d44f9adcb37a46f43538e60f08ba9ef2a2c2cc64a9fc92d", 44},
+	{frozen.Version04, "n1-data.tar.gz", "b06fd457d77a4044c879145096416861c03a2df49c8d61d10659fe71cbdb4fd4", 99},
 }
 
 // storedFile returns the path of a file that a release has written. The README.md beside it says how.

@@ -69,42 +69,61 @@ func dialEcho(address string) (net.Conn, error) {
 	return conn, nil
 }
 
-// traffic is a client for each of some addresses. Each client sends one request after the other,
+// target is an address, with a function that sends one request to it and checks the answer.
+type target struct {
+	address string
+	request func() error
+}
+
+func echoTargets(addresses []string) (targets []target) {
+	for _, address := range addresses {
+		targets = append(targets, target{address, func() error {
+			conn, err := dialEcho(address)
+			if err == nil {
+				conn.Close()
+			}
+			return err
+		}})
+	}
+	return targets
+}
+
+// traffic is a client for each of some targets. Each client sends one request after the other,
 // on a new connection, and never repeats a request that has failed.
 type traffic struct {
-	answered []atomic.Int64 // by the index of the address
+	targets  []target
+	answered []atomic.Int64 // by the index of the target
 
 	mu     sync.Mutex
 	failed []string
 }
 
 // startTraffic starts the clients. They stop when the test ends.
-func startTraffic(t *testing.T, addresses []string) *traffic {
-	tr := &traffic{answered: make([]atomic.Int64, len(addresses))}
+func startTraffic(t *testing.T, targets []target) *traffic {
+	tr := &traffic{targets: targets, answered: make([]atomic.Int64, len(targets))}
 	var clients sync.WaitGroup
 	t.Cleanup(clients.Wait)
-	for i, address := range addresses {
+	for i := range targets {
 		clients.Go(func() {
 			pace := time.NewTicker(slowInShortForm(20 * time.Millisecond))
 			defer pace.Stop()
 			for ; t.Context().Err() == nil; <-pace.C {
-				tr.request(i, address)
+				tr.request(i)
 			}
 		})
 	}
 	return tr
 }
 
-func (tr *traffic) request(i int, address string) {
-	conn, err := dialEcho(address)
+func (tr *traffic) request(i int) {
+	err := tr.targets[i].request()
 	if err == nil {
-		conn.Close()
 		tr.answered[i].Add(1)
 		return
 	}
 	tr.mu.Lock()
 	defer tr.mu.Unlock()
-	tr.failed = append(tr.failed, fmt.Sprintf("%s %s: %v", time.Now().Format(time.StampMilli), address, err))
+	tr.failed = append(tr.failed, fmt.Sprintf("%s %s: %v", time.Now().Format(time.StampMilli), tr.targets[i].address, err))
 }
 
 // counts returns how many requests each address has answered.

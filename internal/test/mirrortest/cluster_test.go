@@ -57,16 +57,22 @@ type cluster struct {
 
 func newCluster(t testing.TB) *cluster { return newClusterWith(t, 640, gossip.LAN) }
 
-func newClusterWith(t testing.TB, mebibytes int, profile gossip.Profile) *cluster {
+// newMachines returns a cluster whose guests are off, and which has no nodes yet.
+func newMachines(t testing.TB, mebibytes int) *cluster {
 	dir, err := os.MkdirTemp(programs, "")
 	check(t, err)
 	c := &cluster{t: t, dir: dir, guests: []*guest{newGuest(t, 1, mebibytes, dir), newGuest(t, 2, mebibytes, dir)}}
 	t.Cleanup(c.close)
-	c.startOutside("init", "--name", "outside", "--bind", outsideAddress, "--profile", string(profile), "--token-file", dir+"/token")
+	return c
+}
+
+func newClusterWith(t testing.TB, mebibytes int, profile gossip.Profile) *cluster {
+	c := newMachines(t, mebibytes)
+	c.startOutside("init", "--name", "outside", "--bind", outsideAddress, "--profile", string(profile), "--token-file", c.dir+"/token")
 	c.repairEverything()
 	for _, g := range c.guests {
 		const join = "selfware-node join %s --name %s --data /run/system/node --store /run/disk/store --token-file %s/token"
-		g.run(fmt.Sprintf("("+join+"; touch /run/enabled) >>/run/system/log 2>&1 &", outsideAddress, g.name(), dir))
+		g.run(fmt.Sprintf("("+join+"; touch /run/enabled) >>/run/system/log 2>&1 &", outsideAddress, g.name(), c.dir))
 	}
 	waitFor(t, "all nodes vote", func() error {
 		if nodes, err := c.tryCommand("nodes"); err != nil || strings.Count(nodes, "voter")+strings.Count(nodes, "leader") < 3 {

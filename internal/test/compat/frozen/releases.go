@@ -8,12 +8,13 @@ const (
 	Version01 = "042555e"
 	Version02 = "75e9a60"
 	Version03 = "51ca6fd5"
+	Version04 = "b9f76db3"
 )
 
 // ForEachRelease runs check as a subtest for the commit of each release.
 func ForEachRelease(t *testing.T, check func(t *testing.T, release string)) {
 	t.Helper()
-	for _, release := range []string{Version01, Version02, Version03} {
+	for _, release := range []string{Version01, Version02, Version03, Version04} {
 		t.Run(release, func(t *testing.T) { check(t, release) })
 	}
 }

@@ -1,0 +1,44 @@
+package mirrortest
+
+import (
+	"fmt"
+	"path/filepath"
+	"testing"
+
+	"github.com/selfware/selfware/internal/test/compat/frozen"
+	"github.com/selfware/selfware/internal/test/lab"
+)
+
+// TestMirrorOfVersion04 starts this build on the data dirs and stores that version 0.4 has written in this lab. The mirror
+// has its data, becomes protected, and fails over at the newest level.
+func TestMirrorOfVersion04(t *testing.T) {
+	c := newMachines(t, 640)
+	check(t, runOnHost(unpackScript("outside", c.dir+"/outside", c.dir+"/outside.store")))
+	c.repairEverything()
+	for _, g := range c.guests {
+		g.run(unpackScript(g.name(), "/run/system/node", "/run/disk/store") + " && touch /run/enabled")
+	}
+	runInVolume := func(script, want string) {
+		t.Helper()
+		if got := c.command("exec", "shop/db", "--", "sh", "-ec", "cd $VOLUME_DB; "+script); got != want {
+			t.Fatalf("%s printed %q, want %q", script, got, want)
+		}
+	}
+	runInVolume("cat word link", "second\ndb\n")
+	c.command("upgrade", "--finish", "--yes")
+	mirror := c.waitForVolumes("the mirror is protected", func(v volume) bool { return v.Name != "shop/db" || isProtected(v) })[0]
+	runInVolume("echo third >word; sync word", "")
+	for _, g := range c.guests {
+		if g.name() == mirror.Node {
+			g.cutPower()
+		}
+	}
+	c.waitForVolumes("the standby has taken over", func(v volume) bool { return v.Name != "shop/db" || v.Node == mirror.Mirror.Standby })
+	runInVolume("cat word link", "third\ndb\n")
+}
+
+// unpackScript returns a shell script that unpacks the data dir and the store of a node of version 0.4.
+func unpackScript(node, data, store string) string {
+	stored := filepath.Join(lab.Root(), "internal/test/compat/testdata", frozen.Version04, node)
+	return fmt.Sprintf("mkdir %[2]s %[3]s && tar xzf %[1]s-data.tar.gz -C %[2]s && tar xzf %[1]s-store.tar.gz -C %[3]s", stored, data, store)
+}
