@@ -36,12 +36,7 @@ func (s *Server) checkPasswordFilesOf(file *tree.Spec) error {
 // checkNewPasswordFiles checks the new values of the secrets that basic_auth names, or would name after a rollback.
 func (s *Server) checkNewPasswordFiles(values map[string][]byte) error {
 	var routes []site.Route
-	s.cfg.Cluster.Machine().View(func(v fsm.View) {
-		routes = v.Routes()
-		for _, name := range v.TreeNames() {
-			routes = append(routes, v.Tree(name).FormerRoutes()...)
-		}
-	})
+	s.cfg.Cluster.Machine().View(func(v fsm.View) { routes = routesWithRollbacks(v) })
 	for _, name := range site.PasswordFileNames(routes) {
 		if value, isSet := values[name]; isSet {
 			if err := checkPasswordFile(name, value); err != nil {

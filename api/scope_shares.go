@@ -77,6 +77,8 @@ func (s *Server) commitWithinShares(ctx context.Context, change fields.Change, c
 			return fsm.Result{}, err
 		}
 		defer release()
+	}
+	if change.File != nil {
 		if err := s.checkURLRights(requestInfoOf(ctx).rights, change.File); err != nil {
 			return fsm.Result{}, err
 		}
@@ -90,6 +92,9 @@ func (s *Server) commitWithinShares(ctx context.Context, change fields.Change, c
 
 // submitWithinShares submits a command. If the command can make a tree larger, it uses commitWithinShares.
 func (s *Server) submitWithinShares(ctx context.Context, cmd fsm.Command) (fsm.Result, error) {
+	if err := s.checkDeletionKeepsCertificates(ctx, cmd); err != nil {
+		return fsm.Result{}, err
+	}
 	submit := func(ctx context.Context) (fsm.Result, error) { return s.cfg.Cluster.Submit(ctx, cmd) }
 	switch specs := s.specsOf(cmd); {
 	case len(specs) > 0: // a caller with rights for one tree cannot apply more than one file

@@ -2,24 +2,19 @@ package api
 
 import (
 	"context"
-	"fmt"
 	"maps"
-	"net/http"
 	"net/netip"
 	"slices"
 	"sync"
-	"time"
 
 	"github.com/selfware/selfware/access"
 	"github.com/selfware/selfware/cluster"
 	"github.com/selfware/selfware/fsm"
-	"github.com/selfware/selfware/internal/https/issuer"
 	"github.com/selfware/selfware/internal/https/site"
 	"github.com/selfware/selfware/tree"
 )
 
-// This file checks the URLs of a tree file in the ways that the state machine cannot: against the rights of the caller, and
-// against the decrypted certificates.
+// This file checks the URLs of a tree file in the ways that the state machine cannot, such as against the rights of the caller.
 
 // maxScopedHosts and maxScopedRoutes are the share of a tree whose file is applied with rights for only that tree.
 const (
@@ -35,24 +30,29 @@ type valueOpener interface {
 var _ valueOpener = (*cluster.Node)(nil)
 
 // checkURLRights refuses a file that adds a URL which the caller, who has rights for one tree, may not use. The tree may keep
-// the URLs that it has, because an administrator has allowed them.
+// the URLs that it has, because an administrator has allowed them. It also refuses to change the certificate of a shared host.
 func (s *Server) checkURLRights(rights access.Rights, file *tree.Spec) (err error) {
 	wanted := file.Routes()
-	if len(wanted) == 0 {
-		return nil
-	}
 	s.cfg.Cluster.Machine().View(func(v fsm.View) {
 		var granted []string
 		if i := slices.IndexFunc(v.Access().Grants, func(g access.Grant) bool { return g.Name == rights.Name }); i >= 0 {
 			granted = v.Access().Grants[i].Hosts
 		}
-		var all []site.Route
-		for _, name := range v.TreeNames() {
-			all = append(append(all, v.Tree(name).Routes()...), v.Tree(name).FormerRoutes()...)
-		}
+		all := routesWithRollbacks(v)
 		err = refuseNewRoutes(rights, granted, wanted, all)
+		if t := v.Tree(file.Name); t != nil && err == nil {
+			err = refuseSharedHosts(rights.Tree, hostsWithChangedSecret(t.Routes(), wanted), all)
+		}
 	})
 	return err
+}
+
+// routesWithRollbacks returns the routes of all trees, and the routes that automatic rollbacks could bring back.
+func routesWithRollbacks(v fsm.View) (all []site.Route) {
+	for _, name := range v.TreeNames() {
+		all = append(append(all, v.Tree(name).Routes()...), v.Tree(name).FormerRoutes()...)
+	}
+	return all
 }
 
 // refuseNewRoutes is checkURLRights for the routes that a file wants, and all routes that the cluster has.
@@ -82,75 +82,23 @@ func refuseNewRoutes(rights access.Rights, granted []string, wanted, all []site.
 	return nil
 }
 
-// checkCertificatesOf refuses a file whose own certificates do not fit their hosts. It leaves the tree's current pairs of host
-// and secret alone, so that an expired certificate blocks no deploy.
-func (s *Server) checkCertificatesOf(file *tree.Spec) error {
-	hosts, secrets := hostsBySecret(file.Routes()), make(map[string]fsm.Sealed)
-	opener, canOpen := s.cfg.Cluster.(valueOpener)
-	if len(hosts) == 0 || !canOpen {
-		return nil
-	}
-	s.cfg.Cluster.Machine().View(func(v fsm.View) {
-		var current map[string][]string
-		if t := v.Tree(file.Name); t != nil {
-			current = hostsBySecret(t.Routes())
-		}
-		for name := range hosts {
-			if sealed, exists := v.Secret(name); exists && !slices.Equal(hosts[name], current[name]) { // the state machine refuses a missing secret
-				secrets[name] = sealed
-			}
-		}
-	})
-	for _, name := range sortedKeys(secrets) {
-		pair, err := opener.OpenValue(secrets[name])
-		if err == nil {
-			_, err = issuer.CheckPair(pair, hosts[name], time.Now())
-		}
-		if err != nil {
-			return certificateRefusal(name, err)
-		}
-	}
-	return nil
-}
-
-func certificateRefusal(secret string, why error) *Problem {
-	return newProblem(http.StatusConflict, CodeRefused, fmt.Sprintf("cannot use the secret %s as a certificate: %v", secret, why))
-}
-
-func hostsBySecret(routes []site.Route) map[string][]string {
-	hosts := make(map[string][]string)
-	for _, r := range routes {
-		if r.Secure && r.Secret != "" {
-			hosts[r.Secret] = append(hosts[r.Secret], r.Host)
-		}
-	}
-	return hosts
-}
-
 // prepareSitesForSecrets refuses new values that do not fit the hosts whose certificates they replace. It also measures the
 // sites of the trees that the values may update.
 func (s *Server) prepareSitesForSecrets(ctx context.Context, values map[string][]byte) error {
 	if err := s.checkNewPasswordFiles(values); err != nil {
 		return err
 	}
-	var hosts map[string][]string
+	if err := s.checkNewCertificates(ctx, values); err != nil {
+		return err
+	}
 	updated := make(map[string]bool)
 	s.cfg.Cluster.Machine().View(func(v fsm.View) {
-		hosts = hostsBySecret(v.Routes())
 		for name := range values {
 			if t := v.Tree(tree.TreeName(name)); t != nil && len(t.Routes()) > 0 && len(t.SecretUsers(name)) > 0 {
 				updated[t.Name()] = true
 			}
 		}
 	})
-	for _, name := range sortedKeys(values) {
-		if len(hosts[name]) == 0 {
-			continue
-		}
-		if _, err := issuer.CheckPair(values[name], hosts[name], time.Now()); err != nil {
-			return certificateRefusal(name, err)
-		}
-	}
 	s.recordBaselines(ctx, sortedKeys(updated))
 	return nil
 }

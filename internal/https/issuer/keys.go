@@ -59,14 +59,17 @@ func ParseLeaf(pair site.KeyPair) (*x509.Certificate, error) {
 	return parsed.Leaf, nil
 }
 
-// CheckPair is like ParseLeaf, and also checks that the certificate is for all the hosts, and has not expired.
-func CheckPair(pair site.KeyPair, hosts []string, now time.Time) (*x509.Certificate, error) {
+// checkPair is like ParseLeaf, and also checks that the certificate is for all the hosts, and has not expired.
+func checkPair(pair site.KeyPair, hosts []string, now time.Time) (*x509.Certificate, error) {
 	leaf, err := ParseLeaf(pair)
 	if err != nil {
 		return nil, err
 	}
 	if now.After(leaf.NotAfter) {
 		return nil, fmt.Errorf("its certificate expired on %s", leaf.NotAfter.Format(time.DateOnly))
+	}
+	if len(leaf.DNSNames) == 0 {
+		return nil, errors.New("its certificate has no host as a subject alternative name (SAN), and clients ignore the common name")
 	}
 	for _, host := range hosts {
 		if !slices.ContainsFunc(leaf.DNSNames, func(name string) bool {

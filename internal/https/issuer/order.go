@@ -140,7 +140,7 @@ func (t *task) obtainPair(ctx context.Context, order Order) (pair site.KeyPair, 
 		return nil, nil, err
 	}
 	pair = append(key, chain...)
-	if leaf, err = CheckPair(pair, []string{order.Host}, time.Now()); err != nil {
+	if leaf, err = checkPair(pair, []string{order.Host}, time.Now()); err != nil {
 		return nil, nil, fmt.Errorf("cannot use what the CA has sent: %w", err)
 	}
 	return pair, leaf, nil
