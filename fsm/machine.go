@@ -305,12 +305,14 @@ func (s *state) stepTreeSamePos(t *supervisor.Tree, in tree.Input) ([]tree.Decis
 	t.SetLevel(s.level)
 	t.SetLostCheck(s.isDownWithItsNode)
 	t.SetWall(tree.WallTime(s.wall))
+	routes := t.Routes()
 	ds, err := s.stepAndCount(t, in, tree.Stamp{Index: s.index, Pos: s.pos, Time: s.clock, Generation: s.generation})
 	for i := range ds {
 		s.recordDecision(&ds[i])
 	}
 	s.markAffected(t.Name())
 	s.updateDerivedState(t)
+	s.keepOwnCertificates(t, routes)
 	return ds, err
 }
 

@@ -39,7 +39,8 @@ type Certificate struct {
 	Host string `cbor:"1,keyasint"`
 	// Version is the log index of the last change.
 	Version uint64 `cbor:"2,keyasint,omitempty"`
-	// Pair is the encrypted site.KeyPair. It is zero until the first order has succeeded.
+	// Pair is the encrypted site.KeyPair. Until the first order has succeeded it is zero, or a copy of the secret with which
+	// the host was served before.
 	Pair Sealed `cbor:"3,keyasint,omitzero"`
 	// Issuer is the result of site.Settings.IssuerFor when Pair was issued.
 	Issuer    string `cbor:"4,keyasint,omitempty"`
@@ -74,8 +75,12 @@ func (v View) Routes() (all []site.Route) {
 	for _, t := range v.s.trees { // order-free: sorted below
 		all = append(all, t.Routes()...)
 	}
-	slices.SortStableFunc(all, func(a, b site.Route) int { return cmp.Compare(a.Tree(), b.Tree()) })
+	sortRoutesByTree(all)
 	return all
+}
+
+func sortRoutesByTree(routes []site.Route) {
+	slices.SortStableFunc(routes, func(a, b site.Route) int { return cmp.Compare(a.Tree(), b.Tree()) })
 }
 
 // Certificate returns the certificate of a host. If there is none, only its Host is set.

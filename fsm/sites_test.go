@@ -80,3 +80,33 @@ func TestRestoreKeepsCurrentCertificates(t *testing.T) {
 		t.Errorf("after the restore: %+v, %v", h.sites().Certificates, err)
 	}
 }
+
+func TestHostKeepsOwnCertificate(t *testing.T) {
+	const host, url = "shop.example.com", "https://shop.example.com"
+	automatic := applyTree(treeWithURLs("shop", 8080, url))
+	issuedBy := func(issuer string) Command {
+		return changeOfSites(SitesChange{Put: &Certificate{Host: host, Issuer: issuer, NotAfter: 1 << 40, Pair: Sealed{Data: []byte("issued")}}})
+	}
+	for name, c := range map[string]struct {
+		level     int
+		url, want string
+		then      []Command
+	}{
+		"the key is removed":          {4, url, "own", []Command{automatic}},
+		"at level 3":                  {3, url, "", []Command{automatic}},
+		"a host replaces a wildcard":  {4, "https://*.example.com", "own", []Command{automatic}},
+		"a new tree below a wildcard": {4, "https://*.example.com", "own", []Command{applyTree(treeWithURLs("blog", 8081, url))}},
+		"another host":                {4, "https://blog.example.com", "", []Command{automatic}},
+		"the tree is deleted":         {4, url, "own", []Command{applyTree(treeWithURLs("blog", 8081, url+"/blog")), {Type: TypeDeleteTree, Name: "shop"}}},
+		"the CA has issued one":       {4, url, "issued", []Command{issuedBy(site.LetsEncrypt), automatic}},
+		"another CA has issued one":   {4, url, "own", []Command{issuedBy(site.PrivateCA), automatic}},
+	} {
+		h, shop := newHarness(t), treeWithURLs("shop", 8080, c.url)
+		shop.Children[0].Sites[0].Certificate = "shop/tls"
+		h.must(raiseTo(c.level), Command{Type: TypeSecret, Secret: &SecretChange{Name: "shop/tls", Data: []byte("own")}}, applyTree(shop))
+		h.must(c.then...)
+		if got := string(new(h.sites()).Certificate(host).Pair.Data); got != c.want {
+			t.Errorf("%s: the host has the certificate %q, want %q", name, got, c.want)
+		}
+	}
+}

@@ -132,6 +132,7 @@ func (s *state) createTree(edit tree.Edit) Result {
 		return Result{Err: refusalError("spec", message.Of(err))}
 	}
 	s.trees[spec.Name] = t
+	s.keepOwnCertificates(t, nil)
 	if len(spec.After) > 0 {
 		s.rebuildGraph()
 	}

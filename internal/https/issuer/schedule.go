@@ -59,5 +59,9 @@ func recordSuccess(c *fsm.Certificate, issuer string, pair fsm.Sealed, leaf *x50
 // isExpendable reports whether the record of a host that no tree has any more can be removed. Until then, a tree that is
 // deleted and applied again causes no new order.
 func isExpendable(c *fsm.Certificate, now time.Time) bool {
-	return site.IsSecret(c.Host) || c.Issuer == site.PrivateCA || now.Unix() > max(c.NotAfter, c.NextAttempt+int64(time.Hour.Seconds()))
+	until := c.NextAttempt + int64(time.Hour.Seconds())
+	if !site.IsSecret(c.Pair.Name) { // a copy of the user's own certificate saves no order
+		until = max(until, c.NotAfter)
+	}
+	return site.IsSecret(c.Host) || c.Issuer == site.PrivateCA || now.Unix() > until
 }

@@ -38,6 +38,8 @@ func NameIssuer(secret, issuer string) string {
 	switch {
 	case secret != "":
 		return "secret " + secret
+	case issuer == "":
+		return "kept from a secret"
 	case issuer == site.PrivateCA:
 		return "private CA"
 	case issuer == site.LetsEncrypt:

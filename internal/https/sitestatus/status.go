@@ -22,7 +22,7 @@ type Status struct {
 // Certificate describes the certificate of a host. Times that are not known are zero.
 type Certificate struct {
 	// Secret is set for the user's own certificate. Otherwise Issuer is site.PrivateCA or the URL of an ACME server, once
-	// the certificate exists.
+	// it has issued the certificate.
 	Secret, Issuer         string
 	NotBefore, NotAfter    time.Time
 	RenewAt, NextAttemptAt time.Time
