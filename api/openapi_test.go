@@ -58,7 +58,7 @@ func TestOpenAPI(t *testing.T) {
 				t.Errorf("%s is not described: %+v", line, op)
 			}
 			status, bodies := "200", 1
-			if bare := map[string]string{"port-health": "200", "connect": "101", "exec": "101"}[op.OperationID]; bare != "" {
+			if bare := map[string]string{"port-health": "200", "urls-health": "200", "connect": "101", "exec": "101"}[op.OperationID]; bare != "" {
 				status, bodies = bare, 0
 			}
 			if len(op.Responses[status].Content) != bodies || op.Responses[status].Description == "" {

@@ -55,6 +55,7 @@ func TestRightsForPorts(t *testing.T) {
 		{"GET", "ports/shop/web/health", balancer, 200}, {"HEAD", "ports/shop%2Fweb:http/health", balancer, 200},
 		{"GET", "ports/shop/web:admin/health", balancer, 401}, {"GET", "ports/shop/none/health", balancer, 401},
 		{"GET", "ports/shop/web:admin/health", other, 403}, {"GET", "ports/shop/web:admin/health", own, 503}, {"GET", "ports/shop/none/health", own, 404},
+		{"GET", "urls/health", balancer, 503}, {"HEAD", "urls/health", balancer, 503},
 		{"GET", "connect?path=shop/web", own, 200}, {"POST", "connect?path=shop/web:http", other, 403}, {"POST", "connect?path=shop/web:admin", own, 502},
 	} {
 		if code, body := ask(tt.method, "/v1/"+tt.path, "", tt.who, header("Upgrade", api.TunnelProtocol)); code != tt.want {

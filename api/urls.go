@@ -12,9 +12,12 @@ import (
 	"github.com/selfware/selfware/fsm"
 	"github.com/selfware/selfware/internal/https/site"
 	"github.com/selfware/selfware/internal/https/sitestatus"
+	"github.com/selfware/selfware/relay"
 )
 
 // This file lists the cluster's URLs, and changes their settings.
+
+const urlHealthPath = "/v1/urls/health"
 
 type urlSettingsInput struct {
 	Written
@@ -32,6 +35,19 @@ func (s *Server) addURLRoutes() {
 	addRoute(s, write, access.Admin, newOperation(http.MethodPost, "renew-certificate", "/v1/certificates/{host}/renew", "ports", "Order a new certificate for a host now"), s.renewCertificate)
 	addRoute(s, read, access.View, newGetOperation("traffic", "/v1/traffic", "monitoring", "Count the requests for each URL, with their errors and latencies"), s.getTraffic)
 	addRoute(s, read, access.Operate, newGetOperation("requests", "/v1/requests", "children", "Get the last requests for the URLs of a child or a tree, from all nodes"), s.getRequests)
+	health := newGetOperation("urls-health", urlHealthPath, "ports", "Check whether this node should get requests for URLs: 200 or 503, without a body")
+	health.Description, health.DefaultStatus = "For load balancers. It needs no leader, and does not depend on any child.", http.StatusOK
+	addRoute(s, local, access.None, health, s.getURLHealth)
+}
+
+func (s *Server) getURLHealth(ctx context.Context, _ *struct{}) (*bareStatus, error) {
+	if s.cfg.Relay != nil {
+		usage, _ := s.cfg.Relay.Ask(ctx, relay.Request{Sites: &site.Query{Health: true}}) // after an error there is no report
+		if report := usage[""].Sites; report != nil && !report.Unhealthy {
+			return &bareStatus{http.StatusOK}, nil
+		}
+	}
+	return &bareStatus{http.StatusServiceUnavailable}, nil
 }
 
 func (s *Server) getURLs(ctx context.Context, in *Asked) (*answer[apitype.URLs], error) {

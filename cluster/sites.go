@@ -118,11 +118,6 @@ func (l *leader) refreshSites() {
 			}
 		}
 	})
-	if len(next.Routes) == 0 {
-		s.table = nil
-	} else if !reflect.DeepEqual(next, s.table) {
-		s.table = next
-	}
 	open := make(map[string]openCertificate)
 	s.isLocked = false
 	for name, x := range sealed { // order-free: each gives one entry of a map
@@ -132,9 +127,16 @@ func (l *leader) refreshSites() {
 			open[name] = openCertificate{x.Version, pair}
 		} else {
 			s.isLocked = true
+			next.Withheld = append(next.Withheld, name)
 		}
 	}
 	s.certificates = open
+	slices.Sort(next.Withheld)
+	if len(next.Routes) == 0 {
+		s.table = nil
+	} else if !reflect.DeepEqual(next, s.table) {
+		s.table = next
+	}
 }
 
 func (s *siteTable) sendTo(c *contact, n *fsm.Node) {
@@ -144,11 +146,14 @@ func (s *siteTable) sendTo(c *contact, n *fsm.Node) {
 	}
 	var news link.PortsDown
 	next := siteSubscription{table: s.table, listens: s.table.Settings.Selects(n.Labels, n.Worker), versions: make(map[string]uint64)}
-	if next.table != c.sites.table || next.listens != c.sites.listens {
+	isUnproved := next.listens && len(c.session.hello.Key) == 0 // as for secrets, the node must have proved its key
+	if next.table != c.sites.table || next.listens != c.sites.listens || isUnproved {
 		news.Sites = new(*s.table)
 		news.Sites.Listens = next.listens
 	}
-	if next.listens && len(c.session.hello.Key) > 0 { // as for secrets, the node must have proved its key
+	if isUnproved {
+		news.Sites.Withheld = append(slices.Sorted(maps.Keys(s.certificates)), s.table.Withheld...)
+	} else if next.listens {
 		news.Certificates = make(map[string]site.KeyPair)
 		for name, certificate := range s.certificates { // order-free: each gives one entry of a map
 			next.versions[name] = certificate.version

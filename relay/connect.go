@@ -265,7 +265,7 @@ func (r *relay) admitFlow(ctx context.Context, a *address, f *flow) bool {
 func (r *relay) hasReadyProgram(addressID string) bool {
 	r.mu.Lock()
 	a := r.addresses[addressID]
-	lacksSite := a != nil && a.HasURL && a.Publish == 0 && !r.servesURLsOf(a)
+	lacksSite := a != nil && a.HasURL && a.Publish == 0 && !r.servesURLsOf(a.id)
 	if a == nil || r.retired || a.UnhealthyWhenDrained && r.isDrained() || lacksSite {
 		r.mu.Unlock()
 		return false

@@ -107,14 +107,15 @@ func (r *relay) siteFaults(f *frontend) (faults []Fault) {
 	return faults
 }
 
-// servesURLsOf reports whether this node accepts requests for the URLs of an address. The caller holds mu.
-func (r *relay) servesURLsOf(a *address) bool {
+// servesURLsOf reports whether this node accepts requests for the URLs of an address, or of all addresses if the ID is empty. It
+// does not wait for a certificate to be issued, because the CA's challenge must get past the load balancer. The caller holds mu.
+func (r *relay) servesURLsOf(addressID string) bool {
 	for _, f := range r.frontends {
 		if f.sitePort != 0 && f.listener == nil {
 			return false
 		}
 	}
-	return r.sites.ports != nil && r.sites.proxy.HasCertificates(a.id)
+	return r.sites.ports != nil && !r.known.Sites.LacksSecrets(r.known.Certificates, addressID)
 }
 
 // currentProxy returns the proxy, or nil if the cluster has never had a URL.
@@ -125,6 +126,11 @@ func (r *relay) currentProxy() *proxy.Server {
 }
 
 func (r *relay) answerSiteQuery(ctx context.Context, q *site.Query) *site.Report {
+	if q.Health {
+		r.mu.Lock()
+		defer r.mu.Unlock()
+		return &site.Report{Unhealthy: !r.servesURLsOf("") || r.isDrained()}
+	}
 	if server := r.currentProxy(); server != nil {
 		return server.Answer(ctx, q)
 	}

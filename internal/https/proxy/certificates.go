@@ -5,7 +5,6 @@ import (
 	"io"
 	"net/http"
 	"strings"
-	"time"
 
 	"github.com/selfware/selfware/internal/https/site"
 	"github.com/selfware/selfware/internal/textutil"
@@ -37,21 +36,6 @@ func (h *host) loadCertificate() *tls.Certificate {
 		return nil
 	}
 	return &parsed
-}
-
-// HasCertificates reports whether every host of an address that needs a certificate has one that has not expired.
-func (s *Server) HasCertificates(address string) bool {
-	for _, h := range s.sites.Load().hosts {
-		for _, r := range h.routes {
-			if r.Address != address || !r.Secure || r.RedirectTo != "" {
-				continue
-			}
-			if c := h.loadCertificate(); c == nil || time.Now().After(c.Leaf.NotAfter) {
-				return false
-			}
-		}
-	}
-	return true
 }
 
 // serveChallenge answers a request if it is a challenge for the proxy, and reports whether it was. h may be nil.

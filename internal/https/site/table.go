@@ -158,6 +158,9 @@ type Table struct {
 	Thumbprint string `cbor:"thumbprint,omitempty"`
 	// Listens is true if this node accepts requests.
 	Listens bool `cbor:"listens,omitempty"`
+	// Withheld names the certificates and password files that the cluster has, but that the leader cannot send to this node,
+	// for example because the keys are locked. The node may still have them from an earlier leader.
+	Withheld []string `cbor:"withheld,omitempty"`
 }
 
 // KeyPair is a private key and its certificate chain, in PEM format.
@@ -177,6 +180,21 @@ func (t *Table) DropUnused(certificates map[string]KeyPair) {
 			delete(certificates, name)
 		}
 	}
+}
+
+// LacksSecrets reports whether a node that has received these certificates and password files lacks one that the cluster has.
+// If address is not empty, only the routes to that address count.
+func (t *Table) LacksSecrets(received map[string]KeyPair, address string) bool {
+	if len(t.Withheld) == 0 {
+		return false
+	}
+	names, lacks := CertificateNames(t.Routes), make(map[string]bool)
+	for _, name := range t.Withheld {
+		lacks[name] = received[name] == nil
+	}
+	return slices.ContainsFunc(t.Routes, func(r Route) bool {
+		return (address == "" || r.Address == address) && (r.Secure && lacks[names[r.Host]] || lacks[r.BasicAuth])
+	})
 }
 
 // FindForeignRoute returns a route of another tree that could lose requests to r, or nil.
