@@ -27,6 +27,7 @@ type trafficInput struct {
 	Asked
 	Tree    string `query:"tree" maxLength:"64" doc:"Only the URLs of this tree"`
 	History bool   `query:"history" doc:"Add each minute of the last hour"`
+	Visits  bool   `query:"visits" hidden:"true"` // only between nodes
 }
 
 type requestsInput struct {
@@ -84,6 +85,9 @@ func (s *Server) collectTraffic(ctx context.Context, q site.Query) map[string]*s
 	ctx, cancel := context.WithTimeout(ctx, trafficTimeout)
 	defer cancel()
 	query := url.Values{"tree": {q.Tree}, "history": {strconv.FormatBool(q.History)}}
+	if q.Visits {
+		query.Set("visits", "true")
+	}
 	return s.askNodes(ctx, s.listeningNodes(), func(n *fsm.Node) (report *site.Report) {
 		if n.ID == s.cfg.Self.ID {
 			return s.askOwnRelay(ctx, q)
@@ -104,9 +108,24 @@ func (s *Server) sumTraffic(ctx context.Context, q site.Query) map[string]*site.
 	return sitestatus.SumTraffic(all...)
 }
 
+// RecentVisits returns, for each host with an automatic certificate that has had a visitor within a minute, how long ago the
+// last visitor reached any node.
+func (s *Server) RecentVisits(ctx context.Context) map[string]time.Duration {
+	ages := make(map[string]time.Duration)
+	for _, report := range s.collectTraffic(ctx, site.Query{Visits: true}) {
+		for host, age := range report.Visits {
+			if known, found := ages[host]; !found || age < known {
+				ages[host] = age
+			}
+		}
+	}
+	return ages
+}
+
 func (s *Server) getTraffic(ctx context.Context, in *trafficInput) (*answer[site.Report], error) {
 	q := site.Query{Tree: cmp.Or(in.tree, in.Tree), History: in.History}
 	if requestInfoOf(ctx).here {
+		q.Visits = in.Visits && q.Tree == ""
 		return &answer[site.Report]{s.replicaIndex(), *s.askOwnRelay(ctx, q)}, nil
 	}
 	if err := s.ensureFresh(ctx, in.Asked); err != nil {

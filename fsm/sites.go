@@ -26,6 +26,8 @@ type Sites struct {
 	CA      SiteKey `cbor:"3,keyasint,omitzero"`
 	// Certificates is sorted by host.
 	Certificates []Certificate `cbor:"4,keyasint,omitempty"`
+	// EarlyOrders has the times of the latest orders that visitors have started, in Unix seconds.
+	EarlyOrders []int64 `cbor:"5,keyasint,omitempty"`
 }
 
 // SiteKey is an encrypted private key, with the public text that belongs to it.
@@ -52,6 +54,8 @@ type Certificate struct {
 	NextAttempt int64  `cbor:"8,keyasint,omitempty"`
 	Attempts    int    `cbor:"9,keyasint,omitempty"`
 	Error       string `cbor:"10,keyasint,omitempty"`
+	// NextEarlyOrder is the earliest time at which a visitor can start an order before NextAttempt.
+	NextEarlyOrder int64 `cbor:"11,keyasint,omitempty" level:"4"`
 }
 
 // SitesChange is the body of TypeSites. Exactly one of its fields is set.
@@ -65,6 +69,8 @@ type SitesChange struct {
 	Remove string           `cbor:"5,keyasint,omitempty"`
 	Renew  string           `cbor:"6,keyasint,omitempty"`
 	Fail   *tree.FailUpdate `cbor:"7,keyasint,omitempty"`
+	// EarlyOrders replaces Sites.EarlyOrders.
+	EarlyOrders []int64 `cbor:"8,keyasint,omitempty" level:"4"`
 }
 
 // Sites returns the settings and the certificates of all sites. The caller must not change them.
@@ -105,6 +111,8 @@ func (s *state) changeSites(c *SitesChange, by string) Result {
 		s.sites.Account = *c.Account
 	case c.CA != nil:
 		s.sites.CA = *c.CA
+	case c.EarlyOrders != nil:
+		s.sites.EarlyOrders = c.EarlyOrders
 	case c.Put != nil:
 		return Result{Err: s.putCertificate(*c.Put)}
 	case c.Renew != "":
@@ -140,7 +148,11 @@ func (s *state) setSiteSettings(next site.Settings, by string) error {
 	if was := &s.sites.Settings; next.ACME != was.ACME || next.ACMERoot != was.ACMERoot { // the delays were for another CA
 		all := slices.Clone(s.sites.Certificates)
 		for i := range all {
-			all[i].Version, all[i].NextAttempt, all[i].Attempts, all[i].Error = s.index, 0, 0, ""
+			all[i].Version = s.index
+			all[i].NextAttempt = 0
+			all[i].NextEarlyOrder = 0
+			all[i].Attempts = 0
+			all[i].Error = ""
 		}
 		s.sites.Certificates = all
 	}

@@ -105,6 +105,8 @@ func (n *Node) stopChild(ref tree.Ref, began time.Time) {
 // runIssuer gets and renews the certificates of sites whenever this node leads.
 func (n *Node) runIssuer(ctx context.Context) error {
 	bind, _ := netip.ParseAddr(n.settings.Bind)
-	issuer.Run(ctx, issuer.Config{Cluster: n.cluster, Authority: issuer.ACME{}, OnLoopback: bind.IsLoopback(), Logger: n.log.With("part", "certificates")})
+	issuer.Run(ctx, issuer.Config{
+		Cluster: n.cluster, Authority: issuer.ACME{}, RecentVisits: n.api.RecentVisits, OnLoopback: bind.IsLoopback(), Logger: n.log.With("part", "certificates"),
+	})
 	return nil
 }

@@ -131,10 +131,14 @@ func (r *relay) answerSiteQuery(ctx context.Context, q *site.Query) *site.Report
 		defer r.mu.Unlock()
 		return &site.Report{Unhealthy: !r.servesURLsOf("") || r.isDrained()}
 	}
-	if server := r.currentProxy(); server != nil {
-		return server.Answer(ctx, q)
+	server := r.currentProxy()
+	switch {
+	case server == nil:
+		return new(site.Report)
+	case q.Visits:
+		return &site.Report{Visits: server.RecentVisits()}
 	}
-	return new(site.Report)
+	return server.Answer(ctx, q)
 }
 
 // retireSites makes the clients of sites, and the proxies of other nodes, move to the next relay. The caller holds mu.

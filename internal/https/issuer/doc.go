@@ -7,6 +7,8 @@
 // # Guarantees
 //
 //   - The time of the next attempt is committed before an order begins, so elections cannot multiply orders (P32).
+//   - Visitors start at most one order for a host in 15 minutes, and 20 in the cluster in an hour. These times are committed
+//     first too.
 //   - A certificate is replaced only by a newer one. While orders fail, the previous certificate is served, also if it
 //     came from a secret or from another CA.
 //   - After the cluster's keys have been replaced, so are the account, the private CA and all certificates, because

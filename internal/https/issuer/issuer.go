@@ -44,6 +44,8 @@ type Config struct {
 	Cluster Cluster
 	// Authority is ACME, except in tests.
 	Authority Authority
+	// RecentVisits returns site.Report.Visits for all nodes together. It must not wait long for a node.
+	RecentVisits func(context.Context) map[string]time.Duration
 	// OnLoopback is as in site.Settings.IssuerFor.
 	OnLoopback bool
 	Logger     *slog.Logger
@@ -57,12 +59,15 @@ type issuer struct {
 	busy     map[string]bool      // the hosts that have a task
 	seen     map[string]time.Time // when this leader first saw a host together with the current account
 	advised  map[string]time.Time // when the CA was last asked about a host
+	ended    map[string]time.Time // when the last task of a host ended
+	nextPoll time.Time            // when the nodes may be asked for visits again
 	next     time.Time            // when step must run again
 }
 
 // clusterState is what one step reads from the replicated state.
 type clusterState struct {
 	fsm.Sites
+	level    int
 	stateKey uint64
 	hosts    []string              // that need a certificate from the cluster, sorted
 	secrets  map[string]fsm.Sealed // the users' own certificates
@@ -72,7 +77,7 @@ type clusterState struct {
 func Run(ctx context.Context, cfg Config) {
 	is := &issuer{
 		Config: cfg, finished: make(chan string, MaxOrders),
-		busy: make(map[string]bool), seen: make(map[string]time.Time), advised: make(map[string]time.Time),
+		busy: make(map[string]bool), seen: make(map[string]time.Time), advised: make(map[string]time.Time), ended: make(map[string]time.Time),
 	}
 	defer is.tasks.Wait()
 	for ctx.Err() == nil {
@@ -83,6 +88,7 @@ func Run(ctx context.Context, cfg Config) {
 		select {
 		case host := <-is.finished:
 			delete(is.busy, host)
+			is.ended[host] = time.Now()
 		case <-changed:
 		case <-timer.C:
 		case <-ctx.Done():
@@ -100,7 +106,7 @@ func (is *issuer) wakeAt(at time.Time) {
 func (is *issuer) readState() (s clusterState) {
 	s.secrets = make(map[string]fsm.Sealed)
 	is.Cluster.Machine().View(func(v fsm.View) {
-		s.Sites, s.stateKey = v.Sites(), v.Keys().State
+		s.Sites, s.level, s.stateKey = v.Sites(), v.Level(), v.Keys().State
 		for _, name := range site.CertificateNames(v.Routes()) {
 			if site.IsSecret(name) {
 				s.secrets[name], _ = v.Secret(name)
@@ -131,7 +137,7 @@ func (is *issuer) step(ctx context.Context, now time.Time) {
 	hasChanged, err := is.provideKeys(ctx, &s, now)
 	if err == nil && !hasChanged {
 		is.startDueTasks(ctx, &s, now)
-		err = errors.Join(is.recordOwnCertificates(ctx, &s), is.removeUnused(ctx, &s, now))
+		err = errors.Join(is.startEarlyOrders(ctx, &s, now), is.recordOwnCertificates(ctx, &s), is.removeUnused(ctx, &s, now))
 	}
 	if err != nil {
 		is.Logger.Debug("cannot update the certificates yet", "why", err)
@@ -171,6 +177,7 @@ func (is *issuer) startDueTasks(ctx context.Context, s *clusterState, now time.T
 	isGone := func(host string, _ time.Time) bool { _, found := slices.BinarySearch(s.hosts, host); return !found }
 	maps.DeleteFunc(is.seen, isGone)
 	maps.DeleteFunc(is.advised, isGone)
+	maps.DeleteFunc(is.ended, isGone)
 	for _, host := range s.hosts {
 		if is.seen[host].IsZero() {
 			is.seen[host] = now

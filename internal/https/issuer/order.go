@@ -55,6 +55,7 @@ type task struct {
 	state     *clusterState
 	stored    fsm.Certificate
 	authority string // the result of site.Settings.IssuerFor
+	isEarly   bool   // a visitor has started the order
 }
 
 // orderCertificate gets a new certificate, and stores it or the reason why there is none.
@@ -64,7 +65,11 @@ func (t *task) orderCertificate(ctx context.Context) error {
 		return err
 	}
 	begun := t.stored
-	recordAttempt(&begun, time.Now())
+	if t.isEarly {
+		begun.NextEarlyOrder = time.Now().Add(earlyInterval).Unix() + 1 // rounded up
+	} else {
+		recordAttempt(&begun, time.Now())
+	}
 	if err := t.submitChange(ctx, fsm.SitesChange{Put: &begun}); err != nil {
 		return err
 	}
@@ -74,7 +79,7 @@ func (t *task) orderCertificate(ctx context.Context) error {
 	}
 	if failure != nil {
 		t.Logger.Warn("cannot get a certificate", "host", order.Host, "why", failure)
-		return t.updateCertificate(ctx, order.Host, func(c *fsm.Certificate) { recordFailure(c, failure, time.Now()) })
+		return t.updateCertificate(ctx, order.Host, func(c *fsm.Certificate) { t.recordFailure(c, failure, time.Now()) })
 	}
 	sealed, err := t.Cluster.SealValue("certificate "+order.Host, pair)
 	if err != nil {
@@ -88,10 +93,13 @@ func (t *task) orderCertificate(ctx context.Context) error {
 	})
 }
 
-func recordFailure(c *fsm.Certificate, failure error, now time.Time) {
+func (t *task) recordFailure(c *fsm.Certificate, failure error, now time.Time) {
 	c.Error = message.Clip(failure.Error(), maxErrorLength)
 	if refused, found := errors.AsType[*RefusedError](failure); found {
 		c.NextAttempt = max(c.NextAttempt, min(refused.RetryAt.Unix()+1, now.Add(maxRetryAfter).Unix()))
+		if t.state.level >= earlyOrdersLevel {
+			c.NextEarlyOrder = max(c.NextEarlyOrder, c.NextAttempt)
+		}
 	}
 }
 

@@ -1,10 +1,18 @@
 package proxy
 
 import (
+	"crypto/ecdsa"
+	"crypto/elliptic"
+	"crypto/rand"
 	"crypto/tls"
+	"crypto/x509"
+	"crypto/x509/pkix"
 	"io"
+	"net"
 	"net/http"
 	"strings"
+	"sync"
+	"time"
 
 	"github.com/selfware/selfware/internal/https/site"
 	"github.com/selfware/selfware/internal/textutil"
@@ -22,8 +30,38 @@ type certificate struct {
 
 // chooseCertificate is tls.Config.GetCertificate.
 func (s *Server) chooseCertificate(hello *tls.ClientHelloInfo) (*tls.Certificate, error) {
-	host, _ := site.HostOfRequest(hello.ServerName)
-	return s.sites.Load().findHost(host).loadCertificate(), nil
+	name, _ := site.HostOfRequest(hello.ServerName)
+	sites := s.sites.Load()
+	h := sites.findHost(name)
+	s.visits.recordVisit(h)
+	if c := h.loadCertificate(); c != nil {
+		return c, nil
+	}
+	if name == "" || net.ParseIP(hello.ServerName) != nil || sites.awaitsChallenge(h) {
+		return placeholderCertificate()
+	}
+	return nil, nil
+}
+
+// placeholderCertificate returns a self-signed certificate for load balancers that send no server name, and for CDNs that pass
+// the first challenge on over HTTPS. It has no host name, so that scanners learn none.
+var placeholderCertificate = sync.OnceValues(func() (*tls.Certificate, error) {
+	key, err := ecdsa.GenerateKey(elliptic.P256(), rand.Reader)
+	if err != nil {
+		return nil, err
+	}
+	template := &x509.Certificate{
+		Subject: pkix.Name{CommonName: "selfware placeholder"}, NotBefore: time.Now().AddDate(0, 0, -1), NotAfter: time.Now().AddDate(10, 0, 0),
+		KeyUsage: x509.KeyUsageDigitalSignature, ExtKeyUsage: []x509.ExtKeyUsage{x509.ExtKeyUsageServerAuth},
+	}
+	der, err := x509.CreateCertificate(rand.Reader, template, template, key.Public(), key)
+	return &tls.Certificate{Certificate: [][]byte{der}, PrivateKey: key}, err
+})
+
+// awaitsChallenge reports whether a host waits for its first certificate from an ACME server. h may be nil.
+func (t *siteTable) awaitsChallenge(h *host) bool {
+	isWaiting := h != nil && h.isAutomatic && h.certificate == nil
+	return isWaiting && t.thumbprint != "" && t.settings.IssuerFor(h.routes[0].Host, false) != site.PrivateCA
 }
 
 // loadCertificate returns the host's certificate, or nil. h may be nil.
@@ -38,13 +76,19 @@ func (h *host) loadCertificate() *tls.Certificate {
 	return &parsed
 }
 
-// serveChallenge answers a request if it is a challenge for the proxy, and reports whether it was. h may be nil.
+// serveChallenge answers a request that is a challenge for the proxy, or whose handshake has succeeded only for the sake of
+// challenges. It reports whether it has answered. h may be nil.
 func (s *Server) serveChallenge(w http.ResponseWriter, r *http.Request, sites *siteTable, h *host) bool {
-	token, found := strings.CutPrefix(r.URL.Path, challengePrefix)
-	if !found || h == nil || !h.isAutomatic || r.TLS != nil {
+	if token, found := strings.CutPrefix(r.URL.Path, challengePrefix); found && h != nil && h.isAutomatic {
+		answerChallenge(w, token, sites.thumbprint)
+		return true
+	}
+	s.visits.recordVisit(h)
+	if r.TLS == nil || !sites.awaitsChallenge(h) || !strings.EqualFold(r.TLS.ServerName, h.routes[0].Host) {
 		return false
 	}
-	answerChallenge(w, token, sites.thumbprint)
+	w.Header().Set("Connection", "close") // the next handshake may find the certificate
+	http.Error(w, "This site has no certificate yet. Try again in a moment.", http.StatusServiceUnavailable)
 	return true
 }
 

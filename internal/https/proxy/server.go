@@ -80,6 +80,7 @@ type Server struct {
 	clients   *clientQueue
 	pool      connPool
 	traffic   trafficRecorder
+	visits    visitRecorder
 	log       requestLog
 	retired   atomic.Bool
 	limits    *limits

@@ -143,7 +143,7 @@ type Request struct {
 	Child    string        `json:"child" doc:"The instance that answered, or else the child that has the URL"`
 }
 
-// Query is a question to a relay about sites. Without Probe, Log or Health, it asks for the traffic.
+// Query is a question to a relay about sites. Without Probe, Log, Health or Visits, it asks for the traffic.
 type Query struct {
 	// Tree limits the traffic to one tree, and adds Report.Runs. History adds Traffic.Minutes.
 	Tree    string
@@ -152,8 +152,8 @@ type Query struct {
 	Limits bool
 	Probe  *Probe
 	Log    *LogQuery
-	// Health asks for Report.Unhealthy.
-	Health bool
+	// Health asks for Report.Unhealthy, and Visits for Report.Visits.
+	Health, Visits bool
 }
 
 // Probe asks a relay to send GET requests for a URL. They appear in no figures and no log.
@@ -177,6 +177,8 @@ type Report struct {
 	Probed Counts                `json:"probed,omitzero"`
 	Log    []Request             `json:"log,omitempty"`
 	Limits map[Limit]LimitReport `json:"limits,omitempty" hidden:"true"`
+	// Visits has the time since the last visit of each host with an automatic certificate, if that was within a minute.
+	Visits map[string]time.Duration `json:"visits,omitempty" hidden:"true"`
 	// Unhealthy is true if load balancers should avoid the node. A relay of version 0.4 never sets it.
 	Unhealthy bool `json:"-" cbor:"unhealthy,omitempty"`
 }
