@@ -2,8 +2,6 @@ package api
 
 import (
 	"context"
-	"crypto/x509"
-	"fmt"
 	"net/http"
 	"strings"
 
@@ -15,14 +13,9 @@ import (
 	"github.com/selfware/selfware/relay"
 )
 
-// This file lists the cluster's URLs, and changes their settings.
+// This file lists the cluster's URLs, and has the other routes about them.
 
 const urlHealthPath = "/v1/urls/health"
-
-type urlSettingsInput struct {
-	Written
-	Body site.Settings
-}
 
 type renewInput struct {
 	Written
@@ -31,7 +24,7 @@ type renewInput struct {
 
 func (s *Server) addURLRoutes() {
 	addRoute(s, read, access.View, newGetOperation("urls", "/v1/urls", "ports", "List all URLs, with their certificates and the requests of the last minute"), s.getURLs)
-	addRoute(s, write, access.Admin, newOperation(http.MethodPut, "set-url-settings", "/v1/urls/settings", "ports", "Replace the settings for all URLs"), s.setURLSettings)
+	addRoute(s, write, access.Admin, newOperation(http.MethodPut, "set-url-settings", urlSettingsPath, "ports", "Replace the settings for all URLs"), s.setURLSettings)
 	addRoute(s, write, access.Admin, newOperation(http.MethodPost, "renew-certificate", "/v1/certificates/{host}/renew", "ports", "Order a new certificate for a host now"), s.renewCertificate)
 	addRoute(s, read, access.View, newGetOperation("traffic", "/v1/traffic", "monitoring", "Count the requests for each URL, with their errors and latencies"), s.getTraffic)
 	addRoute(s, read, access.Operate, newGetOperation("requests", "/v1/requests", "children", "Get the last requests for the URLs of a child or a tree, from all nodes"), s.getRequests)
@@ -72,18 +65,6 @@ func describeURL(st *sitestatus.Status) apitype.URL {
 		out.Certificate = &apitype.Certificate{Secret: c.Secret, Issuer: c.Issuer, Expires: c.NotAfter, RenewAt: c.RenewAt, Error: c.Error, NextAttempt: c.NextAttemptAt}
 	}
 	return out
-}
-
-func (s *Server) setURLSettings(ctx context.Context, in *urlSettingsInput) (*answer[Done], error) {
-	if err := in.Body.Validate(); err != nil {
-		return nil, badRequest("cannot change the settings of sites: %v", err)
-	}
-	if root := in.Body.ACMERoot; root != "" && (strings.Contains(root, "PRIVATE KEY") || !x509.NewCertPool().AppendCertsFromPEM([]byte(root))) {
-		return nil, badRequest("cannot change the settings of sites: the root of the ACME server must be a certificate in PEM format, without a key")
-	}
-	plain, secure := in.Body.Ports()
-	cmd := fsm.Command{Type: fsm.TypeSites, Sites: &fsm.SitesChange{Settings: &in.Body}}
-	return s.submitCommand(ctx, in.Written, cmd, fmt.Sprintf("the settings are changed; sites are served on the ports %d and %d", plain, secure))
 }
 
 func (s *Server) renewCertificate(ctx context.Context, in *renewInput) (*answer[Done], error) {

@@ -28,6 +28,8 @@ type Sites struct {
 	Certificates []Certificate `cbor:"4,keyasint,omitempty"`
 	// EarlyOrders has the times of the latest orders that visitors have started, in Unix seconds.
 	EarlyOrders []int64 `cbor:"5,keyasint,omitempty"`
+	// EABKey is the encrypted key for Settings.EABKeyID.
+	EABKey Sealed `cbor:"6,keyasint,omitzero"`
 }
 
 // SiteKey is an encrypted private key, with the public text that belongs to it.
@@ -58,7 +60,7 @@ type Certificate struct {
 	NextEarlyOrder int64 `cbor:"11,keyasint,omitempty" level:"4"`
 }
 
-// SitesChange is the body of TypeSites. Exactly one of its fields is set.
+// SitesChange is the body of TypeSites. Exactly one of its fields is set, except that EABKey comes with Settings.
 type SitesChange struct {
 	Settings *site.Settings `cbor:"1,keyasint,omitempty"`
 	Account  *SiteKey       `cbor:"2,keyasint,omitempty"`
@@ -71,6 +73,8 @@ type SitesChange struct {
 	Fail   *tree.FailUpdate `cbor:"7,keyasint,omitempty"`
 	// EarlyOrders replaces Sites.EarlyOrders.
 	EarlyOrders []int64 `cbor:"8,keyasint,omitempty" level:"4"`
+	// EABKey replaces Sites.EABKey.
+	EABKey *Sealed `cbor:"9,keyasint,omitempty" level:"4"`
 }
 
 // Sites returns the settings and the certificates of all sites. The caller must not change them.
@@ -106,7 +110,7 @@ func (s *state) changeSites(c *SitesChange, by string) Result {
 	case s.level < sitesLevel:
 		return Result{Err: tree.ErrStale}
 	case c.Settings != nil:
-		return Result{Err: s.setSiteSettings(*c.Settings, by)}
+		return Result{Err: s.setSiteSettings(*c.Settings, c.EABKey, by)}
 	case c.Account != nil:
 		s.sites.Account = *c.Account
 	case c.CA != nil:
@@ -136,16 +140,29 @@ func (s *state) failUpdate(in tree.FailUpdate) Result {
 	return Result{Err: err, Decisions: ds}
 }
 
-func (s *state) setSiteSettings(next site.Settings, by string) error {
+func (s *state) setSiteSettings(next site.Settings, eabKey *Sealed, by string) error {
 	if err := next.Validate(); err != nil {
 		return refusalError("site.bad", plainText(err.Error()))
+	}
+	was := s.sites.Settings
+	hasNewBinding := next.EABKeyID != "" && next.EABKeyID != was.EABKeyID
+	if hasNewBinding && eabKey == nil {
+		return refusalError("site.bad", plainText("a new key ID for external account binding needs its key; add --eab-key-file FILE"))
 	}
 	if routes, addresses := s.routesAndAddressesWith(nil); len(routes) > 0 {
 		if err := checkSitePortsFree(&next, addresses); err != nil {
 			return err
 		}
 	}
-	if was := &s.sites.Settings; next.ACME != was.ACME || next.ACMERoot != was.ACMERoot { // the delays were for another CA
+	if hasNewBinding { // a CA binds an account only when it creates it
+		s.sites.Account = SiteKey{}
+	}
+	if eabKey != nil {
+		s.sites.EABKey = *eabKey
+	} else if next.EABKeyID == "" {
+		s.sites.EABKey = Sealed{}
+	}
+	if next.ACME != was.ACME || next.ACMERoot != was.ACMERoot || next.ACMEInternal != was.ACMEInternal || eabKey != nil { // the delays were for another CA or account
 		all := slices.Clone(s.sites.Certificates)
 		for i := range all {
 			all[i].Version = s.index
@@ -280,5 +297,6 @@ func (s *state) keepCurrentSites(current *state) {
 	s.sites = current.sites
 	if string(must(encMode.Marshal(s.sites.Settings))) == string(must(encMode.Marshal(site.Settings{}))) {
 		s.sites.Settings = saved
+		s.sites.Settings.EABKeyID = "" // its key is not restored
 	}
 }

@@ -139,7 +139,11 @@ func (s *survey) checkCertificate(st *sitestatus.Status) {
 			f.addRemedies(commandRemedy("Store a new key and certificate chain", "secret set", c.Secret))
 		case c.Error != "":
 			f.Cause += "; the next attempt is in " + Span(max(0, c.NextAttemptAt.Sub(now)))
-			f.addRemedies(commandRemedy("Point the name at your nodes and open their port 80, then try again", "urls renew", st.Host))
+			if advice, shouldRetry := site.AdviceAfter(c.Error); shouldRetry {
+				f.addRemedies(commandRemedy(advice+", then try again", "urls renew", st.Host))
+			} else {
+				f.addRemedies(commandRemedy(advice, "urls"))
+			}
 		default:
 			f.addRemedies(commandRemedy("See the state of all certificates", "urls"))
 		}

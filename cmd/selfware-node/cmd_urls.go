@@ -36,10 +36,14 @@ func urlsCommand() *cli.Command {
 		Subcommands: []*cli.Command{
 			{
 				Name: "set", Usage: "change the settings for all URLs",
-				Description: "   Settings that you leave out stay as they are. An empty value, such as --nodes '', restores the default.",
+				Description: "   Settings that you leave out stay as they are. An empty value, such as --nodes '', restores the default.\n" +
+					"   A new --acme replaces the automatic certificates, and resets --acme-internal and --eab-key-id.",
 				Flags: []cli.Flag{
 					&cli.StringFlag{Name: "acme", Usage: "order certificates from the CA with this directory `URL`, or use the private CA for all names: private", DefaultText: "Let's Encrypt"},
-					&cli.StringFlag{Name: "acme-root", Usage: "trust the root certificate in this `FILE` for connections to the CA"},
+					&cli.StringFlag{Name: "acme-root", Usage: "also trust the root certificate in this `FILE` for connections to the CA"},
+					&cli.BoolFlag{Name: "acme-internal", Usage: "use the CA of --acme also for names below .internal, .home.arpa and .test; turn it off with --acme-internal=false", DisableDefaultText: true},
+					&cli.StringFlag{Name: "eab-key-id", Usage: "use the key with this `ID` for external account binding at the CA of --acme"},
+					&cli.StringFlag{Name: "eab-key-file", Usage: "read the HMAC key for external account binding from this `FILE`, or from standard input with -"},
 					&cli.StringFlag{Name: "email", Usage: "give the CA this contact `ADDRESS`"},
 					&cli.StringFlag{Name: "trust", Usage: "keep the X-Forwarded headers of proxies in these networks (`CIDR`, separated by commas)"},
 					&cli.BoolFlag{Name: "proxy-protocol", Usage: "expect a header of the PROXY protocol from the trusted proxies; turn it off with --proxy-protocol=false", DisableDefaultText: true},
@@ -86,7 +90,7 @@ func printPrivateCA(c *cli.Context, cl *client.Client) error {
 }
 
 func setURLSettings(ctx context.Context, c *cli.Context, cl *client.Client) (apitype.Done, error) {
-	if !slices.ContainsFunc([]string{"acme", "acme-root", "email", "trust", "proxy-protocol", "nodes", "ports"}, c.IsSet) {
+	if !slices.ContainsFunc([]string{"acme", "acme-root", "acme-internal", "eab-key-id", "eab-key-file", "email", "trust", "proxy-protocol", "nodes", "ports"}, c.IsSet) {
 		return apitype.Done{}, usagef("there is no setting to change: give a flag, such as --email ADDRESS")
 	}
 	all, err := cl.URLs(ctx)
@@ -103,7 +107,7 @@ func setURLSettings(ctx context.Context, c *cli.Context, cl *client.Client) (api
 }
 
 func applySettingFlags(c *cli.Context, s *site.Settings) (err error) {
-	for flag, setting := range map[string]*string{"acme": &s.ACME, "email": &s.Email, "nodes": &s.Nodes} {
+	for flag, setting := range map[string]*string{"email": &s.Email, "nodes": &s.Nodes} {
 		if c.IsSet(flag) {
 			*setting = c.String(flag)
 		}
@@ -119,10 +123,41 @@ func applySettingFlags(c *cli.Context, s *site.Settings) (err error) {
 			return err
 		}
 	}
+	return applyCAFlags(c, s)
+}
+
+func applyCAFlags(c *cli.Context, s *site.Settings) (err error) {
+	if c.IsSet("acme") && c.String("acme") != s.ACME {
+		s.ACME = c.String("acme")
+		s.ACMEInternal = false // the new CA may be public, and must not learn internal names
+		s.EABKeyID = ""
+	}
+	if c.IsSet("acme-internal") {
+		s.ACMEInternal = c.Bool("acme-internal")
+	}
+	if c.IsSet("eab-key-id") {
+		s.EABKeyID = c.String("eab-key-id")
+	}
+	if file := c.String("eab-key-file"); file != "" {
+		if s.EABKey, err = readEABKey(c, file); err != nil {
+			return err
+		}
+	}
 	if c.IsSet("acme-root") {
 		s.ACMERoot, err = readRootCertificate(c.String("acme-root"))
 	}
 	return err
+}
+
+func readEABKey(c *cli.Context, file string) (string, error) {
+	if _, err := os.Stat(file); err != nil && file != "-" { // leave out the file name, which may be the key
+		return "", usagef("cannot read --eab-key-file: %v; give the name of a file that contains the key, never the key itself", errors.Unwrap(err))
+	}
+	key, err := readSecret(c, "the HMAC key", file)
+	if err == nil && len(key) == 0 {
+		err = usagef("cannot use --eab-key-file: it is empty")
+	}
+	return string(key), err
 }
 
 func parseSitePorts(text string) (plain, secure int, err error) {

@@ -70,8 +70,12 @@ func describeCertificateFaults(urls []apitype.URL, now time.Time) (all []string)
 		if !c.Expires.IsZero() {
 			state = "the certificate of " + host + " was not renewed"
 		}
-		advice := fmt.Sprintf("Point the name at your nodes and open their port 80. The next attempt is in %s; `%s` tries now.",
-			view.Span(max(0, c.NextAttempt.Sub(now))), cmdline.Format("urls renew", host))
+		advice, shouldRetry := site.AdviceAfter(c.Error)
+		advice += ". The next attempt is in " + view.Span(max(0, c.NextAttempt.Sub(now)))
+		if shouldRetry {
+			advice += "; `" + cmdline.Format("urls renew", host) + "` tries now"
+		}
+		advice += "."
 		if c.Secret != "" {
 			advice = "Store a key and its certificate chain with `" + cmdline.Format("secret set", c.Secret) + "`."
 		}
@@ -92,6 +96,10 @@ func formatSettings(s *site.Settings) string {
 	if s.ACMERoot != "" {
 		add("--acme-root", "(set)")
 	}
+	if s.ACMEInternal {
+		flags = append(flags, "--acme-internal")
+	}
+	add("--eab-key-id", s.EABKeyID)
 	add("--email", s.Email)
 	add("--trust", strings.Join(s.Trust, ","))
 	if s.ProxyProtocol {

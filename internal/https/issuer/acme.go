@@ -1,12 +1,15 @@
 package issuer
 
 import (
+	"cmp"
 	"context"
 	"crypto/tls"
 	"crypto/x509"
+	"encoding/base64"
 	"errors"
 	"fmt"
 	"net/http"
+	"net/url"
 	"slices"
 	"strconv"
 	"strings"
@@ -32,13 +35,40 @@ func (ACME) Obtain(ctx context.Context, order Order) ([]byte, error) {
 	client, transport := newClient(order)
 	defer transport.CloseIdleConnections()
 	chain, err := runOrder(ctx, client, order)
-	if problem, found := errors.AsType[acme.Problem](err); found && problem.Detail != "" {
+	if err != nil {
+		return nil, explainFailure(err, transport.retryAt)
+	}
+	return chain, nil
+}
+
+// accountError is an error in finding or creating the account.
+type accountError struct{ error }
+
+// Unwrap is for package errors.
+func (e accountError) Unwrap() error { return e.error }
+
+// explainFailure shortens an error of acmez, and puts its kind first, for site.AdviceAfter. retryAt may be zero.
+func explainFailure(err error, retryAt time.Time) error {
+	problem, isProblem := errors.AsType[acme.Problem](err)
+	_, isUnreachable := errors.AsType[*url.Error](err)
+	_, isAboutAccount := errors.AsType[accountError](err)
+	if problem.Detail != "" {
 		err = fmt.Errorf("the CA says: %s", problem.Detail)
 	}
-	if err != nil && !transport.retryAt.IsZero() {
-		return nil, &RefusedError{err, transport.retryAt}
+	switch {
+	case problem.Type == acme.ProblemTypeRateLimited:
+		return &RefusedError{fmt.Errorf("%s: %w", site.RateLimited, err), retryAt}
+	case isUnreachable, problem.Type == acme.ProblemTypeServerInternal, isAboutAccount && !isProblem:
+		err = fmt.Errorf("%s: %w", site.CAUnavailable, err)
+	case isAboutAccount:
+		err = fmt.Errorf("%s: %w", site.AccountRefused, err)
+	case problem.Type == acme.ProblemTypeCAA, problem.Type == acme.ProblemTypeRejectedIdentifier:
+		err = fmt.Errorf("%s: %w", site.NameRefused, err)
 	}
-	return chain, err
+	if !retryAt.IsZero() {
+		return &RefusedError{err, retryAt}
+	}
+	return err
 }
 
 // isReserved reports whether a host cannot belong to anybody (RFC 2606). Examples and tests use such names, and must not
@@ -52,9 +82,9 @@ func runOrder(ctx context.Context, client *acmez.Client, order Order) ([]byte, e
 	if order.Settings.Email != "" {
 		wanted.Contact = []string{"mailto:" + order.Settings.Email}
 	}
-	account, err := client.NewAccount(ctx, wanted) // for a known key, the CA returns the existing account
+	account, err := findOrCreateAccount(ctx, client, wanted, order)
 	if err != nil {
-		return nil, err
+		return nil, accountError{err}
 	}
 	if len(wanted.Contact) > 0 && !slices.Equal(account.Contact, wanted.Contact) {
 		wanted.Location = account.Location
@@ -81,6 +111,19 @@ func runOrder(ctx context.Context, client *acmez.Client, order Order) ([]byte, e
 	return chains[0].ChainPEM, nil
 }
 
+func findOrCreateAccount(ctx context.Context, client *acmez.Client, wanted acme.Account, order Order) (acme.Account, error) {
+	if id := order.Settings.EABKeyID; id != "" {
+		if account, err := client.GetAccount(ctx, wanted); err == nil { // some CAs accept a binding only once
+			return account, nil
+		}
+		binding := acme.EAB{KeyID: id, MACKey: base64.RawURLEncoding.EncodeToString(order.EABKey)}
+		if err := wanted.SetExternalAccountBinding(ctx, client.Client, binding); err != nil {
+			return wanted, err
+		}
+	}
+	return client.NewAccount(ctx, wanted) // for a known key, the CA returns the existing account
+}
+
 // RenewalWindow implements Authority.
 func (ACME) RenewalWindow(ctx context.Context, order Order) (Window, bool) {
 	client, transport := newClient(order)
@@ -92,7 +135,8 @@ func (ACME) RenewalWindow(ctx context.Context, order Order) (Window, bool) {
 func newClient(order Order) (*acmez.Client, *caTransport) {
 	config := new(tls.Config)
 	if order.Settings.ACMERoot != "" {
-		config.RootCAs = x509.NewCertPool()
+		system, _ := x509.SystemCertPool() // nil if the machine has no roots
+		config.RootCAs = cmp.Or(system, x509.NewCertPool())
 		config.RootCAs.AppendCertsFromPEM([]byte(order.Settings.ACMERoot))
 	}
 	transport := &caTransport{Transport: &http.Transport{Proxy: http.ProxyFromEnvironment, TLSClientConfig: config}}

@@ -28,6 +28,8 @@ type Order struct {
 	Host      string
 	// Account is the account's key, and Key is the new certificate's key.
 	Account, Key crypto.Signer
+	// EABKey is the key for Settings.EABKeyID.
+	EABKey []byte
 	// Replaces is the current certificate, or nil.
 	Replaces *x509.Certificate
 }
@@ -112,6 +114,11 @@ func (t *task) prepareOrder() (order Order, err error) {
 	}
 	if order.Account, err = openKey(t.Cluster, signer); err != nil {
 		return order, err
+	}
+	if order.Settings.EABKeyID != "" {
+		if order.EABKey, err = t.Cluster.OpenValue(t.state.EABKey); err != nil {
+			return order, err
+		}
 	}
 	// A CA lets only the account that has ordered a certificate replace it, and the account changes with the state key.
 	if t.stored.Issuer == t.authority && t.stored.Pair.Key == t.state.stateKey {

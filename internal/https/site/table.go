@@ -80,6 +80,11 @@ type Settings struct {
 	ACMERoot string `cbor:"2,keyasint,omitempty" json:"acme_root,omitempty" maxLength:"16384" doc:"The root certificate of the ACME server in PEM format, if the machines do not trust it"`
 	Email    string `cbor:"3,keyasint,omitempty" json:"email,omitempty" maxLength:"254" doc:"The contact address for the CA"`
 
+	ACMEInternal bool   `cbor:"9,keyasint,omitempty" json:"acme_internal,omitempty" level:"4" doc:"The ACME server also issues for names below .internal, .home.arpa and .test"`
+	EABKeyID     string `cbor:"10,keyasint,omitempty" json:"eab_key_id,omitempty" level:"4" maxLength:"256" doc:"The key ID for external account binding"`
+	// EABKey is set only in a request. The state has it in encrypted form, outside the settings.
+	EABKey string `cbor:"-" json:"eab_key,omitempty" writeOnly:"true" maxLength:"1024" doc:"The HMAC key for eab_key_id, in base64url. It is never returned; leave it out to keep the stored key"`
+
 	Trust         []string `cbor:"4,keyasint,omitempty" json:"trust,omitempty" doc:"The networks of proxies whose X-Forwarded headers are kept"`
 	ProxyProtocol bool     `cbor:"5,keyasint,omitempty" json:"proxy_protocol,omitempty" doc:"Connections from trusted proxies begin with a header of the PROXY protocol"`
 	Nodes         string   `cbor:"6,keyasint,omitempty" json:"nodes,omitempty" maxLength:"512" doc:"LABEL=VALUE of the nodes that listen. The default is all nodes except worker nodes"`
@@ -117,10 +122,16 @@ func (s *Settings) Selects(labels map[string]string, isWorkerNode bool) bool {
 // IssuerFor returns PrivateCA, or the directory URL of the CA for a host. onLoopback says that the nodes listen only on
 // loopback, where a public CA cannot reach them.
 func (s *Settings) IssuerFor(host string, onLoopback bool) string {
-	if IsPrivate(host) || s.ACME == "" && onLoopback {
+	canBeValidated := !IsWildcard(host) && !IsInDomains(host, []string{"localhost"})
+	if IsPrivate(host) && !(s.ACMEInternal && canBeValidated) || s.ACME == "" && onLoopback {
 		return PrivateCA
 	}
 	return cmp.Or(s.ACME, LetsEncrypt)
+}
+
+// HasOtherACME reports whether certificates come from an ACME server other than the default.
+func (s *Settings) HasOtherACME() bool {
+	return s.ACME != "" && s.ACME != PrivateCA && s.ACME != LetsEncrypt
 }
 
 // Validate returns the first error in the settings.
@@ -131,6 +142,12 @@ func (s *Settings) Validate() error {
 	switch {
 	case s.ACME != "" && s.ACME != PrivateCA && !strings.HasPrefix(s.ACME, "https://"):
 		return fmt.Errorf("the CA %q must be a URL that begins with https://, or the word private", s.ACME)
+	case s.ACMEInternal && !s.HasOtherACME():
+		return errors.New("--acme-internal needs your own ACME server; add --acme URL")
+	case s.EABKeyID != "" && !s.HasOtherACME():
+		return errors.New("external account binding needs the CA that has given you the key; add --acme URL")
+	case s.EABKey != "" && s.EABKeyID == "":
+		return errors.New("the key for external account binding needs its ID; add --eab-key-id ID")
 	case s.Email != "" && (!strings.Contains(s.Email, "@") || strings.ContainsAny(s.Email, " ,<>\r\n")):
 		return fmt.Errorf("%q is not an email address", s.Email)
 	case s.Nodes != "" && (label == "" || !hasValue):
