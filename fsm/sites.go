@@ -71,8 +71,8 @@ type SitesChange struct {
 	Remove string           `cbor:"5,keyasint,omitempty"`
 	Renew  string           `cbor:"6,keyasint,omitempty"`
 	Fail   *tree.FailUpdate `cbor:"7,keyasint,omitempty"`
-	// EarlyOrders replaces Sites.EarlyOrders.
-	EarlyOrders []int64 `cbor:"8,keyasint,omitempty" level:"4"`
+	// EarlyOrders replaces Sites.EarlyOrders. It is a pointer so that a SitesChange stays comparable.
+	EarlyOrders *[]int64 `cbor:"8,keyasint,omitempty" level:"4"`
 	// EABKey replaces Sites.EABKey.
 	EABKey *Sealed `cbor:"9,keyasint,omitempty" level:"4"`
 }
@@ -116,7 +116,7 @@ func (s *state) changeSites(c *SitesChange, by string) Result {
 	case c.CA != nil:
 		s.sites.CA = *c.CA
 	case c.EarlyOrders != nil:
-		s.sites.EarlyOrders = c.EarlyOrders
+		s.sites.EarlyOrders = *c.EarlyOrders
 	case c.Put != nil:
 		return Result{Err: s.putCertificate(*c.Put)}
 	case c.Renew != "":

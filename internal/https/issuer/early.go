@@ -49,7 +49,7 @@ func (is *issuer) startEarlyOrders(ctx context.Context, s *clusterState, now tim
 			continue
 		}
 		recent = append(recent, time.Now().Unix()+1) // rounded up
-		if err := is.submitChange(ctx, fsm.SitesChange{EarlyOrders: recent}); err != nil {
+		if err := is.submitChange(ctx, fsm.SitesChange{EarlyOrders: &recent}); err != nil {
 			return err
 		}
 		is.startTask(ctx, host, t.orderCertificate)

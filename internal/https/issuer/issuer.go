@@ -137,7 +137,7 @@ func (is *issuer) step(ctx context.Context, now time.Time) {
 	hasChanged, err := is.provideKeys(ctx, &s, now)
 	if err == nil && !hasChanged {
 		is.startDueTasks(ctx, &s, now)
-		err = errors.Join(is.startEarlyOrders(ctx, &s, now), is.recordOwnCertificates(ctx, &s), is.removeUnused(ctx, &s, now))
+		err = errors.Join(is.recordOwnCertificates(ctx, &s), is.removeUnused(ctx, &s, now), is.startEarlyOrders(ctx, &s, now))
 	}
 	if err != nil {
 		is.Logger.Debug("cannot update the certificates yet", "why", err)
