@@ -36,14 +36,21 @@ type world struct {
 	failure error
 	window  func(*x509.Certificate) Window
 	orders  []time.Time
+	// visits is what the nodes report. ordersByHost is orders for each host.
+	visits       map[string]time.Duration
+	ordersByHost map[string][]time.Time
 	// stopLeader ends the current Run.
 	stopLeader func()
 }
 
 func inWorld(t *testing.T, urls []string, test func(w *world)) {
+	inWorldAtLevel(t, fsm.MaxLevel, urls, test)
+}
+
+func inWorldAtLevel(t *testing.T, level int, urls []string, test func(w *world)) {
 	synctest.Test(t, func(t *testing.T) {
-		w := &world{State: statetest.New(t), changed: make(chan struct{}), stopLeader: func() {}}
-		w.Apply(fsm.Command{Type: fsm.TypeLevel, Scale: &fsm.Scale{Size: fsm.MaxLevel}})
+		w := &world{State: statetest.New(t), changed: make(chan struct{}), ordersByHost: make(map[string][]time.Time), stopLeader: func() {}}
+		w.Apply(fsm.Command{Type: fsm.TypeLevel, Scale: &fsm.Scale{Size: level}})
 		w.rotateKeys()
 		w.applyURLs(urls...)
 		w.electLeader()
@@ -75,7 +82,9 @@ func (w *world) electLeader() {
 	w.stopLeader()
 	ctx, cancel := context.WithCancel(context.Background())
 	var running sync.WaitGroup
-	running.Go(func() { Run(ctx, Config{Cluster: w, Authority: w, Logger: slog.New(slog.DiscardHandler)}) })
+	running.Go(func() {
+		Run(ctx, Config{Cluster: w, Authority: w, RecentVisits: w.recentVisits, Logger: slog.New(slog.DiscardHandler)})
+	})
 	w.stopLeader = func() { cancel(); running.Wait() }
 }
 
@@ -112,7 +121,11 @@ func (w *world) OpenValue(sealed fsm.Sealed) ([]byte, error) { return sealed.Dat
 func (w *world) Obtain(ctx context.Context, order Order) ([]byte, error) {
 	w.mu.Lock()
 	w.orders = append(w.orders, time.Now())
+	w.ordersByHost[order.Host] = append(w.ordersByHost[order.Host], time.Now())
 	failure := w.failure
+	if strings.HasPrefix(order.Host, "typo") {
+		failure = errors.New("no such host")
+	}
 	w.mu.Unlock()
 	select {
 	case <-time.After(10 * time.Second):
@@ -322,7 +335,10 @@ func TestACMEReportsRefusals(t *testing.T) {
 	root := string(pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: ca.Certificate().Raw}))
 	_, err := ACME{}.Obtain(t.Context(), Order{Directory: ca.URL, Settings: &site.Settings{ACMERoot: root}, Host: host, Account: key, Key: key})
 	if refused, found := errors.AsType[*RefusedError](err); !found || time.Until(refused.RetryAt) < time.Hour || !strings.HasSuffix(err.Error(), "says: too many requests") {
-		t.Errorf("got %v", err)
+		t.Fatalf("got %v", err)
+	}
+	if advice, shouldRetry := site.AdviceAfter(err.Error()); shouldRetry {
+		t.Errorf("the advice for a rate limit is %q", advice)
 	}
 }
 

@@ -68,3 +68,16 @@ func TestQuantile(t *testing.T) {
 		t.Errorf("the median is %v, and the 95th percentile %v", median, slow)
 	}
 }
+
+func TestACMEForInternalNames(t *testing.T) {
+	s := Settings{ACME: "https://ca.internal/acme", ACMEInternal: true}
+	for host, want := range map[string]string{"wiki.internal": s.ACME, "nas.home.arpa": s.ACME, "*.wiki.internal": PrivateCA, "shop.localhost": PrivateCA} {
+		if got := s.IssuerFor(host, false); got != want {
+			t.Errorf("%s gets its certificate from %s, want %s", host, got, want)
+		}
+	}
+	s.ACME = ""
+	if s.Validate() == nil {
+		t.Error("internal names may be sent to the default CA")
+	}
+}

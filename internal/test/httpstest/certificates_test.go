@@ -52,8 +52,9 @@ type pebble struct {
 	asked atomic.Int64
 }
 
-// startPebble starts a CA whose certificates last for a number of seconds, and makes the cluster use it.
-func (c *cluster) startPebble(seconds int) *pebble {
+// startPebble starts a CA whose certificates last for a number of seconds, and makes the cluster use it. Each of
+// moreKeys is a member of its JSON configuration, and ends with a comma.
+func (c *cluster) startPebble(seconds int, moreKeys ...string) *pebble {
 	t, ip := c.T, c.Block.IP(200)
 	need.Program(t, "pebble")
 	p := &pebble{log: filepath.Join(c.shared, "pebble.log")}
@@ -66,7 +67,7 @@ func (c *cluster) startPebble(seconds int) *pebble {
 	certificate, key := selfSigned(t, ip)
 	root := c.writeFile("pebble.pem", certificate)
 	config := fmt.Sprintf(`{"pebble": {"listenAddress": "%s:14000", "managementListenAddress": "%[1]s:15000", "certificate": %q, "privateKey": %q,
-		"httpPort": 80, "tlsPort": 443, "certificateValidityPeriod": %d, "profiles": {"default": {"validityPeriod": %[4]d}}}}`, ip, root, c.writeFile("pebble.key", key), seconds)
+		%[5]s "httpPort": 80, "tlsPort": 443, "certificateValidityPeriod": %[4]d, "profiles": {"default": {"validityPeriod": %[4]d}}}}`, ip, root, c.writeFile("pebble.key", key), seconds, strings.Join(moreKeys, ""))
 	cmd := exec.CommandContext(t.Context(), "pebble", "-config", c.writeFile("pebble.json", config), "-dnsserver", ip+":53")
 	cmd.Env = append(os.Environ(), "PEBBLE_VA_NOSLEEP=1", "PEBBLE_AUTHZREUSE=0")
 	log, _ := os.Create(p.log)
