@@ -28,7 +28,7 @@ func (s *Server) checkHostAndOrigin(r *http.Request) *Problem {
 		return nil
 	}
 	// Load balancers send any host, or none.
-	if !s.isKnownHost(r.Host) && !isPortHealth(r.URL.Path) && r.URL.Path != urlHealthPath {
+	if !s.isKnownHost(r.Host) && !isPortHealth(r.URL.Path) {
 		s.examinations.recordRefusedHost(r.Host)
 		return newProblem(http.StatusForbidden, CodeForbidden, fmt.Sprintf(
 			"cannot serve the host %q: call this node by its IP address or by its name %q, or add the host to the names of its API (--api-name)",

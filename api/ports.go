@@ -227,9 +227,9 @@ func (p *stateReader) prometheusTargets(a *tree.Address, backends []tree.Backend
 	return all
 }
 
-// isPortHealth reports whether a URL path is the health check for load balancers.
+// isPortHealth reports whether a URL path is a health check for load balancers: for a port, or for the ports of all URLs.
 func isPortHealth(path string) bool {
-	return strings.HasPrefix(path, "/v1/ports/") && strings.HasSuffix(path, "/health")
+	return path == urlHealthPath || strings.HasPrefix(path, "/v1/ports/") && strings.HasSuffix(path, "/health")
 }
 
 // The code below produces the notes about ports for plan, apply and explain.

@@ -19,7 +19,7 @@ const urlSettingsPath = "/v1/urls/settings"
 
 type urlSettingsInput struct {
 	Written
-	Body site.Settings
+	Body site.SettingsRequest
 }
 
 // valueSealer is a Cluster that can encrypt values.
@@ -36,18 +36,20 @@ func (s *Server) setURLSettings(ctx context.Context, in *urlSettingsInput) (*ans
 	if root := in.Body.ACMERoot; root != "" && (strings.Contains(root, "PRIVATE KEY") || !x509.NewCertPool().AppendCertsFromPEM([]byte(root))) {
 		return nil, badRequest("cannot change the settings of sites: the root of the ACME server must be a certificate in PEM format, without a key")
 	}
-	change := fsm.SitesChange{Settings: &in.Body}
+	change := fsm.SitesChange{Settings: &in.Body.Settings}
 	if in.Body.EABKey != "" {
+		if in.Body.EABKeyID == "" {
+			return nil, badRequest("cannot use the key for external account binding: it needs its ID; add --eab-key-id ID")
+		}
 		sealed, err := s.sealEABKey(in.Body.EABKey)
 		if err != nil {
 			return nil, err
 		}
 		change.EABKey = &sealed
-		in.Body.EABKey = ""
 	}
 	plain, secure := in.Body.Ports()
 	message := fmt.Sprintf("the settings are changed; sites are served on the ports %d and %d", plain, secure)
-	return s.submitWithNote(ctx, in.Written, fsm.Command{Type: fsm.TypeSites, Sites: &change}, message, s.replacementNote(&in.Body))
+	return s.submitWithNote(ctx, in.Written, fsm.Command{Type: fsm.TypeSites, Sites: &change}, message, s.replacementNote(change.Settings))
 }
 
 // sealEABKey decodes and encrypts a key for external account binding. CAs use both alphabets of base64, with and without padding.

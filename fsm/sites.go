@@ -27,9 +27,9 @@ type Sites struct {
 	// Certificates is sorted by host.
 	Certificates []Certificate `cbor:"4,keyasint,omitempty"`
 	// EarlyOrders has the times of the latest orders that visitors have started, in Unix seconds.
-	EarlyOrders []int64 `cbor:"5,keyasint,omitempty"`
+	EarlyOrders []int64 `cbor:"5,keyasint,omitempty" level:"4"`
 	// EABKey is the encrypted key for Settings.EABKeyID.
-	EABKey Sealed `cbor:"6,keyasint,omitzero"`
+	EABKey Sealed `cbor:"6,keyasint,omitzero" level:"4"`
 }
 
 // SiteKey is an encrypted private key, with the public text that belongs to it.

@@ -18,8 +18,13 @@ func (c *Client) URLs(ctx context.Context) (apitype.URLs, error) {
 
 // SetURLSettings replaces the settings for all URLs. Pass a changed copy of apitype.URLs.Settings.
 func (c *Client) SetURLSettings(ctx context.Context, settings site.Settings) (apitype.Done, error) {
+	return c.SetURLSettingsWithKey(ctx, settings, "")
+}
+
+// SetURLSettingsWithKey is like SetURLSettings, and also sets the key for external account binding, unless eabKey is empty.
+func (c *Client) SetURLSettingsWithKey(ctx context.Context, settings site.Settings, eabKey string) (apitype.Done, error) {
 	r := request{method: http.MethodPut, path: "/v1/urls/settings"}
-	r.setJSONBody(settings)
+	r.setJSONBody(site.SettingsRequest{Settings: settings, EABKey: eabKey})
 	return callJSON[apitype.Done](ctx, c, r)
 }
 

@@ -103,7 +103,11 @@ func setURLSettings(ctx context.Context, c *cli.Context, cl *client.Client) (api
 	if err := all.Settings.Validate(); err != nil {
 		return apitype.Done{}, usagef("cannot change the settings: %v", err)
 	}
-	return cl.SetURLSettings(ctx, all.Settings)
+	key, err := readEABKey(c, c.String("eab-key-file"))
+	if err != nil {
+		return apitype.Done{}, err
+	}
+	return cl.SetURLSettingsWithKey(ctx, all.Settings, key)
 }
 
 func applySettingFlags(c *cli.Context, s *site.Settings) (err error) {
@@ -138,11 +142,6 @@ func applyCAFlags(c *cli.Context, s *site.Settings) (err error) {
 	if c.IsSet("eab-key-id") {
 		s.EABKeyID = c.String("eab-key-id")
 	}
-	if file := c.String("eab-key-file"); file != "" {
-		if s.EABKey, err = readEABKey(c, file); err != nil {
-			return err
-		}
-	}
 	if c.IsSet("acme-root") {
 		s.ACMERoot, err = readRootCertificate(c.String("acme-root"))
 	}
@@ -150,6 +149,9 @@ func applyCAFlags(c *cli.Context, s *site.Settings) (err error) {
 }
 
 func readEABKey(c *cli.Context, file string) (string, error) {
+	if file == "" {
+		return "", nil
+	}
 	if _, err := os.Stat(file); err != nil && file != "-" { // leave out the file name, which may be the key
 		return "", usagef("cannot read --eab-key-file: %v; give the name of a file that contains the key, never the key itself", errors.Unwrap(err))
 	}

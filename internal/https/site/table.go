@@ -82,14 +82,18 @@ type Settings struct {
 
 	ACMEInternal bool   `cbor:"9,keyasint,omitempty" json:"acme_internal,omitempty" level:"4" doc:"The ACME server also issues for names below .internal, .home.arpa and .test"`
 	EABKeyID     string `cbor:"10,keyasint,omitempty" json:"eab_key_id,omitempty" level:"4" maxLength:"256" doc:"The key ID for external account binding"`
-	// EABKey is set only in a request. The state has it in encrypted form, outside the settings.
-	EABKey string `cbor:"-" json:"eab_key,omitempty" writeOnly:"true" maxLength:"1024" doc:"The HMAC key for eab_key_id, in base64url. It is never returned; leave it out to keep the stored key"`
 
 	Trust         []string `cbor:"4,keyasint,omitempty" json:"trust,omitempty" doc:"The networks of proxies whose X-Forwarded headers are kept"`
 	ProxyProtocol bool     `cbor:"5,keyasint,omitempty" json:"proxy_protocol,omitempty" doc:"Connections from trusted proxies begin with a header of the PROXY protocol"`
 	Nodes         string   `cbor:"6,keyasint,omitempty" json:"nodes,omitempty" maxLength:"512" doc:"LABEL=VALUE of the nodes that listen. The default is all nodes except worker nodes"`
 	HTTPPort      int      `cbor:"7,keyasint,omitempty" json:"http_port,omitempty" doc:"The default is 80"`
 	HTTPSPort     int      `cbor:"8,keyasint,omitempty" json:"https_port,omitempty" doc:"The default is 443"`
+}
+
+// SettingsRequest replaces the Settings.
+type SettingsRequest struct {
+	Settings
+	EABKey string `json:"eab_key,omitempty" maxLength:"1024" doc:"The HMAC key for eab_key_id, in base64url. It is never returned; leave it out to keep the stored key"`
 }
 
 // Ports returns the ports for HTTP and for HTTPS.
@@ -146,8 +150,6 @@ func (s *Settings) Validate() error {
 		return errors.New("--acme-internal needs your own ACME server; add --acme URL")
 	case s.EABKeyID != "" && !s.HasOtherACME():
 		return errors.New("external account binding needs the CA that has given you the key; add --acme URL")
-	case s.EABKey != "" && s.EABKeyID == "":
-		return errors.New("the key for external account binding needs its ID; add --eab-key-id ID")
 	case s.Email != "" && (!strings.Contains(s.Email, "@") || strings.ContainsAny(s.Email, " ,<>\r\n")):
 		return fmt.Errorf("%q is not an email address", s.Email)
 	case s.Nodes != "" && (label == "" || !hasValue):
