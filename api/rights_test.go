@@ -101,7 +101,7 @@ func TestEveryRouteAsks(t *testing.T) {
 			}
 		}
 	}
-	if open != 2*7 {
+	if open != 2*8 {
 		t.Errorf("%d routes need no role on two nodes", open)
 	}
 }

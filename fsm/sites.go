@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"maps"
 	"slices"
+	"time"
 
 	"github.com/selfware/selfware/internal/https/site"
 	"github.com/selfware/selfware/tree"
@@ -71,8 +72,8 @@ type SitesChange struct {
 	Remove string           `cbor:"5,keyasint,omitempty"`
 	Renew  string           `cbor:"6,keyasint,omitempty"`
 	Fail   *tree.FailUpdate `cbor:"7,keyasint,omitempty"`
-	// EarlyOrders replaces Sites.EarlyOrders. It is a pointer so that a SitesChange stays comparable.
-	EarlyOrders *[]int64 `cbor:"8,keyasint,omitempty" level:"4"`
+	// EarlyOrder adds a time to Sites.EarlyOrders, and drops the times that are more than an hour before it.
+	EarlyOrder int64 `cbor:"8,keyasint,omitempty" level:"4"`
 	// EABKey replaces Sites.EABKey.
 	EABKey *Sealed `cbor:"9,keyasint,omitempty" level:"4"`
 }
@@ -115,8 +116,9 @@ func (s *state) changeSites(c *SitesChange, by string) Result {
 		s.sites.Account = *c.Account
 	case c.CA != nil:
 		s.sites.CA = *c.CA
-	case c.EarlyOrders != nil:
-		s.sites.EarlyOrders = *c.EarlyOrders
+	case c.EarlyOrder != 0:
+		isOld := func(at int64) bool { return c.EarlyOrder-at > int64(time.Hour/time.Second) }
+		s.sites.EarlyOrders = append(slices.DeleteFunc(slices.Clone(s.sites.EarlyOrders), isOld), c.EarlyOrder)
 	case c.Put != nil:
 		return Result{Err: s.putCertificate(*c.Put)}
 	case c.Renew != "":

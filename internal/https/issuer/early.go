@@ -48,8 +48,9 @@ func (is *issuer) startEarlyOrders(ctx context.Context, s *clusterState, now tim
 		if !isNews || len(recent) >= maxEarlyOrders || len(is.busy) >= MaxOrders-1 {
 			continue
 		}
-		recent = append(recent, time.Now().Unix()+1) // rounded up
-		if err := is.submitChange(ctx, fsm.SitesChange{EarlyOrders: &recent}); err != nil {
+		at := time.Now().Unix() + 1 // rounded up
+		recent = append(recent, at)
+		if err := is.submitChange(ctx, fsm.SitesChange{EarlyOrder: at}); err != nil {
 			return err
 		}
 		is.startTask(ctx, host, t.orderCertificate)
