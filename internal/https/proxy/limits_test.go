@@ -34,7 +34,10 @@ func TestHungSiteGivesWay(t *testing.T) {
 		pass(time.Hour)
 		w.expect(w.open("10.0.0.1", waitAtSlow), 503)
 		w.expect(w.open("10.0.0.1", getShop), 200)
-		w.expect(w.open("10.0.0.1", "GET / HTTP/1.1|Host: slow.test|Accept: text/event-stream||"), 200)
+		w.s.limits.streams.Limit = 1
+		for _, want := range []int{isOpen, 503} {
+			w.expect(w.open("10.0.0.1", "GET /wait HTTP/1.1|Host: slow.test|Accept: text/event-stream||"), want)
+		}
 		w.open("10.0.0.1", postToShop) // it takes the reserve
 		w.expect(last, isOpen)
 		w.expect(w.open("10.0.0.1", getShop), 200)
