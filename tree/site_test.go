@@ -31,6 +31,8 @@ func TestValidateSites(t *testing.T) {
 		"each":            {badPort, func(c *ChildSpec, _ *Site) { c.Program.Ports[0].Each = true }},
 		"UDP":             {badPort, func(c *ChildSpec, _ *Site) { c.Program.Ports[0].Protocol = ProtocolUDP }},
 		"bad secret":      {badSecret, func(_ *ChildSpec, s *Site) { s.Certificate = "shop/a b" }},
+		"foreign users":   {badSecret, func(_ *ChildSpec, s *Site) { s.BasicAuth = "blog/users" }},
+		"negative time":   {badPort, func(_ *ChildSpec, s *Site) { s.ResponseTimeout = -1 }},
 		"foreign secret":  {badSecret, func(_ *ChildSpec, s *Site) { s.Certificate = "blog/tls" }},
 	} {
 		t.Run(name, func(t *testing.T) {

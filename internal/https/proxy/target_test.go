@@ -153,7 +153,7 @@ func expectPublic(t *testing.T, sites *siteTable, wire string) {
 		addReadings(readings, u.EscapedPath(), 5)
 		for p := range readings {
 			if to := sites.findHost(name).findRoute(p); to != nil && to.isRestricted() {
-				t.Fatalf("a program may read %q as %q, which belongs to %s", wire, p, to.key)
+				t.Fatalf("P34: a program may read %q as %q, which belongs to %s", wire, p, to.key)
 			}
 		}
 	}

@@ -96,7 +96,7 @@ func TestSmallSiteSurvivesAnyFlood(t *testing.T) {
 		}
 		u := p.enter("shop", 1<<20+flood)
 		if u == nil || len(p.claims) > WithReserve(p.Limit) {
-			t.Fatalf("flood %d: the small site got %v, and the pool has %d claims", flood, u, len(p.claims))
+			t.Fatalf("P33: flood %d: the small site got %v, and the pool has %d claims", flood, u, len(p.claims))
 		}
 		u.stalled = time.Hour
 		small = append(small, u)

@@ -206,6 +206,8 @@ var bugs = []bug{
 	{name: "post-repeated", promise: "P31", what: "a POST is repeated after the program has closed the connection", pkg: "relay", test: "TestOnlySafeRequestsAreRepeated", says: "P31: "},
 	{name: "wildcard-has-no-owner", promise: "P31", what: "a token takes a host that the wildcard of another tree covers", pkg: "api", test: "TestTokensTakeNoRequestsFromOtherTrees", says: "P31: "},
 	{name: "attempt-stored-late", promise: "P32", what: "the delay until the next order is stored only when an order has failed", pkg: "internal/https/issuer", test: "TestYearWithElectionsAndOutages", says: "P32: "},
+	{name: "newest-client-gives-way", promise: "P33", what: "a full node refuses every new client", pkg: "internal/https/share", test: "TestSmallSiteSurvivesAnyFlood", says: "P33: "},
+	{name: "path-cannot-climb", promise: "P34", what: "a path with .. reaches a restricted path through a public one", pkg: "internal/https/proxy", test: "FuzzPassedRequestIsPublic", says: "P34: "},
 
 	{name: "queued-child-not-listed", promise: "P5", what: "a child that waits for a sibling is in no problem", pkg: "internal/test/simtest", test: "TestListHasWhatIsDown", says: "is not in the list of problems"},
 	{name: "window-forgotten-on-leader-change", promise: "P3", what: "a new leader's cluster time jumps", pkg: "internal/test/simtest", test: "TestWindowSurvivesLeaderChange"},
