@@ -30,13 +30,14 @@ func alertID(p *view.Problem) string {
 	return hex.EncodeToString(sum[:8])
 }
 
-func newAlert(p *view.Problem, now time.Time) Alert {
+// newAlert describes a problem. firstSeen is used if the problem does not say when it began.
+func newAlert(p *view.Problem, firstSeen, now time.Time) Alert {
 	a := Alert{
 		ID: alertID(p), Kind: string(p.Kind), Path: message.Clip(p.Path, maxTextLength), Node: p.Node,
 		Headline: message.Clip(p.Headline, maxTextLength), Cause: message.Clip(p.Cause, maxTextLength), Since: p.Since.UTC(),
 	}
 	if a.Since.IsZero() || a.Since.After(now) {
-		a.Since = now.UTC()
+		a.Since = firstSeen.UTC()
 	}
 	for _, r := range p.Remedies {
 		if a.Command == "" && len(r.Command) <= maxTextLength {
@@ -48,5 +49,5 @@ func newAlert(p *view.Problem, now time.Time) Alert {
 
 // TestAlert returns an alert for testing a receiver. It is never resolved; Alertmanager lets it expire.
 func TestAlert(by string, now time.Time) Alert {
-	return newAlert(&view.Problem{ID: now.String(), Kind: "test", Headline: "this is a test, nothing is wrong", Cause: "sent by " + by}, now)
+	return newAlert(&view.Problem{ID: now.String(), Kind: "test", Headline: "this is a test, nothing is wrong", Cause: "sent by " + by}, now, now)
 }

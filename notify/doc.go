@@ -1,4 +1,5 @@
-// Package notify posts a message when a critical problem begins, and another when it is resolved.
+// Package notify posts a message when a critical problem begins, and another when it is resolved. It does the
+// same for the warnings that have view.Problem.PostAfter, such as a lost node.
 //
 // A message is written to an outbox before it is posted, and is marked as sent afterwards. The leader's
 // outbox is in the replicated state, so the next leader continues with it. No message is lost, and only

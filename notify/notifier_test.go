@@ -58,13 +58,14 @@ func (w *world) post(_ context.Context, alerts []Alert, _ time.Time) error {
 	return nil
 }
 
-// pass lets time pass with these kinds of problems, and wants these beginnings and ends posted.
-func (w *world) pass(d time.Duration, kinds, want string) {
+// pass lets time pass with these kinds of critical problems and the other problems, and wants these beginnings and ends posted.
+func (w *world) pass(d time.Duration, kinds, want string, others ...view.Problem) {
 	w.t.Helper()
 	w.got, w.list.Problems = nil, []view.Problem{{ID: "minor", Severity: view.Watch}}
 	for kind := range strings.FieldsSeq(kinds) {
 		w.list.Problems = append(w.list.Problems, view.Problem{ID: kind, Kind: view.Kind(kind), Severity: view.Act})
 	}
+	w.list.Problems = append(w.list.Problems, others...)
 	for end := w.now.Add(d); w.now.Before(end); w.now = w.now.Add(checkInterval) {
 		w.n.checkAndPostAlerts(w.t.Context(), w.now)
 	}

@@ -10,7 +10,7 @@ import (
 )
 
 const (
-	// An alert fires after its problem has been listed for fireAfter, and is resolved after the problem
+	// An alert fires after its problem has been critical for fireAfter, and is resolved after the problem
 	// has been absent for resolveAfter. A new leader may need a moment to learn everything that the
 	// previous leader knew.
 	fireAfter    = time.Second
@@ -29,6 +29,8 @@ type entry struct {
 	// Due is the time since which a firing or resolved message has been waiting to be posted. It is zero
 	// if no message is waiting.
 	Due time.Time `json:"due,omitzero"`
+	// Warning is true while the problem is not critical. The alert is posted again when it becomes critical.
+	Warning bool `json:"warning,omitempty"`
 }
 
 // Outbox tracks which alerts one receiver has received, and which must still be posted. It is not safe
@@ -62,7 +64,7 @@ func (o *Outbox) Waiting() int { return len(o.alertsToPost(false)) }
 // Update fires and resolves alerts to match the current problems. It resolves no alert unless complete
 // is true, which means that problems lists every critical problem.
 func (o *Outbox) Update(problems []view.Problem, complete bool, now time.Time) {
-	before, present := o.differsSince, make(map[string]bool)
+	before, list := o.differsSince, indexProblems(problems)
 	o.differsSince = make(map[string]time.Time)
 	lasted := func(id string, d time.Duration) bool {
 		since, known := before[id]
@@ -75,16 +77,23 @@ func (o *Outbox) Update(problems []view.Problem, complete bool, now time.Time) {
 		return now.Sub(since) >= d
 	}
 	for i := range problems {
-		if p := &problems[i]; p.Severity == view.Act {
-			id := alertID(p)
-			present[id] = true
-			if !slices.ContainsFunc(o.entries, func(e entry) bool { return e.ID == id && e.Ended.IsZero() }) && lasted(id, fireAfter) {
-				o.addEntry(entry{newAlert(p, now), now})
+		p := &problems[i]
+		id := alertID(p)
+		firing := slices.IndexFunc(o.entries, func(e entry) bool { return e.ID == id && e.Ended.IsZero() })
+		isCritical := p.Severity == view.Act
+		switch {
+		case firing < 0:
+			if delay := postDelay(p); delay > 0 && lasted(id, delay) {
+				o.addEntry(entry{Alert: newAlert(p, before[id], now), Due: now, Warning: !isCritical})
 			}
+		case isCritical && o.entries[firing].Warning && lasted(id+" is worse", fireAfter):
+			o.addEntry(entry{Alert: newAlert(p, o.entries[firing].Since, now), Due: now})
+		case !isCritical && lasted(id+" is better", resolveAfter):
+			o.entries[firing].Warning = true
 		}
 	}
 	for i := range o.entries {
-		if e := &o.entries[i]; complete && e.Ended.IsZero() && !present[e.ID] && lasted(e.ID, resolveAfter) {
+		if e := &o.entries[i]; complete && e.Ended.IsZero() && list.showsEndOf(&e.Alert) && lasted(e.ID, resolveAfter) {
 			e.Ended, e.Due = before[e.ID].UTC(), now
 		}
 	}

@@ -63,7 +63,7 @@ func (s *survey) checkFailedBackup(set fsm.BackupSet, job fsm.BackupJob, first f
 		severity = Act
 	}
 	s.addFinding(BackupFailed, set.Child(), severity, 0, func(f *finding) {
-		f.Path, f.Since, f.Cause = set.Child(), failed[len(failed)-1].Ended.Time(), failed[0].Reason
+		f.Path, f.Node, f.Since, f.Cause = set.Child(), first.Home, failed[len(failed)-1].Ended.Time(), failed[0].Reason
 		f.Headline = which + "; " + s.describeLatestBackup(first)
 		if job.Run == nil {
 			f.addRemedies(commandRemedy("Try again", "run-job", set.Path))
@@ -86,7 +86,7 @@ func (s *survey) checkOverdueBackup(set fsm.BackupSet, job fsm.BackupJob, first 
 		return
 	}
 	s.addFinding(BackupOverdue, set.Child(), Watch, 0, func(f *finding) {
-		f.Path, f.Since = set.Child(), run.Result.Started.Time()
+		f.Path, f.Node, f.Since = set.Child(), first.Home, run.Result.Started.Time()
 		f.Headline = "the backup of " + set.Child() + " is overdue; " + s.describeLatestBackup(first)
 		f.Cause = fmt.Sprintf("run %d began %s ago, and %s", run.Result.Number, Span(taken), volumestatus.DescribeBackupRun(s.v, set, *run))
 		f.addRemedies(commandRemedy("See its backups and runs", "volumes backups", first.Name))

@@ -69,6 +69,7 @@ func (s *survey) buildOverview() {
 	var by [3][]*finding
 	var kept [3]int // slots that each severity leaves for the next
 	for _, f := range s.findings {
+		f.PostAfter = s.postDelayOf(f)
 		rank := f.Severity.rank()
 		by[rank] = append(by[rank], f)
 		if f.Severity == Watch && f.Path == "" {
@@ -83,7 +84,11 @@ func (s *survey) buildOverview() {
 			}
 			return cmp.Or(cmp.Compare(s.names.Of(a.Node), s.names.Of(b.Node)), cmp.Compare(a.ID, b.ID))
 		})
-		for _, f := range all[:min(len(all), MaxProblems-len(s.Problems)-kept[rank])] {
+		room := MaxProblems - len(s.Problems) - kept[rank]
+		if rank == Watch.rank() && len(all) > room {
+			all = movePostedFirst(all)
+		}
+		for _, f := range all[:min(len(all), room)] {
 			s.Problems = append(s.Problems, s.toProblem(f))
 		}
 	}

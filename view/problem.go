@@ -39,6 +39,9 @@ type Problem struct {
 	Remedies []Remedy     `json:"remedies,omitempty"`
 	// Affects are the paths of all workers that it is about, whether they run or not.
 	Affects []string `json:"-"`
+	// PostAfter is how long the problem must be listed as a warning before package notify posts it. It is 0 if the
+	// problem is posted only when it is critical.
+	PostAfter time.Duration `json:"-"`
 }
 
 // Remedy is something to do about a problem.
