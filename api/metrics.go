@@ -12,6 +12,7 @@ import (
 	"github.com/selfware/selfware/fsm"
 	"github.com/selfware/selfware/internal/container/netmap"
 	"github.com/selfware/selfware/internal/operator/diskreport"
+	"github.com/selfware/selfware/internal/operator/heartbeat"
 	"github.com/selfware/selfware/internal/operator/notice"
 	"github.com/selfware/selfware/internal/operator/usagehistory"
 	"github.com/selfware/selfware/metrics"
@@ -327,6 +328,7 @@ type monitoring struct {
 	usageHistory usagehistory.Recorder
 	requestTimes [write + 1]metrics.Histogram // by kind
 	notifier     notify.Notifier
+	heartbeats   heartbeat.Sender
 }
 
 func (s *Server) addMonitoringRoutes() {

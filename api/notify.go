@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"net/http"
+	"sync"
 	"time"
 
 	"github.com/selfware/selfware/access"
@@ -23,9 +24,11 @@ type notifyInput struct {
 
 func (s *Server) addNotifyRoutes() {
 	addRoute(s, read, access.Admin, newGetOperation("notify", notifyPath, "monitoring", "Get the receiver of notifications, and the state of delivery"), s.getNotify)
-	addRoute(s, write, access.Admin, newOperation(http.MethodPut, "set-notify", notifyPath, "monitoring", "Post to a URL when a critical problem begins and when it ends"), s.setNotify)
+	addRoute(s, write, access.Admin, newOperation(http.MethodPut, "set-notify", notifyPath, "monitoring", "Post to a URL when a serious problem begins and when it ends"), s.setNotify)
 	addRoute(s, write, access.Admin, newOperation(http.MethodDelete, "remove-notify", notifyPath, "monitoring", "Turn notifications off and delete the URL"), s.removeNotify)
 	addRoute(s, once, access.Admin, newOperation(http.MethodPost, "test-notify", notifyPath+"/test", "monitoring", "Post a test message from the leader"), s.testNotify)
+	addRoute(s, write, access.Admin, newOperation(http.MethodPut, "set-heartbeat", heartbeatPath, "monitoring", "Make the leader request a URL every minute"), s.setHeartbeat)
+	addRoute(s, write, access.Admin, newOperation(http.MethodDelete, "remove-heartbeat", heartbeatPath, "monitoring", "Turn the heartbeat off and delete its URL"), s.removeHeartbeat)
 }
 
 func (s *Server) setNotify(ctx context.Context, in *notifyInput) (*answer[Done], error) {
@@ -40,7 +43,7 @@ func (s *Server) setNotify(ctx context.Context, in *notifyInput) (*answer[Done],
 	if err != nil {
 		return nil, err
 	}
-	return &answer[Done]{r.Index, Done{Index: r.Index, Message: "critical problems are posted to " + to.Origin() + "; try it: selfware-node notify test"}}, nil
+	return &answer[Done]{r.Index, Done{Index: r.Index, Message: "serious problems are posted to " + to.Origin() + "; try it: selfware-node notify test"}}, nil
 }
 
 func (s *Server) removeNotify(ctx context.Context, in *Written) (*answer[Done], error) {
@@ -58,6 +61,7 @@ func (s *Server) getNotify(ctx context.Context, _ *struct{}) (*answer[NotifyStat
 	} else if set.Outbox != "" {
 		st.Error = s.notifier.LastError()
 	}
+	st.Heartbeat = s.heartbeatStatus()
 	return &answer[NotifyStatus]{s.replicaIndex(), st}, nil
 }
 
@@ -94,9 +98,12 @@ func (s *Server) notifyReceiver() (set fsm.Notify, to notify.Receiver, err error
 	return set, to, err
 }
 
-// RunNotifier posts problems until ctx ends. own is the outbox on the disk of this node.
+// RunNotifier posts problems and sends heartbeats until ctx ends. own is the outbox on the disk of this node.
 func (s *Server) RunNotifier(ctx context.Context, own *notify.Outbox) error {
 	s.notifier.Cluster, s.notifier.Own, s.notifier.Log = notifierCluster{s}, own, s.log
+	var sending sync.WaitGroup
+	defer sending.Wait()
+	sending.Go(func() { s.heartbeats.Run(ctx, heartbeatCluster{s}) })
 	return s.notifier.Run(ctx)
 }
 

@@ -68,6 +68,10 @@ func (s *Server) describeForeignRestore(r Restore, saved Saved, before ownSettin
 		lines = append(lines, "The receiver of notifications is not restored, so no problem is posted. Restoring its URL needs the recovery code and level 2. To set it again:",
 			"  "+cmdline.FormatWithFlags("notify set", nil, flags...))
 	}
+	if saved.HasHeartbeat && s.storedHeartbeat().Version == 0 {
+		lines = append(lines, "The heartbeat is not restored, because a test cluster would hide the loss of the real cluster. To set it again:",
+			"  "+cmdline.Format("notify heartbeat"))
+	}
 	return slices.Concat(lines, s.describeWaitingPinnedChildren(), s.describeForeignVolumes())
 }
 

@@ -44,7 +44,7 @@ const secretsPath = "/v1/secrets/"
 
 // bodyHasSecrets reports whether the body of a request for this URL path may contain secrets.
 func bodyHasSecrets(path string) bool {
-	return strings.HasPrefix(path+"/", secretsPath) || path == notifyPath || path == restorePath || path == urlSettingsPath
+	return strings.HasPrefix(path+"/", secretsPath) || path == notifyPath || path == heartbeatPath || path == restorePath || path == urlSettingsPath
 }
 
 func (s *Server) getSecrets(ctx context.Context, in *Asked) (*answer[[]Secret], error) {

@@ -111,6 +111,7 @@ func (s *Server) ownUsage(all bool) NodeUsage {
 	if s.cfg.Network != nil {
 		u.Network = s.cfg.Network()
 	}
+	u.Notices = append(u.Notices, s.heartbeatNotices()...)
 	if s.cfg.Notices != nil {
 		u.Notices = append(s.cfg.Notices(), u.Notices...)
 	}

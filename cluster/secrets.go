@@ -178,6 +178,18 @@ func (l *leader) resendOrders(paths []string) {
 
 // SetNotify encrypts url, adds it to the notification setting and submits the setting. Leader only.
 func (n *Node) SetNotify(ctx context.Context, cmd fsm.Command, setting fsm.Notify, url string) (fsm.Result, error) {
+	cmd.Notify = &fsm.NotifyChange{Set: &setting}
+	return n.submitNotifyChange(ctx, cmd, url, &setting.URL)
+}
+
+// SetHeartbeat encrypts url and submits it as the URL of the heartbeat. NotifyURL decrypts it. Leader only.
+func (n *Node) SetHeartbeat(ctx context.Context, cmd fsm.Command, url string) (fsm.Result, error) {
+	cmd.Notify = &fsm.NotifyChange{Heartbeat: new(fsm.Sealed)}
+	return n.submitNotifyChange(ctx, cmd, url, cmd.Notify.Heartbeat)
+}
+
+// submitNotifyChange encrypts url into field, which is a part of cmd.Notify, and submits cmd.
+func (n *Node) submitNotifyChange(ctx context.Context, cmd fsm.Command, url string, field *fsm.Sealed) (fsm.Result, error) {
 	if err := n.awaitFirstKeys(ctx); err != nil {
 		return fsm.Result{}, err
 	}
@@ -187,8 +199,8 @@ func (n *Node) SetNotify(ctx context.Context, cmd fsm.Command, setting fsm.Notif
 	if err != nil {
 		return fsm.Result{}, err
 	}
-	setting.URL = sealed
-	cmd.Type, cmd.Notify = fsm.TypeNotify, &fsm.NotifyChange{Set: &setting}
+	*field = sealed
+	cmd.Type = fsm.TypeNotify
 	return n.Submit(ctx, cmd)
 }
 

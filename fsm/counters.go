@@ -10,8 +10,9 @@ import (
 
 // monitoring is what the state keeps for metrics and notifications, from level 1 on.
 type monitoring struct {
-	Counters []treeCounters `cbor:"1,keyasint,omitempty"` // by tree
-	Notify   Notify         `cbor:"2,keyasint,omitzero"`
+	Counters  []treeCounters `cbor:"1,keyasint,omitempty"` // by tree
+	Notify    Notify         `cbor:"2,keyasint,omitzero"`
+	Heartbeat Sealed         `cbor:"3,keyasint,omitzero" level:"4"`
 }
 
 type treeCounters struct {
@@ -143,7 +144,7 @@ func (s *state) addToCounter(treeName string, verdict tree.Verdict, cause string
 
 // filteredTo returns a copy of m that has only the counters of the given trees.
 func (m monitoring) filteredTo(trees map[string]*supervisor.Tree) monitoring {
-	kept := monitoring{Notify: m.Notify} // Counters stays nil if there are none, as it is after a restore
+	kept := monitoring{Notify: m.Notify, Heartbeat: m.Heartbeat} // Counters stays nil if there are none, as it is after a restore
 	for _, c := range m.Counters {
 		if trees[c.Tree] != nil {
 			kept.Counters = append(kept.Counters, treeCounters{c.Tree, slices.Clone(c.Counts)})

@@ -94,3 +94,24 @@ func TestOutboxBelongsToItsReceiver(t *testing.T) {
 	h.must(change(NotifyChange{Set: &Notify{}}))
 	h.refused(tree.ErrStale, change(NotifyChange{Outbox: "x"}))
 }
+
+func TestHeartbeatIsKeptUntilItIsRemoved(t *testing.T) {
+	h := counted(t, 4)
+	change := func(c NotifyChange) Command { return Command{Type: TypeNotify, Notify: &c} }
+	set, setText := change(NotifyChange{Heartbeat: &Sealed{Data: []byte("url")}}), change(NotifyChange{Set: &Notify{Format: "text"}})
+	remove := change(NotifyChange{Heartbeat: &Sealed{}})
+	for _, c := range []Command{set, setText, remove} {
+		if need := c.Needs(); need.Level != 4 {
+			t.Errorf("%+v needs %+v, want level 4", c.Notify, need)
+		}
+	}
+	h.must(set, setText, change(NotifyChange{Set: &Notify{}}), deleteTree("shop"))
+	h.refused(tree.ErrStale, change(NotifyChange{Heartbeat: &Sealed{Key: 9, Data: []byte("other")}}))
+	if got := h.restored().m.s.monitoring.Heartbeat; string(got.Data) != "url" {
+		t.Errorf("the heartbeat is %+v", got)
+	}
+	h.must(setText, remove)
+	if got := h.restored().m.s.monitoring; got.Heartbeat.Version != 0 || got.Notify.Format != "text" {
+		t.Errorf("after removing the heartbeat: %+v", got)
+	}
+}

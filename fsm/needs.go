@@ -28,6 +28,7 @@ type Leveled interface {
 var (
 	_ Leveled = Type(0)
 	_ Leveled = VolumeOp("")
+	_ Leveled = Notify{}
 	_ Leveled = tree.Exit("")
 	_ Leveled = tree.Program{}
 	_ Leveled = tree.Job{}

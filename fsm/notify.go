@@ -12,12 +12,22 @@ type Notify struct {
 	Outbox string `cbor:"4,keyasint,omitempty"`
 }
 
+// NeedsLevel implements Leveled. A leader of version 0.4 would post JSON to a receiver of plain text.
+func (n Notify) NeedsLevel() Need {
+	if n.Format == "text" {
+		return Need{What: "the format text", Level: 4}
+	}
+	return Need{}
+}
+
 // NotifyChange replaces the setting with Set. If Set is nil it replaces only the outbox, provided that
 // the URL of the setting still has the given Version.
 type NotifyChange struct {
 	Set     *Notify `cbor:"1,keyasint,omitempty"`
 	Version uint64  `cbor:"2,keyasint,omitempty"`
 	Outbox  string  `cbor:"3,keyasint,omitempty"`
+	// Heartbeat replaces only the URL of the heartbeat. A value without Data turns the heartbeat off.
+	Heartbeat *Sealed `cbor:"4,keyasint,omitempty" key:"notify heartbeat" level:"4"`
 }
 
 // Notify returns where the cluster posts its problems.
@@ -26,6 +36,8 @@ func (v View) Notify() Notify { return v.s.monitoring.Notify }
 func (s *state) changeNotify(c *NotifyChange, by string) Result {
 	n := &s.monitoring.Notify
 	switch {
+	case c.Heartbeat != nil:
+		return s.changeHeartbeat(*c.Heartbeat, by)
 	case c.Set == nil && n.Format != "" && c.Version == n.URL.Version:
 		n.Outbox = c.Outbox
 	case c.Set == nil, c.Set.Format != "" && c.Set.URL.Key != s.keys.State:
@@ -37,6 +49,24 @@ func (s *state) changeNotify(c *NotifyChange, by string) Result {
 	case n.Format != "":
 		*n = Notify{}
 		s.appendRecord(Record{Kind: KindNode, Sentence: s.storedText(newMessage("notify.off", plainText(by)))})
+	}
+	return Result{}
+}
+
+// Heartbeat returns the URL that the leader requests every minute. Its Version is 0 if there is none.
+func (v View) Heartbeat() Sealed { return v.s.monitoring.Heartbeat }
+
+func (s *state) changeHeartbeat(url Sealed, by string) Result {
+	switch {
+	case len(url.Data) > 0 && url.Key != s.keys.State:
+		return Result{Err: tree.ErrStale}
+	case len(url.Data) > 0:
+		url.Version = s.index
+		s.monitoring.Heartbeat = url
+		s.appendRecord(Record{Kind: KindNode, Sentence: s.storedText(newMessage("notify.heartbeat.set", plainText(by)))})
+	case s.monitoring.Heartbeat.Version != 0:
+		s.monitoring.Heartbeat = Sealed{}
+		s.appendRecord(Record{Kind: KindNode, Sentence: s.storedText(newMessage("notify.heartbeat.off", plainText(by)))})
 	}
 	return Result{}
 }

@@ -106,6 +106,8 @@ type Saved struct {
 	// Grants says who had access to the API, and Notify where problems were posted.
 	Grants []access.Grant
 	Notify Notify
+	// HasHeartbeat is true if the cluster sent a heartbeat, which another cluster does not take over.
+	HasHeartbeat bool
 }
 
 // lenientDecMode ignores unknown fields, so it can decode a part of a snapshot.
@@ -140,6 +142,7 @@ func Describe(data []byte) (Saved, error) {
 	}
 	saved.Recoverable = len(snap.Keys.Envelope) > 0
 	saved.Grants, saved.Notify = snap.Access.Grants, snap.Monitoring.Notify
+	saved.HasHeartbeat = snap.Monitoring.Heartbeat.Version != 0
 	return saved, nil
 }
 

@@ -1,6 +1,7 @@
 package notify
 
 import (
+	"encoding/json"
 	"fmt"
 	"maps"
 	"net/url"
@@ -16,7 +17,19 @@ const (
 	alertValidity = 5 * repeatEvery
 	// maxSlackAlerts is how many alerts one Slack message lists in full.
 	maxSlackAlerts = 15
+	// maxTextBody limits a message in plain text, before moreAlertsLine. ntfy turns a body into an attachment if it has
+	// 4,096 bytes or more, or is not UTF-8.
+	maxTextBody    = 4000
+	moreAlertsLine = "and %d more: selfware-node status"
 )
+
+func (r Receiver) encodeBody(alerts []Alert, now time.Time) (body []byte, contentType string, err error) {
+	if r.Format == plainText {
+		return []byte(r.buildText(alerts)), "text/plain; charset=utf-8", nil
+	}
+	body, err = json.Marshal(r.buildPayload(alerts, now))
+	return body, "application/json", err
+}
 
 func (r Receiver) buildPayload(alerts []Alert, now time.Time) any {
 	switch r.Format {
@@ -95,22 +108,52 @@ var slackEscapes = strings.NewReplacer("&", "&amp;", "<", "&lt;", ">", "&gt;", "
 func (r Receiver) buildSlackPayload(alerts []Alert) any {
 	lines := []string{"selfware cluster " + r.Cluster}
 	for _, a := range alerts[:min(len(alerts), maxSlackAlerts)] {
-		if !a.Ended.IsZero() {
-			lines = append(lines, fmt.Sprintf("● Resolved after %v: %s", max(0, a.Ended.Sub(a.Since)).Round(time.Second), a.Headline))
-			continue
-		}
-		lines = append(lines, "✖ "+a.Headline)
-		for _, more := range []string{a.Cause, a.Command, r.dashboardLink(&a)} {
-			if more != "" {
-				lines = append(lines, "    "+more)
-			}
-		}
+		lines = append(lines, r.describeAlert(&a)...)
 	}
 	if rest := len(alerts) - maxSlackAlerts; rest > 0 {
-		lines = append(lines, fmt.Sprintf("and %d more: selfware-node status", rest))
+		lines = append(lines, fmt.Sprintf(moreAlertsLine, rest))
 	}
 	for i := range lines {
 		lines[i] = slackEscapes.Replace(lines[i])
 	}
 	return map[string]any{"text": strings.Join(lines, "\n"), "mrkdwn": false, "unfurl_links": false}
+}
+
+// describeAlert returns the lines of an alert for people. The first line has the headline.
+func (r Receiver) describeAlert(a *Alert) []string {
+	if !a.Ended.IsZero() {
+		return []string{fmt.Sprintf("● Resolved after %v: %s", max(0, a.Ended.Sub(a.Since)).Round(time.Second), a.Headline)}
+	}
+	lines := []string{"✖ " + a.Headline}
+	for _, more := range []string{a.Cause, a.Command, r.dashboardLink(a)} {
+		if more != "" {
+			lines = append(lines, "    "+more)
+		}
+	}
+	return lines
+}
+
+// buildText returns a message in plain text. It names the cluster last, because a phone shows only the first lines.
+// If the message would be too long, it has only the headlines that fit.
+func (r Receiver) buildText(alerts []Alert) string {
+	footer := "selfware cluster " + r.Cluster
+	var full, headlines strings.Builder
+	omitted := len(alerts)
+	for _, a := range alerts {
+		for i, line := range r.describeAlert(&a) {
+			line = strings.ToValidUTF8(strings.ReplaceAll(line, "\n", " "), "?") + "\n"
+			full.WriteString(line)
+			if i == 0 && headlines.Len()+len(line)+len(footer) <= maxTextBody {
+				headlines.WriteString(line)
+				omitted--
+			}
+		}
+	}
+	if full.Len()+len(footer) <= maxTextBody {
+		return full.String() + footer
+	}
+	if omitted > 0 {
+		fmt.Fprintf(&headlines, moreAlertsLine+"\n", omitted)
+	}
+	return headlines.String() + footer
 }

@@ -3,7 +3,6 @@ package notify
 import (
 	"bytes"
 	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"net"
@@ -19,6 +18,7 @@ const (
 	Alertmanager = "alertmanager"
 	Slack        = "slack"
 	JSON         = "json"
+	plainText    = "text"
 )
 
 const (
@@ -35,10 +35,10 @@ type Receiver struct {
 	Cluster     string
 }
 
-// CheckFormat returns an error unless format is Alertmanager, Slack or JSON.
+// CheckFormat returns an error unless format is alertmanager, slack, json or text.
 func CheckFormat(format string) error {
-	if format != Alertmanager && format != Slack && format != JSON {
-		return fmt.Errorf("cannot use the format %.64q: choose alertmanager, slack or json", format)
+	if format != Alertmanager && format != Slack && format != JSON && format != plainText {
+		return fmt.Errorf("cannot use the format %.64q: choose alertmanager, slack, json or text", format)
 	}
 	return nil
 }
@@ -90,27 +90,46 @@ func (r Receiver) Post(ctx context.Context, alerts []Alert, now time.Time) error
 	if r.Format == Alertmanager && strings.Trim(u.Path, "/") == "" {
 		u.Path = "/api/v2/alerts"
 	}
-	body, err := json.Marshal(r.buildPayload(alerts, now))
+	body, contentType, err := r.encodeBody(alerts, now)
 	if err != nil {
 		return err
 	}
-	req, err := http.NewRequestWithContext(ctx, http.MethodPost, u.String(), bytes.NewReader(body))
-	if err != nil {
-		return r.redactError(err)
+	if err := sendRequest(ctx, http.MethodPost, u.String(), contentType, body, now); err != nil {
+		return fmt.Errorf("cannot post to %s: %w", r.Origin(), err)
 	}
-	req.Header = http.Header{"Content-Type": {"application/json"}, "User-Agent": {"selfware"}}
+	return nil
+}
+
+// Ping requests the URL with GET, as a heartbeat.
+func (r Receiver) Ping(ctx context.Context) error {
+	if err := sendRequest(ctx, http.MethodGet, r.URL, "", nil, time.Now()); err != nil {
+		return fmt.Errorf("cannot request %s: %w", r.Origin(), err)
+	}
+	return nil
+}
+
+// sendRequest returns an error unless the answer has a 2xx status. The error does not contain the URL.
+func sendRequest(ctx context.Context, method, secretURL, contentType string, body []byte, now time.Time) error {
+	req, err := http.NewRequestWithContext(ctx, method, secretURL, bytes.NewReader(body))
+	if err != nil {
+		return redactError(err)
+	}
+	req.Header.Set("User-Agent", "selfware")
+	if contentType != "" {
+		req.Header.Set("Content-Type", contentType)
+	}
 	res, err := client.Do(req)
 	if err != nil {
-		return r.redactError(err)
+		return redactError(err)
 	}
 	res.Body.Close()
 	switch res.StatusCode / 100 {
 	case 2:
 		return nil
 	case 3:
-		return fmt.Errorf("cannot post to %s: it answers with a redirect, which is not followed; set the final URL", r.Origin())
+		return errors.New("it answers with a redirect, which is not followed; set the final URL")
 	}
-	err = fmt.Errorf("cannot post to %s: it answers %d %s", r.Origin(), res.StatusCode, http.StatusText(res.StatusCode))
+	err = fmt.Errorf("it answers %d %s", res.StatusCode, http.StatusText(res.StatusCode))
 	return &refusedError{err, parseRetryAfter(res.Header.Get("Retry-After"), now)}
 }
 
@@ -134,13 +153,13 @@ func parseRetryAfter(header string, now time.Time) time.Duration {
 
 // redactError rewrites an error from net/http so that it is safe to show. Such errors quote the secret
 // URL, and responses that could not be parsed.
-func (r Receiver) redactError(err error) error {
+func redactError(err error) error {
 	if e, is := errors.AsType[net.Error](err); is && e.Timeout() {
-		return fmt.Errorf("cannot post to %s: no answer within %v", r.Origin(), postTimeout)
+		return fmt.Errorf("no answer within %v", postTimeout)
 	}
 	if e, is := errors.AsType[*url.Error](err); is {
 		err = e.Err
 	}
 	why, _, _ := strings.Cut(err.Error(), ` "`)
-	return fmt.Errorf("cannot post to %s: %s", r.Origin(), why)
+	return errors.New(why)
 }

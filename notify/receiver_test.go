@@ -39,10 +39,13 @@ func TestErrorsDoNotShowTheURL(t *testing.T) {
 		},
 	} {
 		server := httptest.NewServer(handle)
-		err := Receiver{URL: strings.Replace(server.URL, "//", "//s3cret:s3cret@", 1) + "/s3cret"}.Post(t.Context(), nil, time.Now())
-		if server.Close(); err == nil || !strings.Contains(err.Error(), want) || strings.Contains(err.Error(), "s3cret") {
-			t.Errorf("%v, want %s", err, want)
+		to := Receiver{URL: strings.Replace(server.URL, "//", "//s3cret:s3cret@", 1) + "/s3cret"}
+		for _, err := range []error{to.Post(t.Context(), nil, time.Now()), to.Ping(t.Context())} {
+			if err == nil || !strings.Contains(err.Error(), want) || strings.Contains(err.Error(), "s3cret") {
+				t.Errorf("%v, want %s", err, want)
+			}
 		}
+		server.Close()
 	}
 }
 
@@ -87,6 +90,21 @@ func TestRetryAfterIsRespected(t *testing.T) {
 		server.Close()
 		if !slices.Equal(posts, []time.Duration{0, want}) {
 			t.Errorf("Retry-After %q: posts after %v, want the second after %v", header, posts, want)
+		}
+	}
+}
+
+func TestPlainTextFitsIntoAMessageOfNtfy(t *testing.T) {
+	to := Receiver{Format: plainText, Cluster: "c"}
+	lost := []Alert{{Headline: "n3 <is> lost", Cause: "no\nanswer\xff"}}
+	for count, want := range map[int]string{
+		1:   "✖ n3 <is> lost\n    no answer?\n",
+		200: strings.Repeat("✖ n3 <is> lost\n", 200),
+		300: strings.Repeat("✖ n3 <is> lost\n", 234) + "and 66 more: selfware-node status\n",
+	} {
+		body, contentType, err := to.encodeBody(slices.Repeat(lost, count), time.Now())
+		if err != nil || contentType != "text/plain; charset=utf-8" || len(body) >= 4096 || string(body) != want+"selfware cluster c" {
+			t.Errorf("%d alerts: %v, %s, %d bytes:\n%s", count, err, contentType, len(body), body)
 		}
 	}
 }

@@ -10,6 +10,8 @@ const (
 	Locked         Kind = "locked"
 	MovesLimited   Kind = "moves_limited"
 
+	HeartbeatFailing Kind = "heartbeat_failing"
+
 	NodeLost         Kind = "node_lost"
 	NodeDegraded     Kind = "node_degraded"
 	CircuitOpen      Kind = "circuit_open"

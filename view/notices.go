@@ -22,6 +22,7 @@ type noticeRow struct {
 
 // noticeRows has a row for each kind of notice. Each kind is also listed in kinds.go.
 var noticeRows = map[notice.Kind]noticeRow{
+	notice.HeartbeatFailing:   {Watch, describeFailingHeartbeat},
 	notice.BackupMissing:      {Watch, describeMissingBackup},
 	notice.ReplacedDataKept:   {Note, describeReplacedData},
 	notice.VolumeStuck:        {Act, describeStuckMirror},
@@ -40,6 +41,11 @@ func describeSiteLimit(f *finding, n notice.Notice, node string) {
 	}
 	f.Headline = node + " turns away clients of " + n.Subject + ", so that it can serve the other sites"
 	f.addRemedies(commandRemedy("See whether the program hangs. With response_timeout in its port, requests do not pile up", "logs", n.Subject))
+}
+
+func describeFailingHeartbeat(f *finding, _ notice.Notice, node string) {
+	f.Headline = node + " cannot deliver the heartbeat"
+	f.addRemedies(commandRemedy("Check that "+node+" can reach the service, or set another URL", "notify heartbeat"))
 }
 
 func (s *survey) checkNotices(node *fsm.Node) {

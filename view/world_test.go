@@ -95,6 +95,12 @@ func (w *world) do(lines ...string) (printed []string) {
 			for _, p := range w.overview().Problems {
 				printed = append(printed, string(p.Severity)+" "+p.ID)
 			}
+		case "posted":
+			for _, p := range w.overview().Problems {
+				if p.Severity == Watch && p.PostAfter > 0 {
+					printed = append(printed, p.ID+" of "+p.Node+" after "+p.PostAfter.String())
+				}
+			}
 		case "deaf", "obey":
 			w.deaf = verb == "deaf"
 			w.settle()

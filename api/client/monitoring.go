@@ -23,7 +23,7 @@ func (c *Client) Notify(ctx context.Context) (apitype.NotifyStatus, error) {
 	return callJSON[apitype.NotifyStatus](ctx, c, request{method: http.MethodGet, path: "/v1/notify"})
 }
 
-// SetNotify makes the cluster post to a URL when a critical problem begins or ends.
+// SetNotify makes the cluster post to a URL when a serious problem begins or ends.
 func (c *Client) SetNotify(ctx context.Context, to apitype.Notify) (apitype.Done, error) {
 	r := request{method: http.MethodPut, path: "/v1/notify"}
 	r.setJSONBody(to)
@@ -38,6 +38,18 @@ func (c *Client) RemoveNotify(ctx context.Context) (apitype.Done, error) {
 // TestNotify has the leader post a test message.
 func (c *Client) TestNotify(ctx context.Context) (apitype.Done, error) {
 	return callJSON[apitype.Done](ctx, c, request{method: http.MethodPost, path: "/v1/notify/test", keyless: true, slow: true})
+}
+
+// SetHeartbeat makes the leader request a URL every minute. The cluster must be at level 4.
+func (c *Client) SetHeartbeat(ctx context.Context, to apitype.Heartbeat) (apitype.Done, error) {
+	r := request{method: http.MethodPut, path: "/v1/notify/heartbeat"}
+	r.setJSONBody(to)
+	return callJSON[apitype.Done](ctx, c, r)
+}
+
+// RemoveHeartbeat turns the heartbeat off.
+func (c *Client) RemoveHeartbeat(ctx context.Context) (apitype.Done, error) {
+	return callJSON[apitype.Done](ctx, c, request{method: http.MethodDelete, path: "/v1/notify/heartbeat"})
 }
 
 // Problems returns what is wrong with the cluster. Only a Stale client gets an answer without a quorum.

@@ -210,7 +210,7 @@ func (k *completer) flagValues(f cli.Flag) []string {
 		return []string{"debug", "error", "info", "warn"}
 	case "format":
 		if k.cmd != nil && k.cmd.Name == "set" { // notify set
-			return []string{"alertmanager", "json", "slack"}
+			return []string{"alertmanager", "json", "slack", "text"}
 		}
 	case "log-format":
 		return []string{"json", "text"}

@@ -4,6 +4,8 @@ import (
 	"bufio"
 	"context"
 	"fmt"
+	"net/http"
+	"net/http/httptest"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -240,6 +242,11 @@ func TestRestoreInAnotherCluster(t *testing.T) {
 	if r := runBinary(t, old.dir, "http://127.0.0.1:9/hook", "notify", "set", "--format", "json", "--data", old.data); r.code != 0 {
 		t.Fatalf("%+v", r)
 	}
+	service := httptest.NewServer(http.NotFoundHandler())
+	defer service.Close()
+	if r := runBinary(t, old.dir, service.URL, "notify", "heartbeat", "--data", old.data); r.code != 0 {
+		t.Fatalf("%+v", r)
+	}
 	old.run(t, "raft snapshot save state")
 	l := startLive(t, map[string]string{"shop.yaml": "name: shop\nchildren: [{id: till, exclusive: true, run: sleep 98}]\n"})
 	l.run(t, "apply shop.yaml --wait")
@@ -253,7 +260,7 @@ func TestRestoreInAnotherCluster(t *testing.T) {
 	if r.code != 0 || !found || !strings.Contains(r.err, "that need them cannot start: mill/key") {
 		t.Fatalf("without the recovery code: exit code %d, %s", r.code, r.err)
 	}
-	for _, command := range []string{"access add ci --role operate", "notify set --format json"} {
+	for _, command := range []string{"access add ci --role operate", "notify set --format json", "notify heartbeat"} {
 		if !strings.Contains(r.out, "\n  selfware-node "+command+"\n") {
 			t.Errorf("the restore does not advise %s:\n%s", command, r.out)
 		}

@@ -167,6 +167,8 @@ var Today = Catalog{
 	"keys.lock.off":          "the lock is off: each node can decrypt the keys of the cluster from its data dir (by {0})",
 	"keys.recovery":          "the cluster has a new recovery code (by {0})",
 	"notify.set":             "problems are posted to a new receiver, in the format {0} (by {1})",
+	"notify.heartbeat.set":   "the heartbeat is sent to a new URL (by {0})",
+	"notify.heartbeat.off":   "the heartbeat is no longer sent (by {0})",
 	"site.settings":          "the settings of sites were changed (by {0})",
 	"site.issued":            "{0} has a new certificate",
 	"site.bad":               "cannot change the settings of sites: {0}",

@@ -16,6 +16,9 @@ const (
 	VolumeCopiesDiffer Kind = "volume_copies_differ"
 )
 
+// HeartbeatFailing means that the last heartbeat of the leader has failed. It has no subject.
+const HeartbeatFailing Kind = "heartbeat_failing"
+
 // Notice is a problem that a node reports. Nodes send it to each other as JSON, so the field names must not change.
 type Notice struct {
 	Kind Kind `json:"kind" cbor:"kind"`

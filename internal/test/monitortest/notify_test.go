@@ -12,6 +12,7 @@ import (
 	"strings"
 	"sync"
 	"testing"
+	"time"
 
 	"github.com/selfware/selfware/api"
 	"github.com/selfware/selfware/internal/test/lab"
@@ -93,12 +94,20 @@ func TestNotifyOutlastsLeaderAndQuorum(t *testing.T) {
 	l.Start(l.Nodes[1])
 	next("resolved no_quorum")
 	l.Wait("a leader", func(api.Status) string { return "" })
+	l.do("", "pause-node", l.Nodes[0].Name, "--for", "15m") // otherwise it is posted as lost
 	l.do("", "delete", "pay")
 	next("resolved tree_failed")
 
+	l.stopAndCheckURLIsHidden(secret)
+}
+
+// stopAndCheckURLIsHidden stops the nodes, and checks that no output and no file contains the secret part of a URL.
+func (l *stack) stopAndCheckURLIsHidden(secret string) {
+	t := l.T
 	shown := l.do("", "notify", "show") + l.do("", "events")
-	l.Stop(l.Nodes[1])
-	l.Stop(l.Nodes[2])
+	for _, n := range l.RunningNodes() {
+		l.Stop(n)
+	}
 	err := filepath.WalkDir(filepath.Dir(l.Nodes[0].Dir), func(file string, e fs.DirEntry, err error) error {
 		if err == nil && e.Type().IsRegular() && strings.Contains(l.read(file), secret) {
 			t.Errorf("%s has the URL", file)
@@ -108,4 +117,75 @@ func TestNotifyOutlastsLeaderAndQuorum(t *testing.T) {
 	if err != nil || strings.Contains(shown, secret) {
 		t.Errorf("%v\n%s", err, shown)
 	}
+}
+
+// recordRequests returns the URL of a server, and the method, path and body of each request to it. It never answers at /hang.
+func recordRequests(t *testing.T) (url string, requests <-chan string) {
+	all := make(chan string, 100)
+	server := httptest.NewServer(http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) {
+		body, _ := io.ReadAll(r.Body)
+		all <- fmt.Sprintf("%s %s %s", r.Method, r.URL.Path, body)
+		if r.URL.Path == "/hang" {
+			<-r.Context().Done()
+		}
+	}))
+	t.Cleanup(server.Close)
+	return server.URL, all
+}
+
+func requireNextRequest(t *testing.T, requests <-chan string, within time.Duration, prefix string) {
+	t.Helper()
+	select {
+	case got := <-requests:
+		if t.Log(got); !strings.HasPrefix(got, prefix) {
+			t.Fatalf("want a request that begins with %q", prefix)
+		}
+	case <-time.After(within):
+		t.Fatalf("no request %q within %v", prefix, within)
+	}
+}
+
+func TestLostLeaderIsPostedWhileTheHeartbeatHangs(t *testing.T) {
+	receiver, posts := recordRequests(t)
+	service, _ := recordRequests(t)
+	l := newLab(t)
+	l.do(receiver+"/topic", "notify", "set", "--format", "text")
+	l.do(service+"/hang", "notify", "heartbeat")
+	lost := l.Leader()
+	l.Kill(lost)
+	requireNextRequest(t, posts, 2*time.Minute, "POST /topic ✖ "+lost.Name+" is lost")
+	for _, shown := range []string{l.do("", "notify", "show"), l.do("", "status")} {
+		if t.Log(shown); !strings.Contains(shown, "no answer within 10s") {
+			t.Error("the heartbeat's failure is not shown")
+		}
+	}
+	l.do("", "notify", "heartbeat", "--remove")
+	l.do("", "raft", "transfer", l.Follower().Name)
+	l.Start(lost)
+	requireNextRequest(t, posts, time.Minute, "POST /topic ● Resolved")
+	if shown := l.do("", "notify", "show") + l.do("", "status"); strings.Contains(shown, "heartbeat") {
+		t.Errorf("the heartbeat is not removed:\n%s", shown)
+	}
+}
+
+func TestHeartbeatOutlastsKeysAndLeaderButNotTheQuorum(t *testing.T) {
+	const secret = "/T0PS3CR3T"
+	service, requests := recordRequests(t)
+	l := newLab(t)
+	l.do(service+secret, "notify", "heartbeat")
+	requireNextRequest(t, requests, 30*time.Second, "GET "+secret)
+	l.do("", "rotate")
+	l.Kill(l.Leader())
+	requireNextRequest(t, requests, 30*time.Second, "GET "+secret)
+	follower := l.Follower()
+	l.Kill(follower)
+	select {
+	case <-requests:
+		t.Error("a heartbeat was sent without a quorum")
+	case <-time.After(70 * time.Second):
+	}
+	l.Start(follower)
+	requireNextRequest(t, requests, 30*time.Second, "GET "+secret)
+	l.Wait("a leader", func(api.Status) string { return "" })
+	l.stopAndCheckURLIsHidden(secret)
 }

@@ -1,0 +1,23 @@
+package view
+
+import (
+	"fmt"
+	"testing"
+
+	"github.com/selfware/selfware/internal/operator/notice"
+)
+
+func TestOtherWarningsDoNotHideAPostedWarning(t *testing.T) {
+	w := newWorld(t)
+	var others []notice.Notice
+	for i := range MaxProblems {
+		others = append(others, notice.Notice{Kind: notice.SiteLimitReached, Subject: fmt.Sprint("shop/web", i)})
+	}
+	w.r.Nodes = map[string]NodeReport{
+		"id-n1": {Notices: others},
+		"id-n2": {Notices: []notice.Notice{{Kind: notice.VolumeNearlyFull, Subject: "shop/data"}}},
+	}
+	if o := w.overview(); o.Watch != MaxProblems+1 || o.Problems[0].Kind != VolumeNearlyFull {
+		t.Errorf("%d warnings, and the first is %s", o.Watch, o.Problems[0].ID)
+	}
+}
