@@ -67,6 +67,9 @@ func (r *relay) applyUpdate(u *Update) error {
 	if u.Ports.Absent != nil {
 		r.setAbsent(u.Ports.Absent)
 	}
+	if r.sites.proxy != nil {
+		r.sites.proxy.SetLeaving(r.retired || r.isDrained())
+	}
 	for _, id := range slices.Sorted(maps.Keys(u.Ports.Routes)) {
 		r.setRoute(id, u.Ports.Routes[id])
 	}

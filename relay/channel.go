@@ -49,6 +49,8 @@ type channel struct {
 	// lastRequest is called when frameLastRequest arrives. isLastRequest is true if that happened before it was set.
 	lastRequest   func()
 	isLastRequest bool
+	// broken is called when the other side resets the channel, or the tunnel ends.
+	broken func()
 }
 
 // newChannel adds a channel to the tunnel. The caller holds mu.
@@ -105,6 +107,16 @@ func (c *channel) onLastRequest(do func()) bool {
 	return !c.isLastRequest
 }
 
+// onBroken arranges that do is called when the channel fails, or at once if it has failed. do must not block.
+func (c *channel) onBroken(do func()) {
+	c.t.mu.Lock()
+	defer c.t.mu.Unlock()
+	c.broken = do
+	if c.writeErr != nil {
+		do()
+	}
+}
+
 // announceLastRequest sends frameLastRequest. Unlike postFrame, it leaves the window alone, because data may follow.
 func (c *channel) announceLastRequest() {
 	c.t.mu.Lock()
@@ -123,6 +135,9 @@ func (c *channel) markBulkTransfer() {
 
 // fail ends both directions with err. The caller holds tunnel.mu.
 func (c *channel) fail(err error) {
+	if c.broken != nil && c.writeErr == nil && !c.closed {
+		c.broken()
+	}
 	c.readErr, c.writeErr = cmp.Or(c.readErr, err), cmp.Or(c.writeErr, err)
 	c.readable.Signal()
 	c.writable.Signal()

@@ -6,8 +6,10 @@ import (
 	"net"
 	"net/netip"
 	"slices"
+	"time"
 
 	"github.com/selfware/selfware/cluster/mux"
+	"github.com/selfware/selfware/internal/https/proxy"
 	"github.com/selfware/selfware/keys"
 )
 
@@ -140,6 +142,10 @@ func (r *relay) answerQuestion(c *channel, node string) *flow {
 	if !a.Yes || q.Check {
 		c.closeCleanly()
 		return nil
+	}
+	if q.Use == proxy.OneRequest { // while the program reads nothing of an upload, neither direction would notice
+		server := f.server
+		c.onBroken(func() { time.AfterFunc(halfCloseTimeout, server.cut) })
 	}
 	return f
 }

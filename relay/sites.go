@@ -144,7 +144,7 @@ func (r *relay) answerSiteQuery(ctx context.Context, q *site.Query) *site.Report
 // retireSites makes the clients of sites, and the proxies of other nodes, move to the next relay. The caller holds mu.
 func (r *relay) retireSites() {
 	if r.sites.proxy != nil {
-		r.sites.proxy.Retire()
+		r.sites.proxy.SetLeaving(true)
 	}
 	for f := range r.flows {
 		f.endReuse()

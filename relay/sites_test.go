@@ -323,3 +323,44 @@ func TestLimitOfSiteConnections(t *testing.T) {
 		w.expectStatus(w.a.request("GET"), 200)
 	})
 }
+
+func TestAbandonedUploadDelaysNoStop(t *testing.T) {
+	inSiteWorld(t, func(w *world, entry *node) {
+		routes := []site.Route{{URL: site.URL{Host: "shop.test"}, Address: id, ResponseTimeout: time.Second}}
+		w.tell(link.PortsDown{Sites: &site.Table{Routes: routes, Settings: site.Settings{HTTPPort: sitePort, HTTPSPort: 8443}, Listens: true}})
+		p := w.b.start(child, 0).serve(func(net.Conn) { <-w.Context().Done() })
+		w.route(p)
+		conn, err := entry.dialSite()
+		w.must(err)
+		const size = 16 << 20
+		go fmt.Fprintf(conn, "POST / HTTP/1.1\r\nHost: shop.test\r\nContent-Length: %d\r\n\r\n%s", size, make([]byte, size))
+		answer, err := http.ReadResponse(bufio.NewReader(conn), nil)
+		w.must(err)
+		w.expectStatus(answer.StatusCode, http.StatusGatewayTimeout)
+		conn.Close()
+		pass(2 * time.Second)
+		began := time.Now()
+		p.stop()
+		if took := time.Since(began); took > relay.DrainTime {
+			w.Errorf("the stop has taken %v", took)
+		}
+	})
+}
+
+func TestClientsLeaveDrainedNode(t *testing.T) {
+	inSiteWorld(t, func(w *world, entry *node) {
+		w.route(w.b.start(child, 0).serveHTTP(answerAfter(0, 200)).program)
+		for _, draining := range [][]string{{entry.ip}, nil} {
+			w.tell(link.PortsDown{Absent: &link.Absent{Draining: draining}})
+			conn, err := entry.dialSite()
+			w.must(err)
+			io.WriteString(conn, "GET / HTTP/1.1\r\nHost: shop.test\r\n\r\n")
+			answer, err := http.ReadResponse(bufio.NewReader(conn), nil)
+			w.must(err)
+			if answer.Close != (draining != nil) {
+				w.Errorf("while %v are drained, the connection is closed: %v", draining, answer.Close)
+			}
+			conn.Close()
+		}
+	})
+}

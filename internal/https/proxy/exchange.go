@@ -99,7 +99,7 @@ func (x *exchange) WriteHeader(status int) {
 		if x.isEarlyAnswer() {
 			x.prepareEarlyAnswer()
 		}
-		if x.server.retired.Load() {
+		if x.server.isLeaving.Load() {
 			x.Header().Set("Connection", "close")
 		}
 	}

@@ -82,7 +82,7 @@ type Server struct {
 	traffic   trafficRecorder
 	visits    visitRecorder
 	log       requestLog
-	retired   atomic.Bool
+	isLeaving atomic.Bool
 	limits    *limits
 	passwords passwordQueue
 	// ctx ends with Close.
@@ -143,9 +143,9 @@ func (s *Server) Answer(ctx context.Context, q *site.Query) *site.Report {
 	return report
 }
 
-// Retire makes clients leave after their next answer, so that they connect to the next relay. Unlike http.Server.Shutdown,
-// it closes no idle connection, because a POST may be on its way there.
-func (s *Server) Retire() { s.retired.Store(true) }
+// SetLeaving makes clients leave after their next answer, so that they connect to the next relay or to another node. Unlike
+// http.Server.Shutdown, it closes no idle connection, because a POST may be on its way there.
+func (s *Server) SetLeaving(isLeaving bool) { s.isLeaving.Store(isLeaving) }
 
 // Close closes all connections except WebSockets, which end with their connections to programs.
 func (s *Server) Close() {
