@@ -174,6 +174,7 @@ func missingAfterNotes(v fsm.View, after []string, others map[string]*tree.Spec)
 func (s *Server) applyNotes(next *tree.Spec, others map[string]*tree.Spec) (notes []string) {
 	s.cfg.Cluster.Machine().View(func(v fsm.View) {
 		notes = append(missingAfterNotes(v, next.After, others), s.portNotes(v, next, others)...)
+		notes = append(notes, restrictionNotes(v, next)...)
 		notes = append(notes, volumeNotes(v, next)...)
 		notes = append(notes, s.urlNotes(v, next)...)
 	})

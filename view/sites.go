@@ -125,6 +125,8 @@ func (s *survey) checkCertificate(st *sitestatus.Status) {
 		severity = Act
 	case c.Error == "" && (c.Secret == "" || !c.ExpiresWithin(now, certificateWarning, 4)):
 		return
+	case c.Secret == "":
+		headline = "the certificate of " + st.Host + " cannot be renewed, and expires in " + Span(c.NotAfter.Sub(now))
 	}
 	if s.byKey[findingKey{kind, st.Host}] != nil || s.omitIfListFull(severity) {
 		return

@@ -113,7 +113,7 @@ var commandExamples = map[string][]example{
 
 	"network":    {{"network", "Show the range and each node's block"}, {"network --range 172.28.0.0/14", "Give new containers addresses from another range"}},
 	"urls":       {{"urls", "List all URLs, with their certificates"}},
-	"urls set":   {{"urls set --email ops@example.com", "Give the CA a contact address"}, {"urls set --trust 10.0.0.0/24 --proxy-protocol", "Get the addresses of clients from a load balancer"}},
+	"urls set":   {{"urls set --email ops@example.com", "Give the CA a contact address"}, {"urls set --trust 10.0.0.2 --proxy-protocol", "Get the addresses of clients from a load balancer"}},
 	"urls renew": {{"urls renew shop.example.com", "Order the certificate again, after fixing its DNS record"}},
 	"urls ca":    {{"urls ca > sites-ca.pem", "Save the certificate, to import it into a browser"}},
 	"ports":      {{"ports shop", "List the ports of the programs in shop"}},

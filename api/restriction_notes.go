@@ -1,0 +1,50 @@
+package api
+
+import (
+	"slices"
+
+	"github.com/selfware/selfware/fsm"
+	"github.com/selfware/selfware/internal/https/site"
+	"github.com/selfware/selfware/tree"
+)
+
+// restrictionNotes warns if a file opens a URL that has allow or basic_auth now, or begins to ask for a password without HTTPS.
+func restrictionNotes(v fsm.View, next *tree.Spec) []string {
+	var current []site.Route
+	if t := v.Tree(next.Name); t != nil {
+		current = t.Routes()
+	}
+	return compareRestrictions(current, next.Routes())
+}
+
+func compareRestrictions(current, next []site.Route) (notes []string) {
+	for _, was := range current {
+		if was.RedirectTo != "" || was.BasicAuth == "" && len(was.Allow) == 0 {
+			continue
+		}
+		switch now := findRouteFor(next, was.URL); {
+		case now == nil || now.RedirectTo != "":
+		case was.BasicAuth != "" && now.BasicAuth == "":
+			notes = append(notes, was.Key()+" no longer asks for a password")
+		case len(was.Allow) > 0 && len(now.Allow) == 0:
+			notes = append(notes, was.Key()+" is no longer restricted to the addresses in allow")
+		}
+	}
+	for _, now := range next {
+		hadPassword := func(was site.Route) bool { return was.URL == now.URL && was.BasicAuth != "" }
+		if now.BasicAuth != "" && !now.Secure && now.RedirectTo == "" && !slices.ContainsFunc(current, hadPassword) {
+			notes = append(notes, "the passwords for "+now.Key()+" travel unencrypted, because its url has http://")
+		}
+	}
+	return notes[:min(len(notes), maxPortNotes)]
+}
+
+// findRouteFor returns the route of the same host that gets the requests for a URL, or nil.
+func findRouteFor(routes []site.Route, u site.URL) (found *site.Route) {
+	for i := range routes {
+		if r := &routes[i]; r.Host == u.Host && r.HasPath(u.Path) && (found == nil || len(r.Path) > len(found.Path)) {
+			found = r
+		}
+	}
+	return found
+}
