@@ -33,6 +33,8 @@ type handoverState struct {
 	RuntimeRuns bool `json:",omitempty"`
 	// RuntimeStays is true for a command with a terminal. Its runtime copies input and output until the command exits.
 	RuntimeStays bool `json:",omitempty"`
+	// HasReaper is true if the program is a reaper, with the actual command below it: see reaper.go.
+	HasReaper bool `json:",omitempty"`
 	// EarlyPID and EarlyStatus are set if the program was reaped before its runtime.
 	EarlyPID    int             `json:",omitempty"`
 	EarlyStatus unix.WaitStatus `json:",omitempty"`
@@ -127,7 +129,7 @@ func (k *Keeper) takeOverProgram(c *proc) bool {
 			program = pid
 		}
 	}
-	if program == 0 || c.Killed || !hasExitedWithZero(c.pid) {
+	if program == 0 || c.Killed && !c.HasReaper || !hasExitedWithZero(c.pid) {
 		return false
 	}
 	reapAndGetStatus(c.pid)

@@ -61,10 +61,16 @@ func (l *processTable) listMembers(c *proc) []int { return l.familyOf(c).Members
 func (l *processTable) killChildren(children ...*proc) {
 	for _, c := range children {
 		c.Killed = true
-		unix.Kill(-l.familyOf(c).Group(), unix.SIGKILL)
+		if !c.sparesReaper() {
+			unix.Kill(-l.familyOf(c).Group(), unix.SIGKILL)
+		}
 	}
 	orphans := sync.OnceValue(l.listOrphans)
 	for _, c := range children {
+		if c.sparesReaper() {
+			l.killBelowReaper(c, 0)
+			continue
+		}
 		unix.Kill(c.pid, unix.SIGKILL)
 		if c.group != "" {
 			killCgroup(c.group)

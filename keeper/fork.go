@@ -161,6 +161,7 @@ func (k *Keeper) registerChild(m *wire.Message, pid int, began time.Duration, gr
 	}
 	c.InContainer, c.RuntimeRuns = m.Spec.Detaches, m.Spec.Detaches
 	c.SignalsFirst = c.InContainer && m.Number == wire.SignalsFirst
+	c.HasReaper = m.Number == wire.HasReaper
 	c.RuntimeStays = m.Spec.Cgroup != "" && !m.Spec.Detaches
 	closeAll(m.FDs[:m.Spec.Keep])
 	k.procs.lock()

@@ -37,12 +37,13 @@ type proc struct {
 	// thawTimer is set while the child is frozen. It is not part of that state either, since thawAll follows the agent's exit.
 	thawTimer *time.Timer
 
-	ended  bool
-	fenced bool // it was killed at the deadline
-	status unix.WaitStatus
-	oom    *wire.OOM   // nil unless it was killed for lack of memory
-	left   string      // see wire.Exited
-	linger *time.Timer // see limitWaitAfterKill
+	ended    bool
+	fenced   bool // it was killed at the deadline
+	status   unix.WaitStatus
+	oom      *wire.OOM   // nil unless it was killed for lack of memory
+	left     string      // see wire.Exited
+	linger   *time.Timer // see limitWaitAfterKill
+	nextKill *time.Timer // see killBelowReaper
 	// orphanStatus is the first failure status among the orphans that the keeper waited for while there
 	// was no main process.
 	orphanStatus unix.WaitStatus

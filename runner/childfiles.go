@@ -53,6 +53,11 @@ func (f *childFiles) open(p *proc, l *launch, helper bool) error {
 		}
 		kept = append(kept, f.notifySocket)
 	}
+	if l.hasReaper() {
+		if err := f.addReaperFiles(p, l.container.reaperFiles); err != nil {
+			return err
+		}
+	}
 	if helper {
 		f.places = append(f.places, -1)
 		if f.helperPipe, err = f.addPipe(len(f.places) - 1); err != nil {

@@ -165,7 +165,7 @@ func (r *Runner) newBundle(p *proc, start *oci.Start) (_ *oci.Bundle, args []str
 		return nil, nil, errors.New("its container is not running")
 	}
 	p.container.bundle = place.NewBundle(child.container.bundle.ID)
-	return p.container.bundle, p.container.bundle.ExecArgs(runtime, child.container.bundle, p.hasTerminal()), nil
+	return p.container.bundle, p.container.bundle.ExecArgs(runtime, child.container.bundle, &start.Process), nil
 }
 
 // onContainerStarted handles the keeper's report that the runtime of p has started the program. Under mu.
@@ -180,7 +180,9 @@ func (r *Runner) onContainerStarted(p *proc, pid int) {
 	if p.kind != kindProbe {
 		r.saveNote(p)
 	}
-	r.onExecSucceeded(p)
+	if p.start.helperPipe < 0 && !p.end.execFailed { // a reaper reports the start of its command through that pipe
+		r.onExecSucceeded(p)
+	}
 }
 
 // connectToContainer does what is due once the program of p runs. A new runner repeats it. Under mu.

@@ -26,6 +26,8 @@ type containerLaunch struct {
 	runtime string // the path of runc or crun
 	// secretOwners has the owner of each file in Container.SecretAccess.
 	secretOwners map[string]oci.User
+	// reaperFiles is set if the program starts below a reaper. All launches share these files.
+	reaperFiles []*os.File
 }
 
 // findContainerTools returns the path of the container runtime, or an error that says what this node lacks to run images.
@@ -93,6 +95,7 @@ func (r *Runner) prepareContainerLaunch(s *Spec) (*launch, error) {
 	if err != nil {
 		return nil, fmt.Errorf("cannot start: %v", err)
 	}
+	l.container.reaperFiles = r.findReaperFiles(s, l.container.image)
 	return l, nil
 }
 
@@ -192,6 +195,9 @@ func (l *launch) containerProcess(s *Spec) oci.Process {
 	}
 	if s.needsNotifySocket() {
 		process.Env = mergeEnv(process.Env, notifySocketEnv(s, oci.NotifyPath), []string{envStore + "=0"})
+	}
+	if l.hasReaper() {
+		wrapInReaper(&process, l.container.reaperFiles)
 	}
 	return process
 }

@@ -41,7 +41,7 @@ func (r *Runner) readHelperPipe(p *proc) {
 		case n > 0:
 		default:
 			r.closeHelperPipe(p)
-			if p.end.failure == "" {
+			if p.end.failure == "" && !p.container.runtimeRuns {
 				r.onExecSucceeded(p)
 			}
 		}

@@ -55,6 +55,9 @@ func (r *Runner) requestFork(p *proc) (err error) {
 		if s.Container.SignalsFirst {
 			m.Number = wire.SignalsFirst
 		}
+		if l.hasReaper() {
+			m.Number = wire.HasReaper
+		}
 	}
 	files.forKeeper = nil // Send closes them
 	m.Note = r.beginForking(p, l, &files)

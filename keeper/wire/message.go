@@ -37,7 +37,7 @@ const (
 	Sweep
 	// Running says that the node has begun its work.
 	Running
-	// Spawn starts a process: Spec, Exclusive, Note. Number is 0 or SignalsFirst. The answer is Spawned or Failed.
+	// Spawn starts a process: Spec, Exclusive, Note. Number is 0, SignalsFirst or HasReaper. The answer is Spawned or Failed.
 	Spawn
 	// Signal sends the signal Number to the process group. If Note is set, it replaces the stored note.
 	Signal
@@ -165,6 +165,9 @@ type Spec struct {
 // SignalsFirst is the Number of a Spawn for a container in which only the first process gets the stop signal. Keepers of
 // earlier versions ignore it.
 const SignalsFirst = 1
+
+// HasReaper is the Number of a Spawn for a command that joins a container below a reaper, which a kill must spare.
+const HasReaper = 2
 
 // ProgramCgroup is the cgroup below Spec.Cgroup into which a runtime must put a new container.
 const ProgramCgroup = "program"

@@ -27,6 +27,8 @@ type Process struct {
 	// Capabilities has names such as net_admin. If it is nil, root gets defaultCapabilities and other users get none.
 	Capabilities []string
 	Terminal     *TerminalSize // nil = no terminal
+	// ExtraFiles is how many descriptors after standard error the runtime passes on to a process that joins a container.
+	ExtraFiles int
 }
 
 // TerminalSize is the size that a terminal has when its process starts.

@@ -8,6 +8,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"strconv"
 	"strings"
 
 	"github.com/selfware/selfware/internal/process/cgroupfs"
@@ -78,9 +79,12 @@ func (b *Bundle) RunArgs(runtime string, terminal bool) []string {
 
 // ExecArgs returns the command line that starts the process of b in the container of another bundle. With a terminal
 // the runtime stays, to connect that terminal to one inside the container. Otherwise it exits after the start.
-func (b *Bundle) ExecArgs(runtime string, container *Bundle, terminal bool) []string {
+func (b *Bundle) ExecArgs(runtime string, container *Bundle, process *Process) []string {
 	args := append(b.runtimeArgs(container.chooseRuntime(runtime), container), "exec", "--process", b.memoryPath(processFile), "--cgroup", b.ID)
-	if !terminal {
+	if process.ExtraFiles > 0 {
+		args = append(args, "--preserve-fds", strconv.Itoa(process.ExtraFiles))
+	}
+	if process.Terminal == nil {
 		args = append(args, "--detach")
 	}
 	return append(args, container.ID)
