@@ -80,7 +80,7 @@ type containers struct {
 	place        func() (oci.Place, error)
 }
 
-// startDiskWork changes the files of a bundle in the background, because the disk may be slow or hang.
+// startDiskWork changes the files of a bundle or a volume in the background, because the disk may be slow or hang.
 func (c *containers) startDiskWork(work func()) {
 	c.unfinished.Add(1)
 	c.diskWork.Go(func() {

@@ -229,6 +229,8 @@ type stopState struct {
 	signalledAt   time.Duration       // the BootTime at which the stop signal was sent; 0 = not yet
 	outOfTime     bool                // the stop has gone on to SIGKILL; this is logged at most once
 	ignoredSignal syscall.Signal      // the stop signal, if the grace period ran out
+
+	savesSockets, hasSavedSockets bool // see waitsForSavedSockets
 }
 
 // endState collects what the last event of a proc will say.

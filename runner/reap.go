@@ -108,6 +108,7 @@ func (r *Runner) finishProc(p *proc, end Event) {
 	}
 	delete(r.byKey, p.key)
 	r.noteEndOfVolumeUse(p)
+	r.restoreSocketsAfterExit(p)
 	if p.kind == kindChild && len(p.folders.files) > 0 {
 		r.removeUnusedWorkFolders()
 	}

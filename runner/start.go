@@ -32,6 +32,7 @@ type startStep func(r *Runner, p *proc) error
 // startSteps are run in order for every kind of proc. requestFork follows them.
 var startSteps = []startStep{
 	(*Runner).waitForFolders,
+	(*Runner).saveSocketsBeforeStart,
 	(*Runner).initHookState,
 	(*Runner).inspectFiles,
 	(*Runner).runBeforeStart,

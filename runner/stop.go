@@ -114,10 +114,10 @@ func (r *Runner) signalGroup(p *proc, op wire.Op, sig unix.Signal) {
 	r.sendToKeeper(m)
 }
 
-// beginStop sends the stop signal and starts the grace period, unless before_stop has to run first.
-// Under mu.
+// beginStop sends the stop signal and starts the grace period, unless sockets have to be saved or
+// before_stop has to run first. Under mu.
 func (r *Runner) beginStop(p *proc) {
-	if r.waitsForBeforeStop(p) {
+	if p.stop.signal != unix.SIGKILL && r.waitsForSavedSockets(p) || r.waitsForBeforeStop(p) {
 		return
 	}
 	if p.stop.signal == unix.SIGKILL {

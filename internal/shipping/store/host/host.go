@@ -85,6 +85,7 @@ type Host struct {
 
 var (
 	_ claim.ContainerStore = (*Host)(nil)
+	_ claim.SocketStore    = (*Host)(nil)
 	_ claim.UserRecorder   = (*Host)(nil)
 )
 
