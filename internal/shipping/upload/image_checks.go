@@ -67,18 +67,7 @@ type imageCheck struct {
 
 // checkChildInImage returns an error if a program would lose data or cannot start in an image.
 func checkChildInImage(ctx context.Context, p *tree.Program, v *imageView, warn func(string)) error {
-	paths := slices.Clone(p.Container.Scratch)
-	for _, m := range p.Container.Mounts {
-		paths = append(paths, m.Path)
-	}
-	for _, volume := range p.Volumes {
-		paths = append(paths, volume.Path)
-	}
-	c := imageCheck{imageView: v, program: p}
-	for _, name := range paths {
-		resolved, _ := image.Find(v.manifest, name, nil)
-		c.mounted = append(c.mounted, name, resolved)
-	}
+	c := imageCheck{imageView: v, program: p, mounted: listMountedPaths(v.manifest, p)}
 	if err := c.checkVolumes(); err != nil {
 		return err
 	}
@@ -94,6 +83,22 @@ func checkChildInImage(ctx context.Context, p *tree.Program, v *imageView, warn 
 		return err
 	}
 	return c.checkAccount(ctx, "group", p.Group, "/etc/group")
+}
+
+// listMountedPaths returns imageCheck.mounted.
+func listMountedPaths(manifest *folder.Manifest, p *tree.Program) (mounted []string) {
+	paths := slices.Clone(p.Container.Scratch)
+	for _, m := range p.Container.Mounts {
+		paths = append(paths, m.Path)
+	}
+	for _, volume := range p.Volumes {
+		paths = append(paths, volume.Path)
+	}
+	for _, name := range paths {
+		resolved, _ := image.Find(manifest, name, nil)
+		mounted = append(mounted, name, resolved)
+	}
+	return mounted
 }
 
 // isMounted reports whether a path is at or below a volume, a mount or a scratch folder.

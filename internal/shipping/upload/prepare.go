@@ -7,6 +7,7 @@ import (
 	"path/filepath"
 	"slices"
 
+	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/api/client"
 	"github.com/selfware/selfware/internal/shipping/fileapi"
 	"github.com/selfware/selfware/internal/shipping/folder"
@@ -83,6 +84,7 @@ type treeFile struct {
 	uses    []folderUse // those of images are added when the images are resolved
 	images  []imageUse
 	cluster fileapi.TreeFiles
+	volumes []apitype.Volume // all volumes of the cluster, if a child has both an image and a volume
 	// storedImages has the images that have been read from the cluster, by their digests.
 	storedImages map[string]*imageView
 	warned       []string // the warnings about images that have been reported
@@ -163,6 +165,9 @@ func (d *Deploy) loadTree(ctx context.Context, f File) (t *treeFile, err error) 
 	t.images = appendImageUses(nil, t.spec.Name, t.spec.Children)
 	if len(t.uses)+len(t.images) > 0 {
 		t.cluster, err = d.remoteOf(t).Describe(ctx)
+	}
+	if err == nil && slices.ContainsFunc(t.images, func(u imageUse) bool { return len(u.child.Program.Volumes) > 0 }) {
+		t.volumes, _ = d.client.Volumes(ctx) // only a warning depends on them
 	}
 	return t, err
 }
