@@ -177,6 +177,7 @@ func (s *Server) applyNotes(next *tree.Spec, others map[string]*tree.Spec) (note
 		notes = append(notes, restrictionNotes(v, next)...)
 		notes = append(notes, volumeNotes(v, next)...)
 		notes = append(notes, s.urlNotes(v, next)...)
+		notes = append(notes, s.pauseNotes(v, next)...)
 	})
 	return notes
 }

@@ -63,6 +63,7 @@ type servicePorts struct {
 	declared map[string]string
 	// isOnlyLocal is true while all ports are published only on the loopback address, as those for debugging are.
 	isOnlyLocal bool
+	isPublished bool // a TCP port is published to other machines
 	count       int
 }
 
@@ -94,6 +95,21 @@ func (s *composeService) convertPorts() {
 		sp.replacePortVariable()
 	}
 	sp.addReadinessForOnlyPort()
+	sp.remarkOnPause()
+}
+
+// remarkOnPause says that a service with a URL or a published port pauses in each update, if it has only one process.
+func (sp *servicePorts) remarkOnPause() {
+	hasInstances := sp.c.valueOf("replicas")+sp.c.valueOf("each_node") != ""
+	order := sp.peekSetting("deploy.update_config.order").textOrEmpty()
+	if hasInstances || order != "" || sp.mustFinish || !sp.isPublished && len(sp.routes) == 0 {
+		return
+	}
+	advice := "If it may run twice, add replicas: 1 to avoid that."
+	if sp.c.findKey("volumes") != nil {
+		advice = "If two processes may use its volumes, avoid that with replicas: 1 and shared: true on each volume."
+	}
+	sp.c.addRemark("It will pause in each update, until its new version has started. %s", advice)
 }
 
 // addReadinessForOnlyPort checks the port of a service that has one TCP port and no healthcheck. Otherwise an update to
@@ -218,6 +234,7 @@ func (sp *servicePorts) addPort(port compose.Port) {
 		keys = append(keys, fmt.Sprint("at: ", port.Published))
 	case port.Published != 0:
 		keys = append(keys, fmt.Sprint("publish: ", port.Published))
+		sp.isPublished = sp.isPublished || port.Protocol == "tcp"
 		if port.Published == 80 && port.Protocol == "tcp" && len(sp.routes) == 0 {
 			sp.c.addRemark("For HTTPS, replace publish: 80 with url: https://www.example.com.")
 		}

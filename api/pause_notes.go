@@ -1,0 +1,112 @@
+package api
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+
+	"github.com/selfware/selfware/fsm"
+	"github.com/selfware/selfware/spec"
+	"github.com/selfware/selfware/tree"
+)
+
+// This file says which sites and published ports pause during an update, because no process serves them for a while.
+
+// pauseFinder walks a tree file that has not been applied yet.
+type pauseFinder struct {
+	edition  int
+	profile  string
+	restarts map[string]bool // the paths of the children that the file restarts
+	sizes    map[string]int  // the number of instances of the children that an operator has scaled
+	notes    []string
+}
+
+// pauseNotes returns a note for each child with a URL or a published port that stops before its successor starts.
+func (s *Server) pauseNotes(v fsm.View, next *tree.Spec) []string {
+	t := v.Tree(next.Name)
+	if t == nil || len(t.Routes()) == 0 && !slices.ContainsFunc(next.Addresses(), func(a tree.Address) bool { return a.Publish != 0 }) {
+		return nil
+	}
+	return findPauses(new(t.Spec()), next, t.Scaled(), v.Level(), profileOrDefault(s.cfg.Self.Profile))
+}
+
+func findPauses(old, next *tree.Spec, scaled []tree.Scaled, level int, profile string) []string {
+	f := pauseFinder{edition: next.Edition, profile: profile, restarts: make(map[string]bool), sizes: make(map[string]int)}
+	for _, change := range spec.DiffAt(old, next, level) {
+		f.restarts[change.Path] = change.Effect == spec.Restarts || change.Effect == spec.InTurn
+	}
+	shape := tree.Shape{Scaled: make(map[string]tree.Scaled)}
+	for _, s := range scaled {
+		if size, holds := s.Holds(next); holds {
+			shape.Scaled[s.Path], f.sizes[s.Path] = s, size
+		}
+	}
+	f.visitChildren(next.Name, shape.WithScaledWorkers(*next).Children, next.Update, next.Exclusive)
+	if more := len(f.notes) - maxPortNotes; more > 0 {
+		return append(f.notes[:maxPortNotes], fmt.Sprintf("%d more will pause", more))
+	}
+	return f.notes
+}
+
+func (f *pauseFinder) visitChildren(parent string, children []tree.ChildSpec, policy *tree.UpdatePolicy, exclusive bool) {
+	for i := range children {
+		c, path := &children[i], parent+"/"+children[i].ID
+		if c.Supervisor != nil {
+			f.visitChildren(path, c.Children, cmp.Or(c.Supervisor.Update, policy), exclusive || c.Exclusive)
+			continue
+		}
+		name, port := findPublicPort(c)
+		if name == "" || !f.restarts[path] {
+			continue
+		}
+		if advice := f.adviseAgainstPause(path, c, policy, exclusive); advice != "" {
+			f.notes = append(f.notes, fmt.Sprintf("%s will pause, because %s stops before its new version starts, and requests fail after waiting %v: %s",
+				name, path, cmp.Or(port.Hold, tree.DefaultHold(f.profile)), advice))
+		}
+	}
+}
+
+// findPublicPort returns the first URL of a worker and its port, or else its first published port that holds connections.
+// The name is empty if there is neither.
+func findPublicPort(c *tree.ChildSpec) (name string, port tree.Port) {
+	for _, p := range c.Program.Ports {
+		if len(c.Sites) > 0 && c.Sites[0].Port == p.Name {
+			return c.Sites[0].URLs[0], p
+		}
+		if name == "" && p.Publish != 0 && p.Protocol != tree.ProtocolUDP {
+			name, port = fmt.Sprint("port ", p.Publish), p
+		}
+	}
+	return name, port
+}
+
+// adviseAgainstPause says how to keep the worker c available during an update. It returns "" if c stays available.
+func (f *pauseFinder) adviseAgainstPause(path string, c *tree.ChildSpec, policy *tree.UpdatePolicy, exclusive bool) string {
+	size, isScaled := f.sizes[path]
+	switch {
+	case isScaled:
+	case c.Pool != nil:
+		size = c.Pool.Size
+	default:
+		size = max(1, c.Replicas)
+	}
+	if c.Many() {
+		policy = cmp.Or(c.Update, policy)
+	}
+	startsFirst := policy != nil && (policy.Order == tree.StartFirst || policy.Order == "" && f.edition >= tree.EditionServices)
+	switch conflict := c.StartFirstConflict(exclusive); {
+	case size == 0, c.Many() && startsFirst && conflict == "", policy != nil && (c.EachNode || size > policy.Parallel):
+		return ""
+	case size > 1, c.EachNode:
+		return "to avoid that, give it `update: {parallel: 1}`"
+	case conflict == "volumes":
+		return "if two processes may use its volumes at once, give them `shared: true` and the child `replicas: 1`, or else raise the port's `hold`"
+	case conflict != "":
+		return "`" + conflict + "` rules out a second process, so raise the port's `hold` if the start takes longer"
+	case c.Many():
+		return "to avoid that, give it `update: {order: start_first}`"
+	case startsFirst:
+		return "to avoid that, give it `replicas: 1` if two of its processes may run at once"
+	}
+	return "to avoid that, give it `replicas: 1` and `update: {order: start_first}` if two of its processes may run at once"
+}
