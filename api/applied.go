@@ -74,6 +74,7 @@ func (s *Server) submitRollback(ctx context.Context, in Written, cmd fsm.Command
 			if origin != nil && origin.Restores > 0 {
 				text = fmt.Sprintf("Rolling %s back to revision %d (as revision %d)%s", t.Name(), origin.Restores, revision, describeEffects(t, r.Decisions))
 			}
+			text = textutil.JoinClauses(text, cmdline.DescribeSkipped(listSkipped(t)))
 		})
 		return textutil.JoinClauses(text, s.rollbackNote(tree.TreeName(cmd.Verb.Path)))
 	})

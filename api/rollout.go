@@ -26,6 +26,9 @@ func (p *stateReader) rolloutStatus(t *supervisor.Tree) *Rollout {
 		at := p.wallTime(r.Next)
 		st.Until = &at
 	}
+	if r.Phase == tree.RolloutReverting || r.Phase == tree.RolloutReverted {
+		st.Skipped = listSkipped(t)
+	}
 	if r.Phase == tree.RolloutReverted {
 		for _, d := range t.Decisions(t.Root(), nil) {
 			if d.Verdict == tree.VerdictUpdate {
@@ -34,6 +37,12 @@ func (p *stateReader) rolloutStatus(t *supervisor.Tree) *Rollout {
 		}
 	}
 	return st
+}
+
+// listSkipped returns the first of the finished children that a rollback did not run again.
+func listSkipped(t *supervisor.Tree) []string {
+	paths := t.Skipped()
+	return paths[:min(len(paths), maxListedPaths)]
 }
 
 // addRolloutRoutes adds the routes that control the update of a tree.

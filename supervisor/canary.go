@@ -50,7 +50,11 @@ func (p *schedule) haltAfterCanaries() {
 	if t.rollout == nil || t.rollout.Phase != tree.RolloutUpdating || !slices.ContainsFunc(t.rolloutGroups, t.hasAllCanaries) {
 		return
 	}
-	canProceed := func(n *node) bool { return !n.isUpdateBlocked() }
+	order := t.currentUpdateOrder()
+	canProceed := func(n *node) bool {
+		hasStarted := n.watch != nil && n.life.mayHaveProcess()
+		return !n.isUpdateBlocked() && (hasStarted || !order.holdsBack(n))
+	}
 	for _, w := range t.rolloutGroups {
 		if slices.ContainsFunc(w.updating, canProceed) || !t.hasAllCanaries(w) && slices.ContainsFunc(w.waiting, canProceed) {
 			return

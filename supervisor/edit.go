@@ -36,8 +36,12 @@ func (t *Tree) onEdit(in tree.Edit) error {
 		}
 	}
 	r.Approved = r.Approved || in.Restores > 0 && t.level >= admissionLevel // a rollback has no canaries
+	var restored *Version
+	if in.Restores > 0 {
+		restored = t.restoredRevision(in.Restores)
+	}
 	t.saveVersionForEdit(&in)
-	t.applySpec(in.Spec, nil, tree.Cause{Kind: tree.CauseUpdate, Detail: string(plainText(in.By))}, r)
+	t.applySpec(in.Spec, restored, nil, tree.Cause{Kind: tree.CauseUpdate, Detail: string(plainText(in.By))}, r)
 	return nil
 }
 
@@ -56,13 +60,16 @@ func (t *Tree) shapeForEdit(in *tree.Edit) tree.Shape {
 
 // applySpec carries out an Edit or a revert. In a revert, failed is the child whose failure caused it,
 // or nil; that child restarts at once. r is the rollout that follows if children have to wait for their
-// update.
-func (t *Tree) applySpec(spec tree.Spec, failed *node, cause tree.Cause, r *rollout) {
+// update. restored is the result of restoredRevision for a rollback, and otherwise nil.
+func (t *Tree) applySpec(spec tree.Spec, restored *Version, failed *node, cause tree.Cause, r *rollout) {
 	sh := t.shapeForSpec(&spec)
 	wasFailed := t.failed
 	t.failed, t.rollout = false, r
 	e := t.rebuildNodes(spec, sh, cause, failed)
 	t.dropRemovedDependencies()
+	if restored != nil {
+		e.skipFinished(restored)
+	}
 	e.startAddedAndChanged(wasFailed)
 	e.startRollout(wasFailed)
 }
@@ -259,6 +266,7 @@ func (e *edit) noteChanges(n *node, c *tree.ChildSpec, exclusive bool, home stri
 		return
 	}
 	if n.job != nil || c.Job != nil {
+		e.t.setSkipped(n, false)
 		e.updateJob(n, c, home)
 		return
 	}
@@ -372,6 +380,7 @@ func (n *node) detachFromTree(ord int) {
 // failed, it starts all children.
 func (e *edit) startAddedAndChanged(wasFailed bool) {
 	t := e.t
+	e.reviewSkipped(wasFailed)
 	if wasFailed {
 		t.restartSupervisor(t.root, startOptions{stay: true, reason: string(e.cause.Kind)}, e.cause)
 	}

@@ -197,6 +197,8 @@ func (t *Tree) restartInGroup(y *node, parentRestarts bool, r startOptions, caus
 	switch {
 	case y.life.isStoppedByOperator():
 		t.joinStopsToBatch(y)
+	case y.life.Skipped:
+		t.keepSkipped(y, cause)
 	case y.life.Epoch == t.epoch, y.life.isRestarting() && y.life.Next == t.epoch: // it already starts in this batch
 	case y.job != nil:
 		t.restartJob(y, r, cause)

@@ -181,6 +181,7 @@ func (t *Tree) startNextLife(n *node, r startOptions) {
 	if endsRetries(r.reason) {
 		t.setRetry(n, nil)
 	}
+	t.setSkipped(n, false)
 	l := n.life
 	leaving := l.Phase == tree.PhaseStopping && !l.Stay
 	if (leaving || l.Phase == tree.PhasePending && l.Node == "") && r.only == "" && r.avoid == nil {
@@ -255,7 +256,7 @@ func (t *Tree) setIdlePhase(n *node, phase tree.Phase) {
 	}
 	next := life{
 		Phase: phase, Epoch: l.Epoch, Generation: l.Generation, Last: last, Start: l.Start,
-		Restarts: l.Restarts, Moves: l.Moves, Reason: l.Reason,
+		Restarts: l.Restarts, Moves: l.Moves, Reason: l.Reason, Skipped: l.Skipped,
 	}
 	if phase == tree.PhasePaused { // keep the plan for the life that follows on resume
 		next.Avoid, next.Only, next.Crashes, next.Owed, next.Bound = l.Avoid, l.Only, l.Crashes, l.Owed, l.Bound
@@ -274,6 +275,7 @@ func (t *Tree) releaseOrders() {
 	if t.blockedEntries > 2*len(t.byPath) {
 		t.unblockAll() // this also drops the outdated entries
 	}
+	t.holdBackAdded()
 	for _, n := range t.orderQueue {
 		n.inOrderQueue = false
 		switch l := &n.life; {

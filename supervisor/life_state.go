@@ -68,6 +68,8 @@ type life struct {
 	Unheeded bool `json:"unheeded,omitempty"`
 	// Lingers, while stopping, holds back the order to stop until an instance has taken over (takeover.go).
 	Lingers bool `json:"lingers,omitempty"`
+	// Skipped is set for a worker that a rollback did not run again, until its next life (skipped.go).
+	Skipped bool `json:"skipped,omitempty"`
 }
 
 // phaseRemoved is the phase after the last life of a child that was removed from the spec.

@@ -51,7 +51,7 @@ func (r *rig) obey(nodes []string) (bool, string) {
 	} else if ok && (wake == 0 || at < wake) {
 		wake = at
 	}
-	if wake == 0 {
+	if wake == 0 || r.holdsClock {
 		return false, ""
 	}
 	r.now = wake

@@ -83,7 +83,10 @@ func (t *Tree) startSubtree(n *node, asNew bool, cause tree.Cause) {
 		if phase == tree.PhaseStopping { // use the phase after the stop: a child that will be finished does not start
 			phase = n.life.Then
 		}
-		if asNew || phase == tree.PhaseStopped || phase == tree.PhaseFailed || t.waitsForRetry(n) {
+		switch starts := asNew || phase == tree.PhaseStopped || phase == tree.PhaseFailed || t.waitsForRetry(n); {
+		case starts && n.life.Skipped:
+			t.keepSkipped(n, cause)
+		case starts:
 			t.startWorker(n, cause)
 		}
 		return

@@ -200,7 +200,7 @@ func (t *Tree) skipPausedInRestart(y *node, parentRestarts bool, cause tree.Caus
 		if over == tree.PhaseStopping {
 			over = l.Then
 		}
-		if !stays && (over == tree.PhaseFinished || over == tree.PhaseFailed && parentRestarts) {
+		if !stays && !l.Skipped && (over == tree.PhaseFinished || over == tree.PhaseFailed && parentRestarts) {
 			t.postponeStart(y, cause)
 		}
 	case y.down != "" && y.down != tree.PhaseStopped && !stays:

@@ -214,7 +214,7 @@ func programs(t *Tree) map[string]*tree.Program {
 }
 
 // checkMended: who gets another program runs it, or is to, paused or not, though it had ended
-// for good or does so now; unless an operator stopped it, or its supervisor does not run.
+// for good or does so now; unless an operator stopped it, a rollback skipped it, or its supervisor does not run.
 func (r *rig) checkMended(before map[string]*tree.Program) {
 	r.Helper()
 	for path, now := range programs(r.tree) {
@@ -224,7 +224,8 @@ func (r *rig) checkMended(before map[string]*tree.Program) {
 			over = n.life.Then
 		}
 		was := before[path]
-		if was != nil && !equalJSON(was, now) && (over == tree.PhaseFinished || over == tree.PhaseFailed) && n.parent.down == "" {
+		isChanged := was != nil && !equalJSON(was, now)
+		if isChanged && !n.life.Skipped && (over == tree.PhaseFinished || over == tree.PhaseFailed) && n.parent.down == "" {
 			r.Fatalf("%s has another program and is %s", path, over)
 		}
 	}

@@ -18,7 +18,7 @@ var allNodes = []string{"n1", "n2", "n3", "n4"}
 func TestProperties(t *testing.T) {
 	rapid.Check(t, func(rt *rapid.T) {
 		w := newWalk(rt, drawSpec(rt))
-		w.level = max(w.level, rapid.SampledFrom([]int{0, 0, admissionLevel, takeoverLevel}).Draw(rt, "first level"))
+		w.level = max(w.level, rapid.SampledFrom([]int{0, 0, admissionLevel, takeoverLevel, finishedLevel}).Draw(rt, "first level"))
 		for range rapid.IntRange(1, 80).Draw(rt, "steps") {
 			w.random(rt)
 		}

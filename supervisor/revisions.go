@@ -52,7 +52,7 @@ func (t *Tree) continuesRollout(next tree.Spec) bool {
 	for _, w := range t.rolloutGroups {
 		for _, workers := range [][]*node{w.waiting, w.updating} {
 			for _, n := range workers {
-				path := cmp.Or(n.instanceParentPath(), n.path)
+				path := n.pathInSpec()
 				if !seen[path] && t.hasSameWorker(outline, path, cmp.Or(n.nextSpec, n.spec)) {
 					return true
 				}

@@ -23,6 +23,8 @@ type failer interface {
 // cluster time with each input. It hands every input to a restored copy as well,
 // and checks after every input whatever must hold of any tree at any time.
 type rig struct {
+	holdsClock bool // obey does not wait for a later time
+
 	failer
 	tree  *Tree
 	twin  *Tree // restored from tree's state at some time, and fed the same since

@@ -57,6 +57,7 @@ import (
 //
 // From level 2 on, a worker must also be ready during MinReady, and turns.go chooses the next workers: those that
 // do not serve come first, and all need admission. Added instances wait for their update too (revisions.go).
+// From level 4 on, finished workers keep their place (update_order.go), and a rollback skips them (skipped.go).
 //
 // In the code, keepPreviousSpec makes a changed child wait, advanceRollout updates the next children,
 // and the input Advance triggers advanceRollout when the time has come.
@@ -334,8 +335,9 @@ func (t *Tree) revertRollout(n *node, cause tree.Cause, why text) bool {
 		by = cause.Detail
 	}
 	t.forgetExtrasBeforeRevert()
+	restored := t.restoredRevision(r.BaseRevision)
 	t.saveVersionForRevert(&base, by, cause)
-	t.applySpec(base, n, tree.Cause{Kind: tree.CauseRevert, Detail: string(why)}, &rollout{
+	t.applySpec(base, restored, n, tree.Cause{Kind: tree.CauseRevert, Detail: string(why)}, &rollout{
 		Phase: tree.RolloutReverting, By: r.By, Why: t.textToStore(why), Policies: r.Policies, Stopped: r.Stopped,
 	})
 	return true

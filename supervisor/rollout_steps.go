@@ -217,6 +217,7 @@ func (t *Tree) updateChild(w *rolloutGroup, index int) {
 	n.spec, n.exclusive, n.nextSpec = n.nextSpec, n.parent.exclusive || n.nextSpec.Exclusive, nil
 	t.markChanged(n)
 	if n.life.isStoppedByOperator() {
+		t.setSkipped(n, false)
 		r.Done += counts
 		return
 	}

@@ -19,7 +19,8 @@ import (
 
 // TestScripts runs the specification in testdata at each level of the cluster's rules: people
 // read the same at all levels. What only one level does has level=N behind the first directive of
-// its block. A file with level1 or level2 in its name begins at that level. A block has one directive or more, and below it what
+// its block. A file with level1 or level2 in its name begins at that level, and level 4 runs only the files with
+// level4. A block has one directive or more, and below it what
 // the tree decided. -rewrite writes the results again.
 //
 // What happens:
@@ -53,6 +54,7 @@ import (
 //	wake PATH [why=() draining=(NODE,..)]   resumes it
 //	run-job PATH [args=(..)]
 //	pause, resume, revert         a rollout
+//	revert-to REVISION
 //
 // Other trees, and questions:
 //
@@ -60,10 +62,12 @@ import (
 //	                              others are as told before
 //	followed PATH.. [clear]       all paths that others come after
 //	tree   at TIME   settle nodes=(..)   status   orders NODE [lent program]   why PATH   is PATH
-//	gone   restore   siblings PATH   runs PATH   planned   revisions   volumes PATH
+//	gone   restore   siblings PATH   runs PATH   planned   revisions   skipped   volumes PATH
 //	evictable NODE   departing NODE..   retrying   deadlines   next
+//	settle now                    like settle, but no time passes
 //	boot nodes=(..)               start and settle, without their output
 //	lost-uses PATH..              these addresses are down because their node is lost
+//	level N                       the rules of this level apply from now on
 //	stale                         the last input again
 //	late PATH                     a crash of the life before
 func TestScripts(t *testing.T) {
@@ -71,9 +75,9 @@ func TestScripts(t *testing.T) {
 	if err != nil || len(files) == 0 {
 		t.Fatalf("no scripts: %v", err)
 	}
-	for level := range 3 {
+	for _, level := range []int{0, 1, 2, 4} {
 		for _, file := range files {
-			if level < 1 && strings.Contains(file, "level1") || level < 2 && strings.Contains(file, "level2") || level == 2 && slices.Contains(changedAtLevel2, filepath.Base(file)) {
+			if first := firstLevelOf(file); level < first || level > max(first, 2) || level == 2 && slices.Contains(changedAtLevel2, filepath.Base(file)) {
 				continue
 			}
 			t.Run(fmt.Sprintf("%s/%d", filepath.Base(file), level), func(t *testing.T) {
@@ -85,6 +89,14 @@ func TestScripts(t *testing.T) {
 			})
 		}
 	}
+}
+
+// firstLevelOf returns the level in the name of a script, or 0 if the name has none.
+func firstLevelOf(file string) int {
+	if rest, found := strings.CutPrefix(filepath.Base(file), "level"); found {
+		return int(rest[0] - '0')
+	}
+	return 0
 }
 
 // changedAtLevel2 are the scripts about rules that level 2 has changed. The scripts named level2 have the new rules.
@@ -159,6 +171,7 @@ func (s *script) command(d *datadriven.TestData, cmd string, args []datadriven.C
 		if nodes := a.all("nodes"); nodes != nil {
 			s.nodes = nodes
 		}
+		s.holdsClock = a.has("now")
 		return s.settle()
 	case "boot":
 		s.must(s.start(s.tree.Name(), a))
@@ -181,6 +194,14 @@ func (s *script) command(d *datadriven.TestData, cmd string, args []datadriven.C
 		return s.planned()
 	case "revisions":
 		return s.revisions()
+	case "skipped":
+		return fmt.Sprintf("skipped: %v\n", s.tree.Skipped())
+	case "revert-to":
+		number, _ := strconv.Atoi(a.first())
+		return s.input(tree.Edit{Spec: s.tree.Versions()[number-1].Spec, By: "ann", Restores: number})
+	case "level":
+		s.rig.level, _ = strconv.Atoi(a.first())
+		return ""
 	case "gone":
 		return fmt.Sprintf("%v\n", s.tree.Gone())
 	case "why":

@@ -47,7 +47,7 @@ func (t *Tree) onSecrets(in tree.Secrets) error {
 		r.BaseRevision, r.Begun, r.Approved = old.BaseRevision, old.Begun, old.Approved
 		r.keepHalted(old, old.Base != nil || old.Paused != "")
 	}
-	t.applySpec(t.spec, nil, tree.Cause{Kind: tree.CauseUpdate, Detail: string(plainText(in.By))}, r)
+	t.applySpec(t.spec, nil, nil, tree.Cause{Kind: tree.CauseUpdate, Detail: string(plainText(in.By))}, r)
 	return nil
 }
 

@@ -91,12 +91,13 @@ func (p *schedule) isBlocked(n *node) bool {
 	return n.isUpdateBlocked() || p.t.startsBlocked && n.life.isActive()
 }
 
-// notServingFirst returns the workers that do not serve, followed by those that do.
-func notServingFirst(workers []*node) []*node {
+// brokenFirst returns the workers that do not serve, followed by those that do. From level 4 on, finished workers keep
+// their place among those that serve.
+func (t *Tree) brokenFirst(workers []*node) []*node {
 	sorted := make([]*node, 0, len(workers))
-	for _, serving := range []bool{false, true} {
+	for _, healthy := range []bool{false, true} {
 		for _, n := range workers {
-			if n.life.isServing() == serving {
+			if healthy == (n.life.isServing() || t.level >= finishedLevel && n.life.hasFinished()) {
 				sorted = append(sorted, n)
 			}
 		}
@@ -124,14 +125,21 @@ func (p *schedule) chooseUpdates() {
 	if !t.rollout.isProgressing() {
 		return
 	}
+	var order *updateOrder // computed when it is first needed
 	for _, w := range t.rolloutGroups {
 		free := t.freePlaces(w)
 		if free <= 0 || p.putFailingOnTrial(w) {
 			continue
 		}
-		for _, n := range notServingFirst(w.waiting) {
+		if order == nil {
+			order = new(t.currentUpdateOrder())
+		}
+		for _, n := range t.brokenFirst(w.waiting) {
 			if free == 0 {
 				break
+			}
+			if order.holdsBack(n) {
+				continue
 			}
 			if p.isBlocked(n) || t.isExtra(n) && n.life.isServing() && t.hasInstanceInRollout(n.parent) {
 				continue // such an extra instance is about to be removed
@@ -202,7 +210,7 @@ func (p *schedule) chooseRestarts() {
 			onTrial[g]++
 		}
 	}
-	for _, n := range notServingFirst(waiting) {
+	for _, n := range t.brokenFirst(waiting) {
 		g, policy := t.trialGroupOf(n)
 		if onTrial[g] >= policy.Parallel || p.isBlocked(n) || n.life.isServing() && n.waitsForSecret() {
 			continue
@@ -218,7 +226,7 @@ func (p *schedule) chooseMoves() {
 	t := p.t
 	waiting := slices.DeleteFunc(t.plannedWorkers(), func(n *node) bool { return n.plannedMove() == nil || n.hasBegunMove() })
 	var moving []*node
-	for _, n := range notServingFirst(waiting) {
+	for _, n := range t.brokenFirst(waiting) {
 		if p.isBlocked(n) || n.life.isServing() && n.waitsForUntriedChange() {
 			continue
 		}

@@ -17,7 +17,7 @@ import (
 func TestPropertiesOfTurns(t *testing.T) {
 	rapid.Check(t, func(rt *rapid.T) {
 		w := newWalk(rt, drawApplication(rt))
-		w.level = rapid.IntRange(admissionLevel, takeoverLevel).Draw(rt, "first level")
+		w.level = rapid.IntRange(admissionLevel, finishedLevel).Draw(rt, "first level")
 		for did := true; did; {
 			did, _ = w.obey(allNodes)
 			w.checkGroups()

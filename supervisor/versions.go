@@ -32,6 +32,9 @@ type Version struct {
 	Origin *Origin `json:"origin,omitempty"`
 	// Unfinished is set if the spec was replaced before its rollout was complete. It needs level 2.
 	Unfinished bool `json:"unfinished,omitempty"`
+	// Finished says, by path, whether a child that can finish had done so when the spec was replaced. It is false for a
+	// child that was running or was still to be updated. Other children have no entry. It needs level 4.
+	Finished map[string]bool `json:"finished,omitempty"`
 }
 
 // Origin says how a revision of a spec came about. It never changes.
@@ -113,7 +116,7 @@ func (t *Tree) saveVersion(next *tree.Spec, by string, origin Origin) {
 	t.edits++
 	t.versions = append(slices.Clip(t.versions), Version{
 		Number: t.edits, Spec: t.spec, Until: t.at.Time, By: by, Size: len(data),
-		Origin: t.origin, Unfinished: t.level >= admissionLevel && t.isRollingOutSpec(),
+		Origin: t.origin, Unfinished: t.level >= admissionLevel && t.isRollingOutSpec(), Finished: t.collectFinished(),
 	})
 	t.setOrigin(origin)
 	total := 0

@@ -63,6 +63,8 @@ type Rollout struct {
 	OnlySecrets bool `json:"only_secrets,omitempty" doc:"Only secrets have changed, so the update cannot be rolled back"`
 	// RevertedAt is when the rollback finished, if the status is "reverted".
 	RevertedAt time.Time `json:"reverted_at,omitzero" doc:"When the rollback finished, if the status is reverted"`
+	// Skipped are the finished children that the rollback did not run again.
+	Skipped []string `json:"skipped,omitempty" doc:"The finished children that the rollback did not run again"`
 }
 
 // Changes is a request to apply and delete several trees at once.

@@ -39,6 +39,10 @@ var Today = Catalog{
 	"secrets.gone":    "previous values of secrets are not kept; set a new value: selfware-node secret set NAME",
 	"reset":           "the restart count of {path} is reset ({because})[, for its siblings too, since all children of {0} share one restart limit]; it was {before}[; {1}][; {2}]",
 
+	// Finished workers in a rollback.
+	"skipped":       "{path} has finished before, so the rollback does not run it again; to run it: selfware-node start {0a}",
+	"skipped.still": "{path} stays finished, because a rollback has skipped it; to run it: selfware-node start {0a}",
+
 	// Planned restarts and moves, and changes that fail.
 	"planned.restart":   "{path} keeps running until it is its turn to restart ({because})",
 	"planned.move":      "{path} keeps running on {node} until it is its turn to move ({because})",

@@ -28,6 +28,7 @@ type childFailure struct {
 func (t *settlingTree) updateError() error {
 	name, r := t.tree.Name, t.tree.Rollout
 	result, next := "the update was rolled back, and the previous revision runs again", "fix the cause and apply the file again"
+	result = textutil.JoinClauses(result, Clean(cmdline.DescribeSkipped(r.Skipped)))
 	if isHalted(r) {
 		result = fmt.Sprintf("the update is halted, with %d of %s updated", r.Done, textutil.Count(r.Total, "child", "children"))
 		next = fmt.Sprintf("apply a fixed file, roll back with `%s`, or continue with `%s`", cmdline.Format("rollout revert", name), cmdline.Format("rollout resume", name))
