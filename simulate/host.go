@@ -39,6 +39,8 @@ type process struct {
 	exclusive bool
 	job       bool
 	extra     bool // it was started as the extra instance of `order: start_first`
+	// killDelay, if set, is how long the process ignores an order to stop.
+	killDelay time.Duration
 }
 
 func newHost(w *world, id string) *host {
@@ -139,6 +141,10 @@ func (h *host) applyOrder(o tree.Order) {
 	h.recordBudgetTime(o)
 	h.orders[o.Path] = o
 	p := h.procs[o.Path]
+	if p != nil && p.killDelay > 0 && p.epoch == o.Epoch && o.Action == tree.Halt {
+		h.killAfterDelay(p)
+		return
+	}
 	if p != nil && (p.epoch != o.Epoch || o.Action == tree.Halt) {
 		h.endProcess(p, h.w.faultBlamedFor(o.Path))
 		h.reportStopped(p.path, p.epoch)
@@ -154,6 +160,15 @@ func (h *host) applyOrder(o tree.Order) {
 		wait = max(0, o.NotBefore-h.w.lead.clusterTime())
 	}
 	h.w.scheduleAfter(wait, func() { h.startIfStillOrdered(o) })
+}
+
+func (h *host) killAfterDelay(p *process) {
+	h.w.scheduleAfter(p.killDelay, func() {
+		if h.procs[p.path] == p {
+			h.endProcess(p, h.w.faultBlamedFor(p.path))
+			h.reportStopped(p.path, p.epoch)
+		}
+	})
 }
 
 func (h *host) reportStopped(path string, epoch tree.Epoch) {

@@ -31,6 +31,9 @@ const (
 	dbTimeout = 3 * time.Second
 	// flawShowsAfter is how long a program with a late flaw serves. It is shorter than any min_ready here.
 	flawShowsAfter = 2 * time.Second
+	// checkTimeout is how long a readiness check waits for a program that hangs. hungStopTime is how long such a program
+	// ignores its stop signal before it is killed.
+	checkTimeout, hungStopTime = time.Second, 10 * time.Second
 )
 
 // application holds the choices that make a tree file.
@@ -43,6 +46,8 @@ type application struct {
 	webNeedsDB bool
 	// queues is the number of replicas of queue, each with a volume. If there are any, db has a volume too.
 	queues int
+	// migrates adds the supervisor desk, whose migration changes with each update.
+	migrates bool
 }
 
 // sharesSpool reports whether the replicas of queue, front and the job all write to one volume.
@@ -52,7 +57,7 @@ func drawApplication(r *rand.Rand, edition int) application {
 	a := application{
 		edition: edition, replicas: oneOf(r, 1, 2, 3, 3, 4, 5), parallel: oneOf(r, 1, 1, 2),
 		order: oneOf(r, tree.StopFirst, tree.StopFirst, tree.StartFirst), autoRevert: oneOf(r, false, true), webNeedsDB: oneOf(r, false, true),
-		queues: oneOf(r, 0, 0, 0, 2, 3),
+		queues: oneOf(r, 0, 0, 0, 2, 3), migrates: oneOf(r, false, true),
 	}
 	if edition == tree.EditionServices && oneOf(r, false, true) {
 		a.parallel, a.order, a.autoRevert = 1, "", true
@@ -67,8 +72,8 @@ func (a application) startsFirst() bool { return a.order != tree.StopFirst }
 
 // release names the versions of the programs in a tree file.
 type release struct {
-	db, web, mailer string
-	canary          bool
+	db, migration, web, mailer string
+	canary                     bool
 }
 
 // file returns the tree file for a release.
@@ -105,12 +110,12 @@ func (a application) file(r release) string {
 	return head + fmt.Sprintf(`children:
   - {id: cache, run: [cache, v0], each_node: true, ports: {memcache: 11211}}
   - {id: db, run: [db, %s], exclusive: true, ports: {sql: 5432}%s}
-  - {id: web, run: [web, %s], replicas: %d, ports: {http: 8000}, uses: {DB: shop/db, CACHE: shop/cache},
+%s  - {id: web, run: [web, %s], replicas: %d, ports: {http: 8000}, uses: {DB: shop/db, CACHE: shop/cache},
      env: {KEY: {secret: shop/key}}, watch_files: [/etc/web.conf], readiness: {exec: [ready]}%s}
   - {id: mailer, run: [mailer, %s], replicas: %d, uses: {DB: shop/db}, env: {KEY: {secret: shop/key}}, readiness: {exec: [ready]}}
   - {id: front, run: [front, v0], ports: {http: 8080}, uses: {WEB: shop/web}%s}
   - {id: report, run: [report, v0], schedule: every 20s%s}
-`, r.db, dbVolume, r.web, a.replicas, webPolicy, r.mailer, mailers, sharedSpool, sharedSpool) + queue
+`, r.db, dbVolume, a.deskChildren(r), r.web, a.replicas, webPolicy, r.mailer, mailers, sharedSpool, sharedSpool) + queue
 }
 
 // flaw is what is wrong with a change. The empty flaw means that the change works.
@@ -121,6 +126,7 @@ const (
 	neverReady   flaw = "is never ready"
 	exitsLater   flaw = "exits within min_ready"
 	turnsUnready flaw = "is ready for less than min_ready"
+	hangs        flaw = "hangs within min_ready"
 )
 
 // change is a version of a program, a value of the secret, or a content of the watched file.
@@ -204,6 +210,9 @@ func (s *scene) finishStart(p *program) {
 	case p.path == s.crashLooping:
 		s.crash(p, false)
 		return
+	case p.child == migrationPath:
+		s.runMigration(p)
+		return
 	case flaw == exitsAtOnce:
 		s.exit(p)
 		return
@@ -211,6 +220,8 @@ func (s *scene) finishStart(p *program) {
 		return
 	case flaw == exitsLater:
 		s.whileRunning(p, flawShowsAfter, func() { s.exit(p) })
+	case flaw == hangs:
+		s.whileRunning(p, flawShowsAfter, func() { s.hang(p) })
 	case flaw == turnsUnready:
 		s.whileRunning(p, flawShowsAfter, func() { s.setUnwell(p, true) })
 	}
@@ -234,6 +245,14 @@ func (s *scene) crash(p *program, blameNode bool) {
 	s.mayGiveUp = s.mayGiveUp || overLimit && !blameNode && s.app.edition != tree.EditionServices
 	s.exit(p)
 }
+
+// hang makes a program answer nothing: neither its clients, nor its readiness check, nor its stop signal.
+func (s *scene) hang(p *program) {
+	p.killDelay = hungStopTime
+	s.whileRunning(p, checkTimeout, func() { s.setUnwell(p, p.isHung()) })
+}
+
+func (p *program) isHung() bool { return p.killDelay > 0 }
 
 func (s *scene) setUnwell(p *program, unwell bool) {
 	p.unwell = unwell
@@ -291,7 +310,7 @@ func (s *scene) answers(from *host, address string) bool {
 			continue
 		}
 		for _, p := range s.programs {
-			if p.host == b.host && p.path == b.Path && p.isReady() && !p.portClosed {
+			if p.host == b.host && p.path == b.Path && p.isReady() && !p.portClosed && !p.isHung() {
 				return true
 			}
 		}

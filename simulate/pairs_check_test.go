@@ -215,7 +215,11 @@ type defect struct {
 // findDefects returns what the clients and the owner of the application would complain about now.
 func (s *scene) findDefects() (all []defect) {
 	usable := slices.DeleteFunc(slices.Clone(s.hosts), func(h *host) bool { return s.drained[h] || !s.reachesMajority(h) })
-	for _, address := range []string{cachePath + ":memcache", dbPath + ":sql", webPath + ":http", frontPath + ":http"} {
+	addresses := []string{cachePath + ":memcache", dbPath + ":sql", webPath + ":http", frontPath + ":http"}
+	if s.app.migrates {
+		addresses = append(addresses, deskPath+":http")
+	}
+	for _, address := range addresses {
 		if slices.ContainsFunc(usable, func(h *host) bool { return !s.answers(h, address) }) {
 			child, _, _ := strings.Cut(address, ":")
 			all = append(all, defect{child, "does not answer", portListedWithin, false}, defect{child, "does not answer", portWarnedWithin, true})
@@ -327,6 +331,9 @@ func (s *scene) findUnfinished() string {
 	want := map[string]int{cachePath: len(s.hosts), dbPath: 1, webPath: s.size, mailerPath: mailers, frontPath: 1}
 	if s.app.queues > 0 {
 		want[queuePath] = s.app.queues
+	}
+	if s.app.migrates {
+		want[poolPath], want[deskPath] = 1, 1
 	}
 	if !maps.Equal(counts, want) {
 		return fmt.Sprintf("the processes are %v instead of %v", counts, want)

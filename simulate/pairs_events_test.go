@@ -37,9 +37,12 @@ var disturbances = []disturbance{
 	{name: "undrain", begin: (*scene).drainAndUndrain},
 	{name: "move", begin: (*scene).move},
 	{name: "rebalance", begin: (*scene).rebalance, prepare: (*scene).crowdReplicas},
-	{name: "crash", begin: func(s *scene) { s.hitProgram(func(p *program) { s.crash(p, false) }, webPath, webPath, dbPath) }},
+	{name: "crash", begin: func(s *scene) {
+		s.hitProgram(func(p *program) { s.crash(p, false) }, webPath, webPath, dbPath, poolPath)
+	}},
 	{name: "crash-loop", begin: (*scene).beginCrashLoop},
 	{name: "unready", begin: func(s *scene) { s.hitProgram(func(p *program) { s.setUnwell(p, true) }, webPath) }},
+	{name: "hang", begin: func(s *scene) { s.hitProgram(s.hang, webPath) }},
 	{name: "closed-port", begin: func(s *scene) {
 		s.hitProgram(func(p *program) { p.portClosed, s.portClosedAt = true, s.now }, frontPath)
 	}},
@@ -50,7 +53,7 @@ var disturbances = []disturbance{
 }
 
 func (s *scene) drawFlaw() flaw {
-	return oneOf(s.rand, exitsAtOnce, neverReady, exitsLater, turnsUnready)
+	return oneOf(s.rand, exitsAtOnce, neverReady, exitsLater, turnsUnready, hangs)
 }
 
 // drawHost returns the node of a random process, so that nodes with much to lose are hit more often.
@@ -72,11 +75,14 @@ func (s *scene) newChange(kind string, f flaw) *change {
 	return c
 }
 
-// update applies new versions of web and mailer, and sometimes of db. Only the version of one child has the flaw.
+// update applies new versions of web, mailer and the migration, and sometimes of db. Only one of them has the flaw.
 func (s *scene) update(f flaw, canary bool) {
-	flaws := oneOf(s.rand, [2]flaw{f, ""}, [2]flaw{f, ""}, [2]flaw{"", f})
+	flaws := oneOf(s.rand, [3]flaw{0: f}, [3]flaw{0: f}, [3]flaw{1: f})
+	if s.app.migrates && s.rand.IntN(3) == 0 {
+		flaws = [3]flaw{2: f}
+	}
 	web, mailer := s.newChange("v", flaws[0]), s.newChange("v", flaws[1])
-	s.release = release{db: s.release.db, web: web.name, mailer: mailer.name, canary: canary}
+	s.release = release{db: s.release.db, migration: s.newChange("v", flaws[2]).name, web: web.name, mailer: mailer.name, canary: canary}
 	if s.rand.IntN(4) == 0 {
 		s.release.db = s.newChange("v", "").name
 	}
@@ -233,6 +239,7 @@ func (s *scene) repair() {
 		case p.job:
 			s.exit(p)
 		case p.flawOf() == "":
+			p.killDelay = 0
 			s.setUnwell(p, false)
 		}
 	}
@@ -247,7 +254,8 @@ func (s *scene) repair() {
 	if s.secret.flaw != "" {
 		s.setSecret("")
 	}
-	if _, active := s.activeRollout(); active && s.changes[s.release.web].flaw+s.changes[s.release.mailer].flaw != "" {
+	flaws := s.changes[s.release.web].flaw + s.changes[s.release.mailer].flaw + s.changes[s.release.migration].flaw
+	if _, active := s.activeRollout(); active && flaws != "" {
 		s.update("", false)
 	}
 }

@@ -44,7 +44,7 @@ func TestPairs(t *testing.T) {
 		})
 	}
 	t.Logf("%+v", total)
-	if total.scenes >= round && (total.plannedStops == 0 || total.limitedStarts == 0 || total.startsAfterMove == 0 || len(total.listed) < 3) {
+	if total.scenes >= round && (min(total.plannedStops, total.limitedStarts, total.startsAfterMove, total.skippedMigrations) == 0 || len(total.listed) < 3) {
 		t.Errorf("a checker had nothing to check: %+v", total)
 	}
 }
@@ -70,8 +70,8 @@ func countScenes(t *testing.T, round int) int {
 
 // coverage counts what the checkers have seen.
 type coverage struct {
-	scenes, plannedStops, limitedStarts, startsAfterMove int
-	listed                                               map[string]int // how often each kind of defect was found in the list
+	scenes, plannedStops, limitedStarts, startsAfterMove, skippedMigrations int
+	listed                                                                  map[string]int // how often each kind of defect was found in the list
 }
 
 // scene is a simulated cluster with the application, its operator and the checkers.
@@ -92,6 +92,7 @@ type scene struct {
 
 	// The programs and their faults.
 	programs                     []*program
+	schema                       int // the version of the newest migration that has run
 	crashLooping                 string
 	crashTimes                   map[string][]time.Duration
 	dbSeenAt                     map[*host]time.Duration
@@ -110,7 +111,7 @@ type scene struct {
 
 func newScene(t *testing.T, r *rand.Rand, edition int, total *coverage) *scene {
 	s := &scene{
-		coverage: total, t: t, rand: r, app: drawApplication(r, edition), release: release{db: "v0", web: "v0", mailer: "v0"},
+		coverage: total, t: t, rand: r, app: drawApplication(r, edition), release: release{db: "v0", migration: "v0", web: "v0", mailer: "v0"},
 		changes: make(map[string]*change), drained: make(map[*host]bool), crashTimes: make(map[string][]time.Duration),
 		dbSeenAt: make(map[*host]time.Duration), failedAt: make(map[string]time.Duration), stoppedWhileServing: make(map[string]bool),
 		machineFaultAt: -time.Hour,
@@ -144,6 +145,7 @@ func (s *scene) play(first, second disturbance) {
 	s.runFor(s.between(0, oneOf(s.rand, time.Second, 8*time.Second, 8*time.Second, 40*time.Second)))
 	s.begin(second)
 	s.runFor(calmTime)
+	s.machine.View(func(v fsm.View) { s.skippedMigrations += len(v.Tree("shop").Skipped()) })
 	s.repair()
 	s.runUntilFinished()
 }
