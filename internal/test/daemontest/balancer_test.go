@@ -148,10 +148,16 @@ func placeOrder(ctx context.Context, n *lab.Node, _ int) (order int, release str
 
 // fetch returns the body of a response. Any status but 200 is an error.
 func fetch(ctx context.Context, method, url string, timeout time.Duration) (string, error) {
+	return fetchFromHost(ctx, method, url, "", timeout)
+}
+
+// fetchFromHost is like fetch, but sends host in the Host header, unless it is empty.
+func fetchFromHost(ctx context.Context, method, url, host string, timeout time.Duration) (string, error) {
 	request, err := http.NewRequestWithContext(ctx, method, url, nil)
 	if err != nil {
 		return "", err
 	}
+	request.Host = host
 	client := http.Client{Timeout: timeout, Transport: &http.Transport{DisableKeepAlives: true}}
 	response, err := client.Do(request)
 	if err != nil {

@@ -19,5 +19,6 @@
 // the code only through the cluster, and Redis keeps its data in a volume. It also runs TestAppFromCompose,
 // which imports testdata/shop and runs its container images in the same way, and TestAppWordPress, which
 // runs testdata/blog under docker-compose and then brings it into the cluster with its data. Finally it
-// restores that site from its backups.
+// restores that site from its backups. TestAppDeploys deploys good and bad releases of testdata/desk, each
+// with a migration.
 package daemontest
