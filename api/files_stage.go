@@ -133,7 +133,7 @@ func needsStore(s *tree.Spec) (needs bool) {
 // submitWithFiles submits a command. If the command brings tree files into effect, it first waits until the nodes have
 // their folders.
 func (s *Server) submitWithFiles(ctx context.Context, cmd fsm.Command) (r fsm.Result, err error) {
-	if err := s.prepareSitesForSpecs(ctx, s.specsOf(cmd)); err != nil {
+	if err := s.prepareSitesForSpecs(ctx, &cmd); err != nil {
 		return r, err
 	}
 	specs := slices.DeleteFunc(s.specsOf(cmd), func(next *tree.Spec) bool { return next == nil || !needsStore(next) })

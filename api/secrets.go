@@ -71,11 +71,12 @@ func (s *Server) getSecrets(ctx context.Context, in *Asked) (*answer[[]Secret], 
 }
 
 func (s *Server) setSecret(ctx context.Context, in *secretValue) (*answer[Done], error) {
-	if err := s.prepareSitesForSecrets(ctx, map[string][]byte{in.Name: in.RawBody}); err != nil {
+	cmd := fsm.Command{Request: in.Key, By: in.recordedAuthor(ctx)}
+	if err := s.prepareSitesForSecrets(ctx, &cmd, map[string][]byte{in.Name: in.RawBody}); err != nil {
 		return nil, err
 	}
 	r, err := s.commitWithinShares(ctx, secretsChange(map[string][]byte{in.Name: in.RawBody}), func(ctx context.Context) (fsm.Result, error) {
-		return s.cfg.SetSecret(ctx, fsm.Command{Request: in.Key, By: in.recordedAuthor(ctx)}, in.Name, in.RawBody)
+		return s.cfg.SetSecret(ctx, cmd, in.Name, in.RawBody)
 	})
 	if err != nil {
 		return nil, err
@@ -93,12 +94,12 @@ func (s *Server) setSecrets(ctx context.Context, in *secretValuesInput) (*answer
 			return nil, badRequest("%v", err)
 		}
 	}
-	if err := s.prepareSitesForSecrets(ctx, in.Body.Values); err != nil {
-		return nil, err
-	}
 	// The request id does not cover the body, but requests for different secrets must have different ids.
 	sum := sha256.Sum256([]byte(strings.Join(names, " ")))
 	cmd := fsm.Command{Request: fmt.Sprintf("%s.%x", in.Key, sum[:8]), By: in.recordedAuthor(ctx)}
+	if err := s.prepareSitesForSecrets(ctx, &cmd, in.Body.Values); err != nil {
+		return nil, err
+	}
 	r, err := s.commitWithinShares(ctx, secretsChange(in.Body.Values), func(ctx context.Context) (fsm.Result, error) {
 		return s.cfg.SetSecrets(ctx, cmd, in.Body.Values)
 	})

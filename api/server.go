@@ -66,7 +66,7 @@ func New(cfg Config) (*Server, error) {
 	s.stopping, s.stopStreams = context.WithCancel(context.Background())
 	s.otherNodes.transport = newNodeTransport(s.dialNode)
 	s.pages = web.New(pageSource{s})
-	s.judge, s.claimingURLs = judge.New(cfg.Cluster, judgedRelays{s}), make(chan struct{}, 1)
+	s.judge, s.claimingURLs = judge.New(cfg.Cluster, judgedRelays{s}, s.ClusterTime), make(chan struct{}, 1)
 	s.setUpHuma()
 	s.addAllRoutes()
 	s.inner = http.HandlerFunc(s.serveLocally)

@@ -257,6 +257,7 @@ func (p *stateReader) treeStatuses() []TreeStatus {
 // readStateFor returns.
 func (p *stateReader) treeStatus(t *supervisor.Tree, withSupervisors bool) TreeStatus {
 	st := TreeStatus{Name: t.Name(), Status: string(t.Status()), Children: []ChildStatus{}, Rollout: p.rolloutStatus(t), After: t.Spec().After, WaitsFor: p.awaitedPaths(t.Name())}
+	st.CheckedAnswers = t.CheckedAnswers()
 	st.Revision = t.Version()
 	if root, ok := t.Child(t.Name()); ok {
 		st.Paused = p.convertPause(root.Paused)

@@ -188,8 +188,8 @@ func (r judgedRelays) Traffic(ctx context.Context, treeName string) map[string]*
 	return r.s.collectTraffic(ctx, site.Query{Tree: treeName})
 }
 
-func (r judgedRelays) Probe(ctx context.Context, p site.Probe) site.Counts {
-	return r.s.askOwnRelay(ctx, site.Query{Probe: &p}).Probed
+func (r judgedRelays) Probe(ctx context.Context, p site.Probe) site.Reply {
+	return r.s.askOwnRelay(ctx, site.Query{Probe: &p}).Reply
 }
 
 // ownTraffic returns the traffic of this node's relay, and the limits that it has reached.
@@ -227,6 +227,9 @@ func (s *Server) writeTrafficMetrics(w *metrics.Writer) {
 		for class, count := range t.Statuses {
 			w.Put(metrics.HTTPRequests, float64(count), t.Tree, t.Key, strconv.Itoa(class+1)+"xx")
 		}
+	}
+	for _, t := range all {
+		w.Put(metrics.HTTPFailures, float64(t.Total.Errors), t.Tree, t.Key)
 	}
 	for _, t := range all {
 		w.Buckets(metrics.HTTPLatency, t.Total.Latencies, t.Seconds, t.Tree, t.Key)

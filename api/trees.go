@@ -37,7 +37,7 @@ func (s *Server) changeTrees(ctx context.Context, in *changesInput) (*answer[Don
 	if err != nil {
 		return nil, err
 	}
-	cmd := fsm.Command{Type: fsm.TypeBatch, Message: in.Body.Message}
+	cmd := fsm.Command{Type: fsm.TypeBatch, Message: in.Body.Message, Baselines: baselinesToSkipCheck(in.Body.SkipSiteCheck, trees...)}
 	notes := make([][]string, len(trees))
 	for i := range trees {
 		cmd.Batch = append(cmd.Batch, fsm.Command{Type: fsm.TypeApplyTree, Tree: &trees[i]})

@@ -5,7 +5,6 @@ import (
 	"maps"
 	"net/netip"
 	"slices"
-	"sync"
 
 	"github.com/selfware/selfware/access"
 	"github.com/selfware/selfware/cluster"
@@ -83,31 +82,30 @@ func refuseNewRoutes(rights access.Rights, granted []string, wanted, all []site.
 }
 
 // prepareSitesForSecrets refuses new values that do not fit the hosts whose certificates they replace. It also measures the
-// sites of the trees that the values may update.
-func (s *Server) prepareSitesForSecrets(ctx context.Context, values map[string][]byte) error {
+// sites of the trees that the values may update, for cmd.
+func (s *Server) prepareSitesForSecrets(ctx context.Context, cmd *fsm.Command, values map[string][]byte) error {
 	if err := s.checkNewPasswordFiles(values); err != nil {
 		return err
 	}
 	if err := s.checkNewCertificates(ctx, values); err != nil {
 		return err
 	}
-	updated := make(map[string]bool)
+	updated := make(map[string]tree.Spec)
 	s.cfg.Cluster.Machine().View(func(v fsm.View) {
 		for name := range values {
 			if t := v.Tree(tree.TreeName(name)); t != nil && len(t.Routes()) > 0 && len(t.SecretUsers(name)) > 0 {
-				updated[t.Name()] = true
+				updated[t.Name()] = t.Spec()
 			}
 		}
 	})
-	s.recordBaselines(ctx, sortedKeys(updated))
+	cmd.Baselines = s.judge.MeasureBaselines(ctx, updated)
 	return nil
 }
 
-// prepareSitesForSpecs checks the certificates of the files, and measures the sites of the trees that they change. An element
-// of specs may be nil.
-func (s *Server) prepareSitesForSpecs(ctx context.Context, specs []*tree.Spec) error {
-	var updated []string
-	for _, file := range specs {
+// prepareSitesForSpecs checks the certificates of the files in cmd, and measures the sites of the trees that they change.
+func (s *Server) prepareSitesForSpecs(ctx context.Context, cmd *fsm.Command) error {
+	updated := make(map[string]tree.Spec)
+	for _, file := range s.specsOf(*cmd) {
 		if file == nil {
 			continue
 		}
@@ -119,20 +117,25 @@ func (s *Server) prepareSitesForSpecs(ctx context.Context, specs []*tree.Spec) e
 		}
 		s.cfg.Cluster.Machine().View(func(v fsm.View) {
 			if t := v.Tree(file.Name); t != nil && len(t.Routes()) > 0 && fsm.Tag(t.Spec()) != fsm.Tag(*file) {
-				updated = append(updated, file.Name)
+				updated[file.Name] = *file
 			}
 		})
 	}
-	s.recordBaselines(ctx, updated)
+	if cmd.Baselines == nil && cmd.Type != fsm.TypeVerb { // a rollback must not wait for a site that hangs
+		cmd.Baselines = s.judge.MeasureBaselines(ctx, updated)
+	}
 	return nil
 }
 
-func (s *Server) recordBaselines(ctx context.Context, treeNames []string) {
-	var measuring sync.WaitGroup
-	for _, name := range treeNames {
-		measuring.Go(func() { s.judge.RecordBaseline(ctx, name) })
+// baselinesToSkipCheck returns fsm.Command.Baselines for an apply that skips the check of the answers. It returns nil unless
+// skip is true.
+func baselinesToSkipCheck(skip bool, trees ...tree.Spec) (all []site.Baseline) {
+	for i := range trees {
+		if skip && len(trees[i].Routes()) > 0 {
+			all = append(all, site.Baseline{Tree: trees[i].Name, Skip: true})
+		}
 	}
-	measuring.Wait()
+	return all
 }
 
 // urlNotes says what applying a file means for its new hosts.

@@ -115,6 +115,8 @@ type applyInput struct {
 	File
 	Name    string `path:"name" maxLength:"64" doc:"Name of the tree, the same as in the file"`
 	Message string `query:"message" maxLength:"512" doc:"A note that is stored with the new revision, and that every role can read. It needs level 2"`
+
+	SkipSiteCheck bool `query:"skip_site_check" doc:"Do not judge this update by the answers of its sites, as for a maintenance page. It needs level 4"`
 }
 
 func (s *Server) applyTree(ctx context.Context, in *applyInput) (*answer[Done], error) {
@@ -133,7 +135,7 @@ func (s *Server) applyTree(ctx context.Context, in *applyInput) (*answer[Done], 
 		return nil, err
 	}
 	notes, revision := s.applyNotes(&tree, nil), 0
-	cmd := fsm.Command{Type: fsm.TypeApplyTree, Tree: &tree, If: tag, Message: in.Message}
+	cmd := fsm.Command{Type: fsm.TypeApplyTree, Tree: &tree, If: tag, Message: in.Message, Baselines: baselinesToSkipCheck(in.SkipSiteCheck, tree)}
 	done, err := s.submitAndDescribe(ctx, in.Written, cmd, func(r fsm.Result) (text string) {
 		text, revision = s.describeApplied(in.Name, in.Message, r)
 		return strings.Join(append([]string{text}, notes...), "; ")

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"maps"
 
+	"github.com/selfware/selfware/internal/https/site"
 	"github.com/selfware/selfware/supervisor"
 	"github.com/selfware/selfware/tree"
 	"github.com/selfware/selfware/tree/message"
@@ -69,7 +70,7 @@ func (s *state) applyBatch(c *Command) Result {
 	}
 	var all Result
 	for i := range c.Batch {
-		res := s.applyBatchPart(&c.Batch[i], c.By, c.Message)
+		res := s.applyBatchPart(&c.Batch[i], c)
 		all.Decisions = append(all.Decisions, res.Decisions...)
 		if res.Err != nil && all.Err == nil {
 			all.Err = res.Err
@@ -78,12 +79,12 @@ func (s *state) applyBatch(c *Command) Result {
 	return all
 }
 
-func (s *state) applyBatchPart(c *Command, by, message string) Result {
+func (s *state) applyBatchPart(c, batch *Command) Result {
 	if c.Type == TypeDeleteTree {
-		ds, err := s.stepTree(s.trees[c.Name], tree.Delete{By: by})
+		ds, err := s.stepTree(s.trees[c.Name], tree.Delete{By: batch.By})
 		return Result{Err: err, Decisions: ds}
 	}
-	return s.createOrEditTree(tree.Edit{Spec: *c.Tree, By: by, Message: message})
+	return s.createOrEditTree(tree.Edit{Spec: *c.Tree, By: batch.By, Message: batch.Message, Baseline: site.FindBaseline(batch.Baselines, c.Tree.Name)})
 }
 
 // checkBatchConditions checks that the batch names each tree only once, and that each tree is in the

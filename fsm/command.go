@@ -6,6 +6,7 @@ import (
 
 	"github.com/fxamacker/cbor/v2"
 
+	"github.com/selfware/selfware/internal/https/site"
 	"github.com/selfware/selfware/internal/mirror/record"
 	"github.com/selfware/selfware/link"
 	"github.com/selfware/selfware/tree"
@@ -115,6 +116,8 @@ type Command struct {
 
 	Sites  *SitesChange   `cbor:"90,keyasint,omitempty"`
 	Mirror *record.Change `cbor:"80,keyasint,omitempty"`
+	// Baselines describes the sites of the trees that an apply, a batch or a secret may update.
+	Baselines []site.Baseline `cbor:"91,keyasint,omitempty" key:"--skip-site-check" level:"4"`
 }
 
 // Init is the first command of a cluster.

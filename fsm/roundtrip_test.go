@@ -18,7 +18,7 @@ func (f *filler) fill(v reflect.Value, depth int) {
 		v.SetBool(true)
 	case reflect.Int, reflect.Int64:
 		v.SetInt(int64(f.n))
-	case reflect.Uint8, reflect.Uint16, reflect.Uint64:
+	case reflect.Uint8, reflect.Uint16, reflect.Uint32, reflect.Uint64:
 		v.SetUint(uint64(f.n%255 + 1))
 	case reflect.String:
 		v.SetString(fmt.Sprint("value ", f.n))

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/selfware/selfware/internal/https/site"
 	"github.com/selfware/selfware/tree"
 	"github.com/selfware/selfware/tree/message"
 )
@@ -97,7 +98,7 @@ func (s *state) applySecretCommand(c *Command) (res Result) {
 	}
 	if res.Err == nil {
 		slices.Sort(treeNames)
-		res.Decisions = s.sendSecretsToTrees(slices.Compact(treeNames), c.By)
+		res.Decisions = s.sendSecretsToTrees(slices.Compact(treeNames), c)
 	}
 	return res
 }
@@ -105,12 +106,12 @@ func (s *state) applySecretCommand(c *Command) (res Result) {
 // sendSecretsToTrees gives each of the named trees the versions of its secrets, in one input, so that a
 // child restarts once however many of its secrets have changed. If any of the trees exists, it takes one
 // position in the entry.
-func (s *state) sendSecretsToTrees(treeNames []string, by string) (all []tree.Decision) {
+func (s *state) sendSecretsToTrees(treeNames []string, c *Command) (all []tree.Decision) {
 	stepped := false
 	for _, name := range treeNames {
 		if t := s.trees[name]; t != nil {
 			// The error is ErrStale if no version has changed, or the tree is being deleted.
-			ds, _ := s.stepTreeSamePos(t, tree.Secrets{List: secretsOfTree(s.secrets, name), By: by})
+			ds, _ := s.stepTreeSamePos(t, tree.Secrets{List: secretsOfTree(s.secrets, name), By: c.By, Baseline: site.FindBaseline(c.Baselines, name)})
 			all, stepped = append(all, ds...), true
 		}
 	}

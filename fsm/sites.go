@@ -76,6 +76,8 @@ type SitesChange struct {
 	EarlyOrder int64 `cbor:"8,keyasint,omitempty" level:"4"`
 	// EABKey replaces Sites.EABKey.
 	EABKey *Sealed `cbor:"9,keyasint,omitempty" level:"4"`
+	// Pass is the opposite of Fail.
+	Pass *tree.PassUpdate `cbor:"10,keyasint,omitempty" level:"4"`
 }
 
 // Sites returns the settings and the certificates of all sites. The caller must not change them.
@@ -126,15 +128,17 @@ func (s *state) changeSites(c *SitesChange, by string) Result {
 		next.RenewAt, next.NextAttempt, next.Error = 0, 0, ""
 		return Result{Err: s.putCertificate(next)}
 	case c.Fail != nil:
-		return s.failUpdate(*c.Fail)
+		return s.applyVerdict(c.Fail.Path, *c.Fail)
+	case c.Pass != nil:
+		return s.applyVerdict(c.Pass.Path, *c.Pass)
 	default:
 		s.sites.Certificates = slices.DeleteFunc(slices.Clone(s.sites.Certificates), func(x Certificate) bool { return x.Host == c.Remove })
 	}
 	return Result{}
 }
 
-func (s *state) failUpdate(in tree.FailUpdate) Result {
-	t := s.trees[tree.TreeName(in.Path)]
+func (s *state) applyVerdict(path string, in tree.Input) Result {
+	t := s.trees[tree.TreeName(path)]
 	if t == nil {
 		return Result{Err: tree.ErrStale}
 	}

@@ -8,6 +8,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/selfware/selfware/internal/https/site"
 	"github.com/selfware/selfware/supervisor"
 	"github.com/selfware/selfware/tree"
 	"github.com/selfware/selfware/tree/message"
@@ -50,7 +51,7 @@ func (s *state) applyTree(c *Command) Result {
 	if err := s.checkTreeTag(c.Tree.Name, c.If); err != nil {
 		return Result{Err: err}
 	}
-	return s.checkAndApplyEdit(tree.Edit{Spec: *c.Tree, By: c.By, Message: c.Message})
+	return s.checkAndApplyEdit(tree.Edit{Spec: *c.Tree, By: c.By, Message: c.Message, Baseline: site.FindBaseline(c.Baselines, c.Tree.Name)})
 }
 
 // checkAndApplyEdit is like createOrEditTree, but first checks the spec against the rest of the cluster.

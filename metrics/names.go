@@ -80,6 +80,7 @@ var (
 var (
 	CertificateExpiry = ClusterPage.register(TypeGauge, "certificate_expiry_timestamp_seconds", "Unix time at which the certificate of a host expires; 0 while it has none.", "tree", "host")
 	HTTPRequests      = NodePage.register(TypeCounter, "http_requests_total", "Answers to the requests for a URL that this node has accepted. Code: 1xx to 5xx.", "tree", "url", "code")
+	HTTPFailures      = NodePage.register(TypeCounter, "http_failed_requests_total", "Requests for a URL that got a 5xx status, or no answer from a program that hangs.", "tree", "url")
 	HTTPLatency       = NodePage.register(TypeHistogram, "http_request_seconds", "Time from the arrival of a request for a URL until its answer began.", "tree", "url")
 )
 

@@ -232,6 +232,17 @@ func TestNotFoundIsTriedOnOtherRevision(t *testing.T) {
 				w.Errorf("while %s is outdated, %d GETs and %d POSTs got 404", outdated.Path, gets, posts)
 			}
 		}
+		usage, err := entry.Ask(w.Context(), relay.Request{Sites: &site.Query{Tree: "shop"}})
+		w.must(err)
+		missing := make(map[string]int64)
+		for _, run := range usage[""].Sites.Runs {
+			for _, page := range run.Pages {
+				missing[run.Path] += page.Missing
+			}
+		}
+		if missing[lacks.Path] == 0 || missing[has.Path] > 0 {
+			w.Errorf("the replaced 404 answers are counted as %v", missing)
+		}
 	})
 }
 

@@ -62,6 +62,7 @@ all_groups() {
 	suite 'test-ports' run_make test-ports
 	suite 'test-backups' run_make test-backups
 	suite 'test-network' run_make test-network
+	suite 'verdicts' $go test ./internal/https/verdict -seeds 1000
 	suite 'test-https' run_make test-https
 	suite 'test-app' run_make test-app
 	suite 'test-mirror' run_make test-mirror

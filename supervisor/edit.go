@@ -39,6 +39,8 @@ func (t *Tree) onEdit(in tree.Edit) error {
 	var restored *Version
 	if in.Restores > 0 {
 		restored = t.restoredRevision(in.Restores)
+	} else {
+		r.Baseline = t.chooseBaseline(in.Baseline)
 	}
 	t.saveVersionForEdit(&in)
 	t.applySpec(in.Spec, restored, nil, tree.Cause{Kind: tree.CauseUpdate, Detail: string(plainText(in.By))}, r)
@@ -72,6 +74,7 @@ func (t *Tree) applySpec(spec tree.Spec, restored *Version, failed *node, cause 
 	}
 	e.startAddedAndChanged(wasFailed)
 	e.startRollout(wasFailed)
+	t.resetCheckedAnswers()
 }
 
 // rebuildNodes makes the nodes of the tree match a spec and a shape. It starts nothing: call

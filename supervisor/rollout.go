@@ -5,6 +5,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/selfware/selfware/internal/https/site"
 	"github.com/selfware/selfware/tree"
 	"github.com/selfware/selfware/tree/message"
 )
@@ -91,6 +92,8 @@ type rollout struct {
 	// operator has resumed the rollout after them.
 	Begun    map[string]int `json:"begun,omitempty"`
 	Approved bool           `json:"approved,omitempty"`
+	// Baseline is set from level 4 on, except in a rollback (answers.go).
+	Baseline *site.Baseline `json:"baseline,omitempty"`
 }
 
 // rolloutPause is a reason why a rollout is halted although nothing has failed.
@@ -132,6 +135,8 @@ type watch struct {
 	Since  time.Duration `json:"since"`
 	Failed string        `json:"failed,omitempty"`
 	New    bool          `json:"new,omitempty"`
+	// Passed is the run whose answers the leader has found good.
+	Passed tree.Epoch `json:"passed,omitempty"`
 }
 
 // isActive reports whether children are being updated or wait for their update. r may be nil.
@@ -267,7 +272,7 @@ func (n *node) needsNoUpdateCheck() bool {
 }
 
 // rolloutGroupIfUpdating returns the rollout group of n if n is being updated, so that an end of n now fails the
-// update. Otherwise it returns nil. If n has already run for MinReady, it completes n's update and
+// update. Otherwise it returns nil. If n has already passed its trial, it completes n's update and
 // returns nil.
 func (t *Tree) rolloutGroupIfUpdating(n *node) *rolloutGroup {
 	r := t.rollout
@@ -275,7 +280,7 @@ func (t *Tree) rolloutGroupIfUpdating(n *node) *rolloutGroup {
 		return nil
 	}
 	switch w := t.rolloutGroupOf(n); {
-	case t.hasRunMinReady(n, w.policy):
+	case t.hasPassedTrial(n, w.policy):
 		w.updating = slices.DeleteFunc(w.updating, func(x *node) bool { return x == n })
 		t.completeChildUpdate(n)
 	case r.Phase == tree.RolloutUpdating:

@@ -75,6 +75,8 @@ func (t *Tree) nextUpdateCheck(n *node, p tree.UpdatePolicy) (time.Duration, boo
 		return 0, false
 	case n.needsNoUpdateCheck(), n.watch.Failed != "" && r.Phase == tree.RolloutUpdating:
 		return 0, true
+	case n.life.isServing() && t.awaitsAnswers(n, p):
+		return n.answerDeadline(p), true
 	case n.life.isServing():
 		return n.minReadyAt(p), true
 	}
@@ -134,7 +136,9 @@ func (t *Tree) onRolloutAdvance() error {
 		t.onUpdateFailed(n, w, cause, "")
 		return nil
 	}
-	t.advanceRollout()
+	if !t.failUnansweredUpdate() {
+		t.advanceRollout()
+	}
 	return nil
 }
 
@@ -165,7 +169,7 @@ func (t *Tree) findFailedUpdate() (*node, *rolloutGroup, tree.Cause) {
 func (t *Tree) advanceRollout() {
 	for _, w := range t.rolloutGroups {
 		w.updating = slices.DeleteFunc(w.updating, func(n *node) bool {
-			done := t.rollout.isProgressing() && !n.isUpdateBlocked() && (n.needsNoUpdateCheck() || t.hasRunMinReady(n, w.policy))
+			done := t.rollout.isProgressing() && !n.isUpdateBlocked() && (n.needsNoUpdateCheck() || t.hasPassedTrial(n, w.policy))
 			if done {
 				t.completeChildUpdate(n)
 			}

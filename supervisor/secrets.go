@@ -47,6 +47,7 @@ func (t *Tree) onSecrets(in tree.Secrets) error {
 		r.BaseRevision, r.Begun, r.Approved = old.BaseRevision, old.Begun, old.Approved
 		r.keepHalted(old, old.Base != nil || old.Paused != "")
 	}
+	r.Baseline = t.chooseBaseline(in.Baseline)
 	t.applySpec(t.spec, nil, nil, tree.Cause{Kind: tree.CauseUpdate, Detail: string(plainText(in.By))}, r)
 	return nil
 }

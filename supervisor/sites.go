@@ -39,24 +39,25 @@ func (t *Tree) EachTrial(visit func(worker tree.Ref, since time.Duration, policy
 
 // onFailUpdate reverts or halts the rollout. The worker keeps running unless it is rolled back.
 func (t *Tree) onFailUpdate(in tree.FailUpdate) error {
-	n := t.byPath[in.Path]
-	if n == nil || n.watch == nil || n.life.Epoch != in.Epoch || t.deleting || t.rollout.Phase != tree.RolloutUpdating {
+	n := t.findWorkerOnTrial(in.Ref)
+	if n == nil {
 		return tree.ErrStale
 	}
-	detail := newMessage("errors.own", numberText(in.Errors), numberText(in.Requests), numberText(in.Usual))
-	if in.URL != "" {
-		detail = newMessage("errors.site", numberText(in.Errors), numberText(in.Requests), numberText(in.Usual), plainText(in.URL))
-	}
+	t.failForAnswers(n, describeFailedAnswers(in))
+	return nil
+}
+
+// failForAnswers fails the update of n, which serves, because of what its site answers.
+func (t *Tree) failForAnswers(n *node, detail text) {
 	cause := tree.Cause{Kind: tree.CauseUpdate, Path: n.path, Detail: string(detail)}
 	w := t.rolloutGroupOf(n)
 	if owner := t.findUpdatedVolumeOwner(); owner != nil && w.policy.AutoRevert {
 		detail = newMessage("halted.stuck", detail, newMessage("errors.volume", text(owner.path)))
 		cause.Detail = string(detail)
 		t.haltRollout(cause, newMessage("spoilt", text(n.path), detail))
-		return nil
+		return
 	}
 	t.onUpdateFailed(n, w, cause, "")
-	return nil
 }
 
 // findUpdatedVolumeOwner returns a worker with a volume of its own that a revert would give another program, or nil. The

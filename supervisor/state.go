@@ -30,6 +30,8 @@ type State struct {
 	Versions []Version         `json:"versions,omitempty"`
 	Edits    int               `json:"edits,omitempty"`
 	Origin   *Origin           `json:"origin,omitempty"`
+	// CheckedAnswers is the result of Tree.CheckedAnswers.
+	CheckedAnswers *int `json:"checked_answers,omitempty"`
 	// Scaled are the pools whose size an operator has set, by path.
 	Scaled  []tree.Scaled     `json:"scaled,omitempty"`
 	Born    tree.Epoch        `json:"born,omitempty"`
@@ -92,6 +94,7 @@ func (t *Tree) stateWithoutNodes() State {
 		Down: t.root.down, Pause: t.root.pause, Begun: t.root.readRestartState().begun, Shared: t.root.readRestartState().shared, History: t.root.history.toStateFormat(t.root.path), Scaled: t.Scaled(), Members: t.members,
 		Born: t.root.startedIn, Deps: t.deps, Follows: t.follows, Unbegun: t.nothingStarted,
 		Versions: t.versions, Edits: t.edits, Origin: t.origin, Secrets: t.secrets, Extra: t.extras, Retry: t.root.latestRetry(),
+		CheckedAnswers: t.checkedAnswers,
 	}
 	for _, n := range t.leavingNodes() {
 		ns := n.stateWithoutHistory()
@@ -149,6 +152,7 @@ func FromState(s State) (*Tree, error) {
 	t.updateStartsBlocked()
 	t.nothingStarted = s.Unbegun
 	t.versions, t.edits, t.origin = s.Versions, s.Edits, s.Origin
+	t.checkedAnswers = s.CheckedAnswers
 	known := make(map[string]string)
 	for _, ns := range s.Nodes {
 		l := &ns.Life

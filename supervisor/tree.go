@@ -82,6 +82,8 @@ type Tree struct {
 	versions []Version
 	edits    int
 	origin   *Origin // of the current spec
+	// checkedAnswers is replaced, never modified.
+	checkedAnswers *int
 	// rollout is the Edit that is being carried out child by child, or the last one if it was
 	// reverted.
 	rollout *rollout
@@ -338,6 +340,8 @@ func (t *Tree) dispatchInput(in tree.Input) error {
 		return t.onJobTick(in)
 	case tree.Advance:
 		return t.onRolloutAdvance()
+	case tree.PassUpdate:
+		return t.onPassUpdate(in)
 	case tree.FailUpdate:
 		return t.onFailUpdate(in)
 	case tree.Depend:

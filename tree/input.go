@@ -7,6 +7,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/selfware/selfware/internal/https/site"
 	"github.com/selfware/selfware/internal/treefile/cronstep"
 	"github.com/selfware/selfware/tree/rtsignal"
 )
@@ -56,7 +57,7 @@ func (s Stamp) Epoch() Epoch { return Epoch(s.Index<<epochPosBits | uint64(s.Pos
 // Input is what Tree.Step of package supervisor takes. It is one of ChildEvent, LastWord, Nowhere,
 // Assign, NodeLost, Returned, Drain, Evict, Start, Stop, Restart, Move, Edit, Scale, Nodes, Delete,
 // Secrets, JobTick, RunJob, Advance, Rollout, Reset, Depend, Follow, Pause, Resume, PauseNode,
-// ResumeNode, Retry, Undrain, CancelMove and FailUpdate.
+// ResumeNode, Retry, Undrain, CancelMove, FailUpdate and PassUpdate.
 type Input interface{ isInput() }
 
 // EventType says what happened to a life.
@@ -251,6 +252,8 @@ type Edit struct {
 	// Message is stored with the new revision. Restores, for a rollback, is the revision that Spec comes from.
 	Message  string `json:"message,omitempty"`
 	Restores int    `json:"restores,omitempty"`
+	// Baseline, if set, makes the update wait for a PassUpdate of each worker with ports. Only a cluster sets it.
+	Baseline *site.Baseline `json:"baseline,omitempty"`
 }
 
 func (ChildEvent) isInput() {}

@@ -33,7 +33,7 @@ type UpdatePolicy struct {
 	Order UpdateOrder `json:"order,omitempty" level:"2" key:"update.order"`
 	// Canary, if set, pauses the update of a changed file after this number of workers.
 	Canary int `json:"canary,omitempty" level:"2" key:"update.canary"`
-	// MaxErrors is by how many percentage points an update may raise a site's share of 5xx answers. 0 means
+	// MaxErrors is by how many percentage points an update may raise a site's share of failed requests. 0 means
 	// DefaultMaxErrors, and NoErrorLimit switches the check off.
 	MaxErrors int `json:"max_errors,omitempty" level:"3" key:"update.max_errors"`
 }

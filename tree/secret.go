@@ -3,6 +3,8 @@ package tree
 import (
 	"slices"
 	"strings"
+
+	"github.com/selfware/selfware/internal/https/site"
 )
 
 // MaxSecretName is the longest name of a secret, and MaxSecret its largest value, in bytes.
@@ -23,6 +25,8 @@ type Secret struct {
 type Secrets struct {
 	List []Secret `json:"list,omitempty"` // by name
 	By   string   `json:"by,omitempty"`
+	// Baseline is as in an Edit.
+	Baseline *site.Baseline `json:"baseline,omitempty"`
 }
 
 func (Secrets) isInput() {}

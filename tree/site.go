@@ -112,6 +112,16 @@ type FailUpdate struct {
 	Errors   int `json:"errors"`
 	Requests int `json:"requests"`
 	Usual    int `json:"usual"`
+	// Fault says how the requests have failed.
+	Fault site.Fault `json:"fault,omitempty" level:"4"`
 }
 
 func (FailUpdate) isInput() {}
+
+// PassUpdate says that an updated worker has been seen to answer about as well as the previous revision.
+type PassUpdate struct {
+	Ref
+	Answers int `json:"answers"`
+}
+
+func (PassUpdate) isInput() {}

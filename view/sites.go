@@ -49,7 +49,7 @@ func (s *survey) checkSites() {
 	}
 }
 
-// checkAnswers reports a URL that mostly answers with errors. All URLs of a tree share one finding.
+// checkAnswers reports a URL that hangs, or mostly answers with errors. All URLs of a tree share one finding.
 func (s *survey) checkAnswers(st *sitestatus.Status) {
 	if !st.Traffic.IsFailing() {
 		return
@@ -61,6 +61,10 @@ func (s *survey) checkAnswers(st *sitestatus.Status) {
 	f := s.addFinding(SiteFailing, st.Tree(), Act, 0, func(f *finding) {
 		f.Path = st.Child()
 		f.Cause = formatNumber(int(recent.Errors)) + " of its " + formatNumber(int(recent.Requests)) + " answers in the last minute had a 5xx status"
+		if hanging := st.Traffic.Hanging; hanging != "" {
+			f.Cause = hanging + " keeps visitors waiting, and does not answer the cluster's own request either"
+		}
+		s.offerRollback(f, st)
 		if cause := s.findOutageIn(st.Tree()); cause != nil {
 			f.Cause += "; " + s.toProblem(cause).Headline
 		} else if stopped := s.findStoppedServiceIn(st.Tree()); stopped != "" {
@@ -69,10 +73,32 @@ func (s *survey) checkAnswers(st *sitestatus.Status) {
 		}
 		f.addRemedies(commandRemedy("Read what the programs of "+st.Tree()+" write", "logs", st.Tree()),
 			Remedy{Text: "See which requests fail", Command: cmdline.FormatWithFlags("logs", []string{st.Child()}, "--requests")})
+		if hanging := st.Traffic.Hanging; hanging != "" {
+			f.addRemedies(actionRemedy("If the program is stuck, restart it", "restart", hanging))
+		}
 	})
 	f.addSubject(st.Key()).Headline = f.first + " answers with errors"
+	if st.Traffic.Hanging != "" {
+		f.Headline = f.first + " does not answer"
+	}
 	if f.subjects > 1 {
-		f.Headline = f.first + " and " + formatCount(f.subjects-1, "other URL", "other URLs") + " answer with errors"
+		f.Headline = f.first + " and " + formatCount(f.subjects-1, "other URL", "other URLs") + " answer with errors, or not at all"
+	}
+}
+
+// offerRollback adds a rollback to the remedies if a site has begun to fail during a deploy, or soon after it.
+func (s *survey) offerRollback(f *finding, st *sitestatus.Status) {
+	const soonAfter = 15 * time.Minute
+	t := s.v.Tree(st.Tree())
+	origin := t.Origin()
+	rollout, _ := t.Rollout()
+	if _, err := t.RevertTarget(); err != nil || origin == nil || origin.Rollback || rollout.OnlySecrets {
+		return
+	}
+	delay := s.wallTime(s.now).Add(-st.Traffic.FailingFor).Sub(origin.At.Time())
+	if delay > -time.Second && (delay < soonAfter || t.RollbackSpec() != nil) {
+		f.Cause += "; this began after the deploy of revision " + formatNumber(t.Version())
+		f.addRemedies(actionRemedy("Roll back that deploy", "rollout-revert", t.Name()))
 	}
 }
 

@@ -117,6 +117,8 @@ type TreeStatus struct {
 	Children []ChildStatus `json:"children"`
 	// Revision is the current revision of the tree file. During an update, some workers run an earlier one.
 	Revision int `json:"revision,omitempty" doc:"The current revision of the tree file"`
+	// CheckedAnswers is nil unless the latest change was a rolling update of a tree with a URL.
+	CheckedAnswers *int `json:"checked_answers,omitempty" doc:"With how many answers of its sites the latest update has passed"`
 	// Paused is set if the whole tree is paused. A pause of part of the tree is shown in the affected
 	// children.
 	Paused *Paused `json:"paused,omitempty"`

@@ -55,7 +55,7 @@ type Rollout struct {
 	// Trying are the children that are being updated.
 	Trying []string `json:"trying,omitempty"`
 	// Until is the next deadline of the update, on the leader's wall clock: the end of min_ready for a
-	// child that is up, or the time by which a child must be up. It is absent if there is no deadline.
+	// child that is up, or the time by which a child must be up or have answered. It is absent if there is no deadline.
 	Until *time.Time `json:"until,omitempty"`
 	// Paused, Canary and OnlySecrets are as in tree.RolloutStatus.
 	Paused      bool `json:"paused,omitempty" doc:"The status is halted although nothing has failed: an operator has paused the update, or it waits after its canary"`
@@ -72,6 +72,8 @@ type Changes struct {
 	Apply   []string `json:"apply,omitempty" doc:"Texts of tree files, in YAML or JSON, one for each tree to create or change"`
 	Delete  []string `json:"delete,omitempty" doc:"Names of trees to stop and remove"`
 	Message string   `json:"message,omitempty" maxLength:"512" doc:"A note that is stored with each new revision, and that every role can read. It needs level 2"`
+
+	SkipSiteCheck bool `json:"skip_site_check,omitempty" doc:"Do not judge this update by the answers of its sites, as for a maintenance page. It needs level 4"`
 }
 
 // Awaited is a path in the "after" list of a tree that is not up yet. No child of the tree starts until

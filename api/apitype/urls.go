@@ -24,7 +24,7 @@ type URL struct {
 	Down        bool         `json:"down,omitempty" doc:"No instance of the child is ready, so requests wait or fail"`
 
 	Requests int64         `json:"requests" doc:"Answers of all nodes in the last minute"`
-	Errors   int64         `json:"errors" doc:"How many of them had a 5xx status"`
+	Errors   int64         `json:"errors" doc:"How many of them got a 5xx status, or no answer from a program that hangs"`
 	P95      time.Duration `json:"p95" doc:"Nanoseconds within which 95 % of them began, estimated from a histogram"`
 }
 

@@ -26,6 +26,8 @@ type Client struct {
 	tag     string
 	key     string
 	message string
+
+	skipSiteCheck bool
 }
 
 // Stale returns a client whose reads are answered at once from the node's own replica, which
@@ -107,9 +109,12 @@ func (c *Client) Spec(ctx context.Context, name string) (string, error) {
 // Apply creates or changes the tree that the text of a tree file describes; name is its name.
 // by says who asks; if it is empty, Config.By counts.
 func (c *Client) Apply(ctx context.Context, name, text, by string) (apitype.Done, error) {
-	var query url.Values
+	query := make(url.Values)
 	if c.message != "" {
-		query = url.Values{"message": {c.message}}
+		query.Set("message", c.message)
+	}
+	if c.skipSiteCheck {
+		query.Set("skip_site_check", "true")
 	}
 	return callJSON[apitype.Done](ctx, c, request{
 		method: http.MethodPut, path: "/v1/trees/" + url.PathEscape(name), query: query,
@@ -127,7 +132,7 @@ func (c *Client) Plan(ctx context.Context, text string) (apitype.Plan, error) {
 // ApplyAll creates or changes the trees that the texts of tree files describe: all of them, or
 // none.
 func (c *Client) ApplyAll(ctx context.Context, files []string) (apitype.Done, error) {
-	return postJSON[apitype.Done](ctx, c, "/v1/trees", apitype.Changes{Apply: files, Message: c.message})
+	return postJSON[apitype.Done](ctx, c, "/v1/trees", apitype.Changes{Apply: files, Message: c.message, SkipSiteCheck: c.skipSiteCheck})
 }
 
 // DeleteAll stops and removes trees: all of them, or none.

@@ -28,3 +28,10 @@ func (c *Client) Diff(ctx context.Context, name string, from, to int) (apitype.R
 	}
 	return getJSON[apitype.RevisionDiff](ctx, c, "/v1/trees/"+url.PathEscape(name)+"/diff", q)
 }
+
+// WithoutSiteCheck returns a client whose Apply and ApplyAll start an update that is not judged by the answers of its sites.
+func (c *Client) WithoutSiteCheck() *Client {
+	copy := *c
+	copy.skipSiteCheck = true
+	return &copy
+}

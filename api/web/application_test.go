@@ -42,7 +42,7 @@ func TestPagesShowSites(t *testing.T) {
 	if home.says(http.StatusOK, "blog.test blog/web 600 2.0%", "being ordered", "none (HTTP)"); strings.Count(home.body, `rel="noreferrer"`) != 1 {
 		t.Errorf("only the URL without a wildcard must be a link:\n%s", home.body)
 	}
-	fetch(t, base+"/ui/t/blog", nil).says(http.StatusOK, "Requests (per minute) peak 2,000", "Errors (% with 5xx) peak 2", "Latency (p95, ms)",
+	fetch(t, base+"/ui/t/blog", nil).says(http.StatusOK, "Requests (per minute) peak 2,000", "Errors (% failed) peak 2", "Latency (p95, ms)",
 		"127.0.0.1:8080 https://blog.test http://*.blog.test")
 }
 

@@ -19,6 +19,8 @@ const (
 	trafficAge = 2 * time.Second
 	// maxHomeSites is how many URLs the home page lists. Those with problems come first.
 	maxHomeSites = 8
+	// noticeableErrorShare is the share of failed requests from which a URL loses its green tick.
+	noticeableErrorShare = 0.01
 )
 
 type siteTable struct {
@@ -88,6 +90,9 @@ func (p *page) describeSite(st *sitestatus.Status) siteRow {
 	if recent.Requests > 0 {
 		row.Errors, row.Latency = sitestatus.FormatShare(recent.Counts), sitestatus.FormatLatency(recent.Latencies.Quantile(0.95))
 	}
+	if recent.ErrorShare() >= noticeableErrorShare {
+		row.Shape = row.Shape.worseOf(shapeWatch)
+	}
 	if st.Traffic.IsFailing() {
 		row.Shape, row.IsFailing = shapeAct, true
 	}
@@ -122,7 +127,7 @@ func (s *chartSubject) drawTraffic(minutes []site.Figures, now time.Time) usageC
 	c.Plots = append(c.Plots, s.drawPlot(quantity{"Requests", "per minute", 10, func(p usagePoint) float64 { return float64(p.answers.Requests) }}, points, x))
 	points = slices.DeleteFunc(points, func(p usagePoint) bool { return p.answers.Requests == 0 }) // such a minute has no latency, so it is a gap
 	for _, q := range []quantity{
-		{"Errors", "% with 5xx", 10, func(p usagePoint) float64 { return 100 * p.answers.ErrorShare() }},
+		{"Errors", "% failed", 10, func(p usagePoint) float64 { return 100 * p.answers.ErrorShare() }},
 		{"Latency", "p95, ms", 10, func(p usagePoint) float64 { return 1000 * p.answers.Latencies.Quantile(0.95).Seconds() }},
 	} {
 		c.Plots = append(c.Plots, s.drawPlot(q, points, x))

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io"
 	"os"
 	"slices"
 	"strings"
@@ -87,6 +88,7 @@ func applyCommand() *cli.Command {
 			fileFlag("apply"), waitFlag("wait until the deploy is complete and all children stay up; exit with code 1 if it fails"),
 			timeoutFlag(), stableForFlag(), ifMatchFlag(), pullFlag(),
 			&cli.StringFlag{Name: "message", Aliases: []string{"m"}, Usage: "store this `TEXT` with the new revision, for rollout history"},
+			&cli.BoolFlag{Name: "skip-site-check", DisableDefaultText: true, Usage: "accept this update whatever its sites answer, as for a maintenance page"},
 		},
 		Action: withClient(applyTrees),
 	}
@@ -113,6 +115,9 @@ func applyTrees(c *cli.Context, cl *client.Client) error {
 	var applied []string
 	err = applyWithFiles(c, cl, files, func(cl *client.Client, texts []string) (err error) {
 		applied = texts
+		if c.Bool("skip-site-check") {
+			cl = cl.WithoutSiteCheck()
+		}
 		if plans == nil { // a repeated attempt may find the change already made
 			plans = previewApply(c.Context, cl, texts)
 		}
@@ -286,8 +291,24 @@ func waitUntilSettled(c *cli.Context, cl *client.Client, change awaitedChange, t
 	if err := w.Settle(ctx, trees...); err != nil {
 		return explainInterrupt(c, err, "the deploy of "+strings.Join(trees, ", ")+" continues", "`selfware-node status` shows its progress")
 	}
+	for _, name := range trees {
+		printCheckedAnswers(c.App.Writer, latest[name])
+	}
 	warnAboutPortFaults(c.Context, c.App.ErrWriter, cl, trees)
 	return nil
+}
+
+// printCheckedAnswers says on how many answers the success of a tree's update rests.
+func printCheckedAnswers(w io.Writer, t apitype.TreeStatus) {
+	switch count := t.CheckedAnswers; {
+	case count == nil:
+	case *count == 0:
+		fmt.Fprintf(w, "the update of %s was accepted without checking any answers of its sites\n", t.Name)
+	case *count == 1:
+		fmt.Fprintf(w, "the update of %s was checked with 1 answer of its sites\n", t.Name)
+	default:
+		fmt.Fprintf(w, "the update of %s was checked with %d answers of its sites\n", t.Name, *count)
+	}
 }
 
 // isInFirstStart reports whether a worker is starting and has not crashed recently. Its earlier runs then

@@ -92,7 +92,10 @@ groups:
 
       - alert: SelfwareSiteErrors
         expr: >-
-          sum by (cluster, tree, url) (rate(selfware_http_requests_total{code="5xx"}[5m]))
+          sum by (cluster, tree, url) (
+            rate(selfware_http_failed_requests_total[5m])
+            or ignoring (code) rate(selfware_http_requests_total{code="5xx"}[5m])
+          )
           / sum by (cluster, tree, url) (rate(selfware_http_requests_total[5m])) > 0.05
         for: 10m
         labels: {severity: ticket}

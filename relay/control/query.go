@@ -33,7 +33,11 @@ func (c *Controller) Ask(ctx context.Context, q relay.Request) (usage map[string
 	}
 	conn, err := c.cfg.Machine.DialRelay(ctx, s.number)
 	if err == nil {
-		ctx, cancel := context.WithTimeout(ctx, maxRestartPause)
+		limit := maxRestartPause
+		if q.Sites != nil && q.Sites.Probe != nil {
+			limit += q.Sites.Probe.Patience
+		}
+		ctx, cancel := context.WithTimeout(ctx, limit)
 		defer cancel()
 		context.AfterFunc(ctx, func() { conn.Close() })
 		stream := link.NewStream(conn)

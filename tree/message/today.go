@@ -181,6 +181,10 @@ var Today = Catalog{
 	"site.port":              "{0} cannot use port {1} while a tree has a url, because the nodes listen there; give that port a url too, or another number, or let the nodes listen elsewhere with: selfware-node urls set --ports 7080,7443",
 	"errors.own":             "{0} of its {1} answers had a 5xx status, compared with {2}% without the update",
 	"errors.site":            "{0} of {1} answers of {3} had a 5xx status, compared with {2}% before the update",
+	"errors.page":            "for one page, {0} of {1} answers had a 5xx status, compared with {2}% without the update",
+	"errors.hang":            "{0} of {1} requests got no answer, compared with {2}% without the update",
+	"errors.4xx":             "{0} of {1} answers had 404 or another 4xx status, compared with {2}% without the update",
+	"errors.few":             "too few requests to the site were answered within the deadline of {0}",
 	"errors.volume":          "{0} has a volume, whose data the previous revision may no longer understand",
 	"spec.update.max_errors": "cannot use {0}: update.max_errors must be from 1% to 99%, or none",
 

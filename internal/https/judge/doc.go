@@ -1,17 +1,14 @@
-// Package judge fails an update that makes a site answer with errors. It runs on every node, and acts only while its node
-// leads. It keeps its figures in memory; only a verdict goes into the log (tree.FailUpdate).
+// Package judge passes or fails the updates of trees with URLs, by what their sites answer. It runs on every node, and acts
+// only while its node leads. It reads the state, asks the relays and submits the verdicts; package verdict decides.
 //
-// While an updated worker is on trial, its answers are compared with a reference:
-//
-//   - For an instance with a URL, the reference is the other instances at the same time. A failing database hits them too.
-//   - If there are no others, or the worker is behind a site, the reference is the site just before the update. These
-//     answers count only while every child that served before still serves.
-//
-// The requests of users and the judge's own probes are compared separately, because they ask for different pages.
+// From level 4 on, the log has the site.Baseline of an update, and each updated worker waits for a tree.PassUpdate. Below
+// that level the baseline is only in memory, and the judge can only fail an update during min_ready.
 //
 // # Faults and their outcome
 //
-//   - A node does not answer: its requests are left out.
-//   - The leader changes during an update: the next leader takes the site as it finds it as the reference, so it may miss
-//     errors that have already begun.
+//   - A node does not answer: its requests are counted when it answers again.
+//   - The leader's relay does not answer: no worker passes, and the update fails at its deadline. If that is so before the
+//     update, the update does not wait.
+//   - The leader changes: the next leader collects new evidence against the stored baseline. Without a stored baseline, as
+//     in a rollback, it takes the site as it finds it.
 package judge

@@ -1,6 +1,7 @@
 package judge
 
 import (
+	"cmp"
 	"context"
 	"math/rand/v2"
 	"strings"
@@ -27,7 +28,8 @@ type world struct {
 	random   *rand.Rand
 	report   site.Report
 	// held is a child that does not get a node.
-	held string
+	held        string
+	isRelayDown bool
 }
 
 func treeFile(update, keys, webVersion, phpVersion string) *tree.Spec {
@@ -46,6 +48,11 @@ func (w *world) Watch() <-chan struct{} { closed := make(chan struct{}); close(c
 func (w *world) Submit(_ context.Context, cmd fsm.Command) (fsm.Result, error) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
+	w.M.View(func(v fsm.View) {
+		if need := cmd.Needs(); need.Level > v.Level() {
+			panic(need)
+		}
+	})
 	return fsm.Result{}, w.Try(cmd)
 }
 
@@ -55,21 +62,37 @@ func (w *world) Traffic(context.Context, string) map[string]*site.Report {
 	return map[string]*site.Report{"n1": {URLs: []site.Traffic{w.report.URLs[0]}, Runs: append([]site.RunTraffic{}, w.report.Runs...)}}
 }
 
-func (w *world) Probe(_ context.Context, p site.Probe) (sum site.Counts) {
+func (w *world) Probe(_ context.Context, p site.Probe) site.Reply {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	for range p.Requests {
-		_, counts := w.answerRequest(p.Instance)
-		sum = sum.Plus(counts)
+	if _, counts := w.answerRequest(p.Instance); counts.Requests > 0 && !w.isRelayDown {
+		return site.Reply{Status: 200 + 300*int(counts.Errors)}
 	}
-	return sum
+	return site.Reply{}
+}
+
+// startJudge starts the judge of a new leader.
+func (w *world) startJudge(ctx context.Context) (j *Judge, stop func()) {
+	j = New(w, w, func() time.Duration {
+		w.mu.Lock()
+		defer w.mu.Unlock()
+		return w.Clock
+	})
+	ctx, cancel := context.WithCancel(ctx)
+	var running sync.WaitGroup
+	running.Go(func() { j.Run(ctx) })
+	return j, func() { cancel(); running.Wait() }
 }
 
 // answerRequest lets an instance of web answer. The caller holds mu.
 func (w *world) answerRequest(instance string) (run site.Run, counts site.Counts) {
 	w.M.View(func(v fsm.View) {
 		t := v.Tree("shop")
-		serving := readTree(t).workers
+		serving := make(map[string][]tree.Status)
+		for _, worker := range readTree(t, 0).Workers {
+			st, _ := t.Child(worker.Path)
+			serving[worker.Child] = append(serving[worker.Child], st)
+		}
 		if len(serving["shop/web"]) == 0 {
 			return
 		}
@@ -77,13 +100,16 @@ func (w *world) answerRequest(instance string) (run site.Run, counts site.Counts
 		if instance == "" {
 			web = serving["shop/web"][w.random.IntN(len(serving["shop/web"]))]
 		}
+		if web.Phase != tree.PhaseRunning {
+			return
+		}
 		version := t.Program(web.Path).Argv[0]
 		if w.tested == "php" {
 			version = t.Program("shop/php").Argv[0]
 		}
-		run, counts = site.Run{Path: web.Path, Epoch: uint64(web.Epoch)}, site.CountOf(200)
+		run, counts = site.Run{Path: web.Path, Epoch: uint64(web.Epoch)}, site.CountOne(false)
 		if len(serving["shop/db"]) == 0 || w.random.Float64() < w.failures(version, time.Since(w.began)) {
-			counts = site.CountOf(500)
+			counts = site.CountOne(true)
 		}
 	})
 	return run, counts
@@ -129,39 +155,47 @@ func (w *world) tick(requests int) {
 }
 
 type updateCase struct {
-	tested, update, keys string
-	failures             func(version string, since time.Duration) float64
-	restartsDatabase     bool
-	want                 tree.RolloutPhase // empty if the update completes
-	why                  string
+	tested, update, keys                        string
+	failures                                    func(version string, since time.Duration) float64
+	restartsDatabase, changesLeader, skipsCheck bool
+	relayWasDown, relayGoesDown                 bool
+	level, seconds                              int
+	want                                        tree.RolloutPhase // empty if the update completes
+	why                                         string
 }
 
 func (c updateCase) run(t *testing.T, requestsPerTick int) {
 	w := &world{State: statetest.New(t), tested: c.tested, failures: c.failures, random: rand.New(rand.NewPCG(1, 2)), began: time.Now().Add(5 * time.Second)}
 	w.report.URLs = []site.Traffic{{Key: "shop.test"}}
-	w.Apply(fsm.Command{Type: fsm.TypeLevel, Scale: &fsm.Scale{Size: fsm.MaxLevel}})
+	w.Apply(fsm.Command{Type: fsm.TypeLevel, Scale: &fsm.Scale{Size: cmp.Or(c.level, fsm.MaxLevel)}})
 	w.Node("n1", nil)
 	w.Apply(fsm.Command{Type: fsm.TypeApplyTree, Tree: treeFile(c.update, c.keys, "old", "old")})
-	j := New(w, w)
-	ctx, cancel := context.WithCancel(t.Context())
-	var running sync.WaitGroup
-	running.Go(func() { j.Run(ctx) })
-	defer running.Wait()
-	defer cancel()
+	ctx := t.Context()
+	j, stop := w.startJudge(ctx)
+	defer func() { stop() }()
 	for i := range 50 {
 		w.tick(requestsPerTick * min(1, i/10))
 	}
-	j.RecordBaseline(ctx, "shop")
 	next := treeFile(c.update, c.keys, "new", "old")
 	if c.tested == "php" {
 		next = treeFile(c.update, c.keys, "old", "new")
 	}
-	w.Submit(ctx, fsm.Command{Type: fsm.TypeApplyTree, Tree: next})
+	w.isRelayDown = c.relayWasDown
+	baselines := j.MeasureBaselines(ctx, map[string]tree.Spec{"shop": *next})
+	if c.skipsCheck {
+		baselines = []site.Baseline{{Tree: "shop", Skip: true}}
+	}
+	w.isRelayDown = c.relayWasDown || c.relayGoesDown
+	w.Submit(ctx, fsm.Command{Type: fsm.TypeApplyTree, Tree: next, Baselines: baselines})
 	if c.restartsDatabase {
 		w.held = "shop/db"
 		w.Submit(ctx, fsm.Command{Type: fsm.TypeVerb, Verb: &fsm.Verb{Verb: "restart", Path: "shop/db", AtOnce: true}})
 	}
-	for range 600 {
+	for i := range 10 * cmp.Or(c.seconds, 120) {
+		if c.changesLeader && i == 80 {
+			stop()
+			_, stop = w.startJudge(ctx)
+		}
 		w.tick(requestsPerTick)
 	}
 	w.M.View(func(v fsm.View) {
@@ -192,7 +226,7 @@ func failsBetween(from, to time.Duration) func(string, time.Duration) float64 {
 func TestVerdicts(t *testing.T) {
 	const three, single = "replicas: 3", "grace: 1s"
 	for name, c := range map[string]updateCase{
-		"good revision":             {keys: three, failures: failsWhenNew(0, 0)},
+		"good revision":             {keys: three, failures: failsWhenNew(0, 0), seconds: 42},
 		"bad revision":              {keys: three, failures: failsWhenNew(1, 0), want: tree.RolloutReverted, why: "compared with 0% without the update"},
 		"bad single worker":         {keys: single, failures: failsWhenNew(1, 0), want: tree.RolloutReverted},
 		"a third fails":             {keys: three, failures: failsWhenNew(0.35, 0), want: tree.RolloutReverted},
@@ -203,10 +237,20 @@ func TestVerdicts(t *testing.T) {
 		"database fails at the end": {keys: three, failures: failsBetween(33*time.Second, time.Hour)},
 		"slow to warm up":           {keys: single, failures: failsBetween(time.Millisecond, 3*time.Second)},
 		"bad child behind":          {tested: "php", keys: three, failures: failsWhenNew(1, 0), want: tree.RolloutReverted, why: "answers of shop.test had"},
-		"database is down":          {tested: "php", keys: three, failures: failsWhenNew(0, 0), restartsDatabase: true},
+		"database is down":          {tested: "php", keys: three, failures: failsWhenNew(0, 0), restartsDatabase: true, want: tree.RolloutUpdating},
 		"within max_errors":         {update: "max_errors: 60%", keys: three, failures: failsWhenNew(0.5, 0)},
 		"without a limit":           {update: "max_errors: none", keys: three, failures: failsWhenNew(1, 0)},
 		"without auto_revert":       {update: "auto_revert: false", keys: three, failures: failsWhenNew(1, 0), want: tree.RolloutHalted},
+		"good, new leader":          {keys: single, failures: failsWhenNew(0, 0), changesLeader: true, seconds: 14},
+		"bad, new leader":           {keys: single, failures: failsBetween(7*time.Second, time.Hour), changesLeader: true, want: tree.RolloutReverted},
+		"good, no min_ready":        {update: "min_ready: 0s", keys: single, failures: failsWhenNew(0, 0), seconds: 2},
+		"bad, no min_ready":         {update: "min_ready: 0s", keys: three, failures: failsWhenNew(1, 0), want: tree.RolloutReverted},
+		"good canary":               {update: "canary: 1", keys: three, failures: failsWhenNew(0, 0), want: tree.RolloutHalted, why: "canar"},
+		"good at level 3":           {level: 3, keys: three, failures: failsWhenNew(0, 0), relayGoesDown: true, seconds: 42},
+		"bad at level 3":            {level: 3, update: "min_ready: 4s", keys: single, failures: failsWhenNew(1, 0), want: tree.RolloutReverted},
+		"skipped check":             {keys: three, failures: failsWhenNew(1, 0), skipsCheck: true, seconds: 42},
+		"no answer before":          {keys: three, failures: failsWhenNew(0, 0), relayWasDown: true, seconds: 42},
+		"no answer afterwards":      {update: "deadline: 1m", keys: three, failures: failsWhenNew(0, 0), relayGoesDown: true, want: tree.RolloutReverted, why: "too few"},
 		"own volume":                {keys: "volumes: data", failures: failsWhenNew(1, 0), want: tree.RolloutHalted, why: "shop/web has a volume"},
 	} {
 		t.Run(name, func(t *testing.T) {

@@ -16,11 +16,7 @@ import (
 
 // This file has the state of one request, and writes its answer.
 
-const (
-	retryAfterSeconds = 5
-	// statusClientLeft is logged for a client that has left before the answer, as in nginx.
-	statusClientLeft = 499
-)
+const retryAfterSeconds = 5
 
 // exchange is one request and its answer. It is the http.ResponseWriter of the request, and a value in its context.
 type exchange struct {
@@ -28,6 +24,7 @@ type exchange struct {
 	server *Server
 	conn   *clientConn
 	route  *route
+	page   visitedPage
 	began  time.Time
 	// peer is the other end of the connection. client differs from it if peer is a trusted proxy.
 	peer, client netip.Addr
@@ -37,6 +34,7 @@ type exchange struct {
 	user         string // whose password was right
 	use          Use
 	run          site.Run // that has answered
+	notFoundOn   string   // the instance whose 404 another instance has replaced
 	status       int
 	bytes        int64
 
@@ -73,7 +71,7 @@ func answerFailure(w http.ResponseWriter, r *http.Request, err error) {
 		x.run = site.Run{} // the answer is the proxy's own
 		answerOverload(w, *blame)
 	case r.Context().Err() != nil:
-		w.WriteHeader(statusClientLeft)
+		w.WriteHeader(site.StatusClientLeft)
 	case x.hasBadUpload.Load():
 		http.Error(w, "The body of the request is malformed.", http.StatusBadRequest)
 	case errors.Is(err, errResponseTimeout):
@@ -128,9 +126,14 @@ func (x *exchange) prepareEarlyAnswer() {
 // recordStatus counts the answer when it begins, so that a long download does not count as slow.
 func (x *exchange) recordStatus(status int) {
 	if x.status == 0 && x.route != nil {
-		x.server.traffic.addAnswer(x.route, x.run, status, x.began)
+		x.server.traffic.addAnswer(x, status)
 	}
 	x.status = status
+}
+
+// isClientsFault reports whether the request has a malformed body, or a method that the program need not know.
+func (x *exchange) isClientsFault(status int) bool {
+	return x.hasBadUpload.Load() || status == http.StatusNotImplemented && x.page.method != http.MethodGet && x.page.method != http.MethodPost
 }
 
 // Write implements http.ResponseWriter.

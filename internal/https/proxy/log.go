@@ -43,8 +43,15 @@ func (l *requestLog) addRequest(x *exchange, r *http.Request) {
 	if l.file == "" {
 		return
 	}
+	if x.notFoundOn != "" {
+		l.addLine(x, r, x.notFoundOn, http.StatusNotFound, 0)
+	}
+	l.addLine(x, r, cmp.Or(x.run.Path, x.route.Child()), x.status, x.bytes)
+}
+
+func (l *requestLog) addLine(x *exchange, r *http.Request, child string, status int, bytes int64) {
 	host, _ := site.HostOfRequest(r.Host)
-	fields := [...]string{r.Method, host, cmp.Or(r.URL.EscapedPath(), "/"), cmp.Or(x.run.Path, x.route.Child())}
+	fields := [...]string{r.Method, host, cmp.Or(r.URL.EscapedPath(), "/"), child}
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	if len(l.unwritten) >= maxUnwritten {
@@ -59,7 +66,7 @@ func (l *requestLog) addRequest(x *exchange, r *http.Request) {
 	for _, field := range fields {
 		line = append(append(line, ' '), field[:min(len(field), maxFieldLength)]...)
 	}
-	for _, number := range [...]int64{int64(x.status), x.bytes, now.Sub(x.began).Microseconds()} {
+	for _, number := range [...]int64{int64(status), bytes, now.Sub(x.began).Microseconds()} {
 		line = strconv.AppendInt(append(line, ' '), number, 10)
 	}
 	l.unwritten = append(line, '\n')

@@ -199,7 +199,7 @@ func TestTrafficForgetsOldAnswers(t *testing.T) {
 	var recorder trafficRecorder
 	to := &route{Route: routeTo("shop/web", "http://shop.test"), key: "shop.test"}
 	for range 6 {
-		recorder.addAnswer(to, site.Run{}, 502, time.Now())
+		recorder.addAnswer(&exchange{route: to, run: site.Run{}, began: time.Now()}, 502)
 	}
 	for _, c := range []struct {
 		later          time.Duration

@@ -42,7 +42,7 @@ func (s *Server) serveRequest(w http.ResponseWriter, r *http.Request) {
 	case found == nil:
 		http.Error(x, "There is no site at this address.", http.StatusNotFound)
 	default:
-		x.route = found
+		x.route, x.page = found, newVisitedPage(found, r.Method, clean)
 		x.identifyClient(r, sites.trusted)
 		x.holder = share.Holder{Site: found.Address, Client: sites.clientOf(x.client)}
 		defer s.log.addRequest(x, r) // also if the answer breaks off, which is a panic

@@ -132,7 +132,11 @@ func (s *Server) SetSites(table *site.Table, certificates map[string]site.KeyPai
 func (s *Server) Answer(ctx context.Context, q *site.Query) *site.Report {
 	switch {
 	case q.Probe != nil:
-		return &site.Report{Probed: s.sendProbes(ctx, q.Probe)}
+		report := &site.Report{Reply: s.sendProbe(ctx, *q.Probe)}
+		if report.Reply.Status != 0 {
+			report.Probed = site.CountOne(report.Reply.HasFailed())
+		}
+		return report
 	case q.Log != nil:
 		return &site.Report{Log: s.log.search(q.Log)}
 	}

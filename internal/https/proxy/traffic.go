@@ -1,7 +1,9 @@
 package proxy
 
 import (
+	"cmp"
 	"maps"
+	"net/http"
 	"slices"
 	"strings"
 	"sync"
@@ -34,6 +36,12 @@ type urlTraffic struct {
 	latency  time.Duration
 	recent   [recentSteps]period
 	minutes  [site.HistoryMinutes]period
+	pages    pageTable
+	hang     hangCheck
+	lastSlow time.Time // of a slow request
+	// failureSurplus is by how many the failures outnumber the good answers since failingSince.
+	failureSurplus int
+	failingSince   time.Time
 }
 
 // period is an element of a ring. number counts the periods since 1970, so that all nodes agree on where they begin.
@@ -44,7 +52,8 @@ type period struct {
 
 type runTraffic struct {
 	site.Counts
-	last time.Time
+	last  time.Time
+	pages pageTable
 }
 
 // periodAt returns the element of a ring for a period, and clears it if it still holds an earlier one.
@@ -58,35 +67,95 @@ func periodAt(ring []period, number int64) *site.Figures {
 
 func periodNumber(now time.Time, length time.Duration) int64 { return now.UnixNano() / int64(length) }
 
-// addAnswer counts an answer that begins now. run is zero if the proxy has answered itself.
-func (t *trafficRecorder) addAnswer(to *route, run site.Run, status int, began time.Time) {
-	now := time.Now()
-	one := site.Figures{Counts: site.CountOf(status)}
-	one.Latencies.Observe(now.Sub(began))
-	t.mu.Lock()
-	defer t.mu.Unlock()
+func (t *trafficRecorder) getOrAddURL(to *route) *urlTraffic {
 	if t.urls == nil {
-		t.urls, t.runs = make(map[string]*urlTraffic), make(map[site.Run]*runTraffic)
+		t.urls = make(map[string]*urlTraffic)
 	}
 	u := t.urls[to.key]
 	if u == nil {
-		u = &urlTraffic{tree: to.Tree()}
+		u = &urlTraffic{tree: to.Tree(), pages: make(pageTable)}
 		t.urls[to.key] = u
 	}
+	return u
+}
+
+func (t *trafficRecorder) getOrAddRun(run site.Run, now time.Time) *runTraffic {
+	if t.runs == nil {
+		t.runs = make(map[site.Run]*runTraffic)
+	}
+	r := t.runs[run]
+	if r == nil {
+		maps.DeleteFunc(t.runs, func(_ site.Run, r *runTraffic) bool { return now.Sub(r.last) > runMemory })
+		r = &runTraffic{pages: make(pageTable)}
+		t.runs[run] = r
+	}
+	r.last = now
+	return r
+}
+
+// addAnswer counts an answer that begins now. The proxy's own answers, as at a limit, count for the URL but for no run.
+func (t *trafficRecorder) addAnswer(x *exchange, status int) {
+	now := time.Now()
+	took := now.Sub(x.began)
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	u, hasRun := t.getOrAddURL(x.route), x.run.Path != ""
+	o := site.Outcome{Status: status, IsClientsFault: x.isClientsFault(status), IsInHang: hasRun && u.hang.instance == x.run.Path}
+	one := site.Figures{Counts: site.CountOne(o.HasFailed())}
+	one.Latencies.Observe(took)
 	u.total.Add(&one)
 	u.statuses[min(status/100, len(u.statuses))-1]++
-	u.latency += now.Sub(began)
+	u.latency += took
 	periodAt(u.recent[:], periodNumber(now, recentStep)).Add(&one)
 	periodAt(u.minutes[:], periodNumber(now, time.Minute)).Add(&one)
+	u.trackFailures(o, now)
+	if !hasRun || !o.IsEvidence() {
+		return
+	}
+	if o.IsInHang && !o.HasFailed() && x.page.path == u.hang.path {
+		u.hang.instance = ""
+	}
+	u.pages.addAnswer(x.route, x.page, o, took)
+	t.getOrAddRun(x.run, now).addAnswer(x, o, took)
+}
+
+func (r *runTraffic) addAnswer(x *exchange, o site.Outcome, took time.Duration) {
+	r.Counts = r.Plus(site.CountOne(o.HasFailed()))
+	r.pages.addAnswer(x.route, x.page, o, took)
+}
+
+// trackFailures notes since when failures outnumber the good answers.
+func (u *urlTraffic) trackFailures(o site.Outcome, now time.Time) {
+	const maxSurplus = 20
+	switch {
+	case o.HasFailed() && u.failureSurplus == 0:
+		u.failureSurplus, u.failingSince = 1, now
+	case o.HasFailed():
+		u.failureSurplus = min(u.failureSurplus+1, maxSurplus)
+	case o.IsEvidence():
+		u.failureSurplus = max(u.failureSurplus-1, 0)
+	}
+}
+
+// addHiddenAnswer counts an answer of a run that the visitor does not get, because the request is sent again.
+func (t *trafficRecorder) addHiddenAnswer(x *exchange, run site.Run, status int) {
 	if run.Path == "" {
 		return
 	}
-	if t.runs[run] == nil {
-		maps.DeleteFunc(t.runs, func(_ site.Run, r *runTraffic) bool { return now.Sub(r.last) > runMemory })
-		t.runs[run] = new(runTraffic)
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	r := t.getOrAddRun(run, time.Now())
+	if status == http.StatusNotFound && !site.IsAsset(x.page.path) {
+		r.pages.getOrAddPage(x.page.id).Missing++
 	}
-	r := t.runs[run]
-	r.Counts, r.last = r.Plus(one.Counts), now
+	r.addAnswer(x, site.Outcome{Status: status}, time.Since(x.began))
+}
+
+// addProbeAnswer remembers how quickly a page has answered the cluster's own request.
+func (t *trafficRecorder) addProbeAnswer(to *route, path string, status int, took time.Duration) {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	t.getOrAddURL(to).pages.addAnswer(to, newVisitedPage(to, http.MethodGet, path), site.Outcome{Status: status}, took)
 }
 
 // keepOnly drops the counts of URLs that are gone, or that now belong to another tree.
@@ -109,16 +178,36 @@ func (t *trafficRecorder) buildReport(q *site.Query, now time.Time) *site.Report
 			report.URLs = append(report.URLs, u.describeAt(key, now, q.History))
 		}
 	}
+	report.Runs = t.describeRuns(q.Tree)
+	return report
+}
+
+// describeRuns lists the runs of a tree. If there are too many pages, only the newest runs have theirs.
+func (t *trafficRecorder) describeRuns(treeName string) (all []site.RunTraffic) {
 	for run, r := range t.runs {
-		if strings.HasPrefix(run.Path, q.Tree+"/") {
-			report.Runs = append(report.Runs, site.RunTraffic{Run: run, Counts: r.Counts})
+		if strings.HasPrefix(run.Path, treeName+"/") {
+			all = append(all, site.RunTraffic{Run: run, Counts: r.Counts})
 		}
 	}
-	return report
+	slices.SortFunc(all, func(a, b site.RunTraffic) int {
+		return cmp.Or(cmp.Compare(b.Epoch, a.Epoch), cmp.Compare(a.Path, b.Path))
+	})
+	for i, pages := 0, 0; i < len(all) && pages < maxReportedPages; i++ {
+		for _, p := range t.runs[all[i].Run].pages {
+			all[i].Pages = append(all[i].Pages, p.describePage())
+			pages++
+		}
+	}
+	return all
 }
 
 func (u *urlTraffic) describeAt(key string, now time.Time, withHistory bool) site.Traffic {
 	out := site.Traffic{Key: key, Tree: u.tree, Total: u.total, Statuses: u.statuses, Seconds: u.latency.Seconds()}
+	if u.hang.instance != "" {
+		out.Hanging, out.FailingFor = u.hang.instance, now.Sub(u.hang.since)
+	} else if u.failureSurplus > 0 {
+		out.FailingFor = now.Sub(u.failingSince)
+	}
 	for age := range int64(recentSteps) {
 		step := periodAt(u.recent[:], periodNumber(now, recentStep)-age)
 		out.Recent.Add(step)

@@ -6,12 +6,8 @@ import (
 	"io"
 	"net"
 	"net/http"
-	"net/http/httputil"
-	"net/netip"
 	"slices"
-	"strings"
 	"sync"
-	"sync/atomic"
 	"time"
 
 	"github.com/selfware/selfware/internal/https/site"
@@ -27,10 +23,6 @@ const (
 	maxIdlePerInstance = 256
 	// earlyAnswerTime is how long an answer may still be read after the program has stopped reading.
 	earlyAnswerTime = time.Second
-
-	probeTimeout     = 1500 * time.Millisecond
-	probeConcurrency = 4
-	maxProbes        = 100
 )
 
 type roundTripper func(*http.Request) (*http.Response, error)
@@ -43,13 +35,17 @@ func (f roundTripper) RoundTrip(r *http.Request) (*http.Response, error) { retur
 func (s *Server) sendRequest(r *http.Request) (*http.Response, error) {
 	x := exchangeOf(r)
 	target := Target{Address: x.route.Address, Use: x.use}
-	answer, run, err := s.sendOnce(r, target, s.takeIdleConn(x))
+	idle := s.takeIdleConn(x)
+	answer, run, err := s.sendOnce(r, target, idle)
 	if errors.Is(err, errResponseTimeout) { // a second attempt would double the time, and the load
 		x.run = run
 		s.gates.NoteError(run.Path)
 		return nil, err
 	}
 	if x.use == ManyRequests && err != nil && !errors.Is(err, ErrNoInstance) && r.Context().Err() == nil {
+		if idle == nil { // a program may close an idle connection at any time
+			s.traffic.addHiddenAnswer(x, run, http.StatusBadGateway)
+		}
 		answer, run, err = s.sendOnce(r, target, nil)
 	}
 	if x.use == ManyRequests && err == nil && answer.StatusCode == http.StatusNotFound {
@@ -63,7 +59,7 @@ func (s *Server) sendRequest(r *http.Request) (*http.Response, error) {
 	}
 	// An instance that fails quickly has the fewest requests in progress, and would attract most new ones.
 	isClientsFault := r.Context().Err() != nil || x.hasBadUpload.Load()
-	if run.Path != "" && !isClientsFault && (err != nil || answer.StatusCode >= http.StatusInternalServerError) {
+	if run.Path != "" && !isClientsFault && (err != nil || site.Outcome{Status: answer.StatusCode}.HasFailed()) {
 		s.gates.NoteError(run.Path)
 	}
 	return answer, err
@@ -82,6 +78,9 @@ func (s *Server) tryOtherRevision(r *http.Request, notFound *http.Response, run 
 		return notFound, run
 	}
 	notFound.Body.Close()
+	x := exchangeOf(r)
+	x.notFoundOn = run.Path
+	s.traffic.addHiddenAnswer(x, run, http.StatusNotFound)
 	return answer, other
 }
 
@@ -98,7 +97,7 @@ func (s *Server) sendOnce(r *http.Request, target Target, c *programConn) (*http
 		r = r.WithContext(r.Context()) // a copy, because the transport may still read the request of an earlier attempt
 		r.Close = true
 	}
-	answer, err := c.awaitAnswer(r)
+	answer, err := s.awaitWatchedAnswer(c, r)
 	if err != nil {
 		c.close()
 		return nil, c.gate.Run(), err
@@ -293,50 +292,4 @@ func (p *connPool) closeIfIdle(c *programConn) {
 	if i >= 0 {
 		c.close()
 	}
-}
-
-// sendProbes requests a URL a few times, and counts the answers. A request that finds no instance, or is still waiting after
-// probeTimeout, is not counted.
-func (s *Server) sendProbes(ctx context.Context, p *site.Probe) site.Counts {
-	name, _, _ := strings.Cut(p.Key, "/")
-	found := s.sites.Load().hosts[name].findRoute(p.Key[len(name):])
-	if found == nil {
-		return site.Counts{}
-	}
-	ctx, cancel := context.WithTimeout(ctx, probeTimeout)
-	defer cancel()
-	var begun, requests, failures atomic.Int64
-	var senders sync.WaitGroup
-	for range probeConcurrency {
-		senders.Go(func() {
-			for begun.Add(1) <= int64(min(p.Requests, maxProbes)) && ctx.Err() == nil {
-				counts := s.sendProbe(ctx, found, p.Instance)
-				requests.Add(counts.Requests)
-				failures.Add(counts.Errors)
-			}
-		})
-	}
-	senders.Wait()
-	return site.Counts{Requests: requests.Load(), Errors: failures.Load()}
-}
-
-func (s *Server) sendProbe(ctx context.Context, to *route, instance string) site.Counts {
-	x := &exchange{route: to, isSecure: to.Secure, peer: netip.AddrFrom4([4]byte{127, 0, 0, 1})}
-	link := strings.Replace(to.String(), "*", "www", 1)
-	r, err := http.NewRequestWithContext(context.WithValue(ctx, exchangeKey{}, x), http.MethodGet, link, nil)
-	if err != nil {
-		return site.Counts{}
-	}
-	r.Header.Set("User-Agent", "selfware-update-check")
-	rewriteRequest(&httputil.ProxyRequest{In: r, Out: r})
-	answer, _, err := s.sendOnce(r, Target{Address: to.Address, Use: OneRequest, Only: instance}, nil)
-	switch {
-	case err == nil:
-		_, _ = io.CopyN(io.Discard, answer.Body, bufferSize*32) // so that the program does not log a broken connection
-		answer.Body.Close()
-		return site.CountOf(answer.StatusCode)
-	case ctx.Err() != nil, errors.Is(err, ErrNoInstance):
-		return site.Counts{}
-	}
-	return site.CountOf(http.StatusBadGateway)
 }

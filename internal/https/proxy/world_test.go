@@ -7,6 +7,7 @@ import (
 	"net"
 	"net/http"
 	"strings"
+	"sync/atomic"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -20,6 +21,8 @@ type world struct {
 	testGates
 	s       *Server
 	program *clientQueue
+	// handler, if set, replaces the program.
+	handler atomic.Pointer[http.HandlerFunc]
 }
 
 func (w *world) Connect(_ context.Context, target Target) (Conn, error) {
@@ -33,6 +36,10 @@ func inWorld(t *testing.T, table site.Table, test func(*world)) {
 		w := &world{T: t, program: newClientQueue()}
 		program := &http.Server{Handler: http.HandlerFunc(func(out http.ResponseWriter, r *http.Request) {
 			io.Copy(io.Discard, r.Body)
+			if handler := w.handler.Load(); handler != nil {
+				(*handler)(out, r)
+				return
+			}
 			if r.URL.Path == "/wait" {
 				<-r.Context().Done()
 			}

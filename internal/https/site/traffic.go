@@ -2,25 +2,20 @@ package site
 
 import "time"
 
-// Counts is a number of answers, and how many of them had a 5xx status.
+// Counts is a number of requests, and how many of them have failed. See Outcome.
 type Counts struct {
 	Requests int64 `json:"requests"`
-	Errors   int64 `json:"errors" doc:"Answers with a 5xx status"`
+	Errors   int64 `json:"errors" doc:"Requests that got a 5xx status, or no answer from a program that hangs"`
 }
 
 // Plus returns the sum of two Counts.
 func (c Counts) Plus(d Counts) Counts { return Counts{c.Requests + d.Requests, c.Errors + d.Errors} }
 
+// Minus returns the difference of two Counts.
+func (c Counts) Minus(d Counts) Counts { return Counts{c.Requests - d.Requests, c.Errors - d.Errors} }
+
 // ErrorShare returns the fraction of errors, from 0 to 1.
 func (c Counts) ErrorShare() float64 { return float64(c.Errors) / float64(max(1, c.Requests)) }
-
-// CountOf returns the Counts of one answer.
-func CountOf(status int) Counts {
-	if status >= 500 {
-		return Counts{1, 1}
-	}
-	return Counts{1, 0}
-}
 
 // LatencyBounds returns the upper bounds of the buckets of a Latencies. The last bucket has no bound. They are the
 // bounds of package metrics.
@@ -91,6 +86,10 @@ type Traffic struct {
 	// Recent covers the last RecentTime. Latest covers only its last few seconds.
 	Recent Figures `json:"recent"`
 	Latest Counts  `json:"latest"`
+	// Hanging is an instance that does not answer the relay's own request. FailingFor is for how long it has not, or else for
+	// how long most requests have failed.
+	Hanging    string        `json:"hanging,omitempty" doc:"An instance that does not answer the cluster's own request"`
+	FailingFor time.Duration `json:"failing_for,omitempty" hidden:"true"`
 	// Minutes has the HistoryMinutes that end now, the oldest first. It is set only for Query.History.
 	Minutes []Figures `json:"minutes,omitempty"`
 }
@@ -100,6 +99,7 @@ func (t *Traffic) Add(other *Traffic) {
 	t.Total.Add(&other.Total)
 	t.Recent.Add(&other.Recent)
 	t.Latest, t.Seconds = t.Latest.Plus(other.Latest), t.Seconds+other.Seconds
+	t.Hanging, t.FailingFor = max(t.Hanging, other.Hanging), max(t.FailingFor, other.FailingFor)
 	for i, n := range other.Statuses {
 		t.Statuses[i] += n
 	}
@@ -111,10 +111,10 @@ func (t *Traffic) Add(other *Traffic) {
 	}
 }
 
-// IsFailing reports whether most answers of the last minute were errors, and the errors have not stopped since.
+// IsFailing reports whether the site hangs, or most requests of the last minute have failed and still do.
 func (t *Traffic) IsFailing() bool {
 	const minErrors = 5
-	return t.Recent.Errors >= minErrors && t.Recent.ErrorShare() > 0.5 && (t.Latest.Requests == 0 || t.Latest.Errors > 0)
+	return t.Hanging != "" || t.Recent.Errors >= minErrors && t.Recent.ErrorShare() > 0.5 && (t.Latest.Requests == 0 || t.Latest.Errors > 0)
 }
 
 // Run identifies a process that answers requests.
@@ -127,6 +127,22 @@ type Run struct {
 type RunTraffic struct {
 	Run
 	Counts
+	Pages []PageTraffic `json:"pages,omitempty" hidden:"true"`
+}
+
+// PageTraffic counts the answers of one run for a page. A relay of version 0.4 reports no pages.
+type PageTraffic struct {
+	Page Page `json:"page"`
+	Counts
+	// Latest covers only the last answers.
+	Latest Counts `json:"latest"`
+	// Slow counts the requests that waited for SlowTime, or whose visitor gave up.
+	Slow int64 `json:"slow,omitempty"`
+	// Missing counts the 404 answers that the other revision has replaced, except for assets.
+	Missing int64 `json:"missing,omitempty"`
+	// Path is that of a GET request which was answered quickly, and Key is that of its URL.
+	Key  string `json:"key,omitempty"`
+	Path string `json:"path,omitempty"`
 }
 
 // Request is a line of the request log.
@@ -156,11 +172,13 @@ type Query struct {
 	Health, Visits bool
 }
 
-// Probe asks a relay to send GET requests for a URL. They appear in no figures and no log.
+// Probe asks a relay to send a GET request for a URL. It appears in no figures and no log.
 type Probe struct {
 	// Key is URL.Key. Instance, if set, is the only worker that may answer.
 	Key, Instance string
-	Requests      int
+	// Path, if set, replaces the path of the URL. Patience is how long to wait for the answer.
+	Path     string
+	Patience time.Duration
 }
 
 // LogQuery selects the Last lines of the request log that are later than Since, and concern the child at Path or below it.
@@ -179,6 +197,8 @@ type Report struct {
 	Limits map[Limit]LimitReport `json:"limits,omitempty" hidden:"true"`
 	// Visits has the time since the last visit of each host with an automatic certificate, if that was within a minute.
 	Visits map[string]time.Duration `json:"visits,omitempty" hidden:"true"`
+	// Reply is the result of a Probe. Probed counts it for an agent of version 0.4.
+	Reply Reply `json:"-" cbor:"reply,omitzero"`
 	// Unhealthy is true if load balancers should avoid the node. A relay of version 0.4 never sets it.
 	Unhealthy bool `json:"-" cbor:"unhealthy,omitempty"`
 }

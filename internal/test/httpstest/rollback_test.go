@@ -80,3 +80,17 @@ func TestChildWithOwnVolumeIsNotRolledBack(t *testing.T) {
 		t.Errorf("with max_errors: none, apply exited with code %d:\n%s", code, output)
 	}
 }
+
+func TestApplyCountsAnswersOrSkipsTheCheck(t *testing.T) {
+	c := startCluster(t, 1)
+	c.applyPrivateShop(c.shop("1", 1, privateURL))
+	output, _ := c.tryApply(c.shop("2", 1, privateURL))
+	c.expectText(output, "the update of shop was checked with")
+	output, _ = c.try("", "apply", c.writeFile("tree.yaml", c.shop("broken", 1, privateURL)), "--wait", "--skip-site-check")
+	c.expectText(output, "the update of shop was accepted without checking")
+	c.startLoad(getPage)
+	poll.Until(t, "the offer of a rollback", func() bool {
+		p := c.findProblem(view.SiteFailing)
+		return p != nil && strings.Contains(p.Remedies[0].Command, "rollout revert")
+	})
+}

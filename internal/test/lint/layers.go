@@ -99,7 +99,8 @@ var layers = map[string][]string{
 	"internal/https/sitestatus": {"internal/https/site", "fsm"},
 	"internal/https/proxy":      {"internal/network/netconn", "internal/network/proxyproto", "internal/https/htpasswd", "internal/https/share", "internal/https/site"},
 	"internal/https/issuer":     {"fsm", "internal/https/site", "tree", "tree/message"},
-	"internal/https/judge":      {"internal/https/site", "fsm", "supervisor", "tree"},
+	"internal/https/verdict":    {"internal/https/site", "tree"},
+	"internal/https/judge":      {"internal/https/verdict", "internal/https/site", "fsm", "supervisor", "tree"},
 	"internal/test/httpstest":   {},
 
 	"internal/process/linux":      {},

@@ -31,6 +31,7 @@ var pure = []pureRule{
 	{folder: "internal/container/netmap", allow: []string{"net/netip"}},
 	{folder: "internal/https/site", allow: []string{"net/netip"}},
 	{folder: "internal/https/sitestatus"},
+	{folder: "internal/https/verdict"},
 	{folder: "internal/https/htpasswd"},
 	{folder: "internal/mirror/record"},
 	{folder: "internal/mirror/status"},

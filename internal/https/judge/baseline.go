@@ -1,0 +1,111 @@
+package judge
+
+import (
+	"context"
+	"maps"
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/selfware/selfware/fsm"
+	"github.com/selfware/selfware/internal/https/site"
+	"github.com/selfware/selfware/internal/https/verdict"
+	"github.com/selfware/selfware/internal/wait"
+	"github.com/selfware/selfware/tree"
+)
+
+// This file measures sites before their update.
+
+const (
+	// baselineAge is how long a baseline in memory waits for its update to begin.
+	baselineAge = time.Minute
+	// maxProbedURLs limits the URLs of a tree that the cluster requests.
+	maxProbedURLs = 32
+)
+
+// keptBaseline is a baseline that the log cannot store.
+type keptBaseline struct {
+	*site.Baseline
+	at time.Time
+}
+
+// MeasureBaselines measures the sites of trees that are about to be updated to these specs, which are by name. The result is
+// for fsm.Command.Baselines. It is empty below level 4.
+func (j *Judge) MeasureBaselines(ctx context.Context, next map[string]tree.Spec) []site.Baseline {
+	var states []*treeState
+	j.cluster.Machine().View(func(v fsm.View) {
+		for _, name := range slices.Sorted(maps.Keys(next)) {
+			if t := v.Tree(name); t != nil && len(t.Routes()) > 0 && isCheckWanted(next[name]) {
+				states = append(states, readTree(t, 0))
+			}
+		}
+	})
+	all := make([]site.Baseline, len(states))
+	var measuring sync.WaitGroup
+	for i, state := range states {
+		measuring.Go(func() { all[i] = *j.measureBaseline(ctx, state) })
+	}
+	measuring.Wait()
+	if j.canStoreEvidence() && len(all) > 0 {
+		return all
+	}
+	j.mu.Lock()
+	defer j.mu.Unlock()
+	for i := range all {
+		j.kept[all[i].Tree] = keptBaseline{&all[i], time.Now()}
+	}
+	return nil
+}
+
+// takeKeptBaseline removes a recent baseline from memory and returns it, or returns nil.
+func (j *Judge) takeKeptBaseline(treeName string) *site.Baseline {
+	j.mu.Lock()
+	defer j.mu.Unlock()
+	maps.DeleteFunc(j.kept, func(_ string, b keptBaseline) bool { return time.Since(b.at) > baselineAge })
+	defer delete(j.kept, treeName)
+	return j.kept[treeName].Baseline
+}
+
+// isCheckWanted reports whether any update policy of a tree checks answers.
+func isCheckWanted(s tree.Spec) bool {
+	checks := func(p *tree.UpdatePolicy) bool { return p != nil && p.MaxErrors != tree.NoErrorLimit }
+	var checksBelow func(tree.ChildSpec) bool
+	checksBelow = func(c tree.ChildSpec) bool {
+		return checks(c.Update) || c.Supervisor != nil && checks(c.Supervisor.Update) || slices.ContainsFunc(c.Children, checksBelow)
+	}
+	return checks(s.Update) || slices.ContainsFunc(s.Children, checksBelow)
+}
+
+func (j *Judge) measureBaseline(ctx context.Context, state *treeState) *site.Baseline {
+	if state.stored.HasAnswers() { // an unfinished update keeps its baseline
+		return state.stored
+	}
+	b := &site.Baseline{Tree: state.name, Down: state.listDownChildren()}
+	replies := make([]site.Reply, min(len(state.Routes), maxProbedURLs))
+	var probing sync.WaitGroup
+	for i := range replies {
+		if r := state.Routes[i]; !slices.Contains(b.Down, r.Child()) {
+			probing.Go(func() { replies[i] = j.probeBeforeUpdate(ctx, r.Key()) })
+		}
+	}
+	b.Pages = verdict.SummarizePages(state.Workers, state.allRoutes, j.relays.Traffic(ctx, state.name))
+	probing.Wait()
+	for i, reply := range replies {
+		if r := state.Routes[i]; reply.Status != 0 && reply.IsEvidence() {
+			b.URLs = append(b.URLs, site.AnsweringURL{Key: r.Key(), Address: r.Address, Status: reply.Status})
+		}
+	}
+	return b
+}
+
+func (j *Judge) probeBeforeUpdate(ctx context.Context, key string) site.Reply {
+	ctx, cancel := context.WithTimeout(ctx, verdict.BaselinePatience)
+	defer cancel()
+	probe := site.Probe{Key: key, Patience: verdict.BaselinePatience}
+	reply := j.relays.Probe(ctx, probe)
+	if verdict.ShouldAskAgain(reply) {
+		wait.Sleep(ctx, verdict.ProbeInterval)
+		return j.relays.Probe(ctx, probe)
+	}
+	return reply
+}
