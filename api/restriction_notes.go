@@ -2,6 +2,7 @@ package api
 
 import (
 	"slices"
+	"strings"
 
 	"github.com/selfware/selfware/fsm"
 	"github.com/selfware/selfware/internal/https/site"
@@ -15,6 +16,14 @@ func restrictionNotes(v fsm.View, next *tree.Spec) []string {
 		current = t.Routes()
 	}
 	return compareRestrictions(current, next.Routes())
+}
+
+// restrictionNoteOfRollback is restrictionNotes for a rollback that has not been submitted yet.
+func (s *Server) restrictionNoteOfRollback(verb *fsm.Verb) (note string) {
+	if target := s.revertTarget(tree.TreeName(verb.Path), verb.Version); target != nil {
+		s.cfg.Cluster.Machine().View(func(v fsm.View) { note = strings.Join(restrictionNotes(v, target), "; ") })
+	}
+	return note
 }
 
 func compareRestrictions(current, next []site.Route) (notes []string) {

@@ -46,4 +46,10 @@ func TestPasswordHoldsOnEveryNode(t *testing.T) {
 	c.expectText(output, "rolled back")
 	c.upgradeAll()
 	expectPassword("new", "old")
+
+	const opened = "shop.test no longer asks for a password"
+	output, _ = c.tryApply(c.shop("1", 2, "url: http://shop.test"))
+	c.expectText(output, opened)
+	c.Apply(c.shop("1", 2, keys))
+	c.expectText(c.do("rollout", "revert", "shop"), opened)
 }
