@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/selfware/selfware/internal/https/site"
+	"github.com/selfware/selfware/tree"
 )
 
 // This file decides when the cluster sends a request of its own, and what the replies mean.
@@ -24,6 +25,10 @@ const (
 	minPeerAnswers = 2
 	// maxProbeChance is the probability below which occasional failures are not put down to chance.
 	maxProbeChance = 0.003
+	// The first updated instance behind a site gets only its share of the requests. So the site is requested
+	// probesPerBackend times for each instance, and backendErrors failures are enough.
+	probesPerBackend = 3
+	backendErrors    = 4
 	// maxSlowPages limits the pages that are requested in a trial because they keep visitors waiting.
 	maxSlowPages = 3
 
@@ -103,7 +108,7 @@ func (u *Update) AddReply(r Request, reply site.Reply) {
 		return
 	}
 	g.addOwnReply(reply, hasFailed)
-	if !reply.TimedOut {
+	if !reply.HasFailed() {
 		t.answers++
 	}
 	if g.own.Errors == 0 || len(peers) == 0 {
@@ -168,7 +173,10 @@ func (u *Update) judgeTarget(t *trial, g *target) finding {
 	knowsPeers := g.peers.Requests >= minPeerAnswers
 	peersWork := knowsPeers && !g.peerHasFailed && g.peers.ErrorShare() < 0.25
 	isWorse := exceedsBy(t.errorLimit(), g.own, g.peers)
+	oldBackends, hasPassed := u.countOldBackends(t)
 	switch {
+	case oldBackends > 0 && t.withoutTolerated(g.own).Errors >= backendErrors && g.Path == "":
+		return t.failWith(g.fault, g.Key, g.own, g.peers)
 	case g.failedInRow >= needed && isWorse && (len(peers) == 0 || peersWork):
 		return t.failWith(g.fault, g.Key, g.own, g.peers)
 	case isWorse && g.failedInRow > 0 && chanceOf(t.withoutTolerated(paired.updated), paired.previous) < maxProbeChance:
@@ -176,8 +184,24 @@ func (u *Update) judgeTarget(t *trial, g *target) finding {
 	case knowsPeers && !isWorse: // a page that keeps requests waiting on all instances is a long poll
 		return finding{lacksAnswers: g.answers == 0 && g.Path == ""}
 	}
-	mayFailSometimes := areOld && isWorse && g.goodInRow < recoveredAfter
-	return finding{lacksAnswers: g.answers == 0 || !g.hasWorked, isInDoubt: g.failedInRow > 0 || mayFailSometimes}
+	mayBeUnasked := oldBackends > 0 && !hasPassed && g.Path == "" && g.answers < probesPerBackend*(oldBackends+1)
+	mayFailSometimes := (areOld || oldBackends > 0) && isWorse && g.goodInRow < recoveredAfter
+	return finding{lacksAnswers: g.answers == 0 || !g.hasWorked, isInDoubt: g.failedInRow > 0 || mayFailSometimes || mayBeUnasked}
+}
+
+// countOldBackends counts the instances that still run the previous revision beside a worker behind a site. hasPassed is true
+// if another instance has passed its trial.
+func (u *Update) countOldBackends(t *trial) (old int, hasPassed bool) {
+	for _, w := range u.state.Workers {
+		switch {
+		case !t.isBehind || w.Child != t.Child || w.Run == t.Run:
+		case w.Turn == tree.TurnWaits:
+			old++
+		case w.Turn == "":
+			hasPassed = true
+		}
+	}
+	return old, hasPassed
 }
 
 // withoutTolerated returns the counts without the errors that max_errors allows.

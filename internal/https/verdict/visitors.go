@@ -132,7 +132,7 @@ func (u *Update) addGrowth(t *trial, w *Worker, grown growth) {
 	add(v.pages[site.AllPages], total)
 	if !isOld {
 		v.missing.Requests += grown.total.Requests
-		t.answers += grown.total.Requests
+		t.answers += grown.total.Requests - grown.total.Errors
 	}
 }
 

@@ -87,7 +87,7 @@ func TestApplyCountsAnswersOrSkipsTheCheck(t *testing.T) {
 	output, _ := c.tryApply(c.shop("2", 1, privateURL))
 	c.expectText(output, "the update of shop was checked with")
 	output, _ = c.try("", "apply", c.writeFile("tree.yaml", c.shop("broken", 1, privateURL)), "--wait", "--skip-site-check")
-	c.expectText(output, "the update of shop was accepted without checking")
+	c.expectText(output, "the update of shop was accepted without a good answer")
 	c.startLoad(getPage)
 	poll.Until(t, "the offer of a rollback", func() bool {
 		p := c.findProblem(view.SiteFailing)
