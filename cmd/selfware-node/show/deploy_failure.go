@@ -82,7 +82,13 @@ func (t *settlingTree) firstFailedPath() string {
 
 // timeoutError reports a tree that has not settled when the time is up.
 func (t *settlingTree) timeoutError(headline string) error {
-	const result = "the change stays applied, and the cluster keeps trying"
+	result := "the change stays applied, and the cluster keeps trying"
+	if r := t.tree.Rollout; r != nil && r.Status == "reverting" {
+		result = "the rollback has not finished, and the cluster keeps trying to run the previous revision"
+		if r.Why != "" {
+			result += "; the cause of the rollback: " + Clean(r.Why)
+		}
+	}
 	if t.lastCrash.path != "" {
 		report := t.failureReport(t.lastCrash, result, "fix the cause and apply the file again")
 		return fmt.Errorf("%s\n%w", headline, report)
