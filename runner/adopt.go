@@ -100,6 +100,7 @@ func (r *Runner) resumeProc(p *proc) {
 	case p.isProbeOrHook() || p.stop.requested && p.stop.signal == unix.SIGKILL || p.end.failure != "":
 		p.stop.signal = unix.SIGKILL
 		r.killNow(p)
+	case p.stop.savesSockets: // its grace period has not begun
 	case p.stop.requested:
 		r.killAfterGrace(p, p.stop.graceDeadline()-BootTime())
 	case p.notify.leaving:

@@ -40,7 +40,7 @@ func TestSharedSocketSurvivesOtherInstances(t *testing.T) {
 	g := h.next()
 	start := func(number, script string) {
 		g.start(Spec{
-			Key: number, Name: "shop/app/" + number, Argv: []string{"sh", "-c", script}, Dir: data, Grace: time.Hour,
+			Key: number, Name: "shop/app/" + number, Argv: []string{"sh", "-c", script}, Dir: data, Grace: 5 * time.Minute,
 			Folders: &claim.Folders{Volumes: []claim.Volume{{Name: "shop/run", Path: data, Shared: true}}},
 		})
 		g.wait(number, Up)
@@ -69,8 +69,9 @@ func TestSharedSocketSurvivesOtherInstances(t *testing.T) {
 	old.Close()
 	defer listen().Close()
 	h.crash(g)
-	g = h.next()
-	g.Stop("3", "test")
+	next := h.attach()
+	next.Stop("3", "test") // before the runner has resumed its children
+	g = startRig(t, next)
 	expectSocket("during a slow stop")
 
 	store.hangs.Store(true)
