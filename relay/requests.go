@@ -56,6 +56,9 @@ func (g requestGates) Connect(ctx context.Context, target proxy.Target) (proxy.C
 		r.mu.Unlock()
 		return nil, proxy.ErrNoInstance
 	}
+	if target.Avoid != "" {
+		r.table.Avoid(target.Avoid, r.cfg.Clock()+avoidAfterRefusal)
+	}
 	q := a.newQuestion("tcp")
 	q.Published, q.Use, q.admits = true, target.Use, instanceFilter(target, r.known.Routes[a.id])
 	attempt := r.tryBackends

@@ -375,3 +375,15 @@ func TestClientsLeaveDrainedNode(t *testing.T) {
 		}
 	})
 }
+
+// A program that is being killed still accepts connections for a moment.
+func TestRepeatedRequestTriesAnotherInstance(t *testing.T) {
+	inSiteWorld(t, func(w *world, entry *node) {
+		dying, good := w.b.start(child+"/1", 0).serveHTTP(answerAfter(0, 0)), w.c.start(child+"/2", 0).serveHTTP(answerAfter(0, 200))
+		w.route(dying.program, good.program)
+		for range 30 {
+			w.expectStatus(entry.request("GET"), 200)
+			pass(2 * time.Second)
+		}
+	})
+}

@@ -32,6 +32,8 @@ type Target struct {
 	// Only, if set, is the only instance to ask. OtherRevisionThan, if set, admits only the instances that run another
 	// revision than this instance. With either, the request does not wait for an instance.
 	Only, OtherRevisionThan string
+	// Avoid, if set, is an instance that is tried last.
+	Avoid string
 }
 
 // Use says what a connection to a program carries. Relays of different versions exchange its values.

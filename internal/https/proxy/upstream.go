@@ -46,6 +46,7 @@ func (s *Server) sendRequest(r *http.Request) (*http.Response, error) {
 		if idle == nil { // a program may close an idle connection at any time
 			s.traffic.addHiddenAnswer(x, run, http.StatusBadGateway)
 		}
+		target.Avoid = run.Path
 		answer, run, err = s.sendOnce(r, target, nil)
 	}
 	if x.use == ManyRequests && err == nil && answer.StatusCode == http.StatusNotFound {
