@@ -44,7 +44,7 @@ func CountOne(hasFailed bool) Counts {
 
 // Reply is the result of a Probe. It is zero if the request has reached no program.
 type Reply struct {
-	// Status is that of the last answer, after any redirects. It is 0 if there was none.
+	// Status is the HTTP status after any redirects. It is 0 if there was no answer.
 	Status int
 	// TimedOut is true if the program kept the request waiting, and BrokeOff if it closed the connection.
 	TimedOut, BrokeOff bool

@@ -140,7 +140,7 @@ type PageTraffic struct {
 	Slow int64 `json:"slow,omitempty"`
 	// Missing counts the 404 answers that the other revision has replaced, except for assets.
 	Missing int64 `json:"missing,omitempty"`
-	// Path is that of a GET request which was answered quickly, and Key is that of its URL.
+	// Key and Path name the URL and the path of a GET request that was answered quickly.
 	Key  string `json:"key,omitempty"`
 	Path string `json:"path,omitempty"`
 }
