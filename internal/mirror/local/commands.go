@@ -7,7 +7,6 @@ import (
 	"net/netip"
 	"time"
 
-	"github.com/selfware/selfware/internal/mirror/drbd"
 	"github.com/selfware/selfware/internal/mirror/record"
 	"github.com/selfware/selfware/internal/mirror/steps"
 	"github.com/selfware/selfware/internal/mirror/tunnel"
@@ -87,7 +86,7 @@ func (w *worker) runCommand(ctx context.Context, self record.Host, t steps.Task,
 
 // attachImage prepares the machine and the image's state, and then calls attach.
 func (w *worker) attachImage(ctx context.Context, attach func(context.Context) error) error {
-	if err := drbd.LoadModule(ctx); err != nil {
+	if err := w.node.kernel.loadModule(ctx); err != nil {
 		return err
 	}
 	if err := w.saveState(func(s *imageState) { s.WasUsed, s.OutdatedAt = true, 0 }); err != nil {
@@ -160,7 +159,7 @@ func (w *worker) resetImage(ctx context.Context, t steps.Task) error {
 func (w *worker) shutDown() {
 	ctx, cancel := context.WithTimeout(context.Background(), unmountPatience)
 	defer cancel()
-	if devices, _ := drbd.ReadDevices(); devices[w.device.Minor].IsPrimary && !devices[w.device.Minor].IsFrozen {
+	if devices, _ := w.node.kernel.readDevices(); devices[w.device.Minor].IsPrimary && !devices[w.device.Minor].IsFrozen {
 		if w.device.Unmount(ctx, w.folder) == nil {
 			_ = w.device.Demote(ctx) // otherwise GiveUp does that
 		}

@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/selfware/selfware/internal/mirror/drbd"
 	"github.com/selfware/selfware/internal/mirror/record"
 	"github.com/selfware/selfware/internal/mirror/steps"
 	"github.com/selfware/selfware/internal/textutil"
@@ -83,8 +82,8 @@ func (w *worker) maintainVolume(ctx context.Context, t steps.Task) bool {
 	switch size := w.device.Size(); {
 	case w.local.Link != steps.StandAlone && t.Peer != w.link.peer: // the peer's address may have changed
 		return w.attemptStep(ctx, "set up the tunnel", func() error { return w.updateTunnel(t) })
-	case w.local.Link != steps.StandAlone && !drbd.IsGuardRunning():
-		return w.attemptStep(ctx, "start the guard", func() error { return drbd.StartGuard(ctx) })
+	case w.local.Link != steps.StandAlone && !w.node.kernel.isGuardRunning():
+		return w.attemptStep(ctx, "start the guard", func() error { return w.node.kernel.startGuard(ctx) })
 	case isVerifyDue && w.local.IsSynced():
 		return w.attemptStep(ctx, "compare the copies", func() error { return w.compareCopies(ctx) })
 	case steps.MustMount(t, w.local): // mountIfDue has begun that, or waits after a failure

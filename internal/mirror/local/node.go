@@ -12,7 +12,6 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/selfware/selfware/internal/mirror/drbd"
 	"github.com/selfware/selfware/internal/mirror/record"
 	"github.com/selfware/selfware/internal/mirror/steps"
 	"github.com/selfware/selfware/internal/mirror/tunnel"
@@ -47,6 +46,7 @@ type Config struct {
 // Node keeps the mirrors of one node. Its methods may be called concurrently.
 type Node struct {
 	cfg     Config
+	kernel  kernel
 	folders volume.ImageHelper
 	key     tunnel.Key // set before the first worker starts
 	// plan is the newest plan, or nil. A value is never modified.
@@ -67,7 +67,10 @@ type Node struct {
 
 // New returns a Node. It touches no disk.
 func New(cfg Config) *Node {
-	n := &Node{cfg: cfg, folders: volume.NewImageHelper(cfg.Place, cfg.InUse, cfg.Log), wake: make(chan struct{}, 1), workers: make(map[uint64]*worker)}
+	n := &Node{
+		cfg: cfg, kernel: realKernel, folders: volume.NewImageHelper(cfg.Place, cfg.InUse, cfg.Log),
+		wake: make(chan struct{}, 1), workers: make(map[uint64]*worker),
+	}
 	n.stopping, n.stop = context.WithCancel(context.Background())
 	return n
 }
@@ -186,7 +189,7 @@ func (n *Node) superviseWorkers(ctx context.Context, all *sync.WaitGroup) {
 			seenPlan = plan.Digest
 			n.startWorkersFor(ctx, all, plan)
 		}
-		devices, _ := drbd.ReadDevices() // each worker reports that error
+		devices, _ := n.kernel.readDevices() // each worker reports that error
 		workers := n.listWorkers()
 		for _, w := range workers {
 			if hasNewPlan || devices[w.device.Minor] != seenDevices[w.device.Minor] {
@@ -208,7 +211,7 @@ func (n *Node) startWorkersFor(ctx context.Context, all *sync.WaitGroup, plan *s
 		if slices.ContainsFunc(workers, func(w *worker) bool { return w.id == t.ID }) {
 			continue
 		}
-		devices, _ := drbd.ReadDevices()
+		devices, _ := n.kernel.readDevices()
 		taken, minor := slices.Collect(maps.Keys(devices)), 0
 		for _, w := range workers {
 			taken = append(taken, w.device.Minor)
@@ -266,7 +269,7 @@ func (n *Node) applyTunnel() error {
 			peers = append(peers, t.Peer)
 		}
 	}
-	return tunnel.Apply(n.key, plan.Self, peers)
+	return n.kernel.applyTunnel(n.key, plan.Self, peers)
 }
 
 func (n *Node) keyPath() string { return filepath.Join(n.cfg.DataDir, "mirror.key") }

@@ -94,7 +94,7 @@ func (w *worker) claimFolder() error {
 	if err := os.MkdirAll(dir, 0o700); err != nil {
 		return err
 	}
-	err = errors.Join(linux.SyncDir(w.node.cfg.Place.Store), linux.SyncDir(filepath.Dir(dir)), writeState(dir, w.state))
+	err = errors.Join(linux.SyncDir(w.node.cfg.Place.Store), linux.SyncDir(filepath.Dir(dir)), w.node.kernel.writeState(dir, w.state))
 	w.hasFolder = err == nil
 	return err
 }
@@ -118,7 +118,7 @@ func (w *worker) saveState(change func(*imageState)) error {
 	if next == w.state {
 		return nil
 	}
-	if err := writeState(w.device.Dir, next); err != nil {
+	if err := w.node.kernel.writeState(w.device.Dir, next); err != nil {
 		return err
 	}
 	w.state = next

@@ -11,7 +11,6 @@ import (
 
 	"golang.org/x/sys/unix"
 
-	"github.com/selfware/selfware/internal/mirror/drbd"
 	"github.com/selfware/selfware/internal/mirror/record"
 	"github.com/selfware/selfware/internal/mirror/steps"
 	"github.com/selfware/selfware/internal/wait"
@@ -30,7 +29,7 @@ const (
 type worker struct {
 	node   *Node
 	id     uint64
-	device drbd.Device
+	device device
 	// folder is where the volume is mounted on its home.
 	folder string
 	log    *slog.Logger
@@ -88,7 +87,7 @@ func (r *retry) noteResult(what string, err error) (isNews bool) {
 
 func newWorker(n *Node, image imageState, isStored bool) *worker {
 	w := &worker{
-		node: n, id: image.ID, device: drbd.Device{Minor: image.Minor, Dir: n.imageDir(image.ID)}, folder: n.folders.Folder(image.Volume),
+		node: n, id: image.ID, device: n.kernel.newDevice(image.Minor, n.imageDir(image.ID)), folder: n.folders.Folder(image.Volume),
 		log: n.cfg.Log.With("volume", image.Volume), wake: make(chan struct{}, 1), state: image,
 	}
 	w.hasFolder = isStored
@@ -200,7 +199,7 @@ func (w *worker) readSettledDevices() (map[int]steps.Device, error) {
 	if err := w.device.CheckNoLateCommand(); err != nil {
 		return nil, err
 	}
-	return drbd.ReadDevices()
+	return w.node.kernel.readDevices()
 }
 
 // observeDevice updates w.local.
