@@ -29,7 +29,7 @@ func waitFor(t testing.TB, what string, try func() error) {
 	ctx, cancel := context.WithTimeout(context.Background(), patience)
 	defer cancel()
 	for err := try(); err != nil; err = try() {
-		if !wait.Sleep(ctx, time.Second) {
+		if !wait.Sleep(ctx, time.Second/2) {
 			t.Fatalf("gave up waiting until %s: %v", what, err)
 		}
 	}
@@ -47,7 +47,7 @@ func waitUntil(t testing.TB, what string, holds func() bool) {
 
 type volume = apitype.Volume
 
-// cluster has the nodes n1 and n2 in guests, and the node outside.
+// cluster has the nodes n1 and n2 in guests, and the node outside. These three vote. A third guest has the node n3.
 type cluster struct {
 	t       testing.TB
 	dir     string
@@ -57,22 +57,31 @@ type cluster struct {
 
 func newCluster(t testing.TB) *cluster { return newClusterWith(t, 640, gossip.LAN) }
 
+// hardware describes the guests. The zero value stands for two guests, each with 640 MiB of memory and a store of 12 GiB.
+type hardware struct{ guests, memoryMiB, storeGiB int }
+
 // newMachines returns a cluster whose guests are off, and which has no nodes yet.
-func newMachines(t testing.TB, mebibytes int) *cluster {
+func newMachines(t testing.TB, h hardware) *cluster {
 	dir, err := os.MkdirTemp(programs, "")
 	check(t, err)
-	c := &cluster{t: t, dir: dir, guests: []*guest{newGuest(t, 1, mebibytes, dir), newGuest(t, 2, mebibytes, dir)}}
+	c := &cluster{t: t, dir: dir}
+	for i := range cmp.Or(h.guests, 2) {
+		c.guests = append(c.guests, newGuest(t, i+1, h, dir))
+	}
 	t.Cleanup(c.close)
 	return c
 }
 
 func newClusterWith(t testing.TB, mebibytes int, profile gossip.Profile) *cluster {
-	c := newMachines(t, mebibytes)
+	return newClusterOn(t, hardware{memoryMiB: mebibytes}, profile)
+}
+
+func newClusterOn(t testing.TB, h hardware, profile gossip.Profile) *cluster {
+	c := newMachines(t, h)
 	c.startOutside("init", "--name", "outside", "--bind", outsideAddress, "--profile", string(profile), "--token-file", c.dir+"/token")
 	c.repairEverything()
-	for _, g := range c.guests {
-		const join = "selfware-node join %s --name %s --data /run/system/node --store /run/disk/store --token-file %s/token"
-		g.run(fmt.Sprintf("("+join+"; touch /run/enabled) >>/run/system/log 2>&1 &", outsideAddress, g.name(), c.dir))
+	for _, g := range c.guests[:2] {
+		c.beginJoin(g)
 	}
 	waitFor(t, "all nodes vote", func() error {
 		if nodes, err := c.tryCommand("nodes"); err != nil || strings.Count(nodes, "voter")+strings.Count(nodes, "leader") < 3 {
@@ -80,10 +89,19 @@ func newClusterWith(t testing.TB, mebibytes int, profile gossip.Profile) *cluste
 		}
 		return nil
 	})
+	for _, g := range c.guests[2:] {
+		c.beginJoin(g)
+		waitUntil(t, g.name()+" has joined", func() bool { return strings.Contains(c.command("nodes"), g.name()) })
+	}
 	for _, g := range c.guests {
 		g.run("touch /run/system/joined; sync")
 	}
 	return c
+}
+
+func (c *cluster) beginJoin(g *guest) {
+	const join = "selfware-node join %s --name %s --data /run/system/node --store /run/disk/store --token-file %s/token"
+	g.run(fmt.Sprintf("("+join+"; touch /run/enabled) >>/run/system/log 2>&1 &", outsideAddress, g.name(), c.dir))
 }
 
 func (c *cluster) close() {
@@ -121,7 +139,7 @@ func (c *cluster) killOutside() {
 	}
 }
 
-// repairEverything ends all faults of machines and links, and waits until both guests answer.
+// repairEverything ends all faults of machines and links, and waits until all guests answer.
 func (c *cluster) repairEverything() {
 	if c.outside == nil {
 		c.startOutside("run")
@@ -131,6 +149,7 @@ func (c *cluster) repairEverything() {
 		g.setLink("type bridge_slave isolated off")
 		g.sendSignal(syscall.SIGCONT)
 		g.powerOn()
+		g.store.isHung.Store(false)
 	}
 	for _, g := range c.guests {
 		g.waitForBoot()
@@ -198,10 +217,12 @@ func isProtected(v apitype.Volume) bool {
 // waitUntilProtected returns the home and the standby of the first volume.
 func (c *cluster) waitUntilProtected() (home, standby *guest) {
 	c.t.Helper()
-	if c.waitForVolumes("all volumes are protected", isProtected)[0].Node == "n1" {
-		return c.guests[0], c.guests[1]
-	}
-	return c.guests[1], c.guests[0]
+	first := c.waitForVolumes("all volumes are protected", isProtected)[0]
+	return c.guestNamed(first.Node), c.guestNamed(first.Mirror.Standby)
+}
+
+func (c *cluster) guestNamed(name string) *guest {
+	return c.guests[slices.IndexFunc(c.guests, func(g *guest) bool { return g.name() == name })]
 }
 
 func (c *cluster) waitUntilHomeIs(g *guest) {
@@ -219,18 +240,18 @@ func (c *cluster) waitForProblem(kind string) {
 	})
 }
 
-// checkCopiesAreIdentical stops the tree for a moment, and compares the images of the two guests.
+// checkCopiesAreIdentical stops the tree for a moment, and compares the images of the home and the standby.
 func (c *cluster) checkCopiesAreIdentical() {
 	c.t.Helper()
 	c.command("stop", "t")
 	const sumImages = `cd /run/disk/store/mirrors; for id in *; do dd if=$id/image bs=4M iflag=direct status=none | cksum; done`
 	waitFor(c.t, "the copies are identical", func() error { // the node itself may still write to a volume
-		c.waitUntilProtected()
+		home, standby := c.waitUntilProtected()
 		for _, g := range c.guests {
 			g.run("sync")
 		}
-		if first, second := c.guests[0].run(sumImages), c.guests[1].run(sumImages); first != second {
-			return fmt.Errorf("n1 has\n%s\nand n2 has\n%s", first, second)
+		if first, second := home.run(sumImages), standby.run(sumImages); first != second {
+			return fmt.Errorf("the home has\n%s\nand the standby has\n%s", first, second)
 		}
 		return nil
 	})

@@ -2,6 +2,7 @@ package mirrortest
 
 import (
 	"bufio"
+	"cmp"
 	"errors"
 	"fmt"
 	"net"
@@ -39,12 +40,13 @@ type guest struct {
 	// memory is its size in MiB.
 	memory int
 	cmd    *exec.Cmd // nil while the power is off
+	store  *disk     // is replaced at each boot
 }
 
-func newGuest(t testing.TB, number, memory int, dir string) *guest {
-	g := &guest{t: t, number: number, memory: memory, dir: filepath.Join(dir, fmt.Sprint(number))}
-	check(t, runOnHost("mkdir "+g.dir+"; cd "+g.dir+"; truncate -s 1G system; truncate -s 12G store; "+
-		"for disk in system store; do mkfs.ext4 -q -b 4096 -E lazy_itable_init=0 $disk; done"))
+func newGuest(t testing.TB, number int, h hardware, dir string) *guest {
+	g := &guest{t: t, number: number, memory: cmp.Or(h.memoryMiB, 640), dir: filepath.Join(dir, fmt.Sprint(number))}
+	check(t, runOnHost(fmt.Sprintf("mkdir %s; cd %[1]s; truncate -s 1G system; truncate -s %dG store; for disk in system store; do "+
+		"mkfs.ext4 -q -b 4096 -N 200000 -J size=64 -E lazy_itable_init=0 $disk; done", g.dir, cmp.Or(h.storeGiB, 12))))
 	return g
 }
 
@@ -56,9 +58,9 @@ func (g *guest) commandLine() string {
 	mac := fmt.Sprint("02:00:00:00:00:0", g.number)
 	return fmt.Sprintf("exec qemu-system-x86_64 -m %[6]d -nodefaults -display none -serial stdio -no-reboot -kernel %[1]s/boot/vmlinuz-* -initrd %[2]s/initrd "+
 		"-netdev tap,id=net,ifname=%[3]s,script=no,downscript=no -device virtio-net,netdev=net,mac=%[4]s "+
-		"-drive file=system,format=raw,if=virtio,cache=unsafe -drive file=store,format=raw,if=virtio,cache=unsafe "+
+		"-drive file=system,format=raw,if=virtio,cache=unsafe -drive file=nbd:unix:store.nbd,format=raw,if=virtio "+
 		"-virtfs local,path=/,mount_tag=host,security_model=none,readonly=on,multidevs=remap "+
-		"-append 'console=ttyS0 mitigations=off MODULES=%[1]s/lib/modules %[5]s'", kernelDir, programs, device, mac, settings, g.memory)
+		"-append 'console=ttyS0 mitigations=off cryptomgr.notests init_on_alloc=0 MODULES=%[1]s/lib/modules %[5]s'", kernelDir, programs, device, mac, settings, g.memory)
 }
 
 // powerOn starts the guest unless it runs, and does not wait for it.
@@ -69,6 +71,8 @@ func (g *guest) powerOn() {
 	console, err := os.OpenFile(filepath.Join(g.dir, "console"), os.O_CREATE|os.O_WRONLY|os.O_APPEND, 0o644)
 	check(g.t, err)
 	defer console.Close()
+	g.store, err = powerOnDisk(filepath.Join(g.dir, "store"))
+	check(g.t, err)
 	// The guest gets precedence over other work on the host, which would otherwise cost it its lease.
 	g.cmd = exec.Command("sh", "-c", "echo -10 >/proc/self/autogroup; "+g.commandLine())
 	g.cmd.Dir, g.cmd.Stdout, g.cmd.Stderr = g.dir, console, console
@@ -81,6 +85,7 @@ func (g *guest) cutPower() {
 		_ = g.cmd.Process.Kill()
 		_ = g.cmd.Wait()
 		g.cmd = nil
+		check(g.t, g.store.cutPower())
 	}
 }
 
@@ -137,6 +142,9 @@ func (g *guest) setStoreDisk(target string) {
 	g.run(`disk=/dev/vdb; dmsetup load store --table "0 $(blockdev --getsz $disk) ` + target + `" && ` +
 		`dmsetup suspend --nolockfs --noudevsync store && dmsetup resume --noudevsync store`)
 }
+
+// hangStoreDisk makes the store's disk answer no request, until repairEverything or a power cut.
+func (g *guest) hangStoreDisk() { g.store.isHung.Store(true) }
 
 // describe returns what helps to understand a failure.
 func (g *guest) describe() string {

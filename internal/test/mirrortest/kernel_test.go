@@ -79,6 +79,7 @@ func TestWritesWaitForTheStandbysFlush(t *testing.T) {
 	c := newCluster(t)
 	c.applyTree("  - {id: idle, run: sleep 100000, volumes: [data], mirror: 64MiB, nodes: [n1]}\n")
 	home, standby := c.waitUntilProtected()
+	checkConnectionSettings(t, home)
 	const writeBlock = "dd if=/dev/zero of=/run/disk/store/volumes/t/data/data/file bs=4k count=1 conv=notrunc,fdatasync status=none"
 	home.run(writeBlock + "; sync")
 	// The sixteenth counter of a disk is the number of its completed flushes. Only the real disk counts them.
@@ -105,11 +106,8 @@ func TestWritesWaitForTheStandbysFlush(t *testing.T) {
 	}
 }
 
-// TestConnectionHasItsSettings lets drbdsetup read the settings that package drbd has sent to the kernel by their numbers.
-func TestConnectionHasItsSettings(t *testing.T) {
-	c := newCluster(t)
-	c.applyTree("  - {id: idle, run: sleep 100000, volumes: [data], mirror: 64MiB, nodes: [n1]}\n")
-	home, _ := c.waitUntilProtected()
+// checkConnectionSettings lets drbdsetup read the settings that package drbd has sent to the kernel by their numbers.
+func checkConnectionSettings(t *testing.T, home *guest) {
 	got := strings.Join(strings.Fields(home.run("drbdsetup show selfware0 --show-defaults | sed 's/#.*//'")), " ")
 	for _, want := range []string{
 		"protocol C;", " timeout 20;", "ko-count 3;", "ping-int 1;", "ping-timeout 10;", "connect-int 3;", "max-buffers 8000;",

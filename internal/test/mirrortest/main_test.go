@@ -48,6 +48,6 @@ func installPrograms() (err error) {
 	}
 	err = errors.Join(os.Chmod(programs, 0o755), lab.CopyProgram("testdata/init", programs), runOnHost("ip link add lab type bridge && "+
 		"ip link set lab address 02:00:00:00:00:99 up && ip address add "+outsideAddress+"/24 dev lab && "+
-		"for n in 1 2; do ip tuntap add guest$n mode tap && ip link set guest$n master lab up; done"))
+		"for n in 1 2 3; do ip tuntap add guest$n mode tap && ip link set guest$n master lab up; done"))
 	return errors.Join(err, lab.Install(lab.Root(), filepath.Join(programs, "selfware-node")), runOnHost("testdata/initrd "+kernelDir+" "+programs+"/initrd"))
 }

@@ -12,7 +12,7 @@ import (
 // TestMirrorOfVersion04 starts this build on the data dirs and stores that version 0.4 has written in this lab. The mirror
 // has its data, becomes protected, and fails over at the newest level.
 func TestMirrorOfVersion04(t *testing.T) {
-	c := newMachines(t, 640)
+	c := newMachines(t, hardware{})
 	check(t, runOnHost(unpackScript("outside", c.dir+"/outside", c.dir+"/outside.store")))
 	c.repairEverything()
 	for _, g := range c.guests {
