@@ -5,17 +5,11 @@ import (
 	"fmt"
 	"regexp"
 	"slices"
-	"strconv"
 	"strings"
 	"time"
 
 	"github.com/selfware/selfware/schedule"
 	"github.com/selfware/selfware/tree"
-)
-
-const (
-	day        = 24 * time.Hour
-	maxKeepAge = 100 * 365 * day
 )
 
 // backupDraft is the key backup in the shape of the file. Its variables are in env.
@@ -38,7 +32,7 @@ var backupTable = table[backupDraft]{name: "backup", doc: "When the volumes of a
 			doc: "A repository of restic, in which each copy is also stored. It is created if it does not exist."},
 			checkedTextKind("a repository of restic", repositoryHint), "", func(b *backupDraft) *string { return &b.To }),
 		bind(entry[backupDraft]{name: "keep", field: "Backup.Keep", examples: []any{"14d"},
-			doc: "How long the repository keeps a snapshot, as a duration or a number of days. The default is for ever."},
+			doc: "How long the repository keeps a snapshot, such as `36h`, `14d`, `8w` or `1y`. `m` means minutes. The default is for ever."},
 			omitZero(daysKind()), 0, func(b *backupDraft) *time.Duration { return &b.Keep }),
 		bind(entry[backupDraft]{name: "env", field: "Backup.Env", examples: []any{map[string]any{"RESTIC_PASSWORD": map[string]any{"secret": "shop/backup"}}},
 			doc: "Environment variables of restic, written like those of a child. They must give it the repository's password."},
@@ -91,32 +85,6 @@ func repositoryHint(address string) string {
 	return ""
 }
 
-// daysKind accepts a duration, or a whole number of days such as 14d.
-func daysKind() kind[time.Duration] {
-	k := durationKind(time.Second, maxKeepAge)
-	return kind[time.Duration]{
-		schema: map[string]any{"anyOf": []any{k.schema, map[string]any{"type": "string", "pattern": `^[0-9]+d$`}}},
-		read: func(r *reader, n *node) (time.Duration, bool) {
-			digits, isDays := strings.CutSuffix(n.text, "d")
-			days, err := strconv.ParseUint(digits, 10, 16)
-			switch {
-			case isDays && err == nil:
-				return time.Duration(days) * day, r.checkDurationRange(n, time.Duration(days)*day, time.Second, maxKeepAge)
-			case n.typ == bareValue:
-				r.addMustBeError(n, "a duration", "such as 14d or 36h")
-				return 0, false
-			}
-			return k.read(r, n)
-		},
-		write: func(d time.Duration) string {
-			if d > 0 && d%day == 0 {
-				return strconv.Itoa(int(d/day)) + "d"
-			}
-			return k.write(d)
-		},
-	}
-}
-
 // checkBackup checks the key backup of a worker, whose own values are valid.
 func (c *checker) checkBackup(d *draft) {
 	b, at := d.spec.Backup, d.nodeFor("backup")
@@ -144,7 +112,7 @@ func (c *checker) checkBackup(d *draft) {
 				"backup.env: %q is a secret of tree %s, not of %s", truncateText(name), truncateText(tree.TreeName(name)), c.tree)
 		}
 	}
-	c.hasBackups = true
+	c.hasBackups, c.backupWarning = true, cmp.Or(c.backupWarning, describeBackupMistake(c.path, b))
 }
 
 var errScheduleTooLong = fmt.Errorf("it is longer than %d bytes", tree.MaxSchedule)

@@ -183,7 +183,7 @@ func placementEntries() []entry[draft] {
 			doc: "CPU cores to reserve on the node: a number, or thousandths with `m`. This only affects placement; use `limits` to enforce a limit."},
 			cpuKind(), 0, func(d *draft) *int64 { return &d.spec.Placement.CPU }),
 		bind(entry[draft]{name: "memory", workerOnly: true, restarts: true, field: "Placement.Memory", examples: []any{"64MiB", "1GiB", "512MB", 1048576},
-			doc: "Memory to reserve on the node: bytes, or KiB, MiB, GiB, TiB (1024) and kB, MB, GB, TB (1000). This only affects placement; use `limits` to enforce a limit."},
+			doc: "Memory to reserve on the node: bytes, or KiB, MiB, GiB, TiB or K, M, G, T (1024), and kB, MB, GB, TB (1000). This only affects placement; use `limits` to enforce a limit."},
 			memoryKind(), 0, func(d *draft) *int64 { return &d.spec.Placement.Memory }),
 		bind(entry[draft]{name: "apart_from", workerOnly: true, restarts: true, field: "Placement.ApartFrom", examples: []any{"store", []any{"shop/web/api", "worker"}},
 			doc: "Children that must run on other nodes, one or a list: the id of a sibling, a path that begins at a sibling or at the root, or a full path " +

@@ -1,6 +1,7 @@
 package spec
 
 import (
+	"errors"
 	"slices"
 	"strconv"
 	"strings"
@@ -19,7 +20,7 @@ func siteEntries() []entry[portDraft] {
 			parsedListKind("a URL or a list of URLs", canonicalURL), nil, func(p *portDraft) *[]string { return &p.site.URLs }),
 		bind(entry[portDraft]{name: "redirect_from", field: "Site.RedirectFrom", examples: []any{"www.shop.example.com"},
 			doc: "Host names that redirect to the first `url`."},
-			parsedListKind("a host name or a list of host names", site.ParseHost), nil, func(p *portDraft) *[]string { return &p.site.RedirectFrom }),
+			parsedListKind("a host name or a list of host names", canonicalHost), nil, func(p *portDraft) *[]string { return &p.site.RedirectFrom }),
 		bind(entry[portDraft]{name: "strip_path", field: "Site.StripPath", examples: []any{true},
 			doc: "Removes the path of the `url` from each request, and sends it in the header X-Forwarded-Prefix."},
 			boolKind(), false, func(p *portDraft) *bool { return &p.site.StripPath }),
@@ -42,9 +43,24 @@ func siteEntries() []entry[portDraft] {
 }
 
 func canonicalURL(text string) (string, error) {
+	if scheme, rest, found := strings.Cut(text, "://"); found {
+		text = strings.ToLower(scheme) + "://" + rest
+	}
 	u, err := site.ParseURL(text)
+	if err != nil && strings.Contains(text, "@") && u.Host == "" {
+		err = errors.New("it must not have a user or a password; basic_auth asks for a password")
+	}
 	return u.String(), err
 }
+
+func canonicalHost(text string) (string, error) {
+	if strings.Contains(text, "/") {
+		return "", errors.New("it must be only a host name, without https:// or a path")
+	}
+	return site.ParseHost(text)
+}
+
+var errSeveralValues = errors.New("it has a comma or a space; write several values as a list, such as [a, b]")
 
 func checkedNetwork(text string) (string, error) {
 	_, err := site.ParseNetwork(text)
@@ -64,6 +80,9 @@ func parsedListKind(what string, parse func(string) (string, error)) kind[[]stri
 		}
 		for i := 0; ok && i < len(list); i++ {
 			value, err := parse(list[i])
+			if err != nil && strings.ContainsAny(list[i], ", ") {
+				err = errSeveralValues
+			}
 			if err != nil {
 				r.addError(n, "", "%s: cannot use %q: %v", r.key, truncateText(list[i]), err)
 			}

@@ -20,8 +20,8 @@ func Parse(name string, data []byte) (tree.Spec, error) {
 // Examine is like Parse, for a tree that is meant for a cluster. It also refuses a tree that no cluster
 // would accept, because it is too large or needs too many volumes or secrets.
 //
-// It returns a warning if a child that keeps failing would take other children down with it, or else if a
-// job is never due. The warning is one sentence, and names the setting that prevents this.
+// It returns a warning if a backup would keep no history, or else if a child that keeps failing would take other children
+// down with it, or else if a job is never due. The warning is one sentence, and names the setting that prevents this.
 func Examine(name string, data []byte) (s tree.Spec, warning string, err error) {
 	return parseFile(name, data, newClusterUsage(validateLimits))
 }
@@ -106,7 +106,7 @@ func parseTree(name string, root *node, usage *clusterUsage) (s tree.Spec, warni
 		}
 		return tree.Spec{}, "", errs
 	}
-	return s, cmp.Or(findWorstCascade(root, &t).String(), r.warning), nil
+	return s, cmp.Or(r.backupWarning, findWorstCascade(root, &t).String(), r.warning), nil
 }
 
 func childrenKind() kind[[]*draft] {

@@ -57,6 +57,9 @@ func parseDuration(n *node) (time.Duration, string) {
 	if d, err := time.ParseDuration(n.text); err == nil {
 		return d, ""
 	}
+	if d, isDays := parseDays(n.text); isDays {
+		return 0, "write it in hours, as " + formatDuration(d)
+	}
 	return 0, durationHint
 }
 
@@ -140,13 +143,13 @@ type unit struct {
 }
 
 // amountKind accepts a number with a unit. The first unit whose suffix matches is used, so longer
-// suffixes must come first. Amounts are stored without a unit.
-func amountKind(what string, most int64, units []unit, pattern string, write func(int64) string) kind[int64] {
+// suffixes must come first. Text and suffixes are compared after normalize. Amounts are stored without a unit.
+func amountKind(what string, most int64, units []unit, normalize func(string) string, pattern string, write func(int64) string) kind[int64] {
 	return kind[int64]{
 		schema: map[string]any{"type": []any{"number", "string"}, "minimum": 0, "pattern": pattern},
 		read: func(r *reader, n *node) (int64, bool) {
 			for _, u := range units {
-				number, found := strings.CutSuffix(n.text, u.suffix)
+				number, found := strings.CutSuffix(normalize(n.text), normalize(u.suffix))
 				if !found || n.typ != textValue && n.typ != bareValue {
 					continue
 				}
@@ -164,7 +167,7 @@ func amountKind(what string, most int64, units []unit, pattern string, write fun
 // cpuKind accepts a number of cores, and stores it in thousandths.
 func cpuKind() kind[int64] {
 	return amountKind(`a number of cores such as 2, 0.5 or 500m, in steps of 0.001`, maxCPU,
-		[]unit{{"m", 1}, {"", 1000}}, `^[0-9]+(\.[0-9]+)?m?$`,
+		[]unit{{"m", 1}, {"", 1000}}, strings.TrimSpace, `^[0-9]+(\.[0-9]+)?m?$`,
 		func(v int64) string {
 			if v%1000 == 0 {
 				return strconv.FormatInt(v/1000, 10)
@@ -178,10 +181,16 @@ var memoryUnits = []unit{
 	{"TB", 1e12}, {"GB", 1e9}, {"MB", 1e6}, {"KB", 1e3}, {"kB", 1e3}, {"B", 1}, {"", 1},
 }
 
-// memoryKind accepts an amount of memory, and stores it in bytes.
+// sizeSpellings are the units that a size may have, in any case. A single letter counts in 1024s, as in Docker and systemd.
+var sizeSpellings = append([]unit{
+	{"Ti", 1 << 40}, {"Gi", 1 << 30}, {"Mi", 1 << 20}, {"Ki", 1 << 10},
+	{"T", 1 << 40}, {"G", 1 << 30}, {"M", 1 << 20}, {"K", 1 << 10},
+}, memoryUnits...)
+
+// memoryKind accepts a size in memory or on disk, and stores it in bytes.
 func memoryKind() kind[int64] {
-	return amountKind(`an amount of memory such as 64MiB, 1GiB, 512MB or a number of bytes`, maxMemory,
-		memoryUnits, `^[0-9]+(\.[0-9]+)? ?([KMGT]i?B|kB|B)?$`,
+	return amountKind(`a size such as 64MiB, 20GiB, 512MB or a number of bytes`, maxMemory,
+		sizeSpellings, strings.ToLower, `^[0-9]+(\.[0-9]+)? ?([KMGT]i?B|kB|B)?$|^[0-9]+(\.[0-9]+)? ?([KMGTkmgt][Ii]?)?[Bb]?$`,
 		func(v int64) string {
 			for _, u := range memoryUnits {
 				if v > 0 && u.scale > 1 && v%u.scale == 0 {

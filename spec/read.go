@@ -9,13 +9,14 @@ import (
 
 // reader converts nodes into values and collects the errors.
 type reader struct {
-	errs       []Error
-	warning    string        // about the first schedule that is never due
-	childCount int           // number of children read so far
-	depth      int           // depth of the list of children being read; 1 for the children of the root
-	stopped    bool          // a limit was reached, so nothing more is read
-	edition    int           // Spec.Edition of the file; it is set before the first key is read
-	usage      *clusterUsage // nil if the limits of a cluster are not checked
+	errs          []Error
+	warning       string        // about the first schedule that is never due
+	backupWarning string        // about the first backup that would keep no history
+	childCount    int           // number of children read so far
+	depth         int           // depth of the list of children being read; 1 for the children of the root
+	stopped       bool          // a limit was reached, so nothing more is read
+	edition       int           // Spec.Edition of the file; it is set before the first key is read
+	usage         *clusterUsage // nil if the limits of a cluster are not checked
 	// key, owner and path describe the current position, for error messages. Examples are
 	// "probe.interval", `child "api"` and "shop/web/api".
 	key, owner, path string

@@ -20,6 +20,8 @@ var synonyms = map[string]string{
 	"retries": "failure_threshold", "httpGet": "http", "tcpSocket": "tcp", "periodSeconds": "interval", "timeoutSeconds": "timeout", "mem": "memory", "cpus": "cpu", "workers": "children", "services": "children",
 	"resources": "limits", "mem_limit": "limits", "pids": "processes", "pids_limit": "processes", "tasks": "processes", "TasksMax": "processes",
 	"MemoryMax": "memory", "memory_max": "memory", "CPUQuota": "cpu", "cpu_shares": "cpu_weight", "PassEnvironment": "env_inherit", "EnvironmentFile": "env_file",
+	"domain": "url", "domains": "url", "host": "url", "hostname": "url", "server_name": "url", "redirect": "redirect_from",
+	"repository": "to", "repo": "to", "destination": "to", "retention": "keep", "keep_within": "keep", "cron": "schedule",
 	"stop": "give_up", "give_up": "stop", "always": "permanent", "on-failure": "transient", "on_failure": "transient", "never": "temporary",
 }
 

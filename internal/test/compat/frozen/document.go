@@ -120,6 +120,9 @@ func (c *comparison) schema(at string, was, is object, request bool) {
 		delete(is, "additionalProperties")
 	}
 	for _, word := range same {
+		if word == "pattern" && request && strings.HasPrefix(fmt.Sprint(is[word]), fmt.Sprint(was[word])+"|") {
+			continue // a further alternative matches all that the older pattern did
+		}
 		if old, now := was[word], is[word]; fmt.Sprint(old) != fmt.Sprint(now) && (old != nil || request) && !(word == "type" && request && takes(now, old)) {
 			c.say("%s: %s was %v and is %v", at, word, old, now)
 		}
