@@ -61,7 +61,7 @@ func revisionCreatedAt(t *supervisor.Tree, index uint64) (int, *supervisor.Origi
 
 // submitRollback submits a command that rolls a tree back. Its answer names the revisions, if they are known.
 func (s *Server) submitRollback(ctx context.Context, in Written, cmd fsm.Command, accepted string) (*answer[Done], error) {
-	revision, opened := 0, s.restrictionNoteOfRollback(cmd.Verb)
+	revision, warnings := 0, s.warningsOfRollback(cmd.Verb)
 	done, err := s.submitAndDescribe(ctx, in, cmd, func(r fsm.Result) string {
 		text := s.describeResult(r, accepted)
 		s.cfg.Cluster.Machine().View(func(v fsm.View) {
@@ -76,7 +76,7 @@ func (s *Server) submitRollback(ctx context.Context, in Written, cmd fsm.Command
 			}
 			text = textutil.JoinClauses(text, cmdline.DescribeSkipped(listSkipped(t)))
 		})
-		return textutil.JoinClauses(textutil.JoinClauses(text, opened), s.rollbackNote(tree.TreeName(cmd.Verb.Path)))
+		return textutil.JoinClauses(textutil.JoinClauses(text, warnings), s.rollbackNote(tree.TreeName(cmd.Verb.Path)))
 	})
 	if err == nil {
 		done.Body.Revision = revision

@@ -18,10 +18,12 @@ func restrictionNotes(v fsm.View, next *tree.Spec) []string {
 	return compareRestrictions(current, next.Routes())
 }
 
-// restrictionNoteOfRollback is restrictionNotes for a rollback that has not been submitted yet.
-func (s *Server) restrictionNoteOfRollback(verb *fsm.Verb) (note string) {
+// warningsOfRollback is restrictionNotes and endedBackupNotes for a rollback that has not been submitted yet.
+func (s *Server) warningsOfRollback(verb *fsm.Verb) (note string) {
 	if target := s.revertTarget(tree.TreeName(verb.Path), verb.Version); target != nil {
-		s.cfg.Cluster.Machine().View(func(v fsm.View) { note = strings.Join(restrictionNotes(v, target), "; ") })
+		s.cfg.Cluster.Machine().View(func(v fsm.View) {
+			note = strings.Join(append(restrictionNotes(v, target), endedBackupNotes(v, target)...), "; ")
+		})
 	}
 	return note
 }

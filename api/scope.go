@@ -49,7 +49,7 @@ func (s *Server) checkTreeScope(rights access.Rights, in any) error {
 		return nil
 	}
 	for i := range files {
-		if err := s.checkFileRights(rights.As, &files[i]); err != nil {
+		if err := s.checkChangeRights(rights, fields.Change{File: &files[i]}); err != nil {
 			return err
 		}
 		if err := s.checkURLRights(rights, &files[i]); err != nil {
@@ -223,7 +223,7 @@ func (s *Server) checkRolloutAllowed(ctx context.Context, verb tree.RolloutVerb,
 		if verb == tree.RolloutRevert {
 			next = previousRevision(t, ask.Version)
 		}
-		err = s.checkFileRights(user, &next)
+		err = s.checkFileRights(user, new(t.Spec()), &next)
 	})
 	return err
 }
@@ -241,18 +241,18 @@ func previousRevision(t *supervisor.Tree, version int) tree.Spec {
 }
 
 // checkFileRights refuses a tree file that a caller with rights for one tree may not apply. The caller
-// may run programs as user.
-func (s *Server) checkFileRights(user string, file *tree.Spec) error {
-	return refusalError(s.scopedCaller(user).CheckFile(file))
+// may run programs as user. current is the tree's file, or nil.
+func (s *Server) checkFileRights(user string, current, file *tree.Spec) error {
+	return refusalError(s.scopedCaller(user, current).CheckFile(file))
 }
 
-// checkProgramRights refuses a tree file that gives a program more privileges than its user has.
+// checkProgramRights refuses a tree file in use that gives a program more privileges than its user has.
 func (s *Server) checkProgramRights(user string, file *tree.Spec) error {
-	return refusalError(s.scopedCaller(user).CheckProgramRights(file))
+	return refusalError(s.scopedCaller(user, file).CheckProgramRights(file))
 }
 
-func (s *Server) scopedCaller(user string) fields.ScopedCaller {
-	return fields.ScopedCaller{User: user, APIAddress: s.cfg.Self.API, HighestUlimit: highestUlimit}
+func (s *Server) scopedCaller(user string, current *tree.Spec) fields.ScopedCaller {
+	return fields.ScopedCaller{User: user, Current: current, APIAddress: s.cfg.Self.API, HighestUlimit: highestUlimit}
 }
 
 // maxListedRefusals limits how many forbidden settings of a tree file an error names.

@@ -17,7 +17,7 @@ func checkFile(t *testing.T, text string) string {
 		t.Fatalf("%s: %v", text, err)
 	}
 	s := &Server{cfg: Config{Self: link.Node{API: "10.0.0.1:7402"}}}
-	if err := s.checkFileRights("shop", &file); err != nil {
+	if err := s.checkFileRights("shop", nil, &file); err != nil {
 		return err.Error()
 	}
 	return ""

@@ -68,6 +68,9 @@ func (s *Server) commitWithinShares(ctx context.Context, change fields.Change, c
 	if err := s.checkShares(name, change); err != nil {
 		return fsm.Result{}, err
 	}
+	if err := s.checkChangeRights(requestInfoOf(ctx).rights, change); err != nil {
+		return fsm.Result{}, err
+	}
 	if err := s.checkPortRights(requestInfoOf(ctx).rights, change.File); err != nil {
 		return fsm.Result{}, err
 	}
@@ -100,6 +103,8 @@ func (s *Server) submitWithinShares(ctx context.Context, cmd fsm.Command) (fsm.R
 	case len(specs) > 0: // a caller with rights for one tree cannot apply more than one file
 		isOperator := requestInfoOf(ctx).rights.Role < access.Admin
 		return s.commitWithinShares(ctx, fields.Change{File: specs[0], IsApproved: isOperator}, submit)
+	case cmd.Type == fsm.TypeVolume && cmd.Volume.Op == fsm.VolumeRemove:
+		return s.commitWithinShares(ctx, fields.Change{Remove: cmd.Volume.Volumes[0]}, submit)
 	case cmd.Type == fsm.TypeScale:
 		return s.commitWithinShares(ctx, fields.Change{Scale: new(fields.Scale(*cmd.Scale))}, submit)
 	}
@@ -177,6 +182,15 @@ func holdingsOf(v fsm.View, name string) fields.Holdings {
 		has.Volumes = append(has.Volumes, names...)
 	}
 	has.Volumes = slices.DeleteFunc(has.Volumes, func(volume string) bool { return tree.TreeName(volume) != name })
+	for _, c := range v.BackupCopies() {
+		switch volume, _ := v.Volume(c.Volume); {
+		case tree.TreeName(c.Volume) != name:
+		case volume.ID == c.VolumeID:
+			has.BackedUp = append(has.BackedUp, c.Volume)
+		default:
+			has.LeftBackups++
+		}
+	}
 	for _, secret := range v.Secrets() {
 		if tree.TreeName(secret.Name) == name {
 			has.Secrets[secret.Name] = len(secret.Data) - sealOverhead

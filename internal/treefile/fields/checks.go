@@ -80,17 +80,6 @@ func checkWeights(w scopedWorker) string {
 	return fmt.Sprintf("has a weight above %d in `limits`, which would outrank other trees", tree.DefaultWeight)
 }
 
-func checkBackup(w scopedWorker) string {
-	switch b := w.backup; {
-	case b == nil:
-	case b.To != "" || len(b.Env)+len(b.SecretEnv) > 0:
-		return "has `backup.to` or `backup.env`, with which restic can run commands with the node's own rights"
-	case b.MaxPause > tree.DefaultMaxPause:
-		return fmt.Sprintf("has a `backup.max_pause` above %s, which would let a backup take more of the node's disk", tree.DefaultMaxPause)
-	}
-	return ""
-}
-
 func checkUlimits(w scopedWorker) string {
 	for _, name := range slices.Sorted(maps.Keys(w.Limits)) {
 		most, limit := w.caller.HighestUlimit(name), w.Limits[name]
@@ -192,7 +181,7 @@ func checkPorts(w scopedWorker) string {
 	for _, port := range w.Ports {
 		setting := ""
 		switch {
-		case port.Publish != 0:
+		case port.Publish != 0 && !w.kept.published[publishedPortOf(w.child, port)]:
 			setting = ".publish"
 		case port.Listen != 0:
 			setting = ".listen"

@@ -76,7 +76,7 @@ var All = []Field{
 	{"Program.Ports", "child.ports", ProcessOnly, NoText, withinShare},
 	{"Program.Uses", "child.uses", ProcessOnly, Shown, anyValue},
 	{"Program.Files", "child.files", ProcessOnly, NoText, anyValue},
-	{"Program.Mirror", "child.mirror", ProcessOnly, NoText, noMirror},
+	{"Program.Mirror", "child.mirror", ProcessOnly, NoText, keptMirror},
 	{"Program.Volumes", "child.volumes", ProcessOnly, NoText, withinShare},
 	{"Program.Scratch", "child.scratch", ProcessOnly, Shown, anyValue},
 	{"Program.Container", "child.image", ProcessOnly, NoText, anyValue},

@@ -14,6 +14,8 @@ type ScopedCaller struct {
 	APIAddress string
 	// HighestUlimit returns the highest value of a ulimit that gives a program nothing that its user lacks.
 	HighestUlimit func(name string) uint64
+	// Current is the file that the tree has now, or nil. The caller may keep some of its settings; see kept.go.
+	Current *tree.Spec
 }
 
 // Refusal says why a scoped caller may not apply a file.
@@ -34,7 +36,8 @@ type rule struct {
 type scopedWorker struct {
 	*tree.Program
 	placement tree.Placement
-	backup    *tree.Backup
+	child     *tree.ChildSpec
+	kept      keptSettings
 	tree      string
 	caller    ScopedCaller
 }
@@ -53,7 +56,7 @@ var (
 	noReservations  = &rule{checkWorker: checkReservations, notForProgram: true}
 
 	// A mirror reserves its whole size on the disks of two nodes.
-	noMirror = &rule{checkWorker: refuseIf("mirror", func(p *tree.Program) bool { return p.Mirror > 0 }), notForProgram: true}
+	keptMirror = &rule{checkWorker: checkMirror, notForProgram: true}
 
 	// A function has no user, so it is refused as well. A container may have any user and group, because they exist only
 	// inside it: the machine sees ids that none of its own users has.
@@ -111,8 +114,9 @@ func (c ScopedCaller) CheckProgramRights(file *tree.Spec) []Refusal {
 }
 
 func (c ScopedCaller) checkRules(rules []*rule, file *tree.Spec) (refusals []Refusal) {
+	kept := findKeptSettings(c.Current)
 	for path, child := range workersIn(file.Name, file.Children) {
-		w := scopedWorker{Program: child.Program, placement: child.Placement, backup: child.Backup, tree: file.Name, caller: c}
+		w := scopedWorker{Program: child.Program, placement: child.Placement, child: child, kept: kept, tree: file.Name, caller: c}
 		for _, rule := range rules {
 			if rule.checkWorker == nil {
 				continue

@@ -27,6 +27,7 @@ const (
 	// maxScopedAddresses leaves most of the cluster's tree.MaxAddresses to other trees.
 	maxScopedAddresses   = 256
 	maxScopedVolumes     = 100
+	maxScopedLeftBackups = 100
 	maxScopedSecrets     = 100
 	maxScopedSecretBytes = 1 << 20
 )
@@ -42,16 +43,19 @@ type Holdings struct {
 	Nodes []tree.Member
 	// Volumes are the full names of the volumes that exist, are being created, or that a worker needs.
 	Volumes []string
+	// BackedUp are the volumes that have a backup on a node. LeftBackups counts the backups whose volumes no longer exist.
+	BackedUp    []string
+	LeftBackups int
 	// Secrets has the size of each secret's value, by name.
 	Secrets map[string]int
 }
 
-// Change is what a request would do to a tree. One of the first four fields is set.
+// Change is what a request would do to a tree. One of the first five fields is set.
 type Change struct {
 	File  *tree.Spec
 	Scale *Scale
-	// Import is the full name of a volume.
-	Import string
+	// Import and Remove are the full name of a volume.
+	Import, Remove string
 	// Secrets has the sizes of the new values, by name.
 	Secrets map[string]int
 	// IsApproved is set for a file that an administrator has applied before, and that the caller may restore whatever
@@ -69,6 +73,13 @@ type Scale struct {
 func (h Holdings) CheckShares(c Change) string {
 	if c.Secrets != nil {
 		return h.checkSecrets(c.Secrets)
+	}
+	if h.LeftBackups >= maxScopedLeftBackups && slices.Contains(h.BackedUp, c.Remove) {
+		return fmt.Sprintf("has %d backups of removed volumes, and its share is %d; "+
+			"`selfware-node volumes remove VOLUME@NUMBER` frees a backup", h.LeftBackups, maxScopedLeftBackups)
+	}
+	if c.Remove != "" {
+		return ""
 	}
 	next := h
 	switch {
