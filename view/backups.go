@@ -27,6 +27,7 @@ func (s *survey) checkBackups() {
 		if len(volumes) == 0 || !isVisible(s.r.Tree, set.Path) || !s.volumes.Find(volumes[0].Name).IsHomeRunning() {
 			continue // a lost home is a problem of its own
 		}
+		s.checkBackupPause(set, volumes[0])
 		job := s.v.BackupJob(set.Path)
 		if !s.checkFailedBackup(set, job, volumes[0]) {
 			s.checkOverdueBackup(set, job, volumes[0])

@@ -77,6 +77,7 @@ const (
 	BackupOverdue    Kind = "backup_overdue"
 	BackupMissing    Kind = "backup_missing"
 	ReplacedDataKept Kind = "replaced_data_kept"
+	BackupPauseLong  Kind = "backup_pause_long"
 
 	VolumeUnprotected  Kind = "volume_unprotected"
 	VolumeStuck        Kind = "volume_stuck"

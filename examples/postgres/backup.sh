@@ -2,7 +2,7 @@
 # Dumps the running database into the volume, and keeps the newest $KEEP dumps.
 # With the argument "list", it lists them. With "restore NAME", it restores one.
 set -eu
-export PGHOST="${DB%:*}" PGPORT="${DB##*:}" PGUSER=postgres PGDATABASE=app
+export PGHOST="${DB%:*}" PGPORT="${DB##*:}" PGUSER="${PGUSER:-postgres}" PGDATABASE="${PGDATABASE:-app}"
 export PGOPTIONS=--client-min-messages=warning
 cd "$VOLUME_DUMPS"
 
@@ -16,15 +16,15 @@ dump)
 	echo "$name"
 	;;
 list)
-	find . -name '*.dump' -printf '%f\n' | sort
+	find . -name '*.dump' | cut -c 3- | sort
 	;;
 restore)
 	# The database is replaced only after the whole dump has been read into another one.
 	dropdb --if-exists restored
 	createdb restored
 	pg_restore --dbname restored --exit-on-error "${2:?give the name of a dump}"
-	dropdb --if-exists --force app
-	psql --no-psqlrc --quiet --dbname postgres --command "alter database restored rename to app"
+	dropdb --if-exists --force "$PGDATABASE"
+	psql --no-psqlrc --quiet --dbname postgres --command "alter database restored rename to \"$PGDATABASE\""
 	echo "restored $2"
 	;;
 *)

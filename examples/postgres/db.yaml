@@ -27,5 +27,6 @@ children:
     user: postgres
     volumes: [dumps]
     apart_from: [postgres] # one lost disk must not take both the database and its dumps
+    backup: {schedule: "30 3 * * *"} # add `to` to keep the dumps outside the cluster too
     uses: {DB: postgres}
     env: {KEEP: "7", PGPASSWORD: {secret: db/password}}

@@ -57,6 +57,8 @@ type scanner struct {
 	trustsWritten bool
 	// capture, if it is not nil, gets each file instead of the hashers. It must close the file.
 	capture func(f *os.File, e folder.Entry) error
+	// trial, if it is not nil, gets each file that is not settled, and can end the scan.
+	trial *pauseTrial
 	// unsettledBytes is the size of the files that are not settled. hasNewSettled is set if settled has a file that earlier
 	// lacks.
 	unsettledBytes int64
@@ -277,6 +279,9 @@ func (s *scanner) addFile(at int, name, entryPath string, st *unix.Stat_t) error
 		s.hasNewSettled = true
 	} else {
 		s.unsettledBytes += e.Size
+		if err := s.trial.addFile(f, e.Size); err != nil {
+			return errors.Join(err, f.Close())
+		}
 	}
 	s.queueChunks(&hashedFile{File: f, entry: e, ctime: st.Ctim})
 	return nil

@@ -224,8 +224,8 @@ func describeLongPause(what string, earlier map[string]*scanResult) error {
 	for _, scan := range earlier {
 		bytes, entries = bytes+scan.unsettledBytes, entries+len(scan.manifest.Entries)
 	}
-	return fmt.Errorf("%s: it must list %s, and copy the %s that programs have open or keep changing; raise max_pause, "+
-		"or let a job write a dump into a volume that has backup", what, textutil.Count(entries, "file", "files"), textutil.Bytes(bytes))
+	return fmt.Errorf("%s: it must list %s, and copy the %s that programs have open or keep changing; %s",
+		what, textutil.Count(entries, "file", "files"), textutil.Bytes(bytes), longPauseAdvice)
 }
 
 // captureWithin lists the volumes and copies their unsettled files. limit 0 is none. If live is set, the users may be

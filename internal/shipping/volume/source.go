@@ -1,6 +1,7 @@
 package volume
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -135,10 +136,11 @@ func (m *Manager) scanVolume(ctx context.Context, v plan.Volume, t plan.Transfer
 	if !result.final && canSettleFiles(dir) {
 		s.settled = make(map[inode]settledFile, len(s.earlier))
 	}
+	s.trial = m.beginPauseTrial(ctx, v, t)
 	start := time.Now()
 	result.manifest, err = s.scan(ctx, dir)
 	if err != nil {
-		return err
+		return cmp.Or(s.trial.err(), err)
 	}
 	result.settled, result.took, result.unsettledBytes = s.settled, time.Since(start), s.unsettledBytes
 	if t.Kind == plan.Backup && s.hasNewSettled {
