@@ -76,6 +76,9 @@ func runnerSpecOf(l Launch) runner.Spec {
 			TCP: q.TCP, HTTP: q.HTTP, GRPC: q.GRPC, Exec: q.Exec, Notify: q.Notify,
 			Interval: q.Interval, Timeout: q.Timeout, StartTimeout: q.StartTimeout, SuccessThreshold: q.SuccessThreshold,
 		}
+		if q.Delay > 0 {
+			s.Probe.Delay, s.Probe.DelayPorts = q.Delay, l.Listens
+		}
 	}
 	if q := p.Readiness; q != nil {
 		s.Readiness = &runner.Readiness{
@@ -92,7 +95,7 @@ func runnerSpecOf(l Launch) runner.Spec {
 	s.Container = containerOf(p, l.Folders)
 	if s.Container != nil {
 		s.Container.Hostname, s.Container.Hosts = l.Hostname, l.Hosts
-		s.Container.Access = l.access
+		s.Container.DefaultHostname, s.Container.Aliases, s.Container.Access = l.defaultHostname, l.aliases, l.access
 	}
 	addFoldersToSpec(&s, l.Folders)
 	return s

@@ -59,6 +59,9 @@ type Launch struct {
 	Hostname, Hosts string
 
 	access *netmap.Access // nil without a container
+	// defaultHostname and aliases are as in oci.Container.
+	defaultHostname string
+	aliases         map[string]string
 }
 
 // Processes is the process table of this node. Its methods do not block. The results arrive as events,

@@ -1,10 +1,12 @@
 package agent
 
 import (
+	"cmp"
 	"maps"
 	"net/netip"
 	"path/filepath"
 	"slices"
+	"strings"
 
 	"github.com/selfware/selfware/internal/container/netmap"
 	"github.com/selfware/selfware/internal/container/netns"
@@ -27,7 +29,7 @@ func containerOf(p *tree.Program, f *claim.Folders) *oci.Container {
 	if p.Container == nil {
 		return nil
 	}
-	c := &oci.Container{Scratch: p.Container.Scratch, HostNetwork: p.Container.HostNetwork, Aliases: p.Container.Hosts}
+	c := &oci.Container{Scratch: p.Container.Scratch, HostNetwork: p.Container.HostNetwork}
 	c.Init, c.SignalsFirst = p.Container.Init, p.Container.SignalsFirst
 	if len(p.Container.SecretAccess) > 0 {
 		c.SecretAccess = make(map[string]oci.FileAccess)
@@ -65,14 +67,49 @@ func (a *Agent) currentServices() netns.Services {
 
 // hostsOf returns the host name and the /etc/hosts of the container of an order.
 func hostsOf(path string, o *order, services netns.Services) (hostname, hosts string) {
-	const maxHostnameLen = 64
-	hostname = netmap.HostName(path, o.instance != "")
-	hostname = hostname[:min(len(hostname), maxHostnameLen)]
+	hostname = cmp.Or(o.program.Container.Hostname, defaultHostnameOf(path, o))
 	own := netmap.Self
 	if o.program.Container.HostNetwork {
 		own = netip.MustParseAddr(tree.Localhost)
 	}
-	return hostname, services.HostsFile(path, hostname, own, o.program.Container.Hosts)
+	return hostname, services.HostsFile(path, hostname, own, aliasesOf(path, o))
+}
+
+func defaultHostnameOf(path string, o *order) string {
+	name := netmap.HostName(path, o.instance != "")
+	return name[:min(len(name), tree.MaxHostname)]
+}
+
+// machineHostName leads to the machine in every container, as under Docker Desktop.
+const machineHostName = "host.docker.internal"
+
+// aliasesOf returns the further host names of the container of an order. Each stands for an IP address or the path of a child.
+// Names that stand for path lead to the container's own address, so that its program can listen on them.
+func aliasesOf(path string, o *order) map[string]string {
+	c, child := o.program.Container, strings.TrimSuffix(path, "/"+o.instance)
+	aliases := map[string]string{machineHostName: tree.HostGateway}
+	if o.onlyReplica {
+		aliases[netmap.HostName(child, false)] = path
+	}
+	if c.Hostname != "" {
+		short, _, _ := strings.Cut(c.Hostname, ".")
+		aliases[short], aliases[defaultHostnameOf(path, o)] = path, path
+	}
+	maps.Copy(aliases, c.Hosts)
+	if c.Hostname != "" {
+		aliases[c.Hostname] = path
+	}
+	for name, target := range aliases { // order-free: each entry is changed on its own
+		switch {
+		case target == tree.HostGateway && c.HostNetwork:
+			aliases[name] = tree.Localhost
+		case target == tree.HostGateway:
+			aliases[name] = netmap.Machine.String()
+		case target == child && o.onlyReplica:
+			aliases[name] = path
+		}
+	}
+	return aliases
 }
 
 // updateHosts gives running containers the names of children that have been added or removed.

@@ -59,6 +59,20 @@ func TestHostNameOfContainer(t *testing.T) {
 	}
 }
 
+func TestOwnNamesAndTheMachine(t *testing.T) {
+	const own, service, machine = "169.254.1.3\t", "198.18.0.7\t", "198.19.255.253\t"
+	services := netns.Services{"shop/mq": netip.MustParseAddr("198.18.0.7")}
+	program := &tree.Program{Container: &tree.Container{Hostname: "rabbit.test", Hosts: map[string]string{"broker": "shop/mq", "gate": tree.HostGateway}}}
+	for onlyReplica, child := range map[bool]string{true: own, false: service} {
+		name, hosts := hostsOf("shop/mq/2", &order{instance: "2", onlyReplica: onlyReplica, program: program}, services)
+		for _, line := range []string{own + "rabbit.test", own + "rabbit", own + "mq-2", child + "mq", child + "broker", machine + "gate", machine + machineHostName} {
+			if name != "rabbit.test" || !strings.Contains(hosts, line+"\n") {
+				t.Errorf("only replica %v: want %q, got the name %q and\n%s", onlyReplica, line, name, hosts)
+			}
+		}
+	}
+}
+
 // hostsTable records the changes of /etc/hosts.
 type hostsTable struct {
 	Processes

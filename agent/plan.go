@@ -90,6 +90,8 @@ type order struct {
 	digest  uint64 // see runningOrderDigests
 	// awaited is true if the start is reported at once, even in a burst.
 	awaited bool
+	// onlyReplica is tree.Order.OnlyReplica.
+	onlyReplica bool
 }
 
 // child is what the agent knows about one path. Lives and orders are sorted by epoch. Usually there is

@@ -90,7 +90,7 @@ func (t *table) putOrder(in link.Order, now time.Time) {
 	o.attempt = in.Attempt
 	o.exclusive, o.leaseOnly = in.Exclusive, in.LeaseOnly
 	o.generation = in.Generation
-	o.instance = in.Instance
+	o.instance, o.onlyReplica = in.Instance, in.OnlyReplica
 	o.exits = in.Exits
 	o.reloads = in.Reloads
 	o.digest = in.Digest

@@ -85,6 +85,7 @@ func (p *portTable) updateTree(v fsm.View, name string, update *link.PortsDown) 
 			list = append(list, link.Address{Address: a, Wanted: wanted, Lingering: i >= len(current), HasURL: hasURL(t, &a)})
 			list[i].UnhealthyWhenDrained = unhealthy && (a.Publish != 0 || list[i].HasURL)
 			list[i].WasReady = a.OnceListening && (p.wasReady(&a) || hasReadyBackend(t, backends))
+			list[i].Updating = a.HoldForUpdate && isBeingUpdated(t, a.Path, backends)
 			list[i].DefaultDrain = defaultDrainOf(t.Spec())
 			if !hasRoute(&list[i]) {
 				continue
@@ -127,6 +128,16 @@ func listContainers(s tree.Spec) (paths []string) {
 // instances of a lost leader as ready until it declares that node lost.
 func (p *portTable) wasReady(a *tree.Address) bool {
 	return slices.ContainsFunc(p.byTree[tree.TreeName(a.Path)], func(known link.Address) bool { return known.WasReady && known.Path == a.Path })
+}
+
+// isBeingUpdated reports whether an update or a rollback has yet to finish with the child at path, or with one of its instances.
+func isBeingUpdated(t *supervisor.Tree, path string, backends []tree.Backend) bool {
+	hasTurn := func(b tree.Backend) bool {
+		child, _ := t.Child(b.Path)
+		return child.Turn != ""
+	}
+	_, hasRollout := t.Rollout()
+	return hasRollout && (hasTurn(tree.Backend{Path: path}) || slices.ContainsFunc(backends, hasTurn))
 }
 
 func hasReadyBackend(t *supervisor.Tree, backends []tree.Backend) bool {

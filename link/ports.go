@@ -20,6 +20,8 @@ type Address struct {
 	UnhealthyWhenDrained bool `cbor:"unhealthy_when_drained,omitempty"`
 	// WasReady is true if a port with OnceListening has had a ready instance.
 	WasReady bool `cbor:"was_ready,omitempty"`
+	// Updating is true while an update replaces the child behind a port with HoldForUpdate.
+	Updating bool `cbor:"updating,omitempty"`
 	// DefaultDrain is the default of tree.Port.Drain in the address's tree. 0 means relay.DrainTime.
 	DefaultDrain time.Duration `cbor:"default_drain,omitempty"`
 	// HasURL is true if a route of PortsDown.Sites leads to the address.

@@ -12,6 +12,7 @@ import (
 	"github.com/selfware/selfware/keys"
 	"github.com/selfware/selfware/link"
 	"github.com/selfware/selfware/relay/route"
+	"github.com/selfware/selfware/tree"
 )
 
 // This file finds a program for a client. If several clients find no program, one of them keeps retrying
@@ -71,8 +72,35 @@ func (r *relay) serveClient(at *frontend, client endpoint, from, to net.Addr, tr
 		if f == nil && mayPassUnready && ctx.Err() != nil {
 			f = r.connectUnready(wanted, a, q)
 		}
+		if f == nil && ctx.Err() != nil {
+			f = r.waitForUpdate(wanted, a, q, mayPassUnready)
+		}
 		r.forwardOrReset(f, client)
 	})
+}
+
+// waitForUpdate repeats the hold of a client for as long as an update replaces the program, up to tree.MaxHold in all. It is
+// called when the first hold has ended.
+func (r *relay) waitForUpdate(ctx context.Context, a *address, q question, mayPassUnready bool) (f *flow) {
+	var hold time.Duration
+	var isUpdating bool
+	r.withLock(func() { hold, isUpdating = cmp.Or(a.Hold, r.node.Hold), a.Updating })
+	ctx, cancel := context.WithTimeout(ctx, tree.MaxHold-hold)
+	defer cancel()
+	for f == nil && isUpdating && ctx.Err() == nil {
+		round, endRound := context.WithTimeout(ctx, max(hold, time.Second))
+		f = r.waitForProgram(round, a, q)
+		hasExpired := round.Err() != nil
+		endRound()
+		if f != nil || !hasExpired { // it is connected, or too many clients wait
+			return f
+		}
+		if mayPassUnready {
+			f = r.connectUnready(ctx, a, q)
+		}
+		r.withLock(func() { isUpdating = a.Updating })
+	}
+	return f
 }
 
 // connectUnready connects to an instance that listens, whatever its health checks say. If that works, later clients do not

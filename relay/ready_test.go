@@ -78,3 +78,13 @@ func TestSocketForOneClient(t *testing.T) {
 		}
 	})
 }
+
+func TestConnectionsWaitForASlowUpdate(t *testing.T) {
+	inWorld(t, func(w *world) {
+		list := []link.Address{{Address: tree.Address{Path: child, Port: w.port}, Wanted: true, Updating: true}}
+		w.tell(link.PortsDown{Addresses: &link.Addresses{Sum: fmt.Sprint(list), List: list}})
+		p := w.startUnready()
+		time.AfterFunc(5*hold/2, func() { w.b.unready.Store(false) })
+		w.reachesAfter(p, 5*hold/2)
+	})
+}

@@ -65,13 +65,18 @@ func (g requestGates) Connect(ctx context.Context, target proxy.Target) (proxy.C
 	if a.held > 0 && q.admits == nil {
 		attempt = r.tryBackendsInTurn
 	}
-	ctx, cancel := context.WithTimeout(ctx, cmp.Or(a.Hold, r.node.Hold))
+	wanted, cancel := context.WithCancel(ctx)
 	defer cancel()
 	defer context.AfterFunc(a.ctx, cancel)()
+	ctx, endHold := context.WithTimeout(wanted, cmp.Or(a.Hold, r.node.Hold))
+	defer endHold()
 	r.mu.Unlock()
 	f := attempt(ctx, a, q)
 	if f == nil && q.admits == nil {
 		f = r.waitForProgram(ctx, a, q)
+	}
+	if f == nil && q.admits == nil && ctx.Err() != nil {
+		f = r.waitForUpdate(wanted, a, q, false)
 	}
 	if f == nil {
 		return nil, proxy.ErrNoInstance

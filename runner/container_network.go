@@ -1,6 +1,7 @@
 package runner
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -49,7 +50,8 @@ type containerNames struct {
 }
 
 func namesOf(childPath string, c *oci.Container) containerNames {
-	return containerNames{Known: true, OfMany: !strings.HasPrefix(path.Base(childPath), c.Hostname), Hosts: c.Aliases, Access: c.Access}
+	ofMany := !strings.HasPrefix(path.Base(childPath), cmp.Or(c.DefaultHostname, c.Hostname))
+	return containerNames{Known: true, OfMany: ofMany, Hosts: c.Aliases, Access: c.Access}
 }
 
 func newMember(childPath string, isExclusive bool, names containerNames) nodenet.Member {

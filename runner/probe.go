@@ -24,6 +24,7 @@ func (r *Runner) runStartupProbe(ctx context.Context, p *proc, s *Spec) {
 	r.mu.Lock()
 	born := p.start.forkedAt
 	r.mu.Unlock()
+	r.delayFirstCheck(ctx, p, s, born)
 	limit := cmp.Or(s.Probe.StartTimeout, DefaultStartTimeout)
 	// A child that was adopted after its deadline gets one more attempt.
 	last := time.Now().Add(min(limit, cmp.Or(s.Probe.Timeout, DefaultProbeTimeout)))

@@ -7,6 +7,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/selfware/selfware/internal/wait"
 	"github.com/selfware/selfware/relay/sockets"
 )
 
@@ -31,7 +32,7 @@ func (r *Runner) waitForListeners(ctx context.Context, p *proc, ports []sockets.
 			explainAfter = 2 * waited // an explanation reads much of /proc
 		}
 		select {
-		case <-time.After(minListenPollInterval + min(time.Since(began)/10, DefaultProbeInterval)):
+		case <-time.After(listenPollInterval(began)):
 		case <-ctx.Done():
 			if ctx.Err() == context.Canceled {
 				return ctx.Err()
@@ -39,6 +40,34 @@ func (r *Runner) waitForListeners(ctx context.Context, p *proc, ports []sockets.
 			return r.explainNotListening(p, ports[i])
 		}
 	}
+}
+
+// delayFirstCheck returns when the Delay of the startup check has ended, or when ctx ends.
+func (r *Runner) delayFirstCheck(ctx context.Context, p *proc, s *Spec, forkedAt time.Time) {
+	if s.Probe.Delay <= 0 {
+		return
+	}
+	defer r.setStartupFailure(p, "")
+	ctx, cancel := context.WithDeadline(ctx, forkedAt.Add(s.Probe.Delay))
+	defer cancel()
+	for !r.listensOnAnyPort(s, forkedAt) && wait.Sleep(ctx, listenPollInterval(forkedAt)) {
+		if time.Since(forkedAt) >= firstStartupExplanation {
+			r.setStartupFailure(p, fmt.Sprintf("its first startup check runs when it listens on a port, or after %s", s.Probe.Delay))
+		}
+	}
+}
+
+func (r *Runner) listensOnAnyPort(s *Spec, since time.Time) bool {
+	if c := s.Container; len(s.Probe.DelayPorts) == 0 && c != nil && !c.HostNetwork {
+		listeners := sockets.InNetworkOf(sockets.Port{Network: "tcp", Netns: r.NetworkOf(c.Child)})
+		return slices.ContainsFunc(listeners, func(l sockets.Socket) bool { return !l.Addr.Addr().IsLoopback() })
+	}
+	return slices.ContainsFunc(s.Probe.DelayPorts, func(port sockets.Port) bool { return sockets.Listens(port, since) })
+}
+
+// listenPollInterval returns the pause before the next check of the ports, which grows with the wait.
+func listenPollInterval(waitingSince time.Time) time.Duration {
+	return minListenPollInterval + min(time.Since(waitingSince)/10, DefaultProbeInterval)
 }
 
 func (r *Runner) setStartupFailure(p *proc, why string) {

@@ -52,3 +52,25 @@ func TestLongWaitForPortIsExplained(t *testing.T) {
 		}
 	})
 }
+
+func TestFirstCheckWaitsForAPortOrItsDelay(t *testing.T) {
+	lis, err := net.Listen("tcp", "127.0.0.1:0")
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer lis.Close()
+	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
+	defer cancel()
+	ports := []sockets.Port{{Network: "tcp"}, {Network: "tcp", Number: lis.Addr().(*net.TCPAddr).Port}}
+	new(Runner).delayFirstCheck(ctx, new(proc), &Spec{Probe: &Probe{Delay: time.Hour, DelayPorts: ports}}, time.Now())
+	if ctx.Err() != nil {
+		t.Error("a listener has not ended the delay")
+	}
+	synctest.Test(t, func(t *testing.T) {
+		forkedAt := time.Now().Add(-5 * time.Second) // as after an upgrade of the agent
+		new(Runner).delayFirstCheck(t.Context(), new(proc), &Spec{Probe: &Probe{Delay: 20 * time.Second}}, forkedAt)
+		if got := time.Since(forkedAt); got != 20*time.Second {
+			t.Errorf("the first check would run after %v", got)
+		}
+	})
+}

@@ -103,6 +103,11 @@ type Probe struct {
 	StartTimeout time.Duration // if the check has not passed by then, the child is killed; 0 = DefaultStartTimeout
 
 	SuccessThreshold int // how many attempts in a row must pass; 0 = 1
+
+	// Delay is the time from the fork to the first attempt. It ends early when one of DelayPorts has a listener. For a
+	// container with a network of its own and without DelayPorts, any TCP port counts that is not on loopback.
+	Delay      time.Duration  `json:",omitempty"`
+	DelayPorts []sockets.Port `json:",omitempty"`
 }
 
 // Readiness checks whether a child can do its work, from the end of its start until it exits. Exactly

@@ -37,6 +37,10 @@ var probeTable = table[tree.Probe]{name: "probe", doc: "How to tell that a progr
 			doc: "The program itself reports that it has started, as to systemd: READY=1 to the socket in NOTIFY_SOCKET (sd_notify(3), Type=notify). " +
 				"With EXTEND_TIMEOUT_USEC= it may extend start_timeout."},
 			trueKind(), false, func(p *tree.Probe) *bool { return &p.Notify }),
+		bind(entry[tree.Probe]{name: "delay", field: "Probe.Delay", examples: []any{"10s"},
+			doc: "Time before the first check, which counts towards start_timeout. It ends early when the program listens on one of its `ports`, " +
+				"or when a container without `ports` listens on any TCP port that other containers can reach."},
+			omitZero(durationKind(time.Millisecond, maxDuration)), 0, func(p *tree.Probe) *time.Duration { return &p.Delay }),
 		bind(entry[tree.Probe]{name: "interval", field: "Probe.Interval", doc: "Time between two checks.", examples: []any{"500ms"}},
 			durationKind(time.Millisecond, maxDuration), DefaultProbeInterval, func(p *tree.Probe) *time.Duration { return &p.Interval }),
 		bind(entry[tree.Probe]{name: "timeout", field: "Probe.Timeout", doc: "Time that one check may take.", examples: []any{"2s"}},
@@ -99,7 +103,7 @@ var (
 
 // intervalKeys control how a program is checked. They have no effect with notify and heartbeat,
 // since the program then reports by itself.
-var intervalKeys = []string{"interval", "timeout", "failure_threshold", "success_threshold"}
+var intervalKeys = []string{"delay", "interval", "timeout", "failure_threshold", "success_threshold"}
 
 // checkTypeFields points to the fields for the types of check that startup, readiness and liveness
 // checks share.

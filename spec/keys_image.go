@@ -39,9 +39,12 @@ func containerEntries() []entry[draft] {
 			doc: "With `own`, the container has a network of its own. With `host`, it uses the network of the machine, like a program without an image."},
 			twoWordsKind(networkOwn, networkHost), false, func(d *draft) *bool { return &d.container.HostNetwork }),
 		bind(entry[draft]{name: "hosts", workerOnly: true, restarts: true, field: "Container.Hosts", examples: []any{map[string]any{"db": "data/postgres", "mail": "192.0.2.25"}},
-			doc: "Further host names inside the container. Each stands for an IP address, or for a worker that is named as in `uses`."},
+			doc: "Further host names inside the container. Each stands for an IP address, for a worker that is named as in `uses`, or with `host-gateway` for the machine."},
 			limitedMapKind(dictKind("a map of host names, such as {db: postgres}", textKind(), checkHostName), tree.MaxHosts),
 			nil, func(d *draft) *map[string]string { return &d.container.Hosts }),
+		bind(entry[draft]{name: "hostname", workerOnly: true, restarts: true, field: "Container.Hostname", examples: []any{"rabbit"},
+			doc: "The host name that the program sees, instead of its id. All instances get the same name. Other containers know it only from their `hosts`."},
+			checkedTextKind("a host name", hostnameHint), "", func(d *draft) *string { return &d.container.Hostname }),
 		exposeEntry(),
 		bind(entry[draft]{name: "init", workerOnly: true, restarts: true, field: "Container.Init", examples: []any{true},
 			doc: "Starts the program below an init process, which reaps orphans and passes signals on to the program. The node needs the package tini or catatonit."},
@@ -199,6 +202,13 @@ func checkHostName(name string) string {
 	return fmt.Sprintf("%q is not a host name: use letters, digits, '-' and '_', with dots between the parts", truncateText(name))
 }
 
+func hostnameHint(name string) string {
+	if tree.ValidHostName(name) && len(name) <= tree.MaxHostname {
+		return ""
+	}
+	return fmt.Sprintf("use at most %d letters, digits, '-' and '_', with dots between the parts", tree.MaxHostname)
+}
+
 // entrypointKind accepts a command, or an empty list.
 func entrypointKind() kind[*tree.Only] {
 	command := commandKind()
@@ -289,7 +299,7 @@ func (d *draft) setContainerKeys() {
 func checkKeysWithoutImage(r *reader, n *node) {
 	for _, p := range n.pairs {
 		switch name := p.key.text; name {
-		case "entrypoint", "mounts", "network", "hosts", "expose", "init", "stop_signal_to":
+		case "entrypoint", "mounts", "network", "hosts", "hostname", "expose", "init", "stop_signal_to":
 			r.addError(p.key, "add image, or leave it out", "%q is for containers, and %s has no image", name, r.owner)
 		}
 	}
@@ -358,6 +368,7 @@ func (c *checker) resolveHosts(parent string, d *draft, siblings []*draft) {
 		}
 		full, fault := c.resolvePath(parent, target)
 		switch child := c.paths[full]; {
+		case target == tree.HostGateway && child == nil: // a child with that id has precedence
 		case strings.Contains(target, ":"):
 			c.addError(p.value, "leave out the port", "hosts.%s: %q is neither an IP address nor a child", truncateText(name), truncateText(target))
 		case fault != "":

@@ -264,7 +264,17 @@ func inBackquotes(names []string) []string {
 }
 
 func probeKind() kind[*tree.Probe] {
-	return oneOfKind(optionalKind(probeTable.asKind()), probeTypeKeys)
+	k := oneOfKind(optionalKind(probeTable.asKind()), probeTypeKeys)
+	read := k.read
+	k.read = func(r *reader, n *node) (*tree.Probe, bool) {
+		p, ok := read(r, n)
+		if delay, given := n.get("delay"); ok && given && p.Delay >= p.StartTimeout {
+			r.addError(delay.value, "raise start_timeout", "delay must be shorter than start_timeout, or the program would be killed before its first check")
+			return nil, false
+		}
+		return p, ok
+	}
+	return k
 }
 
 func readinessKind() kind[*tree.Readiness] {

@@ -144,3 +144,9 @@ func (t *Tree) recountRollout() {
 		t.markChanged(t.root)
 	}
 }
+
+// isOnlyReplica reports whether n is an instance of a child that has one replica. So is the extra instance of an update.
+func (t *Tree) isOnlyReplica(n *node) bool {
+	parent := t.byPath[n.instanceParentPath()]
+	return parent != nil && parent.spec != nil && parent.spec.Replicas == 1 && t.scaled[parent.path].Size <= 1
+}

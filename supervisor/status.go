@@ -36,6 +36,7 @@ func (t *Tree) orderFor(n *node) (string, tree.Order, bool) {
 		Exclusive: l.Exclusive, Generation: l.Generation, Instance: n.instanceName(), Reloads: t.reloadsOnFileChange(n),
 	}
 	o.LeaseOnly = l.Exclusive && n.needsLeaseOnlyForMirror()
+	o.OnlyReplica = o.Program != nil && o.Program.HasOwnNetwork() && t.isOnlyReplica(n)
 	if l.Phase == tree.PhaseStarting {
 		o.NotBefore = l.NotBefore
 	}

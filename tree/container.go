@@ -11,9 +11,10 @@ import (
 
 // Limits of a container.
 const (
-	MaxMounts = 64   // of Container.Mounts, and also of Container.Scratch
-	MaxHosts  = 256  // of Container.Hosts
-	maxText   = 1024 // bytes in the name of an image or in a path
+	MaxMounts   = 64   // of Container.Mounts, and also of Container.Scratch
+	MaxHosts    = 256  // of Container.Hosts
+	MaxHostname = 64   // bytes in Container.Hostname, which is the limit of Linux
+	maxText     = 1024 // bytes in the name of an image or in a path
 )
 
 // Container says that a program runs from a container image. Program.Argv replaces the command of the image, and may be
@@ -34,8 +35,10 @@ type Container struct {
 	Scratch []string `json:"scratch,omitempty"`
 	// HostNetwork lets the program use the network of the machine instead of a network of its own.
 	HostNetwork bool `json:"host_network,omitempty"`
-	// Hosts maps further host names to IP addresses, or to the paths of children.
+	// Hosts maps further host names to IP addresses, to the paths of children, or to HostGateway.
 	Hosts map[string]string `json:"hosts,omitempty"`
+	// Hostname replaces the host name that the program sees, which is otherwise made from the child's id.
+	Hostname string `json:"hostname,omitempty" level:"4"`
 	// Expose asks the command that applies the tree file to add the ports that the image exposes to Program.Ports. That
 	// command then clears it.
 	Expose bool `json:"expose,omitempty"`
@@ -47,6 +50,19 @@ type Container struct {
 	SignalsFirst bool `json:"signals_first,omitempty" level:"3" key:"stop_signal_to"`
 	// SecretAccess has the owner and the mode of those files of Program.Secrets that do not have the defaults.
 	SecretAccess map[string]FileAccess `json:"secret_access,omitempty" level:"3" key:"the owner or mode of a secret"`
+}
+
+// HostGateway is the value in Container.Hosts that stands for the machine on which the container runs.
+const HostGateway = "host-gateway"
+
+// NeedsLevel returns the level that HostGateway needs, or the zero Need if the container does not use it.
+func (c Container) NeedsLevel() Need {
+	for _, target := range c.Hosts { // order-free: any match gives the same result
+		if target == HostGateway {
+			return Need{What: `"` + HostGateway + `"`, Level: 4}
+		}
+	}
+	return Need{}
 }
 
 // FileAccess says who may read a file inside a container.
@@ -138,10 +154,10 @@ func looksLikeIP(s string) bool {
 	return strings.Count(s, ".") == 3 && strings.Trim(s, "0123456789.") == ""
 }
 
-// isValidHostTarget accepts the values of Container.Hosts: an IP address without a zone, or the full path of a child.
+// isValidHostTarget accepts the values of Container.Hosts: an IP address without a zone, the full path of a child, or HostGateway.
 func isValidHostTarget(target string) bool {
 	isPath := ValidUse(target) && strings.Contains(target, "/") && !strings.Contains(target, ":")
-	return isShortLine(target) && (isPath || looksLikeIP(target))
+	return isShortLine(target) && (isPath || looksLikeIP(target) || target == HostGateway)
 }
 
 // validateContainer checks the container of a program, and the settings that depend on whether it has one.
@@ -162,6 +178,8 @@ func validateContainer(worker string, p *Program) error {
 		return specError("spec.run.empty", text(worker))
 	case len(c.Mounts) > MaxMounts || len(c.Scratch) > MaxMounts || len(c.Hosts) > MaxHosts:
 		return specError("spec.image.many", text(worker), numberText(MaxMounts), numberText(MaxHosts))
+	case c.Hostname != "" && (!ValidHostName(c.Hostname) || len(c.Hostname) > MaxHostname):
+		return specError("spec.image.host", text(worker), plainText(c.Hostname))
 	}
 	for _, name := range slices.Sorted(maps.Keys(c.Hosts)) {
 		if !ValidHostName(name) || !isValidHostTarget(c.Hosts[name]) {

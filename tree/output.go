@@ -165,6 +165,9 @@ type Order struct {
 	// Awaited: other children may wait for this child, so its node reports the start without delay. It
 	// is only a hint: an order is not sent again just because Awaited has changed.
 	Awaited bool `json:"awaited,omitempty"`
+	// OnlyReplica: the life is a container of a child with one replica, so the child's name may lead to the container
+	// itself. It is a hint, like Awaited.
+	OnlyReplica bool `json:"only_replica,omitempty"`
 }
 
 // Request is a life that needs a node.

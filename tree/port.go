@@ -63,6 +63,8 @@ type Port struct {
 	Protocol Protocol `json:"protocol,omitempty"`
 	// Hold is how long a new connection waits for the program. 0 means DefaultHold.
 	Hold time.Duration `json:"hold,omitempty"`
+	// HoldForUpdate lets a connection wait for up to MaxHold while an update replaces the program.
+	HoldForUpdate bool `json:"hold_for_update,omitempty" level:"4"`
 	// OnceListening lets connections pass without the program's health checks: at once until the child has been ready
 	// for the first time, and later when Hold ends.
 	OnceListening bool `json:"once_listening,omitempty" level:"3" key:"ready"`

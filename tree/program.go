@@ -163,6 +163,8 @@ type Probe struct {
 	Interval     time.Duration `json:"interval,omitempty"`
 	Timeout      time.Duration `json:"timeout,omitempty"`
 	StartTimeout time.Duration `json:"start_timeout,omitempty"`
+	// Delay is the time before the first check. It ends early when the program listens on one of its ports.
+	Delay time.Duration `json:"delay,omitempty" level:"4"`
 	// SuccessThreshold is how many successes in a row confirm the start; 0 means 1. There is no
 	// threshold for failures: StartTimeout limits how long the check may fail.
 	SuccessThreshold int `json:"success_threshold,omitempty"`

@@ -43,7 +43,7 @@ const maxCommonAliases = 32
 // aliases has those further names.
 func (s *composeService) convertHostNames(aliases []hostName) {
 	for _, host := range s.ExtraHosts {
-		if ip, err := netip.ParseAddr(host.Target); err == nil && ip.Zone() == "" {
+		if ip, err := netip.ParseAddr(host.Target); err == nil && ip.Zone() == "" || host.Target == tree.HostGateway {
 			s.addHostName(hostName{name: host.Name, address: host.Target})
 		} else {
 			s.c.warnOfSkipped("the host "+truncateText(host.Name)+" of extra_hosts", "it has no fixed IP address; add it to hosts, with an address or with a child")

@@ -207,10 +207,13 @@ const (
 	defaultCheckInterval = 30 * time.Second
 	// minStartTimeout is generous because Compose never kills a container that starts slowly.
 	minStartTimeout = 10 * time.Minute
+	// maxFirstCheckDelay keeps a long interval from using up the deadline of an update.
+	maxFirstCheckDelay = 2 * time.Minute
 )
 
 // addStartupCheck also runs the health check of a child with an image as its startup check. A child receives no
 // connections until a check has passed, so the long interval of the readiness check would prolong each restart.
+// But a check can disturb a program that is still starting, so the first check waits for a port or for the interval.
 func (s *composeService) addStartupCheck() {
 	c, readiness := s.c, s.c.findOrAddKey("readiness")
 	if readiness.valueOf("interval") == "" {
@@ -218,6 +221,9 @@ func (s *composeService) addStartupCheck() {
 	}
 	startPeriod := parseSettingOr(c, s.takeSetting("healthcheck.start_period"), parseSeconds, 0)
 	c.setKey("probe.exec", readiness.valueOf("exec"), readiness.from)
+	interval := parseSettingOr(c, s.peekSetting("healthcheck.interval"), parseSeconds, 0)
+	startInterval := parseSettingOr(c, s.peekSetting("healthcheck.start_interval"), parseSeconds, 0)
+	c.setKey("probe.delay", formatDuration(min(cmp.Or(startInterval, interval, defaultCheckInterval), maxFirstCheckDelay)), nil)
 	c.setKey("probe.interval", "1s", nil)
 	c.setFromSetting("probe.interval", s.takeSetting("healthcheck.start_interval"), asSeconds)
 	c.setKey("probe.timeout", readiness.valueOf("timeout"), nil)

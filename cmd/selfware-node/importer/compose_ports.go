@@ -37,8 +37,10 @@ func (s *composeService) convertNetworkMode() {
 			}
 		}
 	}
-	if name := s.Settings.Get("hostname").Text; name != "" && name != s.Name {
-		s.c.addRemark("The name %s leads to this child, but is not the host name that the program itself sees.", truncateText(name))
+	if name := s.Settings.Get("hostname").Text; tree.ValidHostName(name) && len(name) <= tree.MaxHostname {
+		s.c.setKey("hostname", yamlQuote(name), s.peekSetting("hostname"))
+	} else if name != "" {
+		s.c.warnOfSkipped(s.peekSetting("hostname"), fmt.Sprintf("it is not a valid host name of at most %d characters", tree.MaxHostname))
 	}
 }
 

@@ -34,7 +34,7 @@ func NewAccess(childPath string, uses map[string]string, values tree.Variables) 
 func ChildrenOfOtherTrees(treeName string, hosts map[string]string) []string {
 	return slices.DeleteFunc(slices.Sorted(maps.Values(hosts)), func(target string) bool {
 		_, err := netip.ParseAddr(target)
-		return err == nil || tree.TreeName(target) == treeName
+		return err == nil || target == tree.HostGateway || tree.TreeName(target) == treeName
 	})
 }
 

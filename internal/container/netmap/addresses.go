@@ -16,6 +16,8 @@ var (
 	LocalBlock = netip.MustParsePrefix("198.19.248.0/22")
 	// Gateway is the router's address. A container sees it for clients that have no address which it could reach.
 	Gateway = netip.MustParseAddr("198.19.255.254")
+	// Machine leads to the machine on which the container runs.
+	Machine = netip.MustParseAddr("198.19.255.253")
 	// IPv6Client is the address that a container sees for a client with an IPv6 address.
 	IPv6Client = netip.MustParseAddr("198.19.255.1")
 	// NameServer is where containers send their queries, as under Docker.

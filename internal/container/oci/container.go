@@ -14,6 +14,8 @@ type Container struct {
 	Scratch     []string `json:",omitempty"`
 	HostNetwork bool     `json:",omitempty"`
 	Hostname    string
+	// DefaultHostname is the name that follows from the path of the child. If it is empty, that name is Hostname.
+	DefaultHostname string `json:",omitempty"`
 	// Hosts is the content of /etc/hosts.
 	Hosts string `json:",omitempty"`
 	// Init starts the program as the child of the node's init program.
@@ -22,7 +24,7 @@ type Container struct {
 	SignalsFirst bool `json:",omitempty"`
 	// SecretAccess has the owner and the mode of some files in SecretsPath, by name.
 	SecretAccess map[string]FileAccess `json:",omitempty"`
-	// Aliases is tree.Container.Hosts, for the name server.
+	// Aliases maps further host names to IP addresses or to the paths of children, for the name server.
 	Aliases map[string]string `json:",omitempty"`
 	// Access says which ports of other trees the container uses. It is nil if an agent of version 0.4 has stored the value.
 	Access *netmap.Access `json:",omitempty"`
