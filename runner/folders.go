@@ -41,6 +41,8 @@ type folderState struct {
 	owned        bool           // the volumes belong to the child's user
 	waitsFor     string         // what the start waits for; "" if it does not wait
 	waitingSince time.Time
+	// prepared is like owned, but other starts may read it under mu. awaitsWriter is set by checkForStartingWriter.
+	prepared, awaitsWriter bool
 }
 
 // folderNote is the part of folderState that the next runner gets.
@@ -186,6 +188,9 @@ func (r *Runner) tryToClaimFolders(p *proc, waited time.Duration) *claim.Obstacl
 	if obstacle != nil || len(wanted.Volumes) == 0 {
 		return obstacle
 	}
+	if obstacle := r.checkForStartingWriter(p, wanted.Volumes, waited); obstacle != nil {
+		return obstacle
+	}
 	if obstacle := r.listVolumes(p, wanted.Volumes); obstacle != nil {
 		return obstacle
 	}
@@ -279,6 +284,7 @@ func (r *Runner) endOwnerChange(p *proc) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	delete(r.changingOwners, p)
+	p.folders.prepared = true
 	p.folders.setWaitReason("")
 }
 

@@ -38,12 +38,7 @@ var errFoundFile = errors.New("the folder has a file")
 // hasFiles reports whether there is anything but folders at or below an entry of the open folder at. A folder that
 // cannot be read counts as having files.
 func hasFiles(at int, name string) bool {
-	return nil != walkEntries(at, name, ".", func(e *foundEntry) error {
-		if e.stat.Mode&unix.S_IFMT != unix.S_IFDIR {
-			return errFoundFile
-		}
-		return nil
-	})
+	return nil != walkFiles(at, name, func(*foundEntry) error { return errFoundFile })
 }
 
 func openFolderAt(at int, name string) (*os.File, error) {
@@ -95,14 +90,24 @@ func openOrCreateFolder(parent *os.File, name string) (*os.File, error) {
 	return dir, nil
 }
 
-// fillFromImage copies content into a folder of the volume at path, if that has no files. user, unless it is nil, gets
-// the entries that belong to the owner of content.
-func fillFromImage(path string, f filling, content *os.File, user *owner) error {
-	if !f.TakesOwners && !hasFiles(int(content.Fd()), ".") {
+// fillFromImage copies u.Content into a folder of the volume at path, if that has no files. For a container that writes,
+// placeholders do not count as files. user, unless it is nil, gets the entries that belong to the owner of the content.
+func fillFromImage(path string, f filling, u Use, user *owner) error {
+	hasContent := hasFiles(int(u.Content.Fd()), ".")
+	if !f.TakesOwners && !hasContent {
 		return nil
 	}
+	if hasContent && !u.ReadOnly {
+		if err := removePlaceholders(path, f.Subfolder); err != nil {
+			return err
+		}
+	}
 	return fillInPlace(path, f, func(dir string) error {
-		if err := copyWithOwners(content, dir); err != nil || user == nil {
+		err := copyWithOwners(u.Content, dir)
+		if err == nil && u.Shared && u.ReadOnly {
+			err = recordPlaceholders(path, dir)
+		}
+		if err != nil || user == nil {
 			return err
 		}
 		return giveFilesOfTopOwner(dir, *user)

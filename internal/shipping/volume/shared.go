@@ -40,7 +40,7 @@ func lockPreparation(path string) (unlock func()) {
 // A shared volume is given to the first user that may write to all of it, and keeps its owners afterwards. The exception
 // is a user that could not reach the volume otherwise, because the volume goes from containers to programs without an
 // image, or the other way round. As long as a shared volume or a subfolder has no files, each container copies its
-// Content there.
+// Content there. The Content of a container that writes also replaces placeholders.
 func PrepareForUse(path string, u Use) error {
 	defer lockPreparation(path)()
 	user := owner{uint32(u.UID), uint32(u.GID)}
@@ -88,7 +88,7 @@ func prepareSharedForContainer(path string, user owner, u Use) error {
 	}
 	isFirstUse := r.User == nil
 	if u.Content != nil {
-		err = fillFromImage(path, filling{TakesOwners: isFirstUse}, u.Content, nil)
+		err = fillFromImage(path, filling{TakesOwners: isFirstUse}, u, nil)
 	}
 	if err != nil || !isFirstUse || u.ReadOnly {
 		return err
@@ -144,9 +144,9 @@ func prepareSubfolder(path string, user owner, u Use) error {
 	isUnclaimed := ownerOf(&st).isRoot() && !u.ReadOnly && !user.isRoot()
 	switch {
 	case u.Content != nil && isUnclaimed:
-		return fillFromImage(path, filling{Subfolder: u.Subfolder, TakesOwners: true}, u.Content, &user)
+		return fillFromImage(path, filling{Subfolder: u.Subfolder, TakesOwners: true}, u, &user)
 	case u.Content != nil:
-		return fillFromImage(path, filling{Subfolder: u.Subfolder, TakesOwners: ownerOf(&st).isRoot()}, u.Content, nil)
+		return fillFromImage(path, filling{Subfolder: u.Subfolder, TakesOwners: ownerOf(&st).isRoot()}, u, nil)
 	case isUnclaimed && !hasFiles(int(dir.Fd()), "."):
 		return dir.Chown(u.UID, u.GID)
 	}

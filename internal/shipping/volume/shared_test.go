@@ -125,3 +125,23 @@ func TestInterruptedFillingIsCompleted(t *testing.T) {
 	f.check(f.prepare(webUser, Use{}))
 	f.expectOwner("second", 0)
 }
+
+func TestWriterReplacesOnlyTheUnchangedFilesOfAReader(t *testing.T) {
+	for _, tc := range []struct{ subfolder, written string }{{}, {subfolder: "html"}, {written: "welcome"}, {written: "upload"}} {
+		f, image := newSharedFixture(t), t.TempDir()
+		welcome, err := os.Open(image)
+		f.check(err, os.WriteFile(image+"/welcome", nil, 0o644))
+		f.check(f.prepare(otherUser, Use{ReadOnly: true, Subfolder: tc.subfolder, Content: welcome}), welcome.Close())
+		f.check(f.prepare(webUser, Use{Subfolder: tc.subfolder})) // this image has nothing there
+		top, hasData := filepath.Join(f.data, tc.subfolder), tc.written != ""
+		_, err = os.Stat(top + "/welcome")
+		f.check(err)
+		if hasData {
+			f.check(os.WriteFile(filepath.Join(top, tc.written), []byte("data"), 0o644))
+		}
+		f.check(f.prepare(webUser, Use{Subfolder: tc.subfolder, Content: f.content}))
+		if kept, filled := hasRegularFile(top, "welcome"), hasRegularFile(top, "uploads/seed"); kept != hasData || filled == hasData {
+			t.Errorf("%+v: has the reader's file: %v; has the writer's file: %v", tc, kept, filled)
+		}
+	}
+}
