@@ -176,13 +176,22 @@ func (s *Server) getFingerprints(ctx context.Context, in *folderInput) (*huma.St
 	}), nil
 }
 
+// storeForUpload returns the leader's store. For a caller who may download the files of all trees, the store copies a folder
+// that another tree has.
+func (s *Server) storeForUpload(ctx context.Context, c *leader.Coordinator) *store.Client {
+	if rights, err := s.rightsFromReplica(ctx); err == nil && isClusterAdmin(rights) {
+		return c.Local().ReadingAllTrees()
+	}
+	return c.Local()
+}
+
 func (s *Server) beginUpload(ctx context.Context, in *beginUploadInput) (*answer[fileapi.MissingBlocks], error) {
 	c, err := s.fileCoordinator()
 	if err != nil {
 		return nil, err
 	}
 	f := plan.Folder{Tree: in.Name, Digest: in.Digest}
-	upload, err := c.Local().BeginUpload(c.WhileLocalAnswers(ctx), f, in.Base, io.LimitReader(bulkBodyOf(ctx), folder.MaxManifestBytes+1))
+	upload, err := s.storeForUpload(ctx, c).BeginUpload(c.WhileLocalAnswers(ctx), f, in.Base, io.LimitReader(bulkBodyOf(ctx), folder.MaxManifestBytes+1))
 	if err != nil {
 		return nil, storeProblem(s.cfg.Self.Name, err)
 	}

@@ -37,7 +37,7 @@ func (s *Server) previewUpload(ctx context.Context, in *previewInput) (*answer[f
 	if err != nil {
 		return nil, badRequest("cannot read the request body: %v", err)
 	}
-	upload, err := c.Local().PreviewUpload(c.WhileLocalAnswers(ctx), plan.Folder{Tree: in.Name, Digest: in.Digest}, bytes.NewReader(encoded))
+	upload, err := s.storeForUpload(ctx, c).PreviewUpload(c.WhileLocalAnswers(ctx), plan.Folder{Tree: in.Name, Digest: in.Digest}, bytes.NewReader(encoded))
 	if err != nil {
 		return nil, storeProblem(s.cfg.Self.Name, err)
 	}

@@ -184,11 +184,7 @@ func (s *Store) copyLocalBlocks(ctx context.Context, f *folderState, b *build) e
 					return err
 				}
 			}
-			damaged, err := b.writer.CopyFrom(ctx, source.Reader)
-			if len(damaged) > 0 && source.complete {
-				s.markDamaged(other, source.copyNumber, &folder.ChangedError{Path: damaged[0]})
-			}
-			return err
+			return s.copyBlocks(ctx, b, other, source)
 		})
 		if err != nil {
 			return err
@@ -196,6 +192,15 @@ func (s *Store) copyLocalBlocks(ctx context.Context, f *folderState, b *build) e
 		s.recordProgress(f, b)
 	}
 	return nil
+}
+
+// copyBlocks gives a build the blocks that it lacks from another folder, which is open as source.
+func (s *Store) copyBlocks(ctx context.Context, b *build, other *folderState, source readableFolder) error {
+	damaged, err := b.writer.CopyFrom(ctx, source.Reader)
+	if len(damaged) > 0 && source.complete {
+		s.markDamaged(other, source.copyNumber, &folder.ChangedError{Path: damaged[0]})
+	}
+	return err
 }
 
 // smallManifestBytes is the size up to which reading a manifest takes only a few milliseconds.

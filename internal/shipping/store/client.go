@@ -21,6 +21,8 @@ type Client struct {
 	transport *http.Transport
 	// urgent asks the store to answer with its normal priority.
 	urgent bool
+	// readsAllTrees is set by ReadingAllTrees.
+	readsAllTrees bool
 }
 
 // NewClient returns a client that reaches a store through dial. The other end must call SetCaller.

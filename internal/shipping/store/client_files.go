@@ -28,12 +28,12 @@ func (c *Client) Fingerprints(ctx context.Context, f plan.Folder) (io.ReadCloser
 // folder.Manifest.Encode. Otherwise it is the result of EncodeAbridged, and base is the digest of the tree's folder whose
 // Fingerprints were used.
 func (c *Client) BeginUpload(ctx context.Context, f plan.Folder, base string, manifest io.Reader) (Upload, error) {
-	return postForAnswer[Upload](ctx, c, folderPath(pathUploadBegin, f)+"&base="+url.QueryEscape(base), manifest)
+	return postForAnswer[Upload](ctx, c, c.uploadPath(pathUploadBegin, f)+"&base="+url.QueryEscape(base), manifest)
 }
 
 // PreviewUpload is like BeginUpload without a base, but the store changes nothing.
 func (c *Client) PreviewUpload(ctx context.Context, f plan.Folder, manifest io.Reader) (Upload, error) {
-	return postForAnswer[Upload](ctx, c, folderPath(pathUploadPreview, f), manifest)
+	return postForAnswer[Upload](ctx, c, c.uploadPath(pathUploadPreview, f), manifest)
 }
 
 // UploadBlocks sends a stream of blocks, as folder.Reader.Send writes it. The store keeps the valid blocks even if the

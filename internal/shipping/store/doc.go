@@ -22,7 +22,7 @@
 //   - An image at [FilesPath] has its owners.
 //   - An image shares unchanged files with other images of its tree by hard links. So do shipped folders, unless they are
 //     small or the node's children could write to them. A file is verified before it is linked.
-//   - Trees share no folder and no block, so an upload reveals nothing about another tree.
+//   - Trees share no folder and no block. An upload reveals nothing about another tree, except with [Client.ReadingAllTrees].
 //   - A worker node may read only the folders for which the plan lists it. It may not send plans or uploads.
 //   - Uploads and fetches leave 5 % of the disk, and at least 1 GiB, free.
 //   - An urgent fetch has the normal priority, on the node that fetches and on its source. So have plans and reports. Other

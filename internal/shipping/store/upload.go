@@ -52,6 +52,9 @@ func (s *Store) serveUploadBegin(w http.ResponseWriter, r *http.Request) error {
 		if b == nil {
 			return nil
 		}
+		if err := s.copyFromOtherTrees(r.Context(), f, b, s.findInOtherTrees(r, id)); err != nil {
+			return err
+		}
 		missing := b.writer.Missing()
 		if missing.Len() == 0 {
 			return s.finishBuild(r.Context(), f, b)
@@ -113,7 +116,7 @@ func (s *Store) serveUploadPreview(w http.ResponseWriter, r *http.Request) error
 	}
 	index := folder.NewIndex(m.Manifest)
 	missing := index.Needed()
-	for _, other := range s.relatedFolders(id.Tree) {
+	for _, other := range append(s.findInOtherTrees(r, id), s.relatedFolders(id.Tree)...) {
 		err := s.readRelated(other, func(source readableFolder) (err error) {
 			missing, err = subtractBlocks(r.Context(), index, missing, source)
 			return err

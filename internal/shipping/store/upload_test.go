@@ -44,6 +44,21 @@ func TestUploadSendsOnlyWhatTheTreeLacks(t *testing.T) {
 	})
 }
 
+func TestReaderOfAllTreesUploadsNoFolderTwice(t *testing.T) {
+	inCluster(t, "n1", func(t *testing.T, _ *testCluster, n []*testNode) {
+		production, staging := newFolder(t, "shop", "abc"), newFolder(t, "staging", "abc")
+		n[0].upload(production)
+		client := n[0].client.ReadingAllTrees()
+		preview, err := client.PreviewUpload(t.Context(), staging.id, bytes.NewReader(staging.encoded))
+		check(t, err)
+		upload, err := client.BeginUpload(t.Context(), staging.id, "", bytes.NewReader(staging.encoded))
+		if err != nil || !upload.Complete || preview.MissingBytes != 0 {
+			t.Errorf("got %+v after the preview %+v (error: %v)", upload, preview, err)
+		}
+		n[0].wantHave(production, staging)
+	})
+}
+
 func TestUploadedFolderCanBeReadBack(t *testing.T) {
 	inCluster(t, "n1", func(t *testing.T, _ *testCluster, n []*testNode) {
 		f, empty := newFolder(t, "shop", "abc"), scanFolder(t, "shop", t.TempDir())
