@@ -51,6 +51,7 @@ func programWarnings(t tree.Spec) (warnings []string) {
 			containers[command] = append(containers[command], child)
 			commands = append(commands, command)
 		}
+		warnings = append(warnings, mountOptionWarnings(child, p)...)
 		if p.Writes != nil && slices.Contains([]string{"", "root", "0"}, p.User) {
 			rootWriters = append(rootWriters, child)
 		}
