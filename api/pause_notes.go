@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+	"time"
 
 	"github.com/selfware/selfware/fsm"
 	"github.com/selfware/selfware/spec"
@@ -61,9 +62,17 @@ func (f *pauseFinder) visitChildren(parent string, children []tree.ChildSpec, po
 		}
 		if advice := f.adviseAgainstPause(path, c, policy, exclusive); advice != "" {
 			f.notes = append(f.notes, fmt.Sprintf("%s will pause, because %s stops before its new version starts, and requests fail after waiting %v: %s",
-				name, path, cmp.Or(port.Hold, tree.DefaultHold(f.profile)), advice))
+				name, path, f.holdInUpdate(port), advice))
 		}
 	}
+}
+
+// holdInUpdate returns how long a request to a port waits during an update.
+func (f *pauseFinder) holdInUpdate(port tree.Port) time.Duration {
+	if port.HoldForUpdate {
+		return tree.MaxHold
+	}
+	return cmp.Or(port.Hold, tree.DefaultHold(f.profile))
 }
 
 // findPublicPort returns the first URL of a worker and its port, or else its first published port that holds connections.

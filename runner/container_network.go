@@ -178,7 +178,24 @@ func (r *Runner) openNodeNetwork() {
 	for n := range r.containers.networks {
 		running[n.addr] = n.Member
 	}
-	r.containers.nodeNetwork = nodenet.New(nodenet.Config{Keeper: networkKeeper{r.keeper}, WireGuard: wireGuardProgram{r}, Logger: r.log}, running)
+	cfg := nodenet.Config{Keeper: networkKeeper{r.keeper}, WireGuard: wireGuardProgram{r}, Logger: r.log, EnterContainer: r.enterNetwork}
+	r.containers.nodeNetwork = nodenet.New(cfg, running)
+}
+
+// enterNetwork implements nodenet.Config.EnterContainer.
+func (r *Runner) enterNetwork(addr netip.Addr, do func() error) error {
+	var found *netns.Namespaces
+	r.mu.Lock()
+	for n := range r.containers.networks {
+		if n.addr == addr {
+			found = n.namespaces
+		}
+	}
+	r.mu.Unlock()
+	if found == nil {
+		return nil
+	}
+	return netns.Within(found.Network(), do)
 }
 
 // ContainerNetwork returns the network of the node's containers.

@@ -238,7 +238,7 @@ func (c *Controller) updateViewAndPlan() {
 	n.view, n.plannedBlock, n.isStale = view, own.Block, false
 	c.queueUpdate(func(s *session) { s.next.Network = view })
 	n.host.ContainerNetwork().SetPlan(&nodenet.Plan{
-		Directory: &view.Directory, Declared: c.declaredPorts(), DockerUser: own.DockerUser,
+		Directory: &view.Directory, Declared: c.declaredPorts(), DockerUser: own.DockerUser, Bind: c.node.Bind,
 		Mesh: mesh.Config{Range: own.Range, Block: own.Block, Key: n.key, Port: c.node.Gate, Peers: peers},
 	})
 }

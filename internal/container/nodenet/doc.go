@@ -14,5 +14,6 @@
 //
 //   - The agent exits: the keeper holds the router, so packets continue. The next agent changes nothing until it has a Plan.
 //   - The keeper is killed: the kernel removes the router, and the watcher undoes the settings of the machine.
+//   - Another node is lost: the TCP connections between its containers and the containers of this node are reset.
 //   - A firewall is reloaded, or wireguard-go exits: the next check repairs that. [Status] has what it cannot repair.
 package nodenet

@@ -39,6 +39,8 @@ type Config struct {
 	Keeper    Keeper
 	WireGuard mesh.Program
 	Logger    *slog.Logger
+	// EnterContainer calls do in the network namespace that has an address. It does nothing if there is no such namespace.
+	EnterContainer func(addr netip.Addr, do func() error) error
 }
 
 // Plan is what the node knows about the containers of the cluster. A value is never modified once it is shared.
@@ -48,6 +50,8 @@ type Plan struct {
 	// Mesh has the block from which new containers get their addresses. With netmap.LocalBlock the node has no mesh.
 	Mesh       mesh.Config
 	DockerUser netmap.DockerUser
+	// Bind is the address of the node's published ports.
+	Bind netip.Addr
 }
 
 // Status is the state of a node's network.
@@ -167,6 +171,13 @@ func (n *Network) DockerUser() netmap.DockerUser {
 	return netmap.DockerUserUnknown
 }
 
+func (n *Network) bindAddress() netip.Addr {
+	if plan := n.currentPlan(); plan != nil {
+		return plan.Bind
+	}
+	return netip.Addr{}
+}
+
 // Run applies plans, detaches containers and repairs the network, until ctx ends. Without a router it uses no timer.
 func (n *Network) Run(ctx context.Context) {
 	var check <-chan time.Time
@@ -179,7 +190,8 @@ func (n *Network) Run(ctx context.Context) {
 			n.reconcile(isCheckDue)
 		}
 		n.work.Unlock()
-		if open != nil && (isCheckDue || open.dockerUser != n.DockerUser()) {
+		n.resetLostConnections()
+		if open != nil && (isCheckDue || open.dockerUser != n.DockerUser() || open.bind != n.bindAddress()) {
 			n.restoreUplink(open)
 		}
 		if open == nil {

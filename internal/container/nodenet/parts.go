@@ -29,8 +29,11 @@ type parts struct {
 	// wholeRange and meshConfig are what has been applied last.
 	wholeRange netip.Prefix
 	meshConfig mesh.Config
-	// dockerUser is what the uplink has received last. Once the router exists, only Run uses it.
+	// lostBlocks has the blocks of former peers whose connections have yet to be reset.
+	lostBlocks []netip.Prefix
+	// dockerUser and bind are what the uplink has received last. Once the router exists, only Run uses them.
 	dockerUser netmap.DockerUser
+	bind       netip.Addr
 }
 
 func (p *parts) close() {
@@ -146,9 +149,10 @@ func (n *Network) reconcile(isCheck bool) {
 // restoreUplink may wait for the machine's firewall, so Run calls it without holding work.
 func (n *Network) restoreUplink(p *parts) {
 	fault := "the node could not take over their uplink; restart the node"
-	p.dockerUser = n.DockerUser()
+	p.dockerUser, p.bind = n.DockerUser(), n.bindAddress()
 	if p.uplink != nil {
 		p.uplink.SetDockerUser(p.dockerUser)
+		p.uplink.SetBindAddress(p.bind)
 		fault = describeFault(p.uplink.Restore())
 	}
 	n.logNewFault(n.Status().MachineFault, fault, "containers may not reach the outside")
@@ -188,6 +192,7 @@ func (n *Network) applyMesh(plan *Plan, isCheck bool) {
 	if p.mesh == nil || plan.Mesh.Block == netmap.LocalBlock || !isCheck && reflect.DeepEqual(plan.Mesh, p.meshConfig) {
 		return
 	}
+	p.noteLostPeers(plan.Mesh.Peers)
 	p.meshConfig = plan.Mesh
 	err := p.mesh.Apply(&plan.Mesh)
 	fault := describeFault(err)

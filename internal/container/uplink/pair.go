@@ -40,9 +40,12 @@ func (s slot) hostAddress(host int) netip.Addr {
 }
 
 // isUplinkName reports whether name belongs to the machine's end of an uplink.
-func isUplinkName(name string) bool {
-	n, err := strconv.Atoi(strings.TrimPrefix(name, namePrefix))
-	return err == nil && slot(n).interfaceName() == name
+func isUplinkName(name string) bool { return slotOf(name).interfaceName() == name }
+
+// slotOf returns the number in the name of an uplink, or 0 if the name has no number.
+func slotOf(name string) slot {
+	n, _ := strconv.Atoi(strings.TrimPrefix(name, namePrefix))
+	return slot(n)
 }
 
 // retryDump repeats a netlink dump that a concurrent change has interrupted.

@@ -4,12 +4,15 @@ package uplink
 
 import (
 	"encoding/binary"
+	"net/netip"
 	"slices"
 
 	"github.com/google/nftables"
 	"github.com/google/nftables/expr"
 	"github.com/vishvananda/netlink"
 	"golang.org/x/sys/unix"
+
+	"github.com/selfware/selfware/internal/container/netmap"
 )
 
 // A chain is a base chain with the policy accept.
@@ -28,9 +31,12 @@ type rule = []expr.Any
 const statusDNAT = 1 << 5
 
 // buildChains returns the content of an uplink's table. opened has the interfaces that forward only for the nodes.
-func buildChains(uplink string, opened []netlink.Link) []chain {
+// machine is the address to which netmap.Machine leads.
+func buildChains(uplink string, machine netip.Addr, opened []netlink.Link) []chain {
 	accept, drop := rule{&expr.Verdict{Kind: expr.VerdictAccept}}, rule{&expr.Verdict{Kind: expr.VerdictDrop}}
 	guard := []rule{
+		slices.Concat(matchName(expr.MetaKeyIIFNAME, uplink), clampSegmentSize()),
+		slices.Concat(matchName(expr.MetaKeyOIFNAME, uplink), clampSegmentSize()),
 		slices.Concat(matchConnection(expr.CtKeySTATE, expr.CtStateBitESTABLISHED|expr.CtStateBitRELATED), accept),
 		slices.Concat(matchName(expr.MetaKeyOIFNAME, uplink), drop),
 		slices.Concat(matchConnection(expr.CtKeySTATUS, statusDNAT), accept),
@@ -44,9 +50,40 @@ func buildChains(uplink string, opened []netlink.Link) []chain {
 		guard = append(guard, slices.Concat(from, drop))
 	}
 	masquerade := slices.Concat(matchName(expr.MetaKeyIIFNAME, uplink), rule{&expr.Masq{}})
+	toMachine := slices.Concat(matchName(expr.MetaKeyIIFNAME, uplink), replaceDestination(netmap.Machine, machine))
 	return []chain{
+		{"machine", nftables.ChainTypeNAT, unix.NF_INET_PRE_ROUTING, *nftables.ChainPriorityNATDest, []rule{toMachine}},
 		{"guard", nftables.ChainTypeFilter, unix.NF_INET_FORWARD, *nftables.ChainPriorityFilter, guard},
 		{"outgoing", nftables.ChainTypeNAT, unix.NF_INET_POST_ROUTING, *nftables.ChainPriorityNATSource, []rule{masquerade}},
+	}
+}
+
+// clampSegmentSize makes a TCP connection use packets that fit the machine's route. Containers assume an MTU of 1500, and
+// many networks with a smaller MTU drop larger packets without an error. The nft command writes it like this:
+//
+//	tcp flags syn tcp option maxseg size set rt mtu
+func clampSegmentSize() rule {
+	const flagsOffset, flagSYN, optionMSS = 13, 2, 2
+	return rule{
+		&expr.Meta{Key: expr.MetaKeyL4PROTO, Register: 1},
+		&expr.Cmp{Op: expr.CmpOpEq, Register: 1, Data: []byte{unix.IPPROTO_TCP}},
+		&expr.Payload{DestRegister: 1, Base: expr.PayloadBaseTransportHeader, Offset: flagsOffset, Len: 1},
+		&expr.Bitwise{SourceRegister: 1, DestRegister: 1, Len: 1, Mask: []byte{flagSYN}, Xor: []byte{0}},
+		&expr.Cmp{Op: expr.CmpOpNeq, Register: 1, Data: []byte{0}},
+		&expr.Rt{Register: 1, Key: expr.RtTCPMSS},
+		&expr.Byteorder{SourceRegister: 1, DestRegister: 1, Op: expr.ByteorderHton, Len: 2, Size: 2},
+		&expr.Exthdr{SourceRegister: 1, Op: expr.ExthdrOpTcpopt, Type: optionMSS, Offset: 2, Len: 2},
+	}
+}
+
+// replaceDestination sends the connections for one IPv4 address to another.
+func replaceDestination(from, to netip.Addr) rule {
+	const destinationOffset = 16
+	return rule{
+		&expr.Payload{DestRegister: 1, Base: expr.PayloadBaseNetworkHeader, Offset: destinationOffset, Len: 4},
+		&expr.Cmp{Op: expr.CmpOpEq, Register: 1, Data: from.AsSlice()},
+		&expr.Immediate{Register: 1, Data: to.AsSlice()},
+		&expr.NAT{Type: expr.NATTypeDestNAT, Family: unix.NFPROTO_IPV4, RegAddrMin: 1},
 	}
 }
 

@@ -5,6 +5,7 @@ package uplink
 import (
 	"errors"
 	"fmt"
+	"net/netip"
 	"os"
 	"slices"
 	"time"
@@ -26,6 +27,7 @@ type Uplink struct {
 	name       string // of the machine's end
 	table      *ownedTable
 	dockerUser netmap.DockerUser
+	bind       netip.Addr
 	firewalls  firewallCache
 	lastSeen   sharedChanges
 }
@@ -92,6 +94,18 @@ func (u *Uplink) SetDockerUser(setting netmap.DockerUser) {
 	if setting != u.dockerUser {
 		u.dockerUser, u.firewalls = setting, firewallCache{}
 	}
+}
+
+// SetBindAddress sets the address of the node's published ports for the next Restore.
+func (u *Uplink) SetBindAddress(bind netip.Addr) { u.bind = bind }
+
+// machineAddress returns the address to which netmap.Machine leads. Programs that listen on all addresses are reached at
+// any address of the machine, but published ports only at the node's bind address.
+func (u *Uplink) machineAddress() netip.Addr {
+	if u.bind.Is4() && u.bind.IsGlobalUnicast() {
+		return u.bind
+	}
+	return slotOf(u.name).hostAddress(machineHost)
 }
 
 // Restore puts back what a firewall reload has removed, and handles interfaces that are new or renamed. While nothing

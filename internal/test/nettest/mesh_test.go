@@ -1,6 +1,7 @@
 package nettest
 
 import (
+	"errors"
 	"fmt"
 	"net"
 	"os"
@@ -9,6 +10,7 @@ import (
 	"strings"
 	"syscall"
 	"testing"
+	"time"
 
 	"github.com/selfware/selfware/internal/test/lab"
 	"github.com/selfware/selfware/internal/test/poll"
@@ -32,6 +34,31 @@ func TestDeclaredPortsWorkWithTheUDPPortClosed(t *testing.T) {
 		s.requireUnreachable("with the UDP port closed", route{client: a, address: joinPort("b", undeclaredPort)})
 		s.runShell(n2, "nft delete table inet closed")
 		s.waitForGreeting(a, joinPort("b", undeclaredPort), b)
+	})
+}
+
+func TestConnectionsToALostNodeAreReset(t *testing.T) {
+	needSuite(t)
+	runOnSite(t, 3, func(s *site) {
+		s.applyWitnesses("shop", "id: a, nodes: [n1], "+declare, "id: b, nodes: [n2], "+declare, "id: c, nodes: [n3], "+declare)
+		a, b, c := s.findContainer("shop/a"), s.findContainer("shop/b"), s.findContainer("shop/c")
+		s.waitForGreeting(a, joinPort("b", undeclaredPort), b)
+		s.waitForGreeting(a, joinPort("c", undeclaredPort), c)
+		s.waitForGreeting(c, joinPort("a", undeclaredPort), a)
+		kept := s.openConnection(a, "tcp", joinPort("b", undeclaredPort))
+		lost := []net.Conn{s.openConnection(a, "tcp", joinPort("c", undeclaredPort)), s.openConnection(a, "tcp", joinPort(c.addr, undeclaredPort))}
+		s.openConnection(c, "tcp", joinPort("a", undeclaredPort))
+		s.runShell(visitor, "ip link set n3 nomaster")
+		defer s.runShell(visitor, "ip link set n3 master lan")
+		for _, conn := range lost {
+			check(t, conn.SetReadDeadline(time.Now().Add(poll.Deadline)))
+			if _, err := conn.Read(make([]byte, 1)); !errors.Is(err, syscall.ECONNABORTED) {
+				t.Errorf("a client that waits for %s has got: %v", conn.RemoteAddr(), err)
+			}
+		}
+		poll.Until(t, "the server to lose its client", func() bool { return !strings.Contains(s.runShell(a, "ss -tn state established"), c.addr) })
+		s.requireOpen("between the other nodes", kept)
+		s.waitForGreeting(b, joinPort("a", undeclaredPort), a)
 	})
 }
 
