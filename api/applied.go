@@ -138,11 +138,14 @@ func describeUpdate(t *supervisor.Tree, paths []string) string {
 	case len(paths) == 0:
 		return ""
 	}
-	text := textutil.Count(len(paths), "instance", "instances") + " will be updated"
+	first, paths := splitOffMigrations(t, paths)
+	text := first + textutil.Count(len(paths), "instance", "instances") + " will be updated"
 	shape := t.Shape()
 	policy := updatePolicyAt(&shape, paths[0])
 	switch {
 	case len(paths) == 1 || policy == nil:
+		return text
+	case policy.PerChild && (t.Kin(paths[0]) == "" || t.Kin(paths[0]) != t.Kin(paths[len(paths)-1])):
 		return text
 	case policy != updatePolicyAt(&shape, paths[len(paths)-1]):
 		return text + ", a few at a time"
@@ -152,6 +155,26 @@ func describeUpdate(t *supervisor.Tree, paths []string) string {
 		return text + ", one at a time"
 	}
 	return fmt.Sprintf("%s, %d at a time", text, policy.Parallel)
+}
+
+// splitOffMigrations takes the workers that must finish before others are updated out of paths. first has words such as
+// "shop/migrate runs first, then ". It is empty unless the update begins with such workers.
+func splitOffMigrations(t *supervisor.Tree, paths []string) (first string, rest []string) {
+	var migrations []string
+	for _, path := range paths {
+		if awaited, _ := t.AwaitedSibling(path); awaited == "" && t.MustFinish(path) {
+			migrations = append(migrations, path)
+		} else {
+			rest = append(rest, path)
+		}
+	}
+	switch {
+	case len(migrations) == 0 || len(rest) == 0:
+		return "", paths
+	case len(migrations) == 1:
+		return migrations[0] + " runs first, then ", rest
+	}
+	return fmt.Sprintf("%d children run first, then ", len(migrations)), rest
 }
 
 // updatePolicyAt returns the nearest update policy above the worker at path in an expanded tree, or nil.

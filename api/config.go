@@ -103,6 +103,8 @@ type Config struct {
 	SetSecret func(ctx context.Context, cmd fsm.Command, name string, value []byte) (fsm.Result, error)
 	// SetSecrets is like SetSecret, for several secrets in one command.
 	SetSecrets func(ctx context.Context, cmd fsm.Command, values map[string][]byte) (fsm.Result, error)
+	// EncryptValues replaces the values that a tree file asks to encrypt; *cluster.Node has such a method. It may be nil.
+	EncryptValues func(ctx context.Context, file *tree.Spec) ([]fsm.SecretChange, error)
 	// RestoreWithSecrets restores the state of another cluster together with its encrypted values;
 	// *cluster.Node has such a method. It may be nil.
 	RestoreWithSecrets func(ctx context.Context, state []byte, secrets map[string][]byte, notifyURL string) error

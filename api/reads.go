@@ -136,6 +136,10 @@ func (s *Server) computePlan(ctx context.Context, in Asked, next *tree.Spec, oth
 	if err != nil {
 		return Plan{}, 0, err
 	}
+	valueNotes, err := s.hideValuesInPlan(ctx, next)
+	if err != nil {
+		return Plan{}, 0, err
+	}
 	var level int
 	s.cfg.Cluster.Machine().View(func(v fsm.View) { level = v.Level() })
 	changes := spec.DiffAt(old, next, level)
@@ -147,7 +151,7 @@ func (s *Server) computePlan(ctx context.Context, in Asked, next *tree.Spec, oth
 	if refusal != "" {
 		notes = []string{"an apply will be " + refusal}
 	}
-	notes = slices.Concat(notes, editionNotes(old, next), spec.Reasons(changes), s.scaleNotes(next), s.labelMismatchNotes(next.Name), s.applyNotes(next, others))
+	notes = slices.Concat(notes, valueNotes, editionNotes(old, next), spec.Reasons(changes), s.scaleNotes(next), s.labelMismatchNotes(next.Name), s.applyNotes(next, others))
 	notes = append(notes, scheduleNotes(next, changes, time.Now())...)
 	if advice := s.backupAdvice(*next); advice != "" {
 		notes = append(notes, advice)

@@ -174,8 +174,8 @@ func bodyTooLarge(limit int64) *Problem {
 }
 
 // setRequestID sets the request id of a write: the client's key, or a new key, followed by a hash of the
-// request. So two different requests with the same key get different ids. The value of a secret is not
-// hashed, because the state stores these ids.
+// request. So two different requests with the same key get different ids. A body with secrets or with
+// values to encrypt is not hashed, because the state stores these ids.
 func (j *bufferedRequest) setRequestID() {
 	key := j.r.Header.Get(HeaderKey)
 	if key == "" {
@@ -183,7 +183,7 @@ func (j *bufferedRequest) setRequestID() {
 	}
 	h := sha256.New()
 	fmt.Fprintf(h, "%s %s\n", j.r.Method, j.r.URL.RequestURI())
-	if !bodyHasSecrets(j.r.URL.Path) {
+	if !bodyHasSecrets(j.r.URL.Path) && !encryptKey.Match(j.body) {
 		h.Write(j.body)
 	}
 	j.r.Header.Set(HeaderKey, key+"."+hex.EncodeToString(h.Sum(nil)[:8]))

@@ -192,7 +192,7 @@ func holdingsOf(v fsm.View, name string) fields.Holdings {
 		}
 	}
 	for _, secret := range v.Secrets() {
-		if tree.TreeName(secret.Name) == name {
+		if tree.TreeName(secret.Name) == name && !tree.IsEncryptedName(secret.Name) {
 			has.Secrets[secret.Name] = len(secret.Data) - sealOverhead
 		}
 	}

@@ -51,7 +51,7 @@ func (s *Server) getSecrets(ctx context.Context, in *Asked) (*answer[[]Secret], 
 	return answerRead(ctx, s, *in, func(p *stateReader) ([]Secret, error) {
 		all := []Secret{}
 		for _, x := range p.v.Secrets() {
-			if !in.mayShow(x.Name) {
+			if !in.mayShow(x.Name) || tree.IsEncryptedName(x.Name) {
 				continue
 			}
 			one := Secret{Name: x.Name, Version: x.Version, Users: []string{}}

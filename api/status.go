@@ -347,6 +347,9 @@ func (p *stateReader) childStatus(c tree.Status) ChildStatus {
 
 // describeSiblingWait says that a worker's start waits for other children of its tree, or returns "".
 func (p *stateReader) describeSiblingWait(c tree.Status) string {
+	if _, reason := p.v.Tree(tree.TreeName(c.Path)).AwaitedSibling(c.Path); reason != "" {
+		return reason
+	}
 	if c.Supervisor || c.Phase != tree.PhaseStarting {
 		return ""
 	}

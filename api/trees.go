@@ -40,6 +40,11 @@ func (s *Server) changeTrees(ctx context.Context, in *changesInput) (*answer[Don
 	cmd := fsm.Command{Type: fsm.TypeBatch, Message: in.Body.Message, Baselines: baselinesToSkipCheck(in.Body.SkipSiteCheck, trees...)}
 	notes := make([][]string, len(trees))
 	for i := range trees {
+		encrypted, err := s.encryptValuesToApply(ctx, &trees[i])
+		if err != nil {
+			return nil, err
+		}
+		cmd.Encrypted = append(cmd.Encrypted, encrypted...)
 		cmd.Batch = append(cmd.Batch, fsm.Command{Type: fsm.TypeApplyTree, Tree: &trees[i]})
 		notes[i] = s.applyNotes(&trees[i], indexByName(trees))
 	}

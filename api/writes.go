@@ -134,8 +134,12 @@ func (s *Server) applyTree(ctx context.Context, in *applyInput) (*answer[Done], 
 	if err := checkRevisionMessage(in.Message); err != nil {
 		return nil, err
 	}
+	encrypted, err := s.encryptValuesToApply(ctx, &tree)
+	if err != nil {
+		return nil, err
+	}
 	notes, revision := s.applyNotes(&tree, nil), 0
-	cmd := fsm.Command{Type: fsm.TypeApplyTree, Tree: &tree, If: tag, Message: in.Message, Baselines: baselinesToSkipCheck(in.SkipSiteCheck, tree)}
+	cmd := fsm.Command{Type: fsm.TypeApplyTree, Tree: &tree, If: tag, Encrypted: encrypted, Message: in.Message, Baselines: baselinesToSkipCheck(in.SkipSiteCheck, tree)}
 	done, err := s.submitAndDescribe(ctx, in.Written, cmd, func(r fsm.Result) (text string) {
 		text, revision = s.describeApplied(in.Name, in.Message, r)
 		return strings.Join(append([]string{text}, notes...), "; ")

@@ -44,6 +44,9 @@ func (n *Node) Submit(ctx context.Context, cmd fsm.Command) (fsm.Result, error) 
 	if l == nil {
 		return fsm.Result{}, n.notLeaderError()
 	}
+	if err := checkValuesEncrypted(&cmd); err != nil {
+		return fsm.Result{}, err
+	}
 	// Check the size first, so that a command that is too large does not fail others in its
 	// entry.
 	if data, err := (fsm.Entry{Commands: []fsm.Command{cmd}}).Encode(); err != nil {

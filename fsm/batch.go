@@ -97,6 +97,9 @@ func (s *state) checkBatchConditions(batch []Command) (specsByName, error) {
 		if c.Type == TypeApplyTree {
 			name = c.Tree.Name
 			next[name] = c.Tree
+			if err := (View{s: s}).CheckEncryptedExist(c.Tree); err != nil {
+				return nil, err
+			}
 		} else if s.trees[name] == nil {
 			return nil, unknownTreeError(name)
 		}

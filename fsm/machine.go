@@ -213,11 +213,11 @@ func (s *state) dispatchCommand(c *Command) Result {
 	case TypeEvict:
 		return Result{Decisions: s.stepAllTrees(tree.Evict(*c.Evict))}
 	case TypeApplyTree:
-		return s.applyTree(c)
+		return s.applyWithEncrypted(c, s.applyTree)
 	case TypeDeleteTree:
 		return s.deleteTree(c)
 	case TypeBatch:
-		return s.applyBatch(c)
+		return s.applyWithEncrypted(c, s.applyBatch)
 	case TypeVerb:
 		return s.applyVerb(c.Verb, c.By)
 	case TypeScale:
@@ -344,6 +344,7 @@ func (s *state) updateDerivedState(t *supervisor.Tree) {
 	}
 	if t.Gone() {
 		delete(s.trees, t.Name())
+		s.pruneEncrypted(t.Name())
 		maps.DeleteFunc(s.volumesByPath, func(path string, _ []string) bool { return tree.TreeName(path) == t.Name() })
 		maps.DeleteFunc(s.sharers, func(path string, _ sharer) bool { return tree.TreeName(path) == t.Name() })
 		s.monitoring = s.monitoring.filteredTo(s.trees)

@@ -36,7 +36,7 @@ type SecretChange struct {
 	SameAs uint64 `cbor:"4,keyasint,omitempty" level:"2"`
 }
 
-// Secrets returns the secrets of all programs, sorted by name. The caller must not change them.
+// Secrets returns the secrets of all programs, including encrypted values, sorted by name. The caller must not change them.
 func (v View) Secrets() []Sealed { return v.s.secrets }
 
 // Secret returns a secret by name.
@@ -69,7 +69,7 @@ func secretsOfTree(all []Sealed, treeName string) (own []tree.Secret) {
 func (s *state) checkSecretsExist(spec *tree.Spec) (err error) {
 	check := func(path string, names []string) {
 		for _, name := range names {
-			if _, found := s.findSecret(name); !found && err == nil {
+			if _, found := s.findSecret(name); !found && err == nil && !tree.IsEncryptedName(name) {
 				err = refusalError("secret.missing", text(path), plainText(name))
 			}
 		}
@@ -188,6 +188,7 @@ func putSecret(sorted []Sealed, secret Sealed) []Sealed {
 }
 
 func checkSecretLimits(secrets []Sealed) error {
+	secrets = slices.DeleteFunc(slices.Clone(secrets), func(x Sealed) bool { return tree.IsEncryptedName(x.Name) })
 	total, largest := 0, 0
 	for _, x := range secrets {
 		total, largest = total+len(x.Data), max(largest, len(x.Data))

@@ -75,6 +75,9 @@ func (s *state) checkAndApplyEdit(edit tree.Edit) Result {
 	if err := s.checkSecretsExist(spec); err != nil {
 		return Result{Err: err}
 	}
+	if err := (View{s: s}).CheckEncryptedExist(spec); err != nil {
+		return Result{Err: err}
+	}
 	return s.createOrEditTree(edit)
 }
 
@@ -117,6 +120,7 @@ func (s *state) editTree(t *supervisor.Tree, edit tree.Edit) Result {
 		s.rebuildGraph()
 	}
 	if err == nil {
+		s.pruneEncrypted(edit.Spec.Name)
 		s.clearStartFailures(t, edit.Spec.Name)
 		s.appendTreeRecord("tree.applied", edit.Spec.Name, edit.By)
 	}

@@ -130,7 +130,7 @@ func (w *world) bootstrapCluster() error {
 		cmds = append(cmds, fsm.Command{Type: fsm.TypeSecret, By: "simulation", Secret: &fsm.SecretChange{Name: name, Data: []byte("any")}})
 	}
 	for _, tree := range w.cfg.Trees {
-		cmds = append(cmds, fsm.Command{Type: fsm.TypeApplyTree, Tree: w.withoutAbsentTrees(tree), By: "simulation"})
+		cmds = append(cmds, newApplyCommand(w.withoutAbsentTrees(tree), "simulation"))
 	}
 	results, err := w.applyEntry(cmds)
 	if err != nil {
@@ -154,7 +154,20 @@ func (w *world) secretNames() (names []string) {
 		t.EachProgram(func(_ string, p *tree.Program) { names = append(names, p.UsesSecrets()...) })
 	}
 	slices.Sort(names)
-	return slices.Compact(names)
+	return slices.DeleteFunc(slices.Compact(names), tree.IsEncryptedName)
+}
+
+// newApplyCommand returns the command that applies a spec, with stand-ins for the encrypted values that it names.
+func newApplyCommand(spec *tree.Spec, by string) fsm.Command {
+	cmd := fsm.Command{Type: fsm.TypeApplyTree, Tree: spec, By: by}
+	spec.EachProgram(func(_ string, p *tree.Program) {
+		for _, name := range p.UsesSecrets() {
+			if tree.IsEncryptedName(name) {
+				cmd.Encrypted = append(cmd.Encrypted, fsm.SecretChange{Name: name})
+			}
+		}
+	})
+	return cmd
 }
 
 // withoutAbsentTrees returns spec without the entries of after and uses that refer to trees outside this
@@ -180,7 +193,7 @@ func (w *world) applyTreeFile(fault int, file string) {
 	}
 	tree := w.withoutAbsentTrees(w.cfg.Files[file])
 	w.appliedByFault[tree.Name] = fault
-	w.lead.waiting = append(w.lead.waiting, proposal{cmd: fsm.Command{Type: fsm.TypeApplyTree, Tree: tree, By: "the plan"}, onRefused: func(err error) {
+	w.lead.waiting = append(w.lead.waiting, proposal{cmd: newApplyCommand(tree, "the plan"), onRefused: func(err error) {
 		w.addEvent(Event{Kind: KindFault, Fault: fault + 1, Text: fmt.Sprintf("%s is refused: %v", file, err)})
 	}})
 	w.lead.proposeNext()

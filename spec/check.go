@@ -17,6 +17,7 @@ type checker struct {
 	// volumeUsers has the volumes of the children checked so far, by their variable.
 	volumeUsers map[string]volumeUser
 	hasBackups  bool
+	toEncrypt   valuesToEncrypt
 	// unexpandable has the errors about $(NAME). They are added last, so that they hide no other error.
 	unexpandable []Error
 }
@@ -46,6 +47,7 @@ func checkTree(r *reader, root *node, t *treeDraft) {
 	} else {
 		c.checkExclusiveSupervisors(c.tree, t.children)
 	}
+	c.checkStartsAfter(c.tree, t.spec.Strategy, t.children)
 	r.errs = append(r.errs, c.unexpandable...)
 }
 
@@ -112,6 +114,7 @@ func (c *checker) checkChildren(parent string, policy tree.RestartPolicy, childr
 		c.checkInstanceKeys(d)
 		c.checkDuplicateExits(d)
 		c.checkSecrets(d)
+		c.countValuesToEncrypt(d)
 		c.checkPathsInFiles(d)
 		c.checkFolderVariables(d)
 		c.checkVolumes(d)

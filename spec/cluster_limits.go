@@ -188,7 +188,9 @@ func (u *clusterUsage) addChild(r *reader, d *draft) {
 			}
 		}
 		for _, name := range child.Program.UsesSecrets() {
-			u.secrets[name] = true
+			if !tree.IsEncryptedName(name) {
+				u.secrets[name] = true
+			}
 		}
 	}
 	switch {

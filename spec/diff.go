@@ -54,6 +54,8 @@ type Change struct {
 	Fields []FieldChange `json:"fields,omitempty"`
 	// reason says why the process restarts, if it does; see Reasons.
 	reason string
+	// waitsUntil describes the starts_after of a worker that starts or restarts.
+	waitsUntil string
 	// shorterLogAge is the new max_age of the logs, if they will be deleted earlier than before.
 	shorterLogAge time.Duration
 }
@@ -104,7 +106,7 @@ func Diff(old, new *tree.Spec) []Change { return DiffAt(old, new, math.MaxInt) }
 // DiffAt is like Diff, but reports the effects that the changes have in a cluster at the given
 // compatibility level.
 func DiffAt(old, new *tree.Spec, level int) []Change {
-	d := differ{shorterLogAges: make(map[string]time.Duration), level: level}
+	d := differ{shorterLogAges: make(map[string]time.Duration), level: level, added: make(map[string][]int), removed: make(map[string][]int)}
 	switch {
 	case old == nil && new == nil:
 	case old == nil:
@@ -121,6 +123,7 @@ func DiffAt(old, new *tree.Spec, level int) []Change {
 		}
 		d.diffChildren(new.Name, a.children, b.children, inherited{a.spec.Exclusive, b.spec.Exclusive, b.spec.Update != nil})
 	}
+	d.explainNewPaths()
 	for i, c := range d.changes {
 		d.changes[i].shorterLogAge = d.shorterLogAges[c.Path]
 	}
@@ -130,6 +133,8 @@ func DiffAt(old, new *tree.Spec, level int) []Change {
 type differ struct {
 	level   int
 	changes []Change
+	// added and removed have the indexes in changes of such workers, by id.
+	added, removed map[string][]int
 
 	shorterLogAges map[string]time.Duration // by path; see Change.shorterLogAge
 }
@@ -158,6 +163,9 @@ func (d *differ) addSubtree(parent string, c *draft, kind, effect string) {
 		effect = Scheduled
 	}
 	d.addChange(path, kind, effect, nil)
+	if c.sup == nil {
+		d.noteAddedOrRemoved(c)
+	}
 	for _, child := range c.children {
 		d.addSubtree(path, child, kind, effect)
 	}
@@ -222,6 +230,9 @@ func (d *differ) diffChild(path string, old, new *draft, by inherited) {
 		d.addRestart(path, Reshapes, describeRestartReason([]string{"each_node"}), fields)
 	case len(fields) > 0:
 		d.addChange(path, Changed, scalingEffect(old, new), fields)
+	}
+	if last := len(d.changes) - 1; last >= 0 && d.changes[last].Path == path && d.changes[last].reason != "" {
+		d.changes[last].waitsUntil = new.describeStartConditions()
 	}
 	d.diffChildren(path, old.children, new.children, by)
 }

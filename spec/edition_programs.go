@@ -150,7 +150,7 @@ func expansionHint(m expand.Mistake, p *tree.Program) string {
 		return "write the whole value, or " + escape
 	}
 	known := p.Variables()
-	for _, env := range []map[string]string{p.Env, p.SecretEnv} {
+	for _, env := range []map[string]string{p.Env, p.SecretEnv, p.EncryptEnv} {
 		known = append(known, slices.Sorted(maps.Keys(env))...)
 	}
 	if similar := didYouMean(m.Name, known); similar != "" {

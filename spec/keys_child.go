@@ -59,6 +59,7 @@ func restartEntries() []entry[draft] {
 	return []entry[draft]{
 		restartTypeEntry(),
 		significantEntry(),
+		startsAfterEntry(),
 		bind(entry[draft]{name: "max_restarts", field: "ChildSpec.MaxRestarts", examples: []any{10},
 			doc: "Restarts allowed to this child within the max_seconds of its supervisor, in place of the supervisor's max_restarts."},
 			optionalKind(intKind(0, tree.MaxRestarts)), nil, func(d *draft) **int { return &d.spec.MaxRestarts }),
@@ -147,8 +148,8 @@ func environmentEntries() []entry[draft] {
 		bind(entry[draft]{name: "env", workerOnly: true, restarts: true, field: "Program.Env", examples: []any{map[string]any{"PORT": "8080"}},
 			doc: "Environment variables. They override those of `env_file` and the five that the node passes on: PATH, HOME, LANG, TZ and USER (more with `env_inherit`). " +
 				"Numbers and booleans are passed as written. " +
-				"`{secret: shop/db}` stands for the value of a secret."},
-			envKind(), nil, func(d *draft) *map[string]envValue { return &d.env }),
+				"`{secret: shop/db}` stands for the value of a secret, and `{encrypt: VALUE}` is stored encrypted with the revision."},
+			workerEnvKind(), nil, func(d *draft) *map[string]envValue { return &d.env }),
 		expandEntry(),
 		envFileEntry(),
 		envFormatEntry(),

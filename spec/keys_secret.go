@@ -8,14 +8,17 @@ import (
 	"github.com/selfware/selfware/tree"
 )
 
-// envValue is the value of an environment variable: a literal text, or the name of a secret.
-type envValue struct{ text, secret string }
+// envValue is the value of an environment variable: a literal text, the name of a secret, a text to encrypt, or the name of
+// an encrypted value. At most one field is set.
+type envValue struct{ text, secret, encrypt, encrypted string }
 
 var secretTable = table[envValue]{name: "the value", doc: "The value of a secret. Others of the same user can read the environment of a program: prefer `secrets`.",
-	entries: []entry[envValue]{
-		bind(entry[envValue]{name: "secret", required: true, field: "Program.SecretEnv", doc: "Name of the secret. It begins with the name of the tree.", examples: []any{"shop/db"}},
-			secretKind(), "", func(v *envValue) *string { return &v.secret }),
-	}}
+	entries: []entry[envValue]{secretNameEntry(true)}}
+
+func secretNameEntry(required bool) entry[envValue] {
+	return bind(entry[envValue]{name: "secret", required: required, field: "Program.SecretEnv", doc: "Name of the secret. It begins with the name of the tree.", examples: []any{"shop/db"}},
+		omitZero(secretKind()), "", func(v *envValue) *string { return &v.secret })
+}
 
 // secretEntries returns the keys that give a program secrets as files.
 func secretEntries() []entry[draft] {
@@ -148,8 +151,11 @@ func secretKind() kind[string] {
 	return k
 }
 
-func envKind() kind[map[string]envValue] {
-	text, secret := scalarKind(), secretTable.asKind()
+func envKind() kind[map[string]envValue] { return variablesKind(secretTable.asKind()) }
+
+// variablesKind accepts variables whose values are texts, or maps that secret reads.
+func variablesKind(secret kind[envValue]) kind[map[string]envValue] {
+	text := scalarKind()
 	schema := maps.Clone(secret.schema)
 	schema["type"] = append(slices.Clone(text.schema["type"].([]any)), "object")
 	return dictKind("a map of variables, such as {PORT: 8080}", kind[envValue]{
@@ -162,7 +168,7 @@ func envKind() kind[map[string]envValue] {
 			return envValue{text: s}, ok
 		},
 		write: func(v envValue) string {
-			if v.secret != "" {
+			if v != (envValue{text: v.text}) {
 				return secret.write(v)
 			}
 			return text.write(v.text)
@@ -175,14 +181,19 @@ func envKind() kind[map[string]envValue] {
 	})
 }
 
-// setEnv splits env into p.Env and p.SecretEnv. envOf does the reverse.
+// setEnv splits env into p.Env, p.SecretEnv and p.EncryptEnv. envOf does the reverse.
 func setEnv(p *tree.Program, env map[string]envValue) {
-	p.Env, p.SecretEnv = nil, nil
+	p.Env, p.SecretEnv, p.EncryptEnv = nil, nil, nil
 	for name, v := range env { // order-free: each by itself
 		into := &p.Env
 		value := v.text
-		if v.secret != "" {
+		switch {
+		case v.secret != "":
 			into, value = &p.SecretEnv, v.secret
+		case v.encrypted != "":
+			into, value = &p.SecretEnv, v.encrypted
+		case v.encrypt != "":
+			into, value = &p.EncryptEnv, v.encrypt
 		}
 		if *into == nil {
 			*into = make(map[string]string)
@@ -198,6 +209,12 @@ func envOf(p *tree.Program) map[string]envValue {
 	}
 	for name, secret := range p.SecretEnv { // order-free: a copy
 		env[name] = envValue{secret: secret}
+		if tree.IsEncryptedName(secret) {
+			env[name] = envValue{encrypted: secret}
+		}
+	}
+	for name, text := range p.EncryptEnv { // order-free: a copy
+		env[name] = envValue{encrypt: text}
 	}
 	return env
 }
@@ -214,7 +231,11 @@ func (c *checker) checkSecrets(d *draft) {
 			if key == "env" {
 				name = p.SecretEnv[pair.key.text]
 			}
-			if name != "" && tree.TreeName(name) != c.tree {
+			switch {
+			case name == "" || tree.TreeName(name) == c.tree:
+			case tree.IsEncryptedName(name):
+				c.addError(value, "write {encrypt: VALUE}", "env.%s: only the tree %s can use the encrypted value %q", truncateText(pair.key.text), tree.TreeName(name), name)
+			default:
 				c.addError(value, "write "+c.tree+"/"+name[strings.LastIndexByte(name, '/')+1:], "%s.%s: %q is a secret of tree %s, not of %s",
 					key, truncateText(pair.key.text), truncateText(name), truncateText(tree.TreeName(name)), c.tree)
 			}

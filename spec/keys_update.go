@@ -18,11 +18,14 @@ var updateTable = table[tree.UpdatePolicy]{name: "update", doc: updateDoc,
 	entries: []entry[tree.UpdatePolicy]{
 		bind(entry[tree.UpdatePolicy]{name: "parallel", field: "UpdatePolicy.Parallel", doc: "How many workers are updated at a time.", examples: []any{2}},
 			intKind(1, tree.MaxChildren), tree.DefaultParallel, func(p *tree.UpdatePolicy) *int { return &p.Parallel }),
+		bind(entry[tree.UpdatePolicy]{name: "per_child", field: "UpdatePolicy.PerChild", examples: []any{true},
+			doc: "Counts `parallel` for the instances of each child separately. Different children are then updated at the same time, unless `starts_after` orders them."},
+			boolKind(), false, func(p *tree.UpdatePolicy) *bool { return &p.PerChild }),
 		bind(entry[tree.UpdatePolicy]{name: "min_ready", field: "UpdatePolicy.MinReady", examples: []any{"30s"},
 			doc: "How long an updated worker must run without exiting, once it is up, before the next one is updated. With 0s being up is enough."},
 			durationKind(0, tree.MaxUpdateWait), tree.DefaultMinReady, func(p *tree.UpdatePolicy) *time.Duration { return &p.MinReady }),
 		bind(entry[tree.UpdatePolicy]{name: "deadline", field: "UpdatePolicy.Deadline", examples: []any{"2m"},
-			doc: "An updated worker that is not up after this long has failed, whatever the reason, even if no node fits. If its node is lost, the time starts over."},
+			doc: "An updated worker that is not up after this long has failed, whatever the reason, even if no node fits. If its node is lost, the time starts over. A worker that `starts_after` expects to finish must have finished by then."},
 			durationKind(time.Millisecond, tree.MaxUpdateWait), tree.DefaultUpdateTime, func(p *tree.UpdatePolicy) *time.Duration { return &p.Deadline }),
 		bind(entry[tree.UpdatePolicy]{name: "auto_revert", field: "UpdatePolicy.AutoRevert", examples: []any{true},
 			doc: "If an updated worker fails, the whole tree is rolled back to the previous revision, again a few workers at a time. Otherwise the update halts " +
@@ -166,6 +169,7 @@ func fillMissingUpdateKeys(p *tree.UpdatePolicy, n *node, defaults tree.UpdatePo
 		return
 	}
 	fillIfMissing(n, "parallel", &p.Parallel, defaults.Parallel)
+	fillIfMissing(n, "per_child", &p.PerChild, defaults.PerChild)
 	fillIfMissing(n, "min_ready", &p.MinReady, defaults.MinReady)
 	fillIfMissing(n, "deadline", &p.Deadline, defaults.Deadline)
 	fillIfMissing(n, "auto_revert", &p.AutoRevert, defaults.AutoRevert)

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/selfware/selfware/internal/textutil"
+	"github.com/selfware/selfware/tree"
 )
 
 // describeChildType returns the type of the child in words. A change of type always ends the child's
@@ -28,8 +29,8 @@ func describeRestartReason(keys []string) string {
 }
 
 // Reasons returns one sentence for each distinct reason for a restart. The sentence names the children,
-// the reason and what happens to them. Further sentences name the children whose logs will expire earlier
-// than before.
+// the reason and what happens to them. Further sentences name the children that wait for their siblings, and
+// those whose logs will expire earlier than before.
 func Reasons(changes []Change) []string {
 	var reasons []string
 	paths := make(map[string][]string)
@@ -53,5 +54,38 @@ func Reasons(changes []Change) []string {
 		}
 		reasons[i] = strings.Join(who, ", ") + ": " + reason
 	}
-	return append(reasons, describeExpiringLogs(changes)...)
+	return slices.Concat(reasons, describeStartOrder(changes), describeExpiringLogs(changes))
+}
+
+// describeStartOrder returns a sentence for each of the first workers that will wait because of starts_after.
+func describeStartOrder(changes []Change) (sentences []string) {
+	const maxSentences = 20
+	for _, c := range changes {
+		if c.waitsUntil != "" && len(sentences) < maxSentences {
+			sentences = append(sentences, c.Path+": will wait until "+c.waitsUntil)
+		}
+	}
+	return sentences
+}
+
+// noteAddedOrRemoved completes the last change, which adds or removes a worker.
+func (d *differ) noteAddedOrRemoved(worker *draft) {
+	last, id := len(d.changes)-1, worker.spec.ID
+	switch d.changes[last].Effect {
+	case Starts:
+		d.changes[last].waitsUntil = worker.describeStartConditions()
+		d.added[id] = append(d.added[id], last)
+	case Stops:
+		d.removed[id] = append(d.removed[id], last)
+	}
+}
+
+// explainNewPaths gives a reason to each worker that is removed below one supervisor and added below another.
+func (d *differ) explainNewPaths() {
+	for id, added := range d.added { // order-free: each by itself
+		removed := d.removed[id]
+		if len(added) == 1 && len(removed) == 1 && tree.TreeName(d.changes[added[0]].Path) == tree.TreeName(d.changes[removed[0]].Path) {
+			d.changes[added[0]].reason = "at once and with downtime, to get a new path; volumes that keep their names keep their data"
+		}
+	}
 }

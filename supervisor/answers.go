@@ -69,7 +69,7 @@ func (n *node) answerDeadline(p tree.UpdatePolicy) time.Duration {
 func (t *Tree) failUnansweredUpdate() bool {
 	for _, w := range t.rolloutGroups {
 		for _, n := range w.updating {
-			isOnTrial := t.rollout.Phase == tree.RolloutUpdating && n.life.isServing() && !n.isUpdateBlocked()
+			isOnTrial := t.rollout.Phase == tree.RolloutUpdating && t.servesOnTrial(n) && !n.isUpdateBlocked()
 			if isOnTrial && t.awaitsAnswers(n, w.policy) && t.at.Time >= n.answerDeadline(w.policy) {
 				t.failForAnswers(n, newMessage("errors.few", durationText(w.policy.Deadline)))
 				return true

@@ -50,10 +50,10 @@ func (p *schedule) haltAfterCanaries() {
 	if t.rollout == nil || t.rollout.Phase != tree.RolloutUpdating || !slices.ContainsFunc(t.rolloutGroups, t.hasAllCanaries) {
 		return
 	}
-	order := t.currentUpdateOrder()
+	order, conditions := t.currentUpdateOrder(), conditionSearch{t: t}
 	canProceed := func(n *node) bool {
 		hasStarted := n.watch != nil && n.life.mayHaveProcess()
-		return !n.isUpdateBlocked() && (hasStarted || !order.holdsBack(n))
+		return !n.isUpdateBlocked() && (hasStarted || !order.holdsBack(n)) && !conditions.holdsBack(n)
 	}
 	for _, w := range t.rolloutGroups {
 		if slices.ContainsFunc(w.updating, canProceed) || !t.hasAllCanaries(w) && slices.ContainsFunc(w.waiting, canProceed) {

@@ -70,6 +70,7 @@ func (t *Tree) applySpec(spec tree.Spec, restored *Version, failed *node, cause 
 	e := t.rebuildNodes(spec, sh, cause, failed)
 	t.dropRemovedDependencies()
 	if restored != nil {
+		e.isRollback = true
 		e.skipFinished(restored)
 	}
 	e.startAddedAndChanged(wasFailed)
@@ -152,6 +153,7 @@ type edit struct {
 	old              map[string]*node
 	cause            tree.Cause
 	failed           *node
+	isRollback       bool
 	touched          []*node
 	added            []*node
 	changed          []change
@@ -395,6 +397,7 @@ func (e *edit) startAddedAndChanged(wasFailed bool) {
 	for _, n := range e.added {
 		e.startAdded(n, wasFailed || t.isRenewedInThisStep(n))
 	}
+	e.holdStarts()
 }
 
 // restartChanged restarts a changed worker, unless the worker must wait or stay stopped.
@@ -420,6 +423,7 @@ func (e *edit) restartChanged(c change, wasFailed bool) {
 		}
 		return
 	case !c.immediate && !wasFailed && e.waitsForRollout(c.n):
+		c.n.watch = nil
 		c.n.keepPreviousSpec(c.previous)
 		return
 	case c.n.effectivePause() != nil:

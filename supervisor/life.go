@@ -276,11 +276,15 @@ func (t *Tree) releaseOrders() {
 		t.unblockAll() // this also drops the outdated entries
 	}
 	t.holdBackAdded()
+	conditions, predecessors := conditionSearch{t: t}, predecessorSearch{t: t}
 	for _, n := range t.orderQueue {
 		n.inOrderQueue = false
 		switch l := &n.life; {
 		case !n.awaitsOrder():
+		case l.Phase == tree.PhaseStarting && (n.hasHeldStart() && conditions.holdsBack(n) || predecessors.holdsBack(n)):
+			t.blockOn(n, byNextStep, batch{})
 		case l.Phase == tree.PhaseStarting && t.mayStart(n):
+			t.releaseHeldStart(n)
 			l.Released, l.Generation = true, t.at.Generation
 			t.addToLeaseCount(l, +1)
 			t.markChanged(n)

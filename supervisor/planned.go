@@ -188,7 +188,7 @@ func (p *schedule) finishPlanned() {
 				p.add(func() { t.setPlannedRestart(n, nil) })
 			}
 		case r.Failed == "" && p.hasReached(r.Since+policy.Deadline):
-			p.add(func() { t.failPlannedRestart(n, describeMissedDeadline(n, policy)) })
+			p.add(func() { t.failPlannedRestart(n, t.describeMissedDeadline(n, policy)) })
 		}
 	}
 }

@@ -27,6 +27,8 @@ type restartState struct {
 	retry   *retry
 	restart *plannedRestart
 	move    *plannedMove
+	// held is set while the next start must wait for siblings (starts_after.go).
+	held heldStart
 }
 
 // readRestartState returns n's restartState without allocating it. Do not change the result.

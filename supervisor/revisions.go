@@ -27,6 +27,9 @@ func (e *edit) keepProvenRevision(n *node) {
 	if t.level < admissionLevel || e.triesUpdate || n.instanceParentPath() == "" || !t.isInRollout(n) || t.rollout.Base == nil {
 		return
 	}
+	if n.joinsUnstartedInstances() {
+		return
+	}
 	if e.provenSpec == nil {
 		e.provenSpec = new(t.currentShape().Outline(*t.rollout.Base))
 	}

@@ -59,6 +59,7 @@ import (
 // From level 2 on, a worker must also be ready during MinReady, and turns.go chooses the next workers: those that
 // do not serve come first, and all need admission. Added instances wait for their update too (revisions.go).
 // From level 4 on, finished workers keep their place (update_order.go), and a rollback skips them (skipped.go).
+// Workers may also wait for their siblings (starts_after.go).
 //
 // In the code, keepPreviousSpec makes a changed child wait, advanceRollout updates the next children,
 // and the input Advance triggers advanceRollout when the time has come.
@@ -94,6 +95,8 @@ type rollout struct {
 	Approved bool           `json:"approved,omitempty"`
 	// Baseline is set from level 4 on, except in a rollback (answers.go).
 	Baseline *site.Baseline `json:"baseline,omitempty"`
+	// StalledUntil is when the rollout fails, if it still waits for a worker that it does not update (starts_after.go).
+	StalledUntil time.Duration `json:"stalled_until,omitempty"`
 }
 
 // rolloutPause is a reason why a rollout is halted although nothing has failed.
@@ -235,9 +238,15 @@ func (t *Tree) countUpdating() (count int) {
 // countOnTrial returns the number of workers in the group that count against Parallel.
 func (w *rolloutGroup) countOnTrial() (count int) {
 	for _, n := range w.updating {
-		count += boolToInt(!n.watch.New && !n.hasDownAncestor())
+		count += boolToInt(n.takesPlaceOnTrial())
 	}
 	return count
+}
+
+// takesPlaceOnTrial reports whether n, which is being updated, counts against Parallel. A worker whose start is held does
+// not, because the sibling that it waits for may need the place.
+func (n *node) takesPlaceOnTrial() bool {
+	return !n.watch.New && !n.hasDownAncestor() && !n.hasHeldStart()
 }
 
 // rolloutGroupOf returns the group of n, which waits for its update or is being updated.
@@ -336,7 +345,7 @@ func (t *Tree) revertRollout(n *node, cause tree.Cause, why text) bool {
 	}
 	t.recordDecision(t.root, tree.VerdictUpdate, cause, newMessage("reverts", why))
 	by := "auto_revert"
-	if n == nil {
+	if n == nil && cause.Kind != tree.CauseUpdate {
 		by = cause.Detail
 	}
 	t.forgetExtrasBeforeRevert()

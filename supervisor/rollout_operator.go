@@ -79,7 +79,7 @@ func (t *Tree) onRolloutCommand(in tree.Rollout) error {
 func (t *Tree) resumeRollout(cause tree.Cause) {
 	r := t.rollout
 	r.Approved = r.Approved || r.Paused == pausedForCanaries
-	r.Phase, r.Why, r.Paused = tree.RolloutUpdating, "", ""
+	r.Phase, r.Why, r.Paused, r.StalledUntil = tree.RolloutUpdating, "", "", 0
 	for _, w := range t.rolloutGroups {
 		for _, n := range w.updating {
 			n.watch = &watch{Since: t.at.Time, New: n.watch.New}

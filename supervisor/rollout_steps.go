@@ -10,9 +10,11 @@ import (
 // This file starts a rollout, and takes it from one worker to the next. rollout.go has the rules.
 
 // waitsForRollout reports whether a changed child must wait for its turn in the rollout. A child that is
-// already being updated does not wait, so that no other child is down at the same time.
+// already being updated does not wait, so that no other child is down at the same time. Nor does a child whose
+// start is held, which has no run to keep.
 func (e *edit) waitsForRollout(n *node) bool {
-	return n.watch == nil && !n.hasDownAncestor() && e.t.rollout.isActive() && e.t.rollout.policyOwner(n) != nil
+	needsTurn := !n.hasHeldStart() && (n.watch == nil || e.returnsToQueue(n))
+	return needsTurn && !n.hasDownAncestor() && e.t.rollout.isActive() && e.t.rollout.policyOwner(n) != nil
 }
 
 // startRollout starts the rollout for the children that wait for their update. If there are none, the
@@ -63,7 +65,7 @@ func (n *node) minReadyAt(p tree.UpdatePolicy) time.Duration {
 
 // hasRunMinReady reports whether n has been up and ready for at least MinReady.
 func (t *Tree) hasRunMinReady(n *node, p tree.UpdatePolicy) bool {
-	return n.life.isServing() && t.at.Time >= n.minReadyAt(p)
+	return t.servesOnTrial(n) && t.at.Time >= n.minReadyAt(p)
 }
 
 // nextUpdateCheck returns the time at which the rollout must look again at n, which is being updated. It
@@ -75,12 +77,12 @@ func (t *Tree) nextUpdateCheck(n *node, p tree.UpdatePolicy) (time.Duration, boo
 		return 0, false
 	case n.needsNoUpdateCheck(), n.watch.Failed != "" && r.Phase == tree.RolloutUpdating:
 		return 0, true
-	case n.life.isServing() && t.awaitsAnswers(n, p):
+	case t.servesOnTrial(n) && t.awaitsAnswers(n, p):
 		return n.answerDeadline(p), true
-	case n.life.isServing():
+	case t.servesOnTrial(n):
 		return n.minReadyAt(p), true
 	}
-	return n.watch.Since + p.Deadline, r.Phase == tree.RolloutUpdating && !t.isBlockedByOtherTrees(n)
+	return n.watch.Since + p.Deadline, r.Phase == tree.RolloutUpdating && !t.isBlockedByOtherTrees(n) && !t.isHeldBySibling(n)
 }
 
 // nextToUpdate returns the index in w.waiting of the child to update next. It returns -1 if Parallel
@@ -110,6 +112,7 @@ func (t *Tree) nextRolloutCheck() (at time.Duration, ok bool) {
 	if !r.isProgressing() || t.deleting {
 		return 0, false
 	}
+	at, ok = r.stallDeadline()
 	left := 0
 	for _, w := range t.rolloutGroups {
 		left += len(w.waiting) + len(w.updating)
@@ -136,7 +139,7 @@ func (t *Tree) onRolloutAdvance() error {
 		t.onUpdateFailed(n, w, cause, "")
 		return nil
 	}
-	if !t.failUnansweredUpdate() {
+	if !t.failUnansweredUpdate() && !t.failStalledUpdate() {
 		t.advanceRollout()
 	}
 	return nil
@@ -153,8 +156,8 @@ func (t *Tree) findFailedUpdate() (*node, *rolloutGroup, tree.Cause) {
 				continue
 			}
 			c := tree.Cause{Kind: tree.CauseUpdate, Path: n.path, Detail: n.watch.Failed}
-			if c.Detail == "" && !n.life.isServing() {
-				c.Detail = string(describeMissedDeadline(n, w.policy))
+			if c.Detail == "" && !t.servesOnTrial(n) {
+				c.Detail = string(t.describeMissedDeadline(n, w.policy))
 			}
 			if c.Detail != "" {
 				return n, w, c
@@ -222,10 +225,13 @@ func (t *Tree) updateChild(w *rolloutGroup, index int) {
 	t.markChanged(n)
 	if n.life.isStoppedByOperator() {
 		t.setSkipped(n, false)
+		if t.deploysRevision() {
+			t.setHeldStart(n, heldNewRevision)
+		}
 		r.Done += counts
 		return
 	}
-	if counts > 0 {
+	if counts > 0 && !t.mustFinish(n) { // a migration is no canary
 		t.countCanary(w)
 	}
 	n.watch = &watch{Since: t.at.Time}
@@ -238,6 +244,7 @@ func (t *Tree) updateChild(w *rolloutGroup, index int) {
 	if t.isExtra(n) { // it has no number among the updated workers
 		what = "restarts"
 	}
+	t.setHeldStart(n, "")
 	t.startNextLife(n, startOptions{stay: stay, reason: string(cause.Kind)})
 	t.recordDecision(n, tree.VerdictRestart, cause, newMessage(what, numberText(r.Total-t.queuedUpdates), numberText(r.Total)))
 }

@@ -106,3 +106,32 @@ func (t *Tree) SecretUsers(name string) (paths []string) {
 	}
 	return paths
 }
+
+// EachEncrypted visits the encrypted values of every program that the tree runs or can return to, those of the current
+// spec first. It may visit a value several times.
+func (t *Tree) EachEncrypted(visit func(variable, name string)) {
+	visitProgram := func(_ string, p *tree.Program) {
+		for variable, name := range p.SecretEnv { // order-free: callers collect them
+			if tree.IsEncryptedName(name) {
+				visit(variable, name)
+			}
+		}
+	}
+	t.spec.EachProgram(visitProgram)
+	for _, n := range append(t.root.workersInSubtree(), t.leavingNodes()...) {
+		visitProgram(n.path, n.currentProgram())
+	}
+	if base := t.RollbackSpec(); base != nil {
+		base.EachProgram(visitProgram)
+	}
+	for i := range t.versions {
+		t.versions[i].Spec.EachProgram(visitProgram)
+	}
+}
+
+// SetEncrypted replaces the list of the tree's secrets by a list that differs only in its encrypted values, which restart
+// nothing. Call it directly after a Step.
+func (t *Tree) SetEncrypted(secrets []tree.Secret) {
+	t.secrets = secrets
+	t.digests.rest = Digest{}
+}

@@ -30,7 +30,7 @@ func (t *Tree) EachTrial(visit func(worker tree.Ref, since time.Duration, policy
 	}
 	for _, w := range t.rolloutGroups {
 		for _, n := range w.updating {
-			if n.life.isServing() {
+			if t.servesOnTrial(n) {
 				visit(tree.Ref{Path: n.path, Epoch: n.life.Epoch}, max(n.life.servingSince(), n.watch.Since), w.policy)
 			}
 		}

@@ -87,7 +87,7 @@ func (t *Tree) isSkippedByRollback(n *node, restored *Version) bool {
 		return false
 	case n.spec.Significant: // its supervisor would never end
 		return false
-	case n.life.Phase == tree.PhaseRunning && n.watch == nil: // it has become a service
+	case n.life.Phase == tree.PhaseRunning && n.watch == nil && !t.mustFinish(n): // it has become a service
 		return false
 	}
 	if finished, known := restored.Finished[n.pathInSpec()]; known {
@@ -138,6 +138,7 @@ func (e *edit) skipWorker(n *node, isStopped bool) {
 	}
 	n.watch = nil
 	t.setRetry(n, nil)
+	t.setHeldStart(n, "")
 	t.stopLife(n, then, startOptions{})
 	t.setSkipped(n, true)
 	t.recordDecision(n, tree.VerdictFinish, e.cause, newMessage("skipped", text(n.path)))

@@ -52,25 +52,26 @@ type State struct {
 
 // NodeState is one child. See life and node for the meaning of its fields.
 type NodeState struct {
-	Path    string            `json:"path"`
-	Down    tree.Phase        `json:"down,omitempty"`
-	Pause   *tree.PauseStatus `json:"pause,omitempty"`
-	Begun   tree.Epoch        `json:"begun,omitempty"`
-	Born    tree.Epoch        `json:"born,omitempty"`
-	Window  []time.Duration   `json:"window,omitempty"`
-	Shared  []time.Duration   `json:"shared,omitempty"`
-	Loans   []loan            `json:"loans,omitempty"`
-	Tallies []tally           `json:"tallies,omitempty"`
-	Asked   time.Duration     `json:"asked,omitempty"`
-	Life    life              `json:"life"`
-	History []*tree.Decision  `json:"history,omitempty"`
-	Spec    *tree.ChildSpec   `json:"spec,omitempty"` // of leaving children
-	Held    *former           `json:"held,omitempty"`
-	Watch   *watch            `json:"watch,omitempty"`
-	Job     *jobState         `json:"job,omitempty"`
-	Retry   *retry            `json:"retry,omitempty"`
-	Restart *plannedRestart   `json:"restart,omitempty"`
-	Move    *plannedMove      `json:"move,omitempty"`
+	Path      string            `json:"path"`
+	Down      tree.Phase        `json:"down,omitempty"`
+	Pause     *tree.PauseStatus `json:"pause,omitempty"`
+	Begun     tree.Epoch        `json:"begun,omitempty"`
+	Born      tree.Epoch        `json:"born,omitempty"`
+	Window    []time.Duration   `json:"window,omitempty"`
+	Shared    []time.Duration   `json:"shared,omitempty"`
+	Loans     []loan            `json:"loans,omitempty"`
+	Tallies   []tally           `json:"tallies,omitempty"`
+	Asked     time.Duration     `json:"asked,omitempty"`
+	Life      life              `json:"life"`
+	History   []*tree.Decision  `json:"history,omitempty"`
+	Spec      *tree.ChildSpec   `json:"spec,omitempty"` // of leaving children
+	Held      *former           `json:"held,omitempty"`
+	Watch     *watch            `json:"watch,omitempty"`
+	Job       *jobState         `json:"job,omitempty"`
+	Retry     *retry            `json:"retry,omitempty"`
+	Restart   *plannedRestart   `json:"restart,omitempty"`
+	Move      *plannedMove      `json:"move,omitempty"`
+	HeldStart heldStart         `json:"held_start,omitempty"`
 }
 
 // State returns the state of the tree. The result shares memory with the tree: encode it before
@@ -110,7 +111,7 @@ func (n *node) stateWithoutHistory() NodeState {
 	return NodeState{
 		Path: n.path, Down: n.down, Begun: r.begun, Born: n.startedIn, Window: r.window, Shared: r.shared, Loans: r.loans, Tallies: r.tallies,
 		Asked: r.askedUntil, Life: n.life, Held: n.previousSpec(), Watch: n.watch, Pause: n.pause, Job: n.job,
-		Retry: r.retry, Restart: r.restart, Move: r.move,
+		Retry: r.retry, Restart: r.restart, Move: r.move, HeldStart: r.held,
 	}
 }
 
@@ -230,6 +231,7 @@ func (t *Tree) restoreNode(n *node, ns NodeState) {
 		t.setPlannedRestart(n, ns.Restart)
 		t.setPlannedMove(n, ns.Move)
 	}
+	t.setHeldStart(n, ns.HeldStart)
 	n.pause = ns.Pause
 	if n.isWorker() && n.spec.Job != nil {
 		n.job = cmp.Or(ns.Job, n.job)
@@ -260,6 +262,10 @@ func internStrings(known map[string]string, all ...*string) {
 // they all end at once, and every supervisor acts once. at is the cluster time in the new cluster.
 func (s State) Uproot(host string, at time.Duration) State {
 	s.Nodes, s.Leaving = slices.Clone(s.Nodes), slices.Clone(s.Leaving)
+	if _, isStalled := s.Rollout.stallDeadline(); isStalled { // its deadline starts again
+		s.Rollout = shallowCopy(s.Rollout)
+		s.Rollout.StalledUntil = 0
+	}
 	for _, nodes := range [][]NodeState{s.Nodes, s.Leaving} {
 		for i := range nodes {
 			nodes[i].moveToHost(host, at)

@@ -58,6 +58,8 @@ type Tree struct {
 	startsBlocked  bool
 	nothingStarted bool
 
+	startOrder startOrder
+
 	jobs []*node       // in start order; derived
 	wall tree.WallTime // see SetWall
 
@@ -180,6 +182,7 @@ func newTree(spec tree.Spec, sh tree.Shape) (*Tree, error) {
 	t := newEmptyTree(spec)
 	t.scaled, t.members, t.secrets, t.extras = sh.Scaled, sh.Members, sh.Secrets, sh.Extra
 	t.setRoot(t.buildSubtree(spec.Name, nil, nil, sh.Outline(spec).Children))
+	t.root.walk(func(n *node) { t.setHeldStart(n, heldFirstStart) })
 	return t, nil
 }
 
@@ -259,10 +262,11 @@ func (n *node) inheritExclusive(parentExclusive bool) {
 // of t that depend on the shape.
 func (t *Tree) renumberNodes() {
 	ord := 0
-	t.jobs = nil
+	t.jobs, t.startOrder = nil, startOrder{}
 	t.root.walk(func(n *node) {
 		n.ord = ord
 		ord++
+		t.addToStartOrder(n)
 		if n.job != nil {
 			t.jobs = append(t.jobs, n)
 		}

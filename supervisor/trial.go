@@ -72,8 +72,11 @@ func (t *Tree) restartOnTrial(n *node, cause tree.Cause) {
 	t.startNextLife(n, r)
 }
 
-// describeMissedDeadline says why n, which does not serve, has failed its trial.
-func describeMissedDeadline(n *node, p tree.UpdatePolicy) text {
+// describeMissedDeadline says why n, which does not serve or has not finished, has failed its trial.
+func (t *Tree) describeMissedDeadline(n *node, p tree.UpdatePolicy) text {
+	if t.mustFinish(n) {
+		return newMessage("order.unfinished", durationText(p.Deadline))
+	}
 	if r := n.life.Readiness; r != nil {
 		return newMessage("not-ready", durationText(p.MinReady), durationText(p.Deadline), plainText(r.NotReady))
 	}

@@ -44,7 +44,7 @@ func (p *schedule) add(action func()) { p.actions = append(p.actions, action) }
 // the schedule ends with the first stage that has something to do.
 func (t *Tree) scheduleAt(now time.Duration, inStep bool) *schedule {
 	p := &schedule{t: t, now: now, inStep: inStep}
-	for _, stage := range []func(){p.finishPlanned, p.finishTakeovers, p.removeExtras, p.chooseUpdates, p.chooseRestarts, p.chooseMoves, p.haltAfterCanaries} {
+	for _, stage := range []func(){p.finishPlanned, p.finishTakeovers, p.removeExtras, p.chooseUpdates, p.chooseRestarts, p.chooseMoves, p.haltAfterCanaries, p.trackStall} {
 		if len(p.actions) == 0 {
 			stage()
 		}
@@ -126,6 +126,7 @@ func (p *schedule) chooseUpdates() {
 		return
 	}
 	var order *updateOrder // computed when it is first needed
+	conditions := conditionSearch{t: t}
 	for _, w := range t.rolloutGroups {
 		free := t.freePlaces(w)
 		if free <= 0 || p.putFailingOnTrial(w) {
@@ -134,24 +135,39 @@ func (p *schedule) chooseUpdates() {
 		if order == nil {
 			order = new(t.currentUpdateOrder())
 		}
+		onTrial := w.countOnTrialByChild()
 		for _, n := range t.brokenFirst(w.waiting) {
 			if free == 0 {
 				break
 			}
-			if order.holdsBack(n) {
+			if order.holdsBack(n) || conditions.holdsBack(n) || onTrial[n.childInSpec()] >= w.policy.Parallel {
 				continue
 			}
 			if p.isBlocked(n) || t.isExtra(n) && n.life.isServing() && t.hasInstanceInRollout(n.parent) {
 				continue // such an extra instance is about to be removed
 			}
-			free -= boolToInt(p.offerTurn(n, p.admit(n, w.policy, false), func() { t.updateWaitingChild(n) }, extraRequest{forUpdate: true}))
+			taken := boolToInt(p.offerTurn(n, p.admit(n, w.policy, false), func() { t.updateWaitingChild(n) }, extraRequest{forUpdate: true}))
+			free -= taken
+			onTrial[n.childInSpec()] += taken
 		}
 	}
+}
+
+// countOnTrialByChild is like countOnTrial, for each child of the tree file.
+func (w *rolloutGroup) countOnTrialByChild() map[*node]int {
+	counts := make(map[*node]int)
+	for _, n := range w.updating {
+		counts[n.childInSpec()] += boolToInt(n.takesPlaceOnTrial())
+	}
+	return counts
 }
 
 // freePlaces returns how many more workers of the group may be updated now.
 func (t *Tree) freePlaces(w *rolloutGroup) int {
 	free := w.policy.Parallel - w.countOnTrial()
+	if w.policy.PerChild {
+		free = len(w.waiting)
+	}
 	if t.hasCanaries(w) {
 		free = min(free, w.policy.Canary-t.rollout.Begun[w.supervisor.path])
 	}

@@ -1,6 +1,7 @@
 package supervisor
 
 import (
+	"path"
 	"slices"
 
 	"github.com/selfware/selfware/tree"
@@ -134,4 +135,31 @@ func (t *Tree) IsStoppedByOperator(path string) bool {
 func (t *Tree) HasFailed(path string) bool {
 	n := t.byPath[path]
 	return n != nil && n.job == nil && (n.life.Phase == tree.PhaseFailed || t.waitsForRetry(n))
+}
+
+// predecessorSearch finds the volumes of children that have left the spec and are still stopping. A node lets several
+// processes use a shared volume, so a database that gets another path would otherwise run twice on its files.
+type predecessorSearch struct {
+	t     *Tree
+	inUse map[string]bool // by Volume.Name; nil until it is needed
+}
+
+// holdsBack reports whether the first start of n must wait for such a child, from level 4 on.
+func (s *predecessorSearch) holdsBack(n *node) bool {
+	if s.t.level < finishedLevel || n.life.Last != "" || !n.hasVolumes() {
+		return false
+	}
+	if s.inUse == nil {
+		s.inUse = make(map[string]bool)
+		for _, y := range s.t.leavingNodes() {
+			above := s.t.byPath[path.Dir(y.path)]
+			if y.life.Lingers || above != nil && above.parent != nil && above.spec.Many() {
+				continue // its child is still there, and has instances that may overlap
+			}
+			for _, v := range y.spec.Program.Volumes {
+				s.inUse[v.Name] = true
+			}
+		}
+	}
+	return slices.ContainsFunc(n.spec.Program.Volumes, func(v tree.Volume) bool { return s.inUse[v.Name] })
 }

@@ -46,6 +46,9 @@ type Program struct {
 	// the names of environment variables to the names of secrets.
 	Secrets   map[string]string `json:"secrets,omitempty" level:"1"`
 	SecretEnv map[string]string `json:"secret_env,omitempty" level:"1"`
+	// EncryptEnv has the variables that a tree file asks to encrypt, in plain text. It is never stored or sent to an agent:
+	// the leader moves each variable to SecretEnv, with an EncryptedName.
+	EncryptEnv map[string]string `json:"-"`
 	// OnSecret is the signal that the process gets when one of its Secrets has a new value. If it is
 	// empty, the process restarts instead.
 	OnSecret string `json:"on_secret,omitempty" level:"1"`

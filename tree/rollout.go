@@ -36,6 +36,8 @@ type UpdatePolicy struct {
 	// MaxErrors is by how many percentage points an update may raise a site's share of failed requests. 0 means
 	// DefaultMaxErrors, and NoErrorLimit switches the check off.
 	MaxErrors int `json:"max_errors,omitempty" level:"3" key:"update.max_errors"`
+	// PerChild makes Parallel count for each child by itself, so different children are updated at the same time.
+	PerChild bool `json:"per_child,omitempty" level:"4" key:"update.per_child"`
 }
 
 // UpdateOrder says how the instances of replicas or of a pool are replaced.

@@ -54,7 +54,7 @@ func validateSecrets(path string, p *Program) error {
 		}
 	}
 	for _, name := range p.UsesSecrets() {
-		if CheckSecret(name) != nil || TreeName(name) != TreeName(path) {
+		if !IsEncryptedName(name) && CheckSecret(name) != nil || TreeName(name) != TreeName(path) {
 			return specError("spec.secret.tree", text(path), plainText(name), text(TreeName(path)))
 		}
 	}
@@ -84,6 +84,9 @@ func (p *Program) UsesSecrets() []string {
 func (p *Program) Restarting(secrets []Secret) (newest uint64) {
 	for i := range secrets {
 		s := &secrets[i]
+		if IsEncryptedName(s.Name) { // it never changes
+			continue
+		}
 		if containsSecret(p.SecretEnv, s.Name) || p.OnSecret == "" && containsSecret(p.Secrets, s.Name) {
 			newest = max(newest, s.Version)
 		}

@@ -196,6 +196,8 @@ type ChildSpec struct {
 	Rebalance bool `json:"rebalance,omitempty" level:"2"`
 	// Job makes a worker run by a schedule.
 	Job *Job `json:"schedule,omitempty" level:"1"`
+	// StartsAfter lists the siblings that a worker waits for in a deploy.
+	StartsAfter []StartCondition `json:"starts_after,omitempty" level:"4"`
 	// Backup copies the volumes of a worker by a schedule.
 	Backup *Backup `json:"backup,omitempty" level:"3"`
 
@@ -292,6 +294,9 @@ func (s Spec) Validate() error {
 	if err := validateChildren(s.Name, s.RestartPolicy, s.Children, 1, &total); err != nil {
 		return err
 	}
+	if _, err := CheckStartsAfter(s.Name, s.Strategy, s.Children); err != nil {
+		return err
+	}
 	if err := validateEdition(&s); err != nil {
 		return err
 	}
@@ -343,6 +348,9 @@ func validateChildren(parent string, p RestartPolicy, children []ChildSpec, dept
 			continue
 		}
 		if err := validateChildren(path, c.Supervisor.RestartPolicy, c.Children, depth+1, total); err != nil {
+			return err
+		}
+		if _, err := CheckStartsAfter(path, c.Supervisor.Strategy, c.Children); err != nil {
 			return err
 		}
 	}

@@ -75,7 +75,13 @@ func (w *treeWalk) escalateLostNode(c supervisor.Inspected, f *finding) *finding
 // to get one.
 func (w *treeWalk) checkUnplacedWorker(c supervisor.Inspected) *finding {
 	path := c.Path()
-	if secret := w.t.LacksSecret(path); secret != "" {
+	switch secret := w.t.LacksSecret(path); {
+	case tree.IsEncryptedName(secret):
+		return w.addFinding(SecretMissing, w.name, Act, c.Since(), func(f *finding) {
+			f.Path, f.singular, f.plural, f.Cause = w.name, "waits for its encrypted values", "wait for their encrypted values", "the cluster was restored without the recovery code"
+			f.addRemedies(Remedy{Text: "Apply the original file again, which has the values", Command: cmdline.Format("apply", "FILE")})
+		}).addSubject(path)
+	case secret != "":
 		return w.addFinding(SecretMissing, secret, Act, c.Since(), func(f *finding) {
 			f.Path, f.singular, f.plural, f.Cause = w.name, "waits for a secret", "wait for a secret", "there is no secret "+secret
 			f.addRemedies(commandRemedy("Set it", "secret set", secret))
@@ -220,10 +226,12 @@ func (w *treeWalk) explainUnderWay() {
 		return f != nil
 	})
 	for _, c := range inTime {
-		switch {
+		switch sibling, reason := w.t.AwaitedSibling(c.Path()); {
 		case !c.Wanted():
 		case w.waitsForTrees && (c.Queued() || c.Phase() != tree.PhaseStarting):
 			w.addDownWorker(c.Inspected, w.findAwaitedTreeCause(c.Inspected))
+		case sibling != "" && c.Queued():
+			w.addDownWorker(c.Inspected, w.findAwaitedSiblingCause(c.Inspected, sibling, reason))
 		case c.group != nil && c.group.obstacle != nil:
 			w.addDownWorker(c.Inspected, c.group.obstacle)
 		default:
@@ -239,6 +247,21 @@ func (w *treeWalk) reportStarting(c supervisor.Inspected) *finding {
 	return w.addFinding(Starting, w.name, Note, c.Since(), func(f *finding) {
 		f.Path, f.singular, f.plural = w.name, "is starting", "are starting"
 		f.addRemedies(seeWhyRemedy(c.Path()))
+	}).addSubject(c.Path())
+}
+
+// findAwaitedSiblingCause returns the finding that explains why a worker waits because of starts_after. An update ends such
+// a wait at its deadline, but a first deploy does not.
+func (w *treeWalk) findAwaitedSiblingCause(c supervisor.Inspected, sibling, reason string) *finding {
+	if f := w.causeBelow(sibling); f != nil && f.Severity != Note {
+		return f
+	}
+	if w.now-c.Since() < tree.DefaultUpdateTime || w.byKey[findingKey{Updating, w.name}] != nil {
+		return w.reportStarting(c)
+	}
+	return w.addFinding(SlowStart, c.Pool(), Watch, c.Since(), func(f *finding) {
+		f.Path, f.Cause, f.singular, f.plural = c.Pool(), "it "+reason, "has not started yet", "have not started yet"
+		f.addRemedies(seeWhyRemedy(sibling), seeLogsRemedy(sibling))
 	}).addSubject(c.Path())
 }
 

@@ -157,7 +157,10 @@ func Explain(v fsm.View, path string) (r placement.Result, ok bool) {
 	if !ok {
 		return r, false
 	}
-	if secret := t.LacksSecret(path); secret != "" {
+	switch secret := t.LacksSecret(path); {
+	case tree.IsEncryptedName(secret):
+		return placement.Result{Why: "its encrypted values were not restored; apply the original file again"}, true
+	case secret != "":
 		return placement.Result{Why: fmt.Sprintf("there is no secret %s; set it: %s", secret, cmdline.Format("secret set", secret))}, true
 	}
 	if use := v.ResolveUses(&req); use != "" {

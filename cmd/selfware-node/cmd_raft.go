@@ -17,6 +17,7 @@ import (
 	"github.com/selfware/selfware/internal/operator/cmdline"
 	"github.com/selfware/selfware/internal/operator/unseal"
 	"github.com/selfware/selfware/internal/textutil"
+	"github.com/selfware/selfware/tree"
 )
 
 func raftCommand() *cli.Command {
@@ -272,9 +273,13 @@ func restoreSecrets(c *cli.Context, cl *client.Client, saved apitype.Saved, secr
 	if err != nil || now.Cluster.ID == saved.ClusterID {
 		return err
 	}
+	if slices.ContainsFunc(saved.Secrets, tree.IsEncryptedName) {
+		fmt.Fprintf(c.App.ErrWriter, "The encrypted values of env are not restored, so the children that need them cannot start.\n"+
+			"Apply the original files again, or put the old cluster's recovery code in code.txt and restore again:\n  %s\n", formatRestoreWithCodeCommand(c))
+	}
 	present, err := cl.Secrets(c.Context)
 	missing := slices.DeleteFunc(slices.Clone(saved.Secrets), func(name string) bool {
-		return slices.ContainsFunc(present, func(s apitype.Secret) bool { return s.Name == name })
+		return tree.IsEncryptedName(name) || slices.ContainsFunc(present, func(s apitype.Secret) bool { return s.Name == name })
 	})
 	if err != nil || len(missing) == 0 {
 		return err

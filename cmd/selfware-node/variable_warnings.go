@@ -35,7 +35,7 @@ func variableWarnings(t tree.Spec) (warnings []string) {
 func unexpandedEnvNames(p *tree.Program) (names []string) {
 	expand.Rewrite(*p, func(_ string, _ expand.Place, text string) string {
 		for _, name := range expand.Names(text) {
-			if _, isPlain := p.Env[name]; isPlain || p.SecretEnv[name] != "" {
+			if _, isPlain := p.Env[name]; isPlain || p.SecretEnv[name] != "" || p.EncryptEnv[name] != "" {
 				names = append(names, name)
 			}
 		}
@@ -77,7 +77,7 @@ func shellVariablesWithoutShell(p *tree.Program, expandsEnv bool) (names []strin
 		for _, after := range strings.Split(text, "$")[1:] {
 			name := expand.LeadingName(strings.TrimPrefix(after, "{"))
 			_, isInEnv := p.Env[name]
-			if slices.Contains(ports, name) || expandsEnv && (isInEnv || p.SecretEnv[name] != "") {
+			if slices.Contains(ports, name) || expandsEnv && (isInEnv || p.SecretEnv[name] != "" || p.EncryptEnv[name] != "") {
 				names = append(names, name)
 			}
 		}

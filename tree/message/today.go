@@ -39,6 +39,26 @@ var Today = Catalog{
 	"secrets.gone":    "previous values of secrets are not kept; set a new value: selfware-node secret set NAME",
 	"reset":           "the restart count of {path} is reset ({because})[, for its siblings too, since all children of {0} share one restart limit]; it was {before}[; {1}][; {2}]",
 
+	// The key starts_after.
+	"order.started":        "{0} has started",
+	"order.ready":          "{0} is ready",
+	"order.finished":       "{0} has finished",
+	"order.start":          "waits until {0} (starts_after)",
+	"order.update":         "its update waits until {0} (starts_after)",
+	"order.stalled":        "it must wait until {1} (starts_after), which did not happen within {0} (update.deadline)",
+	"order.failed":         "{0} cannot get the new revision: {1}",
+	"order.unfinished":     "it has not finished within {0}; if it needs longer, raise update.deadline",
+	"spec.order.cycle":     "cannot use {0}: starts_after forms a cycle, {1}; remove one of these entries",
+	"spec.order.strategy":  "cannot use {0}: starts_after needs a supervisor with strategy one_for_one; with {1}, children already start in the order of the file",
+	"spec.order.unknown":   "cannot use {0}: starts_after names {1q}, which is not one of its siblings",
+	"spec.order.worker":    "cannot use {0}: starts_after names {1q}, but neither child may be a supervisor or have a schedule",
+	"spec.order.until":     "cannot use {0}: a condition of starts_after must be started, ready or finished, not {1q}",
+	"spec.order.permanent": "cannot use {0}: starts_after waits until {1q} has finished, but that child is permanent; give it restart_type: transient",
+
+	// Encrypted values.
+	"encrypted.many":    "refused: the encrypted values of all stored revisions can have {0} MiB in a tree and {1} MiB in the cluster; use secrets for large values, or delete unused trees",
+	"encrypted.missing": "refused: {0} needs the encrypted value {1}, which this cluster does not have; apply the original file, which has the value itself",
+
 	// Finished workers in a rollback.
 	"skipped":       "{path} has finished before, so the rollback does not run it again; to run it: selfware-node start {0a}",
 	"skipped.still": "{path} stays finished, because a rollback has skipped it; to run it: selfware-node start {0a}",

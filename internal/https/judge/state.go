@@ -52,7 +52,8 @@ func readTree(t *supervisor.Tree, now time.Duration) *treeState {
 		if st.Phase == tree.PhaseRunning && st.NotReady == "" && !st.Supervisor {
 			state.Workers = append(state.Workers, w)
 		} else {
-			state.down[w.Child] = st.Phase == tree.PhaseStopped || st.Turn == tree.TurnWaits
+			awaited, _ := t.AwaitedSibling(st.Path)
+			state.down[w.Child] = st.Phase == tree.PhaseStopped || st.Turn == tree.TurnWaits || awaited != ""
 		}
 	})
 	for _, w := range state.Workers {

@@ -172,7 +172,7 @@ func (c imageCheck) describeMissingProgram(name string) string {
 	return fmt.Sprintf("there is no executable file %q %s, so the child cannot start; correct `run` or `entrypoint`", name, where)
 }
 
-// searchPath returns the container's PATH. known is false if an env file may set it.
+// searchPath returns the container's PATH. known is false if an env file or an encrypted value may set it.
 func (c imageCheck) searchPath() (value string, known bool) {
 	if own, isSet := c.program.Env["PATH"]; isSet {
 		return own, true
@@ -183,7 +183,7 @@ func (c imageCheck) searchPath() (value string, known bool) {
 			value = rest
 		}
 	}
-	return value, len(c.program.EnvFiles()) == 0
+	return value, len(c.program.EnvFiles()) == 0 && c.program.EncryptEnv["PATH"] == ""
 }
 
 // checkAccount refuses the name of a user or a group if file certainly does not list it. key is the key of the tree file.

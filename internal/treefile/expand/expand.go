@@ -220,6 +220,7 @@ func (e *expander) expandText(key string, at Place, text string) string {
 		case e.added > maxAddedBytes:
 			e.addMistake(key, name, ErrTooMuch)
 		case at == EnvValue || !strings.Contains(value, secretMark):
+		case at != Address && e.program.Container != nil && e.isEncrypted(name): // even the first word may be an argument of the entry point
 		case at != Argument:
 			e.addMistake(key, name, ErrSecret)
 		case !slices.Contains(e.SecretArguments, name):
@@ -229,13 +230,18 @@ func (e *expander) expandText(key string, at Place, text string) string {
 	})
 }
 
+// isEncrypted reports whether a variable has an encrypted value, or will get one.
+func (e *expander) isEncrypted(name string) bool {
+	return e.program.EncryptEnv[name] != "" || tree.IsEncryptedName(e.program.SecretEnv[name])
+}
+
 // lookUp returns the expanded value of a variable to which key refers.
 func (e *expander) lookUp(key, name string) string {
 	value, isExpanded := e.values[name]
 	text, isInEnv := e.program.Env[name]
 	switch {
 	case isExpanded:
-	case e.program.SecretEnv[name] != "":
+	case e.program.SecretEnv[name] != "" || e.isEncrypted(name):
 		value = secretMark + name + secretMark
 	case !isInEnv:
 		e.addMistake(key, name, ErrUnknown)

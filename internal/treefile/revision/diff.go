@@ -37,7 +37,14 @@ func envAt(s *tree.Spec, path string) map[string]string {
 	if child.Program == nil {
 		return nil
 	}
-	return child.Program.Env
+	env := make(map[string]string)
+	maps.Copy(env, child.Program.Env)
+	for variable, name := range child.Program.SecretEnv {
+		if tree.IsEncryptedName(name) {
+			env[variable] = "(encrypted as " + name + ")"
+		}
+	}
+	return env
 }
 
 func differingKeys(before, after map[string]string) []string {
