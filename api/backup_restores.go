@@ -87,7 +87,7 @@ func (s *Server) planRestoreOfSnapshot(ctx context.Context, name string) (_ *fsm
 	}
 	ctx, cancel := context.WithTimeout(ctx, repositoryTimeout)
 	defer cancel()
-	backups, err := s.listSnapshots(ctx, set)
+	backups, _, err := s.listSnapshots(ctx, set)
 	if err != nil {
 		return nil, "", s.toProblemWithDefault(err, CodeRefused)
 	}

@@ -3,9 +3,11 @@ package api
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"net/http"
 	"slices"
+	"sync"
 	"time"
 
 	"github.com/selfware/selfware/access"
@@ -108,16 +110,9 @@ func volumesOfCopy(v fsm.View, c fsm.BackupCopy) (names []string) {
 func (s *Server) addSnapshots(ctx context.Context, list *apitype.Backups, in *backupsInput, sets []fsm.BackupSet, volumes volumestatus.List) {
 	ctx, cancel := context.WithTimeout(ctx, repositoryTimeout)
 	defer cancel()
-	known := make(map[[2]string][][]restic.Snapshot) // by tree and repository
+	known := s.listRepositories(ctx, list, sets)
 	for _, set := range sets {
-		key := [2]string{tree.TreeName(set.Path), set.Settings.To}
-		if _, isKnown := known[key]; !isKnown && set.Settings.To != "" {
-			var err error
-			if known[key], err = s.listSnapshots(ctx, set); err != nil {
-				list.Faults = append(list.Faults, err.Error())
-			}
-		}
-		for _, backup := range known[key] {
+		for _, backup := range known[listingKeyOf(set)] {
 			for _, snapshot := range backup {
 				if in.includes(snapshot.Volume) && slices.Contains(set.Volumes, snapshot.Volume) {
 					b := describeSnapshot(snapshot, backup)
@@ -129,15 +124,64 @@ func (s *Server) addSnapshots(ctx context.Context, list *apitype.Backups, in *ba
 	}
 }
 
-func (s *Server) listSnapshots(ctx context.Context, set fsm.BackupSet) ([][]restic.Snapshot, error) {
+// listingKey is the same for the sets that get the same list from a repository.
+type listingKey struct{ tree, repository string }
+
+func listingKeyOf(set fsm.BackupSet) listingKey {
+	return listingKey{tree.TreeName(set.Path), set.Settings.To}
+}
+
+// maxParallelListings limits the memory that the processes of restic take for one request.
+const maxParallelListings = 8
+
+// listRepositories returns the backups in the repositories of some sets, and adds their faults to list. It asks different
+// repositories at the same time, so that one that hangs holds up no other.
+func (s *Server) listRepositories(ctx context.Context, list *apitype.Backups, sets []fsm.BackupSet) map[listingKey][][]restic.Snapshot {
+	known, byRepository := make(map[listingKey][][]restic.Snapshot), make(map[string][]fsm.BackupSet)
+	for _, set := range sets {
+		if _, isKnown := known[listingKeyOf(set)]; !isKnown && set.Settings.To != "" {
+			known[listingKeyOf(set)], byRepository[set.Settings.To] = nil, append(byRepository[set.Settings.To], set)
+		}
+	}
+	var mu sync.Mutex
+	var wg sync.WaitGroup
+	slots := make(chan struct{}, maxParallelListings)
+	for _, sets := range byRepository {
+		slots <- struct{}{}
+		wg.Go(func() {
+			defer func() { <-slots }()
+			for _, set := range sets {
+				backups, damage, err := s.listSnapshots(ctx, set)
+				mu.Lock()
+				known[listingKeyOf(set)] = backups
+				if err != nil {
+					list.Faults = append(list.Faults, err.Error())
+				} else if damage != "" {
+					list.Damage = append(list.Damage, damage)
+				}
+				mu.Unlock()
+			}
+		})
+	}
+	wg.Wait()
+	slices.Sort(list.Faults)
+	slices.Sort(list.Damage)
+	return known
+}
+
+// listSnapshots returns the backups of a set's tree in its repository. damage says why some snapshots are left out.
+func (s *Server) listSnapshots(ctx context.Context, set fsm.BackupSet) (backups [][]restic.Snapshot, damage string, err error) {
 	if err := s.checkVolumesWork(); err != nil {
-		return nil, err
+		return nil, "", err
 	}
-	backups, err := s.cfg.Shipping.ListSnapshots(ctx, set.Volumes[0], set.Settings)
+	backups, err = s.cfg.Shipping.ListSnapshots(ctx, set.Volumes[0], set.Settings)
+	if _, isPartial := errors.AsType[restic.UnreadableError](err); isPartial {
+		return backups, "the repository of " + set.Child() + " is damaged: " + err.Error(), nil
+	}
 	if err != nil {
-		return nil, fmt.Errorf("cannot read the repository of %s: %w", set.Child(), err)
+		return nil, "", fmt.Errorf("cannot read the repository of %s: %w", set.Child(), err)
 	}
-	return backups, nil
+	return backups, "", nil
 }
 
 // snapshotIDLength is how much of the id of a snapshot restic shows.
@@ -155,7 +199,7 @@ func describeSnapshot(s restic.Snapshot, backup []restic.Snapshot) apitype.Backu
 
 func (p *stateReader) describeBackupJob(set fsm.BackupSet) apitype.BackupJob {
 	job := p.v.BackupJob(set.Path)
-	out := apitype.BackupJob{Path: set.Path, Volumes: set.Volumes}
+	out := apitype.BackupJob{Path: set.Path, Volumes: set.Volumes, Check: describeRepositoryCheck(set, job)}
 	out.JobStatus = JobStatus{
 		Schedule: set.Settings.Schedule, TimeZone: set.Settings.TimeZone, Problem: job.Timer.Problem, Skipped: job.Skipped,
 		NextRun: job.Timer.Next.Time(), Runs: []JobRun{},
@@ -169,12 +213,13 @@ func (p *stateReader) describeBackupJob(set fsm.BackupSet) apitype.BackupJob {
 // listBackupRuns returns the runs of a set, the newest first. The Reason of a run that is under way says what it is doing.
 func (p *stateReader) listBackupRuns(set fsm.BackupSet) []tree.JobRun {
 	job := p.v.BackupJob(set.Path)
-	if job.Run == nil {
-		return job.Results
+	runs := slices.Clone(job.Results)
+	for _, run := range job.Runs() {
+		current := run.Result
+		current.Reason = "it " + volumestatus.DescribeBackupRun(p.v, set, *run)
+		runs = append(runs, current)
 	}
-	current := job.Run.Result
-	current.Reason = "it " + volumestatus.DescribeBackupRun(p.v, set, *job.Run)
-	return append([]tree.JobRun{current}, job.Results...)
+	return volumestatus.SortedRuns(runs)
 }
 
 // findBackupToRun returns the set that run-job means by a path. It returns false if the path is a job, or has no backups.

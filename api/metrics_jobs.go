@@ -42,8 +42,8 @@ func collectJobFigures(v fsm.View, now time.Duration) (all []jobFigures) {
 func collectBackupFigures(j fsm.BackupJob, now tree.WallTime) jobFigures {
 	f := jobFigures{path: j.Path, skipped: j.Skipped, lastDue: j.Timer.Last, nextDue: j.Timer.Next}
 	f.Succeeded, f.Failed, f.Cancelled, f.LastSuccess, f.LastDuration = j.Succeeded, j.Failed, j.Cancelled, j.LastSuccess, j.LastDuration
-	if j.Run != nil {
-		f.running = max(0, now.Time().Sub(j.Run.Result.Started.Time()))
+	if runs := j.Runs(); len(runs) > 0 {
+		f.running = max(0, now.Time().Sub(runs[0].Result.Started.Time()))
 	}
 	return f
 }

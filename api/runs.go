@@ -10,6 +10,7 @@ import (
 
 	"github.com/selfware/selfware/access"
 	"github.com/selfware/selfware/fsm"
+	"github.com/selfware/selfware/internal/shipping/repostate"
 	"github.com/selfware/selfware/schedule"
 	"github.com/selfware/selfware/spec"
 	"github.com/selfware/selfware/tree"
@@ -32,6 +33,7 @@ type runInput struct {
 
 func (s *Server) addJobRunRoutes() {
 	addRoute(s, write, access.Operate, newOperation(http.MethodPost, "run-job", "/v1/runs", "children", "Start a run of a job or of a backup now"), s.runJob)
+	addRoute(s, write, access.Operate, newOperation(http.MethodDelete, "cancel-backup", "/v1/runs", "children", "Cancel the runs of a backup that are under way"), s.cancelBackup)
 	addRoute(s, read, access.Operate, newGetOperation("run", "/v1/runs/{number}", "children", "Get one run of a job"), s.getRun)
 }
 
@@ -40,13 +42,18 @@ func (s *Server) runJob(ctx context.Context, in *runJobInput) (_ *answer[JobRun]
 	var set fsm.BackupSet
 	var isBackup bool
 	s.cfg.Cluster.Machine().View(func(v fsm.View) { set, isBackup, err = findBackupToRun(v, in.Body.Path) })
-	switch {
+	request := repostate.Request{AcceptsNew: in.Body.AcceptNewRepository, ChecksAll: in.Body.Check}
+	switch rights := requestInfoOf(ctx).rights; {
 	case err != nil:
 		return nil, err
+	case request != repostate.Request{} && (!isBackup || set.Settings.To == ""):
+		return nil, badRequest("%s is not a backup with the key to, so it has no repository to check or to accept", in.Body.Path)
+	case request.AcceptsNew && (rights.Role < access.Admin || rights.Tree != ""):
+		return nil, forbidden("%s may not accept a new repository: like a change of backup.to, that needs the role admin for all trees", rights.Name)
 	case isBackup && len(in.Body.Args) > 0:
 		return nil, badRequest("%s is a backup, which takes no arguments", set.Path)
 	case isBackup:
-		cmd = fsm.Command{Type: fsm.TypeBackup, Backup: &fsm.BackupChange{Op: fsm.BackupRequest, Path: set.Path}}
+		cmd = fsm.Command{Type: fsm.TypeBackup, Backup: &fsm.BackupChange{Op: fsm.BackupRequest, Path: set.Path, Request: request}}
 	case len(in.Body.Args) > 0:
 		if cmd.If, err = s.checkJobArgsAllowed(requestInfoOf(ctx).rights, in.Body.Path); err != nil {
 			return nil, err

@@ -145,6 +145,8 @@ func targetsOfInput(in any) (paths []string, files []tree.Spec, err error) {
 		paths = []string{in.Body.Path}
 	case *rebalanceInput: // without a path, it covers the caller's tree
 		paths = some(in.Body.Path)
+	case *cancelBackupInput:
+		paths = []string{in.Path}
 	case *runJobInput:
 		paths = []string{in.Body.Path}
 	case *runInput:

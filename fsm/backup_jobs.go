@@ -5,12 +5,13 @@ import (
 	"slices"
 	"time"
 
+	"github.com/selfware/selfware/internal/shipping/repostate"
 	"github.com/selfware/selfware/tree"
 	"github.com/selfware/selfware/tree/message"
 )
 
 // This file has the timer, the current run and the results of each BackupSet. They work like those of a job with
-// overlap: skip and missed: run_once.
+// overlap: skip and missed: run_once, except that a run which is storing its copy makes way for the next (backup_storing.go).
 //
 // A run is no Transfer, because it changes no volume and must not keep a move from beginning. Instead, a transfer sends
 // the run back to BackupWaiting.
@@ -34,6 +35,11 @@ type BackupJob struct {
 	// LastSuccess is when a run last succeeded, and LastDuration is how long that run took.
 	LastSuccess  tree.WallTime `cbor:"9,keyasint,omitempty"`
 	LastDuration time.Duration `cbor:"10,keyasint,omitempty"`
+	// Earlier is a run in BackupStoring that has made way for a later run, or nil.
+	Earlier *BackupRun `cbor:"11,keyasint,omitempty" level:"4"`
+	// DueSinceSuccess counts the due times since a run last succeeded.
+	DueSinceSuccess int             `cbor:"12,keyasint,omitempty" level:"4"`
+	Repository      repostate.State `cbor:"13,keyasint,omitzero" level:"4"`
 }
 
 // BackupTimer has the due times of a BackupJob.
@@ -79,7 +85,10 @@ type BackupRun struct {
 	// Retries counts the attempts that have failed.
 	Retries int `cbor:"8,keyasint,omitempty"`
 	// SkippedDue is the first due time that was skipped because of this run, or 0.
-	SkippedDue tree.WallTime `cbor:"9,keyasint,omitempty"`
+	SkippedDue tree.WallTime     `cbor:"9,keyasint,omitempty"`
+	Request    repostate.Request `cbor:"10,keyasint,omitzero" level:"4"`
+	// Copies has the copies that the run stores, since newer copies may replace their records.
+	Copies []BackupCopy `cbor:"11,keyasint,omitempty" level:"4"`
 }
 
 func (t *backupTable) searchJob(path string) (int, bool) {
@@ -109,28 +118,35 @@ func (s *state) changeBackupJob(c *BackupChange, cmd *Command) error {
 		s.backups.Jobs = slices.Delete(slices.Clone(s.backups.Jobs), i, i+1)
 	case c.Op == BackupRequest && !hasSet:
 		return refusalError("job.none", plainText(c.Path))
-	case c.Op == BackupRequest && job.Run != nil:
+	case c.Op == BackupRequest && !(View{s: s}).CanAddBackupRun(job):
 		return refusalError("job.busy", text(c.Path), newMessage("job.overlap", numberText(job.Run.Result.Number)))
 	case c.Op == BackupRequest:
-		s.addBackupRun(job, tree.JobRun{By: cmd.By, Request: cmd.Request})
+		s.addBackupRun(job, tree.JobRun{By: cmd.By, Request: cmd.Request}, c.Request)
+	case c.Op == BackupStop && s.level >= repositoryLevel:
+		return s.stopBackupRuns(job, cmd.By)
 	case hasSet && c.Op == BackupTick && c.Timer != nil && c.Timer.Version == job.Timer.Version+1:
-		s.setBackupTimer(job, *c.Timer)
+		s.setBackupTimer(set, job, *c.Timer)
 	case hasSet && job.Run != nil && job.Run.Step == c.Step:
 		return s.advanceBackupRun(set, job, c)
+	case hasSet && job.Earlier != nil && job.Earlier.Step == c.Step:
+		return s.advanceEarlierRun(set, job, c)
 	default:
 		return tree.ErrStale
 	}
 	return nil
 }
 
-func (s *state) setBackupTimer(job BackupJob, timer BackupTimer) {
-	isDue := timer.Last != job.Timer.Last
+func (s *state) setBackupTimer(set BackupSet, job BackupJob, timer BackupTimer) {
+	v, isDue := View{s: s}, timer.Last != job.Timer.Last
 	job.Timer = timer
+	if isDue && s.level >= repositoryLevel && len(v.ExistingVolumes(set.Volumes)) > 0 {
+		job.DueSinceSuccess++
+	}
 	switch {
 	case !isDue:
 		s.backups.putJob(job, job.Run)
-	case job.Run == nil:
-		s.addBackupRun(job, tree.JobRun{Due: timer.Last})
+	case v.CanAddBackupRun(job):
+		s.addBackupRun(job, tree.JobRun{Due: timer.Last}, repostate.Request{})
 	default:
 		run := *job.Run
 		job.Skipped, run.SkippedDue = job.Skipped+1, cmp.Or(run.SkippedDue, timer.Last)
@@ -138,18 +154,25 @@ func (s *state) setBackupTimer(job BackupJob, timer BackupTimer) {
 	}
 }
 
-func (s *state) addBackupRun(job BackupJob, result tree.JobRun) {
-	result.Number, result.Started = job.Succeeded+job.Failed+job.Cancelled+1, tree.WallTime(s.wall)
-	s.enterBackupPhase(job, BackupRun{Result: result}, BackupWaiting)
+func (s *state) addBackupRun(job BackupJob, result tree.JobRun, request repostate.Request) {
+	if job.Run != nil && job.Earlier != nil { // the new run replaces job.Run
+		request.AcceptsNew = request.AcceptsNew || job.Run.Request.AcceptsNew
+		request.ChecksAll = request.ChecksAll || job.Run.Request.ChecksAll
+	}
+	job = s.makeWayForRun(job)
+	result.Number, result.Started = job.Succeeded+job.Failed+job.Cancelled+len(job.Runs())+1, tree.WallTime(s.wall)
+	s.enterBackupPhase(job, BackupRun{Result: result, Request: request}, BackupWaiting)
 }
 
 func (s *state) enterBackupPhase(job BackupJob, run BackupRun, phase BackupPhase) {
 	run.Phase, run.Step, run.Result.Status = phase, s.nextVolumeNumber(), tree.RunRunning
 	switch phase {
 	case BackupWaiting:
-		run.Number, run.Result.Status = 0, tree.RunStarting
+		run.Number, run.Copies, run.Result.Status = 0, nil, tree.RunStarting
 	case BackupCopying:
 		run.Number = run.Step
+	case BackupStoring:
+		run = s.withCopies(run)
 	}
 	s.backups.putJob(job, &run)
 }
@@ -167,13 +190,12 @@ func (s *state) advanceBackupRun(set BackupSet, job BackupJob, c *BackupChange) 
 			s.endBackupRun(job, tree.RunSucceeded, "")
 		}
 	case c.Op == BackupStored && run.Phase == BackupStoring:
-		s.endBackupRun(job, tree.RunSucceeded, "")
+		s.endStoredRun(set, job, job.Run, c.Repository)
 	case c.Op == BackupRetry && run.Retries+1 < maxBackupAttempts:
 		run.Retries++
 		s.enterBackupPhase(job, run, BackupWaiting)
 	case c.Op == BackupRetry, c.Op == BackupFail:
-		s.endBackupRun(job, tree.RunFailed, why)
-		s.appendVolumeRecord("backup.failed", set.Volumes, plainText(why))
+		s.failBackupRun(set, job, job.Run, c.Why)
 	case c.Op == BackupCancel:
 		s.endBackupRun(job, tree.RunCancelled, why)
 	default:
@@ -223,11 +245,27 @@ func (s *state) recordCopies(run BackupRun, c BackupCopy) {
 }
 
 func (s *state) endBackupRun(job BackupJob, status tree.RunStatus, why string) {
-	result := job.Run.Result
+	s.endRunOf(job, job.Run, status, why)
+}
+
+func (s *state) failBackupRun(set BackupSet, job BackupJob, run *BackupRun, why string) {
+	why = message.Clip(why, maxBackupReason)
+	s.endRunOf(job, run, tree.RunFailed, why)
+	s.appendVolumeRecord("backup.failed", set.Volumes, plainText(why))
+}
+
+// endRunOf ends a run, which is job.Run or job.Earlier. It stores the job, and returns it.
+func (s *state) endRunOf(job BackupJob, run *BackupRun, status tree.RunStatus, why string) BackupJob {
+	if run == job.Earlier {
+		job.Earlier = nil
+	} else {
+		job.Run = nil
+	}
+	result := run.Result
 	result.Status, result.Reason, result.Ended = status, why, tree.WallTime(s.wall)
 	switch status {
 	case tree.RunSucceeded:
-		job.Succeeded++
+		job.Succeeded, job.DueSinceSuccess = job.Succeeded+1, 0
 		job.LastSuccess, job.LastDuration = result.Ended, max(0, result.Ended.Time().Sub(result.Started.Time()))
 	case tree.RunFailed:
 		job.Failed++
@@ -235,7 +273,8 @@ func (s *state) endBackupRun(job BackupJob, status tree.RunStatus, why string) {
 		job.Cancelled++
 	}
 	job.Results = append([]tree.JobRun{result}, job.Results[:min(len(job.Results), tree.DefaultKeep-1)]...)
-	s.backups.putJob(job, nil)
+	s.backups.putJob(job, job.Run)
+	return job
 }
 
 // postponeBackups sends the runs that are copying one of the volumes back to BackupWaiting. It must be called before the
@@ -280,7 +319,7 @@ func (v View) WhatBackupWaitsFor(set BackupSet) string {
 		}
 	}
 	for _, other := range v.s.backups.Jobs { // an update may be giving a volume to another worker
-		if other.Run != nil && other.Run.Phase != BackupWaiting && haveCommonName(other.Run.Volumes, set.Volumes) {
+		if !v.CanAddBackupRun(other) && other.Run.Phase != BackupWaiting && haveCommonName(other.Run.Volumes, set.Volumes) {
 			return other.Path + " has not ended"
 		}
 	}

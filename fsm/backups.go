@@ -7,6 +7,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/selfware/selfware/internal/shipping/repostate"
 	"github.com/selfware/selfware/tree"
 	"github.com/selfware/selfware/tree/message"
 )
@@ -93,6 +94,9 @@ type BackupChange struct {
 	Timer   *BackupTimer `cbor:"6,keyasint,omitempty"`
 	Copy    *BackupCopy  `cbor:"7,keyasint,omitempty"`
 	Restore *Restore     `cbor:"8,keyasint,omitempty"`
+	// Request is for BackupRequest, and Repository is for BackupStored.
+	Request    repostate.Request `cbor:"20,keyasint,omitzero"`
+	Repository repostate.State   `cbor:"21,keyasint,omitzero" level:"4"`
 }
 
 func (s *state) changeBackups(cmd *Command) Result {
@@ -130,13 +134,8 @@ func (t *backupTable) putCopy(c BackupCopy) {
 // dropCopies removes the copies that match, and ends the runs that still store them in a repository.
 func (s *state) dropCopies(why string, matches func(BackupCopy) bool) {
 	for _, c := range s.backups.Copies {
-		if !matches(c) {
-			continue
-		}
-		for _, job := range s.backups.Jobs {
-			if job.Run != nil && job.Run.Number == c.Number {
-				s.endBackupRun(job, tree.RunCancelled, why)
-			}
+		if matches(c) {
+			s.cancelRunsThatRead(c, why)
 		}
 	}
 	if slices.ContainsFunc(s.backups.Copies, matches) {

@@ -15,7 +15,8 @@ import (
 // backupDraft is the key backup in the shape of the file. Its variables are in env.
 type backupDraft struct {
 	tree.Backup
-	env map[string]envValue
+	env   map[string]envValue
+	check bool
 }
 
 var backupTable = table[backupDraft]{name: "backup", doc: "When the volumes of a worker are backed up, and where to: see [Backups](backups.md).",
@@ -29,11 +30,14 @@ var backupTable = table[backupDraft]{name: "backup", doc: "When the volumes of a
 			doc: "How long the children that use the volumes may be frozen. A backup that needs longer fails."},
 			durationKind(10*time.Millisecond, tree.LongestPause), tree.DefaultMaxPause, func(b *backupDraft) *time.Duration { return &b.MaxPause }),
 		bind(entry[backupDraft]{name: "to", field: "Backup.To", examples: []any{"s3:https://s3.example.com/shop"},
-			doc: "A repository of restic, in which each copy is also stored. It is created if it does not exist."},
+			doc: "A repository of restic, in which each copy is also stored. The first backup creates it."},
 			checkedTextKind("a repository of restic", repositoryHint), "", func(b *backupDraft) *string { return &b.To }),
 		bind(entry[backupDraft]{name: "keep", field: "Backup.Keep", examples: []any{"14d"},
 			doc: "How long the repository keeps a snapshot, such as `36h`, `14d`, `8w` or `1y`. `m` means minutes. The default is for ever."},
 			omitZero(daysKind()), 0, func(b *backupDraft) *time.Duration { return &b.Keep }),
+		bind(entry[backupDraft]{name: "check", field: "Backup.NoCheck", examples: []any{false},
+			doc: "Whether restic checks the repository once a week, which downloads a twelfth of its data. `false` needs level 4."},
+			boolKind(), true, func(b *backupDraft) *bool { return &b.check }),
 		bind(entry[backupDraft]{name: "env", field: "Backup.Env", examples: []any{map[string]any{"RESTIC_PASSWORD": map[string]any{"secret": "shop/backup"}}},
 			doc: "Environment variables of restic, written like those of a child. They must give it the repository's password."},
 			envKind(), nil, func(b *backupDraft) *map[string]envValue { return &b.env }),
@@ -57,7 +61,7 @@ func backupKind() kind[*tree.Backup] {
 			d, ok := long.read(r, n)
 			var variables tree.Program
 			setEnv(&variables, d.env)
-			d.Env, d.SecretEnv = variables.Env, variables.SecretEnv
+			d.Env, d.SecretEnv, d.NoCheck = variables.Env, variables.SecretEnv, !d.check
 			if !ok {
 				return nil, false
 			}
@@ -67,7 +71,7 @@ func backupKind() kind[*tree.Backup] {
 			if b == nil {
 				return ""
 			}
-			return long.write(backupDraft{Backup: *b, env: envOf(&tree.Program{Env: b.Env, SecretEnv: b.SecretEnv})})
+			return long.write(backupDraft{Backup: *b, check: !b.NoCheck, env: envOf(&tree.Program{Env: b.Env, SecretEnv: b.SecretEnv})})
 		},
 	}
 }
@@ -101,6 +105,8 @@ func (c *checker) checkBackup(d *draft) {
 		c.addError(at, "give it volumes for its data, or leave it out", "backup copies volumes, and %s has none", c.path)
 	case b.To == "" && (b.Keep > 0 || len(b.Env)+len(b.SecretEnv) > 0):
 		c.addError(at, addRepository+"; without one, only the latest copy is kept", "backup has keep or env, but not the key to")
+	case b.To == "" && b.NoCheck:
+		c.addError(nodeOf("check"), addRepository+", or leave it out", "backup has check, but not the key to")
 	case b.To == "" && d.spec.EachNode:
 		c.addError(at, addRepository, "backup needs the key to with each_node, because no other node could run an instance")
 	case b.To != "" && !givesPassword(b):

@@ -25,6 +25,8 @@ type Backup struct {
 	To string `json:"to,omitempty"`
 	// Keep is how long the repository keeps a snapshot; 0 is for ever.
 	Keep time.Duration `json:"keep,omitempty"`
+	// NoCheck turns off the weekly check of the repository.
+	NoCheck bool `json:"no_check,omitempty" level:"4" key:"backup.check"`
 	// Env and SecretEnv are like those of a Program, for restic.
 	Env       map[string]string `json:"env,omitempty"`
 	SecretEnv map[string]string `json:"secret_env,omitempty"`
@@ -32,7 +34,8 @@ type Backup struct {
 
 func (b *Backup) equals(other *Backup) bool {
 	sameTimes := b.Schedule == other.Schedule && b.TimeZone == other.TimeZone && b.MaxPause == other.MaxPause && b.Keep == other.Keep
-	return sameTimes && b.To == other.To && maps.Equal(b.Env, other.Env) && maps.Equal(b.SecretEnv, other.SecretEnv)
+	sameRepository := b.To == other.To && b.NoCheck == other.NoCheck
+	return sameTimes && sameRepository && maps.Equal(b.Env, other.Env) && maps.Equal(b.SecretEnv, other.SecretEnv)
 }
 
 // UsesSecrets returns the names of the secrets that restic gets, sorted. b may be nil.

@@ -23,6 +23,9 @@ const (
 
 func (s *survey) checkBackups() {
 	for _, set := range s.v.BackupSets() {
+		if isVisible(s.r.Tree, set.Path) {
+			s.checkRepository(set)
+		}
 		volumes := s.v.ExistingVolumes(set.Volumes)
 		if len(volumes) == 0 || !isVisible(s.r.Tree, set.Path) || !s.volumes.Find(volumes[0].Name).IsHomeRunning() {
 			continue // a lost home is a problem of its own
@@ -45,7 +48,7 @@ func (s *survey) checkFailedBackup(set fsm.BackupSet, job fsm.BackupJob, first f
 		return true
 	}
 	var failed []tree.JobRun
-	for _, run := range job.Results {
+	for _, run := range volumestatus.SortedRuns(job.Results) {
 		if run.Status == tree.RunSucceeded {
 			break
 		}
@@ -53,20 +56,21 @@ func (s *survey) checkFailedBackup(set fsm.BackupSet, job fsm.BackupJob, first f
 			failed = append(failed, run)
 		}
 	}
-	if len(failed) == 0 {
+	check := volumestatus.RepositoryOf(job, set.Settings).Check
+	if len(failed) == 0 || check.IsDamaged && check.At == failed[0].Started { // damage is a problem of its own
 		return false
 	}
 	severity, which := Watch, "the last backup of "+set.Child()+" has failed"
 	if len(failed) > 1 {
 		which = fmt.Sprintf("the last %d backups of %s have failed", len(failed), set.Child())
 	}
-	if len(failed) >= criticalFailedRuns {
+	if len(failed) >= criticalFailedRuns || hasMissedSeveralTimes(job) {
 		severity = Act
 	}
 	s.addFinding(BackupFailed, set.Child(), severity, 0, func(f *finding) {
 		f.Path, f.Node, f.Since, f.Cause = set.Child(), first.Home, failed[len(failed)-1].Ended.Time(), failed[0].Reason
 		f.Headline = which + "; " + s.describeLatestBackup(first)
-		if job.Run == nil {
+		if len(job.Runs()) == 0 {
 			f.addRemedies(commandRemedy("Try again", "run-job", set.Path))
 		}
 		f.addRemedies(commandRemedy("See its backups and runs", "volumes backups", first.Name))
@@ -74,23 +78,33 @@ func (s *survey) checkFailedBackup(set fsm.BackupSet, job fsm.BackupJob, first f
 	return true
 }
 
-// checkOverdueBackup reports a run that has waited for long, or that keeps later runs from starting and takes much longer
-// than the last run.
+// hasMissedSeveralTimes reports whether criticalFailedRuns due times, and the periods after them, have passed without a success.
+func hasMissedSeveralTimes(job fsm.BackupJob) bool { return job.DueSinceSuccess > criticalFailedRuns }
+
+// checkOverdueBackup reports a run that has waited for long, or that is still under way when the next is due and takes much
+// longer than the last run.
 func (s *survey) checkOverdueBackup(set fsm.BackupSet, job fsm.BackupJob, first fsm.Volume) {
-	run := job.Run
-	if run == nil {
+	if len(job.Runs()) == 0 {
 		return
 	}
+	run, severity := job.Runs()[0], Watch
 	taken := s.Now.Sub(run.Result.Started.Time())
-	isLate := run.SkippedDue != 0 && taken >= max(overrunFactor*job.LastDuration, minBackupOverrun)
-	if !isLate && (run.Phase != fsm.BackupWaiting || taken < maxBackupWait) {
+	isDueAgain := run.SkippedDue != 0 || job.Timer.Last > max(run.Result.Started, run.Result.Due)
+	switch {
+	case isDueAgain && taken >= minBackupOverrun && hasMissedSeveralTimes(job):
+		severity = Act
+	case isDueAgain && taken >= max(overrunFactor*job.LastDuration, minBackupOverrun):
+	case run.Phase != fsm.BackupWaiting || taken < maxBackupWait:
 		return
 	}
-	s.addFinding(BackupOverdue, set.Child(), Watch, 0, func(f *finding) {
+	s.addFinding(BackupOverdue, set.Child(), severity, 0, func(f *finding) {
 		f.Path, f.Node, f.Since = set.Child(), first.Home, run.Result.Started.Time()
 		f.Headline = "the backup of " + set.Child() + " is overdue; " + s.describeLatestBackup(first)
 		f.Cause = fmt.Sprintf("run %d began %s ago, and %s", run.Result.Number, Span(taken), volumestatus.DescribeBackupRun(s.v, set, *run))
 		f.addRemedies(commandRemedy("See its backups and runs", "volumes backups", first.Name))
+		if run.Phase == fsm.BackupStoring {
+			f.addRemedies(Remedy{Text: "Cancel the run", Command: cmdline.FormatWithFlags("run-job", []string{set.Path}, "--cancel")})
+		}
 	})
 }
 

@@ -75,6 +75,8 @@ const (
 
 	BackupFailed     Kind = "backup_failed"
 	BackupOverdue    Kind = "backup_overdue"
+	BackupDamaged    Kind = "backup_damaged"
+	BackupUpkeep     Kind = "backup_upkeep"
 	BackupMissing    Kind = "backup_missing"
 	ReplacedDataKept Kind = "replaced_data_kept"
 	BackupPauseLong  Kind = "backup_pause_long"

@@ -7,6 +7,7 @@ type Backups struct {
 	Backups []Backup    `json:"backups" doc:"Sorted by volume, and then the oldest first"`
 	Jobs    []BackupJob `json:"jobs"`
 	Faults  []string    `json:"faults,omitempty" doc:"Why the backups in some repositories are not listed"`
+	Damage  []string    `json:"damage,omitempty" doc:"Why single snapshots are not listed"`
 }
 
 // Backup is the data of one volume at one instant, on a node or in a repository.
@@ -24,9 +25,18 @@ type Backup struct {
 
 // BackupJob is the schedule and the runs of the backups of one child or group.
 type BackupJob struct {
-	Path    string   `json:"path" doc:"The path by which a run is started, like that of a job" example:"shop/db/backup"`
-	Volumes []string `json:"volumes"`
+	Path    string           `json:"path" doc:"The path by which a run is started, like that of a job" example:"shop/db/backup"`
+	Volumes []string         `json:"volumes"`
+	Check   *RepositoryCheck `json:"check,omitempty" doc:"Absent without a repository"`
 	JobStatus
+}
+
+// RepositoryCheck is the result of the last check of a repository.
+type RepositoryCheck struct {
+	Status  string    `json:"status" enum:"pending,off,passed,unfinished,damaged"`
+	At      time.Time `json:"at,omitzero" doc:"When the run with the check began"`
+	AllData bool      `json:"all_data,omitempty" doc:"The check was of all data, and not of a twelfth"`
+	Fault   string    `json:"fault,omitempty" doc:"What restic has reported"`
 }
 
 // VolumeRestore is a restore of volumes.

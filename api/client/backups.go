@@ -16,6 +16,16 @@ func (c *Client) Backups(ctx context.Context, volume string, copiesOnly bool) (a
 	return callJSON[apitype.Backups](ctx, c, request{method: http.MethodGet, path: "/v1/backups", query: query, read: true, noTimeout: true})
 }
 
+// StartRun is like RunJob, with the options of a backup.
+func (c *Client) StartRun(ctx context.Context, run apitype.RunJob) (apitype.JobRun, error) {
+	return postJSON[apitype.JobRun](ctx, c, "/v1/runs", run)
+}
+
+// CancelBackup cancels the runs of the backup with a path, such as shop/db/backup.
+func (c *Client) CancelBackup(ctx context.Context, path string) (apitype.Done, error) {
+	return callJSON[apitype.Done](ctx, c, request{method: http.MethodDelete, path: "/v1/runs", query: url.Values{"path": {path}}})
+}
+
 // RemoveBackup deletes the copy that a node has as the backup of a volume. name is an apitype.Backup.Name.
 func (c *Client) RemoveBackup(ctx context.Context, name string) (apitype.Done, error) {
 	return callJSON[apitype.Done](ctx, c, request{method: http.MethodDelete, path: "/v1/backups/" + url.PathEscape(name)})

@@ -13,7 +13,7 @@ import (
 
 // RunJob starts a run of a job, with more arguments if there are any. It does not wait for its end.
 func (c *Client) RunJob(ctx context.Context, path string, args ...string) (apitype.JobRun, error) {
-	return postJSON[apitype.JobRun](ctx, c, "/v1/runs", apitype.RunJob{Path: path, Args: args})
+	return c.StartRun(ctx, apitype.RunJob{Path: path, Args: args})
 }
 
 // JobRun returns a run of a job by its number.

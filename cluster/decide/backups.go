@@ -49,12 +49,16 @@ func (s *Scheduler) dueBackupCommands(v fsm.View, now time.Duration, wall tree.W
 			return cmds[:maxBackupCommands]
 		}
 		job := v.BackupJob(set.Path)
+		var steps []fsm.Command
+		for _, run := range job.Runs() {
+			steps = append(steps, nextRunCommands(v, now, set, *run)...)
+		}
 		switch timer, changes := s.nextBackupTimer(job.Timer, set.Settings, wall); {
 		case changes:
 			cmds = append(cmds, backupCommand(fsm.BackupChange{Op: fsm.BackupTick, Path: set.Path, Timer: &timer}))
-		case job.Run != nil:
-			cmds = append(cmds, nextRunCommands(v, now, set, *job.Run)...)
-		case searches && mayReplaceCopy(v, set, wall) && WouldReplaceBackup(v, now, set):
+		case len(steps) > 0:
+			cmds = append(cmds, steps[0])
+		case searches && v.CanAddBackupRun(job) && mayReplaceCopy(v, set, wall) && WouldReplaceBackup(v, now, set):
 			cmd := backupCommand(fsm.BackupChange{Op: fsm.BackupRequest, Path: set.Path})
 			cmd.By = "the cluster"
 			cmds = append(cmds, cmd)
@@ -185,6 +189,9 @@ func mayReplaceCopy(v fsm.View, set fsm.BackupSet, wall tree.WallTime) bool {
 	}
 	last := results[0]
 	volume, _ := v.Volume(set.Volumes[0])
+	if c, exists := v.BackupOf(volume); exists && c.At >= last.Started {
+		return true // only the repository has failed
+	}
 	return tree.WallTime(volume.Since) >= last.Ended || wall.Time().Sub(last.Ended.Time()).Abs() >= replacementRetry
 }
 

@@ -310,7 +310,7 @@ func TestBackupsUnderRandomSteps(t *testing.T) {
 	rng, restored := seed.Rand(t), 0
 	for range 60 {
 		c := &backupCluster{testCluster: newTestCluster(t, volumeNodes...)}
-		c.Apply(fsm.Command{Type: fsm.TypeLevel, Scale: &fsm.Scale{Size: 3}})
+		c.Apply(fsm.Command{Type: fsm.TypeLevel, Scale: &fsm.Scale{Size: 3 + rng.IntN(2)}})
 		w := &volumeWorld{testCluster: c.testCluster, rng: rng, header: "edition: 2\nname: shop\n", revisions: backupRevisions}
 		w.applyRevision(0)
 		for range 400 {
@@ -345,7 +345,7 @@ func TestBackupsUnderRandomSteps(t *testing.T) {
 func (c *backupCluster) takeRandomStep(rng *rand.Rand) {
 	var jobs []fsm.BackupJob
 	c.M.View(func(v fsm.View) {
-		jobs = slices.DeleteFunc(slices.Clone(v.BackupJobs()), func(j fsm.BackupJob) bool { return j.Run == nil })
+		jobs = slices.DeleteFunc(slices.Clone(v.BackupJobs()), func(j fsm.BackupJob) bool { return len(j.Runs()) == 0 })
 	})
 	switch n, copies := rng.IntN(20), c.copies(); {
 	case n < 12:
@@ -356,7 +356,7 @@ func (c *backupCluster) takeRandomStep(rng *rand.Rand) {
 		}
 	case n < 19 && len(jobs) > 0:
 		job := pick(rng, jobs...)
-		cmd := copiedCommand(job.Path, *job.Run)
+		cmd := copiedCommand(job.Path, *pick(rng, job.Runs()...))
 		cmd.Backup.Op = pick(rng, fsm.BackupCopied, fsm.BackupCopied, fsm.BackupCopied, fsm.BackupStored, fsm.BackupRetry, fsm.BackupFail)
 		_ = c.Try(cmd)
 	case n == 19 && len(copies) > 0:

@@ -38,7 +38,12 @@ func runJobCommand() *cli.Command {
 			"   is 128 plus the signal number if a signal killed the program, 124 if the run timed out, and 1 if\n" +
 			"   it failed in another way. If you interrupt this command, the job keeps running.\n\n" +
 			"   To back up the volumes of a child, add /backup to its path, as in shop/db/backup.",
-		Flags:  []cli.Flag{&cli.BoolFlag{Name: "detach", Usage: "only start the run, and print its number", DisableDefaultText: true}},
+		Flags: []cli.Flag{
+			&cli.BoolFlag{Name: "detach", Usage: "only start the run, and print its number", DisableDefaultText: true},
+			&cli.BoolFlag{Name: "cancel", Usage: "for a backup: start no run, and cancel those that are under way", DisableDefaultText: true},
+			&cli.BoolFlag{Name: "check", Usage: "for a backup: also read and check all data in its repository", DisableDefaultText: true},
+			&cli.BoolFlag{Name: "accept-new-repository", Usage: "for a backup whose repository is gone: use the one at its address, or create one", DisableDefaultText: true},
+		},
 		Action: withClient(runJob),
 	}
 }
@@ -48,7 +53,11 @@ func runJob(c *cli.Context, cl *client.Client) (err error) {
 	if i := slices.IndexFunc(args, func(arg string) bool { return !utf8.ValidString(arg) }); i >= 0 {
 		return usagef("cannot pass the argument %q: it is not UTF-8", args[i])
 	}
-	if w.run, err = cl.RunJob(c.Context, w.path, args...); err != nil {
+	request := apitype.RunJob{Path: w.path, Args: args, Check: c.Bool("check"), AcceptNewRepository: c.Bool("accept-new-repository")}
+	if c.Bool("cancel") {
+		return cancelBackup(c, cl, request)
+	}
+	if w.run, err = cl.StartRun(c.Context, request); err != nil {
 		return err
 	}
 	if c.Bool("detach") {
@@ -70,6 +79,20 @@ func runJob(c *cli.Context, cl *client.Client) (err error) {
 		fmt.Fprintln(c.App.Writer, "The backup is complete.")
 	}
 	return nil
+}
+
+func cancelBackup(c *cli.Context, cl *client.Client, request apitype.RunJob) error {
+	if len(request.Args) > 0 || request.Check || request.AcceptNewRepository || c.Bool("detach") {
+		return usagef("--cancel starts no run, so it takes only the path of a backup")
+	}
+	done, err := cl.CancelBackup(c.Context, request.Path)
+	if p, is := errors.AsType[*apitype.Problem](err); is && (p.Status == http.StatusMethodNotAllowed || p.Status == http.StatusNotFound) {
+		return errors.New("the cluster is too old to cancel a backup; upgrade all nodes first")
+	}
+	if err == nil {
+		fmt.Fprintln(c.App.Writer, done.Message)
+	}
+	return err
 }
 
 // jobExitCode returns the exit code that a shell would give for a finished run.

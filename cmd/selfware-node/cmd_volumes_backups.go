@@ -86,7 +86,7 @@ func fetchBackups(ctx context.Context, cl *client.Client, volume string, copiesO
 }
 
 func repositoryError(list apitype.Backups) (err error) {
-	for _, fault := range list.Faults {
+	for _, fault := range slices.Concat(list.Faults, list.Damage) {
 		err = errors.Join(err, errors.New(show.Clean(fault)))
 	}
 	return err

@@ -388,6 +388,7 @@ var Today = Catalog{
 	"leave.backups":        "refused: {0} has the backup {1}, which is all that is left of its data; restore it first, or give it up with --lose {2}",
 	"backup.unknown":       "there is no backup {0q}; list them with: selfware-node volumes backups",
 	"backup.restoring":     "refused: the backup {0} is being restored; see selfware-node volumes",
+	"backup.idle":          "refused: no run of {0} is under way; see selfware-node volumes backups",
 	"backup.down":          "refused: the backup {0} is on {1}, which is not running; see selfware-node status",
 	"restore.paused":       "refused: {0} or its node is paused, so it cannot be stopped to restore its volumes; resume it first",
 	"leave.not-home":       "refused: {0} does not have a volume {1q}",

@@ -13,7 +13,8 @@ import (
 	"github.com/selfware/selfware/internal/textutil"
 )
 
-// Backups prints a table of backups, and a table of their runs: all of them, or else only the last run of each child.
+// Backups prints a table of backups, and a table of their runs: all of them, or else each child's last run and
+// those under way.
 func Backups(w io.Writer, list apitype.Backups, allRuns bool, s Style) {
 	switch {
 	case len(list.Backups)+len(list.Jobs) == 0:
@@ -35,11 +36,32 @@ func Backups(w io.Writer, list apitype.Backups, allRuns bool, s Style) {
 			next = "is next due at " + formatInstant(job.NextRun)
 		}
 		fmt.Fprintln(w, "\n"+Clean(textutil.JoinClauses(job.Path+" "+next, job.Problem)))
+		if job.Check != nil {
+			fmt.Fprintln(w, "  "+Clean(describeRepositoryCheck(*job.Check)))
+		}
 		if !allRuns {
-			job.Runs = job.Runs[:min(1, len(job.Runs))]
+			isPast := func(run apitype.JobRun) bool { return !run.Ended.IsZero() && run.Number != job.Runs[0].Number }
+			job.Runs = slices.DeleteFunc(slices.Clone(job.Runs), isPast)
 		}
 		printBackupRuns(w, job.Runs, s)
 	}
+}
+
+func describeRepositoryCheck(c apitype.RepositoryCheck) string {
+	check := "The check of its repository at " + formatInstant(c.At)
+	switch {
+	case c.Status == "off":
+		return "Its repository is not checked (check: false)."
+	case c.Status == "pending":
+		return "Its repository has not been checked yet."
+	case c.Status == "damaged":
+		return check + " found damage: " + c.Fault
+	case c.Status != "passed":
+		return check + " did not finish: " + c.Fault
+	case c.AllData:
+		return check + " passed, and read all data."
+	}
+	return check + " passed, and read a twelfth of the data."
 }
 
 func printBackupRuns(w io.Writer, runs []apitype.JobRun, s Style) {

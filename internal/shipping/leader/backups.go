@@ -9,8 +9,10 @@ import (
 	"slices"
 
 	"github.com/selfware/selfware/fsm"
+	"github.com/selfware/selfware/internal/operator/cmdline"
 	"github.com/selfware/selfware/internal/shipping/restic"
 	"github.com/selfware/selfware/internal/shipping/store/plan"
+	"github.com/selfware/selfware/internal/shipping/volumestatus"
 	"github.com/selfware/selfware/tree"
 )
 
@@ -23,10 +25,13 @@ type backupState struct {
 	restores []fsm.Restore
 	sets     []fsm.BackupSet
 	secrets  []fsm.Sealed // nil unless there are sets or restores
+	// recordsRepositories is set from level 4 on.
+	recordsRepositories bool
 }
 
 func readBackups(v fsm.View) backupState {
 	b := backupState{copies: v.BackupCopies(), jobs: v.BackupJobs(), restores: v.Restores(), sets: v.BackupSets()}
+	b.recordsRepositories = v.Level() >= fsm.BackupStop.NeedsLevel().Level
 	if len(b.sets)+len(b.restores) > 0 {
 		b.secrets = v.Secrets()
 	}
@@ -35,23 +40,23 @@ func readBackups(v fsm.View) backupState {
 
 func (b *backupState) isSame(other *backupState) bool {
 	sameRecords := isSameSlice(b.copies, other.copies) && isSameSlice(b.jobs, other.jobs) && isSameSlice(b.restores, other.restores)
-	return sameRecords && isSameSlice(b.sets, other.sets) && isSameSlice(b.secrets, other.secrets)
+	return sameRecords && b.recordsRepositories == other.recordsRepositories && isSameSlice(b.sets, other.sets) && isSameSlice(b.secrets, other.secrets)
 }
 
 // activeRun is a run that has nodes, with the settings of its set.
 type activeRun struct {
 	*fsm.BackupRun
-	path     string
+	job      fsm.BackupJob
 	settings *tree.Backup
 }
 
 func (b *backupState) activeRuns() (runs []activeRun) {
 	for _, job := range b.jobs {
-		if job.Run == nil || job.Run.Phase == fsm.BackupWaiting {
-			continue
-		}
-		if i := slices.IndexFunc(b.sets, func(set fsm.BackupSet) bool { return set.Path == job.Path }); i >= 0 {
-			runs = append(runs, activeRun{job.Run, job.Path, b.sets[i].Settings})
+		for _, run := range job.Runs() {
+			i := slices.IndexFunc(b.sets, func(set fsm.BackupSet) bool { return set.Path == job.Path })
+			if i >= 0 && run.Phase != fsm.BackupWaiting {
+				runs = append(runs, activeRun{run, job, b.sets[i].Settings})
+			}
 		}
 	}
 	return runs
@@ -92,13 +97,36 @@ func (b *backupState) addToPlan(p *plan.Volumes, node string, roster *fsm.Roster
 		}
 		incoming := run.transferWith(roster.Node(run.From), p.All)
 		if incoming.Recorded { // the volumes may have been removed since
-			incoming.Volumes = slices.DeleteFunc(slices.Clone(p.Backups), func(v plan.Volume) bool { return v.Generation != run.Number })
+			incoming.Volumes = nil
+			for _, c := range b.copiesOf(run) {
+				incoming.Volumes = append(incoming.Volumes, plan.Volume{Name: c.Volume, ID: c.VolumeID, Generation: c.Number})
+			}
 		}
 		if hasTurnToStore(run, runs) {
-			incoming.Repository = new(openRepository(run.settings, b.secrets, unseal))
+			incoming.Repository = b.repositoryFor(run, unseal)
 		}
 		p.Incoming = append(p.Incoming, incoming)
 	}
+}
+
+// copiesOf returns the copies that a run stores.
+func (b *backupState) copiesOf(run activeRun) []fsm.BackupCopy {
+	if len(run.Copies) > 0 {
+		return run.Copies
+	}
+	return slices.DeleteFunc(slices.Clone(b.copies), func(c fsm.BackupCopy) bool { return c.Number != run.Number })
+}
+
+// repositoryFor returns the repository in which a run stores its copies.
+func (b *backupState) repositoryFor(run activeRun, unseal Unsealer) *plan.Repository {
+	r := openRepository(run.settings, b.secrets, unseal)
+	if copies := b.copiesOf(run); len(copies) > 0 {
+		r.At = copies[0].At
+	}
+	if b.recordsRepositories {
+		r.Task = volumestatus.RepositoryTask(b.jobs, run.job, run.BackupRun, run.settings)
+	}
+	return &r
 }
 
 // transferWith describes a run to one of its nodes. other is its other node, and may be nil.
@@ -141,17 +169,21 @@ func (t *term) advanceBackups(s *snapshot) {
 
 // nextBackupStep returns the step of a run that the reports call for. Its Op is "" if there is none.
 func nextBackupStep(s *snapshot, run activeRun) fsm.BackupChange {
-	step, report := fsm.BackupChange{Path: run.path, Step: run.Step}, s.store(run.To).transferOf(run.Number)
+	step, report := fsm.BackupChange{Path: run.job.Path, Step: run.Step}, s.store(run.To).transferOf(run.Number)
 	nodes := []string{run.To}
 	switch isCopying := run.Phase == fsm.BackupCopying; {
 	case report.Failed != "" && isCopying:
 		step.Op, step.Why = fsm.BackupFail, s.nodeName(run.To)+": "+report.Failed
 	case report.Failed != "":
 		step.Op, step.Why = fsm.BackupFail, s.nodeName(run.To)+" has the copy, but cannot store it in the repository: "+report.Failed
+		if report.IsOtherRepository {
+			accept := cmdline.FormatWithFlags("run-job", []string{run.job.Path}, "--accept-new-repository")
+			step.Why += "; check its mount or its server, or go on without those backups: " + accept
+		}
 	case report.Ready && isCopying:
 		step.Op, step.Copy = fsm.BackupCopied, &fsm.BackupCopy{At: report.Instant.At, Bytes: report.Instant.Bytes, Paused: report.Instant.Paused}
 	case report.Stored:
-		step.Op = fsm.BackupStored
+		step.Op, step.Repository = fsm.BackupStored, report.Repository
 	case isCopying:
 		nodes = append(nodes, run.From)
 	}
@@ -187,8 +219,8 @@ func (c *Coordinator) ListSnapshots(ctx context.Context, volume string, settings
 		client := c.clientFor(n.ID)
 		backups, refused, failure := client.ListSnapshots(ctx, volume, repository)
 		c.closeClient(client)
-		if failure == nil {
-			return backups, nil
+		if _, isPartial := errors.AsType[restic.UnreadableError](failure); failure == nil || isPartial {
+			return backups, failure
 		}
 		if err = fmt.Errorf("on %s: %w", n.Name, failure); refused || ctx.Err() != nil {
 			break

@@ -2,17 +2,16 @@ package restic
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"os"
 	"os/exec"
-	"slices"
-	"strings"
+	"regexp"
 	"time"
 
 	"github.com/selfware/selfware/internal/shipping/store/plan"
-	"github.com/selfware/selfware/internal/textutil"
 	"github.com/selfware/selfware/internal/wait"
 )
 
@@ -22,9 +21,6 @@ const (
 	// lockPatience is longer than the 30 minutes after which restic calls the lock of another machine stale.
 	lockPatience = 35 * time.Minute
 	maxLockPause = time.Minute
-	// maxErrorBytes is how much of restic's error output is kept, and maxErrorLines how many lines of it are quoted.
-	maxErrorBytes = 8 << 10
-	maxErrorLines = 3
 )
 
 // ErrNotInstalled means that the node does not have the program.
@@ -35,6 +31,10 @@ type Client struct {
 	plan.Repository
 	// CacheDir is a private folder that restic may create, and that may be deleted between its runs.
 	CacheDir string
+	// AliasDir is a folder in which Store may create links. It must be outside CacheDir, which restic never stores.
+	AliasDir string
+	// CheckRoom returns an error unless Restore may write that many bytes.
+	CheckRoom func(bytes int64) error
 }
 
 // CheckInstalled returns ErrNotInstalled unless this machine has restic.
@@ -45,122 +45,119 @@ func CheckInstalled() error {
 	return nil
 }
 
-// failure is the error of a run of restic. Its text has no secrets.
-type failure struct {
-	command, output string
-	exitCode        int
+// call is one run of restic.
+type call struct {
+	args []string
+	// name begins an error. The default is "restic" with the first argument.
+	name string
+	// dir is the working folder, and alias is the path by which restic knows it. Both may be "".
+	dir, alias string
+	patience   patience
+	// hopeless, if set, matches error output at which the call fails at once.
+	hopeless *regexp.Regexp
 }
 
-func (f *failure) Error() string {
-	lines := slices.DeleteFunc(strings.Split(f.output, "\n"), func(line string) bool { return strings.TrimSpace(line) == "" })
-	first := slices.IndexFunc(lines, func(line string) bool { return strings.Contains(line, "Fatal") })
-	if first < 0 {
-		first = max(0, len(lines)-maxErrorLines)
-	}
-	quote := strings.Join(strings.Fields(strings.Join(lines[first:min(first+maxErrorLines, len(lines))], " ")), " ")
-	if quote == "" {
-		return fmt.Sprintf("restic %s has exited with code %d", f.command, f.exitCode)
-	}
-	return "restic " + f.command + ": " + strings.TrimPrefix(quote, "Fatal: ")
+// output is what a successful call has printed.
+type output struct {
+	stdout []byte
+	stderr string
 }
 
-// resticSaysLocked, and the next function, match the text of restic, since only its newer versions have exit codes for this.
-func resticSaysLocked(err error) bool {
-	f, is := errors.AsType[*failure](err)
-	return is && (f.exitCode == 11 || strings.Contains(f.output, "repository is already locked"))
-}
-
-// resticSaysNoRepository reports whether restic cannot find the repository. Older versions also say that if its server
-// cannot be reached.
-func resticSaysNoRepository(err error) bool {
-	f, is := errors.AsType[*failure](err)
-	return is && (f.exitCode == 10 || strings.Contains(f.output, "Is there a repository at the following location"))
-}
-
-// run runs restic in a folder, and returns its standard output.
-func (c Client) run(ctx context.Context, dir string, args ...string) ([]byte, error) {
+// run runs restic until it exits, ctx ends, or it makes no progress.
+func (c Client) run(ctx context.Context, call call) (output, error) {
 	if c.Fault != "" {
-		return nil, errors.New(c.Fault)
+		return output{}, errors.New(c.Fault)
 	}
 	if err := CheckInstalled(); err != nil {
-		return nil, err
+		return output{}, err
 	}
+	cmd, err := c.newCommand(call.args)
+	if err != nil {
+		return output{}, err
+	}
+	defer closeFiles(cmd.ExtraFiles)
+	running, stop := context.WithCancel(ctx)
+	defer stop()
 	var stdout bytes.Buffer
-	var stderr tail
-	cmd := exec.CommandContext(ctx, "restic", args...)
-	cmd.Dir, cmd.Env, cmd.Stdout, cmd.Stderr = dir, c.environment(), &stdout, &stderr
-	cmd.Cancel, cmd.WaitDelay = func() error { return cmd.Process.Signal(os.Interrupt) }, exitTimeout
-	err := cmd.Run()
-	exit, hasExited := errors.AsType[*exec.ExitError](err)
+	stderr := &errorOutput{hopeless: call.hopeless, stop: stop}
+	cmd.Dir, cmd.Env = cmp.Or(call.dir, "/"), append(c.environment(), "PWD="+call.alias)
+	cmd.Stdout, cmd.Stderr, cmd.WaitDelay = &stdout, stderr, exitTimeout
+	if err := cmd.Start(); err != nil {
+		return output{}, fmt.Errorf("cannot run restic: %w", err)
+	}
+	exited := make(chan struct{})
+	go func() {
+		_ = cmd.Wait() // ProcessState has the result
+		close(exited)
+		stop()
+	}()
+	stalled := call.patience.waitForStall(running, func() (work, bool) { return measureWork(cmd.Process.Pid) })
+	name, printed := cmp.Or(call.name, "restic "+call.args[0]), stderr.String()
+	endProcess(cmd.Process, exited)
 	switch {
 	case ctx.Err() != nil:
-		return nil, fmt.Errorf("restic %s has not finished: %w", args[0], context.Cause(ctx))
-	case hasExited:
-		return stdout.Bytes(), &failure{command: args[0], output: c.withoutSecrets(string(stderr)), exitCode: exit.ExitCode()}
-	case err != nil:
-		return nil, fmt.Errorf("cannot run restic: %w", err)
+		return output{}, fmt.Errorf("%s has not finished: %w", name, context.Cause(ctx))
+	case stalled > 0:
+		return output{}, c.newFailure(fmt.Sprintf("%s was ended after %s without progress", name, stalled), printed, 0)
+	case stderr.hasStopped():
+		return output{}, c.newFailure(name, printed, 0)
+	case cmd.ProcessState.ExitCode() < 0:
+		return output{}, c.newFailure(name+" was killed ("+cmd.ProcessState.String()+")", printed, 0)
+	case !cmd.ProcessState.Success():
+		return output{}, c.newFailure(name, printed, cmd.ProcessState.ExitCode())
 	}
-	return stdout.Bytes(), nil
+	return output{stdout.Bytes(), printed}, nil
+}
+
+// endProcess interrupts restic unless it has exited, and then kills it with its subprocesses. It returns even if restic is
+// stuck in the kernel, as on a mount whose server is gone.
+func endProcess(restic *os.Process, exited <-chan struct{}) {
+	select {
+	case <-exited:
+		return
+	default:
+	}
+	var family []*os.Process
+	for _, member := range listFamily(restic.Pid) {
+		if p, err := os.FindProcess(member.pid); err == nil {
+			family = append(family, p)
+		}
+	}
+	waitForExit := func() {
+		select {
+		case <-exited:
+		case <-time.After(exitTimeout):
+		}
+	}
+	if restic.Signal(os.Interrupt) == nil {
+		waitForExit()
+	}
+	for _, p := range family {
+		_, _ = p.Kill(), p.Release() // it may have exited
+	}
+	waitForExit()
 }
 
 // runAfterUnlock is like run. If the repository is locked, it removes the stale locks and tries once more.
-func (c Client) runAfterUnlock(ctx context.Context, dir string, args ...string) ([]byte, error) {
-	output, err := c.run(ctx, dir, args...)
+func (c Client) runAfterUnlock(ctx context.Context, locking call) error {
+	_, err := c.run(ctx, locking)
 	if !resticSaysLocked(err) {
-		return output, err
+		return err
 	}
-	if _, err := c.run(ctx, dir, "unlock"); err != nil {
-		return nil, err
+	if _, err := c.run(ctx, call{args: []string{"unlock"}, patience: transferPatience}); err != nil {
+		return err
 	}
-	return c.run(ctx, dir, args...)
+	_, err = c.run(ctx, locking)
+	return err
 }
 
 // runWhenUnlocked is like runAfterUnlock, and waits until a lock that is not stale yet has gone or has become stale.
-func (c Client) runWhenUnlocked(ctx context.Context, dir string, args ...string) ([]byte, error) {
+func (c Client) runWhenUnlocked(ctx context.Context, locking call) error {
 	deadline := time.Now().Add(lockPatience)
 	for pause := time.Second; ; pause = min(2*pause, maxLockPause) {
-		output, err := c.runAfterUnlock(ctx, dir, args...)
+		err := c.runAfterUnlock(ctx, locking)
 		if !resticSaysLocked(err) || time.Now().After(deadline) || !wait.Sleep(ctx, pause) {
-			return output, err
+			return err
 		}
 	}
-}
-
-// environment returns the variables of restic. Later ones override earlier ones. The address is not an argument, because
-// every user of the machine could read a password in it.
-func (c Client) environment() []string {
-	env := []string{"PATH=" + os.Getenv("PATH"), "RESTIC_CACHE_DIR=" + c.CacheDir}
-	if home, err := os.UserHomeDir(); err == nil { // for the keys of sftp
-		env = append(env, "HOME="+home)
-	}
-	env = append(env, c.Env...)
-	for _, variable := range c.SecretEnv {
-		env = append(env, string(variable))
-	}
-	return append(env, "RESTIC_REPOSITORY="+c.Address, "TZ=UTC")
-}
-
-func (c Client) withoutSecrets(text string) string {
-	kind, rest, _ := strings.Cut(c.Address, ":")
-	if strings.Contains(rest, "://") {
-		text = strings.ReplaceAll(text, c.Address, kind+":"+textutil.PublicURL(rest))
-	}
-	for _, variable := range c.SecretEnv {
-		if _, value, _ := strings.Cut(string(variable), "="); strings.TrimSpace(value) != "" {
-			text = strings.ReplaceAll(text, strings.TrimSpace(value), "(secret)")
-		}
-	}
-	return strings.ToValidUTF8(text, "")
-}
-
-// tail keeps the last whole lines of what is written to it, so that no secret is cut in two.
-type tail []byte
-
-func (t *tail) Write(p []byte) (int, error) {
-	*t = append(*t, p...)
-	if excess := len(*t) - maxErrorBytes; excess > 0 {
-		_, rest, _ := bytes.Cut((*t)[excess:], []byte("\n"))
-		*t = slices.Clone(rest)
-	}
-	return len(p), nil
 }

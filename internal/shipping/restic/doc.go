@@ -10,4 +10,8 @@
 //   - restic is killed and leaves a lock: reading ignores locks. Writing removes stale locks, and waits for the others.
 //   - Only some volumes of a backup were stored: List leaves the backup out, and its snapshots expire like others.
 //   - A file cannot be read: the incomplete snapshot is removed, and Store fails.
+//   - The repository hangs: restic is ended when it makes no progress.
+//   - The repository is missing or has another id: Store fails with ErrOtherRepository.
+//   - The repository is damaged: Store reports that, and removes no snapshots.
+//   - The repository is append-only: Store succeeds, and reports that expired snapshots stay.
 package restic

@@ -12,7 +12,6 @@ import (
 	"time"
 
 	"github.com/selfware/selfware/internal/shipping/store/plan"
-	"github.com/selfware/selfware/internal/test/need"
 	"github.com/selfware/selfware/internal/test/poll"
 	"github.com/selfware/selfware/tree"
 )
@@ -28,16 +27,30 @@ func snapshotAt(age time.Duration, identity string) Snapshot {
 
 func TestOnlySnapshotsOfTheSameVolumeExpire(t *testing.T) {
 	stored := []Source{{Snapshot: snapshotAt(0, "new")}}
-	existing := []Snapshot{snapshotAt(90*day, "lost"), snapshotAt(14*day+time.Hour, "new"), snapshotAt(13*day, "new")}
+	existing := []Snapshot{snapshotAt(90*day, "lost"), snapshotAt(14*day+time.Hour, "new"), snapshotAt(13*day, "new"), snapshotAt(2*day, "new"), snapshotAt(day, "new")}
 	if ids := findExpired(existing, stored, 14*day); ids != nil {
 		t.Errorf("%v are removed an hour after they have expired", ids)
 	}
-	existing = append(existing, snapshotAt(16*day, "new"))
-	if ids := findExpired(existing, stored, 14*day); !slices.Equal(ids, []string{"new 337h0m0s", "new 384h0m0s"}) {
+	existing = slices.Insert(existing, 1, snapshotAt(16*day, "new"))
+	if ids := findExpired(existing, stored, 14*day); !slices.Equal(ids, []string{"new 384h0m0s", "new 337h0m0s"}) {
 		t.Errorf("%v are removed", ids)
 	}
 	if ids := findExpired(existing, stored, 0); ids != nil {
 		t.Errorf("%v are removed without keep", ids)
+	}
+}
+
+func TestNewestSnapshotsNeverExpire(t *testing.T) {
+	var existing []Snapshot
+	for i, number := range []uint64{12, 7, 8, 9, 10, 11} { // the last backup was made with a clock that was far behind
+		s := snapshotAt(time.Duration(100-i)*day, "new")
+		s.Backup = NameInCluster("c", number)
+		s.ID = s.Backup
+		existing = append(existing, s)
+	}
+	existing[5].Volumes = 2 // an incomplete backup does not count
+	if ids := findExpired(existing, []Source{{Snapshot: snapshotAt(0, "new")}}, day); !slices.Equal(ids, []string{"c-7", "c-11"}) {
+		t.Errorf("%v are removed", ids)
 	}
 }
 
@@ -53,17 +66,17 @@ func TestTagsAreReadBack(t *testing.T) {
 	}
 }
 
-// installFakeRestic puts a script in the place of restic.
-func installFakeRestic(t *testing.T, script string) {
+// installFakeProgram puts a script in the place of a program.
+func installFakeProgram(t *testing.T, name, script string) {
 	dir := t.TempDir()
-	if err := os.WriteFile(filepath.Join(dir, "restic"), []byte("#!/bin/sh\n"+script), 0o755); err != nil {
+	if err := os.WriteFile(filepath.Join(dir, name), []byte("#!/bin/sh\n"+script), 0o755); err != nil {
 		t.Fatal(err)
 	}
 	t.Setenv("PATH", dir+":"+os.Getenv("PATH"))
 }
 
 func TestErrorsHaveNoSecrets(t *testing.T) {
-	installFakeRestic(t, `echo "retrying" >&2; echo "Fatal: $RESTIC_REPOSITORY refuses $KEY" >&2; exit 1`)
+	installFakeProgram(t, "restic", `echo "retrying" >&2; echo "Fatal: $RESTIC_REPOSITORY refuses $KEY" >&2; exit 1`)
 	c := Client{Repository: plan.Repository{Address: "rest:https://ann:hunter2@example.com/x", SecretEnv: [][]byte{[]byte("KEY=swordfish")}}}
 	_, err := c.List(t.Context(), "shop")
 	if err == nil || !strings.HasSuffix(err.Error(), "example.com/x refuses (secret)") || strings.Contains(err.Error(), "hunter2") {
@@ -101,27 +114,19 @@ func leaveStaleLock(t *testing.T, c Client) {
 }
 
 func TestWithRestic(t *testing.T) {
-	need.TestAll(t)
-	need.Program(t, "restic")
-	c := Client{CacheDir: t.TempDir(), Repository: plan.Repository{Address: filepath.Join(t.TempDir(), "repo"), Keep: 14 * day, Env: []string{"RESTIC_PASSWORD=x"}}}
-	store := func(sources ...Source) {
-		t.Helper()
-		if err := c.Store(t.Context(), sources); err != nil {
-			t.Fatal(err)
-		}
-	}
+	c := newClient(t, filepath.Join(t.TempDir(), "repo"))
 	half := snapshotAt(20*day, "new")
 	half.Volumes = 2
-	store(newSource(t, snapshotAt(90*day, "lost"), "lost"))
-	store(newSource(t, half, "half"))
+	mustStore(t, c, newSource(t, snapshotAt(90*day, "lost"), "lost"))
+	mustStore(t, c, newSource(t, half, "half"))
 	if backups, err := c.List(t.Context(), "shop"); err != nil || len(backups) != 1 {
 		t.Fatalf("with half a backup, the list is %v (%v)", backups, err)
 	}
 	leaveStaleLock(t, c)
 	latest := newSource(t, snapshotAt(0, "new"), "latest")
-	store(latest)
-	store(latest) // as after a restart of the node
-	all, err := c.listAll(t.Context(), "shop")
+	mustStore(t, c, latest)
+	mustStore(t, c, latest) // as after a restart of the node
+	all, err := c.listAll(t.Context(), "shop", shortPatience)
 	if err != nil || len(all) != 2 || all[0].Identity != "lost" || all[1].At != latest.At {
 		t.Fatalf("the snapshots are %+v (%v)", all, err)
 	}
@@ -131,7 +136,7 @@ func TestWithRestic(t *testing.T) {
 		t.Errorf("restored %q: %v", rows, err)
 	}
 	c.Env = []string{"RESTIC_PASSWORD=wrong"}
-	if err := c.Store(t.Context(), []Source{latest}); err == nil || !strings.Contains(err.Error(), "wrong password") {
+	if _, err := c.Store(t.Context(), []Source{latest}); err == nil || !strings.Contains(err.Error(), "wrong password") {
 		t.Errorf("with a wrong password, got %v", err)
 	}
 }

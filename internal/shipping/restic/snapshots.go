@@ -4,13 +4,11 @@ import (
 	"cmp"
 	"context"
 	"encoding/json"
-	"errors"
 	"fmt"
 	"regexp"
 	"slices"
 	"strconv"
 	"strings"
-	"time"
 
 	"github.com/selfware/selfware/tree"
 )
@@ -59,9 +57,17 @@ func parseSnapshot(treeName, id string, tags []string) (Snapshot, bool) {
 	return s, isOfTree && snapshotID.MatchString(id) && s.Identity != "" && s.Backup != "" && at > 0
 }
 
-// listAll returns the snapshots of a tree, the oldest first.
-func (c Client) listAll(ctx context.Context, treeName string) (all []Snapshot, err error) {
-	output, err := c.run(ctx, "/", "snapshots", "--no-lock", "--json", "--tag="+treeTag(treeName))
+// UnreadableError means that a list lacks snapshots that restic cannot read. The rest of the list is valid.
+type UnreadableError string
+
+func (e UnreadableError) Error() string { return string(e) }
+
+// unreadableText matches the warnings with which restic leaves out snapshots. It still exits with 0.
+var unreadableText = regexp.MustCompile(`(could not load snapshot|Ignoring ").*`)
+
+// listAll returns the snapshots of a tree, the oldest first. It may return them together with an UnreadableError.
+func (c Client) listAll(ctx context.Context, treeName string, p patience) (all []Snapshot, err error) {
+	out, err := c.run(ctx, call{args: []string{"snapshots", "--no-lock", "--json", "--tag=" + treeTag(treeName)}, patience: p})
 	if err != nil {
 		return nil, err
 	}
@@ -69,7 +75,7 @@ func (c Client) listAll(ctx context.Context, treeName string) (all []Snapshot, e
 		ID   string
 		Tags []string
 	}
-	if err := json.Unmarshal(output, &listed); err != nil {
+	if err := json.Unmarshal(out.stdout, &listed); err != nil {
 		return nil, fmt.Errorf("cannot read restic's list of snapshots: %w", err)
 	}
 	for _, l := range listed {
@@ -80,16 +86,25 @@ func (c Client) listAll(ctx context.Context, treeName string) (all []Snapshot, e
 	slices.SortStableFunc(all, func(a, b Snapshot) int {
 		return cmp.Or(cmp.Compare(a.At, b.At), cmp.Compare(a.Backup, b.Backup), cmp.Compare(a.Volume, b.Volume))
 	})
+	if lines := unreadableText.FindAllString(out.stderr, -1); len(lines) > 0 {
+		return all, UnreadableError("some snapshots cannot be listed: " + c.quoteReason(strings.Join(lines, "\n")))
+	}
 	return all, nil
 }
 
 // List returns the complete backups of a tree, the oldest first. Each has one snapshot for each volume, sorted by volume.
-func (c Client) List(ctx context.Context, treeName string) (backups [][]Snapshot, err error) {
-	all, err := c.listAll(ctx, treeName)
+// It may return them together with an UnreadableError.
+func (c Client) List(ctx context.Context, treeName string) ([][]Snapshot, error) {
+	all, err := c.listAll(ctx, treeName, shortPatience)
 	if resticSaysNoRepository(err) {
-		return nil, fmt.Errorf("it cannot be reached, or does not exist until the first backup creates it (%w)", err)
+		return nil, fmt.Errorf("it is missing, or does not exist until the first backup creates it (%w)", err)
 	}
-	all = slices.CompactFunc(all, func(a, b Snapshot) bool { return a.Backup == b.Backup && a.Volume == b.Volume })
+	return completeBackups(all), err
+}
+
+// completeBackups groups the result of listAll by backup, and leaves out the backups that lack a volume.
+func completeBackups(all []Snapshot) (backups [][]Snapshot) {
+	all = slices.CompactFunc(slices.Clone(all), func(a, b Snapshot) bool { return a.Backup == b.Backup && a.Volume == b.Volume })
 	for len(all) > 0 {
 		count := 1
 		for count < len(all) && all[count].Backup == all[0].Backup {
@@ -100,110 +115,5 @@ func (c Client) List(ctx context.Context, treeName string) (backups [][]Snapshot
 		}
 		all = all[count:]
 	}
-	return backups, err
-}
-
-// Source is a folder to store.
-type Source struct {
-	// Snapshot describes it, without an ID.
-	Snapshot
-	// Dir has the Entries.
-	Dir     string
-	Entries []string
-	// SharesFilesWith is the Backup with which Dir shares the inodes of all unchanged files, and of no others. It may be "".
-	SharesFilesWith string
-}
-
-// Store stores the volumes of one backup, unless the repository has them already, and then removes those snapshots of the
-// same volumes that have expired. It creates the repository if there is none.
-func (c Client) Store(ctx context.Context, sources []Source) error {
-	existing, err := c.listAll(ctx, tree.TreeName(sources[0].Volume))
-	if resticSaysNoRepository(err) {
-		_, err = c.run(ctx, "/", "init") // it refuses to replace a repository
-	}
-	if err != nil {
-		return err
-	}
-	for _, source := range sources {
-		if find(existing, source.Volume, source.Backup) != "" {
-			continue
-		}
-		if err := c.storeOne(ctx, source, find(existing, source.Volume, source.SharesFilesWith)); err != nil {
-			return err
-		}
-	}
-	return c.removeSnapshots(ctx, findExpired(existing, sources, c.Keep))
-}
-
-// find returns the id of a snapshot, or "".
-func find(all []Snapshot, volume, backup string) string {
-	if i := slices.IndexFunc(all, func(s Snapshot) bool { return s.Volume == volume && s.Backup == backup }); i >= 0 {
-		return all[i].ID
-	}
-	return ""
-}
-
-// exitIncomplete is the exit code of a backup that lacks some files.
-const exitIncomplete = 3
-
-// storeOne makes a snapshot. With a parent, restic does not read the files whose inodes it knows. Their ctime changes
-// whenever a copy gets another link to them.
-func (c Client) storeOne(ctx context.Context, s Source, parent string) error {
-	args := []string{"backup", "--quiet", "--host=selfware", "--tag=" + s.tags(), "--time=" + s.At.Time().Format(time.DateTime), "--force"}
-	if parent != "" {
-		args = append(args[:len(args)-1], "--parent="+parent, "--ignore-ctime")
-	}
-	_, err := c.runWhenUnlocked(ctx, s.Dir, append(args, s.Entries...)...)
-	if f, is := errors.AsType[*failure](err); is && f.exitCode == exitIncomplete {
-		all, listErr := c.listAll(ctx, tree.TreeName(s.Volume))
-		if id := find(all, s.Volume, s.Backup); id != "" {
-			_, listErr = c.runWhenUnlocked(ctx, "/", "forget", "--quiet", id)
-		}
-		err = errors.Join(err, listErr)
-	}
-	return err
-}
-
-// maxExpiryDelay limits how long an expired snapshot waits for others, since each removal rewrites parts of the repository.
-const maxExpiryDelay = 24 * time.Hour
-
-// findExpired returns the ids of the snapshots to remove now. Only a new backup of the same volume makes a snapshot expire,
-// so the snapshots of a lost volume stay.
-func findExpired(existing []Snapshot, stored []Source, keep time.Duration) (ids []string) {
-	isDue := false
-	for _, s := range existing {
-		age := stored[0].At.Time().Sub(s.At.Time())
-		isSameVolume := func(other Source) bool { return other.Volume == s.Volume && other.Identity == s.Identity }
-		if keep > 0 && age > keep && slices.ContainsFunc(stored, isSameVolume) {
-			ids, isDue = append(ids, s.ID), isDue || age > keep+min(keep/10, maxExpiryDelay)
-		}
-	}
-	if !isDue {
-		return nil
-	}
-	return ids
-}
-
-// maxRemovals keeps the command line short. The next backup removes the rest.
-const maxRemovals = 1000
-
-// removeSnapshots removes snapshots and their data. If another program is using the repository, the next backup does that.
-func (c Client) removeSnapshots(ctx context.Context, ids []string) error {
-	if len(ids) == 0 {
-		return nil
-	}
-	_, err := c.runAfterUnlock(ctx, "/", append([]string{"forget", "--quiet", "--prune"}, ids[:min(len(ids), maxRemovals)]...)...)
-	if err != nil && !resticSaysLocked(err) {
-		return fmt.Errorf("the backup is stored, but expired snapshots stay: %w", err)
-	}
-	return nil
-}
-
-// Restore writes the entries of a snapshot into a folder. It does not sync them.
-func (c Client) Restore(ctx context.Context, id, dir string) error {
-	if !snapshotID.MatchString(id) {
-		return fmt.Errorf("%q is not the id of a snapshot", id)
-	}
-	_, err := c.run(ctx, "/", "restore", "--no-lock", "--quiet", "--verify", "--target="+dir, id)
-	return err
+	return backups
 }

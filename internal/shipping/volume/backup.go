@@ -12,6 +12,7 @@ import (
 
 	"github.com/selfware/selfware/internal/process/linux"
 	"github.com/selfware/selfware/internal/shipping/folder"
+	"github.com/selfware/selfware/internal/shipping/repostate"
 	"github.com/selfware/selfware/internal/shipping/restic"
 	"github.com/selfware/selfware/internal/shipping/store/plan"
 	"github.com/selfware/selfware/tree"
@@ -109,7 +110,11 @@ func (mv *mover) makeAllPasses() error {
 // takeSpare makes the spare of a volume the job's folder, unless an earlier process has begun that folder. It returns the
 // manifest of the folder, or nil if its content is not known. Afterwards the folder has no stamp.
 func (j *job) takeSpare(v plan.Volume) (have *folder.Manifest, err error) {
-	isFree := func() bool { return !j.m.hasEarlierBackupJobLocked(v.Name, j.transfer.Generation) }
+	// A job that is Ready only reads its own folder, for however long the repository takes.
+	isWriting := func(other *job) bool { return !other.report.Ready }
+	isFree := func() bool {
+		return !slices.ContainsFunc(j.m.earlierBackupJobsLocked(v.Name, j.transfer.Generation), isWriting)
+	}
 	if !j.m.waitUntil(j.ctx, isFree) {
 		return nil, j.ctx.Err()
 	}
@@ -136,15 +141,15 @@ func (j *job) takeSpare(v plan.Volume) (have *folder.Manifest, err error) {
 	return have, renameDurably(dir, j.dir(v))
 }
 
-// hasEarlierBackupJobLocked reports whether a job that has begun before a generation may still use the backups of a volume.
-func (m *Manager) hasEarlierBackupJobLocked(name string, generation uint64) bool {
+// earlierBackupJobsLocked returns the jobs that have begun before a generation, and may still use the backups of a volume.
+func (m *Manager) earlierBackupJobsLocked(name string, generation uint64) (jobs []*job) {
 	for _, j := range m.jobs {
 		hasVolume := slices.ContainsFunc(j.transfer.Volumes, func(v plan.Volume) bool { return v.Name == name })
 		if j.transfer.Kind == plan.Backup && j.transfer.Generation < generation && hasVolume {
-			return true
+			jobs = append(jobs, j)
 		}
 	}
-	return false
+	return jobs
 }
 
 // openBackupMirror opens the job's folder for a volume. If have is nil, it hashes what the folder has.
@@ -201,22 +206,37 @@ func (j *job) storeInRepository() {
 	if !hasTurn {
 		return
 	}
-	sources, err := j.listSources()
+	var found repostate.State
+	sources, err := j.listSources(repository.At)
 	if err == nil {
-		j.m.cfg.InBackground(func() { err = j.m.resticFor(*repository).Store(j.ctx, sources) })
+		j.m.cfg.InBackground(func() { found, err = j.m.resticFor(*repository).Store(j.ctx, sources) })
+	}
+	if repository.Task.Address == "" { // the leader cannot record what was found
+		if fault := cmp.Or(found.Unreadable, found.NotExpired); err == nil && fault != "" && !found.IsAppendOnly {
+			err = errors.New("the backup is stored, but expired snapshots stay: " + fault)
+		}
+		found = repostate.State{}
 	}
 	if err != nil {
+		j.updateReport(func(r *plan.TransferReport) { r.IsOtherRepository = errors.Is(err, restic.ErrOtherRepository) })
 		j.reportResult(err)
 		return
 	}
-	j.updateReport(func(r *plan.TransferReport) { r.Stored = true })
+	j.updateReport(func(r *plan.TransferReport) { r.Stored, r.Repository = true, found })
 }
 
 func (m *Manager) resticFor(repository plan.Repository) restic.Client {
-	return restic.Client{Repository: repository, CacheDir: filepath.Join(m.cfg.Place.Store, resticFolder)}
+	return restic.Client{
+		Repository: repository, CacheDir: filepath.Join(m.cfg.Place.Store, resticFolder), AliasDir: m.cfg.Place.scratchPath(""),
+		CheckRoom: (&spaceGuard{free: m.cfg.Free}).take,
+	}
 }
 
-func (j *job) listSources() (sources []restic.Source, err error) {
+// listSources returns the folders to store. at replaces the instant in their stamps, unless it is 0.
+func (j *job) listSources(at tree.WallTime) (sources []restic.Source, err error) {
+	if len(j.transfer.Volumes) == 0 {
+		return nil, errors.New("a newer copy has replaced it")
+	}
 	cluster := j.m.cfg.Place.Cluster
 	for _, v := range j.transfer.Volumes {
 		s, err := readStamp(j.dir(v))
@@ -226,7 +246,7 @@ func (j *job) listSources() (sources []restic.Source, err error) {
 		source := restic.Source{Dir: j.dir(v), Entries: []string{dataFolder}, SharesFilesWith: restic.NameInCluster(cluster, s.SharesFilesWith)}
 		source.Snapshot = restic.Snapshot{
 			Volume: v.Name, Identity: restic.NameInCluster(cluster, s.ID), Backup: restic.NameInCluster(cluster, s.Generation),
-			Volumes: len(j.transfer.Volumes), Bytes: s.Instant.Bytes, At: s.Instant.At,
+			Volumes: len(j.transfer.Volumes), Bytes: s.Instant.Bytes, At: cmp.Or(at, s.Instant.At),
 		}
 		if _, err := os.Lstat(recordPath(j.dataDir(v))); err == nil {
 			source.Entries = append(source.Entries, recordFile)

@@ -74,7 +74,7 @@ func (m *Manager) findSpare(v plan.Volume, number uint64) string {
 	}
 	p := m.currentPlan()
 	for _, c := range m.cfg.Place.listBackups() {
-		if c.name == v.Name && c.id == v.ID && c.number < number && !p.isRecorded(c) {
+		if c.name == v.Name && c.id == v.ID && c.number < number && !p.isRecorded(c) && !m.hasJob(c.number) {
 			return c.dir
 		}
 	}

@@ -138,7 +138,7 @@ func (m *Manager) takeDataFromBackup(c diskCopy, number uint64) error {
 		return err
 	}
 	m.mu.Lock()
-	isBeingRead := m.hasEarlierBackupJobLocked(c.name, c.number)
+	isBeingRead := len(m.earlierBackupJobsLocked(c.name, c.number)) > 0
 	m.mu.Unlock()
 	if isBeingRead {
 		return errInUse
@@ -174,10 +174,12 @@ func (m *Manager) serveSnapshots(w http.ResponseWriter, r request) error {
 		return nil
 	}
 	backups, err := m.resticFor(repository).List(r.Context(), tree.TreeName(r.volume))
-	if err != nil {
+	unreadable, isPartial := errors.AsType[restic.UnreadableError](err)
+	if err != nil && !isPartial {
 		return err
 	}
-	return json.NewEncoder(w).Encode(backups)
+	answer := json.NewEncoder(w)
+	return cmp.Or(answer.Encode(backups), answer.Encode(unreadable)) // version 0.4 sends and reads only the first value
 }
 
 // SnapshotsPath is the path of the request that ListSnapshots sends.
@@ -196,6 +198,11 @@ func ListSnapshots(ctx context.Context, client *http.Client, base, name string, 
 		return nil, refused, err
 	}
 	defer body.Close()
-	err = json.NewDecoder(body).Decode(&backups)
+	var unreadable restic.UnreadableError
+	answer := json.NewDecoder(body)
+	err = answer.Decode(&backups)
+	if err == nil && answer.Decode(&unreadable) == nil && unreadable != "" {
+		err = unreadable
+	}
 	return backups, false, err
 }

@@ -19,6 +19,9 @@ func DescribeBackupRun(v fsm.View, set fsm.BackupSet, run fsm.BackupRun) string 
 	case fsm.BackupCopying:
 		return "is copying the volumes to " + node
 	case fsm.BackupStoring:
+		if earlier := v.BackupJob(set.Path).Earlier; earlier != nil && earlier.Step != run.Step {
+			return "has its copy on " + node + ", and waits for an earlier run to finish with the repository"
+		}
 		return "has its copy on " + node + ", which is storing it in the repository"
 	}
 	return "waits, because " + cmp.Or(v.WhatBackupWaitsFor(set), "it has no node yet")

@@ -38,16 +38,19 @@ func (s server) query(sql string) string { return s.prefix + s.engine.query + ` 
 
 // liveDatabase returns the server that the cluster runs.
 func (tr *trial) liveDatabase() server {
-	asked := tr.RunningNodes()[0]
-	var folder string
-	tr.until(func() string {
-		v := tr.volume(asked, trialVolume)
+	return newServer(tr.engine, tr.readyVolumePath(), "on "+tr.RunningNodes()[0].Name+" ")
+}
+
+// readyVolumePath returns the folder of trialVolume, once that is ready.
+func (s *site) readyVolumePath() (folder string) {
+	s.until(func() string {
+		v := s.volume(s.RunningNodes()[0], trialVolume)
 		if folder = v.Path; folder == "" || v.Status != "ready" {
 			return fmt.Sprintf("%+v", v)
 		}
 		return ""
 	})
-	return newServer(tr.engine, folder, "on "+asked.Name+" ")
+	return folder
 }
 
 // checkListedCopy checks the copy that the cluster lists, and returns it.

@@ -29,7 +29,6 @@ const (
 	backupsPerRestore = 7
 )
 
-// trialTree has a long max_pause, so that a busy machine does not make the backups fail.
 const trialTree = `edition: 2
 name: trial
 children:
@@ -42,7 +41,7 @@ children:
     ports: {sql: %d}
     stop_signal: %s
     grace: 1m
-    backup: {schedule: manual, max_pause: 10s%s}
+    backup: {schedule: manual%s}
 `
 
 // trial is a site with one database, whose clients write all the time.
@@ -67,6 +66,7 @@ func TestBackups(t *testing.T) {
 	for _, e := range engines {
 		t.Run(e.name, func(t *testing.T) { newTrial(t, e).run() })
 	}
+	testRepositoryFaults(t)
 }
 
 func newTrial(t *testing.T, e engine) *trial {

@@ -40,6 +40,7 @@ var pure = []pureRule{
 	{folder: "internal/operator/diskreport"},
 	{folder: "internal/operator/eventcode"},
 	{folder: "internal/shipping/volumestatus"},
+	{folder: "internal/shipping/repostate"},
 	{folder: "internal/textutil", allow: []string{"net/url"}},
 	{folder: "fsm", allow: []string{"sync", "context", "io"}},
 }

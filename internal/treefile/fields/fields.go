@@ -312,6 +312,7 @@ var All = []Field{
 	{"Backup.TimeZone", "backup.time_zone", NotOfProgram, Shown, anyValue},
 	{"Backup.Keep", "backup.keep", NotOfProgram, NoText, anyValue},
 	{"Backup.MaxPause", "backup.max_pause", NotOfProgram, NoText, plainBackup},
+	{"Backup.NoCheck", "backup.check", NotOfProgram, NoText, plainBackup},
 	{"Backup.To", "backup.to", NotOfProgram, Hidden, plainBackup},
 	{"Backup.Env", "backup.env", NotOfProgram, Hidden, plainBackup},
 	{"Backup.SecretEnv", "env.secret", NotOfProgram, Shown, plainBackup},

@@ -109,6 +109,8 @@ func compareBackups(was, now *tree.Backup) string {
 		return "adds or changes `backup.to` or `backup.env`, with which restic can run commands with the node's own rights"
 	case now.Keep > 0 && (was.Keep == 0 || now.Keep < was.Keep):
 		return "shortens `backup.keep`, which would delete snapshots in an administrator's repository"
+	case now.To != "" && now.NoCheck != was.NoCheck:
+		return "changes `backup.check`, which decides whether an administrator's repository is checked"
 	case now.MaxPause > tree.DefaultMaxPause && now.MaxPause != was.MaxPause:
 		return fmt.Sprintf("has a new `backup.max_pause` above %s, which would let a backup take more of the node's disk", tree.DefaultMaxPause)
 	}

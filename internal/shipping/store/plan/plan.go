@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/selfware/selfware/internal/operator/notice"
+	"github.com/selfware/selfware/internal/shipping/repostate"
 	"github.com/selfware/selfware/tree"
 )
 
@@ -158,6 +159,9 @@ type Repository struct {
 	SecretEnv [][]byte `cbor:"secret_env,omitempty" json:"secret_env,omitempty"`
 	// Fault is set if the leader cannot read one of the secrets. It says why.
 	Fault string `cbor:"fault,omitempty" json:"fault,omitempty"`
+	// Task and At are for storing a backup. At is its instant as the log has it; a leader of version 0.4 sets neither.
+	Task repostate.Task `cbor:"task,omitzero" json:"-"`
+	At   tree.WallTime  `cbor:"at,omitempty" json:"-"`
 }
 
 // Report says what a store has.
@@ -255,6 +259,9 @@ type TransferReport struct {
 	// Instant is set for a backup that is Ready. Stored is set once that backup is in its Repository.
 	Instant Instant `cbor:"instant,omitzero"`
 	Stored  bool    `cbor:"stored,omitempty"`
+	// Repository is set with Stored if the plan has a Task. IsOtherRepository is set with Failed if the Task's ID was not found.
+	Repository        repostate.State `cbor:"repository,omitzero"`
+	IsOtherRepository bool            `cbor:"is_other_repository,omitempty"`
 }
 
 // Instant describes the moment whose data a backup has. It is also stored in the backup's stamp.
