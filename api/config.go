@@ -76,6 +76,8 @@ type Config struct {
 	Shipping *leader.Coordinator
 	// MirrorReport returns what a node has reported about the image of a mirror. It may be nil.
 	MirrorReport func(node string, mirrorID uint64) (steps.Report, bool)
+	// MirrorImages returns the images that a node has last reported, however long ago. It may be nil.
+	MirrorImages func(node string) []steps.Report
 	// Relay is nil if this node serves no ports.
 	Relay Relay
 	// Doctor is nil if this node cannot check its machine.

@@ -4,12 +4,14 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"slices"
 
 	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/fsm"
 	"github.com/selfware/selfware/internal/mirror/record"
 	"github.com/selfware/selfware/internal/mirror/status"
 	"github.com/selfware/selfware/internal/mirror/steps"
+	"github.com/selfware/selfware/internal/textutil"
 	"github.com/selfware/selfware/metrics"
 	"github.com/selfware/selfware/tree"
 )
@@ -21,6 +23,7 @@ type promoteInput struct {
 	Name       string `path:"name" maxLength:"256" doc:"Name of the volume, with its slashes as %2F" example:"shop/pgdata"`
 	Node       string `query:"node" required:"true" maxLength:"256" doc:"Name of the node whose copy is used from now on"`
 	LoseWrites bool   `query:"lose_writes" doc:"Must be true: the writes that this copy lacks are lost"`
+	Kept       bool   `query:"kept" doc:"Use the copy that the node has kept from before a promotion or a change of standby"`
 }
 
 // mirrorReport returns what a node has reported about its image of a volume. Only the leader has reports.
@@ -39,6 +42,10 @@ func (l volumeLister) addMirror(out *Volume, volume fsm.Volume) {
 	}
 	home, isReported := l.mirrorReport(volume.Home, volume)
 	out.Mirror = &apitype.VolumeMirror{State: string(m.State), Size: m.Size, Standby: m.Standby, Why: l.names.replaceIDs(m.Why)}
+	out.Mirror.InSync, out.Mirror.TakesOver = m.IsInSync, m.TakesOver
+	if volume.Mirror.HasImage() {
+		out.Mirror.KeptOn, out.Mirror.NoRoomOn = l.listKeptCopies(volume), status.ListNodesWithoutRoom(l.v, volume)
+	}
 	if stored := volume.Mirror; stored != nil {
 		out.Mirror.FailedOverFrom = stored.FailedOverFrom
 		if size, _ := l.v.WantedMirrorSize(volume.Name); size == stored.FailedSize {
@@ -46,20 +53,66 @@ func (l volumeLister) addMirror(out *Volume, volume fsm.Volume) {
 		}
 	}
 	if m.State == status.CatchingUp {
-		standby, _ := l.mirrorReport(volume.Mirror.Standby, volume)
-		out.Mirror.Percent, out.Mirror.Why = home.Percent, standby.Fault
-		if isReported && !home.IsConnected {
-			peer, _ := l.v.MirrorHost(volume.Mirror.Standby)
-			out.Mirror.Why = cmp.Or(standby.Fault, "the two nodes are not connected; if that lasts, check that no firewall blocks UDP to "+
-				peer.Endpoint+", or the interface swmirror")
-		}
+		out.Mirror.Percent = home.Percent
+		out.Mirror.Why, _ = l.mirrorReport.WhyNoProgress(l.v, volume)
 	}
 	if home.IsMounted {
 		out.Bytes = home.Used
 	}
-	if volume.Mirror.HasImage() && !home.IsMounted && out.Status == "faulty" && isReported { // the store sees only an empty folder
+	if volume.Mirror.HasImage() && !home.IsMounted && out.Status == "faulty" && (isReported || !l.v.CanMirror(volume.Home)) { // the store sees only an empty folder
 		out.Fault = cmp.Or(home.Fault, status.WhyUsersWait(l.v, volume), "it is not mounted yet")
 	}
+}
+
+// listKeptCopies returns the names of the nodes that have kept an earlier copy of a volume.
+func (l volumeLister) listKeptCopies(volume fsm.Volume) (names []string) {
+	for _, host := range l.v.MirrorHosts() {
+		if r, _ := l.mirrorReport(host.Node, volume); r.IsKept || r.HasSetAside {
+			names = append(names, l.names.nameOf(host.Node))
+		}
+	}
+	return names
+}
+
+// adviseOnMirrors returns the advice for each volume that has an image, by its name.
+func (s *Server) adviseOnMirrors(v fsm.View) map[string]status.Advice {
+	all := make(map[string]status.Advice)
+	for _, volume := range v.Volumes() {
+		if volume.Mirror.HasImage() {
+			all[volume.Name] = status.Reports(s.mirrorReport).Advise(v, volume)
+		}
+	}
+	return all
+}
+
+// describeImagesOn says which images stay on the machine of a node that is about to leave, or returns "".
+func (s *Server) describeImagesOn(v fsm.View, nodeName string) string {
+	node, err := v.Node(nodeName)
+	if err != nil {
+		return ""
+	}
+	var images []string
+	add := func(volume, folder string, id uint64) {
+		images = append(images, fmt.Sprintf("%s (%s/%d)", volume, folder, id))
+	}
+	for _, volume := range v.Volumes() {
+		if m := volume.Mirror; m.HasImage() && (volume.Home == node.ID || m.Standby == node.ID) {
+			add(volume.Name, "mirrors", m.ID)
+		}
+	}
+	if s.cfg.MirrorImages != nil {
+		for _, r := range s.cfg.MirrorImages(node.ID) {
+			add(r.Volume, "mirrors", r.ID)
+			if r.HasSetAside {
+				add(r.Volume, "mirrors/kept", r.ID)
+			}
+		}
+	}
+	if len(images) == 0 {
+		return ""
+	}
+	slices.Sort(images)
+	return "these images of mirrored volumes stay in its store, unencrypted, until you delete them: " + textutil.AndList(slices.Compact(images))
 }
 
 // listMirrorsOf describes the volumes of a worker that are mirrored, or should be.
@@ -102,43 +155,24 @@ func (s *Server) promoteVolume(ctx context.Context, in *promoteInput) (*answer[D
 	if !in.LoseWrites {
 		return nil, badRequest("the copy on %s may lack confirmed writes; set lose_writes to use it anyway", in.Node)
 	}
+	change := record.Change{Op: record.Force, Volume: in.Name, Node: in.Node}
 	var err error
-	s.cfg.Cluster.Machine().View(func(v fsm.View) { err = s.checkPromotion(v, in.Name, in.Node) })
-	if err != nil {
-		return nil, err
-	}
-	cmd := fsm.Command{Type: fsm.TypeMirror, Mirror: &record.Change{Op: record.Force, Volume: in.Name, Node: in.Node}}
-	return s.submitAndDescribe(ctx, in.Written, cmd, func(fsm.Result) string {
-		return "Promoted the copy of " + in.Name + " on " + in.Node + "; it is now the current copy"
+	s.cfg.Cluster.Machine().View(func(v fsm.View) {
+		volume, _ := v.Volume(in.Name)
+		if node, unknown := v.Node(in.Node); unknown == nil && volume.Mirror.HasImage() { // otherwise the state machine refuses
+			change.Copy, err = status.Reports(s.mirrorReport).ChooseCopy(v, volume, node, in.Kept)
+		}
 	})
-}
-
-// checkPromotion refuses a promotion that would lose writes without need, or would use a copy that is only partly
-// updated. The state machine has the other checks.
-func (s *Server) checkPromotion(v fsm.View, name, nodeName string) error {
-	node, err := v.Node(nodeName)
 	if err != nil {
-		return nil
+		return nil, fmt.Errorf("%w: %w", tree.ErrRefused, err)
 	}
-	for _, volume := range v.VolumesMovingWith(name) {
-		m := volume.Mirror
-		if !m.HasImage() || node.State != fsm.NodeAlive || node.ID != volume.Home && node.ID != m.Standby {
-			continue
-		}
-		home, _ := s.mirrorReport(volume.Home, volume)
-		own, _ := s.mirrorReport(node.ID, volume)
-		isHomeRunning := v.Roster().Node(volume.Home) != nil && v.Roster().Node(volume.Home).State == fsm.NodeAlive
-		switch {
-		case volume.Name == name && isHomeRunning && home.IsMounted && !m.InDoubt:
-			return fmt.Errorf("%w: %s is in use on %s, which has all its writes; move its child instead", tree.ErrRefused, name, volume.HomeName)
-		case own.Disk == steps.Diskless:
-			return fmt.Errorf("%w: %s has not reported a copy of %s; try again in a few seconds, and see selfware-node status", tree.ErrRefused, node.Name, volume.Name)
-		case own.Disk == steps.Inconsistent:
-			return fmt.Errorf("%w: the copy of %s on %s is incomplete, because it was catching up; bring back the other node, or restore a backup",
-				tree.ErrRefused, volume.Name, node.Name)
-		}
+	which := "copy"
+	if in.Kept || change.Copy == record.SetAside {
+		which = "kept copy"
 	}
-	return nil
+	return s.submitAndDescribe(ctx, in.Written, fsm.Command{Type: fsm.TypeMirror, Mirror: &change}, func(fsm.Result) string {
+		return "Promoted the " + which + " of " + in.Name + " on " + in.Node + "; it is now the current copy"
+	})
 }
 
 // writeMirrorMetrics writes the series of each volume that has a mirror, or should have one.

@@ -33,6 +33,7 @@ func (s *Server) ownStoreProblems() *view.StoreReport {
 	r := view.StoreReport{Faults: make(map[string]string), NotCreated: make(map[string]string), Unusable: make(map[string]string)}
 	r.WentBack = s.cfg.WentBack()
 	s.cfg.Cluster.Machine().View(func(v fsm.View) {
+		r.Mirrors = s.adviseOnMirrors(v)
 		for _, volume := range v.Volumes() {
 			found := findCopy(reports, volume)
 			if found.Fault != "" {
@@ -60,7 +61,7 @@ func (s *Server) ownStoreProblems() *view.StoreReport {
 			r.Files = append(r.Files, view.ScarceFiles{Path: userOfFolder(v, short.Folder), Nodes: len(short.Holders), Voters: short.Kept, Damage: short.Damage})
 		}
 	})
-	if len(r.Faults)+len(r.NotCreated)+len(r.Files)+len(r.Unusable)+len(r.Orphans)+len(r.WentBack) == 0 {
+	if len(r.Faults)+len(r.NotCreated)+len(r.Files)+len(r.Unusable)+len(r.Orphans)+len(r.WentBack)+len(r.Mirrors) == 0 {
 		return nil
 	}
 	return &r

@@ -138,7 +138,9 @@ func (s *Server) removeNodeWithVolumes(ctx context.Context, in *leaveInput) (*an
 	if !ok {
 		return nil, badRequest("this node cannot give up volumes; remove them first")
 	}
-	note := s.volumeNote(func(v fsm.View) string { return describeLoss(v, in.Node, in.Body.Lose) })
+	note := s.volumeNote(func(v fsm.View) string {
+		return textutil.JoinClauses(describeLoss(v, in.Node, in.Body.Lose), s.describeImagesOn(v, in.Node))
+	})
 	if err := c.LeaveAndLose(ctx, in.Node, in.Key, in.Body.Lose); err != nil {
 		return nil, s.toProblemWithDefault(err, CodeRefused)
 	}

@@ -13,7 +13,6 @@ import (
 	"github.com/selfware/selfware/cluster/decide"
 	"github.com/selfware/selfware/fsm"
 	"github.com/selfware/selfware/internal/mirror/status"
-	"github.com/selfware/selfware/internal/mirror/steps"
 	"github.com/selfware/selfware/internal/shipping/store/plan"
 	"github.com/selfware/selfware/internal/shipping/volumestatus"
 	"github.com/selfware/selfware/tree"
@@ -64,7 +63,7 @@ type volumeLister struct {
 	reports map[string]plan.Report // by node id
 	profile string
 	// mirrorReport is Server.mirrorReport.
-	mirrorReport func(node string, volume fsm.Volume) (steps.Report, bool)
+	mirrorReport status.Reports
 }
 
 func (l volumeLister) listVolumes() []Volume {

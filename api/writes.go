@@ -283,10 +283,11 @@ func (s *Server) removeNode(ctx context.Context, in *leaveInput) (*answer[Done],
 	if in.Body != nil && len(in.Body.Lose) > 0 {
 		return s.removeNodeWithVolumes(ctx, in)
 	}
+	images := s.volumeNote(func(v fsm.View) string { return s.describeImagesOn(v, in.Node) })
 	if err := s.cfg.Cluster.Leave(ctx, in.Node, in.Key); err != nil {
 		return nil, s.toProblemWithDefault(err, CodeRefused)
 	}
-	return s.doneAnswer(describeLeft(in.Node)), nil
+	return s.doneAnswer(textutil.JoinClauses(describeLeft(in.Node), images)), nil
 }
 
 func describeLeft(node string) string {

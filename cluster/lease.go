@@ -171,7 +171,7 @@ func (l *leader) grantRenewal(v fsm.View, r renewal) {
 	switch {
 	case c == nil, c.session != r.s, !c.admitted, ls.ending[r.node]:
 		return
-	case err != nil || node.State != fsm.NodeAlive || node.Fenced, l.inQuarantine(v):
+	case err != nil || node.State != fsm.NodeAlive || node.Fenced, l.inQuarantine(v), decide.HoldsUpFailover(v, r.node):
 		return
 	}
 	ls.lastRenewed[r.node] = max(ls.lastRenewed[r.node], r.at) // before the answer is given

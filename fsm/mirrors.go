@@ -30,7 +30,7 @@ func (s *state) changeMirror(c *record.Change, by string) Result {
 		return Result{Err: unknownVolumeError(c.Volume)}
 	case !exists:
 	case c.Op == record.Force:
-		return s.forceCopy(volume, c.Node, by)
+		return s.forceCopy(volume, *c, by)
 	case c.Op == record.Convert:
 		changed = s.beginConversion(volume)
 	case volume.Mirror == nil && c.Op == record.Mounted && c.Node == volume.Home:
@@ -127,7 +127,7 @@ func (v View) VolumesMovingWith(name string) (volumes []Volume) {
 }
 
 // IsFailoverDue reports whether the standby of a volume should take over. That is so if it has all volumes that move
-// together, and their home has lost its lease or has yielded one of them.
+// together, and their home has lost its lease or has yielded one of them, or cannot keep mirrors any more.
 func (v View) IsFailoverDue(volume Volume) bool {
 	if !volume.Mirror.IsProtected() {
 		return false
@@ -137,6 +137,12 @@ func (v View) IsFailoverDue(volume Volume) bool {
 		return false
 	}
 	isDue := home == nil || home.Fenced && home.Paused == nil
+	if v.s.level >= record.FaultLevel {
+		if !v.CanMirror(standby.ID) {
+			return false
+		}
+		isDue = isDue || !v.CanMirror(volume.Home)
+	}
 	for _, other := range v.VolumesMovingWith(volume.Name) {
 		if !other.Mirror.IsProtected() || other.Home != volume.Home || other.Mirror.Standby != standby.ID {
 			return false
@@ -190,8 +196,8 @@ func (s *state) putOnNewHome(volume Volume, home *Node, next record.Mirror) {
 }
 
 // forceCopy makes a node the home of a volume and of those that move with it, although its copies may be outdated.
-func (s *state) forceCopy(volume Volume, node, by string) Result {
-	home, err := s.findNode(node)
+func (s *state) forceCopy(volume Volume, c record.Change, by string) Result {
+	home, err := s.findNode(c.Node)
 	if err != nil {
 		return Result{Err: err}
 	}
@@ -203,7 +209,7 @@ func (s *state) forceCopy(volume Volume, node, by string) Result {
 		if !other.Mirror.HasImage() {
 			return Result{Err: refusalError("mirror.plain", text(other.Name))}
 		}
-		hasCopy := home.ID == other.Mirror.Standby && other.Mirror.MayHaveSecondCopy()
+		hasCopy := c.Copy != "" || home.ID == other.Mirror.Standby && other.Mirror.MayHaveSecondCopy()
 		if home.ID != other.Home && !hasCopy {
 			return Result{Err: refusalError("mirror.no-copy", text(other.Name), plainText(home.Name))}
 		}
@@ -215,6 +221,10 @@ func (s *state) forceCopy(volume Volume, node, by string) Result {
 		next := other.Mirror.AfterForce()
 		next.Since, other.Mark = s.clock, 0 // the copy may be older than the last mark
 		next.Pair = s.nextVolumeNumber()    // a forced recovery may have lost higher numbers
+		if s.level >= record.FaultLevel {
+			next.Pair = max(next.Pair, other.Mirror.Pair+1)
+			next.ForcedPair, next.ForcedCopy = next.Pair, c.Copy
+		}
 		s.putOnNewHome(other, home, next)
 	}
 	s.appendVolumeRecord("mirror.forced", volumeNames(all), plainText(home.Name), plainText(by))
@@ -265,6 +275,13 @@ func (v View) MirrorHost(nodeID string) (record.Host, bool) {
 		return hosts[i], true
 	}
 	return record.Host{}, false
+}
+
+// CanMirror reports whether a node is a member that can keep mirrors, and whose disk works. It need not be running.
+func (v View) CanMirror(nodeID string) bool {
+	host, isHost := v.MirrorHost(nodeID)
+	n := v.s.nodes[nodeID]
+	return isHost && host.Fault == "" && n != nil && n.State != NodeGone && !n.Succeeded
 }
 
 // registerMirrorHost records that a node can keep mirrors, or cannot. It also forgets the hosts that have left.

@@ -354,6 +354,7 @@ func (n *Node) openAPI(dir string, c Config) error {
 		EncryptValues: n.cluster.EncryptValues,
 		SetSecrets:    n.cluster.SetSecrets, RestoreWithSecrets: n.cluster.RestoreWithSecrets, Shipping: n.shipping, WentBack: n.cluster.WentBack,
 		MirrorReport: n.mirrors.exchange.Report,
+		MirrorImages: n.mirrors.exchange.LastReports,
 		MoreHosts:    func() []string { return readAPINames(dir) },
 		Version:      c.Version, Logger: n.log.With("part", "api"), Now: n.cluster.Now, Monitoring: n.newMonitoring(),
 	})

@@ -3,11 +3,13 @@ package view
 import (
 	"time"
 
+	"github.com/selfware/selfware/fsm"
 	"github.com/selfware/selfware/internal/mirror/record"
 	"github.com/selfware/selfware/internal/mirror/status"
 	"github.com/selfware/selfware/internal/operator/cmdline"
 	"github.com/selfware/selfware/internal/operator/notice"
 	"github.com/selfware/selfware/internal/shipping/volumestatus"
+	"github.com/selfware/selfware/internal/textutil"
 	"github.com/selfware/selfware/supervisor"
 	"github.com/selfware/selfware/tree"
 )
@@ -27,8 +29,14 @@ func (s *survey) checkMirror(volume volumestatus.Status) {
 	case volume.Mirror != nil && volume.Mirror.InDoubt:
 		s.reportMirrorInDoubt(volume)
 		return
+	case volume.Mirror.HasImage() && !s.v.CanMirror(volume.Home) && !m.TakesOver:
+		s.reportUnusableHome(volume, m.Why)
+		return
+	case m.State == status.CatchingUp && s.r.Stores.Mirrors[volume.Name].Stall != "":
+		m.Why = "its standby " + m.Standby + " makes no progress: " + s.r.Stores.Mirrors[volume.Name].Stall
 	case m.State == status.CatchingUp:
 		severity, m.Why = s.severityByAge(m.Since, catchUpTolerance, Note, Watch), "its standby "+m.Standby+" is catching up"
+		m.Why = textutil.JoinClauses(m.Why, s.describeReplacedStandby(volume.Mirror))
 	case m.State != status.Unprotected:
 		return
 	}
@@ -36,15 +44,60 @@ func (s *survey) checkMirror(volume volumestatus.Status) {
 		f.Path, f.Node, f.Cause = ownerOf(volume), volume.Home, m.Why
 		f.Headline = "the volume " + volume.Name + " would not survive the loss of " + volume.HomeName
 		switch {
-		case m.State == status.CatchingUp:
+		case m.State == status.CatchingUp, m.TakesOver:
 			f.addRemedies(commandRemedy("See the progress", "volumes"))
 		case volume.Mirror != nil && volume.Mirror.Phase == record.Plain:
 			f.addRemedies(actionRemedy("Make room, or correct the size in mirror. To try again with the same size, stop it and start it", "stop", f.Path))
 		case m.Standby != "":
-			f.addRemedies(startNodeRemedy(m.Standby))
+			s.offerToRepairStandby(f, s.v.Roster().Node(volume.Mirror.Standby))
 		default:
 			f.addRemedies(commandRemedy("See which nodes can keep mirrors, and what the others lack", "doctor"))
 		}
+	})
+}
+
+// describeReplacedStandby says why the previous standby was replaced since the volume was last protected, or returns "".
+func (s *survey) describeReplacedStandby(m *record.Mirror) string {
+	if len(m.Refusals) == 0 {
+		return ""
+	}
+	last := m.Refusals[len(m.Refusals)-1]
+	if last.At < m.Since || last.Node == m.Standby {
+		return ""
+	}
+	return "it replaces " + s.names.Of(last.Node) + " (" + last.Why + ")"
+}
+
+// offerToRepairStandby adds the command for a standby that could not take over.
+func (s *survey) offerToRepairStandby(f *finding, standby *fsm.Node) {
+	switch {
+	case standby.State != fsm.NodeAlive:
+		f.addRemedies(startNodeRemedy(standby.Name))
+	case !s.v.CanMirror(standby.ID):
+		f.addRemedies(commandRemedy("See what "+standby.Name+" lacks", "doctor"))
+	case standby.Paused != nil:
+		s.offerToResume(f, standby.ID)
+	default:
+		f.addRemedies(commandRemedy("See the volumes and their nodes", "volumes"))
+	}
+}
+
+// offerToResume adds a command for each of the nodes that is paused.
+func (s *survey) offerToResume(f *finding, nodes ...string) {
+	for _, id := range nodes {
+		if n := s.v.Roster().Node(id); n != nil && n.Paused != nil {
+			f.addRemedies(actionRemedy("Resume "+n.Name, "resume-node", n.Name))
+		}
+	}
+}
+
+// reportUnusableHome reports a volume whose running home lacks DRBD or a working disk, and whose standby does not take over.
+func (s *survey) reportUnusableHome(volume volumestatus.Status, why string) {
+	s.addFinding(VolumeStuck, volume.Name+" on "+volume.HomeName, Act, 0, func(f *finding) {
+		f.Path, f.Node, f.Cause = ownerOf(volume), volume.Home, why
+		s.offerToResume(f, volume.Mirror.Standby)
+		describeStuckMirror(f, notice.Notice{Subject: volume.Name}, volume.HomeName)
+		s.offerPromotions(f, volume)
 	})
 }
 
@@ -52,23 +105,41 @@ func (s *survey) reportMirrorInDoubt(volume volumestatus.Status) *finding {
 	return s.addFinding(VolumeStuck, volume.Name, Act, 0, func(f *finding) {
 		f.Path, f.Headline = ownerOf(volume), "the volume "+volume.Name+" waits until you choose one of its copies"
 		f.Cause = "the forced recovery may have lost a failover, so either copy may be outdated"
-		f.addRemedies(promoteRemedy("Use the copy of its last known home", volume.Name, volume.HomeName))
-		s.offerStandbyCopy(f, volume)
+		s.offerPromotions(f, volume)
+		if len(f.Remedies) == 0 {
+			f.addRemedies(commandRemedy("No running node has reported a complete copy; see which nodes had one", "volumes"))
+			f.addRemedies(s.restoreRemedies(volume.Volume)...)
+		}
 	})
 }
 
-func promoteRemedy(text, volume, node string) Remedy {
-	return Remedy{Text: text, Command: cmdline.FormatWithFlags("volumes promote", []string{volume}, "--node="+node, "--lose-writes")}
+// offerPromotions adds a command for each copy of a volume that the leader would promote.
+func (s *survey) offerPromotions(f *finding, volume volumestatus.Status) {
+	advice, isKnown := s.r.Stores.Mirrors[volume.Name]
+	if !isKnown && volume.Mirror.HasImage() {
+		advice.Promotions = s.guessPromotions(volume)
+	}
+	for _, node := range advice.Promotions {
+		text := "Use the copy on " + node + ", which may lack the latest writes"
+		if node == volume.HomeName {
+			text = "Use the copy on its last known home " + node + ", which may lack the latest writes"
+		}
+		f.addRemedies(Remedy{Text: text, Command: cmdline.FormatWithFlags("volumes promote", []string{volume.Name}, "--node="+node, "--lose-writes")})
+	}
 }
 
-// offerStandbyCopy adds the command that promotes the standby of a volume, if it has one that runs.
-func (s *survey) offerStandbyCopy(f *finding, volume volumestatus.Status) {
-	if !volume.Mirror.MayHaveSecondCopy() {
-		return
+// guessPromotions returns the names of the nodes whose copies can be promoted, as far as the replicated state shows.
+func (s *survey) guessPromotions(volume volumestatus.Status) (names []string) {
+	m := volume.Mirror
+	standby := s.v.Roster().Node(m.Standby)
+	hasHome, hasStandby := volume.IsHomeRunning() && s.v.CanMirror(volume.Home), s.v.CanMirror(m.Standby) && standby.State == fsm.NodeAlive
+	if hasHome && (m.InDoubt || !hasStandby && m.Sync != record.Behind) {
+		names = append(names, volume.HomeName)
 	}
-	if standby := s.v.Roster().Node(volume.Mirror.Standby); volumestatus.AvailabilityOn(standby) == volumestatus.Available {
-		f.addRemedies(promoteRemedy("Use the copy on "+standby.Name+", which may lack the latest writes", volume.Name, standby.Name))
+	if hasStandby && m.MayHaveSecondCopy() && (m.InDoubt || !hasHome) {
+		names = append(names, standby.Name)
 	}
+	return names
 }
 
 // checkMirrorWait reports a starting or pending worker that waits for the mirror of a volume. It returns nil for other workers.
@@ -88,8 +159,7 @@ func (w *treeWalk) checkMirrorWait(c supervisor.Inspected, volume volumestatus.S
 
 func describeStuckMirror(f *finding, n notice.Notice, node string) {
 	f.Headline = node + " cannot go on with its copy of the volume " + n.Subject
-	f.addRemedies(commandRemedy("See the volume and its other node", "volumes"), commandRemedy("Check the machine: run this on "+node, "doctor"),
-		promoteRemedy("If the other node is lost for good, use this copy, which may lack the latest writes", n.Subject, node))
+	f.addRemedies(commandRemedy("See the volume and its other node", "volumes"), commandRemedy("Check the machine: run this on "+node, "doctor"))
 }
 
 func describeFullMirror(f *finding, n notice.Notice, _ string) {

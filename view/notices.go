@@ -63,6 +63,9 @@ func (s *survey) checkNotices(node *fsm.Node) {
 		s.addFinding(Kind(n.Kind), subject, row.severity, 0, func(f *finding) {
 			f.Path, f.Node, f.Since, f.Cause = s.pathOfSubject(n.Subject), node.ID, n.Since.UTC(), n.Detail
 			row.describe(f, n, node.Name)
+			if n.Kind == notice.VolumeStuck {
+				s.offerPromotions(f, s.volumes.Find(n.Subject))
+			}
 		})
 	}
 }

@@ -33,6 +33,8 @@ type StoreReport struct {
 	Orphans  []diskreport.OrphanedCopy `json:"orphans,omitempty"`
 	// WentBack has the ids of the lost nodes that the leader refuses, because their machines were put back to a snapshot.
 	WentBack []string `json:"went_back,omitempty"`
+	// Mirrors has an entry for each mirrored volume, by its name. A leader of version 0.4 sends none.
+	Mirrors map[string]status.Advice `json:"mirrors,omitempty"`
 }
 
 // ScarceFiles are shipped files of a current revision that less than a majority of the voters has.
@@ -270,6 +272,7 @@ func (w *treeWalk) checkVolumeHome(c supervisor.Inspected, volume volumestatus.S
 	if mayReturn && (volume.IsHomeRunning() || c.PerNode() || w.r.NoLeader) {
 		return nil
 	}
+	mirror := status.Describe(w.v, volume.Volume)
 	f := w.addFinding(VolumeUnavailable, volume.Name, Act, c.Since(), func(f *finding) {
 		f.Path, f.singular, f.plural = c.Path(), "waits for its volume "+volume.Name, "wait for the volume "+volume.Name
 		f.Cause = w.describeLostCopy(volume.Volume) + "an earlier node named " + volume.HomeName + ", which is not in this cluster"
@@ -277,7 +280,14 @@ func (w *treeWalk) checkVolumeHome(c supervisor.Inspected, volume volumestatus.S
 			f.Node, f.Cause = volume.Home, w.describeLostCopy(volume.Volume)+volume.HomeName+", which is lost"
 			f.addRemedies(w.returnRemedy(volume.Home, volume.HomeName))
 		}
-		w.offerStandbyCopy(f, volume)
+		if mirror.IsInSync {
+			f.Cause = mirror.Why
+			w.offerToResume(f, volume.Home, volume.Mirror.Standby)
+		}
+		if mirror.TakesOver { // each of the other commands would lose data
+			return
+		}
+		w.offerPromotions(f, volume)
 		f.addRemedies(w.restoreRemedies(volume.Volume)...)
 		w.offerOrphanedCopies(f, volume.Volume, mayReturn)
 		f.addRemedies(replaceVolumeRemedies(volume.Name)...)

@@ -36,6 +36,11 @@ type VolumeMirror struct {
 	Percent int    `json:"percent,omitempty" doc:"How far the standby has caught up"`
 	Why     string `json:"why,omitempty" doc:"Why the volume is unprotected, or does not catch up"`
 
+	InSync    bool     `json:"in_sync,omitempty" doc:"The standby has every confirmed write, even if it cannot take over now"`
+	TakesOver bool     `json:"takes_over,omitempty" doc:"The standby is about to replace the home; why says when"`
+	KeptOn    []string `json:"kept_on,omitempty" doc:"Names of the nodes that have kept a copy from before a promotion or a change of standby"`
+	NoRoomOn  []string `json:"no_room_on,omitempty" doc:"Names of the nodes that would have no room to keep their copy after a promotion of another copy"`
+
 	FailedOverFrom  string `json:"failed_over_from,omitempty" doc:"Name of the previous node, if the volume came to its node by a failover"`
 	ConversionError string `json:"conversion_error,omitempty" doc:"Why the volume could not be given the form that its tree file asks for"`
 }

@@ -27,7 +27,16 @@ func (c *Client) AcceptVolume(ctx context.Context, name string) (apitype.Done, e
 
 // PromoteVolume makes the copy of a mirrored volume on a node the current copy. The writes that it lacks are lost.
 func (c *Client) PromoteVolume(ctx context.Context, name, node string) (apitype.Done, error) {
-	query := url.Values{"node": {node}, "lose_writes": {"true"}}
+	return c.promoteCopy(ctx, name, url.Values{"node": {node}})
+}
+
+// PromoteKeptCopy is like PromoteVolume, for the copy that the node has kept from before a promotion or a change of standby.
+func (c *Client) PromoteKeptCopy(ctx context.Context, name, node string) (apitype.Done, error) {
+	return c.promoteCopy(ctx, name, url.Values{"node": {node}, "kept": {"true"}})
+}
+
+func (c *Client) promoteCopy(ctx context.Context, name string, query url.Values) (apitype.Done, error) {
+	query.Set("lose_writes", "true")
 	return callJSON[apitype.Done](ctx, c, request{method: http.MethodPost, path: "/v1/volumes/" + url.PathEscape(name) + "/promote", query: query})
 }
 

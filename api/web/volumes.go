@@ -76,19 +76,21 @@ func (p *page) describeVolume(v volumestatus.Status) volumeRow {
 		row.Users = strings.Join(volumestatus.ChildrenOf(p.v, v.Users), " ")
 	}
 	row.NodeExists = v.Availability != volumestatus.HomeGone
-	switch {
+	switch mirror := status.Describe(p.v, v.Volume); {
 	case v.Transfer != nil && v.Transfer.Kind == fsm.TransferMove:
 		row.Shape, row.State = shapeStarting, "moving to "+cmp.Or(p.names.Of(v.Transfer.To), "another node")
 	case v.Transfer != nil && v.Transfer.Kind == fsm.TransferRestore:
 		row.Shape, row.State = shapeStarting, "being restored on "+p.names.Of(v.Transfer.To)
 	case v.Transfer != nil:
 		row.Shape, row.State = shapeStarting, "importing"
+	case mirror.TakesOver:
+		row.Shape, row.State = shapeStarting, "failing over: "+mirror.Why
 	case v.Availability == volumestatus.HomeGone:
 		row.Shape, row.State = shapeAct, "unavailable: it is on an earlier node, which is not in this cluster"
 	case v.Availability == volumestatus.HomeLost:
 		row.Shape, row.State = shapeAct, "unavailable: its node is lost"
 	default:
-		row.addMirror(status.Describe(p.v, v.Volume))
+		row.addMirror(mirror)
 	}
 	return row
 }

@@ -94,8 +94,11 @@ func standbyCommands(v fsm.View, now time.Duration, volume fsm.Volume, periodic 
 	if m.Sync != record.Behind || m.InDoubt || home == nil || home.State != fsm.NodeAlive {
 		return nil
 	}
+	if m.Forced || !v.CanMirror(volume.Home) { // a new standby might give up the only copy that can be used
+		return nil
+	}
 	next := RequiredStandby(v, volume)
-	if next == "" && periodic && !isStandbyExpected(v.Roster().Node(m.Standby), now) {
+	if next == "" && periodic && !isStandbyExpected(v, m, now) {
 		next = cmp.Or(standbyOfOtherVolume(v, now, volume), ChooseStandby(v, now, volume).Node)
 	}
 	if next == "" || next == m.Standby || next == volume.Home {
@@ -107,33 +110,41 @@ func standbyCommands(v fsm.View, now time.Duration, volume fsm.Volume, periodic 
 // standbyOfOtherVolume returns a node that protects a volume that moves with this one, or "". A new volume joins that node.
 func standbyOfOtherVolume(v fsm.View, now time.Duration, volume fsm.Volume) string {
 	for _, other := range v.VolumesMovingWith(volume.Name) {
-		if other.Mirror.IsProtected() && !hasRefused(volume.Mirror, other.Mirror.Standby, now) {
+		if other.Mirror.IsProtected() && v.CanMirror(other.Mirror.Standby) && !hasRefused(volume.Mirror, other.Mirror.Standby, now) {
 			return other.Mirror.Standby
 		}
 	}
 	return ""
 }
 
-// isStandbyExpected reports whether a standby runs, or may return soon. n may be nil.
-func isStandbyExpected(n *fsm.Node, now time.Duration) bool {
+// isStandbyExpected reports whether a standby can keep its copy, or may soon be able to.
+func isStandbyExpected(v fsm.View, m *record.Mirror, now time.Duration) bool {
+	n := v.Roster().Node(m.Standby)
 	if n == nil || n.Succeeded || n.State == fsm.NodeGone {
 		return false
 	}
-	return n.State == fsm.NodeAlive || n.Paused != nil || now < n.Since+standbyPatience
+	if n.State == fsm.NodeAlive && n.Paused == nil {
+		return v.CanMirror(n.ID) || now < m.Since+standbyPatience
+	}
+	return n.Paused != nil || now < n.Since+standbyPatience
 }
 
 // RequiredStandby returns the node that must be the standby of a volume, or "" if any node will do. That is the target of
-// its move, or else the standby of an earlier volume that moves with it.
+// its move, or else the first standby of the volumes that move with it that has refused none of them.
 func RequiredStandby(v fsm.View, volume fsm.Volume) string {
 	if t, found := v.TransferOf(volume.Name); found && t.Kind == fsm.TransferMove && t.Phase != fsm.TransferChoosing {
 		return t.To
 	}
-	for _, other := range v.VolumesMovingWith(volume.Name) {
-		if other.Name == volume.Name {
-			break
-		}
-		if other.Mirror.HasImage() && other.Home == volume.Home && !hasRefused(volume.Mirror, other.Mirror.Standby, v.Clock()) {
-			return other.Mirror.Standby
+	all := slices.DeleteFunc(v.VolumesMovingWith(volume.Name), func(other fsm.Volume) bool {
+		return !other.Mirror.HasImage() || other.Home != volume.Home
+	})
+	for _, other := range all {
+		switch standby := other.Mirror.Standby; {
+		case slices.ContainsFunc(all, func(one fsm.Volume) bool { return hasRefused(one.Mirror, standby, v.Clock()) }):
+		case other.Name == volume.Name:
+			return ""
+		default:
+			return standby
 		}
 	}
 	return ""
@@ -143,7 +154,8 @@ func hasRefused(m *record.Mirror, node string, now time.Duration) bool {
 	return slices.ContainsFunc(m.Refusals, func(r record.Refusal) bool { return r.Node == node && now < r.At+standbyPatience })
 }
 
-// ChooseStandby chooses a node that fits the users of a mirrored volume, or says why there is none.
+// ChooseStandby chooses another node that fits the users of a mirrored volume, or says why there is none. It prefers the
+// nodes that have never refused.
 func ChooseStandby(v fsm.View, now time.Duration, volume fsm.Volume) placement.Result {
 	in := placementInput(v, now)
 	for i := range in.Nodes {
@@ -156,8 +168,29 @@ func ChooseStandby(v fsm.View, now time.Duration, volume fsm.Volume) placement.R
 		if n.ID == volume.Home {
 			n.Eligible, n.Why = false, "has the first copy"
 		}
+		if n.ID == volume.Mirror.Standby && n.Eligible {
+			n.Eligible, n.Why = false, "is the standby now"
+		}
 	}
-	return placement.Place(requestOnTarget(v, fsm.Transfer{From: volume.Home, Volumes: []string{volume.Name}}), in)
+	request := requestOnTarget(v, fsm.Transfer{From: volume.Home, Volumes: []string{volume.Name}})
+	for _, r := range volume.Mirror.Refusals {
+		request.Avoid = append(request.Avoid, r.Node)
+	}
+	return placement.Place(request, in)
+}
+
+// HoldsUpFailover reports whether a node with a faulty disk still has a worker whose volume has got another home. A process
+// that waits for a disk cannot exit. So the leader lets the node's lease expire, which kills the process and ends its run.
+func HoldsUpFailover(v fsm.View, node string) bool {
+	if host, _ := v.MirrorHost(node); host.Fault == "" {
+		return false
+	}
+	return slices.ContainsFunc(v.Volumes(), func(volume fsm.Volume) bool {
+		return volume.Mirror.HasImage() && volume.Home != node && slices.ContainsFunc(v.VolumeUsers(volume.Name), func(path string) bool {
+			worker, found := v.Tree(tree.TreeName(path)).Find(path)
+			return found && v.Where()[path] == node && worker.Exclusive() && worker.Phase() != tree.PhasePending
+		})
+	})
 }
 
 // preferStandby makes the standby the target of a mirrored volume's move, if no target is named and the standby fits.

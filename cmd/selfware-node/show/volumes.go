@@ -29,7 +29,7 @@ func Volumes(w io.Writer, all []apitype.Volume, s Style) {
 			size = textutil.Bytes(v.Bytes)
 		}
 		row := []cell{textCell(v.Name), textCell(v.Node), statusCell(v.Status), textCell(cmp.Or(strings.Join(v.SharedBy(), ", "), v.User, "unused")), cellOrDash(size),
-			textCell(describeLatestBackup(v.Backup, s)), cellOrDash(v.Path), textCell(VolumeProgress(v))}
+			textCell(describeLatestBackup(v.Backup, s)), cellOrDash(v.Path), textCell(textutil.JoinClauses(VolumeProgress(v), describeKeptCopies(v.Mirror)))}
 		if hasMirrors {
 			row = slices.Insert(row, 2, cellOrDash(describeStandby(v.Mirror)))
 		}
@@ -42,6 +42,8 @@ func Volumes(w io.Writer, all []apitype.Volume, s Style) {
 func VolumeProgress(v apitype.Volume) string {
 	t := v.Transfer
 	switch {
+	case v.Mirror != nil && v.Mirror.TakesOver:
+		return v.Mirror.Why
 	case t == nil && v.Stays == "" && v.Failure != nil:
 		return textutil.JoinClauses(v.Fault, "its last move failed: "+v.Failure.Why)
 	case t == nil && v.Stays != "":
@@ -102,10 +104,22 @@ func describeStandby(m *apitype.VolumeMirror) string {
 		return "none"
 	case m.State == "protected":
 		return m.Standby
+	case m.TakesOver:
+		return m.Standby + " (will take over)"
+	case m.InSync:
+		return m.Standby + " (cannot take over)"
 	case m.State == "catching_up" && m.Why == "":
 		return fmt.Sprintf("%s (catching up, %d %%)", m.Standby, m.Percent)
 	}
 	return m.Standby + " (not in sync)"
+}
+
+// describeKeptCopies names the nodes that have kept an earlier copy, or returns "". m may be nil.
+func describeKeptCopies(m *apitype.VolumeMirror) string {
+	if m == nil || len(m.KeptOn) == 0 {
+		return ""
+	}
+	return "an earlier copy is kept on " + textutil.AndList(m.KeptOn)
 }
 
 // DescribeProtection says whether a volume that has a Mirror would survive the loss of its node.
@@ -113,6 +127,8 @@ func DescribeProtection(m *apitype.VolumeMirror) string {
 	switch {
 	case m.State == "protected":
 		return "protected by " + m.Standby
+	case m.TakesOver:
+		return m.Why
 	case m.State == "converting":
 		return "not protected, because it is being converted"
 	case m.State == "catching_up":

@@ -175,6 +175,9 @@ func (e *Exchange) answerRequest(ctx context.Context, node string, req steps.Req
 	e.mu.Lock()
 	e.reports[node] = timedReports{req.Reports, time.Now()}
 	e.mu.Unlock()
+	if req.Change == nil { // a node that proposes a change may be frozen, and must not wait for other commits
+		e.actOnReports(ctx, node, req)
+	}
 	ctx, cancel := context.WithTimeout(ctx, holdTime(req))
 	defer cancel()
 	for {
@@ -215,4 +218,11 @@ func (e *Exchange) Report(node string, mirrorID uint64) (steps.Report, bool) {
 		}
 	}
 	return steps.Report{}, false
+}
+
+// LastReports returns what a node has last reported to this node, however long ago. The result must not be changed.
+func (e *Exchange) LastReports(node string) []steps.Report {
+	e.mu.Lock()
+	defer e.mu.Unlock()
+	return e.reports[node].all
 }

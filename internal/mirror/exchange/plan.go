@@ -39,9 +39,11 @@ func (e *Exchange) taskFor(v fsm.View, node string, volume fsm.Volume) steps.Tas
 		t.Peer, _ = v.MirrorHost(volume.Home)
 		return t
 	}
-	t.Peer, _ = v.MirrorHost(t.Standby)
+	if v.CanMirror(t.Standby) {
+		t.Peer, _ = v.MirrorHost(t.Standby)
+	}
 	required := decide.RequiredStandby(v, volume)
-	t.ReplacesStandby = required != "" && required != t.Standby
+	t.ReplacesStandby = required != "" && required != t.Standby || e.mustReplaceStandby(v, volume)
 	t.GrowTo, t.FullNode = e.planGrowth(v, volume)
 	if t.IsConverting() {
 		t.Mark = volume.Mark
@@ -64,7 +66,7 @@ func describeLeftover(v fsm.View, node string, r steps.Report) steps.Leftover {
 		l.Generation = volume.Generation
 	}
 	home := v.Roster().Node(volume.Home)
-	l.IsUnneeded = volume.Mirror.IsProtected() && volume.Mirror.ID == r.ID
-	l.IsOutdated = volume.Generation > r.ID && home != nil && home.State == fsm.NodeAlive
+	l.IsReplaced = volume.Mirror.IsProtected() && volume.Mirror.ID == r.ID && v.CanMirror(volume.Mirror.Standby)
+	l.IsOutdated = (l.IsReplaced || volume.Generation > r.ID) && home != nil && home.State == fsm.NodeAlive
 	return l
 }

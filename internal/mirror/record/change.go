@@ -60,6 +60,8 @@ type Change struct {
 	Number  uint64 `cbor:"7,keyasint,omitempty"`
 	Why     string `cbor:"8,keyasint,omitempty"`
 	Host    *Host  `cbor:"9,keyasint,omitempty"`
+	// Copy is the copy that Force chooses, which Node has reported as complete. If it is empty, Node must be the home or the standby.
+	Copy Copy `cbor:"20,keyasint,omitempty" level:"4"`
 }
 
 // IsFromHome reports whether only the home of a volume may propose op.
@@ -142,7 +144,7 @@ func (m Mirror) AfterSwap(previousHome string) Mirror {
 	return m.withSync(InSync)
 }
 
-// AfterForce returns the record after an operator has chosen one copy. The other copy is never used again.
+// AfterForce returns the record after an operator has chosen one copy. Only an operator can go back to the other copy.
 func (m Mirror) AfterForce() Mirror {
 	m.Standby, m.Pair, m.Epoch, m.FailedOverFrom = "", m.Pair+1, m.Epoch+1, ""
 	m.InDoubt, m.Forced, m.HasSynced, m.IsMounted = false, true, false, false

@@ -2,6 +2,9 @@ package record
 
 import "time"
 
+// FaultLevel is the first level at which the state has the faults of hosts, and at which a kept copy can be promoted.
+const FaultLevel = 4
+
 // Phase says where the data of a volume is.
 type Phase string
 
@@ -25,6 +28,15 @@ const (
 	// Rejoining means that the standby is catching up, or has lost its disk or its connection while it was InSync. Either
 	// copy may be the newer one.
 	Rejoining Sync = "rejoining"
+)
+
+// Copy names one of the two copies that a node can have of a mirror.
+type Copy string
+
+// The values of Copy.
+const (
+	InPlace  Copy = "in place"  // the image that the node uses, or has used last
+	SetAside Copy = "set aside" // the image that the node had before it became the standby again
 )
 
 // Mirror is the record of one mirrored volume. A value in the state is replaced, never modified.
@@ -61,6 +73,10 @@ type Mirror struct {
 	// chooses a copy. Forced is set from that choice until the home has mounted its copy.
 	InDoubt bool `cbor:"14,keyasint,omitempty"`
 	Forced  bool `cbor:"15,keyasint,omitempty"`
+	// ForcedPair is the Pair with which an operator last chose a copy, and ForcedCopy is that choice. A copy with a lower
+	// Pair may have writes that the volume lacks.
+	ForcedPair uint64 `cbor:"30,keyasint,omitempty" level:"4"`
+	ForcedCopy Copy   `cbor:"31,keyasint,omitempty" level:"4"`
 
 	// IsMounted is set once the home has mounted the volume in this Epoch. Backups wait for that.
 	IsMounted bool `cbor:"21,keyasint,omitempty"`
@@ -92,6 +108,10 @@ type Host struct {
 	Endpoint string `cbor:"3,keyasint,omitempty"`
 	// Number is unique among the hosts, and selects the node's address inside the tunnel.
 	Number int `cbor:"4,keyasint,omitempty"`
+	// Fault says what is wrong with the disk of its store, or is empty.
+	Fault string `cbor:"5,keyasint,omitempty" level:"4"`
+	// NoRoomFor is the size of its smallest mirror for which it has no room to set a copy aside, or 0.
+	NoRoomFor int64 `cbor:"6,keyasint,omitempty" level:"4"`
 }
 
 // HasImage reports whether the data of the volume is in an image. m may be nil.
@@ -105,5 +125,6 @@ func (m *Mirror) MayHaveSecondCopy() bool {
 	return m.HasImage() && (m.HasSynced || m.Sync == Rejoining || m.InDoubt)
 }
 
-// IsProtected reports whether the standby may take over. m may be nil.
+// IsProtected reports whether the standby's copy may be used for a failover. m may be nil. What users are shown also depends
+// on the nodes, and comes from package status.
 func (m *Mirror) IsProtected() bool { return m.HasImage() && m.Sync == InSync && !m.InDoubt }

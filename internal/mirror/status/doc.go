@@ -1,3 +1,3 @@
-// Package status describes mirrored volumes for the API, the dashboard and the list of problems. It also predicts what
-// their nodes will propose, for dry runs and simulations. It is pure.
+// Package status describes mirrored volumes for the API, the dashboard and the list of problems, and says which copies can
+// be promoted. It also predicts what their nodes will propose, for dry runs and simulations. It is pure.
 package status

@@ -19,11 +19,11 @@ func PredictChanges(v fsm.View, canPropose func(nodeID string) bool) (cmds []fsm
 		c := record.Change{Volume: volume.Name, Node: volume.Home, ID: m.ID, Epoch: m.Epoch, Version: m.Version}
 		move, _ := v.TransferOf(volume.Name)
 		required := decide.RequiredStandby(v, volume)
-		hasStandby := m.Standby != "" && canPropose(m.Standby) && (required == "" || required == m.Standby)
+		hasStandby := v.CanMirror(m.Standby) && canPropose(m.Standby) && (required == "" || required == m.Standby)
 		switch {
 		case v.IsFailoverDue(volume) && canPropose(m.Standby) && !m.Offered:
 			c.Op, c.Node = record.Offer, m.Standby
-		case !canPropose(volume.Home) || v.IsFailoverDue(volume):
+		case !canPropose(volume.Home) || !v.CanMirror(volume.Home) || v.IsFailoverDue(volume):
 		case m.IsConverting():
 			c.Op, c.Number = record.Converted, max(m.ID, m.Next)
 		case m.HasImage() && !m.IsMounted:

@@ -19,4 +19,5 @@
 //     refuses that, and the standby receives all data again.
 //
 // The model in this package's tests checks rules 2 to 7 for every order of a few faults, and finds a seeded bug for each.
+// It also checks that an operator can promote any complete copy whose peer is lost.
 package steps

@@ -9,6 +9,8 @@ type Request struct {
 	// Known is the Digest of the node's plan. Without a Change, the leader waits a while for a plan that differs.
 	Known   string   `json:",omitempty"`
 	Reports []Report `json:",omitempty"`
+	// Fault is what the leader should record as record.Host.Fault.
+	Fault string `json:",omitempty"`
 }
 
 // Report describes an image that a node has.
@@ -18,6 +20,14 @@ type Report struct {
 	Volume   string
 	VolumeID uint64
 	Disk     Disk `json:",omitempty"`
+	// Pair is Local.Pair.
+	Pair uint64 `json:",omitempty"`
+	// IsKept is set if the image is complete, and belongs to no Task. HasSetAside is set if the node also has an earlier image.
+	IsKept, HasSetAside bool `json:",omitempty"`
+	// Stall is set by a home that has a current copy, and whose standby does not catch up.
+	Stall Stall `json:",omitzero"`
+	// BlockedMove is the Task.Move for which the home cannot release the volume, because of Fault.
+	BlockedMove uint64 `json:",omitempty"`
 	// Percent says how far the standby has caught up.
 	Percent                int  `json:",omitempty"`
 	IsConnected, IsMounted bool `json:",omitempty"`
@@ -29,6 +39,30 @@ type Report struct {
 	Fault string `json:",omitempty"`
 	// FaultSince is when the node last had no Fault, and DifferedAt when the two copies last differed, in Unix seconds.
 	FaultSince, DifferedAt int64 `json:",omitempty"`
+}
+
+// Stall says for how many whole minutes the standby of a Pair has made no progress.
+type Stall struct {
+	Pair    uint64
+	Minutes int
+}
+
+// HasCompleteCopy reports whether an operator can promote a copy of the node that has sent the report.
+func (r Report) HasCompleteCopy(m *record.Mirror, node string, which record.Copy) bool {
+	switch {
+	case which == record.SetAside:
+		return r.HasSetAside
+	case node == m.Standby && r.Pair != m.Pair && !m.MayHaveSecondCopy(): // it is about to reset its image
+		return false
+	}
+	return r.IsKept || r.Disk != Diskless && r.Disk != Inconsistent
+}
+
+// HasRoomToSetAside reports whether the node could keep its image beside a new image of a size. An image that it has set
+// aside before would make way.
+func (r Report) HasRoomToSetAside(size int64) bool {
+	const metadataRoom = 64 << 20
+	return r.Free >= size+metadataRoom || r.HasSetAside && r.Free > 0
 }
 
 // Plan says which mirrors a node must keep. It was current at some moment after the node sent its request.
@@ -57,7 +91,7 @@ type Task struct {
 	Volume                     string
 	VolumeID, Generation, Mark uint64
 	IsHome                     bool
-	// Peer is the other node. It has no Key if there is none.
+	// Peer is the other node. It has no Key if there is none, or if it must get no data.
 	Peer record.Host
 	// IsFailoverDue is set while the standby should take over.
 	IsFailoverDue bool
@@ -77,4 +111,6 @@ type Leftover struct {
 	Generation uint64 `json:",omitempty"`
 	// IsUnneeded is set if the image may be deleted at once, and IsOutdated if it may be deleted after a day.
 	IsUnneeded, IsOutdated bool `json:",omitempty"`
+	// IsReplaced is set if two other nodes have the mirror in sync. The image may then go early if it is incomplete, or room is short.
+	IsReplaced bool `json:",omitempty"`
 }

@@ -21,6 +21,8 @@ type entry struct {
 	sync                       record.Sync
 	yielded, offered, released bool
 	isMoving, isFailoverDue    bool
+	// isCutOff is set while the plans have no peer, because a node has left, lacks DRBD or has a faulty disk.
+	isCutOff bool
 }
 
 var nodeIDs = [2]string{"a", "b"}
@@ -44,7 +46,7 @@ func (e *entry) setRecord(m record.Mirror) {
 
 func (e entry) taskFor(i int) steps.Task {
 	t := steps.Task{Mirror: e.toRecord(), IsHome: e.home == i, IsFailoverDue: e.isFailoverDue}
-	if e.hasStandby {
+	if e.hasStandby && !e.isCutOff {
 		t.Peer.Key = "key"
 	}
 	if e.isMoving {
@@ -276,11 +278,14 @@ var faultActions = []action{
 		return "is asked to move, or to stay"
 	},
 	func(w *world, _ rules, i int) string {
-		if n := &w.nodes[i]; w.nodes[1-i].isDown && !n.IsPartial && (i == w.log.home || new(w.log.toRecord()).MayHaveSecondCopy()) {
-			w.log.setRecord(w.log.toRecord().AfterForce())
-			w.log.home, w.log.isMoving, w.isFenced, n.HasAll, w.nodes[1-i].HasAll = i, false, false, true, false
+		if w.nodes[1-i].isDown && w.isPromotionOffered(i) {
+			w.promote(i)
 		}
 		return "is promoted by an operator"
+	},
+	func(w *world, _ rules, _ int) string {
+		w.log.isCutOff = true
+		return "must no longer connect to its peer"
 	},
 }
 
@@ -291,6 +296,7 @@ func (w world) recovers(r rules, known map[key]bool) bool {
 		return true
 	}
 	w.isFenced, w.faults, w.nodes[0].late, w.nodes[1].late = false, 0, proposal{}, proposal{}
+	w.log.isCutOff = false
 	var path []key
 	for range 100 {
 		w.normalize()
@@ -304,11 +310,7 @@ func (w world) recovers(r rules, known map[key]bool) bool {
 		}
 		path = append(path, w.toKey())
 		for i := range w.nodes {
-			w.readPlan(i)
-			w.advanceNode(r, i)
-			for w.nodes[i].proposed.op != "" || w.nodes[i].commands[0] != "" {
-				w.advanceNode(r, i)
-			}
+			w.takeWholeStep(r, i)
 		}
 		drbdmodel.ShakeHands(w.copies())
 		drbdmodel.CatchUp(w.copies())
@@ -328,14 +330,23 @@ func explore(r rules, faults int, mustRecover bool) (story []string, states int)
 	start.normalize()
 	queue, seen, recovering := []visit{{world: &start}}, map[key]bool{start.toKey(): true}, map[key]bool{}
 	all := slices.Concat(ordinaryActions, faultActions)
+	serving := map[key]bool{}
 	var next world
 	for at := 0; at < len(queue); at++ {
-		if current := queue[at]; current.what == lostWrite || mustRecover && !current.recovers(r, recovering) {
+		current, failure := queue[at], ""
+		switch {
+		case !mustRecover:
+		case !current.recovers(r, recovering):
+			failure = "the volume never recovers"
+		case !current.servesAlone(r, 0, serving) || !current.servesAlone(r, 1, serving):
+			failure = "if one node is lost for good, an operator cannot get the other node's data"
+		}
+		if current.what == lostWrite || failure != "" {
 			for ; at > 0; at = queue[at].parent {
 				story = slices.Insert(story, 0, nodeIDs[queue[at].node]+" "+queue[at].what)
 			}
 			if current.what != lostWrite {
-				story = append(story, fmt.Sprintf("the volume never recovers from %+v", *current.world))
+				story = append(story, fmt.Sprintf("%s from %+v", failure, *current.world))
 			}
 			return story, len(queue)
 		}

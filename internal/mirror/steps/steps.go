@@ -82,6 +82,8 @@ func nextOnStandby(t Task, l Local) Step {
 		return runCommands(GiveUp)
 	case !l.HasImage || l.Pair != t.Pair:
 		return proposeThen(record.Rejoin, Reset)
+	case l.Disk == Diskless && t.Peer.Key == "":
+		return proposeThen(record.Rejoin, GiveUp, Attach)
 	case l.Disk == Diskless:
 		return proposeThen(record.Rejoin, GiveUp, Extend, Attach, Connect)
 	case isInSync && l.Disk != UpToDate:
@@ -90,7 +92,7 @@ func nextOnStandby(t Task, l Local) Step {
 		return runCommands(Disconnect)
 	case t.IsFailoverDue && !t.Offered:
 		return proposeThen(record.Offer)
-	case t.IsFailoverDue:
+	case t.IsFailoverDue, t.Peer.Key == "": // a home that cannot keep mirrors could not answer a Rejoin
 		return Step{}
 	case l.Link == StandAlone:
 		return proposeThen(record.Rejoin, Extend, Connect)
@@ -184,7 +186,7 @@ func nextOnIdleHome(t Task, l Local) Step {
 		return proposeThen(record.Drop)
 	case isInSync && !t.Yielded:
 		return proposeThen(record.Yield)
-	case isInSync:
+	case isInSync && (!l.HasImage || l.Disk != Diskless): // otherwise it attaches the image, so that an operator can promote it
 	case !l.HasImage:
 		return Step{WaitsFor: "its image is missing, and the standby cannot prove that its copy is current"}
 	case l.Disk == Diskless:

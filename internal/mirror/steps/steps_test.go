@@ -33,6 +33,11 @@ func withChangedSteps(change func(steps.Task, steps.Local, *steps.Step)) rules {
 }
 
 var seededBugs = map[string]rules{
+	"promote: a home that has yielded does not attach its image": withChangedSteps(func(t steps.Task, _ steps.Local, s *steps.Step) {
+		if t.IsHome && t.Yielded && slices.Contains(s.Commands, steps.Attach) {
+			*s = steps.Step{}
+		}
+	}),
 	"rule 2: the home resumes without a drop": withChangedSteps(func(_ steps.Task, _ steps.Local, s *steps.Step) {
 		if slices.Contains(s.Commands, steps.Resume) {
 			s.Op = ""
@@ -80,7 +85,7 @@ func TestModelFindsSeededBugs(t *testing.T) {
 	for name, buggy := range seededBugs {
 		t.Run(name, func(t *testing.T) {
 			for faults := range 3 {
-				if story, _ := explore(buggy, faults, strings.HasPrefix(name, "rule 7")); story != nil { // the other bugs must lose a write
+				if story, _ := explore(buggy, faults, strings.HasPrefix(name, "rule 7") || strings.HasPrefix(name, "promote")); story != nil { // the other bugs must lose a write
 					t.Log(strings.Join(story, "; "))
 					return
 				}

@@ -58,8 +58,8 @@ var layers = map[string][]string{
 	"internal/mirror/steps":    {"internal/mirror/record"},
 	"internal/mirror/drbd":     {"internal/mirror/steps", "internal/process/memlock"},
 	"internal/mirror/tunnel":   {"internal/mirror/record"},
-	"internal/mirror/status":   {"internal/mirror/record", "cluster/decide", "fsm"},
-	"internal/mirror/exchange": {"internal/mirror/record", "internal/mirror/steps", "cluster/decide", "fsm", "tree"},
+	"internal/mirror/status":   {"internal/mirror/record", "internal/mirror/steps", "cluster/decide", "fsm", "gossip"},
+	"internal/mirror/exchange": {"internal/mirror/record", "internal/mirror/steps", "cluster/decide", "fsm", "tree", "tree/message"},
 	"internal/mirror/local": {
 		"internal/mirror/record", "internal/mirror/steps", "internal/mirror/drbd", "internal/mirror/tunnel",
 		"internal/shipping/store", "internal/shipping/store/host", "internal/shipping/volume", "tree",
