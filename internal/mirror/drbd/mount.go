@@ -123,8 +123,15 @@ func (d Device) failWrites(ctx context.Context) error {
 	return d.Resume(ctx)
 }
 
-// killUsers kills all other processes that have a file of the device open or mapped, or have their working directory there.
+// killUsers kills the processes of listUsers.
 func (d Device) killUsers() {
+	for pid := range d.listUsers {
+		_ = unix.Kill(pid, unix.SIGKILL) // it may have exited
+	}
+}
+
+// listUsers yields all other processes that have a file of the device open or mapped, or have their working directory there.
+func (d Device) listUsers(yield func(pid int) bool) {
 	entries, _ := os.ReadDir("/proc")
 	mapping := fmt.Appendf(nil, " %02x:%02x ", deviceMajor, d.Minor)
 	for _, entry := range entries {
@@ -134,8 +141,9 @@ func (d Device) killUsers() {
 		}
 		dir := filepath.Join("/proc", entry.Name())
 		files, _ := filepath.Glob(dir + "/fd/*")
-		if slices.ContainsFunc(append(files, dir+"/cwd", dir+"/exe"), d.hasFile) || mayHaveMapping(dir, mapping) {
-			_ = unix.Kill(pid, unix.SIGKILL) // it may have exited
+		isUser := slices.ContainsFunc(append(files, dir+"/cwd", dir+"/exe"), d.hasFile) || mayHaveMapping(dir, mapping)
+		if isUser && !yield(pid) {
+			return
 		}
 	}
 }

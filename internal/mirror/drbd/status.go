@@ -2,6 +2,7 @@ package drbd
 
 import (
 	"errors"
+	"fmt"
 	"io/fs"
 	"os"
 	"strconv"
@@ -55,6 +56,17 @@ func parseStatus(text string) map[int]steps.Device {
 		devices[minor] = d
 	}
 	return devices
+}
+
+// UnsyncedBytes returns how much of the device its peer is known to lack, or 0 if that cannot be read.
+func (d Device) UnsyncedBytes() int64 {
+	text, _ := os.ReadFile(statusFile)
+	_, rest, _ := strings.Cut(string(text), fmt.Sprintf("\n%2d: cs:", d.Minor))
+	rest, _, _ = strings.Cut(rest, " cs:")
+	_, rest, _ = strings.Cut(rest, " oos:")
+	var kibibytes int64
+	_, _ = fmt.Sscan(rest, &kibibytes)
+	return kibibytes << 10
 }
 
 func linkOf(state string) steps.Link {

@@ -110,7 +110,7 @@ func TestReplacedCopyStaysUntilTheNewStandbyIsInSync(t *testing.T) {
 		t.Errorf("the previous copy may be deleted too early: %+v", got)
 	}
 	l.propose("n1", record.Add)
-	if got := leftoverOnN2(); !got.IsUnneeded {
-		t.Errorf("the previous copy stays: %+v", got)
+	if got := leftoverOnN2(); got.IsUnneeded || !got.IsOutdated || !got.IsReplaced {
+		t.Errorf("the previous copy does not stay for a day: %+v", got)
 	}
 }

@@ -142,6 +142,9 @@ func (w *worker) resetImage(ctx context.Context, t steps.Task) error {
 	if err := w.giveUpDevice(ctx); err != nil {
 		return err
 	}
+	if err := w.setCopyAside(t); err != nil {
+		return err
+	}
 	if err := w.saveState(func(s *imageState) { s.IsComplete = false }); err != nil {
 		return err
 	}

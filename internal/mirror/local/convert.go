@@ -107,7 +107,7 @@ func (w *worker) forgetPlainCopy(ctx context.Context) {
 
 // clearLeftover removes the device of an image that the plan has no task for, and reports whether it has deleted the image.
 func (w *worker) clearLeftover(ctx context.Context, plan *steps.Plan) (isDeleted bool) {
-	w.waitsFor = ""
+	w.waitsFor, w.progress = "", progress{}
 	w.cancelJob()
 	i := slices.IndexFunc(plan.Leftovers, func(l steps.Leftover) bool { return l.ID == w.id })
 	if i < 0 {
@@ -159,11 +159,14 @@ func (w *worker) deleteIfDue(l steps.Leftover) (isDeleted bool, err error) {
 		return false, w.saveState(func(s *imageState) { s.OutdatedAt = time.Now().Unix() })
 	}
 	hasExpired := l.IsOutdated && time.Since(time.Unix(w.state.OutdatedAt, 0)) > keepOutdated
-	if w.state.WasUsed && !l.IsUnneeded && !hasExpired {
+	if w.state.WasUsed && !l.IsUnneeded && !hasExpired && (!l.IsReplaced || w.isWorthKeeping()) {
 		return false, nil
 	}
 	if !w.hasFolder {
 		return true, nil
+	}
+	if err := w.deleteAside(); err != nil {
+		return false, err
 	}
 	// The state goes last, so that the next agent completes an interrupted deletion.
 	if err := w.saveState(func(s *imageState) { s.IsComplete, s.WasUsed, s.Plain = false, false, 0 }); err != nil {

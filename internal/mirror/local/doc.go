@@ -10,6 +10,8 @@
 //	STORE/mirrors/ID/metadata   DRBD's bitmap and activity log
 //	STORE/mirrors/ID/state      which volume the image belongs to, its minor number and its pair
 //	STORE/mirrors/ID/plain/     the folder that a conversion to a plain volume builds
+//	STORE/mirrors/kept/ID/      the previous copy of a node that has become the standby again
+//	STORE/mirrors/.probe        a file whose writes show that the disk works
 //
 // # Faults
 //
@@ -18,4 +20,5 @@
 //   - There is no leader: nothing changes. A home that has lost its standby stays frozen, and its lease ends its workers.
 //   - A conversion is interrupted: it begins again, unless its copy was complete. A complete copy may have been committed.
 //   - The standby has no room, or its disk keeps failing: it refuses its role, and the leader chooses another node.
+//   - The disk hangs: the node tells the leader, and changes no device until the disk answers.
 package local

@@ -79,8 +79,9 @@ func (w *worker) maintainVolume(ctx context.Context, t steps.Task) bool {
 	if t.Phase != record.Emptying {
 		w.forgetPlainCopy(ctx)
 	}
+	w.deleteAsideIfDue(ctx, t)
 	switch size := w.device.Size(); {
-	case w.local.Link != steps.StandAlone && t.Peer != w.link.peer: // the peer's address may have changed
+	case t.Peer != w.link.peer && (w.local.Link != steps.StandAlone || t.Peer.Key == ""): // the peer has another address, or is cut off
 		return w.attemptStep(ctx, "set up the tunnel", func() error { return w.updateTunnel(t) })
 	case w.local.Link != steps.StandAlone && !w.node.kernel.isGuardRunning():
 		return w.attemptStep(ctx, "start the guard", func() error { return w.node.kernel.startGuard(ctx) })

@@ -49,6 +49,7 @@ type deviceCommands interface {
 	ImageSize() int64
 	MeasureSpace() (allocated, free int64)
 	HasLoops() bool
+	IsConsistent() bool
 	Extend(ctx context.Context, size int64) error
 	ResetMetadata(ctx context.Context) error
 	Format(ctx context.Context, size int64, source string, finish func(dir string) error) error
@@ -68,6 +69,8 @@ type deviceCommands interface {
 	Disconnect(ctx context.Context) error
 
 	CheckNoLateCommand() error
+	UnsyncedBytes() int64
+	DescribeUsers(dir string) string
 
 	IsMountedAt(dir string) bool
 	Mount(ctx context.Context, dir string) error

@@ -60,6 +60,7 @@ type Node struct {
 	// hasMachine is set while this node holds the machine's lock.
 	hasMachine atomic.Bool
 	tunnelMu   sync.Mutex
+	disk       diskWatch
 
 	mu      sync.Mutex
 	workers map[uint64]*worker // by the id of the mirror
@@ -93,6 +94,7 @@ func (n *Node) Run(ctx context.Context) {
 		n.startWorker(ctx, &all, newWorker(n, image, true))
 	}
 	all.Go(func() { n.followPlans(ctx) })
+	all.Go(func() { n.disk.run(ctx, n.probeStore) })
 	n.superviseWorkers(ctx, &all)
 }
 
@@ -101,7 +103,7 @@ func (n *Node) Stop() {
 	n.stop()
 	n.running.Lock()
 	defer n.running.Unlock()
-	if !n.hasMachine.Swap(false) {
+	if !n.hasMachine.Swap(false) || n.disk.isHung() {
 		return
 	}
 	var all sync.WaitGroup
@@ -127,7 +129,11 @@ func (n *Node) listWorkers() []*worker {
 // Reports describes the node's images.
 func (n *Node) Reports() (all []steps.Report) {
 	for _, w := range n.listWorkers() {
-		all = append(all, *w.report.Load())
+		r := *w.report.Load()
+		if fault := n.disk.fault.Load(); fault != nil { // the worker may be waiting for the disk
+			r.Fault, r.FaultSince = (*fault).Error(), n.disk.workedAt.Load()
+		}
+		all = append(all, r)
 	}
 	return all
 }
@@ -137,7 +143,7 @@ var errRefused = errors.New("the mirror has changed meanwhile")
 
 // askLeader sends a request with a change, which may be nil, and stores the plan that it returns.
 func (n *Node) askLeader(ctx context.Context, change *record.Change) error {
-	req := steps.Request{Change: change, Reports: n.Reports()}
+	req := steps.Request{Change: change, Reports: n.Reports(), Fault: n.disk.describeFault()}
 	if known := n.plan.Load(); known != nil {
 		req.Known = known.Digest
 	}

@@ -31,6 +31,8 @@ type imageState struct {
 	WasUsed    bool `json:"used,omitempty"`
 	// Pair is steps.Local.Pair.
 	Pair uint64 `json:"pair,omitempty"`
+	// RestoredFor is the record.Mirror.ForcedPair of the promotion for which the image was last put back in place.
+	RestoredFor uint64 `json:"restored_for,omitempty"`
 	// Plain is the generation in plainFolder, once that folder is complete.
 	Plain uint64 `json:"plain,omitempty"`
 	// These are Unix seconds: when the standby last began to compare the copies, when the home last found that they differ,

@@ -45,6 +45,7 @@ type worker struct {
 	stepRetry, jobRetry retry
 	job                 *job // nil if none runs
 	link                linkState
+	progress            progress
 	// announced is 1 plus the epoch in which the mounted volume was announced. fileSystemSize is how far it has been grown.
 	announced      uint64
 	fileSystemSize int64
@@ -100,6 +101,10 @@ func (w *worker) run(ctx context.Context) (isDeleted bool) {
 	defer w.releaseCopy()
 	defer w.cancelJob()
 	for ctx.Err() == nil {
+		if w.node.disk.isHung() {
+			wait.Sleep(ctx, reviewInterval)
+			continue
+		}
 		w.collectJob()
 		w.device.MarkAttended()
 		plan, hasActed := w.node.plan.Load(), false
@@ -151,9 +156,13 @@ func (w *worker) followTask(ctx context.Context, self record.Host, t steps.Task)
 	if t.Phase == record.Filling {
 		return w.fillImage(ctx, t)
 	}
+	if w.mustRestoreAside(t) {
+		return w.attemptStep(ctx, "put the promoted copy in place", func() error { return w.restoreAside(ctx, t) })
+	}
 	if err := w.observeDevice(t); err != nil {
 		return w.attemptStep(ctx, "read its state", func() error { return err })
 	}
+	w.progress.observe(t, w.local, w.device.UnsyncedBytes(), time.Now())
 	w.mountIfDue(ctx, t)
 	step := steps.Next(t, w.local)
 	w.waitsFor = step.WaitsFor
@@ -248,6 +257,8 @@ func (w *worker) publishReport() {
 	} else if w.link.rejections >= maxFailures {
 		r.Fault = "DRBD keeps closing the connection; see the kernel's log"
 	}
+	w.reportCopies(&r)
+	w.reportProgress(&r)
 	if previous := w.report.Load(); r.Fault != "" {
 		r.FaultSince = time.Now().Unix()
 		if previous != nil && previous.Fault != "" {

@@ -244,7 +244,7 @@ func (c *cluster) waitForProblem(kind string) {
 func (c *cluster) checkCopiesAreIdentical() {
 	c.t.Helper()
 	c.command("stop", "t")
-	const sumImages = `cd /run/disk/store/mirrors; for id in *; do dd if=$id/image bs=4M iflag=direct status=none | cksum; done`
+	const sumImages = `cd /run/disk/store/mirrors; for id in [0-9]*; do dd if=$id/image bs=4M iflag=direct status=none | cksum; done`
 	waitFor(c.t, "the copies are identical", func() error { // the node itself may still write to a volume
 		home, standby := c.waitUntilProtected()
 		for _, g := range c.guests {
