@@ -226,3 +226,50 @@ func TestMirrorIsRefusedWithoutHost(t *testing.T) {
 	}
 	c.expectRefusal(fsm.Command{Type: fsm.TypeApplyTree, Tree: &parsed}, "drbd-utils")
 }
+
+func (c *testCluster) changeHost(host record.Host) {
+	c.do(fsm.Command{Type: fsm.TypeMirror, Mirror: &record.Change{Op: record.Register, Host: &host}})
+}
+
+func TestStandbyWithoutDRBDIsReplaced(t *testing.T) {
+	c := newMirroredCluster(t)
+	c.changeHost(record.Host{Node: "n2"})
+	c.proposeForDatabase(record.Drop)
+	c.wait(standbyPatience - time.Minute)
+	c.expectStandby("n2", record.Behind)
+	c.wait(time.Minute + 2*time.Second)
+	c.expectStandby("n3", record.Behind)
+}
+
+func TestAllVolumesLeaveAStandbyThatRefusesOne(t *testing.T) {
+	for i, name := range databaseVolumes {
+		c := newMirroredCluster(t)
+		c.do(c.changeFromNode(record.Drop, name))
+		c.do(c.changeFromNode(record.Refuse, name))
+		c.wait(2 * time.Second)
+		c.do(c.changeFromNode(record.Drop, databaseVolumes[1-i]))
+		c.expectStandby("n3", record.Behind)
+	}
+}
+
+func TestHomeWithHungDiskLosesItsLeaseUntilItsWorkerHasMoved(t *testing.T) {
+	c := newMirroredCluster(t)
+	expectHoldUp := func(want bool) {
+		t.Helper()
+		c.M.View(func(v fsm.View) {
+			if HoldsUpFailover(v, "n1") != want {
+				t.Errorf("HoldsUpFailover is %v", !want)
+			}
+		})
+	}
+	c.Apply(fsm.Command{Type: fsm.TypeLevel, Scale: &fsm.Scale{Size: record.FaultLevel}})
+	c.changeHost(record.Host{Node: "n1", Key: "key", Fault: "it hangs"})
+	expectHoldUp(false)
+	for _, name := range databaseVolumes {
+		c.Apply(c.changeFromNode(record.Offer, name))
+	}
+	expectHoldUp(true)
+	c.do(fsm.Command{Type: fsm.TypeNodeFenced, Node: &fsm.NodeRef{ID: "n1", Boot: c.M.Roster().Node("n1").Boot}})
+	c.expectOn("n2", "shop/db")
+	expectHoldUp(false)
+}

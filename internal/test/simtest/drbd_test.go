@@ -43,15 +43,16 @@ type mirrorImage struct {
 // devices has an image for each machine and each of mirroredVolumes.
 type devices struct {
 	s *sim
-	// mu guards the images and rng. A table of processes takes it with its own lock held. So whoever holds it must not
+	// mu guards the fields below. A table of processes takes it with its own lock held. So whoever holds it must not
 	// call a table, or take sim.mu.
 	mu     sync.Mutex
 	images []*mirrorImage
 	rng    chance
+	isHung map[*machine]bool
 }
 
 func newDevices(s *sim) *devices {
-	d := &devices{s: s, rng: chanceOf(^s.opt.seed)}
+	d := &devices{s: s, rng: chanceOf(^s.opt.seed), isHung: make(map[*machine]bool)}
 	for _, m := range s.machines {
 		for _, volume := range mirroredVolumes {
 			d.images = append(d.images, &mirrorImage{machine: m, volume: volume, peer: &mirrorImage{}})
@@ -173,6 +174,23 @@ func (d *devices) failDisk(m *machine, volume string, hangsFor time.Duration) bo
 	return true
 }
 
+// setHung makes the disk of a machine hang, or answer again. Meanwhile its agent reports the fault, and changes no device.
+func (d *devices) setHung(m *machine, isHung bool) {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	d.isHung[m] = isHung
+}
+
+// describeDisk returns the fault that the agent of a machine reports, or "".
+func (d *devices) describeDisk(m *machine) string {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	if d.isHung[m] {
+		return "its disk hangs"
+	}
+	return ""
+}
+
 // mirrorAgent is the part of a process that keeps the images of its machine.
 type mirrorAgent struct {
 	*devices
@@ -214,7 +232,7 @@ func (p *process) runMirrors(ctx context.Context) {
 func (a *mirrorAgent) askLeader(ctx context.Context, change *record.Change) bool {
 	known := a.plan.Load()
 	reports := make([]steps.Report, len(known.Tasks)) // the leader answers sooner if the node has images
-	plan, err := a.exchange.Send(ctx, steps.Request{Change: change, Known: known.Digest, Reports: reports})
+	plan, err := a.exchange.Send(ctx, steps.Request{Change: change, Known: known.Digest, Reports: reports, Fault: a.describeDisk(a.p.m)})
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	if err == nil && !plan.IsOlderThan(a.plan.Load()) {
@@ -262,7 +280,7 @@ func (w *imageWorker) decideStep() (t steps.Task, step steps.Step, mustAnnounce 
 	defer w.mu.Unlock()
 	i, plan := w.image, w.plan.Load()
 	at := slices.IndexFunc(plan.Tasks, func(t steps.Task) bool { return t.Volume == i.volume })
-	if w.p.dead.Load() || plan.Digest == "" || time.Now().Before(i.hangsUntil) || at < 0 && i.Device == (steps.Device{}) {
+	if w.p.dead.Load() || plan.Digest == "" || w.isHung[i.machine] || time.Now().Before(i.hangsUntil) || at < 0 && i.Device == (steps.Device{}) {
 		return t, step, false
 	}
 	if at < 0 {

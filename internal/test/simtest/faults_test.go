@@ -68,6 +68,10 @@ func (s *sim) injectMachineFault(m *machine, f Fault) (undo func()) {
 		return func() { m.mute.Store(false) }
 	case "disk-stall", "disk-error", "disk-full", "disk-slow":
 		return s.breakDisk(m, f.What)
+	case "image-hang":
+		s.devices.setHung(m, true)
+		s.countEffectiveFault(f.What)
+		return func() { s.devices.setHung(m, false) }
 	case "image-error":
 		if s.devices.failDisk(m, f.Path, f.For) {
 			s.countEffectiveFault(f.What)

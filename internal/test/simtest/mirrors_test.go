@@ -10,6 +10,7 @@ import (
 
 	"github.com/selfware/selfware/fsm"
 	"github.com/selfware/selfware/gossip"
+	"github.com/selfware/selfware/internal/mirror/status"
 	"github.com/selfware/selfware/tree"
 )
 
@@ -68,7 +69,7 @@ func (p *Plan) drawFaultsOfCopies(r chance, at time.Duration) {
 	volume := oneOf(r, mirroredVolumes...)
 	for _, choices := range [][]string{
 		{"agent-kill", "pause", "alone", "session-cut"},
-		{"image-error", "image-error", "drbd-cut"},
+		{"image-error", "image-error", "image-hang", "drbd-cut"},
 		{"power", "power", "freeze", "drbd-cut"},
 	} {
 		if r.odds(65) {
@@ -82,7 +83,7 @@ func (p *Plan) drawFaultsOfCopies(r chance, at time.Duration) {
 // TestMirrors runs such plans.
 func TestMirrors(t *testing.T) {
 	runFeaturePlans(t, "mirrors", 6, drawMirrors, []string{
-		"image-error", "drbd-cut", "power", "verb-move", "drain", "apply",
+		"image-error", "image-hang", "drbd-cut", "power", "verb-move", "drain", "apply",
 		"mirror: drop", "mirror: catch up", "mirror: rejoin", "mirror: yield", "mirror: offer", "mirror: release",
 	})
 }
@@ -147,7 +148,7 @@ func (s *sim) whyMirrorsUnsettled() (why string) {
 		for _, volume := range v.Volumes() {
 			home := s.devices.find(volume.Home, volume.Name)
 			_, isMoving := v.TransferOf(volume.Name)
-			if isMoving || !volume.Mirror.IsProtected() || !home.IsMounted || !home.IsSynced() || !home.peer.HasAll {
+			if isMoving || status.Describe(v, volume).State != status.Protected || !home.IsMounted || !home.IsSynced() || !home.peer.HasAll {
 				why = fmt.Sprintf("P30: %s moves or is not protected: %+v; its home has %+v, and the peer has %+v", volume.Name, volume.Mirror, home.Copy, home.peer.Copy)
 			}
 		}
