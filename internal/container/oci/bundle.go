@@ -184,9 +184,11 @@ func (b *Bundle) createMounts(s *Start) (mounts []Mount, err error) {
 		mounts = append(mounts, Mount{Source: path, Path: "/etc/" + file[0]})
 	}
 	for i, path := range s.Container.Scratch {
-		if existing := s.Image.OpenFolder(path); existing != nil { // the overlay makes it writable
+		if existing := s.Image.OpenFolder(path); existing != nil {
 			existing.Close()
-			continue
+			if !slices.ContainsFunc(s.Container.Mounts, func(m Mount) bool { return strings.HasPrefix(path, m.Path+"/") }) {
+				continue // the overlay makes it writable
+			}
 		}
 		folder := b.layerPath("scratch-" + strconv.Itoa(i))
 		if err := makeContainerFolder(folder, fs.ModeSticky|0o777); err != nil {

@@ -24,6 +24,10 @@ type File struct {
 	// directory.
 	Path string
 	Text string
+	// LeftOut has the paths of further files that are not shipped with the folders that contain them.
+	LeftOut []string
+	// OmitsCovered leaves out the parts of a mounted folder that the container's other mounts cover.
+	OmitsCovered bool
 }
 
 // Options says how to read images, and has the functions that report on an upload. Each function may be nil.
@@ -56,6 +60,8 @@ type sourceKey struct {
 	treeFile string
 	// isMount is set for the source of a mount, which may be empty.
 	isMount bool
+	// mountPoints is the text of source.Options.MountPoints.
+	mountPoints string
 }
 
 // sourceKeyOf returns the key of a source in the tree file at treePath.
@@ -254,12 +260,13 @@ func (u folderUse) setFolder(digest, file string) {
 // openSource reads a source, unless it has been read already.
 func (d *Deploy) openSource(ctx context.Context, t *treeFile, u folderUse) (*localFolder, error) {
 	key, name := sourceKeyOf(t.Path, *u.files), source.Name(*u.files)
-	key.isMount = u.mount != nil
+	opts := u.sourceOptions(t.Path)
+	opts.LeftOut, opts.MountPoints = t.LeftOut, u.listMountPoints(t.File)
+	key.isMount, key.mountPoints = u.mount != nil, fmt.Sprint(opts.MountPoints)
 	if known := d.sources[key]; known != nil {
 		return known, nil
 	}
 	d.opts.Progress("the checksums of " + name)
-	opts := u.sourceOptions(t.Path)
 	opts.Progress = func(done, total int64) {
 		text := "the download of " + name + ": " + textutil.Bytes(done)
 		if total >= 0 {

@@ -30,31 +30,39 @@ func isAlwaysLeftOut(entry string) bool { return slices.Contains(alwaysLeftOut, 
 
 // ignoreRules decides which entries of a local folder are left out.
 type ignoreRules struct {
-	dir       string
-	treeFiles map[string]bool // relative to dir
-	patterns  *gitignore.Matcher
+	dir      string
+	leftOut  map[string]bool // relative to dir
+	patterns *gitignore.Matcher
 }
 
 // newIgnoreRules returns the rules for dir, which must be an absolute path without links.
-func newIgnoreRules(dir, treeFile string) *ignoreRules {
-	r := &ignoreRules{dir: dir, treeFiles: make(map[string]bool), patterns: gitignore.New("")}
-	if treeFile == "" {
-		return r
+func newIgnoreRules(dir string, opts Options) *ignoreRules {
+	r := &ignoreRules{dir: dir, leftOut: make(map[string]bool), patterns: gitignore.New("")}
+	for _, file := range append([]string{opts.TreeFile}, opts.LeftOut...) {
+		if file != "" {
+			r.leaveOutFile(file)
+		}
 	}
-	// If the tree file is a link, both the link and its target are left out.
-	parent, name := filepath.Split(treeFile)
-	if realParent, err := realPath(parent); err == nil {
-		r.addTreeFile(filepath.Join(realParent, name))
-	}
-	if target, err := realPath(treeFile); err == nil {
-		r.addTreeFile(target)
+	for _, point := range opts.MountPoints {
+		r.leftOut[point.Path] = r.leftOut[point.Path] || point.OmitsContent && !isLink(filepath.Join(dir, point.Path))
 	}
 	return r
 }
 
-func (r *ignoreRules) addTreeFile(file string) {
+// leaveOutFile leaves out a file. If it is a link, both the link and its target are left out.
+func (r *ignoreRules) leaveOutFile(file string) {
+	parent, name := filepath.Split(file)
+	if realParent, err := realPath(parent); err == nil {
+		r.leaveOutRealPath(filepath.Join(realParent, name))
+	}
+	if target, err := realPath(file); err == nil {
+		r.leaveOutRealPath(target)
+	}
+}
+
+func (r *ignoreRules) leaveOutRealPath(file string) {
 	if relative, err := filepath.Rel(r.dir, file); err == nil {
-		r.treeFiles[relative] = true
+		r.leftOut[relative] = true
 	}
 }
 
@@ -68,7 +76,7 @@ func (r *ignoreRules) skipFunc(fail func(error)) folder.SkipFunc {
 	}
 	enter("")
 	return func(entry string, isDir bool) bool {
-		skip := isAlwaysLeftOut(entry) || r.treeFiles[entry] || r.patterns.MatchPath(entry, isDir)
+		skip := isAlwaysLeftOut(entry) || r.leftOut[entry] || r.patterns.MatchPath(entry, isDir)
 		if isDir && !skip {
 			enter(entry)
 		}

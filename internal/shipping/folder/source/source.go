@@ -22,6 +22,10 @@ type Options struct {
 	// TreeFile is the path of the tree file, as it would be opened, or "". It is left out of a folder that contains it,
 	// so that editing it does not change the digest.
 	TreeFile string
+	// LeftOut has the paths of further files that are left out like TreeFile.
+	LeftOut []string
+	// MountPoints are the places inside a local folder at which a container has other mounts.
+	MountPoints []MountPoint
 	// MayBeEmpty accepts a folder or an archive without files.
 	MayBeEmpty bool
 	// Progress, if set, is called during a download, by the goroutine that called Open. The total is -1 if the
@@ -79,6 +83,9 @@ func openWithLimits(ctx context.Context, f tree.Files, opts Options, lim limits)
 	}
 	if err != nil {
 		return nil, errors.Join(fmt.Errorf("%s: %w", Name(f), err), s.Close())
+	}
+	if f.Path != "" && s.File == "" {
+		s.addMountPoints(opts.MountPoints)
 	}
 	for i, warning := range s.Warnings {
 		s.Warnings[i] = Name(f) + ": " + warning
@@ -167,11 +174,11 @@ func (s *Source) walkWithIgnoreRules(ctx context.Context, path string, opts Opti
 	ctx, cancel := context.WithCancelCause(ctx)
 	defer cancel(nil)
 	counter := entryCounter{maxEntries: maxEntries, entries: 1} // the folder itself is an entry
-	err = counter.countFolder(ctx, s.Dir, "", newIgnoreRules(s.Dir, opts.TreeFile).skipFunc(cancel))
+	err = counter.countFolder(ctx, s.Dir, "", newIgnoreRules(s.Dir, opts).skipFunc(cancel))
 	if err != nil {
 		err = fmt.Errorf("%w; list what is not needed in %s", err, ignoreFile)
 	} else {
-		err = walk(ctx, newIgnoreRules(s.Dir, opts.TreeFile).skipFunc(cancel))
+		err = walk(ctx, newIgnoreRules(s.Dir, opts).skipFunc(cancel))
 	}
 	if cause := context.Cause(ctx); cause != nil {
 		return cause
