@@ -181,9 +181,9 @@ test-https:
 	@scripts/test-deps.sh https
 	CGO_ENABLED=0 SELFWARE_HTTPS=1 $(GO) test -trimpath -vet=off -count=1 -parallel 3 -timeout 30m ./internal/test/httpstest $(if $(ONLY),-v -run '$(ONLY)')
 
-# examples/orders, two Compose projects and WordPress, each on three nodes under client load; as root. ONLY is a pattern for
-# names of steps of examples/orders, or compose, deploys or wordpress, each with an optional /PATTERN. The logs stay in bin/test-app.
-APP_TEST = $(if $(filter compose%,$(value ONLY)),FromCompose)$(if $(filter wordpress%,$(value ONLY)),WordPress)$(if $(filter deploys%,$(value ONLY)),Deploys)
+# examples/orders, three Compose projects and WordPress, each on three nodes under client load; as root. ONLY is a pattern for
+# names of steps of examples/orders, or compose, deploys, apply or wordpress, each with an optional /PATTERN. The logs stay in bin/test-app.
+APP_TEST = $(if $(filter compose%,$(value ONLY)),FromCompose)$(if $(filter wordpress%,$(value ONLY)),WordPress)$(if $(filter deploys%,$(value ONLY)),Deploys)$(if $(filter apply%,$(value ONLY)),ApplyCompose)
 APP_STEPS = $(APP_TEST)$$/($(if $(APP_TEST),$(word 2,$(subst /, ,$(value ONLY))),$(value ONLY)))
 .PHONY: test-app
 test-app:

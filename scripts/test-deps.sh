@@ -38,7 +38,7 @@ app)
 	needed=(ip:iproute2 ps:procps curl:curl systemd-tmpfiles:systemd nginx:nginx-light redis-server:redis-server
 		gunicorn:gunicorn /usr/lib/python3/dist-packages/redis:python3-redis /usr/lib/python3/dist-packages/psycopg2:python3-psycopg2
 		pg_ctlcluster:postgresql docker-registry:docker-registry runc:runc wireguard-go:wireguard-go
-		dockerd:docker.io docker-compose:docker-compose tini:tini mmdebstrap:mmdebstrap restic:restic)
+		dockerd:docker.io docker-compose:docker-compose tini:tini busybox:busybox-static git:git mmdebstrap:mmdebstrap restic:restic)
 	;;
 backups)
 	needed=(ip:iproute2 systemd-tmpfiles:systemd pg_ctlcluster:postgresql mariadbd:mariadb-server sqlite3:sqlite3

@@ -37,17 +37,27 @@ const (
 func planCommand() *cli.Command {
 	return &cli.Command{
 		Name: "plan", Usage: "show what apply would change, without changing anything", ArgsUsage: "FILE...",
-		Description: filesHelp + "\n   For `files`, images and `mounts`, the plan lists the files that differ and the bytes to upload.\n   Nothing is uploaded." +
+		Description: filesHelp + composeHelp + "\n   For `files`, images and `mounts`, the plan lists the files that differ and the bytes to upload.\n   Nothing is uploaded." +
 			"\n   The exit code is 0 even if the plan says that apply will be refused.",
-		Flags: []cli.Flag{fileFlag("compare"), pullFlag(), jsonFlag()}, Action: withClient(planTrees),
+		Flags: append([]cli.Flag{fileFlag("compare"), pullFlag(), jsonFlag()}, composeFlags()...), Action: withClient(planTrees),
 	}
 }
 
 func planTrees(c *cli.Context, cl *client.Client) error {
+	switch in, err := findComposeInput(c); {
+	case err != nil:
+		return err
+	case in != nil:
+		return planCompose(c, cl, in)
+	}
 	_, files, err := readTrees(c)
 	if err != nil {
 		return err
 	}
+	return printPlans(c, cl, files)
+}
+
+func printPlans(c *cli.Context, cl *client.Client, files []upload.File) error {
 	plans, err := planWithFiles(c, cl, files)
 	switch {
 	case err != nil:
@@ -78,18 +88,20 @@ func olderNodeNotesRefusal(p apitype.Plan) bool {
 
 func applyCommand() *cli.Command {
 	return &cli.Command{
-		Name: "apply", Usage: "deploy a tree file: create the tree, or update it to match the file", ArgsUsage: "FILE...",
+		Name: "apply", Usage: "deploy a tree file or a Compose file: create the tree, or update it", ArgsUsage: "FILE...",
 		Description: filesHelp + "\n   Several trees are applied together. If one of them is refused, none is changed.\n" +
 			"   The `files` of the children are read from paths relative to FILE, or downloaded. apply uploads the parts\n" +
 			"   that the cluster lacks, and waits until the nodes have them. If it is interrupted, run it again to resume.\n" +
 			"   Images and `mounts` are uploaded in the same way. An image from a registry is read once, with Docker's stored\n" +
-			"   credentials. Later applies keep that image until its name in FILE changes or --pull is given.",
-		Flags: []cli.Flag{
+			"   credentials. Later applies keep that image until its name in FILE changes or --pull is given." +
+			composeHelp + "\n   apply builds the project's images with Docker Compose, and sets its secrets.",
+		Flags: append([]cli.Flag{
 			fileFlag("apply"), waitFlag("wait until the deploy is complete and all children stay up; exit with code 1 if it fails"),
 			timeoutFlag(), stableForFlag(), ifMatchFlag(), pullFlag(),
 			&cli.StringFlag{Name: "message", Aliases: []string{"m"}, Usage: "store this `TEXT` with the new revision, for rollout history"},
 			&cli.BoolFlag{Name: "skip-site-check", DisableDefaultText: true, Usage: "accept this update whatever its sites answer, as for a maintenance page"},
-		},
+			&cli.BoolFlag{Name: "no-build", DisableDefaultText: true, Usage: "for a Compose file: use the images that Docker already has"},
+		}, composeFlags()...),
 		Action: withClient(applyTrees),
 	}
 }
@@ -103,23 +115,52 @@ func applyTrees(c *cli.Context, cl *client.Client) error {
 	if err != nil {
 		return err
 	}
-	names, files, err := readTrees(c)
+	request := applyRequest{message: message, stableFor: stable}
+	switch in, err := findComposeInput(c); {
+	case err != nil:
+		return err
+	case in != nil:
+		return applyCompose(c, cl, in, request)
+	}
+	request.names, request.files, err = readTrees(c)
 	if err != nil {
 		return err
 	}
-	if err := checkIfMatchHasOneTree(c, names); err != nil {
+	if err := checkIfMatchHasOneTree(c, request.names); err != nil {
 		return err
 	}
+	return request.submitAndWait(c, cl)
+}
+
+// applyRequest is a set of valid tree files to apply.
+type applyRequest struct {
+	names     []string
+	files     []upload.File
+	message   string
+	stableFor time.Duration
+	// beforeSubmit, if set, is called after the upload, before each attempt to apply the trees.
+	beforeSubmit func() error
+	// adjustWait, if set, may change what --wait waits for. plans is the result of previewApply.
+	adjustWait func(change *awaitedChange, plans []apitype.Plan)
+}
+
+func (r applyRequest) submitAndWait(c *cli.Context, cl *client.Client) error {
+	names, message := r.names, r.message
 	var plans []apitype.Plan
 	var done apitype.Done
 	var applied []string
-	err = applyWithFiles(c, cl, files, func(cl *client.Client, texts []string) (err error) {
+	err := applyWithFiles(c, cl, r.files, func(cl *client.Client, texts []string) (err error) {
 		applied = texts
 		if c.Bool("skip-site-check") {
 			cl = cl.WithoutSiteCheck()
 		}
 		if plans == nil { // a repeated attempt may find the change already made
 			plans = previewApply(c.Context, cl, texts)
+		}
+		if r.beforeSubmit != nil {
+			if err := r.beforeSubmit(); err != nil {
+				return err
+			}
 		}
 		if len(names) > 1 {
 			done, err = noteNoneChanged(cl.WithMessage(message).ApplyAll(c.Context, texts))
@@ -139,8 +180,11 @@ func applyTrees(c *cli.Context, cl *client.Client) error {
 	if !c.Bool("wait") {
 		return nil
 	}
-	change := awaitedChange{index: done.Index, stableFor: stable, revisions: awaitedRevisions{names[0]: done.Revision}}
+	change := awaitedChange{index: done.Index, stableFor: r.stableFor, revisions: awaitedRevisions{names[0]: done.Revision}}
 	change.confirm = func() error { return checkFilesAreCurrent(c.Context, cl, applied) }
+	if r.adjustWait != nil {
+		r.adjustWait(&change, plans)
+	}
 	if err := waitUntilSettled(c, cl, change, names...); err != nil {
 		return err
 	}
@@ -231,6 +275,10 @@ func stableForIfWaiting(c *cli.Context) (time.Duration, error) {
 type awaitedChange struct {
 	index     uint64 // of its log entry
 	stableFor time.Duration
+	// startTime is how long the children may take to start, if that is known.
+	startTime time.Duration
+	// observe, if set, is called with each status of a tree.
+	observe func(context.Context, apitype.TreeStatus)
 	// revisions is nil if the change outlasts a new revision, as the value of a secret does.
 	revisions awaitedRevisions
 	// confirm, if set, returns an error if the trees have settled without the change.
@@ -249,7 +297,7 @@ type awaitedChange struct {
 func waitUntilSettled(c *cli.Context, cl *client.Client, change awaitedChange, trees ...string) error {
 	limit := c.Duration("timeout")
 	if !c.IsSet("timeout") {
-		limit = max(limit, 2*change.stableFor)
+		limit = max(limit, 2*change.stableFor, change.startTime)
 	}
 	ctx, cancel := context.WithCancelCause(c.Context)
 	defer cancel(nil)
@@ -279,6 +327,9 @@ func waitUntilSettled(c *cli.Context, cl *client.Client, change awaitedChange, t
 			}
 			latest[name] = t
 			slow.explainWaits(ctx, t)
+			if change.observe != nil {
+				change.observe(ctx, t)
+			}
 			return t, nil
 		},
 		LastLines: func(path, node string) []string {

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"fmt"
 	"os"
 	"slices"
@@ -22,14 +23,17 @@ func importCommand() *cli.Command {
 			"   with a comment for each setting that was not carried over. No cluster is needed, and nothing is started.\n\n" +
 			"   In edition 2, each service of a compose file becomes a child that runs its image, with its\n" +
 			"   ports, host names, volumes and health check. Save the tree file beside the compose file. Its first\n" +
-			"   comments say what to do before you apply it, such as building images and copying data.",
-		Flags: []cli.Flag{
+			"   comments say what to do before you apply it, such as building images and copying data.\n\n" +
+			"   apply accepts a compose file without an import. --flat prints the tree that it deploys, including passwords.",
+		Flags: append([]cli.Flag{
 			&cli.StringFlag{Name: "format", Aliases: []string{"from"}, Usage: "`FORMAT` of the file, if it is not detected: " + strings.Join(importer.Formats(), ", ")},
 			&cli.StringFlag{Name: "name", Usage: "`NAME` of the tree (default: the name of the file or its folder)"},
 			&cli.IntFlag{Name: "edition", Usage: "write a file of this `EDITION`, 1 or 2; edition 2 has the defaults for services", DefaultText: "1"},
 			&cli.StringFlag{Name: "instance", Usage: "`NAME` of the instance, for a systemd template such as postgresql@.service"},
 			&cli.StringFlag{Name: "env", Usage: "`NAME` of a pm2 environment; for example, production adds the variables of env_production"},
-		},
+			&cli.BoolFlag{Name: "flat", DisableDefaultText: true, Usage: "convert a Compose file as apply does: with x-selfware, and with starts_after instead of stages"},
+			&cli.StringSliceFlag{Name: "merge", Aliases: []string{"f"}, Usage: "with --flat: merge this Compose `FILE` too; may be given several times"},
+		}, composeFlags()...),
 		Action: importFile,
 	}
 }
@@ -46,6 +50,12 @@ func importFile(c *cli.Context) error {
 	file := c.Args().First()
 	data, err := readFile(c, importer.Locate(file), importer.MaxFile)
 	if err != nil {
+		return err
+	}
+	if c.Bool("flat") {
+		return importFlatTree(c, file, data, o)
+	}
+	if err := refuseFlags(c, "needs --flat", "merge", "project-name", "env-file", "profile"); err != nil {
 		return err
 	}
 	result, err := importer.Import(file, data, o)
@@ -68,6 +78,24 @@ func importFile(c *cli.Context) error {
 		fmt.Fprintf(c.App.ErrWriter, "%s: import with `--edition 2` to get %s, or with `--edition 1` to silence this hint\n", file, editionBenefits)
 	}
 	return nil
+}
+
+// importFlatTree prints the tree that apply makes of a Compose project which does not run yet.
+func importFlatTree(c *cli.Context, file string, data []byte, o importer.Options) error {
+	if o.Edition == 1 || cmp.Or(o.Format, "compose") != "compose" || o.Instance+o.Env != "" {
+		return usagef("flag --flat converts only a Compose file, and only to edition 2")
+	}
+	in, err := newComposeInput(c, file, data, c.StringSlice("merge"))
+	if err != nil {
+		return err
+	}
+	in.flags.ProjectName = cmp.Or(in.flags.ProjectName, o.Name)
+	p, err := in.convert(c, nil)
+	if err != nil {
+		return err
+	}
+	_, err = fmt.Fprint(c.App.Writer, p.Text)
+	return err
 }
 
 // describeDataToCopy reminds the user to copy the data of a Compose project. plan may be nil. Whether Docker's volumes have

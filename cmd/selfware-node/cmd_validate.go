@@ -14,8 +14,8 @@ import (
 func validateCommand() *cli.Command {
 	return &cli.Command{
 		Name: "validate", Usage: "check tree files for mistakes, without a cluster", ArgsUsage: "FILE...",
-		Description: filesHelp,
-		Flags:       []cli.Flag{fileFlag("check"), jsonFlag()}, Action: validateTreeFiles,
+		Description: filesHelp + composeHelp,
+		Flags:       append([]cli.Flag{fileFlag("check"), jsonFlag()}, composeFlags()...), Action: validateTreeFiles,
 	}
 }
 
@@ -28,6 +28,12 @@ type validationResult struct {
 }
 
 func validateTreeFiles(c *cli.Context) error {
+	switch in, err := findComposeInput(c); {
+	case err != nil:
+		return err
+	case in != nil:
+		return validateCompose(c, in)
+	}
 	files, err := treeFilesFromArgs(c)
 	if err != nil {
 		return err
@@ -61,6 +67,23 @@ func validateTreeFiles(c *cli.Context) error {
 		}
 	}
 	return errors.Join(errs...)
+}
+
+func validateCompose(c *cli.Context, in *composeInput) error {
+	p, err := in.convert(c, nil)
+	switch {
+	case err != nil && c.Bool("json"):
+		return errors.Join(err, printJSON(c, []validationResult{{File: in.file, Errors: errorToMistakes(err)}}))
+	case err != nil:
+		return err
+	case c.Bool("json"):
+		return printJSON(c, []validationResult{{File: in.file, Valid: true, Tree: p.Tree.Name}})
+	}
+	fmt.Fprintf(c.App.Writer, "%s: tree %s is valid\n", in.file, p.Tree.Name)
+	if _, err := p.ReadSecrets(); err != nil { // not an error, because CI may validate without the secrets
+		printWarnings(c, in.file, []string{"warning: " + err.Error()})
+	}
+	return nil
 }
 
 func errorToMistakes(err error) (all []apitype.Mistake) {

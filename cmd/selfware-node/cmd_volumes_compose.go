@@ -12,7 +12,9 @@ import (
 	"github.com/selfware/selfware/cmd/selfware-node/show"
 	"github.com/selfware/selfware/internal/shipping/composecopy"
 	"github.com/selfware/selfware/internal/textutil"
+	"github.com/selfware/selfware/internal/treefile/compose"
 	"github.com/selfware/selfware/internal/treefile/composedata"
+	"github.com/selfware/selfware/internal/treefile/composedeploy"
 	"github.com/selfware/selfware/tree"
 )
 
@@ -22,7 +24,7 @@ func importComposeVolumes(c *cli.Context, cl *client.Client) error {
 	if c.NArg() > 1 || !tree.ValidID(treeName) {
 		return usagef("with --compose, name only the tree, as in `selfware-node volumes import shop --compose compose.yaml`")
 	}
-	plan, err := readComposePlan(c, treeName, c.String("compose"))
+	plan, err := readComposePlan(c, cl, treeName, c.String("compose"))
 	if err != nil {
 		return err
 	}
@@ -51,17 +53,33 @@ func importComposeVolumes(c *cli.Context, cl *client.Client) error {
 	return nil
 }
 
-// readComposePlan converts a Compose file as import does, and returns where the data of its volumes is.
-func readComposePlan(c *cli.Context, treeName, file string) (*composedata.Plan, error) {
+// readComposePlan returns where the data of a project's volumes is. It converts the project as apply does if the project has a
+// file for the cluster, and otherwise as import does.
+func readComposePlan(c *cli.Context, cl *client.Client, treeName, file string) (*composedata.Plan, error) {
 	text, err := readFile(c, file, importer.MaxFile)
 	if err != nil {
 		return nil, err
 	}
 	result, err := importer.Import(file, text, importer.Options{Format: "compose", Name: treeName, Edition: tree.EditionServices})
-	if err == nil && len(result.Data.Volumes) == 0 {
-		err = fmt.Errorf("the services in %s have no volumes, so there is nothing to copy", file)
+	if err != nil {
+		return nil, err
 	}
-	return result.Data, err
+	plan := result.Data
+	if compose.FindClusterFile(plan.Dir) != "" {
+		p, err := importer.ConvertProject(file, text, composedeploy.Options{
+			Flags:        compose.Flags{ProjectName: treeName},
+			NameInDocker: plan.Project,
+			FetchRunning: func(name string) (tree.Spec, error) { return fetchRunningTree(c.Context, cl, name) },
+		})
+		if err != nil {
+			return nil, err
+		}
+		plan = p.Data
+	}
+	if len(plan.Volumes) == 0 {
+		return nil, fmt.Errorf("the services in %s have no volumes, so there is nothing to copy", file)
+	}
+	return plan, nil
 }
 
 // findExistingVolumes returns the names of those volumes of origins that the cluster has.

@@ -28,6 +28,7 @@ var commandExamples = map[string][]example{
 	"apply": {
 		{"apply shop.yaml --wait", "Deploy or update the tree in shop.yaml, and wait until it is running"},
 		{"apply trees/ --wait --timeout 5m", "Apply all tree files in a folder, and wait up to five minutes"},
+		{"apply compose.yaml --wait", "Build a Compose project, run its migration and deploy it"},
 		{"apply shop.yaml -m v1.4", "After a build: upload the files that changed, and note the version in the history"},
 	},
 	"status": {

@@ -53,7 +53,7 @@ var hints = []hint{
 	{"exec --it, exec -i, exec --interactive",
 		"Leave this flag out. exec always passes on standard input, and gives the command a terminal if you run it in one."},
 	{"cp, push, pull, build",
-		"selfware does not build programs. To copy a program to the nodes, name its folder in the key `files`, then run `selfware-node apply FILE`."},
+		"`selfware-node apply compose.yaml` builds the images of a Compose project. To copy a program to the nodes, name its folder in the key `files`, then run `selfware-node apply FILE`."},
 	{"down, rm, remove, destroy, purge, undeploy, uninstall",
 		"`selfware-node delete TREE` stops a tree and removes it. `selfware-node stop PATH` only stops programs."},
 	{"kill, signal, disable",

@@ -11,6 +11,7 @@ import (
 	"github.com/urfave/cli/v2"
 
 	"github.com/selfware/selfware/internal/shipping/upload"
+	"github.com/selfware/selfware/internal/treefile/compose"
 	"github.com/selfware/selfware/spec"
 	"github.com/selfware/selfware/tree"
 )
@@ -94,6 +95,9 @@ func readTreeFile(c *cli.Context, file string) (tree tree.Spec, text string, err
 		return tree, "", err
 	}
 	tree, warning, err := spec.Examine(file, data)
+	if err != nil && compose.IsFile(data) {
+		err = fmt.Errorf("cannot use %s here: it is a Compose file; name it as the first FILE of apply, plan or validate, or convert it with `selfware-node import --flat FILE`", file)
+	}
 	if err != nil {
 		return tree, string(data), err
 	}

@@ -46,25 +46,28 @@ func fromCompose(src *source, d *draft) error {
 	if err != nil {
 		return err
 	}
+	return (&composeProject{Project: project, src: src, d: d}).convertServices()
+}
+
+func (p *composeProject) convertServices() (err error) {
+	project, src, d := p.Project, p.src, p.d
 	if len(project.Services) > maxPrograms {
 		return errTooManyPrograms
 	}
 	d.name = cmp.Or(project.Name, d.name)
 	d.remarks = append(d.remarks, project.Remarks...)
 	d.noteComposeProblems(project)
-	p := &composeProject{
-		Project: project, src: src, d: d, byName: make(map[string]*composeService),
-		machinePorts: make(map[string]*composeService), privateFiles: listPrivateFiles(project, src.dir),
-	}
+	p.byName, p.machinePorts = make(map[string]*composeService), make(map[string]*composeService)
+	p.privateFiles = listPrivateFiles(project, src.dir)
 	if src.usesEdition2() {
-		if p.data, err = composedata.New(project, src.dir); err != nil {
+		if p.data, err = p.planData(); err != nil {
 			return err
 		}
 		d.data = p.data
 		p.networks = composeroute.ReadNetworks(project)
 	}
 	for _, service := range project.Services {
-		s := &composeService{Service: service, section: sectionFromCompose("", service.Settings), p: p, c: &child{id: service.Name}}
+		s := &composeService{Service: service, section: sectionFromCompose("", service.Settings), p: p, c: &child{id: service.Name, isPortable: p.isFlat()}}
 		s.convertToChild()
 		if err := src.checkSizeLimits(); err != nil {
 			return err
@@ -89,7 +92,7 @@ func (d *draft) noteComposeProblems(project *compose.Project) {
 	isEdition2 := d.edition == tree.EditionServices
 	for _, problem := range project.Problems {
 		if isEdition2 && !problem.IsHarmless {
-			d.warnOfSkipped(problem.What, problem.Why)
+			d.warnOfSkipped("", problem.What, problem.Why)
 		} else {
 			d.noteSkipped(problem.What, problem.Why)
 		}
@@ -108,6 +111,7 @@ type composeProject struct {
 	d        *draft
 	services []*composeService
 	byName   map[string]*composeService
+	flat     *flatTree // nil unless the project is converted for apply
 
 	// The following fields are used for children with images.
 	data         *composedata.Plan
@@ -149,6 +153,7 @@ type composeService struct {
 	// inferredPorts has the ports of this service that any service mentions, as in db:5433.
 	inferredPorts map[int]bool
 	routes        []*routeGroup // that a proxy has to this service
+	outside       outsideValues
 }
 
 // flattenedKeys are the maps whose items are settings of their own, such as deploy.replicas.
@@ -164,6 +169,7 @@ func sectionFromCompose(prefix string, v *compose.Value) *section {
 	for _, item := range v.Items {
 		s := &setting{Value: *toSpecValue(item), file: item.File}
 		s.Key = prefix + s.Key
+		s.isPrivate = item.HasOutsideText() && slices.Contains([]string{"command", "entrypoint", "test"}, item.Key)
 		if item.IsMap && slices.Contains(flattenedKeys, s.Key) {
 			s.taken = true
 			nested = append(nested, sectionFromCompose(s.Key+".", item).settings...)
@@ -204,6 +210,10 @@ func (s *composeService) addAfterDependencies() error {
 		}
 		if err := other.addAfterDependencies(); err != nil {
 			return err
+		}
+		if s.p.isFlat() {
+			s.noteFlatDependency(on, other)
+			continue
 		}
 		other.c.awaited = true
 		if on.Condition == compose.ConditionCompleted {
@@ -269,12 +279,12 @@ func (s *composeService) convertToChild() {
 // unhealthy containers.
 func (s *composeService) convertHealthcheck() {
 	test := s.peekSetting("healthcheck.test")
-	argv := test.itemTexts()
+	argv := s.encryptWords(test.itemTexts(), s.Settings.Get("healthcheck").Get("test"))
 	switch {
 	case s.takeEnabled("healthcheck.disable") || len(argv) == 0:
 		return
 	case test.Text != "":
-		argv = shellCommand(test.Text)
+		argv = shellCommand(argv[0])
 	case argv[0] == "CMD-SHELL":
 		argv = shellCommand(strings.Join(argv[1:], " "))
 	case argv[0] == "CMD":

@@ -95,6 +95,9 @@ func (p *composeProject) noteLostHostNames() {
 
 // textsWithHostNames returns the commands and the values of the service's settings that could contain host names.
 func (s *composeService) textsWithHostNames() []string {
+	if s.p.isFlat() {
+		return s.listWrittenTexts()
+	}
 	texts := slices.Concat(s.Entrypoint.Words, s.Command.Words, s.peekSetting("healthcheck.test").itemTexts(), s.peekSetting("links").itemTexts())
 	for _, v := range s.Environment {
 		texts = append(texts, v.Value)

@@ -25,6 +25,9 @@ func (s *composeService) convertEnvironment() map[string]string {
 		} else {
 			s.c.setEnv(v.Name, v.Value, from)
 			own[v.Name] = v.Value
+			if v.IsFromOutside {
+				s.outside.setVariable(v.Name, v.Value)
+			}
 		}
 	}
 	return own
@@ -36,6 +39,7 @@ func (s *composeService) inheritVariable(name string, from *setting) {
 	if s.c.hasImage() {
 		if value, isSet := os.LookupEnv(name); isSet {
 			s.c.setEnv(name, s.p.src.countExpansion(value), from)
+			s.outside.setVariable(name, value)
 			s.c.addRemark("%s is filled in from the environment of the import.", truncateText(name))
 		} else if s.p.src.countCopies(1) {
 			s.unsetVariables = append(s.unsetVariables, truncateText(name))
@@ -91,7 +95,7 @@ func (s *composeService) copyAllEnvFiles(own map[string]string) {
 			s.copyEnvFile(f, own, from)
 			s.c.addRemark("The variables of %s are copied into env, including any passwords. Move those to secrets.", s.p.pathFromTreeFile(f.Path))
 		case !f.IsOptional || !errors.Is(f.Err, fs.ErrNotExist):
-			s.c.warnOfSkipped("the env_file "+s.p.pathFromTreeFile(f.Path), fmt.Sprintf("%v; fix that and import again", f.Err))
+			s.c.warnOfSkipped("env_file", "the env_file "+s.p.pathFromTreeFile(f.Path), fmt.Sprintf("%v; fix that and import again", f.Err))
 		}
 	}
 }
@@ -105,6 +109,7 @@ func (s *composeService) copyEnvFile(f compose.EnvFile, own map[string]string, f
 			s.inheritVariable(e.Name, from)
 		default:
 			s.c.setEnv(e.Name, e.Value, from)
+			s.outside.setVariable(e.Name, e.Value)
 		}
 	}
 }

@@ -46,7 +46,7 @@ func (s *composeService) convertHostNames(aliases []hostName) {
 		if ip, err := netip.ParseAddr(host.Target); err == nil && ip.Zone() == "" || host.Target == tree.HostGateway {
 			s.addHostName(hostName{name: host.Name, address: host.Target})
 		} else {
-			s.c.warnOfSkipped("the host "+truncateText(host.Name)+" of extra_hosts", "it has no fixed IP address; add it to hosts, with an address or with a child")
+			s.c.warnOfSkipped("extra_hosts", "the host "+truncateText(host.Name)+" of extra_hosts", "it has no fixed IP address; add it to hosts, with an address or with a child")
 		}
 	}
 	for _, link := range s.Links {
@@ -57,7 +57,7 @@ func (s *composeService) convertHostNames(aliases []hostName) {
 	mentioned := s.mentionedNames()
 	for _, alias := range aliases {
 		_, isMentioned := slices.BinarySearch(mentioned, alias.name)
-		if isMentioned || len(aliases) <= maxCommonAliases {
+		if isMentioned || len(aliases) <= maxCommonAliases || s.p.isFlat() && s.outside.mentions(alias.name) {
 			s.addHostName(alias)
 		}
 	}
@@ -94,6 +94,9 @@ func (p *composeProject) listAliases() (aliases []hostName) {
 
 // isUsedByOthers reports whether other services probably connect to this service.
 func (s *composeService) isUsedByOthers() bool {
+	if s.p.isFlat() { // a change of depends_on must change no program
+		return len(s.mentionedBy) > 0 || composedata.KnownVolumes(s.Image) != nil
+	}
 	return s.isDependency || len(s.mentionedBy) > 0 || composedata.KnownVolumes(s.Image) != nil && len(s.Dependencies) == 0 && len(s.p.services) > 1
 }
 
@@ -151,7 +154,9 @@ func (s *composeService) addReference(other *composeService, port string) {
 func (s *composeService) joinHostAndPortVariables() (addresses []string) {
 	values := make(map[string]string)
 	for _, e := range s.c.findOrAddKey("env").below {
-		values[e.key] = strings.Trim(e.value, `"`)
+		if !s.p.isFlat() || s.outside.variables[e.key] == "" {
+			values[e.key] = strings.Trim(e.value, `"`)
+		}
 	}
 	for name, host := range values {
 		if prefix, ok := strings.CutSuffix(strings.TrimSuffix(name, "NAME"), "HOST"); ok {
@@ -191,6 +196,9 @@ func (s *composeService) readConfigFiles() (texts []string) {
 
 // readConfigFilesAt returns the text of a file, or the texts of the configuration files in a folder and its subfolders.
 func (p *composeProject) readConfigFilesAt(name string, depth int) (texts []string) {
+	if p.isFlat() && !p.data.IsCommitted(name) {
+		return nil
+	}
 	p.scannedBytes += bytesPerEntry
 	info, err := os.Stat(name)
 	switch {

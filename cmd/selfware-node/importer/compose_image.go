@@ -100,7 +100,7 @@ func (s *composeService) checkProxyLabels() {
 			return matchesRegexp(`^traefik\.(tcp|udp|frontend)\.`, label)
 		}) {
 			s.takeSetting(key)
-			s.c.warnOfSkipped(fmt.Sprintf("the routes in %s (%s)", key, formatPosition(from.file, from.Line)),
+			s.c.warnOfSkipped("labels", fmt.Sprintf("the routes in %s (%s)", key, formatPosition(from.file, from.Line)),
 				"import reads only the HTTP routers of Traefik 2 and 3; give the port of this service url or publish")
 		}
 	}
@@ -148,7 +148,7 @@ func (p *composeProject) fileFlags() (flags string) {
 func (s *composeService) convertCommandInImage() {
 	command := s.wordsOf(s.Command, s.peekSetting("command"))
 	if len(command) > 0 {
-		s.c.setKey("run", yamlList(command), s.peekSetting("command"))
+		s.c.setKey("run", yamlList(s.encryptWords(command, s.Settings.Get("command"))), s.peekSetting("command"))
 	}
 	from := s.peekSetting("entrypoint")
 	s.takeSetting("entrypoint", "command")
@@ -160,10 +160,10 @@ func (s *composeService) convertCommandInImage() {
 		entrypoint = nil
 	}
 	if len(entrypoint)+len(command) == 0 {
-		s.c.warnOfSkipped(from, "an empty entrypoint needs a command; write entrypoint: [] and the command of the image in run")
+		s.c.warnOfSkipped("entrypoint", from, "an empty entrypoint needs a command; write entrypoint: [] and the command of the image in run")
 		return
 	}
-	s.c.setKey("entrypoint", yamlList(entrypoint), from)
+	s.c.setKey("entrypoint", yamlList(s.encryptWords(entrypoint, s.Settings.Get("entrypoint"))), from)
 }
 
 // convertOpenInput handles the usual reason for stdin_open: the development servers of Create React App and Vite exit
@@ -193,7 +193,7 @@ func (s *composeService) convertCapabilities() {
 	for _, name := range mapStrings(add.itemTexts(), capabilityName) {
 		needsMachine := matchesRegexp(`^(all|sys_(module|time|rawio|boot)|syslog|bpf|perfmon)$`, name)
 		if needsMachine || s.usesHostNetwork() && matchesRegexp(`^net_(admin|raw)$`, name) {
-			s.c.warnOfSkipped(fmt.Sprintf("%s in %v", name, add), "capabilities apply only inside the container, never to its machine"+runOnMachine)
+			s.c.warnOfSkipped("cap_add", fmt.Sprintf("%s in %v", name, add), "capabilities apply only inside the container, never to its machine"+runOnMachine)
 		} else {
 			kept = append(kept, name)
 		}
@@ -242,10 +242,15 @@ func (s *composeService) noteRemainingKeysOfImage() {
 	if slices.Equal(s.peekSetting("sysctls").itemTexts(), []string{"net.ipv4.ip_unprivileged_port_start"}) {
 		s.takeSetting("sysctls") // any user of a container may listen on any port
 	}
+	if s.p.isFlat() {
+		for _, from := range s.takeMatchingKeys("sysctls") {
+			s.c.warnOfSkipped(from.Key, from, "a container has no such setting")
+		}
+	}
 	for _, reason := range unsupportedKeys {
 		for _, from := range s.takeMatchingKeys(reason.keys) {
 			if from.Text != "" || len(from.Items) > 0 {
-				s.c.warnOfSkipped(from, reason.why)
+				s.c.warnOfSkipped(from.Key, from, reason.why)
 			}
 		}
 	}
@@ -278,6 +283,7 @@ func (c *child) escapeVariables() {
 		if e := c.findKey(key); e != nil {
 			for _, e := range append([]*yamlEntry{e}, e.below...) {
 				e.value = strings.ReplaceAll(e.value, "$(", "$$(")
+				e.value = strings.ReplaceAll(e.value, "$$("+argumentPrefix, "$("+argumentPrefix)
 			}
 		}
 	}

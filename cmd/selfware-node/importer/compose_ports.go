@@ -27,20 +27,20 @@ func (s *composeService) convertNetworkMode() {
 	}
 	s.takeIfMatches("network_mode", "none")
 	if isolation := s.p.networks[s.Name].Isolation; isolation != "" {
-		s.c.warnOfSkipped("its isolation", "in Compose "+isolation+", but here it can reach the other services, and whatever its node can reach; "+
+		s.c.warnOfSkipped("networks", "its isolation", "in Compose "+isolation+", but here it can reach the other services, and whatever its node can reach; "+
 			"keep it in Docker if it must stay isolated")
 	}
 	for _, network := range s.Settings.Get("networks").Items {
 		for _, key := range []string{"ipv4_address", "ipv6_address"} {
 			if address := network.Get(key); !address.IsNull {
-				s.c.warnOfSkipped(describeComposeItem(key, address.Text, address), "a container has no fixed address; other services must use its name")
+				s.c.warnOfSkipped("networks", describeComposeItem(key, address.Text, address), "a container has no fixed address; other services must use its name")
 			}
 		}
 	}
 	if name := s.Settings.Get("hostname").Text; tree.ValidHostName(name) && len(name) <= tree.MaxHostname {
 		s.c.setKey("hostname", yamlQuote(name), s.peekSetting("hostname"))
 	} else if name != "" {
-		s.c.warnOfSkipped(s.peekSetting("hostname"), fmt.Sprintf("it is not a valid host name of at most %d characters", tree.MaxHostname))
+		s.c.warnOfSkipped("hostname", s.peekSetting("hostname"), fmt.Sprintf("it is not a valid host name of at most %d characters", tree.MaxHostname))
 	}
 }
 
@@ -90,7 +90,7 @@ func (s *composeService) convertPorts() {
 	sp.declareRoutePorts()
 	// A service with another command is often a background worker that shares the image of a server.
 	mayBeServer := len(s.Ports)+len(s.Command.Words)+len(s.Entrypoint.Words) == 0
-	if len(s.p.services) > 1 && !s.mustFinish && (mayBeServer || s.isUsedByOthers()) {
+	if (s.p.isFlat() || len(s.p.services) > 1 && !s.mustFinish) && (mayBeServer || s.isUsedByOthers()) {
 		s.c.setKey("expose", "inside", nil)
 	}
 	if sp.count > 0 || s.c.valueOf("expose") != "" {
@@ -124,7 +124,7 @@ func (sp *servicePorts) addReadinessForOnlyPort() {
 			numbers = append(numbers, number)
 		}
 	}
-	mayBeUnused := sp.isOnlyLocal && sp.isUsedByOthers()
+	mayBeUnused := sp.isOnlyLocal && sp.isUsedByOthers() && !sp.hasOwnURL()
 	if len(numbers) == 1 && !sp.mustFinish && !mayBeUnused && sp.c.findKey("readiness") == nil {
 		sp.c.setKey("readiness.tcp", fmt.Sprintf(`"%s:%s"`, netmap.Self, numbers[0]), nil)
 		sp.c.addRemark("It is ready once it listens on port %s. %s is the container's own address.", numbers[0], netmap.Self)
@@ -141,7 +141,7 @@ func (sp *servicePorts) replacePortVariable() {
 	number, _ := parseCount(strings.Trim(variable.value, `"`))
 	variable.value = ""
 	if number < 1 || number > tree.MaxPort || sp.count == tree.MaxPorts && !sp.hasPort(number, "tcp") {
-		sp.c.warnOfSkipped("the variable PORT", "the node sets it to the first port of the child")
+		sp.c.warnOfSkipped("environment", "the variable PORT", "the node sets it to the first port of the child")
 		return
 	}
 	if !sp.hasPort(number, "udp") {
@@ -171,21 +171,21 @@ func describePort(port compose.Port) string {
 func (sp *servicePorts) convertPortRange(port compose.Port) {
 	switch network := sp.p.networks[sp.Name]; {
 	case port.Err != nil:
-		sp.c.warnOfSkipped(describePort(port), port.Err.Error())
+		sp.c.warnOfSkipped("ports", describePort(port), port.Err.Error())
 		return
 	case sp.count+port.Count > tree.MaxPorts && !port.IsPublished: // other services reach these ports anyway
 		return
 	case sp.count+port.Count > tree.MaxPorts:
-		sp.c.warnOfSkipped(describePort(port), fmt.Sprintf("a child has at most %d ports; use network: host if it needs more", tree.MaxPorts))
+		sp.c.warnOfSkipped("ports", describePort(port), fmt.Sprintf("a child has at most %d ports; use network: host if it needs more", tree.MaxPorts))
 		return
 	case port.IsPublished && port.Published == 0:
 		sp.c.addRemark("%s: no port of the machine is chosen for it. Add publish to reach it from other machines.", describePort(port))
 	case port.HostIP.IsValid() && !port.HostIP.IsLoopback():
-		sp.c.warnOfSkipped("the publishing of "+describePort(port), fmt.Sprintf("a port is published on the address of every node; "+
+		sp.c.warnOfSkipped("ports", "the publishing of "+describePort(port), fmt.Sprintf("a port is published on the address of every node; "+
 			"add publish: %d if that is safe", port.Published))
 		port.Published = 0
 	case port.IsPublished && network.NotPublished != "" && (network.Isolation != "" || !port.HostIP.IsLoopback()):
-		sp.c.warnOfSkipped("the publishing of "+describePort(port), fmt.Sprintf("other machines could not reach the port, because %s; "+
+		sp.c.warnOfSkipped("ports", "the publishing of "+describePort(port), fmt.Sprintf("other machines could not reach the port, because %s; "+
 			"add publish: %d if that is safe", network.NotPublished, port.Published))
 		port.Published = 0
 	}
@@ -210,7 +210,7 @@ func (sp *servicePorts) claimMachinePort(port compose.Port, number int) bool {
 		return true
 	case sp.composeService: // usually the same port for IPv4 and IPv6
 	default:
-		sp.c.warnOfSkipped("the publishing of "+describePort(port), fmt.Sprintf("%s has that port already", owner.Name))
+		sp.c.warnOfSkipped("ports", "the publishing of "+describePort(port), fmt.Sprintf("%s has that port already", owner.Name))
 	}
 	return false
 }
@@ -237,7 +237,7 @@ func (sp *servicePorts) addPort(port compose.Port) {
 	case port.Published != 0:
 		keys = append(keys, fmt.Sprint("publish: ", port.Published))
 		sp.isPublished = sp.isPublished || port.Protocol == "tcp"
-		if port.Published == 80 && port.Protocol == "tcp" && len(sp.routes) == 0 {
+		if port.Published == 80 && port.Protocol == "tcp" && len(sp.routes) == 0 && !sp.hasOwnURL() {
 			sp.c.addRemark("For HTTPS, replace publish: 80 with url: https://www.example.com.")
 		}
 	}
@@ -248,6 +248,9 @@ func (sp *servicePorts) addPort(port compose.Port) {
 	// Compose passes connections whatever the health check says. Among instances, it is better to choose a healthy one.
 	if sp.c.valueOf("replicas")+sp.c.valueOf("each_node") == "" {
 		keys = append(keys, "ready: listening")
+	}
+	if sp.p.isFlat() && port.Protocol == "tcp" {
+		keys = append(keys, "hold_for_update: true")
 	}
 	sp.c.setKey("ports."+name, "{"+strings.Join(keys, ", ")+"}", sp.peekSetting("ports", "expose"))
 }

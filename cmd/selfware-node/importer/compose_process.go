@@ -93,17 +93,25 @@ func (s *composeService) convertHooks(key, name string) {
 	for _, v := range s.Settings.Get(name).Items {
 		sec := sectionFromCompose(name+".", v)
 		argv := s.wordsOf(compose.DecodeCommand(v.Get("command")), cmp.Or(sec.takeSetting(name+".command"), from))
-		s.c.appendToList(key, hook{argv: argv}.String(), from)
+		s.c.appendToList(key, hook{argv: s.encryptWords(argv, v.Get("command"))}.String(), from)
 		sec.noteUntakenSettings(&s.c.notes, composeReasons)
 	}
+}
+
+// takeLimit is like takeSetting, but returns nil for 0 and -1, which mean no limit.
+func (s *composeService) takeLimit(keys ...string) *setting {
+	if from := s.takeSetting(keys...); !matchesRegexp(`^(-1|0[.0]*[A-Za-z]*)$`, from.textOrEmpty()) {
+		return from
+	}
+	return nil
 }
 
 func (s *composeService) convertLimits() {
 	const limits = "deploy.resources.limits."
 	c := s.c
-	c.setFromSetting("limits.memory", s.takeSetting("mem_limit", limits+"memory"), asBytes)
-	c.setFromSetting("limits.cpu", s.takeSetting("cpus", limits+"cpus"), asCores)
-	c.setFromSetting("limits.processes", s.takeSetting("pids_limit", limits+"pids"), asCount)
+	c.setFromSetting("limits.memory", s.takeLimit("mem_limit", limits+"memory"), asBytes)
+	c.setFromSetting("limits.cpu", s.takeLimit("cpus", limits+"cpus"), asCores)
+	c.setFromSetting("limits.processes", s.takeLimit("pids_limit", limits+"pids"), asCount)
 	c.setFromSetting("limits.cpu_weight", s.takeSetting("cpu_shares"), asWeight(1024))
 	c.setFromSetting("limits.io_weight", s.takeSetting("blkio_config.weight"), asWeight(500))
 	from := s.takeSetting("ulimits")

@@ -17,6 +17,9 @@ import (
 // This file turns the routes of Traefik, Caddy and nginx-proxy into the port key url. Package composeroute reads them, and
 // decides which were public.
 
+// routesKey stands for the routes of a proxy where a key of the Compose file is needed. They may be in labels or in variables.
+const routesKey = "routes"
+
 // routeGroup has the routes of a service that become one port, or one comment.
 type routeGroup struct {
 	composeroute.Options
@@ -133,11 +136,15 @@ func (s *composeService) writeRouteComment(g *routeGroup, obstacle string) {
 		what = "the route for " + truncateText(strings.Join(g.urls, ", "))
 	}
 	if s.c.leftOutBecause != "" {
-		s.p.d.warnOfSkipped(s.c.id+": "+what, obstacle)
+		s.p.d.warnOfSkipped(routesKey, s.c.id+": "+what, obstacle)
 		return
 	}
 	if len(g.urls) == 0 {
-		s.c.warnOfSkipped(what, obstacle+"; give its port a url if the program may be public")
+		s.c.warnOfSkipped(routesKey, what, obstacle+"; give its port a url if the program may be public")
+		return
+	}
+	if s.p.isFlat() {
+		s.c.warnOfSkipped(routesKey, what, obstacle)
 		return
 	}
 	port := "the port that the program listens on"
@@ -147,7 +154,7 @@ func (s *composeService) writeRouteComment(g *routeGroup, obstacle string) {
 		port = fmt.Sprint("a new port that listens on ", g.Port)
 	}
 	s.c.addRemark("For %s: %s", port, s.p.formatRouteKeys(g))
-	s.c.warnOfSkipped(what, obstacle+"; the url is only a comment, so add it to the port once you have checked who may reach it")
+	s.c.warnOfSkipped(routesKey, what, obstacle+"; the url is only a comment, so add it to the port once you have checked who may reach it")
 }
 
 func (p *composeProject) formatRouteKeys(g *routeGroup) string {

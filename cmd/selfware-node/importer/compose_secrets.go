@@ -21,11 +21,12 @@ func (s *composeService) convertSecrets() {
 	for _, secret := range s.Secrets {
 		dir, file := path.Split(secret.Target)
 		if dir != compose.SecretsDir+"/" {
-			s.c.warnOfSkipped(describeComposeItem("secrets", secret.Name, secret.From), "a secret can only appear directly in "+compose.SecretsDir+"; remove its target, and give the program that path")
+			s.c.warnOfSkipped("secrets", describeComposeItem("secrets", secret.Name, secret.From), "a secret can only appear directly in "+compose.SecretsDir+"; remove its target, and give the program that path")
 			continue
 		}
 		name := s.p.treeName() + "/" + toIdentifier(secret.Name)
-		s.c.setKey("secrets."+file, formatSecretFile(name, secret), from)
+		s.c.setKey("secrets."+file, s.formatSecretFile(name, secret), from)
+		s.addFlatSecret(name, secret)
 		switch {
 		case secret.File != "":
 			s.p.addStep("Set a secret: selfware-node secret set %s < %s", name, quoteForShell(s.p.pathFromTreeFile(secret.File)))
@@ -39,10 +40,14 @@ func (s *composeService) convertSecrets() {
 
 // formatSecretFile returns the value of a file in secrets, with the owner and the mode that the service asks for. Docker
 // mounts the file of a secret as it is, so a private key keeps the owner and the mode that programs insist on.
-func formatSecretFile(name string, secret compose.FileGrant) string {
+func (s *composeService) formatSecretFile(name string, secret compose.FileGrant) string {
 	owner, group := secret.From.Get("uid").Text, secret.From.Get("gid").Text
 	mode := parseFileMode(secret.From.Get("mode").Text)
-	if info, err := os.Stat(secret.File); err == nil && mode == 0 && isClosedPrivateKey(secret.File, info) {
+	switch info, err := os.Stat(secret.File); {
+	case err != nil || mode != 0 || !isClosedPrivateKey(secret.File, info):
+	case s.p.isFlat(): // the owner and the mode differ between checkouts
+		s.c.addWarning("every user in the container can read the private key %s; give it a mode and a uid in the service's secrets", secret.Name)
+	default:
 		mode = uint64(info.Mode().Perm())
 		if uid := info.Sys().(*syscall.Stat_t).Uid; uid != 0 && uid < layout.IDCount {
 			owner = cmp.Or(owner, fmt.Sprint(uid))

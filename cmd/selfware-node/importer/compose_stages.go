@@ -16,7 +16,9 @@ import (
 func (p *composeProject) groupIntoStagesAndConnect() error {
 	p.findReferences()
 	p.findProxyRoutes()
-	p.assignStages()
+	if !p.isFlat() {
+		p.assignStages()
+	}
 	p.d.assignChildIDs()
 	if !p.hasImages() {
 		return nil
@@ -24,6 +26,7 @@ func (p *composeProject) groupIntoStagesAndConnect() error {
 	aliases := p.listAliases()
 	for _, s := range p.services {
 		if s.c.hasImage() && p.src.checkSizeLimits() == nil {
+			s.chooseUpdateOrder()
 			s.convertPorts()
 			s.convertHostNames(aliases)
 		}

@@ -11,6 +11,7 @@ import (
 
 	"github.com/selfware/selfware/internal/treefile/compose"
 	"github.com/selfware/selfware/internal/treefile/composedata"
+	"github.com/selfware/selfware/spec"
 )
 
 // This file writes the volumes, mounts and scratch of a child. Package composedata decides which paths are data.
@@ -45,14 +46,14 @@ func (s *composeService) convertStorage() {
 	s.takeSetting("configs")
 	for _, config := range s.Configs {
 		if config.File == "" {
-			s.c.warnOfSkipped(describeComposeItem("configs", config.Name, config.From), "save its content in a file, and add that file to mounts")
+			s.c.warnOfSkipped("configs", describeComposeItem("configs", config.Name, config.From), "save its content in a file, and add that file to mounts")
 		} else {
 			st.addShippedMount(compose.Mount{Source: config.File, Target: config.Target, IsReadOnly: true})
 		}
 	}
 	st.checkVolumesFrom()
 	st.keepPostgresLayout()
-	st.checkMountPoints()
+	st.checkDataInShippedFolders()
 }
 
 func describeMount(m compose.Mount) string {
@@ -69,15 +70,15 @@ func (st *serviceStorage) convertMount(m composedata.Mount) {
 		st.addHostMount(m.Source, m.Target, m.IsReadOnly)
 		st.p.addUrgentStep("Put %s on every node that may run %s. The container has the permissions of \"others\" there.", m.Source, st.Name)
 	case !path.IsAbs(m.Target):
-		st.c.warnOfSkipped(describeMount(m.Mount), "the path in the container must be absolute")
-	case m.Type == "tmpfs":
+		st.c.warnOfSkipped("volumes", describeMount(m.Mount), "the path in the container must be absolute")
+	case m.Type == "tmpfs", m.Kind == composedata.Scratch:
 		st.addScratch(m.Target, st.from)
 	case !m.IsBind:
-		st.c.warnOfSkipped(describeMount(m.Mount), "there is no such type of mount; use a volume or a folder")
+		st.c.warnOfSkipped("volumes", describeMount(m.Mount), "there is no such type of mount; use a volume or a folder")
 	case matchesRegexp(`/(docker|podman)\.sock$`, m.Source):
-		st.c.warnOfSkipped(describeMount(m.Mount), noDockerAPI)
+		st.c.warnOfSkipped("volumes", describeMount(m.Mount), noDockerAPI)
 	case composedata.IsMachineOnly(m.Source):
-		st.c.warnOfSkipped(describeMount(m.Mount), "a container has no access to the kernel, the devices and the daemons of its machine"+runOnMachine)
+		st.c.warnOfSkipped("volumes", describeMount(m.Mount), "a container has no access to the kernel, the devices and the daemons of its machine"+runOnMachine)
 	default: // a system path
 		st.addHostMount(m.Source, m.Target, true)
 	}
@@ -88,7 +89,7 @@ func (st *serviceStorage) addVolume(m composedata.Mount) {
 	if m.Subfolder != "" {
 		keys = append(keys, "subfolder: "+yamlQuote(m.Subfolder))
 	}
-	if v.IsShared {
+	if v.IsShared || st.mustShareVolume(m) {
 		keys = append(keys, "shared: true")
 	}
 	if m.IsReadOnly {
@@ -114,7 +115,7 @@ func (st *serviceStorage) addVolume(m composedata.Mount) {
 		st.c.addRemark("The volume %s is added because the image keeps data in %s.", v.Name, m.Target)
 	}
 	if v.DockerName != "" && hasDriver(st.p.Other.Get("volumes").Get(m.Source)) {
-		st.c.warnOfSkipped("the driver of "+describeMount(m.Mount), fmt.Sprintf("the volume %s is a new folder on one node; to use other storage, "+
+		st.c.warnOfSkipped("volumes", "the driver of "+describeMount(m.Mount), fmt.Sprintf("the volume %s is a new folder on one node; to use other storage, "+
 			"mount it on the nodes, and name it with host: in mounts", v.Name))
 	}
 }
@@ -129,7 +130,7 @@ func (st *serviceStorage) checkVolumesFrom() {
 	from := st.takeSetting("volumes_from")
 	for _, text := range from.itemTexts() {
 		if name, _, _ := strings.Cut(text, ":"); len(st.p.data.Mounts[name]) == 0 {
-			st.c.warnOfSkipped(from, "the Compose file does not list the volumes of "+truncateText(text)+"; mount a named volume in both services instead")
+			st.c.warnOfSkipped("volumes_from", from, "the Compose file does not list the volumes of "+truncateText(text)+"; mount a named volume in both services instead")
 		}
 	}
 }
@@ -154,9 +155,14 @@ func (st *serviceStorage) addShippedMount(m compose.Mount) {
 	source := st.p.pathFromTreeFile(m.Source)
 	st.c.setKey("mounts."+m.Target, yamlQuote(source), st.from)
 	st.targets, st.shipped[m.Target] = append(st.targets, m.Target), m.Source
-	if !pathExists(m.Source) {
+	switch {
+	case pathExists(m.Source):
+	case st.p.isFlat():
+		st.p.flat.addError("%s: it mounts %s, which does not exist; create it, or add `%s: {%s: data}` for a volume", st.Name, source, composedata.Extension, yamlQuote(source))
+	default:
 		st.p.addUrgentStep("Create %s, which %s mounts.", source, st.Name)
 	}
+	st.warnOfOmittedDotenv(m)
 	i, _ := slices.BinarySearch(st.p.privateFiles, m.Source+"/")
 	if i < len(st.p.privateFiles) && composedata.IsWithin(st.p.privateFiles[i], m.Source) {
 		st.p.addStep("Move %s if it has passwords: apply uploads the whole folder %q, which %s mounts.",
@@ -189,9 +195,8 @@ func (st *serviceStorage) keepPostgresLayout() {
 	}
 }
 
-// checkMountPoints looks at what is mounted inside a shipped folder. Docker would create a missing mount point, but a
-// shipped folder is read-only. And apply would upload the data that is there.
-func (st *serviceStorage) checkMountPoints() {
+// checkDataInShippedFolders looks for volumes inside a shipped folder, because apply would upload the data that is there.
+func (st *serviceStorage) checkDataInShippedFolders() {
 	for _, target := range st.targets {
 		outer := ""
 		for _, other := range st.targets {
@@ -201,17 +206,8 @@ func (st *serviceStorage) checkMountPoints() {
 		}
 		source, isShipped := st.shipped[outer]
 		mountPoint := filepath.Join(source, strings.TrimPrefix(target, outer))
-		inner := cmp.Or(st.shipped[target], st.data[target])
-		isFile := inner != "" && composedata.IsFileMount(compose.Mount{Source: inner, Target: target})
-		switch {
-		case !isShipped:
-		case pathExists(mountPoint) && !isFile && st.data[target] == mountPoint:
+		if info, err := os.Stat(mountPoint); isShipped && err == nil && info.IsDir() && st.data[target] == mountPoint {
 			st.p.askToIgnore(source, strings.TrimPrefix(target, outer))
-		case pathExists(mountPoint):
-		case isFile:
-			st.p.addUrgentStep("Create a mount point: install -D -m 644 /dev/null %s", quoteForShell(st.p.pathFromTreeFile(mountPoint)))
-		default:
-			st.p.addUrgentStep("Create a mount point: mkdir -p %s", quoteForShell(st.p.pathFromTreeFile(mountPoint)))
 		}
 	}
 }
@@ -221,16 +217,25 @@ func (p *composeProject) askToIgnore(folder, subfolder string) {
 	file, pattern := filepath.Join(folder, ".selfwareignore"), cachedRegexp(`[*?[\\]`).ReplaceAllString(subfolder, `\$0`)+"/*"
 	text, _ := p.src.readFile(file) // it need not exist
 	if entries, err := os.ReadDir(folder + subfolder); (err != nil || len(entries) > 0) && !slices.Contains(strings.Split(text, "\n"), pattern) {
-		p.addUrgentStep("Keep data out of the upload of %s: echo %s >> %s", p.pathFromTreeFile(folder), quoteForShell(pattern), quoteForShell(p.pathFromTreeFile(file)))
+		addStep := p.addUrgentStep
+		if p.isFlat() { // apply leaves that data out by itself
+			addStep = p.addStep
+		}
+		addStep("Keep data out of the upload of %s: echo %s >> %s", p.pathFromTreeFile(folder), quoteForShell(pattern), quoteForShell(p.pathFromTreeFile(file)))
 	}
 }
 
 // addDataRemarks lists what has become of each path, and adds the step that copies the data.
 func (p *composeProject) addDataRemarks() {
+	for _, name := range p.data.Untracked[:min(len(p.data.Untracked), spec.MaxErrors)] {
+		name = yamlQuote(p.pathFromTreeFile(name))
+		p.d.addWarning("%s is shipped read-only with the code around it; if a service writes to it, add `%s: {%[1]s: data}`, or else `shipped` to silence this warning",
+			name, composedata.Extension)
+	}
 	if choices := p.data.Choices; len(choices) > 0 {
 		p.d.addRemark("Data is kept in volumes. Shipped paths are read-only copies, which each apply uploads:")
 		for _, c := range choices {
-			what := map[composedata.Kind]string{composedata.Shipped: "is shipped", composedata.Host: "is mounted from the host"}[c.Kind]
+			what := map[composedata.Kind]string{composedata.Shipped: "is shipped", composedata.Scratch: "is empty at each start", composedata.Host: "is mounted from the host"}[c.Kind]
 			if c.Kind == composedata.Data {
 				what = "is data in the volume " + c.Volume.Name
 			}

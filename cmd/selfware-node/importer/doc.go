@@ -12,6 +12,9 @@
 // and the accounts of this machine. For Compose it also looks at the mounted folders.
 // It writes and runs nothing.
 //
+// [ConvertProject] uses the same converter for a Compose project that is applied directly. Nobody reads comments
+// there, so what cannot work is an error (compose_flat.go).
+//
 // # Faults
 //
 // A file with a syntax error, or without a program that can run, is an error. A program whose command,

@@ -19,6 +19,8 @@ type notes struct {
 	skipped []string
 	// warnings repeat the skipped settings without which a program will probably not work.
 	warnings []string
+	// keyOfSkipped has the key of the Compose file for each warning that is also in skipped.
+	keyOfSkipped map[string]string
 }
 
 func (n *notes) addRemark(format string, args ...any) {
@@ -30,10 +32,15 @@ func (n *notes) noteSkipped(what any, why string) {
 	n.skipped = append(n.skipped, fmt.Sprintf("%v: %s", what, why))
 }
 
-// warnOfSkipped is noteSkipped for something without which the program will probably not work.
-func (n *notes) warnOfSkipped(what any, why string) {
+// warnOfSkipped is noteSkipped for something without which the program will probably not work. key is the key of the
+// Compose file by which the user can accept that.
+func (n *notes) warnOfSkipped(key string, what any, why string) {
 	n.noteSkipped(what, why)
 	n.warnings = append(n.warnings, n.skipped[len(n.skipped)-1])
+	if n.keyOfSkipped == nil {
+		n.keyOfSkipped = make(map[string]string)
+	}
+	n.keyOfSkipped[n.skipped[len(n.skipped)-1]] = key
 }
 
 // addWarning records a warning that has no comment of its own.
@@ -52,6 +59,8 @@ type draft struct {
 	data      *composedata.Plan // as in Result
 	// afterValidation, if it is set, is called once it is known which children and keys the tree keeps.
 	afterValidation func()
+	// rootKeys are further keys at the top of the tree file.
+	rootKeys yamlEntry
 }
 
 func (d *draft) addChild(id string) *child {
@@ -102,6 +111,7 @@ type child struct {
 	awaited         bool       // others start only when it is up
 	dormant         bool       // it does not start by itself
 	leftOutBecause  string     // why the child is left out; empty if it is not
+	isPortable      bool       // it must not depend on the limits of this machine
 	isUnneeded      bool       // leftOutBecause is no fault
 	composeEnvFiles bool       // its env files have the syntax of Compose
 	anyRetryDelay   bool       // it is restarted for ever, and the source does not say after what delay

@@ -89,7 +89,7 @@ func (p *treeWriter) suggestBackup(indent int, c *child) {
 			p.volumesWithBackup = append(p.volumesWithBackup, volume.key)
 		}
 	}
-	if len(p.volumesWithBackup) > before {
+	if len(p.volumesWithBackup) > before && c.findKey("backup") == nil {
 		p.writeLine(indent, `# backup: {schedule: "@daily"} # copies its volumes to another node`, nil)
 	}
 }
@@ -106,7 +106,12 @@ func (d *draft) render() *treeWriter {
 	} else if d.isOrdered() {
 		p.writeLine(0, "strategy: rest_for_one # each child waits for the children before it, and restarts when one of them restarts", nil)
 	}
-	p.writePolicy(0, policy)
+	if d.rootKeys.findKey("restart_policy") == nil {
+		p.writePolicy(0, policy)
+	}
+	for _, e := range d.rootKeys.below {
+		p.writeEntry(0, e)
+	}
 	p.writeLine(0, "children:", nil)
 	written := make(map[string]bool)
 	for _, c := range d.children {

@@ -12,15 +12,16 @@ import (
 // setting is a key of the source file with its value.
 type setting struct {
 	spec.Value
-	file  string // set only if the setting comes from another file than the source
-	taken bool
+	file      string // set only if the setting comes from another file than the source
+	taken     bool
+	isPrivate bool // messages must not show its value
 }
 
 // String names the setting in a comment, with its value unless that may be a secret.
 func (s *setting) String() string {
 	what := s.Key
 	value := strings.Join(s.itemTexts(), ", ")
-	if strings.Trim(value, ", ") != "" && !matchesRegexp(`(?i)passw|secret|token|^SetCredential|(^|\.)env(ironment)?($|[._])|^StandardInput.`, s.Key) {
+	if strings.Trim(value, ", ") != "" && !s.isPrivate && !matchesRegexp(`(?i)passw|secret|token|^SetCredential|(^|\.)env(ironment)?($|[._])|^StandardInput.`, s.Key) {
 		what += "=" + truncateText(value)
 	}
 	return fmt.Sprintf("%s (%s)", what, formatPosition(s.file, s.Line))

@@ -28,7 +28,7 @@ func (c *child) setUlimit(name, soft, hard string, from *setting, read func(stri
 		c.noteSkipped(from, badValue)
 		return
 	}
-	if most := highestUlimit(name); high > most {
+	if most := c.highestUlimit(name); high > most {
 		c.addRemark("%v: this machine does not allow %s: %s, so it is lowered.", from, name, formatLimit(high))
 		low, high = min(low, most), most
 	}
@@ -46,11 +46,14 @@ func formatLimit(n uint64) string {
 	return fmt.Sprint(n)
 }
 
-// highestUlimit returns the highest limit that root can set on this machine.
-func highestUlimit(name string) uint64 {
+// highestUlimit returns the highest limit that root can set on this machine, or on any machine for a portable child.
+func (c *child) highestUlimit(name string) uint64 {
 	most := unlimited
 	if name == "nofile" {
 		most = maxOpenFiles
+	}
+	if c.isPortable {
+		return most
 	}
 	return min(most, fixedHardLimit(name))
 }

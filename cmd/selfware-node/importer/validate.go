@@ -18,8 +18,20 @@ const maxRounds = 10
 
 // validateAndRender turns everything that a tree file cannot hold into comments, and renders the file.
 func (d *draft) validateAndRender() (Result, error) {
+	if err := d.validateChildren(); err != nil {
+		return Result{}, err
+	}
+	p := d.render()
+	if _, err := spec.Parse("the result", []byte(p.String())); err != nil {
+		return Result{}, err
+	}
+	return Result{Text: p.String(), Skipped: p.skipped, Warnings: d.joinWarnings(), Data: d.data}, nil
+}
+
+// validateChildren removes the keys and the children that a tree file cannot hold, and completes the remaining children.
+func (d *draft) validateChildren() error {
 	if len(d.children) > maxPrograms {
-		return Result{}, errTooManyPrograms
+		return errTooManyPrograms
 	}
 	d.orderChildren()
 	d.assignChildIDs()
@@ -47,7 +59,7 @@ func (d *draft) validateAndRender() (Result, error) {
 			causes = d.skipped
 		}
 		causes = append([]string{"it has no program that can run here"}, causes[:min(len(causes), spec.MaxErrors)]...)
-		return Result{}, errors.New(strings.Join(mapStrings(causes, blankUnprintable), "\n  "))
+		return errors.New(strings.Join(mapStrings(causes, blankUnprintable), "\n  "))
 	}
 	if d.afterValidation != nil {
 		d.afterValidation()
@@ -58,11 +70,7 @@ func (d *draft) validateAndRender() (Result, error) {
 			d.writeHosts(c)
 		}
 	}
-	p := d.render()
-	if _, err := spec.Parse("the result", []byte(p.String())); err != nil {
-		return Result{}, err
-	}
-	return Result{Text: p.String(), Skipped: p.skipped, Warnings: d.joinWarnings(), Data: d.data}, nil
+	return nil
 }
 
 // joinWarnings returns the warnings of the tree and of all children, one on each line.
@@ -126,9 +134,9 @@ func (d *draft) dropInvalidEntries(c *child) bool {
 		if e == nil || e.isEmpty() {
 			continue
 		}
-		what := e.key
+		key, what := e.key, e.key
 		if e.from != nil {
-			what = e.from.String()
+			key, what = e.from.Key, e.from.String()
 		}
 		if e == c.findKey("schedule") && e.value != manualSchedule {
 			c.noteSkipped(what, r.Msg+onlyByHand)
@@ -139,7 +147,7 @@ func (d *draft) dropInvalidEntries(c *child) bool {
 			c.excludeFromTree(what, r.Msg)
 		}
 		if c.hasImage() {
-			c.warnOfSkipped(what, r.Msg)
+			c.warnOfSkipped(key, what, r.Msg)
 		} else {
 			c.noteSkipped(what, r.Msg)
 		}

@@ -213,3 +213,23 @@ func hostsToList(v *Value) {
 	}
 	v.IsList, v.IsMap, v.Items = true, false, hosts
 }
+
+// IsFile reports whether a text is meant to be a compose file, and not a tree file.
+func IsFile(data []byte) bool {
+	text := strings.TrimPrefix(string(data), "\uFEFF")
+	if !strings.Contains(text, "services") && !strings.Contains(text, "include") {
+		return false
+	}
+	keys := make(map[string]bool)
+	for line := range strings.Lines(text) {
+		key, _, _ := strings.Cut(line, ":")
+		keys[key] = true
+	}
+	if !keys["children"] && !keys["services"] { // the keys may be indented or quoted, as in JSON
+		root, _ := spec.ReadDocumentWithTags("", data, tagReset, tagOverride)
+		for _, v := range cmp.Or(root, new(spec.Value)).Items {
+			keys[v.Key] = true
+		}
+	}
+	return !keys["children"] && (keys["services"] || keys["include"])
+}

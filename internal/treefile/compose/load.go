@@ -39,6 +39,32 @@ type Input struct {
 	ReadFile func(path string) (string, error)
 	// LookUpEnv finds a variable in the environment.
 	LookUpEnv composeenv.LookUp
+	Flags
+	// UsesClusterFile merges ClusterFile in place of the override file, if it exists.
+	UsesClusterFile bool
+}
+
+// ClusterFile is the name of the file that has a project's settings for the cluster.
+const ClusterFile = "compose.selfware.yaml"
+
+// Flags has the values of Compose's flags. They take precedence over the COMPOSE_ variables. All paths are absolute.
+type Flags struct {
+	ProjectName string
+	// MoreFiles are merged into the input.
+	MoreFiles []string
+	// EnvFiles are read in place of .env.
+	EnvFiles []string
+	Profiles []string
+}
+
+// FindClusterFile returns the path of the ClusterFile in dir, or "". Its name may be spelled like that of an override file.
+func FindClusterFile(dir string) string {
+	for _, name := range []string{ClusterFile, "compose.selfware.yml", "docker-compose.selfware.yaml", "docker-compose.selfware.yml"} {
+		if path := filepath.Join(dir, name); fileExists(path) {
+			return path
+		}
+	}
+	return ""
 }
 
 // Project is the result of reading and merging compose files.
@@ -62,6 +88,10 @@ type Project struct {
 	Problems []Problem
 	// MissingVariables are required with ${NAME:?} and have no value. Compose would refuse the project.
 	MissingVariables []string
+	// Incomplete describes the project's name and the used entries of .env, if they refer to a variable that is not set.
+	Incomplete []string
+	// LookUp finds a variable in the environment or in .env.
+	LookUp composeenv.LookUp
 }
 
 // Problem is a part of a file that was not used, or is empty.
@@ -69,6 +99,8 @@ type Problem struct {
 	What, Why string
 	// IsHarmless is true if Compose does the same, as with a variable that is not set.
 	IsHarmless bool
+	// IsAboutUnusedFiles is true if the files that were used have been read completely.
+	IsAboutUnusedFiles bool
 }
 
 // loader holds the state of one call of Load.
@@ -119,8 +151,12 @@ func (l *loader) loadProject() error {
 	if !root.Get("services").IsMap {
 		return errors.New("it has no map of services")
 	}
+	l.project.LookUp = s.lookUp
 	l.project.Other = root.withoutKey("services").withoutKey("name")
 	profiles := strings.Split(s.valueOf("COMPOSE_PROFILES"), ",")
+	if len(l.Profiles) > 0 {
+		profiles = slices.Clone(l.Profiles)
+	}
 	for i := range profiles {
 		profiles[i] = strings.TrimSpace(profiles[i])
 	}
@@ -140,13 +176,19 @@ var (
 // findFiles returns the absolute paths of the files to merge. They always include the input.
 func (l *loader) findFiles(s *scope) []string {
 	paths := []string{l.inputPath()}
-	if l.Name == "" {
-		return paths
+	if own := FindClusterFile(l.Dir); l.UsesClusterFile && own != "" && own != paths[0] && !slices.Contains(l.MoreFiles, own) {
+		paths = append(paths, own)
+	}
+	if l.Name == "" || len(l.MoreFiles) > 0 {
+		return append(paths, l.MoreFiles...)
 	}
 	if listed := l.findListedFiles(s); listed != nil {
+		if len(paths) > 1 && !slices.Contains(listed, paths[1]) {
+			l.noteUnusedFiles(filepath.Base(paths[1]), "it is not used, because COMPOSE_FILE does not list it")
+		}
 		return listed
 	}
-	if !slices.Contains(defaultNames, l.Name) {
+	if len(paths) > 1 || !slices.Contains(defaultNames, l.Name) {
 		return paths
 	}
 	for _, name := range overrideNames {
@@ -157,7 +199,7 @@ func (l *loader) findFiles(s *scope) []string {
 			paths = append(paths, path)
 			l.addRemark("%s is merged into it.", name)
 		default:
-			l.addProblem(name, "compose reads only one override file")
+			l.noteUnusedFiles(name, "compose reads only one override file")
 		}
 	}
 	return paths
@@ -182,7 +224,7 @@ func (l *loader) findListedFiles(s *scope) []string {
 			return paths
 		}
 	}
-	l.addProblem("COMPOSE_FILE="+list, "it does not list this file; import one of its files to get what compose would start")
+	l.noteUnusedFiles("COMPOSE_FILE="+list, "it does not list this file; import one of its files to get what compose would start")
 	return nil
 }
 
@@ -262,6 +304,10 @@ func (l *loader) addProblem(what, why string) {
 	if l.isNewNote(what + why) {
 		l.project.Problems = append(l.project.Problems, Problem{What: what, Why: why})
 	}
+}
+
+func (l *loader) noteUnusedFiles(what, why string) {
+	l.project.Problems = append(l.project.Problems, Problem{What: what, Why: why, IsAboutUnusedFiles: true})
 }
 
 func (l *loader) isNewNote(text string) bool {

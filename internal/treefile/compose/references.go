@@ -190,7 +190,7 @@ func (s *scope) resolveInheritedVariables(environment *Value) {
 			continue
 		}
 		if value, isSet := s.lookUp(v.Key); isSet && s.countWork(len(value)) {
-			environment.Items[i] = &Value{Key: v.Key, Text: value, File: v.File, Line: v.Line}
+			environment.Items[i] = &Value{Key: v.Key, Text: value, Template: "$" + v.Key, File: v.File, Line: v.Line}
 		}
 	}
 }

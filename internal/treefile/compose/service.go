@@ -48,6 +48,8 @@ type Variable struct {
 	// IsInherited is true if neither the compose file nor .env gives a value. Compose then passes on the
 	// variable from its own environment.
 	IsInherited bool
+	// IsFromOutside is true if .env or the environment has supplied a part of Value.
+	IsFromOutside bool
 }
 
 // EnvFile is an entry of env_file.
@@ -112,14 +114,14 @@ func (s *scope) decodeEnvironment(environment *Value) (variables []Variable) {
 	for _, v := range environment.Items {
 		switch {
 		case v.isScalar():
-			variables = append(variables, Variable{Name: v.Key, Value: v.Text})
+			variables = append(variables, Variable{Name: v.Key, Value: v.Text, IsFromOutside: v.HasOutsideText()})
 		case v.IsNull:
 			value, isSet := s.inDotenv(v.Key)
 			if isSet {
 				value = s.valueOf(v.Key) // the environment takes precedence
 				s.countWork(len(value))
 			}
-			variables = append(variables, Variable{Name: v.Key, Value: value, IsInherited: !isSet})
+			variables = append(variables, Variable{Name: v.Key, Value: value, IsInherited: !isSet, IsFromOutside: true})
 		}
 	}
 	return variables

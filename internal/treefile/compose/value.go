@@ -2,6 +2,7 @@ package compose
 
 import (
 	"fmt"
+	"iter"
 	"os"
 	"path/filepath"
 	"slices"
@@ -21,6 +22,8 @@ type Value struct {
 	Line int
 	// UnsetVariable names a variable that had neither a value nor a default, and so is missing from Text.
 	UnsetVariable string
+	// Template is the text as the file has it, if .env or the environment has supplied a part of Text. Otherwise it is empty.
+	Template string
 
 	dir     string // the folder at which a relative path in the value starts
 	tag     string // tagReset, tagOverride or empty
@@ -33,6 +36,20 @@ func (v *Value) Get(key string) *Value {
 		return v.Items[i]
 	}
 	return &Value{Key: key, IsNull: true}
+}
+
+// All yields v and all values inside it.
+func (v *Value) All() iter.Seq[*Value] {
+	return func(yield func(*Value) bool) { v.yieldAll(yield) }
+}
+
+func (v *Value) yieldAll(yield func(*Value) bool) bool {
+	return yield(v) && !slices.ContainsFunc(v.Items, func(item *Value) bool { return !item.yieldAll(yield) })
+}
+
+// HasOutsideText reports whether .env or the environment has supplied a part of v.
+func (v *Value) HasOutsideText() bool {
+	return v.Template != "" || slices.ContainsFunc(v.Items, (*Value).HasOutsideText)
 }
 
 func (v *Value) indexOf(key string) int {

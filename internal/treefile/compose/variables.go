@@ -27,7 +27,7 @@ type scope struct {
 
 // newScope returns a scope with the variables of some env files. The variables in outer take precedence.
 func (l *loader) newScope(dir string, outer composeenv.LookUp, envFiles []string) *scope {
-	values, fileOf := make(map[string]string), make(map[string]string)
+	values, fileOf, lacksVariable := make(map[string]string), make(map[string]string), make(map[string]bool)
 	for _, path := range envFiles {
 		name := l.relativePath(path)
 		entries, err := l.parseEnvFile(path, outer, composeenv.FromMap(values))
@@ -36,7 +36,7 @@ func (l *loader) newScope(dir string, outer composeenv.LookUp, envFiles []string
 		}
 		for _, e := range entries {
 			if !e.IsBare {
-				values[e.Name], fileOf[e.Name] = e.Value, name
+				values[e.Name], fileOf[e.Name], lacksVariable[e.Name] = e.Value, name, e.HasUnsetVariable
 			}
 		}
 	}
@@ -44,6 +44,7 @@ func (l *loader) newScope(dir string, outer composeenv.LookUp, envFiles []string
 		value, isSet := values[name]
 		if isSet {
 			l.addRemark("${%s} is filled in from %s.", name, fileOf[name])
+			l.noteIncomplete(lacksVariable[name], name+" in "+fileOf[name])
 		}
 		return value, isSet
 	}
@@ -67,6 +68,9 @@ func (l *loader) parseEnvFile(path string, overrides, earlier composeenv.LookUp)
 
 // dotenvPaths returns the env files that hold the variables of the project.
 func (l *loader) dotenvPaths() (paths []string) {
+	if len(l.EnvFiles) > 0 {
+		return l.EnvFiles
+	}
 	if list, _ := l.lookUpEnvironment("COMPOSE_ENV_FILES"); list != "" {
 		for name := range strings.SplitSeq(list, ",") {
 			paths = append(paths, joinUnlessAbs(l.Dir, name))
@@ -105,9 +109,11 @@ func (s *scope) valueOf(name string) string {
 
 // setProjectName finds the name of the project, and makes it available as a variable.
 func (s *scope) setProjectName(documents []*Value) {
-	name := s.valueOf(projectNameVariable)
+	name := cmp.Or(s.ProjectName, s.valueOf(projectNameVariable))
 	for i := len(documents) - 1; i >= 0 && name == ""; i-- {
-		name = s.interpolateText(documents[i].Get("name"))
+		v := documents[i].Get("name")
+		name = s.interpolateText(v)
+		s.noteIncomplete(v.UnsetVariable != "", v.labelWithPosition("name"))
 	}
 	s.project.Name = name
 	normalized := strings.Map(func(r rune) rune {
@@ -128,6 +134,12 @@ func (s *scope) interpolateAll(v *Value) {
 	}
 }
 
+func (l *loader) noteIncomplete(isIncomplete bool, what string) {
+	if isIncomplete && l.isNewNote("incomplete "+what) {
+		l.project.Incomplete = append(l.project.Incomplete, what)
+	}
+}
+
 func (l *loader) noteMissingVariable(name string, isRequired bool) {
 	problem := Problem{What: fmt.Sprintf("${%s}", name), Why: "it is empty, since neither the environment nor .env had it during the import", IsHarmless: true}
 	if l.isNewNote(problem.What + problem.Why) {
@@ -143,7 +155,14 @@ func (s *scope) interpolateText(v *Value) string {
 	if !strings.Contains(v.Text, "$") || s.work > maxWork {
 		return v.Text
 	}
-	in := composeenv.Interpolator{LookUp: s.lookUp, OnMissing: func(name string, isRequired bool) {
+	lookUp := func(name string) (string, bool) {
+		value, isSet := s.lookUp(name)
+		if value != "" && name != projectNameVariable {
+			v.Template = v.Text
+		}
+		return value, isSet
+	}
+	in := composeenv.Interpolator{LookUp: lookUp, OnMissing: func(name string, isRequired bool) {
 		v.UnsetVariable = name
 		s.noteMissingVariable(name, isRequired)
 	}}

@@ -42,6 +42,8 @@ var (
 		`(conf|settings|package|composer)[^/]*\.json$`)
 	// isToolFolder matches the folders that builds, editors and version control create.
 	isToolFolder = matcher(`^(node_modules|vendor|__pycache__|dist|build|target|\.?venv|.*\.egg-info|\.(git|hg|svn|idea|vscode|next|nuxt|\w+_cache))$`)
+	// isToolFile matches the files that tests, editors and version control leave behind.
+	isToolFile = matcher(`^\.|~$|\.(log|out|pid|tmp|bak|orig|rej|swp|patch|diff)$`)
 	// isPlaceholder matches the files that only keep a folder in git.
 	isPlaceholder = matcher(`^\.(gitkeep|keep|gitignore)$`)
 )
@@ -73,6 +75,8 @@ func (pl *planner) classifySource(s *source) {
 	outer := pl.findEnclosing(s.key, func(other *source) bool { return other.kind != Other })
 	isInData := outer != nil && outer.kind == Data
 	switch {
+	case s.kind == Shipped && !s.isFile && s.hasWriter() && pl.isRepeatable:
+		pl.addWritableFolders(s)
 	case s.kind != Other:
 	case isInData && (outer.root.takesAll || pl.readsDataOf(s, outer.root)):
 		s.kind, s.root, s.reason = Data, outer.root, "it is inside a folder with data"
@@ -106,6 +110,8 @@ func (pl *planner) classifyFile(s *source) {
 		s.chooseKind(Data, "it is a database")
 	case pl.git.tracksAny(s.key):
 		s.chooseKind(Shipped, "git tracks it")
+	case s.hasWriter() && !isConfig && pl.mayBeCommitted(s):
+		pl.askForKind(s, withoutRepository)
 	case s.hasWriter() && !isConfig:
 		s.chooseKind(Data, "a service may write to it")
 	case !pl.belongsToProject(s) && (err != nil || !isConfig || looksLikeKey(name)):
@@ -123,7 +129,7 @@ var looksLikeKey = matcher(`\.(pem|crt|key)$`)
 func (pl *planner) classifyReadOnlyFolder(s *source) {
 	home, _ := os.UserHomeDir()
 	isOwn := pl.belongsToProject(s)
-	mayBeCreated := isOwn || len(home) > 1 && IsWithin(s.path, home)
+	mayBeCreated := !pl.isRepeatable && (isOwn || len(home) > 1 && IsWithin(s.path, home))
 	switch {
 	case mayBeCreated && !hasEntries(s.key) && !slices.ContainsFunc(pl.listSourcesInside(s), (*source).hasWriter):
 		s.chooseKind(Data, "it is empty or missing")
@@ -137,10 +143,17 @@ func (pl *planner) classifyReadOnlyFolder(s *source) {
 func (pl *planner) classifyWritableFolder(s *source) {
 	isTracked := pl.git.tracksAny(s.key)
 	onlyHasScripts := !slices.ContainsFunc(s.uses, func(u *use) bool { return !u.IsReadOnly && !isScriptTarget(u.Target) })
+	hasDataTarget := slices.ContainsFunc(s.uses, (*use).hasDataTarget)
 	switch {
-	case slices.ContainsFunc(s.uses, (*use).hasDataTarget):
+	case pl.isSourceFolder(s) && (isTracked || pl.mayBeCommitted(s) && !hasDataTarget):
+		pl.splitTrackedFolder(s)
+	case hasDataTarget && isTracked && pl.isRepeatable:
+		pl.askForKind(s, "git tracks files in it, but programs keep data at its path in the container")
+	case pl.mayBeCommitted(s) && !onlyHasScripts:
+		pl.askForKind(s, withoutRepository)
+	case hasDataTarget:
 		s.chooseKind(Data, "programs keep data at its path in the container")
-	case onlyHasScripts && hasEntries(s.key):
+	case onlyHasScripts && (hasEntries(s.key) || pl.isRepeatable):
 		s.chooseKind(Shipped, "it has scripts for the entry point")
 	case !isTracked || !hasEntries(s.key):
 		s.chooseKind(Data, "a service may write there, and git does not track it")
@@ -158,12 +171,19 @@ type innerData struct {
 
 // splitTrackedFolder ships a writable folder that git tracks, and gives volumes to the data inside it.
 func (pl *planner) splitTrackedFolder(s *source) {
-	found := pl.findInnerData(s.key)
-	if len(found) > maxInnerVolumes {
-		s.chooseKind(Data, "many folders in it have files that git does not track")
-		return
-	}
 	s.chooseKind(Shipped, "git tracks it")
+	if !pl.isRepeatable {
+		pl.addInnerData(s)
+	}
+	if s.kind == Shipped {
+		pl.addWritableFolders(s)
+	}
+}
+
+// addInnerData gives volumes to what git does not track inside s.
+func (pl *planner) addInnerData(s *source) {
+	found := pl.findInnerData(s.key)
+	found = found[:min(len(found), maxInnerVolumes)]
 	for _, data := range found {
 		relative, _ := filepath.Rel(s.key, data.key) // both are absolute
 		inner := pl.sourceWithKey(data.key)
@@ -193,22 +213,24 @@ func (pl *planner) findInnerData(dir string) (found []innerData) {
 		switch {
 		case isDecidedElsewhere, len(found) > maxInnerVolumes:
 		case !entry.IsDir():
-			hasDataFile = hasDataFile || entry.Type().IsRegular() && !isTracked && !isConfigName(name) && !isPlaceholder(name)
+			hasDataFile = hasDataFile || entry.Type().IsRegular() && !isTracked && mayBeDataFile(name)
 		case isTracked:
 			found = append(found, pl.findInnerData(key)...)
-		case !isToolFolder(name):
+		case !isToolFolder(name) && !pl.isEmptySourceFolder(key):
 			found = append(found, innerData{key: key})
 		}
 	}
-	switch {
-	case !hasDataFile:
+	if !hasDataFile || len(tracked) > maxTrackedMounts {
 		return found
-	case len(tracked) > maxTrackedMounts:
-		return []innerData{{key: dir}}
 	}
 	// The volume of dir also holds the folders in it that git does not track.
 	found = slices.DeleteFunc(found, func(data innerData) bool { return filepath.Dir(data.key) == dir && data.tracked == nil })
 	return append(found, innerData{dir, tracked})
+}
+
+// mayBeDataFile reports whether an untracked file beside code may have been written by a service, and not by a tool.
+func mayBeDataFile(name string) bool {
+	return isDatabaseName(name) || !isConfigName(name) && !isToolFile(name)
 }
 
 // IsFileMount reports whether the source of a bind mount is a file. If it does not exist, the names decide.

@@ -5,13 +5,15 @@
 //
 //   - Whatever a service may have written is data, and gets a volume. What git tracks, and single configuration files,
 //     are shipped. In doubt, a path is data (classify.go).
+//   - Code that git tracks is shipped, and folders such as tmp and log inside it are writable (writable.go).
+//   - [NewRepeatable] looks only at the commit and at the running tree, and asks in doubt (repeatable.go).
 //   - Every service that mounts some data, or a folder around it, gets the same volume (mounts.go).
 //   - The name of a volume depends only on the mounts that use it, and is the name that version 0.3 gave it (names.go).
 //
-// The package reads the names of files and the index of git. It writes and runs nothing.
+// The package reads the names of files, .gitignore and the index of git. It writes and runs nothing.
 //
 // # Faults
 //
 // A folder that may not be read counts as data. An index that cannot be read counts as empty, so its files are data too.
-// Only a mistake in x-selfware-volumes is an error.
+// For [New], only a mistake in x-selfware-volumes is an error.
 package composedata

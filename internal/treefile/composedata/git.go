@@ -20,8 +20,27 @@ type gitIndexes map[string]*gitIndex
 
 // gitIndex lists the files that a repository tracks. It is empty for a folder outside any repository.
 type gitIndex struct {
-	dir   string
-	files []string // relative to dir, sorted, and without placeholders
+	dir          string
+	files        []string // relative to dir, sorted, and without placeholders
+	placeholders []string // in the same form
+}
+
+func newGitIndex(dir string, names []string) *gitIndex {
+	index := &gitIndex{dir: dir}
+	for _, name := range names {
+		if isPlaceholder(path.Base(name)) {
+			index.placeholders = append(index.placeholders, name)
+		} else {
+			index.files = append(index.files, name)
+		}
+	}
+	return index
+}
+
+// tracksPlaceholder reports whether git tracks a file such as .keep in or below dir.
+func (g gitIndexes) tracksPlaceholder(dir string) bool {
+	index := g.findIndex(dir)
+	return hasPathInside(index.placeholders, strings.TrimPrefix(dir, index.dir+"/"))
 }
 
 // tracksAny reports whether git tracks a file, or any file in a folder. name is an absolute path without links.
@@ -59,7 +78,7 @@ func (g gitIndexes) findIndex(name string) *gitIndex {
 		if !filepath.IsAbs(gitDir) {
 			gitDir = filepath.Join(name, gitDir)
 		}
-		g[name] = &gitIndex{dir: name, files: parseIndex(readRegularFile(filepath.Join(gitDir, "index")))}
+		g[name] = newGitIndex(name, parseIndex(readRegularFile(filepath.Join(gitDir, "index"))))
 	}
 	return g[name]
 }
@@ -73,12 +92,12 @@ func readRegularFile(name string) []byte {
 	return data
 }
 
-// parseIndex returns the value of gitIndex.files, or nil if the index is damaged.
+// parseIndex returns the sorted names in an index, or nil if the index is damaged.
 func parseIndex(index []byte) []string {
 	for _, hashSize := range []int{20, 32} { // the index does not say whether the repository uses SHA-1 or SHA-256
 		if files, ok := parseIndexEntries(index, hashSize); ok {
 			slices.Sort(files)
-			return slices.DeleteFunc(files, func(name string) bool { return isPlaceholder(path.Base(name)) })
+			return files
 		}
 	}
 	return nil

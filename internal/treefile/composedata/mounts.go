@@ -23,12 +23,18 @@ type listing struct {
 	isDirect bool
 }
 
+// listTargets returns the paths in the container at which the Compose file mounts something.
+func (pl *planner) listTargets(s *compose.Service) []string {
+	targets := tmpfsTargets(s)
+	for _, u := range pl.uses[s.Name] {
+		targets = append(targets, u.Target)
+	}
+	return targets
+}
+
 // listMounts returns the mounts of a service.
 func (pl *planner) listMounts(s *compose.Service) (mounts []Mount) {
-	taken := tmpfsTargets(s)
-	for _, u := range pl.uses[s.Name] {
-		taken = append(taken, u.Target)
-	}
+	taken := pl.listTargets(s)
 	for _, u := range pl.uses[s.Name] {
 		if u.source == nil {
 			mounts = append(mounts, Mount{Mount: u.Mount})
@@ -77,9 +83,9 @@ func (pl *planner) listSourcesInside(s *source) (inside []*source) {
 func (pl *planner) needsOwnMount(s *source) bool {
 	outer := pl.findEnclosing(s.key, func(*source) bool { return true })
 	if s.kind == Data {
-		return s.root == s
+		return s.root == s || s.mustExist
 	}
-	return s.kind != outer.kind && (outer.kind == Data || len(s.uses) == 0)
+	return s.kind == Scratch || s.kind != outer.kind && (outer.kind == Data || len(s.uses) == 0)
 }
 
 // isCoveredAt reports whether another mount of the service hides a path inside the mount of u.
@@ -127,7 +133,7 @@ func (pl *planner) enclosesOnlyData(s *source) bool {
 			roots = append(roots, inner.key)
 		}
 	}
-	return s.kind != Data && len(roots) > 0 && leadsOnlyTo(s.key, roots)
+	return s.kind != Data && s.kind != Scratch && len(roots) > 0 && leadsOnlyTo(s.key, roots)
 }
 
 // leadsOnlyTo reports whether each entry of dir is one of the sorted paths, or a folder that leads only to them.

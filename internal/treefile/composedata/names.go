@@ -36,6 +36,13 @@ func (pl *planner) nameVolumes(roots []*source) {
 		return cmp.Or(trueFirst(wasVolume[a], wasVolume[b]), namesake[a].use.order-namesake[b].use.order)
 	})
 	taken := make(map[string]bool)
+	roots = slices.DeleteFunc(roots, func(s *source) bool {
+		s.volume.Name = pl.keptNames[s]
+		variable := tree.Volume{Name: s.volume.Name}.Variable()
+		isKept := s.volume.Name != "" && !taken[variable] && !pl.mountsNamedVolume(s.volume.Name)
+		taken[variable] = taken[variable] || isKept
+		return isKept
+	})
 	for attempt := 0; len(roots) > 0; attempt++ {
 		roots = slices.DeleteFunc(roots, func(s *source) bool {
 			s.volume.Name = namesake[s].proposeName(attempt)

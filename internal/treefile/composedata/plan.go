@@ -2,6 +2,7 @@ package composedata
 
 import (
 	"cmp"
+	"errors"
 	"fmt"
 	"maps"
 	"path"
@@ -29,6 +30,7 @@ const (
 	Data    Kind = "data"    // a volume
 	Shipped Kind = "shipped" // a read-only copy that apply uploads
 	Host    Kind = "host"    // the same path on the node
+	Scratch Kind = "scratch" // a writable folder that is empty at each start
 )
 
 // Plan says where the data of a project is, and where its services find it in the tree.
@@ -43,6 +45,10 @@ type Plan struct {
 	Choices []Choice
 	// CopyCommand is the command line that copies the data. The importer sets it.
 	CopyCommand string
+	// Untracked lists paths that a service could write under Compose and that git does not track, but that get no volume.
+	Untracked []string
+	// IsCommitted reports whether a file, or any file in a folder, is part of the project's commit.
+	IsCommitted func(path string) bool
 }
 
 // Volume is a volume of the tree.
@@ -101,6 +107,8 @@ type source struct {
 	takesAll bool
 	// isImplied is true if the source was found inside a shipped folder.
 	isImplied bool
+	// mustExist is true for a folder inside a volume that gets a mount of its own, so that the node creates it.
+	mustExist bool
 	// hasOnlyData is true for a folder that is not data itself, but has nothing except the data of other mounts. A backup
 	// service often mounts such a folder.
 	hasOnlyData bool
@@ -121,18 +129,51 @@ type use struct {
 }
 
 type planner struct {
-	project *compose.Project
-	dir     string
-	sources map[string]*source // by key
-	keys    []string           // of sources, sorted
-	uses    map[string][]*use  // by service
-	count   int                // of all uses
-	git     gitIndexes
+	project       *compose.Project
+	dir           string
+	sources       map[string]*source // by key
+	keys          []string           // of sources, sorted
+	uses          map[string][]*use  // by service
+	count         int                // of all uses
+	git           gitIndexes
+	ignored       *ignoreFiles
+	hasRepository bool // git tracks files of the project
+	// isRepeatable is true if the choices may depend only on the project's commit and on the running tree.
+	isRepeatable bool
+	keptNames    map[*source]string // the names that volumes have in the running tree
+	untracked    []string           // as in Plan
+	doubts       []error            // about the paths for which the user must choose
 }
 
 // New returns the plan for a project whose Compose file is in dir.
 func New(project *compose.Project, dir string) (*Plan, error) {
-	pl := &planner{project: project, dir: dir, sources: make(map[string]*source), uses: make(map[string][]*use), git: make(gitIndexes)}
+	return newPlanner(project, dir).makePlan(nil)
+}
+
+// NewRepeatable is like New, but returns the same plan for every checkout of one commit, or an error that says what to add.
+// running has the programs of the running tree, by the name of their service. Their mounts keep their kinds and their volumes.
+func NewRepeatable(project *compose.Project, dir string, running map[string]*tree.Program) (*Plan, error) {
+	pl := newPlanner(project, dir)
+	pl.isRepeatable = true
+	return pl.makePlan(running)
+}
+
+func newPlanner(project *compose.Project, dir string) *planner {
+	pl := &planner{
+		project: project, dir: dir, sources: make(map[string]*source), uses: make(map[string][]*use),
+		git: make(gitIndexes), keptNames: make(map[*source]string),
+	}
+	top := resolveLinks(dir)
+	pl.hasRepository = pl.git.tracksAny(top)
+	if pl.hasRepository {
+		top = pl.git.findIndex(top).dir
+	}
+	pl.ignored = newIgnoreFiles(top)
+	return pl
+}
+
+func (pl *planner) makePlan(running map[string]*tree.Program) (*Plan, error) {
+	project := pl.project
 	services := slices.DeleteFunc(slices.Clone(project.Services), func(s *compose.Service) bool {
 		return s.Image == "" && !s.HasBuild || len(s.Mounts) > MaxMounts
 	})
@@ -151,20 +192,29 @@ func New(project *compose.Project, dir string) (*Plan, error) {
 	if err := pl.applyExtension(); err != nil {
 		return nil, err
 	}
+	for _, s := range services {
+		pl.keepRunningMounts(s.Name, running[s.Name])
+	}
 	pl.keys = slices.Sorted(maps.Keys(pl.sources))
 	for _, key := range pl.keys { // a folder comes before what is in it
 		pl.classifySource(pl.sources[key])
+	}
+	for _, key := range slices.Sorted(maps.Keys(pl.sources)) {
+		if s := pl.sources[key]; s.kind == Scratch || pl.isRepeatable && s.root == s && s.path != "" && !pl.git.tracksAny(key) {
+			pl.addSkeleton(s)
+		}
 	}
 	pl.keys = slices.Sorted(maps.Keys(pl.sources)) // with the data that was found in shipped folders
 	for _, s := range pl.sources {
 		s.hasOnlyData = pl.enclosesOnlyData(s)
 	}
-	plan := &Plan{Project: project.NormalizedName, Dir: dir, Mounts: make(map[string][]Mount)}
+	plan := &Plan{Project: project.NormalizedName, Dir: pl.dir, Mounts: make(map[string][]Mount), Untracked: pl.untracked}
+	plan.IsCommitted = func(name string) bool { return pl.isCommitted(resolveLinks(name)) }
 	for _, s := range services {
 		plan.Mounts[s.Name] = pl.listMounts(s)
 	}
 	plan.Volumes, plan.Choices = pl.completeVolumes(), pl.listChoices()
-	return plan, nil
+	return plan, errors.Join(pl.doubts...)
 }
 
 func (pl *planner) addUse(u *use) {
@@ -312,8 +362,8 @@ func (pl *planner) applyExtension() error {
 		key := resolveLinks(name)
 		isMounted := pl.sources[key] != nil || pl.findEnclosing(key, func(*source) bool { return true }) != nil
 		switch {
-		case kind != Data && kind != Shipped && kind != Host:
-			return fmt.Errorf("%s (line %d): %.100q must be data, shipped or host, %s", Extension, v.Line, v.Key, example)
+		case kind != Data && kind != Shipped && kind != Host && kind != Scratch:
+			return fmt.Errorf("%s (line %d): %.100q must be data, shipped, scratch or host, %s", Extension, v.Line, v.Key, example)
 		case !isMounted:
 			return fmt.Errorf("%s (line %d): no service mounts %.100q or a folder around it; correct the path, or remove it", Extension, v.Line, v.Key)
 		}

@@ -41,6 +41,10 @@ func must(t *testing.T, err error) {
 // planFor reads a file such as "a: ./x:/x ./y:/y:ro; b: ./x:/z", with further keys of the project after a line break.
 // A word of a service that contains = is one of its keys.
 func planFor(t *testing.T, dir, text string) (*Plan, error) {
+	return New(loadProject(t, dir, text), dir)
+}
+
+func loadProject(t *testing.T, dir, text string) *compose.Project {
 	services, rest, _ := strings.Cut(text, "\n")
 	file := rest + "\nservices:\n"
 	for service := range strings.SplitSeq(services, "; ") {
@@ -59,7 +63,7 @@ func planFor(t *testing.T, dir, text string) (*Plan, error) {
 	}
 	project, err := compose.Load(compose.Input{Dir: dir, Name: "compose.yaml", Text: file, LookUpEnv: func(string) (string, bool) { return "", false }})
 	must(t, err)
-	return New(project, dir)
+	return project
 }
 
 // describeMounts returns words such as a:/data=a-data/sub,shared,ro for a volume, and a:/app=./src for a shipped path.
@@ -93,6 +97,7 @@ func TestWhatMountsBecome(t *testing.T) {
 		"backup and more": {"d/db/x d/y", "db: ./d/db:/data; z: ./d:/b:ro", "db:/data=db-data,shared z:/b/db=db-data,shared,ro z:/b=./d"},
 		"data in code": {"+src/a.php +src/pub/i.php src/pub/up/x +src/log/.keep", "a: ./src:/app; n: ./src/pub:/www:ro",
 			"a:/app/log=a-log a:/app/pub/up=a-up,shared a:/app=./src n:/www/up=a-up,shared,ro n:/www=./src/pub"},
+		"stray file":       {"+a.py .coverage +lib/.keep", "a: .:/app", "a:/app/log=./log,scratch a:/app/tmp=./tmp,scratch a:/app=."},
 		"covered data":     {"+src/a.php src/up/x", "a: ./src:/app up:/app/up", "a:/app/up=up a:/app=./src"},
 		"data beside code": {"+src/a.py +src/lib/b.py src/a.db src/up/x", "a: ./src:/app", "a:/app/a.py=./src/a.py a:/app/lib=./src/lib a:/app=a-app"},
 		"project as data":  {"pg/x", "a: .:/app; db: ./pg:/data", "a:/app/pg=db-data,shared a:/app=a-app db:/data=db-data,shared"},
@@ -131,7 +136,7 @@ func TestWhereTheDataIs(t *testing.T) {
 }
 
 func TestMistakesInTheExtension(t *testing.T) {
-	for value, want := range map[string]string{"[./x]": "must be a map", "{./x: volume}": "must be data, shipped or host", "{./y: data}": `no service mounts "./y"`} {
+	for value, want := range map[string]string{"[./x]": "must be a map", "{./x: volume}": "must be data, shipped, scratch or host", "{./y: data}": `no service mounts "./y"`} {
 		if _, err := planFor(t, writeProject(t, ""), "a: ./x:/x\n"+Extension+": "+value); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%s: got %v, want %q", value, err, want)
 		}

@@ -12,7 +12,7 @@ func TestEntriesHaveTheirLineAndSource(t *testing.T) {
 	want := []Entry{
 		{Name: "A", Value: "1\n2", Line: 2, Source: "A='1\n2' # note"},
 		{Name: "B", IsBare: true, Line: 5, Source: "B"},
-		{Name: "C", Value: "b", Line: 6, Source: "C=$B$D"},
+		{Name: "C", Value: "b", Line: 6, Source: "C=$B$D", HasUnsetVariable: true},
 	}
 	if err != nil || !slices.Equal(got, want) {
 		t.Errorf("got %+v, %v", got, err)

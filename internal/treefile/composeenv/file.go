@@ -18,6 +18,8 @@ type Entry struct {
 	Line   int
 	// Source is the entry as it is written, which may span several lines.
 	Source string
+	// HasUnsetVariable is true if Value lacks a variable that has neither a value nor a default.
+	HasUnsetVariable bool
 }
 
 type parser struct {
@@ -42,6 +44,7 @@ func Parse(text string, overrides, earlier LookUp) ([]Entry, error) {
 		}
 		source := start[:len(start)-len(p.rest)]
 		e.Line, e.Source = line, strings.TrimSpace(source)
+		e.HasUnsetVariable, p.sawUnset = p.sawUnset, false
 		line += strings.Count(source, "\n")
 		if e.Name == "" {
 			continue

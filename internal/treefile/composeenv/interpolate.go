@@ -48,7 +48,8 @@ type Interpolator struct {
 	// OnMissing, if it is set, is called for each variable that has neither a value nor a default. Without
 	// it, such a variable is empty, and one that is required with ? is an error.
 	OnMissing func(name string, isRequired bool)
-	added     int // bytes that variables have added
+	sawUnset  bool // a variable was empty because it is not set
+	added     int  // bytes that variables have added
 }
 
 // Interpolate replaces $$, $NAME and ${…}. Any other dollar sign stays.
@@ -124,6 +125,8 @@ func (in *Interpolator) evaluate(expr string, depth int) (string, error) {
 		in.OnMissing(name, isRequired)
 	case !isSet && isRequired:
 		return "", errors.New("a variable that the line requires with ? has no value")
+	case !isSet && isPlain:
+		in.sawUnset = true
 	}
 	return value, nil
 }

@@ -1,0 +1,165 @@
+package main
+
+import (
+	"context"
+	"fmt"
+	"maps"
+	"slices"
+	"time"
+
+	"github.com/urfave/cli/v2"
+
+	"github.com/selfware/selfware/api/apitype"
+	"github.com/selfware/selfware/api/client"
+	"github.com/selfware/selfware/cmd/selfware-node/show"
+	"github.com/selfware/selfware/internal/shipping/upload"
+	"github.com/selfware/selfware/internal/textutil"
+	"github.com/selfware/selfware/internal/treefile/composedeploy"
+	"github.com/selfware/selfware/spec"
+)
+
+// composeDeploy is the apply or the plan of a Compose project.
+type composeDeploy struct {
+	*composedeploy.Project
+	c       *cli.Context
+	cl      *client.Client
+	files   []upload.File
+	secrets map[string][]byte
+	// missingSecrets are not in the cluster yet. changedSecrets had another value before this deploy.
+	missingSecrets, changedSecrets []string
+}
+
+// newComposeDeploy converts a project, and makes the checks that need no images.
+func newComposeDeploy(c *cli.Context, cl *client.Client, in *composeInput) (*composeDeploy, error) {
+	p, err := in.convert(c, cl)
+	if err != nil {
+		return nil, err
+	}
+	d := &composeDeploy{Project: p, c: c, cl: cl, files: []upload.File{{Path: in.file, Text: p.Text, LeftOut: p.LeftOut, OmitsCovered: true}}}
+	if len(p.Compose.Files) > 1 {
+		d.printNote("merged with " + textutil.AndList(p.Compose.Files[1:]))
+	}
+	if err := p.CheckVolumes(func() ([]apitype.Volume, error) { return cl.Volumes(c.Context) }); err != nil {
+		return nil, err
+	}
+	if d.secrets, err = p.ReadSecrets(); err != nil || len(d.secrets) == 0 {
+		return d, err
+	}
+	existing, err := cl.Secrets(c.Context)
+	d.missingSecrets = slices.DeleteFunc(slices.Sorted(maps.Keys(d.secrets)), func(name string) bool {
+		return slices.ContainsFunc(existing, func(s apitype.Secret) bool { return s.Name == name })
+	})
+	return d, err
+}
+
+func (d *composeDeploy) printNote(note string) {
+	printWarnings(d.c, d.files[0].Path, []string{"note: " + show.Clean(note)})
+}
+
+func planCompose(c *cli.Context, cl *client.Client, in *composeInput) error {
+	d, err := newComposeDeploy(c, cl, in)
+	if err != nil {
+		return err
+	}
+	if len(d.Builds) > 0 {
+		d.printNote("plan does not build, so it uses the images that Docker has now")
+	}
+	if len(d.missingSecrets) > 0 {
+		d.printNote("apply will first set " + textutil.AndList(d.missingSecrets) + ", so it will not be refused for these secrets")
+	}
+	for _, note := range d.DescribePauses() {
+		d.printNote(note)
+	}
+	return printPlans(c, cl, d.files)
+}
+
+func applyCompose(c *cli.Context, cl *client.Client, in *composeInput, request applyRequest) error {
+	d, err := newComposeDeploy(c, cl, in)
+	if err != nil {
+		return err
+	}
+	if err := d.buildImages(); err != nil {
+		return err
+	}
+	// The upload is refused while a secret is missing. The other secrets restart services, so they are set as late as possible.
+	if err := d.setSecrets(d.missingSecrets); err != nil {
+		return err
+	}
+	request.names, request.files = []string{d.Tree.Name}, d.files
+	request.beforeSubmit = func() error { return d.setSecrets(slices.Sorted(maps.Keys(d.secrets))) }
+	request.adjustWait = d.adjustWait
+	if err := request.submitAndWait(c, cl); err != nil {
+		if len(d.changedSecrets) > 0 {
+			return fmt.Errorf("%w\nsecrets are not rolled back, so the new value of %s stays", explainError(c, err), textutil.AndList(d.changedSecrets))
+		}
+		return err
+	}
+	for _, note := range d.DescribePauses() {
+		d.printNote(note)
+	}
+	d.printFailover()
+	return nil
+}
+
+func (d *composeDeploy) buildImages() error {
+	if len(d.Builds) == 0 || d.c.Bool("no-build") {
+		return nil
+	}
+	cluster, err := upload.Remote{Client: d.cl, Tree: d.Tree.Name}.Describe(d.c.Context)
+	if err != nil {
+		return err
+	}
+	return d.BuildImages(d.c.Context, cluster.Architectures, d.c.App.ErrWriter)
+}
+
+// setSecrets sets some of the project's secrets. A secret that keeps its value restarts nothing.
+func (d *composeDeploy) setSecrets(names []string) error {
+	if len(names) == 0 {
+		return nil
+	}
+	values := make(map[string][]byte)
+	for _, name := range names {
+		values[name] = d.secrets[name]
+	}
+	done, err := d.cl.SetSecrets(d.c.Context, values)
+	if err != nil {
+		return err
+	}
+	for _, name := range names {
+		delete(d.secrets, name)
+		if slices.Contains(done.Unchanged, name) {
+			continue
+		}
+		fmt.Fprintf(d.c.App.Writer, "Set the secret %s.\n", name)
+		if !slices.Contains(d.missingSecrets, name) {
+			d.changedSecrets = append(d.changedSecrets, name)
+		}
+	}
+	return nil
+}
+
+// adjustWait gives the services the time that they may take to start, and shows the output of migrations.
+func (d *composeDeploy) adjustWait(change *awaitedChange, plans []apitype.Plan) {
+	change.startTime = d.StartTime()
+	output := &migrationOutput{w: d.c.App.Writer, cl: d.cl, project: d.Project, index: change.index, runs: make(map[migrationRun]*printedOutput)}
+	change.observe = output.printNewLines
+	isRolling := len(plans) > 0 && slices.ContainsFunc(plans[0].Changes, func(ch spec.Change) bool { return ch.Effect == spec.InTurn })
+	if isRolling && d.Tree.Update != nil && !d.c.IsSet("stable-for") { // the update has watched each service for min_ready
+		change.stableFor = max(0, change.stableFor-d.Tree.Update.MinReady)
+	}
+}
+
+func (d *composeDeploy) printFailover() {
+	ctx, cancel := context.WithTimeout(d.c.Context, 10*time.Second)
+	defer cancel()
+	nodes, err := d.cl.Nodes(ctx)
+	var volumes []apitype.Volume
+	if err == nil {
+		volumes, err = d.cl.Volumes(ctx)
+	}
+	if err != nil {
+		d.printNote("cannot tell what would survive a lost machine: " + explainError(d.c, err).Error())
+		return
+	}
+	fmt.Fprintln(d.c.App.Writer, d.DescribeFailover(nodes, volumes))
+}

@@ -1,0 +1,73 @@
+package importer
+
+import (
+	"cmp"
+	"fmt"
+	"strings"
+
+	"github.com/selfware/selfware/internal/treefile/compose"
+)
+
+// This file marks the values that come from .env, an env_file or the environment, so that the cluster encrypts them.
+
+// argumentPrefix begins the names of the variables that hold words of commands.
+const argumentPrefix = "COMPOSE_ARG_"
+
+// outsideValues has the values of a service that are not written in the Compose files.
+type outsideValues struct {
+	variables map[string]string
+	arguments int // the number of variables that hold words of commands
+}
+
+func (o *outsideValues) setVariable(name, value string) {
+	if o.variables == nil {
+		o.variables = make(map[string]string)
+	}
+	o.variables[name] = value
+}
+
+// mentions reports whether any of the values contains a text.
+func (o *outsideValues) mentions(text string) bool {
+	for _, value := range o.variables {
+		if strings.Contains(value, text) {
+			return true
+		}
+	}
+	return false
+}
+
+// encryptWords returns the words of the command from, with a reference to a variable in place of each word that the
+// Compose file does not have.
+func (s *composeService) encryptWords(words []string, from *compose.Value) []string {
+	if !s.p.isFlat() || !from.HasOutsideText() {
+		return words
+	}
+	written := make(map[string]bool)
+	for v := range from.All() {
+		written[cmp.Or(v.Template, v.Text)] = true
+		for word := range strings.FieldsSeq(v.Template) {
+			written[word] = true
+		}
+	}
+	return mapStrings(words, func(word string) string {
+		if word == "" || written[word] {
+			return word
+		}
+		s.outside.arguments++
+		name := fmt.Sprint(argumentPrefix, s.outside.arguments)
+		s.c.setEnv(name, word, settingOf(from))
+		s.outside.setVariable(name, word)
+		return "$(" + name + ")"
+	})
+}
+
+// writeEncryptedValues asks for the encryption of the child's variables whose values come from outside.
+func (s *composeService) writeEncryptedValues() {
+	for _, e := range s.c.findOrAddKey("env").below {
+		if value := s.outside.variables[e.key]; value != "" && e.value != "" {
+			e.value = formatEncrypted(value)
+		}
+	}
+}
+
+func formatEncrypted(value string) string { return "{encrypt: " + yamlQuote(value) + "}" }

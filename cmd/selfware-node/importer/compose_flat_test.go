@@ -1,0 +1,110 @@
+package importer
+
+import (
+	"maps"
+	"path/filepath"
+	"reflect"
+	"strings"
+	"testing"
+
+	"github.com/selfware/selfware/internal/treefile/compose"
+	"github.com/selfware/selfware/internal/treefile/composedeploy"
+)
+
+// convertFlat converts a case for apply. In text, which is the tree file or the error, each run of white space is one space.
+func convertFlat(dir string, c imageCase, flags compose.Flags) (p *composedeploy.Project, text string) {
+	p, err := ConvertProject(filepath.Join(dir, "compose.yaml"), []byte(c.composeFile()), composedeploy.Options{Flags: flags})
+	if err != nil {
+		return nil, err.Error()
+	}
+	return p, strings.Join(strings.Fields(cachedRegexp(`(?m)^\s*#.*`).ReplaceAllString(p.Text, "")), " ")
+}
+
+func writeFlatProject(t *testing.T) string {
+	files := map[string]string{compose.ClusterFile: "name: shop", ".env": "PW='p$(w)'\nN=2\nHALF=a$SHOP_NONE", "half.env": "A=$SHOP_NONE"}
+	maps.Copy(files, imageCaseFiles)
+	return writeProject(t, files)
+}
+
+func TestFlatTrees(t *testing.T) {
+	t.Setenv("SHOP_SET", "here")
+	dir := writeFlatProject(t)
+	for _, c := range []imageCase{
+		{"depends_on: {b: {condition: service_completed_successfully}}", "b: {image: b, restart: always}", "starts_after: b: finished", "stage"},
+		{"depends_on: [b]", "b: {image: '$SHOP_NONE', profiles: [x]}", "per_child: true", "id: b"},
+		{"ulimits: {nofile: 1000000, memlock: -1}", "", "nofile: 1000000 memlock: unlimited", "lowered"},
+		{"privileged: true, x-selfware: {ignore: [privileged]}", "", "image: app", "ignore"},
+
+		{"environment: {A: 'x:$PW@db', B: plain, C: '${SHOP_NONE:-c}'}", "", `A: {encrypt: "x:p$(w)@db"} B: plain C: c`, "$$"},
+		{"environment: [SHOP_SET, PW, A=own], env_file: app.env", "", `{encrypt: here} PW: {encrypt: "p$(w)"} A: own B: {encrypt: "$(id)"}`, "file"},
+		{"command: 'db --pass=$SHOP_SET -v'", "", `run: [db, "$(COMPOSE_ARG_1)", -v] env: COMPOSE_ARG_1: {encrypt: --pass=here}`, "ARG_2"},
+		{"healthcheck: {test: [CMD-SHELL, 'ping $SHOP_SET']}", "", `-c, "$(COMPOSE_ARG_1)"]`, "here\"]"},
+		{"environment: {A: a, B: $PW, C: c}, x-selfware: {env: {B: {secret: shop/b}, C: null, D: $SHOP_SET}}", "", "A: a B: {secret: shop/b} D: {encrypt: here}", "(w)"},
+		{"volumes: ['d:/d'], x-selfware: {backup: {schedule: '@daily', to: 's3:x/y', env: {RESTIC_PASSWORD: $PW}}}", "", "{secret: shop/RESTIC_PASSWORD.a}", "(w)"},
+
+		{"ports: ['80:8000'], x-selfware: {url: 'https://shop.test', allow: 10.0.0.0/8}", "", `url: "https://shop.test", allow:`, "publish"},
+		{"ports: ['80:8000'], volumes: ['d:/d:ro']", "", "replicas: 1", "listening"},
+		{"ports: ['80:8000'], volumes: ['d:/d']", "", "hold_for_update: true", "replicas"},
+		{"ports: ['80:8000'], volumes: ['d:/d'], x-selfware: {update: {order: start_first}}", "", "shared: true", "listening"},
+		{"volumes: ['d:/d'], x-selfware: {replicas: $N}", "", "shared: true", "replicas: 1"},
+		{"x-selfware: {update: {deadline: 1h}}", "", "deadline: 1h children:", "replicas"},
+		{"restart: always, depends_on: [b], x-selfware: {schedule: '@daily'}", "b: {image: b}", "schedule:", "permanent"},
+	} {
+		if p, text := convertFlat(dir, c, compose.Flags{}); p == nil || !strings.Contains(text, c.want) || strings.Contains(text, c.unwanted) {
+			t.Errorf("want %q and no %q for %s, got\n%s", c.want, c.unwanted, c.keys, text)
+		}
+	}
+}
+
+func TestFlatErrorsSayWhatToAdd(t *testing.T) {
+	dir := writeFlatProject(t)
+	for keys, want := range map[string]string{
+		"environment: [A=$SHOP_NONE]":                       "${SHOP_NONE} (line 1) is not set",
+		"command: $HALF":                                    "HALF in .env uses a variable that is not set",
+		"env_file: half.env":                                "A (./half.env, line 1) uses a variable",
+		"env_file: none.env":                                "./none.env does not exist",
+		"image: ''":                                         "neither image nor build",
+		"depends_on: [b]":                                   "no such service",
+		"sysctls: [a=1]":                                    "ignore: [sysctls]",
+		"volumes: ['./dist:/www:ro']":                       "./dist, which does not exist",
+		"volumes: ['./conf:/conf']":                         `x-selfware-volumes: {"./conf": shipped}`,
+		"x-selfware: [url]":                                 "must be a map",
+		"x-selfware: {id: b}":                               `cannot have the key "id"`,
+		"\n x-selfware: {miror: 1GiB}":                      "a (line 2): ",
+		"ports: [1, 2], x-selfware: {url: 'http://a.test'}": `{ports: {app: {listen: 1, url: "http://a.test"}}}`,
+		"ports: ['443:1'], x-selfware: {ports: {web: {listen: 2, url: 'http://a.test'}}}": "publishes port 443",
+	} {
+		if p, text := convertFlat(dir, imageCase{keys: keys}, compose.Flags{}); p != nil || !strings.Contains(text, want) {
+			t.Errorf("want the error %q for %s, got\n%s", want, keys, text)
+		}
+	}
+	if _, text := convertFlat(t.TempDir(), imageCase{}, compose.Flags{}); !strings.Contains(text, "no name") {
+		t.Errorf("a project without a name gives\n%s", text)
+	}
+}
+
+func TestFlatFilesAndFlags(t *testing.T) {
+	dir := writeProject(t, map[string]string{
+		compose.ClusterFile: "name: shop\nservices: {a: {user: cluster, working_dir: /cluster}}", "compose.override.yaml": "services: {a: {command: debug}}",
+		".env": "WHO=live", "test.env": "WHO=test", "test.yaml": "services: {a: {user: $WHO}}",
+	})
+	_, text := convertFlat(dir, imageCase{}, compose.Flags{ProjectName: "shop-test", MoreFiles: []string{dir + "/test.yaml"}, EnvFiles: []string{dir + "/test.env"}})
+	if !strings.Contains(text, "name: shop-test") || !strings.Contains(text, "dir: /cluster user: test") {
+		t.Errorf("with flags, got\n%s", text)
+	}
+	if _, text := convertFlat(dir, imageCase{}, compose.Flags{}); !strings.Contains(text, "image: app dir: /cluster user: cluster") {
+		t.Errorf("without flags, got\n%s", text)
+	}
+}
+
+func TestDependsOnChangesNoProgram(t *testing.T) {
+	dir := writeFlatProject(t)
+	const others = "b: {image: b, command: serve, ports: ['127.0.0.1:1:1']}, c: {image: redis, command: serve}"
+	before, _ := convertFlat(dir, imageCase{others: others}, compose.Flags{})
+	for _, keys := range []string{"depends_on: [b, c]", "depends_on: {b: {condition: service_healthy}, c: {condition: service_completed_successfully}}"} {
+		after, text := convertFlat(dir, imageCase{keys: keys, others: others}, compose.Flags{})
+		if after == nil || !reflect.DeepEqual(composedeploy.ProgramsByService(before.Tree), composedeploy.ProgramsByService(after.Tree)) {
+			t.Errorf("%s changes a program:\n%s", keys, text)
+		}
+	}
+}

@@ -1,0 +1,82 @@
+package composedeploy
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/selfware/selfware/api/apitype"
+	"github.com/selfware/selfware/internal/textutil"
+	"github.com/selfware/selfware/tree"
+)
+
+// DescribePauses returns a sentence for each service with a URL or a published port that stops first because of its volumes.
+func (p *Project) DescribePauses() (notes []string) {
+	for _, c := range p.Tree.Children {
+		isPublic := len(c.Sites) > 0 || slices.ContainsFunc(c.Program.Ports, func(port tree.Port) bool { return port.Publish != 0 })
+		i := slices.IndexFunc(c.Program.Volumes, func(v tree.Volume) bool { return !v.ReadOnly })
+		if isPublic && i >= 0 && !c.Many() && !c.Exclusive {
+			notes = append(notes, fmt.Sprintf("%s stops before its new version starts, because it writes to the volume %s, and its requests wait meanwhile. "+
+				"If two processes may share those files (a database must not), give it `x-selfware: {update: {order: start_first}}`.", c.ID, c.Program.Volumes[i].Name))
+		}
+	}
+	return notes
+}
+
+// DescribeFailover says what happens to each service if its machine is lost.
+func (p *Project) DescribeFailover(nodes []apitype.NodeStatus, volumes []apitype.Volume) string {
+	voters, reachable := 0, 0
+	for _, n := range nodes {
+		if n.Voter {
+			voters++
+		}
+		if n.Voter && n.Status != "lost" {
+			reachable++
+		}
+	}
+	if reachable-1 <= voters/2 {
+		return fmt.Sprintf("If a machine is lost: nothing is sure to fail over, because the cluster has only %s.",
+			textutil.Count(reachable, "reachable voting node", "reachable voting nodes"))
+	}
+	var moving, sentences []string
+	for _, c := range p.Tree.Children {
+		switch wait := p.describeWait(c, volumes); {
+		case p.IsMigration(c.ID):
+		case wait != "":
+			sentences = append(sentences, c.ID+" "+wait+".")
+		default:
+			moving = append(moving, c.ID)
+		}
+	}
+	switch {
+	case len(moving) == 1:
+		sentences = slices.Insert(sentences, 0, moving[0]+" fails over.")
+	case len(moving) > 1:
+		sentences = slices.Insert(sentences, 0, textutil.AndList(moving)+" fail over.")
+	}
+	return "If a machine is lost: " + strings.Join(sentences, "\n  ")
+}
+
+// describeWait says why a worker would not fail over, or returns "" if it would.
+func (p *Project) describeWait(c tree.ChildSpec, volumes []apitype.Volume) string {
+	if c.EachNode {
+		return "keeps running on the other machines"
+	}
+	for _, own := range c.Program.Volumes {
+		var v apitype.Volume
+		if i := slices.IndexFunc(volumes, func(v apitype.Volume) bool { return v.Name == own.FullName(p.Tree.Name, "") }); i >= 0 {
+			v = volumes[i]
+		}
+		switch node := cmp.Or(v.Node, "its node"); {
+		case v.Mirror == nil && c.Program.Mirror == 0:
+			return fmt.Sprintf("waits for %s, because its volume %s has no mirror", node, own.Name)
+		case v.Mirror == nil || v.Mirror.State != "protected":
+			return fmt.Sprintf("waits for %s until the mirror of its volume %s is protected", node, own.Name)
+		}
+	}
+	if c.Stays {
+		return "waits for its node, because it has move_after: never"
+	}
+	return ""
+}

@@ -1,0 +1,160 @@
+package composedeploy
+
+import (
+	"fmt"
+	"io"
+	"os"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/selfware/selfware/api/apitype"
+	"github.com/selfware/selfware/internal/textutil"
+	"github.com/selfware/selfware/internal/treefile/compose"
+	"github.com/selfware/selfware/internal/treefile/composedata"
+	"github.com/selfware/selfware/tree"
+)
+
+// Options say how to read a project.
+type Options struct {
+	compose.Flags
+	// NameInDocker is the name under which Docker has the project's volumes and images, if that is not the name of the tree.
+	NameInDocker string
+	// FetchRunning, if it is set, returns the tree of this name, or a tree without children if there is none.
+	FetchRunning func(name string) (tree.Spec, error)
+}
+
+// Project is a Compose project with its tree.
+type Project struct {
+	Compose *compose.Project
+	// Dir is the folder of the first Compose file.
+	Dir string
+	// Text is the file of Tree. It has passwords in plain text.
+	Text string
+	// Tree has one worker for each service. Running is the result of Options.FetchRunning.
+	Tree, Running tree.Spec
+	Data          *composedata.Plan
+	Builds        []Build
+	Secrets       []Secret
+	// LeftOut has the files that are not shipped with the folders that contain them.
+	LeftOut []string
+	// Warnings may have duplicates.
+	Warnings []string
+}
+
+// Secret is a secret that apply sets. It has one of File, Variable and Value.
+type Secret struct{ Name, File, Variable, Value string }
+
+// ReadSecrets returns the values of the project's secrets, by their names in the cluster.
+func (p *Project) ReadSecrets() (map[string][]byte, error) {
+	values := make(map[string][]byte)
+	for _, s := range p.Secrets {
+		value, origin := []byte(s.Value), "its value"
+		switch {
+		case s.File != "":
+			var err error
+			if value, err = readSecretFile(s.File); err != nil {
+				return nil, fmt.Errorf("cannot read the secret %s: %w", s.Name, err)
+			}
+			origin = "the file " + s.File
+		case s.Variable != "":
+			text, _ := p.Compose.LookUp(s.Variable)
+			value, origin = []byte(text), "the variable "+s.Variable
+		}
+		if len(value) == 0 || len(value) > tree.MaxSecret {
+			return nil, fmt.Errorf("cannot set the secret %s: %s must have from 1 to %d bytes", s.Name, origin, tree.MaxSecret)
+		}
+		values[s.Name] = value
+	}
+	return values, nil
+}
+
+func readSecretFile(name string) ([]byte, error) {
+	if info, err := os.Stat(name); err == nil && !info.Mode().IsRegular() { // a pipe might never end
+		return nil, fmt.Errorf("%s is not a regular file", name)
+	}
+	f, err := os.Open(name)
+	if err != nil {
+		return nil, err
+	}
+	defer f.Close()
+	return io.ReadAll(io.LimitReader(f, tree.MaxSecret+1))
+}
+
+// ProgramsByService returns the programs of a tree by the ids of their workers, whether or not the tree has stages.
+func ProgramsByService(t tree.Spec) map[string]*tree.Program {
+	programs := make(map[string]*tree.Program)
+	for rest := slices.Clone(t.Children); len(rest) > 0; rest = append(rest[1:], rest[0].Children...) {
+		if rest[0].Program != nil {
+			programs[rest[0].ID] = rest[0].Program
+		}
+	}
+	return programs
+}
+
+// listVolumes returns the names of the volumes of a tree, sorted.
+func listVolumes(t tree.Spec) (names []string) {
+	for _, p := range ProgramsByService(t) {
+		for _, v := range p.Volumes {
+			names = append(names, v.Name)
+		}
+	}
+	slices.Sort(names)
+	return slices.Compact(names)
+}
+
+// CheckVolumes refuses to leave a volume unused while an empty volume is created, as after the renaming of a service.
+// fetch returns the volumes of the cluster.
+func (p *Project) CheckVolumes(fetch func() ([]apitype.Volume, error)) error {
+	before, after := listVolumes(p.Running), listVolumes(p.Tree)
+	if len(before) == 0 || slices.Equal(before, after) {
+		return nil
+	}
+	existing, err := fetch()
+	if err != nil {
+		return err
+	}
+	exists := func(name string) bool {
+		return slices.ContainsFunc(existing, func(v apitype.Volume) bool { return strings.HasPrefix(v.Name+"/", p.Tree.Name+"/"+name+"/") })
+	}
+	unused := slices.DeleteFunc(slices.Clone(before), func(name string) bool { return slices.Contains(after, name) || !exists(name) })
+	created := slices.DeleteFunc(after, func(name string) bool { return slices.Contains(before, name) || exists(name) })
+	if len(unused) == 0 || len(created) == 0 {
+		return nil
+	}
+	service, target := "SERVICE", "PATH"
+	if i := slices.IndexFunc(p.Data.Volumes, func(v *composedata.Volume) bool { return v.Name == created[0] }); i >= 0 && len(unused)+len(created) == 2 {
+		service, target = p.Data.Volumes[i].Service, p.Data.Volumes[i].Target
+	}
+	return fmt.Errorf("cannot apply %s: the data in the volume %s would be left unused, while %s would start empty\n"+
+		"to keep the data, add `services: {%s: {volumes: [\"%s:%s\"]}}` to %s\n"+
+		"to start empty, first apply the project with neither the old mount nor the new one",
+		p.Tree.Name, textutil.AndList(unused), textutil.AndList(created), service, unused[0], target, compose.ClusterFile)
+}
+
+// StartTime returns how long the services may take to start, each after those that it depends on.
+func (p *Project) StartTime() (longest time.Duration) {
+	upAfter := make(map[string]time.Duration)
+	for _, c := range p.Tree.Children { // each comes after its dependencies
+		own := time.Minute
+		if p.Tree.Update != nil {
+			own = max(own, p.Tree.Update.Deadline)
+		}
+		if c.Program.Probe != nil {
+			own = max(own, c.Program.Probe.StartTimeout)
+		}
+		upAfter[c.ID] = own
+		for _, on := range c.StartsAfter {
+			upAfter[c.ID] = max(upAfter[c.ID], upAfter[on.ID]+own)
+		}
+		longest = max(longest, upAfter[c.ID])
+	}
+	return longest
+}
+
+// IsMigration reports whether another service waits for the exit of a service.
+func (p *Project) IsMigration(id string) bool {
+	return slices.ContainsFunc(p.Tree.Children, func(c tree.ChildSpec) bool {
+		return slices.Contains(c.StartsAfter, tree.StartCondition{ID: id, Until: tree.UntilFinished})
+	})
+}

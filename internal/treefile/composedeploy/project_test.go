@@ -1,0 +1,74 @@
+package composedeploy
+
+import (
+	"os"
+	"strings"
+	"testing"
+
+	"github.com/selfware/selfware/api/apitype"
+	"github.com/selfware/selfware/internal/treefile/compose"
+	"github.com/selfware/selfware/internal/treefile/composedata"
+	"github.com/selfware/selfware/internal/treefile/composeenv"
+	"github.com/selfware/selfware/tree"
+)
+
+// treeWithVolumes has one worker for each name, with a volume of that name.
+func treeWithVolumes(names string) tree.Spec {
+	t := tree.Spec{Name: "shop"}
+	for name := range strings.FieldsSeq(names) {
+		t.Children = append(t.Children, tree.ChildSpec{ID: name, Program: &tree.Program{Volumes: []tree.Volume{{Name: name}}}})
+	}
+	return t
+}
+
+func TestDataIsNotReplacedByAnEmptyVolume(t *testing.T) {
+	fetch := func() ([]apitype.Volume, error) {
+		return []apitype.Volume{{Name: "shop/old"}, {Name: "shop/imported"}}, nil
+	}
+	for after, isRefused := range map[string]bool{"new": true, "old new": false, "": false, "imported": false} {
+		p := Project{Running: treeWithVolumes("old"), Tree: treeWithVolumes(after), Data: new(composedata.Plan)}
+		if err := p.CheckVolumes(fetch); (err != nil) != isRefused {
+			t.Errorf("the volumes %q give %v", after, err)
+		}
+	}
+}
+
+func TestOnlyProtectedVolumesFailOver(t *testing.T) {
+	p := Project{Tree: treeWithVolumes("a b c")}
+	volumes := []apitype.Volume{
+		{Name: "shop/a", Mirror: &apitype.VolumeMirror{State: "protected"}},
+		{Name: "shop/b", Node: "n1", Mirror: &apitype.VolumeMirror{State: "catching_up"}}, {Name: "shop/c", Node: "n2"},
+	}
+	alive := apitype.NodeStatus{Voter: true, Status: "alive"}
+	for want, third := range map[string]string{"a fails over.": "alive", "b waits for n1 until": "alive", "c waits for n2, because": "alive", "nothing": "lost"} {
+		if got := p.DescribeFailover([]apitype.NodeStatus{alive, alive, {Voter: true, Status: third}}, volumes); !strings.Contains(got, want) {
+			t.Errorf("got %q, want %q", got, want)
+		}
+	}
+}
+
+func TestBuildGetsTheNodesPlatformAndTheProjectsVariables(t *testing.T) {
+	dir := t.TempDir()
+	project, err := compose.Load(compose.Input{
+		Dir: dir, Name: "compose.yaml", Text: "name: shop\nservices: {web: {build: {args: [A, B=3.10, C]}}}", LookUpEnv: composeenv.FromMap(map[string]string{"A": "$1"}),
+	})
+	if err != nil {
+		t.Fatal(err)
+	}
+	p := Project{Compose: project, Dir: dir, Builds: []Build{{project.Services[0], "shop-web:latest"}}}
+	nodes := map[string]string{"n1": "amd64", "n2": "arm64", "n3": "arm64"}
+	var output strings.Builder
+	t.Setenv("PATH", dir)
+	if err := p.BuildImages(t.Context(), nodes, &output); err == nil || !strings.Contains(err.Error(), "--no-build") {
+		t.Errorf("without Docker, got %v", err)
+	}
+	if err := os.WriteFile(dir+"/docker", []byte("#!/bin/sh\necho $1 $DOCKER_DEFAULT_PLATFORM; /bin/cat"), 0o700); err != nil {
+		t.Fatal(err)
+	}
+	err = p.BuildImages(t.Context(), nodes, &output)
+	for _, want := range []string{"compose linux/arm64", `"image": "shop-web:latest"`, `"args": {"A": "$$1", "B": "3.10"}`} {
+		if err != nil || !strings.Contains(output.String(), want) {
+			t.Errorf("want %s, got %v and\n%s", want, err, &output)
+		}
+	}
+}
