@@ -332,6 +332,13 @@ func TestRightsForFiles(t *testing.T) {
 	if code, body := ask("GET", "/v1/trees/other/files/"+digest+"/manifest", "", callers["other"]); code != 404 {
 		t.Errorf("a manifest: %d %s", code, body)
 	}
+	// Only a caller who may download the files of shop gets them copied.
+	for i, credential := range []func(*http.Request){callers["other"], w.grant(access.Grant{Name: "admin", Role: access.Admin})} {
+		code, body := ask("PUT", "/v1/trees/other/files/"+digest+"/manifest", manifest, credential)
+		if isAdmin := i == 1; code != 200 || strings.Contains(body, `"complete":true`) != isAdmin {
+			t.Errorf("an upload, as admin of the cluster: %v: %d %s", isAdmin, code, body)
+		}
+	}
 }
 
 func TestMalformedUploads(t *testing.T) {

@@ -60,7 +60,7 @@ func (f *pauseFinder) visitChildren(parent string, children []tree.ChildSpec, po
 		if name == "" || !f.restarts[path] {
 			continue
 		}
-		if advice := f.adviseAgainstPause(path, c, policy, exclusive); advice != "" {
+		if advice := f.adviseAgainstPause(path, c, port, policy, exclusive); advice != "" {
 			f.notes = append(f.notes, fmt.Sprintf("%s will pause, because %s stops before its new version starts, and requests fail after waiting %v: %s",
 				name, path, f.holdInUpdate(port), advice))
 		}
@@ -89,8 +89,10 @@ func findPublicPort(c *tree.ChildSpec) (name string, port tree.Port) {
 	return name, port
 }
 
+const sharingAdvice = "if two processes may use its volumes at once, give them `shared: true` and the child `replicas: 1`"
+
 // adviseAgainstPause says how to keep the worker c available during an update. It returns "" if c stays available.
-func (f *pauseFinder) adviseAgainstPause(path string, c *tree.ChildSpec, policy *tree.UpdatePolicy, exclusive bool) string {
+func (f *pauseFinder) adviseAgainstPause(path string, c *tree.ChildSpec, port tree.Port, policy *tree.UpdatePolicy, exclusive bool) string {
 	size, isScaled := f.sizes[path]
 	switch {
 	case isScaled:
@@ -108,8 +110,12 @@ func (f *pauseFinder) adviseAgainstPause(path string, c *tree.ChildSpec, policy 
 		return ""
 	case size > 1, c.EachNode:
 		return "to avoid that, give it `update: {parallel: 1}`"
+	case conflict == "volumes" && port.HoldForUpdate:
+		return sharingAdvice
 	case conflict == "volumes":
-		return "if two processes may use its volumes at once, give them `shared: true` and the child `replicas: 1`, or else raise the port's `hold`"
+		return sharingAdvice + ", or else raise the port's `hold`"
+	case conflict != "" && port.HoldForUpdate:
+		return "`" + conflict + "` rules out a second process"
 	case conflict != "":
 		return "`" + conflict + "` rules out a second process, so raise the port's `hold` if the start takes longer"
 	case c.Many():

@@ -17,6 +17,7 @@ func TestPauseNotes(t *testing.T) {
 		want                  string // empty if nothing pauses
 	}{
 		{keys: site, want: "https://shop.test will pause, because shop/web stops before its new version starts, and requests fail after waiting 15s: to avoid that, give it `replicas: 1` if"},
+		{keys: "ports: {http: {at: 8000, publish: 80, hold_for_update: true}}", want: "port 80 will pause, because shop/web stops before its new version starts, and requests fail after waiting 5m"},
 		{keys: "ports: {http: {at: 8000, publish: 80, hold: 40s}}", want: "port 80 will pause, because shop/web stops before its new version starts, and requests fail after waiting 40s"},
 		{keys: "ports: {http: 8000}"},
 		{keys: site + ", replicas: 1"},
