@@ -4,12 +4,15 @@ import (
 	"context"
 	"net"
 	"sync"
+	"time"
 
+	"github.com/selfware/selfware/cluster/decide"
 	"github.com/selfware/selfware/cluster/mux"
 	"github.com/selfware/selfware/doctor"
 	"github.com/selfware/selfware/gossip"
 	"github.com/selfware/selfware/internal/mirror/exchange"
 	"github.com/selfware/selfware/internal/mirror/local"
+	"github.com/selfware/selfware/internal/process/linux"
 	"github.com/selfware/selfware/internal/shipping/volume"
 )
 
@@ -31,8 +34,15 @@ func (n *Node) openMirrors() {
 		Place:   volume.Place{Store: n.settings.storeDir(n.dir), Cluster: mux.FirstID(n.settings.ClusterID), Node: n.self.ID},
 		DataDir: n.dir, IsEmbedded: n.runner == nil, PingSeconds: pingSeconds,
 		Endpoint: n.self.API, // WireGuard uses the UDP port with the number of the API's TCP port
-		Send:     n.mirrors.exchange.Send, InUse: storeNode{n}.FoldersInUse, Log: log,
+		Send:     n.mirrors.exchange.Send, InUse: storeNode{n}.FoldersInUse, LeaseEnd: n.leaseEnd, Log: log,
 	})
+}
+
+// leaseEnd returns the linux.BootTime at which the children that need the lease are dead, unless it is renewed.
+func (n *Node) leaseEnd() time.Duration {
+	times, now := decide.TimesOf(n.settings.Profile), linux.BootTime()
+	age, _ := n.agent.LeaseAge()
+	return now - age + times.Fence + times.Kill
 }
 
 func (m mirrorParts) run(ctx context.Context) error {

@@ -39,7 +39,7 @@ func (d Device) readState() (state steps.Device, exists bool, err error) {
 func (d Device) Attach(ctx context.Context) error { return d.attachWith(ctx, freezesAlone) }
 
 func (d Device) attachWith(ctx context.Context, fencing string) error {
-	if err := d.checkNoRescue(); err != nil {
+	if err := d.registerWithGuard(); err != nil {
 		return err
 	}
 	data, err := openLoop(ctx, d.imagePath())

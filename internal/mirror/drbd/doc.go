@@ -12,7 +12,7 @@
 //     on otherwise.
 //   - A device connects only with the fencing policy that freezes it when the connection is lost.
 //   - GiveUp frees all processes that wait for a frozen device, and none of them sees such a write succeed.
-//   - If no agent attends to a frozen device for 30 seconds, the guard frees them in the same way. That process runs
-//     before a device connects, and outlives the node.
+//   - If a freeze outlasts the node's lease, the guard frees them in the same way, and marks the copy as current. That
+//     process runs before a device connects, and outlives the node.
 //   - Each method may be interrupted, and called again.
 package drbd

@@ -8,6 +8,8 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"strconv"
+	"strings"
 	"syscall"
 	"time"
 
@@ -20,8 +22,10 @@ import (
 // because no program can start on a machine that is stalled for memory. It outlives the node, and exits when the last device is gone.
 
 const (
-	guardWord     = "__selfware_mirror_guard"
-	guardLockPath = handlerDir + "/guard.lock"
+	guardWord = "__selfware_mirror_guard"
+	guardName = "selfware-guard"
+	// guardLockPath gets another number whenever an upgrade must replace the guard.
+	guardLockPath = handlerDir + "/guard2.lock"
 	guardInterval = time.Second
 )
 
@@ -91,7 +95,7 @@ func prepareGuard() (*os.File, error) {
 	}
 	_ = unix.Setrlimit(unix.RLIMIT_LOCKS, &unix.Rlimit{Cur: unix.RLIM_INFINITY, Max: unix.RLIM_INFINITY})
 	_ = os.WriteFile("/proc/self/oom_score_adj", []byte("-1000"), 0)
-	_ = os.WriteFile("/proc/self/comm", []byte("selfware-guard"), 0) // "pkill selfware-node" must leave it alone
+	_ = os.WriteFile("/proc/self/comm", []byte(guardName), 0) // "pkill selfware-node" must leave it alone
 	if _, err := memlock.Lock(); err != nil {
 		return nil, fmt.Errorf("cannot lock its memory: %w", err)
 	}
@@ -102,7 +106,20 @@ func prepareGuard() (*os.File, error) {
 	if unix.FcntlFlock(f.Fd(), unix.F_OFD_SETLK, &unix.Flock_t{Type: unix.F_WRLCK}) != nil {
 		return nil, errors.New("another guard runs")
 	}
+	killOtherGuards()
 	return f, nil
+}
+
+// killOtherGuards kills the guard of an earlier version. This guard completes a rescue that is under way.
+func killOtherGuards() {
+	entries, _ := os.ReadDir("/proc")
+	for _, entry := range entries {
+		pid, err := strconv.Atoi(entry.Name())
+		dir := "/proc/" + entry.Name()
+		if err == nil && pid != os.Getpid() && readLine(dir+"/comm") == guardName && strings.Contains(readLine(dir+"/cmdline"), guardWord) {
+			_ = unix.Kill(pid, unix.SIGKILL) // it may have exited
+		}
+	}
 }
 
 // guardDevices returns when no device of a mirror is left.
@@ -127,7 +144,7 @@ func guardDevices() {
 			if state.IsFrozen && !isWatched[minor] {
 				isWatched[minor] = true
 				go func() {
-					if err := d.rescueIfUnattended(context.Background()); err != nil {
+					if err := d.watchFreeze(context.Background()); err != nil {
 						logToKernel(fmt.Sprintf("cannot watch the frozen device %s: %v", d.path(), err))
 					}
 					watchEnded <- minor

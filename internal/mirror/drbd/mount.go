@@ -98,7 +98,7 @@ func (d Device) GiveUp(ctx context.Context, dir string) error {
 		if err == nil {
 			return d.Remove(ctx)
 		}
-		if !wait.Sleep(patience, 50*time.Millisecond) {
+		if !wait.Sleep(patience, pollInterval) {
 			return errors.Join(fmt.Errorf("%s is still in use, perhaps in another mount namespace", d.path()), err)
 		}
 		d.killUsers()
@@ -113,7 +113,7 @@ func (d Device) failWrites(ctx context.Context) error {
 	}
 	state, _, err := d.readState()
 	if err == nil && state.Disk != steps.Diskless {
-		_, err = d.sendRequest(ctx, commandDetach, uint32(d.Minor), newForceOption(groupDetach))
+		err = d.detachByForce(ctx, state.IsFrozen)
 	}
 	if err != nil {
 		return err

@@ -22,6 +22,7 @@ const (
 	commandConnect    = 10
 	commandDisconnect = 11
 	commandDetach     = 18
+	commandSuspend    = 23
 	commandResume     = 24
 
 	groupDetach = 13

@@ -3,18 +3,21 @@ package drbd
 import (
 	"context"
 	"errors"
+	"fmt"
+	"io/fs"
 	"os"
 	"path/filepath"
 	"time"
 
 	"golang.org/x/sys/unix"
 
+	"github.com/selfware/selfware/internal/mirror/steps"
+	"github.com/selfware/selfware/internal/process/linux"
 	"github.com/selfware/selfware/internal/wait"
 )
 
-// This file ends a freeze that no agent attends to. The node may be down. Or its agent was killed while one of its threads
-// was waiting for the device, so that it can neither exit nor be replaced. The rescue runs in the guard. An ordinary freeze is
-// ended by the agent.
+// This file ends a freeze that has outlasted the node's lease, and so protects no running program any more. The rescue runs
+// in the guard, because the node may be down, or short of memory. An ordinary freeze is ended by the agent.
 
 const (
 	handlerSetting = "/sys/module/drbd/parameters/usermode_helper"
@@ -22,6 +25,12 @@ const (
 	handlerDir = "/run/selfware-mirror"
 	// rescuePatience is how long a frozen device may be without a call of MarkAttended.
 	rescuePatience = 30 * time.Second
+	// patienceWithoutLease is how long a freeze may last on a node that had no lease when it began.
+	patienceWithoutLease = 5 * time.Second
+	// rescuePause is the time after a failed rescue in which the agent can act.
+	rescuePause = 3 * time.Second
+	// leasePath names a file whose modification time, in Unix time, is the end of the lease by linux.BootTime.
+	leasePath = handlerDir + "/lease"
 )
 
 // handlerScript runs whenever a primary device loses its peer, and at other events. The exit codes 3 to 7 would end the freeze.
@@ -66,9 +75,33 @@ func (d Device) MarkAttended() {
 	_ = os.Chtimes(d.attendancePath(), now, now) // the file exists once the device has been attached
 }
 
-// checkNoRescue returns an error during a rescue, whose last command must not meet a device that has a disk again.
-func (d Device) checkNoRescue() error {
-	f, err := os.OpenFile(d.attendancePath(), os.O_RDONLY|os.O_CREATE, 0o600)
+// ExtendLease tells the guard by when the children that need the node's lease are dead, unless that lease is renewed. end is
+// by linux.BootTime.
+func ExtendLease(end time.Duration) {
+	if end <= readLeaseEnd() {
+		return
+	}
+	const next = leasePath + ".new"
+	at := time.Unix(0, int64(end))
+	if os.WriteFile(next, nil, 0o600) == nil && os.Chtimes(next, at, at) == nil { // the folder exists once there is a device
+		_ = os.Rename(next, leasePath)
+	}
+}
+
+func readLeaseEnd() time.Duration {
+	info, err := os.Stat(leasePath)
+	if err != nil {
+		return 0
+	}
+	return time.Duration(info.ModTime().UnixNano())
+}
+
+// CheckNoRescue returns an error during a rescue. Decide nothing about the device until that has ended.
+func (d Device) CheckNoRescue() error {
+	f, err := os.Open(d.attendancePath())
+	if errors.Is(err, fs.ErrNotExist) {
+		return nil
+	}
 	if err != nil {
 		return err
 	}
@@ -79,30 +112,77 @@ func (d Device) checkNoRescue() error {
 	return unix.Flock(int(f.Fd()), unix.LOCK_UN)
 }
 
-// rescueIfUnattended returns when the device is no longer frozen.
-func (d Device) rescueIfUnattended(ctx context.Context) error {
+// registerWithGuard must precede an attach. It fails during a rescue, which must not meet a device that has a disk again.
+func (d Device) registerWithGuard() error {
+	if err := errors.Join(os.WriteFile(d.attendancePath(), nil, 0o600), d.CheckNoRescue()); err != nil {
+		return err
+	}
+	return d.removeCurrentMark()
+}
+
+// rescueTime returns when the guard ends a freeze.
+func rescueTime(frozenAt, attendedAt, leaseEnd time.Duration) time.Duration {
+	if leaseEnd < frozenAt {
+		return frozenAt + patienceWithoutLease
+	}
+	return min(leaseEnd, attendedAt+rescuePatience)
+}
+
+// watchFreeze returns when the device is no longer frozen.
+func (d Device) watchFreeze(ctx context.Context) error {
 	f, err := os.Open(d.attendancePath())
 	if err != nil {
 		return err
 	}
 	defer f.Close()
 	var lastMark time.Time
-	for markedAt := time.Now(); wait.Sleep(ctx, time.Second); {
+	for frozenAt, attendedAt := linux.BootTime(), linux.BootTime(); wait.Sleep(ctx, 2*pollInterval); {
 		state, _, readErr := d.readState()
 		info, err := f.Stat()
-		switch err := errors.Join(readErr, err); {
-		case d.CheckNoLateCommand() != nil: // the lock must outlast that command
-		case err != nil || !state.IsFrozen:
+		if err := errors.Join(readErr, err); err != nil || !state.IsFrozen {
 			return err
-		case !info.ModTime().Equal(lastMark):
-			lastMark, markedAt = info.ModTime(), time.Now()
-		case time.Since(markedAt) > rescuePatience && unix.Flock(int(f.Fd()), unix.LOCK_EX|unix.LOCK_NB) == nil:
-			logToKernel("no agent attends to the frozen device " + d.path() + "; killing its users and failing its writes")
-			markedAt = time.Now()
-			if err := d.failWrites(ctx); err != nil {
-				logToKernel(err.Error() + "; trying again")
-			}
 		}
+		if !info.ModTime().Equal(lastMark) {
+			lastMark, attendedAt = info.ModTime(), linux.BootTime()
+		}
+		if linux.BootTime() < rescueTime(frozenAt, attendedAt, readLeaseEnd()) || unix.Flock(int(f.Fd()), unix.LOCK_EX|unix.LOCK_NB) != nil {
+			continue
+		}
+		err = d.endFreeze(ctx)
+		for d.CheckNoLateCommand() != nil { // the lock must outlast that command
+			wait.Sleep(ctx, pollInterval)
+		}
+		if err == nil {
+			return nil
+		}
+		logToKernel(fmt.Sprintf("cannot end the freeze of %s: %v", d.path(), err))
+		_ = unix.Flock(int(f.Fd()), unix.LOCK_UN)
+		wait.Sleep(ctx, rescuePause)
 	}
 	return ctx.Err()
+}
+
+// endFreeze fails the writes of a frozen device, and marks its copy if that is current. The caller has locked the attendance
+// file, so the agent begins no further step.
+func (d Device) endFreeze(ctx context.Context) error {
+	if state, _, err := d.readState(); err != nil || !state.IsFrozen {
+		return err
+	}
+	logToKernel("the node has not ended the freeze of " + d.path() + " in time; killing its users and failing its writes")
+	if err := d.Disconnect(ctx); err != nil { // from now on, no write can be confirmed that only the peer has
+		return err
+	}
+	_, metadata, err := d.findBackingDevices(ctx)
+	state, _, readErr := d.readState()
+	if err := errors.Join(err, readErr); err != nil {
+		return err
+	}
+	if err := d.failWrites(ctx); err != nil || !state.IsPrimary || state.Disk != steps.UpToDate {
+		return err
+	}
+	if err := markCurrent(ctx, metadata); err != nil {
+		return err
+	}
+	logToKernel("marked the copy below " + d.path() + " as current")
+	return nil
 }

@@ -17,7 +17,7 @@
 //
 //   - The agent is killed: the next agent goes on from the state of the devices. A freeze lasts until then, or
 //     until the guard of package drbd ends it.
-//   - There is no leader: nothing changes. A home that has lost its standby stays frozen, and its lease ends its workers.
+//   - There is no leader: nothing changes. A home that has lost its standby stays frozen until its lease ends.
 //   - A conversion is interrupted: it begins again, unless its copy was complete. A complete copy may have been committed.
 //   - The standby has no room, or its disk keeps failing: it refuses its role, and the leader chooses another node.
 //   - The disk hangs: the node tells the leader, and changes no device until the disk answers.

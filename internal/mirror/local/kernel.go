@@ -79,4 +79,6 @@ type deviceCommands interface {
 	GiveUp(ctx context.Context, dir string) error
 
 	MarkAttended()
+	CheckNoRescue() error
+	IsMarkedCurrent() bool
 }

@@ -36,6 +36,8 @@ type Config struct {
 	Endpoint string
 	// PingSeconds is how long a peer may take to answer a ping.
 	PingSeconds int
+	// LeaseEnd returns the argument for drbd.ExtendLease.
+	LeaseEnd func() time.Duration
 	// Send sends a request to the leader.
 	Send func(context.Context, steps.Request) (steps.Plan, error)
 	// InUse is volume.Config.InUse.
@@ -93,6 +95,7 @@ func (n *Node) Run(ctx context.Context) {
 	for _, image := range n.listImages() {
 		n.startWorker(ctx, &all, newWorker(n, image, true))
 	}
+	all.Go(func() { n.shareLeaseWithGuard(ctx) })
 	all.Go(func() { n.followPlans(ctx) })
 	all.Go(func() { n.disk.run(ctx, n.probeStore) })
 	n.superviseWorkers(ctx, &all)

@@ -203,12 +203,13 @@ func (w *worker) proposeChange(ctx context.Context, t steps.Task, c record.Chang
 	return err
 }
 
-// readSettledDevices returns the states of all devices, unless an earlier command may still change the worker's device.
+// readSettledDevices returns the states of all devices, unless an earlier command or the guard may still change the worker's device.
 func (w *worker) readSettledDevices() (map[int]steps.Device, error) {
 	if err := w.device.CheckNoLateCommand(); err != nil {
 		return nil, err
 	}
-	return w.node.kernel.readDevices()
+	devices, err := w.node.kernel.readDevices()
+	return devices, cmp.Or(err, w.device.CheckNoRescue()) // afterwards, so that the mark of a rescue is never missed
 }
 
 // observeDevice updates w.local.
@@ -228,6 +229,7 @@ func (w *worker) observeDevice(t steps.Task) error {
 		Device: device, HasImage: w.state.IsComplete && imageSize > 0, Pair: w.state.Pair,
 		IsTooSmall: imageSize < imageSizeOf(t), MustResize: device.IsPrimary && w.device.Size() < imageSize,
 		IsMounted: w.device.IsMountedAt(w.folder), IsAnnounced: w.announced == t.Epoch+1,
+		IsMarkedCurrent: device.Disk == steps.Diskless && w.device.IsMarkedCurrent(),
 	}
 	if time.Since(w.link.renewedAt) > renewInterval {
 		w.local.Rejections = w.link.rejections

@@ -55,6 +55,8 @@ type Local struct {
 	IsMounted  bool
 	// IsAnnounced is set once the mounted volume is ready for workers, and the leader knows that.
 	IsAnnounced bool
+	// IsMarkedCurrent is set if the guard has ended a freeze while the image had every confirmed write. The next attach clears it.
+	IsMarkedCurrent bool
 	// Rejections counts how often in a row DRBD has ended a connection by itself, and has not tried again.
 	Rejections int
 }

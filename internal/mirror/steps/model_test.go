@@ -253,6 +253,7 @@ var ordinaryActions = []action{
 }
 
 var faultActions = []action{
+	rescueByGuard,
 	func(w *world, _ rules, _ int) string {
 		w.nodes[0].LoseLink(&w.nodes[1].Copy)
 		return "loses the link"

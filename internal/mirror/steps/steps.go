@@ -51,6 +51,8 @@ func Next(t Task, l Local) Step {
 		return nextInDoubt(l)
 	case !t.IsHome:
 		return nextOnStandby(t, l)
+	case l.IsMarkedCurrent:
+		return nextAfterRescue(t, l)
 	case l.IsPrimary && l.Disk != UpToDate:
 		return nextWithFailedDisk(t, l)
 	case t.IsFailoverDue:

@@ -43,6 +43,7 @@ var seededBugs = map[string]rules{
 			s.Op = ""
 		}
 	}),
+	"rule 2: a rescued home starts without a drop": withChangedSteps(resumeAfterRescueWithoutDrop),
 	"rule 3: a catch-up begins without a commit": withChangedSteps(func(_ steps.Task, _ steps.Local, s *steps.Step) {
 		if s.Op == record.CatchUp {
 			s.Op = ""

@@ -15,11 +15,15 @@ type Copy struct {
 	// the peer lacks, and IsPartial that an update from the peer has begun.
 	HasAll, IsAhead, IsPartial bool
 	Pair                       uint8
+	IsMarkedCurrent            bool
 }
 
 // Local returns what a node sees of a copy that has an image and is announced.
 func (c *Copy) Local() steps.Local {
-	return steps.Local{Device: c.Device, HasImage: true, Pair: uint64(c.Pair), IsMounted: c.IsMounted, IsAnnounced: true, Rejections: int(c.Rejections)}
+	return steps.Local{
+		Device: c.Device, HasImage: true, Pair: uint64(c.Pair), IsMounted: c.IsMounted, IsAnnounced: true, Rejections: int(c.Rejections),
+		IsMarkedCurrent: c.IsMarkedCurrent,
+	}
 }
 
 func (c *Copy) isLinked() bool { return c.Link >= steps.CatchingUp }
@@ -117,6 +121,9 @@ func (c *Copy) ConfirmWrite(peer *Copy) (isConfirmed, wasCurrent bool) {
 
 // Run runs a command, and reports whether it has succeeded. pair is the pair in the node's plan.
 func (c *Copy) Run(command steps.Command, peer *Copy, pair uint8) (ok bool) {
+	if command == steps.Attach || command == steps.PromoteAlone || command == steps.Reset {
+		c.IsMarkedCurrent = false
+	}
 	switch command {
 	case steps.Attach:
 		c.Disk = steps.Consistent
