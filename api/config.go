@@ -78,6 +78,8 @@ type Config struct {
 	MirrorReport func(node string, mirrorID uint64) (steps.Report, bool)
 	// MirrorImages returns the images that a node has last reported, however long ago. It may be nil.
 	MirrorImages func(node string) []steps.Report
+	// RepairMirror repairs the file system of a mirrored volume on this node, and says what it has done. It may be nil.
+	RepairMirror func(ctx context.Context, volume string) (string, error)
 	// Relay is nil if this node serves no ports.
 	Relay Relay
 	// Doctor is nil if this node cannot check its machine.

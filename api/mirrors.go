@@ -56,6 +56,9 @@ func (l volumeLister) addMirror(out *Volume, volume fsm.Volume) {
 		out.Mirror.Percent = home.Percent
 		out.Mirror.Why, _ = l.mirrorReport.WhyNoProgress(l.v, volume)
 	}
+	if home.Damage != "" && out.Status == "ready" {
+		out.Status, out.Fault = "faulty", home.Damage
+	}
 	if home.IsMounted {
 		out.Bytes = home.Used
 	}

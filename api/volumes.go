@@ -41,6 +41,7 @@ func (s *Server) addVolumeRoutes() {
 		"Use the older copy of a volume that its node has found, and give up the later changes"), s.acceptVolume)
 	addRoute(s, write, access.Admin, newOperation(http.MethodPost, "promote-volume", "/v1/volumes/{name}/promote", "volumes",
 		"Use a copy of a mirrored volume that may lack confirmed writes"), s.promoteVolume)
+	s.addRepairRoute()
 	s.addVolumeDataRoutes(muxPath)
 	s.addBackupRoutes()
 	s.renameOpenAPIPath(muxPath, documentedPath)

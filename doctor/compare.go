@@ -66,7 +66,7 @@ func Compare(reports []Report) (all []Finding) {
 			all = append(all, f.On(r.Node))
 		}
 	}
-	all = append(all, comparePortProbes(reports)...)
+	all = slices.Concat(all, comparePortProbes(reports), compareMirrorPorts(reports))
 	if len(reports) > 1 {
 		all = slices.Concat(all, compareClocks(reports), compareVersions(reports), findClonedMachines(reports))
 	}

@@ -36,7 +36,7 @@ func (n *Node) runDoctorChecks(ctx context.Context) doctor.Report {
 	r.Findings = append(r.Findings, examineStore(n.dir, n.settings, n.storeHost.Fault())...)
 	r.Findings = append(r.Findings, n.examineBackups()...)
 	n.examineImageSupport(&r)
-	r.Findings = append(r.Findings, n.examineMirrors(ctx)...)
+	n.examineMirrors(ctx, &r)
 	n.addNodeInfo(&r)
 	for _, other := range n.gossip.Members() {
 		if other.Conflict {

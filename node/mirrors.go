@@ -8,7 +8,6 @@ import (
 
 	"github.com/selfware/selfware/cluster/decide"
 	"github.com/selfware/selfware/cluster/mux"
-	"github.com/selfware/selfware/doctor"
 	"github.com/selfware/selfware/gossip"
 	"github.com/selfware/selfware/internal/mirror/exchange"
 	"github.com/selfware/selfware/internal/mirror/local"
@@ -51,12 +50,4 @@ func (m mirrorParts) run(ctx context.Context) error {
 	m.local.Run(ctx)
 	both.Wait()
 	return nil
-}
-
-// examineMirrors returns doctor's finding about whether the node can keep mirrored volumes.
-func (n *Node) examineMirrors(ctx context.Context) []doctor.Finding {
-	if err := n.mirrors.local.Check(ctx); err != nil {
-		return []doctor.Finding{doctor.Found(doctor.Note, "mirror", "it cannot keep mirrored volumes: %v", err)}
-	}
-	return []doctor.Finding{doctor.Found(doctor.OK, "mirror", "it can keep mirrored volumes; other nodes must reach UDP port %d", n.settings.Port+2)}
 }

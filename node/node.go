@@ -353,8 +353,8 @@ func (n *Node) openAPI(dir string, c Config) error {
 		Certificate: n.keys.API, HasKeys: n.keys.hasClusterKeys, Workers: n.cluster, Worker: n.settings.Worker(), Hosts: []string{host, n.settings.Advertise},
 		EncryptValues: n.cluster.EncryptValues,
 		SetSecrets:    n.cluster.SetSecrets, RestoreWithSecrets: n.cluster.RestoreWithSecrets, Shipping: n.shipping, WentBack: n.cluster.WentBack,
-		MirrorReport: n.mirrors.exchange.Report,
 		MirrorImages: n.mirrors.exchange.LastReports,
+		MirrorReport: n.mirrors.exchange.Report, RepairMirror: n.mirrors.local.Repair,
 		MoreHosts:    func() []string { return readAPINames(dir) },
 		Version:      c.Version, Logger: n.log.With("part", "api"), Now: n.cluster.Now, Monitoring: n.newMonitoring(),
 	})

@@ -85,6 +85,7 @@ const (
 	VolumeStuck        Kind = "volume_stuck"
 	VolumeNearlyFull   Kind = "volume_nearly_full"
 	VolumeCopiesDiffer Kind = "volume_copies_differ"
+	VolumeDamaged      Kind = "volume_damaged"
 
 	Updating       Kind = "updating"
 	UpdateHalted   Kind = "update_halted"

@@ -172,3 +172,8 @@ func describeDifferentCopies(f *finding, n notice.Notice, node string) {
 	f.Cause = "the weekly comparison found different blocks, and " + node + " has sent its own blocks again; either disk may be damaged"
 	f.addRemedies(commandRemedy("Check the data with the program's own tools, and both disks; find the two nodes", "volumes"))
 }
+
+func describeDamagedMirror(f *finding, n notice.Notice, _ string) {
+	f.Headline = "the file system of the volume " + n.Subject + " has errors"
+	f.addRemedies(commandRemedy("Stop its children, repair it, and start them again", "volumes repair", n.Subject))
+}

@@ -26,6 +26,7 @@ var noticeRows = map[notice.Kind]noticeRow{
 	notice.BackupMissing:      {Watch, describeMissingBackup},
 	notice.ReplacedDataKept:   {Note, describeReplacedData},
 	notice.VolumeStuck:        {Act, describeStuckMirror},
+	notice.VolumeDamaged:      {Act, describeDamagedMirror},
 	notice.VolumeNearlyFull:   {Watch, describeFullMirror},
 	notice.VolumeCopiesDiffer: {Watch, describeDifferentCopies},
 	notice.SiteLimitReached:   {Watch, describeSiteLimit},

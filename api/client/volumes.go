@@ -40,6 +40,11 @@ func (c *Client) promoteCopy(ctx context.Context, name string, query url.Values)
 	return callJSON[apitype.Done](ctx, c, request{method: http.MethodPost, path: "/v1/volumes/" + url.PathEscape(name) + "/promote", query: query})
 }
 
+// RepairVolume checks and repairs the file system of a mirrored volume, whose workers must be stopped. It waits for the result.
+func (c *Client) RepairVolume(ctx context.Context, name string) (apitype.Done, error) {
+	return callJSON[apitype.Done](ctx, c, request{method: http.MethodPost, path: "/v1/volumes/" + url.PathEscape(name) + "/repair", keyless: true, noTimeout: true})
+}
+
 // ExportVolume writes the data of a volume to w, as a tar archive. Workers that run on it are frozen for a moment. After
 // an error, w may have a part of the archive.
 func (c *Client) ExportVolume(ctx context.Context, name string, w io.Writer) error {

@@ -71,6 +71,7 @@ func volumesCommand() *cli.Command {
 				Action: withClient(acceptVolume),
 			},
 			promoteVolumeCommand(),
+			repairVolumeCommand(),
 			{
 				Name: "create-store", Usage: "let this machine's node replace a store that is lost for good",
 				Description: "   A node that has had a store creates no other by itself, because its disk may only be unmounted. Run\n" +
@@ -118,8 +119,7 @@ func waitWhileUserStops(c *cli.Context, cl *client.Client, name string) {
 	defer cancel()
 	defer progress.Begin(ctx, cmp.Or(strings.Join(all[i].SharedBy(), ", "), all[i].User)+" to stop").End()
 	isStoppingUser := func(ch apitype.ChildStatus) bool {
-		isSharer := slices.ContainsFunc(all[i].SharedBy(), func(child string) bool { return isAtOrBelow(child, ch.Path) })
-		return ch.Status == "stopping" && (isSharer || ch.Path == all[i].User)
+		return ch.Status == "stopping" && usesVolume(ch.Path, all[i])
 	}
 	for {
 		t, err := cl.Tree(ctx, tree.TreeName(name))

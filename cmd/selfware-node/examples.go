@@ -106,6 +106,7 @@ var commandExamples = map[string][]example{
 	},
 	"volumes accept":       {{"volumes accept shop/pgdata", "Start a database on the snapshot that its disk was put back to"}},
 	"volumes promote":      {{"volumes promote shop/pgdata --node n2 --lose-writes", "Start a database on its standby, although that has fallen behind"}},
+	"volumes repair":       {{"volumes repair shop/pgdata", "Repair a mirrored volume that has become read-only"}},
 	"volumes create-store": {{"volumes create-store", "Use a node again after its data disk was replaced"}},
 	"volumes remove":       {{"volumes remove shop/old-data", "Delete a volume that is no longer needed"}},
 	"secret list":          {{"secret list", "See which secrets exist, and which programs use them"}},

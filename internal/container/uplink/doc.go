@@ -15,6 +15,8 @@
 //
 // A file in /run records these shared changes before they are made, and its lock makes the nodes take turns.
 //
+// An [Opening] opens the same firewalls for the tunnel of mirrored volumes.
+//
 // # Faults and their outcome
 //
 // The agent is killed: the keeper holds the socket, so nothing changes, and the next agent calls [Adopt]. The keeper is

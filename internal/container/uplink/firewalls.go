@@ -43,18 +43,23 @@ type firewallCache struct {
 	err        error
 }
 
-// openFirewalls lets the uplinks through the firewalls that exist in this network namespace. It creates no firewall.
-func (u *Uplink) openFirewalls(rec *record) error {
-	c := &u.firewalls
+// openIfChanged calls open if the ruleset has changed, or a retry is due. It returns the result of the last call.
+func (c *firewallCache) openIfChanged(open func() error) error {
 	generation, err := readRulesetGeneration()
 	if err != nil {
 		return err
 	}
 	if !bytes.Equal(generation, c.generation) || c.err != nil && time.Since(c.checked) > retryPause {
-		c.err = u.openNftablesFirewalls(rec)
+		c.err = open()
 		c.generation, c.checked = generation, time.Now()
 	}
-	if err = c.err; hasLegacyFilterTable() {
+	return c.err
+}
+
+// openFirewalls lets the uplinks through the firewalls that exist in this network namespace. It creates no firewall.
+func (u *Uplink) openFirewalls(rec *record) error {
+	err := u.firewalls.openIfChanged(func() error { return u.openNftablesFirewalls(rec) })
+	if hasLegacyFilterTable() {
 		err = errors.Join(err, u.addIptablesRules(rec, iptablesLegacy))
 	}
 	if err != nil {

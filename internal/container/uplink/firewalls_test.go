@@ -36,6 +36,19 @@ func (l lab) wantNoClosedChains() {
 	}
 }
 
+// checkOpening adds and removes an Opening. list is a command that prints the firewall.
+func (l lab) checkOpening(list string) {
+	l.Helper()
+	opening := &uplink.Opening{Interface: "tunnel0", Range: "203.0.113.0/24"}
+	l.check(opening.Restore())
+	l.check(opening.Restore())
+	opened := l.runShell(list)
+	l.check(opening.Remove())
+	if closed := l.runShell(list); strings.Count(opened, "tunnel0") != 1 || strings.Contains(closed, "tunnel0") {
+		l.Errorf("the open firewall has:\n%s\nand the closed firewall:\n%s", opened, closed)
+	}
+}
+
 func TestIptables(t *testing.T) {
 	for _, iptables := range []string{"iptables-nft", "iptables-legacy"} {
 		t.Run(iptables, func(t *testing.T) {
@@ -47,6 +60,7 @@ func TestIptables(t *testing.T) {
 				}
 				l.runShell(iptables + " -A INPUT -j REJECT")
 				before := l.runShell(iptables + " -S")
+				l.checkOpening(iptables + " -S")
 				l.wantNoClosedChains()
 				router, u := l.newRouter()
 				l.wantFirewallOpen(router, machine)
@@ -156,6 +170,7 @@ func TestFirewalld(t *testing.T) {
 			}
 		}
 		daemon, machine := l.startFirewalld(), l.startMachineServer()
+		l.checkOpening("firewall-cmd --zone=trusted --list-interfaces")
 		router, u := l.newRouter()
 		l.wantFirewallOpen(router, machine)
 		l.wantNoClosedChains()

@@ -45,28 +45,23 @@ func isMountPoint(dir string) bool {
 
 // Mount mounts a primary device.
 func (d Device) Mount(ctx context.Context, dir string) error {
-	if err := os.WriteFile(d.settingPath("queue/write_cache"), []byte("write through"), 0); err != nil {
+	if err := d.RestoreSettings(); err != nil {
 		return err
 	}
-	// Neither setting is needed for safety. A discard would free blocks of the image, which a full disk could not give back.
-	_ = os.WriteFile(d.settingPath("queue/discard_max_bytes"), []byte("0"), 0)
-	_ = os.WriteFile(d.settingPath("bdi/max_ratio"), []byte(maxDirtyPercent), 0)
+	_ = os.WriteFile(d.settingPath("bdi/max_ratio"), []byte(maxDirtyPercent), 0) // it is not needed for safety
 	// Few programs call fsync for an upload. With nodelalloc and commit=1, new data is saved within a second instead of 30.
 	const options = "barrier=0,nodelalloc,commit=1,noatime,noinit_itable,errors=remount-ro"
 	_, err := runProgram(ctx, "mount", "-t", "ext4", "-o", options, d.path(), dir)
 	return err
 }
 
-// Unmount unmounts the device, and removes its mount point.
+// Unmount unmounts the device. The mount point stays, because a full disk could not create it again.
 func (d Device) Unmount(ctx context.Context, dir string) error {
 	if !d.IsMountedAt(dir) {
 		return nil
 	}
-	if _, err := runProgram(ctx, "umount", dir); err != nil {
-		return err
-	}
-	_ = unix.Rmdir(dir) // the store may have put another copy there already
-	return nil
+	_, err := runProgram(ctx, "umount", dir)
+	return err
 }
 
 // GrowFileSystem makes the mounted file system as large as the device.

@@ -7,6 +7,7 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"syscall"
 	"time"
 
 	"github.com/selfware/selfware/internal/mirror/drbd"
@@ -181,6 +182,7 @@ func (w *worker) deleteIfDue(l steps.Leftover) (isDeleted bool, err error) {
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return false, err
 	}
+	_ = syscall.Rmdir(w.folder) // unless it has another copy of the volume
 	w.log.Info("deleted an image of a volume")
 	w.hasFolder = false
 	return true, os.RemoveAll(w.device.Dir)

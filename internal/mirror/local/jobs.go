@@ -98,6 +98,7 @@ func (w *worker) maintainVolume(ctx context.Context, t steps.Task) bool {
 		})
 	case isInUse && t.GrowTo > 0:
 		return w.attemptStep(ctx, "grow it", func() error { return w.proposeGrowth(ctx, t) })
+	case w.maintainSpace(ctx):
 	case w.job == nil:
 		w.jobRetry = retry{}
 	}

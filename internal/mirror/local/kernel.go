@@ -78,6 +78,15 @@ type deviceCommands interface {
 	GrowFileSystem(ctx context.Context) error
 	GiveUp(ctx context.Context, dir string) error
 
+	RestoreSettings() error
+	MeasureHoles() int64
+	FillHoles() error
+
+	CountErrors() int64
+	SaveImage(ctx context.Context) (path string, err error)
+	Repair(ctx context.Context) (hasChanged bool, err error)
+	FindExpiredImage() string
+
 	MarkAttended()
 	CheckNoRescue() error
 	IsMarkedCurrent() bool

@@ -96,6 +96,7 @@ func (n *Node) Run(ctx context.Context) {
 		n.startWorker(ctx, &all, newWorker(n, image, true))
 	}
 	all.Go(func() { n.shareLeaseWithGuard(ctx) })
+	all.Go(func() { n.keepFirewallOpen(ctx) })
 	all.Go(func() { n.followPlans(ctx) })
 	all.Go(func() { n.disk.run(ctx, n.probeStore) })
 	n.superviseWorkers(ctx, &all)
@@ -114,7 +115,7 @@ func (n *Node) Stop() {
 		all.Go(w.shutDown)
 	}
 	all.Wait()
-	if err := tunnel.Remove(); err != nil {
+	if err := errors.Join(tunnel.Remove(), newFirewallOpening().Remove()); err != nil {
 		n.cfg.Log.Warn("cannot remove the tunnel of mirrored volumes", "why", err)
 	}
 }
@@ -272,13 +273,16 @@ func (n *Node) applyTunnel() error {
 	if plan.Self.Key != n.key.Public() {
 		return errors.New("the node is not registered for mirrors yet")
 	}
-	var peers []record.Host
+	return n.kernel.applyTunnel(n.key, plan.Self, listPeers(plan))
+}
+
+func listPeers(plan *steps.Plan) (peers []record.Host) {
 	for _, t := range plan.Tasks {
 		if t.Peer.Key != "" && !slices.Contains(peers, t.Peer) {
 			peers = append(peers, t.Peer)
 		}
 	}
-	return n.kernel.applyTunnel(n.key, plan.Self, peers)
+	return peers
 }
 
 func (n *Node) keyPath() string { return filepath.Join(n.cfg.DataDir, "mirror.key") }

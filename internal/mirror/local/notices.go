@@ -27,15 +27,27 @@ func (n *Node) Notices() (all []notice.Notice) {
 }
 
 func noticesOf(r steps.Report, now time.Time) (all []notice.Notice) {
-	if since := time.Unix(r.FaultSince, 0); r.Fault != "" && now.Sub(since) >= faultTolerance {
+	if r.Damage != "" { // it is also the cause of a mount that fails
+		all = append(all, notice.Notice{Kind: notice.VolumeDamaged, Subject: r.Volume, Detail: r.Damage})
+	} else if since := time.Unix(r.FaultSince, 0); r.Fault != "" && now.Sub(since) >= faultTolerance {
 		all = append(all, notice.Notice{Kind: notice.VolumeStuck, Subject: r.Volume, Since: since, Detail: r.Fault})
 	}
-	if r.Capacity > 0 && r.Used*100 >= r.Capacity*fullPercent {
-		detail := fmt.Sprintf("%s of %s are used", textutil.Bytes(r.Used), textutil.Bytes(r.Capacity))
+	if detail := describeShortage(r); detail != "" {
 		all = append(all, notice.Notice{Kind: notice.VolumeNearlyFull, Subject: r.Volume, Detail: detail})
 	}
 	if at := time.Unix(r.DifferedAt, 0); now.Sub(at) < differenceMemory {
 		all = append(all, notice.Notice{Kind: notice.VolumeCopiesDiffer, Subject: r.Volume, Since: at})
 	}
 	return all
+}
+
+// describeShortage returns "" unless a volume is nearly full.
+func describeShortage(r steps.Report) string {
+	switch {
+	case r.Capacity > 0 && r.Used*100 >= r.Capacity*fullPercent:
+		return fmt.Sprintf("%s of %s are used", textutil.Bytes(r.Used), textutil.Bytes(r.Capacity))
+	case r.Inodes > 0 && r.UsedInodes*100 >= r.Inodes*fullPercent:
+		return fmt.Sprintf("%d of %d inodes are used; each file needs one, and a larger mirror has more", r.UsedInodes, r.Inodes)
+	}
+	return ""
 }

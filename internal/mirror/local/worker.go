@@ -9,8 +9,6 @@ import (
 	"sync/atomic"
 	"time"
 
-	"golang.org/x/sys/unix"
-
 	"github.com/selfware/selfware/internal/mirror/record"
 	"github.com/selfware/selfware/internal/mirror/steps"
 	"github.com/selfware/selfware/internal/wait"
@@ -35,6 +33,8 @@ type worker struct {
 	log    *slog.Logger
 	wake   chan struct{}
 	report atomic.Pointer[steps.Report]
+	// isRestoringSettings is set while the goroutine of restoreSettings runs.
+	isRestoringSettings atomic.Bool
 
 	state     imageState
 	hasFolder bool
@@ -46,6 +46,7 @@ type worker struct {
 	job                 *job // nil if none runs
 	link                linkState
 	progress            progress
+	care                fileSystemCare
 	// announced is 1 plus the epoch in which the mounted volume was announced. fileSystemSize is how far it has been grown.
 	announced      uint64
 	fileSystemSize int64
@@ -91,6 +92,7 @@ func newWorker(n *Node, image imageState, isStored bool) *worker {
 		node: n, id: image.ID, device: n.kernel.newDevice(image.Minor, n.imageDir(image.ID)), folder: n.folders.Folder(image.Volume),
 		log: n.cfg.Log.With("volume", image.Volume), wake: make(chan struct{}, 1), state: image,
 	}
+	w.care.repairs = make(chan chan repairResult)
 	w.hasFolder = isStored
 	w.publishReport()
 	return w
@@ -163,6 +165,8 @@ func (w *worker) followTask(ctx context.Context, self record.Host, t steps.Task)
 		return w.attemptStep(ctx, "read its state", func() error { return err })
 	}
 	w.progress.observe(t, w.local, w.device.UnsyncedBytes(), time.Now())
+	w.restoreSettings()
+	w.repairIfRequested(ctx, t)
 	w.mountIfDue(ctx, t)
 	step := steps.Next(t, w.local)
 	w.waitsFor = step.WaitsFor
@@ -231,6 +235,7 @@ func (w *worker) observeDevice(t steps.Task) error {
 		IsMounted: w.device.IsMountedAt(w.folder), IsAnnounced: w.announced == t.Epoch+1,
 		IsMarkedCurrent: device.Disk == steps.Diskless && w.device.IsMarkedCurrent(),
 	}
+	w.care.errorCount = w.device.CountErrors()
 	if time.Since(w.link.renewedAt) > renewInterval {
 		w.local.Rejections = w.link.rejections
 	}
@@ -267,10 +272,6 @@ func (w *worker) publishReport() {
 			r.FaultSince = previous.FaultSince
 		}
 	}
-	var space unix.Statfs_t
-	if r.IsMounted && unix.Statfs(w.folder, &space) == nil { // it reads only counters, so it works on a frozen device
-		r.Used = int64(space.Blocks-space.Bfree) * int64(space.Bsize)
-		r.Capacity = r.Used + int64(space.Bavail)*int64(space.Bsize)
-	}
+	w.reportFileSystem(&r)
 	w.report.Store(&r)
 }

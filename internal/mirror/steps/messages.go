@@ -33,6 +33,9 @@ type Report struct {
 	IsConnected, IsMounted bool `json:",omitempty"`
 	// Used and Capacity are the bytes of the mounted file system.
 	Used, Capacity int64 `json:",omitempty"`
+	// UsedInodes and Inodes count its files. Damage says why it needs a repair.
+	UsedInodes, Inodes int64  `json:",omitempty"`
+	Damage             string `json:",omitempty"`
 	// Allocated is the disk space of the image, and Free is the space that its disk had at that moment.
 	Allocated, Free int64 `json:",omitempty"`
 	// Fault says why the node cannot go on.

@@ -16,8 +16,10 @@ import (
 )
 
 const (
-	interfaceName = "swmirror"
-	// prefixLength makes 169.254.96.0/19 the range of the tunnel. It is link-local, and clouds use other parts of that range.
+	// InterfaceName is the name of the tunnel's interface.
+	InterfaceName = "swmirror"
+	// Range has the addresses inside the tunnel. They are link-local, and clouds use other parts of that range.
+	Range        = "169.254.96.0/19"
 	prefixLength = 19
 	// interfaceMTU fits into the 1,460 bytes of Google's cloud, with IPv6.
 	interfaceMTU = 1380
@@ -39,10 +41,10 @@ func AddressOf(host record.Host) netip.Addr {
 
 // Apply creates the interface if it is missing, and gives it exactly these peers. Open tunnels stay as they are.
 func Apply(key Key, self record.Host, peers []record.Host) error {
-	link, err := netlink.LinkByName(interfaceName)
+	link, err := netlink.LinkByName(InterfaceName)
 	if err != nil {
 		link = &netlink.Wireguard{LinkAttrs: netlink.NewLinkAttrs()}
-		link.Attrs().Name, link.Attrs().MTU = interfaceName, interfaceMTU
+		link.Attrs().Name, link.Attrs().MTU = InterfaceName, interfaceMTU
 		err = netlink.LinkAdd(link)
 	}
 	if err == nil {
@@ -74,7 +76,7 @@ func configureDevice(key Key, self record.Host, peers []record.Host) error {
 		return err
 	}
 	defer client.Close()
-	device, err := client.Device(interfaceName)
+	device, err := client.Device(InterfaceName)
 	if err != nil {
 		return err
 	}
@@ -93,12 +95,18 @@ func configureDevice(key Key, self record.Host, peers []record.Host) error {
 			change.Peers = append(change.Peers, wgtypes.PeerConfig{PublicKey: old.PublicKey, Remove: true})
 		}
 	}
-	return client.ConfigureDevice(interfaceName, change)
+	return client.ConfigureDevice(InterfaceName, change)
+}
+
+// Exists reports whether the machine has the interface.
+func Exists() bool {
+	_, err := netlink.LinkByName(InterfaceName)
+	return err == nil
 }
 
 // Remove deletes the interface, if it exists.
 func Remove() error {
-	link, err := netlink.LinkByName(interfaceName)
+	link, err := netlink.LinkByName(InterfaceName)
 	if err != nil {
 		return nil
 	}

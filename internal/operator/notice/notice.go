@@ -14,6 +14,7 @@ const (
 	VolumeStuck        Kind = "volume_stuck"
 	VolumeNearlyFull   Kind = "volume_nearly_full"
 	VolumeCopiesDiffer Kind = "volume_copies_differ"
+	VolumeDamaged      Kind = "volume_damaged"
 )
 
 // HeartbeatFailing means that the last heartbeat of the leader has failed. It has no subject.

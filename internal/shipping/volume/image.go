@@ -79,6 +79,14 @@ func (h ImageHelper) MakeMountPoint(name string, generation uint64) error {
 	return makeDirs(dir, passMode)
 }
 
+// ReserveMountPoint creates the folder of a volume if it is missing, so that MakeMountPoint needs no disk space.
+func (h ImageHelper) ReserveMountPoint(name string) error { return makeDirs(h.Folder(name), passMode) }
+
+// WaitUnused waits up to a minute until no worker of this node uses a volume.
+func (h ImageHelper) WaitUnused(ctx context.Context, name string) error {
+	return h.m.waitUnused(ctx, name)
+}
+
 // Install renames the complete copy in dir into place. The volume's folder must be empty or missing.
 func (h ImageHelper) Install(name, dir string) error {
 	if err := os.Remove(h.Folder(name)); err != nil && !errors.Is(err, fs.ErrNotExist) {

@@ -11,6 +11,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"syscall"
 	"time"
 
 	"github.com/selfware/selfware/internal/operator/notice"
@@ -137,6 +138,7 @@ func (m *Manager) installCopy(p *indexedPlan, c diskCopy) error {
 	if err := errors.Join(makeDirs(filepath.Dir(home), passMode), closeCopyOfContainer(c.dir)); err != nil {
 		return err
 	}
+	_ = syscall.Rmdir(home) // it may be the empty mount point of a mirror
 	if _, err := os.Lstat(home); err == nil {
 		if err := m.retireCopy(c.name, false); err != nil {
 			return err

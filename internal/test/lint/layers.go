@@ -12,7 +12,7 @@ var below = []string{
 	"doctor", "access", "keys", "journal", "tree", "supervisor", "supervisor/health", "supervisor/breaker", "placement", "spec", "link", "link/lineage", "fence",
 	"keeper/wire", "keeper/leftover", "keeper/watcher", "keeper", "runner", "runner/logs", "gossip", "fsm", "agent", "api", "api/peer", "function", "function/table",
 	"cluster", "cluster/decide", "cluster/raftstore", "cluster/raftnet", "cluster/mux",
-	"internal/mirror/exchange", "internal/mirror/local", "internal/shipping/volume",
+	"internal/mirror/drbd", "internal/mirror/exchange", "internal/mirror/local", "internal/mirror/tunnel", "internal/shipping/volume",
 	"relay", "relay/control", "relay/sockets", "relay/system", "usage", "metrics", "notify", "internal/operator/childreport", "internal/process/execstream",
 	"internal/process/waitlist", "internal/shipping/leader", "internal/shipping/store", "internal/shipping/store/host", "internal/shipping/store/plan", "internal/process/cgroupfs", "internal/container/oci", "internal/container/netns",
 	"internal/container/mesh", "internal/container/netmap", "internal/container/nodenet", "internal/operator/diskreport", "internal/operator/diskusage", "internal/operator/imagecheck", "internal/container/uplink",
@@ -62,7 +62,7 @@ var layers = map[string][]string{
 	"internal/mirror/status":   {"internal/mirror/record", "internal/mirror/steps", "cluster/decide", "fsm", "gossip"},
 	"internal/mirror/exchange": {"internal/mirror/record", "internal/mirror/steps", "cluster/decide", "fsm", "tree", "tree/message"},
 	"internal/mirror/local": {
-		"internal/mirror/record", "internal/mirror/steps", "internal/mirror/drbd", "internal/mirror/tunnel",
+		"internal/mirror/record", "internal/mirror/steps", "internal/mirror/drbd", "internal/mirror/tunnel", "internal/container/uplink",
 		"internal/shipping/store", "internal/shipping/store/host", "internal/shipping/volume", "tree",
 	},
 	"internal/test/mirrortest": {},

@@ -53,6 +53,8 @@ type cluster struct {
 	dir     string
 	guests  []*guest
 	outside *exec.Cmd
+	// program is the binary for commands, and for the nodes that are not started yet.
+	program string
 }
 
 func newCluster(t testing.TB) *cluster { return newClusterWith(t, 640, gossip.LAN) }
@@ -64,7 +66,7 @@ type hardware struct{ guests, memoryMiB, storeGiB int }
 func newMachines(t testing.TB, h hardware) *cluster {
 	dir, err := os.MkdirTemp(programs, "")
 	check(t, err)
-	c := &cluster{t: t, dir: dir}
+	c := &cluster{t: t, dir: dir, program: filepath.Join(programs, "selfware-node")}
 	for i := range cmp.Or(h.guests, 2) {
 		c.guests = append(c.guests, newGuest(t, i+1, h, dir))
 	}
@@ -78,12 +80,17 @@ func newClusterWith(t testing.TB, mebibytes int, profile gossip.Profile) *cluste
 
 func newClusterOn(t testing.TB, h hardware, profile gossip.Profile) *cluster {
 	c := newMachines(t, h)
+	c.startNodes(profile)
+	return c
+}
+
+func (c *cluster) startNodes(profile gossip.Profile) {
 	c.startOutside("init", "--name", "outside", "--bind", outsideAddress, "--profile", string(profile), "--token-file", c.dir+"/token")
 	c.repairEverything()
 	for _, g := range c.guests[:2] {
 		c.beginJoin(g)
 	}
-	waitFor(t, "all nodes vote", func() error {
+	waitFor(c.t, "all nodes vote", func() error {
 		if nodes, err := c.tryCommand("nodes"); err != nil || strings.Count(nodes, "voter")+strings.Count(nodes, "leader") < 3 {
 			return fmt.Errorf("%s (%v)", nodes, err)
 		}
@@ -91,15 +98,15 @@ func newClusterOn(t testing.TB, h hardware, profile gossip.Profile) *cluster {
 	})
 	for _, g := range c.guests[2:] {
 		c.beginJoin(g)
-		waitUntil(t, g.name()+" has joined", func() bool { return strings.Contains(c.command("nodes"), g.name()) })
+		waitUntil(c.t, g.name()+" has joined", func() bool { return strings.Contains(c.command("nodes"), g.name()) })
 	}
 	for _, g := range c.guests {
 		g.run("touch /run/system/joined; sync")
 	}
-	return c
 }
 
 func (c *cluster) beginJoin(g *guest) {
+	g.installProgram(c.program)
 	const join = "selfware-node join %s --name %s --data /run/system/node --store /run/disk/store --token-file %s/token"
 	g.run(fmt.Sprintf("("+join+"; touch /run/enabled) >>/run/system/log 2>&1 &", outsideAddress, g.name(), c.dir))
 }
@@ -125,7 +132,7 @@ func (c *cluster) startOutside(args ...string) {
 	log, err := os.OpenFile(filepath.Join(c.dir, "outside.log"), os.O_CREATE|os.O_WRONLY|os.O_APPEND, 0o644)
 	check(c.t, err)
 	defer log.Close()
-	c.outside = exec.Command(filepath.Join(programs, "selfware-node"), append(args, "--data", c.dir+"/outside")...)
+	c.outside = exec.Command(c.program, append(args, "--data", c.dir+"/outside")...)
 	c.outside.Stdout, c.outside.Stderr = log, log
 	check(c.t, c.outside.Start())
 }
@@ -164,7 +171,7 @@ func (c *cluster) tryCommand(args ...string) (string, error) {
 func (c *cluster) tryCommandFor(limit time.Duration, args ...string) (string, error) {
 	ctx, cancel := context.WithTimeout(context.Background(), limit)
 	defer cancel()
-	output, err := exec.CommandContext(ctx, filepath.Join(programs, "selfware-node"), append([]string{"--data", c.dir + "/outside"}, args...)...).CombinedOutput()
+	output, err := exec.CommandContext(ctx, c.program, append([]string{"--data", c.dir + "/outside"}, args...)...).CombinedOutput()
 	if err != nil {
 		err = fmt.Errorf("%v: %w: %s", args, err, output)
 	}

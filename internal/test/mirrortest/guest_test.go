@@ -143,6 +143,11 @@ func (g *guest) setStoreDisk(target string) {
 		`dmsetup suspend --nolockfs --noudevsync store && dmsetup resume --noudevsync store`)
 }
 
+// installProgram chooses the binary of selfware-node, also for later boots.
+func (g *guest) installProgram(path string) {
+	g.run("ln -sf " + path + " /run/system/selfware-node; sync /run/system")
+}
+
 // hangStoreDisk makes the store's disk answer no request, until repairEverything or a power cut.
 func (g *guest) hangStoreDisk() { g.store.isHung.Store(true) }
 

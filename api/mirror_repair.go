@@ -1,0 +1,61 @@
+package api
+
+import (
+	"context"
+	"fmt"
+	"net/http"
+
+	"github.com/selfware/selfware/access"
+	"github.com/selfware/selfware/fsm"
+)
+
+// This file repairs the file system of a mirrored volume. The request is answered by the volume's home.
+
+type repairInput struct {
+	Name string `path:"name" maxLength:"256" doc:"Name of the volume, with its slashes as %2F" example:"shop/pgdata"`
+}
+
+func (s *Server) addRepairRoute() {
+	route := newOperation(http.MethodPost, "repair-volume", "/v1/volumes/{name}/repair", "volumes", "Check and repair the file system of a mirrored volume")
+	route.Description = "Its workers must be stopped. The request lasts as long as the repair."
+	addRoute(s, await, access.Admin, route, s.repairVolume)
+}
+
+func cannotRepairError(name, why string) error {
+	return newProblem(http.StatusConflict, CodeRefused, fmt.Sprintf("cannot repair %s: %s", name, why))
+}
+
+func (s *Server) repairVolume(ctx context.Context, in *repairInput) (*answer[Done], error) {
+	if !requestInfoOf(ctx).here {
+		home, err := answerRead(ctx, s, Asked{}, func(p *stateReader) (fsm.Node, error) { return findHomeForRepair(p.v, in.Name) })
+		if err != nil {
+			return nil, err
+		}
+		if home.Body.ID != s.cfg.Self.ID {
+			return nil, redirectToNode(ctx, "the volume", &home.Body)
+		}
+	}
+	if s.cfg.RepairMirror == nil {
+		return nil, cannotRepairError(in.Name, "its node keeps no mirrors")
+	}
+	s.log.Info("repairing a volume", "volume", in.Name, "by", requestInfoOf(ctx).rights.Name)
+	summary, err := s.cfg.RepairMirror(ctx, in.Name)
+	if err != nil {
+		return nil, cannotRepairError(in.Name, err.Error())
+	}
+	return s.doneAnswer(fmt.Sprintf("Checked %s on %s: %s", in.Name, s.cfg.Self.Name, summary)), nil
+}
+
+func findHomeForRepair(v fsm.View, name string) (fsm.Node, error) {
+	volume, exists := v.Volume(name)
+	switch home := v.Roster().Node(volume.Home); {
+	case !exists:
+		return fsm.Node{}, notFound("there is no volume %q", name)
+	case !volume.Mirror.HasImage():
+		return fsm.Node{}, cannotRepairError(name, "it is not mirrored, so it has no file system of its own")
+	case home == nil || home.State != fsm.NodeAlive:
+		return fsm.Node{}, cannotRepairError(name, "its home "+volume.HomeName+" is not running")
+	default:
+		return *home, nil
+	}
+}

@@ -1,0 +1,42 @@
+package drbd
+
+import (
+	"errors"
+	"os"
+
+	"golang.org/x/sys/unix"
+)
+
+// This file keeps the space of an image reserved.
+
+// smallHoles is how many bytes FillHoles takes even from the store's reserve.
+const smallHoles = 64 << 20
+
+// RestoreSettings turns off the device's flushes (rule 1), and its discards, which would free blocks of both images. DRBD may
+// turn them on again at each connection. The call may wait for a frozen device.
+func (d Device) RestoreSettings() (err error) {
+	for name, value := range map[string]string{"queue/write_cache": "write through", "queue/discard_max_bytes": "0"} {
+		if readLine(d.settingPath(name)) != value {
+			err = errors.Join(err, os.WriteFile(d.settingPath(name), []byte(value), 0))
+		}
+	}
+	return err
+}
+
+// MeasureHoles returns how many bytes of the image are not reserved. Besides a discard, a request to write zeros frees blocks.
+func (d Device) MeasureHoles() int64 {
+	allocated, _ := d.MeasureSpace()
+	return max(0, d.ImageSize()-allocated)
+}
+
+// FillHoles reserves the whole image again. The device may be in use.
+func (d Device) FillHoles() error {
+	if d.MeasureHoles() > smallHoles {
+		return allocateFile(d.imagePath(), d.ImageSize())
+	}
+	f, err := os.OpenFile(d.imagePath(), os.O_WRONLY, 0)
+	if err != nil {
+		return err
+	}
+	return errors.Join(unix.Fallocate(int(f.Fd()), 0, 0, d.ImageSize()), f.Close())
+}
