@@ -32,11 +32,12 @@ func Machine(dir string) doctor.Machine {
 func (n *Node) runDoctorChecks(ctx context.Context) doctor.Report {
 	m := Machine(n.dir)
 	m.InNode = true
+	finishMirrorChecks := n.beginMirrorChecks(ctx)
 	r := m.Examine(ctx, n.newProber(), n.peersToProbe())
 	r.Findings = append(r.Findings, examineStore(n.dir, n.settings, n.storeHost.Fault())...)
 	r.Findings = append(r.Findings, n.examineBackups()...)
 	n.examineImageSupport(&r)
-	n.examineMirrors(ctx, &r)
+	finishMirrorChecks(&r)
 	n.addNodeInfo(&r)
 	for _, other := range n.gossip.Members() {
 		if other.Conflict {

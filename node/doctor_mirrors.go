@@ -14,29 +14,44 @@ import (
 
 const (
 	mirrorCheck = "mirror"
-	// mirrorCheckTimeout limits the checks of the disk and the network, which run at the same time.
-	mirrorCheckTimeout = 3 * time.Second
+	// mirrorCheckTimeout is less than doctor waits for a node.
+	mirrorCheckTimeout = 2500 * time.Millisecond
 )
 
-// examineMirrors adds to doctor's report whether the node can keep mirrored volumes.
-func (n *Node) examineMirrors(ctx context.Context, r *doctor.Report) {
+// beginMirrorChecks begins to check whether the node can keep mirrored volumes. finish adds the results to doctor's report. Call
+// it after doctor's own test of the disk, whose flushes must not count.
+func (n *Node) beginMirrorChecks(ctx context.Context) (finish func(*doctor.Report)) {
 	if err := n.mirrors.local.Check(ctx); err != nil {
-		r.Findings = append(r.Findings, doctor.Found(doctor.Note, mirrorCheck, "it cannot keep mirrored volumes: %v", err))
-		return
+		return func(r *doctor.Report) {
+			r.Findings = append(r.Findings, doctor.Found(doctor.Note, mirrorCheck, "it cannot keep mirrored volumes: %v", err))
+		}
 	}
 	ctx, cancel := context.WithTimeout(ctx, mirrorCheckTimeout)
-	defer cancel()
-	r.MirrorPort = &doctor.MirrorPort{Number: n.settings.Port + 2, IsInUse: tunnel.Exists()}
-	var checks sync.WaitGroup
-	var flushErr error
-	checks.Go(func() { flushErr = drbd.CheckFlushes(ctx, host.NearestExisting(n.settings.storeDir(n.dir))) })
-	checks.Go(func() { r.MirrorPort.Unanswered = n.newProber().ProbeMirrorPorts(ctx, n.peersToProbe()) })
-	for _, peer := range n.mirrors.local.FindUnreachablePeers(ctx) {
-		r.Findings = append(r.Findings, doctor.Found(doctor.Act, mirrorCheck, "the tunnel of mirrored volumes to %s/udp does not work", peer.Endpoint).
-			Mend("start that node, or open that port in the firewalls between the nodes; a hand-written nftables firewall also needs: iifname %q accept", tunnel.InterfaceName))
+	port := &doctor.MirrorPort{Number: n.settings.Port + 2, IsInUse: tunnel.Exists()}
+	var probes sync.WaitGroup
+	var tunnelFindings []doctor.Finding
+	probes.Go(func() { port.Unanswered = n.newProber().ProbeMirrorPorts(ctx, n.peersToProbe()) })
+	probes.Go(func() { tunnelFindings = n.examineTunnel(ctx) })
+	return func(r *doctor.Report) {
+		defer cancel()
+		hasMirrors := len(n.mirrors.local.Reports()) > 0
+		r.Findings = append(r.Findings, flushFinding(drbd.CheckFlushes(ctx, host.NearestExisting(n.settings.storeDir(n.dir))), hasMirrors))
+		probes.Wait()
+		r.MirrorPort, r.Findings = port, append(r.Findings, tunnelFindings...)
+		if hasMirrors {
+			r.Findings = append(r.Findings, doctor.Found(doctor.Note, mirrorCheck,
+				"if its memory runs out while a mirrored volume is frozen, selfware-guard starts the kernel's OOM killer, which may kill any program"))
+		}
 	}
-	checks.Wait()
-	r.Findings = append(r.Findings, flushFinding(flushErr, len(n.mirrors.local.Reports()) > 0))
+}
+
+func (n *Node) examineTunnel(ctx context.Context) (all []doctor.Finding) {
+	const remedy = "start that node, or open that port in the firewalls between the nodes; a hand-written nftables firewall also needs: iifname %q accept"
+	for _, peer := range n.mirrors.local.FindUnreachablePeers(ctx) {
+		all = append(all, doctor.Found(doctor.Act, mirrorCheck, "the tunnel of mirrored volumes to %s/udp does not work", peer.Endpoint).
+			Mend(remedy, tunnel.InterfaceName))
+	}
+	return all
 }
 
 // flushFinding describes a result of drbd.CheckFlushes.

@@ -355,8 +355,8 @@ func (n *Node) openAPI(dir string, c Config) error {
 		SetSecrets:    n.cluster.SetSecrets, RestoreWithSecrets: n.cluster.RestoreWithSecrets, Shipping: n.shipping, WentBack: n.cluster.WentBack,
 		MirrorImages: n.mirrors.exchange.LastReports,
 		MirrorReport: n.mirrors.exchange.Report, RepairMirror: n.mirrors.local.Repair,
-		MoreHosts:    func() []string { return readAPINames(dir) },
-		Version:      c.Version, Logger: n.log.With("part", "api"), Now: n.cluster.Now, Monitoring: n.newMonitoring(),
+		MoreHosts: func() []string { return readAPINames(dir) },
+		Version:   c.Version, Logger: n.log.With("part", "api"), Now: n.cluster.Now, Monitoring: n.newMonitoring(),
 	})
 	return err
 }

@@ -15,6 +15,7 @@ import (
 
 	"golang.org/x/sys/unix"
 
+	"github.com/selfware/selfware/internal/mirror/steps"
 	"github.com/selfware/selfware/internal/process/memlock"
 )
 
@@ -48,7 +49,8 @@ func StartGuard(ctx context.Context) error {
 	ctx, cancel := context.WithTimeout(ctx, commandTimeout)
 	defer cancel()
 	output, err := awaitOutput(ctx, "the guard", func() ([]byte, error) {
-		cmd := &exec.Cmd{Path: "/proc/self/exe", Args: []string{"selfware-node", guardWord}, Env: []string{"GOMAXPROCS=1"}, Dir: "/"}
+		// With one processor, a rescue that waits for memory would hold up the memoryGuard.
+		cmd := &exec.Cmd{Path: "/proc/self/exe", Args: []string{"selfware-node", guardWord}, Env: []string{"GOMAXPROCS=2"}, Dir: "/"}
 		cmd.SysProcAttr = &syscall.SysProcAttr{Setsid: true}
 		pipe, err := cmd.StdoutPipe()
 		if err == nil {
@@ -140,7 +142,8 @@ func guardDevices() {
 			if _, err := os.Stat(d.attendancePath()); err != nil {
 				continue // it belongs to another program
 			}
-			hasDevice, isAnyFrozen = true, isAnyFrozen || state.IsFrozen
+			isRescued := state.IsPrimary && state.Disk == steps.Diskless && state.Link == steps.StandAlone
+			hasDevice, isAnyFrozen = true, isAnyFrozen || state.IsFrozen || isRescued // a stall can outlast the freeze
 			if state.IsFrozen && !isWatched[minor] {
 				isWatched[minor] = true
 				go func() {

@@ -11,7 +11,8 @@ import (
 //
 // Linux counts the data that waits for the device as memory that it will soon get back, so it does not start its OOM
 // killer. It keeps evicting the code of running programs instead. Then no program makes progress, not even those that would
-// end the freeze. The guard's code is locked in memory, so the guard can still start the OOM killer.
+// end the freeze. The guard's code is locked in memory, so the guard can still start the OOM killer. Its rescue
+// is not enough, because the system calls of a rescue wait for memory too.
 
 const (
 	// stallTime is for how long a device must be frozen, and all programs must have waited for memory half of the time.

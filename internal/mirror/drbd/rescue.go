@@ -149,9 +149,7 @@ func (d Device) watchFreeze(ctx context.Context) error {
 			continue
 		}
 		err = d.endFreeze(ctx)
-		for d.CheckNoLateCommand() != nil { // the lock must outlast that command
-			wait.Sleep(ctx, pollInterval)
-		}
+		d.awaitLateCommands(ctx) // the lock must outlast them
 		if err == nil {
 			return nil
 		}
@@ -177,12 +175,21 @@ func (d Device) endFreeze(ctx context.Context) error {
 	if err := errors.Join(err, readErr); err != nil {
 		return err
 	}
-	if err := d.failWrites(ctx); err != nil || !state.IsPrimary || state.Disk != steps.UpToDate {
-		return err
+	err = d.failWrites(ctx)
+	d.awaitLateCommands(ctx) // on a stalled machine, a command may succeed long after its time limit
+	after, _, readErr := d.readState()
+	if wasCurrent := state.IsPrimary && state.Disk == steps.UpToDate; !wasCurrent || readErr != nil || after.Disk != steps.Diskless {
+		return errors.Join(err, readErr)
 	}
-	if err := markCurrent(ctx, metadata); err != nil {
-		return err
+	if failed := markCurrent(ctx, metadata); failed != nil {
+		return errors.Join(err, failed)
 	}
 	logToKernel("marked the copy below " + d.path() + " as current")
-	return nil
+	return err
+}
+
+func (d Device) awaitLateCommands(ctx context.Context) {
+	for d.CheckNoLateCommand() != nil && ctx.Err() == nil {
+		wait.Sleep(ctx, pollInterval)
+	}
 }

@@ -92,13 +92,20 @@ func (n *Node) Run(ctx context.Context) {
 	defer lock.Close()
 	var all sync.WaitGroup
 	defer all.Wait()
+	all.Go(func() { n.shareLeaseWithGuard(ctx) })
+	all.Go(func() { n.keepFirewallOpen(ctx) })
+	all.Go(func() { n.disk.run(ctx, n.probeStore) })
+	n.keepImages(ctx)
+}
+
+// keepImages runs the workers until ctx ends.
+func (n *Node) keepImages(ctx context.Context) {
+	var all sync.WaitGroup
+	defer all.Wait()
 	for _, image := range n.listImages() {
 		n.startWorker(ctx, &all, newWorker(n, image, true))
 	}
-	all.Go(func() { n.shareLeaseWithGuard(ctx) })
-	all.Go(func() { n.keepFirewallOpen(ctx) })
 	all.Go(func() { n.followPlans(ctx) })
-	all.Go(func() { n.disk.run(ctx, n.probeStore) })
 	n.superviseWorkers(ctx, &all)
 }
 

@@ -101,6 +101,9 @@ func (w *worker) repairFileSystem(ctx context.Context, volume string) (summary s
 		return "", fmt.Errorf("%w; stop its children first", err)
 	}
 	if err := w.device.Unmount(ctx, w.folder); err != nil {
+		if users := w.device.DescribeUsers(w.folder); users != "" {
+			return "", fmt.Errorf("it is in use by %s; end that, and try again", users)
+		}
 		return "", err
 	}
 	saved, err := w.device.SaveImage(ctx)

@@ -32,6 +32,22 @@ func TestRescuedHomeStartsWithoutItsStandby(t *testing.T) {
 	}
 }
 
+func TestRescuedHomeShowsItsCopyAfterAForcedRecovery(t *testing.T) {
+	w := newWorld(0)
+	rescueByGuard(&w, realRules, 0)
+	home, standby := w.copies()
+	task := w.log.taskFor(0)
+	task.InDoubt = true
+	for range 3 {
+		for _, command := range steps.Next(task, home.Local()).Commands {
+			home.Run(command, standby, 0)
+		}
+	}
+	if home.Disk != steps.Consistent {
+		t.Errorf("the copy cannot be promoted: %+v", home)
+	}
+}
+
 func resumeAfterRescueWithoutDrop(t steps.Task, l steps.Local, s *steps.Step) {
 	if t.IsHome && l.IsMarkedCurrent {
 		s.Op = ""

@@ -69,7 +69,7 @@ func Next(t Task, l Local) Step {
 // operator can see whether it is complete.
 func nextInDoubt(l Local) Step {
 	switch {
-	case l.IsFrozen:
+	case l.IsFrozen, l.IsPrimary && l.Disk == Diskless && l.Link == StandAlone: // the guard may have ended the freeze
 		return runCommands(GiveUp)
 	case l.HasImage && l.Disk == Diskless && l.Link == StandAlone && !l.IsPrimary:
 		return runCommands(Attach)

@@ -76,7 +76,7 @@ func (g *guest) powerOn() {
 	// The guest gets precedence over other work on the host, which would otherwise cost it its lease.
 	g.cmd = exec.Command("sh", "-c", "echo -10 >/proc/self/autogroup; "+g.commandLine())
 	g.cmd.Dir, g.cmd.Stdout, g.cmd.Stderr = g.dir, console, console
-	g.cmd.SysProcAttr = &syscall.SysProcAttr{Setsid: true}
+	g.cmd.SysProcAttr = &syscall.SysProcAttr{Setsid: true, Pdeathsig: syscall.SIGKILL}
 	check(g.t, g.cmd.Start())
 }
 

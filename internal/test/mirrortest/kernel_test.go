@@ -45,7 +45,8 @@ func TestLostLinkUnderMemoryPressure(t *testing.T) {
 		c.repairEverything()
 		w.checkNothingIsLost()
 		c.checkNothingHangs()
-		t.Logf("round %d passed: %s; no commit for %v\n%s", round, memory, gap, home.run("dmesg -c | grep -E 'susp|selfware-node:|Killed process'; true"))
+		t.Logf("round %d passed: %s; no commit for %v", round, memory, gap)
+		t.Log(home.run("dmesg -c | grep -E 'susp|selfware-node:|Killed process'; true"))
 	}
 }
 
