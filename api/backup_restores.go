@@ -1,20 +1,34 @@
 package api
 
 import (
+	"cmp"
 	"context"
-	"fmt"
 	"net/http"
 	"slices"
-	"strings"
 
 	"github.com/selfware/selfware/access"
 	"github.com/selfware/selfware/api/apitype"
-	"github.com/selfware/selfware/cluster/decide"
 	"github.com/selfware/selfware/fsm"
+	"github.com/selfware/selfware/internal/operator/cmdline"
 	"github.com/selfware/selfware/tree"
 )
 
 // This file restores volumes from their backups.
+
+// RestoreChoice has the parameters of a restore of volumes.
+type RestoreChoice struct {
+	Name  string `path:"name" maxLength:"300" doc:"Name of the backup, with its slashes as %2F" example:"shop/pgdata@17"`
+	Into  string `query:"into" maxLength:"256" doc:"The volume or the tree that gets the data, instead of the backup's own volumes" example:"staging"`
+	UseUp bool   `query:"use_up" doc:"Turn the copy on a node into its volumes. That needs no room, but the copy is then no longer a backup"`
+}
+
+// targetPaths returns the names for which the caller needs rights.
+func (c RestoreChoice) targetPaths() []string { return []string{c.Name, cmp.Or(c.Into, c.Name)} }
+
+type restoreBackupInput struct {
+	Written
+	RestoreChoice
+}
 
 type volumeRestoreInput struct {
 	Asked
@@ -32,25 +46,30 @@ func (s *Server) addRestoreOfVolumesRoutes() {
 	begin := newOperation(http.MethodPost, "restore-backup", "/v1/backups/{name}/restore", "volumes", "Begin to restore a backup, with all volumes of its instant")
 	begin.Description = "The children that use the volumes are stopped and started again. The changes since the backup are lost."
 	addRoute(s, await, access.Admin, begin, s.restoreVolumes)
+	addRoute(s, await, access.Admin, newGetOperation("preview-restore", "/v1/backups/{name}/preview", "volumes", "Say which volumes a restore would replace, and on which node"), s.previewRestore)
 	addRoute(s, read, access.Operate, newGetOperation("volume-restore", "/v1/restores/{id}", "volumes", "Get the progress of a restore of volumes"), s.getVolumeRestore)
 	addRoute(s, write, access.Admin, newOperation(http.MethodDelete, "cancel-restore", "/v1/restores/{id}", "volumes", "Cancel a restore of volumes"), s.cancelRestore)
 }
 
-func (s *Server) restoreVolumes(ctx context.Context, in *backupInput) (_ *answer[apitype.VolumeRestore], err error) {
-	if err := s.cfg.Cluster.Verify(ctx); err != nil {
+func (s *Server) previewRestore(ctx context.Context, in *RestoreChoice) (*answer[apitype.RestorePreview], error) {
+	_, preview, err := s.planRestore(ctx, *in)
+	if err != nil {
 		return nil, err
 	}
-	change := fsm.BackupChange{Op: fsm.BackupRestore}
-	s.cfg.Cluster.Machine().View(func(v fsm.View) {
-		if i := slices.IndexFunc(v.BackupCopies(), func(c fsm.BackupCopy) bool { return c.Name() == in.Name }); i >= 0 {
-			c := v.BackupCopies()[i]
-			change.Restore = &fsm.Restore{Volumes: volumesOfCopy(v, c), At: c.At, Copy: c.Number}
-		}
-	})
-	if change.Restore == nil {
-		if change.Restore, change.Node, err = s.planRestoreOfSnapshot(ctx, in.Name); err != nil {
+	return &answer[apitype.RestorePreview]{Body: preview}, nil
+}
+
+func (s *Server) restoreVolumes(ctx context.Context, in *restoreBackupInput) (*answer[apitype.VolumeRestore], error) {
+	change, _, err := s.planRestore(ctx, in.RestoreChoice)
+	if err != nil {
+		return nil, err
+	}
+	for _, name := range change.Restore.Volumes { // a new volume counts towards the share of its tree
+		release, err := s.reserveImport(ctx, name)
+		if err != nil {
 			return nil, err
 		}
+		defer release()
 	}
 	done, err := s.submitCommand(ctx, in.Written, fsm.Command{Type: fsm.TypeBackup, Backup: &change}, "")
 	if err != nil {
@@ -65,43 +84,6 @@ func (s *Server) restoreVolumes(ctx context.Context, in *backupInput) (_ *answer
 		}
 	})
 	return a, nil
-}
-
-// planRestoreOfSnapshot looks for a backup in the repository of its volume, and chooses the node for its restore.
-func (s *Server) planRestoreOfSnapshot(ctx context.Context, name string) (_ *fsm.Restore, node string, err error) {
-	volume, _, _ := strings.Cut(name, "@")
-	var set fsm.BackupSet
-	var why string
-	s.cfg.Cluster.Machine().View(func(v fsm.View) {
-		set, _ = v.BackupSetOf(volume)
-		if set.Settings != nil {
-			node, why = decide.NodeForImport(v, volume)
-		}
-	})
-	unknown := notFound("there is no backup %q; a newer one may have replaced it; list them with: selfware-node volumes backups", name)
-	switch {
-	case set.Settings == nil || set.Settings.To == "":
-		return nil, "", unknown
-	case node == "":
-		return nil, "", fmt.Errorf("%w: cannot choose a node for %s: %s", tree.ErrRefused, volume, why)
-	}
-	ctx, cancel := context.WithTimeout(ctx, repositoryTimeout)
-	defer cancel()
-	backups, _, err := s.listSnapshots(ctx, set)
-	if err != nil {
-		return nil, "", s.toProblemWithDefault(err, CodeRefused)
-	}
-	for _, backup := range backups {
-		r, isNamed := &fsm.Restore{At: backup[0].At, Bytes: backup[0].Bytes, Settings: set.Settings}, false
-		for _, snapshot := range backup {
-			r.Volumes, r.Snapshots = append(r.Volumes, snapshot.Volume), append(r.Snapshots, snapshot.ID)
-			isNamed = isNamed || describeSnapshot(snapshot, nil).Name == name
-		}
-		if isNamed {
-			return r, node, nil
-		}
-	}
-	return nil, "", unknown
 }
 
 func findRestore(v fsm.View, id uint64, volume string) (fsm.Restore, error) {
@@ -133,9 +115,9 @@ func (p *stateReader) describeRestore(r fsm.Restore) apitype.VolumeRestore {
 	case len(r.ToStart) > 0:
 		out.Status = "starting"
 	case r.Failure != "":
-		out.Status = "failed"
+		out.Status, out.MayUseUp = "failed", r.MayUseUp
 	default:
-		out.Node = volume.HomeName
+		out.Node, out.Migrations = volume.HomeName, listMigrationCommands(p.v, r.Volumes)
 		for _, path := range p.v.VolumeUsers(r.Volumes...) {
 			if t := p.v.Tree(tree.TreeName(path)); t.IsStoppedByOperator(path) || t.HasFailed(path) {
 				out.Down = append(out.Down, path)
@@ -143,6 +125,25 @@ func (p *stateReader) describeRestore(r fsm.Restore) apitype.VolumeRestore {
 		}
 	}
 	return out
+}
+
+// listMigrationCommands returns the commands that run again what may be a migration in the tree of restored volumes: a child
+// that has finished, or a hook before_start. The users of the volumes have just run their hooks.
+func listMigrationCommands(v fsm.View, volumes []string) (commands []string) {
+	users := v.VolumeUsers(volumes...)
+	if len(users) == 0 {
+		return nil
+	}
+	for c := range v.Tree(tree.TreeName(users[0])).Inspect() {
+		switch spec := c.Spec(); {
+		case !c.Worker() || spec.Job != nil || spec.Program == nil:
+		case c.Phase() == tree.PhaseFinished:
+			commands = append(commands, cmdline.Format("start", c.Pool()))
+		case len(spec.Program.BeforeStart) > 0 && c.Wanted() && !slices.Contains(users, c.Path()):
+			commands = append(commands, cmdline.Format("restart", c.Pool()))
+		}
+	}
+	return slices.Compact(commands)
 }
 
 func (s *Server) cancelRestore(ctx context.Context, in *cancelRestoreInput) (_ *answer[Done], err error) {

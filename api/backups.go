@@ -45,6 +45,7 @@ func (s *Server) addBackupRoutes() {
 	addRoute(s, await, access.Operate, list, s.getBackups)
 	addRoute(s, write, access.Admin, newOperation(http.MethodDelete, "remove-backup", "/v1/backups/{name}", "volumes", "Delete the copy of a volume that a node has as its backup"), s.removeBackup)
 	s.addRestoreOfVolumesRoutes()
+	s.addBackupExportRoute()
 }
 
 func (s *Server) getBackups(ctx context.Context, in *backupsInput) (*answer[apitype.Backups], error) {
@@ -62,6 +63,9 @@ func (s *Server) getBackups(ctx context.Context, in *backupsInput) (*answer[apit
 			if slices.ContainsFunc(set.Volumes, in.includes) {
 				sets, list.Jobs = append(sets, set), append(list.Jobs, p.describeBackupJob(set))
 			}
+		}
+		if in.Volume != "" {
+			sets = setsWithSnapshotsOf(p.v, in.Volume)
 		}
 		volumes = p.volumes()
 		return list, nil
@@ -81,6 +85,9 @@ func describeCopy(v fsm.View, c fsm.BackupCopy, reports map[string]plan.Report) 
 	volume, _ := v.Volume(c.Volume)
 	b := apitype.Backup{Name: c.Name(), Volume: c.Volume, At: c.At.Time(), Bytes: c.Bytes, Node: c.NodeName, Paused: c.Paused, Earlier: volume.ID != c.VolumeID}
 	b.With = slices.DeleteFunc(volumesOfCopy(v, c), func(name string) bool { return name == c.Volume })
+	if c.KeptUntil > v.Clock() {
+		b.KeptUntil = time.UnixMilli(v.WallAt(c.KeptUntil)).UTC()
+	}
 	switch where := volumestatus.AvailabilityOn(v.Roster().Node(c.Node)); {
 	case where == volumestatus.HomeGone:
 		b.Fault = "its node is not in this cluster"
@@ -114,7 +121,7 @@ func (s *Server) addSnapshots(ctx context.Context, list *apitype.Backups, in *ba
 	for _, set := range sets {
 		for _, backup := range known[listingKeyOf(set)] {
 			for _, snapshot := range backup {
-				if in.includes(snapshot.Volume) && slices.Contains(set.Volumes, snapshot.Volume) {
+				if in.includes(snapshot.Volume) && isListedWith(set, snapshot.Volume, sets) {
 					b := describeSnapshot(snapshot, backup)
 					b.Earlier = snapshot.Identity != s.cfg.Shipping.IdentityOf(volumes.Find(b.Volume).Volume)
 					list.Backups = append(list.Backups, b)
@@ -122,6 +129,18 @@ func (s *Server) addSnapshots(ctx context.Context, list *apitype.Backups, in *ba
 			}
 		}
 	}
+}
+
+// isListedWith reports whether the snapshots of a volume in the repository of one of all sets are listed for that set. A volume
+// that is in no set, because it was renamed or removed, is listed for the first set with that repository.
+func isListedWith(set fsm.BackupSet, volume string, all []fsm.BackupSet) bool {
+	i := slices.IndexFunc(all, func(other fsm.BackupSet) bool { return slices.Contains(other.Volumes, volume) })
+	if i < 0 {
+		i = slices.IndexFunc(all, func(other fsm.BackupSet) bool {
+			return other.Settings.To == set.Settings.To && tree.TreeName(other.Path) == tree.TreeName(set.Path)
+		})
+	}
+	return all[i].Path == set.Path
 }
 
 // listingKey is the same for the sets that get the same list from a repository.
@@ -281,7 +300,7 @@ func describeBackupsOn(v fsm.View, nameOrID string) string {
 		volume, _ := v.Volume(c.Volume)
 		switch _, hasSet := v.BackupSetOf(c.Volume); {
 		case c.Node != n.ID:
-		case hasSet && volume.ID == c.VolumeID:
+		case hasSet && volume.ID == c.VolumeID && c.KeptUntil <= v.Clock():
 			replaced = append(replaced, c.Volume)
 		default:
 			others = append(others, c.Name())

@@ -30,6 +30,8 @@ func TestBackupsOfOtherTreesAreOutOfReach(t *testing.T) {
 	}
 	for _, request := range [][2]string{
 		{"GET", "/v1/backups?volume=secret/data"}, {"DELETE", "/v1/backups/secret%2Fdata@1"}, {"POST", "/v1/backups/secret%2Fdata@1/restore"},
+		{"GET", "/v1/backups/secret%2Fdata@1/archive"}, {"GET", "/v1/backups/secret%2Fdata@1/preview?into=shop"},
+		{"POST", "/v1/backups/secret%2Fdata@1/restore?into=shop"}, {"POST", "/v1/backups/shop%2Fdata@1/restore?into=secret/data"},
 	} {
 		if code, body := ask(request[0], request[1], ""); code != 403 {
 			t.Errorf("%v: %d %s", request, code, body)

@@ -13,12 +13,14 @@ import (
 // This file is about restarts and moves in which workers take turns. They need level 2.
 
 // requireLevel2 refuses a feature in a cluster whose upgrade is not finished.
-func requireLevel2(v fsm.View, feature string) error {
-	if v.Level() >= 2 {
+func requireLevel2(v fsm.View, feature string) error { return requireLevel(v, 2, feature) }
+
+func requireLevel(v fsm.View, level int, feature string) error {
+	if v.Level() >= level {
 		return nil
 	}
-	const format = "%s needs level 2, and the cluster is at level %d; finish the upgrade of all nodes first, see `selfware-node upgrade --help`"
-	return newProblem(http.StatusConflict, CodeRefused, fmt.Sprintf(format, feature, v.Level()))
+	const format = "%s needs level %d, and the cluster is at level %d; finish the upgrade of all nodes first, see `selfware-node upgrade --help`"
+	return newProblem(http.StatusConflict, CodeRefused, fmt.Sprintf(format, feature, level, v.Level()))
 }
 
 // checkLevel2 is requireLevel2 for the current state.

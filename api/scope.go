@@ -164,6 +164,12 @@ func targetsOfBackups(in any) (paths []string, files []tree.Spec, err error) {
 		paths = slices.DeleteFunc([]string{in.Volume}, func(name string) bool { return name == "" })
 	case *backupInput:
 		paths = []string{in.Name}
+	case *exportBackupInput:
+		paths = []string{in.Name}
+	case *RestoreChoice:
+		paths = in.targetPaths()
+	case *restoreBackupInput:
+		paths = in.targetPaths()
 	case *volumeRestoreInput:
 		paths = []string{in.Volume}
 	case *cancelRestoreInput:

@@ -50,10 +50,10 @@ func (c *realCluster) waitForBackups(ctx context.Context, path string) (paused t
 		switch {
 		case err != nil || len(list.Jobs) == 0 || len(list.Jobs[0].Runs) == 0:
 			return errors.Join(fmt.Errorf("%s has no backups", path), err)
-		case list.Jobs[0].Runs[0].Ended.IsZero() || len(list.Backups) == 0 || list.Backups[0].Node == v.Node:
+		case list.Jobs[0].Runs[0].Ended.IsZero() || len(list.Backups) == 0 || list.Backups[len(list.Backups)-1].Node == v.Node:
 			return fmt.Errorf("%s has no finished backup on another node: %s", path, list.Jobs[0].Runs[0].Reason)
 		}
-		paused = list.Backups[0].Paused
+		paused = list.Backups[len(list.Backups)-1].Paused
 		return nil
 	})
 	return paused, err
@@ -67,7 +67,7 @@ func (c *realCluster) backUp(ctx context.Context, path string) error {
 
 // withBackedUpDatabase starts a cluster with the database of row (x), backs it up, and calls measure.
 func (l *lab) withBackedUpDatabase(ctx context.Context, measure func(*realCluster, *postgres, *postgresWriter) error) error {
-	fits, err := l.canMeasureBackups(3 * (2 + backupCount) * 500 * megabyte) // a node keeps replaced data for a day
+	fits, err := l.canMeasureBackups(3 * (2 + backupCount + restoreCount/2) * 500 * megabyte) // nodes keep replaced data and restored backups for a day
 	if !fits {
 		return err
 	}

@@ -215,7 +215,8 @@ func (s *state) beginCopying(set BackupSet, job BackupJob, node string) error {
 		return tree.ErrStale
 	}
 	run.Volumes, run.From, run.To = nil, volumes[0].Home, node
-	copies := len(s.backups.Copies)
+	before := s.backups.countVolumesWithCopies()
+	copies := before
 	for _, volume := range volumes {
 		run.Volumes = append(run.Volumes, volume.Name)
 		if _, hasCopy := v.BackupOf(volume); !hasCopy {
@@ -225,7 +226,7 @@ func (s *state) beginCopying(set BackupSet, job BackupJob, node string) error {
 	switch {
 	case !s.areAllOn(run.Volumes, run.From):
 		s.endBackupRun(job, tree.RunFailed, "its volumes are on different nodes")
-	case copies > max(maxBackupCopies, len(s.backups.Copies)):
+	case copies > max(maxBackupCopies, before):
 		s.endBackupRun(job, tree.RunFailed, "the cluster has too many backups; remove those of volumes that no longer exist")
 	default:
 		s.enterBackupPhase(job, run, BackupCopying)

@@ -16,7 +16,11 @@ import (
 const TransferRestore TransferKind = "restore"
 
 // maxEndedRestores is how many restores are kept after their end, so that their requesters learn the result.
-const maxEndedRestores = 16
+// Up to maxKeptRestores stay until their KeptUntil.
+const (
+	maxEndedRestores = 16
+	maxKeptRestores  = 256
+)
 
 // Restore has what a transfer of the kind TransferRestore needs in addition, and its result.
 type Restore struct {
@@ -25,8 +29,10 @@ type Restore struct {
 	Volumes []string `cbor:"2,keyasint"`
 	// At is the instant of the backup.
 	At tree.WallTime `cbor:"3,keyasint"`
-	// Copy is the BackupCopy.Number to restore. Those copies become the volumes, and are then no longer backups.
-	Copy uint64 `cbor:"4,keyasint,omitempty"`
+	// Copy is the BackupCopy.Number to restore. Sources names the copy's volume for each of Volumes. Without Sources, the
+	// restore uses up the copies: they become their volumes, and are then no longer backups.
+	Copy    uint64   `cbor:"4,keyasint,omitempty"`
+	Sources []string `cbor:"13,keyasint,omitempty" json:"sources" level:"4"`
 	// Without Copy, Snapshots has the id of a snapshot for each volume, in the repository of Settings.
 	Snapshots []string     `cbor:"5,keyasint,omitempty"`
 	Settings  *tree.Backup `cbor:"6,keyasint,omitempty"`
@@ -39,20 +45,31 @@ type Restore struct {
 	// Ended is set once the transfer has ended. Failure is why it has changed nothing, or "" if it was committed.
 	Ended   bool   `cbor:"10,keyasint,omitempty"`
 	Failure string `cbor:"11,keyasint,omitempty"`
+	// MayUseUp is set if the restore has failed for lack of space, which a restore without Sources would not need.
+	MayUseUp bool `cbor:"14,keyasint,omitempty" level:"4"`
+	// KeptUntil is the cluster time until which the Snapshots do not expire.
+	KeptUntil time.Duration `cbor:"15,keyasint,omitempty" level:"4"`
 }
 
-// beginRestore begins to restore the copies r.Copy on their node, or r.Snapshots on the given node.
+// beginRestore begins a restore on the given node. A restore that uses up its copies is on their node instead.
 func (s *state) beginRestore(r Restore, node string, cmd *Command) (err error) {
 	if len(r.Volumes) == 0 || r.Copy == 0 && (len(r.Snapshots) != len(r.Volumes) || r.Settings == nil) {
+		return tree.ErrStale
+	}
+	if len(r.Sources) > 0 && len(r.Sources) != len(r.Volumes) {
 		return tree.ErrStale
 	}
 	if err := checkVolumeNames(r.Volumes); err != nil {
 		return err
 	}
-	if r.Copy != 0 {
-		if node, err = s.findNodeOfCopies(r); err != nil {
-			return err
-		}
+	from := ""
+	if r.usesUpCopy() {
+		node, err = s.findNodeOfCopies(r, r.Volumes)
+	} else {
+		from, err = s.findNodeOfCopies(r, r.Sources)
+	}
+	if err != nil {
+		return err
 	}
 	t, err := s.newTransfer(&VolumeChange{Op: volumeRestore, Volumes: r.Volumes, Node: node}, cmd.By)
 	if err != nil {
@@ -63,7 +80,9 @@ func (s *state) beginRestore(r Restore, node string, cmd *Command) (err error) {
 			return refusalError("restore.paused", text(path))
 		}
 	}
+	t.From = from
 	s.beginTransfer(t)
+	s.keepBackupOf(&r)
 	r.Number, r.By, r.Request = s.volumes.Counter, cmd.By, cmd.Request
 	r.ToStart, r.Ended, r.Failure = nil, false, ""
 	s.backups.Restores = append(slices.Clip(s.backups.Restores), r)
@@ -73,14 +92,18 @@ func (s *state) beginRestore(r Restore, node string, cmd *Command) (err error) {
 // volumeRestore makes newTransfer return a restore.
 const volumeRestore = VolumeOp(TransferRestore)
 
-func (s *state) findNodeOfCopies(r Restore) (node string, err error) {
-	for _, name := range r.Volumes {
+// findNodeOfCopies returns the node that has the copies r.Copy of some volumes, or the reason why they cannot be restored.
+func (s *state) findNodeOfCopies(r Restore, volumes []string) (node string, err error) {
+	for _, name := range volumes {
 		c, err := s.findCopy(BackupCopy{Volume: name, Number: r.Copy}.Name())
 		if err != nil {
 			return "", err
 		}
 		if n := s.nodes[c.Node]; n == nil || n.State != NodeAlive {
 			return "", refusalError("backup.down", text(c.Name()), plainText(c.NodeName))
+		}
+		if err := s.checkKeptCopies(r, c); err != nil {
+			return "", err
 		}
 		node = c.Node
 	}
@@ -91,7 +114,10 @@ func (s *state) findNodeOfCopies(r Restore) (node string, err error) {
 func (s *state) updateRestore(number uint64, change func(*Restore)) {
 	restores := slices.Clone(s.backups.Restores)
 	change(&restores[slices.IndexFunc(restores, func(r Restore) bool { return r.Number == number })])
-	isOver := func(r Restore) bool { return r.Ended && len(r.ToStart) == 0 && r.Number != number }
+	isOver := func(r Restore) bool {
+		isKept := r.KeptUntil > s.clock && len(restores) <= maxKeptRestores
+		return r.Ended && len(r.ToStart) == 0 && r.Number != number && !isKept
+	}
 	for len(restores) > maxEndedRestores && slices.ContainsFunc(restores, isOver) {
 		oldest := slices.IndexFunc(restores, isOver)
 		restores = slices.Delete(restores, oldest, oldest+1)
@@ -153,9 +179,12 @@ func (s *state) commitRestore(t Transfer) {
 		volume.RestoredFrom = r.At
 		s.volumes.put(volume)
 	}
-	s.dropCopies("its copy was restored", func(c BackupCopy) bool { return c.Number == r.Copy && slices.Contains(r.Volumes, c.Volume) })
+	if r.usesUpCopy() {
+		s.dropUsedUpCopies(r)
+	}
 	s.updateRestore(r.Number, func(r *Restore) {
 		r.Ended = true
+		s.keepBackupOf(r)
 		for _, path := range s.usersOfVolumes(t.Volumes) {
 			if s.trees[tree.TreeName(path)].HasFailed(path) {
 				r.addToStart(path)
@@ -170,6 +199,13 @@ func (s *state) failRestore(t Transfer, why string) {
 	why = cmp.Or(why, "it was cancelled")
 	s.updateRestore(t.Generation, func(r *Restore) { r.Ended, r.Failure = true, why })
 	s.appendVolumeRecord("restore.failed", t.Volumes, plainText(why))
+}
+
+// noteLackOfSpace records that the target of a transfer has no room for the volumes.
+func (s *state) noteLackOfSpace(t Transfer) {
+	if t.Kind == TransferRestore && t.From == t.To {
+		s.updateRestore(t.Generation, func(r *Restore) { r.MayUseUp = slices.Equal(r.Sources, r.Volumes) })
+	}
 }
 
 // Restores returns the restores that are under way, and the last ones that have ended. The result stays valid after the

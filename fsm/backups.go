@@ -22,8 +22,8 @@ const backupLevel = 3
 // maxBackupCopies leaves as much room for the backups of removed volumes as for those of existing volumes.
 const maxBackupCopies = 2 * MaxVolumes
 
-// BackupCopy is the latest backup of one volume. It belongs to the volume's ID, so it outlasts the volume, and a later
-// volume with the same name gets a copy of its own.
+// BackupCopy is the latest backup of one volume, or an older one that was restored. It belongs to the volume's ID, so it
+// outlasts the volume, and a later volume with the same name gets a copy of its own.
 type BackupCopy struct {
 	Volume   string `cbor:"1,keyasint"`
 	VolumeID uint64 `cbor:"2,keyasint"`
@@ -37,6 +37,8 @@ type BackupCopy struct {
 	// Bytes is the size of all volumes of the backup, and Paused is how long their users were frozen.
 	Bytes  int64         `cbor:"7,keyasint,omitempty"`
 	Paused time.Duration `cbor:"8,keyasint,omitempty"`
+	// KeptUntil is the cluster time until which no newer copy replaces this one. It is 0 unless a restore has read the copy.
+	KeptUntil time.Duration `cbor:"20,keyasint,omitempty" level:"4"`
 }
 
 // Name returns the name by which an operator restores or removes the copy, such as shop/pgdata@17.
@@ -45,7 +47,7 @@ func (c BackupCopy) Name() string { return c.Volume + "@" + strconv.FormatUint(c
 // backupTable is the replicated state of backups. Its slices and what they point to are replaced, never modified, because
 // an Image may share them.
 type backupTable struct {
-	Copies   []BackupCopy `cbor:"1,keyasint,omitempty"` // sorted by Volume and VolumeID
+	Copies   []BackupCopy `cbor:"1,keyasint,omitempty"` // sorted by Volume, VolumeID and Number
 	Jobs     []BackupJob  `cbor:"2,keyasint,omitempty"` // sorted by Path
 	Restores []Restore    `cbor:"3,keyasint,omitempty"` // oldest first
 }
@@ -55,6 +57,9 @@ func (t backupTable) IsZero() bool { return len(t.Copies)+len(t.Jobs)+len(t.Rest
 
 // HasReplacedData reports whether the volume of a copy has been restored from another backup since the copy was made.
 func (c BackupCopy) HasReplacedData(volume Volume) bool {
+	if c.KeptUntil != 0 && c.At <= volume.RestoredFrom {
+		return false
+	}
 	return c.VolumeID == volume.ID && volume.RestoredFrom != 0 && c.Number < volume.Generation
 }
 
@@ -79,6 +84,7 @@ const (
 const (
 	BackupRemove  BackupOp = "remove"  // by an operator; Path is the Name of a copy
 	BackupRestore BackupOp = "restore" // by an operator; it begins a Restore on Node
+	BackupExpire  BackupOp = "expire"  // by the leader; it removes the copies for which View.HasExpired holds
 	// By the leader. Step is the Number of a Restore, and Path is a worker.
 	RestoreStops  BackupOp = "stop"
 	RestoreStarts BackupOp = "start"
@@ -108,6 +114,9 @@ func (s *state) changeBackups(cmd *Command) Result {
 		return Result{Err: s.removeBackup(c.Path, cmd.By)}
 	case c.Op == BackupRestore && c.Restore != nil:
 		return Result{Err: s.beginRestore(*c.Restore, c.Node, cmd)}
+	case c.Op == BackupExpire && s.level >= KeptBackupLevel:
+		s.dropCopies("its copy has expired", func(c BackupCopy) bool { return View{s: s}.HasExpired(c, s.clock) })
+		return Result{}
 	case c.Op == RestoreStops:
 		return s.stopForRestore(c.Step, c.Path)
 	case c.Op == RestoreStarts:
@@ -120,15 +129,26 @@ func compareCopies(a, b BackupCopy) int {
 	return cmp.Or(cmp.Compare(a.Volume, b.Volume), cmp.Compare(a.VolumeID, b.VolumeID))
 }
 
-// putCopy adds a copy, or replaces the previous copy of its volume.
-func (t *backupTable) putCopy(c BackupCopy) {
-	i, found := slices.BinarySearchFunc(t.Copies, c, compareCopies)
-	t.Copies = slices.Clone(t.Copies)
-	if found {
-		t.Copies[i] = c
-	} else {
-		t.Copies = slices.Insert(t.Copies, i, c)
+// copiesOfSameVolume returns all copies of the volume of c, the oldest first.
+func (t *backupTable) copiesOfSameVolume(c BackupCopy) []BackupCopy {
+	first, _ := slices.BinarySearchFunc(t.Copies, c, compareCopies)
+	end := first
+	for end < len(t.Copies) && compareCopies(t.Copies[end], c) == 0 {
+		end++
 	}
+	return t.Copies[first:end]
+}
+
+func (t *backupTable) countVolumesWithCopies() int {
+	return len(slices.CompactFunc(slices.Clone(t.Copies), func(a, b BackupCopy) bool { return compareCopies(a, b) == 0 }))
+}
+
+// putCopy adds the latest copy of a volume. It replaces the previous copy, unless that is kept after a restore.
+func (t *backupTable) putCopy(c BackupCopy) {
+	isReplaced := func(old BackupCopy) bool { return compareCopies(old, c) == 0 && old.KeptUntil == 0 }
+	t.Copies = slices.DeleteFunc(slices.Clone(t.Copies), isReplaced)
+	first, _ := slices.BinarySearchFunc(t.Copies, c, compareCopies)
+	t.Copies = slices.Insert(t.Copies, first+len(t.copiesOfSameVolume(c)), c)
 }
 
 // dropCopies removes the copies that match, and ends the runs that still store them in a repository.
@@ -157,7 +177,7 @@ func (s *state) removeBackup(name, by string) error {
 	if err != nil {
 		return err
 	}
-	if slices.ContainsFunc(s.backups.Restores, func(r Restore) bool { return !r.Ended && r.Copy == found.Number }) {
+	if s.backups.isBeingRestored(found) {
 		return refusalError("backup.restoring", text(name))
 	}
 	s.dropCopies("its copy was removed", func(c BackupCopy) bool { return c == found })
@@ -165,10 +185,10 @@ func (s *state) removeBackup(name, by string) error {
 	return nil
 }
 
-// checkBackupsOfLeaver refuses to let a node leave with a copy that is all that is left of its data, unless lose names
-// the copy or its volume. It returns the rest of lose.
+// checkBackupsOfLeaver refuses to let a node leave with a copy that is all that is left of its data or is kept after a
+// restore, unless lose names the copy or its volume. It returns the rest of lose.
 func (s *state) checkBackupsOfLeaver(n *Node, lose []string) (rest []string, err error) {
-	var kept []string
+	var kept, restored []string
 	rest = slices.Clone(lose)
 	for _, c := range s.backups.Copies {
 		if c.Node != n.ID {
@@ -181,10 +201,15 @@ func (s *state) checkBackupsOfLeaver(n *Node, lose []string) (rest []string, err
 		hasOriginal := volume.ID == c.VolumeID && home != nil && (home.State == NodeAlive || home.ID == n.ID)
 		if !hasOriginal && !slices.Contains(lose, c.Name()) {
 			kept = append(kept, c.Name())
+		} else if c.KeptUntil > s.clock && n.State == NodeAlive && !slices.Contains(lose, c.Name()) {
+			restored = append(restored, c.Name())
 		}
 	}
 	if len(kept) > 0 {
 		return nil, refusalError("leave.backups", plainText(n.Name), text(strings.Join(kept, ", ")), text(strings.Join(kept, " --lose ")))
+	}
+	if len(restored) > 0 {
+		return nil, refusalError("leave.restored", plainText(n.Name), text(strings.Join(restored, ", ")), text(strings.Join(restored, " --lose ")))
 	}
 	return rest, nil
 }
@@ -192,10 +217,10 @@ func (s *state) checkBackupsOfLeaver(n *Node, lose []string) (rest []string, err
 // BackupCopies returns all copies, sorted by volume. The result stays valid after the View, and must not be changed.
 func (v View) BackupCopies() []BackupCopy { return v.s.backups.Copies }
 
-// BackupOf returns the copy of a volume. It ignores copies of earlier volumes with the same name.
+// BackupOf returns the latest copy of a volume. It ignores copies of earlier volumes with the same name.
 func (v View) BackupOf(volume Volume) (BackupCopy, bool) {
-	if i, found := slices.BinarySearchFunc(v.s.backups.Copies, BackupCopy{Volume: volume.Name, VolumeID: volume.ID}, compareCopies); found {
-		return v.s.backups.Copies[i], true
+	if copies := v.s.backups.copiesOfSameVolume(BackupCopy{Volume: volume.Name, VolumeID: volume.ID}); len(copies) > 0 {
+		return copies[len(copies)-1], true
 	}
 	return BackupCopy{}, false
 }

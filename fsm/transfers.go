@@ -45,7 +45,7 @@ type Transfer struct {
 	Kind       TransferKind `cbor:"2,keyasint"`
 	// Volumes are full names, all of one tree.
 	Volumes []string `cbor:"3,keyasint"`
-	// From, for a move, and To are ids of nodes. To may be empty in TransferChoosing.
+	// From, for a move or a restore with Sources, and To are ids of nodes. To may be empty in TransferChoosing.
 	From  string        `cbor:"4,keyasint,omitempty"`
 	To    string        `cbor:"5,keyasint,omitempty"`
 	Phase TransferPhase `cbor:"6,keyasint"`
@@ -92,6 +92,8 @@ type VolumeChange struct {
 	Replace bool `cbor:"6,keyasint,omitempty"`
 	// Marks is the content of VolumeMarks.
 	Marks []VolumeMark `cbor:"7,keyasint,omitempty" json:"marks" level:"3"`
+	// NoSpace is set if VolumeAbort ends a restore whose target has no room.
+	NoSpace bool `cbor:"20,keyasint,omitempty" json:"no_space" level:"4"`
 }
 
 func unknownVolumeError(name string) error {
@@ -219,6 +221,9 @@ func (s *state) appendMoveRecord(messageID string, t Transfer, last text) {
 func (s *state) advanceTransfer(t Transfer, c *VolumeChange) Result {
 	switch {
 	case c.Op == VolumeAbort:
+		if c.NoSpace {
+			s.noteLackOfSpace(t)
+		}
 		return Result{Decisions: s.abortTransfer(t, message.Clip(c.Why, tree.MaxWhy))}
 	case c.Op == VolumeTarget && t.Phase == TransferChoosing && s.nodes[c.Node] != nil && c.Node != t.From:
 		t.To, t.Phase = c.Node, TransferCopying

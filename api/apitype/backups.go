@@ -12,15 +12,16 @@ type Backups struct {
 
 // Backup is the data of one volume at one instant, on a node or in a repository.
 type Backup struct {
-	Name    string        `json:"name" example:"shop/pgdata@17"`
-	Volume  string        `json:"volume" example:"shop/pgdata"`
-	At      time.Time     `json:"at" doc:"The instant whose data it has"`
-	With    []string      `json:"with,omitempty" doc:"The other volumes of that instant, which are restored together with it"`
-	Bytes   int64         `json:"bytes" doc:"Size of all volumes of that instant"`
-	Node    string        `json:"node,omitempty" doc:"Name of the node that has the copy; absent for a snapshot in the repository"`
-	Paused  time.Duration `json:"paused,omitempty" doc:"Nanoseconds for which the children were frozen; only for a copy on a node"`
-	Earlier bool          `json:"earlier,omitempty" doc:"It belongs to another volume that had this name, in this cluster or in another"`
-	Fault   string        `json:"fault,omitempty" doc:"Why it cannot be restored now"`
+	Name      string        `json:"name" example:"shop/pgdata@17"`
+	Volume    string        `json:"volume" example:"shop/pgdata"`
+	At        time.Time     `json:"at" doc:"The instant whose data it has"`
+	With      []string      `json:"with,omitempty" doc:"The other volumes of that instant, which are restored together with it"`
+	Bytes     int64         `json:"bytes" doc:"Size of all volumes of that instant"`
+	Node      string        `json:"node,omitempty" doc:"Name of the node that has the copy; absent for a snapshot in the repository"`
+	Paused    time.Duration `json:"paused,omitempty" doc:"Nanoseconds for which the children were frozen; only for a copy on a node"`
+	Earlier   bool          `json:"earlier,omitempty" doc:"It belongs to another volume that had this name, in this cluster or in another"`
+	Fault     string        `json:"fault,omitempty" doc:"Why it cannot be restored now"`
+	KeptUntil time.Time     `json:"kept_until,omitzero" doc:"A restore has read this copy, so no newer copy replaces it before this time"`
 }
 
 // BackupJob is the schedule and the runs of the backups of one child or group.
@@ -46,7 +47,17 @@ type VolumeRestore struct {
 	At      time.Time `json:"at" doc:"The instant of the backup"`
 	Node    string    `json:"node,omitempty" doc:"Name of the node that gets the volumes"`
 	// Status is preparing while the children still run.
-	Status  string   `json:"status" enum:"preparing,stopping,installing,starting,done,failed"`
-	Failure string   `json:"failure,omitempty" doc:"Why the restore has changed nothing"`
-	Down    []string `json:"down,omitempty" doc:"When it is done: the users of the volumes that stay stopped"`
+	Status     string   `json:"status" enum:"preparing,stopping,installing,starting,done,failed"`
+	Failure    string   `json:"failure,omitempty" doc:"Why the restore has changed nothing"`
+	Down       []string `json:"down,omitempty" doc:"When it is done: the users of the volumes that stay stopped"`
+	MayUseUp   bool     `json:"may_use_up,omitempty" doc:"It has failed because its node has no room for both the backup and the volumes; use_up needs no room"`
+	Migrations []string `json:"migrations,omitempty" doc:"When it is done: the commands that run the tree's finished children and before_start hooks again"`
+}
+
+// RestorePreview says what the restore of a backup would do.
+type RestorePreview struct {
+	Volumes []string `json:"volumes" doc:"The volumes that would be replaced or created"`
+	Sources []string `json:"sources" doc:"For each of them, the volume of the backup whose data it would get"`
+	Node    string   `json:"node" doc:"Name of the node that would get the volumes"`
+	UsesUp  bool     `json:"uses_up,omitempty" doc:"The copy would become the volumes, and no longer be a backup"`
 }

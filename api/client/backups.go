@@ -2,6 +2,7 @@ package client
 
 import (
 	"context"
+	"io"
 	"net/http"
 	"net/url"
 	"strconv"
@@ -33,7 +34,43 @@ func (c *Client) RemoveBackup(ctx context.Context, name string) (apitype.Done, e
 
 // RestoreBackup begins to restore the backup with a name. VolumeRestore follows the restore. Config.Timeout does not apply.
 func (c *Client) RestoreBackup(ctx context.Context, name string) (apitype.VolumeRestore, error) {
-	return callJSON[apitype.VolumeRestore](ctx, c, request{method: http.MethodPost, path: "/v1/backups/" + url.PathEscape(name) + "/restore", keyless: true, noTimeout: true})
+	return c.RestoreBackupWith(ctx, name, RestoreOptions{})
+}
+
+// RestoreOptions are the options of RestoreBackupWith.
+type RestoreOptions struct {
+	// Into is the volume or the tree that gets the data. The default is the backup's own volumes.
+	Into string
+	// UseUp turns the copy on a node into its volumes. That needs no room, but the copy is then no longer a backup.
+	UseUp bool
+}
+
+func (o RestoreOptions) query() url.Values {
+	query := url.Values{}
+	if o.Into != "" {
+		query.Set("into", o.Into)
+	}
+	if o.UseUp {
+		query.Set("use_up", "true")
+	}
+	return query
+}
+
+// RestoreBackupWith is like RestoreBackup, with options.
+func (c *Client) RestoreBackupWith(ctx context.Context, name string, options RestoreOptions) (apitype.VolumeRestore, error) {
+	path := "/v1/backups/" + url.PathEscape(name) + "/restore"
+	return callJSON[apitype.VolumeRestore](ctx, c, request{method: http.MethodPost, path: path, query: options.query(), keyless: true, noTimeout: true})
+}
+
+// PreviewRestore says what RestoreBackupWith would do, and changes nothing. Config.Timeout does not apply.
+func (c *Client) PreviewRestore(ctx context.Context, name string, options RestoreOptions) (apitype.RestorePreview, error) {
+	path := "/v1/backups/" + url.PathEscape(name) + "/preview"
+	return callJSON[apitype.RestorePreview](ctx, c, request{method: http.MethodGet, path: path, query: options.query(), noTimeout: true})
+}
+
+// ExportBackup is like ExportVolume, for the backup with a name. It freezes nothing.
+func (c *Client) ExportBackup(ctx context.Context, name string, w io.Writer) error {
+	return c.downloadArchive(ctx, "/v1/backups/"+url.PathEscape(name)+"/archive", w)
 }
 
 // VolumeRestore returns the progress of a restore that RestoreBackup has returned.

@@ -48,7 +48,11 @@ func (c *Client) RepairVolume(ctx context.Context, name string) (apitype.Done, e
 // ExportVolume writes the data of a volume to w, as a tar archive. Workers that run on it are frozen for a moment. After
 // an error, w may have a part of the archive.
 func (c *Client) ExportVolume(ctx context.Context, name string, w io.Writer) error {
-	res, err := c.sendRequest(ctx, bulkRequest(http.MethodGet, "/v1/volumes/"+url.PathEscape(name), nil, nil))
+	return c.downloadArchive(ctx, "/v1/volumes/"+url.PathEscape(name), w)
+}
+
+func (c *Client) downloadArchive(ctx context.Context, path string, w io.Writer) error {
+	res, err := c.sendRequest(ctx, bulkRequest(http.MethodGet, path, nil, nil))
 	if err != nil {
 		return err
 	}

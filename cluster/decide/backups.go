@@ -6,7 +6,6 @@ import (
 
 	"github.com/selfware/selfware/fsm"
 	"github.com/selfware/selfware/internal/shipping/volumestatus"
-	"github.com/selfware/selfware/placement"
 	"github.com/selfware/selfware/tree"
 )
 
@@ -16,8 +15,11 @@ import (
 const (
 	// replacementSearchInterval is how often the leader looks for copies that belong on another node.
 	replacementSearchInterval = time.Second
-	// replacementRetry is the delay after a run that has failed, before another run replaces such a copy.
-	replacementRetry = 10 * time.Minute
+	// After a run that has failed, the next run to replace such a copy waits. The delay doubles.
+	firstReplacementRetry = 10 * time.Second
+	maxReplacementRetry   = 10 * time.Minute
+	// restAfterRestore keeps the next copy from taking the disk away from a database that is still recovering.
+	restAfterRestore = 5 * time.Second
 	// maxBackupCommands limits the commands about backups in one log entry, since each may need a placement.
 	maxBackupCommands = 32
 )
@@ -44,6 +46,9 @@ func (s *Scheduler) dueBackupCommands(v fsm.View, now time.Duration, wall tree.W
 	if searches {
 		s.nextReplacementSearch = now + replacementSearchInterval
 	}
+	if searches && slices.ContainsFunc(v.BackupCopies(), func(c fsm.BackupCopy) bool { return v.HasExpired(c, now) }) {
+		cmds = append(cmds, backupCommand(fsm.BackupChange{Op: fsm.BackupExpire}))
+	}
 	for _, set := range v.BackupSets() {
 		if len(cmds) >= maxBackupCommands {
 			return cmds[:maxBackupCommands]
@@ -58,7 +63,7 @@ func (s *Scheduler) dueBackupCommands(v fsm.View, now time.Duration, wall tree.W
 			cmds = append(cmds, backupCommand(fsm.BackupChange{Op: fsm.BackupTick, Path: set.Path, Timer: &timer}))
 		case len(steps) > 0:
 			cmds = append(cmds, steps[0])
-		case searches && v.CanAddBackupRun(job) && mayReplaceCopy(v, set, wall) && WouldReplaceBackup(v, now, set):
+		case searches && v.CanAddBackupRun(job) && mayReplaceCopy(v, set, wall) && !restsAfterRestore(v, set, wall) && WouldReplaceBackup(v, now, set):
 			cmd := backupCommand(fsm.BackupChange{Op: fsm.BackupRequest, Path: set.Path})
 			cmd.By = "the cluster"
 			cmds = append(cmds, cmd)
@@ -150,54 +155,40 @@ func decideBeginning(v fsm.View, now time.Duration, set fsm.BackupSet, run fsm.B
 		return fsm.BackupBegin, result.Node, ""
 	case set.Settings.To != "" || !slices.ContainsFunc(v.Roster().All(), isOtherMember):
 		return fsm.BackupBegin, volumes[0].Home, ""
+	case v.Level() >= fsm.KeptBackupLevel:
+		return fsm.BackupFail, "", "no other node can take the copy: " + result.Why
 	}
 	return fsm.BackupFail, "", "the copy needs another node that could run " + set.Child() + ": " + result.Why
 }
 
-// chooseOtherNode chooses a node other than their home that could run the users of volumes. It prefers the node with the
-// previous copy, which needs only the changes.
-func chooseOtherNode(v fsm.View, now time.Duration, volumes []fsm.Volume, avoid string) placement.Result {
-	if volumes[0].PerNode {
-		return placement.Result{Why: "an each_node instance runs only on its own node"}
-	}
-	in := placementInput(v, now)
-	for i := range in.Nodes {
-		if n := &in.Nodes[i]; n.ID == volumes[0].Home {
-			n.Eligible, n.Why = false, "has the volume"
-		}
-	}
-	var names []string
-	for _, volume := range volumes {
-		names = append(names, volume.Name)
-	}
-	r := requestOnTarget(v, fsm.Transfer{From: volumes[0].Home, Volumes: names})
-	r.Avoid = slices.Concat(r.Avoid, homesToAvoid(v, r))
-	if avoid != "" {
-		r.Avoid = append(r.Avoid, avoid)
-	}
-	if previous, exists := v.BackupOf(volumes[0]); exists && !slices.Contains(r.Avoid, previous.Node) {
-		r.Last = previous.Node
-	}
-	return placement.Place(r, in)
+// restsAfterRestore reports whether the volumes of a set have just been restored, and still have a copy.
+func restsAfterRestore(v fsm.View, set fsm.BackupSet, wall tree.WallTime) bool {
+	volume, _ := v.Volume(set.Volumes[0])
+	c, _ := v.BackupOf(volume)
+	return volume.RestoredFrom != 0 && c.KeptUntil != 0 && wall.Time().Sub(tree.WallTime(volume.Since).Time()).Abs() < restAfterRestore
 }
 
 // mayReplaceCopy is false for a while after a run has failed, unless the volumes have come to another node since.
 func mayReplaceCopy(v fsm.View, set fsm.BackupSet, wall tree.WallTime) bool {
 	results := v.BackupJob(set.Path).Results
-	if len(results) == 0 || results[0].Status != tree.RunFailed {
+	failures := 0
+	for failures < len(results) && results[failures].Status == tree.RunFailed {
+		failures++
+	}
+	if failures == 0 {
 		return true
 	}
+	delay := tree.Backoff{Kind: tree.Exponential, Base: firstReplacementRetry, Max: maxReplacementRetry}.Duration(failures - 1)
 	last := results[0]
 	volume, _ := v.Volume(set.Volumes[0])
 	if c, exists := v.BackupOf(volume); exists && c.At >= last.Started {
 		return true // only the repository has failed
 	}
-	return tree.WallTime(volume.Since) >= last.Ended || wall.Time().Sub(last.Ended.Time()).Abs() >= replacementRetry
+	return tree.WallTime(volume.Since) >= last.Ended || wall.Time().Sub(last.Ended.Time()).Abs() >= delay
 }
 
 // WouldReplaceBackup reports whether a set needs a run before its next due time, and could get it now. That is so if its
-// copy has been restored or has left with its node, is on the volumes' home or on a drained node, or has the data that a
-// restore from the repository has replaced.
+// copy is from before a restore, has left with its node, or is on the volumes' home or on a drained node.
 func WouldReplaceBackup(v fsm.View, now time.Duration, set fsm.BackupSet) bool {
 	volumes := v.ExistingVolumes(set.Volumes)
 	if len(volumes) == 0 || whyNodeIsDown(v, volumes[0].Home) != "" || v.WhatBackupWaitsFor(set) != "" {
@@ -208,7 +199,7 @@ func WouldReplaceBackup(v fsm.View, now time.Duration, set fsm.BackupSet) bool {
 	switch {
 	case !exists && volumes[0].RestoredFrom == 0 && v.BackupJob(set.Path).LastSuccess < tree.WallTime(volumes[0].Since):
 		return false // it has never had a copy
-	case volumestatus.AvailabilityOn(holder) == volumestatus.HomeGone, c.HasReplacedData(volumes[0]):
+	case volumestatus.AvailabilityOn(holder) == volumestatus.HomeGone, volumes[0].RestoredFrom != 0 && c.Number < volumes[0].Generation:
 		op, _, _ := decideBeginning(v, now, set, fsm.BackupRun{})
 		return op == fsm.BackupBegin
 	case len(v.Roster().All()) == 1 || c.Node != volumes[0].Home && !holder.Draining:

@@ -344,7 +344,9 @@ func TestBackupsUnderRandomSteps(t *testing.T) {
 
 func (c *backupCluster) takeRandomStep(rng *rand.Rand) {
 	var jobs []fsm.BackupJob
+	var level int
 	c.M.View(func(v fsm.View) {
+		level = v.Level()
 		jobs = slices.DeleteFunc(slices.Clone(v.BackupJobs()), func(j fsm.BackupJob) bool { return len(j.Runs()) == 0 })
 	})
 	switch n, copies := rng.IntN(20), c.copies(); {
@@ -359,17 +361,23 @@ func (c *backupCluster) takeRandomStep(rng *rand.Rand) {
 		cmd := copiedCommand(job.Path, *pick(rng, job.Runs()...))
 		cmd.Backup.Op = pick(rng, fsm.BackupCopied, fsm.BackupCopied, fsm.BackupCopied, fsm.BackupStored, fsm.BackupRetry, fsm.BackupFail)
 		_ = c.Try(cmd)
+	case n == 19 && len(copies) > 0 && level >= fsm.KeptBackupLevel:
+		_ = c.Try(c.keepingRestoreCommand(pick(rng, copies...)))
 	case n == 19 && len(copies) > 0:
 		_ = c.Try(restoreCommand(copies, pick(rng, copies...).Number))
 	}
 }
 
-// checkBackups checks that a copy goes only for a newer copy or for its restore, and that no run copies a volume that a
-// transfer or another run has.
+// checkBackups checks that a copy goes only for a newer copy or for a restore that uses it up, and that no run copies a
+// volume that a transfer or another run has.
 func checkBackups(t *testing.T, v fsm.View, before []fsm.BackupCopy) {
 	for _, old := range before {
 		now, exists := v.BackupOf(fsm.Volume{Name: old.Volume, ID: old.VolumeID})
 		isRestored := slices.ContainsFunc(v.Restores(), func(r fsm.Restore) bool { return r.Copy == old.Number && r.Ended && r.Failure == "" })
+		isListed := slices.ContainsFunc(v.BackupCopies(), func(c fsm.BackupCopy) bool { return c.Name() == old.Name() })
+		if v.Level() >= fsm.KeptBackupLevel && isRestored && !isListed && v.Clock() < 24*time.Hour {
+			t.Fatalf("P28: the restored copy %+v is gone", old)
+		}
 		if exists && now.Number < old.Number || !exists && !isRestored {
 			t.Fatalf("the copy %+v has become %+v", old, now)
 		}

@@ -33,10 +33,11 @@ func volumesCommand() *cli.Command {
 			backupsCommand(),
 			restoreVolumeCommand(),
 			{
-				Name: "export", Usage: "save the data of a volume as a tar archive", ArgsUsage: "VOLUME [FILE]",
+				Name: "export", Usage: "save the data of a volume or a backup as a tar archive", ArgsUsage: "VOLUME [FILE]",
 				Description: "   A child that runs is frozen for a moment, as for a backup, and its node needs room for a copy of the volume.\n" +
 					"   A child that is stopped cannot start until the export has ended. Without FILE, the archive goes to\n" +
-					"   standard output. An existing FILE is replaced, but only when the export is complete.",
+					"   standard output. An existing FILE is replaced, but only when the export is complete.\n\n" +
+					"   VOLUME can also be a backup that `volumes backups` lists, such as shop/pgdata@17. No child is affected then.",
 				Action: withClient(exportVolume),
 			},
 			{
@@ -186,9 +187,11 @@ func confirmRemoveVolume(c *cli.Context, cl *client.Client, name string) error {
 	return askForConfirmation(c, show.Clean(fmt.Sprintf(format, name, v.Node, size, cmp.Or(strings.Join(v.SharedBy(), ", "), v.User, "no child"))))
 }
 
-func exportVolume(c *cli.Context, cl *client.Client) error {
-	name, err := volumeArgument(c)
-	if err != nil {
+func exportVolume(c *cli.Context, cl *client.Client) (err error) {
+	name, download := c.Args().First(), cl.ExportVolume
+	if volume, _, isBackup := strings.Cut(name, "@"); isBackup && tree.ValidVolumeName(volume) {
+		download = cl.ExportBackup
+	} else if _, err := volumeArgument(c); err != nil {
 		return err
 	}
 	file := cmp.Or(c.Args().Get(1), "-")
@@ -198,7 +201,7 @@ func exportVolume(c *cli.Context, cl *client.Client) error {
 	waitWhileUserStops(c, cl, name)
 	counter := &progressCounter{what: "the data in " + name, waiting: progress.Begin(c.Context, "the data in "+name)}
 	defer counter.waiting.End()
-	export := func(w io.Writer) error { return cl.ExportVolume(c.Context, name, io.MultiWriter(w, counter)) }
+	export := func(w io.Writer) error { return download(c.Context, name, io.MultiWriter(w, counter)) }
 	replaced := ""
 	if info, err := os.Stat(file); err == nil && info.Mode().IsRegular() {
 		replaced = ", replacing the previous file"

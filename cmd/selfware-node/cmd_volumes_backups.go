@@ -16,7 +16,7 @@ import (
 	"github.com/selfware/selfware/cmd/selfware-node/progress"
 	"github.com/selfware/selfware/cmd/selfware-node/show"
 	"github.com/selfware/selfware/internal/operator/cmdline"
-	"github.com/selfware/selfware/internal/textutil"
+	"github.com/selfware/selfware/internal/operator/oldnode"
 	"github.com/selfware/selfware/internal/wait"
 	"github.com/selfware/selfware/tree"
 )
@@ -44,11 +44,13 @@ func restoreVolumeCommand() *cli.Command {
 	return &cli.Command{
 		Name: "restore", Usage: "replace the data of a volume by a backup", ArgsUsage: "VOLUME|BACKUP",
 		Description: "   It says what will be lost and asks for confirmation. Then it stops the volume's children, restores all\n" +
-			"   volumes that were backed up at the same instant, and starts the children again. The data that it replaces\n" +
-			"   is kept for a day. If the restore fails or you interrupt it, nothing is changed.\n\n" +
+			"   volumes that were backed up at the same instant, and starts the children again. The backup and the data\n" +
+			"   that it replaces are kept for a day. If the restore fails or you interrupt it, nothing is changed. If there\n" +
+			"   is no room to keep the backup, it asks whether to use the backup up; --yes answers that too.\n\n" +
 			"   It takes the latest backup of VOLUME, or the BACKUP that `volumes backups` lists, such as shop/pgdata@17.",
 		Flags: []cli.Flag{
 			&cli.StringFlag{Name: "at", Usage: "take the last backup at or before this `TIME`, such as 2h, 15:04 or 2026-11-04T03:00:00Z"},
+			&cli.StringFlag{Name: "into", Usage: "restore into this other volume or tree (`NAME`), such as staging, and leave VOLUME as it is"},
 			yesFlag(),
 		},
 		Action: withClient(restoreVolume),
@@ -119,6 +121,8 @@ func parseBackupChoice(c *cli.Context) (choice backupChoice, err error) {
 	switch {
 	case !tree.ValidVolumeName(volume):
 		_, err = volumeArgument(c)
+	case c.IsSet("into") && !tree.ValidID(c.String("into")) && !tree.ValidVolumeName(c.String("into")):
+		err = usagef("--into %q is neither a tree, such as staging, nor a volume, such as staging/pgdata", c.String("into"))
 	case isNamed && c.IsSet("at"):
 		err = usagef("name a backup, or a volume with --at, but not both")
 	case isNamed:
@@ -215,24 +219,40 @@ func restoreVolume(c *cli.Context, cl *client.Client) error {
 	if err != nil {
 		return err
 	}
-	show.RestorePlan(c.App.Writer, backup, all, volumes, outputStyle())
-	if err := askForConfirmation(c, "Restore it?"); err != nil {
+	options := client.RestoreOptions{Into: c.String("into")}
+	switch preview, err := cl.PreviewRestore(c.Context, backup.Name, options); {
+	case oldnode.LacksRoute(err) && options.Into == "":
+		show.RestorePlan(c.App.Writer, backup, all, volumes, outputStyle())
+	case oldnode.LacksRoute(err):
+		return errors.New("a node is too old for --into; upgrade all nodes first")
+	case err != nil:
+		return err
+	default:
+		show.RestorePreview(c.App.Writer, backup, preview, all, volumes, outputStyle())
+	}
+	return confirmAndRestore(c, cl, "Restore it?", backup, options)
+}
+
+// confirmAndRestore asks a question, restores a backup and prints the result. If there is no room to keep the backup, it offers
+// to use it up.
+func confirmAndRestore(c *cli.Context, cl *client.Client, question string, backup apitype.Backup, options client.RestoreOptions) error {
+	if err := askForConfirmation(c, question); err != nil {
 		return err
 	}
-	r, err := cl.RestoreBackup(c.Context, backup.Name)
+	r, err := cl.RestoreBackupWith(c.Context, backup.Name, options)
 	if err == nil {
 		r, err = followRestore(c.Context, cl, r)
 	}
 	switch {
 	case err != nil:
 		return err
+	case r.MayUseUp && !options.UseUp:
+		show.NoRoomForBackup(c.App.Writer, backup, r)
+		return confirmAndRestore(c, cl, "Use up the backup?", backup, client.RestoreOptions{UseUp: true})
 	case r.Status == "failed":
 		return fmt.Errorf("the restore has failed, and nothing was changed: %s", show.Clean(r.Failure))
 	}
-	fmt.Fprintln(c.App.Writer, show.Clean("Restored "+textutil.AndList(r.Volumes)+" on "+r.Node+"."))
-	for _, path := range r.Down {
-		fmt.Fprintln(c.App.Writer, show.Clean(path+" was not running, and stays stopped; `"+cmdline.Format("start", path)+"` starts it."))
-	}
+	show.Restored(c.App.Writer, r)
 	return nil
 }
 

@@ -98,6 +98,7 @@ var commandExamples = map[string][]example{
 	"volumes restore": {
 		{"volumes restore shop/pgdata", "Use the latest backup, after the volume's node was lost"},
 		{"volumes restore shop/pgdata --at 2h", "Go back to before a mistake of two hours ago"},
+		{"volumes restore shop/pgdata --into staging", "Rehearse a restore in the tree staging, while shop keeps running"},
 	},
 	"volumes import": {
 		{"volumes import shop/pgdata pgdata.tar", "Bring existing data, before the first apply"},

@@ -4,8 +4,6 @@ import (
 	"cmp"
 	"fmt"
 	"io"
-	"slices"
-	"strings"
 	"time"
 
 	"github.com/selfware/selfware/api/apitype"
@@ -90,6 +88,9 @@ func describeBackupDetails(b apitype.Backup) string {
 	if b.Earlier {
 		details = append(details, "of an earlier volume")
 	}
+	if !b.KeptUntil.IsZero() {
+		details = append(details, "kept until "+formatInstant(b.KeptUntil))
+	}
 	if len(b.With) > 0 {
 		details = append(details, "with "+textutil.AndList(b.With))
 	}
@@ -108,61 +109,4 @@ func describeLatestBackup(b *apitype.Backup, s Style) string {
 		return s.formatAge(b.At) + " on " + b.Node + ", unavailable"
 	}
 	return s.formatAge(b.At) + " on " + b.Node
-}
-
-// RestorePlan says what the restore of a backup will do, and what will be lost. others are the backups of the same name.
-func RestorePlan(w io.Writer, b apitype.Backup, others []apitype.Backup, volumes []apitype.Volume, s Style) {
-	names := append([]string{b.Volume}, b.With...)
-	where := "in the repository"
-	if b.Node != "" {
-		where = "on " + b.Node
-	}
-	lines := []string{fmt.Sprintf("The backup %s %s has %s as of %s (%s).", b.Name, where, textutil.AndList(names), formatInstant(b.At), textutil.Bytes(b.Bytes))}
-	volumes = slices.DeleteFunc(slices.Clone(volumes), func(v apitype.Volume) bool { return !slices.Contains(names, v.Name) })
-	switch {
-	case len(volumes) == 0:
-	case b.Earlier:
-		lines = append(lines, "It belongs to an earlier volume with that name, so all of the present data will be lost.")
-	default:
-		lines = append(lines, "The changes of the last "+s.formatAge(b.At)+" will be lost.")
-	}
-	if len(volumes) > 0 {
-		lines = append(lines, describeEffectsOfRestore(b, volumes)...)
-	}
-	var earlier apitype.Backup
-	for _, other := range others {
-		if other.Earlier && other.Fault == "" && other.At.After(earlier.At) {
-			earlier = other
-		}
-	}
-	if earlier.Name != "" && !b.Earlier {
-		const format = "An earlier volume with that name has a backup of %s (%s). To restore that instead, run `%s`."
-		lines = append(lines, fmt.Sprintf(format, formatInstant(earlier.At), textutil.Bytes(earlier.Bytes), cmdline.Format("volumes restore", earlier.Name)))
-	}
-	for _, line := range lines {
-		fmt.Fprintln(w, Clean(line))
-	}
-}
-
-func describeEffectsOfRestore(b apitype.Backup, volumes []apitype.Volume) (lines []string) {
-	home := volumes[0].Node
-	if volumes[0].Status == "unavailable" {
-		lines = append(lines, "If "+home+" returns, it keeps the present data for a day.")
-	} else {
-		lines = append(lines, home+" keeps the present data for a day.")
-	}
-	var users []string
-	for _, v := range volumes {
-		if len(v.SharedBy()) > 0 {
-			users = append(users, v.SharedBy()...)
-		} else if v.User != "" {
-			users = append(users, v.User)
-		}
-	}
-	slices.Sort(users)
-	users = slices.Compact(users)
-	if len(users) > 0 {
-		lines = append(lines, strings.TrimSuffix(textutil.AndList(users)+" will be restarted on "+b.Node, " on ")+".")
-	}
-	return lines
 }

@@ -16,7 +16,7 @@ import (
 	"github.com/selfware/selfware/tree"
 )
 
-// This file puts backups and restores into the plans, and proposes the steps of a backup that depend on a report.
+// This file puts backups into the plans, and proposes the steps of a backup that depend on a report.
 
 // backupState is the replicated state of backups. It is immutable.
 type backupState struct {
@@ -27,11 +27,18 @@ type backupState struct {
 	secrets  []fsm.Sealed // nil unless there are sets or restores
 	// recordsRepositories is set from level 4 on.
 	recordsRepositories bool
+	// restoredSnapshots is plan.Repository.Restored. isSame ignores it, because each run changes the jobs.
+	restoredSnapshots []string
 }
 
 func readBackups(v fsm.View) backupState {
 	b := backupState{copies: v.BackupCopies(), jobs: v.BackupJobs(), restores: v.Restores(), sets: v.BackupSets()}
 	b.recordsRepositories = v.Level() >= fsm.BackupStop.NeedsLevel().Level
+	for _, r := range b.restores {
+		if !r.Ended || r.KeptUntil > v.Clock() {
+			b.restoredSnapshots = append(b.restoredSnapshots, r.Snapshots...)
+		}
+	}
 	if len(b.sets)+len(b.restores) > 0 {
 		b.secrets = v.Secrets()
 	}
@@ -78,15 +85,7 @@ func (b *backupState) addToPlan(p *plan.Volumes, node string, roster *fsm.Roster
 			p.Backups = append(p.Backups, plan.Volume{Name: c.Volume, ID: c.VolumeID, Generation: c.Number})
 		}
 	}
-	for _, r := range b.restores {
-		i := slices.IndexFunc(p.Incoming, func(t plan.Transfer) bool { return t.Generation == r.Number })
-		if i >= 0 {
-			p.Incoming[i].FromCopy, p.Incoming[i].Snapshots, p.Incoming[i].Bytes = r.Copy, r.Snapshots, r.Bytes
-		}
-		if i >= 0 && r.Settings != nil {
-			p.Incoming[i].Repository = new(openRepository(r.Settings, b.secrets, unseal))
-		}
-	}
+	b.addRestoresToPlan(p, node, unseal)
 	runs := b.activeRuns()
 	for _, run := range runs {
 		if run.From == node && run.Phase == fsm.BackupCopying {
@@ -120,6 +119,7 @@ func (b *backupState) copiesOf(run activeRun) []fsm.BackupCopy {
 // repositoryFor returns the repository in which a run stores its copies.
 func (b *backupState) repositoryFor(run activeRun, unseal Unsealer) *plan.Repository {
 	r := openRepository(run.settings, b.secrets, unseal)
+	r.Restored = b.restoredSnapshots
 	if copies := b.copiesOf(run); len(copies) > 0 {
 		r.At = copies[0].At
 	}
@@ -172,6 +172,8 @@ func nextBackupStep(s *snapshot, run activeRun) fsm.BackupChange {
 	step, report := fsm.BackupChange{Path: run.job.Path, Step: run.Step}, s.store(run.To).transferOf(run.Number)
 	nodes := []string{run.To}
 	switch isCopying := run.Phase == fsm.BackupCopying; {
+	case report.NoSpace && isCopying: // another node may have room
+		step.Op, step.Why = fsm.BackupRetry, s.nodeName(run.To)+": "+report.Failed
 	case report.Failed != "" && isCopying:
 		step.Op, step.Why = fsm.BackupFail, s.nodeName(run.To)+": "+report.Failed
 	case report.Failed != "":
@@ -202,20 +204,8 @@ func (c *Coordinator) ListSnapshots(ctx context.Context, volume string, settings
 	if _, err := c.leadingTerm(); err != nil {
 		return nil, err
 	}
-	var secrets []fsm.Sealed
-	nodes := []*fsm.Node{}
-	c.cfg.Cluster.Machine().View(func(v fsm.View) {
-		secrets = v.Secrets()
-		for _, n := range v.Roster().All() {
-			if n.ID == c.cfg.NodeID {
-				nodes = slices.Insert(nodes, 0, n)
-			} else if n.State == fsm.NodeAlive && !n.Worker {
-				nodes = append(nodes, n)
-			}
-		}
-	})
-	repository := openRepository(settings, secrets, c.cfg.Unseal)
-	for _, n := range nodes[:min(len(nodes), maxRepositoryReaders)] {
+	repository, nodes := c.findRepositoryReaders(settings)
+	for _, n := range nodes {
 		client := c.clientFor(n.ID)
 		backups, refused, failure := client.ListSnapshots(ctx, volume, repository)
 		c.closeClient(client)
@@ -227,6 +217,22 @@ func (c *Coordinator) ListSnapshots(ctx context.Context, volume string, settings
 		}
 	}
 	return nil, cmp.Or(err, errors.New("no node is running"))
+}
+
+// findRepositoryReaders returns the repository of some settings, and the nodes to ask for its content, the best first.
+func (c *Coordinator) findRepositoryReaders(settings *tree.Backup) (_ plan.Repository, nodes []*fsm.Node) {
+	var secrets []fsm.Sealed
+	c.cfg.Cluster.Machine().View(func(v fsm.View) {
+		secrets = v.Secrets()
+		for _, n := range v.Roster().All() {
+			if n.ID == c.cfg.NodeID {
+				nodes = slices.Insert(nodes, 0, n)
+			} else if n.State == fsm.NodeAlive && !n.Worker {
+				nodes = append(nodes, n)
+			}
+		}
+	})
+	return openRepository(settings, secrets, c.cfg.Unseal), nodes[:min(len(nodes), maxRepositoryReaders)]
 }
 
 // IdentityOf returns the restic.Snapshot.Identity of the backups of a volume.

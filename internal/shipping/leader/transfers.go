@@ -55,6 +55,9 @@ func (t *term) advanceTransfers(s *snapshot) {
 		}
 		t.steps.submitting[transfer.Generation] = true
 		step := fsm.VolumeChange{Op: op, Transfer: transfer.Generation, Why: why}
+		if transfer.Kind == fsm.TransferRestore && transfer.From != "" {
+			step.NoSpace = s.store(transfer.To).transferOf(transfer.Generation).NoSpace
+		}
 		t.wg.Go(func() { t.submitStep(transfer.Generation, fsm.Command{Type: fsm.TypeVolume, Volume: &step}) })
 	}
 	t.advanceBackups(s)

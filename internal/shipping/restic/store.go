@@ -59,7 +59,7 @@ func (c Client) Store(ctx context.Context, sources []Source) (found repostate.St
 	if isDamaged || found.Unreadable != "" { // the old snapshots may be the only good ones
 		return found, ctx.Err()
 	}
-	if err := c.removeSnapshots(ctx, findExpired(existing, sources, c.Keep)); err != nil {
+	if err := c.removeSnapshots(ctx, findExpired(existing, sources, c.Keep, c.Restored...)); err != nil {
 		found.NotExpired, found.IsAppendOnly = err.Error(), resticSays(err, refusedRemovalText)
 	}
 	return found, ctx.Err()

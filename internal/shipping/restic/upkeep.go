@@ -47,9 +47,12 @@ const (
 )
 
 // findExpired returns the ids of the snapshots to remove now. existing is sorted by time. Only a new backup of the same
-// volume makes a snapshot expire, so the snapshots of a lost volume stay.
-func findExpired(existing []Snapshot, stored []Source, keep time.Duration) (ids []string) {
+// volume makes a snapshot expire, so the snapshots of a lost volume stay. So do the backups with a restored snapshot.
+func findExpired(existing []Snapshot, stored []Source, keep time.Duration, restored ...string) (ids []string) {
 	isDue, isKept := false, findNewestBackups(existing, stored)
+	for _, s := range existing {
+		isKept[s.Backup] = isKept[s.Backup] || slices.Contains(restored, s.ID)
+	}
 	for _, s := range existing {
 		age := stored[0].At.Time().Sub(s.At.Time())
 		if keep > 0 && age > keep && !isKept[s.Backup] && slices.ContainsFunc(stored, s.isOfVolume) {

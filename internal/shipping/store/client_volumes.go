@@ -27,6 +27,11 @@ func (c *Client) ExportVolume(ctx context.Context, name string, generation uint6
 	return archive, calls.withKind(err)
 }
 
+// ExportBackup is volume.ExportBackup for this store.
+func (c *Client) ExportBackup(ctx context.Context, name string, export volume.BackupExport) (io.ReadCloser, error) {
+	return volume.ExportBackup(ctx, &http.Client{Transport: c.transport}, baseURL, name, export)
+}
+
 // ListSnapshots is volume.ListSnapshots for this store.
 func (c *Client) ListSnapshots(ctx context.Context, name string, r plan.Repository) (backups [][]restic.Snapshot, refused bool, err error) {
 	return volume.ListSnapshots(ctx, &http.Client{Transport: c.transport}, baseURL, name, r)

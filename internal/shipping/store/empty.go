@@ -27,7 +27,7 @@ func AnswerWithoutStore(w http.ResponseWriter, r *http.Request, node Node, arch 
 
 func answerWithoutStore(w http.ResponseWriter, r *http.Request, node Node, arch string, onVolumesHere func()) (bool, error) {
 	caller, err := authorizeRoute(r)
-	if err != nil || r.URL.Path == volume.SnapshotsPath && !caller.Worker {
+	if err != nil || (r.URL.Path == volume.SnapshotsPath || r.URL.Path == volume.ExportBackupPath) && !caller.Worker {
 		return false, err
 	}
 	report := plan.Report{Seq: 1, Arch: arch, Empty: true}

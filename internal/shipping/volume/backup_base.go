@@ -24,6 +24,8 @@ type backupBase struct {
 	space    *spaceGuard
 	// isOwn has the files that the mirror has created, and that no other backup has.
 	isOwn map[string]bool
+	// mustCopy is set for a restore, whose files will be written and so must not be links to those of the backup.
+	mustCopy bool
 }
 
 // replacesFile reports whether the mirror needs another inode to turn old, which may be nil, into e. b may be nil.
@@ -62,7 +64,7 @@ func (c *mirror) takeFromBase(old, e *folder.Entry) (*folder.Entry, error) {
 		}
 	}
 	previous, source := c.base.findFile(e.Path), filepath.Join(c.base.root, e.Path)
-	if previous != nil && isSameFile(previous, e) && os.Link(source, c.pathOf(e.Path)) == nil { // it may have too many links
+	if previous != nil && !c.base.mustCopy && isSameFile(previous, e) && os.Link(source, c.pathOf(e.Path)) == nil { // it may have too many links
 		delete(c.base.isOwn, e.Path)
 		delete(c.dirty, e.Path)
 		return previous, nil
@@ -81,7 +83,11 @@ func (c *mirror) takeFromBase(old, e *folder.Entry) (*folder.Entry, error) {
 		return nil, err
 	}
 	c.writes.Add(to)
-	return previous, cmp.Or(to.Chmod(0o600), copyContent(nil, to, from, previous.Size, c.base.space), to.Close())
+	err = cmp.Or(to.Chmod(0o600), copyContent(nil, to, from, previous.Size, c.base.space))
+	if previous.Size >= writebackBytes/8 { // the disk then works while the next file is copied
+		_ = unix.SyncFileRange(int(to.Fd()), 0, 0, unix.SYNC_FILE_RANGE_WRITE) // the sync reports any error
+	}
+	return previous, cmp.Or(err, to.Close())
 }
 
 func haveCommonBlock(a, b *folder.Entry) bool {

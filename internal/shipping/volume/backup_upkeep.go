@@ -74,7 +74,7 @@ func (m *Manager) findSpare(v plan.Volume, number uint64) string {
 	}
 	p := m.currentPlan()
 	for _, c := range m.cfg.Place.listBackups() {
-		if c.name == v.Name && c.id == v.ID && c.number < number && !p.isRecorded(c) && !m.hasJob(c.number) {
+		if c.name == v.Name && c.id == v.ID && c.number < number && !p.isRecorded(c) && !m.hasJob(c.number) && !c.isBeingExported() {
 			return c.dir
 		}
 	}
@@ -91,7 +91,7 @@ func (m *Manager) discardOldBackups(p *indexedPlan) (err error) {
 	}
 	restored, hasSpare := m.cfg.Place.findRestored(), make(map[plan.Volume]bool)
 	for _, c := range all {
-		if p.isRecorded(c) || c.number > p.LastGeneration || restored[c.name] || m.hasJob(c.number) {
+		if p.isRecorded(c) || c.number > p.LastGeneration || restored[c.name] || m.hasJob(c.number) || c.isBeingExported() {
 			continue
 		}
 		s, stampErr := readStamp(c.dir)

@@ -286,6 +286,11 @@ func (c *testCluster) publish(nodes ...*testNode) {
 			} else if t.Kind == plan.Move || t.Kind == plan.Backup {
 				p.Outgoing = []plan.Transfer{t}
 			}
+			if len(t.Sources) > 0 && n == c.b { // b has the backups
+				t.Peer = plan.Peer{ID: c.target.place.Node, Name: c.target.place.Node}
+				p.Outgoing = []plan.Transfer{t}
+				copy(p.Incoming, p.Outgoing)
+			}
 		}
 		n.plans = append(n.plans, sentPlan{plan.Version{Term: 1, Seq: c.seq}, p})
 		n.follow(n.plans[len(n.plans)-1])

@@ -19,8 +19,8 @@
 //
 //   - A copy gets its stamp only after its data is synced, and a transfer is Ready only when the stamps are synced.
 //     A copy with a stamp is never written by a transfer again. A spare loses its stamp before it is reused.
-//   - A backup never writes to a file that it shares with another backup. A restore deletes the spare, which would share
-//     files with the volume.
+//   - A backup never writes to a file that it shares with another backup. A volume shares no file with a backup: a
+//     restore copies the files, or else uses up the backup and deletes the volume's other backups on that node.
 //   - A copy is renamed into place only when a plan says that its generation is current on this node.
 //   - The last pass of a move reads a volume only after it is sealed on disk and no process uses it. A start is listed
 //     as a user before it reads the seal, so either the start sees the seal or the pass sees the start.

@@ -77,7 +77,12 @@ func (m *Manager) exportSnapshot(ctx context.Context, v plan.Volume, maxPause ti
 	if err := j.copyForExport(v); err != nil {
 		return err
 	}
-	root, err := os.OpenRoot(j.dataDir(v))
+	return packFolder(ctx, j.dataDir(v), out)
+}
+
+// packFolder is like pack, for the path of the data.
+func packFolder(ctx context.Context, data string, out io.Writer) error {
+	root, err := os.OpenRoot(data)
 	if err != nil {
 		return err
 	}

@@ -13,6 +13,7 @@ import (
 	"golang.org/x/sys/unix"
 
 	"github.com/selfware/selfware/internal/process/linux"
+	"github.com/selfware/selfware/internal/shipping/folder"
 	"github.com/selfware/selfware/internal/shipping/store/plan"
 	"github.com/selfware/selfware/internal/textutil"
 	"github.com/selfware/selfware/internal/wait"
@@ -111,7 +112,7 @@ func (j *job) reportResult(err error) {
 		if r.Failed != err.Error() && j.ctx.Err() == nil {
 			j.m.cfg.Log.Warn("a transfer of volumes failed", "kind", j.transfer.Kind, "generation", r.Generation, "err", err)
 		}
-		r.Failed = err.Error()
+		r.Failed, r.NoSpace = err.Error(), errors.Is(err, errNoSpace) || folder.IsNoSpace(err)
 	})
 }
 
@@ -284,6 +285,8 @@ func checkFileSystem(store string, allowTmpfs bool) error {
 // spaceStep is how much may be written between two looks at the free space.
 const spaceStep = 16 << 20
 
+var errNoSpace = errors.New("not enough disk space")
+
 // spaceGuard keeps a writer out of the disk's reserve.
 type spaceGuard struct {
 	free      func() (int64, error)
@@ -298,8 +301,8 @@ func (g *spaceGuard) take(bytes int64) error {
 			return fmt.Errorf("cannot measure the free space: %w", err)
 		}
 		if free < bytes {
-			return fmt.Errorf("not enough disk space: the volume needs %s more, and %s is free above the reserve",
-				textutil.Bytes(bytes), textutil.Bytes(max(free, 0)))
+			return fmt.Errorf("%w: the volume needs %s more, and %s is free above the reserve",
+				errNoSpace, textutil.Bytes(bytes), textutil.Bytes(max(free, 0)))
 		}
 		g.allowance = min(free, bytes+spaceStep)
 	}

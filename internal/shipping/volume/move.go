@@ -257,6 +257,9 @@ func (mv *mover) receiveBlocks(ctx context.Context, c *mirror, scan remoteScan, 
 			return fmt.Errorf("%w: block %d is not one that was requested", folder.ErrBadStream, number)
 		}
 		b, hash := scan.index.Block(number), folder.HashBlock(data)
+		if mv.transfer.Kind == plan.Restore && hash != b.Hash {
+			return fmt.Errorf("its backup on %s is damaged in %q", scan.peer.Name, scan.manifest.Entries[b.Entry].Path)
+		}
 		if scan.final && hash != b.Hash {
 			return fmt.Errorf("%q changed during the last pass", scan.manifest.Entries[b.Entry].Path)
 		}

@@ -14,14 +14,16 @@ import (
 	"path/filepath"
 
 	"github.com/selfware/selfware/internal/process/linux"
+	"github.com/selfware/selfware/internal/shipping/folder"
 	"github.com/selfware/selfware/internal/shipping/restic"
 	"github.com/selfware/selfware/internal/shipping/store/plan"
 	"github.com/selfware/selfware/tree"
 )
 
-// This file restores volumes from this node's backups, or from a repository.
+// This file restores volumes from the backups on a node, or from a repository.
 //
-// A backup on this node is not copied. It stays as it is until the restore is committed, and is then renamed into place.
+// A backup on a node is copied (restore_copy.go), unless the restore uses it up. It then stays as it is until the restore is
+// committed, and is renamed into place.
 
 // downloadFolder is where restic writes, beside the data of an incoming copy.
 const downloadFolder = "download"
@@ -31,7 +33,7 @@ func (j *job) prepareRestore(volumes []plan.Volume) error {
 	if err := j.checkPrograms(); err != nil {
 		return err
 	}
-	if j.transfer.FromCopy == 0 {
+	if len(j.transfer.Snapshots) > 0 {
 		if err := (&spaceGuard{free: j.m.cfg.Free}).take(j.transfer.Bytes); err != nil {
 			return err
 		}
@@ -43,20 +45,34 @@ func (j *job) prepareRestore(volumes []plan.Volume) error {
 				return err
 			}
 		}
-		prepare := j.downloadSnapshot
-		if j.transfer.FromCopy != 0 {
-			prepare = j.verifyBackup
-		}
 		if err := makeDirs(j.dir(v), passMode); err != nil {
 			return err
 		}
-		if err := prepare(v); err != nil {
-			return fmt.Errorf("%s: %w", v.Name, err)
-		}
+	}
+	if err := j.getRestoredData(volumes); err != nil {
+		return err
 	}
 	j.updateReport(func(r *plan.TransferReport) { r.Copied = true })
 	j.m.waitUntil(j.ctx, j.isFinalLocked)
 	return j.ctx.Err()
+}
+
+// getRestoredData fills the job's empty folders, or only checks the backup if the restore uses it up.
+func (j *job) getRestoredData(volumes []plan.Volume) (err error) {
+	if len(j.transfer.Sources) > 0 {
+		return j.copyFromBackups(volumes)
+	}
+	for _, v := range volumes {
+		if j.transfer.FromCopy != 0 {
+			_, _, err = j.m.cfg.Place.verifyBackup(j.ctx, v.Name, j.transfer.FromCopy)
+		} else {
+			err = j.downloadSnapshot(v)
+		}
+		if err != nil {
+			return fmt.Errorf("%s: %w", v.Name, err)
+		}
+	}
+	return nil
 }
 
 // findBackup returns the backup of a volume that has this number, whichever volume of that name it belongs to.
@@ -69,20 +85,21 @@ func (p Place) findBackup(name string, number uint64) (backupCopy, error) {
 	return backupCopy{}, fmt.Errorf("its backup is missing in %s", p.backupsRoot())
 }
 
-// verifyBackup checks that the backup of a volume still has all its files, with their sizes and times.
-func (j *job) verifyBackup(v plan.Volume) error {
-	c, err := j.m.cfg.Place.findBackup(v.Name, j.transfer.FromCopy)
+// verifyBackup checks that a backup still has all its files, with their sizes and times. It returns the folder of its data.
+func (p Place) verifyBackup(ctx context.Context, name string, number uint64) (data string, _ *folder.Manifest, err error) {
+	c, err := p.findBackup(name, number)
 	if err != nil {
-		return err
+		return "", nil, err
 	}
+	data = filepath.Join(c.dir, dataFolder)
 	manifest, err := readManifest(c.dir)
 	if err == nil {
-		err = compareWithDisk(j.ctx, &scanner{written: manifest, trustsWritten: true}, filepath.Join(c.dir, dataFolder), manifest)
+		err = compareWithDisk(ctx, &scanner{written: manifest, trustsWritten: true}, data, manifest)
 	}
 	if err != nil {
-		return fmt.Errorf("its backup in %s is damaged: %w", c.dir, err)
+		return "", nil, fmt.Errorf("its backup in %s is damaged: %w", c.dir, err)
 	}
-	return nil
+	return data, manifest, nil
 }
 
 // downloadSnapshot gives the job's folder for a volume the data of its snapshot, and syncs it.

@@ -46,6 +46,8 @@ type scanResult struct {
 	unsettledBytes int64
 	// captured, for the last pass of a backup, has the paths of the copies in its snapshot, by the path of their entry.
 	captured map[string]string
+	// backupData, for a restore, is the folder that the manifest describes.
+	backupData string
 }
 
 // scanHeader is the first line of the answer to a request for a manifest.
@@ -61,7 +63,7 @@ func (m *Manager) outgoingVolume(r request, final bool) (plan.Volume, plan.Trans
 	var t plan.Transfer
 	planned := m.waitUntil(ctx, func() (exists bool) {
 		t, exists = m.findOutgoingLocked(r.generation)
-		return exists && (t.Final || !final || t.Kind == plan.Backup)
+		return exists && (t.Final || !final || t.Kind == plan.Backup || t.Kind == plan.Restore)
 	})
 	if !planned {
 		return plan.Volume{}, t, errNotPlanned
@@ -102,12 +104,16 @@ func (m *Manager) serveManifest(w http.ResponseWriter, r request) error {
 
 // scanOutgoing completes result, and keeps it for the requests that follow.
 func (m *Manager) scanOutgoing(ctx context.Context, v plan.Volume, t plan.Transfer, result *scanResult) (err error) {
-	if _, err := m.waitInstalled(ctx, v.Name, v.Generation); err != nil {
-		return err
+	if t.Kind != plan.Restore {
+		_, err = m.waitInstalled(ctx, v.Name, v.Generation)
 	}
-	if t.Kind == plan.Backup && result.final {
+	switch {
+	case err != nil:
+	case t.Kind == plan.Restore:
+		err = m.scanBackup(ctx, sourceOf(t, v), result)
+	case t.Kind == plan.Backup && result.final:
 		err = m.readFromSnapshot(ctx, v, t, result)
-	} else {
+	default:
 		err = m.scanVolume(ctx, v, t, result)
 	}
 	if err != nil {
@@ -195,7 +201,7 @@ func (m *Manager) serveBlocks(w http.ResponseWriter, r request) error {
 	if result == nil || result.id != r.URL.Query().Get("scan") {
 		return errNotPlanned // this store has restarted, so the target must begin the pass again
 	}
-	root, err := os.OpenRoot(Path(m.cfg.Place.Store, r.volume))
+	root, err := os.OpenRoot(cmp.Or(result.backupData, Path(m.cfg.Place.Store, r.volume)))
 	if err != nil {
 		return err
 	}

@@ -164,7 +164,7 @@ func (tr *trial) waitForRun(number int) (run apitype.JobRun) {
 	return run
 }
 
-// waitForCopy returns the copy that is listed, once it can be restored, is not on the volume's home, and no run is under way.
+// waitForCopy returns the latest copy, once it can be restored, is not on the volume's home, and no run is under way.
 func (tr *trial) waitForCopy() (backup apitype.Backup) {
 	tr.T.Helper()
 	home := tr.volume(tr.RunningNodes()[0], trialVolume).Node
@@ -173,6 +173,7 @@ func (tr *trial) waitForCopy() (backup apitype.Backup) {
 		if err != nil {
 			return err
 		}
+		list.Backups = list.Backups[max(0, len(list.Backups)-1):] // the older ones are kept after their restores
 		if len(list.Backups) != 1 || list.Backups[0].Fault != "" || list.Backups[0].Node == home || list.Jobs[0].Runs[0].Ended.IsZero() {
 			return fmt.Errorf("the volume is on %s, and has %+v", home, list)
 		}

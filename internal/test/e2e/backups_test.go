@@ -1,6 +1,7 @@
 package e2e
 
 import (
+	"encoding/json"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -9,6 +10,7 @@ import (
 	"testing"
 
 	"github.com/selfware/selfware/api"
+	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/internal/test/lab"
 	"github.com/selfware/selfware/internal/test/need"
 	"github.com/selfware/selfware/internal/test/poll"
@@ -106,4 +108,31 @@ func TestBackupsGoOnThroughPlannedChanges(t *testing.T) {
 	c.expect("repository", "volumes", "backups", counterVolume)
 	c.run("undrain", drained.Name)
 	c.waitForNoProblem()
+}
+
+func TestRestoreIsRehearsed(t *testing.T) {
+	need.Program(t, "restic")
+	c := startCounterCluster(t)
+	const file = "edition: 2\nname: %s\nchildren: [{id: db, run: [sh, -c, %q], volumes: [%s, wal]%s}]"
+	backup := fmt.Sprintf(", backup: {schedule: manual, max_pause: 20s, to: %q, env: {RESTIC_PASSWORD: x}}", t.TempDir())
+	writer := "echo orders >$VOLUME_DATA/f; echo log >$VOLUME_WAL/f; echo yes >" + c.shared + "/written; exec sleep 1000"
+	reader := "cat $VOLUME_PG/f $VOLUME_WAL/f >" + c.shared + "/found; rm -f $VOLUME_PG/f $VOLUME_WAL/f; exec sleep 1000"
+	c.Apply(fmt.Sprintf(file, "shop", writer, "data", backup))
+	c.Apply(fmt.Sprintf(file, "staging", reader, "pg", ""))
+	poll.Until(t, "the data", func() bool { return c.readShared("written") != "" })
+	c.backUp()
+	c.Apply(fmt.Sprintf(file, "shop", "exec sleep 1000", "renamed", backup))
+
+	var list apitype.Backups
+	if err := json.Unmarshal([]byte(c.run("volumes", "backups", counterVolume, "--json")), &list); err != nil || len(list.Backups) != 2 {
+		t.Fatalf("the renamed volume has %+v (%v), want a copy and a snapshot", list, err)
+	}
+	for _, b := range list.Backups {
+		c.expect("orders", "volumes", "export", b.Name)
+		c.writeFile(c.shared, "found", "")
+		c.expect("the schema and the passwords", "volumes", "restore", b.Name, "--into", "staging/pg", "--yes")
+		poll.Until(t, "both volumes in staging", func() bool { return c.readShared("found") == "orders\nlog" })
+	}
+	c.expect("shop/wal is left out", "volumes", "restore", counterVolume, "--into", "shop/scratch", "--yes")
+	c.expect("Restored other/data and other/wal", "volumes", "restore", counterVolume, "--into", "other", "--yes")
 }

@@ -1,6 +1,7 @@
 package simtest
 
 import (
+	"io"
 	"slices"
 	"testing"
 	"time"
@@ -25,6 +26,23 @@ func (s *sim) awaitBackup(after uint64) (c fsm.BackupCopy) {
 	return c
 }
 
+// expectKeptBackups checks that the backups with these names are still recorded, and whole on their nodes.
+func (s *sim) expectKeptBackups(names []string) {
+	s.t.Helper()
+	var copies []fsm.BackupCopy
+	s.view(func(v fsm.View) { copies = v.BackupCopies() })
+	for _, name := range names {
+		i := slices.IndexFunc(copies, func(c fsm.BackupCopy) bool { return c.Name() == name })
+		if i < 0 {
+			s.t.Fatalf("P28: the restored backup %s is not among %+v", name, copies)
+		}
+		s.waitUntil(time.Minute, "P28: an export of "+name, func() bool { // it compares the backup with its manifest
+			leader := s.leader()
+			return leader != nil && leader.p.shipping.ExportCopy(s.t.Context(), copies[i], io.Discard) == nil
+		})
+	}
+}
+
 // crashSoon crashes a machine after a short time, and starts it again once the cluster has a leader.
 func (s *sim) crashSoon(m *machine, after time.Duration) {
 	time.Sleep(after)
@@ -45,13 +63,18 @@ func TestBackupsAndRestoresSurviveCrashes(t *testing.T) {
 		spec.Children[0].Backup = &tree.Backup{Schedule: "every 10s", MaxPause: tree.DefaultMaxPause}
 		s.deploy(b, spec)
 		var latest fsm.BackupCopy
-		for round := range 9 {
+		var kept []string
+		for round := range 12 {
 			latest = s.awaitBackup(latest.Number)
 			change := fsm.BackupChange{Op: fsm.BackupRequest, Path: "shop/c1/backup"}
 			if round >= 3 {
 				change = fsm.BackupChange{Op: fsm.BackupRestore, Restore: &fsm.Restore{Copy: latest.Number, At: latest.At, Volumes: []string{simVolume}}}
 			}
 			volume, _ := s.volume()
+			if round >= 6 { // the backup is copied, on its own node and then to the volume's home
+				change.Restore.Sources, change.Node = change.Restore.Volumes, []string{latest.Node, volume.Home}[round/9]
+				kept = append(kept, latest.Name())
+			}
 			victim := []*machine{s.machineNamed(volume.Home), s.machineNamed(latest.Node), s.leader()}[round%3]
 			if _, err := s.client.do(fsm.Command{Type: fsm.TypeBackup, Backup: &change}); err != nil {
 				s.t.Fatal(err)
@@ -67,6 +90,7 @@ func TestBackupsAndRestoresSurviveCrashes(t *testing.T) {
 			volume, _ = s.volume()
 			s.awaitVolumeUser(time.Minute, s.machineNamed(volume.Home))
 			s.expectVolumeText("P28: after a crash of " + victim.name)
+			s.expectKeptBackups(kept)
 		}
 	})
 }

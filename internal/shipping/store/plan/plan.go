@@ -148,6 +148,9 @@ type Transfer struct {
 	Bytes     int64    `cbor:"bytes,omitempty"`
 	FromCopy  uint64   `cbor:"from_copy,omitempty"`
 	Snapshots []string `cbor:"snapshots,omitempty"`
+	// Sources is set instead of FromCopy if a restore copies its backup from the Peer, which may be the same node. It has the
+	// Name and the Generation of one of that node's Volumes.Backups for each of Volumes.
+	Sources []Volume `cbor:"sources,omitempty"`
 }
 
 // Repository is a repository of restic; see tree.Backup.
@@ -157,6 +160,8 @@ type Repository struct {
 	// Env and SecretEnv have NAME=value for each variable. The values in SecretEnv must not appear in any message.
 	Env       []string `cbor:"env,omitempty" json:"env,omitempty"`
 	SecretEnv [][]byte `cbor:"secret_env,omitempty" json:"secret_env,omitempty"`
+	// Restored has the ids of the snapshots that must not expire, because they were restored within the last day.
+	Restored []string `cbor:"restored,omitempty" json:"restored,omitempty"`
 	// Fault is set if the leader cannot read one of the secrets. It says why.
 	Fault string `cbor:"fault,omitempty" json:"fault,omitempty"`
 	// Task and At are for storing a backup. At is its instant as the log has it; a leader of version 0.4 sets neither.
@@ -256,6 +261,8 @@ type TransferReport struct {
 	Ready bool `cbor:"ready,omitempty"`
 	// Failed says why the transfer cannot succeed. A creation keeps trying; the other kinds must be aborted.
 	Failed string `cbor:"failed,omitempty"`
+	// NoSpace is set with Failed if the node has no room for the volumes.
+	NoSpace bool `cbor:"no_space,omitempty"`
 	// Instant is set for a backup that is Ready. Stored is set once that backup is in its Repository.
 	Instant Instant `cbor:"instant,omitzero"`
 	Stored  bool    `cbor:"stored,omitempty"`

@@ -1,0 +1,54 @@
+package api
+
+import (
+	"context"
+	"io"
+
+	"github.com/danielgtaylor/huma/v2"
+
+	"github.com/selfware/selfware/access"
+	"github.com/selfware/selfware/fsm"
+	"github.com/selfware/selfware/tree"
+	"github.com/selfware/selfware/tree/message"
+)
+
+type exportBackupInput struct {
+	Name string `path:"name" maxLength:"300" doc:"Name of the backup, with its slashes as %2F" example:"shop/pgdata@17"`
+}
+
+func (s *Server) addBackupExportRoute() {
+	export := newGetOperation("export-backup", "/v1/backups/{name}/archive", "volumes", "Get the data of a backup as a tar archive")
+	export.Description = "If the export fails after it has begun, the connection is broken."
+	export.Responses = rawResponse(tarType, "The archive")
+	addRoute(s, bulk, access.Admin, export, s.exportBackup)
+}
+
+func (s *Server) exportBackup(ctx context.Context, in *exportBackupInput) (*huma.StreamResponse, error) {
+	if err := s.checkVolumesWork(); err != nil {
+		return nil, err
+	}
+	b, err := s.findNamedBackup(ctx, in.Name)
+	if err != nil {
+		return nil, err
+	}
+	s.cfg.Cluster.Machine().View(func(v fsm.View) {
+		err = requireLevel(v, fsm.KeptBackupLevel, "the export of a backup")
+		if holder := v.Roster().Node(b.copy.Node); b.settings == nil && (holder == nil || holder.State != fsm.NodeAlive) {
+			err = message.Refuse(tree.ErrRefused, "backup.down", message.Plain(in.Name), message.Plain(b.copy.NodeName))
+		}
+	})
+	if err != nil {
+		return nil, err
+	}
+	return s.bulkAnswer(tarType, func(w io.Writer) (err error) {
+		if b.settings == nil {
+			err = s.cfg.Shipping.ExportCopy(ctx, b.copy, w)
+		} else {
+			err = s.cfg.Shipping.ExportSnapshot(ctx, b.snapshotOf(b.volume), b.settings, w)
+		}
+		if err != nil {
+			return s.toProblemWithDefault(err, CodeRefused)
+		}
+		return nil
+	}), nil
+}

@@ -1,0 +1,144 @@
+package show
+
+import (
+	"fmt"
+	"io"
+	"slices"
+	"strings"
+
+	"github.com/selfware/selfware/api/apitype"
+	"github.com/selfware/selfware/internal/operator/cmdline"
+	"github.com/selfware/selfware/internal/textutil"
+)
+
+// RestorePlan is like RestorePreview, for a cluster of version 0.4, which gives no preview.
+func RestorePlan(w io.Writer, b apitype.Backup, others []apitype.Backup, volumes []apitype.Volume, s Style) {
+	names := append([]string{b.Volume}, b.With...)
+	RestorePreview(w, b, apitype.RestorePreview{Volumes: names, Sources: names, Node: b.Node, UsesUp: b.Node != ""}, others, volumes, s)
+}
+
+// RestorePreview says what the restore of a backup will do, and what will be lost. others are the backups of the same name.
+func RestorePreview(w io.Writer, b apitype.Backup, p apitype.RestorePreview, others []apitype.Backup, volumes []apitype.Volume, s Style) {
+	names := append([]string{b.Volume}, b.With...)
+	where := "in the repository"
+	if b.Node != "" {
+		where = "on " + b.Node
+	}
+	lines := []string{fmt.Sprintf("The backup %s %s has %s as of %s (%s).", b.Name, where, textutil.AndList(names), formatInstant(b.At), textutil.Bytes(b.Bytes))}
+	volumes = slices.DeleteFunc(slices.Clone(volumes), func(v apitype.Volume) bool { return !slices.Contains(p.Volumes, v.Name) })
+	isInPlace := slices.Equal(p.Sources, p.Volumes)
+	switch {
+	case !isInPlace:
+		lines = append(lines, describeRestoreTargets(names, p, volumes)...)
+	case len(volumes) == 0:
+	case b.Earlier:
+		lines = append(lines, "It belongs to an earlier volume with that name, so all of the present data will be lost.")
+	default:
+		lines = append(lines, "The changes of the last "+s.formatAge(b.At)+" will be lost.")
+	}
+	if len(volumes) > 0 {
+		lines = append(lines, describeEffectsOfRestore(p.Node, volumes)...)
+	}
+	if p.UsesUp {
+		lines = append(lines, "Until all nodes are upgraded, a restore uses up its backup. "+usedUpWarning)
+	} else if b.Node != "" {
+		lines = append(lines, "If there is room, the backup is kept for at least a day, so you can restore it again.")
+	}
+	if isInPlace {
+		lines = append(lines, suggestOtherBackups(b, others)...)
+	}
+	printCleanLines(w, lines...)
+}
+
+const usedUpWarning = "If a release has damaged the data, roll it back first."
+
+func printCleanLines(w io.Writer, lines ...string) {
+	for _, line := range lines {
+		fmt.Fprintln(w, Clean(line))
+	}
+}
+
+// describeRestoreTargets says where each volume of a backup goes.
+func describeRestoreTargets(names []string, p apitype.RestorePreview, existing []apitype.Volume) (lines []string) {
+	for _, name := range names {
+		switch i := slices.Index(p.Sources, name); {
+		case i < 0:
+			lines = append(lines, name+" is left out.")
+		case slices.ContainsFunc(existing, func(v apitype.Volume) bool { return v.Name == p.Volumes[i] }):
+			lines = append(lines, "The backup of "+name+" will replace all data in "+p.Volumes[i]+".")
+		default:
+			lines = append(lines, "The backup of "+name+" will become the new volume "+p.Volumes[i]+" on "+p.Node+".")
+		}
+	}
+	return lines
+}
+
+// suggestOtherBackups names the backups that the operator may want instead of b.
+func suggestOtherBackups(b apitype.Backup, others []apitype.Backup) (lines []string) {
+	var earlier apitype.Backup
+	for _, other := range others {
+		if other.Earlier && other.Fault == "" && other.At.After(earlier.At) {
+			earlier = other
+		}
+		const format = "The backup of %s is kept from an earlier restore. To restore that instead, run `%s`."
+		line := fmt.Sprintf(format, formatInstant(other.At), cmdline.Format("volumes restore", other.Name))
+		if !other.KeptUntil.IsZero() && other.At.Before(b.At) && !slices.Contains(lines, line) {
+			lines = append(lines, line)
+		}
+	}
+	if earlier.Name != "" && !b.Earlier {
+		const format = "An earlier volume with that name has a backup of %s (%s). To restore that instead, run `%s`."
+		lines = append(lines, fmt.Sprintf(format, formatInstant(earlier.At), textutil.Bytes(earlier.Bytes), cmdline.Format("volumes restore", earlier.Name)))
+	}
+	return lines
+}
+
+// describeEffectsOfRestore says what happens to the present data and to the users of volumes. node is "" if it is not known.
+func describeEffectsOfRestore(node string, volumes []apitype.Volume) (lines []string) {
+	home := volumes[0].Node
+	if volumes[0].Status == "unavailable" {
+		lines = append(lines, "If "+home+" returns, it keeps the present data for a day.")
+	} else {
+		lines = append(lines, home+" keeps the present data for a day.")
+	}
+	var users []string
+	for _, v := range volumes {
+		if len(v.SharedBy()) > 0 {
+			users = append(users, v.SharedBy()...)
+		} else if v.User != "" {
+			users = append(users, v.User)
+		}
+	}
+	slices.Sort(users)
+	users = slices.Compact(users)
+	if len(users) == 0 {
+		return append(lines, "No child uses "+volumes[0].Name+". To give the data to another volume, name that with --into.")
+	}
+	return append(lines, strings.TrimSuffix(textutil.AndList(users)+" will be restarted on "+node, " on ")+".")
+}
+
+// NoRoomForBackup explains the choice after a restore that has failed with MayUseUp.
+func NoRoomForBackup(w io.Writer, b apitype.Backup, failed apitype.VolumeRestore) {
+	printCleanLines(w,
+		"There is no room for both the backup and the restored data ("+failed.Failure+").",
+		"The backup itself can become the volume. It is then used up, and cannot be restored a second time.",
+		usedUpWarning+" To save the backup elsewhere, run `"+cmdline.Format("volumes export", b.Name, "backup.tar")+"`.")
+}
+
+// Restored prints the result of a restore that is done, and what the operator may still have to do.
+func Restored(w io.Writer, r apitype.VolumeRestore) {
+	lines := []string{"Restored " + textutil.AndList(r.Volumes) + " on " + r.Node + "."}
+	for _, path := range r.Down {
+		lines = append(lines, path+" was not running, and stays stopped; `"+cmdline.Format("start", path)+"` starts it.")
+	}
+	lines = append(lines, "A database in the backup has the schema and the passwords of "+formatInstant(r.At)+", whatever the secrets say now.")
+	if len(r.Migrations) == 0 {
+		lines = append(lines, "If the schema has changed since, run the migration again: `selfware-node restart CHILD` for the child that migrates at its start.")
+	} else {
+		lines = append(lines, "If the schema has changed since, run the migration again. These commands repeat what ran at the tree's start:")
+	}
+	for _, command := range r.Migrations {
+		lines = append(lines, "  "+command)
+	}
+	printCleanLines(w, lines...)
+}
