@@ -89,7 +89,7 @@ func (j *job) copyBackup() (plan.Instant, error) {
 	for i, v := range volumes {
 		s := j.stampFor(v)
 		s.Instant, s.SharesFilesWith = mv.instant, bases[v.Name]
-		if err := cmp.Or(writeManifest(j.dir(v), mv.mirrors[i].have), j.ctx.Err()); err != nil {
+		if err := cmp.Or(writeManifest(j.dir(v), mv.mirrors[i]), j.ctx.Err()); err != nil {
 			return plan.Instant{}, err
 		}
 		if err := writeStamp(j.dir(v), s); err != nil {
@@ -187,8 +187,15 @@ func readManifest(dir string) (*folder.Manifest, error) {
 	return folder.Decode(encoded)
 }
 
-func writeManifest(dir string, m *folder.Manifest) error {
-	encoded, err := m.Encode()
+// writeManifest stores the manifest of a complete backup. If nothing has changed, it copies the file of the previous backup.
+func writeManifest(dir string, c *mirror) (err error) {
+	var encoded []byte
+	if isSameManifest(c.have, c.base.manifest) {
+		encoded, err = os.ReadFile(filepath.Join(filepath.Dir(c.base.root), manifestFile))
+	}
+	if encoded == nil || err != nil {
+		encoded, err = c.have.Encode()
+	}
 	if err != nil {
 		return err
 	}

@@ -142,6 +142,9 @@ func (c *mirror) markDirty(name string) error {
 // reshape gives the folder the entries and sizes of a manifest, and returns the blocks that it lacks. Afterwards, entries
 // and blocks have the same numbers in c.have as in want.
 func (c *mirror) reshape(ctx context.Context, want *folder.Manifest) (missing folder.BlockSet, err error) {
+	if isSameManifest(c.have, want) {
+		return missing, nil
+	}
 	for _, old := range slices.Backward(c.have.Entries) {
 		if c.findReusable(want, findEntry(want, old.Path)) != nil {
 			continue
@@ -203,6 +206,13 @@ func (c *mirror) reshapeEntry(old, e *folder.Entry) (_ []folder.Hash, err error)
 		}
 	}
 	return blocks, err
+}
+
+// isSameManifest is much faster than comparing checksums.
+func isSameManifest(a, b *folder.Manifest) bool {
+	return slices.EqualFunc(a.Entries, b.Entries, func(x, y folder.Entry) bool {
+		return x.Path == y.Path && x.Kind == y.Kind && x.Target == y.Target && isSameFile(&x, &y)
+	})
 }
 
 func haveSameContent(a, b *folder.Entry) bool {
@@ -329,8 +339,9 @@ func (c *mirror) verify(ctx context.Context, want *folder.Manifest) error {
 
 // compareWithDisk returns an error unless a scan of a folder gives a manifest.
 func compareWithDisk(ctx context.Context, s *scanner, root string, want *folder.Manifest) error {
+	s.entries = make([]folder.Entry, 0, len(want.Entries))
 	got, err := s.scan(ctx, root)
-	if err != nil || got.Checksum() == want.Checksum() {
+	if err != nil || isSameManifest(got, want) {
 		return err
 	}
 	d := folder.Diff(want, got)

@@ -87,7 +87,7 @@ type hashedFile struct {
 
 // scan returns the manifest of a folder, without its sockets. It follows no link.
 func (s *scanner) scan(ctx context.Context, dir string) (*folder.Manifest, error) {
-	s.linked = map[inode]string{}
+	s.linked, s.entries = map[inode]string{}, slices.Grow(s.entries, len(s.earlier))
 	err := s.withHashers(ctx, func() error { return s.addTree(unix.AT_FDCWD, dir, ".") })
 	return &folder.Manifest{Entries: s.entries}, err
 }
@@ -290,11 +290,19 @@ func (s *scanner) addFile(at int, name, entryPath string, st *unix.Stat_t) error
 func (s *scanner) addWrittenFile(entryPath string, st *unix.Stat_t) {
 	e := entryOf(entryPath, folder.File, st)
 	e.Size, e.Blocks = st.Size, make([]folder.Hash, folder.BlockCount(st.Size))
-	if written := findEntry(s.written, entryPath); written != nil {
+	if written := s.findWritten(entryPath); written != nil {
 		e.Xattrs = written.Xattrs
 		copy(e.Blocks, written.Blocks)
 	}
 	s.entries = append(s.entries, e)
+}
+
+// findWritten returns the entry of s.written for the next entry of the scan, or nil. Both usually have the same position.
+func (s *scanner) findWritten(entryPath string) *folder.Entry {
+	if i := len(s.entries); i < len(s.written.Entries) && s.written.Entries[i].Path == entryPath {
+		return &s.written.Entries[i]
+	}
+	return findEntry(s.written, entryPath)
 }
 
 // fileClock returns the kernel's time in nanoseconds, which file times come from even if package time is simulated.

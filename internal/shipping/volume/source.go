@@ -39,6 +39,7 @@ type scanResult struct {
 	id          string
 	final, full bool
 	manifest    *folder.Manifest
+	encoded     []byte // the manifest, as it is sent
 	settled     map[inode]settledFile
 	header      scanHeader
 	// took is how long the scan took, and unsettledBytes is scanner.unsettledBytes.
@@ -93,10 +94,7 @@ func (m *Manager) serveManifest(w http.ResponseWriter, r request) error {
 				return err
 			}
 		}
-		encoded, err := result.manifest.Encode()
-		if err == nil {
-			_, err = out.Write(encoded)
-		}
+		_, err := out.Write(result.encoded)
 		return err
 	})
 	return nil
@@ -117,6 +115,11 @@ func (m *Manager) scanOutgoing(ctx context.Context, v plan.Volume, t plan.Transf
 		err = m.scanVolume(ctx, v, t, result)
 	}
 	if err != nil {
+		return err
+	}
+	if previous := m.lastScan(v, t); previous != nil && isSameManifest(previous.manifest, result.manifest) {
+		result.encoded = previous.encoded
+	} else if result.encoded, err = result.manifest.Encode(); err != nil {
 		return err
 	}
 	m.mu.Lock()
