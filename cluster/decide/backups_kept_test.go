@@ -148,3 +148,15 @@ func TestCopyLeavesTheHomeSoonAfterAFailedRun(t *testing.T) {
 	c.schedule()
 	c.complete("n1")
 }
+
+func TestLimitOfKeptCopies(t *testing.T) {
+	c := newBackupCluster(t, fmt.Sprintf(backupFile, "manual"), "n1").keepRestoredBackups()
+	c.request(backupPath)
+	c.complete("n1")
+	for i := range 32 {
+		c.restoreAndKeep(c.copies()[i])
+		c.complete("n1")
+	}
+	c.expectRefusal(c.keepingRestoreCommand(c.copies()[32]), "volumes remove "+c.copies()[0].Name())
+	c.restoreAndKeep(c.copies()[0])
+}

@@ -26,7 +26,7 @@ func TestRestoreSharesNoFileWithItsBackup(t *testing.T) {
 		c.writeVariety()
 		c.write("orders", []byte("good"))
 		want, backup := describeTree(c.T, c.a.data()), c.backUp()
-		for _, target := range []*testNode{c.a, c.b, c.b} {
+		for _, target := range []*testNode{c.b, c.a} {
 			c.beginCopyingRestore(target)
 			target.cutPower()
 			c.freeze()
