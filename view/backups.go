@@ -90,8 +90,12 @@ func (s *survey) checkOverdueBackup(set fsm.BackupSet, job fsm.BackupJob, first 
 	run, severity := job.Runs()[0], Watch
 	taken := s.Now.Sub(run.Result.Started.Time())
 	isDueAgain := run.SkippedDue != 0 || job.Timer.Last > max(run.Result.Started, run.Result.Due)
+	sinceSuccess := taken
+	if job.LastSuccess != 0 {
+		sinceSuccess = s.Now.Sub(job.LastSuccess.Time())
+	}
 	switch {
-	case isDueAgain && taken >= minBackupOverrun && hasMissedSeveralTimes(job):
+	case isDueAgain && sinceSuccess >= minBackupOverrun && hasMissedSeveralTimes(job):
 		severity = Act
 	case isDueAgain && taken >= max(overrunFactor*job.LastDuration, minBackupOverrun):
 	case run.Phase != fsm.BackupWaiting || taken < maxBackupWait:

@@ -9,6 +9,7 @@ import (
 	"os"
 	"os/exec"
 	"regexp"
+	"strings"
 	"time"
 
 	"github.com/selfware/selfware/internal/shipping/store/plan"
@@ -55,6 +56,8 @@ type call struct {
 	patience   patience
 	// hopeless, if set, matches error output at which the call fails at once.
 	hopeless *regexp.Regexp
+	// logsSSH makes ssh write its messages directly to the error output, and not through restic.
+	logsSSH bool
 }
 
 // output is what a successful call has printed.
@@ -64,14 +67,26 @@ type output struct {
 }
 
 // run runs restic until it exits, ctx ends, or it makes no progress.
+//
+// If ssh cannot connect, restic may exit before it has passed on the reason. So run tries once more with logsSSH, unless the
+// user has options for ssh.
 func (c Client) run(ctx context.Context, call call) (output, error) {
+	out, err := c.runOnce(ctx, call)
+	if !resticSays(err, noSessionText) || strings.Contains(c.valueOf(flagsVariable), "sftp.") {
+		return out, err
+	}
+	call.logsSSH = true
+	return c.runOnce(ctx, call)
+}
+
+func (c Client) runOnce(ctx context.Context, call call) (output, error) {
 	if c.Fault != "" {
 		return output{}, errors.New(c.Fault)
 	}
 	if err := CheckInstalled(); err != nil {
 		return output{}, err
 	}
-	cmd, err := c.newCommand(call.args)
+	cmd, err := c.newCommand(call)
 	if err != nil {
 		return output{}, err
 	}

@@ -55,7 +55,7 @@ const askForRepository = "Is there a repository at the following location"
 var (
 	stackFrame = regexp.MustCompile(`(?m)^\S+\n\t\S+:\d+$`)
 	// filler is text that says nothing about the cause.
-	filler = regexp.MustCompile(askForRepository + `\?\n.*|.*(signal interrupt received|context canceled|restic\.readthedocs\.io).*| returned error, retrying after [^:]*|\x1b\[\d*[A-Z]`)
+	filler = regexp.MustCompile(askForRepository + `\?\n.*|.*(signal interrupt received|context canceled|@@@@|restic\.readthedocs\.io).*| returned error, retrying after [^:]*|\x1b\[\d*[A-Z]`)
 )
 
 // quoteReason returns the lines of restic's error output that explain a failure, without secrets.
@@ -111,7 +111,8 @@ func hasExitCode(err error, code int) bool {
 const notFound = `(?i:no such (file|key|bucket)|(>|file|key|bucket|object|blob|container) does(n't| not) exist|not ?found|[ (]404\b)`
 
 var (
-	lockedText = regexp.MustCompile(`repository is already locked`)
+	lockedText    = regexp.MustCompile(`repository is already locked`)
+	noSessionText = regexp.MustCompile(`unable to start the sftp session`)
 	// Older versions also ask for the repository if its server refuses or cannot be reached.
 	noRepositoryText = regexp.MustCompile(`(?s)unable to open config file.*` + notFound + `.*` + askForRepository)
 )

@@ -95,11 +95,12 @@ func mustStore(t *testing.T, c Client, source Source) repostate.State {
 	return found
 }
 
-func TestSSHGetsItsFiles(t *testing.T) {
+func TestSSHGetsItsFilesAndGivesItsReason(t *testing.T) {
 	c, seen := newClient(t, "sftp://ann@localhost:2222//srv"), filepath.Join(t.TempDir(), "seen")
-	installFakeProgram(t, "ssh", `for a; do case $a in *File=*) cat "${a#*=}";; -o|*=*) ;; *) echo "$a";; esac; done >`+seen)
+	installFakeProgram(t, "ssh", `for a; do case $a in *File=*) cat "${a#*=}";; /proc/*) echo refused >>"$a";; -[oE]|*=*) ;; *) echo "$a";; esac; done >`+seen)
 	c.SecretEnv = [][]byte{[]byte("SSH_KEY=key"), []byte("SSH_KNOWN_HOSTS=host\r\n")}
 	_, err := c.List(t.Context(), "shop")
+	requireError(t, err, "refused")
 	if got, _ := os.ReadFile(seen); string(got) != "key\nhost\n-s\n-p\n2222\n--\nann@localhost\nsftp\n" {
 		t.Errorf("ssh got %q (%v)", got, err)
 	}

@@ -105,13 +105,14 @@ var sshFiles = []struct{ variable, options string }{
 //
 // The files for ssh are only in memory. ssh closes the descriptors that it inherits, so it opens those of restic through
 // /proc. A shell inserts its pid into these paths, and then becomes restic.
-func (c Client) newCommand(args []string) (*exec.Cmd, error) {
+func (c Client) newCommand(call call) (*exec.Cmd, error) {
 	flags, err := c.flagsIn(flagsVariable)
 	if err != nil {
 		return nil, err
 	}
-	args = slices.Concat(args[:1], flags, args[1:])
-	if !strings.HasPrefix(c.Address, "sftp:") || c.valueOf(sshKeyVariable)+c.valueOf(knownHostsVariable) == "" {
+	args := slices.Concat(call.args[:1], flags, call.args[1:])
+	runsOwnSSH := call.logsSSH || c.valueOf(sshKeyVariable)+c.valueOf(knownHostsVariable) != ""
+	if !strings.HasPrefix(c.Address, "sftp:") || !runsOwnSSH {
 		return exec.Command("restic", args...), nil
 	}
 	destination, err := sshDestination(c.Address)
@@ -120,6 +121,9 @@ func (c Client) newCommand(args []string) (*exec.Cmd, error) {
 	}
 	var files []*os.File
 	ssh := "ssh -o BatchMode=yes"
+	if call.logsSSH {
+		ssh += " -E /proc/$$/fd/2"
+	}
 	for _, s := range sshFiles {
 		if c.valueOf(s.variable) == "" {
 			continue
