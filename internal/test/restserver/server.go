@@ -1,5 +1,3 @@
-// Package restserver keeps a repository of restic in memory, and lets tests give it faults. It speaks version 1 of restic's
-// REST protocol.
 package restserver
 
 import (
@@ -77,6 +75,7 @@ func (s *Server) Erase() {
 	clear(s.files)
 }
 
+// ServeHTTP answers a request of restic.
 func (s *Server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	body, err := io.ReadAll(r.Body)
 	s.mu.Lock()
