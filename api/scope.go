@@ -145,8 +145,6 @@ func targetsOfInput(in any) (paths []string, files []tree.Spec, err error) {
 		paths = []string{in.Body.Path}
 	case *rebalanceInput: // without a path, it covers the caller's tree
 		paths = some(in.Body.Path)
-	case *cancelBackupInput:
-		paths = []string{in.Path}
 	case *runJobInput:
 		paths = []string{in.Body.Path}
 	case *runInput:
@@ -160,6 +158,8 @@ func targetsOfInput(in any) (paths []string, files []tree.Spec, err error) {
 // targetsOfBackups is targetsOfInput for the inputs about backups, and for the remaining inputs.
 func targetsOfBackups(in any) (paths []string, files []tree.Spec, err error) {
 	switch in := in.(type) {
+	case *cancelBackupInput:
+		paths = []string{in.Path}
 	case *backupsInput:
 		paths = slices.DeleteFunc([]string{in.Volume}, func(name string) bool { return name == "" })
 	case *backupInput:

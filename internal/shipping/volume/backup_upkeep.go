@@ -74,7 +74,8 @@ func (m *Manager) findSpare(v plan.Volume, number uint64) string {
 	}
 	p := m.currentPlan()
 	for _, c := range m.cfg.Place.listBackups() {
-		if c.name == v.Name && c.id == v.ID && c.number < number && !p.isRecorded(c) && !m.hasJob(c.number) && !c.isBeingExported() {
+		isOlder := c.name == v.Name && c.id == v.ID && c.number < number
+		if isOlder && !p.isRecorded(c) && !m.hasJob(c.number) && !c.isBeingExported() {
 			return c.dir
 		}
 	}

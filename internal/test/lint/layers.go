@@ -209,6 +209,7 @@ var layers = map[string][]string{
 	"internal/test/loopback":        {},
 	"internal/test/nettest":         {},
 	"internal/test/need":            {},
+	"internal/test/restserver":      {},
 	"internal/test/poll":            {},
 	"internal/test/patch":           {},
 	"internal/process/pty":          {},
