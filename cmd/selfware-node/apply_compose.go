@@ -2,6 +2,7 @@ package main
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"maps"
 	"slices"
@@ -17,6 +18,9 @@ import (
 	"github.com/selfware/selfware/internal/treefile/composedeploy"
 	"github.com/selfware/selfware/spec"
 )
+
+// failoverTimeout limits the reads for the description of what would survive a lost machine.
+const failoverTimeout = 10 * time.Second
 
 // composeDeploy is the apply or the plan of a Compose project.
 type composeDeploy struct {
@@ -70,7 +74,7 @@ func planCompose(c *cli.Context, cl *client.Client, in *composeInput) error {
 	for _, note := range d.DescribePauses() {
 		d.printNote(note)
 	}
-	return printPlans(c, cl, d.files)
+	return d.explainFailure(printPlans(c, cl, d.files))
 }
 
 func applyCompose(c *cli.Context, cl *client.Client, in *composeInput, request applyRequest) error {
@@ -89,16 +93,24 @@ func applyCompose(c *cli.Context, cl *client.Client, in *composeInput, request a
 	request.beforeSubmit = func() error { return d.setSecrets(slices.Sorted(maps.Keys(d.secrets))) }
 	request.adjustWait = d.adjustWait
 	if err := request.submitAndWait(c, cl); err != nil {
-		if len(d.changedSecrets) > 0 {
-			return fmt.Errorf("%w\nsecrets are not rolled back, so the new value of %s stays", explainError(c, err), textutil.AndList(d.changedSecrets))
-		}
-		return err
+		return d.explainFailure(err)
 	}
 	for _, note := range d.DescribePauses() {
 		d.printNote(note)
 	}
 	d.printFailover()
 	return nil
+}
+
+// explainFailure adds what the user of a Compose file must know about an error, which may be nil.
+func (d *composeDeploy) explainFailure(err error) error {
+	switch {
+	case errors.Is(err, upload.ErrImageVolume):
+		return fmt.Errorf("%w\nin a Compose file, these keys belong in the service's x-selfware", err)
+	case err != nil && len(d.changedSecrets) > 0:
+		return fmt.Errorf("%w\nsecrets are not rolled back, so the new value of %s stays", explainError(d.c, err), textutil.AndList(d.changedSecrets))
+	}
+	return err
 }
 
 func (d *composeDeploy) buildImages() error {
@@ -150,7 +162,7 @@ func (d *composeDeploy) adjustWait(change *awaitedChange, plans []apitype.Plan) 
 }
 
 func (d *composeDeploy) printFailover() {
-	ctx, cancel := context.WithTimeout(d.c.Context, 10*time.Second)
+	ctx, cancel := context.WithTimeout(d.c.Context, failoverTimeout)
 	defer cancel()
 	nodes, err := d.cl.Nodes(ctx)
 	var volumes []apitype.Volume

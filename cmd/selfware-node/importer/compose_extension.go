@@ -16,6 +16,9 @@ import (
 
 const extensionKey = "x-selfware"
 
+// holdKey lets the connections to a TCP port wait until the new version of its service has started.
+const holdKey = "hold_for_update"
+
 // defaultDeadline is the default of update.deadline in a tree file.
 const defaultDeadline = 5 * time.Minute
 
@@ -74,7 +77,8 @@ func (p *composeProject) writeRootKeys() {
 	for _, s := range p.services {
 		startPeriod, _ := parseSeconds(s.peekSetting("healthcheck.start_period").textOrEmpty())
 		own, _ := time.ParseDuration(s.extension().Get("update").Get("deadline").Text)
-		if longest := max(own, 2*startPeriod); isValid && update.value == "" && longest > deadline {
+		longest := max(own, 2*startPeriod)
+		if isValid && update.value == "" && longest > deadline {
 			deadline, update.findOrAddKey("deadline").value = longest, formatDuration(longest)
 		}
 	}
@@ -90,7 +94,7 @@ func (s *composeService) applyExtension() {
 	var forSite []*compose.Value
 	for _, v := range s.p.listExtensionKeys(s.extension()) {
 		switch {
-		case v.Key == "ignore":
+		case v.Key == "ignore", v.IsNull && slices.Contains(siteKeys, v.Key) && len(s.routes) == 0:
 		case slices.Contains(siteKeys, v.Key):
 			forSite = append(forSite, v)
 		case v.Key == "backup":
@@ -123,6 +127,10 @@ func (e *yamlEntry) replaceKey(v *compose.Value) {
 		for _, item := range v.Items {
 			target.replaceKey(item)
 		}
+	case e.key == "ports" && v.IsMap && v.Get("protocol").IsNull && v.Get(holdKey).IsNull:
+		port := toSpecValue(v)
+		port.Items = append(port.Items, &spec.Value{Key: holdKey, Text: "true"})
+		*target = yamlEntry{key: v.Key, value: formatFlow(port), from: settingOf(v)}
 	case e.key == "env" && v.Template != "":
 		*target = yamlEntry{key: v.Key, value: formatEncrypted(v.Text), from: settingOf(v)}
 	default:
@@ -161,7 +169,7 @@ func (s *composeService) applySiteKeys(keys []*compose.Value) {
 			return old.Key == "publish" || slices.ContainsFunc(keys, func(v *compose.Value) bool { return v.Key == old.Key })
 		})
 		for _, v := range keys {
-			if i == 0 {
+			if i == 0 { // a port may be listed several times, but a URL may not
 				port.keys.Items = append(port.keys.Items, toSpecValue(v))
 			}
 		}

@@ -129,6 +129,9 @@ func (p *composeProject) convertToFlatTree() (err error) {
 		p.explainRefusals(refused, written)
 	}
 	p.checkPortsOfURLs()
+	if update := p.flat.Running.Update; update == nil || !update.PerChild { // it does not come from this conversion
+		p.checkEditsAreKept(p.flat.Running.Children)
+	}
 	p.listBuilds()
 	return cmp.Or(p.flat.joinErrors(), err)
 }

@@ -159,3 +159,38 @@ func (p *composeProject) checkPortsOfURLs() {
 		}
 	}
 }
+
+// checkEditsAreKept refuses to drop the URLs, mirrors and backups that a user has added to an imported tree file. running has
+// the children of that tree.
+func (p *composeProject) checkEditsAreKept(running []tree.ChildSpec) {
+	for _, old := range running {
+		p.checkEditsAreKept(old.Children)
+		i := slices.IndexFunc(p.flat.Tree.Children, func(c tree.ChildSpec) bool { return c.ID == old.ID })
+		if i < 0 || old.Program == nil || p.byName[old.ID] == nil {
+			continue
+		}
+		kept := append(listProtectedKeys(p.flat.Tree.Children[i]), settingOf(p.byName[old.ID].extension()).itemTexts()...)
+		for _, key := range listProtectedKeys(old) {
+			if !slices.Contains(kept, key) {
+				p.flat.addError("%s: the running tree gives it `%s`, which would be lost; copy that key from `selfware-node tree %s --file` to the service's %s, "+
+					"or write `%[2]s: null` there to remove it", old.ID, key, p.Name, extensionKey)
+			}
+		}
+	}
+}
+
+// listProtectedKeys returns the keys of a worker whose loss would endanger its data, or would close or open its site.
+func listProtectedKeys(c tree.ChildSpec) (keys []string) {
+	for key, isSet := range map[string]bool{
+		"mirror": c.Program.Mirror != 0, "backup": c.Backup != nil, "url": len(c.Sites) > 0,
+		"certificate": slices.ContainsFunc(c.Sites, func(s tree.Site) bool { return s.Certificate != "" }),
+		"allow":       slices.ContainsFunc(c.Sites, func(s tree.Site) bool { return len(s.Allow) > 0 }),
+		"basic_auth":  slices.ContainsFunc(c.Sites, func(s tree.Site) bool { return s.BasicAuth != "" }),
+	} {
+		if isSet {
+			keys = append(keys, key)
+		}
+	}
+	slices.Sort(keys)
+	return keys
+}

@@ -9,6 +9,7 @@ import (
 
 	"github.com/selfware/selfware/internal/treefile/compose"
 	"github.com/selfware/selfware/internal/treefile/composedeploy"
+	"github.com/selfware/selfware/tree"
 )
 
 // convertFlat converts a case for apply. In text, which is the tree file or the error, each run of white space is one space.
@@ -43,6 +44,8 @@ func TestFlatTrees(t *testing.T) {
 		{"volumes: ['d:/d'], x-selfware: {backup: {schedule: '@daily', to: 's3:x/y', env: {RESTIC_PASSWORD: $PW}}}", "", "{secret: shop/RESTIC_PASSWORD.a}", "(w)"},
 
 		{"ports: ['80:8000'], x-selfware: {url: 'https://shop.test', allow: 10.0.0.0/8}", "", `url: "https://shop.test", allow:`, "publish"},
+		{"x-selfware: {ports: {web: {listen: 80, url: 'http://shop.test'}}}", "", "hold_for_update: true", "publish"},
+		{"image: postgres:16, volumes: ['./pg:/var/lib/postgresql/data']", "", "a-data: /var", "mounts"},
 		{"ports: ['80:8000'], volumes: ['d:/d:ro']", "", "replicas: 1", "listening"},
 		{"ports: ['80:8000'], volumes: ['d:/d']", "", "hold_for_update: true", "replicas"},
 		{"ports: ['80:8000'], volumes: ['d:/d'], x-selfware: {update: {order: start_first}}", "", "shared: true", "listening"},
@@ -105,6 +108,20 @@ func TestDependsOnChangesNoProgram(t *testing.T) {
 		after, text := convertFlat(dir, imageCase{keys: keys, others: others}, compose.Flags{})
 		if after == nil || !reflect.DeepEqual(composedeploy.ProgramsByService(before.Tree), composedeploy.ProgramsByService(after.Tree)) {
 			t.Errorf("%s changes a program:\n%s", keys, text)
+		}
+	}
+}
+
+func TestSwitchFromATreeFileLosesNoMirrorOrURL(t *testing.T) {
+	file := filepath.Join(writeFlatProject(t), "compose.yaml")
+	worker := tree.ChildSpec{ID: "a", Program: &tree.Program{Mirror: 1 << 30}, Sites: []tree.Site{{}}}
+	o := composedeploy.Options{FetchRunning: func(string) (tree.Spec, error) {
+		return tree.Spec{Children: []tree.ChildSpec{{ID: "stage-1", Children: []tree.ChildSpec{worker}}}}, nil
+	}}
+	for own, lost := range map[string]string{"url: null": "`mirror`", "mirror: 1GiB": "`url`", "mirror: null, url: 'http://a.test'": ""} {
+		_, err := ConvertProject(file, []byte(imageCase{keys: "volumes: ['d:/d'], expose: [80], x-selfware: {" + own + "}"}.composeFile()), o)
+		if (err == nil) != (lost == "") || err != nil && !strings.Contains(err.Error(), lost) {
+			t.Errorf("with %s, got %v", own, err)
 		}
 	}
 }

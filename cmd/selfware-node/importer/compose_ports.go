@@ -250,7 +250,7 @@ func (sp *servicePorts) addPort(port compose.Port) {
 		keys = append(keys, "ready: listening")
 	}
 	if sp.p.isFlat() && port.Protocol == "tcp" {
-		keys = append(keys, "hold_for_update: true")
+		keys = append(keys, holdKey+": true")
 	}
 	sp.c.setKey("ports."+name, "{"+strings.Join(keys, ", ")+"}", sp.peekSetting("ports", "expose"))
 }

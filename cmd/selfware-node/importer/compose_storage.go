@@ -157,6 +157,8 @@ func (st *serviceStorage) addShippedMount(m compose.Mount) {
 	st.targets, st.shipped[m.Target] = append(st.targets, m.Target), m.Source
 	switch {
 	case pathExists(m.Source):
+	case st.p.isFlat() && composedata.IsFileMount(m):
+		st.p.flat.addError("%s: it mounts the file %s, which does not exist; create it", st.Name, source)
 	case st.p.isFlat():
 		st.p.flat.addError("%s: it mounts %s, which does not exist; create it, or add `%s: {%s: data}` for a volume", st.Name, source, composedata.Extension, yamlQuote(source))
 	default:

@@ -115,6 +115,9 @@ func (c imageCheck) findEntry(name string) (e *folder.Entry, known bool) {
 	return e, known
 }
 
+// ErrImageVolume is part of the error for a VOLUME of an image at which a child mounts nothing.
+var ErrImageVolume = errors.New("which would be lost at each restart")
+
 // checkVolumes refuses the VOLUME paths of the image about which the tree file says nothing. Docker would keep their data.
 func (c imageCheck) checkVolumes() error {
 	var missing []string
@@ -127,8 +130,8 @@ func (c imageCheck) checkVolumes() error {
 	if len(missing) == 0 {
 		return nil
 	}
-	return fmt.Errorf("it keeps data in %s (VOLUME), which would be lost at each restart; "+
-		"to keep the data, add `volumes: {data: %s}`, or if it may be lost, add `scratch: [%s]`", listNames(missing), missing[0], strings.Join(missing, ", "))
+	return fmt.Errorf("it keeps data in %s (VOLUME), %w; "+
+		"to keep the data, add `volumes: {data: %s}`, or if it may be lost, add `scratch: [%s]`", listNames(missing), ErrImageVolume, missing[0], strings.Join(missing, ", "))
 }
 
 // fullCommand returns the entry point followed by the command.

@@ -3,6 +3,7 @@ package daemontest
 import (
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/selfware/selfware/internal/test/need"
 )
@@ -52,7 +53,7 @@ func (n notes) deployWithData() {
 	if shown := n.sh("sw tree notes --file; sw exec notes/worker -- ls -a /code"); strings.Contains(shown, "sesame") || strings.Contains(shown, ".env") {
 		n.T.Fatalf("the password is not encrypted:\n%s", shown)
 	}
-	n.balancer.interval, n.balancer.send, n.balancer.usesAllNodes = ticketInterval, writeTicket, true
+	n.balancer.interval, n.balancer.send, n.balancer.usesAllNodes = time.Second, writeTicket, true // each request starts about ten processes
 	n.balancer.startRequests(n.T)
 	n.waitUntilServing()
 }

@@ -70,6 +70,11 @@ func (u *use) hasDataTarget() bool {
 	return !u.IsReadOnly && (slices.Contains(KnownVolumes(u.service.Image), u.Target) || isUsualDataTarget(u.Target))
 }
 
+// isDatabaseFolder reports whether a known image keeps data, and never code, at the target of u.
+func (u *use) isDatabaseFolder() bool {
+	return !u.IsReadOnly && slices.Contains(KnownVolumes(u.service.Image), u.Target) && !IsWithin(u.Target, "/var/www")
+}
+
 // classifySource sets the kind of s. The folders around s must have theirs.
 func (pl *planner) classifySource(s *source) {
 	outer := pl.findEnclosing(s.key, func(other *source) bool { return other.kind != Other })
@@ -149,7 +154,7 @@ func (pl *planner) classifyWritableFolder(s *source) {
 		pl.splitTrackedFolder(s)
 	case hasDataTarget && isTracked && pl.isRepeatable:
 		pl.askForKind(s, "git tracks files in it, but programs keep data at its path in the container")
-	case pl.mayBeCommitted(s) && !onlyHasScripts:
+	case pl.mayBeCommitted(s) && !onlyHasScripts && !slices.ContainsFunc(s.uses, (*use).isDatabaseFolder):
 		pl.askForKind(s, withoutRepository)
 	case hasDataTarget:
 		s.chooseKind(Data, "programs keep data at its path in the container")
