@@ -16,10 +16,20 @@ const (
 	deskPath      = "shop/desk/site"
 )
 
-// deskChildren returns the supervisor with the migration, as an item of a list of children.
+// deskChildren returns the supervisor with the migration, as an item of a list of children. Its order comes from
+// starts_after in some applications, and from its strategy in the others.
 func (a application) deskChildren(r release) string {
 	if !a.migrates {
 		return ""
+	}
+	if a.replicas%2 == 1 {
+		return fmt.Sprintf(`  - id: desk
+    supervisor: {}
+    children:
+      - {id: site, run: [desk/site, v0], ports: {http: 8090}, starts_after: [migrate]}
+      - {id: migrate, run: [desk/migrate, %s], restart_type: transient, starts_after: [pool]}
+      - {id: pool, run: [desk/pool, %s]}
+`, r.migration, r.db)
 	}
 	return fmt.Sprintf(`  - id: desk
     supervisor: {strategy: rest_for_one}

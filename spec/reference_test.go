@@ -71,6 +71,9 @@ func TestReference(t *testing.T) {
 	inner(p, filesTable)
 	inner(p, imageTable)
 	inner(p, secretFileTable)
+	variables := envValueTable
+	variables.name = "env"
+	inner(p, variables)
 	inner(p, mountTable)
 	inner(p, volumeTable)
 	inner(p, backupTable)

@@ -50,6 +50,8 @@ func TestEveryField(t *testing.T) {
 	collect(byKeys, resourcesTable)
 	byKeys["Program.MoreEnvFiles"] = true // env_file sets it too
 	collect(byKeys, updateTable)
+	collect(byKeys, envValueTable)
+	byKeys["StartCondition.ID"], byKeys["StartCondition.Until"] = true, true // in starts_after
 	collect(byKeys, hookTable)
 	collect(byKeys, backupTable)
 	byKeys["Backup.SecretEnv"] = true                          // env sets it too

@@ -152,6 +152,11 @@ func (p *parsed) set(key, value string) (err error) {
 		p.edition, err = strconv.Atoi(value)
 	case "uses":
 		c.Program.Uses = map[string]string{"OTHER": value}
+	case "shared":
+		c.Program.Volumes = []tree.Volume{{Name: value, Shared: true}}
+	case "starts_after":
+		id, until, _ := strings.Cut(value, ":")
+		c.StartsAfter = append(c.StartsAfter, tree.StartCondition{ID: id, Until: tree.Until(until)})
 	case "after":
 		p.after = strings.Split(value, ",")
 	case "max_restarts":
@@ -209,7 +214,7 @@ func (p *parsed) set(key, value string) (err error) {
 	return err
 }
 
-// parseUpdate reads PARALLEL:MIN_READY, and after it any of revert, start_first, stop_first, canaryN and a deadline.
+// parseUpdate reads PARALLEL:MIN_READY, and after it any of revert, per_child, start_first, stop_first, canaryN and a deadline.
 func parseUpdate(text string) (*tree.UpdatePolicy, error) {
 	parts := strings.Split(text, ":")
 	p := &tree.UpdatePolicy{Deadline: tree.DefaultUpdateTime}
@@ -220,6 +225,8 @@ func parseUpdate(text string) (*tree.UpdatePolicy, error) {
 	for _, part := range parts[2:] {
 		switch canaries, isCanary := strings.CutPrefix(part, "canary"); {
 		case err != nil:
+		case part == "per_child":
+			p.PerChild = true
 		case part == "revert":
 			p.AutoRevert = true
 		case part == string(tree.StartFirst), part == string(tree.StopFirst):

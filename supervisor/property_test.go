@@ -55,6 +55,7 @@ func newWalk(f failer, spec tree.Spec) *walk {
 	if err != nil {
 		f.Fatalf("%v", err)
 	}
+	r.finishesMigrations = true
 	w := &walk{rig: r, stopped: make(map[string]bool), given: make(map[tree.Ref]tree.Action)}
 	w.after.told = make(map[string]tree.Dependency)
 	w.try(tree.Start{Path: spec.Name})

@@ -23,6 +23,9 @@ type failer interface {
 // cluster time with each input. It hands every input to a restored copy as well,
 // and checks after every input whatever must hold of any tree at any time.
 type rig struct {
+	// finishesMigrations makes obey end each running worker that a sibling waits for with UntilFinished.
+	finishesMigrations bool
+
 	holdsClock bool // obey does not wait for a later time
 
 	failer
@@ -80,6 +83,9 @@ func newRig(f failer, spec tree.Spec) (*rig, error) {
 // raiseFor brings the cluster to the level that a file needs. Without it, nobody applies that.
 func (r *rig) raiseFor(spec tree.Spec) {
 	eachChild(&spec, func(_ string, c *tree.ChildSpec) {
+		if len(c.StartsAfter) > 0 {
+			r.level = max(r.level, finishedLevel)
+		}
 		if c.OnExhausted != nil || c.Job != nil {
 			r.level = max(r.level, 1)
 		}

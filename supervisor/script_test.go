@@ -63,7 +63,7 @@ import (
 //	followed PATH.. [clear]       all paths that others come after
 //	tree   at TIME   settle nodes=(..)   status   orders NODE [lent program]   why PATH   is PATH
 //	gone   restore   siblings PATH   runs PATH   planned   revisions   skipped   volumes PATH
-//	evictable NODE   departing NODE..   retrying   deadlines   next
+//	evictable NODE   departing NODE..   retrying   deadlines   next   awaits PATH
 //	settle now                    like settle, but no time passes
 //	boot nodes=(..)               start and settle, without their output
 //	lost-uses PATH..              these addresses are down because their node is lost
@@ -194,6 +194,9 @@ func (s *script) command(d *datadriven.TestData, cmd string, args []datadriven.C
 		return s.planned()
 	case "revisions":
 		return s.revisions()
+	case "awaits":
+		_, reason := s.tree.AwaitedSibling(a.first())
+		return reason + "\n"
 	case "skipped":
 		return fmt.Sprintf("skipped: %v\n", s.tree.Skipped())
 	case "revert-to":
