@@ -412,6 +412,7 @@ func (p *stateReader) explainChildState(path string) (Why, error) {
 		w.WaitsFor = p.awaitedPaths(t.Name())
 	}
 	w.HeldUpBy = p.v.HeldUpBy(path)
+	_, w.StartOrder = t.AwaitedSibling(path)
 	if wait := p.describeVolumeWait(st); wait != "" {
 		w.Waiting = &Waiting{Why: wait, Refusals: []Refusal{}}
 	}

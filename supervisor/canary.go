@@ -36,7 +36,7 @@ func (t *Tree) adoptCanaries() {
 	for _, w := range t.rolloutGroups {
 		count := 0
 		for _, n := range w.updating {
-			count += boolToInt(!n.watch.New && !t.isExtra(n))
+			count += boolToInt(!n.watch.New && !t.isExtra(n) && !t.mustFinish(n))
 		}
 		for range count - t.rollout.Begun[w.supervisor.path] {
 			t.countCanary(w)

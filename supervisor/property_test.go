@@ -326,6 +326,7 @@ func (w *walk) heal() {
 		l := &n.life
 		switch {
 		case !n.isWorker():
+		case n.hasHeldStart() && w.tree.rollout.isActive() && !w.tree.rollout.isProgressing(): // until an operator resumes it
 		case !l.isSettled():
 			w.Fatalf("%s is left %s (P5)", path, l.Phase)
 		case l.isStoppedByOperator() || n.parent.down != "":

@@ -27,7 +27,7 @@ func (e *edit) keepProvenRevision(n *node) {
 	if t.level < admissionLevel || e.triesUpdate || n.instanceParentPath() == "" || !t.isInRollout(n) || t.rollout.Base == nil {
 		return
 	}
-	if n.joinsUnstartedInstances() {
+	if e.inheritedHold(n) == heldFirstStart { // no revision of its child is proven
 		return
 	}
 	if e.provenSpec == nil {

@@ -1,6 +1,7 @@
 package supervisor
 
 import (
+	"maps"
 	"slices"
 	"time"
 
@@ -75,9 +76,32 @@ func (t *Tree) findUpdatedVolumeOwner() (found *node) {
 		if parent := n.instanceParentPath(); parent != "" {
 			path = parent
 		}
-		if slices.ContainsFunc(n.spec.Program.Volumes, func(v tree.Volume) bool { return !v.Shared }) && !t.hasSameWorker(base, path, n.spec) {
+		if slices.ContainsFunc(n.spec.Program.Volumes, func(v tree.Volume) bool { return !v.Shared }) && !t.hasSameWorker(base, path, n.spec) && !t.keepsItsCode(n) {
 			found = n
 		}
 	})
 	return found
+}
+
+// keepsItsCode reports whether the rollout has given n only other encrypted values, or another path with the same image.
+// Neither converts the data in its volumes. It is false below level 4.
+func (t *Tree) keepsItsCode(n *node) (keeps bool) {
+	now := n.spec.Program
+	t.rollout.Base.EachProgram(func(path string, was *tree.Program) {
+		sharesVolume := slices.ContainsFunc(was.Volumes, func(v tree.Volume) bool { return !v.Shared && slices.Contains(now.Volumes, v) })
+		switch {
+		case t.level < finishedLevel || !sharesVolume:
+		case path != n.pathInSpec():
+			keeps = was.Container != nil && now.Container != nil && equalJSON(was.Container.Folders, now.Container.Folders)
+		default:
+			keeps = !maps.Equal(was.SecretEnv, now.SecretEnv) && t.sameProgramExceptSecrets(withoutEncrypted(*was), withoutEncrypted(*now))
+		}
+	})
+	return keeps
+}
+
+func withoutEncrypted(p tree.Program) *tree.Program {
+	p.SecretEnv = maps.Clone(p.SecretEnv)
+	maps.DeleteFunc(p.SecretEnv, func(_, name string) bool { return tree.IsEncryptedName(name) })
+	return &p
 }

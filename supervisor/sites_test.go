@@ -136,3 +136,26 @@ func TestFormerRoutesLastAsLongAsTheRollout(t *testing.T) {
 		t.Errorf("after the update, the former routes are %v", former)
 	}
 }
+
+func TestErrorsRollBackAVolumeOwnerWithTheSameCode(t *testing.T) {
+	database := func(id, image, value string) tree.Spec {
+		spec, _ := parseSpec("t update=1:10s:revert\n  " + id + " secret_env=t/@" + value)
+		p := spec.Children[0].Program
+		p.Volumes = []tree.Volume{{Name: "data", Path: "/data"}}
+		p.Container = &tree.Container{Image: "db", Folders: []tree.Files{{Arch: "amd64", Digest: "sha256:" + strings.Repeat(image, 64)}}}
+		return spec
+	}
+	for _, c := range []struct {
+		id, image, value string
+		halts            bool
+	}{{"db", "1", "b", false}, {"sql", "1", "b", false}, {"db", "2", "b", true}, {"sql", "2", "a", true}} {
+		w := newWalk(t, database("db", "1", "a"))
+		w.level = finishedLevel
+		w.obeyAll()
+		w.must(tree.Edit{Spec: database(c.id, c.image, c.value)})
+		w.must(tree.FailUpdate{Ref: w.obeyUntilTrial(), Errors: 7, Requests: 9})
+		if r, _ := w.tree.Rollout(); (r.Phase == tree.RolloutHalted) != c.halts {
+			t.Errorf("%+v: the rollout is %s", c, r.Phase)
+		}
+	}
+}

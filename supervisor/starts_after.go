@@ -117,7 +117,7 @@ func (e *edit) holdStarts() {
 		if !isDeploy || n.nextSpec != nil && t.isInRollout(n) {
 			continue
 		}
-		if n.heldStart() == "" {
+		if n.heldStart() == "" && (c.previous.Program == nil || !t.sameProgramExceptSecrets(c.previous.Program, n.spec.Program)) {
 			t.setHeldStart(n, heldNewRevision)
 		}
 		if n.hasHeldStart() && n.watch == nil && n.shouldServe() && t.isInRollout(n) {
@@ -125,15 +125,36 @@ func (e *edit) holdStarts() {
 		}
 	}
 	for _, n := range e.added {
-		if n.nextSpec == nil && (isDeploy || n.joinsUnstartedInstances()) {
+		switch {
+		case n.nextSpec != nil:
+		case isDeploy:
 			t.setHeldStart(n, heldFirstStart)
+		default:
+			t.setHeldStart(n, e.inheritedHold(n))
 		}
 	}
 }
 
-// joinsUnstartedInstances reports whether n is an instance of a child that still waits for its first start.
-func (n *node) joinsUnstartedInstances() bool {
-	return n.hasStartConditions() && n.instanceParentPath() != "" && n.parent.children[0].heldStart() == heldFirstStart
+// inheritedHold returns the heldStart for a worker that a scale or a rollback adds. It is the heldStart of the first worker
+// that its child had before, so a scale cannot overtake a migration.
+func (e *edit) inheritedHold(n *node) heldStart {
+	if !n.hasStartConditions() {
+		return ""
+	}
+	child := n.childInSpec()
+	paths := []string{child.path, child.path + "/1"}
+	if !child.isWorker() {
+		paths[1] = child.children[0].path
+	}
+	for _, path := range paths {
+		if old := e.old[path]; old != nil && old.isWorker() && (!e.isRollback || old.heldStart() == heldFirstStart) {
+			return old.heldStart()
+		}
+	}
+	if e.isRollback {
+		return ""
+	}
+	return heldFirstStart
 }
 
 // returnsToQueue reports whether n, which is being updated and has changed again, waits for another turn. If it restarted

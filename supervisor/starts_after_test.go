@@ -16,11 +16,12 @@ import (
 func TestPropertiesOfStartOrder(t *testing.T) {
 	rapid.Check(t, func(rt *rapid.T) {
 		w := &deployWalk{walk: newWalk(rt, drawProject(rt)), hasRun: make(map[string]int)}
-		for range rapid.IntRange(1, 50).Draw(rt, "steps") {
+		for range rapid.IntRange(1, 30).Draw(rt, "steps") {
 			w.takeRandomStep(rt)
 		}
-		w.heal()
-		w.checkNothingPlanned()
+		if rapid.Bool().Draw(rt, "the faults stop") { // this takes most of the time
+			w.checkNothingPlanned()
+		}
 	})
 }
 

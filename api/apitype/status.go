@@ -224,8 +224,9 @@ type Why struct {
 	Decisions []tree.Decision `json:"decisions"`
 	// Command and Dir are those of the revision that a worker runs. They are absent for callers who may
 	// not read tree files.
-	Command []string `json:"command,omitempty" doc:"The command of the revision that a worker runs; absent for the role view"`
-	Dir     string   `json:"dir,omitempty" doc:"The folder of the revision that a worker runs; absent for the role view"`
+	Command    []string `json:"command,omitempty" doc:"The command of the revision that a worker runs; absent for the role view"`
+	Dir        string   `json:"dir,omitempty" doc:"The folder of the revision that a worker runs; absent for the role view"`
+	StartOrder string   `json:"start_order,omitempty" doc:"What the start or the update of a worker waits for because of starts_after"`
 	// DecidedAt holds the approximate time of each decision, by the leader's wall clock.
 	DecidedAt []time.Time `json:"decided_at,omitempty"`
 	// FirstAt holds the time at which each decision first occurred. Repeated equal decisions are stored

@@ -28,6 +28,9 @@ func Event(w io.Writer, e apitype.Event, s Style) {
 // otherwise.
 func Why(w io.Writer, y apitype.Why, s Style) {
 	printChildState(w, y.Child, s)
+	if y.StartOrder != "" {
+		fmt.Fprintln(w, Clean(y.StartOrder))
+	}
 	printChildRevision(w, y)
 	printChildPorts(w, y)
 	printChildMirrors(w, y.Mirrors)
