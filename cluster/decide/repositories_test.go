@@ -35,7 +35,7 @@ func (c *backupCluster) copyAfter(d time.Duration) {
 func (c *backupCluster) store(age time.Duration, damage string) (task repostate.Task) {
 	job := c.job(backupPath)
 	run := new(*job.Runs()[0])
-	run.Result.Started += tree.WallTime(age.Milliseconds())
+	job.Repository.Check.At, run.Result.Started = 1, 1+tree.WallTime(age.Milliseconds())
 	c.M.View(func(v fsm.View) {
 		task = volumestatus.RepositoryTask(v.BackupJobs(), job, run, v.BackupSets()[0].Settings)
 	})
