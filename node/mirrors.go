@@ -20,11 +20,13 @@ type mirrorParts struct {
 	local    *local.Node
 	exchange *exchange.Exchange
 	port     net.Listener
+	flushes  *flushCheck
 }
 
 func (n *Node) openMirrors() {
 	log := n.log.With("part", "mirrors")
 	n.mirrors.exchange, n.mirrors.port = exchange.New(n.self.ID, n.cluster, n.keys.hasClusterKeys), n.cluster.MirrorListener()
+	n.mirrors.flushes = new(flushCheck)
 	pingSeconds := 1
 	if n.settings.Profile == gossip.WAN {
 		pingSeconds = 5

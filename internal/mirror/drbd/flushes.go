@@ -17,7 +17,7 @@ import (
 var ErrNoFlush = errors.New("writes to an image do not flush the cache of the disk")
 
 // CheckFlushes writes to a small image in dir as DRBD does, and returns ErrNoFlush if the disk has received fewer flushes than
-// writes. Any other error means that it cannot tell. The flushes of other programs count too.
+// writes. Any other error means that it cannot tell. The flushes of other programs count too. It waits for a disk that hangs.
 func CheckFlushes(ctx context.Context, dir string) error {
 	var st unix.Stat_t
 	if err := unix.Stat(dir, &st); err != nil {
@@ -27,8 +27,7 @@ func CheckFlushes(ctx context.Context, dir string) error {
 	if err != nil || len(disks) == 0 {
 		return err
 	}
-	_, err = awaitOutput(ctx, "the disk", func() ([]byte, error) { return nil, writeAndCountFlushes(context.WithoutCancel(ctx), dir, disks) })
-	return err
+	return writeAndCountFlushes(ctx, dir, disks)
 }
 
 // findDisksWithCache returns the folders in /sys of the real disks below a block device that have a volatile cache.

@@ -37,7 +37,7 @@ func TestFaultsOfTheMachine(t *testing.T) {
 	c.waitForOutput("doctor", "seems to be blocked", false)
 	c.applyTree(sqlite.child(sqlite.size))
 	w := c.startWriter(sqlite)
-	for _, checkFault := range []func(scene){checkDoctor, checkReservedSpace, checkInodes, checkRepair, checkFailoverToFullDisk} {
+	for _, checkFault := range []func(scene){checkReservedSpace, checkRepair, checkInodes, checkDoctor, checkFailoverToFullDisk} {
 		w.waitForWrites()
 		home, standby := c.waitUntilProtected()
 		checkFault(scene{c, "t/sqlite", home, standby})
