@@ -90,7 +90,7 @@ func applyCompose(c *cli.Context, cl *client.Client, in *composeInput, request a
 		return err
 	}
 	request.names, request.files = []string{d.Tree.Name}, d.files
-	request.beforeSubmit = func() error { return d.setSecrets(slices.Sorted(maps.Keys(d.secrets))) }
+	request.beforeSubmit = d.updateSecrets
 	request.adjustWait = d.adjustWait
 	if err := request.submitAndWait(c, cl); err != nil {
 		return d.explainFailure(err)
@@ -122,6 +122,19 @@ func (d *composeDeploy) buildImages() error {
 		return err
 	}
 	return d.BuildImages(d.c.Context, cluster.Architectures, d.c.App.ErrWriter)
+}
+
+// updateSecrets sets the secrets that the cluster already has. A token for one tree may not set those of backups.
+func (d *composeDeploy) updateSecrets() error {
+	ofBackups := slices.DeleteFunc(slices.Sorted(maps.Keys(d.secrets)), func(name string) bool { return !d.IsBackupSecret(name) })
+	err := d.setSecrets(ofBackups)
+	if p, isAnswer := errors.AsType[*apitype.Problem](err); isAnswer && p.Code == apitype.CodeForbidden {
+		d.printNote("only an administrator may set the secrets of backups, so these keep their values: " + textutil.AndList(ofBackups))
+		maps.DeleteFunc(d.secrets, func(name string, _ []byte) bool { return d.IsBackupSecret(name) })
+	} else if err != nil {
+		return err
+	}
+	return d.setSecrets(slices.Sorted(maps.Keys(d.secrets)))
 }
 
 // setSecrets sets some of the project's secrets. A secret that keeps its value restarts nothing.

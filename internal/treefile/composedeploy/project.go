@@ -3,6 +3,7 @@ package composedeploy
 import (
 	"fmt"
 	"io"
+	"maps"
 	"os"
 	"slices"
 	"strings"
@@ -67,6 +68,13 @@ func (p *Project) ReadSecrets() (map[string][]byte, error) {
 		values[s.Name] = value
 	}
 	return values, nil
+}
+
+// IsBackupSecret reports whether the backup of a service uses a secret.
+func (p *Project) IsBackupSecret(name string) bool {
+	return slices.ContainsFunc(p.Tree.Children, func(c tree.ChildSpec) bool {
+		return c.Backup != nil && slices.Contains(slices.Collect(maps.Values(c.Backup.SecretEnv)), name)
+	})
 }
 
 func readSecretFile(name string) ([]byte, error) {
