@@ -155,7 +155,7 @@ test-monitoring:
 # Debian's daemons, run from what import makes of their units; as root. ONLY as above.
 test-daemons:
 	@scripts/test-deps.sh daemons
-	SELFWARE_DAEMONS=1 $(GO) test -trimpath -count=1 -timeout 20m ./internal/test/daemontest -skip '^Test(Ports|App|Backups)' $(if $(ONLY),-v -run '$(ONLY)')
+	SELFWARE_DAEMONS=1 $(GO) test -trimpath -count=1 -timeout 20m ./internal/test/daemontest -skip '^Test(Ports|App|Bench|Backups)' $(if $(ONLY),-v -run '$(ONLY)')
 
 # The examples with proxies and databases on three nodes, and 100 moves each of Redis and PostgreSQL; as root. ONLY as above.
 test-ports:
@@ -239,7 +239,13 @@ bench-library:
 # All rows make the table of docs/internals/benchmarks.md; single rows only print.
 bench: build
 	-scripts/test-deps.sh bench
-	$(BIN) bench $(if $(ROW),$(ROW),all --markdown docs/internals/benchmarks.md)
+ifneq ($(ROW),compose)
+	$(BIN) bench $(if $(ROW),$(filter-out compose,$(ROW)),all --markdown docs/internals/benchmarks.md)
+endif
+ifneq ($(filter all compose,$(or $(ROW),all)),)
+	@if [ "$$(id -u)" != 0 ]; then echo 'The rows for Compose need root.'; else SELFWARE_TEST_BIN=$(abspath $(BIN)) CGO_ENABLED=0 SELFWARE_DAEMONS=1 \
+		$(GO) test -trimpath -vet=off -count=1 -timeout 20m -v ./internal/test/daemontest -run '^TestBenchCompose$$'; fi
+endif
 
 # Everything under the race detector.
 race:

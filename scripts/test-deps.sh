@@ -49,7 +49,10 @@ network)
 		redis-server:redis-server prometheus-alertmanager:prometheus-alertmanager erl:erlang-base)
 	;;
 https) needed=(ip:iproute2 pebble:pebble chromium:chromium runc:runc nginx:nginx-light) ;;
-bench) needed=(haproxy:haproxy systemd-socket-activate:systemd rsync:rsync pg_ctlcluster:postgresql runc:runc ip:iproute2 caddy:caddy nginx:nginx-light) ;;
+bench)
+	needed=(haproxy:haproxy systemd-socket-activate:systemd rsync:rsync pg_ctlcluster:postgresql runc:runc ip:iproute2 caddy:caddy nginx:nginx-light
+		dockerd:docker.io docker-compose:docker-compose tini:tini busybox:busybox-static git:git curl:curl ps:procps wireguard-go:wireguard-go)
+	;;
 browser) needed=(chromium:chromium '/usr/share/fonts/truetype/liberation*:fonts-liberation') ;;
 monitoring) needed=(prometheus:prometheus prometheus-alertmanager:prometheus-alertmanager curl:curl) ;;
 mirror)

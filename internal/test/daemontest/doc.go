@@ -21,4 +21,6 @@
 // runs testdata/blog under docker-compose and then brings it into the cluster with its data. Finally it
 // restores that site from its backups. TestAppDeploys deploys good and bad releases of testdata/desk, each
 // with a migration.
+//
+// "make bench ROW=compose" runs TestBenchCompose, which times deploys of testdata/notes beside Docker Compose.
 package daemontest
