@@ -69,7 +69,13 @@ func testRepositoryFaults(t *testing.T) {
 			tr.waitUntilCopied()
 			tr.requireRestore(trialVolume, "newer")
 
-			tr.expect("sw run-job --cancel "+trialJob+" || true", "no run of")
+			tr.until(func() string {
+				tr.waitUntilCopied() // the cluster would start another run for the copy that the restore needs
+				if out, _ := tr.try("sw run-job --cancel " + trialJob); !strings.Contains(out, "no run of") {
+					return "runs were under way: " + out
+				}
+				return ""
+			})
 			tr.server.Set(restserver.None)
 			tr.requireRestore(tr.snapshot, "good")
 			tr.expect("sw run-job "+trialJob, "complete")
