@@ -133,6 +133,7 @@ bench-mirror: $(KERNEL)
 	@scripts/test-deps.sh mirror
 	$(MIRROR_LAB) -run '^$$' -bench Pauses -benchtime 3x
 	$(MIRROR_LAB) -run '^$$' -bench Commits -benchtime 20x
+	$(MIRROR_LAB) -run '^$$' -bench 'EmptyTebibyte|CatchUp|Snapshot' -benchtime 1x
 
 # Debian's kernel, unpacked and not installed.
 bin/kernel:

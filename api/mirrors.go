@@ -59,6 +59,14 @@ func (l volumeLister) addMirror(out *Volume, volume fsm.Volume) {
 	if home.Damage != "" && out.Status == "ready" {
 		out.Status, out.Fault = "faulty", home.Damage
 	}
+	if home.IsComparing && m.State == status.Protected {
+		out.Mirror.Comparing, out.Mirror.Percent = true, home.Percent
+	}
+	if home.Fault == "" {
+		out.Mirror.Conversion = home.Conversion
+	} else if m.State == status.Converting {
+		out.Mirror.Why = home.Fault
+	}
 	if home.IsMounted {
 		out.Bytes = home.Used
 	}
@@ -143,10 +151,10 @@ func mirrorNotes(v fsm.View, next wantedVolumes) (notes []string) {
 		}
 	}
 	if len(filled) > 0 {
-		notes = append(notes, nameVolumes(filled)+" will be mirrored, and the children stop while the data is copied")
+		notes = append(notes, nameVolumes(filled)+" will be mirrored, and the children stop for the last pass of the copy")
 	}
 	if len(emptied) > 0 {
-		notes = append(notes, "warning: "+nameVolumes(emptied)+" will no longer be mirrored, and the children stop while the data is copied")
+		notes = append(notes, "warning: "+nameVolumes(emptied)+" will no longer be mirrored, and the children stop for the last pass of the copy")
 	}
 	if len(lowered) > 0 {
 		notes = append(notes, "warning: the size in mirror is ignored for "+nameVolumes(lowered)+", because a mirror never shrinks")

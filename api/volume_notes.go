@@ -216,7 +216,7 @@ func volumeNotes(v fsm.View, next *tree.Spec) (notes []string) {
 	case len(dropped) > 0:
 		notes = append(notes, describeKeptData(dropped))
 	}
-	return slices.Concat(notes, mirrorNotes(v, wanted), separateDataWarnings(v, wanted), volumesApartWarnings(v, wanted))
+	return slices.Concat(notes, mirrorNotes(v, wanted), wanted.backupWarnings, separateDataWarnings(v, wanted), volumesApartWarnings(v, wanted))
 }
 
 // volumesApartWarnings warns about each child with a shared volume that cannot start, because its volumes are on
@@ -257,6 +257,8 @@ type wantedVolumes struct {
 	declared map[string]bool
 	// mirrorSizes has the value of the key mirror for each declared name.
 	mirrorSizes map[string]int64
+	// backupWarnings has the results of warnOfLargeMirror.
+	backupWarnings []string
 	// behindOneAddress has the number of instances of each child that has a port that its instances share, and volumes
 	// that they do not share.
 	behindOneAddress map[string]int
@@ -290,6 +292,7 @@ func (w *wantedVolumes) addChildren(parent string, children []tree.ChildSpec) {
 		if c.Program == nil {
 			continue
 		}
+		w.backupWarnings = append(w.backupWarnings, warnOfLargeMirror(at, c)...)
 		size, isScaled := w.sizes[at]
 		switch {
 		case isScaled:

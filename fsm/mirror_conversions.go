@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/selfware/selfware/internal/mirror/record"
+	"github.com/selfware/selfware/supervisor"
 	"github.com/selfware/selfware/tree"
 )
 
@@ -14,10 +15,20 @@ import (
 // wantedMirrorSize returns the size that the users of a volume ask for, which is 0 for a plain volume. isAgreed is false
 // if the volume is unused, and while an update has given only some of its users a mirror.
 func (s *state) wantedMirrorSize(name string) (size int64, isAgreed bool) {
+	return s.agreeOnMirrorSize(name, func(t *supervisor.Tree, path string) int64 {
+		if p := t.Program(path); p != nil {
+			return p.Mirror
+		}
+		return 0
+	})
+}
+
+// agreeOnMirrorSize is like wantedMirrorSize, with the size that sizeOf returns for each user.
+func (s *state) agreeOnMirrorSize(name string, sizeOf func(t *supervisor.Tree, path string) int64) (size int64, isAgreed bool) {
 	users, mirrored := s.usersOfVolumes([]string{name}), 0
 	for _, path := range users {
-		if p := s.trees[tree.TreeName(path)].Program(path); p != nil && p.Mirror > 0 {
-			size, mirrored = max(size, p.Mirror), mirrored+1
+		if wanted := sizeOf(s.trees[tree.TreeName(path)], path); wanted > 0 {
+			size, mirrored = max(size, wanted), mirrored+1
 		}
 	}
 	return size, len(users) > 0 && (mirrored == 0 || mirrored == len(users))
@@ -39,15 +50,20 @@ func (v View) DueMirrorSize(volume Volume) int64 {
 
 // IsConversionDue reports whether a volume should now become a mirror, or a plain folder again.
 func (v View) IsConversionDue(volume Volume) bool {
-	m := volume.Mirror
+	size, isAgreed := v.WantedMirrorSize(volume.Name)
+	return isAgreed && v.s.canConvert(volume, size)
+}
+
+// canConvert reports whether a volume needs a conversion to have a mirror of a size, or none for 0, and can have it now.
+func (s *state) canConvert(volume Volume, size int64) bool {
+	m, v := volume.Mirror, View{s: s}
 	_, canMirror := v.MirrorHost(volume.Home)
 	_, isBusy := v.TransferOf(volume.Name)
 	if !canMirror || isBusy || m.IsConverting() || m != nil && m.InDoubt {
 		return false
 	}
-	size, isAgreed := v.WantedMirrorSize(volume.Name)
 	hasFailed := m != nil && m.Failure != "" && m.FailedSize == size
-	return isAgreed && (size > 0) != m.HasImage() && !hasFailed
+	return (size > 0) != m.HasImage() && !hasFailed
 }
 
 // keepsMirrorFromStarting reports whether the worker of an order must wait for the mirror of one of its volumes. A
@@ -71,16 +87,28 @@ func (s *state) beginConversion(volume Volume) bool {
 		return false
 	}
 	size, _ := s.wantedMirrorSize(volume.Name)
-	next := record.Mirror{ID: s.nextVolumeNumber(), Phase: record.Filling, Size: size, Slot: s.freeMirrorSlot()}
+	next := s.recordForConversion(volume, size)
+	next.Phase, next.Early = record.Filling, record.NoEarlyCopy
 	if volume.Mirror.HasImage() {
-		number := next.ID
-		next = *volume.Mirror
-		next.Phase, next.Next, next.Failure = record.Emptying, number, ""
+		next.Phase = record.Emptying
 	}
 	s.putMirror(volume, next)
 	s.postponeBackups([]string{volume.Name})
 	s.markVolumesChanged([]string{volume.Name})
 	return true
+}
+
+// recordForConversion returns the record of a volume with the number of the generation that its conversion builds.
+func (s *state) recordForConversion(volume Volume, size int64) record.Mirror {
+	switch {
+	case hasEarlyCopyFor(volume, size):
+		return *volume.Mirror
+	case volume.Mirror.HasImage():
+		next := *volume.Mirror
+		next.Next, next.Failure = s.nextVolumeNumber(), ""
+		return next
+	}
+	return record.Mirror{ID: s.nextVolumeNumber(), Phase: record.Plain, Size: size, Slot: s.freeMirrorSlot()}
 }
 
 func (s *state) freeMirrorSlot() int {
@@ -109,6 +137,7 @@ func (s *state) endConversion(volume Volume, c record.Change) Result {
 		}
 		s.appendVolumeRecord("mirror.failed", names, plainText(c.Why))
 	case isFilling:
+		m.IsNew = s.level >= earlyCopyLevel
 		volume.Generation, volume.Opened, volume.Mark = c.Number, s.nextVolumeNumber(), 0
 		s.appendVolumeRecord("mirror.filled", names, plainText(volume.HomeName))
 	default:
@@ -124,7 +153,7 @@ func (s *state) endConversion(volume Volume, c record.Change) Result {
 // its number, because that number must be higher than Opened.
 func (s *state) cancelConversions(names []string) {
 	for _, name := range names {
-		if volume, _ := s.volumes.find(name); volume.Mirror.IsConverting() {
+		if volume, _ := s.volumes.find(name); volume.Mirror.IsConverting() || volume.Mirror.HasEarlyCopy() {
 			s.cancelConversion(volume)
 		}
 	}
@@ -138,7 +167,7 @@ func (s *state) cancelConversion(volume Volume) {
 	}
 	volume.Mirror = nil
 	if next.HasImage() {
-		next.Phase, next.Failure, volume.Mirror = record.Active, "", &next
+		next.Phase, next.Early, next.Failure, volume.Mirror = record.Active, record.NoEarlyCopy, "", &next
 	}
 	s.volumes.put(volume)
 	s.markVolumesChanged([]string{volume.Name})

@@ -31,6 +31,8 @@ func (s *state) changeMirror(c *record.Change, by string) Result {
 	case !exists:
 	case c.Op == record.Force:
 		return s.forceCopy(volume, *c, by)
+	case c.Op == record.BeginEarlyCopy, c.Op == record.ReleaseUsers:
+		return s.prepareConversion(volume, c.Op)
 	case c.Op == record.Convert:
 		changed = s.beginConversion(volume)
 	case volume.Mirror == nil && c.Op == record.Mounted && c.Node == volume.Home:
@@ -65,7 +67,7 @@ func (s *state) putMirror(volume Volume, next record.Mirror) {
 func (s *state) applyMirrorDecision(volume Volume, c record.Change) bool {
 	m := *volume.Mirror
 	switch {
-	case c.Op == record.Cancel && (m.IsConverting() || m.Failure != ""):
+	case c.Op == record.Cancel && (m.IsConverting() || m.HasEarlyCopy() || m.Failure != ""):
 		s.cancelConversion(volume)
 	case c.Op == record.Assign && m.HasImage() && c.Node != volume.Home && c.Node != m.Standby:
 		next, ok := m.WithStandby(c.Node)
@@ -83,10 +85,13 @@ func (s *state) applyMirrorDecision(volume Volume, c record.Change) bool {
 func (s *state) applyMirrorReport(volume Volume, c record.Change) Result {
 	next, ok := volume.Mirror.Apply(volume.Home, c)
 	c.Why = message.Clip(c.Why, tree.MaxWhy)
+	if ok && (c.Op == record.Converted || c.Op == record.Mounted) {
+		s.extendDeadlinesIfConverting(tree.TreeName(volume.Name))
+	}
 	if ok && c.Op == record.Converted {
 		return s.endConversion(volume, c)
 	}
-	if !ok || !next.HasImage() || c.Op == record.Offer && !(View{s: s}).IsFailoverDue(volume) {
+	if !ok || !next.HasImage() && c.Op != record.EndEarlyCopy || c.Op == record.Offer && !(View{s: s}).IsFailoverDue(volume) {
 		return Result{Err: tree.ErrStale}
 	}
 	if c.Op == record.Grow && int64(c.Number) != (View{s: s}).DueMirrorSize(volume) {

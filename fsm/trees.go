@@ -200,6 +200,9 @@ func (s *state) applyVerb(v *Verb, by string) Result {
 	if v.Verb != VerbAdvance && v.Verb != VerbRetry {
 		s.clearStartFailures(t, v.Path)
 	}
+	if v.Verb == VerbAdvance {
+		s.extendDeadlinesIfConverting(t.Name())
+	}
 	if move, isMove := in.(tree.Move); isMove && len(s.volumesByPath) > 0 {
 		return s.moveWithVolumes(t, move)
 	}

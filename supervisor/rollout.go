@@ -97,6 +97,8 @@ type rollout struct {
 	Baseline *site.Baseline `json:"baseline,omitempty"`
 	// StalledUntil is when the rollout fails, if it still waits for a worker that it does not update (starts_after.go).
 	StalledUntil time.Duration `json:"stalled_until,omitempty"`
+	// Released has the paths of all ReleaseUpdates (conversions.go). It is replaced, never modified.
+	Released []string `json:"released,omitempty" level:"4"`
 }
 
 // rolloutPause is a reason why a rollout is halted although nothing has failed.

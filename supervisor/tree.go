@@ -334,6 +334,10 @@ func (t *Tree) dispatchInput(in tree.Input) error {
 		return t.onUndrain(in)
 	case tree.CancelMove:
 		return t.onCancelMove(in)
+	case tree.ReleaseUpdates:
+		return t.onReleaseUpdates(in)
+	case tree.ExtendDeadlines:
+		return t.onExtendDeadlines()
 	case tree.Retry:
 		return t.onRetry(in)
 	case tree.Evict:

@@ -146,7 +146,8 @@ func (p *schedule) chooseUpdates() {
 			if p.isBlocked(n) || t.isExtra(n) && n.life.isServing() && t.hasInstanceInRollout(n.parent) {
 				continue // such an extra instance is about to be removed
 			}
-			taken := boolToInt(p.offerTurn(n, p.admit(n, w.policy, false), func() { t.updateWaitingChild(n) }, extraRequest{forUpdate: true}))
+			// A worker that waits for an early copy takes its place too, so that later workers do not overtake it.
+			taken := boolToInt(t.waitsForEarlyCopy(n) || p.offerTurn(n, p.admit(n, w.policy, false), func() { t.updateWaitingChild(n) }, extraRequest{forUpdate: true}))
 			free -= taken
 			onTrial[n.childInSpec()] += taken
 		}

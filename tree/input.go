@@ -57,7 +57,7 @@ func (s Stamp) Epoch() Epoch { return Epoch(s.Index<<epochPosBits | uint64(s.Pos
 // Input is what Tree.Step of package supervisor takes. It is one of ChildEvent, LastWord, Nowhere,
 // Assign, NodeLost, Returned, Drain, Evict, Start, Stop, Restart, Move, Edit, Scale, Nodes, Delete,
 // Secrets, JobTick, RunJob, Advance, Rollout, Reset, Depend, Follow, Pause, Resume, PauseNode,
-// ResumeNode, Retry, Undrain, CancelMove, FailUpdate and PassUpdate.
+// ResumeNode, Retry, Undrain, CancelMove, ReleaseUpdates, ExtendDeadlines, FailUpdate and PassUpdate.
 type Input interface{ isInput() }
 
 // EventType says what happened to a life.

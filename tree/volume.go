@@ -61,6 +61,20 @@ type CancelMove struct {
 
 func (CancelMove) isInput() {}
 
+// ReleaseUpdates says that these workers may stop for an update that adds or removes their mirror, because most of their data
+// has been copied.
+type ReleaseUpdates struct {
+	Paths []string `json:"paths"`
+}
+
+func (ReleaseUpdates) isInput() {}
+
+// ExtendDeadlines restarts the deadline of each worker that is being updated and does not serve, because a volume of the tree
+// has been under conversion until now.
+type ExtendDeadlines struct{}
+
+func (ExtendDeadlines) isInput() {}
+
 // hasVolumes reports whether the child is a worker with volumes.
 func (c *ChildSpec) hasVolumes() bool { return c.Program != nil && len(c.Program.Volumes) > 0 }
 

@@ -20,12 +20,10 @@ const standbyPatience = 5 * time.Minute
 
 // mirrorCommands returns the commands about mirrors that are due. It looks for new standbys only if periodic is set.
 func mirrorCommands(v fsm.View, now time.Duration, periodic bool) (cmds []fsm.Command) {
-	if len(v.MirrorHosts()) == 0 {
-		return nil
-	}
 	wanted := make(map[string]bool)
 	for path, names := range v.VolumesByPath() { // order-free: fills a set
-		if p := v.Tree(tree.TreeName(path)).Program(path); p != nil && p.Mirror > 0 {
+		t := v.Tree(tree.TreeName(path))
+		if p := t.Program(path); p != nil && p.Mirror > 0 || t.WaitsForEarlyCopy(path) {
 			for _, name := range names {
 				wanted[name] = true
 			}
@@ -50,10 +48,11 @@ func mirrorCommand(op record.Op, volume, node string) []fsm.Command {
 
 // conversionCommands begins, cancels or makes way for the conversion of a volume.
 func conversionCommands(v fsm.View, volume fsm.Volume) []fsm.Command {
+	if op := v.NextStepToConversion(volume); op != "" {
+		return mirrorCommand(op, volume.Name, "")
+	}
 	m := volume.Mirror
 	switch size, isAgreed := v.WantedMirrorSize(volume.Name); {
-	case v.IsConversionDue(volume):
-		return mirrorCommand(record.Convert, volume.Name, "")
 	case m == nil:
 	case m.IsConverting() && (!isAgreed || (size > 0) == m.HasImage()):
 		return mirrorCommand(record.Cancel, volume.Name, "")

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"io"
 	"slices"
+	"time"
 
 	"github.com/urfave/cli/v2"
 
@@ -36,4 +37,38 @@ func reportMirrors(w io.Writer, volumes []apitype.Volume, trees []string) (err e
 		}
 	}
 	return err
+}
+
+// conversionFollower prints the progress of the conversions that a deploy waits for.
+type conversionFollower struct {
+	w       io.Writer
+	cl      *client.Client
+	trees   []string
+	askedAt time.Time
+	printed map[string]string // by volume
+}
+
+func newConversionFollower(w io.Writer, cl *client.Client, trees []string) *conversionFollower {
+	return &conversionFollower{w: w, cl: cl, trees: trees, askedAt: time.Now(), printed: make(map[string]string)}
+}
+
+// poll asks the cluster every few seconds. It reports whether it has just found a node at work on a conversion.
+func (f *conversionFollower) poll(ctx context.Context) (isConverting bool) {
+	if time.Since(f.askedAt) < slowStartInterval {
+		return false
+	}
+	ctx, cancel := context.WithTimeout(ctx, previewTimeout)
+	defer cancel()
+	volumes, _ := f.cl.Volumes(ctx) // the next call asks again
+	f.askedAt = time.Now()
+	for _, v := range volumes {
+		if v.Mirror == nil || v.Mirror.Conversion == "" || !slices.Contains(f.trees, tree.TreeName(v.Name)) {
+			continue
+		}
+		if f.printed[v.Name] != v.Mirror.Conversion {
+			fmt.Fprintln(f.w, show.Clean("  converting the volume "+v.Name+", "+v.Mirror.Conversion))
+		}
+		f.printed[v.Name], isConverting = v.Mirror.Conversion, true
+	}
+	return isConverting
 }

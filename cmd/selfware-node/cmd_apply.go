@@ -293,7 +293,7 @@ type awaitedChange struct {
 
 // waitUntilSettled waits until the trees have settled, for at most --timeout. Unless that flag is given,
 // time spent in a rolling update does not count, since the update's policy already limits the time for
-// each child.
+// each child. Neither does the conversion of a volume.
 func waitUntilSettled(c *cli.Context, cl *client.Client, change awaitedChange, trees ...string) error {
 	limit := c.Duration("timeout")
 	if !c.IsSet("timeout") {
@@ -305,6 +305,7 @@ func waitUntilSettled(c *cli.Context, cl *client.Client, change awaitedChange, t
 	defer over.Stop()
 	latest := make(map[string]apitype.TreeStatus)
 	slow := newSlowStarts(c.App.Writer, cl)
+	conversions := newConversionFollower(c.App.Writer, cl, trees)
 	w := show.Wait{
 		W: c.App.Writer, Style: outputStyle(), Index: change.index, Stable: change.stableFor, Events: newEventPoller(cl), Confirm: change.confirm,
 		Tree: func(ctx context.Context, name string) (apitype.TreeStatus, error) {
@@ -318,7 +319,8 @@ func waitUntilSettled(c *cli.Context, cl *client.Client, change awaitedChange, t
 			if err != nil {
 				return t, err
 			}
-			if t.Rollout != nil && len(t.Rollout.Trying) > 0 && !c.IsSet("timeout") {
+			isConverting := conversions.poll(ctx)
+			if (isConverting || t.Rollout != nil && len(t.Rollout.Trying) > 0) && !c.IsSet("timeout") {
 				over.Reset(limit)
 			}
 			expectsRevert := change.isRollback && t.Revision == change.revision || slices.Contains(change.revertedEarlier, name)

@@ -49,7 +49,7 @@ func VolumeProgress(v apitype.Volume) string {
 	case t == nil && v.Stays != "":
 		return textutil.JoinClauses(v.Fault, "stays on its drained node: "+v.Stays)
 	case t == nil && v.Mirror != nil:
-		return textutil.JoinClauses(v.Fault, v.Mirror.Why)
+		return textutil.JoinClauses(v.Fault, cmp.Or(v.Mirror.Why, describeMirrorWork(v.Mirror)))
 	case t == nil || v.Status == "creating":
 		return v.Fault
 	case v.Status == "importing" || v.Status == "restoring":
@@ -83,6 +83,17 @@ func VolumeProgress(v apitype.Volume) string {
 		text += "; downtime about " + RoughDuration(t.Estimate)
 	}
 	return text
+}
+
+// describeMirrorWork returns the progress of a conversion or a comparison, or "".
+func describeMirrorWork(m *apitype.VolumeMirror) string {
+	switch {
+	case m.Conversion != "":
+		return "converting, " + m.Conversion
+	case m.Comparing:
+		return fmt.Sprintf("comparing the two copies, %d %%", m.Percent)
+	}
+	return ""
 }
 
 // RoughDuration formats an estimate, in tenths of a second if it is short.
@@ -140,7 +151,7 @@ func DescribeProtection(m *apitype.VolumeMirror) string {
 // printChildMirrors prints the state of the mirrored volumes of a child, and their last failover.
 func printChildMirrors(w io.Writer, volumes []apitype.Volume) {
 	for _, v := range volumes {
-		fmt.Fprintln(w, Clean("volume "+v.Name+": "+DescribeProtection(v.Mirror)))
+		fmt.Fprintln(w, Clean("volume "+v.Name+": "+textutil.JoinClauses(DescribeProtection(v.Mirror), describeMirrorWork(v.Mirror))))
 		if from := v.Mirror.FailedOverFrom; from != "" {
 			fmt.Fprintln(w, Clean(fmt.Sprintf("  it failed over from %s to %s at %s", from, v.Node, v.Since.Local().Format(dateTimeLayout))))
 		}

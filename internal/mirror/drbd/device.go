@@ -2,8 +2,6 @@ package drbd
 
 import (
 	"context"
-	"fmt"
-	"os"
 	"strconv"
 
 	"github.com/selfware/selfware/internal/mirror/steps"
@@ -15,6 +13,10 @@ const (
 	freezesAlone = "--fencing=resource-and-stonith"
 	worksAlone   = "--fencing=dont-care"
 )
+
+// throttle lets the program go before a catch-up or a comparison. These keep few requests under way, and slow down to the
+// minimum rate while the program uses the disk.
+var throttle = []string{"--c-plan-ahead=20", "--c-fill-target=256K", "--resync-rate=1M", "--c-min-rate=1M", "--c-max-rate=100M"}
 
 // Device names a DRBD device, which need not exist.
 type Device struct {
@@ -42,7 +44,7 @@ func (d Device) attachWith(ctx context.Context, fencing string) error {
 	if err := d.registerWithGuard(); err != nil {
 		return err
 	}
-	data, err := openLoop(ctx, d.imagePath())
+	data, err := d.openBackingDevice(ctx)
 	if err != nil {
 		return err
 	}
@@ -58,11 +60,19 @@ func (d Device) attachWith(ctx context.Context, fencing string) error {
 			return err
 		}
 	}
-	if _, err := runQuickly(ctx, "drbdmeta", d.minor(), "v08", metadata, "flex-external", "apply-al"); err != nil {
+	if err := d.runMeta(ctx, metadata, "apply-al"); err != nil {
 		return err
 	}
-	return d.runSetup(ctx, "attach", d.minor(), data, metadata, "flexible", fencing, "--on-io-error=detach",
-		"--resync-rate=100M", "--c-plan-ahead=0", "--c-min-rate=0")
+	err = d.runSlowSetup(ctx, append([]string{"attach", d.minor(), data, metadata, "flexible", fencing, "--on-io-error=detach"}, throttle...)...)
+	if err == nil {
+		d.tieLayerToDisk(ctx)
+	}
+	return err
+}
+
+// Throttle gives a device that an earlier version has attached the same throttle as Attach does.
+func (d Device) Throttle(ctx context.Context) error {
+	return d.runSetup(ctx, append([]string{"disk-options", d.minor()}, throttle...)...)
 }
 
 // HoldCatchUp keeps the device from updating its peer's disk, or ends that hold. The hold outlasts connections.
@@ -115,7 +125,7 @@ func (d Device) Remove(ctx context.Context) error {
 	_, exists, err := d.readState()
 	if err == nil && exists {
 		if err = d.Disconnect(ctx); err == nil {
-			err = d.runSetup(ctx, "down", d.resource())
+			err = d.runSlowSetup(ctx, "down", d.resource())
 		}
 	}
 	if err != nil {
@@ -129,16 +139,17 @@ func (d Device) Remove(ctx context.Context) error {
 func (d Device) Verify(ctx context.Context) error { return d.runSetup(ctx, "verify", d.minor()) }
 
 // Size returns the size of the device in bytes, or 0.
-func (d Device) Size() (bytes int64) {
-	text, _ := os.ReadFile(d.settingPath("size"))
-	_, _ = fmt.Sscan(string(text), &bytes)
-	return bytes * 512
-}
+func (d Device) Size() (bytes int64) { return readSectors(d.path()) * sectorSize }
 
-// Resize makes a device that has no connection as large as its image.
+// Resize makes a device that has no connection as large as its image. The next catch-up skips the new part if both nodes
+// have called Resize, and have only zeros there.
 func (d Device) Resize(ctx context.Context) error {
 	if err := d.refreshLoop(ctx); err != nil {
 		return err
 	}
-	return d.runSetup(ctx, "resize", d.minor(), "--assume-peer-has-space")
+	args := []string{"resize", d.minor(), "--assume-peer-has-space"}
+	if d.isZeroFrom(d.Size()) {
+		args = append(args, "--assume-clean")
+	}
+	return d.runSlowSetup(ctx, args...)
 }

@@ -1,8 +1,8 @@
 // Package drbd has all commands with which a node controls DRBD 8.4, its loop devices and its file systems. It uses no
 // configuration file. When the kernel loses a peer, the device stays frozen until Resume or GiveUp.
 //
-//	program → ext4 → DRBD → loop device → image file
-//	                   └─ WireGuard → DRBD → loop device → image file
+//	program → ext4 → DRBD → device mapper → loop device → image file
+//	                   └─ WireGuard → DRBD → device mapper → loop device → image file
 //
 // # Guarantees
 //

@@ -134,6 +134,9 @@ func (d Device) HasLoops() bool {
 }
 
 func (d Device) closeLoops(ctx context.Context) error {
+	if err := removeMapped(ctx, d.resource()); err != nil {
+		return err
+	}
 	for _, loop := range append(findLoops(d.imagePath()), findLoops(d.metadataPath())...) {
 		if _, err := runQuickly(ctx, "losetup", "--detach", loop); err != nil {
 			return err
@@ -152,10 +155,13 @@ func (d Device) Extend(ctx context.Context, size int64) error {
 	return d.refreshLoop(ctx)
 }
 
-// refreshLoop gives the loop device of the image, if there is one, the size of the image.
+// refreshLoop gives the loop device and the layer, if they exist, the size of the image.
 func (d Device) refreshLoop(ctx context.Context) error {
 	for _, loop := range findLoops(d.imagePath()) {
 		if _, err := runQuickly(ctx, "losetup", "--set-capacity", loop); err != nil {
+			return err
+		}
+		if err := d.growLayer(ctx, loop); err != nil {
 			return err
 		}
 	}
@@ -169,14 +175,14 @@ func (d Device) ResetMetadata(ctx context.Context) error {
 	}
 	loop, err := openLoop(ctx, d.metadataPath())
 	if err == nil {
-		_, err = runQuickly(ctx, "drbdmeta", "--force", d.minor(), "v08", loop, "flex-external", "create-md")
+		err = d.runMeta(ctx, loop, "create-md", "--force")
 	}
 	return err
 }
 
-// Format creates the image with a new file system, which has the content and the attributes of the folder source. It calls
-// finish with the folder at which that file system is mounted meanwhile. The device must not exist.
-func (d Device) Format(ctx context.Context, size int64, source string, finish func(dir string) error) error {
+// Format creates the image with a new file system. It calls fill with the folder at which that file system is mounted meanwhile.
+// The device must not exist.
+func (d Device) Format(ctx context.Context, size int64, fill func(dir string) error) error {
 	if err := d.UnmountStaging(ctx); err != nil {
 		return err
 	}
@@ -191,17 +197,16 @@ func (d Device) Format(ctx context.Context, size int64, source string, finish fu
 	if _, err := runProgram(ctx, "mkfs.ext4", "-q", "-F", "-b", "4096", "-m", "0", "-E", options, d.imagePath()); err != nil {
 		return err
 	}
-	if _, err := runQuickly(ctx, "mount", "-t", "ext4", "-o", "loop,noatime", d.imagePath(), d.stagingPath()); err != nil {
+	if _, err := runProgram(ctx, "mount", "-t", "ext4", "-o", "loop,noatime", d.imagePath(), d.stagingPath()); err != nil {
 		return err
 	}
-	err := CopyFolder(ctx, source, d.stagingPath())
-	if err == nil {
-		err = finish(d.stagingPath())
-	}
-	if err := errors.Join(err, d.UnmountStaging(ctx)); err != nil {
+	if err := errors.Join(fill(d.stagingPath()), d.UnmountStaging(ctx)); err != nil {
 		return err
 	}
-	return errors.Join(allocateFile(d.imagePath(), size), d.ResetMetadata(ctx))
+	if err := errors.Join(allocateFile(d.imagePath(), size), d.ResetMetadata(ctx)); err != nil {
+		return err
+	}
+	return d.SkipZeros()
 }
 
 func (d Device) stagingPath() string { return filepath.Join(d.Dir, "staging") }

@@ -47,7 +47,7 @@ func (d Device) sendRequest(ctx context.Context, command byte, minor uint32, gro
 	for _, group := range groups {
 		message = append(message, group.Serialize()...)
 	}
-	return d.runCommand(ctx, func(context.Context) ([]byte, error) { return exchangeMessage(message) })
+	return d.runCommand(ctx, commandTimeout, func(context.Context) ([]byte, error) { return exchangeMessage(message) })
 }
 
 func exchangeMessage(message []byte) (attributes []byte, err error) {

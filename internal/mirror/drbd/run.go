@@ -79,7 +79,26 @@ func runToEnd(ctx context.Context, name string, args ...string) ([]byte, error) 
 }
 
 func (d Device) runSetup(ctx context.Context, args ...string) error {
-	_, err := d.runCommand(ctx, func(ctx context.Context) ([]byte, error) { return runToEnd(ctx, "drbdsetup-84", args...) })
+	return d.runWithin(ctx, commandTimeout, "drbdsetup-84", args...)
+}
+
+// runSlowSetup is runSetup for the commands that read or write the whole bitmap. Do not use it while a freeze may have to be ended.
+func (d Device) runSlowSetup(ctx context.Context, args ...string) error {
+	return d.runWithin(ctx, d.bitmapTimeout(), "drbdsetup-84", args...)
+}
+
+// runMeta changes the metadata on a loop device, while DRBD is not attached to it.
+func (d Device) runMeta(ctx context.Context, loop string, command ...string) error {
+	return d.runWithin(ctx, d.bitmapTimeout(), "drbdmeta", append([]string{d.minor(), "v08", loop, "flex-external"}, command...)...)
+}
+
+// bitmapTimeout allows a second for each GiB of the image, for which DRBD makes eight synchronous writes.
+func (d Device) bitmapTimeout() time.Duration {
+	return commandTimeout + time.Duration(d.ImageSize()>>30)*time.Second
+}
+
+func (d Device) runWithin(ctx context.Context, limit time.Duration, name string, args ...string) error {
+	_, err := d.runCommand(ctx, limit, func(ctx context.Context) ([]byte, error) { return runToEnd(ctx, name, args...) })
 	return err
 }
 
@@ -96,9 +115,9 @@ func (d Device) addOpenCommands(change int) (count int) {
 	return openCommands.count[d.Minor]
 }
 
-// runCommand gives DRBD a command, and waits for at most commandTimeout.
-func (d Device) runCommand(ctx context.Context, command func(context.Context) ([]byte, error)) ([]byte, error) {
-	ctx, cancel := context.WithTimeout(ctx, commandTimeout)
+// runCommand gives DRBD a command, and waits for at most limit.
+func (d Device) runCommand(ctx context.Context, limit time.Duration, command func(context.Context) ([]byte, error)) ([]byte, error) {
+	ctx, cancel := context.WithTimeout(ctx, limit)
 	defer cancel()
 	d.addOpenCommands(1)
 	return awaitOutput(ctx, "DRBD", func() ([]byte, error) {

@@ -9,7 +9,7 @@ import (
 func TestCommandCountsUntilTheKernelHasAnswered(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		device, answer := Device{Minor: 3}, make(chan []byte)
-		if _, err := device.runCommand(t.Context(), func(context.Context) ([]byte, error) { return <-answer, nil }); err == nil {
+		if _, err := device.runCommand(t.Context(), commandTimeout, func(context.Context) ([]byte, error) { return <-answer, nil }); err == nil {
 			t.Error("a command without an answer has succeeded")
 		}
 		if device.CheckNoLateCommand() == nil {

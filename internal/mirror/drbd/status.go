@@ -42,13 +42,14 @@ func parseStatus(text string) map[int]steps.Device {
 			switch {
 			case key == "cs":
 				d.Link, isIdle = linkOf(value), value == "Connected"
+				d.IsComparing = strings.HasPrefix(value, "Verify")
 			case key == "ro":
 				d.IsPrimary = own == "Primary"
 			case key == "ds":
 				d.Disk, d.PeerDisk = diskOf(own), diskOf(peer)
 			case key == "oos":
 				d.Differs = isIdle && value != "0"
-			case key == "sync'ed":
+			case key == "sync'ed", key == "verified":
 				whole, _, _ := strings.Cut(strings.TrimSpace(value+strings.Join(words[i+1:], " ")), ".")
 				d.Percent, _ = strconv.Atoi(whole)
 			}

@@ -21,6 +21,7 @@ srcversion: 059B1B470318F053F5077D5
  4: cs:Unconfigured
  5: cs:VerifyT ro:Primary/Secondary ds:Failed/UpToDate C r-----
     ns:0 nr:0 dw:0 dr:0 al:8 bm:0 lo:0 pe:0 ua:0 ap:0 ep:1 wo:f oos:4
+	[=>..................] verified: 12.5% (57344/65536)K
  6: cs:PausedSyncS ro:Primary/Secondary ds:UpToDate/Inconsistent C r--u--
 10: cs:NetworkFailure ro:Primary/Unknown ds:UpToDate/DUnknown C s---d-
 `
@@ -29,7 +30,7 @@ srcversion: 059B1B470318F053F5077D5
 		1:  {IsPrimary: true, IsFrozen: true, Disk: steps.UpToDate},
 		3:  {Link: steps.CatchingUp, Disk: steps.Inconsistent, PeerDisk: steps.UpToDate, Percent: 7},
 		4:  {},
-		5:  {IsPrimary: true, Link: steps.Connected, PeerDisk: steps.UpToDate},
+		5:  {IsPrimary: true, IsComparing: true, Percent: 12, Link: steps.Connected, PeerDisk: steps.UpToDate},
 		6:  {IsPrimary: true, IsHeld: true, Link: steps.CatchingUp, Disk: steps.UpToDate, PeerDisk: steps.Inconsistent},
 		10: {IsPrimary: true, IsFrozen: true, Link: steps.Connecting, Disk: steps.UpToDate},
 	}

@@ -27,6 +27,8 @@ const (
 	idlePollTime = time.Minute
 	// answerTimeout is how much longer a node waits for the answer.
 	answerTimeout = 5 * time.Second
+	// reportLifetime is how long the reports of a node count as current.
+	reportLifetime = 2 * (pollTime + answerTimeout)
 	// minRecheck limits how often a waiting request computes its plan, and how often a node looks for another leader.
 	minRecheck = 20 * time.Millisecond
 	maxMessage = 4 << 20
@@ -51,6 +53,7 @@ type Exchange struct {
 
 	mu      sync.Mutex
 	reports map[string]timedReports // by node id
+	turns   comparisonTurns
 }
 
 type timedReports struct {
@@ -74,7 +77,7 @@ func New(nodeID string, cluster Cluster, hasKeys func() bool) *Exchange {
 		return cluster.DialMirror(ctx, id, addr)
 	}
 	client := &http.Client{Transport: &http.Transport{DialContext: dial, MaxIdleConnsPerHost: 8}}
-	return &Exchange{nodeID: nodeID, cluster: cluster, hasKeys: hasKeys, client: client, reports: make(map[string]timedReports)}
+	return &Exchange{nodeID: nodeID, cluster: cluster, hasKeys: hasKeys, client: client, reports: make(map[string]timedReports), turns: make(comparisonTurns)}
 }
 
 // holdTime returns how long the leader may wait before it answers.
@@ -213,7 +216,7 @@ func (e *Exchange) Report(node string, mirrorID uint64) (steps.Report, bool) {
 	defer e.mu.Unlock()
 	latest := e.reports[node]
 	for _, r := range latest.all {
-		if r.ID == mirrorID && time.Since(latest.at) < 2*(pollTime+answerTimeout) {
+		if r.ID == mirrorID && time.Since(latest.at) < reportLifetime {
 			return r, true
 		}
 	}

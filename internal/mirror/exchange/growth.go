@@ -52,3 +52,10 @@ func (e *Exchange) freeSpaceFor(v fsm.View, node string, own steps.Report) int64
 	}
 	return free - promised
 }
+
+// isStandbyExtending reports whether a standby that is in sync has yet to extend its image. DRBD would reject it if the home grew first.
+func (e *Exchange) isStandbyExtending(volume fsm.Volume) bool {
+	m := volume.Mirror
+	standby, isReported := e.Report(m.Standby, m.ID)
+	return m.IsProtected() && isReported && standby.Fault == "" && standby.Allocated < m.Size
+}

@@ -16,7 +16,7 @@ func (e *Exchange) planFor(v fsm.View, node string, reports []steps.Report) step
 	p.Self, _ = v.MirrorHost(node)
 	for _, volume := range v.Volumes() {
 		m := volume.Mirror
-		if (m.HasImage() || m.IsConverting()) && (volume.Home == node || m.Standby == node) {
+		if (m.HasImage() || m.IsConverting() || m.HasEarlyCopy()) && (volume.Home == node || m.Standby == node) {
 			p.Tasks = append(p.Tasks, e.taskFor(v, node, volume))
 		}
 	}
@@ -36,6 +36,7 @@ func (e *Exchange) taskFor(v fsm.View, node string, volume fsm.Volume) steps.Tas
 		IsHome: volume.Home == node, IsFailoverDue: v.IsFailoverDue(volume),
 	}
 	if !t.IsHome {
+		t.DelaysComparison = !e.takeComparisonTurn(t.ID, volume.Home, node)
 		t.Peer, _ = v.MirrorHost(volume.Home)
 		return t
 	}
@@ -45,6 +46,7 @@ func (e *Exchange) taskFor(v fsm.View, node string, volume fsm.Volume) steps.Tas
 	required := decide.RequiredStandby(v, volume)
 	t.ReplacesStandby = required != "" && required != t.Standby || e.mustReplaceStandby(v, volume)
 	t.GrowTo, t.FullNode = e.planGrowth(v, volume)
+	t.DelaysGrowth = e.isStandbyExtending(volume)
 	if t.IsConverting() {
 		t.Mark = volume.Mark
 	}

@@ -92,6 +92,7 @@ func (w *worker) attachImage(ctx context.Context, attach func(context.Context) e
 	if err := w.saveState(func(s *imageState) { s.WasUsed, s.OutdatedAt = true, 0 }); err != nil {
 		return err
 	}
+	w.isThrottled = true
 	return attach(ctx)
 }
 
@@ -109,6 +110,11 @@ func (w *worker) connectDevice(ctx context.Context, self record.Host, t steps.Ta
 	if err := w.saveState(func(s *imageState) { s.Pair = t.Pair }); err != nil {
 		return err
 	}
+	if w.mustResizeStandby(t) {
+		if err := w.device.Resize(ctx); err != nil {
+			return err
+		}
+	}
 	if w.link.rejections > 0 {
 		wait.Sleep(ctx, rejectionPause)
 	}
@@ -117,6 +123,12 @@ func (w *worker) connectDevice(ctx context.Context, self record.Host, t steps.Ta
 	err = w.device.Connect(ctx, own, peer, secret, w.node.cfg.PingSeconds)
 	w.link.isOpen = err == nil
 	return err
+}
+
+// mustResizeStandby reports whether a standby that has been dropped should grow its device before it connects. DRBD would do
+// that at the next connection, but would then compare the whole new part.
+func (w *worker) mustResizeStandby(t steps.Task) bool {
+	return !t.IsHome && t.Sync == record.Behind && w.device.Size() < w.device.ImageSize()
 }
 
 func (w *worker) updateTunnel(t steps.Task) error {
@@ -153,6 +165,11 @@ func (w *worker) resetImage(ctx context.Context, t steps.Task) error {
 	}
 	if err := w.device.ResetMetadata(ctx); err != nil {
 		return err
+	}
+	if t.IsNew && t.Epoch == 0 { // after a forced recovery, the record may lack an earlier Rejoin
+		if err := w.device.SkipZeros(); err != nil {
+			return err
+		}
 	}
 	w.link.rejections = 0
 	return w.saveState(func(s *imageState) { s.IsComplete, s.Pair, s.VerifiedAt = true, t.Pair, time.Now().Unix() })

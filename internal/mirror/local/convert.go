@@ -10,13 +10,12 @@ import (
 	"syscall"
 	"time"
 
-	"github.com/selfware/selfware/internal/mirror/drbd"
 	"github.com/selfware/selfware/internal/mirror/record"
 	"github.com/selfware/selfware/internal/mirror/steps"
 )
 
 // This file copies a volume into an image or out of it, and deletes the images that are no longer needed. The copy that a
-// conversion reads is held from before the first read until it has been replaced, or the conversion is over.
+// conversion reads is held from before its last pass until it has been replaced, or the conversion is over.
 
 // keepOutdated is how long an outdated image stays on the disk, like an outdated plain copy.
 const keepOutdated = 24 * time.Hour
@@ -32,45 +31,34 @@ func (w *worker) releaseCopy() {
 
 // conversion describes one direction of a conversion.
 type conversion struct {
-	// generation is the generation that it builds.
-	generation uint64
 	isComplete bool
-	build      func(context.Context) error
+	// build calls fill with the empty folder that becomes the volume.
+	build func(ctx context.Context, fill func(dir string) error) error
 	// markComplete records that build has succeeded.
 	markComplete func(*imageState)
 }
 
 // convertVolume takes the next step of a conversion, and reports whether the worker should look again at once.
 func (w *worker) convertVolume(ctx context.Context, t steps.Task, c conversion) bool {
-	done := record.Change{Op: record.Converted, Number: c.generation}
-	switch {
-	case c.isComplete:
+	if c.isComplete {
+		done := record.Change{Op: record.Converted, Number: t.GenerationBeingBuilt()}
 		return w.attemptStep(ctx, "commit the conversion", func() error { return w.proposeChange(ctx, t, done) })
-	case w.release == nil:
-		w.startJob(ctx, "begin the conversion", func(ctx context.Context) (func() error, error) {
-			release, err := w.node.folders.Hold(ctx, t.Volume, t.Generation, t.Mark)
-			return func() error { w.release = release; return nil }, err
-		})
-	default:
-		w.startJob(ctx, "convert it", func(ctx context.Context) (func() error, error) {
-			err := c.build(ctx)
-			if err != nil && ctx.Err() == nil {
-				done.Why = err.Error()
-				_ = w.proposeChange(ctx, t, done) // otherwise the conversion is tried again
-			}
-			return func() error { return w.saveState(c.markComplete) }, err
-		})
 	}
+	w.releaseCopy() // an earlier conversion may have been cancelled
+	w.startJob(ctx, "convert it", func(ctx context.Context) (func() error, error) {
+		release, err := newConverter(w, t).run(ctx, c)
+		return func() error { w.release = release; return w.saveState(c.markComplete) }, err
+	})
 	return false
 }
 
 // fillImage converts a plain volume.
 func (w *worker) fillImage(ctx context.Context, t steps.Task) bool {
 	return w.convertVolume(ctx, t, conversion{
-		generation: t.ID, isComplete: w.state.IsComplete,
+		isComplete:   w.state.IsComplete,
 		markComplete: func(s *imageState) { s.IsComplete, s.VerifiedAt = true, time.Now().Unix() },
-		build: func(ctx context.Context) error {
-			return w.device.Format(ctx, imageSizeOf(t), w.folder, func(dir string) error { return w.node.folders.Stamp(dir, t.VolumeID, t.ID) })
+		build: func(ctx context.Context, fill func(string) error) error {
+			return w.device.Format(ctx, imageSizeOf(t), fill)
 		},
 	})
 }
@@ -79,16 +67,16 @@ func (w *worker) fillImage(ctx context.Context, t steps.Task) bool {
 func (w *worker) emptyImage(ctx context.Context, t steps.Task) bool {
 	dir := w.plainDir()
 	return w.convertVolume(ctx, t, conversion{
-		generation: t.Next, isComplete: w.state.Plain == t.Next, markComplete: func(s *imageState) { s.Plain = t.Next },
-		build: func(ctx context.Context) error {
+		isComplete: w.state.Plain == t.Next, markComplete: func(s *imageState) { s.Plain = t.Next },
+		build: func(ctx context.Context, fill func(string) error) error {
 			if err := errors.Join(os.RemoveAll(dir), os.Mkdir(dir, 0o700)); err != nil {
 				return err
 			}
-			if err := drbd.CopyFolder(ctx, w.folder, dir); err != nil {
+			if err := fill(dir); err != nil {
 				return errors.Join(err, os.RemoveAll(dir))
 			}
 			_ = os.Remove(filepath.Join(dir, "lost+found")) // it stays if it has files
-			return w.node.folders.Stamp(dir, t.VolumeID, t.Next)
+			return nil
 		},
 	})
 }

@@ -74,9 +74,9 @@ func (w *worker) cancelJob() {
 
 // maintainVolume does what is due while the device needs nothing. It reports whether the worker should look again at once.
 func (w *worker) maintainVolume(ctx context.Context, t steps.Task) bool {
-	isVerifyDue := !t.IsHome && t.Sync == record.InSync && time.Since(time.Unix(w.state.VerifiedAt, 0)) > verifyInterval
+	isEmptying := t.IsHome && t.GenerationBeingBuilt() != 0
 	isInUse := t.IsHome && w.local.IsMounted && w.local.IsAnnounced && t.Move == 0
-	if t.Phase != record.Emptying {
+	if !isEmptying {
 		w.forgetPlainCopy(ctx)
 	}
 	w.deleteAsideIfDue(ctx, t)
@@ -85,12 +85,17 @@ func (w *worker) maintainVolume(ctx context.Context, t steps.Task) bool {
 		return w.attemptStep(ctx, "set up the tunnel", func() error { return w.updateTunnel(t) })
 	case w.local.Link != steps.StandAlone && !w.node.kernel.isGuardRunning():
 		return w.attemptStep(ctx, "start the guard", func() error { return w.node.kernel.startGuard(ctx) })
-	case isVerifyDue && w.local.IsSynced():
+	case w.local.Link == steps.Connecting && w.mustResizeStandby(t):
+		return w.attemptStep(ctx, "grow it", func() error { return w.runCommand(ctx, record.Host{}, t, steps.Disconnect) })
+	case w.local.Disk != steps.Diskless && !w.isThrottled:
+		w.isThrottled = true // one attempt is enough, because the device works without it
+		return w.attemptStep(ctx, "throttle it", func() error { return w.device.Throttle(ctx) })
+	case w.isComparisonDue() && !t.IsHome && t.Sync == record.InSync && !t.DelaysComparison:
 		return w.attemptStep(ctx, "compare the copies", func() error { return w.compareCopies(ctx) })
 	case steps.MustMount(t, w.local): // mountIfDue has begun that, or waits after a failure
-	case isInUse && t.Phase == record.Emptying:
+	case isInUse && isEmptying:
 		return w.emptyImage(ctx, t)
-	case isInUse && w.local.IsTooSmall:
+	case isInUse && w.local.IsTooSmall && !t.DelaysGrowth:
 		w.startJob(ctx, "grow its image", func(ctx context.Context) (func() error, error) { return nil, w.device.Extend(ctx, imageSizeOf(t)) })
 	case isInUse && w.fileSystemSize != size:
 		w.startJob(ctx, "grow its file system", func(ctx context.Context) (func() error, error) {
@@ -113,6 +118,17 @@ func (w *worker) proposeGrowth(ctx context.Context, t steps.Task) error {
 		return fmt.Errorf(format, t.FullNode, textutil.Bytes(t.GrowTo))
 	}
 	return w.proposeChange(ctx, t, record.Change{Op: record.Grow, Number: uint64(t.GrowTo)})
+}
+
+func (w *worker) isComparisonDue() bool {
+	return w.local.IsSynced() && !w.local.IsComparing && time.Since(time.Unix(w.state.VerifiedAt, 0)) > verifyInterval
+}
+
+// recordComparison notes on both nodes that the copies are being compared, so that a swap of roles causes no further comparison.
+func (w *worker) recordComparison() {
+	if w.local.IsComparing && time.Since(time.Unix(w.state.VerifiedAt, 0)) > time.Hour {
+		_ = w.saveState(func(s *imageState) { s.VerifiedAt = time.Now().Unix() }) // a further comparison does no harm
+	}
 }
 
 func (w *worker) compareCopies(ctx context.Context) error {

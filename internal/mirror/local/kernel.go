@@ -52,7 +52,8 @@ type deviceCommands interface {
 	IsConsistent() bool
 	Extend(ctx context.Context, size int64) error
 	ResetMetadata(ctx context.Context) error
-	Format(ctx context.Context, size int64, source string, finish func(dir string) error) error
+	SkipZeros() error
+	Format(ctx context.Context, size int64, fill func(dir string) error) error
 	UnmountStaging(ctx context.Context) error
 
 	Attach(ctx context.Context) error
@@ -61,6 +62,7 @@ type deviceCommands interface {
 	Promote(ctx context.Context) error
 	Demote(ctx context.Context) error
 	PromoteAlone(ctx context.Context) error
+	Throttle(ctx context.Context) error
 	Verify(ctx context.Context) error
 	Size() (bytes int64)
 	Resize(ctx context.Context) error

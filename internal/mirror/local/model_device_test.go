@@ -68,8 +68,8 @@ func (d modelDevice) ResetMetadata(ctx context.Context) error {
 	return errors.Join(d.run(steps.Reset), os.RemoveAll(d.content()), d.Extend(ctx, 0))
 }
 
-func (d modelDevice) Format(ctx context.Context, _ int64, source string, fill func(dir string) error) error {
-	err := errors.Join(d.ResetMetadata(ctx), os.CopyFS(d.content(), os.DirFS(source)), fill(d.content()))
+func (d modelDevice) Format(ctx context.Context, _ int64, fill func(dir string) error) error {
+	err := errors.Join(d.ResetMetadata(ctx), os.MkdirAll(d.content(), 0o700), fill(d.content()))
 	d.node.cluster.Lock()
 	defer d.node.cluster.Unlock()
 	d.node.HasAll, d.node.IsPartial = true, false
@@ -105,6 +105,7 @@ func (d modelDevice) Repair(context.Context) (bool, error) {
 }
 
 func (d modelDevice) MeasureSpace() (allocated, free int64)   { return d.ImageSize(), 1 << 40 }
+func (modelDevice) SkipZeros() error                          { return nil }
 func (modelDevice) Size() int64                               { return modelSize }
 func (modelDevice) SaveImage(context.Context) (string, error) { return "", nil }
 func (modelDevice) GrowFileSystem(context.Context) error      { return nil }

@@ -35,7 +35,7 @@ type imageState struct {
 	RestoredFor uint64 `json:"restored_for,omitempty"`
 	// Plain is the generation in plainFolder, once that folder is complete.
 	Plain uint64 `json:"plain,omitempty"`
-	// These are Unix seconds: when the standby last began to compare the copies, when the home last found that they differ,
+	// These are Unix seconds: when the copies were last being compared, when the home last found that they differ,
 	// and since when the image is outdated.
 	VerifiedAt int64 `json:"verified_at,omitempty"`
 	DifferedAt int64 `json:"differed_at,omitempty"`

@@ -35,6 +35,8 @@ type worker struct {
 	report atomic.Pointer[steps.Report]
 	// isRestoringSettings is set while the goroutine of restoreSettings runs.
 	isRestoringSettings atomic.Bool
+	// converter is set while a job converts the volume.
+	converter atomic.Pointer[converter]
 
 	state     imageState
 	hasFolder bool
@@ -50,6 +52,8 @@ type worker struct {
 	// announced is 1 plus the epoch in which the mounted volume was announced. fileSystemSize is how far it has been grown.
 	announced      uint64
 	fileSystemSize int64
+	// isThrottled is false for a device that an earlier agent has attached.
+	isThrottled bool
 	// release lets workers start on the copy that a conversion reads. It is nil unless that copy is held.
 	release func()
 }
@@ -155,7 +159,7 @@ func (w *worker) followTask(ctx context.Context, self record.Host, t steps.Task)
 			return nil
 		})
 	}
-	if t.Phase == record.Filling {
+	if !t.HasImage() {
 		return w.fillImage(ctx, t)
 	}
 	if w.mustRestoreAside(t) {
@@ -183,6 +187,8 @@ func (w *worker) giveUpTask(ctx context.Context, t steps.Task, err error) error 
 		return err
 	}
 	switch {
+	case t.Phase == record.Plain:
+		_ = w.proposeChange(ctx, t, record.Change{Op: record.EndEarlyCopy, Number: t.ID})
 	case t.Phase == record.Filling:
 		_ = w.proposeChange(ctx, t, record.Change{Op: record.Converted, Number: t.ID, Why: err.Error()}) // the next failure tries again
 	case t.IsHome && !w.hasFolder && t.Sync == record.InSync && !t.Yielded:
@@ -242,6 +248,7 @@ func (w *worker) observeDevice(t steps.Task) error {
 	if !w.local.IsMounted && w.job == nil {
 		w.announced, w.fileSystemSize = 0, 0
 	}
+	w.recordComparison()
 	if t.IsHome && device.Differs && device.PeerDisk == steps.UpToDate {
 		w.log.Warn("the two copies of a volume differ; sending the home's blocks again")
 		_ = w.saveState(func(s *imageState) { s.DifferedAt = time.Now().Unix() }) // the repair matters more than its report
@@ -259,6 +266,10 @@ func (w *worker) publishReport() {
 		IsConnected: w.local.Link >= steps.CatchingUp, IsMounted: w.local.IsMounted, Fault: w.waitsFor, DifferedAt: w.state.DifferedAt,
 	}
 	r.Allocated, r.Free = w.device.MeasureSpace()
+	r.IsComparing, r.IsComparisonDue = w.local.IsComparing, w.isComparisonDue() && w.stepRetry.err == nil
+	if c := w.converter.Load(); c != nil {
+		c.addToReport(&r)
+	}
 	if err := cmp.Or(w.stepRetry.err, w.jobRetry.err); err != nil {
 		r.Fault = err.Error()
 	} else if w.link.rejections >= maxFailures {

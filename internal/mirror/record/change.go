@@ -67,7 +67,7 @@ type Change struct {
 // IsFromHome reports whether only the home of a volume may propose op.
 func (op Op) IsFromHome() bool {
 	switch op {
-	case Drop, CatchUp, Add, Yield, Release, Renew, Grow, Mounted, Converted:
+	case Drop, CatchUp, Add, Yield, Release, Renew, Grow, Mounted, Converted, EndEarlyCopy:
 		return true
 	}
 	return false
@@ -90,6 +90,7 @@ func (m Mirror) Apply(home string, c Change) (_ Mirror, ok bool) {
 	case Drop:
 		return m.withSync(Behind), true
 	case Rejoin:
+		m.IsNew = false
 		if m.Sync == Behind {
 			return m.withSync(Behind), true
 		}
@@ -105,6 +106,10 @@ func (m Mirror) Apply(home string, c Change) (_ Mirror, ok bool) {
 	case Grow:
 		m.Size = max(m.Size, int64(c.Number))
 		return m, true
+	case EndEarlyCopy:
+		ok = m.Early == EarlyCopyRunning && c.Number == m.GenerationBeingBuilt()
+		m.Early = EarlyCopyEnded
+		return m, ok
 	case Yield:
 		m.Yielded = true
 	case Offer:

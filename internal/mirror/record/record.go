@@ -13,7 +13,7 @@ const (
 	Filling  Phase = "filling"  // in a plain folder, which the home copies into a new image
 	Active   Phase = "active"   // in the image
 	Emptying Phase = "emptying" // in the image, which the home copies into a plain folder
-	Plain    Phase = "plain"    // in a plain folder, because Filling has failed
+	Plain    Phase = "plain"    // in a plain folder, because Filling has failed or has not begun
 )
 
 // Sync says what is known about the standby's copy.
@@ -84,6 +84,12 @@ type Mirror struct {
 	// FailedOverFrom is the name of the previous home, if the volume has come to its home by a failover.
 	FailedOverFrom string `cbor:"22,keyasint,omitempty"`
 
+	// IsNew is set from the end of Filling until a standby first proposes Rejoin. So at most one image of a standby is created
+	// under it, and none has been connected before.
+	IsNew bool `cbor:"40,keyasint,omitempty" level:"4"`
+
+	// Early is set from BeginEarlyCopy until Filling or Emptying begins.
+	Early EarlyCopy `cbor:"41,keyasint,omitempty" level:"4"`
 	// Next is the generation of the plain folder that Emptying builds.
 	Next uint64 `cbor:"16,keyasint,omitempty"`
 	// Failure says why the last conversion has failed. It is not tried again while the tree file asks for FailedSize.

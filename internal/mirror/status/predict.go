@@ -24,6 +24,8 @@ func PredictChanges(v fsm.View, canPropose func(nodeID string) bool) (cmds []fsm
 		case v.IsFailoverDue(volume) && canPropose(m.Standby) && !m.Offered:
 			c.Op, c.Node = record.Offer, m.Standby
 		case !canPropose(volume.Home) || !v.CanMirror(volume.Home) || v.IsFailoverDue(volume):
+		case m.Early == record.EarlyCopyRunning:
+			c.Op, c.Number = record.EndEarlyCopy, m.GenerationBeingBuilt()
 		case m.IsConverting():
 			c.Op, c.Number = record.Converted, max(m.ID, m.Next)
 		case m.HasImage() && !m.IsMounted:

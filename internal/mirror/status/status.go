@@ -162,6 +162,8 @@ func describePlain(v fsm.View, volume fsm.Volume) Mirror {
 	size, _ := v.WantedMirrorSize(volume.Name)
 	_, canMirror := v.MirrorHost(volume.Home)
 	switch m := volume.Mirror; {
+	case m.HasEarlyCopy():
+		size = m.Size
 	case size == 0:
 		return Mirror{}
 	case m != nil && m.Failure != "":

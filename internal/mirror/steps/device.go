@@ -33,7 +33,9 @@ type Device struct {
 	Disk, PeerDisk Disk
 	// Differs is set if a finished comparison has found blocks that the two disks do not have in common.
 	Differs bool
-	// Percent is the progress of CatchingUp.
+	// IsComparing is set while the two disks are being compared.
+	IsComparing bool
+	// Percent is the progress of CatchingUp, or of the comparison.
 	Percent int
 }
 

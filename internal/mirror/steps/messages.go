@@ -31,6 +31,11 @@ type Report struct {
 	// Percent says how far the standby has caught up.
 	Percent                int  `json:",omitempty"`
 	IsConnected, IsMounted bool `json:",omitempty"`
+	// IsComparisonDue is set while the standby waits for its turn to compare the copies. While IsComparing is set, Percent is the
+	// progress of that comparison.
+	IsComparisonDue, IsComparing bool `json:",omitempty"`
+	// Conversion describes the progress of a conversion.
+	Conversion string `json:",omitempty"`
 	// Used and Capacity are the bytes of the mounted file system.
 	Used, Capacity int64 `json:",omitempty"`
 	// UsedInodes and Inodes count its files. Damage says why it needs a repair.
@@ -103,6 +108,10 @@ type Task struct {
 	// GrowTo is the size to which the home should grow the mirror, or 0. FullNode is the name of a node that has no room for it.
 	GrowTo   int64
 	FullNode string
+	// DelaysGrowth is set while the home should wait for the standby to extend its image.
+	DelaysGrowth bool
+	// DelaysComparison is set unless it is the standby's turn to compare the copies.
+	DelaysComparison bool
 	// Move is the number of the volume's move, once its workers have stopped.
 	Move uint64
 }

@@ -43,6 +43,9 @@ type testCluster struct {
 
 // testNode is a Manager with a server, on a disk that can lose power.
 type testNode struct {
+	// device is the snapshot of a mirror, or nil for a plain volume.
+	device *fakeDevice
+
 	c        *testCluster
 	place    Place
 	plans    []sentPlan
@@ -136,6 +139,7 @@ func (n *testNode) start() {
 		Free:     func() (free int64, _ error) { n.set(func() { free = n.free }); return free, nil },
 	})
 	m.syncData, m.settleTime = n.syncData, testSettleTime
+	m.prepareSnapshot = n.prepareSnapshot
 	ctx, cancel := context.WithCancel(context.Background())
 	listener := pipenet.NewListener()
 	server := &http.Server{

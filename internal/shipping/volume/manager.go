@@ -57,6 +57,8 @@ type Manager struct {
 	cfg Config
 	// syncData is syncEntries. Tests replace it to model power cuts.
 	syncData func(writes *linux.WriteWatch, paths []string) error
+	// prepareSnapshot is prepareMirrorSnapshot. Tests replace it, because it needs DRBD.
+	prepareSnapshot func(ctx context.Context, folder, scratch string, free int64) (blockSnapshot, error)
 	// settleTime is how old the last change of a file must be for a later pass to skip the file.
 	settleTime time.Duration
 
@@ -95,7 +97,7 @@ func New(cfg Config) *Manager {
 		cfg.Log = slog.New(slog.DiscardHandler)
 	}
 	m := &Manager{
-		cfg: cfg, syncData: syncEntries, settleTime: time.Second,
+		cfg: cfg, syncData: syncEntries, prepareSnapshot: prepareMirrorSnapshot, settleTime: time.Second,
 		wakeReconciler: make(chan struct{}, 1), wakeCleaner: make(chan struct{}, 1), wakeMeasurer: make(chan struct{}, 1),
 		copyTurn: make(chan struct{}, 1), changed: make(chan struct{}), marks: newMarkState(),
 		jobs: map[uint64]*job{}, sizes: map[string]measurement{}, scans: map[scanKey]*scanResult{},

@@ -10,6 +10,7 @@ import (
 
 	"golang.org/x/sys/unix"
 
+	"github.com/selfware/selfware/internal/mirror/drbd"
 	"github.com/selfware/selfware/internal/shipping/store/plan"
 	"github.com/selfware/selfware/internal/textutil"
 )
@@ -30,9 +31,9 @@ type pauseTrial struct {
 	bytes int64
 }
 
-// beginPauseTrial returns nil unless a scan is the first of a backup that must pause.
+// beginPauseTrial returns nil unless a scan is the first of a backup that must copy files during its pause.
 func (m *Manager) beginPauseTrial(ctx context.Context, v plan.Volume, t plan.Transfer) *pauseTrial {
-	if t.Kind != plan.Backup || m.lastScan(v, t) != nil {
+	if t.Kind != plan.Backup || m.lastScan(v, t) != nil || drbd.IsMirrored(homeDir(m.cfg.Place.Store, v.Name)) {
 		return nil
 	}
 	if paths, _ := m.pathsInUse(ctx, t.Volumes); len(paths) == 0 { // the last pass reports an error

@@ -41,6 +41,8 @@ type snapshot struct {
 	volumes map[string]*scanResult
 	// copies are the files in dir. The Blocks of their entries are those of the manifests.
 	copies []capturedFile
+	// devices replace dir and copies for mirrored volumes (block_snapshot.go).
+	devices []blockSnapshot
 }
 
 type capturedFile struct {
@@ -121,6 +123,7 @@ func (m *Manager) startSnapshotLocked(t plan.Transfer) *snapshotSlot {
 // remove deletes the copies. s may be nil.
 func (s *snapshot) remove() {
 	if s != nil {
+		s.closeDevices()
 		_ = os.RemoveAll(s.dir) // the next start of the store deletes what is left
 	}
 }
@@ -140,7 +143,7 @@ func (m *Manager) takeSnapshot(ctx context.Context, t plan.Transfer) (s *snapsho
 		}
 	}
 	for range maxSnapshotAttempts {
-		if s, err = m.captureFrozen(ctx, t, earlier); !errors.Is(err, errInterrupted) {
+		if s, err = m.captureVolumes(ctx, t, earlier); !errors.Is(err, errInterrupted) {
 			break
 		}
 	}

@@ -47,6 +47,9 @@ type scanResult struct {
 	unsettledBytes int64
 	// captured, for the last pass of a backup, has the paths of the copies in its snapshot, by the path of their entry.
 	captured map[string]string
+	// device is set instead for the snapshot of a mirror. root is the data in that snapshot.
+	device blockSnapshot
+	root   *os.Root
 	// backupData, for a restore, is the folder that the manifest describes.
 	backupData string
 }
@@ -203,6 +206,10 @@ func (m *Manager) serveBlocks(w http.ResponseWriter, r request) error {
 	m.mu.Unlock()
 	if result == nil || result.id != r.URL.Query().Get("scan") {
 		return errNotPlanned // this store has restarted, so the target must begin the pass again
+	}
+	if result.device != nil {
+		sendFrames(r.Context(), w, func(out io.Writer) error { return sendBlocksOfDevice(r.Context(), result, wanted, out) })
+		return nil
 	}
 	root, err := os.OpenRoot(cmp.Or(result.backupData, Path(m.cfg.Place.Store, r.volume)))
 	if err != nil {

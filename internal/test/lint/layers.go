@@ -63,7 +63,7 @@ var layers = map[string][]string{
 	"internal/mirror/exchange": {"internal/mirror/record", "internal/mirror/steps", "cluster/decide", "fsm", "tree", "tree/message"},
 	"internal/mirror/local": {
 		"internal/mirror/record", "internal/mirror/steps", "internal/mirror/drbd", "internal/mirror/tunnel", "internal/container/uplink",
-		"internal/shipping/store", "internal/shipping/store/host", "internal/shipping/volume", "tree",
+		"internal/shipping/folder", "internal/shipping/store", "internal/shipping/store/host", "internal/shipping/volume", "tree",
 	},
 	"internal/test/mirrortest": {},
 
@@ -91,7 +91,7 @@ var layers = map[string][]string{
 	"internal/shipping/fileapi":       {"internal/shipping/folder"},
 	"internal/shipping/upload":        {"internal/operator/oldnode", "api/apitype", "api/client", "spec", "tree", "tree/rtsignal", "internal/shipping/fileapi", "internal/shipping/folder", "internal/shipping/folder/source", "internal/shipping/image", "internal/container/layout"},
 	"internal/shipping/backup":        {"api/apitype", "api/client", "fsm", "supervisor", "tree", "internal/shipping/folder", "internal/shipping/upload"},
-	"internal/shipping/volume":        {"internal/shipping/repostate", "internal/shipping/restic", "internal/operator/diskreport", "internal/container/layout", "tree", "internal/shipping/folder", "internal/shipping/store/plan"},
+	"internal/shipping/volume":        {"internal/mirror/drbd", "internal/shipping/repostate", "internal/shipping/restic", "internal/operator/diskreport", "internal/container/layout", "tree", "internal/shipping/folder", "internal/shipping/store/plan"},
 	"internal/shipping/store":         {"internal/shipping/restic", "internal/operator/diskreport", "tree", "internal/shipping/folder", "internal/container/layout", "internal/shipping/store/plan", "internal/shipping/volume"},
 	"internal/shipping/leader":        {"link", "internal/shipping/restic", "internal/shipping/volumestatus", "tree", "supervisor", "placement", "fsm", "cluster", "tree/message", "internal/shipping/store", "internal/shipping/store/plan"},
 

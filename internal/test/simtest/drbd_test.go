@@ -287,6 +287,12 @@ func (w *imageWorker) decideStep() (t steps.Task, step steps.Step, mustAnnounce 
 		return t, steps.Step{Commands: []steps.Command{steps.GiveUp}}, false
 	}
 	t = plan.Tasks[at]
+	if t.Early == record.EarlyCopyRunning {
+		return t, steps.Step{Op: record.EndEarlyCopy}, false
+	}
+	if t.Phase == record.Plain {
+		return t, step, false
+	}
 	if t.Phase == record.Filling {
 		i.id, i.HasAll = t.ID, true
 		return t, steps.Step{Op: record.Converted}, false
@@ -305,7 +311,7 @@ func (w *imageWorker) decideStep() (t steps.Task, step steps.Step, mustAnnounce 
 // proposeChange reports whether the change has been committed.
 func (w *imageWorker) proposeChange(ctx context.Context, t steps.Task, op record.Op) bool {
 	c := record.Change{Op: op, Volume: t.Volume, ID: t.ID, Epoch: t.Epoch, Version: t.Version, Number: t.Move}
-	if op == record.Converted {
+	if op == record.Converted || op == record.EndEarlyCopy {
 		c.Number = t.ID
 	}
 	isCommitted := w.askLeader(ctx, &c)
