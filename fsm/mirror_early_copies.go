@@ -33,9 +33,11 @@ func hasEarlyCopyFor(volume Volume, size int64) bool {
 }
 
 // releasableUsers returns the users of a volume whose update waits for early copies that have all ended, or are not needed.
+// Each worker is released through its first volume.
 func (s *state) releasableUsers(name string) []string {
 	return slices.DeleteFunc(s.usersOfVolumes([]string{name}), func(path string) bool {
-		return !s.trees[tree.TreeName(path)].WaitsForEarlyCopy(path) || slices.ContainsFunc(s.volumesByPath[path], s.lacksEarlyCopy)
+		volumes := s.volumesByPath[path]
+		return volumes[0] != name || !s.trees[tree.TreeName(path)].WaitsForEarlyCopy(path) || slices.ContainsFunc(volumes, s.lacksEarlyCopy)
 	})
 }
 
