@@ -88,13 +88,16 @@ func (s *state) prepareConversion(volume Volume, op record.Op) Result {
 
 // extendDeadlinesIfConverting restarts the deadlines of a tree's update, if a running node is converting one of its volumes, or
 // has yet to mount the result. It is called before a deadline is checked, and before each of these two steps ends.
-func (s *state) extendDeadlinesIfConverting(treeName string) {
+func (s *state) extendDeadlinesIfConverting(treeName string) (isExtended bool) {
 	isConverting := func(volume Volume) bool {
 		m, home := volume.Mirror, s.nodes[volume.Home]
 		isBusy := m.IsConverting() || m.HasImage() && m.Epoch == 0 && !m.IsMounted
 		return isBusy && tree.TreeName(volume.Name) == treeName && home != nil && home.State == NodeAlive
 	}
-	if t := s.trees[treeName]; t != nil && s.level >= earlyCopyLevel && slices.ContainsFunc(s.volumes.Volumes, isConverting) {
-		_, _ = s.stepTree(t, tree.ExtendDeadlines{}) // stale without an update
+	t := s.trees[treeName]
+	if t == nil || s.level < earlyCopyLevel || !slices.ContainsFunc(s.volumes.Volumes, isConverting) {
+		return false
 	}
+	_, err := s.stepTree(t, tree.ExtendDeadlines{})
+	return err == nil
 }

@@ -200,8 +200,9 @@ func (s *state) applyVerb(v *Verb, by string) Result {
 	if v.Verb != VerbAdvance && v.Verb != VerbRetry {
 		s.clearStartFailures(t, v.Path)
 	}
-	if v.Verb == VerbAdvance {
-		s.extendDeadlinesIfConverting(t.Name())
+	if v.Verb == VerbAdvance && s.extendDeadlinesIfConverting(t.Name()) {
+		ds, _ := s.stepTree(t, in) // stale if only a deadline was due
+		return Result{Decisions: ds}
 	}
 	if move, isMove := in.(tree.Move); isMove && len(s.volumesByPath) > 0 {
 		return s.moveWithVolumes(t, move)
