@@ -147,9 +147,19 @@ func (d Device) Resize(ctx context.Context) error {
 	if err := d.refreshLoop(ctx); err != nil {
 		return err
 	}
+	state, _, err := d.readState()
 	args := []string{"resize", d.minor(), "--assume-peer-has-space"}
-	if d.isZeroFrom(d.Size()) {
-		args = append(args, "--assume-clean")
+	switch {
+	case err != nil:
+		return err
+	case state.Disk == steps.Diskless || !d.isZeroFrom(d.Size()):
+	case !state.IsPrimary:
+		return d.attachWithZerosAdded(ctx)
+	default:
+		// DRBD refuses the flag if the device has tried to connect since its last connection.
+		if err := d.runSlowSetup(ctx, append(args, "--assume-clean")...); err == nil || d.CheckNoLateCommand() != nil {
+			return err
+		}
 	}
 	return d.runSlowSetup(ctx, args...)
 }

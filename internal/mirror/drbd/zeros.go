@@ -1,6 +1,7 @@
 package drbd
 
 import (
+	"context"
 	"encoding/binary"
 	"errors"
 	"os"
@@ -83,4 +84,21 @@ func (d Device) SkipZeros() error {
 	binary.BigEndian.PutUint64(header[uuidField:], zerosUUID)
 	_, err = f.WriteAt(header, 0)
 	return err
+}
+
+// attachWithZerosAdded makes a secondary device as large as its image, without marking the new part in its bitmap.
+func (d Device) attachWithZerosAdded(ctx context.Context) error {
+	if err := d.Remove(ctx); err != nil {
+		return err
+	}
+	f, err := os.OpenFile(d.metadataPath(), os.O_WRONLY|os.O_SYNC, 0)
+	if err != nil {
+		return err
+	}
+	_ = unix.Fadvise(int(f.Fd()), 0, 0, unix.FADV_DONTNEED) // DRBD has written past the cache
+	_, err = f.WriteAt(binary.BigEndian.AppendUint64(nil, uint64(d.ImageSize()/sectorSize)), sizeField)
+	if err := errors.Join(err, f.Close()); err != nil {
+		return err
+	}
+	return d.Attach(ctx)
 }
