@@ -1,7 +1,6 @@
 package drbd
 
 import (
-	"cmp"
 	"context"
 	"fmt"
 	"os"
@@ -108,7 +107,11 @@ func (d Device) openBackingDevice(ctx context.Context) (path string, err error) 
 	if !slices.Contains(findLoops(d.imagePath()), loop) { // only an old snapshot had kept it
 		return "", fmt.Errorf("%s has just been removed", loop)
 	}
-	return cmp.Or(findMapped(d.resource()), loop), nil
+	layer := findMapped(d.resource())
+	if layer == "" {
+		return loop, nil
+	}
+	return layer, os.WriteFile("/sys/block/"+filepath.Base(layer)+"/queue/iostats", []byte("1"), 0) // for backingDevice.isIdle
 }
 
 // tieLayerToDisk makes the kernel remove the layer when DRBD detaches from it. Version 0.4 could not do that after a downgrade.

@@ -92,7 +92,7 @@ func (s *Snapshot) prepare(ctx context.Context, scratch string) error {
 	if err := s.syncOrigin(ctx); err != nil { // leaves little for Take
 		return err
 	}
-	changes, err := openTemporaryLoop(ctx, scratch, s.room)
+	changes, err := openLoopForChanges(ctx, scratch, s.room)
 	if err != nil {
 		return err
 	}
@@ -120,8 +120,8 @@ func (s *Snapshot) prepare(ctx context.Context, scratch string) error {
 	return s.origin.loadLayer(ctx, table)
 }
 
-// openTemporaryLoop returns a loop device for a new file in dir. The kernel deletes both when the device is no longer used.
-func openTemporaryLoop(ctx context.Context, dir string, size int64) (loop *os.File, err error) {
+// openLoopForChanges returns a loop device for a new file in dir. The kernel deletes both when the device is no longer used.
+func openLoopForChanges(ctx context.Context, dir string, size int64) (loop *os.File, err error) {
 	f, err := os.OpenFile(dir, os.O_RDWR|unix.O_TMPFILE, 0o600)
 	if err != nil {
 		return nil, err

@@ -184,6 +184,9 @@ func (n *Node) followPlans(ctx context.Context) {
 		if p := n.plan.Load(); p != nil && (p.Self.Key != self.Key || p.Self.Endpoint != self.Endpoint) {
 			change = &record.Change{Op: record.Register, Host: &self}
 		}
+		if p := n.plan.Load(); p != nil && len(p.Tasks) > 0 && len(n.listWorkers()) == 0 {
+			wait.Sleep(ctx, retryInterval) // lets the first worker start, because the leader holds a request without reports for a minute
+		}
 		if n.askLeader(ctx, change) == nil {
 			pause = retryInterval
 			continue
