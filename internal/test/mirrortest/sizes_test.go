@@ -73,7 +73,7 @@ func TestEarlyCopySkippedZerosAndSnapshots(t *testing.T) {
 
 	t.Log("the kernel frees a snapshot whose last user is killed")
 	home.run("kill -9 $(cat /run/reader)")
-	const hasNoSnapshot = "! dmsetup info selfware0-snapshot && test $(losetup -n | wc -l) = 2"
+	const hasNoSnapshot = "! dmsetup info selfware0-snapshot && test $(losetup -ln | wc -l) = 2"
 	home.waitForScript("the snapshot is gone", hasNoSnapshot)
 	c.backUpSQLite()
 	home.waitForScript("the layer is idle", hasNoSnapshot+" && dmsetup table selfware0 | grep linear")
