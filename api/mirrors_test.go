@@ -78,3 +78,13 @@ func TestFailedConversionIsReportedUntilTheSizeChanges(t *testing.T) {
 		t.Errorf("with another size, got %+v", m)
 	}
 }
+
+func TestLeaveNamesTheImagesThatStay(t *testing.T) {
+	w := worldWithMirrorHosts(t)
+	c, ctx := w.nodes[0].client(t), t.Context()
+	must(c.Apply(ctx, "t", treeWithMirror(", mirror: 2GiB"), "ann"))(t)
+	w.changeMirror(record.Convert, 0, "")
+	w.changeMirror(record.Converted, 0, "")
+	w.changeMirror(record.Assign, 1, "")
+	wantWords(t, must(c.Leave(ctx, "n2"))(t).Message, "stay in its store", "t/data (mirrors/")
+}

@@ -1,6 +1,7 @@
 package view
 
 import (
+	"slices"
 	"time"
 
 	"github.com/selfware/selfware/fsm"
@@ -54,6 +55,10 @@ func (s *survey) checkMirror(volume volumestatus.Status) {
 			f.addRemedies(commandRemedy("See which nodes can keep mirrors, and what the others lack", "doctor"))
 		}
 	})
+}
+
+func (s *survey) isHomeOfMirror(node string) bool {
+	return slices.ContainsFunc(s.v.Volumes(), func(volume fsm.Volume) bool { return volume.Home == node && volume.Mirror.HasImage() })
 }
 
 // describeReplacedStandby says why the previous standby was replaced since the volume was last protected, or returns "".

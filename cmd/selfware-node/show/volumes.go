@@ -45,7 +45,7 @@ func VolumeProgress(v apitype.Volume) string {
 	case v.Mirror != nil && v.Mirror.TakesOver:
 		return v.Mirror.Why
 	case t == nil && v.Stays == "" && v.Failure != nil:
-		return textutil.JoinClauses(v.Fault, "its last move failed: "+v.Failure.Why)
+		return textutil.JoinClauses(v.Fault, cmp.Or(v.Mirror, &apitype.VolumeMirror{}).Why, "its last move failed: "+v.Failure.Why)
 	case t == nil && v.Stays != "":
 		return textutil.JoinClauses(v.Fault, "stays on its drained node: "+v.Stays)
 	case t == nil && v.Mirror != nil:

@@ -46,7 +46,7 @@ func hostCommands(v fsm.View, node string, req steps.Request) []fsm.Command {
 	host.Fault, host.NoRoomFor = message.Clip(req.Fault, tree.MaxWhy), 0
 	for _, r := range req.Reports {
 		volume, isCurrent := findMirror(v, r)
-		lacksRoom := isCurrent && r.Allocated > 0 && !r.HasRoomToSetAside(volume.Mirror.Size)
+		lacksRoom := isCurrent && r.Allocated > 0 && !r.HasRoomToSetAside(sizeOfGroup(v, volume))
 		if lacksRoom && (host.NoRoomFor == 0 || volume.Mirror.Size < host.NoRoomFor) {
 			host.NoRoomFor = volume.Mirror.Size
 		}
@@ -57,12 +57,22 @@ func hostCommands(v fsm.View, node string, req steps.Request) []fsm.Command {
 	return []fsm.Command{{Type: fsm.TypeMirror, Mirror: &record.Change{Op: record.Register, Host: &host}}}
 }
 
+// sizeOfGroup returns the size of the mirrors that are promoted together with a volume, including its own.
+func sizeOfGroup(v fsm.View, volume fsm.Volume) (size int64) {
+	for _, other := range v.VolumesMovingWith(volume.Name) {
+		if other.Mirror.HasImage() {
+			size += other.Mirror.Size
+		}
+	}
+	return size
+}
+
 // homeCommands gives up a move that the home cannot complete, or removes a stalled standby that the home has dropped.
 func (e *Exchange) homeCommands(v fsm.View, volume fsm.Volume, r steps.Report) []fsm.Command {
 	m := volume.Mirror
 	switch move, isMoving := v.TransferOf(volume.Name); {
 	case isMoving && move.Kind == fsm.TransferMove && move.Generation == r.BlockedMove:
-		why := message.Clip(volume.HomeName+": "+r.Fault, tree.MaxWhy)
+		why := message.Clip(r.Fault, tree.MaxWhy)
 		return []fsm.Command{{Type: fsm.TypeVolume, Volume: &fsm.VolumeChange{Op: fsm.VolumeAbort, Transfer: move.Generation, Why: why}}}
 	case m.Sync == record.Behind && e.mustReplaceStandby(v, volume):
 		return []fsm.Command{{Type: fsm.TypeMirror, Mirror: &record.Change{

@@ -60,6 +60,9 @@ func (w *worker) setCopyAside(t steps.Task) error {
 	space := steps.Report{HasSetAside: hasEarlier}
 	_, space.Free = w.device.MeasureSpace()
 	switch {
+	case hasEarlier && !w.state.IsComplete && !w.hasRoomBesideAside(t): // something else has taken the room meanwhile
+		w.log.Warn("deleting the previous copy of a volume, because the new copy needs its room")
+		return w.deleteAside()
 	case !w.hasCompleteCopy(w.device.Dir, w.state):
 		return nil
 	case hasEarlier && earlier.Pair < t.ForcedPair && w.state.Pair >= t.ForcedPair: // only the earlier copy has the lost writes
@@ -77,6 +80,13 @@ func (w *worker) setCopyAside(t steps.Task) error {
 	w.log.Info("setting the previous copy of a volume aside for a day", "folder", w.asideDir())
 	s := w.state // WasUsed keeps the two folders from being deleted at once if the node loses its role
 	return w.swapWithAside(imageState{Cluster: s.Cluster, Node: s.Node, ID: s.ID, Volume: s.Volume, VolumeID: s.VolumeID, WasUsed: true})
+}
+
+// hasRoomBesideAside reports whether the image can be completed while another image is set aside.
+func (w *worker) hasRoomBesideAside(t steps.Task) bool {
+	allocated, _ := w.device.MeasureSpace()
+	_, free := w.node.kernel.newDevice(w.device.Minor, w.asideDir()).MeasureSpace()
+	return steps.Report{Free: allocated + free}.HasRoomToSetAside(imageSizeOf(t))
 }
 
 // mustRestoreAside reports whether an operator has promoted the copy that is still set aside.
