@@ -161,6 +161,9 @@ func (s *sim) heal(p Plan) {
 		m.thaw()
 		m.mendDisk()
 		m.mute.Store(false)
+		if p.Mirrors {
+			s.devices.setHung(m, false)
+		}
 	}
 	s.bootAll()
 	for _, paths := range append([]Fault{{}}, p.Faults...) {
