@@ -44,7 +44,7 @@ func (l volumeLister) addMirror(out *Volume, volume fsm.Volume) {
 	out.Mirror = &apitype.VolumeMirror{State: string(m.State), Size: m.Size, Standby: m.Standby, Why: l.names.replaceIDs(m.Why)}
 	out.Mirror.InSync, out.Mirror.TakesOver = m.IsInSync, m.TakesOver
 	if volume.Mirror.HasImage() {
-		out.Mirror.KeptOn, out.Mirror.NoRoomOn = l.listKeptCopies(volume), status.ListNodesWithoutRoom(l.v, volume)
+		out.Mirror.Copies = l.describeKeptCopies(volume)
 	}
 	if stored := volume.Mirror; stored != nil {
 		out.Mirror.FailedOverFrom = stored.FailedOverFrom
@@ -75,14 +75,18 @@ func (l volumeLister) addMirror(out *Volume, volume fsm.Volume) {
 	}
 }
 
-// listKeptCopies returns the names of the nodes that have kept an earlier copy of a volume.
-func (l volumeLister) listKeptCopies(volume fsm.Volume) (names []string) {
+// describeKeptCopies returns nil if no node has kept an earlier copy of a volume, and both of its nodes could keep one.
+func (l volumeLister) describeKeptCopies(volume fsm.Volume) *apitype.KeptCopies {
+	out := apitype.KeptCopies{NoRoomOn: status.ListNodesWithoutRoom(l.v, volume)}
 	for _, host := range l.v.MirrorHosts() {
 		if r, _ := l.mirrorReport(host.Node, volume); r.IsKept || r.HasSetAside {
-			names = append(names, l.names.nameOf(host.Node))
+			out.KeptOn = append(out.KeptOn, l.names.nameOf(host.Node))
 		}
 	}
-	return names
+	if len(out.KeptOn)+len(out.NoRoomOn) == 0 {
+		return nil
+	}
+	return &out
 }
 
 // adviseOnMirrors returns the advice for each volume that has an image, by its name.

@@ -36,16 +36,29 @@ type VolumeMirror struct {
 	Percent int    `json:"percent,omitempty" doc:"How far the standby has caught up, or the comparison has come"`
 	Why     string `json:"why,omitempty" doc:"Why the volume is unprotected, or does not catch up"`
 
-	InSync    bool     `json:"in_sync,omitempty" doc:"The standby has every confirmed write, even if it cannot take over now"`
-	TakesOver bool     `json:"takes_over,omitempty" doc:"The standby is about to replace the home; why says when"`
-	KeptOn    []string `json:"kept_on,omitempty" doc:"Names of the nodes that have kept a copy from before a promotion or a change of standby"`
-	NoRoomOn  []string `json:"no_room_on,omitempty" doc:"Names of the nodes that would have no room to keep their copy after a promotion of another copy"`
+	InSync    bool        `json:"in_sync,omitempty" doc:"The standby has every confirmed write, even if it cannot take over now"`
+	TakesOver bool        `json:"takes_over,omitempty" doc:"The standby is about to replace the home; why says when"`
+	Copies    *KeptCopies `json:"copies,omitempty" doc:"Absent if both of its lists would be empty"`
 
 	Comparing  bool   `json:"comparing,omitempty" doc:"The weekly comparison of the two copies is under way"`
 	Conversion string `json:"conversion,omitempty" doc:"How far the conversion to a mirror or to a plain volume has come"`
 
 	FailedOverFrom  string `json:"failed_over_from,omitempty" doc:"Name of the previous node, if the volume came to its node by a failover"`
 	ConversionError string `json:"conversion_error,omitempty" doc:"Why the volume could not be given the form that its tree file asks for"`
+}
+
+// KeptCopies says which nodes keep a replaced copy of a mirrored volume, and which could not.
+type KeptCopies struct {
+	KeptOn   []string `json:"kept_on,omitempty" doc:"Names of the nodes that have kept a copy from before a promotion or a change of standby"`
+	NoRoomOn []string `json:"no_room_on,omitempty" doc:"Names of the nodes that would have no room to keep their copy after a promotion of another copy"`
+}
+
+// Kept returns Copies, or its zero value if there is none. m may be nil.
+func (m *VolumeMirror) Kept() KeptCopies {
+	if m == nil || m.Copies == nil {
+		return KeptCopies{}
+	}
+	return *m.Copies
 }
 
 // VolumeGroup names the children that shared volumes link to a volume.

@@ -49,7 +49,7 @@ func promoteVolume(c *cli.Context, cl *client.Client) error {
 	}
 	if c.Bool("kept") { // a leader of version 0.4 lists no kept copy, and must not promote another copy instead
 		isKept := func(v apitype.Volume) bool {
-			return v.Name == name && v.Mirror != nil && slices.Contains(v.Mirror.KeptOn, node)
+			return v.Name == name && slices.Contains(v.Mirror.Kept().KeptOn, node)
 		}
 		if !slices.ContainsFunc(volumes, isKept) {
 			return cmp.Or(listErr, fmt.Errorf("%s has kept no earlier copy of %s; `selfware-node volumes` lists the kept copies", node, name))
@@ -78,11 +78,8 @@ func warnOfOverwrittenCopies(volumes []apitype.Volume, name, node string) string
 	var clauses []string
 	for _, v := range volumes {
 		isPromoted := v.Name == name || v.User != "" && (v.User == volumes[i].User || slices.Contains(volumes[i].MovesWith(), v.User))
-		if !isPromoted || v.Mirror == nil {
-			continue
-		}
-		for _, other := range v.Mirror.NoRoomOn {
-			if other != node {
+		for _, other := range v.Mirror.Kept().NoRoomOn {
+			if isPromoted && other != node {
 				clauses = append(clauses, other+" has no room to keep its copy of "+v.Name)
 			}
 		}

@@ -8,7 +8,7 @@ import (
 )
 
 func TestPromoteWarnsOfCopiesThatCannotBeKept(t *testing.T) {
-	full := &apitype.VolumeMirror{NoRoomOn: []string{"n1"}}
+	full := &apitype.VolumeMirror{Copies: &apitype.KeptCopies{NoRoomOn: []string{"n1"}}}
 	volumes := []apitype.Volume{
 		{Name: "t/wal", User: "t/db", Mirror: &apitype.VolumeMirror{}}, {Name: "t/data", User: "t/db", Mirror: full}, {Name: "t/other", User: "t/web", Mirror: full},
 	}

@@ -127,10 +127,10 @@ func describeStandby(m *apitype.VolumeMirror) string {
 
 // describeKeptCopies names the nodes that have kept an earlier copy, or returns "". m may be nil.
 func describeKeptCopies(m *apitype.VolumeMirror) string {
-	if m == nil || len(m.KeptOn) == 0 {
+	if len(m.Kept().KeptOn) == 0 {
 		return ""
 	}
-	return "an earlier copy is kept on " + textutil.AndList(m.KeptOn)
+	return "an earlier copy is kept on " + textutil.AndList(m.Kept().KeptOn)
 }
 
 // DescribeProtection says whether a volume that has a Mirror would survive the loss of its node.

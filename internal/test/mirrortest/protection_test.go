@@ -50,7 +50,7 @@ func TestPromotionCanBeUndone(t *testing.T) {
 	c.command("volumes", "promote", name, "--node", standby.name(), "--lose-writes")
 	c.repairEverything()
 	c.waitForVolumes("the previous home is the standby, and has kept its copy", func(v volume) bool {
-		return isProtected(v) && slices.Equal(v.Mirror.KeptOn, []string{home.name()})
+		return isProtected(v) && slices.Equal(v.Mirror.Kept().KeptOn, []string{home.name()})
 	})
 	c.command("volumes", "promote", name, "--node", home.name(), "--lose-writes", "--kept")
 	c.command("start", "t")
