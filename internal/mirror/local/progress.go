@@ -27,8 +27,9 @@ type progress struct {
 
 // observe records the state of a device, which has unsynced bytes that its peer lacks.
 func (p *progress) observe(t steps.Task, l steps.Local, unsynced int64, now time.Time) {
+	servesCurrentCopy := t.IsHome && l.IsMounted && l.Disk == steps.UpToDate && !l.IsFrozen
 	switch {
-	case !t.IsHome || !l.IsMounted || l.Disk != steps.UpToDate || l.IsFrozen || t.Standby == "" || t.Sync == record.InSync:
+	case !servesCurrentCopy || t.Standby == "" || t.Sync == record.InSync:
 		p.advancedAt = time.Time{}
 	case p.advancedAt.IsZero() || p.pair != t.Pair || unsynced < p.unsynced:
 		p.advancedAt = now
