@@ -35,7 +35,7 @@ func (n *Node) beginMirrorChecks(ctx context.Context) (finish func(*doctor.Repor
 	return func(r *doctor.Report) {
 		defer cancel()
 		hasMirrors := len(n.mirrors.local.Reports()) > 0
-		r.Findings = append(r.Findings, flushFinding(n.mirrors.flushes.run(ctx, host.NearestExisting(n.settings.storeDir(n.dir))), hasMirrors))
+		r.Findings = append(r.Findings, flushFinding(n.mirrors.flushes.Run(ctx, host.NearestExisting(n.settings.storeDir(n.dir))), hasMirrors))
 		probes.Wait()
 		r.MirrorPort, r.Findings = port, append(r.Findings, tunnelFindings...)
 		if hasMirrors {
@@ -54,31 +54,7 @@ func (n *Node) examineTunnel(ctx context.Context) (all []doctor.Finding) {
 	return all
 }
 
-// flushCheck runs drbd.CheckFlushes. On a slow disk that takes longer than doctor waits, so the next doctor gets the result.
-type flushCheck struct {
-	mu sync.Mutex
-	// result is nil unless a check runs, or its result has not been read.
-	result chan error
-}
-
-func (c *flushCheck) run(ctx context.Context, dir string) error {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	if c.result == nil {
-		result := make(chan error, 1)
-		c.result = result
-		go func() { result <- drbd.CheckFlushes(context.WithoutCancel(ctx), dir) }()
-	}
-	select {
-	case err := <-c.result:
-		c.result = nil
-		return err
-	case <-ctx.Done():
-		return errors.New("the check is still running; run doctor again for its result")
-	}
-}
-
-// flushFinding describes a result of drbd.CheckFlushes.
+// flushFinding describes a result of drbd.FlushCheck.
 func flushFinding(err error, hasMirrors bool) doctor.Finding {
 	switch {
 	case err == nil:

@@ -9,6 +9,7 @@ import (
 	"github.com/selfware/selfware/cluster/decide"
 	"github.com/selfware/selfware/cluster/mux"
 	"github.com/selfware/selfware/gossip"
+	"github.com/selfware/selfware/internal/mirror/drbd"
 	"github.com/selfware/selfware/internal/mirror/exchange"
 	"github.com/selfware/selfware/internal/mirror/local"
 	"github.com/selfware/selfware/internal/process/linux"
@@ -20,13 +21,13 @@ type mirrorParts struct {
 	local    *local.Node
 	exchange *exchange.Exchange
 	port     net.Listener
-	flushes  *flushCheck
+	flushes  *drbd.FlushCheck
 }
 
 func (n *Node) openMirrors() {
 	log := n.log.With("part", "mirrors")
 	n.mirrors.exchange, n.mirrors.port = exchange.New(n.self.ID, n.cluster, n.keys.hasClusterKeys), n.cluster.MirrorListener()
-	n.mirrors.flushes = new(flushCheck)
+	n.mirrors.flushes = new(drbd.FlushCheck)
 	pingSeconds := 1
 	if n.settings.Profile == gossip.WAN {
 		pingSeconds = 5

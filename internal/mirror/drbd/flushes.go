@@ -7,6 +7,7 @@ import (
 	"os"
 	"path/filepath"
 	"strings"
+	"sync"
 
 	"golang.org/x/sys/unix"
 )
@@ -16,9 +17,35 @@ import (
 // ErrNoFlush means that a power cut can lose confirmed writes.
 var ErrNoFlush = errors.New("writes to an image do not flush the cache of the disk")
 
-// CheckFlushes writes to a small image in dir as DRBD does, and returns ErrNoFlush if the disk has received fewer flushes than
-// writes. Any other error means that it cannot tell. The flushes of other programs count too. It waits for a disk that hangs.
-func CheckFlushes(ctx context.Context, dir string) error {
+// FlushCheck tests that writes to an image reach the disk. On a slow disk that takes longer than doctor waits,
+// so the next doctor gets the result.
+type FlushCheck struct {
+	mu sync.Mutex
+	// result is nil unless a check runs, or its result has not been read.
+	result chan error
+}
+
+// Run returns ErrNoFlush if the disk of dir fails the test, and another error if it cannot tell.
+func (c *FlushCheck) Run(ctx context.Context, dir string) error {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if c.result == nil {
+		result := make(chan error, 1)
+		c.result = result
+		go func() { result <- checkFlushes(context.WithoutCancel(ctx), dir) }()
+	}
+	select {
+	case err := <-c.result:
+		c.result = nil
+		return err
+	case <-ctx.Done():
+		return errors.New("the check is still running; run doctor again for its result")
+	}
+}
+
+// checkFlushes writes to a small image in dir as DRBD does, and returns ErrNoFlush if the disk has received fewer flushes than
+// writes. The flushes of other programs count too. It waits for a disk that hangs.
+func checkFlushes(ctx context.Context, dir string) error {
 	var st unix.Stat_t
 	if err := unix.Stat(dir, &st); err != nil {
 		return &os.PathError{Op: "stat", Path: dir, Err: err}

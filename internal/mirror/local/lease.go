@@ -11,7 +11,8 @@ import (
 // shareLeaseWithGuard keeps the guard's copy of the lease current. It must never wait for a disk or a device.
 func (n *Node) shareLeaseWithGuard(ctx context.Context) {
 	for pause := watchInterval; wait.Sleep(ctx, pause); {
-		if pause = time.Second; len(n.listWorkers()) > 0 {
+		pause = time.Second
+		if len(n.listWorkers()) > 0 {
 			drbd.ExtendLease(n.cfg.LeaseEnd())
 			pause = watchInterval
 		}
