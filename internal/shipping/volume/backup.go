@@ -34,6 +34,9 @@ func (j *job) makeBackup() error {
 		j.m.cfg.InBackground(func() {
 			err = takeTurn(j.ctx, j.m.backupTurn, func() (err error) {
 				instant, err = j.copyBackup()
+				if errors.Is(err, errCopyDiffers) { // the spare was damaged; it has no manifest now, so this attempt reads it
+					instant, err = j.copyBackup()
+				}
 				return err
 			})
 		})
@@ -78,10 +81,14 @@ func (j *job) copyBackup() (plan.Instant, error) {
 	mv, bases := j.newMover(volumes), make(map[string]uint64)
 	mv.openMirror = func(ctx context.Context, v plan.Volume, _ bool) (*mirror, error) {
 		c, err := j.openBackupMirror(ctx, v, spares[v.Name])
-		if err == nil {
-			c.base, bases[v.Name] = j.openBase(v, &mv.space)
+		if err != nil {
+			return nil, err
 		}
-		return c, err
+		c.base, bases[v.Name] = j.openBase(v, &mv.space)
+		if err := c.base.checkIfDue(ctx); err != nil && ctx.Err() == nil {
+			j.m.cfg.Log.Warn("the previous backup has failed its check", "volume", v.Name, "err", err)
+		}
+		return c, nil
 	}
 	if err := mv.closeMirrors(mv.makeAllPasses()); err != nil {
 		return plan.Instant{}, err

@@ -337,6 +337,8 @@ func (c *mirror) verify(ctx context.Context, want *folder.Manifest) error {
 	return compareWithDisk(ctx, &scanner{written: c.have, trustsWritten: c.base != nil}, c.root, want)
 }
 
+var errCopyDiffers = errors.New("the copy differs from the source")
+
 // compareWithDisk returns an error unless a scan of a folder gives a manifest.
 func compareWithDisk(ctx context.Context, s *scanner, root string, want *folder.Manifest) error {
 	s.entries = make([]folder.Entry, 0, len(want.Entries))
@@ -346,7 +348,7 @@ func compareWithDisk(ctx context.Context, s *scanner, root string, want *folder.
 	}
 	d := folder.Diff(want, got)
 	if paths := slices.Concat(d.Added, d.Changed, d.Removed); len(paths) > 0 {
-		return fmt.Errorf("the copy differs from the source in %q", paths[0])
+		return fmt.Errorf("%w in %q", errCopyDiffers, paths[0])
 	}
-	return errors.New("the copy differs from the source in its times; the file system may not be able to store them")
+	return fmt.Errorf("%w in its times; the file system may not be able to store them", errCopyDiffers)
 }

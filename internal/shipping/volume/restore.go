@@ -85,7 +85,8 @@ func (p Place) findBackup(name string, number uint64) (backupCopy, error) {
 	return backupCopy{}, fmt.Errorf("its backup is missing in %s", p.backupsRoot())
 }
 
-// verifyBackup checks that a backup still has all its files, with their sizes and times. It returns the folder of its data.
+// verifyBackup checks that a backup still has all its files, with their attributes and contents. It returns the folder of
+// its data.
 func (p Place) verifyBackup(ctx context.Context, name string, number uint64) (data string, _ *folder.Manifest, err error) {
 	c, err := p.findBackup(name, number)
 	if err != nil {
@@ -99,7 +100,7 @@ func (p Place) verifyBackup(ctx context.Context, name string, number uint64) (da
 	if err != nil {
 		return "", nil, fmt.Errorf("its backup in %s is damaged: %w", c.dir, err)
 	}
-	return data, manifest, nil
+	return data, manifest, markDamagedFiles(ctx, data, manifest)
 }
 
 // downloadSnapshot gives the job's folder for a volume the data of its snapshot, and syncs it.
