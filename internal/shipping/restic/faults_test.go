@@ -175,3 +175,21 @@ func TestFaultsOfTheServer(t *testing.T) {
 		t.Errorf("with an unreadable snapshot, the list is %v (%v)", backups, err)
 	}
 }
+
+func TestFlagsCannotLeaveOutTheVolume(t *testing.T) {
+	c, source := newClient(t, t.TempDir()), newSource(t, snapshotAt(0, "new"), "rows")
+	source.Entries = append(source.Entries, "owners")
+	if err := os.WriteFile(filepath.Join(source.Dir, "owners"), nil, 0o600); err != nil {
+		t.Fatal(err)
+	}
+	for flags, want := range map[string]string{"--dry-run": "no snapshot", "--exclude data": `lacks "data"`} {
+		c.Env = append(c.Env[:1], backupFlagsVariable+"="+flags)
+		_, err := c.Store(t.Context(), []Source{source})
+		requireError(t, err, want)
+	}
+	if backups, err := c.List(t.Context(), "shop"); err != nil || len(backups) > 0 {
+		t.Errorf("the list is %v (%v)", backups, err)
+	}
+	c.Env = append(c.Env[:1], backupFlagsVariable+"=--exclude data/cache")
+	mustStore(t, c, source)
+}

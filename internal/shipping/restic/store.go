@@ -1,6 +1,7 @@
 package restic
 
 import (
+	"bytes"
 	"cmp"
 	"context"
 	"encoding/json"
@@ -126,7 +127,38 @@ func (c Client) storeOne(ctx context.Context, s Source, parent string) error {
 		}
 		err = errors.Join(err, listErr)
 	}
+	if err == nil && len(flags) > 0 {
+		return c.checkStored(ctx, s.Snapshot, slices.Concat(s.Entries, links))
+	}
 	return err
+}
+
+// checkStored returns an error unless the repository has a snapshot with these entries at its top. With flags of the user,
+// restic can succeed without storing them. A snapshot that lacks an entry is removed, so that it never counts as a backup.
+func (c Client) checkStored(ctx context.Context, s Snapshot, entries []string) error {
+	all, err := c.listAll(ctx, tree.TreeName(s.Volume), transferPatience)
+	id := find(all, s.Volume, s.Backup)
+	if id == "" {
+		return cmp.Or(err, fmt.Errorf("restic has made no snapshot of %s; remove flags such as --dry-run from %s", s.Volume, backupFlagsVariable))
+	}
+	out, err := c.run(ctx, call{args: []string{"ls", "--no-lock", "--json", id, "/"}, patience: transferPatience})
+	if err != nil {
+		return err
+	}
+	isStored := make(map[string]bool)
+	for line := range bytes.Lines(out.stdout) {
+		var entry struct{ Path string }
+		if json.Unmarshal(line, &entry) == nil {
+			isStored[entry.Path] = true
+		}
+	}
+	for _, name := range entries {
+		if !isStored["/"+name] {
+			const format = "the snapshot of %s lacks %q, which a restore needs; in %s, exclude only paths below data, such as data/cache"
+			return errors.Join(fmt.Errorf(format, s.Volume, name, backupFlagsVariable), c.runWhenUnlocked(ctx, forgetCall(id)))
+		}
+	}
+	return nil
 }
 
 // makeAlias creates a symbolic link to the folder of a source, whose path is the same for all backups of the volume. restic
