@@ -34,8 +34,27 @@ func (s *survey) checkBackups() {
 		job := s.v.BackupJob(set.Path)
 		if !s.checkFailedBackup(set, job, volumes[0]) {
 			s.checkOverdueBackup(set, job, volumes[0])
+			s.checkLostBackup(set, volumes[0])
 		}
 	}
+}
+
+// lostBackupPatience is how long the node with a copy may be lost without a warning, such as for a reboot.
+const lostBackupPatience = 5 * time.Minute
+
+// checkLostBackup reports a copy whose node is lost. Only the next run replaces that copy, which may be days away.
+func (s *survey) checkLostBackup(set fsm.BackupSet, first fsm.Volume) {
+	c, _ := s.v.BackupOf(first)
+	holder := s.v.Roster().Node(c.Node)
+	if volumestatus.AvailabilityOn(holder) != volumestatus.HomeLost || s.now-holder.Since < lostBackupPatience {
+		return
+	}
+	s.addFinding(BackupMissing, set.Child(), Watch, holder.Since, func(f *finding) {
+		f.Path, f.Node = set.Child(), holder.ID
+		f.Headline = "the latest backup of " + set.Child() + " has no copy on a running node"
+		f.Cause = "its copy is on " + holder.Name + ", which is lost"
+		f.addRemedies(commandRemedy("Replace it by a new copy on another node", "run-job", set.Path))
+	})
 }
 
 // checkFailedBackup reports runs that have failed since the last success, and returns whether there are any.

@@ -61,6 +61,9 @@ func (s *survey) checkNotices(node *fsm.Node) {
 		if n.Subject != "" {
 			subject = n.Subject + " on " + node.Name
 		}
+		if n.Kind == notice.ReplacedDataKept && s.byKey[findingKey{Kind(n.Kind), subject}] != nil {
+			subject += " in " + n.Detail // each restore has replaced other data
+		}
 		s.addFinding(Kind(n.Kind), subject, row.severity, 0, func(f *finding) {
 			f.Path, f.Node, f.Since, f.Cause = s.pathOfSubject(n.Subject), node.ID, n.Since.UTC(), n.Detail
 			row.describe(f, n, node.Name)
