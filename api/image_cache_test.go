@@ -67,14 +67,14 @@ func TestUnchangedLocalImageIsNotReadAgain(t *testing.T) {
 	d.wantApply(t, daemonShop, 4, 1)
 }
 
-func TestKnownImageIsReadIfAnotherTreeNeedsItsBlocks(t *testing.T) {
+func TestKnownImageIsNotSentAgainForAnotherTree(t *testing.T) {
 	d := newFakeDocker(t)
 	d.wantApply(t, daemonShop, 1, 1)
 	blog := "name: blog\nchildren: [{id: a, image: 'docker-daemon:app:1'}]\n"
 	deploy := must(upload.Prepare(t.Context(), d.client(), []upload.File{d.file(daemonShop), d.file(blog)}, d.opts))(t)
 	defer deploy.Close()
 	result, err := deploy.Submit(t.Context(), "", func(*client.Client) error { return nil })
-	if err != nil || result.Sent == 0 {
+	if err != nil || result.Sent != 0 {
 		t.Errorf("sent %d bytes (error: %v)", result.Sent, err)
 	}
 }

@@ -36,7 +36,9 @@ func (f *filler) fill(v reflect.Value, depth int) {
 		v.SetMapIndex(key, value)
 	case reflect.Struct:
 		for i := range v.NumField() {
-			f.fill(v.Field(i), depth-1)
+			if v.Type().Field(i).Name != "EncryptEnv" { // its plain text must never be stored
+				f.fill(v.Field(i), depth-1)
+			}
 		}
 	default:
 		panic(fmt.Sprintf("no value for %v", v.Type()))

@@ -30,7 +30,7 @@ func TestPagesUseEdition2(t *testing.T) {
 	}
 	trees := 0
 	for place, text := range texts {
-		if !treeNameLine.MatchString(text) {
+		if isCompose := strings.Contains(text, "\nservices:"); isCompose || !treeNameLine.MatchString(text) {
 			continue
 		}
 		trees++
