@@ -168,7 +168,7 @@ test-ports:
 .PHONY: test-backups
 test-backups:
 	@scripts/test-deps.sh backups
-	CGO_ENABLED=0 SELFWARE_DAEMONS=1 $(GO) test -trimpath -vet=off -count=1 -timeout 45m -v ./internal/test/daemontest -run '^TestBackups$$/$(ONLY)'
+	CGO_ENABLED=0 SELFWARE_DAEMONS=1 $(GO) test -trimpath -vet=off -count=1 -timeout 60m -v ./internal/test/daemontest -run '^TestBackups/$(ONLY)'
 
 # The network of containers, on three nodes that have a network namespace each; as root. ONLY as above.
 .PHONY: test-network

@@ -11,7 +11,6 @@ import (
 )
 
 const (
-	sqliteFolder = "/run/disk/store/volumes/t/sqlite/data"
 	// slowBackup leaves room for the stalls of an emulated guest.
 	slowBackup = "    backup: {schedule: manual, max_pause: 20s}\n"
 )
