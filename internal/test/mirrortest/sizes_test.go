@@ -11,6 +11,7 @@ import (
 )
 
 const (
+	sqliteData = sqliteFolder + "/data"
 	// slowBackup leaves room for the stalls of an emulated guest.
 	slowBackup = "    backup: {schedule: manual, max_pause: 20s}\n"
 )
@@ -18,7 +19,7 @@ const (
 // writeFiller writes a file without zeros into the volume of sqlite.
 func (g *guest) writeFiller(name string, mebibytes int) {
 	g.run(fmt.Sprintf("yes %s | head -c 8M >/run/filler; for i in $(seq %d); do echo /run/filler; done | xargs cat | "+
-		"dd of=%s/%[1]s bs=1M iflag=fullblock oflag=direct status=none", name, mebibytes/8, sqliteFolder))
+		"dd of=%s/%[1]s bs=1M iflag=fullblock oflag=direct status=none", name, mebibytes/8, sqliteData))
 }
 
 // expectSmallCatchUps fails the test if DRBD has ever begun to compare more than this on a home.
@@ -65,7 +66,7 @@ func TestEarlyCopySkippedZerosAndSnapshots(t *testing.T) {
 		`dmsetup info -c --noheadings -o blkdevname selfware0-snapshot)) >/dev/null 2>&1 & echo $! >/run/reader`)
 	t.Log("the backup has paused for", c.backUpSQLite())
 	c.applyTree(sqlite.child("512MiB") + slowBackup)
-	home.waitForScript("the file system has grown", "test $(df -m --output=size "+sqliteFolder+" | tail -1) -gt 400")
+	home.waitForScript("the file system has grown", "test $(df -m --output=size "+sqliteData+" | tail -1) -gt 400")
 	c.waitUntilProtected()
 	home.expectSmallCatchUps(64)
 	home.run("dmsetup status selfware0-snapshot | grep / && dmsetup table selfware0 | grep origin")
@@ -135,10 +136,10 @@ func BenchmarkSnapshot(b *testing.B) {
 	w := c.startWriter(sqlite)
 	w.pause.Store(int64(300 * time.Millisecond))
 	w.waitForWrites()
-	home.run("sleep 1d >>" + sqliteFolder + "/open 2>&1 &")
+	home.run("sleep 1d >>" + sqliteData + "/open 2>&1 &")
 	b.ReportMetric(0, "ns/op")
 	for _, size := range []string{"200MiB", "2GiB"} {
-		home.run("fallocate -l " + size + " " + sqliteFolder + "/open")
+		home.run("fallocate -l " + size + " " + sqliteData + "/open")
 		b.ReportMetric(c.backUpSQLite().Seconds(), "s/"+size)
 	}
 	w.checkNothingIsLost()
