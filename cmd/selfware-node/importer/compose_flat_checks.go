@@ -47,6 +47,7 @@ func (p *composeProject) checkLoadedProject(flags compose.Flags) {
 	for _, key := range []string{"volumes", "secrets", "configs", extensionKey, composedata.Extension} {
 		p.checkVariablesAreSet(p.Other.Get(key))
 	}
+	p.checkMisplacedSettings()
 	p.flat.LeftOut = append(p.flat.LeftOut, flags.EnvFiles...)
 	p.listFilesNotToShip()
 }

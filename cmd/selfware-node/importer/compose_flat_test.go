@@ -86,6 +86,24 @@ func TestFlatErrorsSayWhatToAdd(t *testing.T) {
 	}
 }
 
+func TestSettingsWithoutEffectAreRefused(t *testing.T) {
+	for text, want := range map[string]string{
+		"volumes: {d: {x-selfware: {mirror: 1GiB}}}":                                             `no effect inside "d"`,
+		"volumes: {d: {mirror: 1GiB}}":                                                           "mirror (compose.selfware.yaml, line 2) is not a key",
+		"services: {a: {deploy: {x-selfware: {replicas: 2}}}}":                                   `no effect inside "deploy"`,
+		"services: {a: {allow: 10.0.0.0/8}}":                                                     "move it into the x-selfware",
+		"services: {a: {x-selfwear: {mirror: 1GiB}}}":                                            "did you mean x-selfware?",
+		"x-Selfware: {update: {min_ready: 1s}}":                                                  "did you mean x-selfware?",
+		"services: {a: {configs: [c]}}\nconfigs: {c: {content: x}}":                              "`file: PATH`",
+		"x-selfware-a: &a {x-selfware: {replicas: 2}}\nservices: {a: *a}\nvolumes: {backup: {}}": "replicas: 2",
+	} {
+		dir := writeProject(t, map[string]string{compose.ClusterFile: "name: shop\n" + text})
+		if _, got := convertFlat(dir, imageCase{}, compose.Flags{}); !strings.Contains(got, want) {
+			t.Errorf("want %q for %s, got\n%s", want, text, got)
+		}
+	}
+}
+
 func TestFlatFilesAndFlags(t *testing.T) {
 	dir := writeProject(t, map[string]string{
 		compose.ClusterFile: "name: shop\nservices: {a: {user: cluster, working_dir: /cluster}}", "compose.override.yaml": "services: {a: {command: debug}}",

@@ -46,7 +46,11 @@ func (s *composeService) convertStorage() {
 	s.takeSetting("configs")
 	for _, config := range s.Configs {
 		if config.File == "" {
-			s.c.warnOfSkipped("configs", describeComposeItem("configs", config.Name, config.From), "save its content in a file, and add that file to mounts")
+			advice := "save its content in a file, and add that file to mounts"
+			if s.p.isFlat() {
+				advice = "save its content in a file, and define the config with `file: PATH`"
+			}
+			s.c.warnOfSkipped("configs", describeComposeItem("configs", config.Name, config.From), advice)
 		} else {
 			st.addShippedMount(compose.Mount{Source: config.File, Target: config.Target, IsReadOnly: true})
 		}
