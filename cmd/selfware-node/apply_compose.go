@@ -74,7 +74,16 @@ func planCompose(c *cli.Context, cl *client.Client, in *composeInput) error {
 	for _, note := range d.DescribePauses() {
 		d.printNote(note)
 	}
-	return d.explainFailure(printPlans(c, cl, d.files))
+	plans, err := planWithFiles(c, cl, d.files)
+	if err != nil {
+		return d.explainFailure(err)
+	}
+	for _, p := range plans {
+		for i, note := range p.Notes {
+			p.Notes[i] = composedeploy.RewriteAdvice(note)
+		}
+	}
+	return printPlans(c, plans)
 }
 
 func applyCompose(c *cli.Context, cl *client.Client, in *composeInput, request applyRequest) error {
@@ -91,6 +100,7 @@ func applyCompose(c *cli.Context, cl *client.Client, in *composeInput, request a
 	}
 	request.names, request.files = []string{d.Tree.Name}, d.files
 	request.beforeSubmit = d.updateSecrets
+	request.rewriteAnswer = composedeploy.RewriteAdvice
 	request.adjustWait = d.adjustWait
 	if err := request.submitAndWait(c, cl); err != nil {
 		return d.explainFailure(err)

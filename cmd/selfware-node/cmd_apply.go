@@ -54,14 +54,15 @@ func planTrees(c *cli.Context, cl *client.Client) error {
 	if err != nil {
 		return err
 	}
-	return printPlans(c, cl, files)
+	plans, err := planWithFiles(c, cl, files)
+	if err != nil {
+		return err
+	}
+	return printPlans(c, plans)
 }
 
-func printPlans(c *cli.Context, cl *client.Client, files []upload.File) error {
-	plans, err := planWithFiles(c, cl, files)
+func printPlans(c *cli.Context, plans []treePlan) error {
 	switch {
-	case err != nil:
-		return err
 	case c.Bool("json") && len(plans) > 1:
 		return printJSON(c, plans)
 	case c.Bool("json"):
@@ -140,6 +141,8 @@ type applyRequest struct {
 	stableFor time.Duration
 	// beforeSubmit, if set, is called after the upload, before each attempt to apply the trees.
 	beforeSubmit func() error
+	// rewriteAnswer, if set, changes the answer of the cluster before it is printed.
+	rewriteAnswer func(string) string
 	// adjustWait, if set, may change what --wait waits for. plans is the result of previewApply.
 	adjustWait func(change *awaitedChange, plans []apitype.Plan)
 }
@@ -171,6 +174,9 @@ func (r applyRequest) submitAndWait(c *cli.Context, cl *client.Client) error {
 	})
 	if err != nil {
 		return err
+	}
+	if r.rewriteAnswer != nil {
+		done.Message = r.rewriteAnswer(done.Message)
 	}
 	fmt.Fprintln(c.App.Writer, done.Message)
 	printApplyEffects(c.App.Writer, plans)
