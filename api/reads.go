@@ -5,10 +5,12 @@ import (
 	"net/http"
 	"runtime"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/selfware/selfware/fsm"
 	"github.com/selfware/selfware/internal/process/priority"
+	"github.com/selfware/selfware/internal/treefile/revision"
 	"github.com/selfware/selfware/spec"
 	"github.com/selfware/selfware/tree"
 )
@@ -149,7 +151,7 @@ func (s *Server) computePlan(ctx context.Context, in Asked, next *tree.Spec, oth
 	var notes []string
 	refusal := s.predictRefusal(next, others)
 	if refusal != "" {
-		notes = []string{"an apply will be " + refusal}
+		notes = []string{"an apply will be refused: " + strings.TrimPrefix(refusal, "refused: ")}
 	}
 	notes = slices.Concat(notes, valueNotes, editionNotes(old, next), spec.Reasons(changes), s.scaleNotes(next), s.labelMismatchNotes(next.Name), s.applyNotes(next, others))
 	notes = append(notes, scheduleNotes(next, changes, time.Now())...)
@@ -158,6 +160,7 @@ func (s *Server) computePlan(ctx context.Context, in Asked, next *tree.Spec, oth
 	}
 	tag := fsm.TagNone
 	if old != nil {
+		revision.SplitEncryptedEnv(changes, old, next)
 		tag = fsm.Tag(*old)
 	}
 	return Plan{Tree: next.Name, New: old == nil, Tag: tag, Changes: changes, Notes: notes, Refusal: refusal}, index, nil

@@ -104,6 +104,17 @@ func TestPlanHasTheRefusal(t *testing.T) {
 	}
 }
 
+func TestPlanSaysThatAnApplyWithAForeignURLIsRefused(t *testing.T) {
+	w := newWorld(t, 2)
+	w.must(fsm.Command{Type: fsm.TypeLevel, Scale: &fsm.Scale{Size: 3}})
+	c := w.nodes[0].client(t)
+	const rest = "\nedition: 2\nchildren: [{id: web, run: x, ports: {http: {at: 8080, url: 'http://shop.test'}}}]"
+	must(c.Apply(t.Context(), "shop", "name: shop"+rest, ""))(t)
+	if p := must(c.Plan(t.Context(), "name: staging"+strings.Replace(rest, "8080", "8081", 1)))(t); !strings.HasPrefix(p.Notes[0], "an apply will be refused: staging/web") {
+		t.Errorf("the plan is %+v", p)
+	}
+}
+
 func TestExtraInstanceIsMarkedAndNotCounted(t *testing.T) {
 	w := newWorldAtLevel2(t)
 	c := w.nodes[0].client(t)

@@ -19,13 +19,24 @@ func Diff(from, to *tree.Spec) []spec.Change {
 	return changes
 }
 
+// SplitEncryptedEnv makes each changed variable a field of its own, as Diff does, but only for children that have encrypted
+// values. A reader could not find a change among the random names of those values.
+func SplitEncryptedEnv(changes []spec.Change, from, to *tree.Spec) {
+	for i, c := range changes {
+		p := programAt(to, c.Path)
+		if p != nil && slices.ContainsFunc(slices.Collect(maps.Values(p.SecretEnv)), tree.IsEncryptedName) {
+			changes[i].Fields = splitEnvField(c.Fields, envAt(from, c.Path), envAt(to, c.Path))
+		}
+	}
+}
+
 // ChangedVariables returns the sorted names of the variables of a child that were added, removed or changed.
 func ChangedVariables(from, to *tree.Spec, path string) []string {
 	return differingKeys(envAt(from, path), envAt(to, path))
 }
 
-// envAt returns the key env of the child at path in a tree file, or nil if it has none.
-func envAt(s *tree.Spec, path string) map[string]string {
+// programAt returns the program of the child at path in a tree file, or nil if it has none.
+func programAt(s *tree.Spec, path string) *tree.Program {
 	child := tree.ChildSpec{Children: s.Children}
 	for _, id := range strings.Split(path, "/")[1:] {
 		i := slices.IndexFunc(child.Children, func(c tree.ChildSpec) bool { return c.ID == id })
@@ -34,14 +45,22 @@ func envAt(s *tree.Spec, path string) map[string]string {
 		}
 		child = child.Children[i]
 	}
-	if child.Program == nil {
+	return child.Program
+}
+
+// envAt returns the key env of the child at path in a tree file, or nil if it has none.
+func envAt(s *tree.Spec, path string) map[string]string {
+	program := programAt(s, path)
+	if program == nil {
 		return nil
 	}
 	env := make(map[string]string)
-	maps.Copy(env, child.Program.Env)
-	for variable, name := range child.Program.SecretEnv {
+	maps.Copy(env, program.Env)
+	for variable, name := range program.SecretEnv {
 		if tree.IsEncryptedName(name) {
 			env[variable] = "(encrypted as " + name + ")"
+		} else {
+			env[variable] = "(the secret " + name + ")"
 		}
 	}
 	return env
