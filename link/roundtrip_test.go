@@ -48,6 +48,9 @@ func (f *filler) fill(v reflect.Value) {
 			}
 		}
 		for i := range v.NumField() {
+			if v.Type().Field(i).Name == "EncryptEnv" { // its plain text must never be sent
+				continue
+			}
 			if !v.Type().Field(i).IsExported() {
 				f.t.Fatalf("%v.%s would not be sent", v.Type(), v.Type().Field(i).Name)
 			}

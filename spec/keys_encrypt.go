@@ -16,7 +16,7 @@ const (
 var envValueTable = table[envValue]{name: "the value", doc: "A value that the cluster keeps encrypted. Give exactly one of the keys. Others of the same user can read the environment of a program: prefer `secrets`.",
 	entries: []entry[envValue]{
 		secretNameEntry(false),
-		bind(entry[envValue]{name: "encrypt", field: "Program.EncryptEnv", examples: []any{"postgres://shop:hunter2@db/shop"},
+		bind(entry[envValue]{name: "encrypt", field: "Program.EncryptEnv", examples: []any{"postgres://shop:PASSWORD@db/shop"},
 			doc: "The value itself, in which nothing is expanded. `apply` stores it encrypted. It belongs to the revision, so a rollback restores the previous value."},
 			omitZero(scalarKind()), "", func(v *envValue) *string { return &v.encrypt }),
 		bind(entry[envValue]{name: "encrypted", field: "Program.SecretEnv", examples: []any{"shop/@k3x7q2mf4a6b"},
