@@ -20,7 +20,8 @@ const (
 // applyWithEncrypted stores the values of a command and calls apply. If that fails, no value is stored.
 func (s *state) applyWithEncrypted(c *Command, apply func(*Command) Result) (res Result) {
 	before := s.secrets
-	if res.Err = s.addEncrypted(c.Encrypted); res.Err == nil {
+	res.Err = s.addEncrypted(c.Encrypted)
+	if res.Err == nil {
 		res = apply(c)
 	}
 	if res.Err != nil {

@@ -26,7 +26,7 @@ func (o *Opening) Restore() error {
 	return errors.Join(err, o.changeLegacyFirewall(true))
 }
 
-// Remove undoes Restore, also that of an earlier process.
+// Remove undoes Restore, even if an earlier process has called it.
 func (o *Opening) Remove() error {
 	return errors.Join(o.changeNftablesFirewalls(false), o.changeLegacyFirewall(false))
 }

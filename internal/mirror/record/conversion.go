@@ -15,7 +15,7 @@ const (
 const (
 	// BeginEarlyCopy is proposed by the leader.
 	BeginEarlyCopy Op = "begin early copy"
-	// EndEarlyCopy is proposed by the home, with the generation that it builds in Change.Number. It does so after a failure too.
+	// EndEarlyCopy is proposed by the home, with the generation that it builds in Change.Number. A failed early copy ends this way too.
 	EndEarlyCopy Op = "end early copy"
 	// ReleaseUsers is proposed by the leader. It lets the update of the volume's workers go on.
 	ReleaseUsers Op = "release users"

@@ -57,7 +57,7 @@ type Flags struct {
 	Profiles []string
 }
 
-// FindClusterFile returns the path of the ClusterFile in dir, or "". Its name may be spelled like that of an override file.
+// FindClusterFile returns the path of the ClusterFile in dir, or "". It accepts the same spellings as for an override file.
 func FindClusterFile(dir string) string {
 	for _, name := range []string{ClusterFile, "compose.selfware.yml", "docker-compose.selfware.yaml", "docker-compose.selfware.yml"} {
 		if path := filepath.Join(dir, name); fileExists(path) {

@@ -31,7 +31,7 @@ type Build struct {
 	Image string
 }
 
-// BuildImages runs the build of Docker Compose, which writes to output. architectures has that of each node.
+// BuildImages runs the build of Docker Compose, which writes to output. architectures maps each node to its architecture.
 func (p *Project) BuildImages(ctx context.Context, architectures map[string]string, output io.Writer) error {
 	var names []string
 	for _, b := range p.Builds {
