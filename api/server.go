@@ -117,7 +117,6 @@ func (s *Server) Run(ctx context.Context, listeners ...net.Listener) error {
 	}
 	s.wg.Go(s.recordGrantUses)
 	s.wg.Go(s.recordUsageHistory)
-	s.wg.Go(func() { s.judge.Run(s.stopping) })
 	var err error
 	select {
 	case <-ctx.Done():

@@ -181,6 +181,9 @@ func (in *requestsInput) nodesToQuery(p *stateReader) ([]fsm.Node, error) {
 	return (&usageInput{Node: in.Node}).nodesToQuery(p)
 }
 
+// JudgeUpdates passes or rolls back updates by the answers of their sites whenever this node leads, until ctx ends.
+func (s *Server) JudgeUpdates(ctx context.Context) { s.judge.Run(ctx) }
+
 // judgedRelays implements judge.Relays.
 type judgedRelays struct{ s *Server }
 

@@ -66,9 +66,9 @@ func (s *state) canConvert(volume Volume, size int64) bool {
 	return (size > 0) != m.HasImage() && !hasFailed
 }
 
-// keepsMirrorFromStarting reports whether the worker of an order must wait for the mirror of one of its volumes. A
+// mustWaitForMirror reports whether the worker of an order must wait for the mirror of one of its volumes. A
 // process that runs already keeps its order, and is stopped when its turn comes.
-func (s *state) keepsMirrorFromStarting(volume Volume, o *tree.Order) bool {
+func (s *state) mustWaitForMirror(volume Volume, o *tree.Order) bool {
 	m := volume.Mirror
 	if m == nil && o.Program.Mirror == 0 {
 		return false

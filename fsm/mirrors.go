@@ -36,7 +36,8 @@ func (s *state) changeMirror(c *record.Change, by string) Result {
 	case c.Op == record.Convert:
 		changed = s.beginConversion(volume)
 	case volume.Mirror == nil && c.Op == record.Mounted && c.Node == volume.Home:
-		changed = s.nextVolumeNumber() > 0 // as in applyMirrorReport, after a conversion to a plain folder
+		s.wakeStores() // after a conversion to a plain folder
+		changed = true
 	case volume.Mirror == nil:
 	case c.Op.IsFromHome(), c.Op.IsFromStandby():
 		return s.applyMirrorReport(volume, *c)
@@ -108,7 +109,7 @@ func (s *state) applyMirrorReport(volume Volume, c record.Change) Result {
 	case c.Op == record.Refuse && t.Kind == TransferMove && t.To == c.Node:
 		return Result{Decisions: s.abortTransfer(t, s.nodeName(c.Node)+": "+c.Why)}
 	case c.Op == record.Mounted:
-		s.nextVolumeNumber() // this changes the plan of the home's store, which then looks at the volume again
+		s.wakeStores()
 	}
 	return Result{}
 }

@@ -92,6 +92,9 @@ func (s *state) nextVolumeNumber() uint64 {
 	return s.volumes.Counter
 }
 
+// wakeStores makes the stores look at their volumes again. It draws a number, because the counter is part of their plans.
+func (s *state) wakeStores() { s.nextVolumeNumber() }
+
 func (t *volumeTable) search(name string) (int, bool) {
 	return slices.BinarySearchFunc(t.Volumes, name, func(v Volume, name string) int { return cmp.Compare(v.Name, name) })
 }

@@ -6,11 +6,17 @@ import (
 	"github.com/selfware/selfware/internal/https/site"
 )
 
+// URLSettings are the settings for all URLs of a cluster.
+type URLSettings = site.Settings
+
+// SiteRequest is an entry of the log of requests to URLs.
+type SiteRequest = site.Request
+
 // URLs lists the URLs of a cluster, with the settings for all of them.
 type URLs struct {
-	Settings  site.Settings `json:"settings"`
-	PrivateCA string        `json:"private_ca,omitempty" doc:"The certificate of the private CA in PEM format, once a host has needed it"`
-	URLs      []URL         `json:"urls"`
+	Settings  URLSettings `json:"settings"`
+	PrivateCA string      `json:"private_ca,omitempty" doc:"The certificate of the private CA in PEM format, once a host has needed it"`
+	URLs      []URL       `json:"urls"`
 }
 
 // URL is one value of the port keys url and redirect_from.

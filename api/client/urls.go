@@ -17,12 +17,12 @@ func (c *Client) URLs(ctx context.Context) (apitype.URLs, error) {
 }
 
 // SetURLSettings replaces the settings for all URLs. Pass a changed copy of apitype.URLs.Settings.
-func (c *Client) SetURLSettings(ctx context.Context, settings site.Settings) (apitype.Done, error) {
+func (c *Client) SetURLSettings(ctx context.Context, settings apitype.URLSettings) (apitype.Done, error) {
 	return c.SetURLSettingsWithKey(ctx, settings, "")
 }
 
 // SetURLSettingsWithKey is like SetURLSettings, and also sets the key for external account binding, unless eabKey is empty.
-func (c *Client) SetURLSettingsWithKey(ctx context.Context, settings site.Settings, eabKey string) (apitype.Done, error) {
+func (c *Client) SetURLSettingsWithKey(ctx context.Context, settings apitype.URLSettings, eabKey string) (apitype.Done, error) {
 	r := request{method: http.MethodPut, path: "/v1/urls/settings"}
 	r.setJSONBody(site.SettingsRequest{Settings: settings, EABKey: eabKey})
 	return callJSON[apitype.Done](ctx, c, r)
@@ -35,10 +35,10 @@ func (c *Client) RenewCertificate(ctx context.Context, host string) (apitype.Don
 
 // Requests returns the last requests that the children at or below path have received after since, the oldest first. If
 // node is not empty, it returns only those that this node has accepted.
-func (c *Client) Requests(ctx context.Context, path, node string, since time.Time, last int) ([]site.Request, error) {
+func (c *Client) Requests(ctx context.Context, path, node string, since time.Time, last int) ([]apitype.SiteRequest, error) {
 	query := url.Values{"path": {path}, "node": {node}, "last": {strconv.Itoa(last)}}
 	if !since.IsZero() {
 		query.Set("since", since.UTC().Format(time.RFC3339Nano))
 	}
-	return getJSON[[]site.Request](ctx, c, "/v1/requests", query)
+	return getJSON[[]apitype.SiteRequest](ctx, c, "/v1/requests", query)
 }

@@ -28,7 +28,8 @@ func requestStats(method, url string) (stats, error) {
 	if resp.StatusCode != http.StatusOK {
 		return s, fmt.Errorf("cannot %s %s: %s", method, url, resp.Status)
 	}
-	return s, json.NewDecoder(io.LimitReader(resp.Body, 1<<16)).Decode(&s)
+	err = json.NewDecoder(io.LimitReader(resp.Body, 1<<16)).Decode(&s)
+	return s, err
 }
 
 // newAPIHandler returns a handler that forwards requests to the store.

@@ -129,7 +129,8 @@ func (e *Exchange) Send(ctx context.Context, req steps.Request) (plan steps.Plan
 	if resp.StatusCode != http.StatusOK {
 		return plan, fmt.Errorf("the leader has answered: %.200s", bytes.TrimSpace(body))
 	}
-	return plan, json.Unmarshal(body, &plan)
+	err = json.Unmarshal(body, &plan)
+	return plan, err
 }
 
 // Serve answers the requests of other nodes until ctx ends.

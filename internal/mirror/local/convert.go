@@ -29,6 +29,9 @@ func (w *worker) releaseCopy() {
 	}
 }
 
+// conversionJob names the job that converts a volume.
+const conversionJob = "convert it"
+
 // conversion describes one direction of a conversion.
 type conversion struct {
 	isComplete bool
@@ -45,7 +48,7 @@ func (w *worker) convertVolume(ctx context.Context, t steps.Task, c conversion) 
 		return w.attemptStep(ctx, "commit the conversion", func() error { return w.proposeChange(ctx, t, done) })
 	}
 	w.releaseCopy() // an earlier conversion may have been cancelled
-	w.startJob(ctx, "convert it", func(ctx context.Context) (func() error, error) {
+	w.startJob(ctx, conversionJob, func(ctx context.Context) (func() error, error) {
 		release, err := newConverter(w, t).run(ctx, c)
 		return func() error { w.release = release; return w.saveState(c.markComplete) }, err
 	})
@@ -86,7 +89,7 @@ func (w *worker) forgetPlainCopy(ctx context.Context) {
 	if w.local.IsMounted || w.state.Plain != 0 { // otherwise the plain folder that was converted is still in place
 		w.releaseCopy()
 	}
-	if w.job != nil && w.job.what == "convert it" {
+	if w.job != nil && w.job.what == conversionJob {
 		w.cancelJob()
 	}
 	if _, err := os.Lstat(w.plainDir()); err == nil && w.saveState(func(s *imageState) { s.Plain = 0 }) == nil {

@@ -51,7 +51,8 @@ func readState(dir string) (s imageState, err error) {
 	if err != nil {
 		return s, err
 	}
-	return s, json.Unmarshal(text, &s)
+	err = json.Unmarshal(text, &s)
+	return s, err
 }
 
 // listImages returns the images that belong to this node.
