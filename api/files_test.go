@@ -19,7 +19,7 @@ import (
 	"github.com/selfware/selfware/api"
 	"github.com/selfware/selfware/api/client"
 	"github.com/selfware/selfware/fsm"
-	"github.com/selfware/selfware/internal/shipping/backup"
+	"github.com/selfware/selfware/internal/shipping/clusterbackup"
 	"github.com/selfware/selfware/internal/shipping/fileapi"
 	"github.com/selfware/selfware/internal/shipping/folder"
 	"github.com/selfware/selfware/internal/shipping/upload"
@@ -385,15 +385,15 @@ func TestBackupWithFiles(t *testing.T) {
 	if err := w.client().SaveSnapshot(t.Context(), &sealed); err != nil {
 		t.Fatal(err)
 	}
-	needs := must(backup.NeedsOf(sealed.Bytes()))(t)
-	absent := backup.Folder{Tree: "shop", Digest: "sha256:" + strings.Repeat("a", 64)}
-	missing := must(backup.Save(t.Context(), w.client(), &saved, sealed.Bytes(), append(needs.Folders, absent), func(string) {}))(t)
-	if len(needs.Folders) != 3 || needs.Folders[2].Current || !slices.Equal(missing, []backup.Folder{absent}) || saved.Len() > sealed.Len()+len(data)+2000 {
+	needs := must(clusterbackup.NeedsOf(sealed.Bytes()))(t)
+	absent := clusterbackup.Folder{Tree: "shop", Digest: "sha256:" + strings.Repeat("a", 64)}
+	missing := must(clusterbackup.Save(t.Context(), w.client(), &saved, sealed.Bytes(), append(needs.Folders, absent), func(string) {}))(t)
+	if len(needs.Folders) != 3 || needs.Folders[2].Current || !slices.Equal(missing, []clusterbackup.Folder{absent}) || saved.Len() > sealed.Len()+len(data)+2000 {
 		t.Fatalf("%+v, missing %+v, %d bytes", needs, missing, saved.Len())
 	}
 
 	fresh := newFilesWorld(t, 2)
-	b := must(backup.Open(t.Context(), bytes.NewReader(saved.Bytes())))(t)
+	b := must(clusterbackup.Open(t.Context(), bytes.NewReader(saved.Bytes())))(t)
 	must(upload.Deliver(t.Context(), fresh.client(), b.Deliveries(), func(string) {}, nil))(t)
 	if !bytes.Equal(b.Snapshot, sealed.Bytes()) || fresh.holders(needs.Folders[1].Digest) != 2 || fresh.holders(needs.Folders[2].Digest) != 2 {
 		t.Error("the new cluster lacks something")

@@ -10,7 +10,7 @@ import (
 
 	"github.com/selfware/selfware/api"
 	"github.com/selfware/selfware/fsm"
-	"github.com/selfware/selfware/internal/shipping/backup"
+	"github.com/selfware/selfware/internal/shipping/clusterbackup"
 	"github.com/selfware/selfware/internal/shipping/fileapi"
 )
 
@@ -65,8 +65,8 @@ func TestImageIsListedShownAndSaved(t *testing.T) {
 	if err := w.client().SaveSnapshot(t.Context(), &sealed); err != nil {
 		t.Fatal(err)
 	}
-	saved := []backup.Folder{{Tree: "shop", Digest: imageDigest, Current: true}, {Tree: "shop", Digest: mountDigest, Current: true}}
-	if got := must(backup.NeedsOf(sealed.Bytes()))(t).Folders; !slices.Equal(got, saved) {
+	saved := []clusterbackup.Folder{{Tree: "shop", Digest: imageDigest, Current: true}, {Tree: "shop", Digest: mountDigest, Current: true}}
+	if got := must(clusterbackup.NeedsOf(sealed.Bytes()))(t).Folders; !slices.Equal(got, saved) {
 		t.Errorf("a backup needs %+v, want %+v", got, saved)
 	}
 }

@@ -14,7 +14,7 @@ import (
 	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/api/client"
 	"github.com/selfware/selfware/cmd/selfware-node/progress"
-	"github.com/selfware/selfware/internal/shipping/backup"
+	"github.com/selfware/selfware/internal/shipping/clusterbackup"
 	"github.com/selfware/selfware/internal/shipping/fileapi"
 	"github.com/selfware/selfware/internal/shipping/upload"
 	"github.com/selfware/selfware/internal/textutil"
@@ -27,15 +27,15 @@ const restoreCheckTimeout = 20 * time.Second
 
 // saveWithFiles writes a backup with a snapshot and the folders that it needs.
 func saveWithFiles(c *cli.Context, cl *client.Client, sealed []byte) error {
-	needs, err := backup.NeedsOf(sealed)
+	needs, err := clusterbackup.NeedsOf(sealed)
 	if err != nil {
 		return fmt.Errorf("%w; use the version of selfware-node that the cluster runs", err)
 	}
 	shown := &transferProgress{c: c}
 	defer shown.end()
-	var missing []backup.Folder
+	var missing []clusterbackup.Folder
 	write := func(w io.Writer) (err error) {
-		missing, err = backup.Save(c.Context, cl, w, sealed, needs.Folders, shown.update)
+		missing, err = clusterbackup.Save(c.Context, cl, w, sealed, needs.Folders, shown.update)
 		return err
 	}
 	file := c.Args().First()
@@ -57,29 +57,29 @@ func saveWithFiles(c *cli.Context, cl *client.Client, sealed []byte) error {
 }
 
 // reportUnsavedFolders warns if a backup lacks files of earlier revisions, and fails if it lacks files that are in use.
-func reportUnsavedFolders(c *cli.Context, missing []backup.Folder) error {
-	current := slices.DeleteFunc(slices.Clone(missing), func(f backup.Folder) bool { return !f.Current })
+func reportUnsavedFolders(c *cli.Context, missing []clusterbackup.Folder) error {
+	current := slices.DeleteFunc(slices.Clone(missing), func(f clusterbackup.Folder) bool { return !f.Current })
 	if len(current) > 0 {
 		return fmt.Errorf("the backup was written, but it lacks the files of %s, because no reachable node has them intact\n"+
-			"start the nodes that are down, or apply the tree files again; then save another backup", describeTrees(backup.TreesOf(current)))
+			"start the nodes that are down, or apply the tree files again; then save another backup", describeTrees(clusterbackup.TreesOf(current)))
 	}
 	if len(missing) > 0 {
 		fmt.Fprintf(c.App.ErrWriter, "Warning: the backup lacks the files of some earlier revisions of %s, because no reachable node has them.\n",
-			describeTrees(backup.TreesOf(missing)))
+			describeTrees(clusterbackup.TreesOf(missing)))
 	}
 	return nil
 }
 
 // noteWhatBackupLacks says which files and volumes are not in a backup of the state alone.
 func noteWhatBackupLacks(c *cli.Context, sealed []byte) {
-	needs, _ := backup.NeedsOf(sealed) // the state of a newer version can be saved, but not read
+	needs, _ := clusterbackup.NeedsOf(sealed) // the state of a newer version can be saved, but not read
 	if len(needs.Folders) > 0 {
-		fmt.Fprintf(c.App.ErrWriter, "The files of %s are not in this backup. Add --with-files to include them.\n", describeTrees(backup.TreesOf(needs.Folders)))
+		fmt.Fprintf(c.App.ErrWriter, "The files of %s are not in this backup. Add --with-files to include them.\n", describeTrees(clusterbackup.TreesOf(needs.Folders)))
 	}
 	noteVolumesNotSaved(c, needs)
 }
 
-func noteVolumesNotSaved(c *cli.Context, needs backup.Needs) {
+func noteVolumesNotSaved(c *cli.Context, needs clusterbackup.Needs) {
 	if needs.Volumes > 0 {
 		fmt.Fprintf(c.App.ErrWriter, "The data of %s is not in a backup of the cluster. Save it with `selfware-node volumes export VOLUME`, or with the program's own tools.\n",
 			textutil.Count(needs.Volumes, "volume", "volumes"))
@@ -111,7 +111,7 @@ func openBackup(c *cli.Context, path string) (*openedBackup, error) {
 	}
 	buffered := bufio.NewReader(in)
 	var err error
-	if head, _ := buffered.Peek(len(backup.Magic)); string(head) == backup.Magic {
+	if head, _ := buffered.Peek(len(clusterbackup.Magic)); string(head) == clusterbackup.Magic {
 		err = b.readWithFiles(c.Context, path, buffered)
 	} else {
 		b.snapshot, err = readLimited(buffered, path, apitype.MaxSnapshot)
@@ -131,7 +131,7 @@ func (b *openedBackup) readWithFiles(ctx context.Context, path string, in io.Rea
 			return fmt.Errorf("cannot copy the backup to a temporary file: %w; give the name of a file instead, or set TMPDIR", err)
 		}
 	}
-	checked, err := backup.Open(ctx, b.files[len(b.files)-1])
+	checked, err := clusterbackup.Open(ctx, b.files[len(b.files)-1])
 	if err != nil {
 		return fmt.Errorf("cannot use the backup %s: %w; nothing was restored", path, err)
 	}
@@ -179,11 +179,11 @@ func uploadSavedFiles(c *cli.Context, cl *client.Client, deliveries []upload.Del
 
 // noteWhatRestoreLacks names the restored trees whose files no node has, and says that volumes were not restored.
 func noteWhatRestoreLacks(c *cli.Context, cl *client.Client, sealed []byte) {
-	needs, _ := backup.NeedsOf(sealed) // the cluster may be newer than this command
+	needs, _ := clusterbackup.NeedsOf(sealed) // the cluster may be newer than this command
 	ctx, cancel := context.WithTimeout(c.Context, restoreCheckTimeout)
 	defer cancel()
 	var lacking []string
-	for _, name := range backup.TreesOf(needs.Folders) {
+	for _, name := range clusterbackup.TreesOf(needs.Folders) {
 		var files fileapi.TreeFiles
 		err := upload.Retry(ctx, func() (_ bool, err error) {
 			files, err = upload.Remote{Client: cl, Tree: name}.Describe(ctx)

@@ -25,7 +25,7 @@ const (
 )
 
 // takeStep proposes the change of a step, and runs its commands once that is committed.
-func (w *worker) takeStep(ctx context.Context, self record.Host, t steps.Task, step steps.Step) error {
+func (w *imageLoop) takeStep(ctx context.Context, self record.Host, t steps.Task, step steps.Step) error {
 	if step.Op != "" {
 		if err := w.proposeChange(ctx, t, record.Change{Op: step.Op, Number: t.Move}); err != nil {
 			return err
@@ -43,7 +43,7 @@ func (w *worker) takeStep(ctx context.Context, self record.Host, t steps.Task, s
 	return nil
 }
 
-func (w *worker) runCommand(ctx context.Context, self record.Host, t steps.Task, command steps.Command) error {
+func (w *imageLoop) runCommand(ctx context.Context, self record.Host, t steps.Task, command steps.Command) error {
 	switch command {
 	case steps.Attach:
 		return w.attachImage(ctx, w.device.Attach)
@@ -71,12 +71,12 @@ func (w *worker) runCommand(ctx context.Context, self record.Host, t steps.Task,
 	case steps.Resize:
 		return w.device.Resize(ctx)
 	case steps.Unmount:
-		if !w.startJob(ctx, "unmount it", func(ctx context.Context) (func() error, error) { return nil, w.device.Unmount(ctx, w.folder) }) {
+		if !w.startOperation(ctx, "unmount it", func(ctx context.Context) (func() error, error) { return nil, w.device.Unmount(ctx, w.folder) }) {
 			wait.Sleep(ctx, retryInterval/4) // the last attempt has failed, and this step is taken again at once
 		}
 		return nil
 	case steps.Demote:
-		if w.job != nil { // it still unmounts, and wakes the worker
+		if w.operation != nil { // it still unmounts, and wakes the imageLoop
 			return nil
 		}
 		return w.device.Demote(ctx)
@@ -85,7 +85,7 @@ func (w *worker) runCommand(ctx context.Context, self record.Host, t steps.Task,
 }
 
 // attachImage prepares the machine and the image's state, and then calls attach.
-func (w *worker) attachImage(ctx context.Context, attach func(context.Context) error) error {
+func (w *imageLoop) attachImage(ctx context.Context, attach func(context.Context) error) error {
 	if err := w.node.kernel.loadModule(ctx); err != nil {
 		return err
 	}
@@ -96,7 +96,7 @@ func (w *worker) attachImage(ctx context.Context, attach func(context.Context) e
 	return attach(ctx)
 }
 
-func (w *worker) connectDevice(ctx context.Context, self record.Host, t steps.Task) error {
+func (w *imageLoop) connectDevice(ctx context.Context, self record.Host, t steps.Task) error {
 	if t.Peer.Key == "" {
 		return errors.New("the other node cannot keep mirrors at the moment")
 	}
@@ -127,11 +127,11 @@ func (w *worker) connectDevice(ctx context.Context, self record.Host, t steps.Ta
 
 // mustResizeStandby reports whether a standby that has been dropped should grow its device before it connects. DRBD would do
 // that at the next connection, but would then compare the whole new part.
-func (w *worker) mustResizeStandby(t steps.Task) bool {
+func (w *imageLoop) mustResizeStandby(t steps.Task) bool {
 	return !t.IsHome && t.Sync == record.Behind && w.device.Size() < w.device.ImageSize()
 }
 
-func (w *worker) updateTunnel(t steps.Task) error {
+func (w *imageLoop) updateTunnel(t steps.Task) error {
 	err := w.node.applyTunnel()
 	if err == nil {
 		w.link.peer = t.Peer
@@ -139,18 +139,18 @@ func (w *worker) updateTunnel(t steps.Task) error {
 	return err
 }
 
-func (w *worker) giveUpDevice(ctx context.Context) error {
+func (w *imageLoop) giveUpDevice(ctx context.Context) error {
 	if w.local.IsPrimary {
 		w.log.Warn("giving up a mirrored volume, and killing the processes that still use it")
 	}
 	w.link.isOpen = false
-	w.cancelJob()
+	w.cancelOperation()
 	w.releaseCopy()
 	return w.device.GiveUp(ctx, w.folder)
 }
 
 // resetImage gives a standby an image that receives all data at the next connection.
-func (w *worker) resetImage(ctx context.Context, t steps.Task) error {
+func (w *imageLoop) resetImage(ctx context.Context, t steps.Task) error {
 	if err := w.giveUpDevice(ctx); err != nil {
 		return err
 	}
@@ -175,8 +175,8 @@ func (w *worker) resetImage(ctx context.Context, t steps.Task) error {
 	return w.saveState(func(s *imageState) { s.IsComplete, s.Pair, s.VerifiedAt = true, t.Pair, time.Now().Unix() })
 }
 
-// shutDown removes the device when the node stops. The worker's goroutine has ended.
-func (w *worker) shutDown() {
+// shutDown removes the device when the node stops. The imageLoop's goroutine has ended.
+func (w *imageLoop) shutDown() {
 	ctx, cancel := context.WithTimeout(context.Background(), unmountPatience)
 	defer cancel()
 	if devices, _ := w.node.kernel.readDevices(); devices[w.device.Minor].IsPrimary && !devices[w.device.Minor].IsFrozen {

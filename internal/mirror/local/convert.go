@@ -20,17 +20,17 @@ import (
 // keepOutdated is how long an outdated image stays on the disk, like an outdated plain copy.
 const keepOutdated = 24 * time.Hour
 
-func (w *worker) plainDir() string { return filepath.Join(w.device.Dir, plainFolder) }
+func (w *imageLoop) plainDir() string { return filepath.Join(w.device.Dir, plainFolder) }
 
-func (w *worker) releaseCopy() {
+func (w *imageLoop) releaseCopy() {
 	if w.release != nil {
 		w.release()
 		w.release = nil
 	}
 }
 
-// conversionJob names the job that converts a volume.
-const conversionJob = "convert it"
+// conversionOperation names the operation that converts a volume.
+const conversionOperation = "convert it"
 
 // conversion describes one direction of a conversion.
 type conversion struct {
@@ -41,14 +41,14 @@ type conversion struct {
 	markComplete func(*imageState)
 }
 
-// convertVolume takes the next step of a conversion, and reports whether the worker should look again at once.
-func (w *worker) convertVolume(ctx context.Context, t steps.Task, c conversion) bool {
+// convertVolume takes the next step of a conversion, and reports whether the imageLoop should look again at once.
+func (w *imageLoop) convertVolume(ctx context.Context, t steps.Task, c conversion) bool {
 	if c.isComplete {
 		done := record.Change{Op: record.Converted, Number: t.GenerationBeingBuilt()}
 		return w.attemptStep(ctx, "commit the conversion", func() error { return w.proposeChange(ctx, t, done) })
 	}
 	w.releaseCopy() // an earlier conversion may have been cancelled
-	w.startJob(ctx, conversionJob, func(ctx context.Context) (func() error, error) {
+	w.startOperation(ctx, conversionOperation, func(ctx context.Context) (func() error, error) {
 		release, err := newConverter(w, t).run(ctx, c)
 		return func() error { w.release = release; return w.saveState(c.markComplete) }, err
 	})
@@ -56,7 +56,7 @@ func (w *worker) convertVolume(ctx context.Context, t steps.Task, c conversion) 
 }
 
 // fillImage converts a plain volume.
-func (w *worker) fillImage(ctx context.Context, t steps.Task) bool {
+func (w *imageLoop) fillImage(ctx context.Context, t steps.Task) bool {
 	return w.convertVolume(ctx, t, conversion{
 		isComplete:   w.state.IsComplete,
 		markComplete: func(s *imageState) { s.IsComplete, s.VerifiedAt = true, time.Now().Unix() },
@@ -67,7 +67,7 @@ func (w *worker) fillImage(ctx context.Context, t steps.Task) bool {
 }
 
 // emptyImage converts a mounted volume to a plain folder.
-func (w *worker) emptyImage(ctx context.Context, t steps.Task) bool {
+func (w *imageLoop) emptyImage(ctx context.Context, t steps.Task) bool {
 	dir := w.plainDir()
 	return w.convertVolume(ctx, t, conversion{
 		isComplete: w.state.Plain == t.Next, markComplete: func(s *imageState) { s.Plain = t.Next },
@@ -85,29 +85,29 @@ func (w *worker) emptyImage(ctx context.Context, t steps.Task) bool {
 }
 
 // forgetPlainCopy cleans up after a conversion, while the volume is and stays in its image.
-func (w *worker) forgetPlainCopy(ctx context.Context) {
+func (w *imageLoop) forgetPlainCopy(ctx context.Context) {
 	if w.local.IsMounted || w.state.Plain != 0 { // otherwise the plain folder that was converted is still in place
 		w.releaseCopy()
 	}
-	if w.job != nil && w.job.what == conversionJob {
-		w.cancelJob()
+	if w.operation != nil && w.operation.what == conversionOperation {
+		w.cancelOperation()
 	}
 	if _, err := os.Lstat(w.plainDir()); err == nil && w.saveState(func(s *imageState) { s.Plain = 0 }) == nil {
-		w.startJob(ctx, "delete a plain copy", func(context.Context) (func() error, error) { return nil, os.RemoveAll(w.plainDir()) })
+		w.startOperation(ctx, "delete a plain copy", func(context.Context) (func() error, error) { return nil, os.RemoveAll(w.plainDir()) })
 	}
 }
 
 // clearLeftover removes the device of an image that the plan has no task for, and reports whether it has deleted the image.
-func (w *worker) clearLeftover(ctx context.Context, plan *steps.Plan) (isDeleted bool) {
+func (w *imageLoop) clearLeftover(ctx context.Context, plan *steps.Plan) (isDeleted bool) {
 	w.waitsFor, w.progress = "", progress{}
-	w.cancelJob()
+	w.cancelOperation()
 	i := slices.IndexFunc(plan.Leftovers, func(l steps.Leftover) bool { return l.ID == w.id })
 	if i < 0 {
 		return false // the answer to the next report has it
 	}
 	w.attemptStep(ctx, "remove its image", func() (err error) {
-		if err = w.takeDownLeftover(ctx, plan.Leftovers[i]); err == nil && w.job == nil {
-			w.jobRetry = retry{}
+		if err = w.takeDownLeftover(ctx, plan.Leftovers[i]); err == nil && w.operation == nil {
+			w.operationRetry = retry{}
 			isDeleted, err = w.deleteIfDue(plan.Leftovers[i])
 		}
 		return err
@@ -116,7 +116,7 @@ func (w *worker) clearLeftover(ctx context.Context, plan *steps.Plan) (isDeleted
 }
 
 // takeDownLeftover removes the device. If a conversion to a plain folder has been committed, it puts that folder in place.
-func (w *worker) takeDownLeftover(ctx context.Context, l steps.Leftover) error {
+func (w *imageLoop) takeDownLeftover(ctx context.Context, l steps.Leftover) error {
 	devices, err := w.readSettledDevices()
 	if err != nil {
 		return err
@@ -146,7 +146,7 @@ func (w *worker) takeDownLeftover(ctx context.Context, l steps.Leftover) error {
 }
 
 // deleteIfDue deletes the image if the leader allows that, or if it has never had data that exists nowhere else.
-func (w *worker) deleteIfDue(l steps.Leftover) (isDeleted bool, err error) {
+func (w *imageLoop) deleteIfDue(l steps.Leftover) (isDeleted bool, err error) {
 	if l.IsOutdated && w.state.OutdatedAt == 0 && w.state.WasUsed {
 		return false, w.saveState(func(s *imageState) { s.OutdatedAt = time.Now().Unix() })
 	}

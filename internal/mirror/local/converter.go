@@ -11,11 +11,11 @@ import (
 	"github.com/selfware/selfware/internal/wait"
 )
 
-// converter is the job that builds one generation of a volume. If the record has an early copy, it copies the volume while the
+// converter is the operation that builds one generation of a volume. If the record has an early copy, it copies the volume while the
 // workers run, and waits for them to stop. It then holds the volume, and copies the rest.
 type converter struct {
-	w *worker
-	// task is the task with which the job began.
+	w *imageLoop
+	// task is the task with which the operation began.
 	task   steps.Task
 	copier *volume.Copier
 	// release ends the hold on the volume.
@@ -24,11 +24,11 @@ type converter struct {
 	holdError atomic.Pointer[error]
 }
 
-func newConverter(w *worker, t steps.Task) *converter {
+func newConverter(w *imageLoop, t steps.Task) *converter {
 	return &converter{w: w, task: t, copier: volume.NewCopier(w.folder), release: func() {}}
 }
 
-// addToReport may be called while the job runs.
+// addToReport may be called while the operation runs.
 func (c *converter) addToReport(r *steps.Report) {
 	r.Conversion = c.copier.Progress()
 	if err := c.holdError.Load(); err != nil {

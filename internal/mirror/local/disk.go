@@ -88,7 +88,7 @@ func probeDisk(path string) error {
 
 // probeStore probes the disk of the store while the node has images.
 func (n *Node) probeStore() error {
-	if len(n.listWorkers()) == 0 {
+	if len(n.listLoops()) == 0 {
 		return nil
 	}
 	return probeDisk(filepath.Join(n.cfg.Place.Store, mirrorsFolder, probeFile))

@@ -2,7 +2,7 @@
 // for each image. Package steps decides, and package drbd acts.
 //
 // The devices, the mounts and the tunnel belong to the kernel, so they outlive the agent and the keeper. Work that can
-// wait for a frozen device runs as a job beside the goroutine, which must stay free to end the freeze.
+// wait for a frozen device runs as an operation beside the goroutine, which must stay free to end the freeze.
 //
 // # Layout
 //

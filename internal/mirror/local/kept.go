@@ -21,24 +21,24 @@ import (
 
 const keptFolder = "kept"
 
-func (w *worker) asideDir() string {
+func (w *imageLoop) asideDir() string {
 	return filepath.Join(filepath.Dir(w.device.Dir), keptFolder, filepath.Base(w.device.Dir))
 }
 
 // hasCompleteCopy reports whether the image in a folder with this state could be promoted. It must not be attached.
-func (w *worker) hasCompleteCopy(dir string, s imageState) bool {
+func (w *imageLoop) hasCompleteCopy(dir string, s imageState) bool {
 	return s.IsComplete && s.WasUsed && w.node.kernel.newDevice(w.device.Minor, dir).IsConsistent()
 }
 
 // readAside returns the state of the image that is set aside, and whether that is a complete copy of this mirror.
-func (w *worker) readAside() (s imageState, isComplete bool) {
+func (w *imageLoop) readAside() (s imageState, isComplete bool) {
 	s, err := readState(w.asideDir())
 	isOwn := s.Cluster == w.state.Cluster && s.Node == w.state.Node && s.VolumeID == w.state.VolumeID
 	return s, err == nil && isOwn && w.hasCompleteCopy(w.asideDir(), s)
 }
 
-// swapWithAside sets the worker's folder aside, and puts the other folder in its place, with the state next. The device must not exist.
-func (w *worker) swapWithAside(next imageState) error {
+// swapWithAside sets the imageLoop's folder aside, and puts the other folder in its place, with the state next. The device must not exist.
+func (w *imageLoop) swapWithAside(next imageState) error {
 	aside := w.asideDir()
 	next.Minor, next.OutdatedAt = w.state.Minor, 0
 	if err := w.node.kernel.writeState(aside, next); err != nil {
@@ -55,7 +55,7 @@ func (w *worker) swapWithAside(next imageState) error {
 }
 
 // setCopyAside saves a complete image from being reset, if there is room for a new image. The device must not exist.
-func (w *worker) setCopyAside(t steps.Task) error {
+func (w *imageLoop) setCopyAside(t steps.Task) error {
 	earlier, hasEarlier := w.readAside()
 	space := steps.Report{HasSetAside: hasEarlier}
 	_, space.Free = w.device.MeasureSpace()
@@ -83,19 +83,19 @@ func (w *worker) setCopyAside(t steps.Task) error {
 }
 
 // hasRoomBesideAside reports whether the image can be completed while another image is set aside.
-func (w *worker) hasRoomBesideAside(t steps.Task) bool {
+func (w *imageLoop) hasRoomBesideAside(t steps.Task) bool {
 	allocated, _ := w.device.MeasureSpace()
 	_, free := w.node.kernel.newDevice(w.device.Minor, w.asideDir()).MeasureSpace()
 	return steps.Report{Free: allocated + free}.HasRoomToSetAside(imageSizeOf(t))
 }
 
 // mustRestoreAside reports whether an operator has promoted the copy that is still set aside.
-func (w *worker) mustRestoreAside(t steps.Task) bool {
+func (w *imageLoop) mustRestoreAside(t steps.Task) bool {
 	return t.IsHome && t.Forced && !t.InDoubt && t.ForcedCopy == record.SetAside && w.state.RestoredFor != t.ForcedPair
 }
 
 // restoreAside puts the promoted copy in place, and sets the present image aside.
-func (w *worker) restoreAside(ctx context.Context, t steps.Task) error {
+func (w *imageLoop) restoreAside(ctx context.Context, t steps.Task) error {
 	next, isComplete := w.readAside()
 	if !isComplete {
 		return fmt.Errorf("the promoted copy is no longer in %s; promote another copy", w.asideDir())
@@ -112,7 +112,7 @@ func (w *worker) restoreAside(ctx context.Context, t steps.Task) error {
 
 // deleteAsideIfDue deletes the image that is set aside after a day, or when the disk has reached its reserve. A complete
 // copy stays while the volume has no two current copies.
-func (w *worker) deleteAsideIfDue(ctx context.Context, t steps.Task) {
+func (w *imageLoop) deleteAsideIfDue(ctx context.Context, t steps.Task) {
 	if _, err := os.Lstat(w.asideDir()); err != nil || !t.IsProtected() || !w.local.IsSynced() {
 		return
 	}
@@ -122,7 +122,7 @@ func (w *worker) deleteAsideIfDue(ctx context.Context, t steps.Task) {
 	}
 }
 
-func (w *worker) deleteAside() error {
+func (w *imageLoop) deleteAside() error {
 	_ = os.Remove(filepath.Join(w.asideDir(), stateFile)) // first, so that the rest is no longer a copy; RemoveAll reports an error
 	err := os.RemoveAll(w.asideDir())
 	_ = os.Remove(filepath.Dir(w.asideDir())) // it stays if it has other images
@@ -130,14 +130,14 @@ func (w *worker) deleteAside() error {
 }
 
 // isWorthKeeping reports whether a replaced image should stay for a day.
-func (w *worker) isWorthKeeping() bool {
+func (w *imageLoop) isWorthKeeping() bool {
 	_, hasAside := w.readAside()
 	allocated, free := w.device.MeasureSpace()
 	return (free > 0 || allocated == 0) && (hasAside || w.hasCompleteCopy(w.device.Dir, w.state))
 }
 
 // reportCopies adds the copies that an operator could promote to a report.
-func (w *worker) reportCopies(r *steps.Report) {
+func (w *imageLoop) reportCopies(r *steps.Report) {
 	plan := w.node.plan.Load()
 	_, hasTask := findTask(plan, w.id)
 	r.Pair, r.IsKept = w.state.Pair, plan != nil && !hasTask && w.hasCompleteCopy(w.device.Dir, w.state)

@@ -10,7 +10,7 @@ import (
 	"github.com/selfware/selfware/internal/mirror/tunnel"
 )
 
-// This file lists what the workers ask of the kernel, so that tests can put a model in its place.
+// This file lists what the loops ask of the kernel, so that tests can put a model in its place.
 
 // kernel has the operations that concern the whole machine.
 type kernel struct {
@@ -44,7 +44,7 @@ func (k kernel) newDevice(minor int, dir string) device {
 	return device{minor, dir, k.commandsFor(drbd.Device{Minor: minor, Dir: dir})}
 }
 
-// deviceCommands has the methods of drbd.Device that the workers call.
+// deviceCommands has the methods of drbd.Device that the loops call.
 type deviceCommands interface {
 	ImageSize() int64
 	MeasureSpace() (allocated, free int64)

@@ -12,7 +12,7 @@ import (
 func (n *Node) shareLeaseWithGuard(ctx context.Context) {
 	for pause := watchInterval; wait.Sleep(ctx, pause); {
 		pause = time.Second
-		if len(n.listWorkers()) > 0 {
+		if len(n.listLoops()) > 0 {
 			drbd.ExtendLease(n.cfg.LeaseEnd())
 			pause = watchInterval
 		}

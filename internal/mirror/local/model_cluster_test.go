@@ -120,7 +120,7 @@ func (n *modelNode) start() {
 			agent.key, agent.kernel = n.key, n.newKernel(killAgent)
 			n.cluster.change(func() { n.agent = agent })
 			agent.keepImages(alive)
-			wait.Sleep(ctx, watchInterval) // until its jobs have ended
+			wait.Sleep(ctx, watchInterval) // until its operations have ended
 		}
 	})
 }

@@ -13,7 +13,7 @@ import (
 )
 
 // modelDevice gives its commands to the model of DRBD. The content of its image is a real folder, which Mount renames. So
-// whatever a worker deletes or overwrites is really gone.
+// whatever an imageLoop deletes or overwrites is really gone.
 type modelDevice struct {
 	deviceCommands // is nil, so a command that the model lacks panics
 	node           *modelNode

@@ -28,7 +28,7 @@ func newFirewallOpening() *uplink.Opening {
 func (n *Node) keepFirewallOpen(ctx context.Context) {
 	var last retry
 	for opening := newFirewallOpening(); wait.Sleep(ctx, firewallInterval); {
-		if len(n.listWorkers()) > 0 && last.noteResult("open", opening.Restore()) {
+		if len(n.listLoops()) > 0 && last.noteResult("open", opening.Restore()) {
 			n.cfg.Log.Warn("cannot let mirrored volumes through the machine's firewall", "why", last.err)
 		}
 	}

@@ -50,10 +50,10 @@ type Node struct {
 	cfg     Config
 	kernel  kernel
 	folders volume.ImageHelper
-	key     tunnel.Key // set before the first worker starts
+	key     tunnel.Key // set before the first imageLoop starts
 	// plan is the newest plan, or nil. A value is never modified.
 	plan atomic.Pointer[steps.Plan]
-	// wake makes superviseWorkers look at the plan.
+	// wake makes superviseLoops look at the plan.
 	wake chan struct{}
 	// stopping ends when Stop is called. running is held while Run may change a device.
 	stopping context.Context
@@ -64,15 +64,15 @@ type Node struct {
 	tunnelMu   sync.Mutex
 	disk       diskWatch
 
-	mu      sync.Mutex
-	workers map[uint64]*worker // by the id of the mirror
+	mu    sync.Mutex
+	loops map[uint64]*imageLoop // by the id of the mirror
 }
 
 // New returns a Node. It touches no disk.
 func New(cfg Config) *Node {
 	n := &Node{
 		cfg: cfg, kernel: realKernel, folders: volume.NewImageHelper(cfg.Place, cfg.InUse, cfg.Log),
-		wake: make(chan struct{}, 1), workers: make(map[uint64]*worker),
+		wake: make(chan struct{}, 1), loops: make(map[uint64]*imageLoop),
 	}
 	n.stopping, n.stop = context.WithCancel(context.Background())
 	return n
@@ -98,15 +98,15 @@ func (n *Node) Run(ctx context.Context) {
 	n.keepImages(ctx)
 }
 
-// keepImages runs the workers until ctx ends.
+// keepImages runs the loops until ctx ends.
 func (n *Node) keepImages(ctx context.Context) {
 	var all sync.WaitGroup
 	defer all.Wait()
 	for _, image := range n.listImages() {
-		n.startWorker(ctx, &all, newWorker(n, image, true))
+		n.startLoop(ctx, &all, newImageLoop(n, image, true))
 	}
 	all.Go(func() { n.followPlans(ctx) })
-	n.superviseWorkers(ctx, &all)
+	n.superviseLoops(ctx, &all)
 }
 
 // Stop unmounts and removes all devices, because the node stops together with its children.
@@ -118,7 +118,7 @@ func (n *Node) Stop() {
 		return
 	}
 	var all sync.WaitGroup
-	for _, w := range n.listWorkers() {
+	for _, w := range n.listLoops() {
 		all.Go(w.shutDown)
 	}
 	all.Wait()
@@ -127,21 +127,21 @@ func (n *Node) Stop() {
 	}
 }
 
-func (n *Node) listWorkers() []*worker {
+func (n *Node) listLoops() []*imageLoop {
 	n.mu.Lock()
 	defer n.mu.Unlock()
-	var all []*worker
-	for _, id := range slices.Sorted(maps.Keys(n.workers)) {
-		all = append(all, n.workers[id])
+	var all []*imageLoop
+	for _, id := range slices.Sorted(maps.Keys(n.loops)) {
+		all = append(all, n.loops[id])
 	}
 	return all
 }
 
 // Reports describes the node's images.
 func (n *Node) Reports() (all []steps.Report) {
-	for _, w := range n.listWorkers() {
+	for _, w := range n.listLoops() {
 		r := *w.report.Load()
-		if fault := n.disk.fault.Load(); fault != nil { // the worker may be waiting for the disk
+		if fault := n.disk.fault.Load(); fault != nil { // the imageLoop may be waiting for the disk
 			r.Fault, r.FaultSince = (*fault).Error(), n.disk.workedAt.Load()
 		}
 		all = append(all, r)
@@ -184,22 +184,22 @@ func (n *Node) followPlans(ctx context.Context) {
 		if p := n.plan.Load(); p != nil && (p.Self.Key != self.Key || p.Self.Endpoint != self.Endpoint) {
 			change = &record.Change{Op: record.Register, Host: &self}
 		}
-		if p := n.plan.Load(); p != nil && len(p.Tasks) > 0 && len(n.listWorkers()) == 0 {
-			wait.Sleep(ctx, retryInterval) // lets the first worker start, because the leader holds a request without reports for a minute
+		if p := n.plan.Load(); p != nil && len(p.Tasks) > 0 && len(n.listLoops()) == 0 {
+			wait.Sleep(ctx, retryInterval) // lets the first imageLoop start, because the leader holds a request without reports for a minute
 		}
 		if n.askLeader(ctx, change) == nil {
 			pause = retryInterval
 			continue
 		}
 		wait.Sleep(ctx, pause)
-		if len(n.listWorkers()) == 0 { // the leader's version or the cluster's level may be too low for a long time
+		if len(n.listLoops()) == 0 { // the leader's version or the cluster's level may be too low for a long time
 			pause = min(2*pause, 3*time.Second)
 		}
 	}
 }
 
-// superviseWorkers starts a worker for each new task, and wakes the workers whose plan or device has changed.
-func (n *Node) superviseWorkers(ctx context.Context, all *sync.WaitGroup) {
+// superviseLoops starts an imageLoop for each new task, and wakes the loops whose plan or device has changed.
+func (n *Node) superviseLoops(ctx context.Context, all *sync.WaitGroup) {
 	var seenPlan string
 	var seenDevices map[int]steps.Device
 	for ctx.Err() == nil {
@@ -207,17 +207,17 @@ func (n *Node) superviseWorkers(ctx context.Context, all *sync.WaitGroup) {
 		hasNewPlan := plan != nil && plan.Digest != seenPlan
 		if hasNewPlan {
 			seenPlan = plan.Digest
-			n.startWorkersFor(ctx, all, plan)
+			n.startLoopsFor(ctx, all, plan)
 		}
-		devices, _ := n.kernel.readDevices() // each worker reports that error
-		workers := n.listWorkers()
-		for _, w := range workers {
+		devices, _ := n.kernel.readDevices() // each imageLoop reports that error
+		loops := n.listLoops()
+		for _, w := range loops {
 			if hasNewPlan || devices[w.device.Minor] != seenDevices[w.device.Minor] {
 				wait.Wake(w.wake)
 			}
 		}
 		seenDevices = devices
-		if len(workers) == 0 {
+		if len(loops) == 0 {
 			wait.SleepUntilWoken(ctx, n.wake, 0)
 		} else {
 			wait.SleepUntilWoken(ctx, n.wake, watchInterval)
@@ -225,36 +225,36 @@ func (n *Node) superviseWorkers(ctx context.Context, all *sync.WaitGroup) {
 	}
 }
 
-func (n *Node) startWorkersFor(ctx context.Context, all *sync.WaitGroup, plan *steps.Plan) {
+func (n *Node) startLoopsFor(ctx context.Context, all *sync.WaitGroup, plan *steps.Plan) {
 	for _, t := range plan.Tasks {
-		workers := n.listWorkers()
-		if slices.ContainsFunc(workers, func(w *worker) bool { return w.id == t.ID }) {
+		loops := n.listLoops()
+		if slices.ContainsFunc(loops, func(w *imageLoop) bool { return w.id == t.ID }) {
 			continue
 		}
 		devices, _ := n.kernel.readDevices()
 		taken, minor := slices.Collect(maps.Keys(devices)), 0
-		for _, w := range workers {
+		for _, w := range loops {
 			taken = append(taken, w.device.Minor)
 		}
 		for slices.Contains(taken, minor) {
 			minor++
 		}
-		n.startWorker(ctx, all, newWorker(n, imageState{
+		n.startLoop(ctx, all, newImageLoop(n, imageState{
 			Cluster: n.cfg.Place.Cluster, Node: n.cfg.Place.Node, ID: t.ID, Volume: t.Volume, VolumeID: t.VolumeID, Minor: minor,
 		}, false))
 	}
 }
 
-func (n *Node) startWorker(ctx context.Context, all *sync.WaitGroup, w *worker) {
+func (n *Node) startLoop(ctx context.Context, all *sync.WaitGroup, w *imageLoop) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
-	n.workers[w.id] = w
+	n.loops[w.id] = w
 	all.Go(func() {
 		for w.run(ctx) {
 			n.mu.Lock()
 			_, isWanted := findTask(n.plan.Load(), w.id) // it may have come back while the image was being deleted
 			if !isWanted {
-				delete(n.workers, w.id)
+				delete(n.loops, w.id)
 			}
 			n.mu.Unlock()
 			if !isWanted {

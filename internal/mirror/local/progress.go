@@ -48,9 +48,9 @@ func (p *progress) stallAt(now time.Time) steps.Stall {
 }
 
 // reportProgress adds a stalled standby and a blocked move to a report.
-func (w *worker) reportProgress(r *steps.Report) {
+func (w *imageLoop) reportProgress(r *steps.Report) {
 	r.Stall = w.progress.stallAt(time.Now())
-	err := cmp.Or(w.stepRetry.err, w.jobRetry.err)
+	err := cmp.Or(w.stepRetry.err, w.operationRetry.err)
 	if w.progress.move == 0 || err == nil || errors.As(err, new(leaderError)) || time.Since(w.progress.movingSince) < movePatience {
 		return
 	}

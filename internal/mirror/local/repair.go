@@ -17,10 +17,10 @@ import (
 // This file reports the state of a volume's file system, and repairs it at an operator's request. The repair writes through
 // DRBD, so it changes both copies.
 
-// repairPatience is how long a repair waits until the worker has time for it.
+// repairPatience is how long a repair waits until the imageLoop has time for it.
 const repairPatience = 30 * time.Second
 
-// fileSystemCare is what a worker needs to look after its file system.
+// fileSystemCare is what an imageLoop needs to look after its file system.
 type fileSystemCare struct {
 	// repairs has no buffer. Other goroutines send a channel with room for the result.
 	repairs chan chan repairResult
@@ -34,8 +34,8 @@ type repairResult struct {
 }
 
 // reportFileSystem adds the use and the damage of the file system to a report.
-func (w *worker) reportFileSystem(r *steps.Report) {
-	if drbd.IsDamage(w.jobRetry.err) {
+func (w *imageLoop) reportFileSystem(r *steps.Report) {
+	if drbd.IsDamage(w.operationRetry.err) {
 		r.Damage = "its file system is so damaged that it cannot be mounted"
 	}
 	var space unix.Statfs_t
@@ -53,7 +53,7 @@ func (w *worker) reportFileSystem(r *steps.Report) {
 // Repair checks and repairs the file system of a volume whose home is this node, and says what it has done. The volume's
 // workers must be stopped. A repair that has begun goes on after ctx ends.
 func (n *Node) Repair(ctx context.Context, volume string) (summary string, err error) {
-	for _, w := range n.listWorkers() {
+	for _, w := range n.listLoops() {
 		if t, _ := findTask(n.plan.Load(), w.id); t.IsHome && t.Volume == volume {
 			return w.requestRepair(ctx)
 		}
@@ -61,7 +61,7 @@ func (n *Node) Repair(ctx context.Context, volume string) (summary string, err e
 	return "", errors.New("its home has no image of it; see selfware-node status")
 }
 
-func (w *worker) requestRepair(ctx context.Context) (summary string, err error) {
+func (w *imageLoop) requestRepair(ctx context.Context) (summary string, err error) {
 	done := make(chan repairResult, 1)
 	select {
 	case w.care.repairs <- done:
@@ -78,15 +78,15 @@ func (w *worker) requestRepair(ctx context.Context) (summary string, err error) 
 	}
 }
 
-// repairIfRequested starts a repair. mountIfDue mounts the volume again when that job has ended.
-func (w *worker) repairIfRequested(ctx context.Context, t steps.Task) {
+// repairIfRequested starts a repair. mountIfDue mounts the volume again when that operation has ended.
+func (w *imageLoop) repairIfRequested(ctx context.Context, t steps.Task) {
 	canMount := steps.MustMount(t, steps.Local{Device: w.local.Device})
-	if !canMount || t.Phase != record.Active || w.job != nil {
+	if !canMount || t.Phase != record.Active || w.operation != nil {
 		return
 	}
 	select {
 	case done := <-w.care.repairs:
-		w.startJob(ctx, "repair it", func(ctx context.Context) (func() error, error) {
+		w.startOperation(ctx, "repair it", func(ctx context.Context) (func() error, error) {
 			summary, err := w.repairFileSystem(ctx, t.Volume)
 			w.log.Info("the repair of a volume has ended", "result", summary, "err", err)
 			done <- repairResult{summary, err}
@@ -96,7 +96,7 @@ func (w *worker) repairIfRequested(ctx context.Context, t steps.Task) {
 	}
 }
 
-func (w *worker) repairFileSystem(ctx context.Context, volume string) (summary string, err error) {
+func (w *imageLoop) repairFileSystem(ctx context.Context, volume string) (summary string, err error) {
 	if err := w.node.folders.WaitUnused(ctx, volume); err != nil {
 		return "", fmt.Errorf("%w; stop its children first", err)
 	}

@@ -7,9 +7,9 @@ import (
 
 // This file makes sure that neither a write nor a failover needs free disk space.
 
-// restoreSettings undoes what a connection has done to the settings of a primary device. It is no job, because it must also
-// run during a job.
-func (w *worker) restoreSettings() {
+// restoreSettings undoes what a connection has done to the settings of a primary device. It is no operation, because it must also
+// run during an operation.
+func (w *imageLoop) restoreSettings() {
 	if w.local.IsPrimary && !w.local.IsFrozen && w.isRestoringSettings.CompareAndSwap(false, true) {
 		go func() {
 			defer w.isRestoringSettings.Store(false)
@@ -18,10 +18,10 @@ func (w *worker) restoreSettings() {
 	}
 }
 
-// maintainSpace starts a job for the image's disk space if one is due, and reports whether one is due.
-func (w *worker) maintainSpace(ctx context.Context) (isDue bool) {
+// maintainSpace starts an operation for the image's disk space if one is due, and reports whether one is due.
+func (w *imageLoop) maintainSpace(ctx context.Context) (isDue bool) {
 	start := func(what string, work func() error) {
-		w.startJob(ctx, what, func(context.Context) (func() error, error) { return nil, work() })
+		w.startOperation(ctx, what, func(context.Context) (func() error, error) { return nil, work() })
 	}
 	_, noMountPoint := os.Lstat(w.folder)
 	switch expired, volume := w.device.FindExpiredImage(), w.state.Volume; {

@@ -74,7 +74,7 @@ var errNoStore = errors.New("the node's store is not open yet")
 
 // claimFolder creates the folder of a new image. If the image exists after all, because the store's disk was mounted
 // late, it loads its state instead. A folder that belongs to another node is moved aside.
-func (w *worker) claimFolder() error {
+func (w *imageLoop) claimFolder() error {
 	if !store.Exists(w.node.cfg.Place.Store) {
 		return errNoStore
 	}
@@ -115,7 +115,7 @@ func writeState(dir string, s imageState) error {
 }
 
 // saveState changes the state of the image durably. After an error, the state is unchanged.
-func (w *worker) saveState(change func(*imageState)) error {
+func (w *imageLoop) saveState(change func(*imageState)) error {
 	next := w.state
 	change(&next)
 	if next == w.state {

@@ -49,7 +49,7 @@ func (c *Coordinator) Import(ctx context.Context, name, node string, replace boo
 	t.steps.mu.Lock()
 	owner.streamed = transfer.Generation
 	t.steps.mu.Unlock()
-	s, err := t.awaitSnapshot(ctx, func(s *snapshot) bool { return !s.volumes.hasTransfer(transfer.Generation) })
+	s, err := t.awaitSituation(ctx, func(s *situation) bool { return !s.volumes.hasTransfer(transfer.Generation) })
 	if err != nil {
 		return fmt.Errorf("%w: the archive of %s was sent, but its import was not confirmed (%v)", cluster.ErrUncertain, name, err)
 	}
@@ -87,8 +87,8 @@ func (t *term) importEndedError(name string, owner *ownedImport) error {
 // streamImport sends the archive to the target, as soon as that expects it. It gives up if the transfer ends.
 func (t *term) streamImport(ctx context.Context, transfer fsm.Transfer, owner *ownedImport, archive io.Reader) error {
 	name := transfer.Volumes[0]
-	hasEnded := func(s *snapshot) bool { return !s.volumes.hasTransfer(transfer.Generation) }
-	s, err := t.awaitSnapshot(ctx, func(s *snapshot) bool {
+	hasEnded := func(s *situation) bool { return !s.volumes.hasTransfer(transfer.Generation) }
+	s, err := t.awaitSituation(ctx, func(s *situation) bool {
 		incoming := s.store(transfer.To).accepted.Volumes.Incoming
 		return hasEnded(s) || slices.ContainsFunc(incoming, func(in plan.Transfer) bool { return in.Generation == transfer.Generation })
 	})
@@ -102,7 +102,7 @@ func (t *term) streamImport(ctx context.Context, transfer fsm.Transfer, owner *o
 	var watcher sync.WaitGroup
 	watcher.Go(func() {
 		defer cancel()
-		_, _ = t.awaitSnapshot(streaming, hasEnded) // any error also ends the stream
+		_, _ = t.awaitSituation(streaming, hasEnded) // any error also ends the stream
 	})
 	client := t.c.clientFor(transfer.To)
 	defer t.c.closeClient(client)
@@ -156,7 +156,7 @@ func (c *Coordinator) Export(ctx context.Context, name string, w io.Writer) erro
 	}
 	brief, cancel := context.WithTimeout(ctx, callTimeout)
 	defer cancel()
-	_, err = t.awaitSnapshot(brief, func(s *snapshot) bool {
+	_, err = t.awaitSituation(brief, func(s *situation) bool {
 		return slices.ContainsFunc(s.store(volume.Home).accepted.Volumes.All, isCurrent)
 	})
 	if err != nil && (ctx.Err() != nil || t.ctx.Err() != nil) {

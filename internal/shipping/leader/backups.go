@@ -157,7 +157,7 @@ func openRepository(b *tree.Backup, secrets []fsm.Sealed, unseal Unsealer) plan.
 }
 
 // advanceBackups submits the steps of backups that are due. The caller holds term.refreshing and steps.mu.
-func (t *term) advanceBackups(s *snapshot) {
+func (t *term) advanceBackups(s *situation) {
 	for _, run := range s.volumes.backups.activeRuns() {
 		step := nextBackupStep(s, run)
 		if step.Op != "" && !t.steps.submitting[run.Step] {
@@ -168,7 +168,7 @@ func (t *term) advanceBackups(s *snapshot) {
 }
 
 // nextBackupStep returns the step of a run that the reports call for. Its Op is "" if there is none.
-func nextBackupStep(s *snapshot, run activeRun) fsm.BackupChange {
+func nextBackupStep(s *situation, run activeRun) fsm.BackupChange {
 	step, report := fsm.BackupChange{Path: run.job.Path, Step: run.Step}, s.store(run.To).transferOf(run.Number)
 	nodes := []string{run.To}
 	switch isCopying := run.Phase == fsm.BackupCopying; {

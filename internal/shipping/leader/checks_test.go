@@ -59,7 +59,7 @@ func TestProgress(t *testing.T) {
 			}
 			test.change(f)
 			staged := f.stage(shop("a"))
-			p := progressOf(f.snapshot(), staged)
+			p := progressOf(f.situation(), staged)
 			if p.Ready != (test.kind == nil) || !errors.Is(p.Err, test.kind) || !strings.Contains(fmt.Sprint(p.Err), test.says) || len(p.Nodes) != 4 {
 				t.Errorf("got %+v, want %v with %q", p, test.kind, test.says)
 			}
@@ -88,7 +88,7 @@ func TestUpdateIsRefusedIfFilesDoNotFitBesideVolume(t *testing.T) {
 		}
 		f.fetches(test.full, plan.Fetch{Folder: folder(test.digit), Failed: "full", NoSpace: true})
 		staged := f.stage(withVolume(test.digit))
-		if p := progressOf(f.snapshot(), staged); !errors.Is(p.Err, test.want) || p.Ready != (test.want == nil) {
+		if p := progressOf(f.situation(), staged); !errors.Is(p.Err, test.want) || p.Ready != (test.want == nil) {
 			t.Errorf("%+v: the progress is %+v", test, p)
 		}
 	}
@@ -142,7 +142,7 @@ func TestChangesOfVoters(t *testing.T) {
 			if test.change != nil {
 				test.change(f)
 			}
-			got := whyVotersStay(f.snapshot(), strings.Fields(test.next))
+			got := whyVotersStay(f.situation(), strings.Fields(test.next))
 			if (got == "") != (test.waits == "") || !strings.Contains(got, test.waits) {
 				t.Errorf("the change waits for %q, want %q", got, test.waits)
 			}
@@ -189,7 +189,7 @@ func TestStepsOfTransfers(t *testing.T) {
 			test.report.Generation = 2
 			f.stores["n5"].report.Transfers = []plan.TransferReport{{Generation: 1, Ready: true}, test.report}
 			f.stores["n5"].failingFor = test.failingFor
-			s := f.snapshot()
+			s := f.situation()
 			transfer := s.volumes.transfers[0]
 			transfer.Kind, transfer.Phase = test.kind, test.phase
 			if op, why := nextStep(s, transfer, test.owner); op != test.want || (why != "") != (op == fsm.VolumeAbort) {

@@ -136,7 +136,7 @@ func (c *Coordinator) WhileLocalAnswers(ctx context.Context) context.Context {
 	}
 	ctx, cancel := context.WithCancelCause(ctx)
 	go func() {
-		_, err := t.awaitSnapshot(ctx, func(s *snapshot) bool { return s.store(s.self).hangs() })
+		_, err := t.awaitSituation(ctx, func(s *situation) bool { return s.store(s.self).hangs() })
 		if err == nil {
 			cancel(errLocalHangs)
 		}

@@ -88,8 +88,8 @@ func (f *fixture) hang(id string) {
 	f.stores[id] = &status{failure: "timeout", failingFor: unreachableAfter}
 }
 
-// snapshot scans what has changed, as a term does.
-func (f *fixture) snapshot() *snapshot {
+// situation scans what has changed, as a term does.
+func (f *fixture) situation() *situation {
 	paths, _ := f.M.TakeChanged()
 	f.scanner.changed.add(paths)
 	stagedTrees := make(map[string]bool)
@@ -97,7 +97,7 @@ func (f *fixture) snapshot() *snapshot {
 		stagedTrees[spec.tree] = true
 	}
 	f.scanner.scan(stagedTrees)
-	s := &snapshot{
+	s := &situation{
 		self: "n1", roster: f.scanner.roster, voters: f.voters, keepers: make(map[string]bool), volumes: f.scanner.volumes,
 		stores: maps.Clone(f.stores), staged: make(map[*stagedSpec]demandSet),
 	}
@@ -115,7 +115,7 @@ func (f *fixture) snapshot() *snapshot {
 
 // plans describes the folders of all plans, such as "n1:ab n4:(a)". Parentheses mark a prefetch.
 func (f *fixture) plans() string {
-	s := f.snapshot()
+	s := f.situation()
 	plans := planFolders(s)
 	var nodes []string
 	for _, n := range s.roster.All() {

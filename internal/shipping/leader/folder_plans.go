@@ -15,7 +15,7 @@ const maxSources = 4
 
 // folderPlanner computes Plan.Folders for all nodes.
 type folderPlanner struct {
-	*snapshot
+	*situation
 	retained folderSet
 	// wants has the folders of each node, by id.
 	wants map[string]map[plan.Folder]urgency
@@ -25,9 +25,9 @@ type folderPlanner struct {
 }
 
 // planFolders returns Plan.Folders by node id, for the nodes that must keep something.
-func planFolders(s *snapshot) map[string][]plan.Wanted {
+func planFolders(s *situation) map[string][]plan.Wanted {
 	p := folderPlanner{
-		snapshot: s, retained: s.retainedFolders(), wants: make(map[string]map[plan.Folder]urgency),
+		situation: s, retained: s.retainedFolders(), wants: make(map[string]map[plan.Folder]urgency),
 		available: make(map[plan.Folder][]*fsm.Node), workers: make(map[plan.Folder][]string),
 	}
 	for _, t := range s.trees {

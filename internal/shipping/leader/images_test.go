@@ -37,9 +37,9 @@ func TestNodesKeepTheImageForTheirArchitectureAndAllMounts(t *testing.T) {
 
 func TestSnapshotKnowsWhetherClusterHasImages(t *testing.T) {
 	f := newFixture(t, 3)
-	before := f.snapshot().hasImages()
+	before := f.situation().hasImages()
 	f.applyTree(shopWithImage())
-	if after := f.snapshot().hasImages(); before || !after {
+	if after := f.situation().hasImages(); before || !after {
 		t.Errorf("hasImages is %v before the apply, and %v after it", before, after)
 	}
 }
@@ -51,7 +51,7 @@ func TestNodeThatLacksOneMountDoesNotHaveTheFiles(t *testing.T) {
 	}
 	staged := f.stage(shopWithImage())
 	f.have("n4", "a", "c")
-	if p := progressOf(f.snapshot(), staged); !errors.Is(p.Err, ErrPending) {
+	if p := progressOf(f.situation(), staged); !errors.Is(p.Err, ErrPending) {
 		t.Errorf("the apply does not wait for the mount: %+v", p)
 	}
 	f.applyTree(shopWithImage())
@@ -78,7 +78,7 @@ func TestMoveWaitsForAllMounts(t *testing.T) {
 	wantStep := func(want fsm.VolumeOp, targetHas ...string) {
 		t.Helper()
 		f.have("n5", targetHas...).report.Transfers = []plan.TransferReport{{Generation: 2, Copied: true}}
-		s := f.snapshot()
+		s := f.situation()
 		if op, why := nextStep(s, s.volumes.transfers[0], nil); op != want {
 			t.Errorf("with %v the step is %q (%s), want %q", targetHas, op, why, want)
 		}

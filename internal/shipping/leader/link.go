@@ -77,7 +77,7 @@ type link struct {
 func newLink(t *term, id string) *link { return &link{t: t, id: id, wake: make(chan struct{}, 1)} }
 
 // volumePlan returns the part of the node's plan that is about volumes.
-func (l *link) volumePlan(s *snapshot) plan.Volumes {
+func (l *link) volumePlan(s *situation) plan.Volumes {
 	if l.volumesState != s.volumes || l.volumesRoster != s.roster {
 		l.volumes, l.volumesState, l.volumesRoster = s.volumes.planFor(l.id, s.roster, l.t.c.cfg.Unseal), s.volumes, s.roster
 	}

@@ -15,7 +15,7 @@ import (
 // during one commit share the next.
 func (t *term) recordMarks() {
 	for {
-		s, err := t.awaitSnapshot(t.ctx, func(s *snapshot) bool { return len(unrecordedMarks(s)) > 0 })
+		s, err := t.awaitSituation(t.ctx, func(s *situation) bool { return len(unrecordedMarks(s)) > 0 })
 		if err != nil {
 			return
 		}
@@ -32,7 +32,7 @@ func (t *term) recordMarks() {
 
 // unrecordedMarks returns the reported marks that are higher than those in the state, one for each volume at most. Only
 // the report of a volume's home counts.
-func unrecordedMarks(s *snapshot) []fsm.VolumeMark {
+func unrecordedMarks(s *situation) []fsm.VolumeMark {
 	if !s.volumes.recordsMarks {
 		return nil
 	}

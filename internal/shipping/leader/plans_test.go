@@ -16,7 +16,7 @@ import (
 func TestTreeWithoutFilesIsNotFollowed(t *testing.T) {
 	f := newFixture(t, 3)
 	f.applyTree(statetest.Shop("api"))
-	if s := f.snapshot(); s.isUsed() || len(planFolders(s)) > 0 || f.scanner.changed.add([]string{"shop/api"}) {
+	if s := f.situation(); s.isUsed() || len(planFolders(s)) > 0 || f.scanner.changed.add([]string{"shop/api"}) {
 		t.Errorf("a tree without files causes work: %+v", s)
 	}
 }
@@ -39,7 +39,7 @@ func TestOnlyFilesThatAChildNeedsNowAreUrgent(t *testing.T) {
 	f.place("shop/api", "n4")
 	f.stage(shop("b"))
 	f.have("n1", "a", "b")
-	for node, folders := range planFolders(f.snapshot()) {
+	for node, folders := range planFolders(f.situation()) {
 		for _, w := range folders {
 			if want := node == "n4" && w.Folder == folder("a"); w.Urgent != want {
 				t.Errorf("%s on %s: urgent is %v", w.Digest, node, w.Urgent)
@@ -53,7 +53,7 @@ func TestPlanNamesVolumesWhoseHomeIsDown(t *testing.T) {
 	f := newFixture(t, 3)
 	f.lose("n2")
 	state := volumeState{volumes: []fsm.Volume{{Name: "shop/a", Home: "n3"}, {Name: "shop/b", Home: "n2"}, {Name: "shop/c", Home: "unknown"}}}
-	if got := state.planFor("n1", f.snapshot().roster, nil).HomeIsDown; !slices.Equal(got, []string{"shop/b", "shop/c"}) {
+	if got := state.planFor("n1", f.situation().roster, nil).HomeIsDown; !slices.Equal(got, []string{"shop/b", "shop/c"}) {
 		t.Errorf("the plan names %q", got)
 	}
 }
@@ -64,7 +64,7 @@ func TestDamageIsDescribedWithItsNodes(t *testing.T) {
 		f.fetches(id, plan.Fetch{Folder: folder("a"), Damage: damage})
 	}
 	for digit, want := range map[string]string{"a": "on n2 and n4, x was changed", "b": ""} {
-		if got := describeDamage(f.snapshot(), folder(digit)); got != want {
+		if got := describeDamage(f.situation(), folder(digit)); got != want {
 			t.Errorf("the damage of %s is %q, want %q", digit, got, want)
 		}
 	}
@@ -73,7 +73,7 @@ func TestDamageIsDescribedWithItsNodes(t *testing.T) {
 func TestDeletedTreeIsForgotten(t *testing.T) {
 	f := newFixture(t, 3)
 	f.applyTree(shop("a"))
-	f.snapshot()
+	f.situation()
 	f.Apply(fsm.Command{Type: fsm.TypeDeleteTree, Name: "shop"})
 	f.wantPlans("")
 }
@@ -111,14 +111,14 @@ func TestOnlyVotersKeepAllArchitectures(t *testing.T) {
 	f.wantPlans("n1:ab n2:ab n3:ab n4:(a) n5:(b)")
 }
 
-func TestTwoStandbysAmongManyNodes(t *testing.T) {
+func TestTwoPrefetchersAmongManyNodes(t *testing.T) {
 	f := newFixture(t, 12)
 	f.voters = f.voters[:1]
 	f.have("n7", "a")
 	f.have("n9", "a")
 	f.applyTree(shop("a"))
 	f.place("shop/api", "n1")
-	f.wantPlans("n1:a n7:(a) n9:(a)") // a new leader finds the standbys of the previous one
+	f.wantPlans("n1:a n7:(a) n9:(a)") // a new leader finds the prefetchers of the previous one
 
 	f.have("n7")
 	f.have("n9")
@@ -127,7 +127,7 @@ func TestTwoStandbysAmongManyNodes(t *testing.T) {
 
 	f.lose("n7")
 	if got := f.plans(); strings.Count(got, "(a)") != 2 || !strings.Contains(got, "n9:") || strings.Contains(got, "n7:") {
-		t.Errorf("after the loss of the standby n7, the plans are %s", got)
+		t.Errorf("after the loss of the prefetcher n7, the plans are %s", got)
 	}
 }
 
@@ -139,7 +139,7 @@ func TestStagedFolderSpreadsFromTheLeader(t *testing.T) {
 	f.wantPlans("n1:b")
 	f.have("n1", "b")
 	f.wantPlans("n1:b n2:b n3:b n4:b n5:(b)")
-	if got := planFolders(f.snapshot())["n4"][0].Sources; len(got) != 1 || got[0].ID != "n1" {
+	if got := planFolders(f.situation())["n4"][0].Sources; len(got) != 1 || got[0].ID != "n1" {
 		t.Errorf("the sources are %v, want n1", got)
 	}
 	f.stages.current(time.Now().Add(stageTime))
@@ -150,13 +150,13 @@ func TestWorkerNodeFetchesOnlyWhereItIsExpected(t *testing.T) {
 	f := newFixture(t, 4)
 	f.applyTree(shop("a"))
 	leader := f.have("n1", "a")
-	f.snapshot().roster.Node("n4").Worker = true
-	plans := planFolders(f.snapshot())
+	f.situation().roster.Node("n4").Worker = true
+	plans := planFolders(f.situation())
 	if !slices.Equal(plans["n1"][0].Workers, []string{"n4"}) || len(plans["n4"]) > 0 {
 		t.Errorf("before n1 has accepted its plan: %+v", plans)
 	}
 	leader.readers = map[plan.Folder][]string{folder("a"): {"n4"}}
-	if got := planFolders(f.snapshot())["n4"]; len(got) != 1 || len(got[0].Sources) != 1 {
+	if got := planFolders(f.situation())["n4"]; len(got) != 1 || len(got[0].Sources) != 1 {
 		t.Errorf("after n1 has accepted its plan, n4 has %+v", got)
 	}
 }
@@ -168,23 +168,23 @@ func TestScanReadsOnlyChangedPaths(t *testing.T) {
 	spec.Children[0].Replicas = 6
 	f.applyTree(spec)
 	f.place("shop/api/1", "n4")
-	before := f.snapshot()
+	before := f.situation()
 	f.place("shop/api/2", "n4")
-	if !f.snapshot().givesSameFolderPlans(before) {
+	if !f.situation().givesSameFolderPlans(before) {
 		t.Error("a second instance on the same node made the plans be computed again")
 	}
 	f.place("shop/api/3", "n2")
 	f.M.ForgetChanged()
-	f.snapshot()
+	f.situation()
 	if hosts := f.scanner.trees["shop"].hosts["shop/api"]; hosts["n2"] > 0 {
 		t.Errorf("the scanner read a path that was not reported as changed: %v", hosts)
 	}
 	f.scanner.changed.add([]string{"shop/api/3"})
 	for i, step := range []func(){func() { f.applyTree(shop("b")) }, func() { f.lose("n4") }, func() { f.applyTree(spec) }} {
 		step()
-		followed, scanner := f.snapshot().trees, f.scanner
+		followed, scanner := f.situation().trees, f.scanner
 		f.scanner = newScanner(f.M)
-		if fresh := f.snapshot().trees; !reflect.DeepEqual(followed, fresh) {
+		if fresh := f.situation().trees; !reflect.DeepEqual(followed, fresh) {
 			t.Errorf("after step %d: %+v, but a new scanner has %+v", i, followed["shop"], fresh["shop"])
 		}
 		f.scanner = scanner
@@ -209,7 +209,7 @@ func movingFixture(t *testing.T) *fixture {
 func TestPlansOfAMove(t *testing.T) {
 	f := movingFixture(t)
 	f.wantPlans("n1:a n2:a n3:a n4:a n5:a")
-	s := f.snapshot()
+	s := f.situation()
 	source, target := s.volumes.planFor("n4", s.roster, nil), s.volumes.planFor("n5", s.roster, nil)
 	if !source.All[0].Here || len(source.Incoming) > 0 || source.Outgoing[0].Peer.ID != "n5" || source.LastGeneration != 2 {
 		t.Errorf("the source has %+v", source)

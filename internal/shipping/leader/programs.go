@@ -10,10 +10,10 @@ import (
 )
 
 // maxPrefetchers is the largest number of eligible nodes that all prefetch a child's folder. If there are more, only
-// standbyCount nodes do.
+// prefetcherCount nodes do.
 const (
-	maxPrefetchers = 8
-	standbyCount   = 2
+	maxPrefetchers  = 8
+	prefetcherCount = 2
 )
 
 // program is a worker of a spec that has files or an image. It stands for all instances of the worker.

@@ -39,7 +39,7 @@ type NodeProgress struct {
 }
 
 // progressOf returns the progress of staged specs.
-func progressOf(s *snapshot, staged []*stagedSpec) Progress {
+func progressOf(s *situation, staged []*stagedSpec) Progress {
 	var p Progress
 	var awaited []string
 	wanted := wantedForStaged(s, staged)
@@ -73,7 +73,7 @@ func progressOf(s *snapshot, staged []*stagedSpec) Progress {
 
 // wantedForStaged returns the folders of staged specs that each node should have. A node whose architecture is not known
 // yet may need the folder for any architecture.
-func wantedForStaged(s *snapshot, staged []*stagedSpec) map[string]folderSet {
+func wantedForStaged(s *situation, staged []*stagedSpec) map[string]folderSet {
 	wanted := make(map[string]folderSet)
 	add := func(id string, f plan.Folder) {
 		if wanted[id] == nil {
@@ -97,7 +97,7 @@ func wantedForStaged(s *snapshot, staged []*stagedSpec) map[string]folderSet {
 }
 
 // nodeProgress returns how far a node has come with some folders.
-func nodeProgress(s *snapshot, id string, folders []plan.Folder) NodeProgress {
+func nodeProgress(s *situation, id string, folders []plan.Folder) NodeProgress {
 	st := s.store(id)
 	n := NodeProgress{Name: s.nodeName(id)}
 	for _, f := range folders {
@@ -144,7 +144,7 @@ func (n NodeProgress) describe() string {
 
 // checkMajority returns nothing if a majority of the voters keeps a folder. Otherwise it describes the voters to wait for,
 // or returns an error if waiting will not help.
-func checkMajority(s *snapshot, spec *stagedSpec, f plan.Folder) (awaited []string, err error) {
+func checkMajority(s *situation, spec *stagedSpec, f plan.Folder) (awaited []string, err error) {
 	kept, needed := s.countKept(f, s.voters), majorityOf(s.voters)
 	if kept >= needed {
 		return nil, nil
@@ -175,7 +175,7 @@ func checkMajority(s *snapshot, spec *stagedSpec, f plan.Folder) (awaited []stri
 
 // checkRoomBesideVolumes returns an error if a new folder does not fit on a node that has the volumes of its worker. The
 // update would stop the worker, which can start on no other node.
-func checkRoomBesideVolumes(s *snapshot, spec *stagedSpec, f plan.Folder) error {
+func checkRoomBesideVolumes(s *situation, spec *stagedSpec, f plan.Folder) error {
 	if s.isCurrent(f) {
 		return nil
 	}

@@ -21,7 +21,7 @@ const (
 )
 
 // awaitReports asks the nodes that have not reported yet, and waits briefly for them.
-func (c *Coordinator) awaitReports(ctx context.Context) (*snapshot, error) {
+func (c *Coordinator) awaitReports(ctx context.Context) (*situation, error) {
 	t, err := c.leadingTerm()
 	if err != nil {
 		return nil, err
@@ -29,7 +29,7 @@ func (c *Coordinator) awaitReports(ctx context.Context) (*snapshot, error) {
 	t.hurryReports()
 	brief, cancel := context.WithTimeout(ctx, reportsWait)
 	defer cancel()
-	s, err := t.awaitSnapshot(brief, (*snapshot).hasAllReports)
+	s, err := t.awaitSituation(brief, (*situation).hasAllReports)
 	if errors.Is(err, context.DeadlineExceeded) {
 		err = ctx.Err()
 	}
@@ -59,7 +59,7 @@ func (c *Coordinator) Holders(ctx context.Context, f plan.Folder) ([]plan.Peer, 
 	if err != nil {
 		return nil, err
 	}
-	s := t.refresh().snapshot
+	s := t.refresh().situation
 	if len(s.holders(f)) == 0 {
 		s, err = c.awaitReports(ctx)
 	}
@@ -123,7 +123,7 @@ func (c *Coordinator) Shortages() (all []Shortage) {
 	}
 	s := t.latest.Load()
 	for _, f := range slices.SortedFunc(maps.Keys(s.shortSince), plan.Folder.Compare) {
-		short := Shortage{Folder: f, Kept: s.countKept(f, s.voters), Damage: describeDamage(s.snapshot, f)}
+		short := Shortage{Folder: f, Kept: s.countKept(f, s.voters), Damage: describeDamage(s.situation, f)}
 		for _, n := range s.holders(f) {
 			short.Holders = append(short.Holders, n.Name)
 		}
@@ -136,7 +136,7 @@ func (c *Coordinator) Shortages() (all []Shortage) {
 }
 
 // describeDamage returns Shortage.Damage. It names the first damage that it finds, with all nodes that report the same.
-func describeDamage(s *snapshot, f plan.Folder) string {
+func describeDamage(s *situation, f plan.Folder) string {
 	var first string
 	var nodes []string
 	for _, n := range s.roster.All() {
@@ -153,7 +153,7 @@ func describeDamage(s *snapshot, f plan.Folder) string {
 }
 
 // findShortages returns published.shortSince, given its previous value.
-func findShortages(s *snapshot, previous map[plan.Folder]time.Time, now time.Time) map[plan.Folder]time.Time {
+func findShortages(s *situation, previous map[plan.Folder]time.Time, now time.Time) map[plan.Folder]time.Time {
 	since := make(map[plan.Folder]time.Time)
 	for _, t := range s.trees {
 		for f := range t.current {

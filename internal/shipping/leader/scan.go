@@ -151,7 +151,7 @@ func (s *scanner) forgetTrees(isGone func(name string) bool) {
 func (s *scanner) untrack(c *treeCache) {
 	s.changed.setFollowed(c.name, false)
 	delete(s.tracked, c.name)
-	c.workers, c.hosts, c.runs, c.standbys, c.files = nil, nil, nil, nil, nil
+	c.workers, c.hosts, c.runs, c.prefetchers, c.files = nil, nil, nil, nil, nil
 }
 
 // loadTree reads a tree that is new or was edited.
@@ -224,17 +224,17 @@ func (s *scanner) updateWorkers(paths []string) {
 }
 
 // treeFiles returns what each tree asks of the stores, by name. It computes only what has changed. hasFiles is used to
-// choose standbys; while it is nil, none are chosen.
+// choose prefetchers; while it is nil, none are chosen.
 func (s *scanner) treeFiles(hasFiles func(node, treeName string, files []tree.Files) bool) map[string]*treeFiles {
 	all := make(map[string]*treeFiles, len(s.tracked))
 	in := placement.Input{HasFiles: hasFiles}
 	for name, c := range s.tracked {
 		if c.files == nil {
-			if short := c.dropStaleStandbys(s.roster); len(short) > 0 && hasFiles != nil {
+			if short := c.dropStalePrefetchers(s.roster); len(short) > 0 && hasFiles != nil {
 				if in.Nodes == nil {
 					s.machine.View(func(v fsm.View) { in.Nodes = placementNodes(v) })
 				}
-				c.addStandbys(short, in)
+				c.addPrefetchers(short, in)
 			}
 			c.files = c.computeFiles(s.roster)
 		}

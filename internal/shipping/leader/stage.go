@@ -129,7 +129,7 @@ func (c *Coordinator) Stage(specs ...*tree.Spec) (Progress, error) {
 		return Progress{}, err
 	}
 	defer wait.Wake(t.wake) // the loop sets the timer for the expiry
-	return progressOf(t.refresh().snapshot, staged), nil
+	return progressOf(t.refresh().situation, staged), nil
 }
 
 // Changed returns a channel that is closed when a report, a plan or the leader next changes. Call it before the method
@@ -184,7 +184,7 @@ func (t *term) submitIfReady(ctx context.Context, specs []*tree.Spec, submit fun
 	if err != nil {
 		return false, err
 	}
-	progress := progressOf(t.refresh().snapshot, staged)
+	progress := progressOf(t.refresh().situation, staged)
 	if t.ctx.Err() != nil {
 		return false, cluster.ErrNotLeader
 	}

@@ -39,7 +39,7 @@ type term struct {
 	verifier    verifier
 	lastSeq     atomic.Uint64 // of the versions of plans
 	statuses    sync.Map      // node id -> *status
-	// statusChanged is set when a link has published a status that the latest snapshot lacks.
+	// statusChanged is set when a link has published a status that the latest situation lacks.
 	statusChanged atomic.Bool
 	// localUse is when the API last asked for the local store, or nil.
 	localUse atomic.Pointer[time.Time]
@@ -62,10 +62,10 @@ type term struct {
 
 // published is the result of a refresh.
 type published struct {
-	*snapshot
+	*situation
 	// shortSince says since when each folder of a current spec has not been on a majority of the voters.
 	shortSince map[plan.Folder]time.Time
-	// replaced is closed when there is a newer snapshot, or the term has ended.
+	// replaced is closed when there is a newer situation, or the term has ended.
 	replaced chan struct{}
 }
 
@@ -76,8 +76,8 @@ func newTerm(ctx context.Context, c *Coordinator, number uint64) *term {
 		steps:   transferSteps{submitting: make(map[uint64]bool), imports: make(map[string]*ownedImport)},
 		scanner: newScanner(c.cfg.Cluster.Machine()), links: make(map[string]*link), candidates: make(map[string]time.Time),
 	}
-	first := &snapshot{self: c.cfg.NodeID, roster: t.scanner.roster, volumes: t.scanner.volumes}
-	t.latest.Store(&published{snapshot: first, replaced: make(chan struct{})})
+	first := &situation{self: c.cfg.NodeID, roster: t.scanner.roster, volumes: t.scanner.volumes}
+	t.latest.Store(&published{situation: first, replaced: make(chan struct{})})
 	return t
 }
 
@@ -131,11 +131,11 @@ func (t *term) refresh() *published {
 		return previous
 	}
 	statusChanged := t.statusChanged.Swap(false)
-	s := t.takeSnapshot(previous.snapshot, staged, statusChanged)
-	samePlans := s.generation == previous.generation && s.givesSameFolderPlans(previous.snapshot)
+	s := t.readSituation(previous.situation, staged, statusChanged)
+	samePlans := s.generation == previous.generation && s.givesSameFolderPlans(previous.situation)
 	next := previous
 	if !samePlans || statusChanged || s.volumes != previous.volumes {
-		next = &published{snapshot: s, shortSince: previous.shortSince, replaced: make(chan struct{})}
+		next = &published{situation: s, shortSince: previous.shortSince, replaced: make(chan struct{})}
 		if !samePlans {
 			t.folderPlans, next.shortSince = planFolders(s), findShortages(s, previous.shortSince, time.Now())
 		}
@@ -149,10 +149,10 @@ func (t *term) refresh() *published {
 	return next
 }
 
-// takeSnapshot combines the results of the last scan with the voters and the reports.
-func (t *term) takeSnapshot(previous *snapshot, staged []*stagedSpec, statusChanged bool) *snapshot {
+// readSituation combines the results of the last scan with the voters and the reports.
+func (t *term) readSituation(previous *situation, staged []*stagedSpec, statusChanged bool) *situation {
 	scan := t.scanner
-	s := &snapshot{self: t.c.cfg.NodeID, generation: scan.generation, roster: scan.roster, volumes: scan.volumes, stores: previous.stores}
+	s := &situation{self: t.c.cfg.NodeID, generation: scan.generation, roster: scan.roster, volumes: scan.volumes, stores: previous.stores}
 	if statusChanged {
 		s.stores = make(map[string]*status, len(t.links))
 		for id := range t.links {
@@ -160,7 +160,7 @@ func (t *term) takeSnapshot(previous *snapshot, staged []*stagedSpec, statusChan
 		}
 	}
 	s.voters, s.keepers = t.readServers()
-	// Standbys are chosen once all nodes have reported, so that a new leader finds those that its predecessor chose.
+	// Prefetchers are chosen once all nodes have reported, so that a new leader finds those that its predecessor chose.
 	if !t.surveyed && (statusChanged || s.roster != previous.roster) && s.hasAllReports() {
 		t.surveyed = true
 		for _, c := range scan.tracked {
@@ -184,7 +184,7 @@ func (t *term) takeSnapshot(previous *snapshot, staged []*stagedSpec, statusChan
 	return s
 }
 
-// readServers returns snapshot.voters and snapshot.keepers.
+// readServers returns situation.voters and situation.keepers.
 func (t *term) readServers() (voters []string, keepers map[string]bool) {
 	keepers = make(map[string]bool)
 	now := time.Now()
@@ -207,7 +207,7 @@ func (t *term) readServers() (voters []string, keepers map[string]bool) {
 }
 
 // updateLinks gives each node's link its plan.
-func (t *term) updateLinks(s *snapshot) {
+func (t *term) updateLinks(s *situation) {
 	for id, l := range t.links {
 		if n := s.roster.Node(id); n == nil || n.State == fsm.NodeGone {
 			l.stop()
@@ -259,23 +259,23 @@ func (t *term) hurryReports() {
 	defer t.refreshing.Unlock()
 	if !t.hurried && !t.ended {
 		t.hurried = true
-		t.updateLinks(t.latest.Load().snapshot)
+		t.updateLinks(t.latest.Load().situation)
 	}
 }
 
-// awaitSnapshot refreshes the snapshot, and returns the first snapshot for which done is true.
-func (t *term) awaitSnapshot(ctx context.Context, done func(*snapshot) bool) (*snapshot, error) {
+// awaitSituation refreshes the situation, and returns the first situation for which done is true.
+func (t *term) awaitSituation(ctx context.Context, done func(*situation) bool) (*situation, error) {
 	for s := t.refresh(); ; s = t.latest.Load() {
 		if t.ctx.Err() != nil {
-			return s.snapshot, cluster.ErrNotLeader
+			return s.situation, cluster.ErrNotLeader
 		}
-		if done(s.snapshot) {
-			return s.snapshot, nil
+		if done(s.situation) {
+			return s.situation, nil
 		}
 		select {
 		case <-s.replaced:
 		case <-ctx.Done():
-			return s.snapshot, ctx.Err()
+			return s.situation, ctx.Err()
 		}
 	}
 }

@@ -41,7 +41,7 @@ type ownedImport struct {
 }
 
 // advanceTransfers submits the steps that are due. The caller holds term.refreshing.
-func (t *term) advanceTransfers(s *snapshot) {
+func (t *term) advanceTransfers(s *situation) {
 	t.steps.mu.Lock()
 	defer t.steps.mu.Unlock()
 	for _, transfer := range s.volumes.transfers {
@@ -72,7 +72,7 @@ func (t *term) submitStep(key uint64, step fsm.Command) {
 	if err != nil {
 		wait.Sleep(t.ctx, stepRetry)
 	}
-	t.refresh() // first, so that the step is not taken again from an older snapshot
+	t.refresh() // first, so that the step is not taken again from an older situation
 	t.steps.mu.Lock()
 	delete(t.steps.submitting, key)
 	t.steps.mu.Unlock()
@@ -81,7 +81,7 @@ func (t *term) submitStep(key uint64, step fsm.Command) {
 
 // nextStep returns the step of a transfer that the reports call for, if any, and the reason for an abort. owner is nil
 // unless a handler on this leader imports the transfer's volume.
-func nextStep(s *snapshot, t fsm.Transfer, owner *ownedImport) (op fsm.VolumeOp, why string) {
+func nextStep(s *situation, t fsm.Transfer, owner *ownedImport) (op fsm.VolumeOp, why string) {
 	report := s.volumes.withMirrors(t, s.store(t.To).transferOf(t.Generation))
 	isImport := t.Kind == fsm.TransferImport
 	switch {
@@ -116,7 +116,7 @@ func nextStep(s *snapshot, t fsm.Transfer, owner *ownedImport) (op fsm.VolumeOp,
 }
 
 // whyStoresFail describes the first of the nodes whose store is unusable or has not answered for a time, or returns "".
-func whyStoresFail(s *snapshot, nodes []string, patience time.Duration) string {
+func whyStoresFail(s *situation, nodes []string, patience time.Duration) string {
 	for _, id := range nodes {
 		switch st := s.store(id); {
 		case st.unusable:
@@ -130,7 +130,7 @@ func whyStoresFail(s *snapshot, nodes []string, patience time.Duration) string {
 
 // targetHasFiles reports whether the target of a move has the files of the volumes' workers. It returns a reason if the
 // target will not get them.
-func targetHasFiles(s *snapshot, t fsm.Transfer) (has bool, whyNever string) {
+func targetHasFiles(s *situation, t fsm.Transfer) (has bool, whyNever string) {
 	has = true
 	for _, program := range s.volumes.programs[t.Generation] {
 		hasThese, why := targetHasFilesOf(s, t, program)
@@ -140,7 +140,7 @@ func targetHasFiles(s *snapshot, t fsm.Transfer) (has bool, whyNever string) {
 }
 
 // targetHasFilesOf is like targetHasFiles, for one program.
-func targetHasFilesOf(s *snapshot, t fsm.Transfer, program *tree.Program) (has bool, whyNever string) {
+func targetHasFilesOf(s *situation, t fsm.Transfer, program *tree.Program) (has bool, whyNever string) {
 	st := s.store(t.To)
 	if !isShipped(program) {
 		return true, ""

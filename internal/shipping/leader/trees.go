@@ -39,8 +39,8 @@ type treeCache struct {
 	workers map[string]worker // by path
 	hosts   map[string]map[string]int
 	runs    map[run]int
-	// standbys has the nodes that prefetch for a worker with many eligible nodes, by the worker's path in the spec.
-	standbys map[string][]string
+	// prefetchers has the nodes that prefetch for a worker with many eligible nodes, by the worker's path in the spec.
+	prefetchers map[string][]string
 
 	// files is nil if it must be computed again.
 	files *treeFiles
@@ -178,7 +178,7 @@ func (c *treeCache) addDemands(demands demandSet, programs []program, roster *fs
 		case p.failsOver():
 			nodes := p.eligibleNodes(roster, maxPrefetchers+1)
 			if len(nodes) > maxPrefetchers {
-				nodes = c.standbys[p.path]
+				nodes = c.prefetchers[p.path]
 			}
 			for _, node := range nodes {
 				demands.add(node, c.name, p.files(), forFailover)

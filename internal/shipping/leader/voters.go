@@ -19,7 +19,7 @@ func (c *Coordinator) WhyNotVoter(id string) (why string, failed bool) {
 	if t == nil {
 		return "", false
 	}
-	return whyNotVoter(t.refresh().snapshot, id)
+	return whyNotVoter(t.refresh().situation, id)
 }
 
 // ChangeServers calls change, which changes raft's configuration so that the given nodes vote. If that would put a
@@ -33,7 +33,7 @@ func (c *Coordinator) ChangeServers(ctx context.Context, voters []string, change
 		return "", err
 	}
 	defer t.unlockVoters()
-	if why := whyVotersStay(t.refresh().snapshot, voters); why != "" {
+	if why := whyVotersStay(t.refresh().situation, voters); why != "" {
 		return why, nil
 	}
 	return "", change()
@@ -41,7 +41,7 @@ func (c *Coordinator) ChangeServers(ctx context.Context, voters []string, change
 
 // protectedFolders returns the folders that a change of voters must keep on a majority. A folder that no reachable node
 // has is left out, unless a voter that may have it has not reported yet.
-func protectedFolders(s *snapshot) []plan.Folder {
+func protectedFolders(s *situation) []plan.Folder {
 	folders := s.retainedFolders()
 	for staged := range s.staged {
 		if staged.submitted.Load() {
@@ -55,7 +55,7 @@ func protectedFolders(s *snapshot) []plan.Folder {
 }
 
 // whyNotVoter is Coordinator.WhyNotVoter.
-func whyNotVoter(s *snapshot, id string) (why string, failed bool) {
+func whyNotVoter(s *situation, id string) (why string, failed bool) {
 	lacking := slices.DeleteFunc(protectedFolders(s), func(f plan.Folder) bool { return s.store(id).kept[f] })
 	if len(lacking) == 0 {
 		return "", false
@@ -65,7 +65,7 @@ func whyNotVoter(s *snapshot, id string) (why string, failed bool) {
 }
 
 // whyVotersStay returns why the voters must not become next now, or "" if they may.
-func whyVotersStay(s *snapshot, next []string) string {
+func whyVotersStay(s *situation, next []string) string {
 	for _, id := range next {
 		if slices.Contains(s.voters, id) {
 			continue

@@ -79,8 +79,8 @@ func (j *job) copyBackup() (plan.Instant, error) {
 		return plan.Instant{}, err
 	}
 	mv, bases := j.newMover(volumes), make(map[string]uint64)
-	mv.openMirror = func(ctx context.Context, v plan.Volume, _ bool) (*mirror, error) {
-		c, err := j.openBackupMirror(ctx, v, spares[v.Name])
+	mv.openTargetCopy = func(ctx context.Context, v plan.Volume, _ bool) (*targetCopy, error) {
+		c, err := j.openBackupCopy(ctx, v, spares[v.Name])
 		if err != nil {
 			return nil, err
 		}
@@ -90,13 +90,13 @@ func (j *job) copyBackup() (plan.Instant, error) {
 		}
 		return c, nil
 	}
-	if err := mv.closeMirrors(mv.makeAllPasses()); err != nil {
+	if err := mv.closeTargetCopies(mv.makeAllPasses()); err != nil {
 		return plan.Instant{}, err
 	}
 	for i, v := range volumes {
 		s := j.stampFor(v)
 		s.Instant, s.SharesFilesWith = mv.instant, bases[v.Name]
-		if err := cmp.Or(writeManifest(j.dir(v), mv.mirrors[i]), j.ctx.Err()); err != nil {
+		if err := cmp.Or(writeManifest(j.dir(v), mv.copies[i]), j.ctx.Err()); err != nil {
 			return plan.Instant{}, err
 		}
 		if err := writeStamp(j.dir(v), s); err != nil {
@@ -159,16 +159,16 @@ func (m *Manager) earlierBackupJobsLocked(name string, generation uint64) (jobs 
 	return jobs
 }
 
-// openBackupMirror opens the job's folder for a volume. If have is nil, it hashes what the folder has.
-func (j *job) openBackupMirror(ctx context.Context, v plan.Volume, have *folder.Manifest) (*mirror, error) {
+// openBackupCopy opens the job's folder for a volume. If have is nil, it hashes what the folder has.
+func (j *job) openBackupCopy(ctx context.Context, v plan.Volume, have *folder.Manifest) (*targetCopy, error) {
 	if have == nil {
-		return openMirror(ctx, j.dataDir(v), j.m.cfg.InBackground)
+		return openTargetCopy(ctx, j.dataDir(v), j.m.cfg.InBackground)
 	}
 	writes, err := linux.WatchWrites(j.dataDir(v), maxSeparateSyncs)
 	if err != nil {
 		return nil, err
 	}
-	return newMirror(j.dataDir(v), have, true, writes), nil
+	return newTargetCopy(j.dataDir(v), have, true, writes), nil
 }
 
 // openBase returns the recorded backup of a volume on this node, and its number. That is 0 if there is no such backup.
@@ -195,7 +195,7 @@ func readManifest(dir string) (*folder.Manifest, error) {
 }
 
 // writeManifest stores the manifest of a complete backup. If nothing has changed, it copies the file of the previous backup.
-func writeManifest(dir string, c *mirror) (err error) {
+func writeManifest(dir string, c *targetCopy) (err error) {
 	var encoded []byte
 	if isSameManifest(c.have, c.base.manifest) {
 		encoded, err = os.ReadFile(filepath.Join(filepath.Dir(c.base.root), manifestFile))

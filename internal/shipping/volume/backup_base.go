@@ -14,21 +14,21 @@ import (
 )
 
 // This file lets a backup use the files of the previous backup, which must stay whole until the new one is recorded. An
-// unchanged file becomes a hard link to it. A changed file is copied first, and the mirror then changes that copy. So a
-// mirror with a base never writes to a file that it has not created itself.
+// unchanged file becomes a hard link to it. A changed file is copied first, and the targetCopy then changes that copy. So a
+// targetCopy with a base never writes to a file that it has not created itself.
 
 // backupBase is the previous backup of a volume on this node. Its manifest is empty if there is none.
 type backupBase struct {
 	root     string
 	manifest *folder.Manifest
 	space    *spaceGuard
-	// isOwn has the files that the mirror has created, and that no other backup has.
+	// isOwn has the files that the targetCopy has created, and that no other backup has.
 	isOwn map[string]bool
 	// mustCopy is set for a restore, whose files will be written and so must not be links to those of the backup.
 	mustCopy bool
 }
 
-// replacesFile reports whether the mirror needs another inode to turn old, which may be nil, into e. b may be nil.
+// replacesFile reports whether the targetCopy needs another inode to turn old, which may be nil, into e. b may be nil.
 func (b *backupBase) replacesFile(old, e *folder.Entry) bool {
 	if b == nil || e.Kind != folder.File {
 		return false
@@ -53,7 +53,7 @@ func (b *backupBase) findFile(name string) *folder.Entry {
 
 // takeFromBase replaces old, which may be nil, by the base's file with the path of e. It returns the entry of that file, or
 // nil if the caller must create the file.
-func (c *mirror) takeFromBase(old, e *folder.Entry) (*folder.Entry, error) {
+func (c *targetCopy) takeFromBase(old, e *folder.Entry) (*folder.Entry, error) {
 	c.file.close()
 	if err := c.markDirty(path.Dir(e.Path)); err != nil {
 		return nil, err

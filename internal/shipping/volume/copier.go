@@ -26,7 +26,7 @@ import (
 type Copier struct {
 	source string
 	// target is nil unless the early passes have succeeded. settled has the files that a pass need not read again.
-	target   *mirror
+	target   *targetCopy
 	settled  map[inode]settledFile
 	progress atomic.Pointer[string]
 }
@@ -61,7 +61,7 @@ func (c *Copier) CopyEarly(ctx context.Context, dir string) (err error) {
 	if err := os.Mkdir(data, privateMode); err != nil {
 		return err
 	}
-	if c.target, err = openMirror(ctx, data, nil); err != nil {
+	if c.target, err = openTargetCopy(ctx, data, nil); err != nil {
 		return err
 	}
 	for pass := 1; pass <= maxEarlyPasses && err == nil; pass++ {

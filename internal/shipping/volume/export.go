@@ -111,10 +111,10 @@ func (j *job) copyForExport(v plan.Volume) error {
 	}
 	mv := j.newMover(j.transfer.Volumes)
 	mv.isTemporary = true
-	mv.openMirror = func(ctx context.Context, v plan.Volume, _ bool) (*mirror, error) {
-		return openMirror(ctx, j.dataDir(v), nil)
+	mv.openTargetCopy = func(ctx context.Context, v plan.Volume, _ bool) (*targetCopy, error) {
+		return openTargetCopy(ctx, j.dataDir(v), nil)
 	}
-	return mv.closeMirrors(mv.makeAllPasses())
+	return mv.closeTargetCopies(mv.makeAllPasses())
 }
 
 // waitInstalled returns the stamp of a generation of a volume. It waits if that generation is about to be installed.

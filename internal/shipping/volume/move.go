@@ -30,12 +30,12 @@ const (
 type mover struct {
 	*job
 	volumes []plan.Volume
-	mirrors []*mirror
+	copies  []*targetCopy
 	source  sourceClient
 	space   spaceGuard
 	passes  int
-	// openMirror returns the mirror for a volume.
-	openMirror func(ctx context.Context, v plan.Volume, final bool) (*mirror, error)
+	// openTargetCopy returns the targetCopy for a volume.
+	openTargetCopy func(ctx context.Context, v plan.Volume, final bool) (*targetCopy, error)
 	// isTemporary is set if the copy need not survive a crash.
 	isTemporary bool
 	// instant says when the source was frozen for the last pass of a backup.
@@ -54,14 +54,14 @@ func (j *job) copyFromSource(volumes []plan.Volume) error {
 		return err
 	}
 	mv := j.newMover(volumes)
-	mv.openMirror = func(ctx context.Context, v plan.Volume, final bool) (*mirror, error) {
-		return openMirror(ctx, j.dataDir(v), j.m.backgroundUnless(final))
+	mv.openTargetCopy = func(ctx context.Context, v plan.Volume, final bool) (*targetCopy, error) {
+		return openTargetCopy(ctx, j.dataDir(v), j.m.backgroundUnless(final))
 	}
 	err := mv.copyUntilFinal()
 	if err == nil {
 		err = mv.passWithRetries(j.ctx, true)
 	}
-	return mv.closeMirrors(err)
+	return mv.closeTargetCopies(err)
 }
 
 // checkPrograms returns an error unless this node can start the users of the volumes.
@@ -77,14 +77,14 @@ func (j *job) checkPrograms() error {
 	return nil
 }
 
-// newMover returns a mover whose openMirror is not set yet.
+// newMover returns a mover whose openTargetCopy is not set yet.
 func (j *job) newMover(volumes []plan.Volume) *mover {
 	return &mover{job: j, volumes: volumes, source: sourceClient{job: j}, space: spaceGuard{free: j.m.cfg.Free}}
 }
 
-// closeMirrors ends the passes, whose result is err. It returns that result.
-func (mv *mover) closeMirrors(err error) error {
-	for _, c := range mv.mirrors {
+// closeTargetCopies ends the passes, whose result is err. It returns that result.
+func (mv *mover) closeTargetCopies(err error) error {
+	for _, c := range mv.copies {
 		c.close()
 	}
 	if errors.Is(err, errSync) {
@@ -157,12 +157,12 @@ func (mv *mover) passWithRetries(ctx context.Context, final bool) error {
 	}
 	mv.passes++
 	mv.updateReport(func(r *plan.TransferReport) { r.Pass, r.Done, r.Total = mv.passes, 0, 0 })
-	for _, v := range mv.volumes[len(mv.mirrors):] {
-		c, err := mv.openMirror(ctx, v, final)
+	for _, v := range mv.volumes[len(mv.copies):] {
+		c, err := mv.openTargetCopy(ctx, v, final)
 		if err != nil {
 			return err
 		}
-		mv.mirrors = append(mv.mirrors, c)
+		mv.copies = append(mv.copies, c)
 	}
 	var failingSince time.Time
 	for mv.source.lastAnswer = time.Now(); ; {
@@ -183,7 +183,7 @@ func (mv *mover) passWithRetries(ctx context.Context, final bool) error {
 	}
 }
 
-// copyEachVolume copies each volume once. After a linkError, or the end of ctx, the mirrors are fit for another pass.
+// copyEachVolume copies each volume once. After a linkError, or the end of ctx, the copies are fit for another pass.
 func (mv *mover) copyEachVolume(ctx context.Context, final bool) error {
 	scans := make([]remoteScan, len(mv.volumes))
 	var growth int64
@@ -192,7 +192,7 @@ func (mv *mover) copyEachVolume(ctx context.Context, final bool) error {
 		if err != nil {
 			return fmt.Errorf("%s: %w", v.Name, err)
 		}
-		scans[i], growth = scan, growth+mv.mirrors[i].extraSpaceFor(scan.manifest)
+		scans[i], growth = scan, growth+mv.copies[i].extraSpaceFor(scan.manifest)
 		if scan.instant != scans[0].instant {
 			return linkError("the source has restarted between two volumes")
 		}
@@ -205,7 +205,7 @@ func (mv *mover) copyEachVolume(ctx context.Context, final bool) error {
 	var total int64
 	for i, scan := range scans {
 		var err error
-		missing[i], err = mv.mirrors[i].reshape(mv.ctx, scan.manifest) // not ctx, because an interrupted reshape cannot be resumed
+		missing[i], err = mv.copies[i].reshape(mv.ctx, scan.manifest) // not ctx, because an interrupted reshape cannot be resumed
 		if err != nil {
 			return fmt.Errorf("%s: %w", scan.volume, err)
 		}
@@ -213,14 +213,14 @@ func (mv *mover) copyEachVolume(ctx context.Context, final bool) error {
 	}
 	mv.updateReport(func(r *plan.TransferReport) { r.Done, r.Total = 0, total })
 	for i, scan := range scans {
-		if err := mv.completeMirror(ctx, mv.mirrors[i], scan, missing[i]); err != nil {
+		if err := mv.completeTargetCopy(ctx, mv.copies[i], scan, missing[i]); err != nil {
 			return fmt.Errorf("%s: %w", scan.volume, err)
 		}
 	}
 	return nil
 }
 
-func (mv *mover) completeMirror(ctx context.Context, c *mirror, scan remoteScan, missing folder.BlockSet) error {
+func (mv *mover) completeTargetCopy(ctx context.Context, c *targetCopy, scan remoteScan, missing folder.BlockSet) error {
 	if missing.Len() > 0 {
 		if err := mv.receiveBlocks(ctx, c, scan, missing); err != nil {
 			return err
@@ -239,7 +239,7 @@ func (mv *mover) completeMirror(ctx context.Context, c *mirror, scan remoteScan,
 	return c.verify(ctx, scan.manifest)
 }
 
-func (mv *mover) receiveBlocks(ctx context.Context, c *mirror, scan remoteScan, missing folder.BlockSet) error {
+func (mv *mover) receiveBlocks(ctx context.Context, c *targetCopy, scan remoteScan, missing folder.BlockSet) error {
 	stream, err := mv.source.fetchBlocks(ctx, scan, missing)
 	if err != nil {
 		return err

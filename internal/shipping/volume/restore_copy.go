@@ -49,14 +49,14 @@ func (j *job) copyFromBackups(volumes []plan.Volume) error {
 	if err := (&spaceGuard{free: j.m.cfg.Free}).take(needed); err != nil {
 		return err
 	}
-	mv.openMirror = func(ctx context.Context, v plan.Volume, _ bool) (*mirror, error) {
-		c, err := openMirror(ctx, j.dataDir(v), nil)
+	mv.openTargetCopy = func(ctx context.Context, v plan.Volume, _ bool) (*targetCopy, error) {
+		c, err := openTargetCopy(ctx, j.dataDir(v), nil)
 		if err == nil {
 			c.base = bases[v.Name]
 		}
 		return c, err
 	}
-	return mv.closeMirrors(mv.passWithRetries(j.ctx, true))
+	return mv.closeTargetCopies(mv.passWithRetries(j.ctx, true))
 }
 
 // openOwnSource returns the backup for a volume if this node has it, and otherwise nil. The source reports any damage.

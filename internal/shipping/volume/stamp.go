@@ -28,7 +28,7 @@ type stamp struct {
 	// Mark grows as the copy is used (marks.go). MarkedAt is when it last grew, in Unix seconds, and is only for messages.
 	Mark     uint64 `json:"mark,omitempty"`
 	MarkedAt int64  `json:"marked_at,omitempty"`
-	// Instant is set for a backup, whose number is in Generation. SharesFilesWith is the number of its mirror's base, or 0.
+	// Instant is set for a backup, whose number is in Generation. SharesFilesWith is the number of its targetCopy's base, or 0.
 	Instant         plan.Instant `json:"instant,omitzero"`
 	SharesFilesWith uint64       `json:"shares_files_with,omitempty"`
 	// FromBackup is set for a restored copy. Until that copy is installed, its data is in the backup with this number.

@@ -90,7 +90,7 @@ var layers = map[string][]string{
 	"internal/shipping/store/host":    {"internal/shipping/folder", "tree", "keys", "runner", "keeper/watcher", "internal/network/pipenet", "internal/shipping/store", "internal/shipping/store/claim", "internal/shipping/store/plan", "internal/shipping/volume"},
 	"internal/shipping/fileapi":       {"internal/shipping/folder"},
 	"internal/shipping/upload":        {"internal/operator/oldnode", "api/apitype", "api/client", "spec", "tree", "tree/rtsignal", "internal/shipping/fileapi", "internal/shipping/folder", "internal/shipping/folder/source", "internal/shipping/image", "internal/container/layout"},
-	"internal/shipping/backup":        {"api/apitype", "api/client", "fsm", "supervisor", "tree", "internal/shipping/folder", "internal/shipping/upload"},
+	"internal/shipping/clusterbackup": {"api/apitype", "api/client", "fsm", "supervisor", "tree", "internal/shipping/folder", "internal/shipping/upload"},
 	"internal/shipping/volume":        {"internal/mirror/drbd", "internal/shipping/repostate", "internal/shipping/restic", "internal/operator/diskreport", "internal/container/layout", "tree", "internal/shipping/folder", "internal/shipping/store/plan"},
 	"internal/shipping/store":         {"internal/shipping/restic", "internal/operator/diskreport", "tree", "internal/shipping/folder", "internal/container/layout", "internal/shipping/store/plan", "internal/shipping/volume"},
 	"internal/shipping/leader":        {"internal/shipping/volume", "link", "internal/shipping/restic", "internal/shipping/volumestatus", "tree", "supervisor", "placement", "fsm", "cluster", "tree/message", "internal/shipping/store", "internal/shipping/store/plan"},
@@ -167,7 +167,7 @@ var layers = map[string][]string{
 	"node":                       below,
 	"bench":                      append([]string{"internal/https/site", "node", "api/client", "api/web", "internal/process/pty", "internal/shipping/folder", "internal/container/layout"}, below...),
 	"cmd/selfware-node": {
-		"internal/https/site", "internal/operator/imagecheck", "api/apitype", "internal/operator/downtime", "internal/operator/tty", "internal/operator/unseal", "internal/shipping/backup", "internal/shipping/fileapi", "internal/shipping/upload", "notify", "view", "access", "keys", "journal", "node", "api", "api/client", "api/web", "spec", "tree", "tree/rtsignal", "runner", "keeper", "keeper/watcher", "relay/system", "bench", "simulate",
+		"internal/https/site", "internal/operator/imagecheck", "api/apitype", "internal/operator/downtime", "internal/operator/tty", "internal/operator/unseal", "internal/shipping/clusterbackup", "internal/shipping/fileapi", "internal/shipping/upload", "notify", "view", "access", "keys", "journal", "node", "api", "api/client", "api/web", "spec", "tree", "tree/rtsignal", "runner", "keeper", "keeper/watcher", "relay/system", "bench", "simulate",
 		"internal/container/netmap", "internal/container/uplink", "internal/mirror/drbd", "internal/shipping/store/host", "doctor", "cmd/selfware-node/bundle", "internal/operator/action", "internal/operator/execclient", "internal/process/execstream", "internal/treefile/expand",
 		"cmd/selfware-node/progress", "cmd/selfware-node/top", "internal/operator/oldnode",
 		"internal/shipping/composecopy", "internal/treefile/compose", "internal/treefile/composedata", "internal/treefile/composedeploy",

@@ -15,7 +15,7 @@ import (
 )
 
 const (
-	// reviewInterval is how often a worker looks at its image when nothing has woken it.
+	// reviewInterval is how often an imageLoop looks at its image when nothing has woken it.
 	reviewInterval = time.Second
 	// maxFailures is how often the same step may fail on a standby before the node refuses that role.
 	maxFailures = 5
@@ -23,8 +23,8 @@ const (
 	renewInterval = 10 * time.Minute
 )
 
-// worker keeps one image. Except for the first group of fields, its fields belong to its goroutine.
-type worker struct {
+// imageLoop keeps one image. Except for the first group of fields, its fields belong to its goroutine.
+type imageLoop struct {
 	node   *Node
 	id     uint64
 	device device
@@ -35,7 +35,7 @@ type worker struct {
 	report atomic.Pointer[steps.Report]
 	// isRestoringSettings is set while the goroutine of restoreSettings runs.
 	isRestoringSettings atomic.Bool
-	// converter is set while a job converts the volume.
+	// converter is set while an operation converts the volume.
 	converter atomic.Pointer[converter]
 
 	state     imageState
@@ -43,12 +43,12 @@ type worker struct {
 	// local is the last observation, and waitsFor is the last steps.Step.WaitsFor.
 	local    steps.Local
 	waitsFor string
-	// stepRetry and jobRetry delay the step and the job that have failed last.
-	stepRetry, jobRetry retry
-	job                 *job // nil if none runs
-	link                linkState
-	progress            progress
-	care                fileSystemCare
+	// stepRetry and operationRetry delay the step and the operation that have failed last.
+	stepRetry, operationRetry retry
+	operation                 *operation // nil if none runs
+	link                      linkState
+	progress                  progress
+	care                      fileSystemCare
 	// announced is 1 plus the epoch in which the mounted volume was announced. fileSystemSize is how far it has been grown.
 	announced      uint64
 	fileSystemSize int64
@@ -58,7 +58,7 @@ type worker struct {
 	release func()
 }
 
-// linkState is what a worker knows about its connections.
+// linkState is what an imageLoop knows about its connections.
 type linkState struct {
 	// isOpen is set from Connect until the device is found StandAlone.
 	isOpen     bool
@@ -91,8 +91,8 @@ func (r *retry) noteResult(what string, err error) (isNews bool) {
 	return isNews
 }
 
-func newWorker(n *Node, image imageState, isStored bool) *worker {
-	w := &worker{
+func newImageLoop(n *Node, image imageState, isStored bool) *imageLoop {
+	w := &imageLoop{
 		node: n, id: image.ID, device: n.kernel.newDevice(image.Minor, n.imageDir(image.ID)), folder: n.folders.Folder(image.Volume),
 		log: n.cfg.Log.With("volume", image.Volume), wake: make(chan struct{}, 1), state: image,
 	}
@@ -103,15 +103,15 @@ func newWorker(n *Node, image imageState, isStored bool) *worker {
 }
 
 // run returns true when the image has been deleted, and false when ctx ends.
-func (w *worker) run(ctx context.Context) (isDeleted bool) {
+func (w *imageLoop) run(ctx context.Context) (isDeleted bool) {
 	defer w.releaseCopy()
-	defer w.cancelJob()
+	defer w.cancelOperation()
 	for ctx.Err() == nil {
 		if w.node.disk.isHung() {
 			wait.Sleep(ctx, reviewInterval)
 			continue
 		}
-		w.collectJob()
+		w.collectOperation()
 		w.device.MarkAttended()
 		plan, hasActed := w.node.plan.Load(), false
 		if task, found := findTask(plan, w.id); found {
@@ -122,7 +122,7 @@ func (w *worker) run(ctx context.Context) (isDeleted bool) {
 		w.publishReport()
 		switch {
 		case hasActed:
-		case w.stepRetry.err != nil || w.jobRetry.err != nil:
+		case w.stepRetry.err != nil || w.operationRetry.err != nil:
 			wait.SleepUntilWoken(ctx, w.wake, retryInterval)
 		default:
 			wait.SleepUntilWoken(ctx, w.wake, reviewInterval)
@@ -131,14 +131,14 @@ func (w *worker) run(ctx context.Context) (isDeleted bool) {
 	return false
 }
 
-// attemptStep calls act, unless the same step has failed a moment ago. It reports whether the worker should look again at once.
-func (w *worker) attemptStep(ctx context.Context, what string, act func() error) bool {
+// attemptStep calls act, unless the same step has failed a moment ago. It reports whether the imageLoop should look again at once.
+func (w *imageLoop) attemptStep(ctx context.Context, what string, act func() error) bool {
 	if w.stepRetry.isDelayed(what) {
 		return false
 	}
 	err := act()
 	if errors.Is(err, errRefused) {
-		return false // the new plan wakes the worker
+		return false // the new plan wakes the imageLoop
 	}
 	if w.stepRetry.noteResult(what, err) && ctx.Err() == nil && !errors.Is(err, errNoStore) {
 		w.log.Warn("cannot update a mirrored volume; trying again", "step", what, "why", err)
@@ -150,7 +150,7 @@ func (w *worker) attemptStep(ctx context.Context, what string, act func() error)
 }
 
 // followTask takes the next step of a task, and reports whether it has taken one.
-func (w *worker) followTask(ctx context.Context, self record.Host, t steps.Task) bool {
+func (w *imageLoop) followTask(ctx context.Context, self record.Host, t steps.Task) bool {
 	if !w.hasFolder {
 		return w.attemptStep(ctx, "create its folder", func() error {
 			if err := w.claimFolder(); err != nil {
@@ -177,12 +177,12 @@ func (w *worker) followTask(ctx context.Context, self record.Host, t steps.Task)
 	if step.Op == "" && len(step.Commands) == 0 {
 		return w.maintainVolume(ctx, t)
 	}
-	return w.attemptStep(ctx, fmt.Sprint(step.Op, step.Commands), func() error { return w.takeStep(ctx, self, t, step) }) && w.job == nil
+	return w.attemptStep(ctx, fmt.Sprint(step.Op, step.Commands), func() error { return w.takeStep(ctx, self, t, step) }) && w.operation == nil
 }
 
 // giveUpTask returns err. If the same step has failed too often, it first tells the leader that this node cannot convert
 // the volume, has no store for it, or cannot be its standby.
-func (w *worker) giveUpTask(ctx context.Context, t steps.Task, err error) error {
+func (w *imageLoop) giveUpTask(ctx context.Context, t steps.Task, err error) error {
 	if w.stepRetry.failures+1 < maxFailures || errors.Is(err, errNoStore) && w.stepRetry.failures < 2*maxFailures {
 		return err
 	}
@@ -204,7 +204,7 @@ func (w *worker) giveUpTask(ctx context.Context, t steps.Task, err error) error 
 type leaderError struct{ error }
 
 // proposeChange returns nil if the change has been committed.
-func (w *worker) proposeChange(ctx context.Context, t steps.Task, c record.Change) error {
+func (w *imageLoop) proposeChange(ctx context.Context, t steps.Task, c record.Change) error {
 	c.Volume, c.ID, c.Epoch, c.Version = t.Volume, t.ID, t.Epoch, t.Version
 	err := w.node.askLeader(ctx, &c)
 	if err != nil && !errors.Is(err, errRefused) {
@@ -213,8 +213,8 @@ func (w *worker) proposeChange(ctx context.Context, t steps.Task, c record.Chang
 	return err
 }
 
-// readSettledDevices returns the states of all devices, unless an earlier command or the guard may still change the worker's device.
-func (w *worker) readSettledDevices() (map[int]steps.Device, error) {
+// readSettledDevices returns the states of all devices, unless an earlier command or the guard may still change the imageLoop's device.
+func (w *imageLoop) readSettledDevices() (map[int]steps.Device, error) {
 	if err := w.device.CheckNoLateCommand(); err != nil {
 		return nil, err
 	}
@@ -223,7 +223,7 @@ func (w *worker) readSettledDevices() (map[int]steps.Device, error) {
 }
 
 // observeDevice updates w.local.
-func (w *worker) observeDevice(t steps.Task) error {
+func (w *imageLoop) observeDevice(t steps.Task) error {
 	devices, err := w.readSettledDevices()
 	if err != nil {
 		return err
@@ -245,7 +245,7 @@ func (w *worker) observeDevice(t steps.Task) error {
 	if time.Since(w.link.renewedAt) > renewInterval {
 		w.local.Rejections = w.link.rejections
 	}
-	if !w.local.IsMounted && w.job == nil {
+	if !w.local.IsMounted && w.operation == nil {
 		w.announced, w.fileSystemSize = 0, 0
 	}
 	w.recordComparison()
@@ -260,7 +260,7 @@ func (w *worker) observeDevice(t steps.Task) error {
 func imageSizeOf(t steps.Task) int64 { return (t.Size + 1<<20 - 1) &^ (1<<20 - 1) }
 
 // publishReport updates what the leader and the list of problems learn about the image.
-func (w *worker) publishReport() {
+func (w *imageLoop) publishReport() {
 	r := steps.Report{
 		ID: w.id, Volume: w.state.Volume, VolumeID: w.state.VolumeID, Disk: w.local.Disk, Percent: w.local.Percent,
 		IsConnected: w.local.Link >= steps.CatchingUp, IsMounted: w.local.IsMounted, Fault: w.waitsFor, DifferedAt: w.state.DifferedAt,
@@ -270,7 +270,7 @@ func (w *worker) publishReport() {
 	if c := w.converter.Load(); c != nil {
 		c.addToReport(&r)
 	}
-	if err := cmp.Or(w.stepRetry.err, w.jobRetry.err); err != nil {
+	if err := cmp.Or(w.stepRetry.err, w.operationRetry.err); err != nil {
 		r.Fault = err.Error()
 	} else if w.link.rejections >= maxFailures {
 		r.Fault = "DRBD keeps closing the connection; see the kernel's log"

@@ -8,8 +8,8 @@ import (
 	"github.com/selfware/selfware/internal/shipping/store/plan"
 )
 
-// snapshot is everything that plans and checks depend on, at one moment. It is immutable, and its methods are pure.
-type snapshot struct {
+// situation is everything that plans and checks depend on, at one moment. It is immutable, and its methods are pure.
+type situation struct {
 	self       string // the leader's id
 	generation uint64
 	roster     *fsm.Roster
@@ -25,14 +25,14 @@ type snapshot struct {
 
 var unknownStatus = new(status)
 
-func (s *snapshot) store(id string) *status {
+func (s *situation) store(id string) *status {
 	if st := s.stores[id]; st != nil {
 		return st
 	}
 	return unknownStatus
 }
 
-func (s *snapshot) nodeName(id string) string {
+func (s *situation) nodeName(id string) string {
 	if n := s.roster.Node(id); n != nil {
 		return n.Name
 	}
@@ -40,10 +40,10 @@ func (s *snapshot) nodeName(id string) string {
 }
 
 // isUsed reports whether the cluster uses files or volumes.
-func (s *snapshot) isUsed() bool { return len(s.trees)+len(s.staged) > 0 || s.volumes.isUsed() }
+func (s *situation) isUsed() bool { return len(s.trees)+len(s.staged) > 0 || s.volumes.isUsed() }
 
 // hasImages reports whether a current or a staged spec has an image.
-func (s *snapshot) hasImages() bool {
+func (s *situation) hasImages() bool {
 	for _, t := range s.trees {
 		if t.hasImages {
 			return true
@@ -58,23 +58,23 @@ func (s *snapshot) hasImages() bool {
 }
 
 // isReachable reports whether a node is alive, and its store is not known to be unreachable.
-func (s *snapshot) isReachable(id string) bool {
+func (s *situation) isReachable(id string) bool {
 	n := s.roster.Node(id)
 	return n != nil && n.State == fsm.NodeAlive && !s.store(id).isUnreachable()
 }
 
 // awaitsReport reports whether the first report of a node is still expected.
-func (s *snapshot) awaitsReport(id string) bool {
+func (s *situation) awaitsReport(id string) bool {
 	return s.isReachable(id) && s.store(id).report == nil
 }
 
 // hasAllReports reports whether no first report is expected any more.
-func (s *snapshot) hasAllReports() bool {
+func (s *situation) hasAllReports() bool {
 	return !slices.ContainsFunc(s.roster.All(), func(n *fsm.Node) bool { return s.awaitsReport(n.ID) })
 }
 
 // holders returns the reachable nodes that have a folder, sorted by name.
-func (s *snapshot) holders(f plan.Folder) (nodes []*fsm.Node) {
+func (s *situation) holders(f plan.Folder) (nodes []*fsm.Node) {
 	for _, n := range s.roster.All() {
 		if s.store(n.ID).have[f] && s.isReachable(n.ID) {
 			nodes = append(nodes, n)
@@ -85,7 +85,7 @@ func (s *snapshot) holders(f plan.Folder) (nodes []*fsm.Node) {
 
 // countKept returns how many of the nodes are known to keep a folder. A node that has become unreachable still counts,
 // as its copy of the log does.
-func (s *snapshot) countKept(f plan.Folder, nodes []string) (count int) {
+func (s *situation) countKept(f plan.Folder, nodes []string) (count int) {
 	for _, id := range nodes {
 		if s.store(id).kept[f] {
 			count++
@@ -97,7 +97,7 @@ func (s *snapshot) countKept(f plan.Folder, nodes []string) (count int) {
 func majorityOf(voters []string) int { return len(voters)/2 + 1 }
 
 // retainedFolders returns the folders that the trees refer to.
-func (s *snapshot) retainedFolders() folderSet {
+func (s *situation) retainedFolders() folderSet {
 	all := make(folderSet)
 	for _, t := range s.trees {
 		maps.Copy(all, t.retained)
@@ -106,13 +106,13 @@ func (s *snapshot) retainedFolders() folderSet {
 }
 
 // isCurrent reports whether the current spec of its tree has a folder.
-func (s *snapshot) isCurrent(f plan.Folder) bool {
+func (s *situation) isCurrent(f plan.Folder) bool {
 	t := s.trees[f.Tree]
 	return t != nil && t.current[f]
 }
 
-// givesSameFolderPlans reports whether two snapshots agree in all that Plan.Folders depends on.
-func (s *snapshot) givesSameFolderPlans(other *snapshot) bool {
+// givesSameFolderPlans reports whether two situations agree in all that Plan.Folders depends on.
+func (s *situation) givesSameFolderPlans(other *situation) bool {
 	sameNodes := s.roster == other.roster && slices.Equal(s.voters, other.voters)
 	return sameNodes && maps.Equal(s.keepers, other.keepers) &&
 		maps.Equal(s.trees, other.trees) && maps.EqualFunc(s.staged, other.staged, maps.Equal) &&

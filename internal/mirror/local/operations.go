@@ -16,24 +16,24 @@ import (
 // verifyInterval is how often the two copies of a volume are compared.
 const verifyInterval = 7 * 24 * time.Hour
 
-// job is work that runs beside a worker's goroutine. A worker has one job at most.
-type job struct {
+// operation is work that runs beside an imageLoop's goroutine. An imageLoop has one operation at most.
+type operation struct {
 	what   string
 	cancel context.CancelFunc
 	done   chan struct{}
-	// These are set when done is closed. If finish is not nil, the worker calls it in its own goroutine.
+	// These are set when done is closed. If finish is not nil, the imageLoop calls it in its own goroutine.
 	finish func() error
 	err    error
 }
 
-// startJob starts a job, unless another job runs or this job has failed a moment ago. work must not use the worker's state.
-func (w *worker) startJob(ctx context.Context, what string, work func(context.Context) (finish func() error, err error)) bool {
-	if w.job != nil || w.jobRetry.isDelayed(what) {
+// startOperation starts an operation, unless another operation runs or this operation has failed a moment ago. work must not use the imageLoop's state.
+func (w *imageLoop) startOperation(ctx context.Context, what string, work func(context.Context) (finish func() error, err error)) bool {
+	if w.operation != nil || w.operationRetry.isDelayed(what) {
 		return false
 	}
 	ctx, cancel := context.WithCancel(ctx)
-	j := &job{what: what, cancel: cancel, done: make(chan struct{})}
-	w.job = j
+	j := &operation{what: what, cancel: cancel, done: make(chan struct{})}
+	w.operation = j
 	go func() {
 		defer wait.Wake(w.wake)
 		defer close(j.done)
@@ -45,9 +45,9 @@ func (w *worker) startJob(ctx context.Context, what string, work func(context.Co
 	return true
 }
 
-// collectJob handles the result of the worker's job, if that has ended.
-func (w *worker) collectJob() {
-	j := w.job
+// collectOperation handles the result of the imageLoop's operation, if that has ended.
+func (w *imageLoop) collectOperation() {
+	j := w.operation
 	if j == nil {
 		return
 	}
@@ -56,24 +56,24 @@ func (w *worker) collectJob() {
 	default:
 		return
 	}
-	w.job = nil
+	w.operation = nil
 	if j.finish != nil && j.err == nil {
 		j.err = j.finish()
 	}
-	if w.jobRetry.noteResult(j.what, j.err) {
+	if w.operationRetry.noteResult(j.what, j.err) {
 		w.log.Warn("cannot update a mirrored volume; trying again", "why", j.err)
 	}
 }
 
-// cancelJob asks the worker's job to end, and does not wait for it.
-func (w *worker) cancelJob() {
-	if w.job != nil {
-		w.job.cancel()
+// cancelOperation asks the imageLoop's operation to end, and does not wait for it.
+func (w *imageLoop) cancelOperation() {
+	if w.operation != nil {
+		w.operation.cancel()
 	}
 }
 
-// maintainVolume does what is due while the device needs nothing. It reports whether the worker should look again at once.
-func (w *worker) maintainVolume(ctx context.Context, t steps.Task) bool {
+// maintainVolume does what is due while the device needs nothing. It reports whether the imageLoop should look again at once.
+func (w *imageLoop) maintainVolume(ctx context.Context, t steps.Task) bool {
 	isEmptying := t.IsHome && t.GenerationBeingBuilt() != 0
 	isInUse := t.IsHome && w.local.IsMounted && w.local.IsAnnounced && t.Move == 0
 	if !isEmptying {
@@ -96,23 +96,23 @@ func (w *worker) maintainVolume(ctx context.Context, t steps.Task) bool {
 	case isInUse && isEmptying:
 		return w.emptyImage(ctx, t)
 	case isInUse && w.local.IsTooSmall && !t.DelaysGrowth:
-		w.startJob(ctx, "grow its image", func(ctx context.Context) (func() error, error) { return nil, w.device.Extend(ctx, imageSizeOf(t)) })
+		w.startOperation(ctx, "grow its image", func(ctx context.Context) (func() error, error) { return nil, w.device.Extend(ctx, imageSizeOf(t)) })
 	case isInUse && w.fileSystemSize != size:
-		w.startJob(ctx, "grow its file system", func(ctx context.Context) (func() error, error) {
+		w.startOperation(ctx, "grow its file system", func(ctx context.Context) (func() error, error) {
 			return func() error { w.fileSystemSize = size; return nil }, w.device.GrowFileSystem(ctx)
 		})
 	case isInUse && t.GrowTo > 0:
 		return w.attemptStep(ctx, "grow it", func() error { return w.proposeGrowth(ctx, t) })
 	case w.maintainSpace(ctx):
-	case w.job == nil:
-		w.jobRetry = retry{}
+	case w.operation == nil:
+		w.operationRetry = retry{}
 	}
 	w.stepRetry = retry{}
 	return false
 }
 
 // proposeGrowth raises the size in the record only if both nodes have room, because that cannot be undone.
-func (w *worker) proposeGrowth(ctx context.Context, t steps.Task) error {
+func (w *imageLoop) proposeGrowth(ctx context.Context, t steps.Task) error {
 	if t.FullNode != "" {
 		const format = "it keeps its size, because %s has no room for %s; free disk space there, or lower mirror"
 		return fmt.Errorf(format, t.FullNode, textutil.Bytes(t.GrowTo))
@@ -120,18 +120,18 @@ func (w *worker) proposeGrowth(ctx context.Context, t steps.Task) error {
 	return w.proposeChange(ctx, t, record.Change{Op: record.Grow, Number: uint64(t.GrowTo)})
 }
 
-func (w *worker) isComparisonDue() bool {
+func (w *imageLoop) isComparisonDue() bool {
 	return w.local.IsSynced() && !w.local.IsComparing && time.Since(time.Unix(w.state.VerifiedAt, 0)) > verifyInterval
 }
 
 // recordComparison notes on both nodes that the copies are being compared, so that a swap of roles causes no further comparison.
-func (w *worker) recordComparison() {
+func (w *imageLoop) recordComparison() {
 	if w.local.IsComparing && time.Since(time.Unix(w.state.VerifiedAt, 0)) > time.Hour {
 		_ = w.saveState(func(s *imageState) { s.VerifiedAt = time.Now().Unix() }) // a further comparison does no harm
 	}
 }
 
-func (w *worker) compareCopies(ctx context.Context) error {
+func (w *imageLoop) compareCopies(ctx context.Context) error {
 	if err := w.device.Verify(ctx); err != nil {
 		return err
 	}
@@ -139,16 +139,16 @@ func (w *worker) compareCopies(ctx context.Context) error {
 }
 
 // mountIfDue mounts the volume whatever the next step is, so that a connection that fails never keeps a worker down.
-func (w *worker) mountIfDue(ctx context.Context, t steps.Task) {
+func (w *imageLoop) mountIfDue(ctx context.Context, t steps.Task) {
 	if steps.MustMount(t, w.local) {
-		w.startJob(ctx, "mount it", func(ctx context.Context) (func() error, error) {
+		w.startOperation(ctx, "mount it", func(ctx context.Context) (func() error, error) {
 			return func() error { w.announced = t.Epoch + 1; return nil }, w.mountVolume(ctx, t)
 		})
 	}
 }
 
 // mountVolume puts the volume's files at their usual place, and tells the leader.
-func (w *worker) mountVolume(ctx context.Context, t steps.Task) error {
+func (w *imageLoop) mountVolume(ctx context.Context, t steps.Task) error {
 	if !w.device.IsMountedAt(w.folder) {
 		if err := w.node.folders.MakeMountPoint(t.Volume, t.Generation); err != nil {
 			return err

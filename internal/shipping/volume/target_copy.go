@@ -28,9 +28,9 @@ const (
 // unknownHash stands for a block whose content is not known. No content has this hash.
 var unknownHash = folder.Hash{1}
 
-// mirror is the target's copy of a volume, which each pass changes in place. Nobody else can reach the folder, and the
+// targetCopy is the target's copy of a volume, which each pass changes in place. Nobody else can reach the folder, and the
 // parents of an entry are folders in any valid manifest, so no path leads through a link.
-type mirror struct {
+type targetCopy struct {
 	root string
 	// have describes the folder. Its hashes are those of the bytes that were written. The attributes of dirty entries
 	// are not set yet.
@@ -46,8 +46,8 @@ type mirror struct {
 	base *backupBase
 }
 
-// openMirror hashes what the disk has of a folder. inBackground is scanner.inBackground. The caller must close the mirror.
-func openMirror(ctx context.Context, root string, inBackground func(work func())) (*mirror, error) {
+// openTargetCopy hashes what the disk has of a folder. inBackground is scanner.inBackground. The caller must close the targetCopy.
+func openTargetCopy(ctx context.Context, root string, inBackground func(work func())) (*targetCopy, error) {
 	writes, err := linux.WatchWrites(root, maxSeparateSyncs)
 	if err != nil {
 		return nil, err
@@ -60,12 +60,12 @@ func openMirror(ctx context.Context, root string, inBackground func(work func())
 		writes.Close()
 		return nil, err
 	}
-	return newMirror(root, have, len(have.Entries) == 1, writes), nil
+	return newTargetCopy(root, have, len(have.Entries) == 1, writes), nil
 }
 
-// newMirror returns the mirror of a folder that have describes. The mirror closes writes.
-func newMirror(root string, have *folder.Manifest, synced bool, writes *linux.WriteWatch) *mirror {
-	c := &mirror{root: root, have: have, dirty: map[string]bool{}, synced: synced, writes: writes}
+// newTargetCopy returns the targetCopy of a folder that have describes. The targetCopy closes writes.
+func newTargetCopy(root string, have *folder.Manifest, synced bool, writes *linux.WriteWatch) *targetCopy {
+	c := &targetCopy{root: root, have: have, dirty: map[string]bool{}, synced: synced, writes: writes}
 	c.file.open = func(name string) (*os.File, error) {
 		f, err := os.OpenFile(c.pathOf(name), os.O_WRONLY|unix.O_NOFOLLOW, 0)
 		if err == nil {
@@ -76,12 +76,12 @@ func newMirror(root string, have *folder.Manifest, synced bool, writes *linux.Wr
 	return c
 }
 
-func (c *mirror) close() {
+func (c *targetCopy) close() {
 	c.file.close()
 	c.writes.Close()
 }
 
-func (c *mirror) pathOf(name string) string { return filepath.Join(c.root, name) }
+func (c *targetCopy) pathOf(name string) string { return filepath.Join(c.root, name) }
 
 func writeError(name string, err error) error {
 	if err == nil {
@@ -98,7 +98,7 @@ func findEntry(m *folder.Manifest, name string) *folder.Entry {
 }
 
 // findReusable returns the entry on disk that can become e, or nil.
-func (c *mirror) findReusable(want *folder.Manifest, e *folder.Entry) *folder.Entry {
+func (c *targetCopy) findReusable(want *folder.Manifest, e *folder.Entry) *folder.Entry {
 	if e == nil {
 		return nil
 	}
@@ -113,13 +113,13 @@ func (c *mirror) findReusable(want *folder.Manifest, e *folder.Entry) *folder.En
 }
 
 // keepsInode reports whether reshape leaves the inode of an entry in place, so that the links to it stay valid.
-func (c *mirror) keepsInode(want *folder.Manifest, e *folder.Entry) bool {
+func (c *targetCopy) keepsInode(want *folder.Manifest, e *folder.Entry) bool {
 	old := c.findReusable(want, e)
 	return old != nil && !c.base.replacesFile(old, e)
 }
 
 // extraSpaceFor returns the disk space that the folder needs in addition, to match a manifest.
-func (c *mirror) extraSpaceFor(want *folder.Manifest) int64 {
+func (c *targetCopy) extraSpaceFor(want *folder.Manifest) int64 {
 	if c.base != nil { // each copied file is counted when it is made
 		return want.DiskSize() - max(c.have.DiskSize(), c.base.manifest.DiskSize())
 	}
@@ -127,7 +127,7 @@ func (c *mirror) extraSpaceFor(want *folder.Manifest) int64 {
 }
 
 // markDirty marks an entry that is about to change. It makes the entry writable, which a user other than root needs.
-func (c *mirror) markDirty(name string) error {
+func (c *targetCopy) markDirty(name string) error {
 	if c.dirty[name] {
 		return nil
 	}
@@ -141,7 +141,7 @@ func (c *mirror) markDirty(name string) error {
 
 // reshape gives the folder the entries and sizes of a manifest, and returns the blocks that it lacks. Afterwards, entries
 // and blocks have the same numbers in c.have as in want.
-func (c *mirror) reshape(ctx context.Context, want *folder.Manifest) (missing folder.BlockSet, err error) {
+func (c *targetCopy) reshape(ctx context.Context, want *folder.Manifest) (missing folder.BlockSet, err error) {
 	if isSameManifest(c.have, want) {
 		return missing, nil
 	}
@@ -174,7 +174,7 @@ func (c *mirror) reshape(ctx context.Context, want *folder.Manifest) (missing fo
 }
 
 // reshapeEntry creates an entry, or changes old into it. It returns the hashes of what a file then contains.
-func (c *mirror) reshapeEntry(old, e *folder.Entry) (_ []folder.Hash, err error) {
+func (c *targetCopy) reshapeEntry(old, e *folder.Entry) (_ []folder.Hash, err error) {
 	if c.base.replacesFile(old, e) {
 		if old, err = c.takeFromBase(old, e); err != nil {
 			return nil, err
@@ -224,7 +224,7 @@ func haveSameAttributes(a, b *folder.Entry) bool {
 		slices.EqualFunc(a.Xattrs, b.Xattrs, func(x, y folder.Xattr) bool { return x.Name == y.Name && bytes.Equal(x.Value, y.Value) })
 }
 
-func (c *mirror) createEntry(e *folder.Entry) error {
+func (c *targetCopy) createEntry(e *folder.Entry) error {
 	full := c.pathOf(e.Path)
 	switch e.Kind {
 	case folder.Dir:
@@ -255,7 +255,7 @@ func punchHole(f *os.File, offset int64, length int) error {
 }
 
 // writeBlock writes a block that reshape has returned. hash is the hash of data.
-func (c *mirror) writeBlock(b folder.Block, data []byte, hash folder.Hash, space *spaceGuard) error {
+func (c *targetCopy) writeBlock(b folder.Block, data []byte, hash folder.Hash, space *spaceGuard) error {
 	e := &c.have.Entries[b.Entry]
 	held := &e.Blocks[b.Offset/folder.BlockSize]
 	if *held == hash {
@@ -286,7 +286,7 @@ func (c *mirror) writeBlock(b folder.Block, data []byte, hash folder.Hash, space
 var errSync = errors.New("cannot sync the copy")
 
 // setAttributesAndSync sets the attributes of the entries that have changed, each before its parent's, and syncs them.
-func (c *mirror) setAttributesAndSync(syncData func(writes *linux.WriteWatch, paths []string) error) error {
+func (c *targetCopy) setAttributesAndSync(syncData func(writes *linux.WriteWatch, paths []string) error) error {
 	c.file.close()
 	paths, syncAll := []string{}, !c.synced
 	for i := range slices.Backward(c.have.Entries) {
@@ -333,7 +333,7 @@ func syncEntries(writes *linux.WriteWatch, paths []string) error {
 
 // verify checks that the folder matches a manifest. It reads everything from the disk again except the contents, whose
 // hashes are those of the bytes that were written.
-func (c *mirror) verify(ctx context.Context, want *folder.Manifest) error {
+func (c *targetCopy) verify(ctx context.Context, want *folder.Manifest) error {
 	return compareWithDisk(ctx, &scanner{written: c.have, trustsWritten: c.base != nil}, c.root, want)
 }
 

@@ -1,4 +1,4 @@
-// Package backup reads and writes backups that hold the state of a cluster together with the files of its trees.
+// Package clusterbackup reads and writes backups that hold the state of a cluster together with the files of its trees.
 //
 // # Format
 //
@@ -17,4 +17,4 @@
 //   - No node has a folder: Save leaves it out, and lists it in its result.
 //   - The leader changes during Save: it continues with the blocks that it still lacks.
 //   - The backup is cut short or damaged, or has a newer version: Open fails.
-package backup
+package clusterbackup
