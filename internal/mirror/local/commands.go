@@ -100,6 +100,11 @@ func (w *imageLoop) connectDevice(ctx context.Context, self record.Host, t steps
 	if t.Peer.Key == "" {
 		return errors.New("the other node cannot keep mirrors at the moment")
 	}
+	if !t.IsHome && t.Sync == record.Behind { // a standby that could not mount the volume must not get in sync
+		if err := w.node.folders.ReserveMountPoint(t.Volume); err != nil {
+			return fmt.Errorf("cannot create its mount point: %w", err)
+		}
+	}
 	secret, err := w.node.key.SharedSecret(t.Peer.Key, t.ID, t.Pair)
 	if err != nil {
 		return err
