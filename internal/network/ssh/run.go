@@ -1,0 +1,168 @@
+package ssh
+
+import (
+	"bytes"
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"os/exec"
+	"slices"
+	"strings"
+	"syscall"
+	"time"
+	"unicode"
+)
+
+const (
+	// defaultTimeout leaves time to check a host key and to type a passphrase.
+	defaultTimeout = 2 * time.Minute
+	// outputMarker is printed before a script starts. What precedes it comes from the startup files of the shell.
+	outputMarker = "selfware-output-begins"
+	maxOutput    = 16 << 20
+	maxErrorText = 8 << 10
+	// sshFailed is the exit code with which ssh reports its own errors.
+	sshFailed = 255
+)
+
+// asRoot is a script that runs its arguments as root.
+const asRoot = `if [ "$(id -u)" = 0 ]; then exec "$@"; fi; exec sudo -n -- "$@"`
+
+// scriptPrelude runs before every script. The PATH of an ordinary account lacks the folders with the tools for root.
+const scriptPrelude = `export LC_ALL=C PATH="$PATH:/usr/local/sbin:/usr/local/bin:/usr/sbin:/sbin"; echo ` + outputMarker + "; "
+
+// Command is a script for sh on another machine.
+type Command struct {
+	// Script must be a fixed text. Everything that varies belongs in Args, which it reads as "$1", "$2" and so on.
+	Script string
+	Args   []string
+	// Root runs the script with `sudo -n`, unless the account is root.
+	Root bool
+	// Stdin may be nil. Send secrets here, because every account on both machines can see Args.
+	Stdin io.Reader
+	// Timeout is two minutes if it is 0. The script may keep running after the timeout.
+	Timeout time.Duration
+}
+
+// Error reports that ssh or the remote command exited with a code other than 0.
+type Error struct {
+	Code int
+	// Stderr is the end of the error output, without control characters other than newlines.
+	Stderr string
+}
+
+// Error returns the error output, or the exit code if there was no output.
+func (e *Error) Error() string {
+	return cmp.Or(e.Stderr, fmt.Sprintf("ssh exited with code %d", e.Code))
+}
+
+// Unreachable reports whether ssh could not connect or log in, or has lost the connection.
+func (e *Error) Unreachable() bool { return e.Code == sshFailed }
+
+// Run runs a command and returns its standard output, even if it fails. The error begins with the destination. It wraps
+// an *Error for an exit code, and context.DeadlineExceeded for a timeout.
+func (h Host) Run(ctx context.Context, c Command) (string, error) {
+	limit := cmp.Or(c.Timeout, defaultTimeout)
+	ctx, cancel := context.WithTimeoutCause(ctx, limit, fmt.Errorf("the command did not finish within %v: %w", limit, context.DeadlineExceeded))
+	defer cancel()
+	stdout, stderr := &tailBuffer{limit: maxOutput}, &tailBuffer{limit: maxErrorText}
+	cmd := h.newProcess(ctx, nil, c.shellLine())
+	cmd.Stdin, cmd.Stdout, cmd.Stderr = c.Stdin, stdout, stderr
+	err := explainExit(cmd.Run(), stderr)
+	_, output, started := bytes.Cut(stdout.data, []byte(outputMarker+"\n"))
+	var exit *Error
+	switch {
+	case err != nil && ctx.Err() != nil:
+		err = context.Cause(ctx)
+	case stdout.overflowed:
+		err = errors.New("the command printed too much")
+	case started:
+	case err == nil:
+		err = errors.New("the command was not run; the account or the key may be restricted to another command")
+	case c.Root && errors.As(err, &exit) && !exit.Unreachable():
+		err = fmt.Errorf("cannot become root: %w; connect as root, or allow the account to use sudo without a password", err)
+	}
+	if err != nil {
+		return string(output), fmt.Errorf("%s: %w", h, err)
+	}
+	return string(output), nil
+}
+
+// shellLine returns the text for the account's login shell.
+func (c Command) shellLine() string {
+	words := append([]string{"sh", "-c", scriptPrelude + c.Script, "sh"}, c.Args...)
+	if c.Root {
+		words = append([]string{"sh", "-c", asRoot, "sh"}, words...)
+	}
+	// Backslashes stand outside the quotes, because fish reads them as escapes even inside.
+	escape := strings.NewReplacer(`'`, `'\''`, `\`, `'\\'`)
+	for i, word := range words {
+		words[i] = "'" + escape.Replace(word) + "'"
+	}
+	return strings.Join(words, " ")
+}
+
+// newProcess prepares an ssh process. Its options override whatever in the user's configuration would forward
+// something, or disturb the command's input and output.
+func (h Host) newProcess(ctx context.Context, flags []string, remote ...string) *exec.Cmd {
+	args := []string{"-T"}
+	for _, option := range append(h.sharingOptions(),
+		"ForwardAgent=no", "ForwardX11=no", "ClearAllForwardings=yes", "PermitLocalCommand=no", "RemoteCommand=none",
+		"ConnectTimeout=8", "ServerAliveInterval=10", "ServerAliveCountMax=3",
+	) {
+		args = append(args, "-o", option)
+	}
+	if h.user != "" {
+		args = append(args, "-l", h.user)
+	}
+	if h.port != "" {
+		args = append(args, "-p", h.port)
+	}
+	cmd := exec.CommandContext(ctx, "ssh", slices.Concat(args, flags, []string{"--", h.name}, remote)...)
+	cmd.Cancel = func() error { return cmd.Process.Signal(syscall.SIGTERM) } // lets ssh restore the terminal at a prompt
+	cmd.WaitDelay = time.Second                                              // the shared connection may keep the pipes open
+	return cmd
+}
+
+// explainExit converts the result of an ssh process.
+func explainExit(err error, stderr *tailBuffer) error {
+	var exit *exec.ExitError
+	switch {
+	case err == nil, errors.Is(err, exec.ErrWaitDelay):
+		return nil
+	case errors.As(err, &exit):
+		return &Error{Code: exit.ExitCode(), Stderr: stderr.printableText()}
+	case errors.Is(err, exec.ErrNotFound):
+		return fmt.Errorf("cannot run ssh: %w; install the OpenSSH client", exec.ErrNotFound)
+	}
+	return fmt.Errorf("cannot run ssh: %w", err)
+}
+
+// tailBuffer keeps the last bytes that were written to it.
+type tailBuffer struct {
+	limit      int
+	data       []byte
+	overflowed bool
+}
+
+// Write implements io.Writer.
+func (b *tailBuffer) Write(p []byte) (int, error) {
+	b.data = append(b.data, p...)
+	if excess := len(b.data) - b.limit; excess > 0 {
+		b.data, b.overflowed = b.data[excess:], true
+	}
+	return len(p), nil
+}
+
+func (b *tailBuffer) printableText() string {
+	return strings.TrimSpace(strings.Map(func(r rune) rune {
+		switch {
+		case r == '\t':
+			return ' '
+		case r == '\n', unicode.IsPrint(r):
+			return r
+		}
+		return -1
+	}, string(b.data)))
+}
