@@ -23,6 +23,7 @@ var blockChecks = map[string]func(block, *testing.T){
 	"console parsed":   (block).checkCommandsExist, // not run; the programs, commands and flags must exist
 	"console demo":     (block).checkCommandsExist, // TestPagesDemo runs it
 	"console package":  (block).checkCommandsExist, // TestReleaseDeb of internal/test/systemdtest runs them
+	"console machines": (block).checkCommandsExist, // TestFirstSite of internal/test/machinetest runs them
 	"console repair":   (block).checkCommandsExist, // TestAccidents runs them, after the accident of their section
 	"console tutorial": (block).checkCommandsExist, // TestPagesTutorial runs them
 	"yaml":             (block).checkTreeFile,      // a whole tree file, or a list of children

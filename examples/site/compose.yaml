@@ -1,0 +1,20 @@
+name: shop
+services:
+  web:
+    build: .
+    ports: ["8000:8000"]
+    environment: {DATABASE_URL: "postgres://postgres:${DB_PASSWORD}@db:5432/postgres"}
+    depends_on: {db: {condition: service_healthy}}
+    x-selfware:
+      url: https://shop.example.com
+      replicas: 2
+  db:
+    image: postgres:17
+    environment: {POSTGRES_PASSWORD: "${DB_PASSWORD}"}
+    volumes: ["data:/var/lib/postgresql/data"]
+    healthcheck: {test: [CMD, pg_isready, -h, 127.0.0.1]}
+    x-selfware:
+      mirror: 512MiB
+      backup: {schedule: "@hourly"}
+volumes:
+  data:
