@@ -7,20 +7,24 @@
 //
 // # The data dir
 //
-//	node.json   settings of the node
-//	token       join token; keep it secret
-//	boot        how often the node has started, its last address, and whether it has yet to join
-//	starts      record of the node's starts, used to detect a copied data dir
-//	peers       last known addresses of the other nodes
-//	notified    alert that this node has sent about a lost quorum, kept until it is resolved
-//	api-names   additional host names of the API, one per line; see `--api-name`
-//	hold-level  written by `selfware-node upgrade --hold`
-//	raft/       raft log, vote and snapshots
-//	logs/       output of the children
-//	removed     reason why the node was removed from its cluster
-//	run/        runtime files: the lock, the record of processes, pid files, the sockets of the relay and the store, the count of failed starts, and which agents reported all their restarts
-//	keeper.sock socket for `selfware-node upgrade`
-//	api.sock    socket of the API
+//	node.json    settings of the node
+//	token        join token; keep it secret
+//	boot         how often the node has started, its last address, and whether it has yet to join
+//	starts       record of the node's starts, used to detect a copied data dir
+//	peers        last known addresses of the other nodes
+//	notified     alert that this node has sent about a lost quorum, kept until it is resolved
+//	api-names    additional host names of the API, one per line; see `--api-name`
+//	hold-level   written by `selfware-node upgrade --hold`
+//	node.key     private key of the node
+//	mirror.key   private key for the tunnel of mirrors
+//	store        record that the node has a store
+//	requests.log requests to URLs that this node has accepted
+//	raft/        raft log, vote and snapshots
+//	logs/        output of the children
+//	removed      reason why the node was removed from its cluster
+//	run/         runtime files: the lock, the record of processes, pid files, the sockets of the relay and the store, the count of failed starts, and which agents reported all their restarts
+//	keeper.sock  socket for `selfware-node upgrade`
+//	api.sock     socket of the API
 //
 // Shipped files and volumes are not in the data dir, but in the store (store.go). Nothing in this package deletes them.
 //

@@ -65,7 +65,7 @@ type Settings struct {
 	Bind      string `json:"bind"`      // IP address to listen on
 	// IP address or DNS name at which other nodes reach this node.
 	Advertise string `json:"advertise,omitempty"`
-	// Gossip port (TCP and UDP). The next three ports are the cluster port, the API port and the relay port (TCP).
+	// Gossip port (TCP and UDP). The next three ports are the cluster port (TCP), the API port and the relay port (TCP and UDP).
 	Port int `json:"port"`
 	// Timeout profile, the same on all nodes: `lan`, `fast` (an idle local network) or `wan` (several
 	// sites).

@@ -19,7 +19,7 @@ func envFileEntry() entry[draft] {
 	files := checkedListKind("a file or a list of files", maxEnvFiles, nil)
 	schema := map[string]any{"type": []any{"string", "number", "boolean", "array"}, "items": textKind().schema}
 	return bind(entry[draft]{name: "env_file", workerOnly: true, restarts: true, field: "Program.EnvFile", examples: []any{"api.env", []any{"api.env", "-local.env"}},
-		doc: "File with a line NAME=value for each environment variable, or a list of files, of which later ones override earlier ones (docs/guides/environment.md). " +
+		doc: "File with a line NAME=value for each environment variable, or a list of files, of which later ones override earlier ones (docs/guides/programs.md). " +
 			"They are read on the node at each start. A relative path starts at `dir`. With `-` before its path, a file may be missing."},
 		kind[[]string]{schema: schema, read: files.read, write: func(list []string) string {
 			if len(list) == 1 {

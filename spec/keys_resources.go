@@ -10,7 +10,7 @@ const (
 	maxWeight      = 10_000
 )
 
-const resourcesDoc = "Limits that the kernel enforces on all processes of the child together, with cgroup v2 (docs/guides/resource-limits.md). " +
+const resourcesDoc = "Limits that the kernel enforces on all processes of the child together, with cgroup v2 (docs/guides/programs.md). " +
 	"On a node that cannot enforce them the child runs without, and `status` says so."
 
 var resourcesTable = table[tree.Resources]{name: "limits", doc: resourcesDoc,
