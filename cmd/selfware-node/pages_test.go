@@ -113,7 +113,7 @@ func TestPages(t *testing.T) {
 	}
 }
 
-// subtestName turns docs/guides/logs.md into guides-logs.
+// subtestName turns docs/guides/https.md into guides-https.
 func subtestName(page string) string {
 	return strings.ReplaceAll(strings.TrimSuffix(strings.TrimPrefix(page, "docs/"), ".md"), "/", "-")
 }

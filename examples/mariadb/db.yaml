@@ -1,5 +1,5 @@
 # MariaDB in a volume, and a job that keeps its last dumps on another node. Every
-# node needs the package mariadb-server. See docs/guides/volume-backups.md.
+# node needs the package mariadb-server. See docs/guides/backup.md.
 #
 #   selfware-node secret set db/password
 #   selfware-node apply examples/mariadb/db.yaml --wait

@@ -41,13 +41,16 @@ var (
 	commandLine = regexp.MustCompile(`(?m)^(?:n([1-9]))?\$ (.*)$`)
 )
 
+// packageVersion is the version of the packages that the tests build. The pages write VERSION in its place.
+const packageVersion = "1.0.0"
+
 // Commands returns the commands in the console blocks of one kind, such as "package". It fails the test if there are none.
 func (s Section) Commands(kind string) (commands []Command) {
 	s.t.Helper()
 	for _, block := range s.findBlocks("console " + kind) {
 		for _, found := range commandLine.FindAllStringSubmatch(block, -1) {
 			number, _ := strconv.Atoi(found[1]) // 0 if the prompt names no machine
-			commands = append(commands, Command{Machine: max(number-1, 0), Line: found[2]})
+			commands = append(commands, Command{Machine: max(number-1, 0), Line: strings.ReplaceAll(found[2], "_VERSION_", "_"+packageVersion+"_")})
 		}
 	}
 	if len(commands) == 0 {

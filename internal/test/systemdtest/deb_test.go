@@ -127,7 +127,7 @@ func (s *site) upgrade() {
 	n1 := s.machines[0]
 	n1.apply("name: crowd\nchildren:\n  - {id: one, run: sleep 1d, replicas: 200, needs: {disk: ssd}}\n")
 	before := n1.do(pids)
-	s.follow("upgrades.md", "Upgrade with packages", "package")
+	s.follow("maintenance.md", "Upgrade with packages", "package")
 	n1.until("all have the new version", `selfware-node nodes --json | grep -c '"version": "`+final+`"' | grep -x 3`)
 	if after := n1.do(pids); after != before || len(strings.Fields(after)) != 201 {
 		s.t.Errorf("the pids were %v, and are %v", strings.Fields(before), strings.Fields(after))
@@ -149,7 +149,7 @@ func (s *site) badUpgrade() {
 
 func (s *site) accidents() {
 	for _, section := range []struct{ page, heading string }{
-		{"maintenance.md", "Replace a machine"}, {"disaster-recovery.md", "The majority is lost"}, {"backup.md", "Take a backup"},
+		{"maintenance.md", "Replace a machine"}, {"disaster-recovery.md", "The majority is lost"}, {"backup.md", "Back up the cluster"},
 	} {
 		s.follow(section.page, section.heading, "cluster")
 		s.whole(3)

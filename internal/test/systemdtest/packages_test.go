@@ -53,7 +53,7 @@ children:
 	m.until("its status is there", "selfware-node status | grep 'in good order'")
 }
 
-// TestProgramThatWasAService: what docs/guides/install.md says about Debian's redis, whose service made its
+// TestProgramThatWasAService: what docs/guides/tree-files.md says about Debian's redis, whose service made its
 // folder in /run, is enough, also after a reboot.
 func TestProgramThatWasAService(t *testing.T) {
 	m := newCluster(t).machines[0]

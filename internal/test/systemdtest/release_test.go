@@ -13,7 +13,7 @@ import (
 	"github.com/selfware/selfware/internal/test/lab"
 )
 
-// The versions that the tests release. The second is the version in docs/guides/install.md and upgrades.md.
+// The versions that the tests release. The second is the version that package guide puts into the guides' commands.
 const candidate, final = "v1.0.0-rc1", "v1.0.0"
 
 // onHost runs a script in the checkout. $work is a folder for all tests, with $old and $new, the two releases.

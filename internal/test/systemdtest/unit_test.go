@@ -25,7 +25,7 @@ func TestStartThatFails(t *testing.T) {
 	m.do("cp /tmp/node.json /var/lib/selfware/ && timeout 30 systemctl start selfware-node && selfware-node nodes --stale")
 }
 
-// TestNewUnit: the steps of docs/guides/upgrades.md bring the unit of the first release up to date, and no child
+// TestNewUnit: the steps of docs/guides/maintenance.md bring the unit of the first release up to date, and no child
 // notices.
 func TestNewUnit(t *testing.T) {
 	c := newCluster(t)
