@@ -9,8 +9,7 @@ import (
 	"testing"
 )
 
-// TestLimitsNameTheirTests: every row of docs/internals/limits.md names a package and tests in it that
-// exist, and its rows without figures are exactly the limits of docs/reference/limits.md.
+// TestLimitsNameTheirTests: every row of the two pages of limits names a package, and tests in it that exist.
 func TestLimitsNameTheirTests(t *testing.T) {
 	root := moduleRoot(t)
 	src, err := load(root)
@@ -25,21 +24,12 @@ func TestLimitsNameTheirTests(t *testing.T) {
 			}
 		}
 	}
-	untested := make(map[string]bool)
-	for _, row := range readLimitRows(t, filepath.Join(root, "docs", "reference", "limits.md")) {
-		if row.section != "What one cluster carries" { // a summary of other rows
-			untested[row.name()] = true
+	for _, folder := range []string{"reference", "internals"} {
+		for _, row := range readLimitRows(t, filepath.Join(root, "docs", folder, "limits.md")) {
+			if row.section != "What one cluster carries" { // a summary of other rows
+				row.checkTestsExist(t, tests)
+			}
 		}
-	}
-	for _, row := range readLimitRows(t, filepath.Join(root, "docs", "internals", "limits.md")) {
-		if len(row.cells) == 2 && !untested[row.name()] {
-			t.Errorf("docs/reference/limits.md has no row %q", row.name())
-		}
-		delete(untested, row.name())
-		row.checkTestsExist(t, tests)
-	}
-	for name := range untested {
-		t.Errorf("docs/internals/limits.md names no test for %q", name)
 	}
 }
 
@@ -74,7 +64,8 @@ func readLimitRows(t *testing.T, file string) (rows []limitRow) {
 
 var packageOrTestName = regexp.MustCompile("`([a-z/-]+)`|(Test[A-Za-z0-9]+)")
 
-// checkTestsExist checks the last cell of the row, in which each package is followed by its tests.
+// checkTestsExist checks the last cell of the row, in which each package is followed by its tests. In the reference,
+// they are in an HTML comment at the end of that cell.
 func (r limitRow) checkTestsExist(t *testing.T, tests map[string]bool) {
 	t.Helper()
 	folder, found := "", 0
