@@ -82,7 +82,7 @@ func (a *app) runSteps(steps []step) {
 		}
 	}
 	if started == 0 {
-		t.Error("ONLY matches no step; docs/internals/testing.md lists the steps")
+		t.Error("ONLY matches no step; the package comment lists the steps")
 	}
 }
 
