@@ -63,20 +63,27 @@ const maxLogins = 3
 // Login exchanges an invitation for an account. Only the caller knows the credential: the cluster
 // receives its hash.
 func Login(ctx context.Context, word access.Login) (Account, error) {
+	return LoginThrough(ctx, word, nil)
+}
+
+// LoginThrough is like Login, but connects to the addresses of the token with dial; see Config.Dial.
+func LoginThrough(ctx context.Context, word access.Login, dial func(ctx context.Context, address string) (net.Conn, error)) (Account, error) {
 	random := make([]byte, sha256.Size)
 	rand.Read(random)
 	a := Account{Addresses: word.Addresses, Credential: access.Credential(random)}
-	var err error
-	if a.CA, err = fetchCA(ctx, word); err != nil {
+	ca, answered, err := fetchCA(ctx, word, dial)
+	if err != nil {
 		return a, err
 	}
+	a.CA = ca
 	cfg := a.Config()
-	cfg.Credential = "" // the cluster does not know it yet
+	cfg.Credential, cfg.Dial = "", dial // the cluster does not know the credential yet
 	c, err := New(cfg)
 	if err != nil {
 		return a, err
 	}
 	defer c.Close()
+	c.nodes.tryFirst(answered)
 	ask := apitype.Login{Invitation: word.InvitationText(), Hash: hex.EncodeToString(access.Hash(a.Credential))}
 	var got apitype.LoggedIn
 	for range maxLogins {
@@ -97,8 +104,9 @@ func Login(ctx context.Context, word access.Login) (Account, error) {
 	return a, nil
 }
 
-// fetchCA asks the nodes for the CA certificate, which must match the hash in the login token.
-func fetchCA(ctx context.Context, token access.Login) (string, error) {
+// fetchCA asks the nodes for the CA certificate, which must match the hash in the login token. It also returns the
+// index of the address that has answered. dial may be nil.
+func fetchCA(ctx context.Context, token access.Login, dial dialFunc) (ca string, answered int, err error) {
 	ctx, cancel := context.WithTimeout(ctx, slowTimeout)
 	defer cancel()
 	transport := &http.Transport{
@@ -107,11 +115,17 @@ func fetchCA(ctx context.Context, token access.Login) (string, error) {
 		// Nothing secret is sent, and the hash tells which certificate is the right one.
 		TLSClientConfig: &tls.Config{InsecureSkipVerify: true},
 	}
+	cfg := Account{Addresses: token.Addresses}.Config()
+	cfg.Dial = dial
+	nodes := newNodeList(cfg, true)
+	if dial != nil {
+		nodes.useDialFunc(transport, dial)
+	}
 	var errs []error
-	for _, addr := range token.Addresses {
-		req, err := http.NewRequestWithContext(ctx, http.MethodGet, apiURL(addr, true)+"/v1/health", nil)
+	for i, addr := range token.Addresses {
+		req, err := http.NewRequestWithContext(ctx, http.MethodGet, nodes.urls[i]+"/v1/health", nil)
 		if err != nil {
-			return "", fmt.Errorf("cannot use %q as the address of a node", addr)
+			return "", 0, fmt.Errorf("cannot use %q as the address of a node", addr)
 		}
 		res, err := transport.RoundTrip(req)
 		if err != nil {
@@ -121,12 +135,12 @@ func fetchCA(ctx context.Context, token access.Login) (string, error) {
 		res.Body.Close()
 		for _, cert := range res.TLS.PeerCertificates {
 			if sha256.Sum256(cert.Raw) == token.CA {
-				return string(pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: cert.Raw})), nil
+				return string(pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: cert.Raw})), i, nil
 			}
 		}
 		errs = append(errs, fmt.Errorf("cannot log in at %s: %w", addr, ErrForeign))
 	}
-	return "", errors.Join(errs...)
+	return "", 0, errors.Join(errs...)
 }
 
 // WorkerToken makes a token with which machines join as worker nodes.
@@ -137,7 +151,7 @@ func (c *Client) WorkerToken(ctx context.Context, terms apitype.WorkerTerms) (ap
 // Enroll asks the API at addr to add a worker node with this name and public key. The secret of the
 // token is sent only to a node whose CA the token names. It is safe to call Enroll again.
 func Enroll(ctx context.Context, addr string, token access.WorkerToken, name string, public []byte) (apitype.Enrolled, error) {
-	ca, err := fetchCA(ctx, access.Login{Addresses: []string{addr}, CA: token.CA})
+	ca, _, err := fetchCA(ctx, access.Login{Addresses: []string{addr}, CA: token.CA}, nil)
 	if err != nil {
 		return apitype.Enrolled{}, err
 	}

@@ -31,6 +31,12 @@ type Config struct {
 	// Addresses are APIs of other nodes of the cluster. They are tried in turn when a node cannot be
 	// reached, and the one that answers is used from then on.
 	Addresses []string
+	// Switched, if set, is called with API or one of Addresses when the client begins to try that node first. Use it as
+	// API next time, so as not to wait for a dead node again. It may be called from any goroutine.
+	Switched func(address string)
+	// Dial, if set, opens the connections to the nodes, for example through a tunnel. It receives API or one of
+	// Addresses, which may then have any form. It needs CA, and must limit its own time. No proxy is used.
+	Dial func(ctx context.Context, address string) (net.Conn, error)
 	// CA is the certificate of the cluster's CA, in PEM. With it, requests are encrypted, and only nodes
 	// with a certificate from this CA are accepted. The name and dates in a node's certificate are not
 	// checked, because addresses change and clocks can be wrong. It must be a certificate for the API,
@@ -73,6 +79,8 @@ func (c Config) Validate() error {
 		return errors.New("cannot use additional addresses without a main address")
 	case c.CA != nil && (c.Socket != "" || c.HTTP != nil):
 		return errors.New("cannot use the certificate of a CA with a socket, or with an HTTP client")
+	case c.Dial != nil && c.CA == nil:
+		return errors.New("cannot use a dial function without the certificate of the cluster's CA")
 	case c.Timeout < 0:
 		return errors.New("cannot use a negative timeout")
 	case c.Socket != "":
@@ -91,6 +99,8 @@ func (c Config) validateAddress(addr string) error {
 	u, err := url.Parse(apiURL(addr, c.CA != nil))
 	isWebURL := err == nil && (u.Scheme == "http" || u.Scheme == "https") && u.Hostname() != ""
 	switch {
+	case c.Dial != nil:
+		return nil
 	case !isWebURL || u.Path != "" || u.RawQuery != "":
 		return fmt.Errorf("cannot use %q as the address of a node: write host:port, such as 127.0.0.1:7402", addr)
 	case c.HTTP != nil:
@@ -116,7 +126,7 @@ func New(cfg Config) (*Client, error) {
 		return nil, err
 	}
 	cfg.Timeout = cmp.Or(cfg.Timeout, 30*time.Second)
-	c := &Client{cfg: cfg, nodes: newNodeList(cfg), http: cfg.HTTP}
+	c := &Client{cfg: cfg, nodes: newNodeList(cfg, cfg.CA != nil), http: cfg.HTTP}
 	if cfg.HTTP != nil {
 		return c, nil
 	}
@@ -133,6 +143,8 @@ func New(cfg Config) (*Client, error) {
 			var d net.Dialer
 			return d.DialContext(ctx, "unix", cfg.Socket)
 		}
+	case cfg.Dial != nil:
+		c.nodes.useDialFunc(transport, cfg.Dial)
 	case len(cfg.Addresses) > 0: // there are others to ask
 		transport.DialContext = (&net.Dialer{Timeout: dialTimeout}).DialContext
 		transport.TLSHandshakeTimeout = dialTimeout

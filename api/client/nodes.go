@@ -2,7 +2,12 @@ package client
 
 import (
 	"cmp"
+	"context"
+	"fmt"
 	"iter"
+	"net"
+	"net/http"
+	"slices"
 	"sync/atomic"
 )
 
@@ -11,17 +16,45 @@ type nodeList struct {
 	names []string     // as in Config
 	urls  []string     // scheme://host:port
 	last  atomic.Int32 // index of the one that answered last
+
+	switched func(name string) // may be nil
 }
 
-func newNodeList(cfg Config) *nodeList {
-	n := &nodeList{names: append([]string{cmp.Or(cfg.Socket, cfg.API)}, cfg.Addresses...)}
-	for _, name := range n.names {
-		if cfg.Socket != "" {
+func newNodeList(cfg Config, encrypt bool) *nodeList {
+	n := &nodeList{names: append([]string{cmp.Or(cfg.Socket, cfg.API)}, cfg.Addresses...), switched: cfg.Switched}
+	for i, name := range n.names {
+		switch {
+		case cfg.Socket != "":
 			name = "localhost"
+		case cfg.Dial != nil: // every node accepts this host, and the port keeps their connections apart
+			name = fmt.Sprintf("localhost:%d", i+1)
 		}
-		n.urls = append(n.urls, apiURL(name, cfg.CA != nil))
+		n.urls = append(n.urls, apiURL(name, encrypt))
 	}
 	return n
+}
+
+// dialFunc is the type of Config.Dial.
+type dialFunc = func(ctx context.Context, address string) (net.Conn, error)
+
+// useDialFunc makes a transport open all its connections with dial.
+func (n *nodeList) useDialFunc(transport *http.Transport, dial dialFunc) {
+	transport.Proxy, transport.TLSHandshakeTimeout = nil, dialTimeout
+	transport.DialContext = func(ctx context.Context, _, hostPort string) (net.Conn, error) {
+		i := slices.Index(n.urls, "https://"+hostPort)
+		if i < 0 {
+			return nil, fmt.Errorf("cannot follow a redirect to %s", hostPort)
+		}
+		return dial(ctx, n.names[i])
+	}
+}
+
+// tryFirst makes later requests begin with the node that has the index i.
+func (n *nodeList) tryFirst(i int) {
+	previous := int(n.last.Swap(int32(i)))
+	if previous != i && n.switched != nil {
+		n.switched(n.names[i])
+	}
 }
 
 // inTryOrder yields the indexes of all nodes, beginning with the node that answered last.

@@ -104,12 +104,20 @@ func (c *Client) sendToAnyNode(ctx context.Context, r request, sent *atomic.Int3
 		if err != nil {
 			return nil, fmt.Errorf("cannot ask the node: %w", err)
 		}
+		began := time.Now()
 		res, err := c.doWithBreaker(req)
 		if err == nil {
-			c.nodes.last.Store(int32(i))
+			c.nodes.tryFirst(i)
 			return res, nil
 		}
 		errs = append(errs, fmt.Errorf("cannot reach the node at %s: %w%s", c.nodes.names[i], unwrapURL(err), c.describeProxy(req)))
+		if errors.Is(ctx.Err(), context.DeadlineExceeded) { // the next request must not use up its time in the same way
+			next := i
+			if time.Since(began) >= min(dialTimeout, c.cfg.Timeout/2) {
+				next = (i + 1) % len(c.nodes.urls)
+			}
+			c.nodes.tryFirst(next)
+		}
 		if ctx.Err() != nil || r.isWrite() && sent.Load() > 0 {
 			break
 		}
@@ -329,7 +337,7 @@ func (c *Client) Page(r *http.Request) (*http.Response, error) {
 		direct.CheckRedirect = func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse }
 		res, err := direct.Do(req)
 		if err == nil {
-			c.nodes.last.Store(int32(i))
+			c.nodes.tryFirst(i)
 			return res, nil
 		}
 		errs = append(errs, fmt.Errorf("cannot reach the node at %s: %w%s", c.nodes.names[i], unwrapURL(err), c.describeProxy(req)))
