@@ -7,9 +7,11 @@ import (
 	"net/netip"
 	"os"
 	"os/user"
+	"path/filepath"
 	"strconv"
 	"syscall"
 
+	"github.com/selfware/selfware/internal/network/ssh"
 	"github.com/selfware/selfware/runner"
 )
 
@@ -62,19 +64,37 @@ func (n *Node) listenOnSharedSocket(path string) {
 	}
 }
 
+// listenForTunnels adds the socket for clients that come through SSH, next to the shared socket. Every account may
+// connect, because the connection itself gives no rights. A failure is logged and does not stop the node.
+func (n *Node) listenForTunnels(sharedSocket string) {
+	if sharedSocket == "" {
+		return
+	}
+	lis, err := n.openUnixSocket(ssh.TunnelSocket(filepath.Dir(sharedSocket)), 0o666)
+	if err != nil {
+		n.log.Warn("the API cannot be reached through SSH", "why", err)
+		return
+	}
+	n.apiListeners = append(n.apiListeners, ssh.AnonymousListener{Listener: lis})
+}
+
 // listenOnUnixSocket adds a unix socket to the listeners of the API.
 func (n *Node) listenOnUnixSocket(path string, mode os.FileMode) error {
+	lis, err := n.openUnixSocket(path, mode)
+	if err == nil {
+		n.apiListeners = append(n.apiListeners, lis)
+	}
+	return err
+}
+
+func (n *Node) openUnixSocket(path string, mode os.FileMode) (net.Listener, error) {
 	os.Remove(path) // the keeper holds the lock of the data dir, so no other node uses this socket
 	unix, err := net.Listen("unix", path)
 	if err != nil {
-		return fmt.Errorf("cannot listen on %s: %w", path, err)
+		return nil, fmt.Errorf("cannot listen on %s: %w", path, err)
 	}
 	n.closers = append(n.closers, unix.Close)
-	if err := os.Chmod(path, mode); err != nil {
-		return err
-	}
-	n.apiListeners = append(n.apiListeners, unix)
-	return nil
+	return unix, os.Chmod(path, mode)
 }
 
 // clusterPortName is the name under which the keeper stores the cluster port.

@@ -41,7 +41,7 @@ type Config struct {
 	Keeper *runner.Keeper
 	host   *embedHost // set for an embedded node
 	// Shared is the path of a second unix socket for the API, which members of SharedGroup may use. Its
-	// folder must exist. If Shared is empty, there is no second socket.
+	// folder must exist, and also gets the socket for logins through SSH. If Shared is empty, there is neither.
 	Shared string
 	// Fatal is called when the node must not keep running. The default logs the error and exits with
 	// code 1.
@@ -344,6 +344,7 @@ func (n *Node) openAPI(dir string, c Config) error {
 		return err
 	}
 	n.listenOnSharedSocket(c.Shared)
+	n.listenForTunnels(c.Shared)
 	host, _ := os.Hostname()
 	var err error
 	n.api, err = api.New(api.Config{

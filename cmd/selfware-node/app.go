@@ -24,7 +24,7 @@ func allCommands(a *app) []*cli.Command {
 		pauseCommand(), resumeCommand(), resetCommand(),
 		runJobCommand(), scaleCommand(),
 		drainCommand(), undrainCommand(), forgetCommand(), pauseNodeCommand(), resumeNodeCommand(),
-		raftCommand(), accessCommand(), loginCommand(), logoutCommand(),
+		raftCommand(), accessCommand(), loginCommand(), logoutCommand(), dialCommand(),
 		doctorCommand(), bundleCommand(),
 		completionCommand(), completeCommand(), versionCommand(),
 		dashboardCommand(), lockCommand(), unlockCommand(), notifyCommand(),
@@ -49,6 +49,7 @@ func newApp(sig *signalHandler) *cli.App {
 		Flags: []cli.Flag{
 			&cli.StringFlag{Name: "data", Usage: "use the node on this machine that has this data `DIR` (default: /var/lib/selfware) [$SELFWARE_DATA]"},
 			&cli.StringFlag{Name: "api", Usage: "use the node whose API is at this `URL`, host or host:port [$SELFWARE_API]"},
+			&cli.StringFlag{Name: "cluster", Usage: "use your login to the cluster with this `NAME` or id [$SELFWARE_CLUSTER]", Action: refuseEmptyCluster},
 		},
 		Commands:                  commands,
 		HideHelpCommand:           true,

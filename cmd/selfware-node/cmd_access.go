@@ -54,7 +54,7 @@ func accessCommand() *cli.Command {
 				Description: "   With the certificate in the file ca.pem, and a credential from `access add --print` in the file token,\n" +
 					"   you can call the API like this:\n\n" +
 					"       curl --cacert ca.pem -H \"Authorization: Bearer $(cat token)\" https://10.0.0.1:7402/v1/status",
-				Action: withClient(printCA),
+				Action: printCA,
 			},
 		},
 	}
@@ -156,7 +156,7 @@ func listAccess(c *cli.Context, cl *client.Client) error {
 	return nil
 }
 
-func printCA(c *cli.Context, cl *client.Client) error {
+func printCA(c *cli.Context) error {
 	t, err := findTarget(c)
 	if err != nil {
 		return err
@@ -165,6 +165,10 @@ func printCA(c *cli.Context, cl *client.Client) error {
 		_, err = fmt.Fprint(c.App.Writer, t.login.CA)
 		return err
 	}
+	return withClient(fetchAndPrintCA)(c)
+}
+
+func fetchAndPrintCA(c *cli.Context, cl *client.Client) error {
 	all, err := cl.Access(c.Context)
 	switch {
 	case err != nil:

@@ -12,6 +12,8 @@ import (
 
 	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/api/client"
+	"github.com/selfware/selfware/internal/network/ssh"
+	"github.com/selfware/selfware/internal/operator/logins"
 )
 
 // completionTimeout limits how long a shell waits for the names of nodes and paths.
@@ -114,8 +116,9 @@ type completer struct {
 	app      *cli.App
 	ctx      context.Context
 	cmd      *cli.Command
-	data     string // the values of --data and --api so far
+	data     string // the values of --data, --api and --cluster so far
 	api      string
+	cluster  string
 	argCount int    // number of positional arguments so far
 	word     string // the unfinished word
 }
@@ -177,13 +180,15 @@ func (k *completer) parseWords(words []string) (open cli.Flag) {
 	return open
 }
 
-// recordTargetFlag remembers the value of --data or --api, so that completion asks the right node.
+// recordTargetFlag remembers the value of --data, --api or --cluster, so that completion asks the right node.
 func (k *completer) recordTargetFlag(f cli.Flag, value string) {
 	switch f.Names()[0] {
 	case "data":
 		k.data = cmp.Or(k.data, value)
 	case "api":
 		k.api = value
+	case "cluster":
+		k.cluster = value
 	}
 }
 
@@ -200,6 +205,8 @@ func (k *completer) longFlagNames() []string {
 // flagValues returns the possible values of a flag.
 func (k *completer) flagValues(f cli.Flag) []string {
 	switch f.Names()[0] {
+	case "cluster":
+		return logins.Labels()
 	case "profile":
 		return []string{"fast", "lan", "wan"}
 	case "delays":
@@ -296,7 +303,7 @@ func (k *completer) grantNames() (names []string) {
 // fetchOrZero sends one request to the node that the command line names. It returns the zero value on
 // any error.
 func fetchOrZero[T any](k *completer, fetch func(*client.Client, context.Context) (T, error)) (v T) {
-	t, err := resolveTarget(k.data, k.api)
+	t, err := resolveTarget(k.data, k.api, k.cluster)
 	if err != nil {
 		return v
 	}
@@ -305,7 +312,7 @@ func fetchOrZero[T any](k *completer, fetch func(*client.Client, context.Context
 		return v
 	}
 	defer cl.Close()
-	ctx, cancel := context.WithTimeout(k.ctx, completionTimeout)
+	ctx, cancel := context.WithTimeout(ssh.WithoutPrompts(k.ctx), completionTimeout)
 	defer cancel()
 	v, _ = fetch(cl.Stale(), ctx)
 	return v

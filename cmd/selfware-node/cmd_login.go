@@ -2,15 +2,13 @@ package main
 
 import (
 	"cmp"
-	"encoding/json"
 	"errors"
 	"fmt"
-	"io/fs"
+	"net"
 	"net/http"
-	"net/url"
 	"os"
-	"path/filepath"
-	"time"
+	"slices"
+	"strings"
 
 	"github.com/urfave/cli/v2"
 
@@ -18,18 +16,25 @@ import (
 	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/api/client"
 	"github.com/selfware/selfware/cmd/selfware-node/show"
+	"github.com/selfware/selfware/internal/network/ssh"
 	"github.com/selfware/selfware/internal/operator/cmdline"
+	"github.com/selfware/selfware/internal/operator/logins"
 )
 
 func loginCommand() *cli.Command {
 	return &cli.Command{
-		Name: "login", Usage: "log in to a cluster from this machine with a login token", ArgsUsage: "[WORD]",
+		Name: "login", Usage: "log in to a cluster from this machine, with a login token or through SSH", ArgsUsage: "[WORD...]",
 		Description: "   WORD is the login token that an admin gets from `access add`. Without WORD, the token is read from\n" +
-			"   standard input.\n\n" +
+			"   standard input. If you have root or sudo on the nodes, you need no token: give ssh://[USER@]HOST[:PORT]\n" +
+			"   for one or more of them. With --cluster NAME, the login gets that name.\n\n" +
 			"   After the login, commands use that cluster, unless --data, --api or their environment variables select a\n" +
 			"   node, or you have access to a node in /var/lib/selfware. If you have several logins, commands use the\n" +
-			"   latest. To switch back to an earlier login, run `login CLUSTER` with the id of its cluster.",
-		Flags:  []cli.Flag{tokenFileFlag("read the login token from `FILE`"), &cli.StringFlag{Name: "word-file", Hidden: true}},
+			"   latest, or the login that --cluster names. To switch back to an earlier login, run `login CLUSTER` with\n" +
+			"   the name or id of its cluster.",
+		Flags: []cli.Flag{
+			tokenFileFlag("read the login token from `FILE`"), &cli.StringFlag{Name: "word-file", Hidden: true},
+			&cli.StringSliceFlag{Name: "via", Usage: "reach the cluster through any SSH account on this node's `HOST`; can be repeated"},
+		},
 		Action: runLogin,
 	}
 }
@@ -41,19 +46,76 @@ func logoutCommand() *cli.Command {
 }
 
 func runLogin(c *cli.Context) error {
+	machines, err := checkLoginArgs(c)
+	if err != nil {
+		return err
+	}
+	if word := c.Args().First(); word != "" {
+		switch saved, err := logins.Load(word); {
+		case err == nil:
+			return switchToLogin(c, saved, machines)
+		case !errors.Is(err, logins.ErrNotFound):
+			return err
+		}
+	}
+	login, err := obtainLogin(c, machines)
+	var refused *apitype.Problem
+	switch {
+	case errors.As(err, &refused):
+		return problemToError(refused)
+	case err != nil:
+		return err
+	}
+	if err := saveNewLogin(login, c.String("cluster")); err != nil {
+		return err
+	}
+	fmt.Fprintf(c.App.Writer, "You are %s in the cluster %s, with the role %s.\n", show.Clean(login.Name), show.Clean(login.Label()), describeRole(login.Account))
+	warnIfLoginIsOverridden(c, login)
+	return nil
+}
+
+// checkLoginArgs checks the command line of login, and returns the machines that it names.
+func checkLoginArgs(c *cli.Context) (machines []logins.Machine, err error) {
+	words, destinations := c.Args().Slice(), c.StringSlice("via")
+	allSSH := len(words) > 0 && !slices.ContainsFunc(words, func(word string) bool { return !strings.HasPrefix(word, ssh.Scheme) })
+	hasFile := c.String("token-file")+c.String("word-file") != ""
+	switch {
+	case c.IsSet("token-file") && c.IsSet("word-file"):
+		return nil, usagef("cannot use --token-file and --word-file together: --word-file is the old name of --token-file")
+	case allSSH && (hasFile || len(destinations) > 0):
+		return nil, usagef("cannot use ssh://HOST with --via or --token-file; to use a login token through SSH, give only --via HOST")
+	case allSSH:
+		destinations = words
+	case len(words) > 1:
+		return nil, usagef("unexpected argument: give one login token, one cluster, or only destinations that begin with ssh://")
+	case c.Args().First() != "" && hasFile:
+		return nil, usagef("cannot use a login token and a token file together")
+	}
+	if err := logins.CheckName(c.String("cluster")); err != nil && c.String("cluster") != "" {
+		return nil, usageError{err.Error()}
+	}
+	for _, text := range destinations {
+		host, err := ssh.Parse(text)
+		if err != nil {
+			return nil, usageError{err.Error()}
+		}
+		if m := (logins.Machine{SSH: host}); !slices.Contains(machines, m) {
+			machines = append(machines, m)
+		}
+	}
+	return machines, nil
+}
+
+// obtainLogin logs in as root on one of the machines, or with a token.
+func obtainLogin(c *cli.Context, machines []logins.Machine) (*logins.Login, error) {
 	text := c.Args().First()
 	switch file := cmp.Or(c.String("token-file"), c.String("word-file")); {
-	case c.IsSet("token-file") && c.IsSet("word-file"):
-		return usagef("cannot use --token-file and --word-file together: --word-file is the old name of --token-file")
-	case text != "" && file != "":
-		return usagef("cannot use a login token and a token file together")
-	case text != "" && switchToLogin(text):
-		fmt.Fprintf(c.App.Writer, "Commands now use the cluster %s.\n", text)
-		return nil
+	case strings.HasPrefix(text, ssh.Scheme):
+		return logins.Create(c.Context, machines)
 	case file != "":
 		data, err := readFile(c, file, 4<<10)
 		if err != nil {
-			return err
+			return nil, err
 		}
 		text = stripBOMAndUTF16(string(data))
 	case text == "":
@@ -62,26 +124,81 @@ func runLogin(c *cli.Context) error {
 		}
 		fmt.Fscan(c.App.Reader, &text) // ParseLogin reports a missing token
 	}
-	parsed, err := access.ParseLogin(text)
+	token, err := access.ParseLogin(text)
 	if err != nil {
-		return usageError{err.Error()}
+		return nil, usagef("%v%s", err, describeSavedLogins())
 	}
-	account, err := client.Login(c.Context, parsed)
-	var refused *apitype.Problem
-	switch {
-	case errors.As(err, &refused):
-		return problemToError(refused)
-	case err != nil:
+	login, err := logins.Redeem(c.Context, token, machines)
+	if len(machines) == 0 && errors.As(err, new(*net.OpError)) {
+		err = fmt.Errorf("%w\nIf you can reach a node with SSH, add --via USER@HOST", err)
+	}
+	return login, err
+}
+
+// describeSavedLogins returns an additional line for an error that a mistyped name may have caused, or "".
+func describeSavedLogins() string {
+	if names := logins.Labels(); len(names) > 0 {
+		return "\nYou are logged in to " + strings.Join(names, ", ") + "."
+	}
+	return ""
+}
+
+// saveNewLogin saves a login under a name. If the name is empty, the cluster keeps the name that it had.
+func saveNewLogin(login *logins.Login, name string) error {
+	previousName := ""
+	if previous, err := logins.Load(login.Cluster); err == nil {
+		previousName = previous.ClusterName
+		copyNodeNames(login.Machines, previous.Machines)
+	}
+	login.ClusterName = cmp.Or(name, previousName)
+	err := login.Save()
+	if !errors.Is(err, logins.ErrNameTaken) {
 		return err
 	}
-	if err := saveLogin(account); err != nil {
+	login.ClusterName = previousName // the token is used up, so the login must not be lost
+	return cmp.Or(login.Save(), fmt.Errorf("%w; it is saved as %s and is now the current login; to rename it, run `%s --cluster NAME`",
+		err, login.Label(), cmdline.Format("login", login.Label())))
+}
+
+func copyNodeNames(to, from []logins.Machine) {
+	for _, known := range from {
+		if i := slices.IndexFunc(to, func(m logins.Machine) bool { return m.SSH == known.SSH }); i >= 0 {
+			to[i].Node = known.Node
+		}
+	}
+}
+
+// switchToLogin makes a saved login the current login. --cluster renames it, and machines replace those that it had.
+func switchToLogin(c *cli.Context, login *logins.Login, machines []logins.Machine) error {
+	login.ClusterName = cmp.Or(c.String("cluster"), login.ClusterName)
+	if len(machines) > 0 {
+		copyNodeNames(machines, login.Machines)
+		login.Machines = machines
+		cl, err := newClient(target{login: login})
+		if err != nil {
+			return err
+		}
+		defer cl.Close()
+		if err := login.Connect(c.Context, cl); err != nil {
+			return err
+		}
+	}
+	if err := login.Save(); err != nil {
 		return err
 	}
-	fmt.Fprintf(c.App.Writer, "You are %s in the cluster %s, with the role %s.\n", show.Clean(account.Name), show.Clean(account.Cluster), describeRole(account))
-	if t, err := resolveTarget("", ""); err == nil && t.login == nil {
-		fmt.Fprintf(c.App.ErrWriter, "Commands will still use %s, because a local node, SELFWARE_DATA and SELFWARE_API take precedence over a login.\n", t.data+t.api)
-	}
+	fmt.Fprintf(c.App.Writer, "Commands now use the cluster %s.\n", login.Label())
+	warnIfLoginIsOverridden(c, login)
 	return nil
+}
+
+func warnIfLoginIsOverridden(c *cli.Context, login *logins.Login) {
+	switch t, err := resolveTarget("", "", ""); {
+	case err != nil:
+	case t.login == nil:
+		fmt.Fprintf(c.App.ErrWriter, "Commands will still use %s, because a local node, SELFWARE_DATA and SELFWARE_API take precedence over a login.\n", t.data+t.api)
+	case t.login.Cluster != login.Cluster:
+		fmt.Fprintf(c.App.ErrWriter, "Commands will still use the cluster %s while SELFWARE_CLUSTER is set.\n", t.login.Label())
+	}
 }
 
 func describeRole(a client.Account) string {
@@ -92,93 +209,28 @@ func describeRole(a client.Account) string {
 }
 
 func runLogout(c *cli.Context) error {
-	path, a, err := loadCurrentLogin()
-	switch {
-	case err != nil && path == "":
-		return err
-	case path == "":
-		return errors.New("there is no login on this machine")
-	}
-	if err := os.Remove(path); err != nil {
-		return fmt.Errorf("cannot remove the login: %w", err)
-	}
-	if a == nil { // it was damaged
-		fmt.Fprintf(c.App.Writer, "Removed the damaged login %s.\n", path)
-		return nil
-	}
-	_, err = fmt.Fprintf(c.App.Writer, "Logged out of the cluster %s. If somebody may have copied the login, ask an admin to revoke it: %s\n",
-		show.Clean(a.Cluster), cmdline.Format("access remove", a.Name))
-	return err
-}
-
-// loginDir returns the directory of saved logins, with one file for each cluster. Commands use the
-// newest file.
-func loginDir() (string, error) {
-	dir, err := os.UserConfigDir()
-	return filepath.Join(dir, "selfware"), err
-}
-
-func loginFile(dir, cluster string) string {
-	return filepath.Join(dir, url.PathEscape(cluster)+".json")
-}
-
-func saveLogin(a client.Account) error {
-	dir, err := loginDir()
-	if err == nil {
-		err = os.MkdirAll(dir, 0o700)
-	}
-	if err != nil {
-		return fmt.Errorf("cannot save the login: %w", err)
-	}
-	data, err := json.MarshalIndent(a, "", "  ")
+	saved, err := logins.Find(chosenCluster(c))
 	if err != nil {
 		return err
 	}
-	return writeAtomically(loginFile(dir, a.Cluster), append(data, '\n'))
-}
-
-// switchToLogin makes the saved login for a cluster the current login. It returns false if there is
-// none.
-func switchToLogin(cluster string) bool {
-	dir, err := loginDir()
-	now := time.Now()
-	return err == nil && os.Chtimes(loginFile(dir, cluster), now, now) == nil
-}
-
-// loadCurrentLogin returns the login that commands use, and the path of its file. All results are zero
-// if there is no login.
-func loadCurrentLogin() (path string, a *client.Account, err error) {
-	dir, err := loginDir()
-	if err != nil {
-		return "", nil, nil // without a home there is no login
+	if err := saved.Remove(); err != nil {
+		return err
 	}
-	files, _ := os.ReadDir(dir)
-	var newest time.Time
-	for _, f := range files {
-		if st, err := f.Info(); err == nil && filepath.Ext(f.Name()) == ".json" && !st.ModTime().Before(newest) {
-			path, newest = filepath.Join(dir, f.Name()), st.ModTime()
-		}
+	if saved.Login == nil {
+		fmt.Fprintf(c.App.Writer, "Removed the damaged login %s.\n", saved.Path)
+	} else {
+		fmt.Fprintf(c.App.Writer, "Logged out of the cluster %s. If somebody may have copied the login, ask an admin to revoke it: %s\n",
+			show.Clean(saved.Label()), cmdline.Format("access remove", saved.Login.Name))
 	}
-	if path == "" {
-		return "", nil, nil
+	if current, err := logins.Load(""); err == nil {
+		fmt.Fprintf(c.App.ErrWriter, "The current login is to the cluster %s.\n", current.Label())
 	}
-	data, err := os.ReadFile(path)
-	if errors.Is(err, fs.ErrPermission) {
-		return "", nil, nil // the file belongs to another user, as after su without a new home
-	}
-	a = new(client.Account)
-	if err == nil {
-		err = json.Unmarshal(data, a)
-	}
-	if err != nil {
-		return path, nil, fmt.Errorf("cannot use the login in %s: %w; `selfware-node logout` removes it", path, err)
-	}
-	return path, a, nil
+	return nil
 }
 
 // explainExpiredLogin returns an error that says what to ask an admin for, if err means that the login
 // is no longer valid. Otherwise it returns nil.
-func explainExpiredLogin(a *client.Account, err error) error {
+func explainExpiredLogin(a *logins.Login, err error) error {
 	var p *apitype.Problem
 	if a == nil || !errors.Is(err, client.ErrForeign) && (!errors.As(err, &p) || p.Status != http.StatusUnauthorized) {
 		return nil
@@ -188,5 +240,9 @@ func explainExpiredLogin(a *client.Account, err error) error {
 		flags = append(flags, "--tree="+a.Tree)
 	}
 	again := cmdline.FormatWithFlags("access add", []string{a.Name}, flags...)
-	return fmt.Errorf("your login to the cluster %s is no longer valid (%w); ask an admin to run\n  %s\nand then run the login command that it prints", show.Clean(a.Cluster), err, again)
+	via := ""
+	for _, m := range a.Machines {
+		via = cmp.Or(via, ", with") + " --via " + cmdline.Quote(m.SSH.String())
+	}
+	return fmt.Errorf("your login to the cluster %s is no longer valid (%w); ask an admin to run\n  %s\nand then run the login command that it prints%s", show.Clean(a.Label()), err, again, via)
 }

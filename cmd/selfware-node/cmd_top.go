@@ -7,6 +7,7 @@ import (
 
 	"github.com/selfware/selfware/api/client"
 	"github.com/selfware/selfware/cmd/selfware-node/top"
+	"github.com/selfware/selfware/internal/network/ssh"
 )
 
 func topCommand(a *app) *cli.Command {
@@ -29,6 +30,6 @@ func (a *app) runTop(c *cli.Context, cl *client.Client) error {
 	case !isTerminal(os.Stdin) || !isTerminal(os.Stdout) || os.Getenv("TERM") == "dumb":
 		return usagef("top needs a terminal for input and output: connect with ssh -t, or run `selfware-node top --once` to print one screen as text")
 	}
-	a.signals.claimSecondSignal() // or a second signal could exit before the terminal is restored
-	return top.Run(c.Context, cfg)
+	a.signals.claimSecondSignal()                      // or a second signal could exit before the terminal is restored
+	return top.Run(ssh.WithoutPrompts(c.Context), cfg) // top would read a passphrase as its own keys
 }

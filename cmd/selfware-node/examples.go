@@ -201,12 +201,16 @@ var commandExamples = map[string][]example{
 	"access list":   {{"access list", "See who has access, and with which role"}},
 	"access remove": {{"access remove ann", "Revoke the access of ann"}},
 	"access ca":     {{"access ca > ca.pem", "Save the CA certificate for curl or Prometheus"}},
-	"login":         {{"login", "Paste the login token at a prompt"}, {"login --token-file login.txt", "Read the login token from a file"}},
-	"logout":        {{"logout", "Remove the current login from this machine"}},
-	"rotate":        {{"rotate", "Replace the keys after the join token has leaked"}},
-	"lock":          {{"lock", "Stop storing the key to the secrets on disk"}, {"lock --off", "Store the key on disk again"}},
-	"unlock":        {{"unlock", "Enter the recovery code after a power cut of the whole cluster"}},
-	"secure":        {{"secure", "Require credentials in a cluster that version 0.1 created"}},
+	"login": {
+		{"login", "Paste the login token at a prompt"},
+		{"login --token-file login.txt --via ann@web1", "Read the login token from a file, and connect through SSH"},
+		{"login ssh://root@web1 ssh://root@web2 --cluster prod", "Log in as an admin without a token, and call the cluster prod"},
+	},
+	"logout": {{"logout", "Remove the current login from this machine"}},
+	"rotate": {{"rotate", "Replace the keys after the join token has leaked"}},
+	"lock":   {{"lock", "Stop storing the key to the secrets on disk"}, {"lock --off", "Store the key on disk again"}},
+	"unlock": {{"unlock", "Enter the recovery code after a power cut of the whole cluster"}},
+	"secure": {{"secure", "Require credentials in a cluster that version 0.1 created"}},
 
 	"explain": {
 		{"explain shop/db", "See how long shop/db is down after a crash or the loss of its node"},

@@ -35,7 +35,7 @@ type inspectionTarget struct {
 
 func findInspectionTarget(c *cli.Context) (s inspectionTarget, err error) {
 	t, err := findTarget(c)
-	if err != nil && c.String("api")+os.Getenv(envAPI) == "" && isDataDir(defaultDataDir) {
+	if err != nil && c.String("api")+os.Getenv(envAPI)+chosenCluster(c) == "" && isDataDir(defaultDataDir) {
 		t, err = target{data: defaultDataDir}, nil // the data dir is damaged
 	}
 	if err != nil {
@@ -65,6 +65,9 @@ func isDataDir(dir string) bool {
 
 func (s *inspectionTarget) connectAndListNodes(ctx context.Context, t target) error {
 	cl, err := newClient(t)
+	if err == nil && t.login != nil {
+		err = t.login.Connect(ctx, cl)
+	}
 	if err != nil {
 		return err
 	}

@@ -59,7 +59,7 @@ func explainSocketError(dir string, err error) error {
 
 // dataDir returns the data dir for commands that need one.
 func dataDir(c *cli.Context) (string, error) {
-	if dir := c.String("data"); dir != "" && c.String("api") == "" {
+	if dir := c.String("data"); dir != "" && c.String("api")+c.String("cluster") == "" {
 		return dir, nil
 	}
 	return dataDirWithoutFlag(c)
@@ -69,6 +69,9 @@ func dataDir(c *cli.Context) (string, error) {
 func dataDirWithoutFlag(c *cli.Context) (string, error) {
 	if c.String("api") != "" {
 		return "", usagef("cannot use --api here: this command works on a data dir; give --data DIR")
+	}
+	if chosenCluster(c) != "" {
+		return "", usagef("cannot use --cluster or SELFWARE_CLUSTER here: this command works on a data dir; give only --data DIR")
 	}
 	if dir := os.Getenv(envData); dir != "" {
 		return dir, nil

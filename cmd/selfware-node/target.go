@@ -15,12 +15,14 @@ import (
 
 	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/api/client"
+	"github.com/selfware/selfware/internal/operator/logins"
 )
 
 // Variables that the commands read. docs/reference/settings.md has them with these comments.
 const (
 	envData       = "SELFWARE_DATA"         // data dir of the node to use, if neither --data nor --api is given
 	envAPI        = "SELFWARE_API"          // API address of the node to use, if neither --data nor --api is given
+	envCluster    = "SELFWARE_CLUSTER"      // name or id of the cluster whose login to use, if none of --cluster, --data and --api is given
 	envCredential = "SELFWARE_CREDENTIAL"   // credential from `access add --print`, which is sent to the API given by --api or SELFWARE_API
 	envCA         = "SELFWARE_CA"           // file with the CA certificate from `access ca`; if it is set, commands connect to that API over TLS
 	envToken      = "SELFWARE_TOKEN"        // join token, if neither --token nor --token-file is given
@@ -37,38 +39,51 @@ const defaultDataDir = "/var/lib/selfware"
 // target is the node that a command talks to. Exactly one field is set.
 type target struct {
 	data, api string
-	login     *client.Account // any node of the cluster where the user has logged in
+	login     *logins.Login // any node of the cluster where the user has logged in
 }
 
 // findTarget chooses the node from the flags, or else from the environment, the default data dir or the
 // last login, in that order.
 func findTarget(c *cli.Context) (target, error) {
-	return resolveTarget(c.String("data"), c.String("api"))
+	return resolveTarget(c.String("data"), c.String("api"), c.String("cluster"))
 }
 
-// resolveTarget is findTarget for given values of --data and --api.
-func resolveTarget(dataFlag, apiFlag string) (target, error) {
+// resolveTarget is findTarget for given values of --data, --api and --cluster.
+func resolveTarget(dataFlag, apiFlag, cluster string) (target, error) {
 	t := target{data: dataFlag, api: apiFlag}
 	if t.data != "" && t.api != "" {
 		return t, usagef("cannot use --data and --api together: they could name different nodes")
 	}
-	if t == (target{}) {
+	if t != (target{}) && cluster != "" {
+		return t, usagef("cannot use --cluster together with --data or --api: they could name different clusters")
+	}
+	if t == (target{}) && cluster == "" {
+		cluster = os.Getenv(envCluster)
 		t = target{data: os.Getenv(envData), api: os.Getenv(envAPI)}
 		if t.data != "" && t.api != "" {
 			return t, usagef("cannot tell which node is meant: SELFWARE_DATA and SELFWARE_API are both set; give --data or --api")
 		}
 	}
-	if t != (target{}) {
+	switch {
+	case t != (target{}) && cluster != "":
+		return t, usagef("cannot tell which cluster is meant: SELFWARE_CLUSTER is set, and so is SELFWARE_DATA or SELFWARE_API; give --cluster, --data or --api")
+	case t != (target{}):
 		return t, nil
+	case cluster != "":
+		login, err := logins.Load(cluster)
+		if errors.Is(err, logins.ErrNotFound) {
+			err = usageError{err.Error()}
+		}
+		return target{login: login}, err
 	}
 	_, err := loadNodeSettings(defaultDataDir)
 	if err == nil || isDeniedButCanUseGroupSocket(defaultDataDir, err) {
 		return target{data: defaultDataDir}, nil
 	}
-	_, account, damaged := loadCurrentLogin()
+	login, loginErr := logins.Load("")
 	switch {
-	case account != nil || damaged != nil:
-		return target{login: account}, damaged
+	case !errors.Is(loginErr, logins.ErrNotFound):
+		return target{login: login}, loginErr
 	case isDeniedButHasGroupSocket(defaultDataDir, err):
 		return target{data: defaultDataDir}, nil
 	case errors.Is(err, fs.ErrPermission):
@@ -77,17 +92,31 @@ func resolveTarget(dataFlag, apiFlag string) (target, error) {
 	return t, usagef("no node given: %s", howToChooseNode)
 }
 
-// clientFromFlags returns a client for the node that the command talks to.
+// clientFromFlags returns a client for the node that the command talks to. With a login, it also announces the cluster
+// and finds a node that answers.
 func clientFromFlags(c *cli.Context) (*client.Client, error) {
 	t, err := findTarget(c)
 	if err != nil {
 		return nil, err
 	}
 	cl, err := newClient(t)
-	if err == nil && c.Bool("stale") {
+	if err != nil {
+		return nil, err
+	}
+	if c.Bool("stale") {
 		cl = cl.Stale()
 	}
-	return cl, err
+	if t.login == nil {
+		return cl, nil
+	}
+	if mayChangeCluster(c) {
+		announceCluster(c, t.login)
+	}
+	if err := t.login.Connect(c.Context, cl); err != nil {
+		cl.Close()
+		return nil, explainError(c, err)
+	}
+	return cl, nil
 }
 
 func newClient(t target) (*client.Client, error) {
@@ -110,13 +139,7 @@ func newClient(t target) (*client.Client, error) {
 
 func clientConfigFor(t target) (client.Config, error) {
 	if t.login != nil {
-		cfg := t.login.Config()
-		cfg.NewCA = func(ca []byte) {
-			renewed := *t.login
-			renewed.CA = string(ca)
-			_ = saveLogin(renewed) // if this fails, the next command saves it
-		}
-		return cfg, nil
+		return t.login.Config(), nil
 	}
 	cfg := client.Config{API: t.api}
 	if t.api == "" {
