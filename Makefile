@@ -176,6 +176,12 @@ test-network:
 	@scripts/test-deps.sh network
 	CGO_ENABLED=0 SELFWARE_NETWORK=1 $(GO) test -trimpath -vet=off -count=1 -parallel 3 -timeout 30m ./internal/test/nettest $(if $(ONLY),-v -run '$(ONLY)')
 
+# Logins through Debian's sshd, on three nodes that have their own namespaces; as root. ONLY as above.
+.PHONY: test-ssh
+test-ssh:
+	@scripts/test-deps.sh ssh
+	CGO_ENABLED=0 SELFWARE_SSH=1 $(GO) test -trimpath -vet=off -count=1 -timeout 20m ./internal/test/sshtest $(if $(ONLY),-v -run 'TestThroughSSH/$(ONLY)')
+
 # URLs and their certificates on real nodes, with pebble as the CA and chromium as a client; as root. ONLY is a pattern for names of tests.
 .PHONY: test-https
 test-https:

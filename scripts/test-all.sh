@@ -19,7 +19,7 @@ run_make() { make --no-print-directory GO="$go" ONLY= "$@"; }
 
 # The packages of the test tools, except those that another suite runs.
 test_tools() {
-	local own_group='/(e2e|compat|lint|simtest|cgrouptest|daemontest|httpstest|machinetest|mirrortest|monitortest|nettest|scripttest|systemdtest|jepsen-lite)$'
+	local own_group='/(e2e|compat|lint|simtest|cgrouptest|daemontest|httpstest|machinetest|mirrortest|monitortest|nettest|scripttest|sshtest|systemdtest|jepsen-lite)$'
 	$go test -vet=off -count=1 -timeout 30m $($go list ./internal/test/... ./jepsen-lite/... | grep -v -E "$own_group")
 }
 
@@ -64,6 +64,7 @@ all_groups() {
 	suite 'test-network' run_make test-network
 	suite 'verdicts' $go test ./internal/https/verdict -seeds 1000
 	suite 'test-https' run_make test-https
+	suite 'test-ssh' run_make test-ssh
 	suite 'test-app' run_make test-app
 	suite 'test-mirror' run_make test-mirror
 	suite 'test-monitoring' run_make test-monitoring

@@ -4,7 +4,7 @@
 #
 #   scripts/test-deps.sh [SUITE]
 #
-# SUITE is test, daemons, ports, backups, network, https, app, packages, bench, browser, monitoring, mirror or machines.
+# SUITE is test, daemons, ports, backups, network, https, ssh, app, packages, bench, browser, monitoring, mirror or machines.
 # Without it, the script installs what the long tests of "make test-all" need. For the suite "test" it does nothing
 # unless it runs as root on Debian, because "make test" skips what it cannot run.
 set -euo pipefail
@@ -49,6 +49,10 @@ network)
 		redis-server:redis-server prometheus-alertmanager:prometheus-alertmanager erl:erlang-base)
 	;;
 https) needed=(ip:iproute2 pebble:pebble chromium:chromium runc:runc nginx:nginx-light) ;;
+ssh)
+	needed=(ip:iproute2 ssh:openssh-client sshd:openssh-server sudo:sudo runc:runc wireguard-go:wireguard-go
+		/usr/share/doc/busybox-static/copyright:busybox-static)
+	;;
 bench)
 	needed=(haproxy:haproxy systemd-socket-activate:systemd rsync:rsync pg_ctlcluster:postgresql runc:runc ip:iproute2 caddy:caddy nginx:nginx-light
 		dockerd:docker.io docker-compose:docker-compose tini:tini busybox:busybox-static git:git curl:curl ps:procps wireguard-go:wireguard-go)
@@ -102,6 +106,8 @@ install() {
 	apt-get install -o DPkg::Lock::Timeout=300 -q -y --no-install-recommends "$@" >&2 || fail "cannot install $*: see above"
 	# It would close the machine's ports at the next boot. The tests start it in a network namespace.
 	if [[ " $* " = *" firewalld "* ]]; then systemctl disable firewalld >&2 || true; fi
+	# It would open port 22 at the next boot.
+	if [[ " $* " = *" openssh-server "* ]]; then systemctl disable ssh >&2 || true; fi
 }
 
 docker_answers() { timeout 10 docker info >/dev/null 2>&1; }
