@@ -39,7 +39,7 @@ func TestCompletion(t *testing.T) {
 		{"raft", "", "peers snapshot transfer"},
 		{"raft snapshot", "", "restore save"},
 		{"status", "--j", "--json"},
-		{"status", "--", "--api --check --data --help --json --stale --version"},
+		{"status", "--", "--api --check --cluster --data --help --json --stale --version"},
 		{"apply", "", ":files"},
 		{"apply t.yaml", "", ":files"},
 		{"apply -f", "", ":files"},

@@ -211,7 +211,7 @@ func testDeadMachine(t *testing.T) {
 
 func testHungNode(t *testing.T) {
 	const agent = `$(cat /proc/$(cat /run/selfware/pid)/task/*/children)`
-	expect(t, 0, "", "selfware-node raft transfer --to n2")
+	expect(t, 0, "n2", "selfware-node raft transfer n2 2>&1 | cat") // n2 may lead already
 	check(t, runOnMachine(t, 1, "kill -STOP "+agent))
 	defer runOnMachine(t, 1, "kill -CONT "+agent)
 	expectOneSlowCommand(t)
