@@ -3,8 +3,8 @@ package deploy
 
 import "embed"
 
-// Units are the systemd units of this version. The doctor command compares the installed units with
-// them.
+// Units are the systemd units of this version, and the folder needrestart. The machines command installs
+// them, and the doctor command compares the installed units with them.
 //
-//go:embed *.service
+//go:embed *.service needrestart
 var Units embed.FS

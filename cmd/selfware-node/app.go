@@ -15,7 +15,7 @@ type app struct {
 // family. A visible command also needs a place in commandGroups and an entry in commandExamples.
 func allCommands(a *app) []*cli.Command {
 	return append(nodeCommands(a),
-		upgradeCommand(), tokenCommand(), leaveCommand(),
+		machinesCommand(), upgradeCommand(), tokenCommand(), leaveCommand(),
 		validateCommand(), planCommand(), applyCommand(), deleteCommand(),
 		rolloutCommand(), importCommand(), schemaCommand(), policyCommand(), simulateCommand(),
 		statusCommand(), treeCommand(), nodesCommand(),

@@ -57,6 +57,8 @@ func serveSimulation(*cli.Context, simulate.Config) error {
 	return fmt.Errorf("%w; leave out --serve", errPagesNeedLinux)
 }
 
+const canRunNodes = false
+
 const howToChooseNode = "log in (selfware-node login --help), or give --api URL (or SELFWARE_API)"
 
 const defaultGossipPort = 0 // only doctor --before-join would use it

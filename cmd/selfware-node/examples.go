@@ -169,6 +169,12 @@ var commandExamples = map[string][]example{
 	"undrain":     {{"undrain n2", "Let n2 run programs again after maintenance"}},
 	"pause-node":  {{"pause-node n2 --for 15m --why reboot", "Reboot n2 without its programs moving to other nodes"}},
 	"resume-node": {{"resume-node n2", "End the pause when n2 is back"}},
+	"machines add": {
+		{"machines add root@203.0.113.1 root@203.0.113.2 root@203.0.113.3", "Turn three machines into a cluster, and log in"},
+		{"machines add admin@test1 --cluster staging", "Create a second cluster"},
+	},
+	"machines upgrade": {{"machines upgrade", "Upgrade all nodes to the version of this client"}},
+	"machines reboot":  {{"machines reboot --if-needed --yes", "Reboot the machines whose system updates need it"}},
 	"upgrade": {
 		{"upgrade", "Switch the node on this machine to the newly installed binary"},
 		{"upgrade --hold", "Upgrade the node, and stay able to go back to the previous version"},

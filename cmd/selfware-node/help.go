@@ -30,7 +30,7 @@ var commandGroups = []commandGroup{
 	{"Manage programs", []string{"start", "stop", "reload", "scale", "move", "rebalance", "run-job", "pause", "resume", "reset", "secret", "volumes", "delete"}},
 	{"Connect to programs", []string{"exec", "urls", "ports", "forward", "connect"}},
 	{"Monitor and troubleshoot", []string{"nodes", "events", "dashboard", "notify", "doctor", "bundle", "replay"}},
-	{"Set up a cluster", []string{"init", "token", "join", "run", "network"}},
+	{"Set up a cluster", []string{"machines", "init", "token", "join", "run", "network"}},
 	{"Maintain nodes", []string{"drain", "undrain", "pause-node", "resume-node", "upgrade", "leave", "forget"}},
 	{"Back up and recover", []string{"raft", "recovery-code", "recover"}},
 	{"Control access", []string{"access", "login", "logout", "rotate", "lock", "unlock", "secure"}},

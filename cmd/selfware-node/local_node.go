@@ -24,6 +24,9 @@ const defaultGossipPort = node.GossipPort
 
 const howToChooseNode = "give --data DIR (or SELFWARE_DATA) for a node on this machine, give --api URL (or SELFWARE_API) for any node, or log in (selfware-node login --help)"
 
+// canRunNodes is false in a build that is only a client.
+const canRunNodes = true
+
 // nodeSettings is what a data dir says about its node.
 type nodeSettings = node.Settings
 

@@ -48,6 +48,7 @@ var layers = map[string][]string{
 	"internal/network/netconn":        {},
 	"internal/network/relayext":       {"link", "internal/container/netmap", "internal/container/nodenet", "internal/container/netns", "relay/sockets", "tree"},
 	"internal/operator/pagesource":    {"internal/https/site", "internal/operator/usagehistory"},
+	"internal/operator/machines":      {"api/apitype", "api/client", "cluster/mux", "deploy", "doctor", "keys", "internal/network/ssh", "internal/operator/imagecheck", "internal/operator/logins"},
 	"internal/operator/imagecheck":    {"doctor"},
 	"internal/network/pipenet":        {},
 	"internal/network/proxyproto":     {},
@@ -169,7 +170,7 @@ var layers = map[string][]string{
 	"cmd/selfware-node": {
 		"internal/https/site", "internal/operator/imagecheck", "api/apitype", "internal/operator/downtime", "internal/operator/tty", "internal/operator/unseal", "internal/shipping/clusterbackup", "internal/shipping/fileapi", "internal/shipping/upload", "notify", "view", "access", "keys", "journal", "node", "api", "api/client", "api/web", "spec", "tree", "tree/rtsignal", "runner", "keeper", "keeper/watcher", "relay/system", "bench", "simulate",
 		"internal/container/netmap", "internal/container/uplink", "internal/mirror/drbd", "internal/shipping/store/host", "doctor", "cmd/selfware-node/bundle", "internal/operator/action", "internal/operator/execclient", "internal/process/execstream", "internal/treefile/expand",
-		"cmd/selfware-node/progress", "cmd/selfware-node/top", "internal/operator/oldnode",
+		"internal/operator/machines", "cmd/selfware-node/progress", "cmd/selfware-node/top", "internal/operator/oldnode",
 		"internal/shipping/composecopy", "internal/treefile/compose", "internal/treefile/composedata", "internal/treefile/composedeploy",
 		"cmd/selfware-node/dev", "cmd/selfware-node/importer", "cmd/selfware-node/knock", "cmd/selfware-node/recovery", "cmd/selfware-node/replay", "cmd/selfware-node/show",
 	},

@@ -1,0 +1,105 @@
+package machines
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/selfware/selfware/api/apitype"
+	"github.com/selfware/selfware/internal/network/ssh"
+)
+
+func TestUpgradeContinues(t *testing.T) {
+	var c Cluster
+	interruptAtEachStep(t, func(ctx context.Context, f *fakeCluster) error {
+		c = f.setUpByHand(3)
+		return f.operator.Upgrade(ctx, c, false)
+	}, func(t *testing.T, f *fakeCluster) {
+		wantSuccess(t, f.operator.Upgrade(t.Context(), c, false))
+		f.wantChanges("h2 upload, h2 install, h3 upload, h3 install, h1 upload, h1 install, h2 upgrade")
+	})
+}
+
+func TestUpgradeWithHold(t *testing.T) {
+	withFakeMachines(t, func(t *testing.T, f *fakeCluster) {
+		wantSuccess(t, f.operator.Upgrade(t.Context(), f.setUpByHand(1), true))
+		f.wantChanges("h1 upload, h1 install")
+	})
+}
+
+func TestRebootContinues(t *testing.T) {
+	var c Cluster
+	options := RebootOptions{IfNeeded: true, MayPause: true}
+	interruptAtEachStep(t, func(ctx context.Context, f *fakeCluster) error {
+		c, f.volumes = f.setUpByHand(3), []apitype.Volume{{Name: "shop/files", Node: "web3"}}
+		f.machines[0].extraFacts, f.machines[2].extraFacts = "reboot-required=yes", "reboot-required=yes"
+		return f.operator.Reboot(ctx, c, options)
+	}, func(t *testing.T, f *fakeCluster) {
+		wantSuccess(t, f.operator.Reboot(t.Context(), c, options))
+		wantText(t, strings.Join(f.changes, ", "), "h3 pause-node, h3 reboot, h3 resume-node, h1 drain", "h1 drain, h1 reboot, h1 undrain")
+		for i, boots := range []int{1, 0, 1} {
+			if m := f.machines[i]; m.boots != boots || m.drained || m.paused || m.marker != "" {
+				t.Errorf("after %q, the machine is %+v", f.changes, m)
+			}
+		}
+		if time.Now().Before(f.protectedAt) {
+			t.Error("the command has succeeded before the mirror is protected")
+		}
+	})
+}
+
+// failureCase is a fault, the error that it must cause, and all changes that may happen.
+type failureCase struct {
+	want, changes string
+	fault         func(*fakeCluster)
+}
+
+func testFailures(t *testing.T, cases []failureCase, operation func(*Operator, context.Context, Cluster) error) {
+	cases = append(cases, failureCase{"node web3 is lost", "", func(f *fakeCluster) { f.machines[2].downUntil = time.Now().Add(time.Hour) }})
+	for _, c := range cases {
+		t.Run(c.want, func(t *testing.T) {
+			withFakeMachines(t, func(t *testing.T, f *fakeCluster) {
+				cluster := f.setUpByHand(3)
+				c.fault(f)
+				wantText(t, fmt.Sprint(operation(f.operator, t.Context(), cluster)), c.want)
+				f.wantChanges(c.changes)
+			})
+		})
+	}
+}
+
+func TestUpgradeStops(t *testing.T) {
+	testFailures(t, []failureCase{
+		{"the agent exited", "h2 upload", func(f *fakeCluster) { f.replaceStep("h2 install", errors.New("the agent exited")) }},
+		{"does not run the new binary", "h2 upload", func(f *fakeCluster) { f.replaceStep("h2 install", nil) }},
+		{"shop/db is not protected", "h2 upload", func(f *fakeCluster) { f.protectedAt = time.Now().Add(time.Hour) }},
+		{"skipped web3", "h2 upload, h2 install, h1 upload, h1 install", func(f *fakeCluster) { f.replaceStep("h3 inspect", errUnreachable) }},
+		{"reboot of web3 is not finished", "", func(f *fakeCluster) { f.machines[2].drained, f.machines[2].marker = true, "0" }},
+	}, func(o *Operator, ctx context.Context, c Cluster) error { return o.Upgrade(ctx, c, false) })
+}
+
+func TestRebootStops(t *testing.T) {
+	const first, undone = "h2 drain, h2 reboot, h2 undrain", "h2 drain, h2 undrain"
+	testFailures(t, []failureCase{
+		{"10m0s (--timeout): the machine is not back", "h2 drain, h2 reboot", func(f *fakeCluster) {
+			f.beforeStep("h2 reboot", func() { f.replaceStep("h2 check", errUnreachable) })
+		}},
+		{"has not rebooted", "h2 drain", func(f *fakeCluster) { f.replaceStep("h2 reboot", nil) }},
+		{"inhibited", undone, func(f *fakeCluster) { f.replaceStep("h2 reboot", &ssh.Error{Code: 1, Stderr: "inhibited"}) }},
+		{"cannot begin: node web2 is draining", "", func(f *fakeCluster) { f.machines[1].drained = true }},
+		{"node web3 is draining", undone, func(f *fakeCluster) { f.beforeStep("h2 drain", func() { f.machines[2].drained = true }) }},
+		{"shop/files has no mirror", "", func(f *fakeCluster) { f.volumes = []apitype.Volume{{Name: "shop/files", Node: "web1"}} }},
+		{"Add --pause", "", func(f *fakeCluster) { f.replaceStep("h2 drain", errors.New("these children cannot move")) }},
+		{"skipped web3", first + ", h1 drain, h1 reboot, h1 undrain", func(f *fakeCluster) { f.replaceStep("h3 inspect", errUnreachable) }},
+		{"shop/db is not protected", first, func(f *fakeCluster) {
+			f.beforeStep("h2 undrain", func() { f.protectedAt = time.Now().Add(time.Hour) })
+		}},
+		{"shop/web is not ready again", first, func(f *fakeCluster) {
+			f.trees = []apitype.TreeStatus{{Children: []apitype.ChildStatus{{Path: "shop/web", Status: "running"}}}}
+			f.beforeStep("h2 reboot", func() { f.trees[0].Children[0].Status = "backoff" })
+		}},
+	}, func(o *Operator, ctx context.Context, c Cluster) error { return o.Reboot(ctx, c, RebootOptions{}) })
+}

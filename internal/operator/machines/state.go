@@ -1,0 +1,151 @@
+package machines
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+
+	"github.com/selfware/selfware/api/apitype"
+	"github.com/selfware/selfware/internal/textutil"
+)
+
+// nodeAnswer lists what the nodes' commands print with --json.
+type nodeAnswer interface {
+	apitype.Status | []apitype.Volume | diagnosis
+}
+
+// volumesLevel is the first cluster level with volumes. Older versions lack the command.
+const volumesLevel = 2
+
+// clusterState is the state of a cluster, without the nodes that have left.
+type clusterState struct {
+	apitype.Status
+	volumes []apitype.Volume
+}
+
+// fetchState asks a machine's node. Without a leader, it returns the last state that the node knows.
+func (o *Operator) fetchState(ctx context.Context, m *machine) (s clusterState, err error) {
+	s.Status, err = decodeAnswer[apitype.Status](o.runNodeCommand(ctx, m, "status", "--json"))
+	s.Nodes = slices.DeleteFunc(s.Nodes, func(n apitype.NodeStatus) bool { return n.Status == "left" })
+	if err == nil && s.checkLeader() == nil && s.Cluster.Level >= volumesLevel {
+		s.volumes, err = decodeAnswer[[]apitype.Volume](o.runNodeCommand(ctx, m, "volumes", "--json"))
+	}
+	return s, err
+}
+
+// waitForState waits until a machine's node has a leader and the state passes check, and returns that state.
+func (o *Operator) waitForState(ctx context.Context, m *machine, check func(clusterState) error) (s clusterState, err error) {
+	err = o.waitUntil(ctx, func(ctx context.Context) (err error) {
+		if s, err = o.fetchState(ctx, m); err != nil {
+			return err
+		}
+		return cmp.Or(s.checkLeader(), check(s))
+	})
+	return s, err
+}
+
+// findNode returns the status of a machine's node, which is zero if the cluster does not have it.
+func (s clusterState) findNode(m *machine) apitype.NodeStatus {
+	for _, n := range s.Nodes {
+		if n.ID == m.node.ID {
+			return n
+		}
+	}
+	return apitype.NodeStatus{}
+}
+
+// listNodesWithout returns the names of the nodes that are on none of the machines.
+func (s clusterState) listNodesWithout(machines []*machine) (names []string) {
+	for _, n := range s.Nodes {
+		if !slices.ContainsFunc(machines, func(m *machine) bool { return m.node.ID == n.ID }) {
+			names = append(names, n.Name)
+		}
+	}
+	return names
+}
+
+func isInMaintenance(n apitype.NodeStatus) bool {
+	return n.Status == "draining" || n.Status == "paused"
+}
+func isUp(n apitype.NodeStatus) bool { return n.Status == "alive" || isInMaintenance(n) }
+
+func (s clusterState) checkLeader() error {
+	switch {
+	case s.Cluster.Leader == "" || !s.Cluster.AsOf.IsZero():
+		return errors.New("the cluster has no leader")
+	case s.Cluster.Undecided != "":
+		return errors.New(s.Cluster.Undecided)
+	}
+	return nil
+}
+
+// checkVoters returns an error while a cluster that is large enough for three voters has fewer.
+func (s clusterState) checkVoters() error {
+	candidates, voters := 0, 0
+	for _, n := range s.Nodes {
+		if isUp(n) && !n.Worker {
+			candidates++
+		}
+		if isUp(n) && n.Voter {
+			voters++
+		}
+	}
+	if candidates >= 3 && voters < 3 {
+		return fmt.Errorf("the cluster has only %s", textutil.Count(voters, "voter", "voters"))
+	}
+	return nil
+}
+
+func (s clusterState) checkNodes() error {
+	for _, n := range s.Nodes {
+		switch {
+		case !isUp(n):
+			return fmt.Errorf("node %s is %s", n.Name, n.Status)
+		case n.Behind > 0:
+			return fmt.Errorf("node %s has not caught up with the leader", n.Name)
+		}
+	}
+	return s.checkVoters()
+}
+
+// checkRedundancy returns an error unless all nodes are up and all mirrors are protected.
+func (s clusterState) checkRedundancy() error {
+	if err := s.checkNodes(); err != nil || len(s.Nodes) == 1 { // a single node never has a standby
+		return err
+	}
+	for _, v := range s.volumes {
+		if v.Mirror == nil || v.Mirror.State == "protected" {
+			continue
+		}
+		// A mirror does not fail over while one of its nodes is paused, however complete its copies are.
+		isPaused := slices.ContainsFunc(s.Nodes, func(n apitype.NodeStatus) bool {
+			return n.Paused != nil && (n.Name == v.Node || n.Name == v.Mirror.Standby)
+		})
+		if !isPaused || !v.Mirror.InSync {
+			why := cmp.Or(v.Mirror.Why, v.Mirror.Conversion, fmt.Sprintf("its standby is catching up (%d %%)", v.Mirror.Percent))
+			return fmt.Errorf("the mirror of %s is not protected: %s", v.Name, why)
+		}
+	}
+	return nil
+}
+
+// checkChildren returns an error if a worker that was ready in the earlier state should run, and is not ready.
+func (s clusterState) checkChildren(earlier clusterState) error {
+	isReady := func(c apitype.ChildStatus) bool { return c.Status == "running" && c.NotReady == "" }
+	wasReady := make(map[string]bool)
+	for _, t := range earlier.Trees {
+		for _, c := range t.Children {
+			wasReady[c.Path] = isReady(c) && !c.Supervisor && c.Job == nil
+		}
+	}
+	for _, t := range s.Trees {
+		for _, c := range t.Children {
+			if wasReady[c.Path] && !isReady(c) && c.Status != "finished" && c.Status != "stopped" {
+				return fmt.Errorf("%s is not ready again (%s)", c.Path, cmp.Or(c.NotReady, c.Status))
+			}
+		}
+	}
+	return nil
+}
