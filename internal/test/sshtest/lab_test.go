@@ -24,7 +24,7 @@ func TestMain(m *testing.M) {
 	lab.Main(m)
 }
 
-// startMachines starts the nodes n1 to n3, whose sshd listens on 192.0.2.1 to 192.0.2.3.
+// startMachines starts the nodes n1 to n3, whose sshd listens on 203.0.113.1 to 203.0.113.3.
 func startMachines(t *testing.T) {
 	if os.Getenv(suiteVariable) == "" {
 		t.Skip("run make test-ssh")
@@ -37,7 +37,7 @@ func startMachines(t *testing.T) {
 	t.Setenv("SELFWARE_STABLE_FOR", "1s")
 	expect(t, 0, "", "sh testdata/laptop.sh "+lab.Binary(t))
 	for n := 1; n <= 3; n++ {
-		startInBackground(t, fmt.Sprintf("nsenter --net=/run/netns/n%d unshare --uts --pid --kill-child --mount-proc sh testdata/machine.sh %[1]d", n))
+		startInBackground(t, fmt.Sprintf("nsenter --net=/run/netns/n%d unshare --uts --pid --kill-child --mount-proc sh testdata/machine.sh %[1]d %s", n, t.TempDir()))
 		poll.NoError(t, "the node", func() error { return runOnMachine(t, n, "selfware-node nodes") })
 	}
 	t.Cleanup(func() {
@@ -66,7 +66,7 @@ func check(t *testing.T, err error) {
 
 // runOnMachine uses the port 2222, so that it shares no connection with the commands under test.
 func runOnMachine(t *testing.T, n int, script string) error {
-	_, err := mustParse(t, fmt.Sprintf("root@192.0.2.%d:2222", n)).Run(context.Background(), ssh.Command{Script: script})
+	_, err := mustParse(t, fmt.Sprintf("root@203.0.113.%d:2222", n)).Run(context.Background(), ssh.Command{Script: script})
 	return err
 }
 

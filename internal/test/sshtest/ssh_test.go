@@ -29,7 +29,7 @@ func TestThroughSSH(t *testing.T) {
 			t.Setenv("XDG_CONFIG_HOME", t.TempDir())
 			t.Setenv("XDG_CACHE_HOME", t.TempDir())
 			t.Setenv("SELFWARE_CLUSTER", "lab")
-			expect(t, 0, "in the cluster lab, with the role admin", "selfware-node login --cluster lab ssh://root@192.0.2.1 ssh://root@192.0.2.2")
+			expect(t, 0, "in the cluster lab, with the role admin", "selfware-node login --cluster lab ssh://root@203.0.113.1 ssh://root@203.0.113.2")
 			test(t)
 		})
 	}
@@ -53,8 +53,8 @@ func applyChild(t *testing.T, tree, keys string) {
 }
 
 func testCommands(t *testing.T) {
-	expect(t, 1, "refused", "selfware-node status --api 192.0.2.1")
-	expect(t, 255, "administratively prohibited", "ssh -W 10.0.0.1:7402 root@192.0.2.1")
+	expect(t, 1, "refused", "selfware-node status --api 203.0.113.1")
+	expect(t, 255, "administratively prohibited", "ssh -W 10.0.0.1:7402 root@203.0.113.1")
 	expect(t, 0, "", "mkdir files && head -c 8M /dev/urandom >files/big")
 	// The login has no destination for n3.
 	expect(t, 0, "n3", "tar -c -C files big | selfware-node volumes import shop/data --node n3")
@@ -93,13 +93,13 @@ func testDashboard(t *testing.T) {
 }
 
 func testDestinations(t *testing.T) {
-	for _, destination := range []string{"admin@192.0.2.2", "root@[2001:db8::3]:2222", "root@2001:db8::1", "admin@hidden", "root@192.0.2.1:23 ssh://root@192.0.2.3"} {
+	for _, destination := range []string{"admin@203.0.113.2", "root@[2001:db8::3]:2222", "root@2001:db8::1", "admin@hidden", "root@203.0.113.1:23 ssh://root@203.0.113.3"} {
 		expect(t, 0, "in the cluster lab", "selfware-node login ssh://"+destination)
 		expect(t, 0, "n3", "selfware-node nodes")
 	}
-	expect(t, 1, "cannot become root", "selfware-node login ssh://ann@192.0.2.1")
+	expect(t, 1, "cannot become root", "selfware-node login ssh://ann@203.0.113.1")
 	expect(t, 1, "Host key verification failed", "selfware-node login ssh://root@unknown")
-	expect(t, 1, "Permission denied", "selfware-node login lab --via bob@192.0.2.1")
+	expect(t, 1, "Permission denied", "selfware-node login lab --via bob@203.0.113.1")
 	expect(t, 0, "n3", "selfware-node nodes")
 }
 
@@ -107,19 +107,19 @@ func testToken(t *testing.T) {
 	token := regexp.MustCompile(`swl1-\w+`).FindString(expect(t, 0, "", "selfware-node access add ci --role view"))
 	expect(t, 1, "add --via", "selfware-node login "+token)
 	expect(t, 1, "restricted to another command", "selfware-node login ssh://root@restricted")
-	expect(t, 0, "You are ci", "selfware-node login --via ann@192.0.2.3 "+token)
+	expect(t, 0, "You are ci", "selfware-node login --via ann@203.0.113.3 "+token)
 	expect(t, 0, "n3", "selfware-node nodes")
 	expect(t, 0, "n3", "selfware-node login lab --via root@restricted && selfware-node nodes")
 	expect(t, 1, "ci has the role view", "selfware-node drain n1")
 	check(t, runOnMachine(t, 1, "selfware-node access remove ci"))
-	expect(t, 1, "with --via root@restricted", "selfware-node nodes")
+	expect(t, 1, "with --via 'root@restricted'", "selfware-node nodes")
 }
 
 func testNoLocalRights(t *testing.T) {
 	expect(t, 0, "", "selfware-node access add ann --role admin --local && selfware-node access add near --role view --from 127.0.0.1")
 	login, err := logins.Load("lab")
 	check(t, err)
-	for _, destination := range []string{"root@192.0.2.1", "root@restricted", "ann@192.0.2.3"} {
+	for _, destination := range []string{"root@203.0.113.1", "root@restricted", "ann@203.0.113.3"} {
 		host := mustParse(t, destination)
 		encrypted := login.Config()
 		encrypted.API, encrypted.Addresses, encrypted.Credential = destination, nil, ""
@@ -202,8 +202,8 @@ func expectOneSlowCommand(t *testing.T) {
 
 func testDeadMachine(t *testing.T) {
 	// With a fixed neighbor entry, packets are lost without any error.
-	expect(t, 0, "", "ip neigh replace 192.0.2.1 dev public lladdr 02:00:00:00:00:99")
-	defer expect(t, 0, "", "ip neigh delete 192.0.2.1 dev public")
+	expect(t, 0, "", "ip neigh replace 203.0.113.1 dev public lladdr 02:00:00:00:00:99")
+	defer expect(t, 0, "", "ip neigh delete 203.0.113.1 dev public")
 	expectOneSlowCommand(t) // on the shared connection of the login
 	expect(t, 0, "", "rm $XDG_CONFIG_HOME/selfware/*.last")
 	expectOneSlowCommand(t) // on a new connection

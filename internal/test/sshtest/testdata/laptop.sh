@@ -6,8 +6,9 @@ mkdir -p /run/lab/bin /run/lab/home /run/sshd
 cp "$1" /run/lab/bin/selfware-node
 cd /run/lab
 
+ip route flush default
 for net in public private; do ip link add $net up type bridge; done
-ip address add 192.0.2.100/24 dev public
+ip address add 203.0.113.100/24 dev public
 ip address add 2001:db8::100/64 dev public nodad
 for n in 1 2 3; do
 	ip netns add n$n
@@ -16,7 +17,7 @@ for n in 1 2 3; do
 		ip link add $net$n up master $net type veth peer name $net netns n$n
 		ip -n n$n link set $net up
 	done
-	ip -n n$n address add 192.0.2.$n/24 dev public
+	ip -n n$n address add 203.0.113.$n/24 dev public
 	ip -n n$n address add 2001:db8::$n/64 dev public nodad
 	ip -n n$n address add 10.0.0.$n/24 dev private
 done
@@ -51,15 +52,15 @@ UserKnownHostsFile /run/lab/known_hosts
 IdentityAgent none
 Host hidden
 	HostName 10.0.0.3
-	ProxyJump jump@192.0.2.2
+	ProxyJump jump@203.0.113.2
 	RequestTTY force
 	RemoteCommand false
 	ForwardAgent yes
 Host unknown
-	HostName 192.0.2.2
+	HostName 203.0.113.2
 	HostKeyAlias unknown
 Host restricted
-	HostName 192.0.2.2
+	HostName 203.0.113.2
 	IdentityFile /run/lab/restricted
 Host * !restricted
 	IdentityFile /run/lab/user

@@ -1,13 +1,14 @@
 #!/bin/sh
-# The first process of a machine. The argument is the machine's number.
+# The first process of a machine. The arguments are the machine's number and a folder for its disk.
 set -eu
 hostname localhost # sudo looks the name up
 mkdir -p /run/selfware
-for dir in /run/selfware /var/lib; do mount -t tmpfs -o mode=755 tmpfs $dir; done
+mount -t tmpfs -o mode=755 tmpfs /run/selfware
+mount --bind "$2" /var/lib
 mount --bind /run/lab/bin /usr/local/bin
 mount --bind /run/lab/passwd /etc/passwd
 mount --bind /run/lab/sudoers /etc/sudoers
-/usr/sbin/sshd -f /run/lab/sshd_config
+/usr/sbin/sshd -D -e -o LogLevel=ERROR -f /run/lab/sshd_config &
 
 export SELFWARE_DATA=/var/lib/selfware
 if [ "$1" = 1 ]; then
@@ -18,5 +19,5 @@ else
 fi
 selfware-node run &
 echo $! >/run/selfware/pid
-wait
+wait $!
 exec sleep 1200
