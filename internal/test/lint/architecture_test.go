@@ -57,7 +57,7 @@ func TestArchitectureNames(t *testing.T) {
 	if found < 20 {
 		t.Errorf("it names %d functions and types", found)
 	}
-	for folder := range layers {
+	for _, folder := range src.folders() {
 		if !within(folder, "internal", "jepsen-lite", "examples", "cmd") && !strings.Contains(string(text), "`"+folder+"`") {
 			t.Errorf("it does not name package %s", folder)
 		}

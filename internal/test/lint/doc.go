@@ -21,6 +21,7 @@
 //     and a compile-time check.
 //   - exports: an exported name outside internal/ that no release has is listed
 //     with a reason in new_names.txt.
+//   - signatures: the functions of the packages for users name no internal type.
 //
 // # Guarantees
 //

@@ -22,6 +22,7 @@ func TestModule(t *testing.T) {
 	}{
 		{"Parses", func(src *tree) []finding { return src.broken }},
 		{"Layers", checkLayers},
+		{"Signatures", checkSignatures},
 		{"Purity", checkPurity},
 		{"MapOrder", func(src *tree) []finding { return moduleMapOrder(t, root, src) }},
 		{"Sizes", checkSizes},

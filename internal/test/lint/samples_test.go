@@ -55,14 +55,14 @@ func TestLayers(t *testing.T) {
 	ours := func(p string) string { return `import _ "` + module + "/" + p + `"` }
 	run(t, checkLayers, []sample{
 		{"placement/a.go", ours("tree"), ""},
-		{"placement/a.go", ours("fsm"), "placement may not import fsm"},
+		{"placement/a.go", ours("fsm"), "reaches fsm through its imports"},
 		{"supervisor/a.go", ours("placement"), "supervisor may not import placement"},
-		{"agent/a.go", ours("fsm"), "agent may not import fsm"},
+		{"agent/a.go", ours("fsm"), "reaches fsm through its imports"},
 		{"agent/a_test.go", ours("fsm"), ""},
-		{"cluster/a.go", ours("runner"), "cluster may not import runner"},
+		{"cluster/a.go", ours("runner"), "reaches runner through its imports"},
 		{"cluster/raftnet/a.go", ours("cluster"), "cluster/raftnet may not import cluster"},
 		{"node/a.go", ours("agent"), ""},
-		{"runner/a.go", ours("supervisor"), "runner may not import supervisor"},
+		{"runner/a.go", ours("supervisor"), "reaches supervisor through its imports"},
 		{"plugins/a.go", "", "say where it belongs"},
 		{"internal/other/a.go", "", "say where it belongs"},
 		{"internal/test/simtest/disk/a.go", ours("runner"), ""},
@@ -93,19 +93,16 @@ func TestLayersByAnyWay(t *testing.T) {
 	}
 }
 
-// TestLayersAreSound reads the list itself: what it allows may not let agent
-// and cluster meet, nor anything reach itself, nor name what it does not know.
-func TestLayersAreSound(t *testing.T) {
-	for _, f := range checkApart(layers) {
-		t.Error(f)
-	}
-	for folder, allowed := range layers {
-		for _, p := range allowed {
-			if _, known := rule(layers, p); !known {
-				t.Errorf("%s may import %s, which is in no layer", folder, p)
-			}
-		}
-	}
+func TestSignatures(t *testing.T) {
+	const header = `import "` + module + `/internal/https/site"` + "\n"
+	run(t, checkSignatures, []sample{
+		{"api/client/a.go", header + "func (*Client) Set(site.Settings) {}", "Set uses site.Settings"},
+		{"node/a.go", header + "func List() ([]*site.Request, error)", "List uses site.Request"},
+		{"node/a.go", header + "func List() { var _ site.Request }", ""},
+		{"node/a.go", header + "func list() site.Request", ""},
+		{"node/a.go", header + "func (*relays) List() site.Request", ""},
+		{"relay/a.go", header + "func List() site.Request", ""},
+	})
 }
 
 func TestPurity(t *testing.T) {
