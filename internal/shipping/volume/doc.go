@@ -3,6 +3,19 @@
 // The agent calls Place.Check and PrepareForUse before it starts a worker; they need no other process. Everything else
 // is the Manager, which is part of the node's store and follows the leader's plan.
 //
+// # Backups
+//
+// Begin here to read the code of the key backup. A run passes through these places:
+//
+//   - cluster/decide/backups.go decides when a run is due, and which node gets the copy.
+//   - fsm/backup_jobs.go stores the run and its result. backups.go of package leader moves it from phase to phase.
+//   - backup.go runs on the node of the copy, and makes the passes of a move. backup_base.go shares unchanged files.
+//   - snapshot.go runs on the home, and freezes the workers for the last pass. block_snapshot.go does that for a mirror.
+//   - Package restic stores the copy in a repository, and package volumestatus describes the result to operators.
+//   - restore.go and restore_copy.go turn a backup into a volume again.
+//
+// Package clusterbackup is unrelated: it saves the cluster's own state.
+//
 // # Layout
 //
 //	STORE/volumes/TREE/NAME[@INSTANCE]/data    what the worker gets
