@@ -106,7 +106,7 @@ func (n *network) DialContainer(ctx context.Context, port sockets.Port, client n
 	if err != nil {
 		return nil, err
 	}
-	if err := setSockopt(fd, unix.SOL_SOCKET, unix.SO_MARK, router.MarkFor(netmap.SourceFor(client, own))); err != nil {
+	if err := setClientOf(fd, netmap.SourceFor(client, own)); err != nil {
 		rawClose(fd)
 		return nil, err
 	}
@@ -118,6 +118,15 @@ func (n *network) DialContainer(ctx context.Context, port sockets.Port, client n
 		return dialInsideContainer(ctx, port)
 	}
 	return conn, err
+}
+
+// setClientOf makes a container see a new socket of the router at the address of an IPv4 client.
+func setClientOf(fd int, client netip.Addr) error {
+	if err := setSockopt(fd, unix.SOL_SOCKET, unix.SO_MARK, router.MarkFor(client)); err != nil {
+		return err
+	}
+	deferPortChoice(uintptr(fd))
+	return rawBind(fd, netip.AddrPortFrom(router.LocalAddressFor(client), 0))
 }
 
 // listensOnlyOnSelf reports whether a container has bound its port to netmap.Self, which the router does not reach.

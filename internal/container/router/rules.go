@@ -152,6 +152,16 @@ func sourceRules() []rule {
 // MarkFor returns the SO_MARK with which a socket in the router connects to a container in the name of an IPv4 client.
 func MarkFor(client netip.Addr) int32 { return int32(binary.NativeEndian.Uint32(client.AsSlice())) }
 
+// LocalAddressFor returns the address in 127.128.0.0/10 to which a socket with the mark of a client must be bound. The kernel
+// remembers the translation of a UDP flow or a reset connection for a while, and would apply it to the next socket with the same
+// address and port. Clients in one /10 never share an address, and two others do with a chance of one in four million.
+func LocalAddressFor(client netip.Addr) netip.Addr {
+	const hostBits, oddFactor = 22, 2654435761
+	number := binary.BigEndian.Uint32(client.AsSlice())
+	host := (number + (number>>hostBits)*oddFactor) % (1 << hostBits)
+	return netip.AddrFrom4([4]byte{127, 128 | byte(host>>16), byte(host >> 8), byte(host)})
+}
+
 func loadSource(register uint32) expr.Any {
 	return &expr.Payload{DestRegister: register, Base: expr.PayloadBaseNetworkHeader, Offset: 12, Len: 4}
 }

@@ -70,6 +70,26 @@ func TestExactBytesAndRealAddresses(t *testing.T) {
 	})
 }
 
+// TestReusedPortKeepsNoAddress leaves the relay one source port. The router remembers a connection for some seconds after
+// the container has reset it, and must not give its address to the next client.
+func TestReusedPortKeepsNoAddress(t *testing.T) {
+	needSuite(t)
+	runOnSite(t, 1, func(s *site) {
+		s.applyWitnesses("shop", "id: server, run: /witness "+witnessWord+" 80, ports: {main: {listen: 80, publish: 8000, protocol: both}}",
+			"id: client, run: /witness "+witnessWord+" 80")
+		server := s.findContainer("shop/server")
+		first, second := route{s.findContainer("shop/client"), server, "server:80"}, route{visitor, server, joinPort(s.Nodes[0].IP, 8000)}
+		s.waitForGreeting(first.client, first.address, server)
+		s.waitForGreeting(second.client, second.address, server)
+		s.runShell(s.findRouter(s.Nodes[0]), "echo 20000 20000 >/proc/sys/net/ipv4/ip_local_port_range")
+		for _, r := range []route{first, second} {
+			if g, err := r.transferStream(request{kind: askReset}); err != nil || g.client != r.client.addr {
+				t.Errorf("the server sees %s at %q, not at %s: %v", r.client.name, g.client, r.client.addr, err)
+			}
+		}
+	})
+}
+
 // startRoutes starts four witnesses on random ports, and returns all ways to them.
 func (s *site) startRoutes(random *rand.Rand) (routes []route) {
 	const firstPublished = 8000
