@@ -20,14 +20,17 @@ import (
 const maxNamedVolumes = 10
 
 // nameVolumes returns words such as "the volumes a/x and a/y".
-func nameVolumes(names []string) string {
+func nameVolumes(names []string) string { return nameWithNoun("volume", names) }
+
+// nameWithNoun is nameVolumes for any noun.
+func nameWithNoun(noun string, names []string) string {
 	if len(names) == 1 {
-		return "the volume " + names[0]
+		return "the " + noun + " " + names[0]
 	}
 	if more := len(names) - maxNamedVolumes; more > 0 {
 		names = append(slices.Clone(names[:maxNamedVolumes]), fmt.Sprintf("%d more", more))
 	}
-	return "the volumes " + textutil.AndList(names)
+	return "the " + noun + "s " + textutil.AndList(names)
 }
 
 // volumesOfTrees returns the names of the volumes that belong to one of the trees.
@@ -58,9 +61,40 @@ func (s *Server) volumeNote(describe func(fsm.View) string) (note string) {
 	return note
 }
 
-// deleteNote names the volumes that remain when trees are deleted.
+// deleteNote names the volumes, backups and secrets that remain when trees are deleted.
 func (s *Server) deleteNote(trees ...string) string {
-	return s.volumeNote(func(v fsm.View) string { return describeKeptData(volumesOfTrees(v, trees...)) })
+	return s.volumeNote(func(v fsm.View) string {
+		var clauses, backups, secrets []string
+		for _, c := range v.BackupCopies() {
+			if slices.Contains(trees, tree.TreeName(c.Volume)) {
+				backups = append(backups, c.Name())
+			}
+		}
+		for _, secret := range v.Secrets() {
+			if slices.Contains(trees, tree.TreeName(secret.Name)) && !tree.IsEncryptedName(secret.Name) {
+				secrets = append(secrets, secret.Name)
+			}
+		}
+		if volumes := volumesOfTrees(v, trees...); len(volumes) > 0 {
+			clauses = append(clauses, "the data in "+nameVolumes(volumes)+" is kept")
+		}
+		if len(backups) > 0 {
+			clauses = append(clauses, nameWithNoun("backup", backups)+" will stay")
+		}
+		if len(secrets) > 0 {
+			clauses = append(clauses, nameWithNoun("secret", secrets)+" will stay")
+		}
+		if len(clauses) > 0 {
+			clauses = append(clauses, "`"+cmdline.FormatWithFlags("delete", trees, "--purge")+"` deletes what is left")
+		}
+		hasRepository := func(set fsm.BackupSet) bool {
+			return set.Settings.To != "" && slices.Contains(trees, tree.TreeName(set.Path))
+		}
+		if slices.ContainsFunc(v.BackupSets(), hasRepository) {
+			clauses = append(clauses, "backups in a repository always stay")
+		}
+		return textutil.JoinClauses(clauses...)
+	})
 }
 
 // scaleNote names the volumes of the instances that a scale removes, or warns about the separate data of those that it

@@ -21,14 +21,20 @@ import (
 func deleteCommand() *cli.Command {
 	return &cli.Command{
 		Name: "delete", Usage: "stop all children of a tree and remove the tree", ArgsUsage: "TREE...",
-		Description: "   Several trees are deleted together. If one of them is refused, none is deleted.",
-		Flags:       []cli.Flag{fileFlag("delete the tree that is defined in"), waitFlag("wait until all children have stopped"), timeoutFlag(), ifMatchFlag(), yesFlag()},
-		Action:      withClient(deleteTrees),
+		Description: "   Several trees are deleted together. If one of them is refused, none is deleted.\n" +
+			"   A tree's volumes, backups and secrets stay, unless you add --purge. That flag lists them, asks, waits until the\n" +
+			"   tree has stopped, and removes them. It also works for a tree that is already deleted. It never touches a backup\n" +
+			"   repository. Without a terminal, it changes nothing unless you add --yes.",
+		Flags: []cli.Flag{
+			fileFlag("delete the tree that is defined in"), waitFlag("wait until all children have stopped"), timeoutFlag(), ifMatchFlag(), yesFlag(),
+			&cli.BoolFlag{Name: "purge", DisableDefaultText: true, Usage: "also delete the tree's volumes, its backups on nodes and its secrets; implies --wait"},
+		},
+		Action: withClient(deleteTrees),
 	}
 }
 
 func deleteTrees(c *cli.Context, cl *client.Client) error {
-	if c.IsSet("timeout") && !c.Bool("wait") {
+	if c.IsSet("timeout") && !c.Bool("wait") && !c.Bool("purge") {
 		return usagef("flag --timeout has no effect without --wait")
 	}
 	names := c.Args().Slice()
@@ -45,16 +51,13 @@ func deleteTrees(c *cli.Context, cl *client.Client) error {
 	if err := checkAreTreeNames(names); err != nil {
 		return err
 	}
+	if c.Bool("purge") {
+		return purgeTrees(c, cl, names)
+	}
 	if err := confirmDelete(c, cl, names); err != nil {
 		return err
 	}
-	var done apitype.Done
-	var err error
-	if len(names) > 1 {
-		done, err = noteNoneChanged(cl.DeleteAll(c.Context, names))
-	} else {
-		done, err = cl.If(c.String("if-match")).Delete(c.Context, names[0])
-	}
+	done, err := submitDelete(c, cl, names)
 	if err != nil {
 		return err
 	}
@@ -62,6 +65,18 @@ func deleteTrees(c *cli.Context, cl *client.Client) error {
 	if !c.Bool("wait") {
 		return nil
 	}
+	return waitUntilTreesDeleted(c, cl, names)
+}
+
+func submitDelete(c *cli.Context, cl *client.Client, names []string) (apitype.Done, error) {
+	if len(names) > 1 {
+		return noteNoneChanged(cl.DeleteAll(c.Context, names))
+	}
+	return cl.If(c.String("if-match")).Delete(c.Context, names[0])
+}
+
+// waitUntilTreesDeleted waits until the trees are gone, for at most --timeout.
+func waitUntilTreesDeleted(c *cli.Context, cl *client.Client, names []string) error {
 	ctx, cancel := context.WithTimeout(c.Context, c.Duration("timeout"))
 	defer cancel()
 	for _, name := range names {

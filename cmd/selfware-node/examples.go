@@ -112,7 +112,7 @@ var commandExamples = map[string][]example{
 	"volumes remove":       {{"volumes remove shop/old-data", "Delete a volume that is no longer needed"}},
 	"secret list":          {{"secret list", "See which secrets exist, and which programs use them"}},
 	"secret remove":        {{"secret remove shop/old-key", "Remove a secret that is no longer used"}},
-	"delete":               {{"delete shop --wait", "Remove the tree shop, and wait until its programs have stopped"}},
+	"delete":               {{"delete shop --wait", "Remove the tree shop, and wait until its programs have stopped"}, {"delete shop --purge", "Also delete its volumes, its backups on nodes and its secrets"}},
 
 	"network":    {{"network", "Show the range and each node's block"}, {"network --range 172.28.0.0/14", "Give new containers addresses from another range"}},
 	"urls":       {{"urls", "List all URLs, with their certificates"}},
