@@ -32,6 +32,8 @@ type Doctor struct {
 	Details func(context.Context) doctor.NodeDetails
 	// TryContainer starts a container, and reports only on that. If it is nil, Examine answers such a request.
 	TryContainer func(context.Context) doctor.Report
+	// ExamineOutside reports only on traffic from and to the internet. If it is nil, Examine answers such a request.
+	ExamineOutside func() doctor.Report
 }
 
 // examinations is the part of Server that the doctor routes use.
@@ -51,6 +53,7 @@ type OfNode struct {
 type doctorInput struct {
 	OfNode
 	Container bool `query:"container" doc:"Instead of the other checks, start a container with a network and remove it again. This may take two minutes."`
+	Outside   bool `query:"outside" doc:"Only check whether the addresses and routes of the machine keep published ports or containers from the internet"`
 }
 
 // isContainerTrial reports whether a request has doctorInput.Container.
@@ -99,6 +102,9 @@ func (s *Server) getDoctorReport(ctx context.Context, in *doctorInput) (*answer[
 	return answerOnNode(ctx, s, in.OfNode, func() doctor.Report {
 		if in.Container && s.cfg.Doctor.TryContainer != nil {
 			return s.cfg.Doctor.TryContainer(ctx)
+		}
+		if in.Outside && s.cfg.Doctor.ExamineOutside != nil {
+			return s.cfg.Doctor.ExamineOutside()
 		}
 		r := s.cfg.Doctor.Examine(ctx)
 		r.Findings = append(r.Findings, s.refusedHostFindings()...)

@@ -36,6 +36,7 @@ func (n *Node) runDoctorChecks(ctx context.Context) doctor.Report {
 	r := m.Examine(ctx, n.newProber(), n.peersToProbe())
 	r.Findings = append(r.Findings, examineStore(n.dir, n.settings, n.storeHost.Fault())...)
 	r.Findings = append(r.Findings, n.examineBackups()...)
+	r.Findings = append(r.Findings, n.examineOutside().Findings...)
 	n.examineImageSupport(&r)
 	finishMirrorChecks(&r)
 	n.addNodeInfo(&r)

@@ -348,7 +348,7 @@ func (n *Node) openAPI(dir string, c Config) error {
 	host, _ := os.Hostname()
 	var err error
 	n.api, err = api.New(api.Config{
-		Doctor:  &api.Doctor{Examine: n.runDoctorChecks, Details: n.bundleDetails, TryContainer: n.tryContainer},
+		Doctor:  &api.Doctor{Examine: n.runDoctorChecks, Details: n.bundleDetails, TryContainer: n.tryContainer, ExamineOutside: n.examineOutside},
 		Cluster: n.cluster, Levels: n.cluster, Keys: n.cluster, SetSecret: n.cluster.SetSecret, Logs: n.logReader(), Live: n.listProcessesFunc(), Self: n.self, Peers: n.raftServers, Suspects: n.suspectNodes,
 		LastKnown: n.lastKnownState, Ages: n.cluster.Ages, Unheard: n.cluster.Unheard, Differed: n.cluster.Differed, NoMajority: n.cluster.NoMajority, Reload: n.reloadFunc(), Exec: n.execInChild, Relay: n.relayForAPI(),
 		Certificate: n.keys.API, HasKeys: n.keys.hasClusterKeys, Workers: n.cluster, Worker: n.settings.Worker(), Hosts: []string{host, n.settings.Advertise},

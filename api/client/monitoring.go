@@ -91,6 +91,12 @@ func (c *Client) Examine(ctx context.Context, node string) (doctor.Report, error
 	return r, err
 }
 
+// ExamineOutside is the quick part of Examine that is about traffic from and to the internet. Nodes of version 0.4 and earlier
+// refuse it.
+func (c *Client) ExamineOutside(ctx context.Context, node string) (doctor.Report, error) {
+	return getJSON[doctor.Report](ctx, c, "/v1/nodes/"+url.PathEscape(node)+"/doctor", url.Values{"outside": {"true"}})
+}
+
 // TryContainer has a node start a container with a network. Ask only a node whose report has CanTryContainer.
 // Config.Timeout does not apply.
 func (c *Client) TryContainer(ctx context.Context, node string) (doctor.Report, error) {

@@ -180,6 +180,7 @@ func (r applyRequest) submitAndWait(c *cli.Context, cl *client.Client) error {
 	}
 	fmt.Fprintln(c.App.Writer, done.Message)
 	printApplyEffects(c.App.Writer, plans)
+	warnAboutOutsideTraffic(c.Context, c.App.ErrWriter, cl, applied)
 	if message != "" && len(names) == 1 && done.Revision == 0 {
 		fmt.Fprintln(c.App.ErrWriter, "warning: the message was not stored, because the leader runs an older version")
 	}

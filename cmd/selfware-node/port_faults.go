@@ -9,6 +9,8 @@ import (
 	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/api/client"
 	"github.com/selfware/selfware/cmd/selfware-node/show"
+	"github.com/selfware/selfware/internal/operator/outside"
+	"github.com/selfware/selfware/spec"
 	"github.com/selfware/selfware/tree"
 )
 
@@ -22,6 +24,21 @@ func warnAboutPortFaults(ctx context.Context, w io.Writer, cl *client.Client, tr
 	defer cancel()
 	ports, _ := cl.Ports(ctx)
 	printPortFaults(w, ports, trees)
+}
+
+// warnAboutOutsideTraffic says if the published ports or the containers of applied tree files are cut off from the internet.
+func warnAboutOutsideTraffic(ctx context.Context, w io.Writer, cl *client.Client, texts []string) {
+	var trees []tree.Spec
+	for _, text := range texts {
+		if t, err := spec.Parse("tree", []byte(text)); err == nil {
+			trees = append(trees, t)
+		}
+	}
+	ctx, cancel := context.WithTimeout(ctx, previewTimeout)
+	defer cancel()
+	for _, warning := range outside.CheckTrees(ctx, cl.Stale(), trees) {
+		fmt.Fprintf(w, "warning: %s\n  %s\n", show.Clean(warning.Text), show.Clean(warning.Remedy))
+	}
 }
 
 func printPortFaults(w io.Writer, ports []apitype.Port, trees []string) {
