@@ -28,11 +28,13 @@ func (o *Operator) Upgrade(ctx context.Context, c Cluster, hold bool) error {
 		s.skipped = slices.DeleteFunc(s.skipped, func(name string) bool { return name == n.Name && target.hasVersion(n.Version) })
 	}
 	finish := !hold && len(s.skipped) == 0
-	if len(outdated) > 0 || finish && s.state.Cluster.Upgrade != nil {
-		o.printUpgradePlan(s.machines, files, finish)
-		if err := o.Confirm(); err != nil {
-			return err
-		}
+	if len(outdated) == 0 && (!finish || s.state.Cluster.Upgrade == nil) {
+		o.printLine("There is nothing to install: the machines run " + target.version + ".")
+		return s.skippedError()
+	}
+	o.printUpgradePlan(s.machines, files, finish)
+	if err := o.Confirm(); err != nil {
+		return err
 	}
 	if err := o.upgradeMachines(ctx, outdated, files); err != nil {
 		return adviseRepeating(err)

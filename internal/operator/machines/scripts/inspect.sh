@@ -37,4 +37,4 @@ running=$(running_binary)
 [ -e "$running" ] || running=$binary
 fact build "$("$running" version --json | tr -d '\n')"
 # There is no digest if the node would run another binary after its next start.
-if cmp -s "$running" "$binary"; then fact digest "$(digest "$binary")"; fi
+if [ "$running" -ef "$binary" ] || cmp -s "$running" "$binary"; then fact digest "$(digest "$binary")"; fi
