@@ -19,9 +19,9 @@ import (
 // TestCommandReference: docs/reference/cli.md lists every command with its flags.
 func TestCommandReference(t *testing.T) {
 	app := newApp(nil)
-	p := reference.New("Command line", "This page lists every command of `selfware-node` with its flags and examples. `selfware-node COMMAND --help` prints the same text.")
+	p := reference.New("Command line", "This page lists every command of `selfware-node` with its flags. `selfware-node COMMAND --help` prints the same text, and always has an example.")
 	p.Add("Flags can come before or after the arguments, as `--name VALUE` or `--name=VALUE`. Everything after `--` is an argument. Arguments in `[ ]` are optional.")
-	p.Add("A `PATH` may leave out the supervisors after its tree, as in `shop/db` for `shop/stage-1/db`, if only one child fits.")
+	p.Add("A `PATH` may be [shortened](nodes.md#short-paths).")
 	var index [][]string
 	flags := flagIndex{commands: make(map[flagRow][]string)}
 	for _, group := range commandGroups {
@@ -67,7 +67,14 @@ func addCommandSection(p *reference.Page, name string, c *cli.Command, flags fla
 		p.Add(description(c.Description))
 	}
 	flags.addFlagsOfCommand(p, name, flagRowsOf(c.VisibleFlags()))
-	p.Add("Examples:\n\n```\n" + formatExamples(commandExamples[name], "") + "```")
+	if examples := commandExamples[name]; !onlyRepeatsUsage(name, examples) {
+		p.Add("Examples:\n\n```\n" + formatExamples(examples, "") + "```")
+	}
+}
+
+// onlyRepeatsUsage reports whether a command has a single example, without a flag or a redirection.
+func onlyRepeatsUsage(name string, examples []example) bool {
+	return len(examples) == 1 && !strings.ContainsAny(strings.TrimPrefix(examples[0].commandLine(), programName+" "+name), "-<>|")
 }
 
 const (

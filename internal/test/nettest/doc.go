@@ -6,6 +6,16 @@
 // Most containers run the test binary as a server, the witness. The clients are goroutines of the test, which open their
 // sockets in the network of a container or a machine, and look up names at the container's name server.
 //
+// The tests check:
+//
+//   - P27, with random ports, sizes and orders of closing while agents are killed and upgraded, and with every pair that
+//     must not reach each other, after restarts, moves and a flush of the firewall. SELFWARE_SEED chooses the transfers.
+//   - P13 and P19 for an exclusive container, and that a container is no local account of the API.
+//   - Redis Sentinel, Alertmanager and Erlang. Each forms a cluster by names alone, and survives a killed node.
+//   - A closed UDP port, a killed wireguard-go, and a rotation of the keys.
+//   - Names after a move, "ready: listening", "forward" and "network: host".
+//   - That nothing is left after 1,000 restarts, and after a node has stopped or was killed.
+//
 // The tests need root, and the kernel's WireGuard or wireguard-go. "make test" runs one short test. The others run only with
 // SELFWARE_NETWORK=1, which "make test-network" sets.
 package nettest

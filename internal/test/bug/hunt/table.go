@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"os"
 	"strings"
+	"time"
 )
 
 // The table stands between these lines of its file.
@@ -29,22 +30,27 @@ func write(file string, results []result) error {
 func table(results []result) string {
 	var b strings.Builder
 	b.WriteString(`
-| bug | what it does | promise | caught by | s | simulation |
-|---|---|---|---|---|---|
+| bug | what it does | promise | caught by |
+|---|---|---|---|
 `)
 	for _, r := range results {
-		took := fmt.Sprintf("%.1f", r.took.Seconds())
-		if !r.caught || r.err != nil {
-			took = "**not caught**"
+		by := fmt.Sprintf("`%s` %s", r.bug.pkg, r.bug.test)
+		switch {
+		case !r.caught || r.err != nil:
+			by += ": **not caught**"
+		case r.took >= time.Second:
+			by += fmt.Sprintf(" in %.1f s", r.took.Seconds())
 		}
-		by := fmt.Sprintf("`%s` of `%s`", r.bug.test, r.bug.pkg)
 		if r.explored != "" {
 			by += "; exploration: " + r.explored
 		}
 		if r.bug.volumeRun != "" {
-			by += "; `TestVolumeRun` of `jepsen-lite`"
+			by += "; `jepsen-lite` TestVolumeRun"
 		}
-		fmt.Fprintf(&b, "| %s | %s | %s | %s | %s | %s |\n", r.bug.name, r.bug.what, r.bug.promise, by, took, r.simulated)
+		if r.simulated != "" {
+			by += "; simulation: " + r.simulated
+		}
+		fmt.Fprintf(&b, "| %s | %s | %s | %s |\n", r.bug.name, r.bug.what, r.bug.promise, by)
 	}
 	b.WriteString("\n")
 	return b.String()
