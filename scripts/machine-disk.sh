@@ -4,8 +4,8 @@
 #
 #   scripts/machine-disk.sh RELEASE     such as bookworm or trixie
 #
-# The folder has the disk, its kernel and initrd, and root's SSH key. It is in ~/.cache/selfware/machines, and is used
-# again until this script changes. Delete it to get Debian's latest updates.
+# The folder has the disk, its kernel and initrd, root's SSH key and the public host key. It is in
+# ~/.cache/selfware/machines, and is used again until this script changes. Delete it to get Debian's latest updates.
 set -euo pipefail
 release=${1:?name a release, such as trixie}
 export PATH="$PATH:/usr/sbin:/sbin"
@@ -13,8 +13,8 @@ umask 022
 
 # Debian's kernel recommends apparmor, so a normal installation has it. Cloud servers also have systemd-resolved.
 installed=linux-image-cloud-amd64,apparmor,dbus,libpam-systemd,systemd-resolved,openssh-server,ca-certificates,curl
-# These packages are only downloaded, so that the guides and tests can install them without a network.
-downloaded='runc crun nftables ufw docker.io drbd-utils'
+# These packages go into a repository on the disk, so that apt can install them without a network.
+downloaded='runc crun tini nftables ufw docker.io drbd-utils dmsetup e2fsprogs restic sudo'
 
 say() { printf 'machine-disk: %s\n' "$*" >&2; }
 fail() { say "$*"; exit 1; }
@@ -33,23 +33,38 @@ sources() {
 	[ -z "$security" ] || echo "deb $security $release-security main"
 }
 
-# add_network_card takes the last byte of the card's MAC address, and the card's settings.
+# add_network_card takes the last two bytes of the card's MAC address, and the card's settings.
 add_network_card() {
-	printf '%s\n' '[Match]' "MACAddress=52:54:00:00:00:$1" '[Network]' "${@:2}" LinkLocalAddressing=no IPv6AcceptRA=no \
-		>"$root/etc/systemd/network/$1.network"
+	printf '%s\n' '[Match]' "MACAddress=52:54:00:00:$1" '[Network]' "${@:2}" LinkLocalAddressing=no IPv6AcceptRA=no \
+		>"$root/etc/systemd/network/${1/:/-}.network"
+}
+
+# make_repository makes the downloaded packages the only source of apt.
+make_repository() {
+	mkdir "$root/srv/packages"
+	for deb in "$root"/var/cache/apt/archives/*.deb; do mv "$deb" "$root/srv/packages/$(basename "$deb" | tr % _)"; done
+	(cd "$root/srv/packages" && dpkg-scanpackages . >Packages)
+	rm -f "$root"/etc/apt/sources.list.d/*
+	echo 'deb [trusted=yes] file:/srv/packages ./' >"$root/etc/apt/sources.list"
+	chroot "$root" apt-get update -q
 }
 
 configure() {
-	# The default route leads to qemu, which forwards nothing. The other card is on the link between two machines.
-	add_network_card 10 Address=10.0.2.15/24 Gateway=10.0.2.2
-	add_network_card 01 Address=10.0.0.1/24
-	add_network_card 02 Address=10.0.0.2/24
-	printf '127.0.0.1 localhost\n10.0.0.1 n1\n10.0.0.2 n2\n' >"$root/etc/hosts"
+	# Each machine has a public and a private address. The default route leads to the laptop, which forwards nothing.
+	echo '127.0.0.1 localhost' >"$root/etc/hosts"
+	for n in 1 2 3; do
+		add_network_card "00:0$n" "Address=203.0.113.$n/24" Gateway=203.0.113.100
+		add_network_card "01:0$n" "Address=10.0.0.$n/24"
+		echo "10.0.0.$n n$n" >>"$root/etc/hosts"
+	done
 	ln -sf ../run/systemd/resolve/stub-resolv.conf "$root/etc/resolv.conf"
 	rm -f "$root/etc/hostname" # the kernel's command line has the name
 	echo '/dev/vda / ext4 errors=remount-ro 0 1' >"$root/etc/fstab"
 	ssh-keygen -q -t ed25519 -N '' -C '' -f "$work/key"
 	install -D -m 600 "$work/key.pub" "$root/root/.ssh/authorized_keys"
+	cp "$root/etc/ssh/ssh_host_ed25519_key.pub" "$work/host-key.pub"
+	# qemu loads the initrd from outside the disk, and a new one would take minutes to build under emulation.
+	echo update_initramfs=no >"$root/etc/initramfs-tools/update-initramfs.conf"
 	# Recommended packages, such as criu, would take minutes to install under emulation.
 	echo 'APT::Install-Recommends "false";' >"$root/etc/apt/apt.conf.d/90no-recommends"
 	chroot "$root" systemctl -q enable systemd-networkd systemd-resolved
@@ -71,9 +86,10 @@ if [ ! -d "$folder" ]; then
 		--customize-hook="export APT_CONFIG=\$MMDEBSTRAP_APT_CONFIG; apt-get clean && apt-get install -q -y --download-only $downloaded" \
 		"$release" "$root" "$work/sources.list" >&2
 	configure
+	make_repository >&2
 	cp "$root"/boot/vmlinuz-* "$work/kernel"
 	cp "$root"/boot/initrd.img-* "$work/initrd"
-	mkfs.ext4 -q -d "$root" "$work/disk" 4G >&2
+	mkfs.ext4 -q -d "$root" "$work/disk" 16G >&2
 	rm -rf --one-file-system "$root"
 	mv "$work" "$folder"
 fi

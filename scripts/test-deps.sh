@@ -66,7 +66,9 @@ mirror)
 	;;
 machines)
 	needed=(qemu-system-x86_64:qemu-system-x86 qemu-img:qemu-utils mmdebstrap:mmdebstrap mkfs.ext4:e2fsprogs ssh:openssh-client
-		'/usr/share/keyrings/debian-archive-trixie-stable.*:debian-archive-keyring' git:git rpmbuild:rpm redis-server:redis-server)
+		'/usr/share/keyrings/debian-archive-trixie-stable.*:debian-archive-keyring' git:git rpmbuild:rpm redis-server:redis-server
+		dpkg-scanpackages:dpkg-dev ip:iproute2 curl:curl openssl:openssl pebble:pebble pg_ctlcluster:postgresql gunicorn:gunicorn
+		/usr/lib/python3/dist-packages/redis:python3-redis /usr/lib/python3/dist-packages/psycopg2:python3-psycopg2)
 	;;
 *)
 	echo "test-deps: there is no suite \"$suite\"; the first lines of $0 list them" >&2

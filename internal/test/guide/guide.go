@@ -34,6 +34,8 @@ type Command struct {
 	// Machine is 0 for the prompts "n1$" and "$", 1 for "n2$", and so on.
 	Machine int
 	Line    string
+	// Output has the lines that the page shows below the command.
+	Output string
 }
 
 var (
@@ -48,9 +50,10 @@ const packageVersion = "1.0.0"
 func (s Section) Commands(kind string) (commands []Command) {
 	s.t.Helper()
 	for _, block := range s.findBlocks("console " + kind) {
-		for _, found := range commandLine.FindAllStringSubmatch(block, -1) {
+		outputs := commandLine.Split(block, -1)[1:]
+		for i, found := range commandLine.FindAllStringSubmatch(block, -1) {
 			number, _ := strconv.Atoi(found[1]) // 0 if the prompt names no machine
-			commands = append(commands, Command{Machine: max(number-1, 0), Line: strings.ReplaceAll(found[2], "_VERSION_", "_"+packageVersion+"_")})
+			commands = append(commands, Command{Machine: max(number-1, 0), Line: strings.ReplaceAll(found[2], "_VERSION_", "_"+packageVersion+"_"), Output: outputs[i]})
 		}
 	}
 	if len(commands) == 0 {

@@ -3,26 +3,23 @@ package machinetest
 import (
 	"strings"
 	"testing"
-	"time"
 
 	"github.com/selfware/selfware/internal/test/guide"
 )
 
 // followGuide types the commands under a heading of a page in docs/guides. It leaves out the commands for machines that
-// the test does not have, and answers yes to apt's question.
+// the test does not have.
 func followGuide(t *testing.T, page, heading string, machines ...*machine) {
 	t.Helper()
 	for _, c := range guide.Read(t, page, heading).Commands("package") {
 		if c.Machine >= len(machines) {
 			continue
 		}
-		m, line, began := machines[c.Machine], c.Line, time.Now()
+		line := c.Line
 		if strings.Contains(line, "sw1-…") {
 			line = strings.ReplaceAll(line, "sw1-…", machines[0].run("selfware-node token"))
 		}
-		out, err := m.try(strings.NewReader("y\n"), line)
-		check(t, err)
-		t.Logf("%s$ %s (%v)\n%s", m.name, c.Line, time.Since(began).Round(time.Second), out)
+		machines[c.Machine].runAndLog(line)
 	}
 }
 
@@ -31,7 +28,7 @@ func installCluster(t *testing.T, systems ...system) []*machine {
 	t.Helper()
 	deb, err := buildDeb()
 	check(t, err)
-	machines := bootMachines(t, systems...)
+	machines := openLaptop(t).bootMachines(systems...)
 	for i, m := range machines {
 		m.expect(". /etc/os-release && echo $ID $VERSION_ID", "debian "+systems[i].version)
 		m.expect("stat -f -c %T /sys/fs/cgroup", "cgroup2fs")

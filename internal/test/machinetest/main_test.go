@@ -9,6 +9,7 @@ import (
 	"strings"
 	"sync"
 	"testing"
+	"time"
 
 	"github.com/selfware/selfware/internal/test/lab"
 	"github.com/selfware/selfware/internal/test/need"
@@ -55,11 +56,20 @@ func captureOutput(cmd *exec.Cmd) (string, error) {
 }
 
 // buildDeb returns the path of a deb of this checkout. It has the version that the installation guide names.
-var buildDeb = sync.OnceValues(func() (string, error) {
-	folder := lab.SharedFile("release")
-	_, err := runOnHost("env", "VERSION=v1.0.0", "ARCHES=amd64", "MAKEFLAGS=", "scripts/release.sh", folder)
-	return filepath.Join(folder, "selfware_1.0.0_amd64.deb"), err
-})
+var buildDeb = sync.OnceValues(func() (string, error) { return buildRelease(lab.Root(), "1.0.0") })
+
+// buildRelease makes a release of a source tree, and returns the path of its deb. It leaves out the rpm and the client
+// for macOS, which takes minutes to compile.
+func buildRelease(source, version string) (string, error) {
+	path, folder := source+"/scripts/release.sh", lab.SharedFile(version)
+	script, err := runOnHost("grep", "-vxE", `\s*make_(rpm|macos_client)`, path)
+	if err != nil {
+		return "", err
+	}
+	_, err = runOnHost("env", "VERSION=v"+version, "ARCHES=amd64", "MAKEFLAGS=", fmt.Sprint("SOURCE_DATE_EPOCH=", time.Now().Unix()),
+		"bash", "-c", script, path, folder)
+	return filepath.Join(folder, "selfware_"+version+"_amd64.deb"), err
+}
 
 func check(t *testing.T, err error) {
 	t.Helper()

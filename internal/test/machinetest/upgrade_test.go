@@ -1,0 +1,56 @@
+package machinetest
+
+import (
+	"fmt"
+	"path/filepath"
+	"testing"
+
+	"github.com/selfware/selfware/internal/test/compat/frozen"
+)
+
+// TestUpgradeFromVersion04 takes over a cluster that was installed by hand from packages, and upgrades it under writes.
+func TestUpgradeFromVersion04(t *testing.T) {
+	needMachines(t)
+	s := bootShop(t, debian13, debian13, debian13)
+	s.runStep("project", s.copyProject)
+	s.runStep("install", s.installVersion04)
+	s.runStep("deploy", s.deployProject)
+	s.runStep("upgrade", func() {
+		deb, err := buildDeb()
+		check(s.t, err)
+		s.installClientFromDeb(deb)
+		flags := fmt.Sprintf(" --yes --from %q", filepath.Dir(deb))
+		s.expectUpgrade(func() {
+			s.runAndLog("selfware-node machines add root@203.0.113.1 root@203.0.113.2 root@203.0.113.3" + flags)
+			s.runAndLog("selfware-node machines upgrade" + flags)
+		})
+		for _, m := range s.machines {
+			m.expect("dpkg-query --show selfware", "selfware\t1.0.0")
+			m.run("test ! -e /var/lib/selfware/hold-level")
+		}
+	})
+	s.runStep("failure", func() { s.cutPowerOfDatabase() })
+}
+
+// installVersion04 forms a cluster and logs the laptop in. That version needs the public addresses for a login.
+func (s *shop) installVersion04() {
+	source := s.t.TempDir()
+	_, err := runOnHost("sh", "-c", `git archive "$0" | tar -x -C "$1"`, frozen.Version04, source)
+	check(s.t, err)
+	deb, err := buildRelease(source, "0.4.0")
+	check(s.t, err)
+	s.installClientFromDeb(deb)
+	first := s.machines[0]
+	for i, m := range s.machines {
+		m.upload(deb, "selfware.deb")
+		m.run("apt-get install -qy ./selfware.deb runc tini drbd-utils dmsetup e2fsprogs")
+		command := "init --profile wan"
+		if m != first {
+			command = "join 203.0.113.1 --token " + first.run("selfware-node token")
+		}
+		m.run(fmt.Sprintf("selfware-node %s --no-run --data /var/lib/selfware --bind 203.0.113.%d", command, i+1))
+		m.run("systemctl enable --now selfware-node")
+		first.waitFor(m.name+" has joined", "selfware-node nodes | grep -E '^"+m.name+" +alive'")
+	}
+	s.run(first.run("selfware-node access add ann --role admin | grep -o 'selfware-node login .*'"))
+}
