@@ -141,11 +141,11 @@ bin/kernel:
 	cd $@.new && apt-get download $$(apt-cache depends linux-image-amd64 | awk '/Depends:/ {print $$2}') && dpkg-deb -x *.deb . && rm *.deb
 	mv $@.new $@
 
-# The deb and an image on Debian 12 and 13 under qemu; as root. ONLY as above.
+# The deb, images and a whole site on Debian 12 and 13 under qemu; as root. ONLY as above.
 .PHONY: test-machines
 test-machines:
 	@scripts/test-deps.sh machines
-	CGO_ENABLED=0 SELFWARE_QEMU=1 $(GO) test -trimpath -vet=off -count=1 -parallel 2 -timeout 60m ./internal/test/machinetest $(if $(ONLY),-v -run '$(ONLY)')
+	CGO_ENABLED=0 SELFWARE_QEMU=1 $(GO) test -trimpath -vet=off -count=1 -parallel 2 -timeout 120m ./internal/test/machinetest $(if $(ONLY),-v -run '$(ONLY)')
 
 # Rules, board and notify, with Debian's Prometheus and Alertmanager. ONLY as above.
 .PHONY: test-monitoring

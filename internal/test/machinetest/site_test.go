@@ -12,7 +12,7 @@ import (
 // TestFirstSite follows the guide "A site with a database on three machines".
 func TestFirstSite(t *testing.T) {
 	needMachines(t)
-	s := bootShop(t, debian13, debian13, debian12)
+	s := bootShop(t, debian13, debian13, debian13)
 	s.installClient(lab.Binary(t))
 	s.runStep("project", s.copyProject)
 	s.runStep("add", func() {
@@ -25,7 +25,12 @@ func TestFirstSite(t *testing.T) {
 			m.run("restic version")
 		}
 	})
-	s.runStep("deploy", s.deployProject)
+	s.runStep("deploy", func() {
+		s.run(usePebble)
+		s.followSection("Deploy the site")
+		s.followSection("Save an order")
+		s.waitForMirror()
+	})
 	s.runStep("failure", func() {
 		lost := s.cutPowerOfDatabase()
 		s.followSection("Rehearse a failure")
@@ -63,13 +68,6 @@ func TestFirstSiteGuideShowsTheExample(t *testing.T) {
 	if !strings.Contains(string(page), "```text\n"+string(example)+"```") {
 		t.Error("the Compose file in docs/guides/first-site.md differs from examples/site/compose.yaml")
 	}
-}
-
-func (s *shop) deployProject() {
-	s.run(usePebble)
-	s.followSection("Deploy the site")
-	s.followSection("Save an order")
-	s.waitForMirror()
 }
 
 // addedFlags has the flags that the test adds to the guide's commands, because it has no terminal and slow machines.

@@ -8,13 +8,37 @@ import (
 	"github.com/selfware/selfware/internal/test/compat/frozen"
 )
 
+// shopTree is examples/site as a tree file, because version 0.4 cannot apply a Compose file.
+const shopTree = `edition: 2
+name: shop
+children:
+  - id: db
+    image: docker-archive:db.tar
+    env: {POSTGRES_PASSWORD: secret}
+    volumes: {data: /var/lib/postgresql/data}
+    ports: {sql: {listen: 5432}}
+    probe: {exec: pg_isready -h 127.0.0.1, interval: 10s, timeout: 30s, start_timeout: 10m}
+    mirror: 512MiB
+    backup: {schedule: "@hourly"}
+  - id: web
+    image: docker-archive:web.tar
+    env: {DATABASE_URL: "postgres://postgres:secret@db:5432/postgres"}
+    replicas: 2
+    ports: {http: {listen: 8000, url: "https://shop.example.com"}}
+`
+
 // TestUpgradeFromVersion04 takes over a cluster that was installed by hand from packages, and upgrades it under writes.
 func TestUpgradeFromVersion04(t *testing.T) {
 	needMachines(t)
 	s := bootShop(t, debian13, debian13, debian13)
 	s.runStep("project", s.copyProject)
 	s.runStep("install", s.installVersion04)
-	s.runStep("deploy", s.deployProject)
+	s.runStep("deploy", func() {
+		s.run(usePebble)
+		s.writeFile("shop.yaml", shopTree)
+		s.runAndLog("selfware-node apply shop.yaml --wait --timeout 15m")
+		s.waitForMirror()
+	})
 	s.runStep("upgrade", func() {
 		deb, err := buildDeb()
 		check(s.t, err)
