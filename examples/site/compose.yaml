@@ -12,7 +12,7 @@ services:
     image: postgres:17
     environment: {POSTGRES_PASSWORD: "${DB_PASSWORD}"}
     volumes: ["data:/var/lib/postgresql/data"]
-    healthcheck: {test: [CMD, pg_isready, -h, 127.0.0.1]}
+    healthcheck: {test: [CMD, pg_isready, -U, postgres, -h, 127.0.0.1]}
     x-selfware:
       mirror: 512MiB
       backup: {schedule: "@hourly"}
