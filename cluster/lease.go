@@ -2,6 +2,7 @@ package cluster
 
 import (
 	"errors"
+	"slices"
 	"time"
 
 	"github.com/hashicorp/raft"
@@ -9,6 +10,7 @@ import (
 	"github.com/selfware/selfware/cluster/decide"
 	"github.com/selfware/selfware/fsm"
 	"github.com/selfware/selfware/gossip"
+	"github.com/selfware/selfware/tree"
 )
 
 // Leases: why an exclusive child never runs twice at the same time (P13).
@@ -190,7 +192,7 @@ func (l *leader) observeLeases(v fsm.View) map[string]decide.Seen {
 	}
 	for _, n := range v.Roster().All() {
 		s := decide.Seen{Leased: now < ls.expiresAt(n.ID, w)}
-		if n.State != fsm.NodeAlive || !leased[n.ID] || quarantined {
+		if n.State != fsm.NodeAlive || !leased[n.ID] || quarantined || !s.Leased && l.waitsOnlyForConversion(v, n.ID) {
 			delete(ls.expectedSince, n.ID)
 			seen[n.ID] = s
 			continue
@@ -203,6 +205,18 @@ func (l *leader) observeLeases(v fsm.View) map[string]decide.Seen {
 		seen[n.ID] = s
 	}
 	return seen
+}
+
+// waitsOnlyForConversion reports whether a connected node has no reason to ask for a lease yet. An exclusive worker gets no
+// order while its volume is converted to a mirror or back, and an agent without an exclusive order does not renew.
+func (l *leader) waitsOnlyForConversion(v fsm.View, id string) bool {
+	if c := l.contacts[id]; c == nil || c.session == nil || decide.HoldsUpFailover(v, id) {
+		return false
+	}
+	isConverting := slices.ContainsFunc(v.Volumes(), func(volume fsm.Volume) bool {
+		return volume.Home == id && (volume.Mirror.IsConverting() || v.IsConversionDue(volume))
+	})
+	return isConverting && !slices.ContainsFunc(v.Orders(id), func(o tree.Order) bool { return o.Exclusive })
 }
 
 // endsExclusiveRuns reports whether a command ends all exclusive runs of its node.

@@ -10,8 +10,10 @@ import (
 	"github.com/selfware/selfware/cluster/decide"
 	"github.com/selfware/selfware/fsm"
 	"github.com/selfware/selfware/gossip"
+	"github.com/selfware/selfware/internal/mirror/record"
 	"github.com/selfware/selfware/internal/test/statetest"
 	"github.com/selfware/selfware/link"
+	"github.com/selfware/selfware/spec"
 )
 
 // tenant opens a session whose node is admitted.
@@ -221,6 +223,48 @@ func TestNotOverdueInQuarantine(t *testing.T) {
 			}
 		})
 	}
+}
+
+// TestNotOverdueDuringConversion has a node whose only exclusive child waits until its volume has become a mirror.
+func TestNotOverdueDuringConversion(t *testing.T) {
+	now, st := time.Hour, statetest.New(t)
+	changeMirror := func(c record.Change) { st.Apply(fsm.Command{Type: fsm.TypeMirror, Mirror: &c}) }
+	shop, err := spec.Parse("shop.yaml", []byte("{name: shop, children: [{id: db, run: x, volumes: [data], mirror: 1GiB}]}"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	st.Apply(fsm.Command{Type: fsm.TypeLevel, Scale: &fsm.Scale{Size: fsm.MaxLevel}})
+	st.Node("n1", nil)
+	changeMirror(record.Change{Op: record.Register, Host: &record.Host{Node: "n1", Key: "key"}})
+	st.Apply(fsm.Command{Type: fsm.TypeApplyTree, Tree: &shop},
+		fsm.Command{Type: fsm.TypeVolume, Volume: &fsm.VolumeChange{Op: fsm.VolumeCreate, Volumes: []string{"shop/data"}, Node: "n1"}})
+	lastNumber := func() (number uint64) {
+		st.M.View(func(v fsm.View) { number = v.LastGeneration() })
+		return number
+	}
+	st.Apply(fsm.Command{Type: fsm.TypeVolume, Volume: &fsm.VolumeChange{Op: fsm.VolumeCommit, Transfer: lastNumber()}})
+	changeMirror(record.Change{Op: record.Convert, Volume: "shop/data"})
+	id := lastNumber()
+	st.Apply(due(st, map[string]decide.Seen{"n1": {Session: true}})...)
+	l := &leader{
+		n:      &Node{cfg: Config{Clock: func() time.Duration { return now }}, times: decide.TimesOf(gossip.LAN)},
+		leases: leases{expectedSince: map[string]time.Duration{}, lastRenewed: map[string]time.Duration{}},
+	}
+	expectAfterLease := func(when string, want bool) {
+		t.Helper()
+		st.M.View(func(v fsm.View) {
+			atOnce := l.observeLeases(v)["n1"].Overdue
+			now += l.n.times.W()
+			if later := l.observeLeases(v)["n1"].Overdue; atOnce || later != want {
+				t.Errorf("%s, overdue is %v at once and %v later", when, atOnce, later)
+			}
+		})
+	}
+	expectAfterLease("without a session", true)
+	l.contacts = map[string]*contact{"n1": {session: &session{}}}
+	expectAfterLease("during the conversion", false)
+	changeMirror(record.Change{Op: record.Converted, Volume: "shop/data", Node: "n1", ID: id, Number: id})
+	expectAfterLease("after the conversion", true)
 }
 
 // TestNoGrantInQuarantine: after a restore no lease is renewed until all leases of the
