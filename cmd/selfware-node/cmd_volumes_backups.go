@@ -253,7 +253,19 @@ func confirmAndRestore(c *cli.Context, cl *client.Client, question string, backu
 		return fmt.Errorf("the restore has failed, and nothing was changed: %s", show.Clean(r.Failure))
 	}
 	show.Restored(c.App.Writer, r)
+	volumes, _ := cl.Volumes(c.Context) // the restore has succeeded, and this only adds a hint
+	fmt.Fprint(c.App.Writer, describeConversions(volumes, r.Volumes))
 	return nil
+}
+
+// describeConversions returns a line for each restored volume that must become a mirror before it can be used.
+func describeConversions(all []apitype.Volume, restored []string) (lines string) {
+	for _, v := range all {
+		if v.Mirror != nil && v.Mirror.State == "converting" && slices.Contains(restored, v.Name) {
+			lines += show.Clean(v.Name) + " is now being copied into a new mirror, and its programs wait for that. `selfware-node volumes` shows the progress.\n"
+		}
+	}
+	return lines
 }
 
 // followRestore waits until a restore has ended, also across a change of leader. If ctx ends, it cancels the restore.

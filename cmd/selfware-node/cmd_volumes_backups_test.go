@@ -1,6 +1,7 @@
 package main
 
 import (
+	"strings"
 	"testing"
 	"time"
 
@@ -26,5 +27,14 @@ func TestChoiceOfABackup(t *testing.T) {
 		if got, found := choice.pick(all); got.Name != want || found != (want != "") {
 			t.Errorf("%+v picks %q, want %q", choice, got.Name, want)
 		}
+	}
+}
+
+func TestRestoreNamesTheConversionThatFollows(t *testing.T) {
+	converting := &apitype.VolumeMirror{State: "converting"}
+	all := []apitype.Volume{{Name: "blog/data", Mirror: converting}, {Name: "shop/data", Mirror: converting}, {Name: "shop/plain"}}
+	got := describeConversions(all, []string{"shop/data", "shop/plain"})
+	if !strings.HasPrefix(got, "shop/data is now being copied") || strings.Count(got, "\n") != 1 {
+		t.Errorf("got %q", got)
 	}
 }
