@@ -85,6 +85,7 @@ func drainNode(c *cli.Context, cl *client.Client) error {
 }
 
 // stayingError names the children that keep running on a drained node. It returns nil if there are none.
+// `machines reboot` of any version reads the first line; see machines.OnlyChildrenStay.
 func stayingError(node string, staying []apitype.Leaving) error {
 	if len(staying) == 0 {
 		return nil

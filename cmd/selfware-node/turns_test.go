@@ -2,12 +2,14 @@ package main
 
 import (
 	"context"
+	"io"
 	"strings"
 	"testing"
 	"testing/synctest"
 	"time"
 
 	"github.com/selfware/selfware/api"
+	"github.com/selfware/selfware/internal/operator/machines"
 )
 
 func TestRestartIsFollowedToItsEnd(t *testing.T) {
@@ -71,6 +73,29 @@ func TestDrainNamesTheChildrenThatStay(t *testing.T) {
 			t.Errorf("it printed %q, and its context has %v", out.String(), ctx.Err())
 		}
 	})
+}
+
+// crashingCluster is like halfDrainedCluster, but a/web keeps crashing on n2.
+type crashingCluster struct{ halfDrainedCluster }
+
+func (c crashingCluster) Status(ctx context.Context) (api.Status, error) {
+	st, err := c.halfDrainedCluster.Status(ctx)
+	st.Trees[0].Children[1].Status = "backoff"
+	return st, err
+}
+
+func TestRebootUnderstandsTheErrorsOfDrain(t *testing.T) {
+	for want, cl := range map[bool]drainClient{true: halfDrainedCluster{}, false: crashingCluster{}} {
+		synctest.Test(t, func(t *testing.T) {
+			ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
+			defer cancel()
+			children := movingChildren{before: map[string]api.ChildStatus{"a/web": {Node: "n1", Epoch: 1, PID: 2}}}
+			d := drainFollower{cl: cl, out: io.Discard, node: "n1", children: children}
+			if err := d.follow(ctx); err == nil || machines.OnlyChildrenStay("n1", errorText(err)) != want {
+				t.Errorf("OnlyChildrenStay must be %v for: %v", want, err)
+			}
+		})
+	}
 }
 
 func TestDrainAdvisesByTheReasonWhyAChildStays(t *testing.T) {

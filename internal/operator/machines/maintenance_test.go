@@ -81,6 +81,16 @@ func TestUpgradeStops(t *testing.T) {
 	}, func(o *Operator, ctx context.Context, c Cluster) error { return o.Upgrade(ctx, c, false) })
 }
 
+const childrenStay = "node web2 is draining, but these children cannot move and keep running there:"
+
+func TestRebootDoesNotPauseAfterAFailedDrain(t *testing.T) {
+	withFakeMachines(t, func(t *testing.T, f *fakeCluster) {
+		f.replaceStep("h2 drain", errors.New("selfware-node: shop/web failed on web3\n  "+childrenStay))
+		wantText(t, fmt.Sprint(f.operator.Reboot(t.Context(), f.setUpByHand(3), RebootOptions{MayPause: true})), "shop/web failed")
+		f.wantChanges("")
+	})
+}
+
 func TestRebootStops(t *testing.T) {
 	const first, undone = "h2 drain, h2 reboot, h2 undrain", "h2 drain, h2 undrain"
 	testFailures(t, []failureCase{
@@ -92,7 +102,7 @@ func TestRebootStops(t *testing.T) {
 		{"cannot begin: node web2 is draining", "", func(f *fakeCluster) { f.machines[1].drained = true }},
 		{"node web3 is draining", undone, func(f *fakeCluster) { f.beforeStep("h2 drain", func() { f.machines[2].drained = true }) }},
 		{"shop/files has no mirror", "", func(f *fakeCluster) { f.volumes = []apitype.Volume{{Name: "shop/files", Node: "web1"}} }},
-		{"Add --pause", "", func(f *fakeCluster) { f.replaceStep("h2 drain", errors.New("these children cannot move")) }},
+		{"Add --pause", "", func(f *fakeCluster) { f.replaceStep("h2 drain", errors.New("selfware-node: "+childrenStay)) }},
 		{"skipped web3", first + ", h1 drain, h1 reboot, h1 undrain", func(f *fakeCluster) { f.replaceStep("h3 inspect", errUnreachable) }},
 		{"shop/db is not protected", first, func(f *fakeCluster) {
 			f.beforeStep("h2 undrain", func() { f.protectedAt = time.Now().Add(time.Hour) })

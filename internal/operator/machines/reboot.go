@@ -187,7 +187,7 @@ func (r reboot) drainOrPause(ctx context.Context, reasonToPause string) error {
 	if reasonToPause == "" {
 		r.printStep(r.m, "draining")
 		_, err := r.runNodeCommand(ctx, r.m, "drain", "--timeout="+r.Timeout.String(), "--", r.m.node.Name)
-		if err == nil || !strings.Contains(err.Error(), "cannot move") { // drain has no exit code for children that stay
+		if err == nil || !OnlyChildrenStay(r.m.node.Name, err.Error()) {
 			return err
 		}
 		reasonToPause = err.Error()
@@ -199,6 +199,13 @@ func (r reboot) drainOrPause(ctx context.Context, reasonToPause string) error {
 	length := min(3*r.Timeout, maxPause) // three steps follow before the node is resumed
 	_, err := r.runNodeCommand(ctx, r.m, "pause-node", "--for="+length.String(), "--why=machines reboot", "--", r.m.node.Name)
 	return err
+}
+
+// OnlyChildrenStay reports whether the error output of drain says that everything has moved, except the children that
+// cannot. Released versions have no exit code for that, so the text must stay as it is. It must begin the message,
+// because drain also names such children after a timeout, and after another child has failed on its new node.
+func OnlyChildrenStay(node, output string) bool {
+	return strings.Contains(output, "selfware-node: node "+node+" is draining, but these children cannot move")
 }
 
 // cancelMaintenance tries to return a node to service that was not rebooted, and returns the cause with the outcome.
