@@ -26,8 +26,11 @@ const (
 	sshFailed = 255
 )
 
+// sudoMarker is printed before sudo starts. Without it, a failure has nothing to do with sudo.
+const sudoMarker = "selfware-sudo-begins"
+
 // asRoot is a script that runs its arguments as root.
-const asRoot = `if [ "$(id -u)" = 0 ]; then exec "$@"; fi; exec sudo -n -- "$@"`
+const asRoot = `if [ "$(id -u)" = 0 ]; then exec "$@"; fi; echo ` + sudoMarker + `; exec sudo -n -- "$@"`
 
 // scriptPrelude runs before every script. The PATH of an ordinary account lacks the folders with the tools for root.
 const scriptPrelude = `export LC_ALL=C PATH="$PATH:/usr/local/sbin:/usr/local/bin:/usr/sbin:/sbin"; echo ` + outputMarker + "; "
@@ -79,14 +82,24 @@ func (h Host) Run(ctx context.Context, c Command) (string, error) {
 		err = errors.New("the command printed too much")
 	case started:
 	case err == nil:
-		err = errors.New("the command was not run; the account or the key may be restricted to another command")
-	case c.Root && errors.As(err, &exit) && !exit.Unreachable():
+		err = errors.New(describeRefusal(stdout))
+	case !errors.As(err, &exit), exit.Unreachable():
+	case !bytes.Contains(stdout.data, []byte(sudoMarker+"\n")):
+		err = fmt.Errorf("%s\n%w", describeRefusal(stdout), err)
+	default:
 		err = fmt.Errorf("cannot become root: %w; connect as root, or allow the account to use sudo without a password", err)
 	}
 	if err != nil {
 		return string(output), fmt.Errorf("%s: %w", h, err)
 	}
 	return string(output), nil
+}
+
+// describeRefusal quotes what an account has printed instead of running a command. On many cloud images, root only
+// prints the name of the account to use.
+func describeRefusal(stdout *tailBuffer) string {
+	end := tailBuffer{data: stdout.data[max(0, len(stdout.data)-maxErrorText):]}
+	return strings.TrimSpace("the command was not run; the account or the key may be restricted to another command\n" + end.printableText())
 }
 
 // shellLine returns the text for the account's login shell.
@@ -132,7 +145,12 @@ func explainExit(err error, stderr *tailBuffer) error {
 	case err == nil, errors.Is(err, exec.ErrWaitDelay):
 		return nil
 	case errors.As(err, &exit):
-		return &Error{Code: exit.ExitCode(), Stderr: stderr.printableText()}
+		failure := &Error{Code: exit.ExitCode(), Stderr: stderr.printableText()}
+		// That is all that ssh says if it cannot ask about an unknown key. For a changed key, it gives its own advice.
+		if failure.Stderr == "Host key verification failed." {
+			return fmt.Errorf("%w Connect once with ssh to check and accept the key, or add it to known_hosts", failure)
+		}
+		return failure
 	case errors.Is(err, exec.ErrNotFound):
 		return fmt.Errorf("cannot run ssh: %w; install the OpenSSH client", exec.ErrNotFound)
 	}

@@ -61,9 +61,11 @@ func TestRunKeepsArgumentsAndDropsBanner(t *testing.T) {
 
 func TestRunReportsFailures(t *testing.T) {
 	for script, want := range map[string]string{
-		`printf 'no\033[2J route\r\n' >&2; exit 255`: "web1: no[2J route",
-		`echo Log in as admin`:                       "was not run",
-		`exit 1`:                                     "cannot become root",
+		`printf 'no\033[2J route\r\n' >&2; exit 255`:       "web1: no[2J route",
+		`echo Log in as admin`:                             "was not run",
+		`echo Log in as admin; exit 142`:                   "another command\nLog in as admin",
+		`echo ` + sudoMarker + `; exit 1`:                  "cannot become root",
+		`echo Host key verification failed. >&2; exit 255`: "Connect once with ssh",
 	} {
 		if _, err := fakeSSH(t, script).Run(t.Context(), Command{Script: "true", Root: true}); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%s: got %v, want %q", script, err, want)
