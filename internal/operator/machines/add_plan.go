@@ -11,6 +11,7 @@ import (
 	"strings"
 
 	"github.com/selfware/selfware/internal/network/ssh"
+	"github.com/selfware/selfware/internal/operator/cmdline"
 	"github.com/selfware/selfware/internal/operator/logins"
 	"github.com/selfware/selfware/internal/textutil"
 )
@@ -166,6 +167,10 @@ func (o *Operator) findSeed(ctx context.Context, p *addPlan) error {
 		p.seed = members[0]
 		return nil
 	}
+	if len(members) == 0 { // the cluster is known only from the login, and its machines may have been reinstalled
+		logout := cmdline.FormatWithFlags("logout", nil, "--cluster="+p.cluster.nameOrID())
+		failures = append(failures, fmt.Errorf("if that cluster no longer exists, run `%s`, and then this command again", logout))
+	}
 	return errors.Join(fmt.Errorf("cannot reach a running node of the cluster %s over SSH; first run this command with only that cluster's machines, "+
 		"or create another cluster with --cluster NAME", p.cluster.nameOrID()), errors.Join(failures...))
 }
@@ -267,6 +272,9 @@ func (o *Operator) printAddPlan(p *addPlan) {
 		o.printLine("This creates a new cluster.")
 	} else {
 		o.printForMachines(p.machines, (*machine).isNew, "", " will join the cluster "+p.cluster.nameOrID()+".")
+	}
+	if len(p.machines)+len(p.state.listNodesWithout(p.machines)) == 2 && slices.ContainsFunc(p.machines, (*machine).isNew) {
+		o.printLine("Only one of two nodes votes, and nothing fails over if that node is lost. Three machines survive the loss of any one.")
 	}
 	o.printForMachines(p.machines, func(m *machine) bool { return m.hasNode() && !m.isRunning() }, "", " will be started.")
 	o.printForMachines(p.machines, (*machine).lacksTunnel, "", " will be upgraded, because a login through SSH needs that. Children keep running.")

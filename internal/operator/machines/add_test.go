@@ -7,6 +7,7 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/selfware/selfware/api/client"
 	"github.com/selfware/selfware/doctor"
@@ -124,5 +125,35 @@ func TestAddWithBadHostNames(t *testing.T) {
 		if strings.Contains(f.output.String(), "\x1b") {
 			t.Errorf("the output has a control character: %q", f.output.String())
 		}
+	})
+}
+
+func TestAddWithTheLoginOfReinstalledMachines(t *testing.T) {
+	withFakeMachines(t, func(t *testing.T, f *fakeCluster) {
+		_, err := f.operator.Add(t.Context(), Cluster{ID: "c-1", Name: "prod", Hosts: parseHosts("h1")}, addOptionsFor("h1"))
+		wantText(t, fmt.Sprint(err), "no longer exists, run `selfware-node logout --cluster", "prod`")
+		f.wantChanges("")
+	})
+}
+
+func TestAddWarnsAboutTwoNodes(t *testing.T) {
+	withFakeMachines(t, func(t *testing.T, f *fakeCluster) {
+		for _, hosts := range []string{"h1", "h1 h2", "h1 h2 h3"} {
+			f.output.Reset()
+			wantSuccess(t, f.addHosts(t.Context(), hosts))
+			if strings.Contains(f.output.String(), "one of two nodes") != (hosts == "h1 h2") {
+				t.Errorf("the output for %s is:\n%s", hosts, f.output.String())
+			}
+		}
+	})
+}
+
+func TestAddSaysHowToRemoveALostNode(t *testing.T) {
+	withFakeMachines(t, func(t *testing.T, f *fakeCluster) {
+		f.machines[1].downUntil = time.Now().Add(time.Hour)
+		added, err := f.operator.Add(t.Context(), f.setUpByHand(2), addOptionsFor("h3"))
+		wantSuccess(t, err)
+		wantSuccess(t, f.operator.PrintReport(t.Context(), added, func([]doctor.Finding) {}))
+		wantText(t, f.output.String(), "`selfware-node leave web2`")
 	})
 }

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/selfware/selfware/doctor"
+	"github.com/selfware/selfware/internal/operator/cmdline"
 	"github.com/selfware/selfware/internal/operator/imagecheck"
 	"github.com/selfware/selfware/internal/textutil"
 )
@@ -34,6 +35,12 @@ func (o *Operator) PrintReport(ctx context.Context, added Added, printFindings f
 	}
 	isComplete := func(m *machine) bool { return d.hasPassed(m, imagecheck.Name) && d.hasPassed(m, "mirror") }
 	o.printForMachines(p.machines, isComplete, "", " can run images and keep mirrors.")
+	for _, n := range p.state.Nodes {
+		if n.Status == "lost" {
+			o.printLine(n.Name + " is still lost. If it is gone for good, restore any volume that `selfware-node status` lists for it, and run `" +
+				cmdline.Format("leave", n.Name) + "`.")
+		}
+	}
 	if p.state.Cluster.Upgrade != nil {
 		o.printLine("The features of the new version are still turned off. To turn them on, run `selfware-node machines upgrade`.")
 	}
