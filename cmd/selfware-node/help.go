@@ -100,7 +100,7 @@ func printCommandHelp(w io.Writer, c *cli.Command) {
 		fmt.Fprintf(w, "\nExamples:\n%s", formatExamples(examples, "   "))
 	}
 	printHelpRows(w, "Flags", flagRows(flags))
-	fmt.Fprint(w, "\nThe global flags --data DIR and --api URL select the node, for commands that need one.\n")
+	fmt.Fprint(w, "\nThe global flags --cluster NAME, --data DIR and --api URL select the node, for commands that need one.\n")
 }
 
 // helpRow is one entry in a list of commands or flags.

@@ -70,6 +70,12 @@ func TestHelpBeginsWithEverydayCommands(t *testing.T) {
 	}
 }
 
+func TestHelpNamesTheFlagForLogins(t *testing.T) {
+	if text := helpOf(t, "apply"); !strings.Contains(text, "--cluster NAME") {
+		t.Errorf("--cluster is missing in:\n%s", text)
+	}
+}
+
 func TestEveryCommandHasAnExample(t *testing.T) {
 	leaves := make(map[string]bool)
 	forEachCommand("", newApp(nil).Commands, func(path string, c *cli.Command) {
