@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"io"
+	"slices"
 	"time"
 
 	"github.com/selfware/selfware/api/apitype"
@@ -23,7 +24,7 @@ type slowStarts struct {
 	w         io.Writer
 	cl        *client.Client
 	askedAt   map[string]time.Time // by tree
-	explained map[string]bool      // by path
+	explained map[string]bool      // by the path of a worker, or by the line about a volume
 }
 
 func newSlowStarts(w io.Writer, cl *client.Client) *slowStarts {
@@ -35,6 +36,7 @@ func (s *slowStarts) explainWaits(ctx context.Context, t apitype.TreeStatus) {
 	if time.Since(s.askedAt[t.Name]) < slowStartInterval {
 		return
 	}
+	s.explainMissingVolumes(ctx, t)
 	questions := maxSlowStarts - len(s.explained)
 	for _, ch := range t.Children {
 		if questions == 0 || ch.Status != "starting" || ch.PID == 0 || s.explained[ch.Path] || time.Since(ch.Since) < slowStartInterval {
@@ -46,6 +48,28 @@ func (s *slowStarts) explainWaits(ctx context.Context, t apitype.TreeStatus) {
 		if why := describeFailingCheck(ch.Says); why != "" {
 			s.explained[ch.Path] = true
 			fmt.Fprintln(s.w, show.Clean("  "+ch.Path+" is still starting: "+why))
+		}
+	}
+}
+
+// explainMissingVolumes prints why volumes cannot be created, if their workers have waited for some seconds.
+func (s *slowStarts) explainMissingVolumes(ctx context.Context, t apitype.TreeStatus) {
+	waiting := slices.DeleteFunc(slices.Clone(t.Children), func(ch apitype.ChildStatus) bool {
+		return ch.Supervisor || ch.Status != "starting" || ch.PID != 0 || time.Since(ch.Since) < slowStartInterval
+	})
+	if len(waiting) == 0 {
+		return
+	}
+	ctx, cancel := context.WithTimeout(ctx, childReportTimeout)
+	defer cancel()
+	volumes, _ := s.cl.Volumes(ctx) // the deploy goes on without an explanation
+	s.askedAt[t.Name] = time.Now()
+	for _, v := range volumes {
+		isAwaited := slices.ContainsFunc(waiting, func(ch apitype.ChildStatus) bool { return isUserOf(v, ch.Path) })
+		line := "  the volume " + v.Name + " cannot be created on " + v.Node + ": " + v.Fault
+		if isAwaited && v.Status == "creating" && v.Fault != "" && !s.explained[line] && len(s.explained) < maxSlowStarts {
+			s.explained[line] = true
+			fmt.Fprintln(s.w, show.Clean(line))
 		}
 	}
 }
