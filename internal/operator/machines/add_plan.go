@@ -169,7 +169,7 @@ func (o *Operator) findSeed(ctx context.Context, p *addPlan) error {
 	}
 	if len(members) == 0 { // the cluster is known only from the login, and its machines may have been reinstalled
 		logout := cmdline.FormatWithFlags("logout", nil, "--cluster="+p.cluster.nameOrID())
-		failures = append(failures, fmt.Errorf("if that cluster no longer exists, run `%s`, and then this command again", logout))
+		failures = append(failures, fmt.Errorf("if that cluster no longer exists, run `%s`, and then this command with --cluster NAME", logout))
 	}
 	return errors.Join(fmt.Errorf("cannot reach a running node of the cluster %s over SSH; first run this command with only that cluster's machines, "+
 		"or create another cluster with --cluster NAME", p.cluster.nameOrID()), errors.Join(failures...))

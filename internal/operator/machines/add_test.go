@@ -131,7 +131,7 @@ func TestAddWithBadHostNames(t *testing.T) {
 func TestAddWithTheLoginOfReinstalledMachines(t *testing.T) {
 	withFakeMachines(t, func(t *testing.T, f *fakeCluster) {
 		_, err := f.operator.Add(t.Context(), Cluster{ID: "c-1", Name: "prod", Hosts: parseHosts("h1")}, addOptionsFor("h1"))
-		wantText(t, fmt.Sprint(err), "no longer exists, run `selfware-node logout --cluster", "prod`")
+		wantText(t, fmt.Sprint(err), "no longer exists, run `selfware-node logout --cluster", "prod`, and then this command with --cluster")
 		f.wantChanges("")
 	})
 }

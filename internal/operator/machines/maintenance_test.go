@@ -87,6 +87,7 @@ func TestRebootDoesNotPauseAfterAFailedDrain(t *testing.T) {
 	withFakeMachines(t, func(t *testing.T, f *fakeCluster) {
 		f.replaceStep("h2 drain", errors.New("selfware-node: shop/web failed on web3\n  "+childrenStay))
 		wantText(t, fmt.Sprint(f.operator.Reboot(t.Context(), f.setUpByHand(3), RebootOptions{MayPause: true})), "shop/web failed")
+		wantText(t, f.output.String(), "those that cannot are down")
 		f.wantChanges("")
 	})
 }

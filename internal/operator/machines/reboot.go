@@ -77,6 +77,8 @@ func (o *Operator) confirmReboots(s survey, due []*machine, options RebootOption
 			return needsPauseError(m, reason)
 		case reason != "":
 			effect = "are down during the reboot, because " + reason
+		case options.MayPause:
+			effect += "; those that cannot are down during the reboot"
 		}
 		rows = append(rows, []string{m.node.Name, m.host.String(), effect})
 	}
