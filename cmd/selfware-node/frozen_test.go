@@ -50,6 +50,9 @@ func describeCommands(b *strings.Builder, parent string, commands []*cli.Command
 		if one, many := strings.CutSuffix(c.ArgsUsage, "..."); many { // and so still one
 			fmt.Fprintf(b, "%s takes %q\n", name, one)
 		}
+		if one, many := strings.CutSuffix(c.ArgsUsage, "...]"); many { // and so still one that is optional
+			fmt.Fprintf(b, "%s takes %q\n", name, one+"]")
+		}
 		if strings.HasPrefix(c.ArgsUsage, "[") { // and so still none
 			fmt.Fprintf(b, "%s takes \"\"\n", name)
 		}

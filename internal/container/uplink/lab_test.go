@@ -203,7 +203,8 @@ func (l lab) wantGuarded(router *host) {
 // describeMachine returns everything that an uplink may change.
 func (l lab) describeMachine() string {
 	l.Helper()
-	return l.runShell(`ip -4 -o addr; ip -4 route; grep . /proc/sys/net/ipv4/conf/*/forwarding
+	// The kernel may take a second to notice that a new link is up.
+	return l.runShell(`ip -4 -o addr; ip -4 route | sed 's/linkdown //'; grep . /proc/sys/net/ipv4/conf/*/forwarding
 		nft --stateless list ruleset 2>/dev/null; cat /proc/net/ip_tables_names 2>/dev/null || true; ls /run`)
 }
 

@@ -18,6 +18,7 @@ import (
 	"github.com/selfware/selfware/internal/test/lab"
 	"github.com/selfware/selfware/internal/test/loopback"
 	"github.com/selfware/selfware/internal/test/need"
+	"github.com/selfware/selfware/internal/test/poll"
 )
 
 // edgeTree has a child for the worker node, and one for the others.
@@ -120,6 +121,7 @@ func TestNothingReadablePasses(t *testing.T) {
 		t.Fatal(err)
 	}
 	ci := []string{"SELFWARE_CA=" + ca, "SELFWARE_CREDENTIAL=" + asRoot("access", "add", "ci", "--role", "admin", "--print")}
+	poll.Until(t, "all four nodes are up", func() bool { return strings.Count(asRoot("nodes"), " alive ") == 4 })
 	c.piped("canaryvalue", ci, "secret", "set", "canarytree/key", "--api", first.IP)
 	c.piped(c.ExpandMark(edgeTreeWithFiles(t)), ci, "apply", "-", "--wait", "--api", worker.IP)
 	for _, through := range []*lab.Node{c.Nodes[1], worker} {
