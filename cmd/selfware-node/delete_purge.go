@@ -60,10 +60,8 @@ func purgeTrees(c *cli.Context, cl *client.Client, names []string) error {
 	if err := askForConfirmation(c, "Continue?"); err != nil {
 		return err
 	}
-	if len(existing) > 0 {
-		if _, err := submitDelete(c, cl, existing); err != nil {
-			return err
-		}
+	if err := deleteUnlessGone(c, cl, existing); err != nil {
+		return err
 	}
 	err = waitUntilTreesDeleted(c, cl, existing)
 	if err == nil {
@@ -72,6 +70,25 @@ func purgeTrees(c *cli.Context, cl *client.Client, names []string) error {
 	if err != nil {
 		const state, advice = "not all data has been removed", "run the command again to continue"
 		return explainInterrupt(c, fmt.Errorf("%w\n%s; %s", explainError(c, err), state, advice), state, advice)
+	}
+	return nil
+}
+
+// deleteUnlessGone deletes trees. An earlier delete of any of them may end at any moment, as while the user reads the list.
+func deleteUnlessGone(c *cli.Context, cl *client.Client, names []string) error {
+	for len(names) > 0 {
+		_, err := submitDelete(c, cl, names)
+		if err == nil || c.IsSet("if-match") {
+			return err
+		}
+		left := slices.DeleteFunc(slices.Clone(names), func(name string) bool {
+			_, err := cl.Tree(c.Context, name)
+			return isNotFound(err)
+		})
+		if len(left) == len(names) {
+			return err
+		}
+		names = left
 	}
 	return nil
 }
