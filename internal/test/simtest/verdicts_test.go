@@ -166,6 +166,7 @@ func TestVerdicts(t *testing.T) {
 // TestVerdictsAlone: a node that is cut off answers no end that says what follows: it tells
 // of it when it is back. Elsewhere the child has another life, which has said nothing.
 func TestVerdictsAlone(t *testing.T) {
+	moves := 0
 	for seed := range uint64(4) {
 		cutScene(t, seed+1, 3, gossip.Fast, func(s *sim) {
 			spec := flatTree("t", tree.OneForOne, 6)
@@ -188,9 +189,19 @@ func TestVerdictsAlone(t *testing.T) {
 			}
 			s.net.HealAll()
 			s.waitUntilSettled(60 * time.Second)
-			if st, _ := s.status(path); st.Phase != tree.PhaseFinished || st.Budget.Used != 0 {
+			// The other two nodes may elect a leader and move the child before its node has reconnected.
+			want := tree.PhaseFinished
+			st, _ := s.status(path)
+			if s.countLives(path) == 2 && st.Node != m.id {
+				want = tree.PhaseRunning
+				moves++
+			}
+			if st.Phase != want || st.Budget.Used != 0 {
 				s.failf("%s is %s, budget %v", path, st.Phase, st.Budget)
 			}
 		})
+	}
+	if moves > 2 {
+		t.Errorf("the child has moved with %d of 4 seeds", moves)
 	}
 }
