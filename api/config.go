@@ -128,6 +128,8 @@ type Config struct {
 	// NoMajority returns an error while no decisions are made because the replicas differ. Nil means
 	// that this never happens.
 	NoMajority func() error
+	// CallerRunsJudge means that the caller runs Server.JudgeUpdates. Otherwise Server.Run does.
+	CallerRunsJudge bool
 	// Version is the version of the program.
 	Version string
 	// Hosts are further names by which browsers and other clients may call this node, besides

@@ -117,6 +117,9 @@ func (s *Server) Run(ctx context.Context, listeners ...net.Listener) error {
 	}
 	s.wg.Go(s.recordGrantUses)
 	s.wg.Go(s.recordUsageHistory)
+	if !s.cfg.CallerRunsJudge {
+		s.wg.Go(func() { s.JudgeUpdates(s.stopping) })
+	}
 	var err error
 	select {
 	case <-ctx.Done():

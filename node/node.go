@@ -357,7 +357,7 @@ func (n *Node) openAPI(dir string, c Config) error {
 		MirrorImages: n.mirrors.exchange.LastReports,
 		MirrorReport: n.mirrors.exchange.Report, RepairMirror: n.mirrors.local.Repair,
 		MoreHosts: func() []string { return readAPINames(dir) },
-		Version:   c.Version, Logger: n.log.With("part", "api"), Now: n.cluster.Now, Monitoring: n.newMonitoring(),
+		Version:   c.Version, Logger: n.log.With("part", "api"), Now: n.cluster.Now, Monitoring: n.newMonitoring(), CallerRunsJudge: true,
 	})
 	return err
 }
