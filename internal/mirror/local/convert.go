@@ -3,6 +3,7 @@ package local
 import (
 	"context"
 	"errors"
+	"fmt"
 	"io/fs"
 	"os"
 	"path/filepath"
@@ -12,6 +13,8 @@ import (
 
 	"github.com/selfware/selfware/internal/mirror/record"
 	"github.com/selfware/selfware/internal/mirror/steps"
+	"github.com/selfware/selfware/internal/shipping/folder"
+	"github.com/selfware/selfware/internal/textutil"
 )
 
 // This file copies a volume into an image or out of it, and deletes the images that are no longer needed. The copy that a
@@ -61,7 +64,13 @@ func (w *imageLoop) fillImage(ctx context.Context, t steps.Task) bool {
 		isComplete:   w.state.IsComplete,
 		markComplete: func(s *imageState) { s.IsComplete, s.VerifiedAt = true, time.Now().Unix() },
 		build: func(ctx context.Context, fill func(string) error) error {
-			return w.device.Format(ctx, imageSizeOf(t), fill)
+			return w.device.Format(ctx, imageSizeOf(t), func(dir string) error {
+				err := fill(dir)
+				if folder.IsNoSpace(err) {
+					return fmt.Errorf("its files do not fit into %s; raise mirror", textutil.Bytes(t.Size))
+				}
+				return err
+			})
 		},
 	})
 }

@@ -28,9 +28,17 @@ func TestConversionGrowthExportAndImport(t *testing.T) {
 	}
 	w.checkNothingIsLost()
 
+	t.Log("so does a volume with too much data")
+	home := c.guestNamed(c.waitForVolumes("the volume is ready", func(v volume) bool { return v.Status == "ready" })[0].Node)
+	home.writeFiller("filler", 64)
+	c.applyTree(sqlite.child("65MiB"))
+	c.waitForVolumes("the conversion has failed", func(v volume) bool { return v.Mirror != nil && strings.Contains(v.Mirror.Why, "raise mirror") })
+	home.run("rm " + sqliteData + "/filler")
+	w.checkNothingIsLost()
+
 	t.Log("a plain volume becomes a mirror")
 	c.applyTree(sqlite.child("64MiB"))
-	home, _ := c.waitUntilProtected()
+	home, _ = c.waitUntilProtected()
 	w.checkNothingIsLost()
 
 	t.Log("a size that does not fit can be taken back")
