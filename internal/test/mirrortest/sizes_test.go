@@ -14,6 +14,8 @@ const (
 	sqliteData = sqliteFolder + "/data"
 	// slowBackup leaves room for the stalls of an emulated guest.
 	slowBackup = "    backup: {schedule: manual, max_pause: 20s}\n"
+	// hasNoSnapshot is a script for a guest with one mirror.
+	hasNoSnapshot = "! dmsetup info selfware0-snapshot && test $(losetup -ln | wc -l) = 2"
 )
 
 // writeFiller writes a file without zeros into the volume of sqlite.
@@ -73,7 +75,6 @@ func TestEarlyCopySkippedZerosAndSnapshots(t *testing.T) {
 
 	t.Log("the kernel frees a snapshot whose last user is killed")
 	home.run("kill -9 $(cat /run/reader)")
-	const hasNoSnapshot = "! dmsetup info selfware0-snapshot && test $(losetup -ln | wc -l) = 2"
 	home.waitForScript("the snapshot is gone", hasNoSnapshot)
 	c.backUpSQLite()
 	home.waitForScript("the layer is idle", hasNoSnapshot+" && dmsetup table selfware0 | grep linear")
