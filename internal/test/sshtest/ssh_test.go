@@ -11,7 +11,6 @@ import (
 	"strings"
 	"syscall"
 	"testing"
-	"time"
 
 	"github.com/selfware/selfware/api/client"
 	"github.com/selfware/selfware/internal/network/ssh"
@@ -186,17 +185,13 @@ func converse(t *testing.T, line, prompt, answer, result string) {
 	waitFor(result)
 }
 
-// expectOneSlowCommand checks that a command gets past the first machine, and that the next command does not wait for it.
-func expectOneSlowCommand(t *testing.T) {
-	const shortestTimeout = 5 * time.Second
-	for _, wantSlow := range []bool{true, false} {
-		began := time.Now()
-		expect(t, 0, "n3", "selfware-node nodes")
-		took := time.Since(began)
-		t.Logf("the command took %v", took)
-		if isSlow := took >= shortestTimeout; isSlow != wantSlow {
-			t.Errorf("slow: %v, want %v", isSlow, wantSlow)
-		}
+// expectFirstMachineIsSkipped checks that a command gets past the first machine, and that the next command begins with the second.
+func expectFirstMachineIsSkipped(t *testing.T) {
+	check(t, os.WriteFile("ssh", []byte("#!/bin/sh\necho \"$*\" >>calls\nPATH=${PATH#*:} exec ssh \"$@\"\n"), 0o755))
+	expect(t, 0, "", "rm -f $XDG_CONFIG_HOME/selfware/*.last")
+	for _, first := range []string{"203.0.113.1", "203.0.113.2"} {
+		expect(t, 0, "n3", "rm -f calls; PATH=$PWD:$PATH selfware-node nodes")
+		expect(t, 0, first, "grep -m 1 203.0.113 calls")
 	}
 }
 
@@ -204,9 +199,8 @@ func testDeadMachine(t *testing.T) {
 	// With a fixed neighbor entry, packets are lost without any error.
 	expect(t, 0, "", "ip neigh replace 203.0.113.1 dev public lladdr 02:00:00:00:00:99")
 	defer expect(t, 0, "", "ip neigh delete 203.0.113.1 dev public")
-	expectOneSlowCommand(t) // on the shared connection of the login
-	expect(t, 0, "", "rm $XDG_CONFIG_HOME/selfware/*.last")
-	expectOneSlowCommand(t) // on a new connection
+	expectFirstMachineIsSkipped(t) // on the shared connection of the login
+	expectFirstMachineIsSkipped(t) // on a new connection
 }
 
 func testHungNode(t *testing.T) {
@@ -214,5 +208,5 @@ func testHungNode(t *testing.T) {
 	expect(t, 0, "n2", "selfware-node raft transfer n2 2>&1 | cat") // n2 may lead already
 	check(t, runOnMachine(t, 1, "kill -STOP "+agent))
 	defer runOnMachine(t, 1, "kill -CONT "+agent)
-	expectOneSlowCommand(t)
+	expectFirstMachineIsSkipped(t)
 }
