@@ -40,6 +40,9 @@ func (s *Server) describeApplied(name, message string, r fsm.Result) (text strin
 			text += fmt.Sprintf(" (revision %d)", revision)
 		}
 		text += describeEffects(t, r.Decisions)
+		if update, ok := t.Rollout(); ok && update.Phase == tree.RolloutUpdating && t.Origin() != nil && origin == nil {
+			text += "; an earlier change began this update"
+		}
 		if origin == nil && message != "" {
 			text += "; the message was not stored, because the file has not changed"
 		}

@@ -27,6 +27,7 @@ func TestApplyNamesTheRevisionAndItsEffects(t *testing.T) {
 		{"name: t\nchildren: [{id: web, run: v1, replicas: 3}]", "", "Applied t (revision 3): 3 children will start; 1 child will stop"},
 		{fmt.Sprintf(rolling, 1, "v2"), "", "Applied t (revision 4): 3 instances will be updated, one at a time"},
 		{fmt.Sprintf(rolling, 2, "v3"), "", "Applied t (revision 5): 3 instances will be updated, 2 at a time"},
+		{fmt.Sprintf(rolling, 2, "v3"), "", "Applied t (revision 5): 3 instances will be updated, 2 at a time; an earlier change began this update"},
 	} {
 		if done := must(c.WithMessage(step.message).Apply(t.Context(), "t", step.file, ""))(t); done.Message != step.want {
 			t.Errorf("got %q, want %q", done.Message, step.want)

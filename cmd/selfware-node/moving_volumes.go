@@ -144,7 +144,11 @@ func (f *volumeFollower) reportMove(v apitype.Volume) {
 	if t.Phase != "stopping" && f.restartTimeout != nil {
 		f.restartTimeout()
 	}
-	f.printOnce(f.out, fmt.Sprint("copying ", t.ID, v.Name), fmt.Sprintf("  copying volume %s from %s to %s", v.Name, v.Node, t.To))
+	step := "  copying volume %s from %s to %s"
+	if m := v.Mirror; m != nil && m.InSync && m.Standby == t.To {
+		step = "  switching volume %s from %s to its standby %s"
+	}
+	f.printOnce(f.out, fmt.Sprint("copying ", t.ID, v.Name), fmt.Sprintf(step, v.Name, v.Node, t.To))
 	if t.Estimate == 0 || v.User == "" {
 		return
 	}

@@ -19,6 +19,8 @@ func Backups(w io.Writer, list apitype.Backups, allRuns bool, s Style) {
 	case len(list.Backups)+len(list.Jobs) == 0:
 		fmt.Fprintln(w, "no backups: to back up the volumes of a child, add `backup: {schedule: \"@daily\"}` to it in the tree file")
 		return
+	case len(list.Backups) == 0 && slices.ContainsFunc(list.Jobs[0].Runs, func(run apitype.JobRun) bool { return run.Ended.IsZero() }):
+		fmt.Fprintln(w, "no backups yet: a run is under way")
 	case len(list.Backups) == 0:
 		fmt.Fprintln(w, "no backups yet: `"+Clean(cmdline.Format("run-job", list.Jobs[0].Path))+"` makes one now")
 	default:
