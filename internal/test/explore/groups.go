@@ -61,6 +61,10 @@ func (w *world) judgeFate(e *event, k int, n, old *supervisor.NodeState, f fate)
 	rests := settled(old) && was.Phase != tree.PhaseRunning || was.Phase == tree.PhaseStopping && was.Then != tree.PhasePending
 	switch {
 	case w.stopped[k]: // P11 is judged elsewhere
+	case f == renewed && was.Skipped:
+		if !over {
+			w.violate("P4", "%s was skipped by a rollback, so it must not restart with its group, and is %s", n.Path, l.Phase)
+		}
 	case f == renewed && !inBatch:
 		w.violate("P4", "%s is of the group that restarts, and is %s", n.Path, l.Phase)
 	case f == ended && !over:
