@@ -31,7 +31,21 @@ func (s *state) agreeOnMirrorSize(name string, sizeOf func(t *supervisor.Tree, p
 			size, mirrored = max(size, wanted), mirrored+1
 		}
 	}
+	if volume, _ := s.volumes.find(name); size > 0 {
+		size = max(size, volume.MinMirrorSize)
+	}
 	return size, len(users) > 0 && (mirrored == 0 || mirrored == len(users))
+}
+
+// mirrorSizeToKeep returns the MinMirrorSize of the generation with which a transfer replaces a volume.
+func (s *state) mirrorSizeToKeep(volume Volume, t Transfer) int64 {
+	switch {
+	case s.level < earlyCopyLevel || t.Kind == TransferImport:
+		return 0
+	case volume.Mirror.HasImage():
+		return volume.Mirror.Size
+	}
+	return volume.MinMirrorSize
 }
 
 // WantedMirrorSize returns the size that the users of a volume ask for, which is 0 for a plain volume. isAgreed is false
@@ -129,6 +143,7 @@ func (s *state) endConversion(volume Volume, c record.Change) Result {
 		return Result{Err: tree.ErrStale}
 	}
 	m.Phase, m.Since, volume.Mirror = record.Active, s.clock, &m
+	volume.MinMirrorSize = 0 // after a failure, the size in the tree file is tried
 	switch {
 	case c.Why != "":
 		m.Failure, m.FailedSize, volume.Opened = c.Why, 0, s.nextVolumeNumber()

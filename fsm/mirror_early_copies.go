@@ -12,7 +12,7 @@ import (
 // copy, while the workers run and their update waits. The conversion then copies only what has changed, and its time does not
 // count against the update's deadline. No data depends on these rules: a conversion works without an early copy too.
 
-// earlyCopyLevel is the first level that has early copies, and record.Mirror.IsNew.
+// earlyCopyLevel is the first level that has early copies, record.Mirror.IsNew and Volume.MinMirrorSize.
 const earlyCopyLevel = 4
 
 // upcomingConversion reports whether a volume must be converted once its users are updated, and the size that they then ask for.

@@ -262,7 +262,7 @@ func (s *state) commitTransfer(t Transfer) {
 		}
 		next := Volume{Name: name, ID: t.Generation, Home: home.ID, HomeName: home.Name, Generation: t.Generation, Opened: t.Generation, Since: s.wall}
 		if old, exists := s.volumes.find(name); exists {
-			next.ID = old.ID
+			next.ID, next.MinMirrorSize = old.ID, s.mirrorSizeToKeep(old, t)
 		}
 		next.PerNode = strings.Count(name, "/") == 2 && strings.HasSuffix(name, "/"+home.Name) && !isNumber(home.Name)
 		s.volumes.put(next)

@@ -52,6 +52,9 @@ type Volume struct {
 	RestoredFrom tree.WallTime `cbor:"71,keyasint,omitempty"`
 	// Mirror is nil for a plain volume (mirrors.go).
 	Mirror *record.Mirror `cbor:"80,keyasint,omitempty"`
+	// MinMirrorSize is the size of the mirror that a restore has replaced, until the next conversion ends. The tree file may
+	// have a lower size, as after a rollback, into which the data would not fit.
+	MinMirrorSize int64 `cbor:"81,keyasint,omitempty" level:"4"`
 }
 
 // MoveFailure says why a volume could not be moved.

@@ -1,6 +1,7 @@
 package decide
 
 import (
+	"fmt"
 	"strings"
 	"testing"
 	"time"
@@ -83,5 +84,29 @@ func TestMirrorIsNewForOnlyOneImageOfAStandby(t *testing.T) {
 	c.expectRefusal(rejoin, tree.ErrStale.Error())
 	if isNew := c.volume("shop/pg").Mirror.IsNew; !wasNew || isNew {
 		t.Fatalf("IsNew is %v before the first Rejoin, and %v afterwards", wasNew, isNew)
+	}
+}
+
+func TestRestoreKeepsTheSizeOfAMirror(t *testing.T) {
+	c := newBackedUpCluster(t).keepRestoredBackups()
+	c.registerHosts("n1", "n2", "n3")
+	applySize := func(size string) {
+		c.applyFile(strings.Replace(fmt.Sprintf(backupFile, "manual"), "backup:", "mirror: "+size+", backup:", 1))
+	}
+	applySize("2GiB")
+	c.proposeForDatabase(record.EndEarlyCopy)
+	c.proposeForDatabase(record.Converted)
+	applySize("1GiB")
+	for range 2 { // the second restore interrupts the conversion
+		c.restoreAndKeep(c.copies()[0])
+		if m := c.volume("shop/pg").Mirror; m.Phase != record.Filling || m.Size != 2<<30 {
+			t.Fatalf("after a restore, the record is %+v", m)
+		}
+	}
+	failure := c.changeFromNode(record.Converted, "shop/pg")
+	failure.Mirror.Why = "not enough disk space"
+	c.do(failure)
+	if m := c.volume("shop/pg").Mirror; m.GenerationBeingBuilt() == 0 || m.Size != 1<<30 {
+		t.Errorf("the size in the tree file is not tried: %+v", m)
 	}
 }
