@@ -13,6 +13,7 @@ import (
 	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/api/client"
 	"github.com/selfware/selfware/cmd/selfware-node/show"
+	"github.com/selfware/selfware/internal/wait"
 	"github.com/selfware/selfware/tree"
 )
 
@@ -57,9 +58,7 @@ func (f *conversionFollower) poll(ctx context.Context) (isConverting bool) {
 	if time.Since(f.askedAt) < slowStartInterval {
 		return false
 	}
-	ctx, cancel := context.WithTimeout(ctx, previewTimeout)
-	defer cancel()
-	volumes, _ := f.cl.Volumes(ctx) // the next call asks again
+	volumes, _ := f.fetchVolumes(ctx) // the next call asks again
 	f.askedAt = time.Now()
 	for _, v := range volumes {
 		if v.Mirror == nil || v.Mirror.Conversion == "" || !slices.Contains(f.trees, tree.TreeName(v.Name)) {
@@ -71,4 +70,44 @@ func (f *conversionFollower) poll(ctx context.Context) (isConverting bool) {
 		f.printed[v.Name], isConverting = v.Mirror.Conversion, true
 	}
 	return isConverting
+}
+
+// settle is like w.Settle, and also waits for conversions. w must keep the last status of each tree in latest.
+func (f *conversionFollower) settle(ctx context.Context, w show.Wait, latest map[string]apitype.TreeStatus, onProgress func()) error {
+	if err := w.Settle(ctx, f.trees...); err != nil {
+		return err
+	}
+	if hasWaited, err := f.waitForRemaining(ctx, latest, onProgress); err != nil || !hasWaited {
+		return err
+	}
+	return w.Settle(ctx, f.trees...)
+}
+
+// waitForRemaining waits for the conversions that go on although their trees have settled, as when a new size retries a conversion
+// without an update. It reports whether there were any, and calls onProgress while a node works on them.
+func (f *conversionFollower) waitForRemaining(ctx context.Context, settled map[string]apitype.TreeStatus, onProgress func()) (hasWaited bool, err error) {
+	isAwaited := func(v apitype.Volume) bool {
+		t, found := settled[tree.TreeName(v.Name)]
+		needsOperator := t.Rollout != nil || slices.ContainsFunc(t.Children, func(ch apitype.ChildStatus) bool { return ch.Paused != nil })
+		return found && !needsOperator && v.Mirror != nil && v.Mirror.State == "converting"
+	}
+	for {
+		volumes, err := f.fetchVolumes(ctx) // a node of an earlier version has none
+		if !slices.ContainsFunc(volumes, isAwaited) && (err == nil || !hasWaited) {
+			return hasWaited, nil
+		}
+		hasWaited = true
+		if f.poll(ctx) {
+			onProgress()
+		}
+		if !wait.Sleep(ctx, time.Second) {
+			return true, fmt.Errorf("a volume is still being converted, and `selfware-node volumes` shows its progress: %w", context.Cause(ctx))
+		}
+	}
+}
+
+func (f *conversionFollower) fetchVolumes(ctx context.Context) ([]apitype.Volume, error) {
+	ctx, cancel := context.WithTimeout(ctx, previewTimeout)
+	defer cancel()
+	return f.cl.Volumes(ctx)
 }

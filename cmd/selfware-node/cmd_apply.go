@@ -310,6 +310,11 @@ func waitUntilSettled(c *cli.Context, cl *client.Client, change awaitedChange, t
 	defer cancel(nil)
 	over := time.AfterFunc(limit, func() { cancel(context.DeadlineExceeded) })
 	defer over.Stop()
+	restartTimeout := func() {
+		if !c.IsSet("timeout") {
+			over.Reset(limit)
+		}
+	}
 	latest := make(map[string]apitype.TreeStatus)
 	slow := newSlowStarts(c.App.Writer, cl)
 	conversions := newConversionFollower(c.App.Writer, cl, trees)
@@ -327,8 +332,8 @@ func waitUntilSettled(c *cli.Context, cl *client.Client, change awaitedChange, t
 				return t, err
 			}
 			isConverting := conversions.poll(ctx)
-			if (isConverting || t.Rollout != nil && len(t.Rollout.Trying) > 0) && !c.IsSet("timeout") {
-				over.Reset(limit)
+			if isConverting || t.Rollout != nil && len(t.Rollout.Trying) > 0 {
+				restartTimeout()
 			}
 			expectsRevert := change.isRollback && t.Revision == change.revision || slices.Contains(change.revertedEarlier, name)
 			if expectsRevert && t.Rollout != nil && t.Rollout.Status == "reverted" {
@@ -348,7 +353,7 @@ func waitUntilSettled(c *cli.Context, cl *client.Client, change awaitedChange, t
 			return fetchLastLogLines(c.Context, cl, path, client.LogOptions{Node: node, Epoch: epoch}, true)
 		},
 	}
-	if err := w.Settle(ctx, trees...); err != nil {
+	if err := conversions.settle(ctx, w, latest, restartTimeout); err != nil {
 		return explainInterrupt(c, err, "the deploy of "+strings.Join(trees, ", ")+" continues", "`selfware-node status` shows its progress")
 	}
 	for _, name := range trees {

@@ -228,6 +228,9 @@ func CopyFolder(ctx context.Context, source, target string) error {
 	}
 	defer writes.Close()
 	if _, err := runProgram(ctx, "cp", "--archive", "--preserve=xattr", "--one-file-system", source+"/.", target); err != nil {
+		if strings.Contains(err.Error(), "No space left on device") {
+			return &fs.PathError{Op: "copy to", Path: target, Err: unix.ENOSPC}
+		}
 		return err
 	}
 	return writes.SyncFileSystem()

@@ -38,6 +38,9 @@ func TestConversionGrowthExportAndImport(t *testing.T) {
 
 	t.Log("a plain volume becomes a mirror")
 	c.applyTree(sqlite.child("64MiB"))
+	if output, err := c.tryCommand("apply", c.treeFile(), "--wait"); err != nil || strings.Contains(output, "because it is being converted") {
+		t.Errorf("apply --wait has not waited for the conversion: %v\n%s", err, output)
+	}
 	home, _ = c.waitUntilProtected()
 	w.checkNothingIsLost()
 
@@ -188,15 +191,18 @@ func TestContainerFailsOver(t *testing.T) {
 
 func TestBackupAndRestore(t *testing.T) {
 	c := newCluster(t)
-	c.applyTree(sqlite.child(sqlite.size) + "    backup: {schedule: manual, max_pause: 20s}\n")
+	c.applyTree(sqlite.child("96MiB") + slowBackup)
 	w := c.startWriter(sqlite)
 	w.waitForWrites()
 	c.waitUntilProtected()
 	w.pause.Store(int64(time.Hour)) // the last row is confirmed long before the backup
 	c.command("run-job", "t/sqlite/backup")
 	c.waitUntilProtected()
+	c.applyTree(sqlite.child("64MiB") + slowBackup)
 	c.command("volumes", "restore", "t/sqlite", "--yes")
-	c.waitUntilProtected()
+	if size := c.waitForVolumes("the volume is protected", isProtected)[0].Mirror.Size; size != 96<<20 {
+		t.Errorf("the restore has changed the size of the mirror to %d", size)
+	}
 	if lost := w.findLostWrites(); len(lost) > 0 {
 		t.Errorf("the restored volume lacks %d rows from before its backup", len(lost))
 	}
