@@ -89,7 +89,7 @@ func findPublicPort(c *tree.ChildSpec) (name string, port tree.Port) {
 	return name, port
 }
 
-const sharingAdvice = "if two processes may use its volumes at once, give them `shared: true` and the child `replicas: 1`"
+const sharingAdvice = "if two processes may use its volumes at once (a database server may not), give them `shared: true` and the child `replicas: 1`"
 
 // adviseAgainstPause says how to keep the worker c available during an update. It returns "" if c stays available.
 func (f *pauseFinder) adviseAgainstPause(path string, c *tree.ChildSpec, port tree.Port, policy *tree.UpdatePolicy, exclusive bool) string {

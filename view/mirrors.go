@@ -126,7 +126,9 @@ func (s *survey) offerPromotions(f *finding, volume volumestatus.Status) {
 	}
 	for _, node := range advice.Promotions {
 		text := "Use the copy on " + node + ", which may lack the latest writes"
-		if node == volume.HomeName {
+		if slices.Contains(advice.Kept, node) {
+			text = "As a last resort, use the older copy that " + node + " has kept, which lacks all writes since it was replaced"
+		} else if node == volume.HomeName {
 			text = "Use the copy on its last known home " + node + ", which may lack the latest writes"
 		}
 		f.addRemedies(Remedy{Text: text, Command: cmdline.FormatWithFlags("volumes promote", []string{volume.Name}, "--node="+node, "--lose-writes")})

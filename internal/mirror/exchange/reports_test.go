@@ -134,3 +134,20 @@ func TestOfferedPromotionsAreAccepted(t *testing.T) {
 		}
 	}
 }
+
+func TestKeptCopyIsOfferedLast(t *testing.T) {
+	l := newTestLeader(t)
+	l.changeMirror(record.Assign, "n3")
+	l.propose("n1", record.Add)
+	l.propose("n1", record.Drop)
+	l.sendReport("n2", steps.Report{IsKept: true}, "")
+	l.sendReport("n3", steps.Report{Disk: steps.UpToDate}, "")
+	l.changeNode(fsm.TypeNodeLost, "n1")
+	reports := status.Reports(func(node string, volume fsm.Volume) (steps.Report, bool) { return l.Report(node, volume.Mirror.ID) })
+	volume := l.volume()
+	l.M.View(func(v fsm.View) {
+		if got := reports.Advise(v, volume); !slices.Equal(got.Promotions, []string{"n3", "n2"}) || !slices.Equal(got.Kept, []string{"n2"}) {
+			t.Errorf("got %+v, want the standby n3 before the kept copy on n2", got)
+		}
+	})
+}

@@ -93,8 +93,9 @@ func (reports Reports) checkCopies(v fsm.View, volume fsm.Volume, node *fsm.Node
 	return nil
 }
 
-// listPromotions returns the names of the nodes whose promotion would be accepted, and would end a wait of the volume.
-func (reports Reports) listPromotions(v fsm.View, volume fsm.Volume) (names []string) {
+// listPromotions returns the names of the nodes whose promotion would be accepted, and would end a wait of the volume. Those in kept
+// have a copy that was replaced earlier.
+func (reports Reports) listPromotions(v fsm.View, volume fsm.Volume) (recent, kept []string) {
 	m := volume.Mirror
 	for _, host := range v.MirrorHosts() {
 		_, hasImage := reports(host.Node, volume)
@@ -104,11 +105,17 @@ func (reports Reports) listPromotions(v fsm.View, volume fsm.Volume) (names []st
 		}
 		which, err := reports.ChooseCopy(v, volume, node, false)
 		isChosenAlready := node.ID == volume.Home && m.Sync == record.Behind && !m.InDoubt && which != record.SetAside
-		if err == nil && !isChosenAlready && !Describe(v, volume).TakesOver {
-			names = append(names, node.Name)
+		switch {
+		case err != nil || isChosenAlready || Describe(v, volume).TakesOver:
+		case m.InDoubt && which != record.SetAside: // the record may have the wrong nodes
+			recent = append(recent, node.Name)
+		case which == record.SetAside || node.ID != volume.Home && node.ID != m.Standby:
+			kept = append(kept, node.Name)
+		default:
+			recent = append(recent, node.Name)
 		}
 	}
-	return names
+	return recent, kept
 }
 
 // ListNodesWithoutRoom returns the names of the home and the standby, if they could not set their copies aside after a promotion.
