@@ -72,20 +72,20 @@ func (f *conversionFollower) poll(ctx context.Context) (isConverting bool) {
 	return isConverting
 }
 
-// settle is like w.Settle, and also waits for conversions. w must keep the last status of each tree in latest.
-func (f *conversionFollower) settle(ctx context.Context, w show.Wait, latest map[string]apitype.TreeStatus, onProgress func()) error {
+// waitForTreesAndConversions is like w.Settle, and also waits for conversions. w must keep the last status of each tree in latest.
+func (f *conversionFollower) waitForTreesAndConversions(ctx context.Context, w show.Wait, latest map[string]apitype.TreeStatus, restartTimeout func()) error {
 	if err := w.Settle(ctx, f.trees...); err != nil {
 		return err
 	}
-	if hasWaited, err := f.waitForRemaining(ctx, latest, onProgress); err != nil || !hasWaited {
+	if hasWaited, err := f.waitForRemaining(ctx, latest, restartTimeout); err != nil || !hasWaited {
 		return err
 	}
 	return w.Settle(ctx, f.trees...)
 }
 
 // waitForRemaining waits for the conversions that go on although their trees have settled, as when a new size retries a conversion
-// without an update. It reports whether there were any, and calls onProgress while a node works on them.
-func (f *conversionFollower) waitForRemaining(ctx context.Context, settled map[string]apitype.TreeStatus, onProgress func()) (hasWaited bool, err error) {
+// without an update. It reports whether there were any, and calls restartTimeout while a node works on them.
+func (f *conversionFollower) waitForRemaining(ctx context.Context, settled map[string]apitype.TreeStatus, restartTimeout func()) (hasWaited bool, err error) {
 	isAwaited := func(v apitype.Volume) bool {
 		t, found := settled[tree.TreeName(v.Name)]
 		needsOperator := t.Rollout != nil || slices.ContainsFunc(t.Children, func(ch apitype.ChildStatus) bool { return ch.Paused != nil })
@@ -98,7 +98,7 @@ func (f *conversionFollower) waitForRemaining(ctx context.Context, settled map[s
 		}
 		hasWaited = true
 		if f.poll(ctx) {
-			onProgress()
+			restartTimeout()
 		}
 		if !wait.Sleep(ctx, time.Second) {
 			return true, fmt.Errorf("a volume is still being converted, and `selfware-node volumes` shows its progress: %w", context.Cause(ctx))

@@ -353,7 +353,7 @@ func waitUntilSettled(c *cli.Context, cl *client.Client, change awaitedChange, t
 			return fetchLastLogLines(c.Context, cl, path, client.LogOptions{Node: node, Epoch: epoch}, true)
 		},
 	}
-	if err := conversions.settle(ctx, w, latest, restartTimeout); err != nil {
+	if err := conversions.waitForTreesAndConversions(ctx, w, latest, restartTimeout); err != nil {
 		return explainInterrupt(c, err, "the deploy of "+strings.Join(trees, ", ")+" continues", "`selfware-node status` shows its progress")
 	}
 	for _, name := range trees {
