@@ -23,6 +23,7 @@ import (
 	"github.com/selfware/selfware/access"
 	"github.com/selfware/selfware/api"
 	"github.com/selfware/selfware/fsm"
+	"github.com/selfware/selfware/internal/test/poll"
 )
 
 // closedWorld is a shopWorld whose API is closed. Who asks at addr of a member is root on the same machine,
@@ -280,18 +281,45 @@ func TestStreamsEndWithTheirGrant(t *testing.T) {
 				if first := must(lines.ReadString('\n'))(t); res.StatusCode != 200 {
 					t.Fatalf("%d %s", res.StatusCode, first)
 				}
-				since := time.Now()
 				end(&g)
-				for err := error(nil); err == nil; {
-					_, err = lines.ReadString('\n')
+				if !endsWithin(res.Body, poll.Deadline) {
+					t.Fatalf("%s at %s, %s: the stream goes on", path, m.self.Name, name)
 				}
-				if took := time.Since(since); took > 2*time.Second {
-					t.Errorf("%s at %s, %s: it ended after %v", path, m.self.Name, name, took)
-				}
-				res.Body.Close()
 			}
 		}
 	}
+}
+
+func TestStreamsEndWithinASecondOfARevocation(t *testing.T) {
+	inBubble(t, func(t *testing.T, w *world, _ *pipes) {
+		w.must(applyShop(t))
+		w.start("shop/store", w.nodes[0], 1)
+		w.nodes[0].logs.write("shop/store", "stdout", "hello")
+		w.must(fsm.Command{Type: fsm.TypeLevel, Scale: &fsm.Scale{Size: 1}})
+		w.must(fsm.Command{Type: fsm.TypeAccess, Access: &fsm.AccessChange{Close: true}})
+		for _, path := range []string{"/v1/events/stream", "/v1/logs?follow=true&path=shop/store"} {
+			ann, ended := w.grant(access.Grant{Name: "ann", Role: access.Operate}), make(chan int, 1)
+			go func() { ended <- askOverTLS(t.Context(), w.nodes[0].server, path, ann) }()
+			time.Sleep(time.Minute)
+			synctest.Wait()
+			if len(ended) > 0 {
+				t.Fatalf("%s ended before the revocation, with status %d", path, <-ended)
+			}
+			w.must(fsm.Command{Type: fsm.TypeAccess, Access: &fsm.AccessChange{Remove: "ann"}})
+			time.Sleep(time.Second)
+			if len(ended) == 0 {
+				t.Fatalf("%s goes on a second after the revocation", path)
+			}
+		}
+	})
+}
+
+// endsWithin reads and closes a stream, and reports whether the server ended it within limit.
+func endsWithin(stream io.ReadCloser, limit time.Duration) bool {
+	defer stream.Close()
+	timeout := time.AfterFunc(limit, func() { stream.Close() })
+	_, _ = io.Copy(io.Discard, stream) // a broken connection is an end too
+	return timeout.Stop()
 }
 
 // TestUseIsNotedOnceADay: it is a write, so not for every request.

@@ -56,11 +56,11 @@ func inBubble(t *testing.T, test func(t *testing.T, w *world, p *pipes), opts ..
 		for _, o := range opts {
 			o(&cfg)
 		}
-		s := must(api.New(cfg))(t)
+		m.server = must(api.New(cfg))(t)
 		p := &pipes{conns: make(chan net.Conn), over: make(chan struct{})}
 		ctx, cancel := context.WithCancel(t.Context())
 		over := make(chan error, 1)
-		go func() { over <- s.Run(ctx, p) }()
+		go func() { over <- m.server.Run(ctx, p) }()
 		test(t, w, p)
 		cancel()
 		if err := <-over; err != nil {
