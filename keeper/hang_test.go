@@ -113,7 +113,7 @@ func TestRegressionUpgradeWhileExecHangs(t *testing.T) {
 	}
 	defer holder.Wait()
 	holder.ExtraFiles[0].Close()
-	if err := keeper.Upgrade(dir, stuck); err == nil || !strings.Contains(err.Error(), "is not a selfware binary") {
+	if err := keeper.Upgrade(dir, stuck); err == nil || !strings.Contains(err.Error(), "cannot upgrade: "+stuck) {
 		t.Errorf("got %v", err)
 	}
 }

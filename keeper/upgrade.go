@@ -2,6 +2,7 @@ package keeper
 
 import (
 	"bufio"
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -93,6 +94,9 @@ func sendUpgradeRequest(dir, verb, binary string) (string, error) {
 		return "", fmt.Errorf("cannot upgrade: %w", err)
 	}
 	versions, err := queryStateVersions(path)
+	if errors.Is(err, context.DeadlineExceeded) {
+		return "", fmt.Errorf("cannot upgrade: %s did not answer within %v; if this machine or its disk is busy, try again later", path, replyTimeout)
+	}
 	if err != nil {
 		return "", fmt.Errorf("cannot upgrade: %s is not a selfware binary that supports upgrades: %w", path, err)
 	}
@@ -117,7 +121,7 @@ func queryStateVersions(path string) (string, error) {
 	defer cancel()
 	out, err := exec.CommandContext(ctx, path, versionWord).Output()
 	if err != nil {
-		return "", err
+		return "", cmp.Or(ctx.Err(), err)
 	}
 	versions, ok := strings.CutPrefix(strings.TrimSpace(string(out)), "selfware-keeper ")
 	if !ok || strings.ContainsAny(versions, " \n") {

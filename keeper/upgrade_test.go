@@ -239,3 +239,13 @@ func TestRegressionStopDuringUpgrade(t *testing.T) {
 // canInspectKeeper reports whether the test may read a keeper's descriptors and the link to its binary.
 // A keeper hides them from all users but root, so for other users the tests leave out those two checks.
 func canInspectKeeper() bool { return os.Geteuid() == 0 }
+
+func TestUpgradeSaysThatABinaryIsTooSlow(t *testing.T) {
+	slow := filepath.Join(t.TempDir(), "slow")
+	if err := os.WriteFile(slow, []byte("#!/bin/sh\nexec sleep 600\n"), 0o755); err != nil {
+		t.Fatal(err)
+	}
+	if err := keeper.Upgrade(t.TempDir(), slow); err == nil || !strings.Contains(err.Error(), "did not answer within 5s") {
+		t.Errorf("got %v, want an error that names the time limit", err)
+	}
+}
