@@ -1,6 +1,7 @@
 package keeper_test
 
 import (
+	"fmt"
 	"net"
 	"os"
 	"os/exec"
@@ -11,6 +12,7 @@ import (
 
 	"golang.org/x/sys/unix"
 
+	"github.com/selfware/selfware/internal/test/poll"
 	"github.com/selfware/selfware/keeper"
 )
 
@@ -57,16 +59,26 @@ func TestRegressionFenceWhileExecHangs(t *testing.T) {
 			dir := t.TempDir()
 			stuck := filepath.Join(dir, "stuck")
 			copyOf(t, "/bin/sleep", stuck)
-			free := hang(t, stuck)
+			leased := leaseFile(t, stuck)
 			k := keep(t, dir, "stuck")
+			eventually(t, "the exec waits for the file", func() bool {
+				kind, err := unix.FcntlInt(leased.Fd(), unix.F_GETLEASE, 0)
+				return err == nil && kind != unix.F_WRLCK
+			})
+			// The watcher also kills at the deadline, which would hide a keeper that hangs.
+			watcher := k.watcher()
+			poll.StopProcess(t, watcher)
+			defer kill(t, watcher, unix.SIGCONT)
+			kill(t, k.pid("agent"), unix.SIGUSR1)
 			before := k.pid("spawned")
-			eventually(t, "the one before is killed", func() bool { return !running(before) })
+			// These waits are shorter than the 45 s after which the kernel lets the exec continue.
 			ends := []string{k.word("exited"), k.word("exited")}
+			eventually(t, "the one before is killed", func() bool { return !running(before) })
 			slices.Sort(ends)
 			if !slices.Equal(ends, []string{"before 9 true", "stuck 9 true"}) {
 				t.Errorf("got %q", ends)
 			}
-			free()
+			leased.Close()
 		})
 	}
 }
@@ -89,6 +101,9 @@ func TestRegressionFenceWhileUpgradeHangs(t *testing.T) {
 	}
 	k.word("yields")
 	eventually(t, "it is killed", func() bool { return !running(life) })
+	if exe, _ := os.Readlink(fmt.Sprintf("/proc/%d/exe", k.cmd.Process.Pid)); exe == path {
+		t.Error("the child was killed only after the kernel had let the upgrade continue")
+	}
 	free()
 	k.word("agent")
 	if got := k.word("exited"); got != "leased 9 true" {

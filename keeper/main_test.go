@@ -28,6 +28,10 @@ import (
 // patience is the deadline of every wait. It is reached only by a test that fails.
 const patience = 20 * time.Second
 
+// soon is the deadline of children that the keeper must kill. An agent sets it only after they have started,
+// because a start can take longer than this on a busy machine.
+const soon = 1500 * time.Millisecond
+
 func init() { runtime.LockOSThread() } // a keeper runs on the main thread
 
 // TestMain makes the test binary serve as keeper, as agent and as child.
@@ -124,7 +128,7 @@ func agentMain(fd int, words []string) int {
 	select {
 	case <-term:
 		if what == "slow" {
-			a.send(&wire.Message{Op: wire.Hold, Number: int64(wire.BootTime() + 500*time.Millisecond)})
+			a.setDeadlineIn(500 * time.Millisecond)
 		}
 		return 0
 	case code := <-a.end:
@@ -147,6 +151,11 @@ func (a *agent) send(all ...*wire.Message) {
 	}
 }
 
+// setDeadlineIn makes the keeper kill exclusive children after d.
+func (a *agent) setDeadlineIn(d time.Duration) {
+	a.send(&wire.Message{Op: wire.Hold, Number: int64(wire.BootTime() + d)})
+}
+
 func (a *agent) listen(what string) {
 	for {
 		m, err := a.conn.Recv()
@@ -163,6 +172,7 @@ func (a *agent) listen(what string) {
 		case wire.Spawned:
 			fmt.Println("spawned", m.Key, m.PID)
 			if what == "lingers" && m.Key == "before" {
+				a.setDeadlineIn(soon)
 				a.spawnWhileCloseHangs()
 			}
 			if what == "router-crashes" {
@@ -178,6 +188,9 @@ func (a *agent) listen(what string) {
 		case wire.Downgrade:
 			a.answerDowngrade()
 		case wire.Yield:
+			if what == "leased" {
+				a.setDeadlineIn(soon)
+			}
 			fmt.Println("yields")
 			a.end <- 9
 		}
@@ -198,7 +211,7 @@ func (a *agent) begin(what string) {
 	case "ends":
 		a.end <- 0
 	case "children":
-		a.send(&wire.Message{Op: wire.Hold, Number: int64(wire.BootTime() + time.Hour)})
+		a.setDeadlineIn(time.Hour)
 		for i := range n {
 			if key := strconv.Itoa(i); a.lives[key] == 0 {
 				a.spawn(key, i%2 == 1, "/proc/self/exe", "echo", filepath.Join(a.dir, key))
@@ -226,21 +239,25 @@ func (a *agent) begin(what string) {
 		}
 	case "leased":
 		if len(a.lives) == 0 {
-			a.send(&wire.Message{Op: wire.Hold, Number: int64(wire.BootTime() + 1500*time.Millisecond)})
+			a.setDeadlineIn(time.Hour)
 			a.spawn(name, true, "/bin/sleep", "1000")
 		}
 	case "lingers":
-		a.send(&wire.Message{Op: wire.Hold, Number: int64(wire.BootTime() + 1500*time.Millisecond)})
+		a.setDeadlineIn(time.Hour)
 		a.spawn("before", true, "/bin/sleep", "1000")
 	case "stuck":
-		a.send(&wire.Message{Op: wire.Hold, Number: int64(wire.BootTime() + 1500*time.Millisecond)})
+		a.setDeadlineIn(time.Hour)
+		execHangs := make(chan os.Signal, 1)
+		signal.Notify(execHangs, unix.SIGUSR1)
 		a.spawn("before", true, "/bin/sleep", "1000")
 		a.spawn(name, true, filepath.Join(a.dir, name), "1000")
+		<-execHangs
+		a.setDeadlineIn(soon)
 		for range 200 { // garbage for the keeper
 			a.send(&wire.Message{Op: wire.Note, Key: "before", Note: make([]byte, wire.MaxNote)})
 		}
 	case "escapers":
-		a.send(&wire.Message{Op: wire.Hold, Number: int64(wire.BootTime() + time.Hour)})
+		a.setDeadlineIn(time.Hour)
 		for name, script := range escapers {
 			a.spawn(name, true, "/bin/sh", "-c", strings.ReplaceAll(script, "FILE", filepath.Join(a.dir, name)))
 		}

@@ -281,6 +281,6 @@ func TestFenceWhileCloseHangs(t *testing.T) {
 		}
 		return n
 	}
-	eventually(t, "a child runs", func() bool { return sleepers() > 0 })
-	eventually(t, "all children are killed", func() bool { return sleepers() == 0 })
+	before := k.pid("spawned")
+	eventually(t, "all children are killed", func() bool { return !running(before) && sleepers() == 0 })
 }

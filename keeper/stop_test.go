@@ -18,7 +18,7 @@ import (
 // slow starts a child that saves something at SIGUSR1, which takes a moment, one that never ends by
 // itself, and an exclusive one that does not either.
 func (a *agent) slow() {
-	a.send(&wire.Message{Op: wire.Hold, Number: int64(wire.BootTime() + time.Hour)})
+	a.setDeadlineIn(time.Hour)
 	for _, e := range []wire.Ending{{Name: "saves", Grace: time.Minute}, {Name: "stays", Grace: time.Second}, {Name: "leased", Grace: time.Minute}} {
 		e.StopSig = unix.SIGUSR1
 		does := ""
