@@ -4,6 +4,7 @@ import (
 	"errors"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/selfware/selfware/internal/https/site"
 	"github.com/selfware/selfware/tree"
@@ -60,5 +61,49 @@ func TestPassCountsOnceAndForOneRun(t *testing.T) {
 	w.obeyAll()
 	if r, isActive := w.tree.Rollout(); isActive || *w.tree.CheckedAnswers() != 9 {
 		t.Errorf("the rollout is %+v, with %d answers", r, *w.tree.CheckedAnswers())
+	}
+}
+
+func TestOnlyWorkersWithPortsInATreeWithASiteAwaitAnswers(t *testing.T) {
+	for name, c := range map[string]struct {
+		next      tree.Spec
+		isAwaited bool
+	}{
+		"site":    {webSpec(1, withSiteAndSecret, newProgram), true},
+		"no site": {webSpec(1, stopFirst, newProgram), false},
+		"no port": {webSpec(1, withSiteAndSecret, withDatabase("db")), false},
+	} {
+		w := runWeb(t, 1, withSiteAndSecret)
+		w.must(tree.Edit{Spec: c.next, Baseline: answeringSite})
+		w.now = time.Second
+		since, deadline, isAwaited := w.tree.AnswerTimes(w.obeyUntilTrial().Path)
+		if since != time.Second || deadline != time.Minute || isAwaited != c.isAwaited {
+			t.Errorf("%s: got %v, %v, %v", name, since, deadline, isAwaited)
+		}
+		if next, _ := w.tree.NextAt(); (next == deadline) != isAwaited {
+			t.Errorf("%s: the next check is at %v", name, next)
+		}
+	}
+}
+
+func TestBaselineLastsUntilTheUpdateHasEnded(t *testing.T) {
+	w := runWeb(t, 1, withSiteAndSecret)
+	next := webSpec(1, withSiteAndSecret, newProgram)
+	w.must(tree.Edit{Spec: next, Baseline: answeringSite})
+	w.must(tree.Edit{Spec: next, Baseline: &site.Baseline{}})
+	if !w.tree.Baseline().HasAnswers() {
+		t.Error("a baseline from the middle of the update has replaced the first baseline")
+	}
+	w.obeyAll()
+	if w.tree.Baseline() != nil || w.tree.CheckedAnswers() != nil {
+		t.Error("the rollback has a baseline or checked answers")
+	}
+}
+
+func TestFailedUpdateNamesTheFault(t *testing.T) {
+	for fault, want := range map[site.Fault]string{site.FaultHang: "got no answer", site.Fault4xx: "4xx status", site.FaultOfPage: "for one page"} {
+		if got := renderText(describeFailedAnswers(tree.FailUpdate{Fault: fault})); !strings.Contains(got, want) {
+			t.Errorf("%s: got %q", fault, got)
+		}
 	}
 }

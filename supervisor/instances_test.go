@@ -203,3 +203,23 @@ func TestInstancesShareOneSpec(t *testing.T) {
 	leaving := p.tree.State().Leaving
 	p.expect("2 3", leaving[0].Spec.ID, leaving[1].Spec.ID)
 }
+
+func TestOrderMarksTheOnlyReplicaOfAContainer(t *testing.T) {
+	withImage := func(s *tree.Spec) {
+		s.Children[0].Program = &tree.Program{Container: &tree.Container{Image: "web"}}
+	}
+	for _, c := range []struct {
+		replicas, scale int
+		path            string
+		want            bool
+	}{{0, 0, "t/web", false}, {1, 0, "t/web/1", true}, {2, 0, "t/web/1", false}, {1, 2, "t/web/1", false}, {1, 1, "t/web/1", true}} {
+		w := runWeb(t, c.replicas, withImage)
+		if c.scale > 0 {
+			w.must(tree.Scale{Path: "t/web", Size: 3})
+			w.must(tree.Scale{Path: "t/web", Size: c.scale})
+		}
+		if got := w.expectOrder(c.path, tree.Run).OnlyReplica; got != c.want {
+			t.Errorf("%+v: got %v", c, got)
+		}
+	}
+}

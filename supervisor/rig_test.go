@@ -354,6 +354,7 @@ func views(t *Tree) map[string]view {
 			v.status.Budget = tree.Budget{} // of all its siblings: not told of each
 		}
 		v.host, v.order, v.ordered = t.Order(path)
+		v.order.OnlyReplica = false // a hint, for which no order is sent again
 		v.request, v.waiting = t.Request(path)
 		all[path] = v
 	}

@@ -64,6 +64,7 @@ import (
 //	tree   at TIME   settle nodes=(..)   status   orders NODE [lent program]   why PATH   is PATH
 //	gone   restore   siblings PATH   runs PATH   planned   revisions   skipped   volumes PATH
 //	evictable NODE   departing NODE..   retrying   deadlines   next   awaits PATH
+//	tree quiet                    print only errors and answers to questions, until the next tree
 //	settle now                    like settle, but no time passes
 //	boot nodes=(..)               start and settle, without their output
 //	lost-uses PATH..              these addresses are down because their node is lost
@@ -113,8 +114,9 @@ func rewordFirst(t *testing.T) {
 
 type script struct {
 	*rig
-	nodes []string
-	level int // of each rig
+	nodes   []string
+	level   int // of each rig
+	isQuiet bool
 }
 
 func (s *script) block(t *testing.T, d *datadriven.TestData) string {
@@ -123,6 +125,7 @@ func (s *script) block(t *testing.T, d *datadriven.TestData) string {
 	}
 	switch d.Cmd {
 	case "tree":
+		s.isQuiet = d.HasArg("quiet")
 		return s.newTree(t, d.Input)
 	case "edit":
 		s.failer = t
@@ -196,7 +199,7 @@ func (s *script) command(d *datadriven.TestData, cmd string, args []datadriven.C
 		return s.revisions()
 	case "awaits":
 		_, reason := s.tree.AwaitedSibling(a.first())
-		return reason + "\n"
+		return a.first() + ": " + cmp.Or(reason, "does not wait") + "\n"
 	case "skipped":
 		return fmt.Sprintf("skipped: %v\n", s.tree.Skipped())
 	case "revert-to":
@@ -435,6 +438,9 @@ func (s *script) input(in tree.Input) string {
 	if err != nil {
 		return err.Error() + "\n"
 	}
+	if s.isQuiet {
+		return ""
+	}
 	var out strings.Builder
 	for _, d := range ds {
 		fmt.Fprintf(&out, "%s: %s\n", d.Verdict, d.Sentence)
@@ -454,7 +460,7 @@ func (s *script) settle() string {
 		if !did {
 			return out.String()
 		}
-		if deed != "" {
+		if deed != "" && !s.isQuiet {
 			out.WriteString(deed + "\n")
 		}
 	}

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strconv"
 	"testing"
+	"time"
 
 	"pgregory.net/rapid"
 
@@ -109,5 +110,12 @@ func (w *deployWalk) checkVersions() {
 		case n.hasHeldStart() && w.hasRun[n.path] == version:
 			w.Fatalf("the restart of %s waits for its siblings (P24)", n.path)
 		}
+	}
+}
+
+func TestUprootRestartsTheDeadlineOfAStall(t *testing.T) {
+	s := State{Rollout: &rollout{Phase: tree.RolloutUpdating, StalledUntil: time.Hour}}
+	if got := s.Uproot("n1", 0).Rollout.StalledUntil; got != 0 || s.Rollout.StalledUntil != time.Hour {
+		t.Errorf("the deadline is %v, and %v in the original state", got, s.Rollout.StalledUntil)
 	}
 }

@@ -55,6 +55,9 @@ func TestValidateContainer(t *testing.T) {
 		{"run", func(p *Program) { p.Container.Entrypoint = new(Only) }},
 		{"at most 64 mounts", func(p *Program) { p.Container.Scratch = make([]string, MaxMounts+1) }},
 		{"must be a host name", func(p *Program) { p.Container.Hosts["a\nb"] = "192.0.2.1" }},
+		{"", func(p *Program) { p.Container.Hostname = "a." + strings.Repeat("b", MaxHostname-2) }},
+		{"must be a host name", func(p *Program) { p.Container.Hostname = "a." + strings.Repeat("b", MaxHostname-1) }},
+		{"must be a host name", func(p *Program) { p.Container.Hostname = "a b" }},
 		{"must be a host name", func(p *Program) { p.Container.Hosts["db"] = "db" }},
 		{"either files or", func(p *Program) { p.Container.Mounts[0].Host = "/srv" }},
 		{"either files or", func(p *Program) { p.Container.Mounts[0].File = "../a" }},
@@ -96,5 +99,13 @@ func TestWithFillsACopyOfTheEntrypoint(t *testing.T) {
 	p.Container.Entrypoint, p.Argv = &Only{List: []string{"app", "$(PORT)"}}, []string{"serve"}
 	if got := p.With(Variables{EnvPort: "80"}).Command(); !slices.Equal(got, []string{"app", "80", "serve"}) || p.Command()[1] != "$(PORT)" {
 		t.Errorf("the command is %q, and the original is %q", got, p.Command())
+	}
+}
+
+func TestHostGatewayNeedsLevel4(t *testing.T) {
+	for target, want := range map[string]int{"shop/db": 0, HostGateway: 4} {
+		if got := (Container{Hosts: map[string]string{"db": target}}).NeedsLevel().Level; got != want {
+			t.Errorf("%s needs level %d, want %d", target, got, want)
+		}
 	}
 }
