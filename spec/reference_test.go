@@ -150,6 +150,9 @@ func valueOf[T any](e entry[T]) string {
 	r.readChildren = func(r *reader, n *node) []*draft { r.addMustBeError(n, "a list of [children](#child)", ""); return nil }
 	e.read(r, &node{typ: nullValue}, into)
 	what := strings.TrimPrefix(strings.TrimSuffix(r.errs[0].Msg, ", not nothing"), "it must be ")
+	if what == "it has no value" { // the error of scalarKind
+		what = "text"
+	}
 	what = strings.TrimPrefix(strings.TrimPrefix(what, "a "), "an ")
 	what, _, example := strings.Cut(strings.ReplaceAll(what, ", such as", " such as"), " such as")
 	words, enum := strings.CutPrefix(what, "one of ")
