@@ -64,6 +64,12 @@ func TestPassCountsOnceAndForOneRun(t *testing.T) {
 	}
 }
 
+func TestPassChangesTheTree(t *testing.T) {
+	w := runWeb(t, 1, withSiteAndSecret)
+	w.must(tree.Edit{Spec: webSpec(1, withSiteAndSecret, newProgram), Baseline: answeringSite})
+	w.expectTreeChanged(tree.PassUpdate{Ref: w.obeyUntilTrial(), Answers: 5})
+}
+
 func TestOnlyWorkersWithPortsInATreeWithASiteAwaitAnswers(t *testing.T) {
 	for name, c := range map[string]struct {
 		next      tree.Spec
@@ -83,6 +89,16 @@ func TestOnlyWorkersWithPortsInATreeWithASiteAwaitAnswers(t *testing.T) {
 		if next, _ := w.tree.NextAt(); (next == deadline) != isAwaited {
 			t.Errorf("%s: the next check is at %v", name, next)
 		}
+	}
+}
+
+func TestShortDeadlineLeavesTimeToAnswer(t *testing.T) {
+	shortDeadline := func(s *tree.Spec) { s.Update.Deadline = 5 * time.Second }
+	w := runWeb(t, 1, withSiteAndSecret, shortDeadline)
+	w.must(tree.Edit{Spec: webSpec(1, withSiteAndSecret, shortDeadline, newProgram), Baseline: answeringSite})
+	w.obeyUntilTrial()
+	if next, _ := w.tree.NextAt(); next != w.now+w.tree.Spec().Update.MinReady+minAnswerTime {
+		t.Errorf("at %v, the next check is at %v", w.now, next)
 	}
 }
 

@@ -2,6 +2,7 @@ package supervisor
 
 import (
 	"errors"
+	"slices"
 	"testing"
 	"time"
 
@@ -15,6 +16,27 @@ func (w *walk) expectStale(in tree.Input) {
 	if _, err := w.step(in); !errors.Is(err, tree.ErrStale) {
 		w.Fatalf("%+v is not stale: %v", in, err)
 	}
+}
+
+// expectTreeChanged checks that Changed names the tree after an input. The walk cannot go on afterwards, because the
+// restored copy of the tree does not get that input.
+func (w *walk) expectTreeChanged(in tree.Input) {
+	w.Helper()
+	_, err := w.tree.Step(in, tree.Stamp{Index: w.index + 1, Time: w.now, Generation: 1 + w.index/64})
+	if changed := w.tree.Changed(); err != nil || !slices.Contains(changed, w.tree.Name()) {
+		w.Fatalf("after %+v, the changed paths are %v, and the error is %v", in, changed, err)
+	}
+}
+
+func TestReleaseAndExtensionChangeTheTree(t *testing.T) {
+	w := runSingleWeb(t, conversionLevel, withData, withDatabase("db"))
+	w.must(tree.Edit{Spec: webSpec(0, withMirror(tree.MinMirror), withDatabase("db"))})
+	w.expectTreeChanged(tree.ReleaseUpdates{Paths: []string{"t/web"}})
+
+	w = runSingleWeb(t, conversionLevel, withData)
+	w.must(tree.Edit{Spec: webSpec(0, withData, newProgram)})
+	w.now += time.Second
+	w.expectTreeChanged(tree.ExtendDeadlines{})
 }
 
 func TestConversionKeepsTheWorkerUntilItIsReleased(t *testing.T) {

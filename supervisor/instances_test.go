@@ -212,11 +212,12 @@ func TestOrderMarksTheOnlyReplicaOfAContainer(t *testing.T) {
 		replicas, scale int
 		path            string
 		want            bool
-	}{{0, 0, "t/web", false}, {1, 0, "t/web/1", true}, {2, 0, "t/web/1", false}, {1, 2, "t/web/1", false}, {1, 1, "t/web/1", true}} {
+	}{{0, 0, "t/web", false}, {1, 0, "t/web/1", true}, {2, 0, "t/web/1", false}, {1, 2, "t/web/1", false}, {1, 1, "t/web/1", true}, {0, 1, "t/web/1", true}} {
 		w := runWeb(t, c.replicas, withImage)
 		if c.scale > 0 {
 			w.must(tree.Scale{Path: "t/web", Size: 3})
 			w.must(tree.Scale{Path: "t/web", Size: c.scale})
+			w.obeyAll()
 		}
 		if got := w.expectOrder(c.path, tree.Run).OnlyReplica; got != c.want {
 			t.Errorf("%+v: got %v", c, got)

@@ -119,3 +119,11 @@ func TestUprootRestartsTheDeadlineOfAStall(t *testing.T) {
 		t.Errorf("the deadline is %v, and %v in the original state", got, s.Rollout.StalledUntil)
 	}
 }
+
+func TestWaitForASiblingDoesNotCountAsASlowStart(t *testing.T) {
+	p := newPlayer(t, "shop\n  db\n  web starts_after=db:ready",
+		"start shop", "place shop/db n1", "place shop/web n1", "at 1m", "up shop/db")
+	if s, _ := p.tree.Child("shop/web"); s.Phase != tree.PhaseStarting || s.Since != time.Minute {
+		t.Errorf("shop/web is %s since %v", s.Phase, s.Since)
+	}
+}

@@ -112,8 +112,8 @@ func (l *lab) list(folder string) ([]test, error) {
 }
 
 // apart are no tests of their own: what runs the others, the scripts, which run one by one,
-// and a long one that judges the cases that are drawn, and not the core.
-var apart = []string{"TestMain", "TestScripts", "TestSignificantIsDrawn"}
+// a long one that judges the cases that are drawn, and not the core, and two that need the manual.
+var apart = []string{"TestMain", "TestScripts", "TestSignificantIsDrawn", "TestDocsShowExamples", "TestProgramOfTheDocs"}
 
 // survey runs each test without a mutant and notes whom it reaches. One that fails says
 // nothing of mutants: it is left out, and told of.
