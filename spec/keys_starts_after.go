@@ -9,7 +9,7 @@ import (
 )
 
 func startsAfterEntry() entry[draft] {
-	return bind(entry[draft]{name: "starts_after", workerOnly: true, field: "ChildSpec.StartsAfter", examples: []any{[]any{"db"}, map[string]any{"db": "started"}},
+	return bind(entry[draft]{name: "starts_after", workerOnly: true, field: "ChildSpec.StartsAfter", examples: []any{map[string]any{"db": "started"}, []any{"db"}},
 		doc: "Siblings that this worker waits for, before it starts for the first time or with a new revision. A map gives each a condition: `started`, `ready` or `finished`. " +
 			"In a list, a permanent sibling must be ready, and any other must have finished. Restarts and failovers do not wait, and a change restarts nothing."},
 		startsAfterKind(), nil, func(d *draft) *[]tree.StartCondition { return &d.spec.StartsAfter })

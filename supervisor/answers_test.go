@@ -53,6 +53,7 @@ func TestPassCountsOnceAndForOneRun(t *testing.T) {
 	w.must(tree.Edit{Spec: webSpec(1, withSiteAndSecret, newProgram), Baseline: answeringSite})
 	pass := tree.PassUpdate{Ref: w.obeyUntilTrial(), Answers: 5}
 	w.must(pass)
+	w.refresh()
 	if _, err := w.step(pass); !errors.Is(err, tree.ErrStale) {
 		t.Errorf("a repeated pass: %v", err)
 	}

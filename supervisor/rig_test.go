@@ -75,6 +75,7 @@ func newRig(f failer, spec tree.Spec) (*rig, error) {
 		lives: make(map[string][]tree.Epoch), charges: make(map[string][]time.Duration),
 		lost: make(map[string]bool), resting: make(map[string]bool), counts: make(map[tree.Ref]int), asked: make(map[string]time.Duration),
 	}
+	t.Changed() // as for the twin, only later changes count
 	r.raiseFor(spec)
 	r.refresh()
 	return r, nil

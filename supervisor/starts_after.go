@@ -1,6 +1,7 @@
 package supervisor
 
 import (
+	"cmp"
 	"slices"
 	"time"
 
@@ -117,7 +118,8 @@ func (e *edit) holdStarts() {
 		if !isDeploy || n.nextSpec != nil && t.isInRollout(n) {
 			continue
 		}
-		if n.heldStart() == "" && (c.previous.Program == nil || !t.sameProgramExceptSecrets(c.previous.Program, n.spec.Program)) {
+		program := cmp.Or(n.nextSpec, n.spec).Program // a paused worker keeps its previous spec until it is resumed
+		if n.heldStart() == "" && (c.previous.Program == nil || !t.sameProgramExceptSecrets(c.previous.Program, program)) {
 			t.setHeldStart(n, heldNewRevision)
 		}
 		if n.hasHeldStart() && n.watch == nil && n.shouldServe() && t.isInRollout(n) {
