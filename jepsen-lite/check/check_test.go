@@ -214,6 +214,16 @@ func (in *Input) born(child string, epoch uint64, at int, reason string) {
 	in.Beats[n].Reason = reason
 }
 
+// delayFailover makes the second life of solo/a begin five seconds later, which is sinceFork after its fork.
+func (in *Input) delayFailover(sinceFork time.Duration) {
+	for i := range in.Beats {
+		if b := &in.Beats[i]; b.Life == 2 {
+			b.Time += ms(5000)
+			b.SinceFork = sinceFork
+		}
+	}
+}
+
 func (in *Input) decisions() {
 	in.born("storm/a", 900, 2000, "crash")
 	in.charge(1000, 1)
@@ -376,27 +386,15 @@ func TestCheckers(t *testing.T) {
 		}, ""},
 		{"order", "no groups", func(in *Input) { in.Beats = nil }, "vacuous"},
 
-		{"liveness", "away for too long", func(in *Input) {
-			for i := range in.Beats {
-				if in.Beats[i].Life == 2 {
-					in.Beats[i].Time += ms(5000)
-				}
-			}
-		}, "solo/a did not run for 9.5s"},
+		{"liveness", "away for too long", func(in *Input) { in.delayFailover(0) }, "solo/a did not run for 9.5s"},
+		{"liveness", "forked in time, and slow to begin", func(in *Input) { in.delayFailover(2 * time.Second) }, ""},
+		{"liveness", "forked too late", func(in *Input) { in.delayFailover(time.Second) }, "500ms more than is promised"},
 		{"liveness", "without a majority time stands still", func(in *Input) {
-			for i := range in.Beats {
-				if in.Beats[i].Life == 2 {
-					in.Beats[i].Time += ms(5000)
-				}
-			}
+			in.delayFailover(0)
 			in.Faults[0].Quorum = true
 		}, ""},
 		{"liveness", "a machine that is too busy", func(in *Input) {
-			for i := range in.Beats {
-				if in.Beats[i].Life == 2 {
-					in.Beats[i].Time += ms(5000)
-				}
-			}
+			in.delayFailover(0)
 			in.Samples = append(in.Samples, history.Sample{Node: "n2", Time: ms(7000)},
 				history.Sample{Node: "n2", Time: ms(8000), Waited: 400 * time.Millisecond})
 		}, ""},

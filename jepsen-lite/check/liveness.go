@@ -42,6 +42,8 @@ type downtime struct {
 	span
 	child history.Child
 	fault *history.Fault // the cause; nil if it is not known
+	// startup is the last part of the span, from the fork of the next process until its first line ran.
+	startup time.Duration
 }
 
 // minDowntime is the shortest downtime that counts. Shorter ones come from restarts in place or a busy
@@ -58,8 +60,10 @@ func (in *Input) findDowntimes() []downtime {
 			continue
 		}
 		var ran []span
+		startups := make(map[history.Time]time.Duration)
 		for _, l := range byChild[c.Path] {
 			ran = append(ran, l.segments...)
+			startups[l.Time] = l.SinceFork
 		}
 		slices.SortFunc(ran, func(a, b span) int { return int(a.from - b.from) })
 		if len(ran) == 0 {
@@ -68,7 +72,7 @@ func (in *Input) findDowntimes() []downtime {
 		end := ran[0].to
 		for _, s := range append(ran[1:], span{in.Run.Ended, in.Run.Ended}) {
 			if g := (span{end, s.from}); g.length() > minDowntime {
-				all = append(all, downtime{g, c, in.faultCausing(g)})
+				all = append(all, downtime{g, c, in.faultCausing(g), startups[g.to]})
 			}
 			end = max(end, s.to)
 		}
@@ -152,7 +156,8 @@ func checkLiveness(in *Input, v *Verdict) {
 			bound = bounds.Exclusive
 		}
 		longest = max(longest, g.length())
-		if late := g.to.Sub(in.downtimeDeadline(g, bound)); late > 0 {
+		forked := g.to.Add(-g.startup) // the promise is a process, however long a busy machine delays its first line
+		if late := forked.Sub(in.downtimeDeadline(g, bound)); late > 0 {
 			v.addFinding("%s did not run for %v from %d, %v more than is promised%s", g.child.Path, g.length(), g.from, late, g.describeCause())
 		}
 	}
