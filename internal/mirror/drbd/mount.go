@@ -49,7 +49,7 @@ func (d Device) Mount(ctx context.Context, dir string) error {
 		return err
 	}
 	_ = os.WriteFile(d.settingPath("bdi/max_ratio"), []byte(maxDirtyPercent), 0) // it is not needed for safety
-	// Few programs call fsync for an upload. With nodelalloc and commit=1, new data is saved within a second instead of 30.
+	// Few programs call fsync for an upload. With nodelalloc and commit=1, new blocks are saved within a second instead of 30.
 	const options = "barrier=0,nodelalloc,commit=1,noatime,noinit_itable,errors=remount-ro"
 	_, err := runProgram(ctx, "mount", "-t", "ext4", "-o", options, d.path(), dir)
 	return err
@@ -61,6 +61,21 @@ func (d Device) Unmount(ctx context.Context, dir string) error {
 		return nil
 	}
 	_, err := runProgram(ctx, "umount", dir)
+	return err
+}
+
+// CountWrites returns a number that changes whenever the mounted file system writes to the device.
+func (d Device) CountWrites() int64 {
+	return numberAfter(readLine("/sys/fs/ext4/drbd"+d.minor()+"/lifetime_write_kbytes"), "")
+}
+
+// Sync writes all changes of the file system to the device, if that is mounted at dir. It runs a program, because a process
+// that waits for a frozen device cannot exit, and the agent must be able to.
+func (d Device) Sync(ctx context.Context, dir string) error {
+	if !d.IsMountedAt(dir) {
+		return nil
+	}
+	_, err := runProgram(ctx, "sync", "-f", dir)
 	return err
 }
 

@@ -71,7 +71,7 @@ func (w *imageLoop) runCommand(ctx context.Context, self record.Host, t steps.Ta
 	case steps.Resize:
 		return w.device.Resize(ctx)
 	case steps.Unmount:
-		if !w.startOperation(ctx, "unmount it", func(ctx context.Context) (func() error, error) { return nil, w.device.Unmount(ctx, w.folder) }) {
+		if !w.startOperation(ctx, "unmount it", func(ctx context.Context) (func() error, error) { return nil, w.unmountVolume(ctx) }) {
 			wait.Sleep(ctx, retryInterval/4) // the last attempt has failed, and this step is taken again at once
 		}
 		return nil
@@ -185,7 +185,7 @@ func (w *imageLoop) shutDown() {
 	ctx, cancel := context.WithTimeout(context.Background(), unmountPatience)
 	defer cancel()
 	if devices, _ := w.node.kernel.readDevices(); devices[w.device.Minor].IsPrimary && !devices[w.device.Minor].IsFrozen {
-		if w.device.Unmount(ctx, w.folder) == nil {
+		if w.unmountVolume(ctx) == nil {
 			_ = w.device.Demote(ctx) // otherwise GiveUp does that
 		}
 	}

@@ -49,6 +49,7 @@ type imageLoop struct {
 	link                      linkState
 	progress                  progress
 	care                      fileSystemCare
+	writeback                 writeback
 	// announced is 1 plus the epoch in which the mounted volume was announced. fileSystemSize is how far it has been grown.
 	announced      uint64
 	fileSystemSize int64
@@ -97,6 +98,7 @@ func newImageLoop(n *Node, image imageState, isStored bool) *imageLoop {
 		log: n.cfg.Log.With("volume", image.Volume), wake: make(chan struct{}, 1), state: image,
 	}
 	w.care.repairs = make(chan chan repairResult)
+	w.writeback.turn = make(chan struct{}, 1)
 	w.hasFolder = isStored
 	w.publishReport()
 	return w
@@ -170,6 +172,7 @@ func (w *imageLoop) followTask(ctx context.Context, self record.Host, t steps.Ta
 	}
 	w.progress.observe(t, w.local, w.device.UnsyncedBytes(), time.Now())
 	w.restoreSettings()
+	w.syncIfWritten(ctx)
 	w.repairIfRequested(ctx, t)
 	w.mountIfDue(ctx, t)
 	step := steps.Next(t, w.local)

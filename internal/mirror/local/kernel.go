@@ -77,6 +77,8 @@ type deviceCommands interface {
 	IsMountedAt(dir string) bool
 	Mount(ctx context.Context, dir string) error
 	Unmount(ctx context.Context, dir string) error
+	CountWrites() int64
+	Sync(ctx context.Context, dir string) error
 	GrowFileSystem(ctx context.Context) error
 	GiveUp(ctx context.Context, dir string) error
 

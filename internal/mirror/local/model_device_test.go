@@ -117,6 +117,7 @@ func (modelDevice) CheckNoRescue() error                      { return nil }
 func (modelDevice) HasLoops() bool                            { return false }
 func (modelDevice) FindExpiredImage() string                  { return "" }
 func (modelDevice) MeasureHoles() int64                       { return 0 }
+func (modelDevice) CountWrites() int64                        { return 0 }
 func (modelDevice) CountErrors() int64                        { return 0 }
 func (modelDevice) UnsyncedBytes() int64                      { return 0 }
 func (modelDevice) MarkAttended()                             {}

@@ -100,7 +100,7 @@ func (w *imageLoop) repairFileSystem(ctx context.Context, volume string) (summar
 	if err := w.node.folders.WaitUnused(ctx, volume); err != nil {
 		return "", fmt.Errorf("%w; stop its children first", err)
 	}
-	if err := w.device.Unmount(ctx, w.folder); err != nil {
+	if err := w.unmountVolume(ctx); err != nil {
 		if users := w.device.DescribeUsers(w.folder); users != "" {
 			return "", fmt.Errorf("it is in use by %s; end that, and try again", users)
 		}

@@ -84,3 +84,24 @@ func BenchmarkPauses(b *testing.B) {
 		b.ReportMetric(all[len(all)/2].Seconds(), "s/"+name)
 	}
 }
+
+// TestWritesWithoutFsyncSurviveAPowerCut changes blocks that a file has already. ext4 commits the new size within a second, but
+// by itself it would keep the bytes in memory for 30 seconds.
+func TestWritesWithoutFsyncSurviveAPowerCut(t *testing.T) {
+	c := newCluster(t)
+	c.applyTree("  - {id: idle, run: sleep 100000, volumes: [data], mirror: 64MiB}\n")
+	home, standby := c.waitUntilProtected()
+	const enterVolume = "cd /run/disk/store/volumes/t/data/data && "
+	home.run(enterVolume + "echo first >appended && echo old >overwritten && sync")
+	home.run(enterVolume + "echo second >>appended && echo new 1<>overwritten && sleep 6")
+	home.cutPower()
+	c.waitUntilHomeIs(standby)
+	var got string
+	waitFor(t, "the standby has the files", func() (err error) {
+		got, err = standby.tryRun(enterVolume + "cat -v appended overwritten")
+		return err
+	})
+	if want := "first\nsecond\nnew"; got != want {
+		t.Errorf("after the failover, the files have %q, want %q", got, want)
+	}
+}
