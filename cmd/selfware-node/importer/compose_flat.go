@@ -129,6 +129,7 @@ func (p *composeProject) convertToFlatTree() (err error) {
 		p.explainRefusals(refused, written)
 	}
 	p.checkPortsOfURLs()
+	p.checkDatabasesRunOnce()
 	if update := p.flat.Running.Update; update == nil || !update.PerChild { // it does not come from this conversion
 		p.checkEditsAreKept(p.flat.Running.Children)
 	}

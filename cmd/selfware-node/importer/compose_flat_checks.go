@@ -161,6 +161,23 @@ func (p *composeProject) checkPortsOfURLs() {
 	}
 }
 
+// checkDatabasesRunOnce refuses a database whose instances would write to one volume. One replica is enough for that, because
+// an update starts a second. PostgreSQL's lock file does not prevent it, since each container has its own process IDs.
+func (p *composeProject) checkDatabasesRunOnce() {
+	for _, c := range p.flat.Tree.Children {
+		s := p.byName[c.ID]
+		if !c.Many() || c.Program.Container == nil || s != nil && slices.Contains(settingOf(s.extension().Get("ignore")).itemTexts(), "replicas") {
+			continue
+		}
+		for _, v := range c.Program.Volumes {
+			if v.Shared && !v.ReadOnly && composedata.IsDatabase(c.Program.Container.Image, v.Path) {
+				p.flat.addError("%s: with replicas or start_first, two of its processes would write to the volume %s, which corrupts a database; "+
+					"remove that setting, and use `mirror` for a second copy. If it is no database, give it `%s: {ignore: [replicas]}`", c.ID, v.Name, extensionKey)
+			}
+		}
+	}
+}
+
 // checkEditsAreKept refuses to drop the URLs, mirrors and backups that a user has added to an imported tree file. running has
 // the children of that tree.
 func (p *composeProject) checkEditsAreKept(running []tree.ChildSpec) {

@@ -143,3 +143,28 @@ func TestSwitchFromATreeFileLosesNoMirrorOrURL(t *testing.T) {
 		}
 	}
 }
+
+func TestTwoDatabasesOnOneVolumeAreRefused(t *testing.T) {
+	dir := writeFlatProject(t)
+	const postgres = "image: postgres:17, volumes: ['d:/var/lib/postgresql/data'], "
+	for keys, isRefused := range map[string]bool{
+		postgres + "x-selfware: {replicas: 2, mirror: 1GiB}":             true,
+		postgres + "x-selfware: {replicas: 1}":                           true,
+		postgres + "x-selfware: {update: {order: start_first}}":          true,
+		postgres + "deploy: {replicas: 2}":                               true,
+		postgres + "deploy: {update_config: {order: start-first}}":       true,
+		"image: bitnami/redis:7, volumes: ['d:/bitnami'], scale: 2":      true,
+		"image: own, volumes: ['d:/var/lib/postgresql/18/x'], scale: 2":  true,
+		postgres + "deploy: {replicas: 1}, ports: ['5432:5432']":         false,
+		postgres + "x-selfware: {replicas: 2, ignore: [replicas]}":       false,
+		postgres + "x-selfware: {replicas: 2, volumes: {d: /own}}":       false,
+		"image: own, volumes: ['d:/var/lib/postgresql:ro'], scale: 2":    false,
+		"image: own, volumes: ['d:/var/lib/postgresql-dumps'], scale: 2": false,
+		"image: wordpress, volumes: ['d:/var/www/html'], scale: 2":       false,
+	} {
+		p, text := convertFlat(dir, imageCase{keys: keys}, compose.Flags{})
+		if (p == nil) != isRefused || isRefused && !strings.Contains(text, "corrupts a database") {
+			t.Errorf("%s must be refused: %t, got\n%s", keys, isRefused, text)
+		}
+	}
+}

@@ -41,9 +41,8 @@ const (
 // KnownVolumes returns the VOLUMEs of an image, or nil if the image is not known. A tag without a version stands for
 // the newest version.
 func KnownVolumes(image string) []string {
-	image, _, _ = strings.Cut(image, "@")
-	name, tag, _ := strings.Cut(path.Base(image), ":")
-	switch owner := path.Base(path.Dir(image)); {
+	owner, name, tag := splitImageName(image)
+	switch {
 	case strings.HasPrefix(owner, "bitnami"): // these images have the usual names, but other folders
 		return nil
 	case owner == "linuxserver":
@@ -66,6 +65,27 @@ func KnownVolumes(image string) []string {
 		}
 	}
 	return nil
+}
+
+// The names of the images of common databases, and the folders in which their own images keep the data. Both are separated by spaces.
+const (
+	databaseImages = "postgres postgresql postgis pgvector timescaledb mysql mariadb mysql-server percona-server mongo mongodb " +
+		"redis valkey keydb dragonfly rabbitmq cassandra clickhouse clickhouse-server couchdb neo4j influxdb elasticsearch opensearch"
+	databaseFolders = "/var/lib/postgresql /var/lib/mysql /data/db"
+)
+
+// IsDatabase reports whether a volume at folder seems to have the files of a database server. The folder finds the images that
+// users have built from a known image.
+func IsDatabase(image, folder string) bool {
+	_, name, _ := splitImageName(image)
+	return slices.Contains(strings.Fields(databaseImages), name) ||
+		slices.ContainsFunc(strings.Fields(databaseFolders), func(known string) bool { return strings.HasPrefix(folder+"/", known+"/") })
+}
+
+func splitImageName(image string) (owner, name, tag string) {
+	image, _, _ = strings.Cut(image, "@")
+	name, tag, _ = strings.Cut(path.Base(image), ":")
+	return path.Base(path.Dir(image)), name, tag
 }
 
 // majorVersion returns 16 for tags such as 16.4-alpine and 2.17-pg16, and 0 for a tag without a version.
