@@ -10,7 +10,7 @@ import (
 )
 
 // notCheckedYet is the reason why a child is not ready before its first readiness check.
-const notCheckedYet = "it has yet to be asked"
+const notCheckedYet = "it has not run yet"
 
 func (q *Readiness) validate() error {
 	if q == nil {

@@ -354,13 +354,23 @@ func waitUntilSettled(c *cli.Context, cl *client.Client, change awaitedChange, t
 		},
 	}
 	if err := conversions.waitForTreesAndConversions(ctx, w, latest, restartTimeout); err != nil {
-		return explainInterrupt(c, err, "the deploy of "+strings.Join(trees, ", ")+" continues", "`selfware-node status` shows its progress")
+		whatContinues := "the deploy of " + strings.Join(trees, ", ") + " continues"
+		return explainInterrupt(c, explainLostContact(err, whatContinues), whatContinues, "`selfware-node status` shows its progress")
 	}
 	for _, name := range trees {
 		printCheckedAnswers(c.App.Writer, latest[name])
 	}
 	warnAboutPortFaults(c.Context, c.App.ErrWriter, cl, trees)
 	return nil
+}
+
+// explainLostContact returns err. If the cluster could not answer a read, the error says that the change itself has been made.
+func explainLostContact(err error, whatContinues string) error {
+	p, isAnswer := errors.AsType[*apitype.Problem](err)
+	if isAnswer && slices.Contains([]string{apitype.CodeNoLeader, apitype.CodeUnreachable, apitype.CodeBusy}, p.Code) {
+		p.Detail = whatContinues + ", but this command cannot follow it: " + strings.Replace(p.Detail, "; nothing was done", "", 1)
+	}
+	return err
 }
 
 // printCheckedAnswers says on how many answers the success of a tree's update rests.
