@@ -2,6 +2,7 @@ name: shop
 services:
   web:
     build: .
+    restart: always
     ports: ["8000:8000"]
     environment: {DATABASE_URL: "postgres://postgres:${DB_PASSWORD}@db:5432/postgres"}
     depends_on: {db: {condition: service_healthy}}
@@ -10,6 +11,7 @@ services:
       replicas: 2
   db:
     image: postgres:17
+    restart: always
     environment: {POSTGRES_PASSWORD: "${DB_PASSWORD}"}
     volumes: ["data:/var/lib/postgresql/data"]
     healthcheck: {test: [CMD, pg_isready, -U, postgres, -h, 127.0.0.1]}
