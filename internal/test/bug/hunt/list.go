@@ -195,7 +195,7 @@ var bugs = []bug{
 
 	{name: "admission-ignores-failures", promise: "P24", what: "instances that have crashed or are not ready do not count as out of service", pkg: "simulate", test: "TestPairs", says: "P24: ", budget: time.Minute},
 	{name: "added-instance-gets-change", promise: "P24", what: "an instance that is added during an update gets the untried revision", pkg: "simulate", test: "TestPairs", says: "P24: ", budget: time.Minute},
-	{name: "update-before-migration", promise: "P24", what: "the previous migration counts as the migration of a new revision", pkg: "supervisor", test: "TestScripts", says: "level4_starts_after.txt"},
+	{name: "update-before-migration", promise: "P24", what: "the previous migration counts as the migration of a new revision", pkg: "supervisor", test: "TestScripts", says: "FAIL: TestScripts/level4_start"},
 	{name: "failed-change-escalates", promise: "P24", what: "crashes with a broken change count, and stop the other instances", pkg: "simulate", test: "TestPairs", says: "P24: ", budget: time.Minute},
 	{name: "unready-child-not-listed", promise: "P25", what: "no problem lists a child that does not answer", pkg: "simulate", test: "TestPairs", says: "P25: ", budget: time.Minute},
 	{name: "node-not-protected", promise: "P26", what: "the keeper and the agent have no precedence over the children", pkg: "jepsen-lite", test: "TestLoadRun", says: "undisturbed   P26      NOT VALID", budget: 10 * time.Minute},
