@@ -172,7 +172,7 @@ func (p *composeProject) checkDatabasesRunOnce() {
 		for _, v := range c.Program.Volumes {
 			if v.Shared && !v.ReadOnly && composedata.IsDatabase(c.Program.Container.Image, v.Path) {
 				p.flat.addError("%s: with replicas or start_first, two of its processes would write to the volume %s, which corrupts a database; "+
-					"remove that setting, and use `mirror` for a second copy. If it is no database, give it `%s: {ignore: [replicas]}`", c.ID, v.Name, extensionKey)
+					"remove that setting, and use `mirror` for a second copy. If it is not a database, give it `%s: {ignore: [replicas]}`", c.ID, v.Name, extensionKey)
 			}
 		}
 	}

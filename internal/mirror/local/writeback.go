@@ -27,7 +27,7 @@ type writeback struct {
 }
 
 // syncIfWritten starts a sync, unless the volume is idle. Each change of a file causes a commit of the journal, which
-// CountWrites sees. A sync is no operation, because it must also run during an operation.
+// CountWrites sees. It does not use startOperation, because a sync must also run beside a long operation.
 func (w *imageLoop) syncIfWritten(ctx context.Context) {
 	isUsable := w.local.IsMounted && w.local.Disk == steps.UpToDate && !w.local.IsFrozen
 	if !isUsable || time.Since(w.writeback.startedAt) < minSyncInterval {

@@ -74,8 +74,8 @@ const (
 	databaseFolders = "/var/lib/postgresql /var/lib/mysql /data/db"
 )
 
-// IsDatabase reports whether a volume at folder seems to have the files of a database server. The folder finds the images that
-// users have built from a known image.
+// IsDatabase reports whether a volume at folder seems to have the files of a database server. It checks the folder too,
+// because an image that a user has built from a known image has another name.
 func IsDatabase(image, folder string) bool {
 	_, name, _ := splitImageName(image)
 	return slices.Contains(strings.Fields(databaseImages), name) ||
