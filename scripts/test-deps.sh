@@ -48,7 +48,7 @@ network)
 	needed=(ip:iproute2 nft:nftables iptables:iptables runc:runc wireguard-go:wireguard-go /usr/share/doc/busybox-static/copyright:busybox-static
 		redis-server:redis-server prometheus-alertmanager:prometheus-alertmanager erl:erlang-base)
 	;;
-https) needed=(ip:iproute2 pebble:pebble chromium:chromium runc:runc nginx:nginx-light) ;;
+https) needed=(ip:iproute2 pebble:pebble chromium:chromium runc:runc nginx:nginx-light /usr/share/doc/busybox-static/copyright:busybox-static) ;;
 ssh)
 	needed=(ip:iproute2 ssh:openssh-client sshd:openssh-server sudo:sudo runc:runc wireguard-go:wireguard-go
 		/usr/share/doc/busybox-static/copyright:busybox-static)
@@ -68,7 +68,8 @@ machines)
 	needed=(qemu-system-x86_64:qemu-system-x86 qemu-img:qemu-utils mmdebstrap:mmdebstrap mkfs.ext4:e2fsprogs ssh:openssh-client
 		'/usr/share/keyrings/debian-archive-trixie-stable.*:debian-archive-keyring' git:git rpmbuild:rpm redis-server:redis-server
 		dpkg-scanpackages:dpkg-dev ip:iproute2 curl:curl openssl:openssl pebble:pebble pg_ctlcluster:postgresql gunicorn:gunicorn
-		/usr/lib/python3/dist-packages/redis:python3-redis /usr/lib/python3/dist-packages/psycopg2:python3-psycopg2)
+		/usr/lib/python3/dist-packages/redis:python3-redis /usr/lib/python3/dist-packages/psycopg2:python3-psycopg2
+		/usr/share/doc/busybox-static/copyright:busybox-static)
 	;;
 *)
 	echo "test-deps: there is no suite \"$suite\"; the first lines of $0 list them" >&2
