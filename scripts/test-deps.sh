@@ -13,12 +13,12 @@ set -euo pipefail
 for_test=(
 	docker:docker.io docker-compose:docker-compose curl:curl jq:jq iptables:iptables nft:nftables ip:iproute2 ps:procps
 	redis-server:redis-server erlc:erlang-base '/usr/lib/erlang/lib/stdlib-*/src/supervisor.erl:erlang-src'
-	runc:runc wireguard-go:wireguard-go tini-static:tini /usr/share/doc/busybox-static/copyright:busybox-static
+	runc:runc wireguard-go:wireguard-go tini-static:tini restic:restic /usr/share/doc/busybox-static/copyright:busybox-static
 	pasta:passt # only the released versions in internal/test/compat use it
 )
 for_all=(
 	"${for_test[@]}" nginx:nginx-light python3:python3 systemd-notify:systemd
-	knotd:knot strace:strace '/usr/sbin/php-fpm*:php-fpm' docker-registry:docker-registry restic:restic mkfs.xfs:xfsprogs
+	knotd:knot strace:strace '/usr/sbin/php-fpm*:php-fpm' docker-registry:docker-registry mkfs.xfs:xfsprogs
 )
 # Debian has user-mode-linux for x86 only.
 [ "$(uname -m)" != x86_64 ] || for_all+=(linux.uml:user-mode-linux)

@@ -23,6 +23,7 @@ import (
 // and at the newest one, and a backup is restored from its copy on a node. The mirror cannot run without DRBD, and must be
 // left as it is. TestMirrorOfVersion04 in internal/test/mirrortest runs it.
 func TestStoredShopRuns(t *testing.T) {
+	need.Program(t, "restic") // "volumes backups" lists the repository
 	if !inNamespaces(t, func() build { return presentBuild(t) }) {
 		return
 	}
