@@ -16,7 +16,7 @@ services:
     volumes: ["data:/var/lib/postgresql/data"]
     healthcheck: {test: [CMD, pg_isready, -U, postgres, -h, 127.0.0.1]}
     x-selfware:
-      mirror: 512MiB
+      mirror: 4GiB
       backup: {schedule: "@hourly"}
 volumes:
   data:
