@@ -1,6 +1,6 @@
 // Package api holds the library to the names that a release has exported.
 //
-// must_stay_test.go (version 0.1) and one must_stay_COMMIT_test.go for each later release use them
-// all, so they compile only as long as the names are there, with the types that they had. Command
-// gen writes such a file.
+// Each release has a file must_stay_COMMIT_test.go, which uses the names that the release has added.
+// The files compile only as long as the names are there, with the types that they had. Command gen
+// writes such a file.
 package api

@@ -15,28 +15,26 @@ type keptConst struct {
 
 // TestConstantsStay: files, logs and programs of users hold these values.
 func TestConstantsStay(t *testing.T) {
-	for _, c := range slices.Concat(constants, constantsOf75e9a60, constantsOf51ca6fd5, constantsOfb9f76db3) {
+	for _, c := range slices.Concat(constantsOf042555e, constantsOf75e9a60, constantsOf51ca6fd5, constantsOfb9f76db3, constantsOfc3cb8ca4) {
 		if c.is != c.was {
 			t.Errorf("%s was %T %v, and is %T %v now: give it back what it was", c.name, c.was, c.was, c.is, c.is)
 		}
 	}
 }
 
-// keptTags has the JSON tags that the fields of a struct had, by the name of the field.
-type keptTags struct {
-	pointer any // a nil pointer to the struct
-	tags    map[string]string
+// keptTag is the JSON tag that a field of a struct had.
+type keptTag struct {
+	pointer    any // a nil pointer to the struct
+	field, was string
 }
 
 // TestJSONTagsStay: each field has its name in JSON, and is still written whenever it was before.
 func TestJSONTagsStay(t *testing.T) {
-	for _, kept := range slices.Concat(jsonTagsOf75e9a60, jsonTagsOf51ca6fd5, jsonTagsOfb9f76db3) {
+	for _, kept := range slices.Concat(jsonTagsOf75e9a60, jsonTagsOf51ca6fd5, jsonTagsOfb9f76db3, jsonTagsOfc3cb8ca4) {
 		typ := reflect.TypeOf(kept.pointer).Elem()
-		for name, was := range kept.tags {
-			field, _ := typ.FieldByName(name)
-			if is := field.Tag.Get("json"); is != was && !strings.HasPrefix(was, is+",omit") {
-				t.Errorf("%s.%s had the JSON tag %q, and has %q now: restore the tag", typ, name, was, is)
-			}
+		field, _ := typ.FieldByName(kept.field)
+		if is := field.Tag.Get("json"); is != kept.was && !strings.HasPrefix(kept.was, is+",omit") {
+			t.Errorf("%s.%s had the JSON tag %q, and has %q now: restore the tag", typ, kept.field, kept.was, is)
 		}
 	}
 }

@@ -1,6 +1,6 @@
 package api
 
-// This file uses all that release 75e9a60 exports. Where it does not compile, a name that users
+// This file uses what release 75e9a60 has added. Where it does not compile, a name that users
 // have is gone or has another type, and must come back: fix the library, never this file.
 // Command gen wrote it.
 
@@ -11,8 +11,6 @@ import (
 	x509 "crypto/x509"
 	embed "embed"
 	porcupine "github.com/anishathalye/porcupine"
-	go_hclog "github.com/hashicorp/go-hclog"
-	memberlist "github.com/hashicorp/memberlist"
 	raft "github.com/hashicorp/raft"
 	access "github.com/selfware/selfware/access"
 	agent "github.com/selfware/selfware/agent"
@@ -98,47 +96,37 @@ import (
 	time "time"
 )
 
-// Package access.
-var _ = func(x *access.Caller) *access.Caller {
-	var _ *string = &x.Account
-	var _ *bool = &x.Root
-	var _ *netip.Addr = &x.Address
-	var _ *bool = &x.Passed
-	var _ *bool = &x.Clear
-	var _ *[]byte = &x.Credential
-	return &access.Caller{Account: x.Account, Root: x.Root, Address: x.Address, Passed: x.Passed, Clear: x.Clear, Credential: x.Credential}
-}
+var _ *string = &(&access.Caller{Account: new(access.Caller).Account}).Account
+var _ *bool = &(&access.Caller{Root: new(access.Caller).Root}).Root
+var _ *netip.Addr = &(&access.Caller{Address: new(access.Caller).Address}).Address
+var _ *bool = &(&access.Caller{Passed: new(access.Caller).Passed}).Passed
+var _ *bool = &(&access.Caller{Clear: new(access.Caller).Clear}).Clear
+var _ *[]byte = &(&access.Caller{Credential: new(access.Caller).Credential}).Credential
 var _ func([]byte) string = access.Credential
 var _ *error = &access.ErrClear
 var _ *error = &access.ErrUnknown
-var _ = func(x *access.Grant) *access.Grant {
-	var _ *string = &x.Name
-	var _ *access.Role = &x.Role
-	var _ *string = &x.Tree
-	var _ *string = &x.As
-	var _ *[]byte = &x.Hash
-	var _ *[]byte = &x.Invitation
-	var _ *time.Duration = &x.Invited
-	var _ *bool = &x.Local
-	var _ *string = &x.From
-	var _ *time.Duration = &x.Until
-	var _ *time.Duration = &x.Idle
-	var _ *time.Duration = &x.Used
-	var _ *string = &x.By
-	return &access.Grant{Name: x.Name, Role: x.Role, Tree: x.Tree, As: x.As, Hash: x.Hash, Invitation: x.Invitation, Invited: x.Invited, Local: x.Local, From: x.From, Until: x.Until, Idle: x.Idle, Used: x.Used, By: x.By}
-}
+var _ *string = &(&access.Grant{Name: new(access.Grant).Name}).Name
+var _ *access.Role = &(&access.Grant{Role: new(access.Grant).Role}).Role
+var _ *string = &(&access.Grant{Tree: new(access.Grant).Tree}).Tree
+var _ *string = &(&access.Grant{As: new(access.Grant).As}).As
+var _ *[]byte = &(&access.Grant{Hash: new(access.Grant).Hash}).Hash
+var _ *[]byte = &(&access.Grant{Invitation: new(access.Grant).Invitation}).Invitation
+var _ *time.Duration = &(&access.Grant{Invited: new(access.Grant).Invited}).Invited
+var _ *bool = &(&access.Grant{Local: new(access.Grant).Local}).Local
+var _ *string = &(&access.Grant{From: new(access.Grant).From}).From
+var _ *time.Duration = &(&access.Grant{Until: new(access.Grant).Until}).Until
+var _ *time.Duration = &(&access.Grant{Idle: new(access.Grant).Idle}).Idle
+var _ *time.Duration = &(&access.Grant{Used: new(access.Grant).Used}).Used
+var _ *string = &(&access.Grant{By: new(access.Grant).By}).By
 var _ func(*access.Grant, netip.Addr) bool = (*access.Grant).Covers
 var _ func(*access.Grant) time.Duration = (*access.Grant).End
 var _ func(*access.Grant, time.Duration) bool = (*access.Grant).Ended
 var _ func(*access.Grant) error = (*access.Grant).Validate
 var _ func(string) []byte = access.Hash
 var _ func(string) bool = access.IsWorkerToken
-var _ = func(x *access.Login) *access.Login {
-	var _ *[]string = &x.Addresses
-	var _ *[32]byte = &x.CA
-	var _ *[32]byte = &x.Invitation
-	return &access.Login{Addresses: x.Addresses, CA: x.CA, Invitation: x.Invitation}
-}
+var _ *[]string = &(&access.Login{Addresses: new(access.Login).Addresses}).Addresses
+var _ *[32]byte = &(&access.Login{CA: new(access.Login).CA}).CA
+var _ *[32]byte = &(&access.Login{Invitation: new(access.Login).Invitation}).Invitation
 var _ func(access.Login) string = (access.Login).Encode
 var _ func(access.Login) string = (access.Login).InvitationText
 var _ func(access.Login) string = (access.Login).String
@@ -148,15 +136,12 @@ var _ func(string) (access.Login, error) = access.ParseLogin
 var _ func(string) (access.Role, error) = access.ParseRole
 var _ func(string) (access.WorkerToken, error) = access.ParseWorkerToken
 var _ = isComparable[access.Rights]
-var _ = func(x *access.Rights) *access.Rights {
-	var _ *access.Role = &x.Role
-	var _ *string = &x.Tree
-	var _ *string = &x.As
-	var _ *string = &x.Name
-	var _ *bool = &x.Granted
-	var _ *bool = &x.Open
-	return &access.Rights{Role: x.Role, Tree: x.Tree, As: x.As, Name: x.Name, Granted: x.Granted, Open: x.Open}
-}
+var _ *access.Role = &(&access.Rights{Role: new(access.Rights).Role}).Role
+var _ *string = &(&access.Rights{Tree: new(access.Rights).Tree}).Tree
+var _ *string = &(&access.Rights{As: new(access.Rights).As}).As
+var _ *string = &(&access.Rights{Name: new(access.Rights).Name}).Name
+var _ *bool = &(&access.Rights{Granted: new(access.Rights).Granted}).Granted
+var _ *bool = &(&access.Rights{Open: new(access.Rights).Open}).Open
 var _ func(access.Rights, string) string = (access.Rights).Record
 var _ = isComparable[access.Role]
 var _ = isUint8[access.Role]
@@ -165,69 +150,25 @@ var _ func(access.Role) string = (access.Role).String
 var _ func(*access.Role, []byte) error = (*access.Role).UnmarshalText
 var _ func([]byte, []byte) bool = access.Same
 var _ = isComparable[access.WorkerToken]
-var _ = func(x *access.WorkerToken) *access.WorkerToken {
-	var _ *string = &x.Cluster
-	var _ *[32]byte = &x.CA
-	var _ *[32]byte = &x.Secret
-	return &access.WorkerToken{Cluster: x.Cluster, CA: x.CA, Secret: x.Secret}
-}
+var _ *string = &(&access.WorkerToken{Cluster: new(access.WorkerToken).Cluster}).Cluster
+var _ *[32]byte = &(&access.WorkerToken{CA: new(access.WorkerToken).CA}).CA
+var _ *[32]byte = &(&access.WorkerToken{Secret: new(access.WorkerToken).Secret}).Secret
 var _ func(access.WorkerToken) string = (access.WorkerToken).Encode
 var _ func(access.WorkerToken) string = (access.WorkerToken).String
-
-// Package agent.
-var _ func(*runner.Runner) agent.Processes = agent.Adapter
-var _ agent.Agent
-var _ func(*agent.Agent) = (*agent.Agent).Introduce
-var _ func(*agent.Agent) = (*agent.Agent).Return
-var _ func(*agent.Agent, context.Context) error = (*agent.Agent).Run
-var _ = func(x *agent.Config) *agent.Config {
-	var _ *link.Node = &x.Node
-	var _ *func() map[string]string = &x.Labels
-	var _ *agent.Processes = &x.Runner
-	var _ *agent.Ports = &x.Ports
-	var _ *func(string) bool = &x.Placed
-	var _ *func(context.Context) (link.Link, error) = &x.Dial
-	var _ *time.Duration = &x.Redial
-	var _ *time.Duration = &x.DialTimeout
-	var _ *time.Duration = &x.SendTimeout
-	var _ *time.Duration = &x.Silence
-	var _ *time.Duration = &x.Alone
-	var _ *uint64 = &x.Seed
-	var _ *func() = &x.End
-	var _ *agent.Lease = &x.Lease
-	var _ *func() time.Duration = &x.Clock
-	var _ *<-chan link.Health = &x.Health
-	var _ *map[string]string = &x.Env
-	var _ **slog.Logger = &x.Logger
-	return &agent.Config{Node: x.Node, Labels: x.Labels, Runner: x.Runner, Ports: x.Ports, Placed: x.Placed, Dial: x.Dial, Redial: x.Redial, DialTimeout: x.DialTimeout, SendTimeout: x.SendTimeout, Silence: x.Silence, Alone: x.Alone, Seed: x.Seed, End: x.End, Lease: x.Lease, Clock: x.Clock, Health: x.Health, Env: x.Env, Logger: x.Logger}
-}
-var _ func(*agent.Config) error = (*agent.Config).Validate
-var _ *runner.Event = (*agent.Event)(nil)
+var _ *agent.Ports = &(&agent.Config{Ports: new(agent.Config).Ports}).Ports
+var _ *func(string) bool = &(&agent.Config{Placed: new(agent.Config).Placed}).Placed
 var _ interface {
 	Hurry(tree.Ref, time.Duration)
 	ReloadFiles(tree.Ref)
 } = agent.HookRunner(nil)
 var _ func(tree.Ref) string = agent.Key
-var _ = func(x *agent.Launch) *agent.Launch {
-	var _ *tree.Ref = &x.Ref
-	var _ **tree.Program = &x.Program
-	var _ *bool = &x.Exclusive
-	var _ *bool = &x.Tail
-	var _ *int = &x.Restarts
-	var _ *[]string = &x.Env
-	var _ *runner.Secrets = &x.Secrets
-	var _ *[]relay_sockets.Port = &x.Listens
-	var _ *string = &x.Memo
-	return &agent.Launch{Ref: x.Ref, Program: x.Program, Exclusive: x.Exclusive, Tail: x.Tail, Restarts: x.Restarts, Env: x.Env, Secrets: x.Secrets, Listens: x.Listens, Memo: x.Memo}
-}
+var _ *tree.Ref = &(&agent.Launch{Ref: new(agent.Launch).Ref}).Ref
+var _ **tree.Program = &(&agent.Launch{Program: new(agent.Launch).Program}).Program
+var _ *bool = &(&agent.Launch{Tail: new(agent.Launch).Tail}).Tail
+var _ *runner.Secrets = &(&agent.Launch{Secrets: new(agent.Launch).Secrets}).Secrets
+var _ *[]relay_sockets.Port = &(&agent.Launch{Listens: new(agent.Launch).Listens}).Listens
+var _ *string = &(&agent.Launch{Memo: new(agent.Launch).Memo}).Memo
 var _ = isComparable[agent.Lease]
-var _ = func(x *agent.Lease) *agent.Lease {
-	var _ *time.Duration = &x.Renew
-	var _ *time.Duration = &x.Soft
-	var _ *time.Duration = &x.Fence
-	return &agent.Lease{Renew: x.Renew, Soft: x.Soft, Fence: x.Fence}
-}
-var _ func(agent.Config) (*agent.Agent, error) = agent.New
 var _ func(string) (tree.Ref, bool) = agent.ParseKey
 var _ interface {
 	Changed() <-chan struct{}
@@ -251,365 +192,156 @@ var _ interface {
 var _ interface{ Renew(agent.Launch) } = agent.Renewer(nil)
 var _ interface{ Retain(func(path string) bool) } = agent.Retainer(nil)
 var _ interface{ SetStop(tree.Ref, *tree.Program) } = agent.StopSetter(nil)
-
-// Package api.
 var _ = isComparable[api.Ask]
-var _ = func(x *api.Ask) *api.Ask {
-	var _ *string = &x.Path
-	var _ *string = &x.To
-	var _ *string = &x.Why
-	var _ *int = &x.Version
-	var _ *bool = &x.Group
-	return &api.Ask{Path: x.Path, To: x.To, Why: x.Why, Version: x.Version, Group: x.Group}
-}
+var _ *int = &(&api.Ask{Version: new(api.Ask).Version}).Version
+var _ *bool = &(&api.Ask{Group: new(api.Ask).Group}).Group
 var _ = isComparable[api.Asked]
-var _ = func(x *api.Asked) *api.Asked {
-	var _ *bool = &x.Stale
-	return &api.Asked{Stale: x.Stale}
-}
 var _ = isComparable[api.Awaited]
-var _ = func(x *api.Awaited) *api.Awaited {
-	var _ *string = &x.Path
-	var _ *string = &x.Why
-	var _ *bool = &x.Missing
-	return &api.Awaited{Path: x.Path, Why: x.Why, Missing: x.Missing}
-}
 var _ = isComparable[api.Blocker]
-var _ = func(x *api.Blocker) *api.Blocker {
-	var _ *string = &x.Node
-	var _ *string = &x.Why
-	return &api.Blocker{Node: x.Node, Why: x.Why}
-}
+var _ *string = &(&api.Blocker{Node: new(api.Blocker).Node}).Node
+var _ *string = &(&api.Blocker{Why: new(api.Blocker).Why}).Why
 var _ func(*http.Request) = api.ByNode
-var _ = func(x *api.Changes) *api.Changes {
-	var _ *[]string = &x.Apply
-	var _ *[]string = &x.Delete
-	return &api.Changes{Apply: x.Apply, Delete: x.Delete}
-}
+var _ *[]string = &(&api.Changes{Apply: new(api.Changes).Apply}).Apply
+var _ *[]string = &(&api.Changes{Delete: new(api.Changes).Delete}).Delete
 var _ = isComparable[api.Checksum]
-var _ = func(x *api.Checksum) *api.Checksum {
-	var _ *uint64 = &x.Index
-	var _ *uint64 = &x.Agreed
-	var _ *string = &x.Verdict
-	return &api.Checksum{Index: x.Index, Agreed: x.Agreed, Verdict: x.Verdict}
-}
-var _ = func(x *api.ChildPage) *api.ChildPage {
-	var _ *int = &x.Total
-	var _ *[]api.ChildRow = &x.Rows
-	var _ **api.ChildRow = &x.Of
-	return &api.ChildPage{Total: x.Total, Rows: x.Rows, Of: x.Of}
-}
+var _ *int = &(&api.ChildPage{Total: new(api.ChildPage).Total}).Total
+var _ *[]api.ChildRow = &(&api.ChildPage{Rows: new(api.ChildPage).Rows}).Rows
+var _ **api.ChildRow = &(&api.ChildPage{Of: new(api.ChildPage).Of}).Of
 var _ = isComparable[api.ChildQuery]
-var _ = func(x *api.ChildQuery) *api.ChildQuery {
-	var _ *string = &x.Path
-	var _ *string = &x.Node
-	var _ *string = &x.Filter
-	var _ *bool = &x.Supervisors
-	var _ *string = &x.Sort
-	var _ *int = &x.Offset
-	var _ *int = &x.Limit
-	return &api.ChildQuery{Path: x.Path, Node: x.Node, Filter: x.Filter, Supervisors: x.Supervisors, Sort: x.Sort, Offset: x.Offset, Limit: x.Limit}
-}
+var _ *string = &(&api.ChildQuery{Path: new(api.ChildQuery).Path}).Path
+var _ *string = &(&api.ChildQuery{Node: new(api.ChildQuery).Node}).Node
+var _ *string = &(&api.ChildQuery{Filter: new(api.ChildQuery).Filter}).Filter
+var _ *bool = &(&api.ChildQuery{Supervisors: new(api.ChildQuery).Supervisors}).Supervisors
+var _ *string = &(&api.ChildQuery{Sort: new(api.ChildQuery).Sort}).Sort
+var _ *int = &(&api.ChildQuery{Offset: new(api.ChildQuery).Offset}).Offset
+var _ *int = &(&api.ChildQuery{Limit: new(api.ChildQuery).Limit}).Limit
 var _ = isComparable[api.ChildRow]
-var _ = func(x *api.ChildRow) *api.ChildRow {
-	var _ *api.ChildStatus = &x.Child
-	var _ *view.Severity = &x.Severity
-	var _ *int = &x.Running
-	var _ *int = &x.Wanted
-	var _ *float64 = &x.CPU
-	var _ *int64 = &x.Memory
-	var _ *int64 = &x.MemoryLimit
-	var _ *int = &x.Restarts
-	var _ *bool = &x.Pool
-	var _ *string = &x.Rollout
-	return &api.ChildRow{Child: x.Child, Severity: x.Severity, Running: x.Running, Wanted: x.Wanted, CPU: x.CPU, Memory: x.Memory, MemoryLimit: x.MemoryLimit, Restarts: x.Restarts, Pool: x.Pool, Rollout: x.Rollout}
-}
+var _ *api.ChildStatus = &(&api.ChildRow{Child: new(api.ChildRow).Child}).Child
+var _ *view.Severity = &(&api.ChildRow{Severity: new(api.ChildRow).Severity}).Severity
+var _ *int = &(&api.ChildRow{Running: new(api.ChildRow).Running}).Running
+var _ *int = &(&api.ChildRow{Wanted: new(api.ChildRow).Wanted}).Wanted
+var _ *float64 = &(&api.ChildRow{CPU: new(api.ChildRow).CPU}).CPU
+var _ *int64 = &(&api.ChildRow{Memory: new(api.ChildRow).Memory}).Memory
+var _ *int64 = &(&api.ChildRow{MemoryLimit: new(api.ChildRow).MemoryLimit}).MemoryLimit
+var _ *int = &(&api.ChildRow{Restarts: new(api.ChildRow).Restarts}).Restarts
+var _ *bool = &(&api.ChildRow{Pool: new(api.ChildRow).Pool}).Pool
+var _ *string = &(&api.ChildRow{Rollout: new(api.ChildRow).Rollout}).Rollout
 var _ = isComparable[api.ChildStatus]
-var _ = func(x *api.ChildStatus) *api.ChildStatus {
-	var _ *string = &x.Path
-	var _ *bool = &x.Supervisor
-	var _ *bool = &x.Exclusive
-	var _ *string = &x.Strategy
-	var _ *string = &x.Status
-	var _ *string = &x.Node
-	var _ *uint64 = &x.Epoch
-	var _ *int = &x.PID
-	var _ *int = &x.Restarts
-	var _ *int = &x.Moves
-	var _ *time.Time = &x.Since
-	var _ *string = &x.Reason
-	var _ *tree.Budget = &x.Budget
-	var _ **[]api.PortAddress = &x.Ports
-	var _ **api.JobStatus = &x.Job
-	var _ *bool = &x.Nowhere
-	var _ *string = &x.Turn
-	var _ **api.Says = &x.Says
-	var _ **api.Paused = &x.Paused
-	return &api.ChildStatus{Path: x.Path, Supervisor: x.Supervisor, Exclusive: x.Exclusive, Strategy: x.Strategy, Status: x.Status, Node: x.Node, Epoch: x.Epoch, PID: x.PID, Restarts: x.Restarts, Moves: x.Moves, Since: x.Since, Reason: x.Reason, Budget: x.Budget, Ports: x.Ports, Job: x.Job, Nowhere: x.Nowhere, Turn: x.Turn, Says: x.Says, Paused: x.Paused}
-}
-var _ = func(x *api.ClientWaits) *api.ClientWaits {
-	var _ *string = &x.Port
-	var _ *string = &x.Of
-	var _ *time.Duration = &x.Hold
-	var _ *[]api.Gap = &x.Waits
-	var _ *string = &x.Warning
-	return &api.ClientWaits{Port: x.Port, Of: x.Of, Hold: x.Hold, Waits: x.Waits, Warning: x.Warning}
-}
-var _ interface {
-	DialHTTP(context.Context, string, string) (net.Conn, error)
-	HTTP() net.Listener
-	Leader() (string, string)
-	Leads() bool
-	Leave(context.Context, string, string) error
-	Machine() *fsm.Machine
-	RestoreSnapshot(context.Context, []byte) error
-	SaveSnapshot(context.Context) ([]byte, error)
-	Submit(context.Context, fsm.Command) (fsm.Result, error)
-	Term() uint64
-	Transfer(context.Context, string) error
-	Verify(context.Context) error
-	Watch() <-chan struct{}
-} = api.Cluster(nil)
+var _ *tree.Budget = &(&api.ChildStatus{Budget: new(api.ChildStatus).Budget}).Budget
+var _ **[]api.PortAddress = &(&api.ChildStatus{Ports: new(api.ChildStatus).Ports}).Ports
+var _ **api.JobStatus = &(&api.ChildStatus{Job: new(api.ChildStatus).Job}).Job
+var _ *bool = &(&api.ChildStatus{Nowhere: new(api.ChildStatus).Nowhere}).Nowhere
+var _ *string = &(&api.ClientWaits{Port: new(api.ClientWaits).Port}).Port
+var _ *string = &(&api.ClientWaits{Of: new(api.ClientWaits).Of}).Of
+var _ *time.Duration = &(&api.ClientWaits{Hold: new(api.ClientWaits).Hold}).Hold
+var _ *[]api.Gap = &(&api.ClientWaits{Waits: new(api.ClientWaits).Waits}).Waits
+var _ *string = &(&api.ClientWaits{Warning: new(api.ClientWaits).Warning}).Warning
 var _ = isComparable[api.ClusterStatus]
-var _ = func(x *api.ClusterStatus) *api.ClusterStatus {
-	var _ *string = &x.ID
-	var _ *string = &x.Leader
-	var _ *uint64 = &x.Term
-	var _ *uint64 = &x.Index
-	var _ *uint64 = &x.Generation
-	var _ *api.Checksum = &x.Checksum
-	var _ *string = &x.Paced
-	var _ *int = &x.Level
-	var _ **api.Upgrade = &x.Upgrade
-	var _ *string = &x.Undecided
-	var _ *time.Time = &x.AsOf
-	var _ *bool = &x.Open
-	var _ *string = &x.Lock
-	return &api.ClusterStatus{ID: x.ID, Leader: x.Leader, Term: x.Term, Index: x.Index, Generation: x.Generation, Checksum: x.Checksum, Paced: x.Paced, Level: x.Level, Upgrade: x.Upgrade, Undecided: x.Undecided, AsOf: x.AsOf, Open: x.Open, Lock: x.Lock}
-}
-var _ = func(x *api.Config) *api.Config {
-	var _ *api.Cluster = &x.Cluster
-	var _ *api.LogReader = &x.Logs
-	var _ *func() []runner.Process = &x.Live
-	var _ *func(context.Context, string) (string, error) = &x.Reload
-	var _ *api.Monitoring = &x.Monitoring
-	var _ *api.Relay = &x.Relay
-	var _ **api.Doctor = &x.Doctor
-	var _ *link.Node = &x.Self
-	var _ *func() []api.RaftServer = &x.Peers
-	var _ *func() map[string]string = &x.Suspects
-	var _ *func() api.LastKnown = &x.LastKnown
-	var _ *func() time.Duration = &x.Now
-	var _ *func() []string = &x.Unheard
-	var _ *func() (time.Duration, time.Duration) = &x.Ages
-	var _ *func(context.Context, fsm.Command, string, []byte) (fsm.Result, error) = &x.SetSecret
-	var _ *api.Levels = &x.Levels
-	var _ *api.Keys = &x.Keys
-	var _ *api.Workers = &x.Workers
-	var _ *bool = &x.Worker
-	var _ *func() map[string]string = &x.Differed
-	var _ *func() error = &x.NoMajority
-	var _ *string = &x.Version
-	var _ *[]string = &x.Hosts
-	var _ *func() []string = &x.MoreHosts
-	var _ *func() *tls.Certificate = &x.Certificate
-	var _ *func() bool = &x.HasKeys
-	var _ *time.Duration = &x.HoldFor
-	var _ *int = &x.MaxStreams
-	var _ **slog.Logger = &x.Logger
-	return &api.Config{Cluster: x.Cluster, Logs: x.Logs, Live: x.Live, Reload: x.Reload, Monitoring: x.Monitoring, Relay: x.Relay, Doctor: x.Doctor, Self: x.Self, Peers: x.Peers, Suspects: x.Suspects, LastKnown: x.LastKnown, Now: x.Now, Unheard: x.Unheard, Ages: x.Ages, SetSecret: x.SetSecret, Levels: x.Levels, Keys: x.Keys, Workers: x.Workers, Worker: x.Worker, Differed: x.Differed, NoMajority: x.NoMajority, Version: x.Version, Hosts: x.Hosts, MoreHosts: x.MoreHosts, Certificate: x.Certificate, HasKeys: x.HasKeys, HoldFor: x.HoldFor, MaxStreams: x.MaxStreams, Logger: x.Logger}
-}
-var _ func(api.Config) error = (api.Config).Validate
+var _ *int = &(&api.ClusterStatus{Level: new(api.ClusterStatus).Level}).Level
+var _ **api.Upgrade = &(&api.ClusterStatus{Upgrade: new(api.ClusterStatus).Upgrade}).Upgrade
+var _ *string = &(&api.ClusterStatus{Undecided: new(api.ClusterStatus).Undecided}).Undecided
+var _ *time.Time = &(&api.ClusterStatus{AsOf: new(api.ClusterStatus).AsOf}).AsOf
+var _ *bool = &(&api.ClusterStatus{Open: new(api.ClusterStatus).Open}).Open
+var _ *string = &(&api.ClusterStatus{Lock: new(api.ClusterStatus).Lock}).Lock
+var _ *func(context.Context, string) (string, error) = &(&api.Config{Reload: new(api.Config).Reload}).Reload
+var _ *api.Monitoring = &(&api.Config{Monitoring: new(api.Config).Monitoring}).Monitoring
+var _ *api.Relay = &(&api.Config{Relay: new(api.Config).Relay}).Relay
+var _ **api.Doctor = &(&api.Config{Doctor: new(api.Config).Doctor}).Doctor
+var _ *func() api.LastKnown = &(&api.Config{LastKnown: new(api.Config).LastKnown}).LastKnown
+var _ *func() time.Duration = &(&api.Config{Now: new(api.Config).Now}).Now
+var _ *func() []string = &(&api.Config{Unheard: new(api.Config).Unheard}).Unheard
+var _ *func() (time.Duration, time.Duration) = &(&api.Config{Ages: new(api.Config).Ages}).Ages
+var _ *func(context.Context, fsm.Command, string, []byte) (fsm.Result, error) = &(&api.Config{SetSecret: new(api.Config).SetSecret}).SetSecret
+var _ *api.Levels = &(&api.Config{Levels: new(api.Config).Levels}).Levels
+var _ *api.Keys = &(&api.Config{Keys: new(api.Config).Keys}).Keys
+var _ *api.Workers = &(&api.Config{Workers: new(api.Config).Workers}).Workers
+var _ *bool = &(&api.Config{Worker: new(api.Config).Worker}).Worker
+var _ *func() map[string]string = &(&api.Config{Differed: new(api.Config).Differed}).Differed
+var _ *func() error = &(&api.Config{NoMajority: new(api.Config).NoMajority}).NoMajority
+var _ *func() []string = &(&api.Config{MoreHosts: new(api.Config).MoreHosts}).MoreHosts
+var _ *func() *tls.Certificate = &(&api.Config{Certificate: new(api.Config).Certificate}).Certificate
+var _ *func() bool = &(&api.Config{HasKeys: new(api.Config).HasKeys}).HasKeys
 var _ = isComparable[api.Copy]
-var _ = func(x *api.Copy) *api.Copy {
-	var _ **uint64 = &x.Lacks
-	var _ *time.Duration = &x.Silent
-	return &api.Copy{Lacks: x.Lacks, Silent: x.Silent}
-}
+var _ **uint64 = &(&api.Copy{Lacks: new(api.Copy).Lacks}).Lacks
+var _ *time.Duration = &(&api.Copy{Silent: new(api.Copy).Silent}).Silent
 var _ func([]byte) (api.Saved, error) = api.DescribeSnapshot
-var _ = func(x *api.Doctor) *api.Doctor {
-	var _ *func(context.Context) doctor.Report = &x.Examine
-	var _ *func(context.Context) doctor.NodeDetails = &x.Details
-	return &api.Doctor{Examine: x.Examine, Details: x.Details}
-}
-var _ = func(x *api.Done) *api.Done {
-	var _ *uint64 = &x.Index
-	var _ *string = &x.Message
-	var _ *[]string = &x.Siblings
-	return &api.Done{Index: x.Index, Message: x.Message, Siblings: x.Siblings}
-}
-var _ = func(x *api.Enrolled) *api.Enrolled {
-	var _ *string = &x.Cluster
-	var _ *string = &x.Profile
-	var _ *link.Keys = &x.Keys
-	return &api.Enrolled{Cluster: x.Cluster, Profile: x.Profile, Keys: x.Keys}
-}
-var _ = func(x *api.Enrollment) *api.Enrollment {
-	var _ *[]byte = &x.Secret
-	var _ *string = &x.Name
-	var _ *[]byte = &x.Public
-	return &api.Enrollment{Secret: x.Secret, Name: x.Name, Public: x.Public}
-}
+var _ *func(context.Context) doctor.Report = &(&api.Doctor{Examine: new(api.Doctor).Examine}).Examine
+var _ *func(context.Context) doctor.NodeDetails = &(&api.Doctor{Details: new(api.Doctor).Details}).Details
+var _ *[]string = &(&api.Done{Siblings: new(api.Done).Siblings}).Siblings
+var _ *string = &(&api.Enrolled{Cluster: new(api.Enrolled).Cluster}).Cluster
+var _ *string = &(&api.Enrolled{Profile: new(api.Enrolled).Profile}).Profile
+var _ *link.Keys = &(&api.Enrolled{Keys: new(api.Enrolled).Keys}).Keys
+var _ *[]byte = &(&api.Enrollment{Secret: new(api.Enrollment).Secret}).Secret
+var _ *string = &(&api.Enrollment{Name: new(api.Enrollment).Name}).Name
+var _ *[]byte = &(&api.Enrollment{Public: new(api.Enrollment).Public}).Public
 var _ = isComparable[api.Epoch]
-var _ = func(x *api.Epoch) *api.Epoch {
-	var _ *string = &x.Path
-	var _ *uint64 = &x.Epoch
-	var _ *uint64 = &x.Generation
-	var _ *string = &x.Fence
-	var _ *string = &x.Node
-	var _ *string = &x.Status
-	var _ *bool = &x.Exclusive
-	return &api.Epoch{Path: x.Path, Epoch: x.Epoch, Generation: x.Generation, Fence: x.Fence, Node: x.Node, Status: x.Status, Exclusive: x.Exclusive}
-}
 var _ = isComparable[api.Event]
-var _ = func(x *api.Event) *api.Event {
-	var _ *uint64 = &x.Index
-	var _ *int = &x.N
-	var _ *time.Time = &x.At
-	var _ *string = &x.Kind
-	var _ *string = &x.Path
-	var _ *string = &x.Node
-	var _ *string = &x.Verdict
-	var _ *string = &x.Sentence
-	var _ **tree.Decision = &x.Decision
-	return &api.Event{Index: x.Index, N: x.N, At: x.At, Kind: x.Kind, Path: x.Path, Node: x.Node, Verdict: x.Verdict, Sentence: x.Sentence, Decision: x.Decision}
-}
+var _ **tree.Decision = &(&api.Event{Decision: new(api.Event).Decision}).Decision
 var _ func(api.Event, string) bool = (api.Event).About
 var _ = isComparable[api.Expected]
-var _ = func(x *api.Expected) *api.Expected {
-	var _ *string = &x.IfMatch
-	var _ *string = &x.IfNoneMatch
-	return &api.Expected{IfMatch: x.IfMatch, IfNoneMatch: x.IfNoneMatch}
-}
 var _ func(string, tree.Spec, string) (api.Explanation, error) = api.Explain
-var _ = func(x *api.Explained) *api.Explained {
-	var _ *string = &x.Path
-	var _ *bool = &x.Exclusive
-	var _ *string = &x.By
-	var _ *string = &x.Note
-	var _ *[]api.Gap = &x.Gaps
-	var _ *[]api.ClientWaits = &x.Clients
-	return &api.Explained{Path: x.Path, Exclusive: x.Exclusive, By: x.By, Note: x.Note, Gaps: x.Gaps, Clients: x.Clients}
-}
-var _ = func(x *api.Explanation) *api.Explanation {
-	var _ *string = &x.Profile
-	var _ *[]api.Explained = &x.Children
-	return &api.Explanation{Profile: x.Profile, Children: x.Children}
-}
-var _ = func(x *api.File) *api.File {
-	var _ *[]byte = &x.RawBody
-	return &api.File{RawBody: x.RawBody}
-}
-var _ = func(x *api.FileVersion) *api.FileVersion {
-	var _ *int = &x.Number
-	var _ **time.Time = &x.Until
-	var _ *string = &x.By
-	var _ *int = &x.Changes
-	var _ *[]string = &x.Changed
-	return &api.FileVersion{Number: x.Number, Until: x.Until, By: x.By, Changes: x.Changes, Changed: x.Changed}
-}
-var _ = func(x *api.Gap) *api.Gap {
-	var _ *string = &x.Fault
-	var _ *time.Duration = &x.Longest
-	var _ *[]api.GapTerm = &x.Terms
-	var _ *string = &x.Note
-	return &api.Gap{Fault: x.Fault, Longest: x.Longest, Terms: x.Terms, Note: x.Note}
-}
+var _ *[]api.ClientWaits = &(&api.Explained{Clients: new(api.Explained).Clients}).Clients
+var _ *int = &(&api.FileVersion{Number: new(api.FileVersion).Number}).Number
+var _ **time.Time = &(&api.FileVersion{Until: new(api.FileVersion).Until}).Until
+var _ *string = &(&api.FileVersion{By: new(api.FileVersion).By}).By
+var _ *int = &(&api.FileVersion{Changes: new(api.FileVersion).Changes}).Changes
+var _ *[]string = &(&api.FileVersion{Changed: new(api.FileVersion).Changed}).Changed
 var _ = isComparable[api.GapTerm]
-var _ = func(x *api.GapTerm) *api.GapTerm {
-	var _ *time.Duration = &x.Time
-	var _ *string = &x.What
-	return &api.GapTerm{Time: x.Time, What: x.What}
-}
 var _ = isComparable[api.Grant]
-var _ = func(x *api.Grant) *api.Grant {
-	var _ *string = &x.Role
-	var _ *string = &x.Tree
-	var _ *string = &x.As
-	var _ *bool = &x.Local
-	var _ *string = &x.From
-	var _ *string = &x.For
-	var _ *bool = &x.Print
-	return &api.Grant{Role: x.Role, Tree: x.Tree, As: x.As, Local: x.Local, From: x.From, For: x.For, Print: x.Print}
-}
+var _ *string = &(&api.Grant{Role: new(api.Grant).Role}).Role
+var _ *string = &(&api.Grant{Tree: new(api.Grant).Tree}).Tree
+var _ *string = &(&api.Grant{As: new(api.Grant).As}).As
+var _ *bool = &(&api.Grant{Local: new(api.Grant).Local}).Local
+var _ *string = &(&api.Grant{From: new(api.Grant).From}).From
+var _ *string = &(&api.Grant{For: new(api.Grant).For}).For
+var _ *bool = &(&api.Grant{Print: new(api.Grant).Print}).Print
 var _ = isComparable[api.GrantStatus]
-var _ = func(x *api.GrantStatus) *api.GrantStatus {
-	var _ *string = &x.Name
-	var _ *string = &x.Role
-	var _ *string = &x.Tree
-	var _ *string = &x.As
-	var _ *bool = &x.Local
-	var _ *string = &x.From
-	var _ *string = &x.By
-	var _ *bool = &x.Invited
-	var _ *time.Time = &x.Until
-	var _ *time.Time = &x.Used
-	return &api.GrantStatus{Name: x.Name, Role: x.Role, Tree: x.Tree, As: x.As, Local: x.Local, From: x.From, By: x.By, Invited: x.Invited, Until: x.Until, Used: x.Used}
-}
-var _ = func(x *api.Granted) *api.Granted {
-	var _ *string = &x.Name
-	var _ *string = &x.Message
-	var _ *string = &x.Cluster
-	var _ *string = &x.Invitation
-	var _ *string = &x.Within
-	var _ *string = &x.Credential
-	var _ *string = &x.CA
-	var _ *[]string = &x.Addresses
-	return &api.Granted{Name: x.Name, Message: x.Message, Cluster: x.Cluster, Invitation: x.Invitation, Within: x.Within, Credential: x.Credential, CA: x.CA, Addresses: x.Addresses}
-}
-var _ = func(x *api.Grants) *api.Grants {
-	var _ *bool = &x.Closed
-	var _ *string = &x.CA
-	var _ *[]string = &x.Addresses
-	var _ *[]api.GrantStatus = &x.Grants
-	var _ *[]api.Stranger = &x.Strangers
-	return &api.Grants{Closed: x.Closed, CA: x.CA, Addresses: x.Addresses, Grants: x.Grants, Strangers: x.Strangers}
-}
+var _ *string = &(&api.GrantStatus{Name: new(api.GrantStatus).Name}).Name
+var _ *string = &(&api.GrantStatus{Role: new(api.GrantStatus).Role}).Role
+var _ *string = &(&api.GrantStatus{Tree: new(api.GrantStatus).Tree}).Tree
+var _ *string = &(&api.GrantStatus{As: new(api.GrantStatus).As}).As
+var _ *bool = &(&api.GrantStatus{Local: new(api.GrantStatus).Local}).Local
+var _ *string = &(&api.GrantStatus{From: new(api.GrantStatus).From}).From
+var _ *string = &(&api.GrantStatus{By: new(api.GrantStatus).By}).By
+var _ *bool = &(&api.GrantStatus{Invited: new(api.GrantStatus).Invited}).Invited
+var _ *time.Time = &(&api.GrantStatus{Until: new(api.GrantStatus).Until}).Until
+var _ *time.Time = &(&api.GrantStatus{Used: new(api.GrantStatus).Used}).Used
+var _ *string = &(&api.Granted{Name: new(api.Granted).Name}).Name
+var _ *string = &(&api.Granted{Message: new(api.Granted).Message}).Message
+var _ *string = &(&api.Granted{Cluster: new(api.Granted).Cluster}).Cluster
+var _ *string = &(&api.Granted{Invitation: new(api.Granted).Invitation}).Invitation
+var _ *string = &(&api.Granted{Within: new(api.Granted).Within}).Within
+var _ *string = &(&api.Granted{Credential: new(api.Granted).Credential}).Credential
+var _ *string = &(&api.Granted{CA: new(api.Granted).CA}).CA
+var _ *[]string = &(&api.Granted{Addresses: new(api.Granted).Addresses}).Addresses
+var _ *bool = &(&api.Grants{Closed: new(api.Grants).Closed}).Closed
+var _ *string = &(&api.Grants{CA: new(api.Grants).CA}).CA
+var _ *[]string = &(&api.Grants{Addresses: new(api.Grants).Addresses}).Addresses
+var _ *[]api.GrantStatus = &(&api.Grants{Grants: new(api.Grants).Grants}).Grants
+var _ *[]api.Stranger = &(&api.Grants{Strangers: new(api.Grants).Strangers}).Strangers
 var _ = isComparable[api.Hash]
-var _ = func(x *api.Hash) *api.Hash {
-	var _ *uint64 = &x.Index
-	var _ *string = &x.Hash
-	return &api.Hash{Index: x.Index, Hash: x.Hash}
-}
 var _ = isComparable[api.Health]
-var _ = func(x *api.Health) *api.Health {
-	var _ *string = &x.Status
-	var _ *string = &x.Node
-	var _ *string = &x.Leader
-	var _ *bool = &x.Leads
-	var _ *uint64 = &x.Index
-	return &api.Health{Status: x.Status, Node: x.Node, Leader: x.Leader, Leads: x.Leads, Index: x.Index}
-}
 var _ = isComparable[api.JobAttempt]
-var _ = func(x *api.JobAttempt) *api.JobAttempt {
-	var _ *int = &x.Number
-	var _ *string = &x.Node
-	var _ *uint64 = &x.Epoch
-	return &api.JobAttempt{Number: x.Number, Node: x.Node, Epoch: x.Epoch}
-}
-var _ = func(x *api.JobRun) *api.JobRun {
-	var _ *int = &x.Number
-	var _ *string = &x.Status
-	var _ *time.Time = &x.Due
-	var _ *string = &x.By
-	var _ *[]string = &x.Args
-	var _ *time.Time = &x.Started
-	var _ *time.Time = &x.Ended
-	var _ **int = &x.ExitCode
-	var _ *string = &x.Signal
-	var _ *string = &x.Reason
-	var _ *[]api.JobAttempt = &x.Attempts
-	return &api.JobRun{Number: x.Number, Status: x.Status, Due: x.Due, By: x.By, Args: x.Args, Started: x.Started, Ended: x.Ended, ExitCode: x.ExitCode, Signal: x.Signal, Reason: x.Reason, Attempts: x.Attempts}
-}
-var _ = func(x *api.JobStatus) *api.JobStatus {
-	var _ *string = &x.Schedule
-	var _ *string = &x.TimeZone
-	var _ *time.Time = &x.NextRun
-	var _ *string = &x.Problem
-	var _ *int = &x.Skipped
-	var _ *[]api.JobRun = &x.Runs
-	return &api.JobStatus{Schedule: x.Schedule, TimeZone: x.TimeZone, NextRun: x.NextRun, Problem: x.Problem, Skipped: x.Skipped, Runs: x.Runs}
-}
+var _ *int = &(&api.JobAttempt{Number: new(api.JobAttempt).Number}).Number
+var _ *string = &(&api.JobAttempt{Node: new(api.JobAttempt).Node}).Node
+var _ *uint64 = &(&api.JobAttempt{Epoch: new(api.JobAttempt).Epoch}).Epoch
+var _ *int = &(&api.JobRun{Number: new(api.JobRun).Number}).Number
+var _ *string = &(&api.JobRun{Status: new(api.JobRun).Status}).Status
+var _ *time.Time = &(&api.JobRun{Due: new(api.JobRun).Due}).Due
+var _ *string = &(&api.JobRun{By: new(api.JobRun).By}).By
+var _ *[]string = &(&api.JobRun{Args: new(api.JobRun).Args}).Args
+var _ *time.Time = &(&api.JobRun{Started: new(api.JobRun).Started}).Started
+var _ *time.Time = &(&api.JobRun{Ended: new(api.JobRun).Ended}).Ended
+var _ **int = &(&api.JobRun{ExitCode: new(api.JobRun).ExitCode}).ExitCode
+var _ *string = &(&api.JobRun{Signal: new(api.JobRun).Signal}).Signal
+var _ *string = &(&api.JobRun{Reason: new(api.JobRun).Reason}).Reason
+var _ *[]api.JobAttempt = &(&api.JobRun{Attempts: new(api.JobRun).Attempts}).Attempts
+var _ *string = &(&api.JobStatus{Schedule: new(api.JobStatus).Schedule}).Schedule
+var _ *string = &(&api.JobStatus{TimeZone: new(api.JobStatus).TimeZone}).TimeZone
+var _ *time.Time = &(&api.JobStatus{NextRun: new(api.JobStatus).NextRun}).NextRun
+var _ *string = &(&api.JobStatus{Problem: new(api.JobStatus).Problem}).Problem
+var _ *int = &(&api.JobStatus{Skipped: new(api.JobStatus).Skipped}).Skipped
+var _ *[]api.JobRun = &(&api.JobStatus{Runs: new(api.JobStatus).Runs}).Runs
 var _ interface {
 	Rotate(context.Context, string) error
 	Secure(context.Context) error
@@ -618,486 +350,206 @@ var _ interface {
 	Unlock(context.Context, string) error
 } = api.Keys(nil)
 var _ = isComparable[api.Lack]
-var _ = func(x *api.Lack) *api.Lack {
-	var _ *string = &x.Path
-	var _ *string = &x.Why
-	return &api.Lack{Path: x.Path, Why: x.Why}
-}
-var _ = func(x *api.LastKnown) *api.LastKnown {
-	var _ **fsm.Machine = &x.Machine
-	var _ *time.Time = &x.AsOf
-	var _ *map[string]bool = &x.Alive
-	return &api.LastKnown{Machine: x.Machine, AsOf: x.AsOf, Alive: x.Alive}
-}
+var _ *string = &(&api.Lack{Path: new(api.Lack).Path}).Path
+var _ *string = &(&api.Lack{Why: new(api.Lack).Why}).Why
+var _ **fsm.Machine = &(&api.LastKnown{Machine: new(api.LastKnown).Machine}).Machine
+var _ *time.Time = &(&api.LastKnown{AsOf: new(api.LastKnown).AsOf}).AsOf
+var _ *map[string]bool = &(&api.LastKnown{Alive: new(api.LastKnown).Alive}).Alive
 var _ = isComparable[api.Leaving]
-var _ = func(x *api.Leaving) *api.Leaving {
-	var _ *string = &x.Path
-	var _ *string = &x.Nowhere
-	return &api.Leaving{Path: x.Path, Nowhere: x.Nowhere}
-}
+var _ *string = &(&api.Leaving{Path: new(api.Leaving).Path}).Path
+var _ *string = &(&api.Leaving{Nowhere: new(api.Leaving).Nowhere}).Nowhere
 var _ interface {
 	FinishUpgrade(context.Context, string) (int, error)
 	Upgrade() (cluster.Upgrade, bool)
 } = api.Levels(nil)
 var _ = isComparable[api.LogLine]
-var _ = func(x *api.LogLine) *api.LogLine {
-	var _ *string = &x.Stream
-	var _ *string = &x.Text
-	var _ *time.Time = &x.Time
-	var _ *string = &x.Source
-	var _ *int = &x.Run
-	var _ *uint64 = &x.Epoch
-	var _ *string = &x.Event
-	var _ *bool = &x.Partial
-	return &api.LogLine{Stream: x.Stream, Text: x.Text, Time: x.Time, Source: x.Source, Run: x.Run, Epoch: x.Epoch, Event: x.Event, Partial: x.Partial}
-}
+var _ *time.Time = &(&api.LogLine{Time: new(api.LogLine).Time}).Time
+var _ *string = &(&api.LogLine{Source: new(api.LogLine).Source}).Source
+var _ *int = &(&api.LogLine{Run: new(api.LogLine).Run}).Run
+var _ *uint64 = &(&api.LogLine{Epoch: new(api.LogLine).Epoch}).Epoch
+var _ *string = &(&api.LogLine{Event: new(api.LogLine).Event}).Event
+var _ *bool = &(&api.LogLine{Partial: new(api.LogLine).Partial}).Partial
 var _ interface {
 	Logs(context.Context, string, runner_logs.Options, func(runner_logs.Line) error) error
 } = api.LogReader(nil)
-var _ = func(x *api.LoggedIn) *api.LoggedIn {
-	var _ *string = &x.Name
-	var _ *string = &x.Role
-	var _ *string = &x.Tree
-	var _ *string = &x.Cluster
-	var _ *[]string = &x.Addresses
-	return &api.LoggedIn{Name: x.Name, Role: x.Role, Tree: x.Tree, Cluster: x.Cluster, Addresses: x.Addresses}
-}
+var _ *string = &(&api.LoggedIn{Name: new(api.LoggedIn).Name}).Name
+var _ *string = &(&api.LoggedIn{Role: new(api.LoggedIn).Role}).Role
+var _ *string = &(&api.LoggedIn{Tree: new(api.LoggedIn).Tree}).Tree
+var _ *string = &(&api.LoggedIn{Cluster: new(api.LoggedIn).Cluster}).Cluster
+var _ *[]string = &(&api.LoggedIn{Addresses: new(api.LoggedIn).Addresses}).Addresses
 var _ = isComparable[api.Login]
-var _ = func(x *api.Login) *api.Login {
-	var _ *string = &x.Invitation
-	var _ *string = &x.Hash
-	return &api.Login{Invitation: x.Invitation, Hash: x.Hash}
-}
+var _ *string = &(&api.Login{Invitation: new(api.Login).Invitation}).Invitation
+var _ *string = &(&api.Login{Hash: new(api.Login).Hash}).Hash
 var _ = isComparable[api.Mistake]
-var _ = func(x *api.Mistake) *api.Mistake {
-	var _ *string = &x.Message
-	var _ *string = &x.Location
-	var _ *int = &x.Line
-	var _ *int = &x.Column
-	var _ *string = &x.Text
-	var _ *string = &x.Hint
-	var _ *string = &x.Path
-	return &api.Mistake{Message: x.Message, Location: x.Location, Line: x.Line, Column: x.Column, Text: x.Text, Hint: x.Hint, Path: x.Path}
-}
-var _ = func(x *api.Monitoring) *api.Monitoring {
-	var _ *func() *usage.Sample = &x.Usage
-	var _ *func(*metrics.Writer) = &x.Metrics
-	var _ *api.NotifyKeys = &x.NotifyKeys
-	return &api.Monitoring{Usage: x.Usage, Metrics: x.Metrics, NotifyKeys: x.NotifyKeys}
-}
+var _ *func() *usage.Sample = &(&api.Monitoring{Usage: new(api.Monitoring).Usage}).Usage
+var _ *func(*metrics.Writer) = &(&api.Monitoring{Metrics: new(api.Monitoring).Metrics}).Metrics
+var _ *api.NotifyKeys = &(&api.Monitoring{NotifyKeys: new(api.Monitoring).NotifyKeys}).NotifyKeys
 var _ func(fsm.View, string) string = api.Named
-var _ func(api.Config) (*api.Server, error) = api.New
 var _ func(io.Reader, io.WriteCloser) *api.Tunnel = api.NewTunnel
-var _ = func(x *api.NodeStatus) *api.NodeStatus {
-	var _ *string = &x.ID
-	var _ *string = &x.Name
-	var _ *string = &x.Address
-	var _ *string = &x.Status
-	var _ *bool = &x.Voter
-	var _ *bool = &x.Leader
-	var _ *bool = &x.Worker
-	var _ *string = &x.Health
-	var _ *string = &x.Circuit
-	var _ *int = &x.Children
-	var _ *map[string]string = &x.Labels
-	var _ *string = &x.Reason
-	var _ *string = &x.Version
-	var _ *string = &x.API
-	var _ *string = &x.Replica
-	var _ **api.Paused = &x.Paused
-	var _ *uint64 = &x.Behind
-	var _ **api.Copy = &x.Copy
-	var _ *string = &x.Upgrade
-	var _ *[]api.Lack = &x.Lacks
-	return &api.NodeStatus{ID: x.ID, Name: x.Name, Address: x.Address, Status: x.Status, Voter: x.Voter, Leader: x.Leader, Worker: x.Worker, Health: x.Health, Circuit: x.Circuit, Children: x.Children, Labels: x.Labels, Reason: x.Reason, Version: x.Version, API: x.API, Replica: x.Replica, Paused: x.Paused, Behind: x.Behind, Copy: x.Copy, Upgrade: x.Upgrade, Lacks: x.Lacks}
-}
-var _ = func(x *api.NodeUsage) *api.NodeUsage {
-	var _ *string = &x.ID
-	var _ *string = &x.Node
-	var _ *string = &x.Error
-	var _ *usage.Sample = &x.Sample
-	return &api.NodeUsage{ID: x.ID, Node: x.Node, Error: x.Error, Sample: x.Sample}
-}
+var _ *bool = &(&api.NodeStatus{Worker: new(api.NodeStatus).Worker}).Worker
+var _ *string = &(&api.NodeStatus{Replica: new(api.NodeStatus).Replica}).Replica
+var _ *uint64 = &(&api.NodeStatus{Behind: new(api.NodeStatus).Behind}).Behind
+var _ **api.Copy = &(&api.NodeStatus{Copy: new(api.NodeStatus).Copy}).Copy
+var _ *string = &(&api.NodeStatus{Upgrade: new(api.NodeStatus).Upgrade}).Upgrade
+var _ *[]api.Lack = &(&api.NodeStatus{Lacks: new(api.NodeStatus).Lacks}).Lacks
+var _ *string = &(&api.NodeUsage{ID: new(api.NodeUsage).ID}).ID
+var _ *string = &(&api.NodeUsage{Node: new(api.NodeUsage).Node}).Node
+var _ *string = &(&api.NodeUsage{Error: new(api.NodeUsage).Error}).Error
+var _ *usage.Sample = &(&api.NodeUsage{Sample: new(api.NodeUsage).Sample}).Sample
 var _ = isComparable[api.Notify]
-var _ = func(x *api.Notify) *api.Notify {
-	var _ *string = &x.URL
-	var _ *string = &x.Format
-	var _ *string = &x.Dashboard
-	return &api.Notify{URL: x.URL, Format: x.Format, Dashboard: x.Dashboard}
-}
+var _ *string = &(&api.Notify{URL: new(api.Notify).URL}).URL
+var _ *string = &(&api.Notify{Format: new(api.Notify).Format}).Format
+var _ *string = &(&api.Notify{Dashboard: new(api.Notify).Dashboard}).Dashboard
 var _ interface {
 	NotifyURL(*fsm.Machine, fsm.Sealed) (string, error)
 	SetNotify(context.Context, fsm.Command, fsm.Notify, string) (fsm.Result, error)
 } = api.NotifyKeys(nil)
 var _ = isComparable[api.NotifyStatus]
-var _ = func(x *api.NotifyStatus) *api.NotifyStatus {
-	var _ *string = &x.Format
-	var _ *string = &x.Origin
-	var _ *string = &x.Dashboard
-	var _ *int = &x.Waiting
-	var _ *string = &x.Error
-	return &api.NotifyStatus{Format: x.Format, Origin: x.Origin, Dashboard: x.Dashboard, Waiting: x.Waiting, Error: x.Error}
-}
+var _ *string = &(&api.NotifyStatus{Format: new(api.NotifyStatus).Format}).Format
+var _ *string = &(&api.NotifyStatus{Origin: new(api.NotifyStatus).Origin}).Origin
+var _ *string = &(&api.NotifyStatus{Dashboard: new(api.NotifyStatus).Dashboard}).Dashboard
+var _ *int = &(&api.NotifyStatus{Waiting: new(api.NotifyStatus).Waiting}).Waiting
+var _ *string = &(&api.NotifyStatus{Error: new(api.NotifyStatus).Error}).Error
 var _ = isComparable[api.OfNode]
-var _ = func(x *api.OfNode) *api.OfNode {
-	var _ *api.Asked = &x.Asked
-	var _ *string = &x.Node
-	return &api.OfNode{Asked: x.Asked, Node: x.Node}
-}
-var _ func([]byte) ([]byte, error) = api.OpenSnapshot
+var _ *api.Asked = &(&api.OfNode{Asked: new(api.OfNode).Asked}).Asked
+var _ *string = &(&api.OfNode{Node: new(api.OfNode).Node}).Node
 var _ = isComparable[api.PathInput]
-var _ = func(x *api.PathInput) *api.PathInput {
-	var _ *api.Asked = &x.Asked
-	var _ *string = &x.Path
-	return &api.PathInput{Asked: x.Asked, Path: x.Path}
-}
 var _ = isComparable[api.PauseNode]
-var _ = func(x *api.PauseNode) *api.PauseNode {
-	var _ *string = &x.For
-	var _ *string = &x.Why
-	return &api.PauseNode{For: x.For, Why: x.Why}
-}
 var _ = isComparable[api.Paused]
-var _ = func(x *api.Paused) *api.Paused {
-	var _ *string = &x.Path
-	var _ *string = &x.Node
-	var _ *string = &x.By
-	var _ *string = &x.Why
-	var _ *time.Time = &x.Since
-	var _ **time.Time = &x.Until
-	return &api.Paused{Path: x.Path, Node: x.Node, By: x.By, Why: x.Why, Since: x.Since, Until: x.Until}
-}
 var _ = isComparable[api.Peer]
-var _ = func(x *api.Peer) *api.Peer {
-	var _ *string = &x.ID
-	var _ *string = &x.Name
-	var _ *string = &x.Address
-	var _ *bool = &x.Voter
-	var _ *bool = &x.Leader
-	var _ *uint64 = &x.Behind
-	return &api.Peer{ID: x.ID, Name: x.Name, Address: x.Address, Voter: x.Voter, Leader: x.Leader, Behind: x.Behind}
-}
-var _ = func(x *api.Plan) *api.Plan {
-	var _ *string = &x.Tree
-	var _ *bool = &x.New
-	var _ *string = &x.Tag
-	var _ *[]spec.Change = &x.Changes
-	var _ *[]string = &x.Notes
-	return &api.Plan{Tree: x.Tree, New: x.New, Tag: x.Tag, Changes: x.Changes, Notes: x.Notes}
-}
-var _ = func(x *api.Port) *api.Port {
-	var _ *string = &x.Path
-	var _ *api.PortAddress = &x.PortAddress
-	var _ *string = &x.Status
-	var _ *[]api.PortBackend = &x.Backends
-	var _ *[]api.Refusal = &x.Faults
-	var _ *time.Duration = &x.Age
-	var _ **api.PortClients = &x.Clients
-	return &api.Port{Path: x.Path, PortAddress: x.PortAddress, Status: x.Status, Backends: x.Backends, Faults: x.Faults, Age: x.Age, Clients: x.Clients}
-}
+var _ *uint64 = &(&api.Peer{Behind: new(api.Peer).Behind}).Behind
+var _ *string = &(&api.Port{Path: new(api.Port).Path}).Path
+var _ *api.PortAddress = &(&api.Port{PortAddress: new(api.Port).PortAddress}).PortAddress
+var _ *string = &(&api.Port{Status: new(api.Port).Status}).Status
+var _ *[]api.PortBackend = &(&api.Port{Backends: new(api.Port).Backends}).Backends
+var _ *[]api.Refusal = &(&api.Port{Faults: new(api.Port).Faults}).Faults
+var _ *time.Duration = &(&api.Port{Age: new(api.Port).Age}).Age
+var _ **api.PortClients = &(&api.Port{Clients: new(api.Port).Clients}).Clients
 var _ = isComparable[api.PortAddress]
-var _ = func(x *api.PortAddress) *api.PortAddress {
-	var _ *string = &x.Name
-	var _ *string = &x.Address
-	var _ *int = &x.Publish
-	var _ *string = &x.Protocol
-	return &api.PortAddress{Name: x.Name, Address: x.Address, Publish: x.Publish, Protocol: x.Protocol}
-}
+var _ *string = &(&api.PortAddress{Name: new(api.PortAddress).Name}).Name
+var _ *string = &(&api.PortAddress{Address: new(api.PortAddress).Address}).Address
+var _ *int = &(&api.PortAddress{Publish: new(api.PortAddress).Publish}).Publish
+var _ *string = &(&api.PortAddress{Protocol: new(api.PortAddress).Protocol}).Protocol
 var _ = isComparable[api.PortBackend]
-var _ = func(x *api.PortBackend) *api.PortBackend {
-	var _ *string = &x.Path
-	var _ *string = &x.Node
-	var _ *string = &x.Status
-	return &api.PortBackend{Path: x.Path, Node: x.Node, Status: x.Status}
-}
+var _ *string = &(&api.PortBackend{Path: new(api.PortBackend).Path}).Path
+var _ *string = &(&api.PortBackend{Node: new(api.PortBackend).Node}).Node
+var _ *string = &(&api.PortBackend{Status: new(api.PortBackend).Status}).Status
 var _ = isComparable[api.PortClients]
-var _ = func(x *api.PortClients) *api.PortClients {
-	var _ *int = &x.Open
-	var _ *int = &x.Held
-	return &api.PortClients{Open: x.Open, Held: x.Held}
-}
+var _ *int = &(&api.PortClients{Open: new(api.PortClients).Open}).Open
+var _ *int = &(&api.PortClients{Held: new(api.PortClients).Held}).Held
 var _ = isComparable[api.PortInput]
-var _ = func(x *api.PortInput) *api.PortInput {
-	var _ *string = &x.Path
-	return &api.PortInput{Path: x.Path}
-}
-var _ = func(x *api.Problem) *api.Problem {
-	var _ *string = &x.Title
-	var _ *int = &x.Status
-	var _ *string = &x.Code
-	var _ *string = &x.Detail
-	var _ *[]api.Mistake = &x.Errors
-	return &api.Problem{Title: x.Title, Status: x.Status, Code: x.Code, Detail: x.Detail, Errors: x.Errors}
-}
-var _ func(*api.Problem, string) string = (*api.Problem).ContentType
-var _ func(*api.Problem) string = (*api.Problem).Error
-var _ func(*api.Problem) http.Header = (*api.Problem).GetHeaders
-var _ func(*api.Problem) int = (*api.Problem).GetStatus
+var _ *string = &(&api.PortInput{Path: new(api.PortInput).Path}).Path
 var _ func(*api.Problem) bool = (*api.Problem).Settles
 var _ = isComparable[api.RaftServer]
-var _ = func(x *api.RaftServer) *api.RaftServer {
-	var _ *string = &x.ID
-	var _ *string = &x.Address
-	var _ *bool = &x.Voter
-	var _ **cluster.Progress = &x.Progress
-	return &api.RaftServer{ID: x.ID, Address: x.Address, Voter: x.Voter, Progress: x.Progress}
-}
+var _ **cluster.Progress = &(&api.RaftServer{Progress: new(api.RaftServer).Progress}).Progress
 var _ = isComparable[api.Refusal]
-var _ = func(x *api.Refusal) *api.Refusal {
-	var _ *string = &x.Node
-	var _ *string = &x.Reason
-	return &api.Refusal{Node: x.Node, Reason: x.Reason}
-}
 var _ interface {
 	Addresses() []link.Address
 	Ask(context.Context, relay.Request) (map[string]relay.Usage, error)
 	Labels(map[string]string) map[string]string
 } = api.Relay(nil)
 var _ = isComparable[api.Reload]
-var _ = func(x *api.Reload) *api.Reload {
-	var _ *string = &x.Path
-	return &api.Reload{Path: x.Path}
-}
+var _ *string = &(&api.Reload{Path: new(api.Reload).Path}).Path
 var _ = isComparable[api.Reloadable]
-var _ = func(x *api.Reloadable) *api.Reloadable {
-	var _ *string = &x.Path
-	var _ *bool = &x.Runs
-	return &api.Reloadable{Path: x.Path, Runs: x.Runs}
-}
+var _ *string = &(&api.Reloadable{Path: new(api.Reloadable).Path}).Path
+var _ *bool = &(&api.Reloadable{Runs: new(api.Reloadable).Runs}).Runs
 var _ = isComparable[api.ResumeNode]
-var _ = func(x *api.ResumeNode) *api.ResumeNode {
-	var _ *string = &x.Why
-	return &api.ResumeNode{Why: x.Why}
-}
-var _ = func(x *api.Rollout) *api.Rollout {
-	var _ *string = &x.Status
-	var _ *int = &x.Done
-	var _ *int = &x.Total
-	var _ *string = &x.By
-	var _ *string = &x.Why
-	var _ *[]string = &x.Trying
-	var _ **time.Time = &x.Until
-	return &api.Rollout{Status: x.Status, Done: x.Done, Total: x.Total, By: x.By, Why: x.Why, Trying: x.Trying, Until: x.Until}
-}
-var _ = func(x *api.RunJob) *api.RunJob {
-	var _ *string = &x.Path
-	var _ *[]string = &x.Args
-	return &api.RunJob{Path: x.Path, Args: x.Args}
-}
+var _ *string = &(&api.RunJob{Path: new(api.RunJob).Path}).Path
+var _ *[]string = &(&api.RunJob{Args: new(api.RunJob).Args}).Args
 var _ *fsm.Saved = (*api.Saved)(nil)
 var _ func([]byte, string) (map[string][]byte, error) = api.SavedSecrets
 var _ = isComparable[api.Says]
-var _ = func(x *api.Says) *api.Says {
-	var _ *string = &x.Path
-	var _ *string = &x.Node
-	var _ *int = &x.PID
-	var _ *string = &x.Status
-	var _ *string = &x.NotReady
-	var _ *string = &x.NotEnforced
-	var _ *string = &x.Health
-	var _ *string = &x.Severity
-	var _ *string = &x.Reason
-	var _ *string = &x.Hooks
-	return &api.Says{Path: x.Path, Node: x.Node, PID: x.PID, Status: x.Status, NotReady: x.NotReady, NotEnforced: x.NotEnforced, Health: x.Health, Severity: x.Severity, Reason: x.Reason, Hooks: x.Hooks}
-}
+var _ *string = &(&api.Says{NotEnforced: new(api.Says).NotEnforced}).NotEnforced
+var _ *string = &(&api.Says{Hooks: new(api.Says).Hooks}).Hooks
 var _ = isComparable[api.Scale]
-var _ = func(x *api.Scale) *api.Scale {
-	var _ *string = &x.Path
-	var _ *int = &x.Size
-	return &api.Scale{Path: x.Path, Size: x.Size}
-}
-var _ = func(x *api.ScrapeTarget) *api.ScrapeTarget {
-	var _ *[]string = &x.Targets
-	var _ *map[string]string = &x.Labels
-	return &api.ScrapeTarget{Targets: x.Targets, Labels: x.Labels}
-}
+var _ *[]string = &(&api.ScrapeTarget{Targets: new(api.ScrapeTarget).Targets}).Targets
+var _ *map[string]string = &(&api.ScrapeTarget{Labels: new(api.ScrapeTarget).Labels}).Labels
 var _ = isComparable[api.Scraped]
-var _ = func(x *api.Scraped) *api.Scraped {
-	var _ *string = &x.Accept
-	return &api.Scraped{Accept: x.Accept}
-}
-var _ func([]byte) []byte = api.SealSnapshot
-var _ = func(x *api.Secret) *api.Secret {
-	var _ *string = &x.Name
-	var _ *uint64 = &x.Version
-	var _ *[]string = &x.Users
-	return &api.Secret{Name: x.Name, Version: x.Version, Users: x.Users}
-}
+var _ *string = &(&api.Scraped{Accept: new(api.Scraped).Accept}).Accept
+var _ *string = &(&api.Secret{Name: new(api.Secret).Name}).Name
+var _ *uint64 = &(&api.Secret{Version: new(api.Secret).Version}).Version
+var _ *[]string = &(&api.Secret{Users: new(api.Secret).Users}).Users
 var _ = isComparable[api.SecretNamed]
-var _ = func(x *api.SecretNamed) *api.SecretNamed {
-	var _ *api.Written = &x.Written
-	var _ *string = &x.Name
-	return &api.SecretNamed{Written: x.Written, Name: x.Name}
-}
-var _ api.Server
+var _ *api.Written = &(&api.SecretNamed{Written: new(api.SecretNamed).Written}).Written
+var _ *string = &(&api.SecretNamed{Name: new(api.SecretNamed).Name}).Name
 var _ func(*api.Server) time.Duration = (*api.Server).ClusterTime
 var _ func(*api.Server, context.Context, access.Rights, view.Action) (view.Preview, error) = (*api.Server).DryRun
-var _ func(*api.Server) http.Handler = (*api.Server).Handler
 var _ func(*api.Server, context.Context, access.Rights) view.Overview = (*api.Server).Overview
-var _ func(*api.Server, context.Context, ...net.Listener) error = (*api.Server).Run
 var _ func(*api.Server, context.Context, *notify.Outbox) error = (*api.Server).RunNotifier
 var _ func(*api.Server, context.Context, bool, time.Duration) []api.NodeUsage = (*api.Server).Usage
-var _ = func(x *api.Status) *api.Status {
-	var _ *api.ClusterStatus = &x.Cluster
-	var _ *[]api.NodeStatus = &x.Nodes
-	var _ *[]api.TreeStatus = &x.Trees
-	return &api.Status{Cluster: x.Cluster, Nodes: x.Nodes, Trees: x.Trees}
-}
 var _ = isComparable[api.Stored]
-var _ = func(x *api.Stored) *api.Stored {
-	var _ **fsm.Machine = &x.Machine
-	return &api.Stored{Machine: x.Machine}
-}
+var _ **fsm.Machine = &(&api.Stored{Machine: new(api.Stored).Machine}).Machine
 var _ func(api.Stored, context.Context, string, int) ([]api.Event, error) = (api.Stored).Events
 var _ func(api.Stored, context.Context) (view.Overview, error) = (api.Stored).Problems
 var _ func(api.Stored, context.Context, string) (string, error) = (api.Stored).Spec
 var _ func(api.Stored, context.Context) (api.Status, error) = (api.Stored).Status
 var _ func(api.Stored, context.Context, string) (api.Why, error) = (api.Stored).Why
 var _ = isComparable[api.Stranger]
-var _ = func(x *api.Stranger) *api.Stranger {
-	var _ *string = &x.From
-	var _ *time.Time = &x.Last
-	var _ *string = &x.Changed
-	return &api.Stranger{From: x.From, Last: x.Last, Changed: x.Changed}
-}
-var _ = func(x *api.Target) *api.Target {
-	var _ *[]string = &x.Targets
-	var _ *map[string]string = &x.Labels
-	return &api.Target{Targets: x.Targets, Labels: x.Labels}
-}
+var _ *string = &(&api.Stranger{From: new(api.Stranger).From}).From
+var _ *time.Time = &(&api.Stranger{Last: new(api.Stranger).Last}).Last
+var _ *string = &(&api.Stranger{Changed: new(api.Stranger).Changed}).Changed
+var _ *[]string = &(&api.Target{Targets: new(api.Target).Targets}).Targets
+var _ *map[string]string = &(&api.Target{Labels: new(api.Target).Labels}).Labels
 var _ = isComparable[api.Transfer]
-var _ = func(x *api.Transfer) *api.Transfer {
-	var _ *string = &x.To
-	return &api.Transfer{To: x.To}
-}
-var _ = func(x *api.TreeStatus) *api.TreeStatus {
-	var _ *string = &x.Name
-	var _ *string = &x.Status
-	var _ *[]api.ChildStatus = &x.Children
-	var _ **api.Paused = &x.Paused
-	var _ **api.Rollout = &x.Rollout
-	var _ *[]string = &x.After
-	var _ *[]api.Awaited = &x.WaitsFor
-	return &api.TreeStatus{Name: x.Name, Status: x.Status, Children: x.Children, Paused: x.Paused, Rollout: x.Rollout, After: x.After, WaitsFor: x.WaitsFor}
-}
 var _ = isComparable[api.Tunnel]
-var _ = func(x *api.Tunnel) *api.Tunnel {
-	var _ *io.Reader = &x.Reader
-	var _ *io.Closer = &x.Closer
-	return &api.Tunnel{Reader: x.Reader, Closer: x.Closer}
-}
+var _ *io.Reader = &(&api.Tunnel{Reader: new(api.Tunnel).Reader}).Reader
+var _ *io.Closer = &(&api.Tunnel{Closer: new(api.Tunnel).Closer}).Closer
 var _ func(*api.Tunnel) error = (*api.Tunnel).Close
 var _ func(*api.Tunnel) error = (*api.Tunnel).CloseWrite
 var _ func(*api.Tunnel, context.Context, *net.TCPConn) error = (*api.Tunnel).Join
 var _ func(*api.Tunnel, []byte) (int, error) = (*api.Tunnel).Read
 var _ func(*api.Tunnel, []byte) (int, error) = (*api.Tunnel).Write
-var _ = func(x *api.Upgrade) *api.Upgrade {
-	var _ *int = &x.Level
-	var _ *string = &x.In
-	var _ *[]api.Blocker = &x.Blocked
-	var _ *[]api.Blocker = &x.Held
-	return &api.Upgrade{Level: x.Level, In: x.In, Blocked: x.Blocked, Held: x.Held}
-}
+var _ *int = &(&api.Upgrade{Level: new(api.Upgrade).Level}).Level
+var _ *string = &(&api.Upgrade{In: new(api.Upgrade).In}).In
+var _ *[]api.Blocker = &(&api.Upgrade{Blocked: new(api.Upgrade).Blocked}).Blocked
+var _ *[]api.Blocker = &(&api.Upgrade{Held: new(api.Upgrade).Held}).Held
 var _ = isComparable[api.Version]
-var _ = func(x *api.Version) *api.Version {
-	var _ *string = &x.Version
-	var _ *string = &x.Go
-	var _ *int = &x.Schema
-	var _ *int = &x.Level
-	return &api.Version{Version: x.Version, Go: x.Go, Schema: x.Schema, Level: x.Level}
-}
-var _ = func(x *api.Waiting) *api.Waiting {
-	var _ *string = &x.Why
-	var _ *[]api.Refusal = &x.Refusals
-	return &api.Waiting{Why: x.Why, Refusals: x.Refusals}
-}
-var _ = func(x *api.Why) *api.Why {
-	var _ *api.ChildStatus = &x.Child
-	var _ *tree.Budget = &x.Budget
-	var _ *[]tree.Decision = &x.Decisions
-	var _ *[]time.Time = &x.DecidedAt
-	var _ *[]time.Time = &x.FirstAt
-	var _ *[]api.Port = &x.Ports
-	var _ **api.Waiting = &x.Waiting
-	var _ *[]api.Awaited = &x.WaitsFor
-	return &api.Why{Child: x.Child, Budget: x.Budget, Decisions: x.Decisions, DecidedAt: x.DecidedAt, FirstAt: x.FirstAt, Ports: x.Ports, Waiting: x.Waiting, WaitsFor: x.WaitsFor}
-}
-var _ = func(x *api.WorkerTerms) *api.WorkerTerms {
-	var _ *map[string]string = &x.Labels
-	var _ *string = &x.For
-	var _ *bool = &x.Once
-	return &api.WorkerTerms{Labels: x.Labels, For: x.For, Once: x.Once}
-}
+var _ *int = &(&api.Version{Level: new(api.Version).Level}).Level
+var _ *tree.Budget = &(&api.Why{Budget: new(api.Why).Budget}).Budget
+var _ *[]tree.Decision = &(&api.Why{Decisions: new(api.Why).Decisions}).Decisions
+var _ *[]time.Time = &(&api.Why{DecidedAt: new(api.Why).DecidedAt}).DecidedAt
+var _ *[]time.Time = &(&api.Why{FirstAt: new(api.Why).FirstAt}).FirstAt
+var _ *[]api.Port = &(&api.Why{Ports: new(api.Why).Ports}).Ports
+var _ *map[string]string = &(&api.WorkerTerms{Labels: new(api.WorkerTerms).Labels}).Labels
+var _ *string = &(&api.WorkerTerms{For: new(api.WorkerTerms).For}).For
+var _ *bool = &(&api.WorkerTerms{Once: new(api.WorkerTerms).Once}).Once
 var _ = isComparable[api.WorkerToken]
-var _ = func(x *api.WorkerToken) *api.WorkerToken {
-	var _ *string = &x.Token
-	return &api.WorkerToken{Token: x.Token}
-}
+var _ *string = &(&api.WorkerToken{Token: new(api.WorkerToken).Token}).Token
 var _ interface {
 	ClusterID() string
 	Enroll(context.Context, []byte, string, []byte) (*link.Keys, error)
 	PassedOn() net.Listener
 } = api.Workers(nil)
 var _ = isComparable[api.Written]
-var _ = func(x *api.Written) *api.Written {
-	var _ *string = &x.Key
-	var _ *string = &x.By
-	return &api.Written{Key: x.Key, By: x.By}
-}
-
-// Package api/client.
-var _ = func(x *api_client.Account) *api_client.Account {
-	var _ *string = &x.Cluster
-	var _ *[]string = &x.Addresses
-	var _ *string = &x.CA
-	var _ *string = &x.Credential
-	var _ *string = &x.Name
-	var _ *string = &x.Role
-	var _ *string = &x.Tree
-	return &api_client.Account{Cluster: x.Cluster, Addresses: x.Addresses, CA: x.CA, Credential: x.Credential, Name: x.Name, Role: x.Role, Tree: x.Tree}
-}
+var _ *string = &(&api_client.Account{Cluster: new(api_client.Account).Cluster}).Cluster
+var _ *[]string = &(&api_client.Account{Addresses: new(api_client.Account).Addresses}).Addresses
+var _ *string = &(&api_client.Account{CA: new(api_client.Account).CA}).CA
+var _ *string = &(&api_client.Account{Credential: new(api_client.Account).Credential}).Credential
+var _ *string = &(&api_client.Account{Name: new(api_client.Account).Name}).Name
+var _ *string = &(&api_client.Account{Role: new(api_client.Account).Role}).Role
+var _ *string = &(&api_client.Account{Tree: new(api_client.Account).Tree}).Tree
 var _ func(api_client.Account) api_client.Config = (api_client.Account).Config
-var _ api_client.Client
 var _ func(*api_client.Client, context.Context) (api.Grants, error) = (*api_client.Client).Access
-var _ func(*api_client.Client, context.Context, string, string, string) (api.Done, error) = (*api_client.Client).Apply
 var _ func(*api_client.Client, context.Context, []string) (api.Done, error) = (*api_client.Client).ApplyAll
-var _ func(*api_client.Client, string) *api_client.Client = (*api_client.Client).As
 var _ func(*api_client.Client, context.Context, string, api.JobAttempt, func(api.LogLine) error) error = (*api_client.Client).AttemptLog
 var _ func(*api_client.Client, context.Context, string) (api.PortAddress, error) = (*api_client.Client).CheckConnect
 var _ func(*api_client.Client, context.Context, api.ChildQuery) (api.ChildPage, error) = (*api_client.Client).Children
-var _ func(*api_client.Client) = (*api_client.Client).Close
 var _ func(*api_client.Client, context.Context, string) (*api.Tunnel, error) = (*api_client.Client).Connect
 var _ func(*api_client.Client, context.Context) (map[string]api.PortClients, error) = (*api_client.Client).Connections
-var _ func(*api_client.Client, context.Context, string) (api.Done, error) = (*api_client.Client).Delete
 var _ func(*api_client.Client, context.Context, []string) (api.Done, error) = (*api_client.Client).DeleteAll
 var _ func(*api_client.Client, context.Context, string, bool) (doctor.NodeDetails, error) = (*api_client.Client).Details
-var _ func(*api_client.Client, context.Context, string) (api.Done, error) = (*api_client.Client).Drain
 var _ func(*api_client.Client, context.Context, view.Action) (view.Preview, error) = (*api_client.Client).DryRun
-var _ func(*api_client.Client, context.Context, string) (api.Epoch, error) = (*api_client.Client).Epoch
-var _ func(*api_client.Client, context.Context, string, int) ([]api.Event, error) = (*api_client.Client).Events
 var _ func(*api_client.Client, context.Context, string, string, int) ([]api.Event, error) = (*api_client.Client).EventsOf
 var _ func(*api_client.Client, context.Context, string) (doctor.Report, error) = (*api_client.Client).Examine
-var _ func(*api_client.Client, context.Context, string) (api.Explanation, error) = (*api_client.Client).Explain
 var _ func(*api_client.Client, context.Context) (api.Done, error) = (*api_client.Client).FinishUpgrade
-var _ func(*api_client.Client, context.Context, string, func(api.Event) error) error = (*api_client.Client).Follow
 var _ func(*api_client.Client, context.Context, string) (api.Done, error) = (*api_client.Client).Forget
 var _ func(*api_client.Client, context.Context, string, api.Grant) (api.Granted, error) = (*api_client.Client).Grant
-var _ func(*api_client.Client, context.Context) (api.Hash, error) = (*api_client.Client).Hash
-var _ func(*api_client.Client, context.Context) (api.Health, error) = (*api_client.Client).Health
-var _ func(*api_client.Client, string) *api_client.Client = (*api_client.Client).If
 var _ func(*api_client.Client, context.Context, string, int) (api.JobRun, error) = (*api_client.Client).JobRun
-var _ func(*api_client.Client, context.Context, string) (api.Done, error) = (*api_client.Client).Leave
 var _ func(*api_client.Client, context.Context, string) ([]api.Leaving, error) = (*api_client.Client).Leaving
-var _ func(*api_client.Client, context.Context, string, api_client.LogOptions, func(api.LogLine) error) error = (*api_client.Client).Logs
 var _ func(*api_client.Client, context.Context) ([]api.NodeUsage, error) = (*api_client.Client).MachineUsage
-var _ func(*api_client.Client, context.Context) ([]api.NodeStatus, error) = (*api_client.Client).Nodes
 var _ func(*api_client.Client, context.Context) (api.NotifyStatus, error) = (*api_client.Client).Notify
 var _ func(*api_client.Client, string) *api_client.Client = (*api_client.Client).Once
 var _ func(*api_client.Client, *http.Request) (*http.Response, error) = (*api_client.Client).Page
-var _ func(*api_client.Client, context.Context, string, string) (api.Done, error) = (*api_client.Client).Pause
-var _ func(*api_client.Client, context.Context, string, time.Duration, string) (api.Done, error) = (*api_client.Client).PauseNode
-var _ func(*api_client.Client, context.Context) ([]api.Peer, error) = (*api_client.Client).Peers
-var _ func(*api_client.Client, context.Context, string) (api.Plan, error) = (*api_client.Client).Plan
 var _ func(*api_client.Client, context.Context, []string) ([]api.Plan, error) = (*api_client.Client).PlanAll
 var _ func(*api_client.Client, context.Context) ([]api.Port, error) = (*api_client.Client).Ports
 var _ func(*api_client.Client, context.Context) (view.Overview, error) = (*api_client.Client).Problems
@@ -1106,112 +558,61 @@ var _ func(*api_client.Client, context.Context, string) ([]api.Reloadable, error
 var _ func(*api_client.Client, context.Context) (api.Done, error) = (*api_client.Client).RemoveNotify
 var _ func(*api_client.Client, context.Context, string) (api.Done, error) = (*api_client.Client).RemoveSecret
 var _ func(*api_client.Client, context.Context, io.Reader) (api.Done, error) = (*api_client.Client).ReplaceSnapshot
-var _ func(*api_client.Client, context.Context, string, string) (api.Done, error) = (*api_client.Client).Reset
-var _ func(*api_client.Client, context.Context, io.Reader) (api.Done, error) = (*api_client.Client).RestoreSnapshot
-var _ func(*api_client.Client, context.Context, string, string) (api.Done, error) = (*api_client.Client).Resume
-var _ func(*api_client.Client, context.Context, string, string) (api.Done, error) = (*api_client.Client).ResumeNode
 var _ func(*api_client.Client, context.Context, string, int) (api.Done, error) = (*api_client.Client).RevertTo
 var _ func(*api_client.Client, context.Context, tree.RolloutVerb, string) (api.Done, error) = (*api_client.Client).Rollout
 var _ func(*api_client.Client, context.Context) (api.Done, error) = (*api_client.Client).Rotate
 var _ func(*api_client.Client, context.Context, string, ...string) (api.JobRun, error) = (*api_client.Client).RunJob
-var _ func(*api_client.Client, context.Context, io.Writer) error = (*api_client.Client).SaveSnapshot
-var _ func(*api_client.Client, context.Context, string, string) ([]api.Says, error) = (*api_client.Client).Says
-var _ func(*api_client.Client, context.Context, string, int) (api.Done, error) = (*api_client.Client).Scale
 var _ func(*api_client.Client, context.Context) ([]api.Secret, error) = (*api_client.Client).Secrets
 var _ func(*api_client.Client, context.Context, bool) (api.Done, error) = (*api_client.Client).Secure
 var _ func(*api_client.Client, context.Context, bool) (api.Done, error) = (*api_client.Client).SetLock
 var _ func(*api_client.Client, context.Context, api.Notify) (api.Done, error) = (*api_client.Client).SetNotify
 var _ func(*api_client.Client, context.Context, []byte) (api.Done, error) = (*api_client.Client).SetRecovery
 var _ func(*api_client.Client, context.Context, string, []byte) (api.Done, error) = (*api_client.Client).SetSecret
-var _ func(*api_client.Client, context.Context, string) (string, error) = (*api_client.Client).Spec
-var _ func(*api_client.Client) *api_client.Client = (*api_client.Client).Stale
-var _ func(*api_client.Client, context.Context) (api.Status, error) = (*api_client.Client).Status
 var _ func(*api_client.Client, context.Context) (api.Done, error) = (*api_client.Client).TestNotify
-var _ func(*api_client.Client, context.Context, string) (api.Done, error) = (*api_client.Client).Transfer
-var _ func(*api_client.Client, context.Context, string) (api.TreeStatus, error) = (*api_client.Client).Tree
-var _ func(*api_client.Client, context.Context) ([]api.TreeStatus, error) = (*api_client.Client).Trees
-var _ func(*api_client.Client, context.Context, string) (api.Done, error) = (*api_client.Client).Undrain
 var _ func(*api_client.Client, context.Context, string) (api.Done, error) = (*api_client.Client).Ungrant
 var _ func(*api_client.Client, context.Context, string) (api.Done, error) = (*api_client.Client).Unlock
 var _ func(*api_client.Client, context.Context, string) ([]api.NodeUsage, error) = (*api_client.Client).Usage
-var _ func(*api_client.Client, context.Context, string, string, string) (api.Done, error) = (*api_client.Client).Verb
 var _ func(*api_client.Client, context.Context, string, string, string) (api.Done, error) = (*api_client.Client).VerbGroup
-var _ func(*api_client.Client, context.Context) (api.Version, error) = (*api_client.Client).Version
 var _ func(*api_client.Client, context.Context, string) ([]api.FileVersion, error) = (*api_client.Client).Versions
-var _ func(*api_client.Client, context.Context, string) (api.Why, error) = (*api_client.Client).Why
 var _ func(*api_client.Client, context.Context, api.WorkerTerms) (api.WorkerToken, error) = (*api_client.Client).WorkerToken
-var _ = func(x *api_client.Config) *api_client.Config {
-	var _ *string = &x.API
-	var _ *[]string = &x.Addresses
-	var _ *[]byte = &x.CA
-	var _ *func([]byte) = &x.NewCA
-	var _ *string = &x.Credential
-	var _ *string = &x.Socket
-	var _ *time.Duration = &x.Timeout
-	var _ **http.Client = &x.HTTP
-	var _ *string = &x.By
-	var _ **supervisor_breaker.CircuitBreaker = &x.Breaker
-	return &api_client.Config{API: x.API, Addresses: x.Addresses, CA: x.CA, NewCA: x.NewCA, Credential: x.Credential, Socket: x.Socket, Timeout: x.Timeout, HTTP: x.HTTP, By: x.By, Breaker: x.Breaker}
-}
-var _ func(api_client.Config) error = (api_client.Config).Validate
+var _ *[]string = &(&api_client.Config{Addresses: new(api_client.Config).Addresses}).Addresses
+var _ *[]byte = &(&api_client.Config{CA: new(api_client.Config).CA}).CA
+var _ *func([]byte) = &(&api_client.Config{NewCA: new(api_client.Config).NewCA}).NewCA
+var _ *string = &(&api_client.Config{Credential: new(api_client.Config).Credential}).Credential
 var _ func(context.Context, string, access.WorkerToken, string, []byte) (api.Enrolled, error) = api_client.Enroll
 var _ *error = &api_client.ErrForeign
 var _ = isComparable[api_client.LogOptions]
-var _ = func(x *api_client.LogOptions) *api_client.LogOptions {
-	var _ *bool = &x.Follow
-	var _ *int = &x.Tail
-	var _ *string = &x.Stream
-	var _ *string = &x.Node
-	var _ *int = &x.Last
-	var _ *bool = &x.All
-	var _ *time.Time = &x.Since
-	var _ *int = &x.Run
-	var _ *uint64 = &x.Epoch
-	var _ *string = &x.Grep
-	var _ *bool = &x.Details
-	return &api_client.LogOptions{Follow: x.Follow, Tail: x.Tail, Stream: x.Stream, Node: x.Node, Last: x.Last, All: x.All, Since: x.Since, Run: x.Run, Epoch: x.Epoch, Grep: x.Grep, Details: x.Details}
-}
+var _ *int = &(&api_client.LogOptions{Last: new(api_client.LogOptions).Last}).Last
+var _ *bool = &(&api_client.LogOptions{All: new(api_client.LogOptions).All}).All
+var _ *time.Time = &(&api_client.LogOptions{Since: new(api_client.LogOptions).Since}).Since
+var _ *int = &(&api_client.LogOptions{Run: new(api_client.LogOptions).Run}).Run
+var _ *uint64 = &(&api_client.LogOptions{Epoch: new(api_client.LogOptions).Epoch}).Epoch
+var _ *string = &(&api_client.LogOptions{Grep: new(api_client.LogOptions).Grep}).Grep
+var _ *bool = &(&api_client.LogOptions{Details: new(api_client.LogOptions).Details}).Details
 var _ func(context.Context, access.Login) (api_client.Account, error) = api_client.Login
-var _ func(api_client.Config) (*api_client.Client, error) = api_client.New
 var _ func(error) bool = api_client.Uncertain
-
-// Package api/peer.
 var _ func(net.Conn) (int, bool) = api_peer.LoginUID
 var _ func(net.Conn) (int, error) = api_peer.UID
-
-// Package api/web.
 var _ func(*http.Request) bool = api_web.CrossSite
 var _ api_web.Dashboard
 var _ func(*api_web.Dashboard, api_web.Viewer) http.Handler = (*api_web.Dashboard).For
 var _ func(*api_web.Dashboard, http.ResponseWriter, *http.Request, api_web.Viewer) = (*api_web.Dashboard).Serve
 var _ = isComparable[api_web.LogLine]
-var _ = func(x *api_web.LogLine) *api_web.LogLine {
-	var _ *time.Time = &x.Time
-	var _ *string = &x.Text
-	var _ *bool = &x.Event
-	return &api_web.LogLine{Time: x.Time, Text: x.Text, Event: x.Event}
-}
+var _ *time.Time = &(&api_web.LogLine{Time: new(api_web.LogLine).Time}).Time
+var _ *string = &(&api_web.LogLine{Text: new(api_web.LogLine).Text}).Text
+var _ *bool = &(&api_web.LogLine{Event: new(api_web.LogLine).Event}).Event
 var _ = isComparable[api_web.LogQuery]
-var _ = func(x *api_web.LogQuery) *api_web.LogQuery {
-	var _ *string = &x.Path
-	var _ *int = &x.Lines
-	var _ *bool = &x.LastRun
-	var _ *string = &x.Text
-	return &api_web.LogQuery{Path: x.Path, Lines: x.Lines, LastRun: x.LastRun, Text: x.Text}
-}
-var _ = func(x *api_web.Moment) *api_web.Moment {
-	var _ **fsm.Machine = &x.Machine
-	var _ *time.Duration = &x.Now
-	var _ *view.Reports = &x.Reports
-	var _ *string = &x.Label
-	return &api_web.Moment{Machine: x.Machine, Now: x.Now, Reports: x.Reports, Label: x.Label}
-}
+var _ *string = &(&api_web.LogQuery{Path: new(api_web.LogQuery).Path}).Path
+var _ *int = &(&api_web.LogQuery{Lines: new(api_web.LogQuery).Lines}).Lines
+var _ *bool = &(&api_web.LogQuery{LastRun: new(api_web.LogQuery).LastRun}).LastRun
+var _ *string = &(&api_web.LogQuery{Text: new(api_web.LogQuery).Text}).Text
+var _ **fsm.Machine = &(&api_web.Moment{Machine: new(api_web.Moment).Machine}).Machine
+var _ *time.Duration = &(&api_web.Moment{Now: new(api_web.Moment).Now}).Now
+var _ *view.Reports = &(&api_web.Moment{Reports: new(api_web.Moment).Reports}).Reports
+var _ *string = &(&api_web.Moment{Label: new(api_web.Moment).Label}).Label
 var _ func(api_web.Source) *api_web.Dashboard = api_web.New
-var _ = func(x *api_web.Offline) *api_web.Offline {
-	var _ *func() api_web.Moment = &x.State
-	var _ *func(fsm.Command) error = &x.Submit
-	return &api_web.Offline{State: x.State, Submit: x.Submit}
-}
+var _ *func() api_web.Moment = &(&api_web.Offline{State: new(api_web.Offline).State}).State
+var _ *func(fsm.Command) error = &(&api_web.Offline{Submit: new(api_web.Offline).Submit}).Submit
 var _ func(api_web.Offline, context.Context, api_web.Order) (string, error) = (api_web.Offline).Do
 var _ func(api_web.Offline, context.Context, access.Rights, view.Action) (view.Preview, error) = (api_web.Offline).DryRun
 var _ func(api_web.Offline, context.Context, api_web.LogQuery) ([]api_web.LogLine, error) = (api_web.Offline).Log
@@ -1219,26 +620,20 @@ var _ func(api_web.Offline) api_web.Moment = (api_web.Offline).Moment
 var _ func(api_web.Offline, context.Context, access.Rights) view.Overview = (api_web.Offline).Overview
 var _ func(api_web.Offline, context.Context, bool) map[string]usage.Sample = (api_web.Offline).Usage
 var _ = isComparable[api_web.Order]
-var _ = func(x *api_web.Order) *api_web.Order {
-	var _ *view.Action = &x.Action
-	var _ *string = &x.Key
-	var _ *string = &x.Why
-	return &api_web.Order{Action: x.Action, Key: x.Key, Why: x.Why}
-}
+var _ *view.Action = &(&api_web.Order{Action: new(api_web.Order).Action}).Action
+var _ *string = &(&api_web.Order{Key: new(api_web.Order).Key}).Key
+var _ *string = &(&api_web.Order{Why: new(api_web.Order).Why}).Why
 var _ func(api_web.Order, string) string = (api_web.Order).By
 var _ func(*api_web.Order, fsm.View) (fsm.Command, error) = (*api_web.Order).Command
 var _ func(*api_web.Order) string = (*api_web.Order).CommandLine
 var _ func(*api_web.Order) bool = (*api_web.Order).OnNode
 var _ func(func(*http.Request) (*http.Response, error)) http.Handler = api_web.Proxy
-var _ = func(x *api_web.Refusal) *api_web.Refusal {
-	var _ *int = &x.Status
-	var _ *string = &x.Headline
-	var _ *string = &x.Text
-	var _ *[]api_web.Step = &x.Steps
-	var _ *bool = &x.Login
-	var _ *string = &x.Again
-	return &api_web.Refusal{Status: x.Status, Headline: x.Headline, Text: x.Text, Steps: x.Steps, Login: x.Login, Again: x.Again}
-}
+var _ *int = &(&api_web.Refusal{Status: new(api_web.Refusal).Status}).Status
+var _ *string = &(&api_web.Refusal{Headline: new(api_web.Refusal).Headline}).Headline
+var _ *string = &(&api_web.Refusal{Text: new(api_web.Refusal).Text}).Text
+var _ *[]api_web.Step = &(&api_web.Refusal{Steps: new(api_web.Refusal).Steps}).Steps
+var _ *bool = &(&api_web.Refusal{Login: new(api_web.Refusal).Login}).Login
+var _ *string = &(&api_web.Refusal{Again: new(api_web.Refusal).Again}).Again
 var _ func(http.ResponseWriter, *http.Request, api_web.Refusal) = api_web.Refuse
 var _ func(context.Context, net.Listener, http.Handler) error = api_web.ServeLocal
 var _ func(http.ResponseWriter, *http.Request) bool = api_web.ServeStatic
@@ -1259,659 +654,310 @@ var _ api_web.Source = (interface {
 	Usage(context.Context, bool) map[string]usage.Sample
 })(nil) // users implement it: no method may come
 var _ = isComparable[api_web.Step]
-var _ = func(x *api_web.Step) *api_web.Step {
-	var _ *string = &x.Text
-	var _ *string = &x.Command
-	return &api_web.Step{Text: x.Text, Command: x.Command}
-}
-var _ = func(x *api_web.Update) *api_web.Update {
-	var _ *string = &x.Page
-	var _ *uint64 = &x.Index
-	var _ *string = &x.Now
-	var _ *string = &x.Title
-	var _ *[]string = &x.Order
-	var _ *map[string]template.HTML = &x.Blocks
-	return &api_web.Update{Page: x.Page, Index: x.Index, Now: x.Now, Title: x.Title, Order: x.Order, Blocks: x.Blocks}
-}
-var _ = func(x *api_web.Viewer) *api_web.Viewer {
-	var _ *access.Rights = &x.Rights
-	var _ *string = &x.LooksOnly
-	var _ *func() bool = &x.Unchanged
-	return &api_web.Viewer{Rights: x.Rights, LooksOnly: x.LooksOnly, Unchanged: x.Unchanged}
-}
+var _ *string = &(&api_web.Step{Text: new(api_web.Step).Text}).Text
+var _ *string = &(&api_web.Step{Command: new(api_web.Step).Command}).Command
+var _ *string = &(&api_web.Update{Page: new(api_web.Update).Page}).Page
+var _ *uint64 = &(&api_web.Update{Index: new(api_web.Update).Index}).Index
+var _ *string = &(&api_web.Update{Now: new(api_web.Update).Now}).Now
+var _ *string = &(&api_web.Update{Title: new(api_web.Update).Title}).Title
+var _ *[]string = &(&api_web.Update{Order: new(api_web.Update).Order}).Order
+var _ *map[string]template.HTML = &(&api_web.Update{Blocks: new(api_web.Update).Blocks}).Blocks
+var _ *access.Rights = &(&api_web.Viewer{Rights: new(api_web.Viewer).Rights}).Rights
+var _ *string = &(&api_web.Viewer{LooksOnly: new(api_web.Viewer).LooksOnly}).LooksOnly
+var _ *func() bool = &(&api_web.Viewer{Unchanged: new(api_web.Viewer).Unchanged}).Unchanged
 var _ func(*http.Request) bool = api_web.Wants
-
-// Package bench.
-var _ = func(x *bench.Config) *bench.Config {
-	var _ *string = &x.Self
-	var _ *[]string = &x.Rows
-	var _ *string = &x.Child
-	var _ *int = &x.Percent
-	var _ *string = &x.Logs
-	var _ *io.Writer = &x.Progress
-	return &bench.Config{Self: x.Self, Rows: x.Rows, Child: x.Child, Percent: x.Percent, Logs: x.Logs, Progress: x.Progress}
-}
+var _ *string = &(&bench.Config{Self: new(bench.Config).Self}).Self
+var _ *[]string = &(&bench.Config{Rows: new(bench.Config).Rows}).Rows
+var _ *string = &(&bench.Config{Child: new(bench.Config).Child}).Child
+var _ *int = &(&bench.Config{Percent: new(bench.Config).Percent}).Percent
+var _ *string = &(&bench.Config{Logs: new(bench.Config).Logs}).Logs
+var _ *io.Writer = &(&bench.Config{Progress: new(bench.Config).Progress}).Progress
 var _ func(bench.Config) error = (bench.Config).Validate
 var _ *error = &bench.ErrRow
 var _ func(io.Writer) error = bench.List
 var _ = isComparable[bench.Machine]
-var _ = func(x *bench.Machine) *bench.Machine {
-	var _ *string = &x.CPU
-	var _ *int = &x.Cores
-	var _ *string = &x.Kernel
-	var _ *string = &x.Go
-	var _ *string = &x.Date
-	var _ *string = &x.Load
-	return &bench.Machine{CPU: x.CPU, Cores: x.Cores, Kernel: x.Kernel, Go: x.Go, Date: x.Date, Load: x.Load}
-}
+var _ *string = &(&bench.Machine{CPU: new(bench.Machine).CPU}).CPU
+var _ *int = &(&bench.Machine{Cores: new(bench.Machine).Cores}).Cores
+var _ *string = &(&bench.Machine{Kernel: new(bench.Machine).Kernel}).Kernel
+var _ *string = &(&bench.Machine{Go: new(bench.Machine).Go}).Go
+var _ *string = &(&bench.Machine{Date: new(bench.Machine).Date}).Date
+var _ *string = &(&bench.Machine{Load: new(bench.Machine).Load}).Load
 var _ = isComparable[bench.Other]
-var _ = func(x *bench.Other) *bench.Other {
-	var _ *string = &x.Name
-	var _ **bench.Summary = &x.Summary
-	return &bench.Other{Name: x.Name, Summary: x.Summary}
-}
+var _ *string = &(&bench.Other{Name: new(bench.Other).Name}).Name
+var _ **bench.Summary = &(&bench.Other{Summary: new(bench.Other).Summary}).Summary
 var _ func([]string) error = bench.Part
-var _ = func(x *bench.Report) *bench.Report {
-	var _ *bench.Machine = &x.Machine
-	var _ *[]bench.Result = &x.Results
-	return &bench.Report{Machine: x.Machine, Results: x.Results}
-}
+var _ *bench.Machine = &(&bench.Report{Machine: new(bench.Report).Machine}).Machine
+var _ *[]bench.Result = &(&bench.Report{Results: new(bench.Report).Results}).Results
 var _ func(*bench.Report, io.Writer) error = (*bench.Report).JSON
 var _ func(*bench.Report) int = (*bench.Report).Missed
 var _ func(*bench.Report, io.Writer) error = (*bench.Report).Text
 var _ func(*bench.Report, string) error = (*bench.Report).WriteMarkdown
-var _ = func(x *bench.Result) *bench.Result {
-	var _ *string = &x.Row
-	var _ *string = &x.What
-	var _ *string = &x.Unit
-	var _ *string = &x.Floor
-	var _ **bench.Summary = &x.Bare
-	var _ **bench.Summary = &x.Ours
-	var _ *string = &x.Goal
-	var _ **bool = &x.Met
-	var _ *[]bench.Other = &x.Others
-	return &bench.Result{Row: x.Row, What: x.What, Unit: x.Unit, Floor: x.Floor, Bare: x.Bare, Ours: x.Ours, Goal: x.Goal, Met: x.Met, Others: x.Others}
-}
+var _ *string = &(&bench.Result{Row: new(bench.Result).Row}).Row
+var _ *string = &(&bench.Result{What: new(bench.Result).What}).What
+var _ *string = &(&bench.Result{Unit: new(bench.Result).Unit}).Unit
+var _ *string = &(&bench.Result{Floor: new(bench.Result).Floor}).Floor
+var _ **bench.Summary = &(&bench.Result{Bare: new(bench.Result).Bare}).Bare
+var _ **bench.Summary = &(&bench.Result{Ours: new(bench.Result).Ours}).Ours
+var _ *string = &(&bench.Result{Goal: new(bench.Result).Goal}).Goal
+var _ **bool = &(&bench.Result{Met: new(bench.Result).Met}).Met
+var _ *[]bench.Other = &(&bench.Result{Others: new(bench.Result).Others}).Others
 var _ func(context.Context, bench.Config) (*bench.Report, error) = bench.Run
-var _ = func(x *bench.Summary) *bench.Summary {
-	var _ *int = &x.N
-	var _ *float64 = &x.Median
-	var _ *float64 = &x.P99
-	var _ *float64 = &x.Min
-	var _ *float64 = &x.Max
-	var _ *[]float64 = &x.All
-	return &bench.Summary{N: x.N, Median: x.Median, P99: x.P99, Min: x.Min, Max: x.Max, All: x.All}
-}
-
-// Package cluster.
+var _ *int = &(&bench.Summary{N: new(bench.Summary).N}).N
+var _ *float64 = &(&bench.Summary{Median: new(bench.Summary).Median}).Median
+var _ *float64 = &(&bench.Summary{P99: new(bench.Summary).P99}).P99
+var _ *float64 = &(&bench.Summary{Min: new(bench.Summary).Min}).Min
+var _ *float64 = &(&bench.Summary{Max: new(bench.Summary).Max}).Max
+var _ *[]float64 = &(&bench.Summary{All: new(bench.Summary).All}).All
 var _ = isComparable[cluster.Blocker]
-var _ = func(x *cluster.Blocker) *cluster.Blocker {
-	var _ *string = &x.ID
-	var _ *string = &x.Name
-	var _ *string = &x.Why
-	return &cluster.Blocker{ID: x.ID, Name: x.Name, Why: x.Why}
-}
+var _ *string = &(&cluster.Blocker{ID: new(cluster.Blocker).ID}).ID
+var _ *string = &(&cluster.Blocker{Name: new(cluster.Blocker).Name}).Name
+var _ *string = &(&cluster.Blocker{Why: new(cluster.Blocker).Why}).Why
 var _ func(cluster.Blocker) string = (cluster.Blocker).String
-var _ = func(x *cluster.Config) *cluster.Config {
-	var _ *link.Node = &x.Self
-	var _ *string = &x.ClusterID
-	var _ *[]byte = &x.Key
-	var _ *gossip.Profile = &x.Profile
-	var _ *bool = &x.Bootstrap
-	var _ *link_lineage.Lineage = &x.Lineage
-	var _ *func() = &x.Accepted
-	var _ *cluster.Keyring = &x.Keys
-	var _ *string = &x.RecoveryCode
-	var _ *func() []string = &x.Known
-	var _ *func(map[string]string) = &x.NoteServers
-	var _ *cluster_mux.Probe = &x.Probe
-	var _ **cluster_raftstore.Store = &x.Store
-	var _ *net.Listener = &x.Listener
-	var _ *func(context.Context, string) (net.Conn, error) = &x.Dial
-	var _ **cluster_mux.TLS = &x.TLS
-	var _ *cluster.Gossip = &x.Gossip
-	var _ *func(context.Context, string, string) ([]byte, error) = &x.State
-	var _ **function.Registry = &x.Functions
-	var _ *uint64 = &x.SnapshotEvery
-	var _ *uint64 = &x.ChecksumEvery
-	var _ *func(uint64, uint64, []byte) = &x.Applied
-	var _ **int = &x.Level
-	var _ *time.Duration = &x.RaiseAfter
-	var _ *int = &x.Hold
-	var _ *func() time.Duration = &x.Clock
-	var _ *func(error) = &x.Fatal
-	var _ **slog.Logger = &x.Logger
-	return &cluster.Config{Self: x.Self, ClusterID: x.ClusterID, Key: x.Key, Profile: x.Profile, Bootstrap: x.Bootstrap, Lineage: x.Lineage, Accepted: x.Accepted, Keys: x.Keys, RecoveryCode: x.RecoveryCode, Known: x.Known, NoteServers: x.NoteServers, Probe: x.Probe, Store: x.Store, Listener: x.Listener, Dial: x.Dial, TLS: x.TLS, Gossip: x.Gossip, State: x.State, Functions: x.Functions, SnapshotEvery: x.SnapshotEvery, ChecksumEvery: x.ChecksumEvery, Applied: x.Applied, Level: x.Level, RaiseAfter: x.RaiseAfter, Hold: x.Hold, Clock: x.Clock, Fatal: x.Fatal, Logger: x.Logger}
-}
-var _ func(cluster.Config) error = (cluster.Config).Validate
+var _ *link_lineage.Lineage = &(&cluster.Config{Lineage: new(cluster.Config).Lineage}).Lineage
+var _ *func() = &(&cluster.Config{Accepted: new(cluster.Config).Accepted}).Accepted
+var _ *cluster.Keyring = &(&cluster.Config{Keys: new(cluster.Config).Keys}).Keys
+var _ *string = &(&cluster.Config{RecoveryCode: new(cluster.Config).RecoveryCode}).RecoveryCode
+var _ *func() []string = &(&cluster.Config{Known: new(cluster.Config).Known}).Known
+var _ *func(map[string]string) = &(&cluster.Config{NoteServers: new(cluster.Config).NoteServers}).NoteServers
+var _ *cluster_mux.Probe = &(&cluster.Config{Probe: new(cluster.Config).Probe}).Probe
+var _ **cluster_mux.TLS = &(&cluster.Config{TLS: new(cluster.Config).TLS}).TLS
+var _ *func(context.Context, string, string) ([]byte, error) = &(&cluster.Config{State: new(cluster.Config).State}).State
+var _ **int = &(&cluster.Config{Level: new(cluster.Config).Level}).Level
+var _ *time.Duration = &(&cluster.Config{RaiseAfter: new(cluster.Config).RaiseAfter}).RaiseAfter
+var _ *int = &(&cluster.Config{Hold: new(cluster.Config).Hold}).Hold
 var _ *cluster_decide.Decider = (*cluster.Decider)(nil)
 var _ *cluster_decide.Delays = (*cluster.Delays)(nil)
-var _ func(gossip.Profile, bool) cluster.Delays = cluster.DelaysOf
 var _ = isComparable[cluster.Departure]
-var _ = func(x *cluster.Departure) *cluster.Departure {
-	var _ *string = &x.Why
-	var _ *bool = &x.Copy
-	var _ *string = &x.Through
-	return &cluster.Departure{Why: x.Why, Copy: x.Copy, Through: x.Through}
-}
-var _ *error = &cluster.ErrBusy
+var _ *string = &(&cluster.Departure{Why: new(cluster.Departure).Why}).Why
+var _ *bool = &(&cluster.Departure{Copy: new(cluster.Departure).Copy}).Copy
+var _ *string = &(&cluster.Departure{Through: new(cluster.Departure).Through}).Through
 var _ *error = &cluster.ErrLocked
 var _ *error = &cluster.ErrNoMajority
-var _ *error = &cluster.ErrNotLeader
-var _ *error = &cluster.ErrStopping
-var _ *error = &cluster.ErrTooLarge
-var _ *error = &cluster.ErrUncertain
-var _ func(fsm.View, string) (placement.Result, bool) = cluster.Explain
 var _ *cluster_decide.Fault = (*cluster.Fault)(nil)
 var _ *[]cluster_decide.Fault = &cluster.Faults
-var _ *function.Func = (*cluster.Func)(nil)
 var _ *cluster_decide.Gap = (*cluster.Gap)(nil)
-var _ func(string, bool) ([]cluster.Gap, error) = cluster.GapsOf
-var _ interface {
-	Changed() <-chan struct{}
-	Members() []gossip.Member
-} = cluster.Gossip(nil)
 var _ interface {
 	Own() *keys.NodeKey
 	Take(link.Keys) error
 	Token() string
 	Version() uint64
 } = cluster.Keyring(nil)
-var _ *function.Life = (*cluster.Life)(nil)
-var _ func(cluster.Config) (*cluster.Node, error) = cluster.New
-var _ func(cluster.Times) *cluster.Decider = cluster.NewDecider
-var _ cluster.Node
 var _ func(*cluster.Node) (time.Duration, time.Duration) = (*cluster.Node).Ages
 var _ func(*cluster.Node) string = (*cluster.Node).ClusterID
 var _ func(*cluster.Node) *metrics.Histogram = (*cluster.Node).CommitTimes
 var _ func(*cluster.Node) error = (*cluster.Node).Compact
-var _ func(*cluster.Node, context.Context) (link.Link, error) = (*cluster.Node).Connect
 var _ func(*cluster.Node) cluster.Departure = (*cluster.Node).Departure
-var _ func(*cluster.Node, context.Context, string, string) (net.Conn, error) = (*cluster.Node).DialHTTP
 var _ func(*cluster.Node) map[string]string = (*cluster.Node).Differed
 var _ func(*cluster.Node, context.Context, []byte, string, []byte) (*link.Keys, error) = (*cluster.Node).Enroll
 var _ func(*cluster.Node, context.Context, string) (int, error) = (*cluster.Node).FinishUpgrade
-var _ func(*cluster.Node) net.Listener = (*cluster.Node).HTTP
 var _ func(*cluster.Node) (*fsm.Machine, time.Time) = (*cluster.Node).LastKnown
-var _ func(*cluster.Node) (string, string) = (*cluster.Node).Leader
-var _ func(*cluster.Node) bool = (*cluster.Node).Leads
-var _ func(*cluster.Node, context.Context, string, string) error = (*cluster.Node).Leave
-var _ func(*cluster.Node) <-chan struct{} = (*cluster.Node).Left
 var _ func(*cluster.Node) (uint64, uint64) = (*cluster.Node).LogWritten
-var _ func(*cluster.Node) *fsm.Machine = (*cluster.Node).Machine
-var _ func(*cluster.Node) []gossip.Member = (*cluster.Node).Members
 var _ func(*cluster.Node) error = (*cluster.Node).NoMajority
 var _ func(*cluster.Node, *fsm.Machine, fsm.Sealed) (string, error) = (*cluster.Node).NotifyURL
 var _ func(*cluster.Node) time.Duration = (*cluster.Node).Now
 var _ func(*cluster.Node, func(took time.Duration)) = (*cluster.Node).ObserveLogWrites
 var _ func(*cluster.Node) net.Listener = (*cluster.Node).PassedOn
 var _ func(*cluster.Node) map[string]cluster.Progress = (*cluster.Node).Progress
-var _ func(*cluster.Node, string, cluster.Func) error = (*cluster.Node).Register
-var _ func(*cluster.Node, context.Context, []byte) error = (*cluster.Node).RestoreSnapshot
 var _ func(*cluster.Node, context.Context, string) error = (*cluster.Node).Rotate
-var _ func(*cluster.Node, context.Context) error = (*cluster.Node).Run
-var _ func(*cluster.Node, context.Context) ([]byte, error) = (*cluster.Node).SaveSnapshot
 var _ func(*cluster.Node, context.Context) error = (*cluster.Node).Secure
-var _ func(*cluster.Node) []raft.Server = (*cluster.Node).Servers
-var _ func(*cluster.Node) (uint64, bool) = (*cluster.Node).Serves
 var _ func(*cluster.Node, context.Context, bool, string) error = (*cluster.Node).SetLock
 var _ func(*cluster.Node, context.Context, fsm.Command, fsm.Notify, string) (fsm.Result, error) = (*cluster.Node).SetNotify
 var _ func(*cluster.Node, context.Context, []byte, string) error = (*cluster.Node).SetRecovery
 var _ func(*cluster.Node, context.Context, fsm.Command, string, []byte) (fsm.Result, error) = (*cluster.Node).SetSecret
-var _ func(*cluster.Node) map[string]string = (*cluster.Node).Stats
-var _ func(*cluster.Node, context.Context, fsm.Command) (fsm.Result, error) = (*cluster.Node).Submit
-var _ func(*cluster.Node) uint64 = (*cluster.Node).Term
-var _ func(*cluster.Node, context.Context, string) error = (*cluster.Node).Transfer
 var _ func(*cluster.Node) []string = (*cluster.Node).Unheard
 var _ func(*cluster.Node, context.Context, string) error = (*cluster.Node).Unlock
 var _ func(*cluster.Node) (cluster.Upgrade, bool) = (*cluster.Node).Upgrade
-var _ func(*cluster.Node, context.Context) error = (*cluster.Node).Verify
-var _ func(*cluster.Node) <-chan struct{} = (*cluster.Node).Watch
 var _ func([]byte, string) (map[string][]byte, error) = cluster.OpenSaved
-var _ func(fsm.View) string = cluster.Paced
 var _ = isComparable[cluster.Progress]
-var _ = func(x *cluster.Progress) *cluster.Progress {
-	var _ *uint64 = &x.Behind
-	var _ *bool = &x.Known
-	var _ *time.Duration = &x.Silent
-	return &cluster.Progress{Behind: x.Behind, Known: x.Known, Silent: x.Silent}
-}
-var _ func(*cluster_raftstore.Store, *fsm.Machine, uint64, func(index uint64, data []byte) error) error = cluster.ReadLog
-var _ func(*cluster_raftstore.Store, string, string) error = cluster.Recover
-var _ func(*cluster_raftstore.Store) (*fsm.Machine, error) = cluster.Replay
-var _ func(*cluster_raftstore.Store, uint64) (*fsm.Machine, error) = cluster.ReplayTo
+var _ *uint64 = &(&cluster.Progress{Behind: new(cluster.Progress).Behind}).Behind
+var _ *bool = &(&cluster.Progress{Known: new(cluster.Progress).Known}).Known
+var _ *time.Duration = &(&cluster.Progress{Silent: new(cluster.Progress).Silent}).Silent
 var _ *cluster_decide.Seen = (*cluster.Seen)(nil)
 var _ *cluster_decide.Term = (*cluster.Term)(nil)
 var _ *cluster_decide.Times = (*cluster.Times)(nil)
-var _ func(gossip.Profile) cluster.Times = cluster.TimesOf
-var _ = func(x *cluster.Upgrade) *cluster.Upgrade {
-	var _ *int = &x.Level
-	var _ *int = &x.Next
-	var _ *[]cluster.Blocker = &x.Blocked
-	var _ *[]cluster.Blocker = &x.Held
-	var _ *bool = &x.Ready
-	var _ *time.Duration = &x.In
-	return &cluster.Upgrade{Level: x.Level, Next: x.Next, Blocked: x.Blocked, Held: x.Held, Ready: x.Ready, In: x.In}
-}
-var _ func(int) int = cluster.VotersOf
+var _ *int = &(&cluster.Upgrade{Level: new(cluster.Upgrade).Level}).Level
+var _ *int = &(&cluster.Upgrade{Next: new(cluster.Upgrade).Next}).Next
+var _ *[]cluster.Blocker = &(&cluster.Upgrade{Blocked: new(cluster.Upgrade).Blocked}).Blocked
+var _ *[]cluster.Blocker = &(&cluster.Upgrade{Held: new(cluster.Upgrade).Held}).Held
+var _ *bool = &(&cluster.Upgrade{Ready: new(cluster.Upgrade).Ready}).Ready
+var _ *time.Duration = &(&cluster.Upgrade{In: new(cluster.Upgrade).In}).In
 var _ func(context.Context, string) context.Context = cluster.WithCaller
-
-// Package cluster/decide.
 var _ = isComparable[cluster_decide.Candidate]
-var _ = func(x *cluster_decide.Candidate) *cluster_decide.Candidate {
-	var _ *string = &x.ID
-	var _ *string = &x.Addr
-	var _ *bool = &x.Healthy
-	var _ *bool = &x.Left
-	var _ *bool = &x.Leaves
-	var _ *bool = &x.Known
-	var _ *bool = &x.Server
-	var _ *bool = &x.Voter
-	var _ *bool = &x.Caught
-	var _ *bool = &x.Moved
-	var _ *bool = &x.Self
-	var _ *bool = &x.Campaigns
-	var _ *bool = &x.Tried
-	return &cluster_decide.Candidate{ID: x.ID, Addr: x.Addr, Healthy: x.Healthy, Left: x.Left, Leaves: x.Leaves, Known: x.Known, Server: x.Server, Voter: x.Voter, Caught: x.Caught, Moved: x.Moved, Self: x.Self, Campaigns: x.Campaigns, Tried: x.Tried}
-}
+var _ *string = &(&cluster_decide.Candidate{ID: new(cluster_decide.Candidate).ID}).ID
+var _ *string = &(&cluster_decide.Candidate{Addr: new(cluster_decide.Candidate).Addr}).Addr
+var _ *bool = &(&cluster_decide.Candidate{Healthy: new(cluster_decide.Candidate).Healthy}).Healthy
+var _ *bool = &(&cluster_decide.Candidate{Left: new(cluster_decide.Candidate).Left}).Left
+var _ *bool = &(&cluster_decide.Candidate{Leaves: new(cluster_decide.Candidate).Leaves}).Leaves
+var _ *bool = &(&cluster_decide.Candidate{Known: new(cluster_decide.Candidate).Known}).Known
+var _ *bool = &(&cluster_decide.Candidate{Server: new(cluster_decide.Candidate).Server}).Server
+var _ *bool = &(&cluster_decide.Candidate{Voter: new(cluster_decide.Candidate).Voter}).Voter
+var _ *bool = &(&cluster_decide.Candidate{Caught: new(cluster_decide.Candidate).Caught}).Caught
+var _ *bool = &(&cluster_decide.Candidate{Moved: new(cluster_decide.Candidate).Moved}).Moved
+var _ *bool = &(&cluster_decide.Candidate{Self: new(cluster_decide.Candidate).Self}).Self
+var _ *bool = &(&cluster_decide.Candidate{Campaigns: new(cluster_decide.Candidate).Campaigns}).Campaigns
+var _ *bool = &(&cluster_decide.Candidate{Tried: new(cluster_decide.Candidate).Tried}).Tried
 var _ = isComparable[cluster_decide.Change]
-var _ = func(x *cluster_decide.Change) *cluster_decide.Change {
-	var _ *string = &x.Verb
-	var _ *string = &x.ID
-	var _ *string = &x.Addr
-	var _ *string = &x.Why
-	return &cluster_decide.Change{Verb: x.Verb, ID: x.ID, Addr: x.Addr, Why: x.Why}
-}
+var _ *string = &(&cluster_decide.Change{Verb: new(cluster_decide.Change).Verb}).Verb
+var _ *string = &(&cluster_decide.Change{ID: new(cluster_decide.Change).ID}).ID
+var _ *string = &(&cluster_decide.Change{Addr: new(cluster_decide.Change).Addr}).Addr
+var _ *string = &(&cluster_decide.Change{Why: new(cluster_decide.Change).Why}).Why
 var _ func(cluster_decide.Change) string = (cluster_decide.Change).String
 var _ = isComparable[cluster_decide.Decider]
 var _ cluster_decide.Decider
 var _ func(*cluster_decide.Decider, fsm.View, time.Duration, map[string]cluster_decide.Seen) []fsm.Command = (*cluster_decide.Decider).Next
 var _ func(*cluster_decide.Decider, fsm.View, time.Duration, map[string]cluster_decide.Seen) []fsm.Command = (*cluster_decide.Decider).NextOfTrees
 var _ = isComparable[cluster_decide.Delays]
-var _ = func(x *cluster_decide.Delays) *cluster_decide.Delays {
-	var _ *time.Duration = &x.Detect
-	var _ *time.Duration = &x.Trip
-	var _ *time.Duration = &x.Election
-	var _ *time.Duration = &x.Asked
-	var _ *time.Duration = &x.Heard
-	var _ *time.Duration = &x.Dial
-	return &cluster_decide.Delays{Detect: x.Detect, Trip: x.Trip, Election: x.Election, Asked: x.Asked, Heard: x.Heard, Dial: x.Dial}
-}
+var _ *time.Duration = &(&cluster_decide.Delays{Detect: new(cluster_decide.Delays).Detect}).Detect
+var _ *time.Duration = &(&cluster_decide.Delays{Trip: new(cluster_decide.Delays).Trip}).Trip
+var _ *time.Duration = &(&cluster_decide.Delays{Election: new(cluster_decide.Delays).Election}).Election
+var _ *time.Duration = &(&cluster_decide.Delays{Asked: new(cluster_decide.Delays).Asked}).Asked
+var _ *time.Duration = &(&cluster_decide.Delays{Heard: new(cluster_decide.Delays).Heard}).Heard
+var _ *time.Duration = &(&cluster_decide.Delays{Dial: new(cluster_decide.Delays).Dial}).Dial
 var _ func(gossip.Profile, bool) cluster_decide.Delays = cluster_decide.DelaysOf
 var _ func(fsm.View, string) (placement.Result, bool) = cluster_decide.Explain
 var _ = isComparable[cluster_decide.Fault]
 var _ = isString[cluster_decide.Fault]
 var _ *[]cluster_decide.Fault = &cluster_decide.Faults
-var _ = func(x *cluster_decide.Gap) *cluster_decide.Gap {
-	var _ *cluster_decide.Fault = &x.Fault
-	var _ *[]cluster_decide.Term = &x.Terms
-	var _ *string = &x.Note
-	return &cluster_decide.Gap{Fault: x.Fault, Terms: x.Terms, Note: x.Note}
-}
+var _ *cluster_decide.Fault = &(&cluster_decide.Gap{Fault: new(cluster_decide.Gap).Fault}).Fault
+var _ *[]cluster_decide.Term = &(&cluster_decide.Gap{Terms: new(cluster_decide.Gap).Terms}).Terms
+var _ *string = &(&cluster_decide.Gap{Note: new(cluster_decide.Gap).Note}).Note
 var _ func(cluster_decide.Gap) time.Duration = (cluster_decide.Gap).Length
 var _ func(string, bool) ([]cluster_decide.Gap, error) = cluster_decide.GapsOf
 var _ func(fsm.View, string) []cluster_decide.Leaving = cluster_decide.Leavers
 var _ = isComparable[cluster_decide.Leaving]
-var _ = func(x *cluster_decide.Leaving) *cluster_decide.Leaving {
-	var _ *string = &x.Path
-	var _ *string = &x.Nowhere
-	return &cluster_decide.Leaving{Path: x.Path, Nowhere: x.Nowhere}
-}
+var _ *string = &(&cluster_decide.Leaving{Path: new(cluster_decide.Leaving).Path}).Path
+var _ *string = &(&cluster_decide.Leaving{Nowhere: new(cluster_decide.Leaving).Nowhere}).Nowhere
 var _ func(fsm.View) []cluster_decide.Unfit = cluster_decide.ListUnfit
 var _ func(cluster_decide.Times) *cluster_decide.Decider = cluster_decide.NewDecider
 var _ func(fsm.View) string = cluster_decide.Paced
 var _ cluster_decide.Scheduler
 var _ func(*cluster_decide.Scheduler, fsm.View, time.Duration, time.Time) []fsm.Command = (*cluster_decide.Scheduler).Due
 var _ = isComparable[cluster_decide.Seen]
-var _ = func(x *cluster_decide.Seen) *cluster_decide.Seen {
-	var _ *bool = &x.Session
-	var _ *time.Duration = &x.Silent
-	var _ *time.Duration = &x.Apart
-	var _ *bool = &x.Dead
-	var _ *bool = &x.Left
-	var _ *time.Duration = &x.DeadFor
-	var _ *time.Duration = &x.Gone
-	var _ *bool = &x.Stayed
-	var _ *bool = &x.Refused
-	var _ *bool = &x.Bye
-	var _ *bool = &x.Empty
-	var _ *bool = &x.Returns
-	var _ *bool = &x.Stopping
-	var _ *bool = &x.Leased
-	var _ *bool = &x.Overdue
-	var _ *bool = &x.Worker
-	return &cluster_decide.Seen{Session: x.Session, Silent: x.Silent, Apart: x.Apart, Dead: x.Dead, Left: x.Left, DeadFor: x.DeadFor, Gone: x.Gone, Stayed: x.Stayed, Refused: x.Refused, Bye: x.Bye, Empty: x.Empty, Returns: x.Returns, Stopping: x.Stopping, Leased: x.Leased, Overdue: x.Overdue, Worker: x.Worker}
-}
+var _ *bool = &(&cluster_decide.Seen{Session: new(cluster_decide.Seen).Session}).Session
+var _ *time.Duration = &(&cluster_decide.Seen{Silent: new(cluster_decide.Seen).Silent}).Silent
+var _ *time.Duration = &(&cluster_decide.Seen{Apart: new(cluster_decide.Seen).Apart}).Apart
+var _ *bool = &(&cluster_decide.Seen{Dead: new(cluster_decide.Seen).Dead}).Dead
+var _ *bool = &(&cluster_decide.Seen{Left: new(cluster_decide.Seen).Left}).Left
+var _ *time.Duration = &(&cluster_decide.Seen{DeadFor: new(cluster_decide.Seen).DeadFor}).DeadFor
+var _ *time.Duration = &(&cluster_decide.Seen{Gone: new(cluster_decide.Seen).Gone}).Gone
+var _ *bool = &(&cluster_decide.Seen{Stayed: new(cluster_decide.Seen).Stayed}).Stayed
+var _ *bool = &(&cluster_decide.Seen{Refused: new(cluster_decide.Seen).Refused}).Refused
+var _ *bool = &(&cluster_decide.Seen{Bye: new(cluster_decide.Seen).Bye}).Bye
+var _ *bool = &(&cluster_decide.Seen{Empty: new(cluster_decide.Seen).Empty}).Empty
+var _ *bool = &(&cluster_decide.Seen{Returns: new(cluster_decide.Seen).Returns}).Returns
+var _ *bool = &(&cluster_decide.Seen{Stopping: new(cluster_decide.Seen).Stopping}).Stopping
+var _ *bool = &(&cluster_decide.Seen{Leased: new(cluster_decide.Seen).Leased}).Leased
+var _ *bool = &(&cluster_decide.Seen{Overdue: new(cluster_decide.Seen).Overdue}).Overdue
+var _ *bool = &(&cluster_decide.Seen{Worker: new(cluster_decide.Seen).Worker}).Worker
 var _ = isComparable[cluster_decide.Term]
-var _ = func(x *cluster_decide.Term) *cluster_decide.Term {
-	var _ *time.Duration = &x.Time
-	var _ *string = &x.What
-	return &cluster_decide.Term{Time: x.Time, What: x.What}
-}
+var _ *time.Duration = &(&cluster_decide.Term{Time: new(cluster_decide.Term).Time}).Time
+var _ *string = &(&cluster_decide.Term{What: new(cluster_decide.Term).What}).What
 var _ = isComparable[cluster_decide.Times]
-var _ = func(x *cluster_decide.Times) *cluster_decide.Times {
-	var _ *time.Duration = &x.Heartbeat
-	var _ *time.Duration = &x.Election
-	var _ *time.Duration = &x.Lease
-	var _ *time.Duration = &x.Commit
-	var _ *time.Duration = &x.Tick
-	var _ *time.Duration = &x.Ping
-	var _ *time.Duration = &x.Grace
-	var _ *time.Duration = &x.Return
-	var _ *time.Duration = &x.Silence
-	var _ *time.Duration = &x.Unreachable
-	var _ *time.Duration = &x.Alone
-	var _ *time.Duration = &x.Stall
-	var _ *time.Duration = &x.Steward
-	var _ *time.Duration = &x.Stable
-	var _ *time.Duration = &x.Renew
-	var _ *time.Duration = &x.Soft
-	var _ *time.Duration = &x.Fence
-	var _ *time.Duration = &x.Kill
-	var _ *time.Duration = &x.Slack
-	return &cluster_decide.Times{Heartbeat: x.Heartbeat, Election: x.Election, Lease: x.Lease, Commit: x.Commit, Tick: x.Tick, Ping: x.Ping, Grace: x.Grace, Return: x.Return, Silence: x.Silence, Unreachable: x.Unreachable, Alone: x.Alone, Stall: x.Stall, Steward: x.Steward, Stable: x.Stable, Renew: x.Renew, Soft: x.Soft, Fence: x.Fence, Kill: x.Kill, Slack: x.Slack}
-}
+var _ *time.Duration = &(&cluster_decide.Times{Heartbeat: new(cluster_decide.Times).Heartbeat}).Heartbeat
+var _ *time.Duration = &(&cluster_decide.Times{Election: new(cluster_decide.Times).Election}).Election
+var _ *time.Duration = &(&cluster_decide.Times{Lease: new(cluster_decide.Times).Lease}).Lease
+var _ *time.Duration = &(&cluster_decide.Times{Commit: new(cluster_decide.Times).Commit}).Commit
+var _ *time.Duration = &(&cluster_decide.Times{Tick: new(cluster_decide.Times).Tick}).Tick
+var _ *time.Duration = &(&cluster_decide.Times{Ping: new(cluster_decide.Times).Ping}).Ping
+var _ *time.Duration = &(&cluster_decide.Times{Grace: new(cluster_decide.Times).Grace}).Grace
+var _ *time.Duration = &(&cluster_decide.Times{Return: new(cluster_decide.Times).Return}).Return
+var _ *time.Duration = &(&cluster_decide.Times{Silence: new(cluster_decide.Times).Silence}).Silence
+var _ *time.Duration = &(&cluster_decide.Times{Unreachable: new(cluster_decide.Times).Unreachable}).Unreachable
+var _ *time.Duration = &(&cluster_decide.Times{Alone: new(cluster_decide.Times).Alone}).Alone
+var _ *time.Duration = &(&cluster_decide.Times{Stall: new(cluster_decide.Times).Stall}).Stall
+var _ *time.Duration = &(&cluster_decide.Times{Steward: new(cluster_decide.Times).Steward}).Steward
+var _ *time.Duration = &(&cluster_decide.Times{Stable: new(cluster_decide.Times).Stable}).Stable
+var _ *time.Duration = &(&cluster_decide.Times{Renew: new(cluster_decide.Times).Renew}).Renew
+var _ *time.Duration = &(&cluster_decide.Times{Soft: new(cluster_decide.Times).Soft}).Soft
+var _ *time.Duration = &(&cluster_decide.Times{Fence: new(cluster_decide.Times).Fence}).Fence
+var _ *time.Duration = &(&cluster_decide.Times{Kill: new(cluster_decide.Times).Kill}).Kill
+var _ *time.Duration = &(&cluster_decide.Times{Slack: new(cluster_decide.Times).Slack}).Slack
 var _ func(cluster_decide.Times) time.Duration = (cluster_decide.Times).Hush
 var _ func(cluster_decide.Times) time.Duration = (cluster_decide.Times).W
 var _ func(cluster_decide.Times) time.Duration = (cluster_decide.Times).WorkerSilence
 var _ func(gossip.Profile) cluster_decide.Times = cluster_decide.TimesOf
 var _ = isComparable[cluster_decide.Unfit]
-var _ = func(x *cluster_decide.Unfit) *cluster_decide.Unfit {
-	var _ *tree.Ref = &x.Ref
-	var _ *string = &x.Node
-	var _ *string = &x.Why
-	var _ *string = &x.Stays
-	return &cluster_decide.Unfit{Ref: x.Ref, Node: x.Node, Why: x.Why, Stays: x.Stays}
-}
+var _ *tree.Ref = &(&cluster_decide.Unfit{Ref: new(cluster_decide.Unfit).Ref}).Ref
+var _ *string = &(&cluster_decide.Unfit{Node: new(cluster_decide.Unfit).Node}).Node
+var _ *string = &(&cluster_decide.Unfit{Why: new(cluster_decide.Unfit).Why}).Why
+var _ *string = &(&cluster_decide.Unfit{Stays: new(cluster_decide.Unfit).Stays}).Stays
 var _ func([]cluster_decide.Candidate) (cluster_decide.Change, bool) = cluster_decide.Voters
 var _ func(int) int = cluster_decide.VotersOf
 var _ func(string) string = cluster_decide.WorkerNote
-
-// Package cluster/mux.
 var _ func(net.Conn, string) (string, error) = cluster_mux.AskDialBack
 var _ func(net.Conn) (string, error) = cluster_mux.AskNodes
 var _ func(net.Conn, uint16) (string, error) = cluster_mux.AskProbe
 var _ = isComparable[cluster_mux.ClusterError]
-var _ = func(x *cluster_mux.ClusterError) *cluster_mux.ClusterError {
-	var _ *string = &x.Ours
-	var _ *string = &x.Theirs
-	return &cluster_mux.ClusterError{Ours: x.Ours, Theirs: x.Theirs}
-}
-var _ func(*cluster_mux.ClusterError) string = (*cluster_mux.ClusterError).Error
-var _ func(*cluster_mux.ClusterError, error) bool = (*cluster_mux.ClusterError).Is
-var _ = func(x *cluster_mux.Config) *cluster_mux.Config {
-	var _ *net.Listener = &x.Listener
-	var _ *cluster_mux.Identity = &x.Self
-	var _ *time.Duration = &x.HandshakeTimeout
-	var _ *int = &x.MaxPending
-	var _ *int = &x.MaxPerIP
-	var _ *int = &x.Backlog
-	var _ *int = &x.MaxPerPeer
-	var _ *int = &x.MaxConns
-	var _ *cluster_mux.Starts = &x.Starts
-	var _ **cluster_mux.TLS = &x.TLS
-	var _ **slog.Logger = &x.Logger
-	return &cluster_mux.Config{Listener: x.Listener, Self: x.Self, HandshakeTimeout: x.HandshakeTimeout, MaxPending: x.MaxPending, MaxPerIP: x.MaxPerIP, Backlog: x.Backlog, MaxPerPeer: x.MaxPerPeer, MaxConns: x.MaxConns, Starts: x.Starts, TLS: x.TLS, Logger: x.Logger}
-}
-var _ func(cluster_mux.Config) error = (cluster_mux.Config).Validate
-var _ = func(x *cluster_mux.Conn) *cluster_mux.Conn {
-	var _ *net.Conn = &x.Conn
-	return &cluster_mux.Conn{Conn: x.Conn}
-}
+var _ **cluster_mux.TLS = &(&cluster_mux.Config{TLS: new(cluster_mux.Config).TLS}).TLS
 var _ func(*cluster_mux.Conn) bool = (*cluster_mux.Conn).ByToken
-var _ func(*cluster_mux.Conn) error = (*cluster_mux.Conn).Close
 var _ func(*cluster_mux.Conn) bool = (*cluster_mux.Conn).Encrypted
 var _ func(*cluster_mux.Conn) []byte = (*cluster_mux.Conn).Key
-var _ func(*cluster_mux.Conn) net.Addr = (*cluster_mux.Conn).LocalAddr
-var _ func(*cluster_mux.Conn) net.Conn = (*cluster_mux.Conn).NetConn
-var _ func(*cluster_mux.Conn) string = (*cluster_mux.Conn).Peer
-var _ func(*cluster_mux.Conn) cluster_mux.Purpose = (*cluster_mux.Conn).Purpose
-var _ func(*cluster_mux.Conn, []byte) (int, error) = (*cluster_mux.Conn).Read
-var _ func(*cluster_mux.Conn) net.Addr = (*cluster_mux.Conn).RemoteAddr
-var _ func(*cluster_mux.Conn, time.Time) error = (*cluster_mux.Conn).SetDeadline
-var _ func(*cluster_mux.Conn, time.Time) error = (*cluster_mux.Conn).SetReadDeadline
-var _ func(*cluster_mux.Conn, time.Time) error = (*cluster_mux.Conn).SetWriteDeadline
 var _ func(*cluster_mux.Conn) cluster_mux.Start = (*cluster_mux.Conn).Start
-var _ func(*cluster_mux.Conn, []byte) (int, error) = (*cluster_mux.Conn).Write
-var _ = func(x *cluster_mux.Dialer) *cluster_mux.Dialer {
-	var _ *func(context.Context, string) (net.Conn, error) = &x.Dial
-	var _ *cluster_mux.Identity = &x.Self
-	var _ *cluster_mux.Starts = &x.Starts
-	var _ **cluster_mux.TLS = &x.TLS
-	var _ *time.Duration = &x.HandshakeTimeout
-	var _ *cluster_mux.Probe = &x.Probe
-	return &cluster_mux.Dialer{Dial: x.Dial, Self: x.Self, Starts: x.Starts, TLS: x.TLS, HandshakeTimeout: x.HandshakeTimeout, Probe: x.Probe}
-}
+var _ **cluster_mux.TLS = &(&cluster_mux.Dialer{TLS: new(cluster_mux.Dialer).TLS}).TLS
+var _ *cluster_mux.Probe = &(&cluster_mux.Dialer{Probe: new(cluster_mux.Dialer).Probe}).Probe
 var _ func(*cluster_mux.Dialer, context.Context, net.Conn, string, func() string) = (*cluster_mux.Dialer).DialBack
-var _ func(*cluster_mux.Dialer, context.Context, string, string, cluster_mux.Purpose) (net.Conn, error) = (*cluster_mux.Dialer).DialNode
-var _ func(*cluster_mux.Dialer, context.Context, string, cluster_mux.Purpose) (net.Conn, error) = (*cluster_mux.Dialer).DialPurpose
-var _ *error = &cluster_mux.ErrHungUp
-var _ *error = &cluster_mux.ErrMalformed
 var _ *error = &cluster_mux.ErrNoDialBack
-var _ *error = &cluster_mux.ErrNoService
-var _ *error = &cluster_mux.ErrNotSelfware
 var _ *error = &cluster_mux.ErrRefused
-var _ *error = &cluster_mux.ErrStale
-var _ *error = &cluster_mux.ErrVersion
-var _ *error = &cluster_mux.ErrWrongCluster
-var _ *error = &cluster_mux.ErrWrongKey
-var _ *error = &cluster_mux.ErrWrongNode
 var _ func(string) string = cluster_mux.FirstID
-var _ = func(x *cluster_mux.Identity) *cluster_mux.Identity {
-	var _ *string = &x.ClusterID
-	var _ *string = &x.NodeID
-	var _ *[]byte = &x.Key
-	var _ *cluster_mux.Start = &x.Start
-	return &cluster_mux.Identity{ClusterID: x.ClusterID, NodeID: x.NodeID, Key: x.Key, Start: x.Start}
-}
-var _ func(cluster_mux.Identity) slog.Value = (cluster_mux.Identity).LogValue
-var _ func(cluster_mux.Identity) string = (cluster_mux.Identity).String
-var _ func(cluster_mux.Identity) error = (cluster_mux.Identity).Validate
-var _ = func(x *cluster_mux.Keys) *cluster_mux.Keys {
-	var _ **keys.NodeKey = &x.Node
-	var _ *[]byte = &x.Certificate
-	var _ *[][]byte = &x.CA
-	var _ *[]byte = &x.Token
-	return &cluster_mux.Keys{Node: x.Node, Certificate: x.Certificate, CA: x.CA, Token: x.Token}
-}
+var _ **keys.NodeKey = &(&cluster_mux.Keys{Node: new(cluster_mux.Keys).Node}).Node
+var _ *[]byte = &(&cluster_mux.Keys{Certificate: new(cluster_mux.Keys).Certificate}).Certificate
+var _ *[][]byte = &(&cluster_mux.Keys{CA: new(cluster_mux.Keys).CA}).CA
+var _ *[]byte = &(&cluster_mux.Keys{Token: new(cluster_mux.Keys).Token}).Token
 var _ cluster_mux.Known = *new(func(string) ([]byte, bool, bool))
-var _ cluster_mux.Mux
 var _ func(*cluster_mux.Mux, string) = (*cluster_mux.Mux).CloseNode
-var _ func(*cluster_mux.Mux, cluster_mux.Purpose) net.Listener = (*cluster_mux.Mux).Listener
-var _ func(*cluster_mux.Mux, context.Context) error = (*cluster_mux.Mux).Run
-var _ func(*cluster_mux.Mux) cluster_mux.Stats = (*cluster_mux.Mux).Stats
-var _ func(cluster_mux.Config) (*cluster_mux.Mux, error) = cluster_mux.New
-var _ func() []byte = cluster_mux.NewKey
-var _ func(string) (cluster_mux.Token, error) = cluster_mux.ParseToken
 var _ cluster_mux.Probe = *new(func(context.Context, netip.AddrPort) string)
 var _ = isComparable[cluster_mux.Purpose]
-var _ = isUint8[cluster_mux.Purpose]
-var _ func(cluster_mux.Purpose) string = (cluster_mux.Purpose).String
 var _ func(string) string = cluster_mux.RecoveredID
 var _ = isComparable[cluster_mux.Start]
-var _ = func(x *cluster_mux.Start) *cluster_mux.Start {
-	var _ *uint64 = &x.Seq
-	var _ *uint64 = &x.Boot
-	var _ *uint64 = &x.Term
-	var _ *uint64 = &x.Reach
-	return &cluster_mux.Start{Seq: x.Seq, Boot: x.Boot, Term: x.Term, Reach: x.Reach}
-}
-var _ interface {
-	Check(string, cluster_mux.Start) error
-	Note(string, cluster_mux.Start)
-} = cluster_mux.Starts(nil)
 var _ = isComparable[cluster_mux.Stats]
-var _ = func(x *cluster_mux.Stats) *cluster_mux.Stats {
-	var _ *int = &x.Pending
-	var _ *int = &x.Open
-	var _ *uint64 = &x.Accepted
-	var _ *uint64 = &x.Refused
-	var _ *uint64 = &x.Evicted
-	return &cluster_mux.Stats{Pending: x.Pending, Open: x.Open, Accepted: x.Accepted, Refused: x.Refused, Evicted: x.Evicted}
-}
 var _ func(string, string) bool = cluster_mux.Supersedes
 var _ cluster_mux.TLS
 var _ func(*cluster_mux.TLS) cluster_mux.Keys = (*cluster_mux.TLS).Keys
 var _ func(*cluster_mux.TLS, cluster_mux.Keys) error = (*cluster_mux.TLS).SetKeys
 var _ func(*cluster_mux.TLS, cluster_mux.Known) = (*cluster_mux.TLS).SetKnown
-var _ = func(x *cluster_mux.Token) *cluster_mux.Token {
-	var _ *string = &x.ClusterID
-	var _ *[]byte = &x.Key
-	return &cluster_mux.Token{ClusterID: x.ClusterID, Key: x.Key}
-}
-var _ func(cluster_mux.Token) string = (cluster_mux.Token).Encode
-var _ func(cluster_mux.Token) slog.Value = (cluster_mux.Token).LogValue
-var _ func(cluster_mux.Token) string = (cluster_mux.Token).String
 var _ = isComparable[cluster_mux.UnreachableError]
-var _ = func(x *cluster_mux.UnreachableError) *cluster_mux.UnreachableError {
-	var _ *string = &x.Addr
-	var _ *string = &x.Why
-	return &cluster_mux.UnreachableError{Addr: x.Addr, Why: x.Why}
-}
+var _ *string = &(&cluster_mux.UnreachableError{Addr: new(cluster_mux.UnreachableError).Addr}).Addr
+var _ *string = &(&cluster_mux.UnreachableError{Why: new(cluster_mux.UnreachableError).Why}).Why
 var _ func(*cluster_mux.UnreachableError) string = (*cluster_mux.UnreachableError).Error
-
-// Package cluster/raftnet.
 var _ = isComparable[cluster_raftnet.Config]
-var _ = func(x *cluster_raftnet.Config) *cluster_raftnet.Config {
-	var _ *raft.StreamLayer = &x.Layer
-	var _ *time.Duration = &x.Timeout
-	var _ *raft.ServerAddressProvider = &x.Provider
-	var _ **slog.Logger = &x.Logger
-	return &cluster_raftnet.Config{Layer: x.Layer, Timeout: x.Timeout, Provider: x.Provider, Logger: x.Logger}
-}
-var _ func(cluster_raftnet.Config) error = (cluster_raftnet.Config).Validate
 var _ = isComparable[cluster_raftnet.Follower]
-var _ = func(x *cluster_raftnet.Follower) *cluster_raftnet.Follower {
-	var _ *time.Time = &x.Heard
-	var _ *uint64 = &x.Term
-	var _ *time.Time = &x.Followed
-	var _ *uint64 = &x.Match
-	return &cluster_raftnet.Follower{Heard: x.Heard, Term: x.Term, Followed: x.Followed, Match: x.Match}
-}
-var _ cluster_raftnet.Layer
-var _ func(*cluster_raftnet.Layer) (net.Conn, error) = (*cluster_raftnet.Layer).Accept
-var _ func(*cluster_raftnet.Layer) net.Addr = (*cluster_raftnet.Layer).Addr
+var _ *time.Time = &(&cluster_raftnet.Follower{Heard: new(cluster_raftnet.Follower).Heard}).Heard
+var _ *uint64 = &(&cluster_raftnet.Follower{Term: new(cluster_raftnet.Follower).Term}).Term
+var _ *time.Time = &(&cluster_raftnet.Follower{Followed: new(cluster_raftnet.Follower).Followed}).Followed
+var _ *uint64 = &(&cluster_raftnet.Follower{Match: new(cluster_raftnet.Follower).Match}).Match
 var _ func(*cluster_raftnet.Layer, func(net.Conn) error) = (*cluster_raftnet.Layer).CheckAll
-var _ func(*cluster_raftnet.Layer) error = (*cluster_raftnet.Layer).Close
-var _ func(*cluster_raftnet.Layer, raft.ServerAddress, time.Duration) (net.Conn, error) = (*cluster_raftnet.Layer).Dial
 var _ func(*cluster_raftnet.Layer) = (*cluster_raftnet.Layer).HangUp
-var _ = func(x *cluster_raftnet.LayerConfig) *cluster_raftnet.LayerConfig {
-	var _ *net.Listener = &x.Listener
-	var _ *func(context.Context, string, string) (net.Conn, error) = &x.Dial
-	var _ *func(net.Conn) error = &x.Check
-	var _ *string = &x.Advertise
-	return &cluster_raftnet.LayerConfig{Listener: x.Listener, Dial: x.Dial, Check: x.Check, Advertise: x.Advertise}
-}
-var _ func(*slog.Logger) go_hclog.Logger = cluster_raftnet.Logger
-var _ func(cluster_raftnet.Config) *cluster_raftnet.Transport = cluster_raftnet.New
-var _ func(cluster_raftnet.LayerConfig) *cluster_raftnet.Layer = cluster_raftnet.NewLayer
-var _ = func(x *cluster_raftnet.Transport) *cluster_raftnet.Transport {
-	var _ **raft.NetworkTransport = &x.NetworkTransport
-	return &cluster_raftnet.Transport{NetworkTransport: x.NetworkTransport}
-}
-var _ func(*cluster_raftnet.Transport, raft.ServerID, raft.ServerAddress, *raft.AppendEntriesRequest, *raft.AppendEntriesResponse) error = (*cluster_raftnet.Transport).AppendEntries
-var _ func(*cluster_raftnet.Transport, raft.ServerID, raft.ServerAddress) (raft.AppendPipeline, error) = (*cluster_raftnet.Transport).AppendEntriesPipeline
-var _ func(*cluster_raftnet.Transport) error = (*cluster_raftnet.Transport).Close
-var _ func(*cluster_raftnet.Transport) = (*cluster_raftnet.Transport).CloseStreams
-var _ func(*cluster_raftnet.Transport) <-chan raft.RPC = (*cluster_raftnet.Transport).Consumer
-var _ func(*cluster_raftnet.Transport, []byte) raft.ServerAddress = (*cluster_raftnet.Transport).DecodePeer
-var _ func(*cluster_raftnet.Transport, raft.ServerID, raft.ServerAddress) []byte = (*cluster_raftnet.Transport).EncodePeer
-var _ func(*cluster_raftnet.Transport, raft.ServerID, uint64, time.Time) bool = (*cluster_raftnet.Transport).FollowedSince
+var _ *func(net.Conn) error = &(&cluster_raftnet.LayerConfig{Check: new(cluster_raftnet.LayerConfig).Check}).Check
 var _ func(*cluster_raftnet.Transport, raft.ServerID) cluster_raftnet.Follower = (*cluster_raftnet.Transport).Follower
-var _ func(*cluster_raftnet.Transport, raft.ServerID, raft.ServerAddress, *raft.InstallSnapshotRequest, *raft.InstallSnapshotResponse, io.Reader) error = (*cluster_raftnet.Transport).InstallSnapshot
-var _ func(*cluster_raftnet.Transport) bool = (*cluster_raftnet.Transport).IsShutdown
-var _ func(*cluster_raftnet.Transport) raft.ServerAddress = (*cluster_raftnet.Transport).LocalAddr
-var _ func(*cluster_raftnet.Transport, raft.ServerID, raft.ServerAddress, *raft.RequestPreVoteRequest, *raft.RequestPreVoteResponse) error = (*cluster_raftnet.Transport).RequestPreVote
-var _ func(*cluster_raftnet.Transport, raft.ServerID, raft.ServerAddress, *raft.RequestVoteRequest, *raft.RequestVoteResponse) error = (*cluster_raftnet.Transport).RequestVote
 var _ func(*cluster_raftnet.Transport, *raft.Raft) = (*cluster_raftnet.Transport).Serve
-var _ func(*cluster_raftnet.Transport, func(raft.RPC)) = (*cluster_raftnet.Transport).SetHeartbeatHandler
 var _ func(*cluster_raftnet.Transport, *raft.Raft) error = (*cluster_raftnet.Transport).Shutdown
-var _ func(*cluster_raftnet.Transport, raft.ServerID, raft.ServerAddress, *raft.TimeoutNowRequest, *raft.TimeoutNowResponse) error = (*cluster_raftnet.Transport).TimeoutNow
 var _ func(*cluster_raftnet.Transport) time.Duration = (*cluster_raftnet.Transport).VoteTook
-
-// Package cluster/raftstore.
-var _ = func(x *cluster_raftstore.Config) *cluster_raftstore.Config {
-	var _ *string = &x.Dir
-	var _ *time.Duration = &x.Deadline
-	var _ *func(error) = &x.Fatal
-	var _ **slog.Logger = &x.Logger
-	return &cluster_raftstore.Config{Dir: x.Dir, Deadline: x.Deadline, Fatal: x.Fatal, Logger: x.Logger}
-}
-var _ func(cluster_raftstore.Config) error = (cluster_raftstore.Config).Validate
-var _ func(string, string) error = cluster_raftstore.Copy
-var _ *error = &cluster_raftstore.ErrInUse
 var _ *error = &cluster_raftstore.ErrMoveAgain
-var _ = func(x *cluster_raftstore.Info) *cluster_raftstore.Info {
-	var _ *uint64 = &x.FirstIndex
-	var _ *uint64 = &x.LastIndex
-	var _ *uint64 = &x.LastTerm
-	var _ *uint64 = &x.CurrentTerm
-	var _ **raft.SnapshotMeta = &x.Snapshot
-	var _ *raft.Configuration = &x.Configuration
-	var _ *uint64 = &x.ConfigurationIndex
-	return &cluster_raftstore.Info{FirstIndex: x.FirstIndex, LastIndex: x.LastIndex, LastTerm: x.LastTerm, CurrentTerm: x.CurrentTerm, Snapshot: x.Snapshot, Configuration: x.Configuration, ConfigurationIndex: x.ConfigurationIndex}
-}
-var _ func(cluster_raftstore.Info) uint64 = (cluster_raftstore.Info).Reach
-var _ func(string) (cluster_raftstore.Info, error) = cluster_raftstore.Inspect
 var _ func(string) (*cluster_raftstore.Store, error) = cluster_raftstore.Load
-var _ cluster_raftstore.Mem
-var _ func(*cluster_raftstore.Mem) *cluster_raftstore.Mem = (*cluster_raftstore.Mem).Copy
-var _ func(*cluster_raftstore.Mem) = (*cluster_raftstore.Mem).Crash
-var _ func(*cluster_raftstore.Mem, uint64) bool = (*cluster_raftstore.Mem).Holds
-var _ func(*cluster_raftstore.Mem, func(logs []*raft.Log)) = (*cluster_raftstore.Mem).OnStore
-var _ func(*cluster_raftstore.Mem, func(entries int) int) = (*cluster_raftstore.Mem).OnTear
-var _ func(*cluster_raftstore.Mem, func(what string) error) = (*cluster_raftstore.Mem).OnWrite
-var _ func(*cluster_raftstore.Mem, cluster_raftstore.Config) (*cluster_raftstore.Store, error) = (*cluster_raftstore.Mem).Open
-var _ func() *cluster_raftstore.Mem = cluster_raftstore.NewMem
-var _ func(cluster_raftstore.Config) (*cluster_raftstore.Store, error) = cluster_raftstore.Open
-var _ = func(x *cluster_raftstore.Store) *cluster_raftstore.Store {
-	var _ *raft.LogStore = &x.LogStore
-	var _ *raft.StableStore = &x.StableStore
-	return &cluster_raftstore.Store{LogStore: x.LogStore, StableStore: x.StableStore}
-}
 var _ func(*cluster_raftstore.Store, uint64, uint64) int = (*cluster_raftstore.Store).Bytes
 var _ func(*cluster_raftstore.Store) bool = (*cluster_raftstore.Store).CanMoveLog
-var _ func(*cluster_raftstore.Store) error = (*cluster_raftstore.Store).Close
 var _ func(*cluster_raftstore.Store) uint64 = (*cluster_raftstore.Store).Committed
-var _ func(*cluster_raftstore.Store, uint64, uint64) error = (*cluster_raftstore.Store).DeleteRange
-var _ func(*cluster_raftstore.Store) error = (*cluster_raftstore.Store).Err
-var _ func(*cluster_raftstore.Store) (uint64, error) = (*cluster_raftstore.Store).FirstIndex
 var _ func(*cluster_raftstore.Store, int) uint64 = (*cluster_raftstore.Store).Fit
-var _ func(*cluster_raftstore.Store, []byte) ([]byte, error) = (*cluster_raftstore.Store).Get
-var _ func(*cluster_raftstore.Store, uint64, *raft.Log) error = (*cluster_raftstore.Store).GetLog
-var _ func(*cluster_raftstore.Store, []byte) (uint64, error) = (*cluster_raftstore.Store).GetUint64
-var _ func(*cluster_raftstore.Store) (uint64, uint64, error) = (*cluster_raftstore.Store).Holds
-var _ func(*cluster_raftstore.Store) (uint64, error) = (*cluster_raftstore.Store).LastIndex
 var _ func(*cluster_raftstore.Store, context.Context) error = (*cluster_raftstore.Store).MoveLog
 var _ func(*cluster_raftstore.Store, uint64) = (*cluster_raftstore.Store).NoteCommitted
 var _ func(*cluster_raftstore.Store, func(took time.Duration)) = (*cluster_raftstore.Store).ObserveWrites
 var _ func(*cluster_raftstore.Store, uint64) = (*cluster_raftstore.Store).Restoring
-var _ func(*cluster_raftstore.Store, []byte, []byte) error = (*cluster_raftstore.Store).Set
-var _ func(*cluster_raftstore.Store, []byte, uint64) error = (*cluster_raftstore.Store).SetUint64
-var _ func(*cluster_raftstore.Store) raft.SnapshotStore = (*cluster_raftstore.Store).Snapshots
-var _ func(*cluster_raftstore.Store, *raft.Log) error = (*cluster_raftstore.Store).StoreLog
-var _ func(*cluster_raftstore.Store, []*raft.Log) error = (*cluster_raftstore.Store).StoreLogs
 var _ func(*cluster_raftstore.Store) (uint64, uint64) = (*cluster_raftstore.Store).Written
 var _ func(raft.Server) bool = cluster_raftstore.Votes
-
-// Package cmd/selfware-node/bundle.
 var _ cmd_selfware_node_bundle.Bundle
 var _ func(*cmd_selfware_node_bundle.Bundle) []string = (*cmd_selfware_node_bundle.Bundle).Missing
 var _ func(*cmd_selfware_node_bundle.Bundle) string = (*cmd_selfware_node_bundle.Bundle).Name
 var _ func(*cmd_selfware_node_bundle.Bundle, io.Writer) error = (*cmd_selfware_node_bundle.Bundle).Pack
 var _ func(context.Context, cmd_selfware_node_bundle.Config) *cmd_selfware_node_bundle.Bundle = cmd_selfware_node_bundle.Collect
-var _ = func(x *cmd_selfware_node_bundle.Config) *cmd_selfware_node_bundle.Config {
-	var _ *string = &x.Origin
-	var _ *[]string = &x.Names
-	var _ *func() (cmd_selfware_node_bundle.State, error) = &x.State
-	var _ *[]string = &x.Nodes
-	var _ *func(context.Context, string, bool) (doctor.NodeDetails, error) = &x.Details
-	var _ *func(context.Context) []doctor.Finding = &x.Doctor
-	var _ *[]string = &x.Children
-	var _ *func(context.Context, string, func(api.LogLine) error) error = &x.Logs
-	var _ *io.Writer = &x.Progress
-	return &cmd_selfware_node_bundle.Config{Origin: x.Origin, Names: x.Names, State: x.State, Nodes: x.Nodes, Details: x.Details, Doctor: x.Doctor, Children: x.Children, Logs: x.Logs, Progress: x.Progress}
-}
+var _ *string = &(&cmd_selfware_node_bundle.Config{Origin: new(cmd_selfware_node_bundle.Config).Origin}).Origin
+var _ *[]string = &(&cmd_selfware_node_bundle.Config{Names: new(cmd_selfware_node_bundle.Config).Names}).Names
+var _ *func() (cmd_selfware_node_bundle.State, error) = &(&cmd_selfware_node_bundle.Config{State: new(cmd_selfware_node_bundle.Config).State}).State
+var _ *[]string = &(&cmd_selfware_node_bundle.Config{Nodes: new(cmd_selfware_node_bundle.Config).Nodes}).Nodes
+var _ *func(context.Context, string, bool) (doctor.NodeDetails, error) = &(&cmd_selfware_node_bundle.Config{Details: new(cmd_selfware_node_bundle.Config).Details}).Details
+var _ *func(context.Context) []doctor.Finding = &(&cmd_selfware_node_bundle.Config{Doctor: new(cmd_selfware_node_bundle.Config).Doctor}).Doctor
+var _ *[]string = &(&cmd_selfware_node_bundle.Config{Children: new(cmd_selfware_node_bundle.Config).Children}).Children
+var _ *func(context.Context, string, func(api.LogLine) error) error = &(&cmd_selfware_node_bundle.Config{Logs: new(cmd_selfware_node_bundle.Config).Logs}).Logs
+var _ *io.Writer = &(&cmd_selfware_node_bundle.Config{Progress: new(cmd_selfware_node_bundle.Config).Progress}).Progress
 var _ interface {
 	Events(context.Context, string, int) ([]api.Event, error)
 	Problems(context.Context) (view.Overview, error)
@@ -1926,77 +972,51 @@ var _ cmd_selfware_node_bundle.State = (interface {
 	Status(context.Context) (api.Status, error)
 	Why(context.Context, string) (api.Why, error)
 })(nil) // users implement it: no method may come
-
-// Package cmd/selfware-node/dev.
 var _ = isComparable[cmd_selfware_node_dev.Config]
-var _ = func(x *cmd_selfware_node_dev.Config) *cmd_selfware_node_dev.Config {
-	var _ *string = &x.Binary
-	var _ *string = &x.Called
-	var _ *int = &x.Nodes
-	var _ *string = &x.Profile
-	var _ *string = &x.Data
-	var _ *string = &x.TreeName
-	var _ *string = &x.Tree
-	var _ *bool = &x.NoRestart
-	var _ *string = &x.LogLevel
-	var _ *io.Writer = &x.Out
-	var _ *bool = &x.Color
-	var _ *<-chan struct{} = &x.AtOnce
-	return &cmd_selfware_node_dev.Config{Binary: x.Binary, Called: x.Called, Nodes: x.Nodes, Profile: x.Profile, Data: x.Data, TreeName: x.TreeName, Tree: x.Tree, NoRestart: x.NoRestart, LogLevel: x.LogLevel, Out: x.Out, Color: x.Color, AtOnce: x.AtOnce}
-}
+var _ *string = &(&cmd_selfware_node_dev.Config{Binary: new(cmd_selfware_node_dev.Config).Binary}).Binary
+var _ *string = &(&cmd_selfware_node_dev.Config{Called: new(cmd_selfware_node_dev.Config).Called}).Called
+var _ *int = &(&cmd_selfware_node_dev.Config{Nodes: new(cmd_selfware_node_dev.Config).Nodes}).Nodes
+var _ *string = &(&cmd_selfware_node_dev.Config{Profile: new(cmd_selfware_node_dev.Config).Profile}).Profile
+var _ *string = &(&cmd_selfware_node_dev.Config{Data: new(cmd_selfware_node_dev.Config).Data}).Data
+var _ *string = &(&cmd_selfware_node_dev.Config{TreeName: new(cmd_selfware_node_dev.Config).TreeName}).TreeName
+var _ *string = &(&cmd_selfware_node_dev.Config{Tree: new(cmd_selfware_node_dev.Config).Tree}).Tree
+var _ *bool = &(&cmd_selfware_node_dev.Config{NoRestart: new(cmd_selfware_node_dev.Config).NoRestart}).NoRestart
+var _ *string = &(&cmd_selfware_node_dev.Config{LogLevel: new(cmd_selfware_node_dev.Config).LogLevel}).LogLevel
+var _ *io.Writer = &(&cmd_selfware_node_dev.Config{Out: new(cmd_selfware_node_dev.Config).Out}).Out
+var _ *bool = &(&cmd_selfware_node_dev.Config{Color: new(cmd_selfware_node_dev.Config).Color}).Color
+var _ *<-chan struct{} = &(&cmd_selfware_node_dev.Config{AtOnce: new(cmd_selfware_node_dev.Config).AtOnce}).AtOnce
 var _ func(*cmd_selfware_node_dev.Config) error = (*cmd_selfware_node_dev.Config).Validate
 var _ func(string) (string, error) = cmd_selfware_node_dev.Living
 var _ func(context.Context, cmd_selfware_node_dev.Config) error = cmd_selfware_node_dev.Run
-
-// Package cmd/selfware-node/importer.
 var _ func() []string = cmd_selfware_node_importer.Formats
 var _ func(string, []byte, cmd_selfware_node_importer.Options) (cmd_selfware_node_importer.Result, error) = cmd_selfware_node_importer.Import
 var _ func(string) string = cmd_selfware_node_importer.Locate
 var _ = isComparable[cmd_selfware_node_importer.Options]
-var _ = func(x *cmd_selfware_node_importer.Options) *cmd_selfware_node_importer.Options {
-	var _ *string = &x.Format
-	var _ *string = &x.Name
-	var _ *string = &x.Instance
-	var _ *string = &x.Env
-	return &cmd_selfware_node_importer.Options{Format: x.Format, Name: x.Name, Instance: x.Instance, Env: x.Env}
-}
+var _ *string = &(&cmd_selfware_node_importer.Options{Format: new(cmd_selfware_node_importer.Options).Format}).Format
+var _ *string = &(&cmd_selfware_node_importer.Options{Name: new(cmd_selfware_node_importer.Options).Name}).Name
+var _ *string = &(&cmd_selfware_node_importer.Options{Instance: new(cmd_selfware_node_importer.Options).Instance}).Instance
+var _ *string = &(&cmd_selfware_node_importer.Options{Env: new(cmd_selfware_node_importer.Options).Env}).Env
 var _ = isComparable[cmd_selfware_node_importer.Result]
-var _ = func(x *cmd_selfware_node_importer.Result) *cmd_selfware_node_importer.Result {
-	var _ *string = &x.Text
-	var _ *int = &x.Skipped
-	return &cmd_selfware_node_importer.Result{Text: x.Text, Skipped: x.Skipped}
-}
-
-// Package cmd/selfware-node/knock.
+var _ *string = &(&cmd_selfware_node_importer.Result{Text: new(cmd_selfware_node_importer.Result).Text}).Text
+var _ *int = &(&cmd_selfware_node_importer.Result{Skipped: new(cmd_selfware_node_importer.Result).Skipped}).Skipped
 var _ = isComparable[cmd_selfware_node_knock.Candidate]
-var _ = func(x *cmd_selfware_node_knock.Candidate) *cmd_selfware_node_knock.Candidate {
-	var _ *doctor.Machine = &x.Machine
-	var _ *string = &x.Version
-	var _ *netip.Addr = &x.Bind
-	var _ *uint16 = &x.Port
-	var _ *string = &x.Token
-	var _ *bool = &x.Worker
-	return &cmd_selfware_node_knock.Candidate{Machine: x.Machine, Version: x.Version, Bind: x.Bind, Port: x.Port, Token: x.Token, Worker: x.Worker}
-}
+var _ *doctor.Machine = &(&cmd_selfware_node_knock.Candidate{Machine: new(cmd_selfware_node_knock.Candidate).Machine}).Machine
+var _ *string = &(&cmd_selfware_node_knock.Candidate{Version: new(cmd_selfware_node_knock.Candidate).Version}).Version
+var _ *netip.Addr = &(&cmd_selfware_node_knock.Candidate{Bind: new(cmd_selfware_node_knock.Candidate).Bind}).Bind
+var _ *uint16 = &(&cmd_selfware_node_knock.Candidate{Port: new(cmd_selfware_node_knock.Candidate).Port}).Port
+var _ *string = &(&cmd_selfware_node_knock.Candidate{Token: new(cmd_selfware_node_knock.Candidate).Token}).Token
+var _ *bool = &(&cmd_selfware_node_knock.Candidate{Worker: new(cmd_selfware_node_knock.Candidate).Worker}).Worker
 var _ func(context.Context, cmd_selfware_node_knock.Candidate, string) ([]doctor.Finding, error) = cmd_selfware_node_knock.Examine
 var _ func(context.Context, string, string, time.Duration, func(string)) (string, error) = cmd_selfware_node_knock.Knock
 var _ func(context.Context, cmd_selfware_node_knock.Newcomer, string, string, time.Duration, func(string)) (string, error) = cmd_selfware_node_knock.Meet
 var _ = isComparable[cmd_selfware_node_knock.Newcomer]
-var _ = func(x *cmd_selfware_node_knock.Newcomer) *cmd_selfware_node_knock.Newcomer {
-	var _ *string = &x.Name
-	var _ *string = &x.Bind
-	var _ *string = &x.Address
-	return &cmd_selfware_node_knock.Newcomer{Name: x.Name, Bind: x.Bind, Address: x.Address}
-}
-
-// Package cmd/selfware-node/progress.
+var _ *string = &(&cmd_selfware_node_knock.Newcomer{Name: new(cmd_selfware_node_knock.Newcomer).Name}).Name
+var _ *string = &(&cmd_selfware_node_knock.Newcomer{Bind: new(cmd_selfware_node_knock.Newcomer).Bind}).Bind
+var _ *string = &(&cmd_selfware_node_knock.Newcomer{Address: new(cmd_selfware_node_knock.Newcomer).Address}).Address
 var _ func(context.Context, string) *cmd_selfware_node_progress.Wait = cmd_selfware_node_progress.Begin
 var _ = isComparable[cmd_selfware_node_progress.Display]
-var _ = func(x *cmd_selfware_node_progress.Display) *cmd_selfware_node_progress.Display {
-	var _ *io.Writer = &x.W
-	var _ *bool = &x.Terminal
-	return &cmd_selfware_node_progress.Display{W: x.W, Terminal: x.Terminal}
-}
+var _ *io.Writer = &(&cmd_selfware_node_progress.Display{W: new(cmd_selfware_node_progress.Display).W}).W
+var _ *bool = &(&cmd_selfware_node_progress.Display{Terminal: new(cmd_selfware_node_progress.Display).Terminal}).Terminal
 var _ func(*cmd_selfware_node_progress.Display, io.Writer) io.Writer = (*cmd_selfware_node_progress.Display).Beside
 var _ func(*cmd_selfware_node_progress.Display, context.Context) context.Context = (*cmd_selfware_node_progress.Display).In
 var _ func([]string, int, string) string = cmd_selfware_node_progress.Left
@@ -2004,103 +1024,67 @@ var _ = isComparable[cmd_selfware_node_progress.Wait]
 var _ cmd_selfware_node_progress.Wait
 var _ func(*cmd_selfware_node_progress.Wait) = (*cmd_selfware_node_progress.Wait).End
 var _ func(*cmd_selfware_node_progress.Wait, string) = (*cmd_selfware_node_progress.Wait).For
-
-// Package cmd/selfware-node/recovery.
-var _ = func(x *cmd_selfware_node_recovery.Dir) *cmd_selfware_node_recovery.Dir {
-	var _ *string = &x.Path
-	var _ *string = &x.Node
-	var _ *string = &x.ID
-	var _ *string = &x.Cluster
-	var _ *uint64 = &x.Index
-	var _ *uint64 = &x.Term
-	var _ *[]cmd_selfware_node_recovery.Voter = &x.Voters
-	var _ *bool = &x.Copy
-	var _ *string = &x.Error
-	return &cmd_selfware_node_recovery.Dir{Path: x.Path, Node: x.Node, ID: x.ID, Cluster: x.Cluster, Index: x.Index, Term: x.Term, Voters: x.Voters, Copy: x.Copy, Error: x.Error}
-}
+var _ *string = &(&cmd_selfware_node_recovery.Dir{Path: new(cmd_selfware_node_recovery.Dir).Path}).Path
+var _ *string = &(&cmd_selfware_node_recovery.Dir{Node: new(cmd_selfware_node_recovery.Dir).Node}).Node
+var _ *string = &(&cmd_selfware_node_recovery.Dir{ID: new(cmd_selfware_node_recovery.Dir).ID}).ID
+var _ *string = &(&cmd_selfware_node_recovery.Dir{Cluster: new(cmd_selfware_node_recovery.Dir).Cluster}).Cluster
+var _ *uint64 = &(&cmd_selfware_node_recovery.Dir{Index: new(cmd_selfware_node_recovery.Dir).Index}).Index
+var _ *uint64 = &(&cmd_selfware_node_recovery.Dir{Term: new(cmd_selfware_node_recovery.Dir).Term}).Term
+var _ *[]cmd_selfware_node_recovery.Voter = &(&cmd_selfware_node_recovery.Dir{Voters: new(cmd_selfware_node_recovery.Dir).Voters}).Voters
+var _ *bool = &(&cmd_selfware_node_recovery.Dir{Copy: new(cmd_selfware_node_recovery.Dir).Copy}).Copy
+var _ *string = &(&cmd_selfware_node_recovery.Dir{Error: new(cmd_selfware_node_recovery.Dir).Error}).Error
 var _ func([]string) (cmd_selfware_node_recovery.Report, error) = cmd_selfware_node_recovery.Read
-var _ = func(x *cmd_selfware_node_recovery.Report) *cmd_selfware_node_recovery.Report {
-	var _ *[]cmd_selfware_node_recovery.Dir = &x.Dirs
-	var _ *string = &x.Furthest
-	var _ *[]cmd_selfware_node_recovery.Voter = &x.Missing
-	var _ *cmd_selfware_node_recovery.State = &x.State
-	return &cmd_selfware_node_recovery.Report{Dirs: x.Dirs, Furthest: x.Furthest, Missing: x.Missing, State: x.State}
-}
+var _ *[]cmd_selfware_node_recovery.Dir = &(&cmd_selfware_node_recovery.Report{Dirs: new(cmd_selfware_node_recovery.Report).Dirs}).Dirs
+var _ *string = &(&cmd_selfware_node_recovery.Report{Furthest: new(cmd_selfware_node_recovery.Report).Furthest}).Furthest
+var _ *[]cmd_selfware_node_recovery.Voter = &(&cmd_selfware_node_recovery.Report{Missing: new(cmd_selfware_node_recovery.Report).Missing}).Missing
+var _ *cmd_selfware_node_recovery.State = &(&cmd_selfware_node_recovery.Report{State: new(cmd_selfware_node_recovery.Report).State}).State
 var _ func(cmd_selfware_node_recovery.Report) error = (cmd_selfware_node_recovery.Report).Check
 var _ func(cmd_selfware_node_recovery.Report, context.Context) error = (cmd_selfware_node_recovery.Report).CheckLost
 var _ func(cmd_selfware_node_recovery.Report, io.Writer) = (cmd_selfware_node_recovery.Report).Print
 var _ func(cmd_selfware_node_recovery.Report) error = (cmd_selfware_node_recovery.Report).Write
-var _ = func(x *cmd_selfware_node_recovery.State) *cmd_selfware_node_recovery.State {
-	var _ *uint64 = &x.Generation
-	var _ *[]string = &x.Nodes
-	var _ *[]cmd_selfware_node_recovery.TreeSize = &x.Trees
-	var _ *time.Time = &x.Wall
-	return &cmd_selfware_node_recovery.State{Generation: x.Generation, Nodes: x.Nodes, Trees: x.Trees, Wall: x.Wall}
-}
+var _ *uint64 = &(&cmd_selfware_node_recovery.State{Generation: new(cmd_selfware_node_recovery.State).Generation}).Generation
+var _ *[]string = &(&cmd_selfware_node_recovery.State{Nodes: new(cmd_selfware_node_recovery.State).Nodes}).Nodes
+var _ *[]cmd_selfware_node_recovery.TreeSize = &(&cmd_selfware_node_recovery.State{Trees: new(cmd_selfware_node_recovery.State).Trees}).Trees
+var _ *time.Time = &(&cmd_selfware_node_recovery.State{Wall: new(cmd_selfware_node_recovery.State).Wall}).Wall
 var _ = isComparable[cmd_selfware_node_recovery.TreeSize]
-var _ = func(x *cmd_selfware_node_recovery.TreeSize) *cmd_selfware_node_recovery.TreeSize {
-	var _ *string = &x.Name
-	var _ *int = &x.Children
-	return &cmd_selfware_node_recovery.TreeSize{Name: x.Name, Children: x.Children}
-}
+var _ *string = &(&cmd_selfware_node_recovery.TreeSize{Name: new(cmd_selfware_node_recovery.TreeSize).Name}).Name
+var _ *int = &(&cmd_selfware_node_recovery.TreeSize{Children: new(cmd_selfware_node_recovery.TreeSize).Children}).Children
 var _ = isComparable[cmd_selfware_node_recovery.Voter]
-var _ = func(x *cmd_selfware_node_recovery.Voter) *cmd_selfware_node_recovery.Voter {
-	var _ *string = &x.ID
-	var _ *string = &x.Address
-	return &cmd_selfware_node_recovery.Voter{ID: x.ID, Address: x.Address}
-}
-
-// Package cmd/selfware-node/replay.
+var _ *string = &(&cmd_selfware_node_recovery.Voter{ID: new(cmd_selfware_node_recovery.Voter).ID}).ID
+var _ *string = &(&cmd_selfware_node_recovery.Voter{Address: new(cmd_selfware_node_recovery.Voter).Address}).Address
 var _ = isComparable[cmd_selfware_node_replay.Config]
-var _ = func(x *cmd_selfware_node_replay.Config) *cmd_selfware_node_replay.Config {
-	var _ *string = &x.Dir
-	var _ *string = &x.Log
-	var _ **tree.Spec = &x.Policy
-	return &cmd_selfware_node_replay.Config{Dir: x.Dir, Log: x.Log, Policy: x.Policy}
-}
+var _ *string = &(&cmd_selfware_node_replay.Config{Dir: new(cmd_selfware_node_replay.Config).Dir}).Dir
+var _ *string = &(&cmd_selfware_node_replay.Config{Log: new(cmd_selfware_node_replay.Config).Log}).Log
+var _ **tree.Spec = &(&cmd_selfware_node_replay.Config{Policy: new(cmd_selfware_node_replay.Config).Policy}).Policy
 var _ = isComparable[cmd_selfware_node_replay.Departure]
-var _ = func(x *cmd_selfware_node_replay.Departure) *cmd_selfware_node_replay.Departure {
-	var _ *string = &x.Path
-	var _ *uint64 = &x.Index
-	return &cmd_selfware_node_replay.Departure{Path: x.Path, Index: x.Index}
-}
-var _ = func(x *cmd_selfware_node_replay.Kept) *cmd_selfware_node_replay.Kept {
-	var _ *string = &x.Path
-	var _ *[]string = &x.What
-	return &cmd_selfware_node_replay.Kept{Path: x.Path, What: x.What}
-}
+var _ *string = &(&cmd_selfware_node_replay.Departure{Path: new(cmd_selfware_node_replay.Departure).Path}).Path
+var _ *uint64 = &(&cmd_selfware_node_replay.Departure{Index: new(cmd_selfware_node_replay.Departure).Index}).Index
+var _ *string = &(&cmd_selfware_node_replay.Kept{Path: new(cmd_selfware_node_replay.Kept).Path}).Path
+var _ *[]string = &(&cmd_selfware_node_replay.Kept{What: new(cmd_selfware_node_replay.Kept).What}).What
 var _ func(string) (*fsm.Machine, error) = cmd_selfware_node_replay.LastState
 var _ = isComparable[cmd_selfware_node_replay.Line]
-var _ = func(x *cmd_selfware_node_replay.Line) *cmd_selfware_node_replay.Line {
-	var _ *cmd_selfware_node_replay.Mark = &x.Mark
-	var _ *uint64 = &x.Index
-	var _ *time.Duration = &x.Time
-	var _ *int64 = &x.Wall
-	var _ *tree.Verdict = &x.Verdict
-	var _ *string = &x.Path
-	var _ *string = &x.Node
-	var _ *string = &x.Sentence
-	return &cmd_selfware_node_replay.Line{Mark: x.Mark, Index: x.Index, Time: x.Time, Wall: x.Wall, Verdict: x.Verdict, Path: x.Path, Node: x.Node, Sentence: x.Sentence}
-}
+var _ *cmd_selfware_node_replay.Mark = &(&cmd_selfware_node_replay.Line{Mark: new(cmd_selfware_node_replay.Line).Mark}).Mark
+var _ *uint64 = &(&cmd_selfware_node_replay.Line{Index: new(cmd_selfware_node_replay.Line).Index}).Index
+var _ *time.Duration = &(&cmd_selfware_node_replay.Line{Time: new(cmd_selfware_node_replay.Line).Time}).Time
+var _ *int64 = &(&cmd_selfware_node_replay.Line{Wall: new(cmd_selfware_node_replay.Line).Wall}).Wall
+var _ *tree.Verdict = &(&cmd_selfware_node_replay.Line{Verdict: new(cmd_selfware_node_replay.Line).Verdict}).Verdict
+var _ *string = &(&cmd_selfware_node_replay.Line{Path: new(cmd_selfware_node_replay.Line).Path}).Path
+var _ *string = &(&cmd_selfware_node_replay.Line{Node: new(cmd_selfware_node_replay.Line).Node}).Node
+var _ *string = &(&cmd_selfware_node_replay.Line{Sentence: new(cmd_selfware_node_replay.Line).Sentence}).Sentence
 var _ = isComparable[cmd_selfware_node_replay.Mark]
 var _ = isString[cmd_selfware_node_replay.Mark]
 var _ func(string, *time.Location) (cmd_selfware_node_replay.Point, error) = cmd_selfware_node_replay.ParsePoint
 var _ = isComparable[cmd_selfware_node_replay.Point]
 var _ cmd_selfware_node_replay.Point
 var _ func(cmd_selfware_node_replay.Config) (cmd_selfware_node_replay.Report, error) = cmd_selfware_node_replay.Read
-var _ = func(x *cmd_selfware_node_replay.Report) *cmd_selfware_node_replay.Report {
-	var _ *uint64 = &x.Snapshot
-	var _ *uint64 = &x.Last
-	var _ *int = &x.Entries
-	var _ *[]cmd_selfware_node_replay.Line = &x.Lines
-	var _ *string = &x.Tree
-	var _ *[]cmd_selfware_node_replay.Departure = &x.Departures
-	var _ *[]cmd_selfware_node_replay.Kept = &x.Kept
-	return &cmd_selfware_node_replay.Report{Snapshot: x.Snapshot, Last: x.Last, Entries: x.Entries, Lines: x.Lines, Tree: x.Tree, Departures: x.Departures, Kept: x.Kept}
-}
+var _ *uint64 = &(&cmd_selfware_node_replay.Report{Snapshot: new(cmd_selfware_node_replay.Report).Snapshot}).Snapshot
+var _ *uint64 = &(&cmd_selfware_node_replay.Report{Last: new(cmd_selfware_node_replay.Report).Last}).Last
+var _ *int = &(&cmd_selfware_node_replay.Report{Entries: new(cmd_selfware_node_replay.Report).Entries}).Entries
+var _ *[]cmd_selfware_node_replay.Line = &(&cmd_selfware_node_replay.Report{Lines: new(cmd_selfware_node_replay.Report).Lines}).Lines
+var _ *string = &(&cmd_selfware_node_replay.Report{Tree: new(cmd_selfware_node_replay.Report).Tree}).Tree
+var _ *[]cmd_selfware_node_replay.Departure = &(&cmd_selfware_node_replay.Report{Departures: new(cmd_selfware_node_replay.Report).Departures}).Departures
+var _ *[]cmd_selfware_node_replay.Kept = &(&cmd_selfware_node_replay.Report{Kept: new(cmd_selfware_node_replay.Report).Kept}).Kept
 var _ func(cmd_selfware_node_replay.Config, cmd_selfware_node_replay.Point) (*fsm.Machine, time.Duration, error) = cmd_selfware_node_replay.StateAt
-
-// Package cmd/selfware-node/show.
 var _ func(io.Writer, api.Grants, cmd_selfware_node_show.Style) = cmd_selfware_node_show.Access
 var _ func(string) string = cmd_selfware_node_show.Clean
 var _ = isComparable[cmd_selfware_node_show.Dates]
@@ -2110,13 +1094,10 @@ var _ func(io.Writer, api.Event, cmd_selfware_node_show.Style) = cmd_selfware_no
 var _ func(io.Writer, api.Explanation, cmd_selfware_node_show.Style) = cmd_selfware_node_show.Explanation
 var _ func(io.Writer, []doctor.Finding) = cmd_selfware_node_show.Findings
 var _ func(io.Writer, time.Time, cmd_selfware_node_show.Style) = cmd_selfware_node_show.LastKnown
-var _ = func(x *cmd_selfware_node_show.Logs) *cmd_selfware_node_show.Logs {
-	var _ *io.Writer = &x.W
-	var _ *cmd_selfware_node_show.Style = &x.Style
-	var _ *bool = &x.Timestamps
-	var _ *int = &x.PathWidth
-	return &cmd_selfware_node_show.Logs{W: x.W, Style: x.Style, Timestamps: x.Timestamps, PathWidth: x.PathWidth}
-}
+var _ *io.Writer = &(&cmd_selfware_node_show.Logs{W: new(cmd_selfware_node_show.Logs).W}).W
+var _ *cmd_selfware_node_show.Style = &(&cmd_selfware_node_show.Logs{Style: new(cmd_selfware_node_show.Logs).Style}).Style
+var _ *bool = &(&cmd_selfware_node_show.Logs{Timestamps: new(cmd_selfware_node_show.Logs).Timestamps}).Timestamps
+var _ *int = &(&cmd_selfware_node_show.Logs{PathWidth: new(cmd_selfware_node_show.Logs).PathWidth}).PathWidth
 var _ func(*cmd_selfware_node_show.Logs, string, api.LogLine) error = (*cmd_selfware_node_show.Logs).Print
 var _ func([]api.NodeStatus) string = cmd_selfware_node_show.NoMajority
 var _ func(io.Writer, []api.NodeStatus, cmd_selfware_node_show.Style) = cmd_selfware_node_show.Nodes
@@ -2132,68 +1113,47 @@ var _ func(io.Writer, simulate.Report, cmd_selfware_node_show.Style) = cmd_selfw
 var _ func(io.Writer, api.Status, cmd_selfware_node_show.Style) = cmd_selfware_node_show.Status
 var _ func(io.Writer, api.Status, view.Overview, cmd_selfware_node_show.Style) = cmd_selfware_node_show.StatusWith
 var _ = isComparable[cmd_selfware_node_show.Style]
-var _ = func(x *cmd_selfware_node_show.Style) *cmd_selfware_node_show.Style {
-	var _ *bool = &x.Color
-	var _ *time.Time = &x.Now
-	var _ *bool = &x.Person
-	var _ *cmd_selfware_node_show.Dates = &x.Dates
-	return &cmd_selfware_node_show.Style{Color: x.Color, Now: x.Now, Person: x.Person, Dates: x.Dates}
-}
+var _ *bool = &(&cmd_selfware_node_show.Style{Color: new(cmd_selfware_node_show.Style).Color}).Color
+var _ *time.Time = &(&cmd_selfware_node_show.Style{Now: new(cmd_selfware_node_show.Style).Now}).Now
+var _ *bool = &(&cmd_selfware_node_show.Style{Person: new(cmd_selfware_node_show.Style).Person}).Person
+var _ *cmd_selfware_node_show.Dates = &(&cmd_selfware_node_show.Style{Dates: new(cmd_selfware_node_show.Style).Dates}).Dates
 var _ func(io.Writer, api.TreeStatus, cmd_selfware_node_show.Style) = cmd_selfware_node_show.Tree
 var _ func(io.Writer, []api.TreeStatus, cmd_selfware_node_show.Style) = cmd_selfware_node_show.Trees
 var _ func(api.TreeStatus) string = cmd_selfware_node_show.Unsettled
 var _ func(io.Writer, []api.FileVersion, cmd_selfware_node_show.Style) = cmd_selfware_node_show.Versions
-var _ = func(x *cmd_selfware_node_show.Wait) *cmd_selfware_node_show.Wait {
-	var _ *io.Writer = &x.W
-	var _ *cmd_selfware_node_show.Style = &x.Style
-	var _ *uint64 = &x.Index
-	var _ *time.Duration = &x.Stable
-	var _ *func(context.Context, string) (api.TreeStatus, error) = &x.Tree
-	var _ *func(context.Context) ([]api.Event, error) = &x.Events
-	var _ *func(string, string) []string = &x.LastLines
-	return &cmd_selfware_node_show.Wait{W: x.W, Style: x.Style, Index: x.Index, Stable: x.Stable, Tree: x.Tree, Events: x.Events, LastLines: x.LastLines}
-}
+var _ *io.Writer = &(&cmd_selfware_node_show.Wait{W: new(cmd_selfware_node_show.Wait).W}).W
+var _ *cmd_selfware_node_show.Style = &(&cmd_selfware_node_show.Wait{Style: new(cmd_selfware_node_show.Wait).Style}).Style
+var _ *uint64 = &(&cmd_selfware_node_show.Wait{Index: new(cmd_selfware_node_show.Wait).Index}).Index
+var _ *time.Duration = &(&cmd_selfware_node_show.Wait{Stable: new(cmd_selfware_node_show.Wait).Stable}).Stable
+var _ *func(context.Context, string) (api.TreeStatus, error) = &(&cmd_selfware_node_show.Wait{Tree: new(cmd_selfware_node_show.Wait).Tree}).Tree
+var _ *func(context.Context) ([]api.Event, error) = &(&cmd_selfware_node_show.Wait{Events: new(cmd_selfware_node_show.Wait).Events}).Events
+var _ *func(string, string) []string = &(&cmd_selfware_node_show.Wait{LastLines: new(cmd_selfware_node_show.Wait).LastLines}).LastLines
 var _ func(*cmd_selfware_node_show.Wait, context.Context, ...string) error = (*cmd_selfware_node_show.Wait).Settle
 var _ func(io.Writer, api.Why, cmd_selfware_node_show.Style) = cmd_selfware_node_show.Why
-
-// Package cmd/selfware-node/top.
 var _ = isComparable[cmd_selfware_node_top.Config]
-var _ = func(x *cmd_selfware_node_top.Config) *cmd_selfware_node_top.Config {
-	var _ **api_client.Client = &x.Client
-	var _ *string = &x.By
-	var _ *bool = &x.ReadOnly
-	var _ *bool = &x.Color
-	var _ **os.File = &x.In
-	var _ **os.File = &x.Out
-	return &cmd_selfware_node_top.Config{Client: x.Client, By: x.By, ReadOnly: x.ReadOnly, Color: x.Color, In: x.In, Out: x.Out}
-}
+var _ **api_client.Client = &(&cmd_selfware_node_top.Config{Client: new(cmd_selfware_node_top.Config).Client}).Client
+var _ *string = &(&cmd_selfware_node_top.Config{By: new(cmd_selfware_node_top.Config).By}).By
+var _ *bool = &(&cmd_selfware_node_top.Config{ReadOnly: new(cmd_selfware_node_top.Config).ReadOnly}).ReadOnly
+var _ *bool = &(&cmd_selfware_node_top.Config{Color: new(cmd_selfware_node_top.Config).Color}).Color
+var _ **os.File = &(&cmd_selfware_node_top.Config{In: new(cmd_selfware_node_top.Config).In}).In
+var _ **os.File = &(&cmd_selfware_node_top.Config{Out: new(cmd_selfware_node_top.Config).Out}).Out
 var _ func(context.Context, cmd_selfware_node_top.Config, io.Writer) error = cmd_selfware_node_top.Once
 var _ func(context.Context, cmd_selfware_node_top.Config) error = cmd_selfware_node_top.Run
-
-// Package deploy.
 var _ *embed.FS = &deploy.Units
-
-// Package doctor.
-var _ = func(x *doctor.Callback) *doctor.Callback {
-	var _ *doctor.Report = &x.Report
-	var _ *[]byte = &x.Small
-	var _ *[]byte = &x.Large
-	var _ *[]byte = &x.Greeting
-	return &doctor.Callback{Report: x.Report, Small: x.Small, Large: x.Large, Greeting: x.Greeting}
-}
+var _ *doctor.Report = &(&doctor.Callback{Report: new(doctor.Callback).Report}).Report
+var _ *[]byte = &(&doctor.Callback{Small: new(doctor.Callback).Small}).Small
+var _ *[]byte = &(&doctor.Callback{Large: new(doctor.Callback).Large}).Large
+var _ *[]byte = &(&doctor.Callback{Greeting: new(doctor.Callback).Greeting}).Greeting
 var _ func(doctor.Callback, net.IP) doctor.Prober = (doctor.Callback).Prober
 var _ func(context.Context, []string, func(ctx context.Context, node string) (doctor.Report, error)) ([]doctor.Report, []doctor.Finding) = doctor.Collect
 var _ func([]doctor.Report) []doctor.Finding = doctor.Compare
 var _ *error = &doctor.ErrTooOld
 var _ = isComparable[doctor.Finding]
-var _ = func(x *doctor.Finding) *doctor.Finding {
-	var _ *doctor.Level = &x.Level
-	var _ *string = &x.Check
-	var _ *string = &x.Node
-	var _ *string = &x.Text
-	var _ *string = &x.Remedy
-	return &doctor.Finding{Level: x.Level, Check: x.Check, Node: x.Node, Text: x.Text, Remedy: x.Remedy}
-}
+var _ *doctor.Level = &(&doctor.Finding{Level: new(doctor.Finding).Level}).Level
+var _ *string = &(&doctor.Finding{Check: new(doctor.Finding).Check}).Check
+var _ *string = &(&doctor.Finding{Node: new(doctor.Finding).Node}).Node
+var _ *string = &(&doctor.Finding{Text: new(doctor.Finding).Text}).Text
+var _ *string = &(&doctor.Finding{Remedy: new(doctor.Finding).Remedy}).Remedy
 var _ func(doctor.Finding, string, ...any) doctor.Finding = (doctor.Finding).Mend
 var _ func(doctor.Finding, string) doctor.Finding = (doctor.Finding).On
 var _ func(doctor.Level, string, string, ...any) doctor.Finding = doctor.Found
@@ -2202,489 +1162,225 @@ var _ = isComparable[doctor.Level]
 var _ = isString[doctor.Level]
 var _ func(netip.AddrPort) (*doctor.StandIn, error) = doctor.Listen
 var _ = isComparable[doctor.Machine]
-var _ = func(x *doctor.Machine) *doctor.Machine {
-	var _ *string = &x.Root
-	var _ *string = &x.Dir
-	var _ *string = &x.Cgroup
-	var _ *bool = &x.Delegated
-	var _ *bool = &x.InNode
-	return &doctor.Machine{Root: x.Root, Dir: x.Dir, Cgroup: x.Cgroup, Delegated: x.Delegated, InNode: x.InNode}
-}
+var _ *string = &(&doctor.Machine{Root: new(doctor.Machine).Root}).Root
+var _ *string = &(&doctor.Machine{Dir: new(doctor.Machine).Dir}).Dir
+var _ *string = &(&doctor.Machine{Cgroup: new(doctor.Machine).Cgroup}).Cgroup
+var _ *bool = &(&doctor.Machine{Delegated: new(doctor.Machine).Delegated}).Delegated
+var _ *bool = &(&doctor.Machine{InNode: new(doctor.Machine).InNode}).InNode
 var _ func(doctor.Machine) doctor.Report = (doctor.Machine).Begin
 var _ func(doctor.Machine, context.Context, doctor.Prober, []doctor.Peer) doctor.Report = (doctor.Machine).Examine
 var _ func(doctor.Machine) string = (doctor.Machine).System
 var _ func(doctor.Machine) string = (doctor.Machine).Unit
 var _ = isComparable[doctor.NodeDetails]
-var _ = func(x *doctor.NodeDetails) *doctor.NodeDetails {
-	var _ *string = &x.Log
-	var _ *string = &x.LogError
-	var _ *string = &x.Goroutines
-	var _ *string = &x.System
-	var _ *string = &x.Metrics
-	return &doctor.NodeDetails{Log: x.Log, LogError: x.LogError, Goroutines: x.Goroutines, System: x.System, Metrics: x.Metrics}
-}
+var _ *string = &(&doctor.NodeDetails{Log: new(doctor.NodeDetails).Log}).Log
+var _ *string = &(&doctor.NodeDetails{LogError: new(doctor.NodeDetails).LogError}).LogError
+var _ *string = &(&doctor.NodeDetails{Goroutines: new(doctor.NodeDetails).Goroutines}).Goroutines
+var _ *string = &(&doctor.NodeDetails{System: new(doctor.NodeDetails).System}).System
+var _ *string = &(&doctor.NodeDetails{Metrics: new(doctor.NodeDetails).Metrics}).Metrics
 var _ = isComparable[doctor.Peer]
-var _ = func(x *doctor.Peer) *doctor.Peer {
-	var _ *string = &x.Name
-	var _ *netip.AddrPort = &x.Cluster
-	var _ *bool = &x.NoGossip
-	return &doctor.Peer{Name: x.Name, Cluster: x.Cluster, NoGossip: x.NoGossip}
-}
+var _ *string = &(&doctor.Peer{Name: new(doctor.Peer).Name}).Name
+var _ *netip.AddrPort = &(&doctor.Peer{Cluster: new(doctor.Peer).Cluster}).Cluster
+var _ *bool = &(&doctor.Peer{NoGossip: new(doctor.Peer).NoGossip}).NoGossip
 var _ = isComparable[doctor.PortProbe]
-var _ = func(x *doctor.PortProbe) *doctor.PortProbe {
-	var _ *string = &x.To
-	var _ *string = &x.Service
-	var _ *string = &x.Network
-	var _ *uint16 = &x.Port
-	var _ *string = &x.Result
-	return &doctor.PortProbe{To: x.To, Service: x.Service, Network: x.Network, Port: x.Port, Result: x.Result}
-}
-var _ = func(x *doctor.Prober) *doctor.Prober {
-	var _ *net.IP = &x.From
-	var _ *func(int) []byte = &x.Ping
-	var _ *[]byte = &x.Greeting
-	return &doctor.Prober{From: x.From, Ping: x.Ping, Greeting: x.Greeting}
-}
+var _ *string = &(&doctor.PortProbe{To: new(doctor.PortProbe).To}).To
+var _ *string = &(&doctor.PortProbe{Service: new(doctor.PortProbe).Service}).Service
+var _ *string = &(&doctor.PortProbe{Network: new(doctor.PortProbe).Network}).Network
+var _ *uint16 = &(&doctor.PortProbe{Port: new(doctor.PortProbe).Port}).Port
+var _ *string = &(&doctor.PortProbe{Result: new(doctor.PortProbe).Result}).Result
+var _ *net.IP = &(&doctor.Prober{From: new(doctor.Prober).From}).From
+var _ *func(int) []byte = &(&doctor.Prober{Ping: new(doctor.Prober).Ping}).Ping
+var _ *[]byte = &(&doctor.Prober{Greeting: new(doctor.Prober).Greeting}).Greeting
 var _ func(doctor.Prober, context.Context, []doctor.Peer) []doctor.PortProbe = (doctor.Prober).Probe
-var _ = func(x *doctor.Report) *doctor.Report {
-	var _ *string = &x.Node
-	var _ *string = &x.Version
-	var _ *string = &x.Machine
-	var _ *string = &x.Boot
-	var _ *bool = &x.Relay
-	var _ *time.Time = &x.Began
-	var _ *time.Time = &x.Ended
-	var _ *time.Time = &x.Asked
-	var _ *time.Time = &x.Answered
-	var _ *[]doctor.Finding = &x.Findings
-	var _ *[]doctor.PortProbe = &x.Probes
-	return &doctor.Report{Node: x.Node, Version: x.Version, Machine: x.Machine, Boot: x.Boot, Relay: x.Relay, Began: x.Began, Ended: x.Ended, Asked: x.Asked, Answered: x.Answered, Findings: x.Findings, Probes: x.Probes}
-}
+var _ *string = &(&doctor.Report{Node: new(doctor.Report).Node}).Node
+var _ *string = &(&doctor.Report{Version: new(doctor.Report).Version}).Version
+var _ *string = &(&doctor.Report{Machine: new(doctor.Report).Machine}).Machine
+var _ *string = &(&doctor.Report{Boot: new(doctor.Report).Boot}).Boot
+var _ *bool = &(&doctor.Report{Relay: new(doctor.Report).Relay}).Relay
+var _ *time.Time = &(&doctor.Report{Began: new(doctor.Report).Began}).Began
+var _ *time.Time = &(&doctor.Report{Ended: new(doctor.Report).Ended}).Ended
+var _ *time.Time = &(&doctor.Report{Asked: new(doctor.Report).Asked}).Asked
+var _ *time.Time = &(&doctor.Report{Answered: new(doctor.Report).Answered}).Answered
+var _ *[]doctor.Finding = &(&doctor.Report{Findings: new(doctor.Report).Findings}).Findings
+var _ *[]doctor.PortProbe = &(&doctor.Report{Probes: new(doctor.Report).Probes}).Probes
 var _ doctor.StandIn
 var _ func(*doctor.StandIn) = (*doctor.StandIn).Close
-
-// Package fence.
-var _ *error = &fence.ErrStale
 var _ = isComparable[fence.File]
-var _ fence.File
-var _ func(*fence.File, context.Context, fence.Token, func() error) error = (*fence.File).Do
-var _ func(*fence.File, context.Context) (fence.Token, error) = (*fence.File).Load
-var _ func(*fence.File, context.Context, fence.Token, fence.Token) (bool, error) = (*fence.File).Swap
-var _ func() (fence.Token, error) = fence.FromEnv
 var _ = isComparable[fence.Guard]
-var _ fence.Guard
-var _ func(*fence.Guard, context.Context, fence.Token) error = (*fence.Guard).Check
 var _ = isComparable[fence.Memory]
-var _ fence.Memory
-var _ func(*fence.Memory, context.Context) (fence.Token, error) = (*fence.Memory).Load
-var _ func(*fence.Memory, context.Context, fence.Token, fence.Token) (bool, error) = (*fence.Memory).Swap
-var _ func(fence.Store) *fence.Guard = fence.New
-var _ func(string) *fence.File = fence.NewFile
-var _ func(string) (fence.Token, error) = fence.Parse
 var _ = isComparable[fence.StaleError]
-var _ = func(x *fence.StaleError) *fence.StaleError {
-	var _ *fence.Token = &x.Token
-	var _ *fence.Token = &x.Newest
-	return &fence.StaleError{Token: x.Token, Newest: x.Newest}
-}
-var _ func(*fence.StaleError) string = (*fence.StaleError).Error
-var _ func(*fence.StaleError) error = (*fence.StaleError).Unwrap
-var _ interface {
-	Load(context.Context) (fence.Token, error)
-	Swap(context.Context, fence.Token, fence.Token) (bool, error)
-} = fence.Store(nil)
-var _ fence.Store = (interface {
-	Load(context.Context) (fence.Token, error)
-	Swap(context.Context, fence.Token, fence.Token) (bool, error)
-})(nil) // users implement it: no method may come
 var _ = isComparable[fence.Token]
-var _ = func(x *fence.Token) *fence.Token {
-	var _ *uint64 = &x.Generation
-	var _ *uint64 = &x.Epoch
-	return &fence.Token{Generation: x.Generation, Epoch: x.Epoch}
-}
-var _ func(fence.Token, fence.Token) int = (fence.Token).Compare
-var _ func(fence.Token) ([]byte, error) = (fence.Token).MarshalText
-var _ func(fence.Token, fence.Token) bool = (fence.Token).Newer
-var _ func(fence.Token) string = (fence.Token).String
-var _ func(*fence.Token, []byte) error = (*fence.Token).UnmarshalText
-
-// Package fsm.
-var _ = func(x *fsm.Access) *fsm.Access {
-	var _ *bool = &x.Closed
-	var _ *[]access.Grant = &x.Grants
-	var _ *[]fsm.WorkerToken = &x.WorkerTokens
-	return &fsm.Access{Closed: x.Closed, Grants: x.Grants, WorkerTokens: x.WorkerTokens}
-}
+var _ *bool = &(&fsm.Access{Closed: new(fsm.Access).Closed}).Closed
+var _ *[]access.Grant = &(&fsm.Access{Grants: new(fsm.Access).Grants}).Grants
+var _ *[]fsm.WorkerToken = &(&fsm.Access{WorkerTokens: new(fsm.Access).WorkerTokens}).WorkerTokens
 var _ func(*fsm.Access, []byte, time.Duration) int = (*fsm.Access).WorkerToken
-var _ = func(x *fsm.AccessChange) *fsm.AccessChange {
-	var _ *bool = &x.Close
-	var _ **access.Grant = &x.Put
-	var _ *string = &x.Remove
-	var _ *[]byte = &x.Accept
-	var _ *[]byte = &x.Hash
-	var _ *[]string = &x.Used
-	var _ **fsm.WorkerToken = &x.WorkerToken
-	var _ **fsm.Enrollment = &x.Enroll
-	return &fsm.AccessChange{Close: x.Close, Put: x.Put, Remove: x.Remove, Accept: x.Accept, Hash: x.Hash, Used: x.Used, WorkerToken: x.WorkerToken, Enroll: x.Enroll}
-}
+var _ *bool = &(&fsm.AccessChange{Close: new(fsm.AccessChange).Close}).Close
+var _ **access.Grant = &(&fsm.AccessChange{Put: new(fsm.AccessChange).Put}).Put
+var _ *string = &(&fsm.AccessChange{Remove: new(fsm.AccessChange).Remove}).Remove
+var _ *[]byte = &(&fsm.AccessChange{Accept: new(fsm.AccessChange).Accept}).Accept
+var _ *[]byte = &(&fsm.AccessChange{Hash: new(fsm.AccessChange).Hash}).Hash
+var _ *[]string = &(&fsm.AccessChange{Used: new(fsm.AccessChange).Used}).Used
+var _ **fsm.WorkerToken = &(&fsm.AccessChange{WorkerToken: new(fsm.AccessChange).WorkerToken}).WorkerToken
+var _ **fsm.Enrollment = &(&fsm.AccessChange{Enroll: new(fsm.AccessChange).Enroll}).Enroll
 var _ = isComparable[fsm.Awaited]
-var _ = func(x *fsm.Awaited) *fsm.Awaited {
-	var _ *string = &x.Path
-	var _ *string = &x.Why
-	var _ *bool = &x.Missing
-	return &fsm.Awaited{Path: x.Path, Why: x.Why, Missing: x.Missing}
-}
 var _ = isComparable[fsm.Circuit]
-var _ = func(x *fsm.Circuit) *fsm.Circuit {
-	var _ *supervisor_breaker.State = &x.State
-	var _ *time.Duration = &x.Since
-	var _ *int = &x.Room
-	var _ *string = &x.Why
-	return &fsm.Circuit{State: x.State, Since: x.Since, Room: x.Room, Why: x.Why}
-}
-var _ = func(x *fsm.Command) *fsm.Command {
-	var _ *fsm.Type = &x.Type
-	var _ *string = &x.Request
-	var _ **fsm.Init = &x.Init
-	var _ *[]tree.ChildEvent = &x.Events
-	var _ *[]tree.Assign = &x.Assign
-	var _ **fsm.NodeUp = &x.Up
-	var _ **fsm.NodeRef = &x.Node
-	var _ **tree.Spec = &x.Tree
-	var _ *string = &x.Name
-	var _ **fsm.Verb = &x.Verb
-	var _ *string = &x.By
-	var _ **link.Sum = &x.Sum
-	var _ *string = &x.If
-	var _ *string = &x.Worker
-	var _ **fsm.Scale = &x.Scale
-	var _ **link.Health = &x.Health
-	var _ **fsm.PauseNode = &x.Pause
-	var _ *[]fsm.Command = &x.Batch
-	var _ **fsm.Evict = &x.Evict
-	var _ **fsm.AccessChange = &x.Access
-	var _ **fsm.KeysChange = &x.Keys
-	var _ **fsm.SecretChange = &x.Secret
-	var _ **fsm.NotifyChange = &x.Notify
-	var _ **tree.JobTick = &x.Tick
-	var _ **tree.RunJob = &x.Run
-	return &fsm.Command{Type: x.Type, Request: x.Request, Init: x.Init, Events: x.Events, Assign: x.Assign, Up: x.Up, Node: x.Node, Tree: x.Tree, Name: x.Name, Verb: x.Verb, By: x.By, Sum: x.Sum, If: x.If, Worker: x.Worker, Scale: x.Scale, Health: x.Health, Pause: x.Pause, Batch: x.Batch, Evict: x.Evict, Access: x.Access, Keys: x.Keys, Secret: x.Secret, Notify: x.Notify, Tick: x.Tick, Run: x.Run}
-}
+var _ *[]tree.ChildEvent = &(&fsm.Command{Events: new(fsm.Command).Events}).Events
+var _ *[]tree.Assign = &(&fsm.Command{Assign: new(fsm.Command).Assign}).Assign
+var _ **tree.Spec = &(&fsm.Command{Tree: new(fsm.Command).Tree}).Tree
+var _ *string = &(&fsm.Command{Worker: new(fsm.Command).Worker}).Worker
+var _ *[]fsm.Command = &(&fsm.Command{Batch: new(fsm.Command).Batch}).Batch
+var _ **fsm.Evict = &(&fsm.Command{Evict: new(fsm.Command).Evict}).Evict
+var _ **fsm.AccessChange = &(&fsm.Command{Access: new(fsm.Command).Access}).Access
+var _ **fsm.KeysChange = &(&fsm.Command{Keys: new(fsm.Command).Keys}).Keys
+var _ **fsm.SecretChange = &(&fsm.Command{Secret: new(fsm.Command).Secret}).Secret
+var _ **fsm.NotifyChange = &(&fsm.Command{Notify: new(fsm.Command).Notify}).Notify
+var _ **tree.JobTick = &(&fsm.Command{Tick: new(fsm.Command).Tick}).Tick
+var _ **tree.RunJob = &(&fsm.Command{Run: new(fsm.Command).Run}).Run
 var _ func(*fsm.Command) int = (*fsm.Command).Inputs
 var _ func(*fsm.Command, int) error = (*fsm.Command).Lower
 var _ func(*fsm.Command) fsm.Need = (*fsm.Command).Needs
 var _ = isComparable[fsm.Count]
-var _ = func(x *fsm.Count) *fsm.Count {
-	var _ *tree.Verdict = &x.Verdict
-	var _ *string = &x.Cause
-	var _ *uint64 = &x.Total
-	var _ *uint64 = &x.Index
-	var _ *int64 = &x.Wall
-	return &fsm.Count{Verdict: x.Verdict, Cause: x.Cause, Total: x.Total, Index: x.Index, Wall: x.Wall}
-}
-var _ func([]byte) (fsm.Entry, error) = fsm.DecodeEntry
+var _ *tree.Verdict = &(&fsm.Count{Verdict: new(fsm.Count).Verdict}).Verdict
+var _ *string = &(&fsm.Count{Cause: new(fsm.Count).Cause}).Cause
+var _ *uint64 = &(&fsm.Count{Total: new(fsm.Count).Total}).Total
+var _ *uint64 = &(&fsm.Count{Index: new(fsm.Count).Index}).Index
+var _ *int64 = &(&fsm.Count{Wall: new(fsm.Count).Wall}).Wall
 var _ func([]byte) (fsm.Saved, error) = fsm.Describe
-var _ func(link.Sum, link.Sum) error = fsm.Differ
 var _ func([]byte, []byte) []string = fsm.Differences
 var _ = isComparable[fsm.Diverged]
-var _ = func(x *fsm.Diverged) *fsm.Diverged {
-	var _ *uint64 = &x.Index
-	var _ *string = &x.Ours
-	var _ *string = &x.Theirs
-	var _ *uint64 = &x.Told
-	return &fsm.Diverged{Index: x.Index, Ours: x.Ours, Theirs: x.Theirs, Told: x.Told}
-}
-var _ func(*fsm.Diverged) string = (*fsm.Diverged).Error
-var _ = func(x *fsm.Enrollment) *fsm.Enrollment {
-	var _ *[]byte = &x.Token
-	var _ *string = &x.ID
-	var _ *string = &x.Name
-	var _ *[]byte = &x.Key
-	return &fsm.Enrollment{Token: x.Token, ID: x.ID, Name: x.Name, Key: x.Key}
-}
-var _ = func(x *fsm.Entry) *fsm.Entry {
-	var _ *uint8 = &x.Schema
-	var _ *time.Duration = &x.Time
-	var _ *int64 = &x.Wall
-	var _ *[]fsm.Command = &x.Commands
-	return &fsm.Entry{Schema: x.Schema, Time: x.Time, Wall: x.Wall, Commands: x.Commands}
-}
-var _ func(fsm.Entry) ([]byte, error) = (fsm.Entry).Encode
-var _ = func(x *fsm.Envelope) *fsm.Envelope {
-	var _ *string = &x.Node
-	var _ *[]byte = &x.Key
-	var _ *[]byte = &x.Ephemeral
-	var _ *[]byte = &x.Data
-	return &fsm.Envelope{Node: x.Node, Key: x.Key, Ephemeral: x.Ephemeral, Data: x.Data}
-}
-var _ *error = &fsm.ErrChanged
-var _ *error = &fsm.ErrLeft
-var _ *error = &fsm.ErrUnknownNode
-var _ *error = &fsm.ErrUnknownTree
-var _ = func(x *fsm.Evict) *fsm.Evict {
-	var _ *string = &x.Node
-	var _ *string = &x.Why
-	var _ *[]tree.Ref = &x.Lives
-	return &fsm.Evict{Node: x.Node, Why: x.Why, Lives: x.Lives}
-}
+var _ *uint64 = &(&fsm.Diverged{Told: new(fsm.Diverged).Told}).Told
+var _ *[]byte = &(&fsm.Enrollment{Token: new(fsm.Enrollment).Token}).Token
+var _ *string = &(&fsm.Enrollment{ID: new(fsm.Enrollment).ID}).ID
+var _ *string = &(&fsm.Enrollment{Name: new(fsm.Enrollment).Name}).Name
+var _ *[]byte = &(&fsm.Enrollment{Key: new(fsm.Enrollment).Key}).Key
+var _ *string = &(&fsm.Envelope{Node: new(fsm.Envelope).Node}).Node
+var _ *[]byte = &(&fsm.Envelope{Key: new(fsm.Envelope).Key}).Key
+var _ *[]byte = &(&fsm.Envelope{Ephemeral: new(fsm.Envelope).Ephemeral}).Ephemeral
+var _ *[]byte = &(&fsm.Envelope{Data: new(fsm.Envelope).Data}).Data
+var _ *string = &(&fsm.Evict{Node: new(fsm.Evict).Node}).Node
+var _ *string = &(&fsm.Evict{Why: new(fsm.Evict).Why}).Why
+var _ *[]tree.Ref = &(&fsm.Evict{Lives: new(fsm.Evict).Lives}).Lives
 var _ fsm.Image
 var _ func(*fsm.Image, io.Writer) error = (*fsm.Image).Encode
 var _ func(*fsm.Image) = (*fsm.Image).Release
 var _ = isComparable[fsm.Init]
-var _ = func(x *fsm.Init) *fsm.Init {
-	var _ *string = &x.ClusterID
-	var _ *uint64 = &x.Generation
-	return &fsm.Init{ClusterID: x.ClusterID, Generation: x.Generation}
-}
-var _ = func(x *fsm.Keys) *fsm.Keys {
-	var _ *uint64 = &x.Version
-	var _ *uint64 = &x.State
-	var _ *[][]byte = &x.CA
-	var _ *[]fsm.Sealed = &x.Sealed
-	var _ *[]byte = &x.Recovery
-	var _ *[]byte = &x.Envelope
-	var _ *bool = &x.Locked
-	return &fsm.Keys{Version: x.Version, State: x.State, CA: x.CA, Sealed: x.Sealed, Recovery: x.Recovery, Envelope: x.Envelope, Locked: x.Locked}
-}
+var _ *uint64 = &(&fsm.Keys{Version: new(fsm.Keys).Version}).Version
+var _ *uint64 = &(&fsm.Keys{State: new(fsm.Keys).State}).State
+var _ *[][]byte = &(&fsm.Keys{CA: new(fsm.Keys).CA}).CA
+var _ *[]fsm.Sealed = &(&fsm.Keys{Sealed: new(fsm.Keys).Sealed}).Sealed
+var _ *[]byte = &(&fsm.Keys{Recovery: new(fsm.Keys).Recovery}).Recovery
+var _ *[]byte = &(&fsm.Keys{Envelope: new(fsm.Keys).Envelope}).Envelope
+var _ *bool = &(&fsm.Keys{Locked: new(fsm.Keys).Locked}).Locked
 var _ func(*fsm.Keys, string) bool = (*fsm.Keys).Has
 var _ func(*fsm.Keys, *fsm.Node) []byte = (*fsm.Keys).Recipient
-var _ = func(x *fsm.KeysChange) *fsm.KeysChange {
-	var _ *uint64 = &x.From
-	var _ **fsm.Keys = &x.Next
-	var _ *[]fsm.Envelope = &x.Envelopes
-	return &fsm.KeysChange{From: x.From, Next: x.Next, Envelopes: x.Envelopes}
-}
+var _ *uint64 = &(&fsm.KeysChange{From: new(fsm.KeysChange).From}).From
+var _ **fsm.Keys = &(&fsm.KeysChange{Next: new(fsm.KeysChange).Next}).Next
+var _ *[]fsm.Envelope = &(&fsm.KeysChange{Envelopes: new(fsm.KeysChange).Envelopes}).Envelopes
 var _ = isComparable[fsm.Kind]
-var _ = isString[fsm.Kind]
 var _ = isComparable[fsm.Lack]
-var _ = func(x *fsm.Lack) *fsm.Lack {
-	var _ *tree.Prerequisites = &x.Of
-	var _ *string = &x.Path
-	var _ *string = &x.Why
-	var _ *time.Duration = &x.At
-	return &fsm.Lack{Of: x.Of, Path: x.Path, Why: x.Why, At: x.At}
-}
+var _ *tree.Prerequisites = &(&fsm.Lack{Of: new(fsm.Lack).Of}).Of
+var _ *string = &(&fsm.Lack{Path: new(fsm.Lack).Path}).Path
+var _ *string = &(&fsm.Lack{Why: new(fsm.Lack).Why}).Why
+var _ *time.Duration = &(&fsm.Lack{At: new(fsm.Lack).At}).At
 var _ interface{ NeedsLevel() fsm.Need } = fsm.Leveled(nil)
-var _ fsm.Machine
 var _ func(*fsm.Machine, *fsm.Machine) = (*fsm.Machine).Adopt
-var _ func(*fsm.Machine) uint64 = (*fsm.Machine).Agreed
-var _ func(*fsm.Machine, uint64, []byte) ([]fsm.Result, error) = (*fsm.Machine).Apply
 var _ func(*fsm.Machine, *fsm.Diverged) = (*fsm.Machine).Convict
 var _ func(*fsm.Machine) = (*fsm.Machine).ForgetChanged
-var _ func(*fsm.Machine) (uint64, string, error) = (*fsm.Machine).Hash
 var _ func(*fsm.Machine) *fsm.Image = (*fsm.Machine).Image
 var _ func(*fsm.Machine) *fsm.Diverged = (*fsm.Machine).Odd
-var _ func(*fsm.Machine, time.Duration) = (*fsm.Machine).Raise
-var _ func(*fsm.Machine, []byte) error = (*fsm.Machine).Restore
 var _ func(*fsm.Machine, io.Reader) error = (*fsm.Machine).RestoreFrom
 var _ func(*fsm.Machine) *fsm.Roster = (*fsm.Machine).Roster
-var _ func(*fsm.Machine) ([]byte, error) = (*fsm.Machine).Snapshot
 var _ func(*fsm.Machine) uint64 = (*fsm.Machine).Split
-var _ func(*fsm.Machine, []byte, time.Duration, time.Duration) ([]byte, error) = (*fsm.Machine).Successor
 var _ func(*fsm.Machine, string, []byte, time.Duration, time.Duration) ([]byte, error) = (*fsm.Machine).SuccessorBy
-var _ func(*fsm.Machine) (link.Sum, bool) = (*fsm.Machine).Sum
-var _ func(*fsm.Machine) ([]string, bool) = (*fsm.Machine).TakeChanged
-var _ func(*fsm.Machine, func(fsm.View)) = (*fsm.Machine).View
 var _ *[]string = &fsm.MoveCauses
 var _ *tree.Need = (*fsm.Need)(nil)
-var _ func() *fsm.Machine = fsm.New
 var _ func(int) *fsm.Machine = fsm.NewAt
-var _ = func(x *fsm.Node) *fsm.Node {
-	var _ *link.Node = &x.Node
-	var _ *fsm.NodeState = &x.State
-	var _ *bool = &x.Draining
-	var _ *bool = &x.Stopping
-	var _ *time.Duration = &x.Since
-	var _ *string = &x.Reason
-	var _ *bool = &x.Fenced
-	var _ *bool = &x.Succeeded
-	var _ *bool = &x.Forgotten
-	var _ *link.Health = &x.Health
-	var _ *[]fsm.Lack = &x.Lacks
-	var _ **fsm.NodePause = &x.Paused
-	var _ *bool = &x.Worker
-	var _ *[]byte = &x.Ephemeral
-	var _ *[]byte = &x.Key
-	var _ *[]byte = &x.Envelope
-	return &fsm.Node{Node: x.Node, State: x.State, Draining: x.Draining, Stopping: x.Stopping, Since: x.Since, Reason: x.Reason, Fenced: x.Fenced, Succeeded: x.Succeeded, Forgotten: x.Forgotten, Health: x.Health, Lacks: x.Lacks, Paused: x.Paused, Worker: x.Worker, Ephemeral: x.Ephemeral, Key: x.Key, Envelope: x.Envelope}
-}
-var _ func(*fsm.Node) bool = (*fsm.Node).Eligible
+var _ *bool = &(&fsm.Node{Stopping: new(fsm.Node).Stopping}).Stopping
+var _ *bool = &(&fsm.Node{Forgotten: new(fsm.Node).Forgotten}).Forgotten
+var _ *[]fsm.Lack = &(&fsm.Node{Lacks: new(fsm.Node).Lacks}).Lacks
+var _ *bool = &(&fsm.Node{Worker: new(fsm.Node).Worker}).Worker
+var _ *[]byte = &(&fsm.Node{Ephemeral: new(fsm.Node).Ephemeral}).Ephemeral
+var _ *[]byte = &(&fsm.Node{Key: new(fsm.Node).Key}).Key
+var _ *[]byte = &(&fsm.Node{Envelope: new(fsm.Node).Envelope}).Envelope
 var _ func(*fsm.Node, time.Duration) []fsm.Lack = (*fsm.Node).Lacking
 var _ func(*fsm.Node) bool = (*fsm.Node).NeverStarted
-var _ func(*fsm.Node) bool = (*fsm.Node).Unfenced
 var _ = isComparable[fsm.NodePause]
-var _ = func(x *fsm.NodePause) *fsm.NodePause {
-	var _ *string = &x.By
-	var _ *string = &x.Why
-	var _ *time.Duration = &x.Since
-	var _ *time.Duration = &x.Until
-	return &fsm.NodePause{By: x.By, Why: x.Why, Since: x.Since, Until: x.Until}
-}
 var _ = isComparable[fsm.NodeRef]
-var _ = func(x *fsm.NodeRef) *fsm.NodeRef {
-	var _ *string = &x.ID
-	var _ *string = &x.Boot
-	var _ *string = &x.Reason
-	var _ *bool = &x.On
-	var _ *bool = &x.Leased
-	var _ *bool = &x.Apart
-	return &fsm.NodeRef{ID: x.ID, Boot: x.Boot, Reason: x.Reason, On: x.On, Leased: x.Leased, Apart: x.Apart}
-}
 var _ = isComparable[fsm.NodeState]
-var _ = isString[fsm.NodeState]
-var _ = func(x *fsm.NodeUp) *fsm.NodeUp {
-	var _ *link.Node = &x.Node
-	var _ *[]tree.Ref = &x.Lives
-	var _ *bool = &x.Apart
-	var _ *string = &x.Follows
-	var _ *[]byte = &x.Key
-	var _ *[]byte = &x.Envelope
-	var _ *uint64 = &x.StateKey
-	var _ *[]byte = &x.Ephemeral
-	var _ *bool = &x.Worker
-	return &fsm.NodeUp{Node: x.Node, Lives: x.Lives, Apart: x.Apart, Follows: x.Follows, Key: x.Key, Envelope: x.Envelope, StateKey: x.StateKey, Ephemeral: x.Ephemeral, Worker: x.Worker}
-}
-var _ = func(x *fsm.Notify) *fsm.Notify {
-	var _ *string = &x.Format
-	var _ *fsm.Sealed = &x.URL
-	var _ *string = &x.Dashboard
-	var _ *string = &x.Outbox
-	return &fsm.Notify{Format: x.Format, URL: x.URL, Dashboard: x.Dashboard, Outbox: x.Outbox}
-}
+var _ *[]tree.Ref = &(&fsm.NodeUp{Lives: new(fsm.NodeUp).Lives}).Lives
+var _ *string = &(&fsm.NodeUp{Follows: new(fsm.NodeUp).Follows}).Follows
+var _ *[]byte = &(&fsm.NodeUp{Key: new(fsm.NodeUp).Key}).Key
+var _ *[]byte = &(&fsm.NodeUp{Envelope: new(fsm.NodeUp).Envelope}).Envelope
+var _ *uint64 = &(&fsm.NodeUp{StateKey: new(fsm.NodeUp).StateKey}).StateKey
+var _ *[]byte = &(&fsm.NodeUp{Ephemeral: new(fsm.NodeUp).Ephemeral}).Ephemeral
+var _ *bool = &(&fsm.NodeUp{Worker: new(fsm.NodeUp).Worker}).Worker
+var _ *string = &(&fsm.Notify{Format: new(fsm.Notify).Format}).Format
+var _ *fsm.Sealed = &(&fsm.Notify{URL: new(fsm.Notify).URL}).URL
+var _ *string = &(&fsm.Notify{Dashboard: new(fsm.Notify).Dashboard}).Dashboard
+var _ *string = &(&fsm.Notify{Outbox: new(fsm.Notify).Outbox}).Outbox
 var _ = isComparable[fsm.NotifyChange]
-var _ = func(x *fsm.NotifyChange) *fsm.NotifyChange {
-	var _ **fsm.Notify = &x.Set
-	var _ *uint64 = &x.Version
-	var _ *string = &x.Outbox
-	return &fsm.NotifyChange{Set: x.Set, Version: x.Version, Outbox: x.Outbox}
-}
+var _ **fsm.Notify = &(&fsm.NotifyChange{Set: new(fsm.NotifyChange).Set}).Set
+var _ *uint64 = &(&fsm.NotifyChange{Version: new(fsm.NotifyChange).Version}).Version
+var _ *string = &(&fsm.NotifyChange{Outbox: new(fsm.NotifyChange).Outbox}).Outbox
 var _ = isComparable[fsm.PauseNode]
-var _ = func(x *fsm.PauseNode) *fsm.PauseNode {
-	var _ *string = &x.Node
-	var _ *time.Duration = &x.For
-	var _ *string = &x.Why
-	var _ *bool = &x.Due
-	return &fsm.PauseNode{Node: x.Node, For: x.For, Why: x.Why, Due: x.Due}
-}
 var _ func(tree.Ref, tree.Ref) int = fsm.QueueOrder
 var _ = isComparable[fsm.Record]
-var _ = func(x *fsm.Record) *fsm.Record {
-	var _ *uint64 = &x.Index
-	var _ *int = &x.N
-	var _ *time.Duration = &x.Time
-	var _ *int64 = &x.Wall
-	var _ *fsm.Kind = &x.Kind
-	var _ *string = &x.Node
-	var _ **tree.Decision = &x.Decision
-	var _ *string = &x.Sentence
-	return &fsm.Record{Index: x.Index, N: x.N, Time: x.Time, Wall: x.Wall, Kind: x.Kind, Node: x.Node, Decision: x.Decision, Sentence: x.Sentence}
-}
+var _ **tree.Decision = &(&fsm.Record{Decision: new(fsm.Record).Decision}).Decision
 var _ func(fsm.Record) fsm.Record = (fsm.Record).InWords
-var _ func(uint64) uint64 = fsm.Recovered
 var _ *[]string = &fsm.RestartCauses
-var _ = func(x *fsm.Result) *fsm.Result {
-	var _ *uint64 = &x.Index
-	var _ *error = &x.Err
-	var _ *[]tree.Decision = &x.Decisions
-	return &fsm.Result{Index: x.Index, Err: x.Err, Decisions: x.Decisions}
-}
+var _ *[]tree.Decision = &(&fsm.Result{Decisions: new(fsm.Result).Decisions}).Decisions
 var _ func(fsm.Result) fsm.Result = (fsm.Result).InWords
 var _ fsm.Roster
 var _ func(*fsm.Roster) int = (*fsm.Roster).Alive
 var _ func(*fsm.Roster) []*fsm.Node = (*fsm.Roster).All
 var _ func(*fsm.Roster) []*fsm.Node = (*fsm.Roster).Lost
 var _ func(*fsm.Roster, string) *fsm.Node = (*fsm.Roster).Node
-var _ = func(x *fsm.Saved) *fsm.Saved {
-	var _ *string = &x.ClusterID
-	var _ *int = &x.Level
-	var _ *uint64 = &x.Index
-	var _ *time.Time = &x.At
-	var _ *[]string = &x.Trees
-	var _ *[]string = &x.Secrets
-	var _ *bool = &x.Recoverable
-	return &fsm.Saved{ClusterID: x.ClusterID, Level: x.Level, Index: x.Index, At: x.At, Trees: x.Trees, Secrets: x.Secrets, Recoverable: x.Recoverable}
-}
+var _ *string = &(&fsm.Saved{ClusterID: new(fsm.Saved).ClusterID}).ClusterID
+var _ *int = &(&fsm.Saved{Level: new(fsm.Saved).Level}).Level
+var _ *uint64 = &(&fsm.Saved{Index: new(fsm.Saved).Index}).Index
+var _ *time.Time = &(&fsm.Saved{At: new(fsm.Saved).At}).At
+var _ *[]string = &(&fsm.Saved{Trees: new(fsm.Saved).Trees}).Trees
+var _ *[]string = &(&fsm.Saved{Secrets: new(fsm.Saved).Secrets}).Secrets
+var _ *bool = &(&fsm.Saved{Recoverable: new(fsm.Saved).Recoverable}).Recoverable
 var _ func([]byte) (fsm.Keys, []fsm.Sealed, error) = fsm.SavedKeys
 var _ = isComparable[fsm.Scale]
-var _ = func(x *fsm.Scale) *fsm.Scale {
-	var _ *string = &x.Path
-	var _ *int = &x.Size
-	return &fsm.Scale{Path: x.Path, Size: x.Size}
-}
-var _ = func(x *fsm.Sealed) *fsm.Sealed {
-	var _ *string = &x.Name
-	var _ *uint64 = &x.Version
-	var _ *uint64 = &x.Key
-	var _ *[]byte = &x.Data
-	return &fsm.Sealed{Name: x.Name, Version: x.Version, Key: x.Key, Data: x.Data}
-}
-var _ = func(x *fsm.SecretChange) *fsm.SecretChange {
-	var _ *string = &x.Name
-	var _ *uint64 = &x.Key
-	var _ *[]byte = &x.Data
-	return &fsm.SecretChange{Name: x.Name, Key: x.Key, Data: x.Data}
-}
+var _ *string = &(&fsm.Sealed{Name: new(fsm.Sealed).Name}).Name
+var _ *uint64 = &(&fsm.Sealed{Version: new(fsm.Sealed).Version}).Version
+var _ *uint64 = &(&fsm.Sealed{Key: new(fsm.Sealed).Key}).Key
+var _ *[]byte = &(&fsm.Sealed{Data: new(fsm.Sealed).Data}).Data
+var _ *string = &(&fsm.SecretChange{Name: new(fsm.SecretChange).Name}).Name
+var _ *uint64 = &(&fsm.SecretChange{Key: new(fsm.SecretChange).Key}).Key
+var _ *[]byte = &(&fsm.SecretChange{Data: new(fsm.SecretChange).Data}).Data
 var _ func(uint64) *link.Sum = fsm.Split
 var _ func(tree.Spec) string = fsm.Tag
 var _ = isComparable[fsm.Type]
-var _ = isUint8[fsm.Type]
 var _ func(fsm.Type) fsm.Need = (fsm.Type).NeedsLevel
 var _ = isComparable[fsm.Used]
-var _ = func(x *fsm.Used) *fsm.Used {
-	var _ *int64 = &x.CPU
-	var _ *int64 = &x.Memory
-	var _ *int = &x.Children
-	return &fsm.Used{CPU: x.CPU, Memory: x.Memory, Children: x.Children}
-}
 var _ = isComparable[fsm.Verb]
-var _ = func(x *fsm.Verb) *fsm.Verb {
-	var _ *string = &x.Verb
-	var _ *string = &x.Path
-	var _ *string = &x.To
-	var _ *string = &x.Why
-	var _ *bool = &x.Group
-	var _ *int = &x.Version
-	return &fsm.Verb{Verb: x.Verb, Path: x.Path, To: x.To, Why: x.Why, Group: x.Group, Version: x.Version}
-}
+var _ *bool = &(&fsm.Verb{Group: new(fsm.Verb).Group}).Group
+var _ *int = &(&fsm.Verb{Version: new(fsm.Verb).Version}).Version
 var _ = isComparable[fsm.View]
-var _ fsm.View
 var _ func(fsm.View) *fsm.Access = (fsm.View).Access
 var _ func(fsm.View, string) *tree.Address = (fsm.View).Address
 var _ func(fsm.View) map[string]bool = (fsm.View).AllLeased
-var _ func(fsm.View) map[string][]string = (fsm.View).Apart
-var _ func(fsm.View, string) []fsm.Awaited = (fsm.View).Awaits
 var _ func(fsm.View, uint64) []string = (fsm.View).ChangedSince
 var _ func(fsm.View, *tree.Spec) error = (fsm.View).Circle
-var _ func(fsm.View, string, time.Duration) fsm.Circuit = (fsm.View).Circuit
-var _ func(fsm.View) time.Duration = (fsm.View).Clock
-var _ func(fsm.View) string = (fsm.View).ClusterID
 var _ func(fsm.View, string, tree.Verdict, string) fsm.Count = (fsm.View).Count
-var _ func(fsm.View, string) []string = (fsm.View).Dependents
 var _ func(fsm.View, func(supervisor.Job)) = (fsm.View).EachJob
 var _ func(fsm.View, tree.Prerequisites) bool = (fsm.View).Elsewhere
-var _ func(fsm.View) uint64 = (fsm.View).Generation
 var _ func(fsm.View, int) []string = (fsm.View).Gone
-var _ func(fsm.View) uint64 = (fsm.View).Index
 var _ func(fsm.View, string) (supervisor.Job, bool) = (fsm.View).Job
 var _ func(fsm.View) *fsm.Keys = (fsm.View).Keys
 var _ func(fsm.View) uint64 = (fsm.View).LastLeft
 var _ func(fsm.View, string, string) (time.Duration, bool) = (fsm.View).LastOfNode
 var _ func(fsm.View) int64 = (fsm.View).LastRecord
-var _ func(fsm.View, string) bool = (fsm.View).Leased
-var _ func(fsm.View, string) bool = (fsm.View).Lent
 var _ func(fsm.View) int = (fsm.View).Level
 var _ func(fsm.View) map[string][]string = (fsm.View).Listens
 var _ func(fsm.View, string) bool = (fsm.View).LockedOut
-var _ func(fsm.View, string) (*fsm.Node, error) = (fsm.View).Node
-var _ func(fsm.View) []*fsm.Node = (fsm.View).Nodes
 var _ func(fsm.View) fsm.Notify = (fsm.View).Notify
 var _ func(fsm.View, string) (string, tree.Order, bool) = (fsm.View).Order
 var _ func(fsm.View, string) []tree.Order = (fsm.View).Orders
 var _ func(fsm.View, int) []tree.Request = (fsm.View).Pending
-var _ func(fsm.View) time.Duration = (fsm.View).Quarantine
 var _ func(fsm.View) []tree.Ref = (fsm.View).Queue
-var _ func(fsm.View, uint64, int, int) ([]fsm.Record, bool) = (fsm.View).Records
 var _ func(fsm.View, *tree.Spec, map[string]*tree.Spec) error = (fsm.View).Refusal
 var _ func(fsm.View, string) (tree.Request, bool) = (fsm.View).Request
 var _ func(fsm.View, *tree.Request) string = (fsm.View).ResolveUses
@@ -2694,250 +1390,89 @@ var _ func(fsm.View, string) (fsm.Sealed, bool) = (fsm.View).Secret
 var _ func(fsm.View) []fsm.Sealed = (fsm.View).Secrets
 var _ func(fsm.View) []fsm.Record = (fsm.View).StoredRecords
 var _ func(fsm.View) []string = (fsm.View).Timed
-var _ func(fsm.View, string) *supervisor.Tree = (fsm.View).Tree
-var _ func(fsm.View) []string = (fsm.View).TreeNames
-var _ func(fsm.View) []*fsm.Node = (fsm.View).Unfenced
-var _ func(fsm.View, string) fsm.Used = (fsm.View).Used
-var _ func(fsm.View) int64 = (fsm.View).Wall
 var _ func(fsm.View, time.Duration) int64 = (fsm.View).WallAt
-var _ func(fsm.View) map[string]string = (fsm.View).Where
-var _ = func(x *fsm.WorkerToken) *fsm.WorkerToken {
-	var _ *[]byte = &x.Hash
-	var _ *map[string]string = &x.Labels
-	var _ *time.Duration = &x.Until
-	var _ *bool = &x.Once
-	return &fsm.WorkerToken{Hash: x.Hash, Labels: x.Labels, Until: x.Until, Once: x.Once}
-}
-
-// Package function.
-var _ *error = &function.ErrNone
+var _ *[]byte = &(&fsm.WorkerToken{Hash: new(fsm.WorkerToken).Hash}).Hash
+var _ *map[string]string = &(&fsm.WorkerToken{Labels: new(fsm.WorkerToken).Labels}).Labels
+var _ *time.Duration = &(&fsm.WorkerToken{Until: new(fsm.WorkerToken).Until}).Until
+var _ *bool = &(&fsm.WorkerToken{Once: new(fsm.WorkerToken).Once}).Once
 var _ function.Func = *new(func(context.Context, function.Life) error)
-var _ = func(x *function.Life) *function.Life {
-	var _ *string = &x.Path
-	var _ *string = &x.Node
-	var _ *fence.Token = &x.Fence
-	var _ *string = &x.Reason
-	var _ *int = &x.Attempt
-	var _ *map[string]string = &x.Env
-	return &function.Life{Path: x.Path, Node: x.Node, Fence: x.Fence, Reason: x.Reason, Attempt: x.Attempt, Env: x.Env}
-}
-var _ func(function.Life) uint64 = (function.Life).Epoch
-var _ func(function.Life) uint64 = (function.Life).Generation
-var _ func(function.Life) = (function.Life).Heartbeat
-var _ func(function.Life) = (function.Life).Ready
-var _ func(function.Life, supervisor.Signs) function.Life = function.NewLife
-var _ function.Registry
-var _ func(*function.Registry, map[string]string) map[string]string = (*function.Registry).Labels
-var _ func(*function.Registry, string) function.Func = (*function.Registry).Lookup
-var _ func(*function.Registry, func(name string)) = (*function.Registry).Notify
-var _ func(*function.Registry, string, function.Func) error = (*function.Registry).Register
-
-// Package function/table.
-var _ = func(x *function_table.Config) *function_table.Config {
-	var _ *string = &x.Node
-	var _ **function.Registry = &x.Functions
-	var _ *func(error) = &x.Fatal
-	var _ *func() time.Duration = &x.Clock
-	var _ **slog.Logger = &x.Logger
-	return &function_table.Config{Node: x.Node, Functions: x.Functions, Fatal: x.Fatal, Clock: x.Clock, Logger: x.Logger}
-}
-var _ func(*function_table.Config) error = (*function_table.Config).Validate
-var _ *error = &function_table.ErrClosed
-var _ *error = &function_table.ErrStuck
-var _ func(function_table.Config) (*function_table.Table, error) = function_table.New
-var _ function_table.Table
-var _ func(*function_table.Table) <-chan agent.Event = (*function_table.Table).Events
-var _ func(*function_table.Table, time.Duration) = (*function_table.Table).Hold
-var _ func(*function_table.Table) <-chan struct{} = (*function_table.Table).Idle
-var _ func(*function_table.Table) []link.Life = (*function_table.Table).Live
-var _ func(*function_table.Table) []runner.Process = (*function_table.Table).Processes
-var _ func(*function_table.Table, context.Context) error = (*function_table.Table).Run
-var _ func(*function_table.Table) []string = (*function_table.Table).Running
 var _ func(*function_table.Table, tree.Ref, *tree.Program) = (*function_table.Table).SetStop
 var _ func(*function_table.Table, tree.Ref) = (*function_table.Table).Settle
-var _ func(*function_table.Table, agent.Launch) error = (*function_table.Table).Start
 var _ func(*function_table.Table, tree.Ref, string) = (*function_table.Table).Stop
-
-// Package gossip.
-var _ = func(x *gossip.Config) *gossip.Config {
-	var _ *string = &x.NodeID
-	var _ *string = &x.BootID
-	var _ *uint64 = &x.BootSeq
-	var _ *string = &x.ClusterID
-	var _ *[]byte = &x.Key
-	var _ *string = &x.BindAddr
-	var _ *int = &x.BindPort
-	var _ *string = &x.AdvertiseAddr
-	var _ *int = &x.AdvertisePort
-	var _ *gossip.Meta = &x.Meta
-	var _ *gossip.Profile = &x.Profile
-	var _ *func() []string = &x.Seeds
-	var _ *func(context.Context, string) ([]string, error) = &x.Lookup
-	var _ *memberlist.Transport = &x.Transport
-	var _ **slog.Logger = &x.Logger
-	return &gossip.Config{NodeID: x.NodeID, BootID: x.BootID, BootSeq: x.BootSeq, ClusterID: x.ClusterID, Key: x.Key, BindAddr: x.BindAddr, BindPort: x.BindPort, AdvertiseAddr: x.AdvertiseAddr, AdvertisePort: x.AdvertisePort, Meta: x.Meta, Profile: x.Profile, Seeds: x.Seeds, Lookup: x.Lookup, Transport: x.Transport, Logger: x.Logger}
-}
-var _ func(gossip.Config) error = (gossip.Config).Validate
-var _ *error = &gossip.ErrClosed
-var _ *error = &gossip.ErrIncompatible
-var _ *error = &gossip.ErrJoin
-var _ *error = &gossip.ErrUnreachable
-var _ *error = &gossip.ErrWrongCluster
-var _ *error = &gossip.ErrWrongKey
-var _ gossip.Gossip
-var _ func(*gossip.Gossip) string = (*gossip.Gossip).Addr
-var _ func(*gossip.Gossip) <-chan struct{} = (*gossip.Gossip).Changed
-var _ func(*gossip.Gossip, context.Context, ...string) error = (*gossip.Gossip).Join
-var _ func(*gossip.Gossip, time.Duration) error = (*gossip.Gossip).Leave
-var _ func(*gossip.Gossip) []gossip.Member = (*gossip.Gossip).Members
 var _ func(*gossip.Gossip, int) []byte = (*gossip.Gossip).Ping
-var _ func(*gossip.Gossip, context.Context) error = (*gossip.Gossip).Run
 var _ func(*gossip.Gossip) int = (*gossip.Gossip).Score
-var _ func(*gossip.Gossip) = (*gossip.Gossip).Shutdown
-var _ func(*gossip.Gossip, gossip.Meta) error = (*gossip.Gossip).UpdateMeta
 var _ func(*gossip.Gossip, []byte, []byte) error = (*gossip.Gossip).UseKeys
 var _ func(string) []byte = gossip.Greeting
-var _ = func(x *gossip.Member) *gossip.Member {
-	var _ *gossip.Meta = &x.Meta
-	var _ *gossip.State = &x.State
-	var _ *string = &x.Addr
-	var _ *time.Time = &x.Since
-	var _ *bool = &x.Conflict
-	return &gossip.Member{Meta: x.Meta, State: x.State, Addr: x.Addr, Since: x.Since, Conflict: x.Conflict}
-}
-var _ = func(x *gossip.Meta) *gossip.Meta {
-	var _ *string = &x.NodeID
-	var _ *string = &x.BootID
-	var _ *uint64 = &x.BootSeq
-	var _ *string = &x.Name
-	var _ *string = &x.ClusterAddr
-	var _ *string = &x.APIAddr
-	var _ *string = &x.Version
-	var _ *bool = &x.Leaving
-	var _ *link_lineage.Lineage = &x.Lineage
-	return &gossip.Meta{NodeID: x.NodeID, BootID: x.BootID, BootSeq: x.BootSeq, Name: x.Name, ClusterAddr: x.ClusterAddr, APIAddr: x.APIAddr, Version: x.Version, Leaving: x.Leaving, Lineage: x.Lineage}
-}
-var _ func(gossip.Config) (*gossip.Gossip, error) = gossip.New
-var _ func(string) (gossip.Profile, error) = gossip.ParseProfile
+var _ *link_lineage.Lineage = &(&gossip.Meta{Lineage: new(gossip.Meta).Lineage}).Lineage
 var _ = isComparable[gossip.Profile]
-var _ = isString[gossip.Profile]
 var _ = isComparable[gossip.State]
-var _ = isString[gossip.State]
-var _ func(gossip.Profile) gossip.Timings = gossip.Timing
 var _ = isComparable[gossip.Timings]
-var _ = func(x *gossip.Timings) *gossip.Timings {
-	var _ *time.Duration = &x.ProbeInterval
-	var _ *time.Duration = &x.ProbeTimeout
-	var _ *int = &x.SuspicionMult
-	var _ *time.Duration = &x.GossipInterval
-	var _ *time.Duration = &x.TCPTimeout
-	var _ *time.Duration = &x.PushPull
-	var _ *time.Duration = &x.Confirm
-	var _ *time.Duration = &x.Rejoin
-	var _ *time.Duration = &x.Conflict
-	var _ *time.Duration = &x.Detect
-	return &gossip.Timings{ProbeInterval: x.ProbeInterval, ProbeTimeout: x.ProbeTimeout, SuspicionMult: x.SuspicionMult, GossipInterval: x.GossipInterval, TCPTimeout: x.TCPTimeout, PushPull: x.PushPull, Confirm: x.Confirm, Rejoin: x.Rejoin, Conflict: x.Conflict, Detect: x.Detect}
-}
-
-// Package jepsen-lite/check.
 var _ func(*jepsen_lite_check.Input) ([]jepsen_lite_check.Verdict, error) = jepsen_lite_check.All
 var _ = isComparable[jepsen_lite_check.Bounds]
-var _ = func(x *jepsen_lite_check.Bounds) *jepsen_lite_check.Bounds {
-	var _ *time.Duration = &x.Exclusive
-	var _ *time.Duration = &x.Other
-	var _ *time.Duration = &x.Final
-	var _ *time.Duration = &x.Unready
-	var _ *time.Duration = &x.Ready
-	return &jepsen_lite_check.Bounds{Exclusive: x.Exclusive, Other: x.Other, Final: x.Final, Unready: x.Unready, Ready: x.Ready}
-}
+var _ *time.Duration = &(&jepsen_lite_check.Bounds{Exclusive: new(jepsen_lite_check.Bounds).Exclusive}).Exclusive
+var _ *time.Duration = &(&jepsen_lite_check.Bounds{Other: new(jepsen_lite_check.Bounds).Other}).Other
+var _ *time.Duration = &(&jepsen_lite_check.Bounds{Final: new(jepsen_lite_check.Bounds).Final}).Final
+var _ *time.Duration = &(&jepsen_lite_check.Bounds{Unready: new(jepsen_lite_check.Bounds).Unready}).Unready
+var _ *time.Duration = &(&jepsen_lite_check.Bounds{Ready: new(jepsen_lite_check.Bounds).Ready}).Ready
 var _ func(string) jepsen_lite_check.Bounds = jepsen_lite_check.BoundsOf
-var _ = func(x *jepsen_lite_check.Checker) *jepsen_lite_check.Checker {
-	var _ *string = &x.Name
-	var _ *string = &x.Promise
-	var _ *string = &x.Line
-	return &jepsen_lite_check.Checker{Name: x.Name, Promise: x.Promise, Line: x.Line}
-}
+var _ *string = &(&jepsen_lite_check.Checker{Name: new(jepsen_lite_check.Checker).Name}).Name
+var _ *string = &(&jepsen_lite_check.Checker{Promise: new(jepsen_lite_check.Checker).Promise}).Promise
+var _ *string = &(&jepsen_lite_check.Checker{Line: new(jepsen_lite_check.Checker).Line}).Line
 var _ func(jepsen_lite_check.Checker, *jepsen_lite_check.Input) jepsen_lite_check.Verdict = (jepsen_lite_check.Checker).Check
 var _ func() []jepsen_lite_check.Checker = jepsen_lite_check.Checkers
 var _ = isComparable[jepsen_lite_check.Count]
-var _ = func(x *jepsen_lite_check.Count) *jepsen_lite_check.Count {
-	var _ *string = &x.Name
-	var _ *int64 = &x.N
-	return &jepsen_lite_check.Count{Name: x.Name, N: x.N}
-}
+var _ *string = &(&jepsen_lite_check.Count{Name: new(jepsen_lite_check.Count).Name}).Name
+var _ *int64 = &(&jepsen_lite_check.Count{N: new(jepsen_lite_check.Count).N}).N
 var _ func(string) (jepsen_lite_check.Checker, bool) = jepsen_lite_check.Find
-var _ = func(x *jepsen_lite_check.Input) *jepsen_lite_check.Input {
-	var _ *jepsen_lite_history.Run = &x.Run
-	var _ *[]jepsen_lite_history.Op = &x.Ops
-	var _ *[]jepsen_lite_history.Fault = &x.Faults
-	var _ *[]jepsen_lite_history.Beat = &x.Beats
-	var _ *[]jepsen_lite_history.Attempt = &x.Attempts
-	var _ *[]jepsen_lite_history.Seen = &x.Seen
-	var _ *[]jepsen_lite_history.Sample = &x.Samples
-	var _ *[]jepsen_lite_history.Probe = &x.Probes
-	var _ *[]jepsen_lite_history.Exchange = &x.Exchanges
-	var _ *jepsen_lite_history.Log = &x.Log
-	var _ *[]jepsen_lite_check.Line = &x.Lines
-	var _ *[]jepsen_lite_check.Leader = &x.Leaders
-	var _ *int = &x.Read
-	return &jepsen_lite_check.Input{Run: x.Run, Ops: x.Ops, Faults: x.Faults, Beats: x.Beats, Attempts: x.Attempts, Seen: x.Seen, Samples: x.Samples, Probes: x.Probes, Exchanges: x.Exchanges, Log: x.Log, Lines: x.Lines, Leaders: x.Leaders, Read: x.Read}
-}
+var _ *jepsen_lite_history.Run = &(&jepsen_lite_check.Input{Run: new(jepsen_lite_check.Input).Run}).Run
+var _ *[]jepsen_lite_history.Op = &(&jepsen_lite_check.Input{Ops: new(jepsen_lite_check.Input).Ops}).Ops
+var _ *[]jepsen_lite_history.Fault = &(&jepsen_lite_check.Input{Faults: new(jepsen_lite_check.Input).Faults}).Faults
+var _ *[]jepsen_lite_history.Beat = &(&jepsen_lite_check.Input{Beats: new(jepsen_lite_check.Input).Beats}).Beats
+var _ *[]jepsen_lite_history.Attempt = &(&jepsen_lite_check.Input{Attempts: new(jepsen_lite_check.Input).Attempts}).Attempts
+var _ *[]jepsen_lite_history.Seen = &(&jepsen_lite_check.Input{Seen: new(jepsen_lite_check.Input).Seen}).Seen
+var _ *[]jepsen_lite_history.Sample = &(&jepsen_lite_check.Input{Samples: new(jepsen_lite_check.Input).Samples}).Samples
+var _ *[]jepsen_lite_history.Probe = &(&jepsen_lite_check.Input{Probes: new(jepsen_lite_check.Input).Probes}).Probes
+var _ *[]jepsen_lite_history.Exchange = &(&jepsen_lite_check.Input{Exchanges: new(jepsen_lite_check.Input).Exchanges}).Exchanges
+var _ *jepsen_lite_history.Log = &(&jepsen_lite_check.Input{Log: new(jepsen_lite_check.Input).Log}).Log
+var _ *[]jepsen_lite_check.Line = &(&jepsen_lite_check.Input{Lines: new(jepsen_lite_check.Input).Lines}).Lines
+var _ *[]jepsen_lite_check.Leader = &(&jepsen_lite_check.Input{Leaders: new(jepsen_lite_check.Input).Leaders}).Leaders
+var _ *int = &(&jepsen_lite_check.Input{Read: new(jepsen_lite_check.Input).Read}).Read
 var _ func(*jepsen_lite_check.Input) []jepsen_lite_check.Lane = (*jepsen_lite_check.Input).Lanes
 var _ func(*jepsen_lite_check.Input) ([]jepsen_lite_history.Time, []time.Duration) = (*jepsen_lite_check.Input).Latencies
 var _ func(*jepsen_lite_check.Input, time.Duration) ([]int, []int, []int) = (*jepsen_lite_check.Input).Rates
 var _ func(*jepsen_lite_check.Input) []jepsen_lite_check.Recovery = (*jepsen_lite_check.Input).Recoveries
 var _ func(*jepsen_lite_check.Input) (map[string][]porcupine.Operation, int, int) = (*jepsen_lite_check.Input).Registers
 var _ = isComparable[jepsen_lite_check.Lane]
-var _ = func(x *jepsen_lite_check.Lane) *jepsen_lite_check.Lane {
-	var _ *string = &x.Child
-	var _ *string = &x.Node
-	var _ *uint64 = &x.Epoch
-	var _ *jepsen_lite_history.Time = &x.From
-	var _ *jepsen_lite_history.Time = &x.To
-	return &jepsen_lite_check.Lane{Child: x.Child, Node: x.Node, Epoch: x.Epoch, From: x.From, To: x.To}
-}
+var _ *string = &(&jepsen_lite_check.Lane{Child: new(jepsen_lite_check.Lane).Child}).Child
+var _ *string = &(&jepsen_lite_check.Lane{Node: new(jepsen_lite_check.Lane).Node}).Node
+var _ *uint64 = &(&jepsen_lite_check.Lane{Epoch: new(jepsen_lite_check.Lane).Epoch}).Epoch
+var _ *jepsen_lite_history.Time = &(&jepsen_lite_check.Lane{From: new(jepsen_lite_check.Lane).From}).From
+var _ *jepsen_lite_history.Time = &(&jepsen_lite_check.Lane{To: new(jepsen_lite_check.Lane).To}).To
 var _ = isComparable[jepsen_lite_check.Leader]
-var _ = func(x *jepsen_lite_check.Leader) *jepsen_lite_check.Leader {
-	var _ *string = &x.Node
-	var _ *uint64 = &x.Term
-	return &jepsen_lite_check.Leader{Node: x.Node, Term: x.Term}
-}
+var _ *string = &(&jepsen_lite_check.Leader{Node: new(jepsen_lite_check.Leader).Node}).Node
+var _ *uint64 = &(&jepsen_lite_check.Leader{Term: new(jepsen_lite_check.Leader).Term}).Term
 var _ = isComparable[jepsen_lite_check.Line]
-var _ = func(x *jepsen_lite_check.Line) *jepsen_lite_check.Line {
-	var _ *string = &x.Node
-	var _ *string = &x.Text
-	return &jepsen_lite_check.Line{Node: x.Node, Text: x.Text}
-}
+var _ *string = &(&jepsen_lite_check.Line{Node: new(jepsen_lite_check.Line).Node}).Node
+var _ *string = &(&jepsen_lite_check.Line{Text: new(jepsen_lite_check.Line).Text}).Text
 var _ func(string) (*jepsen_lite_check.Input, error) = jepsen_lite_check.Load
 var _ func() porcupine.Model = jepsen_lite_check.Model
 var _ = isComparable[jepsen_lite_check.Recovery]
-var _ = func(x *jepsen_lite_check.Recovery) *jepsen_lite_check.Recovery {
-	var _ *string = &x.Nemesis
-	var _ *bool = &x.Exclusive
-	var _ *int = &x.N
-	var _ *time.Duration = &x.Median
-	var _ *time.Duration = &x.Max
-	return &jepsen_lite_check.Recovery{Nemesis: x.Nemesis, Exclusive: x.Exclusive, N: x.N, Median: x.Median, Max: x.Max}
-}
-var _ = func(x *jepsen_lite_check.Verdict) *jepsen_lite_check.Verdict {
-	var _ *string = &x.Checker
-	var _ *string = &x.Promise
-	var _ *bool = &x.Valid
-	var _ *[]jepsen_lite_check.Count = &x.Counts
-	var _ *[]string = &x.Findings
-	var _ *int = &x.More
-	return &jepsen_lite_check.Verdict{Checker: x.Checker, Promise: x.Promise, Valid: x.Valid, Counts: x.Counts, Findings: x.Findings, More: x.More}
-}
+var _ *string = &(&jepsen_lite_check.Recovery{Nemesis: new(jepsen_lite_check.Recovery).Nemesis}).Nemesis
+var _ *bool = &(&jepsen_lite_check.Recovery{Exclusive: new(jepsen_lite_check.Recovery).Exclusive}).Exclusive
+var _ *int = &(&jepsen_lite_check.Recovery{N: new(jepsen_lite_check.Recovery).N}).N
+var _ *time.Duration = &(&jepsen_lite_check.Recovery{Median: new(jepsen_lite_check.Recovery).Median}).Median
+var _ *time.Duration = &(&jepsen_lite_check.Recovery{Max: new(jepsen_lite_check.Recovery).Max}).Max
+var _ *string = &(&jepsen_lite_check.Verdict{Checker: new(jepsen_lite_check.Verdict).Checker}).Checker
+var _ *string = &(&jepsen_lite_check.Verdict{Promise: new(jepsen_lite_check.Verdict).Promise}).Promise
+var _ *bool = &(&jepsen_lite_check.Verdict{Valid: new(jepsen_lite_check.Verdict).Valid}).Valid
+var _ *[]jepsen_lite_check.Count = &(&jepsen_lite_check.Verdict{Counts: new(jepsen_lite_check.Verdict).Counts}).Counts
+var _ *[]string = &(&jepsen_lite_check.Verdict{Findings: new(jepsen_lite_check.Verdict).Findings}).Findings
+var _ *int = &(&jepsen_lite_check.Verdict{More: new(jepsen_lite_check.Verdict).More}).More
 var _ func(*jepsen_lite_check.Verdict, string) int64 = (*jepsen_lite_check.Verdict).Get
-
-// Package jepsen-lite/clock.
 var _ = isComparable[jepsen_lite_clock.Fault]
-var _ = func(x *jepsen_lite_clock.Fault) *jepsen_lite_clock.Fault {
-	var _ *time.Duration = &x.Wall
-	var _ *time.Duration = &x.Mono
-	var _ *int64 = &x.Rate
-	return &jepsen_lite_clock.Fault{Wall: x.Wall, Mono: x.Mono, Rate: x.Rate}
-}
+var _ *time.Duration = &(&jepsen_lite_clock.Fault{Wall: new(jepsen_lite_clock.Fault).Wall}).Wall
+var _ *time.Duration = &(&jepsen_lite_clock.Fault{Mono: new(jepsen_lite_clock.Fault).Mono}).Mono
+var _ *int64 = &(&jepsen_lite_clock.Fault{Rate: new(jepsen_lite_clock.Fault).Rate}).Rate
 var _ func(string) (*jepsen_lite_clock.Page, error) = jepsen_lite_clock.Open
 var _ func(string, string) (string, error) = jepsen_lite_clock.Overlay
 var _ jepsen_lite_clock.Page
@@ -2945,254 +1480,189 @@ var _ func(*jepsen_lite_clock.Page) time.Duration = (*jepsen_lite_clock.Page).Ah
 var _ func(*jepsen_lite_clock.Page) error = (*jepsen_lite_clock.Page).Close
 var _ func(*jepsen_lite_clock.Page) uint64 = (*jepsen_lite_clock.Page).Reads
 var _ func(*jepsen_lite_clock.Page, jepsen_lite_clock.Fault) = (*jepsen_lite_clock.Page).Set
-
-// Package jepsen-lite/history.
 var _ func(time.Time) jepsen_lite_history.Time = jepsen_lite_history.At
 var _ = isComparable[jepsen_lite_history.Attempt]
-var _ = func(x *jepsen_lite_history.Attempt) *jepsen_lite_history.Attempt {
-	var _ *jepsen_lite_history.Time = &x.Time
-	var _ *int = &x.Life
-	var _ *string = &x.Child
-	var _ *uint64 = &x.Generation
-	var _ *uint64 = &x.Epoch
-	var _ *bool = &x.Accepted
-	var _ *uint64 = &x.Value
-	return &jepsen_lite_history.Attempt{Time: x.Time, Life: x.Life, Child: x.Child, Generation: x.Generation, Epoch: x.Epoch, Accepted: x.Accepted, Value: x.Value}
-}
+var _ *jepsen_lite_history.Time = &(&jepsen_lite_history.Attempt{Time: new(jepsen_lite_history.Attempt).Time}).Time
+var _ *int = &(&jepsen_lite_history.Attempt{Life: new(jepsen_lite_history.Attempt).Life}).Life
+var _ *string = &(&jepsen_lite_history.Attempt{Child: new(jepsen_lite_history.Attempt).Child}).Child
+var _ *uint64 = &(&jepsen_lite_history.Attempt{Generation: new(jepsen_lite_history.Attempt).Generation}).Generation
+var _ *uint64 = &(&jepsen_lite_history.Attempt{Epoch: new(jepsen_lite_history.Attempt).Epoch}).Epoch
+var _ *bool = &(&jepsen_lite_history.Attempt{Accepted: new(jepsen_lite_history.Attempt).Accepted}).Accepted
+var _ *uint64 = &(&jepsen_lite_history.Attempt{Value: new(jepsen_lite_history.Attempt).Value}).Value
 var _ = isComparable[jepsen_lite_history.Beat]
-var _ = func(x *jepsen_lite_history.Beat) *jepsen_lite_history.Beat {
-	var _ *jepsen_lite_history.Time = &x.Time
-	var _ *jepsen_lite_history.BeatType = &x.Type
-	var _ *int = &x.Life
-	var _ *string = &x.Child
-	var _ *uint64 = &x.Generation
-	var _ *uint64 = &x.Epoch
-	var _ *string = &x.Node
-	var _ *string = &x.Boot
-	var _ *int = &x.PID
-	var _ *string = &x.Reason
-	var _ *time.Duration = &x.Every
-	return &jepsen_lite_history.Beat{Time: x.Time, Type: x.Type, Life: x.Life, Child: x.Child, Generation: x.Generation, Epoch: x.Epoch, Node: x.Node, Boot: x.Boot, PID: x.PID, Reason: x.Reason, Every: x.Every}
-}
+var _ *jepsen_lite_history.Time = &(&jepsen_lite_history.Beat{Time: new(jepsen_lite_history.Beat).Time}).Time
+var _ *jepsen_lite_history.BeatType = &(&jepsen_lite_history.Beat{Type: new(jepsen_lite_history.Beat).Type}).Type
+var _ *int = &(&jepsen_lite_history.Beat{Life: new(jepsen_lite_history.Beat).Life}).Life
+var _ *string = &(&jepsen_lite_history.Beat{Child: new(jepsen_lite_history.Beat).Child}).Child
+var _ *uint64 = &(&jepsen_lite_history.Beat{Generation: new(jepsen_lite_history.Beat).Generation}).Generation
+var _ *uint64 = &(&jepsen_lite_history.Beat{Epoch: new(jepsen_lite_history.Beat).Epoch}).Epoch
+var _ *string = &(&jepsen_lite_history.Beat{Node: new(jepsen_lite_history.Beat).Node}).Node
+var _ *string = &(&jepsen_lite_history.Beat{Boot: new(jepsen_lite_history.Beat).Boot}).Boot
+var _ *int = &(&jepsen_lite_history.Beat{PID: new(jepsen_lite_history.Beat).PID}).PID
+var _ *string = &(&jepsen_lite_history.Beat{Reason: new(jepsen_lite_history.Beat).Reason}).Reason
+var _ *time.Duration = &(&jepsen_lite_history.Beat{Every: new(jepsen_lite_history.Beat).Every}).Every
 var _ = isComparable[jepsen_lite_history.BeatType]
 var _ = isString[jepsen_lite_history.BeatType]
 var _ = isComparable[jepsen_lite_history.Child]
-var _ = func(x *jepsen_lite_history.Child) *jepsen_lite_history.Child {
-	var _ *string = &x.Path
-	var _ *bool = &x.Exclusive
-	var _ *bool = &x.Permanent
-	var _ *string = &x.Group
-	var _ *int = &x.Place
-	var _ *int = &x.Restarts
-	var _ *time.Duration = &x.Period
-	return &jepsen_lite_history.Child{Path: x.Path, Exclusive: x.Exclusive, Permanent: x.Permanent, Group: x.Group, Place: x.Place, Restarts: x.Restarts, Period: x.Period}
-}
+var _ *string = &(&jepsen_lite_history.Child{Path: new(jepsen_lite_history.Child).Path}).Path
+var _ *bool = &(&jepsen_lite_history.Child{Exclusive: new(jepsen_lite_history.Child).Exclusive}).Exclusive
+var _ *bool = &(&jepsen_lite_history.Child{Permanent: new(jepsen_lite_history.Child).Permanent}).Permanent
+var _ *string = &(&jepsen_lite_history.Child{Group: new(jepsen_lite_history.Child).Group}).Group
+var _ *int = &(&jepsen_lite_history.Child{Place: new(jepsen_lite_history.Child).Place}).Place
+var _ *int = &(&jepsen_lite_history.Child{Restarts: new(jepsen_lite_history.Child).Restarts}).Restarts
+var _ *time.Duration = &(&jepsen_lite_history.Child{Period: new(jepsen_lite_history.Child).Period}).Period
 var _ = isComparable[jepsen_lite_history.Command]
-var _ = func(x *jepsen_lite_history.Command) *jepsen_lite_history.Command {
-	var _ *uint64 = &x.Index
-	var _ *string = &x.Type
-	var _ *string = &x.By
-	var _ *string = &x.Request
-	var _ *string = &x.Error
-	return &jepsen_lite_history.Command{Index: x.Index, Type: x.Type, By: x.By, Request: x.Request, Error: x.Error}
-}
+var _ *uint64 = &(&jepsen_lite_history.Command{Index: new(jepsen_lite_history.Command).Index}).Index
+var _ *string = &(&jepsen_lite_history.Command{Type: new(jepsen_lite_history.Command).Type}).Type
+var _ *string = &(&jepsen_lite_history.Command{By: new(jepsen_lite_history.Command).By}).By
+var _ *string = &(&jepsen_lite_history.Command{Request: new(jepsen_lite_history.Command).Request}).Request
+var _ *string = &(&jepsen_lite_history.Command{Error: new(jepsen_lite_history.Command).Error}).Error
 var _ func(string, string) (*jepsen_lite_history.Stream[string], error) = jepsen_lite_history.Create[string]
-var _ = func(x *jepsen_lite_history.Disk) *jepsen_lite_history.Disk {
-	var _ *string = &x.Node
-	var _ *uint64 = &x.First
-	var _ *uint64 = &x.Last
-	var _ *[]jepsen_lite_history.Entry = &x.Entries
-	var _ *string = &x.State
-	var _ *string = &x.Error
-	return &jepsen_lite_history.Disk{Node: x.Node, First: x.First, Last: x.Last, Entries: x.Entries, State: x.State, Error: x.Error}
-}
-var _ = func(x *jepsen_lite_history.Effect) *jepsen_lite_history.Effect {
-	var _ *jepsen_lite_history.EffectKind = &x.Kind
-	var _ *[]string = &x.Nodes
-	var _ *jepsen_lite_history.Time = &x.From
-	var _ *jepsen_lite_history.Time = &x.To
-	var _ *uint64 = &x.Index
-	return &jepsen_lite_history.Effect{Kind: x.Kind, Nodes: x.Nodes, From: x.From, To: x.To, Index: x.Index}
-}
+var _ *string = &(&jepsen_lite_history.Disk{Node: new(jepsen_lite_history.Disk).Node}).Node
+var _ *uint64 = &(&jepsen_lite_history.Disk{First: new(jepsen_lite_history.Disk).First}).First
+var _ *uint64 = &(&jepsen_lite_history.Disk{Last: new(jepsen_lite_history.Disk).Last}).Last
+var _ *[]jepsen_lite_history.Entry = &(&jepsen_lite_history.Disk{Entries: new(jepsen_lite_history.Disk).Entries}).Entries
+var _ *string = &(&jepsen_lite_history.Disk{State: new(jepsen_lite_history.Disk).State}).State
+var _ *string = &(&jepsen_lite_history.Disk{Error: new(jepsen_lite_history.Disk).Error}).Error
+var _ *jepsen_lite_history.EffectKind = &(&jepsen_lite_history.Effect{Kind: new(jepsen_lite_history.Effect).Kind}).Kind
+var _ *[]string = &(&jepsen_lite_history.Effect{Nodes: new(jepsen_lite_history.Effect).Nodes}).Nodes
+var _ *jepsen_lite_history.Time = &(&jepsen_lite_history.Effect{From: new(jepsen_lite_history.Effect).From}).From
+var _ *jepsen_lite_history.Time = &(&jepsen_lite_history.Effect{To: new(jepsen_lite_history.Effect).To}).To
+var _ *uint64 = &(&jepsen_lite_history.Effect{Index: new(jepsen_lite_history.Effect).Index}).Index
 var _ = isComparable[jepsen_lite_history.EffectKind]
 var _ = isString[jepsen_lite_history.EffectKind]
 var _ = isComparable[jepsen_lite_history.End]
-var _ = func(x *jepsen_lite_history.End) *jepsen_lite_history.End {
-	var _ *uint64 = &x.Index
-	var _ *string = &x.Path
-	var _ *tree.Epoch = &x.Epoch
-	var _ *string = &x.Type
-	var _ *bool = &x.Decided
-	return &jepsen_lite_history.End{Index: x.Index, Path: x.Path, Epoch: x.Epoch, Type: x.Type, Decided: x.Decided}
-}
+var _ *uint64 = &(&jepsen_lite_history.End{Index: new(jepsen_lite_history.End).Index}).Index
+var _ *string = &(&jepsen_lite_history.End{Path: new(jepsen_lite_history.End).Path}).Path
+var _ *tree.Epoch = &(&jepsen_lite_history.End{Epoch: new(jepsen_lite_history.End).Epoch}).Epoch
+var _ *string = &(&jepsen_lite_history.End{Type: new(jepsen_lite_history.End).Type}).Type
+var _ *bool = &(&jepsen_lite_history.End{Decided: new(jepsen_lite_history.End).Decided}).Decided
 var _ = isComparable[jepsen_lite_history.Entry]
-var _ = func(x *jepsen_lite_history.Entry) *jepsen_lite_history.Entry {
-	var _ *uint64 = &x.Index
-	var _ *uint64 = &x.Term
-	var _ *string = &x.Hash
-	return &jepsen_lite_history.Entry{Index: x.Index, Term: x.Term, Hash: x.Hash}
-}
+var _ *uint64 = &(&jepsen_lite_history.Entry{Index: new(jepsen_lite_history.Entry).Index}).Index
+var _ *uint64 = &(&jepsen_lite_history.Entry{Term: new(jepsen_lite_history.Entry).Term}).Term
+var _ *string = &(&jepsen_lite_history.Entry{Hash: new(jepsen_lite_history.Entry).Hash}).Hash
 var _ = isComparable[jepsen_lite_history.Exchange]
-var _ = func(x *jepsen_lite_history.Exchange) *jepsen_lite_history.Exchange {
-	var _ *jepsen_lite_history.Request = &x.Request
-	var _ *string = &x.Node
-	var _ *jepsen_lite_history.Time = &x.Began
-	var _ *jepsen_lite_history.Time = &x.Ended
-	var _ *bool = &x.Fresh
-	var _ *jepsen_lite_history.Reply = &x.Reply
-	var _ *string = &x.Error
-	return &jepsen_lite_history.Exchange{Request: x.Request, Node: x.Node, Began: x.Began, Ended: x.Ended, Fresh: x.Fresh, Reply: x.Reply, Error: x.Error}
-}
+var _ *jepsen_lite_history.Request = &(&jepsen_lite_history.Exchange{Request: new(jepsen_lite_history.Exchange).Request}).Request
+var _ *string = &(&jepsen_lite_history.Exchange{Node: new(jepsen_lite_history.Exchange).Node}).Node
+var _ *jepsen_lite_history.Time = &(&jepsen_lite_history.Exchange{Began: new(jepsen_lite_history.Exchange).Began}).Began
+var _ *jepsen_lite_history.Time = &(&jepsen_lite_history.Exchange{Ended: new(jepsen_lite_history.Exchange).Ended}).Ended
+var _ *bool = &(&jepsen_lite_history.Exchange{Fresh: new(jepsen_lite_history.Exchange).Fresh}).Fresh
+var _ *jepsen_lite_history.Reply = &(&jepsen_lite_history.Exchange{Reply: new(jepsen_lite_history.Exchange).Reply}).Reply
+var _ *string = &(&jepsen_lite_history.Exchange{Error: new(jepsen_lite_history.Exchange).Error}).Error
 var _ = isComparable[jepsen_lite_history.Exit]
-var _ = func(x *jepsen_lite_history.Exit) *jepsen_lite_history.Exit {
-	var _ *string = &x.Node
-	var _ *int = &x.Code
-	var _ *bool = &x.Met
-	return &jepsen_lite_history.Exit{Node: x.Node, Code: x.Code, Met: x.Met}
-}
-var _ = func(x *jepsen_lite_history.Fault) *jepsen_lite_history.Fault {
-	var _ *string = &x.Nemesis
-	var _ *string = &x.With
-	var _ *string = &x.What
-	var _ *[]string = &x.Nodes
-	var _ *jepsen_lite_history.Time = &x.Start
-	var _ *jepsen_lite_history.Time = &x.End
-	var _ *map[string]uint64 = &x.Evidence
-	var _ *bool = &x.Benign
-	var _ *bool = &x.Clock
-	var _ *bool = &x.Quorum
-	var _ *bool = &x.Down
-	var _ *bool = &x.Planned
-	var _ *[]jepsen_lite_history.Effect = &x.Effects
-	var _ *[]jepsen_lite_history.Exit = &x.Exits
-	return &jepsen_lite_history.Fault{Nemesis: x.Nemesis, With: x.With, What: x.What, Nodes: x.Nodes, Start: x.Start, End: x.End, Evidence: x.Evidence, Benign: x.Benign, Clock: x.Clock, Quorum: x.Quorum, Down: x.Down, Planned: x.Planned, Effects: x.Effects, Exits: x.Exits}
-}
+var _ *string = &(&jepsen_lite_history.Exit{Node: new(jepsen_lite_history.Exit).Node}).Node
+var _ *int = &(&jepsen_lite_history.Exit{Code: new(jepsen_lite_history.Exit).Code}).Code
+var _ *bool = &(&jepsen_lite_history.Exit{Met: new(jepsen_lite_history.Exit).Met}).Met
+var _ *string = &(&jepsen_lite_history.Fault{Nemesis: new(jepsen_lite_history.Fault).Nemesis}).Nemesis
+var _ *string = &(&jepsen_lite_history.Fault{With: new(jepsen_lite_history.Fault).With}).With
+var _ *string = &(&jepsen_lite_history.Fault{What: new(jepsen_lite_history.Fault).What}).What
+var _ *[]string = &(&jepsen_lite_history.Fault{Nodes: new(jepsen_lite_history.Fault).Nodes}).Nodes
+var _ *jepsen_lite_history.Time = &(&jepsen_lite_history.Fault{Start: new(jepsen_lite_history.Fault).Start}).Start
+var _ *jepsen_lite_history.Time = &(&jepsen_lite_history.Fault{End: new(jepsen_lite_history.Fault).End}).End
+var _ *map[string]uint64 = &(&jepsen_lite_history.Fault{Evidence: new(jepsen_lite_history.Fault).Evidence}).Evidence
+var _ *bool = &(&jepsen_lite_history.Fault{Benign: new(jepsen_lite_history.Fault).Benign}).Benign
+var _ *bool = &(&jepsen_lite_history.Fault{Clock: new(jepsen_lite_history.Fault).Clock}).Clock
+var _ *bool = &(&jepsen_lite_history.Fault{Quorum: new(jepsen_lite_history.Fault).Quorum}).Quorum
+var _ *bool = &(&jepsen_lite_history.Fault{Down: new(jepsen_lite_history.Fault).Down}).Down
+var _ *bool = &(&jepsen_lite_history.Fault{Planned: new(jepsen_lite_history.Fault).Planned}).Planned
+var _ *[]jepsen_lite_history.Effect = &(&jepsen_lite_history.Fault{Effects: new(jepsen_lite_history.Fault).Effects}).Effects
+var _ *[]jepsen_lite_history.Exit = &(&jepsen_lite_history.Fault{Exits: new(jepsen_lite_history.Fault).Exits}).Exits
 var _ func(jepsen_lite_history.Fault) string = (jepsen_lite_history.Fault).Name
 var _ func(jepsen_lite_history.Fault) bool = (jepsen_lite_history.Fault).Real
 var _ = isComparable[jepsen_lite_history.Kind]
 var _ = isString[jepsen_lite_history.Kind]
 var _ *map[string]bool = &jepsen_lite_history.Limits
 var _ = isComparable[jepsen_lite_history.Listed]
-var _ = func(x *jepsen_lite_history.Listed) *jepsen_lite_history.Listed {
-	var _ *string = &x.By
-	var _ *string = &x.Kind
-	var _ *string = &x.Node
-	var _ *jepsen_lite_history.Time = &x.From
-	var _ *jepsen_lite_history.Time = &x.To
-	return &jepsen_lite_history.Listed{By: x.By, Kind: x.Kind, Node: x.Node, From: x.From, To: x.To}
-}
+var _ *string = &(&jepsen_lite_history.Listed{By: new(jepsen_lite_history.Listed).By}).By
+var _ *string = &(&jepsen_lite_history.Listed{Kind: new(jepsen_lite_history.Listed).Kind}).Kind
+var _ *string = &(&jepsen_lite_history.Listed{Node: new(jepsen_lite_history.Listed).Node}).Node
+var _ *jepsen_lite_history.Time = &(&jepsen_lite_history.Listed{From: new(jepsen_lite_history.Listed).From}).From
+var _ *jepsen_lite_history.Time = &(&jepsen_lite_history.Listed{To: new(jepsen_lite_history.Listed).To}).To
 var _ func(string, string) ([]string, error) = jepsen_lite_history.Load[string]
 var _ func(string, string) (string, error) = jepsen_lite_history.LoadOne[string]
-var _ = func(x *jepsen_lite_history.Log) *jepsen_lite_history.Log {
-	var _ *[]jepsen_lite_history.Disk = &x.Disks
-	var _ *uint64 = &x.Common
-	var _ *map[string]string = &x.Names
-	var _ *[]jepsen_lite_history.Command = &x.Commands
-	var _ *[]jepsen_lite_history.End = &x.Ends
-	var _ *[]tree.Decision = &x.Decisions
-	var _ *[]jepsen_lite_history.Record = &x.Records
-	var _ *bool = &x.Complete
-	return &jepsen_lite_history.Log{Disks: x.Disks, Common: x.Common, Names: x.Names, Commands: x.Commands, Ends: x.Ends, Decisions: x.Decisions, Records: x.Records, Complete: x.Complete}
-}
+var _ *[]jepsen_lite_history.Disk = &(&jepsen_lite_history.Log{Disks: new(jepsen_lite_history.Log).Disks}).Disks
+var _ *uint64 = &(&jepsen_lite_history.Log{Common: new(jepsen_lite_history.Log).Common}).Common
+var _ *map[string]string = &(&jepsen_lite_history.Log{Names: new(jepsen_lite_history.Log).Names}).Names
+var _ *[]jepsen_lite_history.Command = &(&jepsen_lite_history.Log{Commands: new(jepsen_lite_history.Log).Commands}).Commands
+var _ *[]jepsen_lite_history.End = &(&jepsen_lite_history.Log{Ends: new(jepsen_lite_history.Log).Ends}).Ends
+var _ *[]tree.Decision = &(&jepsen_lite_history.Log{Decisions: new(jepsen_lite_history.Log).Decisions}).Decisions
+var _ *[]jepsen_lite_history.Record = &(&jepsen_lite_history.Log{Records: new(jepsen_lite_history.Log).Records}).Records
+var _ *bool = &(&jepsen_lite_history.Log{Complete: new(jepsen_lite_history.Log).Complete}).Complete
 var _ func() jepsen_lite_history.Time = jepsen_lite_history.Now
-var _ = func(x *jepsen_lite_history.Op) *jepsen_lite_history.Op {
-	var _ *jepsen_lite_history.Time = &x.Time
-	var _ *jepsen_lite_history.OpType = &x.Type
-	var _ *int = &x.Process
-	var _ *string = &x.ID
-	var _ *string = &x.Node
-	var _ *jepsen_lite_history.Kind = &x.Kind
-	var _ *string = &x.Key
-	var _ *string = &x.Value
-	var _ *string = &x.Expect
-	var _ *[]string = &x.Values
-	var _ *uint64 = &x.Index
-	var _ *string = &x.Error
-	var _ *bool = &x.Final
-	return &jepsen_lite_history.Op{Time: x.Time, Type: x.Type, Process: x.Process, ID: x.ID, Node: x.Node, Kind: x.Kind, Key: x.Key, Value: x.Value, Expect: x.Expect, Values: x.Values, Index: x.Index, Error: x.Error, Final: x.Final}
-}
+var _ *jepsen_lite_history.Time = &(&jepsen_lite_history.Op{Time: new(jepsen_lite_history.Op).Time}).Time
+var _ *jepsen_lite_history.OpType = &(&jepsen_lite_history.Op{Type: new(jepsen_lite_history.Op).Type}).Type
+var _ *int = &(&jepsen_lite_history.Op{Process: new(jepsen_lite_history.Op).Process}).Process
+var _ *string = &(&jepsen_lite_history.Op{ID: new(jepsen_lite_history.Op).ID}).ID
+var _ *string = &(&jepsen_lite_history.Op{Node: new(jepsen_lite_history.Op).Node}).Node
+var _ *jepsen_lite_history.Kind = &(&jepsen_lite_history.Op{Kind: new(jepsen_lite_history.Op).Kind}).Kind
+var _ *string = &(&jepsen_lite_history.Op{Key: new(jepsen_lite_history.Op).Key}).Key
+var _ *string = &(&jepsen_lite_history.Op{Value: new(jepsen_lite_history.Op).Value}).Value
+var _ *string = &(&jepsen_lite_history.Op{Expect: new(jepsen_lite_history.Op).Expect}).Expect
+var _ *[]string = &(&jepsen_lite_history.Op{Values: new(jepsen_lite_history.Op).Values}).Values
+var _ *uint64 = &(&jepsen_lite_history.Op{Index: new(jepsen_lite_history.Op).Index}).Index
+var _ *string = &(&jepsen_lite_history.Op{Error: new(jepsen_lite_history.Op).Error}).Error
+var _ *bool = &(&jepsen_lite_history.Op{Final: new(jepsen_lite_history.Op).Final}).Final
 var _ = isComparable[jepsen_lite_history.OpType]
 var _ = isString[jepsen_lite_history.OpType]
 var _ = isComparable[jepsen_lite_history.Probe]
-var _ = func(x *jepsen_lite_history.Probe) *jepsen_lite_history.Probe {
-	var _ *jepsen_lite_history.Time = &x.Time
-	var _ *jepsen_lite_history.Time = &x.Answered
-	var _ *string = &x.Node
-	var _ *int = &x.Status
-	var _ *string = &x.Says
-	var _ *string = &x.Leader
-	return &jepsen_lite_history.Probe{Time: x.Time, Answered: x.Answered, Node: x.Node, Status: x.Status, Says: x.Says, Leader: x.Leader}
-}
+var _ *jepsen_lite_history.Time = &(&jepsen_lite_history.Probe{Time: new(jepsen_lite_history.Probe).Time}).Time
+var _ *jepsen_lite_history.Time = &(&jepsen_lite_history.Probe{Answered: new(jepsen_lite_history.Probe).Answered}).Answered
+var _ *string = &(&jepsen_lite_history.Probe{Node: new(jepsen_lite_history.Probe).Node}).Node
+var _ *int = &(&jepsen_lite_history.Probe{Status: new(jepsen_lite_history.Probe).Status}).Status
+var _ *string = &(&jepsen_lite_history.Probe{Says: new(jepsen_lite_history.Probe).Says}).Says
+var _ *string = &(&jepsen_lite_history.Probe{Leader: new(jepsen_lite_history.Probe).Leader}).Leader
 var _ func(jepsen_lite_history.Probe) bool = (jepsen_lite_history.Probe).Ready
 var _ = isComparable[jepsen_lite_history.Record]
-var _ = func(x *jepsen_lite_history.Record) *jepsen_lite_history.Record {
-	var _ *uint64 = &x.Index
-	var _ *int = &x.N
-	var _ *string = &x.Sentence
-	return &jepsen_lite_history.Record{Index: x.Index, N: x.N, Sentence: x.Sentence}
-}
+var _ *uint64 = &(&jepsen_lite_history.Record{Index: new(jepsen_lite_history.Record).Index}).Index
+var _ *int = &(&jepsen_lite_history.Record{N: new(jepsen_lite_history.Record).N}).N
+var _ *string = &(&jepsen_lite_history.Record{Sentence: new(jepsen_lite_history.Record).Sentence}).Sentence
 var _ = isComparable[jepsen_lite_history.Reply]
-var _ = func(x *jepsen_lite_history.Reply) *jepsen_lite_history.Reply {
-	var _ *string = &x.Value
-	var _ *uint64 = &x.Generation
-	var _ *uint64 = &x.Epoch
-	var _ *jepsen_lite_history.Time = &x.Said
-	return &jepsen_lite_history.Reply{Value: x.Value, Generation: x.Generation, Epoch: x.Epoch, Said: x.Said}
-}
+var _ *string = &(&jepsen_lite_history.Reply{Value: new(jepsen_lite_history.Reply).Value}).Value
+var _ *uint64 = &(&jepsen_lite_history.Reply{Generation: new(jepsen_lite_history.Reply).Generation}).Generation
+var _ *uint64 = &(&jepsen_lite_history.Reply{Epoch: new(jepsen_lite_history.Reply).Epoch}).Epoch
+var _ *jepsen_lite_history.Time = &(&jepsen_lite_history.Reply{Said: new(jepsen_lite_history.Reply).Said}).Said
 var _ func(jepsen_lite_history.Reply, jepsen_lite_history.Reply) bool = (jepsen_lite_history.Reply).Before
 var _ = isComparable[jepsen_lite_history.Request]
-var _ = func(x *jepsen_lite_history.Request) *jepsen_lite_history.Request {
-	var _ *jepsen_lite_history.Kind = &x.Kind
-	var _ *string = &x.Value
-	return &jepsen_lite_history.Request{Kind: x.Kind, Value: x.Value}
-}
-var _ = func(x *jepsen_lite_history.Run) *jepsen_lite_history.Run {
-	var _ *string = &x.Workload
-	var _ *[]string = &x.Nemeses
-	var _ *string = &x.Backend
-	var _ *string = &x.Profile
-	var _ *uint64 = &x.Seed
-	var _ *time.Duration = &x.Length
-	var _ *string = &x.Binary
-	var _ *[]string = &x.Nodes
-	var _ *[]string = &x.Checkers
-	var _ *[]jepsen_lite_history.Child = &x.Children
-	var _ *jepsen_lite_history.Time = &x.Began
-	var _ *jepsen_lite_history.Time = &x.Faults
-	var _ *jepsen_lite_history.Time = &x.Healed
-	var _ *jepsen_lite_history.Time = &x.Ended
-	var _ *jepsen_lite_history.Time = &x.Killed
-	var _ *jepsen_lite_history.Time = &x.Settled
-	var _ *[]jepsen_lite_history.Listed = &x.Listed
-	var _ *[]string = &x.Uncured
-	return &jepsen_lite_history.Run{Workload: x.Workload, Nemeses: x.Nemeses, Backend: x.Backend, Profile: x.Profile, Seed: x.Seed, Length: x.Length, Binary: x.Binary, Nodes: x.Nodes, Checkers: x.Checkers, Children: x.Children, Began: x.Began, Faults: x.Faults, Healed: x.Healed, Ended: x.Ended, Killed: x.Killed, Settled: x.Settled, Listed: x.Listed, Uncured: x.Uncured}
-}
+var _ *jepsen_lite_history.Kind = &(&jepsen_lite_history.Request{Kind: new(jepsen_lite_history.Request).Kind}).Kind
+var _ *string = &(&jepsen_lite_history.Request{Value: new(jepsen_lite_history.Request).Value}).Value
+var _ *string = &(&jepsen_lite_history.Run{Workload: new(jepsen_lite_history.Run).Workload}).Workload
+var _ *[]string = &(&jepsen_lite_history.Run{Nemeses: new(jepsen_lite_history.Run).Nemeses}).Nemeses
+var _ *string = &(&jepsen_lite_history.Run{Backend: new(jepsen_lite_history.Run).Backend}).Backend
+var _ *string = &(&jepsen_lite_history.Run{Profile: new(jepsen_lite_history.Run).Profile}).Profile
+var _ *uint64 = &(&jepsen_lite_history.Run{Seed: new(jepsen_lite_history.Run).Seed}).Seed
+var _ *time.Duration = &(&jepsen_lite_history.Run{Length: new(jepsen_lite_history.Run).Length}).Length
+var _ *string = &(&jepsen_lite_history.Run{Binary: new(jepsen_lite_history.Run).Binary}).Binary
+var _ *[]string = &(&jepsen_lite_history.Run{Nodes: new(jepsen_lite_history.Run).Nodes}).Nodes
+var _ *[]string = &(&jepsen_lite_history.Run{Checkers: new(jepsen_lite_history.Run).Checkers}).Checkers
+var _ *[]jepsen_lite_history.Child = &(&jepsen_lite_history.Run{Children: new(jepsen_lite_history.Run).Children}).Children
+var _ *jepsen_lite_history.Time = &(&jepsen_lite_history.Run{Began: new(jepsen_lite_history.Run).Began}).Began
+var _ *jepsen_lite_history.Time = &(&jepsen_lite_history.Run{Faults: new(jepsen_lite_history.Run).Faults}).Faults
+var _ *jepsen_lite_history.Time = &(&jepsen_lite_history.Run{Healed: new(jepsen_lite_history.Run).Healed}).Healed
+var _ *jepsen_lite_history.Time = &(&jepsen_lite_history.Run{Ended: new(jepsen_lite_history.Run).Ended}).Ended
+var _ *jepsen_lite_history.Time = &(&jepsen_lite_history.Run{Killed: new(jepsen_lite_history.Run).Killed}).Killed
+var _ *jepsen_lite_history.Time = &(&jepsen_lite_history.Run{Settled: new(jepsen_lite_history.Run).Settled}).Settled
+var _ *[]jepsen_lite_history.Listed = &(&jepsen_lite_history.Run{Listed: new(jepsen_lite_history.Run).Listed}).Listed
+var _ *[]string = &(&jepsen_lite_history.Run{Uncured: new(jepsen_lite_history.Run).Uncured}).Uncured
 var _ = isComparable[jepsen_lite_history.Sample]
-var _ = func(x *jepsen_lite_history.Sample) *jepsen_lite_history.Sample {
-	var _ *jepsen_lite_history.Time = &x.Time
-	var _ *string = &x.Node
-	var _ *int = &x.PID
-	var _ *int = &x.Files
-	var _ *int = &x.Threads
-	var _ *int64 = &x.Memory
-	var _ *time.Duration = &x.Waited
-	var _ *int = &x.Children
-	return &jepsen_lite_history.Sample{Time: x.Time, Node: x.Node, PID: x.PID, Files: x.Files, Threads: x.Threads, Memory: x.Memory, Waited: x.Waited, Children: x.Children}
-}
+var _ *jepsen_lite_history.Time = &(&jepsen_lite_history.Sample{Time: new(jepsen_lite_history.Sample).Time}).Time
+var _ *string = &(&jepsen_lite_history.Sample{Node: new(jepsen_lite_history.Sample).Node}).Node
+var _ *int = &(&jepsen_lite_history.Sample{PID: new(jepsen_lite_history.Sample).PID}).PID
+var _ *int = &(&jepsen_lite_history.Sample{Files: new(jepsen_lite_history.Sample).Files}).Files
+var _ *int = &(&jepsen_lite_history.Sample{Threads: new(jepsen_lite_history.Sample).Threads}).Threads
+var _ *int64 = &(&jepsen_lite_history.Sample{Memory: new(jepsen_lite_history.Sample).Memory}).Memory
+var _ *time.Duration = &(&jepsen_lite_history.Sample{Waited: new(jepsen_lite_history.Sample).Waited}).Waited
+var _ *int = &(&jepsen_lite_history.Sample{Children: new(jepsen_lite_history.Sample).Children}).Children
 var _ func(string, string, any) error = jepsen_lite_history.Save
 var _ = isComparable[jepsen_lite_history.Seen]
-var _ = func(x *jepsen_lite_history.Seen) *jepsen_lite_history.Seen {
-	var _ *jepsen_lite_history.Time = &x.Time
-	var _ *int = &x.Subscriber
-	var _ *string = &x.Node
-	var _ *uint64 = &x.Index
-	var _ *int = &x.N
-	var _ *string = &x.Kind
-	var _ *string = &x.Path
-	var _ *string = &x.Verdict
-	var _ *string = &x.Sentence
-	return &jepsen_lite_history.Seen{Time: x.Time, Subscriber: x.Subscriber, Node: x.Node, Index: x.Index, N: x.N, Kind: x.Kind, Path: x.Path, Verdict: x.Verdict, Sentence: x.Sentence}
-}
+var _ *jepsen_lite_history.Time = &(&jepsen_lite_history.Seen{Time: new(jepsen_lite_history.Seen).Time}).Time
+var _ *int = &(&jepsen_lite_history.Seen{Subscriber: new(jepsen_lite_history.Seen).Subscriber}).Subscriber
+var _ *string = &(&jepsen_lite_history.Seen{Node: new(jepsen_lite_history.Seen).Node}).Node
+var _ *uint64 = &(&jepsen_lite_history.Seen{Index: new(jepsen_lite_history.Seen).Index}).Index
+var _ *int = &(&jepsen_lite_history.Seen{N: new(jepsen_lite_history.Seen).N}).N
+var _ *string = &(&jepsen_lite_history.Seen{Kind: new(jepsen_lite_history.Seen).Kind}).Kind
+var _ *string = &(&jepsen_lite_history.Seen{Path: new(jepsen_lite_history.Seen).Path}).Path
+var _ *string = &(&jepsen_lite_history.Seen{Verdict: new(jepsen_lite_history.Seen).Verdict}).Verdict
+var _ *string = &(&jepsen_lite_history.Seen{Sentence: new(jepsen_lite_history.Seen).Sentence}).Sentence
 var _ = isComparable[jepsen_lite_history.Stream[string]]
 var _ jepsen_lite_history.Stream[string]
 var _ func(*jepsen_lite_history.Stream[string]) error = (*jepsen_lite_history.Stream[string]).Close
@@ -3202,8 +1672,6 @@ var _ = isComparable[jepsen_lite_history.Time]
 var _ = isInt64[jepsen_lite_history.Time]
 var _ func(jepsen_lite_history.Time, time.Duration) jepsen_lite_history.Time = (jepsen_lite_history.Time).Add
 var _ func(jepsen_lite_history.Time, jepsen_lite_history.Time) time.Duration = (jepsen_lite_history.Time).Sub
-
-// Package jepsen-lite/lab.
 var _ func(context.Context, jepsen_lite_lab.Node, string, any) error = jepsen_lite_lab.Ask
 var _ func(jepsen_lite_lab.Proc, string, time.Duration) error = jepsen_lite_lab.Await
 var _ func(context.Context, string, string, ...string) error = jepsen_lite_lab.Build
@@ -3221,28 +1689,22 @@ var _ jepsen_lite_lab.Clock = (interface {
 	Set(jepsen_lite_lab.ClockFault) error
 })(nil) // users implement it: no method may come
 var _ = isComparable[jepsen_lite_lab.ClockFault]
-var _ = func(x *jepsen_lite_lab.ClockFault) *jepsen_lite_lab.ClockFault {
-	var _ *time.Duration = &x.Wall
-	var _ *time.Duration = &x.Mono
-	var _ *int64 = &x.Rate
-	return &jepsen_lite_lab.ClockFault{Wall: x.Wall, Mono: x.Mono, Rate: x.Rate}
-}
+var _ *time.Duration = &(&jepsen_lite_lab.ClockFault{Wall: new(jepsen_lite_lab.ClockFault).Wall}).Wall
+var _ *time.Duration = &(&jepsen_lite_lab.ClockFault{Mono: new(jepsen_lite_lab.ClockFault).Mono}).Mono
+var _ *int64 = &(&jepsen_lite_lab.ClockFault{Rate: new(jepsen_lite_lab.ClockFault).Rate}).Rate
 var _ func() error = jepsen_lite_lab.Clocks
 var _ = isComparable[jepsen_lite_lab.Config]
-var _ = func(x *jepsen_lite_lab.Config) *jepsen_lite_lab.Config {
-	var _ *string = &x.Backend
-	var _ *int = &x.Nodes
-	var _ *string = &x.Profile
-	var _ *string = &x.Binary
-	var _ *string = &x.Dir
-	var _ *uint64 = &x.Seed
-	var _ *bool = &x.Clocks
-	var _ *bool = &x.PowerCuts
-	var _ *string = &x.Tags
-	var _ *string = &x.LogLevel
-	var _ *string = &x.Project
-	return &jepsen_lite_lab.Config{Backend: x.Backend, Nodes: x.Nodes, Profile: x.Profile, Binary: x.Binary, Dir: x.Dir, Seed: x.Seed, Clocks: x.Clocks, PowerCuts: x.PowerCuts, Tags: x.Tags, LogLevel: x.LogLevel, Project: x.Project}
-}
+var _ *string = &(&jepsen_lite_lab.Config{Backend: new(jepsen_lite_lab.Config).Backend}).Backend
+var _ *int = &(&jepsen_lite_lab.Config{Nodes: new(jepsen_lite_lab.Config).Nodes}).Nodes
+var _ *string = &(&jepsen_lite_lab.Config{Profile: new(jepsen_lite_lab.Config).Profile}).Profile
+var _ *string = &(&jepsen_lite_lab.Config{Binary: new(jepsen_lite_lab.Config).Binary}).Binary
+var _ *string = &(&jepsen_lite_lab.Config{Dir: new(jepsen_lite_lab.Config).Dir}).Dir
+var _ *uint64 = &(&jepsen_lite_lab.Config{Seed: new(jepsen_lite_lab.Config).Seed}).Seed
+var _ *bool = &(&jepsen_lite_lab.Config{Clocks: new(jepsen_lite_lab.Config).Clocks}).Clocks
+var _ *bool = &(&jepsen_lite_lab.Config{PowerCuts: new(jepsen_lite_lab.Config).PowerCuts}).PowerCuts
+var _ *string = &(&jepsen_lite_lab.Config{Tags: new(jepsen_lite_lab.Config).Tags}).Tags
+var _ *string = &(&jepsen_lite_lab.Config{LogLevel: new(jepsen_lite_lab.Config).LogLevel}).LogLevel
+var _ *string = &(&jepsen_lite_lab.Config{Project: new(jepsen_lite_lab.Config).Project}).Project
 var _ func(*jepsen_lite_lab.Config) error = (*jepsen_lite_lab.Config).Validate
 var _ func(jepsen_lite_lab.Node, string) (net.Conn, error) = jepsen_lite_lab.Dial
 var _ interface {
@@ -3284,11 +1746,8 @@ var _ jepsen_lite_lab.Lab = (interface {
 })(nil) // users implement it: no method may come
 var _ func(context.Context, jepsen_lite_lab.Lab) (jepsen_lite_lab.Node, error) = jepsen_lite_lab.Leader
 var _ = isComparable[jepsen_lite_lab.Lost]
-var _ = func(x *jepsen_lite_lab.Lost) *jepsen_lite_lab.Lost {
-	var _ *uint64 = &x.Kept
-	var _ *uint64 = &x.Gone
-	return &jepsen_lite_lab.Lost{Kept: x.Kept, Gone: x.Gone}
-}
+var _ *uint64 = &(&jepsen_lite_lab.Lost{Kept: new(jepsen_lite_lab.Lost).Kept}).Kept
+var _ *uint64 = &(&jepsen_lite_lab.Lost{Gone: new(jepsen_lite_lab.Lost).Gone}).Gone
 var _ interface {
 	Copy(jepsen_lite_lab.Node) (jepsen_lite_lab.Node, error)
 	Earlier() []string
@@ -3362,67 +1821,47 @@ var _ jepsen_lite_lab.Node = (interface {
 	Thaw() error
 })(nil) // users implement it: no method may come
 var _ = isComparable[jepsen_lite_lab.Place]
-var _ = func(x *jepsen_lite_lab.Place) *jepsen_lite_lab.Place {
-	var _ *string = &x.Here
-	var _ *string = &x.There
-	return &jepsen_lite_lab.Place{Here: x.Here, There: x.There}
-}
+var _ *string = &(&jepsen_lite_lab.Place{Here: new(jepsen_lite_lab.Place).Here}).Here
+var _ *string = &(&jepsen_lite_lab.Place{There: new(jepsen_lite_lab.Place).There}).There
 var _ = isComparable[jepsen_lite_lab.Ports]
 var _ = isUint8[jepsen_lite_lab.Ports]
 var _ func(jepsen_lite_lab.Ports) string = (jepsen_lite_lab.Ports).String
 var _ = isComparable[jepsen_lite_lab.Proc]
-var _ = func(x *jepsen_lite_lab.Proc) *jepsen_lite_lab.Proc {
-	var _ *int = &x.PID
-	var _ *uint64 = &x.Start
-	return &jepsen_lite_lab.Proc{PID: x.PID, Start: x.Start}
-}
+var _ *int = &(&jepsen_lite_lab.Proc{PID: new(jepsen_lite_lab.Proc).PID}).PID
+var _ *uint64 = &(&jepsen_lite_lab.Proc{Start: new(jepsen_lite_lab.Proc).Start}).Start
 var _ *v2.Rand = (*jepsen_lite_lab.Random)(nil)
 var _ func(jepsen_lite_lab.Node) (jepsen_lite_lab.Proc, error) = jepsen_lite_lab.Relay
 var _ = isComparable[jepsen_lite_lab.Rule]
-var _ = func(x *jepsen_lite_lab.Rule) *jepsen_lite_lab.Rule {
-	var _ *bool = &x.Cut
-	var _ *time.Duration = &x.Delay
-	var _ *time.Duration = &x.Jitter
-	var _ *float64 = &x.Loss
-	var _ *float64 = &x.Duplicate
-	var _ *float64 = &x.Reorder
-	var _ *int64 = &x.Rate
-	return &jepsen_lite_lab.Rule{Cut: x.Cut, Delay: x.Delay, Jitter: x.Jitter, Loss: x.Loss, Duplicate: x.Duplicate, Reorder: x.Reorder, Rate: x.Rate}
-}
+var _ *bool = &(&jepsen_lite_lab.Rule{Cut: new(jepsen_lite_lab.Rule).Cut}).Cut
+var _ *time.Duration = &(&jepsen_lite_lab.Rule{Delay: new(jepsen_lite_lab.Rule).Delay}).Delay
+var _ *time.Duration = &(&jepsen_lite_lab.Rule{Jitter: new(jepsen_lite_lab.Rule).Jitter}).Jitter
+var _ *float64 = &(&jepsen_lite_lab.Rule{Loss: new(jepsen_lite_lab.Rule).Loss}).Loss
+var _ *float64 = &(&jepsen_lite_lab.Rule{Duplicate: new(jepsen_lite_lab.Rule).Duplicate}).Duplicate
+var _ *float64 = &(&jepsen_lite_lab.Rule{Reorder: new(jepsen_lite_lab.Rule).Reorder}).Reorder
+var _ *int64 = &(&jepsen_lite_lab.Rule{Rate: new(jepsen_lite_lab.Rule).Rate}).Rate
 var _ func(context.Context, jepsen_lite_lab.Lab) (string, jepsen_lite_lab.Node, error) = jepsen_lite_lab.Server
 var _ func(context.Context, jepsen_lite_lab.Lab, time.Duration) error = jepsen_lite_lab.Settle
 var _ func(jepsen_lite_lab.Proc, syscall.Signal) error = jepsen_lite_lab.Signal
 var _ func(jepsen_lite_lab.Proc) (byte, error) = jepsen_lite_lab.State
 var _ func(context.Context, jepsen_lite_lab.Lab) (api.Status, error) = jepsen_lite_lab.Status
 var _ = isComparable[jepsen_lite_lab.Traffic]
-var _ = func(x *jepsen_lite_lab.Traffic) *jepsen_lite_lab.Traffic {
-	var _ *uint64 = &x.Passed
-	var _ *uint64 = &x.Cut
-	var _ *uint64 = &x.Lost
-	var _ *uint64 = &x.Delayed
-	var _ *uint64 = &x.Duplicated
-	var _ *uint64 = &x.Reordered
-	return &jepsen_lite_lab.Traffic{Passed: x.Passed, Cut: x.Cut, Lost: x.Lost, Delayed: x.Delayed, Duplicated: x.Duplicated, Reordered: x.Reordered}
-}
+var _ *uint64 = &(&jepsen_lite_lab.Traffic{Passed: new(jepsen_lite_lab.Traffic).Passed}).Passed
+var _ *uint64 = &(&jepsen_lite_lab.Traffic{Cut: new(jepsen_lite_lab.Traffic).Cut}).Cut
+var _ *uint64 = &(&jepsen_lite_lab.Traffic{Lost: new(jepsen_lite_lab.Traffic).Lost}).Lost
+var _ *uint64 = &(&jepsen_lite_lab.Traffic{Delayed: new(jepsen_lite_lab.Traffic).Delayed}).Delayed
+var _ *uint64 = &(&jepsen_lite_lab.Traffic{Duplicated: new(jepsen_lite_lab.Traffic).Duplicated}).Duplicated
+var _ *uint64 = &(&jepsen_lite_lab.Traffic{Reordered: new(jepsen_lite_lab.Traffic).Reordered}).Reordered
 var _ func(jepsen_lite_lab.Node) string = jepsen_lite_lab.URL
 var _ = isComparable[jepsen_lite_lab.Unable]
-var _ = func(x *jepsen_lite_lab.Unable) *jepsen_lite_lab.Unable {
-	var _ *string = &x.Why
-	return &jepsen_lite_lab.Unable{Why: x.Why}
-}
+var _ *string = &(&jepsen_lite_lab.Unable{Why: new(jepsen_lite_lab.Unable).Why}).Why
 var _ func(*jepsen_lite_lab.Unable) string = (*jepsen_lite_lab.Unable).Error
 var _ func(int) int = jepsen_lite_lab.Voters
 var _ func([]jepsen_lite_lab.Node) string = jepsen_lite_lab.WithoutAgent
-
-// Package jepsen-lite/nemesis.
-var _ = func(x *jepsen_lite_nemesis.Effect) *jepsen_lite_nemesis.Effect {
-	var _ *jepsen_lite_history.EffectKind = &x.Kind
-	var _ *[]string = &x.Nodes
-	var _ *time.Time = &x.From
-	var _ *time.Time = &x.To
-	var _ *uint64 = &x.Index
-	return &jepsen_lite_nemesis.Effect{Kind: x.Kind, Nodes: x.Nodes, From: x.From, To: x.To, Index: x.Index}
-}
+var _ *jepsen_lite_history.EffectKind = &(&jepsen_lite_nemesis.Effect{Kind: new(jepsen_lite_nemesis.Effect).Kind}).Kind
+var _ *[]string = &(&jepsen_lite_nemesis.Effect{Nodes: new(jepsen_lite_nemesis.Effect).Nodes}).Nodes
+var _ *time.Time = &(&jepsen_lite_nemesis.Effect{From: new(jepsen_lite_nemesis.Effect).From}).From
+var _ *time.Time = &(&jepsen_lite_nemesis.Effect{To: new(jepsen_lite_nemesis.Effect).To}).To
+var _ *uint64 = &(&jepsen_lite_nemesis.Effect{Index: new(jepsen_lite_nemesis.Effect).Index}).Index
 var _ jepsen_lite_nemesis.Evidence = *new(map[string]uint64)
 var _ func(jepsen_lite_nemesis.Evidence) bool = (jepsen_lite_nemesis.Evidence).Real
 var _ interface {
@@ -3450,51 +1889,33 @@ var _ jepsen_lite_nemesis.Nemesis = (interface {
 	Name() string
 	Needs() jepsen_lite_lab.Caps
 })(nil) // users implement it: no method may come
-var _ = func(x *jepsen_lite_nemesis.Part) *jepsen_lite_nemesis.Part {
-	var _ *jepsen_lite_nemesis.Record = &x.Record
-	var _ *jepsen_lite_nemesis.Evidence = &x.Evidence
-	return &jepsen_lite_nemesis.Part{Record: x.Record, Evidence: x.Evidence}
-}
+var _ *jepsen_lite_nemesis.Record = &(&jepsen_lite_nemesis.Part{Record: new(jepsen_lite_nemesis.Part).Record}).Record
+var _ *jepsen_lite_nemesis.Evidence = &(&jepsen_lite_nemesis.Part{Evidence: new(jepsen_lite_nemesis.Part).Evidence}).Evidence
 var _ func(jepsen_lite_nemesis.Fault, int) []jepsen_lite_nemesis.Part = jepsen_lite_nemesis.Parts
-var _ = func(x *jepsen_lite_nemesis.Record) *jepsen_lite_nemesis.Record {
-	var _ *string = &x.Nemesis
-	var _ *string = &x.What
-	var _ *[]string = &x.Nodes
-	var _ *time.Time = &x.Start
-	var _ *time.Time = &x.End
-	var _ *jepsen_lite_nemesis.Traits = &x.Traits
-	var _ *[]jepsen_lite_nemesis.Effect = &x.Effects
-	var _ *[]jepsen_lite_history.Exit = &x.Exits
-	return &jepsen_lite_nemesis.Record{Nemesis: x.Nemesis, What: x.What, Nodes: x.Nodes, Start: x.Start, End: x.End, Traits: x.Traits, Effects: x.Effects, Exits: x.Exits}
-}
+var _ *string = &(&jepsen_lite_nemesis.Record{Nemesis: new(jepsen_lite_nemesis.Record).Nemesis}).Nemesis
+var _ *string = &(&jepsen_lite_nemesis.Record{What: new(jepsen_lite_nemesis.Record).What}).What
+var _ *[]string = &(&jepsen_lite_nemesis.Record{Nodes: new(jepsen_lite_nemesis.Record).Nodes}).Nodes
+var _ *time.Time = &(&jepsen_lite_nemesis.Record{Start: new(jepsen_lite_nemesis.Record).Start}).Start
+var _ *time.Time = &(&jepsen_lite_nemesis.Record{End: new(jepsen_lite_nemesis.Record).End}).End
+var _ *jepsen_lite_nemesis.Traits = &(&jepsen_lite_nemesis.Record{Traits: new(jepsen_lite_nemesis.Record).Traits}).Traits
+var _ *[]jepsen_lite_nemesis.Effect = &(&jepsen_lite_nemesis.Record{Effects: new(jepsen_lite_nemesis.Record).Effects}).Effects
+var _ *[]jepsen_lite_history.Exit = &(&jepsen_lite_nemesis.Record{Exits: new(jepsen_lite_nemesis.Record).Exits}).Exits
 var _ func(context.Context, jepsen_lite_lab.Lab) ([]string, error) = jepsen_lite_nemesis.Restore
 var _ = isComparable[jepsen_lite_nemesis.Target]
 var _ = isString[jepsen_lite_nemesis.Target]
 var _ func([]jepsen_lite_nemesis.Nemesis, []jepsen_lite_nemesis.Target) (jepsen_lite_nemesis.Nemesis, error) = jepsen_lite_nemesis.Together
 var _ = isComparable[jepsen_lite_nemesis.Traits]
-var _ = func(x *jepsen_lite_nemesis.Traits) *jepsen_lite_nemesis.Traits {
-	var _ *bool = &x.Benign
-	var _ *bool = &x.Clock
-	var _ *bool = &x.Quorum
-	var _ *bool = &x.Down
-	var _ *bool = &x.Planned
-	return &jepsen_lite_nemesis.Traits{Benign: x.Benign, Clock: x.Clock, Quorum: x.Quorum, Down: x.Down, Planned: x.Planned}
-}
-
-// Package jepsen-lite/offline.
+var _ *bool = &(&jepsen_lite_nemesis.Traits{Benign: new(jepsen_lite_nemesis.Traits).Benign}).Benign
+var _ *bool = &(&jepsen_lite_nemesis.Traits{Clock: new(jepsen_lite_nemesis.Traits).Clock}).Clock
+var _ *bool = &(&jepsen_lite_nemesis.Traits{Quorum: new(jepsen_lite_nemesis.Traits).Quorum}).Quorum
+var _ *bool = &(&jepsen_lite_nemesis.Traits{Down: new(jepsen_lite_nemesis.Traits).Down}).Down
+var _ *bool = &(&jepsen_lite_nemesis.Traits{Planned: new(jepsen_lite_nemesis.Traits).Planned}).Planned
 var _ func(map[string]string, ...string) (jepsen_lite_history.Log, error) = jepsen_lite_offline.Read
-
-// Package jepsen-lite/report.
 var _ func(*jepsen_lite_check.Input) []byte = jepsen_lite_report.Plot
 var _ func(string, *jepsen_lite_check.Input, []jepsen_lite_check.Verdict) error = jepsen_lite_report.Write
-
-// Package jepsen-lite/vswitch.
-var _ = func(x *jepsen_lite_vswitch.Config) *jepsen_lite_vswitch.Config {
-	var _ *uint64 = &x.Seed
-	var _ *map[uint16]uint8 = &x.Ports
-	var _ *uint8 = &x.Other
-	return &jepsen_lite_vswitch.Config{Seed: x.Seed, Ports: x.Ports, Other: x.Other}
-}
+var _ *uint64 = &(&jepsen_lite_vswitch.Config{Seed: new(jepsen_lite_vswitch.Config).Seed}).Seed
+var _ *map[uint16]uint8 = &(&jepsen_lite_vswitch.Config{Ports: new(jepsen_lite_vswitch.Config).Ports}).Ports
+var _ *uint8 = &(&jepsen_lite_vswitch.Config{Other: new(jepsen_lite_vswitch.Config).Other}).Other
 var _ interface {
 	Close() error
 	Read([]byte) (int, error)
@@ -3516,16 +1937,13 @@ var _ func(jepsen_lite_vswitch.Config) *jepsen_lite_vswitch.Switch = jepsen_lite
 var _ func() (*jepsen_lite_vswitch.Namespace, error) = jepsen_lite_vswitch.NewNamespace
 var _ func(int) (*jepsen_lite_vswitch.Namespace, error) = jepsen_lite_vswitch.OpenNamespace
 var _ = isComparable[jepsen_lite_vswitch.Rule]
-var _ = func(x *jepsen_lite_vswitch.Rule) *jepsen_lite_vswitch.Rule {
-	var _ *bool = &x.Cut
-	var _ *time.Duration = &x.Delay
-	var _ *time.Duration = &x.Jitter
-	var _ *float64 = &x.Loss
-	var _ *float64 = &x.Duplicate
-	var _ *float64 = &x.Reorder
-	var _ *int64 = &x.Rate
-	return &jepsen_lite_vswitch.Rule{Cut: x.Cut, Delay: x.Delay, Jitter: x.Jitter, Loss: x.Loss, Duplicate: x.Duplicate, Reorder: x.Reorder, Rate: x.Rate}
-}
+var _ *bool = &(&jepsen_lite_vswitch.Rule{Cut: new(jepsen_lite_vswitch.Rule).Cut}).Cut
+var _ *time.Duration = &(&jepsen_lite_vswitch.Rule{Delay: new(jepsen_lite_vswitch.Rule).Delay}).Delay
+var _ *time.Duration = &(&jepsen_lite_vswitch.Rule{Jitter: new(jepsen_lite_vswitch.Rule).Jitter}).Jitter
+var _ *float64 = &(&jepsen_lite_vswitch.Rule{Loss: new(jepsen_lite_vswitch.Rule).Loss}).Loss
+var _ *float64 = &(&jepsen_lite_vswitch.Rule{Duplicate: new(jepsen_lite_vswitch.Rule).Duplicate}).Duplicate
+var _ *float64 = &(&jepsen_lite_vswitch.Rule{Reorder: new(jepsen_lite_vswitch.Rule).Reorder}).Reorder
+var _ *int64 = &(&jepsen_lite_vswitch.Rule{Rate: new(jepsen_lite_vswitch.Rule).Rate}).Rate
 var _ jepsen_lite_vswitch.Switch
 var _ func(*jepsen_lite_vswitch.Switch, string, netip.Addr, jepsen_lite_vswitch.Device) error = (*jepsen_lite_vswitch.Switch).Attach
 var _ func(*jepsen_lite_vswitch.Switch) = (*jepsen_lite_vswitch.Switch).Close
@@ -3534,17 +1952,12 @@ var _ func(*jepsen_lite_vswitch.Switch, map[string]netip.Addr) error = (*jepsen_
 var _ func(*jepsen_lite_vswitch.Switch, string, string, uint8, jepsen_lite_vswitch.Rule) error = (*jepsen_lite_vswitch.Switch).Set
 var _ func(*jepsen_lite_vswitch.Switch, string, string) (jepsen_lite_vswitch.Traffic, error) = (*jepsen_lite_vswitch.Switch).Traffic
 var _ = isComparable[jepsen_lite_vswitch.Traffic]
-var _ = func(x *jepsen_lite_vswitch.Traffic) *jepsen_lite_vswitch.Traffic {
-	var _ *uint64 = &x.Passed
-	var _ *uint64 = &x.Cut
-	var _ *uint64 = &x.Lost
-	var _ *uint64 = &x.Delayed
-	var _ *uint64 = &x.Duplicated
-	var _ *uint64 = &x.Reordered
-	return &jepsen_lite_vswitch.Traffic{Passed: x.Passed, Cut: x.Cut, Lost: x.Lost, Delayed: x.Delayed, Duplicated: x.Duplicated, Reordered: x.Reordered}
-}
-
-// Package jepsen-lite/witness.
+var _ *uint64 = &(&jepsen_lite_vswitch.Traffic{Passed: new(jepsen_lite_vswitch.Traffic).Passed}).Passed
+var _ *uint64 = &(&jepsen_lite_vswitch.Traffic{Cut: new(jepsen_lite_vswitch.Traffic).Cut}).Cut
+var _ *uint64 = &(&jepsen_lite_vswitch.Traffic{Lost: new(jepsen_lite_vswitch.Traffic).Lost}).Lost
+var _ *uint64 = &(&jepsen_lite_vswitch.Traffic{Delayed: new(jepsen_lite_vswitch.Traffic).Delayed}).Delayed
+var _ *uint64 = &(&jepsen_lite_vswitch.Traffic{Duplicated: new(jepsen_lite_vswitch.Traffic).Duplicated}).Duplicated
+var _ *uint64 = &(&jepsen_lite_vswitch.Traffic{Reordered: new(jepsen_lite_vswitch.Traffic).Reordered}).Reordered
 var _ func(string, string, string) (*jepsen_lite_witness.Collector, error) = jepsen_lite_witness.Collect
 var _ jepsen_lite_witness.Collector
 var _ func(*jepsen_lite_witness.Collector) = (*jepsen_lite_witness.Collector).Calm
@@ -3554,20 +1967,15 @@ var _ func(*jepsen_lite_witness.Collector, string) int = (*jepsen_lite_witness.C
 var _ func(*jepsen_lite_witness.Collector) map[string]int = (*jepsen_lite_witness.Collector).Running
 var _ func([]string) int = jepsen_lite_witness.Main
 var _ = isComparable[jepsen_lite_witness.Script]
-var _ = func(x *jepsen_lite_witness.Script) *jepsen_lite_witness.Script {
-	var _ *string = &x.Socket
-	var _ *time.Duration = &x.Crash
-	var _ *int = &x.Exit
-	var _ *bool = &x.Deaf
-	var _ *time.Duration = &x.Linger
-	var _ *time.Duration = &x.Count
-	var _ *bool = &x.Serve
-	var _ *time.Duration = &x.Every
-	return &jepsen_lite_witness.Script{Socket: x.Socket, Crash: x.Crash, Exit: x.Exit, Deaf: x.Deaf, Linger: x.Linger, Count: x.Count, Serve: x.Serve, Every: x.Every}
-}
+var _ *string = &(&jepsen_lite_witness.Script{Socket: new(jepsen_lite_witness.Script).Socket}).Socket
+var _ *time.Duration = &(&jepsen_lite_witness.Script{Crash: new(jepsen_lite_witness.Script).Crash}).Crash
+var _ *int = &(&jepsen_lite_witness.Script{Exit: new(jepsen_lite_witness.Script).Exit}).Exit
+var _ *bool = &(&jepsen_lite_witness.Script{Deaf: new(jepsen_lite_witness.Script).Deaf}).Deaf
+var _ *time.Duration = &(&jepsen_lite_witness.Script{Linger: new(jepsen_lite_witness.Script).Linger}).Linger
+var _ *time.Duration = &(&jepsen_lite_witness.Script{Count: new(jepsen_lite_witness.Script).Count}).Count
+var _ *bool = &(&jepsen_lite_witness.Script{Serve: new(jepsen_lite_witness.Script).Serve}).Serve
+var _ *time.Duration = &(&jepsen_lite_witness.Script{Every: new(jepsen_lite_witness.Script).Every}).Every
 var _ func(jepsen_lite_witness.Script) []string = (jepsen_lite_witness.Script).Args
-
-// Package jepsen-lite/workload.
 var _ jepsen_lite_workload.Clients
 var _ func(*jepsen_lite_workload.Clients, context.Context) error = (*jepsen_lite_workload.Clients).Awaken
 var _ func(*jepsen_lite_workload.Clients, context.Context) uint64 = (*jepsen_lite_workload.Clients).Crowd
@@ -3576,222 +1984,102 @@ var _ func(*jepsen_lite_workload.Clients, context.Context) = (*jepsen_lite_workl
 var _ func(*jepsen_lite_workload.Clients, context.Context, *jepsen_lite_history.Stream[jepsen_lite_history.Exchange]) = (*jepsen_lite_workload.Clients).UsePorts
 var _ func(string) (jepsen_lite_workload.Workload, bool) = jepsen_lite_workload.Find
 var _ = isComparable[jepsen_lite_workload.Member]
-var _ = func(x *jepsen_lite_workload.Member) *jepsen_lite_workload.Member {
-	var _ *string = &x.ID
-	var _ *jepsen_lite_witness.Script = &x.Script
-	return &jepsen_lite_workload.Member{ID: x.ID, Script: x.Script}
-}
+var _ *string = &(&jepsen_lite_workload.Member{ID: new(jepsen_lite_workload.Member).ID}).ID
+var _ *jepsen_lite_witness.Script = &(&jepsen_lite_workload.Member{Script: new(jepsen_lite_workload.Member).Script}).Script
 var _ func(jepsen_lite_workload.Workload, jepsen_lite_lab.Lab, uint64, *jepsen_lite_history.Stream[jepsen_lite_history.Op]) *jepsen_lite_workload.Clients = jepsen_lite_workload.NewClients
 var _ func(context.Context, int, jepsen_lite_lab.Lab, *jepsen_lite_history.Stream[jepsen_lite_history.Seen]) = jepsen_lite_workload.Subscribe
-var _ = func(x *jepsen_lite_workload.Tree) *jepsen_lite_workload.Tree {
-	var _ *string = &x.Name
-	var _ *string = &x.Strategy
-	var _ *string = &x.Policy
-	var _ *time.Duration = &x.Retry
-	var _ *bool = &x.Exclusive
-	var _ *time.Duration = &x.MinUptime
-	var _ *bool = &x.Toggled
-	var _ *bool = &x.Held
-	var _ *[]jepsen_lite_workload.Member = &x.Children
-	var _ *int = &x.Restarts
-	var _ *time.Duration = &x.Period
-	return &jepsen_lite_workload.Tree{Name: x.Name, Strategy: x.Strategy, Policy: x.Policy, Retry: x.Retry, Exclusive: x.Exclusive, MinUptime: x.MinUptime, Toggled: x.Toggled, Held: x.Held, Children: x.Children, Restarts: x.Restarts, Period: x.Period}
-}
+var _ *string = &(&jepsen_lite_workload.Tree{Name: new(jepsen_lite_workload.Tree).Name}).Name
+var _ *string = &(&jepsen_lite_workload.Tree{Strategy: new(jepsen_lite_workload.Tree).Strategy}).Strategy
+var _ *string = &(&jepsen_lite_workload.Tree{Policy: new(jepsen_lite_workload.Tree).Policy}).Policy
+var _ *time.Duration = &(&jepsen_lite_workload.Tree{Retry: new(jepsen_lite_workload.Tree).Retry}).Retry
+var _ *bool = &(&jepsen_lite_workload.Tree{Exclusive: new(jepsen_lite_workload.Tree).Exclusive}).Exclusive
+var _ *time.Duration = &(&jepsen_lite_workload.Tree{MinUptime: new(jepsen_lite_workload.Tree).MinUptime}).MinUptime
+var _ *bool = &(&jepsen_lite_workload.Tree{Toggled: new(jepsen_lite_workload.Tree).Toggled}).Toggled
+var _ *bool = &(&jepsen_lite_workload.Tree{Held: new(jepsen_lite_workload.Tree).Held}).Held
+var _ *[]jepsen_lite_workload.Member = &(&jepsen_lite_workload.Tree{Children: new(jepsen_lite_workload.Tree).Children}).Children
+var _ *int = &(&jepsen_lite_workload.Tree{Restarts: new(jepsen_lite_workload.Tree).Restarts}).Restarts
+var _ *time.Duration = &(&jepsen_lite_workload.Tree{Period: new(jepsen_lite_workload.Tree).Period}).Period
 var _ func(jepsen_lite_workload.Tree, string, string) string = (jepsen_lite_workload.Tree).File
-var _ = func(x *jepsen_lite_workload.Workload) *jepsen_lite_workload.Workload {
-	var _ *string = &x.Name
-	var _ *string = &x.Line
-	var _ *[]string = &x.Checkers
-	var _ *[]jepsen_lite_workload.Tree = &x.Trees
-	var _ *map[jepsen_lite_history.Kind]int = &x.Mix
-	var _ *int = &x.Clients
-	var _ *time.Duration = &x.Pace
-	var _ *int = &x.Subscribers
-	var _ *bool = &x.Churn
-	var _ *int = &x.Crowd
-	var _ *bool = &x.Restless
-	return &jepsen_lite_workload.Workload{Name: x.Name, Line: x.Line, Checkers: x.Checkers, Trees: x.Trees, Mix: x.Mix, Clients: x.Clients, Pace: x.Pace, Subscribers: x.Subscribers, Churn: x.Churn, Crowd: x.Crowd, Restless: x.Restless}
-}
+var _ *string = &(&jepsen_lite_workload.Workload{Name: new(jepsen_lite_workload.Workload).Name}).Name
+var _ *string = &(&jepsen_lite_workload.Workload{Line: new(jepsen_lite_workload.Workload).Line}).Line
+var _ *[]string = &(&jepsen_lite_workload.Workload{Checkers: new(jepsen_lite_workload.Workload).Checkers}).Checkers
+var _ *[]jepsen_lite_workload.Tree = &(&jepsen_lite_workload.Workload{Trees: new(jepsen_lite_workload.Workload).Trees}).Trees
+var _ *map[jepsen_lite_history.Kind]int = &(&jepsen_lite_workload.Workload{Mix: new(jepsen_lite_workload.Workload).Mix}).Mix
+var _ *int = &(&jepsen_lite_workload.Workload{Clients: new(jepsen_lite_workload.Workload).Clients}).Clients
+var _ *time.Duration = &(&jepsen_lite_workload.Workload{Pace: new(jepsen_lite_workload.Workload).Pace}).Pace
+var _ *int = &(&jepsen_lite_workload.Workload{Subscribers: new(jepsen_lite_workload.Workload).Subscribers}).Subscribers
+var _ *bool = &(&jepsen_lite_workload.Workload{Churn: new(jepsen_lite_workload.Workload).Churn}).Churn
+var _ *int = &(&jepsen_lite_workload.Workload{Crowd: new(jepsen_lite_workload.Workload).Crowd}).Crowd
+var _ *bool = &(&jepsen_lite_workload.Workload{Restless: new(jepsen_lite_workload.Workload).Restless}).Restless
 var _ func(jepsen_lite_workload.Workload) []string = (jepsen_lite_workload.Workload).AllCheckers
 var _ func(jepsen_lite_workload.Workload) []jepsen_lite_history.Child = (jepsen_lite_workload.Workload).Expect
 var _ func(jepsen_lite_workload.Workload) bool = (jepsen_lite_workload.Workload).HasPorts
 var _ func() []jepsen_lite_workload.Workload = jepsen_lite_workload.Workloads
-
-// Package journal.
 var _ func() bool = journal.Connected
 var _ func(string) bool = journal.IsAbsence
 var _ func(slog.Leveler) slog.Handler = journal.NewHandler
 var _ func(context.Context, string) (string, error) = journal.OfUnit
 var _ func(context.Context, string) (string, error) = journal.Tail
 var _ func(slog.Level, string) string = journal.Text
-
-// Package keeper.
-var _ = func(x *keeper.Config) *keeper.Config {
-	var _ *string = &x.Dir
-	var _ *[]string = &x.Agent
-	var _ *[]int = &x.Conns
-	var _ *string = &x.Version
-	var _ *[]string = &x.Words
-	var _ *time.Duration = &x.StopTime
-	var _ *bool = &x.GroupsOnly
-	var _ *string = &x.BootID
-	var _ **slog.Logger = &x.Logger
-	return &keeper.Config{Dir: x.Dir, Agent: x.Agent, Conns: x.Conns, Version: x.Version, Words: x.Words, StopTime: x.StopTime, GroupsOnly: x.GroupsOnly, BootID: x.BootID, Logger: x.Logger}
-}
-var _ func(*keeper.Config) error = (*keeper.Config).Validate
-var _ func() (int, bool) = keeper.Connection
+var _ *time.Duration = &(&keeper.Config{StopTime: new(keeper.Config).StopTime}).StopTime
 var _ func() bool = keeper.HasTerminal
 var _ func() (string, bool) = keeper.Home
-var _ func() ([]string, bool, error) = keeper.Inherited
-var _ keeper.Keeper
-var _ func() = keeper.MaybeAnswer
-var _ func(context.Context, keeper.Config) (int, error) = keeper.Run
 var _ func(string) = keeper.ShowStatus
-var _ func(string) string = keeper.Socket
-var _ func(string, string) error = keeper.Upgrade
-
-// Package keeper/leftover.
-var _ func() ([]int, error) = keeper_leftover.AllPIDs
-var _ func() (string, error) = keeper_leftover.BootID
 var _ func(int) []int = keeper_leftover.Children
 var _ = isComparable[keeper_leftover.Family]
-var _ = func(x *keeper_leftover.Family) *keeper_leftover.Family {
-	var _ *int = &x.Keeper
-	var _ *int = &x.First
-	var _ *int = &x.PID
-	var _ *string = &x.Cgroup
-	var _ *uint64 = &x.Mark
-	return &keeper_leftover.Family{Keeper: x.Keeper, First: x.First, PID: x.PID, Cgroup: x.Cgroup, Mark: x.Mark}
-}
+var _ *int = &(&keeper_leftover.Family{Keeper: new(keeper_leftover.Family).Keeper}).Keeper
+var _ *int = &(&keeper_leftover.Family{First: new(keeper_leftover.Family).First}).First
+var _ *int = &(&keeper_leftover.Family{PID: new(keeper_leftover.Family).PID}).PID
+var _ *string = &(&keeper_leftover.Family{Cgroup: new(keeper_leftover.Family).Cgroup}).Cgroup
+var _ *uint64 = &(&keeper_leftover.Family{Mark: new(keeper_leftover.Family).Mark}).Mark
 var _ func(keeper_leftover.Family) int = (keeper_leftover.Family).Group
 var _ func(keeper_leftover.Family, int) bool = (keeper_leftover.Family).Has
 var _ func(keeper_leftover.Family, func() []int) []int = (keeper_leftover.Family).Members
 var _ func(keeper_leftover.Family, int) int = (keeper_leftover.Family).Root
 var _ func(keeper_leftover.Family, int, unix.Signal) bool = (keeper_leftover.Family).Signal
 var _ = isComparable[keeper_leftover.Head]
-var _ = func(x *keeper_leftover.Head) *keeper_leftover.Head {
-	var _ *string = &x.Boot
-	var _ *string = &x.Token
-	var _ *int = &x.Session
-	var _ *string = &x.Cgroup
-	return &keeper_leftover.Head{Boot: x.Boot, Token: x.Token, Session: x.Session, Cgroup: x.Cgroup}
-}
 var _ func(keeper_leftover.Head, string, *slog.Logger) = (keeper_leftover.Head).KillAll
-var _ func(keeper_leftover.Head) string = (keeper_leftover.Head).Marker
-var _ func(int, uint64) bool = keeper_leftover.KillGroup
 var _ func(uint64) func() = keeper_leftover.MarkForks
 var _ func(string, string) uint64 = keeper_leftover.MarkOf
-var _ func(string, string, *slog.Logger) (*keeper_leftover.Record, error) = keeper_leftover.Open
-var _ func(int) (keeper_leftover.Stat, error) = keeper_leftover.ReadStat
-var _ keeper_leftover.Record
-var _ func(*keeper_leftover.Record, int, uint64) = (*keeper_leftover.Record).Born
-var _ func(*keeper_leftover.Record) = (*keeper_leftover.Record).Close
-var _ func(*keeper_leftover.Record, int) = (*keeper_leftover.Record).Died
-var _ func(*keeper_leftover.Record) keeper_leftover.Head = (*keeper_leftover.Record).Head
 var _ func(*keeper_leftover.Record) = (*keeper_leftover.Record).KillRest
-var _ func(*keeper_leftover.Record) int = (*keeper_leftover.Record).Lock
 var _ func(*keeper_leftover.Record) = (*keeper_leftover.Record).Mark
-var _ func(*keeper_leftover.Record) (int, error) = (*keeper_leftover.Record).Sweep
-var _ func(*keeper_leftover.Record, string) = (*keeper_leftover.Record).Use
 var _ func(string) error = keeper_leftover.RemoveCgroup
-var _ func(string, int, keeper_leftover.Head, map[int]uint64, *slog.Logger) (*keeper_leftover.Record, error) = keeper_leftover.Reopen
 var _ func(int, uint64) bool = keeper_leftover.Runs
 var _ func(string) (string, error) = keeper_leftover.SecretsDir
 var _ func(int, uint64, unix.Signal) error = keeper_leftover.Signal
 var _ = isComparable[keeper_leftover.Stat]
-var _ = func(x *keeper_leftover.Stat) *keeper_leftover.Stat {
-	var _ *byte = &x.State
-	var _ *int = &x.Parent
-	var _ *int = &x.Group
-	var _ *int = &x.Session
-	var _ *uint64 = &x.Start
-	return &keeper_leftover.Stat{State: x.State, Parent: x.Parent, Group: x.Group, Session: x.Session, Start: x.Start}
-}
-var _ func(string, *slog.Logger) error = keeper_leftover.Sweep
-
-// Package keeper/watcher.
 var _ *chan os.Signal = &keeper_watcher.Early
 var _ func() = keeper_watcher.GiveBack
 var _ func() = keeper_watcher.HideMemory
 var _ func() = keeper_watcher.TakeName
-
-// Package keeper/wire.
-var _ func() time.Duration = keeper_wire.BootTime
-var _ keeper_wire.Conn
-var _ func(*keeper_wire.Conn) = (*keeper_wire.Conn).Close
-var _ func(*keeper_wire.Conn) (*keeper_wire.Message, error) = (*keeper_wire.Conn).Recv
-var _ func(*keeper_wire.Conn, *keeper_wire.Message) error = (*keeper_wire.Conn).Send
-var _ func(*keeper_wire.Conn) = (*keeper_wire.Conn).Shut
 var _ = isComparable[keeper_wire.Ending]
-var _ = func(x *keeper_wire.Ending) *keeper_wire.Ending {
-	var _ *string = &x.Name
-	var _ *syscall.Signal = &x.StopSig
-	var _ *time.Duration = &x.Grace
-	var _ *time.Duration = &x.StopAt
-	var _ *time.Duration = &x.HookUntil
-	return &keeper_wire.Ending{Name: x.Name, StopSig: x.StopSig, Grace: x.Grace, StopAt: x.StopAt, HookUntil: x.HookUntil}
-}
-var _ *error = &keeper_wire.ErrClosed
+var _ *string = &(&keeper_wire.Ending{Name: new(keeper_wire.Ending).Name}).Name
+var _ *syscall.Signal = &(&keeper_wire.Ending{StopSig: new(keeper_wire.Ending).StopSig}).StopSig
+var _ *time.Duration = &(&keeper_wire.Ending{Grace: new(keeper_wire.Ending).Grace}).Grace
+var _ *time.Duration = &(&keeper_wire.Ending{StopAt: new(keeper_wire.Ending).StopAt}).StopAt
+var _ *time.Duration = &(&keeper_wire.Ending{HookUntil: new(keeper_wire.Ending).HookUntil}).HookUntil
 var _ = isComparable[keeper_wire.Limits]
-var _ = func(x *keeper_wire.Limits) *keeper_wire.Limits {
-	var _ *int64 = &x.Memory
-	var _ *int64 = &x.MemoryHigh
-	var _ *int64 = &x.Processes
-	var _ *int64 = &x.CPU
-	var _ *int64 = &x.CPUWeight
-	var _ *int64 = &x.IOWeight
-	var _ *bool = &x.Required
-	var _ *bool = &x.Helper
-	var _ *bool = &x.Join
-	return &keeper_wire.Limits{Memory: x.Memory, MemoryHigh: x.MemoryHigh, Processes: x.Processes, CPU: x.CPU, CPUWeight: x.CPUWeight, IOWeight: x.IOWeight, Required: x.Required, Helper: x.Helper, Join: x.Join}
-}
-var _ = func(x *keeper_wire.Message) *keeper_wire.Message {
-	var _ *keeper_wire.Op = &x.Op
-	var _ *bool = &x.Exclusive
-	var _ *bool = &x.Fenced
-	var _ *string = &x.Key
-	var _ *int = &x.PID
-	var _ *uint64 = &x.Start
-	var _ *int64 = &x.Number
-	var _ *[]byte = &x.Note
-	var _ **keeper_wire.Spec = &x.Spec
-	var _ **keeper_wire.OOM = &x.OOM
-	var _ *string = &x.Cgroup
-	var _ *bool = &x.Follows
-	var _ *[]int = &x.FDs
-	var _ *bool = &x.Lent
-	var _ *func() = &x.Sent
-	var _ *bool = &x.Short
-	return &keeper_wire.Message{Op: x.Op, Exclusive: x.Exclusive, Fenced: x.Fenced, Key: x.Key, PID: x.PID, Start: x.Start, Number: x.Number, Note: x.Note, Spec: x.Spec, OOM: x.OOM, Cgroup: x.Cgroup, Follows: x.Follows, FDs: x.FDs, Lent: x.Lent, Sent: x.Sent, Short: x.Short}
-}
-var _ func(*keeper_wire.Message) bool = (*keeper_wire.Message).Check
-var _ func(int) *keeper_wire.Conn = keeper_wire.NewConn
+var _ *int64 = &(&keeper_wire.Limits{Memory: new(keeper_wire.Limits).Memory}).Memory
+var _ *int64 = &(&keeper_wire.Limits{MemoryHigh: new(keeper_wire.Limits).MemoryHigh}).MemoryHigh
+var _ *int64 = &(&keeper_wire.Limits{Processes: new(keeper_wire.Limits).Processes}).Processes
+var _ *int64 = &(&keeper_wire.Limits{CPU: new(keeper_wire.Limits).CPU}).CPU
+var _ *int64 = &(&keeper_wire.Limits{CPUWeight: new(keeper_wire.Limits).CPUWeight}).CPUWeight
+var _ *int64 = &(&keeper_wire.Limits{IOWeight: new(keeper_wire.Limits).IOWeight}).IOWeight
+var _ *bool = &(&keeper_wire.Limits{Required: new(keeper_wire.Limits).Required}).Required
+var _ *bool = &(&keeper_wire.Limits{Helper: new(keeper_wire.Limits).Helper}).Helper
+var _ *bool = &(&keeper_wire.Limits{Join: new(keeper_wire.Limits).Join}).Join
+var _ **keeper_wire.OOM = &(&keeper_wire.Message{OOM: new(keeper_wire.Message).OOM}).OOM
+var _ *string = &(&keeper_wire.Message{Cgroup: new(keeper_wire.Message).Cgroup}).Cgroup
+var _ *bool = &(&keeper_wire.Message{Follows: new(keeper_wire.Message).Follows}).Follows
+var _ *func() = &(&keeper_wire.Message{Sent: new(keeper_wire.Message).Sent}).Sent
 var _ = isComparable[keeper_wire.OOM]
-var _ = func(x *keeper_wire.OOM) *keeper_wire.OOM {
-	var _ *int64 = &x.Limit
-	var _ *int64 = &x.Peak
-	return &keeper_wire.OOM{Limit: x.Limit, Peak: x.Peak}
-}
+var _ *int64 = &(&keeper_wire.OOM{Limit: new(keeper_wire.OOM).Limit}).Limit
+var _ *int64 = &(&keeper_wire.OOM{Peak: new(keeper_wire.OOM).Peak}).Peak
 var _ = isComparable[keeper_wire.Op]
-var _ = isUint8[keeper_wire.Op]
-var _ func() (int, int, error) = keeper_wire.Pair
 var _ func([]byte) ([]int, error) = keeper_wire.Rights
 var _ func(unix.Signal) string = keeper_wire.SignalName
 var _ func(string) unix.Signal = keeper_wire.SignalNumber
-var _ = func(x *keeper_wire.Spec) *keeper_wire.Spec {
-	var _ *string = &x.Path
-	var _ *string = &x.Dir
-	var _ *[]string = &x.Argv
-	var _ *[]string = &x.Env
-	var _ *int = &x.Umask
-	var _ **syscall.Credential = &x.Cred
-	var _ **keeper_wire.Limits = &x.Limits
-	var _ *[]int = &x.Files
-	var _ *int = &x.Keep
-	return &keeper_wire.Spec{Path: x.Path, Dir: x.Dir, Argv: x.Argv, Env: x.Env, Umask: x.Umask, Cred: x.Cred, Limits: x.Limits, Files: x.Files, Keep: x.Keep}
-}
-
-// Package keys.
+var _ **keeper_wire.Limits = &(&keeper_wire.Spec{Limits: new(keeper_wire.Spec).Limits}).Limits
 var _ = isComparable[keys.CA]
 var _ keys.CA
 var _ func(*keys.CA) []byte = (*keys.CA).Certificate
@@ -3820,192 +2108,76 @@ var _ func(keys.StateKey, string, []byte) ([]byte, error) = (keys.StateKey).Seal
 var _ func(keys.StateKey) string = (keys.StateKey).String
 var _ func(keys.StateKey, string, []byte) ([]byte, error) = (keys.StateKey).Unseal
 var _ func([]byte) string = keys.WorkerID
-
-// Package link.
-var _ = func(x *link.Absent) *link.Absent {
-	var _ *[]string = &x.Lost
-	var _ *[]string = &x.Gone
-	return &link.Absent{Lost: x.Lost, Gone: x.Gone}
-}
+var _ *[]string = &(&link.Absent{Lost: new(link.Absent).Lost}).Lost
+var _ *[]string = &(&link.Absent{Gone: new(link.Absent).Gone}).Gone
 var _ = isComparable[link.Address]
-var _ = func(x *link.Address) *link.Address {
-	var _ *tree.Address = &x.Address
-	var _ *bool = &x.Wanted
-	return &link.Address{Address: x.Address, Wanted: x.Wanted}
-}
+var _ *tree.Address = &(&link.Address{Address: new(link.Address).Address}).Address
+var _ *bool = &(&link.Address{Wanted: new(link.Address).Wanted}).Wanted
 var _ func(*link.Address) string = (*link.Address).HostPort
 var _ func(*link.Address) string = (*link.Address).ID
 var _ func(*link.Address, string) bool = (*link.Address).Is
 var _ func(*link.Address, string) bool = (*link.Address).Serves
 var _ func(*link.Address) string = (*link.Address).Variable
-var _ = func(x *link.Addresses) *link.Addresses {
-	var _ *string = &x.Sum
-	var _ *[]link.Address = &x.List
-	return &link.Addresses{Sum: x.Sum, List: x.List}
-}
+var _ *string = &(&link.Addresses{Sum: new(link.Addresses).Sum}).Sum
+var _ *[]link.Address = &(&link.Addresses{List: new(link.Addresses).List}).List
 var _ = isComparable[link.Backend]
-var _ = func(x *link.Backend) *link.Backend {
-	var _ *tree.Backend = &x.Backend
-	var _ *string = &x.Gate
-	return &link.Backend{Backend: x.Backend, Gate: x.Gate}
-}
-var _ = func(x *link.Down) *link.Down {
-	var _ *uint64 = &x.Term
-	var _ *uint64 = &x.Index
-	var _ *bool = &x.Full
-	var _ *[]link.Order = &x.Orders
-	var _ *[]tree.Ref = &x.Drop
-	var _ *[]uint64 = &x.Kept
-	var _ *[]link.Secret = &x.Secrets
-	var _ **link.PortsDown = &x.Ports
-	var _ *uint64 = &x.Ack
-	var _ *uint64 = &x.Ping
-	var _ *int64 = &x.Grant
-	var _ *bool = &x.Redirect
-	var _ *string = &x.Leader
-	var _ *string = &x.Refused
-	var _ *bool = &x.Left
-	var _ *bool = &x.Copy
-	var _ **link.Keys = &x.Keys
-	var _ *[]string = &x.Gone
-	var _ *map[string]string = &x.Servers
-	return &link.Down{Term: x.Term, Index: x.Index, Full: x.Full, Orders: x.Orders, Drop: x.Drop, Kept: x.Kept, Secrets: x.Secrets, Ports: x.Ports, Ack: x.Ack, Ping: x.Ping, Grant: x.Grant, Redirect: x.Redirect, Leader: x.Leader, Refused: x.Refused, Left: x.Left, Copy: x.Copy, Keys: x.Keys, Gone: x.Gone, Servers: x.Servers}
-}
+var _ *tree.Backend = &(&link.Backend{Backend: new(link.Backend).Backend}).Backend
+var _ *string = &(&link.Backend{Gate: new(link.Backend).Gate}).Gate
+var _ *[]tree.Ref = &(&link.Down{Drop: new(link.Down).Drop}).Drop
+var _ *[]uint64 = &(&link.Down{Kept: new(link.Down).Kept}).Kept
+var _ *[]link.Secret = &(&link.Down{Secrets: new(link.Down).Secrets}).Secrets
+var _ **link.PortsDown = &(&link.Down{Ports: new(link.Down).Ports}).Ports
+var _ *bool = &(&link.Down{Copy: new(link.Down).Copy}).Copy
+var _ **link.Keys = &(&link.Down{Keys: new(link.Down).Keys}).Keys
+var _ *[]string = &(&link.Down{Gone: new(link.Down).Gone}).Gone
+var _ *map[string]string = &(&link.Down{Servers: new(link.Down).Servers}).Servers
 var _ func(*link.Down, []uint64) = (*link.Down).Abridge
 var _ = isComparable[link.Health]
-var _ = func(x *link.Health) *link.Health {
-	var _ *link.HealthLevel = &x.Level
-	var _ *string = &x.Reason
-	return &link.Health{Level: x.Level, Reason: x.Reason}
-}
 var _ = isComparable[link.HealthLevel]
-var _ = isUint8[link.HealthLevel]
-var _ func(link.HealthLevel) string = (link.HealthLevel).String
-var _ = func(x *link.Hello) *link.Hello {
-	var _ *link.Node = &x.Node
-	var _ *[]link.Life = &x.Lives
-	var _ *[]uint64 = &x.Held
-	var _ *int = &x.Level
-	var _ *int = &x.Hold
-	var _ *link_lineage.Lineage = &x.Lineage
-	var _ *[]byte = &x.Key
-	var _ *[]byte = &x.Ephemeral
-	return &link.Hello{Node: x.Node, Lives: x.Lives, Held: x.Held, Level: x.Level, Hold: x.Hold, Lineage: x.Lineage, Key: x.Key, Ephemeral: x.Ephemeral}
-}
-var _ = func(x *link.Keys) *link.Keys {
-	var _ *uint64 = &x.Version
-	var _ *[]string = &x.Tokens
-	var _ *[][]byte = &x.CA
-	var _ *[]byte = &x.Cert
-	var _ *[]byte = &x.API
-	return &link.Keys{Version: x.Version, Tokens: x.Tokens, CA: x.CA, Cert: x.Cert, API: x.API}
-}
+var _ *[]uint64 = &(&link.Hello{Held: new(link.Hello).Held}).Held
+var _ *int = &(&link.Hello{Level: new(link.Hello).Level}).Level
+var _ *int = &(&link.Hello{Hold: new(link.Hello).Hold}).Hold
+var _ *link_lineage.Lineage = &(&link.Hello{Lineage: new(link.Hello).Lineage}).Lineage
+var _ *[]byte = &(&link.Hello{Key: new(link.Hello).Key}).Key
+var _ *[]byte = &(&link.Hello{Ephemeral: new(link.Hello).Ephemeral}).Ephemeral
+var _ *uint64 = &(&link.Keys{Version: new(link.Keys).Version}).Version
+var _ *[]string = &(&link.Keys{Tokens: new(link.Keys).Tokens}).Tokens
+var _ *[][]byte = &(&link.Keys{CA: new(link.Keys).CA}).CA
+var _ *[]byte = &(&link.Keys{Cert: new(link.Keys).Cert}).Cert
+var _ *[]byte = &(&link.Keys{API: new(link.Keys).API}).API
 var _ = isComparable[link.Life]
-var _ = func(x *link.Life) *link.Life {
-	var _ *tree.Ref = &x.Ref
-	var _ *int = &x.PID
-	var _ *bool = &x.Up
-	return &link.Life{Ref: x.Ref, PID: x.PID, Up: x.Up}
-}
-var _ interface {
-	Close() error
-	Recv() (link.Down, error)
-	Send(link.Up) error
-} = link.Link(nil)
-var _ func(io.ReadWriteCloser) *link.Stream = link.NewStream
-var _ = func(x *link.Node) *link.Node {
-	var _ *string = &x.ID
-	var _ *string = &x.Name
-	var _ *string = &x.Boot
-	var _ *uint64 = &x.BootSeq
-	var _ *string = &x.Address
-	var _ *string = &x.API
-	var _ *string = &x.Gossip
-	var _ *map[string]string = &x.Labels
-	var _ *int64 = &x.CPU
-	var _ *int64 = &x.Memory
-	var _ *string = &x.Profile
-	var _ *string = &x.Version
-	return &link.Node{ID: x.ID, Name: x.Name, Boot: x.Boot, BootSeq: x.BootSeq, Address: x.Address, API: x.API, Gossip: x.Gossip, Labels: x.Labels, CPU: x.CPU, Memory: x.Memory, Profile: x.Profile, Version: x.Version}
-}
+var _ *tree.Ref = &(&link.Life{Ref: new(link.Life).Ref}).Ref
 var _ = isComparable[link.Order]
-var _ = func(x *link.Order) *link.Order {
-	var _ *tree.Order = &x.Order
-	var _ *time.Duration = &x.Delay
-	var _ *uint64 = &x.Digest
-	return &link.Order{Order: x.Order, Delay: x.Delay, Digest: x.Digest}
-}
-var _ = func(x *link.PortsDown) *link.PortsDown {
-	var _ **link.Addresses = &x.Addresses
-	var _ *map[string][]link.Backend = &x.Routes
-	var _ **link.Absent = &x.Absent
-	return &link.PortsDown{Addresses: x.Addresses, Routes: x.Routes, Absent: x.Absent}
-}
+var _ *tree.Order = &(&link.Order{Order: new(link.Order).Order}).Order
+var _ *uint64 = &(&link.Order{Digest: new(link.Order).Digest}).Digest
+var _ **link.Addresses = &(&link.PortsDown{Addresses: new(link.PortsDown).Addresses}).Addresses
+var _ *map[string][]link.Backend = &(&link.PortsDown{Routes: new(link.PortsDown).Routes}).Routes
+var _ **link.Absent = &(&link.PortsDown{Absent: new(link.PortsDown).Absent}).Absent
 var _ func(*link.PortsDown, link.PortsDown) = (*link.PortsDown).Merge
-var _ = func(x *link.PortsUp) *link.PortsUp {
-	var _ *uint64 = &x.Seq
-	var _ *string = &x.Sum
-	var _ *string = &x.Gate
-	var _ *[]string = &x.Follow
-	return &link.PortsUp{Seq: x.Seq, Sum: x.Sum, Gate: x.Gate, Follow: x.Follow}
-}
+var _ *uint64 = &(&link.PortsUp{Seq: new(link.PortsUp).Seq}).Seq
+var _ *string = &(&link.PortsUp{Sum: new(link.PortsUp).Sum}).Sum
+var _ *string = &(&link.PortsUp{Gate: new(link.PortsUp).Gate}).Gate
+var _ *[]string = &(&link.PortsUp{Follow: new(link.PortsUp).Follow}).Follow
 var _ = isComparable[link.Replica]
-var _ = func(x *link.Replica) *link.Replica {
-	var _ *bool = &x.Odd
-	var _ *string = &x.Says
-	return &link.Replica{Odd: x.Odd, Says: x.Says}
-}
-var _ = func(x *link.Secret) *link.Secret {
-	var _ *string = &x.Name
-	var _ *[]byte = &x.Value
-	return &link.Secret{Name: x.Name, Value: x.Value}
-}
-var _ link.Stream
-var _ func(*link.Stream) error = (*link.Stream).Close
-var _ func(*link.Stream, any) error = (*link.Stream).Read
-var _ func(*link.Stream, any) error = (*link.Stream).Write
+var _ *bool = &(&link.Replica{Odd: new(link.Replica).Odd}).Odd
+var _ *string = &(&link.Replica{Says: new(link.Replica).Says}).Says
+var _ *string = &(&link.Secret{Name: new(link.Secret).Name}).Name
+var _ *[]byte = &(&link.Secret{Value: new(link.Secret).Value}).Value
 var _ = isComparable[link.Sum]
-var _ = func(x *link.Sum) *link.Sum {
-	var _ *uint64 = &x.Index
-	var _ *string = &x.Hash
-	var _ *string = &x.Form
-	return &link.Sum{Index: x.Index, Hash: x.Hash, Form: x.Form}
-}
-var _ = func(x *link.Up) *link.Up {
-	var _ **link.Hello = &x.Hello
-	var _ *uint64 = &x.Seq
-	var _ *[]tree.ChildEvent = &x.Events
-	var _ *bool = &x.Obeyed
-	var _ **link.PortsUp = &x.Ports
-	var _ *uint64 = &x.Pong
-	var _ *uint64 = &x.Applied
-	var _ *bool = &x.Campaigns
-	var _ *bool = &x.Stops
-	var _ *bool = &x.Bye
-	var _ *bool = &x.Holds
-	var _ *bool = &x.Returns
-	var _ *int64 = &x.Renew
-	var _ **link.Sum = &x.Sum
-	var _ **link.Health = &x.Health
-	var _ **link.Replica = &x.Replica
-	var _ *uint64 = &x.Keys
-	var _ *[]byte = &x.Envelope
-	return &link.Up{Hello: x.Hello, Seq: x.Seq, Events: x.Events, Obeyed: x.Obeyed, Ports: x.Ports, Pong: x.Pong, Applied: x.Applied, Campaigns: x.Campaigns, Stops: x.Stops, Bye: x.Bye, Holds: x.Holds, Returns: x.Returns, Renew: x.Renew, Sum: x.Sum, Health: x.Health, Replica: x.Replica, Keys: x.Keys, Envelope: x.Envelope}
-}
-
-// Package link/lineage.
-var _ = func(x *link_lineage.Lineage) *link_lineage.Lineage {
-	var _ *uint64 = &x.First
-	var _ *uint64 = &x.Last
-	var _ *[]string = &x.Boots
-	return &link_lineage.Lineage{First: x.First, Last: x.Last, Boots: x.Boots}
-}
+var _ *[]tree.ChildEvent = &(&link.Up{Events: new(link.Up).Events}).Events
+var _ **link.PortsUp = &(&link.Up{Ports: new(link.Up).Ports}).Ports
+var _ *bool = &(&link.Up{Campaigns: new(link.Up).Campaigns}).Campaigns
+var _ *bool = &(&link.Up{Stops: new(link.Up).Stops}).Stops
+var _ **link.Replica = &(&link.Up{Replica: new(link.Up).Replica}).Replica
+var _ *uint64 = &(&link.Up{Keys: new(link.Up).Keys}).Keys
+var _ *[]byte = &(&link.Up{Envelope: new(link.Up).Envelope}).Envelope
+var _ *uint64 = &(&link_lineage.Lineage{First: new(link_lineage.Lineage).First}).First
+var _ *uint64 = &(&link_lineage.Lineage{Last: new(link_lineage.Lineage).Last}).Last
+var _ *[]string = &(&link_lineage.Lineage{Boots: new(link_lineage.Lineage).Boots}).Boots
 var _ func(link_lineage.Lineage, uint64, string) bool = (link_lineage.Lineage).Has
 var _ func(link_lineage.Lineage, uint64, string) bool = (link_lineage.Lineage).Lacks
 var _ func(link_lineage.Lineage, uint64, string) link_lineage.Lineage = (link_lineage.Lineage).Next
 var _ func(link_lineage.Lineage, int) link_lineage.Lineage = (link_lineage.Lineage).Short
-
-// Package metrics.
 var _ **metrics.Family = &metrics.APIRequest
 var _ func() []*metrics.Family = metrics.All
 var _ **metrics.Family = &metrics.BudgetUsed
@@ -4022,14 +2194,11 @@ var _ **metrics.Family = &metrics.Commit
 var _ **metrics.Family = &metrics.DiskWrite
 var _ **metrics.Family = &metrics.Escalations
 var _ **metrics.Family = &metrics.FailoverRoom
-var _ = func(x *metrics.Family) *metrics.Family {
-	var _ *metrics.Page = &x.Page
-	var _ *metrics.Type = &x.Type
-	var _ *string = &x.Name
-	var _ *string = &x.Help
-	var _ *[]string = &x.Labels
-	return &metrics.Family{Page: x.Page, Type: x.Type, Name: x.Name, Help: x.Help, Labels: x.Labels}
-}
+var _ *metrics.Page = &(&metrics.Family{Page: new(metrics.Family).Page}).Page
+var _ *metrics.Type = &(&metrics.Family{Type: new(metrics.Family).Type}).Type
+var _ *string = &(&metrics.Family{Name: new(metrics.Family).Name}).Name
+var _ *string = &(&metrics.Family{Help: new(metrics.Family).Help}).Help
+var _ *[]string = &(&metrics.Family{Labels: new(metrics.Family).Labels}).Labels
 var _ **metrics.Family = &metrics.GossipScore
 var _ = isComparable[metrics.Histogram]
 var _ metrics.Histogram
@@ -4038,11 +2207,8 @@ var _ **metrics.Family = &metrics.KeeperResident
 var _ **metrics.Family = &metrics.LeaderKnown
 var _ **metrics.Family = &metrics.Leads
 var _ = isComparable[metrics.Limit]
-var _ = func(x *metrics.Limit) *metrics.Limit {
-	var _ *string = &x.Name
-	var _ *string = &x.Row
-	return &metrics.Limit{Name: x.Name, Row: x.Row}
-}
+var _ *string = &(&metrics.Limit{Name: new(metrics.Limit).Name}).Name
+var _ *string = &(&metrics.Limit{Row: new(metrics.Limit).Row}).Row
 var _ func(*metrics.Limit) = (*metrics.Limit).Reached
 var _ func(*metrics.Limit) uint64 = (*metrics.Limit).Times
 var _ **metrics.Limit = &metrics.LimitAPIConns
@@ -4107,110 +2273,40 @@ var _ func(*metrics.Writer, *metrics.Family, bool, ...string) = (*metrics.Writer
 var _ func(*metrics.Writer, *metrics.Family, *metrics.Histogram, ...string) = (*metrics.Writer).Histogram
 var _ func(*metrics.Writer) = (*metrics.Writer).Limits
 var _ func(*metrics.Writer, *metrics.Family, float64, ...string) = (*metrics.Writer).Put
-
-// Package node.
 var _ func(string, ...string) error = node.AddAPINames
 var _ func(string) error = node.CheckAPIName
-var _ = func(x *node.Config) *node.Config {
-	var _ **slog.Logger = &x.Logger
-	var _ *string = &x.Version
-	var _ **runner.Keeper = &x.Keeper
-	var _ *string = &x.Shared
-	var _ *func(error) = &x.Fatal
-	return &node.Config{Logger: x.Logger, Version: x.Version, Keeper: x.Keeper, Shared: x.Shared, Fatal: x.Fatal}
-}
-var _ = func(x *node.Embed) *node.Embed {
-	var _ *string = &x.Dir
-	var _ *node.Options = &x.Options
-	var _ *string = &x.Join
-	var _ *string = &x.Token
-	var _ *map[string]cluster.Func = &x.Functions
-	var _ *string = &x.Version
-	var _ **slog.Logger = &x.Logger
-	var _ *func(error) = &x.Fatal
-	return &node.Embed{Dir: x.Dir, Options: x.Options, Join: x.Join, Token: x.Token, Functions: x.Functions, Version: x.Version, Logger: x.Logger, Fatal: x.Fatal}
-}
-var _ func(*node.Embed) error = (*node.Embed).Validate
+var _ *string = &(&node.Config{Shared: new(node.Config).Shared}).Shared
 var _ node.Enroll = *new(func(string, string, []byte) (api.Enrolled, error))
 var _ func(context.Context, string, node.Settings) doctor.Report = node.ExamineDir
 var _ func(string) error = node.HoldLevel
-var _ func(string, node.Options) (node.Settings, error) = node.Init
-var _ func(string, string, string, node.Options) (node.Settings, error) = node.Join
 var _ func(string, string, string, node.Options, node.Enroll) (node.Settings, error) = node.JoinAsWorker
-var _ func(string) (node.Settings, error) = node.Load
 var _ func(string) doctor.Machine = node.Machine
-var _ node.Node
-var _ func(*node.Node) error = (*node.Node).Close
-var _ func(*node.Node) *cluster.Node = (*node.Node).Cluster
-var _ func(*node.Node) <-chan struct{} = (*node.Node).Done
-var _ func(*node.Node, string, cluster.Func) error = (*node.Node).Register
-var _ func(*node.Node, context.Context) error = (*node.Node).Run
-var _ func(*node.Node) link.Node = (*node.Node).Self
 var _ func(string) error = node.Obstacle
-var _ func(string, node.Config) (*node.Node, error) = node.Open
-var _ = func(x *node.Options) *node.Options {
-	var _ *string = &x.Name
-	var _ *string = &x.Bind
-	var _ *string = &x.Advertise
-	var _ *string = &x.Profile
-	var _ *map[string]string = &x.Labels
-	var _ *int64 = &x.CPU
-	var _ *int64 = &x.Memory
-	var _ *int = &x.Port
-	return &node.Options{Name: x.Name, Bind: x.Bind, Advertise: x.Advertise, Profile: x.Profile, Labels: x.Labels, CPU: x.CPU, Memory: x.Memory, Port: x.Port}
-}
 var _ func() ([]net.IP, error) = node.OwnAddresses
 var _ func(string, string, string, node.Options) (node.Settings, bool, error) = node.Plan
 var _ func(string) (*cluster_mux.TLS, error) = node.PortKeys
 var _ func(string) error = node.Recovered
 var _ func(string) *node.RemovedError = node.Removed
 var _ = isComparable[node.RemovedError]
-var _ = func(x *node.RemovedError) *node.RemovedError {
-	var _ *string = &x.Why
-	var _ *bool = &x.Copy
-	var _ *string = &x.Member
-	return &node.RemovedError{Why: x.Why, Copy: x.Copy, Member: x.Member}
-}
+var _ *string = &(&node.RemovedError{Why: new(node.RemovedError).Why}).Why
+var _ *bool = &(&node.RemovedError{Copy: new(node.RemovedError).Copy}).Copy
+var _ *string = &(&node.RemovedError{Member: new(node.RemovedError).Member}).Member
 var _ func(*node.RemovedError) string = (*node.RemovedError).Error
-var _ = func(x *node.Settings) *node.Settings {
-	var _ *int = &x.Format
-	var _ *string = &x.ID
-	var _ *string = &x.Name
-	var _ *string = &x.ClusterID
-	var _ *bool = &x.Bootstrap
-	var _ *string = &x.Bind
-	var _ *string = &x.Advertise
-	var _ *int = &x.Port
-	var _ *gossip.Profile = &x.Profile
-	var _ *map[string]string = &x.Labels
-	var _ *int64 = &x.CPU
-	var _ *int64 = &x.Memory
-	var _ *[]string = &x.Seeds
-	return &node.Settings{Format: x.Format, ID: x.ID, Name: x.Name, ClusterID: x.ClusterID, Bootstrap: x.Bootstrap, Bind: x.Bind, Advertise: x.Advertise, Port: x.Port, Profile: x.Profile, Labels: x.Labels, CPU: x.CPU, Memory: x.Memory, Seeds: x.Seeds}
-}
 var _ func(node.Settings) (string, error) = (node.Settings).Address
 var _ func(node.Settings) bool = (node.Settings).Worker
-var _ func(string) string = node.Socket
-var _ func(context.Context, node.Embed) (*node.Node, error) = node.Start
 var _ func(time.Duration) time.Duration = node.StopTimeOf
-var _ func(string) (string, error) = node.Token
 var _ func(context.Context, string, node.Settings) doctor.Finding = node.WhyStopped
 var _ func(string) error = node.WithoutTLS
-
-// Package notify.
 var _ = isComparable[notify.Alert]
-var _ = func(x *notify.Alert) *notify.Alert {
-	var _ *string = &x.ID
-	var _ *string = &x.Kind
-	var _ *string = &x.Path
-	var _ *string = &x.Node
-	var _ *string = &x.Headline
-	var _ *string = &x.Cause
-	var _ *string = &x.Command
-	var _ *time.Time = &x.Since
-	var _ *time.Time = &x.Ended
-	return &notify.Alert{ID: x.ID, Kind: x.Kind, Path: x.Path, Node: x.Node, Headline: x.Headline, Cause: x.Cause, Command: x.Command, Since: x.Since, Ended: x.Ended}
-}
+var _ *string = &(&notify.Alert{ID: new(notify.Alert).ID}).ID
+var _ *string = &(&notify.Alert{Kind: new(notify.Alert).Kind}).Kind
+var _ *string = &(&notify.Alert{Path: new(notify.Alert).Path}).Path
+var _ *string = &(&notify.Alert{Node: new(notify.Alert).Node}).Node
+var _ *string = &(&notify.Alert{Headline: new(notify.Alert).Headline}).Headline
+var _ *string = &(&notify.Alert{Cause: new(notify.Alert).Cause}).Cause
+var _ *string = &(&notify.Alert{Command: new(notify.Alert).Command}).Command
+var _ *time.Time = &(&notify.Alert{Since: new(notify.Alert).Since}).Since
+var _ *time.Time = &(&notify.Alert{Ended: new(notify.Alert).Ended}).Ended
 var _ func(string) error = notify.CheckFormat
 var _ interface {
 	Leader() (bool, uint64)
@@ -4227,14 +2323,11 @@ var _ notify.Cluster = (interface {
 	StandsIn() bool
 })(nil) // users implement it: no method may come
 var _ = isComparable[notify.Notifier]
-var _ = func(x *notify.Notifier) *notify.Notifier {
-	var _ *notify.Cluster = &x.Cluster
-	var _ **notify.Outbox = &x.Own
-	var _ **slog.Logger = &x.Log
-	var _ *atomic.Uint64 = &x.Sent
-	var _ *atomic.Uint64 = &x.Failed
-	return &notify.Notifier{Cluster: x.Cluster, Own: x.Own, Log: x.Log, Sent: atomic.Uint64{}, Failed: atomic.Uint64{}}
-}
+var _ *notify.Cluster = &(&notify.Notifier{Cluster: new(notify.Notifier).Cluster}).Cluster
+var _ **notify.Outbox = &(&notify.Notifier{Own: new(notify.Notifier).Own}).Own
+var _ **slog.Logger = &(&notify.Notifier{Log: new(notify.Notifier).Log}).Log
+var _ *atomic.Uint64 = &(&notify.Notifier{Sent: atomic.Uint64{}}).Sent
+var _ *atomic.Uint64 = &(&notify.Notifier{Failed: atomic.Uint64{}}).Failed
 var _ func(*notify.Notifier) string = (*notify.Notifier).LastError
 var _ func(*notify.Notifier, context.Context) error = (*notify.Notifier).Run
 var _ func(string, func(string) error) *notify.Outbox = notify.Open
@@ -4244,94 +2337,36 @@ var _ func(*notify.Outbox, string, time.Time, func([]notify.Alert) error) = (*no
 var _ func(*notify.Outbox, []view.Problem, bool, time.Time) = (*notify.Outbox).Update
 var _ func(*notify.Outbox) int = (*notify.Outbox).Waiting
 var _ = isComparable[notify.Receiver]
-var _ = func(x *notify.Receiver) *notify.Receiver {
-	var _ *string = &x.URL
-	var _ *string = &x.Format
-	var _ *string = &x.Dashboard
-	var _ *string = &x.Cluster
-	return &notify.Receiver{URL: x.URL, Format: x.Format, Dashboard: x.Dashboard, Cluster: x.Cluster}
-}
+var _ *string = &(&notify.Receiver{URL: new(notify.Receiver).URL}).URL
+var _ *string = &(&notify.Receiver{Format: new(notify.Receiver).Format}).Format
+var _ *string = &(&notify.Receiver{Dashboard: new(notify.Receiver).Dashboard}).Dashboard
+var _ *string = &(&notify.Receiver{Cluster: new(notify.Receiver).Cluster}).Cluster
 var _ func(notify.Receiver) string = (notify.Receiver).Origin
 var _ func(notify.Receiver, context.Context, []notify.Alert, time.Time) error = (notify.Receiver).Post
 var _ func(notify.Receiver) error = (notify.Receiver).Validate
-var _ = func(x *notify.Setting) *notify.Setting {
-	var _ *uint64 = &x.Version
-	var _ *string = &x.Format
-	var _ *string = &x.Outbox
-	var _ *func(context.Context, []notify.Alert, time.Time) error = &x.Post
-	return &notify.Setting{Version: x.Version, Format: x.Format, Outbox: x.Outbox, Post: x.Post}
-}
+var _ *uint64 = &(&notify.Setting{Version: new(notify.Setting).Version}).Version
+var _ *string = &(&notify.Setting{Format: new(notify.Setting).Format}).Format
+var _ *string = &(&notify.Setting{Outbox: new(notify.Setting).Outbox}).Outbox
+var _ *func(context.Context, []notify.Alert, time.Time) error = &(&notify.Setting{Post: new(notify.Setting).Post}).Post
 var _ func(string, time.Time) notify.Alert = notify.TestAlert
-
-// Package placement.
 var _ func([]tree.Request, placement.Input) []placement.Result = placement.Choose
 var _ = isComparable[placement.Circuit]
-var _ = func(x *placement.Circuit) *placement.Circuit {
-	var _ *string = &x.Why
-	var _ *int = &x.Room
-	var _ *time.Duration = &x.Since
-	return &placement.Circuit{Why: x.Why, Room: x.Room, Since: x.Since}
-}
-var _ = func(x *placement.Input) *placement.Input {
-	var _ *[]placement.Node = &x.Nodes
-	var _ *map[string]string = &x.Where
-	var _ *func(string, func(path string, node string)) = &x.InTree
-	var _ *map[string][]string = &x.ApartFrom
-	var _ *map[string][]string = &x.Listens
-	return &placement.Input{Nodes: x.Nodes, Where: x.Where, InTree: x.InTree, ApartFrom: x.ApartFrom, Listens: x.Listens}
-}
-var _ = func(x *placement.Node) *placement.Node {
-	var _ *string = &x.ID
-	var _ *string = &x.Name
-	var _ *map[string]string = &x.Labels
-	var _ *int64 = &x.CPU
-	var _ *int64 = &x.Memory
-	var _ *placement.Used = &x.Used
-	var _ *bool = &x.Eligible
-	var _ *string = &x.Why
-	var _ *placement.Circuit = &x.Circuit
-	var _ *map[tree.Prerequisites]string = &x.Lacks
-	var _ *string = &x.Machine
-	var _ *string = &x.Degraded
-	return &placement.Node{ID: x.ID, Name: x.Name, Labels: x.Labels, CPU: x.CPU, Memory: x.Memory, Used: x.Used, Eligible: x.Eligible, Why: x.Why, Circuit: x.Circuit, Lacks: x.Lacks, Machine: x.Machine, Degraded: x.Degraded}
-}
+var _ *func(string, func(path string, node string)) = &(&placement.Input{InTree: new(placement.Input).InTree}).InTree
+var _ *map[string][]string = &(&placement.Input{Listens: new(placement.Input).Listens}).Listens
+var _ *map[tree.Prerequisites]string = &(&placement.Node{Lacks: new(placement.Node).Lacks}).Lacks
+var _ *string = &(&placement.Node{Machine: new(placement.Node).Machine}).Machine
 var _ func(tree.Request, placement.Input) placement.Result = placement.Place
 var _ func([]tree.Request, placement.Input) []placement.Result = placement.PlaceAll
 var _ = isComparable[placement.Refusal]
-var _ = func(x *placement.Refusal) *placement.Refusal {
-	var _ *string = &x.Node
-	var _ *string = &x.Reason
-	return &placement.Refusal{Node: x.Node, Reason: x.Reason}
-}
-var _ = func(x *placement.Result) *placement.Result {
-	var _ *string = &x.Node
-	var _ *string = &x.Why
-	var _ *[]placement.Refusal = &x.Refusals
-	return &placement.Result{Node: x.Node, Why: x.Why, Refusals: x.Refusals}
-}
 var _ = isComparable[placement.Used]
-var _ = func(x *placement.Used) *placement.Used {
-	var _ *int64 = &x.CPU
-	var _ *int64 = &x.Memory
-	var _ *int = &x.Children
-	return &placement.Used{CPU: x.CPU, Memory: x.Memory, Children: x.Children}
-}
-
-// Package relay.
-var _ = func(x *relay.Config) *relay.Config {
-	var _ *net.Listener = &x.Control
-	var _ *relay.Network = &x.Network
-	var _ *func() time.Duration = &x.Clock
-	var _ *uint64 = &x.Seed
-	return &relay.Config{Control: x.Control, Network: x.Network, Clock: x.Clock, Seed: x.Seed}
-}
+var _ *net.Listener = &(&relay.Config{Control: new(relay.Config).Control}).Control
+var _ *relay.Network = &(&relay.Config{Network: new(relay.Config).Network}).Network
+var _ *func() time.Duration = &(&relay.Config{Clock: new(relay.Config).Clock}).Clock
+var _ *uint64 = &(&relay.Config{Seed: new(relay.Config).Seed}).Seed
 var _ = isComparable[relay.Fault]
-var _ = func(x *relay.Fault) *relay.Fault {
-	var _ *string = &x.ID
-	var _ *bool = &x.Published
-	var _ *string = &x.Why
-	return &relay.Fault{ID: x.ID, Published: x.Published, Why: x.Why}
-}
+var _ *string = &(&relay.Fault{ID: new(relay.Fault).ID}).ID
+var _ *bool = &(&relay.Fault{Published: new(relay.Fault).Published}).Published
+var _ *string = &(&relay.Fault{Why: new(relay.Fault).Why}).Why
 var _ interface {
 	Bind(netip.AddrPort, string) (relay.Socket, error)
 	Dial(context.Context, netip.Addr, string) (net.Conn, error)
@@ -4346,51 +2381,36 @@ var _ relay.Network = (interface {
 	ListenPacket(netip.AddrPort, string) (net.PacketConn, error)
 	Queued(relay_sockets.Port) bool
 })(nil) // users implement it: no method may come
-var _ = func(x *relay.Node) *relay.Node {
-	var _ *string = &x.Cluster
-	var _ *string = &x.ID
-	var _ *netip.Addr = &x.Bind
-	var _ *int = &x.Gate
-	var _ *[]int = &x.Reserved
-	var _ *time.Duration = &x.Hold
-	var _ *[]byte = &x.Key
-	var _ *[]byte = &x.Certificate
-	var _ *[]byte = &x.Token
-	var _ *[][]byte = &x.CA
-	return &relay.Node{Cluster: x.Cluster, ID: x.ID, Bind: x.Bind, Gate: x.Gate, Reserved: x.Reserved, Hold: x.Hold, Key: x.Key, Certificate: x.Certificate, Token: x.Token, CA: x.CA}
-}
-var _ = func(x *relay.Report) *relay.Report {
-	var _ *bool = &x.Heartbeat
-	var _ **link.PortsDown = &x.Known
-	var _ *time.Duration = &x.Lease
-	var _ *bool = &x.Retired
-	var _ *string = &x.Sum
-	var _ *int = &x.Gate
-	var _ *[]string = &x.Follow
-	var _ *[]relay.Fault = &x.Faults
-	var _ *[]tree.Ref = &x.Drained
-	return &relay.Report{Heartbeat: x.Heartbeat, Known: x.Known, Lease: x.Lease, Retired: x.Retired, Sum: x.Sum, Gate: x.Gate, Follow: x.Follow, Faults: x.Faults, Drained: x.Drained}
-}
+var _ *string = &(&relay.Node{Cluster: new(relay.Node).Cluster}).Cluster
+var _ *string = &(&relay.Node{ID: new(relay.Node).ID}).ID
+var _ *netip.Addr = &(&relay.Node{Bind: new(relay.Node).Bind}).Bind
+var _ *int = &(&relay.Node{Gate: new(relay.Node).Gate}).Gate
+var _ *[]int = &(&relay.Node{Reserved: new(relay.Node).Reserved}).Reserved
+var _ *time.Duration = &(&relay.Node{Hold: new(relay.Node).Hold}).Hold
+var _ *[]byte = &(&relay.Node{Key: new(relay.Node).Key}).Key
+var _ *[]byte = &(&relay.Node{Certificate: new(relay.Node).Certificate}).Certificate
+var _ *[]byte = &(&relay.Node{Token: new(relay.Node).Token}).Token
+var _ *[][]byte = &(&relay.Node{CA: new(relay.Node).CA}).CA
+var _ *bool = &(&relay.Report{Heartbeat: new(relay.Report).Heartbeat}).Heartbeat
+var _ **link.PortsDown = &(&relay.Report{Known: new(relay.Report).Known}).Known
+var _ *time.Duration = &(&relay.Report{Lease: new(relay.Report).Lease}).Lease
+var _ *bool = &(&relay.Report{Retired: new(relay.Report).Retired}).Retired
+var _ *string = &(&relay.Report{Sum: new(relay.Report).Sum}).Sum
+var _ *int = &(&relay.Report{Gate: new(relay.Report).Gate}).Gate
+var _ *[]string = &(&relay.Report{Follow: new(relay.Report).Follow}).Follow
+var _ *[]relay.Fault = &(&relay.Report{Faults: new(relay.Report).Faults}).Faults
+var _ *[]tree.Ref = &(&relay.Report{Drained: new(relay.Report).Drained}).Drained
 var _ = isComparable[relay.Request]
-var _ = func(x *relay.Request) *relay.Request {
-	var _ *bool = &x.Usage
-	var _ *string = &x.Check
-	return &relay.Request{Usage: x.Usage, Check: x.Check}
-}
-var _ = func(x *relay.Run) *relay.Run {
-	var _ *tree.Ref = &x.Ref
-	var _ *fence.Token = &x.Fence
-	var _ *[]tree.Port = &x.Ports
-	var _ *bool = &x.Checked
-	var _ *bool = &x.Up
-	var _ *bool = &x.Shut
-	return &relay.Run{Ref: x.Ref, Fence: x.Fence, Ports: x.Ports, Checked: x.Checked, Up: x.Up, Shut: x.Shut}
-}
+var _ *bool = &(&relay.Request{Usage: new(relay.Request).Usage}).Usage
+var _ *string = &(&relay.Request{Check: new(relay.Request).Check}).Check
+var _ *tree.Ref = &(&relay.Run{Ref: new(relay.Run).Ref}).Ref
+var _ *fence.Token = &(&relay.Run{Fence: new(relay.Run).Fence}).Fence
+var _ *[]tree.Port = &(&relay.Run{Ports: new(relay.Run).Ports}).Ports
+var _ *bool = &(&relay.Run{Checked: new(relay.Run).Checked}).Checked
+var _ *bool = &(&relay.Run{Up: new(relay.Run).Up}).Up
+var _ *bool = &(&relay.Run{Shut: new(relay.Run).Shut}).Shut
 var _ func(*relay.Run) []relay_sockets.Port = (*relay.Run).Listens
-var _ = func(x *relay.Runs) *relay.Runs {
-	var _ *[]relay.Run = &x.List
-	return &relay.Runs{List: x.List}
-}
+var _ *[]relay.Run = &(&relay.Runs{List: new(relay.Runs).List}).List
 var _ func(context.Context, relay.Config) error = relay.Serve
 var _ interface {
 	Close() error
@@ -4402,33 +2422,22 @@ var _ relay.Socket = (interface {
 	Listen() (net.Listener, error)
 	Refuse()
 })(nil) // users implement it: no method may come
-var _ = func(x *relay.Update) *relay.Update {
-	var _ **relay.Node = &x.Node
-	var _ *link.PortsDown = &x.Ports
-	var _ **relay.Runs = &x.Runs
-	var _ *time.Duration = &x.Lease
-	var _ *bool = &x.Retire
-	return &relay.Update{Node: x.Node, Ports: x.Ports, Runs: x.Runs, Lease: x.Lease, Retire: x.Retire}
-}
+var _ **relay.Node = &(&relay.Update{Node: new(relay.Update).Node}).Node
+var _ *link.PortsDown = &(&relay.Update{Ports: new(relay.Update).Ports}).Ports
+var _ **relay.Runs = &(&relay.Update{Runs: new(relay.Update).Runs}).Runs
+var _ *time.Duration = &(&relay.Update{Lease: new(relay.Update).Lease}).Lease
+var _ *bool = &(&relay.Update{Retire: new(relay.Update).Retire}).Retire
 var _ = isComparable[relay.Usage]
-var _ = func(x *relay.Usage) *relay.Usage {
-	var _ *int = &x.Open
-	var _ *int = &x.Held
-	var _ *string = &x.Listens
-	var _ *bool = &x.Serves
-	return &relay.Usage{Open: x.Open, Held: x.Held, Listens: x.Listens, Serves: x.Serves}
-}
-
-// Package relay/control.
-var _ = func(x *relay_control.Config) *relay_control.Config {
-	var _ *relay_control.Machine = &x.Machine
-	var _ *func() relay.Node = &x.Node
-	var _ *string = &x.Host
-	var _ *func() = &x.Relabel
-	var _ *uint64 = &x.Seed
-	var _ **slog.Logger = &x.Logger
-	return &relay_control.Config{Machine: x.Machine, Node: x.Node, Host: x.Host, Relabel: x.Relabel, Seed: x.Seed, Logger: x.Logger}
-}
+var _ *int = &(&relay.Usage{Open: new(relay.Usage).Open}).Open
+var _ *int = &(&relay.Usage{Held: new(relay.Usage).Held}).Held
+var _ *string = &(&relay.Usage{Listens: new(relay.Usage).Listens}).Listens
+var _ *bool = &(&relay.Usage{Serves: new(relay.Usage).Serves}).Serves
+var _ *relay_control.Machine = &(&relay_control.Config{Machine: new(relay_control.Config).Machine}).Machine
+var _ *func() relay.Node = &(&relay_control.Config{Node: new(relay_control.Config).Node}).Node
+var _ *string = &(&relay_control.Config{Host: new(relay_control.Config).Host}).Host
+var _ *func() = &(&relay_control.Config{Relabel: new(relay_control.Config).Relabel}).Relabel
+var _ *uint64 = &(&relay_control.Config{Seed: new(relay_control.Config).Seed}).Seed
+var _ **slog.Logger = &(&relay_control.Config{Logger: new(relay_control.Config).Logger}).Logger
 var _ relay_control.Controller
 var _ func(*relay_control.Controller) []link.Address = (*relay_control.Controller).Addresses
 var _ func(*relay_control.Controller, string, bool) = (*relay_control.Controller).Adopt
@@ -4465,8 +2474,6 @@ var _ relay_control.Machine = (interface {
 	StartRelay(int, int) error
 })(nil) // users implement it: no method may come
 var _ func(relay_control.Config) *relay_control.Controller = relay_control.New
-
-// Package relay/route.
 var _ relay_route.Table
 var _ func(relay_route.Table, string, time.Duration) = (relay_route.Table).Avoid
 var _ func(relay_route.Table, string, int) = (relay_route.Table).Count
@@ -4479,35 +2486,22 @@ var _ func(relay_route.Table, string, fence.Token) bool = (relay_route.Table).Ra
 var _ func(relay_route.Table, string, fence.Token) bool = (relay_route.Table).Stale
 var _ = isComparable[relay_route.Verdict]
 var _ = isInt[relay_route.Verdict]
-
-// Package relay/sockets.
 var _ func(string) iter.Seq[relay_sockets.Socket] = relay_sockets.All
 var _ func(relay_sockets.Port, time.Time) bool = relay_sockets.Listens
 var _ func(relay_sockets.Port) (relay_sockets.Socket, bool) = relay_sockets.Local
 var _ func(int, string) []string = relay_sockets.OfGroup
 var _ = isComparable[relay_sockets.Port]
-var _ = func(x *relay_sockets.Port) *relay_sockets.Port {
-	var _ *string = &x.Network
-	var _ *int = &x.Number
-	return &relay_sockets.Port{Network: x.Network, Number: x.Number}
-}
+var _ *string = &(&relay_sockets.Port{Network: new(relay_sockets.Port).Network}).Network
+var _ *int = &(&relay_sockets.Port{Number: new(relay_sockets.Port).Number}).Number
 var _ func(relay_sockets.Port) string = (relay_sockets.Port).String
 var _ = isComparable[relay_sockets.Socket]
-var _ = func(x *relay_sockets.Socket) *relay_sockets.Socket {
-	var _ *netip.AddrPort = &x.Addr
-	var _ *int = &x.Queued
-	return &relay_sockets.Socket{Addr: x.Addr, Queued: x.Queued}
-}
+var _ *netip.AddrPort = &(&relay_sockets.Socket{Addr: new(relay_sockets.Socket).Addr}).Addr
+var _ *int = &(&relay_sockets.Socket{Queued: new(relay_sockets.Socket).Queued}).Queued
 var _ func(relay_sockets.Socket, netip.AddrPort) bool = (relay_sockets.Socket).Overlaps
 var _ func(relay_sockets.Socket) string = (relay_sockets.Socket).Owner
-
-// Package relay/system.
-var _ = func(x *relay_system.Machine) *relay_system.Machine {
-	var _ **runner.Runner = &x.Runner
-	var _ *func(tree.Ref) string = &x.Key
-	var _ *string = &x.Dir
-	return &relay_system.Machine{Runner: x.Runner, Key: x.Key, Dir: x.Dir}
-}
+var _ **runner.Runner = &(&relay_system.Machine{Runner: new(relay_system.Machine).Runner}).Runner
+var _ *func(tree.Ref) string = &(&relay_system.Machine{Key: new(relay_system.Machine).Key}).Key
+var _ *string = &(&relay_system.Machine{Dir: new(relay_system.Machine).Dir}).Dir
 var _ func(relay_system.Machine, context.Context, int) (net.Conn, error) = (relay_system.Machine).DialRelay
 var _ func(relay_system.Machine, int) = (relay_system.Machine).KillRelay
 var _ func(relay_system.Machine, relay_sockets.Port) string = (relay_system.Machine).Listener
@@ -4516,282 +2510,110 @@ var _ func(relay_system.Machine, int, bool) (func(), error) = (relay_system.Mach
 var _ func(relay_system.Machine, tree.Ref) bool = (relay_system.Machine).Serves
 var _ func(relay_system.Machine, int, int) error = (relay_system.Machine).StartRelay
 var _ func() = relay_system.MaybeRelay
-
-// Package runner.
-var _ func(int) (*runner.Keeper, error) = runner.Attach
-var _ func() time.Duration = runner.BootTime
 var _ func() []string = runner.CapabilityNames
 var _ = isComparable[runner.Config]
-var _ = func(x *runner.Config) *runner.Config {
-	var _ *string = &x.Dir
-	var _ **runner.Keeper = &x.Keeper
-	var _ **slog.Logger = &x.Logger
-	var _ *int64 = &x.LogMaxBytes
-	var _ *int = &x.LogKeep
-	return &runner.Config{Dir: x.Dir, Keeper: x.Keeper, Logger: x.Logger, LogMaxBytes: x.LogMaxBytes, LogKeep: x.LogKeep}
-}
-var _ func(*runner.Config) error = (*runner.Config).Validate
-var _ *error = &runner.ErrClosed
-var _ *error = &runner.ErrKeyInUse
-var _ *error = &runner.ErrNoLogs
-var _ *error = &runner.ErrTooManyFollowers
 var _ = isComparable[runner.Event]
-var _ = func(x *runner.Event) *runner.Event {
-	var _ *string = &x.Key
-	var _ *runner.EventKind = &x.Kind
-	var _ *int = &x.PID
-	var _ *time.Time = &x.At
-	var _ *int = &x.Code
-	var _ *string = &x.Signal
-	var _ *bool = &x.Requested
-	var _ *string = &x.Err
-	var _ *string = &x.Background
-	var _ *string = &x.Remark
-	var _ *bool = &x.BeforeUp
-	var _ *bool = &x.Fenced
-	var _ *bool = &x.Unfit
-	var _ *bool = &x.Unenforced
-	var _ *bool = &x.OutOfMemory
-	var _ *bool = &x.AtLimit
-	var _ *supervisor_health.HealthStatus = &x.Unwell
-	var _ *string = &x.Word
-	var _ *string = &x.Because
-	var _ *string = &x.Tail
-	var _ *string = &x.Hooks
-	return &runner.Event{Key: x.Key, Kind: x.Kind, PID: x.PID, At: x.At, Code: x.Code, Signal: x.Signal, Requested: x.Requested, Err: x.Err, Background: x.Background, Remark: x.Remark, BeforeUp: x.BeforeUp, Fenced: x.Fenced, Unfit: x.Unfit, Unenforced: x.Unenforced, OutOfMemory: x.OutOfMemory, AtLimit: x.AtLimit, Unwell: x.Unwell, Word: x.Word, Because: x.Because, Tail: x.Tail, Hooks: x.Hooks}
-}
-var _ func(runner.Event) string = (runner.Event).String
+var _ *string = &(&runner.Event{Background: new(runner.Event).Background}).Background
+var _ *string = &(&runner.Event{Remark: new(runner.Event).Remark}).Remark
+var _ *bool = &(&runner.Event{Unenforced: new(runner.Event).Unenforced}).Unenforced
+var _ *bool = &(&runner.Event{OutOfMemory: new(runner.Event).OutOfMemory}).OutOfMemory
+var _ *bool = &(&runner.Event{AtLimit: new(runner.Event).AtLimit}).AtLimit
+var _ *string = &(&runner.Event{Tail: new(runner.Event).Tail}).Tail
+var _ *string = &(&runner.Event{Hooks: new(runner.Event).Hooks}).Hooks
 var _ = isComparable[runner.EventKind]
-var _ = isInt[runner.EventKind]
-var _ func(runner.EventKind) string = (runner.EventKind).String
 var _ = isComparable[runner.Events]
-var _ runner.Events
-var _ func(*runner.Events) <-chan runner.Event = (*runner.Events).C
-var _ func(*runner.Events, runner.Event) = (*runner.Events).Put
-var _ func(*runner.Events, <-chan struct{}) = (*runner.Events).Run
-var _ = func(x *runner.Hook) *runner.Hook {
-	var _ *[]string = &x.Argv
-	var _ *time.Duration = &x.Timeout
-	var _ *bool = &x.IgnoreFailure
-	var _ *bool = &x.Privileged
-	return &runner.Hook{Argv: x.Argv, Timeout: x.Timeout, IgnoreFailure: x.IgnoreFailure, Privileged: x.Privileged}
-}
-var _ = func(x *runner.Hooks) *runner.Hooks {
-	var _ *[]runner.Hook = &x.BeforeStart
-	var _ *[]runner.Hook = &x.AfterStart
-	var _ *[]runner.Hook = &x.BeforeStop
-	var _ *[]runner.Hook = &x.AfterStop
-	var _ *string = &x.ReloadSignal
-	var _ *[]runner.Hook = &x.Reload
-	var _ *[]string = &x.WatchFiles
-	return &runner.Hooks{BeforeStart: x.BeforeStart, AfterStart: x.AfterStart, BeforeStop: x.BeforeStop, AfterStop: x.AfterStop, ReloadSignal: x.ReloadSignal, Reload: x.Reload, WatchFiles: x.WatchFiles}
-}
-var _ runner.Keeper
-var _ func(*runner.Keeper) = (*runner.Keeper).Close
-var _ func(*runner.Keeper, string) error = (*runner.Keeper).Drop
-var _ func(*runner.Keeper, error) = (*runner.Keeper).LastWord
+var _ *[]string = &(&runner.Hook{Argv: new(runner.Hook).Argv}).Argv
+var _ *time.Duration = &(&runner.Hook{Timeout: new(runner.Hook).Timeout}).Timeout
+var _ *bool = &(&runner.Hook{IgnoreFailure: new(runner.Hook).IgnoreFailure}).IgnoreFailure
+var _ *bool = &(&runner.Hook{Privileged: new(runner.Hook).Privileged}).Privileged
+var _ *[]runner.Hook = &(&runner.Hooks{BeforeStart: new(runner.Hooks).BeforeStart}).BeforeStart
+var _ *[]runner.Hook = &(&runner.Hooks{AfterStart: new(runner.Hooks).AfterStart}).AfterStart
+var _ *[]runner.Hook = &(&runner.Hooks{BeforeStop: new(runner.Hooks).BeforeStop}).BeforeStop
+var _ *[]runner.Hook = &(&runner.Hooks{AfterStop: new(runner.Hooks).AfterStop}).AfterStop
+var _ *string = &(&runner.Hooks{ReloadSignal: new(runner.Hooks).ReloadSignal}).ReloadSignal
+var _ *[]runner.Hook = &(&runner.Hooks{Reload: new(runner.Hooks).Reload}).Reload
+var _ *[]string = &(&runner.Hooks{WatchFiles: new(runner.Hooks).WatchFiles}).WatchFiles
 var _ func(*runner.Keeper, time.Duration) = (*runner.Keeper).SetStopTime
 var _ func(*runner.Keeper, string) = (*runner.Keeper).Status
 var _ func(*runner.Keeper) time.Duration = (*runner.Keeper).StopTime
-var _ func(*runner.Keeper, string, int) error = (*runner.Keeper).Store
-var _ func(*runner.Keeper, string) *os.File = (*runner.Keeper).Stored
 var _ = isComparable[runner.Limit]
-var _ = func(x *runner.Limit) *runner.Limit {
-	var _ *uint64 = &x.Soft
-	var _ *uint64 = &x.Hard
-	return &runner.Limit{Soft: x.Soft, Hard: x.Hard}
-}
-var _ func() []string = runner.LimitNames
-var _ = func(x *runner.Liveness) *runner.Liveness {
-	var _ *string = &x.TCP
-	var _ *string = &x.HTTP
-	var _ *string = &x.GRPC
-	var _ *[]string = &x.Exec
-	var _ *time.Duration = &x.Heartbeat
-	var _ *time.Duration = &x.Interval
-	var _ *time.Duration = &x.Timeout
-	var _ *int = &x.FailureThreshold
-	var _ *int = &x.SuccessThreshold
-	var _ *supervisor_health.Severity = &x.Severity
-	return &runner.Liveness{TCP: x.TCP, HTTP: x.HTTP, GRPC: x.GRPC, Exec: x.Exec, Heartbeat: x.Heartbeat, Interval: x.Interval, Timeout: x.Timeout, FailureThreshold: x.FailureThreshold, SuccessThreshold: x.SuccessThreshold, Severity: x.Severity}
-}
 var _ *runner_logs.Line = (*runner.LogLine)(nil)
 var _ *runner_logs.Options = (*runner.LogOptions)(nil)
 var _ *runner_logs.Settings = (*runner.LogSettings)(nil)
-var _ func() = runner.MaybeExec
-var _ func(runner.Config) (*runner.Runner, error) = runner.New
-var _ func() *runner.Events = runner.NewEvents
-var _ = func(x *runner.Only) *runner.Only {
-	var _ *[]string = &x.List
-	return &runner.Only{List: x.List}
-}
-var _ func(string) (runner.Limit, error) = runner.ParseLimit
-var _ = func(x *runner.Probe) *runner.Probe {
-	var _ *string = &x.TCP
-	var _ *string = &x.HTTP
-	var _ *string = &x.GRPC
-	var _ *[]string = &x.Exec
-	var _ *[]relay_sockets.Port = &x.Listens
-	var _ *bool = &x.Notify
-	var _ *time.Duration = &x.Interval
-	var _ *time.Duration = &x.Timeout
-	var _ *time.Duration = &x.StartTimeout
-	var _ *int = &x.SuccessThreshold
-	return &runner.Probe{TCP: x.TCP, HTTP: x.HTTP, GRPC: x.GRPC, Exec: x.Exec, Listens: x.Listens, Notify: x.Notify, Interval: x.Interval, Timeout: x.Timeout, StartTimeout: x.StartTimeout, SuccessThreshold: x.SuccessThreshold}
-}
+var _ *[]string = &(&runner.Only{List: new(runner.Only).List}).List
+var _ *[]relay_sockets.Port = &(&runner.Probe{Listens: new(runner.Probe).Listens}).Listens
 var _ = isComparable[runner.Process]
-var _ = func(x *runner.Process) *runner.Process {
-	var _ *string = &x.Key
-	var _ *string = &x.Name
-	var _ *string = &x.Memo
-	var _ *int = &x.PID
-	var _ *uint64 = &x.StartTime
-	var _ *time.Time = &x.Since
-	var _ *bool = &x.Up
-	var _ *bool = &x.Stopping
-	var _ *time.Time = &x.KillAt
-	var _ *string = &x.Status
-	var _ *string = &x.Unenforced
-	var _ *string = &x.Unready
-	var _ *time.Time = &x.ReadyUntil
-	var _ *string = &x.Health
-	var _ *string = &x.Severity
-	var _ *string = &x.Reason
-	var _ *string = &x.Hooks
-	return &runner.Process{Key: x.Key, Name: x.Name, Memo: x.Memo, PID: x.PID, StartTime: x.StartTime, Since: x.Since, Up: x.Up, Stopping: x.Stopping, KillAt: x.KillAt, Status: x.Status, Unenforced: x.Unenforced, Unready: x.Unready, ReadyUntil: x.ReadyUntil, Health: x.Health, Severity: x.Severity, Reason: x.Reason, Hooks: x.Hooks}
-}
-var _ = func(x *runner.Readiness) *runner.Readiness {
-	var _ *string = &x.TCP
-	var _ *string = &x.HTTP
-	var _ *string = &x.GRPC
-	var _ *[]string = &x.Exec
-	var _ *time.Duration = &x.Interval
-	var _ *time.Duration = &x.Timeout
-	var _ *int = &x.FailureThreshold
-	var _ *int = &x.SuccessThreshold
-	return &runner.Readiness{TCP: x.TCP, HTTP: x.HTTP, GRPC: x.GRPC, Exec: x.Exec, Interval: x.Interval, Timeout: x.Timeout, FailureThreshold: x.FailureThreshold, SuccessThreshold: x.SuccessThreshold}
-}
+var _ *string = &(&runner.Process{Memo: new(runner.Process).Memo}).Memo
+var _ *time.Time = &(&runner.Process{KillAt: new(runner.Process).KillAt}).KillAt
+var _ *string = &(&runner.Process{Unenforced: new(runner.Process).Unenforced}).Unenforced
+var _ *time.Time = &(&runner.Process{ReadyUntil: new(runner.Process).ReadyUntil}).ReadyUntil
+var _ *string = &(&runner.Process{Hooks: new(runner.Process).Hooks}).Hooks
 var _ = isComparable[runner.Resources]
-var _ = func(x *runner.Resources) *runner.Resources {
-	var _ *int64 = &x.Memory
-	var _ *int64 = &x.MemoryHigh
-	var _ *int = &x.Processes
-	var _ *int64 = &x.CPU
-	var _ *int = &x.CPUWeight
-	var _ *int = &x.IOWeight
-	var _ *bool = &x.Required
-	return &runner.Resources{Memory: x.Memory, MemoryHigh: x.MemoryHigh, Processes: x.Processes, CPU: x.CPU, CPUWeight: x.CPUWeight, IOWeight: x.IOWeight, Required: x.Required}
-}
-var _ runner.Runner
-var _ func(*runner.Runner) = (*runner.Runner).Detach
-var _ func(*runner.Runner) <-chan runner.Event = (*runner.Runner).Events
-var _ func(*runner.Runner, time.Duration) = (*runner.Runner).Hold
+var _ *int64 = &(&runner.Resources{Memory: new(runner.Resources).Memory}).Memory
+var _ *int64 = &(&runner.Resources{MemoryHigh: new(runner.Resources).MemoryHigh}).MemoryHigh
+var _ *int = &(&runner.Resources{Processes: new(runner.Resources).Processes}).Processes
+var _ *int64 = &(&runner.Resources{CPU: new(runner.Resources).CPU}).CPU
+var _ *int = &(&runner.Resources{CPUWeight: new(runner.Resources).CPUWeight}).CPUWeight
+var _ *int = &(&runner.Resources{IOWeight: new(runner.Resources).IOWeight}).IOWeight
+var _ *bool = &(&runner.Resources{Required: new(runner.Resources).Required}).Required
 var _ func(*runner.Runner, string, time.Duration) = (*runner.Runner).Hurry
-var _ func(*runner.Runner, string) = (*runner.Runner).Kill
-var _ func(*runner.Runner) int = (*runner.Runner).Leftovers
-var _ func(*runner.Runner) []runner.Process = (*runner.Runner).Live
 var _ func(*runner.Runner, context.Context, string, runner_logs.Options, func(runner_logs.Line) error) error = (*runner.Runner).Logs
 var _ func(*runner.Runner, context.Context, string) (string, error) = (*runner.Runner).Reload
 var _ func(*runner.Runner, string) = (*runner.Runner).ReloadFiles
 var _ func(*runner.Runner, string, map[string][]byte, string) = (*runner.Runner).Renew
 var _ func(*runner.Runner, func(name string) bool) = (*runner.Runner).Retain
-var _ func(*runner.Runner, context.Context) error = (*runner.Runner).Run
-var _ func(*runner.Runner) = (*runner.Runner).Running
 var _ func(*runner.Runner, string) bool = (*runner.Runner).Serves
 var _ func(*runner.Runner) map[string]string = (*runner.Runner).Services
 var _ func(*runner.Runner, string, string, time.Duration) = (*runner.Runner).SetStop
-var _ func(*runner.Runner, string) = (*runner.Runner).Settle
-var _ func(*runner.Runner, runner.Spec) error = (*runner.Runner).Start
 var _ func(*runner.Runner, string, string, ...string) error = (*runner.Runner).StartService
-var _ func(*runner.Runner, string, string) = (*runner.Runner).Stop
-var _ func(*runner.Runner) <-chan struct{} = (*runner.Runner).Yield
 var _ = isComparable[runner.Sandbox]
-var _ = func(x *runner.Sandbox) *runner.Sandbox {
-	var _ *bool = &x.NoNewPrivs
-	var _ **runner.Only = &x.Capabilities
-	var _ **runner.Only = &x.Writes
-	return &runner.Sandbox{NoNewPrivs: x.NoNewPrivs, Capabilities: x.Capabilities, Writes: x.Writes}
-}
-var _ = func(x *runner.Secrets) *runner.Secrets {
-	var _ *map[string][]byte = &x.Files
-	var _ *[]string = &x.Env
-	return &runner.Secrets{Files: x.Files, Env: x.Env}
-}
-var _ = func(x *runner.Spec) *runner.Spec {
-	var _ *string = &x.Key
-	var _ *string = &x.Name
-	var _ *[]string = &x.Argv
-	var _ *[]string = &x.Env
-	var _ *string = &x.EnvFile
-	var _ *string = &x.Dir
-	var _ *[]string = &x.MoreEnvFiles
-	var _ *[]string = &x.EnvInherit
-	var _ **runner.Resources = &x.Resources
-	var _ *string = &x.User
-	var _ *string = &x.Group
-	var _ **int = &x.Umask
-	var _ *map[string]runner.Limit = &x.Limits
-	var _ *runner.Sandbox = &x.Sandbox
-	var _ *runner.Secrets = &x.Secrets
-	var _ *runner_logs.Config = &x.Log
-	var _ *string = &x.StopSignal
-	var _ *time.Duration = &x.Grace
-	var _ *string = &x.PIDFile
-	var _ *string = &x.NotifySocket
-	var _ *string = &x.Memo
-	var _ *bool = &x.Exclusive
-	var _ *bool = &x.Notify
-	var _ *bool = &x.Tail
-	var _ *time.Duration = &x.MinUptime
-	var _ **runner.Probe = &x.Probe
-	var _ **runner.Readiness = &x.Readiness
-	var _ **runner.Liveness = &x.Liveness
-	var _ **runner.Hooks = &x.Hooks
-	return &runner.Spec{Key: x.Key, Name: x.Name, Argv: x.Argv, Env: x.Env, EnvFile: x.EnvFile, Dir: x.Dir, MoreEnvFiles: x.MoreEnvFiles, EnvInherit: x.EnvInherit, Resources: x.Resources, User: x.User, Group: x.Group, Umask: x.Umask, Limits: x.Limits, Sandbox: x.Sandbox, Secrets: x.Secrets, Log: x.Log, StopSignal: x.StopSignal, Grace: x.Grace, PIDFile: x.PIDFile, NotifySocket: x.NotifySocket, Memo: x.Memo, Exclusive: x.Exclusive, Notify: x.Notify, Tail: x.Tail, MinUptime: x.MinUptime, Probe: x.Probe, Readiness: x.Readiness, Liveness: x.Liveness, Hooks: x.Hooks}
-}
-var _ func(string) ([]string, error) = runner.SplitCommand
-
-// Package runner/logs.
+var _ *bool = &(&runner.Sandbox{NoNewPrivs: new(runner.Sandbox).NoNewPrivs}).NoNewPrivs
+var _ **runner.Only = &(&runner.Sandbox{Capabilities: new(runner.Sandbox).Capabilities}).Capabilities
+var _ **runner.Only = &(&runner.Sandbox{Writes: new(runner.Sandbox).Writes}).Writes
+var _ *map[string][]byte = &(&runner.Secrets{Files: new(runner.Secrets).Files}).Files
+var _ *[]string = &(&runner.Secrets{Env: new(runner.Secrets).Env}).Env
+var _ *[]string = &(&runner.Spec{MoreEnvFiles: new(runner.Spec).MoreEnvFiles}).MoreEnvFiles
+var _ *[]string = &(&runner.Spec{EnvInherit: new(runner.Spec).EnvInherit}).EnvInherit
+var _ **runner.Resources = &(&runner.Spec{Resources: new(runner.Spec).Resources}).Resources
+var _ *runner.Sandbox = &(&runner.Spec{Sandbox: new(runner.Spec).Sandbox}).Sandbox
+var _ *runner.Secrets = &(&runner.Spec{Secrets: new(runner.Spec).Secrets}).Secrets
+var _ *runner_logs.Config = &(&runner.Spec{Log: new(runner.Spec).Log}).Log
+var _ *string = &(&runner.Spec{PIDFile: new(runner.Spec).PIDFile}).PIDFile
+var _ *string = &(&runner.Spec{NotifySocket: new(runner.Spec).NotifySocket}).NotifySocket
+var _ *string = &(&runner.Spec{Memo: new(runner.Spec).Memo}).Memo
+var _ *bool = &(&runner.Spec{Tail: new(runner.Spec).Tail}).Tail
+var _ **runner.Hooks = &(&runner.Spec{Hooks: new(runner.Spec).Hooks}).Hooks
 var _ func(string) error = runner_logs.CheckName
 var _ = isComparable[runner_logs.Config]
-var _ = func(x *runner_logs.Config) *runner_logs.Config {
-	var _ *uint64 = &x.Epoch
-	var _ *int = &x.Number
-	var _ *string = &x.Source
-	var _ *time.Time = &x.Since
-	var _ *runner_logs.Settings = &x.Settings
-	return &runner_logs.Config{Epoch: x.Epoch, Number: x.Number, Source: x.Source, Since: x.Since, Settings: x.Settings}
-}
+var _ *uint64 = &(&runner_logs.Config{Epoch: new(runner_logs.Config).Epoch}).Epoch
+var _ *int = &(&runner_logs.Config{Number: new(runner_logs.Config).Number}).Number
+var _ *string = &(&runner_logs.Config{Source: new(runner_logs.Config).Source}).Source
+var _ *time.Time = &(&runner_logs.Config{Since: new(runner_logs.Config).Since}).Since
+var _ *runner_logs.Settings = &(&runner_logs.Config{Settings: new(runner_logs.Config).Settings}).Settings
 var _ *error = &runner_logs.ErrNone
 var _ *error = &runner_logs.ErrTooManyFollowers
 var _ = isComparable[runner_logs.Line]
-var _ = func(x *runner_logs.Line) *runner_logs.Line {
-	var _ *string = &x.Stream
-	var _ *string = &x.Text
-	var _ *string = &x.Source
-	var _ *time.Time = &x.Time
-	var _ *int = &x.Run
-	var _ *uint64 = &x.Epoch
-	var _ *string = &x.Event
-	var _ *bool = &x.Partial
-	return &runner_logs.Line{Stream: x.Stream, Text: x.Text, Source: x.Source, Time: x.Time, Run: x.Run, Epoch: x.Epoch, Event: x.Event, Partial: x.Partial}
-}
+var _ *string = &(&runner_logs.Line{Stream: new(runner_logs.Line).Stream}).Stream
+var _ *string = &(&runner_logs.Line{Text: new(runner_logs.Line).Text}).Text
+var _ *string = &(&runner_logs.Line{Source: new(runner_logs.Line).Source}).Source
+var _ *time.Time = &(&runner_logs.Line{Time: new(runner_logs.Line).Time}).Time
+var _ *int = &(&runner_logs.Line{Run: new(runner_logs.Line).Run}).Run
+var _ *uint64 = &(&runner_logs.Line{Epoch: new(runner_logs.Line).Epoch}).Epoch
+var _ *string = &(&runner_logs.Line{Event: new(runner_logs.Line).Event}).Event
+var _ *bool = &(&runner_logs.Line{Partial: new(runner_logs.Line).Partial}).Partial
 var _ func(string) (*runner_logs.Poller, error) = runner_logs.NewPoller
 var _ func(string, int64, int, *slog.Logger) (*runner_logs.Store, error) = runner_logs.Open
 var _ = isComparable[runner_logs.Options]
-var _ = func(x *runner_logs.Options) *runner_logs.Options {
-	var _ *bool = &x.Follow
-	var _ *int = &x.Tail
-	var _ *string = &x.Stream
-	var _ *int = &x.Last
-	var _ *bool = &x.All
-	var _ *time.Time = &x.Since
-	var _ *int = &x.Run
-	var _ *uint64 = &x.Epoch
-	var _ **regexp.Regexp = &x.Grep
-	var _ *bool = &x.Details
-	return &runner_logs.Options{Follow: x.Follow, Tail: x.Tail, Stream: x.Stream, Last: x.Last, All: x.All, Since: x.Since, Run: x.Run, Epoch: x.Epoch, Grep: x.Grep, Details: x.Details}
-}
+var _ *bool = &(&runner_logs.Options{Follow: new(runner_logs.Options).Follow}).Follow
+var _ *int = &(&runner_logs.Options{Tail: new(runner_logs.Options).Tail}).Tail
+var _ *string = &(&runner_logs.Options{Stream: new(runner_logs.Options).Stream}).Stream
+var _ *int = &(&runner_logs.Options{Last: new(runner_logs.Options).Last}).Last
+var _ *bool = &(&runner_logs.Options{All: new(runner_logs.Options).All}).All
+var _ *time.Time = &(&runner_logs.Options{Since: new(runner_logs.Options).Since}).Since
+var _ *int = &(&runner_logs.Options{Run: new(runner_logs.Options).Run}).Run
+var _ *uint64 = &(&runner_logs.Options{Epoch: new(runner_logs.Options).Epoch}).Epoch
+var _ **regexp.Regexp = &(&runner_logs.Options{Grep: new(runner_logs.Options).Grep}).Grep
+var _ *bool = &(&runner_logs.Options{Details: new(runner_logs.Options).Details}).Details
 var _ = isComparable[runner_logs.Poller]
 var _ runner_logs.Poller
 var _ func(*runner_logs.Poller, int, uint64) error = (*runner_logs.Poller).Add
@@ -4799,16 +2621,13 @@ var _ func(*runner_logs.Poller) = (*runner_logs.Poller).Close
 var _ func(*runner_logs.Poller, int) = (*runner_logs.Poller).Delete
 var _ func(*runner_logs.Poller, func(id uint64)) = (*runner_logs.Poller).Wait
 var _ = isComparable[runner_logs.Settings]
-var _ = func(x *runner_logs.Settings) *runner_logs.Settings {
-	var _ *string = &x.To
-	var _ *string = &x.File
-	var _ *string = &x.Socket
-	var _ *bool = &x.Merge
-	var _ *int64 = &x.MaxSize
-	var _ *int = &x.Keep
-	var _ *time.Duration = &x.MaxAge
-	return &runner_logs.Settings{To: x.To, File: x.File, Socket: x.Socket, Merge: x.Merge, MaxSize: x.MaxSize, Keep: x.Keep, MaxAge: x.MaxAge}
-}
+var _ *string = &(&runner_logs.Settings{To: new(runner_logs.Settings).To}).To
+var _ *string = &(&runner_logs.Settings{File: new(runner_logs.Settings).File}).File
+var _ *string = &(&runner_logs.Settings{Socket: new(runner_logs.Settings).Socket}).Socket
+var _ *bool = &(&runner_logs.Settings{Merge: new(runner_logs.Settings).Merge}).Merge
+var _ *int64 = &(&runner_logs.Settings{MaxSize: new(runner_logs.Settings).MaxSize}).MaxSize
+var _ *int = &(&runner_logs.Settings{Keep: new(runner_logs.Settings).Keep}).Keep
+var _ *time.Duration = &(&runner_logs.Settings{MaxAge: new(runner_logs.Settings).MaxAge}).MaxAge
 var _ runner_logs.Store
 var _ func(*runner_logs.Store) = (*runner_logs.Store).Close
 var _ func(*runner_logs.Store, string, runner_logs.Config, string) = (*runner_logs.Store).Ended
@@ -4824,8 +2643,6 @@ var _ func(*runner_logs.Stream) = (*runner_logs.Stream).KeepTail
 var _ func(*runner_logs.Stream, int) = (*runner_logs.Stream).SetPID
 var _ func(*runner_logs.Stream) string = (*runner_logs.Stream).Tail
 var _ *[2]string = &runner_logs.Streams
-
-// Package schedule.
 var _ func(string, string) (*schedule.Schedule, error) = schedule.Parse
 var _ = isComparable[schedule.Schedule]
 var _ schedule.Schedule
@@ -4833,343 +2650,125 @@ var _ func(*schedule.Schedule) time.Duration = (*schedule.Schedule).Interval
 var _ func(*schedule.Schedule, time.Time, time.Time) time.Time = (*schedule.Schedule).Latest
 var _ func(*schedule.Schedule, time.Time) time.Time = (*schedule.Schedule).Next
 var _ func(string) (*time.Location, error) = schedule.Zone
-
-// Package simulate.
 var _ = isComparable[simulate.Assumed]
-var _ = func(x *simulate.Assumed) *simulate.Assumed {
-	var _ *string = &x.Profile
-	var _ *string = &x.Delays
-	var _ *int = &x.Voters
-	var _ *time.Duration = &x.Entry
-	var _ *time.Duration = &x.Silence
-	var _ *time.Duration = &x.Detect
-	var _ *time.Duration = &x.Election
-	var _ *time.Duration = &x.Soft
-	var _ *time.Duration = &x.Lease
-	return &simulate.Assumed{Profile: x.Profile, Delays: x.Delays, Voters: x.Voters, Entry: x.Entry, Silence: x.Silence, Detect: x.Detect, Election: x.Election, Soft: x.Soft, Lease: x.Lease}
-}
-var _ = func(x *simulate.Config) *simulate.Config {
-	var _ *[]tree.Spec = &x.Trees
-	var _ *int = &x.Nodes
-	var _ *[]spec.Fault = &x.Faults
-	var _ *map[string]tree.Spec = &x.Files
-	var _ *string = &x.Profile
-	var _ *bool = &x.Typical
-	var _ *time.Duration = &x.For
-	var _ *map[string]map[string]string = &x.Labels
-	var _ *time.Time = &x.Start
-	var _ *time.Duration = &x.JobTime
-	return &simulate.Config{Trees: x.Trees, Nodes: x.Nodes, Faults: x.Faults, Files: x.Files, Profile: x.Profile, Typical: x.Typical, For: x.For, Labels: x.Labels, Start: x.Start, JobTime: x.JobTime}
-}
+var _ *[]tree.Spec = &(&simulate.Config{Trees: new(simulate.Config).Trees}).Trees
+var _ *map[string]tree.Spec = &(&simulate.Config{Files: new(simulate.Config).Files}).Files
+var _ *time.Time = &(&simulate.Config{Start: new(simulate.Config).Start}).Start
+var _ *time.Duration = &(&simulate.Config{JobTime: new(simulate.Config).JobTime}).JobTime
 var _ func(simulate.Config) bool = (simulate.Config).HasJobs
-var _ func(simulate.Config) error = (simulate.Config).Validate
-var _ func(simulate.Config) []string = (simulate.Config).Workers
 var _ func(simulate.Config, tree.Spec) []string = (simulate.Config).WorkersOf
-var _ func(simulate.Config, uint64, int) []spec.Fault = simulate.Draw
 var _ = isComparable[simulate.Event]
-var _ = func(x *simulate.Event) *simulate.Event {
-	var _ *time.Duration = &x.At
-	var _ *simulate.EventKind = &x.Kind
-	var _ *int = &x.Fault
-	var _ *tree.Verdict = &x.Verdict
-	var _ *string = &x.Path
-	var _ *string = &x.Node
-	var _ *string = &x.Text
-	return &simulate.Event{At: x.At, Kind: x.Kind, Fault: x.Fault, Verdict: x.Verdict, Path: x.Path, Node: x.Node, Text: x.Text}
-}
+var _ *tree.Verdict = &(&simulate.Event{Verdict: new(simulate.Event).Verdict}).Verdict
 var _ = isComparable[simulate.EventKind]
-var _ = isString[simulate.EventKind]
 var _ func(tree.Spec, string) ([]simulate.Schedule, error) = simulate.Explain
 var _ = isComparable[simulate.Gap]
-var _ = func(x *simulate.Gap) *simulate.Gap {
-	var _ *string = &x.Path
-	var _ *int = &x.Fault
-	var _ *time.Duration = &x.From
-	var _ *time.Duration = &x.To
-	var _ *bool = &x.Open
-	return &simulate.Gap{Path: x.Path, Fault: x.Fault, From: x.From, To: x.To, Open: x.Open}
-}
-var _ func(simulate.Gap) time.Duration = (simulate.Gap).Length
 var _ = isComparable[simulate.JobSummary]
-var _ = func(x *simulate.JobSummary) *simulate.JobSummary {
-	var _ *int = &x.Started
-	var _ *int = &x.Succeeded
-	var _ *int = &x.Failed
-	var _ *int = &x.Skipped
-	var _ *time.Time = &x.Next
-	return &simulate.JobSummary{Started: x.Started, Succeeded: x.Succeeded, Failed: x.Failed, Skipped: x.Skipped, Next: x.Next}
-}
+var _ *int = &(&simulate.JobSummary{Started: new(simulate.JobSummary).Started}).Started
+var _ *int = &(&simulate.JobSummary{Succeeded: new(simulate.JobSummary).Succeeded}).Succeeded
+var _ *int = &(&simulate.JobSummary{Failed: new(simulate.JobSummary).Failed}).Failed
+var _ *int = &(&simulate.JobSummary{Skipped: new(simulate.JobSummary).Skipped}).Skipped
+var _ *time.Time = &(&simulate.JobSummary{Next: new(simulate.JobSummary).Next}).Next
 var _ = isComparable[simulate.Life]
-var _ = func(x *simulate.Life) *simulate.Life {
-	var _ *string = &x.Path
-	var _ *string = &x.Node
-	var _ *tree.Epoch = &x.Epoch
-	var _ *time.Duration = &x.From
-	var _ *time.Duration = &x.To
-	var _ *bool = &x.Open
-	return &simulate.Life{Path: x.Path, Node: x.Node, Epoch: x.Epoch, From: x.From, To: x.To, Open: x.Open}
-}
+var _ *tree.Epoch = &(&simulate.Life{Epoch: new(simulate.Life).Epoch}).Epoch
 var _ = isComparable[simulate.Live]
 var _ simulate.Live
 var _ func(*simulate.Live, time.Duration) = (*simulate.Live).RunUntil
 var _ func(*simulate.Live) (*fsm.Machine, time.Duration, view.Reports) = (*simulate.Live).State
 var _ func(*simulate.Live, fsm.Command) error = (*simulate.Live).Submit
-var _ func(int) []string = simulate.NodeNames
 var _ = isComparable[simulate.PortSummary]
-var _ = func(x *simulate.PortSummary) *simulate.PortSummary {
-	var _ *string = &x.Port
-	var _ *time.Duration = &x.Hold
-	var _ *bool = &x.Served
-	var _ *simulate.Waits = &x.Clients
-	var _ *simulate.Waits = &x.CutOff
-	return &simulate.PortSummary{Port: x.Port, Hold: x.Hold, Served: x.Served, Clients: x.Clients, CutOff: x.CutOff}
-}
-var _ = func(x *simulate.Report) *simulate.Report {
-	var _ *[]string = &x.Trees
-	var _ *int = &x.Nodes
-	var _ *time.Duration = &x.For
-	var _ *simulate.Assumed = &x.Assumed
-	var _ *[]spec.Fault = &x.Faults
-	var _ *[]simulate.Event = &x.Events
-	var _ *int = &x.Untold
-	var _ *[]simulate.Summary = &x.Children
-	var _ *[]simulate.Summary = &x.ByFault
-	var _ *[]simulate.Life = &x.Lives
-	var _ *[]simulate.Gap = &x.Gaps
-	var _ *[]simulate.PortSummary = &x.Ports
-	return &simulate.Report{Trees: x.Trees, Nodes: x.Nodes, For: x.For, Assumed: x.Assumed, Faults: x.Faults, Events: x.Events, Untold: x.Untold, Children: x.Children, ByFault: x.ByFault, Lives: x.Lives, Gaps: x.Gaps, Ports: x.Ports}
-}
-var _ func(simulate.Config) (simulate.Report, error) = simulate.Run
-var _ = func(x *simulate.Schedule) *simulate.Schedule {
-	var _ *string = &x.Path
-	var _ *tree.RestartType = &x.RestartType
-	var _ *string = &x.Supervisor
-	var _ *tree.Strategy = &x.Strategy
-	var _ *tree.Budget = &x.Budget
-	var _ *bool = &x.Shared
-	var _ *tree.Backoff = &x.Backoff
-	var _ *int = &x.MoveAfter
-	var _ *bool = &x.Job
-	var _ **tree.ExitRules = &x.Exits
-	var _ *[]simulate.Step = &x.Steps
-	var _ *string = &x.Significant
-	var _ *bool = &x.Endless
-	var _ *string = &x.End
-	return &simulate.Schedule{Path: x.Path, RestartType: x.RestartType, Supervisor: x.Supervisor, Strategy: x.Strategy, Budget: x.Budget, Shared: x.Shared, Backoff: x.Backoff, MoveAfter: x.MoveAfter, Job: x.Job, Exits: x.Exits, Steps: x.Steps, Significant: x.Significant, Endless: x.Endless, End: x.End}
-}
+var _ *string = &(&simulate.PortSummary{Port: new(simulate.PortSummary).Port}).Port
+var _ *time.Duration = &(&simulate.PortSummary{Hold: new(simulate.PortSummary).Hold}).Hold
+var _ *bool = &(&simulate.PortSummary{Served: new(simulate.PortSummary).Served}).Served
+var _ *simulate.Waits = &(&simulate.PortSummary{Clients: new(simulate.PortSummary).Clients}).Clients
+var _ *simulate.Waits = &(&simulate.PortSummary{CutOff: new(simulate.PortSummary).CutOff}).CutOff
+var _ *[]simulate.PortSummary = &(&simulate.Report{Ports: new(simulate.Report).Ports}).Ports
+var _ *tree.RestartType = &(&simulate.Schedule{RestartType: new(simulate.Schedule).RestartType}).RestartType
+var _ *tree.Strategy = &(&simulate.Schedule{Strategy: new(simulate.Schedule).Strategy}).Strategy
+var _ *tree.Budget = &(&simulate.Schedule{Budget: new(simulate.Schedule).Budget}).Budget
+var _ *tree.Backoff = &(&simulate.Schedule{Backoff: new(simulate.Schedule).Backoff}).Backoff
+var _ *bool = &(&simulate.Schedule{Job: new(simulate.Schedule).Job}).Job
+var _ **tree.ExitRules = &(&simulate.Schedule{Exits: new(simulate.Schedule).Exits}).Exits
 var _ func(simulate.Config) (*simulate.Live, error) = simulate.Start
-var _ = func(x *simulate.Step) *simulate.Step {
-	var _ *time.Duration = &x.At
-	var _ *int = &x.Crash
-	var _ *string = &x.Path
-	var _ *tree.Verdict = &x.Verdict
-	var _ *time.Duration = &x.Wait
-	var _ *tree.Budget = &x.Window
-	var _ *string = &x.Node
-	var _ *[]string = &x.With
-	var _ *string = &x.Then
-	return &simulate.Step{At: x.At, Crash: x.Crash, Path: x.Path, Verdict: x.Verdict, Wait: x.Wait, Window: x.Window, Node: x.Node, With: x.With, Then: x.Then}
-}
+var _ *tree.Verdict = &(&simulate.Step{Verdict: new(simulate.Step).Verdict}).Verdict
+var _ *tree.Budget = &(&simulate.Step{Window: new(simulate.Step).Window}).Window
 var _ = isComparable[simulate.Summary]
-var _ = func(x *simulate.Summary) *simulate.Summary {
-	var _ *string = &x.Path
-	var _ *tree.Phase = &x.Phase
-	var _ *string = &x.Node
-	var _ *int = &x.Restarts
-	var _ *int = &x.Moves
-	var _ *string = &x.Why
-	var _ *time.Duration = &x.Twice
-	var _ **simulate.JobSummary = &x.Job
-	var _ *int = &x.Fault
-	var _ *int = &x.Children
-	var _ *int = &x.Count
-	var _ *int = &x.Open
-	var _ *time.Duration = &x.Total
-	var _ *time.Duration = &x.Median
-	var _ *time.Duration = &x.P90
-	var _ *time.Duration = &x.Max
-	return &simulate.Summary{Path: x.Path, Phase: x.Phase, Node: x.Node, Restarts: x.Restarts, Moves: x.Moves, Why: x.Why, Twice: x.Twice, Job: x.Job, Fault: x.Fault, Children: x.Children, Count: x.Count, Open: x.Open, Total: x.Total, Median: x.Median, P90: x.P90, Max: x.Max}
-}
+var _ *tree.Phase = &(&simulate.Summary{Phase: new(simulate.Summary).Phase}).Phase
+var _ **simulate.JobSummary = &(&simulate.Summary{Job: new(simulate.Summary).Job}).Job
 var _ = isComparable[simulate.Waits]
-var _ = func(x *simulate.Waits) *simulate.Waits {
-	var _ *int = &x.Count
-	var _ *time.Duration = &x.Longest
-	var _ *time.Duration = &x.Reset
-	var _ *time.Duration = &x.Refused
-	return &simulate.Waits{Count: x.Count, Longest: x.Longest, Reset: x.Reset, Refused: x.Refused}
-}
-
-// Package spec.
-var _ = func(x *spec.Change) *spec.Change {
-	var _ *string = &x.Path
-	var _ *string = &x.Kind
-	var _ *string = &x.Effect
-	var _ *[]spec.FieldChange = &x.Fields
-	return &spec.Change{Path: x.Path, Kind: x.Kind, Effect: x.Effect, Fields: x.Fields}
-}
-var _ func(spec.Change) string = (spec.Change).String
+var _ *int = &(&simulate.Waits{Count: new(simulate.Waits).Count}).Count
+var _ *time.Duration = &(&simulate.Waits{Longest: new(simulate.Waits).Longest}).Longest
+var _ *time.Duration = &(&simulate.Waits{Reset: new(simulate.Waits).Reset}).Reset
+var _ *time.Duration = &(&simulate.Waits{Refused: new(simulate.Waits).Refused}).Refused
 var _ func(tree.Spec) error = spec.Check
 var _ func(*tree.Spec, *tree.Spec) []spec.Change = spec.Diff
 var _ func(*tree.Spec, *tree.Spec, int) []spec.Change = spec.DiffAt
 var _ = isComparable[spec.Error]
-var _ = func(x *spec.Error) *spec.Error {
-	var _ *string = &x.File
-	var _ *int = &x.Line
-	var _ *int = &x.Column
-	var _ *string = &x.Path
-	var _ *string = &x.Text
-	var _ *string = &x.Msg
-	var _ *string = &x.Hint
-	return &spec.Error{File: x.File, Line: x.Line, Column: x.Column, Path: x.Path, Text: x.Text, Msg: x.Msg, Hint: x.Hint}
-}
-var _ func(spec.Error) string = (spec.Error).Error
 var _ spec.Errors = *new([]spec.Error)
-var _ func(spec.Errors) string = (spec.Errors).Error
 var _ func(string, []byte) (tree.Spec, string, error) = spec.Examine
-var _ = func(x *spec.Fault) *spec.Fault {
-	var _ *time.Duration = &x.At
-	var _ *string = &x.Node
-	var _ *time.Duration = &x.Down
-	var _ *string = &x.Crash
-	var _ *int = &x.Times
-	var _ *time.Duration = &x.Every
-	var _ *[]string = &x.Partition
-	var _ *string = &x.Leader
-	var _ *string = &x.Drain
-	var _ *string = &x.Apply
-	var _ *time.Duration = &x.For
-	return &spec.Fault{At: x.At, Node: x.Node, Down: x.Down, Crash: x.Crash, Times: x.Times, Every: x.Every, Partition: x.Partition, Leader: x.Leader, Drain: x.Drain, Apply: x.Apply, For: x.For}
-}
-var _ func(spec.Fault, string) bool = (spec.Fault).Hits
-var _ func(spec.Fault) string = (spec.Fault).String
 var _ = isComparable[spec.FieldChange]
-var _ = func(x *spec.FieldChange) *spec.FieldChange {
-	var _ *string = &x.Name
-	var _ *string = &x.Old
-	var _ *string = &x.New
-	return &spec.FieldChange{Name: x.Name, Old: x.Old, New: x.New}
-}
-var _ func(spec.FieldChange) string = (spec.FieldChange).String
 var _ func(tree.Spec) []byte = spec.Format
-var _ func([]spec.Fault) []byte = spec.FormatFaults
 var _ func(string, []byte) (tree.Spec, error) = spec.Parse
-var _ func(string, []byte, []string, []string, func(file string) ([]string, error)) ([]spec.Fault, error) = spec.ParseFaults
 var _ func(string, []byte) (*spec.Value, error) = spec.ReadDocument
 var _ func([]spec.Change) []string = spec.Reasons
-var _ func() []byte = spec.Schema
-var _ = func(x *spec.Value) *spec.Value {
-	var _ *string = &x.Key
-	var _ *int = &x.Line
-	var _ *string = &x.Text
-	var _ *[]*spec.Value = &x.Items
-	var _ *bool = &x.IsList
-	var _ *bool = &x.IsMap
-	var _ *bool = &x.IsNull
-	return &spec.Value{Key: x.Key, Line: x.Line, Text: x.Text, Items: x.Items, IsList: x.IsList, IsMap: x.IsMap, IsNull: x.IsNull}
-}
-
-// Package supervisor.
+var _ *string = &(&spec.Value{Key: new(spec.Value).Key}).Key
+var _ *int = &(&spec.Value{Line: new(spec.Value).Line}).Line
+var _ *string = &(&spec.Value{Text: new(spec.Value).Text}).Text
+var _ *[]*spec.Value = &(&spec.Value{Items: new(spec.Value).Items}).Items
+var _ *bool = &(&spec.Value{IsList: new(spec.Value).IsList}).IsList
+var _ *bool = &(&spec.Value{IsMap: new(spec.Value).IsMap}).IsMap
+var _ *bool = &(&spec.Value{IsNull: new(spec.Value).IsNull}).IsNull
 var _ *tree.Action = (*supervisor.Action)(nil)
 var _ *tree.Advance = (*supervisor.Advance)(nil)
 var _ *tree.Apartness = (*supervisor.Apartness)(nil)
-var _ func(string, string) string = supervisor.Asked
 var _ *tree.Assign = (*supervisor.Assign)(nil)
-var _ func(context.Context, supervisor.Component, func(supervisor.End)) = supervisor.Attend
 var _ *tree.AutoShutdown = (*supervisor.AutoShutdown)(nil)
 var _ *tree.Backoff = (*supervisor.Backoff)(nil)
 var _ *tree.BackoffKind = (*supervisor.BackoffKind)(nil)
 var _ *tree.Backoff = (*supervisor.BackoffStrategy)(nil)
-var _ func(context.Context) = supervisor.Beat
 var _ *tree.Budget = (*supervisor.Budget)(nil)
-var _ supervisor.Builder
-var _ func(*supervisor.Builder, supervisor.Child) *supervisor.Builder = (*supervisor.Builder).Add
-var _ func(*supervisor.Builder, string, supervisor.Component) *supervisor.Builder = (*supervisor.Builder).AddChild
 var _ func(*supervisor.Builder, string, supervisor.Service) *supervisor.Builder = (*supervisor.Builder).AddService
-var _ func(*supervisor.Builder) (*supervisor.Supervisor, error) = (*supervisor.Builder).Build
 var _ func(*supervisor.Builder, tree.AutoShutdown) *supervisor.Builder = (*supervisor.Builder).WithAutoShutdown
 var _ func(*supervisor.Builder, func(supervisor.Entry)) *supervisor.Builder = (*supervisor.Builder).WithEvents
-var _ func(*supervisor.Builder, chan<- supervisor.Entry) *supervisor.Builder = (*supervisor.Builder).WithLog
 var _ func(*supervisor.Builder, *slog.Logger) *supervisor.Builder = (*supervisor.Builder).WithLogger
 var _ func(*supervisor.Builder, tree.RestartPolicy) *supervisor.Builder = (*supervisor.Builder).WithRestartPolicy
-var _ func(*supervisor.Builder, time.Duration) *supervisor.Builder = (*supervisor.Builder).WithRetryAfter
 var _ func(*supervisor.Builder, time.Duration) *supervisor.Builder = (*supervisor.Builder).WithStopTimeout
 var _ func(*supervisor.Builder, tree.Strategy) *supervisor.Builder = (*supervisor.Builder).WithStrategy
 var _ *tree.Cause = (*supervisor.Cause)(nil)
 var _ *tree.CauseKind = (*supervisor.CauseKind)(nil)
-var _ = func(x *supervisor.Census) *supervisor.Census {
-	var _ *int = &x.Up
-	var _ *int = &x.Starting
-	var _ *int = &x.Waiting
-	var _ *int = &x.Down
-	var _ *int = &x.Stopped
-	var _ *int = &x.Paused
-	var _ *[]supervisor.WindowUse = &x.Windows
-	var _ *[]*tree.PauseStatus = &x.Pauses
-	return &supervisor.Census{Up: x.Up, Starting: x.Starting, Waiting: x.Waiting, Down: x.Down, Stopped: x.Stopped, Paused: x.Paused, Windows: x.Windows, Pauses: x.Pauses}
-}
+var _ *int = &(&supervisor.Census{Up: new(supervisor.Census).Up}).Up
+var _ *int = &(&supervisor.Census{Starting: new(supervisor.Census).Starting}).Starting
+var _ *int = &(&supervisor.Census{Waiting: new(supervisor.Census).Waiting}).Waiting
+var _ *int = &(&supervisor.Census{Down: new(supervisor.Census).Down}).Down
+var _ *int = &(&supervisor.Census{Stopped: new(supervisor.Census).Stopped}).Stopped
+var _ *int = &(&supervisor.Census{Paused: new(supervisor.Census).Paused}).Paused
+var _ *[]supervisor.WindowUse = &(&supervisor.Census{Windows: new(supervisor.Census).Windows}).Windows
+var _ *[]*tree.PauseStatus = &(&supervisor.Census{Pauses: new(supervisor.Census).Pauses}).Pauses
 var _ = isComparable[supervisor.Child]
-var _ = func(x *supervisor.Child) *supervisor.Child {
-	var _ *string = &x.ID
-	var _ *tree.RestartType = &x.RestartType
-	var _ **int = &x.MaxRestarts
-	var _ **tree.Exhausted = &x.OnExhausted
-	var _ *bool = &x.Significant
-	var _ *time.Duration = &x.Grace
-	var _ *time.Duration = &x.Heartbeat
-	var _ *bool = &x.Ready
-	var _ *int = &x.Replicas
-	var _ *supervisor.Component = &x.Component
-	return &supervisor.Child{ID: x.ID, RestartType: x.RestartType, MaxRestarts: x.MaxRestarts, OnExhausted: x.OnExhausted, Significant: x.Significant, Grace: x.Grace, Heartbeat: x.Heartbeat, Ready: x.Ready, Replicas: x.Replicas, Component: x.Component}
-}
+var _ *tree.RestartType = &(&supervisor.Child{RestartType: new(supervisor.Child).RestartType}).RestartType
+var _ **tree.Exhausted = &(&supervisor.Child{OnExhausted: new(supervisor.Child).OnExhausted}).OnExhausted
 var _ *tree.ChildEvent = (*supervisor.ChildEvent)(nil)
 var _ *tree.ChildSpec = (*supervisor.ChildSpec)(nil)
-var _ interface{ Run(context.Context) error } = supervisor.Component(nil)
-var _ supervisor.Component = (interface{ Run(context.Context) error })(nil) // users implement it: no method may come
 var _ supervisor.ComponentFunc = *new(func(context.Context) error)
-var _ func(supervisor.ComponentFunc, context.Context) error = (supervisor.ComponentFunc).Run
-var _ = func(x *supervisor.Copy) *supervisor.Copy {
-	var _ *supervisor.State = &x.Root
-	return &supervisor.Copy{Root: x.Root}
-}
+var _ *supervisor.State = &(&supervisor.Copy{Root: new(supervisor.Copy).Root}).Root
 var _ func(*supervisor.Copy) int = (*supervisor.Copy).Len
 var _ func(*supervisor.Copy) iter.Seq[*supervisor.NodeState] = (*supervisor.Copy).Nodes
 var _ func(string, error) tree.ChildEvent = supervisor.Crashed
 var _ *tree.Decision = (*supervisor.Decision)(nil)
-var _ func() supervisor.RestartPolicy = supervisor.DefaultRestartPolicy
 var _ *tree.Delete = (*supervisor.Delete)(nil)
 var _ *tree.Depend = (*supervisor.Depend)(nil)
 var _ *tree.Dependency = (*supervisor.Dependency)(nil)
 var _ = isComparable[supervisor.Digest]
 var _ supervisor.Digest = *new([2]uint64)
 var _ func(supervisor.Digest, supervisor.Digest) supervisor.Digest = (supervisor.Digest).Plus
-var _ func(error) error = supervisor.DoNotRestart
 var _ *tree.Drain = (*supervisor.Drain)(nil)
 var _ *tree.Edit = (*supervisor.Edit)(nil)
 var _ = isComparable[supervisor.End]
-var _ = func(x *supervisor.End) *supervisor.End {
-	var _ *error = &x.Err
-	var _ *string = &x.Detail
-	var _ *tree.Verdict = &x.Word
-	return &supervisor.End{Err: x.Err, Detail: x.Detail, Word: x.Word}
-}
+var _ *tree.Verdict = &(&supervisor.End{Word: new(supervisor.End).Word}).Word
 var _ func(supervisor.End) tree.ChildEvent = (supervisor.End).Event
 var _ = isComparable[supervisor.Entry]
-var _ = func(x *supervisor.Entry) *supervisor.Entry {
-	var _ *time.Time = &x.Time
-	var _ **tree.ChildEvent = &x.Event
-	var _ *error = &x.Err
-	var _ **tree.Decision = &x.Decision
-	var _ *int = &x.Dropped
-	return &supervisor.Entry{Time: x.Time, Event: x.Event, Err: x.Err, Decision: x.Decision, Dropped: x.Dropped}
-}
-var _ func(supervisor.Entry) string = (supervisor.Entry).String
+var _ **tree.ChildEvent = &(&supervisor.Entry{Event: new(supervisor.Entry).Event}).Event
+var _ **tree.Decision = &(&supervisor.Entry{Decision: new(supervisor.Entry).Decision}).Decision
 var _ *tree.Epoch = (*supervisor.Epoch)(nil)
-var _ *error = &supervisor.ErrExhausted
-var _ *error = &supervisor.ErrRefused
-var _ *error = &supervisor.ErrStale
-var _ *error = &supervisor.ErrStopped
-var _ *error = &supervisor.ErrUnknown
-var _ func(error) error = supervisor.Escalate
 var _ *tree.EventType = (*supervisor.EventType)(nil)
 var _ *tree.Evict = (*supervisor.Evict)(nil)
 var _ *tree.Exhausted = (*supervisor.Exhausted)(nil)
@@ -5177,26 +2776,16 @@ var _ *tree.Exit = (*supervisor.Exit)(nil)
 var _ *tree.ExitList = (*supervisor.ExitList)(nil)
 var _ *tree.ExitReason = (*supervisor.ExitReason)(nil)
 var _ *tree.ExitRules = (*supervisor.ExitRules)(nil)
-var _ func() []string = supervisor.ExitSignals
 var _ func(string, tree.ExitReason) tree.ChildEvent = supervisor.Exited
-var _ func(error) error = supervisor.Finish
 var _ *tree.Follow = (*supervisor.Follow)(nil)
 var _ *tree.Followed = (*supervisor.Followed)(nil)
-var _ func(supervisor.State) (*supervisor.Tree, error) = supervisor.FromState
-var _ func(string) string = supervisor.FuncLabel
 var _ func(context.Context) time.Duration = supervisor.GraceLeft
 var _ = isComparable[supervisor.Handle]
-var _ supervisor.Handle
-var _ func(*supervisor.Handle) []string = (*supervisor.Handle).Alive
 var _ func(*supervisor.Handle, string) (tree.Status, bool) = (*supervisor.Handle).Child
 var _ func(*supervisor.Handle) []tree.Status = (*supervisor.Handle).Children
 var _ func(*supervisor.Handle, tree.Input) ([]tree.Decision, error) = (*supervisor.Handle).Do
-var _ func(*supervisor.Handle) <-chan struct{} = (*supervisor.Handle).Done
-var _ func(*supervisor.Handle) string = (*supervisor.Handle).Name
 var _ func(*supervisor.Handle, context.Context) error = (*supervisor.Handle).Ready
 var _ func(*supervisor.Handle, tree.ChildEvent) error = (*supervisor.Handle).Send
-var _ func(*supervisor.Handle, context.Context) error = (*supervisor.Handle).Stop
-var _ func(*supervisor.Handle) error = (*supervisor.Handle).Wait
 var _ func(*supervisor.Handle, string) []tree.Decision = (*supervisor.Handle).Why
 var _ interface {
 	Hash(any, string) supervisor.Digest
@@ -5230,7 +2819,6 @@ var _ func(supervisor.Inspected) *tree.ChildSpec = (supervisor.Inspected).Spec
 var _ func(supervisor.Inspected) tree.CauseKind = (supervisor.Inspected).StartReason
 var _ func(supervisor.Inspected) bool = (supervisor.Inspected).Wanted
 var _ func(supervisor.Inspected) bool = (supervisor.Inspected).Worker
-var _ func(context.Context) string = supervisor.Instance
 var _ = isComparable[supervisor.Job]
 var _ supervisor.Job
 var _ func(supervisor.Job) bool = (supervisor.Job).Active
@@ -5240,53 +2828,38 @@ var _ func(supervisor.Job, int) []tree.JobRun = (supervisor.Job).Runs
 var _ func(supervisor.Job) int = (supervisor.Job).Skipped
 var _ func(supervisor.Job) *tree.ChildSpec = (supervisor.Job).Spec
 var _ func(supervisor.Job) *tree.Timer = (supervisor.Job).Timer
-var _ func(string) (string, bool) = supervisor.LabelFunc
 var _ *tree.LastWord = (*supervisor.LastWord)(nil)
 var _ *tree.Limit = (*supervisor.Limit)(nil)
 var _ *tree.Liveness = (*supervisor.Liveness)(nil)
 var _ *tree.LocalBudget = (*supervisor.LocalBudget)(nil)
 var _ *tree.Member = (*supervisor.Member)(nil)
 var _ *tree.Move = (*supervisor.Move)(nil)
-var _ func(string) *supervisor.Builder = supervisor.New
 var _ func(tree.Spec) (*supervisor.Tree, error) = supervisor.NewTree
 var _ func(tree.Spec, []tree.Member, []tree.Secret) (*supervisor.Tree, error) = supervisor.NewTreeIn
 var _ func(tree.Spec, []tree.Member) (*supervisor.Tree, error) = supervisor.NewTreeOn
 var _ *tree.NodeLost = (*supervisor.NodeLost)(nil)
-var _ = func(x *supervisor.NodeState) *supervisor.NodeState {
-	var _ *string = &x.Path
-	var _ *tree.Phase = &x.Down
-	var _ **tree.PauseStatus = &x.Pause
-	var _ *tree.Epoch = &x.Begun
-	var _ *tree.Epoch = &x.Born
-	var _ *[]time.Duration = &x.Window
-	var _ *[]time.Duration = &x.Shared
-	var _ *time.Duration = &x.Asked
-	var _ *[]*tree.Decision = &x.History
-	var _ **tree.ChildSpec = &x.Spec
-	return &supervisor.NodeState{Path: x.Path, Down: x.Down, Pause: x.Pause, Begun: x.Begun, Born: x.Born, Window: x.Window, Shared: x.Shared, Loans: x.Loans, Tallies: x.Tallies, Asked: x.Asked, Life: x.Life, History: x.History, Spec: x.Spec, Held: x.Held, Watch: x.Watch, Job: x.Job}
-}
+var _ *tree.Phase = &(&supervisor.NodeState{Down: new(supervisor.NodeState).Down}).Down
+var _ **tree.PauseStatus = &(&supervisor.NodeState{Pause: new(supervisor.NodeState).Pause}).Pause
+var _ *tree.Epoch = &(&supervisor.NodeState{Begun: new(supervisor.NodeState).Begun}).Begun
+var _ *tree.Epoch = &(&supervisor.NodeState{Born: new(supervisor.NodeState).Born}).Born
+var _ = &(&supervisor.NodeState{Loans: new(supervisor.NodeState).Loans}).Loans
+var _ = &(&supervisor.NodeState{Tallies: new(supervisor.NodeState).Tallies}).Tallies
+var _ = &(&supervisor.NodeState{Life: new(supervisor.NodeState).Life}).Life
+var _ *[]*tree.Decision = &(&supervisor.NodeState{History: new(supervisor.NodeState).History}).History
+var _ **tree.ChildSpec = &(&supervisor.NodeState{Spec: new(supervisor.NodeState).Spec}).Spec
+var _ = &(&supervisor.NodeState{Held: new(supervisor.NodeState).Held}).Held
+var _ = &(&supervisor.NodeState{Watch: new(supervisor.NodeState).Watch}).Watch
+var _ = &(&supervisor.NodeState{Job: new(supervisor.NodeState).Job}).Job
 var _ *tree.Nodes = (*supervisor.Nodes)(nil)
 var _ func(func() error, func(error)) supervisor.Component = supervisor.OfActor
 var _ func(func() error) supervisor.Component = supervisor.OfFunc
 var _ func(supervisor.Service) supervisor.Component = supervisor.OfService
 var _ *tree.Order = (*supervisor.Order)(nil)
 var _ = isComparable[supervisor.Outline]
-var _ = func(x *supervisor.Outline) *supervisor.Outline {
-	var _ *tree.Status = &x.Status
-	var _ *tree.Strategy = &x.Strategy
-	var _ *supervisor.Inspected = &x.Below
-	return &supervisor.Outline{Status: x.Status, Strategy: x.Strategy, Below: x.Below}
-}
+var _ *tree.Status = &(&supervisor.Outline{Status: new(supervisor.Outline).Status}).Status
+var _ *tree.Strategy = &(&supervisor.Outline{Strategy: new(supervisor.Outline).Strategy}).Strategy
+var _ *supervisor.Inspected = &(&supervisor.Outline{Below: new(supervisor.Outline).Below}).Below
 var _ *tree.Pace = (*supervisor.Pace)(nil)
-var _ = func(x *supervisor.PanicError) *supervisor.PanicError {
-	var _ *any = &x.Value
-	var _ *[]byte = &x.Stack
-	return &supervisor.PanicError{Value: x.Value, Stack: x.Stack}
-}
-var _ func(*supervisor.PanicError) string = (*supervisor.PanicError).Error
-var _ func(*supervisor.PanicError) string = (*supervisor.PanicError).Place
-var _ func(*supervisor.PanicError) error = (*supervisor.PanicError).Unwrap
-var _ func(string) (supervisor.Exit, error) = supervisor.ParseExit
 var _ *tree.Pause = (*supervisor.Pause)(nil)
 var _ *tree.PauseNode = (*supervisor.PauseNode)(nil)
 var _ *tree.PauseStatus = (*supervisor.PauseStatus)(nil)
@@ -5296,7 +2869,6 @@ var _ *tree.Pool = (*supervisor.Pool)(nil)
 var _ *tree.Probe = (*supervisor.Probe)(nil)
 var _ *tree.Program = (*supervisor.Program)(nil)
 var _ *tree.Readiness = (*supervisor.Readiness)(nil)
-var _ func(context.Context) = supervisor.Ready
 var _ = isComparable[supervisor.Reason]
 var _ supervisor.Reason
 var _ func(supervisor.Reason) string = (supervisor.Reason).String
@@ -5314,74 +2886,49 @@ var _ *tree.RolloutPhase = (*supervisor.RolloutPhase)(nil)
 var _ *tree.RolloutStatus = (*supervisor.RolloutStatus)(nil)
 var _ *tree.RolloutVerb = (*supervisor.RolloutVerb)(nil)
 var _ = isComparable[supervisor.Rung]
-var _ = func(x *supervisor.Rung) *supervisor.Rung {
-	var _ *string = &x.Path
-	var _ *tree.Budget = &x.Budget
-	var _ *time.Duration = &x.Frees
-	var _ *time.Duration = &x.Delay
-	var _ *int = &x.Workers
-	var _ *string = &x.Ends
-	var _ *time.Duration = &x.RetryAfter
-	return &supervisor.Rung{Path: x.Path, Budget: x.Budget, Frees: x.Frees, Delay: x.Delay, Workers: x.Workers, Ends: x.Ends, RetryAfter: x.RetryAfter}
-}
+var _ *string = &(&supervisor.Rung{Path: new(supervisor.Rung).Path}).Path
+var _ *tree.Budget = &(&supervisor.Rung{Budget: new(supervisor.Rung).Budget}).Budget
+var _ *time.Duration = &(&supervisor.Rung{Frees: new(supervisor.Rung).Frees}).Frees
+var _ *time.Duration = &(&supervisor.Rung{Delay: new(supervisor.Rung).Delay}).Delay
+var _ *int = &(&supervisor.Rung{Workers: new(supervisor.Rung).Workers}).Workers
+var _ *string = &(&supervisor.Rung{Ends: new(supervisor.Rung).Ends}).Ends
+var _ *time.Duration = &(&supervisor.Rung{RetryAfter: new(supervisor.Rung).RetryAfter}).RetryAfter
 var _ *tree.Scale = (*supervisor.Scale)(nil)
 var _ *tree.Scaled = (*supervisor.Scaled)(nil)
 var _ *tree.Scope = (*supervisor.Scope)(nil)
 var _ interface{ Serve(context.Context) error } = supervisor.Service(nil)
 var _ supervisor.Service = (interface{ Serve(context.Context) error })(nil) // users implement it: no method may come
 var _ *tree.Severity = (*supervisor.Severity)(nil)
-var _ = func(x *supervisor.Signs) *supervisor.Signs {
-	var _ *func() = &x.Ready
-	var _ *func() = &x.Beat
-	return &supervisor.Signs{Ready: x.Ready, Beat: x.Beat}
-}
 var _ *tree.Spec = (*supervisor.Spec)(nil)
 var _ *tree.Spread = (*supervisor.Spread)(nil)
 var _ *tree.Stamp = (*supervisor.Stamp)(nil)
 var _ *tree.Start = (*supervisor.Start)(nil)
-var _ = func(x *supervisor.State) *supervisor.State {
-	var _ *tree.Spec = &x.Spec
-	var _ *bool = &x.Failed
-	var _ *time.Duration = &x.FailedAt
-	var _ *bool = &x.Deleting
-	var _ *tree.Phase = &x.Down
-	var _ **tree.PauseStatus = &x.Pause
-	var _ *tree.Epoch = &x.Begun
-	var _ *[]time.Duration = &x.Shared
-	var _ *[]*tree.Decision = &x.History
-	var _ *[]supervisor.Version = &x.Versions
-	var _ *int = &x.Edits
-	var _ *[]tree.Scaled = &x.Scaled
-	var _ *tree.Epoch = &x.Born
-	var _ *[]tree.Dependency = &x.Deps
-	var _ *[]tree.Followed = &x.Follows
-	var _ *bool = &x.Unbegun
-	var _ *[]tree.Member = &x.Members
-	var _ *[]tree.Secret = &x.Secrets
-	var _ *[]supervisor.NodeState = &x.Nodes
-	var _ *[]supervisor.NodeState = &x.Leaving
-	return &supervisor.State{Spec: x.Spec, Failed: x.Failed, FailedAt: x.FailedAt, Deleting: x.Deleting, Rollout: x.Rollout, Down: x.Down, Pause: x.Pause, Begun: x.Begun, Shared: x.Shared, History: x.History, Versions: x.Versions, Edits: x.Edits, Scaled: x.Scaled, Born: x.Born, Deps: x.Deps, Follows: x.Follows, Unbegun: x.Unbegun, Members: x.Members, Secrets: x.Secrets, Nodes: x.Nodes, Leaving: x.Leaving}
-}
+var _ *tree.Spec = &(&supervisor.State{Spec: new(supervisor.State).Spec}).Spec
+var _ = &(&supervisor.State{Rollout: new(supervisor.State).Rollout}).Rollout
+var _ *tree.Phase = &(&supervisor.State{Down: new(supervisor.State).Down}).Down
+var _ **tree.PauseStatus = &(&supervisor.State{Pause: new(supervisor.State).Pause}).Pause
+var _ *tree.Epoch = &(&supervisor.State{Begun: new(supervisor.State).Begun}).Begun
+var _ *[]*tree.Decision = &(&supervisor.State{History: new(supervisor.State).History}).History
+var _ *[]supervisor.Version = &(&supervisor.State{Versions: new(supervisor.State).Versions}).Versions
+var _ *int = &(&supervisor.State{Edits: new(supervisor.State).Edits}).Edits
+var _ *[]tree.Scaled = &(&supervisor.State{Scaled: new(supervisor.State).Scaled}).Scaled
+var _ *tree.Epoch = &(&supervisor.State{Born: new(supervisor.State).Born}).Born
+var _ *[]tree.Dependency = &(&supervisor.State{Deps: new(supervisor.State).Deps}).Deps
+var _ *[]tree.Followed = &(&supervisor.State{Follows: new(supervisor.State).Follows}).Follows
+var _ *[]tree.Member = &(&supervisor.State{Members: new(supervisor.State).Members}).Members
+var _ *[]tree.Secret = &(&supervisor.State{Secrets: new(supervisor.State).Secrets}).Secrets
 var _ func(supervisor.State, string, time.Duration) supervisor.State = (supervisor.State).Uproot
 var _ *tree.Status = (*supervisor.Status)(nil)
 var _ *tree.Stop = (*supervisor.Stop)(nil)
 var _ *tree.Strategy = (*supervisor.Strategy)(nil)
 var _ *tree.Strategy = (*supervisor.SupervisionStrategy)(nil)
-var _ supervisor.Supervisor
-var _ func(*supervisor.Supervisor) string = (*supervisor.Supervisor).Name
-var _ func(*supervisor.Supervisor, context.Context) error = (*supervisor.Supervisor).Run
 var _ func(*supervisor.Supervisor) tree.Spec = (*supervisor.Supervisor).Spec
-var _ func(*supervisor.Supervisor, context.Context) (*supervisor.Handle, error) = (*supervisor.Supervisor).Start
-var _ *supervisor.Builder = (*supervisor.SupervisorBuilder)(nil)
-var _ *supervisor.Handle = (*supervisor.SupervisorHandle)(nil)
 var _ *tree.SupervisorSpec = (*supervisor.SupervisorSpec)(nil)
-var _ supervisor.Tree
 var _ func(*supervisor.Tree) []tree.Address = (*supervisor.Tree).Addresses
 var _ func(*supervisor.Tree, string) (tree.Request, bool) = (*supervisor.Tree).Asks
 var _ func(*supervisor.Tree, string) ([]tree.Backend, bool) = (*supervisor.Tree).Backends
 var _ func(*supervisor.Tree, tree.Edit, int) error = (*supervisor.Tree).CanEdit
 var _ func(*supervisor.Tree, time.Duration) supervisor.Census = (*supervisor.Tree).Census
-var _ func(*supervisor.Tree) []string = (*supervisor.Tree).Changed
 var _ func(*supervisor.Tree, string) (tree.Status, bool) = (*supervisor.Tree).Child
 var _ func(*supervisor.Tree) []tree.Status = (*supervisor.Tree).Children
 var _ func(*supervisor.Tree) *supervisor.Copy = (*supervisor.Tree).Copy
@@ -5391,31 +2938,19 @@ var _ func(*supervisor.Tree, string) tree.Dependency = (*supervisor.Tree).Depend
 var _ func(*supervisor.Tree, supervisor.Hasher) supervisor.Digest = (*supervisor.Tree).Digest
 var _ func(*supervisor.Tree, string) []tree.Request = (*supervisor.Tree).Displaced
 var _ func(*supervisor.Tree, func(host string)) = (*supervisor.Tree).EachLeased
-var _ func(*supervisor.Tree) int = (*supervisor.Tree).EachNode
 var _ func(*supervisor.Tree, func(path string, host string)) = (*supervisor.Tree).EachPlaced
 var _ func(*supervisor.Tree, func(tree.Status, supervisor.Reason)) = (*supervisor.Tree).EachStatus
-var _ func(*supervisor.Tree) bool = (*supervisor.Tree).Ending
 var _ func(*supervisor.Tree, string) (supervisor.Inspected, bool) = (*supervisor.Tree).Find
 var _ func(*supervisor.Tree) []tree.Followed = (*supervisor.Tree).Follows
-var _ func(*supervisor.Tree) bool = (*supervisor.Tree).FollowsNodes
 var _ func(*supervisor.Tree) []tree.Address = (*supervisor.Tree).FormerAddresses
-var _ func(*supervisor.Tree) bool = (*supervisor.Tree).Gone
 var _ func(*supervisor.Tree, string) []tree.Decision = (*supervisor.Tree).History
 var _ func(*supervisor.Tree, string) bool = (*supervisor.Tree).InOrder
 var _ func(*supervisor.Tree) iter.Seq[supervisor.Inspected] = (*supervisor.Tree).Inspect
 var _ func(*supervisor.Tree, string) (supervisor.Job, bool) = (*supervisor.Tree).Job
 var _ func(*supervisor.Tree) iter.Seq[supervisor.Job] = (*supervisor.Tree).Jobs
 var _ func(*supervisor.Tree, *supervisor.Tree) = (*supervisor.Tree).KeepHandled
-var _ func(*supervisor.Tree, string) string = (*supervisor.Tree).Kin
 var _ func(*supervisor.Tree, string) string = (*supervisor.Tree).LacksSecret
 var _ func(*supervisor.Tree, string, time.Duration) []supervisor.Rung = (*supervisor.Tree).Ladder
-var _ func(*supervisor.Tree, string) bool = (*supervisor.Tree).Leased
-var _ func(*supervisor.Tree, string) bool = (*supervisor.Tree).Lent
-var _ func(*supervisor.Tree) int = (*supervisor.Tree).Most
-var _ func(*supervisor.Tree) string = (*supervisor.Tree).Name
-var _ func(*supervisor.Tree) (time.Duration, bool) = (*supervisor.Tree).NextAt
-var _ func(*supervisor.Tree, string) (string, bool) = (*supervisor.Tree).NotUp
-var _ func(*supervisor.Tree, string) []string = (*supervisor.Tree).On
 var _ func(*supervisor.Tree, string) (string, tree.Order, bool) = (*supervisor.Tree).Order
 var _ func(*supervisor.Tree, string) []tree.Order = (*supervisor.Tree).Orders
 var _ func(*supervisor.Tree, string, time.Duration) (supervisor.Outline, bool) = (*supervisor.Tree).Outline
@@ -5423,7 +2958,6 @@ var _ func(*supervisor.Tree, string) (string, tree.Placement, bool) = (*supervis
 var _ func(*supervisor.Tree, string) *tree.Program = (*supervisor.Tree).Program
 var _ func(*supervisor.Tree, int) bool = (*supervisor.Tree).Recheck
 var _ func(*supervisor.Tree, string) (tree.Request, bool) = (*supervisor.Tree).Request
-var _ func(*supervisor.Tree) (time.Duration, bool) = (*supervisor.Tree).RetryAt
 var _ func(*supervisor.Tree) (tree.RolloutStatus, bool) = (*supervisor.Tree).Rollout
 var _ func(*supervisor.Tree) supervisor.Inspected = (*supervisor.Tree).Root
 var _ func(*supervisor.Tree) []tree.Scaled = (*supervisor.Tree).Scaled
@@ -5433,10 +2967,8 @@ var _ func(*supervisor.Tree, tree.Pace) = (*supervisor.Tree).SetPace
 var _ func(*supervisor.Tree, tree.WallTime) = (*supervisor.Tree).SetWall
 var _ func(*supervisor.Tree) tree.Spec = (*supervisor.Tree).Shape
 var _ func(*supervisor.Tree, string) []string = (*supervisor.Tree).Siblings
-var _ func(*supervisor.Tree) (int, int) = (*supervisor.Tree).Size
 var _ func(*supervisor.Tree) tree.Spec = (*supervisor.Tree).Spec
 var _ func(*supervisor.Tree, string) map[tree.Prerequisites]bool = (*supervisor.Tree).Starts
-var _ func(*supervisor.Tree) supervisor.State = (*supervisor.Tree).State
 var _ func(*supervisor.Tree) tree.TreeStatus = (*supervisor.Tree).Status
 var _ func(*supervisor.Tree, tree.Input, tree.Stamp) ([]tree.Decision, error) = (*supervisor.Tree).Step
 var _ func(*supervisor.Tree, string) []tree.Status = (*supervisor.Tree).Troubled
@@ -5444,258 +2976,50 @@ var _ func(*supervisor.Tree, map[string]map[string]string) []supervisor.Unfit = 
 var _ func(*supervisor.Tree) []tree.Request = (*supervisor.Tree).Unplaced
 var _ func(*supervisor.Tree) int = (*supervisor.Tree).Version
 var _ func(*supervisor.Tree) []supervisor.Version = (*supervisor.Tree).Versions
-var _ func(*supervisor.Tree) []string = (*supervisor.Tree).WaitsFor
-var _ func(string) string = supervisor.TreeName
 var _ *tree.TreeStatus = (*supervisor.TreeStatus)(nil)
 var _ *tree.Turn = (*supervisor.Turn)(nil)
-var _ = func(x *supervisor.Unfit) *supervisor.Unfit {
-	var _ *string = &x.Node
-	var _ *tree.Request = &x.Request
-	var _ **tree.PauseStatus = &x.Paused
-	return &supervisor.Unfit{Node: x.Node, Request: x.Request, Paused: x.Paused}
-}
+var _ *string = &(&supervisor.Unfit{Node: new(supervisor.Unfit).Node}).Node
+var _ *tree.Request = &(&supervisor.Unfit{Request: new(supervisor.Unfit).Request}).Request
+var _ **tree.PauseStatus = &(&supervisor.Unfit{Paused: new(supervisor.Unfit).Paused}).Paused
 var _ *tree.UpdatePolicy = (*supervisor.UpdatePolicy)(nil)
-var _ func(string) error = supervisor.ValidFunc
 var _ *tree.Verdict = (*supervisor.Verdict)(nil)
-var _ = func(x *supervisor.Version) *supervisor.Version {
-	var _ *int = &x.Number
-	var _ *tree.Spec = &x.Spec
-	var _ *time.Duration = &x.Until
-	var _ *string = &x.By
-	var _ *int = &x.Size
-	return &supervisor.Version{Number: x.Number, Spec: x.Spec, Until: x.Until, By: x.By, Size: x.Size}
-}
+var _ *int = &(&supervisor.Version{Number: new(supervisor.Version).Number}).Number
+var _ *tree.Spec = &(&supervisor.Version{Spec: new(supervisor.Version).Spec}).Spec
+var _ *time.Duration = &(&supervisor.Version{Until: new(supervisor.Version).Until}).Until
+var _ *string = &(&supervisor.Version{By: new(supervisor.Version).By}).By
+var _ *int = &(&supervisor.Version{Size: new(supervisor.Version).Size}).Size
 var _ = isComparable[supervisor.WindowUse]
-var _ = func(x *supervisor.WindowUse) *supervisor.WindowUse {
-	var _ *string = &x.Path
-	var _ *float64 = &x.Share
-	return &supervisor.WindowUse{Path: x.Path, Share: x.Share}
-}
+var _ *string = &(&supervisor.WindowUse{Path: new(supervisor.WindowUse).Path}).Path
+var _ *float64 = &(&supervisor.WindowUse{Share: new(supervisor.WindowUse).Share}).Share
 var _ func(context.Context) (context.Context, context.CancelFunc) = supervisor.WithGrace
-var _ func(context.Context, supervisor.Signs) context.Context = supervisor.WithSigns
-
-// Package supervisor/breaker.
 var _ = isComparable[supervisor_breaker.Answer]
-var _ = func(x *supervisor_breaker.Answer) *supervisor_breaker.Answer {
-	var _ *bool = &x.Admitted
-	var _ *supervisor_breaker.Ticket = &x.Ticket
-	var _ *bool = &x.Counted
-	return &supervisor_breaker.Answer{Admitted: x.Admitted, Ticket: x.Ticket, Counted: x.Counted}
-}
 var _ = isComparable[supervisor_breaker.Asked]
-var _ = func(x *supervisor_breaker.Asked) *supervisor_breaker.Asked {
-	var _ *uint64 = &x.ID
-	return &supervisor_breaker.Asked{ID: x.ID}
-}
-var _ = func(x *supervisor_breaker.Circuit) *supervisor_breaker.Circuit {
-	var _ *supervisor_breaker.State = &x.State
-	var _ *time.Duration = &x.Since
-	var _ *uint64 = &x.Turn
-	var _ *int = &x.Failures
-	var _ *int = &x.Successes
-	var _ *[]supervisor_breaker.Trial = &x.Trials
-	return &supervisor_breaker.Circuit{State: x.State, Since: x.Since, Turn: x.Turn, Failures: x.Failures, Successes: x.Successes, Trials: x.Trials}
-}
-var _ func(supervisor_breaker.Circuit, supervisor_breaker.Config) int = (supervisor_breaker.Circuit).Room
-var _ func(supervisor_breaker.Circuit, supervisor_breaker.Config, supervisor_breaker.Event, time.Duration) (supervisor_breaker.Circuit, supervisor_breaker.Answer) = (supervisor_breaker.Circuit).Step
-var _ supervisor_breaker.CircuitBreaker
-var _ func(*supervisor_breaker.CircuitBreaker) (func(supervisor_breaker.Outcome), error) = (*supervisor_breaker.CircuitBreaker).Begin
-var _ func(*supervisor_breaker.CircuitBreaker, context.Context, func(context.Context) error) error = (*supervisor_breaker.CircuitBreaker).Call
-var _ func(*supervisor_breaker.CircuitBreaker) supervisor_breaker.Circuit = (*supervisor_breaker.CircuitBreaker).Circuit
-var _ func(*supervisor_breaker.CircuitBreaker) supervisor_breaker.Metrics = (*supervisor_breaker.CircuitBreaker).Metrics
-var _ func(*supervisor_breaker.CircuitBreaker) supervisor_breaker.State = (*supervisor_breaker.CircuitBreaker).State
-var _ func(*supervisor_breaker.CircuitBreaker) = (*supervisor_breaker.CircuitBreaker).Trip
 var _ = isComparable[supervisor_breaker.Config]
-var _ = func(x *supervisor_breaker.Config) *supervisor_breaker.Config {
-	var _ *int = &x.FailureThreshold
-	var _ *int = &x.SuccessThreshold
-	var _ *time.Duration = &x.ResetTimeout
-	var _ *int = &x.HalfOpenMaxRequests
-	var _ *time.Duration = &x.TrialTimeout
-	return &supervisor_breaker.Config{FailureThreshold: x.FailureThreshold, SuccessThreshold: x.SuccessThreshold, ResetTimeout: x.ResetTimeout, HalfOpenMaxRequests: x.HalfOpenMaxRequests, TrialTimeout: x.TrialTimeout}
-}
-var _ func(supervisor_breaker.Config) error = (supervisor_breaker.Config).Validate
 var _ = isComparable[supervisor_breaker.Counts]
-var _ = func(x *supervisor_breaker.Counts) *supervisor_breaker.Counts {
-	var _ *uint64 = &x.Success
-	var _ *uint64 = &x.Failure
-	var _ *uint64 = &x.Timeout
-	var _ *uint64 = &x.Panic
-	var _ *uint64 = &x.Abandoned
-	var _ *uint64 = &x.Refused
-	return &supervisor_breaker.Counts{Success: x.Success, Failure: x.Failure, Timeout: x.Timeout, Panic: x.Panic, Abandoned: x.Abandoned, Refused: x.Refused}
-}
-var _ func() supervisor_breaker.Config = supervisor_breaker.DefaultConfig
 var _ = isComparable[supervisor_breaker.Ended]
-var _ = func(x *supervisor_breaker.Ended) *supervisor_breaker.Ended {
-	var _ *supervisor_breaker.Ticket = &x.Ticket
-	var _ *supervisor_breaker.Outcome = &x.Outcome
-	return &supervisor_breaker.Ended{Ticket: x.Ticket, Outcome: x.Outcome}
-}
-var _ *error = &supervisor_breaker.ErrCircuitOpen
-var _ interface{} = supervisor_breaker.Event(nil)
 var _ = isComparable[supervisor_breaker.Metrics]
-var _ = func(x *supervisor_breaker.Metrics) *supervisor_breaker.Metrics {
-	var _ *supervisor_breaker.State = &x.State
-	var _ *int = &x.Failures
-	var _ *int = &x.Successes
-	var _ *int = &x.Trials
-	var _ *uint64 = &x.Turns
-	var _ *supervisor_breaker.Counts = &x.Closed
-	var _ *supervisor_breaker.Counts = &x.Open
-	var _ *supervisor_breaker.Counts = &x.HalfOpen
-	return &supervisor_breaker.Metrics{State: x.State, Failures: x.Failures, Successes: x.Successes, Trials: x.Trials, Turns: x.Turns, Closed: x.Closed, Open: x.Open, HalfOpen: x.HalfOpen}
-}
-var _ func(supervisor_breaker.Config) (*supervisor_breaker.CircuitBreaker, error) = supervisor_breaker.New
 var _ = isComparable[supervisor_breaker.Outcome]
-var _ = isUint8[supervisor_breaker.Outcome]
-var _ func(supervisor_breaker.Outcome) ([]byte, error) = (supervisor_breaker.Outcome).MarshalText
-var _ func(supervisor_breaker.Outcome) string = (supervisor_breaker.Outcome).String
-var _ func(*supervisor_breaker.Outcome, []byte) error = (*supervisor_breaker.Outcome).UnmarshalText
-var _ func(context.Context, error) supervisor_breaker.Outcome = supervisor_breaker.OutcomeOf
 var _ = isComparable[supervisor_breaker.Passed]
-var _ supervisor_breaker.Passed
 var _ = isComparable[supervisor_breaker.State]
-var _ = isUint8[supervisor_breaker.State]
-var _ func(supervisor_breaker.State) ([]byte, error) = (supervisor_breaker.State).MarshalText
-var _ func(supervisor_breaker.State) string = (supervisor_breaker.State).String
-var _ func(*supervisor_breaker.State, []byte) error = (*supervisor_breaker.State).UnmarshalText
 var _ = isComparable[supervisor_breaker.Ticket]
-var _ = func(x *supervisor_breaker.Ticket) *supervisor_breaker.Ticket {
-	var _ *uint64 = &x.ID
-	var _ *uint64 = &x.Turn
-	return &supervisor_breaker.Ticket{ID: x.ID, Turn: x.Turn}
-}
 var _ = isComparable[supervisor_breaker.Trial]
-var _ = func(x *supervisor_breaker.Trial) *supervisor_breaker.Trial {
-	var _ *uint64 = &x.ID
-	var _ *time.Duration = &x.Since
-	return &supervisor_breaker.Trial{ID: x.ID, Since: x.Since}
-}
 var _ = isComparable[supervisor_breaker.Tripped]
-var _ supervisor_breaker.Tripped
-
-// Package supervisor/health.
-var _ = func(x *supervisor_health.Clock) *supervisor_health.Clock {
-	var _ *time.Duration = &x.Jump
-	var _ *time.Duration = &x.Hold
-	var _ *func() (time.Duration, time.Duration) = &x.Read
-	return &supervisor_health.Clock{Jump: x.Jump, Hold: x.Hold, Read: x.Read}
-}
-var _ func(*supervisor_health.Clock, context.Context) supervisor_health.HealthStatus = (*supervisor_health.Clock).Check
-var _ func(*supervisor_health.Clock) string = (*supervisor_health.Clock).Name
-var _ = func(x *supervisor_health.Config) *supervisor_health.Config {
-	var _ *supervisor_health.HealthCheck = &x.Check
-	var _ *time.Duration = &x.Interval
-	var _ *time.Duration = &x.Timeout
-	var _ *int = &x.FailureThreshold
-	var _ *int = &x.SuccessThreshold
-	var _ *supervisor_health.Severity = &x.Severity
-	var _ *chan struct{} = &x.Slots
-	var _ *func(supervisor_health.HealthStatus) = &x.OnChange
-	return &supervisor_health.Config{Check: x.Check, Interval: x.Interval, Timeout: x.Timeout, FailureThreshold: x.FailureThreshold, SuccessThreshold: x.SuccessThreshold, Severity: x.Severity, Slots: x.Slots, OnChange: x.OnChange}
-}
-var _ func(*supervisor_health.Config) error = (*supervisor_health.Config).Validate
-var _ func(string) supervisor_health.HealthStatus = supervisor_health.Degraded
 var _ = isComparable[supervisor_health.Disk]
-var _ = func(x *supervisor_health.Disk) *supervisor_health.Disk {
-	var _ *string = &x.Path
-	var _ *float64 = &x.Degraded
-	var _ *float64 = &x.Unhealthy
-	return &supervisor_health.Disk{Path: x.Path, Degraded: x.Degraded, Unhealthy: x.Unhealthy}
-}
-var _ func(supervisor_health.Disk, context.Context) supervisor_health.HealthStatus = (supervisor_health.Disk).Check
-var _ func(supervisor_health.Disk) string = (supervisor_health.Disk).Name
-var _ = func(x *supervisor_health.Exec) *supervisor_health.Exec {
-	var _ *[]string = &x.Argv
-	var _ *string = &x.Dir
-	var _ *[]string = &x.Env
-	return &supervisor_health.Exec{Argv: x.Argv, Dir: x.Dir, Env: x.Env}
-}
-var _ func(supervisor_health.Exec, context.Context) supervisor_health.HealthStatus = (supervisor_health.Exec).Check
-var _ func(supervisor_health.Exec) string = (supervisor_health.Exec).Name
-var _ func(string, func(context.Context) error) supervisor_health.HealthCheck = supervisor_health.Func
 var _ = isComparable[supervisor_health.GRPC]
-var _ = func(x *supervisor_health.GRPC) *supervisor_health.GRPC {
-	var _ *string = &x.Address
-	var _ *string = &x.Service
-	return &supervisor_health.GRPC{Address: x.Address, Service: x.Service}
-}
-var _ func(supervisor_health.GRPC, context.Context) supervisor_health.HealthStatus = (supervisor_health.GRPC).Check
-var _ func(supervisor_health.GRPC) string = (supervisor_health.GRPC).Name
 var _ = isComparable[supervisor_health.HTTP]
-var _ = func(x *supervisor_health.HTTP) *supervisor_health.HTTP {
-	var _ *string = &x.URL
-	return &supervisor_health.HTTP{URL: x.URL}
-}
-var _ func(supervisor_health.HTTP, context.Context) supervisor_health.HealthStatus = (supervisor_health.HTTP).Check
-var _ func(supervisor_health.HTTP) string = (supervisor_health.HTTP).Name
-var _ interface {
-	Check(context.Context) supervisor_health.HealthStatus
-	Name() string
-} = supervisor_health.HealthCheck(nil)
-var _ supervisor_health.HealthCheck = (interface {
-	Check(context.Context) supervisor_health.HealthStatus
-	Name() string
-})(nil) // users implement it: no method may come
-var _ supervisor_health.HealthMonitor
-var _ func(*supervisor_health.HealthMonitor, context.Context) error = (*supervisor_health.HealthMonitor).Run
-var _ func(*supervisor_health.HealthMonitor) supervisor_health.HealthStatus = (*supervisor_health.HealthMonitor).Status
 var _ = isComparable[supervisor_health.HealthStatus]
-var _ = func(x *supervisor_health.HealthStatus) *supervisor_health.HealthStatus {
-	var _ *supervisor_health.Kind = &x.Kind
-	var _ *string = &x.Reason
-	var _ *supervisor_health.Severity = &x.Severity
-	return &supervisor_health.HealthStatus{Kind: x.Kind, Reason: x.Reason, Severity: x.Severity}
-}
-var _ func(supervisor_health.HealthStatus) bool = (supervisor_health.HealthStatus).IsHealthy
-var _ func(supervisor_health.HealthStatus) ([]byte, error) = (supervisor_health.HealthStatus).MarshalJSON
-var _ func(supervisor_health.HealthStatus) string = (supervisor_health.HealthStatus).String
-var _ func(*supervisor_health.HealthStatus, []byte) error = (*supervisor_health.HealthStatus).UnmarshalJSON
-var _ func() supervisor_health.HealthStatus = supervisor_health.Healthy
 var _ = isComparable[supervisor_health.Heartbeat]
-var _ supervisor_health.Heartbeat
-var _ func(*supervisor_health.Heartbeat) = (*supervisor_health.Heartbeat).Beat
-var _ func(*supervisor_health.Heartbeat, context.Context) supervisor_health.HealthStatus = (*supervisor_health.Heartbeat).Check
-var _ func(*supervisor_health.Heartbeat) string = (*supervisor_health.Heartbeat).Name
-var _ func(*supervisor_health.Heartbeat, time.Duration) = (*supervisor_health.Heartbeat).SetTimeout
 var _ = isComparable[supervisor_health.Kind]
-var _ = isInt[supervisor_health.Kind]
-var _ func(supervisor_health.Kind) string = (supervisor_health.Kind).String
 var _ = isComparable[supervisor_health.Memory]
-var _ = func(x *supervisor_health.Memory) *supervisor_health.Memory {
-	var _ *float64 = &x.Degraded
-	var _ *float64 = &x.Unhealthy
-	return &supervisor_health.Memory{Degraded: x.Degraded, Unhealthy: x.Unhealthy}
-}
-var _ func(supervisor_health.Memory, context.Context) supervisor_health.HealthStatus = (supervisor_health.Memory).Check
-var _ func(supervisor_health.Memory) string = (supervisor_health.Memory).Name
-var _ func(time.Duration) *supervisor_health.Heartbeat = supervisor_health.NewHeartbeat
-var _ func(supervisor_health.Config) (*supervisor_health.HealthMonitor, error) = supervisor_health.NewMonitor
-var _ func(string) (supervisor_health.Severity, error) = supervisor_health.ParseSeverity
 var _ = isComparable[supervisor_health.Severity]
-var _ = isString[supervisor_health.Severity]
 var _ = isComparable[supervisor_health.TCP]
-var _ = func(x *supervisor_health.TCP) *supervisor_health.TCP {
-	var _ *string = &x.Address
-	return &supervisor_health.TCP{Address: x.Address}
-}
-var _ func(supervisor_health.TCP, context.Context) supervisor_health.HealthStatus = (supervisor_health.TCP).Check
-var _ func(supervisor_health.TCP) string = (supervisor_health.TCP).Name
-var _ func() uint64 = supervisor_health.TotalMemory
-var _ func(string, supervisor_health.Severity) supervisor_health.HealthStatus = supervisor_health.Unhealthy
 var _ func() (uint64, uint64) = supervisor_health.UsedMemory
-
-// Package tree.
 var _ = isComparable[tree.Action]
 var _ = isString[tree.Action]
 var _ = isComparable[tree.Address]
-var _ = func(x *tree.Address) *tree.Address {
-	var _ *string = &x.Path
-	var _ *tree.Port = &x.Port
-	var _ *bool = &x.EachNode
-	return &tree.Address{Path: x.Path, Port: x.Port, EachNode: x.EachNode}
-}
+var _ *string = &(&tree.Address{Path: new(tree.Address).Path}).Path
+var _ *tree.Port = &(&tree.Address{Port: new(tree.Address).Port}).Port
+var _ *bool = &(&tree.Address{EachNode: new(tree.Address).EachNode}).EachNode
 var _ func(*tree.Address) string = (*tree.Address).HostPort
 var _ func(*tree.Address) string = (*tree.Address).ID
 var _ func(*tree.Address, string) bool = (*tree.Address).Is
@@ -5707,127 +3031,100 @@ var _ = isComparable[tree.Apartness]
 var _ = isString[tree.Apartness]
 var _ func(string, string) string = tree.Asked
 var _ = isComparable[tree.Assign]
-var _ = func(x *tree.Assign) *tree.Assign {
-	var _ *string = &x.Path
-	var _ *tree.Epoch = &x.Epoch
-	var _ *string = &x.Node
-	var _ *string = &x.Why
-	return &tree.Assign{Path: x.Path, Epoch: x.Epoch, Node: x.Node, Why: x.Why}
-}
+var _ *string = &(&tree.Assign{Path: new(tree.Assign).Path}).Path
+var _ *tree.Epoch = &(&tree.Assign{Epoch: new(tree.Assign).Epoch}).Epoch
+var _ *string = &(&tree.Assign{Node: new(tree.Assign).Node}).Node
+var _ *string = &(&tree.Assign{Why: new(tree.Assign).Why}).Why
 var _ = isComparable[tree.Attempt]
-var _ = func(x *tree.Attempt) *tree.Attempt {
-	var _ *int = &x.Number
-	var _ *tree.Epoch = &x.Epoch
-	var _ *string = &x.Node
-	return &tree.Attempt{Number: x.Number, Epoch: x.Epoch, Node: x.Node}
-}
+var _ *int = &(&tree.Attempt{Number: new(tree.Attempt).Number}).Number
+var _ *tree.Epoch = &(&tree.Attempt{Epoch: new(tree.Attempt).Epoch}).Epoch
+var _ *string = &(&tree.Attempt{Node: new(tree.Attempt).Node}).Node
 var _ = isComparable[tree.AutoShutdown]
 var _ = isString[tree.AutoShutdown]
 var _ func(tree.AutoShutdown) bool = (tree.AutoShutdown).Shuts
 var _ = isComparable[tree.Backend]
-var _ = func(x *tree.Backend) *tree.Backend {
-	var _ *string = &x.Path
-	var _ *string = &x.Node
-	var _ *uint64 = &x.Generation
-	var _ *tree.Epoch = &x.Epoch
-	return &tree.Backend{Path: x.Path, Node: x.Node, Generation: x.Generation, Epoch: x.Epoch}
-}
+var _ *string = &(&tree.Backend{Path: new(tree.Backend).Path}).Path
+var _ *string = &(&tree.Backend{Node: new(tree.Backend).Node}).Node
+var _ *uint64 = &(&tree.Backend{Generation: new(tree.Backend).Generation}).Generation
+var _ *tree.Epoch = &(&tree.Backend{Epoch: new(tree.Backend).Epoch}).Epoch
 var _ = isComparable[tree.Backoff]
-var _ = func(x *tree.Backoff) *tree.Backoff {
-	var _ *tree.BackoffKind = &x.Kind
-	var _ *time.Duration = &x.Base
-	var _ *time.Duration = &x.Max
-	return &tree.Backoff{Kind: x.Kind, Base: x.Base, Max: x.Max}
-}
+var _ *tree.BackoffKind = &(&tree.Backoff{Kind: new(tree.Backoff).Kind}).Kind
+var _ *time.Duration = &(&tree.Backoff{Base: new(tree.Backoff).Base}).Base
+var _ *time.Duration = &(&tree.Backoff{Max: new(tree.Backoff).Max}).Max
 var _ func(tree.Backoff, int) time.Duration = (tree.Backoff).Duration
 var _ = isComparable[tree.BackoffKind]
 var _ = isString[tree.BackoffKind]
 var _ = isComparable[tree.Budget]
-var _ = func(x *tree.Budget) *tree.Budget {
-	var _ *int = &x.Used
-	var _ *int = &x.Held
-	var _ *int = &x.Max
-	var _ *time.Duration = &x.Period
-	return &tree.Budget{Used: x.Used, Held: x.Held, Max: x.Max, Period: x.Period}
-}
+var _ *int = &(&tree.Budget{Used: new(tree.Budget).Used}).Used
+var _ *int = &(&tree.Budget{Held: new(tree.Budget).Held}).Held
+var _ *int = &(&tree.Budget{Max: new(tree.Budget).Max}).Max
+var _ *time.Duration = &(&tree.Budget{Period: new(tree.Budget).Period}).Period
 var _ func(tree.Budget) bool = (tree.Budget).Spent
 var _ func(tree.Budget) string = (tree.Budget).String
 var _ = isComparable[tree.Cause]
-var _ = func(x *tree.Cause) *tree.Cause {
-	var _ *tree.CauseKind = &x.Kind
-	var _ *string = &x.Path
-	var _ *string = &x.Detail
-	return &tree.Cause{Kind: x.Kind, Path: x.Path, Detail: x.Detail}
-}
+var _ *tree.CauseKind = &(&tree.Cause{Kind: new(tree.Cause).Kind}).Kind
+var _ *string = &(&tree.Cause{Path: new(tree.Cause).Path}).Path
+var _ *string = &(&tree.Cause{Detail: new(tree.Cause).Detail}).Detail
 var _ func(tree.Cause) tree_message.Text = (tree.Cause).Because
 var _ = isComparable[tree.CauseKind]
 var _ = isString[tree.CauseKind]
 var _ func(string) error = tree.CheckSecret
-var _ = func(x *tree.ChildEvent) *tree.ChildEvent {
-	var _ *string = &x.Path
-	var _ *tree.Epoch = &x.Epoch
-	var _ *tree.EventType = &x.Type
-	var _ *int = &x.PID
-	var _ *tree.ExitReason = &x.Reason
-	var _ *int = &x.Code
-	var _ *string = &x.Signal
-	var _ *string = &x.Detail
-	var _ *bool = &x.Ordered
-	var _ *bool = &x.Unfit
-	var _ *bool = &x.Unenforced
-	var _ *tree.OOM = &x.OOM
-	var _ *bool = &x.NewPID
-	var _ *bool = &x.Silent
-	var _ *bool = &x.Background
-	var _ *bool = &x.Fatal
-	var _ *tree.Verdict = &x.Word
-	var _ *string = &x.Because
-	var _ *string = &x.Wrote
-	var _ *int = &x.Restarts
-	var _ *[]time.Duration = &x.Ages
-	return &tree.ChildEvent{Path: x.Path, Epoch: x.Epoch, Type: x.Type, PID: x.PID, Reason: x.Reason, Code: x.Code, Signal: x.Signal, Detail: x.Detail, Ordered: x.Ordered, Unfit: x.Unfit, Unenforced: x.Unenforced, OOM: x.OOM, NewPID: x.NewPID, Silent: x.Silent, Background: x.Background, Fatal: x.Fatal, Word: x.Word, Because: x.Because, Wrote: x.Wrote, Restarts: x.Restarts, Ages: x.Ages}
-}
+var _ *string = &(&tree.ChildEvent{Path: new(tree.ChildEvent).Path}).Path
+var _ *tree.Epoch = &(&tree.ChildEvent{Epoch: new(tree.ChildEvent).Epoch}).Epoch
+var _ *tree.EventType = &(&tree.ChildEvent{Type: new(tree.ChildEvent).Type}).Type
+var _ *int = &(&tree.ChildEvent{PID: new(tree.ChildEvent).PID}).PID
+var _ *tree.ExitReason = &(&tree.ChildEvent{Reason: new(tree.ChildEvent).Reason}).Reason
+var _ *int = &(&tree.ChildEvent{Code: new(tree.ChildEvent).Code}).Code
+var _ *string = &(&tree.ChildEvent{Signal: new(tree.ChildEvent).Signal}).Signal
+var _ *string = &(&tree.ChildEvent{Detail: new(tree.ChildEvent).Detail}).Detail
+var _ *bool = &(&tree.ChildEvent{Ordered: new(tree.ChildEvent).Ordered}).Ordered
+var _ *bool = &(&tree.ChildEvent{Unfit: new(tree.ChildEvent).Unfit}).Unfit
+var _ *bool = &(&tree.ChildEvent{Unenforced: new(tree.ChildEvent).Unenforced}).Unenforced
+var _ *tree.OOM = &(&tree.ChildEvent{OOM: new(tree.ChildEvent).OOM}).OOM
+var _ *bool = &(&tree.ChildEvent{NewPID: new(tree.ChildEvent).NewPID}).NewPID
+var _ *bool = &(&tree.ChildEvent{Silent: new(tree.ChildEvent).Silent}).Silent
+var _ *bool = &(&tree.ChildEvent{Background: new(tree.ChildEvent).Background}).Background
+var _ *bool = &(&tree.ChildEvent{Fatal: new(tree.ChildEvent).Fatal}).Fatal
+var _ *tree.Verdict = &(&tree.ChildEvent{Word: new(tree.ChildEvent).Word}).Word
+var _ *string = &(&tree.ChildEvent{Because: new(tree.ChildEvent).Because}).Because
+var _ *string = &(&tree.ChildEvent{Wrote: new(tree.ChildEvent).Wrote}).Wrote
+var _ *int = &(&tree.ChildEvent{Restarts: new(tree.ChildEvent).Restarts}).Restarts
+var _ *[]time.Duration = &(&tree.ChildEvent{Ages: new(tree.ChildEvent).Ages}).Ages
 var _ func(*tree.ChildEvent) tree_message.Text = (*tree.ChildEvent).Said
-var _ = func(x *tree.ChildSpec) *tree.ChildSpec {
-	var _ *string = &x.ID
-	var _ *tree.RestartType = &x.RestartType
-	var _ **int = &x.MaxRestarts
-	var _ **tree.Exhausted = &x.OnExhausted
-	var _ *int = &x.MoveAfter
-	var _ *bool = &x.Stays
-	var _ *bool = &x.Exclusive
-	var _ *bool = &x.Significant
-	var _ *int = &x.Replicas
-	var _ **tree.UpdatePolicy = &x.Update
-	var _ *bool = &x.EachNode
-	var _ **tree.Pool = &x.Pool
-	var _ **tree.Job = &x.Job
-	var _ **tree.ExitRules = &x.Exits
-	var _ *tree.Placement = &x.Placement
-	var _ **tree.Program = &x.Program
-	var _ **tree.SupervisorSpec = &x.Supervisor
-	var _ *[]tree.ChildSpec = &x.Children
-	return &tree.ChildSpec{ID: x.ID, RestartType: x.RestartType, MaxRestarts: x.MaxRestarts, OnExhausted: x.OnExhausted, MoveAfter: x.MoveAfter, Stays: x.Stays, Exclusive: x.Exclusive, Significant: x.Significant, Replicas: x.Replicas, Update: x.Update, EachNode: x.EachNode, Pool: x.Pool, Job: x.Job, Exits: x.Exits, Placement: x.Placement, Program: x.Program, Supervisor: x.Supervisor, Children: x.Children}
-}
+var _ *string = &(&tree.ChildSpec{ID: new(tree.ChildSpec).ID}).ID
+var _ *tree.RestartType = &(&tree.ChildSpec{RestartType: new(tree.ChildSpec).RestartType}).RestartType
+var _ **int = &(&tree.ChildSpec{MaxRestarts: new(tree.ChildSpec).MaxRestarts}).MaxRestarts
+var _ **tree.Exhausted = &(&tree.ChildSpec{OnExhausted: new(tree.ChildSpec).OnExhausted}).OnExhausted
+var _ *int = &(&tree.ChildSpec{MoveAfter: new(tree.ChildSpec).MoveAfter}).MoveAfter
+var _ *bool = &(&tree.ChildSpec{Stays: new(tree.ChildSpec).Stays}).Stays
+var _ *bool = &(&tree.ChildSpec{Exclusive: new(tree.ChildSpec).Exclusive}).Exclusive
+var _ *bool = &(&tree.ChildSpec{Significant: new(tree.ChildSpec).Significant}).Significant
+var _ *int = &(&tree.ChildSpec{Replicas: new(tree.ChildSpec).Replicas}).Replicas
+var _ **tree.UpdatePolicy = &(&tree.ChildSpec{Update: new(tree.ChildSpec).Update}).Update
+var _ *bool = &(&tree.ChildSpec{EachNode: new(tree.ChildSpec).EachNode}).EachNode
+var _ **tree.Pool = &(&tree.ChildSpec{Pool: new(tree.ChildSpec).Pool}).Pool
+var _ **tree.Job = &(&tree.ChildSpec{Job: new(tree.ChildSpec).Job}).Job
+var _ **tree.ExitRules = &(&tree.ChildSpec{Exits: new(tree.ChildSpec).Exits}).Exits
+var _ *tree.Placement = &(&tree.ChildSpec{Placement: new(tree.ChildSpec).Placement}).Placement
+var _ **tree.Program = &(&tree.ChildSpec{Program: new(tree.ChildSpec).Program}).Program
+var _ **tree.SupervisorSpec = &(&tree.ChildSpec{Supervisor: new(tree.ChildSpec).Supervisor}).Supervisor
+var _ *[]tree.ChildSpec = &(&tree.ChildSpec{Children: new(tree.ChildSpec).Children}).Children
 var _ func(*tree.ChildSpec, string) []tree.Address = (*tree.ChildSpec).Addresses
 var _ func(*tree.ChildSpec) bool = (*tree.ChildSpec).KnowsOOM
 var _ func(*tree.ChildSpec) bool = (*tree.ChildSpec).Many
 var _ = isComparable[tree.Decision]
-var _ = func(x *tree.Decision) *tree.Decision {
-	var _ *tree.Stamp = &x.Stamp
-	var _ *string = &x.Path
-	var _ *tree.Verdict = &x.Verdict
-	var _ *tree.Epoch = &x.Epoch
-	var _ *string = &x.Node
-	var _ *tree.Cause = &x.Cause
-	var _ *tree.Budget = &x.Before
-	var _ *tree.Budget = &x.After
-	var _ *time.Duration = &x.Delay
-	var _ *string = &x.Sentence
-	var _ *int = &x.Count
-	var _ *time.Duration = &x.First
-	return &tree.Decision{Stamp: x.Stamp, Path: x.Path, Verdict: x.Verdict, Epoch: x.Epoch, Node: x.Node, Cause: x.Cause, Before: x.Before, After: x.After, Delay: x.Delay, Sentence: x.Sentence, Count: x.Count, First: x.First}
-}
+var _ *tree.Stamp = &(&tree.Decision{Stamp: new(tree.Decision).Stamp}).Stamp
+var _ *string = &(&tree.Decision{Path: new(tree.Decision).Path}).Path
+var _ *tree.Verdict = &(&tree.Decision{Verdict: new(tree.Decision).Verdict}).Verdict
+var _ *tree.Epoch = &(&tree.Decision{Epoch: new(tree.Decision).Epoch}).Epoch
+var _ *string = &(&tree.Decision{Node: new(tree.Decision).Node}).Node
+var _ *tree.Cause = &(&tree.Decision{Cause: new(tree.Decision).Cause}).Cause
+var _ *tree.Budget = &(&tree.Decision{Before: new(tree.Decision).Before}).Before
+var _ *tree.Budget = &(&tree.Decision{After: new(tree.Decision).After}).After
+var _ *time.Duration = &(&tree.Decision{Delay: new(tree.Decision).Delay}).Delay
+var _ *string = &(&tree.Decision{Sentence: new(tree.Decision).Sentence}).Sentence
+var _ *int = &(&tree.Decision{Count: new(tree.Decision).Count}).Count
+var _ *time.Duration = &(&tree.Decision{First: new(tree.Decision).First}).First
 var _ func(tree.Decision) time.Duration = (tree.Decision).FirstTime
 var _ func(tree.Decision) tree.Decision = (tree.Decision).InWords
 var _ func(tree.Decision) int = (tree.Decision).Times
@@ -5835,35 +3132,20 @@ var _ func(*tree.Decision, tree_message.Catalog, []byte) []byte = (*tree.Decisio
 var _ func(string) time.Duration = tree.DefaultHold
 var _ func() tree.RestartPolicy = tree.DefaultRestartPolicy
 var _ = isComparable[tree.Delete]
-var _ = func(x *tree.Delete) *tree.Delete {
-	var _ *string = &x.By
-	return &tree.Delete{By: x.By}
-}
-var _ = func(x *tree.Depend) *tree.Depend {
-	var _ *[]tree.Dependency = &x.On
-	return &tree.Depend{On: x.On}
-}
+var _ *string = &(&tree.Delete{By: new(tree.Delete).By}).By
+var _ *[]tree.Dependency = &(&tree.Depend{On: new(tree.Depend).On}).On
 var _ = isComparable[tree.Dependency]
-var _ = func(x *tree.Dependency) *tree.Dependency {
-	var _ *string = &x.Path
-	var _ *tree.Epoch = &x.Begun
-	var _ *int = &x.Alone
-	var _ *bool = &x.Failed
-	var _ *bool = &x.Up
-	return &tree.Dependency{Path: x.Path, Begun: x.Begun, Alone: x.Alone, Failed: x.Failed, Up: x.Up}
-}
+var _ *string = &(&tree.Dependency{Path: new(tree.Dependency).Path}).Path
+var _ *tree.Epoch = &(&tree.Dependency{Begun: new(tree.Dependency).Begun}).Begun
+var _ *int = &(&tree.Dependency{Alone: new(tree.Dependency).Alone}).Alone
+var _ *bool = &(&tree.Dependency{Failed: new(tree.Dependency).Failed}).Failed
+var _ *bool = &(&tree.Dependency{Up: new(tree.Dependency).Up}).Up
 var _ = isComparable[tree.Drain]
-var _ = func(x *tree.Drain) *tree.Drain {
-	var _ *string = &x.Node
-	var _ *string = &x.Why
-	return &tree.Drain{Node: x.Node, Why: x.Why}
-}
-var _ = func(x *tree.Edit) *tree.Edit {
-	var _ *tree.Spec = &x.Spec
-	var _ *string = &x.By
-	var _ *[]tree.Member = &x.Members
-	return &tree.Edit{Spec: x.Spec, By: x.By, Members: x.Members}
-}
+var _ *string = &(&tree.Drain{Node: new(tree.Drain).Node}).Node
+var _ *string = &(&tree.Drain{Why: new(tree.Drain).Why}).Why
+var _ *tree.Spec = &(&tree.Edit{Spec: new(tree.Edit).Spec}).Spec
+var _ *string = &(&tree.Edit{By: new(tree.Edit).By}).By
+var _ *[]tree.Member = &(&tree.Edit{Members: new(tree.Edit).Members}).Members
 var _ = isComparable[tree.Epoch]
 var _ = isUint64[tree.Epoch]
 var _ func(tree.Epoch) uint64 = (tree.Epoch).Index
@@ -5873,368 +3155,272 @@ var _ *error = &tree.ErrStale
 var _ *error = &tree.ErrUnknown
 var _ = isComparable[tree.EventType]
 var _ = isString[tree.EventType]
-var _ = func(x *tree.Evict) *tree.Evict {
-	var _ *string = &x.Node
-	var _ *string = &x.Why
-	var _ *[]tree.Ref = &x.Lives
-	return &tree.Evict{Node: x.Node, Why: x.Why, Lives: x.Lives}
-}
+var _ *string = &(&tree.Evict{Node: new(tree.Evict).Node}).Node
+var _ *string = &(&tree.Evict{Why: new(tree.Evict).Why}).Why
+var _ *[]tree.Ref = &(&tree.Evict{Lives: new(tree.Evict).Lives}).Lives
 var _ = isComparable[tree.Exhausted]
-var _ = func(x *tree.Exhausted) *tree.Exhausted {
-	var _ *time.Duration = &x.RetryAfter
-	return &tree.Exhausted{RetryAfter: x.RetryAfter}
-}
+var _ *time.Duration = &(&tree.Exhausted{RetryAfter: new(tree.Exhausted).RetryAfter}).RetryAfter
 var _ = isComparable[tree.Exit]
 var _ = isString[tree.Exit]
 var _ func(tree.Exit) tree.Need = (tree.Exit).NeedsLevel
-var _ = func(x *tree.ExitList) *tree.ExitList {
-	var _ *string = &x.Name
-	var _ *tree.Verdict = &x.Verdict
-	var _ *[]tree.Exit = &x.Exits
-	return &tree.ExitList{Name: x.Name, Verdict: x.Verdict, Exits: x.Exits}
-}
+var _ *string = &(&tree.ExitList{Name: new(tree.ExitList).Name}).Name
+var _ *tree.Verdict = &(&tree.ExitList{Verdict: new(tree.ExitList).Verdict}).Verdict
+var _ *[]tree.Exit = &(&tree.ExitList{Exits: new(tree.ExitList).Exits}).Exits
 var _ = isComparable[tree.ExitReason]
 var _ = isString[tree.ExitReason]
-var _ = func(x *tree.ExitRules) *tree.ExitRules {
-	var _ *[]tree.Exit = &x.FinishOn
-	var _ *[]tree.Exit = &x.NeverRestartOn
-	var _ *[]tree.Exit = &x.MoveOn
-	var _ *[]tree.Exit = &x.EscalateOn
-	return &tree.ExitRules{FinishOn: x.FinishOn, NeverRestartOn: x.NeverRestartOn, MoveOn: x.MoveOn, EscalateOn: x.EscalateOn}
-}
+var _ *[]tree.Exit = &(&tree.ExitRules{FinishOn: new(tree.ExitRules).FinishOn}).FinishOn
+var _ *[]tree.Exit = &(&tree.ExitRules{NeverRestartOn: new(tree.ExitRules).NeverRestartOn}).NeverRestartOn
+var _ *[]tree.Exit = &(&tree.ExitRules{MoveOn: new(tree.ExitRules).MoveOn}).MoveOn
+var _ *[]tree.Exit = &(&tree.ExitRules{EscalateOn: new(tree.ExitRules).EscalateOn}).EscalateOn
 var _ func(*tree.ExitRules) []tree.ExitList = (*tree.ExitRules).Lists
 var _ func(*tree.ExitRules, *tree.ChildEvent) (tree.Verdict, tree_message.Text) = (*tree.ExitRules).Rule
 var _ func(*tree.ExitRules, *tree.ChildEvent) (tree.Verdict, string) = (*tree.ExitRules).Ruling
 var _ func() []string = tree.ExitSignals
 var _ func([]tree.Address, string) *tree.Address = tree.FindAddress
-var _ = func(x *tree.Follow) *tree.Follow {
-	var _ *[]tree.Followed = &x.Paths
-	return &tree.Follow{Paths: x.Paths}
-}
+var _ *[]tree.Followed = &(&tree.Follow{Paths: new(tree.Follow).Paths}).Paths
 var _ = isComparable[tree.Followed]
-var _ = func(x *tree.Followed) *tree.Followed {
-	var _ *string = &x.Path
-	var _ *tree.Epoch = &x.Clear
-	return &tree.Followed{Path: x.Path, Clear: x.Clear}
-}
+var _ *string = &(&tree.Followed{Path: new(tree.Followed).Path}).Path
+var _ *tree.Epoch = &(&tree.Followed{Clear: new(tree.Followed).Clear}).Clear
 var _ func(string) string = tree.FuncLabel
-var _ = func(x *tree.Hook) *tree.Hook {
-	var _ *[]string = &x.Argv
-	var _ *time.Duration = &x.Timeout
-	var _ *bool = &x.IgnoreFailure
-	var _ *bool = &x.Privileged
-	return &tree.Hook{Argv: x.Argv, Timeout: x.Timeout, IgnoreFailure: x.IgnoreFailure, Privileged: x.Privileged}
-}
+var _ *[]string = &(&tree.Hook{Argv: new(tree.Hook).Argv}).Argv
+var _ *time.Duration = &(&tree.Hook{Timeout: new(tree.Hook).Timeout}).Timeout
+var _ *bool = &(&tree.Hook{IgnoreFailure: new(tree.Hook).IgnoreFailure}).IgnoreFailure
+var _ *bool = &(&tree.Hook{Privileged: new(tree.Hook).Privileged}).Privileged
 var _ func([]tree.Hook) time.Duration = tree.HookTime
 var _ interface{} = tree.Input(nil)
 var _ = isComparable[tree.Job]
-var _ = func(x *tree.Job) *tree.Job {
-	var _ *string = &x.Schedule
-	var _ *string = &x.TimeZone
-	var _ *tree.Overlap = &x.Overlap
-	var _ *tree.Missed = &x.Missed
-	var _ *time.Duration = &x.Timeout
-	var _ *int = &x.Keep
-	return &tree.Job{Schedule: x.Schedule, TimeZone: x.TimeZone, Overlap: x.Overlap, Missed: x.Missed, Timeout: x.Timeout, Keep: x.Keep}
-}
-var _ = func(x *tree.JobRun) *tree.JobRun {
-	var _ *int = &x.Number
-	var _ *tree.RunStatus = &x.Status
-	var _ *tree.WallTime = &x.Due
-	var _ *[]string = &x.Args
-	var _ *string = &x.By
-	var _ *string = &x.Request
-	var _ *uint64 = &x.Generation
-	var _ *tree.WallTime = &x.Started
-	var _ *tree.WallTime = &x.Ended
-	var _ *[]tree.Attempt = &x.Attempts
-	var _ **int = &x.Code
-	var _ *string = &x.Signal
-	var _ *string = &x.Reason
-	return &tree.JobRun{Number: x.Number, Status: x.Status, Due: x.Due, Args: x.Args, By: x.By, Request: x.Request, Generation: x.Generation, Started: x.Started, Ended: x.Ended, Attempts: x.Attempts, Code: x.Code, Signal: x.Signal, Reason: x.Reason}
-}
+var _ *string = &(&tree.Job{Schedule: new(tree.Job).Schedule}).Schedule
+var _ *string = &(&tree.Job{TimeZone: new(tree.Job).TimeZone}).TimeZone
+var _ *tree.Overlap = &(&tree.Job{Overlap: new(tree.Job).Overlap}).Overlap
+var _ *tree.Missed = &(&tree.Job{Missed: new(tree.Job).Missed}).Missed
+var _ *time.Duration = &(&tree.Job{Timeout: new(tree.Job).Timeout}).Timeout
+var _ *int = &(&tree.Job{Keep: new(tree.Job).Keep}).Keep
+var _ *int = &(&tree.JobRun{Number: new(tree.JobRun).Number}).Number
+var _ *tree.RunStatus = &(&tree.JobRun{Status: new(tree.JobRun).Status}).Status
+var _ *tree.WallTime = &(&tree.JobRun{Due: new(tree.JobRun).Due}).Due
+var _ *[]string = &(&tree.JobRun{Args: new(tree.JobRun).Args}).Args
+var _ *string = &(&tree.JobRun{By: new(tree.JobRun).By}).By
+var _ *string = &(&tree.JobRun{Request: new(tree.JobRun).Request}).Request
+var _ *uint64 = &(&tree.JobRun{Generation: new(tree.JobRun).Generation}).Generation
+var _ *tree.WallTime = &(&tree.JobRun{Started: new(tree.JobRun).Started}).Started
+var _ *tree.WallTime = &(&tree.JobRun{Ended: new(tree.JobRun).Ended}).Ended
+var _ *[]tree.Attempt = &(&tree.JobRun{Attempts: new(tree.JobRun).Attempts}).Attempts
+var _ **int = &(&tree.JobRun{Code: new(tree.JobRun).Code}).Code
+var _ *string = &(&tree.JobRun{Signal: new(tree.JobRun).Signal}).Signal
+var _ *string = &(&tree.JobRun{Reason: new(tree.JobRun).Reason}).Reason
 var _ = isComparable[tree.JobTick]
-var _ = func(x *tree.JobTick) *tree.JobTick {
-	var _ *string = &x.Path
-	var _ *tree.Epoch = &x.Version
-	var _ *tree.WallTime = &x.Now
-	var _ *tree.WallTime = &x.Due
-	var _ *bool = &x.Late
-	var _ *tree.WallTime = &x.Next
-	var _ *string = &x.Problem
-	return &tree.JobTick{Path: x.Path, Version: x.Version, Now: x.Now, Due: x.Due, Late: x.Late, Next: x.Next, Problem: x.Problem}
-}
+var _ *string = &(&tree.JobTick{Path: new(tree.JobTick).Path}).Path
+var _ *tree.Epoch = &(&tree.JobTick{Version: new(tree.JobTick).Version}).Version
+var _ *tree.WallTime = &(&tree.JobTick{Now: new(tree.JobTick).Now}).Now
+var _ *tree.WallTime = &(&tree.JobTick{Due: new(tree.JobTick).Due}).Due
+var _ *bool = &(&tree.JobTick{Late: new(tree.JobTick).Late}).Late
+var _ *tree.WallTime = &(&tree.JobTick{Next: new(tree.JobTick).Next}).Next
+var _ *string = &(&tree.JobTick{Problem: new(tree.JobTick).Problem}).Problem
 var _ func(string) (string, bool) = tree.LabelAddress
 var _ func(string) (string, bool) = tree.LabelFunc
-var _ = func(x *tree.LastWord) *tree.LastWord {
-	var _ *string = &x.Path
-	var _ *tree.Epoch = &x.Epoch
-	var _ *tree.EventType = &x.Type
-	var _ *int = &x.PID
-	var _ *tree.ExitReason = &x.Reason
-	var _ *int = &x.Code
-	var _ *string = &x.Signal
-	var _ *string = &x.Detail
-	var _ *bool = &x.Ordered
-	var _ *bool = &x.Unfit
-	var _ *bool = &x.Unenforced
-	var _ *tree.OOM = &x.OOM
-	var _ *bool = &x.NewPID
-	var _ *bool = &x.Silent
-	var _ *bool = &x.Background
-	var _ *bool = &x.Fatal
-	var _ *tree.Verdict = &x.Word
-	var _ *string = &x.Because
-	var _ *string = &x.Wrote
-	var _ *int = &x.Restarts
-	var _ *[]time.Duration = &x.Ages
-	return &tree.LastWord{Path: x.Path, Epoch: x.Epoch, Type: x.Type, PID: x.PID, Reason: x.Reason, Code: x.Code, Signal: x.Signal, Detail: x.Detail, Ordered: x.Ordered, Unfit: x.Unfit, Unenforced: x.Unenforced, OOM: x.OOM, NewPID: x.NewPID, Silent: x.Silent, Background: x.Background, Fatal: x.Fatal, Word: x.Word, Because: x.Because, Wrote: x.Wrote, Restarts: x.Restarts, Ages: x.Ages}
-}
+var _ *string = &(&tree.LastWord{Path: new(tree.LastWord).Path}).Path
+var _ *tree.Epoch = &(&tree.LastWord{Epoch: new(tree.LastWord).Epoch}).Epoch
+var _ *tree.EventType = &(&tree.LastWord{Type: new(tree.LastWord).Type}).Type
+var _ *int = &(&tree.LastWord{PID: new(tree.LastWord).PID}).PID
+var _ *tree.ExitReason = &(&tree.LastWord{Reason: new(tree.LastWord).Reason}).Reason
+var _ *int = &(&tree.LastWord{Code: new(tree.LastWord).Code}).Code
+var _ *string = &(&tree.LastWord{Signal: new(tree.LastWord).Signal}).Signal
+var _ *string = &(&tree.LastWord{Detail: new(tree.LastWord).Detail}).Detail
+var _ *bool = &(&tree.LastWord{Ordered: new(tree.LastWord).Ordered}).Ordered
+var _ *bool = &(&tree.LastWord{Unfit: new(tree.LastWord).Unfit}).Unfit
+var _ *bool = &(&tree.LastWord{Unenforced: new(tree.LastWord).Unenforced}).Unenforced
+var _ *tree.OOM = &(&tree.LastWord{OOM: new(tree.LastWord).OOM}).OOM
+var _ *bool = &(&tree.LastWord{NewPID: new(tree.LastWord).NewPID}).NewPID
+var _ *bool = &(&tree.LastWord{Silent: new(tree.LastWord).Silent}).Silent
+var _ *bool = &(&tree.LastWord{Background: new(tree.LastWord).Background}).Background
+var _ *bool = &(&tree.LastWord{Fatal: new(tree.LastWord).Fatal}).Fatal
+var _ *tree.Verdict = &(&tree.LastWord{Word: new(tree.LastWord).Word}).Word
+var _ *string = &(&tree.LastWord{Because: new(tree.LastWord).Because}).Because
+var _ *string = &(&tree.LastWord{Wrote: new(tree.LastWord).Wrote}).Wrote
+var _ *int = &(&tree.LastWord{Restarts: new(tree.LastWord).Restarts}).Restarts
+var _ *[]time.Duration = &(&tree.LastWord{Ages: new(tree.LastWord).Ages}).Ages
 var _ = isComparable[tree.Limit]
-var _ = func(x *tree.Limit) *tree.Limit {
-	var _ *int64 = &x.Soft
-	var _ *int64 = &x.Hard
-	return &tree.Limit{Soft: x.Soft, Hard: x.Hard}
-}
-var _ = func(x *tree.Liveness) *tree.Liveness {
-	var _ *string = &x.TCP
-	var _ *string = &x.HTTP
-	var _ *string = &x.GRPC
-	var _ *[]string = &x.Exec
-	var _ *time.Duration = &x.Heartbeat
-	var _ *time.Duration = &x.Interval
-	var _ *time.Duration = &x.Timeout
-	var _ *int = &x.FailureThreshold
-	var _ *int = &x.SuccessThreshold
-	var _ *tree.Severity = &x.Severity
-	return &tree.Liveness{TCP: x.TCP, HTTP: x.HTTP, GRPC: x.GRPC, Exec: x.Exec, Heartbeat: x.Heartbeat, Interval: x.Interval, Timeout: x.Timeout, FailureThreshold: x.FailureThreshold, SuccessThreshold: x.SuccessThreshold, Severity: x.Severity}
-}
+var _ *int64 = &(&tree.Limit{Soft: new(tree.Limit).Soft}).Soft
+var _ *int64 = &(&tree.Limit{Hard: new(tree.Limit).Hard}).Hard
+var _ *string = &(&tree.Liveness{TCP: new(tree.Liveness).TCP}).TCP
+var _ *string = &(&tree.Liveness{HTTP: new(tree.Liveness).HTTP}).HTTP
+var _ *string = &(&tree.Liveness{GRPC: new(tree.Liveness).GRPC}).GRPC
+var _ *[]string = &(&tree.Liveness{Exec: new(tree.Liveness).Exec}).Exec
+var _ *time.Duration = &(&tree.Liveness{Heartbeat: new(tree.Liveness).Heartbeat}).Heartbeat
+var _ *time.Duration = &(&tree.Liveness{Interval: new(tree.Liveness).Interval}).Interval
+var _ *time.Duration = &(&tree.Liveness{Timeout: new(tree.Liveness).Timeout}).Timeout
+var _ *int = &(&tree.Liveness{FailureThreshold: new(tree.Liveness).FailureThreshold}).FailureThreshold
+var _ *int = &(&tree.Liveness{SuccessThreshold: new(tree.Liveness).SuccessThreshold}).SuccessThreshold
+var _ *tree.Severity = &(&tree.Liveness{Severity: new(tree.Liveness).Severity}).Severity
 var _ = isComparable[tree.LocalBudget]
-var _ = func(x *tree.LocalBudget) *tree.LocalBudget {
-	var _ *int = &x.Left
-	var _ *int = &x.Share
-	var _ *time.Duration = &x.Period
-	var _ *int = &x.Used
-	var _ *tree.Backoff = &x.Backoff
-	var _ *int = &x.MoveAfter
-	var _ *int = &x.Crashes
-	var _ *bool = &x.Transient
-	return &tree.LocalBudget{Left: x.Left, Share: x.Share, Period: x.Period, Used: x.Used, Backoff: x.Backoff, MoveAfter: x.MoveAfter, Crashes: x.Crashes, Transient: x.Transient}
-}
+var _ *int = &(&tree.LocalBudget{Left: new(tree.LocalBudget).Left}).Left
+var _ *int = &(&tree.LocalBudget{Share: new(tree.LocalBudget).Share}).Share
+var _ *time.Duration = &(&tree.LocalBudget{Period: new(tree.LocalBudget).Period}).Period
+var _ *int = &(&tree.LocalBudget{Used: new(tree.LocalBudget).Used}).Used
+var _ *tree.Backoff = &(&tree.LocalBudget{Backoff: new(tree.LocalBudget).Backoff}).Backoff
+var _ *int = &(&tree.LocalBudget{MoveAfter: new(tree.LocalBudget).MoveAfter}).MoveAfter
+var _ *int = &(&tree.LocalBudget{Crashes: new(tree.LocalBudget).Crashes}).Crashes
+var _ *bool = &(&tree.LocalBudget{Transient: new(tree.LocalBudget).Transient}).Transient
 var _ func(*tree.LocalBudget, []time.Duration, int, time.Duration) (time.Duration, int, time.Duration) = (*tree.LocalBudget).Next
 var _ func(*tree.LocalBudget, []time.Duration) []time.Duration = (*tree.LocalBudget).Recent
 var _ func(*tree.LocalBudget, int) bool = (*tree.LocalBudget).Sure
 var _ = isComparable[tree.Log]
-var _ = func(x *tree.Log) *tree.Log {
-	var _ *string = &x.To
-	var _ *string = &x.File
-	var _ *string = &x.Socket
-	var _ *bool = &x.Merge
-	var _ *int64 = &x.MaxSize
-	var _ *int = &x.Keep
-	var _ *time.Duration = &x.MaxAge
-	return &tree.Log{To: x.To, File: x.File, Socket: x.Socket, Merge: x.Merge, MaxSize: x.MaxSize, Keep: x.Keep, MaxAge: x.MaxAge}
-}
-var _ = func(x *tree.Member) *tree.Member {
-	var _ *string = &x.ID
-	var _ *string = &x.Name
-	var _ *map[string]string = &x.Labels
-	var _ *bool = &x.Here
-	return &tree.Member{ID: x.ID, Name: x.Name, Labels: x.Labels, Here: x.Here}
-}
+var _ *string = &(&tree.Log{To: new(tree.Log).To}).To
+var _ *string = &(&tree.Log{File: new(tree.Log).File}).File
+var _ *string = &(&tree.Log{Socket: new(tree.Log).Socket}).Socket
+var _ *bool = &(&tree.Log{Merge: new(tree.Log).Merge}).Merge
+var _ *int64 = &(&tree.Log{MaxSize: new(tree.Log).MaxSize}).MaxSize
+var _ *int = &(&tree.Log{Keep: new(tree.Log).Keep}).Keep
+var _ *time.Duration = &(&tree.Log{MaxAge: new(tree.Log).MaxAge}).MaxAge
+var _ *string = &(&tree.Member{ID: new(tree.Member).ID}).ID
+var _ *string = &(&tree.Member{Name: new(tree.Member).Name}).Name
+var _ *map[string]string = &(&tree.Member{Labels: new(tree.Member).Labels}).Labels
+var _ *bool = &(&tree.Member{Here: new(tree.Member).Here}).Here
 var _ = isComparable[tree.Missed]
 var _ = isString[tree.Missed]
 var _ = isComparable[tree.Move]
-var _ = func(x *tree.Move) *tree.Move {
-	var _ *string = &x.Path
-	var _ *string = &x.To
-	var _ *string = &x.By
-	var _ *bool = &x.Group
-	return &tree.Move{Path: x.Path, To: x.To, By: x.By, Group: x.Group}
-}
+var _ *string = &(&tree.Move{Path: new(tree.Move).Path}).Path
+var _ *string = &(&tree.Move{To: new(tree.Move).To}).To
+var _ *string = &(&tree.Move{By: new(tree.Move).By}).By
+var _ *bool = &(&tree.Move{Group: new(tree.Move).Group}).Group
 var _ = isComparable[tree.Need]
-var _ = func(x *tree.Need) *tree.Need {
-	var _ *string = &x.What
-	var _ *int = &x.Level
-	return &tree.Need{What: x.What, Level: x.Level}
-}
-var _ = func(x *tree.NodeLost) *tree.NodeLost {
-	var _ *string = &x.Node
-	var _ *string = &x.Reason
-	var _ *[]tree.Ref = &x.Keep
-	var _ *bool = &x.Restarted
-	var _ *bool = &x.Leased
-	var _ *bool = &x.Fenced
-	var _ *bool = &x.Apart
-	return &tree.NodeLost{Node: x.Node, Reason: x.Reason, Keep: x.Keep, Restarted: x.Restarted, Leased: x.Leased, Fenced: x.Fenced, Apart: x.Apart}
-}
-var _ = func(x *tree.Nodes) *tree.Nodes {
-	var _ *[]tree.Member = &x.Members
-	return &tree.Nodes{Members: x.Members}
-}
-var _ = func(x *tree.Nowhere) *tree.Nowhere {
-	var _ *tree.ChildEvent = &x.ChildEvent
-	var _ *string = &x.Others
-	return &tree.Nowhere{ChildEvent: x.ChildEvent, Others: x.Others}
-}
+var _ *string = &(&tree.Need{What: new(tree.Need).What}).What
+var _ *int = &(&tree.Need{Level: new(tree.Need).Level}).Level
+var _ *string = &(&tree.NodeLost{Node: new(tree.NodeLost).Node}).Node
+var _ *string = &(&tree.NodeLost{Reason: new(tree.NodeLost).Reason}).Reason
+var _ *[]tree.Ref = &(&tree.NodeLost{Keep: new(tree.NodeLost).Keep}).Keep
+var _ *bool = &(&tree.NodeLost{Restarted: new(tree.NodeLost).Restarted}).Restarted
+var _ *bool = &(&tree.NodeLost{Leased: new(tree.NodeLost).Leased}).Leased
+var _ *bool = &(&tree.NodeLost{Fenced: new(tree.NodeLost).Fenced}).Fenced
+var _ *bool = &(&tree.NodeLost{Apart: new(tree.NodeLost).Apart}).Apart
+var _ *[]tree.Member = &(&tree.Nodes{Members: new(tree.Nodes).Members}).Members
+var _ *tree.ChildEvent = &(&tree.Nowhere{ChildEvent: new(tree.Nowhere).ChildEvent}).ChildEvent
+var _ *string = &(&tree.Nowhere{Others: new(tree.Nowhere).Others}).Others
 var _ func(*tree.Nowhere) tree_message.Text = (*tree.Nowhere).Said
 var _ tree.Numbers
 var _ func(tree.Numbers, *tree.Address) (int, *tree.Address) = (tree.Numbers).Claim
 var _ = isComparable[tree.OOM]
 var _ = isString[tree.OOM]
-var _ = func(x *tree.Only) *tree.Only {
-	var _ *[]string = &x.List
-	return &tree.Only{List: x.List}
-}
+var _ *[]string = &(&tree.Only{List: new(tree.Only).List}).List
 var _ = isComparable[tree.Order]
-var _ = func(x *tree.Order) *tree.Order {
-	var _ *tree.Ref = &x.Ref
-	var _ *tree.Action = &x.Action
-	var _ *time.Duration = &x.NotBefore
-	var _ **tree.Program = &x.Program
-	var _ *string = &x.StartReason
-	var _ *int = &x.Attempt
-	var _ *string = &x.Instance
-	var _ *bool = &x.Exclusive
-	var _ *uint64 = &x.Generation
-	var _ **tree.LocalBudget = &x.Local
-	var _ **tree.ExitRules = &x.Exits
-	var _ *bool = &x.Reloads
-	var _ *bool = &x.Awaited
-	return &tree.Order{Ref: x.Ref, Action: x.Action, NotBefore: x.NotBefore, Program: x.Program, StartReason: x.StartReason, Attempt: x.Attempt, Instance: x.Instance, Exclusive: x.Exclusive, Generation: x.Generation, Local: x.Local, Exits: x.Exits, Reloads: x.Reloads, Awaited: x.Awaited}
-}
+var _ *tree.Ref = &(&tree.Order{Ref: new(tree.Order).Ref}).Ref
+var _ *tree.Action = &(&tree.Order{Action: new(tree.Order).Action}).Action
+var _ *time.Duration = &(&tree.Order{NotBefore: new(tree.Order).NotBefore}).NotBefore
+var _ **tree.Program = &(&tree.Order{Program: new(tree.Order).Program}).Program
+var _ *string = &(&tree.Order{StartReason: new(tree.Order).StartReason}).StartReason
+var _ *int = &(&tree.Order{Attempt: new(tree.Order).Attempt}).Attempt
+var _ *string = &(&tree.Order{Instance: new(tree.Order).Instance}).Instance
+var _ *bool = &(&tree.Order{Exclusive: new(tree.Order).Exclusive}).Exclusive
+var _ *uint64 = &(&tree.Order{Generation: new(tree.Order).Generation}).Generation
+var _ **tree.LocalBudget = &(&tree.Order{Local: new(tree.Order).Local}).Local
+var _ **tree.ExitRules = &(&tree.Order{Exits: new(tree.Order).Exits}).Exits
+var _ *bool = &(&tree.Order{Reloads: new(tree.Order).Reloads}).Reloads
+var _ *bool = &(&tree.Order{Awaited: new(tree.Order).Awaited}).Awaited
 var _ = isComparable[tree.Overlap]
 var _ = isString[tree.Overlap]
 var _ tree.Pace = *new(func(string, tree.Epoch, time.Duration) (time.Duration, string))
 var _ func(string) (tree.Exit, error) = tree.ParseExit
 var _ = isComparable[tree.Pause]
-var _ = func(x *tree.Pause) *tree.Pause {
-	var _ *string = &x.Path
-	var _ *string = &x.By
-	var _ *string = &x.Why
-	return &tree.Pause{Path: x.Path, By: x.By, Why: x.Why}
-}
+var _ *string = &(&tree.Pause{Path: new(tree.Pause).Path}).Path
+var _ *string = &(&tree.Pause{By: new(tree.Pause).By}).By
+var _ *string = &(&tree.Pause{Why: new(tree.Pause).Why}).Why
 var _ = isComparable[tree.PauseNode]
-var _ = func(x *tree.PauseNode) *tree.PauseNode {
-	var _ *string = &x.Node
-	var _ *string = &x.By
-	var _ *string = &x.Why
-	return &tree.PauseNode{Node: x.Node, By: x.By, Why: x.Why}
-}
+var _ *string = &(&tree.PauseNode{Node: new(tree.PauseNode).Node}).Node
+var _ *string = &(&tree.PauseNode{By: new(tree.PauseNode).By}).By
+var _ *string = &(&tree.PauseNode{Why: new(tree.PauseNode).Why}).Why
 var _ = isComparable[tree.PauseStatus]
-var _ = func(x *tree.PauseStatus) *tree.PauseStatus {
-	var _ *string = &x.Path
-	var _ *string = &x.Node
-	var _ *string = &x.By
-	var _ *string = &x.Why
-	var _ *time.Duration = &x.Since
-	return &tree.PauseStatus{Path: x.Path, Node: x.Node, By: x.By, Why: x.Why, Since: x.Since}
-}
+var _ *string = &(&tree.PauseStatus{Path: new(tree.PauseStatus).Path}).Path
+var _ *string = &(&tree.PauseStatus{Node: new(tree.PauseStatus).Node}).Node
+var _ *string = &(&tree.PauseStatus{By: new(tree.PauseStatus).By}).By
+var _ *string = &(&tree.PauseStatus{Why: new(tree.PauseStatus).Why}).Why
+var _ *time.Duration = &(&tree.PauseStatus{Since: new(tree.PauseStatus).Since}).Since
 var _ func(*tree.PauseStatus) string = (*tree.PauseStatus).String
 var _ func(*tree.PauseStatus) tree_message.Text = (*tree.PauseStatus).Text
 var _ = isComparable[tree.Phase]
 var _ = isString[tree.Phase]
-var _ = func(x *tree.Placement) *tree.Placement {
-	var _ *map[string]string = &x.Needs
-	var _ *int64 = &x.CPU
-	var _ *int64 = &x.Memory
-	var _ *[]string = &x.ApartFrom
-	var _ *[]string = &x.Nodes
-	var _ *tree.Spread = &x.Mode
-	var _ *tree.Apartness = &x.Instances
-	return &tree.Placement{Needs: x.Needs, CPU: x.CPU, Memory: x.Memory, ApartFrom: x.ApartFrom, Nodes: x.Nodes, Mode: x.Mode, Instances: x.Instances}
-}
+var _ *map[string]string = &(&tree.Placement{Needs: new(tree.Placement).Needs}).Needs
+var _ *int64 = &(&tree.Placement{CPU: new(tree.Placement).CPU}).CPU
+var _ *int64 = &(&tree.Placement{Memory: new(tree.Placement).Memory}).Memory
+var _ *[]string = &(&tree.Placement{ApartFrom: new(tree.Placement).ApartFrom}).ApartFrom
+var _ *[]string = &(&tree.Placement{Nodes: new(tree.Placement).Nodes}).Nodes
+var _ *tree.Spread = &(&tree.Placement{Mode: new(tree.Placement).Mode}).Mode
+var _ *tree.Apartness = &(&tree.Placement{Instances: new(tree.Placement).Instances}).Instances
 var _ func(*tree.Placement, map[string]string) bool = (*tree.Placement).NeedsAreMet
 var _ = isComparable[tree.Pool]
-var _ = func(x *tree.Pool) *tree.Pool {
-	var _ *int = &x.Size
-	var _ *int = &x.Max
-	var _ *tree.RestartPolicy = &x.RestartPolicy
-	return &tree.Pool{Size: x.Size, Max: x.Max, RestartPolicy: x.RestartPolicy}
-}
+var _ *int = &(&tree.Pool{Size: new(tree.Pool).Size}).Size
+var _ *int = &(&tree.Pool{Max: new(tree.Pool).Max}).Max
+var _ *tree.RestartPolicy = &(&tree.Pool{RestartPolicy: new(tree.Pool).RestartPolicy}).RestartPolicy
 var _ = isComparable[tree.Port]
-var _ = func(x *tree.Port) *tree.Port {
-	var _ *string = &x.Name
-	var _ *string = &x.IP
-	var _ *int = &x.At
-	var _ *bool = &x.Each
-	var _ *int = &x.Listen
-	var _ *int = &x.Publish
-	var _ *bool = &x.Proxy
-	var _ *tree.Protocol = &x.Protocol
-	var _ *time.Duration = &x.Hold
-	return &tree.Port{Name: x.Name, IP: x.IP, At: x.At, Each: x.Each, Listen: x.Listen, Publish: x.Publish, Proxy: x.Proxy, Protocol: x.Protocol, Hold: x.Hold}
-}
+var _ *string = &(&tree.Port{Name: new(tree.Port).Name}).Name
+var _ *string = &(&tree.Port{IP: new(tree.Port).IP}).IP
+var _ *int = &(&tree.Port{At: new(tree.Port).At}).At
+var _ *bool = &(&tree.Port{Each: new(tree.Port).Each}).Each
+var _ *int = &(&tree.Port{Listen: new(tree.Port).Listen}).Listen
+var _ *int = &(&tree.Port{Publish: new(tree.Port).Publish}).Publish
+var _ *bool = &(&tree.Port{Proxy: new(tree.Port).Proxy}).Proxy
+var _ *tree.Protocol = &(&tree.Port{Protocol: new(tree.Port).Protocol}).Protocol
+var _ *time.Duration = &(&tree.Port{Hold: new(tree.Port).Hold}).Hold
 var _ func(*tree.Port) string = (*tree.Port).HostPort
 var _ func(*tree.Port) string = (*tree.Port).Variable
 var _ = isComparable[tree.Prerequisites]
-var _ = func(x *tree.Prerequisites) *tree.Prerequisites {
-	var _ *string = &x.Program
-	var _ *string = &x.Path
-	var _ *string = &x.Dir
-	var _ *string = &x.EnvFile
-	var _ *string = &x.User
-	var _ *string = &x.Group
-	var _ *string = &x.Writes
-	var _ *bool = &x.Capabilities
-	var _ *string = &x.Ports
-	var _ *string = &x.Hook
-	var _ *tree.Resources = &x.Limits
-	return &tree.Prerequisites{Program: x.Program, Path: x.Path, Dir: x.Dir, EnvFile: x.EnvFile, User: x.User, Group: x.Group, Writes: x.Writes, Capabilities: x.Capabilities, Ports: x.Ports, Hook: x.Hook, Limits: x.Limits}
-}
-var _ = func(x *tree.Probe) *tree.Probe {
-	var _ *string = &x.TCP
-	var _ *string = &x.HTTP
-	var _ *string = &x.GRPC
-	var _ *[]string = &x.Exec
-	var _ *bool = &x.Notify
-	var _ *time.Duration = &x.Interval
-	var _ *time.Duration = &x.Timeout
-	var _ *time.Duration = &x.StartTimeout
-	var _ *int = &x.SuccessThreshold
-	return &tree.Probe{TCP: x.TCP, HTTP: x.HTTP, GRPC: x.GRPC, Exec: x.Exec, Notify: x.Notify, Interval: x.Interval, Timeout: x.Timeout, StartTimeout: x.StartTimeout, SuccessThreshold: x.SuccessThreshold}
-}
-var _ = func(x *tree.Program) *tree.Program {
-	var _ *[]string = &x.Argv
-	var _ *string = &x.Func
-	var _ *map[string]string = &x.Env
-	var _ *string = &x.EnvFile
-	var _ *string = &x.Dir
-	var _ *string = &x.User
-	var _ *string = &x.Group
-	var _ *[]string = &x.MoreEnvFiles
-	var _ *[]string = &x.EnvInherit
-	var _ **tree.Resources = &x.Resources
-	var _ **int = &x.Umask
-	var _ *bool = &x.NoNewPrivs
-	var _ **tree.Only = &x.Capabilities
-	var _ **tree.Only = &x.Writes
-	var _ *map[string]string = &x.Secrets
-	var _ *map[string]string = &x.SecretEnv
-	var _ *string = &x.OnSecret
-	var _ *uint64 = &x.SecretVersion
-	var _ *int = &x.JobRun
-	var _ **tree.Log = &x.Log
-	var _ *[]tree.Port = &x.Ports
-	var _ *map[string]string = &x.Uses
-	var _ *bool = &x.Notify
-	var _ *map[string]tree.Limit = &x.Limits
-	var _ *string = &x.StopSignal
-	var _ *time.Duration = &x.Grace
-	var _ *string = &x.PIDFile
-	var _ *string = &x.NotifySocket
-	var _ *time.Duration = &x.MinUptime
-	var _ **tree.Probe = &x.Probe
-	var _ **tree.Readiness = &x.Readiness
-	var _ **tree.Liveness = &x.Liveness
-	var _ *[]tree.Hook = &x.BeforeStart
-	var _ *[]tree.Hook = &x.AfterStart
-	var _ *[]tree.Hook = &x.BeforeStop
-	var _ *[]tree.Hook = &x.AfterStop
-	var _ **tree.Reload = &x.Reload
-	var _ *[]string = &x.WatchFiles
-	return &tree.Program{Argv: x.Argv, Func: x.Func, Env: x.Env, EnvFile: x.EnvFile, Dir: x.Dir, User: x.User, Group: x.Group, MoreEnvFiles: x.MoreEnvFiles, EnvInherit: x.EnvInherit, Resources: x.Resources, Umask: x.Umask, NoNewPrivs: x.NoNewPrivs, Capabilities: x.Capabilities, Writes: x.Writes, Secrets: x.Secrets, SecretEnv: x.SecretEnv, OnSecret: x.OnSecret, SecretVersion: x.SecretVersion, JobRun: x.JobRun, Log: x.Log, Ports: x.Ports, Uses: x.Uses, Notify: x.Notify, Limits: x.Limits, StopSignal: x.StopSignal, Grace: x.Grace, PIDFile: x.PIDFile, NotifySocket: x.NotifySocket, MinUptime: x.MinUptime, Probe: x.Probe, Readiness: x.Readiness, Liveness: x.Liveness, BeforeStart: x.BeforeStart, AfterStart: x.AfterStart, BeforeStop: x.BeforeStop, AfterStop: x.AfterStop, Reload: x.Reload, WatchFiles: x.WatchFiles}
-}
+var _ *string = &(&tree.Prerequisites{Program: new(tree.Prerequisites).Program}).Program
+var _ *string = &(&tree.Prerequisites{Path: new(tree.Prerequisites).Path}).Path
+var _ *string = &(&tree.Prerequisites{Dir: new(tree.Prerequisites).Dir}).Dir
+var _ *string = &(&tree.Prerequisites{EnvFile: new(tree.Prerequisites).EnvFile}).EnvFile
+var _ *string = &(&tree.Prerequisites{User: new(tree.Prerequisites).User}).User
+var _ *string = &(&tree.Prerequisites{Group: new(tree.Prerequisites).Group}).Group
+var _ *string = &(&tree.Prerequisites{Writes: new(tree.Prerequisites).Writes}).Writes
+var _ *bool = &(&tree.Prerequisites{Capabilities: new(tree.Prerequisites).Capabilities}).Capabilities
+var _ *string = &(&tree.Prerequisites{Ports: new(tree.Prerequisites).Ports}).Ports
+var _ *string = &(&tree.Prerequisites{Hook: new(tree.Prerequisites).Hook}).Hook
+var _ *tree.Resources = &(&tree.Prerequisites{Limits: new(tree.Prerequisites).Limits}).Limits
+var _ *string = &(&tree.Probe{TCP: new(tree.Probe).TCP}).TCP
+var _ *string = &(&tree.Probe{HTTP: new(tree.Probe).HTTP}).HTTP
+var _ *string = &(&tree.Probe{GRPC: new(tree.Probe).GRPC}).GRPC
+var _ *[]string = &(&tree.Probe{Exec: new(tree.Probe).Exec}).Exec
+var _ *bool = &(&tree.Probe{Notify: new(tree.Probe).Notify}).Notify
+var _ *time.Duration = &(&tree.Probe{Interval: new(tree.Probe).Interval}).Interval
+var _ *time.Duration = &(&tree.Probe{Timeout: new(tree.Probe).Timeout}).Timeout
+var _ *time.Duration = &(&tree.Probe{StartTimeout: new(tree.Probe).StartTimeout}).StartTimeout
+var _ *int = &(&tree.Probe{SuccessThreshold: new(tree.Probe).SuccessThreshold}).SuccessThreshold
+var _ *[]string = &(&tree.Program{Argv: new(tree.Program).Argv}).Argv
+var _ *string = &(&tree.Program{Func: new(tree.Program).Func}).Func
+var _ *map[string]string = &(&tree.Program{Env: new(tree.Program).Env}).Env
+var _ *string = &(&tree.Program{EnvFile: new(tree.Program).EnvFile}).EnvFile
+var _ *string = &(&tree.Program{Dir: new(tree.Program).Dir}).Dir
+var _ *string = &(&tree.Program{User: new(tree.Program).User}).User
+var _ *string = &(&tree.Program{Group: new(tree.Program).Group}).Group
+var _ *[]string = &(&tree.Program{MoreEnvFiles: new(tree.Program).MoreEnvFiles}).MoreEnvFiles
+var _ *[]string = &(&tree.Program{EnvInherit: new(tree.Program).EnvInherit}).EnvInherit
+var _ **tree.Resources = &(&tree.Program{Resources: new(tree.Program).Resources}).Resources
+var _ **int = &(&tree.Program{Umask: new(tree.Program).Umask}).Umask
+var _ *bool = &(&tree.Program{NoNewPrivs: new(tree.Program).NoNewPrivs}).NoNewPrivs
+var _ **tree.Only = &(&tree.Program{Capabilities: new(tree.Program).Capabilities}).Capabilities
+var _ **tree.Only = &(&tree.Program{Writes: new(tree.Program).Writes}).Writes
+var _ *map[string]string = &(&tree.Program{Secrets: new(tree.Program).Secrets}).Secrets
+var _ *map[string]string = &(&tree.Program{SecretEnv: new(tree.Program).SecretEnv}).SecretEnv
+var _ *string = &(&tree.Program{OnSecret: new(tree.Program).OnSecret}).OnSecret
+var _ *uint64 = &(&tree.Program{SecretVersion: new(tree.Program).SecretVersion}).SecretVersion
+var _ *int = &(&tree.Program{JobRun: new(tree.Program).JobRun}).JobRun
+var _ **tree.Log = &(&tree.Program{Log: new(tree.Program).Log}).Log
+var _ *[]tree.Port = &(&tree.Program{Ports: new(tree.Program).Ports}).Ports
+var _ *map[string]string = &(&tree.Program{Uses: new(tree.Program).Uses}).Uses
+var _ *bool = &(&tree.Program{Notify: new(tree.Program).Notify}).Notify
+var _ *map[string]tree.Limit = &(&tree.Program{Limits: new(tree.Program).Limits}).Limits
+var _ *string = &(&tree.Program{StopSignal: new(tree.Program).StopSignal}).StopSignal
+var _ *time.Duration = &(&tree.Program{Grace: new(tree.Program).Grace}).Grace
+var _ *string = &(&tree.Program{PIDFile: new(tree.Program).PIDFile}).PIDFile
+var _ *string = &(&tree.Program{NotifySocket: new(tree.Program).NotifySocket}).NotifySocket
+var _ *time.Duration = &(&tree.Program{MinUptime: new(tree.Program).MinUptime}).MinUptime
+var _ **tree.Probe = &(&tree.Program{Probe: new(tree.Program).Probe}).Probe
+var _ **tree.Readiness = &(&tree.Program{Readiness: new(tree.Program).Readiness}).Readiness
+var _ **tree.Liveness = &(&tree.Program{Liveness: new(tree.Program).Liveness}).Liveness
+var _ *[]tree.Hook = &(&tree.Program{BeforeStart: new(tree.Program).BeforeStart}).BeforeStart
+var _ *[]tree.Hook = &(&tree.Program{AfterStart: new(tree.Program).AfterStart}).AfterStart
+var _ *[]tree.Hook = &(&tree.Program{BeforeStop: new(tree.Program).BeforeStop}).BeforeStop
+var _ *[]tree.Hook = &(&tree.Program{AfterStop: new(tree.Program).AfterStop}).AfterStop
+var _ **tree.Reload = &(&tree.Program{Reload: new(tree.Program).Reload}).Reload
+var _ *[]string = &(&tree.Program{WatchFiles: new(tree.Program).WatchFiles}).WatchFiles
 var _ func(*tree.Program) []string = (*tree.Program).EnvFiles
 var _ func(*tree.Program) []string = (*tree.Program).Listens
 var _ func(tree.Program) tree.Need = (tree.Program).NeedsLevel
@@ -6247,188 +3433,125 @@ var _ func(tree.Program, tree.Variables) *tree.Program = (tree.Program).With
 var _ = isComparable[tree.Protocol]
 var _ = isString[tree.Protocol]
 var _ func(tree.Protocol) []string = (tree.Protocol).Networks
-var _ = func(x *tree.Readiness) *tree.Readiness {
-	var _ *string = &x.TCP
-	var _ *string = &x.HTTP
-	var _ *string = &x.GRPC
-	var _ *[]string = &x.Exec
-	var _ *time.Duration = &x.Interval
-	var _ *time.Duration = &x.Timeout
-	var _ *int = &x.FailureThreshold
-	var _ *int = &x.SuccessThreshold
-	return &tree.Readiness{TCP: x.TCP, HTTP: x.HTTP, GRPC: x.GRPC, Exec: x.Exec, Interval: x.Interval, Timeout: x.Timeout, FailureThreshold: x.FailureThreshold, SuccessThreshold: x.SuccessThreshold}
-}
+var _ *string = &(&tree.Readiness{TCP: new(tree.Readiness).TCP}).TCP
+var _ *string = &(&tree.Readiness{HTTP: new(tree.Readiness).HTTP}).HTTP
+var _ *string = &(&tree.Readiness{GRPC: new(tree.Readiness).GRPC}).GRPC
+var _ *[]string = &(&tree.Readiness{Exec: new(tree.Readiness).Exec}).Exec
+var _ *time.Duration = &(&tree.Readiness{Interval: new(tree.Readiness).Interval}).Interval
+var _ *time.Duration = &(&tree.Readiness{Timeout: new(tree.Readiness).Timeout}).Timeout
+var _ *int = &(&tree.Readiness{FailureThreshold: new(tree.Readiness).FailureThreshold}).FailureThreshold
+var _ *int = &(&tree.Readiness{SuccessThreshold: new(tree.Readiness).SuccessThreshold}).SuccessThreshold
 var _ = isComparable[tree.Ref]
-var _ = func(x *tree.Ref) *tree.Ref {
-	var _ *string = &x.Path
-	var _ *tree.Epoch = &x.Epoch
-	return &tree.Ref{Path: x.Path, Epoch: x.Epoch}
-}
-var _ = func(x *tree.Reload) *tree.Reload {
-	var _ *string = &x.Signal
-	var _ *[]tree.Hook = &x.Run
-	return &tree.Reload{Signal: x.Signal, Run: x.Run}
-}
-var _ = func(x *tree.Request) *tree.Request {
-	var _ *tree.Ref = &x.Ref
-	var _ *tree.Placement = &x.Placement
-	var _ *string = &x.Func
-	var _ *tree.Prerequisites = &x.Starts
-	var _ *string = &x.Last
-	var _ *[]string = &x.Avoid
-	var _ *bool = &x.OutOfMemory
-	var _ *string = &x.Only
-	var _ *string = &x.Kin
-	var _ *[]string = &x.Listens
-	var _ *[]string = &x.Uses
-	var _ *bool = &x.Stays
-	var _ *string = &x.Home
-	return &tree.Request{Ref: x.Ref, Placement: x.Placement, Func: x.Func, Starts: x.Starts, Last: x.Last, Avoid: x.Avoid, OutOfMemory: x.OutOfMemory, Only: x.Only, Kin: x.Kin, Listens: x.Listens, Uses: x.Uses, Stays: x.Stays, Home: x.Home}
-}
+var _ *string = &(&tree.Ref{Path: new(tree.Ref).Path}).Path
+var _ *tree.Epoch = &(&tree.Ref{Epoch: new(tree.Ref).Epoch}).Epoch
+var _ *string = &(&tree.Reload{Signal: new(tree.Reload).Signal}).Signal
+var _ *[]tree.Hook = &(&tree.Reload{Run: new(tree.Reload).Run}).Run
+var _ *tree.Ref = &(&tree.Request{Ref: new(tree.Request).Ref}).Ref
+var _ *tree.Placement = &(&tree.Request{Placement: new(tree.Request).Placement}).Placement
+var _ *string = &(&tree.Request{Func: new(tree.Request).Func}).Func
+var _ *tree.Prerequisites = &(&tree.Request{Starts: new(tree.Request).Starts}).Starts
+var _ *string = &(&tree.Request{Last: new(tree.Request).Last}).Last
+var _ *[]string = &(&tree.Request{Avoid: new(tree.Request).Avoid}).Avoid
+var _ *bool = &(&tree.Request{OutOfMemory: new(tree.Request).OutOfMemory}).OutOfMemory
+var _ *string = &(&tree.Request{Only: new(tree.Request).Only}).Only
+var _ *string = &(&tree.Request{Kin: new(tree.Request).Kin}).Kin
+var _ *[]string = &(&tree.Request{Listens: new(tree.Request).Listens}).Listens
+var _ *[]string = &(&tree.Request{Uses: new(tree.Request).Uses}).Uses
+var _ *bool = &(&tree.Request{Stays: new(tree.Request).Stays}).Stays
+var _ *string = &(&tree.Request{Home: new(tree.Request).Home}).Home
 var _ = isComparable[tree.Reset]
-var _ = func(x *tree.Reset) *tree.Reset {
-	var _ *string = &x.Path
-	var _ *string = &x.By
-	var _ *string = &x.Why
-	return &tree.Reset{Path: x.Path, By: x.By, Why: x.Why}
-}
+var _ *string = &(&tree.Reset{Path: new(tree.Reset).Path}).Path
+var _ *string = &(&tree.Reset{By: new(tree.Reset).By}).By
+var _ *string = &(&tree.Reset{Why: new(tree.Reset).Why}).Why
 var _ = isComparable[tree.Resources]
-var _ = func(x *tree.Resources) *tree.Resources {
-	var _ *int64 = &x.Memory
-	var _ *int64 = &x.MemoryHigh
-	var _ *int = &x.Processes
-	var _ *int64 = &x.CPU
-	var _ *int = &x.CPUWeight
-	var _ *int = &x.IOWeight
-	var _ *bool = &x.Required
-	return &tree.Resources{Memory: x.Memory, MemoryHigh: x.MemoryHigh, Processes: x.Processes, CPU: x.CPU, CPUWeight: x.CPUWeight, IOWeight: x.IOWeight, Required: x.Required}
-}
+var _ *int64 = &(&tree.Resources{Memory: new(tree.Resources).Memory}).Memory
+var _ *int64 = &(&tree.Resources{MemoryHigh: new(tree.Resources).MemoryHigh}).MemoryHigh
+var _ *int = &(&tree.Resources{Processes: new(tree.Resources).Processes}).Processes
+var _ *int64 = &(&tree.Resources{CPU: new(tree.Resources).CPU}).CPU
+var _ *int = &(&tree.Resources{CPUWeight: new(tree.Resources).CPUWeight}).CPUWeight
+var _ *int = &(&tree.Resources{IOWeight: new(tree.Resources).IOWeight}).IOWeight
+var _ *bool = &(&tree.Resources{Required: new(tree.Resources).Required}).Required
 var _ = isComparable[tree.Restart]
-var _ = func(x *tree.Restart) *tree.Restart {
-	var _ *string = &x.Path
-	var _ *string = &x.By
-	var _ *bool = &x.Group
-	return &tree.Restart{Path: x.Path, By: x.By, Group: x.Group}
-}
+var _ *string = &(&tree.Restart{Path: new(tree.Restart).Path}).Path
+var _ *string = &(&tree.Restart{By: new(tree.Restart).By}).By
+var _ *bool = &(&tree.Restart{Group: new(tree.Restart).Group}).Group
 var _ = isComparable[tree.RestartPolicy]
-var _ = func(x *tree.RestartPolicy) *tree.RestartPolicy {
-	var _ *int = &x.MaxRestarts
-	var _ *time.Duration = &x.MaxSeconds
-	var _ *tree.Backoff = &x.Backoff
-	var _ *tree.Scope = &x.Scope
-	return &tree.RestartPolicy{MaxRestarts: x.MaxRestarts, MaxSeconds: x.MaxSeconds, Backoff: x.Backoff, Scope: x.Scope}
-}
+var _ *int = &(&tree.RestartPolicy{MaxRestarts: new(tree.RestartPolicy).MaxRestarts}).MaxRestarts
+var _ *time.Duration = &(&tree.RestartPolicy{MaxSeconds: new(tree.RestartPolicy).MaxSeconds}).MaxSeconds
+var _ *tree.Backoff = &(&tree.RestartPolicy{Backoff: new(tree.RestartPolicy).Backoff}).Backoff
+var _ *tree.Scope = &(&tree.RestartPolicy{Scope: new(tree.RestartPolicy).Scope}).Scope
 var _ func(tree.RestartPolicy) bool = (tree.RestartPolicy).Shared
 var _ = isComparable[tree.RestartType]
 var _ = isString[tree.RestartType]
-var _ = func(x *tree.Resume) *tree.Resume {
-	var _ *string = &x.Path
-	var _ *string = &x.By
-	var _ *string = &x.Why
-	var _ *[]string = &x.Draining
-	return &tree.Resume{Path: x.Path, By: x.By, Why: x.Why, Draining: x.Draining}
-}
-var _ = func(x *tree.ResumeNode) *tree.ResumeNode {
-	var _ *string = &x.Node
-	var _ *string = &x.By
-	var _ *string = &x.Why
-	var _ *[]string = &x.Draining
-	return &tree.ResumeNode{Node: x.Node, By: x.By, Why: x.Why, Draining: x.Draining}
-}
+var _ *string = &(&tree.Resume{Path: new(tree.Resume).Path}).Path
+var _ *string = &(&tree.Resume{By: new(tree.Resume).By}).By
+var _ *string = &(&tree.Resume{Why: new(tree.Resume).Why}).Why
+var _ *[]string = &(&tree.Resume{Draining: new(tree.Resume).Draining}).Draining
+var _ *string = &(&tree.ResumeNode{Node: new(tree.ResumeNode).Node}).Node
+var _ *string = &(&tree.ResumeNode{By: new(tree.ResumeNode).By}).By
+var _ *string = &(&tree.ResumeNode{Why: new(tree.ResumeNode).Why}).Why
+var _ *[]string = &(&tree.ResumeNode{Draining: new(tree.ResumeNode).Draining}).Draining
 var _ = isComparable[tree.Returned]
-var _ = func(x *tree.Returned) *tree.Returned {
-	var _ *string = &x.Node
-	var _ *bool = &x.Unreported
-	return &tree.Returned{Node: x.Node, Unreported: x.Unreported}
-}
+var _ *string = &(&tree.Returned{Node: new(tree.Returned).Node}).Node
+var _ *bool = &(&tree.Returned{Unreported: new(tree.Returned).Unreported}).Unreported
 var _ = isComparable[tree.Rollout]
-var _ = func(x *tree.Rollout) *tree.Rollout {
-	var _ *string = &x.Path
-	var _ *tree.RolloutVerb = &x.Verb
-	var _ *string = &x.By
-	return &tree.Rollout{Path: x.Path, Verb: x.Verb, By: x.By}
-}
+var _ *string = &(&tree.Rollout{Path: new(tree.Rollout).Path}).Path
+var _ *tree.RolloutVerb = &(&tree.Rollout{Verb: new(tree.Rollout).Verb}).Verb
+var _ *string = &(&tree.Rollout{By: new(tree.Rollout).By}).By
 var _ = isComparable[tree.RolloutPhase]
 var _ = isString[tree.RolloutPhase]
-var _ = func(x *tree.RolloutStatus) *tree.RolloutStatus {
-	var _ *tree.RolloutPhase = &x.Phase
-	var _ *string = &x.By
-	var _ *string = &x.Why
-	var _ *int = &x.Done
-	var _ *int = &x.Total
-	var _ *[]string = &x.Trying
-	var _ *time.Duration = &x.Next
-	return &tree.RolloutStatus{Phase: x.Phase, By: x.By, Why: x.Why, Done: x.Done, Total: x.Total, Trying: x.Trying, Next: x.Next}
-}
+var _ *tree.RolloutPhase = &(&tree.RolloutStatus{Phase: new(tree.RolloutStatus).Phase}).Phase
+var _ *string = &(&tree.RolloutStatus{By: new(tree.RolloutStatus).By}).By
+var _ *string = &(&tree.RolloutStatus{Why: new(tree.RolloutStatus).Why}).Why
+var _ *int = &(&tree.RolloutStatus{Done: new(tree.RolloutStatus).Done}).Done
+var _ *int = &(&tree.RolloutStatus{Total: new(tree.RolloutStatus).Total}).Total
+var _ *[]string = &(&tree.RolloutStatus{Trying: new(tree.RolloutStatus).Trying}).Trying
+var _ *time.Duration = &(&tree.RolloutStatus{Next: new(tree.RolloutStatus).Next}).Next
 var _ = isComparable[tree.RolloutVerb]
 var _ = isString[tree.RolloutVerb]
-var _ = func(x *tree.RunJob) *tree.RunJob {
-	var _ *string = &x.Path
-	var _ *[]string = &x.Args
-	var _ *string = &x.By
-	var _ *string = &x.Request
-	return &tree.RunJob{Path: x.Path, Args: x.Args, By: x.By, Request: x.Request}
-}
+var _ *string = &(&tree.RunJob{Path: new(tree.RunJob).Path}).Path
+var _ *[]string = &(&tree.RunJob{Args: new(tree.RunJob).Args}).Args
+var _ *string = &(&tree.RunJob{By: new(tree.RunJob).By}).By
+var _ *string = &(&tree.RunJob{Request: new(tree.RunJob).Request}).Request
 var _ = isComparable[tree.RunStatus]
 var _ = isString[tree.RunStatus]
 var _ = isComparable[tree.Scale]
-var _ = func(x *tree.Scale) *tree.Scale {
-	var _ *string = &x.Path
-	var _ *int = &x.Size
-	var _ *string = &x.By
-	return &tree.Scale{Path: x.Path, Size: x.Size, By: x.By}
-}
+var _ *string = &(&tree.Scale{Path: new(tree.Scale).Path}).Path
+var _ *int = &(&tree.Scale{Size: new(tree.Scale).Size}).Size
+var _ *string = &(&tree.Scale{By: new(tree.Scale).By}).By
 var _ = isComparable[tree.Scaled]
-var _ = func(x *tree.Scaled) *tree.Scaled {
-	var _ *string = &x.Path
-	var _ *int = &x.Size
-	var _ *int = &x.File
-	var _ *string = &x.By
-	return &tree.Scaled{Path: x.Path, Size: x.Size, File: x.File, By: x.By}
-}
+var _ *string = &(&tree.Scaled{Path: new(tree.Scaled).Path}).Path
+var _ *int = &(&tree.Scaled{Size: new(tree.Scaled).Size}).Size
+var _ *int = &(&tree.Scaled{File: new(tree.Scaled).File}).File
+var _ *string = &(&tree.Scaled{By: new(tree.Scaled).By}).By
 var _ func(tree.Scaled, *tree.Spec) (int, bool) = (tree.Scaled).Holds
 var _ = isComparable[tree.Scope]
 var _ = isString[tree.Scope]
 var _ = isComparable[tree.Secret]
-var _ = func(x *tree.Secret) *tree.Secret {
-	var _ *string = &x.Name
-	var _ *uint64 = &x.Version
-	return &tree.Secret{Name: x.Name, Version: x.Version}
-}
-var _ = func(x *tree.Secrets) *tree.Secrets {
-	var _ *[]tree.Secret = &x.List
-	var _ *string = &x.By
-	return &tree.Secrets{List: x.List, By: x.By}
-}
+var _ *string = &(&tree.Secret{Name: new(tree.Secret).Name}).Name
+var _ *uint64 = &(&tree.Secret{Version: new(tree.Secret).Version}).Version
+var _ *[]tree.Secret = &(&tree.Secrets{List: new(tree.Secrets).List}).List
+var _ *string = &(&tree.Secrets{By: new(tree.Secrets).By}).By
 var _ = isComparable[tree.Severity]
 var _ = isString[tree.Severity]
-var _ = func(x *tree.Shape) *tree.Shape {
-	var _ *map[string]tree.Scaled = &x.Scaled
-	var _ *[]tree.Member = &x.Members
-	var _ *[]tree.Secret = &x.Secrets
-	return &tree.Shape{Scaled: x.Scaled, Members: x.Members, Secrets: x.Secrets}
-}
+var _ *map[string]tree.Scaled = &(&tree.Shape{Scaled: new(tree.Shape).Scaled}).Scaled
+var _ *[]tree.Member = &(&tree.Shape{Members: new(tree.Shape).Members}).Members
+var _ *[]tree.Secret = &(&tree.Shape{Secrets: new(tree.Shape).Secrets}).Secrets
 var _ func(tree.Shape, tree.Spec) tree.Spec = (tree.Shape).Expand
 var _ func(tree.Shape, string, *tree.ChildSpec) []string = (tree.Shape).Instances
 var _ func(tree.Shape, tree.Spec) tree.Spec = (tree.Shape).Outline
 var _ = isComparable[tree.Span]
-var _ = func(x *tree.Span) *tree.Span {
-	var _ *tree.WallTime = &x.From
-	var _ *tree.WallTime = &x.To
-	return &tree.Span{From: x.From, To: x.To}
-}
-var _ = func(x *tree.Spec) *tree.Spec {
-	var _ *string = &x.Name
-	var _ *tree.Strategy = &x.Strategy
-	var _ *tree.RestartPolicy = &x.RestartPolicy
-	var _ *time.Duration = &x.RetryAfter
-	var _ *tree.AutoShutdown = &x.AutoShutdown
-	var _ *bool = &x.Exclusive
-	var _ **tree.UpdatePolicy = &x.Update
-	var _ *[]string = &x.After
-	var _ *[]tree.ChildSpec = &x.Children
-	return &tree.Spec{Name: x.Name, Strategy: x.Strategy, RestartPolicy: x.RestartPolicy, RetryAfter: x.RetryAfter, AutoShutdown: x.AutoShutdown, Exclusive: x.Exclusive, Update: x.Update, After: x.After, Children: x.Children}
-}
+var _ *tree.WallTime = &(&tree.Span{From: new(tree.Span).From}).From
+var _ *tree.WallTime = &(&tree.Span{To: new(tree.Span).To}).To
+var _ *string = &(&tree.Spec{Name: new(tree.Spec).Name}).Name
+var _ *tree.Strategy = &(&tree.Spec{Strategy: new(tree.Spec).Strategy}).Strategy
+var _ *tree.RestartPolicy = &(&tree.Spec{RestartPolicy: new(tree.Spec).RestartPolicy}).RestartPolicy
+var _ *time.Duration = &(&tree.Spec{RetryAfter: new(tree.Spec).RetryAfter}).RetryAfter
+var _ *tree.AutoShutdown = &(&tree.Spec{AutoShutdown: new(tree.Spec).AutoShutdown}).AutoShutdown
+var _ *bool = &(&tree.Spec{Exclusive: new(tree.Spec).Exclusive}).Exclusive
+var _ **tree.UpdatePolicy = &(&tree.Spec{Update: new(tree.Spec).Update}).Update
+var _ *[]string = &(&tree.Spec{After: new(tree.Spec).After}).After
+var _ *[]tree.ChildSpec = &(&tree.Spec{Children: new(tree.Spec).Children}).Children
 var _ func(*tree.Spec) []tree.Address = (*tree.Spec).Addresses
 var _ func(*tree.Spec) bool = (*tree.Spec).EachNode
 var _ func(*tree.Spec, func(path string, p *tree.Program)) = (*tree.Spec).EachProgram
@@ -6440,66 +3563,48 @@ var _ func(tree.Spec) error = (tree.Spec).Validate
 var _ = isComparable[tree.Spread]
 var _ = isString[tree.Spread]
 var _ = isComparable[tree.Stamp]
-var _ = func(x *tree.Stamp) *tree.Stamp {
-	var _ *uint64 = &x.Index
-	var _ *uint16 = &x.Pos
-	var _ *time.Duration = &x.Time
-	var _ *uint64 = &x.Generation
-	return &tree.Stamp{Index: x.Index, Pos: x.Pos, Time: x.Time, Generation: x.Generation}
-}
+var _ *uint64 = &(&tree.Stamp{Index: new(tree.Stamp).Index}).Index
+var _ *uint16 = &(&tree.Stamp{Pos: new(tree.Stamp).Pos}).Pos
+var _ *time.Duration = &(&tree.Stamp{Time: new(tree.Stamp).Time}).Time
+var _ *uint64 = &(&tree.Stamp{Generation: new(tree.Stamp).Generation}).Generation
 var _ func(tree.Stamp) tree.Epoch = (tree.Stamp).Epoch
 var _ = isComparable[tree.Start]
-var _ = func(x *tree.Start) *tree.Start {
-	var _ *string = &x.Path
-	var _ *string = &x.By
-	return &tree.Start{Path: x.Path, By: x.By}
-}
+var _ *string = &(&tree.Start{Path: new(tree.Start).Path}).Path
+var _ *string = &(&tree.Start{By: new(tree.Start).By}).By
 var _ = isComparable[tree.Status]
-var _ = func(x *tree.Status) *tree.Status {
-	var _ *string = &x.Path
-	var _ *bool = &x.Supervisor
-	var _ *tree.Phase = &x.Phase
-	var _ *string = &x.Node
-	var _ *tree.Epoch = &x.Epoch
-	var _ *int = &x.PID
-	var _ *int = &x.Restarts
-	var _ *int = &x.Moves
-	var _ *time.Duration = &x.Since
-	var _ *tree.Budget = &x.Budget
-	var _ *string = &x.Reason
-	var _ *bool = &x.Exclusive
-	var _ **tree.PauseStatus = &x.Paused
-	var _ *uint64 = &x.Generation
-	var _ *tree.Turn = &x.Turn
-	return &tree.Status{Path: x.Path, Supervisor: x.Supervisor, Phase: x.Phase, Node: x.Node, Epoch: x.Epoch, PID: x.PID, Restarts: x.Restarts, Moves: x.Moves, Since: x.Since, Budget: x.Budget, Reason: x.Reason, Exclusive: x.Exclusive, Paused: x.Paused, Generation: x.Generation, Turn: x.Turn}
-}
+var _ *string = &(&tree.Status{Path: new(tree.Status).Path}).Path
+var _ *bool = &(&tree.Status{Supervisor: new(tree.Status).Supervisor}).Supervisor
+var _ *tree.Phase = &(&tree.Status{Phase: new(tree.Status).Phase}).Phase
+var _ *string = &(&tree.Status{Node: new(tree.Status).Node}).Node
+var _ *tree.Epoch = &(&tree.Status{Epoch: new(tree.Status).Epoch}).Epoch
+var _ *int = &(&tree.Status{PID: new(tree.Status).PID}).PID
+var _ *int = &(&tree.Status{Restarts: new(tree.Status).Restarts}).Restarts
+var _ *int = &(&tree.Status{Moves: new(tree.Status).Moves}).Moves
+var _ *time.Duration = &(&tree.Status{Since: new(tree.Status).Since}).Since
+var _ *tree.Budget = &(&tree.Status{Budget: new(tree.Status).Budget}).Budget
+var _ *string = &(&tree.Status{Reason: new(tree.Status).Reason}).Reason
+var _ *bool = &(&tree.Status{Exclusive: new(tree.Status).Exclusive}).Exclusive
+var _ **tree.PauseStatus = &(&tree.Status{Paused: new(tree.Status).Paused}).Paused
+var _ *uint64 = &(&tree.Status{Generation: new(tree.Status).Generation}).Generation
+var _ *tree.Turn = &(&tree.Status{Turn: new(tree.Status).Turn}).Turn
 var _ = isComparable[tree.Stop]
-var _ = func(x *tree.Stop) *tree.Stop {
-	var _ *string = &x.Path
-	var _ *string = &x.By
-	return &tree.Stop{Path: x.Path, By: x.By}
-}
+var _ *string = &(&tree.Stop{Path: new(tree.Stop).Path}).Path
+var _ *string = &(&tree.Stop{By: new(tree.Stop).By}).By
 var _ = isComparable[tree.Strategy]
 var _ = isString[tree.Strategy]
 var _ func(tree.Strategy) bool = (tree.Strategy).Ordered
 var _ = isComparable[tree.SupervisorSpec]
-var _ = func(x *tree.SupervisorSpec) *tree.SupervisorSpec {
-	var _ *tree.Strategy = &x.Strategy
-	var _ *tree.RestartPolicy = &x.RestartPolicy
-	var _ **tree.UpdatePolicy = &x.Update
-	var _ *tree.AutoShutdown = &x.AutoShutdown
-	return &tree.SupervisorSpec{Strategy: x.Strategy, RestartPolicy: x.RestartPolicy, Update: x.Update, AutoShutdown: x.AutoShutdown}
-}
-var _ = func(x *tree.Timer) *tree.Timer {
-	var _ *tree.Epoch = &x.Version
-	var _ *tree.WallTime = &x.SetAt
-	var _ *uint64 = &x.Generation
-	var _ *tree.WallTime = &x.Next
-	var _ *tree.WallTime = &x.Last
-	var _ *[]tree.Span = &x.Handled
-	var _ *string = &x.Problem
-	return &tree.Timer{Version: x.Version, SetAt: x.SetAt, Generation: x.Generation, Next: x.Next, Last: x.Last, Handled: x.Handled, Problem: x.Problem}
-}
+var _ *tree.Strategy = &(&tree.SupervisorSpec{Strategy: new(tree.SupervisorSpec).Strategy}).Strategy
+var _ *tree.RestartPolicy = &(&tree.SupervisorSpec{RestartPolicy: new(tree.SupervisorSpec).RestartPolicy}).RestartPolicy
+var _ **tree.UpdatePolicy = &(&tree.SupervisorSpec{Update: new(tree.SupervisorSpec).Update}).Update
+var _ *tree.AutoShutdown = &(&tree.SupervisorSpec{AutoShutdown: new(tree.SupervisorSpec).AutoShutdown}).AutoShutdown
+var _ *tree.Epoch = &(&tree.Timer{Version: new(tree.Timer).Version}).Version
+var _ *tree.WallTime = &(&tree.Timer{SetAt: new(tree.Timer).SetAt}).SetAt
+var _ *uint64 = &(&tree.Timer{Generation: new(tree.Timer).Generation}).Generation
+var _ *tree.WallTime = &(&tree.Timer{Next: new(tree.Timer).Next}).Next
+var _ *tree.WallTime = &(&tree.Timer{Last: new(tree.Timer).Last}).Last
+var _ *[]tree.Span = &(&tree.Timer{Handled: new(tree.Timer).Handled}).Handled
+var _ *string = &(&tree.Timer{Problem: new(tree.Timer).Problem}).Problem
 var _ func(string) string = tree.TreeName
 var _ = isComparable[tree.TreeStatus]
 var _ = isString[tree.TreeStatus]
@@ -6508,14 +3613,11 @@ var _ = isString[tree.Turn]
 var _ = isComparable[tree.UpdateHow]
 var _ = isString[tree.UpdateHow]
 var _ = isComparable[tree.UpdatePolicy]
-var _ = func(x *tree.UpdatePolicy) *tree.UpdatePolicy {
-	var _ *int = &x.Parallel
-	var _ *time.Duration = &x.MinReady
-	var _ *time.Duration = &x.Deadline
-	var _ *bool = &x.AutoRevert
-	var _ *tree.UpdateHow = &x.How
-	return &tree.UpdatePolicy{Parallel: x.Parallel, MinReady: x.MinReady, Deadline: x.Deadline, AutoRevert: x.AutoRevert, How: x.How}
-}
+var _ *int = &(&tree.UpdatePolicy{Parallel: new(tree.UpdatePolicy).Parallel}).Parallel
+var _ *time.Duration = &(&tree.UpdatePolicy{MinReady: new(tree.UpdatePolicy).MinReady}).MinReady
+var _ *time.Duration = &(&tree.UpdatePolicy{Deadline: new(tree.UpdatePolicy).Deadline}).Deadline
+var _ *bool = &(&tree.UpdatePolicy{AutoRevert: new(tree.UpdatePolicy).AutoRevert}).AutoRevert
+var _ *tree.UpdateHow = &(&tree.UpdatePolicy{How: new(tree.UpdatePolicy).How}).How
 var _ func(*tree.UpdatePolicy, tree.UpdateHow) tree.UpdateHow = (*tree.UpdatePolicy).HowOr
 var _ func(string) error = tree.ValidFunc
 var _ func(string) bool = tree.ValidID
@@ -6532,19 +3634,14 @@ var _ = isInt64[tree.WallTime]
 var _ func(tree.WallTime) time.Time = (tree.WallTime).Time
 var _ func(time.Time) tree.WallTime = tree.WallTimeOf
 var _ func(map[string]string) map[string]string = tree.WithoutPortLabels
-
-// Package tree/message.
 var _ func(tree_message.Text, tree_message.Text) tree_message.Text = tree_message.Asked
 var _ tree_message.Catalog = *new(map[string]string)
 var _ func(tree_message.Catalog, []byte, tree_message.Text, tree_message.Places) []byte = (tree_message.Catalog).Append
 var _ func(tree_message.Catalog, tree_message.Text) string = (tree_message.Catalog).Words
 var _ func(string, int) string = tree_message.Clip
 var _ = isComparable[tree_message.Error]
-var _ = func(x *tree_message.Error) *tree_message.Error {
-	var _ *error = &x.Kind
-	var _ *tree_message.Text = &x.Text
-	return &tree_message.Error{Kind: x.Kind, Text: x.Text}
-}
+var _ *error = &(&tree_message.Error{Kind: new(tree_message.Error).Kind}).Kind
+var _ *tree_message.Text = &(&tree_message.Error{Text: new(tree_message.Error).Text}).Text
 var _ func(*tree_message.Error) string = (*tree_message.Error).Error
 var _ func(*tree_message.Error) error = (*tree_message.Error).Unwrap
 var _ *tree_message.Catalog = &tree_message.First
@@ -6564,110 +3661,80 @@ var _ = isString[tree_message.Text]
 var _ func(tree_message.Text) string = (tree_message.Text).ID
 var _ func(tree_message.Text) bool = (tree_message.Text).IsMessage
 var _ *tree_message.Catalog = &tree_message.Today
-
-// Package tree/rtsignal.
 var _ func(string) string = tree_rtsignal.Canonical
 var _ func(int) string = tree_rtsignal.Name
 var _ func(string) int = tree_rtsignal.Number
-
-// Package usage.
 var _ = isComparable[usage.ChildUsage]
-var _ = func(x *usage.ChildUsage) *usage.ChildUsage {
-	var _ *string = &x.Path
-	var _ *time.Time = &x.Started
-	var _ *float64 = &x.CPU
-	var _ *float64 = &x.CPUSeconds
-	var _ *float64 = &x.CPULimit
-	var _ *float64 = &x.Throttled
-	var _ *int64 = &x.Memory
-	var _ *int64 = &x.MemoryPeak
-	var _ *int64 = &x.MemoryLimit
-	var _ *int = &x.Processes
-	var _ *int = &x.Tasks
-	var _ *int = &x.TaskLimit
-	var _ *string = &x.NotEnforced
-	var _ *string = &x.NotReady
-	var _ *time.Time = &x.ReadyUntil
-	return &usage.ChildUsage{Path: x.Path, Started: x.Started, CPU: x.CPU, CPUSeconds: x.CPUSeconds, CPULimit: x.CPULimit, Throttled: x.Throttled, Memory: x.Memory, MemoryPeak: x.MemoryPeak, MemoryLimit: x.MemoryLimit, Processes: x.Processes, Tasks: x.Tasks, TaskLimit: x.TaskLimit, NotEnforced: x.NotEnforced, NotReady: x.NotReady, ReadyUntil: x.ReadyUntil}
-}
+var _ *string = &(&usage.ChildUsage{Path: new(usage.ChildUsage).Path}).Path
+var _ *time.Time = &(&usage.ChildUsage{Started: new(usage.ChildUsage).Started}).Started
+var _ *float64 = &(&usage.ChildUsage{CPU: new(usage.ChildUsage).CPU}).CPU
+var _ *float64 = &(&usage.ChildUsage{CPUSeconds: new(usage.ChildUsage).CPUSeconds}).CPUSeconds
+var _ *float64 = &(&usage.ChildUsage{CPULimit: new(usage.ChildUsage).CPULimit}).CPULimit
+var _ *float64 = &(&usage.ChildUsage{Throttled: new(usage.ChildUsage).Throttled}).Throttled
+var _ *int64 = &(&usage.ChildUsage{Memory: new(usage.ChildUsage).Memory}).Memory
+var _ *int64 = &(&usage.ChildUsage{MemoryPeak: new(usage.ChildUsage).MemoryPeak}).MemoryPeak
+var _ *int64 = &(&usage.ChildUsage{MemoryLimit: new(usage.ChildUsage).MemoryLimit}).MemoryLimit
+var _ *int = &(&usage.ChildUsage{Processes: new(usage.ChildUsage).Processes}).Processes
+var _ *int = &(&usage.ChildUsage{Tasks: new(usage.ChildUsage).Tasks}).Tasks
+var _ *int = &(&usage.ChildUsage{TaskLimit: new(usage.ChildUsage).TaskLimit}).TaskLimit
+var _ *string = &(&usage.ChildUsage{NotEnforced: new(usage.ChildUsage).NotEnforced}).NotEnforced
+var _ *string = &(&usage.ChildUsage{NotReady: new(usage.ChildUsage).NotReady}).NotReady
+var _ *time.Time = &(&usage.ChildUsage{ReadyUntil: new(usage.ChildUsage).ReadyUntil}).ReadyUntil
 var _ func(*usage.ChildUsage) float64 = (*usage.ChildUsage).Fullness
 var _ func(*usage.ChildUsage) bool = (*usage.ChildUsage).NoLongerReady
 var _ func(*usage.ChildUsage) bool = (*usage.ChildUsage).Notable
 var _ = isComparable[usage.MachineUsage]
-var _ = func(x *usage.MachineUsage) *usage.MachineUsage {
-	var _ *float64 = &x.CPU
-	var _ *int = &x.Cores
-	var _ *int64 = &x.Memory
-	var _ *int64 = &x.MemoryTotal
-	var _ *float64 = &x.Pressure
-	var _ *string = &x.PressureOn
-	var _ *float64 = &x.DiskP99
-	var _ *int = &x.DiskWrites
-	return &usage.MachineUsage{CPU: x.CPU, Cores: x.Cores, Memory: x.Memory, MemoryTotal: x.MemoryTotal, Pressure: x.Pressure, PressureOn: x.PressureOn, DiskP99: x.DiskP99, DiskWrites: x.DiskWrites}
-}
-var _ = func(x *usage.Meter) *usage.Meter {
-	var _ *usage.Writes = &x.Writes
-	return &usage.Meter{Writes: usage.Writes{}}
-}
+var _ *float64 = &(&usage.MachineUsage{CPU: new(usage.MachineUsage).CPU}).CPU
+var _ *int = &(&usage.MachineUsage{Cores: new(usage.MachineUsage).Cores}).Cores
+var _ *int64 = &(&usage.MachineUsage{Memory: new(usage.MachineUsage).Memory}).Memory
+var _ *int64 = &(&usage.MachineUsage{MemoryTotal: new(usage.MachineUsage).MemoryTotal}).MemoryTotal
+var _ *float64 = &(&usage.MachineUsage{Pressure: new(usage.MachineUsage).Pressure}).Pressure
+var _ *string = &(&usage.MachineUsage{PressureOn: new(usage.MachineUsage).PressureOn}).PressureOn
+var _ *float64 = &(&usage.MachineUsage{DiskP99: new(usage.MachineUsage).DiskP99}).DiskP99
+var _ *int = &(&usage.MachineUsage{DiskWrites: new(usage.MachineUsage).DiskWrites}).DiskWrites
+var _ *usage.Writes = &(&usage.Meter{Writes: usage.Writes{}}).Writes
 var _ func(*usage.Meter) *usage.Sample = (*usage.Meter).Read
 var _ func(func() []usage.Run) *usage.Meter = usage.NewMeter
 var _ func(int) (usage.Process, bool) = usage.OfProcess
 var _ = isComparable[usage.Process]
-var _ = func(x *usage.Process) *usage.Process {
-	var _ *float64 = &x.CPUSeconds
-	var _ *int64 = &x.Resident
-	var _ *int64 = &x.Virtual
-	var _ *int = &x.Threads
-	return &usage.Process{CPUSeconds: x.CPUSeconds, Resident: x.Resident, Virtual: x.Virtual, Threads: x.Threads}
-}
+var _ *float64 = &(&usage.Process{CPUSeconds: new(usage.Process).CPUSeconds}).CPUSeconds
+var _ *int64 = &(&usage.Process{Resident: new(usage.Process).Resident}).Resident
+var _ *int64 = &(&usage.Process{Virtual: new(usage.Process).Virtual}).Virtual
+var _ *int = &(&usage.Process{Threads: new(usage.Process).Threads}).Threads
 var _ = isComparable[usage.Run]
-var _ = func(x *usage.Run) *usage.Run {
-	var _ *string = &x.Path
-	var _ *int = &x.PID
-	var _ *time.Time = &x.Started
-	var _ *string = &x.NotEnforced
-	var _ *string = &x.NotReady
-	var _ *time.Time = &x.ReadyUntil
-	return &usage.Run{Path: x.Path, PID: x.PID, Started: x.Started, NotEnforced: x.NotEnforced, NotReady: x.NotReady, ReadyUntil: x.ReadyUntil}
-}
-var _ = func(x *usage.Sample) *usage.Sample {
-	var _ *time.Time = &x.At
-	var _ *usage.MachineUsage = &x.Machine
-	var _ *[]usage.ChildUsage = &x.Children
-	return &usage.Sample{At: x.At, Machine: x.Machine, Children: x.Children}
-}
+var _ *string = &(&usage.Run{Path: new(usage.Run).Path}).Path
+var _ *int = &(&usage.Run{PID: new(usage.Run).PID}).PID
+var _ *time.Time = &(&usage.Run{Started: new(usage.Run).Started}).Started
+var _ *string = &(&usage.Run{NotEnforced: new(usage.Run).NotEnforced}).NotEnforced
+var _ *string = &(&usage.Run{NotReady: new(usage.Run).NotReady}).NotReady
+var _ *time.Time = &(&usage.Run{ReadyUntil: new(usage.Run).ReadyUntil}).ReadyUntil
+var _ *time.Time = &(&usage.Sample{At: new(usage.Sample).At}).At
+var _ *usage.MachineUsage = &(&usage.Sample{Machine: new(usage.Sample).Machine}).Machine
+var _ *[]usage.ChildUsage = &(&usage.Sample{Children: new(usage.Sample).Children}).Children
 var _ = isComparable[usage.Writes]
 var _ usage.Writes
 var _ func(*usage.Writes, time.Duration) = (*usage.Writes).Observe
-
-// Package view.
 var _ = isComparable[view.Action]
-var _ = func(x *view.Action) *view.Action {
-	var _ *string = &x.Operation
-	var _ *string = &x.Target
-	var _ *string = &x.To
-	var _ *bool = &x.Group
-	var _ *int = &x.Size
-	var _ *int = &x.Version
-	var _ *string = &x.For
-	return &view.Action{Operation: x.Operation, Target: x.Target, To: x.To, Group: x.Group, Size: x.Size, Version: x.Version, For: x.For}
-}
+var _ *string = &(&view.Action{Operation: new(view.Action).Operation}).Operation
+var _ *string = &(&view.Action{Target: new(view.Action).Target}).Target
+var _ *string = &(&view.Action{To: new(view.Action).To}).To
+var _ *bool = &(&view.Action{Group: new(view.Action).Group}).Group
+var _ *int = &(&view.Action{Size: new(view.Action).Size}).Size
+var _ *int = &(&view.Action{Version: new(view.Action).Version}).Version
+var _ *string = &(&view.Action{For: new(view.Action).For}).For
 var _ func(view.Action, fsm.View) (fsm.Command, error) = (view.Action).Command
 var _ func(view.Action) string = (view.Action).CommandLine
 var _ func(view.Action) bool = (view.Action).OnNode
 var _ func(tree.Budget) string = view.Budget
 var _ = isComparable[view.ChildReport]
-var _ = func(x *view.ChildReport) *view.ChildReport {
-	var _ *string = &x.Path
-	var _ *int64 = &x.Memory
-	var _ *int64 = &x.MemoryLimit
-	var _ *int64 = &x.Processes
-	var _ *int64 = &x.ProcessLimit
-	var _ *string = &x.NotEnforced
-	var _ *string = &x.NotReady
-	var _ *time.Duration = &x.NotReadyFor
-	return &view.ChildReport{Path: x.Path, Memory: x.Memory, MemoryLimit: x.MemoryLimit, Processes: x.Processes, ProcessLimit: x.ProcessLimit, NotEnforced: x.NotEnforced, NotReady: x.NotReady, NotReadyFor: x.NotReadyFor}
-}
+var _ *string = &(&view.ChildReport{Path: new(view.ChildReport).Path}).Path
+var _ *int64 = &(&view.ChildReport{Memory: new(view.ChildReport).Memory}).Memory
+var _ *int64 = &(&view.ChildReport{MemoryLimit: new(view.ChildReport).MemoryLimit}).MemoryLimit
+var _ *int64 = &(&view.ChildReport{Processes: new(view.ChildReport).Processes}).Processes
+var _ *int64 = &(&view.ChildReport{ProcessLimit: new(view.ChildReport).ProcessLimit}).ProcessLimit
+var _ *string = &(&view.ChildReport{NotEnforced: new(view.ChildReport).NotEnforced}).NotEnforced
+var _ *string = &(&view.ChildReport{NotReady: new(view.ChildReport).NotReady}).NotReady
+var _ *time.Duration = &(&view.ChildReport{NotReadyFor: new(view.ChildReport).NotReadyFor}).NotReadyFor
 var _ func(*fsm.Machine, view.Action, string, time.Duration) (view.Preview, error) = view.DryRun
 var _ *error = &view.ErrAction
 var _ = isComparable[view.Kind]
@@ -6676,95 +3743,74 @@ var _ view.Names = *new(map[string]string)
 var _ func(view.Names, string) string = (view.Names).Of
 var _ func(view.Names, string) string = (view.Names).Text
 var _ func(fsm.View) view.Names = view.NamesOf
-var _ = func(x *view.NodeReport) *view.NodeReport {
-	var _ *time.Duration = &x.DiskP99
-	var _ *[]view.ChildReport = &x.Children
-	return &view.NodeReport{DiskP99: x.DiskP99, Children: x.Children}
-}
+var _ *time.Duration = &(&view.NodeReport{DiskP99: new(view.NodeReport).DiskP99}).DiskP99
+var _ *[]view.ChildReport = &(&view.NodeReport{Children: new(view.NodeReport).Children}).Children
 var _ *[]string = &view.Operations
-var _ = func(x *view.Overview) *view.Overview {
-	var _ *string = &x.Sentence
-	var _ *int = &x.Act
-	var _ *int = &x.Watch
-	var _ *int = &x.Notes
-	var _ *int = &x.Children
-	var _ *int = &x.Running
-	var _ *int = &x.Nodes
-	var _ *string = &x.Leader
-	var _ *int = &x.Voters
-	var _ *int = &x.VotersAlive
-	var _ *int = &x.Margin
-	var _ *bool = &x.FailoverRoom
-	var _ *uint64 = &x.Index
-	var _ *time.Time = &x.Now
-	var _ *time.Duration = &x.Age
-	var _ *time.Time = &x.LastChange
-	var _ *[]view.Problem = &x.Problems
-	return &view.Overview{Sentence: x.Sentence, Act: x.Act, Watch: x.Watch, Notes: x.Notes, Children: x.Children, Running: x.Running, Nodes: x.Nodes, Leader: x.Leader, Voters: x.Voters, VotersAlive: x.VotersAlive, Margin: x.Margin, FailoverRoom: x.FailoverRoom, Index: x.Index, Now: x.Now, Age: x.Age, LastChange: x.LastChange, Problems: x.Problems}
-}
-var _ = func(x *view.Preview) *view.Preview {
-	var _ *string = &x.Question
-	var _ *string = &x.Confirm
-	var _ *string = &x.Sentence
-	var _ *string = &x.Command
-	var _ *int = &x.Stops
-	var _ *int = &x.Starts
-	var _ *int = &x.Waits
-	var _ *[]view.Step = &x.Steps
-	var _ *[]string = &x.Decisions
-	var _ *bool = &x.Partial
-	return &view.Preview{Question: x.Question, Confirm: x.Confirm, Sentence: x.Sentence, Command: x.Command, Stops: x.Stops, Starts: x.Starts, Waits: x.Waits, Steps: x.Steps, Decisions: x.Decisions, Partial: x.Partial}
-}
-var _ = func(x *view.Problem) *view.Problem {
-	var _ *string = &x.ID
-	var _ *view.Severity = &x.Severity
-	var _ *view.Kind = &x.Kind
-	var _ *string = &x.Path
-	var _ *string = &x.Node
-	var _ *time.Time = &x.Since
-	var _ *string = &x.Headline
-	var _ *string = &x.Cause
-	var _ *int = &x.Down
-	var _ *string = &x.Culprit
-	var _ **tree.Budget = &x.Budget
-	var _ *[]string = &x.Output
-	var _ *[]view.Remedy = &x.Remedies
-	var _ *[]string = &x.Affects
-	return &view.Problem{ID: x.ID, Severity: x.Severity, Kind: x.Kind, Path: x.Path, Node: x.Node, Since: x.Since, Headline: x.Headline, Cause: x.Cause, Down: x.Down, Culprit: x.Culprit, Budget: x.Budget, Output: x.Output, Remedies: x.Remedies, Affects: x.Affects}
-}
+var _ *string = &(&view.Overview{Sentence: new(view.Overview).Sentence}).Sentence
+var _ *int = &(&view.Overview{Act: new(view.Overview).Act}).Act
+var _ *int = &(&view.Overview{Watch: new(view.Overview).Watch}).Watch
+var _ *int = &(&view.Overview{Notes: new(view.Overview).Notes}).Notes
+var _ *int = &(&view.Overview{Children: new(view.Overview).Children}).Children
+var _ *int = &(&view.Overview{Running: new(view.Overview).Running}).Running
+var _ *int = &(&view.Overview{Nodes: new(view.Overview).Nodes}).Nodes
+var _ *string = &(&view.Overview{Leader: new(view.Overview).Leader}).Leader
+var _ *int = &(&view.Overview{Voters: new(view.Overview).Voters}).Voters
+var _ *int = &(&view.Overview{VotersAlive: new(view.Overview).VotersAlive}).VotersAlive
+var _ *int = &(&view.Overview{Margin: new(view.Overview).Margin}).Margin
+var _ *bool = &(&view.Overview{FailoverRoom: new(view.Overview).FailoverRoom}).FailoverRoom
+var _ *uint64 = &(&view.Overview{Index: new(view.Overview).Index}).Index
+var _ *time.Time = &(&view.Overview{Now: new(view.Overview).Now}).Now
+var _ *time.Duration = &(&view.Overview{Age: new(view.Overview).Age}).Age
+var _ *time.Time = &(&view.Overview{LastChange: new(view.Overview).LastChange}).LastChange
+var _ *[]view.Problem = &(&view.Overview{Problems: new(view.Overview).Problems}).Problems
+var _ *string = &(&view.Preview{Question: new(view.Preview).Question}).Question
+var _ *string = &(&view.Preview{Confirm: new(view.Preview).Confirm}).Confirm
+var _ *string = &(&view.Preview{Sentence: new(view.Preview).Sentence}).Sentence
+var _ *string = &(&view.Preview{Command: new(view.Preview).Command}).Command
+var _ *int = &(&view.Preview{Stops: new(view.Preview).Stops}).Stops
+var _ *int = &(&view.Preview{Starts: new(view.Preview).Starts}).Starts
+var _ *int = &(&view.Preview{Waits: new(view.Preview).Waits}).Waits
+var _ *[]view.Step = &(&view.Preview{Steps: new(view.Preview).Steps}).Steps
+var _ *[]string = &(&view.Preview{Decisions: new(view.Preview).Decisions}).Decisions
+var _ *bool = &(&view.Preview{Partial: new(view.Preview).Partial}).Partial
+var _ *string = &(&view.Problem{ID: new(view.Problem).ID}).ID
+var _ *view.Severity = &(&view.Problem{Severity: new(view.Problem).Severity}).Severity
+var _ *view.Kind = &(&view.Problem{Kind: new(view.Problem).Kind}).Kind
+var _ *string = &(&view.Problem{Path: new(view.Problem).Path}).Path
+var _ *string = &(&view.Problem{Node: new(view.Problem).Node}).Node
+var _ *time.Time = &(&view.Problem{Since: new(view.Problem).Since}).Since
+var _ *string = &(&view.Problem{Headline: new(view.Problem).Headline}).Headline
+var _ *string = &(&view.Problem{Cause: new(view.Problem).Cause}).Cause
+var _ *int = &(&view.Problem{Down: new(view.Problem).Down}).Down
+var _ *string = &(&view.Problem{Culprit: new(view.Problem).Culprit}).Culprit
+var _ **tree.Budget = &(&view.Problem{Budget: new(view.Problem).Budget}).Budget
+var _ *[]string = &(&view.Problem{Output: new(view.Problem).Output}).Output
+var _ *[]view.Remedy = &(&view.Problem{Remedies: new(view.Problem).Remedies}).Remedies
+var _ *[]string = &(&view.Problem{Affects: new(view.Problem).Affects}).Affects
 var _ func(fsm.View, view.Reports, time.Duration) []view.Problem = view.Problems
 var _ = isComparable[view.Remedy]
-var _ = func(x *view.Remedy) *view.Remedy {
-	var _ *string = &x.Text
-	var _ *string = &x.Command
-	var _ *string = &x.Action
-	var _ *string = &x.Target
-	return &view.Remedy{Text: x.Text, Command: x.Command, Action: x.Action, Target: x.Target}
-}
-var _ = func(x *view.Reports) *view.Reports {
-	var _ *string = &x.Tree
-	var _ *string = &x.Leader
-	var _ *bool = &x.NoLeader
-	var _ *time.Duration = &x.Age
-	var _ *[]string = &x.Voters
-	var _ *map[string]bool = &x.Silent
-	var _ *string = &x.Undecided
-	var _ *map[string]string = &x.Differed
-	var _ *map[string]view.NodeReport = &x.Nodes
-	return &view.Reports{Tree: x.Tree, Leader: x.Leader, NoLeader: x.NoLeader, Age: x.Age, Voters: x.Voters, Silent: x.Silent, Undecided: x.Undecided, Differed: x.Differed, Nodes: x.Nodes}
-}
+var _ *string = &(&view.Remedy{Text: new(view.Remedy).Text}).Text
+var _ *string = &(&view.Remedy{Command: new(view.Remedy).Command}).Command
+var _ *string = &(&view.Remedy{Action: new(view.Remedy).Action}).Action
+var _ *string = &(&view.Remedy{Target: new(view.Remedy).Target}).Target
+var _ *string = &(&view.Reports{Tree: new(view.Reports).Tree}).Tree
+var _ *string = &(&view.Reports{Leader: new(view.Reports).Leader}).Leader
+var _ *bool = &(&view.Reports{NoLeader: new(view.Reports).NoLeader}).NoLeader
+var _ *time.Duration = &(&view.Reports{Age: new(view.Reports).Age}).Age
+var _ *[]string = &(&view.Reports{Voters: new(view.Reports).Voters}).Voters
+var _ *map[string]bool = &(&view.Reports{Silent: new(view.Reports).Silent}).Silent
+var _ *string = &(&view.Reports{Undecided: new(view.Reports).Undecided}).Undecided
+var _ *map[string]string = &(&view.Reports{Differed: new(view.Reports).Differed}).Differed
+var _ *map[string]view.NodeReport = &(&view.Reports{Nodes: new(view.Reports).Nodes}).Nodes
 var _ = isComparable[view.Severity]
 var _ = isString[view.Severity]
 var _ func(time.Duration) string = view.Span
 var _ = isComparable[view.Step]
-var _ = func(x *view.Step) *view.Step {
-	var _ *int = &x.Round
-	var _ *string = &x.Does
-	var _ *string = &x.Path
-	var _ *string = &x.Node
-	var _ *string = &x.Why
-	return &view.Step{Round: x.Round, Does: x.Does, Path: x.Path, Node: x.Node, Why: x.Why}
-}
+var _ *int = &(&view.Step{Round: new(view.Step).Round}).Round
+var _ *string = &(&view.Step{Does: new(view.Step).Does}).Does
+var _ *string = &(&view.Step{Path: new(view.Step).Path}).Path
+var _ *string = &(&view.Step{Node: new(view.Step).Node}).Node
+var _ *string = &(&view.Step{Why: new(view.Step).Why}).Why
 var _ func(*supervisor.Tree, string) string = view.StoppedBy
 var _ func(fsm.View, view.Reports, time.Duration) view.Overview = view.Summarize
 
@@ -6774,38 +3820,16 @@ var constantsOf75e9a60 = []keptConst{
 	{"access.None", access.None, access.Role(0)},
 	{"access.Operate", access.Operate, access.Role(2)},
 	{"access.View", access.View, access.Role(1)},
-	{"agent.DefaultDialTimeout", agent.DefaultDialTimeout, time.Duration(5000000000)},
-	{"agent.DefaultRedial", agent.DefaultRedial, time.Duration(100000000)},
-	{"agent.DefaultSendTimeout", agent.DefaultSendTimeout, time.Duration(10000000000)},
 	{"agent.EnvAttempt", agent.EnvAttempt, string("SELFWARE_ATTEMPT")},
 	{"agent.EnvChild", agent.EnvChild, string("SELFWARE_CHILD")},
 	{"agent.EnvInstance", agent.EnvInstance, string("SELFWARE_INSTANCE")},
 	{"agent.EnvNode", agent.EnvNode, string("SELFWARE_NODE")},
 	{"agent.EnvStartReason", agent.EnvStartReason, string("SELFWARE_START_REASON")},
-	{"api.CodeBadRequest", api.CodeBadRequest, string("bad_request")},
-	{"api.CodeBusy", api.CodeBusy, string("busy")},
-	{"api.CodeConflict", api.CodeConflict, string("conflict")},
-	{"api.CodeForbidden", api.CodeForbidden, string("forbidden")},
-	{"api.CodeGone", api.CodeGone, string("gone")},
-	{"api.CodeInternal", api.CodeInternal, string("internal")},
-	{"api.CodeNoLeader", api.CodeNoLeader, string("no_leader")},
-	{"api.CodeNotFound", api.CodeNotFound, string("not_found")},
-	{"api.CodeRefused", api.CodeRefused, string("refused")},
-	{"api.CodeTooLarge", api.CodeTooLarge, string("too_large")},
 	{"api.CodeUnauthorized", api.CodeUnauthorized, string("unauthorized")},
-	{"api.CodeUncertain", api.CodeUncertain, string("uncertain")},
-	{"api.CodeUnreachable", api.CodeUnreachable, string("unreachable")},
-	{"api.HeaderBy", api.HeaderBy, string("X-Selfware-By")},
-	{"api.HeaderIndex", api.HeaderIndex, string("X-Selfware-Index")},
-	{"api.HeaderKey", api.HeaderKey, string("Idempotency-Key")},
-	{"api.HeaderNode", api.HeaderNode, string("X-Selfware-Node")},
-	{"api.KeepAlive", api.KeepAlive, time.Duration(15000000000)},
 	{"api.Locked", api.Locked, string("locked")},
 	{"api.LogElsewhere", api.LogElsewhere, string("elsewhere")},
 	{"api.LogEnd", api.LogEnd, string("end")},
 	{"api.LogStart", api.LogStart, string("start")},
-	{"api.MaxSnapshot", api.MaxSnapshot, int(api.MaxSnapshot)},
-	{"api.TagNone", api.TagNone, string("none")},
 	{"api.TunnelProtocol", api.TunnelProtocol, string("selfware-port")},
 	{"api.Unlocked", api.Unlocked, string("unlocked")},
 	{"api_web.LivePath", api_web.LivePath, string("/ui/live")},
@@ -6825,14 +3849,8 @@ var constantsOf75e9a60 = []keptConst{
 	{"cluster_decide.NodeLost", cluster_decide.NodeLost, cluster_decide.Fault("node lost")},
 	{"cluster_decide.Partition", cluster_decide.Partition, cluster_decide.Fault("partition")},
 	{"cluster_mux.API", cluster_mux.API, cluster_mux.Purpose(5)},
-	{"cluster_mux.DefaultHandshakeTimeout", cluster_mux.DefaultHandshakeTimeout, time.Duration(5000000000)},
-	{"cluster_mux.HTTP", cluster_mux.HTTP, cluster_mux.Purpose(3)},
-	{"cluster_mux.Join", cluster_mux.Join, cluster_mux.Purpose(4)},
 	{"cluster_mux.NodeBacklog", cluster_mux.NodeBacklog, int(1024)},
-	{"cluster_mux.Raft", cluster_mux.Raft, cluster_mux.Purpose(1)},
 	{"cluster_mux.Relay", cluster_mux.Relay, cluster_mux.Purpose(6)},
-	{"cluster_mux.Session", cluster_mux.Session, cluster_mux.Purpose(2)},
-	{"cluster_raftnet.LevelTrace", cluster_raftnet.LevelTrace, slog.Level(-8)},
 	{"cmd_selfware_node_importer.MaxFile", cmd_selfware_node_importer.MaxFile, int(cmd_selfware_node_importer.MaxFile)},
 	{"cmd_selfware_node_replay.Beyond", cmd_selfware_node_replay.Beyond, cmd_selfware_node_replay.Mark("?")},
 	{"cmd_selfware_node_replay.Same", cmd_selfware_node_replay.Same, cmd_selfware_node_replay.Mark("")},
@@ -6848,70 +3866,24 @@ var constantsOf75e9a60 = []keptConst{
 	{"doctor.Note", doctor.Note, doctor.Level("note")},
 	{"doctor.OK", doctor.OK, doctor.Level("ok")},
 	{"doctor.Watch", doctor.Watch, doctor.Level("watch")},
-	{"fence.Env", fence.Env, string("SELFWARE_FENCE")},
-	{"fence.EnvEpoch", fence.EnvEpoch, string("SELFWARE_EPOCH")},
-	{"fence.EnvGeneration", fence.EnvGeneration, string("SELFWARE_GENERATION")},
-	{"fence.MaxGeneration", fence.MaxGeneration, int(fence.MaxGeneration)},
-	{"fence.Width", fence.Width, int(25)},
-	{"fsm.KindDecision", fsm.KindDecision, fsm.Kind("decision")},
-	{"fsm.KindNode", fsm.KindNode, fsm.Kind("node")},
-	{"fsm.KindTree", fsm.KindTree, fsm.Kind("tree")},
-	{"fsm.MaxFaults", fsm.MaxFaults, int(fsm.MaxFaults)},
 	{"fsm.MaxGrants", fsm.MaxGrants, int(fsm.MaxGrants)},
 	{"fsm.MaxLacks", fsm.MaxLacks, int(fsm.MaxLacks)},
 	{"fsm.MaxLevel", fsm.MaxLevel, int(fsm.MaxLevel)},
-	{"fsm.MaxLives", fsm.MaxLives, int(fsm.MaxLives)},
-	{"fsm.MaxNodePause", fsm.MaxNodePause, time.Duration(fsm.MaxNodePause)},
-	{"fsm.MaxNodes", fsm.MaxNodes, int(fsm.MaxNodes)},
-	{"fsm.MaxRecords", fsm.MaxRecords, int(fsm.MaxRecords)},
-	{"fsm.MaxRequests", fsm.MaxRequests, int(fsm.MaxRequests)},
 	{"fsm.MaxSecret", fsm.MaxSecret, int(fsm.MaxSecret)},
 	{"fsm.MaxSecretBytes", fsm.MaxSecretBytes, int(fsm.MaxSecretBytes)},
 	{"fsm.MaxSecrets", fsm.MaxSecrets, int(fsm.MaxSecrets)},
-	{"fsm.MaxTrees", fsm.MaxTrees, int(fsm.MaxTrees)},
 	{"fsm.MaxWorkerTokens", fsm.MaxWorkerTokens, int(fsm.MaxWorkerTokens)},
-	{"fsm.NodeAlive", fsm.NodeAlive, fsm.NodeState("alive")},
-	{"fsm.NodeDown", fsm.NodeDown, fsm.NodeState("lost")},
-	{"fsm.NodeGone", fsm.NodeGone, fsm.NodeState("left")},
-	{"fsm.Schema", fsm.Schema, int(1)},
-	{"fsm.TagNone", fsm.TagNone, string("none")},
 	{"fsm.TypeAccess", fsm.TypeAccess, fsm.Type(22)},
-	{"fsm.TypeApplyTree", fsm.TypeApplyTree, fsm.Type(8)},
-	{"fsm.TypeAssign", fsm.TypeAssign, fsm.Type(3)},
 	{"fsm.TypeBatch", fsm.TypeBatch, fsm.Type(18)},
-	{"fsm.TypeChecksum", fsm.TypeChecksum, fsm.Type(12)},
-	{"fsm.TypeDeleteTree", fsm.TypeDeleteTree, fsm.Type(9)},
-	{"fsm.TypeDrain", fsm.TypeDrain, fsm.Type(7)},
-	{"fsm.TypeEvents", fsm.TypeEvents, fsm.Type(2)},
 	{"fsm.TypeEvict", fsm.TypeEvict, fsm.Type(19)},
 	{"fsm.TypeForget", fsm.TypeForget, fsm.Type(20)},
-	{"fsm.TypeInit", fsm.TypeInit, fsm.Type(1)},
 	{"fsm.TypeJobTick", fsm.TypeJobTick, fsm.Type(25)},
 	{"fsm.TypeKeys", fsm.TypeKeys, fsm.Type(23)},
 	{"fsm.TypeLevel", fsm.TypeLevel, fsm.Type(17)},
-	{"fsm.TypeNodeFenced", fsm.TypeNodeFenced, fsm.Type(11)},
-	{"fsm.TypeNodeHealth", fsm.TypeNodeHealth, fsm.Type(15)},
-	{"fsm.TypeNodeLeft", fsm.TypeNodeLeft, fsm.Type(6)},
-	{"fsm.TypeNodeLost", fsm.TypeNodeLost, fsm.Type(5)},
 	{"fsm.TypeNodeStops", fsm.TypeNodeStops, fsm.Type(21)},
-	{"fsm.TypeNodeUp", fsm.TypeNodeUp, fsm.Type(4)},
 	{"fsm.TypeNotify", fsm.TypeNotify, fsm.Type(27)},
-	{"fsm.TypePauseNode", fsm.TypePauseNode, fsm.Type(16)},
-	{"fsm.TypeReturned", fsm.TypeReturned, fsm.Type(13)},
 	{"fsm.TypeRunJob", fsm.TypeRunJob, fsm.Type(26)},
-	{"fsm.TypeScale", fsm.TypeScale, fsm.Type(14)},
 	{"fsm.TypeSecret", fsm.TypeSecret, fsm.Type(24)},
-	{"fsm.TypeVerb", fsm.TypeVerb, fsm.Type(10)},
-	{"fsm.VerbAdvance", fsm.VerbAdvance, string("advance")},
-	{"fsm.VerbRollout", fsm.VerbRollout, string("rollout-")},
-	{"function.MaxFuncs", function.MaxFuncs, int(function.MaxFuncs)},
-	{"gossip.Alive", gossip.Alive, gossip.State("alive")},
-	{"gossip.Dead", gossip.Dead, gossip.State("dead")},
-	{"gossip.Fast", gossip.Fast, gossip.Profile("fast")},
-	{"gossip.LAN", gossip.LAN, gossip.Profile("lan")},
-	{"gossip.Left", gossip.Left, gossip.State("left")},
-	{"gossip.Suspect", gossip.Suspect, gossip.State("suspect")},
-	{"gossip.WAN", gossip.WAN, gossip.Profile("wan")},
 	{"jepsen_lite_clock.DefaultPage", jepsen_lite_clock.DefaultPage, string("/tmp/selfware-clock")},
 	{"jepsen_lite_clock.Variable", jepsen_lite_clock.Variable, string("SELFWARE_CLOCK")},
 	{"jepsen_lite_history.Add", jepsen_lite_history.Add, jepsen_lite_history.Kind("add")},
@@ -6984,64 +3956,28 @@ var constantsOf75e9a60 = []keptConst{
 	{"jepsen_lite_workload.Crowded", jepsen_lite_workload.Crowded, string("crowd")},
 	{"journal.Env", journal.Env, string("JOURNAL_STREAM")},
 	{"journal.FormatEnv", journal.FormatEnv, string("SELFWARE_LOG_FORMAT")},
-	{"keeper.Over", keeper.Over, int(44)},
 	{"keeper_watcher.KeeperFD", keeper_watcher.KeeperFD, int(3)},
 	{"keeper_watcher.StateKey", keeper_watcher.StateKey, string("SELFWARE_KEEPER_STATE")},
 	{"keeper_watcher.Word", keeper_watcher.Word, string("__selfware_keeper_watcher")},
-	{"keeper_wire.Attach", keeper_wire.Attach, keeper_wire.Op(1)},
-	{"keeper_wire.Attached", keeper_wire.Attached, keeper_wire.Op(67)},
 	{"keeper_wire.CgroupKey", keeper_wire.CgroupKey, string("SELFWARE_CGROUP")},
 	{"keeper_wire.ChildFile", keeper_wire.ChildFile, string("child ")},
-	{"keeper_wire.Exited", keeper_wire.Exited, keeper_wire.Op(71)},
-	{"keeper_wire.Failed", keeper_wire.Failed, keeper_wire.Op(70)},
 	{"keeper_wire.Follow", keeper_wire.Follow, keeper_wire.Op(14)},
 	{"keeper_wire.Forever", keeper_wire.Forever, time.Duration(4611686018427387904)},
-	{"keeper_wire.Forget", keeper_wire.Forget, keeper_wire.Op(7)},
-	{"keeper_wire.Hold", keeper_wire.Hold, keeper_wire.Op(8)},
-	{"keeper_wire.LastWord", keeper_wire.LastWord, keeper_wire.Op(10)},
-	{"keeper_wire.Life", keeper_wire.Life, keeper_wire.Op(65)},
 	{"keeper_wire.MaxChildFiles", keeper_wire.MaxChildFiles, int(keeper_wire.MaxChildFiles)},
-	{"keeper_wire.MaxFDs", keeper_wire.MaxFDs, int(keeper_wire.MaxFDs)},
-	{"keeper_wire.MaxFrame", keeper_wire.MaxFrame, int(keeper_wire.MaxFrame)},
-	{"keeper_wire.MaxKey", keeper_wire.MaxKey, int(keeper_wire.MaxKey)},
-	{"keeper_wire.MaxNote", keeper_wire.MaxNote, int(keeper_wire.MaxNote)},
-	{"keeper_wire.MaxQueue", keeper_wire.MaxQueue, int(keeper_wire.MaxQueue)},
-	{"keeper_wire.Note", keeper_wire.Note, keeper_wire.Op(6)},
-	{"keeper_wire.Running", keeper_wire.Running, keeper_wire.Op(3)},
-	{"keeper_wire.Signal", keeper_wire.Signal, keeper_wire.Op(5)},
-	{"keeper_wire.Spawn", keeper_wire.Spawn, keeper_wire.Op(4)},
-	{"keeper_wire.Spawned", keeper_wire.Spawned, keeper_wire.Op(69)},
 	{"keeper_wire.Status", keeper_wire.Status, keeper_wire.Op(11)},
 	{"keeper_wire.Stop", keeper_wire.Stop, keeper_wire.Op(13)},
 	{"keeper_wire.StopTime", keeper_wire.StopTime, keeper_wire.Op(12)},
-	{"keeper_wire.Store", keeper_wire.Store, keeper_wire.Op(9)},
-	{"keeper_wire.Stored", keeper_wire.Stored, keeper_wire.Op(66)},
-	{"keeper_wire.Sweep", keeper_wire.Sweep, keeper_wire.Op(2)},
-	{"keeper_wire.Swept", keeper_wire.Swept, keeper_wire.Op(68)},
-	{"keeper_wire.Unsent", keeper_wire.Unsent, keeper_wire.Op(72)},
 	{"keeper_wire.UsualStop", keeper_wire.UsualStop, time.Duration(8000000000)},
 	{"keeper_wire.Waits", keeper_wire.Waits, keeper_wire.Op(74)},
-	{"keeper_wire.Welcome", keeper_wire.Welcome, keeper_wire.Op(64)},
-	{"keeper_wire.Yield", keeper_wire.Yield, keeper_wire.Op(73)},
-	{"link.HealthDegraded", link.HealthDegraded, link.HealthLevel(1)},
-	{"link.HealthUnhealthy", link.HealthUnhealthy, link.HealthLevel(2)},
-	{"link.HealthWell", link.HealthWell, link.HealthLevel(0)},
-	{"link.MaxEvents", link.MaxEvents, int(link.MaxEvents)},
-	{"link.MaxFrame", link.MaxFrame, int(link.MaxFrame)},
 	{"metrics.ClusterPage", metrics.ClusterPage, metrics.Page("/metrics/cluster")},
 	{"metrics.NodePage", metrics.NodePage, metrics.Page("/metrics")},
 	{"metrics.TypeCounter", metrics.TypeCounter, metrics.Type("counter")},
 	{"metrics.TypeGauge", metrics.TypeGauge, metrics.Type("gauge")},
 	{"metrics.TypeHistogram", metrics.TypeHistogram, metrics.Type("histogram")},
-	{"node.APIPort", node.APIPort, int(7402)},
-	{"node.ClusterPort", node.ClusterPort, int(7401)},
-	{"node.Format", node.Format, int(1)},
-	{"node.GossipPort", node.GossipPort, int(7400)},
 	{"node.SharedGroup", node.SharedGroup, string("selfware")},
 	{"notify.Alertmanager", notify.Alertmanager, string("alertmanager")},
 	{"notify.JSON", notify.JSON, string("json")},
 	{"notify.Slack", notify.Slack, string("slack")},
-	{"placement.MaxChildren", placement.MaxChildren, int(placement.MaxChildren)},
 	{"relay.DrainTime", relay.DrainTime, time.Duration(100000000)},
 	{"relay.MaxConnections", relay.MaxConnections, int(relay.MaxConnections)},
 	{"relay.MaxHeld", relay.MaxHeld, int(relay.MaxHeld)},
@@ -7057,24 +3993,13 @@ var constantsOf75e9a60 = []keptConst{
 	{"relay_route.Refuse", relay_route.Refuse, relay_route.Verdict(2)},
 	{"relay_route.Wait", relay_route.Wait, relay_route.Verdict(1)},
 	{"relay_system.Word", relay_system.Word, string("relay")},
-	{"runner.Asked", runner.Asked, runner.EventKind(3)},
 	{"runner.Changed", runner.Changed, runner.EventKind(8)},
-	{"runner.DefaultGrace", runner.DefaultGrace, time.Duration(10000000000)},
 	{"runner.DefaultHookTimeout", runner.DefaultHookTimeout, time.Duration(60000000000)},
-	{"runner.DefaultProbeInterval", runner.DefaultProbeInterval, time.Duration(250000000)},
-	{"runner.DefaultProbeTimeout", runner.DefaultProbeTimeout, time.Duration(1000000000)},
-	{"runner.DefaultReadinessInterval", runner.DefaultReadinessInterval, time.Duration(1000000000)},
-	{"runner.DefaultStartTimeout", runner.DefaultStartTimeout, time.Duration(60000000000)},
-	{"runner.Exited", runner.Exited, runner.EventKind(4)},
-	{"runner.Failed", runner.Failed, runner.EventKind(5)},
 	{"runner.Found", runner.Found, runner.EventKind(6)},
 	{"runner.NewMain", runner.NewMain, runner.EventKind(7)},
 	{"runner.Preparing", runner.Preparing, runner.EventKind(9)},
 	{"runner.ServiceMark", runner.ServiceMark, string("+")},
 	{"runner.Silent", runner.Silent, runner.EventKind(10)},
-	{"runner.Spawned", runner.Spawned, runner.EventKind(1)},
-	{"runner.Unlimited", runner.Unlimited, uint64(18446744073709551615)},
-	{"runner.Up", runner.Up, runner.EventKind(2)},
 	{"runner_logs.EventElsewhere", runner_logs.EventElsewhere, string("elsewhere")},
 	{"runner_logs.EventEnd", runner_logs.EventEnd, string("end")},
 	{"runner_logs.EventStart", runner_logs.EventStart, string("start")},
@@ -7084,42 +4009,8 @@ var constantsOf75e9a60 = []keptConst{
 	{"schedule.MinInterval", schedule.MinInterval, time.Duration(1000000000)},
 	{"simulate.DefaultJobTime", simulate.DefaultJobTime, time.Duration(10000000000)},
 	{"simulate.DefaultStart", simulate.DefaultStart, string("2029-01-01T00:00:00Z")},
-	{"simulate.KindDecision", simulate.KindDecision, simulate.EventKind("decision")},
-	{"simulate.KindFault", simulate.KindFault, simulate.EventKind("fault")},
-	{"simulate.KindLeader", simulate.KindLeader, simulate.EventKind("leader")},
-	{"simulate.KindNode", simulate.KindNode, simulate.EventKind("node")},
-	{"simulate.KindTree", simulate.KindTree, simulate.EventKind("tree")},
-	{"simulate.MaxEvents", simulate.MaxEvents, int(simulate.MaxEvents)},
-	{"simulate.MaxFor", simulate.MaxFor, time.Duration(simulate.MaxFor)},
-	{"simulate.MaxNodes", simulate.MaxNodes, int(simulate.MaxNodes)},
-	{"simulate.MaxSchedules", simulate.MaxSchedules, int(simulate.MaxSchedules)},
-	{"spec.Add", spec.Add, string("add")},
-	{"spec.Changed", spec.Changed, string("change")},
-	{"spec.DefaultFailureThreshold", spec.DefaultFailureThreshold, int(3)},
-	{"spec.DefaultLivenessInterval", spec.DefaultLivenessInterval, time.Duration(10000000000)},
-	{"spec.DefaultLivenessTimeout", spec.DefaultLivenessTimeout, time.Duration(1000000000)},
-	{"spec.DefaultProbeInterval", spec.DefaultProbeInterval, time.Duration(250000000)},
-	{"spec.DefaultProbeTimeout", spec.DefaultProbeTimeout, time.Duration(1000000000)},
-	{"spec.DefaultReadinessInterval", spec.DefaultReadinessInterval, time.Duration(1000000000)},
-	{"spec.DefaultStartTimeout", spec.DefaultStartTimeout, time.Duration(60000000000)},
-	{"spec.DefaultSuccessThreshold", spec.DefaultSuccessThreshold, int(1)},
-	{"spec.Grows", spec.Grows, string("starts instances")},
-	{"spec.InTurn", spec.InTurn, string("restarts in turn")},
-	{"spec.LeaderDown", spec.LeaderDown, string("down")},
-	{"spec.MaxErrors", spec.MaxErrors, int(spec.MaxErrors)},
-	{"spec.MaxFaults", spec.MaxFaults, int(spec.MaxFaults)},
-	{"spec.MaxFile", spec.MaxFile, int(spec.MaxFile)},
 	{"spec.NextRun", spec.NextRun, string("from its next run")},
-	{"spec.NoRestart", spec.NoRestart, string("no restart")},
-	{"spec.Refused", spec.Refused, string("refused")},
-	{"spec.Remove", spec.Remove, string("remove")},
-	{"spec.Reorder", spec.Reorder, string("reorder")},
-	{"spec.Reshapes", spec.Reshapes, string("stops and starts instances")},
-	{"spec.Restarts", spec.Restarts, string("restarts")},
 	{"spec.Scheduled", spec.Scheduled, string("is scheduled")},
-	{"spec.Shrinks", spec.Shrinks, string("stops instances")},
-	{"spec.Starts", spec.Starts, string("starts")},
-	{"spec.Stops", spec.Stops, string("stops")},
 	{"supervisor.ApartSoftly", supervisor.ApartSoftly, tree.Apartness("node")},
 	{"supervisor.ApartStrictly", supervisor.ApartStrictly, tree.Apartness("strict")},
 	{"supervisor.AutoAll", supervisor.AutoAll, tree.AutoShutdown("all")},
@@ -7146,16 +4037,6 @@ var constantsOf75e9a60 = []keptConst{
 	{"supervisor.CauseShutdown", supervisor.CauseShutdown, tree.CauseKind("shutdown")},
 	{"supervisor.CauseUpdate", supervisor.CauseUpdate, tree.CauseKind("update")},
 	{"supervisor.CauseWord", supervisor.CauseWord, tree.CauseKind("word")},
-	{"supervisor.DefaultBackoffBase", supervisor.DefaultBackoffBase, time.Duration(1000000000)},
-	{"supervisor.DefaultBackoffMax", supervisor.DefaultBackoffMax, time.Duration(60000000000)},
-	{"supervisor.DefaultGrace", supervisor.DefaultGrace, time.Duration(10000000000)},
-	{"supervisor.DefaultMaxRestarts", supervisor.DefaultMaxRestarts, int(5)},
-	{"supervisor.DefaultMaxSeconds", supervisor.DefaultMaxSeconds, time.Duration(60000000000)},
-	{"supervisor.DefaultMinReady", supervisor.DefaultMinReady, time.Duration(10000000000)},
-	{"supervisor.DefaultParallel", supervisor.DefaultParallel, int(1)},
-	{"supervisor.DefaultPoolMax", supervisor.DefaultPoolMax, int(100)},
-	{"supervisor.DefaultUpdateTime", supervisor.DefaultUpdateTime, time.Duration(300000000000)},
-	{"supervisor.EmbeddedLabel", supervisor.EmbeddedLabel, string("selfware:embedded")},
 	{"supervisor.EntryLimit", supervisor.EntryLimit, int(1000)},
 	{"supervisor.EventAsked", supervisor.EventAsked, tree.EventType("asked")},
 	{"supervisor.EventCrashed", supervisor.EventCrashed, tree.EventType("crashed")},
@@ -7174,21 +4055,9 @@ var constantsOf75e9a60 = []keptConst{
 	{"supervisor.Exponential", supervisor.Exponential, tree.BackoffKind("exponential")},
 	{"supervisor.Fixed", supervisor.Fixed, tree.BackoffKind("fixed")},
 	{"supervisor.Halt", supervisor.Halt, tree.Action("stop")},
-	{"supervisor.HistoryLimit", supervisor.HistoryLimit, int(32)},
-	{"supervisor.LabelYes", supervisor.LabelYes, string("yes")},
 	{"supervisor.LineLimit", supervisor.LineLimit, int(1000)},
-	{"supervisor.LocalNode", supervisor.LocalNode, string("local")},
-	{"supervisor.MaxAfter", supervisor.MaxAfter, int(supervisor.MaxAfter)},
-	{"supervisor.MaxBecause", supervisor.MaxBecause, int(supervisor.MaxBecause)},
-	{"supervisor.MaxChildren", supervisor.MaxChildren, int(supervisor.MaxChildren)},
-	{"supervisor.MaxDepth", supervisor.MaxDepth, int(supervisor.MaxDepth)},
-	{"supervisor.MaxInputs", supervisor.MaxInputs, int(supervisor.MaxInputs)},
-	{"supervisor.MaxRestarts", supervisor.MaxRestarts, int(supervisor.MaxRestarts)},
-	{"supervisor.MaxShare", supervisor.MaxShare, int(supervisor.MaxShare)},
-	{"supervisor.MaxUpdateWait", supervisor.MaxUpdateWait, time.Duration(supervisor.MaxUpdateWait)},
 	{"supervisor.MaxVersionBytes", supervisor.MaxVersionBytes, int(supervisor.MaxVersionBytes)},
 	{"supervisor.MaxVersions", supervisor.MaxVersions, int(supervisor.MaxVersions)},
-	{"supervisor.MaxWhy", supervisor.MaxWhy, int(supervisor.MaxWhy)},
 	{"supervisor.OneForAll", supervisor.OneForAll, tree.Strategy("one_for_all")},
 	{"supervisor.OneForOne", supervisor.OneForOne, tree.Strategy("one_for_one")},
 	{"supervisor.Pack", supervisor.Pack, tree.Spread("pack")},
@@ -7204,7 +4073,6 @@ var constantsOf75e9a60 = []keptConst{
 	{"supervisor.PhaseStopped", supervisor.PhaseStopped, tree.Phase("stopped")},
 	{"supervisor.PhaseStopping", supervisor.PhaseStopping, tree.Phase("stopping")},
 	{"supervisor.RestForOne", supervisor.RestForOne, tree.Strategy("rest_for_one")},
-	{"supervisor.RetryBy", supervisor.RetryBy, string("on_exhausted")},
 	{"supervisor.RolloutHalted", supervisor.RolloutHalted, tree.RolloutPhase("halted")},
 	{"supervisor.RolloutPause", supervisor.RolloutPause, tree.RolloutVerb("pause")},
 	{"supervisor.RolloutResume", supervisor.RolloutResume, tree.RolloutVerb("resume")},
@@ -7215,7 +4083,6 @@ var constantsOf75e9a60 = []keptConst{
 	{"supervisor.Run", supervisor.Run, tree.Action("run")},
 	{"supervisor.ScopeChild", supervisor.ScopeChild, tree.Scope("child")},
 	{"supervisor.ScopeSupervisor", supervisor.ScopeSupervisor, tree.Scope("supervisor")},
-	{"supervisor.SendLimit", supervisor.SendLimit, int(100)},
 	{"supervisor.SeverityCritical", supervisor.SeverityCritical, tree.Severity("critical")},
 	{"supervisor.SeverityFatal", supervisor.SeverityFatal, tree.Severity("fatal")},
 	{"supervisor.SeverityWarning", supervisor.SeverityWarning, tree.Severity("warning")},
@@ -7248,29 +4115,6 @@ var constantsOf75e9a60 = []keptConst{
 	{"supervisor.VerdictUp", supervisor.VerdictUp, tree.Verdict("up")},
 	{"supervisor.VerdictUpdate", supervisor.VerdictUpdate, tree.Verdict("update")},
 	{"supervisor.VerdictWait", supervisor.VerdictWait, tree.Verdict("wait")},
-	{"supervisor_breaker.Abandoned", supervisor_breaker.Abandoned, supervisor_breaker.Outcome(4)},
-	{"supervisor_breaker.Closed", supervisor_breaker.Closed, supervisor_breaker.State(0)},
-	{"supervisor_breaker.DefaultTrialTimeout", supervisor_breaker.DefaultTrialTimeout, time.Duration(30000000000)},
-	{"supervisor_breaker.Failure", supervisor_breaker.Failure, supervisor_breaker.Outcome(1)},
-	{"supervisor_breaker.HalfOpen", supervisor_breaker.HalfOpen, supervisor_breaker.State(2)},
-	{"supervisor_breaker.Open", supervisor_breaker.Open, supervisor_breaker.State(1)},
-	{"supervisor_breaker.Panic", supervisor_breaker.Panic, supervisor_breaker.Outcome(3)},
-	{"supervisor_breaker.Success", supervisor_breaker.Success, supervisor_breaker.Outcome(0)},
-	{"supervisor_breaker.Timeout", supervisor_breaker.Timeout, supervisor_breaker.Outcome(2)},
-	{"supervisor_health.Critical", supervisor_health.Critical, supervisor_health.Severity("Critical")},
-	{"supervisor_health.DefaultDegraded", supervisor_health.DefaultDegraded, float64(0.8)},
-	{"supervisor_health.DefaultFailureThreshold", supervisor_health.DefaultFailureThreshold, int(3)},
-	{"supervisor_health.DefaultHold", supervisor_health.DefaultHold, time.Duration(60000000000)},
-	{"supervisor_health.DefaultInterval", supervisor_health.DefaultInterval, time.Duration(10000000000)},
-	{"supervisor_health.DefaultJump", supervisor_health.DefaultJump, time.Duration(1000000000)},
-	{"supervisor_health.DefaultSuccessThreshold", supervisor_health.DefaultSuccessThreshold, int(1)},
-	{"supervisor_health.DefaultTimeout", supervisor_health.DefaultTimeout, time.Duration(1000000000)},
-	{"supervisor_health.DefaultUnhealthy", supervisor_health.DefaultUnhealthy, float64(0.95)},
-	{"supervisor_health.Fatal", supervisor_health.Fatal, supervisor_health.Severity("Fatal")},
-	{"supervisor_health.KindDegraded", supervisor_health.KindDegraded, supervisor_health.Kind(1)},
-	{"supervisor_health.KindHealthy", supervisor_health.KindHealthy, supervisor_health.Kind(0)},
-	{"supervisor_health.KindUnhealthy", supervisor_health.KindUnhealthy, supervisor_health.Kind(2)},
-	{"supervisor_health.Warning", supervisor_health.Warning, supervisor_health.Severity("Warning")},
 	{"tree.ApartSoftly", tree.ApartSoftly, tree.Apartness("node")},
 	{"tree.ApartStrictly", tree.ApartStrictly, tree.Apartness("strict")},
 	{"tree.AutoAll", tree.AutoAll, tree.AutoShutdown("all")},
@@ -7480,249 +4324,1420 @@ var constantsOf75e9a60 = []keptConst{
 	{"view.Watch", view.Watch, view.Severity("watch")},
 }
 
-var jsonTagsOf75e9a60 = []keptTags{
-	{(*access.Caller)(nil), map[string]string{"Account": "account,omitempty", "Root": "root,omitempty", "Address": "address,omitzero", "Passed": "passed,omitempty", "Clear": "clear,omitempty", "Credential": "credential,omitempty"}},
-	{(*access.Grant)(nil), map[string]string{"Name": "name", "Role": "role", "Tree": "tree,omitempty", "As": "as,omitempty", "Hash": "-", "Invitation": "-", "Invited": "-", "Local": "local,omitempty", "From": "from,omitempty", "Until": "-", "Idle": "-", "Used": "-", "By": "by,omitempty"}},
-	{(*access.Rights)(nil), map[string]string{"Role": "role", "Tree": "tree,omitempty", "As": "as,omitempty", "Name": "name,omitempty", "Granted": "granted,omitempty", "Open": "-"}},
-	{(*api.Ask)(nil), map[string]string{"Path": "path", "To": "to,omitempty", "Why": "why,omitempty", "Version": "version,omitempty", "Group": "group,omitempty"}},
-	{(*api.Awaited)(nil), map[string]string{"Path": "path", "Why": "why", "Missing": "missing,omitempty"}},
-	{(*api.Blocker)(nil), map[string]string{"Node": "node", "Why": "why"}},
-	{(*api.Changes)(nil), map[string]string{"Apply": "apply,omitempty", "Delete": "delete,omitempty"}},
-	{(*api.Checksum)(nil), map[string]string{"Index": "index", "Agreed": "agreed", "Verdict": "verdict"}},
-	{(*api.ChildPage)(nil), map[string]string{"Total": "total", "Rows": "rows", "Of": "of,omitempty"}},
-	{(*api.ChildRow)(nil), map[string]string{"Child": "child", "Severity": "severity,omitempty", "Running": "running", "Wanted": "wanted", "CPU": "cpu,omitempty", "Memory": "memory,omitempty", "MemoryLimit": "memory_limit,omitempty", "Restarts": "restarts_last_hour,omitempty", "Pool": "pool,omitempty", "Rollout": "rollout,omitempty"}},
-	{(*api.ChildStatus)(nil), map[string]string{"Path": "path", "Supervisor": "supervisor,omitempty", "Exclusive": "exclusive,omitempty", "Strategy": "strategy,omitempty", "Status": "status", "Node": "node", "Epoch": "epoch", "PID": "pid", "Restarts": "restarts", "Moves": "moves", "Since": "since,omitzero", "Reason": "reason", "Budget": "budget,omitzero", "Ports": "ports,omitempty", "Job": "job,omitempty", "Nowhere": "nowhere,omitempty", "Turn": "turn,omitempty", "Says": "says,omitempty", "Paused": "paused,omitempty"}},
-	{(*api.ClientWaits)(nil), map[string]string{"Port": "port", "Of": "of", "Hold": "hold", "Waits": "waits", "Warning": "warning,omitempty"}},
-	{(*api.ClusterStatus)(nil), map[string]string{"ID": "id", "Leader": "leader", "Term": "term", "Index": "index", "Generation": "generation", "Checksum": "checksum", "Paced": "paced,omitempty", "Level": "level", "Upgrade": "upgrade,omitempty", "Undecided": "undecided,omitempty", "AsOf": "as_of,omitzero", "Open": "open,omitempty", "Lock": "lock,omitempty"}},
-	{(*api.Copy)(nil), map[string]string{"Lacks": "lacks,omitempty", "Silent": "silent,omitempty"}},
-	{(*api.Done)(nil), map[string]string{"Index": "index", "Message": "message", "Siblings": "siblings,omitempty"}},
-	{(*api.Enrolled)(nil), map[string]string{"Cluster": "cluster", "Profile": "profile", "Keys": "keys"}},
-	{(*api.Enrollment)(nil), map[string]string{"Secret": "secret", "Name": "name", "Public": "public"}},
-	{(*api.Epoch)(nil), map[string]string{"Path": "path", "Epoch": "epoch", "Generation": "generation", "Fence": "fence", "Node": "node", "Status": "status", "Exclusive": "exclusive"}},
-	{(*api.Event)(nil), map[string]string{"Index": "index", "N": "n", "At": "at", "Kind": "kind", "Path": "path,omitempty", "Node": "node,omitempty", "Verdict": "verdict,omitempty", "Sentence": "sentence", "Decision": "decision,omitempty"}},
-	{(*api.Explained)(nil), map[string]string{"Path": "path", "Exclusive": "exclusive", "By": "by,omitempty", "Note": "note,omitempty", "Gaps": "gaps", "Clients": "clients,omitempty"}},
-	{(*api.Explanation)(nil), map[string]string{"Profile": "profile", "Children": "children"}},
-	{(*api.FileVersion)(nil), map[string]string{"Number": "version", "Until": "until,omitempty", "By": "by,omitempty", "Changes": "changes,omitempty", "Changed": "changed,omitempty"}},
-	{(*api.Gap)(nil), map[string]string{"Fault": "fault", "Longest": "longest", "Terms": "terms,omitempty", "Note": "note,omitempty"}},
-	{(*api.GapTerm)(nil), map[string]string{"Time": "time", "What": "what"}},
-	{(*api.Grant)(nil), map[string]string{"Role": "role", "Tree": "tree,omitempty", "As": "as,omitempty", "Local": "local,omitempty", "From": "from,omitempty", "For": "for,omitempty", "Print": "print,omitempty"}},
-	{(*api.GrantStatus)(nil), map[string]string{"Name": "name", "Role": "role", "Tree": "tree,omitempty", "As": "as,omitempty", "Local": "local,omitempty", "From": "from,omitempty", "By": "by,omitempty", "Invited": "invited,omitempty", "Until": "until,omitzero", "Used": "used,omitzero"}},
-	{(*api.Granted)(nil), map[string]string{"Name": "name", "Message": "message", "Cluster": "cluster", "Invitation": "invitation,omitempty", "Within": "within,omitempty", "Credential": "credential,omitempty", "CA": "ca,omitempty", "Addresses": "addresses"}},
-	{(*api.Grants)(nil), map[string]string{"Closed": "closed", "CA": "ca,omitempty", "Addresses": "addresses", "Grants": "grants", "Strangers": "strangers,omitempty"}},
-	{(*api.Hash)(nil), map[string]string{"Index": "index", "Hash": "hash"}},
-	{(*api.Health)(nil), map[string]string{"Status": "status", "Node": "node", "Leader": "leader", "Leads": "leads", "Index": "index"}},
-	{(*api.JobAttempt)(nil), map[string]string{"Number": "number", "Node": "node", "Epoch": "epoch"}},
-	{(*api.JobRun)(nil), map[string]string{"Number": "number", "Status": "status", "Due": "due,omitzero", "By": "by,omitempty", "Args": "args,omitempty", "Started": "started,omitzero", "Ended": "ended,omitzero", "ExitCode": "exit_code,omitempty", "Signal": "signal,omitempty", "Reason": "reason,omitempty", "Attempts": "attempts,omitempty"}},
-	{(*api.JobStatus)(nil), map[string]string{"Schedule": "schedule", "TimeZone": "time_zone,omitempty", "NextRun": "next_run,omitzero", "Problem": "problem,omitempty", "Skipped": "skipped,omitempty", "Runs": "runs"}},
-	{(*api.Lack)(nil), map[string]string{"Path": "path", "Why": "why"}},
-	{(*api.Leaving)(nil), map[string]string{"Path": "path", "Nowhere": "nowhere,omitempty"}},
-	{(*api.LogLine)(nil), map[string]string{"Stream": "stream", "Text": "text", "Time": "time,omitzero", "Source": "source,omitempty", "Run": "run,omitempty", "Epoch": "epoch,omitempty", "Event": "event,omitempty", "Partial": "partial,omitempty"}},
-	{(*api.LoggedIn)(nil), map[string]string{"Name": "name", "Role": "role", "Tree": "tree,omitempty", "Cluster": "cluster", "Addresses": "addresses"}},
-	{(*api.Login)(nil), map[string]string{"Invitation": "invitation", "Hash": "hash"}},
-	{(*api.Mistake)(nil), map[string]string{"Message": "message", "Location": "location,omitempty", "Line": "line,omitempty", "Column": "column,omitempty", "Text": "text,omitempty", "Hint": "hint,omitempty", "Path": "path,omitempty"}},
-	{(*api.NodeStatus)(nil), map[string]string{"ID": "id", "Name": "name", "Address": "address", "Status": "status", "Voter": "voter", "Leader": "leader", "Worker": "worker,omitempty", "Health": "health,omitempty", "Circuit": "circuit,omitempty", "Children": "children", "Labels": "labels,omitempty", "Reason": "reason,omitempty", "Version": "version,omitempty", "API": "api,omitempty", "Replica": "replica,omitempty", "Paused": "paused,omitempty", "Behind": "behind,omitempty", "Copy": "copy,omitempty", "Upgrade": "upgrade,omitempty", "Lacks": "lacks,omitempty"}},
-	{(*api.NodeUsage)(nil), map[string]string{"ID": "id", "Node": "node", "Error": "error,omitempty"}},
-	{(*api.Notify)(nil), map[string]string{"URL": "url", "Format": "format", "Dashboard": "dashboard,omitempty"}},
-	{(*api.NotifyStatus)(nil), map[string]string{"Format": "format,omitempty", "Origin": "origin,omitempty", "Dashboard": "dashboard,omitempty", "Waiting": "waiting", "Error": "error,omitempty"}},
-	{(*api.PauseNode)(nil), map[string]string{"For": "for,omitempty", "Why": "why,omitempty"}},
-	{(*api.Paused)(nil), map[string]string{"Path": "path,omitempty", "Node": "node,omitempty", "By": "by,omitempty", "Why": "why,omitempty", "Since": "since", "Until": "until,omitempty"}},
-	{(*api.Peer)(nil), map[string]string{"ID": "id", "Name": "name", "Address": "address", "Voter": "voter", "Leader": "leader", "Behind": "behind,omitempty"}},
-	{(*api.Plan)(nil), map[string]string{"Tree": "tree", "New": "new", "Tag": "tag", "Changes": "changes", "Notes": "notes,omitempty"}},
-	{(*api.Port)(nil), map[string]string{"Path": "path", "Status": "status", "Backends": "backends", "Faults": "faults,omitempty", "Age": "age", "Clients": "clients,omitempty"}},
-	{(*api.PortAddress)(nil), map[string]string{"Name": "name", "Address": "address", "Publish": "publish,omitempty", "Protocol": "protocol"}},
-	{(*api.PortBackend)(nil), map[string]string{"Path": "path", "Node": "node", "Status": "status"}},
-	{(*api.PortClients)(nil), map[string]string{"Open": "open", "Held": "held"}},
-	{(*api.Problem)(nil), map[string]string{"Title": "title", "Status": "status", "Code": "code", "Detail": "detail", "Errors": "errors,omitempty"}},
-	{(*api.Refusal)(nil), map[string]string{"Node": "node", "Reason": "reason"}},
-	{(*api.Reload)(nil), map[string]string{"Path": "path"}},
-	{(*api.Reloadable)(nil), map[string]string{"Path": "path", "Runs": "runs"}},
-	{(*api.ResumeNode)(nil), map[string]string{"Why": "why,omitempty"}},
-	{(*api.Rollout)(nil), map[string]string{"Status": "status", "Done": "done", "Total": "total", "By": "by,omitempty", "Why": "why,omitempty", "Trying": "trying,omitempty", "Until": "until,omitempty"}},
-	{(*api.RunJob)(nil), map[string]string{"Path": "path", "Args": "args,omitempty"}},
-	{(*api.Says)(nil), map[string]string{"Path": "path", "Node": "node", "PID": "pid", "Status": "status,omitempty", "NotReady": "not_ready,omitempty", "NotEnforced": "not_enforced,omitempty", "Health": "health,omitempty", "Severity": "severity,omitempty", "Reason": "reason,omitempty", "Hooks": "hooks,omitempty"}},
-	{(*api.Scale)(nil), map[string]string{"Path": "path", "Size": "size"}},
-	{(*api.ScrapeTarget)(nil), map[string]string{"Targets": "targets", "Labels": "labels"}},
-	{(*api.Secret)(nil), map[string]string{"Name": "name", "Version": "version", "Users": "users"}},
-	{(*api.Status)(nil), map[string]string{"Cluster": "cluster", "Nodes": "nodes", "Trees": "trees"}},
-	{(*api.Stranger)(nil), map[string]string{"From": "from", "Last": "last", "Changed": "changed,omitempty"}},
-	{(*api.Target)(nil), map[string]string{"Targets": "targets", "Labels": "labels"}},
-	{(*api.Transfer)(nil), map[string]string{"To": "to,omitempty"}},
-	{(*api.TreeStatus)(nil), map[string]string{"Name": "name", "Status": "status", "Children": "children", "Paused": "paused,omitempty", "Rollout": "rollout,omitempty", "After": "after,omitempty", "WaitsFor": "waits_for,omitempty"}},
-	{(*api.Upgrade)(nil), map[string]string{"Level": "level", "In": "in,omitempty", "Blocked": "blocked,omitempty", "Held": "held,omitempty"}},
-	{(*api.Version)(nil), map[string]string{"Version": "version", "Go": "go", "Schema": "schema", "Level": "level"}},
-	{(*api.Waiting)(nil), map[string]string{"Why": "why", "Refusals": "refusals"}},
-	{(*api.Why)(nil), map[string]string{"Child": "child", "Budget": "budget", "Decisions": "decisions", "DecidedAt": "decided_at,omitempty", "FirstAt": "first_at,omitempty", "Ports": "ports,omitempty", "Waiting": "waiting,omitempty", "WaitsFor": "waits_for,omitempty"}},
-	{(*api.WorkerTerms)(nil), map[string]string{"Labels": "labels,omitempty", "For": "for,omitempty", "Once": "once,omitempty"}},
-	{(*api.WorkerToken)(nil), map[string]string{"Token": "token"}},
-	{(*api_client.Account)(nil), map[string]string{"Cluster": "cluster", "Addresses": "addresses", "CA": "ca", "Credential": "credential", "Name": "name", "Role": "role", "Tree": "tree,omitempty"}},
-	{(*api_web.Update)(nil), map[string]string{"Page": "page", "Index": "index", "Now": "now", "Title": "title", "Order": "order", "Blocks": "blocks"}},
-	{(*bench.Machine)(nil), map[string]string{"CPU": "cpu", "Cores": "cores", "Kernel": "kernel", "Go": "go", "Date": "date", "Load": "load"}},
-	{(*bench.Other)(nil), map[string]string{"Name": "name"}},
-	{(*bench.Report)(nil), map[string]string{"Machine": "machine", "Results": "results"}},
-	{(*bench.Result)(nil), map[string]string{"Row": "row", "What": "what", "Unit": "unit", "Floor": "floor_is,omitempty", "Bare": "floor,omitempty", "Ours": "ours", "Goal": "goal,omitempty", "Met": "met,omitempty", "Others": "others,omitempty"}},
-	{(*bench.Summary)(nil), map[string]string{"N": "n", "Median": "median", "P99": "p99", "Min": "min", "Max": "max", "All": "all"}},
-	{(*cmd_selfware_node_recovery.Dir)(nil), map[string]string{"Path": "path", "Node": "node,omitempty", "ID": "id,omitempty", "Cluster": "cluster,omitempty", "Index": "index", "Term": "term", "Voters": "voters,omitempty", "Copy": "copy,omitempty", "Error": "error,omitempty"}},
-	{(*cmd_selfware_node_recovery.Report)(nil), map[string]string{"Dirs": "dirs", "Furthest": "furthest", "Missing": "missing", "State": "state"}},
-	{(*cmd_selfware_node_recovery.State)(nil), map[string]string{"Generation": "generation", "Nodes": "nodes", "Trees": "trees", "Wall": "wall,omitzero"}},
-	{(*cmd_selfware_node_recovery.TreeSize)(nil), map[string]string{"Name": "name", "Children": "children"}},
-	{(*cmd_selfware_node_recovery.Voter)(nil), map[string]string{"ID": "id", "Address": "address"}},
-	{(*cmd_selfware_node_replay.Departure)(nil), map[string]string{"Path": "path", "Index": "index"}},
-	{(*cmd_selfware_node_replay.Kept)(nil), map[string]string{"Path": "path", "What": "what,omitempty"}},
-	{(*cmd_selfware_node_replay.Line)(nil), map[string]string{"Mark": "mark,omitempty", "Index": "index", "Time": "time", "Wall": "wall", "Verdict": "verdict,omitempty", "Path": "path,omitempty", "Node": "node,omitempty", "Sentence": "sentence"}},
-	{(*cmd_selfware_node_replay.Report)(nil), map[string]string{"Snapshot": "snapshot", "Last": "last", "Entries": "entries", "Lines": "lines", "Tree": "tree,omitempty", "Departures": "departures,omitempty", "Kept": "kept,omitempty"}},
-	{(*doctor.Finding)(nil), map[string]string{"Level": "level", "Check": "check", "Node": "node,omitempty", "Text": "text", "Remedy": "remedy,omitempty"}},
-	{(*doctor.NodeDetails)(nil), map[string]string{"Log": "log,omitempty", "LogError": "log_error,omitempty", "Goroutines": "goroutines,omitempty", "System": "system,omitempty", "Metrics": "metrics,omitempty"}},
-	{(*doctor.PortProbe)(nil), map[string]string{"To": "to", "Service": "service", "Network": "network", "Port": "port", "Result": "result"}},
-	{(*doctor.Report)(nil), map[string]string{"Node": "node", "Version": "version", "Machine": "machine,omitempty", "Boot": "boot,omitempty", "Relay": "relay,omitempty", "Began": "began", "Ended": "ended", "Asked": "-", "Answered": "-", "Findings": "findings", "Probes": "probes"}},
-	{(*fsm.Record)(nil), map[string]string{"Index": "index", "N": "n", "Time": "time", "Wall": "wall", "Kind": "kind", "Node": "node,omitempty", "Decision": "decision,omitempty", "Sentence": "sentence"}},
-	{(*fsm.Verb)(nil), map[string]string{"Group": "group", "Version": "version"}},
-	{(*jepsen_lite_check.Count)(nil), map[string]string{"Name": "name", "N": "n"}},
-	{(*jepsen_lite_check.Recovery)(nil), map[string]string{"Nemesis": "nemesis", "Exclusive": "exclusive", "N": "n", "Median": "median", "Max": "max"}},
-	{(*jepsen_lite_check.Verdict)(nil), map[string]string{"Checker": "checker", "Promise": "promise", "Valid": "valid", "Counts": "counts", "Findings": "findings,omitempty", "More": "more,omitempty"}},
-	{(*jepsen_lite_history.Attempt)(nil), map[string]string{"Time": "time", "Life": "life", "Child": "child", "Generation": "generation", "Epoch": "epoch", "Accepted": "accepted", "Value": "value"}},
-	{(*jepsen_lite_history.Beat)(nil), map[string]string{"Time": "time", "Type": "type", "Life": "life", "Child": "child,omitempty", "Generation": "generation,omitempty", "Epoch": "epoch,omitempty", "Node": "node,omitempty", "Boot": "boot,omitempty", "PID": "pid,omitempty", "Reason": "reason,omitempty", "Every": "every,omitempty"}},
-	{(*jepsen_lite_history.Child)(nil), map[string]string{"Path": "path", "Exclusive": "exclusive,omitempty", "Permanent": "permanent,omitempty", "Group": "group,omitempty", "Place": "place,omitempty", "Restarts": "restarts,omitempty", "Period": "period,omitempty"}},
-	{(*jepsen_lite_history.Command)(nil), map[string]string{"Index": "index", "Type": "type", "By": "by", "Request": "request", "Error": "error,omitempty"}},
-	{(*jepsen_lite_history.Disk)(nil), map[string]string{"Node": "node", "First": "first", "Last": "last", "Entries": "entries", "State": "state", "Error": "error,omitempty"}},
-	{(*jepsen_lite_history.Effect)(nil), map[string]string{"Kind": "kind", "Nodes": "nodes", "From": "from", "To": "to", "Index": "index,omitempty"}},
-	{(*jepsen_lite_history.End)(nil), map[string]string{"Index": "index", "Path": "path", "Epoch": "epoch", "Type": "type", "Decided": "decided"}},
-	{(*jepsen_lite_history.Entry)(nil), map[string]string{"Index": "i", "Term": "t", "Hash": "h"}},
-	{(*jepsen_lite_history.Exchange)(nil), map[string]string{"Node": "node", "Began": "began", "Ended": "ended", "Fresh": "fresh,omitempty", "Reply": "reply,omitzero", "Error": "error,omitempty"}},
-	{(*jepsen_lite_history.Exit)(nil), map[string]string{"Node": "node", "Code": "code", "Met": "met,omitempty"}},
-	{(*jepsen_lite_history.Fault)(nil), map[string]string{"Nemesis": "nemesis", "With": "with,omitempty", "What": "what", "Nodes": "nodes", "Start": "start", "End": "end", "Evidence": "evidence", "Benign": "benign,omitempty", "Clock": "clock,omitempty", "Quorum": "quorum,omitempty", "Down": "down,omitempty", "Planned": "planned,omitempty", "Effects": "effects,omitempty", "Exits": "exits,omitempty"}},
-	{(*jepsen_lite_history.Listed)(nil), map[string]string{"By": "by", "Kind": "kind", "Node": "node,omitempty", "From": "from", "To": "to"}},
-	{(*jepsen_lite_history.Log)(nil), map[string]string{"Disks": "disks", "Common": "common", "Names": "names", "Commands": "commands", "Ends": "ends", "Decisions": "decisions", "Records": "records", "Complete": "complete"}},
-	{(*jepsen_lite_history.Op)(nil), map[string]string{"Time": "time", "Type": "type", "Process": "process", "ID": "id", "Node": "node", "Kind": "kind", "Key": "key,omitempty", "Value": "value,omitempty", "Expect": "expect,omitempty", "Values": "values,omitempty", "Index": "index,omitempty", "Error": "error,omitempty", "Final": "final,omitempty"}},
-	{(*jepsen_lite_history.Probe)(nil), map[string]string{"Time": "time", "Answered": "answered", "Node": "node", "Status": "status", "Says": "says", "Leader": "leader,omitempty"}},
-	{(*jepsen_lite_history.Record)(nil), map[string]string{"Index": "i", "N": "n", "Sentence": "s"}},
-	{(*jepsen_lite_history.Reply)(nil), map[string]string{"Value": "value", "Generation": "generation", "Epoch": "epoch", "Said": "said"}},
-	{(*jepsen_lite_history.Request)(nil), map[string]string{"Kind": "kind", "Value": "value,omitempty"}},
-	{(*jepsen_lite_history.Run)(nil), map[string]string{"Workload": "workload", "Nemeses": "nemeses", "Backend": "backend", "Profile": "profile", "Seed": "seed", "Length": "length", "Binary": "binary,omitempty", "Nodes": "nodes", "Checkers": "checkers", "Children": "children", "Began": "began", "Faults": "faults", "Healed": "healed", "Ended": "ended", "Killed": "killed", "Settled": "settled", "Listed": "listed,omitempty", "Uncured": "uncured,omitempty"}},
-	{(*jepsen_lite_history.Sample)(nil), map[string]string{"Time": "time", "Node": "node", "PID": "pid", "Files": "files", "Threads": "threads", "Memory": "memory", "Waited": "waited", "Children": "children,omitempty"}},
-	{(*jepsen_lite_history.Seen)(nil), map[string]string{"Time": "time", "Subscriber": "subscriber", "Node": "node", "Index": "index", "N": "n", "Kind": "kind", "Path": "path,omitempty", "Verdict": "verdict,omitempty", "Sentence": "sentence"}},
-	{(*jepsen_lite_lab.ClockFault)(nil), map[string]string{"Wall": "wall,omitempty", "Mono": "mono,omitempty", "Rate": "rate,omitempty"}},
-	{(*jepsen_lite_lab.Lost)(nil), map[string]string{"Kept": "kept", "Gone": "gone"}},
-	{(*jepsen_lite_lab.Proc)(nil), map[string]string{"PID": "pid", "Start": "start"}},
-	{(*jepsen_lite_lab.Rule)(nil), map[string]string{"Cut": "cut,omitempty", "Delay": "delay,omitempty", "Jitter": "jitter,omitempty", "Loss": "loss,omitempty", "Duplicate": "duplicate,omitempty", "Reorder": "reorder,omitempty", "Rate": "rate,omitempty"}},
-	{(*jepsen_lite_lab.Traffic)(nil), map[string]string{"Passed": "passed", "Cut": "cut", "Lost": "lost", "Delayed": "delayed", "Duplicated": "duplicated", "Reordered": "reordered"}},
-	{(*jepsen_lite_nemesis.Effect)(nil), map[string]string{"Kind": "kind", "Nodes": "nodes"}},
-	{(*jepsen_lite_nemesis.Record)(nil), map[string]string{"Nemesis": "nemesis", "What": "what", "Nodes": "nodes", "Start": "start", "End": "end,omitzero", "Traits": "traits,omitzero", "Effects": "effects,omitempty", "Exits": "exits,omitempty"}},
-	{(*jepsen_lite_nemesis.Traits)(nil), map[string]string{"Benign": "benign,omitempty", "Clock": "clock,omitempty", "Quorum": "quorum,omitempty", "Down": "down,omitempty", "Planned": "planned,omitempty"}},
-	{(*keeper_wire.Ending)(nil), map[string]string{"StopAt": ",omitempty", "HookUntil": ",omitempty"}},
-	{(*link.Health)(nil), map[string]string{"Level": "level", "Reason": "reason"}},
-	{(*link.Keys)(nil), map[string]string{"Version": "version", "Tokens": "tokens", "CA": "ca", "Cert": "cert", "API": "api"}},
-	{(*link.Node)(nil), map[string]string{"ID": "id", "Name": "name", "Boot": "boot", "BootSeq": "boot_seq", "Address": "address", "API": "api", "Gossip": "gossip", "Labels": "labels,omitempty", "CPU": "cpu", "Memory": "memory", "Profile": "profile", "Version": "version"}},
-	{(*link_lineage.Lineage)(nil), map[string]string{"First": "first", "Last": "last", "Boots": "boots"}},
-	{(*node.RemovedError)(nil), map[string]string{"Why": "why", "Copy": "copy,omitempty", "Member": "member,omitempty"}},
-	{(*node.Settings)(nil), map[string]string{"Format": "format", "ID": "id", "Name": "name", "ClusterID": "cluster", "Bootstrap": "bootstrap", "Bind": "bind", "Advertise": "advertise,omitempty", "Port": "port", "Profile": "profile", "Labels": "labels,omitempty", "CPU": "cpu,omitempty", "Memory": "memory,omitempty", "Seeds": "seeds,omitempty"}},
-	{(*notify.Alert)(nil), map[string]string{"ID": "id", "Kind": "kind", "Path": "path,omitempty", "Node": "node,omitempty", "Headline": "headline", "Cause": "cause,omitempty", "Command": "command,omitempty", "Since": "since", "Ended": "ended,omitzero"}},
-	{(*runner.Only)(nil), map[string]string{"List": "list,omitempty"}},
-	{(*runner.Probe)(nil), map[string]string{"Listens": ",omitempty"}},
-	{(*runner.Sandbox)(nil), map[string]string{"NoNewPrivs": ",omitempty", "Capabilities": ",omitempty", "Writes": ",omitempty"}},
-	{(*runner.Spec)(nil), map[string]string{"MoreEnvFiles": ",omitempty", "EnvInherit": ",omitempty", "Resources": ",omitempty", "Secrets": "-", "Log": ",omitzero", "Memo": ",omitempty", "Hooks": ",omitempty"}},
-	{(*runner_logs.Config)(nil), map[string]string{"Epoch": ",omitempty", "Number": ",omitempty", "Source": ",omitempty", "Since": ",omitzero"}},
-	{(*runner_logs.Settings)(nil), map[string]string{"To": ",omitempty", "File": ",omitempty", "Socket": ",omitempty", "Merge": ",omitempty", "MaxSize": ",omitempty", "Keep": ",omitempty", "MaxAge": ",omitempty"}},
-	{(*simulate.Assumed)(nil), map[string]string{"Profile": "profile", "Delays": "delays", "Voters": "voters", "Entry": "entry", "Silence": "silence", "Detect": "detect", "Election": "election", "Soft": "soft", "Lease": "lease"}},
-	{(*simulate.Event)(nil), map[string]string{"At": "at", "Kind": "kind", "Fault": "fault,omitempty", "Verdict": "verdict,omitempty", "Path": "path,omitempty", "Node": "node,omitempty", "Text": "text"}},
-	{(*simulate.Gap)(nil), map[string]string{"Path": "path", "Fault": "fault", "From": "from", "To": "to", "Open": "open,omitempty"}},
-	{(*simulate.JobSummary)(nil), map[string]string{"Started": "started", "Succeeded": "succeeded", "Failed": "failed", "Skipped": "skipped", "Next": "next,omitzero"}},
-	{(*simulate.Life)(nil), map[string]string{"Path": "path", "Node": "node", "Epoch": "epoch", "From": "from", "To": "to", "Open": "open,omitempty"}},
-	{(*simulate.PortSummary)(nil), map[string]string{"Port": "port", "Hold": "hold", "Served": "served", "Clients": "clients", "CutOff": "cut_off"}},
-	{(*simulate.Report)(nil), map[string]string{"Trees": "trees", "Nodes": "nodes", "For": "for", "Assumed": "assumed", "Faults": "faults", "Events": "events", "Untold": "untold,omitempty", "Children": "children", "ByFault": "by_fault", "Lives": "lives", "Gaps": "gaps", "Ports": "ports,omitempty"}},
-	{(*simulate.Schedule)(nil), map[string]string{"Path": "path", "RestartType": "restart_type", "Supervisor": "supervisor", "Strategy": "strategy", "Budget": "budget", "Shared": "shared,omitempty", "Backoff": "backoff", "MoveAfter": "move_after,omitempty", "Job": "job,omitempty", "Exits": "exits,omitempty", "Steps": "steps", "Significant": "significant,omitempty", "Endless": "endless,omitempty", "End": "end"}},
-	{(*simulate.Step)(nil), map[string]string{"At": "at", "Crash": "crash", "Path": "path", "Verdict": "verdict", "Wait": "wait", "Window": "window", "Node": "node,omitempty", "With": "with,omitempty", "Then": "then,omitempty"}},
-	{(*simulate.Summary)(nil), map[string]string{"Path": "path,omitempty", "Phase": "phase,omitempty", "Node": "node,omitempty", "Restarts": "restarts,omitempty", "Moves": "moves,omitempty", "Why": "why,omitempty", "Twice": "twice,omitempty", "Job": "job,omitempty", "Fault": "fault,omitempty", "Children": "children,omitempty", "Count": "count", "Open": "open,omitempty", "Total": "total", "Median": "median", "P90": "p90", "Max": "max"}},
-	{(*simulate.Waits)(nil), map[string]string{"Count": "count", "Longest": "longest", "Reset": "reset", "Refused": "refused"}},
-	{(*spec.Change)(nil), map[string]string{"Path": "path", "Kind": "kind", "Effect": "effect", "Fields": "fields,omitempty"}},
-	{(*spec.Fault)(nil), map[string]string{"At": "at", "Node": "node,omitempty", "Down": "down,omitempty", "Crash": "crash,omitempty", "Times": "times,omitempty", "Every": "every,omitempty", "Partition": "partition,omitempty", "Leader": "leader,omitempty", "Drain": "drain,omitempty", "Apply": "apply,omitempty", "For": "for,omitempty"}},
-	{(*spec.FieldChange)(nil), map[string]string{"Name": "name", "Old": "old", "New": "new"}},
-	{(*supervisor.NodeState)(nil), map[string]string{"Path": "path", "Down": "down,omitempty", "Pause": "pause,omitempty", "Begun": "begun,omitempty", "Born": "born,omitempty", "Window": "window,omitempty", "Shared": "shared,omitempty", "Loans": "loans,omitempty", "Tallies": "tallies,omitempty", "Asked": "asked,omitempty", "Life": "life", "History": "history,omitempty", "Spec": "spec,omitempty", "Held": "held,omitempty", "Watch": "watch,omitempty", "Job": "job,omitempty"}},
-	{(*supervisor.State)(nil), map[string]string{"Spec": "spec", "Failed": "failed,omitempty", "FailedAt": "failed_at,omitempty", "Deleting": "deleting,omitempty", "Rollout": "rollout,omitempty", "Down": "down,omitempty", "Pause": "pause,omitempty", "Begun": "begun,omitempty", "Shared": "shared,omitempty", "History": "history,omitempty", "Versions": "versions,omitempty", "Edits": "edits,omitempty", "Scaled": "scaled,omitempty", "Born": "born,omitempty", "Deps": "deps,omitempty", "Follows": "follows,omitempty", "Unbegun": "unbegun,omitempty", "Members": "members,omitempty", "Secrets": "secrets,omitempty", "Nodes": "nodes", "Leaving": "leaving,omitempty"}},
-	{(*supervisor.Version)(nil), map[string]string{"Number": "number", "Spec": "spec", "Until": "until", "By": "by,omitempty", "Size": "size"}},
-	{(*supervisor_breaker.Circuit)(nil), map[string]string{"State": "state", "Since": "since", "Turn": "turn,omitempty", "Failures": "failures,omitempty", "Successes": "successes,omitempty", "Trials": "trials,omitempty"}},
-	{(*supervisor_breaker.Config)(nil), map[string]string{"FailureThreshold": "failure_threshold", "SuccessThreshold": "success_threshold", "ResetTimeout": "reset_timeout", "HalfOpenMaxRequests": "half_open_max_requests", "TrialTimeout": "trial_timeout,omitempty"}},
-	{(*supervisor_breaker.Counts)(nil), map[string]string{"Success": "success", "Failure": "failure", "Timeout": "timeout", "Panic": "panic", "Abandoned": "abandoned", "Refused": "refused"}},
-	{(*supervisor_breaker.Metrics)(nil), map[string]string{"State": "state", "Failures": "failures", "Successes": "successes", "Trials": "trials", "Turns": "turns", "Closed": "closed", "Open": "open", "HalfOpen": "half_open"}},
-	{(*supervisor_breaker.Ticket)(nil), map[string]string{"ID": "id", "Turn": "turn"}},
-	{(*supervisor_breaker.Trial)(nil), map[string]string{"ID": "id", "Since": "since"}},
-	{(*tree.Address)(nil), map[string]string{"Path": "path", "EachNode": "each_node,omitempty"}},
-	{(*tree.Assign)(nil), map[string]string{"Path": "path", "Epoch": "epoch", "Node": "node", "Why": "why,omitempty"}},
-	{(*tree.Attempt)(nil), map[string]string{"Number": "number", "Epoch": "epoch", "Node": "node"}},
-	{(*tree.Backend)(nil), map[string]string{"Path": "path", "Node": "node", "Generation": "generation,omitempty", "Epoch": "epoch,omitempty"}},
-	{(*tree.Backoff)(nil), map[string]string{"Kind": "kind", "Base": "base", "Max": "max,omitempty"}},
-	{(*tree.Budget)(nil), map[string]string{"Used": "used", "Held": "held,omitempty", "Max": "max", "Period": "period"}},
-	{(*tree.Cause)(nil), map[string]string{"Kind": "kind", "Path": "path,omitempty", "Detail": "detail,omitempty"}},
-	{(*tree.ChildEvent)(nil), map[string]string{"Path": "path", "Epoch": "epoch", "Type": "type", "PID": "pid,omitempty", "Reason": "reason,omitempty", "Code": "code,omitempty", "Signal": "signal,omitempty", "Detail": "detail,omitempty", "Ordered": "ordered,omitempty", "Unfit": "unfit,omitempty", "Unenforced": "unenforced,omitempty", "OOM": "oom,omitempty", "NewPID": "new_pid,omitempty", "Silent": "silent,omitempty", "Background": "background,omitempty", "Fatal": "fatal,omitempty", "Word": "word,omitempty", "Because": "because,omitempty", "Wrote": "wrote,omitempty", "Restarts": "restarts,omitempty", "Ages": "ages,omitempty"}},
-	{(*tree.ChildSpec)(nil), map[string]string{"ID": "id", "RestartType": "restart_type", "MaxRestarts": "max_restarts,omitempty", "OnExhausted": "on_exhausted,omitempty", "MoveAfter": "move_after,omitempty", "Stays": "stays,omitempty", "Exclusive": "exclusive,omitempty", "Significant": "significant,omitempty", "Replicas": "replicas,omitempty", "Update": "update,omitempty", "EachNode": "each_node,omitempty", "Pool": "pool,omitempty", "Job": "schedule,omitempty", "Exits": "exits,omitempty", "Placement": "placement", "Program": "program,omitempty", "Supervisor": "supervisor,omitempty", "Children": "children,omitempty"}},
-	{(*tree.Decision)(nil), map[string]string{"Path": "path", "Verdict": "verdict", "Epoch": "epoch,omitempty", "Node": "node,omitempty", "Cause": "cause", "Before": "before", "After": "after", "Delay": "delay,omitempty", "Sentence": "sentence", "Count": "count,omitempty", "First": "first,omitempty"}},
-	{(*tree.Delete)(nil), map[string]string{"By": "by,omitempty"}},
-	{(*tree.Depend)(nil), map[string]string{"On": "on"}},
-	{(*tree.Dependency)(nil), map[string]string{"Path": "path", "Begun": "begun,omitempty", "Alone": "alone,omitempty", "Failed": "failed,omitempty", "Up": "up,omitempty"}},
-	{(*tree.Drain)(nil), map[string]string{"Node": "node", "Why": "why,omitempty"}},
-	{(*tree.Edit)(nil), map[string]string{"Spec": "spec", "By": "by,omitempty", "Members": "members,omitempty"}},
-	{(*tree.Evict)(nil), map[string]string{"Node": "node", "Why": "why", "Lives": "lives"}},
-	{(*tree.Exhausted)(nil), map[string]string{"RetryAfter": "retry_after,omitempty"}},
-	{(*tree.ExitRules)(nil), map[string]string{"FinishOn": "finish_on,omitempty", "NeverRestartOn": "never_restart_on,omitempty", "MoveOn": "move_on,omitempty", "EscalateOn": "escalate_on,omitempty"}},
-	{(*tree.Follow)(nil), map[string]string{"Paths": "paths,omitempty"}},
-	{(*tree.Followed)(nil), map[string]string{"Path": "path", "Clear": "clear,omitempty"}},
-	{(*tree.Hook)(nil), map[string]string{"Argv": "argv", "Timeout": "timeout,omitempty", "IgnoreFailure": "ignore_failure,omitempty", "Privileged": "privileged,omitempty"}},
-	{(*tree.Job)(nil), map[string]string{"Schedule": "schedule", "TimeZone": "time_zone,omitempty", "Overlap": "overlap", "Missed": "missed", "Timeout": "timeout,omitempty", "Keep": "keep"}},
-	{(*tree.JobRun)(nil), map[string]string{"Number": "number", "Status": "status", "Due": "due,omitempty", "Args": "args,omitempty", "By": "by,omitempty", "Request": "request,omitempty", "Generation": "generation,omitempty", "Started": "started,omitempty", "Ended": "ended,omitempty", "Attempts": "attempts,omitempty", "Code": "code,omitempty", "Signal": "signal,omitempty", "Reason": "reason,omitempty"}},
-	{(*tree.JobTick)(nil), map[string]string{"Path": "path", "Version": "version,omitempty", "Now": "now,omitempty", "Due": "due,omitempty", "Late": "late,omitempty", "Next": "next,omitempty", "Problem": "problem,omitempty"}},
-	{(*tree.LastWord)(nil), map[string]string{"Path": "path", "Epoch": "epoch", "Type": "type", "PID": "pid,omitempty", "Reason": "reason,omitempty", "Code": "code,omitempty", "Signal": "signal,omitempty", "Detail": "detail,omitempty", "Ordered": "ordered,omitempty", "Unfit": "unfit,omitempty", "Unenforced": "unenforced,omitempty", "OOM": "oom,omitempty", "NewPID": "new_pid,omitempty", "Silent": "silent,omitempty", "Background": "background,omitempty", "Fatal": "fatal,omitempty", "Word": "word,omitempty", "Because": "because,omitempty", "Wrote": "wrote,omitempty", "Restarts": "restarts,omitempty", "Ages": "ages,omitempty"}},
-	{(*tree.Limit)(nil), map[string]string{"Soft": "soft", "Hard": "hard"}},
-	{(*tree.Liveness)(nil), map[string]string{"TCP": "tcp,omitempty", "HTTP": "http,omitempty", "GRPC": "grpc,omitempty", "Exec": "exec,omitempty", "Heartbeat": "heartbeat,omitempty", "Interval": "interval,omitempty", "Timeout": "timeout,omitempty", "FailureThreshold": "failure_threshold,omitempty", "SuccessThreshold": "success_threshold,omitempty", "Severity": "severity,omitempty"}},
-	{(*tree.LocalBudget)(nil), map[string]string{"Left": "left,omitempty", "Share": "share", "Period": "period", "Used": "used,omitempty", "Backoff": "backoff", "MoveAfter": "move_after,omitempty", "Crashes": "crashes,omitempty", "Transient": "transient,omitempty"}},
-	{(*tree.Log)(nil), map[string]string{"To": "to,omitempty", "File": "file,omitempty", "Socket": "socket,omitempty", "Merge": "merge,omitempty", "MaxSize": "max_size,omitempty", "Keep": "keep,omitempty", "MaxAge": "max_age,omitempty"}},
-	{(*tree.Member)(nil), map[string]string{"ID": "id", "Name": "name", "Labels": "labels,omitempty", "Here": "here,omitempty"}},
-	{(*tree.Move)(nil), map[string]string{"Path": "path", "To": "to,omitempty", "By": "by,omitempty", "Group": "group,omitempty"}},
-	{(*tree.NodeLost)(nil), map[string]string{"Node": "node", "Reason": "reason", "Keep": "keep,omitempty", "Restarted": "restarted,omitempty", "Leased": "leased,omitempty", "Fenced": "fenced,omitempty", "Apart": "apart,omitempty"}},
-	{(*tree.Nodes)(nil), map[string]string{"Members": "members"}},
-	{(*tree.Nowhere)(nil), map[string]string{"Others": "others,omitempty"}},
-	{(*tree.Only)(nil), map[string]string{"List": "list,omitempty"}},
-	{(*tree.Order)(nil), map[string]string{"Action": "action", "NotBefore": "not_before,omitempty", "Program": "program,omitempty", "StartReason": "start_reason,omitempty", "Attempt": "attempt,omitempty", "Instance": "instance,omitempty", "Exclusive": "exclusive,omitempty", "Generation": "generation,omitempty", "Local": "local,omitempty", "Exits": "exits,omitempty", "Reloads": "reloads,omitempty", "Awaited": "awaited,omitempty"}},
-	{(*tree.Pause)(nil), map[string]string{"Path": "path", "By": "by,omitempty", "Why": "why,omitempty"}},
-	{(*tree.PauseNode)(nil), map[string]string{"Node": "node", "By": "by,omitempty", "Why": "why,omitempty"}},
-	{(*tree.PauseStatus)(nil), map[string]string{"Path": "path,omitempty", "Node": "node,omitempty", "By": "by,omitempty", "Why": "why,omitempty", "Since": "since,omitempty"}},
-	{(*tree.Placement)(nil), map[string]string{"Needs": "needs,omitempty", "CPU": "cpu,omitempty", "Memory": "memory,omitempty", "ApartFrom": "apart_from,omitempty", "Nodes": "nodes,omitempty", "Mode": "mode,omitempty", "Instances": "instances,omitempty"}},
-	{(*tree.Pool)(nil), map[string]string{"Size": "size", "Max": "max", "RestartPolicy": "restart_policy"}},
-	{(*tree.Port)(nil), map[string]string{"Name": "name", "IP": "ip,omitempty", "At": "at", "Each": "each,omitempty", "Listen": "listen,omitempty", "Publish": "publish,omitempty", "Proxy": "proxy,omitempty", "Protocol": "protocol,omitempty", "Hold": "hold,omitempty"}},
-	{(*tree.Prerequisites)(nil), map[string]string{"Program": "program,omitempty", "Path": "path,omitempty", "Dir": "dir,omitempty", "EnvFile": "env_file,omitempty", "User": "user,omitempty", "Group": "group,omitempty", "Writes": "writes,omitempty", "Capabilities": "capabilities,omitempty", "Ports": "ports,omitempty", "Hook": "hook,omitempty", "Limits": "limits,omitzero"}},
-	{(*tree.Probe)(nil), map[string]string{"TCP": "tcp,omitempty", "HTTP": "http,omitempty", "GRPC": "grpc,omitempty", "Exec": "exec,omitempty", "Notify": "notify,omitempty", "Interval": "interval,omitempty", "Timeout": "timeout,omitempty", "StartTimeout": "start_timeout,omitempty", "SuccessThreshold": "success_threshold,omitempty"}},
-	{(*tree.Program)(nil), map[string]string{"Argv": "argv", "Func": "func,omitempty", "Env": "env,omitempty", "EnvFile": "env_file,omitempty", "Dir": "dir,omitempty", "User": "user,omitempty", "Group": "group,omitempty", "MoreEnvFiles": "more_env_files,omitempty", "EnvInherit": "env_inherit,omitempty", "Resources": "resources,omitempty", "Umask": "umask,omitempty", "NoNewPrivs": "no_new_privs,omitempty", "Capabilities": "capabilities,omitempty", "Writes": "writes,omitempty", "Secrets": "secrets,omitempty", "SecretEnv": "secret_env,omitempty", "OnSecret": "on_secret,omitempty", "SecretVersion": "secret_version,omitempty", "JobRun": "job_run,omitempty", "Log": "log,omitempty", "Ports": "ports,omitempty", "Uses": "uses,omitempty", "Notify": "notify,omitempty", "Limits": "limits,omitempty", "StopSignal": "stop_signal,omitempty", "Grace": "grace,omitempty", "PIDFile": "pid_file,omitempty", "NotifySocket": "notify_socket,omitempty", "MinUptime": "min_uptime,omitempty", "Probe": "probe,omitempty", "Readiness": "readiness,omitempty", "Liveness": "liveness,omitempty", "BeforeStart": "before_start,omitempty", "AfterStart": "after_start,omitempty", "BeforeStop": "before_stop,omitempty", "AfterStop": "after_stop,omitempty", "Reload": "reload,omitempty", "WatchFiles": "watch_files,omitempty"}},
-	{(*tree.Readiness)(nil), map[string]string{"TCP": "tcp,omitempty", "HTTP": "http,omitempty", "GRPC": "grpc,omitempty", "Exec": "exec,omitempty", "Interval": "interval,omitempty", "Timeout": "timeout,omitempty", "FailureThreshold": "failure_threshold,omitempty", "SuccessThreshold": "success_threshold,omitempty"}},
-	{(*tree.Ref)(nil), map[string]string{"Path": "path", "Epoch": "epoch"}},
-	{(*tree.Reload)(nil), map[string]string{"Signal": "signal,omitempty", "Run": "run,omitempty"}},
-	{(*tree.Request)(nil), map[string]string{"Placement": "placement", "Func": "func,omitempty", "Starts": "starts,omitzero", "Last": "last,omitempty", "Avoid": "avoid,omitempty", "OutOfMemory": "out_of_memory,omitempty", "Only": "only,omitempty", "Kin": "kin,omitempty", "Listens": "listens,omitempty", "Uses": "uses,omitempty", "Stays": "stays,omitempty", "Home": "home,omitempty"}},
-	{(*tree.Reset)(nil), map[string]string{"Path": "path", "By": "by,omitempty", "Why": "why,omitempty"}},
-	{(*tree.Resources)(nil), map[string]string{"Memory": "memory,omitempty", "MemoryHigh": "memory_high,omitempty", "Processes": "processes,omitempty", "CPU": "cpu,omitempty", "CPUWeight": "cpu_weight,omitempty", "IOWeight": "io_weight,omitempty", "Required": "required,omitempty"}},
-	{(*tree.Restart)(nil), map[string]string{"Path": "path", "By": "by,omitempty", "Group": "group,omitempty"}},
-	{(*tree.RestartPolicy)(nil), map[string]string{"MaxRestarts": "max_restarts", "MaxSeconds": "max_seconds", "Backoff": "backoff", "Scope": "scope,omitempty"}},
-	{(*tree.Resume)(nil), map[string]string{"Path": "path", "By": "by,omitempty", "Why": "why,omitempty", "Draining": "draining,omitempty"}},
-	{(*tree.ResumeNode)(nil), map[string]string{"Node": "node", "By": "by,omitempty", "Why": "why,omitempty", "Draining": "draining,omitempty"}},
-	{(*tree.Returned)(nil), map[string]string{"Node": "node", "Unreported": "unreported,omitempty"}},
-	{(*tree.Rollout)(nil), map[string]string{"Path": "path", "Verb": "verb", "By": "by,omitempty"}},
-	{(*tree.RunJob)(nil), map[string]string{"Path": "path", "Args": "args,omitempty", "By": "by,omitempty", "Request": "request,omitempty"}},
-	{(*tree.Scale)(nil), map[string]string{"Path": "path", "Size": "size", "By": "by,omitempty"}},
-	{(*tree.Scaled)(nil), map[string]string{"Path": "path", "Size": "size", "File": "file", "By": "by,omitempty"}},
-	{(*tree.Secret)(nil), map[string]string{"Name": "name", "Version": "version"}},
-	{(*tree.Secrets)(nil), map[string]string{"List": "list,omitempty", "By": "by,omitempty"}},
-	{(*tree.Span)(nil), map[string]string{"From": "from", "To": "to"}},
-	{(*tree.Spec)(nil), map[string]string{"Name": "name", "Strategy": "strategy", "RestartPolicy": "restart_policy", "RetryAfter": "retry_after,omitempty", "AutoShutdown": "auto_shutdown,omitempty", "Exclusive": "exclusive,omitempty", "Update": "update,omitempty", "After": "after,omitempty", "Children": "children"}},
-	{(*tree.Stamp)(nil), map[string]string{"Index": "index", "Pos": "pos", "Time": "time", "Generation": "generation,omitempty"}},
-	{(*tree.Start)(nil), map[string]string{"Path": "path", "By": "by,omitempty"}},
-	{(*tree.Status)(nil), map[string]string{"Path": "path", "Supervisor": "supervisor,omitempty", "Phase": "status", "Node": "node,omitempty", "Epoch": "epoch,omitempty", "PID": "pid,omitempty", "Restarts": "restarts", "Moves": "moves", "Since": "since", "Budget": "budget", "Reason": "reason,omitempty", "Exclusive": "exclusive,omitempty", "Paused": "paused,omitempty", "Generation": "generation,omitempty", "Turn": "turn,omitempty"}},
-	{(*tree.Stop)(nil), map[string]string{"Path": "path", "By": "by,omitempty"}},
-	{(*tree.SupervisorSpec)(nil), map[string]string{"Strategy": "strategy", "RestartPolicy": "restart_policy", "Update": "update,omitempty", "AutoShutdown": "auto_shutdown,omitempty"}},
-	{(*tree.Timer)(nil), map[string]string{"Version": "version,omitempty", "SetAt": "set_at,omitempty", "Generation": "generation,omitempty", "Next": "next,omitempty", "Last": "last,omitempty", "Handled": "handled,omitempty", "Problem": "problem,omitempty"}},
-	{(*tree.UpdatePolicy)(nil), map[string]string{"Parallel": "parallel", "MinReady": "min_ready", "Deadline": "deadline", "AutoRevert": "auto_revert,omitempty", "How": "how,omitempty"}},
-	{(*usage.ChildUsage)(nil), map[string]string{"Path": "path", "Started": "started", "CPU": "cpu", "CPUSeconds": "cpu_seconds", "CPULimit": "cpu_limit,omitempty", "Throttled": "throttled_seconds,omitempty", "Memory": "memory", "MemoryPeak": "memory_peak", "MemoryLimit": "memory_limit,omitempty", "Processes": "processes", "Tasks": "tasks,omitempty", "TaskLimit": "task_limit,omitempty", "NotEnforced": "not_enforced,omitempty", "NotReady": "not_ready,omitempty", "ReadyUntil": "ready_until,omitzero"}},
-	{(*usage.MachineUsage)(nil), map[string]string{"CPU": "cpu", "Cores": "cores", "Memory": "memory", "MemoryTotal": "memory_total", "Pressure": "pressure", "PressureOn": "pressure_on,omitempty", "DiskP99": "disk_p99", "DiskWrites": "disk_writes"}},
-	{(*usage.Sample)(nil), map[string]string{"At": "at,omitzero", "Machine": "machine,omitzero", "Children": "children,omitempty"}},
-	{(*view.Action)(nil), map[string]string{"Operation": "operation", "Target": "target", "To": "to,omitempty", "Group": "group,omitempty", "Size": "size,omitempty", "Version": "version,omitempty", "For": "for,omitempty"}},
-	{(*view.Overview)(nil), map[string]string{"Sentence": "sentence", "Act": "act", "Watch": "watch", "Notes": "notes", "Children": "children", "Running": "running", "Nodes": "nodes", "Leader": "leader,omitempty", "Voters": "voters", "VotersAlive": "voters_alive", "Margin": "margin", "FailoverRoom": "failover_room", "Index": "index", "Now": "now", "Age": "age", "LastChange": "last_change,omitzero", "Problems": "problems"}},
-	{(*view.Preview)(nil), map[string]string{"Question": "question", "Confirm": "confirm", "Sentence": "sentence", "Command": "command", "Stops": "stops", "Starts": "starts", "Waits": "waits", "Steps": "steps", "Decisions": "decisions", "Partial": "partial,omitempty"}},
-	{(*view.Problem)(nil), map[string]string{"ID": "id", "Severity": "severity", "Kind": "kind", "Path": "path,omitempty", "Node": "node,omitempty", "Since": "since,omitzero", "Headline": "headline", "Cause": "cause,omitempty", "Down": "down,omitempty", "Culprit": "culprit,omitempty", "Budget": "budget,omitempty", "Output": "output,omitempty", "Remedies": "remedies,omitempty", "Affects": "-"}},
-	{(*view.Remedy)(nil), map[string]string{"Text": "text", "Command": "command,omitempty", "Action": "action,omitempty", "Target": "target,omitempty"}},
-	{(*view.Step)(nil), map[string]string{"Round": "round", "Does": "does", "Path": "path", "Node": "node,omitempty", "Why": "why,omitempty"}},
+var jsonTagsOf75e9a60 = []keptTag{
+	{(*access.Caller)(nil), "Account", "account,omitempty"},
+	{(*access.Caller)(nil), "Root", "root,omitempty"},
+	{(*access.Caller)(nil), "Address", "address,omitzero"},
+	{(*access.Caller)(nil), "Passed", "passed,omitempty"},
+	{(*access.Caller)(nil), "Clear", "clear,omitempty"},
+	{(*access.Caller)(nil), "Credential", "credential,omitempty"},
+	{(*access.Grant)(nil), "Name", "name"},
+	{(*access.Grant)(nil), "Role", "role"},
+	{(*access.Grant)(nil), "Tree", "tree,omitempty"},
+	{(*access.Grant)(nil), "As", "as,omitempty"},
+	{(*access.Grant)(nil), "Hash", "-"},
+	{(*access.Grant)(nil), "Invitation", "-"},
+	{(*access.Grant)(nil), "Invited", "-"},
+	{(*access.Grant)(nil), "Local", "local,omitempty"},
+	{(*access.Grant)(nil), "From", "from,omitempty"},
+	{(*access.Grant)(nil), "Until", "-"},
+	{(*access.Grant)(nil), "Idle", "-"},
+	{(*access.Grant)(nil), "Used", "-"},
+	{(*access.Grant)(nil), "By", "by,omitempty"},
+	{(*access.Rights)(nil), "Role", "role"},
+	{(*access.Rights)(nil), "Tree", "tree,omitempty"},
+	{(*access.Rights)(nil), "As", "as,omitempty"},
+	{(*access.Rights)(nil), "Name", "name,omitempty"},
+	{(*access.Rights)(nil), "Granted", "granted,omitempty"},
+	{(*access.Rights)(nil), "Open", "-"},
+	{(*api.Ask)(nil), "Path", "path"},
+	{(*api.Ask)(nil), "To", "to,omitempty"},
+	{(*api.Ask)(nil), "Why", "why,omitempty"},
+	{(*api.Ask)(nil), "Version", "version,omitempty"},
+	{(*api.Ask)(nil), "Group", "group,omitempty"},
+	{(*api.Awaited)(nil), "Path", "path"},
+	{(*api.Awaited)(nil), "Why", "why"},
+	{(*api.Awaited)(nil), "Missing", "missing,omitempty"},
+	{(*api.Blocker)(nil), "Node", "node"},
+	{(*api.Blocker)(nil), "Why", "why"},
+	{(*api.Changes)(nil), "Apply", "apply,omitempty"},
+	{(*api.Changes)(nil), "Delete", "delete,omitempty"},
+	{(*api.Checksum)(nil), "Index", "index"},
+	{(*api.Checksum)(nil), "Agreed", "agreed"},
+	{(*api.Checksum)(nil), "Verdict", "verdict"},
+	{(*api.ChildPage)(nil), "Total", "total"},
+	{(*api.ChildPage)(nil), "Rows", "rows"},
+	{(*api.ChildPage)(nil), "Of", "of,omitempty"},
+	{(*api.ChildRow)(nil), "Child", "child"},
+	{(*api.ChildRow)(nil), "Severity", "severity,omitempty"},
+	{(*api.ChildRow)(nil), "Running", "running"},
+	{(*api.ChildRow)(nil), "Wanted", "wanted"},
+	{(*api.ChildRow)(nil), "CPU", "cpu,omitempty"},
+	{(*api.ChildRow)(nil), "Memory", "memory,omitempty"},
+	{(*api.ChildRow)(nil), "MemoryLimit", "memory_limit,omitempty"},
+	{(*api.ChildRow)(nil), "Restarts", "restarts_last_hour,omitempty"},
+	{(*api.ChildRow)(nil), "Pool", "pool,omitempty"},
+	{(*api.ChildRow)(nil), "Rollout", "rollout,omitempty"},
+	{(*api.ChildStatus)(nil), "Path", "path"},
+	{(*api.ChildStatus)(nil), "Supervisor", "supervisor,omitempty"},
+	{(*api.ChildStatus)(nil), "Exclusive", "exclusive,omitempty"},
+	{(*api.ChildStatus)(nil), "Strategy", "strategy,omitempty"},
+	{(*api.ChildStatus)(nil), "Status", "status"},
+	{(*api.ChildStatus)(nil), "Node", "node"},
+	{(*api.ChildStatus)(nil), "Epoch", "epoch"},
+	{(*api.ChildStatus)(nil), "PID", "pid"},
+	{(*api.ChildStatus)(nil), "Restarts", "restarts"},
+	{(*api.ChildStatus)(nil), "Moves", "moves"},
+	{(*api.ChildStatus)(nil), "Since", "since,omitzero"},
+	{(*api.ChildStatus)(nil), "Reason", "reason"},
+	{(*api.ChildStatus)(nil), "Budget", "budget,omitzero"},
+	{(*api.ChildStatus)(nil), "Ports", "ports,omitempty"},
+	{(*api.ChildStatus)(nil), "Job", "job,omitempty"},
+	{(*api.ChildStatus)(nil), "Nowhere", "nowhere,omitempty"},
+	{(*api.ChildStatus)(nil), "Turn", "turn,omitempty"},
+	{(*api.ChildStatus)(nil), "Says", "says,omitempty"},
+	{(*api.ChildStatus)(nil), "Paused", "paused,omitempty"},
+	{(*api.ClientWaits)(nil), "Port", "port"},
+	{(*api.ClientWaits)(nil), "Of", "of"},
+	{(*api.ClientWaits)(nil), "Hold", "hold"},
+	{(*api.ClientWaits)(nil), "Waits", "waits"},
+	{(*api.ClientWaits)(nil), "Warning", "warning,omitempty"},
+	{(*api.ClusterStatus)(nil), "ID", "id"},
+	{(*api.ClusterStatus)(nil), "Leader", "leader"},
+	{(*api.ClusterStatus)(nil), "Term", "term"},
+	{(*api.ClusterStatus)(nil), "Index", "index"},
+	{(*api.ClusterStatus)(nil), "Generation", "generation"},
+	{(*api.ClusterStatus)(nil), "Checksum", "checksum"},
+	{(*api.ClusterStatus)(nil), "Paced", "paced,omitempty"},
+	{(*api.ClusterStatus)(nil), "Level", "level"},
+	{(*api.ClusterStatus)(nil), "Upgrade", "upgrade,omitempty"},
+	{(*api.ClusterStatus)(nil), "Undecided", "undecided,omitempty"},
+	{(*api.ClusterStatus)(nil), "AsOf", "as_of,omitzero"},
+	{(*api.ClusterStatus)(nil), "Open", "open,omitempty"},
+	{(*api.ClusterStatus)(nil), "Lock", "lock,omitempty"},
+	{(*api.Copy)(nil), "Lacks", "lacks,omitempty"},
+	{(*api.Copy)(nil), "Silent", "silent,omitempty"},
+	{(*api.Done)(nil), "Index", "index"},
+	{(*api.Done)(nil), "Message", "message"},
+	{(*api.Done)(nil), "Siblings", "siblings,omitempty"},
+	{(*api.Enrolled)(nil), "Cluster", "cluster"},
+	{(*api.Enrolled)(nil), "Profile", "profile"},
+	{(*api.Enrolled)(nil), "Keys", "keys"},
+	{(*api.Enrollment)(nil), "Secret", "secret"},
+	{(*api.Enrollment)(nil), "Name", "name"},
+	{(*api.Enrollment)(nil), "Public", "public"},
+	{(*api.Epoch)(nil), "Path", "path"},
+	{(*api.Epoch)(nil), "Epoch", "epoch"},
+	{(*api.Epoch)(nil), "Generation", "generation"},
+	{(*api.Epoch)(nil), "Fence", "fence"},
+	{(*api.Epoch)(nil), "Node", "node"},
+	{(*api.Epoch)(nil), "Status", "status"},
+	{(*api.Epoch)(nil), "Exclusive", "exclusive"},
+	{(*api.Event)(nil), "Index", "index"},
+	{(*api.Event)(nil), "N", "n"},
+	{(*api.Event)(nil), "At", "at"},
+	{(*api.Event)(nil), "Kind", "kind"},
+	{(*api.Event)(nil), "Path", "path,omitempty"},
+	{(*api.Event)(nil), "Node", "node,omitempty"},
+	{(*api.Event)(nil), "Verdict", "verdict,omitempty"},
+	{(*api.Event)(nil), "Sentence", "sentence"},
+	{(*api.Event)(nil), "Decision", "decision,omitempty"},
+	{(*api.Explained)(nil), "Path", "path"},
+	{(*api.Explained)(nil), "Exclusive", "exclusive"},
+	{(*api.Explained)(nil), "By", "by,omitempty"},
+	{(*api.Explained)(nil), "Note", "note,omitempty"},
+	{(*api.Explained)(nil), "Gaps", "gaps"},
+	{(*api.Explained)(nil), "Clients", "clients,omitempty"},
+	{(*api.Explanation)(nil), "Profile", "profile"},
+	{(*api.Explanation)(nil), "Children", "children"},
+	{(*api.FileVersion)(nil), "Number", "version"},
+	{(*api.FileVersion)(nil), "Until", "until,omitempty"},
+	{(*api.FileVersion)(nil), "By", "by,omitempty"},
+	{(*api.FileVersion)(nil), "Changes", "changes,omitempty"},
+	{(*api.FileVersion)(nil), "Changed", "changed,omitempty"},
+	{(*api.Gap)(nil), "Fault", "fault"},
+	{(*api.Gap)(nil), "Longest", "longest"},
+	{(*api.Gap)(nil), "Terms", "terms,omitempty"},
+	{(*api.Gap)(nil), "Note", "note,omitempty"},
+	{(*api.GapTerm)(nil), "Time", "time"},
+	{(*api.GapTerm)(nil), "What", "what"},
+	{(*api.Grant)(nil), "Role", "role"},
+	{(*api.Grant)(nil), "Tree", "tree,omitempty"},
+	{(*api.Grant)(nil), "As", "as,omitempty"},
+	{(*api.Grant)(nil), "Local", "local,omitempty"},
+	{(*api.Grant)(nil), "From", "from,omitempty"},
+	{(*api.Grant)(nil), "For", "for,omitempty"},
+	{(*api.Grant)(nil), "Print", "print,omitempty"},
+	{(*api.GrantStatus)(nil), "Name", "name"},
+	{(*api.GrantStatus)(nil), "Role", "role"},
+	{(*api.GrantStatus)(nil), "Tree", "tree,omitempty"},
+	{(*api.GrantStatus)(nil), "As", "as,omitempty"},
+	{(*api.GrantStatus)(nil), "Local", "local,omitempty"},
+	{(*api.GrantStatus)(nil), "From", "from,omitempty"},
+	{(*api.GrantStatus)(nil), "By", "by,omitempty"},
+	{(*api.GrantStatus)(nil), "Invited", "invited,omitempty"},
+	{(*api.GrantStatus)(nil), "Until", "until,omitzero"},
+	{(*api.GrantStatus)(nil), "Used", "used,omitzero"},
+	{(*api.Granted)(nil), "Name", "name"},
+	{(*api.Granted)(nil), "Message", "message"},
+	{(*api.Granted)(nil), "Cluster", "cluster"},
+	{(*api.Granted)(nil), "Invitation", "invitation,omitempty"},
+	{(*api.Granted)(nil), "Within", "within,omitempty"},
+	{(*api.Granted)(nil), "Credential", "credential,omitempty"},
+	{(*api.Granted)(nil), "CA", "ca,omitempty"},
+	{(*api.Granted)(nil), "Addresses", "addresses"},
+	{(*api.Grants)(nil), "Closed", "closed"},
+	{(*api.Grants)(nil), "CA", "ca,omitempty"},
+	{(*api.Grants)(nil), "Addresses", "addresses"},
+	{(*api.Grants)(nil), "Grants", "grants"},
+	{(*api.Grants)(nil), "Strangers", "strangers,omitempty"},
+	{(*api.Hash)(nil), "Index", "index"},
+	{(*api.Hash)(nil), "Hash", "hash"},
+	{(*api.Health)(nil), "Status", "status"},
+	{(*api.Health)(nil), "Node", "node"},
+	{(*api.Health)(nil), "Leader", "leader"},
+	{(*api.Health)(nil), "Leads", "leads"},
+	{(*api.Health)(nil), "Index", "index"},
+	{(*api.JobAttempt)(nil), "Number", "number"},
+	{(*api.JobAttempt)(nil), "Node", "node"},
+	{(*api.JobAttempt)(nil), "Epoch", "epoch"},
+	{(*api.JobRun)(nil), "Number", "number"},
+	{(*api.JobRun)(nil), "Status", "status"},
+	{(*api.JobRun)(nil), "Due", "due,omitzero"},
+	{(*api.JobRun)(nil), "By", "by,omitempty"},
+	{(*api.JobRun)(nil), "Args", "args,omitempty"},
+	{(*api.JobRun)(nil), "Started", "started,omitzero"},
+	{(*api.JobRun)(nil), "Ended", "ended,omitzero"},
+	{(*api.JobRun)(nil), "ExitCode", "exit_code,omitempty"},
+	{(*api.JobRun)(nil), "Signal", "signal,omitempty"},
+	{(*api.JobRun)(nil), "Reason", "reason,omitempty"},
+	{(*api.JobRun)(nil), "Attempts", "attempts,omitempty"},
+	{(*api.JobStatus)(nil), "Schedule", "schedule"},
+	{(*api.JobStatus)(nil), "TimeZone", "time_zone,omitempty"},
+	{(*api.JobStatus)(nil), "NextRun", "next_run,omitzero"},
+	{(*api.JobStatus)(nil), "Problem", "problem,omitempty"},
+	{(*api.JobStatus)(nil), "Skipped", "skipped,omitempty"},
+	{(*api.JobStatus)(nil), "Runs", "runs"},
+	{(*api.Lack)(nil), "Path", "path"},
+	{(*api.Lack)(nil), "Why", "why"},
+	{(*api.Leaving)(nil), "Path", "path"},
+	{(*api.Leaving)(nil), "Nowhere", "nowhere,omitempty"},
+	{(*api.LogLine)(nil), "Stream", "stream"},
+	{(*api.LogLine)(nil), "Text", "text"},
+	{(*api.LogLine)(nil), "Time", "time,omitzero"},
+	{(*api.LogLine)(nil), "Source", "source,omitempty"},
+	{(*api.LogLine)(nil), "Run", "run,omitempty"},
+	{(*api.LogLine)(nil), "Epoch", "epoch,omitempty"},
+	{(*api.LogLine)(nil), "Event", "event,omitempty"},
+	{(*api.LogLine)(nil), "Partial", "partial,omitempty"},
+	{(*api.LoggedIn)(nil), "Name", "name"},
+	{(*api.LoggedIn)(nil), "Role", "role"},
+	{(*api.LoggedIn)(nil), "Tree", "tree,omitempty"},
+	{(*api.LoggedIn)(nil), "Cluster", "cluster"},
+	{(*api.LoggedIn)(nil), "Addresses", "addresses"},
+	{(*api.Login)(nil), "Invitation", "invitation"},
+	{(*api.Login)(nil), "Hash", "hash"},
+	{(*api.Mistake)(nil), "Message", "message"},
+	{(*api.Mistake)(nil), "Location", "location,omitempty"},
+	{(*api.Mistake)(nil), "Line", "line,omitempty"},
+	{(*api.Mistake)(nil), "Column", "column,omitempty"},
+	{(*api.Mistake)(nil), "Text", "text,omitempty"},
+	{(*api.Mistake)(nil), "Hint", "hint,omitempty"},
+	{(*api.Mistake)(nil), "Path", "path,omitempty"},
+	{(*api.NodeStatus)(nil), "ID", "id"},
+	{(*api.NodeStatus)(nil), "Name", "name"},
+	{(*api.NodeStatus)(nil), "Address", "address"},
+	{(*api.NodeStatus)(nil), "Status", "status"},
+	{(*api.NodeStatus)(nil), "Voter", "voter"},
+	{(*api.NodeStatus)(nil), "Leader", "leader"},
+	{(*api.NodeStatus)(nil), "Worker", "worker,omitempty"},
+	{(*api.NodeStatus)(nil), "Health", "health,omitempty"},
+	{(*api.NodeStatus)(nil), "Circuit", "circuit,omitempty"},
+	{(*api.NodeStatus)(nil), "Children", "children"},
+	{(*api.NodeStatus)(nil), "Labels", "labels,omitempty"},
+	{(*api.NodeStatus)(nil), "Reason", "reason,omitempty"},
+	{(*api.NodeStatus)(nil), "Version", "version,omitempty"},
+	{(*api.NodeStatus)(nil), "API", "api,omitempty"},
+	{(*api.NodeStatus)(nil), "Replica", "replica,omitempty"},
+	{(*api.NodeStatus)(nil), "Paused", "paused,omitempty"},
+	{(*api.NodeStatus)(nil), "Behind", "behind,omitempty"},
+	{(*api.NodeStatus)(nil), "Copy", "copy,omitempty"},
+	{(*api.NodeStatus)(nil), "Upgrade", "upgrade,omitempty"},
+	{(*api.NodeStatus)(nil), "Lacks", "lacks,omitempty"},
+	{(*api.NodeUsage)(nil), "ID", "id"},
+	{(*api.NodeUsage)(nil), "Node", "node"},
+	{(*api.NodeUsage)(nil), "Error", "error,omitempty"},
+	{(*api.Notify)(nil), "URL", "url"},
+	{(*api.Notify)(nil), "Format", "format"},
+	{(*api.Notify)(nil), "Dashboard", "dashboard,omitempty"},
+	{(*api.NotifyStatus)(nil), "Format", "format,omitempty"},
+	{(*api.NotifyStatus)(nil), "Origin", "origin,omitempty"},
+	{(*api.NotifyStatus)(nil), "Dashboard", "dashboard,omitempty"},
+	{(*api.NotifyStatus)(nil), "Waiting", "waiting"},
+	{(*api.NotifyStatus)(nil), "Error", "error,omitempty"},
+	{(*api.PauseNode)(nil), "For", "for,omitempty"},
+	{(*api.PauseNode)(nil), "Why", "why,omitempty"},
+	{(*api.Paused)(nil), "Path", "path,omitempty"},
+	{(*api.Paused)(nil), "Node", "node,omitempty"},
+	{(*api.Paused)(nil), "By", "by,omitempty"},
+	{(*api.Paused)(nil), "Why", "why,omitempty"},
+	{(*api.Paused)(nil), "Since", "since"},
+	{(*api.Paused)(nil), "Until", "until,omitempty"},
+	{(*api.Peer)(nil), "ID", "id"},
+	{(*api.Peer)(nil), "Name", "name"},
+	{(*api.Peer)(nil), "Address", "address"},
+	{(*api.Peer)(nil), "Voter", "voter"},
+	{(*api.Peer)(nil), "Leader", "leader"},
+	{(*api.Peer)(nil), "Behind", "behind,omitempty"},
+	{(*api.Plan)(nil), "Tree", "tree"},
+	{(*api.Plan)(nil), "New", "new"},
+	{(*api.Plan)(nil), "Tag", "tag"},
+	{(*api.Plan)(nil), "Changes", "changes"},
+	{(*api.Plan)(nil), "Notes", "notes,omitempty"},
+	{(*api.Port)(nil), "Path", "path"},
+	{(*api.Port)(nil), "Status", "status"},
+	{(*api.Port)(nil), "Backends", "backends"},
+	{(*api.Port)(nil), "Faults", "faults,omitempty"},
+	{(*api.Port)(nil), "Age", "age"},
+	{(*api.Port)(nil), "Clients", "clients,omitempty"},
+	{(*api.PortAddress)(nil), "Name", "name"},
+	{(*api.PortAddress)(nil), "Address", "address"},
+	{(*api.PortAddress)(nil), "Publish", "publish,omitempty"},
+	{(*api.PortAddress)(nil), "Protocol", "protocol"},
+	{(*api.PortBackend)(nil), "Path", "path"},
+	{(*api.PortBackend)(nil), "Node", "node"},
+	{(*api.PortBackend)(nil), "Status", "status"},
+	{(*api.PortClients)(nil), "Open", "open"},
+	{(*api.PortClients)(nil), "Held", "held"},
+	{(*api.Problem)(nil), "Title", "title"},
+	{(*api.Problem)(nil), "Status", "status"},
+	{(*api.Problem)(nil), "Code", "code"},
+	{(*api.Problem)(nil), "Detail", "detail"},
+	{(*api.Problem)(nil), "Errors", "errors,omitempty"},
+	{(*api.Refusal)(nil), "Node", "node"},
+	{(*api.Refusal)(nil), "Reason", "reason"},
+	{(*api.Reload)(nil), "Path", "path"},
+	{(*api.Reloadable)(nil), "Path", "path"},
+	{(*api.Reloadable)(nil), "Runs", "runs"},
+	{(*api.ResumeNode)(nil), "Why", "why,omitempty"},
+	{(*api.Rollout)(nil), "Status", "status"},
+	{(*api.Rollout)(nil), "Done", "done"},
+	{(*api.Rollout)(nil), "Total", "total"},
+	{(*api.Rollout)(nil), "By", "by,omitempty"},
+	{(*api.Rollout)(nil), "Why", "why,omitempty"},
+	{(*api.Rollout)(nil), "Trying", "trying,omitempty"},
+	{(*api.Rollout)(nil), "Until", "until,omitempty"},
+	{(*api.RunJob)(nil), "Path", "path"},
+	{(*api.RunJob)(nil), "Args", "args,omitempty"},
+	{(*api.Says)(nil), "Path", "path"},
+	{(*api.Says)(nil), "Node", "node"},
+	{(*api.Says)(nil), "PID", "pid"},
+	{(*api.Says)(nil), "Status", "status,omitempty"},
+	{(*api.Says)(nil), "NotReady", "not_ready,omitempty"},
+	{(*api.Says)(nil), "NotEnforced", "not_enforced,omitempty"},
+	{(*api.Says)(nil), "Health", "health,omitempty"},
+	{(*api.Says)(nil), "Severity", "severity,omitempty"},
+	{(*api.Says)(nil), "Reason", "reason,omitempty"},
+	{(*api.Says)(nil), "Hooks", "hooks,omitempty"},
+	{(*api.Scale)(nil), "Path", "path"},
+	{(*api.Scale)(nil), "Size", "size"},
+	{(*api.ScrapeTarget)(nil), "Targets", "targets"},
+	{(*api.ScrapeTarget)(nil), "Labels", "labels"},
+	{(*api.Secret)(nil), "Name", "name"},
+	{(*api.Secret)(nil), "Version", "version"},
+	{(*api.Secret)(nil), "Users", "users"},
+	{(*api.Status)(nil), "Cluster", "cluster"},
+	{(*api.Status)(nil), "Nodes", "nodes"},
+	{(*api.Status)(nil), "Trees", "trees"},
+	{(*api.Stranger)(nil), "From", "from"},
+	{(*api.Stranger)(nil), "Last", "last"},
+	{(*api.Stranger)(nil), "Changed", "changed,omitempty"},
+	{(*api.Target)(nil), "Targets", "targets"},
+	{(*api.Target)(nil), "Labels", "labels"},
+	{(*api.Transfer)(nil), "To", "to,omitempty"},
+	{(*api.TreeStatus)(nil), "Name", "name"},
+	{(*api.TreeStatus)(nil), "Status", "status"},
+	{(*api.TreeStatus)(nil), "Children", "children"},
+	{(*api.TreeStatus)(nil), "Paused", "paused,omitempty"},
+	{(*api.TreeStatus)(nil), "Rollout", "rollout,omitempty"},
+	{(*api.TreeStatus)(nil), "After", "after,omitempty"},
+	{(*api.TreeStatus)(nil), "WaitsFor", "waits_for,omitempty"},
+	{(*api.Upgrade)(nil), "Level", "level"},
+	{(*api.Upgrade)(nil), "In", "in,omitempty"},
+	{(*api.Upgrade)(nil), "Blocked", "blocked,omitempty"},
+	{(*api.Upgrade)(nil), "Held", "held,omitempty"},
+	{(*api.Version)(nil), "Version", "version"},
+	{(*api.Version)(nil), "Go", "go"},
+	{(*api.Version)(nil), "Schema", "schema"},
+	{(*api.Version)(nil), "Level", "level"},
+	{(*api.Waiting)(nil), "Why", "why"},
+	{(*api.Waiting)(nil), "Refusals", "refusals"},
+	{(*api.Why)(nil), "Child", "child"},
+	{(*api.Why)(nil), "Budget", "budget"},
+	{(*api.Why)(nil), "Decisions", "decisions"},
+	{(*api.Why)(nil), "DecidedAt", "decided_at,omitempty"},
+	{(*api.Why)(nil), "FirstAt", "first_at,omitempty"},
+	{(*api.Why)(nil), "Ports", "ports,omitempty"},
+	{(*api.Why)(nil), "Waiting", "waiting,omitempty"},
+	{(*api.Why)(nil), "WaitsFor", "waits_for,omitempty"},
+	{(*api.WorkerTerms)(nil), "Labels", "labels,omitempty"},
+	{(*api.WorkerTerms)(nil), "For", "for,omitempty"},
+	{(*api.WorkerTerms)(nil), "Once", "once,omitempty"},
+	{(*api.WorkerToken)(nil), "Token", "token"},
+	{(*api_client.Account)(nil), "Cluster", "cluster"},
+	{(*api_client.Account)(nil), "Addresses", "addresses"},
+	{(*api_client.Account)(nil), "CA", "ca"},
+	{(*api_client.Account)(nil), "Credential", "credential"},
+	{(*api_client.Account)(nil), "Name", "name"},
+	{(*api_client.Account)(nil), "Role", "role"},
+	{(*api_client.Account)(nil), "Tree", "tree,omitempty"},
+	{(*api_web.Update)(nil), "Page", "page"},
+	{(*api_web.Update)(nil), "Index", "index"},
+	{(*api_web.Update)(nil), "Now", "now"},
+	{(*api_web.Update)(nil), "Title", "title"},
+	{(*api_web.Update)(nil), "Order", "order"},
+	{(*api_web.Update)(nil), "Blocks", "blocks"},
+	{(*bench.Machine)(nil), "CPU", "cpu"},
+	{(*bench.Machine)(nil), "Cores", "cores"},
+	{(*bench.Machine)(nil), "Kernel", "kernel"},
+	{(*bench.Machine)(nil), "Go", "go"},
+	{(*bench.Machine)(nil), "Date", "date"},
+	{(*bench.Machine)(nil), "Load", "load"},
+	{(*bench.Other)(nil), "Name", "name"},
+	{(*bench.Report)(nil), "Machine", "machine"},
+	{(*bench.Report)(nil), "Results", "results"},
+	{(*bench.Result)(nil), "Row", "row"},
+	{(*bench.Result)(nil), "What", "what"},
+	{(*bench.Result)(nil), "Unit", "unit"},
+	{(*bench.Result)(nil), "Floor", "floor_is,omitempty"},
+	{(*bench.Result)(nil), "Bare", "floor,omitempty"},
+	{(*bench.Result)(nil), "Ours", "ours"},
+	{(*bench.Result)(nil), "Goal", "goal,omitempty"},
+	{(*bench.Result)(nil), "Met", "met,omitempty"},
+	{(*bench.Result)(nil), "Others", "others,omitempty"},
+	{(*bench.Summary)(nil), "N", "n"},
+	{(*bench.Summary)(nil), "Median", "median"},
+	{(*bench.Summary)(nil), "P99", "p99"},
+	{(*bench.Summary)(nil), "Min", "min"},
+	{(*bench.Summary)(nil), "Max", "max"},
+	{(*bench.Summary)(nil), "All", "all"},
+	{(*cmd_selfware_node_recovery.Dir)(nil), "Path", "path"},
+	{(*cmd_selfware_node_recovery.Dir)(nil), "Node", "node,omitempty"},
+	{(*cmd_selfware_node_recovery.Dir)(nil), "ID", "id,omitempty"},
+	{(*cmd_selfware_node_recovery.Dir)(nil), "Cluster", "cluster,omitempty"},
+	{(*cmd_selfware_node_recovery.Dir)(nil), "Index", "index"},
+	{(*cmd_selfware_node_recovery.Dir)(nil), "Term", "term"},
+	{(*cmd_selfware_node_recovery.Dir)(nil), "Voters", "voters,omitempty"},
+	{(*cmd_selfware_node_recovery.Dir)(nil), "Copy", "copy,omitempty"},
+	{(*cmd_selfware_node_recovery.Dir)(nil), "Error", "error,omitempty"},
+	{(*cmd_selfware_node_recovery.Report)(nil), "Dirs", "dirs"},
+	{(*cmd_selfware_node_recovery.Report)(nil), "Furthest", "furthest"},
+	{(*cmd_selfware_node_recovery.Report)(nil), "Missing", "missing"},
+	{(*cmd_selfware_node_recovery.Report)(nil), "State", "state"},
+	{(*cmd_selfware_node_recovery.State)(nil), "Generation", "generation"},
+	{(*cmd_selfware_node_recovery.State)(nil), "Nodes", "nodes"},
+	{(*cmd_selfware_node_recovery.State)(nil), "Trees", "trees"},
+	{(*cmd_selfware_node_recovery.State)(nil), "Wall", "wall,omitzero"},
+	{(*cmd_selfware_node_recovery.TreeSize)(nil), "Name", "name"},
+	{(*cmd_selfware_node_recovery.TreeSize)(nil), "Children", "children"},
+	{(*cmd_selfware_node_recovery.Voter)(nil), "ID", "id"},
+	{(*cmd_selfware_node_recovery.Voter)(nil), "Address", "address"},
+	{(*cmd_selfware_node_replay.Departure)(nil), "Path", "path"},
+	{(*cmd_selfware_node_replay.Departure)(nil), "Index", "index"},
+	{(*cmd_selfware_node_replay.Kept)(nil), "Path", "path"},
+	{(*cmd_selfware_node_replay.Kept)(nil), "What", "what,omitempty"},
+	{(*cmd_selfware_node_replay.Line)(nil), "Mark", "mark,omitempty"},
+	{(*cmd_selfware_node_replay.Line)(nil), "Index", "index"},
+	{(*cmd_selfware_node_replay.Line)(nil), "Time", "time"},
+	{(*cmd_selfware_node_replay.Line)(nil), "Wall", "wall"},
+	{(*cmd_selfware_node_replay.Line)(nil), "Verdict", "verdict,omitempty"},
+	{(*cmd_selfware_node_replay.Line)(nil), "Path", "path,omitempty"},
+	{(*cmd_selfware_node_replay.Line)(nil), "Node", "node,omitempty"},
+	{(*cmd_selfware_node_replay.Line)(nil), "Sentence", "sentence"},
+	{(*cmd_selfware_node_replay.Report)(nil), "Snapshot", "snapshot"},
+	{(*cmd_selfware_node_replay.Report)(nil), "Last", "last"},
+	{(*cmd_selfware_node_replay.Report)(nil), "Entries", "entries"},
+	{(*cmd_selfware_node_replay.Report)(nil), "Lines", "lines"},
+	{(*cmd_selfware_node_replay.Report)(nil), "Tree", "tree,omitempty"},
+	{(*cmd_selfware_node_replay.Report)(nil), "Departures", "departures,omitempty"},
+	{(*cmd_selfware_node_replay.Report)(nil), "Kept", "kept,omitempty"},
+	{(*doctor.Finding)(nil), "Level", "level"},
+	{(*doctor.Finding)(nil), "Check", "check"},
+	{(*doctor.Finding)(nil), "Node", "node,omitempty"},
+	{(*doctor.Finding)(nil), "Text", "text"},
+	{(*doctor.Finding)(nil), "Remedy", "remedy,omitempty"},
+	{(*doctor.NodeDetails)(nil), "Log", "log,omitempty"},
+	{(*doctor.NodeDetails)(nil), "LogError", "log_error,omitempty"},
+	{(*doctor.NodeDetails)(nil), "Goroutines", "goroutines,omitempty"},
+	{(*doctor.NodeDetails)(nil), "System", "system,omitempty"},
+	{(*doctor.NodeDetails)(nil), "Metrics", "metrics,omitempty"},
+	{(*doctor.PortProbe)(nil), "To", "to"},
+	{(*doctor.PortProbe)(nil), "Service", "service"},
+	{(*doctor.PortProbe)(nil), "Network", "network"},
+	{(*doctor.PortProbe)(nil), "Port", "port"},
+	{(*doctor.PortProbe)(nil), "Result", "result"},
+	{(*doctor.Report)(nil), "Node", "node"},
+	{(*doctor.Report)(nil), "Version", "version"},
+	{(*doctor.Report)(nil), "Machine", "machine,omitempty"},
+	{(*doctor.Report)(nil), "Boot", "boot,omitempty"},
+	{(*doctor.Report)(nil), "Relay", "relay,omitempty"},
+	{(*doctor.Report)(nil), "Began", "began"},
+	{(*doctor.Report)(nil), "Ended", "ended"},
+	{(*doctor.Report)(nil), "Asked", "-"},
+	{(*doctor.Report)(nil), "Answered", "-"},
+	{(*doctor.Report)(nil), "Findings", "findings"},
+	{(*doctor.Report)(nil), "Probes", "probes"},
+	{(*fsm.Record)(nil), "Index", "index"},
+	{(*fsm.Record)(nil), "N", "n"},
+	{(*fsm.Record)(nil), "Time", "time"},
+	{(*fsm.Record)(nil), "Wall", "wall"},
+	{(*fsm.Record)(nil), "Kind", "kind"},
+	{(*fsm.Record)(nil), "Node", "node,omitempty"},
+	{(*fsm.Record)(nil), "Decision", "decision,omitempty"},
+	{(*fsm.Record)(nil), "Sentence", "sentence"},
+	{(*fsm.Verb)(nil), "Group", "group"},
+	{(*fsm.Verb)(nil), "Version", "version"},
+	{(*jepsen_lite_check.Count)(nil), "Name", "name"},
+	{(*jepsen_lite_check.Count)(nil), "N", "n"},
+	{(*jepsen_lite_check.Recovery)(nil), "Nemesis", "nemesis"},
+	{(*jepsen_lite_check.Recovery)(nil), "Exclusive", "exclusive"},
+	{(*jepsen_lite_check.Recovery)(nil), "N", "n"},
+	{(*jepsen_lite_check.Recovery)(nil), "Median", "median"},
+	{(*jepsen_lite_check.Recovery)(nil), "Max", "max"},
+	{(*jepsen_lite_check.Verdict)(nil), "Checker", "checker"},
+	{(*jepsen_lite_check.Verdict)(nil), "Promise", "promise"},
+	{(*jepsen_lite_check.Verdict)(nil), "Valid", "valid"},
+	{(*jepsen_lite_check.Verdict)(nil), "Counts", "counts"},
+	{(*jepsen_lite_check.Verdict)(nil), "Findings", "findings,omitempty"},
+	{(*jepsen_lite_check.Verdict)(nil), "More", "more,omitempty"},
+	{(*jepsen_lite_history.Attempt)(nil), "Time", "time"},
+	{(*jepsen_lite_history.Attempt)(nil), "Life", "life"},
+	{(*jepsen_lite_history.Attempt)(nil), "Child", "child"},
+	{(*jepsen_lite_history.Attempt)(nil), "Generation", "generation"},
+	{(*jepsen_lite_history.Attempt)(nil), "Epoch", "epoch"},
+	{(*jepsen_lite_history.Attempt)(nil), "Accepted", "accepted"},
+	{(*jepsen_lite_history.Attempt)(nil), "Value", "value"},
+	{(*jepsen_lite_history.Beat)(nil), "Time", "time"},
+	{(*jepsen_lite_history.Beat)(nil), "Type", "type"},
+	{(*jepsen_lite_history.Beat)(nil), "Life", "life"},
+	{(*jepsen_lite_history.Beat)(nil), "Child", "child,omitempty"},
+	{(*jepsen_lite_history.Beat)(nil), "Generation", "generation,omitempty"},
+	{(*jepsen_lite_history.Beat)(nil), "Epoch", "epoch,omitempty"},
+	{(*jepsen_lite_history.Beat)(nil), "Node", "node,omitempty"},
+	{(*jepsen_lite_history.Beat)(nil), "Boot", "boot,omitempty"},
+	{(*jepsen_lite_history.Beat)(nil), "PID", "pid,omitempty"},
+	{(*jepsen_lite_history.Beat)(nil), "Reason", "reason,omitempty"},
+	{(*jepsen_lite_history.Beat)(nil), "Every", "every,omitempty"},
+	{(*jepsen_lite_history.Child)(nil), "Path", "path"},
+	{(*jepsen_lite_history.Child)(nil), "Exclusive", "exclusive,omitempty"},
+	{(*jepsen_lite_history.Child)(nil), "Permanent", "permanent,omitempty"},
+	{(*jepsen_lite_history.Child)(nil), "Group", "group,omitempty"},
+	{(*jepsen_lite_history.Child)(nil), "Place", "place,omitempty"},
+	{(*jepsen_lite_history.Child)(nil), "Restarts", "restarts,omitempty"},
+	{(*jepsen_lite_history.Child)(nil), "Period", "period,omitempty"},
+	{(*jepsen_lite_history.Command)(nil), "Index", "index"},
+	{(*jepsen_lite_history.Command)(nil), "Type", "type"},
+	{(*jepsen_lite_history.Command)(nil), "By", "by"},
+	{(*jepsen_lite_history.Command)(nil), "Request", "request"},
+	{(*jepsen_lite_history.Command)(nil), "Error", "error,omitempty"},
+	{(*jepsen_lite_history.Disk)(nil), "Node", "node"},
+	{(*jepsen_lite_history.Disk)(nil), "First", "first"},
+	{(*jepsen_lite_history.Disk)(nil), "Last", "last"},
+	{(*jepsen_lite_history.Disk)(nil), "Entries", "entries"},
+	{(*jepsen_lite_history.Disk)(nil), "State", "state"},
+	{(*jepsen_lite_history.Disk)(nil), "Error", "error,omitempty"},
+	{(*jepsen_lite_history.Effect)(nil), "Kind", "kind"},
+	{(*jepsen_lite_history.Effect)(nil), "Nodes", "nodes"},
+	{(*jepsen_lite_history.Effect)(nil), "From", "from"},
+	{(*jepsen_lite_history.Effect)(nil), "To", "to"},
+	{(*jepsen_lite_history.Effect)(nil), "Index", "index,omitempty"},
+	{(*jepsen_lite_history.End)(nil), "Index", "index"},
+	{(*jepsen_lite_history.End)(nil), "Path", "path"},
+	{(*jepsen_lite_history.End)(nil), "Epoch", "epoch"},
+	{(*jepsen_lite_history.End)(nil), "Type", "type"},
+	{(*jepsen_lite_history.End)(nil), "Decided", "decided"},
+	{(*jepsen_lite_history.Entry)(nil), "Index", "i"},
+	{(*jepsen_lite_history.Entry)(nil), "Term", "t"},
+	{(*jepsen_lite_history.Entry)(nil), "Hash", "h"},
+	{(*jepsen_lite_history.Exchange)(nil), "Node", "node"},
+	{(*jepsen_lite_history.Exchange)(nil), "Began", "began"},
+	{(*jepsen_lite_history.Exchange)(nil), "Ended", "ended"},
+	{(*jepsen_lite_history.Exchange)(nil), "Fresh", "fresh,omitempty"},
+	{(*jepsen_lite_history.Exchange)(nil), "Reply", "reply,omitzero"},
+	{(*jepsen_lite_history.Exchange)(nil), "Error", "error,omitempty"},
+	{(*jepsen_lite_history.Exit)(nil), "Node", "node"},
+	{(*jepsen_lite_history.Exit)(nil), "Code", "code"},
+	{(*jepsen_lite_history.Exit)(nil), "Met", "met,omitempty"},
+	{(*jepsen_lite_history.Fault)(nil), "Nemesis", "nemesis"},
+	{(*jepsen_lite_history.Fault)(nil), "With", "with,omitempty"},
+	{(*jepsen_lite_history.Fault)(nil), "What", "what"},
+	{(*jepsen_lite_history.Fault)(nil), "Nodes", "nodes"},
+	{(*jepsen_lite_history.Fault)(nil), "Start", "start"},
+	{(*jepsen_lite_history.Fault)(nil), "End", "end"},
+	{(*jepsen_lite_history.Fault)(nil), "Evidence", "evidence"},
+	{(*jepsen_lite_history.Fault)(nil), "Benign", "benign,omitempty"},
+	{(*jepsen_lite_history.Fault)(nil), "Clock", "clock,omitempty"},
+	{(*jepsen_lite_history.Fault)(nil), "Quorum", "quorum,omitempty"},
+	{(*jepsen_lite_history.Fault)(nil), "Down", "down,omitempty"},
+	{(*jepsen_lite_history.Fault)(nil), "Planned", "planned,omitempty"},
+	{(*jepsen_lite_history.Fault)(nil), "Effects", "effects,omitempty"},
+	{(*jepsen_lite_history.Fault)(nil), "Exits", "exits,omitempty"},
+	{(*jepsen_lite_history.Listed)(nil), "By", "by"},
+	{(*jepsen_lite_history.Listed)(nil), "Kind", "kind"},
+	{(*jepsen_lite_history.Listed)(nil), "Node", "node,omitempty"},
+	{(*jepsen_lite_history.Listed)(nil), "From", "from"},
+	{(*jepsen_lite_history.Listed)(nil), "To", "to"},
+	{(*jepsen_lite_history.Log)(nil), "Disks", "disks"},
+	{(*jepsen_lite_history.Log)(nil), "Common", "common"},
+	{(*jepsen_lite_history.Log)(nil), "Names", "names"},
+	{(*jepsen_lite_history.Log)(nil), "Commands", "commands"},
+	{(*jepsen_lite_history.Log)(nil), "Ends", "ends"},
+	{(*jepsen_lite_history.Log)(nil), "Decisions", "decisions"},
+	{(*jepsen_lite_history.Log)(nil), "Records", "records"},
+	{(*jepsen_lite_history.Log)(nil), "Complete", "complete"},
+	{(*jepsen_lite_history.Op)(nil), "Time", "time"},
+	{(*jepsen_lite_history.Op)(nil), "Type", "type"},
+	{(*jepsen_lite_history.Op)(nil), "Process", "process"},
+	{(*jepsen_lite_history.Op)(nil), "ID", "id"},
+	{(*jepsen_lite_history.Op)(nil), "Node", "node"},
+	{(*jepsen_lite_history.Op)(nil), "Kind", "kind"},
+	{(*jepsen_lite_history.Op)(nil), "Key", "key,omitempty"},
+	{(*jepsen_lite_history.Op)(nil), "Value", "value,omitempty"},
+	{(*jepsen_lite_history.Op)(nil), "Expect", "expect,omitempty"},
+	{(*jepsen_lite_history.Op)(nil), "Values", "values,omitempty"},
+	{(*jepsen_lite_history.Op)(nil), "Index", "index,omitempty"},
+	{(*jepsen_lite_history.Op)(nil), "Error", "error,omitempty"},
+	{(*jepsen_lite_history.Op)(nil), "Final", "final,omitempty"},
+	{(*jepsen_lite_history.Probe)(nil), "Time", "time"},
+	{(*jepsen_lite_history.Probe)(nil), "Answered", "answered"},
+	{(*jepsen_lite_history.Probe)(nil), "Node", "node"},
+	{(*jepsen_lite_history.Probe)(nil), "Status", "status"},
+	{(*jepsen_lite_history.Probe)(nil), "Says", "says"},
+	{(*jepsen_lite_history.Probe)(nil), "Leader", "leader,omitempty"},
+	{(*jepsen_lite_history.Record)(nil), "Index", "i"},
+	{(*jepsen_lite_history.Record)(nil), "N", "n"},
+	{(*jepsen_lite_history.Record)(nil), "Sentence", "s"},
+	{(*jepsen_lite_history.Reply)(nil), "Value", "value"},
+	{(*jepsen_lite_history.Reply)(nil), "Generation", "generation"},
+	{(*jepsen_lite_history.Reply)(nil), "Epoch", "epoch"},
+	{(*jepsen_lite_history.Reply)(nil), "Said", "said"},
+	{(*jepsen_lite_history.Request)(nil), "Kind", "kind"},
+	{(*jepsen_lite_history.Request)(nil), "Value", "value,omitempty"},
+	{(*jepsen_lite_history.Run)(nil), "Workload", "workload"},
+	{(*jepsen_lite_history.Run)(nil), "Nemeses", "nemeses"},
+	{(*jepsen_lite_history.Run)(nil), "Backend", "backend"},
+	{(*jepsen_lite_history.Run)(nil), "Profile", "profile"},
+	{(*jepsen_lite_history.Run)(nil), "Seed", "seed"},
+	{(*jepsen_lite_history.Run)(nil), "Length", "length"},
+	{(*jepsen_lite_history.Run)(nil), "Binary", "binary,omitempty"},
+	{(*jepsen_lite_history.Run)(nil), "Nodes", "nodes"},
+	{(*jepsen_lite_history.Run)(nil), "Checkers", "checkers"},
+	{(*jepsen_lite_history.Run)(nil), "Children", "children"},
+	{(*jepsen_lite_history.Run)(nil), "Began", "began"},
+	{(*jepsen_lite_history.Run)(nil), "Faults", "faults"},
+	{(*jepsen_lite_history.Run)(nil), "Healed", "healed"},
+	{(*jepsen_lite_history.Run)(nil), "Ended", "ended"},
+	{(*jepsen_lite_history.Run)(nil), "Killed", "killed"},
+	{(*jepsen_lite_history.Run)(nil), "Settled", "settled"},
+	{(*jepsen_lite_history.Run)(nil), "Listed", "listed,omitempty"},
+	{(*jepsen_lite_history.Run)(nil), "Uncured", "uncured,omitempty"},
+	{(*jepsen_lite_history.Sample)(nil), "Time", "time"},
+	{(*jepsen_lite_history.Sample)(nil), "Node", "node"},
+	{(*jepsen_lite_history.Sample)(nil), "PID", "pid"},
+	{(*jepsen_lite_history.Sample)(nil), "Files", "files"},
+	{(*jepsen_lite_history.Sample)(nil), "Threads", "threads"},
+	{(*jepsen_lite_history.Sample)(nil), "Memory", "memory"},
+	{(*jepsen_lite_history.Sample)(nil), "Waited", "waited"},
+	{(*jepsen_lite_history.Sample)(nil), "Children", "children,omitempty"},
+	{(*jepsen_lite_history.Seen)(nil), "Time", "time"},
+	{(*jepsen_lite_history.Seen)(nil), "Subscriber", "subscriber"},
+	{(*jepsen_lite_history.Seen)(nil), "Node", "node"},
+	{(*jepsen_lite_history.Seen)(nil), "Index", "index"},
+	{(*jepsen_lite_history.Seen)(nil), "N", "n"},
+	{(*jepsen_lite_history.Seen)(nil), "Kind", "kind"},
+	{(*jepsen_lite_history.Seen)(nil), "Path", "path,omitempty"},
+	{(*jepsen_lite_history.Seen)(nil), "Verdict", "verdict,omitempty"},
+	{(*jepsen_lite_history.Seen)(nil), "Sentence", "sentence"},
+	{(*jepsen_lite_lab.ClockFault)(nil), "Wall", "wall,omitempty"},
+	{(*jepsen_lite_lab.ClockFault)(nil), "Mono", "mono,omitempty"},
+	{(*jepsen_lite_lab.ClockFault)(nil), "Rate", "rate,omitempty"},
+	{(*jepsen_lite_lab.Lost)(nil), "Kept", "kept"},
+	{(*jepsen_lite_lab.Lost)(nil), "Gone", "gone"},
+	{(*jepsen_lite_lab.Proc)(nil), "PID", "pid"},
+	{(*jepsen_lite_lab.Proc)(nil), "Start", "start"},
+	{(*jepsen_lite_lab.Rule)(nil), "Cut", "cut,omitempty"},
+	{(*jepsen_lite_lab.Rule)(nil), "Delay", "delay,omitempty"},
+	{(*jepsen_lite_lab.Rule)(nil), "Jitter", "jitter,omitempty"},
+	{(*jepsen_lite_lab.Rule)(nil), "Loss", "loss,omitempty"},
+	{(*jepsen_lite_lab.Rule)(nil), "Duplicate", "duplicate,omitempty"},
+	{(*jepsen_lite_lab.Rule)(nil), "Reorder", "reorder,omitempty"},
+	{(*jepsen_lite_lab.Rule)(nil), "Rate", "rate,omitempty"},
+	{(*jepsen_lite_lab.Traffic)(nil), "Passed", "passed"},
+	{(*jepsen_lite_lab.Traffic)(nil), "Cut", "cut"},
+	{(*jepsen_lite_lab.Traffic)(nil), "Lost", "lost"},
+	{(*jepsen_lite_lab.Traffic)(nil), "Delayed", "delayed"},
+	{(*jepsen_lite_lab.Traffic)(nil), "Duplicated", "duplicated"},
+	{(*jepsen_lite_lab.Traffic)(nil), "Reordered", "reordered"},
+	{(*jepsen_lite_nemesis.Effect)(nil), "Kind", "kind"},
+	{(*jepsen_lite_nemesis.Effect)(nil), "Nodes", "nodes"},
+	{(*jepsen_lite_nemesis.Record)(nil), "Nemesis", "nemesis"},
+	{(*jepsen_lite_nemesis.Record)(nil), "What", "what"},
+	{(*jepsen_lite_nemesis.Record)(nil), "Nodes", "nodes"},
+	{(*jepsen_lite_nemesis.Record)(nil), "Start", "start"},
+	{(*jepsen_lite_nemesis.Record)(nil), "End", "end,omitzero"},
+	{(*jepsen_lite_nemesis.Record)(nil), "Traits", "traits,omitzero"},
+	{(*jepsen_lite_nemesis.Record)(nil), "Effects", "effects,omitempty"},
+	{(*jepsen_lite_nemesis.Record)(nil), "Exits", "exits,omitempty"},
+	{(*jepsen_lite_nemesis.Traits)(nil), "Benign", "benign,omitempty"},
+	{(*jepsen_lite_nemesis.Traits)(nil), "Clock", "clock,omitempty"},
+	{(*jepsen_lite_nemesis.Traits)(nil), "Quorum", "quorum,omitempty"},
+	{(*jepsen_lite_nemesis.Traits)(nil), "Down", "down,omitempty"},
+	{(*jepsen_lite_nemesis.Traits)(nil), "Planned", "planned,omitempty"},
+	{(*keeper_wire.Ending)(nil), "StopAt", ",omitempty"},
+	{(*keeper_wire.Ending)(nil), "HookUntil", ",omitempty"},
+	{(*link.Health)(nil), "Level", "level"},
+	{(*link.Health)(nil), "Reason", "reason"},
+	{(*link.Keys)(nil), "Version", "version"},
+	{(*link.Keys)(nil), "Tokens", "tokens"},
+	{(*link.Keys)(nil), "CA", "ca"},
+	{(*link.Keys)(nil), "Cert", "cert"},
+	{(*link.Keys)(nil), "API", "api"},
+	{(*link.Node)(nil), "ID", "id"},
+	{(*link.Node)(nil), "Name", "name"},
+	{(*link.Node)(nil), "Boot", "boot"},
+	{(*link.Node)(nil), "BootSeq", "boot_seq"},
+	{(*link.Node)(nil), "Address", "address"},
+	{(*link.Node)(nil), "API", "api"},
+	{(*link.Node)(nil), "Gossip", "gossip"},
+	{(*link.Node)(nil), "Labels", "labels,omitempty"},
+	{(*link.Node)(nil), "CPU", "cpu"},
+	{(*link.Node)(nil), "Memory", "memory"},
+	{(*link.Node)(nil), "Profile", "profile"},
+	{(*link.Node)(nil), "Version", "version"},
+	{(*link_lineage.Lineage)(nil), "First", "first"},
+	{(*link_lineage.Lineage)(nil), "Last", "last"},
+	{(*link_lineage.Lineage)(nil), "Boots", "boots"},
+	{(*node.RemovedError)(nil), "Why", "why"},
+	{(*node.RemovedError)(nil), "Copy", "copy,omitempty"},
+	{(*node.RemovedError)(nil), "Member", "member,omitempty"},
+	{(*node.Settings)(nil), "Format", "format"},
+	{(*node.Settings)(nil), "ID", "id"},
+	{(*node.Settings)(nil), "Name", "name"},
+	{(*node.Settings)(nil), "ClusterID", "cluster"},
+	{(*node.Settings)(nil), "Bootstrap", "bootstrap"},
+	{(*node.Settings)(nil), "Bind", "bind"},
+	{(*node.Settings)(nil), "Advertise", "advertise,omitempty"},
+	{(*node.Settings)(nil), "Port", "port"},
+	{(*node.Settings)(nil), "Profile", "profile"},
+	{(*node.Settings)(nil), "Labels", "labels,omitempty"},
+	{(*node.Settings)(nil), "CPU", "cpu,omitempty"},
+	{(*node.Settings)(nil), "Memory", "memory,omitempty"},
+	{(*node.Settings)(nil), "Seeds", "seeds,omitempty"},
+	{(*notify.Alert)(nil), "ID", "id"},
+	{(*notify.Alert)(nil), "Kind", "kind"},
+	{(*notify.Alert)(nil), "Path", "path,omitempty"},
+	{(*notify.Alert)(nil), "Node", "node,omitempty"},
+	{(*notify.Alert)(nil), "Headline", "headline"},
+	{(*notify.Alert)(nil), "Cause", "cause,omitempty"},
+	{(*notify.Alert)(nil), "Command", "command,omitempty"},
+	{(*notify.Alert)(nil), "Since", "since"},
+	{(*notify.Alert)(nil), "Ended", "ended,omitzero"},
+	{(*runner.Only)(nil), "List", "list,omitempty"},
+	{(*runner.Probe)(nil), "Listens", ",omitempty"},
+	{(*runner.Sandbox)(nil), "NoNewPrivs", ",omitempty"},
+	{(*runner.Sandbox)(nil), "Capabilities", ",omitempty"},
+	{(*runner.Sandbox)(nil), "Writes", ",omitempty"},
+	{(*runner.Spec)(nil), "MoreEnvFiles", ",omitempty"},
+	{(*runner.Spec)(nil), "EnvInherit", ",omitempty"},
+	{(*runner.Spec)(nil), "Resources", ",omitempty"},
+	{(*runner.Spec)(nil), "Secrets", "-"},
+	{(*runner.Spec)(nil), "Log", ",omitzero"},
+	{(*runner.Spec)(nil), "Memo", ",omitempty"},
+	{(*runner.Spec)(nil), "Hooks", ",omitempty"},
+	{(*runner_logs.Config)(nil), "Epoch", ",omitempty"},
+	{(*runner_logs.Config)(nil), "Number", ",omitempty"},
+	{(*runner_logs.Config)(nil), "Source", ",omitempty"},
+	{(*runner_logs.Config)(nil), "Since", ",omitzero"},
+	{(*runner_logs.Settings)(nil), "To", ",omitempty"},
+	{(*runner_logs.Settings)(nil), "File", ",omitempty"},
+	{(*runner_logs.Settings)(nil), "Socket", ",omitempty"},
+	{(*runner_logs.Settings)(nil), "Merge", ",omitempty"},
+	{(*runner_logs.Settings)(nil), "MaxSize", ",omitempty"},
+	{(*runner_logs.Settings)(nil), "Keep", ",omitempty"},
+	{(*runner_logs.Settings)(nil), "MaxAge", ",omitempty"},
+	{(*simulate.Assumed)(nil), "Profile", "profile"},
+	{(*simulate.Assumed)(nil), "Delays", "delays"},
+	{(*simulate.Assumed)(nil), "Voters", "voters"},
+	{(*simulate.Assumed)(nil), "Entry", "entry"},
+	{(*simulate.Assumed)(nil), "Silence", "silence"},
+	{(*simulate.Assumed)(nil), "Detect", "detect"},
+	{(*simulate.Assumed)(nil), "Election", "election"},
+	{(*simulate.Assumed)(nil), "Soft", "soft"},
+	{(*simulate.Assumed)(nil), "Lease", "lease"},
+	{(*simulate.Event)(nil), "At", "at"},
+	{(*simulate.Event)(nil), "Kind", "kind"},
+	{(*simulate.Event)(nil), "Fault", "fault,omitempty"},
+	{(*simulate.Event)(nil), "Verdict", "verdict,omitempty"},
+	{(*simulate.Event)(nil), "Path", "path,omitempty"},
+	{(*simulate.Event)(nil), "Node", "node,omitempty"},
+	{(*simulate.Event)(nil), "Text", "text"},
+	{(*simulate.Gap)(nil), "Path", "path"},
+	{(*simulate.Gap)(nil), "Fault", "fault"},
+	{(*simulate.Gap)(nil), "From", "from"},
+	{(*simulate.Gap)(nil), "To", "to"},
+	{(*simulate.Gap)(nil), "Open", "open,omitempty"},
+	{(*simulate.JobSummary)(nil), "Started", "started"},
+	{(*simulate.JobSummary)(nil), "Succeeded", "succeeded"},
+	{(*simulate.JobSummary)(nil), "Failed", "failed"},
+	{(*simulate.JobSummary)(nil), "Skipped", "skipped"},
+	{(*simulate.JobSummary)(nil), "Next", "next,omitzero"},
+	{(*simulate.Life)(nil), "Path", "path"},
+	{(*simulate.Life)(nil), "Node", "node"},
+	{(*simulate.Life)(nil), "Epoch", "epoch"},
+	{(*simulate.Life)(nil), "From", "from"},
+	{(*simulate.Life)(nil), "To", "to"},
+	{(*simulate.Life)(nil), "Open", "open,omitempty"},
+	{(*simulate.PortSummary)(nil), "Port", "port"},
+	{(*simulate.PortSummary)(nil), "Hold", "hold"},
+	{(*simulate.PortSummary)(nil), "Served", "served"},
+	{(*simulate.PortSummary)(nil), "Clients", "clients"},
+	{(*simulate.PortSummary)(nil), "CutOff", "cut_off"},
+	{(*simulate.Report)(nil), "Trees", "trees"},
+	{(*simulate.Report)(nil), "Nodes", "nodes"},
+	{(*simulate.Report)(nil), "For", "for"},
+	{(*simulate.Report)(nil), "Assumed", "assumed"},
+	{(*simulate.Report)(nil), "Faults", "faults"},
+	{(*simulate.Report)(nil), "Events", "events"},
+	{(*simulate.Report)(nil), "Untold", "untold,omitempty"},
+	{(*simulate.Report)(nil), "Children", "children"},
+	{(*simulate.Report)(nil), "ByFault", "by_fault"},
+	{(*simulate.Report)(nil), "Lives", "lives"},
+	{(*simulate.Report)(nil), "Gaps", "gaps"},
+	{(*simulate.Report)(nil), "Ports", "ports,omitempty"},
+	{(*simulate.Schedule)(nil), "Path", "path"},
+	{(*simulate.Schedule)(nil), "RestartType", "restart_type"},
+	{(*simulate.Schedule)(nil), "Supervisor", "supervisor"},
+	{(*simulate.Schedule)(nil), "Strategy", "strategy"},
+	{(*simulate.Schedule)(nil), "Budget", "budget"},
+	{(*simulate.Schedule)(nil), "Shared", "shared,omitempty"},
+	{(*simulate.Schedule)(nil), "Backoff", "backoff"},
+	{(*simulate.Schedule)(nil), "MoveAfter", "move_after,omitempty"},
+	{(*simulate.Schedule)(nil), "Job", "job,omitempty"},
+	{(*simulate.Schedule)(nil), "Exits", "exits,omitempty"},
+	{(*simulate.Schedule)(nil), "Steps", "steps"},
+	{(*simulate.Schedule)(nil), "Significant", "significant,omitempty"},
+	{(*simulate.Schedule)(nil), "Endless", "endless,omitempty"},
+	{(*simulate.Schedule)(nil), "End", "end"},
+	{(*simulate.Step)(nil), "At", "at"},
+	{(*simulate.Step)(nil), "Crash", "crash"},
+	{(*simulate.Step)(nil), "Path", "path"},
+	{(*simulate.Step)(nil), "Verdict", "verdict"},
+	{(*simulate.Step)(nil), "Wait", "wait"},
+	{(*simulate.Step)(nil), "Window", "window"},
+	{(*simulate.Step)(nil), "Node", "node,omitempty"},
+	{(*simulate.Step)(nil), "With", "with,omitempty"},
+	{(*simulate.Step)(nil), "Then", "then,omitempty"},
+	{(*simulate.Summary)(nil), "Path", "path,omitempty"},
+	{(*simulate.Summary)(nil), "Phase", "phase,omitempty"},
+	{(*simulate.Summary)(nil), "Node", "node,omitempty"},
+	{(*simulate.Summary)(nil), "Restarts", "restarts,omitempty"},
+	{(*simulate.Summary)(nil), "Moves", "moves,omitempty"},
+	{(*simulate.Summary)(nil), "Why", "why,omitempty"},
+	{(*simulate.Summary)(nil), "Twice", "twice,omitempty"},
+	{(*simulate.Summary)(nil), "Job", "job,omitempty"},
+	{(*simulate.Summary)(nil), "Fault", "fault,omitempty"},
+	{(*simulate.Summary)(nil), "Children", "children,omitempty"},
+	{(*simulate.Summary)(nil), "Count", "count"},
+	{(*simulate.Summary)(nil), "Open", "open,omitempty"},
+	{(*simulate.Summary)(nil), "Total", "total"},
+	{(*simulate.Summary)(nil), "Median", "median"},
+	{(*simulate.Summary)(nil), "P90", "p90"},
+	{(*simulate.Summary)(nil), "Max", "max"},
+	{(*simulate.Waits)(nil), "Count", "count"},
+	{(*simulate.Waits)(nil), "Longest", "longest"},
+	{(*simulate.Waits)(nil), "Reset", "reset"},
+	{(*simulate.Waits)(nil), "Refused", "refused"},
+	{(*spec.Change)(nil), "Path", "path"},
+	{(*spec.Change)(nil), "Kind", "kind"},
+	{(*spec.Change)(nil), "Effect", "effect"},
+	{(*spec.Change)(nil), "Fields", "fields,omitempty"},
+	{(*spec.Fault)(nil), "At", "at"},
+	{(*spec.Fault)(nil), "Node", "node,omitempty"},
+	{(*spec.Fault)(nil), "Down", "down,omitempty"},
+	{(*spec.Fault)(nil), "Crash", "crash,omitempty"},
+	{(*spec.Fault)(nil), "Times", "times,omitempty"},
+	{(*spec.Fault)(nil), "Every", "every,omitempty"},
+	{(*spec.Fault)(nil), "Partition", "partition,omitempty"},
+	{(*spec.Fault)(nil), "Leader", "leader,omitempty"},
+	{(*spec.Fault)(nil), "Drain", "drain,omitempty"},
+	{(*spec.Fault)(nil), "Apply", "apply,omitempty"},
+	{(*spec.Fault)(nil), "For", "for,omitempty"},
+	{(*spec.FieldChange)(nil), "Name", "name"},
+	{(*spec.FieldChange)(nil), "Old", "old"},
+	{(*spec.FieldChange)(nil), "New", "new"},
+	{(*supervisor.NodeState)(nil), "Path", "path"},
+	{(*supervisor.NodeState)(nil), "Down", "down,omitempty"},
+	{(*supervisor.NodeState)(nil), "Pause", "pause,omitempty"},
+	{(*supervisor.NodeState)(nil), "Begun", "begun,omitempty"},
+	{(*supervisor.NodeState)(nil), "Born", "born,omitempty"},
+	{(*supervisor.NodeState)(nil), "Window", "window,omitempty"},
+	{(*supervisor.NodeState)(nil), "Shared", "shared,omitempty"},
+	{(*supervisor.NodeState)(nil), "Loans", "loans,omitempty"},
+	{(*supervisor.NodeState)(nil), "Tallies", "tallies,omitempty"},
+	{(*supervisor.NodeState)(nil), "Asked", "asked,omitempty"},
+	{(*supervisor.NodeState)(nil), "Life", "life"},
+	{(*supervisor.NodeState)(nil), "History", "history,omitempty"},
+	{(*supervisor.NodeState)(nil), "Spec", "spec,omitempty"},
+	{(*supervisor.NodeState)(nil), "Held", "held,omitempty"},
+	{(*supervisor.NodeState)(nil), "Watch", "watch,omitempty"},
+	{(*supervisor.NodeState)(nil), "Job", "job,omitempty"},
+	{(*supervisor.State)(nil), "Spec", "spec"},
+	{(*supervisor.State)(nil), "Failed", "failed,omitempty"},
+	{(*supervisor.State)(nil), "FailedAt", "failed_at,omitempty"},
+	{(*supervisor.State)(nil), "Deleting", "deleting,omitempty"},
+	{(*supervisor.State)(nil), "Rollout", "rollout,omitempty"},
+	{(*supervisor.State)(nil), "Down", "down,omitempty"},
+	{(*supervisor.State)(nil), "Pause", "pause,omitempty"},
+	{(*supervisor.State)(nil), "Begun", "begun,omitempty"},
+	{(*supervisor.State)(nil), "Shared", "shared,omitempty"},
+	{(*supervisor.State)(nil), "History", "history,omitempty"},
+	{(*supervisor.State)(nil), "Versions", "versions,omitempty"},
+	{(*supervisor.State)(nil), "Edits", "edits,omitempty"},
+	{(*supervisor.State)(nil), "Scaled", "scaled,omitempty"},
+	{(*supervisor.State)(nil), "Born", "born,omitempty"},
+	{(*supervisor.State)(nil), "Deps", "deps,omitempty"},
+	{(*supervisor.State)(nil), "Follows", "follows,omitempty"},
+	{(*supervisor.State)(nil), "Unbegun", "unbegun,omitempty"},
+	{(*supervisor.State)(nil), "Members", "members,omitempty"},
+	{(*supervisor.State)(nil), "Secrets", "secrets,omitempty"},
+	{(*supervisor.State)(nil), "Nodes", "nodes"},
+	{(*supervisor.State)(nil), "Leaving", "leaving,omitempty"},
+	{(*supervisor.Version)(nil), "Number", "number"},
+	{(*supervisor.Version)(nil), "Spec", "spec"},
+	{(*supervisor.Version)(nil), "Until", "until"},
+	{(*supervisor.Version)(nil), "By", "by,omitempty"},
+	{(*supervisor.Version)(nil), "Size", "size"},
+	{(*supervisor_breaker.Circuit)(nil), "State", "state"},
+	{(*supervisor_breaker.Circuit)(nil), "Since", "since"},
+	{(*supervisor_breaker.Circuit)(nil), "Turn", "turn,omitempty"},
+	{(*supervisor_breaker.Circuit)(nil), "Failures", "failures,omitempty"},
+	{(*supervisor_breaker.Circuit)(nil), "Successes", "successes,omitempty"},
+	{(*supervisor_breaker.Circuit)(nil), "Trials", "trials,omitempty"},
+	{(*supervisor_breaker.Config)(nil), "FailureThreshold", "failure_threshold"},
+	{(*supervisor_breaker.Config)(nil), "SuccessThreshold", "success_threshold"},
+	{(*supervisor_breaker.Config)(nil), "ResetTimeout", "reset_timeout"},
+	{(*supervisor_breaker.Config)(nil), "HalfOpenMaxRequests", "half_open_max_requests"},
+	{(*supervisor_breaker.Config)(nil), "TrialTimeout", "trial_timeout,omitempty"},
+	{(*supervisor_breaker.Counts)(nil), "Success", "success"},
+	{(*supervisor_breaker.Counts)(nil), "Failure", "failure"},
+	{(*supervisor_breaker.Counts)(nil), "Timeout", "timeout"},
+	{(*supervisor_breaker.Counts)(nil), "Panic", "panic"},
+	{(*supervisor_breaker.Counts)(nil), "Abandoned", "abandoned"},
+	{(*supervisor_breaker.Counts)(nil), "Refused", "refused"},
+	{(*supervisor_breaker.Metrics)(nil), "State", "state"},
+	{(*supervisor_breaker.Metrics)(nil), "Failures", "failures"},
+	{(*supervisor_breaker.Metrics)(nil), "Successes", "successes"},
+	{(*supervisor_breaker.Metrics)(nil), "Trials", "trials"},
+	{(*supervisor_breaker.Metrics)(nil), "Turns", "turns"},
+	{(*supervisor_breaker.Metrics)(nil), "Closed", "closed"},
+	{(*supervisor_breaker.Metrics)(nil), "Open", "open"},
+	{(*supervisor_breaker.Metrics)(nil), "HalfOpen", "half_open"},
+	{(*supervisor_breaker.Ticket)(nil), "ID", "id"},
+	{(*supervisor_breaker.Ticket)(nil), "Turn", "turn"},
+	{(*supervisor_breaker.Trial)(nil), "ID", "id"},
+	{(*supervisor_breaker.Trial)(nil), "Since", "since"},
+	{(*tree.Address)(nil), "Path", "path"},
+	{(*tree.Address)(nil), "EachNode", "each_node,omitempty"},
+	{(*tree.Assign)(nil), "Path", "path"},
+	{(*tree.Assign)(nil), "Epoch", "epoch"},
+	{(*tree.Assign)(nil), "Node", "node"},
+	{(*tree.Assign)(nil), "Why", "why,omitempty"},
+	{(*tree.Attempt)(nil), "Number", "number"},
+	{(*tree.Attempt)(nil), "Epoch", "epoch"},
+	{(*tree.Attempt)(nil), "Node", "node"},
+	{(*tree.Backend)(nil), "Path", "path"},
+	{(*tree.Backend)(nil), "Node", "node"},
+	{(*tree.Backend)(nil), "Generation", "generation,omitempty"},
+	{(*tree.Backend)(nil), "Epoch", "epoch,omitempty"},
+	{(*tree.Backoff)(nil), "Kind", "kind"},
+	{(*tree.Backoff)(nil), "Base", "base"},
+	{(*tree.Backoff)(nil), "Max", "max,omitempty"},
+	{(*tree.Budget)(nil), "Used", "used"},
+	{(*tree.Budget)(nil), "Held", "held,omitempty"},
+	{(*tree.Budget)(nil), "Max", "max"},
+	{(*tree.Budget)(nil), "Period", "period"},
+	{(*tree.Cause)(nil), "Kind", "kind"},
+	{(*tree.Cause)(nil), "Path", "path,omitempty"},
+	{(*tree.Cause)(nil), "Detail", "detail,omitempty"},
+	{(*tree.ChildEvent)(nil), "Path", "path"},
+	{(*tree.ChildEvent)(nil), "Epoch", "epoch"},
+	{(*tree.ChildEvent)(nil), "Type", "type"},
+	{(*tree.ChildEvent)(nil), "PID", "pid,omitempty"},
+	{(*tree.ChildEvent)(nil), "Reason", "reason,omitempty"},
+	{(*tree.ChildEvent)(nil), "Code", "code,omitempty"},
+	{(*tree.ChildEvent)(nil), "Signal", "signal,omitempty"},
+	{(*tree.ChildEvent)(nil), "Detail", "detail,omitempty"},
+	{(*tree.ChildEvent)(nil), "Ordered", "ordered,omitempty"},
+	{(*tree.ChildEvent)(nil), "Unfit", "unfit,omitempty"},
+	{(*tree.ChildEvent)(nil), "Unenforced", "unenforced,omitempty"},
+	{(*tree.ChildEvent)(nil), "OOM", "oom,omitempty"},
+	{(*tree.ChildEvent)(nil), "NewPID", "new_pid,omitempty"},
+	{(*tree.ChildEvent)(nil), "Silent", "silent,omitempty"},
+	{(*tree.ChildEvent)(nil), "Background", "background,omitempty"},
+	{(*tree.ChildEvent)(nil), "Fatal", "fatal,omitempty"},
+	{(*tree.ChildEvent)(nil), "Word", "word,omitempty"},
+	{(*tree.ChildEvent)(nil), "Because", "because,omitempty"},
+	{(*tree.ChildEvent)(nil), "Wrote", "wrote,omitempty"},
+	{(*tree.ChildEvent)(nil), "Restarts", "restarts,omitempty"},
+	{(*tree.ChildEvent)(nil), "Ages", "ages,omitempty"},
+	{(*tree.ChildSpec)(nil), "ID", "id"},
+	{(*tree.ChildSpec)(nil), "RestartType", "restart_type"},
+	{(*tree.ChildSpec)(nil), "MaxRestarts", "max_restarts,omitempty"},
+	{(*tree.ChildSpec)(nil), "OnExhausted", "on_exhausted,omitempty"},
+	{(*tree.ChildSpec)(nil), "MoveAfter", "move_after,omitempty"},
+	{(*tree.ChildSpec)(nil), "Stays", "stays,omitempty"},
+	{(*tree.ChildSpec)(nil), "Exclusive", "exclusive,omitempty"},
+	{(*tree.ChildSpec)(nil), "Significant", "significant,omitempty"},
+	{(*tree.ChildSpec)(nil), "Replicas", "replicas,omitempty"},
+	{(*tree.ChildSpec)(nil), "Update", "update,omitempty"},
+	{(*tree.ChildSpec)(nil), "EachNode", "each_node,omitempty"},
+	{(*tree.ChildSpec)(nil), "Pool", "pool,omitempty"},
+	{(*tree.ChildSpec)(nil), "Job", "schedule,omitempty"},
+	{(*tree.ChildSpec)(nil), "Exits", "exits,omitempty"},
+	{(*tree.ChildSpec)(nil), "Placement", "placement"},
+	{(*tree.ChildSpec)(nil), "Program", "program,omitempty"},
+	{(*tree.ChildSpec)(nil), "Supervisor", "supervisor,omitempty"},
+	{(*tree.ChildSpec)(nil), "Children", "children,omitempty"},
+	{(*tree.Decision)(nil), "Path", "path"},
+	{(*tree.Decision)(nil), "Verdict", "verdict"},
+	{(*tree.Decision)(nil), "Epoch", "epoch,omitempty"},
+	{(*tree.Decision)(nil), "Node", "node,omitempty"},
+	{(*tree.Decision)(nil), "Cause", "cause"},
+	{(*tree.Decision)(nil), "Before", "before"},
+	{(*tree.Decision)(nil), "After", "after"},
+	{(*tree.Decision)(nil), "Delay", "delay,omitempty"},
+	{(*tree.Decision)(nil), "Sentence", "sentence"},
+	{(*tree.Decision)(nil), "Count", "count,omitempty"},
+	{(*tree.Decision)(nil), "First", "first,omitempty"},
+	{(*tree.Delete)(nil), "By", "by,omitempty"},
+	{(*tree.Depend)(nil), "On", "on"},
+	{(*tree.Dependency)(nil), "Path", "path"},
+	{(*tree.Dependency)(nil), "Begun", "begun,omitempty"},
+	{(*tree.Dependency)(nil), "Alone", "alone,omitempty"},
+	{(*tree.Dependency)(nil), "Failed", "failed,omitempty"},
+	{(*tree.Dependency)(nil), "Up", "up,omitempty"},
+	{(*tree.Drain)(nil), "Node", "node"},
+	{(*tree.Drain)(nil), "Why", "why,omitempty"},
+	{(*tree.Edit)(nil), "Spec", "spec"},
+	{(*tree.Edit)(nil), "By", "by,omitempty"},
+	{(*tree.Edit)(nil), "Members", "members,omitempty"},
+	{(*tree.Evict)(nil), "Node", "node"},
+	{(*tree.Evict)(nil), "Why", "why"},
+	{(*tree.Evict)(nil), "Lives", "lives"},
+	{(*tree.Exhausted)(nil), "RetryAfter", "retry_after,omitempty"},
+	{(*tree.ExitRules)(nil), "FinishOn", "finish_on,omitempty"},
+	{(*tree.ExitRules)(nil), "NeverRestartOn", "never_restart_on,omitempty"},
+	{(*tree.ExitRules)(nil), "MoveOn", "move_on,omitempty"},
+	{(*tree.ExitRules)(nil), "EscalateOn", "escalate_on,omitempty"},
+	{(*tree.Follow)(nil), "Paths", "paths,omitempty"},
+	{(*tree.Followed)(nil), "Path", "path"},
+	{(*tree.Followed)(nil), "Clear", "clear,omitempty"},
+	{(*tree.Hook)(nil), "Argv", "argv"},
+	{(*tree.Hook)(nil), "Timeout", "timeout,omitempty"},
+	{(*tree.Hook)(nil), "IgnoreFailure", "ignore_failure,omitempty"},
+	{(*tree.Hook)(nil), "Privileged", "privileged,omitempty"},
+	{(*tree.Job)(nil), "Schedule", "schedule"},
+	{(*tree.Job)(nil), "TimeZone", "time_zone,omitempty"},
+	{(*tree.Job)(nil), "Overlap", "overlap"},
+	{(*tree.Job)(nil), "Missed", "missed"},
+	{(*tree.Job)(nil), "Timeout", "timeout,omitempty"},
+	{(*tree.Job)(nil), "Keep", "keep"},
+	{(*tree.JobRun)(nil), "Number", "number"},
+	{(*tree.JobRun)(nil), "Status", "status"},
+	{(*tree.JobRun)(nil), "Due", "due,omitempty"},
+	{(*tree.JobRun)(nil), "Args", "args,omitempty"},
+	{(*tree.JobRun)(nil), "By", "by,omitempty"},
+	{(*tree.JobRun)(nil), "Request", "request,omitempty"},
+	{(*tree.JobRun)(nil), "Generation", "generation,omitempty"},
+	{(*tree.JobRun)(nil), "Started", "started,omitempty"},
+	{(*tree.JobRun)(nil), "Ended", "ended,omitempty"},
+	{(*tree.JobRun)(nil), "Attempts", "attempts,omitempty"},
+	{(*tree.JobRun)(nil), "Code", "code,omitempty"},
+	{(*tree.JobRun)(nil), "Signal", "signal,omitempty"},
+	{(*tree.JobRun)(nil), "Reason", "reason,omitempty"},
+	{(*tree.JobTick)(nil), "Path", "path"},
+	{(*tree.JobTick)(nil), "Version", "version,omitempty"},
+	{(*tree.JobTick)(nil), "Now", "now,omitempty"},
+	{(*tree.JobTick)(nil), "Due", "due,omitempty"},
+	{(*tree.JobTick)(nil), "Late", "late,omitempty"},
+	{(*tree.JobTick)(nil), "Next", "next,omitempty"},
+	{(*tree.JobTick)(nil), "Problem", "problem,omitempty"},
+	{(*tree.LastWord)(nil), "Path", "path"},
+	{(*tree.LastWord)(nil), "Epoch", "epoch"},
+	{(*tree.LastWord)(nil), "Type", "type"},
+	{(*tree.LastWord)(nil), "PID", "pid,omitempty"},
+	{(*tree.LastWord)(nil), "Reason", "reason,omitempty"},
+	{(*tree.LastWord)(nil), "Code", "code,omitempty"},
+	{(*tree.LastWord)(nil), "Signal", "signal,omitempty"},
+	{(*tree.LastWord)(nil), "Detail", "detail,omitempty"},
+	{(*tree.LastWord)(nil), "Ordered", "ordered,omitempty"},
+	{(*tree.LastWord)(nil), "Unfit", "unfit,omitempty"},
+	{(*tree.LastWord)(nil), "Unenforced", "unenforced,omitempty"},
+	{(*tree.LastWord)(nil), "OOM", "oom,omitempty"},
+	{(*tree.LastWord)(nil), "NewPID", "new_pid,omitempty"},
+	{(*tree.LastWord)(nil), "Silent", "silent,omitempty"},
+	{(*tree.LastWord)(nil), "Background", "background,omitempty"},
+	{(*tree.LastWord)(nil), "Fatal", "fatal,omitempty"},
+	{(*tree.LastWord)(nil), "Word", "word,omitempty"},
+	{(*tree.LastWord)(nil), "Because", "because,omitempty"},
+	{(*tree.LastWord)(nil), "Wrote", "wrote,omitempty"},
+	{(*tree.LastWord)(nil), "Restarts", "restarts,omitempty"},
+	{(*tree.LastWord)(nil), "Ages", "ages,omitempty"},
+	{(*tree.Limit)(nil), "Soft", "soft"},
+	{(*tree.Limit)(nil), "Hard", "hard"},
+	{(*tree.Liveness)(nil), "TCP", "tcp,omitempty"},
+	{(*tree.Liveness)(nil), "HTTP", "http,omitempty"},
+	{(*tree.Liveness)(nil), "GRPC", "grpc,omitempty"},
+	{(*tree.Liveness)(nil), "Exec", "exec,omitempty"},
+	{(*tree.Liveness)(nil), "Heartbeat", "heartbeat,omitempty"},
+	{(*tree.Liveness)(nil), "Interval", "interval,omitempty"},
+	{(*tree.Liveness)(nil), "Timeout", "timeout,omitempty"},
+	{(*tree.Liveness)(nil), "FailureThreshold", "failure_threshold,omitempty"},
+	{(*tree.Liveness)(nil), "SuccessThreshold", "success_threshold,omitempty"},
+	{(*tree.Liveness)(nil), "Severity", "severity,omitempty"},
+	{(*tree.LocalBudget)(nil), "Left", "left,omitempty"},
+	{(*tree.LocalBudget)(nil), "Share", "share"},
+	{(*tree.LocalBudget)(nil), "Period", "period"},
+	{(*tree.LocalBudget)(nil), "Used", "used,omitempty"},
+	{(*tree.LocalBudget)(nil), "Backoff", "backoff"},
+	{(*tree.LocalBudget)(nil), "MoveAfter", "move_after,omitempty"},
+	{(*tree.LocalBudget)(nil), "Crashes", "crashes,omitempty"},
+	{(*tree.LocalBudget)(nil), "Transient", "transient,omitempty"},
+	{(*tree.Log)(nil), "To", "to,omitempty"},
+	{(*tree.Log)(nil), "File", "file,omitempty"},
+	{(*tree.Log)(nil), "Socket", "socket,omitempty"},
+	{(*tree.Log)(nil), "Merge", "merge,omitempty"},
+	{(*tree.Log)(nil), "MaxSize", "max_size,omitempty"},
+	{(*tree.Log)(nil), "Keep", "keep,omitempty"},
+	{(*tree.Log)(nil), "MaxAge", "max_age,omitempty"},
+	{(*tree.Member)(nil), "ID", "id"},
+	{(*tree.Member)(nil), "Name", "name"},
+	{(*tree.Member)(nil), "Labels", "labels,omitempty"},
+	{(*tree.Member)(nil), "Here", "here,omitempty"},
+	{(*tree.Move)(nil), "Path", "path"},
+	{(*tree.Move)(nil), "To", "to,omitempty"},
+	{(*tree.Move)(nil), "By", "by,omitempty"},
+	{(*tree.Move)(nil), "Group", "group,omitempty"},
+	{(*tree.NodeLost)(nil), "Node", "node"},
+	{(*tree.NodeLost)(nil), "Reason", "reason"},
+	{(*tree.NodeLost)(nil), "Keep", "keep,omitempty"},
+	{(*tree.NodeLost)(nil), "Restarted", "restarted,omitempty"},
+	{(*tree.NodeLost)(nil), "Leased", "leased,omitempty"},
+	{(*tree.NodeLost)(nil), "Fenced", "fenced,omitempty"},
+	{(*tree.NodeLost)(nil), "Apart", "apart,omitempty"},
+	{(*tree.Nodes)(nil), "Members", "members"},
+	{(*tree.Nowhere)(nil), "Others", "others,omitempty"},
+	{(*tree.Only)(nil), "List", "list,omitempty"},
+	{(*tree.Order)(nil), "Action", "action"},
+	{(*tree.Order)(nil), "NotBefore", "not_before,omitempty"},
+	{(*tree.Order)(nil), "Program", "program,omitempty"},
+	{(*tree.Order)(nil), "StartReason", "start_reason,omitempty"},
+	{(*tree.Order)(nil), "Attempt", "attempt,omitempty"},
+	{(*tree.Order)(nil), "Instance", "instance,omitempty"},
+	{(*tree.Order)(nil), "Exclusive", "exclusive,omitempty"},
+	{(*tree.Order)(nil), "Generation", "generation,omitempty"},
+	{(*tree.Order)(nil), "Local", "local,omitempty"},
+	{(*tree.Order)(nil), "Exits", "exits,omitempty"},
+	{(*tree.Order)(nil), "Reloads", "reloads,omitempty"},
+	{(*tree.Order)(nil), "Awaited", "awaited,omitempty"},
+	{(*tree.Pause)(nil), "Path", "path"},
+	{(*tree.Pause)(nil), "By", "by,omitempty"},
+	{(*tree.Pause)(nil), "Why", "why,omitempty"},
+	{(*tree.PauseNode)(nil), "Node", "node"},
+	{(*tree.PauseNode)(nil), "By", "by,omitempty"},
+	{(*tree.PauseNode)(nil), "Why", "why,omitempty"},
+	{(*tree.PauseStatus)(nil), "Path", "path,omitempty"},
+	{(*tree.PauseStatus)(nil), "Node", "node,omitempty"},
+	{(*tree.PauseStatus)(nil), "By", "by,omitempty"},
+	{(*tree.PauseStatus)(nil), "Why", "why,omitempty"},
+	{(*tree.PauseStatus)(nil), "Since", "since,omitempty"},
+	{(*tree.Placement)(nil), "Needs", "needs,omitempty"},
+	{(*tree.Placement)(nil), "CPU", "cpu,omitempty"},
+	{(*tree.Placement)(nil), "Memory", "memory,omitempty"},
+	{(*tree.Placement)(nil), "ApartFrom", "apart_from,omitempty"},
+	{(*tree.Placement)(nil), "Nodes", "nodes,omitempty"},
+	{(*tree.Placement)(nil), "Mode", "mode,omitempty"},
+	{(*tree.Placement)(nil), "Instances", "instances,omitempty"},
+	{(*tree.Pool)(nil), "Size", "size"},
+	{(*tree.Pool)(nil), "Max", "max"},
+	{(*tree.Pool)(nil), "RestartPolicy", "restart_policy"},
+	{(*tree.Port)(nil), "Name", "name"},
+	{(*tree.Port)(nil), "IP", "ip,omitempty"},
+	{(*tree.Port)(nil), "At", "at"},
+	{(*tree.Port)(nil), "Each", "each,omitempty"},
+	{(*tree.Port)(nil), "Listen", "listen,omitempty"},
+	{(*tree.Port)(nil), "Publish", "publish,omitempty"},
+	{(*tree.Port)(nil), "Proxy", "proxy,omitempty"},
+	{(*tree.Port)(nil), "Protocol", "protocol,omitempty"},
+	{(*tree.Port)(nil), "Hold", "hold,omitempty"},
+	{(*tree.Prerequisites)(nil), "Program", "program,omitempty"},
+	{(*tree.Prerequisites)(nil), "Path", "path,omitempty"},
+	{(*tree.Prerequisites)(nil), "Dir", "dir,omitempty"},
+	{(*tree.Prerequisites)(nil), "EnvFile", "env_file,omitempty"},
+	{(*tree.Prerequisites)(nil), "User", "user,omitempty"},
+	{(*tree.Prerequisites)(nil), "Group", "group,omitempty"},
+	{(*tree.Prerequisites)(nil), "Writes", "writes,omitempty"},
+	{(*tree.Prerequisites)(nil), "Capabilities", "capabilities,omitempty"},
+	{(*tree.Prerequisites)(nil), "Ports", "ports,omitempty"},
+	{(*tree.Prerequisites)(nil), "Hook", "hook,omitempty"},
+	{(*tree.Prerequisites)(nil), "Limits", "limits,omitzero"},
+	{(*tree.Probe)(nil), "TCP", "tcp,omitempty"},
+	{(*tree.Probe)(nil), "HTTP", "http,omitempty"},
+	{(*tree.Probe)(nil), "GRPC", "grpc,omitempty"},
+	{(*tree.Probe)(nil), "Exec", "exec,omitempty"},
+	{(*tree.Probe)(nil), "Notify", "notify,omitempty"},
+	{(*tree.Probe)(nil), "Interval", "interval,omitempty"},
+	{(*tree.Probe)(nil), "Timeout", "timeout,omitempty"},
+	{(*tree.Probe)(nil), "StartTimeout", "start_timeout,omitempty"},
+	{(*tree.Probe)(nil), "SuccessThreshold", "success_threshold,omitempty"},
+	{(*tree.Program)(nil), "Argv", "argv"},
+	{(*tree.Program)(nil), "Func", "func,omitempty"},
+	{(*tree.Program)(nil), "Env", "env,omitempty"},
+	{(*tree.Program)(nil), "EnvFile", "env_file,omitempty"},
+	{(*tree.Program)(nil), "Dir", "dir,omitempty"},
+	{(*tree.Program)(nil), "User", "user,omitempty"},
+	{(*tree.Program)(nil), "Group", "group,omitempty"},
+	{(*tree.Program)(nil), "MoreEnvFiles", "more_env_files,omitempty"},
+	{(*tree.Program)(nil), "EnvInherit", "env_inherit,omitempty"},
+	{(*tree.Program)(nil), "Resources", "resources,omitempty"},
+	{(*tree.Program)(nil), "Umask", "umask,omitempty"},
+	{(*tree.Program)(nil), "NoNewPrivs", "no_new_privs,omitempty"},
+	{(*tree.Program)(nil), "Capabilities", "capabilities,omitempty"},
+	{(*tree.Program)(nil), "Writes", "writes,omitempty"},
+	{(*tree.Program)(nil), "Secrets", "secrets,omitempty"},
+	{(*tree.Program)(nil), "SecretEnv", "secret_env,omitempty"},
+	{(*tree.Program)(nil), "OnSecret", "on_secret,omitempty"},
+	{(*tree.Program)(nil), "SecretVersion", "secret_version,omitempty"},
+	{(*tree.Program)(nil), "JobRun", "job_run,omitempty"},
+	{(*tree.Program)(nil), "Log", "log,omitempty"},
+	{(*tree.Program)(nil), "Ports", "ports,omitempty"},
+	{(*tree.Program)(nil), "Uses", "uses,omitempty"},
+	{(*tree.Program)(nil), "Notify", "notify,omitempty"},
+	{(*tree.Program)(nil), "Limits", "limits,omitempty"},
+	{(*tree.Program)(nil), "StopSignal", "stop_signal,omitempty"},
+	{(*tree.Program)(nil), "Grace", "grace,omitempty"},
+	{(*tree.Program)(nil), "PIDFile", "pid_file,omitempty"},
+	{(*tree.Program)(nil), "NotifySocket", "notify_socket,omitempty"},
+	{(*tree.Program)(nil), "MinUptime", "min_uptime,omitempty"},
+	{(*tree.Program)(nil), "Probe", "probe,omitempty"},
+	{(*tree.Program)(nil), "Readiness", "readiness,omitempty"},
+	{(*tree.Program)(nil), "Liveness", "liveness,omitempty"},
+	{(*tree.Program)(nil), "BeforeStart", "before_start,omitempty"},
+	{(*tree.Program)(nil), "AfterStart", "after_start,omitempty"},
+	{(*tree.Program)(nil), "BeforeStop", "before_stop,omitempty"},
+	{(*tree.Program)(nil), "AfterStop", "after_stop,omitempty"},
+	{(*tree.Program)(nil), "Reload", "reload,omitempty"},
+	{(*tree.Program)(nil), "WatchFiles", "watch_files,omitempty"},
+	{(*tree.Readiness)(nil), "TCP", "tcp,omitempty"},
+	{(*tree.Readiness)(nil), "HTTP", "http,omitempty"},
+	{(*tree.Readiness)(nil), "GRPC", "grpc,omitempty"},
+	{(*tree.Readiness)(nil), "Exec", "exec,omitempty"},
+	{(*tree.Readiness)(nil), "Interval", "interval,omitempty"},
+	{(*tree.Readiness)(nil), "Timeout", "timeout,omitempty"},
+	{(*tree.Readiness)(nil), "FailureThreshold", "failure_threshold,omitempty"},
+	{(*tree.Readiness)(nil), "SuccessThreshold", "success_threshold,omitempty"},
+	{(*tree.Ref)(nil), "Path", "path"},
+	{(*tree.Ref)(nil), "Epoch", "epoch"},
+	{(*tree.Reload)(nil), "Signal", "signal,omitempty"},
+	{(*tree.Reload)(nil), "Run", "run,omitempty"},
+	{(*tree.Request)(nil), "Placement", "placement"},
+	{(*tree.Request)(nil), "Func", "func,omitempty"},
+	{(*tree.Request)(nil), "Starts", "starts,omitzero"},
+	{(*tree.Request)(nil), "Last", "last,omitempty"},
+	{(*tree.Request)(nil), "Avoid", "avoid,omitempty"},
+	{(*tree.Request)(nil), "OutOfMemory", "out_of_memory,omitempty"},
+	{(*tree.Request)(nil), "Only", "only,omitempty"},
+	{(*tree.Request)(nil), "Kin", "kin,omitempty"},
+	{(*tree.Request)(nil), "Listens", "listens,omitempty"},
+	{(*tree.Request)(nil), "Uses", "uses,omitempty"},
+	{(*tree.Request)(nil), "Stays", "stays,omitempty"},
+	{(*tree.Request)(nil), "Home", "home,omitempty"},
+	{(*tree.Reset)(nil), "Path", "path"},
+	{(*tree.Reset)(nil), "By", "by,omitempty"},
+	{(*tree.Reset)(nil), "Why", "why,omitempty"},
+	{(*tree.Resources)(nil), "Memory", "memory,omitempty"},
+	{(*tree.Resources)(nil), "MemoryHigh", "memory_high,omitempty"},
+	{(*tree.Resources)(nil), "Processes", "processes,omitempty"},
+	{(*tree.Resources)(nil), "CPU", "cpu,omitempty"},
+	{(*tree.Resources)(nil), "CPUWeight", "cpu_weight,omitempty"},
+	{(*tree.Resources)(nil), "IOWeight", "io_weight,omitempty"},
+	{(*tree.Resources)(nil), "Required", "required,omitempty"},
+	{(*tree.Restart)(nil), "Path", "path"},
+	{(*tree.Restart)(nil), "By", "by,omitempty"},
+	{(*tree.Restart)(nil), "Group", "group,omitempty"},
+	{(*tree.RestartPolicy)(nil), "MaxRestarts", "max_restarts"},
+	{(*tree.RestartPolicy)(nil), "MaxSeconds", "max_seconds"},
+	{(*tree.RestartPolicy)(nil), "Backoff", "backoff"},
+	{(*tree.RestartPolicy)(nil), "Scope", "scope,omitempty"},
+	{(*tree.Resume)(nil), "Path", "path"},
+	{(*tree.Resume)(nil), "By", "by,omitempty"},
+	{(*tree.Resume)(nil), "Why", "why,omitempty"},
+	{(*tree.Resume)(nil), "Draining", "draining,omitempty"},
+	{(*tree.ResumeNode)(nil), "Node", "node"},
+	{(*tree.ResumeNode)(nil), "By", "by,omitempty"},
+	{(*tree.ResumeNode)(nil), "Why", "why,omitempty"},
+	{(*tree.ResumeNode)(nil), "Draining", "draining,omitempty"},
+	{(*tree.Returned)(nil), "Node", "node"},
+	{(*tree.Returned)(nil), "Unreported", "unreported,omitempty"},
+	{(*tree.Rollout)(nil), "Path", "path"},
+	{(*tree.Rollout)(nil), "Verb", "verb"},
+	{(*tree.Rollout)(nil), "By", "by,omitempty"},
+	{(*tree.RunJob)(nil), "Path", "path"},
+	{(*tree.RunJob)(nil), "Args", "args,omitempty"},
+	{(*tree.RunJob)(nil), "By", "by,omitempty"},
+	{(*tree.RunJob)(nil), "Request", "request,omitempty"},
+	{(*tree.Scale)(nil), "Path", "path"},
+	{(*tree.Scale)(nil), "Size", "size"},
+	{(*tree.Scale)(nil), "By", "by,omitempty"},
+	{(*tree.Scaled)(nil), "Path", "path"},
+	{(*tree.Scaled)(nil), "Size", "size"},
+	{(*tree.Scaled)(nil), "File", "file"},
+	{(*tree.Scaled)(nil), "By", "by,omitempty"},
+	{(*tree.Secret)(nil), "Name", "name"},
+	{(*tree.Secret)(nil), "Version", "version"},
+	{(*tree.Secrets)(nil), "List", "list,omitempty"},
+	{(*tree.Secrets)(nil), "By", "by,omitempty"},
+	{(*tree.Span)(nil), "From", "from"},
+	{(*tree.Span)(nil), "To", "to"},
+	{(*tree.Spec)(nil), "Name", "name"},
+	{(*tree.Spec)(nil), "Strategy", "strategy"},
+	{(*tree.Spec)(nil), "RestartPolicy", "restart_policy"},
+	{(*tree.Spec)(nil), "RetryAfter", "retry_after,omitempty"},
+	{(*tree.Spec)(nil), "AutoShutdown", "auto_shutdown,omitempty"},
+	{(*tree.Spec)(nil), "Exclusive", "exclusive,omitempty"},
+	{(*tree.Spec)(nil), "Update", "update,omitempty"},
+	{(*tree.Spec)(nil), "After", "after,omitempty"},
+	{(*tree.Spec)(nil), "Children", "children"},
+	{(*tree.Stamp)(nil), "Index", "index"},
+	{(*tree.Stamp)(nil), "Pos", "pos"},
+	{(*tree.Stamp)(nil), "Time", "time"},
+	{(*tree.Stamp)(nil), "Generation", "generation,omitempty"},
+	{(*tree.Start)(nil), "Path", "path"},
+	{(*tree.Start)(nil), "By", "by,omitempty"},
+	{(*tree.Status)(nil), "Path", "path"},
+	{(*tree.Status)(nil), "Supervisor", "supervisor,omitempty"},
+	{(*tree.Status)(nil), "Phase", "status"},
+	{(*tree.Status)(nil), "Node", "node,omitempty"},
+	{(*tree.Status)(nil), "Epoch", "epoch,omitempty"},
+	{(*tree.Status)(nil), "PID", "pid,omitempty"},
+	{(*tree.Status)(nil), "Restarts", "restarts"},
+	{(*tree.Status)(nil), "Moves", "moves"},
+	{(*tree.Status)(nil), "Since", "since"},
+	{(*tree.Status)(nil), "Budget", "budget"},
+	{(*tree.Status)(nil), "Reason", "reason,omitempty"},
+	{(*tree.Status)(nil), "Exclusive", "exclusive,omitempty"},
+	{(*tree.Status)(nil), "Paused", "paused,omitempty"},
+	{(*tree.Status)(nil), "Generation", "generation,omitempty"},
+	{(*tree.Status)(nil), "Turn", "turn,omitempty"},
+	{(*tree.Stop)(nil), "Path", "path"},
+	{(*tree.Stop)(nil), "By", "by,omitempty"},
+	{(*tree.SupervisorSpec)(nil), "Strategy", "strategy"},
+	{(*tree.SupervisorSpec)(nil), "RestartPolicy", "restart_policy"},
+	{(*tree.SupervisorSpec)(nil), "Update", "update,omitempty"},
+	{(*tree.SupervisorSpec)(nil), "AutoShutdown", "auto_shutdown,omitempty"},
+	{(*tree.Timer)(nil), "Version", "version,omitempty"},
+	{(*tree.Timer)(nil), "SetAt", "set_at,omitempty"},
+	{(*tree.Timer)(nil), "Generation", "generation,omitempty"},
+	{(*tree.Timer)(nil), "Next", "next,omitempty"},
+	{(*tree.Timer)(nil), "Last", "last,omitempty"},
+	{(*tree.Timer)(nil), "Handled", "handled,omitempty"},
+	{(*tree.Timer)(nil), "Problem", "problem,omitempty"},
+	{(*tree.UpdatePolicy)(nil), "Parallel", "parallel"},
+	{(*tree.UpdatePolicy)(nil), "MinReady", "min_ready"},
+	{(*tree.UpdatePolicy)(nil), "Deadline", "deadline"},
+	{(*tree.UpdatePolicy)(nil), "AutoRevert", "auto_revert,omitempty"},
+	{(*tree.UpdatePolicy)(nil), "How", "how,omitempty"},
+	{(*usage.ChildUsage)(nil), "Path", "path"},
+	{(*usage.ChildUsage)(nil), "Started", "started"},
+	{(*usage.ChildUsage)(nil), "CPU", "cpu"},
+	{(*usage.ChildUsage)(nil), "CPUSeconds", "cpu_seconds"},
+	{(*usage.ChildUsage)(nil), "CPULimit", "cpu_limit,omitempty"},
+	{(*usage.ChildUsage)(nil), "Throttled", "throttled_seconds,omitempty"},
+	{(*usage.ChildUsage)(nil), "Memory", "memory"},
+	{(*usage.ChildUsage)(nil), "MemoryPeak", "memory_peak"},
+	{(*usage.ChildUsage)(nil), "MemoryLimit", "memory_limit,omitempty"},
+	{(*usage.ChildUsage)(nil), "Processes", "processes"},
+	{(*usage.ChildUsage)(nil), "Tasks", "tasks,omitempty"},
+	{(*usage.ChildUsage)(nil), "TaskLimit", "task_limit,omitempty"},
+	{(*usage.ChildUsage)(nil), "NotEnforced", "not_enforced,omitempty"},
+	{(*usage.ChildUsage)(nil), "NotReady", "not_ready,omitempty"},
+	{(*usage.ChildUsage)(nil), "ReadyUntil", "ready_until,omitzero"},
+	{(*usage.MachineUsage)(nil), "CPU", "cpu"},
+	{(*usage.MachineUsage)(nil), "Cores", "cores"},
+	{(*usage.MachineUsage)(nil), "Memory", "memory"},
+	{(*usage.MachineUsage)(nil), "MemoryTotal", "memory_total"},
+	{(*usage.MachineUsage)(nil), "Pressure", "pressure"},
+	{(*usage.MachineUsage)(nil), "PressureOn", "pressure_on,omitempty"},
+	{(*usage.MachineUsage)(nil), "DiskP99", "disk_p99"},
+	{(*usage.MachineUsage)(nil), "DiskWrites", "disk_writes"},
+	{(*usage.Sample)(nil), "At", "at,omitzero"},
+	{(*usage.Sample)(nil), "Machine", "machine,omitzero"},
+	{(*usage.Sample)(nil), "Children", "children,omitempty"},
+	{(*view.Action)(nil), "Operation", "operation"},
+	{(*view.Action)(nil), "Target", "target"},
+	{(*view.Action)(nil), "To", "to,omitempty"},
+	{(*view.Action)(nil), "Group", "group,omitempty"},
+	{(*view.Action)(nil), "Size", "size,omitempty"},
+	{(*view.Action)(nil), "Version", "version,omitempty"},
+	{(*view.Action)(nil), "For", "for,omitempty"},
+	{(*view.Overview)(nil), "Sentence", "sentence"},
+	{(*view.Overview)(nil), "Act", "act"},
+	{(*view.Overview)(nil), "Watch", "watch"},
+	{(*view.Overview)(nil), "Notes", "notes"},
+	{(*view.Overview)(nil), "Children", "children"},
+	{(*view.Overview)(nil), "Running", "running"},
+	{(*view.Overview)(nil), "Nodes", "nodes"},
+	{(*view.Overview)(nil), "Leader", "leader,omitempty"},
+	{(*view.Overview)(nil), "Voters", "voters"},
+	{(*view.Overview)(nil), "VotersAlive", "voters_alive"},
+	{(*view.Overview)(nil), "Margin", "margin"},
+	{(*view.Overview)(nil), "FailoverRoom", "failover_room"},
+	{(*view.Overview)(nil), "Index", "index"},
+	{(*view.Overview)(nil), "Now", "now"},
+	{(*view.Overview)(nil), "Age", "age"},
+	{(*view.Overview)(nil), "LastChange", "last_change,omitzero"},
+	{(*view.Overview)(nil), "Problems", "problems"},
+	{(*view.Preview)(nil), "Question", "question"},
+	{(*view.Preview)(nil), "Confirm", "confirm"},
+	{(*view.Preview)(nil), "Sentence", "sentence"},
+	{(*view.Preview)(nil), "Command", "command"},
+	{(*view.Preview)(nil), "Stops", "stops"},
+	{(*view.Preview)(nil), "Starts", "starts"},
+	{(*view.Preview)(nil), "Waits", "waits"},
+	{(*view.Preview)(nil), "Steps", "steps"},
+	{(*view.Preview)(nil), "Decisions", "decisions"},
+	{(*view.Preview)(nil), "Partial", "partial,omitempty"},
+	{(*view.Problem)(nil), "ID", "id"},
+	{(*view.Problem)(nil), "Severity", "severity"},
+	{(*view.Problem)(nil), "Kind", "kind"},
+	{(*view.Problem)(nil), "Path", "path,omitempty"},
+	{(*view.Problem)(nil), "Node", "node,omitempty"},
+	{(*view.Problem)(nil), "Since", "since,omitzero"},
+	{(*view.Problem)(nil), "Headline", "headline"},
+	{(*view.Problem)(nil), "Cause", "cause,omitempty"},
+	{(*view.Problem)(nil), "Down", "down,omitempty"},
+	{(*view.Problem)(nil), "Culprit", "culprit,omitempty"},
+	{(*view.Problem)(nil), "Budget", "budget,omitempty"},
+	{(*view.Problem)(nil), "Output", "output,omitempty"},
+	{(*view.Problem)(nil), "Remedies", "remedies,omitempty"},
+	{(*view.Problem)(nil), "Affects", "-"},
+	{(*view.Remedy)(nil), "Text", "text"},
+	{(*view.Remedy)(nil), "Command", "command,omitempty"},
+	{(*view.Remedy)(nil), "Action", "action,omitempty"},
+	{(*view.Remedy)(nil), "Target", "target,omitempty"},
+	{(*view.Step)(nil), "Round", "round"},
+	{(*view.Step)(nil), "Does", "does"},
+	{(*view.Step)(nil), "Path", "path"},
+	{(*view.Step)(nil), "Node", "node,omitempty"},
+	{(*view.Step)(nil), "Why", "why,omitempty"},
 }

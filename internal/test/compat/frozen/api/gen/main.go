@@ -2,6 +2,7 @@ package main
 
 import (
 	"bytes"
+	"errors"
 	"fmt"
 	"go/constant"
 	"go/format"
@@ -24,7 +25,10 @@ const module = "github.com/selfware/selfware/"
 var grows = []string{"agent", "api", "cluster", "cluster/mux", "cluster/raftstore", "fsm", "link"}
 
 func main() {
-	release := os.Args[1]
+	if len(os.Args) != 3 {
+		fail(errors.New("usage: gen COMMIT FOLDER"))
+	}
+	release, folder := os.Args[1], os.Args[2]
 	packages := slices.DeleteFunc(strings.Fields(goList("-f", `{{if and .GoFiles (ne .Name "main")}}{{.ImportPath}}{{end}}`, "./...")), isInternal)
 	slices.Sort(packages)
 	exports := make(map[string]string)
@@ -41,7 +45,9 @@ func main() {
 		}
 		w.pkg(p, !slices.Contains(grows, strings.TrimPrefix(name, module)))
 	}
-	w.file(release)
+	if err := writeAdditions(folder, release, w.file(release)); err != nil {
+		fail(err)
+	}
 }
 
 // goList returns the output of "go list" with these arguments.
@@ -102,7 +108,6 @@ func unnamed(t *types.Tuple) *types.Tuple {
 func (w *writer) line(f string, args ...any) { fmt.Fprintf(&w.types, f+"\n", args...) }
 
 func (w *writer) pkg(p *types.Package, closed bool) {
-	w.line("\n// Package %s.", strings.TrimPrefix(p.Path(), module))
 	for _, name := range p.Scope().Names() {
 		obj := p.Scope().Lookup(name)
 		if !obj.Exported() {
@@ -201,11 +206,13 @@ func (w *writer) named(full string, obj *types.TypeName, closed bool) {
 		w.line("var _ *%s = (*%s)(nil)", w.typ(named), full)
 		return
 	}
-	if obj.IsAlias() {
-		fail(fmt.Errorf("cannot check %s: other modules cannot write the type for which it is an alias", full))
+	if obj.IsAlias() { // of an internal type, which users know only by this name
+		named = obj.Type()
+	} else {
+		var arguments string
+		named, arguments = w.instantiate(full, named, named.(*types.Named).TypeParams())
+		full += arguments
 	}
-	named, arguments := w.instantiate(full, named, named.(*types.Named).TypeParams())
-	full += arguments
 	if types.Comparable(named) && !types.IsInterface(named) {
 		w.line("var _ = isComparable[%s]", full)
 	}
@@ -251,26 +258,20 @@ func (w *writer) methods(named types.Type) {
 
 // structure uses each field, by its type and as the key of a literal.
 func (w *writer) structure(full string, s *types.Struct) {
-	var fields, keys []string
+	w.jsonTags(full, s)
+	if !slices.ContainsFunc(slices.Collect(s.Fields()), (*types.Var).Exported) {
+		w.line("var _ %s", full)
+	}
 	for f := range s.Fields() {
 		if !f.Exported() {
 			continue
 		}
-		value := "x." + f.Name()
+		value := "new(" + full + ")." + f.Name()
 		if containsLock(f.Type()) { // go vet refuses a copy of it
 			value = w.typ(f.Type()) + "{}"
 		}
-		keys = append(keys, f.Name()+": "+value)
-		if writable(f.Type()) {
-			fields = append(fields, fmt.Sprintf("var _ *%s = &x.%s", w.typ(f.Type()), f.Name()))
-		}
+		w.variable(fmt.Sprintf("(&%s{%s: %s}).%[2]s", full, f.Name(), value), f.Type())
 	}
-	w.jsonTags(full, s)
-	if len(keys) == 0 {
-		w.line("var _ %s", full)
-		return
-	}
-	w.line("var _ = func(x *%s) *%s {\n%s\nreturn &%s{%s}\n}", full, full, strings.Join(fields, "\n"), full, strings.Join(keys, ", "))
 }
 
 // containsLock reports whether t is a struct of package sync or sync/atomic, or has one among its fields.
@@ -289,15 +290,11 @@ func containsLock(t types.Type) bool {
 
 // jsonTags records the JSON tags of the fields of a struct.
 func (w *writer) jsonTags(full string, s *types.Struct) {
-	var pairs []string
 	for i := range s.NumFields() {
 		tag, tagged := reflect.StructTag(s.Tag(i)).Lookup("json")
 		if tagged && s.Field(i).Exported() {
-			pairs = append(pairs, fmt.Sprintf("%q: %q", s.Field(i).Name(), tag))
+			fmt.Fprintf(&w.tags, "{(*%s)(nil), %q, %q},\n", full, s.Field(i).Name(), tag)
 		}
-	}
-	if len(pairs) > 0 {
-		fmt.Fprintf(&w.tags, "{(*%s)(nil), map[string]string{%s}},\n", full, strings.Join(pairs, ", "))
 	}
 }
 
@@ -318,21 +315,22 @@ func (w *writer) iface(full string, t *types.Interface, closed bool) {
 	}
 }
 
-func (w *writer) file(release string) {
+// file returns a formatted file with the checks for all names of the release.
+func (w *writer) file(release string) string {
 	var b bytes.Buffer
-	fmt.Fprintf(&b, "package api\n\n// This file uses all that release %s exports. Where it does not compile, a name that users\n"+
+	fmt.Fprintf(&b, "package api\n\n// This file uses what release %s has added. Where it does not compile, a name that users\n"+
 		"// have is gone or has another type, and must come back: fix the library, never this file.\n// Command gen wrote it.\n\nimport (\n", release)
 	for _, p := range slices.Sorted(maps.Keys(w.imports)) {
 		fmt.Fprintf(&b, "%s %q\n", w.imports[p], p)
 	}
 	fmt.Fprintf(&b, ")\n%s\nvar constantsOf%s = []keptConst{\n%s}\n", w.types.Bytes(), release, w.consts.Bytes())
-	fmt.Fprintf(&b, "\nvar jsonTagsOf%s = []keptTags{\n%s}\n", release, w.tags.Bytes())
+	fmt.Fprintf(&b, "\nvar jsonTagsOf%s = []keptTag{\n%s}\n", release, w.tags.Bytes())
 	src, err := format.Source(b.Bytes())
 	if err != nil {
 		os.Stdout.Write(b.Bytes())
 		fail(err)
 	}
-	os.Stdout.Write(src)
+	return string(src)
 }
 
 func kindName(b *types.Basic) string {
