@@ -31,6 +31,7 @@ var recordedLevels = []recordedLevel{
 	{1, "0.2", TypeNotify, levelOneInputs, sync.OnceValues(func() ([]*zeroLog, error) { return readRecordedLogs("testdata/level1") })},
 	{2, "0.3", TypeVolume, levelTwoInputs, sync.OnceValues(func() ([]*zeroLog, error) { return readRecordedLogs("testdata/level2") })},
 	{3, "0.4", TypeMirror, levelThreeInputs, sync.OnceValues(func() ([]*zeroLog, error) { return readRecordedLogs("testdata/level3") })},
+	{4, "0.5", TypeMirror, levelFourInputs, sync.OnceValues(func() ([]*zeroLog, error) { return readRecordedLogs("testdata/level4") })},
 }
 
 // TestRecordedLevelsReplay: each recorded entry is accepted or refused as it was by the release, and
@@ -153,6 +154,13 @@ var levelTwoInputs = func() map[string]tree.Input {
 var levelThreeInputs = func() map[string]tree.Input {
 	all := map[string]tree.Input{"FailUpdate": tree.FailUpdate{}}
 	maps.Copy(all, levelTwoInputs)
+	return all
+}()
+
+// levelFourInputs adds the inputs that came with level 4.
+var levelFourInputs = func() map[string]tree.Input {
+	all := map[string]tree.Input{"PassUpdate": tree.PassUpdate{}, "ReleaseUpdates": tree.ReleaseUpdates{}, "ExtendDeadlines": tree.ExtendDeadlines{}}
+	maps.Copy(all, levelThreeInputs)
 	return all
 }()
 
