@@ -236,7 +236,7 @@ func (l *leader) refuseIfIneligible(id string, s *session) bool {
 		metrics.LimitContacts.Reached()
 		s.updateOutbox(func(o *outbox) { o.refused = "the leader knows too many nodes" })
 		return true
-	case l.refuseIfTooOld(s), l.refuseIfCopy(s):
+	case l.refuseIfTooOld(s), l.refuseIfCopy(s), l.refuseIfLeaseIsLonger(s):
 		return true
 	}
 	return false

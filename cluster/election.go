@@ -7,6 +7,7 @@ import (
 	"github.com/hashicorp/raft"
 
 	"github.com/selfware/selfware/cluster/decide"
+	"github.com/selfware/selfware/gossip"
 	"github.com/selfware/selfware/internal/wait"
 )
 
@@ -16,7 +17,7 @@ import (
 func (n *Node) adjustElectionTimeout() {
 	want := n.times.Election
 	if n.raft.State() == raft.Candidate {
-		want = electionTimeout(n.times, n.transport.VoteTook())
+		want = electionTimeout(n.cfg.Profile, n.transport.VoteTook())
 	}
 	if err := n.changeRaftConfig(func(c *raft.ReloadableConfig) { c.ElectionTimeout = want }); err != nil {
 		n.log.Error("cannot change the election timeout", "why", err)
@@ -25,7 +26,11 @@ func (n *Node) adjustElectionTimeout() {
 
 // electionTimeout returns how long a candidate waits for votes, given how long the last vote took. The
 // upper limit comes from Times.Stall: a node whose disk takes longer for a write exits.
-func electionTimeout(t decide.Times, took time.Duration) time.Duration {
+func electionTimeout(profile gossip.Profile, took time.Duration) time.Duration {
+	if profile == gossip.Cloud { // one vote during a stall or a pause must not make the next election outlast the leases
+		profile = gossip.LAN
+	}
+	t := decide.TimesOf(profile)
 	return max(t.Election, 2*min(took, 2*t.Stall))
 }
 

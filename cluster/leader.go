@@ -170,6 +170,7 @@ func (l *leader) catchUp() bool {
 			l.n.rep.m.ForgetChanged() // each node gets all its orders when it connects
 			l.baseTime.Store(int64(l.n.stateClock()))
 			l.inheritContacts()
+			l.n.rep.m.View(l.checkOwnProfile)
 			l.n.log.Info("leading", "term", l.term, "cluster_time", l.clusterTime())
 			return true
 		}

@@ -9,7 +9,6 @@ import (
 
 	"github.com/selfware/selfware/cluster/decide"
 	"github.com/selfware/selfware/fsm"
-	"github.com/selfware/selfware/gossip"
 	"github.com/selfware/selfware/tree"
 )
 
@@ -24,7 +23,7 @@ import (
 // which kills the node's exclusive children at that moment of its own clock, whether the agent
 // still runs or not. The agent and the watcher share that deadline, and each of them kills what the
 // keeper has left after 100 ms, which is part of K (package leaseguard). The times F (Fence), K
-// (Kill) and W are those of the profile; rho is drift.
+// (Kill) and W are those of the node's profile (see profile.go); rho is drift.
 //
 // Assumptions: (A1) In any window of W, the clock rates of two machines differ by at most rho. (A2)
 // One of keeper, agent and watcher gets to run, and its kill takes effect, within K of the
@@ -92,6 +91,8 @@ type leases struct {
 	ending map[string]bool
 	// barrier is when this leader had caught up with the log.
 	barrier time.Duration
+	// quarantineEnd, a cluster time, extends the quarantine of the state for this leader.
+	quarantineEnd time.Duration
 	// expectedSince is when a live node was first seen with exclusive children, or opened its session
 	// with them. From then on the node is expected to renew its lease.
 	expectedSince map[string]time.Duration
@@ -175,6 +176,8 @@ func (l *leader) grantRenewal(v fsm.View, r renewal) {
 		return
 	case err != nil || node.State != fsm.NodeAlive || node.Fenced, l.inQuarantine(v), decide.HoldsUpFailover(v, r.node):
 		return
+	case node.Profile != r.s.hello.Node.Profile: // a halted leader admits nodes without a NodeUp
+		return
 	}
 	ls.lastRenewed[r.node] = max(ls.lastRenewed[r.node], r.at) // before the answer is given
 	r.s.updateOutbox(func(o *outbox) { o.grant = max(o.grant, r.sent) })
@@ -191,7 +194,7 @@ func (l *leader) observeLeases(v fsm.View) map[string]decide.Seen {
 		seen = make(map[string]decide.Seen)
 	}
 	for _, n := range v.Roster().All() {
-		s := decide.Seen{Leased: now < ls.expiresAt(n.ID, w)}
+		s := decide.Seen{Leased: now < ls.expiresAt(n.ID, leaseWait(n, l.n.times))}
 		if n.State != fsm.NodeAlive || !leased[n.ID] || quarantined || !s.Leased && l.waitsOnlyForConversion(v, n.ID) {
 			delete(ls.expectedSince, n.ID)
 			seen[n.ID] = s
@@ -247,21 +250,9 @@ func (l *leader) proposeLoss(cmd fsm.Command) {
 	}})
 }
 
-// longestLease returns how long after its last renewal any node in the state may still run exclusive
-// children: W of the slowest profile in use. All nodes of a cluster have the same profile, so this also
-// covers nodes that exist only in the discarded state.
-func longestLease(v fsm.View) (wait time.Duration) {
-	for _, n := range v.Nodes() {
-		wait = max(wait, decide.TimesOf(gossip.Profile(n.Profile)).W())
-	}
-	if wait == 0 { // the log ends before its first node was added, but nodes may have been running
-		wait = decide.TimesOf(gossip.LAN).W()
-	}
-	return wait
-}
-
 // inQuarantine reports whether lease renewals are suspended. During a quarantine, nodes may still run
-// exclusive children that were started in the time that a restore discards.
+// exclusive children that were started in the time that a restore discards. A level that is too low for the
+// profile has the same effect.
 func (l *leader) inQuarantine(v fsm.View) bool {
-	return l.n.restoring.Load() > 0 || l.clusterTime() < v.Quarantine()
+	return l.n.restoring.Load() > 0 || l.clusterTime() < max(v.Quarantine(), l.leases.quarantineEnd) || l.n.isLevelTooLowForProfile(v.Level())
 }

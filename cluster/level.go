@@ -127,7 +127,7 @@ func (l *leader) upgradeStatus(now time.Time) Upgrade {
 		}
 	}
 	u.Ready = len(u.Blocked)+len(u.Held) == 0
-	if u.Ready {
+	if u.Ready && !l.n.isLevelTooLowForProfile(u.Level) { // otherwise exclusive children would be down for that time
 		u.In = max(0, ableSince.Add(cmp.Or(l.n.cfg.RaiseAfter, raiseAfter)).Sub(now))
 	}
 	return u

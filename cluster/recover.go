@@ -11,10 +11,12 @@ import (
 
 	"github.com/hashicorp/raft"
 
+	"github.com/selfware/selfware/cluster/decide"
 	"github.com/selfware/selfware/cluster/mux"
 	"github.com/selfware/selfware/cluster/raftnet"
 	"github.com/selfware/selfware/cluster/raftstore"
 	"github.com/selfware/selfware/fsm"
+	"github.com/selfware/selfware/gossip"
 	"github.com/selfware/selfware/keys"
 )
 
@@ -26,7 +28,12 @@ import (
 // only after every lease that the lost leader may have renewed has expired. Every other node must join
 // again with an empty data dir.
 func Recover(store *raftstore.Store, id, addr string) error {
-	m := &recoveryReplica{replica: newReplica(func(error) {})}
+	return RecoverWithProfile(store, id, addr, gossip.LAN)
+}
+
+// RecoverWithProfile is like Recover for a node with the given profile, which may be newer than the node's log.
+func RecoverWithProfile(store *raftstore.Store, id, addr string, profile gossip.Profile) error {
+	m := &recoveryReplica{replica: newReplica(func(error) {}), times: decide.TimesOf(profile)}
 	c := raft.DefaultConfig()
 	c.LocalID = raft.ServerID(id)
 	c.Logger = raftnet.Logger(nil)
@@ -43,6 +50,7 @@ func Recover(store *raftstore.Store, id, addr string) error {
 // that RecoverCluster writes.
 type recoveryReplica struct {
 	*replica
+	times  decide.Times
 	failed error
 }
 
@@ -61,7 +69,7 @@ func (r *recoveryReplica) Snapshot() (raft.FSMSnapshot, error) {
 		return nil, r.failed
 	}
 	var wait time.Duration
-	r.m.View(func(v fsm.View) { wait = longestLease(v) })
+	r.m.View(func(v fsm.View) { wait = longestLease(v, r.times) })
 	r.m.Raise(wait)
 	return r.captureSnapshot()
 }

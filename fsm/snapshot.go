@@ -272,6 +272,7 @@ func (s *state) keepCurrentAccess(current *state) {
 		case now.State == NodeGone:
 			next = *now
 		default:
+			next.Profile = now.Profile // it says how long the node's lease is
 			next.Key = now.Key
 			next.Ephemeral = now.Ephemeral
 			next.Envelope = now.Envelope

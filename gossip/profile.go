@@ -15,6 +15,8 @@ const (
 	LAN  Profile = "lan"  // one site, round trips up to about 50 ms; tolerates pauses of 2 s. The default
 	Fast Profile = "fast" // one rack, idle machines: finds a dead node in about 1 s; tolerates pauses of 0.4 s
 	WAN  Profile = "wan"  // several sites, round trips up to about 400 ms
+	// Cloud is for rented machines. It is like LAN, but exclusive children survive pauses of 15 s, and fail over 20 s later.
+	Cloud Profile = "cloud"
 )
 
 // ParseProfile reads a profile. The empty string is lan.
@@ -22,10 +24,10 @@ func ParseProfile(s string) (Profile, error) {
 	switch p := Profile(s); p {
 	case "":
 		return LAN, nil
-	case LAN, Fast, WAN:
+	case LAN, Fast, WAN, Cloud:
 		return p, nil
 	}
-	return "", fmt.Errorf("cannot use profile %q: it is none of lan, fast, wan", s)
+	return "", fmt.Errorf("cannot use profile %q: it is none of lan, fast, wan, cloud", s)
 }
 
 // Timings are the gossip times of a profile.
@@ -45,7 +47,7 @@ type Timings struct {
 	Detect time.Duration
 }
 
-// Timing returns the times of a profile. For an unknown profile it returns the times of lan.
+// Timing returns the times of a profile. For cloud and for an unknown profile it returns the times of lan.
 //
 // SuspicionMult is 3 in lan and fast. With 4, memberlist would want confirmations from more nodes than a
 // cluster of three has, and would proceed without any confirmation.

@@ -80,11 +80,11 @@ func (h handover) leaseIsFresh() bool {
 }
 
 // finishTimeout returns how long the process may keep running after its agent has ended. The next agent
-// needs most of the lease to start and to find a leader. Without exclusive children, it only has to be
+// needs most of the lease to start and to find a leader. With or without exclusive children, it has to be
 // back before the leader declares the node lost.
 func (h handover) finishTimeout() time.Duration {
 	if _, needed := h.leaseAge(); needed {
-		return h.times.Fence / 4
+		return min(h.times.Fence/4, h.times.Return/2)
 	}
 	return h.times.Return / 2
 }

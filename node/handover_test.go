@@ -75,13 +75,13 @@ func TestHandoverIsBounded(t *testing.T) {
 			names = append(names, p.name)
 		}
 	}
-	for _, profile := range []gossip.Profile{gossip.Fast, gossip.LAN, gossip.WAN} {
+	for _, profile := range []gossip.Profile{gossip.Fast, gossip.LAN, gossip.WAN, gossip.Cloud} {
 		for _, name := range names {
 			synctest.Test(t, func(t *testing.T) {
 				times := decide.TimesOf(profile)
 				s := slowNode{delays: map[string]time.Duration{name: time.Hour}, leaseAge: freshLease}
 				agent, all, err := s.handOver(t, times)
-				if err != nil || all-agent > times.Fence/4 || all >= 10*time.Second {
+				if err != nil || all-agent > min(times.Fence/4, times.Return/2) || all >= 10*time.Second {
 					t.Errorf("%s, %s hangs: the agent ended after %v, the handover after %v: %v", profile, name, agent, all, err)
 				}
 				if _, closed := s.endOf("close"); closed {

@@ -1,6 +1,7 @@
 package node
 
 import (
+	"cmp"
 	"crypto/rand"
 	"encoding/hex"
 	"errors"
@@ -67,8 +68,8 @@ type Settings struct {
 	Advertise string `json:"advertise,omitempty"`
 	// Gossip port (TCP and UDP). The next three ports are the cluster port (TCP), the API port and the relay port (TCP and UDP).
 	Port int `json:"port"`
-	// Timeout profile, the same on all nodes: `lan`, `fast` (an idle local network) or `wan` (several
-	// sites).
+	// Timeout profile, the same on all nodes: `lan`, `cloud` (rented machines), `fast` (an idle local network) or
+	// `wan` (several sites).
 	Profile gossip.Profile `json:"profile"`
 	// Labels of the node, which a tree file can require with `needs`.
 	Labels map[string]string `json:"labels,omitempty"`
@@ -174,6 +175,7 @@ func Load(dir string) (Settings, error) {
 	if err != nil {
 		return s, fmt.Errorf("cannot read %w", err)
 	}
+	s.Profile = cmp.Or(s.Profile, gossip.LAN) // the leader compares only profiles that have a name
 	return s, s.checkRaftLog(dir)
 }
 

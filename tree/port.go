@@ -82,7 +82,7 @@ func (p Port) NeedsLevel() Need {
 
 // DefaultHold returns the default of Port.Hold for a cluster with this profile.
 func DefaultHold(profile string) time.Duration {
-	if profile == "wan" {
+	if profile == "wan" || profile == "cloud" {
 		return 45 * time.Second
 	}
 	return 15 * time.Second

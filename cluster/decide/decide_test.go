@@ -53,7 +53,7 @@ func TestJudge(t *testing.T) {
 // TestTimesBelongTogether checks the relations between the times of a profile that the
 // guarantees need.
 func TestTimesBelongTogether(t *testing.T) {
-	for _, p := range []gossip.Profile{gossip.LAN, gossip.Fast, gossip.WAN} {
+	for _, p := range []gossip.Profile{gossip.LAN, gossip.Fast, gossip.WAN, gossip.Cloud} {
 		c := TimesOf(p)
 		if c.Lease > c.Heartbeat || c.Heartbeat > c.Election {
 			t.Errorf("%s: raft wants lease <= heartbeat <= election: %+v", p, c)
@@ -73,7 +73,7 @@ func TestTimesBelongTogether(t *testing.T) {
 // TestTimesLeaveRoom checks the numbers on which the proof in cluster/lease.go and the promises
 // depend.
 func TestTimesLeaveRoom(t *testing.T) {
-	for _, p := range []gossip.Profile{gossip.LAN, gossip.Fast, gossip.WAN} {
+	for _, p := range []gossip.Profile{gossip.LAN, gossip.Fast, gossip.WAN, gossip.Cloud} {
 		times := TimesOf(p)
 		if slowest := times.Fence + times.Kill; float64(times.W()) < float64(slowest)*(1+drift) || times.Slack < 2*times.Tick {
 			t.Errorf("%s: W %v is too short for %v", p, times.W(), slowest)

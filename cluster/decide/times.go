@@ -78,6 +78,11 @@ func TimesOf(p gossip.Profile) Times {
 			Renew: 100 * time.Millisecond, Soft: 1100 * time.Millisecond, Fence: 1400 * time.Millisecond,
 			Kill: 250 * time.Millisecond, Slack: 100 * time.Millisecond,
 		}
+	case gossip.Cloud:
+		t := TimesOf(gossip.LAN)
+		// W must stay below the 30 s after which the guard of mirrors ends a freeze that no agent attends.
+		t.Soft, t.Fence, t.Stall = 20*time.Second, 23*time.Second, 10*time.Second
+		return t
 	case gossip.WAN:
 		return Times{
 			Heartbeat: 2 * time.Second, Election: 2 * time.Second, Lease: 2 * time.Second,

@@ -251,14 +251,17 @@ func profiles(p *reference.Page) {
 		{"A node without a leader begins to restart crashed children on its own", func(t decide.Times) time.Duration { return t.Alone }},
 		{"A disconnected node stops its exclusive children", func(t decide.Times) time.Duration { return t.Soft }},
 		{"The exclusive children of a disconnected node start on other nodes", decide.Times.W},
+		{"An agent exits because a write to its disk hangs", func(t decide.Times) time.Duration { return t.Stall }},
 	} {
 		row := []string{r.what}
-		for _, name := range []gossip.Profile{gossip.Fast, gossip.LAN, gossip.WAN} {
+		for _, name := range []gossip.Profile{gossip.Fast, gossip.LAN, gossip.Cloud, gossip.WAN} {
 			row = append(row, r.time(decide.TimesOf(name)).Round(100*time.Millisecond).String())
 		}
 		rows = append(rows, row)
 	}
-	p.Table([]string{"", "`fast`", "`lan`", "`wan`"}, rows)
+	p.Table([]string{"", "`fast`", "`lan`", "`cloud`", "`wan`"}, rows)
+	p.Add("Use `cloud` on rented machines. [Benchmarks](../benchmarks.md#what-each-profile-tolerates) shows what each profile tolerates, and " +
+		"[Maintenance](../guides/maintenance.md#change-the-profile) shows how to change it.")
 }
 
 // variables lists the constants of some files that name environment variables.

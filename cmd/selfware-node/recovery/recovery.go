@@ -262,6 +262,10 @@ func (r Report) printVolumesOfOtherNodes(w io.Writer) {
 // Write makes the node of the first dir the only voter of its cluster.
 func (r Report) Write() error {
 	d := r.Dirs[0]
+	settings, err := node.Load(d.Path)
+	if err != nil {
+		return err
+	}
 	store, err := raftstore.Open(raftstore.Config{Dir: filepath.Join(d.Path, "raft")})
 	if err != nil {
 		return err
@@ -270,7 +274,7 @@ func (r Report) Write() error {
 	// this node.
 	err = node.Recovered(d.Path)
 	if err == nil {
-		err = cluster.Recover(store, d.ID, d.address)
+		err = cluster.RecoverWithProfile(store, d.ID, d.address, settings.Profile)
 	}
 	return errors.Join(err, store.Close())
 }

@@ -42,6 +42,8 @@ type AddOptions struct {
 	AskPublic func() bool
 	// Profile is the timing profile of a new cluster, or empty for the default.
 	Profile string
+	// ProposesCloud makes cloud the default. It is set if a person reads and confirms the plan.
+	ProposesCloud bool
 	// SavedLogins are the user's logins. A machine of a cluster with another name is refused.
 	SavedLogins []logins.File
 }
@@ -93,6 +95,9 @@ func (o *Operator) planAdd(ctx context.Context, c Cluster, options AddOptions) (
 		if err := chooseAddresses(added, p.listNodeAddresses(), options.Network); err != nil {
 			return nil, err
 		}
+	}
+	if p.seed == nil && options.ProposesCloud {
+		p.profile = cmp.Or(p.profile, "cloud")
 	}
 	return p, p.choosePublish(options)
 }
@@ -270,6 +275,7 @@ func (o *Operator) printAddPlan(p *addPlan) {
 	o.printTable(rows)
 	if p.seed == nil {
 		o.printLine("This creates a new cluster.")
+		o.printProfileAdvice(p.profile)
 	} else {
 		o.printForMachines(p.machines, (*machine).isNew, "", " will join the cluster "+p.cluster.nameOrID()+".")
 	}
@@ -282,6 +288,15 @@ func (o *Operator) printAddPlan(p *addPlan) {
 		"On ", ", ports with `publish` will be open only in the private network (see --publish). A `url` is public.")
 	o.printForMachines(p.machines, func(m *machine) bool { return m.isNew() && !m.listensPrivately() },
 		"On ", ", ports with `publish` will be open to the outside.")
+}
+
+func (o *Operator) printProfileAdvice(profile string) {
+	switch profile {
+	case "":
+		o.printLine("It gets the profile lan. On rented machines, use --profile cloud, so that a short pause does not restart a mirrored database.")
+	case "cloud":
+		o.printLine("It gets the profile cloud, for rented machines: a mirrored database survives a pause of 15 s, and fails over 20 s later than with --profile lan.")
+	}
 }
 
 // printForMachines prints a sentence around the names of the machines that match, if there are any.

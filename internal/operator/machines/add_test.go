@@ -157,3 +157,28 @@ func TestAddSaysHowToRemoveALostNode(t *testing.T) {
 		wantText(t, f.output.String(), "`selfware-node leave web2`")
 	})
 }
+
+func TestAddProposesCloudOnlyForANewCluster(t *testing.T) {
+	for _, c := range []struct {
+		existing              int
+		isAttended            bool
+		given, want, wantText string
+	}{
+		{isAttended: true, want: "cloud", wantText: "It gets the profile cloud"},
+		{isAttended: true, given: "lan", want: "lan"},
+		{isAttended: true, existing: 1},
+		{wantText: "use --profile cloud"},
+	} {
+		withFakeMachines(t, func(t *testing.T, f *fakeCluster) {
+			f.setUpByHand(c.existing)
+			options := addOptionsFor("h1 h2 h3")
+			options.Profile, options.ProposesCloud = c.given, c.isAttended
+			added, err := f.operator.Add(t.Context(), Cluster{}, options)
+			wantSuccess(t, err)
+			wantText(t, f.output.String(), c.wantText)
+			if added.plan.profile != c.want || c.wantText == "" && strings.Contains(f.output.String(), "cloud") {
+				t.Errorf("%+v: the profile is %q, after the output\n%s", c, added.plan.profile, f.output.String())
+			}
+		})
+	}
+}

@@ -106,7 +106,7 @@ func (p *process) self() link.Node {
 	m := p.m
 	return link.Node{
 		ID: m.id, Name: m.name, Boot: p.boot, BootSeq: m.seq, Address: m.ip + ":7401", API: m.ip + ":7402",
-		Gossip: m.ip + ":7400", CPU: 8000, Memory: 16 << 30, Version: "sim",
+		Gossip: m.ip + ":7400", CPU: 8000, Memory: 16 << 30, Version: "sim", Profile: string(m.s.opt.profile),
 	}
 }
 

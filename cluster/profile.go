@@ -1,0 +1,73 @@
+package cluster
+
+import (
+	"fmt"
+	"time"
+
+	"github.com/selfware/selfware/cluster/decide"
+	"github.com/selfware/selfware/fsm"
+	"github.com/selfware/selfware/gossip"
+)
+
+// An operator changes the profile by editing the settings of each node, in any order. So a node may hold a lease that is
+// longer than the leader's. The proof in lease.go still holds, because the state knows each node's profile:
+//
+//   - A node gets a lease only if the state has its profile (grantRenewal). A restore keeps the current profiles.
+//   - The leader waits for the longer of its own W and the W of that profile (leaseWait).
+//   - The state gets a shorter profile only when no child depends on the longer lease (refuseIfLeaseIsLonger).
+//   - Leaders before cloudLevel wait only for their own W, so the profile cloud grants no lease below that level.
+
+// cloudLevel is the level that the profile cloud needs.
+const cloudLevel = 5
+
+// leaseWait returns how long after its last renewal a node may still run exclusive children. It is at least own.W.
+func leaseWait(n *fsm.Node, own decide.Times) time.Duration {
+	if n.Profile == "" {
+		return own.W()
+	}
+	return max(own.W(), decide.TimesOf(gossip.Profile(n.Profile)).W())
+}
+
+// longestLease returns the longest leaseWait of the nodes that may have a lease.
+func longestLease(v fsm.View, own decide.Times) time.Duration {
+	wait := own.W()
+	for _, n := range v.Roster().All() {
+		if n.State != fsm.NodeGone || !n.Fenced {
+			wait = max(wait, leaseWait(n, own))
+		}
+	}
+	return wait
+}
+
+// isLevelTooLowForProfile reports whether this node must not grant leases at a level.
+func (n *Node) isLevelTooLowForProfile(level int) bool {
+	return n.cfg.Profile == gossip.Cloud && level < cloudLevel
+}
+
+// checkOwnProfile is called when this leader has caught up with the log.
+func (l *leader) checkOwnProfile(v fsm.View) {
+	if l.n.isLevelTooLowForProfile(v.Level()) {
+		l.n.log.Error(fmt.Sprintf("exclusive and mirrored children cannot run: the profile cloud needs level %d, and the cluster is at level %d; "+
+			"run `selfware-node upgrade --finish`, or put the previous profile back into node.json on all nodes", cloudLevel, v.Level()))
+	}
+	self := v.Roster().Node(l.n.cfg.Self.ID)
+	if self != nil && self.Profile != l.n.cfg.Self.Profile && v.Clock() < v.Quarantine() { // the quarantine may be that of a shorter profile
+		l.leases.quarantineEnd = v.Clock() + l.n.times.W()
+	}
+}
+
+// refuseIfLeaseIsLonger refuses an agent that has adopted exclusive children from an agent with a longer lease, until that
+// lease has expired. It reports whether the node was refused.
+func (l *leader) refuseIfLeaseIsLonger(s *session) (isRefused bool) {
+	l.n.rep.m.View(func(v fsm.View) {
+		n := v.Roster().Node(s.hello.Node.ID)
+		isRefused = n != nil && leaseWait(n, l.n.times) > l.n.times.W() && len(s.hello.Lives) > 0 && v.Leased(n.ID) &&
+			l.sinceBoot() < l.leases.expiresAt(n.ID, leaseWait(n, l.n.times))
+	})
+	if isRefused {
+		s.updateOutbox(func(o *outbox) {
+			o.refused = "its children still have the longer lease of its previous profile; it is admitted when that lease has expired"
+		})
+	}
+	return isRefused
+}
