@@ -8,7 +8,7 @@ services:
     depends_on: {db: {condition: service_healthy}}
     x-selfware:
       url: https://shop.example.com
-      replicas: 2
+      replicas: 3
   db:
     image: postgres:17
     restart: always

@@ -70,9 +70,9 @@ func TestFirstSiteGuideShowsTheExample(t *testing.T) {
 	}
 }
 
-// addedFlags has the flags that the test adds to the guide's commands, because it has no terminal and slow machines.
+// addedFlags has the flags that the test adds to the guide's commands, because it has no terminal.
 var addedFlags = map[string]string{
-	"machines add":     "--yes --profile wan",
+	"machines add":     "--yes",
 	"machines reboot":  "--yes",
 	"machines upgrade": "--yes",
 	"volumes restore":  "--yes",
