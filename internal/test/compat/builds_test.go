@@ -51,6 +51,7 @@ var releaseBuilds = map[string]func() (build, error){
 	frozen.Version02: sync.OnceValues(func() (build, error) { return buildRelease(frozen.Version02) }),
 	frozen.Version03: sync.OnceValues(func() (build, error) { return buildRelease(frozen.Version03) }),
 	frozen.Version04: sync.OnceValues(func() (build, error) { return buildRelease(frozen.Version04) }),
+	frozen.Version05: sync.OnceValues(func() (build, error) { return buildRelease(frozen.Version05) }),
 }
 
 // buildRelease builds a commit of the project's history, unless an earlier run has left its binary.
@@ -117,6 +118,19 @@ func presentBuild(t *testing.T) build {
 		t.Fatal(err)
 	}
 	return now
+}
+
+// prebuiltOrPresent is presentBuild for a test that does not check the binary's version. It links no binary if the
+// test scripts have built one.
+func prebuiltOrPresent(t *testing.T) build {
+	t.Helper()
+	bin := os.Getenv("SELFWARE_TEST_BIN")
+	if bin == "" {
+		return presentBuild(t)
+	}
+	t.Parallel()
+	need.NotShort(t)
+	return build{"prebuilt", bin}
 }
 
 // releaseAndPresent returns the builds of a release and of this tree, or skips the test.

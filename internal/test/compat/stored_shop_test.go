@@ -2,7 +2,6 @@ package compat
 
 import (
 	"crypto/x509"
-	"encoding/json"
 	"encoding/pem"
 	"fmt"
 	"os"
@@ -10,7 +9,6 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/selfware/selfware/api"
 	"github.com/selfware/selfware/fsm"
 	"github.com/selfware/selfware/internal/mirror/drbd"
 	"github.com/selfware/selfware/internal/test/compat/frozen"
@@ -51,11 +49,7 @@ func TestStoredShopRuns(t *testing.T) {
 
 	c.CLI("upgrade", "--finish", "--yes", "--data", edge.Dir)
 	waitForLevel(c, fsm.MaxLevel)
-	var plan api.Plan
-	out := c.CLI("plan", storedFile(frozen.Version04, "shop.yaml"), "--json", "--data", edge.Dir)
-	if err := json.Unmarshal([]byte(out), &plan); err != nil || plan.New || len(plan.Changes) > 0 {
-		t.Errorf("the same file would change the stored tree (%v):\n%s", err, out)
-	}
+	checkPlanIsEmpty(c, frozen.Version04, "shop.yaml")
 	checkStoredVolume(c, "notes", "notes", "second")
 	c.CLI("volumes", "restore", "shop/pages", "--yes", "--data", edge.Dir)
 	checkStoredVolume(c, "editor", "pages", "first")
@@ -131,21 +125,21 @@ func checkStoredCertificates(c *lab.Cluster, word string) {
 	checkSameCertificate(c, "own.example.com", word)
 	// This certificate lasts only 90 days, so it may have been renewed, but only by the stored CA.
 	served := waitForPage(c, c.Nodes[0].IP+":443", "private.test", word+"\n")
-	if err := served.CheckSignatureFrom(readStoredCertificate(c.T, "private-ca")); err != nil {
+	if err := served.CheckSignatureFrom(readStoredCertificate(c.T, frozen.Version04, "private-ca")); err != nil {
 		c.T.Errorf("the certificate of private.test is not from the stored CA: %v", err)
 	}
 }
 
 func checkSameCertificate(c *lab.Cluster, host, word string) {
 	c.T.Helper()
-	if served := waitForPage(c, c.Nodes[0].IP+":443", host, word+"\n"); !served.Equal(readStoredCertificate(c.T, host)) {
+	if served := waitForPage(c, c.Nodes[0].IP+":443", host, word+"\n"); !served.Equal(readStoredCertificate(c.T, frozen.Version04, host)) {
 		c.T.Errorf("%s has another certificate than under version 0.4, from %s", host, served.Issuer)
 	}
 }
 
-func readStoredCertificate(t *testing.T, name string) *x509.Certificate {
+func readStoredCertificate(t *testing.T, release, name string) *x509.Certificate {
 	t.Helper()
-	block, _ := pem.Decode(readStored(t, frozen.Version04, name+".pem"))
+	block, _ := pem.Decode(readStored(t, release, name+".pem"))
 	certificate, err := x509.ParseCertificate(block.Bytes)
 	if err != nil {
 		t.Fatal(err)

@@ -33,6 +33,7 @@ var storedDataDirs = []struct {
 	{frozen.Version02, "snapshot.tar.gz", "66d6b10131509a5704fe13a7c39cef7f11d25d508674a743895a52bca1c1394f", 50},
 	{frozen.Version03, "data.tar.gz", "1036abd36edd5fb91d44f9adcb37a46f43538e60f08ba9ef2a2c2cc64a9fc92d", 44},
 	{frozen.Version04, "n1-data.tar.gz", "b06fd457d77a4044c879145096416861c03a2df49c8d61d10659fe71cbdb4fd4", 99},
+	{frozen.Version05, "data.tar.gz", "07f04cd5807bbba1458d5954728c6c30769955ea848122db957a96716f26ed6b", 55},
 }
 
 // storedFile returns the path of a file that a release has written. The README.md beside it says how.
@@ -104,6 +105,9 @@ func TestStoredClusterRuns(t *testing.T) {
 				c.Start(p)
 				checkStoredTree(c, runs)
 				checkStoredCredentials(c)
+				if stored.archive == "snapshot.tar.gz" && runs == 2 {
+					checkJSONFields(c, frozen.Version02)
+				}
 				if lines := strings.Count(c.CLI("logs", "shop/report", "--data", p.Dir), "report db-password\n"); lines != runs+1 {
 					t.Errorf("the log of the job has the output of %d runs, want %d", lines, runs+1)
 				}
@@ -115,14 +119,6 @@ func TestStoredClusterRuns(t *testing.T) {
 		c := lab.StartCluster(t, config)
 		c.CLI("raft", "snapshot", "restore", storedFile(frozen.Version02, "saved.state"), "--yes", "--recovery-code-file", storedFile(frozen.Version02, "recovery-code.txt"), "--data", c.Nodes[0].Dir)
 		checkStoredTree(c, 2)
-	})
-	t.Run("fields of --json", func(t *testing.T) {
-		c := lab.NewCluster(t, config)
-		unpackStored(t, frozen.Version02, "snapshot.tar.gz", c.Nodes[0].Dir)
-		c.Start(c.Nodes[0])
-		checkStoredTree(c, 2)
-		checkStoredCredentials(c)
-		checkJSONFields(c, frozen.Version02)
 	})
 }
 
@@ -162,8 +158,14 @@ func checkStoredTree(c *lab.Cluster, runs int) {
 		}
 		return ""
 	})
+	checkPlanIsEmpty(c, frozen.Version02, "shop.yaml")
+}
+
+// checkPlanIsEmpty checks that a file which a release has applied would change nothing if it were applied again.
+func checkPlanIsEmpty(c *lab.Cluster, release, file string) {
+	c.T.Helper()
 	var plan api.Plan
-	out := c.CLI("plan", storedFile(frozen.Version02, "shop.yaml"), "--json", "--data", p.Dir)
+	out := c.CLI("plan", storedFile(release, file), "--json", "--data", c.Nodes[0].Dir)
 	if err := json.Unmarshal([]byte(out), &plan); err != nil || plan.New || len(plan.Changes) > 0 {
 		c.T.Errorf("the same file would change the stored tree (%v):\n%s", err, out)
 	}
