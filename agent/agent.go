@@ -61,6 +61,8 @@ type Agent struct {
 	specRequests chan specRequest
 	// portsAwaited is true if some order waits for Ports.MayStart.
 	portsAwaited bool
+	// exitAwaited is true if some order waits because of mustWaitForPredecessor.
+	exitAwaited bool
 	// services are the addresses that updateHosts has given to the containers.
 	services netns.Services
 	// waitingStarts are the keys of the starts that the previous agent has left waiting. It is nil once all orders
@@ -297,6 +299,10 @@ func (a *Agent) endLife(e *entry, l *life, exit tree.ChildEvent) {
 	a.cfg.Ports.Close(tree.Ref{Path: e.path, Epoch: l.epoch})
 	a.logChildEnd(e, l)
 	a.reportExit(e, l)
+	if a.exitAwaited {
+		a.exitAwaited = false
+		a.table.markAllDirty()
+	}
 }
 
 // reportExit reports the end of a life, for the first time or again.
@@ -401,7 +407,7 @@ func (a *Agent) performAction(e *entry, act action) {
 
 // startLife starts a life for the first time.
 func (a *Agent) startLife(e *entry, ref tree.Ref) {
-	if a.mustWaitForPorts(ref.Path, e.findOrder(ref.Epoch)) {
+	if o := e.findOrder(ref.Epoch); a.mustWaitForPredecessor(ref.Path, o) || a.mustWaitForPorts(ref.Path, o) {
 		return
 	}
 	a.launchProcess(e, a.table.getOrAddLife(e, ref.Epoch), ref, e.findOrder(ref.Epoch))

@@ -63,6 +63,23 @@ func addFoldersToSpec(s *runner.Spec, f *claim.Folders) {
 	}
 }
 
+// mustWaitForPredecessor reports whether a start on a shared volume must wait for a life of its tree that no order names.
+// The log has ended that life while the node was lost, and it may be the same program under an earlier path. The runner
+// keeps processes apart only on volumes that are not shared.
+func (a *Agent) mustWaitForPredecessor(path string, o *order) bool {
+	if o.program == nil || !slices.ContainsFunc(o.program.Volumes, func(v tree.Volume) bool { return v.Shared }) {
+		return false
+	}
+	for _, e := range a.table.children { // order-free: any of them
+		isLeftOver := func(l life) bool { return l.phase != ended && e.findOrder(l.epoch) == nil }
+		if tree.TreeName(e.path) == tree.TreeName(path) && slices.ContainsFunc(e.lives, isLeftOver) {
+			a.exitAwaited = true
+			return true
+		}
+	}
+	return false
+}
+
 // folderUpdater is a process table in which a start may wait for its volumes.
 type folderUpdater interface {
 	updateFolders(ref tree.Ref, f *claim.Folders)

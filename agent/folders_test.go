@@ -115,3 +115,25 @@ func TestCheckProgram(t *testing.T) {
 		t.Error("a program without files for this node was accepted")
 	}
 }
+
+func TestStartOnSharedVolumeWaitsForRunWithoutOrder(t *testing.T) {
+	a, n := still(t)
+	table := &folderTable{notes: n}
+	a.cfg.Runner, a.opt, a.cfg.Folders = table, findOptional(table, nil), foldersForTest
+	program := &tree.Program{Argv: []string{"db"}, Volumes: []tree.Volume{{Name: "data", Shared: true}}}
+	old, renamed := tree.Ref{Path: "shop/db", Epoch: 7}, tree.Ref{Path: "shop/sql", Epoch: 8}
+	for _, ref := range []tree.Ref{old, renamed} {
+		order := link.Order{Order: tree.Order{Ref: ref, Action: tree.Run, Program: program}}
+		a.applyOrders(&link.Down{Full: true, Orders: []link.Order{order}}, logPosition{1, 1})
+		a.reconcile()
+	}
+	if len(table.specs) != 1 {
+		t.Fatalf("%d processes use the volume", len(table.specs))
+	}
+	e := a.table.children[old.Path]
+	a.endLife(e, e.findLife(old.Epoch), tree.ChildEvent{Path: old.Path, Epoch: old.Epoch, Type: tree.EventExited})
+	a.reconcile()
+	if len(table.specs) != 2 {
+		t.Error("the successor has not started after the exit")
+	}
+}

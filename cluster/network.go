@@ -70,7 +70,8 @@ func isPlacedOn(v fsm.View, path, nodeID string) bool {
 		return false
 	}
 	child, _ := t.Child(path)
-	return child.Node == nodeID
+	worker, found := t.Find(path)
+	return child.Node == nodeID || found && worker.IsKept() && worker.Node() == nodeID // a hello comes before the node is back
 }
 
 // sendNetworkNews sends each node with containers what has changed for it.
@@ -152,10 +153,14 @@ func (l *leader) findMesh(id string, c *contact) *netmap.Mesh {
 	l.n.rep.m.View(func(v fsm.View) {
 		stored, isLevelTooLow = v.ContainerNetwork(), v.Level() < fsm.TypeNetwork.NeedsLevel().Level
 		mesh.Range, _ = netip.ParsePrefix(stored.Range)
+		hasKeptRuns := make(map[string]bool)
+		for _, run := range v.KeptRuns() {
+			hasKeptRuns[run.Node] = true
+		}
 		for number, owner := range stored.Owners {
 			if n, err := v.Node(owner); owner == id {
 				mesh.Block = netmap.BlockAt(mesh.Range, number)
-			} else if err == nil && n.State == fsm.NodeAlive {
+			} else if err == nil && n.State == fsm.NodeAlive || hasKeptRuns[owner] {
 				mesh.Blocks[owner] = netmap.BlockAt(mesh.Range, number)
 			}
 		}

@@ -79,7 +79,7 @@ func (p *portTable) updateTree(v fsm.View, name string, update *link.PortsDown) 
 	var containers []string
 	if t := v.Tree(name); t != nil {
 		containers = listContainers(t.Spec())
-		current, unhealthy := t.Addresses(), isUnhealthyWhenDrained(t.Spec())
+		current, unhealthy, kept := t.Addresses(), isUnhealthyWhenDrained(t.Spec()), p.keptBackends(v)
 		for i, a := range slices.Concat(current, t.LingeringAddresses()) {
 			backends, wanted := t.Backends(a.Path)
 			list = append(list, link.Address{Address: a, Wanted: wanted, Lingering: i >= len(current), HasURL: hasURL(t, &a)})
@@ -94,6 +94,11 @@ func (p *portTable) updateTree(v fsm.View, name string, update *link.PortsDown) 
 				backends = backendsForDrainedNodes(v, t, backends)
 			}
 			id, route := a.ID(), p.liveBackends(v, backends)
+			for _, b := range kept {
+				if a.Serves(b.Path) && (!a.EachNode || list[i].HasURL) {
+					route = append(route, b)
+				}
+			}
 			if list[i].HasURL {
 				markOutdated(t, route)
 			}
@@ -198,6 +203,14 @@ func (p *portTable) liveBackends(v fsm.View, backends []tree.Backend) (route []l
 	return route
 }
 
+// keptBackends returns the runs that are kept on lost nodes.
+func (p *portTable) keptBackends(v fsm.View) (kept []link.Backend) {
+	for _, b := range v.KeptRuns() {
+		kept = append(kept, link.Backend{Backend: b, Gate: p.gates[b.Node], Kept: true})
+	}
+	return kept
+}
+
 // rebuildAddresses joins the addresses of all trees into one list, and drops the routes that no address
 // uses any more. Lingering addresses come last, so they never take a socket from another address.
 func (p *portTable) rebuildAddresses() {
@@ -227,7 +240,7 @@ func (p *portTable) rebuildAddresses() {
 // refreshAbsent updates p.absent from the state, and reports whether it changed.
 func (p *portTable) refreshAbsent(v fsm.View) bool {
 	was := p.absent
-	p.absent = link.Absent{Gone: v.Gone(maxGone)}
+	p.absent = link.Absent{Gone: v.Gone(maxGone), Kept: p.keptBackends(v)}
 	for _, n := range v.Nodes() {
 		if n.State != fsm.NodeAlive && n.State != fsm.NodeGone {
 			p.absent.Lost = append(p.absent.Lost, n.ID)
@@ -236,7 +249,8 @@ func (p *portTable) refreshAbsent(v fsm.View) bool {
 			p.absent.Draining = append(p.absent.Draining, n.ID)
 		}
 	}
-	return !slices.Equal(was.Lost, p.absent.Lost) || !slices.Equal(was.Gone, p.absent.Gone) || !slices.Equal(was.Draining, p.absent.Draining)
+	return !slices.Equal(was.Lost, p.absent.Lost) || !slices.Equal(was.Gone, p.absent.Gone) ||
+		!slices.Equal(was.Kept, p.absent.Kept) || !slices.Equal(was.Draining, p.absent.Draining)
 }
 
 // sendPortUpdate sends a node the part of an update that concerns it.

@@ -90,6 +90,7 @@ type state struct {
 	placed        placedChildren
 	faultsByNode  map[string]map[string]bool // node id -> paths whose failures count against the node
 	pending       map[string]tree.Epoch
+	kept          map[string]string // path -> id of the lost node on which its run is kept
 	indexes       indexes
 	volumesByPath map[string][]string     // full names, for each worker with volumes
 	sharers       map[string]sharer       // by path
@@ -137,7 +138,7 @@ func newState() state {
 			reservations: make(map[string]reservation), used: make(map[string]Used),
 			where: make(map[string]string), apart: make(map[string][]string), listens: make(map[string][]string),
 		},
-		pending: make(map[string]tree.Epoch), changed: make(map[string]bool),
+		pending: make(map[string]tree.Epoch), changed: make(map[string]bool), kept: make(map[string]string),
 		faults: make(map[string]fault), circuits: make(map[string]circuit), faultsByNode: make(map[string]map[string]bool),
 		graph: newDependencyGraph(nil), affected: make(map[string]bool), volumesByPath: make(map[string][]string),
 		sharers: make(map[string]sharer), volumeGroups: make(map[string]*VolumeGroup),
@@ -167,6 +168,9 @@ func (m *Machine) Apply(index uint64, data []byte) ([]Result, error) {
 	results := make([]Result, len(e.Commands))
 	for i := range e.Commands {
 		results[i] = s.applyCommandOnce(&e.Commands[i])
+		if len(s.kept) > 0 {
+			results[i].Decisions = append(results[i].Decisions, s.endUntiedRuns()...)
+		}
 		results[i].Index = index
 		s.updateRoomAt(&e.Commands[i])
 	}
@@ -337,6 +341,7 @@ func (s *state) updateDerivedState(t *supervisor.Tree) {
 		s.digests.unhashed++
 		was := s.placed.where[path]
 		s.updatePlacement(t, path)
+		s.updateKept(t, path)
 		volumesChanged = s.updateVolumeUser(t, path) || volumesChanged
 		backupsChanged = s.updateBackupUser(t, path) || backupsChanged
 		s.updatePending(t, path, was != "" && was != s.placed.where[path])

@@ -78,7 +78,7 @@ type reservation struct {
 }
 
 // applyNodeUp adds a node or brings it back. A node that comes back continues with the lives that have
-// not been fenced yet. If its Boot is new, its agent was restarted: the lives that it no longer has end,
+// been kept or not yet fenced. If its Boot is new, its agent was restarted: the lives that it no longer has end,
 // and do not count as restarts.
 func (s *state) applyNodeUp(in *NodeUp) Result {
 	old := s.nodes[in.Node.ID]
@@ -120,8 +120,10 @@ func (s *state) applyNodeUp(in *NodeUp) Result {
 		s.appendNodeRecord(n, "node.restarted")
 	}
 	res.Decisions = append(res.Decisions, s.sendMembersToTrees()...)
+	settled, hadKeptRuns := s.settleKeptRuns(n, old != nil && old.Boot != n.Boot, in.Lives)
+	res.Decisions = append(res.Decisions, settled...)
 	unreported := !in.Reported || s.level < 2 // the previous agent may have made restarts that the log lacks
-	if old != nil && old.Boot != n.Boot && (old.State == NodeAlive || old.Unfenced()) {
+	if old != nil && old.Boot != n.Boot && (old.State == NodeAlive || old.Unfenced() || hadKeptRuns) {
 		res.Decisions = append(res.Decisions, s.stepAllTrees(tree.NodeLost{
 			Node: n.ID, Reason: string(newMessage("agent-restarted")), Keep: in.Lives, Restarted: true,
 			Apart: in.Apart && unreported && old.State == NodeAlive, // otherwise this has been known since the node was lost
@@ -274,7 +276,7 @@ func (s *state) markLostOrLeft(n *Node, to NodeState, in *NodeRef) Result {
 	if n.State == NodeAlive || n.Unfenced() && !in.Leased {
 		// A fenced node has received no lease since it was fenced, so it runs nothing exclusive.
 		res.Decisions = append(res.Decisions, s.stepAllTrees(tree.NodeLost{
-			Node: n.ID, Reason: string(plainText(in.Reason)), Leased: in.Leased && !n.Fenced, Apart: in.Apart,
+			Node: n.ID, Reason: string(plainText(in.Reason)), Leased: in.Leased && !n.Fenced, Apart: in.Apart, Tied: s.workersTiedTo(n.ID),
 		})...)
 	}
 	if to == NodeGone {

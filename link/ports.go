@@ -44,6 +44,8 @@ type Backend struct {
 	Gate string `cbor:"gate,omitempty"`
 	// Outdated is true if the worker waits for its update. It is set only behind an address with HasURL.
 	Outdated bool `cbor:"outdated,omitempty"`
+	// Kept is true if the node is lost. The run gets a client only if no other instance accepts it.
+	Kept bool `cbor:"kept,omitempty"`
 }
 
 // Absent has the ids of the nodes that are lost, and of the nodes that have left for good.
@@ -52,6 +54,13 @@ type Absent struct {
 	Gone []string `cbor:"gone,omitempty"`
 	// Draining has the nodes that are drained or shutting down. They still pass connections on.
 	Draining []string `cbor:"draining,omitempty"`
+	// Kept has the runs on lost nodes that may still serve the nodes that reach them.
+	Kept []Backend `cbor:"kept,omitempty"`
+}
+
+// IsKept reports whether the worker at path has a kept run on a node.
+func (a *Absent) IsKept(path, nodeID string) bool {
+	return slices.ContainsFunc(a.Kept, func(b Backend) bool { return b.Path == path && b.Node == nodeID })
 }
 
 // PortsDown is what the leader sends a node about ports. Each part that is set replaces its previous

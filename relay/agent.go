@@ -142,6 +142,7 @@ func (r *relay) buildReport() Report {
 		}
 	}
 	out.Faults = append(out.Faults, r.ipv6Faults()...)
+	out.Unreachable = slices.DeleteFunc(slices.Sorted(maps.Keys(r.watches)), func(id string) bool { return !r.isUnreachable(id) })
 	slices.Sort(out.Follow)
 	slices.SortFunc(out.Faults, func(a, b Fault) int { return cmp.Compare(a.Why, b.Why) })
 	return out

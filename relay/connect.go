@@ -238,13 +238,13 @@ func (r *relay) tryBackends(ctx context.Context, a *address, q question) *flow {
 func (r *relay) askGate(ctx context.Context, b link.Backend, q question) (f *flow) {
 	q.Path, q.Floor = b.Path, r.table.Floor(b.Path)
 	here := b.Node == r.node.ID
-	p := r.peers[b.Node]
+	p, isUnreachable := r.peers[b.Node], r.isUnreachable(b.Node)
 	avoid := avoidAfterRefusal
 	r.mu.Unlock()
 	began := time.Now()
 	if here {
 		f = r.connectLocal(ctx, q)
-	} else if p != nil {
+	} else if p != nil && !isUnreachable {
 		f = r.askPeer(ctx, p, q)
 		if time.Since(began) >= gateAnswerTimeout {
 			avoid = avoidAfterTimeout

@@ -133,6 +133,8 @@ type Report struct {
 	Faults []Fault
 	// Drained are the runs that are shut, and may be stopped now.
 	Drained []tree.Ref
+	// Unreachable has the ids of the lost nodes with kept runs that do not answer this relay either.
+	Unreachable []string
 }
 
 // Fault is an address on which the relay cannot listen, or whose clients cannot reach a program of this

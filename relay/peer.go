@@ -54,19 +54,20 @@ func (r *relay) setPeerGate(nodeID, gate string, dialNow bool) {
 }
 
 // setAbsent resets the connections to lost nodes, and the connections to and from nodes that have left.
-// The caller holds mu.
+// It spares the connections to kept runs. The caller holds mu.
 func (r *relay) setAbsent(absent *link.Absent) {
+	r.watchKeptNodes(absent.Kept)
 	gone := make(map[string]bool)
 	for i, id := range slices.Concat(absent.Lost, absent.Gone) {
 		gone[id] = i >= len(absent.Lost)
-		if r.peers[id] != nil {
+		if r.peers[id] != nil && r.watches[id] == nil {
 			r.peers[id].cancel()
 			delete(r.peers, id)
 		}
 	}
 	r.cutMatchingFlows(func(f *flow) bool {
 		left, lost := gone[f.node]
-		return left || lost && f.run == nil
+		return left || lost && f.run == nil && !absent.IsKept(f.path, f.node)
 	})
 	for t, node := range r.tunnels {
 		if gone[node] {

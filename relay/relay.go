@@ -36,9 +36,10 @@ type relay struct {
 	sites      siteService
 	addresses  map[string]*address // by ID
 	frontends  map[binding]*frontend
-	runs       map[string]*run    // by path
-	peers      map[string]*peer   // by node id
-	tunnels    map[*tunnel]string // with the id of the other node
+	runs       map[string]*run       // by path
+	peers      map[string]*peer      // by node id
+	watches    map[string]*nodeWatch // by node id
+	tunnels    map[*tunnel]string    // with the id of the other node
 	gate       gate
 	table      route.Table
 	rng        *rand.Rand

@@ -153,7 +153,8 @@ func (f *flow) closeIdle() {
 func (r *relay) requestDrainOf(x *run) time.Duration {
 	limit := RequestDrainTime
 	for _, a := range r.addresses {
-		if a.HasURL && a.Serves(x.Path) && len(r.known.Routes[a.id]) <= 1 {
+		route := r.known.Routes[a.id]
+		if a.HasURL && a.Serves(x.Path) && (len(route) <= 1 || route[1].Kept) { // kept runs come last
 			limit = min(limit, cmp.Or(a.Hold, r.node.Hold)/3)
 		}
 	}

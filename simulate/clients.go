@@ -56,6 +56,7 @@ const (
 
 // route is what the leader sends to the nodes about an address.
 type route struct {
+	kept             []backend // runs on lost nodes
 	backends         []backend
 	wanted, eachNode bool
 }
@@ -124,6 +125,11 @@ func (w *world) updateRoutes(v fsm.View) {
 			}
 			backends, wanted := v.Tree(name).Backends(a.Path)
 			p.Hold, p.route = cmp.Or(a.Hold, tree.DefaultHold(w.cfg.Profile)), &route{wanted: wanted, eachNode: a.EachNode}
+			for _, b := range v.KeptRuns() {
+				if a.Serves(b.Path) {
+					p.route.kept = append(p.route.kept, backend{b, w.hostByName(b.Node)})
+				}
+			}
 			for _, b := range backends {
 				if n, err := v.Node(b.Node); err == nil && n.State == fsm.NodeAlive {
 					p.route.backends = append(p.route.backends, backend{b, w.hostByName(b.Node)})
@@ -152,6 +158,12 @@ func (w *world) connectionOutcome(from *host, r *route) outcome {
 			return held
 		}
 		if p := b.host.procs[b.Path]; !silent && p != nil && p.epoch >= b.Epoch {
+			result = served
+		}
+	}
+	for _, b := range r.kept { // the relay knows whether it reaches these, so they delay nobody
+		_, silent := w.unreachableSince[orderedPair(from, b.host)]
+		if !silent && !r.eachNode && b.host.procs[b.Path] != nil {
 			result = served
 		}
 	}

@@ -291,7 +291,7 @@ func (t *Tree) onLocalRestarts(ev tree.ChildEvent) error {
 	if err != nil {
 		return err
 	}
-	if !n.isWorker() || n.parent == nil {
+	if !n.isWorker() || n.parent == nil || n.life.Kept != nil && n.life.Epoch == ev.Epoch {
 		return tree.ErrStale
 	}
 	count, host := n.findRestartCount(ev.Epoch)

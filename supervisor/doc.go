@@ -79,6 +79,7 @@
 //
 //   - life.go, blocked.go: how a group stops and starts in order, across many machines
 //   - nodeloss.go: lost nodes, leases and exclusive children
+//   - kept.go: lives that outlast the loss of their node
 //   - disconnected.go: restarts by a disconnected node, and why no restart limit is exceeded
 //   - after.go: trees that come after other trees
 //   - instances.go, nodes.go, scale.go: replicas, each_node and pools

@@ -238,6 +238,9 @@ func (t *Tree) onAssign(in tree.Assign) error {
 	if !n.isWorker() || l.Phase != tree.PhasePending || l.Epoch != in.Epoch || n.home != "" && in.Node != n.home {
 		return tree.ErrStale
 	}
+	if l.Kept != nil { // only a SettleKept gives it a node
+		return tree.ErrStale
+	}
 	if in.Node == "" {
 		return refusalError("no-node", text(in.Path))
 	}

@@ -146,6 +146,7 @@ type startOptions struct {
 	// placement may also choose that node again; it only affects the text of the decision.
 	stay      bool
 	anywhere  bool
+	wasKept   bool          // the current life was kept; this also affects only the text
 	avoid     []string      // nodes that placement should not choose
 	only      string        // the node that an operator named
 	notBefore time.Duration // cluster time
@@ -171,13 +172,7 @@ func (t *Tree) nextLife(l life, r startOptions) life {
 // startNextLife gives n a new life in the current batch. It does so at once if the old life cannot have
 // a process, and otherwise after that process has stopped.
 func (t *Tree) startNextLife(n *node, r startOptions) {
-	if n.watch != nil {
-		n.watch.Since = t.at.Time
-	}
-	if planned := shallowCopy(n.plannedRestart()); planned != nil {
-		planned.Since = t.at.Time
-		t.setPlannedRestart(n, planned)
-	}
+	t.restartDeadlines(n)
 	if endsRetries(r.reason) {
 		t.setRetry(n, nil)
 	}
@@ -195,6 +190,17 @@ func (t *Tree) startNextLife(n *node, r startOptions) {
 	next := t.nextLife(l, r)
 	next.Exclusive = n.needsLease()
 	t.setLife(n, next)
+}
+
+// restartDeadlines gives n the whole Deadline again for its update or its planned restart.
+func (t *Tree) restartDeadlines(n *node) {
+	if n.watch != nil {
+		n.watch.Since = t.at.Time
+	}
+	if planned := shallowCopy(n.plannedRestart()); planned != nil {
+		planned.Since = t.at.Time
+		t.setPlannedRestart(n, planned)
+	}
 }
 
 // stopLife orders n's life to stop, and sets the phase that follows. A life that is already stopping

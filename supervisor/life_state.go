@@ -43,6 +43,8 @@ type life struct {
 	Bound *tree.PauseStatus `json:"bound,omitempty"`
 	// Readiness is nil if the life has been ready ever since it came up.
 	Readiness *readiness `json:"readiness,omitempty"`
+	// Kept is the life that continues if its lost node comes back (kept.go). It is replaced, never modified.
+	Kept *life `json:"kept,omitempty" level:"5"`
 
 	// The flags are grouped, which saves padding.
 
@@ -75,13 +77,15 @@ type life struct {
 // phaseRemoved is the phase after the last life of a child that was removed from the spec.
 const phaseRemoved tree.Phase = "removed"
 
-// mayHaveProcess reports whether a process of this life may exist on a node.
+// mayHaveProcess reports whether a process of this life may exist on a node that gets orders for it.
 func (l *life) mayHaveProcess() bool {
 	return l.Phase == tree.PhaseRunning || l.Phase == tree.PhaseStopping || l.Phase == tree.PhaseStarting && l.Released
 }
 
-// isActive reports whether a process of this life may exist and is not meant to stop.
-func (l *life) isActive() bool { return l.mayHaveProcess() && l.Phase != tree.PhaseStopping }
+// isActive reports whether a process of this life may exist and is not meant to stop. That includes a kept life.
+func (l *life) isActive() bool {
+	return l.mayHaveProcess() && l.Phase != tree.PhaseStopping || l.Kept != nil
+}
 
 // isStartingOrRunning reports whether the life is in one of those two phases, even if it has no process yet.
 func (l *life) isStartingOrRunning() bool {

@@ -27,7 +27,7 @@ import (
 
 // onNodeLost handles the loss of a node. Every life on the node ends, with two exceptions: the lives in
 // in.Keep and, while the node's lease may still be valid, exclusive lives that may have a process. These
-// stay as they are, and children that need them to end wait.
+// stay as they are, and children that need them to end wait. The lives of in.Tied are set aside (kept.go).
 //
 // The loss is not the children's fault, so no restart is counted. Each supervisor acts once, however
 // many of its children were on the node. A node that is only fenced loses only its exclusive lives.
@@ -37,7 +37,7 @@ func (t *Tree) onNodeLost(in tree.NodeLost) error {
 		keep[ref] = true
 	}
 	cause := tree.Cause{Kind: tree.CauseNodeLost, Path: in.Node, Detail: in.Reason}
-	var lost []*node
+	var lost, kept []*node
 	for _, n := range t.workersOnHost(in.Node) {
 		l := n.life
 		if in.Apart && l.mayHaveProcess() {
@@ -47,27 +47,44 @@ func (t *Tree) onNodeLost(in tree.NodeLost) error {
 			l.Alone = 0
 			t.setLife(n, l)
 		}
-		switch {
+		switch _, isTied := slices.BinarySearch(in.Tied, n.path); {
 		case in.Fenced && !(l.Exclusive && l.mayHaveProcess()):
 		case keep[tree.Ref{Path: n.path, Epoch: l.Epoch}], in.Restarted && !l.mayHaveProcess():
 		case in.Leased && l.Exclusive && l.mayHaveProcess():
 			t.recordDecisionOn(n, in.Node, tree.VerdictWait, cause, newMessage("awaits-lease"))
-		case l.Phase != tree.PhaseStopping && n.effectivePause() != nil:
-			n.saveRestartTally(l)
-			t.onLostWhilePaused(n, cause)
+		case isTied && l.isActive() && !l.Exclusive && n.job == nil:
+			t.keepLife(n)
+			kept = append(kept, n)
 		case l.Phase == tree.PhaseStopping:
 			n.saveRestartTally(l)
 			t.finishStop(n, !in.Restarted)
 			t.recordDecisionOn(n, in.Node, tree.VerdictStopped, cause, newMessage("ended-with-node"))
 		default:
-			n.saveRestartTally(l)
-			l.Phase = tree.PhasePending // the life is over, and what follows is not decided yet
-			t.setLife(n, l)
-			lost = append(lost, n)
+			if t.endLostLife(n, cause) {
+				lost = append(lost, n)
+			}
 		}
 	}
 	t.restartDisplaced(lost, startOptions{stay: in.Restarted, reason: "failover:" + in.Node}, cause)
+	for _, n := range kept {
+		if n.life.Kept != nil { // its group has not restarted
+			t.recordDecisionOn(n, in.Node, tree.VerdictWait, cause, newMessage("kept"))
+		}
+	}
 	return nil
+}
+
+// endLostLife ends a life that was not stopping, and reports whether the caller must pass n to restartDisplaced.
+func (t *Tree) endLostLife(n *node, cause tree.Cause) (isDisplaced bool) {
+	l := n.life
+	n.saveRestartTally(l)
+	if n.effectivePause() != nil {
+		t.onLostWhilePaused(n, cause)
+		return false
+	}
+	l.Phase = tree.PhasePending // the life is over, and what follows is not decided yet
+	t.setLife(n, l)
+	return true
 }
 
 // noLeaseDelay is how long the next life waits if a life never started because its node had no lease.
@@ -159,6 +176,9 @@ func (t *Tree) restartOneDisplaced(n *node, r startOptions, cause tree.Cause) {
 	waitsForVolumes := n.hasVolumes() && strings.HasPrefix(r.reason, string(tree.CauseNodeLost))
 	if (n.spec.Stays || waitsForVolumes) && !r.stay && t.level >= admissionLevel {
 		what = "uprooted.waits"
+	}
+	if r.wasKept {
+		verdict, what = tree.VerdictRestart, "kept.ends"
 	}
 	t.recordDecisionOn(n, host, verdict, cause, newMessage(what))
 }

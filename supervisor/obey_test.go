@@ -18,7 +18,7 @@ import (
 func (r *rig) obey(nodes []string) (bool, string) {
 	r.Helper()
 	for _, req := range r.tree.Unplaced() {
-		if node := r.choose(req, nodes); node != "" {
+		if node := r.choose(req, nodes); node != "" && r.tree.byPath[req.Path].life.Kept == nil {
 			r.must(tree.Assign{Path: req.Path, Epoch: req.Epoch, Node: node})
 			return true, ""
 		}

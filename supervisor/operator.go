@@ -196,7 +196,7 @@ func (t *Tree) onRestart(in tree.Restart) error {
 		t.stopRun(n, tree.RunCancelled, cause)
 	case n.job != nil:
 		t.restartJob(n, startOptions{stay: true, reason: string(tree.CauseOperator)}, cause)
-	case n.down != "" || n.isWorker() && !n.life.mayHaveProcess() && n.life.isSettled():
+	case n.down != "" || n.isWorker() && !n.life.isActive() && n.life.isSettled():
 		err = t.onStart(tree.Start{Path: in.Path, By: in.By})
 	case n.isWorker():
 		if !n.life.isRestarting() { // otherwise it already restarts, and its group waits for it
@@ -219,7 +219,8 @@ func (t *Tree) workersToRestartInTurns(n *node, in tree.Restart) []*node {
 		return nil
 	}
 	return slices.DeleteFunc(n.workersInSubtree(), func(w *node) bool {
-		return w.job != nil || w.isUpdateBlocked() || t.isExtra(w) || !w.shouldServe() && w.life.Phase != tree.PhaseFailed
+		isIdle := !w.shouldServe() && w.life.Phase != tree.PhaseFailed && w.life.Kept == nil
+		return w.job != nil || w.isUpdateBlocked() || t.isExtra(w) || isIdle
 	})
 }
 

@@ -113,6 +113,9 @@ func (t *Tree) onPause(in tree.Pause) error {
 // have carried out continues.
 func (t *Tree) cancelPendingStart(x *node, cause tree.Cause) {
 	switch l := x.life; {
+	case l.Kept != nil:
+		t.setWaitingPhase(x, l)
+		return
 	case l.Phase == tree.PhasePending, l.Phase == tree.PhaseStarting && !l.Released:
 		t.waitForResume(x, l.Owed)
 	case l.Phase == tree.PhaseStarting && !l.Spawned && l.NotBefore > t.at.Time:
@@ -319,6 +322,8 @@ func (w *resumption) startWorkers(workers []*node) {
 		case changed:
 			t.startNextLife(n, startOptions{stay: fits, reason: string(tree.CauseUpdate)})
 			t.recordDecision(n, tree.VerdictRestart, w.cause, newMessage("changed.paused"))
+		case l.Kept != nil:
+			t.setWaitingPhase(n, l)
 		case l.Phase == tree.PhaseStopping && l.Then == tree.PhasePaused:
 			ending = append(ending, n)
 		case l.Phase == tree.PhasePaused && l.Owed:

@@ -180,6 +180,7 @@ func (p *schedule) finishPlanned() {
 		}
 		_, policy := t.plannedPolicy(n, r.Cause.Kind)
 		switch l := &n.life; {
+		case l.Kept != nil && !n.hasBegunRestart(): // its process would otherwise miss the restart
 		case !n.shouldServe() && (l.Phase != tree.PhaseFailed || n.hasDownAncestor()):
 			p.add(func() { t.setPlannedRestart(n, nil) })
 		case !n.hasBegunRestart():

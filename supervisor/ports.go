@@ -31,6 +31,7 @@ func (t *Tree) Backends(path string) (all []tree.Backend, wanted bool) {
 		}
 		// A worker that waits for its turn to stop still serves the workers that stop before it.
 		wanted = wanted || l.Phase == tree.PhasePending || l.Phase == tree.PhaseStarting || l.isRestarting() || l.orderedAction() == tree.Run
+		wanted = wanted || l.Kept != nil
 		if l.Node == "" {
 			return
 		}

@@ -291,6 +291,7 @@ func turnToStop(n *node) bool {
 // supervisor that is neither failed nor stopped runs, and nothing is left to do.
 func (w *walk) heal() {
 	w.Helper()
+	w.settleKept(func() bool { return false })
 	for _, node := range slices.Sorted(maps.Keys(w.lost)) {
 		if w.lost[node] {
 			w.mustTry(tree.NodeLost{Node: node, Reason: "its lease has run out"})

@@ -237,14 +237,33 @@ func (r *rig) drawLoss(rt *rapid.T) tree.Input {
 	for _, path := range r.tree.On(in.Node) {
 		if rapid.IntRange(0, 2).Draw(rt, "keep") == 0 {
 			in.Keep = append(in.Keep, tree.Ref{Path: path, Epoch: r.drawEpoch(rt, path)})
+		} else if r.level >= finishedLevel && !in.Restarted && rapid.Bool().Draw(rt, "tied") {
+			in.Tied = append(in.Tied, path)
 		}
 	}
+	slices.Sort(in.Tied)
 	return in
+}
+
+// settleKept continues or ends each kept life.
+func (w *walk) settleKept(ends func() bool) {
+	for _, n := range w.tree.root.workersInSubtree() {
+		if n.life.Kept == nil {
+			continue
+		}
+		in := tree.SettleKept{Node: n.life.Last, Continue: []string{n.path}, Reason: "its agent restarted"}
+		if ends() || w.resting[in.Node] && n.life.Bound == nil {
+			in.Continue, in.End = nil, in.Continue
+		}
+		w.given[tree.Ref{Path: n.path, Epoch: n.life.Epoch}] = tree.Run
+		w.mustTry(in)
+	}
 }
 
 // drawReturn lets a lost node come back before it is fenced: its agent goes on, or
 // says what it still holds.
 func (w *walk) drawReturn(rt *rapid.T) {
+	w.settleKept(func() bool { return rapid.Bool().Draw(rt, "ends") })
 	for _, node := range slices.Sorted(maps.Keys(w.lost)) {
 		if !w.lost[node] || rapid.Bool().Draw(rt, "stays away") {
 			continue
@@ -252,7 +271,7 @@ func (w *walk) drawReturn(rt *rapid.T) {
 		w.lost[node] = false
 		if rapid.Bool().Draw(rt, "restarted") {
 			in := w.drawLoss(rt).(tree.NodeLost)
-			in.Node, in.Restarted, in.Leased, in.Fenced = node, true, false, false
+			in.Node, in.Restarted, in.Leased, in.Fenced, in.Tied = node, true, false, false, nil
 			_ = w.try(in)
 		}
 	}

@@ -597,10 +597,13 @@ func (r *rig) checkLife(n *node) {
 	if l.mayHaveProcess() && l.Node == "" || l.Phase == tree.PhasePending && l.Node != "" {
 		r.Fatalf("%s is %s on node %q", n.path, l.Phase, l.Node)
 	}
+	if k := l.Kept; k != nil && (k.Epoch != l.Epoch || n.job != nil || l.Node != "" || (l.Phase == tree.PhasePaused) != (n.effectivePause() != nil)) {
+		r.Fatalf("%s is %+v, and keeps %+v", n.path, l, k)
+	}
 	if l.Phase == phaseRemoved {
 		r.Fatalf("%s was removed and is still there", n.path)
 	}
-	if runs := l.Phase == tree.PhaseRunning || l.Phase == tree.PhaseStarting && l.Released; n.nextSpec != nil && !r.tree.isInRollout(n) && (!runs || n.effectivePause() == nil) {
+	if runs := l.Phase == tree.PhaseRunning || l.Phase == tree.PhaseStarting && l.Released || l.Kept != nil; n.nextSpec != nil && !r.tree.isInRollout(n) && (!runs || n.effectivePause() == nil) {
 		r.Fatalf("%s is %s, has no place in a rollout, and keeps its former spec", n.path, l.Phase)
 	}
 	filed := slices.Concat(slices.Collect(maps.Values(r.tree.blocked))...)

@@ -277,6 +277,9 @@ func (s State) Uproot(host string, at time.Duration) State {
 func (ns *NodeState) moveToHost(host string, at time.Duration) {
 	ns.Loans, ns.Tallies, ns.Move, ns.Restart = nil, nil, nil, nil
 	l := &ns.Life
+	if l.Kept != nil {
+		*l = l.keptLife()
+	}
 	l.Last, l.Avoid, l.Only, l.Away = "", nil, "", false
 	if l.Node != "" {
 		l.Node = host

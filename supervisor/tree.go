@@ -326,6 +326,8 @@ func (t *Tree) dispatchInput(in tree.Input) error {
 		return t.onAssign(in)
 	case tree.NodeLost:
 		return t.onNodeLost(in)
+	case tree.SettleKept:
+		return t.onSettleKept(in)
 	case tree.Returned:
 		return t.onNodeReturned(in)
 	case tree.Drain:

@@ -57,7 +57,7 @@ func (s Stamp) Epoch() Epoch { return Epoch(s.Index<<epochPosBits | uint64(s.Pos
 // Input is what Tree.Step of package supervisor takes. It is one of ChildEvent, LastWord, Nowhere,
 // Assign, NodeLost, Returned, Drain, Evict, Start, Stop, Restart, Move, Edit, Scale, Nodes, Delete,
 // Secrets, JobTick, RunJob, Advance, Rollout, Reset, Depend, Follow, Pause, Resume, PauseNode,
-// ResumeNode, Retry, Undrain, CancelMove, ReleaseUpdates, ExtendDeadlines, FailUpdate and PassUpdate.
+// ResumeNode, Retry, Undrain, CancelMove, SettleKept, ReleaseUpdates, ExtendDeadlines, FailUpdate and PassUpdate.
 type Input interface{ isInput() }
 
 // EventType says what happened to a life.
@@ -174,6 +174,9 @@ type NodeLost struct {
 	// Apart: the agent may have been disconnected for long enough to restart children itself, and may
 	// still be restarting them. The restarts that were delegated to it are reserved.
 	Apart bool `json:"apart,omitempty"`
+	// Tied has the sorted paths of the workers that can run on no other node. Their lives are kept until a SettleKept,
+	// except for jobs, exclusive lives and lives that are stopping.
+	Tied []string `json:"tied,omitempty" level:"5"`
 }
 
 // Returned says that a node has carried out its current orders, so the restarts that were delegated to

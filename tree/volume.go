@@ -61,6 +61,17 @@ type CancelMove struct {
 
 func (CancelMove) isInput() {}
 
+// SettleKept says what becomes of lives that were kept when their node was lost (NodeLost.Tied). Continue and End have the
+// paths of their workers. Reason says why lives end, and may be a message.
+type SettleKept struct {
+	Node     string   `json:"node"`
+	Continue []string `json:"continue,omitempty"`
+	End      []string `json:"end,omitempty"`
+	Reason   string   `json:"reason,omitempty"`
+}
+
+func (SettleKept) isInput() {}
+
 // ReleaseUpdates says that these workers may stop for an update that adds or removes their mirror, because most of their data
 // has been copied.
 type ReleaseUpdates struct {

@@ -290,6 +290,10 @@ func (w *treeWalk) checkVolumeHome(c supervisor.Inspected, volume volumestatus.S
 		w.offerPromotions(f, volume)
 		f.addRemedies(w.restoreRemedies(volume.Volume)...)
 		w.offerOrphanedCopies(f, volume.Volume, mayReturn)
+		hasOrphan := slices.ContainsFunc(w.r.Stores.Orphans, func(o diskreport.OrphanedCopy) bool { return o.Volume == volume.Name && !o.Older })
+		if mayReturn && !c.Exclusive() && !hasOrphan && !slices.Contains(w.r.Stores.WentBack, volume.Home) {
+			f.Cause += "; " + textutil.MayStillServe(volume.HomeName)
+		}
 		f.addRemedies(replaceVolumeRemedies(volume.Name)...)
 	}).addSubject(c.Path())
 	if f.subjects > 1 { // they share the volume

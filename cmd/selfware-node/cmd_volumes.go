@@ -270,6 +270,10 @@ func importVolume(c *cli.Context, cl *client.Client) error {
 
 // sendArchive fills a volume from an archive, and prints the result.
 func sendArchive(c *cli.Context, cl *client.Client, name string, archive io.Reader, replace bool) error {
+	if replace {
+		all, _ := cl.Volumes(c.Context) // the import reports a cluster that does not answer
+		warnOfLostHomes(c, all, name)
+	}
 	waitWhileUserStops(c, cl, name)
 	counter := &progressCounter{what: "the import of " + name, waiting: progress.Begin(c.Context, "the import of "+name)}
 	defer counter.waiting.End()
@@ -279,6 +283,15 @@ func sendArchive(c *cli.Context, cl *client.Client, name string, archive io.Read
 	}
 	fmt.Fprintln(c.App.Writer, done.Message)
 	return nil
+}
+
+// warnOfLostHomes prints a warning for each of the named volumes that is plain and whose node is lost.
+func warnOfLostHomes(c *cli.Context, all []apitype.Volume, names ...string) {
+	for _, v := range all {
+		if v.Status == "unavailable" && v.Mirror == nil && slices.Contains(names, v.Name) {
+			fmt.Fprintln(c.App.ErrWriter, show.Clean("warning: "+v.Name+" is on a lost node; "+textutil.MayStillServe(v.Node)))
+		}
+	}
 }
 
 func openArchive(path string) (*os.File, error) {

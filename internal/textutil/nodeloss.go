@@ -18,3 +18,8 @@ func PastNodeLoss(reason string) string {
 	}
 	return reason
 }
+
+// MayStillServe is the warning for an operator who may replace a plain volume whose node is lost.
+func MayStillServe(node string) string {
+	return "its program may still be serving, so " + node + " must be powered off before you replace the volume"
+}

@@ -17,6 +17,7 @@ import (
 	"github.com/selfware/selfware/internal/container/router"
 	"github.com/selfware/selfware/internal/network/relayext"
 	"github.com/selfware/selfware/internal/wait"
+	"github.com/selfware/selfware/link"
 	"github.com/selfware/selfware/tree"
 )
 
@@ -51,6 +52,7 @@ type containerNetwork struct {
 	publicKey        string
 	report           netmap.Report
 	isLeaderOutdated bool
+	unreachable      []string // see relay.Report.Unreachable
 }
 
 // containerRequest is a container that is about to start.
@@ -232,15 +234,49 @@ func (c *Controller) updateViewAndPlan() {
 		return
 	}
 	own := cmp.Or(c.known.Network.Mesh, &netmap.Mesh{Block: netmap.LocalBlock})
-	peers, remote := c.known.Network.Reachable()
+	usable, ended := c.usableNetwork()
+	peers, remote := usable.Reachable()
 	view.Directory = netmap.Directory{Range: own.Range, Services: c.services, Local: c.containersWithAccess(), Remote: remote}
 	view.Version = uint64(time.Now().UnixNano()) // a relay outlives agents, so a counter would repeat
 	n.view, n.plannedBlock, n.isStale = view, own.Block, false
 	c.queueUpdate(func(s *session) { s.next.Network = view })
 	n.host.ContainerNetwork().SetPlan(&nodenet.Plan{
-		Directory: &view.Directory, Declared: c.declaredPorts(), DockerUser: own.DockerUser, Bind: c.node.Bind,
+		Directory: &view.Directory, Declared: c.declaredPorts(), DockerUser: own.DockerUser, Bind: c.node.Bind, Ended: ended,
 		Mesh: mesh.Config{Range: own.Range, Block: own.Block, Key: n.key, Port: c.node.Gate, Peers: peers},
 	})
+}
+
+// usableNetwork returns the leader's news without the containers of lost nodes, except for the kept runs that this node
+// reaches. These count as not ready, so that other instances come first. ended is nodenet.Plan.Ended. The caller holds mu.
+func (c *Controller) usableNetwork() (news netmap.News, ended []netip.Addr) {
+	news, absent := c.known.Network, cmp.Or(c.known.Absent, new(link.Absent))
+	news.Neighbors = maps.Clone(news.Neighbors)
+	for _, id := range absent.Lost {
+		all := news.Neighbors[id]
+		if all == nil || slices.Contains(c.network.unreachable, id) {
+			delete(news.Neighbors, id)
+			continue
+		}
+		usable := &netmap.Neighbor{Key: all.Key, Endpoint: all.Endpoint}
+		for _, i := range all.Instances {
+			if absent.IsKept(i.Path, id) {
+				i.Ready = false
+				usable.Instances = append(usable.Instances, i)
+			} else if news.Mesh != nil && news.Mesh.Blocks[id].Contains(i.Addr) {
+				ended = append(ended, i.Addr)
+			}
+		}
+		news.Neighbors[id] = usable
+	}
+	return news, ended
+}
+
+// noteUnreachableNodes takes the results of the active relay's pings from its report. The caller holds mu.
+func (c *Controller) noteUnreachableNodes(s *session) {
+	if n := &c.network; s == c.activeRelay() && !slices.Equal(n.unreachable, s.report.Unreachable) {
+		n.unreachable, n.isStale = s.report.Unreachable, true
+		wait.Wake(n.wake)
+	}
 }
 
 // declaredPorts returns the ports of service addresses on which the relay listens. The caller holds mu.

@@ -133,7 +133,7 @@ func (c *Controller) Learn(d *link.Down) {
 func (c *Controller) mergePorts(news link.PortsDown) {
 	c.known.Merge(news)
 	c.queueUpdate(func(s *session) { s.next.Ports.Merge(news) })
-	if news.Network.Mesh != nil || news.Network.Neighbors != nil {
+	if news.Network.Mesh != nil || news.Network.Neighbors != nil || news.Absent != nil {
 		c.network.isStale = true
 		wait.Wake(c.network.wake)
 	}

@@ -130,6 +130,7 @@ func (c *Controller) onReport(s *session, r relay.Report) {
 	}
 	s.report, s.hasReported = r, true
 	c.noteServedContainers(s)
+	c.noteUnreachableNodes(s)
 	s.retired = s.retired || r.Retired
 	for _, id := range r.Follow {
 		c.followAddress(id)

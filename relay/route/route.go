@@ -28,15 +28,19 @@ func (t Table) getOrAddWorker(path string) *worker {
 }
 
 // Next returns the index of the instance with the fewest connections. It chooses an avoided instance
-// only if all instances are avoided. random breaks ties. The route must not be empty.
+// only if all instances are avoided, and a kept run only if there is nothing else. random breaks ties.
+// The route must not be empty.
 func (t Table) Next(route []link.Backend, now time.Duration, random func(n int) int) int {
-	const avoided = 1 << 30
+	const avoided, kept = 1 << 29, 1 << 30
 	best, least, ties := 0, 0, 0
 	for i := range route {
 		w := t.getOrAddWorker(route[i].Path)
 		cost := w.load
 		if now < w.avoid {
 			cost += avoided
+		}
+		if route[i].Kept {
+			cost += kept
 		}
 		if i == 0 || cost < least {
 			best, least, ties = i, cost, 1

@@ -292,6 +292,13 @@ var Today = Catalog{
 	"shut":          "{0}, which is significant, has exited",
 	"shut.last":     "{0}, which was the last significant child, has exited",
 
+	// Runs that are kept while their node is lost.
+	"kept":             "{path} may still be running on {node} ({why}): it can run nowhere else, so it waits for its node",
+	"kept.continues":   "{path} continues its run on {node}, which is back",
+	"kept.ends":        "{path} cannot continue its run on {node} ({why}): it starts again; this does not count as a restart",
+	"kept.node-gone":   "that node is no longer in the cluster",
+	"kept.volume-gone": "its volume {0} is being replaced or was removed",
+
 	// Nodes that are lost, drained or fenced.
 	"awaits-lease":    "{path} may still be running on {node} ({why}): it waits until the lease of that node has expired",
 	"ended-with-node": "{path} stopped together with {node} ({why})",

@@ -79,7 +79,7 @@ type Mesh struct {
 	Range, Block netip.Prefix
 	// Trees repeats Report.Trees. The node has received the instances of these trees.
 	Trees []string `json:",omitempty"`
-	// Blocks has the blocks of the other nodes that are alive, by the id of the node.
+	// Blocks has the blocks of the other nodes that are alive or have kept runs, by the id of the node.
 	Blocks map[string]netip.Prefix `json:",omitempty"`
 	// DockerUser is the cluster's setting. A leader or relay of version 0.4 leaves it unknown.
 	DockerUser DockerUser `json:",omitempty"`

@@ -19,6 +19,16 @@ func (p *parts) noteLostPeers(next []netmap.Peer) {
 	}
 }
 
+// noteEndedContainers is like noteLostPeers, for single containers. The caller holds Network.work.
+func (p *parts) noteEndedContainers(ended []netip.Addr) {
+	for _, addr := range ended {
+		if !slices.Contains(p.ended, addr) {
+			p.lostBlocks = append(p.lostBlocks, netip.PrefixFrom(addr, addr.BitLen()))
+		}
+	}
+	p.ended = ended
+}
+
 // resetLostConnections resets the connections of containers with nodes that are no peers any more. The router's sets have
 // changed by now, so a client that connects again gets another instance. The caller does not hold work.
 func (n *Network) resetLostConnections() {

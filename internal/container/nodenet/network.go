@@ -52,6 +52,8 @@ type Plan struct {
 	DockerUser netmap.DockerUser
 	// Bind is the address of the node's published ports.
 	Bind netip.Addr
+	// Ended has the containers of lost nodes whose runs are not kept. Such a node may still be a peer.
+	Ended []netip.Addr
 }
 
 // Status is the state of a node's network.

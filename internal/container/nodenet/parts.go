@@ -29,6 +29,7 @@ type parts struct {
 	// wholeRange and meshConfig are what has been applied last.
 	wholeRange netip.Prefix
 	meshConfig mesh.Config
+	ended      []netip.Addr // the last Plan.Ended
 	// lostBlocks has the blocks of former peers whose connections have yet to be reset.
 	lostBlocks []netip.Prefix
 	// dockerUser and bind are what the uplink has received last. Once the router exists, only Run uses them.
@@ -189,6 +190,7 @@ func (n *Network) applyTables(plan *Plan) error {
 // applyMesh configures the mesh if the plan has changed, or if isCheck is true.
 func (n *Network) applyMesh(plan *Plan, isCheck bool) {
 	p := n.parts
+	p.noteEndedContainers(plan.Ended)
 	if p.mesh == nil || plan.Mesh.Block == netmap.LocalBlock || !isCheck && reflect.DeepEqual(plan.Mesh, p.meshConfig) {
 		return
 	}

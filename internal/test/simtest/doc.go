@@ -60,6 +60,7 @@
 //     is neither failed nor stopped runs, exactly once in the whole cluster, where
 //     the state says; nothing runs that no order names (P5).
 //   - With nothing but short pauses, losses and latency, no node is lost (P16).
+//   - In scenes with a plain volume: no fault makes a node stop the process that uses it (P35).
 //   - A restart, update, move, drain or stop of a node costs no new connection to a port. Under
 //     any fault, none ends in order without its answer (P18).
 //   - Once a client has heard a run of an exclusive child, no older run gets a new request, nobody

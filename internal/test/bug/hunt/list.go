@@ -191,6 +191,7 @@ var bugs = []bug{
 	{name: "failover-after-one-offer", promise: "P29", what: "the standby takes over when it has offered one of a child's volumes", pkg: "internal/test/simtest", test: "TestMirrorsWithOneCurrentCopy/standby", says: "P29: "},
 	{name: "rejoin-trusts-home", promise: "P29", what: "a standby that has restarted counts as behind, although the home's disk may have failed", pkg: "internal/test/simtest", test: "TestMirrorsWithOneCurrentCopy/home", says: "P29: "},
 	{name: "failover-ignores-lease", promise: "P30", what: "the standby does not take over when the home's lease has ended", pkg: "internal/test/simtest", test: "TestMirrorsWithOneCurrentCopy/home", says: "P30: "},
+	{name: "silence-ends-tied-run", promise: "P35", what: "a child with a plain volume is restarted when its lost node returns", pkg: "internal/test/simtest", test: "TestRunsWithVolumesOutlastFaults/pause", says: "P35: "},
 	bug{name: "lost-node-forgets-volumes", promise: "P23", what: "the child of a lost node starts on another node, with a new volume"}.inVolumeRun("with an empty volume"),
 
 	{name: "admission-ignores-failures", promise: "P24", what: "instances that have crashed or are not ready do not count as out of service", pkg: "simulate", test: "TestPairs", says: "P24: ", budget: time.Minute},
