@@ -11,6 +11,9 @@ cd "$(dirname "${BASH_SOURCE[0]}")/.."
 
 setup '' "$@"
 [ "${#args[@]}" = 0 ] || usage ''
+# The nodes of a new cluster get their votes a few seconds after they have joined.
+recover "$status" '[]' "$(now_ms)" '[.nodes[] | select(.voter and .status == "alive")] | length >= 3' ||
+	fail "cannot kill the leader: the cluster needs three voters that are alive, to elect another"
 name=$(leader)
 [ -n "${cids[$name]-}" ] || fail "the cluster has no leader, or the leader is not on this machine: '$name'"
 lose "$name" leader ".cluster.leader != \"$name\""

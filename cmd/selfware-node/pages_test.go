@@ -22,6 +22,7 @@ var blockChecks = map[string]func(block, *testing.T){
 	"console cluster":  (block).checkCommandsExist, // TestPagesOnCluster runs them, on three nodes
 	"console parsed":   (block).checkCommandsExist, // not run; the programs, commands and flags must exist
 	"console demo":     (block).checkCommandsExist, // TestPagesDemo runs it
+	"console compose":  (block).checkCommandsExist, // TestCompose of internal/test/e2e runs them
 	"console package":  (block).checkCommandsExist, // TestReleaseDeb of internal/test/systemdtest runs them
 	"console machines": (block).checkCommandsExist, // TestFirstSite of internal/test/machinetest runs them
 	"console repair":   (block).checkCommandsExist, // TestAccidents runs them, after the accident of their section

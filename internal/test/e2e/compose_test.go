@@ -10,12 +10,14 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
 	"time"
 
 	"github.com/selfware/selfware/api"
+	"github.com/selfware/selfware/internal/test/guide"
 	"github.com/selfware/selfware/internal/test/lab"
 	"github.com/selfware/selfware/internal/test/loopback"
 	"github.com/selfware/selfware/internal/test/need"
@@ -23,21 +25,21 @@ import (
 	"github.com/selfware/selfware/internal/test/seed"
 )
 
-// TestCompose runs what the README says about docker-compose: three nodes, a tree, and the chaos script
+// TestCompose types the README's commands for docker-compose: three nodes, a tree, and the chaos script
 // that kills the leader. Under make test-all it builds the whole Dockerfile, and goes on with the other
 // chaos scripts, a restart of all nodes, and new addresses.
 func TestCompose(t *testing.T) {
 	d := newCompose(t)
 	d.buildImage()
 
-	began := time.Now()
-	d.must(poll.Deadline, d.compose("up", "-d")...)
-	d.healthy()
-	t.Logf("three nodes are healthy after %v", time.Since(began).Round(time.Millisecond))
-	d.must(poll.Deadline, d.compose("exec", "-T", "node1", "selfware-node", "apply", "/examples/compose.yaml", "--wait")...)
+	commands := guide.Read(t, "../../README.md", "Kill the leader of three nodes").Commands("compose")
+	setUp, chaos, tearDown := commands[:len(commands)-2], commands[len(commands)-2], commands[len(commands)-1]
+	for _, c := range setUp {
+		d.typeCommand(c)
+	}
 	first := d.settled()
-
-	d.runChaosScript("kill-leader")
+	checkTable(t, "kill-leader", d.typeCommand(chaos))
+	d.healthy()
 	checkHistory(t, first, d.settled())
 	t.Run("other faults", func(t *testing.T) {
 		need.TestAll(t)
@@ -45,13 +47,33 @@ func TestCompose(t *testing.T) {
 	})
 	checkPublished(t, d)
 	checkShop(t, d)
+	d.typeCommand(tearDown)
 	t.Run("full disks", func(t *testing.T) {
 		need.TestAll(t)
 		need.Root(t) // the script enters the networks of its containers
 		own := &composed{t, d.tool, d.env, d.ports, d.image}
-		own.must(poll.Deadline, d.compose("down", "-v")...) // the script makes a cluster of its own
 		t.Logf("chaos-disk-full:\n%s", own.must(5*time.Minute, "scripts/chaos-disk-full.sh", "--no-build", "--seed", fmt.Sprint(seed.For(t))))
 	})
+}
+
+// numberOrSpace matches what differs from run to run in a chaos script's table.
+var numberOrSpace = regexp.MustCompile(`[\d\s]+`)
+
+// typeCommand runs a command of the README, checks that it prints what the README shows, and returns its output.
+func (d *composed) typeCommand(c guide.Command) string {
+	d.t.Helper()
+	line := strings.Replace(c.Line, "docker-compose", strings.Join(d.tool, " "), 1)
+	if !need.IsTestAll() {
+		line = strings.Replace(line, " --build", "", 1) // buildImage has made the image
+	}
+	out := d.must(15*time.Minute, "sh", "-c", "exec "+line)
+	d.t.Logf("$ %s\n%s", line, out)
+	for shown := range strings.SplitSeq(c.Output, "…") {
+		if !strings.Contains(numberOrSpace.ReplaceAllString(out, ""), numberOrSpace.ReplaceAllString(shown, "")) {
+			d.t.Errorf("%s did not print %q", line, shown)
+		}
+	}
+	return out
 }
 
 func (d *composed) runChaosScript(name string) {

@@ -16,8 +16,7 @@ func (d *composed) buildImage() {
 	d.t.Helper()
 	d.must(5*time.Minute, "scripts/build-base-images.sh", "--make")
 	if need.IsTestAll() {
-		d.must(15*time.Minute, d.compose("build", "node1")...)
-		return
+		return // the README's "up --build" builds it
 	}
 	dir := d.t.TempDir()
 	programs := filepath.Join(dir, "programs")
