@@ -145,7 +145,7 @@ func (s *site) startTransfers(routes []route) (waitForMore func()) {
 		goal := done.Load() + batch
 		poll.Until(s.T, "more transfers", func() bool { return ctx.Err() != nil || done.Load() >= goal })
 		if err := context.Cause(ctx); err != nil {
-			s.SkipIfStarved(err.Error())
+			s.skipIfLoadExplains(err)
 			s.T.Fatalf("P27: after %d transfers: %v", done.Load(), err)
 		}
 	}
@@ -164,8 +164,8 @@ func (r route) transferAtRandom(random *rand.Rand) (err error) {
 	} else {
 		g, err = r.transferStream(q)
 	}
-	if err == nil && (g.path != r.server.name || g.client != r.client.addr) {
-		err = fmt.Errorf("%s has answered, and sees the client at %s, not at %s", g.path, g.client, r.client.addr)
+	if g.client != "" && (g.path != r.server.name || g.client != r.client.addr) {
+		err = fmt.Errorf("%w: %s has answered, and sees the client at %s, not at %s", errWrongData, g.path, g.client, r.client.addr)
 	}
 	if err != nil {
 		return fmt.Errorf("from %s to %s, %+v: %w", r.client.name, r.address, q, err)
@@ -205,7 +205,7 @@ func (r route) transferStream(q request) (greeting, error) {
 		return r.sendRequest(request{kind: askReset}, func(conn net.Conn, in io.Reader) error {
 			conn.Write([]byte{0})
 			if _, err := io.ReadAll(in); !errors.Is(err, syscall.ECONNRESET) {
-				return fmt.Errorf("the server has reset the connection, but the client gets the error %v", err)
+				return fmt.Errorf("the server has reset the connection, but the client gets the error %w", err)
 			}
 			return nil
 		})
@@ -219,7 +219,7 @@ func (r route) transferStream(q request) (greeting, error) {
 	}
 	_, err = r.sendRequest(request{kind: askResult, seed: q.seed}, func(_ net.Conn, in io.Reader) error {
 		if result, err := io.ReadAll(in); err != nil || string(result) != "<nil>" {
-			return fmt.Errorf("the server reports %q (error: %v)", result, err)
+			return fmt.Errorf("the server reports %q (error: %w)", result, err)
 		}
 		return nil
 	})

@@ -7,6 +7,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io"
 	"net"
 	"net/http"
 	"net/netip"
@@ -142,7 +143,7 @@ func exchangeDatagram(conn net.Conn, data []byte, timeout time.Duration) (g gree
 	}
 	rest := bytes.NewBuffer(answer[:n])
 	if g, err = readGreeting(rest); err == nil && !bytes.Equal(rest.Bytes(), data) {
-		err = fmt.Errorf("the %d bytes that have come back are not the %d that were sent", rest.Len(), len(data))
+		err = fmt.Errorf("%w: the %d bytes that have come back are not the %d that were sent", errWrongData, rest.Len(), len(data))
 	}
 	return g, err
 }
@@ -179,10 +180,23 @@ func (s *site) requireOpen(when string, conns ...net.Conn) {
 	s.T.Helper()
 	for _, conn := range conns {
 		if _, err := greetAgain(conn, patience); err != nil {
-			s.SkipIfStarved(err.Error())
+			s.skipIfLoadExplains(err)
 			s.T.Fatalf("%s, the connection to %s has failed: %v", when, conn.RemoteAddr(), err)
 		}
 	}
+}
+
+// skipIfLoadExplains skips the test if a timeout or a lost connection has happened on a starved machine.
+func (s *site) skipIfLoadExplains(err error) {
+	s.T.Helper()
+	if canComeFromLoad(err) {
+		s.SkipIfStarved(err.Error())
+	}
+}
+
+func canComeFromLoad(err error) bool {
+	_, isFromNetwork := errors.AsType[net.Error](err)
+	return (isFromNetwork || errors.Is(err, io.EOF)) && !errors.Is(err, errWrongData)
 }
 
 // newTransport returns a transport for HTTP that connects from the host's network.

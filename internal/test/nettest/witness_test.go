@@ -76,12 +76,15 @@ func sendAndClose(conn net.Conn, seed uint64, size int) error {
 	return errors.Join(err, conn.(*net.TCPConn).CloseWrite())
 }
 
+// errWrongData marks wrong bytes and wrong addresses, which no load explains.
+var errWrongData = errors.New("wrong data")
+
 func receiveExactly(r io.Reader, seed uint64, size int) error {
 	got, err := io.ReadAll(r)
-	if err != nil || !bytes.Equal(got, makeBytes(seed, size)) {
-		return fmt.Errorf("the %d bytes that have arrived are not the %d that were sent (error: %v)", len(got), size, err)
+	if !bytes.HasPrefix(makeBytes(seed, size), got) || err == nil && len(got) < size {
+		return fmt.Errorf("%w: the %d bytes that have arrived are not the %d that were sent (error: %v)", errWrongData, len(got), size, err)
 	}
-	return nil
+	return err
 }
 
 // runInOrder calls send and receive in the order that a kind of transfer has for one side.
