@@ -16,7 +16,11 @@ import (
 
 // This file has the state of one request, and writes its answer.
 
-const retryAfterSeconds = 5
+const (
+	retryAfterSeconds = 5
+	// A visitor who leaves within minHeldTime may have interrupted the connection to a healthy instance.
+	minHeldTime = 250 * time.Millisecond
+)
 
 // exchange is one request and its answer. It is the http.ResponseWriter of the request, and a value in its context.
 type exchange struct {
@@ -37,6 +41,8 @@ type exchange struct {
 	notFoundOn   string   // the instance whose 404 another instance has replaced
 	status       int
 	bytes        int64
+	// foundNoInstance is set if the visitor has left while the request was held.
+	foundNoInstance bool
 
 	holder   share.Holder
 	place    place
@@ -71,6 +77,7 @@ func answerFailure(w http.ResponseWriter, r *http.Request, err error) {
 		x.run = site.Run{} // the answer is the proxy's own
 		answerOverload(w, *blame)
 	case r.Context().Err() != nil:
+		x.foundNoInstance = errors.Is(err, ErrNoInstance) && time.Since(x.began) >= minHeldTime
 		w.WriteHeader(site.StatusClientLeft)
 	case x.hasBadUpload.Load():
 		http.Error(w, "The body of the request is malformed.", http.StatusBadRequest)

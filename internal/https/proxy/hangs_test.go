@@ -138,3 +138,15 @@ func TestUnknownMethodIsNoFailure(t *testing.T) {
 		w.expectHang(false, 1)
 	})
 }
+
+func TestHeldRequestHasFailedIfItsVisitorLeaves(t *testing.T) {
+	inShop(t, func(w *world) {
+		w.hasNoInstance.Store(true)
+		w.visitFor("/", time.Millisecond)
+		w.expectHang(false, 0)
+		for range 5 {
+			w.visitFor("/", time.Second)
+		}
+		w.expectHang(true, 5)
+	})
+}

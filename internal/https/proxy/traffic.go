@@ -101,6 +101,7 @@ func (t *trafficRecorder) addAnswer(x *exchange, status int) {
 	defer t.mu.Unlock()
 	u, hasRun := t.getOrAddURL(x.route), x.run.Path != ""
 	o := site.Outcome{Status: status, IsClientsFault: x.isClientsFault(status), IsInHang: hasRun && u.hang.instance == x.run.Path}
+	o.FoundNoInstance = x.foundNoInstance
 	one := site.Figures{Counts: site.CountOne(o.HasFailed())}
 	one.Latencies.Observe(took)
 	u.total.Add(&one)

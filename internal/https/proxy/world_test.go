@@ -23,9 +23,15 @@ type world struct {
 	program *clientQueue
 	// handler, if set, replaces the program.
 	handler atomic.Pointer[http.HandlerFunc]
+	// hasNoInstance holds each request until its visitor leaves.
+	hasNoInstance atomic.Bool
 }
 
-func (w *world) Connect(_ context.Context, target Target) (Conn, error) {
+func (w *world) Connect(ctx context.Context, target Target) (Conn, error) {
+	if w.hasNoInstance.Load() {
+		<-ctx.Done()
+		return nil, ErrNoInstance
+	}
 	near, far := net.Pipe()
 	w.program.add(far)
 	return testConn{near, target.Address}, nil

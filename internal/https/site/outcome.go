@@ -24,11 +24,13 @@ type Outcome struct {
 	IsClientsFault bool
 	// IsInHang is true if the request waited for a program that does not answer the cluster's own request either.
 	IsInHang bool
+	// FoundNoInstance is true if the request was held until it ended, because no instance could take it.
+	FoundNoInstance bool
 }
 
 // HasFailed reports whether the site has failed its visitor.
 func (o Outcome) HasFailed() bool {
-	return !o.IsClientsFault && (o.Status >= 500 || o.Status == StatusClientLeft && o.IsInHang)
+	return !o.IsClientsFault && (o.Status >= 500 || o.Status == StatusClientLeft && (o.IsInHang || o.FoundNoInstance))
 }
 
 // IsEvidence reports whether the outcome says anything about the program.
