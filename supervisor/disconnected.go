@@ -222,6 +222,39 @@ func (t *Tree) setReservedRestarts(n *node, loans []loan) {
 	}
 }
 
+// expiryLevel is the first level at which reservations expire on time. Below it, they are dropped only at the child's next
+// failure. They then add up over months, until the child's node may make no restart by itself.
+const expiryLevel = 5
+
+// nextReservationExpiry returns the first time at which a reservation has expired.
+func (t *Tree) nextReservationExpiry() (at time.Duration, ok bool) {
+	if t.level < expiryLevel {
+		return 0, false
+	}
+	for n := range t.reserving { // order-free: the minimum
+		for _, l := range n.readRestartState().loans {
+			if n.parent != nil && l.Until != 0 && (!ok || l.Until < at) {
+				at, ok = l.Until+1, true
+			}
+		}
+	}
+	return at, ok
+}
+
+// expireReservations drops the reservations that have expired, so that new orders delegate these restarts again.
+func (t *Tree) expireReservations() {
+	if t.level < expiryLevel {
+		return
+	}
+	for _, n := range slices.SortedFunc(maps.Keys(t.reserving), compareStartOrder) {
+		before := n.restartBudget()
+		t.dropExpiredReservations(n)
+		if n.restartBudget() != before {
+			t.markChanged(n)
+		}
+	}
+}
+
 func (t *Tree) dropExpiredReservations(n *node) {
 	if n.readRestartState().loans != nil {
 		t.setReservedRestarts(n, slices.DeleteFunc(n.readRestartState().loans, func(l loan) bool { return l.Until != 0 && l.Until < t.at.Time }))

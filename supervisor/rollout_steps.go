@@ -100,7 +100,10 @@ func (t *Tree) nextToUpdate(w *rolloutGroup) int {
 func (t *Tree) NextAt() (at time.Duration, ok bool) {
 	at, ok = t.nextRolloutCheck()
 	if turn, due := t.nextTurnAt(); due && (!ok || turn < at) {
-		return turn, true
+		at, ok = turn, true
+	}
+	if expiry, due := t.nextReservationExpiry(); due && (!ok || expiry < at) {
+		at, ok = expiry, true
 	}
 	return at, ok
 }
@@ -131,9 +134,12 @@ func (t *Tree) nextRolloutCheck() (at time.Duration, ok bool) {
 // onRolloutAdvance does the steps of the rollout whose time has come. An Advance that comes early or twice is
 // stale.
 func (t *Tree) onRolloutAdvance() error {
-	at, ok := t.NextAt()
-	if !ok || at > t.at.Time {
+	if at, ok := t.NextAt(); !ok || at > t.at.Time {
 		return tree.ErrStale
+	}
+	t.expireReservations()
+	if at, ok := t.NextAt(); !ok || at > t.at.Time {
+		return nil
 	}
 	if n, w, cause := t.findFailedUpdate(); n != nil {
 		t.onUpdateFailed(n, w, cause, "")

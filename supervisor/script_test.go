@@ -76,7 +76,7 @@ func TestScripts(t *testing.T) {
 	if err != nil || len(files) == 0 {
 		t.Fatalf("no scripts: %v", err)
 	}
-	for _, level := range []int{0, 1, 2, 4} {
+	for _, level := range []int{0, 1, 2, 4, 5} {
 		for _, file := range files {
 			if first := firstLevelOf(file); level < first || level > max(first, 2) || level == 2 && slices.Contains(changedAtLevel2, filepath.Base(file)) {
 				continue
