@@ -28,6 +28,7 @@ const (
 	AddressOutdated   Kind = "address_outdated"
 
 	SiteFailing         Kind = "site_failing"
+	SiteFinished        Kind = "site_finished"
 	SiteLimitReached    Kind = "site_limit_reached"
 	SitesUnserved       Kind = "sites_unserved"
 	CertificateMissing  Kind = "certificate_missing"
@@ -53,6 +54,7 @@ const (
 	Restarted   Kind = "restarted"
 	CrashLoop   Kind = "crash_loop"
 	Flapping    Kind = "flapping"
+	Interrupted Kind = "interrupted"
 	BudgetLow   Kind = "budget_low"
 	BudgetSpent Kind = "budget_spent"
 	OutOfMemory Kind = "out_of_memory"

@@ -30,7 +30,9 @@ func (s *survey) checkSites() {
 	}
 	all := sitestatus.List(s.v, s.r.Tree, sitestatus.SumTraffic(reports...))
 	for i := range all {
-		s.checkAnswers(&all[i])
+		if !s.checkFinishedServer(&all[i]) {
+			s.checkAnswers(&all[i])
+		}
 		if all[i].Certificate != nil {
 			s.checkCertificate(&all[i])
 		}
@@ -49,6 +51,35 @@ func (s *survey) checkSites() {
 	}
 }
 
+// checkFinishedServer reports a URL whose child has finished, and will not start again by itself. It returns false for any
+// other URL.
+func (s *survey) checkFinishedServer(st *sitestatus.Status) bool {
+	child, found := s.v.Tree(st.Tree()).Find(st.Child())
+	if !found || !st.IsDown {
+		return false
+	}
+	var finished []string
+	var since time.Duration
+	for c := range child.All() {
+		switch {
+		case !c.Worker():
+		case c.Phase() == tree.PhaseFinished:
+			finished, since = append(finished, c.Path()), max(since, c.Since())
+		case c.Wanted(): // another finding says why it does not serve
+			return false
+		}
+	}
+	if len(finished) == 0 {
+		return false
+	}
+	s.addFinding(SiteFinished, st.Child(), Act, since, func(f *finding) {
+		f.Path, f.Headline, f.siteDown = st.Child(), st.Child()+" has finished", st.Key()
+		f.Cause = "it is not restarted after a normal exit; to change that, set `restart_type: permanent`, or `restart: always` in a Compose file"
+		f.addRemedies(actionRemedy("Start it again", "start", finished[0]), seeLogsRemedy(finished[0]))
+	})
+	return true
+}
+
 // checkAnswers reports a URL that hangs, or mostly answers with errors. All URLs of a tree share one finding.
 func (s *survey) checkAnswers(st *sitestatus.Status) {
 	if !st.Traffic.IsFailing() {
@@ -60,7 +91,7 @@ func (s *survey) checkAnswers(st *sitestatus.Status) {
 	recent := st.Traffic.Recent
 	f := s.addFinding(SiteFailing, st.Tree(), Act, 0, func(f *finding) {
 		f.Path = st.Child()
-		f.Cause = formatNumber(int(recent.Errors)) + " of its " + formatNumber(int(recent.Requests)) + " answers in the last minute had a 5xx status"
+		f.Cause = formatNumber(int(recent.Errors)) + " of its " + formatNumber(int(recent.Requests)) + " requests in the last minute have failed"
 		if hanging := st.Traffic.Hanging; hanging != "" {
 			f.Cause = hanging + " keeps visitors waiting, and does not answer the cluster's own request either"
 		}

@@ -166,6 +166,9 @@ func (w *treeWalk) checkRunningWorker(c supervisor.Inspected, in supervisorScope
 	if f == nil {
 		f = w.checkCrashes(c, in)
 	}
+	if f == nil {
+		f = w.checkInterruptions(c, in)
+	}
 	if f != nil {
 		f.Affects = append(f.Affects, c.Path())
 	}

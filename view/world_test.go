@@ -157,6 +157,9 @@ func (w *world) command(v fsm.View, verb, rest string) fsm.Command {
 			ev.Reason, ev.Code, ev.Ordered = tree.ExitNormal, 0, verb == "stopped"
 		}
 		return fsm.Command{Type: fsm.TypeEvents, Events: []tree.ChildEvent{ev}}
+	case "fenced":
+		_, o, _ := v.Order(name)
+		return fsm.Command{Type: fsm.TypeEvents, Events: []tree.ChildEvent{{Path: name, Epoch: o.Epoch, Type: tree.EventFenced}}}
 	case "start-error":
 		_, o, _ := v.Order(name)
 		ev := tree.ChildEvent{Path: name, Epoch: o.Epoch, Type: tree.EventCrashed, Detail: `cannot start "./x": ` + more}

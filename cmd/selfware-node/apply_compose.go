@@ -100,6 +100,7 @@ func applyCompose(c *cli.Context, cl *client.Client, in *composeInput, request a
 	}
 	request.names, request.files = []string{d.Tree.Name}, d.files
 	request.beforeSubmit = d.updateSecrets
+	request.afterSubmit = d.startFinishedServers
 	request.rewriteAnswer = composedeploy.RewriteAdvice
 	request.adjustWait = d.adjustWait
 	if err := request.submitAndWait(c, cl); err != nil {
@@ -169,6 +170,25 @@ func (d *composeDeploy) setSecrets(names []string) error {
 		if !slices.Contains(d.missingSecrets, name) {
 			d.changedSecrets = append(d.changedSecrets, name)
 		}
+	}
+	return nil
+}
+
+// startFinishedServers starts the servers that have exited with code 0, as "docker compose up" does.
+func (d *composeDeploy) startFinishedServers() error {
+	if len(d.Running.Children) == 0 {
+		return nil
+	}
+	status, err := d.cl.Tree(d.c.Context, d.Tree.Name)
+	if err != nil {
+		d.printNote("cannot tell whether a server has finished: " + explainError(d.c, err).Error())
+		return nil
+	}
+	for _, path := range d.ListFinishedServers(status.Children) {
+		if _, err := d.cl.Verb(d.c.Context, "start", path, ""); err != nil {
+			return fmt.Errorf("%s is applied, but cannot start %s, which has finished: %w", d.Tree.Name, path, err)
+		}
+		fmt.Fprintf(d.c.App.Writer, "Starting %s again, because it had finished.\n", path)
 	}
 	return nil
 }

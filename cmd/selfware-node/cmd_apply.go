@@ -141,6 +141,8 @@ type applyRequest struct {
 	stableFor time.Duration
 	// beforeSubmit, if set, is called after the upload, before each attempt to apply the trees.
 	beforeSubmit func() error
+	// afterSubmit, if set, is called when the trees are applied.
+	afterSubmit func() error
 	// rewriteAnswer, if set, changes the answer of the cluster before it is printed.
 	rewriteAnswer func(string) string
 	// adjustWait, if set, may change what --wait waits for. plans is the result of previewApply.
@@ -183,6 +185,11 @@ func (r applyRequest) submitAndWait(c *cli.Context, cl *client.Client) error {
 	warnAboutOutsideTraffic(c.Context, c.App.ErrWriter, cl, applied)
 	if message != "" && len(names) == 1 && done.Revision == 0 {
 		fmt.Fprintln(c.App.ErrWriter, "warning: the message was not stored, because the leader runs an older version")
+	}
+	if r.afterSubmit != nil {
+		if err := r.afterSubmit(); err != nil {
+			return err
+		}
 	}
 	if !c.Bool("wait") {
 		return nil

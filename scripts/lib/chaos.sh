@@ -227,11 +227,12 @@ named() {
 named_node() { named "$1" '.node == $x and (.kind | IN("node_lost", "no_margin", "exclusive_waits"))'; }
 
 # cured waits until the list is empty, and sets waiting. A crash stays in it for up to a window, which
-# is a minute by default. It ignores this machine's load and the speed of its disk, which no script changes.
+# is a minute by default. It ignores this machine's load and the speed of its disk, which no script changes,
+# and the warning about repeated losses of nodes, which stays for an hour.
 cured() {
 	local deadline=$((SECONDS + bound + 60))
 	while :; do
-		waiting=$(list 'map(select((.kind | IN("disk_slow", "node_saturated") | not) and (.id | IN($old[]) | not)).headline) | join("; ")' --argjson old "$standing") || waiting='nothing answered'
+		waiting=$(list 'map(select((.kind | IN("disk_slow", "node_saturated", "interrupted") | not) and (.id | IN($old[]) | not)).headline) | join("; ")' --argjson old "$standing") || waiting='nothing answered'
 		[ -n "$waiting" ] || return 0
 		[ "$SECONDS" -lt "$deadline" ] || return 1
 		sleep 2

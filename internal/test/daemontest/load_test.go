@@ -168,7 +168,7 @@ func (a *app) describeTrouble() string {
 	if err == nil && strings.Contains(out, "All right") {
 		return ""
 	}
-	if kinds, _ := a.listProblems(); len(kinds) > 0 && len(withoutBusyMachine(kinds)) == 0 {
+	if kinds, _ := a.listProblems(); len(kinds) > 0 && len(withoutExpectedKinds(kinds)) == 0 {
 		return ""
 	}
 	return "it says:\n" + out
@@ -205,12 +205,13 @@ func (a *app) waitUntilServing() {
 func (a *app) problems() (kinds []string, out string) {
 	a.T.Helper()
 	kinds, out = a.listProblems()
-	return withoutBusyMachine(kinds), out
+	return withoutExpectedKinds(kinds), out
 }
 
-// withoutBusyMachine removes the kinds of problem that other programs on the test machine can cause.
-func withoutBusyMachine(kinds []string) []string {
-	return slices.DeleteFunc(kinds, func(kind string) bool { return kind == "node_saturated" || kind == "disk_slow" })
+// withoutExpectedKinds removes the kinds of problem that other programs on the test machine can cause, and the warning that
+// follows from repeated power cuts.
+func withoutExpectedKinds(kinds []string) []string {
+	return slices.DeleteFunc(kinds, func(kind string) bool { return kind == "node_saturated" || kind == "disk_slow" || kind == "interrupted" })
 }
 
 // listProblems returns the kinds of the warnings and critical problems that status lists, and its output.

@@ -166,3 +166,17 @@ func (p *Project) IsMigration(id string) bool {
 		return slices.Contains(c.StartsAfter, tree.StartCondition{ID: id, Until: tree.UntilFinished})
 	})
 }
+
+// ListFinishedServers returns the paths of the workers that have a URL and have finished. It leaves out those that an update
+// is going to start.
+func (p *Project) ListFinishedServers(children []apitype.ChildStatus) (paths []string) {
+	for _, ch := range children {
+		isServer := slices.ContainsFunc(p.Tree.Children, func(c tree.ChildSpec) bool {
+			return len(c.Sites) > 0 && !p.IsMigration(c.ID) && strings.HasPrefix(ch.Path+"/", p.Tree.Name+"/"+c.ID+"/")
+		})
+		if isServer && !ch.Supervisor && ch.Status == "finished" && ch.Turn == "" {
+			paths = append(paths, ch.Path)
+		}
+	}
+	return paths
+}

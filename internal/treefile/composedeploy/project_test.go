@@ -72,3 +72,15 @@ func TestBuildGetsTheNodesPlatformAndTheProjectsVariables(t *testing.T) {
 		}
 	}
 }
+
+func TestOnlyFinishedServersStartAgain(t *testing.T) {
+	p := Project{Tree: tree.Spec{Name: "shop", Children: []tree.ChildSpec{{ID: "web", Sites: make([]tree.Site, 1)}, {ID: "webpack"}}}}
+	got := p.ListFinishedServers([]apitype.ChildStatus{
+		{Path: "shop/web", Status: "finished", Supervisor: true}, {Path: "shop/web/1", Status: "finished"},
+		{Path: "shop/web/2", Status: "stopped"}, {Path: "shop/web/3", Status: "running"},
+		{Path: "shop/web/4", Status: "finished", Turn: "waits"}, {Path: "shop/webpack", Status: "finished"},
+	})
+	if strings.Join(got, " ") != "shop/web/1" {
+		t.Errorf("these start again: %v", got)
+	}
+}

@@ -1,0 +1,69 @@
+package view
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/selfware/selfware/internal/textutil"
+	"github.com/selfware/selfware/supervisor"
+	"github.com/selfware/selfware/tree"
+)
+
+// This file finds children whose runs the cluster has ended again and again, because a node or its lease was lost. No
+// restart limit counts these runs, so no other problem shows them.
+
+// checkInterruptions reports a running worker that has lost two runs on one node, or three on any nodes, within a day.
+// Workers that lost their runs on the same nodes share one finding. It returns nil if there is nothing to report.
+func (w *treeWalk) checkInterruptions(c supervisor.Inspected, in supervisorScope) *finding {
+	if w.now-c.Since() >= recentWindow || !strings.HasPrefix(string(c.StartReason()), string(tree.CauseNodeLost)) {
+		return nil
+	}
+	var series crashSeries
+	var nodes []string
+	losses := w.listLostRuns(c, in)
+	for i := range losses {
+		series.addCrash(&losses[i])
+		nodes = append(nodes, w.names.Of(losses[i].Node))
+	}
+	nodes = slices.Compact(slices.Sorted(slices.Values(nodes)))
+	if series.n <= min(len(nodes), 2) {
+		return nil
+	}
+	return w.addFinding(Interrupted, w.name+"@"+strings.Join(nodes, ","), Watch, series.first, func(f *finding) {
+		newest := losses[0].InWords()
+		why := " restarted repeatedly, because the cluster lost contact with " + textutil.AndList(nodes)
+		f.Path, f.Node, f.singular, f.plural = w.name, newest.Node, "was"+why, "were"+why
+		f.Cause = series.String() + "; last: " + newest.Sentence
+		f.addRemedies(seeWhyRemedy(c.Path()), commandRemedy("Check the load, the disk and the network on "+w.names.Of(newest.Node), "doctor"))
+		if n, err := w.v.Node(newest.Node); err == nil && n.Profile != "cloud" {
+			f.addRemedies(Remedy{
+				Text:    "With the profile cloud, exclusive and mirrored children outlast short pauses. Stop all nodes, and start each with it",
+				Command: "selfware-node run --profile cloud",
+			})
+		}
+		f.addRemedies(resetRemedy(w.name))
+	}).addSubject(c.Path())
+}
+
+// listLostRuns returns the decisions with which a lost node or lease has ended a run that was up, newest first.
+func (w *treeWalk) listLostRuns(c supervisor.Inspected, in supervisorScope) (losses []tree.Decision) {
+	from := max(in.reset, w.lastDecision(c, tree.VerdictReset).Time, w.now-forgottenAfter)
+	wasUp := false
+	for _, d := range w.decisionHistory(c) {
+		switch d.Verdict {
+		case tree.VerdictUp:
+			wasUp = true
+		case tree.VerdictRestart, tree.VerdictMove:
+			if d.FirstTime() <= from { // the decision also stands for losses before from
+				d.Count, d.First = 0, 0
+			}
+			isOwnLoss := d.Cause.Kind == tree.CauseNodeLost && d.Cause.Path == d.Node
+			if wasUp && isOwnLoss && d.Time > from {
+				losses = append(losses, d)
+			}
+			wasUp = false
+		}
+	}
+	slices.Reverse(losses)
+	return losses
+}
