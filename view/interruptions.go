@@ -4,6 +4,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/selfware/selfware/gossip"
 	"github.com/selfware/selfware/internal/textutil"
 	"github.com/selfware/selfware/supervisor"
 	"github.com/selfware/selfware/tree"
@@ -35,10 +36,10 @@ func (w *treeWalk) checkInterruptions(c supervisor.Inspected, in supervisorScope
 		f.Path, f.Node, f.singular, f.plural = w.name, newest.Node, "was"+why, "were"+why
 		f.Cause = series.String() + "; last: " + newest.Sentence
 		f.addRemedies(seeWhyRemedy(c.Path()), commandRemedy("Check the load, the disk and the network on "+w.names.Of(newest.Node), "doctor"))
-		if n, err := w.v.Node(newest.Node); err == nil && n.Profile != "cloud" {
+		if n, err := w.v.Node(newest.Node); err == nil && n.Profile != string(gossip.Cloud) {
 			f.addRemedies(Remedy{
-				Text:    "With the profile cloud, exclusive and mirrored children outlast short pauses. Stop all nodes, and start each with it",
-				Command: "selfware-node run --profile cloud",
+				Text:    "To let exclusive and mirrored children outlast pauses, stop all nodes and set the profile cloud on each",
+				Command: "sudoedit /var/lib/selfware/node.json",
 			})
 		}
 		f.addRemedies(resetRemedy(w.name))
