@@ -64,7 +64,7 @@ func describeUnsettled(s api.Status, n *Node) string {
 	}
 	// The status may also list a former node of the same name.
 	isReady := func(listed api.NodeStatus) bool {
-		return listed.Name == n.Name && listed.Status == "alive" && listed.Behind == 0
+		return listed.Name == n.Name && (listed.Status == "alive" || listed.Status == "paused") && listed.Behind == 0
 	}
 	if !slices.ContainsFunc(s.Nodes, isReady) {
 		return fmt.Sprintf("%s is not alive, or is behind: %+v", n.Name, s.Nodes)

@@ -52,7 +52,11 @@ func TestExactBytesAndRealAddresses(t *testing.T) {
 			s.waitForGreeting(r.client, r.address, r.server)
 			open = append(open, s.openConnection(r.client, "tcp", r.address))
 		}
-		s.operate("pause", "shop") // a busy machine may take an agent's absence for the loss of its node
+		// On a busy machine, a new agent may stay silent for so long that its node would be lost. A pause of the tree
+		// does not prevent that, and the runs would still end.
+		for _, n := range s.Nodes {
+			s.operate("pause-node", n.Name)
+		}
 		before, next := s.DescribeProcesses(), filepath.Join(t.TempDir(), "next")
 		check(t, lab.CopyProgram(s.program, next))
 		waitForTransfers := s.startTransfers(routes)
