@@ -1,4 +1,4 @@
-# What there is to do here. "make" alone builds.
+# "make" alone builds the binary, and "make help" lists the targets.
 
 GO ?= go
 
@@ -10,6 +10,7 @@ GOVULNCHECK = golang.org/x/vuln/cmd/govulncheck@v1.11.0
 # The commits of the releases, oldest first.
 RELEASES = $(shell sed -n 's/^[[:space:]]*Version[0-9]* *= "\(.*\)"$$/\1/p' internal/test/compat/frozen/releases.go)
 
+GO_TEST = GO=$(GO) '$(CURDIR)/scripts/go-test.sh'
 DOWNLOAD = GO=$(GO) scripts/download.sh
 # Runs go for a tool that DOWNLOAD has fetched. Otherwise go would ask the proxy about the tool on every run.
 GO_OFFLINE = GOPROXY="file://$$($(GO) env GOMODCACHE)/cache/download" $(GO)
@@ -62,7 +63,7 @@ SEEDS ?=
 ROW ?=
 
 # Nodes of each released version and of this one in one cluster. -v says which ran where.
-COMPAT = $(GO) test -v -timeout 90m -count=1 ./internal/test/compat
+COMPAT = $(GO_TEST) -v -timeout 90m -count=1 ./internal/test/compat
 
 # How long each parser of ours gets random input. A failure stays in its testdata, as a test.
 FUZZTIME ?= 60s
@@ -81,16 +82,32 @@ demo: build bin/shopd
 bin/shopd: FORCE
 	CGO_ENABLED=0 $(GO) build -trimpath -buildvcs=false -ldflags '-s -w' -o $@ ./examples/shopd
 
-# The tests for every change. They need only Go, and list what they skip. As root on Debian they also
-# use Docker and Erlang, and install them. ONLY chooses groups by a part of their names.
+# The everyday tests. They need only Go, and list what they skip. As root on Debian they install a few small programs.
+# ONLY chooses groups by a part of their names.
 test:
 	@scripts/test-deps.sh test
 	@GO=$(GO) scripts/test.sh $(if $(ONLY),'$(ONLY)')
 
-# Fills Go's module cache with everything that "make test" needs. It is the first step of "make test".
-.PHONY: download
-download:
-	@$(DOWNLOAD) . $(GOTESTSUM) $(STATICCHECK) $(lastword $(RELEASES))
+# What CI runs after "make test". As root on Debian it installs Docker, Erlang and other programs.
+.PHONY: test-ci test-fresh download download-test help
+test-ci:
+	@scripts/test-deps.sh test-ci
+	@GO=$(GO) scripts/test-ci.sh $(if $(ONLY),'$(ONLY)')
+
+# "make demo" and "make test" in a minimal Debian; as root.
+test-fresh: download-test
+	@scripts/test-deps.sh test-fresh
+	@GO=$(GO) scripts/test-fresh.sh
+
+download-test:
+	@$(DOWNLOAD) . $(GOTESTSUM)
+
+# Fills Go's module cache with everything that "make test" and "make test-ci" need.
+download: download-test
+	@$(DOWNLOAD) $(STATICCHECK) $(lastword $(RELEASES))
+
+help:
+	@scripts/help.sh
 
 bin/tools/gotestsum: FORCE
 	@$(DOWNLOAD) $(GOTESTSUM)
@@ -110,27 +127,28 @@ test-short: lint
 	$(GO) test -short -timeout 5m $(OTHERS)
 
 # Machines with systemd, as containers; as root. ONLY is a pattern for names of tests.
-test-systemd: test-deps
-	SELFWARE_SYSTEMD=1 $(GO) test -trimpath -count=1 -parallel 3 -timeout 20m ./internal/test/systemdtest -skip '^TestRelease[A-Z]' $(if $(ONLY),-v -run '$(ONLY)')
+test-systemd:
+	@scripts/test-deps.sh test-systemd
+	SELFWARE_SYSTEMD=1 $(GO_TEST) -trimpath -count=1 -parallel 3 -timeout 20m ./internal/test/systemdtest -skip '^TestRelease[A-Z]' $(if $(ONLY),-v -run '$(ONLY)')
 
 # Nodes in user-mode-linux, whose kernel enforces limits; as any user. ONLY is a pattern for names of tests.
 test-cgroup:
-	@command -v linux.uml >/dev/null || scripts/test-deps.sh
-	CGO_ENABLED=0 SELFWARE_UML=1 $(GO) test -trimpath -vet=off -count=1 -timeout 20m ./internal/test/cgrouptest $(if $(ONLY),-v -run '$(ONLY)')
+	@scripts/test-deps.sh test-cgroup
+	CGO_ENABLED=0 SELFWARE_UML=1 $(GO_TEST) -trimpath -vet=off -count=1 -timeout 20m ./internal/test/cgrouptest $(if $(ONLY),-v -run '$(ONLY)')
 
 # Faults of mirrored volumes, on real nodes in two guests; as root. ONLY as above. FAULTS is the number of random faults.
 # KERNEL is the unpacked package of the guests' kernel.
 KERNEL ?= bin/kernel
 MIRROR_LAB = CGO_ENABLED=0 SELFWARE_FAULTS=$(or $(FAULTS),26) SELFWARE_MIRROR_KERNEL=$(abspath $(KERNEL)) \
-	$(GO) test -trimpath -vet=off -count=1 -timeout 3h ./internal/test/mirrortest
+	$(GO_TEST) -trimpath -vet=off -count=1 -timeout 3h ./internal/test/mirrortest
 .PHONY: test-mirror bench-mirror
 test-mirror: $(KERNEL)
-	@scripts/test-deps.sh mirror
+	@scripts/test-deps.sh test-mirror
 	$(if $(findstring WordPress,$(or $(ONLY),WordPress)),scripts/wordpress-roots.sh)
 	$(MIRROR_LAB) $(if $(ONLY),-v -run '$(ONLY)')
 
 bench-mirror: $(KERNEL)
-	@scripts/test-deps.sh mirror
+	@scripts/test-deps.sh test-mirror
 	$(MIRROR_LAB) -run '^$$' -bench Pauses -benchtime 3x
 	$(MIRROR_LAB) -run '^$$' -bench Commits -benchtime 20x
 	$(MIRROR_LAB) -run '^$$' -bench 'EmptyTebibyte|CatchUp|Snapshot' -benchtime 1x
@@ -144,49 +162,49 @@ bin/kernel:
 # The deb, images and a whole site on Debian 12 and 13 under qemu; as root. ONLY as above.
 .PHONY: test-machines
 test-machines:
-	@scripts/test-deps.sh machines
-	CGO_ENABLED=0 SELFWARE_QEMU=1 $(GO) test -trimpath -vet=off -count=1 -parallel 2 -timeout 120m ./internal/test/machinetest $(if $(ONLY),-v -run '$(ONLY)')
+	@scripts/test-deps.sh test-machines
+	CGO_ENABLED=0 SELFWARE_QEMU=1 $(GO_TEST) -trimpath -vet=off -count=1 -parallel 2 -timeout 120m ./internal/test/machinetest $(if $(ONLY),-v -run '$(ONLY)')
 
 # Rules, board and notify, with Debian's Prometheus and Alertmanager. ONLY as above.
 .PHONY: test-monitoring
 test-monitoring:
-	@scripts/test-deps.sh monitoring
-	CGO_ENABLED=0 SELFWARE_MONITORING=1 $(GO) test -trimpath -vet=off -count=1 -parallel 3 ./internal/test/monitortest $(if $(ONLY),-v -run '$(ONLY)')
+	@scripts/test-deps.sh test-monitoring
+	CGO_ENABLED=0 SELFWARE_MONITORING=1 $(GO_TEST) -trimpath -vet=off -count=1 -parallel 3 ./internal/test/monitortest $(if $(ONLY),-v -run '$(ONLY)')
 
 # Debian's daemons, run from what import makes of their units; as root. ONLY as above.
 test-daemons:
-	@scripts/test-deps.sh daemons
-	SELFWARE_DAEMONS=1 $(GO) test -trimpath -count=1 -timeout 20m ./internal/test/daemontest -skip '^Test(Ports|App|Bench|Backups)' $(if $(ONLY),-v -run '$(ONLY)')
+	@scripts/test-deps.sh test-daemons
+	SELFWARE_DAEMONS=1 $(GO_TEST) -trimpath -count=1 -timeout 20m ./internal/test/daemontest -skip '^Test(Ports|App|Bench|Backups)' $(if $(ONLY),-v -run '$(ONLY)')
 
 # The examples with proxies and databases on three nodes, and 100 moves each of Redis and PostgreSQL; as root. ONLY as above.
 test-ports:
-	@scripts/test-deps.sh ports
-	SELFWARE_DAEMONS=1 $(GO) test -trimpath -count=1 -timeout 30m -v ./internal/test/daemontest -run '^TestPorts.*$(ONLY)'
+	@scripts/test-deps.sh test-ports
+	SELFWARE_DAEMONS=1 $(GO_TEST) -trimpath -count=1 -timeout 30m -v ./internal/test/daemontest -run '^TestPorts.*$(ONLY)'
 
 # 30 backups each of PostgreSQL, MariaDB and SQLite on three nodes, under writes and kills; as root. ONLY is postgres,
 # mariadb or sqlite.
 .PHONY: test-backups
 test-backups:
-	@scripts/test-deps.sh backups
-	CGO_ENABLED=0 SELFWARE_DAEMONS=1 $(GO) test -trimpath -vet=off -count=1 -timeout 60m -v ./internal/test/daemontest -run '^TestBackups/$(ONLY)'
+	@scripts/test-deps.sh test-backups
+	CGO_ENABLED=0 SELFWARE_DAEMONS=1 $(GO_TEST) -trimpath -vet=off -count=1 -timeout 60m -v ./internal/test/daemontest -run '^TestBackups/$(ONLY)'
 
 # The network of containers, on three nodes that have a network namespace each; as root. ONLY as above.
 .PHONY: test-network
 test-network:
-	@scripts/test-deps.sh network
-	CGO_ENABLED=0 SELFWARE_NETWORK=1 $(GO) test -trimpath -vet=off -count=1 -parallel 3 -timeout 30m ./internal/test/nettest $(if $(ONLY),-v -run '$(ONLY)')
+	@scripts/test-deps.sh test-network
+	CGO_ENABLED=0 SELFWARE_NETWORK=1 $(GO_TEST) -trimpath -vet=off -count=1 -parallel 3 -timeout 30m ./internal/test/nettest $(if $(ONLY),-v -run '$(ONLY)')
 
 # Logins through Debian's sshd, on three nodes that have their own namespaces; as root. ONLY as above.
 .PHONY: test-ssh
 test-ssh:
-	@scripts/test-deps.sh ssh
-	CGO_ENABLED=0 SELFWARE_SSH=1 $(GO) test -trimpath -vet=off -count=1 -timeout 20m ./internal/test/sshtest $(if $(ONLY),-v -run 'TestThroughSSH/$(ONLY)')
+	@scripts/test-deps.sh test-ssh
+	CGO_ENABLED=0 SELFWARE_SSH=1 $(GO_TEST) -trimpath -vet=off -count=1 -timeout 20m ./internal/test/sshtest $(if $(ONLY),-v -run 'TestThroughSSH/$(ONLY)')
 
 # URLs and their certificates on real nodes, with pebble as the CA and chromium as a client; as root. ONLY is a pattern for names of tests.
 .PHONY: test-https
 test-https:
-	@scripts/test-deps.sh https
-	CGO_ENABLED=0 SELFWARE_HTTPS=1 $(GO) test -trimpath -vet=off -count=1 -parallel 3 -timeout 30m ./internal/test/httpstest $(if $(ONLY),-v -run '$(ONLY)')
+	@scripts/test-deps.sh test-https
+	CGO_ENABLED=0 SELFWARE_HTTPS=1 $(GO_TEST) -trimpath -vet=off -count=1 -parallel 3 -timeout 30m ./internal/test/httpstest $(if $(ONLY),-v -run '$(ONLY)')
 
 # examples/orders, three Compose projects and WordPress, each on three nodes under client load; as root. ONLY is a pattern for
 # names of steps of examples/orders, or compose, deploys, apply or wordpress, each with an optional /PATTERN. The logs stay in bin/test-app.
@@ -194,18 +212,19 @@ APP_TEST = $(if $(filter compose%,$(value ONLY)),FromCompose)$(if $(filter wordp
 APP_STEPS = $(APP_TEST)$$/($(if $(APP_TEST),$(word 2,$(subst /, ,$(value ONLY))),$(value ONLY)))
 .PHONY: test-app
 test-app:
-	@scripts/test-deps.sh app
+	@scripts/test-deps.sh test-app
 	$(if $(filter wordpress%,$(or $(value ONLY),wordpress)),scripts/wordpress-roots.sh)
-	CGO_ENABLED=0 SELFWARE_DAEMONS=1 $(GO) test -trimpath -vet=off -count=1 -timeout 45m -v ./internal/test/daemontest -run '^TestApp$(if $(value ONLY),$(APP_STEPS))'
+	CGO_ENABLED=0 SELFWARE_DAEMONS=1 $(GO_TEST) -trimpath -vet=off -count=1 -timeout 45m -v ./internal/test/daemontest -run '^TestApp$(if $(value ONLY),$(APP_STEPS))'
 
 # The dashboard in Chromium. ONLY as above; UPDATE=1 takes the pictures of docs/images anew.
 test-browser:
-	@scripts/test-deps.sh browser
-	cd internal/test/browsertest && CGO_ENABLED=0 $(GO) test -trimpath -count=1 -timeout 20m . $(if $(ONLY),-v -run '$(ONLY)') $(if $(UPDATE),-update)
+	@scripts/test-deps.sh test-browser
+	cd internal/test/browsertest && CGO_ENABLED=0 $(GO_TEST) -trimpath -count=1 -timeout 20m . $(if $(ONLY),-v -run '$(ONLY)') $(if $(UPDATE),-update)
 
 # A simulation of 100 nodes with 10,000 children, and five real nodes with 2,000 under faults; as root.
-test-scale: test-deps build $(JEPSEN) bin/smallwitness
-	SELFWARE_LARGE=$(if $(filter 0,$(SEED)),1,$(SEED)) GOMEMLIMIT=4GiB $(GO) test -trimpath -count=1 -timeout 30m -v ./internal/test/simtest -run '^TestLarge$$'
+test-scale: build $(JEPSEN) bin/smallwitness
+	@scripts/test-deps.sh test-scale
+	SELFWARE_LARGE=$(if $(filter 0,$(SEED)),1,$(SEED)) GOMEMLIMIT=4GiB $(GO_TEST) -trimpath -count=1 -timeout 30m -v ./internal/test/simtest -run '^TestLarge$$'
 	$(JEPSEN) run --workload large --nemesis $(NEMESIS) --profile $(PROFILE) --time 120s --seed $(SEED) --binary $(BIN) --witness bin/smallwitness --dir /tmp/jepsen-lite/large
 
 # Three real nodes whose children use up the processors and the disk; as root. Each of LOADS comes REPEAT times.
@@ -225,14 +244,16 @@ FOR_MACOS = CGO_ENABLED=0 GOOS=darwin $(GO)
 
 # Lint without govulncheck, which has no cache and finds nothing real without VULNDB. The client for macOS is
 # vetted file by file, because its tests need Linux.
-.PHONY: lint-source
-lint-source:
-	@unformatted=$$(gofmt -l .); if [ -n "$$unformatted" ]; then printf 'not formatted by gofmt:\n%s\n' "$$unformatted"; exit 1; fi
+.PHONY: lint-source lint-format
+lint-source: lint-format
 	$(GO) vet ./...
 	$(FOR_MACOS) vet $$($(FOR_MACOS) list -f '{{range .GoFiles}}{{$$.Dir}}/{{.}} {{end}}' ./cmd/selfware-node)
 	@$(DOWNLOAD) $(STATICCHECK)
 	$(GO_OFFLINE) run $(STATICCHECK) ./...
 	$(GO) test -count=1 -skip Vulnerabilities ./internal/test/lint
+
+lint-format:
+	@unformatted=$$("$$($(GO) env GOROOT)/bin/gofmt" -l .) && [ -z "$$unformatted" ] || { printf 'not formatted by gofmt:\n%s\n' "$$unformatted"; exit 1; }
 
 # The library beside suture, and functions beside processes, each pair in the same run;
 # docs/internals/benchmarks.md reads the figures.
@@ -251,12 +272,13 @@ ifneq ($(ROW),compose)
 endif
 ifneq ($(filter all compose,$(or $(ROW),all)),)
 	@if [ "$$(id -u)" != 0 ]; then echo 'The rows for Compose need root.'; else SELFWARE_TEST_BIN=$(abspath $(BIN)) CGO_ENABLED=0 SELFWARE_DAEMONS=1 \
-		$(GO) test -trimpath -vet=off -count=1 -timeout 20m -v ./internal/test/daemontest -run '^TestBenchCompose$$'; fi
+		$(GO_TEST) -trimpath -vet=off -count=1 -timeout 20m -v ./internal/test/daemontest -run '^TestBenchCompose$$'; fi
 endif
 
 # Everything under the race detector.
 race:
-	CGO_ENABLED=1 GORACE=atexit_sleep_ms=0 $(GO) test -short -race -cpu 1 -timeout 60m $(OTHERS)
+	@scripts/test-deps.sh race
+	CGO_ENABLED=1 GORACE=atexit_sleep_ms=0 $(GO_TEST) -short -race -cpu 1 -timeout 60m $(OTHERS)
 
 $(JEPSEN): FORCE
 	CGO_ENABLED=0 $(GO) build -trimpath -o $@ ./jepsen-lite
@@ -275,7 +297,8 @@ bugs:
 	$(BUGS) $(if $(filter 0,$(N)),-seeds 6 -markdown docs/internals/checks.md,-n $(N))
 
 # The same for the tests on machines with systemd; as root. ONLY names some.
-bugs-systemd: test-deps
+bugs-systemd:
+	@scripts/test-deps.sh bugs-systemd
 	$(GO) run ./internal/test/bug/hunt -machines $(ONLY)
 
 # The last line has the share that is caught. Survivors are in internal/test/mutation/survivors.txt, with why.
@@ -283,13 +306,15 @@ mutation:
 	$(MUTATION) -n $(N) -seed $(SEED) $(if $(ONLY),-only $(ONLY))
 
 # Upgrades from each release in all orders, downgrades, and versions to come. The tests with containers need root.
-# `make test` has one upgrade from the newest release. ONLY is a pattern for names of tests.
+# `make test-ci` has one upgrade from the newest release. ONLY is a pattern for names of tests.
 compat:
+	@scripts/test-deps.sh compat
 	@$(DOWNLOAD) . $(RELEASES)
 	SELFWARE_COMPAT=1 $(COMPAT) $(if $(ONLY),-run '$(value ONLY)')
 
 # Random traces against OTP's supervisor.erl; no difference is allowed.
-otp: test-deps
+otp:
+	@scripts/test-deps.sh otp
 	$(OTP) -traces $(TRACES) -seed $(SEED)
 
 # The last line sums up. A violation is printed as a script for supervisor/testdata.
@@ -312,7 +337,7 @@ soak: build $(JEPSEN)
 GROWTH_TIME ?= 30m
 .PHONY: soak-growth
 soak-growth:
-	CGO_ENABLED=0 SELFWARE_GROWTH_TIME=$(GROWTH_TIME) $(GO) test -trimpath -count=1 -timeout 0 -v ./internal/test/soaktest
+	CGO_ENABLED=0 SELFWARE_GROWTH_TIME=$(GROWTH_TIME) $(GO_TEST) -trimpath -count=1 -timeout 0 -v ./internal/test/soaktest
 
 # Runs SEEDS seeds of the simulation from SEED on, RUNS times each, on a runtime that repeats a run
 # exactly. DAYS=1 runs their day plans, and PLAN names a file. ONLY runs the tests that match a pattern,
@@ -361,8 +386,8 @@ release:
 
 # The packages of this machine's architecture, the image and go install; as root. ONLY is a part of a test's name.
 test-packages:
-	@scripts/test-deps.sh packages
-	CGO_ENABLED=0 SELFWARE_SYSTEMD=1 $(GO) test -trimpath -vet=off -count=1 -timeout 30m -v ./internal/test/systemdtest -run '^TestRelease.*($(ONLY))'
+	@scripts/test-deps.sh test-packages
+	CGO_ENABLED=0 SELFWARE_SYSTEMD=1 $(GO_TEST) -trimpath -vet=off -count=1 -timeout 30m -v ./internal/test/systemdtest -run '^TestRelease.*($(ONLY))'
 
 fuzz:
 	@grep -rn '^func Fuzz' --include='*_test.go' . | sed 's|^\./\(.*\)/[^/]*:func \(Fuzz[A-Za-z]*\).*|\1 \2|' | while read -r folder target; do \

@@ -19,19 +19,8 @@ downloaded='runc crun tini nftables ufw docker.io drbd-utils dmsetup e2fsprogs r
 say() { printf 'machine-disk: %s\n' "$*" >&2; }
 fail() { say "$*"; exit 1; }
 
-# mirror prints the address of the apt source with a label.
-# shellcheck disable=SC2016 # apt expands the field
-mirror() { apt-get indextargets --format '$(REPO_URI)' "Label: $1" | sed -n 1p; }
-
-sources() {
-	local main security
-	[ -n "$(mirror Debian)" ] || apt-get update -q >&2
-	main=$(mirror Debian) security=$(mirror Debian-Security)
-	[ -n "$main" ] || fail "this machine's apt sources have no Debian mirror; add one"
-	echo "deb $main $release main"
-	echo "deb $main $release-updates main"
-	[ -z "$security" ] || echo "deb $security $release-security main"
-}
+# shellcheck source=scripts/lib/apt.sh
+. "$(dirname "$0")/lib/apt.sh"
 
 # add_network_card takes the last two bytes of the card's MAC address, and the card's settings.
 add_network_card() {
@@ -81,7 +70,7 @@ if [ ! -d "$folder" ]; then
 	say "building $folder"
 	work=$cache/$release.new root=$cache/$release.new/root
 	rm -rf --one-file-system "$work" && mkdir "$work"
-	sources >"$work/sources.list"
+	print_sources "$release" >"$work/sources.list"
 	unshare --mount mmdebstrap --mode=root --variant=important --architectures=amd64 --include="$installed" --skip=cleanup/apt \
 		--customize-hook="export APT_CONFIG=\$MMDEBSTRAP_APT_CONFIG; apt-get clean && apt-get install -q -y --download-only $downloaded" \
 		"$release" "$root" "$work/sources.list" >&2

@@ -287,8 +287,10 @@ func acknowledgeSteps(dir string) {
 // fail. Afterwards the store holds what was acknowledged, and at most the next step. Without
 // SELFWARE_FLIPS each run tries a third of the calls.
 func TestFaultAtEachCall(t *testing.T) {
-	if out, err := exec.Command("strace", "-o", os.DevNull, "true").CombinedOutput(); err != nil || testing.Short() {
-		t.Skipf("needs strace, and not -short: %v %s", err, out)
+	need.NotShort(t)
+	need.Program(t, "strace")
+	if out, err := exec.Command("strace", "-o", os.DevNull, "true").CombinedOutput(); err != nil {
+		t.Skipf("needs the right to trace a process: %v %s", err, out)
 	}
 	dir, step := t.TempDir(), 3
 	if os.Getenv("SELFWARE_FLIPS") != "" {

@@ -56,9 +56,10 @@ var syscalls = regexp.MustCompile(`(?m)^\d* *(?:\[pid +\d+\] )?(pwrite64|write|f
 // fsync of it, at every acknowledgement. A power cut may take away what was not
 // synced, and nothing else.
 func lazyFsync(t *testing.T) {
+	need.CI(t)
 	strace, err := exec.LookPath("strace")
 	if err != nil {
-		t.Skip("strace is not installed")
+		t.Skip("needs the program strace")
 	}
 	dir := t.TempDir()
 	trace := filepath.Join(dir, "trace")

@@ -73,9 +73,10 @@ func TestShrinkFails(t *testing.T) {
 // TestShrinkOutlivesAPowerCut: the smaller file is synced before it takes the other's
 // place, and its folder after that, before anything is written to it.
 func TestShrinkOutlivesAPowerCut(t *testing.T) {
+	need.CI(t)
 	strace, err := exec.LookPath("strace")
 	if err != nil {
-		t.Skip("strace is not installed")
+		t.Skip("needs the program strace")
 	}
 	dir := t.TempDir()
 	used(t, dir)

@@ -1,8 +1,8 @@
-# What scripts/test.sh and scripts/test-all.sh share: running a group of tests, and the summary.
+# What the scripts behind "make test" and the other suites share: running a group of tests, and the summary.
 # The caller sets "only" to a part of the names of the groups to run, and "logs" to a folder.
 
 go=${GO:-go}
-mkdir -p "$logs" && rm -f "$logs"/{failed,skipped,finished,matched} || exit 2
+mkdir -p "$logs" && rm -f "$logs"/{failed,inconclusive,skipped,finished,matched} || exit 2
 # Every group builds with the flags of a release, so that all share one build cache.
 export CGO_ENABLED=0 GOFLAGS="-trimpath ${GOFLAGS-}"
 export PATH="$PATH:/usr/local/sbin:/usr/sbin:/sbin"
@@ -20,7 +20,9 @@ group() {
 	is_chosen "$name" || return 0
 	touch "$logs/matched"
 	"$@" >"$log" 2>&1 </dev/null || result=FAILED
-	[ "$result" = ok ] || echo "[$name]" >>"$logs/failed"
+	# make hides the exit code of an inconclusive run, so its last lines tell.
+	if [ "$result" = FAILED ] && tail -n 3 "$log" | grep -q 'INCONCLUSIVE: '; then result=inconclusive; fi
+	[ "$result" = ok ] || echo "[$name]" >>"$logs/${result,,}"
 	skipped_tests "$log" >>"$logs/skipped"
 	{
 		[ "$result" = ok ] || printf '\n== %s\n%s\n\n' "$name" "$(failure_output "$log")"
@@ -50,7 +52,8 @@ skipped_tests() {
 		END { flush() }' "$1"
 }
 
-# run_and_summarize FUNCTION runs the groups, lists what was skipped, and exits with 1 if a group failed.
+# run_and_summarize FUNCTION runs the groups, lists what was skipped, and exits with 1 if a group failed, or with 3 if one was
+# inconclusive.
 run_and_summarize() {
 	set -m # the groups form one process group, so that an interrupt ends all of them
 	{
@@ -62,12 +65,19 @@ run_and_summarize() {
 	[ -e "$logs/finished" ] || echo '[the run was cut short]' >>"$logs/failed"
 	if [ -s "$logs/skipped" ]; then
 		printf '\nSkipped:\n'
-		sort -u "$logs/skipped" | awk -F '\t' '$1 != reason { reason = $1; print "  " reason } { print "      " $2 }'
+		sort -u "$logs/skipped" | awk -F '\t' '
+			/^needs (make |a run without -short)/ { longer++; next }
+			$1 != reason { reason = $1; print "  " reason }
+			{ print "      " $2 }
+			END { if (longer) print "  " longer " tests of longer suites; \"make help\" lists these suites" }'
 	fi
 	printf '\n%d min %d s: ' $((SECONDS / 60)) $((SECONDS % 60))
 	if [ -e "$logs/failed" ]; then
 		echo "FAILED: $(tr '\n' ' ' <"$logs/failed")"
 		exit 1
+	elif [ -e "$logs/inconclusive" ]; then
+		echo "INCONCLUSIVE: the machine was too busy for $(tr '\n' ' ' <"$logs/inconclusive")"
+		exit 3
 	elif [ ! -e "$logs/matched" ]; then
 		echo "no group ran${only:+; check the name \"$only\" against the groups in $0}"
 		exit 2

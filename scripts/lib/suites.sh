@@ -14,8 +14,8 @@ for_files() {
 	git ls-files -z --cached --others --exclude-standard -- "${paths[@]}" | LC_ALL=C sort -z -u | xargs -0 "$@" -- 2>/dev/null
 }
 
-# hash_contents covers the files, Go's version, and the functions that this shell read when it started.
-hash_contents() { { for_files sha256sum; for_files stat -c '%a %n'; $go version; declare -f; } | sha256sum; }
+# hash_contents covers the files, Go's version, the suite's row, and the functions that this shell read when it started.
+hash_contents() { { for_files sha256sum; for_files stat -c '%a %n'; $go version; echo "$row"; declare -f; } | sha256sum; }
 
 # hash_times also changes if a file is edited and then changed back.
 hash_times() { for_files stat -c '%.Y %n' | sha256sum; }
@@ -24,16 +24,14 @@ describe_commit() {
 	echo "commit $(git rev-parse --short HEAD)$(git --no-optional-locks status --porcelain | sed -n '1c\ with uncommitted changes')"
 }
 
-# suite NAME COMMAND... runs a group, unless the group has passed on the same code.
-suite() { run_unless_passed ':!docs :(exclude,glob)*.md :!examples/README.md' "$@"; }
-
-# suite_with_docs NAME COMMAND... is for a suite that also depends on the documentation.
-suite_with_docs() { run_unless_passed . "$@"; }
-
-run_unless_passed() {
-	local name=$2 pass=$passes/$(file_name "$2") paths times contents commit
-	read -r -a paths <<<"$1"
-	shift
+# suite NAME MINUTES PACKAGES PATHS [COMMAND...] runs a row of suite-table.sh, unless it has passed on the same files. The caller
+# defines run_suite NAME [COMMAND...].
+suite() {
+	local name=$1 row="$3 ${*:5}" pass=$passes/$(file_name "$1") paths times contents commit
+	[ -n "$4" ] || return 0
+	read -r -a paths <<<"$4"
+	[[ $4 == :* ]] || paths+=(go.mod go.sum) # patterns that only exclude files already cover these
+	set -- "$name" run_suite "$name" "${@:5}"
 	is_chosen "$name" || return 0
 	[ -n "$passes" ] || { group "$@"; return; }
 	times=$(hash_times) contents=$(hash_contents) commit=$(describe_commit)

@@ -118,6 +118,7 @@ func (l lab) isolateFolders(folders ...string) {
 }
 
 func TestUfw(t *testing.T) {
+	need.CI(t)
 	need.TestAll(t)
 	need.Program(t, "ufw")
 	runInLab(t, func(l lab) {
@@ -160,6 +161,7 @@ func (l lab) startFirewalld() *exec.Cmd {
 }
 
 func TestFirewalld(t *testing.T) {
+	need.CI(t)
 	need.TestAll(t)
 	need.Program(t, "firewalld", "dbus-daemon")
 	runInLab(t, func(l lab) {

@@ -187,7 +187,7 @@ func newCompose(t *testing.T) *composed {
 	}
 	if err := errorsOf(exec.Command("docker", "info"), exec.Command(d.tool[0], "version"), exec.Command("jq", "--version")); err != nil {
 		if os.Getenv("CI") == "" {
-			t.Skipf("needs Docker with compose, and jq: %v", err)
+			t.Skipf("needs the program docker, with compose and jq: %v", err)
 		}
 		t.Fatalf("no docker here: %v", err)
 	}

@@ -47,7 +47,7 @@ func collectPackages(t testing.TB, required, optional []string) machineFiles {
 	need.Program(t, "dpkg-query")
 	for _, pattern := range required {
 		if len(findPackages(pattern)) == 0 {
-			t.Skip("needs the Debian package " + pattern)
+			t.Skip("needs the package " + pattern)
 		}
 	}
 	packages := findPackages(slices.Concat(required, optional)...)

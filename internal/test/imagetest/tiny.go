@@ -24,7 +24,7 @@ func Tiny(t testing.TB, options Options) Image {
 	path, err := exec.LookPath("busybox")
 	check(t, err)
 	if !isStaticProgram(path) {
-		t.Skip("needs busybox-static")
+		t.Skip("needs the package busybox-static")
 	}
 	busybox, err := busyboxLayer()
 	check(t, err)

@@ -14,13 +14,23 @@ func Root(t testing.TB) {
 	}
 }
 
-// Program skips the test unless all of these programs are in PATH.
+// Program skips the test unless all of these programs are in PATH. As root on Debian, that skip fails the suite, because
+// the suite should have installed them (scripts/lib/skips.sh).
 func Program(t testing.TB, names ...string) {
 	t.Helper()
 	for _, name := range names {
 		if _, err := exec.LookPath(name); err != nil {
-			t.Skip("needs " + name)
+			t.Skip("needs the program " + name)
 		}
+	}
+}
+
+// CI leaves a test to "make test-ci", because it is slow or needs a program that "make test" does not install. Call it in the
+// test function itself, where scripts/test-ci.sh looks for it.
+func CI(t testing.TB) {
+	t.Helper()
+	if os.Getenv("SELFWARE_TEST_EVERYDAY") != "" {
+		t.Skip("needs make test-ci")
 	}
 }
 

@@ -144,7 +144,7 @@ func TestChange(t *testing.T) {
 // answer to another trace. make otp compares a million.
 func TestOTP(t *testing.T) {
 	if _, err := exec.LookPath("erl"); err != nil {
-		t.Skip("needs Erlang")
+		t.Skip("needs the program erl")
 	}
 	found, err := compare(5000, 1)
 	if err != nil || len(found) > 0 {

@@ -11,10 +11,13 @@ import (
 
 // fakeSuites has two suites. The second depends on the documentation, and runs the command in DURING.
 const fakeSuites = `
-fake() { echo "$1" | tee -a bin/ran; eval "$2"; }
+run_suite() { echo "$1" | tee -a bin/ran; [ "$1" = code ] || eval "${DURING-}"; }
+can_install_packages() { [ -z "${ELSEWHERE-}" ]; }
+skip() { echo "needs $*" >bin/output; judge_skips bin/output; }
 all_groups() {
-	suite 'code' fake code true
-	suite_with_docs 'pages' fake pages "${DURING-}"
+	suite code 1 '' '*.go'
+	suite pages 1 '' .
+	suite bench 1 '' ''
 }
 run_and_summarize all_groups
 `
@@ -46,6 +49,11 @@ var steps = []step{
 	{what: "same content in another commit", change: "git add -A && git commit -q --amend -m second"},
 	{what: "failure after a pass", env: "FORCE=1 ONLY=pages DURING=false", ran: "pages", code: 1},
 	{what: "run after a failure", ran: "pages"},
+	{what: "starved machine", env: "FORCE=1 ONLY=pages DURING='skip a machine that is less busy'", ran: "pages", code: 3, summary: "too busy for [pages]"},
+	{what: "missing program", env: "DURING='skip the program restic'", ran: "pages", code: 1, summary: "because it needs the program restic"},
+	{what: "missing program that cannot be installed", env: "ELSEWHERE=1 DURING='skip the program restic'", ran: "pages"},
+	{what: "other skip", env: "FORCE=1 ONLY=pages DURING='skip IPv6'", ran: "pages"},
+	{what: "new dependency", change: "touch go.mod", ran: "code pages"},
 	{what: "interrupt", env: `FORCE=1 DURING='kill $$; sleep 60'`, ran: "code pages", code: 130},
 	{what: "run after an interrupt", ran: "pages"},
 	{what: "edit during a suite", env: "FORCE=1 ONLY=pages DURING='echo b >README.md'", ran: "pages", summary: "Files changed"},
@@ -59,7 +67,7 @@ func TestSuitesThatPassedAreSkipped(t *testing.T) {
 	need.Program(t, "bash", "git", "flock")
 	// The test reads the scripts itself, so that Go's cache of test results notices when they change.
 	testAll := "set -u; only=${ONLY-} logs=bin/test-all\n"
-	for _, name := range []string{"groups.sh", "suites.sh"} {
+	for _, name := range []string{"groups.sh", "skips.sh", "suites.sh"} {
 		text, err := os.ReadFile("../../../scripts/lib/" + name)
 		if err != nil {
 			t.Fatal(err)

@@ -10,6 +10,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/selfware/selfware/internal/test/need"
 	"github.com/selfware/selfware/internal/treefile/compose"
 )
 
@@ -144,8 +145,9 @@ func TestMistakesInTheExtension(t *testing.T) {
 }
 
 func TestEveryFormatOfGitsIndex(t *testing.T) {
+	need.CI(t)
 	if _, err := exec.LookPath("git"); err != nil {
-		t.Skip("needs git")
+		t.Skip("needs the program git")
 	}
 	files := []string{"a/" + strings.Repeat("long", 50), "a/more", "b"}
 	for _, script := range []string{"init", "init --object-format=sha256", "init && git update-index --index-version 4", "init && git add -N b"} {

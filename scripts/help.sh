@@ -1,0 +1,31 @@
+#!/usr/bin/env bash
+# What "make help" prints.
+cat <<'TEXT'
+Every day:
+  make build       builds bin/selfware-node
+  make demo        runs a small web shop on three nodes on this machine
+  make test        tests the packages, and a few faults on real nodes; it needs only Go
+  make lint        runs gofmt, vet, staticcheck, govulncheck and the project's own rules
+  make test-ci     runs what CI adds to "make test": lint, the race detector, simulations, more real nodes
+  make clean       removes what make has built
+
+Installing and releasing:
+  make install     installs the binary and its service below PREFIX
+  make release     builds packages and archives in dist
+  make dist        builds one archive for packagers
+
+Searching and measuring (see docs/internals/testing.md):
+  make jepsen      runs five nodes under the faults in NEMESIS
+  make replay      repeats a simulation exactly
+  make soak        searches with fresh seeds for hours; "make soak-growth" looks for leaks
+  make bench       runs the benchmarks; see also bench-library and bench-mirror
+
+"make test-all" runs these suites as root on Debian, each only if its files have changed:
+TEXT
+suite() {
+	local target=$1
+	[ "${5-run_make}" = run_make ] || target="test-all ONLY=$1"
+	[ -z "$4" ] || printf '  make %-32s %3s min\n' "$target" "$2"
+}
+# shellcheck source=scripts/lib/suite-table.sh
+. scripts/lib/suite-table.sh

@@ -1,0 +1,69 @@
+# The table of test suites, in the order in which "make test-all" runs them. A script that reads it first defines the
+# function "suite". Each row has:
+#
+#   suite NAME MINUTES PACKAGES PATHS [COMMAND...]
+#
+# MINUTES is the usual time on two cores, or "?" if it was not measured. PACKAGES are Debian's; scripts/test-deps.sh installs
+# them. PATHS are git's patterns for the files that the suite covers. The command is "make NAME" unless the row has another.
+
+containers='runc busybox-static iproute2 tini wireguard-go'
+docker='docker.io docker-compose'
+erlang='erlang-base erlang-src'
+orders='postgresql redis-server gunicorn python3-redis python3-psycopg2'
+everyday="$containers restic nftables iptables"
+# Only the released versions in internal/test/compat use passt.
+tools="$everyday $docker $erlang gcc libc6-dev git curl jq procps python3 systemd strace redis-server nginx-light knot php-fpm
+	docker-registry xfsprogs e2fsprogs bzip2 xz-utils zstd passt ${SELFWARE_TEST_ALL:+ufw firewalld dbus-daemon}"
+# Debian has user-mode-linux for x86 only.
+uml=$([ "$(uname -m)" != x86_64 ] || echo user-mode-linux)
+
+code=':!docs :(exclude,glob)*.md :!examples/README.md'
+core='tree supervisor'
+cluster="$core placement fsm cluster gossip link agent node internal/test/lab"
+processes='keeper runner internal/process'
+commands='cmd api view internal/operator'
+images='internal/container internal/shipping internal/test/imagetest'
+importer='cmd/selfware-node/importer internal/treefile spec'
+
+suite test 4 "$everyday" .
+suite test-ci 25 "$tools" .
+suite test-fresh 20 'mmdebstrap git' "$code"
+suite lint 1 '' .
+suite tools '?' "$tools" . test_tools
+suite compat 50 "$tools" "$cluster $processes $commands $images relay keys spec internal/https internal/mirror internal/test/compat"
+suite race '?' "$tools" "$code" # the suites above run its tests of the documentation too
+suite fuzz '?' '' "$code" run_make fuzz FUZZTIME=10000x # with a duration, Go sometimes reports its own deadline as a failure
+suite mutation '?' '' "$core internal/test/mutation"
+suite bugs '?' "$tools" "$code" go_run ./internal/test/bug/hunt
+suite otp 10 "$erlang" "$core internal/test/otp" run_make otp SEED=1
+suite explore 3 '' "$core internal/test/explore"
+suite explore-level-1 3 '' "$core internal/test/explore" go_run ./internal/test/explore -quiet -level 1
+suite chaos-scripts '?' "$tools" "$cluster $processes $commands jepsen-lite scripts Dockerfile docker-compose.yml" chaos_scripts
+suite test-cgroup '?' "$uml $containers procps python3" "$processes agent node usage internal/container internal/test/cgrouptest"
+suite test-systemd 5 "$tools" "$processes node journal cmd deploy scripts/systemd-machine.sh internal/test/systemdtest"
+suite bugs-systemd '?' "$tools" "$processes node journal cmd deploy internal/test/systemdtest internal/test/bug"
+suite test-daemons 2 "$tools postgresql haproxy prometheus gunicorn tomcat10 nodejs npm" "$processes $importer internal/test/daemontest"
+suite test-ports '?' "$tools postgresql haproxy caddy keepalived etcd-server etcd-client" \
+	"$cluster relay internal/shipping examples internal/test/daemontest"
+suite test-backups '?' 'iproute2 systemd postgresql mariadb-server sqlite3 python3 restic' \
+	'fsm cluster/decide runner internal/shipping internal/test/daemontest internal/test/restserver'
+suite test-network '?' "$containers nftables iptables redis-server prometheus-alertmanager erlang-base" \
+	"$cluster relay runner internal/container internal/test/nettest"
+suite verdicts '?' '' 'internal/https/verdict internal/https/site' scripts/go-test.sh ./internal/https/verdict -seeds 1000
+suite test-https 6 "$containers pebble chromium nginx-light" "$core fsm relay internal/https internal/network internal/test/httpstest"
+suite test-ssh 2 "$containers openssh-client openssh-server sudo" "$commands access internal/network internal/test/sshtest"
+suite test-app 22 "$containers $docker $orders procps curl systemd nginx-light docker-registry git mmdebstrap restic" \
+	"$cluster $processes $commands $images $importer relay internal/https examples internal/test/daemontest internal/test/wordpress"
+suite test-mirror 120 "$containers $docker qemu-system-x86 drbd-utils kmod dmsetup procps e2fsprogs postgresql mariadb-server sqlite3 mmdebstrap git" \
+	'fsm cluster agent node keeper internal/mirror internal/shipping/volume internal/test/mirrortest internal/test/wordpress'
+suite test-monitoring '?' 'prometheus prometheus-alertmanager curl' 'api view metrics notify deploy internal/test/monitortest'
+suite test-browser '?' 'chromium fonts-liberation' 'api view internal/test/browsertest internal/test/webtest'
+suite test-packages 6 "$tools lintian rpm mandoc" 'cmd node keeper deploy docs/guides scripts Dockerfile internal/dist internal/test/systemdtest'
+suite test-machines 29 "$orders qemu-system-x86 qemu-utils mmdebstrap e2fsprogs openssh-client debian-archive-keyring git rpm dpkg-dev
+	iproute2 curl openssl pebble busybox-static" \
+	"$cluster $processes $commands $images doctor deploy docs/guides examples/site scripts internal/mirror internal/test/machinetest"
+suite test-load 2 iproute2 "$cluster $processes jepsen-lite" run_make test-load SEED=1
+suite test-scale '?' iproute2 "$cluster $processes jepsen-lite internal/test/simtest" run_make test-scale SEED=1
+
+# A row without paths is not part of "make test-all".
+suite bench '?' "$containers $docker haproxy systemd rsync postgresql caddy nginx-light git curl procps" ''

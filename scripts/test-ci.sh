@@ -1,0 +1,143 @@
+#!/usr/bin/env bash
+# What "make test-ci" runs: the tests for every change that "make test" leaves out. Every group runs, even after another has
+# failed, and prints one line. Each group's output stays in bin/test-ci.
+#
+#   scripts/test-ci.sh [part of a group's name]
+#
+# Four groups run at a time. Two start real processes and mostly wait. The other two only compute, at
+# the lowest priority, so that they do not delay a node.
+set -u
+only=${1-}
+logs=bin/test-ci
+rm -rf "$logs"
+# shellcheck source=scripts/lib/groups.sh
+. scripts/lib/groups.sh
+# shellcheck source=scripts/lib/packages.sh
+. scripts/lib/packages.sh
+
+# tests_containing PATTERN FILE... prints a pattern for the tests whose own code has a line that matches.
+tests_containing() {
+	awk -F '[ (]' -v pattern="$1" '/^func / { name = $2 } $0 ~ pattern && name ~ /^Test/ { print "^" name "$" }' "${@:2}" | paste -s -d '|'
+}
+
+# left_out_tests runs the tests that call need.CI, in the packages that no other group has.
+left_out_tests() {
+	local package files
+	files=$(for package in $(product_packages | grep -v -x -F "$(race_packages)"); do grep -l -F 'need.CI(' "$package"/*_test.go; done)
+	real_time_packages -run "$(tests_containing 'need[.]CI[(]' $files)" $(dirname $files | uniq)
+}
+
+# race PACKAGE... runs the short tests under the race detector. The tests that it skips run in other
+# groups. docs/internals/testing.md explains -cpu 1. Without the option in GORACE, every process would wait for a
+# second before it exits.
+race() { CGO_ENABLED=1 GORACE=atexit_sleep_ms=0 hidden=skipped real_test -race -short -cpu 1 "$@"; }
+
+# skips_repeats reports whether a test that has run under the race detector is left out of the other groups.
+skips_repeats() { has_c_compiler && [ -z "$only" ] && ! is_test_all; }
+
+# skipped_in GROUP prints the package and the name of each test that a group has skipped, wholly or in part.
+# It leaves out cluster and gossip, whose tests all run in exact_test.
+skipped_in() {
+	sed -n -E 's|.*"Action":"skip","Package":"([^"]+)","Test":"([^"/]+).*|\1 \2|p' "$logs/$(file_name "$1").json" |
+		grep -v -E '/(cluster|gossip) ' | sort -u
+}
+
+# rest_after_race GROUP PACKAGE... runs the tests that a group has skipped under the race detector, or all tests of the packages.
+rest_after_race() {
+	local skipped
+	skips_repeats || { real_time_packages "${@:2}"; return; }
+	skipped=$(skipped_in "$1")
+	real_time_packages -run "^($(cut -d ' ' -f 2 <<<"$skipped" | paste -s -d '|'))\$" $(cut -d ' ' -f 1 <<<"$skipped" | uniq)
+}
+
+# exact_test FOLDER runs the tests of a package on the runtime that repeats a run exactly. raft and memberlist
+# draw their own random numbers, so a seed in the test is not enough.
+exact_test() { $go run ./internal/test/simtest/overlay -package "$1" -tests . -runs 1; }
+
+# cached_test FOLDER is for tests that use nothing from the product and have no random input. They may use
+# Go's cache of test results, and run again only when they or the files that they read have changed.
+cached_test() { count=${SELFWARE_TEST_ALL:+-count=1} go_test "$1"; }
+
+# Scopes in which nodes act alone are explored completely, the others to their nearest 1,000 states.
+# docs/internals/testing.md says why that is enough.
+explore() {
+	$go build -o "$tools/explore" ./internal/test/explore && "$tools/explore" -quiet alone && "$tools/explore" -quiet -limit 1000
+}
+
+has_c_compiler() { has "$($go env CC)"; }
+has_docker() { timeout 10 docker info >/dev/null 2>&1; }
+
+# Much of the time for the images is disk and network, so they are built early. The end-to-end tests
+# build them again from Docker's cache, and report any error. Only "make test-all" compiles inside Docker.
+build_images() { timeout 10m scripts/build-base-images.sh --make && is_test_all && timeout 10m docker build -q .; }
+
+process_groups() {
+	local with_locks
+	with_locks=$(packages_with_locks | grep -E "$real_time")
+	if has_c_compiler; then group 'race detector, processes' race -p 3 $with_locks; fi
+	group 'packages with processes, long' rest_after_race 'race detector, processes' $with_locks
+	group 'left out of make test' left_out_tests
+}
+
+cluster_groups() {
+	if is_root; then
+		group 'five nodes under faults' real_test ./jepsen-lite
+		group 'containers on two nodes' real_test -run AcrossNodes ./internal/test/nettest
+	else
+		skip_group 'five nodes under faults' 'needs root'
+		skip_group 'containers on two nodes' 'needs root'
+	fi
+	# "make test-all" runs the same tests as its suite "compat".
+	is_test_all || group 'two versions in one cluster' real_test -skip "$everyday_compat" ./internal/test/compat
+	group 'three nodes, docker-compose' real_test -parallel 6 -skip "$everyday_e2e" ./internal/test/e2e
+}
+
+computing_groups() {
+	lower_priority
+	group 'lint' make --no-print-directory lint-source
+	hidden=skipped group 'seeded bugs still apply' go_test -short ./internal/test/bug
+	group 'package cluster' exact_test cluster
+	group 'package gossip' exact_test gossip
+	if has_c_compiler; then
+		group 'race detector, others' race $(other_packages_with_locks)
+		# The other tests of supervisor and fsm have no goroutines.
+		group 'race detector, library' race -run 'Local|Component|Example' ./supervisor
+		group 'race detector, state machine' race -run "$(tests_containing '^\t+go |[.]Go[(]' fsm/*_test.go)" ./fsm
+	else
+		skip_group 'race detector' 'needs a C compiler'
+	fi
+	group 'other packages, long' rest_after_race 'race detector, others' $(other_packages_with_locks | grep -v -x -E '\./(cluster|gossip)')
+}
+
+searching_groups() {
+	lower_priority
+	if ! is_test_all && [ -z "${SELFWARE_DAYS-}" ]; then
+		export SELFWARE_DAYS=0
+		skip_group 'simulation of whole days' 'needs make test-all'
+	fi
+	group 'simulation' scripts/test-simulation.sh
+	group 'exploration' explore
+	group 'model of leases' cached_test ./internal/test/leasemodel
+	group 'scripts' cached_test ./internal/test/scripttest
+	if has erlc; then
+		group 'OTP' $go run ./internal/test/otp -traces 20000 -seed 1
+	else
+		skip_group 'OTP' 'needs Erlang'
+	fi
+}
+
+all_groups() {
+	# Nothing else runs yet. At the lowest priority on a busy machine, a download would time out.
+	only='' group 'download' make --no-print-directory GO="$go" download
+	[ ! -e "$logs/failed" ] || return
+	if [ -z "$only" ] && has_docker; then build_images >/dev/null 2>&1 & fi
+	only='' group 'build' build
+	[ ! -e "$logs/failed" ] || return
+	computing_groups &
+	searching_groups &
+	process_groups &
+	cluster_groups
+	wait
+}
+
+run_and_summarize all_groups
