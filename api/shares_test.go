@@ -15,6 +15,7 @@ import (
 
 	"github.com/selfware/selfware/access"
 	"github.com/selfware/selfware/api"
+	"github.com/selfware/selfware/internal/test/need"
 	"github.com/selfware/selfware/internal/test/poll"
 	"github.com/selfware/selfware/metrics"
 )
@@ -155,9 +156,7 @@ func TestForwardedWritesLeaveAdminsTheirShare(t *testing.T) {
 // of logs allows. It may be served more than its 192, because a stream ends if a slow machine cannot
 // confirm the caller's rights in time.
 func TestOthersLeaveAdminsFollowersOfLogs(t *testing.T) {
-	if testing.Short() {
-		t.Skip("keeps 192 streams open, which takes minutes under the race detector")
-	}
+	need.NotShort(t) // keeps 192 streams open, which takes minutes under the race detector
 	m := worldOfRoles(t).nodes[1]
 	m.logs.write("shop/store", "stdout", "hello")
 	follow := func(credential string) (statusLine string) {
@@ -186,9 +185,7 @@ func TestOthersLeaveAdminsFollowersOfLogs(t *testing.T) {
 // TestConnectionsAreBounded: beyond 4,096 connections the oldest spare one is closed. A new client gets in, and
 // open streams and the connections of administrators stay.
 func TestConnectionsAreBounded(t *testing.T) {
-	if testing.Short() {
-		t.Skip("opens 4,100 connections")
-	}
+	need.NotShort(t) // opens 4,100 connections
 	wantCounted(t, metrics.LimitAPIConns)
 	w := worldOfRoles(t)
 	addr := w.nodes[0].addr

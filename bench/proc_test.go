@@ -14,6 +14,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/selfware/selfware/internal/test/need"
 	"github.com/selfware/selfware/internal/test/poll"
 	"github.com/selfware/selfware/keeper"
 	"github.com/selfware/selfware/node"
@@ -173,9 +174,7 @@ func TestChildSocketTooLong(t *testing.T) {
 // TestSignalLeavesNothing ends a run in the middle of a row: no process and no
 // file stays.
 func TestSignalLeavesNothing(t *testing.T) {
-	if testing.Short() {
-		t.Skip("starts two clusters")
-	}
+	need.NotShort(t) // starts two clusters
 	tmp := t.TempDir()
 	t.Setenv("TMPDIR", tmp)
 	self, err := os.Executable()

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/selfware/selfware/fsm"
+	"github.com/selfware/selfware/internal/test/need"
 	"github.com/selfware/selfware/internal/test/statetest"
 	"github.com/selfware/selfware/link"
 	"github.com/selfware/selfware/tree"
@@ -26,9 +27,7 @@ func TestRegressions(t *testing.T) {
 // of the log is larger than the limit, none takes so long to apply that heartbeats
 // would be late, and another request shares the next entry however many wait.
 func giantLogEntry(t *testing.T) {
-	if testing.Short() {
-		t.Skip("100,000 children")
-	}
+	need.NotShort(t) // 100,000 children
 	// Outside a bubble, the exact runtime collects no garbage, and this test would need 2 GB.
 	defer debug.SetGCPercent(debug.SetGCPercent(200))
 	size := tree.MaxChildren - 1

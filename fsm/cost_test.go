@@ -8,6 +8,7 @@ import (
 	"slices"
 	"testing"
 
+	"github.com/selfware/selfware/internal/test/need"
 	"github.com/selfware/selfware/tree"
 )
 
@@ -79,9 +80,7 @@ func heap() (m runtime.MemStats) {
 
 // TestCostOfALargeState holds the memory of a child that just runs, and the allocations of operations.
 func TestCostOfALargeState(t *testing.T) {
-	if testing.Short() {
-		t.Skip("it starts 100,000 children")
-	}
+	need.NotShort(t) // it starts 100,000 children
 	const children = 100_000
 	small, before := pools(t, 1000), heap()
 	large, after := pools(t, children), heap()

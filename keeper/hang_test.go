@@ -12,6 +12,7 @@ import (
 
 	"golang.org/x/sys/unix"
 
+	"github.com/selfware/selfware/internal/test/need"
 	"github.com/selfware/selfware/internal/test/poll"
 	"github.com/selfware/selfware/keeper"
 )
@@ -114,9 +115,7 @@ func TestRegressionFenceWhileUpgradeHangs(t *testing.T) {
 // TestRegressionUpgradeWhileExecHangs: Upgrade panicked if the new binary took longer to start than the
 // 5 s in which it must answer.
 func TestRegressionUpgradeWhileExecHangs(t *testing.T) {
-	if testing.Short() {
-		t.Skip("lets an exec hang for 6 s")
-	}
+	need.NotShort(t) // lets an exec hang for 6 s
 	dir := t.TempDir()
 	stuck := filepath.Join(dir, "stuck")
 	copyOf(t, "/bin/sleep", stuck)

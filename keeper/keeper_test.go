@@ -162,10 +162,8 @@ func TestConfigValidate(t *testing.T) {
 
 // TestThousandChildren measures what they cost a keeper.
 func TestThousandChildren(t *testing.T) {
-	need.Root(t) // to read the descriptors of the keeper
-	if testing.Short() {
-		t.Skip("a thousand processes")
-	}
+	need.Root(t)     // to read the descriptors of the keeper
+	need.NotShort(t) // a thousand processes
 	k := keep(t, t.TempDir(), "sleepers:1000")
 	for range 1000 {
 		k.word("spawned")

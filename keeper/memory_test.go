@@ -82,7 +82,7 @@ func unlocked(t *testing.T, pid int) (all []string) {
 func keepVia(t *testing.T, command, what string) *kept {
 	t.Helper()
 	if _, err := exec.LookPath(strings.Fields(command)[0]); err != nil {
-		t.Skip(err)
+		t.Skip("needs the program " + strings.Fields(command)[0])
 	}
 	script := filepath.Join(t.TempDir(), "start")
 	if err := os.WriteFile(script, []byte("#!/bin/sh\nexec "+command+" '"+os.Args[0]+"' \"$@\"\n"), 0o755); err != nil {

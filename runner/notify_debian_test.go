@@ -91,9 +91,7 @@ func knotSpeaks(t *testing.T) {
 
 // phpSpeaks: php-fpm sends heartbeats, and is stopped when it hangs.
 func phpSpeaks(t *testing.T) {
-	if testing.Short() {
-		t.Skip("takes twenty seconds")
-	}
+	need.NotShort(t) // takes twenty seconds
 	found, _ := filepath.Glob("/usr/sbin/php-fpm*")
 	if len(found) == 0 {
 		need.Program(t, "php-fpm")

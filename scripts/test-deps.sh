@@ -60,7 +60,7 @@ disable_new_services() {
 
 # install keeps Debian from starting what it installs: invoke-rc.d asks this file.
 install() {
-	local policy=/usr/sbin/policy-rc.d
+	local policy=/usr/sbin/policy-rc.d output
 	links_before=$(list_boot_links)
 	trap disable_new_services EXIT
 	if [ ! -e "$policy" ]; then
@@ -70,9 +70,9 @@ install() {
 		trap "rm -f '$policy'; disable_new_services" EXIT
 	fi
 	export DEBIAN_FRONTEND=noninteractive
-	apt-get update -q >&2 || say "apt-get update failed; trying with the lists there are"
+	apt-get update -qq >&2 || say "apt-get update failed; trying with the lists there are"
 	# A fresh machine may be busy with its own updates.
-	apt-get install -o DPkg::Lock::Timeout=300 -q -y --no-install-recommends "$@" >&2 || fail "cannot install $*: see above"
+	output=$(apt-get install -o DPkg::Lock::Timeout=300 -q -y --no-install-recommends "$@" 2>&1) || fail "cannot install $*: $output"
 }
 
 docker_answers() { timeout 10 docker info >/dev/null 2>&1; }

@@ -30,8 +30,7 @@ computing_groups() {
 	group 'other packages, short tests' computing_test -short $(grep -v -E "$real_time" <<<"$short")
 }
 
-node_groups() {
-	group 'real nodes' real_test -parallel 4 -run "$everyday_e2e" ./internal/test/e2e
+process_groups() {
 	group 'data of the last release' real_test -run "$everyday_compat" ./internal/test/compat
 	group 'packages with processes' real_time_packages $(grep -E "$real_time" <<<"$whole")
 }
@@ -44,7 +43,8 @@ all_groups() {
 	group 'core packages' computing_test $(grep -E "$core" <<<"$whole")
 	only='' group 'build' build || return
 	computing_groups &
-	node_groups &
+	process_groups &
+	group 'real nodes' real_test -parallel 4 -run "$everyday_e2e" ./internal/test/e2e &
 	group 'packages with processes, short tests' real_time_packages -short $(grep -E "$real_time" <<<"$short")
 	wait
 }

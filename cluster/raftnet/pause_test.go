@@ -16,6 +16,8 @@ import (
 
 	"github.com/hashicorp/go-hclog"
 	"github.com/hashicorp/raft"
+
+	"github.com/selfware/selfware/internal/test/need"
 )
 
 // The nodes of TestRaft695PauseLeader are processes of this test binary.
@@ -178,9 +180,7 @@ func (n *pauseNode) read(out io.Reader, i int, events chan<- event) {
 // above show why with certainty. This one sees that nothing of the real
 // kernel, sockets and scheduler brings it back.
 func TestRaft695PauseLeader(t *testing.T) {
-	if testing.Short() {
-		t.Skip("pauses real processes for several seconds")
-	}
+	need.NotShort(t) // pauses real processes for several seconds
 	const pauses = 12
 	events := make(chan event, 10000)
 	nodes := startNodes(t, events)

@@ -340,11 +340,13 @@ func straced(dir string, expr ...string) string {
 // acknowledgement all files and folders are synced, but for the end mark; and that is synced before a
 // segment is removed, and never ahead of the segments.
 func TestSyncedBeforeReliedOn(t *testing.T) {
+	need.CI(t)
+	need.Program(t, "strace")
 	dir := t.TempDir()
 	must(t, unconverted(t, dir).Close())
 	trace := straced(dir, "trace=openat,mkdirat,pwrite64,write,fdatasync,fsync,?renameat,?renameat2,unlinkat", "-y")
 	if !strings.Contains(trace, "openat(") {
-		t.Skipf("needs strace: %s", trace)
+		t.Skipf("needs the right to trace a process: %s", trace)
 	}
 	if err := syncedInOrder(trace, dir); err != nil {
 		t.Errorf("%v\n%s", err, trace)

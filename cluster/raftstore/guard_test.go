@@ -14,6 +14,8 @@ import (
 	"time"
 
 	"github.com/hashicorp/raft"
+
+	"github.com/selfware/selfware/internal/test/need"
 )
 
 // operations is every kind of write.
@@ -313,9 +315,7 @@ func TestDefaultFatal(t *testing.T) {
 // TestPauseIsNotHung: a process that is stopped in the middle of a write for
 // longer than Deadline goes on when it is continued.
 func TestPauseIsNotHung(t *testing.T) {
-	if testing.Short() {
-		t.Skip("pauses a real process for 1.5 s")
-	}
+	need.NotShort(t) // pauses a real process for 1.5 s
 	cmd := exec.Command(os.Args[0])
 	cmd.Env = append(os.Environ(), childEnv+"=pause")
 	cmd.Stderr = os.Stderr

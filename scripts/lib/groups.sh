@@ -26,7 +26,7 @@ group() {
 	skipped_tests "$log" >>"$logs/skipped"
 	{
 		[ "$result" = ok ] || printf '\n== %s\n%s\n\n' "$name" "$(failure_output "$log")"
-		printf '%-6s %4d s  %-32s %s\n' "$result" $((SECONDS - began)) "$name" "$(last_figures "$log")"
+		printf '%-6s %4d s  %-37s %s\n' "$result" $((SECONDS - began)) "$name" "$(last_figures "$log")"
 	} | flock "$logs" cat # two groups may finish at the same time
 	[ "$result" = ok ]
 }
@@ -37,7 +37,7 @@ skip_group() {
 }
 
 # last_figures LOG prints the line in which a group sums up what it did.
-last_figures() { grep -E '^[0-9]+ (traces|states|mutants|of [0-9]+ caught)|^exact replay|^DONE ' "$1" | tail -n 1; }
+last_figures() { grep -E '^[0-9]+ (traces|states|mutants|of [0-9]+ caught)|^exact replay|^DONE |^[0-9]+ min [0-9]+ s: ' "$1" | tail -n 1; }
 
 # failure_output LOG prints a log without the tests that passed or were skipped.
 failure_output() { sed -e '/^=== Skipped/,/^$/d' -e '/^=== SKIP: /,/^$/d' -e '/^\(ok\|PASS\|EMPTY\) /d' "$1"; }

@@ -49,7 +49,7 @@ func TestLimitNeverFailsAnAllocation(t *testing.T) {
 		argv = append([]string{"setpriv", "--bounding-set", "-ipc_lock"}, argv...)
 	}
 	if _, err := exec.LookPath(argv[0]); err != nil {
-		t.Skip(err)
+		t.Skip("needs the program " + argv[0])
 	}
 	cmd := exec.Command(argv[0], argv[1:]...)
 	cmd.Env = append(os.Environ(), limitedKey+"=1")

@@ -211,7 +211,9 @@ func (a *app) problems() (kinds []string, out string) {
 // withoutExpectedKinds removes the kinds of problem that other programs on the test machine can cause, and the warning that
 // follows from repeated power cuts.
 func withoutExpectedKinds(kinds []string) []string {
-	return slices.DeleteFunc(kinds, func(kind string) bool { return kind == "node_saturated" || kind == "disk_slow" || kind == "interrupted" })
+	return slices.DeleteFunc(kinds, func(kind string) bool {
+		return kind == "node_saturated" || kind == "disk_slow" || kind == "interrupted"
+	})
 }
 
 // listProblems returns the kinds of the warnings and critical problems that status lists, and its output.

@@ -44,7 +44,7 @@ func (c *counterCluster) readShared(name string) string {
 }
 
 func TestBackupIsRestoredAfterItsHomeIsLost(t *testing.T) {
-	c := startCounterCluster(t)
+	c := newCounterCluster(t, 3)
 	c.writeFile(c.source, "run", twoVolumeProgram)
 	const file = "edition: 2\nname: shop\nchildren: [{id: db, files: %q, run: [./run, %q], volumes: [data, wal], backup: {schedule: manual, max_pause: 20s}}]"
 	c.Apply(fmt.Sprintf(file, c.source, c.shared))

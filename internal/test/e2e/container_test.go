@@ -115,9 +115,12 @@ func (c *cluster) requireContainersSurviveAgents(server, client *lab.Node) {
 		return slices.Concat(c.DescribeProcesses(), c.tracesOf(server).processes(), c.tracesOf(client).processes())
 	}
 	echo("at first")
-	before := describe()                        // the client's nc exits if its own connection ends
-	c.CLI("pause", "box", "--data", server.Dir) // a busy machine may take an agent's absence for the loss of its node
-	defer c.CLI("resume", "box", "--data", server.Dir)
+	before := describe() // the client's nc exits if its own connection ends
+	// A busy machine may take an agent's absence for the loss of its node.
+	for _, n := range []*lab.Node{server, client} {
+		c.CLI("pause-node", n.Name, "--data", server.Dir)
+		defer c.CLI("resume-node", n.Name, "--data", server.Dir)
+	}
 	c.KillAgent(client)
 	c.Settled()
 	echo("after a killed agent")

@@ -176,7 +176,9 @@ func TestPortFollowsItsChild(t *testing.T) {
 // TestPortOutlivesAgentAndUpgrade: and a killed relay resets its own, and is replaced.
 func TestPortOutlivesAgentAndUpgrade(t *testing.T) {
 	c := startWithPort(t, "grace: 1s")
-	c.do("pause", "net") // a busy machine may take an agent's absence for the loss of its node
+	for _, n := range c.Nodes { // a busy machine may take an agent's absence for the loss of its node
+		c.do("pause-node", n.Name)
+	}
 	var open []net.Conn
 	for i := range 1000 {
 		open = append(open, c.greeted(published(c.Nodes[min(i%10, 2)%2]), "n1 127.66.0.1"))

@@ -50,6 +50,19 @@ func TestMoveOfVolumeDuringUpdate(t *testing.T) {
 	c.waitForNoProblem()
 }
 
+func TestBrokenDeployIsRolledBack(t *testing.T) {
+	c := newCounterCluster(t, 3)
+	c.Apply(c.tree(""))
+	home, _ := c.homeAndOther()
+	c.writeFile(c.source, "version", "v2")
+	c.Apply(c.tree(""))
+	c.waitForCounting(home, "v2")
+	c.writeFile(c.source, "run", "#!/bin/sh\nexit 1\n")
+	c.Submit(c.tree(""))
+	c.expect("rolled back", "status")
+	c.waitForCounting(home, "v2")
+}
+
 func TestBrokenUpdateDuringMoveOfVolume(t *testing.T) {
 	c, _, target := startCounter(t, "")
 	release := c.holdMove(target, "stopping")

@@ -20,7 +20,7 @@ import (
 	"github.com/selfware/selfware/internal/test/seed"
 )
 
-// TestContainersReachEachOtherAcrossNodes is the part of this suite that "make test" runs.
+// TestContainersReachEachOtherAcrossNodes is the part of this suite that "make test-ci" runs.
 func TestContainersReachEachOtherAcrossNodes(t *testing.T) {
 	runOnSite(t, 2, func(s *site) {
 		s.applyWitnesses("shop", "id: a, nodes: [n1], "+declare, "id: b, nodes: [n2], "+declare)

@@ -16,6 +16,6 @@
 //   - Names after a move, "ready: listening", "forward" and "network: host".
 //   - That nothing is left after 1,000 restarts, and after a node has stopped or was killed.
 //
-// The tests need root, and the kernel's WireGuard or wireguard-go. "make test" runs one short test. The others run only with
+// The tests need root, and the kernel's WireGuard or wireguard-go. "make test-ci" runs one short test. The others run only with
 // SELFWARE_NETWORK=1, which "make test-network" sets.
 package nettest

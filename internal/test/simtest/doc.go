@@ -82,7 +82,7 @@
 // corpus/, which is always run. SELFWARE_VERBOSE=1 shows the trace of scenarios.
 // SELFWARE_HOURS=N draws fresh seeds for hours (make soak). A seed always gives the same
 // plan. Under plain "go test", the Go runtime still orders simultaneous events differently
-// in each run. "make test" and "make replay" use the command overlay, which repeats a run
+// in each run. "make test-ci" and "make replay" use the command overlay, which repeats a run
 // exactly.
 //
 // # What it cannot show
