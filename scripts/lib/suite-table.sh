@@ -13,7 +13,7 @@ orders='postgresql redis-server gunicorn python3-redis python3-psycopg2'
 everyday="$containers restic nftables iptables"
 # Only the released versions in internal/test/compat use passt.
 tools="$everyday $docker $erlang gcc libc6-dev git curl jq procps python3 systemd strace redis-server nginx-light knot php-fpm
-	docker-registry xfsprogs e2fsprogs bzip2 xz-utils zstd passt ${SELFWARE_TEST_ALL:+ufw firewalld dbus-daemon}"
+	docker-registry xfsprogs e2fsprogs bzip2 xz-utils zstd debootstrap passt ${SELFWARE_TEST_ALL:+ufw firewalld dbus-daemon}"
 # Debian has user-mode-linux for x86 only.
 uml=$([ "$(uname -m)" != x86_64 ] || echo user-mode-linux)
 
