@@ -1,6 +1,7 @@
 package simtest
 
 import (
+	"strings"
 	"testing"
 	"time"
 
@@ -26,7 +27,7 @@ func TestRunsWithVolumesOutlastFaults(t *testing.T) {
 		{"pause", "", 1}, {"freeze", "leader-flap", 1}, {"agent-kill", "", 1}, {"disk-stall", "", 1}, {"one-way-in", "", 1},
 		{"one-way-out", "", 1}, {"alone", "agent-kill-all", 1}, {"alone", "kill", 2}, {"agent-kill", "kill", 2}, {"power", "", 2},
 	} {
-		t.Run(c.fault+" "+c.meanwhile, func(t *testing.T) {
+		t.Run(strings.TrimSpace(c.fault+" "+c.meanwhile), func(t *testing.T) {
 			withStores(t, 3, gossip.LAN, func(s *sim) {
 				home := s.followers()[0]
 				if err := s.leader().p.shipping.Import(s.t.Context(), simVolume, home.name, false, "user", volumeArchive(s.t)); err != nil {
