@@ -153,10 +153,15 @@ func (c *targetCopy) reshape(ctx context.Context, want *folder.Manifest) (missin
 			return missing, writeError(old.Path, err)
 		}
 	}
+	// Replacing a file changes what findReusable says about its hard links, which have just been removed.
+	reusable := make([]*folder.Entry, len(want.Entries))
+	for i := range want.Entries {
+		reusable[i] = c.findReusable(want, &want.Entries[i])
+	}
 	next, number := &folder.Manifest{Entries: slices.Clone(want.Entries)}, 0
 	for i := range want.Entries {
 		e := &want.Entries[i]
-		blocks, err := c.reshapeEntry(c.findReusable(want, e), e)
+		blocks, err := c.reshapeEntry(reusable[i], e)
 		if err := cmp.Or(err, ctx.Err()); err != nil {
 			return missing, writeError(e.Path, err)
 		}
