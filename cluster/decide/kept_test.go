@@ -120,6 +120,26 @@ func TestKeptRunEndsWithoutItsNode(t *testing.T) {
 	}
 }
 
+func TestRollbackEndsKeptRun(t *testing.T) {
+	c := newKeptCluster(t, keptFile)
+	c.applyFile(strings.Replace(keptFile, "first", "second", 1))
+	c.do(lostCommand("n1"))
+	c.expectKept("shop/db")
+	c.do(verbCommand(fsm.VerbRollout+string(tree.RolloutRevert), "shop", ""))
+	c.expectKept("")
+}
+
+func TestScalingEndsOnlyTheKeptRunsThatItRemoves(t *testing.T) {
+	c := newTestCluster(t, "n1")
+	c.raiseToKeepLevel()
+	c.applyFile("edition: 2\nname: shop\nchildren: [{id: db, run: x, volumes: [pg], replicas: 2}]")
+	c.finishTransfers()
+	c.do(lostCommand("n1"))
+	c.expectKept("shop/db/1 shop/db/2")
+	c.do(fsm.Command{Type: fsm.TypeScale, Scale: &fsm.Scale{Path: "shop/db", Size: 1}})
+	c.expectKept("shop/db/1")
+}
+
 func TestRestoreEndsKeptRunOnceTheDataIsThere(t *testing.T) {
 	c := newBackedUpCluster(t)
 	c.raiseToKeepLevel()

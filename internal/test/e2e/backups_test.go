@@ -61,7 +61,10 @@ func TestBackupIsRestoredAfterItsHomeIsLost(t *testing.T) {
 
 	c.Kill(home)
 	c.expect("volumes restore shop/", "status")
-	c.run("volumes", "restore", counterVolume, "--yes")
+	_, stderr, code := lab.Run(t, c.Bin, "--data", c.RunningNodes()[0].Dir, "volumes", "restore", counterVolume, "--yes")
+	if code != 0 || !strings.Contains(stderr, home.Name+" must be powered off") {
+		t.Fatalf("the restore must succeed with a warning, but exits with code %d: %s", code, stderr)
+	}
 	poll.Until(t, "the start on "+holder, func() bool { return c.readShared("started-on") == holder })
 	wal, _ := strconv.Atoi(c.readShared("found-wal"))
 	data, _ := strconv.Atoi(c.readShared("found-data"))
