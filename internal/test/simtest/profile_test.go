@@ -5,14 +5,15 @@ import (
 	"testing"
 	"time"
 
+	"github.com/selfware/selfware/cluster/decide"
 	"github.com/selfware/selfware/gossip"
 	"github.com/selfware/selfware/tree"
 )
 
 // runWithExclusiveOnEach runs a scene in which each of three machines has an exclusive child.
-func runWithExclusiveOnEach(t *testing.T, seed uint64, profile gossip.Profile, f func(s *sim, paths []string)) {
+func runWithExclusiveOnEach(t *testing.T, profile gossip.Profile, f func(s *sim, paths []string)) {
 	t.Helper()
-	scene(t, options{seed: seed, nodes: 3, profile: profile, drift: true}, func(s *sim) {
+	scene(t, options{seed: 1, nodes: 3, profile: profile, drift: true}, func(s *sim) {
 		spec := flatTree("one", tree.OneForOne, 3)
 		spec.Exclusive = true
 		s.apply(spec)
@@ -21,29 +22,39 @@ func runWithExclusiveOnEach(t *testing.T, seed uint64, profile gossip.Profile, f
 	})
 }
 
-func TestCloudKeepsExclusiveRuns(t *testing.T) {
-	for _, f := range []Fault{{What: "freeze", For: 15 * time.Second}, {What: "disk-stall", For: 7 * time.Second}, {What: "alone", For: 10 * time.Second}} {
-		t.Run(f.What, func(t *testing.T) {
-			runWithExclusiveOnEach(t, 1, gossip.Cloud, func(s *sim, paths []string) {
-				for round := range 9 {
-					var undos []func()
-					for _, m := range [][]*machine{{s.leader()}, s.followers()[:1], s.machines}[round%3] {
-						undos = append(undos, s.injectMachineFault(m, f))
-					}
-					s.killOnce(fmt.Sprint("shop/c", round%5+1)) // causes a write to the log
-					time.Sleep(f.For)
-					for _, undo := range undos {
-						undo()
-					}
-					time.Sleep(30 * time.Second)
-					for _, path := range paths {
-						if runs := s.countLives(path); runs != 1 {
-							s.t.Fatalf("after round %d, %s has had %d runs", round, path, runs)
-						}
-					}
-				}
+// TestProfilesKeepExclusiveRuns checks the table in docs/benchmarks.md.
+func TestProfilesKeepExclusiveRuns(t *testing.T) {
+	for profile, seconds := range map[gossip.Profile][3]float64{
+		gossip.Fast: {0.4, 0.4, 0.2}, gossip.LAN: {2, 1.5, 1}, gossip.Cloud: {15, 7, 10}, gossip.WAN: {5, 4, 5},
+	} {
+		for i, what := range []string{"freeze", "disk-stall", "alone"} {
+			t.Run(fmt.Sprint(profile, " ", what), func(t *testing.T) {
+				runWithExclusiveOnEach(t, profile, func(s *sim, paths []string) {
+					s.checkRunsSurvive(Fault{What: what, For: time.Duration(seconds[i] * float64(time.Second))}, paths)
+				})
 			})
-		})
+		}
+	}
+}
+
+// checkRunsSurvive injects a fault into the leader, into a follower, and into all machines at once.
+func (s *sim) checkRunsSurvive(f Fault, paths []string) {
+	for round := range 3 {
+		var undos []func()
+		for _, m := range [][]*machine{{s.leader()}, s.followers()[:1], s.machines}[round] {
+			undos = append(undos, s.injectMachineFault(m, f))
+		}
+		s.killOnce(fmt.Sprint("shop/c", round+1)) // causes a write to the log
+		time.Sleep(f.For)
+		for _, undo := range undos {
+			undo()
+		}
+		time.Sleep(decide.TimesOf(s.opt.profile).W() + 5*time.Second)
+		for _, path := range paths {
+			if runs := s.countLives(path); runs != 1 {
+				s.t.Fatalf("after round %d, %s has had %d runs", round, path, runs)
+			}
+		}
 	}
 }
 
@@ -54,7 +65,7 @@ func TestChangeOfProfileInAnyOrder(t *testing.T) {
 		for how, end := range map[string]func(*machine){"stop": (*machine).crash, "handover": (*machine).handOver} {
 			for _, order := range [][3]int{{0, 1, 2}, {0, 2, 1}, {1, 0, 2}, {1, 2, 0}, {2, 0, 1}, {2, 1, 0}} {
 				t.Run(fmt.Sprint(to, " ", how, " ", order), func(t *testing.T) {
-					runWithExclusiveOnEach(t, 1, from, func(s *sim, _ []string) {
+					runWithExclusiveOnEach(t, from, func(s *sim, _ []string) {
 						heal := s.cut(s.machines[order[2]], "alone")
 						s.opt.profile = to
 						for step, i := range order {
@@ -77,7 +88,7 @@ func TestChangeOfProfileInAnyOrder(t *testing.T) {
 
 // TestAdoptedChildKeepsItsLongLease kills an agent with a shorter profile between its admission and its first renewal.
 func TestAdoptedChildKeepsItsLongLease(t *testing.T) {
-	runWithExclusiveOnEach(t, 1, gossip.Cloud, func(s *sim, _ []string) {
+	runWithExclusiveOnEach(t, gossip.Cloud, func(s *sim, _ []string) {
 		m := s.followers()[0]
 		m.killAgent()
 		s.opt.profile = gossip.LAN
