@@ -102,7 +102,7 @@ func (c *Clients) Redeploy(ctx context.Context, d Deployer) (applied int) {
 func (c *Clients) MoveVolumes(ctx context.Context) (drained string) {
 	paths := c.workload.volumeUsers()
 	rng := rand.New(rand.NewPCG(c.seed, 0x30fe))
-	for len(paths) > 0 && wait.Sleep(ctx, time.Duration(rng.Int64N(int64(2*operatorPace)))) {
+	for c.workload.movesVolumes && wait.Sleep(ctx, time.Duration(rng.Int64N(int64(2*operatorPace)))) {
 		n := c.randomNode(rng)
 		cl, err := client.New(client.Config{API: lab.URL(n), HTTP: n.HTTP(), Timeout: requestTimeout, By: "jepsen-lite"})
 		switch {

@@ -30,6 +30,8 @@ type Workload struct {
 	Crowd int
 	// Restless means that so many children crash by script that they hardly ever all run at once.
 	Restless bool
+	// movesVolumes adds an operator who moves the children that have volumes, and drains nodes.
+	movesVolumes bool
 }
 
 // Tree is a supervision tree of witnesses.
@@ -146,7 +148,7 @@ func smallWorkloads() []Workload {
 			Checkers: []string{"overlap", "connections", "succession"}, Mix: calm, Clients: 5, Pace: 400 * time.Millisecond,
 			Trees: []Tree{{Name: "served", Policy: generousPolicy, Exclusive: true, Children: membersWithScript(1, witness.Script{Serve: true})}, steady},
 		},
-		volumeWorkload(calm),
+		volumeWorkload(calm), outageWorkload(calm),
 		{
 			Name: "churn", Line: "nodes join and leave between faults",
 			Mix: calm, Clients: 5, Pace: 400 * time.Millisecond, Churn: true, Trees: []Tree{steady},
@@ -164,10 +166,21 @@ func volumeWorkload(mix map[history.Kind]int) Workload {
 	kept.Children[2].Script.Crash = 3 * time.Second
 	return Workload{
 		Name: "volume", Line: "shipped children count in their volumes, while an operator moves them, drains nodes and deploys new files",
-		Checkers: []string{"volumes", "files", "overlap"}, Mix: mix, Clients: 5, Pace: 400 * time.Millisecond,
+		Checkers: []string{"volumes", "files", "overlap"}, Mix: mix, Clients: 5, Pace: 400 * time.Millisecond, movesVolumes: true,
 		Trees: []Tree{
 			kept, {Name: "single", Policy: generousPolicy, Exclusive: true, Children: membersWithScript(1, saving)},
 			{Name: "updated", Policy: generousPolicy, Ships: ShipsPayload, Children: membersWithScript(2, witness.Script{})},
+		},
+	}
+}
+
+func outageWorkload(mix map[history.Kind]int) Workload {
+	return Workload{
+		Name: "outages", Line: "healthy children with plain volumes or leases, whose restarts are counted",
+		Checkers: []string{"restarts", "overlap"}, Mix: mix, Clients: 5, Pace: 400 * time.Millisecond,
+		Trees: []Tree{
+			{Name: "plain", Policy: generousPolicy, Children: membersWithScript(3, witness.Script{Save: 200 * time.Millisecond})},
+			{Name: "solo", Policy: generousPolicy, Exclusive: true, Children: membersWithScript(3, witness.Script{})},
 		},
 	}
 }
