@@ -25,7 +25,7 @@ const (
 // stalls the guest for minutes, and sometimes for good.
 func TestLostLinkUnderMemoryPressure(t *testing.T) {
 	const rounds = 20
-	c := newClusterWith(t, 640, gossip.WAN) // an emulated guest that writes at full speed would lose a short lease
+	c := newClusterWith(t, 640, gossip.Cloud) // an emulated guest that writes at full speed would lose a short lease
 	c.applyTree(sqlite.child("192MiB"))
 	w := c.startWriter(sqlite)
 	for round := 1; round <= rounds; round++ {
@@ -53,7 +53,7 @@ func TestLostLinkUnderMemoryPressure(t *testing.T) {
 // TestLostLinkWithoutMemoryOrNode is like the second kind of those rounds, but all processes of the node are killed first. In the
 // second round, the guard has been killed earlier too, and the agent must have replaced it.
 func TestLostLinkWithoutMemoryOrNode(t *testing.T) {
-	c := newClusterWith(t, 640, gossip.WAN)
+	c := newClusterWith(t, 640, gossip.Cloud)
 	c.applyTree(sqlite.child("192MiB"))
 	w := c.startWriter(sqlite)
 	for round := 1; round <= 2; round++ {
