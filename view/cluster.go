@@ -50,7 +50,7 @@ func (s *survey) checkQuorum() {
 }
 
 func startNodeRemedy(name string) Remedy {
-	return Remedy{Text: "Start the machine, or run this on " + name, Command: "systemctl start selfware-node"}
+	return Remedy{Text: "Start the machine, or run this on " + name + "; if the node runs, check its network and its log", Command: "systemctl start selfware-node"}
 }
 
 // checkCluster finds the problems that do not belong to a single node or tree.

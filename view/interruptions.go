@@ -8,6 +8,7 @@ import (
 	"github.com/selfware/selfware/internal/textutil"
 	"github.com/selfware/selfware/supervisor"
 	"github.com/selfware/selfware/tree"
+	"github.com/selfware/selfware/tree/message"
 )
 
 // This file finds children whose runs the cluster has ended again and again, because a node or its lease was lost. No
@@ -59,7 +60,8 @@ func (w *treeWalk) listLostRuns(c supervisor.Inspected, in supervisorScope) (los
 				d.Count, d.First = 0, 0
 			}
 			isOwnLoss := d.Cause.Kind == tree.CauseNodeLost && d.Cause.Path == d.Node
-			if wasUp && isOwnLoss && d.Time > from {
+			isRestore := message.Text(d.Cause.Detail).ID() == "kept.volume-gone"
+			if wasUp && isOwnLoss && !isRestore && d.Time > from {
 				losses = append(losses, d)
 			}
 			wasUp = false

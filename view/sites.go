@@ -75,7 +75,11 @@ func (s *survey) checkFinishedServer(st *sitestatus.Status) bool {
 	s.addFinding(SiteFinished, st.Child(), Act, since, func(f *finding) {
 		f.Path, f.Headline, f.siteDown = st.Child(), st.Child()+" has finished", st.Key()
 		f.Cause = "it is not restarted after a normal exit; to change that, set `restart_type: permanent`, or `restart: always` in a Compose file"
-		f.addRemedies(actionRemedy("Start it again", "start", finished[0]), seeLogsRemedy(finished[0]))
+		start := actionRemedy("Start it again", "start", finished[0])
+		if len(finished) > 1 {
+			start = commandRemedy("Start its instances again", "start", finished...)
+		}
+		f.addRemedies(start, seeLogsRemedy(finished[0]))
 	})
 	return true
 }
@@ -95,8 +99,11 @@ func (s *survey) checkAnswers(st *sitestatus.Status) {
 		if hanging := st.Traffic.Hanging; hanging != "" {
 			f.Cause = hanging + " keeps visitors waiting, and does not answer the cluster's own request either"
 		}
-		s.offerRollback(f, st)
-		if cause := s.findOutageIn(st.Tree()); cause != nil {
+		cause := s.findOutageIn(st.Tree())
+		if cause == nil || !s.isLost(cause.Node) { // a rollback brings no node back, and could end a kept run
+			s.offerRollback(f, st)
+		}
+		if cause != nil {
 			f.Cause += "; " + s.toProblem(cause).Headline
 		} else if stopped := s.findStoppedServiceIn(st.Tree()); stopped != "" {
 			f.Cause += "; " + stopped + " is stopped"

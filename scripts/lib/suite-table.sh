@@ -33,7 +33,7 @@ suite tools '?' "$tools" . test_tools
 suite compat 50 "$tools" "$cluster $processes $commands $images relay keys spec internal/https internal/mirror internal/test/compat"
 suite race '?' "$tools" "$code" # the suites above run its tests of the documentation too
 suite fuzz '?' '' "$code" run_make fuzz FUZZTIME=10000x # with a duration, Go sometimes reports its own deadline as a failure
-suite mutation '?' '' "$core internal/test/mutation"
+suite mutation 40 '' "$core internal/test/mutation"
 suite bugs '?' "$tools" "$code" go_run ./internal/test/bug/hunt
 suite otp 10 "$erlang" "$core internal/test/otp" run_make otp SEED=1
 suite explore 3 '' "$core internal/test/explore"
@@ -67,4 +67,4 @@ suite test-outages 3 'iproute2 strace e2fsprogs' "$cluster $processes jepsen-lit
 suite test-scale '?' iproute2 "$cluster $processes jepsen-lite internal/test/simtest" run_make test-scale SEED=1
 
 # A row without paths is not part of "make test-all".
-suite bench '?' "$containers $docker haproxy systemd rsync postgresql caddy nginx-light git curl procps" ''
+suite bench 150 "$containers $docker haproxy systemd rsync postgresql caddy nginx-light git curl procps" ''
