@@ -47,7 +47,7 @@ func (s *sim) whyChildrenUnsettled() (why string) {
 			if _, waits := t.RetryAt(); waits && why == "" {
 				why = name + " waits for its retry"
 			}
-			if _, moves := t.NextAt(); moves && why == "" {
+			if hasNextStep(t) && why == "" {
 				why = name + " is being updated"
 			}
 			for _, c := range t.Children() {

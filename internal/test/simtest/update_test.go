@@ -49,11 +49,27 @@ func (p *Plan) drawUpdatePolicies(spec *tree.Spec) {
 func (s *sim) isRollingOut() (moves bool) {
 	s.view(func(v fsm.View) {
 		for _, name := range v.TreeNames() {
-			_, next := v.Tree(name).NextAt()
-			moves = moves || next
+			moves = moves || hasNextStep(v.Tree(name))
 		}
 	})
 	return moves
+}
+
+// hasNextStep reports whether a tree has a timer for anything but the expiry of reserved restarts.
+func hasNextStep(t *supervisor.Tree) bool {
+	at, hasTimer := t.NextAt()
+	r, _ := t.Rollout()
+	if !hasTimer || r.Phase == tree.RolloutUpdating || r.Phase == tree.RolloutReverting || len(t.Planned()) > 0 {
+		return hasTimer
+	}
+	for _, n := range t.State().Nodes {
+		for _, loan := range n.Loans {
+			if loan.Until+1 == at {
+				return false
+			}
+		}
+	}
+	return true
 }
 
 // fleetTree returns a tree of six workers of a version, two of which may be down during an update.
