@@ -17,10 +17,14 @@ var pageFigure = regexp.MustCompile(`(\d+(?:\.(\d+))?) (µs|ms|s|/s|GB/s|KiB|MiB
 // docs/internals/benchmarks.md. It fails when "make bench" has written new results and the summary is out of date.
 func TestSummaryPageMatchesReference(t *testing.T) {
 	reference := readTableRows(t, "../docs/internals/benchmarks.md")
-	checked := 0
+	checked, hasResults := 0, false
 	for _, cells := range readTableRows(t, "../docs/benchmarks.md") {
 		what, ours, floor, id := cells[0], cells[1], cells[2], cells[len(cells)-1]
-		if id == "row" {
+		if id == "row" || what == "profile" { // a header; the table of profiles has no results of "make bench"
+			hasResults = id == "row"
+			continue
+		}
+		if !hasResults {
 			continue
 		}
 		checked++
