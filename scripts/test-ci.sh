@@ -27,10 +27,14 @@ left_out_tests() {
 	real_time_packages -run "$(tests_containing 'need[.]CI[(]' $files)" $(dirname $files | uniq)
 }
 
+# These tests are slow under the race detector, and do one thing at a time. "make test" has run all of them.
+sequential='^Test(Pages|ExitCodesOfReleases|AdviceCanBeTyped|VocabularyReference|NoPageShowsMoreThanTheRightsAllow|TextStaysText'
+sequential+='|MalformedParametersAreNoServerErrors|ProgramInheritsNothingFromCommands)$'
+
 # race PACKAGE... runs the short tests under the race detector. The tests that it skips run in other
 # groups. docs/internals/testing.md explains -cpu 1. Without the option in GORACE, every process would wait for a
 # second before it exits.
-race() { CGO_ENABLED=1 GORACE=atexit_sleep_ms=0 hidden=skipped real_test -race -short -cpu 1 "$@"; }
+race() { CGO_ENABLED=1 GORACE=atexit_sleep_ms=0 hidden=skipped real_test -race -short -cpu 1 -skip "$sequential" "$@"; }
 
 # skips_repeats reports whether a test that has run under the race detector is left out of the other groups.
 skips_repeats() { has_c_compiler && [ -z "$only" ] && ! is_test_all; }
