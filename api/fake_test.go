@@ -115,14 +115,14 @@ func (w *world) join(i int, opts []option) {
 		t.Fatal(err)
 	}
 	m.addr = lis.Addr().String()
-	m.stop = cancel
 	go func() { over <- m.server.Run(ctx, lis) }()
-	t.Cleanup(func() { // before the web server closes: streams end with Run
+	m.stop = sync.OnceFunc(func() {
 		cancel()
 		if err := <-over; err != nil {
 			t.Errorf("Run of %s: %v", m.self.Name, err)
 		}
 	})
+	t.Cleanup(m.stop) // before the web server closes: streams end with Run
 	w.nodes = append(w.nodes, m)
 }
 
