@@ -29,7 +29,8 @@ left_out_tests() {
 
 # These tests are slow under the race detector, and do one thing at a time. "make test" has run all of them.
 sequential='^Test(Pages|ExitCodesOfReleases|AdviceCanBeTyped|VocabularyReference|NoPageShowsMoreThanTheRightsAllow|TextStaysText'
-sequential+='|MalformedParametersAreNoServerErrors|ProgramInheritsNothingFromCommands)$'
+sequential+='|MalformedParametersAreNoServerErrors|ProgramInheritsNothingFromCommands|Refused|InventedNames|DecodeIsStrict'
+sequential+='|OversizedTreeIsRefusedBeforeAllIsParsed|MergeEqualsApplyingLayersToDisk|RefusedProgramsAreExplained)$'
 
 # race PACKAGE... runs the short tests under the race detector. The tests that it skips run in other
 # groups. docs/internals/testing.md explains -cpu 1. Without the option in GORACE, every process would wait for a

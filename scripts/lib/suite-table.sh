@@ -3,7 +3,7 @@
 #
 #   suite NAME MINUTES PACKAGES PATHS [COMMAND...]
 #
-# MINUTES is the usual time on two cores, or "?" if it was not measured. PACKAGES are Debian's; scripts/test-deps.sh installs
+# MINUTES is the usual time of the suite by itself on two cores, or "?" if it was not measured. PACKAGES are Debian's; scripts/test-deps.sh installs
 # them. PATHS are git's patterns for the files that the suite covers. The command is "make NAME" unless the row has another.
 
 containers='runc busybox-static iproute2 tini wireguard-go'
@@ -26,8 +26,8 @@ images='internal/container internal/shipping internal/test/imagetest'
 importer='cmd/selfware-node/importer internal/treefile spec'
 
 suite test 4 "$everyday" .
-suite test-ci 25 "$tools" .
-suite test-fresh 20 'mmdebstrap git' "$code"
+suite test-ci 13 "$tools" .
+suite test-fresh 13 'mmdebstrap git' "$code"
 suite lint 1 '' .
 suite tools '?' "$tools" . test_tools
 suite compat 50 "$tools" "$cluster $processes $commands $images relay keys spec internal/https internal/mirror internal/test/compat"
