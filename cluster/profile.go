@@ -51,7 +51,7 @@ func (l *leader) checkOwnProfile(v fsm.View) {
 			"run `selfware-node upgrade --finish`, or put the previous profile back into node.json on all nodes", cloudLevel, v.Level()))
 	}
 	self := v.Roster().Node(l.n.cfg.Self.ID)
-	if self != nil && self.Profile != l.n.cfg.Self.Profile && v.Clock() < v.Quarantine() { // the quarantine may be that of a shorter profile
+	if self != nil && self.Profile != l.n.cfg.Self.Profile && v.Clock() < v.Quarantine() { // a shorter profile may have set the quarantine
 		l.leases.quarantineEnd = v.Clock() + l.n.times.W()
 	}
 }

@@ -61,7 +61,7 @@ type CancelMove struct {
 
 func (CancelMove) isInput() {}
 
-// SettleKept says what becomes of lives that were kept when their node was lost (NodeLost.Tied). Continue and End have the
+// SettleKept continues or ends the lives that were kept when their node was lost (NodeLost.Tied). Continue and End have the
 // paths of their workers. Reason says why lives end, and may be a message.
 type SettleKept struct {
 	Node     string   `json:"node"`
