@@ -4,8 +4,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/selfware/selfware/internal/compose/composedeploy"
 	"github.com/selfware/selfware/internal/shipping/volumestatus"
-	"github.com/selfware/selfware/internal/treefile/composedeploy"
 	"github.com/selfware/selfware/spec"
 )
 

@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"strings"
 
-	"github.com/selfware/selfware/internal/treefile/composeenv"
+	"github.com/selfware/selfware/internal/compose/composeenv"
 )
 
 // parseComposeEnv returns the KEY=VALUE entries of a file in the syntax of Docker Compose. A value may

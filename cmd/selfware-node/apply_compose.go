@@ -13,9 +13,9 @@ import (
 	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/api/client"
 	"github.com/selfware/selfware/cmd/selfware-node/show"
+	"github.com/selfware/selfware/internal/compose/composedeploy"
 	"github.com/selfware/selfware/internal/shipping/upload"
 	"github.com/selfware/selfware/internal/textutil"
-	"github.com/selfware/selfware/internal/treefile/composedeploy"
 	"github.com/selfware/selfware/spec"
 )
 

@@ -11,8 +11,8 @@ import (
 
 	"github.com/selfware/selfware/cmd/selfware-node/importer"
 	"github.com/selfware/selfware/cmd/selfware-node/show"
+	"github.com/selfware/selfware/internal/compose/composedata"
 	"github.com/selfware/selfware/internal/textutil"
-	"github.com/selfware/selfware/internal/treefile/composedata"
 )
 
 func importCommand() *cli.Command {

@@ -10,11 +10,11 @@ import (
 	"github.com/selfware/selfware/api/client"
 	"github.com/selfware/selfware/cmd/selfware-node/importer"
 	"github.com/selfware/selfware/cmd/selfware-node/show"
-	"github.com/selfware/selfware/internal/shipping/composecopy"
+	"github.com/selfware/selfware/internal/compose"
+	"github.com/selfware/selfware/internal/compose/composecopy"
+	"github.com/selfware/selfware/internal/compose/composedata"
+	"github.com/selfware/selfware/internal/compose/composedeploy"
 	"github.com/selfware/selfware/internal/textutil"
-	"github.com/selfware/selfware/internal/treefile/compose"
-	"github.com/selfware/selfware/internal/treefile/composedata"
-	"github.com/selfware/selfware/internal/treefile/composedeploy"
 	"github.com/selfware/selfware/tree"
 )
 

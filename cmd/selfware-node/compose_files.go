@@ -13,8 +13,8 @@ import (
 	"github.com/selfware/selfware/api/client"
 	"github.com/selfware/selfware/cmd/selfware-node/importer"
 	"github.com/selfware/selfware/cmd/selfware-node/show"
-	"github.com/selfware/selfware/internal/treefile/compose"
-	"github.com/selfware/selfware/internal/treefile/composedeploy"
+	"github.com/selfware/selfware/internal/compose"
+	"github.com/selfware/selfware/internal/compose/composedeploy"
 	"github.com/selfware/selfware/spec"
 	"github.com/selfware/selfware/tree"
 )

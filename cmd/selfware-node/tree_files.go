@@ -10,8 +10,8 @@ import (
 
 	"github.com/urfave/cli/v2"
 
+	"github.com/selfware/selfware/internal/compose"
 	"github.com/selfware/selfware/internal/shipping/upload"
-	"github.com/selfware/selfware/internal/treefile/compose"
 	"github.com/selfware/selfware/spec"
 	"github.com/selfware/selfware/tree"
 )

@@ -23,7 +23,7 @@ cluster="$core placement fsm cluster gossip link agent node internal/test/lab"
 processes='keeper runner internal/process'
 commands='cmd api view internal/operator'
 images='internal/container internal/shipping internal/test/imagetest'
-importer='cmd/selfware-node/importer internal/treefile spec'
+importer='cmd/selfware-node/importer internal/compose internal/treefile spec'
 
 suite test 4 "$everyday" .
 suite test-ci 13 "$tools" .

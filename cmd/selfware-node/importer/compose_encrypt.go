@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"strings"
 
-	"github.com/selfware/selfware/internal/treefile/compose"
+	"github.com/selfware/selfware/internal/compose"
 )
 
 // This file marks the values that come from .env, an env_file or the environment, so that the cluster encrypts them.

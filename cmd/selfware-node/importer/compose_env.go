@@ -8,8 +8,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/selfware/selfware/internal/treefile/compose"
-	"github.com/selfware/selfware/internal/treefile/composeenv"
+	"github.com/selfware/selfware/internal/compose"
+	"github.com/selfware/selfware/internal/compose/composeenv"
 )
 
 // convertEnvironment converts environment, and returns the variables to which it gives a value.

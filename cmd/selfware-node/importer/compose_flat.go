@@ -8,9 +8,9 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/selfware/selfware/internal/treefile/compose"
-	"github.com/selfware/selfware/internal/treefile/composedata"
-	"github.com/selfware/selfware/internal/treefile/composedeploy"
+	"github.com/selfware/selfware/internal/compose"
+	"github.com/selfware/selfware/internal/compose/composedata"
+	"github.com/selfware/selfware/internal/compose/composedeploy"
 	"github.com/selfware/selfware/spec"
 	"github.com/selfware/selfware/tree"
 )

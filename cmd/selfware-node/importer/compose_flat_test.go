@@ -7,8 +7,8 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/selfware/selfware/internal/treefile/compose"
-	"github.com/selfware/selfware/internal/treefile/composedeploy"
+	"github.com/selfware/selfware/internal/compose"
+	"github.com/selfware/selfware/internal/compose/composedeploy"
 	"github.com/selfware/selfware/tree"
 )
 

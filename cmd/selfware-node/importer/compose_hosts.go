@@ -8,7 +8,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/selfware/selfware/internal/treefile/composedata"
+	"github.com/selfware/selfware/internal/compose/composedata"
 	"github.com/selfware/selfware/tree"
 )
 

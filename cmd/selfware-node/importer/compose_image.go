@@ -9,7 +9,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/selfware/selfware/internal/treefile/compose"
+	"github.com/selfware/selfware/internal/compose"
 )
 
 // In edition 2, a service with image or build becomes a child with the key image. This file converts its program.

@@ -4,8 +4,8 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/selfware/selfware/internal/compose"
 	"github.com/selfware/selfware/internal/textutil"
-	"github.com/selfware/selfware/internal/treefile/compose"
 )
 
 // This file finds settings for the cluster that are written where they have no effect. A project would otherwise be deployed

@@ -7,9 +7,9 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/selfware/selfware/internal/compose"
 	"github.com/selfware/selfware/internal/container/layout"
 	"github.com/selfware/selfware/internal/container/netmap"
-	"github.com/selfware/selfware/internal/treefile/compose"
 	"github.com/selfware/selfware/tree"
 )
 

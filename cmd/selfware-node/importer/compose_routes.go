@@ -7,10 +7,10 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/selfware/selfware/internal/compose"
+	"github.com/selfware/selfware/internal/compose/composeroute"
 	"github.com/selfware/selfware/internal/container/layout"
 	"github.com/selfware/selfware/internal/https/site"
-	"github.com/selfware/selfware/internal/treefile/compose"
-	"github.com/selfware/selfware/internal/treefile/composeroute"
 	"github.com/selfware/selfware/tree"
 )
 

@@ -10,8 +10,8 @@ import (
 	"strconv"
 	"syscall"
 
+	"github.com/selfware/selfware/internal/compose"
 	"github.com/selfware/selfware/internal/container/layout"
-	"github.com/selfware/selfware/internal/treefile/compose"
 	"github.com/selfware/selfware/tree"
 )
 

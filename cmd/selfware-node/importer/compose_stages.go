@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/selfware/selfware/internal/treefile/compose"
+	"github.com/selfware/selfware/internal/compose"
 	"github.com/selfware/selfware/tree"
 )
 

@@ -7,7 +7,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/selfware/selfware/internal/treefile/composedata"
+	"github.com/selfware/selfware/internal/compose/composedata"
 	"github.com/selfware/selfware/tree"
 )
 

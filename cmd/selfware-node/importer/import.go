@@ -10,7 +10,7 @@ import (
 	"strings"
 	"sync"
 
-	"github.com/selfware/selfware/internal/treefile/composedata"
+	"github.com/selfware/selfware/internal/compose/composedata"
 )
 
 const (

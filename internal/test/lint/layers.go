@@ -18,7 +18,10 @@ var layers = [][]string{
 		"internal/operator/cmdline", "internal/operator/diskreport", "internal/operator/notice", "examples/*",
 	},
 	// 2. Trees, their files, and the messages between an agent and the leader.
-	{"tree", "spec", "link", "internal/treefile/*", "internal/container/netmap", "internal/https/htpasswd", "internal/shipping/repostate"},
+	{
+		"tree", "spec", "link", "internal/treefile/*", "internal/compose", "internal/compose/*",
+		"internal/container/netmap", "internal/https/htpasswd", "internal/shipping/repostate",
+	},
 	// 3. The supervisor.
 	{"supervisor", "function"},
 	// 4. The replicated state, and placement.
@@ -28,14 +31,14 @@ var layers = [][]string{
 	// 6. What runs programs, networks and disks on one machine.
 	{
 		"keeper", "keeper/*", "runner", "runner/*", "relay", "relay/*", "internal/network/relayext",
-		"internal/container/*", "internal/https/*", "internal/mirror/*", "internal/shipping/*",
+		"internal/container/*", "internal/https/*", "internal/mirror/*", "internal/shipping/*", "internal/compose/composecopy",
 	},
 	// 7. The loops of the agent and of the leader.
 	{"agent", "function/table", "cluster", "internal/shipping/leader"},
 	// 8. What operators see, the API and its clients.
 	{
 		"view", "notify", "simulate", "api", "api/*", "internal/operator/*",
-		"internal/shipping/upload", "internal/shipping/clusterbackup", "internal/treefile/composedeploy",
+		"internal/shipping/upload", "internal/shipping/clusterbackup", "internal/compose/composedeploy",
 	},
 	// 9. The node, which puts the parts together.
 	{"node"},
@@ -80,7 +83,7 @@ var strangers = map[string][]string{
 	"github.com/moby/profiles/seccomp":       {"internal/container/oci"},
 	"github.com/opencontainers/runtime-spec": {"internal/container/oci"},
 	"github.com/urfave/cli/v2":               {"cmd/selfware-node"},
-	"github.com/git-pkgs/gitignore":          {"internal/shipping/folder/source", "internal/treefile/composedata"},
+	"github.com/git-pkgs/gitignore":          {"internal/shipping/folder/source", "internal/compose/composedata"},
 	"golang.org/x/term":                      {"cmd/selfware-node", "cmd/selfware-node/top"},
 	"golang.org/x/sys":                       {"api", "api/peer", "usage", "keeper", "keeper/*", "runner", "runner/*", "relay", "relay/system", "agent", "node", "cluster", "cluster/*", "cmd/selfware-node", "cmd/selfware-node/importer", "cmd/selfware-node/top", "bench", "internal/*", "jepsen-lite", "jepsen-lite/*"},
 }

@@ -14,7 +14,7 @@ import (
 
 	"golang.org/x/sys/unix"
 
-	"github.com/selfware/selfware/internal/treefile/composedata"
+	"github.com/selfware/selfware/internal/compose/composedata"
 )
 
 // walkData visits the entries of a volume's folder, or its only file. name is the path inside the volume.

@@ -12,7 +12,7 @@ import (
 
 	"github.com/cockroachdb/datadriven"
 
-	"github.com/selfware/selfware/internal/treefile/composeenv"
+	"github.com/selfware/selfware/internal/compose/composeenv"
 )
 
 func readFile(path string) (string, error) {

@@ -14,8 +14,8 @@ import (
 	"strings"
 	"time"
 
+	"github.com/selfware/selfware/internal/compose"
 	"github.com/selfware/selfware/internal/textutil"
-	"github.com/selfware/selfware/internal/treefile/compose"
 )
 
 const (

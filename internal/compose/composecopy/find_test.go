@@ -10,7 +10,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/selfware/selfware/internal/treefile/composedata"
+	"github.com/selfware/selfware/internal/compose/composedata"
 )
 
 func must(t *testing.T, err error) {

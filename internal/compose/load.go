@@ -9,7 +9,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/selfware/selfware/internal/treefile/composeenv"
+	"github.com/selfware/selfware/internal/compose/composeenv"
 	"github.com/selfware/selfware/spec"
 )
 

@@ -10,7 +10,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/selfware/selfware/internal/treefile/compose"
+	"github.com/selfware/selfware/internal/compose"
 )
 
 // The settings of nginx-proxy that are converted, or that do not decide who gets through.

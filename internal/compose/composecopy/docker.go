@@ -14,7 +14,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/selfware/selfware/internal/treefile/composedata"
+	"github.com/selfware/selfware/internal/compose/composedata"
 )
 
 // The labels that Compose gives to its containers.

@@ -6,10 +6,10 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/selfware/selfware/internal/compose"
+	"github.com/selfware/selfware/internal/compose/composeenv"
 	"github.com/selfware/selfware/internal/https/htpasswd"
 	"github.com/selfware/selfware/internal/https/site"
-	"github.com/selfware/selfware/internal/treefile/compose"
-	"github.com/selfware/selfware/internal/treefile/composeenv"
 )
 
 // Route leads the requests for one host and path to a service.

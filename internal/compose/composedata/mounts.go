@@ -9,7 +9,7 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/selfware/selfware/internal/treefile/compose"
+	"github.com/selfware/selfware/internal/compose"
 )
 
 // This file lists the mounts of each child. A service that mounts a folder must see all that is in it, so it also gets

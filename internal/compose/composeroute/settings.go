@@ -13,8 +13,8 @@ import (
 	"strings"
 	"sync"
 
-	"github.com/selfware/selfware/internal/treefile/compose"
-	"github.com/selfware/selfware/internal/treefile/composeenv"
+	"github.com/selfware/selfware/internal/compose"
+	"github.com/selfware/selfware/internal/compose/composeenv"
 	"github.com/selfware/selfware/spec"
 )
 

@@ -8,8 +8,8 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/selfware/selfware/internal/compose/composeenv"
 	"github.com/selfware/selfware/internal/textutil"
-	"github.com/selfware/selfware/internal/treefile/composeenv"
 )
 
 const projectNameVariable = "COMPOSE_PROJECT_NAME"

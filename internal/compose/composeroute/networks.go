@@ -7,7 +7,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/selfware/selfware/internal/treefile/compose"
+	"github.com/selfware/selfware/internal/compose"
 )
 
 // Attachment says how a service is connected.

@@ -10,7 +10,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/selfware/selfware/internal/treefile/compose"
+	"github.com/selfware/selfware/internal/compose"
 	"github.com/selfware/selfware/tree"
 )
 

@@ -10,9 +10,9 @@ import (
 	"time"
 
 	"github.com/selfware/selfware/api/apitype"
+	"github.com/selfware/selfware/internal/compose"
+	"github.com/selfware/selfware/internal/compose/composedata"
 	"github.com/selfware/selfware/internal/textutil"
-	"github.com/selfware/selfware/internal/treefile/compose"
-	"github.com/selfware/selfware/internal/treefile/composedata"
 	"github.com/selfware/selfware/tree"
 )
 

@@ -6,9 +6,9 @@ import (
 	"testing"
 
 	"github.com/selfware/selfware/api/apitype"
-	"github.com/selfware/selfware/internal/treefile/compose"
-	"github.com/selfware/selfware/internal/treefile/composedata"
-	"github.com/selfware/selfware/internal/treefile/composeenv"
+	"github.com/selfware/selfware/internal/compose"
+	"github.com/selfware/selfware/internal/compose/composedata"
+	"github.com/selfware/selfware/internal/compose/composeenv"
 	"github.com/selfware/selfware/tree"
 )
 

@@ -10,8 +10,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/selfware/selfware/internal/compose"
 	"github.com/selfware/selfware/internal/test/need"
-	"github.com/selfware/selfware/internal/treefile/compose"
 )
 
 // writeProject creates files in a new folder named shop. Git tracks those whose names begin with +.

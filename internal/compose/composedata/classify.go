@@ -10,7 +10,7 @@ import (
 	"slices"
 	"sync"
 
-	"github.com/selfware/selfware/internal/treefile/compose"
+	"github.com/selfware/selfware/internal/compose"
 )
 
 // This file decides whether a folder or a file is data.

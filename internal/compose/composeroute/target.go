@@ -6,7 +6,7 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/selfware/selfware/internal/treefile/compose"
+	"github.com/selfware/selfware/internal/compose"
 )
 
 // imagesWithPort80 expose only port 80, except with a tag for PHP-FPM.

@@ -6,7 +6,7 @@ import (
 	"path/filepath"
 	"slices"
 
-	"github.com/selfware/selfware/internal/treefile/compose"
+	"github.com/selfware/selfware/internal/compose"
 )
 
 // This file finds the folders inside shipped code to which a program writes. They are usually missing or empty in a fresh

@@ -12,7 +12,7 @@ import (
 	"strings"
 	"sync"
 
-	"github.com/selfware/selfware/internal/treefile/composedata"
+	"github.com/selfware/selfware/internal/compose/composedata"
 )
 
 // Found says where the data for the volumes of a plan is.
