@@ -50,7 +50,7 @@ type Change struct {
 	// apply to its workers, each of which has its own Change.
 	Effect string `json:"effect"`
 	// Fields lists the keys that differ, in the order of the file. If children were reordered, it holds
-	// their old and new order.
+	// their old and new order. A worker that is added at a new path is compared with the worker at its old path.
 	Fields []FieldChange `json:"fields,omitempty"`
 	// reason says why the process restarts, if it does; see Reasons.
 	reason string
@@ -106,7 +106,7 @@ func Diff(old, new *tree.Spec) []Change { return DiffAt(old, new, math.MaxInt) }
 // DiffAt is like Diff, but reports the effects that the changes have in a cluster at the given
 // compatibility level.
 func DiffAt(old, new *tree.Spec, level int) []Change {
-	d := differ{shorterLogAges: make(map[string]time.Duration), level: level, added: make(map[string][]int), removed: make(map[string][]int)}
+	d := differ{shorterLogAges: make(map[string]time.Duration), level: level, added: make(map[string][]workerChange), removed: make(map[string][]workerChange)}
 	switch {
 	case old == nil && new == nil:
 	case old == nil:
@@ -133,8 +133,8 @@ func DiffAt(old, new *tree.Spec, level int) []Change {
 type differ struct {
 	level   int
 	changes []Change
-	// added and removed have the indexes in changes of such workers, by id.
-	added, removed map[string][]int
+	// added and removed have the workers that are added and removed, by id.
+	added, removed map[string][]workerChange
 
 	shorterLogAges map[string]time.Duration // by path; see Change.shorterLogAge
 }

@@ -68,24 +68,35 @@ func describeStartOrder(changes []Change) (sentences []string) {
 	return sentences
 }
 
+// workerChange is a worker, with the index of its Change.
+type workerChange struct {
+	worker *draft
+	index  int
+}
+
 // noteAddedOrRemoved completes the last change, which adds or removes a worker.
 func (d *differ) noteAddedOrRemoved(worker *draft) {
 	last, id := len(d.changes)-1, worker.spec.ID
 	switch d.changes[last].Effect {
-	case Starts:
+	case Starts, Scheduled:
 		d.changes[last].waitsUntil = worker.describeStartConditions()
-		d.added[id] = append(d.added[id], last)
+		d.added[id] = append(d.added[id], workerChange{worker, last})
 	case Stops:
-		d.removed[id] = append(d.removed[id], last)
+		d.removed[id] = append(d.removed[id], workerChange{worker, last})
 	}
 }
 
-// explainNewPaths gives a reason to each worker that is removed below one supervisor and added below another.
+// explainNewPaths gives a reason and its changed keys to each worker that is removed below one supervisor and added below another.
 func (d *differ) explainNewPaths() {
 	for id, added := range d.added { // order-free: each by itself
 		removed := d.removed[id]
-		if len(added) == 1 && len(removed) == 1 && tree.TreeName(d.changes[added[0]].Path) == tree.TreeName(d.changes[removed[0]].Path) {
-			d.changes[added[0]].reason = "at once and with downtime, to get a new path; volumes that keep their names keep their data"
+		change := &d.changes[added[0].index]
+		if len(added) != 1 || len(removed) != 1 || tree.TreeName(change.Path) != tree.TreeName(d.changes[removed[0].index].Path) {
+			continue
+		}
+		change.Fields, _ = diffFields(childTable().entries, removed[0].worker, added[0].worker)
+		if change.Effect == Starts {
+			change.reason = "at once and with downtime, to get a new path; volumes that keep their names keep their data"
 		}
 	}
 }

@@ -2,6 +2,7 @@ package revision
 
 import (
 	"maps"
+	"path"
 	"slices"
 	"strconv"
 	"strings"
@@ -14,7 +15,7 @@ import (
 func Diff(from, to *tree.Spec) []spec.Change {
 	changes := spec.Diff(from, to)
 	for i, c := range changes {
-		changes[i].Fields = splitEnvField(c.Fields, envAt(from, c.Path), envAt(to, c.Path))
+		changes[i].Fields = splitEnvField(c.Fields, envAt(from, findOldPath(changes, c, from)), envAt(to, c.Path))
 	}
 	return changes
 }
@@ -25,9 +26,22 @@ func SplitEncryptedEnv(changes []spec.Change, from, to *tree.Spec) {
 	for i, c := range changes {
 		p := programAt(to, c.Path)
 		if p != nil && slices.ContainsFunc(slices.Collect(maps.Values(p.SecretEnv)), tree.IsEncryptedName) {
-			changes[i].Fields = splitEnvField(c.Fields, envAt(from, c.Path), envAt(to, c.Path))
+			changes[i].Fields = splitEnvField(c.Fields, envAt(from, findOldPath(changes, c, from)), envAt(to, c.Path))
 		}
 	}
+}
+
+// findOldPath returns the path that the child of a change had in from.
+func findOldPath(changes []spec.Change, c spec.Change, from *tree.Spec) string {
+	if c.Kind != spec.Add || len(c.Fields) == 0 {
+		return c.Path
+	}
+	for _, old := range changes {
+		if old.Kind == spec.Remove && path.Base(old.Path) == path.Base(c.Path) && programAt(from, old.Path) != nil {
+			return old.Path
+		}
+	}
+	return c.Path
 }
 
 // ChangedVariables returns the sorted names of the variables of a child that were added, removed or changed.

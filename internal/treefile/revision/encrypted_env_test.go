@@ -22,3 +22,15 @@ func TestOnlyEnvWithEncryptedValuesIsSplit(t *testing.T) {
 		}
 	}
 }
+
+func TestEnvIsComparedAcrossANewPath(t *testing.T) {
+	from, fromErr := spec.Parse("", []byte("{name: shop, children: [{id: stage, supervisor: {}, children: [{id: db, run: db, env: {A: a, B: b}}]}]}"))
+	to, toErr := spec.Parse("", []byte("{name: shop, children: [{id: db, run: db, env: {A: a}}]}"))
+	if fromErr != nil || toErr != nil {
+		t.Fatal(fromErr, toErr)
+	}
+	changes := Diff(&from, &to)
+	if fields := changes[len(changes)-1].Fields; len(fields) != 1 || fields[0].Name != "env.B" {
+		t.Errorf("got %v", changes)
+	}
+}
