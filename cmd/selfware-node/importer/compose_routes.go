@@ -11,6 +11,7 @@ import (
 	"github.com/selfware/selfware/internal/compose/composeroute"
 	"github.com/selfware/selfware/internal/container/layout"
 	"github.com/selfware/selfware/internal/https/site"
+	"github.com/selfware/selfware/internal/textutil"
 	"github.com/selfware/selfware/tree"
 )
 
@@ -26,6 +27,7 @@ type routeGroup struct {
 	obstacle string
 	urls     []string
 	warnings []string
+	guards   []string
 	port     *yamlEntry // gets the url; nil if there is no such port
 }
 
@@ -57,6 +59,7 @@ func (s *composeService) addRoute(r *composeroute.Route) {
 	}
 	g := s.routes[i]
 	g.warnings = append(g.warnings, r.Warnings...)
+	g.guards = append(g.guards, r.Guards...)
 	if r.URL.Host != "" {
 		g.urls = append(g.urls, r.URL.String())
 	}
@@ -138,6 +141,9 @@ func (s *composeService) writeRouteComment(g *routeGroup, obstacle string) {
 	if s.c.leftOutBecause != "" {
 		s.p.d.warnOfSkipped(routesKey, s.c.id+": "+what, obstacle)
 		return
+	}
+	if s.p.isFlat() && len(g.guards) > 0 {
+		obstacle += "; ignoring the route loses these restrictions, unless you replace them: " + textutil.AndList(slices.Compact(slices.Sorted(slices.Values(g.guards))))
 	}
 	if len(g.urls) == 0 {
 		s.c.warnOfSkipped(routesKey, what, obstacle+"; give its port a url if the program may be public")

@@ -108,7 +108,7 @@ func readCaddyDirectives(s *service, name string, block settings) (r Route) {
 		case directive == "header":
 			hasHeaders = true
 		case !isListed(knownCaddyDirectives, key):
-			r.addObstacle("%s", describeUnknown("the directive", key))
+			r.refuseUnknown("the directive", key)
 		}
 	}
 	if usersLabel != "" {

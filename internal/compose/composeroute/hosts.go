@@ -109,7 +109,10 @@ func removeDuplicates(routes []*Route) (unique []*Route) {
 			seen[id] = r
 			unique = append(unique, r)
 		} else if r.URL.Secure && !first.URL.Secure {
+			r.addGuards(first.Guards...)
 			*first = *r
+		} else {
+			first.addGuards(r.Guards...)
 		}
 	}
 	return unique

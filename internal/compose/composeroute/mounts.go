@@ -133,6 +133,7 @@ func (p *proxy) refuseUnreadMounts(patterns string) {
 func (p *proxy) readUsersFile(r *Route, name string) {
 	text, err := p.readMountedFile(name)
 	if err != nil {
+		r.addGuards(passwordGuard)
 		r.addObstacle("it asks for a password, and %v", err)
 		return
 	}

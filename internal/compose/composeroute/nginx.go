@@ -163,12 +163,12 @@ func (p *nginxProxy) readRouteVariables(s *service) (r Route) {
 	for _, name := range sortedKeys(s.env) {
 		assignment := name + "=" + s.env[name]
 		if isListed(routeVariables, name) && !isListed(knownRouteVariables, name) && !isListed(knownRouteValues, assignment) {
-			r.addObstacle("%s", describeUnknown("the variable", assignment))
+			r.refuseUnknown("the variable", assignment)
 		}
 	}
 	for _, label := range sortedKeys(s.labels) {
 		if option, found := strings.CutPrefix(label, "com.github.nginx-proxy.nginx-proxy."); found && !isListed(knownNginxLabels, option) {
-			r.addObstacle("%s", describeUnknown("the label", label))
+			r.refuseUnknown("the label", label)
 		}
 	}
 	r.StripPath = s.env["VIRTUAL_DEST"] == "/"

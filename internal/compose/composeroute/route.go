@@ -23,6 +23,8 @@ type Route struct {
 	Obstacle string
 	// Warnings say what the user should check although the route becomes a url.
 	Warnings []string
+	// Guards names the settings that restrict access to the route, or may do so, whether or not they can be converted.
+	Guards []string
 
 	owner      *service
 	prefix     string // the path as the proxy has it, which matches by characters and not by segments
@@ -123,6 +125,22 @@ func (r *Route) addWarning(format string, args ...any) {
 	}
 }
 
+// addGuards adds to Guards, up to a number that a message can still list.
+func (r *Route) addGuards(guards ...string) {
+	const maxGuards = 20
+	for _, guard := range guards {
+		if len(r.Guards) < maxGuards && !slices.Contains(r.Guards, guard) {
+			r.Guards = append(slices.Clip(r.Guards), guard) // copies of a route share the earlier guards
+		}
+	}
+}
+
+// refuseUnknown adds an obstacle for a setting of the route that is not known to be harmless.
+func (r *Route) refuseUnknown(kind, name string) {
+	r.addGuards(fmt.Sprintf("%s %.100s", kind, name))
+	r.addObstacle("%s", describeUnknown(kind, name))
+}
+
 func describeUnknown(kind, name string) string {
 	return fmt.Sprintf("import cannot convert %s %.100s, which may restrict access", kind, name)
 }
@@ -142,8 +160,11 @@ func (r *Route) setAddress(host, prefix string) {
 	r.URL.Path = u.Path
 }
 
+const passwordGuard = "the password (`basic_auth`)"
+
 // setUsers makes the route ask for a password. lines has the users in the format of htpasswd.
 func (r *Route) setUsers(users Users, lines string) {
+	r.addGuards(passwordGuard)
 	if r.Users != (Users{}) && r.Users != users {
 		r.addObstacle("it asks for two passwords")
 	}
@@ -155,6 +176,7 @@ func (r *Route) setUsers(users Users, lines string) {
 
 func (r *Route) setAllowedNetworks(list []string) {
 	allow := strings.Join(list, ",")
+	r.addGuards(fmt.Sprintf("the address list (`allow: [%.500s]`)", allow))
 	switch {
 	case len(list) == 0 || len(list) > site.MaxListed:
 		r.addObstacle("allow takes 1 to %d networks", site.MaxListed)

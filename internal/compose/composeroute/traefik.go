@@ -130,11 +130,14 @@ func (t *traefik) meetsConstraint(s *service) bool {
 func (t *traefik) readLabels(s *service) {
 	common := t.checkEnabled(s)
 	common.Obstacle = cmp.Or(t.obstacle, common.Obstacle)
+	var unknown Route
 	for _, label := range s.listTraefikLabels() {
 		if !isListed(knownTraefikLabels, label) && !strings.Contains(t.provider["constraints"], "`"+label+"`") && !common.isIgnored {
-			t.addRoute(s, Route{Obstacle: describeUnknown("the label", label)})
-			break
+			unknown.refuseUnknown("the label", label)
 		}
+	}
+	if unknown.Obstacle != "" {
+		t.addRoute(s, unknown)
 	}
 	t.readTCPRouters(s, common)
 	t.checkTarget(&common, s)
@@ -225,7 +228,7 @@ func (t *traefik) listEntryPoints(router settings) (public []entryPoint) {
 // readRouter adds a route for each entry point of a router, and each alternative of its rule.
 func (t *traefik) readRouter(s *service, common Route, router settings, provider string) {
 	if option := router.findUnlisted(knownRouterOptions); option != "" {
-		common.addObstacle("%s", describeUnknown("the router's option", option))
+		common.refuseUnknown("the router's option", option)
 	}
 	priority, err := strconv.Atoi(cmp.Or(router["priority"], "0"))
 	if err != nil {

@@ -1,6 +1,7 @@
 package composeroute
 
 import (
+	"fmt"
 	"path"
 	"strings"
 )
@@ -43,6 +44,7 @@ func (c *middlewareChain) applyAll(list, provider string) {
 			c.route.addObstacle("it has more than %d middlewares, or options of a middleware", maxMiddlewares)
 			return
 		case len(options.groupByName("")) != 1:
+			c.route.addGuards(fmt.Sprintf("the middleware %.100s", name))
 			c.route.addObstacle("the middleware %.100s may restrict access, and the project has no single definition of it that the proxy reads", name)
 		case len(options.groupByName("basicauth.")) > 0:
 			c.applyPassword(strings.TrimSuffix(qualified, "@docker"), options)
@@ -70,15 +72,16 @@ func (c *middlewareChain) applyOption(qualifiedName, option, value string) {
 	case isListed("ipallowlist.sourcerange ipwhitelist.sourcerange", option):
 		r.setAllowedNetworks(splitList(value))
 	default:
-		r.addObstacle("%s", describeUnknown("the middleware", name+" with "+option))
+		r.refuseUnknown("the middleware", name+" with "+option)
 	}
 }
 
 func (c *middlewareChain) applyPassword(name string, options settings) {
 	r := c.route
+	r.addGuards(passwordGuard)
 	users, file := options["basicauth.users"], options["basicauth.usersfile"]
 	if option := options.findUnlisted(knownPasswordOptions); option != "" {
-		r.addObstacle("%s", describeUnknown("the middleware", name+" with "+option))
+		r.refuseUnknown("the middleware", name+" with "+option)
 	}
 	if header := options["basicauth.headerfield"]; header != "" && !strings.EqualFold(header, "X-Forwarded-User") {
 		r.addObstacle("basic_auth names the user in X-Forwarded-User, so a client could forge the header %.100s", header)

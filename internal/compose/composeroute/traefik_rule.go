@@ -117,6 +117,7 @@ func (r Route) expandRule(rule string) (routes []Route) {
 			case m.name == "PathPrefix" && prefix == "" && m.arguments[0] != "":
 				prefix = m.arguments[0]
 			default:
+				one.addGuards(m.name + " in its rule")
 				one.addObstacle("url cannot express this use of %.100s in a rule", m.name)
 			}
 		}
