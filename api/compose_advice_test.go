@@ -5,8 +5,10 @@ import (
 	"testing"
 
 	"github.com/selfware/selfware/internal/compose/composedeploy"
+	"github.com/selfware/selfware/internal/https/site"
 	"github.com/selfware/selfware/internal/shipping/volumestatus"
 	"github.com/selfware/selfware/spec"
+	"github.com/selfware/selfware/tree"
 )
 
 // The client recognizes advice by its words, so this test gives it the sentences of a node.
@@ -32,5 +34,14 @@ func TestAdviceCanBeRewrittenForCompose(t *testing.T) {
 		if got := composedeploy.RewriteAdvice(remedy); !strings.Contains(got, `x-selfware: {backup: {schedule: "@daily"}}`) {
 			t.Errorf("for %v, got %q", volumes, got)
 		}
+	}
+}
+
+func TestListedWarningsAreOmittedForCompose(t *testing.T) {
+	a, b := site.URL{Host: "a.test"}, site.URL{Host: "b.test"}
+	notes := compareRestrictions([]site.Route{{URL: a, BasicAuth: "users"}, {URL: b, Allow: []string{"10.0.0.0/8"}}}, []site.Route{{URL: a}, {URL: b}})
+	notes = append(notes, chooseBackupWarning(new(tree.Backup), nil))
+	if got := composedeploy.OmitListedWarnings("applied; " + strings.Join(notes, "; ") + "; next"); len(notes) != 3 || got != "applied; next" {
+		t.Errorf("%q became %q", notes, got)
 	}
 }

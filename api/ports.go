@@ -291,3 +291,48 @@ func movedAddressNotes(v fsm.View, name string, next []tree.Address) (notes []st
 	}
 	return notes
 }
+
+// findLostPorts returns Plan.LostPorts for a file. others are the trees that are applied with it.
+func findLostPorts(v fsm.View, next *tree.Spec, others map[string]*tree.Spec, rights access.Rights) map[string][]string {
+	t := v.Tree(next.Name)
+	if t == nil || len(t.Addresses()) == 0 {
+		return nil
+	}
+	lost, after := make(map[string][]string), next.Addresses()
+	for _, name := range v.TreeNames() {
+		if name == next.Name {
+			continue
+		}
+		cmp.Or(others[name], new(v.Tree(name).Spec())).EachProgram(func(user string, p *tree.Program) {
+			if rights.Tree != "" {
+				user = "another tree"
+			}
+			for _, id := range listPortsLostTo(p, t.Addresses(), after) {
+				lost[id] = slices.Compact(append(lost[id], user))
+			}
+		})
+	}
+	return lost
+}
+
+// listPortsLostTo returns the IDs of the addresses in before that a program reaches by `uses` or `hosts`, and cannot reach in after.
+func listPortsLostTo(p *tree.Program, before, after []tree.Address) (ids []string) {
+	for _, use := range p.Used() {
+		old, now := tree.FindAddress(before, use), tree.FindAddress(after, use)
+		if old != nil && (now == nil || p.Container == nil && old.At != 0 && now.At == 0) {
+			ids = append(ids, old.ID())
+		}
+	}
+	if p.Container == nil {
+		return ids
+	}
+	for _, target := range p.Container.Hosts {
+		for _, old := range before {
+			isSame := func(a tree.Address) bool { return a.Path == old.Path && a.ServicePort() == old.ServicePort() }
+			if old.Path == target && !slices.ContainsFunc(after, isSame) {
+				ids = append(ids, old.ID())
+			}
+		}
+	}
+	return ids
+}

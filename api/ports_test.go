@@ -107,3 +107,24 @@ func TestWhatIsSaidOfPorts(t *testing.T) {
 		}
 	}
 }
+
+func TestPlanNamesLostPortsThatOtherTreesUse(t *testing.T) {
+	w := closedWorld(t, 1)
+	ask := w.nodes[0].tls(t)
+	admin := w.grant(access.Grant{Name: "admin", Role: access.Admin})
+	own := w.grant(access.Grant{Name: "own", Role: access.Admin, Tree: "store", As: "store"})
+	const store = "{name: store, children: [{id: db, run: ./db, user: store, ports: {%s}}]}"
+	ask("PUT", "/v1/trees/store", fmt.Sprintf(store, "sql: 8080, stats: 8081"), admin)
+	ask("PUT", "/v1/trees/blog", "{name: blog, children: [{id: web, run: ./web, uses: {DB: 'store/db:sql'}}]}", admin)
+	for _, tt := range []struct {
+		who         func(*http.Request)
+		ports, want string
+	}{
+		{admin, "stats: 8081", `{"store/db:sql":["blog/web"]}`}, {own, "stats: 8081", `{"store/db:sql":["another tree"]}`}, {admin, "sql: 8080", ""},
+	} {
+		code, body := ask("POST", "/v1/plan", fmt.Sprintf(store, tt.ports), tt.who)
+		if code != 200 || !strings.Contains(body, tt.want) || strings.Contains(body, "lost_ports") != (tt.want != "") {
+			t.Errorf("with %s, got %d %s", tt.ports, code, body)
+		}
+	}
+}

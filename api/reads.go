@@ -163,7 +163,9 @@ func (s *Server) computePlan(ctx context.Context, in Asked, next *tree.Spec, oth
 		revision.SplitEncryptedEnv(changes, old, next)
 		tag = fsm.Tag(*old)
 	}
-	return Plan{Tree: next.Name, New: old == nil, Tag: tag, Changes: changes, Notes: notes, Refusal: refusal}, index, nil
+	var lostPorts map[string][]string
+	s.cfg.Cluster.Machine().View(func(v fsm.View) { lostPorts = findLostPorts(v, next, others, requestInfoOf(ctx).rights) })
+	return Plan{Tree: next.Name, New: old == nil, Tag: tag, Changes: changes, Notes: notes, Refusal: refusal, LostPorts: lostPorts}, index, nil
 }
 
 // predictRefusal returns the error that applying the tree would get, or "".

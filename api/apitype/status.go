@@ -272,6 +272,9 @@ type Plan struct {
 	Notes []string `json:"notes,omitempty"`
 	// Refusal is the error that applying the file would get. A note also quotes it.
 	Refusal string `json:"refusal,omitempty" doc:"The error that applying the file would get; absent if it would be accepted"`
+	// LostPorts has the ports that go away although other trees use them, each with the paths of its users. A caller with
+	// rights for one tree gets "another tree" instead of the paths.
+	LostPorts map[string][]string `json:"lost_ports,omitempty" doc:"The ports that go away although other trees use them, each with its users"`
 }
 
 // Done is the answer to a write.

@@ -31,6 +31,7 @@ type composeDeploy struct {
 	secrets map[string][]byte
 	// missingSecrets are not in the cluster yet. changedSecrets had another value before this deploy.
 	missingSecrets, changedSecrets []string
+	review                         *riskReview // nil until the risks are accepted
 }
 
 // newComposeDeploy converts a project, and makes the checks that need no images.
@@ -39,7 +40,7 @@ func newComposeDeploy(c *cli.Context, cl *client.Client, in *composeInput) (*com
 	if err != nil {
 		return nil, err
 	}
-	d := &composeDeploy{Project: p, c: c, cl: cl, files: []upload.File{{Path: in.file, Text: p.Text, LeftOut: p.LeftOut, OmitsCovered: true}}}
+	d := &composeDeploy{Project: p, c: c, cl: cl, files: []upload.File{{Path: in.file, Text: p.Text, LeftOut: p.LeftOut, OmitsCovered: true, OmitsEnvWarning: true}}}
 	if len(p.Compose.Files) > 1 {
 		d.printNote("merged with " + textutil.AndList(p.Compose.Files[1:]))
 	}
@@ -74,16 +75,27 @@ func planCompose(c *cli.Context, cl *client.Client, in *composeInput) error {
 	for _, note := range d.DescribePauses() {
 		d.printNote(note)
 	}
-	plans, err := planWithFiles(c, cl, d.files)
+	plans, err := planWithFiles(c, cl, d.files, d.completePlan)
 	if err != nil {
 		return d.explainFailure(err)
 	}
-	for _, p := range plans {
-		for i, note := range p.Notes {
-			p.Notes[i] = composedeploy.RewriteAdvice(note)
-		}
-	}
 	return printPlans(c, plans)
+}
+
+// completePlan adds the risks to a plan, and adapts its notes. JSON keeps the notes that the risks replace.
+func (d *composeDeploy) completePlan(files *upload.Deploy, p *treePlan) (err error) {
+	for i, note := range p.Notes {
+		p.Notes[i] = composedeploy.RewriteAdvice(note)
+	}
+	p.Risks, err = d.listRisks(files, d.Running, p.Plan)
+	if err != nil || d.c.Bool("json") {
+		return err
+	}
+	p.Notes = slices.DeleteFunc(p.Notes, func(note string) bool { return composedeploy.OmitListedWarnings(note) == "" })
+	for _, risk := range p.Risks {
+		p.Notes = append(p.Notes, "warning: "+risk.String())
+	}
+	return nil
 }
 
 func applyCompose(c *cli.Context, cl *client.Client, in *composeInput, request applyRequest) error {
@@ -94,14 +106,13 @@ func applyCompose(c *cli.Context, cl *client.Client, in *composeInput, request a
 	if err := d.buildImages(); err != nil {
 		return err
 	}
-	// The upload is refused while a secret is missing. The other secrets restart services, so they are set as late as possible.
-	if err := d.setSecrets(d.missingSecrets); err != nil {
-		return err
-	}
 	request.names, request.files = []string{d.Tree.Name}, d.files
+	request.approve = d.approve
 	request.beforeSubmit = d.updateSecrets
 	request.afterSubmit = d.startFinishedServers
-	request.rewriteAnswer = composedeploy.RewriteAdvice
+	request.rewriteAnswer = func(answer string) string {
+		return composedeploy.RewriteAdvice(composedeploy.OmitListedWarnings(answer))
+	}
 	request.adjustWait = d.adjustWait
 	if err := request.submitAndWait(c, cl); err != nil {
 		return d.explainFailure(err)
@@ -111,6 +122,19 @@ func applyCompose(c *cli.Context, cl *client.Client, in *composeInput, request a
 	}
 	d.printFailover()
 	return nil
+}
+
+// approve is applyRequest.approve. It sets the missing secrets once the risks are accepted, because the upload is refused without
+// them. The other secrets restart services, so they are set as late as possible.
+func (d *composeDeploy) approve(files *upload.Deploy) (tag string, err error) {
+	isFirstCall := d.review == nil
+	if err := d.reviewRisks(files); err != nil {
+		return "", err
+	}
+	if isFirstCall {
+		err = d.setSecrets(d.missingSecrets)
+	}
+	return d.review.tag, err
 }
 
 // explainFailure adds what the user of a Compose file must know about an error, which may be nil.
@@ -212,9 +236,31 @@ func (d *composeDeploy) printFailover() {
 	if err == nil {
 		volumes, err = d.cl.Volumes(ctx)
 	}
+	var leaving []apitype.Leaving
+	if err == nil {
+		leaving, err = d.fetchLeaving(ctx, nodes)
+	}
 	if err != nil {
 		d.printNote("cannot tell what would survive a lost machine: " + explainError(d.c, err).Error())
 		return
 	}
-	fmt.Fprintln(d.c.App.Writer, d.DescribeFailover(nodes, volumes))
+	fmt.Fprintln(d.c.App.Writer, d.DescribeFailover(nodes, volumes, leaving))
+}
+
+// fetchLeaving asks placement, for each node that runs a service, whether other nodes could take its children.
+func (d *composeDeploy) fetchLeaving(ctx context.Context, nodes []apitype.NodeStatus) (all []apitype.Leaving, _ error) {
+	status, err := d.cl.Tree(ctx, d.Tree.Name)
+	if err != nil {
+		return nil, err
+	}
+	for _, n := range nodes {
+		if slices.ContainsFunc(status.Children, func(ch apitype.ChildStatus) bool { return ch.Node == n.Name }) {
+			leaving, err := d.cl.Leaving(ctx, n.ID)
+			if err != nil {
+				return nil, err
+			}
+			all = append(all, leaving...)
+		}
+	}
+	return all, nil
 }

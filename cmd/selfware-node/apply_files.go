@@ -13,6 +13,7 @@ import (
 	"github.com/selfware/selfware/api/client"
 	"github.com/selfware/selfware/cmd/selfware-node/progress"
 	"github.com/selfware/selfware/cmd/selfware-node/show"
+	"github.com/selfware/selfware/internal/compose/composedeploy"
 	"github.com/selfware/selfware/internal/shipping/upload"
 )
 
@@ -42,6 +43,7 @@ func (p *transferProgress) update(waitingFor string) {
 func (p *transferProgress) end() {
 	if p.line != nil {
 		p.line.End()
+		p.line = nil
 	}
 }
 
@@ -64,20 +66,33 @@ func imageCacheDir() string {
 	return filepath.Join(dir, "selfware", "images")
 }
 
-// applyWithFiles brings the files of the trees to the nodes. Then it calls apply with the texts to send, perhaps
-// several times.
-func applyWithFiles(c *cli.Context, cl *client.Client, files []upload.File, apply func(cl *client.Client, texts []string) error) error {
+// applyWithFiles brings the files of the trees to the nodes. Then it calls apply, perhaps several times, with the tag
+// that the tree must have and the texts to send.
+func (r applyRequest) applyWithFiles(c *cli.Context, cl *client.Client, apply func(cl *client.Client, tag string, texts []string) error) error {
 	shown := &transferProgress{c: c}
 	defer shown.end()
-	deploy, err := prepareFiles(c, cl, files, shown)
+	deploy, err := prepareFiles(c, cl, r.files, shown)
 	if err != nil {
 		return err
 	}
 	defer deploy.Close()
-	submitted := false
+	tag, submitted := c.String("if-match"), false
+	approve := func() (err error) {
+		if r.approve != nil && !submitted {
+			shown.end() // the progress line would overwrite a question
+			tag, err = r.approve(deploy)
+		}
+		return err
+	}
+	if err := approve(); err != nil {
+		return err
+	}
 	result, err := deploy.Submit(c.Context, c.String("if-match"), func(cl *client.Client) error {
+		if err := approve(); err != nil {
+			return err
+		}
 		submitted = true
-		return apply(cl, deploy.Texts())
+		return apply(cl, tag, deploy.Texts())
 	})
 	switch {
 	case err != nil && submitted:
@@ -106,7 +121,8 @@ func warnAboutFetches(c *cli.Context, result upload.Result) {
 // treePlan is the output of plan for one tree.
 type treePlan struct {
 	apitype.Plan
-	Files []upload.Preview `json:"files,omitempty"`
+	Files []upload.Preview     `json:"files,omitempty"`
+	Risks []composedeploy.Risk `json:"risks,omitempty"`
 }
 
 // describeUploads returns the previews of a plan for people. The source of an image also names the architecture and the
@@ -125,8 +141,9 @@ func (p treePlan) describeUploads() []upload.Preview {
 	return all
 }
 
-// planWithFiles returns the plan of each tree file, with what would be uploaded for it.
-func planWithFiles(c *cli.Context, cl *client.Client, files []upload.File) (all []treePlan, err error) {
+// planWithFiles returns the plan of each tree file, with what would be uploaded for it. complete, if it is not nil, may add
+// to each plan.
+func planWithFiles(c *cli.Context, cl *client.Client, files []upload.File, complete func(*upload.Deploy, *treePlan) error) (all []treePlan, err error) {
 	shown := &transferProgress{c: c}
 	defer shown.end()
 	deploy, err := prepareFiles(c, cl, files, shown)
@@ -146,7 +163,12 @@ func planWithFiles(c *cli.Context, cl *client.Client, files []upload.File) (all 
 		return nil, fmt.Errorf("cannot understand the answer: it has %d plans for %d trees", len(plans), len(previews))
 	}
 	for i, p := range plans {
-		all = append(all, treePlan{p, previews[i]})
+		all = append(all, treePlan{Plan: p, Files: previews[i]})
+		if complete != nil {
+			if err := complete(deploy, &all[i]); err != nil {
+				return nil, err
+			}
+		}
 	}
 	return all, nil
 }

@@ -54,7 +54,7 @@ func planTrees(c *cli.Context, cl *client.Client) error {
 	if err != nil {
 		return err
 	}
-	plans, err := planWithFiles(c, cl, files)
+	plans, err := planWithFiles(c, cl, files, nil)
 	if err != nil {
 		return err
 	}
@@ -95,13 +95,16 @@ func applyCommand() *cli.Command {
 			"   that the cluster lacks, and waits until the nodes have them. If it is interrupted, run it again to resume.\n" +
 			"   Images and `mounts` are uploaded in the same way. An image from a registry is read once, with Docker's stored\n" +
 			"   credentials. Later applies keep that image until its name in FILE changes or --pull is given." +
-			composeHelp + "\n   apply builds the project's images with Docker Compose, and sets its secrets.",
+			composeHelp + "\n   apply builds the project's images with Docker Compose, and sets its secrets. It lists what the deploy takes\n" +
+			"   away or opens, such as a URL or a port. At a terminal, it then asks before it goes on.",
 		Flags: append([]cli.Flag{
 			fileFlag("apply"), waitFlag("wait until the deploy is complete and all children stay up; exit with code 1 if it fails"),
 			timeoutFlag(), stableForFlag(), ifMatchFlag(), pullFlag(),
 			&cli.StringFlag{Name: "message", Aliases: []string{"m"}, Usage: "store this `TEXT` with the new revision, for rollout history"},
 			&cli.BoolFlag{Name: "skip-site-check", DisableDefaultText: true, Usage: "accept this update whatever its sites answer, as for a maintenance page"},
 			&cli.BoolFlag{Name: "no-build", DisableDefaultText: true, Usage: "for a Compose file: use the images that Docker already has"},
+			&cli.BoolFlag{Name: "safe", DisableDefaultText: true, Usage: "for a Compose file: refuse a deploy that takes something away or opens something"},
+			yesFlag(),
 		}, composeFlags()...),
 		Action: withClient(applyTrees),
 	}
@@ -139,6 +142,8 @@ type applyRequest struct {
 	files     []upload.File
 	message   string
 	stableFor time.Duration
+	// approve, if set, is called before the upload and again after it. It returns the tag that the tree must have, or "".
+	approve func(*upload.Deploy) (tag string, err error)
 	// beforeSubmit, if set, is called after the upload, before each attempt to apply the trees.
 	beforeSubmit func() error
 	// afterSubmit, if set, is called when the trees are applied.
@@ -154,7 +159,7 @@ func (r applyRequest) submitAndWait(c *cli.Context, cl *client.Client) error {
 	var plans []apitype.Plan
 	var done apitype.Done
 	var applied []string
-	err := applyWithFiles(c, cl, r.files, func(cl *client.Client, texts []string) (err error) {
+	err := r.applyWithFiles(c, cl, func(cl *client.Client, tag string, texts []string) (err error) {
 		applied = texts
 		if c.Bool("skip-site-check") {
 			cl = cl.WithoutSiteCheck()
@@ -170,7 +175,7 @@ func (r applyRequest) submitAndWait(c *cli.Context, cl *client.Client) error {
 		if len(names) > 1 {
 			done, err = noteNoneChanged(cl.WithMessage(message).ApplyAll(c.Context, texts))
 		} else {
-			done, err = cl.WithMessage(message).If(c.String("if-match")).Apply(c.Context, names[0], texts[0], "")
+			done, err = cl.WithMessage(message).If(tag).Apply(c.Context, names[0], texts[0], "")
 		}
 		return err
 	})

@@ -22,6 +22,8 @@ type Value struct {
 	Line int
 	// UnsetVariable names a variable that had neither a value nor a default, and so is missing from Text.
 	UnsetVariable string
+	// EmptyVariables names the variables in the value that were empty or not set, so that their defaults applied.
+	EmptyVariables []string
 	// Template is the text as the file has it, if .env or the environment has supplied a part of Text. Otherwise it is empty.
 	Template string
 

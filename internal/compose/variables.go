@@ -160,6 +160,9 @@ func (s *scope) interpolateText(v *Value) string {
 		if value != "" && name != projectNameVariable {
 			v.Template = v.Text
 		}
+		if value == "" {
+			v.EmptyVariables = append(v.EmptyVariables, name)
+		}
 		return value, isSet
 	}
 	in := composeenv.Interpolator{LookUp: lookUp, OnMissing: func(name string, isRequired bool) {

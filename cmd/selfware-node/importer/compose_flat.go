@@ -80,8 +80,10 @@ func loadFlatProject(path string, data []byte, flags compose.Flags) (*composePro
 // keepEnabledServices removes the services whose profiles are not active, and the dependencies on them.
 func (p *composeProject) keepEnabledServices() {
 	isEnabled := make(map[string]bool)
+	p.flat.Services = make(map[string]*compose.Service)
 	for _, s := range p.Services {
 		isEnabled[s.Name] = s.IsEnabled
+		p.flat.Services[toIdentifier(s.Name)] = s
 	}
 	p.Services = slices.DeleteFunc(p.Services, func(s *compose.Service) bool { return !s.IsEnabled })
 	for _, s := range p.Services {

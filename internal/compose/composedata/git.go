@@ -54,6 +54,15 @@ func (g gitIndexes) tracksAny(name string) bool {
 	return isFile || hasPathInside(index.files, relative)
 }
 
+// NewTrackedCheck returns a function that reports whether git tracks a file. It reads each repository once.
+func NewTrackedCheck() func(name string) bool {
+	indexes := make(gitIndexes)
+	return func(name string) bool {
+		name, err := filepath.Abs(name)
+		return err == nil && indexes.tracksAny(resolveLinks(name))
+	}
+}
+
 // hasPathInside reports whether one of the sorted paths is below dir.
 func hasPathInside(paths []string, dir string) bool {
 	i, _ := slices.BinarySearch(paths, dir+"/")

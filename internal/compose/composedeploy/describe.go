@@ -24,8 +24,9 @@ func (p *Project) DescribePauses() (notes []string) {
 	return notes
 }
 
-// DescribeFailover says what happens to each service if its machine is lost.
-func (p *Project) DescribeFailover(nodes []apitype.NodeStatus, volumes []apitype.Volume) string {
+// DescribeFailover says what happens to each service if its machine is lost. leaving has the answers of placement
+// for the nodes on which the services run.
+func (p *Project) DescribeFailover(nodes []apitype.NodeStatus, volumes []apitype.Volume, leaving []apitype.Leaving) string {
 	voters, reachable := 0, 0
 	for _, n := range nodes {
 		if n.Voter {
@@ -41,10 +42,22 @@ func (p *Project) DescribeFailover(nodes []apitype.NodeStatus, volumes []apitype
 	}
 	var moving, sentences []string
 	for _, c := range p.Tree.Children {
-		switch wait := p.describeWait(c, volumes); {
+		wait := p.describeWait(c, volumes)
+		isPlaced := false
+		for _, l := range leaving {
+			if strings.HasPrefix(l.Path+"/", p.Tree.Name+"/"+c.ID+"/") {
+				isPlaced = true
+				if wait == "" && l.Nowhere != "" {
+					wait = "has a process that no other node can take: " + l.Nowhere
+				}
+			}
+		}
+		switch {
 		case p.IsMigration(c.ID):
 		case wait != "":
 			sentences = append(sentences, c.ID+" "+wait+".")
+		case !isPlaced:
+			sentences = append(sentences, c.ID+" is not running now, so it is not known whether another node can take it.")
 		default:
 			moving = append(moving, c.ID)
 		}
@@ -58,7 +71,7 @@ func (p *Project) DescribeFailover(nodes []apitype.NodeStatus, volumes []apitype
 	return "If a machine is lost: " + strings.Join(sentences, "\n  ")
 }
 
-// describeWait says why a worker would not fail over, or returns "" if it would.
+// describeWait says why a worker would not fail over, or returns "" if that depends only on placement.
 func (p *Project) describeWait(c tree.ChildSpec, volumes []apitype.Volume) string {
 	if c.EachNode {
 		return "keeps running on the other machines"
@@ -77,6 +90,9 @@ func (p *Project) describeWait(c tree.ChildSpec, volumes []apitype.Volume) strin
 	}
 	if c.Stays {
 		return "waits for its node, because it has move_after: never"
+	}
+	if c.Job != nil {
+		return "has its next run on another node, if one fits"
 	}
 	return ""
 }

@@ -37,6 +37,8 @@ type Project struct {
 	Data          *composedata.Plan
 	Builds        []Build
 	Secrets       []Secret
+	// Services has all services by the ids of their workers, including those whose profiles are not active.
+	Services map[string]*compose.Service
 	// LeftOut has the files that are not shipped with the folders that contain them.
 	LeftOut []string
 	// Warnings may have duplicates.
@@ -92,10 +94,8 @@ func readSecretFile(name string) ([]byte, error) {
 // ProgramsByService returns the programs of a tree by the ids of their workers, whether or not the tree has stages.
 func ProgramsByService(t tree.Spec) map[string]*tree.Program {
 	programs := make(map[string]*tree.Program)
-	for rest := slices.Clone(t.Children); len(rest) > 0; rest = append(rest[1:], rest[0].Children...) {
-		if rest[0].Program != nil {
-			programs[rest[0].ID] = rest[0].Program
-		}
+	for id, c := range indexWorkers(t.Children) {
+		programs[id] = c.Program
 	}
 	return programs
 }

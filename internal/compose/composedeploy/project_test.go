@@ -21,6 +21,22 @@ func treeWithVolumes(names string) tree.Spec {
 	return t
 }
 
+func TestFailoverNeedsAnotherNodeThatFits(t *testing.T) {
+	p := Project{Tree: treeWithVolumes("web webpack new")}
+	for _, c := range p.Tree.Children {
+		c.Program.Volumes = nil
+	}
+	alive := apitype.NodeStatus{Voter: true, Status: "alive"}
+	got := p.DescribeFailover([]apitype.NodeStatus{alive, alive, alive}, nil, []apitype.Leaving{
+		{Path: "shop/web/1"}, {Path: "shop/webpack/1", Nowhere: "needs gpu"}, {Path: "shop/webpack/2"},
+	})
+	for _, want := range []string{": web fails over.", "webpack has a process that no other node can take: needs gpu", "new is not running"} {
+		if !strings.Contains(got, want) {
+			t.Errorf("got %q, want %q", got, want)
+		}
+	}
+}
+
 func TestDataIsNotReplacedByAnEmptyVolume(t *testing.T) {
 	fetch := func() ([]apitype.Volume, error) {
 		return []apitype.Volume{{Name: "shop/old"}, {Name: "shop/imported"}}, nil
@@ -41,7 +57,7 @@ func TestOnlyProtectedVolumesFailOver(t *testing.T) {
 	}
 	alive := apitype.NodeStatus{Voter: true, Status: "alive"}
 	for want, third := range map[string]string{"a fails over.": "alive", "b waits for n1 until": "alive", "c waits for n2, because": "alive", "nothing": "lost"} {
-		if got := p.DescribeFailover([]apitype.NodeStatus{alive, alive, {Voter: true, Status: third}}, volumes); !strings.Contains(got, want) {
+		if got := p.DescribeFailover([]apitype.NodeStatus{alive, alive, {Voter: true, Status: third}}, volumes, []apitype.Leaving{{Path: "shop/a"}}); !strings.Contains(got, want) {
 			t.Errorf("got %q, want %q", got, want)
 		}
 	}

@@ -28,6 +28,8 @@ type File struct {
 	LeftOut []string
 	// OmitsCovered leaves out the parts of a mounted folder that the container's other mounts cover.
 	OmitsCovered bool
+	// OmitsEnvWarning is for a caller that reports the result of ListNewEnvFiles instead.
+	OmitsEnvWarning bool
 }
 
 // Options says how to read images, and has the functions that report on an upload. Each function may be nil.
@@ -262,6 +264,7 @@ func (d *Deploy) openSource(ctx context.Context, t *treeFile, u folderUse) (*loc
 	key, name := sourceKeyOf(t.Path, *u.files), source.Name(*u.files)
 	opts := u.sourceOptions(t.Path)
 	opts.LeftOut, opts.MountPoints = t.LeftOut, u.listMountPoints(t.File)
+	opts.OmitsEnvWarning = t.OmitsEnvWarning
 	key.isMount, key.mountPoints = u.mount != nil, fmt.Sprint(opts.MountPoints)
 	if known := d.sources[key]; known != nil {
 		return known, nil

@@ -68,12 +68,20 @@ func (d *Deploy) checkApplicable(ctx context.Context, tag string) error {
 		return err
 	}
 	for _, p := range plans {
-		switch {
-		case p.Refusal != "":
-			return fmt.Errorf("%s; nothing was uploaded or applied", p.Refusal)
-		case tag != "" && tag != p.Tag:
-			return fmt.Errorf("the tree %s has changed: its tag is %s, not %s; nothing was uploaded or applied", p.Tree, p.Tag, tag)
+		if err := CheckPlan(p, tag); err != nil {
+			return err
 		}
+	}
+	return nil
+}
+
+// CheckPlan returns an error if the plan predicts a refusal, or if tag is neither empty nor the tag of the tree.
+func CheckPlan(p apitype.Plan, tag string) error {
+	switch {
+	case p.Refusal != "":
+		return fmt.Errorf("%s; nothing was uploaded or applied", p.Refusal)
+	case tag != "" && tag != p.Tag:
+		return fmt.Errorf("the tree %s has changed: its tag is %s, not %s; nothing was uploaded or applied", p.Tree, p.Tag, tag)
 	}
 	return nil
 }

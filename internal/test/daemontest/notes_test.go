@@ -60,7 +60,7 @@ func (n notes) deployWithData() {
 
 func (n notes) applyHarmlessEdits() {
 	requireSame := n.watchServices()
-	n.applyProject("cp -r . ../archive; cd ../archive; rm -r .git data; mkdir log; date > log/old.log", "--no-build", 0, "no changes")
+	n.applyProject("cp -r . ../archive; cd ../archive; rm -r .git data; mkdir log; date > log/old.log", "--no-build --safe", 0, "no changes")
 	n.applyProject("sed -i s/service_healthy/service_started/ compose.yaml", "--no-build", 0)
 	requireSame()
 }
@@ -83,6 +83,8 @@ func (n notes) applyWrongValue() {
 
 func (n notes) applyRefusedEdits() {
 	requireSame := n.watchServices()
+	n.applyProject("cp -r . ../risky; cd ../risky; echo KEY=live > live.env; export HOST=other.test", "--no-build --safe", 1,
+		deskHost+" is no longer served", "live.env begins to be shipped")
 	n.applyProject("cp -r . ../broken; cd ../broken; echo RUN false >> Dockerfile", "", 1, "the build has failed")
 	n.applyProject("cd ../broken; sed -i 's/ db:/ store:/; /:.code/d' compose.yaml", "", 1, "db-data would be left unused")
 	requireSame()

@@ -26,6 +26,8 @@ type Options struct {
 	LeftOut []string
 	// MountPoints are the places inside a local folder at which a container has other mounts.
 	MountPoints []MountPoint
+	// OmitsEnvWarning leaves out the warning about env files inside a local folder.
+	OmitsEnvWarning bool
 	// MayBeEmpty accepts a folder or an archive without files.
 	MayBeEmpty bool
 	// Progress, if set, is called during a download, by the goroutine that called Open. The total is -1 if the
@@ -45,7 +47,8 @@ type Source struct {
 	// Warnings are sentences for the user. Each begins with the Name of the source.
 	Warnings []string
 
-	tempDir string // "" if there is none
+	omitsEnvWarning bool
+	tempDir         string // "" if there is none
 }
 
 // Name returns the path of f, or its URL without the parts that may be secret.
@@ -160,6 +163,7 @@ func (s *Source) openPath(ctx context.Context, path string, opts Options, lim li
 	if !info.IsDir() {
 		return s.openSingleFile(ctx, path, info, lim)
 	}
+	s.omitsEnvWarning = opts.OmitsEnvWarning
 	return s.walkWithIgnoreRules(ctx, path, opts, lim.maxEntries, func(ctx context.Context, skip folder.SkipFunc) error {
 		return s.scanFolder(ctx, skip, "list it in "+ignoreFile)
 	})
@@ -242,7 +246,7 @@ func (s *Source) scanFolder(ctx context.Context, skip folder.SkipFunc, howToOmit
 	if err != nil {
 		return err
 	}
-	secrets, err := secretWarnings(ctx, manifest, s.Blocks, howToOmit)
+	secrets, err := s.secretWarnings(ctx, howToOmit)
 	s.Warnings = slices.Concat(s.Warnings, specialFileWarnings(special), secrets)
 	return err
 }

@@ -33,8 +33,9 @@ var privateKeyPattern = sync.OnceValue(func() *regexp.Regexp {
 	return regexp.MustCompile(`-----BEGIN [A-Z0-9 ]*PRIVATE KEY( BLOCK)?-----(\s|\\r|\\n)+([A-Za-z0-9+/]{40}|Proc-Type:|Version:|Comment:)`)
 })
 
-// secretWarnings returns one warning for all .env files in a manifest, and one for all private keys.
-func secretWarnings(ctx context.Context, m *folder.Manifest, blocks *folder.Reader, howToOmit string) (warnings []string, _ error) {
+// secretWarnings returns one warning for all .env files in the source, and one for all private keys.
+func (s *Source) secretWarnings(ctx context.Context, howToOmit string) (warnings []string, _ error) {
+	m, blocks := s.Manifest, s.Blocks
 	var envFiles, keys []string
 	buf := make([]byte, maxKeyFileBytes)
 	for i := range m.Entries {
@@ -42,7 +43,7 @@ func secretWarnings(ctx context.Context, m *folder.Manifest, blocks *folder.Read
 		case ctx.Err() != nil:
 			return nil, ctx.Err()
 		case e.Kind != folder.File || e.Size == 0:
-		case isEnvFile(path.Base(e.Path)):
+		case IsEnvFile(path.Base(e.Path)):
 			envFiles = append(envFiles, e.Path)
 		case slices.Contains(keyFileNames, path.Base(e.Path)) || slices.Contains(keyFileExtensions, path.Ext(e.Path)):
 			keys = append(keys, e.Path)
@@ -58,7 +59,7 @@ func secretWarnings(ctx context.Context, m *folder.Manifest, blocks *folder.Read
 	}
 	advice := "Shipped files are not encrypted on the nodes, and are not private to the child. " +
 		"Store each secret with `selfware-node secret set`, pass it with `secrets` or `env`, and " + howToOmit + "."
-	if len(envFiles) > 0 {
+	if len(envFiles) > 0 && !s.omitsEnvWarning {
 		warnings = append(warnings, fmt.Sprintf("%s may contain secrets. %s", quoteSome(envFiles), advice))
 	}
 	if len(keys) > 0 {
@@ -67,8 +68,9 @@ func secretWarnings(ctx context.Context, m *folder.Manifest, blocks *folder.Read
 	return warnings, nil
 }
 
-func isEnvFile(name string) bool {
-	return name == ".env" || strings.HasPrefix(name, ".env.") && !slices.Contains(envTemplateExtensions, path.Ext(name))
+// IsEnvFile reports whether a file with this name usually holds variables with secrets.
+func IsEnvFile(name string) bool {
+	return strings.HasSuffix(name, ".env") || strings.HasPrefix(name, ".env.") && !slices.Contains(envTemplateExtensions, path.Ext(name))
 }
 
 // specialFileWarnings returns a warning if any devices, sockets or pipes were left out.

@@ -1,0 +1,99 @@
+package importer
+
+import (
+	"strings"
+	"testing"
+
+	"github.com/selfware/selfware/internal/compose"
+	"github.com/selfware/selfware/internal/compose/composedeploy"
+	"github.com/selfware/selfware/tree"
+)
+
+// listRisks deploys the service a with a .env, and then with other keys and the given .env.
+func listRisks(t *testing.T, before, after, dotenv string) []composedeploy.Risk {
+	t.Helper()
+	convert := func(keys, dotenv string) *composedeploy.Project {
+		dir := writeProject(t, map[string]string{compose.ClusterFile: "name: shop", ".env": dotenv})
+		p, text := convertFlat(dir, imageCase{keys: keys, others: "b: {image: b}"}, compose.Flags{})
+		if p == nil {
+			t.Fatal(text)
+		}
+		return p
+	}
+	running, next := convert(before, "PW=v1").Tree, convert(after, dotenv)
+	running.ReplaceValuesToEncrypt(func(_, _ string) string { return tree.EncryptedName("shop", "old") })
+	return composedeploy.ListRisks(composedeploy.Comparison{Running: running, Next: next.Tree, Services: next.Services})
+}
+
+func TestRisksOfEdits(t *testing.T) {
+	const web, data = "expose: [80], x-selfware: {url: 'http://a.test'", "volumes: ['d:/d'], x-selfware: {"
+	const ports = "x-selfware: {ports: {web: {listen: 80, url: 'http://a.test', allow: 10.0.0.0/8}"
+	for _, c := range []struct {
+		before, after string
+		want          []string
+	}{
+		{"user: a", "user: b, ports: ['81:81']", nil},
+		{"environment: {A: $PW, B: $PW}", "environment: {A: literal}", nil},
+		{"image: 'a:${TAG:-16}'", "image: 'a:${TAG:-17}'", nil},
+		{"user: a", "profiles: [jobs]", []string{"--profile jobs"}},
+		{web + ", allow: 10.0.0.0/8}", "ports: ['81:80']", []string{`{url: "http://a.test"}`, `allow: ["10.0.0.0/8"]`, "port 81 of a"}},
+		{web + ", allow: 10.0.0.0/8}", web + ", allow: 10.1.0.0/16}", nil},
+		{web + ", allow: 10.0.0.0/8}", web + ", allow: 0.0.0.0/0}", []string{"allow: "}},
+		{web + ", basic_auth: shop/users}", web + "}", []string{"basic_auth: shop/users"}},
+		{web + "}", "expose: [80], x-selfware: {url: 'https://b.test', redirect_from: a.test}", nil},
+		{web + ", allow: 10.0.0.0/8}", "expose: [80], x-selfware: {url: 'https://b.test', redirect_from: a.test}", []string{"allow: "}},
+		{ports + "}}", ports + ", api: {listen: 81, url: 'http://a.test/api'}}}", []string{"a.test/api loses"}},
+		{ports + "}}", "ports: ['81:81'], " + ports + "}}", []string{"127.0.0.1:81:81"}},
+		{data + "mirror: 1GiB, backup: {schedule: '@daily'}}", data + "}", []string{"mirror: 1024MiB", `backup: {schedule: "@daily"}`}},
+		{data + "}", data + "replicas: 1}", []string{"share the writable volume d"}},
+		{data + "}", data + "replicas: 1, update: {order: stop_first}}", nil},
+		{data + "replicas: 2}", data + "replicas: 3}", nil},
+	} {
+		risks := listRisks(t, c.before, c.after, "PW=v2")
+		if len(risks) != len(c.want) {
+			t.Errorf("from %s to %s, got %q", c.before, c.after, risks)
+			continue
+		}
+		for i, want := range c.want {
+			if !strings.Contains(risks[i].String(), want) {
+				t.Errorf("got %q, want %q", risks[i], want)
+			}
+		}
+		for _, keys := range []string{c.before, c.after} {
+			if risks := listRisks(t, keys, keys, "PW=v1"); len(risks) > 0 {
+				t.Errorf("unchanged %s gives %q", keys, risks)
+			}
+		}
+	}
+}
+
+func TestValuesThatFallBackAreRisks(t *testing.T) {
+	for _, keys := range []string{
+		"environment: {A: '${PW:-dev}'}", "environment: ['A=x${PW-}']", "environment: [PW]", "env_file: .env", "image: 'a:${PW:-latest}'",
+		"command: 'db --password ${PW:-dev}'", "x-selfware: {env: {A: '${PW:-dev}'}}",
+	} {
+		if risks := listRisks(t, keys, keys, "OTHER=1"); len(risks) != 1 || !strings.Contains(risks[0].Remedy, "set PW in") {
+			t.Errorf("%s without a value gives %q", keys, risks)
+		}
+		if risks := listRisks(t, keys, keys, "PW=v2"); len(risks) > 0 {
+			t.Errorf("%s with another value gives %q", keys, risks)
+		}
+	}
+}
+
+func TestAdviceToIgnoreRoutesNamesRestrictions(t *testing.T) {
+	const router = "labels: {traefik.http.routers.a.rule: 'Host(`a.test`)', traefik.http.routers.a.middlewares: m, traefik.http.middlewares."
+	dir := writeFlatProject(t)
+	for keys, want := range map[string]string{
+		router + "m.ipallowlist.sourcerange: 10.0.0.0/8}":               "allow: [10.0.0.0/8]",
+		router + "m.basicauth.usersfile: /users}":                       "basic_auth",
+		router + "m.forwardauth.address: 'http://sso'}":                 "m with forwardauth",
+		router + "other.compress: true}":                                "the middleware m",
+		"labels: {caddy: a.test, caddy.basicauth.ann: hash}":            "basic_auth",
+		"environment: {VIRTUAL_HOST: a.test, NETWORK_ACCESS: internal}": "NETWORK_ACCESS=internal",
+	} {
+		if _, text := convertFlat(dir, imageCase{keys: keys}, compose.Flags{}); !strings.Contains(text, "ignore: [routes]") || !strings.Contains(text, want) {
+			t.Errorf("want %q for %s, got\n%s", want, keys, text)
+		}
+	}
+}
