@@ -73,6 +73,12 @@ FUZZTIME ?= 60s
 build:
 	CGO_ENABLED=0 $(GO) build -trimpath -ldflags '-s -w $(if $(VERSION),-X main.version=$(VERSION),-X main.commit=$(COMMIT))' -o $(BIN) ./cmd/selfware-node
 
+# The binary for "machines add --from", on any system with Go. ARCH is amd64 or arm64.
+ARCH = amd64
+.PHONY: build-linux
+build-linux:
+	GOOS=linux GOARCH=$(ARCH) $(MAKE) build BIN=$(BIN)-linux-$(ARCH)
+
 # Three nodes on this machine, and a tree of small servers. Ctrl-C stops everything.
 demo: build bin/shopd
 	$(BIN) dev examples/shop.yaml

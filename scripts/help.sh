@@ -11,6 +11,7 @@ Every day:
 
 Installing and releasing:
   make install     installs the binary and its service below PREFIX
+  make build-linux builds a binary for "machines add --from", also on a Mac; ARCH is amd64 or arm64
   make release     builds packages and archives in dist
   make dist        builds one archive for packagers
 

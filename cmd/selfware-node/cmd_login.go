@@ -77,7 +77,7 @@ func runLogin(c *cli.Context) error {
 // checkLoginArgs checks the command line of login, and returns the machines that it names.
 func checkLoginArgs(c *cli.Context) (machines []logins.Machine, err error) {
 	words, destinations := c.Args().Slice(), c.StringSlice("via")
-	allSSH := len(words) > 0 && !slices.ContainsFunc(words, func(word string) bool { return !strings.HasPrefix(word, ssh.Scheme) })
+	allSSH := len(words) > 0 && !slices.ContainsFunc(words, func(word string) bool { return !isSSHDestination(word) })
 	hasFile := c.String("token-file")+c.String("word-file") != ""
 	switch {
 	case c.IsSet("token-file") && c.IsSet("word-file"):
@@ -106,12 +106,26 @@ func checkLoginArgs(c *cli.Context) (machines []logins.Machine, err error) {
 	return machines, nil
 }
 
+// isSSHDestination reports whether an argument of login names a machine. No token and no cluster has an @.
+func isSSHDestination(word string) bool {
+	return strings.HasPrefix(word, ssh.Scheme) || strings.Contains(word, "@")
+}
+
+// logInThrough calls logIn with the machines that work, and warns of the others.
+func logInThrough(c *cli.Context, machines []logins.Machine, logIn func([]logins.Machine) (*logins.Login, error)) (*logins.Login, error) {
+	login, warnings, err := logins.TryMachines(c.Context, machines, logIn)
+	for _, warning := range warnings {
+		fmt.Fprintf(c.App.ErrWriter, "warning: cannot reach the cluster through %v\n", warning)
+	}
+	return login, err
+}
+
 // obtainLogin logs in as root on one of the machines, or with a token.
 func obtainLogin(c *cli.Context, machines []logins.Machine) (*logins.Login, error) {
 	text := c.Args().First()
 	switch file := cmp.Or(c.String("token-file"), c.String("word-file")); {
-	case strings.HasPrefix(text, ssh.Scheme):
-		return logins.Create(c.Context, machines)
+	case isSSHDestination(text):
+		return logInThrough(c, machines, func(working []logins.Machine) (*logins.Login, error) { return logins.Create(c.Context, working) })
 	case file != "":
 		data, err := readFile(c, file, 4<<10)
 		if err != nil {
@@ -128,7 +142,7 @@ func obtainLogin(c *cli.Context, machines []logins.Machine) (*logins.Login, erro
 	if err != nil {
 		return nil, usagef("%v%s", err, describeSavedLogins())
 	}
-	login, err := logins.Redeem(c.Context, token, machines)
+	login, err := logInThrough(c, machines, func(working []logins.Machine) (*logins.Login, error) { return logins.Redeem(c.Context, token, working) })
 	if len(machines) == 0 && errors.As(err, new(*net.OpError)) {
 		err = fmt.Errorf("%w\nIf you can reach a node with SSH, add --via USER@HOST", err)
 	}
@@ -173,13 +187,16 @@ func switchToLogin(c *cli.Context, login *logins.Login, machines []logins.Machin
 	login.ClusterName = cmp.Or(c.String("cluster"), login.ClusterName)
 	if len(machines) > 0 {
 		copyNodeNames(machines, login.Machines)
-		login.Machines = machines
-		cl, err := newClient(target{login: login})
+		_, err := logInThrough(c, machines, func(working []logins.Machine) (*logins.Login, error) {
+			login.Machines = working
+			cl, err := newClient(target{login: login})
+			if err != nil {
+				return nil, err
+			}
+			defer cl.Close()
+			return login, login.Connect(c.Context, cl)
+		})
 		if err != nil {
-			return err
-		}
-		defer cl.Close()
-		if err := login.Connect(c.Context, cl); err != nil {
 			return err
 		}
 	}
@@ -228,7 +245,7 @@ func runLogout(c *cli.Context) error {
 	return nil
 }
 
-// explainExpiredLogin returns an error that says what to ask an admin for, if err means that the login
+// explainExpiredLogin returns an error that says how to log in again, if err means that the login
 // is no longer valid. Otherwise it returns nil.
 func explainExpiredLogin(a *logins.Login, err error) error {
 	var p *apitype.Problem
@@ -241,8 +258,14 @@ func explainExpiredLogin(a *logins.Login, err error) error {
 	}
 	again := cmdline.FormatWithFlags("access add", []string{a.Name}, flags...)
 	via := ""
+	var destinations []string
 	for _, m := range a.Machines {
 		via = cmp.Or(via, ", with") + " --via " + cmdline.Quote(m.SSH.String())
+		destinations = append(destinations, ssh.Scheme+m.SSH.String())
 	}
-	return fmt.Errorf("your login to the cluster %s is no longer valid (%w); ask an admin to run\n  %s\nand then run the login command that it prints%s", show.Clean(a.Label()), err, again, via)
+	advice := fmt.Sprintf("ask an admin to run\n  %s\nand then run the login command that it prints%s", again, via)
+	if len(destinations) > 0 && a.Role == "admin" && a.Tree == "" {
+		advice = fmt.Sprintf("with root or sudo on the machines, log in again with `login ssh://HOST`:\n  %s\nOtherwise, %s", cmdline.Format("login", destinations...), advice)
+	}
+	return fmt.Errorf("your login to the cluster %s is no longer valid (%w); %s", show.Clean(a.Label()), err, advice)
 }

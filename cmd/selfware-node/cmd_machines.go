@@ -34,15 +34,15 @@ func machinesCommand() *cli.Command {
 				Description: "   HOST is [USER@]HOST[:PORT] for ssh. Each machine needs systemd, apt, and root or sudo without a password.\n" +
 					"   The command shows its plan and asks first. It is safe to repeat, and changes no firewall. To create a\n" +
 					"   second cluster, give it a new name with --cluster.",
-				Flags: machineFlags(releaseFolderFlag(),
-					&cli.StringFlag{Name: "network", Usage: "`CIDR` of the network between the nodes (default: the private network that all share, or else the addresses that SSH reaches)"},
+				Flags: machineFlags(installSourceFlag(),
+					&cli.StringFlag{Name: "network", Usage: "`CIDR` of the network between the nodes (default: a private network that works, or else the addresses that SSH reaches)"},
 					&cli.StringFlag{Name: "publish", Usage: "`WHERE` nodes on a private network open ports with the key publish: private or public (default: ask; private with --yes)"},
 					&cli.StringFlag{Name: "profile", Usage: "timeout `PROFILE` of a new cluster: lan, cloud (rented machines), fast or wan (several sites) (default: the plan proposes cloud; lan with --yes)"}),
 				Action: withMachines(addMachines),
 			},
 			{
 				Name: "upgrade", Usage: "install this client's version on one machine at a time, while programs keep running",
-				Flags: machineFlags(releaseFolderFlag(),
+				Flags: machineFlags(installSourceFlag(),
 					&cli.BoolFlag{Name: "hold", Usage: "stay able to go back to the previous version until you run upgrade --finish", DisableDefaultText: true}),
 				Action: withMachines(func(c *cli.Context, o *machines.Operator, cluster machines.Cluster) error {
 					return o.Upgrade(c.Context, cluster, c.Bool("hold"))
@@ -61,8 +61,8 @@ func machinesCommand() *cli.Command {
 	}
 }
 
-func releaseFolderFlag() cli.Flag {
-	return &cli.StringFlag{Name: "from", Usage: "install the packages in this `DIR`, which make release has written (default: this binary)"}
+func installSourceFlag() cli.Flag {
+	return &cli.StringFlag{Name: "from", Usage: "install from this `PATH`: a binary for Linux (make build-linux), or a folder of packages (make release) (default: this binary)"}
 }
 
 // machineFlags adds the flags that all machines commands have.

@@ -51,6 +51,9 @@ func hasTerminal() bool {
 }
 
 func (h Host) openTunnel(ctx context.Context, withTerminal bool, limit time.Duration) (net.Conn, error) {
+	if !h.hasSharedConnection() {
+		limit += max(0, h.connectTimeout(ctx)-directTimeout)
+	}
 	t, err := h.startTunnel(withTerminal)
 	if err != nil {
 		return nil, err

@@ -32,6 +32,9 @@ const sudoMarker = "selfware-sudo-begins"
 // asRoot is a script that runs its arguments as root.
 const asRoot = `if [ "$(id -u)" = 0 ]; then exec "$@"; fi; echo ` + sudoMarker + `; exec sudo -n -- "$@"`
 
+// decodeAndRun is a script that replaces the escapes of printf in its arguments, and runs them.
+const decodeAndRun = `for w do shift; case $w in *\\*) w=$(printf %b. "$w"); w=${w%.};; esac; set -- "$@" "$w"; done; exec "$@"`
+
 // scriptPrelude runs before every script. The PATH of an ordinary account lacks the folders with the tools for root.
 const scriptPrelude = `export LC_ALL=C PATH="$PATH:/usr/local/sbin:/usr/local/bin:/usr/sbin:/sbin"; echo ` + outputMarker + "; "
 
@@ -108,6 +111,12 @@ func (c Command) shellLine() string {
 	if c.Root {
 		words = append([]string{"sh", "-c", asRoot, "sh"}, words...)
 	}
+	// Quotes do not protect newlines and exclamation marks from csh and tcsh.
+	encode := strings.NewReplacer(`\`, `\\`, "\n", `\n`, "!", `\0041`)
+	for i, word := range words {
+		words[i] = encode.Replace(word)
+	}
+	words = append([]string{"sh", "-c", decodeAndRun, "sh"}, words...)
 	// Backslashes stand outside the quotes, because fish reads them as escapes even inside.
 	escape := strings.NewReplacer(`'`, `'\''`, `\`, `'\\'`)
 	for i, word := range words {
@@ -122,17 +131,22 @@ func (h Host) newProcess(ctx context.Context, flags []string, remote ...string) 
 	args := []string{"-T"}
 	for _, option := range append(h.sharingOptions(),
 		"ForwardAgent=no", "ForwardX11=no", "ClearAllForwardings=yes", "PermitLocalCommand=no", "RemoteCommand=none",
-		"ConnectTimeout=8", "ServerAliveInterval=10", "ServerAliveCountMax=3",
+		fmt.Sprintf("ConnectTimeout=%.0f", h.connectTimeout(ctx).Seconds()), "ServerAliveInterval=10", "ServerAliveCountMax=3",
 	) {
 		args = append(args, "-o", option)
 	}
+	return h.newPlainProcess(ctx, append(args, flags...), remote...)
+}
+
+// newPlainProcess prepares an ssh process that has only the given options and the destination.
+func (h Host) newPlainProcess(ctx context.Context, args []string, remote ...string) *exec.Cmd {
 	if h.user != "" {
 		args = append(args, "-l", h.user)
 	}
 	if h.port != "" {
 		args = append(args, "-p", h.port)
 	}
-	cmd := exec.CommandContext(ctx, "ssh", slices.Concat(args, flags, []string{"--", h.name}, remote)...)
+	cmd := exec.CommandContext(ctx, "ssh", slices.Concat(args, []string{"--", h.name}, remote)...)
 	cmd.Cancel = func() error { return cmd.Process.Signal(syscall.SIGTERM) } // lets ssh restore the terminal at a prompt
 	cmd.WaitDelay = time.Second                                              // the shared connection may keep the pipes open
 	return cmd

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"io"
 	"os"
+	"os/exec"
 	"path/filepath"
 	"strings"
 	"testing"
@@ -38,9 +39,10 @@ func TestParse(t *testing.T) {
 
 // fakeSSH replaces ssh with a script, in which $remote is the remote command.
 func fakeSSH(t *testing.T, script string) Host {
+	configs.Clear()
 	dir := t.TempDir()
 	text := `#!/bin/sh
-case "$*" in *"-O stop"*) exit;; esac
+case "$*" in *"-O stop"*) exit;; -G*) echo "$CONFIG"; exit;; esac
 for remote; do :; done
 ` + script
 	if err := os.WriteFile(filepath.Join(dir, "ssh"), []byte(text), 0o755); err != nil {
@@ -51,11 +53,29 @@ for remote; do :; done
 }
 
 func TestRunKeepsArgumentsAndDropsBanner(t *testing.T) {
-	h := fakeSSH(t, `printf Welcome; exec sh -c "$remote"`)
-	args := []string{"", "a b", "it's", `\'\\`, "$(echo x)", "`echo x`", "; echo x", "-n", "*", "a\nb"}
-	out, err := h.Run(t.Context(), Command{Script: `printf '%s|' "$@"; cat`, Args: args, Stdin: strings.NewReader("input")})
-	if want := strings.Join(args, "|") + "|input"; out != want || err != nil {
-		t.Errorf("got %q, want %q: %v", out, want, err)
+	args := []string{"", "a b", "it's", `\'\\`, "$(echo x)", "`echo x`", "; echo x", "-n", "*", "a\nb\n", "!1", `\c\n%s.`}
+	for _, shell := range []string{"sh", "bash", "tcsh", "fish", "zsh"} {
+		if _, err := exec.LookPath(shell); err != nil {
+			continue
+		}
+		h := fakeSSH(t, `printf Welcome; exec `+shell+` -c "$remote"`)
+		out, err := h.Run(t.Context(), Command{Script: `printf '%s|' "$@"; cat`, Args: args, Stdin: strings.NewReader("input")})
+		if want := strings.Join(args, "|") + "|input"; out != want || err != nil {
+			t.Errorf("%s: got %q, want %q: %v", shell, out, want, err)
+		}
+	}
+	if line := (Command{Args: args}).shellLine(); strings.ContainsAny(line, "!\n") {
+		t.Errorf("tcsh cannot read %s", line)
+	}
+}
+
+func TestConnectTimeoutFollowsTheConfiguration(t *testing.T) {
+	for config, want := range map[string]string{"connecttimeout none": "8", "connecttimeout 45": "45", "proxyjump gate": "20"} {
+		t.Setenv("CONFIG", config)
+		_, err := fakeSSH(t, `echo "$@" >&2; exit 255`).Dial(t.Context())
+		if err == nil || !strings.Contains(err.Error(), "ConnectTimeout="+want+" ") {
+			t.Errorf("%s: %v", config, err)
+		}
 	}
 }
 

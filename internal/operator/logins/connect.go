@@ -3,6 +3,7 @@ package logins
 import (
 	"context"
 	"errors"
+	"fmt"
 	"net"
 	"slices"
 	"time"
@@ -10,6 +11,7 @@ import (
 	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/api/client"
 	"github.com/selfware/selfware/internal/network/ssh"
+	"github.com/selfware/selfware/internal/operator/cmdline"
 )
 
 // Config returns the configuration of a client that begins with the node that answered last. If the login is saved,
@@ -65,8 +67,8 @@ func (l *Login) Connect(ctx context.Context, cl *client.Client) error {
 	}
 	// Without SSH, commands handle an unreachable cluster themselves, and some wait for it. With SSH the user would
 	// have to answer its questions again.
-	if len(l.Machines) == 0 || errors.As(err, new(*apitype.Problem)) {
+	if err == nil || len(l.Machines) == 0 || errors.As(err, new(*apitype.Problem)) {
 		return nil
 	}
-	return err
+	return fmt.Errorf("%w\nIf the cluster has other machines now, name them with `%s --via USER@HOST`", err, cmdline.Format("login", l.Label()))
 }

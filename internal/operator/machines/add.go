@@ -26,7 +26,7 @@ const (
 // Added is the result of Add.
 type Added struct{ plan *addPlan }
 
-// Add creates a cluster of the machines, or adds them to c. Machines that have a node keep its name and address.
+// Add creates a cluster of the machines, or adds them to c. Machines that have a node keep its name and data.
 func (o *Operator) Add(ctx context.Context, c Cluster, options AddOptions) (Added, error) {
 	p, err := o.planAdd(ctx, c, options)
 	if err != nil {
@@ -36,7 +36,7 @@ func (o *Operator) Add(ctx context.Context, c Cluster, options AddOptions) (Adde
 	if err := o.Confirm(); err != nil {
 		return Added{}, err
 	}
-	for _, step := range []func(context.Context, *addPlan) error{o.installOnAll, o.adoptNodes, o.createNodes, o.waitForNodes} {
+	for _, step := range []func(context.Context, *addPlan) error{o.installOnAll, o.adoptNodes, o.changeAddress, o.createNodes, o.waitForNodes} {
 		if err := step(ctx, p); err != nil {
 			return Added{}, adviseRepeating(err)
 		}
@@ -62,9 +62,7 @@ func (o *Operator) installOnMachine(ctx context.Context, m *machine, p payload) 
 	if err := o.installPackages(ctx, m, m.facts["missing"]); err != nil {
 		return err
 	}
-	if err := o.installPackages(ctx, m, m.facts["modules"]); err != nil { // some kernels have no such package
-		o.printStep(m, "will not keep mirrors, because its kernel lacks DRBD: "+err.Error())
-	}
+	o.installModules(ctx, m)
 	if m.hasNode() || p.isInstalledOn(m) {
 		return nil
 	}
@@ -79,7 +77,12 @@ func (o *Operator) installPackages(ctx context.Context, m *machine, names []stri
 		return nil
 	}
 	o.printStep(m, "installing "+strings.Join(names, " "))
-	if _, err := o.runScript(ctx, m.host, "packages", nil, append([]string{o.timeoutSeconds()}, names...)...); err != nil {
+	output, err := o.runScript(ctx, m.host, "packages", nil, append([]string{"0"}, names...)...)
+	if output == "busy\n" {
+		o.printStep(m, "waiting for another installation to release apt's lock")
+		_, err = o.runScript(ctx, m.host, "packages", nil, append([]string{o.timeoutSeconds()}, names...)...)
+	}
+	if err != nil {
 		return fmt.Errorf("cannot install packages on %w", err)
 	}
 	return nil
@@ -119,9 +122,11 @@ func (o *Operator) createNodes(ctx context.Context, p *addPlan) error {
 			return err
 		}
 		// The network check of the next machine covers only the nodes that are up.
-		if _, err := o.waitForState(ctx, p.seed, func(s clusterState) error { return s.checkJoined(m) }); err != nil {
+		state, err := o.waitForState(ctx, p.seed, func(s clusterState) error { return s.checkJoined(m) })
+		if err != nil {
 			return err
 		}
+		p.state = state
 	}
 	return nil
 }
@@ -173,7 +178,7 @@ func (o *Operator) checkNetwork(ctx context.Context, p *addPlan, m *machine, add
 			return err
 		}
 		if attempt == doctorAttempts || !wait.Sleep(ctx, o.PollInterval) {
-			return errors.New("the nodes cannot reach each other\n" + strings.Join(append(blocked, p.describeNodeRules()...), "\n"))
+			return p.unreachableError(blocked)
 		}
 	}
 }

@@ -10,6 +10,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/internal/network/ssh"
 	"github.com/selfware/selfware/internal/operator/cmdline"
 	"github.com/selfware/selfware/internal/operator/logins"
@@ -56,6 +57,9 @@ type addPlan struct {
 	state    clusterState
 	files    payloads
 	profile  string
+
+	networkNotes []string // say which network the new nodes use, and why
+	staysPublic  bool     // the node that changes its address has public ports, which must stay open
 }
 
 func (m *machine) lacksTunnel() bool   { return m.hasNode() && m.build.Level < tunnelLevel }
@@ -83,18 +87,19 @@ func (o *Operator) planAdd(ctx context.Context, c Cluster, options AddOptions) (
 	}
 	added := selectMachines(p.machines, (*machine).isNew)
 	// Without a login, one mistyped host must not draw the new machines into its cluster.
-	if others := p.state.listNodesWithout(p.machines); c.ID == "" && len(added) > 0 && len(others) > 0 {
+	if others := p.state.withoutLostNodes().listNodesWithout(p.machines); c.ID == "" && len(added) > 0 && len(others) > 0 {
 		return nil, fmt.Errorf("cannot add %s: it belongs to another cluster, with %s; to extend that cluster, first run this command with only its machines",
 			p.seed.host, textutil.AndList(others))
+	}
+	if err := o.planAddressChange(ctx, p, options.Network); err != nil {
+		return nil, err
 	}
 	if p.files, err = o.Source.findPayloads(selectMachines(p.machines, (*machine).needsSelfware), p.state.Cluster.Level); err != nil {
 		return nil, err
 	}
-	if len(added) > 0 {
-		p.chooseNames(added)
-		if err := chooseAddresses(added, p.listNodeAddresses(), options.Network); err != nil {
-			return nil, err
-		}
+	p.chooseNames(added)
+	if err := o.chooseNetwork(ctx, p, options.Network); err != nil {
+		return nil, err
 	}
 	if p.seed == nil && options.ProposesCloud {
 		p.profile = cmp.Or(p.profile, "cloud")
@@ -180,10 +185,10 @@ func (o *Operator) findSeed(ctx context.Context, p *addPlan) error {
 		"or create another cluster with --cluster NAME", p.cluster.nameOrID()), errors.Join(failures...))
 }
 
-// listNodeAddresses returns the IP addresses of the nodes that exist, and of those that have been given an address.
-func (p *addPlan) listNodeAddresses() (all []netip.Addr) {
-	for _, n := range p.state.Nodes {
-		if address, err := netip.ParseAddrPort(n.Address); err == nil && !n.Worker {
+// listNodeAddresses returns the IP addresses of the given nodes, and of the plan's machines that have an address.
+func (p *addPlan) listNodeAddresses(nodes []apitype.NodeStatus) (all []netip.Addr) {
+	for _, n := range nodes {
+		if address, err := netip.ParseAddrPort(n.Address); err == nil && !n.Worker && !p.choosesNetwork() {
 			all = append(all, address.Addr())
 		}
 	}
@@ -236,17 +241,17 @@ func (p *addPlan) choosePublish(options AddOptions) error {
 		switch {
 		case options.Publish == PublishPrivate && !m.listensPrivately():
 			return fmt.Errorf("cannot use --publish private: the node of %s listens on %s, which can be reached from outside; use a firewall instead", m.host, m.node.Bind)
-		case options.Publish == PublishPublic && m.hasNode() && m.listensPrivately():
+		case options.Publish == PublishPublic && !m.needsAddress() && m.listensPrivately():
 			return fmt.Errorf("cannot use --publish public: %s has a node already; stop it, and repeat its init or join command with --bind 0.0.0.0 --advertise %s",
 				m.host, m.nodeAddress())
 		}
 	}
-	private := selectMachines(p.machines, func(m *machine) bool { return m.isNew() && m.listensPrivately() })
+	private := selectMachines(p.machines, func(m *machine) bool { return m.needsAddress() && m.listensPrivately() })
 	isPublic := options.Publish == PublishPublic
 	switch {
 	case options.Publish != "" || len(private) == 0:
 	case p.seed != nil:
-		isPublic = p.seed.listensEverywhere()
+		isPublic = p.seed.listensEverywhere() || p.staysPublic
 	default:
 		isPublic = options.AskPublic()
 	}
@@ -279,14 +284,19 @@ func (o *Operator) printAddPlan(p *addPlan) {
 	} else {
 		o.printForMachines(p.machines, (*machine).isNew, "", " will join the cluster "+p.cluster.nameOrID()+".")
 	}
+	for _, note := range p.networkNotes {
+		o.printLine(note)
+	}
+	o.printForMachines(p.machines, func(m *machine) bool { return m.changesAddress }, "", " will change its address. That restarts the node and its children, and keeps all data.")
+	o.printForMachines(p.machines, func(m *machine) bool { return m.fact("old-kernel") != "" }, "", " cannot keep mirrors without a newer kernel: Linux 6.0 or later.")
 	if len(p.machines)+len(p.state.listNodesWithout(p.machines)) == 2 && slices.ContainsFunc(p.machines, (*machine).isNew) {
 		o.printLine("Only one of two nodes votes, and nothing fails over if that node is lost. Three machines survive the loss of any one.")
 	}
 	o.printForMachines(p.machines, func(m *machine) bool { return m.hasNode() && !m.isRunning() }, "", " will be started.")
 	o.printForMachines(p.machines, (*machine).lacksTunnel, "", " will be upgraded, because a login through SSH needs that. Children keep running.")
-	o.printForMachines(p.machines, func(m *machine) bool { return m.isNew() && m.listensPrivately() },
+	o.printForMachines(p.machines, func(m *machine) bool { return m.needsAddress() && m.listensPrivately() },
 		"On ", ", ports with `publish` will be open only in the private network (see --publish). A `url` is public.")
-	o.printForMachines(p.machines, func(m *machine) bool { return m.isNew() && !m.listensPrivately() },
+	o.printForMachines(p.machines, func(m *machine) bool { return m.needsAddress() && !m.listensPrivately() },
 		"On ", ", ports with `publish` will be open to the outside.")
 }
 

@@ -56,15 +56,17 @@ func TestAddRefusesBeforeAnyChange(t *testing.T) {
 			f.setUpByHand(1)
 			f.machines[0].running, f.machines[0].extraFacts = false, "has-run=yes"
 		},
-		"has left the cluster":   func(f *fakeCluster, _ *AddOptions) { f.setUpByHand(1); f.machines[0].extraFacts = "removed=yes" },
-		"has a node already":     func(f *fakeCluster, o *AddOptions) { f.setUpByHand(1); o.Publish = PublishPublic },
-		"leave out --profile":    func(f *fakeCluster, o *AddOptions) { f.setUpByHand(1); o.Profile = "wan" },
-		"use a newer client":     func(f *fakeCluster, _ *AddOptions) { f.setUpByHand(1); f.level = 5 },
-		"the same machine as h1": func(_ *fakeCluster, o *AddOptions) { o.Hosts = parseHosts("h1 root@h1") },
-		"node.json is damaged":   func(f *fakeCluster, _ *AddOptions) { f.machines[2].extraFacts = "settings=" },
-		"uses port 7401":         func(f *fakeCluster, _ *AddOptions) { f.machines[2].extraFacts = "listener=LISTEN 0 5 *:7401 *:*" },
-		"Connection timed out":   func(f *fakeCluster, _ *AddOptions) { f.replaceStep("h3 inspect", errUnreachable) },
-		"run `make release`":     func(f *fakeCluster, _ *AddOptions) { f.operator.Source.Arch = "arm64" },
+		"has left the cluster":                               func(f *fakeCluster, _ *AddOptions) { f.setUpByHand(1); f.machines[0].extraFacts = "removed=yes" },
+		"has a node already":                                 func(f *fakeCluster, o *AddOptions) { f.setUpByHand(1); o.Publish = PublishPublic },
+		"leave out --profile":                                func(f *fakeCluster, o *AddOptions) { f.setUpByHand(1); o.Profile = "wan" },
+		"use a newer client":                                 func(f *fakeCluster, _ *AddOptions) { f.setUpByHand(1); f.level = 5 },
+		"the same machine as h1":                             func(_ *fakeCluster, o *AddOptions) { o.Hosts = parseHosts("h1 root@h1") },
+		"node.json is damaged":                               func(f *fakeCluster, _ *AddOptions) { f.machines[2].extraFacts = "settings=" },
+		"uses port 7401":                                     func(f *fakeCluster, _ *AddOptions) { f.machines[2].extraFacts = "listener=LISTEN 0 5 *:7401 *:*" },
+		"Connection timed out":                               func(f *fakeCluster, _ *AddOptions) { f.replaceStep("h3 inspect", errUnreachable) },
+		"make build-linux ARCH=amd64":                        func(f *fakeCluster, _ *AddOptions) { f.operator.Source.Arch = "arm64" },
+		"udp from 10.0.0.3 to any port 7400:7403\nOr choose": func(f *fakeCluster, _ *AddOptions) { f.blocked = []string{"10.0.0.3", "203.0.113.1"} },
+		"not a binary of selfware-node":                      func(f *fakeCluster, _ *AddOptions) { f.operator.Source.Folder = f.operator.Source.Binary },
 		"not confirmed": func(f *fakeCluster, _ *AddOptions) {
 			f.operator.Confirm = func() error { return errors.New("not confirmed") }
 		},
@@ -151,10 +153,17 @@ func TestAddWarnsAboutTwoNodes(t *testing.T) {
 func TestAddSaysHowToRemoveALostNode(t *testing.T) {
 	withFakeMachines(t, func(t *testing.T, f *fakeCluster) {
 		f.machines[1].downUntil = time.Now().Add(time.Hour)
-		added, err := f.operator.Add(t.Context(), f.setUpByHand(2), addOptionsFor("h3"))
+		f.setUpByHand(2)
+		f.machines[0].build = newBuild
+		added, err := f.operator.Add(t.Context(), Cluster{}, addOptionsFor("h1 h3"))
 		wantSuccess(t, err)
-		wantSuccess(t, f.operator.PrintReport(t.Context(), added, func([]doctor.Finding) {}))
+		for check, node := range map[string]string{"ports": "web2", "mirror": "web1", "network": "web3"} {
+			f.findings = append(f.findings, doctor.Found(doctor.Act, check, "no answer").Mend("open the firewalls between the nodes").On(node))
+		}
+		wantSuccess(t, f.operator.PrintReport(t.Context(), added, func(all []doctor.Finding) { fmt.Fprint(&f.output, all) }))
 		wantText(t, f.output.String(), "`selfware-node leave web2`")
+		wantNoText(t, f.output.String(), "restore", "ufw", "no answer")
+		wantNoText(t, fmt.Sprint(added.plan.describeNodeRules()), "10.0.0.2")
 	})
 }
 
@@ -181,4 +190,15 @@ func TestAddProposesCloudOnlyForANewCluster(t *testing.T) {
 			}
 		})
 	}
+}
+
+func TestAddAdvisesIptablesWithoutUFW(t *testing.T) {
+	withFakeMachines(t, func(t *testing.T, f *fakeCluster) {
+		f.machines[0].extraFacts = "ufw=Status: inactive\niptables=-A INPUT -p tcp --dport 80 -j ACCEPT\niptables=-A INPUT -j REJECT\nold-kernel=yes"
+		added, err := f.operator.Add(t.Context(), Cluster{}, addOptionsFor("h1 h2"))
+		wantSuccess(t, err)
+		f.operator.printFirewallAdvice(added.plan, []doctor.Finding{{Remedy: "firewalls between the nodes"}})
+		wantText(t, f.output.String(), "-p udp -s 10.0.0.2 --dport 7400:7403", "on web1, and add", "web1 cannot keep mirrors")
+		wantNoText(t, f.output.String(), "ufw")
+	})
 }

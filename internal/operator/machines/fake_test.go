@@ -1,6 +1,7 @@
 package machines
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -58,6 +59,7 @@ type fakeCluster struct {
 	volumes     []apitype.Volume
 	trees       []apitype.TreeStatus
 	findings    []doctor.Finding
+	blocked     []string // the addresses that no probe reaches
 	protectedAt time.Time
 	changes     []string // the steps that have changed something
 }
@@ -97,6 +99,15 @@ func wantText(t *testing.T, got string, parts ...string) {
 	for _, part := range parts {
 		if !strings.Contains(got, part) {
 			t.Errorf("%q is missing in:\n%s", part, got)
+		}
+	}
+}
+
+func wantNoText(t *testing.T, got string, parts ...string) {
+	t.Helper()
+	for _, part := range parts {
+		if strings.Contains(got, part) {
+			t.Errorf("%q is in:\n%s", part, got)
 		}
 	}
 }
@@ -180,10 +191,10 @@ func (f *fakeCluster) nameStep(c ssh.Command) string {
 		return "connection"
 	case scriptText("node"):
 		return c.Args[1]
-	case scriptText("reboot"):
+	case scriptText("reboot"), scriptText("probe"):
 		return c.Args[0]
 	}
-	for _, name := range []string{"inspect", "packages", "upload", "install", "start"} {
+	for _, name := range []string{"inspect", "packages", "upload", "install", "start", "readdress"} {
 		if c.Script == scriptText(name) {
 			return name
 		}
@@ -245,7 +256,12 @@ func (f *fakeCluster) answerQuery(m *fakeMachine, step string, c ssh.Command) (s
 		m.marker = c.Args[1]
 	case "end":
 		m.marker = ""
-	case "check":
+	case "connect":
+		if i := slices.IndexFunc(f.blocked, func(a string) bool { return slices.Contains(c.Args[4:], a) }); i >= 0 {
+			return f.blocked[i] + ": no answer\n", nil
+		}
+		return "", nil
+	case "check", "listen", "stop":
 	default:
 		return "", errors.ErrUnsupported
 	}
@@ -274,7 +290,7 @@ func (f *fakeCluster) currentStatus() (s apitype.Status) {
 	s.Cluster, s.Trees = apitype.ClusterStatus{ID: "c-1", Level: f.level}, f.trees
 	for _, m := range f.machines {
 		n := apitype.NodeStatus{ID: m.node.ID, Name: m.node.Name, Status: "alive", Voter: true, Leader: len(s.Nodes) == 0, Version: m.build.Version}
-		n.Address = fmt.Sprintf("10.0.0.%d:7401", m.number)
+		n.Address = cmp.Or(m.node.Advertise, m.node.Bind) + ":7401"
 		if m.paused {
 			n.Status, n.Paused = "paused", new(apitype.Paused)
 		}
@@ -313,6 +329,9 @@ func (f *fakeCluster) applyChange(m *fakeMachine, step string, c ssh.Command) er
 		m.digest, m.upload, m.build = m.upload, "", newBuild
 	case "init", "join":
 		f.prepareNode(m, step, c)
+	case "readdress":
+		m.node.Bind = strings.TrimPrefix(c.Args[4], "--bind=")
+		m.node.Advertise = strings.TrimPrefix(c.Args[5], "--advertise=")
 	case "start":
 		m.running = m.node.ID != ""
 	case "upgrade":
@@ -348,4 +367,5 @@ func (f *fakeCluster) prepareNode(m *fakeMachine, step string, c ssh.Command) {
 		}
 	}
 	m.node = nodeSettings{ID: flags["--name"] + "-id", Name: flags["--name"], Cluster: "c-1", Bind: flags["--bind"], Advertise: flags["--advertise"], Port: defaultPort}
+	m.node.Bootstrap = step == "init"
 }

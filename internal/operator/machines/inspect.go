@@ -22,6 +22,7 @@ type nodeSettings struct {
 	Advertise string `json:"advertise"`
 	Profile   string `json:"profile"`
 	Port      int    `json:"port"`
+	Bootstrap bool   `json:"bootstrap"`
 }
 
 // build is the output of `version --json`.
@@ -42,6 +43,8 @@ type machine struct {
 	// sshLocal is the address at which sshd accepted the connection. sshPublic is the public address that ssh
 	// connected to, if there is one. They differ if the provider translates addresses.
 	sshLocal, sshPublic netip.Addr
+	// changesAddress means that the plan gives the machine's existing node another address.
+	changesAddress bool
 }
 
 func (m *machine) fact(key string) string { return strings.Join(m.facts[key], "\n") }
@@ -115,7 +118,7 @@ func (m *machine) describeListeners(ports ...int) (found []string) {
 				program = quoted[1]
 			}
 			isOwnNode := m.hasNode() && (strings.HasPrefix(program, "selfware") || program == "exe")
-			if len(fields) > 3 && strings.HasSuffix(fields[3], ":"+strconv.Itoa(port)) && !isOwnNode {
+			if len(fields) > 3 && strings.HasSuffix(fields[3], ":"+strconv.Itoa(port)) && !isOwnNode && program != probeProgram {
 				found = append(found, fmt.Sprintf("%s uses port %d", program, port))
 				break
 			}

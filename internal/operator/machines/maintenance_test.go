@@ -98,6 +98,7 @@ func TestRebootStops(t *testing.T) {
 		{"10m0s (--timeout): the machine is not back", "h2 drain, h2 reboot", func(f *fakeCluster) {
 			f.beforeStep("h2 reboot", func() { f.replaceStep("h2 check", errUnreachable) })
 		}},
+		{"6.8.0-90, lacks DRBD", "h2 packages", func(f *fakeCluster) { f.machines[1].extraFacts = "modules=extra\nloses-drbd=6.8.0-90" }},
 		{"has not rebooted", "h2 drain", func(f *fakeCluster) { f.replaceStep("h2 reboot", nil) }},
 		{"inhibited", undone, func(f *fakeCluster) { f.replaceStep("h2 reboot", &ssh.Error{Code: 1, Stderr: "inhibited"}) }},
 		{"cannot begin: node web2 is draining", "", func(f *fakeCluster) { f.machines[1].drained = true }},
@@ -113,4 +114,48 @@ func TestRebootStops(t *testing.T) {
 			f.beforeStep("h2 reboot", func() { f.trees[0].Children[0].Status = "backoff" })
 		}},
 	}, func(o *Operator, ctx context.Context, c Cluster) error { return o.Reboot(ctx, c, RebootOptions{}) })
+}
+
+func TestSecondRunNamesTheBrokenChild(t *testing.T) {
+	withFakeMachines(t, func(t *testing.T, f *fakeCluster) {
+		c := f.setUpByHand(3)
+		f.trees = []apitype.TreeStatus{{Children: []apitype.ChildStatus{{Path: "shop/web", Status: "running"}, {Path: "shop/old", Status: "stopped"}}}}
+		web := &f.trees[0].Children[0]
+		f.beforeStep("h2 install", func() { web.Status = "backoff" })
+		wantText(t, fmt.Sprint(f.operator.Upgrade(t.Context(), c, false)), "shop/web is not ready again")
+		f.operator.Confirm = func() error {
+			wantText(t, f.output.String(), "not ready: shop/web (")
+			f.output.Reset()
+			return nil
+		}
+		wantText(t, fmt.Sprint(f.operator.Upgrade(t.Context(), c, false)), "upgrade: the level stays on hold")
+		wantSuccess(t, f.operator.Reboot(t.Context(), c, RebootOptions{}))
+		web.Status = "running"
+		web.Budget.Used = 1
+		f.intercept = func(string) (bool, error) { web.Since = time.Now(); return false, nil }
+		wantText(t, fmt.Sprint(f.operator.Upgrade(t.Context(), c, false)), "shop/web (just restarted)")
+		wantNoText(t, fmt.Sprint(f.changes), "upgrade")
+		f.beforeStep("h2 inspect", func() { web.Since = time.Now() })
+		wantSuccess(t, f.operator.Upgrade(t.Context(), c, false))
+		wantText(t, fmt.Sprint(f.changes), "upgrade")
+	})
+}
+
+func TestRebootStaysBelowTheLimitOfUFW(t *testing.T) {
+	withFakeMachines(t, func(t *testing.T, f *fakeCluster) {
+		f.operator.PollInterval = 3 * time.Second
+		var checks []time.Time
+		f.intercept = func(step string) (bool, error) {
+			if step == "h1 check" {
+				checks = append(checks, time.Now())
+			}
+			return step == "h1 reboot", nil
+		}
+		wantText(t, fmt.Sprint(f.operator.Reboot(t.Context(), f.setUpByHand(1), RebootOptions{MayPause: true})), "has not rebooted")
+		for i, sixth := range checks[5:] {
+			if span := sixth.Sub(checks[i]); span <= 30*time.Second {
+				t.Fatalf("six connections within %v", span)
+			}
+		}
+	})
 }

@@ -11,10 +11,15 @@ import (
 
 	"github.com/selfware/selfware/internal/network/ssh"
 	"github.com/selfware/selfware/internal/operator/cmdline"
+	"github.com/selfware/selfware/internal/wait"
 )
 
 // maxPause is the longest time that pause-node accepts.
 const maxPause = 168 * time.Hour
+
+// maxReconnectPause keeps the connections to a booting machine below the rule `ufw limit ssh`. That refuses the sixth
+// connection within 30 s, and counts each refused connection twice.
+const maxReconnectPause = 12 * time.Second
 
 // RebootOptions are the choices for Reboot.
 type RebootOptions struct {
@@ -46,6 +51,8 @@ func (o *Operator) Reboot(ctx context.Context, c Cluster, options RebootOptions)
 		r := reboot{Operator: o, m: m, bootID: m.fact("boot"), isContinued: s.isRebooting(m), mayPause: options.MayPause || s.state.explainPause(m) != ""}
 		if m.wasRebooted() {
 			r.bootID = m.fact("rebooting-from")
+		} else if err := o.prepareNextKernel(ctx, m, s.state); err != nil {
+			return adviseRepeating(stoppedError(m, err))
 		}
 		if err := r.runSteps(ctx); err != nil {
 			return adviseRepeating(stoppedError(m, err))
@@ -83,6 +90,7 @@ func (o *Operator) confirmReboots(s survey, due []*machine, options RebootOption
 		rows = append(rows, []string{m.node.Name, m.host.String(), effect})
 	}
 	o.printTable(rows)
+	o.printModulesPlan(due)
 	if len(s.state.Nodes) == 2 {
 		o.printLine("Only one of two nodes votes. While it reboots, exclusive and mirrored children are down.")
 	}
@@ -160,6 +168,9 @@ func (r reboot) runSteps(ctx context.Context) error {
 	if err := r.waitUntil(ctx, r.endMaintenance); err != nil {
 		return err
 	}
+	if err := r.completeRunningKernel(ctx, r.m); err != nil {
+		return err
+	}
 	_, err = r.waitForState(ctx, r.m, func(s clusterState) error { return cmp.Or(s.checkRedundancy(), s.checkChildren(before)) })
 	if err != nil {
 		return err
@@ -226,7 +237,10 @@ func (r reboot) rebootAndWait(ctx context.Context) error {
 	if _, err := r.runAction(ctx, "reboot"); errors.As(err, &exit) && exit.Code == 1 {
 		return r.cancelMaintenance(ctx, fmt.Errorf("cannot reboot %w", err))
 	}
+	var pause time.Duration
 	return r.waitUntil(ctx, func(ctx context.Context) error {
+		wait.Sleep(ctx, pause)
+		pause = min(pause+maxReconnectPause/3, maxReconnectPause)
 		r.Remote.Disconnect(ctx, r.m.host)
 		switch hasRebooted, err := r.runAction(ctx, "check"); {
 		case err != nil:

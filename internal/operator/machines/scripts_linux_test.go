@@ -33,7 +33,7 @@ func (r scriptRoot) addProgram(name, text string) string {
 
 // runScript returns the output of a script, followed by its exit code.
 func (r scriptRoot) runScript(name, input string, args ...string) string {
-	script := strings.NewReplacer("/var/", "$PWD/var/", "/proc/", "$PWD/proc/").Replace(scriptText(name))
+	script := strings.NewReplacer("/var/", "$PWD/var/", "/proc/", "$PWD/proc/", "/etc/", "$PWD/etc/", " /run/", " $PWD/run/", " /boot", " $PWD/boot").Replace(scriptText(name))
 	cmd := exec.CommandContext(r.t.Context(), "sh", append([]string{"-c", script, "sh"}, args...)...)
 	cmd.Dir, cmd.Stdin, cmd.Env = r.dir, strings.NewReader(input), []string{"PATH=" + r.dir + "/bin:" + os.Getenv("PATH")}
 	output, _ := cmd.CombinedOutput()
@@ -74,7 +74,7 @@ func TestPackagesScriptWaitsForApt(t *testing.T) {
 	wantText(t, r.runScript("packages", "", "60", "runc"), "(exit 0)")
 	wantText(t, r.readFile("calls"), "update\nupdate\ndpkg\ninstall\ninstall\n")
 	r.addProgram("apt-get", "echo E: Could not get lock; exit 100")
-	wantText(t, r.runScript("packages", "", "0", "runc"), "Could not get lock\n(exit 1)")
+	wantText(t, r.runScript("packages", "", "0", "runc"), "busy\nE: Could not get lock\n(exit 1)")
 }
 
 func TestRebootScriptRebootsOnce(t *testing.T) {
@@ -89,4 +89,69 @@ func TestNodeScriptKeepsArgumentsAsText(t *testing.T) {
 	r := newScriptRoot(t)
 	binary := r.addProgram("selfware-node", `printf '[%s]' "$SELFWARE_TOKEN" "$@"`)
 	wantText(t, r.runScript("node", "token\n", binary, "--", "-x $(echo); *"), "[token][--][-x $(echo); *](exit 0)")
+}
+
+func TestPackagesScriptShowsWhyTheUpdateFailed(t *testing.T) {
+	for _, update := range []string{"echo E: 404; exit 100", "echo W: 404; exit 0"} {
+		r := newScriptRoot(t)
+		r.addProgram("apt-get", `[ "$1" = install ] || { `+update+`; }; seq 30; echo Unable to locate; exit 100`)
+		wantText(t, r.runScript("packages", "", "0", "runc"), "Unable to locate", "404\n(exit 1)")
+	}
+}
+
+func TestInspectScriptKeepsDRBDForLaterKernels(t *testing.T) {
+	for _, c := range []struct{ flavor, installed, want string }{
+		{"generic", "image-virtual-hwe-24.04", "[linux-modules-extra-6.8.0-9-generic linux-modules-extra-6.8.0-10-generic linux-image-extra-virtual-hwe-24.04]"},
+		{"aws", "image-aws modules-extra-6.8.0-9-aws", "[linux-modules-extra-6.8.0-10-aws linux-modules-extra-aws]6.8.0-10-aws"},
+		{"aws", "image-aws modules-extra-6.8.0-9-aws modules-extra-6.8.0-10-aws", "[linux-modules-extra-aws]"},
+		{"aws", "image-aws modules-extra-aws modules-extra-6.8.0-9-aws modules-extra-6.8.0-10-aws", "[]"},
+		{"generic", "image-generic modules-extra-6.8.0-9-generic modules-extra-6.8.0-10-generic", "[]"},
+	} {
+		r := newScriptRoot(t)
+		for _, name := range []string{"ip", "ss", "ufw", "iptables"} {
+			r.addProgram(name, "")
+		}
+		for _, name := range []string{"proc/meminfo", "run/systemd/system/unit", "boot/vmlinuz-6.8.0-9-" + c.flavor, "boot/vmlinuz-6.8.0-10-" + c.flavor} {
+			writeFile(t, r.dir, name, "")
+		}
+		for _, name := range strings.Fields(c.installed) {
+			writeFile(t, r.dir, "linux-"+name, "")
+		}
+		writeFile(t, r.dir, "etc/os-release", "NAME=Ubuntu ID=ubuntu")
+		writeFile(t, r.dir, "var/lib/selfware/node.json", `{"id": "n1"}`)
+		r.addProgram("uname", "echo 6.8.0-9-"+c.flavor)
+		r.addProgram("modinfo", `test -e linux-modules-extra-${2:-$(uname)}`)
+		r.addProgram("dpkg-query", `ls $4 | sed 's/^/installed /'`)
+		output := r.runScript("inspect", "")
+		wantText(t, output, "(exit 0)")
+		m, err := parseMachine(parseHosts("h1")[0], output)
+		wantSuccess(t, err)
+		wantText(t, fmt.Sprint(m.facts["modules"], m.fact("loses-drbd")), c.want)
+	}
+}
+
+func TestReaddressScriptAlwaysStartsTheNode(t *testing.T) {
+	r := newScriptRoot(t)
+	r.addProgram("systemctl", `echo "$1" >>calls`)
+	wantText(t, r.runScript("readdress", "", "5", r.addProgram("node", "echo disk full >&2; exit 1")), "disk full\n(exit 1)")
+	wantText(t, r.readFile("calls"), "stop\nstart\n")
+}
+
+func TestProbeScriptNeedsTheRightAnswer(t *testing.T) {
+	if exec.Command("perl", "-MIO::Socket::IP", "-e1").Run() != nil {
+		t.Skip("Perl is not installed")
+	}
+	r := scriptRoot{t, t.TempDir()}
+	wantSuccess(t, os.Symlink("/proc", r.dir+"/proc"))
+	wantSuccess(t, os.MkdirAll(r.dir+"/var/run", 0o755))
+	address := fmt.Sprintf("127.84.%d.%d", os.Getpid()>>8&255, os.Getpid()&255)
+	connect := func(token string) string {
+		return ">" + r.runScript("probe", "", "connect", "17400", "127.0.0.1", token, address)
+	}
+	wantText(t, connect("a"), "17401/tcp: Connection refused")
+	wantText(t, r.runScript("probe", "", "listen", "17400", address, "a"), "(exit 0)")
+	wantText(t, connect("a"), ">(exit 0)")
+	wantText(t, connect("b"), "another program answers")
+	wantText(t, r.runScript("probe", "", "stop"), "(exit 0)")
+	wantText(t, connect("a"), "17401/tcp")
 }

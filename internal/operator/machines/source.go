@@ -4,10 +4,13 @@ import (
 	"cmp"
 	"context"
 	"crypto/sha256"
+	"debug/buildinfo"
+	"errors"
 	"fmt"
 	"io"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 
 	"github.com/selfware/selfware/deploy"
@@ -21,7 +24,7 @@ const (
 
 // Source says where the selfware for the machines comes from.
 type Source struct {
-	// Folder is the output of `make release`. If it is empty, Binary is used.
+	// Folder is the output of `make release`, or else the path of one binary for Linux. If it is empty, Binary is used.
 	Folder string
 	// Binary is the path of this program, or empty if this program cannot run a node. The other fields describe it.
 	Binary, Arch, Version string
@@ -45,12 +48,16 @@ func (s Source) findPayloads(machines []*machine, level int) (payloads, error) {
 		return nil, fmt.Errorf("cannot install version %s: it is too old for the cluster, which has level %d; use a newer client", s.Version, level)
 	}
 	all := make(payloads)
+	info, err := os.Stat(s.Folder)
+	isFile := err == nil && info.Mode().IsRegular()
 	for _, m := range machines {
 		var err error
 		switch arch := m.fact("arch"); {
 		case m.binary != "" && m.binary != packagedBinary && m.binary != plainBinary:
 			err = fmt.Errorf("its unit runs %q; move the binary to %s, or install by hand", m.binary, plainBinary)
 		case all[arch] != payload{}:
+		case isFile:
+			all[arch], err = findBinary(s.Folder, arch, machines)
 		case s.Folder != "":
 			all[arch], err = findPackage(s.Folder, arch)
 		default:
@@ -65,14 +72,43 @@ func (s Source) findPayloads(machines []*machine, level int) (payloads, error) {
 
 func (s Source) findOwnBinary(arch string) (payload, error) {
 	if s.Binary == "" || s.Arch != arch {
-		return payload{}, fmt.Errorf("this client is not a build for Linux on %s; run `make release` in a checkout, and add --from dist/VERSION", arch)
+		return payload{}, fmt.Errorf("this client is not a build for Linux on %s; %s", arch, adviseBuilding(arch))
 	}
 	digest, err := digestFile(s.Binary)
 	return payload{path: s.Binary, digest: digest, version: s.Version}, err
 }
 
+func adviseBuilding(arch string) string {
+	return fmt.Sprintf("run `make build-linux ARCH=%s` in a checkout, and add --from bin/selfware-node-linux-%[1]s", printable(arch))
+}
+
+// findBinary checks a binary that this computer may be unable to run. Its path stands for its version, unless one of the
+// machines has the binary already.
+func findBinary(path, arch string, machines []*machine) (payload, error) {
+	info, err := buildinfo.ReadFile(path)
+	switch {
+	case errors.Is(err, os.ErrPermission):
+		return payload{}, err
+	case err != nil || filepath.Base(info.Path) != "selfware-node":
+		return payload{}, fmt.Errorf("%s is not a binary of selfware-node; %s", path, adviseBuilding(arch))
+	}
+	settings := make(map[string]string)
+	for _, s := range info.Settings {
+		settings[s.Key] = s.Value
+	}
+	if target := settings["GOOS"] + "/" + settings["GOARCH"]; target != "linux/"+arch {
+		return payload{}, fmt.Errorf("%s is built for %s, not for Linux on %s; %s", path, target, arch, adviseBuilding(arch))
+	}
+	p := payload{path: path, version: path}
+	p.digest, err = digestFile(path)
+	if i := slices.IndexFunc(machines, p.isInstalledOn); i >= 0 {
+		p.version = machines[i].build.Version
+	}
+	return p, err
+}
+
 func findPackage(folder, arch string) (payload, error) {
-	const advice = "--from needs the folder dist/VERSION that `make release` creates"
+	const advice = "--from needs a binary for Linux, or the folder dist/VERSION that `make release` creates"
 	sums, err := os.ReadFile(filepath.Join(folder, "SHA256SUMS"))
 	if err != nil {
 		return payload{}, fmt.Errorf("%w; %s", err, advice)

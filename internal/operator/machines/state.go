@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"time"
 
 	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/internal/textutil"
@@ -66,6 +67,11 @@ func (s clusterState) listNodesWithout(machines []*machine) (names []string) {
 	return names
 }
 
+func (s clusterState) withoutLostNodes() clusterState {
+	s.Nodes = slices.DeleteFunc(slices.Clone(s.Nodes), func(n apitype.NodeStatus) bool { return !isUp(n) })
+	return s
+}
+
 func isInMaintenance(n apitype.NodeStatus) bool {
 	return n.Status == "draining" || n.Status == "paused"
 }
@@ -93,7 +99,7 @@ func (s clusterState) checkVoters() error {
 		}
 	}
 	if candidates >= 3 && voters < 3 {
-		return fmt.Errorf("the cluster has only %s", textutil.Count(voters, "voter", "voters"))
+		return fmt.Errorf("the cluster has only %s; a new node votes once it has copied the log, and all images and shipped files", textutil.Count(voters, "voter", "voters"))
 	}
 	return nil
 }
@@ -133,7 +139,6 @@ func (s clusterState) checkRedundancy() error {
 
 // checkChildren returns an error if a worker that was ready in the earlier state should run, and is not ready.
 func (s clusterState) checkChildren(earlier clusterState) error {
-	isReady := func(c apitype.ChildStatus) bool { return c.Status == "running" && c.NotReady == "" }
 	wasReady := make(map[string]bool)
 	for _, t := range earlier.Trees {
 		for _, c := range t.Children {
@@ -148,4 +153,34 @@ func (s clusterState) checkChildren(earlier clusterState) error {
 		}
 	}
 	return nil
+}
+
+func isReady(c apitype.ChildStatus) bool { return c.Status == "running" && c.NotReady == "" }
+
+// stableTime is how long a child must run after a crash. Without it, a crash loop would pass between two crashes.
+const stableTime = 10 * time.Second
+
+// listBrokenChildren returns the children that should run, and are not ready or have just crashed.
+func (s clusterState) listBrokenChildren() (broken []apitype.ChildStatus) {
+	for _, t := range s.Trees {
+		for _, c := range t.Children {
+			switch {
+			case c.Job != nil, c.Supervisor && c.Status != "failed", slices.Contains([]string{"finished", "stopped", "paused"}, c.Status):
+			case !isReady(c), c.Budget.Used > 0 && time.Since(c.Since).Abs() < stableTime:
+				broken = append(broken, c)
+			}
+		}
+	}
+	return broken
+}
+
+func describeBrokenChildren(children []apitype.ChildStatus) string {
+	var names []string
+	for _, c := range children {
+		if isReady(c) {
+			c.Status = "just restarted"
+		}
+		names = append(names, c.Path+" ("+cmp.Or(c.NotReady, c.Status)+")")
+	}
+	return printable(textutil.AndList(names))
 }

@@ -52,6 +52,10 @@ func (o *Operator) surveyCluster(ctx context.Context, c Cluster) (s survey, err 
 	if len(s.skipped) > 0 {
 		o.printLine("Skipping " + textutil.AndList(s.skipped) + ", for which the login has no SSH destination that works.")
 	}
+	if broken := s.state.listBrokenChildren(); len(broken) > 0 {
+		o.printLine("These children are not ready: " + describeBrokenChildren(broken) + ".")
+		o.printLine("If an earlier upgrade or reboot has caused that, fix it before you go on; see `selfware-node status`.")
+	}
 	return s, nil
 }
 

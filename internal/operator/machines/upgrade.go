@@ -6,10 +6,12 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+
+	"github.com/selfware/selfware/api/apitype"
 )
 
-// Upgrade installs o.Source on one machine at a time. The cluster's level is on hold until all machines have succeeded,
-// and stays on hold if hold is true.
+// Upgrade installs o.Source on one machine at a time. The cluster's level is on hold until all machines have succeeded
+// and all children are ready. It stays on hold if hold is true.
 func (o *Operator) Upgrade(ctx context.Context, c Cluster, hold bool) error {
 	s, err := o.surveyCluster(ctx, c)
 	if err != nil {
@@ -33,8 +35,12 @@ func (o *Operator) Upgrade(ctx context.Context, c Cluster, hold bool) error {
 		return s.skippedError()
 	}
 	o.printUpgradePlan(s.machines, files, finish)
+	o.printModulesPlan(outdated)
 	if err := o.Confirm(); err != nil {
 		return err
+	}
+	for _, m := range outdated {
+		o.installModules(ctx, m)
 	}
 	if err := o.upgradeMachines(ctx, outdated, files); err != nil {
 		return adviseRepeating(err)
@@ -46,8 +52,8 @@ func (o *Operator) Upgrade(ctx context.Context, c Cluster, hold bool) error {
 		o.printLine("All nodes run " + target.version + ". To turn on its new features, run `selfware-node upgrade --finish`.")
 		return nil
 	}
-	if err := o.finishUpgrade(ctx, s.machines[0]); err != nil {
-		return fmt.Errorf("cannot finish the upgrade: %w", err)
+	if err := o.finishUpgrade(ctx, s.machines[0], s.state); err != nil {
+		return adviseRepeating(fmt.Errorf("cannot finish the upgrade: %w", err))
 	}
 	o.printLine("All nodes run " + target.version + ".")
 	return nil
@@ -64,7 +70,7 @@ func (o *Operator) printUpgradePlan(machines []*machine, files payloads, finish 
 	}
 	o.printTable(rows)
 	if finish {
-		o.printLine("At the end, the new features are turned on, and no node can go back. Add --hold to decide that later.")
+		o.printLine("At the end, if all children are ready, the new features are turned on, and no node can go back. Add --hold to decide that later.")
 	}
 }
 
@@ -97,22 +103,36 @@ func (o *Operator) upgradeMachine(ctx context.Context, m *machine, p payload) er
 		return fmt.Errorf("its node does not run the new binary of version %s; see `journalctl -u selfware-node` on the machine", p.version)
 	}
 	_, err = o.waitForState(ctx, m, func(s clusterState) error {
-		if version := s.findNode(m).Version; !p.hasVersion(version) {
+		if version := s.findNode(m).Version; version != after.build.Version {
 			return fmt.Errorf("the cluster still sees version %s on %s", version, m.node.Name)
 		}
 		return cmp.Or(s.checkRedundancy(), s.checkChildren(before))
 	})
 	if err == nil {
-		o.printStep(m, "runs "+p.version)
+		o.printStep(m, "runs "+after.build.Version)
 	}
 	return err
 }
 
-// finishUpgrade raises the cluster's level as far as its nodes allow.
-func (o *Operator) finishUpgrade(ctx context.Context, m *machine) error {
+// finishUpgrade raises the cluster's level as far as its nodes allow, once all children are ready. It does not wait for
+// a child that was down before the command began.
+func (o *Operator) finishUpgrade(ctx context.Context, m *machine, before clusterState) error {
+	isStillDown := func(c apitype.ChildStatus) bool {
+		wasBroken := slices.ContainsFunc(before.listBrokenChildren(), func(b apitype.ChildStatus) bool { return b.Path == c.Path })
+		return wasBroken && !isReady(c) && c.Status != "starting"
+	}
+	ctx, giveUp := context.WithCancelCause(ctx)
+	defer giveUp(nil)
 	return o.waitUntil(ctx, func(ctx context.Context) error {
 		s, err := o.fetchState(ctx, m)
 		if err = cmp.Or(err, s.checkLeader(), s.checkRedundancy()); err != nil || s.Cluster.Upgrade == nil {
+			return err
+		}
+		if broken := s.listBrokenChildren(); len(broken) > 0 {
+			err = fmt.Errorf("the level stays on hold, so that you can go back, until you fix or stop %s", describeBrokenChildren(broken))
+			if slices.ContainsFunc(broken, isStillDown) {
+				giveUp(err)
+			}
 			return err
 		}
 		_, err = o.runNodeCommand(ctx, m, "upgrade", "--finish", "--yes")

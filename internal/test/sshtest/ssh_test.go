@@ -37,6 +37,7 @@ func TestThroughSSH(t *testing.T) {
 	run("Dashboard", testDashboard)
 	run("Destinations", testDestinations)
 	run("Token", testToken)
+	run("RevokedAdmin", testRevokedAdmin)
 	run("NoLocalRights", testNoLocalRights)
 	run("NamesStayText", testNamesStayText)
 	run("Terminal", testTerminal)
@@ -96,10 +97,20 @@ func testDestinations(t *testing.T) {
 		expect(t, 0, "in the cluster lab", "selfware-node login ssh://"+destination)
 		expect(t, 0, "n3", "selfware-node nodes")
 	}
+	expect(t, 0, "warning: cannot reach the cluster through bob@203.0.113.2", "selfware-node login root@203.0.113.1 bob@203.0.113.2")
+	expect(t, 0, "Host key verification failed", "selfware-node login lab --via root@203.0.113.1 --via root@unknown")
+	expect(t, 1, "", "selfware-node login lab --via root@203.0.113.1 --via ann@203.0.113.3 2>&1 | grep warning")
 	expect(t, 1, "cannot become root", "selfware-node login ssh://ann@203.0.113.1")
 	expect(t, 1, "Host key verification failed", "selfware-node login ssh://root@unknown")
 	expect(t, 1, "Permission denied", "selfware-node login lab --via bob@203.0.113.1")
 	expect(t, 0, "n3", "selfware-node nodes")
+}
+
+func testRevokedAdmin(t *testing.T) {
+	login, err := logins.Load("lab")
+	check(t, err)
+	check(t, runOnMachine(t, 1, "selfware-node access remove "+login.Name))
+	expect(t, 1, "ssh://root@203.0.113.2", "selfware-node nodes")
 }
 
 func testToken(t *testing.T) {

@@ -6,6 +6,7 @@ work=/var/cache/selfware
 unset SELFWARE_API SELFWARE_CLUSTER SELFWARE_TOKEN
 
 fail() { echo "$*" >&2; exit 1; }
+fail_as_busy() { echo busy; fail "$@"; }
 has() { command -v "$1" >/dev/null; }
 digest() { sha256sum <"$1" | cut -d ' ' -f 1; }
 boot_id() { cat /proc/sys/kernel/random/boot_id; }
@@ -16,7 +17,7 @@ take_lock() {
 	deadline=$(($(date +%s) + $1))
 	mkdir -p "$work"
 	exec 9>"$work/lock"
-	flock -w "$1" 9 || fail "another installation is still running on this machine"
+	flock -w "$1" 9 || fail_as_busy "another installation is still running on this machine"
 }
 
 # logged COMMAND... sends the output to a file, so that a lost connection cannot kill the command halfway.
@@ -27,7 +28,7 @@ fail_with_log() { fail "$(tail -n 12 "$work/log")"; }
 with_apt_lock() {
 	until logged env DEBIAN_FRONTEND=noninteractive NEEDRESTART_SUSPEND=1 "$@"; do
 		grep -Eq 'Could not get lock|locked by another' "$work/log" || return 1
-		[ "$(date +%s)" -lt "$deadline" ] || fail_with_log
+		[ "$(date +%s)" -lt "$deadline" ] || fail_as_busy "$(tail -n 12 "$work/log")"
 		sleep 2
 	done
 }

@@ -14,13 +14,39 @@ ip -o address show up scope global | facts address
 { ip -o -4 route; ip -o -6 route; } | facts route
 ss -Hltnp | facts listener
 if has ufw; then ufw status verbose | facts ufw; fi
+if has iptables; then iptables -S INPUT | facts iptables; fi
 
 has runc || has crun || fact missing runc
 has tini-static || has catatonit || fact missing tini
 for need in drbdsetup:drbd-utils dmsetup:dmsetup mkfs.ext4:e2fsprogs modprobe:kmod restic:restic update-ca-certificates:ca-certificates; do
 	has "${need%:*}" || fact missing "${need#*:}"
 done
-if [ "${ID-}" = ubuntu ] && ! modinfo drbd >/dev/null 2>&1; then fact modules "linux-modules-extra-$(uname -r)"; fi
+
+has_drbd() { modinfo "$@" drbd >/dev/null 2>&1; }
+installed() { dpkg-query -W -f '${db:Status-Status} ${Package}\n' "$@" 2>/dev/null | sed -n 's/^installed //p'; }
+kernel=$(uname -r)
+newest=$(ls /boot 2>/dev/null | sed -n 's/^vmlinuz-\([0-9]\)/\1/p' | sort -V | tail -n 1)
+lacking=
+[ "${kernel%%.*}" -ge 6 ] || fact old-kernel yes
+has_drbd || { fact lacks-drbd yes; lacking=$kernel; }
+if [ "${newest:-$kernel}" != "$kernel" ] && ! has_drbd -k "$newest"; then
+	[ -n "$lacking" ] || fact loses-drbd "$newest"
+	lacking="$lacking $newest"
+fi
+# Ubuntu has DRBD in an extra package for each kernel. Each metapackage that brings new kernels has a counterpart that
+# brings their extra packages, also in unattended upgrades. linux-image-generic brings both.
+if [ "${ID-}" = ubuntu ] && [ -n "$lacking$(installed "linux-modules-extra-$kernel")" ]; then
+	for version in $lacking; do fact modules "linux-modules-extra-$version"; done
+	series=$(installed 'linux-image-[a-z]*' | sed '/-unsigned-/d; /-extra-/d; s/^linux-image-//')
+	for name in ${series:-$(echo "${kernel#*-*-}" | sed 's/^generic$/virtual/')}; do
+		case $name in
+		generic*) continue ;;
+		virtual*) name=linux-image-extra-$name ;;
+		*) name=linux-modules-extra-$name ;;
+		esac
+		[ -n "$(installed "$name")" ] || fact modules "$name"
+	done
+fi
 
 [ ! -e /run/reboot-required ] || fact reboot-required yes
 [ ! -e "$work/reboot" ] || fact rebooting-from "$(cat "$work/reboot")"
