@@ -1,6 +1,10 @@
 package textutil
 
-import "bytes"
+import (
+	"bytes"
+	"strings"
+	"unicode"
+)
 
 // IsUTF16 recognizes UTF-16 by its byte order mark, or by two leading ASCII characters.
 func IsUTF16(b []byte) bool {
@@ -19,4 +23,15 @@ func IsUTF16(b []byte) bool {
 func IsAlphanumeric(r rune) bool {
 	isLetter := r >= 'a' && r <= 'z' || r >= 'A' && r <= 'Z'
 	return isLetter || r >= '0' && r <= '9'
+}
+
+// BlankUnprintable replaces unprintable characters with spaces, so that the text stays in its line and cannot control a
+// terminal.
+func BlankUnprintable(text string) string {
+	return strings.Map(func(r rune) rune {
+		if unicode.IsPrint(r) {
+			return r
+		}
+		return ' '
+	}, text)
 }

@@ -11,6 +11,7 @@ import (
 	"github.com/selfware/selfware/internal/compose"
 	"github.com/selfware/selfware/internal/compose/composedata"
 	"github.com/selfware/selfware/internal/compose/composedeploy"
+	"github.com/selfware/selfware/internal/textutil"
 	"github.com/selfware/selfware/spec"
 	"github.com/selfware/selfware/tree"
 )
@@ -25,7 +26,7 @@ type flatTree struct {
 }
 
 func (f *flatTree) addError(format string, args ...any) {
-	if text := blankUnprintable(fmt.Sprintf(format, args...)); len(f.mistakes) < spec.MaxErrors && !slices.Contains(f.mistakes, text) {
+	if text := textutil.BlankUnprintable(fmt.Sprintf(format, args...)); len(f.mistakes) < spec.MaxErrors && !slices.Contains(f.mistakes, text) {
 		f.mistakes = append(f.mistakes, text)
 	}
 }
@@ -52,7 +53,7 @@ func ConvertProject(path string, data []byte, o composedeploy.Options) (*compose
 		err = p.convertToFlatTree()
 	}
 	if err != nil {
-		return nil, fmt.Errorf("cannot use %s:\n  %s", blankUnprintable(path), strings.ReplaceAll(err.Error(), "\n", "\n  "))
+		return nil, fmt.Errorf("cannot use %s:\n  %s", textutil.BlankUnprintable(path), strings.ReplaceAll(err.Error(), "\n", "\n  "))
 	}
 	return &p.flat.Project, nil
 }

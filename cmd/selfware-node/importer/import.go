@@ -11,6 +11,7 @@ import (
 	"sync"
 
 	"github.com/selfware/selfware/internal/compose/composedata"
+	"github.com/selfware/selfware/internal/textutil"
 )
 
 const (
@@ -80,7 +81,7 @@ func Import(path string, data []byte, o Options) (Result, error) {
 		if path == "-" {
 			path = "standard input"
 		}
-		return Result{}, fmt.Errorf("cannot import %s: %w", blankUnprintable(path), err)
+		return Result{}, fmt.Errorf("cannot import %s: %w", textutil.BlankUnprintable(path), err)
 	}
 	return result, nil
 }

@@ -9,6 +9,8 @@ import (
 	"testing"
 
 	"pgregory.net/rapid"
+
+	"github.com/selfware/selfware/internal/textutil"
 )
 
 // keyCase is a documented key of a format. A file in testdata/keys has three kinds of lines:
@@ -71,7 +73,7 @@ func TestEveryKeyIsCarriedOverOrNamed(t *testing.T) {
 func checkResult(t interface{ Fatalf(string, ...any) }, format, text string) {
 	result, err := Import("-", []byte(text), Options{Format: format})
 	lines := strings.ReplaceAll(result.Text, "\n", "")
-	if err != nil && strings.Contains(err.Error(), "input: the result:") || blankUnprintable(lines) != lines {
+	if err != nil && strings.Contains(err.Error(), "input: the result:") || textutil.BlankUnprintable(lines) != lines {
 		t.Fatalf("%s\ngives %v\n%s", text, err, result.Text)
 	}
 }

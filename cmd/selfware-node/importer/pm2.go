@@ -12,6 +12,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/selfware/selfware/internal/textutil"
 	"github.com/selfware/selfware/spec"
 )
 
@@ -65,7 +66,7 @@ func fromPM2(src *source, d *draft) error {
 		chosen = chosen || a.peekSetting("env_"+src.Env) != nil
 	}
 	if !chosen {
-		return errors.New("no app has env_" + blankUnprintable(src.Env) + ", which --env asks for")
+		return errors.New("no app has env_" + textutil.BlankUnprintable(src.Env) + ", which --env asks for")
 	}
 	d.setDefaultUser("pm2", false)
 	return nil
@@ -93,7 +94,7 @@ func readYAMLOrJSON(name, text string) (*spec.Value, error) {
 			return " " + strings.Repeat("\n", strings.Count(token, "\n"))
 		})
 	}
-	return spec.ReadDocument(blankUnprintable(cmp.Or(name, "-")), []byte(text))
+	return spec.ReadDocument(textutil.BlankUnprintable(cmp.Or(name, "-")), []byte(text))
 }
 
 // pm2App converts an app into one child.

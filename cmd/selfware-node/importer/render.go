@@ -6,7 +6,8 @@ import (
 	"slices"
 	"strconv"
 	"strings"
-	"unicode"
+
+	"github.com/selfware/selfware/internal/textutil"
 )
 
 // treeWriter is a tree file that is being written.
@@ -36,7 +37,7 @@ func (p *treeWriter) writeNotes(indent int, n notes) {
 			text = "not carried over: " + text
 			p.skipped++
 		}
-		p.writeLine(indent, "# "+blankUnprintable(text), nil)
+		p.writeLine(indent, "# "+textutil.BlankUnprintable(text), nil)
 	}
 }
 
@@ -152,7 +153,7 @@ func yamlQuote(s string) string {
 	switch {
 	case matchesRegexp(`^(--?|\.\.?/)?[A-Za-z/_][\w/.@%+=-]*$`, s) && !matchesRegexp(`^(?i:true|false|null|yes|no|on|off|y|n|-*_.*)$`, s):
 		return s
-	case strings.ContainsAny(s, `"\`) && !strings.Contains(s, "'") && blankUnprintable(s) == s:
+	case strings.ContainsAny(s, `"\`) && !strings.Contains(s, "'") && textutil.BlankUnprintable(s) == s:
 		return "'" + s + "'"
 	}
 	return strconv.Quote(s)
@@ -167,17 +168,6 @@ func mapStrings(texts []string, f func(string) string) (mapped []string) {
 		mapped = append(mapped, f(text))
 	}
 	return mapped
-}
-
-// blankUnprintable replaces unprintable characters with spaces, so that text from the source cannot end
-// a comment or control a terminal.
-func blankUnprintable(s string) string {
-	return strings.Map(func(r rune) rune {
-		if unicode.IsPrint(r) {
-			return r
-		}
-		return ' '
-	}, s)
 }
 
 func truncateText(s string) string {

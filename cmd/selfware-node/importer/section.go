@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/selfware/selfware/internal/textutil"
 	"github.com/selfware/selfware/spec"
 )
 
@@ -28,7 +29,7 @@ func (s *setting) String() string {
 }
 
 func formatPosition(file string, line int) string {
-	return strings.TrimPrefix(fmt.Sprintf("%s, line %d", blankUnprintable(file), line), ", ")
+	return strings.TrimPrefix(fmt.Sprintf("%s, line %d", textutil.BlankUnprintable(file), line), ", ")
 }
 
 // textOrEmpty returns the value of a scalar, or "" if s is nil.

@@ -9,6 +9,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/selfware/selfware/internal/textutil"
 	"github.com/selfware/selfware/spec"
 	"github.com/selfware/selfware/tree"
 )
@@ -59,7 +60,7 @@ func (d *draft) validateChildren() error {
 			causes = d.skipped
 		}
 		causes = append([]string{"it has no program that can run here"}, causes[:min(len(causes), spec.MaxErrors)]...)
-		return errors.New(strings.Join(mapStrings(causes, blankUnprintable), "\n  "))
+		return errors.New(strings.Join(mapStrings(causes, textutil.BlankUnprintable), "\n  "))
 	}
 	if d.afterValidation != nil {
 		d.afterValidation()
@@ -80,12 +81,12 @@ func (d *draft) joinWarnings() string {
 	for _, warning := range d.warnings {
 		if !seen[warning] {
 			seen[warning] = true
-			fmt.Fprintln(&lines, blankUnprintable(warning))
+			fmt.Fprintln(&lines, textutil.BlankUnprintable(warning))
 		}
 	}
 	for _, c := range d.children {
 		for _, warning := range c.warnings {
-			fmt.Fprintf(&lines, "%s: %s\n", c.id, blankUnprintable(warning))
+			fmt.Fprintf(&lines, "%s: %s\n", c.id, textutil.BlankUnprintable(warning))
 		}
 	}
 	return lines.String()

@@ -12,7 +12,8 @@ import (
 	"strings"
 	"syscall"
 	"time"
-	"unicode"
+
+	"github.com/selfware/selfware/internal/textutil"
 )
 
 const (
@@ -188,13 +189,9 @@ func (b *tailBuffer) Write(p []byte) (int, error) {
 }
 
 func (b *tailBuffer) printableText() string {
-	return strings.TrimSpace(strings.Map(func(r rune) rune {
-		switch {
-		case r == '\t':
-			return ' '
-		case r == '\n', unicode.IsPrint(r):
-			return r
-		}
-		return -1
-	}, string(b.data)))
+	var lines []string
+	for line := range strings.Lines(string(b.data)) {
+		lines = append(lines, strings.TrimRight(textutil.BlankUnprintable(line), " "))
+	}
+	return strings.TrimSpace(strings.Join(lines, "\n"))
 }

@@ -81,7 +81,7 @@ func TestConnectTimeoutFollowsTheConfiguration(t *testing.T) {
 
 func TestRunReportsFailures(t *testing.T) {
 	for script, want := range map[string]string{
-		`printf 'no\033[2J route\r\n' >&2; exit 255`:       "web1: no[2J route",
+		`printf 'no\033[2J route\r\n' >&2; exit 255`:       "web1: no [2J route",
 		`echo Log in as admin`:                             "was not run",
 		`echo Log in as admin; exit 142`:                   "another command\nLog in as admin",
 		`echo ` + sudoMarker + `; exit 1`:                  "cannot become root",

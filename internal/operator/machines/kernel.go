@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/selfware/selfware/api/apitype"
+	"github.com/selfware/selfware/internal/textutil"
 )
 
 // printModulesPlan names the packages that installModules will install.
@@ -35,7 +36,7 @@ func (o *Operator) prepareNextKernel(ctx context.Context, m *machine, s clusterS
 	if err != nil || m.fact("loses-drbd") == "" {
 		return err
 	}
-	problem := "its next kernel, " + printable(m.fact("loses-drbd")) + ", lacks DRBD, which mirrors need"
+	problem := "its next kernel, " + textutil.BlankUnprintable(m.fact("loses-drbd")) + ", lacks DRBD, which mirrors need"
 	if slices.ContainsFunc(s.volumes, func(v apitype.Volume) bool { return v.Mirror != nil }) {
 		return fmt.Errorf("%s; install that kernel's modules, or remove that kernel", problem)
 	}

@@ -12,9 +12,9 @@ import (
 	"sync"
 	"text/tabwriter"
 	"time"
-	"unicode"
 
 	"github.com/selfware/selfware/internal/network/ssh"
+	"github.com/selfware/selfware/internal/textutil"
 	"github.com/selfware/selfware/internal/wait"
 )
 
@@ -123,20 +123,10 @@ func (o *Operator) waitUntil(ctx context.Context, check func(context.Context) er
 	return fmt.Errorf("gave up after %v (--timeout): %w", o.Timeout, missing)
 }
 
-// printable replaces control characters, so that text from a machine stays in its line and column.
-func printable(text string) string {
-	return strings.Map(func(r rune) rune {
-		if unicode.IsPrint(r) {
-			return r
-		}
-		return ' '
-	}, text)
-}
-
 func (o *Operator) printLine(text string) {
 	o.printing.Lock()
 	defer o.printing.Unlock()
-	fmt.Fprintln(o.Out, printable(text))
+	fmt.Fprintln(o.Out, textutil.BlankUnprintable(text))
 }
 
 func (o *Operator) printStep(m *machine, step string) { o.printLine(m.node.Name + ": " + step) }
@@ -145,7 +135,7 @@ func (o *Operator) printTable(rows [][]string) {
 	w := tabwriter.NewWriter(o.Out, 0, 0, 2, ' ', 0)
 	for _, row := range rows {
 		for i := range row {
-			row[i] = printable(row[i])
+			row[i] = textutil.BlankUnprintable(row[i])
 		}
 		fmt.Fprintln(w, strings.Join(row, "\t"))
 	}

@@ -12,6 +12,8 @@ import (
 	"strings"
 	"sync"
 	"time"
+
+	"github.com/selfware/selfware/internal/textutil"
 )
 
 // probeProgram is the name of the process that scripts/probe.sh leaves listening.
@@ -109,7 +111,7 @@ func (o *Operator) probeAddresses(ctx context.Context, all []*machine) (blocked 
 	}
 	for i, output := range outputs {
 		if first, _, _ := strings.Cut(output, "\n"); first != "" {
-			blocked = append(blocked, all[i].node.Name+" does not reach "+printable(first))
+			blocked = append(blocked, all[i].node.Name+" does not reach "+textutil.BlankUnprintable(first))
 		}
 	}
 	return blocked

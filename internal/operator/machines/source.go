@@ -14,6 +14,7 @@ import (
 	"strings"
 
 	"github.com/selfware/selfware/deploy"
+	"github.com/selfware/selfware/internal/textutil"
 )
 
 // The paths of the binary, with and without the package.
@@ -79,7 +80,7 @@ func (s Source) findOwnBinary(arch string) (payload, error) {
 }
 
 func adviseBuilding(arch string) string {
-	return fmt.Sprintf("run `make build-linux ARCH=%s` in a checkout, and add --from bin/selfware-node-linux-%[1]s", printable(arch))
+	return fmt.Sprintf("run `make build-linux ARCH=%s` in a checkout, and add --from bin/selfware-node-linux-%[1]s", textutil.BlankUnprintable(arch))
 }
 
 // findBinary checks a binary that this computer may be unable to run. Its path stands for its version, unless one of the

@@ -182,5 +182,5 @@ func describeBrokenChildren(children []apitype.ChildStatus) string {
 		}
 		names = append(names, c.Path+" ("+cmp.Or(c.NotReady, c.Status)+")")
 	}
-	return printable(textutil.AndList(names))
+	return textutil.BlankUnprintable(textutil.AndList(names))
 }
