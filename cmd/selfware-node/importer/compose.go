@@ -279,6 +279,7 @@ func (s *composeService) convertToChild() {
 // unhealthy containers.
 func (s *composeService) convertHealthcheck() {
 	test := s.peekSetting("healthcheck.test")
+	s.hideOutsideText(test)
 	argv := s.encryptWords(test.itemTexts(), s.Settings.Get("healthcheck").Get("test"))
 	switch {
 	case s.takeEnabled("healthcheck.disable") || len(argv) == 0:

@@ -72,3 +72,11 @@ func (s *composeService) writeEncryptedValues() {
 }
 
 func formatEncrypted(value string) string { return "{encrypt: " + yamlQuote(value) + "}" }
+
+// hideOutsideText keeps the value of a setting out of messages if it has text that is encrypted. from may be nil.
+func (s *composeService) hideOutsideText(from *setting) {
+	if from != nil && s.p.isFlat() {
+		key, _, _ := strings.Cut(from.Key, ".")
+		from.isPrivate = from.isPrivate || s.Settings.Get(key).HasOutsideText()
+	}
+}

@@ -107,6 +107,7 @@ func (s *composeService) applyExtension() {
 			s.c.replaceKey(v)
 		}
 	}
+	s.encryptExtensionCommands()
 	if len(forSite) > 0 {
 		s.applySiteKeys(forSite)
 	}

@@ -46,6 +46,7 @@ func (s *composeService) convertLogDriver() {
 
 // wordsOf returns the words of a command. If Compose would refuse the command, the service is left out.
 func (s *composeService) wordsOf(command compose.Command, from *setting) []string {
+	s.hideOutsideText(from)
 	if command.Err != nil {
 		s.c.excludeFromTree(from, command.Err.Error())
 	}
