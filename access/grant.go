@@ -89,6 +89,8 @@ type Grant struct {
 	By string `cbor:"13,keyasint,omitempty" json:"by,omitempty"`
 	// Hosts lists the host names that an admin of one tree may add to it. "*.example.com" stands for all names below example.com.
 	Hosts []string `cbor:"90,keyasint,omitempty" json:"hosts,omitempty" level:"3" key:"access add --url"`
+	// Unused is true for a grant with Until that has not been used yet.
+	Unused bool `cbor:"91,keyasint,omitempty" json:"-" level:"5"`
 }
 
 // maxNameLength limits the names of people and programs.

@@ -148,7 +148,7 @@ func (s *Server) lookUpRights(ctx context.Context, m *fsm.Machine) (rights acces
 const grantUseInterval = 24 * time.Hour
 
 func shouldRecordGrantUse(grants []access.Grant, name string, now time.Duration) bool {
-	return slices.ContainsFunc(grants, func(g access.Grant) bool { return g.Name == name && now-g.Used >= grantUseInterval })
+	return slices.ContainsFunc(grants, func(g access.Grant) bool { return g.Name == name && (g.Unused || now-g.Used >= grantUseInterval) })
 }
 
 // recordGrantUses writes the use of grants to the log, until the server stops.

@@ -11,6 +11,9 @@ import (
 // MaxGrants is the maximum number of people and programs that have access to the API.
 const MaxGrants = 1_000
 
+// unusedGrantLevel is the first level that has access.Grant.Unused.
+const unusedGrantLevel = 5
+
 // Access says who may use the API. A cluster that is created at level 1 or later is closed from the
 // start.
 type Access struct {
@@ -83,6 +86,7 @@ func (s *state) putGrant(g access.Grant, by string) Result {
 		return Result{Err: refusalError("access.bad", plainText(err.Error()))}
 	}
 	g.By, g.Used = by, s.clock
+	g.Unused = g.Until > 0 && s.level >= unusedGrantLevel
 	i, found := s.findGrant(g.Name)
 	grants := slices.Clone(s.access.Grants) // readers may still hold the old slice
 	switch {
@@ -121,6 +125,7 @@ func (s *state) markGrantsUsed(names []string) Result {
 	for _, name := range names {
 		if i, found := s.findGrant(name); found {
 			grants[i].Used = s.clock
+			grants[i].Unused = false
 		}
 	}
 	s.access.Grants = grants

@@ -59,6 +59,7 @@ func Summarize(v fsm.View, r Reports, now time.Duration) Overview {
 	}
 	s.checkCluster()
 	s.checkSites()
+	s.checkTokens()
 	s.buildOverview()
 	return s.Overview
 }

@@ -9,6 +9,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/selfware/selfware/access"
 	"github.com/selfware/selfware/cluster/decide"
 	"github.com/selfware/selfware/fsm"
 	"github.com/selfware/selfware/internal/mirror/record"
@@ -144,6 +145,13 @@ func (w *world) command(v fsm.View, verb, rest string) fsm.Command {
 	name, more, _ := strings.Cut(rest, " ")
 	ref := &fsm.NodeRef{ID: "id-" + name, Boot: "b", Reason: "silent for 3s", Leased: more == "leased"}
 	switch verb {
+	case "token":
+		until, err := time.ParseDuration(more)
+		w.must(err)
+		grant := access.Grant{Name: name, Role: access.View, Hash: access.Hash(name), Until: until}
+		return fsm.Command{Type: fsm.TypeAccess, Access: &fsm.AccessChange{Put: &grant}}
+	case "use-tokens":
+		return fsm.Command{Type: fsm.TypeAccess, Access: &fsm.AccessChange{Used: strings.Fields(rest)}}
 	case "apply":
 		s, err := spec.Parse("tree.yaml", []byte(rest))
 		w.must(err)
