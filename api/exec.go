@@ -97,7 +97,7 @@ func (s *Server) chooseExecWorker(p *stateReader, rights access.Rights, path str
 		return best, nil, cannotExecError(path, "it is a Go function, and has no process of its own")
 	}
 	if node == nil {
-		return best, nil, notRunningForExecError(t, st)
+		return best, nil, notRunningForExecError(t, st, workers[0])
 	}
 	return best, node, s.checkExecRights(rights, t, best.Path, "")
 }
@@ -113,11 +113,12 @@ func rankForExec(worker tree.Status) int {
 	return 2
 }
 
-func notRunningForExecError(t *supervisor.Tree, st tree.Status) error {
+// notRunningForExecError explains why st has no process. worker is st itself, or its first instance.
+func notRunningForExecError(t *supervisor.Tree, st, worker tree.Status) error {
 	_, isJob := t.Job(st.Path)
 	why := cmdline.Format("why", st.Path)
-	if program := t.Program(st.Path); program != nil && program.Container != nil && st.Phase != tree.PhaseRunning {
-		return cannotExecError(st.Path, "it is not running (status: %s); add --new to use a new container with its volumes, or see: %s", st.Phase, why)
+	if program := t.Program(worker.Path); program != nil && program.Container != nil && worker.Phase != tree.PhaseRunning {
+		return cannotExecError(st.Path, "it is not running (status: %s); add --new to use a new container with its volumes, or see: %s", worker.Phase, why)
 	}
 	switch {
 	case isJob && !st.Supervisor:
@@ -132,20 +133,22 @@ func notRunningForExecError(t *supervisor.Tree, st tree.Status) error {
 	return cannotExecError(st.Path, "it is not running (status: %s); see: %s", st.Phase, why)
 }
 
-// chooseNodeForNewContainer returns the worker at path, which must not be running, and the node that has its volumes.
+// chooseNodeForNewContainer returns the worker at path, and the node that has its volumes.
 // Without volumes it returns the node on which the worker ran last, or else this node.
 func (s *Server) chooseNodeForNewContainer(p *stateReader, path string) (worker tree.Status, node *fsm.Node, err error) {
 	t, worker, err := p.findChild(path)
 	if err != nil {
 		return worker, nil, err
 	}
+	hasProcess := worker.Phase == tree.PhaseRunning || worker.Phase == tree.PhaseStopping || worker.PID != 0 && worker.Phase == tree.PhaseStarting
 	switch program := t.Program(path); {
 	case program == nil:
 		return worker, nil, cannotExecError(path, "name one worker or instance, such as: %s", formatFirstWorkers(t, path))
 	case program.Container == nil:
 		return worker, nil, cannotExecError(path, "it has no image, so it cannot have a new container; its volumes are the folders that %s lists", cmdline.Format("volumes"))
-	case worker.Phase == tree.PhaseRunning || worker.Phase == tree.PhaseStopping || worker.PID != 0 && worker.Phase == tree.PhaseStarting:
-		return worker, nil, cannotExecError(path, "it is %s; leave out --new, or wait until it has stopped after: %s", worker.Phase, cmdline.Format("stop", path))
+	case hasProcess && slices.ContainsFunc(program.Volumes, func(v tree.Volume) bool { return !v.Shared }):
+		return worker, nil, cannotExecError(path, "it is %s, and has a volume that is not shared; leave out --new, or stop it first: %s",
+			worker.Phase, cmdline.Format("stop", path))
 	}
 	node, err = p.v.Node(worker.Node)
 	if err != nil || node.State != fsm.NodeAlive || node.Worker {
@@ -243,14 +246,33 @@ func (s *Server) admitExec(ctx context.Context, in *execInput) (err error) {
 	if worker.Path != in.Body.Path || uint64(worker.Epoch) != in.Body.Epoch && !in.Body.NewContainer {
 		return newProblem(http.StatusConflict, CodeConflict, "cannot run a command in "+in.Body.Path+": it has been restarted meanwhile; try again")
 	}
-	event := &fsm.Exec{Path: worker.Path, Epoch: worker.Epoch, Program: recordedProgram(in.Body.Command[0])}
-	if _, err := s.submitCommand(ctx, Written{By: in.By}, fsm.Command{Type: fsm.TypeExec, Exec: event}, ""); err != nil {
+	event := fsm.Exec{Path: worker.Path, Epoch: worker.Epoch, Program: recordedProgram(in.Body.Command[0])}
+	if err := s.recordExec(ctx, in, event); err != nil {
 		return err
 	}
 	if node.ID != s.cfg.Self.ID {
 		return redirectToNode(ctx, "the child", node)
 	}
 	return nil
+}
+
+// recordExec submits the event for a command. The log refuses it if the worker has restarted meanwhile. That does not
+// matter to a new container, so the event is then submitted again.
+func (s *Server) recordExec(ctx context.Context, in *execInput, event fsm.Exec) (err error) {
+	const maxAttempts = 5
+	for range maxAttempts {
+		_, err = s.submitCommand(ctx, Written{By: in.By}, fsm.Command{Type: fsm.TypeExec, Exec: new(event)}, "")
+		if err == nil || !in.Body.NewContainer {
+			break
+		}
+		var worker tree.Status
+		s.readState(func(p *stateReader) { _, worker, _ = p.findChild(event.Path) })
+		if worker.Epoch == event.Epoch {
+			break
+		}
+		event.Epoch = worker.Epoch
+	}
+	return err
 }
 
 // recordedProgram returns the part of a command's first word that an event may show. By mistake, that word can be a

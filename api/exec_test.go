@@ -12,6 +12,7 @@ import (
 	"github.com/selfware/selfware/access"
 	"github.com/selfware/selfware/api"
 	"github.com/selfware/selfware/fsm"
+	"github.com/selfware/selfware/internal/operator/execclient"
 	"github.com/selfware/selfware/internal/process/execstream"
 	"github.com/selfware/selfware/internal/test/poll"
 	"github.com/selfware/selfware/tree"
@@ -189,6 +190,37 @@ children:
 	for _, path := range append(paths, "shop/web") {
 		if code, text := ask("GET", "/v1/exec?path="+path, "", owner); code != http.StatusForbidden && code != http.StatusConflict {
 			t.Errorf("%s: got %d %s", path, code, text)
+		}
+	}
+}
+
+func TestNewContainerBesideARunningService(t *testing.T) {
+	w := execWorld(t)
+	w.must(fsm.Command{Type: fsm.TypeLevel, Scale: &fsm.Scale{Size: fsm.MaxLevel}})
+	w.addVolume("t/data", "n1")
+	image := fmt.Sprintf("image: {name: 'example.com/db:1', digests: {amd64: 'sha256:%064d'}}", 1)
+	file := "edition: 2\nname: t\nchildren: [{id: db, " + image + ", volumes: {data: /data}}, {id: web, replicas: 1, " + image + "}]\n"
+	w.must(fsm.Command{Type: fsm.TypeApplyTree, Tree: parsed(t, file)})
+	c := w.nodes[2].client(t)
+	run := func(path string, isNew bool) error {
+		_, conn, err := execclient.Start(t.Context(), c, api.Exec{Path: path, Command: []string{"sh"}, NewContainer: isNew})
+		if err == nil {
+			conn.Close()
+		}
+		return err
+	}
+	wantCode(t, run("t/web", false), api.CodeRefused, "add --new")
+	errs := []error{run("t/web", true)}
+	w.start("t/db", w.nodes[0], 43)
+	w.start("t/web/1", w.nodes[1], 44)
+	wantCode(t, run("t/db", true), api.CodeRefused, "leave out --new, or stop it first")
+	errs = append(errs, run("t/web", true), run("t/db", false))
+	exit := tree.ChildEvent{Path: "t/db", Epoch: w.epoch("t/db"), Type: tree.EventExited, Reason: tree.ExitKilled}
+	must(c.Verb(t.Context(), "stop", "t/db", ""))(t)
+	w.must(fsm.Command{Type: fsm.TypeEvents, Events: []tree.ChildEvent{exit}})
+	for i, err := range append(errs, run("t/db", true)) {
+		if err != nil {
+			t.Errorf("command %d: %v", i, err)
 		}
 	}
 }

@@ -20,8 +20,8 @@ type execSession struct {
 	r        *Runner
 	proc     *proc
 	terminal *execstream.Terminal // nil = pipes
-	// stoppedChild is set if the command has a new container. Its volumes belong to the user of that child.
-	stoppedChild *Spec
+	// childSpec is set if the command has a new container. Its volumes belong to the user of that child.
+	childSpec *Spec
 
 	started chan struct{} // closed when the program is running
 	ended   chan struct{} // closed when end is set
@@ -30,6 +30,7 @@ type execSession struct {
 
 	// Guarded by Runner.mu:
 	streams    execStreams // set before the fork
+	child      *proc       // nil if the command has a new container
 	childEnded bool        // the command was killed because its child has exited
 }
 
@@ -38,8 +39,8 @@ type execSession struct {
 // Exec returns when the program is running. The command is killed when the child or this process exits. The caller
 // must close the result.
 //
-// With command.NewContainer, the child is not running. The command gets a container with the Secrets of child, and
-// claims the volumes as the child would. So the child cannot start meanwhile, unless all its volumes are shared.
+// With command.NewContainer, the child need not be running. The command gets a container with the Secrets of child, and
+// claims the volumes as the child would. So the child cannot run meanwhile, unless all its volumes are shared.
 func (r *Runner) Exec(ctx context.Context, child Spec, command execstream.Command) (execstream.Process, error) {
 	c, err := r.queueExecCommand(&child, command)
 	if err != nil {
@@ -89,16 +90,17 @@ func (r *Runner) queueExecCommand(child *Spec, command execstream.Command) (*exe
 		}
 	}
 	c := r.queueExecSession(spec, command, nil)
+	c.child = owner
 	owner.end.execs = append(slices.DeleteFunc(owner.end.execs, (*proc).hasEnded), c.proc)
 	return c, nil
 }
 
 // queueExecSession queues the process of a command. Under mu.
-func (r *Runner) queueExecSession(spec *Spec, command execstream.Command, stoppedChild *Spec) *execSession {
+func (r *Runner) queueExecSession(spec *Spec, command execstream.Command, childSpec *Spec) *execSession {
 	// The BootTime keeps the key apart from those of an earlier runner's commands.
 	p := newProc(probeKeyPrefix+"exec "+strconv.FormatUint(r.nextID, 10)+" at "+BootTime().String(), spec.Name, spec)
 	p.output.exec = &execSession{
-		r: r, proc: p, terminal: command.Terminal, stoppedChild: stoppedChild,
+		r: r, proc: p, terminal: command.Terminal, childSpec: childSpec,
 		started: make(chan struct{}), ended: make(chan struct{}), closed: make(chan struct{}),
 	}
 	r.registerAndQueue(p)
@@ -114,9 +116,9 @@ func newContainerSpec(child *Spec, command execstream.Command) *Spec {
 	return s
 }
 
-// hasNewContainer reports whether p is a command that runs in place of a child.
+// hasNewContainer reports whether p is a command that has a container of its own.
 func (p *proc) hasNewContainer() bool {
-	return p.output.exec != nil && p.output.exec.stoppedChild != nil
+	return p.output.exec != nil && p.output.exec.childSpec != nil
 }
 
 // execSpec returns the Spec that runs a command like a hook of child, but without secrets.
@@ -177,10 +179,16 @@ func (c *execSession) Wait() execstream.Exit {
 		exit.Reason = c.proc.name + " is exclusive, and the lease of its node has expired"
 	case c.end.OutOfMemory:
 		exit.Reason = c.end.Err
-	case c.childEnded:
+	case c.childEnded, c.wasKilledWithContainer():
 		exit.Reason = c.proc.name + " has exited"
 	}
 	return exit
+}
+
+// wasKilledWithContainer reports whether the kernel has killed the command because the first process of its container was
+// exiting. The exit of that process is reported only after the exit of the command. Under Runner.mu.
+func (c *execSession) wasKilledWithContainer() bool {
+	return c.end.Signal == "SIGKILL" && c.child != nil && c.child.isStoppingOrEnded()
 }
 
 // Close implements execstream.Process.

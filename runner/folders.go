@@ -121,7 +121,7 @@ func (r *Runner) waitForFolders(p *proc) error {
 		return nil
 	}
 	if p.hasNewContainer() {
-		spec = p.output.exec.stoppedChild
+		spec = p.output.exec.childSpec
 	}
 	if r.cfg.Store == nil {
 		return unfitError{fmt.Errorf("cannot start %s: this node has no store for files and volumes", p.name)}

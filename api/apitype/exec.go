@@ -15,7 +15,7 @@ type Exec struct {
 	Command      []string      `json:"command" minItems:"1" maxItems:"4096" doc:"The program and its arguments; no shell is used"`
 	Terminal     *ExecTerminal `json:"terminal,omitempty" doc:"Gives the command a terminal instead of pipes"`
 	User         string        `json:"user,omitempty" maxLength:"256" example:"www-data" doc:"Runs the command as this USER or USER:GROUP, instead of the worker's user"`
-	NewContainer bool          `json:"new_container,omitempty" doc:"Runs the command in a new container of a worker that is not running. The epoch is then ignored"`
+	NewContainer bool          `json:"new_container,omitempty" doc:"Runs the command in a new container of the worker, which must be stopped if it has a volume that is not shared. The epoch is then ignored"`
 }
 
 // ExecTerminal describes the terminal of a command.

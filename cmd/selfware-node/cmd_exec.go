@@ -36,7 +36,7 @@ func execCommand(a *app) *cli.Command {
 			"   This needs the role admin, and is recorded as an event, without the command's arguments.",
 		Flags: []cli.Flag{
 			&cli.StringFlag{Name: "user", Aliases: []string{"u"}, Usage: "run the command as this `USER` or USER:GROUP (default: the child's user)"},
-			&cli.BoolFlag{Name: "new", Usage: "run it in a new container of a child that is not running, with the child's volumes", DisableDefaultText: true},
+			&cli.BoolFlag{Name: "new", Usage: "run it in a new container with the child's image, variables and volumes, like docker compose run", DisableDefaultText: true},
 			&cli.BoolFlag{Name: "tty", Aliases: []string{"t"}, Usage: "always give the command a terminal", DisableDefaultText: true},
 			&cli.BoolFlag{Name: "no-tty", Aliases: []string{"T"}, Usage: "never give the command a terminal", DisableDefaultText: true},
 		},
@@ -74,6 +74,9 @@ func (a *app) execInChild(c *cli.Context) error {
 }
 
 func describeChosenInstance(target apitype.ExecTarget) string {
+	if target.Epoch == 0 {
+		return fmt.Sprintf("Using a new container of %s.", target.Path)
+	}
 	if !target.Ready {
 		return fmt.Sprintf("Using %s on %s. No instance is ready.", target.Path, target.Node)
 	}
