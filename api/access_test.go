@@ -139,6 +139,7 @@ func TestOneTree(t *testing.T) {
 	before := w.lastIndex()
 	for _, c := range [][3]string{
 		{"GET", "/v1/trees/secret"}, {"GET", "/v1/trees/secret/spec"}, {"GET", "/v1/why?path=secret/store"}, {"GET", "/v1/explain?path=secret"}, {"GET", "/v1/events?path=secret"},
+		{"GET", "/v1/logs/names?path=secret&node=n1"},
 		{"GET", "/v1/logs?path=secret/store"}, {"GET", "/v1/logs?path=secret/store&node=n1"}, {"GET", "/v1/says?path=secret/store"}, {"GET", "/v1/hash"},
 		{"POST", "/v1/stop", `{"path":"secret"}`}, {"POST", "/v1/move", `{"path":"secret/store"}`}, {"POST", "/v1/scale", `{"path":"secret/store","size":2}`},
 		{"POST", "/v1/rollout/revert", `{"path":"secret"}`}, {"POST", "/v1/plan", strings.Replace(shop, "name: shop", "name: secret", 1)},

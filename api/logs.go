@@ -20,6 +20,7 @@ import (
 	"github.com/selfware/selfware/access"
 	"github.com/selfware/selfware/fsm"
 	"github.com/selfware/selfware/metrics"
+	"github.com/selfware/selfware/runner"
 	"github.com/selfware/selfware/runner/logs"
 	"github.com/selfware/selfware/supervisor"
 	"github.com/selfware/selfware/tree"
@@ -38,6 +39,8 @@ func (s *Server) addLogRoutes() {
 		"A very long line comes in parts, all but the last with `more`. With details, a text that is not UTF-8 is also in `raw`, in base64."
 	route.Responses = rawResponse("application/x-ndjson", "Log lines")
 	addRoute(s, readLogs, access.Operate, route, s.streamLogs)
+	route = newGetOperation("log-names", "/v1/logs/names", "children", "List the workers at or below a path that have a log on a node, including removed workers")
+	addRoute(s, read, access.Operate, route, s.getLogNames)
 }
 
 type logsInput struct {
@@ -77,20 +80,8 @@ func (s *Server) streamLogs(ctx context.Context, in *logsInput) (*huma.StreamRes
 	if err != nil {
 		return nil, err
 	}
-	if !isLogPath(in.Path) {
-		return nil, badRequest("cannot read the logs of %.200q: this is not the path of a child; write one such as shop/web/api", in.Path)
-	}
-	if !requestInfoOf(ctx).here {
-		if err := s.ensureFresh(ctx, in.Asked); err != nil {
-			return nil, err
-		}
-		n, err := s.findLogNode(in)
-		switch {
-		case err != nil:
-			return nil, err
-		case n.ID != s.cfg.Self.ID:
-			return nil, redirectToNode(ctx, "the log", n)
-		}
+	if err := s.redirectToLogNode(ctx, in); err != nil {
+		return nil, err
 	}
 	return &huma.StreamResponse{Body: func(hc huma.Context) {
 		r, w := humago.Unwrap(hc)
@@ -107,6 +98,50 @@ func (s *Server) streamLogs(ctx context.Context, in *logsInput) (*huma.StreamRes
 		w.Header().Set("Content-Type", "application/x-ndjson")
 		s.sendLogs(r.Context(), w, in.Path, in.Node != "", opt)
 	}}, nil
+}
+
+// redirectToLogNode returns nil if this node must answer a request for logs, and otherwise a redirect or another error.
+func (s *Server) redirectToLogNode(ctx context.Context, in *logsInput) error {
+	if !isLogPath(in.Path) {
+		return badRequest("cannot read the logs of %.200q: this is not the path of a child; write one such as shop/web/api", in.Path)
+	}
+	if !requestInfoOf(ctx).here {
+		if err := s.ensureFresh(ctx, in.Asked); err != nil {
+			return err
+		}
+		n, err := s.findLogNode(in)
+		switch {
+		case err != nil:
+			return err
+		case n.ID != s.cfg.Self.ID:
+			return redirectToNode(ctx, "the log", n)
+		}
+	}
+	return nil
+}
+
+type logNamesInput struct {
+	PathInput
+	Node string `query:"node" required:"true" maxLength:"256" doc:"Node to ask, by name or id"`
+}
+
+// logLister is a LogReader that can list its logs.
+type logLister interface {
+	LogNames(ctx context.Context, top string) ([]string, error)
+}
+
+var _ logLister = (*runner.Runner)(nil)
+
+func (s *Server) getLogNames(ctx context.Context, in *logNamesInput) (*answer[[]string], error) {
+	var names []string
+	err := s.redirectToLogNode(ctx, &logsInput{PathInput: in.PathInput, Node: in.Node})
+	if lister, canList := s.cfg.Logs.(logLister); canList && err == nil {
+		names, err = lister.LogNames(ctx, in.Path)
+	}
+	if err != nil {
+		return nil, err
+	}
+	return &answer[[]string]{s.replicaIndex(), append([]string{}, names...)}, nil
 }
 
 // The longest path of a log, and the longest name in it. They leave room for the data dir and for suffixes

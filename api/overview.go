@@ -23,6 +23,7 @@ import (
 	"github.com/selfware/selfware/internal/operator/childreport"
 	"github.com/selfware/selfware/internal/textutil"
 	"github.com/selfware/selfware/runner/logs"
+	"github.com/selfware/selfware/tree"
 	"github.com/selfware/selfware/view"
 )
 
@@ -231,7 +232,8 @@ type outputCache struct {
 // outputKey identifies cached output. It includes the start time of the problem, so that the output of
 // an earlier failure is not shown for a new failure.
 type outputKey struct {
-	path, node string
+	kind       view.Kind
+	path, node string // for a rollback, the tree and ""
 	since      time.Time
 }
 
@@ -241,7 +243,7 @@ type outputEntry struct {
 	fetching chan struct{} // closed when the last request has ended
 }
 
-// addProgramOutput fills in the Output of the first problems that have a culprit.
+// addProgramOutput fills in the Output of the first problems that have a culprit, or are about a rollback.
 func (s *Server) addProgramOutput(ctx context.Context, problems []view.Problem) {
 	c, entries := &s.overviews.output, make(map[int]*outputEntry)
 	var asking []chan struct{}
@@ -251,10 +253,15 @@ func (s *Server) addProgramOutput(ctx context.Context, problems []view.Problem) 
 	}
 	maps.DeleteFunc(c.entries, func(_ outputKey, e *outputEntry) bool { return time.Since(e.asked) > 3*outputAge })
 	for i, p := range problems {
-		if p.Culprit == "" || p.Node == "" || len(entries) == maxOutputs || s.stopping.Err() != nil {
+		key := outputKey{p.Kind, p.Culprit, p.Node, p.Since}
+		isRollback := p.Kind == view.UpdateReverted || p.Kind == view.Updating && p.Cause != ""
+		if isRollback {
+			key.path, key.node = p.Path, ""
+		}
+		if key.path == "" || key.node == "" && !isRollback || len(entries) == maxOutputs || s.stopping.Err() != nil {
 			continue
 		}
-		entries[i] = s.refreshOutput(outputKey{p.Culprit, p.Node, p.Since})
+		entries[i] = s.refreshOutput(key)
 		if entries[i].lines == nil && time.Since(entries[i].asked) < otherNodeTimeout {
 			asking = append(asking, entries[i].fetching)
 		}
@@ -291,7 +298,7 @@ func (s *Server) refreshOutput(key outputKey) *outputEntry {
 	e.asked, e.fetching = time.Now(), done
 	s.wg.Go(func() {
 		defer close(done)
-		if lines := lastOutput(s.fetchLogTail(key.path, key.node)); lines != nil {
+		if lines := s.fetchOutput(key); lines != nil {
 			c.mu.Lock()
 			defer c.mu.Unlock()
 			e.lines = lines
@@ -300,8 +307,42 @@ func (s *Server) refreshOutput(key outputKey) *outputEntry {
 	return e
 }
 
-// fetchLogTail returns the last lines of a log, or as many of them as its node delivers in time.
-func (s *Server) fetchLogTail(path, node string) (lines []LogLine) {
+// fetchOutput returns the lines that explain a problem.
+func (s *Server) fetchOutput(key outputKey) []string {
+	switch key.kind {
+	case view.UpdateReverted, view.Updating:
+		failed := s.findRolledBackRun(key.path)
+		log := s.fetchLogTail(failed.Path, failed.Node, logs.Options{Last: outputScanned, Epoch: uint64(failed.Epoch)})
+		return lastOutput(append(log, LogLine{Event: LogEnd})) // it may still be running
+	case view.NotReady, view.SlowStart:
+		log := s.fetchLogTail(key.path, key.node, logs.Options{Tail: outputLines, Run: -1})
+		log = slices.DeleteFunc(log, func(l LogLine) bool { return l.Source != logs.HealthCheck })
+		return lastOutput(append(log, LogLine{Event: LogEnd}))
+	}
+	return lastOutput(s.fetchLogTail(key.path, key.node, logs.Options{Last: outputScanned}))
+}
+
+// findRolledBackRun returns a decision about the run whose failure caused the last rollback of a tree, or the zero value.
+// It reads the events, because the rollback may have removed that worker with its history.
+func (s *Server) findRolledBackRun(treeName string) tree.Decision {
+	var records []fsm.Record
+	s.cfg.Cluster.Machine().View(func(v fsm.View) { records, _ = v.Records(0, -1, fsm.MaxRecords) })
+	var rollback *tree.Decision
+	for _, r := range slices.Backward(records) {
+		switch d := r.Decision; {
+		case d == nil:
+		case rollback == nil && d.Path == treeName && d.Verdict == tree.VerdictUpdate && d.Cause.Kind != tree.CauseRevert:
+			rollback = d
+		case rollback != nil && d.Path == rollback.Cause.Path && d.Node != "" && d.Epoch != 0:
+			return *d
+		}
+	}
+	return tree.Decision{}
+}
+
+// fetchLogTail returns the last lines of a log, or as many of them as its node delivers in time. It uses the options Last,
+// Tail, Run and Epoch.
+func (s *Server) fetchLogTail(path, node string, opt logs.Options) (lines []LogLine) {
 	ctx, cancel := context.WithTimeout(s.stopping, outputAge)
 	defer cancel()
 	var id string
@@ -314,18 +355,22 @@ func (s *Server) fetchLogTail(path, node string) (lines []LogLine) {
 	switch id {
 	case "":
 	case s.cfg.Self.ID:
-		_ = s.cfg.Logs.Logs(ctx, path, logs.Options{Last: outputScanned, Details: true}, func(l logs.Line) error {
-			lines = append(lines, LogLine{Stream: l.Stream, Text: l.Text, Event: l.Event})
+		opt.Details = true
+		_ = s.cfg.Logs.Logs(ctx, path, opt, func(l logs.Line) error {
+			lines = append(lines, LogLine{Stream: l.Stream, Source: l.Source, Text: l.Text, Event: l.Event})
 			return nil
 		})
 	default:
-		lines = s.fetchRemoteLogTail(ctx, id, path)
+		lines = s.fetchRemoteLogTail(ctx, id, path, opt)
 	}
 	return lines
 }
 
-func (s *Server) fetchRemoteLogTail(ctx context.Context, nodeID, path string) (lines []LogLine) {
-	query := url.Values{"path": {path}, "last": {strconv.Itoa(outputScanned)}, "details": {"true"}}
+func (s *Server) fetchRemoteLogTail(ctx context.Context, nodeID, path string, opt logs.Options) (lines []LogLine) {
+	query := url.Values{
+		"path": {path}, "last": {strconv.Itoa(opt.Last)}, "tail": {strconv.Itoa(max(opt.Tail, opt.Last))},
+		"run": {strconv.Itoa(opt.Run)}, "epoch": {strconv.FormatUint(opt.Epoch, 10)}, "details": {"true"},
+	}
 	r, err := http.NewRequestWithContext(ctx, http.MethodGet, "http://"+nodeID+"/v1/logs?"+query.Encode(), nil)
 	if err != nil {
 		return nil
@@ -347,6 +392,7 @@ func (s *Server) fetchRemoteLogTail(ctx context.Context, nodeID, path string) (l
 }
 
 // lastOutput returns the last lines of the most recent run that has ended. It prefers stderr to stdout.
+// The last lines of failed health checks follow.
 func lastOutput(log []LogLine) []string {
 	ended, by := false, make(map[string][]string)
 	for _, l := range slices.Backward(log) {
@@ -360,12 +406,16 @@ func lastOutput(log []LogLine) []string {
 		if len(l.Text) > outputWidth {
 			l.Text = l.Text[:outputWidth] + "…"
 		}
+		if l.Source == logs.HealthCheck {
+			l.Stream, l.Text = l.Source, "a failed health check wrote: "+l.Text
+		}
 		by[l.Stream] = slices.Insert(by[l.Stream], 0, strings.ToValidUTF8(l.Text, "\uFFFD"))
 	}
+	ofChecks := selectOutputLines(by[logs.HealthCheck])
 	if by["stderr"] != nil {
-		return selectOutputLines(by["stderr"])
+		return append(selectOutputLines(by["stderr"]), ofChecks...)
 	}
-	return selectOutputLines(by["stdout"])
+	return append(selectOutputLines(by["stdout"]), ofChecks...)
 }
 
 // selectOutputLines returns the last outputLines lines. If the last exception is further up, followed by a

@@ -158,6 +158,8 @@ func targetsOfInput(in any) (paths []string, files []tree.Spec, err error) {
 // targetsOfBackups is targetsOfInput for the inputs about backups, and for the remaining inputs.
 func targetsOfBackups(in any) (paths []string, files []tree.Spec, err error) {
 	switch in := in.(type) {
+	case *logNamesInput:
+		paths = []string{in.Path}
 	case *cancelBackupInput:
 		paths = []string{in.Path}
 	case *backupsInput:

@@ -36,8 +36,11 @@ func (r *Runner) adoptProcs() {
 		if n.Blind {
 			r.log.Warn("child is not checked any more: its environment was too large to be stored", "key", p.key)
 		}
-		if p.secrets.hasFolder && p.health.checks != nil {
-			p.health.checks.Secrets.Env = r.loadSecretEnv(p)
+		if p.secrets.hasFolder {
+			p.secrets.env = r.loadSecretEnv(p)
+		}
+		if p.health.checks != nil {
+			p.health.checks.Secrets.Env = p.secrets.env
 		}
 		r.adoptFiles(p, m.FDs)
 		r.nextID++

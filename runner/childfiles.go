@@ -36,6 +36,8 @@ func (f *childFiles) open(p *proc, l *launch, helper bool) error {
 	var err error
 	if p.output.unlogged {
 		err = f.openUnloggedOutput(p)
+	} else if p.output.check != nil {
+		err = f.openCheckOutput(p.output.check)
 	} else if p.kind != kindProbe {
 		kept, err = f.openOutputs(p)
 	}

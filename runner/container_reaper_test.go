@@ -63,13 +63,13 @@ func TestProgramInheritsNothingFromCommands(t *testing.T) {
 	hang, check := []string{"sh", "-c", hangsInPipeline}, spec
 	check.Container = spec.Container.ForCommand("c", true)
 	ctx, cancel := context.WithCancel(t.Context())
-	go g.runExecProbe(ctx, &check, hang)
+	go g.runExecProbe(ctx, &check, new(checkOutput), hang)
 	g.waitForHang(pid)
 	cancel()
 	g.expectNothingInherited(pid, "a killed check")
 	for i := range 8 {
 		ctx, cancel := context.WithTimeout(t.Context(), time.Duration(i*i)*time.Millisecond)
-		if err := g.runExecProbe(ctx, &check, []string{"sh", "-c", leavesProcesses + "wait"}); err == nil {
+		if err := g.runExecProbe(ctx, &check, new(checkOutput), []string{"sh", "-c", leavesProcesses + "wait"}); err == nil {
 			t.Error("a check that hangs has passed")
 		}
 		cancel()
@@ -109,7 +109,7 @@ func TestProgramInheritsNothingFromCommands(t *testing.T) {
 	for _, terminal := range terminals {
 		startExec(terminal)
 	}
-	go g.runExecProbe(t.Context(), &check, hang)
+	go g.runExecProbe(t.Context(), &check, new(checkOutput), hang)
 	g.waitForHang(pid)
 	h.crash(g)
 	h.next().expectNothingInherited(pid, "a crash of the agent")
@@ -138,7 +138,7 @@ func TestReaperDoesNotChangeTheResultOfACheck(t *testing.T) {
 		"test ! -e /proc/$$/fd/3 -a ! -e /proc/$$/fd/4": "<nil>",
 		"test $GOMEMLIMIT$GOMAXPROCS$A0 = invalid":      "<nil>",
 	} {
-		if got := fmt.Sprint(g.runExecProbe(t.Context(), &spec, []string{"sh", "-c", script})); got != want {
+		if got := fmt.Sprint(g.runExecProbe(t.Context(), &spec, nil, []string{"sh", "-c", script})); got != want {
 			t.Errorf("%s: got %s, want %s", script, got, want)
 		}
 	}

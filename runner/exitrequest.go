@@ -61,6 +61,9 @@ func sanitizeText(text string, maxBytes int) string {
 
 // handleExitRequest handles X_SELFWARE=…. Under mu.
 func (r *Runner) handleExitRequest(p *proc, value string) {
+	if i := strings.IndexAny(value, ": \t"); i >= 0 {
+		value = value[:i] + p.hideSecrets(value[i:])
+	}
 	w, ok := parseExitRequest(value)
 	if !ok {
 		r.log.Warn("child sent an unknown exit request", "key", p.key, "request", sanitizeText(value, maxRequestReason), "requests", verdicts)

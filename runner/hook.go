@@ -286,7 +286,7 @@ func (p *proc) fillHookStatus(to *Process) {
 	}
 	runs := ""
 	if h.Name != "" {
-		runs = string(h.Name) + " runs: " + sanitizeText(h.commandsOfHook(h.Name)[h.Index].Argv[0], maxStatusBytes)
+		runs = string(h.Name) + " runs: " + sanitizeText(nameInFile(h.commandsOfHook(h.Name)[h.Index].Argv[0]), maxStatusBytes)
 		if p.stop.requested {
 			to.KillAt = time.Now().Add(p.stopDeadlineWithHooks() - BootTime())
 		}

@@ -107,7 +107,8 @@ func (r *Runner) adoptHookCommand(p *proc) {
 	h := p.hooks
 	p.stop.requested = h.Stopping
 	if p.secrets.hasFolder {
-		h.Spec.Secrets.Env = r.loadSecretEnv(p)
+		p.secrets.env = r.loadSecretEnv(p)
+		h.Spec.Secrets.Env = p.secrets.env
 	}
 	if p.pid == 0 {
 		spec := *h.Spec

@@ -193,7 +193,7 @@ func (r *Runner) recordHookResult(p *proc, end Event) (failed bool) {
 // describeFailure says how a hook command failed. It names the program but not its arguments, because a
 // user who may see the failure is not necessarily allowed to read the tree file.
 func (h *hookState) describeFailure(hook Hook, end Event) string {
-	how := sanitizeText(hook.Argv[0], maxQuotedBytes)
+	how := sanitizeText(nameInFile(hook.Argv[0]), maxQuotedBytes)
 	switch {
 	case end.Fenced:
 		how += " may not run without the lease of its node"

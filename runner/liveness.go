@@ -40,7 +40,7 @@ func (r *Runner) newLivenessConfig(p *proc) health.Config {
 		return health.Config{Check: p.notify.heartbeat, Interval: max(time.Millisecond, every/checksPerHeartbeat), FailureThreshold: 1}
 	}
 	return health.Config{
-		Check:    r.newHealthCheck(p.health.checks, checkTarget{l.TCP, l.HTTP, l.GRPC, l.Exec}),
+		Check:    r.newHealthCheck(p, p.health.checks, checkTarget{l.TCP, l.HTTP, l.GRPC, l.Exec}),
 		Interval: l.Interval, Timeout: l.Timeout,
 		FailureThreshold: l.FailureThreshold, SuccessThreshold: l.SuccessThreshold,
 		Slots: r.checkSlots,

@@ -181,7 +181,7 @@ func (r *Runner) handleReady(p *proc, value string) {
 
 // handleStatus handles STATUS=…. Under mu.
 func (r *Runner) handleStatus(p *proc, value string) {
-	p.notify.status = sanitizeText(value, maxStatusBytes)
+	p.notify.status = sanitizeText(p.hideSecrets(value), maxStatusBytes)
 	r.log.Debug("status of a child", "key", p.key, "status", p.notify.status)
 	if p.notify.statusUnsaved {
 		return

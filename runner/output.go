@@ -2,6 +2,7 @@ package runner
 
 import (
 	"cmp"
+	"context"
 	"fmt"
 	"path/filepath"
 	"time"
@@ -22,6 +23,11 @@ func newLogConfig(s *Spec) *logs.Config {
 		}
 	}
 	return &c
+}
+
+// LogNames returns the names of the children at or below top that have a log, whether or not they still exist.
+func (r *Runner) LogNames(ctx context.Context, top string) ([]string, error) {
+	return r.logs.Names(ctx, top)
 }
 
 // SetLogAge changes Log.MaxAge for the running process of key. Nothing happens if key is unknown.

@@ -112,7 +112,7 @@ func (r *Runner) repeatCheckUntilPassed(ctx context.Context, p *proc, s *Spec) e
 	began := time.Now()
 	last := errors.New("no attempt has ended")
 	deadline, _ := ctx.Deadline()
-	check := r.newHealthCheck(s, checkTarget{s.Probe.TCP, s.Probe.HTTP, s.Probe.GRPC, s.Probe.Exec})
+	check := r.newHealthCheck(p, s, checkTarget{s.Probe.TCP, s.Probe.HTTP, s.Probe.GRPC, s.Probe.Exec})
 	passed, need := 0, max(1, s.Probe.SuccessThreshold)
 	for {
 		err := r.runCheckOnce(ctx, cmp.Or(s.Probe.Timeout, DefaultProbeTimeout), check)
@@ -177,8 +177,8 @@ func (t checkTarget) validate(what, notifyKey string, usesNotify bool) error {
 	return nil
 }
 
-// newHealthCheck returns the check of t for a process of s.
-func (r *Runner) newHealthCheck(s *Spec, t checkTarget) health.HealthCheck {
+// newHealthCheck returns the check of t for the child p, whose Spec is s.
+func (r *Runner) newHealthCheck(p *proc, s *Spec, t checkTarget) health.HealthCheck {
 	netns := ""
 	if c := s.Container; c != nil && !c.HostNetwork {
 		netns = r.NetworkOf(c.Child)
@@ -192,7 +192,7 @@ func (r *Runner) newHealthCheck(s *Spec, t checkTarget) health.HealthCheck {
 		address, service, _ := strings.Cut(t.grpc, "/")
 		return networkCheck{health.GRPC{Address: address, Service: service}, s.ProxyPorts, netns}
 	}
-	return health.Func("exec "+t.exec[0], func(ctx context.Context) error { return r.runExecProbe(ctx, s, t.exec) })
+	return r.newExecCheck(p, s, t.exec)
 }
 
 // networkCheck is a check that sends a PROXY header if it connects to one of proxyPorts. For a container it
@@ -215,11 +215,12 @@ func (c networkCheck) Check(ctx context.Context) health.HealthStatus {
 
 // runExecProbe runs a program that checks a child, and returns when the program has exited. If ctx ends
 // first, the program is killed. The keeper forks it like any other process, but it has no log and
-// produces no events.
-func (r *Runner) runExecProbe(ctx context.Context, s *Spec, argv []string) error {
+// produces no events. If output is nil, the output of the program is discarded.
+func (r *Runner) runExecProbe(ctx context.Context, s *Spec, output *checkOutput, argv []string) error {
 	ended := make(chan Event, 1)
 	probe := newProc(probeKeyPrefix+s.Key, s.Name, execProbeSpec(s, argv))
 	probe.end.report = ended
+	probe.output.check = output
 	if err := r.enqueueWhenKeyFree(ctx, probe); err != nil {
 		return err
 	}
@@ -233,15 +234,15 @@ func (r *Runner) runExecProbe(ctx context.Context, s *Spec, argv []string) error
 		case <-r.quit: // the program sleeps in the kernel, and Run no longer waits for it
 			return ctx.Err()
 		}
-		return fmt.Errorf("%s did not end in time", argv[0])
+		return fmt.Errorf("%s did not end in time", nameInFile(argv[0]))
 	}
 	switch {
 	case end.Kind == Failed:
 		return errors.New(end.Err)
 	case end.Signal != "":
-		return fmt.Errorf("%s ended by %s", argv[0], end.Signal)
+		return fmt.Errorf("%s ended by %s", nameInFile(argv[0]), end.Signal)
 	case end.Code != 0:
-		return fmt.Errorf("%s exited with %d", argv[0], end.Code)
+		return fmt.Errorf("%s exited with %d", nameInFile(argv[0]), end.Code)
 	}
 	return nil
 }

@@ -21,7 +21,7 @@ func TestChecksSendProxyHeader(t *testing.T) {
 			spec := specForChecks(&Spec{Readiness: new(Readiness), ProxyPorts: []int{proxyPort}})
 			ctx, cancel := context.WithCancel(t.Context())
 			done := make(chan struct{})
-			go func() { defer close(done); new(Runner).newHealthCheck(spec, target).Check(ctx) }()
+			go func() { defer close(done); new(Runner).newHealthCheck(nil, spec, target).Check(ctx) }()
 			conn, err := lis.Accept()
 			if err != nil {
 				t.Fatal(err)

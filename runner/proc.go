@@ -95,6 +95,7 @@ func newProc(key, name string, spec *Spec) *proc {
 func (p *proc) setOwner(child *proc) {
 	p.kind = kindHook
 	p.owner = child
+	p.secrets.env = child.secrets.env
 }
 
 // isProbeOrHook reports whether p runs on behalf of a child. Such a proc has no events.
@@ -134,6 +135,7 @@ type outputState struct {
 	changed *logs.Config // config after SetLogAge, or nil. config itself is read without the lock
 	streams []*logs.Stream
 	exec    *execSession // set if Exec has started the proc, whose output then goes to a client instead
+	check   *checkOutput // set if the proc is a run of a health check
 	// unlogged is set for the processes of TryContainer, which must leave no log. Their output stays in the pipe unread,
 	// and becomes the Tail of their last event.
 	unlogged bool
@@ -144,6 +146,7 @@ type outputState struct {
 type secretsState struct {
 	hasFolder bool     // a folder with secrets exists, and must be removed at the end
 	renewal   *renewal // the last call of Renew; nil if there was none
+	env       []string // Secrets.Env, whose values must not appear in events
 }
 
 // startState is what a proc needs until its start is complete. During phasePreparing, spawnLoop uses spec, the

@@ -27,7 +27,7 @@ func (r *Runner) runReadinessChecks(ctx context.Context, p *proc, s *Spec) {
 	own := *s
 	own.Key = "readiness of " + s.Key // an exec liveness check may run at the same time, and needs another key
 	q := s.Readiness
-	check := r.newHealthCheck(&own, checkTarget{q.TCP, q.HTTP, q.GRPC, q.Exec})
+	check := r.newHealthCheck(p, &own, checkTarget{q.TCP, q.HTTP, q.GRPC, q.Exec})
 	passed, failed := 0, 0
 	for {
 		err := r.runCheckOnce(ctx, cmp.Or(q.Timeout, DefaultProbeTimeout), check)

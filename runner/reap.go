@@ -9,6 +9,7 @@ import (
 
 	"golang.org/x/sys/unix"
 
+	"github.com/selfware/selfware/internal/process/redact"
 	"github.com/selfware/selfware/internal/textutil"
 	"github.com/selfware/selfware/keeper/wire"
 )
@@ -60,6 +61,9 @@ func (r *Runner) closeHelperPipe(p *proc) {
 func (r *Runner) onExited(p *proc, m *wire.Message) {
 	r.readHelperPipe(p)
 	r.closeHelperPipe(p) // still open if the helper was killed
+	if p.end.execFailed {
+		p.end.failure = p.hideSecrets(p.end.failure)
+	}
 	p.setPhase(phaseEnded)
 	r.interruptFreezes(p)
 	r.killExecCommands(p)
@@ -67,7 +71,7 @@ func (r *Runner) onExited(p *proc, m *wire.Message) {
 	r.closeNotifySocket(p)
 	p.end.fenced = m.Fenced
 	delete(r.byID, p.id)
-	left := sanitizeText(string(m.Note), maxStatusBytes)
+	left := sanitizeText(p.hideSecrets(string(m.Note)), maxStatusBytes)
 	end := Event{Code: -1, Remark: textutil.JoinClauses(p.stop.describeGraceOverrun(left), p.notify.describeErrno())}
 	if ws := syscall.WaitStatus(m.Number); ws.Signaled() {
 		end.Signal = wire.SignalName(ws.Signal())
@@ -131,7 +135,7 @@ func (r *Runner) finishProc(p *proc, end Event) {
 	end.Tail = cmp.Or(end.Tail, p.output.takeUnreadOutput())
 	for _, s := range slices.Backward(p.output.streams) { // stderr first
 		if end.Tail == "" && (!end.Requested || p.kind == kindHook) {
-			end.Tail = s.Tail()
+			end.Tail = redact.Tail(s.Tail(), p.secrets.env)
 		}
 	}
 	r.writeEndToLog(p, end)

@@ -314,6 +314,7 @@ func (r *Runner) registerAndQueue(p *proc) {
 	r.nextID++
 	p.id = r.nextID
 	p.output.config = newLogConfig(p.start.spec)
+	p.secrets.env = p.start.spec.Secrets.Env
 	p.listFolders(p.start.spec.Folders)
 	r.interruptFreezes(p)
 	r.byKey[p.key] = p

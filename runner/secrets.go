@@ -16,6 +16,7 @@ import (
 
 	"github.com/selfware/selfware/internal/container/layout"
 	"github.com/selfware/selfware/internal/container/oci"
+	"github.com/selfware/selfware/internal/process/redact"
 	"github.com/selfware/selfware/keeper/leftover"
 	"github.com/selfware/selfware/keeper/wire"
 )
@@ -54,6 +55,18 @@ func checkSecrets(s *Secrets) error {
 		}
 	}
 	return nil
+}
+
+// hideSecrets removes the values of the secret variables of p from a text. Call it before the text is shortened.
+func (p *proc) hideSecrets(text string) string { return redact.ValuesAndParts(text, p.secrets.env) }
+
+// nameInFile returns a word of a Spec's command as the tree file has it, with $(NAME) for each placeholder of a secret.
+func nameInFile(word string) string {
+	parts := strings.Split(word, "\x00")
+	for i := 1; i < len(parts)-1; i += 2 {
+		parts[i] = "$(" + parts[i] + ")"
+	}
+	return strings.Join(parts, "")
 }
 
 // secretsFolder returns the folder for the secrets of the process with this key.

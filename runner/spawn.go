@@ -154,7 +154,7 @@ func (r *Runner) onForkRefused(p *proc, m *wire.Message) {
 	if p.end.fenced {
 		err = fmt.Errorf("cannot start %q: it is exclusive, and this node has no lease, or none any more", p.start.launch.argv[0])
 	}
-	p.end.failure = err.Error()
+	p.end.failure = p.hideSecrets(err.Error())
 	p.end.unfit = isUnfitError(err)
 	r.closeHelperPipe(p)
 	for _, s := range p.output.streams {

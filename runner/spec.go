@@ -309,7 +309,7 @@ func (s *Spec) commandName() string {
 	if len(s.Argv) == 0 {
 		return s.Name
 	}
-	return s.Argv[0]
+	return nameInFile(s.Argv[0])
 }
 
 func (p *Probe) validate() error {

@@ -132,6 +132,9 @@ func (r *Runner) failStart(p *proc, err error) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	p.end.failure = err.Error()
+	if p.start.launch != nil { // its command has the values of secrets
+		p.end.failure = p.hideSecrets(p.end.failure)
+	}
 	p.end.unfit = isUnfitError(err)
 	if p.end.unfit && (!p.isProbeOrHook() || p.isStandIn()) {
 		r.recheckLater(p.start.spec)

@@ -44,7 +44,7 @@ func (w *treeWalk) checkNotReadyYet(c groupMember) *finding {
 	}
 	severity := w.severityByAge(w.now-w.lateBy(c), longLoop, Watch, Act)
 	return w.addFinding(SlowStart, c.Pool(), severity, c.Since(), func(f *finding) {
-		f.Path, f.Node, f.Cause = c.Pool(), c.Node(), cause
+		f.Path, f.Culprit, f.Node, f.Cause = c.Pool(), path, c.Node(), cause
 		f.singular, f.plural = "has started, but has not become ready", "have started, but have not become ready"
 		f.addRemedies(seeLogsRemedy(path), seeWhyRemedy(path))
 		w.blameUsedChild(c.Inspected, f)
@@ -56,7 +56,7 @@ func (w *treeWalk) checkNotReadyYet(c groupMember) *finding {
 // the program uses is down.
 func (w *treeWalk) reportUnreadyStart(c supervisor.Inspected, cause string, waited time.Duration) *finding {
 	f := w.addFinding(NotReady, c.Pool(), Watch, c.Since(), func(f *finding) {
-		f.Path, f.Node, f.Headline, f.Cause = c.Pool(), c.Node(), describeOutage(c), cause
+		f.Path, f.Culprit, f.Node, f.Headline, f.Cause = c.Pool(), c.Path(), c.Node(), describeOutage(c), cause
 		f.addRemedies(seeLogsRemedy(c.Path()))
 		w.blameUsedChild(c, f)
 	})

@@ -164,6 +164,8 @@ func (w *treeWalk) checkReadiness(c supervisor.Inspected) {
 		if kind == PortClosed {
 			f.Cause = c.Path() + " does not listen on its port " + r.ClosedPort + " of localhost"
 			f.singular, f.plural = "runs, but does not accept connections", "run, but do not accept connections"
+		} else {
+			f.Culprit = c.Path()
 		}
 		f.addRemedies(seeLogsRemedy(c.Path()), actionRemedy("Restart "+c.Path(), "restart", c.Path()))
 		tolerance := waitTolerance

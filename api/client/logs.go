@@ -76,6 +76,11 @@ func (c *Client) Logs(ctx context.Context, path string, opt LogOptions, fn func(
 	return c.retryStream(ctx, l.streamOnce)
 }
 
+// LogNames returns the paths of the workers at or below path that have a log on a node, including removed workers.
+func (c *Client) LogNames(ctx context.Context, path, node string) ([]string, error) {
+	return callJSON[[]string](ctx, c, request{method: http.MethodGet, path: "/v1/logs/names", query: url.Values{"path": {path}, "node": {node}}, read: true})
+}
+
 // logFollower is the state of one Logs.
 type logFollower struct {
 	c    *Client

@@ -13,6 +13,7 @@ import (
 	"github.com/selfware/selfware/spec"
 	"github.com/selfware/selfware/supervisor"
 	"github.com/selfware/selfware/tree"
+	"github.com/selfware/selfware/view"
 )
 
 // This file shows the file of a tree, its revisions, and the update from one revision to the next.
@@ -27,6 +28,7 @@ const (
 type updateProgress struct {
 	Shape         shape
 	Headline, Why string
+	Output        string // of the instance that has caused a rollback
 	Done, Total   int
 	Percent       int
 	Updating      []link
@@ -76,6 +78,11 @@ func (p *page) addUpdateBlock(t *supervisor.Tree) {
 	}
 	if _, err := t.RevertTarget(); err == nil && r.Phase != tree.RolloutReverting && !r.OnlySecrets {
 		p.offerAction(&buttons, "Roll back the update", "rollout-revert", t.Name())
+	}
+	for _, q := range p.list.Problems {
+		if q.Kind == view.Updating && q.Path == t.Name() {
+			u.Output = p.convertProblem(&q).Output
+		}
 	}
 	u.Actions = buttons.Actions
 	p.addBlock("update", u)

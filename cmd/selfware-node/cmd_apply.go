@@ -16,7 +16,9 @@ import (
 	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/api/client"
 	"github.com/selfware/selfware/cmd/selfware-node/show"
+	"github.com/selfware/selfware/internal/process/redact"
 	"github.com/selfware/selfware/internal/shipping/upload"
+	"github.com/selfware/selfware/spec"
 	"github.com/selfware/selfware/tree"
 )
 
@@ -201,6 +203,7 @@ func (r applyRequest) submitAndWait(c *cli.Context, cl *client.Client) error {
 	}
 	change := awaitedChange{index: done.Index, stableFor: r.stableFor, revisions: awaitedRevisions{names[0]: done.Revision}}
 	change.confirm = func() error { return checkFilesAreCurrent(c.Context, cl, applied) }
+	change.secretEnv = listValuesToEncrypt(r.files)
 	if r.adjustWait != nil {
 		r.adjustWait(&change, plans)
 	}
@@ -209,6 +212,20 @@ func (r applyRequest) submitAndWait(c *cli.Context, cl *client.Client) error {
 	}
 	awaitCertificates(c, cl, names)
 	return checkDeployedMirrors(c, cl, names)
+}
+
+// listValuesToEncrypt returns NAME=value for each variable with {encrypt: value} in valid tree files.
+func listValuesToEncrypt(files []upload.File) (env []string) {
+	for _, file := range files {
+		parsed, _ := spec.Parse("", []byte(file.Text))
+		parsed.EachProgram(func(_ string, p *tree.Program) {
+			for name, value := range p.EncryptEnv {
+				env = append(env, name+"="+value)
+			}
+		})
+	}
+	slices.Sort(env)
+	return slices.Compact(env)
 }
 
 // revisionMessage returns the value of --message.
@@ -296,6 +313,8 @@ type awaitedChange struct {
 	stableFor time.Duration
 	// startTime is how long the children may take to start, if that is known.
 	startTime time.Duration
+	// secretEnv has NAME=value for the encrypted values of the change, which quoted output must not show.
+	secretEnv []string
 	// observe, if set, is called with each status of a tree.
 	observe func(context.Context, apitype.TreeStatus)
 	// revisions is nil if the change outlasts a new revision, as the value of a secret does.
@@ -329,6 +348,7 @@ func waitUntilSettled(c *cli.Context, cl *client.Client, change awaitedChange, t
 	}
 	latest := make(map[string]apitype.TreeStatus)
 	slow := newSlowStarts(c.App.Writer, cl)
+	problems := newWaitProblems(c.App.Writer, cl, trees, change.secretEnv)
 	conversions := newConversionFollower(c.App.Writer, cl, trees)
 	w := show.Wait{
 		W: c.App.Writer, Style: outputStyle(), Index: change.index, Stable: change.stableFor, Events: newEventPoller(cl), Confirm: change.confirm,
@@ -353,16 +373,17 @@ func waitUntilSettled(c *cli.Context, cl *client.Client, change awaitedChange, t
 			}
 			latest[name] = t
 			slow.explainWaits(ctx, t)
+			problems.printNew(ctx, time.Now())
 			if change.observe != nil {
 				change.observe(ctx, t)
 			}
 			return t, nil
 		},
 		LastLines: func(path, node string) []string {
-			return fetchLastLogLines(c.Context, cl, path, client.LogOptions{Node: node}, !isInFirstStart(latest[tree.TreeName(path)], path))
+			return change.fetchLastLogLines(c.Context, cl, path, client.LogOptions{Node: node}, !isInFirstStart(latest[tree.TreeName(path)], path))
 		},
 		LastLinesOfRun: func(path, node string, epoch uint64) []string {
-			return fetchLastLogLines(c.Context, cl, path, client.LogOptions{Node: node, Epoch: epoch}, true)
+			return change.fetchLastLogLines(c.Context, cl, path, client.LogOptions{Node: node, Epoch: epoch}, true)
 		},
 	}
 	if err := conversions.waitForTreesAndConversions(ctx, w, latest, restartTimeout); err != nil {
@@ -425,7 +446,7 @@ func newEventPoller(cl *client.Client) func(context.Context) ([]apitype.Event, e
 
 // fetchLastLogLines returns the end of the output of a child's last run. If exited is true, it prefers the
 // last run that has exited. The lines only help to explain a failure, so errors in reading them are ignored.
-func fetchLastLogLines(ctx context.Context, cl *client.Client, path string, where client.LogOptions, exited bool) []string {
+func (change awaitedChange) fetchLastLogLines(ctx context.Context, cl *client.Client, path string, where client.LogOptions, exited bool) []string {
 	ctx, cancel := context.WithTimeout(ctx, quoteTimeout)
 	defer cancel()
 	var lastRun, lastExitedRun []string
@@ -438,7 +459,7 @@ func fetchLastLogLines(ctx context.Context, cl *client.Client, path string, wher
 		case apitype.LogEnd:
 			lastExitedRun, sawExit = lastRun, true
 		default:
-			lastRun = append(lastRun, fmt.Sprintf("%.*s", quotedWidth, l.Text))
+			lastRun = append(lastRun, fmt.Sprintf("%.*s", quotedWidth, redact.Values(l.Text, change.secretEnv)))
 		}
 		return nil
 	})

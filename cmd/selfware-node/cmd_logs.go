@@ -43,7 +43,7 @@ func logsCommand() *cli.Command {
 		Name: "logs", Usage: "print the output of programs, from any node of the cluster", ArgsUsage: "PATH...",
 		Description: "   PATH is a child, a supervisor or a tree. The lines of several children are merged by time and\n   labelled with their path.\n" +
 			"   With --since, --run or --grep, all matching lines are printed unless you give -n.\n" +
-			"   Lines from nodes where a child ran earlier are included. With -f, that needs --since or --grep.",
+			"   Lines from nodes where a child ran earlier are included, and so are instances that are gone.\n   With -f, that needs --since or --grep.",
 		Flags: []cli.Flag{
 			followFlag("print new lines as they are written"),
 			&cli.IntFlag{Name: "lines", Aliases: []string{"n"}, Usage: "print the last `N` lines of each child", DefaultText: "100 lines each of stdout and stderr"},
@@ -153,6 +153,8 @@ func showLogs(c *cli.Context, cl *client.Client) error {
 	switch {
 	case unclear != nil:
 		return unclear
+	case len(f.workers) == 0 && !opt.Follow:
+		return r.printRemovedWorkers(f.path, err)
 	case len(f.workers) == 0 || f.workers[0] == names[0]:
 		return err
 	case f.workers[0] == f.path:
@@ -161,9 +163,18 @@ func showLogs(c *cli.Context, cl *client.Client) error {
 	return r.printWorkerLogs([]string{f.path})
 }
 
+// printRemovedWorkers prints the logs below a path that has no workers now. If there are no such logs, it returns notFound.
+func (r logReader) printRemovedWorkers(path string, notFound error) error {
+	earlier, err := r.readEarlierLogs(nil, []string{path})
+	if err != nil || !earlier.hasLogs {
+		return cmp.Or(err, notFound)
+	}
+	return r.out.flushMerged()
+}
+
 // printWorkerLog prints the log of one worker.
 func (r logReader) printWorkerLog(path string) error {
-	earlier, err := r.readEarlierLogs([]string{path})
+	earlier, err := r.readEarlierLogs([]string{path}, nil)
 	switch {
 	case err != nil:
 		return err
@@ -244,7 +255,7 @@ func optionsForRun(opt client.LogOptions, y apitype.Why) client.LogOptions {
 
 // printWorkerLogs prints the logs of all workers that the names stand for, each line with its path.
 func (r logReader) printWorkerLogs(names []string) error {
-	workers, err := r.resolveWorkers(r.c.Context, names)
+	workers, parents, err := r.resolveWorkers(r.c.Context, names)
 	if err != nil {
 		return err
 	}
@@ -255,7 +266,7 @@ func (r logReader) printWorkerLogs(names []string) error {
 		return fmt.Errorf("cannot follow the logs of %d children at once, the limit is %d: name only a part of %s", len(workers), maxFollowedLogs, strings.Join(names, ", "))
 	}
 	r.out.buffering = true
-	earlier, err := r.readEarlierLogs(workers)
+	earlier, err := r.readEarlierLogs(workers, parents)
 	switch {
 	case err != nil:
 		return err
@@ -266,17 +277,21 @@ func (r logReader) printWorkerLogs(names []string) error {
 }
 
 // resolveWorkers returns the paths of the workers that the names stand for, without duplicates. If some
-// names fail, it returns the first error together with the workers of the other names.
-func (r logReader) resolveWorkers(ctx context.Context, names []string) (workers []string, err error) {
+// names fail, it returns the first error together with the workers of the other names. parents has the
+// full paths of the names that are not workers themselves.
+func (r logReader) resolveWorkers(ctx context.Context, names []string) (workers, parents []string, err error) {
 	for _, name := range names {
 		f, failed := resolveName(ctx, r.cl, name)
 		if failed == nil && len(f.workers) == 0 {
 			failed = fmt.Errorf("cannot read logs of %q: there is no such child; `selfware-node tree` lists all children", name)
 		}
+		if failed == nil && f.workers[0] != f.path {
+			parents = append(parents, f.path)
+		}
 		workers, err = append(workers, f.workers...), cmp.Or(err, failed)
 	}
 	slices.Sort(workers)
-	return slices.Compact(workers), err
+	return slices.Compact(workers), parents, err
 }
 
 // streamLog sends the lines of a worker on its current node to the printer. If printing fails, it calls
@@ -337,7 +352,7 @@ func (r logReader) followLogs(names, workers []string) error {
 		if !wait.Sleep(ctx, rescanInterval) {
 			return context.Cause(ctx)
 		}
-		workers, _ = r.resolveWorkers(ctx, names)
+		workers, _, _ = r.resolveWorkers(ctx, names)
 	}
 }
 

@@ -38,6 +38,7 @@ func showWhy(c *cli.Context, cl *client.Client) error {
 		y.Child = one[0].Children[0]
 	}
 	show.Why(c.App.Writer, y, outputStyle())
+	printCheckOutput(c.Context, c.App.Writer, cl, y.Child)
 	return nil
 }
 

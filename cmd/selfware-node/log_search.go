@@ -9,10 +9,12 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"time"
 
 	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/api/client"
 	"github.com/selfware/selfware/cmd/selfware-node/show"
+	"github.com/selfware/selfware/internal/operator/oldnode"
 )
 
 // This file reads what children wrote on nodes where they ran earlier. The command asks each node by name,
@@ -21,6 +23,9 @@ import (
 // maxSearchRequests limits a search on all nodes, which takes one request for each child and node. A larger
 // search asks only the nodes that the recent decisions about each child name.
 const maxSearchRequests = 2000
+
+// logListTimeout is how long a node may take to list its logs.
+const logListTimeout = 5 * time.Second
 
 // logSource is the log of one child on one node.
 type logSource struct {
@@ -40,14 +45,15 @@ type earlierLogs struct {
 
 // earlierResult says what readEarlierLogs has found.
 type earlierResult struct {
+	hasLogs   bool
 	hasLines  bool
 	isRemoved bool // the worker is no longer in a tree, so its last node was read together with the others
 }
 
-// readEarlierLogs buffers the lines that the workers wrote on earlier nodes. It names the nodes that it
-// could not ask on stderr.
-func (r logReader) readEarlierLogs(workers []string) (earlierResult, error) {
-	if r.opt.Node != "" || r.opt.Tail < 0 || r.opt.Follow && !r.opt.All {
+// readEarlierLogs buffers the lines that the workers wrote on earlier nodes, and the lines of the removed workers below
+// the paths in parents. It names the nodes that it could not ask on stderr.
+func (r logReader) readEarlierLogs(workers, parents []string) (earlierResult, error) {
+	if r.opt.Node != "" && len(parents) == 0 || r.opt.Tail < 0 || r.opt.Follow && !r.opt.All {
 		return earlierResult{}, nil
 	}
 	ctx, cancel := context.WithCancelCause(r.c.Context)
@@ -63,6 +69,14 @@ func (r logReader) readEarlierLogs(workers []string) (earlierResult, error) {
 			all = append(all, logSource{workers[0], node, r.opt})
 		}
 	}
+	for _, parent := range parents {
+		for _, removed := range e.findRemovedWorkers(ctx, parent, workers) {
+			if !slices.Contains(all, removed) {
+				all = append(all, removed)
+				r.out.text.PathWidth = max(r.out.text.PathWidth, len(removed.path))
+			}
+		}
+	}
 	r.out.buffering = true
 	forEachInParallel(len(all), func(i int) { e.readSource(ctx, cancel, all[i]) })
 	if ctx.Err() != nil {
@@ -71,7 +85,7 @@ func (r logReader) readEarlierLogs(workers []string) (earlierResult, error) {
 	for _, node := range slices.Sorted(maps.Keys(e.failures)) {
 		fmt.Fprintf(r.c.App.ErrWriter, "warning: lines may be missing: could not ask node %s: %s\n", show.Clean(node), show.Clean(e.failures[node]))
 	}
-	return earlierResult{len(r.out.buffered) > 0, isRemoved}, nil
+	return earlierResult{len(all) > 0, len(r.out.buffered) > 0, isRemoved}, nil
 }
 
 // canSearchRemovedChild reports whether path is a child that has a log but is no longer in any tree, and
@@ -110,7 +124,7 @@ func (e *earlierLogs) listNodes(ctx context.Context, workers int) {
 		e.statuses[n.Name] = n.Status
 	}
 	e.allNodes = !e.opt.Since.IsZero() || e.opt.Grep != "" || e.opt.Run != 0
-	if e.allNodes && workers*len(nodes) > maxSearchRequests {
+	if e.allNodes && e.opt.Node == "" && workers*len(nodes) > maxSearchRequests {
 		e.allNodes = false
 		fmt.Fprintf(e.c.App.ErrWriter, "warning: %d children on %d nodes are too many to ask every node, so only the recent nodes of each child are searched; "+
 			"name fewer children to search all nodes\n", workers, len(nodes))
@@ -119,6 +133,9 @@ func (e *earlierLogs) listNodes(ctx context.Context, workers int) {
 
 // findSources returns the logs that a worker may have on earlier nodes.
 func (e *earlierLogs) findSources(ctx context.Context, path string) (sources []logSource) {
+	if e.opt.Node != "" {
+		return nil
+	}
 	y, err := e.cl.Why(ctx, path)
 	if err != nil || y.Child.Supervisor {
 		return nil // reading the log on its current node reports what is wrong
@@ -145,18 +162,67 @@ func (e *earlierLogs) findSources(ctx context.Context, path string) (sources []l
 	return sources
 }
 
+// findRemovedWorkers returns the logs below parent that belong to none of the present workers.
+func (e *earlierLogs) findRemovedWorkers(ctx context.Context, parent string, present []string) []logSource {
+	if e.opt.Run != 0 {
+		return nil
+	}
+	nodes := slices.Sorted(maps.Keys(e.statuses))
+	if e.opt.Node != "" {
+		nodes = []string{e.opt.Node}
+	}
+	found := make([][]logSource, len(nodes))
+	forEachInParallel(len(nodes), func(i int) {
+		for _, path := range e.listLogs(ctx, parent, nodes[i]) {
+			if !slices.Contains(present, path) {
+				found[i] = append(found[i], logSource{path, nodes[i], e.opt})
+			}
+		}
+	})
+	all := slices.Concat(found...)
+	if len(all) > maxSearchRequests {
+		fmt.Fprintf(e.c.App.ErrWriter, "warning: only %d of the %d logs of removed children are read; name fewer children, or a --node\n", maxSearchRequests, len(all))
+	}
+	return all[:min(len(all), maxSearchRequests)]
+}
+
+// listLogs returns the paths of the logs that a node has at or below parent.
+func (e *earlierLogs) listLogs(ctx context.Context, parent, node string) []string {
+	if !e.canAsk(node) {
+		return nil
+	}
+	ctx, cancel := context.WithTimeout(ctx, logListTimeout)
+	defer cancel()
+	paths, err := e.cl.LogNames(ctx, parent, node)
+	reason, _, _ := strings.Cut(fmt.Sprint(err), "\n")
+	if oldnode.LacksRoute(err) {
+		reason = "that needs version 0.6"
+	}
+	if err != nil && e.allNodes {
+		e.mu.Lock()
+		defer e.mu.Unlock()
+		fmt.Fprintf(e.c.App.ErrWriter, "warning: lines may be missing: could not ask node %s for removed children: %s\n", show.Clean(node), show.Clean(reason))
+	}
+	return paths
+}
+
+// canAsk reports whether a node may answer. If not, it records why.
+func (e *earlierLogs) canAsk(node string) bool {
+	switch status, isMember := e.statuses[node]; {
+	case !isMember && e.statuses != nil && node != e.opt.Node: // --node may be an id
+		e.recordFailure(node, "it is no longer in the cluster")
+	case status == "left":
+		e.recordFailure(node, "it is stopped")
+	case status == "lost" || status == "suspect":
+		e.recordFailure(node, "it is unreachable")
+	}
+	return !e.hasFailed(node)
+}
+
 // readSource buffers the lines of one log, unless its node has failed to answer already. If the buffer is
 // full, it calls cancelAll.
 func (e *earlierLogs) readSource(ctx context.Context, cancelAll func(error), s logSource) {
-	switch status, isMember := e.statuses[s.node]; {
-	case !isMember && e.statuses != nil:
-		e.recordFailure(s.node, "it is no longer in the cluster")
-	case status == "left":
-		e.recordFailure(s.node, "it is stopped")
-	case status == "lost" || status == "suspect":
-		e.recordFailure(s.node, "it is unreachable")
-	}
-	if e.hasFailed(s.node) {
+	if !e.canAsk(s.node) {
 		return
 	}
 	s.opt.Node, s.opt.Follow = s.node, false

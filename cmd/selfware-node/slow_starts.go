@@ -48,6 +48,7 @@ func (s *slowStarts) explainWaits(ctx context.Context, t apitype.TreeStatus) {
 		if why := describeFailingCheck(ch.Says); why != "" {
 			s.explained[ch.Path] = true
 			fmt.Fprintln(s.w, show.Clean("  "+ch.Path+" is still starting: "+why))
+			printCheckOutput(ctx, s.w, s.cl, ch)
 		}
 	}
 }
@@ -82,4 +83,22 @@ func describeFailingCheck(report *apitype.Says) string {
 		return "its readiness check fails: " + report.NotReady
 	}
 	return report.Waiting
+}
+
+// checkSource is logs.HealthCheck, whose package exists only for Linux.
+const checkSource = "health_check"
+
+// printCheckOutput prints the last output of a worker's health check, if that check fails and the caller may read logs.
+func printCheckOutput(ctx context.Context, w io.Writer, cl *client.Client, ch apitype.ChildStatus) {
+	if ch.Says == nil || ch.Says.Waiting+ch.Says.NotReady+ch.Says.Reason == "" {
+		return
+	}
+	ctx, cancel := context.WithTimeout(ctx, quoteTimeout)
+	defer cancel()
+	_ = cl.Logs(ctx, ch.Path, client.LogOptions{Tail: 3, Epoch: ch.Epoch, Details: true}, func(l apitype.LogLine) error {
+		if l.Source == checkSource {
+			fmt.Fprintf(w, "    a failed health check wrote: %.*s\n", quotedWidth, show.Clean(l.Text))
+		}
+		return nil
+	})
 }

@@ -13,6 +13,9 @@ import (
 // begins with the name of its event.
 const Marks = "selfware"
 
+// HealthCheck is the source of the lines that failed health checks have written.
+const HealthCheck = "health_check"
+
 // The events that a line of Marks can record.
 const (
 	EventStart     = "start"

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"io/fs"
 	"maps"
+	"path"
 	"regexp"
 	"slices"
 	"strings"
@@ -98,6 +99,21 @@ func (ls *Store) Read(ctx context.Context, name string, opt Options, emit func(L
 		return err
 	}
 	return r.followNewLines(ctx, fresh)
+}
+
+// Names returns the names of the logs at or below top.
+func (ls *Store) Names(ctx context.Context, top string) ([]string, error) {
+	found := make(map[string]bool)
+	err := fs.WalkDir(ls.root.FS(), top, func(name string, e fs.DirEntry, err error) error {
+		if err != nil && !isNotExist(err) {
+			return err
+		}
+		if err == nil && name != top && !e.IsDir() && logFilePattern.MatchString(e.Name()) {
+			found[path.Dir(name)] = true
+		}
+		return ctx.Err()
+	})
+	return slices.Sorted(maps.Keys(found)), err
 }
 
 // CheckName refuses names that could lead out of the folder of the store.
