@@ -53,7 +53,7 @@ func containerOf(p *tree.Program, f *claim.Folders) *oci.Container {
 		}
 	}
 	for i, v := range f.Volumes {
-		c.Mounts = append(c.Mounts, oci.Mount{Source: v.Path, Subfolder: v.Subfolder, Path: p.Volumes[i].Path, ReadOnly: v.ReadOnly})
+		c.Mounts = append(c.Mounts, oci.Mount{Source: v.Path, Subfolder: v.Subfolder, Path: p.Volumes[i].Path, ReadOnly: v.ReadOnly, IsVolume: true})
 	}
 	return c
 }

@@ -29,7 +29,7 @@ func TestContainerGetsItsMountsAndVolumes(t *testing.T) {
 		{Source: "/store/b/app.conf", Path: "/etc/app.conf", ReadOnly: true},
 		{Source: "/srv/media", Path: "/media", OfMachine: true},
 		{Source: "/store/a", Path: "/www", ReadOnly: true},
-		{Source: "/store/data", Path: "/data"},
+		{Source: "/store/data", Path: "/data", IsVolume: true},
 	}
 	if got := containerOf(program, folders); !slices.Equal(got.Mounts, want) || !got.SetsEntrypoint {
 		t.Errorf("got %+v, want an empty entry point and the mounts %+v", got, want)

@@ -115,6 +115,7 @@ func (b *Bundle) Create(s *Start) error {
 	if err != nil {
 		return err
 	}
+	addPointsInReadOnlyVolumes(mounts)
 	config, err := newConfig(s, b.layerPath(rootFolder), filepath.Join(cgroupfs.PathInHierarchy(b.place.Cgroups), b.ID, wire.ProgramCgroup), mounts)
 	if err != nil {
 		return err

@@ -48,6 +48,8 @@ type Mount struct {
 	ReadOnly bool `json:",omitempty"`
 	// Subfolder, if set, is the folder inside Source that appears instead of Source.
 	Subfolder string `json:",omitempty"`
+	// IsVolume is true if Source is the folder of a volume.
+	IsVolume bool `json:",omitempty"`
 	// OfMachine is true unless Source is in the node's store.
 	OfMachine bool `json:",omitempty"`
 }
