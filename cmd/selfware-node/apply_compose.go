@@ -29,6 +29,7 @@ type composeDeploy struct {
 	cl      *client.Client
 	files   []upload.File
 	secrets map[string][]byte
+	built   builtImages
 	// missingSecrets are not in the cluster yet. changedSecrets had another value before this deploy.
 	missingSecrets, changedSecrets []string
 	review                         *riskReview // nil until the risks are accepted
@@ -40,13 +41,17 @@ func newComposeDeploy(c *cli.Context, cl *client.Client, in *composeInput) (*com
 	if err != nil {
 		return nil, err
 	}
-	d := &composeDeploy{Project: p, c: c, cl: cl, files: []upload.File{{Path: in.file, Text: p.Text, LeftOut: p.LeftOut, OmitsCovered: true, OmitsEnvWarning: true}}}
+	d := &composeDeploy{Project: p, c: c, cl: cl, files: []upload.File{{
+		Path: in.file, Text: p.Text, LeftOut: p.LeftOut, FormerlyShipped: p.FormerlyShipped, OmitsCovered: true, OmitsEnvWarning: true,
+		WarnOfHealthCheck: p.WarnOfHealthCheck,
+	}}}
 	if len(p.Compose.Files) > 1 {
 		d.printNote("merged with " + textutil.AndList(p.Compose.Files[1:]))
 	}
 	if err := p.CheckVolumes(func() ([]apitype.Volume, error) { return cl.Volumes(c.Context) }); err != nil {
 		return nil, err
 	}
+	d.explainDifferences()
 	if d.secrets, err = p.ReadSecrets(); err != nil || len(d.secrets) == 0 {
 		return d, err
 	}
@@ -68,6 +73,7 @@ func planCompose(c *cli.Context, cl *client.Client, in *composeInput) error {
 	}
 	if len(d.Builds) > 0 {
 		d.printNote("plan does not build, so it uses the images that Docker has now")
+		d.useEarlierBuilds()
 	}
 	if len(d.missingSecrets) > 0 {
 		d.printNote("apply will first set " + textutil.AndList(d.missingSecrets) + ", so it will not be refused for these secrets")
@@ -106,6 +112,7 @@ func applyCompose(c *cli.Context, cl *client.Client, in *composeInput, request a
 	if err := d.buildImages(); err != nil {
 		return err
 	}
+	defer d.finishBuild()
 	request.names, request.files = []string{d.Tree.Name}, d.files
 	request.approve = d.approve
 	request.beforeSubmit = d.updateSecrets
@@ -115,7 +122,7 @@ func applyCompose(c *cli.Context, cl *client.Client, in *composeInput, request a
 	}
 	request.adjustWait = d.adjustWait
 	if err := request.submitAndWait(c, cl); err != nil {
-		return d.explainFailure(err)
+		return d.explainFailure(d.explainReadOnlyError(err))
 	}
 	for _, note := range d.DescribePauses() {
 		d.printNote(note)
@@ -146,17 +153,6 @@ func (d *composeDeploy) explainFailure(err error) error {
 		return fmt.Errorf("%w\nsecrets are not rolled back, so the new value of %s stays", explainError(d.c, err), textutil.AndList(d.changedSecrets))
 	}
 	return err
-}
-
-func (d *composeDeploy) buildImages() error {
-	if len(d.Builds) == 0 || d.c.Bool("no-build") {
-		return nil
-	}
-	cluster, err := upload.Remote{Client: d.cl, Tree: d.Tree.Name}.Describe(d.c.Context)
-	if err != nil {
-		return err
-	}
-	return d.BuildImages(d.c.Context, cluster.Architectures, d.c.App.ErrWriter)
 }
 
 // updateSecrets sets the secrets that the cluster already has. A token for one tree may not set those of backups.
@@ -219,6 +215,7 @@ func (d *composeDeploy) startFinishedServers() error {
 
 // adjustWait gives the services the time that they may take to start, and shows the output of migrations.
 func (d *composeDeploy) adjustWait(change *awaitedChange, plans []apitype.Plan) {
+	d.startRenamingImages()
 	change.startTime = d.StartTime()
 	output := &migrationOutput{w: d.c.App.Writer, cl: d.cl, project: d.Project, index: change.index, runs: make(map[migrationRun]*printedOutput)}
 	change.observe = output.printNewLines

@@ -163,6 +163,9 @@ func (s *scope) prepareDocument(document *Value) {
 		for _, v := range service.Get("environment").Items {
 			v.IsNull = v.IsNull && v.tag != tagOverride // to Compose, a tag without a value is an empty text
 		}
+		for _, v := range service.Get("env_file").asList() {
+			s.noteEnvFile(v.absPath(v.scalarOrKey("path").Text))
+		}
 		dependenciesToMap(service.Get("depends_on"))
 		hostsToList(service.Get("extra_hosts"))
 		for _, v := range service.Items {

@@ -75,6 +75,8 @@ type Project struct {
 	NormalizedName string
 	// Files are the files to give to Compose with -f, relative to Input.Dir.
 	Files []string
+	// EnvFiles has the absolute paths of the existing env files that any file or COMPOSE_ENV_FILES names, even if they are not used.
+	EnvFiles []string
 	// Services are in the order of the files.
 	Services []*Service
 	// Other is a map of the remaining top-level keys, such as volumes and networks.
@@ -137,6 +139,10 @@ func (in Input) inputPath() string { return filepath.Join(in.Dir, cmp.Or(in.Name
 
 func (l *loader) loadProject() error {
 	s := l.newScope(l.Dir, l.lookUpEnvironment, l.dotenvPaths())
+	listed, _ := composeenv.FirstOf(l.LookUpEnv, s.inDotenv)("COMPOSE_ENV_FILES")
+	for name := range strings.SplitSeq(listed, ",") {
+		l.noteEnvFile(joinUnlessAbs(l.Dir, name))
+	}
 	paths := l.findFiles(s)
 	s.dir = filepath.Dir(paths[0])
 	if l.Name != "" {

@@ -29,6 +29,7 @@ type scope struct {
 func (l *loader) newScope(dir string, outer composeenv.LookUp, envFiles []string) *scope {
 	values, fileOf, lacksVariable := make(map[string]string), make(map[string]string), make(map[string]bool)
 	for _, path := range envFiles {
+		l.noteEnvFile(path)
 		name := l.relativePath(path)
 		entries, err := l.parseEnvFile(path, outer, composeenv.FromMap(values))
 		if err != nil {
@@ -49,6 +50,12 @@ func (l *loader) newScope(dir string, outer composeenv.LookUp, envFiles []string
 		return value, isSet
 	}
 	return &scope{loader: l, dir: dir, lookUp: composeenv.FirstOf(outer, lookUpInFiles), inDotenv: composeenv.FromMap(values), extended: make(map[string]*Value)}
+}
+
+func (l *loader) noteEnvFile(path string) {
+	if l.isNewNote("env file "+path) && fileExists(path) {
+		l.project.EnvFiles = append(l.project.EnvFiles, path)
+	}
 }
 
 func (l *loader) parseEnvFile(path string, overrides, earlier composeenv.LookUp) ([]composeenv.Entry, error) {

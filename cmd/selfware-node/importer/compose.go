@@ -115,6 +115,7 @@ type composeProject struct {
 
 	// The following fields are used for children with images.
 	data         *composedata.Plan
+	pullsImages  bool                       // the command has --pull
 	privateFiles []string                   // the files that may have passwords, sorted
 	machinePorts map[string]*composeService // the service that publishes a port, by "80/tcp"
 	portCount    int                        // of all children
@@ -327,7 +328,7 @@ func (s *composeService) convertRestartPolicy() {
 		return
 	default:
 		if from != nil && !matchesRegexp(`^(no|none|false)$`, when) {
-			c.noteSkipped(from, badValue)
+			c.noteSkipped(from, badValue+", so the service is never restarted; write always, unless-stopped, on-failure or \"no\", in lower case")
 		}
 		c.setKey("restart_type", "temporary", from)
 		return

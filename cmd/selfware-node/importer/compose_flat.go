@@ -50,6 +50,7 @@ func ConvertProject(path string, data []byte, o composedeploy.Options) (*compose
 	}
 	if err == nil {
 		p.NormalizedName = cmp.Or(o.NameInDocker, p.NormalizedName)
+		p.pullsImages = o.Pull
 		err = p.convertToFlatTree()
 	}
 	if err != nil {

@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"io/fs"
 	"path"
-	"path/filepath"
 	"slices"
 	"strings"
 
@@ -80,23 +79,6 @@ func (p *composeProject) checkEnvFiles(s *compose.Service, flags compose.Flags) 
 			}
 		}
 	}
-}
-
-// listFilesNotToShip lists the files that Compose itself reads. In a shipped folder, they would restart services at each edit,
-// and their passwords would not be encrypted.
-func (p *composeProject) listFilesNotToShip() {
-	for _, name := range p.Files {
-		p.flat.LeftOut = append(p.flat.LeftOut, p.src.absPath(name))
-	}
-	for _, s := range p.Services {
-		for _, f := range s.EnvFiles {
-			p.flat.LeftOut = append(p.flat.LeftOut, f.Path)
-		}
-		for _, secret := range s.Secrets {
-			p.flat.LeftOut = append(p.flat.LeftOut, secret.File)
-		}
-	}
-	p.flat.LeftOut = append(p.flat.LeftOut, filepath.Join(p.src.dir, ".env"))
 }
 
 // warnOfOmittedDotenv warns if the service could read .env from a shipped folder under Compose, and has no env_file.

@@ -123,6 +123,8 @@ func (s *composeService) convertImageName() {
 	})
 	if isBuilt || s.takeIfMatches("pull_policy", "never") {
 		name = "docker-daemon:" + s.p.taggedImageName(s.Service)
+	} else if s.p.isFlat() {
+		s.warnOfRegistryImage()
 	}
 	switch {
 	case s.HasBuild && s.IsEnabled:
@@ -132,6 +134,20 @@ func (s *composeService) convertImageName() {
 	}
 	s.takeSetting("build")
 	s.c.setKey("image", yamlQuote(name), s.takeSetting("image"))
+}
+
+// warnOfRegistryImage warns if the service may get another image than the user expects.
+func (s *composeService) warnOfRegistryImage() {
+	if policy := s.peekSetting("pull_policy"); !s.p.pullsImages && matchesRegexp(`^(always|daily|weekly|every_.*)$`, policy.textOrEmpty()) {
+		s.c.noteSkipped(policy, "the cluster keeps its image while the name stays the same; apply with --pull to get a newer image")
+	}
+	name := strings.ReplaceAll(strings.TrimSuffix(s.Image, ":latest"), "_", "-")
+	for _, other := range s.p.Services {
+		if other.HasBuild && other.Image == "" && !strings.ContainsAny(name, "/:") && strings.HasSuffix(name, "-"+strings.ReplaceAll(strings.ToLower(other.Name), "_", "-")) {
+			s.c.noteSkipped(s.peekSetting("image"), fmt.Sprintf("it comes from a registry, because the image that %s builds is named %s; "+
+				"to use that build, give %[1]s `image: %[3]s` too", other.Name, s.p.taggedImageName(other), s.Image))
+		}
+	}
 }
 
 // fileFlags returns the flags with which Compose reads the files of the project, if it needs any.

@@ -67,6 +67,8 @@ type servicePorts struct {
 	isOnlyLocal bool
 	isPublished bool // a TCP port is published to other machines
 	count       int
+	// hasDoubtfulPort is true if a port was declared only because of a PORT that may be meant for another service.
+	hasDoubtfulPort bool
 }
 
 // convertPorts declares the ports of the service, and the ports at which other services refer to it.
@@ -124,7 +126,7 @@ func (sp *servicePorts) addReadinessForOnlyPort() {
 			numbers = append(numbers, number)
 		}
 	}
-	mayBeUnused := sp.isOnlyLocal && sp.isUsedByOthers() && !sp.hasOwnURL()
+	mayBeUnused := sp.hasDoubtfulPort || sp.isOnlyLocal && sp.isUsedByOthers() && !sp.hasOwnURL()
 	if len(numbers) == 1 && !sp.mustFinish && !mayBeUnused && sp.c.findKey("readiness") == nil {
 		sp.c.setKey("readiness.tcp", fmt.Sprintf(`"%s:%s"`, netmap.Self, numbers[0]), nil)
 		sp.c.addRemark("It is ready once it listens on port %s. %s is the container's own address.", numbers[0], netmap.Self)
@@ -142,6 +144,9 @@ func (sp *servicePorts) replacePortVariable() {
 	variable.value = ""
 	if number < 1 || number > tree.MaxPort || sp.count == tree.MaxPorts && !sp.hasPort(number, "tcp") {
 		sp.c.warnOfSkipped("environment", "the variable PORT", "the node sets it to the first port of the child")
+		return
+	}
+	if sp.mayBeForeignPort(number) && !sp.keepsForeignPort(number) {
 		return
 	}
 	if !sp.hasPort(number, "udp") {

@@ -238,6 +238,10 @@ func (p *composeProject) addDataRemarks() {
 		p.d.addWarning("%s is shipped read-only with the code around it; if a service writes to it, add `%s: {%[1]s: data}`, or else `shipped` to silence this warning",
 			name, composedata.Extension)
 	}
+	for _, name := range p.data.Hidden {
+		p.d.addWarning("%s makes %s writable, and the files that it has here are not shipped; if services need some of them, add entries such as `%s: shipped`",
+			composedata.Extension, yamlQuote(p.pathFromTreeFile(filepath.Dir(name))), yamlQuote(p.pathFromTreeFile(name)))
+	}
 	if choices := p.data.Choices; len(choices) > 0 {
 		p.d.addRemark("Data is kept in volumes. Shipped paths are read-only copies, which each apply uploads:")
 		for _, c := range choices {

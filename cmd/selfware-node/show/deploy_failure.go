@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/selfware/selfware/api/apitype"
+	"github.com/selfware/selfware/internal/compose/composedeploy"
 	"github.com/selfware/selfware/internal/operator/cmdline"
 	"github.com/selfware/selfware/internal/textutil"
 	"github.com/selfware/selfware/tree"
@@ -135,7 +136,11 @@ func (t *settlingTree) outputOf(f childFailure) []string {
 // quoteOutput returns a heading and the most useful lines of a program's output, or nothing if there is
 // no output.
 func quoteOutput(path string, output []string) (quoted []string) {
-	for i, line := range selectUsefulLines(output) {
+	lines := selectUsefulLines(output)
+	if i := slices.IndexFunc(output, composedeploy.MentionsReadOnlyError); i >= 0 && !slices.ContainsFunc(lines, composedeploy.MentionsReadOnlyError) {
+		lines = append([]string{output[i], "…"}, lines...)
+	}
+	for i, line := range lines {
 		if i == 0 {
 			quoted = append(quoted, "last output of "+Clean(path)+":")
 		}

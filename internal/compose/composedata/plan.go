@@ -47,6 +47,8 @@ type Plan struct {
 	CopyCommand string
 	// Untracked lists paths that a service could write under Compose and that git does not track, but that get no volume.
 	Untracked []string
+	// Hidden has an example for each folder whose committed files are hidden by a volume or a scratch folder.
+	Hidden []string
 	// IsCommitted reports whether a file, or any file in a folder, is part of the project's commit.
 	IsCommitted func(path string) bool
 }
@@ -64,6 +66,8 @@ type Volume struct {
 	Excluded []string
 	// DockerName is the name of Docker's volume, or "" if that is anonymous. Subpath is the folder in it that has the data.
 	DockerName, Subpath string
+	// IsExternal is true if Compose expects that Docker has the volume already.
+	IsExternal bool
 	// Service mounts the volume at Target.
 	Service, Target string
 	// IsShared is true if several services, replicas or paths have the volume.
@@ -192,6 +196,7 @@ func (pl *planner) makePlan(running map[string]*tree.Program) (*Plan, error) {
 	if err := pl.applyExtension(); err != nil {
 		return nil, err
 	}
+	hidden := pl.shipCodeOverChosenFolders(running)
 	for _, s := range services {
 		pl.keepRunningMounts(s.Name, running[s.Name])
 	}
@@ -208,7 +213,7 @@ func (pl *planner) makePlan(running map[string]*tree.Program) (*Plan, error) {
 	for _, s := range pl.sources {
 		s.hasOnlyData = pl.enclosesOnlyData(s)
 	}
-	plan := &Plan{Project: project.NormalizedName, Dir: pl.dir, Mounts: make(map[string][]Mount), Untracked: pl.untracked}
+	plan := &Plan{Project: project.NormalizedName, Dir: pl.dir, Mounts: make(map[string][]Mount), Untracked: pl.untracked, Hidden: hidden}
 	plan.IsCommitted = func(name string) bool { return pl.isCommitted(resolveLinks(name)) }
 	for _, s := range services {
 		plan.Mounts[s.Name] = pl.listMounts(s)
@@ -248,12 +253,14 @@ func (pl *planner) findSource(u *use) *source {
 		return s
 	}
 	name := cmp.Or(definition.Get("name").Text, definition.Get("external").Get("name").Text)
-	if strings.EqualFold(definition.Get("external").Text, "true") {
+	isExternal := strings.EqualFold(definition.Get("external").Text, "true") || definition.Get("external").Get("name").Text != ""
+	if isExternal {
 		name = cmp.Or(name, u.Source)
 	}
 	name = cmp.Or(name, pl.project.NormalizedName+"_"+u.Source)
 	s := pl.sourceWithKey(path.Join("volume:"+name, subpath))
 	s.volume.DockerName, s.volume.Subpath = name, subpath[1:]
+	s.volume.IsExternal = isExternal
 	return s
 }
 

@@ -54,3 +54,26 @@ func TestRepeatablePlanAsksInDoubt(t *testing.T) {
 		}
 	}
 }
+
+func TestChosenFolderKeepsItsTrackedFiles(t *testing.T) {
+	volume := []tree.Volume{{Name: "a-www", Path: "/www"}}
+	const both = "a:/www/a.txt=./pub/a.txt a:/www/css=./pub/css "
+	for _, c := range []struct {
+		kind    string
+		running tree.Program
+		want    string
+	}{
+		{"data", tree.Program{}, both + "a:/www=a-www"},
+		{"scratch", tree.Program{Container: &tree.Container{Mounts: []tree.Mount{{Path: "/www"}}}}, both + "a:/www=./pub,scratch"},
+		{"data", tree.Program{Volumes: volume, Container: &tree.Container{Mounts: []tree.Mount{{Path: "/www/css"}}}}, both + "a:/www=a-www"},
+		{"data", tree.Program{Volumes: volume, Container: new(tree.Container)}, "a:/www=a-www"},
+	} {
+		dir := writeProject(t, "+pub/a.txt +pub/css/a.css +pub/app.db pub/upload")
+		project := loadProject(t, dir, "a: ./pub:/www\nx-selfware-volumes: {./pub: "+c.kind+"}")
+		plan, err := NewRepeatable(project, dir, map[string]*tree.Program{"a": &c.running})
+		must(t, err)
+		if got := describeMounts(plan); got != c.want || (plan.Hidden == nil) != strings.HasPrefix(got, both) {
+			t.Errorf("got  %s, which hides %v\nwant %s", got, plan.Hidden, c.want)
+		}
+	}
+}

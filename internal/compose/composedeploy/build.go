@@ -9,6 +9,7 @@ import (
 	"maps"
 	"os"
 	"os/exec"
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -20,48 +21,65 @@ import (
 
 const (
 	platformVariable = "DOCKER_DEFAULT_PLATFORM"
-	// toolTimeout limits the question for Compose's version, and the time that Compose gets to exit after an interrupt.
+	// noAttestations keeps the id of an unchanged image, so that the image need not be read again.
+	noAttestations = "BUILDX_NO_DEFAULT_ATTESTATIONS=1"
+	// toolTimeout limits the short commands of Docker, and the time that Compose gets to exit after an interrupt.
 	toolTimeout = 30 * time.Second
 )
 
 // Build is an image that a service builds.
 type Build struct {
 	*compose.Service
-	// Image is the name that the tree expects in Docker.
+	// Image is the name that the image has in the tree, and under Compose.
 	Image string
 }
 
 // BuildImages runs the build of Docker Compose, which writes to output. architectures maps each node to its architecture.
-func (p *Project) BuildImages(ctx context.Context, architectures map[string]string, output io.Writer) error {
+// The caller must pass the result to RenameImages after the upload.
+func (p *Project) BuildImages(ctx context.Context, architectures map[string]string, output io.Writer) (TemporaryNames, error) {
 	var names []string
 	for _, b := range p.Builds {
-		names = append(names, b.Name)
+		names = append(names, strings.Trim(strconv.Quote(b.Name), `"`))
 	}
 	argv, err := findComposeCommand(ctx)
 	if err != nil {
-		return fmt.Errorf("cannot build %s: %w", textutil.AndList(names), err)
+		return nil, fmt.Errorf("cannot build %s: %w", textutil.AndList(names), err)
 	}
 	if len(architectures) == 0 {
-		return errors.New("no node has reported its architecture; see `selfware-node status`, and try again")
+		return nil, errors.New("no node has reported its architecture; see `selfware-node status`, and try again")
 	}
 	platform := "linux/" + mostCommon(architectures)
 	fmt.Fprintf(output, "Building %s for %s…\n", textutil.AndList(names), platform)
-	file, env := p.formatBuildFile()
+	temporary := p.newTemporaryNames()
+	file, env := p.formatBuildFile(temporary, p.listArchitectures(architectures))
 	argv = append(argv, "--project-name", p.Compose.NormalizedName, "--project-directory", p.Dir, "-f", "-", "build")
-	cmd := exec.CommandContext(ctx, argv[0], argv[1:]...)
-	cmd.Dir, cmd.Env = p.Dir, slices.Concat(os.Environ(), env, []string{platformVariable + "=" + platform})
-	cmd.Stdin, cmd.Stdout, cmd.Stderr = strings.NewReader(file), output, output
-	cmd.Cancel, cmd.WaitDelay = func() error { return cmd.Process.Signal(os.Interrupt) }, toolTimeout
-	if err := cmd.Run(); err != nil {
-		return fmt.Errorf("the build has failed (%w); nothing was uploaded or applied", err)
+	err = p.buildBasesFirst(ctx, temporary, func(args ...string) error {
+		cmd := exec.CommandContext(ctx, argv[0], slices.Concat(argv[1:], args)...)
+		cmd.Dir, cmd.Env = p.Dir, slices.Concat([]string{noAttestations}, os.Environ(), env, []string{platformVariable + "=" + platform})
+		cmd.Stdin, cmd.Stdout, cmd.Stderr = strings.NewReader(file), output, output
+		cmd.Cancel, cmd.WaitDelay = func() error { return cmd.Process.Signal(os.Interrupt) }, toolTimeout
+		return cmd.Run()
+	})
+	if err != nil {
+		temporary.remove(ctx)
+		return nil, fmt.Errorf("the build has failed (%w); nothing was uploaded or applied", err)
 	}
-	return nil
+	return temporary, nil
+}
+
+// listArchitectures returns the architectures of the nodes, and those of the running images, whose nodes may be unreachable.
+func (p *Project) listArchitectures(ofNodes map[string]string) []string {
+	all := slices.Collect(maps.Values(ofNodes))
+	for _, program := range ProgramsByService(p.Running) {
+		for _, f := range program.ShippedFolders() {
+			all = append(all, f.Arch)
+		}
+	}
+	return all
 }
 
 func findComposeCommand(ctx context.Context) ([]string, error) {
-	ctx, cancel := context.WithTimeout(ctx, toolTimeout)
-	defer cancel()
-	if exec.CommandContext(ctx, "docker", "compose", "version").Run() == nil {
+	if _, err := runDocker(ctx, "compose", "version"); err == nil {
 		return []string{"docker", "compose"}, nil
 	}
 	if _, err := exec.LookPath("docker-compose"); err != nil {
@@ -80,11 +98,11 @@ func mostCommon(architectures map[string]string) string {
 
 // formatBuildFile returns a Compose file that has only the builds, and the variables that their secrets need. The project's own
 // files would not do: docker-compose 1.29 refuses keys such as name, and gives the images other names.
-func (p *Project) formatBuildFile() (file string, env []string) {
+func (p *Project) formatBuildFile(names TemporaryNames, architectures []string) (file string, env []string) {
 	var services []string
 	secrets := make(map[string]string)
 	for _, b := range p.Builds {
-		keys := []string{`"image": ` + quote(b.Image), `"build": ` + p.formatBuild(b)}
+		keys := []string{`"image": ` + quote(names[b.Image]), `"build": ` + p.formatBuild(b, architectures)}
 		if platform := b.Settings.Get("platform"); !platform.IsNull {
 			keys = append(keys, formatPair(platform))
 		}
@@ -99,6 +117,9 @@ func (p *Project) formatBuildFile() (file string, env []string) {
 		for _, v := range b.Settings.Get("build").Get("secrets").Items {
 			secret := p.Compose.Other.Get("secrets").Get(cmp.Or(v.Text, v.Get("source").Text))
 			secrets[secret.Key] = formatPair(secret)
+			if file := secret.Get("file"); file.Text != "" {
+				secrets[secret.Key] = fmt.Sprintf(`%q: {"file": %s}`, secret.Key, quote(file.PathOf(file.Text)))
+			}
 			variable := secret.Get("environment").Text
 			if value, isSet := p.Compose.LookUp(variable); isSet {
 				env = append(env, variable+"="+value)
@@ -108,12 +129,20 @@ func (p *Project) formatBuildFile() (file string, env []string) {
 	return fmt.Sprintf(`{"services": %s, "secrets": %s}`, formatMap(services), formatMap(slices.Sorted(maps.Values(secrets)))), env
 }
 
-// formatBuild returns the key build of a service, with an absolute context and with the values of its arguments.
-func (p *Project) formatBuild(b Build) string {
+// formatBuild returns the key build of a service, with absolute contexts and with the values of its arguments.
+func (p *Project) formatBuild(b Build, architectures []string) string {
 	build := b.Settings.Get("build")
 	keys := []string{`"context": ` + quote(cmp.Or(b.BuildContext, build.Text, build.Get("context").Text))}
 	for _, v := range build.Items {
-		if v.Key != "context" && v.Key != "args" {
+		switch v.Key {
+		case "context", "args":
+		case "platforms":
+			keys = append(keys, formatPair(selectPlatforms(v, architectures, b.Settings.Get("platform").Text)))
+		case "additional_contexts":
+			keys = append(keys, `"additional_contexts": `+formatContexts(v))
+		case "ulimits": // Compose panics if these numbers are strings
+			keys = append(keys, regexp.MustCompile(`"(-?\d+)"`).ReplaceAllString(formatPair(v), "$1"))
+		default:
 			keys = append(keys, formatPair(v))
 		}
 	}
@@ -128,6 +157,32 @@ func (p *Project) formatBuild(b Build) string {
 		}
 	}
 	return formatMap(append(keys, `"args": `+formatMap(args)))
+}
+
+// selectPlatforms removes the platforms that neither a node nor the service's key platform needs, unless none would be left.
+// Docker's classic image store cannot hold an image for several platforms.
+func selectPlatforms(platforms *compose.Value, architectures []string, ofService string) *compose.Value {
+	needed := slices.DeleteFunc(slices.Clone(platforms.Items), func(v *compose.Value) bool {
+		arch, _, _ := strings.Cut(strings.TrimPrefix(v.Text, "linux/"), "/")
+		return v.Text != ofService && !slices.Contains(architectures, arch)
+	})
+	if len(needed) == 0 {
+		return platforms
+	}
+	return &compose.Value{Key: platforms.Key, IsList: true, Items: needed}
+}
+
+// formatContexts returns additional_contexts with absolute paths, because those of an included project start at its own folder.
+func formatContexts(contexts *compose.Value) string {
+	var pairs []string
+	for _, v := range contexts.Items {
+		location := v.Text
+		if !strings.Contains(location, ":") && !strings.HasPrefix(location, "github.com/") {
+			location = v.PathOf(location)
+		}
+		pairs = append(pairs, strconv.Quote(v.Key)+": "+quote(location))
+	}
+	return formatMap(pairs)
 }
 
 func formatPair(v *compose.Value) string { return strconv.Quote(v.Key) + ": " + formatValue(v) }

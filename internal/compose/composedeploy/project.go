@@ -19,6 +19,8 @@ import (
 // Options say how to read a project.
 type Options struct {
 	compose.Flags
+	// Pull is true if images will be read from their registries again.
+	Pull bool
 	// NameInDocker is the name under which Docker has the project's volumes and images, if that is not the name of the tree.
 	NameInDocker string
 	// FetchRunning, if it is set, returns the tree of this name, or a tree without children if there is none.
@@ -41,6 +43,8 @@ type Project struct {
 	Services map[string]*compose.Service
 	// LeftOut has the files that are not shipped with the folders that contain them.
 	LeftOut []string
+	// FormerlyShipped is as in upload.File.
+	FormerlyShipped []string
 	// Warnings may have duplicates.
 	Warnings []string
 }
@@ -56,7 +60,7 @@ func (p *Project) ReadSecrets() (map[string][]byte, error) {
 		switch {
 		case s.File != "":
 			var err error
-			if value, err = readSecretFile(s.File); err != nil {
+			if value, err = readSmallFile(s.File); err != nil {
 				return nil, fmt.Errorf("cannot read the secret %s: %w", s.Name, err)
 			}
 			origin = "the file " + s.File
@@ -79,7 +83,7 @@ func (p *Project) IsBackupSecret(name string) bool {
 	})
 }
 
-func readSecretFile(name string) ([]byte, error) {
+func readSmallFile(name string) ([]byte, error) {
 	if info, err := os.Stat(name); err == nil && !info.Mode().IsRegular() { // a pipe might never end
 		return nil, fmt.Errorf("%s is not a regular file", name)
 	}

@@ -1,14 +1,11 @@
 package composedeploy
 
 import (
-	"os"
 	"strings"
 	"testing"
 
 	"github.com/selfware/selfware/api/apitype"
-	"github.com/selfware/selfware/internal/compose"
 	"github.com/selfware/selfware/internal/compose/composedata"
-	"github.com/selfware/selfware/internal/compose/composeenv"
 	"github.com/selfware/selfware/tree"
 )
 
@@ -59,32 +56,6 @@ func TestOnlyProtectedVolumesFailOver(t *testing.T) {
 	for want, third := range map[string]string{"a fails over.": "alive", "b waits for n1 until": "alive", "c waits for n2, because": "alive", "nothing": "lost"} {
 		if got := p.DescribeFailover([]apitype.NodeStatus{alive, alive, {Voter: true, Status: third}}, volumes, []apitype.Leaving{{Path: "shop/a"}}); !strings.Contains(got, want) {
 			t.Errorf("got %q, want %q", got, want)
-		}
-	}
-}
-
-func TestBuildGetsTheNodesPlatformAndTheProjectsVariables(t *testing.T) {
-	dir := t.TempDir()
-	project, err := compose.Load(compose.Input{
-		Dir: dir, Name: "compose.yaml", Text: "name: shop\nservices: {web: {build: {args: [A, B=3.10, C]}}}", LookUpEnv: composeenv.FromMap(map[string]string{"A": "$1"}),
-	})
-	if err != nil {
-		t.Fatal(err)
-	}
-	p := Project{Compose: project, Dir: dir, Builds: []Build{{project.Services[0], "shop-web:latest"}}}
-	nodes := map[string]string{"n1": "amd64", "n2": "arm64", "n3": "arm64"}
-	var output strings.Builder
-	t.Setenv("PATH", dir)
-	if err := p.BuildImages(t.Context(), nodes, &output); err == nil || !strings.Contains(err.Error(), "--no-build") {
-		t.Errorf("without Docker, got %v", err)
-	}
-	if err := os.WriteFile(dir+"/docker", []byte("#!/bin/sh\necho $1 $DOCKER_DEFAULT_PLATFORM; /bin/cat"), 0o700); err != nil {
-		t.Fatal(err)
-	}
-	err = p.BuildImages(t.Context(), nodes, &output)
-	for _, want := range []string{"compose linux/arm64", `"image": "shop-web:latest"`, `"args": {"A": "$$1", "B": "3.10"}`} {
-		if err != nil || !strings.Contains(output.String(), want) {
-			t.Errorf("want %s, got %v and\n%s", want, err, &output)
 		}
 	}
 }

@@ -34,7 +34,7 @@ const (
 // An image may be replaced at any time. So the identity belongs to the result of Read only if Identify returns it both
 // before and after that call.
 func (r *Reader) Identify(ctx context.Context, text, dir, arch string) string {
-	ref, err := parseReference(text, dir)
+	ref, err := r.resolveReference(text, dir)
 	if err != nil || ref.registry != nil {
 		return ""
 	}
@@ -57,7 +57,7 @@ func (r *Reader) InspectDaemonImages(ctx context.Context, texts []string) {
 	for _, text := range texts {
 		key := sourceKey{text: text}
 		_, isKnown := r.versions[key]
-		if ref, err := parseReference(text, ""); err == nil && ref.daemon != "" && !isKnown {
+		if ref, err := r.resolveReference(text, ""); err == nil && ref.daemon != "" && !isKnown {
 			keys, names = append(keys, key), append(names, ref.daemon)
 		}
 	}

@@ -2,6 +2,7 @@ package image
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -28,11 +29,19 @@ type Image struct {
 	Config layout.Config
 	// Warnings are sentences for the user.
 	Warnings []string
+	// HealthCheck is not part of the Manifest, and may be nil.
+	HealthCheck *HealthCheck
 }
+
+// HealthCheck is the HEALTHCHECK of an image.
+type HealthCheck = v1.HealthConfig
 
 // Reader reads images. It resolves each name once, and reads each layer once, even if several images have it.
 // ReadBlock may be called concurrently, but not during another method.
 type Reader struct {
+	// DaemonNames maps names of images in Docker, with their tags, to the names that are read in their place.
+	DaemonNames map[string]string
+
 	progress func(waitingFor string)
 	policy   download.Policy
 	spool    *spool
@@ -102,8 +111,14 @@ func (r *Reader) Close() error {
 	return errors.Join(errs...)
 }
 
-func (r *Reader) listVariants(ctx context.Context, text, dir string) ([]*variant, error) {
+func (r *Reader) resolveReference(text, dir string) (reference, error) {
 	ref, err := parseReference(text, dir)
+	ref.daemon = cmp.Or(r.DaemonNames[ref.daemon], ref.daemon)
+	return ref, err
+}
+
+func (r *Reader) listVariants(ctx context.Context, text, dir string) ([]*variant, error) {
+	ref, err := r.resolveReference(text, dir)
 	if err != nil {
 		return nil, err
 	}
@@ -163,7 +178,11 @@ func (r *Reader) readVariant(ctx context.Context, v *variant, name string) (*Ima
 			return nil, err
 		}
 	}
-	return r.assembleImage(layers, config)
+	read, err := r.assembleImage(layers, config)
+	if err == nil {
+		read.HealthCheck = c.config.Config.Healthcheck
+	}
+	return read, err
 }
 
 // fetchLayer puts a layer into r.layers, unless it is there already, and adds it to used.

@@ -60,6 +60,9 @@ func (d *Deploy) resolveImage(ctx context.Context, t *treeFile, u imageUse) (err
 		if err := checkChildInImage(ctx, u.child.Program, v, warn); err != nil {
 			return err
 		}
+		if v.healthCheck != nil && t.WarnOfHealthCheck != nil {
+			t.WarnOfHealthCheck(u.child, v.healthCheck, warn)
+		}
 	}
 	if len(views) > 0 {
 		adoptStopSignal(u.child.Program, views[0].config.StopSignal, warn)
@@ -242,7 +245,7 @@ func (d *Deploy) viewGivenFolders(ctx context.Context, t *treeFile, c *tree.Cont
 }
 
 func (d *Deploy) viewLocalImage(read *image.Image) *imageView {
-	return &imageView{manifest: read.Manifest, config: read.Config, readBlocks: func(_ context.Context, hashes []folder.Hash) (map[folder.Hash][]byte, error) {
+	return &imageView{manifest: read.Manifest, config: read.Config, healthCheck: read.HealthCheck, readBlocks: func(_ context.Context, hashes []folder.Hash) (map[folder.Hash][]byte, error) {
 		blocks := make(map[folder.Hash][]byte)
 		for _, hash := range hashes {
 			data, err := d.images.ReadBlock(hash, nil)

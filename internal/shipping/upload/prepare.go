@@ -30,6 +30,12 @@ type File struct {
 	OmitsCovered bool
 	// OmitsEnvWarning is for a caller that reports the result of ListNewEnvFiles instead.
 	OmitsEnvWarning bool
+	// FormerlyShipped has the files of LeftOut that version 0.5 shipped. Their removal alone restarts no child with a volume.
+	FormerlyShipped []string
+	// DaemonNames is as in image.Reader.
+	DaemonNames map[string]string
+	// WarnOfHealthCheck, if set, is called for each child whose image has been read and has a HEALTHCHECK.
+	WarnOfHealthCheck func(c *tree.ChildSpec, check *image.HealthCheck, warn func(string))
 }
 
 // Options says how to read images, and has the functions that report on an upload. Each function may be nil.
@@ -214,6 +220,7 @@ func (d *Deploy) resolveTree(ctx context.Context, t *treeFile) error {
 			return fmt.Errorf("%s: cannot use %s: %w", t.Path, u.describe(), err)
 		}
 	}
+	d.images.DaemonNames = t.DaemonNames
 	d.inspectDaemonImages(ctx, t)
 	for _, u := range t.images {
 		if err := d.resolveImage(ctx, t, u); err != nil {
@@ -248,6 +255,7 @@ func (d *Deploy) resolveUse(ctx context.Context, t *treeFile, u *folderUse) (err
 		return fmt.Errorf("a file named %q cannot be mounted; rename it", u.local.File)
 	}
 	u.setFolder(u.local.digest, u.local.File)
+	d.keepUnchangedMount(ctx, t, u)
 	return nil
 }
 

@@ -1,0 +1,79 @@
+package main
+
+import (
+	"fmt"
+	"sync"
+
+	"github.com/selfware/selfware/api/apitype"
+	"github.com/selfware/selfware/cmd/selfware-node/show"
+	"github.com/selfware/selfware/internal/compose/composedeploy"
+	"github.com/selfware/selfware/internal/shipping/upload"
+)
+
+// This file provides the images of a Compose project, and explains what its services will find in their mounts.
+
+// builtImages is the state of the images that a deploy has built.
+type builtImages struct {
+	names    composedeploy.TemporaryNames // nil once the renaming has started
+	renaming sync.WaitGroup
+	err      error // of the renaming
+}
+
+// buildImages builds the images, unless --no-build is given. The caller must call finishBuild after the upload.
+func (d *composeDeploy) buildImages() error {
+	if len(d.Builds) == 0 || d.c.Bool("no-build") {
+		d.useEarlierBuilds()
+		return nil
+	}
+	cluster, err := upload.Remote{Client: d.cl, Tree: d.Tree.Name}.Describe(d.c.Context)
+	if err != nil {
+		return err
+	}
+	d.built.names, err = d.BuildImages(d.c.Context, cluster.Architectures, d.c.App.ErrWriter)
+	d.files[0].DaemonNames = d.built.names
+	return err
+}
+
+// startRenamingImages gives the images their lasting names in the background, so that the deploy takes no longer.
+func (d *composeDeploy) startRenamingImages() {
+	if names := d.built.names; names != nil {
+		d.built.names = nil
+		d.built.renaming.Go(func() { d.built.err = d.RenameImages(d.c.Context, names) })
+	}
+}
+
+func (d *composeDeploy) finishBuild() {
+	d.startRenamingImages()
+	d.built.renaming.Wait()
+	if err := d.built.err; err != nil {
+		d.printEachWarning([]string{"plan and --no-build may not find the new images: " + err.Error()})
+	}
+}
+
+func (d *composeDeploy) useEarlierBuilds() {
+	names, warnings := d.FindEarlierBuilds(d.c.Context)
+	d.files[0].DaemonNames = names
+	d.printEachWarning(warnings)
+}
+
+// explainDifferences names the new mounts that work differently than under Compose.
+func (d *composeDeploy) explainDifferences() {
+	if note := d.DescribeReadOnlyCode(true); note != "" {
+		d.printNote(note)
+	}
+	d.printEachWarning(d.DescribeMissingVolumes(func() ([]apitype.Volume, error) { return d.cl.Volumes(d.c.Context) }))
+}
+
+func (d *composeDeploy) printEachWarning(warnings []string) {
+	for _, warning := range warnings {
+		printWarnings(d.c, d.files[0].Path, []string{"warning: " + show.Clean(warning)})
+	}
+}
+
+// explainReadOnlyError adds advice to an error that quotes a service which could not write.
+func (d *composeDeploy) explainReadOnlyError(err error) error {
+	if advice := d.DescribeReadOnlyCode(false); advice != "" && composedeploy.MentionsReadOnlyError(err.Error()) {
+		return fmt.Errorf("%w\nnote:   %s", err, advice)
+	}
+	return err
+}
