@@ -212,13 +212,14 @@ test-https:
 	@scripts/test-deps.sh test-https
 	CGO_ENABLED=0 SELFWARE_HTTPS=1 $(GO_TEST) -trimpath -vet=off -count=1 -parallel 3 -timeout 30m ./internal/test/httpstest $(if $(ONLY),-v -run '$(ONLY)')
 
-# examples/orders, three Compose projects and WordPress, each on three nodes under client load; as root. ONLY is a pattern for
-# names of steps of examples/orders, or compose, deploys, apply or wordpress, each with an optional /PATTERN. The logs stay in bin/test-app.
-APP_TEST = $(if $(filter compose%,$(value ONLY)),FromCompose)$(if $(filter wordpress%,$(value ONLY)),WordPress)$(if $(filter deploys%,$(value ONLY)),Deploys)$(if $(filter apply%,$(value ONLY)),ApplyCompose)
+# examples/orders, four Compose projects and WordPress, each on three nodes under client load; as root. ONLY is a pattern for
+# names of steps of examples/orders, or compose, deploys, apply, builds or wordpress, each with an optional /PATTERN. The logs stay in bin/test-app.
+APP_TEST = $(if $(filter compose%,$(value ONLY)),FromCompose)$(if $(filter wordpress%,$(value ONLY)),WordPress)$(if $(filter deploys%,$(value ONLY)),Deploys)$(if $(filter apply%,$(value ONLY)),ApplyCompose)$(if $(filter builds%,$(value ONLY)),Builds)
 APP_STEPS = $(APP_TEST)$$/($(if $(APP_TEST),$(word 2,$(subst /, ,$(value ONLY))),$(value ONLY)))
 .PHONY: test-app
 test-app:
 	@scripts/test-deps.sh test-app
+	$(if $(filter builds%,$(or $(value ONLY),builds)),scripts/debian-docker.sh)
 	$(if $(filter wordpress%,$(or $(value ONLY),wordpress)),scripts/wordpress-roots.sh)
 	CGO_ENABLED=0 SELFWARE_DAEMONS=1 $(GO_TEST) -trimpath -vet=off -count=1 -timeout 45m -v ./internal/test/daemontest -run '^TestApp$(if $(value ONLY),$(APP_STEPS))'
 

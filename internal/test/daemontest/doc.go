@@ -59,6 +59,9 @@
 // ONLY=apply builds and deploys a project of busybox images with "apply compose.yaml", under a client that writes. Its
 // steps are "unchanged", "code", "wrong-value", "refused" and "staging".
 //
+// ONLY=builds builds and deploys two trees at once with Docker and Compose 2 of Debian 13, which scripts/debian-docker.sh
+// unpacks. Its steps are the image stores "classic" and "containerd".
+//
 // The last part of "make test-app" is WordPress with php-fpm, nginx, MariaDB and a cron loop, and takes about 6
 // minutes. ONLY=wordpress runs it alone, and ONLY=wordpress/drain runs one step. The project first runs under
 // docker-compose, in a Docker of its own, and gets a post and an upload. The test then follows the import reference to

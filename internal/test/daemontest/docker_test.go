@@ -15,7 +15,10 @@ const dockerHost = "192.0.2.100"
 // startDocker adds a machine with an empty Docker to the site, until the test ends. Docker changes only the firewall of
 // that machine, which has no route out of the site. Its socket is at the usual path in the test's own /run, so the
 // operator's commands find it.
-func (a *app) startDocker() {
+func (a *app) startDocker() { a.startDockerWith("{}") }
+
+// startDockerWith is like startDocker, with the text of a daemon.json.
+func (a *app) startDockerWith(config string) {
 	t := a.T
 	need.Program(t, "dockerd", "docker", "docker-compose", "tini")
 	log, err := os.Create(filepath.Join(a.logs, "dockerd.log"))
@@ -25,7 +28,7 @@ func (a *app) startDocker() {
 	defer log.Close()
 	a.addToNetwork("docker", dockerHost)
 	home := t.TempDir()
-	a.sh(fmt.Sprintf("echo {} > %q/daemon.json", home))
+	a.sh(fmt.Sprintf("echo '%s' > %q/daemon.json", config, home))
 	// Its own process namespace makes sure that no container outlives the daemon.
 	daemon := exec.Command("nsenter", "--net=/run/netns/docker", "unshare", "--pid", "--mount-proc", "--kill-child", "tini", "--",
 		"dockerd", "--config-file", home+"/daemon.json", "--data-root", home+"/data", "--pidfile", home+"/pid")
@@ -40,6 +43,7 @@ func (a *app) startDocker() {
 			daemon.Process.Kill()
 		}
 		daemon.Wait()
+		a.sh("ip link delete docker; ip netns delete docker")
 	})
 	a.expect("docker info", "Server Version")
 }
