@@ -89,6 +89,9 @@ func identifyCaller(r *http.Request) access.Caller {
 			c.Account, c.Root = accountName(uid), isOverUnixSocket(r)
 		}
 	}
+	if conn, ok := r.Context().Value(connKey{}).(*clientConn); ok {
+		c.Passed = conn.hasProxyHeader
+	}
 	for _, name := range []string{"Forwarded", "X-Forwarded-For", "Via"} {
 		c.Passed = c.Passed || len(r.Header.Values(name)) > 0
 	}

@@ -11,6 +11,7 @@ import (
 	"sync/atomic"
 
 	"github.com/selfware/selfware/internal/network/netconn"
+	"github.com/selfware/selfware/internal/network/proxyproto"
 )
 
 // tlsHandshakeByte is the first byte that a TLS client sends. No HTTP request begins with it.
@@ -60,8 +61,12 @@ type clientConn struct {
 	net.Conn
 	cfg   *tls.Config
 	proxy func(net.Conn)
-	begun bool                     // something was read
 	tls   atomic.Pointer[tls.Conn] // nil for a plain connection
+
+	// The first Read sets these fields.
+	input          io.Reader
+	inputErr       error
+	hasProxyHeader bool
 }
 
 var (
@@ -81,21 +86,37 @@ func (c *clientConn) activeConn() net.Conn {
 
 // Read implements net.Conn.
 func (c *clientConn) Read(p []byte) (int, error) {
-	n, err := c.activeConn().Read(p)
-	if c.begun || n == 0 {
-		return n, err
+	if c.input == nil && c.inputErr == nil {
+		c.input, c.inputErr = c.detectProtocol()
 	}
-	c.begun = true
-	if p[0] != tlsHandshakeByte {
-		return n, err
+	if c.inputErr != nil {
+		return 0, c.inputErr
 	}
-	whole := replayedConn{c.Conn, io.MultiReader(bytes.NewReader(bytes.Clone(p[:n])), c.Conn)}
-	if c.proxy != nil {
+	return c.input.Read(p)
+}
+
+// detectProtocol returns the reader of the client's requests. It skips a PROXY header, which load balancers also send with
+// their health checks. Anybody can send that header, so its address is never used.
+func (c *clientConn) detectProtocol() (io.Reader, error) {
+	rest, found, err := proxyproto.SkipHeader(c.Conn)
+	if err != nil {
+		return nil, err
+	}
+	c.hasProxyHeader = found
+	first := make([]byte, 1)
+	if _, err := io.ReadFull(rest, first); err != nil {
+		return nil, err
+	}
+	whole := replayedConn{c.Conn, io.MultiReader(bytes.NewReader(first), rest)}
+	switch {
+	case first[0] != tlsHandshakeByte:
+		return whole, nil
+	case c.proxy != nil:
 		c.proxy(whole)
-		return 0, io.EOF
+		return nil, io.EOF
 	}
 	c.tls.Store(tls.Server(whole, c.cfg))
-	return c.activeConn().Read(p)
+	return c.activeConn(), nil
 }
 
 // Write implements net.Conn.

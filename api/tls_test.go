@@ -65,7 +65,7 @@ func TestNoCertificateYet(t *testing.T) {
 // TestHalfAHandshake: who says nothing, or only begins to encrypt, is left after the same 5 s.
 func TestHalfAHandshake(t *testing.T) {
 	cert, _ := certified(t)
-	for _, said := range []string{"", "\x16", "\x16\x03\x01\x00\x05", "G"} {
+	for _, said := range []string{"", "\x16", "\x16\x03\x01\x00\x05", "G", "PRO", "PROXY TCP4 1", "PROXY UNKNOWN\r\n"} {
 		inBubble(t, func(t *testing.T, _ *world, p *pipes) {
 			here, there := net.Pipe()
 			p.conns <- there

@@ -1,6 +1,7 @@
 package proxyproto
 
 import (
+	"bytes"
 	"encoding/binary"
 	"errors"
 	"io"
@@ -8,6 +9,9 @@ import (
 	"net/netip"
 	"strings"
 )
+
+// textSignature begins a header of version 1.
+const textSignature = "PROXY "
 
 var errNoHeader = errors.New("the connection does not begin with a header of the PROXY protocol")
 
@@ -20,10 +24,28 @@ func ReadHeader(r io.Reader) (netip.AddrPort, error) {
 		return netip.AddrPort{}, err
 	case string(start) == signature:
 		return readBinaryHeader(r)
-	case strings.HasPrefix(string(start), "PROXY "):
+	case strings.HasPrefix(string(start), textSignature):
 		return readTextHeader(r, start)
 	}
 	return netip.AddrPort{}, errNoHeader
+}
+
+// SkipHeader discards the header at the start of r, if there is one, and returns the rest. It waits for another byte only
+// while the bytes so far could begin a header.
+func SkipHeader(r io.Reader) (rest io.Reader, found bool, err error) {
+	var start []byte
+	for strings.HasPrefix(signature, string(start)) || strings.HasPrefix(textSignature, string(start)) {
+		if string(start) == signature || string(start) == textSignature {
+			_, err = ReadHeader(io.MultiReader(bytes.NewReader(start), r))
+			return r, true, err
+		}
+		var next [1]byte
+		if _, err := io.ReadFull(r, next[:]); err != nil {
+			return nil, false, err
+		}
+		start = append(start, next[0])
+	}
+	return io.MultiReader(bytes.NewReader(start), r), false, nil
 }
 
 func readBinaryHeader(r io.Reader) (client netip.AddrPort, err error) {
