@@ -46,7 +46,8 @@ func (n *Node) beginMirrorChecks(ctx context.Context) (finish func(*doctor.Repor
 }
 
 func (n *Node) examineTunnel(ctx context.Context) (all []doctor.Finding) {
-	const remedy = "start that node, or open that port in the firewalls between the nodes; a hand-written nftables firewall also needs: iifname %q accept"
+	const remedy = "start that node, or open that port in the firewalls between the nodes; a hand-written nftables firewall also needs " +
+		"`iifname %q accept` for incoming traffic, and `oifname %[1]q accept` for outgoing traffic"
 	for _, peer := range n.mirrors.local.FindUnreachablePeers(ctx) {
 		all = append(all, doctor.Found(doctor.Act, mirrorCheck, "the tunnel of mirrored volumes to %s/udp does not work", peer.Endpoint).
 			Mend(remedy, tunnel.InterfaceName))

@@ -4,6 +4,7 @@ package uplink_test
 
 import (
 	"fmt"
+	"net/netip"
 	"os"
 	"os/exec"
 	"strings"
@@ -47,6 +48,24 @@ func (l lab) checkOpening(list string) {
 	if closed := l.runShell(list); strings.Count(opened, "tunnel0") != 1 || strings.Contains(closed, "tunnel0") {
 		l.Errorf("the open firewall has:\n%s\nand the closed firewall:\n%s", opened, closed)
 	}
+}
+
+func TestOpeningLetsOutgoingTrafficThrough(t *testing.T) {
+	runInLab(t, func(l lab) {
+		peer := netip.MustParseAddrPort(l.right.address + ":7000")
+		for _, rule := range []string{"-p tcp -j REJECT --reject-with tcp-reset", "-j REJECT", "-j DROP"} {
+			l.runShell("iptables-nft -F; iptables-nft -A OUTPUT -d 203.0.113.0/24 " + rule)
+			opening := &uplink.Opening{Interface: "right", Range: "203.0.113.0/24"}
+			l.check(opening.Restore())
+			if uplink.IsOutgoingTCPBlocked(peer) {
+				l.Errorf("%s blocks the peer despite the opening", rule)
+			}
+			l.check(opening.Remove())
+			if !uplink.IsOutgoingTCPBlocked(peer) {
+				l.Errorf("%s is not noticed", rule)
+			}
+		}
+	})
 }
 
 func TestIptables(t *testing.T) {

@@ -4,14 +4,17 @@ package uplink
 
 import (
 	"bytes"
+	"encoding/binary"
 	"errors"
+	"net"
+	"net/netip"
 	"os"
 	"slices"
 
 	"github.com/google/nftables"
 )
 
-// An Opening lets the packets that arrive on another interface of the node through the machine's firewalls. Only one node of a
+// An Opening lets the packets to and from another interface of the node through the machine's firewalls. Only one node of a
 // machine may have that interface. Nothing of an Opening survives a reboot, so it needs no record.
 type Opening struct {
 	Interface string
@@ -40,7 +43,7 @@ func (o *Opening) changeLegacyFirewall(open bool) error {
 
 func (o *Opening) changeNftablesFirewalls(open bool) error {
 	chains, err := new(nftables.Conn).ListChains()
-	if slices.ContainsFunc(chains, isIptablesChain) {
+	if slices.ContainsFunc(chains, func(c *nftables.Chain) bool { return isFilterTable(c.Table) }) {
 		err = o.changeIptables(iptablesNft, open)
 	}
 	if slices.ContainsFunc(chains, isFirewalldChain) {
@@ -50,17 +53,23 @@ func (o *Opening) changeNftablesFirewalls(open bool) error {
 }
 
 func (o *Opening) changeIptables(kind firewall, open bool) error {
-	path, rule := findIptables(kind), "-d "+o.Range+" -i "+o.Interface+" -j ACCEPT"
+	path := findIptables(kind)
 	if path == "" {
 		return nil
 	}
-	present, acceptsAll, err := listIptablesRules(path, "INPUT")
+	incoming := changeIptablesRule(path, "INPUT", "-d "+o.Range+" -i "+o.Interface+" -j ACCEPT", open)
+	outgoing := changeIptablesRule(path, "OUTPUT", "-d "+o.Range+" -o "+o.Interface+" -j ACCEPT", open)
+	return errors.Join(incoming, outgoing)
+}
+
+func changeIptablesRule(path, chain, rule string, open bool) error {
+	present, acceptsAll, err := listIptablesRules(path, chain)
 	switch {
 	case err != nil || acceptsAll || slices.Contains(present, rule) == open:
 	case open:
-		_, err = runIptables(path, "-I INPUT "+rule)
+		_, err = runIptables(path, "-I "+chain+" "+rule)
 	default:
-		_, err = runIptables(path, "-D INPUT "+rule)
+		_, err = runIptables(path, "-D "+chain+" "+rule)
 	}
 	return err
 }
@@ -78,4 +87,21 @@ func (o *Opening) changeFirewalld(open bool) (err error) {
 		_, err = runProgram(path, trustedZone, "--remove-interface="+o.Interface)
 	}
 	return err
+}
+
+// IsOutgoingTCPBlocked reports whether the machine's own firewall stops connections to an IPv4 address. An ordinary socket cannot
+// tell that firewall's refusal from the other machine's, but a raw socket gets EPERM. The probe has no checksum, so the other
+// machine ignores it.
+func IsOutgoingTCPBlocked(to netip.AddrPort) bool {
+	conn, err := net.DialIP("ip4:tcp", nil, &net.IPAddr{IP: to.Addr().AsSlice()})
+	if err != nil {
+		return false
+	}
+	defer conn.Close()
+	const headerWords, synFlag = 5, 2
+	header := [4 * headerWords]byte{12: headerWords << 4, 13: synFlag}
+	binary.BigEndian.PutUint16(header[0:], to.Port()) // any source port will do
+	binary.BigEndian.PutUint16(header[2:], to.Port())
+	_, err = conn.Write(header[:])
+	return errors.Is(err, os.ErrPermission)
 }

@@ -50,7 +50,7 @@ func (n *Node) FindUnreachablePeers(ctx context.Context) []record.Host {
 			if err == nil {
 				conn.Close()
 			}
-			if err == nil || errors.Is(err, syscall.ECONNREFUSED) {
+			if err == nil || errors.Is(err, syscall.ECONNREFUSED) && !uplink.IsOutgoingTCPBlocked(closedPort) {
 				peers[i] = record.Host{}
 			}
 		})
