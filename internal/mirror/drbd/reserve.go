@@ -14,8 +14,11 @@ const smallHoles = 64 << 20
 
 // RestoreSettings turns off the device's flushes (rule 1), and its discards, which would free blocks of both images. DRBD may
 // turn them on again at each connection. The call may wait for a frozen device.
+//
+// It also turns on stable writes, which Linux 6.12 before 6.12.75 loses on attach. Without them, a page can change while it is
+// written, and the two copies then differ.
 func (d Device) RestoreSettings() (err error) {
-	for name, value := range map[string]string{"queue/write_cache": "write through", "queue/discard_max_bytes": "0"} {
+	for name, value := range map[string]string{"queue/write_cache": "write through", "queue/discard_max_bytes": "0", "queue/stable_writes": "1"} {
 		if readLine(d.settingPath(name)) != value {
 			err = errors.Join(err, os.WriteFile(d.settingPath(name), []byte(value), 0))
 		}

@@ -1,7 +1,6 @@
 package drbd
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -182,7 +181,13 @@ func (s *Snapshot) Mount() (dir string, err error) {
 		return "", err
 	}
 	defer unix.Close(config)
-	if err := cmp.Or(unix.FsconfigSetString(config, "source", s.device.Name()), unix.FsconfigSetFlag(config, "ro"), unix.FsconfigCreate(config)); err != nil {
+	if err := unix.FsconfigSetString(config, "source", s.device.Name()); err != nil {
+		return "", err
+	}
+	if err := unix.FsconfigSetFlag(config, "ro"); err != nil {
+		return "", err
+	}
+	if err := unix.FsconfigCreate(config); err != nil {
 		return "", err
 	}
 	mount, err := unix.Fsmount(config, unix.FSMOUNT_CLOEXEC, unix.MOUNT_ATTR_RDONLY|unix.MOUNT_ATTR_NODEV|unix.MOUNT_ATTR_NOSUID)
@@ -209,19 +214,18 @@ func (s *Snapshot) Check(ctx context.Context) error {
 	return nil
 }
 
-// removeDevice removes the snapshot's device, and then lets the layer pass everything through again.
+// removeDevice lets the layer pass everything through again, and then removes the snapshot's device. The kernel's manual forbids
+// removing a snapshot while writes go through its origin.
 func (s *Snapshot) removeDevice(ctx context.Context) error {
-	if err := removeMapped(ctx, s.name()); err != nil {
-		return err
-	}
-	return s.origin.changeLayer(ctx, func(t *layerTable) { t.target = linearTarget })
+	err := s.origin.changeLayer(ctx, func(t *layerTable) { t.target = linearTarget })
+	s.device.Close() // this starts the deferred removal
+	return errors.Join(err, removeMapped(ctx, s.name()))
 }
 
-// Close frees the snapshot, as soon as none of its files is open.
+// Close ends the snapshot, so files that are still open no longer show its instant. Its space is freed when they are closed.
 func (s *Snapshot) Close() {
 	defer s.unlock()
 	s.unlockLayer()
 	s.mount.Close()
-	s.device.Close()
 	_ = s.removeDevice(context.Background()) // a layer without a snapshot works with either target
 }

@@ -58,6 +58,8 @@ func checkDoctor(s scene) {
 
 func checkReservedSpace(s scene) {
 	s.home.run("! fstrim " + sqliteFolder + " && grep -q through /sys/block/drbd0/queue/write_cache")
+	s.home.run("echo 0 >/sys/block/drbd0/queue/stable_writes")
+	s.home.waitForSuccess("grep -x 1 /sys/block/drbd0/queue/stable_writes")
 	s.home.waitForSuccess("echo 4194304 >/sys/block/drbd0/queue/discard_max_bytes; fstrim " + sqliteFolder) // as under version 0.4
 	for _, g := range s.guests {
 		g.waitForSuccess("test $(du -k /run/disk/store/mirrors/*/image | cut -f1) -ge 65536")
