@@ -56,6 +56,8 @@ func explainFailure(err error, retryAt time.Time) error {
 		err = fmt.Errorf("the CA says: %s", problem.Detail)
 	}
 	switch {
+	case problem.Type == acme.ProblemTypeRateLimited && strings.Contains(problem.Detail, "/unpause"): // a pause has no type of its own
+		return &RefusedError{fmt.Errorf("%s: %w", site.NamePaused, err), retryAt}
 	case problem.Type == acme.ProblemTypeRateLimited:
 		return &RefusedError{fmt.Errorf("%s: %w", site.RateLimited, err), retryAt}
 	case isUnreachable, problem.Type == acme.ProblemTypeServerInternal, isAboutAccount && !isProblem:

@@ -18,11 +18,22 @@ const (
 	// earlyInterval is the shortest time between two early orders for a host. Together with the hourly order, that makes the 5
 	// failures in an hour that Let's Encrypt allows.
 	earlyInterval = 15 * time.Minute
+	// frequentEarlyAttempts is the number of scheduled orders in about three days.
+	frequentEarlyAttempts = 3 * 24
 	// maxEarlyOrders limits the early orders of the cluster in any hour. It is a fifth of Let's Encrypt's limit for an account.
 	maxEarlyOrders = 20
 	// visitPollInterval is how often the nodes are asked for visits while a visitor could start an order.
 	visitPollInterval = 2 * time.Second
 )
+
+// delayAfterEarlyOrder returns the time until the next early order for a host with this many failed scheduled orders. It grows
+// because Let's Encrypt pauses a name after 1,152 failures in a row, which steady visitors would cause in ten days.
+func delayAfterEarlyOrder(attempts int) time.Duration {
+	if attempts > frequentEarlyAttempts {
+		return day
+	}
+	return earlyInterval
+}
 
 // startEarlyOrders starts orders for hosts with visitors. It leaves one of the MaxOrders free for renewals.
 func (is *issuer) startEarlyOrders(ctx context.Context, s *clusterState, now time.Time) error {

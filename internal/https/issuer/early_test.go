@@ -5,10 +5,14 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
+	"github.com/mholt/acmez/v3/acme"
+
 	"github.com/selfware/selfware/fsm"
+	"github.com/selfware/selfware/internal/https/site"
 )
 
 func (w *world) recentVisits(context.Context) map[string]time.Duration {
@@ -47,6 +51,32 @@ func TestVisitorsRespectRefusalsAndValidCertificates(t *testing.T) {
 		w.must(fsm.Command{Type: fsm.TypeSites, Sites: &fsm.SitesChange{Renew: host}})
 		pass(time.Hour)
 		w.expectOrders(2 + 4)
+	})
+}
+
+func TestVisitorsStartOneOrderADayAfterThreeDays(t *testing.T) {
+	inWorld(t, []string{"https://" + host}, func(w *world) {
+		w.change(func() { w.failure, w.visits = errors.New("no such host"), map[string]time.Duration{host: 0} })
+		pass(4 * day)
+		w.change(func() { clear(w.ordersByHost) })
+		pass(day)
+		w.stopLeader()
+		if got := len(w.ordersByHost[host]); got != 24+1 {
+			w.T.Errorf("the fifth day had %d orders, want 24 scheduled orders and 1 early order", got)
+		}
+	})
+}
+
+func TestPausedNameKeepsItsLink(t *testing.T) {
+	inWorld(t, []string{"https://" + host}, func(w *world) {
+		link := "https://ca.example/unpause?jwt=" + strings.Repeat("x", 800)
+		paused := acme.Problem{Type: acme.ProblemTypeRateLimited, Detail: "visit " + link}
+		w.change(func() { w.failure = explainFailure(paused, time.Time{}) })
+		pass(time.Minute)
+		stored := w.certificate(host).Error
+		if advice, _ := site.AdviceAfter(stored); !strings.HasSuffix(stored, link) || !strings.Contains(advice, "link") {
+			w.T.Errorf("the error is %q, and the advice is %q", stored, advice)
+		}
 	})
 }
 

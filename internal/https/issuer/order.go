@@ -16,7 +16,7 @@ import (
 const (
 	orderTimeout   = 3 * time.Minute
 	adviceTimeout  = 30 * time.Second
-	maxErrorLength = 400
+	maxErrorLength = 1500 // enough for the link that unpauses a long name
 	maxChainLength = 32 << 10
 )
 
@@ -68,7 +68,7 @@ func (t *task) orderCertificate(ctx context.Context) error {
 	}
 	begun := t.stored
 	if t.isEarly {
-		begun.NextEarlyOrder = time.Now().Add(earlyInterval).Unix() + 1 // rounded up
+		begun.NextEarlyOrder = time.Now().Add(delayAfterEarlyOrder(begun.Attempts)).Unix() + 1 // rounded up
 	} else {
 		recordAttempt(&begun, time.Now())
 	}

@@ -8,6 +8,7 @@ const (
 	CAUnavailable  = "the CA is not available"
 	AccountRefused = "the CA refuses the account"
 	NameRefused    = "the CA refuses the name"
+	NamePaused     = "the CA has paused the name"
 )
 
 // AdviceAfter says what to do about the stored error of an order, and whether to repeat the order afterwards.
@@ -15,6 +16,8 @@ func AdviceAfter(failure string) (advice string, shouldRetry bool) {
 	switch kind, _, _ := strings.Cut(failure, ":"); kind {
 	case RateLimited:
 		return "Wait, because the CA refuses further orders until its limit has passed", false
+	case NamePaused:
+		return "Point the name at your nodes, and open the CA's link to end the pause", true
 	case CAUnavailable:
 		return "Check that the CA is up, and that the leader reaches and trusts it", true
 	case AccountRefused:
