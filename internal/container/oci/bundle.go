@@ -104,6 +104,7 @@ func (b *Bundle) Create(s *Start) error {
 	if err := makeFolders(b.place.Memory, b.memoryPath("")); err != nil {
 		return err
 	}
+	s.Process.appArmorProfile = prepareAppArmorProfile()
 	if b.Inside != "" {
 		b.createLegacyCgroups()
 		return writeJSON(b.memoryPath(processFile), s.Process.toSpec())

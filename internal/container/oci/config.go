@@ -29,6 +29,8 @@ type Process struct {
 	Terminal     *TerminalSize // nil = no terminal
 	// ExtraFiles is how many descriptors after standard error the runtime passes on to a process that joins a container.
 	ExtraFiles int
+
+	appArmorProfile string // set by Bundle.Create
 }
 
 // TerminalSize is the size that a terminal has when its process starts.
@@ -59,7 +61,7 @@ var networkSettings = map[string]string{
 
 func (p *Process) toSpec() *specs.Process {
 	out := &specs.Process{
-		Args: p.Argv, Env: p.Env, Cwd: p.Dir, NoNewPrivileges: p.NoNewPrivs,
+		Args: p.Argv, Env: p.Env, Cwd: p.Dir, NoNewPrivileges: p.NoNewPrivs, ApparmorProfile: p.appArmorProfile,
 		User: specs.User{UID: p.User.UID, GID: p.User.GID, AdditionalGids: append([]uint32{p.User.GID}, p.User.Groups...)},
 	}
 	if size := p.Terminal; size != nil {

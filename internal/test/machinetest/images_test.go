@@ -20,6 +20,9 @@ func TestImages(t *testing.T) {
 			tree := runRedisFromGuide(m)
 			m.expect(inRedis+"redis-cli set kills 0", "OK") // Redis keeps it in the volume
 
+			// This profile allows nothing, so redis-cli would not even start if the profile applied inside the container.
+			m.run("echo 'profile trap /**/redis-{cli,server,check-rdb} {}' | apparmor_parser --replace")
+
 			m.writeFile("cache.yaml", tree+"    limits: {memory: 64MiB, required: true}\nupdate: {min_ready: 1s}\n")
 			m.run("selfware-node apply cache.yaml --wait")
 			checkContainer(m, "runc")
