@@ -1,6 +1,8 @@
 package doctor
 
 import (
+	"fmt"
+	"path/filepath"
 	"slices"
 	"strconv"
 	"strings"
@@ -18,13 +20,35 @@ func (m Machine) checkLoadProtection() []Finding {
 	reserved, _ := strconv.Atoi(m.readFile(m.Cgroup + "/node/memory.min"))
 	switch {
 	case slices.Contains(controllers, "cpu") && reserved > 0:
-		return []Finding{Found(OK, "load", "the node has its own share of the processors and of memory")}
+		return []Finding{m.checkMemoryReserve(reserved)}
 	case m.niceValue() == priority.Highest:
 		return []Finding{Found(OK, "load", "the node has a higher priority than its children, but no memory is reserved for it")}
 	}
 	return []Finding{Found(Watch, "load", "the node is not protected from its children: heavy load can cause elections and stop exclusive children").
 		Mend("run the node as root and without a positive nice value, or from a systemd unit with Delegate=yes, " +
 			"or start the container with --cap-add SYS_NICE")}
+}
+
+// checkMemoryReserve checks that the cgroups above the node reserve its memory too, since the smallest value counts. It leaves
+// out the topmost cgroup, which is the machine or a container.
+func (m Machine) checkMemoryReserve(reserved int) Finding {
+	var names, commands []string
+	for folder := m.Cgroup; len(folder) > 1 && m.hasFile(filepath.Dir(folder)+"/cgroup.controllers"); folder = filepath.Dir(folder) {
+		if has, err := strconv.Atoi(m.readFile(folder + "/memory.min")); err != nil || has >= reserved { // it may be "max"
+			continue
+		}
+		command := fmt.Sprintf("echo %dM >%s", reserved>>20, shellQuotePath(folder+"/memory.min"))
+		if slices.Contains([]string{".service", ".slice", ".scope"}, filepath.Ext(folder)) {
+			command = fmt.Sprintf("systemctl set-property %s MemoryMin=%dM", shellQuotePath(filepath.Base(folder)), reserved>>20)
+		}
+		names = append(names, filepath.Base(folder))
+		commands = append(commands, command)
+	}
+	if len(names) == 0 {
+		return Found(OK, "load", "the node has its own share of the processors and of memory")
+	}
+	return Found(Watch, "load", "the node's memory reserve is missing in %s: a child that leaks memory can take the node down", joinFirstNames(names)).
+		Mend("%s", strings.Join(commands, " && "))
 }
 
 // niceValue returns the nice value of this process, or 0 if it is unknown.

@@ -37,3 +37,25 @@ func TestLoadProtection(t *testing.T) {
 		}
 	}
 }
+
+func TestMemoryReserve(t *testing.T) {
+	const enough = "268435456"
+	for _, test := range []struct{ slice, unit, remedy string }{
+		{enough, enough, ""},
+		{"max", "536870912", ""},
+		{"4096", enough, "systemctl set-property system.slice MemoryMin=256M"},
+		{"0", "0", "systemctl set-property a.service MemoryMin=256M && systemctl set-property system.slice MemoryMin=256M"},
+	} {
+		m := Machine{Root: t.TempDir(), Cgroup: "/cgroup/system.slice/a.service"}
+		for folder, reserved := range map[string]string{"/cgroup": "0", "/cgroup/system.slice": test.slice, m.Cgroup: test.unit} {
+			folder = m.Root + folder
+			if os.MkdirAll(folder, 0o700) != nil || os.WriteFile(folder+"/cgroup.controllers", nil, 0o600) != nil ||
+				os.WriteFile(folder+"/memory.min", []byte(reserved), 0o600) != nil {
+				t.Fatal("cannot write to ", folder)
+			}
+		}
+		if got := m.checkMemoryReserve(256 << 20); got.Remedy != test.remedy || (got.Level == Watch) != (test.remedy != "") {
+			t.Errorf("%+v: got %+v", test, got)
+		}
+	}
+}

@@ -63,6 +63,9 @@ func (o *Operator) installOnMachine(ctx context.Context, m *machine, p payload) 
 		return err
 	}
 	o.installModules(ctx, m)
+	if err := o.installReserve(ctx, m); err != nil {
+		return err
+	}
 	if m.hasNode() || p.isInstalledOn(m) {
 		return nil
 	}

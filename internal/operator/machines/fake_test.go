@@ -194,7 +194,7 @@ func (f *fakeCluster) nameStep(c ssh.Command) string {
 	case scriptText("reboot"), scriptText("probe"):
 		return c.Args[0]
 	}
-	for _, name := range []string{"inspect", "packages", "upload", "install", "start", "readdress"} {
+	for _, name := range []string{"inspect", "packages", "upload", "install", "reserve", "start", "readdress"} {
 		if c.Script == scriptText(name) {
 			return name
 		}
@@ -323,6 +323,8 @@ func (f *fakeCluster) applyChange(m *fakeMachine, step string, c ssh.Command) er
 	switch step {
 	case "packages":
 		m.hasPackages = true
+	case "reserve":
+		m.extraFacts = ""
 	case "upload":
 		m.upload = c.Args[0]
 	case "install":

@@ -30,7 +30,7 @@ func (o *Operator) Upgrade(ctx context.Context, c Cluster, hold bool) error {
 		s.skipped = slices.DeleteFunc(s.skipped, func(name string) bool { return name == n.Name && target.hasVersion(n.Version) })
 	}
 	finish := !hold && len(s.skipped) == 0
-	if len(outdated) == 0 && (!finish || s.state.Cluster.Upgrade == nil) {
+	if len(outdated) == 0 && !slices.ContainsFunc(s.machines, (*machine).lacksReserve) && (!finish || s.state.Cluster.Upgrade == nil) {
 		o.printLine("There is nothing to install: the machines run " + target.version + ".")
 		return s.skippedError()
 	}
@@ -38,6 +38,9 @@ func (o *Operator) Upgrade(ctx context.Context, c Cluster, hold bool) error {
 	o.printModulesPlan(outdated)
 	if err := o.Confirm(); err != nil {
 		return err
+	}
+	if err := o.installReserve(ctx, s.machines...); err != nil {
+		return adviseRepeating(err)
 	}
 	for _, m := range outdated {
 		o.installModules(ctx, m)
@@ -69,6 +72,7 @@ func (o *Operator) printUpgradePlan(machines []*machine, files payloads, finish 
 		rows = append(rows, []string{m.node.Name, m.host.String(), m.build.Version, version})
 	}
 	o.printTable(rows)
+	o.printReservePlan(machines)
 	if finish {
 		o.printLine("At the end, if all children are ready, the new features are turned on, and no node can go back. Add --hold to decide that later.")
 	}

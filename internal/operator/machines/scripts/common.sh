@@ -12,6 +12,10 @@ digest() { sha256sum <"$1" | cut -d ' ' -f 1; }
 boot_id() { cat /proc/sys/kernel/random/boot_id; }
 running_binary() { echo "/proc/$(systemctl show -P MainPID selfware-node)/exe"; }
 
+# The drop-in with the node's memory reserve has a low number, so that an administrator's own drop-ins override it.
+reserve_file() { echo "/etc/systemd/system/$1.d/10-selfware-memory.conf"; }
+reserve_mib=256
+
 # take_lock SECONDS waits for an earlier script, which goes on after its connection is lost.
 take_lock() {
 	deadline=$(($(date +%s) + $1))

@@ -55,6 +55,10 @@ fi
 [ ! -e "$data/boot" ] || fact has-run yes
 [ ! -e "$data/removed" ] || fact removed yes
 systemctl show -p ActiveState -p UnitFileState selfware-node
+for unit in system.slice selfware-node.service; do
+	reserved=$(systemctl show -P MemoryMin "$unit" || true)
+	[ -e "$(reserve_file "$unit")" ] || [ "$reserved" = infinity ] || [ "${reserved:-0}" -ge $((reserve_mib << 20)) ] || fact unreserved "$unit"
+done
 
 binary=$(systemctl show -P ExecStart selfware-node | sed -n 's/^{ path=\([^ ]*\) .*/\1/p')
 fact binary "$binary"
