@@ -14,6 +14,9 @@ type machine struct {
 	alone bool
 }
 
+// testAddress is the source of the test's own SSH connections, so that a firewall's limit counts only those of selfware-node.
+const testAddress = "203.0.113.101"
+
 // bootMachines boots a machine for each of up to three systems. Its disk is fresh, unless an earlier run has kept it.
 func (l *laptop) bootMachines(systems ...system) (machines []*machine) {
 	l.t.Helper()
@@ -27,7 +30,7 @@ func (l *laptop) bootMachines(systems ...system) (machines []*machine) {
 			printf '%%s\n' "Host $address" "IdentityFile $HOME/$name.image/key" >>ssh_config`, name, address, image))
 		// All commands share one connection, because a handshake takes seconds.
 		argv := []string{l.argv[0], "-c", `exec ssh "$@"`, "ssh",
-			"-o", "ControlMaster=auto", "-o", "ControlPersist=yes", "-o", "ControlPath=" + name + ".ssh",
+			"-o", "ControlMaster=auto", "-o", "ControlPersist=yes", "-b", testAddress, "-o", "ControlPath=" + name + ".ssh",
 			"-o", "BatchMode=yes", "-o", "ConnectTimeout=60", "-o", "ServerAliveInterval=60", "-o", "LogLevel=error", "root@" + address}
 		m := &machine{shell: shell{t: l.t, name: name, argv: argv}, laptop: l, alone: len(systems) == 1}
 		l.t.Cleanup(m.logAfterFailure)

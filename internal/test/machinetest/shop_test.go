@@ -18,6 +18,8 @@ import (
 type shop struct {
 	*laptop
 	machines []*machine
+	// isAborted is true after a step has ended with a fatal error.
+	isAborted bool
 }
 
 func bootShop(t *testing.T, systems ...system) *shop {
@@ -27,16 +29,18 @@ func bootShop(t *testing.T, systems ...system) *shop {
 	return &shop{laptop: l, machines: l.bootMachines(systems...)}
 }
 
-// runStep runs a subtest, unless an earlier step has failed.
+// runStep runs a subtest, unless an earlier step was aborted. A failed check does not keep later steps from running.
 func (s *shop) runStep(name string, step func()) {
 	parent := s.t
-	if parent.Failed() {
+	if s.isAborted {
 		return
 	}
 	defer s.reportTo(parent)
 	parent.Run(name, func(t *testing.T) {
 		s.reportTo(t)
+		s.isAborted = true
 		step()
+		s.isAborted = false
 	})
 }
 

@@ -19,10 +19,12 @@ func TestFirstSite(t *testing.T) {
 		for _, m := range s.machines {
 			m.run("! command -v selfware-node runc crun drbdsetup restic")
 		}
+		s.machines[0].run(enableFirewall)
 		s.followSection("Create the cluster")
 		s.expect(`selfware-node nodes | grep -cE ' alive +(leader|voter) .* 10\.0\.0\.[123]:7401'`, "3")
 		for _, m := range s.machines {
 			m.run("restic version")
+			m.expectMemoryReserve()
 		}
 	})
 	s.runStep("deploy", func() {
@@ -31,6 +33,7 @@ func TestFirstSite(t *testing.T) {
 		s.followSection("Save an order")
 		s.waitForMirror()
 	})
+	s.runStep("leak", s.leakMemory)
 	s.runStep("failure", func() {
 		lost := s.cutPowerOfDatabase()
 		s.followSection("Rehearse a failure")
@@ -50,6 +53,7 @@ func TestFirstSite(t *testing.T) {
 		for _, m := range s.machines {
 			m.waitForBoot()
 			m.run("test ! -e /run/before-reboot")
+			m.expectMemoryReserve()
 		}
 	})
 	s.runStep("upgrade", func() {
@@ -58,6 +62,7 @@ func TestFirstSite(t *testing.T) {
 		s.installClientFromDeb(deb)
 		s.expectUpgrade(func() { s.followSection("Upgrade selfware") })
 	})
+	s.runStep("replace", s.replaceMachine)
 }
 
 func TestFirstSiteGuideShowsTheExample(t *testing.T) {

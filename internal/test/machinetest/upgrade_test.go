@@ -50,6 +50,7 @@ func TestUpgradeFromVersion04(t *testing.T) {
 		})
 		for _, m := range s.machines {
 			m.expect("dpkg-query --show selfware", "selfware\t1.0.0")
+			m.expectMemoryReserve()
 		}
 		s.run(`selfware-node status --json | grep -E '"level": [4-9]'`) // version 0.4 has level 3
 	})
