@@ -80,6 +80,8 @@ type Config struct {
 	MirrorImages func(node string) []steps.Report
 	// RepairMirror repairs the file system of a mirrored volume on this node, and says what it has done. It may be nil.
 	RepairMirror func(ctx context.Context, volume string) (string, error)
+	// CheckRepair returns an error unless RepairMirror could save the image first. It may be nil.
+	CheckRepair func(volume string) error
 	// Relay is nil if this node serves no ports.
 	Relay Relay
 	// Doctor is nil if this node cannot check its machine.

@@ -12,7 +12,8 @@ import (
 // This file repairs the file system of a mirrored volume. The request is answered by the volume's home.
 
 type repairInput struct {
-	Name string `path:"name" maxLength:"256" doc:"Name of the volume, with its slashes as %2F" example:"shop/pgdata"`
+	Name   string `path:"name" maxLength:"256" doc:"Name of the volume, with its slashes as %2F" example:"shop/pgdata"`
+	DryRun bool   `query:"dry_run" doc:"Only check that there is room to save the image first. The workers may be running"`
 }
 
 func (s *Server) addRepairRoute() {
@@ -35,8 +36,14 @@ func (s *Server) repairVolume(ctx context.Context, in *repairInput) (*answer[Don
 			return nil, redirectToNode(ctx, "the volume", &home.Body)
 		}
 	}
-	if s.cfg.RepairMirror == nil {
+	if s.cfg.RepairMirror == nil || in.DryRun && s.cfg.CheckRepair == nil {
 		return nil, cannotRepairError(in.Name, "its node keeps no mirrors")
+	}
+	if in.DryRun {
+		if err := s.cfg.CheckRepair(in.Name); err != nil {
+			return nil, newProblem(http.StatusConflict, CodeRefused, "on "+s.cfg.Self.Name+", "+err.Error())
+		}
+		return s.doneAnswer("There is room to save the image of " + in.Name), nil
 	}
 	s.log.Info("repairing a volume", "volume", in.Name, "by", requestInfoOf(ctx).rights.Name)
 	summary, err := s.cfg.RepairMirror(ctx, in.Name)

@@ -355,7 +355,7 @@ func (n *Node) openAPI(dir string, c Config) error {
 		EncryptValues: n.cluster.EncryptValues,
 		SetSecrets:    n.cluster.SetSecrets, RestoreWithSecrets: n.cluster.RestoreWithSecrets, Shipping: n.shipping, WentBack: n.cluster.WentBack,
 		MirrorImages: n.mirrors.exchange.LastReports,
-		MirrorReport: n.mirrors.exchange.Report, RepairMirror: n.mirrors.local.Repair,
+		MirrorReport: n.mirrors.exchange.Report, RepairMirror: n.mirrors.local.Repair, CheckRepair: n.mirrors.local.CheckRepair,
 		MoreHosts: func() []string { return readAPINames(dir) },
 		Version:   c.Version, Logger: n.log.With("part", "api"), Now: n.cluster.Now, Monitoring: n.newMonitoring(), CallerRunsJudge: true,
 	})

@@ -45,6 +45,13 @@ func (c *Client) RepairVolume(ctx context.Context, name string) (apitype.Done, e
 	return callJSON[apitype.Done](ctx, c, request{method: http.MethodPost, path: "/v1/volumes/" + url.PathEscape(name) + "/repair", keyless: true, noTimeout: true})
 }
 
+// CheckRepair returns an error unless RepairVolume would have room to save the volume's image first. It changes nothing.
+func (c *Client) CheckRepair(ctx context.Context, name string) error {
+	r := request{method: http.MethodPost, path: "/v1/volumes/" + url.PathEscape(name) + "/repair", query: url.Values{"dry_run": {"true"}}, keyless: true}
+	_, err := callJSON[apitype.Done](ctx, c, r)
+	return err
+}
+
 // ExportVolume writes the data of a volume to w, as a tar archive. Workers that run on it are frozen for a moment. After
 // an error, w may have a part of the archive.
 func (c *Client) ExportVolume(ctx context.Context, name string, w io.Writer) error {

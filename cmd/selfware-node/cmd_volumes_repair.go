@@ -21,7 +21,9 @@ func repairVolumeCommand() *cli.Command {
 	return &cli.Command{
 		Name: "repair", Usage: "check and repair the file system of a mirrored volume", ArgsUsage: "VOLUME",
 		Description: "   The command stops the volume's children, saves a copy of its image if the home has room, runs e2fsck, and\n" +
-			"   starts the children again. If you interrupt it, the repair goes on, and the children start afterwards.",
+			"   starts the children again. If you interrupt it, the repair goes on, and the children start afterwards.\n" +
+			"   Without room for the copy, it first prints a warning, and asks for confirmation in a terminal.",
+		Flags:  []cli.Flag{yesFlag()},
 		Action: withClient(repairVolume),
 	}
 }
@@ -33,6 +35,9 @@ func repairVolume(c *cli.Context, cl *client.Client) (err error) {
 	}
 	users, err := findUsersToRestart(c.Context, cl, name)
 	if err != nil {
+		return err
+	}
+	if err := confirmRepair(c, cl, name); err != nil {
 		return err
 	}
 	var stopped []string
@@ -57,6 +62,24 @@ func repairVolume(c *cli.Context, cl *client.Client) (err error) {
 		fmt.Fprintln(c.App.Writer, show.Clean(done.Message))
 	}
 	return err
+}
+
+// confirmRepair warns unless the home has room to save the volume's image, and then asks a person for confirmation.
+func confirmRepair(c *cli.Context, cl *client.Client, name string) error {
+	err := cl.CheckRepair(c.Context, name)
+	p, isAnswer := errors.AsType[*apitype.Problem](err)
+	switch {
+	case err == nil, c.Context.Err() != nil, isAnswer && p.Code == apitype.CodeForbidden:
+		return err
+	case oldnode.LacksQueryParameter(err), oldnode.LacksRoute(err):
+		err = errors.New("a node is too old to say whether there is room to save its image")
+	}
+	const format = "warning: %s may be repaired without a saved image: %s\ne2fsck changes both copies and may drop damaged files, which you then cannot undo.\n"
+	fmt.Fprintf(c.App.ErrWriter, format, name, show.Clean(err.Error()))
+	if !shouldPrompt(c) {
+		return nil
+	}
+	return askForConfirmation(c, "Repair it anyway?")
 }
 
 // findUsersToRestart returns the workers that should be running on a volume. It fails if the volume cannot be repaired now.

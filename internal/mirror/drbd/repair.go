@@ -9,8 +9,6 @@ import (
 	"path/filepath"
 	"regexp"
 	"time"
-
-	"golang.org/x/sys/unix"
 )
 
 // This file finds and repairs the errors of a device's file system.
@@ -47,8 +45,7 @@ func (d Device) Repair(ctx context.Context) (hasChanged bool, err error) {
 
 // SaveImage copies the image of a device that is not mounted, and returns the path of the copy. It returns "" if there is no room.
 func (d Device) SaveImage(ctx context.Context) (path string, err error) {
-	needed, err := measureData(d.imagePath())
-	if _, free := d.MeasureSpace(); err != nil || needed > free {
+	if room, err := d.MeasureRoomAfterSave(); err != nil || room < 0 {
 		return "", err
 	}
 	path = filepath.Join(d.Dir, fmt.Sprint(savedImagePrefix, time.Now().Unix()))
@@ -64,24 +61,11 @@ func (d Device) SaveImage(ctx context.Context) (path string, err error) {
 	return path, os.Rename(partial, path)
 }
 
-// measureData returns how many bytes of a file may have been written.
-func measureData(path string) (total int64, err error) {
-	f, err := os.Open(path)
-	if err != nil {
-		return 0, err
-	}
-	defer f.Close()
-	for start, end := int64(0), int64(0); ; total += end - start {
-		if start, err = f.Seek(end, unix.SEEK_DATA); errors.Is(err, unix.ENXIO) {
-			return total, nil
-		}
-		if err == nil {
-			end, err = f.Seek(start, unix.SEEK_HOLE)
-		}
-		if err != nil {
-			return 0, err
-		}
-	}
+// MeasureRoomAfterSave returns the bytes that would be free after SaveImage. The result is negative if there is no room.
+func (d Device) MeasureRoomAfterSave() (int64, error) {
+	_, room := d.MeasureSpace()
+	err := d.visitData(0, func(start, end int64) { room -= end - start })
+	return room, err
 }
 
 // FindExpiredImage returns the path of a copy that SaveImage has made more than a day ago, or "".

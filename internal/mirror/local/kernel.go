@@ -87,6 +87,7 @@ type deviceCommands interface {
 	FillHoles() error
 
 	CountErrors() int64
+	MeasureRoomAfterSave() (int64, error)
 	SaveImage(ctx context.Context) (path string, err error)
 	Repair(ctx context.Context) (hasChanged bool, err error)
 	FindExpiredImage() string

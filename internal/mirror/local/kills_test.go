@@ -3,6 +3,7 @@ package local
 import (
 	"os"
 	"path/filepath"
+	"strings"
 	"testing"
 	"testing/synctest"
 
@@ -38,6 +39,9 @@ func runWholeLife(t *testing.T, k kill) (saves map[string]int) {
 
 		c.change(func() { b.LoseLink(&a.Copy); b.Rescue(); a.isCutOff = true })
 		c.runUntil("the rescued home works alone", func() bool { return true })
+		if err := b.agent.CheckRepair(modelVolume); err == nil || !strings.Contains(err.Error(), "free at least 33") {
+			t.Errorf("without room for the image, the check returns %v", err)
+		}
 		_, err := b.agent.Repair(t.Context(), modelVolume)
 		c.check(err)
 		c.change(func() { a.isCutOff = false })

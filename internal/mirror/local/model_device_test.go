@@ -107,6 +107,7 @@ func (d modelDevice) Repair(context.Context) (bool, error) {
 func (d modelDevice) MeasureSpace() (allocated, free int64)   { return d.ImageSize(), 1 << 40 }
 func (modelDevice) SkipZeros() error                          { return nil }
 func (modelDevice) Size() int64                               { return modelSize }
+func (modelDevice) MeasureRoomAfterSave() (int64, error)      { return -1 << 20, nil }
 func (modelDevice) SaveImage(context.Context) (string, error) { return "", nil }
 func (modelDevice) GrowFileSystem(context.Context) error      { return nil }
 func (modelDevice) UnmountStaging(context.Context) error      { return nil }

@@ -53,12 +53,36 @@ func (w *imageLoop) reportFileSystem(r *steps.Report) {
 // Repair checks and repairs the file system of a volume whose home is this node, and says what it has done. The volume's
 // workers must be stopped. A repair that has begun goes on after ctx ends.
 func (n *Node) Repair(ctx context.Context, volume string) (summary string, err error) {
+	w, err := n.findLoopOfHome(volume)
+	if err != nil {
+		return "", err
+	}
+	return w.requestRepair(ctx)
+}
+
+// saveMargin is for what the children may still write between CheckRepair and Repair.
+const saveMargin = 32 << 20
+
+// CheckRepair returns an error unless Repair would have room to save the volume's image. The workers may be running.
+func (n *Node) CheckRepair(volume string) error {
+	w, err := n.findLoopOfHome(volume)
+	if err != nil {
+		return err
+	}
+	room, err := w.device.MeasureRoomAfterSave()
+	if err == nil && room < saveMargin {
+		return fmt.Errorf("there is no room to save its image; free at least %s on the disk of the store", textutil.Bytes(saveMargin-room))
+	}
+	return err
+}
+
+func (n *Node) findLoopOfHome(volume string) (*imageLoop, error) {
 	for _, w := range n.listLoops() {
 		if t, _ := findTask(n.plan.Load(), w.id); t.IsHome && t.Volume == volume {
-			return w.requestRepair(ctx)
+			return w, nil
 		}
 	}
-	return "", errors.New("its home has no image of it; see selfware-node status")
+	return nil, errors.New("its home has no image of it; see selfware-node status")
 }
 
 func (w *imageLoop) requestRepair(ctx context.Context) (summary string, err error) {

@@ -76,6 +76,14 @@ func checkRepair(s scene) {
 	const repair = "volumes repair t/sqlite"
 	s.home.run("echo test >/sys/fs/ext4/drbd0/trigger_fs_error")
 	s.waitForOutput("status", repair, true)
+	s.home.run("cd /run/disk; fallocate -l $(($(stat -f -c '%a * %S' .) - (48 << 20))) filler")
+	if out := s.command(strings.Fields(repair)...); !strings.Contains(out, "without a saved image") {
+		s.t.Errorf("the repair on a full disk gives no warning:\n%s", out)
+	}
+	s.waitForOutput("status", repair, false)
+	s.home.run("rm /run/disk/filler")
+	s.home.waitForSuccess("echo test >/sys/fs/ext4/drbd0/trigger_fs_error")
+	s.waitForOutput("status", repair, true)
 	s.t.Log(s.command(strings.Fields(repair)...))
 	s.waitForOutput("status", repair, false)
 	s.home.run("dumpe2fs -h /run/disk/store/mirrors/*/before-repair-* | grep 'with errors'")
