@@ -140,8 +140,9 @@ func (p *Project) CheckVolumes(fetch func() ([]apitype.Volume, error)) error {
 	}
 	return fmt.Errorf("cannot apply %s: the data in the volume %s would be left unused, while %s would start empty\n"+
 		"to keep the data, add `services: {%s: {volumes: [\"%s:%s\"]}}` to %s\n"+
-		"to start empty, first apply the project with neither the old mount nor the new one",
-		p.Tree.Name, textutil.AndList(unused), textutil.AndList(created), service, unused[0], target, compose.ClusterFile)
+		"to start empty, keep the old data mounted for one deploy: add `%s` to %[7]s, apply, and then remove it again",
+		p.Tree.Name, textutil.AndList(unused), textutil.AndList(created), service, unused[0], target, compose.ClusterFile,
+		p.formatSpareMounts(unused, created[0]))
 }
 
 // StartTime returns how long the services may take to start, each after those that it depends on.
