@@ -65,7 +65,7 @@ func (s *Server) findNamedBackup(ctx context.Context, name string) (b namedBacku
 	ctx, cancel := context.WithTimeout(ctx, repositoryTimeout)
 	defer cancel()
 	err = notFound("there is no backup %q; a newer one may have replaced it; list them with: selfware-node volumes backups", name)
-	isNamed := func(snapshot restic.Snapshot) bool { return describeSnapshot(snapshot, nil).Name == name }
+	isNamed := func(snapshot restic.Snapshot) bool { return snapshot.Name() == name }
 	for _, set := range sets {
 		backups, _, failure := s.listSnapshots(ctx, set)
 		if failure != nil {

@@ -203,11 +203,8 @@ func (s *Server) listSnapshots(ctx context.Context, set fsm.BackupSet) (backups 
 	return backups, "", nil
 }
 
-// snapshotIDLength is how much of the id of a snapshot restic shows.
-const snapshotIDLength = 8
-
 func describeSnapshot(s restic.Snapshot, backup []restic.Snapshot) apitype.Backup {
-	b := apitype.Backup{Name: s.Volume + "@" + s.ID[:min(len(s.ID), snapshotIDLength)], Volume: s.Volume, At: s.At.Time(), Bytes: s.Bytes}
+	b := apitype.Backup{Name: s.Name(), Volume: s.Volume, At: s.At.Time(), Bytes: s.Bytes}
 	for _, other := range backup {
 		if other.Volume != s.Volume {
 			b.With = append(b.With, other.Volume)

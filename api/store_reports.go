@@ -32,6 +32,7 @@ func (s *Server) ownStoreProblems() *view.StoreReport {
 	reports, shortages := s.cfg.Shipping.Reports(), s.cfg.Shipping.Shortages()
 	r := view.StoreReport{Faults: make(map[string]string), NotCreated: make(map[string]string), Unusable: make(map[string]string)}
 	r.WentBack = s.cfg.WentBack()
+	r.EarlierBackups = s.cfg.Shipping.EarlierBackups()
 	s.cfg.Cluster.Machine().View(func(v fsm.View) {
 		r.Mirrors = s.adviseOnMirrors(v)
 		for _, volume := range v.Volumes() {
@@ -61,7 +62,7 @@ func (s *Server) ownStoreProblems() *view.StoreReport {
 			r.Files = append(r.Files, view.ScarceFiles{Path: userOfFolder(v, short.Folder), Nodes: len(short.Holders), Voters: short.Kept, Damage: short.Damage})
 		}
 	})
-	if len(r.Faults)+len(r.NotCreated)+len(r.Files)+len(r.Unusable)+len(r.Orphans)+len(r.WentBack)+len(r.Mirrors) == 0 {
+	if len(r.Faults)+len(r.NotCreated)+len(r.Files)+len(r.Unusable)+len(r.Orphans)+len(r.WentBack)+len(r.Mirrors)+len(r.EarlierBackups) == 0 {
 		return nil
 	}
 	return &r

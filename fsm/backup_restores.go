@@ -177,6 +177,9 @@ func (s *state) commitRestore(t Transfer) {
 	r, _ := View{s: s}.Restore(t.Generation)
 	for _, volume := range (View{s: s}).ExistingVolumes(t.Volumes) {
 		volume.RestoredFrom = r.At
+		if r.At < volume.Created || len(r.Sources) > 0 && !slices.Equal(r.Sources, r.Volumes) {
+			volume.BeganEmpty = false
+		}
 		s.volumes.put(volume)
 	}
 	if r.usesUpCopy() {

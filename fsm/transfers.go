@@ -263,6 +263,11 @@ func (s *state) commitTransfer(t Transfer) {
 		next := Volume{Name: name, ID: t.Generation, Home: home.ID, HomeName: home.Name, Generation: t.Generation, Opened: t.Generation, Since: s.wall}
 		if old, exists := s.volumes.find(name); exists {
 			next.ID, next.MinMirrorSize = old.ID, s.mirrorSizeToKeep(old, t)
+			next.Created = old.Created
+			next.BeganEmpty = old.BeganEmpty && t.Kind != TransferImport
+		} else if s.level >= volumeOriginLevel {
+			next.Created = tree.WallTime(s.wall)
+			next.BeganEmpty = t.Kind == TransferCreate
 		}
 		next.PerNode = strings.Count(name, "/") == 2 && strings.HasSuffix(name, "/"+home.Name) && !isNumber(home.Name)
 		s.volumes.put(next)

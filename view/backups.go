@@ -25,6 +25,7 @@ func (s *survey) checkBackups() {
 	for _, set := range s.v.BackupSets() {
 		if isVisible(s.r.Tree, set.Path) {
 			s.checkRepository(set)
+			s.checkEarlierBackup(set)
 		}
 		volumes := s.v.ExistingVolumes(set.Volumes)
 		if len(volumes) == 0 || !isVisible(s.r.Tree, set.Path) || !s.volumes.Find(volumes[0].Name).IsHomeRunning() {

@@ -83,6 +83,8 @@ const (
 	BackupMissing    Kind = "backup_missing"
 	ReplacedDataKept Kind = "replaced_data_kept"
 	BackupPauseLong  Kind = "backup_pause_long"
+	EarlierBackup    Kind = "earlier_backup"
+	RepositoryUnread Kind = "repository_unread"
 
 	VolumeUnprotected  Kind = "volume_unprotected"
 	VolumeStuck        Kind = "volume_stuck"

@@ -2,10 +2,13 @@ package view
 
 import (
 	"cmp"
+	"strings"
+	"time"
 
 	"github.com/selfware/selfware/fsm"
 	"github.com/selfware/selfware/internal/operator/cmdline"
 	"github.com/selfware/selfware/internal/shipping/volumestatus"
+	"github.com/selfware/selfware/internal/textutil"
 	"github.com/selfware/selfware/tree"
 )
 
@@ -33,4 +36,41 @@ func (s *survey) checkRepository(set fsm.BackupSet) {
 	default:
 		report(BackupUpkeep, Watch, "still has expired snapshots", r.NotExpired, tryAgain)
 	}
+}
+
+// earlierBackupWarning is how long an earlier backup is a warning. The empty start may have been intended.
+const earlierBackupWarning = 24 * time.Hour
+
+// checkEarlierBackup reports a new volume whose repository has, or may have, the data of an earlier volume with its name.
+func (s *survey) checkEarlierBackup(set fsm.BackupSet) {
+	found := s.r.Stores.EarlierBackups[set.Path]
+	volume, _ := s.v.Volume(found.Volume)
+	if !volumestatus.IsNew(volume, s.Now) {
+		return
+	}
+	if found.Name == "" {
+		s.addFinding(RepositoryUnread, set.Child(), Note, 0, func(f *finding) {
+			f.Path, f.Cause = set.Child(), found.Fault
+			if found.Fault != "" && len(s.v.BackupJob(set.Path).Results) == 0 { // later, a failed run is the warning
+				f.raiseSeverity(Watch)
+			}
+			f.Headline = "the volume " + volume.Name + " is new, and it is not known yet whether its repository has older data"
+			f.addRemedies(commandRemedy("Ask the repository now", "volumes backups", volume.Name))
+		})
+		return
+	}
+	severity := Note
+	if s.Now.Sub(volumestatus.CreationTime(volume)) < earlierBackupWarning {
+		severity = Watch
+	}
+	s.addFinding(EarlierBackup, set.Child(), severity, 0, func(f *finding) {
+		f.Path, f.Since = set.Child(), volumestatus.CreationTime(volume)
+		f.Headline = "the volume " + volume.Name + " is new, but its repository has backups of an earlier volume with that name"
+		f.Cause = "the newest has " + textutil.Bytes(found.Bytes) + " from " + found.At.Time().Format(time.DateTime) + " UTC, and has not been restored"
+		_, id, _ := strings.Cut(found.Name, "@")
+		restore := cmdline.Format("volumes restore", volume.Name) + "@" + cmdline.Quote(id)
+		f.addRemedies(
+			Remedy{Text: "If you want that data instead of the present data, restore it", Command: restore},
+			commandRemedy("See all backups", "volumes backups", volume.Name))
+	})
 }

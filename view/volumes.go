@@ -35,6 +35,8 @@ type StoreReport struct {
 	WentBack []string `json:"went_back,omitempty"`
 	// Mirrors has an entry for each mirrored volume, by its name. A leader of version 0.4 sends none.
 	Mirrors map[string]status.Advice `json:"mirrors,omitempty"`
+	// EarlierBackups says what the repositories of new volumes have, by the path of the backup.
+	EarlierBackups map[string]volumestatus.EarlierBackup `json:"earlier_backups,omitempty"`
 }
 
 // ScarceFiles are shipped files of a current revision that less than a majority of the voters has.

@@ -201,6 +201,7 @@ func (r applyRequest) submitAndWait(c *cli.Context, cl *client.Client) error {
 	if !c.Bool("wait") {
 		return nil
 	}
+	defer reportEarlierBackups(c, cl, names, applied) // an empty volume may also be why the deploy fails
 	change := awaitedChange{index: done.Index, stableFor: r.stableFor, revisions: awaitedRevisions{names[0]: done.Revision}}
 	change.confirm = func() error { return checkFilesAreCurrent(c.Context, cl, applied) }
 	change.secretEnv = listValuesToEncrypt(r.files)

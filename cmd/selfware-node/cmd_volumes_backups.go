@@ -161,11 +161,14 @@ func (choice backupChoice) find(ctx context.Context, cl *client.Client) (apitype
 	if err != nil {
 		return apitype.Backup{}, nil, err
 	}
-	// No snapshot of the present volume is newer than its copy, so a repository that is down must not delay the restore.
+	// A snapshot of the present volume is rarely newer than its copy, so a repository that is down must not delay the restore.
 	if b, found := choice.pick(list.Backups); found && choice.until.IsZero() && (!b.Earlier || choice.name != "") {
 		ctx, cancel := context.WithTimeout(ctx, repositoryGlance)
 		defer cancel()
-		more, _ := fetchBackups(ctx, cl, choice.volume, false) // it only adds to the warning about earlier volumes
+		more, _ := fetchBackups(ctx, cl, choice.volume, false) // the copy will do without it
+		if newer, exists := choice.pick(listSnapshotsAfterCopies(more.Backups, time.Now())); exists {
+			b = newer
+		}
 		return b, append(list.Backups, more.Backups...), nil
 	}
 	if list, err = fetchBackups(ctx, cl, choice.volume, false); err != nil {
@@ -176,6 +179,15 @@ func (choice backupChoice) find(ctx context.Context, cl *client.Client) (apitype
 		err = choice.explainFailure(list)
 	}
 	return b, list.Backups, err
+}
+
+// listSnapshotsAfterCopies returns the snapshots of the present volume that are newer than all copies. They exist after the
+// machines were put back to snapshots of their disks.
+func listSnapshotsAfterCopies(all []apitype.Backup, now time.Time) []apitype.Backup {
+	copies := slices.DeleteFunc(slices.Clone(all), func(b apitype.Backup) bool { return b.Node == "" })
+	return slices.DeleteFunc(slices.Clone(all), func(b apitype.Backup) bool {
+		return b.Earlier || b.At.After(now) || slices.ContainsFunc(copies, func(c apitype.Backup) bool { return !b.At.After(c.At) })
+	})
 }
 
 // explainFailure says why find has no result.

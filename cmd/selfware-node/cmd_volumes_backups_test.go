@@ -1,11 +1,15 @@
 package main
 
 import (
+	"fmt"
+	"net/http"
+	"net/http/httptest"
 	"strings"
 	"testing"
 	"time"
 
 	"github.com/selfware/selfware/api/apitype"
+	"github.com/selfware/selfware/cmd/selfware-node/show"
 )
 
 func TestChoiceOfABackup(t *testing.T) {
@@ -36,5 +40,59 @@ func TestRestoreNamesTheConversionThatFollows(t *testing.T) {
 	got := describeConversions(all, []string{"shop/data", "shop/plain"})
 	if !strings.HasPrefix(got, "shop/data is now being copied") || strings.Count(got, "\n") != 1 {
 		t.Errorf("got %q", got)
+	}
+}
+
+func TestSnapshotsAfterTheLastCopy(t *testing.T) {
+	all := []apitype.Backup{
+		{Name: "kept", At: time.Unix(1, 0), Node: "n1"},
+		{Name: "replaced", At: time.Unix(2, 0), Node: "n2", Fault: "it has the data that a restore has replaced"},
+		{Name: "of-replaced", At: time.Unix(2, 0)},
+		{Name: "newer", At: time.Unix(3, 0)},
+		{Name: "of-earlier-volume", At: time.Unix(4, 0), Earlier: true},
+		{Name: "of-wrong-clock", At: time.Unix(9, 0)},
+	}
+	if got := listSnapshotsAfterCopies(all, time.Unix(5, 0)); len(got) != 1 || got[0].Name != "newer" {
+		t.Errorf("got %+v", got)
+	}
+}
+
+func TestRestoreWarnsOfAHealthyFailover(t *testing.T) {
+	for _, test := range []struct {
+		status, from string
+		warns        bool
+	}{{"ready", "n1", true}, {"faulty", "n1", false}, {"ready", "", false}} {
+		var out strings.Builder
+		v := apitype.Volume{Name: "shop/data", Node: "n2", Status: test.status, Mirror: &apitype.VolumeMirror{FailedOverFrom: test.from}}
+		show.RestorePlan(&out, apitype.Backup{Volume: v.Name}, nil, []apitype.Volume{v}, outputStyle())
+		if strings.Contains(out.String(), "has failed over") != test.warns {
+			t.Errorf("%+v prints:\n%s", test, &out)
+		}
+	}
+}
+
+func TestRepairWarnsWithoutASavedImage(t *testing.T) {
+	for refusal, want := range map[string]string{
+		"": "",
+		`{"code": "refused", "detail": "there is no room"}`:                                          "there is no room",
+		`{"code": "bad_request", "detail": "x", "errors": [{"message": "unknown query parameter"}]}`: "too old",
+	} {
+		server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+			switch {
+			case r.Method == http.MethodGet:
+				fmt.Fprint(w, `[{"name": "shop/data", "status": "faulty", "mirror": {}}]`)
+			case r.URL.Query().Has("dry_run") && refusal != "":
+				w.Header().Set("Content-Type", "application/problem+json")
+				w.WriteHeader(http.StatusConflict)
+				fmt.Fprint(w, refusal)
+			default:
+				fmt.Fprint(w, `{"message": "Checked"}`)
+			}
+		}))
+		r := runBinary(t, ".", "", "volumes", "repair", "shop/data", "--api", server.URL)
+		server.Close()
+		if r.code != 0 || !strings.Contains(r.out, "Checked") || !strings.Contains(r.err, want) || strings.Contains(r.err, "warning") != (want != "") {
+			t.Errorf("got %+v, want the warning %q", r, want)
+		}
 	}
 }

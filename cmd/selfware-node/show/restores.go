@@ -46,8 +46,20 @@ func RestorePreview(w io.Writer, b apitype.Backup, p apitype.RestorePreview, oth
 	}
 	if isInPlace {
 		lines = append(lines, suggestOtherBackups(b, others)...)
+		lines = append(lines, warnOfFailovers(volumes)...)
 	}
 	printCleanLines(w, lines...)
+}
+
+// warnOfFailovers returns a line for each volume that has survived the loss of its previous home.
+func warnOfFailovers(volumes []apitype.Volume) (lines []string) {
+	const format = "Warning: %s has failed over from %s to %s, and is healthy. The loss of %[2]s is no reason to restore it."
+	for _, v := range volumes {
+		if v.Status == "ready" && v.Mirror != nil && v.Mirror.FailedOverFrom != "" {
+			lines = append(lines, fmt.Sprintf(format, v.Name, v.Mirror.FailedOverFrom, v.Node))
+		}
+	}
+	return lines
 }
 
 const usedUpWarning = "If a release has damaged the data, roll it back first."

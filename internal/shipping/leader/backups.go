@@ -82,7 +82,7 @@ func hasTurnToStore(run activeRun, all []activeRun) bool {
 func (b *backupState) addToPlan(p *plan.Volumes, node string, roster *fsm.Roster, unseal Unsealer) {
 	for _, c := range b.copies {
 		if c.Node == node {
-			p.Backups = append(p.Backups, plan.Volume{Name: c.Volume, ID: c.VolumeID, Generation: c.Number})
+			p.Backups = append(p.Backups, plan.Volume{Name: c.Volume, ID: c.VolumeID, Generation: c.Number, Created: c.At})
 		}
 	}
 	b.addRestoresToPlan(p, node, unseal)
@@ -133,6 +133,7 @@ func (b *backupState) repositoryFor(run activeRun, unseal Unsealer) *plan.Reposi
 func (run activeRun) transferWith(other *fsm.Node, all []plan.Volume) plan.Transfer {
 	t := transferFor(fsm.Transfer{Generation: run.Number, Volumes: run.Volumes}, all, other)
 	t.Kind, t.MaxPause, t.Recorded = plan.Backup, run.settings.MaxPause, run.Phase == fsm.BackupStoring
+	t.Began = run.Result.Started
 	return t
 }
 
@@ -205,6 +206,10 @@ func (c *Coordinator) ListSnapshots(ctx context.Context, volume string, settings
 		return nil, err
 	}
 	repository, nodes := c.findRepositoryReaders(settings)
+	return c.listSnapshotsOn(ctx, nodes, volume, repository)
+}
+
+func (c *Coordinator) listSnapshotsOn(ctx context.Context, nodes []*fsm.Node, volume string, repository plan.Repository) (_ [][]restic.Snapshot, err error) {
 	for _, n := range nodes {
 		client := c.clientFor(n.ID)
 		backups, refused, failure := client.ListSnapshots(ctx, volume, repository)
@@ -237,5 +242,5 @@ func (c *Coordinator) findRepositoryReaders(settings *tree.Backup) (_ plan.Repos
 
 // IdentityOf returns the restic.Snapshot.Identity of the backups of a volume.
 func (c *Coordinator) IdentityOf(volume fsm.Volume) string {
-	return restic.NameInCluster(c.cfg.ClusterID, volume.ID)
+	return restic.VolumeIdentity(c.cfg.ClusterID, volume.ID, volume.Created)
 }

@@ -46,6 +46,7 @@ type term struct {
 	latest   atomic.Pointer[published]
 	stages   stageTable
 	steps    transferSteps
+	searches backupSearches
 
 	// refreshing guards the fields below. Its holder reads the replicated state, so it must not be locked in a View.
 	refreshing  sync.Mutex
@@ -73,8 +74,9 @@ func newTerm(ctx context.Context, c *Coordinator, number uint64) *term {
 	t := &term{
 		c: c, ctx: ctx, number: number, wake: make(chan struct{}, 1), voterSlot: make(chan struct{}, 1),
 		surveySlots: make(chan struct{}, maxSurveys), verifier: verifier{slot: make(chan struct{}, 1)},
-		steps:   transferSteps{submitting: make(map[uint64]bool), imports: make(map[string]*ownedImport)},
-		scanner: newScanner(c.cfg.Cluster.Machine()), links: make(map[string]*link), candidates: make(map[string]time.Time),
+		steps:    transferSteps{submitting: make(map[uint64]bool), imports: make(map[string]*ownedImport)},
+		searches: backupSearches{slots: make(chan struct{}, maxSearches)},
+		scanner:  newScanner(c.cfg.Cluster.Machine()), links: make(map[string]*link), candidates: make(map[string]time.Time),
 	}
 	first := &situation{self: c.cfg.NodeID, roster: t.scanner.roster, volumes: t.scanner.volumes}
 	t.latest.Store(&published{situation: first, replaced: make(chan struct{})})
@@ -144,6 +146,9 @@ func (t *term) refresh() *published {
 	}
 	if !samePlans || s.volumes != previous.volumes {
 		t.updateLinks(s)
+	}
+	if s.volumes != previous.volumes {
+		t.updateSearches(s.volumes)
 	}
 	t.advanceTransfers(s)
 	return next

@@ -71,9 +71,13 @@ func retargetLink(root *os.Root, path, target string) error {
 	if err := cmp.Or(unix.Fstat(fd, &folder), unix.Fstatat(fd, name, &link, unix.AT_SYMLINK_NOFOLLOW)); err != nil {
 		return err
 	}
+	if err := root.Remove(path); err != nil {
+		return err
+	}
+	if err := root.Symlink(target, path); err != nil {
+		return err
+	}
 	return cmp.Or(
-		root.Remove(path),
-		root.Symlink(target, path),
 		root.Lchown(path, int(link.Uid), int(link.Gid)),
 		unix.UtimesNanoAt(fd, name, []unix.Timespec{link.Atim, link.Mtim}, unix.AT_SYMLINK_NOFOLLOW),
 		unix.UtimesNanoAt(fd, ".", []unix.Timespec{folder.Atim, folder.Mtim}, 0),

@@ -124,6 +124,7 @@ func TestWithRestic(t *testing.T) {
 	}
 	leaveStaleLock(t, c)
 	latest := newSource(t, snapshotAt(0, "new"), "latest")
+	latest.Backup = snapshotAt(90*day, "lost").Backup // as after a return to a snapshot of the machine
 	mustStore(t, c, latest)
 	mustStore(t, c, latest) // as after a restart of the node
 	all, err := c.listAll(t.Context(), "shop", shortPatience)
@@ -138,5 +139,28 @@ func TestWithRestic(t *testing.T) {
 	c.Env = []string{"RESTIC_PASSWORD=wrong"}
 	if _, err := c.Store(t.Context(), []Source{latest}); err == nil || !strings.Contains(err.Error(), "wrong password") {
 		t.Errorf("with a wrong password, got %v", err)
+	}
+}
+
+func TestRepeatedNumberIsAnotherBackup(t *testing.T) {
+	before, after := snapshotAt(day, "same"), snapshotAt(0, "same")
+	after.Backup = before.Backup
+	if id := find([]Snapshot{before}, after); id != "" {
+		t.Errorf("the snapshot %q counts as the new backup", id)
+	}
+	if got := completeBackups([]Snapshot{before, after, after}); len(got) != 2 {
+		t.Errorf("got %v, want two backups", got)
+	}
+	before.Volumes, after.Volumes, after.Volume = 2, 2, "shop/wal"
+	if got := completeBackups([]Snapshot{before, after}); len(got) != 0 {
+		t.Errorf("halves of two backups are listed as %v", got)
+	}
+}
+
+func TestRepeatedIDIsAnotherVolume(t *testing.T) {
+	for created, want := range map[tree.WallTime]string{0: "c-7", 1000: "c-7-1000"} {
+		if got := VolumeIdentity("c", 7, created); got != want {
+			t.Errorf("got %q, want %q", got, want)
+		}
 	}
 }

@@ -90,7 +90,9 @@ func punchHoles(ctx context.Context, path string, buffer []byte) error {
 	defer f.Close()
 	for offset := int64(0); offset < info.Size() && err == nil; offset += int64(len(buffer)) {
 		n, readErr := io.ReadFull(f, buffer[:min(int64(len(buffer)), info.Size()-offset)])
-		err = cmp.Or(readErr, ctx.Err(), punchZeros(f, offset, buffer[:n]))
+		if err = cmp.Or(readErr, ctx.Err()); err == nil {
+			err = punchZeros(f, offset, buffer[:n])
+		}
 	}
 	return cmp.Or(os.Chtimes(path, time.Time{}, info.ModTime()), err)
 }

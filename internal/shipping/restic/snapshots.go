@@ -19,14 +19,37 @@ type Snapshot struct {
 	Volume string `json:"volume"`
 	// Identity is the same for all snapshots of a volume, and differs for any other volume with that name, in any cluster.
 	Identity string `json:"identity"`
-	// Backup is the same for the volumes that were copied at one instant. Volumes is their number, and Bytes their size.
+	// Backup and At are the same for the volumes that were copied at one instant. Volumes is their number, and Bytes their
+	// size. Backup alone is not unique, because numbers repeat after the machines were put back to snapshots.
 	Backup  string        `json:"backup"`
 	Volumes int           `json:"volumes"`
 	Bytes   int64         `json:"bytes"`
 	At      tree.WallTime `json:"at"`
 }
 
-// NameInCluster returns the Identity for the ID of a volume, or the Backup for the number of a backup.
+// shortIDLength is how much of the id of a snapshot restic shows.
+const shortIDLength = 8
+
+// Name returns the name by which an operator restores the snapshot, such as shop/pgdata@3f2a9c1d.
+func (s Snapshot) Name() string { return s.Volume + "@" + s.ID[:min(len(s.ID), shortIDLength)] }
+
+func (s Snapshot) isOfBackup(other Snapshot) bool {
+	return s.Backup == other.Backup && s.At == other.At
+}
+
+func (s Snapshot) isDuplicateOf(other Snapshot) bool {
+	return s.isOfBackup(other) && s.Volume == other.Volume
+}
+
+// VolumeIdentity returns the Identity for the fields ID and Created of an fsm.Volume.
+func VolumeIdentity(clusterID string, id uint64, created tree.WallTime) string {
+	if created == 0 {
+		return NameInCluster(clusterID, id)
+	}
+	return fmt.Sprintf("%s-%d", NameInCluster(clusterID, id), created)
+}
+
+// NameInCluster returns the Backup for the number of a backup.
 func NameInCluster(clusterID string, number uint64) string {
 	return clusterID + "-" + strconv.FormatUint(number, 10)
 }
@@ -97,6 +120,9 @@ func (c Client) listAll(ctx context.Context, treeName string, p patience) (all [
 func (c Client) List(ctx context.Context, treeName string) ([][]Snapshot, error) {
 	all, err := c.listAll(ctx, treeName, shortPatience)
 	if resticSaysNoRepository(err) {
+		if c.MayBeMissing {
+			return nil, nil
+		}
 		return nil, fmt.Errorf("it is missing, or does not exist until the first backup creates it (%w)", err)
 	}
 	return completeBackups(all), err
@@ -104,10 +130,10 @@ func (c Client) List(ctx context.Context, treeName string) ([][]Snapshot, error)
 
 // completeBackups groups the result of listAll by backup, and leaves out the backups that lack a volume.
 func completeBackups(all []Snapshot) (backups [][]Snapshot) {
-	all = slices.CompactFunc(slices.Clone(all), func(a, b Snapshot) bool { return a.Backup == b.Backup && a.Volume == b.Volume })
+	all = slices.CompactFunc(slices.Clone(all), Snapshot.isDuplicateOf)
 	for len(all) > 0 {
 		count := 1
-		for count < len(all) && all[count].Backup == all[0].Backup {
+		for count < len(all) && all[count].isOfBackup(all[0]) {
 			count++
 		}
 		if count == all[0].Volumes {

@@ -24,8 +24,9 @@ type Source struct {
 	// Dir has the Entries.
 	Dir     string
 	Entries []string
-	// SharesFilesWith is the Backup with which Dir shares the inodes of all unchanged files, and of no others. It may be "".
-	SharesFilesWith string
+	// SharesFilesWith has the Volume, Backup and At of the snapshot with which Dir shares the inodes of all unchanged files,
+	// and of no others. It may be zero.
+	SharesFilesWith Snapshot
 }
 
 // ErrOtherRepository means that the address no longer leads to the repository with the ID of the client's Task.
@@ -45,10 +46,10 @@ func (c Client) Store(ctx context.Context, sources []Source) (found repostate.St
 		return found, err
 	}
 	for _, source := range sources {
-		if find(existing, source.Volume, source.Backup) != "" {
+		if find(existing, source.Snapshot) != "" {
 			continue
 		}
-		if err := c.storeOne(ctx, source, find(existing, source.Volume, source.SharesFilesWith)); err != nil {
+		if err := c.storeOne(ctx, source, find(existing, source.SharesFilesWith)); err != nil {
 			return found, err
 		}
 	}
@@ -96,8 +97,8 @@ func (c Client) readID(ctx context.Context) (string, error) {
 }
 
 // find returns the id of a snapshot, or "".
-func find(all []Snapshot, volume, backup string) string {
-	if i := slices.IndexFunc(all, func(s Snapshot) bool { return s.Volume == volume && s.Backup == backup }); i >= 0 {
+func find(all []Snapshot, wanted Snapshot) string {
+	if i := slices.IndexFunc(all, wanted.isDuplicateOf); i >= 0 {
 		return all[i].ID
 	}
 	return ""
@@ -122,7 +123,7 @@ func (c Client) storeOne(ctx context.Context, s Source, parent string) error {
 	err := c.runWhenUnlocked(ctx, backup)
 	if hasExitCode(err, exitIncomplete) {
 		all, listErr := c.listAll(ctx, tree.TreeName(s.Volume), transferPatience)
-		if id := find(all, s.Volume, s.Backup); id != "" {
+		if id := find(all, s.Snapshot); id != "" {
 			listErr = c.runWhenUnlocked(ctx, forgetCall(id))
 		}
 		err = errors.Join(err, listErr)
@@ -137,7 +138,7 @@ func (c Client) storeOne(ctx context.Context, s Source, parent string) error {
 // restic can succeed without storing them. A snapshot that lacks an entry is removed, so that it never counts as a backup.
 func (c Client) checkStored(ctx context.Context, s Snapshot, entries []string) error {
 	all, err := c.listAll(ctx, tree.TreeName(s.Volume), transferPatience)
-	id := find(all, s.Volume, s.Backup)
+	id := find(all, s)
 	if id == "" {
 		return cmp.Or(err, fmt.Errorf("restic has made no snapshot of %s; remove flags such as --dry-run from %s", s.Volume, backupFlagsVariable))
 	}
@@ -166,5 +167,8 @@ func (c Client) checkStored(ctx context.Context, s Snapshot, entries []string) e
 func (c Client) makeAlias(s Source) (string, error) {
 	alias := filepath.Join(c.AliasDir, strings.ReplaceAll(s.Volume, "/", "@")+"+"+s.Identity)
 	_ = os.Remove(alias) // a killed process may have left it
-	return alias, cmp.Or(os.MkdirAll(c.AliasDir, 0o700), os.Symlink(s.Dir, alias))
+	if err := os.MkdirAll(c.AliasDir, 0o700); err != nil {
+		return alias, err
+	}
+	return alias, os.Symlink(s.Dir, alias)
 }

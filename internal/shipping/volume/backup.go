@@ -57,6 +57,10 @@ func (j *job) readInstant() (instant plan.Instant, err error) {
 		if err != nil {
 			return instant, err
 		}
+		// Numbers repeat if the log was put back to a snapshot, while this store was not.
+		if s.RunBegan != 0 && j.transfer.Began != 0 && s.RunBegan != j.transfer.Began {
+			return instant, fmt.Errorf("the copy of %s is from another run: %w", v.Name, fs.ErrNotExist)
+		}
 		instant = s.Instant
 	}
 	return instant, nil
@@ -78,7 +82,7 @@ func (j *job) copyBackup() (plan.Instant, error) {
 	if err := j.makeFolders(volumes); err != nil {
 		return plan.Instant{}, err
 	}
-	mv, bases := j.newMover(volumes), make(map[string]uint64)
+	mv, bases := j.newMover(volumes), make(map[string]plan.Volume)
 	mv.openTargetCopy = func(ctx context.Context, v plan.Volume, _ bool) (*targetCopy, error) {
 		c, err := j.openBackupCopy(ctx, v, spares[v.Name])
 		if err != nil {
@@ -95,7 +99,10 @@ func (j *job) copyBackup() (plan.Instant, error) {
 	}
 	for i, v := range volumes {
 		s := j.stampFor(v)
-		s.Instant, s.SharesFilesWith = mv.instant, bases[v.Name]
+		s.Instant = mv.instant
+		s.RunBegan = j.transfer.Began
+		s.SharesFilesWith = bases[v.Name].Generation
+		s.BaseAt = bases[v.Name].Created
 		if err := cmp.Or(writeManifest(j.dir(v), mv.copies[i]), j.ctx.Err()); err != nil {
 			return plan.Instant{}, err
 		}
@@ -171,8 +178,8 @@ func (j *job) openBackupCopy(ctx context.Context, v plan.Volume, have *folder.Ma
 	return newTargetCopy(j.dataDir(v), have, true, writes), nil
 }
 
-// openBase returns the recorded backup of a volume on this node, and its number. That is 0 if there is no such backup.
-func (j *job) openBase(v plan.Volume, space *spaceGuard) (_ *backupBase, number uint64) {
+// openBase returns the recorded backup of a volume on this node, and its record. That is zero if there is no such backup.
+func (j *job) openBase(v plan.Volume, space *spaceGuard) (_ *backupBase, record plan.Volume) {
 	base := &backupBase{manifest: new(folder.Manifest), space: space, isOwn: make(map[string]bool)}
 	for _, b := range j.m.currentPlan().Backups {
 		if b.Name != v.Name || b.ID != v.ID {
@@ -180,10 +187,10 @@ func (j *job) openBase(v plan.Volume, space *spaceGuard) (_ *backupBase, number 
 		}
 		dir := j.m.cfg.Place.backupDir(b.Name, b.ID, b.Generation)
 		if manifest, err := readManifest(dir); err == nil {
-			base.root, base.manifest, number = filepath.Join(dir, dataFolder), manifest, b.Generation
+			base.root, base.manifest, record = filepath.Join(dir, dataFolder), manifest, b
 		}
 	}
-	return base, number
+	return base, record
 }
 
 func readManifest(dir string) (*folder.Manifest, error) {
@@ -257,9 +264,11 @@ func (j *job) listSources(at tree.WallTime) (sources []restic.Source, err error)
 		if err != nil {
 			return nil, err
 		}
-		source := restic.Source{Dir: j.dir(v), Entries: []string{dataFolder}, SharesFilesWith: restic.NameInCluster(cluster, s.SharesFilesWith)}
+		source := restic.Source{Dir: j.dir(v), Entries: []string{dataFolder}}
+		source.SharesFilesWith = restic.Snapshot{Volume: v.Name, Backup: restic.NameInCluster(cluster, s.SharesFilesWith), At: s.BaseAt}
+		created := j.m.currentPlan().current[v.Name].Created // if the volume has been removed, s.ID alone tells it apart
 		source.Snapshot = restic.Snapshot{
-			Volume: v.Name, Identity: restic.NameInCluster(cluster, s.ID), Backup: restic.NameInCluster(cluster, s.Generation),
+			Volume: v.Name, Identity: restic.VolumeIdentity(cluster, s.ID, created), Backup: restic.NameInCluster(cluster, s.Generation),
 			Volumes: len(j.transfer.Volumes), Bytes: s.Instant.Bytes, At: cmp.Or(at, s.Instant.At),
 		}
 		if _, err := os.Lstat(recordPath(j.dataDir(v))); err == nil {

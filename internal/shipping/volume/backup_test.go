@@ -19,6 +19,7 @@ import (
 	"github.com/selfware/selfware/internal/shipping/store/plan"
 	"github.com/selfware/selfware/internal/test/seed"
 	"github.com/selfware/selfware/internal/wait"
+	"github.com/selfware/selfware/tree"
 )
 
 const testMaxPause = 2 * time.Second
@@ -376,5 +377,29 @@ func TestExportOfAVolumeInUse(t *testing.T) {
 		c.must(c.sendArchive(c.b, c.last, archive))
 		c.complete()
 		c.expectTree("P28: in the archive", c.b.data(), want)
+	})
+}
+
+func TestCopyOfAnotherRunWithTheSameNumberIsMadeAgain(t *testing.T) {
+	runCluster(t, func(c *testCluster) {
+		c.create(c.a)
+		for i, content := range []string{"monday", "wednesday"} {
+			if err := os.WriteFile(filepath.Join(c.a.data(), "day"), []byte(content), 0o600); err != nil {
+				c.Fatal(err)
+			}
+			c.last++
+			c.target = c.b
+			c.transfer = &plan.Transfer{Generation: c.last, Kind: plan.Backup, Volumes: []plan.Volume{c.volume}, MaxPause: testMaxPause, Began: tree.WallTime(i + 1)}
+			c.publish()
+			c.awaitBackup()
+			c.recordBackup()
+			if got, err := os.ReadFile(filepath.Join(c.latestBackup(), "day")); string(got) != content {
+				c.Fatalf("the copy has %q (%v), want %q", got, err, content)
+			}
+			c.last-- // the log goes back
+			c.backups = nil
+			c.publish()
+			synctest.Wait()
+		}
 	})
 }

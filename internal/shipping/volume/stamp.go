@@ -9,6 +9,7 @@ import (
 	"github.com/selfware/selfware/internal/process/linux"
 	"github.com/selfware/selfware/internal/shipping/folder"
 	"github.com/selfware/selfware/internal/shipping/store/plan"
+	"github.com/selfware/selfware/tree"
 )
 
 // stampFormat is the version of the stamp file, and of the layout around it.
@@ -31,6 +32,9 @@ type stamp struct {
 	// Instant is set for a backup, whose number is in Generation. SharesFilesWith is the number of its targetCopy's base, or 0.
 	Instant         plan.Instant `json:"instant,omitzero"`
 	SharesFilesWith uint64       `json:"shares_files_with,omitempty"`
+	// BaseAt is the instant of that base as the log has it, and RunBegan is plan.Transfer.Began.
+	BaseAt   tree.WallTime `json:"base_at,omitempty"`
+	RunBegan tree.WallTime `json:"run_began,omitempty"`
 	// FromBackup is set for a restored copy. Until that copy is installed, its data is in the backup with this number.
 	FromBackup uint64 `json:"from_backup,omitempty"`
 }

@@ -3,6 +3,7 @@ package volumestatus
 import (
 	"cmp"
 	"slices"
+	"time"
 
 	"github.com/selfware/selfware/fsm"
 	"github.com/selfware/selfware/internal/shipping/repostate"
@@ -41,4 +42,28 @@ func RepositoryTask(all []fsm.BackupJob, job fsm.BackupJob, run *fsm.BackupRun, 
 // SortedRuns returns the runs of a backup, the newest first. A run that is slow to store its copy may end after later runs.
 func SortedRuns(runs []tree.JobRun) []tree.JobRun {
 	return slices.SortedFunc(slices.Values(runs), func(a, b tree.JobRun) int { return cmp.Compare(b.Number, a.Number) })
+}
+
+// EarlierBackup is the result of a search for the snapshots of an earlier volume that had the name of a new volume.
+type EarlierBackup struct {
+	Volume string `json:"volume"`
+	// Name, At and Bytes describe the newest such snapshot. They are zero until the repository has answered.
+	Name  string        `json:"name,omitempty"`
+	At    tree.WallTime `json:"at,omitempty"`
+	Bytes int64         `json:"bytes,omitempty"`
+	// Fault says why the repository could not be read.
+	Fault string `json:"fault,omitempty"`
+}
+
+// newVolumeAge is how long a volume counts as new.
+const newVolumeAge = 7 * 24 * time.Hour
+
+// CreationTime returns when a new volume was created.
+func CreationTime(v fsm.Volume) time.Time { return cmp.Or(v.Created, tree.WallTime(v.Since)).Time() }
+
+// IsNew reports whether a volume has recently begun empty. Below level 5 that is not recorded, so a volume counts as new until
+// it is moved, mirrored or replaced.
+func IsNew(v fsm.Volume, now time.Time) bool {
+	mayHaveBegunEmpty := v.Created == 0 && v.ID != 0 && v.Generation == v.ID && v.RestoredFrom == 0
+	return (v.BeganEmpty || mayHaveBegunEmpty) && now.Sub(CreationTime(v)) < newVolumeAge
 }

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"regexp"
 	"strconv"
 	"strings"
 	"testing"
@@ -138,4 +139,39 @@ func TestRestoreIsRehearsed(t *testing.T) {
 	}
 	c.expect("shop/wal is left out", "volumes", "restore", counterVolume, "--into", "shop/scratch", "--yes")
 	c.expect("Restored other/data and other/wal", "volumes", "restore", counterVolume, "--into", "other", "--yes")
+}
+
+func TestNewVolumeNamesTheEarlierBackup(t *testing.T) {
+	need.TestAll(t)
+	need.Program(t, "restic")
+	c := newCounterCluster(t, 3)
+	const file = "edition: 2\nname: shop\nchildren: [{id: db, run: sleep 1000, volumes: [data], " +
+		"backup: {schedule: manual, check: false, max_pause: 20s, to: %q, env: {RESTIC_PASSWORD: %s}}}]"
+	repository := t.TempDir()
+	c.Apply(fmt.Sprintf(file, repository, "right"))
+	c.run("exec", counterPath, "--", "sh", "-c", "echo apples >$VOLUME_DATA/orders")
+	c.backUp()
+	c.run("delete", "shop", "--purge", "--yes")
+
+	c.Apply(fmt.Sprintf(file, repository, "wrong"))
+	c.expect("wrong password", "status")
+	c.Apply(fmt.Sprintf(file, repository, "right"))
+	c.expect("earlier volume", "status")
+	c.backUp()
+	c.run("volumes", "restore", counterVolume, "--yes") // this backup is empty, so the warning must stay
+	_, other := c.homeAndOther()
+	c.run("move", counterPath, "--to", other.Name)
+	c.run("raft", "transfer")
+	var advice string
+	poll.Until(t, "the advice of the next leader", func() bool {
+		advice = regexp.MustCompile(`volumes restore shop/data@\w+`).FindString(c.run("status"))
+		return advice != ""
+	})
+	c.run(append(strings.Fields(advice), "--yes")...)
+	_, other = c.homeAndOther()
+	c.run("move", counterPath, "--to", other.Name)
+	c.expect("apples", "volumes", "export", counterVolume)
+	if out := c.run("status"); strings.Contains(out, "is new") {
+		t.Errorf("after the restore and a move, status says:\n%s", out)
+	}
 }

@@ -107,6 +107,8 @@ type Volume struct {
 	AcceptsOlder bool   `cbor:"accepts_older,omitempty"`
 	// Restored is set if this generation was restored from a backup.
 	Restored bool `cbor:"restored,omitempty"`
+	// Created is fsm.Volume.Created. In Volumes.Backups, it is the instant of the backup.
+	Created tree.WallTime `cbor:"created,omitempty"`
 }
 
 // TransferKind is fsm.TransferKind.
@@ -140,6 +142,8 @@ type Transfer struct {
 
 	// MaxPause, for a backup, is how long the source may freeze the users of the volumes.
 	MaxPause time.Duration `cbor:"max_pause,omitempty"`
+	// Began, for a backup, is when its run began. A leader before version 0.6 does not set it.
+	Began tree.WallTime `cbor:"began,omitempty"`
 	// Recorded is set once the copies of a backup are in Volumes.Backups.
 	Recorded bool `cbor:"recorded,omitempty"`
 	// Repository is set when it is the turn of a recorded backup to be stored there, and for a restore of Snapshots.
@@ -164,6 +168,8 @@ type Repository struct {
 	Restored []string `cbor:"restored,omitempty" json:"restored,omitempty"`
 	// Fault is set if the leader cannot read one of the secrets. It says why.
 	Fault string `cbor:"fault,omitempty" json:"fault,omitempty"`
+	// MayBeMissing makes a list of snapshots empty if the repository does not exist. Otherwise that is an error.
+	MayBeMissing bool `cbor:"-" json:"may_be_missing,omitempty"`
 	// Task and At are for storing a backup. At is its instant as the log has it; a leader of version 0.4 sets neither.
 	Task repostate.Task `cbor:"task,omitzero" json:"-"`
 	At   tree.WallTime  `cbor:"at,omitempty" json:"-"`
