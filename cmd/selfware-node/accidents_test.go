@@ -15,7 +15,7 @@ import (
 	"github.com/selfware/selfware/internal/test/poll"
 )
 
-const recoveryPage, backupPage = "docs/guides/disaster-recovery.md", "docs/guides/backup.md"
+const recoveryPage, rareRepairsPage = "docs/guides/disaster-recovery.md", "docs/reference/recovery.md"
 
 // accident is something that happens to n1, n2 and n3 while a tree runs on them.
 type accident struct {
@@ -24,11 +24,11 @@ type accident struct {
 	gone    []string // machines that never come back; their commands are skipped
 }
 
-// accidents has each accident by the heading under which recoveryPage or backupPage repairs it.
+// accidents has each accident by the heading under which recoveryPage or rareRepairsPage repairs it.
 var accidents = map[string]accident{
-	"Power cut or full disk":          {func(_ *testing.T, g *guide) { g.cutPower(0, 1, 2) }, 3, nil},
-	"One machine or its disk is lost": {func(t *testing.T, g *guide) { g.cutPower(2); g.wipe(t, 2) }, 3, nil},
-	"One machine has a new address":   {func(_ *testing.T, g *guide) { g.cutPower(2); g.Nodes[2].IP = g.Block.IP(13) }, 3, nil},
+	"Power cut or full disk":        {func(_ *testing.T, g *guide) { g.cutPower(0, 1, 2) }, 3, nil},
+	"Replace a machine by hand":     {func(t *testing.T, g *guide) { g.cutPower(2); g.wipe(t, 2) }, 3, nil},
+	"One machine has a new address": {func(_ *testing.T, g *guide) { g.cutPower(2); g.Nodes[2].IP = g.Block.IP(13) }, 3, nil},
 	"All machines have new addresses": {func(_ *testing.T, g *guide) {
 		g.cutPower(0, 1, 2)
 		for i, n := range g.Nodes[:3] {
@@ -48,8 +48,8 @@ var accidents = map[string]accident{
 		g.WaitForExit(g.Nodes[2])
 	}, 3, nil},
 	"The majority is lost": {func(_ *testing.T, g *guide) { g.cutPower(1, 2) }, 1, []string{"n2", "n3"}},
-	"Restore after losing all machines": {func(t *testing.T, g *guide) {
-		g.call(t, block{page: backupPage}, call{text: "selfware-node recovery-code > code && selfware-node raft snapshot save backup"})
+	"Restore the state into a new cluster": {func(t *testing.T, g *guide) {
+		g.call(t, block{page: rareRepairsPage}, call{text: "selfware-node recovery-code > code && selfware-node raft snapshot save backup"})
 		g.cutPower(0, 1, 2)
 		g.wipe(t, 0, 1, 2)
 	}, 1, nil},
@@ -101,7 +101,7 @@ func TestAccidents(t *testing.T) {
 	t.Parallel()
 	texts := pages(t)
 	sections := sectionsOf(recoveryPage, texts[recoveryPage])
-	maps.Copy(sections, sectionsOf(backupPage, texts[backupPage]))
+	maps.Copy(sections, sectionsOf(rareRepairsPage, texts[rareRepairsPage]))
 	for title, a := range accidents {
 		steps := a.steps(t, sections[title])
 		if len(steps) == 0 {

@@ -52,7 +52,7 @@ suite test-network '?' "$containers nftables iptables redis-server prometheus-al
 suite verdicts '?' '' 'internal/https/verdict internal/https/site' scripts/go-test.sh ./internal/https/verdict -seeds 1000
 suite test-https 6 "$containers pebble chromium nginx-light" "$core fsm relay internal/https internal/network internal/test/httpstest"
 suite test-ssh 2 "$containers openssh-client openssh-server sudo" "$commands access internal/network internal/test/sshtest"
-suite test-app 22 "$containers $docker $orders procps curl systemd nginx-light docker-registry git mmdebstrap restic debian-archive-keyring" \
+suite test-app 25 "$containers $docker $orders procps curl systemd nginx-light docker-registry git mmdebstrap restic openssl debian-archive-keyring" \
 	"$cluster $processes $commands $images $importer relay internal/https examples internal/test/daemontest internal/test/wordpress"
 suite test-mirror 120 "$containers $docker qemu-system-x86 drbd-utils kmod dmsetup procps e2fsprogs postgresql mariadb-server sqlite3 mmdebstrap git" \
 	'fsm cluster agent node keeper internal/mirror internal/shipping/volume internal/test/mirrortest internal/test/wordpress'

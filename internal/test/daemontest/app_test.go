@@ -247,7 +247,7 @@ func (o *orders) upgradeNodes(binary string) {
 	})
 }
 
-// restoreIntoNewCluster follows docs/guides/backup.md. Only the backup, the recovery code and an export of Redis's
+// restoreIntoNewCluster follows docs/reference/recovery.md. Only the backup, the recovery code and an export of Redis's
 // volume are left: the machines lose their data dirs and their stores, and the operator loses the source.
 func (o *orders) restoreIntoNewCluster() {
 	oldHome, _ := o.find("orders/redis")

@@ -62,6 +62,9 @@
 // ONLY=builds builds and deploys two trees at once with Docker and Compose 2 of Debian 13, which scripts/debian-docker.sh
 // unpacks. Its steps are the image stores "classic" and "containerd".
 //
+// ONLY=recipes follows the guides with a Compose project and PostgreSQL, under a client that writes. Its steps are
+// "password", "upgrade" and "total-loss". The upgrade uses the installed PostgreSQL with the paths of version 18.
+//
 // The last part of "make test-app" is WordPress with php-fpm, nginx, MariaDB and a cron loop, and takes about 6
 // minutes. ONLY=wordpress runs it alone, and ONLY=wordpress/drain runs one step. The project first runs under
 // docker-compose, in a Docker of its own, and gets a post and an upload. The test then follows the import reference to

@@ -157,7 +157,7 @@ func (s *site) accidents() {
 	for _, m := range s.machines {
 		m.do("systemctl stop selfware-node && rm -r /var/lib/selfware")
 	}
-	s.follow("backup.md", "Restore after losing all machines", "package")
+	s.follow("../reference/recovery.md", "Restore the state into a new cluster", "package")
 	s.whole(1)
 }
 

@@ -1,0 +1,131 @@
+package daemontest
+
+import (
+	"fmt"
+	"os"
+	"path/filepath"
+	"regexp"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/selfware/selfware/internal/container/layout"
+	"github.com/selfware/selfware/internal/test/guide"
+	"github.com/selfware/selfware/internal/test/imagetest"
+	"github.com/selfware/selfware/internal/test/lab"
+)
+
+// recipes is a site that runs the Compose project in testdata/recipes.
+type recipes struct{ shop }
+
+// TestAppRecipes runs the commands of the guides for a database. The load balancer fails the test if a ticket's number
+// repeats, so it notices both lost data and a site that serves an empty database.
+func TestAppRecipes(t *testing.T) {
+	code, err := os.ReadFile("testdata/desk/desk.py")
+	if err != nil {
+		t.Fatal(err)
+	}
+	web := imagetest.Options{Files: []imagetest.File{{Path: "/app/desk.py", Data: string(code)}}, Config: layout.Config{WorkingDir: "/app", User: "nobody"}}
+	newPaths := imagetest.Options{Config: layout.Config{Env: []string{"PGDATA=/var/lib/postgresql/18/docker"}, Volumes: []string{"/var/lib/postgresql"}}}
+	r := new(recipes)
+	r.registry = imagetest.Serve(t, map[string]imagetest.Image{
+		"web:v1": imagetest.Python(t).With(t, web), "postgres:17": imagetest.Postgres(t), "postgres:18": imagetest.Postgres(t).With(t, newPaths),
+	})
+	r.app = newApp(t, "recipes", "shop/web", prepareForContainers)
+	r.release = "v1"
+	r.prepareCluster()
+	r.planned("first deploy", r.deployWithBackup)
+	r.runSteps([]step{
+		{"password", func() { r.planned("new password", r.changePassword) }},
+		{"upgrade", func() { r.outage("major upgrade", r.upgradeDatabase) }},
+		{"total-loss", func() { r.outage("total loss", r.restoreAfterTotalLoss) }}, // last, because its end stops the registry
+	})
+}
+
+func (r *recipes) prepareCluster() {
+	r.forwardRegistry()
+	r.expect("sw access ca", "CERTIFICATE")
+	r.operate("sw urls set --acme private", 0)
+}
+
+// runInProject runs command lines of a guide in one shell.
+func (r *recipes) runInProject(lines ...string) string {
+	r.T.Helper()
+	script := strings.ReplaceAll(strings.Join(lines, "\n"), "selfware-node ", "sw ")
+	return r.operate(fmt.Sprintf("cd %s/recipes; export DOCKER_CONFIG=%q REGISTRY=%s\n%s", sources, r.registry.DockerConfig, r.registry.Host, script), 0)
+}
+
+func (r *recipes) readCommands(page, heading string) (lines []string) {
+	for _, c := range guide.Read(r.T, page, heading).Commands("parsed") {
+		lines = append(lines, c.Line)
+	}
+	return lines
+}
+
+func (r *recipes) deployWithBackup() {
+	r.sh(fmt.Sprintf("echo shop >> /srv/trees; cp -r %s/recipes %s", testdata, sources))
+	r.runInProject("echo DB_PASSWORD=first > .env")
+	if out := r.runInProject(r.readCommands("backup.md", "Keep history outside the cluster")...); strings.Contains(out, "is new") {
+		r.T.Errorf("the first deploy has a warning about its repository:\n%s", out)
+	}
+	r.waitForBalancer()
+	r.balancer.interval, r.balancer.send = time.Second, writeTicket
+	r.balancer.startRequests(r.T)
+	r.waitUntilServing()
+}
+
+func (r *recipes) changePassword() {
+	commands := r.readCommands("postgresql.md", "Change the password")
+	requireSame := r.watchProcesses("shop/db")
+	r.runInProject(commands[:3]...)
+	r.runInProject(`sed -i 's/postgres:${DB_PASSWORD}/app2:${APP2_PASSWORD}/' compose.yaml`)
+	r.runInProject(commands[3:]...)
+	r.waitUntilServing()
+	requireSame()
+	out := r.operate("sw exec shop/web -- env DATABASE_URL=postgres://postgres:first@db/postgres python3 desk.py", 1)
+	if !strings.Contains(out, "password authentication failed") {
+		r.T.Errorf("the old password gives:\n%s", out)
+	}
+}
+
+func (r *recipes) restoreAfterTotalLoss() {
+	r.operate("sw stop shop/web", 0) // so that the backup has every confirmed ticket
+	r.expect("sw why shop/web/1", "shop/web/1: stopped")
+	r.operate("sw run-job shop/db/backup", 0)
+	for _, n := range r.Nodes {
+		r.cutPower(n)
+	}
+	for _, n := range r.Nodes {
+		r.sh("rm -r " + n.Dir + " " + filepath.Join(r.stores, n.Name))
+		r.connect(n)
+	}
+	r.formCluster()
+	r.prepareCluster()
+
+	commands := r.readCommands("backup.md", "Restore after losing all machines")
+	out := r.runInProject("echo 'services: {web: {profiles: [later]}}' > restore.yaml", commands[0])
+	advice := regexp.MustCompile(`selfware-node volumes restore shop/\w+@\w+`).FindString(out)
+	if workers := lab.Workers(r.status()); advice == "" || len(workers) != 1 {
+		r.T.Fatalf("want only the database and the command for its restore, got %v and:\n%s", workers, out)
+	}
+	r.expect("sw status", advice)
+	if out := r.runInProject(advice+" --yes", commands[2], "sw status"); strings.Contains(out, "is new") {
+		r.T.Errorf("the warning stays after the restore:\n%s", out)
+	}
+	r.waitUntilServing()
+}
+
+func (r *recipes) upgradeDatabase() {
+	commands := r.readCommands("postgresql.md", "Upgrade to a new major version")
+	r.runInProject(commands[:2]...)
+	r.expect("sw why shop/web/1", "shop/web/1: stopped")
+	r.runInProject(commands[2])
+	r.runInProject(`sed -i 's/postgres:17/postgres:18/; s|"data:.*"|"data18:/var/lib/postgresql", "data:/old-data"|' compose.yaml`)
+	if out := r.runInProject(commands[3:6]...); strings.Count(out, "ERROR:") != 2 {
+		r.T.Errorf("want only the two errors that the guide names:\n%s", out)
+	}
+	r.runInProject(`sed -i 's|, "data:/old-data"||' compose.yaml`)
+	r.runInProject(commands[6:]...)
+	r.operate("sw volumes remove shop/data", 0)
+	r.waitUntilServing()
+}
