@@ -44,6 +44,11 @@ func (t *Tree) onFailUpdate(in tree.FailUpdate) error {
 	if n == nil {
 		return tree.ErrStale
 	}
+	if in.Down != "" {
+		detail := newMessage("errors.down", describeFailedAnswers(in), plainText(in.Down))
+		t.haltRollout(tree.Cause{Kind: tree.CauseUpdate, Path: n.path, Detail: string(detail)}, newMessage("spoilt", text(n.path), detail))
+		return nil
+	}
 	t.failForAnswers(n, describeFailedAnswers(in))
 	return nil
 }

@@ -114,6 +114,8 @@ type FailUpdate struct {
 	Usual    int `json:"usual"`
 	// Fault says how the requests have failed.
 	Fault site.Fault `json:"fault,omitempty" level:"4"`
+	// Down, if set, is another child that is down and may be to blame. The update then halts, and is not rolled back.
+	Down string `json:"down,omitempty" level:"5"`
 }
 
 func (FailUpdate) isInput() {}

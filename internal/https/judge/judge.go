@@ -17,6 +17,9 @@ import (
 // evidenceLevel is the first level at which the log can have baselines, passes and the kind of a failure.
 const evidenceLevel = 4
 
+// haltLevel is the first level at which a failure can ask for a halt. Below it, such an update fails at its deadline.
+const haltLevel = 5
+
 // Cluster is the part of *cluster.Node that a Judge uses.
 type Cluster interface {
 	Leads() bool
@@ -76,9 +79,11 @@ func (j *Judge) Run(ctx context.Context) {
 	}
 }
 
-func (j *Judge) canStoreEvidence() (can bool) {
-	j.cluster.Machine().View(func(v fsm.View) { can = v.Level() >= evidenceLevel })
-	return can
+func (j *Judge) canStoreEvidence() bool { return j.clusterLevel() >= evidenceLevel }
+
+func (j *Judge) clusterLevel() (level int) {
+	j.cluster.Machine().View(func(v fsm.View) { level = v.Level() })
+	return level
 }
 
 // lookAtUpdates judges all trials once, and reports whether there are any.
@@ -138,6 +143,9 @@ func (j *Judge) lookAtTrials(ctx context.Context, u *update, state *treeState) {
 			defer u.mu.Unlock()
 			u.evidence.AddReply(request, reply)
 		})
+	}
+	if do.Failure != nil && do.Failure.Down != "" && j.clusterLevel() < haltLevel {
+		do.Failure = nil
 	}
 	// An earlier revision may well lack pages, or have a page that was fixed since.
 	if do.Failure != nil && (!state.isRollback || do.Failure.Fault == "") {

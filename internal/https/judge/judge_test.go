@@ -159,6 +159,7 @@ type updateCase struct {
 	failures                                    func(version string, since time.Duration) float64
 	restartsDatabase, changesLeader, skipsCheck bool
 	relayWasDown, relayGoesDown                 bool
+	stopsDatabase, databaseReturns              bool
 	level, seconds                              int
 	want                                        tree.RolloutPhase // empty if the update completes
 	why                                         string
@@ -191,7 +192,13 @@ func (c updateCase) run(t *testing.T, requestsPerTick int) {
 		w.held = "shop/db"
 		w.Submit(ctx, fsm.Command{Type: fsm.TypeVerb, Verb: &fsm.Verb{Verb: "restart", Path: "shop/db", AtOnce: true}})
 	}
+	if c.stopsDatabase {
+		w.Submit(ctx, fsm.Command{Type: fsm.TypeVerb, Verb: &fsm.Verb{Verb: "stop", Path: "shop/db"}})
+	}
 	for i := range 10 * cmp.Or(c.seconds, 120) {
+		if c.databaseReturns && i == 300 {
+			w.held = ""
+		}
 		if c.changesLeader && i == 80 {
 			stop()
 			_, stop = w.startJudge(ctx)
@@ -238,6 +245,12 @@ func TestVerdicts(t *testing.T) {
 		"slow to warm up":           {keys: single, failures: failsBetween(time.Millisecond, 3*time.Second)},
 		"bad child behind":          {tested: "php", keys: three, failures: failsWhenNew(1, 0), want: tree.RolloutReverted, why: "answers of shop.test had"},
 		"database is down":          {tested: "php", keys: three, failures: failsWhenNew(0, 0), restartsDatabase: true, want: tree.RolloutUpdating},
+		"stopped child":             {keys: single, failures: failsWhenNew(1, 0), stopsDatabase: true, seconds: 20, want: tree.RolloutHalted, why: "shop/db is down"},
+		"stopped child, replicas":   {keys: three, failures: failsWhenNew(1, 0), stopsDatabase: true, seconds: 20, want: tree.RolloutHalted, why: "shop/db is down"},
+		"stopped child, level 4":    {level: 4, keys: single, failures: failsWhenNew(1, 0), stopsDatabase: true, seconds: 50, want: tree.RolloutUpdating},
+		"down until the deadline":   {update: "deadline: 30s", keys: single, failures: failsWhenNew(1, 0), restartsDatabase: true, seconds: 35, want: tree.RolloutHalted},
+		"good, database returns":    {keys: single, failures: failsWhenNew(0, 0), restartsDatabase: true, databaseReturns: true, seconds: 40},
+		"bad, database returns":     {keys: three, failures: failsWhenNew(1, 0), restartsDatabase: true, databaseReturns: true, seconds: 50, want: tree.RolloutReverted},
 		"within max_errors":         {update: "max_errors: 60%", keys: three, failures: failsWhenNew(0.5, 0)},
 		"without a limit":           {update: "max_errors: none", keys: three, failures: failsWhenNew(1, 0)},
 		"without auto_revert":       {update: "auto_revert: false", keys: three, failures: failsWhenNew(1, 0), want: tree.RolloutHalted},

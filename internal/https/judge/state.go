@@ -51,9 +51,9 @@ func readTree(t *supervisor.Tree, now time.Duration) *treeState {
 		w := verdict.Worker{Run: site.Run{Path: st.Path, Epoch: uint64(st.Epoch)}, Child: cmp.Or(t.Kin(st.Path), st.Path), Turn: st.Turn}
 		if st.Phase == tree.PhaseRunning && st.NotReady == "" && !st.Supervisor {
 			state.Workers = append(state.Workers, w)
-		} else {
+		} else if !t.MustFinish(st.Path) { // no site needs a migration to serve
 			awaited, _ := t.AwaitedSibling(st.Path)
-			state.down[w.Child] = st.Phase == tree.PhaseStopped || st.Turn == tree.TurnWaits || awaited != ""
+			state.down[w.Child] = st.Phase == tree.PhaseStopped || st.Phase == tree.PhaseFailed || st.Phase == tree.PhaseFinished || st.Turn == tree.TurnWaits || awaited != ""
 		}
 	})
 	for _, w := range state.Workers {
@@ -77,9 +77,9 @@ func (s *treeState) listDownChildren() []string { return slices.Sorted(maps.Keys
 // comparedWith returns the state with what has changed since a baseline.
 func (s *treeState) comparedWith(b *site.Baseline) verdict.State {
 	state := s.State
-	for child, staysDown := range s.down {
-		if !slices.Contains(b.Down, child) {
-			state.LacksChild, state.StaysDown = true, state.StaysDown || staysDown
+	for _, child := range s.listDownChildren() {
+		if !slices.Contains(b.Down, child) && !state.StaysDown {
+			state.Missing, state.StaysDown = child, s.down[child]
 		}
 	}
 	return state

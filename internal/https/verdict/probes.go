@@ -95,7 +95,7 @@ func (u *Update) AddReply(r Request, reply site.Reply) {
 	}
 	// A visitor's page is requested without its query and cookies, so a quick error proves nothing.
 	hasFailed := reply.IsWorseThan(g.statusBefore) && (g.Path == "" || reply.Took >= site.SlowTime)
-	if !reply.IsEvidence() || hasFailed && u.hasOtherCause(t) || !slices.Contains(u.trials, t) {
+	if !reply.IsEvidence() || hasFailed && u.hasOtherCause(t) && !g.needsGoodAnswer() || !slices.Contains(u.trials, t) {
 		return
 	}
 	one, paired := site.CountOne(hasFailed), u.pairedProbesOf(t, g)
@@ -160,7 +160,6 @@ func (u *Update) judgeProbes(t *trial) (all finding) {
 		found.isInDoubt = found.isInDoubt || g.pending > 0
 		all.addFinding(found)
 	}
-	all.lacksAnswers = all.lacksAnswers && !(u.state.StaysDown && u.hasOtherCause(t))
 	return all
 }
 
@@ -175,6 +174,8 @@ func (u *Update) judgeTarget(t *trial, g *target) finding {
 	isWorse := exceedsBy(t.errorLimit(), g.own, g.peers)
 	oldBackends, hasPassed := u.countOldBackends(t)
 	switch {
+	case u.state.Missing != "" && g.needsGoodAnswer() && !peersWork:
+		return u.judgeWithMissingChild(t, g)
 	case oldBackends > 0 && t.withoutTolerated(g.own).Errors >= backendErrors && g.Path == "":
 		return t.failWith(g.fault, g.Key, g.own, g.peers)
 	case g.failedInRow >= needed && isWorse && (len(peers) == 0 || peersWork):
@@ -187,6 +188,31 @@ func (u *Update) judgeTarget(t *trial, g *target) finding {
 	mayBeUnasked := oldBackends > 0 && !hasPassed && g.Path == "" && g.answers < probesPerBackend*(oldBackends+1)
 	mayFailSometimes := (areOld || oldBackends > 0) && isWorse && g.goodInRow < recoveredAfter
 	return finding{lacksAnswers: g.answers == 0 || !g.hasWorked, isInDoubt: g.failedInRow > 0 || mayFailSometimes || mayBeUnasked}
+}
+
+// needsGoodAnswer reports whether the target is a URL itself, and has not worked in this trial.
+func (g *target) needsGoodAnswer() bool { return g.Path == "" && !g.hasWorked }
+
+// judgeWithMissingChild judges a URL that gives only errors, for which the update or the missing child may be to blame. The
+// update waits for that child as long as this can help, and then halts.
+func (u *Update) judgeWithMissingChild(t *trial, g *target) finding {
+	if g.failedInRow < brokenAfter || !u.state.StaysDown && u.now < t.lastCall {
+		return finding{lacksAnswers: true}
+	}
+	found := t.failWith(g.fault, g.Key, g.own, g.peers)
+	found.failure.Down = u.state.Missing
+	return found
+}
+
+// forgetFailedProbes gives the URLs that have not worked another chance, because the missing child is back.
+func (u *Update) forgetFailedProbes() {
+	for _, t := range u.trials {
+		for _, g := range t.targets {
+			if g.needsGoodAnswer() {
+				*g = target{Probe: g.Probe, statusBefore: g.statusBefore, pending: g.pending, waitingSince: g.waitingSince}
+			}
+		}
+	}
 }
 
 // countOldBackends counts the instances that still run the previous revision beside a worker behind a site. hasPassed is true

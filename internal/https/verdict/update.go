@@ -28,9 +28,10 @@ type State struct {
 	// Workers has the workers with ports that serve.
 	Workers []Worker
 	Trials  []Trial
-	// LacksChild is true if a child that served before the update is down, which may explain failures. StaysDown is true if
+	// Missing is a child that was not down before the update and is down now, which may explain failures. StaysDown is true if
 	// waiting cannot help, because that child is stopped or waits for its own update.
-	LacksChild, StaysDown bool
+	Missing   string
+	StaysDown bool
 }
 
 // Worker is a worker that serves. Child is its path without the number of the instance.
@@ -77,6 +78,8 @@ type trial struct {
 	Trial
 	// Answers count from warmAt on. The worker can pass from passAt on, and from doubtEnd on even if there is doubt.
 	warmAt, passAt, doubtEnd time.Duration
+	// lastCall is the time for a verdict that must come before the deadline.
+	lastCall time.Duration
 	// isBehind is true if the worker has no URL of its own, and is judged by all URLs of its tree.
 	isBehind bool
 	targets  []*target
@@ -104,6 +107,9 @@ func NewUpdate(baseline *site.Baseline) *Update {
 // Look adds the reports of the relays, which are by node, and judges all trials. now may count from any fixed moment.
 func (u *Update) Look(now time.Duration, state State, reports map[string]*site.Report) (do Actions) {
 	previousLook := u.now
+	if u.state.Missing != "" && state.Missing == "" {
+		u.forgetFailedProbes()
+	}
 	u.now, u.state = now, state
 	u.updateTrials()
 	u.addVisits(u.counters.addReports(reports), previousLook)
@@ -142,7 +148,8 @@ func (u *Update) beginTrial(in Trial) *trial {
 	began, warmUp := u.now-in.Age, min(in.Policy.MinReady/2, maxWarmUp)
 	t := &trial{Trial: in, warmAt: max(u.now, began+warmUp)}
 	t.passAt = max(began+in.Policy.MinReady, t.warmAt+warmUp) - passLead
-	t.doubtEnd = min(t.passAt+maxDoubt, u.now+in.TimeLeft-deadlineLead)
+	t.lastCall = u.now + in.TimeLeft - deadlineLead
+	t.doubtEnd = min(t.passAt+maxDoubt, t.lastCall)
 	t.passAt = min(t.passAt, t.doubtEnd)
 	t.isBehind = !slices.ContainsFunc(u.state.Routes, func(r site.Route) bool { return r.Child() == in.Child })
 	for _, r := range u.state.Routes {
@@ -192,5 +199,5 @@ func (u *Update) findPeers(t *trial) (peers []Worker, areOld bool) {
 // hasOtherCause reports whether failures may be due to another child, while no other instance could show that.
 func (u *Update) hasOtherCause(t *trial) bool {
 	peers, _ := u.findPeers(t)
-	return u.state.LacksChild && len(peers) == 0
+	return u.state.Missing != "" && len(peers) == 0
 }
