@@ -109,6 +109,9 @@ func (e Expected) requiredTag() (string, error) {
 	return "", badRequest("If-Match must be one ETag of a tree in quotes, not %s", e.IfMatch)
 }
 
+// composeLevel is the first level at which the log can say that a tree is a Compose project.
+const composeLevel = 5
+
 type applyInput struct {
 	Written
 	Expected
@@ -117,6 +120,7 @@ type applyInput struct {
 	Message string `query:"message" maxLength:"512" doc:"A note that is stored with the new revision, and that every role can read. It needs level 2"`
 
 	SkipSiteCheck bool `query:"skip_site_check" doc:"Do not judge this update by the answers of its sites, as for a maintenance page. It needs level 4"`
+	Compose       bool `query:"compose" doc:"The file was converted from a Compose project, so the rules for the updates of such projects apply. It is ignored below level 5"`
 }
 
 func (s *Server) applyTree(ctx context.Context, in *applyInput) (*answer[Done], error) {
@@ -140,6 +144,7 @@ func (s *Server) applyTree(ctx context.Context, in *applyInput) (*answer[Done], 
 	}
 	notes, revision := s.applyNotes(&tree, nil), 0
 	cmd := fsm.Command{Type: fsm.TypeApplyTree, Tree: &tree, If: tag, Encrypted: encrypted, Message: in.Message, Baselines: baselinesToSkipCheck(in.SkipSiteCheck, tree)}
+	s.cfg.Cluster.Machine().View(func(v fsm.View) { cmd.Compose = in.Compose && v.Level() >= composeLevel })
 	done, err := s.submitAndDescribe(ctx, in.Written, cmd, func(r fsm.Result) (text string) {
 		text, revision = s.describeApplied(in.Name, in.Message, r)
 		return strings.Join(append([]string{text}, notes...), "; ")

@@ -118,6 +118,8 @@ type Command struct {
 	Mirror *record.Change `cbor:"80,keyasint,omitempty"`
 	// Baselines describes the sites of the trees that an apply, a batch or a secret may update.
 	Baselines []site.Baseline `cbor:"91,keyasint,omitempty" key:"--skip-site-check" level:"4"`
+	// Compose is tree.Edit.Compose for an apply.
+	Compose bool `cbor:"92,keyasint,omitempty" level:"5"`
 	// Encrypted has the new encrypted values that the trees of an apply or a batch name.
 	Encrypted []SecretChange `cbor:"95,keyasint,omitempty" key:"encrypt" level:"4"`
 }

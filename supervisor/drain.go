@@ -34,6 +34,7 @@ func (t *Tree) onDrain(in tree.Drain) error {
 		default:
 			l := n.life
 			l.Stay, l.Lingers = false, l.Lingers && byOperator && !in.Force
+			l.Spared = l.Spared && byOperator && !in.Force
 			t.setLife(n, l)
 		}
 	}

@@ -41,7 +41,9 @@ func (t *Tree) onEdit(in tree.Edit) error {
 		restored = t.restoredRevision(in.Restores)
 	} else {
 		r.Baseline = t.chooseBaseline(in.Baseline)
+		t.compose.IsProject = in.Compose
 	}
+	t.recordMigrations() // the tree may have become a Compose project only now
 	t.saveVersionForEdit(&in)
 	t.applySpec(in.Spec, restored, nil, tree.Cause{Kind: tree.CauseUpdate, Detail: string(plainText(in.By))}, r)
 	return nil
@@ -67,6 +69,7 @@ func (t *Tree) applySpec(spec tree.Spec, restored *Version, failed *node, cause 
 	sh := t.shapeForSpec(&spec)
 	wasFailed := t.failed
 	t.failed, t.rollout = false, r
+	protected := t.spareProtected(failed)
 	e := t.rebuildNodes(spec, sh, cause, failed)
 	t.dropRemovedDependencies()
 	if restored != nil {
@@ -74,6 +77,9 @@ func (t *Tree) applySpec(spec tree.Spec, restored *Version, failed *node, cause 
 		e.skipFinished(restored)
 	}
 	e.startAddedAndChanged(wasFailed)
+	for _, n := range protected {
+		t.setSpared(n, n.life.Phase == tree.PhaseStopping)
+	}
 	e.startRollout(wasFailed)
 	t.resetCheckedAnswers()
 }
@@ -215,6 +221,7 @@ func (e *edit) rebuildChild(s *node, path, home string, c *tree.ChildSpec) *node
 		n.inheritDownPhase(s.down)
 		e.added = append(e.added, n)
 	} else {
+		e.t.reinstateSpared(n, s)
 		e.noteChanges(n, c, exclusive, home)
 	}
 	n.parent, n.spec, n.exclusive = s, c, exclusive
@@ -422,7 +429,7 @@ func (e *edit) restartChanged(c change, wasFailed bool) {
 			t.scheduleJob(c.n, e.cause)
 		}
 		return
-	case !c.immediate && !wasFailed && e.waitsForRollout(c.n):
+	case !c.immediate && !wasFailed && e.waitsForRollout(c.n), t.keepsRunningForMigration(c.n):
 		c.n.watch = nil
 		c.n.keepPreviousSpec(c.previous)
 		return

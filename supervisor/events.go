@@ -148,6 +148,7 @@ func (t *Tree) onEnd(n *node, ev tree.ChildEvent, nodeUsable bool) {
 	if t.host == "" { // a tree in one process has no node that could be disconnected
 		n.saveRestartTally(l)
 	}
+	t.noteLateFinish(n, &ev)
 	if l.Phase == tree.PhaseStopping {
 		t.onStopConfirmed(n, ev, nodeUsable)
 		return
@@ -164,7 +165,11 @@ func (t *Tree) onEnd(n *node, ev tree.ChildEvent, nodeUsable bool) {
 		t.onEndWhilePaused(n, ev, e.cause, e.verdict, !e.final)
 		return
 	}
-	trial, unproven := t.rolloutGroupIfUpdating(n), t.runsUnprovenChange(n)
+	trial := t.rolloutGroupIfUpdating(n)
+	if trial == nil && unpaused && !e.finished {
+		trial = t.reopenTrialAfterCrash(n, &ev)
+	}
+	unproven := t.runsUnprovenChange(n)
 	if !e.finished {
 		t.failPlannedRestart(n, text(e.cause.Detail))
 	}

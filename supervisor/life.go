@@ -289,6 +289,8 @@ func (t *Tree) releaseOrders() {
 		case !n.awaitsOrder():
 		case l.Phase == tree.PhaseStarting && (n.hasHeldStart() && conditions.holdsBack(n) || predecessors.holdsBack(n)):
 			t.blockOn(n, byNextStep, batch{})
+		case l.Phase == tree.PhaseStarting && t.holdsBackMigration(n), l.Spared && t.isProtected(n):
+			t.blockOn(n, byNextStep, batch{})
 		case l.Phase == tree.PhaseStarting && t.mayStart(n):
 			t.releaseHeldStart(n)
 			l.Released, l.Generation = true, t.at.Generation

@@ -70,6 +70,8 @@ type life struct {
 	Unheeded bool `json:"unheeded,omitempty"`
 	// Lingers, while stopping, holds back the order to stop until an instance has taken over (takeover.go).
 	Lingers bool `json:"lingers,omitempty"`
+	// Spared, while stopping, holds back the order to stop while a migration protects the worker (migrations.go).
+	Spared bool `json:"spared,omitempty" level:"5"`
 	// Skipped is set for a worker that a rollback did not run again, until its next life (skipped.go).
 	Skipped bool `json:"skipped,omitempty"`
 }

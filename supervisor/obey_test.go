@@ -34,7 +34,7 @@ func (r *rig) obey(nodes []string) (bool, string) {
 			case o.Action == tree.Halt:
 				r.must(tree.ChildEvent{Path: o.Path, Epoch: o.Epoch, Type: tree.EventExited, Reason: tree.ExitNormal, Ordered: true, Restarts: r.alone(o.Path)})
 				return true, fmt.Sprintf("stop %s on %s", o.Path, node)
-			case status.Phase == tree.PhaseRunning && !status.Supervisor && r.finishesMigrations && r.tree.MustFinish(o.Path):
+			case r.finishesMigrations && r.isRunningMigration(o, status):
 				r.must(tree.ChildEvent{Path: o.Path, Epoch: o.Epoch, Type: tree.EventExited, Reason: tree.ExitNormal, Restarts: r.alone(o.Path)})
 				return true, ""
 			case status.Phase == tree.PhaseRunning || status.Phase == tree.PhaseStopping || status.Supervisor:

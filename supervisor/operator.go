@@ -136,6 +136,11 @@ func (t *Tree) startWorker(n *node, cause tree.Cause) {
 
 // onStop ends every life at and below the path. They stay stopped until a Start.
 func (t *Tree) onStop(in tree.Stop) error {
+	if n := t.byPath[in.Path]; n != nil && n.parent == nil && n.life.Spared {
+		t.setSpared(n, false)
+		t.recordDecision(n, tree.VerdictStop, operatorCause(in.By), newMessage("stops"))
+		return nil
+	}
 	n, err := t.findInSpec(in.Path)
 	if err != nil {
 		return err
@@ -151,6 +156,11 @@ func (t *Tree) onStop(in tree.Stop) error {
 }
 
 func (t *Tree) stopSubtree(n *node, cause tree.Cause) {
+	for _, x := range slices.Concat(n.workersInSubtree(), t.leavingNodes()) {
+		if x.isAtOrBelow(n.path) {
+			t.setSpared(x, false)
+		}
+	}
 	n.walk(func(x *node) {
 		if !x.isWorker() {
 			x.down = tree.PhaseStopped

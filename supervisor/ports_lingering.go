@@ -27,6 +27,13 @@ func (t *Tree) LingeringAddresses() []tree.Address {
 			set.addLingering(n.addressOf(p))
 		}
 	})
+	for _, n := range t.leavingNodes() {
+		if n.life.Spared { // a migration may need it
+			for _, p := range n.spec.Program.Ports {
+				set.addLingering(n.addressOf(p))
+			}
+		}
+	}
 	for _, a := range t.FormerAddresses() {
 		if successor := set.findSuccessor(a); successor != nil {
 			if successor.Publish == 0 {

@@ -240,6 +240,7 @@ func (w *walk) checkGroups() {
 			if given[ref] = tree.Halt; w.given[ref] != tree.Halt && !(turnToStop(n) && w.freeOf(n, l.Next)) {
 				w.Fatalf("%s is to stop before its turn", n.path)
 			}
+		case l.Spared && len(w.migrations.running) > 0:
 		case l.Phase == tree.PhaseStopping && turnToStop(n) && w.freeOf(n, l.Next):
 			w.Fatalf("%s waits to stop for nothing", n.path)
 		}
@@ -327,7 +328,7 @@ func (w *walk) heal() {
 		l := &n.life
 		switch {
 		case !n.isWorker():
-		case n.hasHeldStart() && w.tree.rollout.isActive() && !w.tree.rollout.isProgressing(): // until an operator resumes it
+		case (n.hasHeldStart() || w.tree.holdsBackMigration(n)) && w.tree.rollout.isActive() && !w.tree.rollout.isProgressing(): // until an operator resumes it
 		case !l.isSettled():
 			w.Fatalf("%s is left %s (P5)", path, l.Phase)
 		case l.isStoppedByOperator() || n.parent.down != "":

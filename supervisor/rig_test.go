@@ -26,6 +26,8 @@ type rig struct {
 	// finishesMigrations makes obey end each running worker that a sibling waits for with UntilFinished.
 	finishesMigrations bool
 
+	migrations migrationChecker
+
 	holdsClock bool // obey does not wait for a later time
 
 	failer
@@ -196,6 +198,8 @@ func (r *rig) step(in tree.Input) ([]tree.Decision, error) {
 	}
 	if edit, ok := in.(tree.Edit); ok {
 		r.raiseFor(edit.Spec)
+		edit.Compose = r.tree.compose.IsProject
+		in = edit
 	}
 	at := tree.Stamp{Index: r.index, Time: r.now, Generation: 1 + r.index/64}
 	r.log = append(r.log, entry{in, at, r.level})
@@ -242,6 +246,7 @@ func (r *rig) step(in tree.Input) ([]tree.Decision, error) {
 	r.checkMended(had)
 	r.checkGate(ds, lives)
 	r.checkTurns(served, ds)
+	r.migrations.check(r)
 	r.checkLeased(bound, r.last)
 	r.checkChanged(seen, changed)
 	r.checkDecisions(ds, at)
@@ -392,7 +397,8 @@ func (r *rig) checkDecisions(ds []tree.Decision, at tree.Stamp) {
 			r.Fatalf("a decision that explains nothing: %+v", d)
 		}
 		if slices.Contains(begins, d.Verdict) {
-			if decided[d.Path] {
+			isPostponedSkip := r.tree.compose.IsProject && d.Verdict == tree.VerdictFinish && d.Cause.Kind == tree.CauseRevert
+			if decided[d.Path] && !isPostponedSkip {
 				r.Fatalf("%s is decided on twice: %+v", d.Path, ds)
 			}
 			decided[d.Path] = true

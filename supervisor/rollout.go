@@ -99,6 +99,10 @@ type rollout struct {
 	StalledUntil time.Duration `json:"stalled_until,omitempty"`
 	// Released has the paths of all ReleaseUpdates (conversions.go). It is replaced, never modified.
 	Released []string `json:"released,omitempty" level:"4"`
+	// Migration is set while the rollout waits for a running migration.
+	Migration migrationWait `json:"migration,omitzero" level:"5"`
+	// HasLateCrash is set once a worker has failed the update after its trial (compose.go).
+	HasLateCrash bool `json:"late_crash,omitempty" level:"5"`
 }
 
 // rolloutPause is a reason why a rollout is halted although nothing has failed.
@@ -308,10 +312,18 @@ func (t *Tree) onUpdateFailed(n *node, w *rolloutGroup, cause tree.Cause, lastOu
 	if t.rollout.onlySecretsChanged() {
 		why = newMessage("spoilt.secrets", text(n.path), text(cause.Detail))
 	}
+	reverts := w.policy.AutoRevert
+	if reverts && t.rollout.HasLateCrash {
+		if owner := t.findUpdatedVolumeOwner(); owner != nil {
+			reverts = false
+			cause.Detail = string(newMessage("halted.stuck", text(cause.Detail), newMessage("errors.volume", text(owner.path))))
+			why = newMessage("spoilt", text(n.path), text(cause.Detail))
+		}
+	}
 	if lastOutput != "" {
 		why = newMessage("spoilt.wrote", why, plainText(lastOutput))
 	}
-	if w.policy.AutoRevert {
+	if reverts {
 		return t.revertRollout(n, cause, why)
 	}
 	t.haltRollout(cause, why)

@@ -19,6 +19,7 @@ func (t *Tree) Rollout() (tree.RolloutStatus, bool) {
 		}
 	}
 	s.Next, _ = t.nextRolloutCheck()
+	t.addMigrationWait(&s)
 	return s, true
 }
 

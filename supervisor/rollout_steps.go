@@ -35,7 +35,7 @@ func (e *edit) startRollout(wasFailed bool) {
 	switch {
 	case len(t.rolloutGroups) > 0 && r.Phase == tree.RolloutHalted:
 		t.recordDecision(t.root, tree.VerdictUpdate, e.cause, newMessage("update.still", numberText(r.Total-r.Done)))
-	case len(t.rolloutGroups) > 0:
+	case len(t.rolloutGroups) > 0, t.findAwaitedMigration() != nil:
 		if r.Phase == tree.RolloutUpdating && r.Total > 0 {
 			t.recordDecision(t.root, tree.VerdictUpdate, e.cause, newMessage(r.chooseMessageID("updates", "updates.secrets"), numberText(r.Total-r.Done)))
 		}
@@ -116,7 +116,10 @@ func (t *Tree) nextRolloutCheck() (at time.Duration, ok bool) {
 		return 0, false
 	}
 	at, ok = r.stallDeadline()
-	left := 0
+	if wait := r.Migration; wait.Until != 0 && !wait.IsOverdue && (!ok || wait.Until < at) {
+		at, ok = wait.Until, true
+	}
+	left := boolToInt(r.Migration.Until != 0)
 	for _, w := range t.rolloutGroups {
 		left += len(w.waiting) + len(w.updating)
 		if t.nextToUpdate(w) >= 0 {
@@ -139,6 +142,9 @@ func (t *Tree) onRolloutAdvance() error {
 	}
 	t.expireReservations()
 	if at, ok := t.NextAt(); !ok || at > t.at.Time {
+		return nil
+	}
+	if t.endOverdueMigrationWait() {
 		return nil
 	}
 	if n, w, cause := t.findFailedUpdate(); n != nil {

@@ -54,6 +54,8 @@ func (t *Tree) collectFinished() map[string]bool {
 		_, known := finished[path]
 		switch {
 		case !n.canFinish() && !n.life.hasFinished():
+		case t.hasPostponedSkip(n):
+			finished[path] = true
 		case updatesSpec && n.nextSpec != nil: // it has not run this revision
 			finished[path] = false
 		case n.life.hasFinished():
@@ -112,6 +114,9 @@ func (e *edit) skipFinished(restored *Version) {
 	for _, c := range e.changed {
 		if !e.t.isSkippedByRollback(c.n, restored) {
 			e.t.setSkipped(c.n, false)
+			continue
+		}
+		if e.t.postponeSkip(c.n) {
 			continue
 		}
 		if l := &c.n.life; c.n == e.failed && c.stay && l.Phase == tree.PhasePending && l.Node != "" {

@@ -250,6 +250,7 @@ func (t *Tree) findLaggingWorker(child *node, until tree.Until, onlyUpdates bool
 		isFirstStart := y.life.Phase == tree.PhaseStarting && y.life.Last == ""
 		switch {
 		case t.isExtra(y), y.nextSpec == nil && y.life.meets(until):
+		case onlyUpdates && t.isOvertakenByRollback(y):
 		case y.isInUpdate(), !onlyUpdates && (!isServed || isFirstStart):
 			return y
 		}
@@ -276,11 +277,14 @@ func (l *life) meets(until tree.Until) bool {
 func (t *Tree) isHeldBySibling(n *node) bool { return (&conditionSearch{t: t}).holdsBack(n) }
 
 // AwaitedSibling returns the path of a worker that keeps the worker at path from its start or its update because of
-// StartsAfter, and words that say so. Both are empty if there is none.
+// StartsAfter or a running migration, and words that say so. Both are empty if there is none.
 func (t *Tree) AwaitedSibling(path string) (sibling, reason string) {
 	n := t.byPath[path]
-	if n == nil || !t.startOrder.isUsed {
+	if n == nil || !n.isWorker() {
 		return "", ""
+	}
+	if m := t.findBlockingMigration(n); m != nil {
+		return m.path, renderText(newMessage("migration.runs", text(m.path)))
 	}
 	u := (&conditionSearch{t: t}).findUnmet(n)
 	switch {
@@ -345,6 +349,7 @@ func (t *Tree) failStalledUpdate() bool {
 	cause, why := tree.Cause{Kind: tree.CauseUpdate, Path: n.path, Detail: string(detail)}, newMessage("order.failed", text(n.path), detail)
 	if w.policy.AutoRevert {
 		t.revertRollout(nil, cause, why) // n has not run the new revision, so it must not restart
+		t.rollout.Migration.IsOverdue = t.isProtected(u.worker)
 	} else {
 		t.haltRollout(cause, why)
 	}

@@ -17,6 +17,9 @@ import (
 func TestPropertiesOfStartOrder(t *testing.T) {
 	rapid.Check(t, func(rt *rapid.T) {
 		w := &deployWalk{walk: newWalk(rt, drawProject(rt)), hasRun: make(map[string]int)}
+		if rapid.Bool().Draw(rt, "Compose project") {
+			w.becomeComposeProject()
+		}
 		for range rapid.IntRange(1, 30).Draw(rt, "steps") {
 			w.takeRandomStep(rt)
 		}

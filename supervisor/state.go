@@ -44,6 +44,8 @@ type State struct {
 	// Extra is Shape.Extra. Retry is the latest retry of the whole tree.
 	Extra map[string]int `json:"extra,omitempty"`
 	Retry *retry         `json:"retry,omitempty"`
+	// Compose is zero unless the tree is a Compose project, or still runs the migration of one.
+	Compose composeState `json:"compose,omitzero" level:"5"`
 	// Nodes are all children in start order. Leaving are the children that were removed from the spec
 	// but are still stopping.
 	Nodes   []NodeState `json:"nodes"`
@@ -95,7 +97,7 @@ func (t *Tree) stateWithoutNodes() State {
 		Down: t.root.down, Pause: t.root.pause, Begun: t.root.readRestartState().begun, Shared: t.root.readRestartState().shared, History: t.root.history.toStateFormat(t.root.path), Scaled: t.Scaled(), Members: t.members,
 		Born: t.root.startedIn, Deps: t.deps, Follows: t.follows, Unbegun: t.nothingStarted,
 		Versions: t.versions, Edits: t.edits, Origin: t.origin, Secrets: t.secrets, Extra: t.extras, Retry: t.root.latestRetry(),
-		CheckedAnswers: t.checkedAnswers,
+		CheckedAnswers: t.checkedAnswers, Compose: t.compose,
 	}
 	for _, n := range t.leavingNodes() {
 		ns := n.stateWithoutHistory()
@@ -154,6 +156,7 @@ func FromState(s State) (*Tree, error) {
 	t.nothingStarted = s.Unbegun
 	t.versions, t.edits, t.origin = s.Versions, s.Edits, s.Origin
 	t.checkedAnswers = s.CheckedAnswers
+	t.compose = s.Compose
 	known := make(map[string]string)
 	for _, ns := range s.Nodes {
 		l := &ns.Life

@@ -72,6 +72,7 @@ func (t *Tree) reinstateLingering(n, s *node) {
 	}
 	l := n.life
 	l.Phase, l.Next, l.Then = tree.PhaseRunning, 0, ""
+	l.Spared = false
 	t.setLife(n, l)
 	n.parent = s.parent
 }

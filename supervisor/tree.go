@@ -59,6 +59,7 @@ type Tree struct {
 	nothingStarted bool
 
 	startOrder startOrder
+	compose    composeState
 
 	jobs []*node       // in start order; derived
 	wall tree.WallTime // see SetWall
@@ -308,7 +309,10 @@ func (t *Tree) Step(in tree.Input, at tree.Stamp) ([]tree.Decision, error) {
 	if err := t.dispatchInput(in); err != nil {
 		return nil, err
 	}
+	t.forgetEndedMigrations()
 	t.releaseOrders()
+	t.recordMigrations()
+	t.trackMigrationWait()
 	return t.out, nil
 }
 

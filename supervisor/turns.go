@@ -81,7 +81,7 @@ func (t *Tree) takeTurns() {
 		t.dropFinishedGroups()
 		t.markChanged(t.root)
 	}
-	if t.rollout.isActive() && len(t.rolloutGroups) == 0 {
+	if t.rollout.isActive() && len(t.rolloutGroups) == 0 && t.findAwaitedMigration() == nil {
 		t.completeRollout()
 	}
 }
@@ -141,6 +141,9 @@ func (p *schedule) chooseUpdates() {
 				break
 			}
 			if order.holdsBack(n) || conditions.holdsBack(n) || onTrial[n.childInSpec()] >= w.policy.Parallel {
+				continue
+			}
+			if t.isProtected(n) {
 				continue
 			}
 			if p.isBlocked(n) || t.isExtra(n) && n.life.isServing() && t.hasInstanceInRollout(n.parent) {

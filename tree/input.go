@@ -257,6 +257,8 @@ type Edit struct {
 	Restores int    `json:"restores,omitempty"`
 	// Baseline, if set, makes the update wait for a PassUpdate of each worker with ports. Only a cluster sets it.
 	Baseline *site.Baseline `json:"baseline,omitempty"`
+	// Compose says that Spec was converted from a Compose project. A rollback ignores it.
+	Compose bool `json:"compose,omitempty" level:"5"`
 }
 
 func (ChildEvent) isInput() {}

@@ -125,6 +125,9 @@ type RolloutStatus struct {
 	Paused, Canary bool
 	// OnlySecrets is set if only secrets have changed. Such a rollout cannot be reverted.
 	OnlySecrets bool
+	// Migration is the running migration that the rollout waits for. If the Phase is halted, the wait is overdue, and the
+	// rollout continues by itself when the migration exits.
+	Migration string
 }
 
 // Turn is the state of a child in a rollout.

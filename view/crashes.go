@@ -234,6 +234,9 @@ func (w *treeWalk) checkCrashes(c supervisor.Inspected, in supervisorScope) *fin
 			}
 		}
 		f.addRemedies(crashRemedies(path, d)...)
+		if r.flap.n > 1 {
+			w.offerRollbackForCrashes(c, f, r.flap.first)
+		}
 		if v.kind == CrashLoop {
 			f.addRemedies(actionRemedy("Stop it until it is fixed", "stop", path))
 			w.blameUsedChild(c, f)

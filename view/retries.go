@@ -59,6 +59,7 @@ func (w *treeWalk) checkSupervisorRetry(c supervisor.Inspected, in supervisorSco
 		if known {
 			f.Culprit, f.Node, f.Cause = culprit.Path(), culprit.Node(), crash.InWords().Sentence
 			f.addRemedies(crashRemedies(f.Culprit, crash)...)
+			w.offerRollbackForCrashes(culprit, f, since)
 			w.addMemoryRemedy(f, crash)
 		}
 	})
@@ -92,6 +93,7 @@ func (w *treeWalk) checkWorkerRetry(c supervisor.Inspected, in supervisorScope) 
 		f.singular = "has reached its restart limit, and is retried after " + Span(d.Delay)
 		f.plural = "have reached their restart limit, and are retried after " + Span(d.Delay)
 		f.addRemedies(crashRemedies(path, d)...)
+		w.offerRollbackForCrashes(c, f, since)
 		f.addRemedies(actionRemedy("Try again now", "restart", path))
 		w.addMemoryRemedy(f, d)
 		w.blameUsedChild(c, f)
@@ -220,6 +222,7 @@ func (w *treeWalk) checkFailedStarts(c supervisor.Inspected, crash tree.Decision
 		f.Path, f.Culprit, f.Node, f.Cause = c.Pool(), c.Path(), crash.Node, crash.InWords().Sentence
 		f.singular, f.plural = "fails to start", "fail to start"
 		f.addRemedies(crashRemedies(c.Path(), crash)...)
+		w.offerRollbackForCrashes(c, f, firstFailure)
 		f.addRemedies(actionRemedy("Stop it until it is fixed", "stop", c.Path()))
 		w.blameUsedChild(c, f)
 		w.partialOutages = append(w.partialOutages, f)

@@ -101,7 +101,7 @@ func (s *survey) checkAnswers(st *sitestatus.Status) {
 		}
 		cause := s.findOutageIn(st.Tree())
 		if cause == nil || !s.isLost(cause.Node) { // a rollback brings no node back, and could end a kept run
-			s.offerRollback(f, st)
+			s.offerRollback(f, s.v.Tree(st.Tree()), st.Traffic.FailingFor)
 		}
 		if cause != nil {
 			f.Cause += "; " + s.toProblem(cause).Headline
@@ -121,22 +121,6 @@ func (s *survey) checkAnswers(st *sitestatus.Status) {
 	}
 	if f.subjects > 1 {
 		f.Headline = f.first + " and " + formatCount(f.subjects-1, "other URL", "other URLs") + " answer with errors, or not at all"
-	}
-}
-
-// offerRollback adds a rollback to the remedies if a site has begun to fail during a deploy, or soon after it.
-func (s *survey) offerRollback(f *finding, st *sitestatus.Status) {
-	const soonAfter = 15 * time.Minute
-	t := s.v.Tree(st.Tree())
-	origin := t.Origin()
-	rollout, _ := t.Rollout()
-	if _, err := t.RevertTarget(); err != nil || origin == nil || origin.Rollback || rollout.OnlySecrets {
-		return
-	}
-	delay := s.wallTime(s.now).Add(-st.Traffic.FailingFor).Sub(origin.At.Time())
-	if delay > -time.Second && (delay < soonAfter || t.RollbackSpec() != nil) {
-		f.Cause += "; this began after the deploy of revision " + formatNumber(t.Version())
-		f.addRemedies(actionRemedy("Roll back that deploy", "rollout-revert", t.Name()))
 	}
 }
 

@@ -2,9 +2,11 @@ package view
 
 import (
 	"fmt"
+	"reflect"
 	"slices"
 	"time"
 
+	"github.com/selfware/selfware/supervisor"
 	"github.com/selfware/selfware/tree"
 )
 
@@ -25,6 +27,10 @@ func (w *treeWalk) checkRollout() {
 	at := fmt.Sprintf(" at %s of %s", formatNumber(r.Done), formatCount(r.Total, "child", "children"))
 	resume, waiting := actionRemedy("Resume the update", "rollout-resume", w.name), w.severityByAge(d.Time, forgottenAfter, Note, Watch)
 	switch {
+	case r.Migration != "" && r.Phase == tree.RolloutHalted:
+		list(UpdateHalted, Act, "has waited too long for the migration "+r.Migration, seeLogsRemedy(r.Migration), actionRemedy("If it is stuck, stop it", "stop", r.Migration))
+	case r.Migration != "":
+		list(Updating, Note, "waits for the running migration "+r.Migration, seeLogsRemedy(r.Migration))
 	case r.Phase == tree.RolloutUpdating:
 		list(Updating, Note, "is"+at, actionRemedy("Pause the update", "rollout-pause", w.name))
 	case r.Phase == tree.RolloutReverting:
@@ -84,4 +90,45 @@ func (w *treeWalk) wasRolledBackAutomatically(done time.Duration) bool {
 	}
 	ds := slices.DeleteFunc(w.decisionHistory(w.t.Root()), func(d tree.Decision) bool { return d.Verdict != tree.VerdictUpdate })
 	return len(ds) >= 2 && ds[len(ds)-2].Cause.Kind != tree.CauseOperator
+}
+
+// offerRollback adds a rollback to the remedies if a fault, which has lasted for age, began during a deploy or soon after it.
+func (s *survey) offerRollback(f *finding, t *supervisor.Tree, age time.Duration) {
+	const soonAfter = 15 * time.Minute
+	origin := t.Origin()
+	rollout, _ := t.Rollout()
+	if _, err := t.RevertTarget(); err != nil || origin == nil || origin.Rollback || rollout.OnlySecrets {
+		return
+	}
+	delay := s.wallTime(s.now).Add(-age).Sub(origin.At.Time())
+	if delay > -time.Second && (delay < soonAfter || t.RollbackSpec() != nil) {
+		f.Cause += "; this began after the deploy of revision " + formatNumber(t.Version())
+		f.addRemedies(actionRemedy("Roll back that deploy", "rollout-revert", t.Name()))
+	}
+}
+
+// offerRollbackForCrashes is like offerRollback, for a worker that has kept crashing since the cluster time since. The last
+// deploy must have changed its program, and the children that it uses must be up.
+func (w *treeWalk) offerRollbackForCrashes(c supervisor.Inspected, f *finding, since time.Duration) {
+	versions := w.t.Versions()
+	if len(versions) == 0 || w.findDownUsedChild(c) != "" {
+		return
+	}
+	previous := versions[len(versions)-1]
+	crashedBefore := slices.ContainsFunc(w.decisionHistory(c), func(d tree.Decision) bool {
+		return isCrash(d) && d.FirstTime() < previous.Until && d.Time+d.Delay > previous.Until-waitTolerance
+	})
+	if !crashedBefore && !reflect.DeepEqual(findProgram(previous.Spec, c.Pool()), findProgram(w.t.Spec(), c.Pool())) {
+		w.offerRollback(f, w.t, w.now-since)
+	}
+}
+
+// findProgram returns the program of the child at path, or nil.
+func findProgram(spec tree.Spec, path string) (found *tree.Program) {
+	spec.EachProgram(func(at string, p *tree.Program) {
+		if at == path {
+			found = p
+		}
+	})
+	return found
 }

@@ -152,10 +152,10 @@ func (w *world) command(v fsm.View, verb, rest string) fsm.Command {
 		return fsm.Command{Type: fsm.TypeAccess, Access: &fsm.AccessChange{Put: &grant}}
 	case "use-tokens":
 		return fsm.Command{Type: fsm.TypeAccess, Access: &fsm.AccessChange{Used: strings.Fields(rest)}}
-	case "apply":
+	case "apply", "apply-compose":
 		s, err := spec.Parse("tree.yaml", []byte(rest))
 		w.must(err)
-		return fsm.Command{Type: fsm.TypeApplyTree, Tree: &s}
+		return fsm.Command{Type: fsm.TypeApplyTree, Tree: &s, Compose: verb == "apply-compose"}
 	case "crash", "oom", "exit", "stopped":
 		_, o, _ := v.Order(name)
 		ev := tree.ChildEvent{Path: name, Epoch: o.Epoch, Type: tree.EventExited, Reason: tree.ExitError, Code: 3}

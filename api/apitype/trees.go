@@ -61,6 +61,8 @@ type Rollout struct {
 	Paused      bool `json:"paused,omitempty" doc:"The status is halted although nothing has failed: an operator has paused the update, or it waits after its canary"`
 	Canary      bool `json:"canary,omitempty" doc:"The canary instances are updated, and the update waits to be resumed or rolled back"`
 	OnlySecrets bool `json:"only_secrets,omitempty" doc:"Only secrets have changed, so the update cannot be rolled back"`
+	// Migration is as in tree.RolloutStatus.
+	Migration string `json:"migration,omitempty" doc:"The running migration that the update waits for. Even a halted update continues when it exits"`
 	// RevertedAt is when the rollback finished, if the status is "reverted".
 	RevertedAt time.Time `json:"reverted_at,omitzero" doc:"When the rollback finished, if the status is reverted"`
 	// Skipped are the finished children that the rollback did not run again.

@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"github.com/selfware/selfware/api/apitype"
+	"github.com/selfware/selfware/internal/operator/oldnode"
 	"github.com/selfware/selfware/tree"
 )
 
@@ -28,6 +29,7 @@ type Client struct {
 	message string
 
 	skipSiteCheck bool
+	isCompose     bool
 }
 
 // Stale returns a client whose reads are answered at once from the node's own replica, which
@@ -113,13 +115,22 @@ func (c *Client) Apply(ctx context.Context, name, text, by string) (apitype.Done
 	if c.message != "" {
 		query.Set("message", c.message)
 	}
+	if c.isCompose {
+		query.Set("compose", "true")
+	}
 	if c.skipSiteCheck {
 		query.Set("skip_site_check", "true")
 	}
-	return callJSON[apitype.Done](ctx, c, request{
+	r := request{
 		method: http.MethodPut, path: "/v1/trees/" + url.PathEscape(name), query: query,
 		body: []byte(text), contentType: "application/yaml", by: by, conditional: true,
-	})
+	}
+	done, err := callJSON[apitype.Done](ctx, c, r)
+	if c.isCompose && oldnode.LacksQueryParameter(err) { // the cluster is below level 5, so it would ignore the parameter
+		query.Del("compose")
+		return callJSON[apitype.Done](ctx, c, r)
+	}
+	return done, err
 }
 
 // Plan returns what applying the text of a tree file would change. It changes nothing.

@@ -35,3 +35,10 @@ func (c *Client) WithoutSiteCheck() *Client {
 	copy.skipSiteCheck = true
 	return &copy
 }
+
+// ForCompose returns a client whose Apply says that the tree file was converted from a Compose project.
+func (c *Client) ForCompose() *Client {
+	copy := *c
+	copy.isCompose = true
+	return &copy
+}

@@ -126,7 +126,7 @@ func applyTrees(c *cli.Context, cl *client.Client) error {
 	case err != nil:
 		return err
 	case in != nil:
-		return applyCompose(c, cl, in, request)
+		return applyCompose(c, cl.ForCompose(), in, request)
 	}
 	request.names, request.files, err = readTrees(c)
 	if err != nil {

@@ -41,10 +41,14 @@ func (t *settlingTree) updateError() error {
 	if isHalted(r) && r.OnlySecrets {
 		next = fmt.Sprintf("set a working value with `selfware-node secret set NAME`, or continue with `%s`", cmdline.Format("rollout resume", name))
 	}
+	if r.Migration != "" {
+		result = "the migration " + Clean(r.Migration) + " keeps running, and the remaining changes wait until it exits"
+		next = fmt.Sprintf("let it finish, or end it with `%s`; later deploys then need `%s`", cmdline.Format("stop", r.Migration), cmdline.Format("start", r.Migration))
+	}
 	if t.failedUpdate.path == "" {
 		return joinLines("the update of "+name+" did not finish", "cause:  "+Clean(r.Why), "result: "+result, "next:   "+next)
 	}
-	if isHalted(r) && !r.Paused {
+	if isHalted(r) && !r.Paused && r.Migration == "" {
 		result += "; " + Clean(t.failedUpdate.path) + " still has the change that failed"
 	}
 	return t.failureReport(t.failedUpdate, result, next)

@@ -74,6 +74,8 @@ func describeRollout(r *apitype.Rollout, s Style) string {
 		return line + adviseOnHaltedUpdate(r)
 	}
 	switch n := len(r.Trying); {
+	case r.Migration != "":
+		line += ", waiting for the running migration " + Clean(r.Migration)
 	case n == 0:
 		line += ", waiting until the next child can be updated"
 	case n > 3:
@@ -95,6 +97,8 @@ func adviseOnHaltedUpdate(r *apitype.Rollout) string {
 	switch {
 	case !isHalted(r):
 		return ""
+	case r.Migration != "":
+		return " (continues when the migration " + Clean(r.Migration) + " exits)"
 	case r.OnlySecrets && r.Paused:
 		return " (continue with `rollout resume`)"
 	case r.OnlySecrets:

@@ -123,7 +123,7 @@ func (t *settlingTree) recordEvent(e apitype.Event) {
 // Other changes are left out, so that they do not bury the reason of a failure.
 func (t *settlingTree) printProgress(now apitype.TreeStatus) {
 	if r := now.Rollout; isRolling(r) {
-		if state := fmt.Sprint(r.Status, r.Done, r.Total); t.rollout != state {
+		if state := fmt.Sprint(r.Status, r.Done, r.Total, r.Migration); t.rollout != state {
 			t.rollout = state
 			withoutReason := *r
 			withoutReason.Why = ""
