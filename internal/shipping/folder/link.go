@@ -142,4 +142,21 @@ func (w *Writer) MissingDiskSize() (size int64) {
 	return size
 }
 
+// CountMissingInodes returns the number of files and symbolic links that the Writer has yet to create.
+func (w *Writer) CountMissingInodes() (count int64) {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	for entry := range w.manifest.Entries {
+		e := &w.manifest.Entries[entry]
+		hasInode := e.Kind == Dir || e.Kind == HardLink || w.linked[entry]
+		for block, hash := range e.Blocks {
+			hasInode = hasInode || !hash.IsHole() && w.written[w.index.Number(entry, block)]
+		}
+		if !hasInode {
+			count++
+		}
+	}
+	return count
+}
+
 func (realDisk) link(from, to int, name string) error { return unix.Linkat(from, name, to, name, 0) }

@@ -165,3 +165,13 @@ func (e *Entry) DiskSize() (size int64) {
 	}
 	return size
 }
+
+// CountInodes returns the number of inodes that the folder takes.
+func (m *Manifest) CountInodes() (count int64) {
+	for i := range m.Entries {
+		if m.Entries[i].Kind != HardLink {
+			count++
+		}
+	}
+	return count
+}

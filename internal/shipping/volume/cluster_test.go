@@ -54,15 +54,15 @@ type testNode struct {
 	// backgroundCalls counts the calls of Config.InBackground.
 	backgroundCalls atomic.Int64
 
-	mu       sync.Mutex
-	m        *Manager
-	listener *pipenet.Listener
-	inUse    bool
-	free     int64
-	lacks    error
-	onSync   func() error
-	onFreeze func(limit time.Duration) (thaw func() bool, err error)
-	saved    map[string][]byte // the synced content of incoming files
+	mu               sync.Mutex
+	m                *Manager
+	listener         *pipenet.Listener
+	inUse            bool
+	free, freeInodes int64
+	lacks            error
+	onSync           func() error
+	onFreeze         func(limit time.Duration) (thaw func() bool, err error)
+	saved            map[string][]byte // the synced content of incoming files
 }
 
 type sentPlan struct {
@@ -87,7 +87,7 @@ func runCluster(t *testing.T, test func(c *testCluster)) {
 func (c *testCluster) newNode(id string) *testNode {
 	store := filepath.Join(c.TempDir(), "store")
 	c.Cleanup(func() { _ = removeTree(context.Background(), store) })
-	return &testNode{c: c, place: Place{Store: store, Cluster: "c1", Node: id}, free: unlimited, saved: map[string][]byte{}}
+	return &testNode{c: c, place: Place{Store: store, Cluster: "c1", Node: id}, free: unlimited, freeInodes: unlimited, saved: map[string][]byte{}}
 }
 
 func (c *testCluster) must(err error) {
@@ -135,8 +135,9 @@ func (n *testNode) start() {
 			})
 			return paths, nil
 		},
-		CanStart: func(context.Context, *tree.Program) (err error) { n.set(func() { err = n.lacks }); return err },
-		Free:     func() (free int64, _ error) { n.set(func() { free = n.free }); return free, nil },
+		CanStart:   func(context.Context, *tree.Program) (err error) { n.set(func() { err = n.lacks }); return err },
+		FreeInodes: func() (free int64, _ error) { n.set(func() { free = n.freeInodes }); return free, nil },
+		Free:       func() (free int64, _ error) { n.set(func() { free = n.free }); return free, nil },
 	})
 	m.syncData, m.settleTime = n.syncData, testSettleTime
 	m.prepareSnapshot = n.prepareSnapshot

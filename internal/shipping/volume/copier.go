@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"math"
 	"os"
 	"path/filepath"
 	"sync"
@@ -135,6 +136,10 @@ func (c *Copier) makePass(ctx context.Context, name string, final bool) error {
 		return err
 	}
 	if err := c.copyBlocks(ctx, name, want, missing, final); err != nil {
+		return err
+	}
+	allocated := listFilesAt(want, findAllocatedFiles(data, want))
+	if err := c.target.fillHoles(ctx, allocated, &spaceGuard{allowance: math.MaxInt64}); err != nil {
 		return err
 	}
 	if err := c.target.setAttributesAndSync(syncEntries); err != nil || !final {

@@ -287,6 +287,18 @@ const spaceStep = 16 << 20
 
 var errNoSpace = errors.New("not enough disk space")
 
+// checkInodes returns an error unless that many more inodes may be used.
+func (m *Manager) checkInodes(count int64) error {
+	if count <= 0 || m.cfg.FreeInodes == nil {
+		return nil
+	}
+	free, err := m.cfg.FreeInodes()
+	if err == nil && free < count {
+		return fmt.Errorf("%w: the volume needs %d more inodes, and %d are free above the reserve", errNoSpace, count, free)
+	}
+	return err
+}
+
 // spaceGuard keeps a writer out of the disk's reserve.
 type spaceGuard struct {
 	free      func() (int64, error)

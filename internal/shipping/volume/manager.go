@@ -31,6 +31,8 @@ type Config struct {
 	Freeze func(ctx context.Context, paths []string, limit time.Duration) (thaw func() (held bool), err error)
 	// Free returns how many bytes may be written before the disk's reserve is reached.
 	Free func() (int64, error)
+	// FreeInodes is like Free for inodes. It may be nil.
+	FreeInodes func() (int64, error)
 	// Changed is called when the Report has changed. It must not block. No lock of the Manager is held.
 	Changed func()
 	// InBackground calls work with a low priority, and returns when work has. The last pass of a move does not use it.

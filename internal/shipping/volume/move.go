@@ -1,6 +1,7 @@
 package volume
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -186,19 +187,20 @@ func (mv *mover) passWithRetries(ctx context.Context, final bool) error {
 // copyEachVolume copies each volume once. After a linkError, or the end of ctx, the copies are fit for another pass.
 func (mv *mover) copyEachVolume(ctx context.Context, final bool) error {
 	scans := make([]remoteScan, len(mv.volumes))
-	var growth int64
+	var growth, inodes int64
 	for i, v := range mv.volumes {
 		scan, err := mv.source.fetchManifest(ctx, v.Name, final)
 		if err != nil {
 			return fmt.Errorf("%s: %w", v.Name, err)
 		}
 		scans[i], growth = scan, growth+mv.copies[i].extraSpaceFor(scan.manifest)
+		inodes += mv.copies[i].extraInodesFor(scan.manifest)
 		if scan.instant != scans[0].instant {
 			return linkError("the source has restarted between two volumes")
 		}
 	}
 	mv.instant = scans[0].instant
-	if err := (&spaceGuard{free: mv.m.cfg.Free}).take(growth); err != nil {
+	if err := cmp.Or(mv.m.checkInodes(inodes), (&spaceGuard{free: mv.m.cfg.Free}).take(growth)); err != nil {
 		return err
 	}
 	missing := make([]folder.BlockSet, len(scans))
@@ -225,6 +227,9 @@ func (mv *mover) completeTargetCopy(ctx context.Context, c *targetCopy, scan rem
 		if err := mv.receiveBlocks(ctx, c, scan, missing); err != nil {
 			return err
 		}
+	}
+	if err := c.fillHoles(ctx, scan.allocated, &mv.space); err != nil {
+		return err
 	}
 	if err := writeRecord(c.root, scan.record); err != nil {
 		return err

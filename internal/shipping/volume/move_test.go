@@ -32,6 +32,29 @@ func TestMoveKeepsEveryKindOfEntry(t *testing.T) {
 	})
 }
 
+func TestMoveLeavesNoNewHoles(t *testing.T) {
+	runCluster(t, func(c *testCluster) {
+		c.create(c.a)
+		log := append([]byte("one record"), make([]byte, 8*folder.BlockSize)...)
+		c.write("early", log)
+		c.write("recycled", randomBytes(1, 8*folder.BlockSize))
+		c.writeSparse(c.path("filled"), int64(len(log)))
+		c.must(os.Chmod(c.path("early"), 0o400))
+		c.precopy()
+		for _, name := range []string{"recycled", "filled", "late"} {
+			c.write(name, log)
+		}
+		c.finishMove()
+		for _, name := range []string{"early", "recycled", "filled", "late"} {
+			info, err := os.Stat(c.path(name))
+			c.must(err)
+			if used := statOf(info).Blocks * 512; used < info.Size() {
+				c.Errorf("%s uses only %d bytes for a size of %d", name, used, info.Size())
+			}
+		}
+	})
+}
+
 func TestMoveFollowsChangesOfKind(t *testing.T) {
 	runCluster(t, func(c *testCluster) {
 		c.create(c.a)
@@ -47,7 +70,7 @@ func TestMoveFollowsChangesOfKind(t *testing.T) {
 		for _, name := range []string{"to-folder/file", "folder", "link/file"} {
 			c.write(name, []byte(name))
 		}
-		c.write("zeroed", make([]byte, 8*folder.BlockSize))
+		c.must(errors.Join(os.Truncate(c.path("zeroed"), 0), os.Truncate(c.path("zeroed"), 8*folder.BlockSize)))
 		c.must(errors.Join(os.Symlink("short", c.path("to-link")), os.Truncate(c.path("short"), 100), os.Rename(c.path("renamed"), c.path("replaced"))))
 		c.finishMove()
 		c.expectSparse("zeroed")
@@ -176,6 +199,7 @@ func TestMoveFails(t *testing.T) {
 	}{
 		"no program":       {false, func(c *testCluster) { c.b.set(func() { c.b.lacks = errors.New("no postgres") }) }, "no postgres", 0},
 		"no space":         {false, func(c *testCluster) { c.b.set(func() { c.b.free = 1000 }) }, "not enough disk space", 0},
+		"no inodes":        {false, func(c *testCluster) { c.b.set(func() { c.b.freeInodes = 0 }) }, "more inodes", 0},
 		"missing source":   {false, func(c *testCluster) { c.must(os.RemoveAll(c.a.data())) }, "is missing", 0},
 		"early stall":      {false, stall, "does not answer", 30 * time.Second},
 		"early loss":       {false, stop, "connection refused", 30 * time.Second},

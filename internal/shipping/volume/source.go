@@ -58,6 +58,8 @@ type scanResult struct {
 type scanHeader struct {
 	ownerRecord
 	Instant plan.Instant `json:"instant,omitzero"`
+	// Allocated, for a move, is the result of findAllocatedFiles. Version 0.5 neither sends nor reads it.
+	Allocated folder.BlockSet `json:"allocated,omitzero"`
 }
 
 // outgoingVolume returns the volume that a request names, and its transfer, if the plan copies it to the caller.
@@ -160,6 +162,9 @@ func (m *Manager) scanVolume(ctx context.Context, v plan.Volume, t plan.Transfer
 	}
 	if !result.full {
 		removeEntries(result.manifest, folder.Kind.IsSpecial)
+	}
+	if t.Kind == plan.Move {
+		result.header.Allocated = findAllocatedFiles(dir, result.manifest)
 	}
 	result.header.ownerRecord, err = readRecord(dir)
 	return err

@@ -44,6 +44,7 @@ type remoteScan struct {
 	instant    plan.Instant // of the last pass of a backup
 	manifest   *folder.Manifest
 	index      *folder.Index
+	allocated  []string // the files that must have no holes
 }
 
 // fetchManifest returns what this node will keep of the volume as it is now.
@@ -58,8 +59,8 @@ func (s *sourceClient) fetchManifest(ctx context.Context, name string, final boo
 	if err != nil {
 		return scan, err
 	}
+	var header scanHeader
 	if line, rest, _ := bytes.Cut(encoded, []byte("\n")); bytes.HasPrefix(line, []byte("{")) {
-		var header scanHeader
 		if len(line) > maxRecordBytes || json.Unmarshal(line, &header) != nil {
 			return scan, errors.New("the source has sent an invalid record of the volume's owners")
 		}
@@ -68,6 +69,9 @@ func (s *sourceClient) fetchManifest(ctx context.Context, name string, final boo
 	scan.manifest, err = folder.Decode(encoded)
 	if err != nil {
 		return scan, err
+	}
+	if s.job.transfer.Kind == plan.Move {
+		scan.allocated = listFilesAt(scan.manifest, header.Allocated)
 	}
 	scan.keepAllowed(os.Geteuid(), os.Getegid())
 	scan.index = folder.NewIndex(scan.manifest)

@@ -126,6 +126,14 @@ func (c *targetCopy) extraSpaceFor(want *folder.Manifest) int64 {
 	return want.DiskSize() - c.have.DiskSize()
 }
 
+// extraInodesFor is like extraSpaceFor, for inodes.
+func (c *targetCopy) extraInodesFor(want *folder.Manifest) int64 {
+	if c.base != nil && !c.base.mustCopy {
+		return want.CountInodes() - max(c.have.CountInodes(), c.base.manifest.CountInodes())
+	}
+	return want.CountInodes() - c.have.CountInodes()
+}
+
 // markDirty marks an entry that is about to change. It makes the entry writable, which a user other than root needs.
 func (c *targetCopy) markDirty(name string) error {
 	if c.dirty[name] {
