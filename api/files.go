@@ -67,6 +67,9 @@ func (s *Server) addFileRoutes() {
 	const manifest, blocks = "The manifest of the folder", "A stream of blocks"
 	addRoute(s, read, access.Operate, operation("GET", "files", files, "List the folders of a tree's current revision, and the architectures of the nodes", "", ""), s.getTreeFiles)
 	addRoute(s, bulk, access.Operate, operation("POST", "plan-upload", one+"/plan", "Show what the upload of a folder would send, and which files differ", manifest, ""), s.previewUpload)
+	const deploy = "The tree file and the folders to upload, as JSON"
+	addRoute(s, bulk, access.Operate, operation("POST", "plan-room", files+"/plan-room", "Show which revisions would give way to an upload", deploy, ""), s.planRoom)
+	addRoute(s, bulk, access.Admin, operation("POST", "make-room", files+"/make-room", "Give up old revisions if room for an upload is short", deploy, ""), s.makeRoom)
 	addRoute(s, bulk, access.Admin, operation("GET", "fingerprints", one+"/fingerprints", "Get a short hash of each file of a folder on the leader, to shorten the manifest of the next upload", "", "The fingerprints"), s.getFingerprints)
 	addRoute(s, bulk, access.Admin, operation("PUT", "begin-upload", one+"/manifest", "Begin or resume the upload of a folder, and list the missing blocks", manifest, ""), s.beginUpload)
 	addRoute(s, bulk, access.Admin, operation("POST", "upload-blocks", one+"/blocks", "Upload blocks; after the code conflict, begin the upload again", blocks, ""), s.uploadBlocks)
@@ -94,7 +97,7 @@ func storeProblem(node string, err error) *Problem {
 	case errors.Is(err, store.ErrBadInput):
 		return badRequest("%v", err)
 	case errors.Is(err, store.ErrNoSpace):
-		return newProblem(http.StatusConflict, CodeRefused, text+"; free disk space there, or make another node the leader with `selfware-node raft transfer`")
+		return newProblem(http.StatusConflict, CodeRefused, text+"; free disk space there, then apply again")
 	case errors.Is(err, store.ErrUnusable):
 		return newProblem(http.StatusConflict, CodeRefused, text)
 	case errors.Is(err, store.ErrNotFound), errors.Is(err, store.ErrConflict):

@@ -19,6 +19,8 @@ type previewInput struct {
 	Name    string `path:"name" maxLength:"64" doc:"Name of the tree"`
 	Digest  string `path:"digest" pattern:"^sha256:[0-9a-f]{64}$" doc:"Digest of the folder"`
 	Against string `query:"against" pattern:"^sha256:[0-9a-f]{64}$" doc:"Digest of a folder of this tree to compare with. Without it, all files count as added"`
+
+	IgnoreRoom bool `query:"ignore_room" doc:"Answer even if the folder does not fit now"`
 }
 
 func (in *previewInput) treeOfFiles() string { return in.Name }
@@ -37,7 +39,12 @@ func (s *Server) previewUpload(ctx context.Context, in *previewInput) (*answer[f
 	if err != nil {
 		return nil, badRequest("cannot read the request body: %v", err)
 	}
-	upload, err := s.storeForUpload(ctx, c).PreviewUpload(c.WhileLocalAnswers(ctx), plan.Folder{Tree: in.Name, Digest: in.Digest}, bytes.NewReader(encoded))
+	local := s.storeForUpload(ctx, c)
+	askStore := local.PreviewUpload
+	if in.IgnoreRoom {
+		askStore = local.PreviewBlocks
+	}
+	upload, err := askStore(c.WhileLocalAnswers(ctx), plan.Folder{Tree: in.Name, Digest: in.Digest}, bytes.NewReader(encoded))
 	if err != nil {
 		return nil, storeProblem(s.cfg.Self.Name, err)
 	}

@@ -36,12 +36,17 @@ func (in *stageInput) spec() (*tree.Spec, error) {
 	if in.Body.File == "" {
 		return specWithFolders(in.Name, in.Body.Digests)
 	}
-	parsed, err := parseTreeFile(in.Name+".yaml", []byte(in.Body.File))
+	return parseResolvedFile(in.Name, in.Body.File)
+}
+
+// parseResolvedFile parses the file of the tree with this name, in which digests have replaced all sources.
+func parseResolvedFile(name, text string) (*tree.Spec, error) {
+	parsed, err := parseTreeFile(name+".yaml", []byte(text))
 	if err != nil {
 		return nil, err
 	}
-	if parsed.Name != in.Name {
-		return nil, badRequest("the file describes the tree %q, but it was sent for %q", parsed.Name, in.Name)
+	if parsed.Name != name {
+		return nil, badRequest("the file describes the tree %q, but it was sent for %q", parsed.Name, name)
 	}
 	return &parsed, checkFilesResolved(&parsed)
 }

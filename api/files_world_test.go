@@ -44,6 +44,8 @@ type memberStore struct {
 	listener    *httptest.Server
 	coordinator *leader.Coordinator
 	full        atomic.Bool // the disk has no room
+	// emptyDisk, if it is set, is the disk without the store's files.
+	emptyDisk atomic.Pointer[store.Disk]
 }
 
 func newFilesWorld(t *testing.T, n int) *filesWorld {
@@ -83,6 +85,9 @@ func startMemberStore(t *testing.T, m *member, all map[string]*memberStore) *mem
 }
 
 func (s *memberStore) measureDisk() (store.Disk, error) {
+	if disk := s.emptyDisk.Load(); disk != nil {
+		return s.subtractFiles(*disk), nil
+	}
 	if s.full.Load() {
 		return store.Disk{Size: 1 << 40}, nil
 	}

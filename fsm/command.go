@@ -80,6 +80,9 @@ type Command struct {
 	// tree must have, or TagNone if the tree must not exist. If it is empty, there is no condition.
 	If string `cbor:"20,keyasint,omitempty"`
 
+	// Drop, for TypeVerb with only a Path, has previous revisions of that tree that give way to new files.
+	Drop []int `cbor:"66,keyasint,omitempty" json:"drop,omitempty" level:"5"`
+
 	// Message is stored with the revisions that an apply or a batch creates.
 	Message string `cbor:"60,keyasint,omitempty" json:"message,omitempty" level:"2"`
 

@@ -223,6 +223,9 @@ func (s *state) dispatchCommand(c *Command) Result {
 	case TypeBatch:
 		return s.applyWithEncrypted(c, s.applyBatch)
 	case TypeVerb:
+		if len(c.Drop) > 0 {
+			return s.dropRevisions(c.Verb.Path, c.Drop)
+		}
 		return s.applyVerb(c.Verb, c.By)
 	case TypeScale:
 		return s.scalePool(c.Scale, c.By)

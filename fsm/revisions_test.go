@@ -120,3 +120,19 @@ func TestRevisionsOfLevel1HaveNoOrigin(t *testing.T) {
 		t.Errorf("shop has %q", got)
 	}
 }
+
+func TestDroppedRevisionsAreGoneOnEveryReplica(t *testing.T) {
+	h := newHarness(t, "n1")
+	drop := Command{Type: TypeVerb, Verb: &Verb{Path: "shop"}, Drop: []int{1, 3, 9}}
+	if need := drop.Needs(); need.Level != 5 {
+		t.Errorf("it needs %+v", need)
+	}
+	h.must(raiseTo(5), applyTree(treeOf("shop", "a")), applyTree(treeOf("shop", "b")), applyTree(treeOf("shop", "c")))
+	before := h.m.s.digestTrees()
+	h.must(drop, drop)
+	if after := h.m.s.digestTrees(); after == before || after != h.restored().m.s.digestTrees() {
+		t.Error("the digest does not follow the revisions")
+	}
+	h.refused(tree.ErrRefused, Command{Type: TypeVerb, Verb: &Verb{Verb: "rollout-revert", Path: "shop", Version: 1}})
+	h.must(revertShop())
+}

@@ -212,6 +212,21 @@ func (s *state) applyVerb(v *Verb, by string) Result {
 	return Result{Err: err, Decisions: ds}
 }
 
+// dropRevisions forgets previous revisions of a tree. From then on, the stores may delete their files (P21).
+func (s *state) dropRevisions(name string, numbers []int) Result {
+	t := s.trees[name]
+	if t == nil {
+		return Result{Err: unknownTreeError(name)}
+	}
+	s.copyTreeForImages(t)
+	for _, number := range t.DropVersions(numbers) {
+		s.appendRecord(Record{Kind: KindTree, Sentence: s.storedText(newMessage("tree.revision-dropped", text(t.Name()), numberText(number)))})
+	}
+	s.pruneEncrypted(t.Name())
+	s.indexes.markTreeTouched(t.Name())
+	return Result{}
+}
+
 // revertToVersion applies a previous revision of a tree's spec again.
 func (s *state) revertToVersion(t *supervisor.Tree, v *Verb, by string) Result {
 	if v.Verb != VerbRollout+string(tree.RolloutRevert) {

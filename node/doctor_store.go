@@ -31,7 +31,7 @@ func examineStore(dataDir string, s Settings, fault string) []doctor.Finding {
 	disk := storeDisk{
 		dir: dir, kind: uint32(fs.Type), noExec: fs.Flags&unix.ST_NOEXEC != 0, readOnly: fs.Flags&unix.ST_RDONLY != 0,
 		hasVolumes: host.HasVolumes(dir), isTemporary: os.Getenv(host.EnvTemporary) != "",
-		Disk: store.Disk{Size: int64(fs.Blocks) * int64(fs.Frsize), Free: int64(fs.Bavail) * int64(fs.Frsize)},
+		Disk: store.DiskOf(&fs),
 	}
 	return disk.findings()
 }
@@ -71,7 +71,7 @@ func (d storeDisk) findings() (all []doctor.Finding) {
 		add(doctor.Watch, "is on a file system that is mounted noexec, so shipped programs cannot run", moveIt)
 	}
 	if d.Usable() <= 0 {
-		add(doctor.Watch, "has too little free space, so the node takes no more files or volumes", "free up space on its file system")
+		add(doctor.Watch, "has too little free space or too few inodes, so the node takes no more files or volumes", "free up space on its file system")
 	}
 	if len(all) == 0 {
 		all = append(all, doctor.Found(doctor.OK, storeCheck, "%s has room for %s", d.dir, textutil.Bytes(d.Usable())))

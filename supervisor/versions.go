@@ -129,6 +129,22 @@ func (t *Tree) saveVersion(next *tree.Spec, by string, origin Origin) {
 	}
 }
 
+// DropVersions forgets the previous specs with these numbers, and returns the numbers that it has found. A rollout keeps
+// its own copy of RollbackSpec.
+func (t *Tree) DropVersions(numbers []int) (dropped []int) {
+	var kept []Version
+	for _, v := range t.versions {
+		if slices.Contains(numbers, v.Number) {
+			dropped = append(dropped, v.Number)
+		} else {
+			kept = append(kept, v)
+		}
+	}
+	t.versions = kept
+	t.digests.specs, t.digests.rest = Digest{}, Digest{}
+	return dropped
+}
+
 // isRollingOutSpec reports whether a rollout from another spec to the current spec is in progress or halted.
 func (t *Tree) isRollingOutSpec() bool {
 	return t.rollout.isActive() && t.rollout.Base != nil && !equalJSON(t.rollout.Base, &t.spec)

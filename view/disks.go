@@ -1,9 +1,7 @@
 package view
 
 import (
-	"cmp"
 	"fmt"
-	"slices"
 	"strings"
 
 	"github.com/selfware/selfware/fsm"
@@ -21,8 +19,6 @@ const (
 	maxConsumers = 10
 	// remediedConsumers is how many of the largest consumers of a disk get remedies.
 	remediedConsumers = 3
-	// otherTrees stands for the consumers that the reader may not see.
-	otherTrees diskreport.Kind = "other trees"
 )
 
 // checkDisks reports the full disks of a node, and the containers that have started on a full disk.
@@ -58,7 +54,7 @@ func (s *survey) reportFullDisk(n *fsm.Node, disk diskreport.Disk) {
 	if isReasonOfDiskCheck(f.Cause) { // the health check has older figures, and names no consumer
 		f.Cause = ""
 	}
-	disk.Consumers = s.hideOtherTrees(disk.Consumers[:min(len(disk.Consumers), maxConsumers)])
+	disk.Consumers = diskreport.HideOtherTrees(disk.Consumers[:min(len(disk.Consumers), maxConsumers)], s.r.Tree)
 	f.raiseSeverity(severity)
 	f.Headline, f.Cause = headline, textutil.JoinClauses(describeDisk(disk), f.Cause)
 	var remedies []Remedy
@@ -71,20 +67,6 @@ func (s *survey) reportFullDisk(n *fsm.Node, disk diskreport.Disk) {
 	}
 }
 
-// hideOtherTrees replaces the consumers that the reader may not see with their sum.
-func (s *survey) hideOtherTrees(all []diskreport.Consumer) (shown []diskreport.Consumer) {
-	for _, c := range all {
-		if c.Name == "" || isVisible(s.r.Tree, c.Name) {
-			shown = append(shown, c)
-		} else if i := slices.IndexFunc(shown, func(c diskreport.Consumer) bool { return c.Kind == otherTrees }); i >= 0 {
-			shown[i].Amount += c.Amount
-		} else {
-			shown = append(shown, diskreport.Consumer{Kind: otherTrees, Amount: c.Amount})
-		}
-	}
-	return shown
-}
-
 func describeDisk(disk diskreport.Disk) string {
 	format, size := textutil.Bytes, textutil.Bytes(disk.Size)+" is"
 	if disk.OfInodes {
@@ -92,36 +74,10 @@ func describeDisk(disk diskreport.Disk) string {
 		size = formatNumber(int(disk.Size)) + " inodes are"
 	}
 	text := fmt.Sprintf("disk %s: %.1f%% of %s in use", disk.Dir, 100*disk.Share(), size)
-	var parts []string
-	for _, c := range disk.Consumers {
-		amount := format(c.Amount)
-		if c.Incomplete && c.Kind != diskreport.Other {
-			amount = "at least " + amount
-		}
-		parts = append(parts, describeConsumer(c)+" ("+amount+")")
-	}
-	if len(parts) == 0 {
+	if len(disk.Consumers) == 0 {
 		return text
 	}
-	return text + ", by " + textutil.AndList(parts)
-}
-
-func describeConsumer(c diskreport.Consumer) string {
-	if c.Kind == diskreport.Other && c.Incomplete {
-		return "files that are not selfware's or were not counted"
-	}
-	return cmp.Or(map[diskreport.Kind]string{
-		diskreport.Container: "the files in the container of " + c.Name,
-		diskreport.Volume:    "the volume " + c.Name,
-		diskreport.Incoming:  "an incoming copy of the volume " + c.Name,
-		diskreport.Retired:   "a retired copy of the volume " + c.Name,
-		diskreport.Backup:    "a backup of the volume " + c.Name,
-		diskreport.Logs:      "the logs of " + c.Name,
-		diskreport.Files:     "the shipped files and images of " + c.Name,
-		diskreport.Deleting:  "data that is being deleted",
-		diskreport.State:     "the raft log and its snapshots",
-		diskreport.Other:     "files that are not selfware's",
-	}[c.Kind], string(c.Kind))
+	return text + ", by " + diskreport.Describe(disk.Consumers, format)
 }
 
 // remediesForConsumer returns the ways to free the space of a consumer, if there are any.

@@ -47,8 +47,8 @@ suite test-ports '?' "$tools postgresql haproxy caddy keepalived etcd-server etc
 	"$cluster relay internal/shipping examples internal/test/daemontest"
 suite test-backups '?' 'iproute2 systemd postgresql mariadb-server sqlite3 python3 restic' \
 	'fsm cluster/decide runner internal/shipping internal/test/daemontest internal/test/restserver'
-suite test-network '?' "$containers nftables iptables redis-server prometheus-alertmanager erlang-base" \
-	"$cluster relay runner internal/container internal/test/nettest"
+suite test-network '?' "$containers nftables iptables redis-server prometheus-alertmanager erlang-base e2fsprogs sqlite3" \
+	"$cluster relay runner internal/container internal/shipping internal/test/nettest"
 suite verdicts '?' '' 'internal/https/verdict internal/https/site' scripts/go-test.sh ./internal/https/verdict -seeds 1000
 suite test-https 6 "$containers pebble chromium nginx-light" "$core fsm relay internal/https internal/network internal/test/httpstest"
 suite test-ssh 2 "$containers openssh-client openssh-server sudo" "$commands access internal/network internal/test/sshtest"

@@ -236,6 +236,8 @@ var Today = Catalog{
 	"worker.name":     "refused: the name {0} belongs to another kind of node; give another --name, or remove that one: selfware-node leave {0a}",
 	"worker.replaced": "another node has taken the place of this worker node",
 
+	"tree.revision-dropped": "tree {0} no longer keeps revision {1}, to make room for new files",
+
 	// Revisions, and the refusals of a revert that names no revision.
 	"revision.failed":     "{0} failed ({1})",
 	"revert.first":        "refused: no update of {0} is under way, and the cluster has no earlier revision of the tree",

@@ -25,6 +25,11 @@ const (
 	maxConsumers = 5
 )
 
+// FindLargest measures those of the folders that are on the disk of dir, and returns the largest consumers.
+func FindLargest(ctx context.Context, dir string, fill diskreport.Fill, folders []diskreport.Consumer) []diskreport.Consumer {
+	return findConsumers(ctx, deviceOf(dir), fill, func(context.Context) []diskreport.Consumer { return folders })
+}
+
 // findConsumers measures the folders that are on a device, and returns the largest consumers.
 func findConsumers(ctx context.Context, device uint64, fill diskreport.Fill, list func(context.Context) []diskreport.Consumer) []diskreport.Consumer {
 	deadline := time.Now().Add(maxScanTime)

@@ -69,3 +69,28 @@ type FetchingNode struct {
 	Total   int64  `json:"total" doc:"The bytes to fetch, as far as they are known"`
 	Failed  string `json:"failed,omitempty" doc:"Why the node cannot fetch them"`
 }
+
+// RoomRequest describes a deploy before its upload.
+type RoomRequest struct {
+	// File is the tree file, and Folders are the folders to upload, in their order.
+	File    string      `json:"file"`
+	Folders []NewFolder `json:"folders"`
+}
+
+// NewFolder is a folder that is about to be uploaded.
+type NewFolder struct {
+	Digest string `json:"digest"`
+	// Base is the digest of the folder that this one replaces, or "".
+	Base string `json:"base,omitempty"`
+	// Bytes and Inodes are what the folder takes if it shares no file.
+	Bytes  int64 `json:"bytes"`
+	Inodes int64 `json:"inodes"`
+	// Manifest is the encoded manifest, from which a store computes what the folder really needs. It may be empty.
+	Manifest []byte `json:"manifest,omitempty"`
+}
+
+// RoomAnswer says what a deploy costs.
+type RoomAnswer struct {
+	Short   []string `json:"short,omitempty" doc:"The nodes on which room is short"`
+	Dropped []int    `json:"dropped,omitempty" doc:"The revisions that are given up"`
+}

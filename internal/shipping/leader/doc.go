@@ -16,6 +16,7 @@
 //     forbids deleting them (P21).
 //   - A change of voters keeps that majority for each folder that a reachable node has. A folder that no reachable node
 //     has never blocks a change. A change of voters and Propose exclude each other.
+//   - MakeRoom gives up revisions only through the log. The plans follow the state, so their folders go afterwards (P21).
 //   - A plan allows deleting, so it is sent only after the leadership has been verified.
 //   - A transfer of volumes is committed only when its target has reported that the new generation is on its disk.
 //   - The mark of a volume is recorded only when its home has reported that the mark is on its disk.

@@ -98,6 +98,13 @@ func (s *stageTable) makeRoomInTree(name string) {
 	}
 }
 
+// remove drops the specs that match.
+func (s *stageTable) remove(match func(*stagedSpec) bool) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.specs = slices.DeleteFunc(s.specs, match)
+}
+
 // current drops the specs that have expired, and returns the others.
 func (s *stageTable) current(now time.Time) []*stagedSpec {
 	s.mu.Lock()
@@ -118,7 +125,7 @@ func (s *stageTable) nextExpiry() <-chan time.Time {
 
 // Stage makes the voters, and the nodes that will need them, fetch the folders of specs that are about to be applied. It
 // returns how far they have come, and does not wait. Call it after the upload. The specs stay staged for five minutes
-// after the last call, and must not be changed.
+// after the last call or until they are applied, and must not be changed.
 func (c *Coordinator) Stage(specs ...*tree.Spec) (Progress, error) {
 	t, err := c.leadingTerm()
 	if err != nil {
@@ -194,5 +201,9 @@ func (t *term) submitIfReady(ctx context.Context, specs []*tree.Spec, submit fun
 	for _, spec := range staged {
 		spec.submitted.Store(true)
 	}
-	return true, submit()
+	if err := submit(); err != nil {
+		return true, err
+	}
+	t.stages.remove(func(spec *stagedSpec) bool { return slices.Contains(staged, spec) }) // the state retains their folders now
+	return true, nil
 }

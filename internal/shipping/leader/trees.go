@@ -62,8 +62,10 @@ type run struct{ node, arch, digest string }
 type treeFiles struct {
 	// current has the folders of the current spec, and retained has all folders that the voters must keep.
 	current, retained folderSet
-	demands           demandSet
-	hasImages         bool // in the current spec
+	// inUse has the folders of the current spec, of the spec that a revert would restore, and of all workers.
+	inUse     folderSet
+	demands   demandSet
+	hasImages bool // in the current spec
 }
 
 // readWorker returns the worker at a path, or false if there is none.
@@ -150,10 +152,11 @@ func addToCount[Key comparable](counts map[Key]int, key Key, delta int) bool {
 func (c *treeCache) computeFiles(roster *fsm.Roster) *treeFiles {
 	files := &treeFiles{current: foldersOf(c.current), retained: make(folderSet), demands: make(demandSet)}
 	files.hasImages = slices.ContainsFunc(c.current, program.hasImage)
+	files.inUse = foldersOf(slices.Concat(c.current, c.rollback))
 	maps.Copy(files.retained, c.inSpecs)
 	for r := range c.runs {
 		f := plan.Folder{Tree: c.name, Digest: r.digest}
-		files.retained[f] = true
+		files.retained[f], files.inUse[f] = true, true
 		if r.node != "" {
 			files.demands[demand{node: r.node, arch: r.arch, folder: f, urgency: forChild}] = true
 		}

@@ -73,6 +73,8 @@ func (s *Store) openBuild(ctx context.Context, f *folderState, offered manifest)
 		s.closeBuild(f, b)
 		return nil, err
 	}
+	inodes := b.writer.CountMissingInodes()
+	s.changeState(func() { f.claim.Inodes = inodes })
 	return b, nil
 }
 
@@ -103,7 +105,7 @@ func (s *Store) createBuild(ctx context.Context, f *folderState, offered manifes
 	b.sharesFiles, b.dependsOnLinks = s.mayShareFiles(m.Manifest), dependsOnLinks
 	b.missing = b.writer.MissingBytes()
 	b.total = b.writer.Index().Bytes(b.writer.Index().Needed())
-	b.diskPerByte = float64(needed) / float64(max(b.missing, 1))
+	b.diskPerByte = float64(needed.Bytes) / float64(max(b.missing, 1))
 	s.changeState(func() { f.build = b })
 	return b, nil
 }
@@ -246,7 +248,7 @@ func (s *Store) putBlocks(ctx context.Context, f *folderState, b *build, decoder
 			return err
 		}
 		if claim, checkSpace := s.recordProgress(f, b); checkSpace {
-			if err := s.claimSpace(ctx, f, claim); err != nil {
+			if err := s.claimSpace(ctx, f, Space{claim, b.writer.CountMissingInodes()}); err != nil {
 				return err
 			}
 		}
@@ -259,11 +261,11 @@ func (s *Store) recordProgress(f *folderState, b *build) (claim int64, checkSpac
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if f.build != b || missing >= b.missing {
-		return f.claim, false
+		return f.claim.Bytes, false
 	}
 	b.uncheckedBytes += b.missing - missing
 	b.missing = missing
-	f.claim = int64(float64(missing) * b.diskPerByte)
+	f.claim.Bytes = int64(float64(missing) * b.diskPerByte)
 	if f.wanted != nil && (f.fetch.failure != nil || time.Since(b.reportedAt) >= progressInterval) {
 		// A fetch that makes progress no longer counts as failed.
 		f.fetch.forgetFailures()
@@ -271,10 +273,10 @@ func (s *Store) recordProgress(f *folderState, b *build) (claim int64, checkSpac
 		s.announceChange()
 	}
 	if b.uncheckedBytes < spaceCheckBytes || missing == 0 {
-		return f.claim, false
+		return f.claim.Bytes, false
 	}
 	b.uncheckedBytes = 0
-	return f.claim, true
+	return f.claim.Bytes, true
 }
 
 // finishBuild makes a folder complete. It is not canceled with ctx once it has begun, because other uploads depend on it.
@@ -317,6 +319,6 @@ func (s *Store) closeBuild(f *folderState, b *build) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if f.build == b {
-		f.build, f.claim = nil, 0
+		f.build, f.claim = nil, Space{}
 	}
 }

@@ -36,8 +36,16 @@ func (c *Client) PreviewUpload(ctx context.Context, f plan.Folder, manifest io.R
 	return postForAnswer[Upload](ctx, c, c.uploadPath(pathUploadPreview, f), manifest)
 }
 
+// ignoreRoomParameter is in the query of a request from PreviewBlocks.
+const ignoreRoomParameter = "ignore-room"
+
+// PreviewBlocks is like PreviewUpload, but also answers if the folder does not fit.
+func (c *Client) PreviewBlocks(ctx context.Context, f plan.Folder, manifest io.Reader) (Upload, error) {
+	return postForAnswer[Upload](ctx, c, c.uploadPath(pathUploadPreview, f)+"&"+ignoreRoomParameter, manifest)
+}
+
 // UploadBlocks sends a stream of blocks, as folder.Reader.Send writes it. The store keeps the valid blocks even if the
-// call fails. The error is ErrNotFound if the upload has not begun on this store, or has expired.
+// call fails, except with ErrNoSpace. The error is ErrNotFound if the upload has not begun on this store, or has expired.
 func (c *Client) UploadBlocks(ctx context.Context, f plan.Folder, stream io.Reader) error {
 	return c.postOnly(ctx, folderPath(pathUploadBlocks, f), stream)
 }

@@ -66,7 +66,7 @@ func (s *Store) closeIdleBuilds() {
 	for i, f := range idle {
 		if i >= maxIdleBuilds || time.Since(f.build.idleSince) >= buildIdleTime {
 			_ = f.build.writer.Close() // The next build verifies what this one wrote.
-			f.build, f.claim = nil, 0
+			f.build, f.claim = nil, Space{}
 		}
 	}
 }

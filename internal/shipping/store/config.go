@@ -51,9 +51,3 @@ type Node interface {
 	// FindImageLacks returns what the node lacks to run images.
 	FindImageLacks(ctx context.Context) (plan.ImageLacks, error)
 }
-
-// Disk is the size of a file system and its free space, in bytes.
-type Disk struct {
-	Size int64
-	Free int64
-}

@@ -16,15 +16,16 @@
 //
 //   - A folder gets its final name, and is reported, only when it is complete, verified and synced. It loses that name
 //     before any of its files is deleted.
-//   - A complete folder is deleted only if no process uses it, and only for two reasons: a plan arrives after the folder
-//     has been missing from all plans and uploads for [KeepTime], or the folder is only prefetched and another needs
-//     the space. The time is counted in memory, so a restart only delays a deletion.
+//   - A complete folder is deleted only if no process uses it, and the plan lists it at most as a prefetch. An unlisted
+//     folder goes when a plan arrives after [KeepTime], or earlier if another folder would leave less than a fifth of the
+//     disk free. An upload that no plan has listed yet stays for all of KeepTime, unless it is refused. A prefetched folder
+//     goes if another folder does not fit. The time is counted in memory, so a restart only delays an expiry.
 //   - An image at [FilesPath] has its owners.
 //   - An image shares unchanged files with other images of its tree by hard links. So do shipped folders, unless they are
 //     small or the node's children could write to them. A file is verified before it is linked.
 //   - Trees share no folder and no block. An upload reveals nothing about another tree, except with [Client.ReadingAllTrees].
 //   - A worker node may read only the folders for which the plan lists it. It may not send plans or uploads.
-//   - Uploads and fetches leave 5 % of the disk, and at least 1 GiB, free.
+//   - Uploads and fetches leave 5 % of the disk's bytes and inodes, and at least 1 GiB, free.
 //   - An urgent fetch has the normal priority, on the node that fetches and on its source. So have plans and reports. Other
 //     fetches, uploads and deletions go through [Config.InBackground].
 //   - The content of files is streamed, and manifests are in memory only while they are used and for a few seconds more.
@@ -39,7 +40,7 @@
 //     can still start from the damaged folder.
 //   - Somebody deletes a folder: the store notices when the next plan arrives, and fetches the folder again.
 //   - A store that ran without root now runs as root: its images count as damaged, and are rebuilt from their own blocks.
-//   - A folder does not fit: the upload fails with [ErrNoSpace], or the report says so.
+//   - A folder does not fit: the upload fails with [ErrNoSpace], or the report says so. Its partial folder is deleted.
 //   - An upload is abandoned: its partial folder is deleted after [KeepTime].
 //   - There is no leader: no complete folder expires, and fetches go on.
 package store

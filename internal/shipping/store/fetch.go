@@ -73,8 +73,8 @@ func (f *folderState) reportFetch() plan.Fetch {
 	if err := f.fetch.failure; err != nil {
 		report.Failed, report.NoSpace = err.Error(), isNoSpace(err)
 	}
-	if space, ok := errors.AsType[*spaceError](f.fetch.failure); ok {
-		report.Needed, report.Free = space.needed, space.free
+	if space, ok := errors.AsType[*spaceError](f.fetch.failure); ok && space.lacksBytes() {
+		report.Needed, report.Free = space.needed.Bytes, max(space.free.Bytes, 0)
 	}
 	return report
 }
@@ -128,6 +128,7 @@ func (s *Store) startFetch(f *folderState) {
 		defer cancel()
 		err := s.runWithPriority(urgent, func() error { return s.fetchFolder(ctx, f, lastFailure) })
 		s.releaseFolder(f)
+		s.deleteIfRefused(f, err)
 		s.changeState(func() {
 			s.fetches--
 			f.fetch.cancel, f.fetch.source = nil, plan.Peer{}

@@ -126,7 +126,7 @@ func (n *testNode) runInBackground(work func()) {
 
 func (n *testNode) measureDisk() (Disk, error) {
 	used := volume.DiskUsage(context.Background(), filepath.Join(n.dir, filesDir))
-	used += make(linkCounts).measureFreed(context.Background(), filepath.Join(n.dir, partialDir))
+	used += make(linkCounts).measureFreed(context.Background(), filepath.Join(n.dir, partialDir)).Bytes
 	return Disk{Size: 1 << 30, Free: reserveBytes + n.room.Load() - used}, nil
 }
 

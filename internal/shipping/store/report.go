@@ -81,13 +81,15 @@ func (s *Store) setWantedFolders(all []plan.Wanted) {
 		listed[all[i].Folder] = true
 		f := s.stateOf(all[i].Folder)
 		f.fetch.followPlan(f.wanted, &all[i])
-		f.wanted, f.unwantedSince = &all[i], time.Time{}
+		f.wanted, f.unwantedSince, f.pending = &all[i], time.Time{}, false
 		s.wanted = append(s.wanted, f)
 	}
+	hasNewObsolete := false
 	for id, f := range s.folders {
 		if listed[id] {
 			continue
 		}
+		hasNewObsolete = hasNewObsolete || f.wanted != nil && f.isOnDisk()
 		if f.wanted != nil || f.unwantedSince.IsZero() {
 			f.unwantedSince = time.Now()
 		}
@@ -95,6 +97,11 @@ func (s *Store) setWantedFolders(all []plan.Wanted) {
 		f.fetch.interrupt()
 		f.fetch.forgetFailures()
 		s.forgetIfUnused(f)
+	}
+	for _, f := range s.wanted {
+		if hasNewObsolete && isNoSpace(f.fetch.failure) {
+			f.fetch.forgetFailures()
+		}
 	}
 }
 

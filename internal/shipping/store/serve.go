@@ -46,9 +46,9 @@ func (s *Store) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	}
 }
 
-// isUrgent reports whether a child may be waiting for the answer to a request.
+// isUrgent reports whether a child or a caller with a time limit may be waiting for the answer to a request.
 func isUrgent(r *http.Request) bool {
-	return r.URL.Path == pathPlan || r.URL.Path == pathReport || r.URL.Path == pathVolumeUse || r.Header.Get(headerUrgent) != ""
+	return slices.Contains([]string{pathPlan, pathReport, pathVolumeUse, pathRoom}, r.URL.Path) || r.Header.Get(headerUrgent) != ""
 }
 
 // authorizeRoute checks that the caller may use a route at all. A worker node may only fetch files and the volumes that
@@ -86,6 +86,10 @@ func (s *Store) serveRoute(w http.ResponseWriter, r *http.Request, caller Caller
 		return s.serveUploadPreview(w, r)
 	case pathUploadBlocks:
 		return s.serveUploadBlocks(r)
+	case pathRoom:
+		return s.serveRoom(w, r)
+	case pathUploadDiscard:
+		return s.serveDiscard(r)
 	case pathUploadFinish:
 		return s.serveUploadFinish(r)
 	}

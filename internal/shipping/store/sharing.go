@@ -29,25 +29,27 @@ func canProtectFiles() bool {
 	return os.Geteuid() == 0 && err == nil && sets[0].Effective&(1<<unix.CAP_SYS_ADMIN) != 0
 }
 
-// measureShareableFiles estimates the disk space of the files that a folder can share with the complete folders of a tree.
-func (s *Store) measureShareableFiles(treeName string, m *folder.Manifest) (size int64) {
+// measureShareableFiles estimates the space of the files that a folder can share with those of the stored folders that are
+// complete, and with the folders that will be uploaded before it.
+func (s *Store) measureShareableFiles(m *folder.Manifest, stored []*folderState, earlier []*folder.Manifest) (shared Space) {
 	counted := make([]bool, len(m.Entries))
-	for _, other := range s.relatedFolders(treeName) {
-		if !s.matchesNow(other, isComplete) {
-			continue
-		}
-		old, err := s.loadManifest(other.id)
-		if err != nil {
-			continue
-		}
-		for entry := range m.ShareableFiles(old.Manifest) {
+	count := func(old *folder.Manifest) {
+		for entry := range m.ShareableFiles(old) {
 			if !counted[entry] {
 				counted[entry] = true
-				size += m.Entries[entry].DiskSize()
+				shared = shared.plus(Space{m.Entries[entry].DiskSize(), 1})
 			}
 		}
 	}
-	return size
+	for _, other := range stored {
+		if old, err := s.loadManifest(other.id); err == nil && s.matchesNow(other, isComplete) {
+			count(old.Manifest)
+		}
+	}
+	for _, old := range earlier {
+		count(old)
+	}
+	return shared
 }
 
 // linkFilesAndClaimRest makes all links of a build before anything is copied, and then claims the space for the other files.
@@ -66,5 +68,5 @@ func (s *Store) linkFilesAndClaimRest(ctx context.Context, f *folderState, b *bu
 	}
 	needed, missing := b.writer.MissingDiskSize(), b.writer.MissingBytes()
 	s.changeState(func() { b.missing, b.diskPerByte = missing, float64(needed)/float64(max(missing, 1)) })
-	return s.claimSpace(ctx, f, needed)
+	return s.claimSpace(ctx, f, Space{needed, b.writer.CountMissingInodes()})
 }

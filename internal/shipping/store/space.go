@@ -16,24 +16,21 @@ import (
 	"github.com/selfware/selfware/internal/textutil"
 )
 
-// A store leaves this much of its file system free, whichever is more.
-const (
-	reservePercent = 5
-	reserveBytes   = 1 << 30
-)
-
-// Usable returns how many of the free bytes a store may use. It is negative if the reserve is not free.
-func (d Disk) Usable() int64 { return d.Free - max(d.Size/100*reservePercent, reserveBytes) }
-
 // spaceError says that a folder does not fit.
 type spaceError struct {
 	id           plan.Folder
-	needed, free int64
+	needed, free Space
 }
 
+func (e *spaceError) lacksBytes() bool { return e.needed.Bytes > e.free.Bytes }
+
 func (e *spaceError) Error() string {
+	if !e.lacksBytes() {
+		return fmt.Sprintf("%s need %d inodes, but the store may use only %d, because it leaves %d %% of the disk's inodes free",
+			describeFolder(e.id), e.needed.Inodes, max(e.free.Inodes, 0), reservePercent)
+	}
 	return fmt.Sprintf("%s need %s, but the store has room for only %s, because it leaves %d %% of the disk and at least %s free",
-		describeFolder(e.id), textutil.Bytes(e.needed), textutil.Bytes(e.free), reservePercent, textutil.Bytes(reserveBytes))
+		describeFolder(e.id), textutil.Bytes(e.needed.Bytes), textutil.Bytes(max(e.free.Bytes, 0)), reservePercent, textutil.Bytes(reserveBytes))
 }
 
 func (e *spaceError) Unwrap() error { return ErrNoSpace }
@@ -41,24 +38,22 @@ func (e *spaceError) Unwrap() error { return ErrNoSpace }
 // isNoSpace reports whether an error of this store means that a folder does not fit, or that the disk is full.
 func isNoSpace(err error) bool { return errors.Is(err, ErrNoSpace) || folder.IsNoSpace(err) }
 
-func (l layout) measureDisk() (Disk, error) {
-	var stat unix.Statfs_t
-	if err := unix.Statfs(string(l), &stat); err != nil {
-		return Disk{}, fmt.Errorf("cannot measure the free space of %s: %w", l, err)
-	}
-	return Disk{Size: int64(stat.Blocks) * int64(stat.Frsize), Free: int64(stat.Bavail) * int64(stat.Frsize)}, nil
-}
-
 // spaceNeeded returns the space that a folder needs in addition to its partial folder. If space is short, it leaves out the
 // files that the folder can share with others, and then dependsOnLinks is true.
-func (s *Store) spaceNeeded(ctx context.Context, id plan.Folder, m manifest) (needed int64, dependsOnLinks bool) {
-	needed = max(0, m.DiskSize()-make(linkCounts).measureFreed(ctx, s.dir.path(partialDir, id)))
-	available, err := s.availableSpace()
-	if err != nil || needed <= available || !s.mayShareFiles(m.Manifest) {
+func (s *Store) spaceNeeded(ctx context.Context, id plan.Folder, m manifest) (needed Space, dependsOnLinks bool) {
+	needed = s.measureUnwritten(ctx, id, m.Manifest)
+	balance, _, err := s.spaceBalance(ignoreNoClaim)
+	if err != nil || balance.covers(needed) || !s.mayShareFiles(m.Manifest) {
 		return needed, false
 	}
-	shared := s.measureShareableFiles(id.Tree, m.Manifest)
-	return max(0, needed-shared), shared > 0
+	shared := s.measureShareableFiles(m.Manifest, s.relatedFolders(id.Tree), nil)
+	return needed.minus(shared).atLeast(Space{}), shared != Space{}
+}
+
+// measureUnwritten returns the space of a folder, less what its partial folder has.
+func (s *Store) measureUnwritten(ctx context.Context, id plan.Folder, m *folder.Manifest) Space {
+	written := make(linkCounts).measureFreed(ctx, s.dir.path(partialDir, id))
+	return Space{m.DiskSize(), m.CountInodes()}.minus(written).atLeast(Space{})
 }
 
 // linkCounts has, for each inode with several names, how many of those names have been seen.
@@ -66,7 +61,7 @@ type linkCounts map[uint64]uint64
 
 // measureFreed returns the space that deleting a folder would free, after the folders that were measured before. A file
 // counts when its last name is seen.
-func (seen linkCounts) measureFreed(ctx context.Context, dir string) (bytes int64) {
+func (seen linkCounts) measureFreed(ctx context.Context, dir string) (freed Space) {
 	_ = filepath.WalkDir(dir, func(path string, entry fs.DirEntry, err error) error { // what cannot be read does not count
 		var stat unix.Stat_t
 		if err != nil || unix.Lstat(path, &stat) != nil {
@@ -78,80 +73,111 @@ func (seen linkCounts) measureFreed(ctx context.Context, dir string) (bytes int6
 				return ctx.Err()
 			}
 		}
-		bytes += stat.Blocks * 512
+		freed = freed.plus(Space{stat.Blocks * 512, 1})
 		return ctx.Err()
 	})
-	return bytes
+	return freed
 }
 
 // spaceBalance returns the free space less the reserve and the claims of builds. It may be negative. The function ignore
 // selects claims that do not count; it is called under s.mu.
-func (s *Store) spaceBalance(ignore func(*folderState) bool) (int64, error) {
-	var claimed int64
+func (s *Store) spaceBalance(ignore func(*folderState) bool) (Space, Disk, error) {
+	var claimed Space
 	s.mu.Lock()
 	for _, f := range s.folders {
 		if !ignore(f) {
-			claimed += f.claim
+			claimed = claimed.plus(f.claim)
 		}
 	}
 	s.mu.Unlock()
 	disk, err := s.config.MeasureDisk()
-	if err != nil {
-		return 0, err
-	}
-	return disk.Usable() - claimed, nil
+	return disk.aboveReserve().minus(claimed), disk, err
 }
+
+func ignoreNoClaim(*folderState) bool { return false }
 
 // availableSpace returns the bytes that the store may still use.
 func (s *Store) availableSpace() (int64, error) {
-	balance, err := s.spaceBalance(func(*folderState) bool { return false })
-	return max(balance, 0), err
+	balance, _, err := s.spaceBalance(ignoreNoClaim)
+	return balance.usableBytes(), err
 }
 
-// findRoom looks for prefetched folders to delete, if the balance is less than needed. A folder that is itself only
-// prefetched displaces nothing. Any other folder may also use what prefetches have claimed; they stop when they notice.
-func (s *Store) findRoom(ctx context.Context, id plan.Folder, needed int64) (victims []*folderState, err error) {
+// availableInodes returns the inodes that the store may still use.
+func (s *Store) availableInodes() (int64, error) {
+	balance, _, err := s.spaceBalance(ignoreNoClaim)
+	return max(balance.Inodes, 0), err
+}
+
+// findRoom looks for folders to delete: obsolete folders until the disk has its headroom, and prefetched folders until the
+// balance covers what is needed. A folder that is itself only prefetched displaces no other prefetch. Any other folder may
+// also use what prefetches have claimed; they stop when they notice.
+func (s *Store) findRoom(ctx context.Context, id plan.Folder, needed Space) ([]*folderState, error) {
 	isPrefetch := len(s.selectFolders(func(f *folderState) bool { return f.id == id && f.isPrefetch() })) > 0
-	balance, err := s.spaceBalance(func(f *folderState) bool { return f.id == id || !isPrefetch && f.isPrefetch() })
-	if err != nil || balance >= needed {
+	balance, disk, err := s.spaceBalance(func(f *folderState) bool { return f.id == id || !isPrefetch && f.isPrefetch() })
+	if err != nil {
 		return nil, err
 	}
-	var gain int64
+	search := roomSearch{store: s, balance: balance}
+	obsolete, prefetched := s.listDispensable(func(f *folderState) bool { return f.id == id })
+	search.addVictims(ctx, obsolete, needed.plus(disk.headroom()))
 	if !isPrefetch {
-		victims, gain = s.chooseVictims(ctx, needed-balance)
+		search.addVictims(ctx, prefetched, needed)
 	}
-	if balance+gain < needed {
-		return victims, &spaceError{id: id, needed: needed, free: max(balance+gain, 0)}
+	if !search.balance.covers(needed) {
+		return nil, &spaceError{id: id, needed: needed, free: search.balance}
 	}
-	return victims, nil
+	return search.victims, nil
 }
 
-// chooseVictims returns prefetched folders that no process uses, from the end of the plan, until they free shortage bytes.
-func (s *Store) chooseVictims(ctx context.Context, shortage int64) (victims []*folderState, gain int64) {
+// listDispensable returns the folders that the store may delete to make room, in the order in which they should go. The
+// function except is called under s.mu.
+func (s *Store) listDispensable(except func(*folderState) bool) (obsolete, prefetched []*folderState) {
 	s.mu.Lock()
-	candidates := slices.DeleteFunc(slices.Clone(s.wanted), func(f *folderState) bool { return !f.isPrefetch() || !f.isOnDisk() })
-	s.mu.Unlock()
-	if len(candidates) == 0 {
-		return nil, 0
-	}
-	isUsed, links := s.listUsers(ctx), make(linkCounts)
-	for _, f := range slices.Backward(candidates) {
-		if gain < shortage && !isUsed(f) {
-			victims = append(victims, f)
-			gain += links.measureFreed(ctx, s.dir.path(filesDir, f.id)) + links.measureFreed(ctx, s.dir.path(partialDir, f.id))
+	defer s.mu.Unlock()
+	obsolete = s.listFolders(func(f *folderState) bool { return f.isObsolete() && !except(f) })
+	slices.SortStableFunc(obsolete, func(a, b *folderState) int { return a.unwantedSince.Compare(b.unwantedSince) })
+	prefetched = slices.DeleteFunc(slices.Clone(s.wanted), func(f *folderState) bool { return !f.isPrefetch() || !f.isOnDisk() || except(f) })
+	slices.Reverse(prefetched)
+	return obsolete, prefetched
+}
+
+// roomSearch computes the balance that a store would have after deleting its victims.
+type roomSearch struct {
+	store   *Store
+	balance Space
+	victims []*folderState
+	// isUsed and links are nil until the first folder is measured.
+	isUsed func(*folderState) bool
+	links  linkCounts
+}
+
+// addVictims adds the candidates that no process uses, until the balance covers the goal.
+func (r *roomSearch) addVictims(ctx context.Context, candidates []*folderState, goal Space) {
+	for _, f := range candidates {
+		if r.balance.covers(goal) {
+			return
+		}
+		if r.isUsed == nil {
+			r.isUsed, r.links = r.store.listUsers(ctx), make(linkCounts)
+		}
+		if r.isUsed(f) {
+			continue
+		}
+		r.victims = append(r.victims, f)
+		for _, path := range []string{r.store.currentPath(f), r.store.dir.path(partialDir, f.id)} {
+			r.balance = r.balance.plus(r.links.measureFreed(ctx, path))
 		}
 	}
-	return victims, gain
 }
 
 // previewSpace returns the error that claimSpace would return.
-func (s *Store) previewSpace(ctx context.Context, id plan.Folder, needed int64) error {
+func (s *Store) previewSpace(ctx context.Context, id plan.Folder, needed Space) error {
 	_, err := s.findRoom(ctx, id, needed)
 	return err
 }
 
-// claimSpace sets the claim of a folder that the caller holds. It deletes prefetched folders if that makes enough room.
-func (s *Store) claimSpace(ctx context.Context, f *folderState, needed int64) error {
+// claimSpace sets the claim of a folder that the caller holds. It deletes obsolete and prefetched folders if that makes enough room.
+func (s *Store) claimSpace(ctx context.Context, f *folderState, needed Space) error {
 	if err := s.spaceGate.enter(ctx); err != nil {
 		return err
 	}
@@ -161,16 +187,16 @@ func (s *Store) claimSpace(ctx context.Context, f *folderState, needed int64) er
 		return err
 	}
 	for _, victim := range victims {
-		s.dropPrefetched(ctx, victim)
+		s.deleteVictim(ctx, victim)
 	}
 	if len(victims) > 0 {
 		// A victim may have got a user in the meantime.
-		balance, err := s.spaceBalance(func(other *folderState) bool { return other == f || other.isPrefetch() })
+		balance, _, err := s.spaceBalance(func(other *folderState) bool { return other == f || other.isPrefetch() })
 		if err != nil {
 			return err
 		}
-		if balance < needed {
-			return &spaceError{id: f.id, needed: needed, free: max(balance, 0)}
+		if !balance.covers(needed) {
+			return &spaceError{id: f.id, needed: needed, free: balance}
 		}
 	}
 	s.mu.Lock()
@@ -179,12 +205,21 @@ func (s *Store) claimSpace(ctx context.Context, f *folderState, needed int64) er
 	return nil
 }
 
-// dropPrefetched stops the fetch of a prefetched folder, and deletes the folder.
-func (s *Store) dropPrefetched(ctx context.Context, f *folderState) {
+// deleteVictim stops the fetch of an obsolete or prefetched folder, and deletes the folder.
+func (s *Store) deleteVictim(ctx context.Context, f *folderState) {
 	s.mu.Lock()
-	f.fetch.notBefore = time.Now().Add(maxBackoff)
+	if f.isPrefetch() {
+		f.fetch.notBefore = time.Now().Add(maxBackoff)
+	}
 	f.fetch.interrupt()
 	s.mu.Unlock()
 	s.awaitState(ctx, maxBackoff, func() bool { return f.fetch.cancel == nil })
-	s.deleteFolder(ctx, f, (*folderState).isPrefetch)
+	s.deleteFolder(ctx, f, func(f *folderState) bool { return f.isPrefetch() || f.isObsolete() })
+}
+
+// deleteIfRefused deletes a partial folder if err says that it does not fit. The caller must have released the folder.
+func (s *Store) deleteIfRefused(f *folderState, err error) {
+	if isNoSpace(err) {
+		s.deleteFolder(s.running, f, func(f *folderState) bool { return f.partial && !f.complete })
+	}
 }

@@ -17,6 +17,9 @@ func TestReserveIsFivePercentAndAtLeastOneGiB(t *testing.T) {
 		{Size: 10 << 30, Free: 3 << 30}:  2 << 30,
 		{Size: 100 << 30, Free: 8 << 30}: 3 << 30,
 		{Size: 100 << 30, Free: 4 << 30}: 0,
+
+		{Size: 10 << 30, Free: 3 << 30, Inodes: 1000, FreeInodes: 51}: 2 << 30,
+		{Size: 10 << 30, Free: 3 << 30, Inodes: 1000, FreeInodes: 50}: 0,
 	} {
 		s := &Store{config: Config{MeasureDisk: func() (Disk, error) { return disk, nil }}}
 		if got, err := s.availableSpace(); got != want || err != nil {
@@ -129,9 +132,28 @@ func TestUploadStopsWhenSomethingElseFillsTheDisk(t *testing.T) {
 		check(t, err)
 		n[0].room.Store(0)
 		wantError(t, n[0].sendBlocks(f, answer.Missing), ErrNoSpace, "room for only 0 B")
+		wantNothingStored(n[0])
 		n[0].room.Store(roomFor(blocks))
-		if sent := n[0].upload(f); sent != 2 {
-			t.Errorf("sent %d blocks again, want 2", sent)
+		n[0].upload(f)
+		n[0].wantHave(f)
+	})
+}
+
+// This is how a worker node makes room, and a voter that was down while revisions gave way.
+func TestObsoleteFoldersMakeRoom(t *testing.T) {
+	inCluster(t, "n1 n2", func(t *testing.T, _ *testCluster, n []*testNode) {
+		used, older, newer := newFolder(t, "used", "ab"), newFolder(t, "older", "ab"), newFolder(t, "newer", "ab")
+		pending, needed := newFolder(t, "pending", "ab"), newFolder(t, "needed", "ab")
+		n[0].upload(needed)
+		n[1].upload(used, older, newer, pending)
+		n[1].room.Store(roomFor(9))
+		n[1].use(used)
+		wanted := []plan.Wanted{used.from(), older.from(), newer.from()}
+		for i := range wanted {
+			n[1].follow(wanted[i:]...)
+			passTime(maxBackoff)
 		}
+		n[1].follow(needed.from(n[0]))
+		n[1].wantHave(used, newer, pending, needed)
 	})
 }

@@ -40,10 +40,12 @@ type folderState struct {
 	// unwantedSince is the time of the first plan without the folder, or of its last upload if that is later. It is zero
 	// while the folder is wanted, and after a restart until a plan arrives.
 	unwantedSince time.Time
+	// pending is set from the beginning of an upload until a plan lists the folder.
+	pending bool
 
 	build *build
 	// claim is the disk space that the build is still going to use.
-	claim int64
+	claim Space
 	fetch fetchState
 }
 
@@ -51,6 +53,9 @@ type folderState struct {
 func (f *folderState) isIntact() bool { return f.complete && !f.damaged && !f.removing }
 
 func (f *folderState) isPrefetch() bool { return f.wanted != nil && f.wanted.Prefetch }
+
+// isObsolete reports whether the folder only waits for KeepTime to pass.
+func (f *folderState) isObsolete() bool { return !f.unwantedSince.IsZero() && !f.pending }
 
 func (f *folderState) isOnDisk() bool { return f.complete || f.partial || f.leftovers }
 
@@ -106,7 +111,7 @@ func (s *Store) releaseFolder(f *folderState) {
 		return
 	}
 	if f.build == nil {
-		f.claim = 0
+		f.claim = Space{}
 	} else {
 		f.build.idleSince = time.Now()
 	}

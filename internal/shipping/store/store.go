@@ -106,6 +106,7 @@ func New(config Config) (*Store, error) {
 		CanStart:     config.Node.CanStart,
 		Freeze:       config.Node.Freeze,
 		Free:         s.availableSpace,
+		FreeInodes:   s.availableInodes,
 		Changed:      s.announceVolumeChange,
 		InBackground: s.config.InBackground,
 		Log:          s.log,

@@ -22,15 +22,16 @@ func readUploadManifest(r *http.Request) (plan.Folder, manifest, error) {
 }
 
 // withUpload runs one step of an upload. It gets the folder's build, or nil if the folder is intact.
-func (s *Store) withUpload(ctx context.Context, id plan.Folder, m manifest, step func(*folderState, *build) error) error {
+func (s *Store) withUpload(ctx context.Context, id plan.Folder, m manifest, step func(*folderState, *build) error) (err error) {
 	f := s.holdFolder(id)
 	defer func() {
 		s.mu.Lock()
 		if f.wanted == nil {
-			f.unwantedSince = time.Now()
+			f.unwantedSince, f.pending = time.Now(), true
 		}
 		s.mu.Unlock()
 		s.releaseFolder(f)
+		s.deleteIfRefused(f, err)
 	}()
 	b, err := s.openBuild(ctx, f, m)
 	if errors.Is(err, errNoManifest) {
@@ -111,7 +112,7 @@ func (s *Store) serveUploadPreview(w http.ResponseWriter, r *http.Request) error
 		return writeMessage(w, Upload{Complete: true})
 	}
 	needed, _ := s.spaceNeeded(r.Context(), id, m)
-	if err := s.previewSpace(r.Context(), id, needed); err != nil {
+	if err := s.previewSpace(r.Context(), id, needed); err != nil && !r.URL.Query().Has(ignoreRoomParameter) {
 		return err
 	}
 	index := folder.NewIndex(m.Manifest)

@@ -25,6 +25,8 @@ const (
 	pathUploadBegin   = "/v1/upload/begin"
 	pathUploadPreview = "/v1/upload/preview"
 	pathUploadBlocks  = "/v1/upload/blocks"
+	pathRoom          = "/v1/upload/room"
+	pathUploadDiscard = "/v1/upload/discard"
 	pathUploadFinish  = "/v1/upload/finish"
 )
 

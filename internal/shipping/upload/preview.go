@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"github.com/selfware/selfware/internal/container/layout"
+	"github.com/selfware/selfware/internal/operator/oldnode"
 	"github.com/selfware/selfware/internal/shipping/fileapi"
 	"github.com/selfware/selfware/internal/shipping/image"
 )
@@ -34,6 +35,11 @@ type Preview struct {
 func (d *Deploy) Previews(ctx context.Context) ([][]Preview, error) {
 	all := make([][]Preview, len(d.trees))
 	for i, t := range d.trees {
+		room, err := d.askForRoom(ctx, t, planRoomRoute)
+		if err != nil {
+			return nil, err
+		}
+		d.warnOfDropped(t, room, "would no longer keep")
 		for _, u := range t.uses {
 			old := t.replacedFolder(u).Digest
 			if u.local == nil || old == u.local.digest && t.isPresent(old) {
@@ -61,12 +67,16 @@ func (d *Deploy) Previews(ctx context.Context) ([][]Preview, error) {
 func (d *Deploy) previewUse(ctx context.Context, t *treeFile, u folderUse, old string) (p Preview, err error) {
 	d.opts.Progress("the leader to compare " + u.local.name + " with the files that it has")
 	p = Preview{Source: u.local.name, Children: []string{u.path}, Arch: u.files.Arch, Digest: u.local.digest, Replaces: old, Size: u.local.Manifest.Size()}
-	req := request{method: http.MethodPost, route: "/" + p.Digest + "/plan"}
+	req := request{method: http.MethodPost, route: "/" + p.Digest + "/plan", query: url.Values{"ignore_room": {"true"}}} // askForRoom decides what fits
 	if t.isPresent(old) {
-		req.query = url.Values{"against": {old}}
+		req.query.Set("against", old)
 	}
 	err = Retry(ctx, func() (_ bool, err error) {
 		p.FilesPreview, err = sendManifest[fileapi.FilesPreview](ctx, d.remoteOf(t), u.local.Manifest, req)
+		if oldnode.LacksQueryParameter(err) {
+			req.query.Del("ignore_room")
+			p.FilesPreview, err = sendManifest[fileapi.FilesPreview](ctx, d.remoteOf(t), u.local.Manifest, req)
+		}
 		return false, err
 	})
 	if u.image != "" {

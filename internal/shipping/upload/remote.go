@@ -26,6 +26,9 @@ const (
 	maxAnswerBytes = 64 << 20
 )
 
+// errOldNode means that a node does not have a route.
+var errOldNode = errors.New("`files` needs level 2, but a node runs an older version of selfware; upgrade all nodes first, see `selfware-node upgrade --help`")
+
 // Remote calls the routes for the files of one tree.
 type Remote struct {
 	Client *client.Client
@@ -53,7 +56,7 @@ func (r Remote) sendRequest(ctx context.Context, req request) (io.ReadCloser, er
 	case err == nil:
 		return body, nil
 	case oldnode.LacksRoute(err):
-		return nil, errors.New("`files` needs level 2, but a node runs an older version of selfware; upgrade all nodes first, see `selfware-node upgrade --help`")
+		return nil, errOldNode
 	case answered && !isTemporaryCode(p.Code):
 		return nil, err
 	}

@@ -46,7 +46,7 @@ func (d *Deploy) Submit(ctx context.Context, tag string, apply func(*client.Clie
 		}
 	}
 	once, submitted := d.client.Once(rand.Text()), false
-	result, err := Deliver(ctx, d.client, all, d.opts.Progress, func() error {
+	result, err := d.deliverWithRoom(ctx, all, func() error {
 		submitted = true
 		d.opts.Progress("the leader to apply the change")
 		return apply(once)

@@ -30,7 +30,7 @@ var layers = [][]string{
 	{"cluster/*"},
 	// 6. What runs programs, networks and disks on one machine.
 	{
-		"keeper", "keeper/*", "runner", "runner/*", "relay", "relay/*", "internal/network/relayext",
+		"keeper", "keeper/*", "runner", "runner/*", "relay", "relay/*", "internal/network/relayext", "internal/operator/diskusage",
 		"internal/container/*", "internal/https/*", "internal/mirror/*", "internal/shipping/*", "internal/compose/composecopy",
 	},
 	// 7. The loops of the agent and of the leader.

@@ -30,8 +30,9 @@ import (
 
 // machineStore is the part of a machine's store that outlasts its processes.
 type machineStore struct {
-	hang     gate        // requests to the store wait while it is shut
-	full     atomic.Bool // its disk has no space
+	hang     gate         // requests to the store wait while it is shut
+	full     atomic.Bool  // its disk has no space
+	capacity atomic.Int64 // if it is not 0, the number of builds that its disk holds
 	requests atomic.Int64
 	closed   chan struct{} // closed when the last store has unlocked its folder; nil before the first
 }
@@ -94,6 +95,9 @@ func (p *process) runStore(ctx context.Context) {
 	st, err := store.New(store.Config{
 		Dir: s.shipped.storeDir(m.id), ClusterID: m.cluster, NodeID: m.id, Node: storeHost{p}, AllowTmpfs: true, Log: log,
 		MeasureDisk: func() (store.Disk, error) {
+			if m.store.capacity.Load() > 0 {
+				return m.measureSmallDisk(), nil
+			}
 			if m.store.full.Load() {
 				return store.Disk{Size: 100 << 30}, nil
 			}
@@ -116,7 +120,7 @@ func (p *process) runStore(ctx context.Context) {
 	}
 	self := plan.Peer{ID: m.id, Address: p.self().Address}
 	local := store.NewClient(func(ctx context.Context) (net.Conn, error) { return storeHost{p}.DialStore(ctx, self) })
-	p.shipping = leader.New(leader.Config{NodeID: m.id, ClusterID: m.cluster, Cluster: p.node, Local: local, Dial: storeHost{p}.DialStore, Log: log})
+	p.shipping = leader.New(leader.Config{NodeID: m.id, ClusterID: m.cluster, Cluster: dropChecker{p.node, s}, Local: local, Dial: storeHost{p}.DialStore, Log: log})
 	p.node.SetShipping(p.shipping)
 	listener, closed := p.node.StoreListener(), make(chan struct{})
 	m.store.closed = closed

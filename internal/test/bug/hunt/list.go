@@ -181,6 +181,7 @@ var bugs = []bug{
 
 	{name: "proposes-before-fetching", promise: "P21", what: "a tree is proposed before the voters have its files", pkg: "internal/test/simtest", test: "TestFilesSurviveLossesDuringAnApply/leader", says: "P21: "},
 	{name: "collects-by-age", promise: "P21", what: "the files of previous revisions are deleted after an hour", pkg: "internal/test/simtest", test: "TestRollbackAfterGarbageCollection", says: "P21: "},
+	{name: "deletes-before-dropping", promise: "P21", what: "a full store deletes the files of a revision that the log still keeps", pkg: "internal/test/simtest", test: "TestRevisionsGiveWayAfterTheLog", says: "P21: "},
 	{name: "votes-before-fetching", promise: "P21", what: "the voters change before the new voter has the files", pkg: "internal/test/simtest", test: "TestFilesFollowTheVoters", says: "P21: "},
 	{name: "rename-before-sync", promise: "P22", what: "a shipped folder gets its final name before its files are on disk", pkg: "internal/shipping/folder", test: "TestPowerCutNeverLeavesAWrongFolder", says: "P22: "},
 	{name: "files-skipped-by-time", promise: "P23", what: "the last pass of a move skips a file whose times are unchanged, although it was open for writing", pkg: "internal/shipping/volume", test: "TestMoveCopiesWritesThroughMmap", says: "P23: ", volumeRun: "with an older mapped file"},
