@@ -26,8 +26,8 @@ BIN = bin/selfware-node
 
 OTHERS = $$($(GO) list ./... | grep -v '/internal/test/e2e$$' | grep -v '/internal/test/lint$$' | grep -v '/jepsen-lite$$')
 
-# One run of jepsen-lite on five real nodes; as root, on Linux. `bin/jepsen-lite
-# list` says what there is. SEED=0 draws one.
+# The settings for one run of jepsen-lite on five real nodes, which needs root and Linux.
+# `bin/jepsen-lite list` shows the choices. SEED=0 picks a random seed.
 WORKLOAD ?= exclusive
 NEMESIS ?= kill-node,partition-halves
 TIME ?= 60s
@@ -36,36 +36,36 @@ BACKEND ?= netns
 PROFILE ?= lan
 DIR ?= /tmp/jepsen-lite/$(WORKLOAD)
 JEPSEN = bin/jepsen-lite
-# What a soak runs under every nemesis there is.
+# The workloads that "make soak" runs under every fault.
 MATRIX ?= exclusive,register,group
 
-# How many seeded bugs to hunt, chosen by SEED; 0 is all, which writes their table.
+# The number of seeded bugs to test, chosen by SEED. With 0, all are tested and their table is written.
 N ?= 0
 BUGS = $(GO) run ./internal/test/bug/hunt -seed $(SEED)
 
-# The core's tests against small faults in the core: all of them, in minutes, or N
-# chosen by SEED. ONLY names a file of the core, or a function.
+# Mutation testing makes N small changes to the core, chosen by SEED, or by default all of them.
+# ONLY names a file or a function of the core.
 MUTATION = $(GO) run ./internal/test/mutation
 
-# How many traces to compare with OTP's own supervisor, drawn by SEED.
+# The number of random traces to compare with OTP's own supervisor.
 TRACES ?= 1000000
 OTP = $(GO) run ./internal/test/otp
 
-# Every state of small trees and their nodes. DEEP=1 has the larger scopes, for hours; ONLY
-# names some by a part of their names.
+# "make explore" visits every state of small trees and their nodes. DEEP=1 adds the larger scopes,
+# which take hours. ONLY chooses scopes by a part of their names.
 ONLY ?=
 EXPLORE = $(GO) run ./internal/test/explore
 
-# A soak simulates fresh seeds for so many hours, or seeds 1 to SEEDS. Rows of the
-# benchmark: all, where empty.
+# "make soak" simulates new seeds for HOURS, or the seeds 1 to SEEDS. "make bench" measures the
+# rows in ROW, or all rows if it is empty.
 HOURS ?= 8
 SEEDS ?=
 ROW ?=
 
-# Nodes of each released version and of this one in one cluster. -v says which ran where.
+# "make compat" runs nodes of each release and of this version in one cluster. -v shows each node's version.
 COMPAT = $(GO_TEST) -v -timeout 90m -count=1 ./internal/test/compat
 
-# How long each parser of ours gets random input. A failure stays in its testdata, as a test.
+# How long each parser is fuzzed. A failing input stays in the parser's testdata as a test.
 FUZZTIME ?= 60s
 
 .PHONY: fuzz install install-systemd install-openrc install-runit dist compat explore otp replay mutation build demo test test-deps test-short test-systemd test-daemons test-ports test-scale test-cgroup test-browser bugs-systemd lint race bench bench-library bugs jepsen soak clean
@@ -171,13 +171,13 @@ test-machines:
 	@scripts/test-deps.sh test-machines
 	CGO_ENABLED=0 SELFWARE_QEMU=1 $(GO_TEST) -trimpath -vet=off -count=1 -parallel 2 -timeout 120m ./internal/test/machinetest $(if $(ONLY),-v -run '$(ONLY)')
 
-# Rules, board and notify, with Debian's Prometheus and Alertmanager. ONLY as above.
+# The alert rules, the Grafana board and notify, with Debian's Prometheus and Alertmanager. ONLY as above.
 .PHONY: test-monitoring
 test-monitoring:
 	@scripts/test-deps.sh test-monitoring
 	CGO_ENABLED=0 SELFWARE_MONITORING=1 $(GO_TEST) -trimpath -vet=off -count=1 -parallel 3 ./internal/test/monitortest $(if $(ONLY),-v -run '$(ONLY)')
 
-# Debian's daemons, run from what import makes of their units; as root. ONLY as above.
+# Imports the systemd units of Debian's daemons, and runs the resulting trees; as root. ONLY as above.
 test-daemons:
 	@scripts/test-deps.sh test-daemons
 	SELFWARE_DAEMONS=1 $(GO_TEST) -trimpath -count=1 -timeout 20m ./internal/test/daemontest -skip '^Test(Ports|App|Bench|Backups)' $(if $(ONLY),-v -run '$(ONLY)')
@@ -223,7 +223,7 @@ test-app:
 	$(if $(filter wordpress%,$(or $(value ONLY),wordpress)),scripts/wordpress-roots.sh)
 	CGO_ENABLED=0 SELFWARE_DAEMONS=1 $(GO_TEST) -trimpath -vet=off -count=1 -timeout 45m -v ./internal/test/daemontest -run '^TestApp$(if $(value ONLY),$(APP_STEPS))'
 
-# The dashboard in Chromium. ONLY as above; UPDATE=1 takes the pictures of docs/images anew.
+# The dashboard in Chromium. ONLY as above. UPDATE=1 replaces the pictures in docs/images.
 test-browser:
 	@scripts/test-deps.sh test-browser
 	cd internal/test/browsertest && CGO_ENABLED=0 $(GO_TEST) -trimpath -count=1 -timeout 20m . $(if $(ONLY),-v -run '$(ONLY)') $(if $(UPDATE),-update)
@@ -234,7 +234,7 @@ test-scale: build $(JEPSEN) bin/smallwitness
 	SELFWARE_LARGE=$(if $(filter 0,$(SEED)),1,$(SEED)) GOMEMLIMIT=4GiB $(GO_TEST) -trimpath -count=1 -timeout 30m -v ./internal/test/simtest -run '^TestLarge$$'
 	$(JEPSEN) run --workload large --nemesis $(NEMESIS) --profile $(PROFILE) --time 120s --seed $(SEED) --binary $(BIN) --witness bin/smallwitness --dir /tmp/jepsen-lite/large
 
-# Three real nodes whose children use up the processors and the disk; as root. Each of LOADS comes REPEAT times.
+# Three real nodes whose children use up the processors and the disk; as root. Each of LOADS runs REPEAT times.
 LOADS ?= cpu-hog,start-storm,fork-storm,disk-flood
 REPEAT ?= 1
 .PHONY: test-load
@@ -272,8 +272,8 @@ lint-source: lint-format
 lint-format:
 	@unformatted=$$("$$($(GO) env GOROOT)/bin/gofmt" -l .) && [ -z "$$unformatted" ] || { printf 'not formatted by gofmt:\n%s\n' "$$unformatted"; exit 1; }
 
-# The library beside suture, and functions beside processes, each pair in the same run;
-# docs/internals/benchmarks.md reads the figures.
+# Compares the library with suture, and functions with processes, each pair in the same run.
+# docs/internals/benchmarks.md explains the figures.
 bench-library:
 	$(GO) test ./supervisor -run '^$$' -bench LocalRestart -benchtime 50x
 	$(GO) test ./supervisor -run '^$$' -bench LocalSize -benchtime 1x
@@ -281,7 +281,7 @@ bench-library:
 	$(GO) test ./supervisor -run '^$$' -bench 'LocalMany/100000' -benchtime 5x
 	$(GO) test ./function/table -run '^$$' -bench Start -benchtime 1000x
 
-# All rows make the table of docs/internals/benchmarks.md; single rows only print.
+# A run of all rows writes the table in docs/internals/benchmarks.md. A run of some rows only prints them.
 bench: build
 	-scripts/test-deps.sh bench
 ifneq ($(ROW),compose)
@@ -309,20 +309,20 @@ jepsen: build $(JEPSEN)
 	$(JEPSEN) run --workload $(WORKLOAD) --nemesis $(NEMESIS) --time $(TIME) --seed $(SEED) --backend $(BACKEND) \
 		--profile $(PROFILE) --binary $(BIN) --dir $(DIR)
 
-# The tests' test: each seeded bug must be caught by its checker.
+# Checks that each seeded bug is caught by its checker.
 bugs:
 	$(BUGS) $(if $(filter 0,$(N)),-seeds 6 -markdown docs/internals/checks.md,-n $(N))
 
-# The same for the tests on machines with systemd; as root. ONLY names some.
+# Checks the seeded bugs that need machines with systemd; as root. ONLY chooses bugs by name.
 bugs-systemd:
 	@scripts/test-deps.sh bugs-systemd
 	$(GO) run ./internal/test/bug/hunt -machines $(ONLY)
 
-# The last line has the share that is caught. Survivors are in internal/test/mutation/survivors.txt, with why.
+# The last line shows the share of changes that the tests caught. internal/test/mutation/survivors.txt explains the others.
 mutation:
 	$(MUTATION) -n $(N) -seed $(SEED) $(if $(ONLY),-only $(ONLY))
 
-# Upgrades from each release in all orders, downgrades, and versions to come. The tests with containers need root.
+# Upgrades from each release in all orders, downgrades, and simulated later versions. The tests with containers need root.
 # `make test-ci` has one upgrade from the newest release. ONLY is a pattern for names of tests.
 compat:
 	@scripts/test-deps.sh compat
@@ -334,7 +334,7 @@ otp:
 	@scripts/test-deps.sh otp
 	$(OTP) -traces $(TRACES) -seed $(SEED)
 
-# The last line sums up. A violation is printed as a script for supervisor/testdata.
+# The last line is a summary. A violation is printed as a script for supervisor/testdata.
 explore:
 	$(EXPLORE) $(if $(DEEP),-deep) $(ONLY)
 
@@ -350,7 +350,7 @@ soak: build $(JEPSEN)
 	$(BUGS)
 	$(JEPSEN) matrix --workload $(MATRIX) --time 40s --profile $(PROFILE) --binary $(BIN) --dir $(DIR)-matrix
 
-# Three real nodes under a constant load, on which nothing may grow. A run of less than 30m judges only a part.
+# Looks for leaks in three real nodes under a constant load. A run of less than 30m makes only some of the checks.
 GROWTH_TIME ?= 30m
 .PHONY: soak-growth
 soak-growth:
@@ -364,12 +364,12 @@ replay:
 	$(GO) run ./internal/test/simtest/overlay -seed $(if $(filter-out 0,$(SEED)),$(SEED),1) -seeds $(if $(SEEDS),$(SEEDS),1) \
 		-runs $(RUNS) $(if $(DAYS),-days) $(if $(PLAN),-plan $(PLAN)) $(if $(ONLY),-tests '$(value ONLY)' $(if $(PACKAGE),-package $(PACKAGE)))
 
-# Where a package has its files: make install DESTDIR=debian/selfware PREFIX=/usr. INIT names the init
+# Packagers choose the folders with: make install DESTDIR=debian/selfware PREFIX=/usr. INIT names the init
 # system: systemd, openrc or runit.
 PREFIX ?= /usr/local
 DESTDIR ?=
 INIT ?= systemd
-# A file that names the program, with the folder in which it is.
+# Installs a file that names the program, and corrects the program's path in it.
 PUT = sed 's|/usr/local/bin/|$(PREFIX)/bin/|g' deploy/$(1) | install -D -m $(2) /dev/stdin $(3)
 
 install: build install-$(INIT)
@@ -389,7 +389,7 @@ install-runit:
 	$(call PUT,runit/run,755,$(DESTDIR)/etc/sv/selfware-node/run)
 	$(call PUT,runit/finish,755,$(DESTDIR)/etc/sv/selfware-node/finish)
 
-# What packagers begin with: the folders of an installation, in one archive.
+# One archive with the folders of an installation, for packagers.
 dist:
 	rm -rf dist
 	$(MAKE) install DESTDIR=dist/root PREFIX=/usr

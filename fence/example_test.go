@@ -38,7 +38,7 @@ func ExampleGuard() {
 	// refused
 }
 
-// A program that writes to a file compares and writes in one step.
+// A program that writes to a file checks its token and writes in one step.
 func ExampleFile_Do() {
 	dir, err := os.MkdirTemp("", "fence")
 	if err != nil {

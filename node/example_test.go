@@ -12,9 +12,9 @@ import (
 	"github.com/selfware/selfware/spec"
 )
 
-// A program holds a node and gives it a function, which the cluster then runs as a child.
-// Trees are applied with selfware-node apply or package api/client, on any node; here the
-// program does it itself.
+// A program embeds a node and registers a function, which the cluster then runs as a child.
+// Trees are usually applied with selfware-node apply or package api/client. Here the program
+// applies the tree itself.
 func ExampleStart() {
 	dir, err := os.MkdirTemp("", "node")
 	if err != nil {
@@ -22,7 +22,7 @@ func ExampleStart() {
 	}
 	defer os.RemoveAll(dir)
 	ctx := context.Background()
-	// Of this machine and of nobody else: the node takes three ports of it, 7400 to 7402.
+	// The node listens only on this machine, on ports 7400 to 7402.
 	address := fmt.Sprintf("127.67.%d.1", os.Getpid()%256)
 	n, err := node.Start(ctx, node.Embed{Dir: dir, Options: node.Options{Name: "n1", Bind: address, Profile: "fast"}})
 	if err != nil {

@@ -13,7 +13,7 @@ import (
 	"github.com/selfware/selfware/supervisor"
 )
 
-// web takes jobs. When it must stop, it first answers the requests that have begun.
+// web accepts jobs. When it is stopped, it first answers the requests in progress.
 func web(addr string, jobs chan<- string) supervisor.ComponentFunc {
 	return func(ctx context.Context) error {
 		l, err := net.Listen("tcp", addr)
@@ -38,7 +38,7 @@ func web(addr string, jobs chan<- string) supervisor.ComponentFunc {
 	}
 }
 
-// mail does the jobs. When it must stop, web has stopped before, so nothing comes after the rest.
+// mail runs the jobs. It is stopped after web, so it can empty the queue before it returns.
 func mail(jobs <-chan string) supervisor.ComponentFunc {
 	return func(ctx context.Context) error {
 		for {
@@ -69,8 +69,8 @@ func clock(ctx context.Context) error {
 	}
 }
 
-// A web server, the consumer of a queue and a ticker under one supervisor. SIGTERM ends them well,
-// the last one first; a second Ctrl-C ends the program at once.
+// One supervisor runs a web server, the consumer of a queue and a ticker. SIGTERM stops them
+// gracefully, in reverse order. A second signal ends the program at once.
 func Example() {
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
 	context.AfterFunc(ctx, stop) // from then on, a signal ends the program
@@ -78,7 +78,7 @@ func Example() {
 	const addr = "127.0.71.1:8080"
 	jobs := make(chan string, 100)
 	sup, err := supervisor.New("shop").
-		WithStrategy(supervisor.RestForOne). // each needs those before it
+		WithStrategy(supervisor.RestForOne). // each child depends on the children before it
 		WithStopTimeout(20*time.Second).
 		AddChild("mail", mail(jobs)).
 		AddChild("clock", supervisor.ComponentFunc(clock)).

@@ -13,8 +13,8 @@ import (
 	"github.com/selfware/selfware/supervisor"
 )
 
-// A component that fails is started again, within its budget. The channel has what was seen and
-// what was decided.
+// A component that fails is restarted, up to its restart limit. The channel receives each event
+// and each decision.
 func ExampleBuilder_WithLog() {
 	attempt := 0
 	worker := supervisor.ComponentFunc(func(ctx context.Context) error {
@@ -61,8 +61,8 @@ func ExampleBuilder_WithLog() {
 	// <nil>
 }
 
-// A budget that is spent escalates; the outermost supervisor then gives up, and its
-// error says why. A panic is a crash like any other.
+// A child that reaches its restart limit escalates. The outermost supervisor then gives up, and its
+// error says why. A panic counts as a crash.
 func ExampleSupervisor_Run() {
 	sup, err := supervisor.New("shop").
 		WithRestartPolicy(supervisor.RestartPolicy{MaxRestarts: 1, MaxSeconds: time.Minute}).
@@ -80,9 +80,8 @@ func ExampleSupervisor_Run() {
 	// supervisor gave up: shop has failed: shop/web reached its restart limit: panic: no such host; all its children stop
 }
 
-// Supervisors nest: what "db" cannot repair it hands to "shop". With one_for_all and
-// rest_for_one children start in order, each when the one before is up, and stop in
-// reverse.
+// Supervisors can be nested: when "db" gives up, it escalates to "shop". With one_for_all and
+// rest_for_one, each child starts when the previous child is up, and children stop in reverse order.
 func ExampleBuilder_AddChild() {
 	component := func(id string) supervisor.Child {
 		return supervisor.Child{ID: id, Ready: true, Component: supervisor.ComponentFunc(func(ctx context.Context) error {
@@ -135,8 +134,8 @@ func ExampleBuilder_AddChild() {
 	// <nil>
 }
 
-// Others may know better than a component how it is doing. It is told to stop, and has
-// then ended as they said.
+// Other code can report that a component has failed. The supervisor stops the component, and
+// records the reported reason for its exit.
 func ExampleHandle_Send() {
 	sup, err := supervisor.New("shop").
 		WithRestartPolicy(supervisor.RestartPolicy{MaxRestarts: 0, MaxSeconds: time.Minute}).
@@ -164,8 +163,8 @@ func ExampleHandle_Send() {
 	// supervisor gave up: shop has failed: shop/web reached its restart limit: it answers nobody; all its children stop
 }
 
-// A child may have to show that it is alive. One that is silent is told to stop, and
-// has then exited for supervisor.ExitTimeout.
+// A child can be required to send heartbeats. If it misses them, it is stopped with the reason
+// supervisor.ExitTimeout.
 func ExampleBeat() {
 	sup, err := supervisor.New("shop").
 		WithRestartPolicy(supervisor.RestartPolicy{MaxRestarts: 0, MaxSeconds: time.Minute}).
@@ -187,8 +186,8 @@ func ExampleBeat() {
 	// true
 }
 
-// A component may say what should follow from its end: Finish, DoNotRestart and Escalate
-// are worth more than its restart type.
+// A component can decide what follows its exit. Finish, DoNotRestart and Escalate override its
+// restart type.
 func ExampleDoNotRestart() {
 	log := make(chan supervisor.Entry, 100)
 	sup, err := supervisor.New("shop").
@@ -224,8 +223,8 @@ func ExampleDoNotRestart() {
 	// <nil>
 }
 
-// A supervisor may end when its work is done: with the last of its significant children.
-// One that fails is restarted first.
+// A supervisor can exit when the last of its significant children has finished.
+// A significant child that fails is restarted as usual.
 func ExampleBuilder_WithAutoShutdown() {
 	tries := 0
 	sup, err := supervisor.New("import").
@@ -256,8 +255,8 @@ func ExampleBuilder_WithAutoShutdown() {
 	// <nil>
 }
 
-// Ready waits until each child is up. A child with Ready is up when its component says so; with an
-// ordered strategy, those after it start only then.
+// Ready waits until every child is up. A child with Ready is up when its component reports that it
+// is ready. With an ordered strategy, later children start only then.
 func ExampleHandle_Ready() {
 	cache := supervisor.ComponentFunc(func(ctx context.Context) error {
 		fmt.Println("the cache is filled")
@@ -285,7 +284,7 @@ func ExampleHandle_Ready() {
 	// stopped: <nil>
 }
 
-// Without WithLogger, slog.Default() is told.
+// Without WithLogger, the supervisor logs to slog.Default().
 func ExampleBuilder_WithLogger() {
 	plain := slog.New(slog.NewTextHandler(os.Stdout, &slog.HandlerOptions{ReplaceAttr: func(_ []string, a slog.Attr) slog.Attr {
 		if a.Key == slog.TimeKey {
@@ -313,7 +312,7 @@ func ExampleBuilder_WithLogger() {
 	// level=ERROR msg="shop gave up; all its children stop" child=shop
 }
 
-// WithEvents calls a function with every entry, so a metric misses none.
+// WithEvents calls a function for every entry and drops none, so it is suitable for metrics.
 func ExampleBuilder_WithEvents() {
 	restarts := make(map[string]int) // or a counter of your metrics, with the path as label
 	sup, err := supervisor.New("shop").
@@ -338,7 +337,7 @@ func ExampleBuilder_WithEvents() {
 
 var errNoDisk = errors.New("no disk")
 
-// What a component returned, or panicked with, is found in the error of Run.
+// The error of Run wraps the error that a component returned, or the value of its panic.
 func ExampleHandle_Wait() {
 	for _, store := range []supervisor.ComponentFunc{
 		func(context.Context) error { return supervisor.Escalate(errNoDisk) },
@@ -367,7 +366,7 @@ func ExampleHandle_Wait() {
 	// a bug; the stack is there: true
 }
 
-// An actor of oklog/run is a component. For a restart, execute is called again.
+// An actor of oklog/run can be used as a component. A restart calls execute again.
 func ExampleOfActor() {
 	quit := make(chan struct{})
 	sup, err := supervisor.New("shop").
@@ -403,7 +402,7 @@ func (f *flaky) Serve(ctx context.Context) error {
 	return nil
 }
 
-// In a bubble of testing/synctest, waits take no time, and happen to the nanosecond.
+// Under testing/synctest, restart delays take no real time and are exact.
 func TestFlaky(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		mail := new(flaky)

@@ -8,7 +8,7 @@ import (
 	"github.com/selfware/selfware/supervisor/breaker"
 )
 
-// What fails five times in a row is left alone for half a minute.
+// After five failures in a row, the breaker refuses calls for half a minute.
 func ExampleCircuitBreaker_Call() {
 	b, err := breaker.New(breaker.DefaultConfig())
 	if err != nil {
@@ -30,8 +30,7 @@ func ExampleCircuitBreaker_Call() {
 	// 5 calls were made, 5 failed and 2 were refused
 }
 
-// The state machine has no clock and no lock: whoever owns a Circuit says what happened,
-// and when.
+// A Circuit has no clock and no lock. Its caller passes in each result and the time.
 func ExampleCircuit_Step() {
 	cfg := breaker.DefaultConfig()
 	c, _ := breaker.Circuit{}.Step(cfg, breaker.Tripped{}, 0)

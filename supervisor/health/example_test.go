@@ -9,8 +9,8 @@ import (
 	"github.com/selfware/selfware/supervisor/health"
 )
 
-// Any function is a check. The monitor tells of a verdict once as many answers in a row
-// bear it out as the thresholds say.
+// Any function can be a health check. The monitor reports a change when the number of equal
+// results in a row reaches the threshold.
 func ExampleHealthMonitor() {
 	ctx, cancel := context.WithCancel(context.Background())
 	asked := 0
@@ -40,7 +40,7 @@ func ExampleHealthMonitor() {
 	// <nil>
 }
 
-// A heartbeat asks nobody: what it watches must say that it is well.
+// A heartbeat is a passive health check. It fails unless the watched code reports in time.
 func ExampleHeartbeat() {
 	h := health.NewHeartbeat(time.Minute)
 	fmt.Println(h.Check(context.Background()))

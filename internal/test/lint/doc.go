@@ -1,17 +1,17 @@
-// Package lint keeps the promises that this code base makes about its own
-// shape. It runs as a test, over the source of the whole module.
+// Package lint checks the project's rules for the structure of its code.
+// It runs as a test, over the source of the whole module.
 //
-// # What it decides
+// # Rules
 //
 //   - layers: which of our packages may import which, and which may import a
-//     third-party module at all. A package that the list does not know fails.
-//   - purity: tree, supervisor (but for its local*.go), placement and fsm take no
-//     clock, chance, goroutine, channel or I/O, and depend on no map's order.
+//     third-party module. A package that is not listed is an error.
+//   - purity: tree, supervisor (except local*.go), placement and fsm use no clock,
+//     randomness, goroutine, channel or I/O, and do not depend on the order of a map.
 //     A range over a map whose order does not matter says so in a comment on
 //     its line or the line above: "// order-free: why".
-//   - sizes: functions of at most 70 lines, 40 for 95 in 100, files of at most
-//     500, and fewer than 15 go statements. A function that is one flat switch
-//     may be longer if its comment says "flat: why".
+//   - sizes: a function has at most 70 lines, and 95% of them have at most 40. A file
+//     has at most 500 lines, and the product has fewer than 15 go statements. A function
+//     that is one flat switch may be longer if its comment says "flat: why".
 //   - documents: each package has a doc.go, each exported name a comment, no
 //     comment leaves work for later, and no test sleeps real time.
 //   - style: the header of an if or switch does no work, a condition has at most
@@ -25,17 +25,17 @@
 //
 // # Guarantees
 //
-// Layers, purity and sizes concern what is shipped: files that are no tests.
+// The rules for layers, purity and sizes do not apply to test files.
 // Layers and clocks are read from the source, so build tags hide nothing. The
 // checks of map order and of exports need types, so the packages must compile.
 //
 // # Faults
 //
-// A file that does not parse, an unknown package and a range whose type cannot
-// be told are findings, never silence.
+// A file that does not parse, an unknown package and a range over an unknown type
+// are reported as findings.
 //
 // # Tests
 //
-// Each check is shown small samples that it must refuse and others that it must
-// accept; then it reads the module.
+// Each check is tested with small samples that it must refuse or accept, and then
+// runs on the module.
 package lint

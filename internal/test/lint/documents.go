@@ -8,10 +8,10 @@ import (
 	"strings"
 )
 
-// later are words that leave work for later; spelt apart, to not find themselves.
+// later lists the words that mark unfinished work. They are split so that this file passes the check.
 var later = regexp.MustCompile(`\b(` + strings.Join([]string{"TO" + "DO", "FIX" + "ME", "X" + "XX"}, "|") + `)\b`)
 
-// wellKnown are methods whose name says all there is to say.
+// wellKnown lists the methods of standard interfaces, which need no comment.
 var wellKnown = regexp.MustCompile(`^(String|Error|Unwrap|Format|Len|Less|Swap|(Unm|M)arshal[A-Z]\w*)$`)
 
 // checkDocuments looks for a doc.go per package and a comment per exported name.
@@ -41,8 +41,7 @@ func checkDocuments(t *tree) []finding {
 	return found
 }
 
-// isExported tells whether a function, or a method of an exported type, can be
-// used from outside.
+// isExported reports whether other packages can use a function or method.
 func isExported(f *ast.FuncDecl) bool {
 	if !f.Name.IsExported() {
 		return false
@@ -84,7 +83,7 @@ func undocumented(s *source, d *ast.GenDecl) []finding {
 			names, doc, comment = []*ast.Ident{spec.Name}, spec.Doc, spec.Comment
 		case *ast.ValueSpec:
 			names, doc, comment = spec.Names, spec.Doc, spec.Comment
-			if spec.Type != nil || len(spec.Values) > 0 { // else it goes on like the one before
+			if spec.Type != nil || len(spec.Values) > 0 { // otherwise it repeats the type of the previous constant
 				id, ok := spec.Type.(*ast.Ident)
 				enumeration = ok && d.Tok == token.CONST && id.IsExported()
 			}
@@ -113,8 +112,8 @@ func checkLeftUndone(t *tree) []finding {
 	return found
 }
 
-// checkSleeps finds tests that sleep real time. In a bubble of testing/synctest
-// a sleep costs nothing, and simulations live in such bubbles.
+// checkSleeps finds tests that sleep in real time. Sleeping is allowed under testing/synctest,
+// where it takes no time.
 func checkSleeps(t *tree) []finding {
 	var found []finding
 	for _, s := range t.sources {

@@ -48,10 +48,9 @@ var layers = [][]string{
 	{"internal/test/*", "jepsen-lite", "jepsen-lite/*"},
 }
 
-// strangers says who may import a third-party module. golang.org/x/sys is the
-// kernel's face and belongs where files, sockets and processes are; bench
-// measures the floors with the bare libraries.
-var strangers = map[string][]string{
+// allowedImporters lists, for each third-party module, the packages that may import it. golang.org/x/sys is for
+// packages that handle files, sockets and processes. bench imports libraries to measure them without selfware.
+var allowedImporters = map[string][]string{
 	"github.com/google/go-containerregistry": {"internal/shipping/image", "internal/test/imagetest"},
 	"github.com/klauspost/compress":          {"internal/shipping/image", "internal/test/imagetest"},
 	"github.com/ulikunitz/xz":                {"internal/shipping/image"},
@@ -88,13 +87,13 @@ var strangers = map[string][]string{
 	"golang.org/x/sys":                       {"api", "api/peer", "usage", "keeper", "keeper/*", "runner", "runner/*", "relay", "relay/system", "agent", "node", "cluster", "cluster/*", "cmd/selfware-node", "cmd/selfware-node/importer", "cmd/selfware-node/top", "bench", "internal/*", "jepsen-lite", "jepsen-lite/*"},
 }
 
-// apart are pairs of which neither may reach the other by any way.
+// apart lists pairs of packages that must not import each other, even indirectly.
 var apart = [][2]string{
 	{"agent", "cluster"}, {"agent", "fsm"}, {"relay", "fsm"}, {"keeper", "supervisor"}, {"runner", "supervisor"}, {"runner", "cluster"},
 	{"placement", "fsm"}, {"api/client", "api"}, {"api/client", "cluster"},
 }
 
-// checkLayers reads every import of the shipped files against the lists.
+// checkLayers checks the imports of all files except tests against the lists above.
 func checkLayers(t *tree) []finding {
 	var found []finding
 	graph := make(map[string][]string)
@@ -112,7 +111,7 @@ func checkLayers(t *tree) []finding {
 			case ok && findLayer(ours) > layer:
 				found = append(found, s.found(spec.Pos(), "%s may not import %s", s.folder(), ours))
 			case ok:
-			case isStranger(p) && !mayImportStranger(s.folder(), p):
+			case isThirdParty(p) && !mayImportStranger(s.folder(), p):
 				found = append(found, s.found(spec.Pos(), "%s may not import %s", s.folder(), p))
 			}
 			if ok {
@@ -123,8 +122,7 @@ func checkLayers(t *tree) []finding {
 	return append(found, checkApart(graph)...)
 }
 
-// checkApart finds ways between packages that must not know each other, and
-// packages that reach themselves.
+// checkApart finds import cycles, and chains of imports between the pairs in apart.
 func checkApart(graph map[string][]string) []finding {
 	var found []finding
 	for _, pair := range apart {
@@ -142,7 +140,7 @@ func checkApart(graph map[string][]string) []finding {
 	return found
 }
 
-// reaches tells whether a way of at least one import leads from one to the other.
+// reaches reports whether one package imports another, directly or indirectly.
 func reaches(graph map[string][]string, from, to string) bool {
 	seen := make(map[string]bool)
 	var visit func(string) bool
@@ -174,17 +172,17 @@ func findLayer(folder string) int {
 	return 0
 }
 
-// isStranger tells a third-party path from the standard library's, whose first
-// element has no dot.
-func isStranger(p string) bool {
+// isThirdParty reports whether an import path belongs to a third-party module. In the standard library,
+// the first element of a path has no dot.
+func isThirdParty(p string) bool {
 	first, _, _ := strings.Cut(p, "/")
 	return strings.Contains(first, ".")
 }
 
 func mayImportStranger(folder, p string) bool {
-	for _, mod := range slices.Sorted(maps.Keys(strangers)) {
+	for _, mod := range slices.Sorted(maps.Keys(allowedImporters)) {
 		if within(p, mod) {
-			return slices.ContainsFunc(strangers[mod], func(who string) bool {
+			return slices.ContainsFunc(allowedImporters[mod], func(who string) bool {
 				parent, all := strings.CutSuffix(who, "/*")
 				return who == folder || all && strings.HasPrefix(folder, parent+"/")
 			})

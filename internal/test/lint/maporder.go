@@ -14,10 +14,10 @@ import (
 	"strings"
 )
 
-// orderFree is the comment that excuses a walk over a map; a reason follows it.
+// orderFree is the comment that allows an iteration over a map. A reason must follow it.
 const orderFree = "// order-free: "
 
-// checkMapOrder finds walks over maps in the pure packages.
+// checkMapOrder finds iterations over maps in the pure packages.
 func checkMapOrder(t *tree, imp types.Importer) []finding {
 	var found []finding
 	for _, r := range pure {
@@ -29,8 +29,8 @@ func checkMapOrder(t *tree, imp types.Importer) []finding {
 	return found
 }
 
-// typesOf checks the types of a folder's shipped files. Errors are left to the
-// compiler; what could not be told is a finding where it matters.
+// typesOf type-checks a package without its tests. It ignores errors, which the compiler reports.
+// Callers report a finding if they need a type that is unknown.
 func typesOf(t *tree, folder string, imp types.Importer) *types.Info {
 	var files []*ast.File
 	for _, s := range t.shipped() {
@@ -44,8 +44,8 @@ func typesOf(t *tree, folder string, imp types.Importer) *types.Info {
 	return info
 }
 
-// mapWalks finds ranges over maps, and uses of maps.Keys, Values and All other
-// than as the argument of a sort, that say nothing of their order.
+// mapWalks finds ranges over maps, and unsorted uses of maps.Keys, Values and All,
+// that lack the orderFree comment.
 func mapWalks(s *source, info *types.Info) []finding {
 	var found []finding
 	var parents []ast.Node
@@ -83,13 +83,13 @@ func rangesOverMap(n *ast.RangeStmt, info *types.Info) string {
 	return ""
 }
 
-// mapsWalk tells whether a call walks a map by package maps.
+// mapsWalk reports whether a call iterates over a map with package maps.
 func mapsWalk(call *ast.CallExpr, info *types.Info) (string, bool) {
 	pkg, name := callee(call, info)
 	return name, pkg == "maps" && (name == "Keys" || name == "Values" || name == "All")
 }
 
-// sorts tells whether the innermost parent is a call that sorts its argument.
+// sorts reports whether the innermost parent is a call that sorts its argument.
 func sorts(parents []ast.Node, info *types.Info) bool {
 	if len(parents) == 0 {
 		return false
@@ -102,7 +102,7 @@ func sorts(parents []ast.Node, info *types.Info) bool {
 	return pkg == "slices" && strings.HasPrefix(name, "Sorted")
 }
 
-// callee is the package and name of a called package function.
+// callee returns the package and name of a called package function.
 func callee(call *ast.CallExpr, info *types.Info) (pkg, name string) {
 	fun := call.Fun
 	if index, ok := fun.(*ast.IndexExpr); ok {
@@ -119,7 +119,7 @@ func callee(call *ast.CallExpr, info *types.Info) (pkg, name string) {
 	return obj.Pkg().Path(), obj.Name()
 }
 
-// excused tells whether the line or the one above says why order is no matter.
+// excused reports whether a line, or the line above it, has the orderFree comment.
 func (s *source) excused(p token.Pos) bool {
 	line := s.line(p) // counted from 1
 	for _, text := range s.lines[max(line-2, 0):line] {

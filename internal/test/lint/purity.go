@@ -7,14 +7,14 @@ import (
 	"strings"
 )
 
-// pureRule is what one package may not touch.
+// pureRule describes a package that must be pure, and its exceptions.
 type pureRule struct {
 	folder string
-	except string // files of this prefix are free
+	except string // files with this prefix are not checked
 	allow  []string
 }
 
-// pure are the packages whose answers depend on their inputs alone. fsm may
+// pure lists the packages whose results depend only on their inputs. fsm may
 // hold a lock for its readers, and must read and write snapshots.
 var pure = []pureRule{
 	{folder: "tree"},
@@ -45,34 +45,34 @@ var pure = []pureRule{
 	{folder: "fsm", allow: []string{"sync", "context", "io"}},
 }
 
-// impure are the roots of packages that bring a clock, chance, I/O or
-// concurrency with them. io/fs goes with io.
+// impure lists the packages that provide clocks, randomness, I/O or concurrency.
+// An entry includes the packages below it, so io includes io/fs.
 var impure = []string{
 	"os", "net", "sync", "context", "log", "io", "math/rand", "crypto/rand", "syscall",
 	"runtime", "unsafe", "testing", "embed", "plugin", "golang.org/x/sys",
 	module + "/internal/process/linux", module + "/internal/process/priority", module + "/internal/wait",
 }
 
-// clocks are what must not be used of package time.
+// clocks lists the names in package time that pure packages must not use.
 var clocks = []string{
 	"Now", "After", "AfterFunc", "Sleep", "Tick", "NewTimer", "NewTicker", "Since", "Until",
 }
 
-// files are the files of the tree that the rule is for.
+// files returns the files to which the rule applies.
 func (r pureRule) files(t *tree) []*source {
 	return slices.DeleteFunc(t.shipped(), func(s *source) bool {
 		return s.folder() != r.folder || r.except != "" && strings.HasPrefix(s.base(), r.except)
 	})
 }
 
-// forbids tells whether the rule refuses an import. What is allowed is allowed
-// itself, not what is below it: io, but not io/fs.
+// forbids reports whether the rule refuses an import. An exception covers exactly one
+// package, so allowing io does not allow io/fs.
 func (r pureRule) forbids(p string) bool {
 	return within(p, impure...) && !slices.Contains(r.allow, p) &&
 		(!within(p, "sync") || !slices.Contains(r.allow, "sync"))
 }
 
-// checkPurity reads imports and statements of the pure packages.
+// checkPurity checks the imports and statements of the pure packages.
 func checkPurity(t *tree) []finding {
 	var found []finding
 	for _, r := range pure {

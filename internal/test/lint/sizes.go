@@ -42,7 +42,7 @@ func checkSizes(t *tree) []finding {
 	return found
 }
 
-// isFlat accepts a function that says so and has a switch to be flat about.
+// isFlat reports whether a function has a "flat:" comment and contains a switch.
 func isFlat(f *ast.FuncDecl) bool {
 	if f.Doc == nil || f.Body == nil || !strings.Contains(f.Doc.Text(), "flat: ") {
 		return false
@@ -56,7 +56,7 @@ func isFlat(f *ast.FuncDecl) bool {
 	})
 }
 
-// percentile is the smallest length that p in 100 do not exceed.
+// percentile returns the smallest length that p percent of the lengths do not exceed.
 func percentile(lengths []int, p int) int {
 	if len(lengths) == 0 {
 		return 0
@@ -65,14 +65,13 @@ func percentile(lengths []int, p int) int {
 	return sorted[(len(sorted)*p+99)/100-1]
 }
 
-// goroutines are the go statements of what is shipped. Those that the tools and
-// tests start are their own affair.
+// goroutines returns the go statements of the product, without tests and test tools.
 func goroutines(t *tree) []finding {
 	return startsOf(t, func(n ast.Node) bool { _, ok := n.(*ast.GoStmt); return ok }, "a go statement")
 }
 
-// groupStarts are the goroutines started as group.Go(f), whose owner waits by
-// construction. They have no limit; they are counted to be seen.
+// groupStarts returns the goroutines that are started with group.Go(f). Their owner always
+// waits for them, so they are counted but not limited.
 func groupStarts(t *tree) []finding {
 	return startsOf(t, func(n ast.Node) bool {
 		call, ok := n.(*ast.CallExpr)

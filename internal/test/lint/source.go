@@ -18,7 +18,7 @@ import (
 // module is the path all our packages begin with.
 const module = "github.com/selfware/selfware"
 
-// finding is one breach of a rule, at file:line.
+// finding is one violation of a rule, at file:line.
 type finding struct {
 	where string
 	what  string
@@ -42,8 +42,7 @@ type tree struct {
 	broken  []finding // files that do not parse
 }
 
-// load reads all Go files below root, but for other modules, testdata and
-// hidden folders.
+// load reads all Go files below root, except in other modules, testdata and hidden folders.
 func load(root string) (*tree, error) {
 	t := &tree{fset: token.NewFileSet()}
 	err := filepath.WalkDir(root, func(name string, d fs.DirEntry, err error) error {
@@ -95,12 +94,12 @@ func (t *tree) add(name, text string) {
 	slices.SortFunc(t.sources, func(a, b *source) int { return cmp.Compare(a.path, b.path) })
 }
 
-// shipped are the files that are no tests.
+// shipped returns all files except tests.
 func (t *tree) shipped() []*source {
 	return slices.DeleteFunc(slices.Clone(t.sources), (*source).isTest)
 }
 
-// folders are the folders with shipped files, sorted.
+// folders returns the sorted folders that have files other than tests.
 func (t *tree) folders() []string {
 	var names []string
 	for _, s := range t.shipped() {
@@ -120,7 +119,7 @@ func (s *source) found(p token.Pos, format string, args ...any) finding {
 	return finding{fmt.Sprintf("%s:%d", s.path, s.line(p)), fmt.Sprintf(format, args...)}
 }
 
-// imports are the paths that a file imports, with the names it knows them by.
+// imports returns the paths that a file imports, with their names in that file.
 func (s *source) imports() map[string]string {
 	names := make(map[string]string, len(s.file.Imports))
 	for _, spec := range s.file.Imports {
@@ -142,7 +141,7 @@ func importPath(spec *ast.ImportSpec) string {
 	return p
 }
 
-// calls tells whether e is name.fn for the package imported as name.
+// calls reports whether e is name.fn for the package imported as name.
 func calls(e ast.Expr, name string, fns ...string) bool {
 	sel, ok := e.(*ast.SelectorExpr)
 	if !ok || name == "" {
@@ -152,7 +151,7 @@ func calls(e ast.Expr, name string, fns ...string) bool {
 	return ok && id.Name == name && slices.Contains(fns, sel.Sel.Name)
 }
 
-// within tells whether a folder is one of the roots or below one.
+// within reports whether a folder is one of the roots or lies below one.
 func within(folder string, roots ...string) bool {
 	return slices.ContainsFunc(roots, func(root string) bool {
 		return folder == root || strings.HasPrefix(folder, root+"/")

@@ -127,7 +127,7 @@ func checkOneWordNames(t *tree) []finding {
 		"%d of %d unexported functions are named by one word, %d %% at most: say what each does to what", oneWord, all, maxOneWordPercent)}}
 }
 
-// checkFieldCounts holds the structs of maxFields to their limits.
+// checkFieldCounts finds structs that have more fields than maxFields allows.
 func checkFieldCounts(t *tree) []finding {
 	var found []finding
 	for _, s := range t.productFiles() {
