@@ -28,6 +28,7 @@ var blockChecks = map[string]func(block, *testing.T){
 	"console repair":   (block).checkCommandsExist, // TestAccidents runs them, after the accident of their section
 	"console tutorial": (block).checkCommandsExist, // TestPagesTutorial runs them
 	"yaml":             (block).checkTreeFile,      // a whole tree file, or a list of children
+	"yaml compose":     (block).checkComposeFile,   // additions to the project of the guide to Compose
 	"go":               (block).checkGoCode,        // a whole program, or lines from examples that compile
 	"text":             (block).checkHasNoCommands, // a diagram or other text without commands
 }
@@ -204,6 +205,25 @@ func (b block) checkTreeFile(t *testing.T) {
 	}
 	if _, err := spec.Parse(b.String(), []byte(text)); err != nil {
 		t.Errorf("%v: %v", b, err)
+	}
+}
+
+// checkComposeFile validates the block together with the first block of the guide to Compose.
+func (b block) checkComposeFile(t *testing.T) {
+	const page = "docs/guides/docker-compose.md"
+	blocks, _ := blocksOf(page, pages(t)[page])
+	files := map[string]string{"compose.yaml": blocks[0].text, "compose.selfware.yaml": b.text, "backup.sh": ""}
+	for _, match := range regexp.MustCompile(`\$\{(\w+)\}`).FindAllStringSubmatch(blocks[0].text+b.text, -1) {
+		files[".env"] += match[1] + "=example\n"
+	}
+	folder := t.TempDir()
+	for name, text := range files {
+		if err := os.WriteFile(filepath.Join(folder, name), []byte(text), 0o600); err != nil {
+			t.Fatal(err)
+		}
+	}
+	if r := runBinary(t, folder, "", "validate", "-p", "shop", "compose.yaml"); r.code != 0 {
+		t.Errorf("%v: exit code %d:\n%s%s", b, r.code, r.out, r.err)
 	}
 }
 
