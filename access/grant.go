@@ -91,6 +91,8 @@ type Grant struct {
 	Hosts []string `cbor:"90,keyasint,omitempty" json:"hosts,omitempty" level:"3" key:"access add --url"`
 	// Unused is true for a grant with Until that has not been used yet.
 	Unused bool `cbor:"91,keyasint,omitempty" json:"-" level:"5"`
+	// Lifetime is the time from the creation of the grant to Until. It is 0 for a grant that was created below level 5.
+	Lifetime time.Duration `cbor:"92,keyasint,omitempty" json:"-" level:"5"`
 }
 
 // maxNameLength limits the names of people and programs.

@@ -11,7 +11,7 @@ import (
 // MaxGrants is the maximum number of people and programs that have access to the API.
 const MaxGrants = 1_000
 
-// unusedGrantLevel is the first level that has access.Grant.Unused.
+// unusedGrantLevel is the first level that has access.Grant.Unused and Lifetime.
 const unusedGrantLevel = 5
 
 // Access says who may use the API. A cluster that is created at level 1 or later is closed from the
@@ -86,7 +86,10 @@ func (s *state) putGrant(g access.Grant, by string) Result {
 		return Result{Err: refusalError("access.bad", plainText(err.Error()))}
 	}
 	g.By, g.Used = by, s.clock
-	g.Unused = g.Until > 0 && s.level >= unusedGrantLevel
+	if g.Until > 0 && s.level >= unusedGrantLevel {
+		g.Unused = true
+		g.Lifetime = g.Until - s.clock
+	}
 	i, found := s.findGrant(g.Name)
 	grants := slices.Clone(s.access.Grants) // readers may still hold the old slice
 	switch {

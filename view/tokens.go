@@ -12,6 +12,8 @@ const (
 	tokenWarning = 14 * 24 * time.Hour
 	// tokenInUse is how long a token counts as in use after a request. Some teams deploy only once a month.
 	tokenInUse = 60 * 24 * time.Hour
+	// shortLifetime is the longest lifetime of a token that is meant to expire, such as a login for one working day.
+	shortLifetime = 24 * time.Hour
 )
 
 // checkTokens reports the tokens that are in use and will expire soon.
@@ -22,7 +24,11 @@ func (s *survey) checkTokens() {
 		if !isInUse || left <= 0 || left > tokenWarning || !isVisible(s.r.Tree, g.Tree) {
 			continue
 		}
-		s.addFinding(TokenExpiring, g.Name, Watch, 0, func(f *finding) {
+		severity := Watch
+		if g.Lifetime > 0 && g.Lifetime <= shortLifetime {
+			severity = Note
+		}
+		s.addFinding(TokenExpiring, g.Name, severity, 0, func(f *finding) {
 			f.Headline = "the token of " + g.Name + " expires in " + Span(left)
 			f.Cause = "it is in use, and its requests will be refused when it has expired"
 			f.addRemedies(renewTokenRemedy(g), commandRemedy("Remove it if it is no longer needed", "access remove", g.Name))
