@@ -45,6 +45,30 @@ func TestAsks(t *testing.T) {
 	l.run(t, "delete lab")
 }
 
+func TestRiskyDeployAsks(t *testing.T) {
+	t.Parallel()
+	const service = "image: none, x-selfware: {run: sleep 99, image: null, expose: null, stop_signal_to: null, hosts: null}"
+	l := startLive(t, map[string]string{"compose.yaml": "name: shop\nservices: {a: {" + service + "}, b: {profiles: [b], " + service + "}}"})
+	for _, test := range []struct {
+		flags, answer string
+		code          int
+		keepsService  bool
+	}{
+		{"--profile b", "", 0, true},
+		{"", "n\n", 1, true},
+		{"--safe --yes", "", 1, true},
+		{"", "y\n", 0, false},
+		{"--profile b --safe", "", 0, true},
+		{"--yes", "", 0, false},
+	} {
+		out, code := l.typed(t, "apply compose.yaml "+test.flags, test.answer)
+		hasAsked, hasService := strings.Contains(out, "[y/N]"), strings.Contains(l.run(t, "tree shop --file"), "id: b")
+		if code != test.code || hasAsked != (test.answer != "") || hasService != test.keepsService {
+			t.Fatalf("%+v: exit code %d, and the tree has b: %t\n%s", test, code, hasService, out)
+		}
+	}
+}
+
 // typed runs a command at a terminal, where an answer is typed.
 func (l live) typed(t *testing.T, line, answer string) (out string, code int) {
 	t.Helper()

@@ -166,6 +166,9 @@ func (s *composeService) applySiteKeys(keys []*compose.Value) {
 		return
 	}
 	for i, port := range ports {
+		if i > 0 && !s.extension().Get("ports").Get(port.entry.key).Get("url").IsNull {
+			continue // it has a URL of its own, such as a restricted path
+		}
 		port.keys.Items = slices.DeleteFunc(port.keys.Items, func(old *spec.Value) bool {
 			return old.Key == "publish" || slices.ContainsFunc(keys, func(v *compose.Value) bool { return v.Key == old.Key })
 		})

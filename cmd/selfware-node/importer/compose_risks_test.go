@@ -45,6 +45,8 @@ func TestRisksOfEdits(t *testing.T) {
 		{ports + "}}", ports + ", api: {listen: 81, url: 'http://a.test/api'}}}", []string{"a.test/api loses"}},
 		{ports + "}}", "ports: ['81:81'], " + ports + "}}", []string{"127.0.0.1:81:81"}},
 		{data + "mirror: 1GiB, backup: {schedule: '@daily'}}", data + "}", []string{"mirror: 1024MiB", `backup: {schedule: "@daily"}`}},
+		{data + "backup: {schedule: '@daily', to: 'sftp:h:r', env: {RESTIC_PASSWORD: $PW}}}", data + "backup: {schedule: '@daily'}}", []string{"to a repository"}},
+		{web + ", ports: {admin: {listen: 80, url: 'http://b.test'}}}", web + "}", []string{"b.test is no longer served"}},
 		{data + "}", data + "replicas: 1}", []string{"share the writable volume d"}},
 		{data + "}", data + "replicas: 1, update: {order: stop_first}}", nil},
 		{data + "replicas: 2}", data + "replicas: 3}", nil},

@@ -242,6 +242,10 @@ func (p *composeProject) addDataRemarks() {
 		p.d.addWarning("%s makes %s writable, and the files that it has here are not shipped; if services need some of them, add entries such as `%s: shipped`",
 			composedata.Extension, yamlQuote(p.pathFromTreeFile(filepath.Dir(name))), yamlQuote(p.pathFromTreeFile(name)))
 	}
+	for _, name := range p.data.Covering {
+		p.d.addWarning("the entries that git tracks in %s are read-only, and hide those of its volume; if services write to some of them, give %s entries such as `%s: data`",
+			yamlQuote(p.pathFromTreeFile(filepath.Dir(name))), composedata.Extension, yamlQuote(p.pathFromTreeFile(name)))
+	}
 	if choices := p.data.Choices; len(choices) > 0 {
 		p.d.addRemark("Data is kept in volumes. Shipped paths are read-only copies, which each apply uploads:")
 		for _, c := range choices {

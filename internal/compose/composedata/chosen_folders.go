@@ -11,8 +11,9 @@ import (
 	"github.com/selfware/selfware/tree"
 )
 
-// shipCodeOverChosenFolders keeps the tracked files visible in the folders that Extension makes writable. It returns Plan.Hidden.
-func (pl *planner) shipCodeOverChosenFolders(running map[string]*tree.Program) (hidden []string) {
+// shipCodeOverChosenFolders keeps the tracked files visible in the folders that Extension makes writable.
+// It returns Plan.Hidden and Plan.Covering.
+func (pl *planner) shipCodeOverChosenFolders(running map[string]*tree.Program) (hidden, covering []string) {
 	for _, v := range pl.project.Other.Get(Extension).Items {
 		s := pl.sources[resolveLinks(v.PathOf(v.Key))]
 		if !pl.isRepeatable || s.kind != Data && s.kind != Scratch || slices.ContainsFunc(s.uses, (*use).hasDataTarget) {
@@ -28,9 +29,12 @@ func (pl *planner) shipCodeOverChosenFolders(running map[string]*tree.Program) (
 			hidden = append(hidden, filepath.Join(s.path, code[0]))
 		default:
 			s.tracked, s.takesAll = code, false
+			if s.kind == Data && !hasCode {
+				covering = append(covering, filepath.Join(s.path, code[0]))
+			}
 		}
 	}
-	return hidden
+	return hidden, covering
 }
 
 // listCode returns the names of the committed entries of s that can be shipped, and for which Extension has not chosen.

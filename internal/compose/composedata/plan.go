@@ -49,6 +49,8 @@ type Plan struct {
 	Untracked []string
 	// Hidden has an example for each folder whose committed files are hidden by a volume or a scratch folder.
 	Hidden []string
+	// Covering has an example for each volume on top of which tracked files begin to be shipped.
+	Covering []string
 	// IsCommitted reports whether a file, or any file in a folder, is part of the project's commit.
 	IsCommitted func(path string) bool
 }
@@ -196,7 +198,7 @@ func (pl *planner) makePlan(running map[string]*tree.Program) (*Plan, error) {
 	if err := pl.applyExtension(); err != nil {
 		return nil, err
 	}
-	hidden := pl.shipCodeOverChosenFolders(running)
+	hidden, covering := pl.shipCodeOverChosenFolders(running)
 	for _, s := range services {
 		pl.keepRunningMounts(s.Name, running[s.Name])
 	}
@@ -214,6 +216,7 @@ func (pl *planner) makePlan(running map[string]*tree.Program) (*Plan, error) {
 		s.hasOnlyData = pl.enclosesOnlyData(s)
 	}
 	plan := &Plan{Project: project.NormalizedName, Dir: pl.dir, Mounts: make(map[string][]Mount), Untracked: pl.untracked, Hidden: hidden}
+	plan.Covering = covering
 	plan.IsCommitted = func(name string) bool { return pl.isCommitted(resolveLinks(name)) }
 	for _, s := range services {
 		plan.Mounts[s.Name] = pl.listMounts(s)

@@ -72,6 +72,9 @@ func TestChosenFolderKeepsItsTrackedFiles(t *testing.T) {
 		project := loadProject(t, dir, "a: ./pub:/www\nx-selfware-volumes: {./pub: "+c.kind+"}")
 		plan, err := NewRepeatable(project, dir, map[string]*tree.Program{"a": &c.running})
 		must(t, err)
+		if isFirstDeploy := c.running.Container == nil; isFirstDeploy != (plan.Covering != nil) {
+			t.Errorf("for %+v, the plan warns of %v", c.running, plan.Covering)
+		}
 		if got := describeMounts(plan); got != c.want || (plan.Hidden == nil) != strings.HasPrefix(got, both) {
 			t.Errorf("got  %s, which hides %v\nwant %s", got, plan.Hidden, c.want)
 		}

@@ -131,6 +131,9 @@ func (l *riskList) addLostCopies(old, now *tree.ChildSpec) {
 		if before[name] == old.Backup && after[name] == nil { // the address of the repository is not quoted, since it may have a password
 			l.add("the backups of the volume "+name+" end", advise(name, fmt.Sprintf("backup: {schedule: %q}", old.Backup.Schedule))+
 				", with any further keys of backup from `selfware-node tree "+l.Next.Name+" --file`")
+		} else if before[name] == old.Backup && old.Backup.To != "" && after[name].To == "" {
+			l.add("the backups of the volume "+name+" no longer go to a repository",
+				"keep `to` and `env` in its backup, as in `selfware-node tree "+l.Next.Name+" --file`")
 		}
 	}
 }

@@ -69,7 +69,7 @@ func (r *recipes) deployWithBackup() {
 		r.T.Errorf("the first deploy has a warning about its repository:\n%s", out)
 	}
 	r.waitForBalancer()
-	r.balancer.interval, r.balancer.send = time.Second, writeTicket
+	r.balancer.interval, r.balancer.send = 200*time.Millisecond, writeTicket
 	r.balancer.startRequests(r.T)
 	r.waitUntilServing()
 }
