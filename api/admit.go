@@ -206,11 +206,7 @@ func (f *failureLimiter) allowFailure(from netip.Addr, now time.Time) bool {
 	}
 	who := clientPrefixOf(from)
 	if _, known := f.clearsAt[who]; !known && len(f.clearsAt) >= maxFailureAddresses {
-		for other, at := range f.clearsAt {
-			if !at.After(now) {
-				delete(f.clearsAt, other)
-			}
-		}
+		maps.DeleteFunc(f.clearsAt, func(_ netip.Prefix, at time.Time) bool { return !at.After(now) })
 		if len(f.clearsAt) >= maxFailureAddresses {
 			who = netip.Prefix{}
 		}
@@ -261,9 +257,7 @@ func (s *unauthenticatedClients) recordRequest(r *http.Request, c access.Caller)
 // sortedByLastSeen returns the clients, least recently seen first. The caller holds s.mu.
 func (s *unauthenticatedClients) sortedByLastSeen() []Stranger {
 	all := make([]Stranger, 0, len(s.seen))
-	for _, one := range s.seen {
-		all = append(all, one)
-	}
+	all = slices.AppendSeq(all, maps.Values(s.seen))
 	slices.SortFunc(all, func(a, b Stranger) int { return cmp.Or(a.Last.Compare(b.Last), cmp.Compare(a.From, b.From)) })
 	return all
 }

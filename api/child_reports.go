@@ -75,9 +75,7 @@ func (s *Server) findReportingNode(path, requestedNode string) (n *fsm.Node, err
 			if err != nil {
 				return
 			}
-			if key == "" {
-				key = st.Node
-			}
+			key = cmp.Or(key, st.Node)
 		case key == "":
 			err = badRequest("name a worker (path), or a node")
 			return

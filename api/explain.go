@@ -1,6 +1,7 @@
 package api
 
 import (
+	"cmp"
 	"context"
 	"slices"
 
@@ -54,8 +55,5 @@ func (s *Server) getExplanation(ctx context.Context, in *explainInput) (*answer[
 
 // profileOrDefault returns the name of a profile, or "lan" if the name is empty.
 func profileOrDefault(named string) string {
-	if named == "" {
-		return "lan"
-	}
-	return named
+	return cmp.Or(named, "lan")
 }

@@ -5,6 +5,8 @@ import (
 	"fmt"
 	"net"
 	"time"
+
+	"github.com/selfware/selfware/internal/wait"
 )
 
 // bareClient sends requests to bare nodes, over one connection to each. Use it from one
@@ -108,12 +110,8 @@ func (c *bareClient) pollUntilAnswer(ctx context.Context, skipNode int, op byte,
 
 // sleepOrCancel sleeps for d. If ctx is canceled first, it returns the cause.
 func sleepOrCancel(ctx context.Context, d time.Duration) error {
-	t := time.NewTimer(d)
-	defer t.Stop()
-	select {
-	case <-t.C:
-		return nil
-	case <-ctx.Done():
+	if !wait.Sleep(ctx, d) {
 		return context.Cause(ctx)
 	}
+	return nil
 }

@@ -3,14 +3,12 @@ package bench
 import (
 	"context"
 	"errors"
-	"fmt"
-	"os"
 	"path/filepath"
-	"strconv"
-	"strings"
 	"sync"
 	"sync/atomic"
 	"time"
+
+	"github.com/selfware/selfware/keeper/leftover"
 )
 
 const (
@@ -135,18 +133,10 @@ func memoryOfFamilyKiB(pid int, children map[int][]int) float64 {
 // childrenByParent returns the pids of this machine's processes, by the pid of their parent.
 func childrenByParent() map[int][]int {
 	children := make(map[int][]int)
-	entries, _ := os.ReadDir("/proc")
-	for _, entry := range entries {
-		pid, err := strconv.Atoi(entry.Name())
-		if err != nil {
-			continue
-		}
-		// The name of the program is in parentheses. The state and the parent follow it.
-		stat, _ := os.ReadFile(fmt.Sprintf("/proc/%d/stat", pid))
-		var state string
-		var parent int
-		if _, err := fmt.Sscan(string(stat[strings.LastIndexByte(string(stat), ')')+1:]), &state, &parent); err == nil {
-			children[parent] = append(children[parent], pid)
+	pids, _ := leftover.AllPIDs()
+	for _, pid := range pids {
+		if stat, err := leftover.ReadStat(pid); err == nil {
+			children[stat.Parent] = append(children[stat.Parent], pid)
 		}
 	}
 	return children

@@ -13,6 +13,7 @@ import (
 
 	"github.com/selfware/selfware/cluster/decide"
 	"github.com/selfware/selfware/fsm"
+	"github.com/selfware/selfware/internal/wait"
 	"github.com/selfware/selfware/link"
 	"github.com/selfware/selfware/tree"
 )
@@ -178,10 +179,7 @@ func (l *leader) catchUp() bool {
 			return false
 		}
 		l.n.log.Warn("cannot catch up with the log yet", "why", err)
-		select {
-		case <-time.After(l.n.times.Tick):
-		case <-l.ctx.Done():
-		}
+		wait.Sleep(l.ctx, l.n.times.Tick)
 	}
 	return false
 }

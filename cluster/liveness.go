@@ -1,6 +1,7 @@
 package cluster
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"io"
@@ -144,10 +145,7 @@ func (l *leader) needsProbe(n *fsm.Node) bool {
 func (l *leader) probeNode(n *fsm.Node) {
 	id, c := n.ID, l.contacts[n.ID]
 	c.probing, c.probedAt = true, time.Now()
-	addr := l.n.addressOf(id)
-	if addr == "" {
-		addr = n.Address
-	}
+	addr := cmp.Or(l.n.addressOf(id), n.Address)
 	l.n.wg.Go(func() { l.probePort(id, addr) })
 }
 

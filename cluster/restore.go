@@ -11,6 +11,7 @@ import (
 	"github.com/hashicorp/raft"
 
 	"github.com/selfware/selfware/fsm"
+	"github.com/selfware/selfware/internal/operator/unseal"
 	"github.com/selfware/selfware/tree"
 )
 
@@ -54,7 +55,7 @@ func (n *Node) RestoreWithSecrets(ctx context.Context, data []byte, secrets map[
 		values.Secrets, err = n.sealSecrets(secrets)
 	}
 	if err == nil && notifyURL != "" {
-		values.NotifyURL, err = n.sealNotifyURL(notifyURL)
+		values.NotifyURL, err = n.SealValue(unseal.NotifyURLName, []byte(notifyURL))
 	}
 	if err != nil {
 		return err

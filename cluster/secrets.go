@@ -195,26 +195,13 @@ func (n *Node) submitNotifyChange(ctx context.Context, cmd fsm.Command, url stri
 	}
 	n.sealSlot <- struct{}{}
 	defer func() { <-n.sealSlot }()
-	sealed, err := n.sealNotifyURL(url)
+	sealed, err := n.SealValue(unseal.NotifyURLName, []byte(url))
 	if err != nil {
 		return fsm.Result{}, err
 	}
 	*field = sealed
 	cmd.Type = fsm.TypeNotify
 	return n.Submit(ctx, cmd)
-}
-
-// sealNotifyURL encrypts url with the current state key. The caller must hold sealSlot.
-func (n *Node) sealNotifyURL(url string) (fsm.Sealed, error) {
-	sealed := fsm.Sealed{Name: unseal.NotifyURLName, Key: n.currentKeys().State}
-	if sealed.Key == 0 {
-		return sealed, fmt.Errorf("%w: the cluster has no keys yet to encrypt the URL with; it gets them with: selfware-node secure", tree.ErrRefused)
-	}
-	key, err := n.openStateKey(sealed.Key)
-	if err == nil {
-		sealed.Data, err = key.Seal(unseal.NotifyURLName, []byte(url))
-	}
-	return sealed, err
 }
 
 // NotifyURL decrypts the URL of a notification setting with the keys in m, which is the result of

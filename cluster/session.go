@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"github.com/selfware/selfware/cluster/mux"
+	"github.com/selfware/selfware/internal/wait"
 	"github.com/selfware/selfware/link"
 	"github.com/selfware/selfware/tree"
 )
@@ -70,10 +71,7 @@ func (s *session) updateOutbox(change func(*outbox)) {
 	change(&s.out)
 	s.out.dirty = true
 	s.mu.Unlock()
-	select {
-	case s.signal <- struct{}{}:
-	default:
-	}
+	wait.Wake(s.signal)
 }
 
 // addOrder adds an order, or replaces the one for that path.

@@ -1,6 +1,7 @@
 package node
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -98,9 +99,7 @@ func startEmbedded(ctx context.Context, e Embed) (*Node, error) {
 	if err := h.lockDataDir(&e); err != nil {
 		return nil, err
 	}
-	if e.Version == "" {
-		e.Version = "embedded"
-	}
+	e.Version = cmp.Or(e.Version, "embedded")
 	if e.Fatal == nil {
 		e.Fatal = e.logAndExit
 	}

@@ -6,6 +6,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/selfware/selfware/internal/wait"
 	"github.com/selfware/selfware/link"
 	"github.com/selfware/selfware/supervisor/health"
 )
@@ -65,10 +66,8 @@ func (w *healthWatcher) Run(ctx context.Context) error {
 	told, looks := link.HealthLevel(255), 0
 	next := checkInterval * 3 / 2 // half-way between two checks, to see each result
 	for ; ; next = checkInterval {
-		select {
-		case <-ctx.Done():
+		if !wait.Sleep(ctx, next) {
 			return nil
-		case <-time.After(next):
 		}
 		is := w.worstHealth()
 		looks++

@@ -216,18 +216,11 @@ func (n *Node) loadIdentity(dir, version string) (t mux.Token, err error) {
 }
 
 func (n *Node) readAndCheckToken(dir string) (mux.Token, error) {
-	text, err := Token(dir)
-	if err != nil {
-		return mux.Token{}, err
-	}
-	t, err := mux.ParseToken(text)
-	switch {
-	case err != nil:
-		return t, fmt.Errorf("%s: %w", filepath.Join(dir, "token"), err)
-	case t.ClusterID != n.settings.ClusterID:
+	t, err := readToken(dir)
+	if err == nil && t.ClusterID != n.settings.ClusterID {
 		return t, fmt.Errorf("cannot use %s: its token belongs to cluster %s, but its settings belong to %s", dir, t.ClusterID, n.settings.ClusterID)
 	}
-	return t, nil
+	return t, err
 }
 
 // checkNotCopied returns an error if the node's last start still runs at another address. That happens

@@ -102,12 +102,8 @@ func (o Options) newSettings() (Settings, error) {
 	if s.Name == "" {
 		s.Name, _ = os.Hostname()
 	}
-	if s.Bind == "" {
-		s.Bind = "127.0.0.1"
-	}
-	if s.Port == 0 {
-		s.Port = GossipPort
-	}
+	s.Bind = cmp.Or(s.Bind, "127.0.0.1")
+	s.Port = cmp.Or(s.Port, GossipPort)
 	profile, err := gossip.ParseProfile(o.Profile)
 	s.Profile = profile
 	// A host may be called web1.example.com, but gossip uses dots to separate the parts of its member

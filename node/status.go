@@ -9,6 +9,8 @@ import (
 	"github.com/selfware/selfware/api"
 	"github.com/selfware/selfware/cluster/decide"
 	"github.com/selfware/selfware/fsm"
+	"github.com/selfware/selfware/internal/textutil"
+	"github.com/selfware/selfware/internal/wait"
 	"github.com/selfware/selfware/link"
 	"github.com/selfware/selfware/runner"
 	"github.com/selfware/selfware/supervisor/breaker"
@@ -71,10 +73,8 @@ func (n *Node) publishStatusLine(ctx context.Context) error {
 func (n *Node) waitForStatusChange(ctx context.Context, changed <-chan struct{}, leader string) {
 	old := time.After(maxStatusAge)
 	for {
-		select {
-		case <-ctx.Done():
+		if !wait.Sleep(ctx, minStatusInterval) {
 			return
-		case <-time.After(minStatusInterval):
 		}
 		if now, _ := n.cluster.Leader(); now != leader || n.stopping.Load() {
 			return
@@ -232,11 +232,8 @@ func (s statusSummary) formatStopping() string {
 }
 
 func formatCount(n int, one, many string) string {
-	switch n {
-	case 0:
+	if n == 0 {
 		return "no " + many
-	case 1:
-		return "1 " + one
 	}
-	return fmt.Sprint(n, " ", many)
+	return textutil.Count(n, one, many)
 }

@@ -7,6 +7,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/selfware/selfware/internal/textutil"
 	"github.com/selfware/selfware/tree"
 )
 
@@ -307,7 +308,7 @@ func (p *planner) explainNoNodeFits(req tree.Request, refusals []Refusal) string
 	if more := len(refusals) - shownRefusals; more > 0 {
 		parts = append(parts, strconv.Itoa(more)+" more")
 	}
-	return fmt.Sprintf("none of %s fits (%s)", formatCount(len(p.nodes), "node"), strings.Join(parts, "; "))
+	return fmt.Sprintf("none of %s fits (%s)", textutil.Count(len(p.nodes), "node", "nodes"), strings.Join(parts, "; "))
 }
 
 // formatCores formats thousandths of a core: "2 cores", "1 core", "0.25 cores".
@@ -347,12 +348,4 @@ func formatBytes(v int64, roundUp bool) string {
 		return formatThousandths(milli) + " " + unit
 	}
 	return strconv.FormatInt(v, 10) + " B"
-}
-
-// formatCount formats a number with its noun.
-func formatCount(n int, noun string) string {
-	if n == 1 {
-		return "1 " + noun
-	}
-	return strconv.Itoa(n) + " " + noun + "s"
 }

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/selfware/selfware/internal/textutil"
 	"github.com/selfware/selfware/tree"
 )
 
@@ -67,7 +68,7 @@ func (p *planner) dropNodesWithMoreInstances(req tree.Request, fit []int) (left 
 		if n := here(i); n == least {
 			left = append(left, i)
 		} else if !p.terse {
-			reason := fmt.Sprintf("has %s of %s, and another node that fits has fewer", formatCount(n, "instance"), req.Kin)
+			reason := fmt.Sprintf("has %s of %s, and another node that fits has fewer", textutil.Count(n, "instance", "instances"), req.Kin)
 			refused = append(refused, Refusal{Node: p.nodes[i].Name, Reason: reason})
 		}
 	}

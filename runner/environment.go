@@ -93,7 +93,7 @@ func mergeEnv(lists ...[]string) []string {
 	return env
 }
 
-// getEnv returns the value of key in a merged list.
+// getEnv returns the first value of key in a list of KEY=VALUE entries, or "" if there is none.
 func getEnv(env []string, key string) string {
 	for _, entry := range env {
 		if k, v, _ := strings.Cut(entry, "="); k == key {

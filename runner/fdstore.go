@@ -71,7 +71,7 @@ func fdStoreID(s *Spec) string {
 // handleFDStore handles FDSTOREREMOVE=1 and FDSTORE=1, and returns the descriptors that it has not
 // stored. Under mu.
 func (r *Runner) handleFDStore(p *proc, lines []string, fds []int) (rest []int) {
-	name := notifyValue(lines, "FDNAME")
+	name := getEnv(lines, "FDNAME")
 	if slices.Contains(lines, "FDSTOREREMOVE=1") {
 		r.dropStoredFiles(p.name, func(f storedFile) bool { return f.Name == name })
 	}

@@ -85,7 +85,7 @@ func (r *Runner) readNotification(p *proc) bool {
 	default:
 		lines := strings.Split(n.text, "\n")
 		n.fds = r.handleFDStore(p, lines, n.fds)
-		r.handleMainPID(p, notifyValue(lines, "MAINPID")) // before READY=1, so that Up has the new pid
+		r.handleMainPID(p, getEnv(lines, "MAINPID")) // before READY=1, so that Up has the new pid
 		r.handleReloading(p, lines)
 		r.handleNotifyLines(p, lines)
 	}

@@ -2,7 +2,6 @@ package runner
 
 import (
 	"slices"
-	"strings"
 	"time"
 
 	"golang.org/x/sys/unix"
@@ -46,7 +45,7 @@ func (r *Runner) handleReloading(p *proc, lines []string) {
 	was := p.notify.reload
 	if slices.Contains(lines, "RELOADING=1") {
 		p.notify.reload = reloadNotice{Began: monotonicNow()}
-		if at, ok := parseMicroseconds(notifyValue(lines, "MONOTONIC_USEC")); ok && at > 0 {
+		if at, ok := parseMicroseconds(getEnv(lines, "MONOTONIC_USEC")); ok && at > 0 {
 			p.notify.reload.Began = min(at, p.notify.reload.Began)
 		}
 	}
@@ -57,14 +56,4 @@ func (r *Runner) handleReloading(p *proc, lines []string) {
 		r.saveNote(p)
 		wait.Wake(p.notify.changed)
 	}
-}
-
-// notifyValue returns the value of a variable in the lines of a message, or "" if it is not there.
-func notifyValue(lines []string, name string) string {
-	for _, line := range lines {
-		if value, ok := strings.CutPrefix(line, name+"="); ok {
-			return value
-		}
-	}
-	return ""
 }

@@ -11,6 +11,7 @@ import (
 
 	"github.com/selfware/selfware/internal/container/netns"
 	"github.com/selfware/selfware/internal/network/proxyproto"
+	"github.com/selfware/selfware/internal/wait"
 	"github.com/selfware/selfware/supervisor/health"
 )
 
@@ -131,10 +132,8 @@ func (r *Runner) repeatCheckUntilPassed(ctx context.Context, p *proc, s *Spec) e
 		if time.Since(began) >= firstStartupExplanation {
 			r.setStartupFailure(p, "its startup check has not passed: "+sanitizeText(last.Error(), maxHealthReason))
 		}
-		select {
-		case <-ctx.Done():
+		if !wait.Sleep(ctx, cmp.Or(s.Probe.Interval, DefaultProbeInterval)) {
 			return last
-		case <-time.After(cmp.Or(s.Probe.Interval, DefaultProbeInterval)):
 		}
 	}
 }
@@ -265,10 +264,8 @@ func (r *Runner) enqueueWhenKeyFree(ctx context.Context, p *proc) error {
 		if !errors.Is(err, ErrKeyInUse) {
 			return err
 		}
-		select {
-		case <-ctx.Done():
+		if !wait.Sleep(ctx, keyFreePollInterval) {
 			return errors.New("the run before does not end")
-		case <-time.After(keyFreePollInterval):
 		}
 	}
 }

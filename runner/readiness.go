@@ -6,6 +6,7 @@ import (
 	"errors"
 	"time"
 
+	"github.com/selfware/selfware/internal/wait"
 	"github.com/selfware/selfware/supervisor/health"
 )
 
@@ -45,10 +46,8 @@ func (r *Runner) runReadinessChecks(ctx context.Context, p *proc, s *Spec) {
 		case failed >= cmp.Or(q.FailureThreshold, health.DefaultFailureThreshold):
 			r.setReadiness(p, err.Error())
 		}
-		select {
-		case <-ctx.Done():
+		if !wait.Sleep(ctx, cmp.Or(q.Interval, DefaultReadinessInterval)) {
 			return
-		case <-time.After(cmp.Or(q.Interval, DefaultReadinessInterval)):
 		}
 	}
 }

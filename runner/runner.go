@@ -1,6 +1,7 @@
 package runner
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -57,9 +58,7 @@ func (c *Config) setDefaults() {
 	if c.LogMaxBytes == 0 {
 		c.LogMaxBytes = 8 << 20
 	}
-	if c.LogKeep == 0 {
-		c.LogKeep = 3
-	}
+	c.LogKeep = cmp.Or(c.LogKeep, 3)
 }
 
 // Runner owns the processes of one node. See the package comment.

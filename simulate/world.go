@@ -254,12 +254,7 @@ func (w *world) canReach(a, b *host) bool {
 	if !a.hasPower() || !b.hasPower() {
 		return false
 	}
-	for _, side := range w.partitions {
-		if side[a.id] != side[b.id] {
-			return false
-		}
-	}
-	return true
+	return !slices.ContainsFunc(w.partitions, func(side map[string]bool) bool { return side[a.id] != side[b.id] })
 }
 
 // orderedPair returns two nodes in a fixed order.
@@ -352,7 +347,7 @@ func (w *world) partitionNetwork(fault int, f spec.Fault) {
 	}
 	w.scheduleAfter(f.For, func() {
 		for k := range w.partitions {
-			if isSameNodeSet(w.partitions[k], side) {
+			if maps.Equal(w.partitions[k], side) {
 				w.partitions = append(w.partitions[:k:k], w.partitions[k+1:]...)
 				break
 			}
@@ -360,18 +355,6 @@ func (w *world) partitionNetwork(fault int, f spec.Fault) {
 		w.addEvent(Event{Kind: KindFault, Fault: fault + 1, Text: "the partition has healed"})
 		w.updateConnectivity(fault)
 	})
-}
-
-func isSameNodeSet(a, b map[string]bool) bool {
-	if len(a) != len(b) {
-		return false
-	}
-	for name := range a { // order-free: all must be there
-		if !b[name] {
-			return false
-		}
-	}
-	return true
 }
 
 // drainNode asks the leader to drain a node, as an operator would. A duration of 0 means for ever.

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/selfware/selfware/internal/operator/cmdline"
+	"github.com/selfware/selfware/internal/textutil"
 	"github.com/selfware/selfware/tree"
 )
 
@@ -41,11 +42,8 @@ func formatCount(n int, one, many string) string {
 // formatNameList joins the first few names, and counts the others.
 func formatNameList(names []string) string {
 	const shown = 4
-	switch n := len(names); {
-	case n <= 1:
-		return strings.Join(names, "")
-	case n <= shown:
-		return strings.Join(names[:n-1], ", ") + " and " + names[n-1]
+	if len(names) <= shown {
+		return textutil.AndList(names)
 	}
 	return strings.Join(names[:shown-1], ", ") + " and " + formatNumber(len(names)-shown+1) + " more"
 }

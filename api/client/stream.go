@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"github.com/selfware/selfware/api/apitype"
+	"github.com/selfware/selfware/internal/wait"
 )
 
 const (
@@ -55,11 +56,7 @@ func (c *Client) retryStream(ctx context.Context, attempt func(context.Context) 
 		case err != nil && (!began || isPermanent(err)):
 			return unwrapPermanent(err)
 		}
-		wait := time.NewTimer(pause/2 + rand.N(pause/2))
-		select {
-		case <-wait.C:
-		case <-ctx.Done():
-			wait.Stop()
+		if !wait.Sleep(ctx, pause/2+rand.N(pause/2)) {
 			return ctx.Err()
 		}
 		pause = min(2*pause, maxRetryDelay)

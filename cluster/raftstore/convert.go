@@ -9,6 +9,8 @@ import (
 	"os"
 	"path/filepath"
 	"time"
+
+	"github.com/selfware/selfware/internal/wait"
 )
 
 const (
@@ -69,9 +71,7 @@ func (s *Store) startConversion(log *slog.Logger) {
 	}
 	s.disk.converter.Go(func() {
 		for finished := false; !finished; finished = attempt() {
-			select {
-			case <-time.After(pause):
-			case <-ctx.Done():
+			if !wait.Sleep(ctx, pause) {
 				return
 			}
 		}

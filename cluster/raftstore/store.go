@@ -14,6 +14,7 @@ import (
 
 	"github.com/hashicorp/raft"
 
+	"github.com/selfware/selfware/internal/process/linux"
 	"github.com/selfware/selfware/journal"
 )
 
@@ -246,13 +247,7 @@ func (s *Store) checkSnapshots(contents fileContents) error {
 
 func syncDirs(dirs ...string) error {
 	for _, dir := range dirs {
-		f, err := os.Open(dir)
-		if err != nil {
-			return err
-		}
-		err = f.Sync()
-		f.Close()
-		if err != nil {
+		if err := linux.SyncDir(dir); err != nil {
 			return err
 		}
 	}

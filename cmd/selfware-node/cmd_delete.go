@@ -2,7 +2,6 @@ package main
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"strings"
 	"time"
@@ -121,8 +120,7 @@ func waitUntilTreeDeleted(ctx context.Context, c *cli.Context, cl *client.Client
 	defer waiting.End()
 	for {
 		t, err := cl.Tree(ctx, name)
-		var p *apitype.Problem
-		if errors.As(err, &p) && p.Code == apitype.CodeNotFound {
+		if isNotFound(err) {
 			fmt.Fprintf(c.App.Writer, "tree %s is gone\n", name)
 			return nil
 		}

@@ -141,8 +141,7 @@ func previewEvacuation(c *cli.Context, cl *client.Client, st apitype.Status, nam
 
 func fetchLeaving(ctx context.Context, cl drainClient, nameOrID string) ([]apitype.Leaving, error) {
 	all, err := cl.Leaving(ctx, nameOrID)
-	var p *apitype.Problem
-	if errors.As(err, &p) && p.Code == apitype.CodeNotFound {
+	if isNotFound(err) {
 		return nil, nil // either the leader is too old for this request, or the node does not exist and the change will be refused
 	}
 	return all, err

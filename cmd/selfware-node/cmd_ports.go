@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -167,9 +168,7 @@ func parseLocalAddress(arg string) (string, error) {
 	if _, err := strconv.ParseUint(port, 10, 16); err != nil {
 		return "", usagef("cannot use %q as LOCAL: give a port up to 65535, such as 6379 or 127.0.0.2:6379", arg)
 	}
-	if host == "" {
-		host = tree.Localhost
-	}
+	host = cmp.Or(host, tree.Localhost)
 	return net.JoinHostPort(host, port), nil
 }
 

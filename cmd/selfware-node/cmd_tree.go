@@ -2,7 +2,6 @@ package main
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"slices"
 
@@ -41,8 +40,7 @@ func showTree(c *cli.Context, cl *client.Client) error {
 	trees := []apitype.TreeStatus{}
 	for _, name := range names {
 		t, err := cl.Tree(c.Context, name)
-		var p *apitype.Problem
-		if errors.As(err, &p) && p.Code == apitype.CodeNotFound && !c.Args().Present() {
+		if isNotFound(err) && !c.Args().Present() {
 			continue // deleted meanwhile
 		}
 		if err != nil {

@@ -1,8 +1,6 @@
 package main
 
 import (
-	"errors"
-
 	"github.com/urfave/cli/v2"
 
 	"github.com/selfware/selfware/api/apitype"
@@ -46,8 +44,7 @@ func showWhy(c *cli.Context, cl *client.Client) error {
 // because its update was rolled back. It always returns err, the error from looking the child up.
 func showRemovedChild(c *cli.Context, cl *client.Client, err error) error {
 	name := c.Args().First()
-	var p *apitype.Problem
-	if !errors.As(err, &p) || p.Code != apitype.CodeNotFound || c.Bool("json") {
+	if !isNotFound(err) || c.Bool("json") {
 		return err
 	}
 	events, failed := cl.EventsOf(c.Context, name, "", removedChildDecisions)

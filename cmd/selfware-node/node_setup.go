@@ -97,10 +97,7 @@ func (a *app) runNodeUnlessNoRun(c *cli.Context, dir string) error {
 
 // joinAddress is the address through which others join the cluster: this node's cluster port.
 func joinAddress(ctx context.Context, s node.Settings) string {
-	host := s.Advertise
-	if host == "" {
-		host = s.Bind
-	}
+	host := cmp.Or(s.Advertise, s.Bind)
 	if ip := net.ParseIP(host); ip == nil || !ip.IsUnspecified() {
 		return net.JoinHostPort(host, strconv.Itoa(s.Port+1))
 	}

@@ -174,8 +174,7 @@ func pathWithAncestors(path string) (paths []string) {
 func readByPathOrShortName[T any](c *cli.Context, cl *client.Client, read func(path string) (T, error)) (T, error) {
 	name := c.Args().First()
 	v, err := read(name)
-	var p *apitype.Problem
-	if !errors.As(err, &p) || p.Code != apitype.CodeNotFound {
+	if !isNotFound(err) {
 		return v, err
 	}
 	f, unclear := resolveName(c.Context, cl, name)

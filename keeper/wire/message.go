@@ -4,6 +4,7 @@ import (
 	"encoding/binary"
 	"errors"
 	"fmt"
+	"slices"
 	"syscall"
 	"time"
 )
@@ -368,12 +369,7 @@ func (m *Message) Check() bool {
 	if s == nil || len(s.Argv) == 0 || s.Keep < 0 || s.Keep > len(m.FDs) {
 		return false
 	}
-	for _, at := range s.Files {
-		if at < -1 || at >= s.Keep {
-			return false
-		}
-	}
-	return true
+	return !slices.ContainsFunc(s.Files, func(at int) bool { return at < -1 || at >= s.Keep })
 }
 
 const (

@@ -50,10 +50,7 @@ func (c *Controller) openSession(ctx context.Context, number int, current bool) 
 				c.serveRelayConn(ctx, s, conn)
 				since = time.Now()
 			}
-			select {
-			case <-time.After(redialInterval + time.Since(since)/20):
-			case <-ctx.Done():
-			}
+			wait.Sleep(ctx, redialInterval+time.Since(since)/20)
 		}
 	})
 }

@@ -4,7 +4,9 @@ import (
 	"cmp"
 	"fmt"
 	"log/slog"
+	"maps"
 	"os"
+	"slices"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -105,10 +107,7 @@ func (ls *Store) Stop() {
 func (ls *Store) Close() {
 	ls.Stop()
 	ls.mu.Lock()
-	var left []*Stream
-	for _, s := range ls.streams {
-		left = append(left, s)
-	}
+	left := slices.Collect(maps.Values(ls.streams))
 	ls.mu.Unlock()
 	for _, s := range left {
 		s.flushAndClose()

@@ -1,6 +1,7 @@
 package dev
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -57,12 +58,8 @@ type Config struct {
 
 // Validate fills in the defaults and reports what is wrong.
 func (c *Config) Validate() error {
-	if c.Nodes == 0 {
-		c.Nodes = 3
-	}
-	if c.LogLevel == "" {
-		c.LogLevel = "info"
-	}
+	c.Nodes = cmp.Or(c.Nodes, 3)
+	c.LogLevel = cmp.Or(c.LogLevel, "info")
 	if c.Out == nil {
 		c.Out = io.Discard
 	}

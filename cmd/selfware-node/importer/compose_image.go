@@ -130,7 +130,7 @@ func (s *composeService) convertImageName() {
 	case s.HasBuild && s.IsEnabled:
 		s.p.addStep("Build the images: docker compose%s build", s.p.fileFlags())
 	case s.HasBuild: // Compose builds a service whose profile is not active only if it is named
-		s.p.addStep("Build the image: docker compose%s build %s", s.p.fileFlags(), quoteForShell(s.Name))
+		s.p.addStep("Build the image: docker compose%s build %s", s.p.fileFlags(), shellQuote(s.Name))
 	}
 	s.takeSetting("build")
 	s.c.setKey("image", yamlQuote(name), s.takeSetting("image"))
@@ -155,7 +155,7 @@ func (p *composeProject) fileFlags() (flags string) {
 	hasUnusualName := func(file string) bool { return !matchesRegexp(`^(docker-)?compose(\.override)?\.ya?ml$`, file) }
 	if slices.ContainsFunc(p.Files, hasUnusualName) {
 		for _, file := range p.Files {
-			flags += " -f " + quoteForShell(file)
+			flags += " -f " + shellQuote(file)
 		}
 	}
 	return flags
@@ -282,14 +282,6 @@ func (s *composeService) noteRemainingKeysOfImage() {
 // describeComposeItem names one item of a list in a comment, such as "ports=80:80 (line 4)".
 func describeComposeItem(key, text string, item *compose.Value) string {
 	return fmt.Sprintf("%s=%s (%s)", key, truncateText(text), formatPosition(item.File, item.Line))
-}
-
-// quoteForShell returns a text as one word of a shell command.
-func quoteForShell(text string) string {
-	if matchesRegexp(`^[\w./@%+=:,-]+$`, text) {
-		return text
-	}
-	return "'" + strings.ReplaceAll(text, "'", `'\''`) + "'"
 }
 
 // escapeVariables writes each $( as $$( in the keys in which edition 2 expands $(NAME), so that the program gets

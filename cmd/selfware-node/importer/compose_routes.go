@@ -202,7 +202,7 @@ func (p *composeProject) nameUsersSecret(users composeroute.Users) string {
 func (p *composeProject) addPasswordStep(users composeroute.Users) {
 	switch {
 	case users.File != "":
-		p.addUrgentStep("Set the users for basic_auth: selfware-node secret set %s < %s", p.nameUsersSecret(users), quoteForShell(p.pathFromTreeFile(users.File)))
+		p.addUrgentStep("Set the users for basic_auth: selfware-node secret set %s < %s", p.nameUsersSecret(users), shellQuote(p.pathFromTreeFile(users.File)))
 	case users.Origin != "":
 		p.addUrgentStep("Set the users for basic_auth to those of %s, with one NAME:HASH on each line and $ in place of $$: selfware-node secret set %s",
 			truncateText(users.Origin), p.nameUsersSecret(users))

@@ -29,7 +29,7 @@ func (s *composeService) convertSecrets() {
 		s.addFlatSecret(name, secret)
 		switch {
 		case secret.File != "":
-			s.p.addStep("Set a secret: selfware-node secret set %s < %s", name, quoteForShell(s.p.pathFromTreeFile(secret.File)))
+			s.p.addStep("Set a secret: selfware-node secret set %s < %s", name, shellQuote(s.p.pathFromTreeFile(secret.File)))
 		case secret.Variable != "":
 			s.p.addStep("Set a secret to the value of %s: selfware-node secret set %s", secret.Variable, name)
 		default:

@@ -227,7 +227,7 @@ func (p *composeProject) askToIgnore(folder, subfolder string) {
 		if p.isFlat() { // apply leaves that data out by itself
 			addStep = p.addStep
 		}
-		addStep("Keep data out of the upload of %s: echo %s >> %s", p.pathFromTreeFile(folder), quoteForShell(pattern), quoteForShell(p.pathFromTreeFile(file)))
+		addStep("Keep data out of the upload of %s: echo %s >> %s", p.pathFromTreeFile(folder), shellQuote(pattern), shellQuote(p.pathFromTreeFile(file)))
 	}
 }
 
@@ -265,10 +265,10 @@ func (p *composeProject) addDataRemarks() {
 	if len(p.data.Volumes) == 0 {
 		return
 	}
-	command := "selfware-node volumes import " + p.treeName() + " --compose " + quoteForShell(cmp.Or(p.src.name, "compose.yaml"))
+	command := "selfware-node volumes import " + p.treeName() + " --compose " + shellQuote(cmp.Or(p.src.name, "compose.yaml"))
 	for _, name := range []string{"COMPOSE_PROJECT_NAME", "COMPOSE_FILE"} {
 		if value, isSet := p.Environment[name]; isSet {
-			command = name + "=" + quoteForShell(value) + " " + command
+			command = name + "=" + shellQuote(value) + " " + command
 		}
 	}
 	p.addStep("If the project has data, stop its containers with docker compose%s stop, and copy the data: %s", p.fileFlags(), command)

@@ -3,6 +3,7 @@
 package show
 
 import (
+	"cmp"
 	"fmt"
 	"io"
 	"strings"
@@ -47,10 +48,7 @@ func Replay(w io.Writer, r replay.Report, s Style) {
 }
 
 func replayCells(l replay.Line) []cell {
-	what := string(l.Verdict)
-	if what == "" {
-		what = "record"
-	}
+	what := cmp.Or(string(l.Verdict), "record")
 	mark := cell{string(l.Mark), map[replay.Mark]string{replay.Was: red, replay.Would: green, replay.Beyond: dim}[l.Mark]}
 	return []cell{
 		mark, numberCell(l.Index), textCell(l.Time.Round(time.Millisecond).String()), cell{what, colorOf(what)}, cellOrDash(l.Path), cellOrDash(l.Node), textCell(l.Sentence),

@@ -1,6 +1,7 @@
 package show
 
 import (
+	"cmp"
 	"fmt"
 	"io"
 	"strconv"
@@ -106,10 +107,7 @@ func pidCell(n int) cell {
 }
 
 func cellOrDash(text string) cell {
-	if text == "" {
-		return textCell("-")
-	}
-	return textCell(text)
+	return textCell(cmp.Or(text, "-"))
 }
 
 // table is a list of rows with a header.

@@ -5,10 +5,10 @@ import (
 	"crypto/tls"
 	"net"
 	"net/http"
-	"sync"
 	"time"
 
 	"github.com/selfware/selfware/internal/https/share"
+	"github.com/selfware/selfware/internal/network/pipenet"
 )
 
 // This file passes the connections that the relay has accepted to http.Server.
@@ -85,38 +85,15 @@ func noteConnState(conn net.Conn, state http.ConnState) {
 
 // clientQueue is a net.Listener for connections that the relay has accepted.
 type clientQueue struct {
-	conns  chan net.Conn
-	closed chan struct{}
-	once   sync.Once
+	*pipenet.Listener
 }
 
 func newClientQueue() *clientQueue {
-	return &clientQueue{conns: make(chan net.Conn), closed: make(chan struct{})}
+	return &clientQueue{pipenet.NewListener()}
 }
 
 func (q *clientQueue) add(conn net.Conn) {
-	select {
-	case q.conns <- conn:
-	case <-q.closed:
+	if err := q.Deliver(context.Background(), conn); err != nil {
 		conn.Close()
 	}
 }
-
-// Accept implements net.Listener.
-func (q *clientQueue) Accept() (net.Conn, error) {
-	select {
-	case conn := <-q.conns:
-		return conn, nil
-	case <-q.closed:
-		return nil, net.ErrClosed
-	}
-}
-
-// Close implements net.Listener.
-func (q *clientQueue) Close() error {
-	q.once.Do(func() { close(q.closed) })
-	return nil
-}
-
-// Addr implements net.Listener.
-func (q *clientQueue) Addr() net.Addr { return new(net.TCPAddr) }

@@ -259,9 +259,7 @@ func convertConfig(c v1.Config) layout.Config {
 	config := layout.Config{User: c.User, Env: c.Env, Entrypoint: c.Entrypoint, Cmd: c.Cmd, WorkingDir: c.WorkingDir, StopSignal: c.StopSignal}
 	for text := range c.ExposedPorts {
 		number, protocol, _ := strings.Cut(strings.ToLower(text), "/")
-		if protocol == "" {
-			protocol = "tcp"
-		}
+		protocol = cmp.Or(protocol, "tcp")
 		if port, err := strconv.ParseUint(number, 10, 16); err == nil && port > 0 {
 			config.ExposedPorts = append(config.ExposedPorts, fmt.Sprintf("%d/%s", port, protocol))
 		}
