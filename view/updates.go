@@ -115,8 +115,15 @@ func (w *treeWalk) offerRollbackForCrashes(c supervisor.Inspected, f *finding, s
 		return
 	}
 	previous := versions[len(versions)-1]
+	var began time.Duration // of the previous revision; earlier crashes say nothing about it
+	if len(versions) > 1 {
+		began = versions[len(versions)-2].Until
+	}
+	if since < began {
+		since = previous.Until
+	}
 	crashedBefore := slices.ContainsFunc(w.decisionHistory(c), func(d tree.Decision) bool {
-		return isCrash(d) && d.FirstTime() < previous.Until && d.Time+d.Delay > previous.Until-waitTolerance
+		return isCrash(d) && d.Time > began && d.FirstTime() < previous.Until && d.Time+d.Delay > previous.Until-waitTolerance
 	})
 	if !crashedBefore && !reflect.DeepEqual(findProgram(previous.Spec, c.Pool()), findProgram(w.t.Spec(), c.Pool())) {
 		w.offerRollback(f, w.t, w.now-since)

@@ -36,7 +36,7 @@ func execCommand(a *app) *cli.Command {
 			"   This needs the role admin, and is recorded as an event, without the command's arguments.",
 		Flags: []cli.Flag{
 			&cli.StringFlag{Name: "user", Aliases: []string{"u"}, Usage: "run the command as this `USER` or USER:GROUP (default: the child's user)"},
-			&cli.BoolFlag{Name: "new", Usage: "run it in a new container with the child's image, variables and volumes, like docker compose run", DisableDefaultText: true},
+			&cli.BoolFlag{Name: "new", Usage: "run it in a new container with the child's image, variables and volumes, but without its entry point", DisableDefaultText: true},
 			&cli.BoolFlag{Name: "tty", Aliases: []string{"t"}, Usage: "always give the command a terminal", DisableDefaultText: true},
 			&cli.BoolFlag{Name: "no-tty", Aliases: []string{"T"}, Usage: "never give the command a terminal", DisableDefaultText: true},
 		},

@@ -43,6 +43,9 @@ func (s *waitProblems) printNew(ctx context.Context, now time.Time) {
 	all, _ := s.cl.Problems(ctx) // the wait goes on without them
 	fresh := view.Overview{Sentence: "Meanwhile, status reports:", Now: all.Now}
 	for _, p := range all.Problems {
+		if p.Kind == view.Updating && p.Cause != "" && now.Sub(s.began) >= otherProblemsDelay {
+			p.Severity = view.Watch // a rollback to a revision that crashes too takes long, so its cause must not wait
+		}
 		hadOutput, wasPrinted := s.printed[p.ID]
 		isNew := !wasPrinted || !hadOutput && len(p.Output) > 0
 		if isNew && s.isRelevant(p, now) {

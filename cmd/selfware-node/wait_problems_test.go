@@ -19,6 +19,7 @@ func TestWaitPrintsEachProblemOnce(t *testing.T) {
 		_ = json.NewEncoder(w).Encode(view.Overview{Problems: []view.Problem{
 			{ID: "a", Severity: view.Act, Path: "shop/db", Output: []string{"wrong hunter2"}},
 			{ID: "b", Severity: view.Watch, Headline: "n1 is degraded"},
+			{ID: "c", Severity: view.Note, Kind: view.Updating, Path: "shop", Cause: "exit code 3"},
 		}})
 	}))
 	defer server.Close()
@@ -29,7 +30,7 @@ func TestWaitPrintsEachProblemOnce(t *testing.T) {
 	defer cl.Close()
 	var out strings.Builder
 	s := newWaitProblems(&out, cl, []string{"shop"}, []string{"PW=hunter2"})
-	for i, want := range []string{`^$`, `wrong \$\(PW\)\n$`, `^$`, `^.*\n.*n1 is degraded\n$`} {
+	for i, want := range []string{`^$`, `wrong \$\(PW\)\n$`, `^$`, `^.*\n.*n1 is degraded\n.*\n.*exit code 3\n$`} {
 		out.Reset()
 		s.printNew(t.Context(), s.began.Add(time.Duration(i)*10*time.Second))
 		if !regexp.MustCompile(want).MatchString(out.String()) {

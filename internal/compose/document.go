@@ -184,6 +184,9 @@ func pairsToMap(v *Value) {
 	for _, item := range v.Items {
 		if item.isScalar() {
 			key, text, hasValue := strings.Cut(item.Text, "=")
+			if written, _, _ := strings.Cut(item.Template, "="); written != "" && strings.Contains(key, " ") {
+				key = written // after a mistake such as "A: ${PASSWORD}", messages must not quote the value as a name
+			}
 			item.Key, item.Text, item.IsNull = key, text, !hasValue
 		}
 	}

@@ -47,6 +47,8 @@ func TestRisksOfEdits(t *testing.T) {
 		{data + "mirror: 1GiB, backup: {schedule: '@daily'}}", data + "}", []string{"mirror: 1024MiB", `backup: {schedule: "@daily"}`}},
 		{data + "backup: {schedule: '@daily', to: 'sftp:h:r', env: {RESTIC_PASSWORD: $PW}}}", data + "backup: {schedule: '@daily'}}", []string{"to a repository"}},
 		{web + ", ports: {admin: {listen: 80, url: 'http://b.test'}}}", web + "}", []string{"b.test is no longer served"}},
+		{ports + "}}", "x-selfware: {ports: {web: {listen: 80, url: 'http://a.test'}}}", []string{"beside the url of the port web"}},
+		{web + "}", "network_mode: host", []string{"no longer served", "network_mode"}},
 		{data + "}", data + "replicas: 1}", []string{"share the writable volume d"}},
 		{data + "}", data + "replicas: 1, update: {order: stop_first}}", nil},
 		{data + "replicas: 2}", data + "replicas: 3}", nil},
@@ -79,6 +81,16 @@ func TestValuesThatFallBackAreRisks(t *testing.T) {
 		}
 		if risks := listRisks(t, keys, keys, "PW=v2"); len(risks) > 0 {
 			t.Errorf("%s with another value gives %q", keys, risks)
+		}
+	}
+}
+
+func TestMistypedVariableDoesNotShowItsValue(t *testing.T) {
+	dir := writeProject(t, map[string]string{compose.ClusterFile: "name: shop", ".env": "PW=hunter2=="})
+	for _, entry := range []string{"A ${PW}", "A: ${PW}"} {
+		_, text := convertFlat(dir, imageCase{keys: "environment: ['" + entry + "']"}, compose.Flags{})
+		if strings.Contains(text, "hunter2") {
+			t.Errorf("%q gives\n%s", entry, text)
 		}
 	}
 }

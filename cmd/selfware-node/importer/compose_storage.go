@@ -243,8 +243,8 @@ func (p *composeProject) addDataRemarks() {
 			composedata.Extension, yamlQuote(p.pathFromTreeFile(filepath.Dir(name))), yamlQuote(p.pathFromTreeFile(name)))
 	}
 	for _, name := range p.data.Covering {
-		p.d.addWarning("the entries that git tracks in %s are read-only, and hide those of its volume; if services write to some of them, give %s entries such as `%s: data`",
-			yamlQuote(p.pathFromTreeFile(filepath.Dir(name))), composedata.Extension, yamlQuote(p.pathFromTreeFile(name)))
+		p.d.addWarning("the entries that git tracks in %s are read-only, and hide those of its volume; "+
+			"if a service writes to such a file, run `git rm --cached` for it; list such a subfolder in %s too", yamlQuote(p.pathFromTreeFile(name)), composedata.Extension)
 	}
 	if choices := p.data.Choices; len(choices) > 0 {
 		p.d.addRemark("Data is kept in volumes. Shipped paths are read-only copies, which each apply uploads:")

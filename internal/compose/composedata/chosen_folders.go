@@ -30,7 +30,7 @@ func (pl *planner) shipCodeOverChosenFolders(running map[string]*tree.Program) (
 		default:
 			s.tracked, s.takesAll = code, false
 			if s.kind == Data && !hasCode {
-				covering = append(covering, filepath.Join(s.path, code[0]))
+				covering = append(covering, s.path)
 			}
 		}
 	}

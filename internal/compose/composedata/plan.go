@@ -49,7 +49,7 @@ type Plan struct {
 	Untracked []string
 	// Hidden has an example for each folder whose committed files are hidden by a volume or a scratch folder.
 	Hidden []string
-	// Covering has an example for each volume on top of which tracked files begin to be shipped.
+	// Covering has the folders on top of whose volumes tracked files begin to be shipped.
 	Covering []string
 	// IsCommitted reports whether a file, or any file in a folder, is part of the project's commit.
 	IsCommitted func(path string) bool

@@ -18,9 +18,9 @@ import (
 // This file has the messages about what works differently than under Compose, and that need the cluster or the images.
 
 // MentionsReadOnlyError reports whether the output of a program has the error of a write to a read-only mount. SQLite has
-// its own words for that.
+// its own words for that, and for an existing file the kernel may check the permissions first.
 func MentionsReadOnlyError(output string) bool {
-	return regexp.MustCompile(`(?i)read-only file ?system|\bEROFS\b|readonly database|unable to open database file`).MatchString(output)
+	return regexp.MustCompile(`(?i)read-only file ?system|\bEROFS\b|readonly database|unable to open database file|permission denied`).MatchString(output)
 }
 
 // DescribeReadOnlyCode says what to add if a service writes to a path that is shipped, but was writable under Compose. With

@@ -177,11 +177,20 @@ func (l *riskList) addLostRestrictions(u site.URL, old, now site.Route) {
 	if old.RedirectTo != "" {
 		return
 	}
+	advise := func(setting string) string {
+		if service := l.Services[serviceOf(now)]; service != nil {
+			_, port, _ := strings.Cut(now.Address, ":")
+			if !service.Settings.Get("x-selfware").Get("ports").Get(port).Get("url").IsNull {
+				return "put `" + setting + "` beside the url of the port " + port + " of " + serviceOf(now)
+			}
+		}
+		return adviseSetting(serviceOf(now), setting)
+	}
 	if limitsAddresses(old) && !limitsAddresses(now) {
-		l.add(u.Key()+" loses its list of allowed addresses", adviseSetting(serviceOf(now), `allow: ["`+strings.Join(old.Allow, `", "`)+`"]`))
+		l.add(u.Key()+" loses its list of allowed addresses", advise(`allow: ["`+strings.Join(old.Allow, `", "`)+`"]`))
 	}
 	if old.BasicAuth != "" && now.BasicAuth == "" {
-		l.add(u.Key()+" loses its password", adviseSetting(serviceOf(now), "basic_auth: "+old.BasicAuth))
+		l.add(u.Key()+" loses its password", advise("basic_auth: "+old.BasicAuth))
 	}
 }
 
@@ -213,6 +222,9 @@ func findRoute(routes []site.Route, u site.URL) (found site.Route, ok bool) {
 }
 
 func (l *riskList) addPublishedPorts(old, now *tree.ChildSpec) {
+	if now.Program.Container != nil && !now.Program.HasOwnNetwork() && (old == nil || old.Program.HasOwnNetwork()) {
+		l.add("all ports of "+now.ID+" become open on its machine", "remove `network_mode: host`")
+	}
 	for _, port := range now.Program.Ports {
 		isSame := func(p tree.Port) bool { return p.Publish == port.Publish && p.Protocol == port.Protocol }
 		if port.Publish == 0 || old != nil && slices.ContainsFunc(old.Program.Ports, isSame) {

@@ -21,7 +21,7 @@ func (l *riskList) addDefaultValues(s *compose.Service, old, now *tree.ChildSpec
 	add := func(what string, variables ...string) {
 		if len(variables) > 0 {
 			l.add(what+" of "+now.ID+" loses its value, and falls back to its default",
-				"set "+textutil.AndList(variables)+" in .env or in the env file that the last deploy had")
+				"set "+textutil.AndList(variables)+" in the env file that had it at the last deploy, usually .env")
 		}
 	}
 	for _, name := range slices.Sorted(maps.Keys(old.Program.SecretEnv)) {
