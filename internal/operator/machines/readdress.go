@@ -24,7 +24,8 @@ func (o *Operator) planAddressChange(ctx context.Context, p *addPlan, network ne
 		o.printLine("The existing nodes keep their addresses, which are not in " + network.String() + ".")
 		return nil
 	case !isListed && hasTrees:
-		o.printLine(m.node.Name + " keeps its address. To change it, which restarts its children, also list " + m.host.String() + ".")
+		o.printLine(m.node.Name + " keeps its address, for good once another node has joined. To change it, which restarts its children, stop here, and also list " +
+			m.host.String() + ".")
 		return nil
 	}
 	if err := o.findSSHAddresses(ctx, m); err != nil {

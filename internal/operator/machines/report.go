@@ -120,7 +120,7 @@ func (m *machine) isClosedByIptables(port string) bool {
 func (p *addPlan) describeNodeRules() []string {
 	first := cmp.Or(p.seed, p.machines[0]).node.Port
 	addresses := p.listNodeAddresses(p.state.withoutLostNodes().Nodes)
-	lines := []string{fmt.Sprintf("Allow the TCP and UDP ports %d to %d between the nodes, at your provider and on each machine.", first, first+3)}
+	lines := []string{fmt.Sprintf("Allow the TCP and UDP ports %d to %d between the nodes, incoming and outgoing, at your provider and on each machine.", first, first+3)}
 	addRules := func(heading, format string) {
 		lines = append(lines, heading)
 		for _, address := range addresses {

@@ -46,7 +46,7 @@ func (o *Operator) Upgrade(ctx context.Context, c Cluster, hold bool) error {
 		o.installModules(ctx, m)
 	}
 	if err := o.upgradeMachines(ctx, outdated, files); err != nil {
-		return adviseRepeating(err)
+		return adviseRepeating(fmt.Errorf("%w\nIf the new version is the cause, go back with `selfware-node machines upgrade --hold --from PREVIOUS_BINARY`", err))
 	}
 	if err := s.skippedError(); err != nil {
 		return err
