@@ -64,9 +64,6 @@ func removeNode(c *cli.Context, cl *client.Client) error {
 		return err
 	}
 	fmt.Fprintf(c.App.Writer, "%s\nIts data dir is no longer needed.\n", done.Message)
-	if t, err := findTarget(c); err == nil && t.login != nil {
-		_ = t.login.ForgetNode(d.node) // a login that cannot be saved still works
-	}
 	if c.Bool("stolen") {
 		if err := revokeStolenKeys(c, cl); err != nil {
 			return err

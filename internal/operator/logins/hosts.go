@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"slices"
 
 	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/api/client"
@@ -50,14 +49,4 @@ func (l *Login) checkNodeOf(ctx context.Context, m Machine) error {
 		return err
 	}
 	return nil
-}
-
-// ForgetNode removes the machine of a node that has left from the saved login, unless the login has no other machine.
-func (l *Login) ForgetNode(name string) error {
-	others := slices.DeleteFunc(slices.Clone(l.Machines), func(m Machine) bool { return m.Node == name })
-	if name == "" || len(others) == 0 || len(others) == len(l.Machines) {
-		return nil
-	}
-	l.Machines = others
-	return l.Update()
 }

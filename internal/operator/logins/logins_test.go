@@ -94,13 +94,3 @@ func TestDamagedLoginIsRefused(t *testing.T) {
 		}
 	}
 }
-
-func TestForgetNodeKeepsTheLastMachine(t *testing.T) {
-	newHomeWith(t, `{"machines": [{"node": "n1", "ssh": "h1"}, {"node": "n2", "ssh": "h2"}],`+loginOfVersion04[1:], time.Now())
-	for _, name := range []string{"n1", "n2"} {
-		err := mustLoad(t, "").ForgetNode(name)
-		if left := mustLoad(t, "").Machines; err != nil || len(left) != 1 || left[0].Node != "n2" {
-			t.Errorf("after %s has left, the machines are %v: %v", name, left, err)
-		}
-	}
-}

@@ -125,7 +125,7 @@ func (c candidate) assignTo(added []*machine) {
 // listPrivateCandidates returns the private networks that contain all existing nodes, and in which each new machine has
 // an address. The best network comes first.
 func listPrivateCandidates(added []*machine, existing []netip.Addr) (all []candidate) {
-	for _, network := range slices.SortedFunc(maps.Keys(added[0].listPrivateNetworks()), comparePrefixes) {
+	for _, network := range slices.SortedFunc(maps.Keys(added[0].listPrivateNetworks()), netip.Prefix.Compare) {
 		isMissing := slices.ContainsFunc(added, func(m *machine) bool { return !m.listPrivateNetworks()[network].IsValid() })
 		if !isMissing && !network.IsSingleIP() {
 			all = append(all, candidate{network: network, isShared: true})
@@ -141,8 +141,6 @@ func listPrivateCandidates(added []*machine, existing []netip.Addr) (all []candi
 		return slices.ContainsFunc(existing, func(a netip.Addr) bool { return !c.network.Contains(a) })
 	})
 }
-
-func comparePrefixes(a, b netip.Prefix) int { return a.Addr().Compare(b.Addr()) }
 
 // listCandidates returns at least one network for the new machines, beginning with the best. existing has the addresses
 // of the cluster's nodes, and given is the value of --network, or zero.
