@@ -244,7 +244,7 @@ func (p *composeProject) addDataRemarks() {
 	}
 	for _, name := range p.data.Covering {
 		p.d.addWarning("the entries that git tracks in %s are read-only, and hide those of its volume; "+
-			"if a service writes to such a file, run `git rm --cached` for it; list such a subfolder in %s too", yamlQuote(p.pathFromTreeFile(name)), composedata.Extension)
+			"if a service writes to such a file, remove it from git; list such a subfolder in %s too", yamlQuote(p.pathFromTreeFile(name)), composedata.Extension)
 	}
 	if choices := p.data.Choices; len(choices) > 0 {
 		p.d.addRemark("Data is kept in volumes. Shipped paths are read-only copies, which each apply uploads:")
