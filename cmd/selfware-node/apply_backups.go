@@ -27,7 +27,11 @@ func reportEarlierBackups(c *cli.Context, cl *client.Client, trees, files []stri
 	if !slices.ContainsFunc(files, func(text string) bool { return strings.Contains(text, "backup") }) {
 		return
 	}
-	for _, p := range awaitEarlierBackups(c.Context, cl, trees) {
+	problems, err := awaitEarlierBackups(c.Context, cl, trees)
+	if err != nil && len(problems) == 0 && c.Context.Err() == nil {
+		fmt.Fprintln(c.App.ErrWriter, "warning: could not ask whether a new volume has earlier backups; see: selfware-node status")
+	}
+	for _, p := range problems {
 		fmt.Fprintln(c.App.ErrWriter, show.Clean("warning: "+textutil.JoinClauses(p.Headline, p.Cause)))
 		for _, remedy := range p.Remedies {
 			fmt.Fprintln(c.App.ErrWriter, "  "+show.Clean(remedy.Text+": "+remedy.Command))
@@ -36,7 +40,7 @@ func reportEarlierBackups(c *cli.Context, cl *client.Client, trees, files []stri
 }
 
 // awaitEarlierBackups returns the problems about earlier backups, once each repository has answered or the time is over.
-func awaitEarlierBackups(ctx context.Context, cl *client.Client, trees []string) (problems []view.Problem) {
+func awaitEarlierBackups(ctx context.Context, cl *client.Client, trees []string) (problems []view.Problem, err error) {
 	ctx, cancel := context.WithTimeout(ctx, earlierBackupsTimeout)
 	defer cancel()
 	defer progress.Begin(ctx, "the repositories of new volumes").End()
@@ -44,13 +48,13 @@ func awaitEarlierBackups(ctx context.Context, cl *client.Client, trees []string)
 	for {
 		overview, err := cl.Problems(ctx)
 		if err != nil {
-			return problems
+			return problems, err
 		}
 		problems = slices.DeleteFunc(overview.Problems, func(p view.Problem) bool {
 			return p.Kind != view.EarlierBackup && p.Kind != view.RepositoryUnread || !slices.Contains(trees, tree.TreeName(p.Path))
 		})
 		if !slices.ContainsFunc(problems, isPending) || !wait.Sleep(ctx, pollInterval) {
-			return problems
+			return problems, nil
 		}
 	}
 }
