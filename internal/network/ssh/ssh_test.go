@@ -5,11 +5,12 @@ import (
 	"errors"
 	"io"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/selfware/selfware/internal/test/need"
 )
 
 func TestParse(t *testing.T) {
@@ -55,14 +56,17 @@ for remote; do :; done
 func TestRunKeepsArgumentsAndDropsBanner(t *testing.T) {
 	args := []string{"", "a b", "it's", `\'\\`, "$(echo x)", "`echo x`", "; echo x", "-n", "*", "a\nb\n", "!1", `\c\n%s.`}
 	for _, shell := range []string{"sh", "bash", "tcsh", "fish", "zsh"} {
-		if _, err := exec.LookPath(shell); err != nil {
-			continue
-		}
-		h := fakeSSH(t, `printf Welcome; exec `+shell+` -c "$remote"`)
-		out, err := h.Run(t.Context(), Command{Script: `printf '%s|' "$@"; cat`, Args: args, Stdin: strings.NewReader("input")})
-		if want := strings.Join(args, "|") + "|input"; out != want || err != nil {
-			t.Errorf("%s: got %q, want %q: %v", shell, out, want, err)
-		}
+		t.Run(shell, func(t *testing.T) {
+			if shell != "sh" && shell != "bash" {
+				need.TestAll(t)
+			}
+			need.Program(t, shell)
+			h := fakeSSH(t, `printf Welcome; exec `+shell+` -c "$remote"`)
+			out, err := h.Run(t.Context(), Command{Script: `printf '%s|' "$@"; cat`, Args: args, Stdin: strings.NewReader("input")})
+			if want := strings.Join(args, "|") + "|input"; out != want || err != nil {
+				t.Errorf("got %q, want %q: %v", out, want, err)
+			}
+		})
 	}
 	if line := (Command{Args: args}).shellLine(); strings.ContainsAny(line, "!\n") {
 		t.Errorf("tcsh cannot read %s", line)
