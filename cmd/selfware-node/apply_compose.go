@@ -37,7 +37,7 @@ type composeDeploy struct {
 
 // newComposeDeploy converts a project, and makes the checks that need no images.
 func newComposeDeploy(c *cli.Context, cl *client.Client, in *composeInput) (*composeDeploy, error) {
-	p, err := in.convert(c, cl)
+	p, err := in.convertProject(c, cl)
 	if err != nil {
 		return nil, err
 	}
@@ -114,7 +114,7 @@ func applyCompose(c *cli.Context, cl *client.Client, in *composeInput, request a
 	}
 	defer d.finishBuild()
 	request.names, request.files = []string{d.Tree.Name}, d.files
-	request.approve = d.approve
+	request.approve = d.approveDeploy
 	request.beforeSubmit = d.updateSecrets
 	request.afterSubmit = d.startFinishedServers
 	request.rewriteAnswer = func(answer string) string {
@@ -131,9 +131,9 @@ func applyCompose(c *cli.Context, cl *client.Client, in *composeInput, request a
 	return nil
 }
 
-// approve is applyRequest.approve. It sets the missing secrets once the risks are accepted, because the upload is refused without
-// them. The other secrets restart services, so they are set as late as possible.
-func (d *composeDeploy) approve(files *upload.Deploy) (tag string, err error) {
+// approveDeploy is applyRequest.approve. It sets the missing secrets once the risks are accepted, because the upload is refused
+// without them. The other secrets restart services, so they are set as late as possible.
+func (d *composeDeploy) approveDeploy(files *upload.Deploy) (tag string, err error) {
 	isFirstCall := d.review == nil
 	if err := d.reviewRisks(files); err != nil {
 		return "", err

@@ -90,7 +90,7 @@ func importFlatTree(c *cli.Context, file string, data []byte, o importer.Options
 		return err
 	}
 	in.flags.ProjectName = cmp.Or(in.flags.ProjectName, o.Name)
-	p, err := in.convert(c, nil)
+	p, err := in.convertProject(c, nil)
 	if err != nil {
 		return err
 	}

@@ -70,7 +70,7 @@ func validateTreeFiles(c *cli.Context) error {
 }
 
 func validateCompose(c *cli.Context, in *composeInput) error {
-	p, err := in.convert(c, nil)
+	p, err := in.convertProject(c, nil)
 	switch {
 	case err != nil && c.Bool("json"):
 		return errors.Join(err, printJSON(c, []validationResult{{File: in.file, Errors: errorToMistakes(err)}}))

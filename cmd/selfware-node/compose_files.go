@@ -100,8 +100,8 @@ func newComposeInput(c *cli.Context, file string, data []byte, moreFiles []strin
 	return &composeInput{file: file, data: data, flags: flags}, nil
 }
 
-// convert converts the project, and prints its warnings. With a client, mounts keep the kinds that they have in the running tree.
-func (in *composeInput) convert(c *cli.Context, cl *client.Client) (*composedeploy.Project, error) {
+// convertProject converts the project, and prints its warnings. With a client, mounts keep the kinds that they have in the running tree.
+func (in *composeInput) convertProject(c *cli.Context, cl *client.Client) (*composedeploy.Project, error) {
 	o := composedeploy.Options{Flags: in.flags, Pull: c.Bool("pull")}
 	if cl != nil {
 		o.FetchRunning = func(name string) (tree.Spec, error) { return fetchRunningTree(c.Context, cl, name) }

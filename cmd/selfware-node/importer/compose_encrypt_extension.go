@@ -36,7 +36,7 @@ func (s *composeService) encryptExtensionCommands() {
 			continue
 		}
 		words := commandWords{hasImage: s.c.hasImage()}
-		converted := words.convert(v, isHook)
+		converted := words.splitCommands(v, isHook)
 		where := fmt.Sprintf("%s: %s (%s)", s.Name, v.Key, formatPosition(v.File, v.Line))
 		switch {
 		case words.isInvalid:
@@ -56,8 +56,8 @@ func (s *composeService) encryptExtensionCommands() {
 	}
 }
 
-// convert returns v with each command as a list of words. It reads the forms of a command as package spec does.
-func (w *commandWords) convert(v *compose.Value, isHook bool) *spec.Value {
+// splitCommands returns v with each command as a list of words. It reads the forms of a command as package spec does.
+func (w *commandWords) splitCommands(v *compose.Value, isHook bool) *spec.Value {
 	converted := toSpecValue(v)
 	isNested := func(item *compose.Value) bool { return item.IsList || item.IsMap }
 	switch {
@@ -65,15 +65,15 @@ func (w *commandWords) convert(v *compose.Value, isHook bool) *spec.Value {
 	case v.IsMap:
 		for i, item := range v.Items {
 			if item.Key == "run" || item.Key == "exec" {
-				converted.Items[i] = w.convert(item, false)
+				converted.Items[i] = w.splitCommands(item, false)
 			}
 		}
 	case isHook && len(v.Items) > 0 && (strings.Contains(v.Items[0].Text, " ") || slices.ContainsFunc(v.Items, isNested)):
 		for i, item := range v.Items {
-			converted.Items[i] = w.convert(item, false)
+			converted.Items[i] = w.splitCommands(item, false)
 		}
 	case isHook: // in a list of commands, a program with a space in its name is not taken for a whole command
-		return &spec.Value{IsList: true, Items: []*spec.Value{w.convert(v, false)}}
+		return &spec.Value{IsList: true, Items: []*spec.Value{w.splitCommands(v, false)}}
 	case v.IsList:
 		for i, item := range v.Items {
 			w.add(converted.Items[i], i, item.Template != "")

@@ -145,7 +145,7 @@ func TestWithRestic(t *testing.T) {
 func TestRepeatedNumberIsAnotherBackup(t *testing.T) {
 	before, after := snapshotAt(day, "same"), snapshotAt(0, "same")
 	after.Backup = before.Backup
-	if id := find([]Snapshot{before}, after); id != "" {
+	if id := findSnapshotID([]Snapshot{before}, after); id != "" {
 		t.Errorf("the snapshot %q counts as the new backup", id)
 	}
 	if got := completeBackups([]Snapshot{before, after, after}); len(got) != 2 {

@@ -46,10 +46,10 @@ func (c Client) Store(ctx context.Context, sources []Source) (found repostate.St
 		return found, err
 	}
 	for _, source := range sources {
-		if find(existing, source.Snapshot) != "" {
+		if findSnapshotID(existing, source.Snapshot) != "" {
 			continue
 		}
-		if err := c.storeOne(ctx, source, find(existing, source.SharesFilesWith)); err != nil {
+		if err := c.storeOne(ctx, source, findSnapshotID(existing, source.SharesFilesWith)); err != nil {
 			return found, err
 		}
 	}
@@ -96,8 +96,8 @@ func (c Client) readID(ctx context.Context) (string, error) {
 	return config.ID, nil
 }
 
-// find returns the id of a snapshot, or "".
-func find(all []Snapshot, wanted Snapshot) string {
+// findSnapshotID returns the id of a snapshot, or "".
+func findSnapshotID(all []Snapshot, wanted Snapshot) string {
 	if i := slices.IndexFunc(all, wanted.isDuplicateOf); i >= 0 {
 		return all[i].ID
 	}
@@ -123,7 +123,7 @@ func (c Client) storeOne(ctx context.Context, s Source, parent string) error {
 	err := c.runWhenUnlocked(ctx, backup)
 	if hasExitCode(err, exitIncomplete) {
 		all, listErr := c.listAll(ctx, tree.TreeName(s.Volume), transferPatience)
-		if id := find(all, s.Snapshot); id != "" {
+		if id := findSnapshotID(all, s.Snapshot); id != "" {
 			listErr = c.runWhenUnlocked(ctx, forgetCall(id))
 		}
 		err = errors.Join(err, listErr)
@@ -138,7 +138,7 @@ func (c Client) storeOne(ctx context.Context, s Source, parent string) error {
 // restic can succeed without storing them. A snapshot that lacks an entry is removed, so that it never counts as a backup.
 func (c Client) checkStored(ctx context.Context, s Snapshot, entries []string) error {
 	all, err := c.listAll(ctx, tree.TreeName(s.Volume), transferPatience)
-	id := find(all, s)
+	id := findSnapshotID(all, s)
 	if id == "" {
 		return cmp.Or(err, fmt.Errorf("restic has made no snapshot of %s; remove flags such as --dry-run from %s", s.Volume, backupFlagsVariable))
 	}

@@ -44,13 +44,15 @@ func (l layout) measureDisk() (Disk, error) {
 // Usable returns how many of the free bytes a store may use.
 func (d Disk) Usable() int64 { return d.aboveReserve().usableBytes() }
 
-func (d Disk) percent(n int64) Space { return Space{d.Size / 100 * n, d.Inodes / 100 * n} }
+func (d Disk) percentOfSize(n int64) Space { return Space{d.Size / 100 * n, d.Inodes / 100 * n} }
 
-func (d Disk) reserve() Space { return d.percent(reservePercent).atLeast(Space{Bytes: reserveBytes}) }
+func (d Disk) reserve() Space {
+	return d.percentOfSize(reservePercent).atLeast(Space{Bytes: reserveBytes})
+}
 
 // headroom returns how much should be free in addition to the reserve.
 func (d Disk) headroom() Space {
-	return d.percent(wantedFreePercent).minus(d.reserve()).atLeast(Space{})
+	return d.percentOfSize(wantedFreePercent).minus(d.reserve()).atLeast(Space{})
 }
 
 // aboveReserve is negative if the reserve is not free.

@@ -156,7 +156,7 @@ func (s *Store) measureRoom(ctx context.Context, q *RoomQuery, needed Space) (Ro
 		released := s.selectFolders(func(f *folderState) bool { return f.wanted != nil && slices.Contains(q.Revisions[room.Drop], f.id) })
 		search.addVictims(ctx, released, goal)
 	}
-	gain, minGain := search.balance.minus(withAllRevisions), disk.percent(minGainPercent)
+	gain, minGain := search.balance.minus(withAllRevisions), disk.percentOfSize(minGainPercent)
 	gainsLittle := gain.Bytes < minGain.Bytes && (disk.Inodes == 0 || gain.Inodes < minGain.Inodes)
 	switch hasUpload := needed != (Space{}); {
 	case hasUpload && !search.balance.covers(needed):
