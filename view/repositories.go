@@ -67,6 +67,9 @@ func (s *survey) checkEarlierBackup(set fsm.BackupSet) {
 		f.Path, f.Since = set.Child(), volumestatus.CreationTime(volume)
 		f.Headline = "the volume " + volume.Name + " is new, but its repository has backups of an earlier volume with that name"
 		f.Cause = "the newest has " + textutil.Bytes(found.Bytes) + " from " + found.At.Time().Format(time.DateTime) + " UTC, and has not been restored"
+		if found.Rival != "" {
+			f.Cause += "; if it is from a rehearsal, you may want " + found.Rival + ", the last backup of another volume with that name"
+		}
 		_, id, _ := strings.Cut(found.Name, "@")
 		restore := cmdline.Format("volumes restore", volume.Name) + "@" + cmdline.Quote(id)
 		f.addRemedies(

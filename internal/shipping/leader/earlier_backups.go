@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/selfware/selfware/fsm"
+	"github.com/selfware/selfware/internal/shipping/restic"
 	"github.com/selfware/selfware/internal/shipping/volumestatus"
 	"github.com/selfware/selfware/internal/wait"
 )
@@ -141,10 +142,17 @@ func (t *term) findEarlierBackup(ctx context.Context, search *backupSearch) (*vo
 	repository, nodes := t.c.findRepositoryReaders(search.set.Settings)
 	repository.MayBeMissing = true
 	backups, err := t.c.listSnapshotsOn(ctx, nodes, search.volumes[0].Name, repository)
-	for _, s := range slices.Backward(slices.Concat(backups...)) {
-		if slices.ContainsFunc(search.volumes, func(v fsm.Volume) bool { return v.Name == s.Volume && t.c.IdentityOf(v) != s.Identity }) {
-			return &volumestatus.EarlierBackup{Volume: s.Volume, Name: s.Name(), At: s.At, Bytes: s.Bytes}, nil
-		}
+	earlier := slices.DeleteFunc(slices.Concat(backups...), func(s restic.Snapshot) bool {
+		return !slices.ContainsFunc(search.volumes, func(v fsm.Volume) bool { return v.Name == s.Volume && t.c.IdentityOf(v) != s.Identity })
+	})
+	if len(earlier) == 0 {
+		return nil, err
 	}
-	return nil, err
+	slices.Reverse(earlier)
+	newest := earlier[0]
+	found := &volumestatus.EarlierBackup{Volume: newest.Volume, Name: newest.Name(), At: newest.At, Bytes: newest.Bytes}
+	if i := slices.IndexFunc(earlier, func(s restic.Snapshot) bool { return s.Volume == newest.Volume && s.Identity != newest.Identity }); i >= 0 {
+		found.Rival = earlier[i].Name()
+	}
+	return found, nil
 }

@@ -51,6 +51,8 @@ type EarlierBackup struct {
 	Name  string        `json:"name,omitempty"`
 	At    tree.WallTime `json:"at,omitempty"`
 	Bytes int64         `json:"bytes,omitempty"`
+	// Rival names the newest snapshot of a second earlier volume with that name, such as one in a cluster for rehearsals.
+	Rival string `json:"rival,omitempty"`
 	// Fault says why the repository could not be read.
 	Fault string `json:"fault,omitempty"`
 }

@@ -175,3 +175,26 @@ func TestNewVolumeNamesTheEarlierBackup(t *testing.T) {
 		t.Errorf("after the restore and a move, status says:\n%s", out)
 	}
 }
+
+// A rehearsal has stored a backup after the last backup of production, so the newest snapshot is the wrong one.
+func TestNewVolumeNamesTheBackupsOfTwoEarlierVolumes(t *testing.T) {
+	need.TestAll(t)
+	need.Program(t, "restic")
+	c := newCounterCluster(t, 1)
+	file := fmt.Sprintf("edition: 2\nname: shop\nchildren: [{id: db, run: sleep 1000, volumes: [data], "+
+		"backup: {schedule: manual, check: false, max_pause: 20s, to: %q, env: {RESTIC_PASSWORD: right}}}]", t.TempDir())
+	for _, data := range []string{"production", "rehearsal"} {
+		c.Apply(file)
+		c.run("exec", counterPath, "--", "sh", "-c", "echo "+data+" >$VOLUME_DATA/orders")
+		c.backUp()
+		c.run("delete", "shop", "--purge", "--yes")
+	}
+	c.Apply(file)
+	var rival []string
+	poll.Until(t, "the name of the other backup", func() bool {
+		rival = regexp.MustCompile(`you\s+may\s+want\s+(shop/data@\w+)`).FindStringSubmatch(c.run("status"))
+		return rival != nil
+	})
+	c.run("volumes", "restore", rival[1], "--yes")
+	c.expect("production", "volumes", "export", counterVolume)
+}
