@@ -59,13 +59,6 @@ func checkApartFrom(w scopedWorker) string {
 	return ""
 }
 
-func checkReservations(w scopedWorker) string {
-	if w.placement.CPU == 0 && w.placement.Memory == 0 {
-		return ""
-	}
-	return "reserves `cpu` or `memory`, which can leave no room for other trees (`limits` is allowed)"
-}
-
 func checkUser(w scopedWorker) string {
 	if w.User == w.caller.User || w.Container != nil {
 		return ""

@@ -227,8 +227,8 @@ var All = []Field{
 	{"Placement.Mode", "child.placement", NotOfProgram, NoText, anyValue},
 	{"Placement.Instances", "child.spread", NotOfProgram, NoText, anyValue},
 	{"Placement.ApartFrom", "child.apart_from", NotOfProgram, Shown, apartWithinTree},
-	{"Placement.CPU", "child.cpu", NotOfProgram, NoText, noReservations},
-	{"Placement.Memory", "child.memory", NotOfProgram, NoText, noReservations},
+	{"Placement.CPU", "child.cpu", NotOfProgram, NoText, keptReservations},
+	{"Placement.Memory", "child.memory", NotOfProgram, NoText, keptReservations},
 
 	// Package api compares the name with the tree of a scoped caller.
 	{"Spec.Name", "tree.name", NotOfProgram, Shown, anyValue},

@@ -1,6 +1,7 @@
 package fields
 
 import (
+	"cmp"
 	"fmt"
 	"maps"
 	"path"
@@ -17,6 +18,7 @@ type keptSettings struct {
 	backups   map[string]*tree.Backup
 	mirrors   map[string]reservedSpace
 	published map[publishedPort]bool
+	workers   map[string]*tree.ChildSpec // by path
 }
 
 // reservedSpace is what the mirrors of one entry of `volumes` take.
@@ -59,8 +61,9 @@ func findKeptSettings(current *tree.Spec) keptSettings {
 	if current == nil {
 		return keptSettings{}
 	}
-	kept := keptSettings{current.BackupsByVolume(), make(map[string]reservedSpace), make(map[publishedPort]bool)}
-	for _, worker := range workersIn(current.Name, current.Children) {
+	workers := workersIn(current.Name, current.Children)
+	kept := keptSettings{current.BackupsByVolume(), make(map[string]reservedSpace), make(map[publishedPort]bool), maps.Collect(workers)}
+	for _, worker := range workers {
 		for _, v := range worker.Program.Volumes {
 			kept.mirrors[v.Name] = reservedSpaceOf(worker, v)
 		}
@@ -69,6 +72,19 @@ func findKeptSettings(current *tree.Spec) keptSettings {
 		}
 	}
 	return kept
+}
+
+func checkReservations(w scopedWorker) string {
+	was, now := cmp.Or(w.kept.workers[w.path], new(tree.ChildSpec)), w.child
+	hasMoreInstances := mostInstances(now) > mostInstances(was) || now.EachNode != was.EachNode
+	if hasMoreInstances {
+		was = new(tree.ChildSpec)
+	}
+	if now.Placement.CPU <= was.Placement.CPU && now.Placement.Memory <= was.Placement.Memory {
+		return ""
+	}
+	return "reserves more `cpu` or `memory` (`mem_reservation` in Compose) than an administrator has given it, " +
+		"which can leave no room for other trees (`limits` is allowed)"
 }
 
 func checkMirror(w scopedWorker) string {

@@ -38,6 +38,30 @@ func TestScopedCallerKeepsWhatAnAdministratorHasSet(t *testing.T) {
 	}
 }
 
+func TestScopedCallerKeepsReservations(t *testing.T) {
+	const web = "id: web, run: ./v1, user: shop, cpu: 500m, memory: 2GiB, replicas: 2"
+	caller := fields.ScopedCaller{User: "shop", Current: shopWith(t, web)}
+	for _, c := range []struct {
+		from, to  string
+		isRefused bool
+	}{
+		{"v1", "v2", false},
+		{"2GiB", "1GiB", false},
+		{"replicas: 2", "replicas: 1", false},
+		{"cpu: 500m, memory: 2GiB, replicas: 2", "replicas: 9", false},
+		{"2GiB", "3GiB", true},
+		{"500m", "600m", true},
+		{"replicas: 2", "replicas: 3", true},
+		{"replicas: 2", "each_node: true", true},
+		{"id: web", "id: other", true},
+	} {
+		refusals := caller.CheckFile(shopWith(t, strings.Replace(web, c.from, c.to, 1)))
+		if strings.Contains(fmt.Sprint(refusals), "mem_reservation") != c.isRefused || !c.isRefused && refusals != nil {
+			t.Errorf("%q instead of %q: got %v", c.to, c.from, refusals)
+		}
+	}
+}
+
 func TestShareOfBackups(t *testing.T) {
 	full := fields.Holdings{BackedUp: []string{"shop/data"}, LeftBackups: 100}
 	checkShareCases(t, map[string]shareCase{

@@ -37,6 +37,7 @@ type scopedWorker struct {
 	*tree.Program
 	placement tree.Placement
 	child     *tree.ChildSpec
+	path      string
 	kept      keptSettings
 	tree      string
 	caller    ScopedCaller
@@ -52,8 +53,8 @@ var (
 	withinShare = &rule{}
 
 	// apart_from works in both directions, and what one tree has reserved no other tree can have.
-	apartWithinTree = &rule{checkWorker: checkApartFrom, notForProgram: true}
-	noReservations  = &rule{checkWorker: checkReservations, notForProgram: true}
+	apartWithinTree  = &rule{checkWorker: checkApartFrom, notForProgram: true}
+	keptReservations = &rule{checkWorker: checkReservations, notForProgram: true}
 
 	// A mirror reserves its whole size on the disks of two nodes.
 	keptMirror = &rule{checkWorker: checkMirror, notForProgram: true}
@@ -88,7 +89,7 @@ var (
 // firstRules decides the order of the refusals if a file breaks several rules. A rule of the table that is not
 // listed here is checked after these.
 var firstRules = []*rule{
-	noAfter, apartWithinTree, noReservations, ownUser, noGroup, noEnvFile, noEnvInherit, noWatchFiles, noCapabilities, inheritedUlimits,
+	noAfter, apartWithinTree, keptReservations, ownUser, noGroup, noEnvFile, noEnvInherit, noWatchFiles, noCapabilities, inheritedUlimits,
 	defaultWeights, noLogSettings, noPrivilegedHook, shortStop, longIntervals, noCheckOfAPI, unprivilegedPorts,
 }
 
@@ -116,7 +117,7 @@ func (c ScopedCaller) CheckProgramRights(file *tree.Spec) []Refusal {
 func (c ScopedCaller) checkRules(rules []*rule, file *tree.Spec) (refusals []Refusal) {
 	kept := findKeptSettings(c.Current)
 	for path, child := range workersIn(file.Name, file.Children) {
-		w := scopedWorker{Program: child.Program, placement: child.Placement, child: child, kept: kept, tree: file.Name, caller: c}
+		w := scopedWorker{Program: child.Program, placement: child.Placement, child: child, path: path, kept: kept, tree: file.Name, caller: c}
 		for _, rule := range rules {
 			if rule.checkWorker == nil {
 				continue
