@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/urfave/cli/v2"
@@ -88,8 +89,16 @@ func planCompose(c *cli.Context, cl *client.Client, in *composeInput) error {
 	return printPlans(c, plans)
 }
 
+// omitRefusalForSecrets removes from a plan a refusal, and its note, that names a secret which apply will set first.
+func omitRefusalForSecrets(p *apitype.Plan, secrets []string) {
+	if slices.ContainsFunc(strings.Fields(p.Refusal), func(word string) bool { return slices.Contains(secrets, word) }) {
+		p.Refusal, p.Notes = "", p.Notes[min(1, len(p.Notes)):]
+	}
+}
+
 // completePlan adds the risks to a plan, and adapts its notes. JSON keeps the notes that the risks replace.
 func (d *composeDeploy) completePlan(files *upload.Deploy, p *treePlan) (err error) {
+	omitRefusalForSecrets(&p.Plan, d.missingSecrets)
 	for i, note := range p.Notes {
 		p.Notes[i] = composedeploy.RewriteAdvice(note)
 	}
