@@ -127,7 +127,7 @@ func (s *survey) checkAnswers(st *sitestatus.Status) {
 // nameSiteInItsOutage adds a URL that no instance serves to the critical finding that keeps its child down. Its requests are
 // held at first, so no answer shows the outage yet.
 func (s *survey) nameSiteInItsOutage(st *sitestatus.Status) {
-	if !st.IsDown || s.byKey[findingKey{SiteFailing, st.Tree()}] != nil {
+	if !st.IsDown {
 		return
 	}
 	for _, f := range s.findings {
