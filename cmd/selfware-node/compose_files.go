@@ -115,6 +115,7 @@ func (in *composeInput) convertProject(c *cli.Context, cl *client.Client) (*comp
 			fmt.Fprintf(c.App.ErrWriter, "%s: warning: %s\n", in.file, show.Clean(warning))
 		}
 	}
+	printWarnings(c, in.file, reservedVariableWarnings(p.Tree))
 	return p, nil
 }
 

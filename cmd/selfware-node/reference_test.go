@@ -232,7 +232,7 @@ func TestSettingsReference(t *testing.T) {
 	variables(t, p, "target.go")
 	p.Add("## Variables of children\n\nA child without an image inherits `PATH`, `HOME`, `LANG`, `TZ` and `USER` from its node, and the variables in `env_inherit`. " +
 		"Every child gets its own `env_file` and `env` ([tree file](tree-file.md#process)). " +
-		"It also receives the variables below, which `env_file` and `env` cannot override.")
+		"It also receives the variables below, which `env_file` and `env` cannot override. A variable of `env` is left out if its name begins with `SELFWARE_`.")
 	variables(t, p, "../../agent/env.go", "../../fence/token.go", "../../runner/notify.go", "../../runner/hook_command.go")
 	p.Add("A child with `files` also receives `FILES`, the path of its shipped files. For each of its `volumes` it receives " +
 		"`VOLUME_NAME`, the path of that volume. See [the store](nodes.md#the-store).")

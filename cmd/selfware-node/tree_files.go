@@ -105,6 +105,6 @@ func readTreeFile(c *cli.Context, file string) (tree tree.Spec, text string, err
 		warning = "warning: " + warning
 	}
 	startFirst := startFirstWarnings(tree, data, c.Command.Name == "plan")
-	printWarnings(c, file, append(slices.Concat(programWarnings(tree), variableWarnings(tree), shellVariableWarnings(tree), startFirst), warning))
+	printWarnings(c, file, append(slices.Concat(programWarnings(tree), variableWarnings(tree), shellVariableWarnings(tree), reservedVariableWarnings(tree), startFirst), warning))
 	return tree, string(data), err
 }

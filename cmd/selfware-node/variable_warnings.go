@@ -2,10 +2,12 @@ package main
 
 import (
 	"fmt"
+	"maps"
 	"path"
 	"slices"
 	"strings"
 
+	"github.com/selfware/selfware/cmd/selfware-node/show"
 	"github.com/selfware/selfware/internal/treefile/expand"
 	"github.com/selfware/selfware/tree"
 )
@@ -26,6 +28,18 @@ func variableWarnings(t tree.Spec) (warnings []string) {
 		if len(names) > 0 && t.Edition < tree.EditionServices {
 			warnings = append(warnings, fmt.Sprintf("warning: %s: variables of `env` are not expanded in edition 1, so the program gets the literal text %s. "+
 				"Add `edition: 2` to the file, or `expand: env` to the child.", child, formatReferences(names)))
+		}
+	}
+	return warnings
+}
+
+// reservedVariableWarnings returns a warning for each variable of a child that the node does not pass on.
+func reservedVariableWarnings(t tree.Spec) (warnings []string) {
+	for child, p := range programsOf(t) {
+		for _, name := range slices.Concat(slices.Sorted(maps.Keys(p.Env)), slices.Sorted(maps.Keys(p.SecretEnv)), slices.Sorted(maps.Keys(p.EncryptEnv))) {
+			if strings.HasPrefix(name, "SELFWARE_") {
+				warnings = append(warnings, "warning: "+child+" does not get "+show.Clean(name)+", because only the node sets variables that begin with SELFWARE_. Rename it.")
+			}
 		}
 	}
 	return warnings

@@ -96,3 +96,18 @@ func TestStartFirstWarnings(t *testing.T) {
 		}
 	}
 }
+
+func TestValidateWarnsOfReservedVariables(t *testing.T) {
+	for file, text := range map[string]string{
+		"tree.yaml":    "name: t\nchildren: [{id: a, run: app, env: {SELFWARE_API: x, MY_SELFWARE_API: y}}]",
+		"compose.yaml": "name: t\nservices: {a: {image: app, environment: {SELFWARE_API: x, MY_SELFWARE_API: y}}}",
+	} {
+		dir := t.TempDir()
+		if err := os.WriteFile(filepath.Join(dir, file), []byte(text), 0o644); err != nil {
+			t.Fatal(err)
+		}
+		if r := runBinary(t, dir, "", "validate", file); r.code != 0 || !strings.Contains(r.err, "t/a does not get SELFWARE_API") || strings.Contains(r.err, "MY_") {
+			t.Errorf("%s: %+v", file, r)
+		}
+	}
+}
