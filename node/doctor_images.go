@@ -28,7 +28,7 @@ func (n *Node) examineImageSupport(r *doctor.Report) {
 	}
 	asked := n.imagesCheckedAt.Load()
 	lack := n.runner.Check(runner.Spec{Container: new(oci.Container)})
-	clusterHasImages := asked != nil && time.Since(*asked) < imageCheckMaxAge
+	clusterHasImages := asked != nil && time.Since(*asked) < imageCheckMaxAge || len(n.runner.Containers()) > 0
 	r.Findings = append(r.Findings, imageSupportFinding(lack, clusterHasImages))
 	r.CanTryContainer = lack == nil
 	if lack == nil {
