@@ -375,6 +375,7 @@ func (s *Server) describeForeignVolumes() []string {
 	}
 	return []string{
 		"The backup does not contain the data in " + nameVolumes(names) + ", which is on nodes of the other cluster. The children wait until you run one of these for each volume:",
+		"  " + cmdline.Format("volumes restore", names[0]) + "  # if its backups are in a repository",
 		"  " + cmdline.FormatWithFlags("volumes import", []string{names[0], "FILE"}, "--replace") + "  # bring its data",
 		"  " + cmdline.Format("volumes remove", names[0]) + "  # start with an empty volume",
 	}
