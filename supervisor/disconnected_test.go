@@ -445,3 +445,10 @@ func TestLocalRestartEndsBackoff(t *testing.T) {
 	status, _ := p.tree.Child("shop/a")
 	p.expect("starting", status.Phase)
 }
+
+func TestReservationsDoNotExpireBelowLevel5(t *testing.T) {
+	p := newPlayerAt(t, 4, "shop update=1:100s:10m\n  a", "boot", "lose n1 restarted apart keep=(shop/a)")
+	p.edit("shop update=1:100s:10m\n  a\n  b")
+	p.play("settle now", "at 100s", "advance")
+	p.expect("1", len(p.tree.reserving))
+}

@@ -4,6 +4,7 @@ import (
 	"flag"
 	"fmt"
 	"maps"
+	"slices"
 	"strconv"
 	"strings"
 	"testing"
@@ -42,6 +43,9 @@ func (c *migrationChecker) check(r *rig) {
 	r.Helper()
 	if !r.tree.compose.IsProject {
 		return
+	}
+	if runs := r.tree.compose.Migrations; len(runs) > 1 && runs[0].Ref == runs[1].Ref {
+		r.Fatalf("a migration is recorded twice: %+v", runs)
 	}
 	now, running := views(r.tree), make(map[tree.Ref]string)
 	for path, v := range now {
@@ -168,6 +172,7 @@ func TestRollbackWaitsForMigration(t *testing.T) {
 			p.expectRunning("halted(t/migrate) db=2 cache=1 web=1 migrate=2")
 			p.play(end, "settle")
 			p.expect("[t/migrate] [v1] false", p.tree.Skipped(), p.tree.Program("t/db").Argv, p.tree.rollout.isActive())
+			p.expect("false", p.tree.byPath["t/migrate"].exclusive)
 		}
 	}
 }
@@ -240,6 +245,9 @@ func TestCrashAfterTrial(t *testing.T) {
 		"previous version":    {events: "crash t/web/5", want: tree.RolloutUpdating},
 		"dependency is down":  {events: "crash t/db, crash t/worker", want: tree.RolloutUpdating},
 		"dependency is back":  {events: "restart t/db, settle now, at 16s, crash t/worker", want: tree.RolloutUpdating},
+		"dependency unready":  {events: "unready t/db, at 20s, crash t/worker", want: tree.RolloutUpdating},
+		"started together":    {events: "restart t/db, settle now, restart t/worker, settle now, crash t/worker", want: tree.RolloutReverting},
+		"end of the grace":    {events: "restart t/db, settle now, at 19s, crash t/worker", want: tree.RolloutReverting},
 		"dependency was down": {events: "restart t/db, settle now, at 21s, crash t/worker", want: tree.RolloutReverting},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -253,4 +261,95 @@ func TestCrashAfterTrial(t *testing.T) {
 			p.expect(string(c.want), p.tree.rollout.Phase)
 		})
 	}
+}
+
+// The rig sets Edit.Compose itself, so this test steps the tree directly.
+func TestFirstComposeDeployProtectsARunningMigration(t *testing.T) {
+	for isCompose, want := range map[bool]string{true: "t/migrate", false: ""} {
+		p := newPlayerAt(t, 5, projectText("db", "migrate", 1), "boot")
+		spec, _ := parseSpec(projectText("db run=2", "migrate", 1))
+		if _, err := p.tree.Step(tree.Edit{Spec: spec, Compose: isCompose}, tree.Stamp{Index: p.index + 1, Time: p.now}); err != nil {
+			t.Fatal(err)
+		}
+		r, _ := p.tree.Rollout()
+		p.expect(want, r.Migration)
+	}
+}
+
+func TestRemovedDatabaseKeepsItsAddressForTheMigration(t *testing.T) {
+	p := newPlayerAt(t, 5, projectText("db port=5432", "migrate", 1)+"\n  mail port=25", "boot")
+	p.becomeComposeProject()
+	p.edit(projectText("other", "", 1))
+	p.expect("t/db:p5432 5432 0 tcp", describeAddresses(p.tree.LingeringAddresses()))
+}
+
+func TestRevisionOfAPostponedSkipCountsAsMigrated(t *testing.T) {
+	p := newMigratingProject(t, "db")
+	p.play("revert-to 1")
+	p.edit(projectText("db", "migrate run=3", 3))
+	versions := p.tree.Versions()
+	p.expect("map[t/migrate:true]", versions[len(versions)-1].Finished)
+}
+
+// The database lingers for its new replicas, and is spared for the migration too.
+func TestReinstatedDatabaseIsNoLongerSpared(t *testing.T) {
+	p := newPlayerAt(t, 5, "t edition=2"+projectText("db port=5432", "migrate", 1)[1:], "boot")
+	p.becomeComposeProject()
+	db := p.tree.byPath["t/db"]
+	p.edit("t edition=2" + projectText("db port=5432 replicas=2", "migrate", 1)[1:])
+	p.expect("true true", db.life.Lingers, db.life.Spared)
+	p.play("exit t/migrate", "revert")
+	p.expect("running false", db.life.Phase, db.life.Spared)
+}
+
+func TestReinstatedMigrationRunsOnlyOnce(t *testing.T) {
+	for _, c := range []struct{ root, migration string }{{"t", "migrate"}, {"t", "migrate exclusive"}, {"t exclusive", "migrate"}} {
+		whole := c.root + projectText("db", c.migration, 1)[1:]
+		p := newPlayerAt(t, 5, whole, "boot")
+		p.becomeComposeProject()
+		p.edit(c.root + projectText("db", "", 1)[1:])
+		p.play("restore")
+		p.refresh()
+		p.edit(whole)
+		p.play("exit t/migrate", "settle")
+		p.expect("finished", p.tree.byPath["t/migrate"].life.Phase)
+	}
+}
+
+// The failed database would restart at once, and the same rollback removes the migration that protects it.
+func TestRollbackLeavesAFailedDatabaseToItsMigration(t *testing.T) {
+	p := newPlayerAt(t, 5, projectText("db run=1", "", 1), "boot")
+	p.becomeComposeProject()
+	p.edit(projectText("db run=2", "migrate", 1))
+	p.play("settle now", "at 10s", "settle now")
+	db := p.tree.byPath["t/db"]
+	p.tree.revertRollout(db, tree.Cause{Kind: tree.CauseUpdate}, "")
+	p.expect("running true", db.life.Phase, p.tree.isProtected(db))
+}
+
+func TestSparingChangesTheWorker(t *testing.T) {
+	p := newMigratingProject(t, "db")
+	p.tree.setSpared(p.tree.byPath["t/db"], true)
+	p.expect("true", slices.Contains(p.tree.Changed(), "t/db"))
+}
+
+func TestStalledUpdateThatWaitsForAMigrationWakesAtTheEarlierTime(t *testing.T) {
+	p := newMigratingProject(t, "db")
+	p.edit(projectText("db", "migrate run=3", 2))
+	p.play("at 30s", "settle now")
+	r := p.tree.rollout
+	for _, offset := range []time.Duration{-time.Second, time.Second} {
+		r.StalledUntil = r.Migration.Until + offset
+		next, _ := p.tree.nextRolloutCheck()
+		p.expect(min(r.StalledUntil, r.Migration.Until).String(), next)
+	}
+}
+
+func TestLateFinishLeavesOtherFinishedWorkers(t *testing.T) {
+	const seed = "\n  seed transient"
+	p := newPlayerAt(t, 5, projectText("db", "migrate run=1", 1)+seed, "boot", "exit t/seed")
+	p.becomeComposeProject()
+	p.edit(projectText("db", "migrate run=2", 2) + seed)
+	p.play("exit t/migrate")
+	p.expect("map[t/migrate:true t/seed:true]", p.tree.Versions()[0].Finished)
 }

@@ -19,8 +19,8 @@ import (
 
 // TestScripts runs the specification in testdata at each level of the cluster's rules: people
 // read the same at all levels. What only one level does has level=N behind the first directive of
-// its block. A file with level1 or level2 in its name begins at that level, and level 4 runs only the files with
-// level4. A block has one directive or more, and below it what
+// its block. A file with level1 or level2 in its name begins at that level, and levels 4 and 5 run only their own
+// files. A block has one directive or more, and below it what
 // the tree decided. -rewrite writes the results again.
 //
 // What happens:
@@ -35,7 +35,8 @@ import (
 //	unready PATH   ready PATH     the result of its readiness check changes
 //	files PATH                    a file that it watches has changed
 //	evict NODE lives=(..) [cause= to=]   retry PATH   the leader: they may leave; a child that it uses is up
-//	lose NODE [leased fenced restarted apart keep=(PATH,..)]
+//	lose NODE [leased fenced restarted apart keep=(PATH,..) tied=(PATH,..)]
+//	kept NODE [continue=(..) end=(..)]   the node is back, or the wait for it is over
 //	back NODE                     it is no longer lost
 //	alone PATH TIMES [ages=(..) late]   its disconnected node restarted it; late: an earlier life
 //	returned NODE [unreported]
@@ -63,6 +64,8 @@ import (
 //	followed PATH.. [clear]       all paths that others come after
 //	tree   at TIME   settle nodes=(..)   status   orders NODE [lent program]   why PATH   is PATH
 //	gone   restore   siblings PATH   runs PATH   planned   revisions   skipped   volumes PATH
+//	update                        the rollout, with the workers and the migration that it waits for
+//	compose                       the tree becomes a Compose project
 //	evictable NODE   departing NODE..   retrying   deadlines   next   awaits PATH
 //	tree quiet                    print only errors and answers to questions, until the next tree
 //	settle now                    like settle, but no time passes
@@ -193,6 +196,12 @@ func (s *script) command(d *datadriven.TestData, cmd string, args []datadriven.C
 		return s.runs(a.first())
 	case "volumes":
 		return s.describeVolumes(a[0].Key)
+	case "compose":
+		s.becomeComposeProject()
+		return ""
+	case "update":
+		r, _ := s.tree.Rollout()
+		return fmt.Sprintf("%s, %d of %d done, trying %v, migration %q, next %v\n", cmp.Or(r.Phase, "no update"), r.Done, r.Total, r.Trying, r.Migration, r.Next)
 	case "planned":
 		return s.planned()
 	case "revisions":
@@ -282,6 +291,8 @@ func (s *script) parse(d *datadriven.TestData, cmd string, a arguments) tree.Inp
 		return tree.ChildEvent{Path: path, Epoch: s.epoch(path), Type: tree.EventFenced}
 	case "lose":
 		return s.loss(path, a)
+	case "kept":
+		return tree.SettleKept{Node: path, Continue: a.all("continue"), End: a.all("end"), Reason: "its agent restarted"}
 	case "ended":
 		ev := s.crash(path, nil).(tree.ChildEvent)
 		ev.Restarts, _ = strconv.Atoi(a[1].Key)
@@ -397,7 +408,7 @@ func lastWord(a arguments, ev tree.ChildEvent) tree.Input {
 }
 
 func (s *script) loss(node string, a arguments) tree.Input {
-	in := tree.NodeLost{Node: node, Reason: "silent for 3s", Leased: a.has("leased"), Apart: a.has("apart")}
+	in := tree.NodeLost{Node: node, Reason: "silent for 3s", Leased: a.has("leased"), Apart: a.has("apart"), Tied: a.all("tied")}
 	if in.Fenced = a.has("fenced"); in.Fenced || s.lost[node] {
 		in.Reason = "its lease has run out"
 	}
@@ -499,6 +510,9 @@ func (s *script) status() string {
 		}
 		if c.Exclusive {
 			out.WriteString(", exclusive")
+		}
+		if child, _ := s.tree.Find(c.Path); child.IsKept() {
+			out.WriteString(", kept")
 		}
 		if c.Extra {
 			out.WriteString(", extra")

@@ -159,3 +159,12 @@ func TestErrorsRollBackAVolumeOwnerWithTheSameCode(t *testing.T) {
 		}
 	}
 }
+
+func TestErrorsOnlyHaltWhileAnotherChildIsDown(t *testing.T) {
+	w := runWeb(t, 2, stopFirst)
+	w.must(tree.Edit{Spec: webSpec(2, stopFirst, newProgram), By: "ann"})
+	w.must(tree.FailUpdate{Ref: w.obeyUntilTrial(), Errors: 9, Requests: 9, Down: "t/db"})
+	if r, _ := w.tree.Rollout(); r.Phase != tree.RolloutHalted || !strings.Contains(r.Why, "t/db") {
+		t.Errorf("the rollout is %+v", r)
+	}
+}

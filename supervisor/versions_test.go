@@ -101,3 +101,15 @@ func TestRollbackHasNoCanaries(t *testing.T) {
 		}
 	}
 }
+
+func TestDropVersions(t *testing.T) {
+	p := newPlayerAt(t, 5, "t\n  a", "boot")
+	p.edit("t\n  a run=v2")
+	p.edit("t\n  a run=v3")
+	before := p.tree.Digest(jsonHasher{p.rig})
+	p.expect("[1]", p.tree.DropVersions([]int{1, 3, 9}))
+	p.expect("1 2", len(p.tree.Versions()), p.tree.Versions()[0].Number)
+	if got := p.tree.Digest(jsonHasher{p.rig}); got == before || got != restore(t, encode(t, p.tree)).Digest(jsonHasher{p.rig}) {
+		t.Error("the digest is not that of the remaining revisions")
+	}
+}

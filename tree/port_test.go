@@ -148,7 +148,7 @@ func TestPortsOfProgram(t *testing.T) {
 }
 
 func TestDefaultHold(t *testing.T) {
-	if lan, wan := DefaultHold("lan"), DefaultHold("wan"); lan != 15*time.Second || wan != 45*time.Second {
+	if lan, wan := DefaultHold("lan"), DefaultHold("wan"); lan != 15*time.Second || wan != 45*time.Second || DefaultHold("cloud") != wan {
 		t.Errorf("lan: %v, wan: %v", lan, wan)
 	}
 }
