@@ -39,25 +39,25 @@ suite otp 10 "$erlang" "$core internal/test/otp" run_make otp SEED=1
 suite explore 3 '' "$core internal/test/explore"
 suite explore-level-1 3 '' "$core internal/test/explore" go_run ./internal/test/explore -quiet -level 1
 suite chaos-scripts '?' "$tools" "$cluster $processes $commands jepsen-lite scripts Dockerfile docker-compose.yml" chaos_scripts
-suite test-cgroup '?' "$uml $containers procps python3" "$processes agent node usage internal/container internal/test/cgrouptest"
+suite test-cgroup 2 "$uml $containers procps python3" "$processes agent node usage internal/container internal/test/cgrouptest"
 suite test-systemd 5 "$tools" "$processes node journal cmd deploy scripts/systemd-machine.sh internal/test/systemdtest"
 suite bugs-systemd '?' "$tools" "$processes node journal cmd deploy internal/test/systemdtest internal/test/bug"
 suite test-daemons 2 "$tools postgresql haproxy prometheus gunicorn tomcat10 nodejs npm" "$processes $importer internal/test/daemontest"
-suite test-ports '?' "$tools postgresql haproxy caddy keepalived etcd-server etcd-client" \
+suite test-ports 20 "$tools postgresql haproxy caddy keepalived etcd-server etcd-client" \
 	"$cluster relay internal/shipping examples internal/test/daemontest"
-suite test-backups '?' 'iproute2 systemd postgresql mariadb-server sqlite3 python3 restic' \
+suite test-backups 12 'iproute2 systemd postgresql mariadb-server sqlite3 python3 restic' \
 	'fsm cluster/decide runner internal/shipping internal/test/daemontest internal/test/restserver'
-suite test-network '?' "$containers nftables iptables redis-server prometheus-alertmanager erlang-base e2fsprogs sqlite3" \
+suite test-network 5 "$containers nftables iptables redis-server prometheus-alertmanager erlang-base e2fsprogs sqlite3" \
 	"$cluster relay runner internal/container internal/shipping internal/test/nettest"
-suite verdicts '?' '' 'internal/https/verdict internal/https/site' scripts/go-test.sh ./internal/https/verdict -seeds 1000
-suite test-https 6 "$containers pebble chromium nginx-light" "$core fsm relay internal/https internal/network internal/test/httpstest"
+suite verdicts 1 '' 'internal/https/verdict internal/https/site' scripts/go-test.sh ./internal/https/verdict -seeds 1000
+suite test-https 5 "$containers pebble chromium nginx-light" "$core fsm relay internal/https internal/network internal/test/httpstest"
 suite test-ssh 2 "$containers openssh-client openssh-server sudo" "$commands access internal/network internal/test/sshtest"
 suite test-app 25 "$containers $docker $orders procps curl systemd nginx-light docker-registry git mmdebstrap restic openssl debian-archive-keyring" \
 	"$cluster $processes $commands $images $importer relay internal/https examples internal/test/daemontest internal/test/wordpress"
 suite test-mirror 120 "$containers $docker qemu-system-x86 drbd-utils kmod dmsetup procps e2fsprogs postgresql mariadb-server sqlite3 mmdebstrap git" \
 	'fsm cluster agent node keeper internal/mirror internal/shipping/volume internal/test/mirrortest internal/test/wordpress'
-suite test-monitoring '?' 'prometheus prometheus-alertmanager curl' 'api view metrics notify deploy internal/test/monitortest'
-suite test-browser '?' 'chromium fonts-liberation' 'api view internal/test/browsertest internal/test/webtest'
+suite test-monitoring 2 'prometheus prometheus-alertmanager curl' 'api view metrics notify deploy internal/test/monitortest'
+suite test-browser 3 'chromium fonts-liberation' 'api view internal/test/browsertest internal/test/webtest'
 suite test-packages 6 "$tools lintian rpm mandoc" 'cmd node keeper deploy docs/guides scripts Dockerfile internal/dist internal/test/systemdtest'
 suite test-machines 29 "$orders qemu-system-x86 qemu-utils mmdebstrap e2fsprogs openssh-client debian-archive-keyring git rpm dpkg-dev
 	iproute2 curl openssl pebble busybox-static" \
