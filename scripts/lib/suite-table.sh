@@ -18,6 +18,9 @@ tools="$everyday $docker $erlang gcc libc6-dev git curl jq procps python3 system
 uml=$([ "$(uname -m)" != x86_64 ] || echo user-mode-linux)
 
 code=':!docs :(exclude,glob)*.md :!examples/README.md'
+# A suite's own row always counts, so a change to the rest of this table or to the groups of CI need not repeat the suite.
+not_runners=':!scripts/test*.sh :!scripts/lib/suite*.sh :!scripts/lib/packages.sh'
+scripts="scripts $not_runners"
 core='tree supervisor'
 cluster="$core placement fsm cluster gossip link agent node internal/test/lab"
 processes='keeper runner internal/process'
@@ -31,14 +34,14 @@ suite test-fresh 13 'mmdebstrap git' "$code"
 suite lint 1 '' .
 suite tools '?' "$tools" . test_tools
 suite compat 50 "$tools" "$cluster $processes $commands $images relay keys spec internal/https internal/mirror internal/test/compat"
-suite race '?' "$tools" "$code" # the suites above run its tests of the documentation too
-suite fuzz '?' '' "$code" run_make fuzz FUZZTIME=10000x # with a duration, Go sometimes reports its own deadline as a failure
+suite race '?' "$tools" "$code $not_runners" # the suites above run its tests of the documentation too
+suite fuzz '?' '' "$code $not_runners" run_make fuzz FUZZTIME=10000x # with a duration, Go sometimes reports its own deadline as a failure
 suite mutation 40 '' "$core internal/test/mutation"
-suite bugs '?' "$tools" "$code" go_run ./internal/test/bug/hunt
+suite bugs '?' "$tools" "$code $not_runners" go_run ./internal/test/bug/hunt
 suite otp 10 "$erlang" "$core internal/test/otp" run_make otp SEED=1
 suite explore 3 '' "$core internal/test/explore"
 suite explore-level-1 3 '' "$core internal/test/explore" go_run ./internal/test/explore -quiet -level 1
-suite chaos-scripts '?' "$tools" "$cluster $processes $commands jepsen-lite scripts Dockerfile docker-compose.yml" chaos_scripts
+suite chaos-scripts '?' "$tools" "$cluster $processes $commands jepsen-lite $scripts Dockerfile docker-compose.yml" chaos_scripts
 suite test-cgroup 2 "$uml $containers procps python3" "$processes agent node usage internal/container internal/test/cgrouptest"
 suite test-systemd 5 "$tools" "$processes node journal cmd deploy scripts/systemd-machine.sh internal/test/systemdtest"
 suite bugs-systemd '?' "$tools" "$processes node journal cmd deploy internal/test/systemdtest internal/test/bug"
@@ -58,10 +61,10 @@ suite test-mirror 120 "$containers $docker qemu-system-x86 drbd-utils kmod dmset
 	'fsm cluster agent node keeper internal/mirror internal/shipping/volume internal/test/mirrortest internal/test/wordpress'
 suite test-monitoring 2 'prometheus prometheus-alertmanager curl' 'api view metrics notify deploy internal/test/monitortest'
 suite test-browser 3 'chromium fonts-liberation' 'api view internal/test/browsertest internal/test/webtest'
-suite test-packages 6 "$tools lintian rpm mandoc" 'cmd node keeper deploy docs/guides scripts Dockerfile internal/dist internal/test/systemdtest'
+suite test-packages 6 "$tools lintian rpm mandoc" "cmd node keeper deploy docs/guides $scripts Dockerfile internal/dist internal/test/systemdtest"
 suite test-machines 29 "$orders qemu-system-x86 qemu-utils mmdebstrap e2fsprogs openssh-client debian-archive-keyring git rpm dpkg-dev
 	iproute2 curl openssl pebble busybox-static" \
-	"$cluster $processes $commands $images doctor deploy docs/guides examples/site scripts internal/mirror internal/test/machinetest"
+	"$cluster $processes $commands $images doctor deploy docs/guides examples/site $scripts internal/mirror internal/test/machinetest"
 suite test-load 2 iproute2 "$cluster $processes jepsen-lite" run_make test-load SEED=1
 suite test-outages 3 'iproute2 strace e2fsprogs' "$cluster $processes jepsen-lite" run_make test-outages SEED=1
 suite test-scale '?' iproute2 "$cluster $processes jepsen-lite internal/test/simtest" run_make test-scale SEED=1
