@@ -11,11 +11,13 @@ func TestMirrorFailsOverThroughWireGuard(t *testing.T) {
 		m.run("apt-get install -qy --no-install-recommends drbd-utils")
 	}
 	n1.waitFor("both nodes can keep mirrors", "selfware-node doctor | grep 'n1, n2: it can keep mirrored volumes'")
+	// A node may take 30 seconds to notice the package, and only the first node of a machine that does can keep mirrors.
+	n1.waitFor("n1 has reserved DRBD", "lslocks --notruncate | grep selfware-mirror.lock")
 	n1.run("systemd-run selfware-node join 10.0.0.1 --bind 10.0.0.1 --name third --port 7410 --data /var/lib/third --token $(selfware-node token)")
 	n1.waitFor("three nodes vote", "test $(selfware-node nodes | grep -cE 'voter|leader') = 3")
 
 	n1.writeFile("notes.yaml", "edition: 2\nname: notes\nchildren:\n  - {id: writer, run: sleep 1d, volumes: [data], mirror: 64MiB, nodes: [n2]}\n")
-	// A node may take 30 seconds to notice the package, so the first home can be either node.
+	// n2 may not have noticed the package yet, so the first home can be either node.
 	n1.waitFor("the tree runs", "selfware-node apply notes.yaml --wait --timeout 5m")
 	n1.waitFor("the child is on n2", "selfware-node volumes | grep -E 'notes/data +n2 ' || selfware-node move notes/writer --to n2")
 	n1.waitFor("n1 is in sync", "selfware-node volumes | grep -E 'notes/data +n2 +n1 +ready'")
