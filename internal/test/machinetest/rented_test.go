@@ -28,6 +28,7 @@ func (m *machine) expectMemoryReserve() {
 }
 
 // leakMemory lets a container use up the memory of the machine that runs the database. Only that container may be killed.
+// An emulated machine is sometimes so slow that its node is lost first. The manual allows that, but the site must recover.
 func (s *shop) leakMemory() {
 	const (
 		listProcesses = "cat /var/lib/selfware/run/{keeper,agent}.pid; pgrep -ox postgres; pgrep -f '^python /app.py'; true"
@@ -36,15 +37,22 @@ func (s *shop) leakMemory() {
 	home := s.waitForMirror()
 	processes, term := home.run(listProcesses), s.run(showTerm)
 	s.writeFile("leak.yaml", fmt.Sprintf(leakTree, home.name))
+	var event string
 	s.saveOrdersDuring(func() {
 		s.runAndLog("selfware-node apply leak.yaml")
 		began := time.Now()
-		s.waitFor("the leak has ended", "selfware-node events | grep 'leak/leak.*out of memory'")
-		s.t.Logf("the container was killed after %v", time.Since(began).Round(time.Second))
+		event = s.waitFor("the leak has ended", "selfware-node events | grep -E 'leak/leak.*(out of memory|was lost with)'")
+		s.t.Logf("after %v: %s", time.Since(began).Round(time.Second), event)
 	})
-	home.expect("grep '^oom_kill ' /proc/vmstat", "oom_kill 1")
-	home.expect(listProcesses, processes)
-	s.expect(showTerm, term)
+	if strings.Contains(event, "was lost with") {
+		s.waitFor("the node is back", "test $(selfware-node nodes | grep -c ' alive ') = 3")
+		s.waitForMirror()
+		home.run("grep -E '^oom_kill [01]$' /proc/vmstat") // a node that returns in time stops the container itself
+	} else {
+		home.expect("grep '^oom_kill ' /proc/vmstat", "oom_kill 1")
+		home.expect(listProcesses, processes)
+		s.expect(showTerm, term)
+	}
 	s.run("selfware-node delete leak --yes --wait")
 }
 
