@@ -31,6 +31,8 @@ left_out_tests() {
 sequential='^Test(Pages|ExitCodesOfReleases|AdviceCanBeTyped|VocabularyReference|NoPageShowsMoreThanTheRightsAllow|TextStaysText'
 sequential+='|MalformedParametersAreNoServerErrors|ProgramInheritsNothingFromCommands|Refused|InventedNames|DecodeIsStrict'
 sequential+='|OversizedTreeIsRefusedBeforeAllIsParsed|MergeEqualsApplyingLayersToDisk|RefusedProgramsAreExplained)$'
+# All cases of this test start the same goroutines, so those whose names begin with "bad" are enough.
+sequential+='|^TestVerdicts$/^[^b]'
 
 # race PACKAGE... runs the short tests under the race detector. The tests that it skips run in other
 # groups. docs/internals/testing.md explains -cpu 1. Without the option in GORACE, every process would wait for a
