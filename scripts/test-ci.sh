@@ -14,6 +14,8 @@ rm -rf "$logs"
 . scripts/lib/groups.sh
 # shellcheck source=scripts/lib/packages.sh
 . scripts/lib/packages.sh
+# shellcheck source=scripts/lib/searches.sh
+. scripts/lib/searches.sh
 
 # tests_containing PATTERN FILE... prints a pattern for the tests whose own code has a line that matches.
 tests_containing() {
@@ -57,9 +59,11 @@ rest_after_race() {
 	real_time_packages -run "^($(cut -d ' ' -f 2 <<<"$skipped" | paste -s -d '|'))\$" $(cut -d ' ' -f 1 <<<"$skipped" | uniq)
 }
 
+overlay=./internal/test/simtest/overlay
+
 # exact_test FOLDER runs the tests of a package on the runtime that repeats a run exactly. raft and memberlist
 # draw their own random numbers, so a seed in the test is not enough.
-exact_test() { $go run ./internal/test/simtest/overlay -package "$1" -tests . -runs 1; }
+exact_test() { $go run $overlay -package "$1" -tests . -runs 1; }
 
 # cached_test FOLDER is for tests that use nothing from the product and have no random input. They may use
 # Go's cache of test results, and run again only when they or the files that they read have changed.
@@ -103,8 +107,8 @@ computing_groups() {
 	lower_priority
 	group 'lint' make --no-print-directory lint-source
 	hidden=skipped group 'seeded bugs still apply' go_test -short ./internal/test/bug
-	group 'package cluster' exact_test cluster
-	group 'package gossip' exact_test gossip
+	search 'package cluster' "./cluster $overlay" exact_test cluster
+	search 'package gossip' "./gossip $overlay" exact_test gossip
 	if has_c_compiler; then
 		group 'race detector, others' race $(other_packages_with_locks)
 		# The other tests of supervisor and fsm have no goroutines.
@@ -122,8 +126,8 @@ searching_groups() {
 		export SELFWARE_DAYS=0
 		skip_group 'simulation of whole days' 'needs make test-all'
 	fi
-	group 'simulation' scripts/test-simulation.sh
-	group 'exploration' explore
+	search 'simulation' "./internal/test/simtest $overlay" scripts/test-simulation.sh
+	search 'exploration' ./internal/test/explore explore
 	group 'model of leases' cached_test ./internal/test/leasemodel
 	group 'scripts' cached_test ./internal/test/scripttest
 	if has erlc; then

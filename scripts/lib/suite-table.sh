@@ -19,7 +19,7 @@ uml=$([ "$(uname -m)" != x86_64 ] || echo user-mode-linux)
 
 code=':!docs :(exclude,glob)*.md :!examples/README.md'
 # A suite's own row always counts, so a change to the rest of this table or to the groups of CI need not repeat the suite.
-not_runners=':!scripts/test*.sh :!scripts/lib/suite*.sh :!scripts/lib/packages.sh'
+not_runners=':!scripts/test*.sh :!scripts/lib/suite*.sh :!scripts/lib/packages.sh :!scripts/lib/searches.sh'
 scripts="scripts $not_runners"
 core='tree supervisor'
 cluster="$core placement fsm cluster gossip link agent node internal/test/lab"
@@ -62,7 +62,7 @@ suite test-mirror 120 "$containers $docker qemu-system-x86 drbd-utils kmod dmset
 suite test-monitoring 2 'prometheus prometheus-alertmanager curl' 'api view metrics notify deploy internal/test/monitortest'
 suite test-browser 3 'chromium fonts-liberation' 'api view internal/test/browsertest internal/test/webtest'
 suite test-packages 6 "$tools lintian rpm mandoc" "cmd node keeper deploy docs/guides $scripts Dockerfile internal/dist internal/test/systemdtest"
-suite test-machines 29 "$orders qemu-system-x86 qemu-utils mmdebstrap e2fsprogs openssh-client debian-archive-keyring git rpm dpkg-dev
+suite test-machines 45 "$orders qemu-system-x86 qemu-utils mmdebstrap e2fsprogs openssh-client debian-archive-keyring git rpm dpkg-dev
 	iproute2 curl openssl pebble busybox-static" \
 	"$cluster $processes $commands $images doctor deploy docs/guides examples/site $scripts internal/mirror internal/test/machinetest"
 suite test-load 2 iproute2 "$cluster $processes jepsen-lite" run_make test-load SEED=1

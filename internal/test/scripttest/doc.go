@@ -1,3 +1,3 @@
-// Package scripttest checks which suites "make test-all" skips. It runs the shell functions in scripts/lib with
-// fake suites in a temporary git repository. It has only tests.
+// Package scripttest checks which suites "make test-all" skips, and which searches "make test-ci" skips. It runs the shell
+// functions in scripts/lib with fake suites in a temporary folder. It has only tests.
 package scripttest

@@ -64,22 +64,28 @@ var steps = []step{
 }
 
 func TestSuitesThatPassedAreSkipped(t *testing.T) {
-	need.Program(t, "bash", "git", "flock")
+	runSteps(t, []string{"groups.sh", "skips.sh", "suites.sh"}, fakeSuites, steps)
+}
+
+// runSteps runs a script that uses files of scripts/lib, once after each change to a temporary folder.
+func runSteps(t *testing.T, libraries []string, script string, steps []step) {
+	t.Helper()
+	need.Program(t, "bash", "git", "flock", "go")
 	// The test reads the scripts itself, so that Go's cache of test results notices when they change.
 	testAll := "set -u; only=${ONLY-} logs=bin/test-all\n"
-	for _, name := range []string{"groups.sh", "skips.sh", "suites.sh"} {
+	for _, name := range libraries {
 		text, err := os.ReadFile("../../../scripts/lib/" + name)
 		if err != nil {
 			t.Fatal(err)
 		}
 		testAll += string(text)
 	}
-	dir := t.TempDir()
+	dir, home := t.TempDir(), t.TempDir()
 	runShell := func(script string) (output string, code int) {
 		cmd := exec.Command("bash", "-c", script)
 		cmd.Dir = dir
 		// Neither the user's settings for git nor the FORCE of a real run may reach the fake run.
-		cmd.Env = []string{"PATH=" + os.Getenv("PATH"), "GIT_CONFIG_NOSYSTEM=1", "GO=true"}
+		cmd.Env = []string{"PATH=" + os.Getenv("PATH"), "HOME=" + home, "GIT_CONFIG_NOSYSTEM=1", "GO=true"}
 		out, _ := cmd.CombinedOutput()
 		return string(out), cmd.ProcessState.ExitCode()
 	}
@@ -87,7 +93,7 @@ func TestSuitesThatPassedAreSkipped(t *testing.T) {
 		if output, code := runShell(s.change); code != 0 {
 			t.Fatalf("%s: %s: %s", s.what, s.change, output)
 		}
-		output, code := runShell(s.env + "\n" + testAll + fakeSuites)
+		output, code := runShell(s.env + "\n" + testAll + script)
 		ran, _ := runShell("touch bin/ran && echo -n $(<bin/ran) && rm bin/ran")
 		head, _ := runShell("git rev-parse --short HEAD")
 		summary := strings.ReplaceAll(s.summary, "HEAD", strings.TrimSpace(head))
