@@ -33,7 +33,7 @@ left_out_tests() {
 sequential='^Test(Pages|ExitCodesOfReleases|AdviceCanBeTyped|VocabularyReference|NoPageShowsMoreThanTheRightsAllow|TextStaysText'
 sequential+='|MalformedParametersAreNoServerErrors|ProgramInheritsNothingFromCommands|Refused|InventedNames|DecodeIsStrict'
 sequential+='|OversizedTreeIsRefusedBeforeAllIsParsed|MergeEqualsApplyingLayersToDisk|RefusedProgramsAreExplained)$'
-# All cases of this test start the same goroutines, so those whose names begin with "bad" are enough.
+# This test takes over a minute under the race detector, so only its cases whose names begin with "bad" run there.
 sequential+='|^TestVerdicts$/^[^b]'
 
 # race PACKAGE... runs the short tests under the race detector. The tests that it skips run in other

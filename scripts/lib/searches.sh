@@ -4,7 +4,7 @@
 # This folder has a file for each search that passed when it last ran. All checkouts share it, like Go's cache of test results.
 search_passes=${XDG_CACHE_HOME:-$HOME/.cache}/selfware/searches
 
-# hash_search FOLDER... covers all files in and below the packages and the project's packages that they or their tests import.
+# hash_search FOLDER... prints a checksum of these folders, and of the project's packages that their code or tests import.
 # It also covers the scripts, the modules, Go's version and the variables that set the size of a search.
 hash_search() (
 	set -o pipefail

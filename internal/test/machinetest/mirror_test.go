@@ -11,7 +11,7 @@ func TestMirrorFailsOverThroughWireGuard(t *testing.T) {
 		m.run("apt-get install -qy --no-install-recommends drbd-utils")
 	}
 	n1.waitFor("both nodes can keep mirrors", "selfware-node doctor | grep 'n1, n2: it can keep mirrored volumes'")
-	// A node may take 30 seconds to notice the package, and only the first node of a machine that does can keep mirrors.
+	// Only one node of a machine can keep mirrors. n1 may take 30 seconds to notice the package, so the third node must wait.
 	n1.waitFor("n1 has reserved DRBD", "lslocks --notruncate | grep selfware-mirror.lock")
 	n1.run("systemd-run selfware-node join 10.0.0.1 --bind 10.0.0.1 --name third --port 7410 --data /var/lib/third --token $(selfware-node token)")
 	n1.waitFor("three nodes vote", "test $(selfware-node nodes | grep -cE 'voter|leader') = 3")
