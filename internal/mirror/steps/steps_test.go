@@ -1,19 +1,19 @@
 package steps_test
 
 import (
-	"os"
 	"slices"
 	"strings"
 	"testing"
 
 	"github.com/selfware/selfware/internal/mirror/record"
 	"github.com/selfware/selfware/internal/mirror/steps"
+	"github.com/selfware/selfware/internal/test/need"
 )
 
 // TestNoConfirmedWriteIsLost checks P29 in the model, and that the volume recovers by itself from every state (P30).
 func TestNoConfirmedWriteIsLost(t *testing.T) {
 	faults := 1
-	if os.Getenv("SELFWARE_TEST_ALL") != "" {
+	if need.IsTestAll() && !testing.Short() {
 		faults = 2
 	}
 	story, states := explore(realRules, faults, true)
