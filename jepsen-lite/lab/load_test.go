@@ -5,6 +5,8 @@ import (
 	"os/exec"
 	"strings"
 	"testing"
+
+	"golang.org/x/sys/unix"
 )
 
 func TestNodesDoNotInheritRaisedPriority(t *testing.T) {
@@ -28,6 +30,16 @@ func TestNodesDoNotInheritRaisedPriority(t *testing.T) {
 	}
 	if after := niceOfThread(os.Getpid()); raised != highestPriority || after != before {
 		t.Errorf("the tester's nice value was %d, then %d, then %d", before, raised, after)
+	}
+}
+
+func TestEachNodeHasItsOwnSession(t *testing.T) {
+	for _, n := range start(t, Config{Backend: "loopback", Nodes: 3, Profile: "fast"}).Nodes() {
+		keeper, err := n.Keeper()
+		must(t, err)
+		if session, err := unix.Getsid(keeper.PID); session != keeper.PID {
+			t.Errorf("the keeper of %s has the pid %d, but is in session %d (%v)", n.Name(), keeper.PID, session, err)
+		}
 	}
 }
 

@@ -95,7 +95,9 @@ func (n *procNode) newRunCommand(log *os.File) *exec.Cmd {
 	argv = append(argv, "run", "--data", n.dir, "--log-level", n.lab.cfg.LogLevel)
 	cmd := exec.Command(argv[0], argv[1:]...)
 	cmd.Stdout, cmd.Stderr = log, log
-	cmd.SysProcAttr = &syscall.SysProcAttr{Setpgid: true, Pdeathsig: syscall.SIGKILL}
+	// Linux may divide the processors between sessions first. In the tester's session, hundreds of busy children would
+	// delay the tester despite its priority, and with it the packets of all nodes.
+	cmd.SysProcAttr = &syscall.SysProcAttr{Setsid: true, Pdeathsig: syscall.SIGKILL}
 	cmd.Env = os.Environ()
 	if n.clock != nil {
 		cmd.Env = append(cmd.Env, clock.Variable+"="+n.clock.path)
