@@ -32,19 +32,19 @@ suite test 4 "$everyday" .
 suite test-ci 13 "$tools" .
 suite test-fresh 13 'mmdebstrap git' "$code"
 suite lint 1 '' .
-suite tools '?' "$tools $orders" . test_tools
-suite compat 50 "$tools" "$cluster $processes $commands $images relay keys spec internal/https internal/mirror internal/test/compat"
-suite race 30 "$tools $orders" "$code $not_runners" # the suites above run its tests of the documentation too
-suite fuzz '?' '' "$code $not_runners" run_make fuzz FUZZTIME=10000x # with a duration, Go sometimes reports its own deadline as a failure
+suite tools 4 "$tools $orders" . test_tools
+suite compat 53 "$tools" "$cluster $processes $commands $images relay keys spec internal/https internal/mirror internal/test/compat"
+suite race 35 "$tools $orders" "$code $not_runners" # the suites above run its tests of the documentation too
+suite fuzz 6 '' "$code $not_runners" run_make fuzz FUZZTIME=10000x # with a duration, Go sometimes reports its own deadline as a failure
 suite mutation 40 '' "$core internal/test/mutation"
-suite bugs '?' "$tools" "$code $not_runners" go_run ./internal/test/bug/hunt
+suite bugs 11 "$tools" "$code $not_runners" go_run ./internal/test/bug/hunt
 suite otp 4 "$erlang" "$core internal/test/otp" run_make otp SEED=1
 suite explore 3 '' "$core internal/test/explore"
 suite explore-level-1 3 '' "$core internal/test/explore" go_run ./internal/test/explore -quiet -level 1
 suite chaos-scripts '?' "$tools" "$cluster $processes $commands jepsen-lite $scripts Dockerfile docker-compose.yml" chaos_scripts
 suite test-cgroup 2 "$uml $containers procps python3" "$processes agent node usage internal/container internal/test/cgrouptest"
 suite test-systemd 5 "$tools" "$processes node journal cmd deploy scripts/systemd-machine.sh internal/test/systemdtest"
-suite bugs-systemd '?' "$tools" "$processes node journal cmd deploy internal/test/systemdtest internal/test/bug"
+suite bugs-systemd 15 "$tools" "$processes node journal cmd deploy internal/test/systemdtest internal/test/bug"
 suite test-daemons 2 "$tools postgresql haproxy prometheus gunicorn tomcat10 nodejs npm" "$processes $importer internal/test/daemontest"
 suite test-ports 20 "$tools postgresql haproxy caddy keepalived etcd-server etcd-client" \
 	"$cluster relay internal/shipping examples internal/test/daemontest"
