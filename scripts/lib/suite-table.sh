@@ -67,7 +67,7 @@ suite test-machines 45 "$orders qemu-system-x86 qemu-utils mmdebstrap e2fsprogs 
 	"$cluster $processes $commands $images doctor deploy docs/guides examples/site $scripts internal/mirror internal/test/machinetest"
 suite test-load 2 iproute2 "$cluster $processes jepsen-lite" run_make test-load SEED=1
 suite test-outages 3 'iproute2 strace e2fsprogs' "$cluster $processes jepsen-lite" run_make test-outages SEED=1
-suite test-scale '?' iproute2 "$cluster $processes jepsen-lite internal/test/simtest" run_make test-scale SEED=1
+suite test-scale 4 iproute2 "$cluster $processes jepsen-lite internal/test/simtest" run_make test-scale SEED=1
 
 # A row without paths is not part of "make test-all".
 suite bench 150 "$containers $docker haproxy systemd rsync postgresql caddy nginx-light git curl procps" ''
