@@ -69,6 +69,9 @@ func (h ImageHelper) Invalidate(name string) error {
 func (h ImageHelper) MakeMountPoint(name string, generation uint64) error {
 	dir := h.Folder(name)
 	if s, err := readStamp(dir); err == nil && h.m.cfg.Place.owns(s) && s.Generation >= generation {
+		if s.Generation == generation && len(listNames(dir)) == 1 { // the stamp was written just after an unmount, and has no data
+			return h.Invalidate(name)
+		}
 		return fmt.Errorf("%s has generation %d, which generation %d must not replace", dir, s.Generation, generation)
 	}
 	if len(listNames(dir)) > 0 {

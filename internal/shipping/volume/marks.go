@@ -3,9 +3,9 @@ package volume
 import (
 	"context"
 	"maps"
+	"os"
 	"time"
 
-	"github.com/selfware/selfware/internal/process/linux"
 	"github.com/selfware/selfware/internal/shipping/store/plan"
 	"github.com/selfware/selfware/internal/wait"
 )
@@ -129,6 +129,12 @@ func (m *Manager) raiseMark(v plan.Volume, used bool) (mark uint64, raised bool,
 	m.diskMu.Lock()
 	defer m.diskMu.Unlock()
 	home := homeDir(m.cfg.Place.Store, v.Name)
+	// The open folder keeps a mirrored volume mounted. Otherwise the new stamp could land in the empty mount point.
+	dir, err := os.Open(home)
+	if err != nil {
+		return 0, false, nil // the reconciler reports the copy as faulty
+	}
+	defer dir.Close()
 	s, fault := m.cfg.Place.currentStamp(v.Name, v.Generation, v.Mark)
 	switch {
 	case v.AcceptsOlder && isOlderCopyOf(v, s, fault):
@@ -138,7 +144,8 @@ func (m *Manager) raiseMark(v plan.Volume, used bool) (mark uint64, raised bool,
 	case fault != nil:
 		return 0, false, nil
 	case s.Mark > v.Mark:
-		return s.Mark, false, linux.SyncDir(home) // an earlier process may have been killed before it synced the mark
+		// The mark may be only in the cache. A sync is not enough, because it can succeed after an earlier sync has failed.
+		return s.Mark, false, writeStamp(home, s)
 	case !used && !v.AcceptsOlder:
 		return s.Mark, false, nil
 	}
