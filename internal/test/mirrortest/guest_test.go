@@ -153,7 +153,8 @@ func (g *guest) hangStoreDisk() { g.store.isHung.Store(true) }
 
 // describe returns what helps to understand a failure.
 func (g *guest) describe() string {
-	state, err := g.tryRun("cat /proc/drbd; ps -eo pid,stat,wchan:20,args | grep -v ' [SI][<Nsl]* .*\\]$'; tail -n 70 /run/system/log")
+	const printLog = `tail -n 70 /run/system/log | tr -d '\0'` // a power cut leaves zero bytes, at which tryRun would stop reading
+	state, err := g.tryRun("cat /proc/drbd; ps -eo pid,stat,wchan:20,args | grep -v ' [SI][<Nsl]* .*\\]$'; " + printLog)
 	console, _ := exec.Command("tail", "-n", "60", filepath.Join(g.dir, "console")).Output()
 	return fmt.Sprintf("=== %s (%v)\n%s\n%s", g.name(), err, state, console)
 }
