@@ -67,6 +67,10 @@ func TestEarlyCopySkippedZerosAndSnapshots(t *testing.T) {
 	home.run(`(until dmsetup table selfware0 | grep -q origin; do sleep 0.1; done; exec sleep 1d </dev/$(` +
 		`dmsetup info -c --noheadings -o blkdevname selfware0-snapshot)) >/dev/null 2>&1 & echo $! >/run/reader`)
 	t.Log("the backup has paused for", c.backUpSQLite())
+	// The reader keeps the snapshot, but the end of the backup detaches it. The test attaches it again, as if the backup still ran.
+	home.waitForScript("the snapshot is detached", "dmsetup table selfware0 | grep linear")
+	home.run(`dmsetup table selfware0 | awk '{print $1, $2, "snapshot-origin", $4}' | dmsetup load selfware0 && ` +
+		"dmsetup resume --nolockfs --noudevsync selfware0")
 	c.applyTree(sqlite.child("512MiB") + slowBackup)
 	home.waitForScript("the file system has grown", "test $(df -m --output=size "+sqliteData+" | tail -1) -gt 400")
 	c.waitUntilProtected()
