@@ -101,15 +101,16 @@ func (s *survey) checkFaultyVolume(volume volumestatus.Status) *finding {
 	if f := s.checkStore(volume.Home); f != nil {
 		return f
 	}
-	fault := s.r.Stores.Faults[volume.Name]
-	if fault == "" || volume.Mirror.HasImage() && !slices.Contains(s.r.Stores.Older, volume.Name) { // its node says why it is not mounted
+	fault, isOlder := s.r.Stores.Faults[volume.Name], slices.Contains(s.r.Stores.Older, volume.Name)
+	// Until a mirror is mounted, the store sees an empty folder or the earlier plain copy. Its node says why it is not mounted.
+	if fault == "" || volume.Mirror.HasImage() && !(isOlder && volume.Mirror.IsMounted) {
 		return nil
 	}
 	return s.addFinding(VolumeFaulty, volume.Name, Watch, 0, func(f *finding) {
 		f.Path, f.Node, f.Cause = ownerOf(volume), volume.Home, fault
 		f.Headline = "the volume " + volume.Name + " cannot be used on " + volume.HomeName
 		f.addRemedies(commandRemedy("See where its folder belongs, and put the folder back if you have it", "volumes"))
-		if slices.Contains(s.r.Stores.Older, volume.Name) {
+		if isOlder {
 			f.Headline = volume.HomeName + " has only an older copy of the volume " + volume.Name
 			f.Remedies = []Remedy{commandRemedy("If you have no newer copy, use this one, without the later changes", "volumes accept", volume.Name)}
 		}

@@ -218,11 +218,14 @@ func (w *world) command(v fsm.View, verb, rest string) fsm.Command {
 			put.Version = new(v.Sites()).Certificate(put.Host).Version
 		}
 		return cmd
-	case "mirror": // an operation of the home, and a volume
+	case "mirror": // an operation of the home or the leader, and a volume
 		words := strings.Fields(rest)
 		volume, _ := v.Volume(words[1])
-		m := volume.Mirror
-		return fsm.Command{Type: fsm.TypeMirror, Mirror: &record.Change{Op: record.Op(words[0]), Volume: volume.Name, Node: volume.Home, ID: m.ID, Epoch: m.Epoch, Version: m.Version}}
+		change := record.Change{Op: record.Op(words[0]), Volume: volume.Name, Node: volume.Home}
+		if m := volume.Mirror; m != nil {
+			change.ID, change.Epoch, change.Version, change.Number = m.ID, m.Epoch, m.Version, m.GenerationBeingBuilt()
+		}
+		return fsm.Command{Type: fsm.TypeMirror, Mirror: &change}
 	case "run-job":
 		return fsm.Command{Type: fsm.TypeRunJob, Run: &tree.RunJob{Path: name}}
 	case "keys":
