@@ -127,7 +127,7 @@ func newBoundSocket(network string, addr netip.AddrPort, options ...int) (int, e
 func (s *socket) Listen() (lis net.Listener, err error) {
 	if err = s.joinGroup(); err == nil {
 		err = withFD(s.file, func(fd int) (err error) {
-			clearShutdown(fd)
+			s.clearShutdown(fd)
 			lis, err = newTCPListener(fd, relay.MaxConnections)
 			return err
 		})

@@ -17,9 +17,10 @@ func isListening(fd int) bool {
 }
 
 // clearShutdown makes the kernel forget a shutdown. A socket that listens is left alone unless it is affected,
-// since it stops listening and resets the connections in its queue.
-func clearShutdown(fd int) {
-	if isListening(fd) && !mayBeShutDown(fd) {
+// since it stops listening and resets the connections in its queue. mayBeShutDown cannot see the sockets in the
+// router's network, but version 0.2 had no router.
+func (s *socket) clearShutdown(fd int) {
+	if isListening(fd) && (s.isInRouter() || !mayBeShutDown(fd)) {
 		return
 	}
 	rawDisconnect(fd)
