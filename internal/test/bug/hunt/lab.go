@@ -62,9 +62,9 @@ func (l *lab) huntAll(chosen []bug) []result {
 		results = append(results, r)
 		switch {
 		case r.err != nil:
-			fmt.Printf("%-34s cannot tell: %v\n%s\n", b.name, r.err, tail(r.output))
+			fmt.Printf("%-34s cannot tell: %v\n%s\n", b.name, r.err, indent(r.output))
 		case !r.caught:
-			fmt.Printf("%-34s ESCAPED  %s %s\n%s\n", b.name, b.pkg, b.test, tail(r.output))
+			fmt.Printf("%-34s ESCAPED  %s %s\n%s\n", b.name, b.pkg, b.test, indent(r.output))
 		default:
 			fmt.Printf("%-34s caught   in %5.1f s by %s of %s\n", b.name, r.took.Seconds(), b.test, b.pkg)
 			if r.explored != "" {
@@ -191,11 +191,7 @@ func (l *lab) run(b bug, seeded string, limit time.Duration) (output string, too
 	return string(out), time.Since(began), err
 }
 
-// tail is the end of a long output.
-func tail(s string) string {
-	const most = 1500
-	if len(s) > most {
-		s = "..." + s[len(s)-most:]
-	}
-	return "    " + strings.ReplaceAll(strings.TrimSpace(s), "\n", "\n    ")
+// indent indents all of a test's output. The reason for a failure may be anywhere in it, because the logs of nodes follow.
+func indent(output string) string {
+	return "    " + strings.ReplaceAll(strings.TrimSpace(output), "\n", "\n    ")
 }

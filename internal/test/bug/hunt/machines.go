@@ -53,7 +53,7 @@ func huntOnMachines(chosen []bug) []result {
 		results = append(results, r)
 		switch {
 		case r.err != nil:
-			fmt.Printf("%-34s cannot tell: %v\n%s\n", b.name, r.err, tail(string(out)))
+			fmt.Printf("%-34s cannot tell: %v\n%s\n", b.name, r.err, indent(string(out)))
 		case r.caught:
 			fmt.Printf("%-34s caught   by %s\n", b.name, b.test)
 		default:
