@@ -34,7 +34,7 @@ suite test-fresh 13 'mmdebstrap git' "$code"
 suite lint 1 '' .
 suite tools 4 "$tools $orders" . test_tools
 suite compat 53 "$tools" "$cluster $processes $commands $images relay keys spec internal/https internal/mirror internal/test/compat"
-suite race 35 "$tools $orders" "$code $not_runners" # the suites above run its tests of the documentation too
+suite race 28 "$tools $orders" "$code $not_runners" # the suites above run its tests of the documentation too
 suite fuzz 6 '' "$code $not_runners" run_make fuzz FUZZTIME=10000x # with a duration, Go sometimes reports its own deadline as a failure
 suite mutation 40 '' "$core internal/test/mutation"
 suite bugs 11 "$tools" "$code $not_runners" go_run ./internal/test/bug/hunt
