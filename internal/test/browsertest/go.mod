@@ -2,6 +2,8 @@ module github.com/selfware/selfware/internal/test/browsertest
 
 go 1.26.0
 
+toolchain go1.26.8
+
 require (
 	github.com/chromedp/cdproto v0.160.1
 	github.com/chromedp/chromedp v0.24.0
