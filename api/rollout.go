@@ -21,7 +21,7 @@ func (p *stateReader) rolloutStatus(t *supervisor.Tree) *Rollout {
 	st := &Rollout{
 		Status: string(r.Phase), Done: r.Done, Total: r.Total, By: r.By, Why: p.names.replaceIDs(r.Why),
 		Trying: r.Trying[:min(len(r.Trying), maxListedPaths)], Paused: r.Paused, Canary: r.Canary, OnlySecrets: r.OnlySecrets,
-		Migration: r.Migration,
+		Migration: r.Migration, Correction: r.Correction,
 	}
 	if r.Next > 0 {
 		at := p.wallTime(r.Next)

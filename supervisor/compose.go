@@ -19,6 +19,8 @@ type composeState struct {
 	IsProject bool `json:"project,omitempty"`
 	// Migrations is replaced, never modified.
 	Migrations []migrationRun `json:"migrations,omitempty"`
+	// FirstDeploy is explained in first_deploy.go.
+	FirstDeploy firstDeployStage `json:"first_deploy,omitempty" level:"6"`
 }
 
 // SetCompose says whether a new tree is a Compose project, as Edit.Compose does later. Call it before the first Step.

@@ -44,6 +44,7 @@ func (t *Tree) onEdit(in tree.Edit) error {
 		t.compose.IsProject = in.Compose
 	}
 	t.recordMigrations() // the tree may have become a Compose project only now
+	t.trackFirstDeploy(0)
 	t.saveVersionForEdit(&in)
 	t.applySpec(in.Spec, restored, nil, tree.Cause{Kind: tree.CauseUpdate, Detail: string(plainText(in.By))}, r)
 	return nil

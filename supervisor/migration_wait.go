@@ -10,6 +10,7 @@ import (
 
 // This file limits how long a rollout waits for a running migration (migrations.go). At its Deadline, a deploy fails. A
 // rollback cannot fail, so it is reported as halted until the run is over. The migration keeps running in both cases.
+// A correction (first_deploy.go) waits as a rollback does.
 
 // migrationWait is the wait of a rollout for a migration. The zero value means that the rollout does not wait.
 type migrationWait struct {
@@ -36,6 +37,9 @@ func (t *Tree) findAwaitedMigration() *node {
 	for _, n := range t.allWorkers() {
 		if m := t.findBlockingMigration(n); m != nil {
 			return m
+		}
+		if t.isCorrectionPending() && t.mustFinish(n) && t.isProtected(n) {
+			return t.findProtector(n)
 		}
 		if n.hasHeldStart() && t.rollout.Phase == tree.RolloutReverting { // it returns to a first deploy that is still migrating
 			if y := (&conditionSearch{t: t}).findUnmet(n).worker; y != nil && t.isProtected(y) {
@@ -72,7 +76,7 @@ func (t *Tree) endOverdueMigrationWait() bool {
 	}
 	why := newMessage("migration.overdue", text(m.path), durationText(t.migrationDeadline()))
 	switch cause := (tree.Cause{Kind: tree.CauseUpdate, Path: t.root.path, Detail: string(why)}); {
-	case !t.deploysRevision():
+	case !t.deploysRevision(), t.isCorrecting():
 	case r.Policies[t.root.path].AutoRevert:
 		t.revertRollout(nil, cause, why)
 	default:

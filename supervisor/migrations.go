@@ -102,7 +102,16 @@ func (t *Tree) findEarlierMigration(n *node) *node {
 // tried again with its previous program.
 func (t *Tree) holdsBackMigration(n *node) bool {
 	isOutdated := t.compose.IsProject && n.nextSpec != nil && t.isInRollout(n) && t.mustFinish(n)
-	return isOutdated || t.findEarlierMigration(n) != nil
+	return isOutdated || t.findEarlierMigration(n) != nil || t.yieldsToDependency(n)
+}
+
+// yieldsToDependency reports whether the unchanged migration n must let a child that it starts after be updated first.
+// Otherwise its next run would protect that child again, and no restart could end the wait.
+func (t *Tree) yieldsToDependency(n *node) bool {
+	if !t.hasDeployRules() || !t.mustFinish(n) || n.watch != nil || !t.rollout.isProgressing() {
+		return false
+	}
+	return (&conditionSearch{t: t}).search(conditionQuery{child: n.childInSpec(), onlyUpdates: true}).worker != nil
 }
 
 // spareProtected marks the protected workers as spared before an edit, and returns them. Afterwards, the caller leaves the
@@ -174,6 +183,9 @@ func (t *Tree) forgetEndedMigrations() {
 		case n != nil && t.hasPostponedSkip(n):
 			t.skipEndedMigration(n)
 		}
+	}
+	if len(running) < len(t.compose.Migrations) && t.isCorrectionPending() {
+		t.rollout.Migration.IsOverdue = false // the next migration has a Deadline of its own
 	}
 	t.compose.Migrations = running
 }

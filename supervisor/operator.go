@@ -190,6 +190,9 @@ func (t *Tree) onDelete(in tree.Delete) error {
 // onRestart restarts one worker (restart_child in OTP), or everything below a supervisor. With in.Group
 // it also restarts the siblings that the strategy names. These restarts do not count.
 func (t *Tree) onRestart(in tree.Restart) error {
+	if n := t.byPath[in.Path]; t.level >= deployLevel && n != nil && n.parent == nil && n.life.Spared {
+		return t.onStop(tree.Stop{Path: in.Path, By: in.By}) // the spec has no next run for it
+	}
 	n, err := t.findStartable(in.Path)
 	if err != nil {
 		return err
@@ -209,6 +212,9 @@ func (t *Tree) onRestart(in tree.Restart) error {
 	case n.down != "" || n.isWorker() && !n.life.isActive() && n.life.isSettled():
 		err = t.onStart(tree.Start{Path: in.Path, By: in.By})
 	case n.isWorker():
+		if t.level >= deployLevel {
+			t.setSpared(n, false)
+		}
 		if !n.life.isRestarting() { // otherwise it already restarts, and its group waits for it
 			t.startNextLife(n, startOptions{stay: true, reason: string(tree.CauseOperator)})
 		}

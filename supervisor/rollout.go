@@ -345,6 +345,10 @@ func (t *Tree) revertRollout(n *node, cause tree.Cause, why text) bool {
 		t.haltRollout(cause, newMessage("halted.stuck", why, newMessage("secrets.gone")))
 		return false
 	}
+	if t.isCorrecting() && cause.Kind != tree.CauseOperator {
+		t.haltRollout(cause, newMessage("halted.first", why))
+		return false
+	}
 	r, base := t.rollout, *t.rollout.Base
 	base.After = t.spec.After // After is not reverted: other trees may have come after this one since
 	sh := t.shapeForSpec(&base)

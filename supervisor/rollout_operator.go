@@ -13,6 +13,7 @@ func (t *Tree) Rollout() (tree.RolloutStatus, bool) {
 	}
 	s := tree.RolloutStatus{Phase: r.Phase, By: r.By, Why: renderText(text(r.Why)), Done: r.Done, Total: r.Total}
 	s.Paused, s.Canary, s.OnlySecrets = r.Paused != "", r.Paused == pausedForCanaries, r.onlySecretsChanged()
+	s.Correction = t.isCorrecting()
 	for _, w := range t.rolloutGroups {
 		for _, n := range w.updating {
 			s.Trying = append(s.Trying, n.path)

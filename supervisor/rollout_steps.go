@@ -81,6 +81,8 @@ func (t *Tree) nextUpdateCheck(n *node, p tree.UpdatePolicy) (time.Duration, boo
 		return n.answerDeadline(p), true
 	case t.servesOnTrial(n):
 		return n.minReadyAt(p), true
+	case t.isCorrectionPending() && t.isHeldUpByMigration(n):
+		return 0, false
 	}
 	return n.watch.Since + p.Deadline, r.Phase == tree.RolloutUpdating && !t.isBlockedByOtherTrees(n) && !t.isHeldBySibling(n)
 }
@@ -148,7 +150,9 @@ func (t *Tree) onRolloutAdvance() error {
 		return nil
 	}
 	if n, w, cause := t.findFailedUpdate(); n != nil {
-		t.onUpdateFailed(n, w, cause, "")
+		if !t.keepCorrectionPending(n) {
+			t.onUpdateFailed(n, w, cause, "")
+		}
 		return nil
 	}
 	if !t.failUnansweredUpdate() && !t.failStalledUpdate() {

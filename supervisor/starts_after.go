@@ -185,6 +185,14 @@ func (u unmetCondition) describe() text {
 	return newMessage("order.finished", name)
 }
 
+// adviseStart adds the remedy to the description of a wait, if an operator has stopped the worker of u.
+func (t *Tree) adviseStart(wait text, u unmetCondition) text {
+	if t.level < deployLevel || !u.worker.life.isStoppedByOperator() || u.worker.hasDownAncestor() {
+		return wait
+	}
+	return newMessage("order.stopped", wait, text(u.worker.path))
+}
+
 // conditionSearch finds unmet conditions. It caches its results, so it is valid only while no worker changes.
 type conditionSearch struct {
 	t     *Tree
@@ -291,15 +299,15 @@ func (t *Tree) AwaitedSibling(path string) (sibling, reason string) {
 	case u.worker == nil:
 		return "", ""
 	case n.nextSpec != nil:
-		return u.worker.path, renderText(newMessage("order.update", u.describe()))
+		return u.worker.path, renderText(t.adviseStart(newMessage("order.update", u.describe()), u))
 	}
-	return u.worker.path, renderText(newMessage("order.start", u.describe()))
+	return u.worker.path, renderText(t.adviseStart(newMessage("order.start", u.describe()), u))
 }
 
 // findStalled returns a worker of the rollout whose wait no other Deadline will end, with its group and its condition. The
 // worker is nil if there is none.
 func (t *Tree) findStalled() (*node, *rolloutGroup, unmetCondition) {
-	if !t.startOrder.isUsed || t.rollout.Phase != tree.RolloutUpdating || t.startsBlocked {
+	if !t.startOrder.isUsed || t.rollout.Phase != tree.RolloutUpdating || t.startsBlocked || t.isCorrectionPending() {
 		return nil, nil, unmetCondition{}
 	}
 	conditions := conditionSearch{t: t}
@@ -345,7 +353,10 @@ func (t *Tree) failStalledUpdate() bool {
 	if n == nil {
 		return false
 	}
-	detail := newMessage("order.stalled", durationText(w.policy.Deadline), u.describe())
+	if t.keepCorrectionPending(u.worker) {
+		return true
+	}
+	detail := t.adviseStart(newMessage("order.stalled", durationText(w.policy.Deadline), u.describe()), u)
 	cause, why := tree.Cause{Kind: tree.CauseUpdate, Path: n.path, Detail: string(detail)}, newMessage("order.failed", text(n.path), detail)
 	if w.policy.AutoRevert {
 		t.revertRollout(nil, cause, why) // n has not run the new revision, so it must not restart

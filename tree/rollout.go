@@ -128,6 +128,9 @@ type RolloutStatus struct {
 	// Migration is the running migration that the rollout waits for. If the Phase is halted, the wait is overdue, and the
 	// rollout continues by itself when the migration exits.
 	Migration string
+	// Correction is set if the first deploy of the Compose project has not finished. Only an operator reverts such a
+	// rollout.
+	Correction bool
 }
 
 // Turn is the state of a child in a rollout.

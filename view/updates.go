@@ -1,6 +1,7 @@
 package view
 
 import (
+	"cmp"
 	"fmt"
 	"reflect"
 	"slices"
@@ -28,9 +29,9 @@ func (w *treeWalk) checkRollout() {
 	resume, waiting := actionRemedy("Resume the update", "rollout-resume", w.name), w.severityByAge(d.Time, forgottenAfter, Note, Watch)
 	switch {
 	case r.Migration != "" && r.Phase == tree.RolloutHalted:
-		list(UpdateHalted, Act, "has waited too long for the migration "+r.Migration, seeLogsRemedy(r.Migration), actionRemedy("If it is stuck, stop it", "stop", r.Migration))
+		list(UpdateHalted, Act, "has waited too long for the migration "+r.Migration, w.migrationRemedies(r.Migration)...)
 	case r.Migration != "":
-		list(Updating, Note, "waits for the running migration "+r.Migration, seeLogsRemedy(r.Migration))
+		list(Updating, Note, "waits for the running migration "+r.Migration, w.migrationRemedies(r.Migration)...)
 	case r.Phase == tree.RolloutUpdating:
 		list(Updating, Note, "is"+at, actionRemedy("Pause the update", "rollout-pause", w.name))
 	case r.Phase == tree.RolloutReverting:
@@ -51,9 +52,26 @@ func (w *treeWalk) checkRollout() {
 	}
 }
 
+// migrationRemedies returns the remedies for an update that waits for the running migration at path. Below level 6,
+// restart has no effect on a migration that is already due to stop.
+func (w *treeWalk) migrationRemedies(path string) []Remedy {
+	const endRun = "If it is stuck, end this run"
+	logs := seeLogsRemedy(path)
+	switch status, _ := w.t.Child(path); {
+	case status.Revision == 0: // the file no longer has it
+		return []Remedy{logs, actionRemedy(endRun, "stop", path)}
+	case status.Phase == tree.PhaseStopping:
+		return []Remedy{logs, actionRemedy(endRun, "stop", path), actionRemedy("Then start it", "start", path)}
+	}
+	return []Remedy{logs, actionRemedy(endRun, "restart", path)}
+}
+
 // undoRemedies returns the commands that undo a halted update. halt is the decision that halted it. The
 // cluster does not keep the previous value of a secret, so an operator must set the secret again.
 func (w *treeWalk) undoRemedies(r tree.RolloutStatus, halt tree.Decision) (remedies []Remedy) {
+	if r.Correction {
+		return []Remedy{seeWhyRemedy(cmp.Or(halt.Cause.Path, w.name))} // no earlier revision has worked
+	}
 	if !r.OnlySecrets {
 		return []Remedy{actionRemedy("Roll back the update", "rollout-revert", w.name)}
 	}
@@ -97,7 +115,7 @@ func (s *survey) offerRollback(f *finding, t *supervisor.Tree, age time.Duration
 	const soonAfter = 15 * time.Minute
 	origin := t.Origin()
 	rollout, _ := t.Rollout()
-	if _, err := t.RevertTarget(); err != nil || origin == nil || origin.Rollback || rollout.OnlySecrets {
+	if _, err := t.RevertTarget(); err != nil || origin == nil || origin.Rollback || rollout.OnlySecrets || rollout.Correction {
 		return
 	}
 	delay := s.wallTime(s.now).Add(-age).Sub(origin.At.Time())

@@ -63,6 +63,8 @@ type Rollout struct {
 	OnlySecrets bool `json:"only_secrets,omitempty" doc:"Only secrets have changed, so the update cannot be rolled back"`
 	// Migration is as in tree.RolloutStatus.
 	Migration string `json:"migration,omitempty" doc:"The running migration that the update waits for. Even a halted update continues when it exits"`
+	// Correction is as in tree.RolloutStatus.
+	Correction bool `json:"correction,omitempty" doc:"The first deploy has not finished, so no failure rolls back"`
 	// RevertedAt is when the rollback finished, if the status is "reverted".
 	RevertedAt time.Time `json:"reverted_at,omitzero" doc:"When the rollback finished, if the status is reverted"`
 	// Skipped are the finished children that the rollback did not run again.

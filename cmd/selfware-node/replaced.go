@@ -23,7 +23,8 @@ type awaitedRevisions map[string]int
 // update is no error here, because show.Wait reports it together with its cause.
 func (r awaitedRevisions) checkNotReplaced(ctx context.Context, cl *client.Client, t apitype.TreeStatus) error {
 	awaited := r[t.Name]
-	isOverdue := t.Rollout != nil && t.Rollout.Status == "halted" && t.Rollout.Migration != "" // a rollback that waits for a migration
+	// A rollback that waits for a migration is shown as halted.
+	isOverdue := t.Rollout != nil && t.Rollout.Status == "halted" && t.Rollout.Migration != "" && !t.Rollout.Correction
 	isRolledBack := t.Rollout != nil && (t.Rollout.Status == "reverting" || t.Rollout.Status == "reverted" || isOverdue)
 	switch {
 	case awaited == 0:

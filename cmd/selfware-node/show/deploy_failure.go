@@ -34,6 +34,10 @@ func (t *settlingTree) updateError() error {
 		result = fmt.Sprintf("the update is halted, with %d of %s updated", r.Done, textutil.Count(r.Total, "child", "children"))
 		next = fmt.Sprintf("apply a fixed file, roll back with `%s`, or continue with `%s`", cmdline.Format("rollout revert", name), cmdline.Format("rollout resume", name))
 	}
+	if r.Correction {
+		result = "the update is halted and not rolled back, because the first deploy has not finished"
+		next = fmt.Sprintf("apply a fixed file, or fix the cause and run `%s`", cmdline.Format("rollout resume", name))
+	}
 	if r.Paused {
 		result = fmt.Sprintf("the update is paused, with %d of %s updated", r.Done, textutil.Count(r.Total, "child", "children"))
 		next = fmt.Sprintf("continue with `%s`, or roll back with `%s`", cmdline.Format("rollout resume", name), cmdline.Format("rollout revert", name))
@@ -42,8 +46,7 @@ func (t *settlingTree) updateError() error {
 		next = fmt.Sprintf("set a working value with `selfware-node secret set NAME`, or continue with `%s`", cmdline.Format("rollout resume", name))
 	}
 	if r.Migration != "" {
-		result = "the migration " + Clean(r.Migration) + " keeps running, and the remaining changes wait until it exits"
-		next = fmt.Sprintf("let it finish, or end it with `%s`; later deploys then need `%s`", cmdline.Format("stop", r.Migration), cmdline.Format("start", r.Migration))
+		result, next = describeOverdueMigration(t.tree)
 	}
 	if t.failedUpdate.path == "" {
 		return joinLines("the update of "+name+" did not finish", "cause:  "+Clean(r.Why), "result: "+result, "next:   "+next)

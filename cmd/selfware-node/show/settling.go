@@ -129,6 +129,9 @@ func (t *settlingTree) printProgress(now apitype.TreeStatus) {
 			withoutReason.Why = ""
 			fmt.Fprintln(t.W, "  "+describeRollout(&withoutReason, t.Style))
 		}
+		if before := t.tree.Rollout; r.Migration != "" && (before == nil || before.Migration != r.Migration) {
+			fmt.Fprintln(t.W, "  if the migration is stuck, "+describeEndOfMigration(now))
+		}
 	}
 	for _, ch := range now.Children {
 		inTrouble := ch.Status == "backoff" && !isHalted(now.Rollout) || ch.Nowhere

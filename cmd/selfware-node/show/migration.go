@@ -1,0 +1,33 @@
+package show
+
+import (
+	"slices"
+
+	"github.com/selfware/selfware/api/apitype"
+	"github.com/selfware/selfware/internal/operator/cmdline"
+)
+
+// describeEndOfMigration says how to end the run of the migration that the update of a tree waits for. Below level 6,
+// restart has no effect on a migration that is already due to stop.
+func describeEndOfMigration(t apitype.TreeStatus) string {
+	path := t.Rollout.Migration
+	command := func(verb string) string { return "`" + cmdline.Format(verb, path) + "`" }
+	switch i := slices.IndexFunc(t.Children, func(ch apitype.ChildStatus) bool { return ch.Path == path }); {
+	case i < 0 || t.Children[i].Revision == 0: // the file no longer has it
+		return "end this run with " + command("stop")
+	case t.Children[i].Status == "stopping":
+		return "end this run with " + command("stop") + " and " + command("start")
+	}
+	return "end this run with " + command("restart")
+}
+
+// describeOverdueMigration returns the result of a deploy that has waited too long for a migration, and the next step.
+func describeOverdueMigration(t apitype.TreeStatus) (result, next string) {
+	result = "the migration " + Clean(t.Rollout.Migration) + " keeps running, and "
+	next = "let it finish, or " + describeEndOfMigration(t)
+	if t.Rollout.Correction {
+		return result + "this deploy stays pending until it exits", next + "; the deploy then continues"
+	}
+	next += "; then apply a fixed file, and if that deploy waits for the migration too, end the run while it waits"
+	return result + "the remaining changes wait until it exits", next
+}

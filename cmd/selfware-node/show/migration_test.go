@@ -1,0 +1,30 @@
+package show
+
+import (
+	"strings"
+	"testing"
+
+	"github.com/selfware/selfware/api/apitype"
+)
+
+func TestAdviceOnAStuckMigration(t *testing.T) {
+	for want, ch := range map[string]apitype.ChildStatus{
+		"`selfware-node restart t/m`":                            {Path: "t/m", Status: "running", Revision: 1},
+		"`selfware-node stop t/m`":                               {Path: "t/m", Status: "stopping"},
+		"`selfware-node stop t/m` and `selfware-node start t/m`": {Path: "t/m", Status: "stopping", Revision: 2},
+	} {
+		var printed strings.Builder
+		waiting := settlingTree{Wait: &Wait{W: &printed}}
+		r := &apitype.Rollout{Status: "updating", Migration: "t/m", Correction: true}
+		for r.Done = range 2 {
+			waiting.updateStatus(apitype.TreeStatus{Name: "t", Rollout: r, Children: []apitype.ChildStatus{ch}})
+		}
+		if strings.Count(printed.String(), want+"\n") != 1 {
+			t.Errorf("the wait must advise %s once:\n%s", want, &printed)
+		}
+		r.Status = "halted"
+		if err := waiting.permanentFailure(); err == nil || !strings.Contains(err.Error(), want+"; the deploy then") {
+			t.Errorf("the error must advise %s: %v", want, err)
+		}
+	}
+}

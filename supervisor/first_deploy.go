@@ -1,0 +1,92 @@
+package supervisor
+
+import (
+	"slices"
+	"time"
+
+	"github.com/selfware/selfware/tree"
+)
+
+// This file is about a *correction*: an update of a Compose project whose first deploy has not finished. No revision of
+// such a project has worked, so from level 6 on, only an operator rolls a correction back. A correction that fails is
+// halted. A correction that a running migration holds up stays pending, and continues when that run is over.
+
+// deployLevel is the first level that has the rules of this file.
+const deployLevel = 6
+
+// firstDeployStage says how far the first deploy of a Compose project has come. It is empty below deployLevel.
+type firstDeployStage string
+
+const (
+	firstDeployUnfinished firstDeployStage = "unfinished"
+	firstDeployFinished   firstDeployStage = "finished"
+)
+
+// hasDeployRules reports whether the tree is a Compose project at deployLevel or later.
+func (t *Tree) hasDeployRules() bool { return t.compose.IsProject && t.level >= deployLevel }
+
+// isCorrecting reports whether the rollout is a correction.
+func (t *Tree) isCorrecting() bool {
+	return t.compose.IsProject && t.compose.FirstDeploy == firstDeployUnfinished && t.RollbackSpec() != nil
+}
+
+// trackFirstDeploy updates compose.FirstDeploy. A service counts as working once it has served for minReady.
+func (t *Tree) trackFirstDeploy(minReady time.Duration) {
+	if !t.hasDeployRules() || t.compose.FirstDeploy == firstDeployFinished || t.isCorrecting() {
+		return
+	}
+	if t.isFirstDeployUnfinished(minReady) {
+		t.compose.FirstDeploy = firstDeployUnfinished
+	} else {
+		t.compose.FirstDeploy = firstDeployFinished
+	}
+}
+
+// isFirstDeployUnfinished reports whether an essential worker has never started, or does not work with the first spec.
+func (t *Tree) isFirstDeployUnfinished(minReady time.Duration) bool {
+	hasReturned := t.compose.FirstDeploy == firstDeployUnfinished && t.origin != nil && t.origin.Rollback
+	hasFirstSpec := t.Version() == 1 || hasReturned
+	return slices.ContainsFunc(t.root.workersInSubtree(), func(n *node) bool {
+		switch base := t.RollbackSpec(); {
+		case !t.isEssential(n):
+			return false
+		case base != nil: // the level has risen during this update, which may have added n
+			previous, _ := childAt(*base, n.pathInSpec())
+			return previous != nil && n.heldStart() == heldFirstStart
+		}
+		return n.heldStart() == heldFirstStart || hasFirstSpec && !t.hasWorked(n, minReady)
+	})
+}
+
+// isEssential reports whether the first deploy cannot finish without the worker n. A project whose sites serve has a
+// revision that is worth a rollback, even if another service is broken.
+func (t *Tree) isEssential(n *node) bool {
+	inFile, _ := childAt(t.spec, n.pathInSpec())
+	return n.job == nil && (len(t.routes) == 0 || len(inFile.Sites) > 0 || t.mustFinish(n))
+}
+
+// hasWorked reports whether the worker n has finished, or is a service of which an instance has served for minReady.
+func (t *Tree) hasWorked(n *node, minReady time.Duration) bool {
+	return n.life.hasFinished() || slices.ContainsFunc(n.childInSpec().workersInSubtree(), func(y *node) bool {
+		return t.hasRunMinReady(y, tree.UpdatePolicy{MinReady: minReady})
+	})
+}
+
+// keepCorrectionPending is called when the rollout has waited for the worker n until a Deadline. If the rollout is a
+// correction and a running migration is the reason, it marks the wait as overdue and returns true.
+func (t *Tree) keepCorrectionPending(n *node) bool {
+	if !t.isCorrecting() || !t.isHeldUpByMigration(n) || t.rollout.Migration.IsOverdue {
+		return false
+	}
+	t.rollout.Migration, t.rollout.StalledUntil = migrationWait{Until: t.at.Time, IsOverdue: true}, 0
+	t.markChanged(t.root)
+	return true
+}
+
+// isHeldUpByMigration reports whether n is a migration that runs, or that must wait for an earlier migration.
+func (t *Tree) isHeldUpByMigration(n *node) bool {
+	return t.mustFinish(n) && (t.isProtected(n) || t.findEarlierMigration(n) != nil)
+}
+
+// isCorrectionPending reports whether a correction has waited for a migration for longer than its Deadline.
+func (t *Tree) isCorrectionPending() bool { return t.isCorrecting() && t.rollout.Migration.IsOverdue }
