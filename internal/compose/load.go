@@ -81,6 +81,9 @@ type Project struct {
 	Services []*Service
 	// Other is a map of the remaining top-level keys, such as volumes and networks.
 	Other *Value
+	// Unmerged has the top-level keys that Other lacks: each include, and the keys of included files that do not
+	// hold services or other resources.
+	Unmerged []*Value
 	// Environment holds the variables that the project took from the environment. Compose needs them to
 	// read the files in the same way again.
 	Environment map[string]string
@@ -111,6 +114,7 @@ type loader struct {
 	project *Project
 	files   map[string]fileContent // by absolute path
 	noted   map[string]bool        // remarks and problems that the project already has
+	extends map[string][]*Value    // for Service.Extends, by the name of the service
 	work    int
 }
 
@@ -124,6 +128,7 @@ func Load(in Input) (*Project, error) {
 	l := &loader{
 		Input: in, project: &Project{Environment: make(map[string]string)},
 		files: map[string]fileContent{in.inputPath(): {text: in.Text}}, noted: make(map[string]bool),
+		extends: make(map[string][]*Value),
 	}
 	err := l.loadProject()
 	if l.work > maxWork { // other errors may be a consequence of this one

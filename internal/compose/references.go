@@ -26,7 +26,7 @@ func (s *scope) resolveAllExtends(document *Value) *Value {
 	}
 	var items []*Value
 	for _, service := range services.Items {
-		resolved, err := s.resolveExtends(service, services, 0)
+		resolved, err := s.resolveExtends(service.Key, service, services, 0)
 		if err != nil {
 			extends := *service.Get("extends")
 			extends.failure = fmt.Errorf("%s: %w", extends.labelWithPosition("extends"), err)
@@ -37,8 +37,9 @@ func (s *scope) resolveAllExtends(document *Value) *Value {
 	return document.withItem(services.withItems(items))
 }
 
-// resolveExtends returns a service with all that it inherits. services are the services of its file.
-func (s *scope) resolveExtends(service, services *Value, depth int) (_ *Value, err error) {
+// resolveExtends returns a service with all that it inherits. services are the services of its file. heir is the
+// name of the service at which the chain of extends begins.
+func (s *scope) resolveExtends(heir string, service, services *Value, depth int) (_ *Value, err error) {
 	extends := service.Get("extends")
 	if extends.IsNull || extends.tag == tagReset || extends.failure != nil {
 		return service, nil
@@ -60,11 +61,12 @@ func (s *scope) resolveExtends(service, services *Value, depth int) (_ *Value, e
 	case depth == maxDepth:
 		return nil, fmt.Errorf("it is a cycle, or a chain of more than %d", maxDepth)
 	}
-	base, err = s.resolveExtends(base, services, depth+1)
+	base, err = s.resolveExtends(heir, base, services, depth+1)
 	if err != nil {
 		return nil, err
 	}
 	s.countWork(base.workToCopy())
+	s.extends[heir] = append(s.extends[heir], extends)
 	return s.mergeValues(s.removeTags(base), service.withoutKey("extends"), servicePath), nil
 }
 
@@ -124,6 +126,7 @@ func (s *scope) addIncludes(document *Value, paths []string) (*Value, error) {
 		s.addProblem(includes.labelWithPosition("include"), "it must be a list")
 		return document, nil
 	}
+	s.project.Unmerged = append(s.project.Unmerged, includes)
 	for _, include := range includes.Items {
 		included, err := s.loadInclude(include, slices.Concat(s.includedBy, paths))
 		switch {
@@ -198,7 +201,13 @@ func (s *scope) resolveInheritedVariables(environment *Value) {
 // addResources adds the resources of an included project to a document. If both have a resource with the
 // same name, the document's is merged into the other.
 func (l *loader) addResources(document, included *Value) *Value {
-	for _, kind := range []string{"services", "jobs", "volumes", "networks", "secrets", "configs", "models"} {
+	kinds := []string{"services", "jobs", "volumes", "networks", "secrets", "configs", "models"}
+	for _, v := range included.Items {
+		if !slices.Contains(kinds, v.Key) {
+			l.project.Unmerged = append(l.project.Unmerged, v)
+		}
+	}
+	for _, kind := range kinds {
 		own, added := document.Get(kind), included.Get(kind)
 		if !added.IsMap || !l.countWork(workPerVisit*(len(own.Items)+len(document.Items))) {
 			continue

@@ -14,6 +14,8 @@ type Service struct {
 	// Settings is the map of all keys of the service, including those that have a field here. The keys
 	// environment, labels, sysctls, networks and depends_on are maps, even if the file has a list.
 	Settings *Value
+	// Extends has each key extends that was followed for the service. Settings no longer has them.
+	Extends []*Value
 	// Err says why the service is incomplete.
 	Err error
 	// Dir is the folder of the project that has the service.
@@ -89,7 +91,7 @@ func (s *scope) decodeService(v, secrets, configs *Value, activeProfiles []strin
 	profiles := v.Get("profiles").itemTexts()
 	s.countWork(len(profiles) * len(activeProfiles))
 	service := &Service{
-		Name: v.Key, Settings: v, Err: v.Get("extends").failure, Dir: v.dir,
+		Name: v.Key, Settings: v, Err: v.Get("extends").failure, Dir: v.dir, Extends: s.extends[v.Key],
 		Image: v.Get("image").Text, HasBuild: !v.Get("build").IsNull,
 		Entrypoint: DecodeCommand(v.Get("entrypoint")), Command: DecodeCommand(v.Get("command")),
 		Dependencies: decodeDependencies(v), HostNames: decodeHostNames(v),
