@@ -38,8 +38,12 @@ var composeReasons = []skipReason{
 	{"cgroup* container_name device_cgroup_rules ipc isolation pid runtime security_opt sysctls userns_mode uts use_api_socket",
 		"there is no container"},
 	{"version annotations label* deploy.labels develop models provider x-*", "it only affects compose itself"},
-	{"pre_start.* post_start.* pre_stop.*", "a hook runs with the user, folder and environment of its child"},
+	{"pre_start.per_replica", "a step runs before each start of each replica; to run it once, " + useMigration},
+	{"pre_start.*", "a step runs with the image and the settings of its service; to give it its own, " + useMigration},
+	{"post_start.* pre_stop.*", "a hook runs with the user, folder and environment of its child"},
 }
+
+const useMigration = "make it a service, and wait for that with " + compose.ConditionCompleted + " in depends_on"
 
 func fromCompose(src *source, d *draft) error {
 	project, err := compose.Load(compose.Input{Dir: src.dir, Name: src.name, Text: src.text, ReadFile: src.readFile, LookUpEnv: os.LookupEnv})
@@ -82,6 +86,7 @@ func (p *composeProject) convertServices() (err error) {
 		}
 	}
 	if src.usesEdition2() {
+		p.warnOfUnusedKeys()
 		return p.groupIntoStagesAndConnect()
 	}
 	return nil
@@ -155,6 +160,8 @@ type composeService struct {
 	inferredPorts map[int]bool
 	routes        []*routeGroup // that a proxy has to this service
 	outside       outsideValues
+	hookSettings  []*setting // the keys of all its hooks
+	unknownKeys   []string   // those of which warnOfUnusedKeys has warned
 }
 
 // flattenedKeys are the maps whose items are settings of their own, such as deploy.replicas.
@@ -168,9 +175,9 @@ func sectionFromCompose(prefix string, v *compose.Value) *section {
 	sec := new(section)
 	var nested []*setting
 	for _, item := range v.Items {
-		s := &setting{Value: *toSpecValue(item), file: item.File}
+		s := &setting{Value: *toSpecValue(item), file: item.File, hasOutsideText: item.HasOutsideText()}
 		s.Key = prefix + s.Key
-		s.isPrivate = item.HasOutsideText() && slices.Contains([]string{"command", "entrypoint", "test"}, item.Key)
+		s.isPrivate = s.hasOutsideText && slices.Contains([]string{"command", "entrypoint", "test"}, item.Key)
 		if item.IsMap && slices.Contains(flattenedKeys, s.Key) {
 			s.taken = true
 			nested = append(nested, sectionFromCompose(s.Key+".", item).settings...)

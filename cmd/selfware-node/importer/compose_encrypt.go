@@ -3,6 +3,7 @@ package importer
 import (
 	"cmp"
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/selfware/selfware/internal/compose"
@@ -72,6 +73,20 @@ func (s *composeService) writeEncryptedValues() {
 }
 
 func formatEncrypted(value string) string { return "{encrypt: " + yamlQuote(value) + "}" }
+
+// newOutsideTextRemover returns a replacer for messages that name settings of the service. It removes the values that
+// come from outside, because the messages of apply often end up in the log of a CI job.
+func (s *composeService) newOutsideTextRemover() *strings.Replacer {
+	var pairs []string
+	for _, from := range slices.Concat(s.settings, s.hookSettings) {
+		if from.hasOutsideText {
+			private := *from
+			private.isPrivate = true
+			pairs = append(pairs, from.String(), private.String())
+		}
+	}
+	return strings.NewReplacer(pairs...)
+}
 
 // hideOutsideText keeps the value of a setting out of messages if it has text that is encrypted. from may be nil.
 func (s *composeService) hideOutsideText(from *setting) {

@@ -49,6 +49,19 @@ func (s *composeService) hasOwnURL() bool {
 
 func settingOf(v *compose.Value) *setting { return &setting{Value: *toSpecValue(v), file: v.File} }
 
+// ignoredKeys are the keys of Compose whose errors and warnings the user accepts.
+type ignoredKeys []string
+
+// listIgnoredKeys reads ignore from the x-selfware of a service or of the project.
+func listIgnoredKeys(settings *compose.Value) ignoredKeys {
+	return settingOf(settings.Get(extensionKey).Get("ignore")).itemTexts()
+}
+
+// coversKey reports whether the list has a key such as configs.uid, or a key above it.
+func (list ignoredKeys) coversKey(key string) bool {
+	return slices.ContainsFunc(list, func(other string) bool { return strings.HasPrefix(key+".", other+".") })
+}
+
 // listExtensionKeys returns the items of an x-selfware, and reports those that it cannot have.
 func (p *composeProject) listExtensionKeys(extension *compose.Value) (items []*compose.Value) {
 	if !extension.IsMap && !extension.IsNull {
@@ -71,7 +84,9 @@ func (p *composeProject) writeRootKeys() {
 	update := p.d.rootKeys.findOrAddKey("update")
 	update.findOrAddKey("per_child").value = "true"
 	for _, v := range p.listExtensionKeys(p.Other.Get(extensionKey)) {
-		p.d.rootKeys.replaceKey(v)
+		if v.Key != "ignore" {
+			p.d.rootKeys.replaceKey(v)
+		}
 	}
 	deadline, isValid := parseSeconds(cmp.Or(update.valueOf("deadline"), defaultDeadline.String()))
 	for _, s := range p.services {

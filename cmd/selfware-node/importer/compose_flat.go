@@ -157,6 +157,7 @@ func (s *composeService) noteFlatDependency(on compose.Dependency, other *compos
 		s.p.flat.addError("%s: %s: write %s, %s or %s", s.Name, describeComposeItem("condition", on.Condition, on.Options),
 			compose.ConditionStarted, compose.ConditionHealthy, compose.ConditionCompleted)
 	}
+	s.warnOfDependencyOptions(on)
 	if on.Condition != compose.ConditionCompleted {
 		return
 	}

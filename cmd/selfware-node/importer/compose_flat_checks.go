@@ -97,15 +97,17 @@ func (s *composeService) collectNotes() {
 		}
 		return
 	}
-	ignored := settingOf(s.extension().Get("ignore")).itemTexts()
+	ignored, withoutValues := listIgnoredKeys(s.Settings), s.newOutsideTextRemover()
 	if len(s.unsetVariables) > 0 {
 		c.noteSkipped("environment", "these variables have no value here, so they are not set: "+strings.Join(s.unsetVariables, ", "))
 	}
-	for _, note := range slices.Concat(c.warnings, c.skipped) {
+	for i, note := range slices.Concat(c.warnings, c.skipped) {
 		key, cannotWork := c.keyOfSkipped[note]
 		key = cmp.Or(key, cachedRegexp(`^[\w.-]*`).FindString(note)) // the note about a setting begins with its key
+		note = withoutValues.Replace(note)
 		switch {
-		case slices.ContainsFunc(ignored, func(other string) bool { return strings.HasPrefix(key+".", other+".") }):
+		case ignored.coversKey(key):
+		case i >= len(c.warnings) && slices.Contains(s.unknownKeys, key): // it has a more exact warning
 		case cannotWork && key == routesKey:
 			f.addError("%s: %s. To publish the service, give it `%s: {url: URL, ignore: [%s]}`; without url, it stays private", s.Name, note, extensionKey, key)
 		case cannotWork:
@@ -148,7 +150,8 @@ func (p *composeProject) checkPortsOfURLs() {
 func (p *composeProject) checkDatabasesRunOnce() {
 	for _, c := range p.flat.Tree.Children {
 		s := p.byName[c.ID]
-		if !c.Many() || c.Program.Container == nil || s != nil && slices.Contains(settingOf(s.extension().Get("ignore")).itemTexts(), "replicas") {
+		isAccepted := s != nil && slices.Contains(listIgnoredKeys(s.Settings), "replicas")
+		if !c.Many() || c.Program.Container == nil || isAccepted {
 			continue
 		}
 		for _, v := range c.Program.Volumes {

@@ -95,7 +95,9 @@ func (s *composeService) convertHooks(key, name string) {
 		sec := sectionFromCompose(name+".", v)
 		argv := s.wordsOf(compose.DecodeCommand(v.Get("command")), cmp.Or(sec.takeSetting(name+".command"), from))
 		s.c.appendToList(key, hook{argv: s.encryptWords(argv, v.Get("command"))}.String(), from)
+		sec.takeIfMatches("pre_start.per_replica", truePattern)
 		sec.noteUntakenSettings(&s.c.notes, composeReasons)
+		s.hookSettings = append(s.hookSettings, sec.settings...)
 	}
 }
 

@@ -16,6 +16,8 @@ type setting struct {
 	file      string // set only if the setting comes from another file than the source
 	taken     bool
 	isPrivate bool // messages must not show its value
+	// hasOutsideText is true if .env or the environment has supplied a part of its value.
+	hasOutsideText bool
 }
 
 // String names the setting in a comment, with its value unless that may be a secret.

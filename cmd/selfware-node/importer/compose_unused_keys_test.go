@@ -1,0 +1,161 @@
+package importer
+
+import (
+	"cmp"
+	"fmt"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/selfware/selfware/internal/compose/composedeploy"
+)
+
+// composeKey is an entry of testdata/compose_keys.txt.
+type composeKey struct{ scope, parent, frame, outcome, name, value string }
+
+func (k composeKey) pathOf(name string) string { return strings.TrimPrefix(k.parent+"."+name, ".") }
+
+func readComposeKeys(t *testing.T) (keys []composeKey) {
+	data, err := os.ReadFile("testdata/compose_keys.txt")
+	must(t, err)
+	var k composeKey
+	for line := range strings.SplitSeq(string(data), "\n") {
+		switch first, rest, _ := strings.Cut(line, " "); first {
+		case "", "#":
+		case "service", "project":
+			k.scope, k.parent = first, rest
+		case "in":
+			k.frame = rest
+		default:
+			for word := range strings.FieldsSeq(rest) {
+				name, value, _ := strings.Cut(word, "=")
+				k.outcome, k.name, k.value = first, name, cmp.Or(value, "7")
+				keys = append(keys, k)
+			}
+		}
+	}
+	return keys
+}
+
+func writeKeyProject(t *testing.T) (file string) {
+	return filepath.Join(writeProject(t, map[string]string{
+		".env": "PW=hunter2", "app.env": "A='a'", "conf/.env": "A=b", "conf/site.conf": "x",
+		"base.yaml":  "services: {b: {image: b, working_dir: /base}}",
+		"more.yaml":  "services: {c: {image: 'c${A:-}'}}",
+		"typos.yaml": "services: {c: {image: c}, d: {extends: {service: c, flie: x}}}\nvolume: {}",
+	}), "compose.yaml")
+}
+
+// formatKeyProject returns a project with further keys, in the service a or at the top.
+func formatKeyProject(scope, keys string) []byte {
+	inService, atTop := keys, ""
+	if scope == "project" {
+		inService, atTop = "", keys
+	}
+	return fmt.Appendf(nil, `services: {a: {<<: {image: a}, %s}, b: {image: b, command: ping other}}
+name: shop
+configs: {site: {file: conf/site.conf}}
+secrets: {key: {environment: PW}}
+---
+{%s}`, inService, atTop)
+}
+
+// convertKeys returns what apply would deploy, which is empty after an error, and its messages.
+func convertKeys(file, scope, keys string) (deployed, messages string) {
+	p, err := ConvertProject(file, formatKeyProject(scope, keys), composedeploy.Options{})
+	if err != nil {
+		return "", err.Error()
+	}
+	text := cachedRegexp(`(?m)^\s*#.*\n`).ReplaceAllString(p.Text, "")
+	return fmt.Sprint(text, p.Secrets), strings.Join(p.Warnings, "\n")
+}
+
+func TestNoComposeKeyIsDroppedSilently(t *testing.T) {
+	file := writeKeyProject(t)
+	for _, k := range readComposeKeys(t) {
+		keys := strings.Replace(k.frame, "@", k.name+": "+k.value, 1)
+		deployed, messages := convertKeys(file, k.scope, keys)
+		isAsListed := false
+		switch k.outcome {
+		case "converted":
+			without, _ := convertKeys(file, k.scope, strings.Replace(k.frame, "@", "", 1))
+			isAsListed = deployed != "" && deployed != without
+		case "named":
+			outermost, _, _ := strings.Cut(k.pathOf(k.name), ".")
+			isAsListed = matchesRegexp(`(^|: |\[)`+outermost+`\b`, messages)
+		case "quiet":
+			isAsListed = messages == ""
+		}
+		if !isAsListed || strings.Contains(messages, unknownKey+";") {
+			t.Errorf("%s must be %s, got %q", keys, k.outcome, messages)
+		}
+	}
+}
+
+// A key that is only added to the schema would be dropped silently.
+func TestEveryKeyOfTheSchemaIsListed(t *testing.T) {
+	keys := readComposeKeys(t)
+	for scope, schema := range map[string]keySchema{"project": projectSchema, "service": serviceSchema} {
+		for parent, names := range schema.keysByPath {
+			for name := range strings.FieldsSeq(names) {
+				path := composeKey{parent: parent}.pathOf(name)
+				isListed := slices.ContainsFunc(keys, func(k composeKey) bool {
+					return k.scope == scope && strings.HasPrefix(k.pathOf(k.name)+".", path+".")
+				})
+				if !isListed && parent != "pre_start" { // one rule names all other keys of a step
+					t.Errorf("add the %s key %s to testdata/compose_keys.txt", scope, path)
+				}
+			}
+		}
+	}
+}
+
+func TestUnknownKeysAreNamedAtAnyDepth(t *testing.T) {
+	file := writeKeyProject(t)
+	for _, k := range slices.CompactFunc(readComposeKeys(t), func(a, b composeKey) bool { return a.frame == b.frame }) {
+		keys, path := strings.Replace(k.frame, "@", "nonsense: $PW", 1), k.pathOf("nonsense")
+		result, err := Import(file, formatKeyProject(k.scope, keys), Options{Edition: 2})
+		if err != nil || !strings.Contains(result.Warnings, path+" (line") {
+			t.Errorf("import must name %s, got %q and %v", path, result.Warnings, err)
+		}
+		without, _ := convertKeys(file, k.scope, strings.Replace(k.frame, "@", "", 1))
+		if without == "" { // the key above it is an error
+			continue
+		}
+		deployed, messages := convertKeys(file, k.scope, keys)
+		if deployed != without || strings.Count(messages, path+" (line") != 1 || strings.Contains(messages, "hunter2") {
+			t.Errorf("%s must change nothing, and be named once without its value, got %q", keys, messages)
+		}
+		deployed, messages = convertKeys(file, k.scope, keys+", x-selfware: {ignore: ["+path+"]}")
+		if deployed != without || strings.Contains(messages, path) {
+			t.Errorf("ignore must silence %s, got %q", path, messages)
+		}
+	}
+}
+
+func TestWarningsOfKeysGiveTheReason(t *testing.T) {
+	file := writeKeyProject(t)
+	for _, c := range []struct{ scope, keys, path, want string }{
+		{"project", "jobs: {mail: {image: a, triggers: {schedule: ['@daily']}}}", "jobs", "never run"},
+		{"project", "services: {}, worker: {image: a}", "worker", "its indentation"},
+		{"project", "include: [typos.yaml], services: {d: {profiles: [x]}}", "volume", "(typos.yaml, line 2)"},
+		{"service", "extends: {file: typos.yaml, service: d}", "extends.flie", "did you mean file?"},
+		{"service", "enviroment: [A=$PW]", "enviroment", "did you mean environment?"},
+		{"service", "mem_limt: 1g", "mem_limt", "did you mean mem_limit?"},
+		{"service", "dns: $PW", "dns", "name servers"},
+		{"service", "configs: [{source: site, uid: $PW, x-note: a}]", "configs.uid", "make it a secret"},
+		{"service", "depends_on: {b: {restart: true}}", "depends_on.restart", "does not restart"},
+		{"service", "pre_start: [{command: x, image: $PW}]", "pre_start.image", "the image and the settings of its"},
+		{"service", "pre_start: [{command: x, per_replica: false}]", "pre_start.per_replica", "each replica"},
+	} {
+		deployed, messages := convertKeys(file, c.scope, c.keys)
+		if deployed == "" || !strings.Contains(messages, c.want) || matchesRegexp(`hunter2|\n`, messages) {
+			t.Errorf("want one warning with %q for %s, got %q", c.want, c.keys, messages)
+		}
+		if _, messages := convertKeys(file, c.scope, c.keys+", x-selfware: {ignore: ["+c.path+"]}"); messages != "" {
+			t.Errorf("ignore must silence %s, got %q", c.path, messages)
+		}
+	}
+}
