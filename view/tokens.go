@@ -1,10 +1,12 @@
 package view
 
 import (
+	"slices"
 	"time"
 
 	"github.com/selfware/selfware/access"
 	"github.com/selfware/selfware/internal/operator/cmdline"
+	"github.com/selfware/selfware/tree/message"
 )
 
 const (
@@ -12,8 +14,6 @@ const (
 	tokenWarning = 14 * 24 * time.Hour
 	// tokenInUse is how long a token counts as in use after a request. Some teams deploy only once a month.
 	tokenInUse = 60 * 24 * time.Hour
-	// shortLifetime is the longest lifetime of a token that is meant to expire, such as a login for one working day.
-	shortLifetime = 24 * time.Hour
 )
 
 // checkTokens reports the tokens that are in use and will expire soon.
@@ -25,8 +25,8 @@ func (s *survey) checkTokens() {
 			continue
 		}
 		severity := Watch
-		if g.Lifetime > 0 && g.Lifetime <= shortLifetime {
-			severity = Note
+		if s.knownLifetime(g).Truncate(time.Second) <= tokenWarning {
+			severity = Note // a warning would begin with its first use, and renewing the token would not end it
 		}
 		s.addFinding(TokenExpiring, g.Name, severity, 0, func(f *finding) {
 			f.Headline = "the token of " + g.Name + " expires in " + Span(left)
@@ -34,6 +34,24 @@ func (s *survey) checkTokens() {
 			f.addRemedies(renewTokenRemedy(g), commandRemedy("Remove it if it is no longer needed", "access remove", g.Name))
 		})
 	}
+}
+
+// knownLifetime returns the time from the creation of a token to its expiry. A token from below level 5 does not store
+// that time, so it comes from the events. If the token's event has been dropped, the result is a lower bound.
+func (s *survey) knownLifetime(g access.Grant) time.Duration {
+	if g.Lifetime > 0 {
+		return g.Lifetime
+	}
+	name, role := message.Plain(g.Name), message.Plain(g.Role.String())
+	granted := message.New("access.granted", name, role, message.Plain(g.Tree), message.Plain(g.By))
+	created := g.Used
+	for _, r := range slices.Backward(s.v.StoredRecords()) {
+		created = min(created, r.Time)
+		if r.Sentence == string(granted) {
+			break
+		}
+	}
+	return g.Until - created
 }
 
 // renewTokenRemedy returns the command that replaces a token by a token with the same rights.

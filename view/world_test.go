@@ -27,10 +27,12 @@ type world struct {
 	deaf  bool // nodes do not obey
 }
 
-func newWorld(t testing.TB) *world {
+func newWorld(t testing.TB) *world { return newWorldAt(t, fsm.MaxLevel) }
+
+func newWorldAt(t testing.TB, level int) *world {
 	w := &world{T: t, M: fsm.New(), Clock: time.Second, r: Reports{Leader: "id-n1", Voters: []string{"id-n1", "id-n2", "id-n3"}}}
 	w.apply(fsm.Command{Type: fsm.TypeInit, Init: &fsm.Init{ClusterID: t.Name()}})
-	w.apply(fsm.Command{Type: fsm.TypeLevel, Scale: &fsm.Scale{Size: fsm.MaxLevel}})
+	w.apply(fsm.Command{Type: fsm.TypeLevel, Scale: &fsm.Scale{Size: level}})
 	w.do("up n1 {}", "up n2 {}", "up n3 {}")
 	return w
 }
