@@ -28,10 +28,15 @@ type recordedLevel struct {
 }
 
 var recordedLevels = []recordedLevel{
-	{1, "0.2", TypeNotify, levelOneInputs, sync.OnceValues(func() ([]*zeroLog, error) { return readRecordedLogs("testdata/level1") })},
-	{2, "0.3", TypeVolume, levelTwoInputs, sync.OnceValues(func() ([]*zeroLog, error) { return readRecordedLogs("testdata/level2") })},
-	{3, "0.4", TypeMirror, levelThreeInputs, sync.OnceValues(func() ([]*zeroLog, error) { return readRecordedLogs("testdata/level3") })},
-	{4, "0.5", TypeMirror, levelFourInputs, sync.OnceValues(func() ([]*zeroLog, error) { return readRecordedLogs("testdata/level4") })},
+	{1, "0.2", TypeNotify, levelOneInputs, readLogsOnce("testdata/level1")},
+	{2, "0.3", TypeVolume, levelTwoInputs, readLogsOnce("testdata/level2")},
+	{3, "0.4", TypeMirror, levelThreeInputs, readLogsOnce("testdata/level3")},
+	{4, "0.5", TypeMirror, levelFourInputs, readLogsOnce("testdata/level4")},
+	{5, "0.6", TypeMirror, levelFiveInputs, readLogsOnce("testdata/level5")},
+}
+
+func readLogsOnce(dir string) func() ([]*zeroLog, error) {
+	return sync.OnceValues(func() ([]*zeroLog, error) { return readRecordedLogs(dir) })
 }
 
 // TestRecordedLevelsReplay: each recorded entry is accepted or refused as it was by the release, and
@@ -161,6 +166,13 @@ var levelThreeInputs = func() map[string]tree.Input {
 var levelFourInputs = func() map[string]tree.Input {
 	all := map[string]tree.Input{"PassUpdate": tree.PassUpdate{}, "ReleaseUpdates": tree.ReleaseUpdates{}, "ExtendDeadlines": tree.ExtendDeadlines{}}
 	maps.Copy(all, levelThreeInputs)
+	return all
+}()
+
+// levelFiveInputs adds the input that came with level 5.
+var levelFiveInputs = func() map[string]tree.Input {
+	all := map[string]tree.Input{"SettleKept": tree.SettleKept{}}
+	maps.Copy(all, levelFourInputs)
 	return all
 }()
 

@@ -52,6 +52,7 @@ var releaseBuilds = map[string]func() (build, error){
 	frozen.Version03: sync.OnceValues(func() (build, error) { return buildRelease(frozen.Version03) }),
 	frozen.Version04: sync.OnceValues(func() (build, error) { return buildRelease(frozen.Version04) }),
 	frozen.Version05: sync.OnceValues(func() (build, error) { return buildRelease(frozen.Version05) }),
+	frozen.Version06: sync.OnceValues(func() (build, error) { return buildRelease(frozen.Version06) }),
 }
 
 // buildRelease builds a commit of the project's history, unless an earlier run has left its binary.

@@ -21,7 +21,7 @@ import (
 // exclusive children, while clients use the ports and the API. No process changes and no request
 // fails. One node goes back and forward again. After the level has risen, no node can go back.
 func TestUpgradeWithServices(t *testing.T) {
-	old, now := releaseAndPresent(t, frozen.Version05)
+	old, now := releaseAndPresent(t, frozen.Version06)
 	testUpgradeWithServices(t, old, now)
 }
 
@@ -29,7 +29,7 @@ func TestUpgradeWithServices(t *testing.T) {
 func TestUpgradeWithServicesFromOlderReleases(t *testing.T) {
 	needWhole(t)
 	t.Parallel()
-	for _, release := range []string{frozen.Version02, frozen.Version03, frozen.Version04} {
+	for _, release := range []string{frozen.Version02, frozen.Version03, frozen.Version04, frozen.Version05} {
 		t.Run(release, func(t *testing.T) {
 			old, now := releaseAndPresent(t, release)
 			testUpgradeWithServices(t, old, now)
@@ -59,7 +59,8 @@ func testUpgradeWithServices(t *testing.T, old, now build) {
 func TestUpgradeWithServicesLeaderFirst(t *testing.T) {
 	needWhole(t)
 	t.Parallel()
-	for _, release := range []string{frozen.Version02, frozen.Version03, frozen.Version04, frozen.Version05} {
+	releases := []string{frozen.Version02, frozen.Version03, frozen.Version04, frozen.Version05, frozen.Version06}
+	for _, release := range releases {
 		t.Run(release, func(t *testing.T) {
 			old, now := releaseAndPresent(t, release)
 			testUpgradeWithServicesLeaderFirst(t, old, now)

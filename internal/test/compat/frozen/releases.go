@@ -10,12 +10,13 @@ const (
 	Version03 = "51ca6fd5"
 	Version04 = "b9f76db3"
 	Version05 = "c3cb8ca4"
+	Version06 = "795119f0"
 )
 
 // ForEachRelease runs check as a subtest for the commit of each release.
 func ForEachRelease(t *testing.T, check func(t *testing.T, release string)) {
 	t.Helper()
-	for _, release := range []string{Version01, Version02, Version03, Version04, Version05} {
+	for _, release := range []string{Version01, Version02, Version03, Version04, Version05, Version06} {
 		t.Run(release, func(t *testing.T) { check(t, release) })
 	}
 }

@@ -15,7 +15,11 @@ type keptConst struct {
 
 // TestConstantsStay: files, logs and programs of users hold these values.
 func TestConstantsStay(t *testing.T) {
-	for _, c := range slices.Concat(constantsOf042555e, constantsOf75e9a60, constantsOf51ca6fd5, constantsOfb9f76db3, constantsOfc3cb8ca4) {
+	constants := slices.Concat(
+		constantsOf042555e, constantsOf75e9a60, constantsOf51ca6fd5, constantsOfb9f76db3, constantsOfc3cb8ca4,
+		constantsOf795119f0,
+	)
+	for _, c := range constants {
 		if c.is != c.was {
 			t.Errorf("%s was %T %v, and is %T %v now: give it back what it was", c.name, c.was, c.was, c.is, c.is)
 		}
@@ -30,7 +34,10 @@ type keptTag struct {
 
 // TestJSONTagsStay: each field has its name in JSON, and is still written whenever it was before.
 func TestJSONTagsStay(t *testing.T) {
-	for _, kept := range slices.Concat(jsonTagsOf75e9a60, jsonTagsOf51ca6fd5, jsonTagsOfb9f76db3, jsonTagsOfc3cb8ca4) {
+	tags := slices.Concat(
+		jsonTagsOf75e9a60, jsonTagsOf51ca6fd5, jsonTagsOfb9f76db3, jsonTagsOfc3cb8ca4, jsonTagsOf795119f0,
+	)
+	for _, kept := range tags {
 		typ := reflect.TypeOf(kept.pointer).Elem()
 		field, _ := typ.FieldByName(kept.field)
 		if is := field.Tag.Get("json"); is != kept.was && !strings.HasPrefix(kept.was, is+",omit") {
