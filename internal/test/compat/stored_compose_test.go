@@ -27,7 +27,9 @@ func forEachComposeRelease(t *testing.T, test func(t *testing.T, release string)
 // TestStoredComposeProjectRuns starts this build on a node of a release with a Compose project. Its encrypted values
 // reach the containers, and the same project changes nothing, at the old level and at the newest one. A rollback brings
 // back the previous values without running the migration again, and the volume's backup can be restored.
-func TestStoredComposeProjectRuns(t *testing.T) { forEachComposeRelease(t, testStoredComposeProjectRuns) }
+func TestStoredComposeProjectRuns(t *testing.T) {
+	forEachComposeRelease(t, testStoredComposeProjectRuns)
+}
 
 func testStoredComposeProjectRuns(t *testing.T, release string) {
 	if !inNamespaces(t, func() build { return prebuiltOrPresent(t) }) {
@@ -57,7 +59,9 @@ func testStoredComposeProjectRuns(t *testing.T, release string) {
 
 // TestStoredEncryptedValuesRestore restores a backup of a release in a new cluster. The recovery code opens the
 // encrypted values of both revisions of a job. The test needs no root.
-func TestStoredEncryptedValuesRestore(t *testing.T) { forEachComposeRelease(t, testStoredEncryptedValuesRestore) }
+func TestStoredEncryptedValuesRestore(t *testing.T) {
+	forEachComposeRelease(t, testStoredEncryptedValuesRestore)
+}
 
 func testStoredEncryptedValuesRestore(t *testing.T, release string) {
 	c := lab.StartCluster(t, lab.Config{Bin: prebuiltOrPresent(t).bin, Nodes: 1})
