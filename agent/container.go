@@ -44,18 +44,32 @@ func containerOf(p *tree.Program, f *claim.Folders) *oci.Container {
 		f = new(claim.Folders)
 	}
 	for _, m := range p.Container.Mounts {
-		shipped := slices.IndexFunc(f.Mounts, func(found claim.Mount) bool { return found.Digest == m.Files.Digest })
-		switch {
+		switch source := findShippedSource(f, m); {
 		case m.Host != "":
 			c.Mounts = append(c.Mounts, oci.Mount{Source: m.Host, Path: m.Path, ReadOnly: m.ReadOnly, OfMachine: true})
-		case shipped >= 0: // otherwise f is Unfit
-			c.Mounts = append(c.Mounts, oci.Mount{Source: filepath.Join(f.Mounts[shipped].Path, m.File), Path: m.Path, ReadOnly: true})
+		case source != "":
+			c.Mounts = append(c.Mounts, oci.Mount{Source: source, Path: m.Path, ReadOnly: true})
+		}
+	}
+	for _, m := range p.Container.FirstContent {
+		if source := findShippedSource(f, m); source != "" && slices.Contains(c.Scratch, m.Path) {
+			c.ScratchContent = append(c.ScratchContent, oci.Mount{Source: source, Path: m.Path})
 		}
 	}
 	for i, v := range f.Volumes {
 		c.Mounts = append(c.Mounts, oci.Mount{Source: v.Path, Subfolder: v.Subfolder, Path: p.Volumes[i].Path, ReadOnly: v.ReadOnly, IsVolume: true})
 	}
 	return c
+}
+
+// findShippedSource returns where the files of m are on this node. It returns "" if m has none, or if f is Unfit.
+func findShippedSource(f *claim.Folders, m tree.Mount) string {
+	for _, shipped := range f.Mounts {
+		if shipped.Digest == m.Files.Digest {
+			return filepath.Join(shipped.Path, m.File)
+		}
+	}
+	return ""
 }
 
 func (a *Agent) currentServices() netns.Services {

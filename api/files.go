@@ -159,6 +159,11 @@ func listFolders(s *tree.Spec) []fileapi.CurrentFiles {
 				all = append(all, fileapi.CurrentFiles{Path: path, Digest: m.Files.Digest, SHA256: m.Files.SHA256, Mount: m.Path, File: m.File})
 			}
 		}
+		for _, m := range p.Container.FirstContent {
+			all = append(all, fileapi.CurrentFiles{
+				Path: path, Digest: m.Files.Digest, SHA256: m.Files.SHA256, Mount: m.Path, File: m.File, FirstContent: true,
+			})
+		}
 	})
 	return all
 }

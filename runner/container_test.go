@@ -36,7 +36,7 @@ func (imageStore) CheckImages() error                                         { 
 func (s imageStore) ContainersDir() string                                    { return filepath.Join(s.dir, "containers") }
 
 func (imageStore) PrepareForContainer(v claim.Volume, content *os.File, uid, gid int) error {
-	return volume.PrepareForContainer(v.Path, content, uid, gid)
+	return volume.PrepareForContainer(v.Path, volume.Use{UID: uid, GID: gid, Content: content})
 }
 
 func newImageStore(t testing.TB, options imagetest.Options) imageStore {
@@ -141,6 +141,25 @@ func TestContainerGetsItsSettings(t *testing.T) {
 	spec.Key, spec.Name, spec.Container.HostNetwork = "default", "default", true
 	if got := g.run(spec); got != "default\n" {
 		t.Errorf("without a command it wrote %q", got)
+	}
+	g.expectNothingLeft(s)
+}
+
+func TestScratchFoldersGetTheirFirstContent(t *testing.T) {
+	s := newImageStore(t, imagetest.Options{
+		Files:  []imagetest.File{{Path: "/pub/built", Data: "image\n"}, {Path: "/pub/index", Data: "image\n"}},
+		Config: layout.Config{User: "app"},
+	})
+	content := t.TempDir()
+	if err := os.WriteFile(content+"/index", []byte("git\n"), 0o444); err != nil {
+		t.Fatal(err)
+	}
+	spec := s.spec("echo own | tee -a /pub/index >>/new/index; echo $(cat /pub/* /new/*)")
+	spec.Container.Scratch = []string{"/new", "/pub"}
+	spec.Container.ScratchContent = []oci.Mount{{Source: content, Path: "/new"}, {Source: content, Path: "/pub"}}
+	g := newRig(t, Config{Store: s})
+	if got, want := g.run(spec), "image git own git own\n"; got != want {
+		t.Errorf("got %q, want %q", got, want)
 	}
 	g.expectNothingLeft(s)
 }

@@ -253,21 +253,28 @@ func withExampleDigests(children []tree.ChildSpec, hasFiles *bool) []tree.ChildS
 	return children
 }
 
+// withLargestSources returns a copy of mounts with the most that apply can add to each.
+func withLargestSources(mounts []tree.Mount) []tree.Mount {
+	mounts = slices.Clone(mounts)
+	for i, m := range mounts {
+		if m.Host == "" && m.Files.Digest == "" {
+			mounts[i].Files.Digest, mounts[i].File = exampleDigest, longestFileName
+		}
+	}
+	return mounts
+}
+
 // addLargestUpload gives a program with an image the most that apply can add: a digest for every architecture and
 // every mount, and all ports that a program can have. It changes nothing that p shares with another program.
 func addLargestUpload(p *tree.Program) {
 	c := new(*p.Container)
-	p.Container, p.Ports, c.Mounts = c, slices.Clip(p.Ports), slices.Clone(c.Mounts)
+	p.Container, p.Ports = c, slices.Clip(p.Ports)
 	if len(c.Folders) == 0 {
 		for _, arch := range architectures {
 			c.Folders = append(slices.Clip(c.Folders), tree.Files{Arch: arch, Digest: exampleDigest})
 		}
 	}
-	for i, m := range c.Mounts {
-		if m.Host == "" && m.Files.Digest == "" {
-			c.Mounts[i].Files.Digest, c.Mounts[i].File = exampleDigest, longestFileName
-		}
-	}
+	c.Mounts, c.FirstContent = withLargestSources(c.Mounts), withLargestSources(c.FirstContent)
 	for c.Expose && len(p.Ports) < tree.MaxPorts {
 		p.Ports = append(p.Ports, tree.Port{Name: strings.Repeat("x", 32), IP: "127.255.255.254", At: tree.MaxPort, Inside: tree.MaxPort, Protocol: tree.ProtocolBoth})
 	}

@@ -236,13 +236,20 @@ func summarizePool(d *draft) string {
 			template.program.Files[i].URL = textutil.PublicURL(f.URL)
 		}
 	}
-	template.container.Mounts = slices.Clone(template.container.Mounts)
-	for i, m := range template.container.Mounts {
+	template.container.Mounts = withPublicURLs(template.container.Mounts)
+	template.container.FirstContent = withPublicURLs(template.container.FirstContent)
+	return poolTable().formatInline(&pool)
+}
+
+// withPublicURLs returns a copy of mounts without the secret parts of URLs.
+func withPublicURLs(mounts []tree.Mount) []tree.Mount {
+	mounts = slices.Clone(mounts)
+	for i, m := range mounts {
 		if m.Files.URL != "" {
-			template.container.Mounts[i].Files.URL = textutil.PublicURL(m.Files.URL)
+			mounts[i].Files.URL = textutil.PublicURL(m.Files.URL)
 		}
 	}
-	return poolTable().formatInline(&pool)
+	return mounts
 }
 
 // checkPathsInFiles reports the paths of a child with files that leave its folder, or that expect it to change.

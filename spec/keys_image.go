@@ -35,6 +35,7 @@ func containerEntries() []entry[draft] {
 		bind(entry[draft]{name: "scratch", workerOnly: true, restarts: true, field: "Container.Scratch", examples: []any{[]any{"/var/cache/nginx"}},
 			doc: "Writable folders whose content is lost when the process exits, one or a list. They are absolute paths inside the container, or relative paths inside `files`."},
 			checkedListKind("a path or a list of paths", tree.MaxMounts, nil), nil, func(d *draft) *[]string { return &d.container.Scratch }),
+		firstContentEntry(),
 		bind(entry[draft]{name: "network", workerOnly: true, restarts: true, field: "Container.HostNetwork", examples: []any{networkHost},
 			doc: "With `own`, the container has a network of its own. With `host`, it uses the network of the machine, like a program without an image."},
 			twoWordsKind(networkOwn, networkHost), false, func(d *draft) *bool { return &d.container.HostNetwork }),
@@ -269,6 +270,7 @@ func resolveContainerKeys(r *reader, n *node, d *draft) {
 	d.program.Container = &d.container
 	checkKeysWithImage(r, n, d)
 	checkMountPaths(r, d)
+	checkFirstContent(r, d)
 	if _, given := n.get("stop_signal"); !given {
 		d.program.StopSignal = d.defaultStopSignal()
 	}
@@ -299,7 +301,7 @@ func (d *draft) setContainerKeys() {
 func checkKeysWithoutImage(r *reader, n *node) {
 	for _, p := range n.pairs {
 		switch name := p.key.text; name {
-		case "entrypoint", "mounts", "network", "hosts", "hostname", "expose", "init", "stop_signal_to":
+		case "entrypoint", "mounts", "first_content", "network", "hosts", "hostname", "expose", "init", "stop_signal_to":
 			r.addError(p.key, "add image, or leave it out", "%q is for containers, and %s has no image", name, r.owner)
 		}
 	}

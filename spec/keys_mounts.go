@@ -34,11 +34,25 @@ func mountsEntry() entry[draft] {
 		doc: "Folders and files that appear inside the container, by their path there. A source is a folder or a file relative to the tree file, which `apply` uploads " +
 			"and which is read-only, or a [map](#mount) such as `{host: /srv/media}`."},
 		mountsKind(mountKind()), nil, func(d *draft) *[]tree.Mount { return &d.container.Mounts })
+	e.summarize = func(d *draft) string { return summarizeMounts(d.container.Mounts) }
+	return e
+}
+
+func firstContentEntry() entry[draft] {
+	e := bind(entry[draft]{name: "first_content", workerOnly: true, restarts: true, field: "Container.FirstContent",
+		examples: []any{map[string]any{"/var/cache/nginx": "./defaults"}},
+		doc: "Shipped files for a volume or a scratch folder, by its path inside the container. Each start " +
+			"[copies those that are missing](images.md#first-content). Sources are as in `mounts`, except `host`."},
+		mountsKind(mountKind()), nil, func(d *draft) *[]tree.Mount { return &d.container.FirstContent })
+	e.summarize = func(d *draft) string { return summarizeMounts(d.container.FirstContent) }
+	return e
+}
+
+// summarizeMounts returns a map of sources as Diff shows it.
+func summarizeMounts(mounts []tree.Mount) string {
 	summary := mountKind()
 	summary.write = summarizeMount
-	summaries := mountsKind(summary)
-	e.summarize = func(d *draft) string { return summaries.write(d.container.Mounts) }
-	return e
+	return mountsKind(summary).write(mounts)
 }
 
 // mountsKind accepts a map of paths and their sources. It sorts the mounts by path.
@@ -190,6 +204,20 @@ func checkMountPaths(r *reader, d *draft) {
 			r.addError(at, hint, "volumes.%s must be a path inside the container, not %s", v.Name, at.describe())
 		default:
 			claim("volumes", v.Path)
+		}
+	}
+}
+
+// checkFirstContent reports first content that is not shipped, or has no folder to go to.
+func checkFirstContent(r *reader, d *draft) {
+	for _, m := range d.container.FirstContent {
+		hasVolume := slices.ContainsFunc(d.program.Volumes, func(v tree.Volume) bool { return v.Path == m.Path })
+		switch at, name := d.nodeFor("first_content"), truncateText(m.Path); {
+		case m.Host != "":
+			r.addError(at, "write a path such as ./defaults", "first_content for %q cannot come from the machine", name)
+		case !hasVolume && !slices.Contains(d.container.Scratch, m.Path):
+			r.addError(at, "add that path to volumes or scratch",
+				"first_content: there is no volume or scratch folder at %q", name)
 		}
 	}
 }

@@ -33,6 +33,9 @@ type Container struct {
 	Mounts []Mount `json:"mounts,omitempty"`
 	// Scratch lists folders inside the container whose content is lost when the process ends.
 	Scratch []string `json:"scratch,omitempty"`
+	// FirstContent has shipped files for the volumes and scratch folders at their paths. Each start copies the files
+	// that are missing there. The list is sorted by Path, and no entry has Host.
+	FirstContent []Mount `json:"first_content,omitempty" level:"6"`
 	// HostNetwork lets the program use the network of the machine instead of a network of its own.
 	HostNetwork bool `json:"host_network,omitempty"`
 	// Hosts maps further host names to IP addresses, to the paths of children, or to HostGateway.
@@ -241,6 +244,19 @@ func validateMounts(worker string, p *Program) error {
 		if !ValidMountPath(name) || i > 0 && name == paths[i-1] {
 			return specError("spec.image.path", text(worker), plainText(name))
 		}
+	}
+	return validateFirstContent(worker, p)
+}
+
+func validateFirstContent(worker string, p *Program) error {
+	previous := ""
+	for _, m := range p.Container.FirstContent {
+		hasFolder := slices.Contains(p.Container.Scratch, m.Path) ||
+			slices.ContainsFunc(p.Volumes, func(v Volume) bool { return v.Path == m.Path })
+		if !hasFolder || m.Host != "" || !m.hasValidSource() || m.Path <= previous {
+			return specError("spec.image.content", text(worker), plainText(m.Path))
+		}
+		previous = m.Path
 	}
 	return nil
 }

@@ -33,7 +33,7 @@ func FilesFor(all []Files, arch string) (Files, bool) {
 }
 
 // ShippedFolders returns all folders that the cluster stores for the program: its files or its image for each
-// architecture, and then the files of its mounts. The caller must not change the result.
+// architecture, and then the files of its mounts and its first content. The caller must not change the result.
 func (p *Program) ShippedFolders() []Files {
 	if p.Container == nil {
 		return p.Files
@@ -43,6 +43,9 @@ func (p *Program) ShippedFolders() []Files {
 		if m.Host == "" {
 			all = append(all, m.Files)
 		}
+	}
+	for _, m := range p.Container.FirstContent {
+		all = append(all, m.Files)
 	}
 	return all
 }

@@ -44,7 +44,8 @@ func newComposeDeploy(c *cli.Context, cl *client.Client, in *composeInput) (*com
 	}
 	d := &composeDeploy{Project: p, c: c, cl: cl, files: []upload.File{{
 		Path: in.file, Text: p.Text, LeftOut: p.LeftOut, FormerlyShipped: p.FormerlyShipped, OmitsCovered: true, OmitsEnvWarning: true,
-		WarnOfHealthCheck: p.WarnOfHealthCheck,
+		WarnOfHealthCheck: p.WarnOfHealthCheck, IsTracked: p.Data.IsCommitted,
+		IsFirstContent: p.Data.IsFirstContent, CanContentWait: p.CanContentWait,
 	}}}
 	if len(p.Compose.Files) > 1 {
 		d.printNote("merged with " + textutil.AndList(p.Compose.Files[1:]))

@@ -61,6 +61,9 @@ func (d *composeDeploy) explainDifferences() {
 	if note := d.DescribeReadOnlyCode(true); note != "" {
 		d.printNote(note)
 	}
+	if note := d.DescribeFirstContent(); note != "" {
+		d.printNote(note)
+	}
 	d.printEachWarning(d.DescribeMissingVolumes(func() ([]apitype.Volume, error) { return d.cl.Volumes(d.c.Context) }))
 }
 

@@ -70,6 +70,7 @@ func readComposePlan(c *cli.Context, cl *client.Client, treeName, file string) (
 			Flags:        compose.Flags{ProjectName: treeName},
 			NameInDocker: plan.Project,
 			FetchRunning: func(name string) (tree.Spec, error) { return fetchRunningTree(c.Context, cl, name) },
+			FetchLevel:   func() (int, error) { return fetchClusterLevel(c.Context, cl) },
 		})
 		if err != nil {
 			return nil, err

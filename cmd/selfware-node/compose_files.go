@@ -105,6 +105,7 @@ func (in *composeInput) convertProject(c *cli.Context, cl *client.Client) (*comp
 	o := composedeploy.Options{Flags: in.flags, Pull: c.Bool("pull")}
 	if cl != nil {
 		o.FetchRunning = func(name string) (tree.Spec, error) { return fetchRunningTree(c.Context, cl, name) }
+		o.FetchLevel = func() (int, error) { return fetchClusterLevel(c.Context, cl) }
 	}
 	p, err := importer.ConvertProject(in.file, in.data, o)
 	if err != nil {
@@ -129,4 +130,9 @@ func fetchRunningTree(ctx context.Context, cl *client.Client, name string) (tree
 		return tree.Spec{}, err
 	}
 	return spec.Parse("the running tree "+name, []byte(text))
+}
+
+func fetchClusterLevel(ctx context.Context, cl *client.Client) (int, error) {
+	status, err := cl.Status(ctx)
+	return status.Cluster.Level, err
 }

@@ -423,6 +423,7 @@ var Today = Catalog{
 	"spec.image.many":          "cannot use {0}: a container can have at most {1} mounts, {1} scratch folders and {2} hosts",
 	"spec.image.missing":       "cannot use {0}: a volume can have a path only in a worker with an image or with files",
 	"spec.image.mount":         "cannot use {0}: the mount {1q} must have either files or an absolute path of the machine, and mounts must be sorted by path",
+	"spec.image.content":       "cannot use {0}: the first content for {1q} must have files and the path of a volume or a scratch folder, and the list must be sorted by path",
 	"spec.image.path":          "cannot use {0}: {1q} cannot be the path of a mount, a volume or a scratch folder; it must be absolute, clean, used once, and outside /proc, /sys and /run/secrets",
 	"spec.backup":              "cannot use {0}: backup.{1} is missing or invalid",
 	"spec.backup.volumes":      "cannot use {0}: it has backup, but no volumes",

@@ -23,6 +23,7 @@ import (
 type flatTree struct {
 	composedeploy.Project
 	mistakes []string
+	level    int // of the cluster, as far as the conversion depends on it
 }
 
 func (f *flatTree) addError(format string, args ...any) {
@@ -45,6 +46,11 @@ func ConvertProject(path string, data []byte, o composedeploy.Options) (*compose
 	p, err := loadFlatProject(path, data, o.Flags)
 	if err == nil && o.FetchRunning != nil {
 		if p.flat.Running, err = o.FetchRunning(p.treeName()); err != nil {
+			return nil, err
+		}
+	}
+	if err == nil && o.FetchLevel != nil && !p.Other.Get(composedata.Extension).IsNull {
+		if p.flat.level, err = o.FetchLevel(); err != nil {
 			return nil, err
 		}
 	}
@@ -73,7 +79,7 @@ func loadFlatProject(path string, data []byte, flags compose.Flags) (*composePro
 	}
 	p := &composeProject{Project: project, src: src, d: &draft{name: project.Name, edition: src.Edition}, flat: new(flatTree)}
 	p.d.addRemark("Imported from %s (compose).", cmp.Or(strings.Join(project.Files, ", "), "standard input"))
-	p.flat.Compose, p.flat.Dir = project, src.dir
+	p.flat.Compose, p.flat.Dir, p.flat.level = project, src.dir, composedata.FirstContentLevel
 	p.keepEnabledServices()
 	p.checkLoadedProject(flags)
 	return p, p.flat.joinErrors()
@@ -101,7 +107,7 @@ func (p *composeProject) keepEnabledServices() {
 // planData decides which mounts of the project are data.
 func (p *composeProject) planData() (*composedata.Plan, error) {
 	if p.isFlat() {
-		return composedata.NewRepeatable(p.Project, p.src.dir, composedeploy.ProgramsByService(p.flat.Running))
+		return composedata.NewRepeatable(p.Project, p.src.dir, composedeploy.ProgramsByService(p.flat.Running), p.flat.level)
 	}
 	return composedata.New(p.Project, p.src.dir)
 }

@@ -38,6 +38,7 @@ func (s *composeService) convertStorage() {
 	}
 	for _, m := range mounts {
 		st.convertMount(m)
+		st.addFirstContent(m)
 	}
 	for _, text := range tmpfs.itemTexts() {
 		target, _, _ := strings.Cut(text, ":")
@@ -122,6 +123,22 @@ func (st *serviceStorage) addVolume(m composedata.Mount) {
 		st.c.warnOfSkipped("volumes", "the driver of "+describeMount(m.Mount), fmt.Sprintf("the volume %s is a new folder on one node; to use other storage, "+
 			"mount it on the nodes, and name it with host: in mounts", v.Name))
 	}
+}
+
+// addFirstContent writes the first content of a mount, unless x-selfware takes its volume away from that path.
+func (st *serviceStorage) addFirstContent(m composedata.Mount) {
+	if m.FirstContent == "" || !slices.Contains(st.targets, m.Target) {
+		return
+	}
+	for _, own := range st.extension().Get("volumes").Items {
+		keepsPath := slices.ContainsFunc(slices.Collect(own.All()), func(v *compose.Value) bool { return v.Text == m.Target })
+		if m.Volume != nil && own.Key == m.Volume.Name && !keepsPath {
+			return
+		}
+	}
+	source := st.p.pathFromTreeFile(m.FirstContent)
+	st.c.setKey("first_content."+m.Target, yamlQuote(source), st.from)
+	st.c.addRemark("Unlike a Compose file, a tree file also ships the untracked files in %s, unless .selfwareignore lists them.", source)
 }
 
 // hasDriver reports whether a volume has a driver or options for one, as an NFS share does.
@@ -244,7 +261,13 @@ func (p *composeProject) addDataRemarks() {
 	}
 	for _, name := range p.data.Covering {
 		p.d.addWarning("the entries that git tracks in %s are read-only, and hide those of its volume; "+
-			"if a service writes to such a file, remove it from git; list such a subfolder in %s too", yamlQuote(p.pathFromTreeFile(name)), composedata.Extension)
+			"if a service writes to them, first finish the upgrade of the cluster to level %d, or remove them from git",
+			yamlQuote(p.pathFromTreeFile(name)), composedata.FirstContentLevel)
+	}
+	for _, name := range p.data.StillCovering {
+		p.d.addWarning("as in the running tree, %s is read-only, and hides what the volume has there; to keep that on a new cluster "+
+			"too, add `%[1]s: shipped` to %s; to make it writable, remove it from git for one deploy",
+			yamlQuote(p.pathFromTreeFile(name)), composedata.Extension)
 	}
 	if choices := p.data.Choices; len(choices) > 0 {
 		p.d.addRemark("Data is kept in volumes. Shipped paths are read-only copies, which each apply uploads:")

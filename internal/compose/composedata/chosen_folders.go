@@ -11,30 +11,58 @@ import (
 	"github.com/selfware/selfware/tree"
 )
 
-// shipCodeOverChosenFolders keeps the tracked files visible in the folders that Extension makes writable.
-// It returns Plan.Hidden and Plan.Covering.
-func (pl *planner) shipCodeOverChosenFolders(running map[string]*tree.Program) (hidden, covering []string) {
+// planChosenFolders decides how services get the tracked files in the folders that Extension makes writable. It sets the
+// fields of plan that warn about them.
+func (pl *planner) planChosenFolders(plan *Plan, running map[string]*tree.Program) {
 	for _, v := range pl.project.Other.Get(Extension).Items {
-		s := pl.sources[resolveLinks(v.PathOf(v.Key))]
-		if !pl.isRepeatable || s.kind != Data && s.kind != Scratch || slices.ContainsFunc(s.uses, (*use).hasDataTarget) {
-			continue
-		}
-		code := pl.listCode(s)
-		switch isWritable, hasCode := pl.findInRunningTree(s, code, running); {
-		case len(code) == 0, isWritable && !hasCode && !pl.git.tracksAny(s.key):
-		case len(code) > maxTrackedMounts && hasCode:
-			pl.doubts = append(pl.doubts, fmt.Errorf("%s (line %d): %q has more than %d tracked entries; move some of them into a subfolder", Extension, v.Line, v.Key, maxTrackedMounts))
-		case len(code) > maxTrackedMounts, !hasCode && (isWritable || !pl.git.tracksAny(s.key)):
-			// A running service may have changed its copies of the files. Without git, the files may be data.
-			hidden = append(hidden, filepath.Join(s.path, code[0]))
-		default:
-			s.tracked, s.takesAll = code, false
-			if s.kind == Data && !hasCode {
-				covering = append(covering, s.path)
+		switch s := pl.sources[resolveLinks(v.PathOf(v.Key))]; {
+		case !pl.isRepeatable || s.kind != Data && s.kind != Scratch:
+		case pl.copiesFiles:
+			pl.copyCodeIntoFolder(plan, s, running)
+		case !slices.ContainsFunc(s.uses, (*use).hasDataTarget):
+			if err := pl.shipCodeOverFolder(plan, s, running); err != nil {
+				pl.doubts = append(pl.doubts, fmt.Errorf("%s (line %d): %q %w", Extension, v.Line, v.Key, err))
 			}
 		}
 	}
-	return hidden, covering
+}
+
+// copyCodeIntoFolder makes the tracked files the first content of s, except those that the running tree mounts on top.
+func (pl *planner) copyCodeIntoFolder(plan *Plan, s *source, running map[string]*tree.Program) {
+	code := pl.listCode(s)
+	found := pl.findInRunningTree(s, code, running)
+	switch hasDataTarget := slices.ContainsFunc(s.uses, (*use).hasDataTarget); {
+	case slices.ContainsFunc(s.uses, (*use).holdsDatabase): // a new database may refuse a folder that is not empty
+	case found.hasCode && !hasDataTarget:
+		s.tracked = slices.DeleteFunc(slices.Clone(code), func(name string) bool { return !found.isCovered[name] })
+		s.takesAll, s.hasFirstContent = false, len(s.tracked) < len(code)
+		if s.kind == Data {
+			plan.StillCovering = append(plan.StillCovering, filepath.Join(s.path, s.tracked[0]))
+		}
+	case pl.git.tracksAny(s.key), found.hasFirstContent:
+		s.hasFirstContent = true
+	case len(code) > 0 && !found.isWritable && !hasDataTarget: // without git, the files may be data
+		plan.Hidden = append(plan.Hidden, filepath.Join(s.path, code[0]))
+	}
+}
+
+// shipCodeOverFolder mounts the tracked entries of s on top of it, for a cluster below FirstContentLevel.
+func (pl *planner) shipCodeOverFolder(plan *Plan, s *source, running map[string]*tree.Program) error {
+	code := pl.listCode(s)
+	switch found := pl.findInRunningTree(s, code, running); {
+	case len(code) == 0, found.isWritable && !found.hasCode && !pl.git.tracksAny(s.key):
+	case len(code) > maxTrackedMounts && found.hasCode:
+		return fmt.Errorf("has more than %d tracked entries; move some of them into a subfolder", maxTrackedMounts)
+	case len(code) > maxTrackedMounts, !found.hasCode && (found.isWritable || !pl.git.tracksAny(s.key)):
+		// A running service may have changed its copies of the files. Without git, the files may be data.
+		plan.Hidden = append(plan.Hidden, filepath.Join(s.path, code[0]))
+	default:
+		s.tracked, s.takesAll = code, false
+		if s.kind == Data && !found.hasCode {
+			plan.Covering = append(plan.Covering, s.path)
+		}
+	}
+	return nil
 }
 
 // listCode returns the names of the committed entries of s that can be shipped, and for which Extension has not chosen.
@@ -58,22 +86,51 @@ func (pl *planner) listCode(s *source) (names []string) {
 	return names
 }
 
-// findInRunningTree reports whether a running program has a volume or a scratch folder for s, and whether any of the entries
-// in code is shipped on top of that.
-func (pl *planner) findInRunningTree(s *source, code []string, running map[string]*tree.Program) (isWritable, hasCode bool) {
+// runningFolder is what the programs of the running tree have for a folder.
+type runningFolder struct {
+	isWritable      bool // it is a volume or a scratch folder
+	hasFirstContent bool
+	// hasCode is true if a tracked entry is mounted on top, although the Compose file has no such mount.
+	hasCode bool
+	// isCovered has the tracked entries at which anything is mounted.
+	isCovered map[string]bool
+}
+
+// findInRunningTree looks for s in the running programs. code is the result of listCode.
+func (pl *planner) findInRunningTree(s *source, code []string, running map[string]*tree.Program) runningFolder {
+	found := runningFolder{isCovered: make(map[string]bool)}
 	for service, p := range running {
 		for _, u := range pl.uses[service] {
-			if p.Container == nil || u.source == nil || !IsWithin(s.key, u.source.key) {
+			if u.source == nil || !IsWithin(s.key, u.source.key) {
 				continue
 			}
 			target := u.Target + s.key[len(u.source.key):]
-			if slices.Contains(p.Container.Scratch, target) || slices.ContainsFunc(p.Volumes, func(v tree.Volume) bool { return v.Path == target }) {
-				isWritable = true
-				hasCode = hasCode || slices.ContainsFunc(p.Container.Mounts, func(m tree.Mount) bool {
-					return path.Dir(m.Path) == target && slices.Contains(code, path.Base(m.Path)) && !slices.Contains(pl.listTargets(u.service), m.Path)
-				})
+			if !hasWritableFolder(p, target) {
+				continue
+			}
+			found.isWritable = true
+			found.hasFirstContent = found.hasFirstContent || HasMountAt(p.Container.FirstContent, target)
+			for _, name := range code {
+				inside := path.Join(target, name)
+				isMounted := HasMountAt(p.Container.Mounts, inside)
+				found.isCovered[name] = found.isCovered[name] || isMounted || hasWritableFolder(p, inside)
+				found.hasCode = found.hasCode || isMounted && !slices.Contains(pl.listTargets(u.service), inside)
 			}
 		}
 	}
-	return isWritable, hasCode
+	return found
+}
+
+// hasWritableFolder reports whether a program, which may be nil, has a volume or a scratch folder at a path in its container.
+func hasWritableFolder(p *tree.Program, target string) bool {
+	if p == nil || p.Container == nil {
+		return false
+	}
+	return slices.Contains(p.Container.Scratch, target) ||
+		slices.ContainsFunc(p.Volumes, func(v tree.Volume) bool { return v.Path == target })
+}
+
+// HasMountAt reports whether one of mounts has this path in the container.
+func HasMountAt(mounts []tree.Mount, target string) bool {
+	return slices.ContainsFunc(mounts, func(m tree.Mount) bool { return m.Path == target })
 }

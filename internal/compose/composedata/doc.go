@@ -7,6 +7,7 @@
 //     are shipped. In doubt, a path is data (classify.go).
 //   - Code that git tracks is shipped, and folders such as tmp and log inside it are writable (writable.go).
 //   - [NewRepeatable] looks only at the commit and at the running tree, and asks in doubt (repeatable.go).
+//   - Tracked files in a folder that the user makes writable are copied there, and hide nothing (first_content.go).
 //   - Every service that mounts some data, or a folder around it, gets the same volume (mounts.go).
 //   - The name of a volume depends only on the mounts that use it, and is the name that version 0.3 gave it (names.go).
 //

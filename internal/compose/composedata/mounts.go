@@ -97,7 +97,7 @@ func (u *use) isCoveredAt(relative string, taken []string) bool {
 
 // mountFor returns the mount that shows s to u. s is at a relative path inside the source of u, or is that source.
 func (s *source) mountFor(u *use, relative string) Mount {
-	m := Mount{Mount: u.Mount, Kind: s.kind, IsOfImage: u.isOfImage}
+	m := Mount{Mount: u.Mount, Kind: s.kind, IsOfImage: u.isOfImage, source: s}
 	if relative != "" {
 		m.Source, m.Target = s.path, path.Join(u.Target, relative)
 	}

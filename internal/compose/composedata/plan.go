@@ -51,8 +51,12 @@ type Plan struct {
 	Hidden []string
 	// Covering has the folders on top of whose volumes tracked files begin to be shipped.
 	Covering []string
+	// StillCovering has an example for each folder whose tracked files stay on top of its volume, as in the running tree.
+	StillCovering []string
 	// IsCommitted reports whether a file, or any file in a folder, is part of the project's commit.
 	IsCommitted func(path string) bool
+	// IsFirstContent reports whether an entry of the folder in Mount.FirstContent is shipped. dir is that folder without links.
+	IsFirstContent func(dir, entry string) bool
 }
 
 // Volume is a volume of the tree.
@@ -86,6 +90,12 @@ type Mount struct {
 	Subfolder string
 	// IsOfImage is true if the service lists no mount here, but its image is known to keep data here.
 	IsOfImage bool
+	// FirstContent is the path on this machine whose tracked files a start copies to a Data or Scratch mount, or "".
+	FirstContent string
+	// CanContentWait is true if the running service has this folder without any of those files.
+	CanContentWait bool
+
+	source *source // nil for Other, and for the entries in source.tracked
 }
 
 // Choice says what has become of a path of this machine.
@@ -120,8 +130,10 @@ type source struct {
 	hasOnlyData bool
 	// tracked has the names of the entries of a root that stay shipped, and are mounted over the volume.
 	tracked []string
-	volume  Volume
-	listed  []listing // the mounts that have the volume of this root
+	// hasFirstContent is true if Extension makes the source writable, and its tracked files are copied there.
+	hasFirstContent bool
+	volume          Volume
+	listed          []listing // the mounts that have the volume of this root
 }
 
 // use is an entry in the volumes of a service.
@@ -146,9 +158,11 @@ type planner struct {
 	hasRepository bool // git tracks files of the project
 	// isRepeatable is true if the choices may depend only on the project's commit and on the running tree.
 	isRepeatable bool
-	keptNames    map[*source]string // the names that volumes have in the running tree
-	untracked    []string           // as in Plan
-	doubts       []error            // about the paths for which the user must choose
+	// copiesFiles is true if the cluster supports first content.
+	copiesFiles bool
+	keptNames   map[*source]string // the names that volumes have in the running tree
+	untracked   []string           // as in Plan
+	doubts      []error            // about the paths for which the user must choose
 }
 
 // New returns the plan for a project whose Compose file is in dir.
@@ -158,9 +172,10 @@ func New(project *compose.Project, dir string) (*Plan, error) {
 
 // NewRepeatable is like New, but returns the same plan for every checkout of one commit, or an error that says what to add.
 // running has the programs of the running tree, by the name of their service. Their mounts keep their kinds and their volumes.
-func NewRepeatable(project *compose.Project, dir string, running map[string]*tree.Program) (*Plan, error) {
+// level is the level of the cluster.
+func NewRepeatable(project *compose.Project, dir string, running map[string]*tree.Program, level int) (*Plan, error) {
 	pl := newPlanner(project, dir)
-	pl.isRepeatable = true
+	pl.isRepeatable, pl.copiesFiles = true, level >= FirstContentLevel
 	return pl.makePlan(running)
 }
 
@@ -198,7 +213,8 @@ func (pl *planner) makePlan(running map[string]*tree.Program) (*Plan, error) {
 	if err := pl.applyExtension(); err != nil {
 		return nil, err
 	}
-	hidden, covering := pl.shipCodeOverChosenFolders(running)
+	plan := &Plan{Project: project.NormalizedName, Dir: pl.dir, Mounts: make(map[string][]Mount)}
+	pl.planChosenFolders(plan, running)
 	for _, s := range services {
 		pl.keepRunningMounts(s.Name, running[s.Name])
 	}
@@ -215,11 +231,11 @@ func (pl *planner) makePlan(running map[string]*tree.Program) (*Plan, error) {
 	for _, s := range pl.sources {
 		s.hasOnlyData = pl.enclosesOnlyData(s)
 	}
-	plan := &Plan{Project: project.NormalizedName, Dir: pl.dir, Mounts: make(map[string][]Mount), Untracked: pl.untracked, Hidden: hidden}
-	plan.Covering = covering
+	plan.Untracked, plan.IsFirstContent = pl.untracked, pl.isFirstContent
 	plan.IsCommitted = func(name string) bool { return pl.isCommitted(resolveLinks(name)) }
 	for _, s := range services {
 		plan.Mounts[s.Name] = pl.listMounts(s)
+		pl.addFirstContent(plan.Mounts[s.Name], running[s.Name])
 	}
 	plan.Volumes, plan.Choices = pl.completeVolumes(), pl.listChoices()
 	return plan, errors.Join(pl.doubts...)

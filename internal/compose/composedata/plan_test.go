@@ -68,6 +68,7 @@ func loadProject(t *testing.T, dir, text string) *compose.Project {
 }
 
 // describeMounts returns words such as a:/data=a-data/sub,shared,ro for a volume, and a:/app=./src for a shipped path.
+// First content follows "<".
 func describeMounts(p *Plan) string {
 	var words []string
 	for service, mounts := range p.Mounts {
@@ -77,6 +78,9 @@ func describeMounts(p *Plan) string {
 				what = filepath.Join(m.Volume.Name, m.Subfolder) + map[bool]string{true: ",shared"}[m.Volume.IsShared] + map[bool]string{true: ",ro"}[m.IsReadOnly]
 			} else if m.Kind != Shipped {
 				what += "," + string(m.Kind)
+			}
+			if m.FirstContent != "" {
+				what += "<" + strings.Replace(m.FirstContent, p.Dir, ".", 1) + map[bool]string{true: ",later"}[m.CanContentWait]
 			}
 			words = append(words, service+":"+m.Target+"="+what)
 		}

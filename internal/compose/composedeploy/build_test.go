@@ -25,7 +25,7 @@ func loadWeb(t *testing.T, keys string) *Project {
 	if err != nil {
 		t.Fatal(err)
 	}
-	data, err := composedata.NewRepeatable(project, dir, nil)
+	data, err := composedata.NewRepeatable(project, dir, nil, composedata.FirstContentLevel)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -25,6 +25,8 @@ type Options struct {
 	NameInDocker string
 	// FetchRunning, if it is set, returns the tree of this name, or a tree without children if there is none.
 	FetchRunning func(name string) (tree.Spec, error)
+	// FetchLevel returns the level of the cluster. If it is nil, the newest level is assumed.
+	FetchLevel func() (int, error)
 }
 
 // Project is a Compose project with its tree.
@@ -102,6 +104,14 @@ func ProgramsByService(t tree.Spec) map[string]*tree.Program {
 		programs[id] = c.Program
 	}
 	return programs
+}
+
+// containerOf returns the container of a program. It is empty if p is nil or has no image.
+func containerOf(p *tree.Program) *tree.Container {
+	if p == nil || p.Container == nil {
+		return new(tree.Container)
+	}
+	return p.Container
 }
 
 // listVolumes returns the names of the volumes of a tree, sorted.

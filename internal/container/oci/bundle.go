@@ -185,19 +185,11 @@ func (b *Bundle) createMounts(s *Start) (mounts []Mount, err error) {
 		}
 		mounts = append(mounts, Mount{Source: path, Path: "/etc/" + file[0]})
 	}
-	for i, path := range s.Container.Scratch {
-		if existing := s.Image.OpenFolder(path); existing != nil {
-			existing.Close()
-			if !slices.ContainsFunc(s.Container.Mounts, func(m Mount) bool { return strings.HasPrefix(path, m.Path+"/") }) {
-				continue // the overlay makes it writable
-			}
-		}
-		folder := b.layerPath("scratch-" + strconv.Itoa(i))
-		if err := makeContainerFolder(folder, fs.ModeSticky|0o777); err != nil {
-			return nil, err
-		}
-		mounts = append(mounts, Mount{Source: folder, Path: path})
+	scratch, err := b.createScratchFolders(s)
+	if err != nil {
+		return nil, err
 	}
+	mounts = append(mounts, scratch...)
 	if s.Secrets != "" {
 		mounts = append(mounts, Mount{Source: s.Secrets, Path: SecretsPath, ReadOnly: true})
 	}

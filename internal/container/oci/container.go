@@ -11,9 +11,11 @@ type Container struct {
 	// Mounts has the shipped files, the volumes and the folders of the machine that the container gets.
 	Mounts []Mount `json:",omitempty"`
 	// Scratch lists folders that must exist and be writable, but need not outlive the run.
-	Scratch     []string `json:",omitempty"`
-	HostNetwork bool     `json:",omitempty"`
-	Hostname    string
+	Scratch []string `json:",omitempty"`
+	// ScratchContent has the shipped folders that are copied into some of the Scratch folders.
+	ScratchContent []Mount `json:",omitempty"`
+	HostNetwork    bool    `json:",omitempty"`
+	Hostname       string
 	// DefaultHostname is the name that follows from the path of the child. If it is empty, that name is Hostname.
 	DefaultHostname string `json:",omitempty"`
 	// Hosts is the content of /etc/hosts.

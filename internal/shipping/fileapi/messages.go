@@ -21,6 +21,8 @@ type CurrentFiles struct {
 	Mount   string `json:"mount,omitempty" doc:"If the folder is mounted into a container: the path there"`
 	File    string `json:"file,omitempty" doc:"If only one file of the folder is mounted: its name"`
 	Present bool   `json:"present" doc:"Whether a reachable node has the folder"`
+
+	FirstContent bool `json:"first_content,omitempty" doc:"The folder is copied to the path in mount, and not mounted"`
 }
 
 // MissingBlocks is the answer to the beginning of an upload.

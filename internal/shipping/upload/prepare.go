@@ -32,6 +32,12 @@ type File struct {
 	OmitsEnvWarning bool
 	// FormerlyShipped has the files of LeftOut that version 0.5 shipped. Their removal alone restarts no child with a volume.
 	FormerlyShipped []string
+	// IsTracked reports whether git tracks a file of FormerlyShipped.
+	IsTracked func(path string) bool
+	// IsFirstContent is source.Options.Includes for the folders in first_content.
+	IsFirstContent func(dir, entry string) bool
+	// CanContentWait, if set, reports whether the first content for a path in a child is no reason to restart it.
+	CanContentWait func(id, path string) bool
 	// DaemonNames is as in image.Reader.
 	DaemonNames map[string]string
 	// WarnOfHealthCheck, if set, is called for each child whose image has been read and has a HEALTHCHECK.
@@ -67,7 +73,8 @@ type sourceKey struct {
 	// treeFile is set if the folder may contain the tree file. That file is left out, so the result depends on it.
 	treeFile string
 	// isMount is set for the source of a mount, which may be empty.
-	isMount bool
+	isMount        bool
+	isFirstContent bool
 	// mountPoints is the text of source.Options.MountPoints.
 	mountPoints string
 }
@@ -110,8 +117,10 @@ type folderUse struct {
 	child *tree.ChildSpec
 	files *tree.Files
 	local *localFolder // nil if the folder is only in the cluster
-	mount *tree.Mount  // nil unless the folder is mounted
+	mount *tree.Mount  // nil unless the folder is mounted, or is first content
 	image string       // the name of the image, or "" if the folder is none
+
+	isFirstContent bool
 }
 
 // mountPath returns where the folder is mounted in the container, or "".
@@ -124,6 +133,9 @@ func (u folderUse) mountPath() string {
 
 // describe returns a phrase for messages, such as "the files of shop/api".
 func (u folderUse) describe() string {
+	if u.isFirstContent {
+		return fmt.Sprintf("the first content for %q of %s", u.mount.Path, u.path)
+	}
 	if u.mount != nil {
 		return fmt.Sprintf("the files for the mount %q of %s", u.mount.Path, u.path)
 	}
@@ -188,7 +200,7 @@ func (d *Deploy) loadTree(ctx context.Context, f File) (t *treeFile, err error) 
 
 func (d *Deploy) remoteOf(t *treeFile) Remote { return Remote{d.client, t.spec.Name} }
 
-// appendUses appends the folders of `files` and of shipped mounts.
+// appendUses appends the folders of `files`, of shipped mounts and of first content.
 func appendUses(all []folderUse, parent string, children []tree.ChildSpec) []folderUse {
 	for i := range children {
 		c, path := &children[i], parent+"/"+children[i].ID
@@ -202,6 +214,10 @@ func appendUses(all []folderUse, parent string, children []tree.ChildSpec) []fol
 				if m := &c.Program.Container.Mounts[j]; m.Host == "" {
 					all = append(all, folderUse{path: path, child: c, files: &m.Files, mount: m})
 				}
+			}
+			for j := range c.Program.Container.FirstContent {
+				m := &c.Program.Container.FirstContent[j]
+				all = append(all, folderUse{path: path, child: c, files: &m.Files, mount: m, isFirstContent: true})
 			}
 		}
 		all = appendUses(all, path, c.Children)
@@ -227,6 +243,10 @@ func (d *Deploy) resolveTree(ctx context.Context, t *treeFile) error {
 			return fmt.Errorf("%s: cannot use the image %s for %s: %w", t.Path, image.Name(u.child.Program.Container.Image), u.path, err)
 		}
 	}
+	if err := d.postponeFirstContent(ctx, t); err != nil {
+		return err
+	}
+	d.warnOfUntakenContent(ctx, t)
 	for _, warning := range treeWarnings(t) {
 		d.opts.Warn(t.Path, warning)
 	}
@@ -254,8 +274,12 @@ func (d *Deploy) resolveUse(ctx context.Context, t *treeFile, u *folderUse) (err
 	if u.mount != nil && u.local.File != "" && !tree.ValidMountFile(u.local.File) {
 		return fmt.Errorf("a file named %q cannot be mounted; rename it", u.local.File)
 	}
+	if v, _ := u.findVolume(); u.isFirstContent && u.local.File != "" && v.Subfolder == "" {
+		return errors.New("it is a single file; name the folder that contains it")
+	}
 	u.setFolder(u.local.digest, u.local.File)
 	d.keepUnchangedMount(ctx, t, u)
+	d.warnOfLeftOutEnvFiles(ctx, t, *u)
 	return nil
 }
 
@@ -274,6 +298,9 @@ func (d *Deploy) openSource(ctx context.Context, t *treeFile, u folderUse) (*loc
 	opts.LeftOut, opts.MountPoints = t.LeftOut, u.listMountPoints(t.File)
 	opts.OmitsEnvWarning = t.OmitsEnvWarning
 	key.isMount, key.mountPoints = u.mount != nil, fmt.Sprint(opts.MountPoints)
+	if u.isFirstContent {
+		key.isFirstContent, opts.Includes = true, t.IsFirstContent
+	}
 	if known := d.sources[key]; known != nil {
 		return known, nil
 	}

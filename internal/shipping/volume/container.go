@@ -11,6 +11,7 @@ import (
 
 	"golang.org/x/sys/unix"
 
+	"github.com/selfware/selfware/internal/container/firstcontent"
 	"github.com/selfware/selfware/internal/container/layout"
 	"github.com/selfware/selfware/internal/process/linux"
 )
@@ -18,13 +19,12 @@ import (
 // fillingFolder is where the first content of a volume is built, beside its data.
 const fillingFolder = "filling"
 
-// PrepareForContainer makes the volume at path usable for a container whose user has these ids on the machine.
+// PrepareForContainer makes the volume at path usable for a container that does not share it.
 //
-// At its first use by a container, an empty volume gets a copy of content, which is the image's folder at the volume's
-// place and may be nil. A volume that has data keeps its owners, as the container sees them. The top folder of an imported
-// volume gets the mode that it had in the archive. After that, the volume is given to the container's user as by
-// ChangeOwner.
-func PrepareForContainer(path string, content *os.File, uid, gid int) error {
+// At its first use by a container, an empty volume gets a copy of u.Content. A volume that has data keeps its owners, as
+// the container sees them. The top folder of an imported volume gets the mode that it had in the archive. After that, the
+// volume is given to the container's user as by ChangeOwner.
+func PrepareForContainer(path string, u Use) error {
 	if err := closeToMachineUsers(filepath.Dir(path)); err != nil {
 		return err
 	}
@@ -37,8 +37,8 @@ func PrepareForContainer(path string, content *os.File, uid, gid int) error {
 		return err
 	}
 	mayHaveRun := r.mayHaveRunUnrecorded(path)
-	if !top.isInContainer() && isEmptyFolder(path) && (content != nil || r.TopMode == nil) {
-		if err := initializeVolume(path, content); err != nil {
+	if !top.isInContainer() && isEmptyFolder(path) && (u.Content != nil || r.TopMode == nil) {
+		if err := initializeVolume(path, u); err != nil {
 			return err
 		}
 		r, mayHaveRun = ownerRecord{TopMode: r.TopMode}, false
@@ -48,13 +48,13 @@ func PrepareForContainer(path string, content *os.File, uid, gid int) error {
 			return &fs.PathError{Op: "chmod", Path: path, Err: err}
 		}
 	}
-	return giveToUser(path, r, owner{uint32(uid), uint32(gid)}, mayHaveRun)
+	return giveToUser(path, r, owner{uint32(u.UID), uint32(u.GID)}, mayHaveRun)
 }
 
-// initializeVolume gives an empty volume a copy of content. If content is nil, the volume goes to the root of containers.
-func initializeVolume(path string, content *os.File) error {
-	if content != nil {
-		return fillEmptyVolume(path, content)
+// initializeVolume gives an empty volume a copy of u.Content. If that is nil, the volume goes to the root of containers.
+func initializeVolume(path string, u Use) error {
+	if u.Content != nil {
+		return fillEmptyVolume(path, u)
 	}
 	return errors.Join(os.Chmod(path, 0o755), os.Chown(path, layout.FirstID, layout.FirstID))
 }
@@ -94,8 +94,8 @@ func isEmptyFolder(path string) bool {
 	return errors.Is(err, io.EOF)
 }
 
-// fillEmptyVolume replaces the empty folder at path by a copy of content. An interruption leaves the folder empty.
-func fillEmptyVolume(path string, content *os.File) error {
+// fillEmptyVolume replaces the empty folder at path by a copy of u.Content. An interruption leaves the folder empty.
+func fillEmptyVolume(path string, u Use) error {
 	filling := filepath.Join(filepath.Dir(path), fillingFolder)
 	if err := os.RemoveAll(filling); err != nil {
 		return err
@@ -105,7 +105,7 @@ func fillEmptyVolume(path string, content *os.File) error {
 		return err
 	}
 	defer writes.Close()
-	if err := copyWithOwners(content, filling); err != nil {
+	if err := copyWithOwners(u, filling); err != nil {
 		return err
 	}
 	if !isEmptyFolder(filling) {
@@ -120,12 +120,16 @@ func fillEmptyVolume(path string, content *os.File) error {
 	return linux.SyncDir(filepath.Dir(path))
 }
 
-// copyWithOwners creates the folder dir as a copy of an image's folder.
-func copyWithOwners(content *os.File, dir string) error {
+// copyWithOwners creates the folder dir as a copy of u.Content. Where u.FirstContent has the same file, that is taken.
+func copyWithOwners(u Use, dir string) error {
 	copying := exec.Command("cp", "-a", "/proc/self/fd/3/.", dir)
-	copying.ExtraFiles = []*os.File{content}
+	copying.ExtraFiles = []*os.File{u.Content}
 	if output, err := copying.CombinedOutput(); err != nil {
 		return fmt.Errorf("cannot copy what the image has at its path: %w: %.200q", err, output)
 	}
-	return nil
+	if u.FirstContent == "" {
+		return nil
+	}
+	// The callers give the copy to the container's user.
+	return firstcontent.CopyOver(u.FirstContent, dir, rootOfContainers)
 }

@@ -37,15 +37,15 @@ func TestPrepareForContainer(t *testing.T) {
 	check(err)
 	defer content.Close()
 
-	check(PrepareForContainer(empty, content, root, root))
+	check(PrepareForContainer(empty, Use{UID: root, GID: root, Content: content}))
 	expectOwner(empty, app)
 	expectOwner(empty+"/seed", app)
-	check(os.Remove(empty+"/seed"), PrepareForContainer(empty, content, root, root))
+	check(os.Remove(empty+"/seed"), PrepareForContainer(empty, Use{UID: root, GID: root, Content: content}))
 	if !isEmptyFolder(empty) {
 		t.Error("a volume that its program has emptied was filled again")
 	}
 
-	check(PrepareForContainer(imported, content, root, root))
+	check(PrepareForContainer(imported, Use{UID: root, GID: root, Content: content}))
 	expectOwner(imported, root)
 	expectOwner(imported+"/old", app)
 	if _, err := os.Stat(imported + "/seed"); err == nil {

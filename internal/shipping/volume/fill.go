@@ -103,7 +103,7 @@ func fillFromImage(path string, f filling, u Use, user *owner) error {
 		}
 	}
 	return fillInPlace(path, f, func(dir string) error {
-		err := copyWithOwners(u.Content, dir)
+		err := copyWithOwners(u, dir)
 		if err == nil && u.Shared && u.ReadOnly {
 			err = recordPlaceholders(path, dir)
 		}

@@ -48,7 +48,7 @@ func newOwnedVolume(t *testing.T) ownedVolume {
 
 func startOn(data string, uid int) error {
 	if uid >= inside {
-		return PrepareForContainer(data, nil, uid, uid)
+		return PrepareForContainer(data, Use{UID: uid, GID: uid})
 	}
 	return ChangeOwner(data, uid, uid)
 }

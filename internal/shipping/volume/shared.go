@@ -1,6 +1,7 @@
 package volume
 
 import (
+	"fmt"
 	"io/fs"
 	"os"
 	"path/filepath"
@@ -23,6 +24,8 @@ type Use struct {
 	ReadOnly  bool
 	Subfolder string
 	Content   *os.File
+	// FirstContent is as in claim.Volume.
+	FirstContent string
 }
 
 // preparing has a *sync.Mutex for the path of each volume, so that processes which start at once take turns.
@@ -53,14 +56,20 @@ func PrepareForUse(path string, u Use) error {
 	case !user.isInContainer():
 		err = ChangeOwner(path, u.UID, u.GID)
 	case u.Subfolder == "":
-		err = PrepareForContainer(path, u.Content, u.UID, u.GID)
+		err = PrepareForContainer(path, u)
 	default:
-		err = PrepareForContainer(path, nil, u.UID, u.GID)
+		err = PrepareForContainer(path, Use{UID: u.UID, GID: u.GID})
 	}
-	if err != nil || u.Subfolder == "" {
+	if err == nil && u.Subfolder != "" {
+		err = prepareSubfolder(path, user, u)
+	}
+	if err != nil || u.FirstContent == "" {
 		return err
 	}
-	return prepareSubfolder(path, user, u)
+	if err := addFirstContent(path, u); err != nil {
+		return fmt.Errorf("cannot give it its first content: %w", err)
+	}
+	return nil
 }
 
 func prepareSharedForProcess(path string, user owner) error {

@@ -121,6 +121,7 @@ var All = []Field{
 	{"Container.Entrypoint", "child.entrypoint", NotOfProgram, CommandLine, anyValue},
 	{"Container.Mounts", "child.mounts", NotOfProgram, NoText, anyValue},
 	{"Container.Scratch", "child.scratch", NotOfProgram, Shown, anyValue},
+	{"Container.FirstContent", "child.first_content", NotOfProgram, NoText, anyValue},
 	{"Container.HostNetwork", "child.network", NotOfProgram, NoText, noHostNetwork},
 	{"Container.Hosts", "child.hosts", NotOfProgram, Shown, anyValue},
 	{"Container.Hostname", "child.hostname", NotOfProgram, Shown, anyValue},

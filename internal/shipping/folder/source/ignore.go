@@ -33,11 +33,12 @@ type ignoreRules struct {
 	dir      string
 	leftOut  map[string]bool // relative to dir
 	patterns *gitignore.Matcher
+	includes func(dir, entry string) bool // as in Options
 }
 
 // newIgnoreRules returns the rules for dir, which must be an absolute path without links.
 func newIgnoreRules(dir string, opts Options) *ignoreRules {
-	r := &ignoreRules{dir: dir, leftOut: make(map[string]bool), patterns: gitignore.New("")}
+	r := &ignoreRules{dir: dir, leftOut: make(map[string]bool), patterns: gitignore.New(""), includes: opts.Includes}
 	for _, file := range append([]string{opts.TreeFile}, opts.LeftOut...) {
 		if file != "" {
 			r.leaveOutFile(file)
@@ -77,6 +78,7 @@ func (r *ignoreRules) skipFunc(fail func(error)) folder.SkipFunc {
 	enter("")
 	return func(entry string, isDir bool) bool {
 		skip := isAlwaysLeftOut(entry) || r.leftOut[entry] || r.patterns.MatchPath(entry, isDir)
+		skip = skip || r.includes != nil && !r.includes(r.dir, entry)
 		if isDir && !skip {
 			enter(entry)
 		}

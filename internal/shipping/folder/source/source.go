@@ -24,6 +24,8 @@ type Options struct {
 	TreeFile string
 	// LeftOut has the paths of further files that are left out like TreeFile.
 	LeftOut []string
+	// Includes, if set, chooses the entries of a local folder. It gets the folder without links, and a path inside it.
+	Includes func(dir, entry string) bool
 	// MountPoints are the places inside a local folder at which a container has other mounts.
 	MountPoints []MountPoint
 	// OmitsEnvWarning leaves out the warning about env files inside a local folder.

@@ -16,7 +16,7 @@ type Folders struct {
 	// Unfit is set instead of Files if the program has no folder for this node. It says why.
 	Unfit   string   `json:",omitempty"`
 	Volumes []Volume `json:",omitempty"`
-	// Mounts has the shipped files of a container's mounts, in their order. Mounts of the machine are left out.
+	// Mounts has the shipped files of a container's mounts and of its first content, in their order.
 	Mounts []Mount `json:",omitempty"`
 	// WorkDir is set if a program without an image has Scratch folders or volumes inside its files. It then runs in a work
 	// folder below WorkDir, which belongs to the child with the path Child.
@@ -41,6 +41,8 @@ type Volume struct {
 	Subfolder          string `json:",omitempty"`
 	// InFiles is the relative path of the volume inside the shipped files, or "".
 	InFiles string `json:",omitempty"`
+	// FirstContent is the shipped folder or file on this node from which a start copies what the volume lacks, or "".
+	FirstContent string `json:",omitempty"`
 }
 
 // VolumePaths returns the paths of the volumes. f may be nil.

@@ -38,6 +38,16 @@ type timedReport struct {
 	at time.Time
 }
 
+// findFirstContent returns where the first content for a path in a container is on this node, or "" if there is none.
+func (h *Host) findFirstContent(treeName string, c *tree.Container, path string) string {
+	for _, m := range c.FirstContent {
+		if m.Path == path {
+			return filepath.Join(store.FilesPath(h.cfg.Dir, treeName, m.Files.Digest), m.File)
+		}
+	}
+	return ""
+}
+
 // FoldersOf returns where the files or the image, the mounts and the volumes of a program are on this node. It touches
 // no disk.
 func (h *Host) FoldersOf(treeName, instance string, p *tree.Program) *claim.Folders {
@@ -54,6 +64,8 @@ func (h *Host) FoldersOf(treeName, instance string, p *tree.Program) *claim.Fold
 		used.Shared, used.ReadOnly, used.Subfolder = v.Shared, v.ReadOnly, v.Subfolder
 		if p.Container == nil {
 			used.InFiles = v.Path
+		} else {
+			used.FirstContent = h.findFirstContent(treeName, p.Container, v.Path)
 		}
 		f.Volumes = append(f.Volumes, used)
 	}

@@ -1,0 +1,118 @@
+package upload
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/selfware/selfware/spec"
+	"github.com/selfware/selfware/tree"
+)
+
+// findVolume returns the volume that gets the folder as its first content.
+func (u folderUse) findVolume() (tree.Volume, bool) {
+	for _, v := range u.child.Program.Volumes {
+		if u.isFirstContent && v.Path == u.mount.Path {
+			return v, true
+		}
+	}
+	return tree.Volume{}, false
+}
+
+// postponeFirstContent leaves out the content of File.CanContentWait, unless its child restarts for another reason.
+// Otherwise a project that an earlier version has deployed would restart although it has not changed.
+func (d *Deploy) postponeFirstContent(ctx context.Context, t *treeFile) error {
+	canWait := func(u folderUse) bool { return u.isFirstContent && t.CanContentWait(u.child.ID, u.mount.Path) }
+	if t.CanContentWait == nil || !slices.ContainsFunc(t.uses, canWait) {
+		return nil
+	}
+	t.omitFirstContent(canWait)
+	plan, err := d.client.Plan(ctx, string(spec.Format(t.spec)))
+	if err != nil {
+		return err
+	}
+	waits := func(u folderUse) bool { return canWait(u) && !restartsChild(plan.Changes, u.path) }
+	t.omitFirstContent(waits)
+	for _, u := range t.uses {
+		if waits(u) {
+			d.warnOfChild(t, u.path, fmt.Sprintf("the files that git tracks in %s are not copied to %s yet, because only they "+
+				"would restart the service; they come with the next change to its image or its settings", u.files.Path, u.mount.Path))
+		}
+	}
+	t.uses = slices.DeleteFunc(t.uses, waits)
+	return nil
+}
+
+// omitFirstContent gives the children all first content in t.uses, except for the folders that match.
+func (t *treeFile) omitFirstContent(matches func(folderUse) bool) {
+	for _, u := range t.images {
+		u.child.Program.Container.FirstContent = nil
+	}
+	for _, u := range t.uses {
+		if c := u.child.Program.Container; u.isFirstContent && !matches(u) {
+			c.FirstContent = append(c.FirstContent, *u.mount)
+		}
+	}
+}
+
+func restartsChild(changes []spec.Change, path string) bool {
+	return slices.ContainsFunc(changes, func(c spec.Change) bool {
+		return c.Path == path && c.Effect != spec.NoRestart && c.Effect != spec.Grows && c.Effect != spec.Shrinks
+	})
+}
+
+// warnOfUntakenContent names the changes in first content that no volume takes, because it has those files already.
+func (d *Deploy) warnOfUntakenContent(ctx context.Context, t *treeFile) {
+	var warned []string // services that share a volume have the same changes
+	for _, u := range t.uses {
+		v, hasVolume := u.findVolume()
+		old := t.replacedFolder(u)
+		if !hasVolume || u.local == nil || !old.FirstContent || old.Digest == u.local.digest {
+			continue
+		}
+		names := slices.DeleteFunc(d.listUntakenFiles(ctx, t, u, old.Digest), func(name string) bool {
+			return slices.Contains(warned, name)
+		})
+		if len(names) == 0 {
+			continue
+		}
+		warned = append(warned, names...)
+		advice := "list it in `mounts`"
+		if t.IsFirstContent != nil {
+			advice = "add an entry such as `" + names[0] + ": shipped` to x-selfware-volumes"
+		}
+		d.opts.Warn(t.Path, fmt.Sprintf("the volume %s does not take the changes to %s, because it keeps the files that it has; "+
+			"to update a file with each deploy, read-only, %s", v.FullName(t.spec.Name, ""), strings.Join(names, ", "), advice))
+	}
+}
+
+// listUntakenFiles returns the paths on this machine of the files that have changed since the folder old, written for YAML.
+func (d *Deploy) listUntakenFiles(ctx context.Context, t *treeFile, u folderUse, old string) (names []string) {
+	preview, err := d.previewUse(ctx, t, u, old)
+	listed := 0
+	for _, change := range preview.Changes {
+		if change.Kind != "change" {
+			continue
+		}
+		listed++
+		isCovered := slices.ContainsFunc(u.child.Program.Container.Mounts, func(m tree.Mount) bool {
+			return m.Path == u.mount.Path+"/"+change.Path
+		})
+		name := u.local.name
+		if u.local.File == "" {
+			name += "/" + change.Path
+		}
+		if strings.ContainsAny(name, ":#,[]{}") {
+			name = strconv.Quote(name)
+		}
+		if !isCovered {
+			names = append(names, name)
+		}
+	}
+	if err != nil || listed < preview.Changed {
+		d.warnOfChild(t, u.path, "cannot list all changed files in "+u.local.name+"; its volume takes only the new files")
+	}
+	return names
+}
