@@ -31,6 +31,7 @@ type composeDeploy struct {
 	files   []upload.File
 	secrets map[string][]byte
 	built   builtImages
+	earlier composedeploy.EarlierBuilds // if nothing is built
 	// missingSecrets are not in the cluster yet. changedSecrets had another value before this deploy.
 	missingSecrets, changedSecrets []string
 	review                         *riskReview // nil until the risks are accepted
@@ -45,7 +46,7 @@ func newComposeDeploy(c *cli.Context, cl *client.Client, in *composeInput) (*com
 	d := &composeDeploy{Project: p, c: c, cl: cl, files: []upload.File{{
 		Path: in.file, Text: p.Text, LeftOut: p.LeftOut, FormerlyShipped: p.FormerlyShipped, OmitsCovered: true, OmitsEnvWarning: true,
 		WarnOfHealthCheck: p.WarnOfHealthCheck, IsTracked: p.Data.IsCommitted,
-		IsFirstContent: p.Data.IsFirstContent, CanContentWait: p.CanContentWait,
+		IsFirstContent: p.Data.IsFirstContent, CanContentWait: p.CanContentWait, AdviseOnVolumes: p.AdviseOnVolumes,
 	}}}
 	if len(p.Compose.Files) > 1 {
 		d.printNote("merged with " + textutil.AndList(p.Compose.Files[1:]))
@@ -75,7 +76,9 @@ func planCompose(c *cli.Context, cl *client.Client, in *composeInput) error {
 	}
 	if len(d.Builds) > 0 {
 		d.printNote("plan does not build, so it uses the images that Docker has now")
-		d.useEarlierBuilds()
+	}
+	if err := d.useEarlierBuilds(); err != nil {
+		return err
 	}
 	if len(d.missingSecrets) > 0 {
 		d.printNote("apply will first set " + textutil.AndList(d.missingSecrets) + ", so it will not be refused for these secrets")
@@ -156,10 +159,7 @@ func (d *composeDeploy) approveDeploy(files *upload.Deploy) (tag string, err err
 
 // explainFailure adds what the user of a Compose file must know about an error, which may be nil.
 func (d *composeDeploy) explainFailure(err error) error {
-	switch {
-	case errors.Is(err, upload.ErrImageVolume):
-		return fmt.Errorf("%w\nin a Compose file, these keys belong in the service's x-selfware", err)
-	case err != nil && len(d.changedSecrets) > 0:
+	if err != nil && len(d.changedSecrets) > 0 {
 		return fmt.Errorf("%w\nsecrets are not rolled back, so the new value of %s stays", explainError(d.c, err), textutil.AndList(d.changedSecrets))
 	}
 	return err

@@ -14,7 +14,7 @@ import (
 
 // builtImages is the state of the images that a deploy has built.
 type builtImages struct {
-	names    composedeploy.TemporaryNames // nil once the renaming has started
+	images   *composedeploy.BuiltImages // nil once the renaming has started
 	renaming sync.WaitGroup
 	err      error // of the renaming
 }
@@ -22,23 +22,25 @@ type builtImages struct {
 // buildImages builds the images, unless --no-build is given. The caller must call finishBuild after the upload.
 func (d *composeDeploy) buildImages() error {
 	if len(d.Builds) == 0 || d.c.Bool("no-build") {
-		d.useEarlierBuilds()
-		return nil
+		return d.useEarlierBuilds()
 	}
 	cluster, err := upload.Remote{Client: d.cl, Tree: d.Tree.Name}.Describe(d.c.Context)
 	if err != nil {
 		return err
 	}
-	d.built.names, err = d.BuildImages(d.c.Context, cluster.Architectures, d.c.App.ErrWriter)
-	d.files[0].DaemonNames = d.built.names
-	return err
+	d.built.images, err = d.BuildImages(d.c.Context, cluster.Architectures, d.c.App.ErrWriter)
+	if err != nil {
+		return err
+	}
+	d.files[0].DaemonNames = d.built.images.Names
+	return nil
 }
 
 // startRenamingImages gives the images their lasting names in the background, so that the deploy takes no longer.
 func (d *composeDeploy) startRenamingImages() {
-	if names := d.built.names; names != nil {
-		d.built.names = nil
-		d.built.renaming.Go(func() { d.built.err = d.RenameImages(d.c.Context, names) })
+	if images := d.built.images; images != nil {
+		d.built.images = nil
+		d.built.renaming.Go(func() { d.built.err = d.RenameImages(d.c.Context, images) })
 	}
 }
 
@@ -50,10 +52,18 @@ func (d *composeDeploy) finishBuild() {
 	}
 }
 
-func (d *composeDeploy) useEarlierBuilds() {
-	names, warnings := d.FindEarlierBuilds(d.c.Context)
-	d.files[0].DaemonNames = names
-	d.printEachWarning(warnings)
+func (d *composeDeploy) useEarlierBuilds() error {
+	if len(d.Builds) == 0 {
+		return nil
+	}
+	cluster, err := upload.Remote{Client: d.cl, Tree: d.Tree.Name}.Describe(d.c.Context)
+	if err != nil {
+		return err
+	}
+	d.earlier = d.FindEarlierBuilds(d.c.Context, cluster.Architectures)
+	d.files[0].DaemonNames = d.earlier.Names
+	d.printEachWarning(d.earlier.Warnings)
+	return nil
 }
 
 // explainDifferences names the new mounts that work differently than under Compose.
@@ -75,7 +85,7 @@ func (d *composeDeploy) printEachWarning(warnings []string) {
 
 // explainReadOnlyError adds advice to an error that quotes a service which could not write.
 func (d *composeDeploy) explainReadOnlyError(err error) error {
-	if advice := d.DescribeReadOnlyCode(false); advice != "" && composedeploy.MentionsReadOnlyError(err.Error()) {
+	if advice := d.AdviseOnReadOnlyError(err.Error()); advice != "" {
 		return fmt.Errorf("%w\nnote:   %s", err, advice)
 	}
 	return err

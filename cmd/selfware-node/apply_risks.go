@@ -29,6 +29,7 @@ func (d *composeDeploy) listRisks(files *upload.Deploy, running tree.Spec, plan 
 	}
 	return composedeploy.ListRisks(composedeploy.Comparison{
 		Running: running, Next: d.Tree, Services: d.Services, LostPorts: plan.LostPorts, NewEnvFiles: envFiles,
+		ImageChoices: d.earlier.Choices, ChangedImages: files.ListChangedImages(), Volumes: files.ListVolumeNames(),
 		IsRunningNewer: len(plan.Changes) > 0 && !reflect.DeepEqual(running, d.Running),
 	}), nil
 }

@@ -28,10 +28,7 @@ func listRisks(t *testing.T, before, after, dotenv string) []composedeploy.Risk 
 func TestRisksOfEdits(t *testing.T) {
 	const web, data = "expose: [80], x-selfware: {url: 'http://a.test'", "volumes: ['d:/d'], x-selfware: {"
 	const ports = "x-selfware: {ports: {web: {listen: 80, url: 'http://a.test', allow: 10.0.0.0/8}"
-	for _, c := range []struct {
-		before, after string
-		want          []string
-	}{
+	checkRisks(t, []editCase{
 		{"user: a", "user: b, ports: ['81:81']", nil},
 		{"environment: {A: $PW, B: $PW}", "environment: {A: literal}", nil},
 		{"image: 'a:${TAG:-16}'", "image: 'a:${TAG:-17}'", nil},
@@ -52,7 +49,104 @@ func TestRisksOfEdits(t *testing.T) {
 		{data + "}", data + "replicas: 1}", []string{"share the writable volume d"}},
 		{data + "}", data + "replicas: 1, update: {order: stop_first}}", nil},
 		{data + "replicas: 2}", data + "replicas: 3}", nil},
+		{data + "backup: {schedule: '@daily'}}", data + "backup: {schedule: manual}}", []string{`schedule: "@daily"`}},
+		{"user: a", "pre_start: [{command: [migrate, $PW]}]", []string{"service_completed_successfully"}},
+		{"pre_start: [{command: a}]", "pre_start: [{command: b}]", []string{"pre_start of a"}},
+	})
+}
+
+func TestRisksOfLostAddresses(t *testing.T) {
+	at := func(url string) string { return "expose: [80], x-selfware: {url: '" + url + "'}" }
+	checkRisks(t, []editCase{
+		{at("https://a.test"), at("http://a.test"), []string{"https://a.test is no longer served"}},
+		{at("http://a.test"), at("https://a.test"), nil},
+		{at("http://a.test"), at("http://a.test/shop"), []string{"http://a.test is no longer served"}},
+		{at("http://a.test/shop"), at("http://a.test"), nil},
+		{"ports: ['81:80']", "ports: ['82:80']", []string{"keep `81:80`"}},
+		{"ports: ['81:80']", "ports: ['81:8000']", nil},
+		{"ports: ['80:80']", at("http://a.test"), nil},
+	})
+}
+
+func TestRisksOfUnreachableData(t *testing.T) {
+	const data, own = "volumes: ['d:/d']", "x-selfware: {volumes: {d: /d}"
+	lost, hidden := []string{"no longer has the volume d at /d"}, []string{"at /d/x of a hides what the volume d has"}
+	checkRisks(t, []editCase{
+		{"user: a", "volumes: ['d:/d', './.env:/d/x']", nil},
+		{data, "user: a", lost},
+		{data, "volumes: ['d:/typo']", lost},
+		{data, "tmpfs: /d", lost},
+		{data, "volumes: [{type: volume, source: d, target: /e}, 'd:/d']", nil},
+		{data, "x-selfware: {volumes: {d: {path: /d, subfolder: x}}}", lost},
+		{data, "volumes: ['d:/d', './.env:/d/x']", hidden},
+		{data, "volumes: ['d:/d', 'e:/d/x']", hidden},
+		{data, data + ", tmpfs: /d/x", hidden},
+		{data, "volumes: ['d:/d', './.env:/dx']", nil},
+		{"volumes: ['d:/d', './.env:/d/x']", data, nil},
+		{"x-selfware: {mounts: {/d: {host: /srv}}}", "user: a", []string{"the machine's /srv at /d"}},
+		{own + "}", own + ", replicas: 2}", []string{`{volumes: {d: {path: "/d", shared: true}}}`}},
+		{"volumes: [/d]", "volumes: [/d], scale: 2", []string{"a volume of its own"}},
+		{own + ", replicas: 2}", own + ", replicas: 3}", nil},
+		{own + ", replicas: 2}", own + "}", []string{"no longer uses all"}},
+	})
+}
+
+func TestMountInsideARestoredVolumeIsARisk(t *testing.T) {
+	p, text := convertFlat(writeFlatProject(t), imageCase{keys: "volumes: ['d:/d', './.env:/d/x']"}, compose.Flags{})
+	if p == nil {
+		t.Fatal(text)
+	}
+	for existing, want := range map[string]int{"shop/d": 1, "blog/d": 0} {
+		if risks := composedeploy.ListRisks(composedeploy.Comparison{Next: p.Tree, Volumes: []string{existing}}); len(risks) != want {
+			t.Errorf("with %s, got %q", existing, risks)
+		}
+	}
+}
+
+func TestAdviceForVolumesWorksWhenFollowed(t *testing.T) {
+	dir := writeFlatProject(t)
+	convert := func(keys string) *composedeploy.Project {
+		p, text := convertFlat(dir, imageCase{keys: "ports: ['81:81'], " + keys}, compose.Flags{})
+		if p == nil {
+			t.Fatalf("%s: %s", keys, text)
+		}
+		return p
+	}
+	firstQuote := func(advice string) string { return strings.Split(advice, "`")[1] }
+	named := firstQuote(convert("user: a").AdviseOnVolumes("a", []string{"/a/files", "/b/files", "/.c"}))
+	for keys, count := range map[string]int{
+		named + ", scale: 2": 3,
+		named + ", " + firstQuote(convert(named).DescribePauses()[0]):             3,
+		firstQuote(convert("x-selfware: {volumes: {d: /d}}").DescribePauses()[0]): 1,
 	} {
+		shared := make(map[string]bool)
+		for _, v := range convert(keys).Tree.Children[0].Program.Volumes {
+			if v.Shared {
+				shared[v.Name] = true
+			}
+		}
+		if len(shared) != count {
+			t.Errorf("%s shares %v", keys, shared)
+		}
+	}
+	if note := convert("image: postgres:16").DescribePauses()[0]; strings.Contains(note, "start_first") {
+		t.Errorf("a database gets the note %q", note)
+	}
+	advice := convert("volumes: ['./.env:/a.yml']").AdviseOnReadOnlyError("chown: /a.yml: Read-only file system")
+	if firstQuote(advice) != "user: NAME" {
+		t.Errorf("a failed chown gets the advice %q", advice)
+	}
+}
+
+// editCase has the keys of a service before and after an edit, and a part of each risk.
+type editCase struct {
+	before, after string
+	want          []string
+}
+
+// checkRisks also checks that repeating either deploy has no risk.
+func checkRisks(t *testing.T, cases []editCase) {
+	for _, c := range cases {
 		risks := listRisks(t, c.before, c.after, "PW=v2")
 		if len(risks) != len(c.want) {
 			t.Errorf("from %s to %s, got %q", c.before, c.after, risks)

@@ -36,7 +36,7 @@ type Build struct {
 
 // BuildImages runs the build of Docker Compose, which writes to output. architectures maps each node to its architecture.
 // The caller must pass the result to RenameImages after the upload.
-func (p *Project) BuildImages(ctx context.Context, architectures map[string]string, output io.Writer) (TemporaryNames, error) {
+func (p *Project) BuildImages(ctx context.Context, architectures map[string]string, output io.Writer) (*BuiltImages, error) {
 	var names []string
 	for _, b := range p.Builds {
 		names = append(names, strings.Trim(strconv.Quote(b.Name), `"`))
@@ -48,12 +48,12 @@ func (p *Project) BuildImages(ctx context.Context, architectures map[string]stri
 	if len(architectures) == 0 {
 		return nil, errors.New("no node has reported its architecture; see `selfware-node status`, and try again")
 	}
-	platform := "linux/" + mostCommon(architectures)
+	platform := defaultPlatform(architectures)
 	fmt.Fprintf(output, "Building %s for %s…\n", textutil.AndList(names), platform)
-	temporary := p.newTemporaryNames()
-	file, env := p.formatBuildFile(temporary, p.listArchitectures(architectures))
+	steps := p.planBuilds(architectures)
+	file, env := p.formatBuildFile(steps, p.listArchitectures(architectures))
 	argv = append(argv, "--project-name", p.Compose.NormalizedName, "--project-directory", p.Dir, "-f", "-", "build")
-	err = p.buildBasesFirst(ctx, temporary, func(args ...string) error {
+	err = p.buildBasesFirst(ctx, steps, func(args ...string) error {
 		cmd := exec.CommandContext(ctx, argv[0], slices.Concat(argv[1:], args)...)
 		cmd.Dir, cmd.Env = p.Dir, slices.Concat([]string{noAttestations}, os.Environ(), env, []string{platformVariable + "=" + platform})
 		cmd.Stdin, cmd.Stdout, cmd.Stderr = strings.NewReader(file), output, output
@@ -61,10 +61,16 @@ func (p *Project) BuildImages(ctx context.Context, architectures map[string]stri
 		return cmd.Run()
 	})
 	if err != nil {
-		temporary.remove(ctx)
+		removeTemporaryNames(ctx, steps)
 		return nil, fmt.Errorf("the build has failed (%w); nothing was uploaded or applied", err)
 	}
-	return temporary, nil
+	built := &BuiltImages{Names: make(TemporaryNames), steps: steps}
+	for _, s := range steps {
+		if s.isDeployed {
+			built.Names[s.Image] = s.temporaryName
+		}
+	}
+	return built, nil
 }
 
 // listArchitectures returns the architectures of the nodes, and those of the running images, whose nodes may be unreachable.
@@ -88,6 +94,14 @@ func findComposeCommand(ctx context.Context) ([]string, error) {
 	return []string{"docker-compose"}, nil
 }
 
+// defaultPlatform returns the platform of most nodes, or "" if no node has reported its architecture.
+func defaultPlatform(architectures map[string]string) string {
+	if len(architectures) == 0 {
+		return ""
+	}
+	return "linux/" + mostCommon(architectures)
+}
+
 func mostCommon(architectures map[string]string) string {
 	counts := make(map[string]int)
 	for _, arch := range architectures {
@@ -98,35 +112,44 @@ func mostCommon(architectures map[string]string) string {
 
 // formatBuildFile returns a Compose file that has only the builds, and the variables that their secrets need. The project's own
 // files would not do: docker-compose 1.29 refuses keys such as name, and gives the images other names.
-func (p *Project) formatBuildFile(names TemporaryNames, architectures []string) (file string, env []string) {
+func (p *Project) formatBuildFile(steps []buildStep, architectures []string) (file string, env []string) {
 	var services []string
 	secrets := make(map[string]string)
-	for _, b := range p.Builds {
-		keys := []string{`"image": ` + quote(names[b.Image]), `"build": ` + p.formatBuild(b, architectures)}
+	for _, b := range steps {
+		keys := []string{`"image": ` + quote(b.temporaryName), `"build": ` + p.formatBuild(b.Build, architectures)}
 		if platform := b.Settings.Get("platform"); !platform.IsNull {
 			keys = append(keys, formatPair(platform))
 		}
 		var earlier []string // one image may be the base of another
 		for _, on := range b.Dependencies {
-			if slices.ContainsFunc(p.Builds, func(other Build) bool { return other.Name == on.Service }) {
+			if slices.ContainsFunc(steps, func(other buildStep) bool { return other.Name == on.Service }) {
 				earlier = append(earlier, quote(on.Service))
 			}
 		}
 		keys = append(keys, `"depends_on": [`+strings.Join(earlier, ", ")+"]")
 		services = append(services, strconv.Quote(b.Name)+": "+formatMap(keys))
-		for _, v := range b.Settings.Get("build").Get("secrets").Items {
-			secret := p.Compose.Other.Get("secrets").Get(cmp.Or(v.Text, v.Get("source").Text))
-			secrets[secret.Key] = formatPair(secret)
-			if file := secret.Get("file"); file.Text != "" {
-				secrets[secret.Key] = fmt.Sprintf(`%q: {"file": %s}`, secret.Key, quote(file.PathOf(file.Text)))
-			}
-			variable := secret.Get("environment").Text
-			if value, isSet := p.Compose.LookUp(variable); isSet {
-				env = append(env, variable+"="+value)
-			}
-		}
+		own, variables := p.formatBuildSecrets(b.Build)
+		maps.Copy(secrets, own)
+		env = append(env, variables...)
 	}
 	return fmt.Sprintf(`{"services": %s, "secrets": %s}`, formatMap(services), formatMap(slices.Sorted(maps.Values(secrets)))), env
+}
+
+// formatBuildSecrets returns the definitions of the secrets of a build by their names, and the variables that they need.
+func (p *Project) formatBuildSecrets(b Build) (secrets map[string]string, env []string) {
+	secrets = make(map[string]string)
+	for _, v := range b.Settings.Get("build").Get("secrets").Items {
+		secret := p.Compose.Other.Get("secrets").Get(cmp.Or(v.Text, v.Get("source").Text))
+		secrets[secret.Key] = formatPair(secret)
+		if file := secret.Get("file"); file.Text != "" {
+			secrets[secret.Key] = fmt.Sprintf(`%q: {"file": %s}`, secret.Key, quote(file.PathOf(file.Text)))
+		}
+		variable := secret.Get("environment").Text
+		if value, isSet := p.Compose.LookUp(variable); isSet {
+			env = append(env, variable+"="+value)
+		}
+	}
+	return secrets, env
 }
 
 // formatBuild returns the key build of a service, with absolute contexts and with the values of its arguments.
@@ -156,6 +179,8 @@ func (p *Project) formatBuild(b Build, architectures []string) string {
 			args = append(args, strconv.Quote(v.Key)+": "+quote(value))
 		}
 	}
+	slices.Sort(keys) // the order must not change the hash of the settings
+	slices.Sort(args)
 	return formatMap(append(keys, `"args": `+formatMap(args)))
 }
 

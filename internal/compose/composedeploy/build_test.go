@@ -35,7 +35,7 @@ func loadWeb(t *testing.T, keys string) *Project {
 func TestBuildGetsTheNodesPlatformAndTheProjectsVariables(t *testing.T) {
 	p := loadWeb(t, "build: {args: [A, B=3.10, C], platforms: [linux/amd64, linux/arm64/v8], ulimits: {nofile: {soft: 9, hard: -1}}}")
 	arch := mostCommon(map[string]string{"n1": "amd64", "n2": "arm64", "n3": "arm64"})
-	file, _ := p.formatBuildFile(p.newTemporaryNames(), []string{arch})
+	file, _ := p.formatBuildFile(p.planBuilds(nil), []string{arch})
 	for _, want := range []string{`["linux/arm64/v8"]`, ":for-shop.", `"args": {"A": "$$1", "B": "3.10"}`, `{"soft": 9, "hard": -1}`} {
 		if !strings.Contains(file, want) {
 			t.Errorf("want %s in %s", want, file)

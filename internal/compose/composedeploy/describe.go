@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/selfware/selfware/api/apitype"
+	"github.com/selfware/selfware/internal/compose/composedata"
 	"github.com/selfware/selfware/internal/textutil"
 	"github.com/selfware/selfware/tree"
 )
@@ -17,11 +18,36 @@ func (p *Project) DescribePauses() (notes []string) {
 		isPublic := len(c.Sites) > 0 || slices.ContainsFunc(c.Program.Ports, func(port tree.Port) bool { return port.Publish != 0 })
 		i := slices.IndexFunc(c.Program.Volumes, func(v tree.Volume) bool { return !v.ReadOnly })
 		if isPublic && i >= 0 && !c.Many() && !c.Exclusive {
-			notes = append(notes, fmt.Sprintf("%s stops before its new version starts, because it writes to the volume %s, and its requests wait meanwhile. "+
-				"If two processes may share those files (a database must not), give it `x-selfware: {update: {order: start_first}}`.", c.ID, c.Program.Volumes[i].Name))
+			notes = append(notes, fmt.Sprintf("%s stops before its new version starts, because it writes to the volume %s, "+
+				"and its requests wait meanwhile.%s", c.ID, c.Program.Volumes[i].Name, p.adviseStartingFirst(c)))
 		}
 	}
 	return notes
+}
+
+// adviseStartingFirst returns a space and a sentence, or "" if two processes of the worker cannot run side by side.
+func (p *Project) adviseStartingFirst(c tree.ChildSpec) string {
+	if !c.Program.HasOwnNetwork() || isDatabase(c.Program) {
+		return ""
+	}
+	var unshared []tree.Volume // the conversion shares only the volumes that it has written itself
+	for _, v := range c.Program.Volumes {
+		if s := p.Services[c.ID]; s != nil && !v.Shared && !s.Settings.Get("x-selfware").Get("volumes").Get(v.Name).IsNull {
+			unshared = append(unshared, v)
+		}
+	}
+	setting := "update: {order: start_first}"
+	if len(unshared) > 0 {
+		setting += ", " + formatSharedVolumes(unshared...)
+	}
+	return " If two processes may share those files (a database must not), " + adviseSetting("it", setting) + "."
+}
+
+// isDatabase reports whether a program is a common database with a volume.
+func isDatabase(p *tree.Program) bool {
+	return slices.ContainsFunc(p.Volumes, func(v tree.Volume) bool {
+		return !v.ReadOnly && composedata.IsDatabase(containerOf(p).Image, v.Path)
+	})
 }
 
 // DescribeFailover says what happens to each service if its machine is lost. leaving has the answers of placement

@@ -23,6 +23,20 @@ func MentionsReadOnlyError(output string) bool {
 	return regexp.MustCompile(`(?i)read-only file ?system|\bEROFS\b|readonly database|unable to open database file|permission denied`).MatchString(output)
 }
 
+// AdviseOnReadOnlyError says what to add if the output of a service shows that it could not change a shipped path.
+// Otherwise it returns "".
+func (p *Project) AdviseOnReadOnlyError(output string) string {
+	advice := p.DescribeReadOnlyCode(false)
+	if advice == "" || !MentionsReadOnlyError(output) {
+		return ""
+	}
+	if strings.Contains(output, "chown") {
+		return "a start script cannot change the owner of a mounted file. Most scripts try that only as root, so give the " +
+			"service `user: NAME`, with the user to which the script changes. If that does not help: " + advice
+	}
+	return advice
+}
+
 // DescribeReadOnlyCode says what to add if a service writes to a path that is shipped, but was writable under Compose. With
 // onlyNew, it considers only the folders that the running tree does not mount. It returns "" if there is no such path.
 func (p *Project) DescribeReadOnlyCode(onlyNew bool) string {
@@ -48,8 +62,8 @@ func (p *Project) DescribeReadOnlyCode(onlyNew bool) string {
 		example = "./FOLDER"
 	}
 	return fmt.Sprintf("mounted code, such as %q, is a read-only copy. For each folder to which a service writes, add `%s: {%q: data}` to %s, "+
-		"or `scratch` in place of `data` for temporary files. The files that git tracks there stay read-only. If the service must change them, "+
-		"copy them into its image, and remove the mount with `volumes: !override [OTHER MOUNTS]`", paths[0], composedata.Extension, example, compose.ClusterFile)
+		"or `scratch` in place of `data` for temporary files. Or copy the code into its image, and remove the mount with "+
+		"`volumes: !override [OTHER MOUNTS]`", paths[0], composedata.Extension, example, compose.ClusterFile)
 }
 
 // DescribeMissingVolumes returns a warning for each external volume that would start empty. Compose would refuse to start.

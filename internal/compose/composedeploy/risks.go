@@ -8,7 +8,6 @@ import (
 	"strings"
 
 	"github.com/selfware/selfware/internal/compose"
-	"github.com/selfware/selfware/internal/https/site"
 	"github.com/selfware/selfware/internal/shipping/upload"
 	"github.com/selfware/selfware/internal/textutil"
 	"github.com/selfware/selfware/tree"
@@ -33,6 +32,11 @@ type Comparison struct {
 	LostPorts map[string][]string
 	// NewEnvFiles are the untracked env files that begin to be shipped inside folders.
 	NewEnvFiles []upload.ShippedFile
+	// ImageChoices is EarlierBuilds.Choices. ChangedImages has the images of Next that replace a running image.
+	ImageChoices  map[string]Risk
+	ChangedImages []string
+	// Volumes has the full names of the volumes that exist, even if Running does not use them.
+	Volumes []string
 	// IsRunningNewer is set if Running was applied after this deploy began.
 	IsRunningNewer bool
 }
@@ -63,7 +67,16 @@ func ListRisks(c Comparison) []Risk {
 		if hasURL {
 			l.addPublishedPorts(before[id], after[id])
 		}
+		l.addClosedPorts(before[id])
+		l.addUnreachableData(before[id], after[id])
+		l.addSplitVolumes(before[id], after[id])
 		l.addSharedVolumes(before[id], after[id])
+		l.addPreStart(before[id], after[id])
+	}
+	for _, image := range c.ChangedImages {
+		if risk, wasChosen := c.ImageChoices[strings.TrimPrefix(image, "docker-daemon:")]; wasChosen {
+			l.add(risk.Change, risk.Remedy)
+		}
 	}
 	for _, f := range c.NewEnvFiles {
 		l.add("the untracked file "+f.Folder+"/"+f.Path+" begins to be shipped, unencrypted, and may contain secrets",
@@ -109,154 +122,23 @@ func (l *riskList) addRemovedService(id string) {
 	l.add("the service "+id+" is removed", remedy)
 }
 
-// addLostCopies lists the mirrors and backups that end. It compares volumes, because another service may take them over.
-func (l *riskList) addLostCopies(old, now *tree.ChildSpec) {
-	advise := func(volume, setting string) string {
-		if now == nil || !hasVolume(now.Program, volume) {
-			return "keep that volume in a service with `x-selfware: {" + setting + "}`"
-		}
-		return adviseSetting(old.ID, setting)
-	}
-	for _, v := range old.Program.Volumes {
-		mirrors := func(c tree.ChildSpec) bool { return c.Program.Mirror != 0 && hasVolume(c.Program, v.Name) }
-		if old.Program.Mirror != 0 && !slices.ContainsFunc(l.Next.Children, mirrors) {
-			l.add("the volume "+v.Name+" loses its mirror", advise(v.Name, fmt.Sprintf("mirror: %dMiB", old.Program.Mirror>>20)))
-		}
-	}
-	if old.Backup == nil {
+// addPreStart lists a pre_start that is new or has changed, because it works differently than under Compose.
+func (l *riskList) addPreStart(old, now *tree.ChildSpec) {
+	s := l.Services[now.ID]
+	if s == nil || len(s.Settings.Get("pre_start").Items) == 0 || !s.Settings.Get("x-selfware").Get("before_start").IsNull {
 		return
 	}
-	before, after := l.Running.BackupsByVolume(), l.Next.BackupsByVolume()
-	for _, name := range slices.Sorted(maps.Keys(before)) {
-		if before[name] == old.Backup && after[name] == nil { // the address of the repository is not quoted, since it may have a password
-			l.add("the backups of the volume "+name+" end", advise(name, fmt.Sprintf("backup: {schedule: %q}", old.Backup.Schedule))+
-				", with any further keys of backup from `selfware-node tree "+l.Next.Name+" --file`")
-		} else if before[name] == old.Backup && old.Backup.To != "" && after[name].To == "" {
-			l.add("the backups of the volume "+name+" no longer go to a repository",
-				"keep `to` and `env` in its backup, as in `selfware-node tree "+l.Next.Name+" --file`")
-		}
-	}
-}
-
-func hasVolume(p *tree.Program, name string) bool {
-	return slices.ContainsFunc(p.Volumes, func(v tree.Volume) bool { return v.Name == name })
-}
-
-// addLostSites lists the host names and the restrictions that go away.
-func (l *riskList) addLostSites() {
-	before, after := l.Running.Routes(), l.Next.Routes()
-	for _, old := range before {
-		if len(listRoutesOfHost(after, old.Host)) == 0 {
-			setting := fmt.Sprintf("url: %q", old.URL)
-			if old.RedirectTo != "" {
-				setting = fmt.Sprintf("redirect_from: %q", old.Host)
-			}
-			l.add("the host name "+old.Host+" is no longer served", adviseSetting(serviceOf(old), setting))
-		}
-		if now, isServed := findRoute(after, old.URL); isServed {
-			l.addLostRestrictions(old.URL, old, now)
-			continue
-		}
-		// The pages may have moved to another URL of the service, or to its published port.
-		successor := site.Route{Address: old.Address}
-		for _, now := range after {
-			if serviceOf(now) == serviceOf(old) && now.RedirectTo == "" && (successor.Host == "" || now.Path == old.Path) {
-				successor = now
-			}
-		}
-		l.addLostRestrictions(old.URL, old, successor)
-	}
-	for _, now := range after { // a longer path takes requests away from a restricted route
-		if old, wasServed := findRoute(before, now.URL); wasServed && now.RedirectTo == "" {
-			l.addLostRestrictions(now.URL, old, now)
-		}
-	}
-}
-
-func (l *riskList) addLostRestrictions(u site.URL, old, now site.Route) {
-	if old.RedirectTo != "" {
+	hasSameCommand := func(a, b tree.Hook) bool { return slices.Equal(a.Argv, b.Argv) }
+	hooks := now.Program.BeforeStart
+	if len(hooks) == 0 || old != nil && slices.EqualFunc(old.Program.BeforeStart, hooks, hasSameCommand) {
 		return
 	}
-	advise := func(setting string) string {
-		if service := l.Services[serviceOf(now)]; service != nil {
-			_, port, _ := strings.Cut(now.Address, ":")
-			if !service.Settings.Get("x-selfware").Get("ports").Get(port).Get("url").IsNull {
-				return "put `" + setting + "` beside the url of the port " + port + " of " + serviceOf(now)
-			}
-		}
-		return adviseSetting(serviceOf(now), setting)
-	}
-	if limitsAddresses(old) && !limitsAddresses(now) {
-		l.add(u.Key()+" loses its list of allowed addresses", advise(`allow: ["`+strings.Join(old.Allow, `", "`)+`"]`))
-	}
-	if old.BasicAuth != "" && now.BasicAuth == "" {
-		l.add(u.Key()+" loses its password", advise("basic_auth: "+old.BasicAuth))
-	}
-}
-
-func limitsAddresses(r site.Route) bool {
-	return len(r.Allow) > 0 && !slices.Contains(r.Allow, "0.0.0.0/0")
-}
-
-func serviceOf(r site.Route) string {
-	path, _, _ := strings.Cut(r.Address, ":")
-	return path[strings.LastIndex(path, "/")+1:]
-}
-
-// listRoutesOfHost returns the routes that name a host, or else the routes of its wildcard.
-func listRoutesOfHost(routes []site.Route, host string) []site.Route {
-	if !slices.ContainsFunc(routes, func(r site.Route) bool { return r.Host == host }) {
-		host = site.WildcardOf(host)
-	}
-	return slices.DeleteFunc(slices.Clone(routes), func(r site.Route) bool { return r.Host != host })
-}
-
-// findRoute returns the route that passes the requests for a URL to a service.
-func findRoute(routes []site.Route, u site.URL) (found site.Route, ok bool) {
-	for _, r := range listRoutesOfHost(routes, u.Host) {
-		if r.RedirectTo == "" && r.HasPath(u.Path) && len(r.Path) >= len(found.Path) {
-			found = r
-		}
-	}
-	return found, found.Host != ""
-}
-
-func (l *riskList) addPublishedPorts(old, now *tree.ChildSpec) {
-	if now.Program.Container != nil && !now.Program.HasOwnNetwork() && (old == nil || old.Program.HasOwnNetwork()) {
-		l.add("all ports of "+now.ID+" become open on its machine", "remove `network_mode: host`")
-	}
-	for _, port := range now.Program.Ports {
-		isSame := func(p tree.Port) bool { return p.Publish == port.Publish && p.Protocol == port.Protocol }
-		if port.Publish == 0 || old != nil && slices.ContainsFunc(old.Program.Ports, isSame) {
-			continue
-		}
-		keys := fmt.Sprintf("listen: %d, optional: true", max(port.Inside, port.Listen))
-		if port.Protocol == tree.ProtocolUDP {
-			keys += ", protocol: udp"
-		}
-		remedy := adviseSetting(now.ID, "ports: {"+port.Name+": {"+keys+"}}")
-		if len(now.Sites) > 0 { // that entry could replace the port of the url
-			remedy = fmt.Sprintf("publish it only as `127.0.0.1:%d:%d`", port.Publish, max(port.Inside, port.Listen))
-		}
-		l.add(fmt.Sprintf("port %d of %s becomes published on all nodes", port.Publish, now.ID), remedy)
-	}
-}
-
-func (l *riskList) addSharedVolumes(old, now *tree.ChildSpec) {
-	for _, v := range now.Program.Volumes {
-		if hasSeveralWriters(now, v.Name) && !hasSeveralWriters(old, v.Name) {
-			l.add("several processes of "+now.ID+" begin to share the writable volume "+v.Name+", which would corrupt a database",
-				"remove `replicas`, `scale` and `start_first` from "+now.ID)
-		}
-	}
-}
-
-// hasSeveralWriters reports whether two processes of a worker may write to a volume at once, if only during an update.
-func hasSeveralWriters(c *tree.ChildSpec, volume string) bool {
-	if c == nil || !c.Many() || c.Replicas == 1 && c.Update != nil && c.Update.Order == tree.StopFirst {
-		return false
-	}
-	return slices.ContainsFunc(c.Program.Volumes, func(v tree.Volume) bool { return v.Name == volume && v.Shared && !v.ReadOnly })
+	// The command is not quoted, because it may have values from an env file.
+	l.add("unlike under Compose, pre_start of "+now.ID+" runs in every replica and at every restart, always in the service's "+
+		"image, and is killed after 60 s",
+		fmt.Sprintf("make each step a migration: add the service `%s-init: {image: IMAGE, command: COMMAND}` with the "+
+			"environment and volumes that it needs, and replace pre_start by "+
+			"`depends_on: {%[1]s-init: {condition: service_completed_successfully}}`", s.Name))
 }
 
 // OmitListedWarnings removes from a node's answer or note the warnings that ListRisks replaces. Nodes send them for every tree,

@@ -7,6 +7,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/selfware/selfware/internal/shipping/fileapi"
 	"github.com/selfware/selfware/spec"
 	"github.com/selfware/selfware/tree"
 )
@@ -97,9 +98,6 @@ func (d *Deploy) listUntakenFiles(ctx context.Context, t *treeFile, u folderUse,
 			continue
 		}
 		listed++
-		isCovered := slices.ContainsFunc(u.child.Program.Container.Mounts, func(m tree.Mount) bool {
-			return m.Path == u.mount.Path+"/"+change.Path
-		})
 		name := u.local.name
 		if u.local.File == "" {
 			name += "/" + change.Path
@@ -107,7 +105,7 @@ func (d *Deploy) listUntakenFiles(ctx context.Context, t *treeFile, u folderUse,
 		if strings.ContainsAny(name, ":#,[]{}") {
 			name = strconv.Quote(name)
 		}
-		if !isCovered {
+		if !t.isOrWasMounted(u, u.mount.Path+"/"+change.Path) {
 			names = append(names, name)
 		}
 	}
@@ -115,4 +113,13 @@ func (d *Deploy) listUntakenFiles(ctx context.Context, t *treeFile, u folderUse,
 		d.warnOfChild(t, u.path, "cannot list all changed files in "+u.local.name+"; its volume takes only the new files")
 	}
 	return names
+}
+
+// isOrWasMounted reports whether the child of u has a mount at a path, in this revision or in the current one. Its first
+// content then has only an empty mount point there.
+func (t *treeFile) isOrWasMounted(u folderUse, path string) bool {
+	wasMounted := slices.ContainsFunc(t.cluster.Current, func(c fileapi.CurrentFiles) bool {
+		return c.Path == u.path && c.Mount == path
+	})
+	return wasMounted || slices.ContainsFunc(u.child.Program.Container.Mounts, func(m tree.Mount) bool { return m.Path == path })
 }

@@ -1,6 +1,7 @@
 package upload
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -117,8 +118,21 @@ func (c imageCheck) findEntry(name string) (e *folder.Entry, known bool) {
 	return e, known
 }
 
-// ErrImageVolume is part of the error for a VOLUME of an image at which a child mounts nothing.
-var ErrImageVolume = errors.New("which would be lost at each restart")
+// imageVolumeError is the error for the VOLUME paths of an image at which a child mounts nothing.
+type imageVolumeError struct {
+	paths  []string
+	advice string // "" for a tree file
+}
+
+func (e *imageVolumeError) Error() string {
+	var quoted []string
+	for _, name := range e.paths {
+		quoted = append(quoted, strconv.Quote(name))
+	}
+	advice := cmp.Or(e.advice, fmt.Sprintf("to keep the data, add `volumes: {data: %s}`, or if it may be lost, add `scratch: [%s]`",
+		quoted[0], strings.Join(quoted, ", ")))
+	return fmt.Sprintf("it keeps data in %s (VOLUME), which would be lost at each restart; %s", listNames(quoted), advice)
+}
 
 // checkVolumes refuses the VOLUME paths of the image about which the tree file says nothing. Docker would keep their data.
 func (c imageCheck) checkVolumes() error {
@@ -126,14 +140,13 @@ func (c imageCheck) checkVolumes() error {
 	for _, name := range c.config.Volumes {
 		resolved, _ := image.Find(c.manifest, name, nil)
 		if tree.ValidMountPath(name) && !c.isMounted(name) && !c.isMounted(resolved) {
-			missing = append(missing, strconv.Quote(name))
+			missing = append(missing, name)
 		}
 	}
 	if len(missing) == 0 {
 		return nil
 	}
-	return fmt.Errorf("it keeps data in %s (VOLUME), %w; "+
-		"to keep the data, add `volumes: {data: %s}`, or if it may be lost, add `scratch: [%s]`", listNames(missing), ErrImageVolume, missing[0], strings.Join(missing, ", "))
+	return &imageVolumeError{paths: missing}
 }
 
 // fullCommand returns the entry point followed by the command.

@@ -58,6 +58,9 @@ func (d *Deploy) resolveImage(ctx context.Context, t *treeFile, u imageUse) (err
 	warn := func(warning string) { d.warnOfChild(t, u.path, warning) }
 	for _, v := range views {
 		if err := checkChildInImage(ctx, u.child.Program, v, warn); err != nil {
+			if e, isAboutVolumes := errors.AsType[*imageVolumeError](err); isAboutVolumes && t.AdviseOnVolumes != nil {
+				e.advice = t.AdviseOnVolumes(u.child.ID, e.paths)
+			}
 			return err
 		}
 		if v.healthCheck != nil && t.WarnOfHealthCheck != nil {

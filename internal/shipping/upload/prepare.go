@@ -38,6 +38,8 @@ type File struct {
 	IsFirstContent func(dir, entry string) bool
 	// CanContentWait, if set, reports whether the first content for a path in a child is no reason to restart it.
 	CanContentWait func(id, path string) bool
+	// AdviseOnVolumes, if set, says how to keep the data in the VOLUME paths at which a child mounts nothing.
+	AdviseOnVolumes func(id string, paths []string) string
 	// DaemonNames is as in image.Reader.
 	DaemonNames map[string]string
 	// WarnOfHealthCheck, if set, is called for each child whose image has been read and has a HEALTHCHECK.
@@ -193,7 +195,7 @@ func (d *Deploy) loadTree(ctx context.Context, f File) (t *treeFile, err error) 
 		t.cluster, err = d.remoteOf(t).Describe(ctx)
 	}
 	if err == nil && slices.ContainsFunc(t.images, func(u imageUse) bool { return len(u.child.Program.Volumes) > 0 }) {
-		t.volumes, _ = d.client.Volumes(ctx) // only a warning depends on them
+		t.volumes, _ = d.client.Volumes(ctx) // only warnings depend on them
 	}
 	return t, err
 }

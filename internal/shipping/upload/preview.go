@@ -98,3 +98,25 @@ func (t *treeFile) replacedFolder(u folderUse) fileapi.CurrentFiles {
 	}
 	return fileapi.CurrentFiles{}
 }
+
+// ListChangedImages returns the names of the images that replace another image of a child in the current revisions.
+func (d *Deploy) ListChangedImages() (names []string) {
+	for _, t := range d.trees {
+		for _, u := range t.uses {
+			if old := t.replacedFolder(u).Digest; u.image != "" && old != "" && old != u.files.Digest {
+				names = append(names, u.image)
+			}
+		}
+	}
+	return names
+}
+
+// ListVolumeNames returns the full names of the cluster's volumes, if a child has both an image and a volume.
+func (d *Deploy) ListVolumeNames() (names []string) {
+	for _, t := range d.trees {
+		for _, v := range t.volumes {
+			names = append(names, v.Name)
+		}
+	}
+	return names
+}

@@ -56,7 +56,7 @@ func (b builds) deployBothTrees(release string) {
 	}
 	b.runInProject(stage+"-test; deploy test >/dev/null; id="+readID+"; deploy test; test $id = "+readID, 0, "no changes")
 	b.runInProject("deploy live --no-build", 0, "no changes")
-	b.runInProject("echo names: $(docker images -q 'selfware-build-*' | wc -l).", 0, "names: 4.")
+	b.runInProject("echo names: $(docker images -q 'selfware-build-*' | wc -l).", 0, "names: 8.")
 	b.runInProject(`printf 'FROM builds-base\nRUN echo mine > /own' | docker build -q -t builds-web -; deploy live --no-build >/dev/null 2>&1
 		sw exec live/web -- cat /own`, 0, "mine")
 }
