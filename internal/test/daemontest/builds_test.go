@@ -34,6 +34,7 @@ func TestAppBuilds(t *testing.T) {
 		{"containerd", func() {
 			b.startDockerWith(`{"features": {"containerd-snapshotter": true}}`)
 			b.deployBothTrees("b")
+			b.promoteSharedImage()
 		}},
 	})
 }
@@ -59,6 +60,16 @@ func (b builds) deployBothTrees(release string) {
 	b.runInProject("echo names: $(docker images -q 'selfware-build-*' | wc -l).", 0, "names: 8.")
 	b.runInProject(`printf 'FROM builds-base\nRUN echo mine > /own' | docker build -q -t builds-web -; deploy live --no-build >/dev/null 2>&1
 		sw exec live/web -- cat /own`, 0, "mine")
+}
+
+// promoteSharedImage builds one image for three services, tries it in one tree, and gives it to another without a build.
+func (b builds) promoteSharedImage() {
+	b.runInProject(`mkdir shared; cd shared; printf 'FROM builds-base\nCOPY version /' > Dockerfile
+		echo 'services: {a: &app {image: shared, build: ., init: true, command: [sleep, "86400"]}, b: *app, c: *app}' > compose.yaml
+		echo one > version; deploy live && echo two > version && deploy test`, 0, "Applied test")
+	b.runInProject("cd shared; deploy live --no-build --safe", 1, "for another tree with the same settings")
+	b.runInProject("cd shared; deploy live --no-build >/dev/null 2>&1; sw exec live/c -- cat /version", 0, "two")
+	b.runInProject("cd shared; deploy live --no-build --safe", 0, "no changes")
 }
 
 // followAdviceForWrites lets a service write to a tracked folder. Further output follows the error.
