@@ -77,7 +77,8 @@ func (pl *planner) listCode(s *source) (names []string) {
 	entries, _ := os.ReadDir(s.key)
 	for _, e := range entries {
 		key := filepath.Join(s.key, e.Name())
-		isChosen := pl.sources[key] != nil && pl.sources[key].kind != Other
+		own := pl.sources[key]
+		isChosen := own != nil && own.kind != Other && (own.kind != Data || own.root != s.root)
 		canBeShipped := e.Type()&fs.ModeSymlink == 0 && tree.ValidMountFile(e.Name()) && !isDatabaseName(e.Name())
 		if !isChosen && canBeShipped && pl.isCommitted(key) && !slices.ContainsFunc(private, func(name string) bool { return resolveLinks(name) == key }) {
 			names = append(names, e.Name())

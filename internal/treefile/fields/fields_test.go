@@ -14,7 +14,8 @@ import (
 
 // sameMap names the maps of the schema that have the keys of another map.
 var sameMap = map[string]string{
-	"template": "child", "before_start": "hook", "after_start": "hook", "before_stop": "hook", "after_stop": "hook", "reload": "hook",
+	"first_content": "mounts",
+	"template":      "child", "before_start": "hook", "after_start": "hook", "before_stop": "hook", "after_stop": "hook", "reload": "hook",
 }
 
 // collectKeys adds all keys in a part of the schema to found, each as map.key. name is that of the enclosing map.
