@@ -96,8 +96,9 @@ func (c checkout) checkNewTreeOnOldVolume() {
 	c.track("compose.selfware.yaml", "x-selfware-volumes: {./media/logo: shipped}\n"+
 		`services: {web: {volumes: ["./app/defaults.env:/app/defaults.env:ro"]}}`)
 	c.deploy(1, "a new mount at /media/logo", "--safe")
-	if output := c.deploy(0, "Applied", "--yes"); strings.Count(output, "warning") != 1 {
-		c.T.Errorf("after following the advice, only the new mount needs a warning:\n%s", output)
+	output := c.deploy(0, "Applied", "--yes")
+	if strings.Contains(output, "is not shipped") || strings.Contains(output, "does not take") {
+		c.T.Errorf("the advice was followed, and is given again:\n%s", output)
 	}
 	c.expectOutput("new\nA=1\n", "cat /media/logo /app/defaults.env")
 }
