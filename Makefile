@@ -223,6 +223,15 @@ test-app:
 	$(if $(filter wordpress%,$(or $(value ONLY),wordpress)),scripts/wordpress-roots.sh)
 	CGO_ENABLED=0 SELFWARE_DAEMONS=1 $(GO_TEST) -trimpath -vet=off -count=1 -timeout 45m -v ./internal/test/daemontest -run '^TestApp$(if $(value ONLY),$(APP_STEPS))'
 
+# Seeded histories of Compose deploys, each on three nodes; as root. docs/internals/testing.md explains the variables.
+.PHONY: test-deploys
+test-deploys:
+	@scripts/test-deps.sh test-deploys
+	CGO_ENABLED=0 SELFWARE_DEPLOYS=1 $(if $(FOR),SELFWARE_SEED=fresh) $(if $(filter-out 0,$(SEED)),SELFWARE_SEED=$(SEED)) \
+		$(GO_TEST) -trimpath -vet=off -count=1 -timeout 0 -v ./internal/test/deploytest -run '^TestHistories$$' \
+		-binary='$(abspath $(BINARY))' -previous='$(abspath $(PREVIOUS))' -steps='$(STEPS)' $(if $(SHRINK),-shrink) \
+		$(if $(SEEDS),-histories=$(SEEDS)) $(if $(FOR),-for=$(FOR)) $(if $(AT_ONCE),-at-once=$(AT_ONCE))
+
 # The dashboard in Chromium. ONLY as above. UPDATE=1 replaces the pictures in docs/images.
 test-browser:
 	@scripts/test-deps.sh test-browser
@@ -328,6 +337,7 @@ compat:
 	@scripts/test-deps.sh compat
 	@$(DOWNLOAD) . $(RELEASES)
 	SELFWARE_COMPAT=1 $(COMPAT) $(if $(ONLY),-run '$(value ONLY)')
+	$(if $(ONLY),,$(MAKE) test-deploys PREVIOUS=bin/compat/$(lastword $(RELEASES))/selfware-node)
 
 # Random traces against OTP's supervisor.erl; no difference is allowed.
 otp:

@@ -33,7 +33,8 @@ suite test-ci 13 "$tools" .
 suite test-fresh 13 'mmdebstrap git' "$code"
 suite lint 1 '' .
 suite tools 4 "$tools $orders" . test_tools
-suite compat 53 "$tools" "$cluster $processes $commands $images relay keys spec internal/https internal/mirror internal/test/compat"
+suite compat 73 "$tools" "$cluster $processes $commands $images relay keys spec internal/https internal/mirror internal/test/compat
+	$importer internal/test/deploytest"
 suite race 28 "$tools $orders" "$code $not_runners" # the suites above run its tests of the documentation too
 suite fuzz 6 '' "$code $not_runners" run_make fuzz FUZZTIME=10000x # with a duration, Go sometimes reports its own deadline as a failure
 suite mutation 40 '' "$core internal/test/mutation"
@@ -57,6 +58,8 @@ suite test-https 5 "$containers pebble chromium nginx-light" "$core fsm relay in
 suite test-ssh 2 "$containers openssh-client openssh-server sudo" "$commands access internal/network internal/test/sshtest"
 suite test-app 25 "$containers $docker $orders procps curl systemd nginx-light docker-registry git mmdebstrap restic openssl debian-archive-keyring" \
 	"$cluster $processes $commands $images $importer relay internal/https examples internal/test/daemontest internal/test/wordpress"
+suite test-deploys 12 "$containers git" \
+	"$cluster $processes $commands $images $importer relay internal/https internal/test/deploytest"
 suite test-mirror 105 "$containers $docker qemu-system-x86 drbd-utils kmod dmsetup procps e2fsprogs postgresql mariadb-server sqlite3 mmdebstrap git" \
 	'fsm cluster agent node keeper internal/mirror internal/shipping/volume internal/test/mirrortest internal/test/wordpress'
 suite test-monitoring 2 'prometheus prometheus-alertmanager curl' 'api view metrics notify deploy internal/test/monitortest'

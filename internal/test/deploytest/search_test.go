@@ -1,0 +1,192 @@
+package deploytest
+
+import (
+	"encoding/json"
+	"flag"
+	"fmt"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"slices"
+	"sync"
+	"testing"
+	"time"
+
+	"github.com/selfware/selfware/internal/test/imagetest"
+	"github.com/selfware/selfware/internal/test/lab"
+	"github.com/selfware/selfware/internal/test/need"
+	"github.com/selfware/selfware/internal/test/seed"
+)
+
+// suiteSize is the number of histories in the suite. A search of that size must have judged every rule.
+const suiteSize = 24
+
+var (
+	binary    = flag.String("binary", "", "the selfware-node to test; the default is built from this checkout")
+	previous  = flag.String("previous", "", "an older selfware-node; fail only on steps that pass with it")
+	histories = flag.Int("histories", suiteSize, "the number of histories, with consecutive seeds")
+	duration  = flag.Duration("for", 0, "begin histories for this long, instead of counting them")
+	atOnce    = flag.Int("at-once", 6, "the number of histories that run side by side")
+	stepsText = flag.String("steps", "", "play only these steps")
+	shrink    = flag.Bool("shrink", false, "play a failed history again without each step, to shorten it")
+)
+
+// orderVariable has an order as JSON, in the process that plays it.
+const orderVariable = "SELFWARE_HISTORY"
+
+// order asks another process to play a history, and to leave its verdict in Logs.
+type order struct {
+	Binary, Shop, Logs string
+	Steps              []step
+}
+
+func (o order) verdictFile() string { return filepath.Join(o.Logs, "verdict.json") }
+
+func TestMain(m *testing.M) { lab.Main(m) }
+
+func TestHistories(t *testing.T) {
+	if text := os.Getenv(orderVariable); text != "" {
+		playOrder(t, text)
+		return
+	}
+	if os.Getenv("SELFWARE_DEPLOYS") == "" {
+		t.Skip("needs make test-deploys")
+	}
+	s := newSearch(t)
+	if *stepsText != "" {
+		steps, err := parseSteps(*stepsText)
+		check(t, err)
+		s.judgeHistory(t, "steps", steps)
+	} else {
+		s.judgeSeeds(t, seed.For(t))
+	}
+	t.Logf("%d histories, in which the longest pause took %v", s.played, s.longestPause)
+	for _, r := range allRules {
+		t.Logf("judged %6d times: rule %s", s.judged[r], r)
+		if s.judged[r] == 0 && s.played >= suiteSize {
+			t.Errorf("no history has judged rule %s", r)
+		}
+	}
+}
+
+func playOrder(t *testing.T, text string) {
+	var o order
+	check(t, json.Unmarshal([]byte(text), &o))
+	result, err := json.Marshal(newTeam(t, o).playSteps(o.Steps))
+	check(t, err)
+	check(t, os.WriteFile(o.verdictFile(), result, 0o644))
+}
+
+// search plays histories, and adds up their verdicts.
+type search struct {
+	binary, shop string
+	logs         string // has a folder for each history that has failed
+
+	mu           sync.Mutex
+	played       int
+	judged       map[rule]int
+	longestPause time.Duration
+}
+
+func newSearch(t *testing.T) *search {
+	imagetest.NeedContainers(t)
+	need.Program(t, "git")
+	s := &search{binary: *binary, shop: lab.SharedFile("shop"), judged: make(map[rule]int)}
+	if s.binary == "" {
+		s.binary = lab.Binary(t)
+	}
+	s.logs = filepath.Join(lab.Root(), "bin", "test-deploys")
+	check(t, os.MkdirAll(s.logs, 0o755))
+	build := exec.Command("go", "build", "-trimpath", "-o", s.shop, "./shop")
+	build.Env = append(os.Environ(), "CGO_ENABLED=0")
+	if output, err := build.CombinedOutput(); err != nil {
+		t.Fatalf("cannot build the application: %v\n%s", err, output)
+	}
+	return s
+}
+
+func (s *search) judgeSeeds(t *testing.T, first uint64) {
+	seeds := make(chan uint64)
+	var players sync.WaitGroup
+	for range max(1, *atOnce) {
+		players.Go(func() {
+			for number := range seeds {
+				name := fmt.Sprint("seed-", number)
+				t.Run(name, func(t *testing.T) { s.judgeHistory(t, name, drawHistory(number)) })
+			}
+		})
+	}
+	began := time.Now()
+	for i := 0; time.Since(began) < *duration || *duration == 0 && i < *histories; i++ {
+		seeds <- first + uint64(i)
+	}
+	close(seeds)
+	players.Wait()
+}
+
+func (s *search) judgeHistory(t *testing.T, name string, steps []step) {
+	t.Log(formatSteps(steps))
+	v, logs := s.playHistory(t, s.binary, name, steps)
+	s.addVerdict(v)
+	if *previous != "" {
+		old, _ := s.playHistory(t, *previous, name+"-previous", steps)
+		t.Logf("of %d steps, %d pass with the previous version, and %d now", len(steps), old.StepsPassed, v.StepsPassed)
+		if v.StepsPassed >= old.StepsPassed {
+			return
+		}
+	}
+	if v.Broken == "" {
+		return
+	}
+	steps = steps[:min(v.StepsPassed+1, len(steps))]
+	t.Errorf("%s breaks %s\nThe story and the logs are in %s. To repeat it:\n%s", name, v, logs, formatRepeat(steps))
+	if *shrink {
+		t.Logf("the same rule breaks with:\n%s", formatRepeat(s.shrinkHistory(t, name, steps, v.Broken)))
+	}
+}
+
+func formatRepeat(steps []step) string {
+	command := fmt.Sprintf("make test-deploys STEPS='%s'", formatSteps(steps))
+	if *binary != "" {
+		command += " BINARY=" + *binary
+	}
+	return command
+}
+
+// shrinkHistory leaves out each step without which the rule still breaks.
+func (s *search) shrinkHistory(t *testing.T, name string, steps []step, broken rule) []step {
+	for i := len(steps) - 2; i >= 0; i-- {
+		fewer := slices.Delete(slices.Clone(steps), i, i+1)
+		if v, _ := s.playHistory(t, s.binary, name+"-shorter", fewer); v.Broken == broken {
+			steps = fewer
+		}
+	}
+	return steps
+}
+
+// playHistory plays steps on a new cluster. It keeps the logs only if a rule was broken.
+func (s *search) playHistory(t *testing.T, program, name string, steps []step) (v verdict, logs string) {
+	logs, err := os.MkdirTemp(s.logs, name+"-")
+	check(t, err)
+	o := order{Binary: program, Shop: s.shop, Logs: logs, Steps: steps}
+	text, err := json.Marshal(o)
+	check(t, err)
+	imagetest.RerunInNamespaces(t, "TestHistories", orderVariable+"="+string(text))
+	text, err = os.ReadFile(o.verdictFile())
+	check(t, err)
+	check(t, json.Unmarshal(text, &v))
+	if v.Broken == "" {
+		check(t, os.RemoveAll(logs))
+	}
+	return v, logs
+}
+
+func (s *search) addVerdict(v verdict) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.played++
+	s.longestPause = max(s.longestPause, v.LongestPause)
+	for r, count := range v.Judged {
+		s.judged[r] += count
+	}
+}

@@ -1,0 +1,190 @@
+package deploytest
+
+import (
+	"context"
+	"fmt"
+	"net"
+	"net/http"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"sync"
+	"testing"
+	"time"
+
+	"github.com/selfware/selfware/internal/test/imagetest"
+	"github.com/selfware/selfware/internal/test/lab"
+	"github.com/selfware/selfware/internal/test/poll"
+)
+
+var verbs = map[string]func(*team, step){
+	"commit": (*team).commitAndDeploy, "rollback": (*team).rollBack, "scale": (*team).scaleWeb,
+	"secret": (*team).changeSecret, "console": (*team).openConsole, "staging": (*team).toggleStaging,
+	"backup": (*team).backUp, "restore": (*team).restoreBackup, "drain": (*team).drainNode, "lose": (*team).loseNode,
+}
+
+// release is a commit that has served, and its revision.
+type release struct {
+	commit
+	revision int
+}
+
+// team plays one history.
+type team struct {
+	*judge
+	cluster    *lab.Cluster
+	checkout   *checkout
+	visitors   *visitors
+	monitor    *monitor
+	home       string
+	listsRisks bool // apply has --safe and --yes, as from version 0.6 on
+	background sync.WaitGroup
+
+	releases   []release // the last one serves
+	secret     string
+	counter    int
+	console    *command            // nil unless a console was opened
+	backups    map[string][]string // for each service with a backup, the uploads that were confirmed before it
+	hasStaging bool
+}
+
+func newTeam(t *testing.T, o order) *team {
+	imagetest.NeedOwnNetwork(t)
+	imagetest.LetContainersPass(t)
+	story, err := os.Create(filepath.Join(o.Logs, "story.log"))
+	check(t, err)
+	t.Cleanup(func() { story.Close() })
+	j := newJudge(t.Context(), story)
+	tm := &team{judge: j, visitors: &visitors{judge: j}, home: t.TempDir(), secret: "key0"}
+	tm.backups = make(map[string][]string)
+	tm.monitor = newMonitor(j, tm.visitors)
+
+	tools := t.TempDir()
+	check(t, lab.CopyProgram(o.Shop, tools+"/shop"))
+	socket, err := net.Listen("unix", tools+"/monitor")
+	check(t, err)
+	check(t, os.Chmod(tools+"/monitor", 0o666))
+	t.Cleanup(func() { socket.Close() })
+	go http.Serve(socket, tm.monitor)
+
+	tm.checkout = newCheckout(t, tools)
+	tm.checkout.writeFile("key", tm.secret)
+	// The profile wan has the fewest heartbeats, and the most patience with a busy machine.
+	tm.cluster = lab.StartCluster(t, lab.Config{Bin: o.Binary, Nodes: 3, Profile: "wan", Logs: o.Logs})
+	tm.listsRisks = strings.Contains(tm.cluster.CLI("apply", "--help"), "--safe")
+	tm.visitors.useNode(tm.cluster.Nodes[0].IP)
+	tm.visitors.useHosts(firstCommit.Host)
+	tm.background.Go(tm.visitors.keepVisiting)
+	t.Cleanup(tm.background.Wait)
+	return tm
+}
+
+func (tm *team) playSteps(steps []step) verdict {
+	for i, s := range steps {
+		if tm.ctx.Err() != nil {
+			break
+		}
+		tm.Printf("STEP %d: %s", i+1, s)
+		if tm.isLive() || s[0] == "commit" {
+			verbs[s[0]](tm, s)
+		}
+		if tm.isLive() {
+			tm.finishStep()
+		}
+		tm.updateVerdict(func(v *verdict) { v.StepsPassed++ })
+	}
+	v := tm.endHistory()
+	if v.Broken != "" {
+		tm.logClusterState()
+	}
+	if slices.Contains([]rule{commandWorks, noPause, shortPause, repairWorks}, v.Broken) {
+		tm.cluster.SkipIfStarved(v.String())
+	}
+	return v
+}
+
+// finishStep waits until the site is at rest, uploads, and asks every instance.
+func (tm *team) finishStep() {
+	tm.visitors.useHosts(tm.head().Host)
+	tm.waitForInstances(commandWorks)
+	tm.visitors.expect(steady)
+	// Without one volume for all instances, the team knows that it cannot take uploads.
+	isSplit := len(tm.monitor.listActive("web")) > 1 && !tm.head().startsFirst() && len(tm.listVolumes("web")) > 1
+	tm.visitors.uploads.setOpen(tm.head().Uploads != "none" && !isSplit)
+	tm.visitors.uploadFile()
+	tm.visitors.uploadFile()
+	tm.requireServing(tm.head())
+}
+
+// waitForInstances waits until all services run and the site answers. If they do not, the rule is broken.
+func (tm *team) waitForInstances(r rule) {
+	var missing error
+	tm.waitUntil(poll.Deadline, func() bool {
+		missing = tm.findMissingInstance()
+		return missing == nil
+	})
+	tm.require(r, missing == nil, fmt.Sprintf("after %v: %v", poll.Deadline, missing))
+}
+
+func (tm *team) findMissingInstance() error {
+	tree := tm.fetchTree()
+	webs := listInstances(tree, "web")
+	for _, child := range slices.Concat(webs, listInstances(tree, "worker"), listInstances(tree, "db")) {
+		if child.Status != "running" {
+			return fmt.Errorf("%s is %s: %s", child.Path, child.Status, child.Reason)
+		}
+	}
+	if listening := tm.monitor.listActive("web"); len(listening) != len(webs) {
+		return fmt.Errorf("web has %d instances, but these processes listen: %v", len(webs), listening)
+	}
+	_, err := tm.visitors.visitSite()
+	return err
+}
+
+// requireServing requests pages until each instance has answered. All pages must come from this commit.
+func (tm *team) requireServing(c commit) {
+	unseen := tm.monitor.listActive("web")
+	for range 50 { // an instance that is about to stop gets no request
+		p, err := tm.visitors.visitSite()
+		tm.requirePageOf(c, p, err)
+		unseen = slices.DeleteFunc(unseen, func(process string) bool { return process == p.Process })
+		if len(unseen) == 0 {
+			return
+		}
+	}
+}
+
+func (tm *team) requirePageOf(c commit, p page, err error) {
+	const format = "version %s, setting %s and secret %s"
+	want := fmt.Sprintf(format, c.Version, c.Setting, tm.secret)
+	got := fmt.Sprintf(format, p.Version, p.Setting, p.Secret)
+	if err != nil {
+		got = err.Error()
+	}
+	tm.require(versionServes, got == want, fmt.Sprintf("want %s, but web %s answers: %s", want, p.Process, got))
+}
+
+func (tm *team) logClusterState() {
+	ctx, cancel := context.WithTimeout(context.Background(), time.Minute)
+	defer cancel()
+	for _, name := range []string{"status", "tree", "volumes", "events"} {
+		output, _ := tm.prepareCommand(ctx, name).CombinedOutput() // an error is part of the story too
+		tm.Printf("%s at the end:\n%s", name, output)
+	}
+}
+
+func (tm *team) isLive() bool { return len(tm.releases) > 0 }
+
+// head returns the commit on which the team builds the next one.
+func (tm *team) head() commit {
+	if !tm.isLive() {
+		return firstCommit
+	}
+	return tm.releases[len(tm.releases)-1].commit
+}
+
+func (tm *team) freshNumber() string {
+	tm.counter++
+	return fmt.Sprint(tm.counter)
+}
