@@ -103,6 +103,18 @@ func (c *bulkConn) Write(p []byte) (int, error) {
 	return c.ResponseWriter.Write(p)
 }
 
+// FlushError is for http.ResponseController. During an upload it leaves the flush to endReading, because since Go 1.27
+// net/http sends no headers while a read waits for a client with "Expect: 100-continue".
+func (c *bulkConn) FlushError() error {
+	c.mu.Lock()
+	isUploading := c.started && !c.complete
+	c.mu.Unlock()
+	if isUploading {
+		return nil
+	}
+	return http.NewResponseController(c.ResponseWriter).Flush()
+}
+
 // Unwrap is for http.ResponseController.
 func (c *bulkConn) Unwrap() http.ResponseWriter { return c.ResponseWriter }
 

@@ -50,3 +50,27 @@ func TestBulkBodyHasOnlyAStallLimit(t *testing.T) {
 		})
 	}
 }
+
+func TestForwardedRefusalDoesNotWaitForTheUpload(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		client, server := net.Pipe()
+		defer client.Close()
+		lis := make(pipeListener, 1)
+		lis <- server
+		close(lis)
+		_ = http.Serve(lis, http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+			conn := newBulkConn(w, r)
+			defer conn.endReading()
+			go io.Copy(io.Discard, conn.openBody())
+			synctest.Wait()
+			conn.WriteHeader(http.StatusConflict)
+			_ = copyBody(conn, strings.NewReader("refused"), true)
+		}))
+		began := time.Now()
+		_, _ = io.WriteString(client, "PUT / HTTP/1.1\r\nHost: a\r\nExpect: 100-continue\r\nContent-Length: 10\r\n\r\n")
+		answer, _ := io.ReadAll(client)
+		if took := time.Since(began); !strings.Contains(string(answer), "refused") || took > 2*lingerTimeout {
+			t.Errorf("after %v the answer is %q", took, answer)
+		}
+	})
+}

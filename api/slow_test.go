@@ -66,6 +66,8 @@ func inBubble(t *testing.T, test func(t *testing.T, w *world, p *pipes), opts ..
 		if err := <-over; err != nil {
 			t.Error(err)
 		}
+		// After an incomplete body, a goroutine of net/http sleeps for half a second. It must not outlast the bubble.
+		time.Sleep(time.Second)
 	})
 }
 

@@ -32,6 +32,7 @@ type clientConn struct {
 	limits *limits
 	place  place
 	opened time.Time
+	plain  *http1Conn // nil for HTTP/2
 	// remote and client come from the header of the PROXY protocol, if there is one.
 	remote net.Addr
 	client netip.Prefix

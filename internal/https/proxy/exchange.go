@@ -47,6 +47,8 @@ type exchange struct {
 	holder   share.Holder
 	place    place
 	progress progress
+	// expectsContinue is true for "Expect: 100-continue". net/http refuses other expectations with HTTP/1.
+	expectsContinue bool
 	// isUploading is true until the whole body of the request has been read.
 	isUploading, hasBadUpload atomic.Bool
 	// gaveWay is set, and cancel is called, if a full node ends the request.
@@ -62,6 +64,7 @@ func (s *Server) newExchange(w http.ResponseWriter, r *http.Request) *exchange {
 	x.conn = r.Context().Value(clientKey{}).(*clientConn)
 	x.conn.sinceIdle.requests.Add(1)
 	x.isUploading.Store(r.ContentLength != 0)
+	x.expectsContinue = r.ProtoAtLeast(1, 1) && r.Header.Get("Expect") != ""
 	return x
 }
 
@@ -128,6 +131,9 @@ func (x *exchange) prepareEarlyAnswer() {
 	_ = http.NewResponseController(x).EnableFullDuplex() // the writers of net/http support it
 	x.Header().Set("Connection", "close")
 	x.conn.lingers.Store(true)
+	if x.expectsContinue && x.run.Path != "" {
+		x.ResponseWriter = newDirectAnswer(x)
+	}
 }
 
 // recordStatus counts the answer when it begins, so that a long download does not count as slow.

@@ -6,6 +6,7 @@ import (
 	"io"
 	"net"
 	"net/http"
+	"sync"
 
 	"github.com/selfware/selfware/internal/network/netconn"
 )
@@ -29,6 +30,9 @@ type http1Conn struct {
 	// noteConnState changes it.
 	isInRequest bool
 	lines       int
+
+	writing     sync.Mutex
+	isTakenOver bool // by a directAnswer
 }
 
 // Read implements net.Conn. net/http reads only when it has parsed all complete lines, so no line of a body is held against

@@ -60,7 +60,8 @@ type clientKey struct{}
 
 // addClientToContext is http.Server.ConnContext.
 func addClientToContext(ctx context.Context, conn net.Conn) context.Context {
-	c, _ := unwrapConn(conn)
+	c, plain := unwrapConn(conn)
+	c.plain = plain
 	ctx, cancel := context.WithCancel(ctx)
 	context.AfterFunc(c.closed, cancel)
 	return context.WithValue(ctx, clientKey{}, c)

@@ -13,6 +13,7 @@ import (
 
 	"github.com/selfware/selfware/internal/https/share"
 	"github.com/selfware/selfware/internal/https/site"
+	"github.com/selfware/selfware/internal/network/lentbody"
 )
 
 // This file decides what happens to a request: it is refused, redirected, or rewritten for a program.
@@ -94,9 +95,12 @@ func (s *Server) passToProgram(x *exchange, r *http.Request, restrictions []*rou
 		}
 	}
 	if r.ContentLength != 0 {
-		r.Body = upload{r.Body, x}
+		r.Body = lentbody.New(upload{r.Body, x})
 	}
-	proxy.ServeHTTP(x, r)
+	proxy.ServeHTTP(x, r) // panics if the answer breaks off
+	if direct, isDirect := x.ResponseWriter.(*directAnswer); isDirect {
+		direct.finishAnswer()
+	}
 }
 
 func useOf(r *http.Request) Use {

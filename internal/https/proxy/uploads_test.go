@@ -8,6 +8,7 @@ import (
 	"net"
 	"net/http"
 	"net/http/httptest"
+	"strings"
 	"testing"
 	"time"
 
@@ -62,6 +63,66 @@ func TestUploadGoesOnAfterAnswerBegins(t *testing.T) {
 		if got, err := io.ReadAll(answer.Body); string(got) != "9000" {
 			t.Errorf("the program has read %q bytes: %v", got, err)
 		}
+	}
+}
+
+// The client sends one byte of its upload, and no more until it has the whole answer.
+func TestWholeAnswerReachesClientThatPausesItsUpload(t *testing.T) {
+	const chunked = "Transfer-Encoding: chunked\r\n\r\n2\r\nno\r\n"
+	uploads := map[string]string{
+		"length":         "Content-Length: 9000\r\n\r\nx",
+		"expect, length": "Expect: 100-continue\r\nContent-Length: 9000\r\n\r\nx",
+		"expect, chunks": "Expect: 100-continue\r\nTransfer-Encoding: chunked\r\n\r\n1\r\nx\r\n",
+	}
+	answers := map[string]struct {
+		status              int
+		rest, body, trailer string
+	}{
+		"length":       {status: 413, rest: "Content-Length: 2\r\n\r\nno", body: "no"},
+		"no body":      {status: 204, rest: "\r\n"},
+		"chunks":       {status: 200, rest: chunked + "0\r\n\r\n", body: "no"},
+		"trailer":      {status: 200, rest: "Trailer: Sum\r\n" + chunked + "0\r\nSum: 7\r\n\r\n", body: "no", trailer: "7"},
+		"late trailer": {status: 200, rest: chunked + "0\r\nSum: 7\r\n\r\n", body: "no", trailer: "7"},
+	}
+	for uploadName, upload := range uploads {
+		for answerName, want := range answers {
+			t.Run(uploadName+"/"+answerName, func(t *testing.T) {
+				client, in := dialThroughProxy(t, false, answerAfterOneByte(want.status, want.rest))
+				io.WriteString(client, "POST / HTTP/1.1\r\nHost: shop.test\r\n"+upload)
+				if strings.HasPrefix(upload, "Expect") {
+					readAnswer(t, in, 100)
+				}
+				answer := readAnswer(t, in, want.status)
+				body, err := io.ReadAll(answer.Body)
+				if err != nil || string(body) != want.body || answer.Trailer.Get("Sum") != want.trailer {
+					t.Errorf("the body is %q, with the trailers %v: %v", body, answer.Trailer, err)
+				}
+				client.(*net.TCPConn).CloseWrite()
+				if rest, err := io.ReadAll(in); !answer.Close || len(rest) > 0 || err != nil {
+					t.Errorf("the answer %v is followed by %q, %v", answer, rest, err)
+				}
+			})
+		}
+	}
+}
+
+// answerAfterOneByte returns a program that sends a status line and the rest of an answer, and closes the connection.
+func answerAfterOneByte(status int, rest string) http.HandlerFunc {
+	return func(w http.ResponseWriter, r *http.Request) {
+		io.CopyN(io.Discard, r.Body, 1)
+		conn, _, _ := http.NewResponseController(w).Hijack()
+		defer conn.Close()
+		fmt.Fprintf(conn, "HTTP/1.1 %d Early\r\n%s", status, rest)
+	}
+}
+
+func TestBrokenEarlyAnswerDoesNotLookComplete(t *testing.T) {
+	client, in := dialThroughProxy(t, false, answerAfterOneByte(200, "Transfer-Encoding: chunked\r\n\r\n2\r\nno\r\n"))
+	io.WriteString(client, "PUT / HTTP/1.1\r\nHost: shop.test\r\nExpect: 100-continue\r\n")
+	io.WriteString(client, "Content-Length: 9000000\r\n\r\nx")
+	readAnswer(t, in, 100)
+	if body, err := io.ReadAll(readAnswer(t, in, 200).Body); err != io.ErrUnexpectedEOF {
+		t.Errorf("the body is %q: %v", body, err)
 	}
 }
 

@@ -10,6 +10,7 @@ import (
 	"net/http/httputil"
 	"time"
 
+	"github.com/selfware/selfware/internal/network/lentbody"
 	"github.com/selfware/selfware/internal/network/netconn"
 	"github.com/selfware/selfware/internal/shipping/store"
 	"github.com/selfware/selfware/internal/wait"
@@ -65,6 +66,7 @@ func (h *Host) serveRequest(w http.ResponseWriter, r *http.Request) {
 		store.WriteError(w, err)
 		return
 	}
+	r.Body = lentbody.New(r.Body)
 	handler.ServeHTTP(w, r)
 }
 
