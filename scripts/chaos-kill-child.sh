@@ -10,9 +10,15 @@ cd "$(dirname "${BASH_SOURCE[0]}")/.."
 
 setup '[PATH...]' "$@"
 if [ "${#args[@]}" = 0 ]; then
-	mapfile -t args < <(query 'workers[] | select(.status == "running") | .path')
+	while read -r path node; do
+		if [ -n "${cids[$node]-}" ]; then
+			args+=("$path")
+		else
+			say "leaving out $path: this script cannot reach its node $node"
+		fi
+	done < <(query 'workers[] | select(.status == "running") | "\(.path) \(.node)"')
 fi
 for path in "${args[@]}"; do
 	crash "$path"
 done
-report
+report "${#args[@]}"

@@ -17,4 +17,4 @@ recover "$status" '[]' "$(now_ms)" '[.nodes[] | select(.voter and .status == "al
 name=$(leader)
 [ -n "${cids[$name]-}" ] || fail "the cluster has no leader, or the leader is not on this machine: '$name'"
 lose "$name" leader ".cluster.leader != \"$name\""
-report
+report 2 # a worker, and then the leader

@@ -16,4 +16,4 @@ name=${args[0]-$(query '[.nodes[] | select(.status == "alive" and (.leader | not
 [ -n "$name" ] || fail "the leader is the only node"
 [ -n "${cids[$name]-}" ] || fail "there is no node $name; there are: ${!cids[*]}"
 lose "$name" node
-report
+report 2 # a worker, and then the node

@@ -14,4 +14,4 @@ mapfile -t names < <(printf '%s\n' "${!cids[@]}" | sort)
 for name in "${names[@]}"; do
 	roll "$name"
 done
-report
+report "${#names[@]}"

@@ -8,6 +8,11 @@
 # To measure a recovery precisely, the scripts ask for the status almost without a
 # pause, which keeps a core busy. SELFWARE_POLL sets the pause in seconds.
 
+if [ "${BASH_VERSINFO[0]}" -lt 5 ]; then
+	echo "$(basename "$0"): this is Bash $BASH_VERSION, and the script needs Bash 5. On a Mac: brew install bash" >&2
+	exit 1
+fi
+
 export LC_ALL=C # EPOCHREALTIME with a point
 
 bound=60 # seconds in which everything must run again
@@ -16,6 +21,7 @@ args=()         # what is left of the command line
 compose=()      # the compose command
 declare -A cids=() # container of each node
 rows=()
+tested=0 # faults that were injected and judged
 failed=
 status= # the last answer, one line of JSON
 took=   # milliseconds that the last recovery took
@@ -247,7 +253,11 @@ kill_child() {
 		now_ms
 		kill -9 "$2"
 	else
-		docker exec "${cids[$1]}" sh -c "date +%s%3N; kill -9 $2"
+		local asked killed
+		asked=$(now_ms)
+		killed=$(docker exec "${cids[$1]}" sh -c "date +%s%3N; kill -9 $2") || return
+		[[ $killed =~ ^[0-9]{13}$ ]] || killed=$asked # the date of BusyBox has no milliseconds
+		printf '%s\n' "$killed"
 	fi
 }
 
@@ -312,9 +322,12 @@ row() {
 	say "  $([ -n "$took" ] && printf "back after %s ms" "$took" || printf "NOT back in %s s" "$bound"): $changed"
 }
 
-# report prints the table and ends the script.
+# report prints the table and ends the script. $1 is the number of faults that the script was to test. After an error in
+# an expansion, Bash abandons the current command and goes on with the script, despite "set -e".
 report() {
 	unwatch
+	[ "$1" -gt 0 ] || fail "nothing was tested: there was nothing to kill"
+	[ "$tested" = "$1" ] || fail "only $tested of $1 faults were tested: see the errors above"
 	printf '\n%-20s  %-30s  %11s  %s\n' WHAT INJECTED RECOVERED 'MOVED OR RESTARTED'
 	printf '%s\n' "${rows[@]}"
 	if [ -n "$failed" ]; then
@@ -336,11 +349,13 @@ crash() {
 	before=$status
 	read -r node pid restarts <<<"$(query 'of($p) | "\(.node) \(.pid) \(.restarts)"' --arg p "$path")"
 	[[ $pid =~ ^[1-9][0-9]*$ ]] || fail "no worker $path runs"
+	[ -n "${cids[$node]-}" ] || fail "cannot kill $path on $node: this script reaches only ${!cids[*]}"
 	say "killing $path (pid $pid on $node)"
 	began=$(kill_child "$node" "$pid") || fail "cannot kill pid $pid on $node"
 	recover "$before" "[\"$path\"]" "$began" "any(workers[]; .path == \"$path\" and .restarts > $restarts)" || true
 	row "$path" "kill -9, pid $pid on $node" "$before"
 	named "$path" '.culprit and (.path == $x or .path == ($x | sub("/[^/]*$"; "")))' || unnamed+=("$path")
+	tested=$((tested + 1))
 }
 
 # lose kills a node, waits until all it ran runs elsewhere, brings it back, and
@@ -388,4 +403,5 @@ returned() {
 	watch "$name"
 	recover "$before" '[]' "$began" "any(.nodes[]; .name == \"$name\" and .status == \"alive\")" || true
 	row "node $name" 'rejoins the cluster' "${since:-$before}"
+	tested=$((tested + 1))
 }
