@@ -3,6 +3,7 @@ package machinetest
 import (
 	"fmt"
 	"strings"
+	"testing"
 	"time"
 )
 
@@ -28,7 +29,8 @@ func (m *machine) expectMemoryReserve() {
 }
 
 // leakMemory lets a container use up the memory of the machine that runs the database. Only that container may be killed.
-// An emulated machine is sometimes so slow that its node is lost first. The manual allows that, but the site must recover.
+// An emulated machine is sometimes so slow that its node is lost first. The site must then recover, and the run is
+// inconclusive, because it has not shown that the reserve protects the node.
 func (s *shop) leakMemory() {
 	const (
 		listProcesses = "cat /var/lib/selfware/run/{keeper,agent}.pid; pgrep -ox postgres; pgrep -f '^python /app.py'; true"
@@ -48,6 +50,10 @@ func (s *shop) leakMemory() {
 		s.waitFor("the node is back", "test $(selfware-node nodes | grep -c ' alive ') = 3")
 		s.waitForMirror()
 		home.run("grep -E '^oom_kill [01]$' /proc/vmstat") // a node that returns in time stops the container itself
+		// Skipping the step itself would abort the steps after it.
+		s.t.Run("reserve", func(t *testing.T) {
+			t.Skip("needs a machine that is less busy; not tested: the database's node survives a memory leak")
+		})
 	} else {
 		home.expect("grep '^oom_kill ' /proc/vmstat", "oom_kill 1")
 		home.expect(listProcesses, processes)
