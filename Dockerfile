@@ -5,6 +5,8 @@ ARG RUN_IMAGE=debian:bookworm-slim
 
 FROM ${GO_IMAGE} AS build
 WORKDIR /src
+# An image that was pulled long ago would otherwise build with its own Go, even if go.mod asks for a newer one.
+ENV GOTOOLCHAIN=auto
 # Copied first, so that modules are downloaded again only when these files change.
 COPY go.mod go.sum ./
 RUN go mod download

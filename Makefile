@@ -15,10 +15,6 @@ DOWNLOAD = GO=$(GO) scripts/download.sh
 # Runs go for a tool that DOWNLOAD has fetched. Otherwise go would ask the proxy about the tool on every run.
 GO_OFFLINE = GOPROXY="file://$$($(GO) env GOMODCACHE)/cache/download" $(GO)
 
-# The database of known vulnerabilities. The one here has only an example, since lint must work without
-# a network; before a release: make lint VULNDB=https://vuln.go.dev
-VULNDB ?= file://$(CURDIR)/internal/test/lint/testdata/vulndb
-
 # If VERSION is empty, the binary has the version of the source, and the commit if this is a checkout.
 VERSION ?=
 COMMIT = $(if $(wildcard .git),$(shell git describe --always --exclude '*' --abbrev=12 --dirty=.dirty 2>/dev/null))
@@ -104,6 +100,12 @@ test-ci:
 test-fresh: download-test
 	@scripts/test-deps.sh test-fresh
 	@GO=$(GO) scripts/test-fresh.sh
+
+# "make demo" and "make test" with the newest release of Go.
+NEWER_GO ?= go1.27.3
+.PHONY: test-newer-go
+test-newer-go:
+	@GO=$(GO) scripts/test-newer-go.sh $(NEWER_GO)
 
 download-test:
 	@$(DOWNLOAD) . $(GOTESTSUM)
@@ -261,22 +263,24 @@ test-outages: build $(JEPSEN)
 	$(OUTAGES) --nemesis disk-stall,disk-stall:all --hold 7s --dir /tmp/jepsen-lite/stalls
 	$(OUTAGES) --nemesis partition-shatter,partition-bridge --hold 10s --dir /tmp/jepsen-lite/outages
 
-lint: lint-source
-	@$(DOWNLOAD) $(GOVULNCHECK)
-	$(GO_OFFLINE) run $(GOVULNCHECK) -db $(VULNDB) ./...
-	$(GO) test -count=1 -run Vulnerabilities ./internal/test/lint
+# Looks for known vulnerabilities in the modules and in Go itself, and fails if it cannot read the database. Run it
+# before a release. No suite runs it, because it needs the network and its result changes from day to day.
+VULNDB ?= https://vuln.go.dev
+.PHONY: vulncheck
+vulncheck:
+	@$(DOWNLOAD) . $(GOVULNCHECK)
+	$(GO_OFFLINE) run $(GOVULNCHECK) -db '$(VULNDB)' ./...
 
 FOR_MACOS = CGO_ENABLED=0 GOOS=darwin $(GO)
 
-# Lint without govulncheck, which has no cache and finds nothing real without VULNDB. The client for macOS is
-# vetted file by file, because its tests need Linux.
-.PHONY: lint-source lint-format
-lint-source: lint-format
+# The client for macOS is vetted file by file, because its tests need Linux.
+.PHONY: lint-format
+lint: lint-format
 	$(GO) vet ./...
 	$(FOR_MACOS) vet $$($(FOR_MACOS) list -f '{{range .GoFiles}}{{$$.Dir}}/{{.}} {{end}}' ./cmd/selfware-node)
 	@$(DOWNLOAD) $(STATICCHECK)
 	$(GO_OFFLINE) run $(STATICCHECK) ./...
-	$(GO) test -count=1 -skip Vulnerabilities ./internal/test/lint
+	$(GO) test -count=1 ./internal/test/lint
 
 lint-format:
 	@unformatted=$$("$$($(GO) env GOROOT)/bin/gofmt" -l .) && [ -z "$$unformatted" ] || { printf 'not formatted by gofmt:\n%s\n' "$$unformatted"; exit 1; }

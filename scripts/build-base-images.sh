@@ -52,14 +52,16 @@ debian() {
 	rm -rf "$1"/var/cache/apt/* "$1"/var/lib/apt/lists/* "$1"/usr/share/{doc,man,locale}/*
 }
 
-# go_root is the Go of this machine, if it will do.
+# go_root prints the folder of this machine's Go 1.26. Any other Go downloads the version that go.mod names.
 go_root() {
-	local root
-	root=$(go env GOROOT 2>/dev/null) || fail "make $go_image: there is no Go on this machine"
-	case $("$root/bin/go" env GOVERSION) in
-	go1.26 | go1.26.* | go1.26rc*) printf '%s\n' "$root" ;;
-	*) fail "make $go_image: $root has $("$root/bin/go" env GOVERSION); go 1.26 is needed" ;;
-	esac
+	local version
+	version=$(go env GOVERSION) || fail "make $go_image: there is no working Go on this machine"
+	if [[ $version == go1.26* ]]; then
+		go env GOROOT
+	else
+		version=$(sed -n 's/^toolchain //p' "$(dirname "$0")/../go.mod")
+		GOTOOLCHAIN=$version go env GOROOT || fail "make $go_image: the download of $version failed"
+	fi
 }
 
 make_run_image() {

@@ -5,13 +5,14 @@ Every day:
   make build       builds bin/selfware-node
   make demo        runs a small web shop on three nodes on this machine
   make test        tests the packages, and a few faults on real nodes; it needs only Go
-  make lint        runs gofmt, vet, staticcheck, govulncheck and the project's own rules
+  make lint        runs gofmt, vet, staticcheck and the project's own rules
   make test-ci     runs what CI adds to "make test": lint, the race detector, simulations, more real nodes
   make clean       removes what make has built
 
 Installing and releasing:
   make install     installs the binary and its service below PREFIX
   make build-linux builds a binary for "machines add --from", also on a Mac; ARCH is amd64 or arm64
+  make vulncheck   looks for known vulnerabilities; it needs the network, and no suite runs it
   make release     builds packages and archives in dist
   make dist        builds one archive for packagers
 

@@ -105,7 +105,7 @@ cluster_groups() {
 
 computing_groups() {
 	lower_priority
-	group 'lint' make --no-print-directory lint-source
+	group 'lint' make --no-print-directory lint
 	hidden=skipped group 'seeded bugs still apply' go_test -short ./internal/test/bug
 	search 'package cluster' "./cluster $overlay" exact_test cluster
 	search 'package gossip' "./gossip $overlay" exact_test gossip

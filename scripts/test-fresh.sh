@@ -10,6 +10,8 @@ only= logs=bin/test-fresh
 . scripts/lib/groups.sh
 # shellcheck source=scripts/lib/apt.sh
 . scripts/lib/apt.sh
+# shellcheck source=scripts/lib/demo.sh
+. scripts/lib/demo.sh
 
 work=$(mktemp -d /var/tmp/selfware-fresh.XXXXXX) || exit 2
 trap 'rm -rf --one-file-system "$work"' EXIT
@@ -39,23 +41,13 @@ enter_root() {
 	umount -l /outside
 	cd /selfware
 	setpriv --reuid "$4" --regid "$4" --init-groups --reset-env \
-		bash -c "export PATH=\$PATH:/usr/local/go/bin GOPROXY=file:///modules GOSUMDB=off; $5"
+		bash -c "export PATH=\$PATH:/usr/local/go/bin GOPROXY=file:///modules GOSUMDB=off GOTOOLCHAIN=local; $5"
 }
 
 # run_as USER SCRIPT runs a script in that user's Debian. All its processes end with it.
 run_as() {
 	unshare --mount --pid --kill-child bash -ec "$(declare -f enter_root); enter_root \"\$@\"; exit" bash \
 		"$work/$1" "$($go env GOROOT)" "$($go env GOMODCACHE)/cache/download" "$@"
-}
-
-# try_demo waits until the demo's shop is up, and presses Ctrl-C.
-try_demo() {
-	set -m
-	make demo >demo.log 2>&1 &
-	until grep -q 'Try to break it' demo.log || ! kill -0 $! || ((SECONDS > 900)); do sleep 1; done
-	kill -INT -- -$! && wait
-	cat demo.log
-	grep -q 'Try to break it' demo.log
 }
 
 list_services() { find "$work"/root/etc -type l \( -path '*.wants/*' -o -path '*/rc?.d/S*' \) | sort; }
@@ -71,7 +63,7 @@ share_cache() { cp -a -l -n "$work/root/root/.cache" "$work/newcomer/home/newcom
 all_groups() {
 	group 'minimal Debian' build_roots || return
 	group 'make test as root, empty caches' test_as_root
-	group 'make demo as a user, empty caches' run_as newcomer "$(declare -f try_demo); try_demo"
+	group 'make demo as a user, empty caches' run_as newcomer "$(declare -f try_demo); try_demo demo.log"
 	share_cache
 	group 'make test as a user, warm caches' run_as newcomer 'make test'
 }

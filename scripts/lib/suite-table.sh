@@ -31,6 +31,7 @@ importer='cmd/selfware-node/importer internal/compose internal/treefile spec'
 suite test 4 "$everyday" .
 suite test-ci 13 "$tools" .
 suite test-fresh 13 'mmdebstrap git' "$code"
+suite test-newer-go 8 "$everyday" "$code"
 suite lint 1 '' .
 suite tools 4 "$tools $orders" . test_tools
 suite compat 73 "$tools" "$cluster $processes $commands $images relay keys spec internal/https internal/mirror internal/test/compat

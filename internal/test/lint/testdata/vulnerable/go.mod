@@ -1,3 +1,0 @@
-module vulnerable
-
-go 1.26
