@@ -8,6 +8,7 @@ import (
 
 	"pgregory.net/rapid"
 
+	"github.com/selfware/selfware/internal/test/reach"
 	"github.com/selfware/selfware/link"
 	"github.com/selfware/selfware/tree"
 )
@@ -168,7 +169,8 @@ func (m *machine) order(t *rapid.T) {
 // TestPlanConverges: messages and events come in any order. Two lives never run at the same time,
 // none is started twice, and in the end what runs is what is ordered.
 func TestPlanConverges(t *testing.T) {
-	rapid.Check(t, func(t *rapid.T) {
+	orders := reach.NewCounter(t, "orders")
+	reach.Check(t, func(t *rapid.T) {
 		m := &machine{tab: newTable(), now: epochZero, next: 1, started: map[tree.Epoch]bool{}}
 		m.e = m.tab.getOrAddEntry("p")
 		pick := func(t *rapid.T, list []*life) *life {
@@ -201,7 +203,8 @@ func TestPlanConverges(t *testing.T) {
 		})
 		m.settle(t)
 		m.check(t)
-	})
+		orders.Add(len(m.e.child.orders))
+	}, orders)
 }
 
 // settle lets everything that is under way finish.

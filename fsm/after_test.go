@@ -12,6 +12,7 @@ import (
 	"pgregory.net/rapid"
 
 	"github.com/selfware/selfware/internal/test/need"
+	"github.com/selfware/selfware/internal/test/reach"
 	"github.com/selfware/selfware/tree"
 )
 
@@ -394,8 +395,9 @@ func (old *neighbourhood) checkBeginning(f failer, v View, name, path string, no
 // no such beginning waits for ever: at rest every tree whose dependencies are up runs,
 // also once those that were waited for are applied.
 func TestTreesAfter(t *testing.T) {
-	waited, ran := 0, 0
-	rapid.Check(t, func(rt *rapid.T) {
+	waited := reach.NewCounter(t, "children that wait for others")
+	ran := reach.NewCounter(t, "children that run after others")
+	reach.Check(t, func(rt *rapid.T) {
 		w, old := newWalk(), neighbourhood{}
 		w.begin(rt)
 		for range rapid.IntRange(1, 40).Draw(rt, "entries") {
@@ -409,11 +411,9 @@ func TestTreesAfter(t *testing.T) {
 		waits, _ := old.settle(rt, w)
 		w.add(rt, w.missing()...)
 		_, runs := old.settle(rt, w)
-		waited, ran = waited+waits, ran+runs
-	})
-	if t.Logf("at rest %d children waited, %d ran after others", waited, ran); waited == 0 || ran == 0 {
-		t.Error("nothing was tried")
-	}
+		waited.Add(waits)
+		ran.Add(runs)
+	}, waited, ran)
 }
 
 // settle obeys until nothing is left to do, and counts the children that wait then, and

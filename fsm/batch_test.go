@@ -8,6 +8,7 @@ import (
 
 	"pgregory.net/rapid"
 
+	"github.com/selfware/selfware/internal/test/reach"
 	"github.com/selfware/selfware/tree"
 )
 
@@ -81,8 +82,9 @@ func TestBatchIsKnown(t *testing.T) {
 // TestBatchIsWhole: whatever the state and the parts are, a batch that is refused changes no tree,
 // and one that is not has carried out every part.
 func TestBatchIsWhole(t *testing.T) {
-	refused, done := 0, 0
-	rapid.Check(t, func(rt *rapid.T) {
+	refused := reach.NewCounter(t, "refused batches")
+	done := reach.NewCounter(t, "applied batches")
+	reach.Check(t, func(rt *rapid.T) {
 		w := newWalk()
 		w.begin(rt)
 		w.add(rt, raiseTo(1))
@@ -91,13 +93,13 @@ func TestBatchIsWhole(t *testing.T) {
 			c := w.drawBatch(rt)
 			before := treesOf(rt, w.m)
 			if err := w.add(rt, c)[0].Err; err != nil {
-				refused++
+				refused.Add(1)
 				if !errors.Is(err, tree.ErrRefused) && !errors.Is(err, ErrUnknownTree) || !bytes.Equal(treesOf(rt, w.m), before) {
 					rt.Fatalf("refused (%v), and the trees changed", err)
 				}
 				continue
 			}
-			done++
+			done.Add(1)
 			w.m.View(func(v View) {
 				for _, part := range c.Batch {
 					if part.Tree != nil && Tag(v.Tree(part.Tree.Name).Spec()) != Tag(*part.Tree) {
@@ -107,10 +109,7 @@ func TestBatchIsWhole(t *testing.T) {
 			})
 			checkDerived(rt, w.m)
 		}
-	})
-	if refused == 0 || done == 0 {
-		t.Errorf("%d batches were refused, %d done", refused, done)
-	}
+	}, refused, done)
 }
 
 func (w *walk) drawBatch(rt *rapid.T) Command {

@@ -10,6 +10,7 @@ import (
 	"pgregory.net/rapid"
 
 	"github.com/selfware/selfware/internal/test/need"
+	"github.com/selfware/selfware/internal/test/reach"
 	"github.com/selfware/selfware/supervisor/breaker"
 	"github.com/selfware/selfware/tree"
 )
@@ -313,8 +314,10 @@ type trial struct {
 // ahead in time sees what an entry then makes, and restored copies and twins stay equal.
 func TestCircuitsAgainstReference(t *testing.T) {
 	need.NotShort(t)
-	var opened, again, closed int
-	rapid.Check(t, func(rt *rapid.T) {
+	opened := reach.NewCounter(t, "circuits that opened")
+	again := reach.NewCounter(t, "circuits that opened again")
+	closed := reach.NewCounter(t, "circuits that closed")
+	reach.Check(t, func(rt *rapid.T) {
 		h := onOneNode(rt, 14, "n1", "n1", "n2", "n3", "n4")
 		twin, third := h.restored().m, h.restored().m
 		h.also = []*Machine{twin, third}
@@ -360,13 +363,10 @@ func TestCircuitsAgainstReference(t *testing.T) {
 			}
 		}
 		told := strings.Join(h.circuits(), "\n")
-		opened += strings.Count(told, "circuit opened:")
-		again += strings.Count(told, "circuit opened again")
-		closed += strings.Count(told, "circuit closed")
-	})
-	if t.Logf("%d circuits opened, %d again, %d closed", opened, again, closed); opened == 0 {
-		t.Error("the test shows nothing")
-	}
+		opened.Add(strings.Count(told, "circuit opened:"))
+		again.Add(strings.Count(told, "circuit opened again"))
+		closed.Add(strings.Count(told, "circuit closed"))
+	}, opened, again, closed)
 }
 
 // together ends lives in a way that gives those which follow them one epoch.

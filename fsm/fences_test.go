@@ -9,6 +9,7 @@ import (
 
 	"pgregory.net/rapid"
 
+	"github.com/selfware/selfware/internal/test/reach"
 	"github.com/selfware/selfware/tree"
 )
 
@@ -168,15 +169,20 @@ func (tl *timeline) back(rt *rapid.T) {
 // child the later one carries the greater (generation, epoch), and a life that goes
 // on keeps what it began with.
 func TestFencesGrow(t *testing.T) {
-	rapid.Check(t, func(rt *rapid.T) {
+	later := reach.NewCounter(t, "starts in a later generation")
+	reach.Check(t, func(rt *rapid.T) {
 		tl := newTimeline(rt)
 		for range rapid.IntRange(1, 60).Draw(rt, "steps") {
 			tl.random(rt)
 			if rapid.IntRange(0, 3).Draw(rt, "obey") > 0 {
+				before := maps.Clone(tl.top)
 				tl.obey()
+				for path, earlier := range before {
+					later.CountIf(tl.top[path].generation > earlier.generation)
+				}
 			}
 		}
-	})
+	}, later)
 }
 
 // TestFenceOfAPendingLife: a life that waits for its node in the restored state may

@@ -8,6 +8,7 @@ import (
 
 	"pgregory.net/rapid"
 
+	"github.com/selfware/selfware/internal/test/reach"
 	"github.com/selfware/selfware/supervisor"
 	"github.com/selfware/selfware/tree"
 )
@@ -107,8 +108,8 @@ func TestEachNodeHasALimit(t *testing.T) {
 // TestEachNodeInAnyLog: after whatever log, each child with each_node has one instance
 // for each node of the cluster, on that node or on none.
 func TestEachNodeInAnyLog(t *testing.T) {
-	checked := 0
-	rapid.Check(t, func(rt *rapid.T) {
+	checked := reach.NewCounter(t, "children with each_node")
+	reach.Check(t, func(rt *rapid.T) {
 		w := newWalk()
 		w.begin(rt)
 		for range rapid.IntRange(1, 40).Draw(rt, "entries") {
@@ -122,15 +123,12 @@ func TestEachNodeInAnyLog(t *testing.T) {
 				}
 				for _, name := range v.TreeNames() {
 					if tr := v.Tree(name); tr.EachNode() > 0 && !deleting(tr) {
-						checked += eachOn(rt, tr, want)
+						checked.Add(eachOn(rt, tr, want))
 					}
 				}
 			})
 		}
-	})
-	if checked == 0 {
-		t.Error("nothing was checked")
-	}
+	}, checked)
 }
 
 // deleting: a tree that is being deleted follows nobody, though lives of it may yet end.

@@ -9,13 +9,16 @@ import (
 
 	"github.com/fxamacker/cbor/v2"
 	"pgregory.net/rapid"
+
+	"github.com/selfware/selfware/internal/test/reach"
 )
 
 // TestReplicasAgree: whatever the log says, two machines that apply it, and a
 // third that is restored from a snapshot now and then, give the same answers and
 // hold the same bytes after every entry (P8, P9). All that is derived stays true.
 func TestReplicasAgree(t *testing.T) {
-	rapid.Check(t, func(rt *rapid.T) {
+	newest := reach.NewCounter(t, "entries at the newest level")
+	reach.Check(t, func(rt *rapid.T) {
 		w, twin, third := newWalk(), New(), New()
 		w.begin(rt)
 		for _, e := range w.log {
@@ -46,8 +49,9 @@ func TestReplicasAgree(t *testing.T) {
 			seen.grow(rt, w.m)
 			first.follow(rt, w.m)
 			other.follow(rt, third)
+			w.m.View(func(v View) { newest.CountIf(v.Level() == MaxLevel) })
 		}
-	})
+	}, newest)
 }
 
 func apply(f failer, m *Machine, e logged) []Result {

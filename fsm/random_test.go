@@ -56,6 +56,9 @@ func logs(n int) *rapid.Generator[[]logged] {
 // begin makes a cluster of three nodes and a tree.
 func (w *walk) begin(rt *rapid.T) {
 	w.add(rt, initial("c", 1), w.up("n1", "n1"), w.up("n2", "n2"), w.up("n3", "n3"))
+	if rapid.Bool().Draw(rt, "newest level") {
+		w.add(rt, raiseTo(MaxLevel))
+	}
 	w.add(rt, applyTree(drawTree(rt, "t")))
 }
 
@@ -89,7 +92,7 @@ func (w *walk) add(f failer, cmds ...Command) []Result {
 
 func (w *walk) command(rt *rapid.T) Command {
 	if rapid.IntRange(0, 60).Draw(rt, "raise") == 0 {
-		return raiseTo(1)
+		return raiseTo(rapid.IntRange(1, MaxLevel).Draw(rt, "level"))
 	}
 	switch rapid.IntRange(0, 19).Draw(rt, "command") {
 	case 0:

@@ -111,7 +111,7 @@ func TestNothingOfAnotherClusterIsLeft(t *testing.T) {
 				one.next(rt)
 			}
 		}
-		there.add(rt, raiseTo(1))
+		there.add(rt, raiseTo(max(1, w.m.s.level)))
 		there.m.s.clusterID = "new"
 		data := snapshotOf(rt, w.m)
 		for i := range 4 { // as long, so the snapshot stays valid

@@ -11,6 +11,8 @@ import (
 	"time"
 
 	"pgregory.net/rapid"
+
+	"github.com/selfware/selfware/internal/test/reach"
 )
 
 func at(seconds float64) time.Time { return time.Unix(0, int64(seconds*1e9)) }
@@ -55,8 +57,8 @@ func TestNewestBootCounts(t *testing.T) {
 
 // TestMembersAreCached: the cached list is the same as that of a table that has none.
 func TestMembersAreCached(t *testing.T) {
-	again := 0
-	rapid.Check(t, func(rt *rapid.T) {
+	cached := reach.NewCounter(t, "cached lists")
+	reach.Check(t, func(rt *rapid.T) {
 		tb, now := newTable(Timing(LAN)), time.Unix(1, 0)
 		for range rapid.IntRange(1, 60).Draw(rt, "steps") {
 			now = now.Add(rapid.SampledFrom([]time.Duration{0, 1, tb.confirm / 2, tb.confirm, tb.conflict / 2, tb.conflict}).Draw(rt, "pause"))
@@ -70,19 +72,14 @@ func TestMembersAreCached(t *testing.T) {
 			case 5:
 				tb.recordNameClash(m.NodeID, now)
 			}
-			if tb.cached != nil {
-				again++
-			}
+			cached.CountIf(tb.cached != nil)
 			got := tb.listMembers(now)
 			tb.cached = nil
 			if want := tb.listMembers(now); !reflect.DeepEqual(got, want) {
 				rt.Fatalf("given\n%+v, and anew\n%+v", got, want)
 			}
 		}
-	})
-	if again == 0 {
-		t.Error("nothing was ever given again")
-	}
+	}, cached)
 }
 
 func TestDeadMembersAreLimited(t *testing.T) {

@@ -12,6 +12,7 @@ import (
 
 	"pgregory.net/rapid"
 
+	"github.com/selfware/selfware/internal/test/reach"
 	"github.com/selfware/selfware/tree"
 )
 
@@ -19,7 +20,9 @@ import (
 // what is chosen fits, every node is fit or refused with a reason, an avoided
 // node is a last resort, and the order of nodes does not matter.
 func TestPlaceProperties(t *testing.T) {
-	rapid.Check(t, func(t *rapid.T) {
+	choices := reach.NewCounter(t, "choices between several nodes")
+	refusals := reach.NewCounter(t, "refusals")
+	reach.Check(t, func(t *rapid.T) {
 		in := drawInput(t)
 		req := drawRequest(t, 0)
 		got := Place(req, in)
@@ -34,6 +37,8 @@ func TestPlaceProperties(t *testing.T) {
 		}
 		checkChoice(t, req, in, got, unshunned(req, in, fit))
 		checkRefusals(t, got, in, fit, rest)
+		choices.CountIf(len(fit) > 1)
+		refusals.Add(len(rest))
 
 		shuffled := in
 		shuffled.Nodes = slices.Clone(in.Nodes)
@@ -44,7 +49,7 @@ func TestPlaceProperties(t *testing.T) {
 		if again := Place(req, shuffled); !reflect.DeepEqual(got, again) {
 			t.Fatalf("the order of nodes matters: %v, then %v", got, again)
 		}
-	})
+	}, choices, refusals)
 }
 
 func checkChoice(t *rapid.T, req tree.Request, in Input, got Result, fit []string) {
@@ -140,7 +145,8 @@ func checkRefusals(t *rapid.T, got Result, in Input, fit, rest []string) {
 // answer equals Place on the state so far, so no capacity is exceeded and
 // apart_from holds throughout, and the Input stays as it was.
 func TestPlaceAllProperties(t *testing.T) {
-	rapid.Check(t, func(t *rapid.T) {
+	placed := reach.NewCounter(t, "placements after the first request")
+	reach.Check(t, func(t *rapid.T) {
 		in := drawInput(t)
 		var reqs []tree.Request
 		for i := range rapid.IntRange(1, 13).Draw(t, "requests") {
@@ -163,10 +169,11 @@ func TestPlaceAllProperties(t *testing.T) {
 				t.Fatalf("request %d: PlaceAll says %+v, one at a time %+v", i, got[i], want)
 			}
 			c.placed(req, got[i].Node)
+			placed.CountIf(i > 0 && got[i].Node != "")
 		}
 		checkCapacity(t, in, c.Input)
 		checkChoose(t, reqs, in, got)
-	})
+	}, placed)
 }
 
 // checkChoose: it makes the same choices for the same reasons, also with InTree.

@@ -9,6 +9,7 @@ import (
 	"pgregory.net/rapid"
 
 	"github.com/selfware/selfware/internal/test/need"
+	"github.com/selfware/selfware/internal/test/reach"
 	"github.com/selfware/selfware/spec"
 	"github.com/selfware/selfware/tree"
 )
@@ -156,7 +157,8 @@ func TestSchedulesAreBounded(t *testing.T) {
 // TestExplainSpends: with any policies a schedule ends, each escalation comes exactly when the
 // budget is used up, and each restart after its back-off.
 func TestExplainSpends(t *testing.T) {
-	rapid.Check(t, func(rt *rapid.T) {
+	escalations := reach.NewCounter(t, "escalations")
+	reach.Check(t, func(rt *rapid.T) {
 		spec := drawTree(rt)
 		all, err := Explain(spec, "")
 		if err != nil {
@@ -167,6 +169,7 @@ func TestExplainSpends(t *testing.T) {
 				rt.Fatalf("no end: %+v", s)
 			}
 			for i, step := range s.Steps {
+				escalations.CountIf(step.Verdict == tree.VerdictEscalate)
 				full := step.Window.Used == step.Window.Max
 				switch {
 				case step.Verdict == tree.VerdictEscalate && !full:
@@ -178,7 +181,7 @@ func TestExplainSpends(t *testing.T) {
 				}
 			}
 		}
-	})
+	}, escalations)
 }
 
 // drawTree draws a tree of at most three levels.

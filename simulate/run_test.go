@@ -12,6 +12,7 @@ import (
 
 	"github.com/selfware/selfware/cluster/decide"
 	"github.com/selfware/selfware/internal/test/need"
+	"github.com/selfware/selfware/internal/test/reach"
 	"github.com/selfware/selfware/spec"
 	"github.com/selfware/selfware/tree"
 )
@@ -175,7 +176,8 @@ func TestDrain(t *testing.T) {
 // exclusive child runs twice, and the same plan gives the same report, also after it was
 // written and read.
 func TestRandom(t *testing.T) {
-	rapid.Check(t, func(rt *rapid.T) {
+	exclusive := reach.NewCounter(t, "exclusive children under faults")
+	reach.Check(t, func(rt *rapid.T) {
 		cfg := Config{
 			Trees: []tree.Spec{drawTree(rt)}, Nodes: rapid.IntRange(1, 6).Draw(rt, "nodes"), For: 2 * time.Minute,
 			Typical: rapid.Bool().Draw(rt, "typical"), Profile: rapid.SampledFrom([]string{"lan", "cloud", "fast", "wan"}).Draw(rt, "profile"),
@@ -184,6 +186,7 @@ func TestRandom(t *testing.T) {
 		r := run(rt, cfg)
 		for _, s := range r.Children {
 			booked(rt, r, s)
+			exclusive.CountIf(cfg.Trees[0].Exclusive && len(cfg.Faults) > 0)
 			if cfg.Trees[0].Exclusive && s.Twice > 0 {
 				rt.Fatalf("%s is exclusive and ran twice for %v", s.Path, s.Twice)
 			}
@@ -195,7 +198,7 @@ func TestRandom(t *testing.T) {
 		if cfg.Faults = plan; !reflect.DeepEqual(run(rt, cfg).Events, r.Events) {
 			rt.Fatalf("the same plan gives another report")
 		}
-	})
+	}, exclusive)
 }
 
 // TestManyPlans runs long plans with many faults to their end. Nodes return after restarting

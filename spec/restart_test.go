@@ -8,6 +8,7 @@ import (
 
 	"pgregory.net/rapid"
 
+	"github.com/selfware/selfware/internal/test/reach"
 	"github.com/selfware/selfware/supervisor"
 	"github.com/selfware/selfware/tree"
 )
@@ -63,7 +64,8 @@ func drawChildren(rt *rapid.T, depth int) []tree.ChildSpec {
 // TestDiffTellsTheTruth: an edit restarts, starts and removes exactly the children for which
 // Diff says so.
 func TestDiffTellsTheTruth(t *testing.T) {
-	rapid.Check(t, func(rt *rapid.T) {
+	changes := reach.NewCounter(t, "changed workers")
+	reach.Check(t, func(rt *rapid.T) {
 		old, next := drawTree(rt), drawTree(rt)
 		sup, err := supervisor.NewTree(old)
 		if err != nil {
@@ -107,10 +109,11 @@ func TestDiffTellsTheTruth(t *testing.T) {
 				said[path] = Restarts
 			}
 		}
+		changes.Add(len(done))
 		if !maps.Equal(said, done) {
 			rt.Fatalf("Diff said %v, the edit did %v", said, done)
 		}
-	})
+	}, changes)
 }
 
 // workersOf are the paths that are workers in any of the trees.

@@ -10,6 +10,7 @@ import (
 
 	"pgregory.net/rapid"
 
+	"github.com/selfware/selfware/internal/test/reach"
 	"github.com/selfware/selfware/tree"
 )
 
@@ -17,18 +18,20 @@ import (
 // restarts of a child by the log and by all nodes that have a life of it, counted in real time,
 // never exceed its budget (P3).
 func TestNoWindowIsExceeded(t *testing.T) {
-	var alone, escalated, back int
-	checkUntil(t, func() bool { return alone > 0 && escalated > 0 && back > 0 }, func(rt *rapid.T) {
+	alone := reach.NewCounter(t, "restarts without a leader")
+	escalated := reach.NewCounter(t, "escalations")
+	back := reach.NewCounter(t, "returns of lost nodes")
+	reach.Check(t, func(rt *rapid.T) {
 		s := newSea(rt)
 		for range rapid.IntRange(50, 300).Draw(rt, "steps") {
 			if s.random(rt); s.tree.failed {
-				escalated++
+				escalated.Add(1)
 				break
 			}
 		}
-		alone, back = alone+s.alone, back+s.back
-	})
-	t.Logf("%d restarts alone, %d returns of lost nodes, %d escalations", alone, back, escalated)
+		alone.Add(s.alone)
+		back.Add(s.back)
+	}, alone, escalated, back)
 }
 
 // sea is a tree and the nodes that make it true, each of which may be cut off. Real

@@ -11,6 +11,7 @@ import (
 
 	"pgregory.net/rapid"
 
+	"github.com/selfware/selfware/internal/test/reach"
 	"github.com/selfware/selfware/tree"
 )
 
@@ -90,14 +91,15 @@ type jobWalk struct {
 // TestJobProperties: a job has no process without a run, no run is forgotten, a temporary one is started
 // once, and the end of one concerns no other child.
 func TestJobProperties(t *testing.T) {
-	rapid.Check(t, func(rt *rapid.T) {
+	runs := reach.NewCounter(t, "runs of jobs")
+	reach.Check(t, func(rt *rapid.T) {
 		spec := drawSpec(rt)
 		spec.Children, spec.After = withJobs(rt, spec.Children), nil
 		r, err := newRig(rt, spec)
 		if err != nil {
 			rt.Fatal(err)
 		}
-		r.level = 1
+		r.level = drawLevel(rt, 1)
 		r.must(tree.Start{Path: spec.Name})
 		w := jobWalk{r, make(map[*tree.JobRun]tree.Epoch), make(map[*tree.JobRun]bool)}
 		for range 80 {
@@ -106,7 +108,8 @@ func TestJobProperties(t *testing.T) {
 				w.check(n)
 			}
 		}
-	})
+		runs.Add(len(w.ordered))
+	}, runs)
 }
 
 func (w jobWalk) random(rt *rapid.T) {

@@ -15,6 +15,7 @@ import (
 
 	"pgregory.net/rapid"
 
+	"github.com/selfware/selfware/internal/test/reach"
 	"github.com/selfware/selfware/tree"
 )
 
@@ -395,7 +396,8 @@ func supervisors(s tree.Spec) map[string]tree.Strategy {
 // once, what the tree orders begins, once, as soon as it can and in that order, and
 // nothing else does; and it all ends.
 func TestLocalProperties(t *testing.T) {
-	rapid.Check(t, func(rt *rapid.T) {
+	starts := reach.NewCounter(t, "starts")
+	reach.Check(t, func(rt *rapid.T) {
 		w := &witness{
 			story: drawStory(rt), lives: make(map[string]int), running: make(map[string]int),
 			given: make(map[tree.Ref]bool), revoked: make(map[tree.Ref]time.Duration),
@@ -408,5 +410,6 @@ func TestLocalProperties(t *testing.T) {
 		if w.judge(); len(w.faults) > 0 {
 			rt.Fatal(strings.Join(w.faults, "\n"))
 		}
-	})
+		starts.Add(len(w.starts))
+	}, starts)
 }

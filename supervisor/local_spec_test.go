@@ -8,6 +8,7 @@ import (
 
 	"pgregory.net/rapid"
 
+	"github.com/selfware/selfware/internal/test/reach"
 	"github.com/selfware/selfware/tree"
 )
 
@@ -19,7 +20,8 @@ func TestBorrowedSpecsChangeNothing(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	rapid.Check(t, func(rt *rapid.T) {
+	valid := reach.NewCounter(t, "valid trees")
+	reach.Check(t, func(rt *rapid.T) {
 		short, long := New("shop"), New("shop")
 		for i, kind := range rapid.SliceOfN(rapid.IntRange(0, 9), 0, 9).Draw(rt, "kinds") {
 			c := Child{ID: fmt.Sprint("c", i), Component: idle}
@@ -39,10 +41,12 @@ func TestBorrowedSpecsChangeNothing(t *testing.T) {
 				short.AddChild(c.ID, c.Component)
 			}
 		}
-		if got, want := outcomeOf(short), outcomeOf(long); !reflect.DeepEqual(got, want) {
+		got, want := outcomeOf(short), outcomeOf(long)
+		valid.CountIf(len(want) > 1) // an invalid tree has only its error
+		if !reflect.DeepEqual(got, want) {
 			rt.Fatalf("%+v, not\n%+v", got, want)
 		}
-	})
+	}, valid)
 }
 
 func outcomeOf(b *Builder) []any {

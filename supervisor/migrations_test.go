@@ -12,11 +12,12 @@ import (
 
 	"pgregory.net/rapid"
 
+	"github.com/selfware/selfware/internal/test/reach"
 	"github.com/selfware/selfware/tree"
 )
 
 func (r *rig) becomeComposeProject() {
-	r.level = 5
+	r.level = max(r.level, 5)
 	r.tree.SetCompose(true)
 	r.twin.SetCompose(true)
 	r.must(tree.Edit{Spec: r.tree.Spec(), By: "ann", Members: r.members})
@@ -87,7 +88,9 @@ func TestPropertiesOfMigrations(t *testing.T) {
 	usual, _ := strconv.Atoi(checks.String())
 	_ = checks.Set(strconv.Itoa(max(5, usual/6)))
 	defer func() { _ = checks.Set(strconv.Itoa(usual)) }()
-	rapid.Check(t, func(rt *rapid.T) {
+	ended := reach.NewCounter(t, "trees whose operations must all end")
+	disturbed := reach.NewCounter(t, "deploys and faults during a migration")
+	reach.Check(t, func(rt *rapid.T) {
 		drawRevision := func() tree.Spec {
 			db := rapid.SampledFrom([]string{"db", "db", "db run=2", "db2"}).Draw(rt, "database")
 			migration := rapid.SampledFrom([]string{"migrate", "migrate run=2", "migrate run=3", "migrate2", ""}).Draw(rt, "migration")
@@ -100,6 +103,7 @@ func TestPropertiesOfMigrations(t *testing.T) {
 		}
 		w := newWalk(rt, drawRevision())
 		w.becomeComposeProject()
+		w.level = drawLevel(rt, w.level)
 		w.migrations.isStrict = true
 		for range rapid.IntRange(1, 10).Draw(rt, "steps") {
 			w.finishesMigrations = rapid.IntRange(0, 3).Draw(rt, "finishes") == 3
@@ -109,6 +113,7 @@ func TestPropertiesOfMigrations(t *testing.T) {
 				w.checkStopped()
 			}
 			w.refresh()
+			disturbed.CountIf(len(w.migrations.running) > 0)
 			if rapid.Bool().Draw(rt, "deploys") {
 				w.mustTry(tree.Edit{Spec: drawRevision(), By: "ann"})
 			} else {
@@ -117,11 +122,11 @@ func TestPropertiesOfMigrations(t *testing.T) {
 		}
 		w.finishesMigrations = true
 		w.mustTry(tree.Start{Path: "t", By: "ann"})
-		w.checkNothingPlanned()
+		ended.CountIf(w.checkNothingPlanned())
 		if len(w.tree.compose.Migrations) > 0 || w.tree.rollout.isProgressing() {
 			rt.Fatalf("left: %+v, %+v", w.tree.compose, w.tree.rollout)
 		}
-	})
+	}, ended, disturbed)
 }
 
 func (w *walk) drawRollbackOrFault(rt *rapid.T) tree.Input {

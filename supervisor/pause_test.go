@@ -8,25 +8,31 @@ import (
 
 	"pgregory.net/rapid"
 
+	"github.com/selfware/selfware/internal/test/reach"
 	"github.com/selfware/selfware/tree"
 )
 
 // TestPausedEdits: whatever an operator does to children that a pause lets keep their former
 // specs, each state of the tree can be restored, and after every resume all run their new ones.
 func TestPausedEdits(t *testing.T) {
-	rapid.Check(t, func(rt *rapid.T) {
+	edits := reach.NewCounter(t, "edits while a node is paused")
+	reach.Check(t, func(rt *rapid.T) {
 		w := newWalk(rt, drawSpec(rt))
+		w.level = drawLevel(rt, w.level)
 		for range rapid.IntRange(1, 60).Draw(rt, "steps") {
 			if rapid.IntRange(0, 2).Draw(rt, "obey") > 0 {
 				w.obey(allNodes)
 				w.checkGroups()
 			} else {
-				_ = w.try(w.drawMaintenance(rt))
+				in := w.drawMaintenance(rt)
+				_, isEdit := in.(tree.Edit)
+				err := w.try(in)
+				edits.CountIf(isEdit && err == nil && len(w.resting) > 0)
 			}
 			w.refresh()
 		}
 		w.heal()
-	})
+	}, edits)
 }
 
 // TestFormerSpecWithoutPause: there are snapshots with children that keep their former specs

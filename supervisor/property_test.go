@@ -2,12 +2,14 @@ package supervisor
 
 import (
 	"errors"
+	"fmt"
 	"maps"
 	"slices"
 	"testing"
 
 	"pgregory.net/rapid"
 
+	"github.com/selfware/selfware/internal/test/reach"
 	"github.com/selfware/selfware/tree"
 )
 
@@ -16,14 +18,21 @@ var allNodes = []string{"n1", "n2", "n3", "n4"}
 // TestProperties: whatever a tree goes through, step's checks and the ones below
 // hold after each input, and once the faults stop it comes to run.
 func TestProperties(t *testing.T) {
-	rapid.Check(t, func(rt *rapid.T) {
+	var levels []*reach.Counter
+	for level := range NewestLevel + 1 {
+		levels = append(levels, reach.NewCounter(t, fmt.Sprint("trees at level ", level)))
+	}
+	reach.Check(t, func(rt *rapid.T) {
 		w := newWalk(rt, drawSpec(rt))
-		w.level = max(w.level, rapid.SampledFrom([]int{0, 0, admissionLevel, takeoverLevel, finishedLevel}).Draw(rt, "first level"))
+		if rapid.IntRange(0, 3).Draw(rt, "upgraded") > 0 {
+			w.level = drawLevel(rt, w.level)
+		}
+		levels[w.level].Add(1)
 		for range rapid.IntRange(1, 80).Draw(rt, "steps") {
 			w.random(rt)
 		}
 		w.heal()
-	})
+	}, levels...)
 }
 
 // overByWord: the last thing that happened to n is that it ended for good, by its exit request or
@@ -69,7 +78,7 @@ func (w *walk) random(rt *rapid.T) {
 		w.now += pauses.Draw(rt, "pause")
 		w.refresh()
 		if rapid.IntRange(0, 3).Draw(rt, "raise") == 0 {
-			w.level = max(w.level, rapid.IntRange(1, admissionLevel).Draw(rt, "level"))
+			w.level = max(w.level, rapid.IntRange(1, NewestLevel).Draw(rt, "level"))
 			w.tree.SetLevel(w.level)
 		}
 	case 10:

@@ -6,7 +6,6 @@ import (
 	"maps"
 	"slices"
 	"strings"
-	"testing"
 	"time"
 
 	"pgregory.net/rapid"
@@ -405,16 +404,13 @@ func (r *rig) drawInput(rt *rapid.T) tree.Input {
 // underPath tells whether path is at or below top.
 func underPath(path, top string) bool { return path == top || strings.HasPrefix(path, top+"/") }
 
-// checkUntil checks a property, and that all has been tried that it is about. Few draws may
-// leave some of that out by chance; those that then follow are the same each time.
-func checkUntil(t *testing.T, tried func() bool, property func(rt *rapid.T)) {
-	t.Helper()
-	rapid.Check(t, property)
-	known := rapid.Custom(func(rt *rapid.T) bool { property(rt); return true })
-	for i := 0; i < 300 && !tried(); i++ {
-		known.Example(i)
+// NewestLevel is fsm.MaxLevel. It is set in newest_level_test.go.
+var NewestLevel int
+
+// drawLevel draws a level from lowest on. The newest level gets at least half of the cases.
+func drawLevel(rt *rapid.T, lowest int) int {
+	if rapid.Bool().Draw(rt, "newest level") {
+		return NewestLevel
 	}
-	if !tried() {
-		t.Error("nothing was tried")
-	}
+	return rapid.IntRange(lowest, NewestLevel).Draw(rt, "level")
 }

@@ -10,6 +10,7 @@ import (
 
 	"pgregory.net/rapid"
 
+	"github.com/selfware/selfware/internal/test/reach"
 	"github.com/selfware/selfware/tree"
 )
 
@@ -153,7 +154,8 @@ func (m *manyModel) again(c tree.ChildSpec, itself bool, verdicts map[string]tre
 
 // TestInstancesReference compares the verdicts of a tree with those of the model.
 func TestInstancesReference(t *testing.T) {
-	rapid.Check(t, func(rt *rapid.T) {
+	exits := reach.NewCounter(t, "exits")
+	reach.Check(t, func(rt *rapid.T) {
 		spec := drawMany(rt)
 		w, model := newWalk(rt, spec), newMany(spec)
 		for range rapid.IntRange(1, 60).Draw(rt, "steps") {
@@ -165,10 +167,10 @@ func TestInstancesReference(t *testing.T) {
 			case 3:
 				scaleMany(rt, w, model)
 			default:
-				compareMany(rt, w, model)
+				exits.CountIf(compareMany(rt, w, model))
 			}
 		}
-	})
+	}, exits)
 }
 
 func drawMany(rt *rapid.T) tree.Spec {
@@ -239,19 +241,19 @@ func scaleMany(rt *rapid.T, w *walk, model *manyModel) {
 }
 
 // compareMany ends one life, or starts the tree again if it has failed.
-func compareMany(rt *rapid.T, w *walk, model *manyModel) {
+func compareMany(rt *rapid.T, w *walk, model *manyModel) (isCompared bool) {
 	if model.failed {
 		w.must(tree.Start{Path: "t", By: "ann"})
 		model.start()
-		return
+		return false
 	}
 	pos := rapid.IntRange(0, len(model.spec.Children)-1).Draw(rt, "child")
 	if len(model.paths(model.spec.Children[pos])) == 0 {
-		return
+		return false
 	}
 	path := rapid.SampledFrom(model.paths(model.spec.Children[pos])).Draw(rt, "process")
 	if l := w.tree.byPath[path].life; !l.mayHaveProcess() || l.Phase == tree.PhaseStopping {
-		return
+		return false
 	}
 	normal := rapid.IntRange(0, 3).Draw(rt, "normal") == 0
 	ev := tree.ChildEvent{Path: path, Epoch: w.tree.byPath[path].life.Epoch, Type: tree.EventExited, Reason: tree.ExitError, Code: 1}
@@ -274,4 +276,5 @@ func compareMany(rt *rapid.T, w *walk, model *manyModel) {
 			rt.Fatalf("%s is %s, the model says up: %v", path, l.Phase, model.up[path])
 		}
 	}
+	return true
 }

@@ -9,6 +9,7 @@ import (
 
 	"pgregory.net/rapid"
 
+	"github.com/selfware/selfware/internal/test/reach"
 	"github.com/selfware/selfware/tree"
 )
 
@@ -315,7 +316,8 @@ func (t *told) startAt(path string, asNew, named bool) {
 // TestNestedReference compares the verdicts of whole trees, and who runs afterwards, with
 // what the chronicle of every event says.
 func TestNestedReference(t *testing.T) {
-	rapid.Check(t, func(rt *rapid.T) {
+	exits := reach.NewCounter(t, "exits")
+	reach.Check(t, func(rt *rapid.T) {
 		spec := drawPlain(rt)
 		w, c := newWalk(rt, spec), &chronicle{spec: spec}
 		for range rapid.IntRange(1, 80).Draw(rt, "steps") {
@@ -328,7 +330,10 @@ func TestNestedReference(t *testing.T) {
 				w.happen(rt, c)
 			}
 		}
-	})
+		for _, f := range c.facts {
+			exits.CountIf(!f.start && !f.stop)
+		}
+	}, exits)
 }
 
 // drawPlain draws a tree of up to 12 children, 4 levels deep, without what would make a

@@ -10,6 +10,7 @@ import (
 
 	"pgregory.net/rapid"
 
+	"github.com/selfware/selfware/internal/test/reach"
 	"github.com/selfware/selfware/tree"
 )
 
@@ -133,7 +134,8 @@ func (m *naive) group(pos int) map[string]tree.Verdict {
 
 // TestReference compares the verdicts of the tree with those of the naive model.
 func TestReference(t *testing.T) {
-	rapid.Check(t, func(rt *rapid.T) {
+	exits := reach.NewCounter(t, "exits")
+	reach.Check(t, func(rt *rapid.T) {
 		spec := drawFlat(rt)
 		w, model := newWalk(rt, spec), newNaive(spec)
 		for range rapid.IntRange(1, 60).Draw(rt, "steps") {
@@ -145,10 +147,10 @@ func TestReference(t *testing.T) {
 			case 1, 2:
 				w.obey(allNodes)
 			default:
-				compare(rt, w, model)
+				exits.CountIf(compare(rt, w, model))
 			}
 		}
-	})
+	}, exits)
 }
 
 func drawFlat(rt *rapid.T) tree.Spec {
@@ -227,19 +229,19 @@ func pauseOrResume(w *walk, m *naive) {
 }
 
 // compare ends one life, or starts the tree again if it has failed.
-func compare(rt *rapid.T, w *walk, model *naive) {
+func compare(rt *rapid.T, w *walk, model *naive) (isCompared bool) {
 	if model.failed {
 		if model.paused {
 			pauseOrResume(w, model)
 		}
 		w.must(tree.Start{Path: "t", By: "ann"})
 		model.start()
-		return
+		return false
 	}
 	pos := rapid.IntRange(0, len(model.spec.Children)-1).Draw(rt, "child")
 	path := model.path(model.spec.Children[pos])
 	if l := w.tree.byPath[path].life; !l.mayHaveProcess() || l.Phase == tree.PhaseStopping {
-		return
+		return false
 	}
 	ev := tree.ChildEvent{Path: path, Epoch: w.tree.byPath[path].life.Epoch, Type: tree.EventExited, Reason: tree.ExitError}
 	if ev.Code = max(0, rapid.IntRange(-1, 5).Draw(rt, "code")); ev.Code == 0 {
@@ -256,4 +258,5 @@ func compare(rt *rapid.T, w *walk, model *naive) {
 	if want := model.end(pos, ev, w.now); err != nil || !maps.Equal(got, want) {
 		rt.Fatalf("%s ends at %v (%+v): %v %v, the model says %v", path, w.now, ev, err, got, want)
 	}
+	return true
 }

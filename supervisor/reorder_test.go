@@ -7,6 +7,7 @@ import (
 
 	"pgregory.net/rapid"
 
+	"github.com/selfware/selfware/internal/test/reach"
 	"github.com/selfware/selfware/tree"
 )
 
@@ -15,8 +16,9 @@ import (
 // for others, none is given either. The new order counts for what comes next: the siblings that
 // restart after a crash, and (checkGroups) who waits for whom.
 func TestReorder(t *testing.T) {
-	permuted, groups := 0, 0
-	checkUntil(t, func() bool { return permuted > 0 && groups > 0 }, func(rt *rapid.T) {
+	permuted := reach.NewCounter(t, "permuted trees")
+	groups := reach.NewCounter(t, "restarts of groups")
+	reach.Check(t, func(rt *rapid.T) {
 		w := newWalk(rt, drawSpec(rt))
 		for range rapid.IntRange(0, 40).Draw(rt, "steps") {
 			w.random(rt)
@@ -25,7 +27,7 @@ func TestReorder(t *testing.T) {
 			return // an Edit starts a failed tree, and starts again what has not started yet
 		}
 		w.permute(rt)
-		permuted++
+		permuted.Add(1)
 		for range rapid.IntRange(0, 10).Draw(rt, "more") {
 			w.random(rt)
 		}
@@ -33,10 +35,9 @@ func TestReorder(t *testing.T) {
 			return
 		}
 		w.permute(rt)
-		groups += w.crashInOrder(rt)
+		groups.Add(w.crashInOrder(rt))
 		w.heal()
-	})
-	t.Logf("%d trees permuted, %d groups restarted", permuted, groups)
+	}, permuted, groups)
 }
 
 // heldBack: a rollout or a pause lets children keep their former specs, or a supervisor gave up and

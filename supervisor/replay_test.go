@@ -6,6 +6,7 @@ import (
 
 	"pgregory.net/rapid"
 
+	"github.com/selfware/selfware/internal/test/reach"
 	"github.com/selfware/selfware/tree"
 )
 
@@ -13,11 +14,16 @@ import (
 // changes after each input: on every replica, and on one that restores the tree
 // from a snapshot before every single input (P8, P9).
 func TestReplay(t *testing.T) {
-	rapid.Check(t, func(rt *rapid.T) {
+	inputs := reach.NewCounter(t, "inputs at the newest level")
+	reach.Check(t, func(rt *rapid.T) {
 		spec := drawSpec(rt)
 		w := newWalk(rt, spec)
+		w.level = drawLevel(rt, w.level)
 		for range rapid.IntRange(1, 40).Draw(rt, "steps") {
 			w.random(rt)
+		}
+		for _, e := range w.log {
+			inputs.CountIf(e.level == NewestLevel)
 		}
 		want := encode(rt, w.tree)
 		first := replay(rt, spec, w.log, false)
@@ -32,7 +38,7 @@ func TestReplay(t *testing.T) {
 		if last := first[len(first)-1]; last != want {
 			rt.Fatalf("the replay ends in another state:\n%s\n%s", want, last)
 		}
-	})
+	}, inputs)
 }
 
 // replay gives, for each input, what came of it; and the state at the end.

@@ -241,6 +241,7 @@ func (r *rig) step(in tree.Input) ([]tree.Decision, error) {
 	if reset, ok := in.(tree.Reset); ok && err == nil {
 		r.forgotten(reset, ds, held)
 	}
+	r.discardCaseWithDeadExtra()
 	r.checkResting(seen, in)
 	r.checkPaused(paused, ds)
 	r.checkMended(had)

@@ -10,6 +10,7 @@ import (
 
 	"pgregory.net/rapid"
 
+	"github.com/selfware/selfware/internal/test/reach"
 	"github.com/selfware/selfware/tree"
 )
 
@@ -195,13 +196,15 @@ func (m *plain) compare(w *walk) {
 // TestRolloutReference: whatever happens during a rollout, each child has the version
 // that the plain model says, and in the end all have the new one, or all the former.
 func TestRolloutReference(t *testing.T) {
-	rapid.Check(t, func(rt *rapid.T) {
+	steps := reach.NewCounter(t, "steps during a rollout")
+	reach.Check(t, func(rt *rapid.T) {
 		spec := drawRolling(rt)
 		w := newWalk(rt, spec)
 		w.heal()
 		m := newPlain(w, *spec.Update)
 		for range rapid.IntRange(1, 60).Draw(rt, "steps") {
 			m.follow(w, func() error { return stepRolling(rt, w, m) })
+			steps.CountIf(m.active())
 		}
 		if m.phase == tree.RolloutHalted {
 			word := rapid.SampledFrom([]tree.RolloutVerb{tree.RolloutResume, tree.RolloutRevert}).Draw(rt, "word")
@@ -216,7 +219,7 @@ func TestRolloutReference(t *testing.T) {
 		if m.active() || !maps.Equal(m.version, m.target) {
 			rt.Fatalf("in the end the rollout is %q, with %v of %v", m.phase, m.version, m.target)
 		}
-	})
+	}, steps)
 }
 
 // follow lets something happen, and the model follow it.

@@ -6,6 +6,7 @@ import (
 
 	"pgregory.net/rapid"
 
+	"github.com/selfware/selfware/internal/test/reach"
 	"github.com/selfware/selfware/tree"
 )
 
@@ -186,7 +187,8 @@ func (m *naive) gone(c tree.ChildSpec, v tree.Verdict) map[string]tree.Verdict {
 // TestFinishedStaysFinished: a finished tree stays so, whatever follows, until somebody starts
 // it; then all of it starts again.
 func TestFinishedStaysFinished(t *testing.T) {
-	rapid.Check(t, func(rt *rapid.T) {
+	inputs := reach.NewCounter(t, "inputs to a finished tree")
+	reach.Check(t, func(rt *rapid.T) {
 		spec := drawSpec(rt)
 		spec.AutoShutdown = tree.AutoAny
 		spec.Children = append(spec.Children, tree.ChildSpec{
@@ -216,6 +218,7 @@ func TestFinishedStaysFinished(t *testing.T) {
 				w.obey(allNodes)
 				w.checkGroups()
 			}
+			inputs.Add(1)
 			if _, retries := w.tree.RetryAt(); w.tree.root.down != tree.PhaseFinished || retries {
 				rt.Fatalf("the tree is %s, %q", w.tree.Status(), w.tree.root.down)
 			}
@@ -224,5 +227,5 @@ func TestFinishedStaysFinished(t *testing.T) {
 			rt.Fatalf("%v", err)
 		}
 		w.heal()
-	})
+	}, inputs)
 }

@@ -9,14 +9,17 @@ import (
 
 	"pgregory.net/rapid"
 
+	"github.com/selfware/selfware/internal/test/reach"
 	"github.com/selfware/selfware/tree"
 )
 
 // TestPropertiesOfStartOrder deploys an application with a migration, among faults and planned operations. No worker runs a
 // version before its migration has finished, no restart waits, and every wait ends when the faults stop (P24).
 func TestPropertiesOfStartOrder(t *testing.T) {
-	rapid.Check(t, func(rt *rapid.T) {
+	ended := reach.NewCounter(t, "trees whose operations must all end")
+	reach.Check(t, func(rt *rapid.T) {
 		w := &deployWalk{walk: newWalk(rt, drawProject(rt)), hasRun: make(map[string]int)}
+		w.level = drawLevel(rt, w.level)
 		if rapid.Bool().Draw(rt, "Compose project") {
 			w.becomeComposeProject()
 		}
@@ -24,9 +27,9 @@ func TestPropertiesOfStartOrder(t *testing.T) {
 			w.takeRandomStep(rt)
 		}
 		if rapid.Bool().Draw(rt, "the faults stop") { // this takes most of the time
-			w.checkNothingPlanned()
+			ended.CountIf(w.checkNothingPlanned())
 		}
-	})
+	}, ended)
 }
 
 // drawProject draws workers that start after a migration, which starts after a database. Their versions are numbers.

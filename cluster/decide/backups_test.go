@@ -310,7 +310,7 @@ func TestBackupsUnderRandomSteps(t *testing.T) {
 	rng, restored := seed.Rand(t), 0
 	for range 60 {
 		c := &backupCluster{testCluster: newTestCluster(t, volumeNodes...)}
-		c.Apply(fsm.Command{Type: fsm.TypeLevel, Scale: &fsm.Scale{Size: 3 + rng.IntN(2)}})
+		c.Apply(fsm.Command{Type: fsm.TypeLevel, Scale: &fsm.Scale{Size: 3 + rng.IntN(fsm.MaxLevel-2)}})
 		w := &volumeWorld{testCluster: c.testCluster, rng: rng, header: "edition: 2\nname: shop\n", revisions: backupRevisions}
 		w.applyRevision(0)
 		for range 400 {

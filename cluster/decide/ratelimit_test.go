@@ -9,6 +9,7 @@ import (
 	"pgregory.net/rapid"
 
 	"github.com/selfware/selfware/fsm"
+	"github.com/selfware/selfware/internal/test/reach"
 	"github.com/selfware/selfware/internal/test/statetest"
 	"github.com/selfware/selfware/link"
 )
@@ -136,7 +137,8 @@ func TestRateLimitedMoves(t *testing.T) {
 // loss of a single node, none waits longer than lossWindow after the last loss, and while they
 // are limited there are never more than allowed.
 func TestRateLimitProperties(t *testing.T) {
-	rapid.Check(t, func(rt *rapid.T) {
+	moves := reach.NewCounter(t, "moves under the limit")
+	reach.Check(t, func(rt *rapid.T) {
 		nodes := rapid.IntRange(2, 30).Draw(rt, "nodes")
 		lostAt := make(map[int]time.Duration)
 		var b moveLimiter
@@ -173,9 +175,10 @@ func TestRateLimitProperties(t *testing.T) {
 			}
 			n := rapid.IntRange(0, p.room).Draw(rt, "moves")
 			b.moved += n
+			moves.Add(n)
 			if moved += n; moved > movesAllowedWithin(now-began) {
 				rt.Fatalf("%d moves within %v", moved, now-began)
 			}
 		}
-	})
+	}, moves)
 }

@@ -60,7 +60,7 @@ func TestVolumesUnderRandomSteps(t *testing.T) {
 		w.revisions = volumeRevisions
 		if run >= 180 {
 			w.revisions = sharedVolumeRevisions
-			w.Apply(fsm.Command{Type: fsm.TypeLevel, Scale: &fsm.Scale{Size: 3}})
+			w.Apply(fsm.Command{Type: fsm.TypeLevel, Scale: &fsm.Scale{Size: 3 + rng.IntN(fsm.MaxLevel-2)}})
 		}
 		w.applyRevision(0)
 		for range 250 {

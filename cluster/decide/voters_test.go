@@ -6,6 +6,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"github.com/selfware/selfware/internal/test/reach"
 )
 
 // cand reads "a1 voter caught" and so on: an id, then what is true of it. Known and
@@ -136,6 +138,7 @@ func TestVoters(t *testing.T) {
 // TestVotersIsSafeAndEnds follows them on random clusters: a step never
 // leaves a majority of healthy voters without one, and the steps come to an end.
 func TestVotersIsSafeAndEnds(t *testing.T) {
+	changes := reach.NewCounter(t, "changes with a healthy majority")
 	r := rand.New(rand.NewPCG(1, 2))
 	for round := range 5000 {
 		cands := randomCandidates(r)
@@ -149,6 +152,7 @@ func TestVotersIsSafeAndEnds(t *testing.T) {
 				t.Fatalf("round %d: no end: %s: %v", round, before, c)
 			}
 			hadMajority := quorate(cands)
+			changes.CountIf(hadMajority)
 			follow(&cands, c)
 			if hadMajority && !quorate(cands) {
 				t.Fatalf("round %d: %v takes the majority of healthy voters away: %s", round, c, before)

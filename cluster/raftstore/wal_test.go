@@ -15,6 +15,7 @@ import (
 
 	"github.com/hashicorp/raft"
 
+	"github.com/selfware/selfware/internal/test/reach"
 	"github.com/selfware/selfware/internal/test/seed"
 )
 
@@ -118,6 +119,7 @@ func describeWAL(dir string) (string, error) {
 // TestFlippedBitsInTheWAL flips a bit of each byte, or each bit with SELFWARE_FLIPS. All that was written
 // is guarded, the last write too, and even if a power failure has left the end mark behind.
 func TestFlippedBitsInTheWAL(t *testing.T) {
+	flips := reach.NewCounter(t, "flipped bits in written data")
 	dir, step := t.TempDir(), 7
 	if os.Getenv("SELFWARE_FLIPS") != "" {
 		step = 1
@@ -132,6 +134,7 @@ func TestFlippedBitsInTheWAL(t *testing.T) {
 		written := len(strings.TrimRight(data, "\x00"))
 		for bit := seed.Rand(t).IntN(step); bit < 8*len(data); bit += step {
 			i := bit / 8
+			flips.CountIf(i < written)
 			f.WriteAt([]byte{data[i] ^ 1<<(bit%8)}, int64(i))
 			if got, err := describeWAL(dir); !errors.Is(err, errDamaged) && (i < written || got != want) {
 				t.Fatalf("bit %d of byte %d of %s is flipped: %v; it holds %s", bit%8, i, path, err, got)
@@ -263,6 +266,7 @@ func TestFlippedBitBeforeAPowerFailure(t *testing.T) {
 // TestAnyTornWriteIsDropped: missing sectors never count as damage, wherever they begin and end in a
 // record, and also if the records hold zeros.
 func TestAnyTornWriteIsDropped(t *testing.T) {
+	torn := reach.NewCounter(t, "torn writes")
 	dir := t.TempDir()
 	s, err := openWithWAL(Config{Dir: dir})
 	must(t, err)
@@ -285,6 +289,7 @@ func TestAnyTornWriteIsDropped(t *testing.T) {
 				}
 			}
 			if records, _ := batchAt(data, start); records == nil {
+				torn.Add(1)
 				_, err := readTornWrite(data, start)
 				must(t, err)
 			}

@@ -8,6 +8,7 @@ import (
 	"github.com/cockroachdb/datadriven"
 
 	"github.com/selfware/selfware/fence"
+	"github.com/selfware/selfware/internal/test/reach"
 	"github.com/selfware/selfware/link"
 	"github.com/selfware/selfware/tree"
 )
@@ -32,6 +33,8 @@ func TestStories(t *testing.T) {
 // TestNeverBackNeverTwo: under random routes, answers and ends, a connection is admitted exactly if its run is the
 // latest that was named, and no other is heard.
 func TestNeverBackNeverTwo(t *testing.T) {
+	admitted := reach.NewCounter(t, "admissions")
+	refused := reach.NewCounter(t, "refusals")
 	for seed := range uint64(300) {
 		rng, table := rand.New(rand.NewPCG(seed, 0)), make(Table)
 		var named, open []fence.Token
@@ -47,6 +50,8 @@ func TestNeverBackNeverTwo(t *testing.T) {
 				continue // it was a route
 			}
 			want := run == slices.MaxFunc(named, fence.Token.Compare) && !slices.ContainsFunc(open, func(o fence.Token) bool { return o != run })
+			admitted.CountIf(want)
+			refused.CountIf(!want)
 			if got := table.Enter("w", run); (got == Admit) != want {
 				t.Fatalf("seed %d, step %d: verdict %d for %v, with %v open", seed, step, got, run, open)
 			} else if want {

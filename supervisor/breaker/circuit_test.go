@@ -9,6 +9,8 @@ import (
 	"time"
 
 	"pgregory.net/rapid"
+
+	"github.com/selfware/selfware/internal/test/reach"
 )
 
 // reference is a circuit that keeps all that happened, and reckons from the
@@ -93,7 +95,8 @@ func seconds(d time.Duration) int { return int(d / time.Second) }
 // TestCircuitAgainstReference: every answer, and all that can be seen of the state,
 // is what a reading of the whole past gives, however often time was looked at.
 func TestCircuitAgainstReference(t *testing.T) {
-	rapid.Check(t, func(t *rapid.T) {
+	trials := reach.NewCounter(t, "steps during a trial")
+	reach.Check(t, func(t *rapid.T) {
 		small := rapid.IntRange(1, 4)
 		cfg := Config{
 			FailureThreshold: small.Draw(t, "failures"), SuccessThreshold: small.Draw(t, "successes"),
@@ -124,11 +127,12 @@ func TestCircuitAgainstReference(t *testing.T) {
 				t.Fatalf("a Step changed the circuit it was given: %+v, then %+v", c, again)
 			}
 			compare(t, r.reckon(now), c, a)
+			trials.CountIf(len(c.Trials) > 0)
 			if late, _ := seldom.Step(cfg, Passed{}, at); !reflect.DeepEqual(late, c) {
 				t.Fatalf("looked at seldom it is %+v, else %+v", late, c)
 			}
 		}
-	})
+	}, trials)
 }
 
 func drawEvent(t *rapid.T, id uint64, tickets []Ticket) Event {

@@ -10,6 +10,7 @@ import (
 
 	"pgregory.net/rapid"
 
+	"github.com/selfware/selfware/internal/test/reach"
 	"github.com/selfware/selfware/internal/textutil"
 )
 
@@ -70,12 +71,13 @@ func TestEveryKeyIsCarriedOverOrNamed(t *testing.T) {
 }
 
 // checkResult fails if the importer has made something invalid, or something that is not plain text.
-func checkResult(t interface{ Fatalf(string, ...any) }, format, text string) {
+func checkResult(t interface{ Fatalf(string, ...any) }, format, text string) (isImported bool) {
 	result, err := Import("-", []byte(text), Options{Format: format})
 	lines := strings.ReplaceAll(result.Text, "\n", "")
 	if err != nil && strings.Contains(err.Error(), "input: the result:") || textutil.BlankUnprintable(lines) != lines {
 		t.Fatalf("%s\ngives %v\n%s", text, err, result.Text)
 	}
+	return err == nil
 }
 
 func TestAnyMixOfKeysAndValuesIsValid(t *testing.T) {
@@ -87,7 +89,8 @@ func TestAnyMixOfKeysAndValuesIsValid(t *testing.T) {
 	}
 	frames := slices.Sorted(maps.Keys(byFrame))
 	odd := rapid.SampledFrom([]string{"", "0", "-1", "9999", "999999999999", "1us", `""`, "[]", "[[x]]", "{a: {b: c}}", "null", "-", `"\e\u2028#"`})
-	rapid.Check(t, func(t *rapid.T) {
+	imported := reach.NewCounter(t, "imported files")
+	reach.Check(t, func(t *rapid.T) {
 		some := rapid.SliceOfN(rapid.SampledFrom(byFrame[rapid.SampledFrom(frames).Draw(t, "frame")]), 1, 20).Draw(t, "keys")
 		var settings []string
 		for _, c := range some {
@@ -100,8 +103,8 @@ func TestAnyMixOfKeysAndValuesIsValid(t *testing.T) {
 		if some[0].isYAML() {
 			separator = ", "
 		}
-		checkResult(t, some[0].format, some[0].with(strings.Join(settings, separator)))
-	})
+		imported.CountIf(checkResult(t, some[0].format, some[0].with(strings.Join(settings, separator))))
+	}, imported)
 }
 
 func FuzzImport(f *testing.F) {

@@ -16,6 +16,7 @@ import (
 	"github.com/selfware/selfware/internal/container/layout"
 	"github.com/selfware/selfware/internal/process/linux"
 	"github.com/selfware/selfware/internal/test/need"
+	"github.com/selfware/selfware/internal/test/reach"
 	"github.com/selfware/selfware/internal/test/seed"
 )
 
@@ -214,6 +215,7 @@ func (d *modelDisk) resumeCopy(random *rand.Rand, source sourceFolder, scratch s
 
 // TestPowerCutNeverLeavesAWrongFolder is the checker of P22.
 func TestPowerCutNeverLeavesAWrongFolder(t *testing.T) {
+	cuts := reach.NewCounter(t, "power cuts")
 	random := seed.Rand(t)
 	for round := range need.Size(8, 80) {
 		// The last two of eight rounds are large enough for syncfs. They are resumed at only some of their steps.
@@ -226,6 +228,7 @@ func TestPowerCutNeverLeavesAWrongFolder(t *testing.T) {
 		d := newModelDisk(t, dir, want, round%2 == 1)
 		d.interrupt = func() {
 			if random.IntN(resumeEvery) == 0 {
+				cuts.Add(1)
 				d.resumeCopy(random, source, dir+"/resumed")
 			}
 		}
@@ -236,6 +239,7 @@ func TestPowerCutNeverLeavesAWrongFolder(t *testing.T) {
 // TestPowerCutNeverLeavesAWrongImage is the checker of P22 for images. Some of them link to an earlier image.
 func TestPowerCutNeverLeavesAWrongImage(t *testing.T) {
 	withAndWithoutOwners(t, func(t *testing.T, setsOwners bool) {
+		cuts := reach.NewCounter(t, "power cuts")
 		random := seed.Rand(t)
 		for round := range need.Size(3, 42) {
 			count, resumeEvery := 3+random.IntN(5), 1
@@ -253,6 +257,7 @@ func TestPowerCutNeverLeavesAWrongImage(t *testing.T) {
 			}
 			d.interrupt = func() {
 				if random.IntN(resumeEvery) == 0 {
+					cuts.Add(1)
 					d.resumeCopy(random, source, dir+"/resumed")
 				}
 			}

@@ -44,7 +44,10 @@ func main() {
 	sum := summary{quiet: *quiet}
 	explore(chosen, visit, sum.add)
 	fmt.Printf("%d states, %d transitions, %d violations\n", sum.states, sum.steps, sum.violations)
-	if sum.violations > 0 {
+	if len(sum.idle) > 0 {
+		fmt.Fprintf(os.Stderr, "these scopes prove nothing, because they had no transition: %q\n", sum.idle)
+	}
+	if sum.violations > 0 || len(sum.idle) > 0 {
 		os.Exit(1)
 	}
 }
@@ -53,6 +56,7 @@ func main() {
 type summary struct {
 	quiet                     bool // print only violations
 	states, steps, violations int
+	idle                      []string // the scopes without a transition
 }
 
 func (s *summary) add(r report) {
@@ -61,6 +65,9 @@ func (s *summary) add(r report) {
 	}
 	s.states, s.steps = s.states+r.states, s.steps+r.steps
 	if r.broken == nil {
+		if r.steps == 0 {
+			s.idle = append(s.idle, r.name)
+		}
 		return
 	}
 	if s.violations++; s.violations <= 3 {

@@ -7,12 +7,14 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/selfware/selfware/internal/test/reach"
 	"github.com/selfware/selfware/tree"
 )
 
 // TestScopes explores the nearest worlds of each scope, and with SELFWARE_EXPLORE all that
 // "make explore" does in those scopes that have this in their names.
 func TestScopes(t *testing.T) {
+	explored := reach.NewCounter(t, "scopes")
 	limits, only := []int{60}, os.Getenv("SELFWARE_EXPLORE")
 	if only != "" {
 		limits = []int{300, 0}
@@ -23,6 +25,10 @@ func TestScopes(t *testing.T) {
 			sum.states, sum.steps = sum.states+r.states, sum.steps+r.steps
 			if r.broken != nil {
 				t.Fatalf("%v\n%v\n%s", r.String(), r.broken, strings.Join(r.story, "\n"))
+			}
+			explored.Add(1)
+			if r.steps == 0 {
+				t.Errorf("the scope %s has no transition", r.name)
 			}
 		})
 		t.Logf("%d states, %d transitions", sum.states, sum.steps)

@@ -5,6 +5,8 @@ import (
 	"os"
 	"strings"
 	"testing"
+
+	"github.com/selfware/selfware/internal/test/reach"
 )
 
 // figures is one line of what an exploration took.
@@ -63,6 +65,7 @@ func TestPromisesHold(t *testing.T) {
 			if r.Broken != Kept || !r.Whole {
 				t.Fatalf("broken: %v, whole: %v", r.Broken, r.Whole)
 			}
+			reach.NewCounter(t, "moves after a fence").Add(int(r.Seen[MovesAfterFence]))
 			for _, s := range c.seen {
 				t.Logf("%7d times: %v", r.Seen[s], s)
 				if r.Seen[s] == 0 {

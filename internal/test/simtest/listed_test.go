@@ -19,6 +19,7 @@ const listEvery = 500 * time.Millisecond
 // listWatch remembers since when children have neither a process nor a place in the list, under one leader.
 // Without a leader, that is what the list says.
 type listWatch struct {
+	awaited  int // how many children have been in unlisted
 	looked   time.Time
 	term     uint64
 	unlisted map[tree.Ref]time.Time
@@ -49,6 +50,7 @@ func (s *sim) listsWhatIsDown() {
 		since, known := before[ref]
 		if !known {
 			since = time.Now()
+			w.awaited++
 		}
 		if w.unlisted[ref] = since; time.Since(since) > s.longestGap() {
 			s.failf("%s has had no process for %v, and is not in the list of problems", ref.Path, time.Since(since))

@@ -14,6 +14,7 @@ import (
 
 // outcome is what a run was like.
 type outcome struct {
+	runs      uint64
 	simulated time.Duration
 	healed    time.Duration // from the heal to rest
 	counts    counts
@@ -26,6 +27,9 @@ type outcome struct {
 	ordered   int           // pairs of lives whose order was compared
 	stopped   int           // pairs of which one was to end before the other ended, or began
 	exclusive int           // lives of exclusive children
+	dependent int           // starts that had to wait for another tree
+	requested int           // lives whose exit request forbade a restart in place
+	unlisted  int           // children without a process that the list of problems had to name in time
 	trace     uint64        // hash of all that was noted
 }
 
@@ -83,8 +87,12 @@ func (p Plan) lookEvery() time.Duration {
 
 // fillOutcome runs the final checks, and records the figures of the run in out.
 func (s *sim) fillOutcome(out *outcome) {
-	out.overlap, out.ordered, out.stopped = s.checkExclusiveLives(), s.inOrder()+s.inTurn(), s.stopsInOrder()
+	out.overlap, out.ordered, out.stopped = s.checkExclusiveLives(), s.inOrder(), s.stopsInOrder()
+	out.runs, out.dependent, out.unlisted = 1, s.inTurn(), s.list.awaited
 	for _, l := range s.procs.Lives() {
+		if forbidsRestart(l.Word) {
+			out.requested++
+		}
 		if l.Exclusive {
 			out.exclusive++
 		}

@@ -9,6 +9,8 @@ import (
 	"sync"
 	"testing"
 	"time"
+
+	"github.com/selfware/selfware/internal/test/reach"
 )
 
 // In so many dense plans, and so many of days, each kind of fault is drawn three times and more.
@@ -28,7 +30,7 @@ func TestSim(t *testing.T) {
 		seeds = n
 	}
 	total := runSeeds(t, "dense", 0, seeds, draw)
-	if seeds >= allBite {
+	if total.runs >= allBite {
 		total.mustNotBeEmpty(t)
 		total.mustHaveBitten(t)
 	}
@@ -44,7 +46,7 @@ func TestDays(t *testing.T) {
 		seeds = n * 3
 	}
 	total := runSeeds(t, "days", 0, seeds, drawDay)
-	if seeds >= allBiteInDays {
+	if total.runs >= allBiteInDays {
 		total.mustHaveBitten(t)
 	}
 }
@@ -65,6 +67,7 @@ func TestSoak(t *testing.T) {
 		all.add(runSeeds(t, "days", from+batch*6, 6, drawDay))
 	}
 	t.Logf("in all %.2f days; %v", all.simulated.Hours()/24, all)
+	all.mustNotBeEmpty(t)
 }
 
 // TestPlan runs the plan that SELFWARE_PLAN names, as a failure prints it.
@@ -96,8 +99,8 @@ func TestReplay(t *testing.T) {
 // TestCorpus runs the plans that once failed.
 func TestCorpus(t *testing.T) {
 	files, err := filepath.Glob("corpus/*.json")
-	if err != nil {
-		t.Fatal(err)
+	if len(files) == 0 {
+		t.Fatalf("the corpus has no plans: %v", err)
 	}
 	for _, file := range files {
 		t.Run(strings.TrimSuffix(filepath.Base(file), ".json"), func(t *testing.T) {
@@ -129,7 +132,7 @@ func runFeaturePlans(t *testing.T, name string, enough uint64, draw func(uint64)
 	}
 	total := runSeeds(t, name, 0, seeds, draw)
 	for _, what := range wanted {
-		if seeds >= enough && total.bites[what] == 0 {
+		if total.runs >= enough && total.bites[what] == 0 {
 			t.Errorf("no %q in all seeds", what)
 		}
 	}
@@ -164,6 +167,10 @@ func runSeeds(t *testing.T, name string, from, n uint64, draw func(uint64) Plan)
 	real := time.Since(began)
 	t.Logf("%s: %d seeds: %v simulated (%.2f days) in %v (%.0f : 1); %v", name, n, total.simulated.Round(time.Second),
 		total.simulated.Hours()/24, real.Round(time.Second), total.simulated.Seconds()/real.Seconds(), total)
+	if total.runs > 0 { // -run may have chosen none
+		reach.NewCounter(t, "acknowledged requests").Add(total.acked)
+		reach.NewCounter(t, "reads").Add(total.reads)
+	}
 	return total
 }
 
@@ -177,6 +184,10 @@ func (o *outcome) add(b outcome) {
 		o.bites[kind] += n
 	}
 	o.simulated += b.simulated
+	o.runs += b.runs
+	o.dependent += b.dependent
+	o.requested += b.requested
+	o.unlisted += b.unlisted
 	o.acked += b.acked
 	o.reads += b.reads
 	o.ordered += b.ordered
@@ -214,10 +225,10 @@ func (o outcome) mustNotBeEmpty(t *testing.T) {
 		"escalations": c.escalations, "failed trees": c.failures, "entries compared": c.compared, "entries matched": c.matched, "nodes fenced": c.fenced,
 		"upgrades finished": c.raised, "reads verified": o.reads, "lives ordered": o.ordered, "stops ordered": o.stopped, "exclusive lives": o.exclusive,
 		"exclusive lives ended by their keeper": o.keepers.Fenced, "lives adopted": o.keepers.Adopted, "ends told to another agent": o.keepers.Retold,
+		"starts after another tree": o.dependent, "exit requests": o.requested,
+		"children awaited in the list": o.unlisted,
 	} {
-		if n == 0 {
-			t.Errorf("no %s in all seeds", what)
-		}
+		reach.NewCounter(t, what).Add(n)
 	}
 }
 
@@ -233,9 +244,7 @@ func (o outcome) mustHaveBitten(t *testing.T) {
 		"processes ended by their disk": f.disks, "writes stalled": f.stalled, "writes torn": f.torn,
 		"messages said again": f.repeated,
 	} {
-		if n == 0 {
-			t.Errorf("no %s in all seeds", what)
-		}
+		reach.NewCounter(t, what).Add(n)
 	}
 }
 

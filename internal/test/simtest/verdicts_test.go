@@ -93,11 +93,15 @@ func (s *sim) endedForGood(t *supervisor.Tree, c tree.Status) (good bool) {
 func (s *sim) checkExitRequestsRespected() {
 	last := make(map[tree.Ref]simproc.Life)
 	for _, l := range s.procs.Lives() {
-		if was, again := last[l.Ref]; again && slices.Contains([]string{"finish", "fail", "move", "escalate"}, was.Word) {
+		if was, again := last[l.Ref]; again && forbidsRestart(was.Word) {
 			s.failf("%s@%v said %s, ended, and was begun again on %s", l.Path, l.Epoch, was.Word, l.Node)
 		}
 		last[l.Ref] = l
 	}
+}
+
+func forbidsRestart(request string) bool {
+	return slices.Contains([]string{"finish", "fail", "move", "escalate"}, request)
 }
 
 // spoken is a tree of independent children, each of which ends after a second in a way of
