@@ -69,6 +69,7 @@ func TestUploadGoesOnAfterAnswerBegins(t *testing.T) {
 // The client sends one byte of its upload, and no more until it has the whole answer.
 func TestWholeAnswerReachesClientThatPausesItsUpload(t *testing.T) {
 	const chunked = "Transfer-Encoding: chunked\r\n\r\n2\r\nno\r\n"
+	const withSum = chunked + "0\r\nSum: 7\r\n\r\n"
 	uploads := map[string]string{
 		"length":         "Content-Length: 9000\r\n\r\nx",
 		"expect, length": "Expect: 100-continue\r\nContent-Length: 9000\r\n\r\nx",
@@ -81,8 +82,8 @@ func TestWholeAnswerReachesClientThatPausesItsUpload(t *testing.T) {
 		"length":       {status: 413, rest: "Content-Length: 2\r\n\r\nno", body: "no"},
 		"no body":      {status: 204, rest: "\r\n"},
 		"chunks":       {status: 200, rest: chunked + "0\r\n\r\n", body: "no"},
-		"trailer":      {status: 200, rest: "Trailer: Sum\r\n" + chunked + "0\r\nSum: 7\r\n\r\n", body: "no", trailer: "7"},
-		"late trailer": {status: 200, rest: chunked + "0\r\nSum: 7\r\n\r\n", body: "no", trailer: "7"},
+		"trailer":      {status: 200, rest: "Trailer: Sum\r\n" + withSum, body: "no", trailer: "7"},
+		"late trailer": {status: 200, rest: withSum, body: "no", trailer: "7"},
 	}
 	for uploadName, upload := range uploads {
 		for answerName, want := range answers {

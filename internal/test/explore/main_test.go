@@ -7,14 +7,12 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/selfware/selfware/internal/test/reach"
 	"github.com/selfware/selfware/tree"
 )
 
 // TestScopes explores the nearest worlds of each scope, and with SELFWARE_EXPLORE all that
 // "make explore" does in those scopes that have this in their names.
 func TestScopes(t *testing.T) {
-	explored := reach.NewCounter(t, "scopes")
 	limits, only := []int{60}, os.Getenv("SELFWARE_EXPLORE")
 	if only != "" {
 		limits = []int{300, 0}
@@ -26,12 +24,14 @@ func TestScopes(t *testing.T) {
 			if r.broken != nil {
 				t.Fatalf("%v\n%v\n%s", r.String(), r.broken, strings.Join(r.story, "\n"))
 			}
-			explored.Add(1)
 			if r.steps == 0 {
 				t.Errorf("the scope %s has no transition", r.name)
 			}
 		})
 		t.Logf("%d states, %d transitions", sum.states, sum.steps)
+		if sum.states == 0 {
+			t.Errorf("no scope has %q in its name", only)
+		}
 	}
 }
 

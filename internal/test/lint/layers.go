@@ -55,6 +55,8 @@ var allowedImporters = map[string][]string{
 	"github.com/klauspost/compress":          {"internal/shipping/image", "internal/test/imagetest"},
 	"github.com/ulikunitz/xz":                {"internal/shipping/image"},
 
+	"pgregory.net/rapid": {"internal/test/reach"},
+
 	"github.com/mholt/acmez/v3": {"internal/https/issuer"},
 	"golang.org/x/crypto":       {"internal/https/proxy"},
 

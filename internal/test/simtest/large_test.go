@@ -19,7 +19,7 @@ func TestLarge(t *testing.T) {
 	out := runPlan(t, drawLarge(seed), false)
 	t.Log(out)
 	c := out.counts
-	if c.elections < 3 || c.losses < 50 || c.moves < 5000 || c.restarts == 0 || c.fenced == 0 || out.ordered+out.dependent == 0 || out.exclusive < 1000 || out.reads == 0 {
+	if c.elections < 3 || c.losses < 50 || c.moves < 5000 || c.restarts == 0 || c.fenced == 0 || out.ordered == 0 || out.exclusive < 1000 || out.reads == 0 {
 		t.Error("too little has happened")
 	}
 }

@@ -27,7 +27,6 @@ type outcome struct {
 	ordered   int           // pairs of lives whose order was compared
 	stopped   int           // pairs of which one was to end before the other ended, or began
 	exclusive int           // lives of exclusive children
-	dependent int           // starts that had to wait for another tree
 	requested int           // lives whose exit request forbade a restart in place
 	unlisted  int           // children without a process that the list of problems had to name in time
 	trace     uint64        // hash of all that was noted
@@ -87,8 +86,8 @@ func (p Plan) lookEvery() time.Duration {
 
 // fillOutcome runs the final checks, and records the figures of the run in out.
 func (s *sim) fillOutcome(out *outcome) {
-	out.overlap, out.ordered, out.stopped = s.checkExclusiveLives(), s.inOrder(), s.stopsInOrder()
-	out.runs, out.dependent, out.unlisted = 1, s.inTurn(), s.list.awaited
+	out.overlap, out.ordered, out.stopped = s.checkExclusiveLives(), s.inOrder()+s.inTurn(), s.stopsInOrder()
+	out.runs, out.unlisted = 1, s.list.awaited
 	for _, l := range s.procs.Lives() {
 		if forbidsRestart(l.Word) {
 			out.requested++

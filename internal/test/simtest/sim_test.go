@@ -185,7 +185,6 @@ func (o *outcome) add(b outcome) {
 	}
 	o.simulated += b.simulated
 	o.runs += b.runs
-	o.dependent += b.dependent
 	o.requested += b.requested
 	o.unlisted += b.unlisted
 	o.acked += b.acked
@@ -225,7 +224,7 @@ func (o outcome) mustNotBeEmpty(t *testing.T) {
 		"escalations": c.escalations, "failed trees": c.failures, "entries compared": c.compared, "entries matched": c.matched, "nodes fenced": c.fenced,
 		"upgrades finished": c.raised, "reads verified": o.reads, "lives ordered": o.ordered, "stops ordered": o.stopped, "exclusive lives": o.exclusive,
 		"exclusive lives ended by their keeper": o.keepers.Fenced, "lives adopted": o.keepers.Adopted, "ends told to another agent": o.keepers.Retold,
-		"starts after another tree": o.dependent, "exit requests": o.requested,
+		"exit requests":                o.requested,
 		"children awaited in the list": o.unlisted,
 	} {
 		reach.NewCounter(t, what).Add(n)
