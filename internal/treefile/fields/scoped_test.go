@@ -25,6 +25,7 @@ func TestRulesForContainers(t *testing.T) {
 		"ports: {http: {at: 8080, listen: 80}}": "",
 		"mounts: {/etc/app: ./conf}, volumes: {data: /data}, scratch: /tmp, hosts: {a: 192.0.2.1}": "",
 		"mounts: {/etc/app: {host: /etc, read_only: true}}":                                        "has a `host` mount",
+
 		"user: shop, network: host": "has `network: host`",
 		"capabilities: [net_admin]": "has capabilities",
 		"ports: {http: 80}":         "below 1024",
