@@ -118,7 +118,8 @@ func (f settingsFile) explain(err error) error {
 		offset, cause := f.explainJSONSyntaxError(syntax)
 		return f.errorAt(offset, errors.New(cause))
 	case errors.As(err, &mismatch):
-		what := cmp.Or(strings.ToLower(mismatch.Field), "the file")
+		key, _, _ := strings.Cut(mismatch.Field, ".") // since Go 1.27, the path goes on into maps and lists
+		what := cmp.Or(strings.ToLower(key), "the file")
 		if (what == "labels" || what == "seeds") && mismatch.Type.Kind() == reflect.String {
 			what = "each value in " + what
 		}
@@ -153,10 +154,12 @@ func (f settingsFile) explainJSONSyntaxError(err *json.SyntaxError) (offset int,
 		return offset, "the file ends too early; a closing bracket or quote is missing"
 	}
 	offset = max(0, int(err.Offset)-1)
+	_, size := utf8.DecodeLastRune(f.text[:offset+1]) // since Go 1.27, the offset is that of the last byte
+	offset -= size - 1
 	char, _ := utf8.DecodeRune(f.text[offset:])
 	before := bytes.TrimRight(f.text[:offset], space)
 	switch {
-	case strings.Contains(msg, "in string literal"):
+	case strings.Contains(msg, "in string") && !strings.Contains(msg, "escape"):
 		return offset, "this text has no closing quote, or contains a tab or another control character"
 	case strings.Contains(msg, "escape"):
 		return offset, `this escape is not valid; write \\ for a backslash`
