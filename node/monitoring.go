@@ -62,6 +62,7 @@ func (n *Node) listUsageRuns() (runs []usage.Run) {
 		run := childreport.FromProcess(p).Run
 		if n.ports != nil {
 			run.ClosedPort = n.ports.ClosedPort(run.Path)
+			run.HasListened = run.ClosedPort != "" && n.ports.HasListened(run.Path)
 		}
 		runs = append(runs, run)
 	}

@@ -45,6 +45,7 @@ type ChildUsage struct {
 	ReadyUntil  time.Time `json:"ready_until,omitzero" doc:"When it stopped being ready, by the clock of its node"`
 	ClosedPort  string    `json:"closed_port,omitempty" doc:"A TCP port on which it does not listen, although it is up"`
 	ClosedSince time.Time `json:"closed_since,omitzero" doc:"When the port was first found closed, by the clock of its node"`
+	HasListened bool      `json:"has_listened,omitempty" doc:"With closed_port: it has listened earlier in this run"`
 	Waiting     string    `json:"waiting,omitempty" doc:"Why its start waits for its files or volumes. Then it has no process, and started is when the wait began"`
 }
 
@@ -57,6 +58,7 @@ type Run struct {
 	NotReady    string
 	ReadyUntil  time.Time
 	ClosedPort  string
+	HasListened bool
 	Waiting     string
 }
 
@@ -72,6 +74,7 @@ func (c *ChildUsage) copyFacts(r Run, now time.Time) {
 		c.ClosedSince = now
 	}
 	c.ClosedPort = r.ClosedPort
+	c.HasListened = r.HasListened
 }
 
 // Fullness returns the fraction of its memory limit or of its task limit that the child uses, whichever

@@ -79,12 +79,17 @@ type ChildReport struct {
 	NotReadyYet string
 	// ClosedPort is a TCP port on which it does not listen, although it is up.
 	ClosedPort string
+	// HasListened, with ClosedPort, says that the node has seen it listen earlier in this run.
+	HasListened bool
 	// NotReadyFor is for how long NotReady or ClosedPort has been set.
 	NotReadyFor time.Duration
 	// Waiting is why its start waits for its files or volumes, and WaitingFor is for how long it has waited.
 	Waiting    string
 	WaitingFor time.Duration
 }
+
+// hasNotListenedYet reports whether the program may still be preparing its files. A restart can ruin a new database.
+func (c ChildReport) hasNotListenedYet() bool { return c.ClosedPort != "" && !c.HasListened }
 
 // addChildReport finds the problems in what a node reports about one of its children. A child that is
 // not ready is only recorded here; treeWalk.checkReadiness reports it.
@@ -142,7 +147,11 @@ func (s *survey) checkLimits(n *fsm.Node, c ChildReport) {
 	f := s.addFinding(NearLimit, pool, Watch, 0, func(f *finding) {
 		f.Path, f.Node, f.Cause = pool, n.ID, c.Path+" uses "+uses
 		f.singular, f.plural = "is near its limit of "+of, "are near their limit of "+of
-		f.addRemedies(editTreeRemedy("Raise limits."+of, name), actionRemedy("Restart "+c.Path, "restart", c.Path))
+		f.addRemedies(editTreeRemedy("Raise limits."+of, name))
+		child, _ := s.v.Tree(name).Child(c.Path)
+		if child.Phase != tree.PhaseStarting && c.NotReadyYet == "" && !c.hasNotListenedYet() {
+			f.addRemedies(actionRemedy("Restart "+c.Path, "restart", c.Path))
+		}
 	})
 	f.addSubject(c.Path).Affects = append(f.Affects, c.Path)
 }
@@ -167,7 +176,12 @@ func (w *treeWalk) checkReadiness(c supervisor.Inspected) {
 		} else {
 			f.Culprit = c.Path()
 		}
-		f.addRemedies(seeLogsRemedy(c.Path()), actionRemedy("Restart "+c.Path(), "restart", c.Path()))
+		f.addRemedies(seeLogsRemedy(c.Path()))
+		if r.hasNotListenedYet() {
+			f.Cause += "; it may still be starting"
+		} else {
+			f.addRemedies(actionRemedy("Restart "+c.Path(), "restart", c.Path()))
+		}
 		tolerance := waitTolerance
 		if kind == NotReady && w.isOutOfService(c) {
 			tolerance, f.singular, f.Headline = outageTolerance, "", describeOutage(c)

@@ -38,6 +38,7 @@ func (c *Controller) ClosedPort(path string) string {
 		case port.Network != "tcp":
 		case sockets.Listens(port, time.Time{}):
 			anyListens = true
+			x.hasListened.Store(true)
 		case !p.Optional:
 			return text
 		default:
@@ -48,6 +49,14 @@ func (c *Controller) ClosedPort(path string) string {
 		return ""
 	}
 	return firstOptional
+}
+
+// HasListened reports whether ClosedPort has ever found a listener of the child's current run.
+func (c *Controller) HasListened(path string) bool {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	x := c.runs[path]
+	return x != nil && x.hasListened.Load()
 }
 
 // RelayFault says why the node serves no ports although the cluster has some. It returns "" if the relay

@@ -7,6 +7,7 @@ import (
 	"maps"
 	"slices"
 	"strconv"
+	"sync/atomic"
 	"time"
 
 	"github.com/selfware/selfware/fence"
@@ -30,6 +31,8 @@ type run struct {
 	releases []func()
 	stops    []func() // called once the run is drained
 	drained  bool
+	// hasListened is set once ClosedPort has found a listener on a TCP port.
+	hasListened atomic.Bool
 }
 
 func (x *run) releasePorts() {

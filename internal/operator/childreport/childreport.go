@@ -51,6 +51,7 @@ func ForView(c usage.ChildUsage, measuredAt time.Time) view.ChildReport {
 		r.NotReadyFor = max(0, measuredAt.Sub(c.ReadyUntil))
 	} else if c.ClosedPort != "" {
 		r.ClosedPort = c.ClosedPort
+		r.HasListened = c.HasListened
 		r.NotReadyFor = max(0, measuredAt.Sub(c.ClosedSince))
 	}
 	return r
