@@ -41,6 +41,23 @@ func (p *planner) chooseNode(req tree.Request, fit []int) (best int, why string)
 	return p.chooseByLoad(req, fit)
 }
 
+// keepRelatedHomes narrows fit to the healthy nodes among Input.RelatedHomes, and reports whether there are any.
+func (p *planner) keepRelatedHomes(req tree.Request, fit []int) (kept []int, isNarrowed bool) {
+	if p.relatedHomes == nil || len(fit) < 2 || len(req.Placement.Nodes) > 0 {
+		return fit, false
+	}
+	homes := p.relatedHomes(req.Path, p.chosen)
+	for _, i := range fit {
+		if n := &p.nodes[i]; slices.Contains(homes, n.ID) && n.Degraded == "" {
+			kept = append(kept, i)
+		}
+	}
+	if len(kept) == 0 {
+		return fit, false
+	}
+	return kept, true
+}
+
 // nodesWithFiles returns the nodes in fit that need not fetch the files of a child that has run before. The first
 // placement of a child ignores files, or the few nodes that have them first would get all children.
 func (p *planner) nodesWithFiles(req tree.Request, fit []int) (ready []int) {

@@ -21,7 +21,8 @@
 //     node whose circuit opened first. Only takes priority over circuits.
 //  3. Nodes in Avoid are left out, unless no other node fits: if a child keeps crashing on the only
 //     node, running there is still better than not running. A node that must be emptied (drained, lost)
-//     is not eligible, so it never fits.
+//     is not eligible, so it never fits. If nodes of Input.RelatedHomes remain that are not degraded, only
+//     they are considered, unless the request has preferred nodes.
 //  4. Nodes that have more instances of the same child than another node that fits are left out. Only
 //     takes priority over this rule too.
 //  5. Degraded nodes are left out if a node that is not degraded fits. This does not apply to the nodes

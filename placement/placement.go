@@ -84,6 +84,9 @@ type Input struct {
 	// WhyNoImage, if set, returns why a node cannot run an image, with or without a network of its own. It returns "" if
 	// the node can.
 	WhyNoImage func(node string, ownNetwork bool) string
+	// RelatedHomes, if set, returns the ids of the nodes that the new volumes of a child should prefer. chosen has the
+	// nodes of the earlier requests of the same call, by path.
+	RelatedHomes func(path string, chosen map[string]string) []string
 }
 
 // visitPlacedInTreesOf visits each placed child in the trees that contain paths, once. It may visit
@@ -158,11 +161,15 @@ type planner struct {
 	groups     []*group
 	single     group
 	terse      bool // see Choose
+
+	relatedHomes func(path string, chosen map[string]string) []string // Input.RelatedHomes
+	chosen       map[string]string                                    // its argument
 }
 
 func newPlanner(reqs []tree.Request, in Input) *planner {
 	p := &planner{nodes: slices.Clone(in.Nodes), index: make(map[string]int, len(in.Nodes)), where: in.Where, hasFiles: in.HasFiles}
 	p.whyNoImage, reqs = in.WhyNoImage, withCompanions(reqs)
+	p.relatedHomes, p.chosen = in.RelatedHomes, make(map[string]string)
 	for i := range p.nodes {
 		p.nodes[i].Name = cmp.Or(p.nodes[i].Name, p.nodes[i].ID)
 	}
@@ -196,6 +203,7 @@ func (p *planner) placeRequest(req tree.Request) Result {
 	}
 	fit, open, kept := p.dropOpenCircuits(req, fit)
 	fit, avoided, more := p.dropAvoided(req, fit)
+	fit, isRelated := p.keepRelatedHomes(req, fit)
 	fit, crowded := p.dropNodesWithMoreInstances(req, fit)
 	fit, spared := p.dropDegraded(req, fit)
 	more = slices.Concat(kept, more, crowded, spared)
@@ -208,6 +216,8 @@ func (p *planner) placeRequest(req tree.Request) Result {
 	}
 	best, why := p.chooseNode(req, fit)
 	switch {
+	case isRelated:
+		why = "it has other volumes of the project"
 	case avoided && len(fit) == 1:
 		why = "to be avoided, but no other node fits"
 	case avoided:
@@ -239,6 +249,9 @@ func formatRefusedNodes(refused []Refusal) string {
 func (p *planner) recordPlacement(req tree.Request, node string) {
 	if node == "" {
 		return
+	}
+	if p.relatedHomes != nil {
+		p.chosen[req.Path] = node
 	}
 	i := p.index[node]
 	p.nodes[i].Used.add(&req.Placement)

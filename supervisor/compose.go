@@ -23,6 +23,9 @@ type composeState struct {
 	FirstDeploy firstDeployStage `json:"first_deploy,omitempty" level:"6"`
 }
 
+// IsCompose reports whether the tree is a Compose project.
+func (t *Tree) IsCompose() bool { return t.compose.IsProject }
+
 // SetCompose says whether a new tree is a Compose project, as Edit.Compose does later. Call it before the first Step.
 func (t *Tree) SetCompose(isProject bool) { t.compose.IsProject = isProject }
 

@@ -97,6 +97,9 @@ func placementInput(v fsm.View, now time.Duration) placement.Input {
 			t.EachPlaced(visit)
 		}
 	}
+	if len(v.VolumesByPath()) > 0 {
+		in.RelatedHomes = func(path string, chosen map[string]string) []string { return projectHomes(v, path, chosen) }
+	}
 	nodes := v.Roster().All()
 	in.Nodes = make([]placement.Node, 0, len(nodes))
 	for _, n := range nodes {

@@ -44,7 +44,7 @@ func (s *volumeSearch) dueCommands(v fsm.View, now time.Duration, periodic bool)
 		cmds = append(cmds, nextTransferCommands(v, now, t)...)
 	}
 	if len(cmds) == 0 { // the other searches need the state after these
-		cmds = placedWorkerCommands(v)
+		cmds = placedWorkerCommands(v, now)
 	}
 	if len(cmds) == 0 {
 		cmds = mirrorCommands(v, now, periodic)
@@ -158,7 +158,7 @@ func evictIfPossible(v fsm.View, path string, how fsm.Evict) []fsm.Command {
 
 // placedWorkerCommands creates the volumes that a worker lacks on its node. A worker whose volumes are on another node is
 // evicted, so that it is placed there. That happens when a new revision gives a running worker an existing volume.
-func placedWorkerCommands(v fsm.View) (cmds []fsm.Command) {
+func placedWorkerCommands(v fsm.View, now time.Duration) (cmds []fsm.Command) {
 	var paths, created []string
 	for path, names := range v.VolumesByPath() { // order-free: sorted below
 		if node := v.Where()[path]; node != "" && slices.ContainsFunc(names, func(name string) bool { return !isVolumeOn(v, name, node) }) {
@@ -179,6 +179,9 @@ func placedWorkerCommands(v fsm.View) (cmds []fsm.Command) {
 		case elsewhere != "":
 			cmds = append(cmds, evictIfPossible(v, path, fsm.Evict{Why: "its volume " + elsewhere + " is on another node"})...)
 		case !waits && len(missing) > 0 && v.HasRoomForVolumes(len(created)+len(missing)):
+			if move := evictToProjectHome(v, now, worker); len(move) > 0 {
+				return append(cmds, move...) // the choices for the other workers depend on this one
+			}
 			created = append(created, missing...)
 			cmds = append(cmds, volumeCommand(fsm.VolumeChange{Op: fsm.VolumeCreate, Volumes: missing, Node: node.ID}))
 		}
