@@ -70,6 +70,8 @@ func (s *Server) addFileRoutes() {
 	const deploy = "The tree file and the folders to upload, as JSON"
 	addRoute(s, bulk, access.Operate, operation("POST", "plan-room", files+"/plan-room", "Show which revisions would give way to an upload", deploy, ""), s.planRoom)
 	addRoute(s, bulk, access.Admin, operation("POST", "make-room", files+"/make-room", "Give up old revisions if room for an upload is short", deploy, ""), s.makeRoom)
+	prune := operation("POST", "prune", files+"/prune", "Give up the old revisions whose files take room", "", "")
+	addRoute(s, bulk, access.Admin, prune, s.pruneRevisions)
 	addRoute(s, bulk, access.Admin, operation("GET", "fingerprints", one+"/fingerprints", "Get a short hash of each file of a folder on the leader, to shorten the manifest of the next upload", "", "The fingerprints"), s.getFingerprints)
 	addRoute(s, bulk, access.Admin, operation("PUT", "begin-upload", one+"/manifest", "Begin or resume the upload of a folder, and list the missing blocks", manifest, ""), s.beginUpload)
 	addRoute(s, bulk, access.Admin, operation("POST", "upload-blocks", one+"/blocks", "Upload blocks; after the code conflict, begin the upload again", blocks, ""), s.uploadBlocks)

@@ -32,6 +32,21 @@ func (s *Server) makeRoom(ctx context.Context, in *roomInput) (*answer[fileapi.R
 	return s.answerRoomRequest(ctx, in.Name, leader.Deploy{Exact: in.Exact})
 }
 
+type pruneInput struct {
+	Name string `path:"name" maxLength:"64" doc:"Name of the tree"`
+}
+
+func (in *pruneInput) treeOfFiles() string { return in.Name }
+
+func (s *Server) pruneRevisions(ctx context.Context, in *pruneInput) (*answer[fileapi.RoomAnswer], error) {
+	c, err := s.fileCoordinator()
+	if err != nil {
+		return nil, err
+	}
+	dropped, err := c.Prune(ctx, in.Name)
+	return &answer[fileapi.RoomAnswer]{s.replicaIndex(), fileapi.RoomAnswer{Dropped: dropped}}, err
+}
+
 // answerRoomRequest completes d from the request, and passes it to the coordinator.
 func (s *Server) answerRoomRequest(ctx context.Context, name string, d leader.Deploy) (*answer[fileapi.RoomAnswer], error) {
 	c, err := s.fileCoordinator()

@@ -175,6 +175,31 @@ func TestRoomOfOtherTrees(t *testing.T) {
 	if code, body := ask("POST", "/v1/trees/shop/files/make-room?exact=true", request, blog); code != http.StatusForbidden {
 		t.Errorf("room in another tree: %d %s", code, body)
 	}
+	if code, body := ask("POST", "/v1/trees/shop/files/prune", "", blog); code != http.StatusForbidden {
+		t.Errorf("pruning another tree: %d %s", code, body)
+	}
+}
+
+func TestPruningAnotherTreeMakesRoom(t *testing.T) {
+	w := newRoomWorld(t, 5)
+	blog := strings.Replace(shippedShop, "shop", "blog", 1)
+	w.rebuild("build")
+	w.stores["NODE1ID"].emptyDisk.Store(diskForBuilds(2))
+	_, _, err := w.apply(blog, upload.Options{})
+	wantErrorText(t, err, "`selfware-node rollout prune shop` (which frees only a part")
+	w.stores["NODE1ID"].emptyDisk.Store(diskForBuilds(4))
+	_, _, err = w.apply(blog, upload.Options{})
+	wantErrorText(t, err, "the old revisions of shop with `selfware-node rollout prune shop`, ")
+	w.wantRevisions(1, 2, 3, 4)
+
+	for range 2 {
+		must(upload.Remote{Client: w.client(), Tree: "shop"}.Prune(t.Context()))(t)
+		w.wantRevisions(3, 4)
+	}
+	w.mustApply(blog)
+	must(w.client().RevertTo(t.Context(), "shop", 3))(t)
+	_, err = upload.Remote{Client: w.client(), Tree: "missing"}.Prune(t.Context())
+	wantErrorText(t, err, "unknown tree")
 }
 
 func TestRoomIsTakenDuringADeploy(t *testing.T) {

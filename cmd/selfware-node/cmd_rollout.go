@@ -11,6 +11,8 @@ import (
 	"github.com/selfware/selfware/api/client"
 	"github.com/selfware/selfware/cmd/selfware-node/show"
 	"github.com/selfware/selfware/internal/operator/cmdline"
+	"github.com/selfware/selfware/internal/shipping/upload"
+	"github.com/selfware/selfware/internal/textutil"
 	"github.com/selfware/selfware/tree"
 )
 
@@ -42,6 +44,12 @@ func rolloutCommand() *cli.Command {
 				Description: "   FROM and TO are revision numbers, as in `rollout history`. TO defaults to the current revision,\n" +
 					"   and FROM to the previous revision.",
 				Flags: []cli.Flag{jsonFlag()}, Action: withClient(showRevisionDiff),
+			},
+			{
+				Name: "prune", Usage: "give up the old revisions of a tree, to make room for deploys", ArgsUsage: "TREE",
+				Description: "   You can no longer roll back to them. The current revision stays, and so does the last\n" +
+					"   earlier revision whose update has finished. Nothing restarts.",
+				Action: withClient(pruneRevisions),
 			},
 		},
 	}
@@ -136,6 +144,21 @@ func showRevisionDiff(c *cli.Context, cl *client.Client) error {
 		return printJSON(c, diff)
 	}
 	show.RevisionDiff(c.App.Writer, diff, outputStyle())
+	return nil
+}
+
+func pruneRevisions(c *cli.Context, cl *client.Client) error {
+	name := c.Args().First()
+	dropped, err := upload.Remote{Client: cl, Tree: name}.Prune(c.Context)
+	if err != nil {
+		return err
+	}
+	if len(dropped) == 0 {
+		fmt.Fprintf(c.App.Writer, "%s has no old revision whose files could be deleted.\n", name)
+		return nil
+	}
+	const format = "Gave up %s of %s. The files are deleted when a deploy needs the room, or in an hour.\n"
+	fmt.Fprintf(c.App.Writer, format, textutil.Count(len(dropped), "old revision", "old revisions"), name)
 	return nil
 }
 

@@ -55,6 +55,7 @@ var commandExamples = map[string][]example{
 		{"rollout diff shop", "Show what the last update changed"},
 		{"rollout diff shop 2 5", "Compare revision 2 with revision 5"},
 	},
+	"rollout prune":   {{"rollout prune staging", "Let other trees use the room of its old images"}},
 	"rollout history": {{"rollout history shop", "List the revisions that you can roll back to"}},
 	"top":             {{"top", "Watch the cluster live"}, {"top --once", "Print one screen as text"}},
 

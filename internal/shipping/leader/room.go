@@ -70,7 +70,7 @@ func (c *Coordinator) MakeRoom(ctx context.Context, d Deploy) (answer fileapi.Ro
 	})
 	programs := programsOf(d.Spec)
 	r := roomSurvey{situation: t.refresh().situation, deploy: d, next: &stagedSpec{tree: d.Spec.Name, programs: programs, folders: foldersOf(programs)}}
-	old := r.listOldRevisions(versions)
+	old := r.listOldRevisions(d.Spec.Name, versions, r.next.folders)
 	var offered []oldRevision
 	if canDrop {
 		offered = old
@@ -81,28 +81,36 @@ func (c *Coordinator) MakeRoom(ctx context.Context, d Deploy) (answer fileapi.Ro
 	if blockers := r.listBlockers(); len(blockers) > 0 {
 		upgraded := r
 		upgradeHelps := len(offered) < len(old) && upgraded.askStores(ctx, c, old) == nil && len(upgraded.listBlockers()) == 0
+		pruning := r.advisePruning(ctx, c, blockers, offered)
 		if !d.DryRun {
 			t.discardUploads(ctx, &r)
 		}
-		return answer, r.describeRefusal(blockers, upgradeHelps)
+		return answer, r.describeRefusal(blockers, upgradeHelps, pruning)
 	}
 	answer = r.chooseRevisions(offered)
 	if d.DryRun || len(answer.Dropped) == 0 {
 		return answer, nil
 	}
-	result, err := c.cfg.Cluster.Submit(ctx, fsm.Command{Type: fsm.TypeVerb, Verb: &fsm.Verb{Path: d.Spec.Name}, Drop: answer.Dropped})
+	return answer, t.dropRevisions(ctx, d.Spec.Name, answer.Dropped)
+}
+
+func (t *term) dropRevisions(ctx context.Context, name string, numbers []int) error {
+	drop := fsm.Command{Type: fsm.TypeVerb, Verb: &fsm.Verb{Path: name}, Drop: numbers}
+	result, err := t.c.cfg.Cluster.Submit(ctx, drop)
 	t.awaitReleases(ctx)
-	return answer, cmp.Or(err, result.Err)
+	return cmp.Or(err, result.Err)
 }
 
 // listOldRevisions returns the revisions that may give way, the oldest first. The newest revision whose update has finished
 // stays, because a rollback returns to it. So does a revision whose folders must all stay anyway.
-func (r *roomSurvey) listOldRevisions(versions []supervisor.Version) (old []oldRevision) {
-	staying := maps.Clone(r.next.folders)
-	if files := r.trees[r.next.tree]; files != nil {
+// The folders in next stay too.
+func (s *situation) listOldRevisions(name string, versions []supervisor.Version, next folderSet) (old []oldRevision) {
+	staying := make(folderSet)
+	maps.Copy(staying, next)
+	if files := s.trees[name]; files != nil {
 		maps.Copy(staying, files.inUse)
 	}
-	for other := range r.staged {
+	for other := range s.staged {
 		maps.Copy(staying, other.folders)
 	}
 	for _, v := range slices.Backward(versions) {

@@ -11,12 +11,15 @@ import (
 )
 
 // describeRefusal says what uses the disks of the blocking nodes, and what would let the deploy succeed.
-func (r *roomSurvey) describeRefusal(blockers []string, upgradeHelps bool) error {
+func (r *roomSurvey) describeRefusal(blockers []string, upgradeHelps bool, pruning string) error {
 	var nodes []string
 	for _, id := range blockers {
 		nodes = append(nodes, r.describeLack(id))
 	}
 	advice := []string{"free disk space there"}
+	if pruning != "" {
+		advice = append(advice, pruning)
+	}
 	if upgradeHelps {
 		advice = append(advice, "upgrade all nodes so that old revisions can give way")
 	}

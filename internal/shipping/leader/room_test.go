@@ -22,7 +22,7 @@ func TestWhichRevisionsMayGiveWay(t *testing.T) {
 		},
 	}
 	want := []oldRevision{{1, []plan.Folder{}}, {2, []plan.Folder{folder("b")}}, {3, []plan.Folder{folder("a")}}, {8, []plan.Folder{folder("1")}}}
-	if got := r.listOldRevisions(versions); !reflect.DeepEqual(got, want) {
+	if got := r.listOldRevisions("shop", versions, r.next.folders); !reflect.DeepEqual(got, want) {
 		t.Errorf("got %v, want %v", got, want)
 	}
 }

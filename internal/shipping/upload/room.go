@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"net/http"
 	"net/url"
 	"strconv"
 
@@ -120,4 +121,13 @@ func (d *Deploy) warnOfDropped(t *treeFile, room fileapi.RoomAnswer, verb string
 	if len(revisions) > 0 {
 		d.opts.Warn(t.Path, fmt.Sprintf("to make room on %s, %s %s %s for a rollback", listNames(room.Short), t.spec.Name, verb, textutil.AndList(revisions)))
 	}
+}
+
+// Prune gives up the old revisions whose files take room, and returns their numbers.
+func (r Remote) Prune(ctx context.Context) ([]int, error) {
+	room, err := requestJSON[fileapi.RoomAnswer](ctx, r, request{method: http.MethodPost, route: "/prune"})
+	if errors.Is(err, errOldNode) {
+		return nil, errors.New("cannot give up revisions: that needs version 0.7; upgrade the nodes first")
+	}
+	return room.Dropped, err
 }
