@@ -196,6 +196,7 @@ func (s *Server) execInWorker(ctx context.Context, in *execInput) (*huma.StreamR
 		return nil, badRequest("cannot run the command: its first word is empty, or a word contains a zero byte")
 	}
 	command := execstream.Command{Argv: in.Body.Command, Terminal: (*execstream.Terminal)(in.Body.Terminal), NewContainer: in.Body.NewContainer}
+	command.Name = recordedProgram(in.Body.Command[0])
 	command.User, command.Group, _ = strings.Cut(in.Body.User, ":")
 	if in.Body.User != "" && command.User == "" {
 		return nil, badRequest("cannot run the command as %q: name a user before the colon", in.Body.User)

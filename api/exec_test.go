@@ -34,6 +34,7 @@ func (p printingProcess) Streams() (io.WriteCloser, io.Reader, io.Reader) {
 	_, stdin := io.Pipe()
 	return stdin, strings.NewReader(string(p)), strings.NewReader("")
 }
+func (printingProcess) PID() int              { return 1 }
 func (printingProcess) Resize(uint16, uint16) {}
 func (printingProcess) Signal(syscall.Signal) {}
 func (printingProcess) Wait() execstream.Exit { return execstream.Exit{Code: 3} }

@@ -105,6 +105,8 @@ func (s *memberStore) DialStore(ctx context.Context, peer plan.Peer) (net.Conn, 
 	return new(net.Dialer).DialContext(ctx, "tcp", other.listener.Listener.Addr().String())
 }
 
+func (s *memberStore) VolumesOfCommands(context.Context) ([]string, error) { return nil, nil }
+
 func (s *memberStore) FoldersInUse(context.Context) ([]string, error) { return nil, nil }
 
 func (s *memberStore) Freeze(context.Context, []string, time.Duration) (func() bool, error) {

@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"github.com/selfware/selfware/fsm"
+	"github.com/selfware/selfware/internal/mirror/record"
 	"github.com/selfware/selfware/link"
 	"github.com/selfware/selfware/tree"
 )
@@ -46,6 +47,9 @@ func orderOnNode(v fsm.View, worker, nodeID string) (tree.Order, error) {
 		volume, _ := v.Volume(name)
 		if _, isMoving := v.TransferOf(name); isMoving || volume.Home != nodeID {
 			return order, fmt.Errorf("the volume %s is being moved or imported; try again when that has ended", name)
+		}
+		if m := volume.Mirror; m != nil && (m.Early == record.EarlyCopyEnded || m.IsConverting()) {
+			return order, fmt.Errorf("the volume %s is being converted; try again when that has ended", name)
 		}
 		wanted.Generation, wanted.Opened, wanted.Mark = volume.Generation, volume.Opened, volume.Mark
 	}

@@ -18,7 +18,11 @@ func (n *Node) execInChild(ctx context.Context, child tree.Ref, command execstre
 	if err != nil {
 		return nil, err
 	}
-	return n.runner.Exec(ctx, spec, command)
+	start := func() (execstream.Process, error) { return n.runner.Exec(ctx, spec, command) }
+	if !command.NewContainer || spec.Folders == nil {
+		return start()
+	}
+	return n.commands.trackCommand("exec --new "+child.Path+" -- "+command.Name, spec.Folders.Volumes, start)
 }
 
 func (n *Node) findSpecForCommand(ctx context.Context, child tree.Ref, isNewContainer bool) (runner.Spec, error) {

@@ -37,6 +37,8 @@ func (n *Node) openMirrors() {
 		DataDir: n.dir, IsEmbedded: n.runner == nil, PingSeconds: pingSeconds,
 		Endpoint: n.self.API, // WireGuard uses the UDP port with the number of the API's TCP port
 		Send:     n.mirrors.exchange.Send, InUse: storeNode{n}.FoldersInUse, LeaseEnd: n.leaseEnd, Log: log,
+
+		VolumesOfCommands: n.commands.listVolumes,
 	})
 }
 

@@ -80,6 +80,7 @@ type Node struct {
 
 	waitingStarts []string // the keys of the starts that the previous agent has left waiting
 
+	commands  volumeCommands
 	storeHost *host.Host // of the shipped files and volumes
 	shipping  *leader.Coordinator
 	mirrors   mirrorParts

@@ -11,6 +11,7 @@ func (n *Node) listNotices() []notice.Notice {
 	all := slices.Concat(
 		n.storeHost.Notices(),
 		n.mirrors.local.Notices(),
+		n.commands.listNotices(),
 	)
 	return all[:min(len(all), notice.MaxPerNode)]
 }

@@ -96,6 +96,11 @@ func (s storeNode) FoldersInUse(context.Context) ([]string, error) {
 	return s.n.runner.FoldersInUse()
 }
 
+// VolumesOfCommands implements store.Node.
+func (s storeNode) VolumesOfCommands(context.Context) ([]string, error) {
+	return s.n.commands.listVolumes(), nil
+}
+
 // Freeze implements store.Node.
 func (s storeNode) Freeze(ctx context.Context, paths []string, limit time.Duration) (thaw func() bool, err error) {
 	if s.n.runner == nil {

@@ -153,6 +153,13 @@ func (c *execSession) recordEnd(end Event) {
 	close(c.ended)
 }
 
+// PID implements execstream.Process.
+func (c *execSession) PID() int {
+	c.r.mu.Lock()
+	defer c.r.mu.Unlock()
+	return c.proc.pid
+}
+
 // Signal implements execstream.Process.
 func (c *execSession) Signal(sig syscall.Signal) {
 	c.r.mu.Lock()

@@ -71,6 +71,7 @@ const (
 	VolumeFaulty      Kind = "volume_faulty"
 	VolumeNotCreated  Kind = "volume_not_created"
 	VolumeTransfer    Kind = "volume_transfer"
+	VolumeInUse       Kind = "volume_in_use"
 	VolumeMoveFailed  Kind = "volume_move_failed"
 	VolumesApart      Kind = "volumes_apart"
 	StoreUnusable     Kind = "store_unusable"

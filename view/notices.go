@@ -20,7 +20,7 @@ type noticeRow struct {
 	describe func(f *finding, n notice.Notice, node string)
 }
 
-// noticeRows has a row for each kind of notice. Each kind is also listed in kinds.go.
+// noticeRows has a row for each kind of notice that is always a problem. Each kind is also listed in kinds.go.
 var noticeRows = map[notice.Kind]noticeRow{
 	notice.HeartbeatFailing:   {Watch, describeFailingHeartbeat},
 	notice.BackupMissing:      {Watch, describeMissingBackup},
@@ -52,11 +52,17 @@ func describeFailingHeartbeat(f *finding, _ notice.Notice, node string) {
 func (s *survey) checkNotices(node *fsm.Node) {
 	all := s.r.Nodes[node.ID].Notices
 	for _, n := range all[:min(len(all), notice.MaxPerNode)] {
-		row, isKnown := noticeRows[n.Kind]
-		if !isKnown || n.Subject != "" && !isVisible(s.r.Tree, n.Subject) {
+		if n.Subject != "" && !isVisible(s.r.Tree, n.Subject) {
 			continue
 		}
 		n.Detail = message.Clip(n.Detail, maxNoticeDetail)
+		if n.Kind == notice.VolumeInUse {
+			s.checkCommandOnVolume(node, n)
+		}
+		row, isKnown := noticeRows[n.Kind]
+		if !isKnown {
+			continue
+		}
 		subject := node.ID
 		if n.Subject != "" {
 			subject = n.Subject + " on " + node.Name
@@ -72,6 +78,23 @@ func (s *survey) checkNotices(node *fsm.Node) {
 			}
 		})
 	}
+}
+
+// checkCommandOnVolume reports a command of `exec --new` that a move, a restore or a conversion must wait for.
+func (s *survey) checkCommandOnVolume(node *fsm.Node, n notice.Notice) {
+	volume := s.volumes.Find(n.Subject)
+	what, severity := "conversion", Watch // a warning at once, so that the deploy that waits for it prints it
+	if t := volume.Transfer; t != nil {
+		what, severity = string(t.Kind), s.severityByAge(t.Since, waitTolerance, Note, Watch)
+	} else if !volume.Mirror.HasEarlyCopy() && !volume.Mirror.IsConverting() {
+		return
+	}
+	s.addFinding(VolumeInUse, n.Subject, severity, 0, func(f *finding) {
+		f.Path, f.Node = ownerOf(volume), node.ID
+		f.Headline = "the " + what + " of " + n.Subject + " waits for " + n.Detail + " on " + node.Name
+		f.Cause = "that command uses the volume; exit it, or end its process with `kill -9` on " + node.Name
+		f.addRemedies(commandRemedy("See who has started it", "events", tree.TreeName(n.Subject)))
+	})
 }
 
 // pathOfSubject returns the child or the tree that the subject of a notice belongs to, or "".

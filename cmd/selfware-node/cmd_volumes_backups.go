@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -286,8 +287,10 @@ func followRestore(ctx context.Context, cl *client.Client, r apitype.VolumeResto
 	waiting := progress.Begin(ctx, "the restore")
 	defer waiting.End()
 	began, answered := time.Now(), time.Now()
+	var commands commandWatch
 	for !slices.Contains([]string{"done", "failed"}, r.Status) {
-		waiting.For("the restore (" + r.Status + ")")
+		step := cmp.Or(commands.describeWait(ctx, cl, r.Volumes...), r.Status)
+		waiting.For("the restore (" + show.Clean(step) + ")")
 		if !wait.Sleep(ctx, min(max(time.Since(began)/20, restorePollInterval), pollInterval)) {
 			return r, cancelRestore(ctx, cl, r)
 		}

@@ -23,6 +23,7 @@ import (
 
 // volumeClient is the part of *client.Client that following volumes needs.
 type volumeClient interface {
+	problemClient
 	Volumes(context.Context) ([]apitype.Volume, error)
 }
 
@@ -36,6 +37,7 @@ type volumeFollower struct {
 	printed       map[string]bool           // the keys of printOnce
 	// restartTimeout is nil if the user has chosen the timeout.
 	restartTimeout func()
+	commands       commandWatch
 }
 
 // fetchVolumes lists the volumes. A leader that is too old to know of volumes has none.
@@ -128,7 +130,7 @@ func (f *volumeFollower) poll(ctx context.Context) error {
 	for _, v := range f.latest {
 		switch {
 		case v.Status == "moving":
-			f.reportMove(v)
+			f.reportMove(ctx, v)
 		case f.hasMoved(v):
 			f.printOnce(f.out, "moved "+v.Name, "  volume "+v.Name+" is on "+v.Node)
 		}
@@ -136,12 +138,14 @@ func (f *volumeFollower) poll(ctx context.Context) error {
 	return nil
 }
 
-func (f *volumeFollower) reportMove(v apitype.Volume) {
+func (f *volumeFollower) reportMove(ctx context.Context, v apitype.Volume) {
 	t := v.Transfer
 	if t.Phase == "choosing" {
 		return
 	}
-	if t.Phase != "stopping" && f.restartTimeout != nil {
+	if line := f.commands.describeWait(ctx, f.cl, f.listVolumesMovingWith(v)...); line != "" {
+		f.printOnce(f.out, line, "  "+line)
+	} else if t.Phase != "stopping" && f.restartTimeout != nil {
 		f.restartTimeout()
 	}
 	step := "  copying volume %s from %s to %s"
@@ -160,6 +164,16 @@ func (f *volumeFollower) reportMove(v apitype.Volume) {
 	const format = "warning: %s will be down for about %s, but its clients are held for only %s (hold), so their connections will be reset"
 	warning := fmt.Sprintf(format, users, downtime, textutil.Duration(t.Hold))
 	f.printOnce(f.warnings, fmt.Sprint("hold ", t.ID), warning)
+}
+
+// listVolumesMovingWith returns the names of all volumes in the transfer of v.
+func (f *volumeFollower) listVolumesMovingWith(v apitype.Volume) (names []string) {
+	for _, other := range f.latest {
+		if other.Transfer != nil && other.Transfer.ID == v.Transfer.ID {
+			names = append(names, other.Name)
+		}
+	}
+	return names
 }
 
 func (f *volumeFollower) printOnce(w io.Writer, key, line string) {

@@ -11,6 +11,7 @@ import (
 	"github.com/urfave/cli/v2"
 
 	"github.com/selfware/selfware/api"
+	"github.com/selfware/selfware/view"
 )
 
 // volumeHistory gives the next state of one volume at each poll. The last state stays. Its node has no children.
@@ -23,6 +24,8 @@ func (h *volumeHistory) Volumes(context.Context) ([]api.Volume, error) {
 	}
 	return []api.Volume{now}, nil
 }
+
+func (*volumeHistory) Problems(context.Context) (view.Overview, error) { return view.Overview{}, nil }
 
 func (*volumeHistory) Status(context.Context) (api.Status, error) {
 	return api.Status{Cluster: api.ClusterStatus{Level: 2}}, nil

@@ -14,7 +14,10 @@ const ShownProblems = 10
 var severityMarks = map[view.Severity]cell{view.Act: {"✖", red}, view.Watch: {"▲", yellow}, view.Note: {"·", dim}}
 
 // lastingNotes has the kinds of info that do not go away soon, so that their cause and their fix are printed.
-var lastingNotes = map[view.Kind]bool{view.ReplacedDataKept: true, view.NoWireGuard: true, view.PeerUnreachable: true, view.AddressOutdated: true}
+var lastingNotes = map[view.Kind]bool{
+	view.ReplacedDataKept: true, view.NoWireGuard: true, view.PeerUnreachable: true, view.AddressOutdated: true,
+	view.VolumeInUse: true,
+}
 
 // Problems prints the summary sentence of an overview, and up to most of its problems. No line begins
 // with the name of a child or a node, because scripts find the rows of the tables by those names.

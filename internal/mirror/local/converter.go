@@ -2,6 +2,7 @@ package local
 
 import (
 	"context"
+	"slices"
 	"sync/atomic"
 
 	"github.com/selfware/selfware/internal/mirror/record"
@@ -81,6 +82,7 @@ func (c *converter) endEarlyCopy(ctx context.Context) (steps.Task, error) {
 			return t, errRefused
 		case t.IsConverting():
 			return t, nil
+		case slices.Contains(c.w.node.cfg.VolumesOfCommands(), t.Volume): // the workers would be down until it exits
 		case t.Early == record.EarlyCopyRunning:
 			_ = c.w.proposeChange(ctx, t, record.Change{Op: record.EndEarlyCopy, Number: generation}) // the next plan shows the result
 		}

@@ -9,6 +9,7 @@ import (
 	"path/filepath"
 	"runtime"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -52,6 +53,8 @@ type modelCluster struct {
 }
 
 type modelNode struct {
+	hasConsole atomic.Bool // a command of `exec --new` uses the volume
+
 	drbdmodel.Copy
 	cluster  *modelCluster
 	peer     *modelNode
@@ -116,6 +119,7 @@ func (n *modelNode) start() {
 			alive, killAgent := context.WithCancel(ctx)
 			agent := New(Config{
 				Place: n.place, Send: n.askLeader, Log: slog.New(slog.DiscardHandler), InUse: func(context.Context) ([]string, error) { return nil, nil },
+				VolumesOfCommands: n.listVolumesOfCommands,
 			})
 			agent.key, agent.kernel = n.key, n.newKernel(killAgent)
 			n.cluster.change(func() { n.agent = agent })
@@ -123,6 +127,13 @@ func (n *modelNode) start() {
 			wait.Sleep(ctx, watchInterval) // until its operations have ended
 		}
 	})
+}
+
+func (n *modelNode) listVolumesOfCommands() []string {
+	if n.hasConsole.Load() {
+		return []string{modelVolume}
+	}
+	return nil
 }
 
 func (n *modelNode) newKernel(killAgent func()) kernel {

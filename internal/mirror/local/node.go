@@ -42,7 +42,9 @@ type Config struct {
 	Send func(context.Context, steps.Request) (steps.Plan, error)
 	// InUse is volume.Config.InUse.
 	InUse func(context.Context) ([]string, error)
-	Log   *slog.Logger
+	// VolumesOfCommands returns the names of the volumes that commands of `exec --new` use.
+	VolumesOfCommands func() []string
+	Log               *slog.Logger
 }
 
 // Node keeps the mirrors of one node. Its methods may be called concurrently.

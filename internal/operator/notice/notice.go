@@ -39,6 +39,9 @@ const (
 	// ReplacedDataKept: the node has data of the volume Subject that a restore has replaced. Detail is its folder, and Since
 	// is when it was set aside.
 	ReplacedDataKept Kind = "replaced_data_kept"
+	// VolumeInUse: a command of `exec --new` uses the volume Subject, and Detail names it. That is a problem only while
+	// something waits for the command.
+	VolumeInUse Kind = "volume_in_use"
 	// SiteLimitReached: a site or a client has to give way in the proxy. Subject is the child of the site, or empty.
 	SiteLimitReached Kind = "site_limit_reached"
 )

@@ -30,6 +30,7 @@ func (p *echoProcess) Streams() (io.WriteCloser, io.Reader, io.Reader) {
 	}
 	return p.stdin, p.stdout, strings.NewReader("a warning")
 }
+func (p *echoProcess) PID() int                  { return 1 }
 func (p *echoProcess) Resize(uint16, uint16)     {}
 func (p *echoProcess) Signal(sig syscall.Signal) { p.signals <- sig }
 func (p *echoProcess) Wait() Exit                { return Exit{Code: 200, Reason: "why"} }

@@ -17,6 +17,8 @@ type Command struct {
 	User, Group string
 	// NewContainer says that the child is not running, and that the command gets a container of its own.
 	NewContainer bool
+	// Name is the part of Argv that other users may see.
+	Name string
 }
 
 // Terminal describes the client's terminal.
@@ -39,6 +41,8 @@ type Process interface {
 	Streams() (stdin io.WriteCloser, stdout, stderr io.Reader)
 	// Resize changes the size of the command's terminal, if it has one.
 	Resize(columns, rows uint16)
+	// PID returns the id of the command's first process on its machine.
+	PID() int
 	// Signal sends a signal to the command's process group.
 	Signal(syscall.Signal)
 	// Wait returns when all processes of the command have exited, or Close was called.

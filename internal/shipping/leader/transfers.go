@@ -58,7 +58,14 @@ func (t *term) advanceTransfers(s *situation) {
 		if transfer.Kind == fsm.TransferRestore && transfer.From != "" {
 			step.NoSpace = s.store(transfer.To).transferOf(transfer.Generation).NoSpace
 		}
-		t.wg.Go(func() { t.submitStep(transfer.Generation, fsm.Command{Type: fsm.TypeVolume, Volume: &step}) })
+		t.wg.Go(func() {
+			if op == fsm.VolumeCopied && t.isHeldByCommand(s, transfer) {
+				wait.Sleep(t.ctx, commandPoll)
+				t.finishStep(transfer.Generation)
+				return
+			}
+			t.submitStep(transfer.Generation, fsm.Command{Type: fsm.TypeVolume, Volume: &step})
+		})
 	}
 	t.advanceBackups(s)
 }
@@ -72,6 +79,11 @@ func (t *term) submitStep(key uint64, step fsm.Command) {
 	if err != nil {
 		wait.Sleep(t.ctx, stepRetry)
 	}
+	t.finishStep(key)
+}
+
+// finishStep lets the transfer or the backup with this key take its next step.
+func (t *term) finishStep(key uint64) {
 	t.refresh() // first, so that the step is not taken again from an older situation
 	t.steps.mu.Lock()
 	delete(t.steps.submitting, key)

@@ -47,6 +47,11 @@ func (c *Client) NoteVolumeUse(ctx context.Context, paths []string, awaitMarks b
 	return c.postOnly(ctx, pathVolumeUse, bytes.NewReader(data))
 }
 
+// VolumesOfCommands returns Node.VolumesOfCommands. A store before version 0.7 answers with ErrNotFound.
+func (c *Client) VolumesOfCommands(ctx context.Context) ([]string, error) {
+	return postForAnswer[[]string](ctx, c, pathCommands, nil)
+}
+
 // volumeCalls carries a request of package volume, and remembers the status of the answer.
 type volumeCalls struct {
 	transport http.RoundTripper

@@ -43,6 +43,8 @@ type Node interface {
 	// processes use, including hooks, exec commands and processes that are still starting. A start must be listed before
 	// it looks at its folders. While FoldersInUse fails, the store assumes that every folder is in use.
 	FoldersInUse(ctx context.Context) ([]string, error)
+	// VolumesOfCommands returns the full names of the volumes that commands of `exec --new` use.
+	VolumesOfCommands(ctx context.Context) ([]string, error)
 	// CanStart returns nil if the node can start the program, and otherwise says what the node lacks.
 	CanStart(ctx context.Context, program *tree.Program) error
 	// Freeze stops all processes that use the volumes at paths, for limit at most. With a limit of 0, it fails if there are

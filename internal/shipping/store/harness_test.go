@@ -235,6 +235,8 @@ func (n *testNode) DialStore(_ context.Context, peer plan.Peer) (net.Conn, error
 	return n.c.nodes[peer.ID].dialAs(n.name)
 }
 
+func (n *testNode) VolumesOfCommands(context.Context) ([]string, error) { return nil, nil }
+
 func (n *testNode) FoldersInUse(context.Context) ([]string, error) {
 	var users func() ([]string, error)
 	n.change(func() { users = n.users })

@@ -198,3 +198,11 @@ func (s *Store) serveVolumeUse(r *http.Request, caller Caller) error {
 	}
 	return nil
 }
+
+func (s *Store) serveVolumesOfCommands(w http.ResponseWriter, r *http.Request) error {
+	names, err := s.config.Node.VolumesOfCommands(r.Context())
+	if err != nil {
+		return err
+	}
+	return writeMessage(w, names)
+}

@@ -48,7 +48,8 @@ func (s *Store) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 
 // isUrgent reports whether a child or a caller with a time limit may be waiting for the answer to a request.
 func isUrgent(r *http.Request) bool {
-	return slices.Contains([]string{pathPlan, pathReport, pathVolumeUse, pathRoom}, r.URL.Path) || r.Header.Get(headerUrgent) != ""
+	urgent := []string{pathPlan, pathReport, pathVolumeUse, pathCommands, pathRoom}
+	return slices.Contains(urgent, r.URL.Path) || r.Header.Get(headerUrgent) != ""
 }
 
 // authorizeRoute checks that the caller may use a route at all. A worker node may only fetch files and the volumes that
@@ -74,6 +75,8 @@ func (s *Store) serveRoute(w http.ResponseWriter, r *http.Request, caller Caller
 		return s.serveReport(w, r)
 	case pathVolumeUse:
 		return s.serveVolumeUse(r, caller)
+	case pathCommands:
+		return s.serveVolumesOfCommands(w, r)
 	case pathManifest:
 		return s.serveManifest(w, r, caller)
 	case pathBlocks:

@@ -19,6 +19,7 @@ const (
 	pathPlan          = "/v1/plan"
 	pathReport        = "/v1/report"
 	pathVolumeUse     = "/v1/volume-use"
+	pathCommands      = "/v1/volumes-of-commands"
 	pathManifest      = "/v1/files/manifest"
 	pathBlocks        = "/v1/files/blocks"
 	pathFingerprints  = "/v1/files/fingerprints"

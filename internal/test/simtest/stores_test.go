@@ -71,6 +71,8 @@ func (h storeHost) DialStore(ctx context.Context, peer plan.Peer) (net.Conn, err
 	return h.p.node.DialStore(ctx, peer.ID, peer.Address)
 }
 
+func (storeHost) VolumesOfCommands(context.Context) ([]string, error) { return nil, nil }
+
 func (storeHost) FoldersInUse(context.Context) ([]string, error) { return nil, nil }
 
 func (storeHost) Freeze(context.Context, []string, time.Duration) (func() bool, error) {

@@ -28,6 +28,7 @@ const (
 	callAttach     callKind = "attach" // the connection then carries bulletins, and stays open as long as both sides run
 	callDial       callKind = "dial"   // the connection then leads to the peer
 	callInUse      callKind = "in use"
+	callCommands   callKind = "commands"
 	callCanStart   callKind = "can start"
 	callFreeze     callKind = "freeze" // a second call on the connection then thaws, and so does closing the connection
 	callImageLacks callKind = "image lacks"
@@ -44,6 +45,7 @@ type call struct {
 type answer struct {
 	Error      string          `json:",omitempty"`
 	Paths      []string        `json:",omitempty"`
+	Volumes    []string        `json:",omitempty"`
 	ImageLacks plan.ImageLacks `json:",omitzero"`
 	Settings   Settings        `json:",omitzero"`
 	Held       bool            `json:",omitempty"` // the result of a thaw
@@ -108,6 +110,8 @@ func answerCall(ctx context.Context, conn net.Conn, c call, node store.Node) {
 		peer, err = node.DialStore(ctx, c.Peer)
 	case c.Kind == callInUse:
 		a.Paths, err = node.FoldersInUse(ctx)
+	case c.Kind == callCommands:
+		a.Volumes, err = node.VolumesOfCommands(ctx)
 	case c.Kind == callCanStart && c.Program != nil:
 		err = node.CanStart(ctx, c.Program)
 	case c.Kind == callFreeze:
@@ -157,6 +161,12 @@ func (n remoteNode) DialStore(ctx context.Context, peer plan.Peer) (net.Conn, er
 func (n remoteNode) FoldersInUse(ctx context.Context) ([]string, error) {
 	a, err := n.callAndClose(ctx, call{Kind: callInUse})
 	return a.Paths, err
+}
+
+// VolumesOfCommands implements store.Node.
+func (n remoteNode) VolumesOfCommands(ctx context.Context) ([]string, error) {
+	a, err := n.callAndClose(ctx, call{Kind: callCommands})
+	return a.Volumes, err
 }
 
 // CanStart implements store.Node.

@@ -105,6 +105,8 @@ func (fakeNode) DialStore(_ context.Context, peer plan.Peer) (net.Conn, error) {
 	return near, nil
 }
 
+func (fakeNode) VolumesOfCommands(context.Context) ([]string, error) { return nil, nil }
+
 func (fakeNode) FoldersInUse(context.Context) ([]string, error) { return []string{"/a", "/b"}, nil }
 
 func (fakeNode) Freeze(context.Context, []string, time.Duration) (func() bool, error) {
