@@ -64,6 +64,10 @@ func TestPlainVolumesOfAProjectShareANode(t *testing.T) {
 				c.applyServices(true, projectDatabase, "{id: web, "+keys+"}")
 				if strings.Contains(keys, "schedule") {
 					c.do(fsm.Command{Type: fsm.TypeRunJob, Run: &tree.RunJob{Path: "shop/web"}})
+					sessions := map[string]Seen{"n1": {Session: true}, "n2": {Session: true}, "n3": {Session: true}}
+					var placement []fsm.Command
+					c.M.View(func(v fsm.View) { placement = c.decider.Next(v, c.Clock, sessions) })
+					c.Apply(placement...)
 					c.finishTransfers()
 				}
 				c.expectFilesBesideData(want)

@@ -46,9 +46,9 @@ func rolloutCommand() *cli.Command {
 				Flags: []cli.Flag{jsonFlag()}, Action: withClient(showRevisionDiff),
 			},
 			{
-				Name: "prune", Usage: "give up the old revisions of a tree, to make room for deploys", ArgsUsage: "TREE",
-				Description: "   You can no longer roll back to them. The current revision stays, and so does the last\n" +
-					"   earlier revision whose update has finished. Nothing restarts.",
+				Name: "prune", Usage: "give up the old revisions of a tree, to make room", ArgsUsage: "TREE",
+				Description: "   You can no longer roll back to them. The current revision stays, and so does\n" +
+					"   the last earlier revision whose update has finished. Nothing restarts.",
 				Action: withClient(pruneRevisions),
 			},
 		},

@@ -52,7 +52,8 @@ func TestWhichTransfersWaitForACommand(t *testing.T) {
 			}
 			volumes := &volumeState{volumes: []fsm.Volume{{Name: test.volume, Home: "n1"}}}
 			restore := fsm.Transfer{Kind: fsm.TransferRestore, Volumes: []string{test.volume}, From: "n2", To: "n3"}
-			if got := leader.isHeldByCommand(&situation{roster: f.M.Roster(), volumes: volumes}, restore); got != test.want {
+			s := &situation{roster: f.M.Roster(), volumes: volumes}
+			if got := leader.isHeldByCommand(s, restore); got != test.want {
 				t.Errorf("%s: the restore waits: %v, want %v", name, got, test.want)
 			}
 		})
