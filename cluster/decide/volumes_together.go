@@ -26,19 +26,26 @@ func projectHomes(v fsm.View, path string, chosen map[string]string) (homes []st
 		return nil
 	}
 	var homesOfTwins []string // services with the same image may replicate each other
+	var plannedHomes []string // of volumes that are new too
 	for child := range t.Inspect() {
 		other := child.Path()
 		if !hasOnlyCopyOfData(t, other) || slices.Contains(users, other) {
 			continue
 		}
 		isTwin := func(service string) bool { return haveSameImage(t.Program(service), t.Program(other)) }
-		switch home := cmp.Or(findHomeOfWorker(v, other), chosen[other], v.Where()[other]); {
+		existing := findHomeOfWorker(v, other)
+		switch home := cmp.Or(existing, chosen[other], v.Where()[other]); {
 		case home == "":
 		case slices.ContainsFunc(services, isTwin):
 			homesOfTwins = append(homesOfTwins, home)
-		default:
+		case existing != "":
 			homes = append(homes, home)
+		case child.Phase() != tree.PhaseStopping:
+			plannedHomes = append(plannedHomes, home)
 		}
+	}
+	if len(homes) == 0 {
+		homes = plannedHomes
 	}
 	return slices.DeleteFunc(homes, func(home string) bool { return slices.Contains(homesOfTwins, home) })
 }

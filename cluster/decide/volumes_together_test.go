@@ -88,6 +88,14 @@ func TestFirstVolumeOfARunningServiceJoinsTheProject(t *testing.T) {
 	}
 }
 
+func TestTwoNewVolumesJoinTheExistingOne(t *testing.T) {
+	c := newProjectCluster(t)
+	c.applyServices(true, projectDatabase, "{id: cache, image: cache}")
+	c.applyServices(true, projectDatabase,
+		"{id: cache, image: cache, volumes: {cache: /c}}", "{id: web, image: app, volumes: {files: /f}}")
+	c.expectVolumes(strings.ReplaceAll("shop/cache@N shop/data@N shop/files@N", "N", c.volume("shop/data").Home))
+}
+
 func TestVolumesOfATreeFileSpreadAndStay(t *testing.T) {
 	c := newProjectCluster(t)
 	c.applyServices(false, projectDatabase, "{id: web, image: app, volumes: {files: /f}}")
