@@ -21,6 +21,8 @@ type composeState struct {
 	Migrations []migrationRun `json:"migrations,omitempty"`
 	// FirstDeploy is explained in first_deploy.go.
 	FirstDeploy firstDeployStage `json:"first_deploy,omitempty" level:"6"`
+	// OldForms has the services whose change of form waits (old_forms.go). It is replaced, never modified.
+	OldForms []tree.ChildSpec `json:"old_forms,omitempty" level:"6"`
 }
 
 // IsCompose reports whether the tree is a Compose project.

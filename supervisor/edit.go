@@ -70,6 +70,8 @@ func (t *Tree) applySpec(spec tree.Spec, restored *Version, failed *node, cause 
 	sh := t.shapeForSpec(&spec)
 	wasFailed := t.failed
 	t.failed, t.rollout = false, r
+	t.chooseOldForms(sh.WithScaledWorkers(spec))
+	sh.Extra = t.extrasForSpec(&spec) // they depend on the old forms
 	protected := t.spareProtected(failed)
 	e := t.rebuildNodes(spec, sh, cause, failed)
 	t.dropRemovedDependencies()
@@ -98,7 +100,7 @@ func (t *Tree) rebuildNodes(spec tree.Spec, sh tree.Shape, cause tree.Cause, fai
 	t.root.strategy, t.root.exclusive, t.root.autoShutdown = spec.Strategy, spec.Exclusive, spec.AutoShutdown
 	t.root.setRestartPolicy(spec.RestartPolicy)
 	t.byPath[t.root.path] = t.root
-	t.root.children = e.rebuildChildren(t.root, sh.Outline(spec).Children)
+	t.root.children = e.rebuildChildren(t.root, sh.Outline(t.compose.withOldForms(spec)).Children)
 	t.renumberNodes()
 	e.removeDroppedChildren()
 	e.removeOldForms()
@@ -161,6 +163,7 @@ type edit struct {
 	cause            tree.Cause
 	failed           *node
 	isRollback       bool
+	keepsSpec        bool // it only replaces an old form (old_forms.go)
 	touched          []*node
 	added            []*node
 	changed          []change
@@ -205,7 +208,8 @@ func (e *edit) rebuildChildren(s *node, specs []tree.ChildSpec) []*node {
 // onlyInstancesChange reports whether the edit only adds and removes instances, and leaves the spec
 // unchanged.
 func (e *edit) onlyInstancesChange() bool {
-	return e.cause.Kind == tree.CauseOperator || e.cause.Kind == tree.CauseNodes || e.cause.Kind == tree.CauseExtra
+	kind := e.cause.Kind
+	return e.keepsSpec || kind == tree.CauseOperator || kind == tree.CauseNodes || kind == tree.CauseExtra
 }
 
 // rebuildChild builds or updates one child of the supervisor s.
@@ -300,7 +304,7 @@ func (e *edit) noteChanges(n *node, c *tree.ChildSpec, exclusive bool, home stri
 		!sameRestartRules(n.spec, c) // without such a change, the rule or exit request that ended it still applies
 	now := leaving || revive || moves || n == e.failed || slices.Contains(e.instancesToggled, n.parent)
 	n.home = home
-	if now || !fits || n.exclusive != exclusive || !e.t.sameProgram(n.spec.Program, c.Program) {
+	if now || !fits || n.exclusive != exclusive || !e.t.sameProgram(n.spec.Program, c.Program) || e.t.hasOldForm(n) {
 		e.changed = append(e.changed, change{n: n, stay: fits, immediate: now, waited: waited, returns: leaving, previous: previous})
 	}
 }

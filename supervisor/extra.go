@@ -45,7 +45,7 @@ func (t *Tree) startsFirst(n *node, p tree.UpdatePolicy) bool {
 func (t *Tree) extrasForSpec(spec *tree.Spec) map[string]int {
 	kept := maps.Clone(t.extras)
 	maps.DeleteFunc(kept, func(path string, _ int) bool {
-		c, exclusive := childAt(t.currentShape().WithScaledWorkers(*spec), path)
+		c, exclusive := childAt(t.currentShape().WithScaledWorkers(t.compose.withOldForms(*spec)), path)
 		return c == nil || !c.Many() || c.StartFirstConflict(exclusive) != ""
 	})
 	return kept

@@ -11,7 +11,7 @@ import (
 // such a project has worked, so from level 6 on, only an operator rolls a correction back. A correction that fails is
 // halted. A correction that a running migration holds up stays pending, and continues when that run is over.
 
-// deployLevel is the first level that has the rules of this file.
+// deployLevel is the first level that has the rules of this file and of old_forms.go.
 const deployLevel = 6
 
 // firstDeployStage says how far the first deploy of a Compose project has come. It is empty below deployLevel.
@@ -66,8 +66,15 @@ func (t *Tree) isEssential(n *node) bool {
 }
 
 // hasWorked reports whether the worker n has finished, or is a service of which an instance has served for minReady.
+// A service that has crashed needs DefaultMinReady, because it may only be between two crashes.
 func (t *Tree) hasWorked(n *node, minReady time.Duration) bool {
-	return n.life.hasFinished() || slices.ContainsFunc(n.childInSpec().workersInSubtree(), func(y *node) bool {
+	if n.life.hasFinished() || t.isRepeatedMigration(n) {
+		return true
+	}
+	if n.life.Restarts > 0 {
+		minReady = tree.DefaultMinReady
+	}
+	return slices.ContainsFunc(n.childInSpec().workersInSubtree(), func(y *node) bool {
 		return t.hasRunMinReady(y, tree.UpdatePolicy{MinReady: minReady})
 	})
 }

@@ -66,11 +66,12 @@ func TestSlowMigrationOfACorrectionMayFinish(t *testing.T) {
 
 func TestFailedCorrection(t *testing.T) {
 	for events, want := range map[string]string{
-		"place t/db n1":                       "halted",
-		"settle, crash t/migrate":             "halted",
-		"settle, stop t/migrate":              "halted",
-		"settle, stop t, settle, start":       "halted",
-		"settle, exit t/migrate, crash t/web": "halted",
+		"place t/db n1":                               "halted",
+		"settle, crash t/migrate":                     "halted",
+		"settle, stop t/migrate":                      "halted",
+		"settle, stop t, settle, start":               "halted",
+		"settle, exit t/migrate, crash t/web":         "halted",
+		"settle, exit t/migrate, crash t/web, settle": "halted",
 
 		"settle, exit t/migrate, settle":                     "reverting",
 		"settle, exit t/migrate, settle, at 1h, crash t/web": "reverting",

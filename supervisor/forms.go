@@ -10,7 +10,7 @@ import (
 // instances or a supervisor, or the reverse. The path stays the same, so this is a restart of the child:
 // the processes of the old form end first, then the new form starts. If an operator had stopped the
 // child, it stays stopped. Such an Edit is refused at level 0, and while a paused process of the child
-// runs. takeover.go has the one case in which the two forms overlap.
+// runs. takeover.go has the one case in which the two forms overlap, and old_forms.go postpones the change.
 //
 // The workers of the old form leave the tree, like workers that an Edit removes. If the path of such a
 // worker now belongs to a supervisor, Tree.byPath has the supervisor, so the worker is kept in

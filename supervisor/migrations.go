@@ -105,13 +105,15 @@ func (t *Tree) holdsBackMigration(n *node) bool {
 	return isOutdated || t.findEarlierMigration(n) != nil || t.yieldsToDependency(n)
 }
 
-// yieldsToDependency reports whether the unchanged migration n must let a child that it starts after be updated first.
-// Otherwise its next run would protect that child again, and no restart could end the wait.
+// yieldsToDependency reports whether the migration n must wait for the update of a child that it starts after. It waits
+// for an update that has begun. Unless n has its own turn, it also waits for an update that is due, because its next
+// run would protect that child again, and no restart could end the wait.
 func (t *Tree) yieldsToDependency(n *node) bool {
-	if !t.hasDeployRules() || !t.mustFinish(n) || n.watch != nil || !t.rollout.isProgressing() {
+	if !t.hasDeployRules() || !t.mustFinish(n) {
 		return false
 	}
-	return (&conditionSearch{t: t}).search(conditionQuery{child: n.childInSpec(), onlyUpdates: true}).worker != nil
+	y := (&conditionSearch{t: t}).search(conditionQuery{child: n.childInSpec(), onlyUpdates: true}).worker
+	return y != nil && (y.watch != nil || n.watch == nil && t.rollout.isProgressing())
 }
 
 // spareProtected marks the protected workers as spared before an edit, and returns them. Afterwards, the caller leaves the

@@ -34,6 +34,10 @@ func (e *edit) keepProvenRevision(n *node) {
 		e.provenSpec = new(t.currentShape().Outline(*t.rollout.Base))
 	}
 	set, exclusive := childAt(*e.provenSpec, n.parent.path)
+	if t.hasDeployRules() && (set == nil || !set.Many() || t.isCorrecting()) {
+		n.joinWaitingInstances()
+		return
+	}
 	if set == nil || !set.Many() || set.Children[0].Job != nil || n.job != nil {
 		return
 	}
@@ -48,6 +52,18 @@ func (e *edit) keepProvenRevision(n *node) {
 	n.keepPreviousSpec(previous)
 }
 
+// joinWaitingInstances gives the new instance n the revision of another instance that waits for its update, if there is
+// one. So n does not overtake a migration, although no revision of its instances is proven.
+func (n *node) joinWaitingInstances() {
+	for _, y := range n.parent.children {
+		if previous := y.previousSpec(); previous != nil && !y.hasHeldStart() {
+			previous.Placement = n.spec.Placement
+			n.keepPreviousSpec(*previous)
+			return
+		}
+	}
+}
+
 // continuesRollout reports whether next still asks for a change that the active rollout has not finished.
 func (t *Tree) continuesRollout(next tree.Spec) bool {
 	outline := t.currentShape().Outline(next)
@@ -56,7 +72,7 @@ func (t *Tree) continuesRollout(next tree.Spec) bool {
 		for _, workers := range [][]*node{w.waiting, w.updating} {
 			for _, n := range workers {
 				path := n.pathInSpec()
-				if !seen[path] && t.hasSameWorker(outline, path, cmp.Or(n.nextSpec, n.spec)) {
+				if !seen[path] && t.hasSameWorker(outline, path, cmp.Or(t.specAfterUpdate(n), n.spec)) {
 					return true
 				}
 				seen[path] = true

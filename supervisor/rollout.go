@@ -261,6 +261,9 @@ func (t *Tree) rolloutGroupOf(n *node) *rolloutGroup {
 	return t.rolloutGroups[slices.IndexFunc(t.rolloutGroups, func(w *rolloutGroup) bool { return w.supervisor == owner })]
 }
 
+// hasUpdatesLeft reports whether a child is being updated, or waits for its update or its new form.
+func (t *Tree) hasUpdatesLeft() bool { return len(t.rolloutGroups)+len(t.compose.OldForms) > 0 }
+
 func (t *Tree) dropFinishedGroups() {
 	t.rolloutGroups = slices.DeleteFunc(t.rolloutGroups, func(w *rolloutGroup) bool { return len(w.waiting)+len(w.updating) == 0 })
 }

@@ -13,7 +13,7 @@ import (
 // already being updated does not wait, so that no other child is down at the same time. Nor does a child whose
 // start is held, which has no run to keep.
 func (e *edit) waitsForRollout(n *node) bool {
-	needsTurn := !n.hasHeldStart() && (n.watch == nil || e.returnsToQueue(n))
+	needsTurn := !n.hasHeldStart() && (n.watch == nil || e.returnsToQueue(n)) || e.t.hasOldForm(n)
 	return needsTurn && !n.hasDownAncestor() && e.t.rollout.isActive() && e.t.rollout.policyOwner(n) != nil
 }
 
@@ -35,7 +35,7 @@ func (e *edit) startRollout(wasFailed bool) {
 	switch {
 	case len(t.rolloutGroups) > 0 && r.Phase == tree.RolloutHalted:
 		t.recordDecision(t.root, tree.VerdictUpdate, e.cause, newMessage("update.still", numberText(r.Total-r.Done)))
-	case len(t.rolloutGroups) > 0, t.findAwaitedMigration() != nil:
+	case t.hasUpdatesLeft(), t.findAwaitedMigration() != nil:
 		if r.Phase == tree.RolloutUpdating && r.Total > 0 {
 			t.recordDecision(t.root, tree.VerdictUpdate, e.cause, newMessage(r.chooseMessageID("updates", "updates.secrets"), numberText(r.Total-r.Done)))
 		}

@@ -19,7 +19,7 @@ func (t *Tree) Scaled() []tree.Scaled {
 
 // Shape returns the spec as it is supervised: each child with instances is a supervisor of its current
 // instances. Do not change the result.
-func (t *Tree) Shape() tree.Spec { return t.currentShape().Expand(t.spec) }
+func (t *Tree) Shape() tree.Spec { return t.currentShape().Expand(t.compose.withOldForms(t.spec)) }
 
 func (t *Tree) currentShape() tree.Shape {
 	return tree.Shape{Scaled: t.scaled, Members: t.members, Secrets: t.secrets, Extra: t.extras}
@@ -51,23 +51,31 @@ func (t *Tree) countAddedReplicas() (added int) {
 // onScale changes the number of instances of a child, whether it runs or not.
 func (t *Tree) onScale(in tree.Scale) error {
 	n, err := t.findInSpec(in.Path)
-	if err == nil {
-		err = t.validateScale(n, in.Size)
-	}
 	if err != nil {
 		return err
 	}
-	was := len(n.children) - t.extras[n.path] + boolToInt(n.isWorker())
+	form, was := n, len(n.children)-t.extras[n.path]+boolToInt(n.isWorker())
+	if t.hasOldForm(n) && n.parent == t.root { // the size is meant for its new form
+		next, _ := childAt(t.currentShape().Expand(t.spec), n.path)
+		form = &node{path: n.path, spec: next}
+		was = len(next.Children) + boolToInt(form.isWorker())
+	}
+	if err := t.validateScale(form, in.Size); err != nil {
+		return err
+	}
 	if was == in.Size {
 		return nil
 	}
 	cause := operatorCause(in.By)
+	if form != n && (!n.isWorker() || in.Size == 0) { // it keeps its instances after all, or has nothing to wait for
+		t.forgetOldForm(n.spec.ID)
+	}
 	sh := t.shapeForSpec(&t.spec)
 	delete(sh.Scaled, in.Path)
 	inFile, _ := childAt(t.spec, n.path)
-	scaled := tree.Scaled{Path: in.Path, Size: in.Size, File: inFile.Replicas, By: in.By, Replicas: n.spec.Pool == nil}
-	if n.spec.Pool != nil {
-		scaled.File = n.spec.Pool.Size
+	scaled := tree.Scaled{Path: in.Path, Size: in.Size, File: inFile.Replicas, By: in.By, Replicas: inFile.Pool == nil}
+	if inFile.Pool != nil {
+		scaled.File = inFile.Pool.Size
 	}
 	if in.Size != scaled.File || !inFile.Many() { // a single worker keeps its instances, even if it has only one
 		sh.Scaled[in.Path] = scaled
@@ -131,7 +139,7 @@ func (t *Tree) continueWithNewInstances() {
 	switch r := t.rollout; {
 	case r.isProgressing():
 		t.advanceRollout()
-	case r.isActive() && len(t.rolloutGroups) == 0: // the rollout was halted, and its remaining children were removed
+	case r.isActive() && !t.hasUpdatesLeft(): // the rollout was halted, and its remaining children were removed
 		t.completeRollout()
 	}
 }

@@ -54,7 +54,7 @@ func (t *Tree) collectFinished() map[string]bool {
 		_, known := finished[path]
 		switch {
 		case !n.canFinish() && !n.life.hasFinished():
-		case t.hasPostponedSkip(n):
+		case t.hasPostponedSkip(n), t.isRepeatedMigration(n):
 			finished[path] = true
 		case updatesSpec && n.nextSpec != nil: // it has not run this revision
 			finished[path] = false
@@ -68,6 +68,19 @@ func (t *Tree) collectFinished() map[string]bool {
 		return nil
 	}
 	return finished
+}
+
+// isRepeatedMigration reports whether n is a migration that has succeeded in the current revision, so that any further
+// run only repeats it, as for a new secret. It is false below level 6.
+func (t *Tree) isRepeatedMigration(n *node) bool {
+	if !t.hasDeployRules() || !t.mustFinish(n) || t.isRollingOutSpec() || n.hasHeldStart() {
+		return false
+	}
+	return slices.ContainsFunc(t.root.workersInSubtree(), func(y *node) bool {
+		return y.heldStart() == "" && slices.ContainsFunc(y.spec.StartsAfter, func(on tree.StartCondition) bool {
+			return on.Until == tree.UntilFinished && t.siblingOf(y.childInSpec(), on.ID) == n.childInSpec()
+		})
+	})
 }
 
 // restoredRevision returns the revision that a rollback restores. The result is empty if that revision is no longer
@@ -110,6 +123,7 @@ func (t *Tree) hasFinishedSinceLastUp(n *node) bool {
 
 // skipFinished takes the workers that a rollback skips out of the edit.
 func (e *edit) skipFinished(restored *Version) {
+	e.addUnfinishedMigrations(restored)
 	skipped := make(map[*node]bool)
 	for _, c := range e.changed {
 		if !e.t.isSkippedByRollback(c.n, restored) {
@@ -133,6 +147,20 @@ func (e *edit) skipFinished(restored *Version) {
 	}
 	e.changed = slices.DeleteFunc(e.changed, func(c change) bool { return skipped[c.n] })
 	e.added = slices.DeleteFunc(e.added, func(n *node) bool { return skipped[n] })
+}
+
+// addUnfinishedMigrations makes a rollback also skip the migrations that already have the restored program, and that the
+// update was running again, from level 6 on.
+func (e *edit) addUnfinishedMigrations(restored *Version) {
+	t := e.t
+	for _, n := range e.touched {
+		isDue := t.hasDeployRules() && t.mustFinish(n) && n.watch != nil && n.shouldServe()
+		isListed := func(c change) bool { return c.n == n }
+		if isDue && t.isSkippedByRollback(n, restored) && !slices.ContainsFunc(e.changed, isListed) {
+			previous := former{n.spec.Program, n.spec.Placement, n.exclusive, t.revisionBefore}
+			e.changed = append(e.changed, change{n: n, stay: true, previous: previous})
+		}
+	}
 }
 
 // skipWorker ends n's life and marks n as skipped. A worker that an operator has stopped stays stopped.

@@ -161,11 +161,20 @@ func (e *edit) inheritedHold(n *node) heldStart {
 
 // returnsToQueue reports whether n, which is being updated and has changed again, waits for another turn. If it restarted
 // at once, its child would be down for the whole of the next migration.
+// In a Compose project at level 6, a service that is still on its way to serve waits too. So does the only instance
+// that serves, in any rollout, so that an extra instance can start first.
 func (e *edit) returnsToQueue(n *node) bool {
-	if !n.hasStartConditions() || !n.life.isServing() || !e.t.deploysRevision() {
-		return false
+	t := e.t
+	isOtherServing := func(y *node) bool { return y != n && y.life.isServing() }
+	isNeeded := func() bool { return !slices.ContainsFunc(n.childInSpec().children, isOtherServing) }
+	isService := t.hasDeployRules() && !t.mustFinish(n)
+	switch {
+	case !n.hasStartConditions() || !t.deploysRevision():
+		return isService && n.instanceParentPath() != "" && n.life.isServing() && isNeeded()
+	case n.life.isServing():
+		return !t.isExtra(n) || isNeeded()
 	}
-	return !e.t.isExtra(n) || !slices.ContainsFunc(n.parent.children, func(y *node) bool { return y != n && y.life.isServing() })
+	return isService && n.shouldServe() && !n.life.Delayed && isNeeded()
 }
 
 // unmetCondition is a worker that another worker waits for. The zero value means that there is none.

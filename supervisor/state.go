@@ -140,7 +140,7 @@ func FromState(s State) (*Tree, error) {
 	for _, p := range s.Scaled {
 		sh.Scaled[p.Path] = p
 	}
-	t, err := newTree(s.Spec, sh)
+	t, err := newTreeWithCompose(s.Spec, sh, s.Compose)
 	if err != nil {
 		return nil, err
 	}
@@ -156,7 +156,6 @@ func FromState(s State) (*Tree, error) {
 	t.nothingStarted = s.Unbegun
 	t.versions, t.edits, t.origin = s.Versions, s.Edits, s.Origin
 	t.checkedAnswers = s.CheckedAnswers
-	t.compose = s.Compose
 	known := make(map[string]string)
 	for _, ns := range s.Nodes {
 		l := &ns.Life

@@ -177,12 +177,17 @@ func NewTree(spec tree.Spec) (*Tree, error) {
 }
 
 func newTree(spec tree.Spec, sh tree.Shape) (*Tree, error) {
+	return newTreeWithCompose(spec, sh, composeState{})
+}
+
+func newTreeWithCompose(spec tree.Spec, sh tree.Shape, compose composeState) (*Tree, error) {
 	if err := spec.Validate(); err != nil {
 		return nil, err
 	}
 	t := newEmptyTree(spec)
 	t.scaled, t.members, t.secrets, t.extras = sh.Scaled, sh.Members, sh.Secrets, sh.Extra
-	t.setRoot(t.buildSubtree(spec.Name, nil, nil, sh.Outline(spec).Children))
+	t.compose = compose
+	t.setRoot(t.buildSubtree(spec.Name, nil, nil, sh.Outline(compose.withOldForms(spec)).Children))
 	t.root.walk(func(n *node) { t.setHeldStart(n, heldFirstStart) })
 	return t, nil
 }

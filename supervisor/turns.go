@@ -44,7 +44,11 @@ func (p *schedule) add(action func()) { p.actions = append(p.actions, action) }
 // the schedule ends with the first stage that has something to do.
 func (t *Tree) scheduleAt(now time.Duration, inStep bool) *schedule {
 	p := &schedule{t: t, now: now, inStep: inStep}
-	for _, stage := range []func(){p.finishPlanned, p.finishTakeovers, p.removeExtras, p.chooseUpdates, p.chooseRestarts, p.chooseMoves, p.haltAfterCanaries, p.trackStall} {
+	stages := []func(){
+		p.finishPlanned, p.finishTakeovers, p.removeExtras, p.changeForms, p.chooseUpdates, p.chooseRestarts,
+		p.chooseMoves, p.haltAfterCanaries, p.trackStall,
+	}
+	for _, stage := range stages {
 		if len(p.actions) == 0 {
 			stage()
 		}
@@ -81,7 +85,7 @@ func (t *Tree) takeTurns() {
 		t.dropFinishedGroups()
 		t.markChanged(t.root)
 	}
-	if t.rollout.isActive() && len(t.rolloutGroups) == 0 && t.findAwaitedMigration() == nil {
+	if t.rollout.isActive() && !t.hasUpdatesLeft() && t.findAwaitedMigration() == nil {
 		t.completeRollout()
 	}
 }
@@ -112,11 +116,18 @@ func (p *schedule) offerTurn(n *node, answer admission, begin func(), extra extr
 	case answer == admitted && p.inStep && p.t.isRenewedInThisStep(n): // the next Advance begins its turn
 	case answer == admitted:
 		p.add(begin)
+	case answer == needsExtra && p.hasJustRemovedWorker(): // the extra instance may need its path
 	case answer == needsExtra:
 		s := n.parent
 		p.add(func() { p.t.addExtra(s, extra) })
 	}
 	return answer != mustWait
+}
+
+// hasJustRemovedWorker reports whether this Step has removed a worker, and so cannot start it again. It is false below
+// level 6.
+func (p *schedule) hasJustRemovedWorker() bool {
+	return p.inStep && p.t.level >= deployLevel && slices.ContainsFunc(p.t.leavingNodes(), p.t.isRenewedInThisStep)
 }
 
 // chooseUpdates chooses the workers of the rollout to update next.
@@ -143,7 +154,7 @@ func (p *schedule) chooseUpdates() {
 			if order.holdsBack(n) || conditions.holdsBack(n) || onTrial[n.childInSpec()] >= w.policy.Parallel {
 				continue
 			}
-			if t.isProtected(n) {
+			if t.isProtected(n) || t.hasOldForm(n) || t.level >= deployLevel && t.hasPostponedSkip(n) {
 				continue
 			}
 			if p.isBlocked(n) || t.isExtra(n) && n.life.isServing() && t.hasInstanceInRollout(n.parent) {

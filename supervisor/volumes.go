@@ -25,9 +25,13 @@ func (n *node) needsLeaseOnlyForMirror() bool {
 func (n *node) volumeNames() []string { return n.fullVolumeNames(n.spec.Program.Volumes) }
 
 // fullVolumeNames returns the names that the volumes have for n. It names a volume with several paths once.
-func (n *node) fullVolumeNames(volumes []tree.Volume) (names []string) {
+func (n *node) fullVolumeNames(volumes []tree.Volume) []string {
+	return listVolumeNames(volumes, tree.TreeName(n.path), n.instanceName())
+}
+
+func listVolumeNames(volumes []tree.Volume, treeName, instance string) (names []string) {
 	for _, v := range volumes {
-		if name := v.FullName(tree.TreeName(n.path), n.instanceName()); !v.Shared || !slices.Contains(names, name) {
+		if name := v.FullName(treeName, instance); !v.Shared || !slices.Contains(names, name) {
 			names = append(names, name)
 		}
 	}
@@ -55,8 +59,8 @@ func (t *Tree) SharedVolumes(path string) (shared, afterUpdate []string) {
 	if listsSharedVolume(n.spec) {
 		shared = n.fullVolumeNames(slices.DeleteFunc(slices.Clone(n.spec.Program.Volumes), func(v tree.Volume) bool { return !v.Shared }))
 	}
-	if listsSharedVolume(n.nextSpec) {
-		afterUpdate = n.fullVolumeNames(n.nextSpec.Program.Volumes)
+	if next := t.specAfterUpdate(n); listsSharedVolume(next) {
+		afterUpdate = listVolumeNames(next.Program.Volumes, t.spec.Name, t.instanceNameAfterUpdate(n))
 	}
 	return shared, afterUpdate
 }
