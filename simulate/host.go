@@ -30,6 +30,8 @@ type host struct {
 	lives     map[string]*localRestarts
 	outbox    []tree.ChildEvent // not committed yet
 	session   int               // number of the last session
+	// withdrawn has the last run of each path that was stopped because its order was withdrawn.
+	withdrawn map[string]tree.Epoch
 }
 
 // process is a running process.
@@ -54,6 +56,7 @@ func (h *host) resetAgentState() {
 	h.procs, h.orders = make(map[string]*process), make(map[string]tree.Order)
 	h.budgetSince, h.lives = make(map[string]time.Duration), make(map[string]*localRestarts)
 	h.lastEpoch, h.outbox = make(map[string]tree.Epoch), nil
+	h.withdrawn = make(map[string]tree.Epoch)
 }
 
 func (h *host) hasPower() bool { return h.off == 0 }
@@ -133,6 +136,7 @@ func (h *host) dropOrder(ref tree.Ref) {
 	}
 	if p := h.procs[ref.Path]; p != nil && p.epoch == ref.Epoch {
 		h.endProcess(p, h.w.faultBlamedFor(ref.Path))
+		h.withdrawn[ref.Path] = ref.Epoch
 	}
 }
 
@@ -151,6 +155,9 @@ func (h *host) applyOrder(o tree.Order) {
 		p = nil
 	} else if o.Action == tree.Halt && h.lastEpoch[o.Path] < o.Epoch {
 		h.reportStopped(o.Path, o.Epoch) // it never began here
+	} else if h.withdrawn[o.Path] == o.Epoch {
+		delete(h.withdrawn, o.Path)
+		h.reportStopped(o.Path, o.Epoch)
 	}
 	if o.Action == tree.Halt || p != nil {
 		return
