@@ -159,7 +159,9 @@ func (p *service) isRunning() bool { return p.host.procs[p.path] == p.process }
 func (p *service) exitWith(reason tree.ExitReason, code int) {
 	p.hasExitedByItself = true
 	p.host.endProcess(p.process, -1)
-	p.host.reportEvent(tree.ChildEvent{Path: p.path, Epoch: p.epoch, Type: tree.EventExited, Reason: reason, Code: code})
+	p.host.reportEvent(tree.ChildEvent{
+		Path: p.path, Epoch: p.epoch, Type: tree.EventExited, Reason: reason, Code: code,
+	})
 }
 
 // runService simulates a new process.
@@ -187,7 +189,7 @@ func (h *history) runService(on *host, proc *process, o tree.Order) {
 	}
 	if p.behavior != "hangs" || p.role == "migration" {
 		after(startTime, func() {
-			p.isUp = true
+			p.isUp = on.orders[p.path].Action == tree.Run
 			on.reportEvent(tree.ChildEvent{Path: p.path, Epoch: p.epoch, Type: tree.EventStarted})
 		})
 	}

@@ -93,6 +93,7 @@ func hasSchema(spec tree.Spec, schema int) bool {
 
 // judgeChanges is called after anything that may have ended a process or changed a route.
 func (h *history) judgeChanges() {
+	h.countRollback()
 	hasWebExited, hasBrokenWeb := false, false
 	for _, p := range h.services {
 		hasBrokenWeb = hasBrokenWeb || p.role == "web" && isBroken(p.behavior)
@@ -106,6 +107,15 @@ func (h *history) judgeChanges() {
 		h.mustServe, h.pausedAt = false, 0
 	} else {
 		h.judgeSite(hasWebExited)
+	}
+}
+
+// countRollback counts each rollback past a migration as a test of ruleNoOldMigration, which judgeStart enforces.
+func (h *history) countRollback() {
+	t := h.readTree()
+	if t != nil && t.Origin().Rollback && t.Version() != h.judgedRollback && !hasSchema(t.Spec(), h.schema) {
+		h.judgedRollback = t.Version()
+		h.judged[ruleNoOldMigration]++
 	}
 }
 

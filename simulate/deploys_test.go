@@ -52,8 +52,8 @@ func TestDeploys(t *testing.T) {
 	}
 }
 
-// TestDeploysThatLevel5Breaks has a history for each fault that the search has found. Level 5 must keep these faults, so
-// they also show that the rules can fail.
+// TestDeploysThatLevel5Breaks has a history for each fault that the search has found. Level 5 must keep these faults,
+// so they also show that the rules can fail.
 func TestDeploysThatLevel5Breaks(t *testing.T) {
 	released, current := newDeploySearch(t, 5), newDeploySearch(t, fsm.MaxLevel)
 	for steps, rule := range map[string]deployRule{
@@ -68,6 +68,7 @@ func TestDeploysThatLevel5Breaks(t *testing.T) {
 		"apply settle migration=hangs name=upgrade apply checkout=1 code=ok":     ruleNoOldMigration,
 		"uploads=web apply settle replicas=1 apply migration=slow apply scale=3": ruleShortPause,
 		"apply migration=ok uploads=all apply wait=7s replicas=2":                ruleMigrationFirst,
+		"uploads=web apply settle uploads=both migration=hangs apply scale=3":    ruleMigrationFirst,
 		"apply migration=ok apply wait=7s rollback":                              ruleNoPause,
 	} {
 		if broken := released.playHistory(strings.Fields(steps)).broken; broken != rule {
@@ -140,9 +141,10 @@ type history struct {
 	startsAndExits int
 
 	// What the rules remember.
-	mustServe bool // the site has served since the last fault
-	pausedAt  time.Duration
-	broken    deployRule
+	mustServe      bool // the site has served since the last fault
+	judgedRollback int  // the revision
+	pausedAt       time.Duration
+	broken         deployRule
 }
 
 // playHistory takes the steps, and then corrects the project. It ends early if a rule is broken.

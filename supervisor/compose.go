@@ -21,6 +21,8 @@ type composeState struct {
 	Migrations []migrationRun `json:"migrations,omitempty"`
 	// FirstDeploy is explained in first_deploy.go.
 	FirstDeploy firstDeployStage `json:"first_deploy,omitempty" level:"6"`
+	// Succeeded has the program with which each migration has last finished, by path. It is replaced, never modified.
+	Succeeded map[string]*tree.Program `json:"succeeded,omitempty" level:"6"`
 	// OldForms has the services whose change of form waits (old_forms.go). It is replaced, never modified.
 	OldForms []tree.ChildSpec `json:"old_forms,omitempty" level:"6"`
 }

@@ -129,33 +129,6 @@ func (t *Tree) validateEdit(s tree.Spec, sh tree.Shape, level int) error {
 	return t.validateFormChanges(s.Name, sh.Expand(s).Children, level)
 }
 
-// validateFormChanges returns an error if a child would change its form (see forms.go) and that is not
-// allowed. At level 0 it is never allowed. From level 1 on it is refused only if a process of the child
-// runs during a pause, since that process must keep running.
-func (t *Tree) validateFormChanges(parent string, children []tree.ChildSpec, level int) error {
-	for i := range children {
-		c := &children[i]
-		path := parent + "/" + c.ID
-		switch n := t.byPath[path]; {
-		case n == nil || n.isWorker() == (c.Program != nil) && n.spec.Many() == c.Many() && (n.job != nil) == (c.Job != nil):
-		case level > 0:
-			if err := n.refuseNewFormIfPaused(); err != nil {
-				return err
-			}
-		case !n.isWorker() && c.Program == nil:
-			return refusalError("kind.supervisor", text(path))
-		case c.Many() || n.spec.Many():
-			return refusalError("kind.instances", text(path))
-		default:
-			return refusalError("kind.worker", text(path))
-		}
-		if err := t.validateFormChanges(path, c.Children, level); err != nil {
-			return err
-		}
-	}
-	return nil
-}
-
 // edit is the state of an Edit while it is being carried out.
 type edit struct {
 	t                *Tree

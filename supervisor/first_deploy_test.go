@@ -37,7 +37,8 @@ func TestCorrectionStaysPendingUntilRestart(t *testing.T) {
 			p.play("at 1h", "restart t/migrate")
 			p.expectRunning("updating() " + c.afterRestart)
 			p.play("exit t/"+strings.Fields(c.migration)[0], "settle")
-			p.expect("<nil> [2] running", p.tree.rollout, p.tree.Program("t/web").Argv, p.tree.byPath["t/web"].life.Phase)
+			web := p.tree.byPath["t/web"]
+			p.expect("<nil> [2] running", p.tree.rollout, web.spec.Program.Argv, web.life.Phase)
 		}
 	}
 }

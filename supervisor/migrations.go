@@ -1,6 +1,7 @@
 package supervisor
 
 import (
+	"cmp"
 	"maps"
 	"slices"
 	"strings"
@@ -59,6 +60,35 @@ func (t *Tree) recordMigrations() {
 			}
 		}
 	}
+}
+
+// recordSuccesses updates compose.Succeeded.
+func (t *Tree) recordSuccesses() {
+	before := t.compose.Succeeded
+	t.compose.Succeeded = nil
+	if !t.hasDeployRules() || len(t.startOrder.mustFinish) == 0 {
+		return
+	}
+	succeeded := make(map[string]*tree.Program)
+	for child := range t.startOrder.mustFinish { // order-free: a map is filled
+		for _, n := range child.workersInSubtree() {
+			if n.life.hasFinished() {
+				succeeded[n.path] = n.spec.Program
+			} else if program := before[n.path]; program != nil {
+				succeeded[n.path] = program
+			}
+		}
+	}
+	if len(succeeded) > 0 {
+		t.compose.Succeeded = succeeded
+	}
+}
+
+// hasMigrated reports whether n is a migration whose newest program has succeeded, even if it now runs again, as for a
+// new secret. It is false below level 6.
+func (t *Tree) hasMigrated(n *node) bool {
+	program := t.compose.Succeeded[n.path]
+	return program != nil && t.sameProgramExceptSecrets(program, cmp.Or(n.nextSpec, n.spec).Program)
 }
 
 // workerOf returns the worker of a run, or nil if the run is over.

@@ -47,6 +47,11 @@ func TestOldFormServesDuringTheMigration(t *testing.T) {
 		{"replicas=1", "volume", "stop t/web, " + finish + ", start t/web, settle", "web=2"},
 		{"replicas=1", "", "scale t/web 2, settle now", "web/1=1 web/2=1"},
 		{"replicas=1", "", "scale t/web 2, " + finish, "web/1=2 web/2=2"},
+		{"", "", "scale t/web 2, settle now", "web/1=1 web/2=1"},
+		{"", "", "scale t/web 2, " + finish, "web/1=2 web/2=2"},
+		{"", "", "pause, scale t/web 3, scale t/web 2, resume, " + fail, "web/1=1 web/2=1"},
+		{"volume", "", "scale t/web 2, settle now", "web=1"},
+		{"volume", "", "scale t/web 2, " + finish, "web/1=2 web/2=2"},
 		{"volume", "replicas=1", "at 30s", "web=1"},
 		{"volume", "replicas=1", "scale t/web 2, settle now", "web=1"},
 		{"volume", "replicas=1", "scale t/web 2, " + finish, "web/1=2 web/2=2"},
@@ -71,7 +76,8 @@ func TestOldFormServesDuringTheMigration(t *testing.T) {
 }
 
 func TestOldFormSurvivesAFailedMigration(t *testing.T) {
-	for path, keys := range map[string][2]string{"t/web/1": {"replicas=1", "volume"}, "t/web": {"volume", "replicas=1"}} {
+	changes := map[string][2]string{"t/web/1": {"replicas=1", "volume"}, "t/web": {"volume", "replicas=1"}}
+	for path, keys := range changes {
 		p := newChangeOfForm(t, 6, keys[0], formText(2, keys[1]))
 		epoch := p.epoch(path)
 		p.play("crash t/migrate", "settle")
@@ -82,7 +88,8 @@ func TestOldFormSurvivesAFailedMigration(t *testing.T) {
 
 func TestOldFormStopsAtOnce(t *testing.T) {
 	next := formText(2, "volume")
-	for level, text := range map[int]string{5: next, 6: strings.Replace(next, "update=1:10s:revert:per_child:1m", "", 1)} {
+	withoutPolicy := strings.Replace(next, "update=1:10s:revert:per_child:1m", "", 1)
+	for level, text := range map[int]string{5: next, 6: withoutPolicy} {
 		p := newChangeOfForm(t, level, "replicas=1", text)
 		p.expect("", p.describeWeb())
 	}

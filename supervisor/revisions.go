@@ -30,6 +30,10 @@ func (e *edit) keepProvenRevision(n *node) {
 	if e.inheritedHold(n) == heldFirstStart { // no revision of its child is proven
 		return
 	}
+	if t.hasOldForm(n) {
+		n.keepPreviousSpec(former{n.spec.Program, n.spec.Placement, n.exclusive, t.rollout.BaseRevision})
+		return
+	}
 	if e.provenSpec == nil {
 		e.provenSpec = new(t.currentShape().Outline(*t.rollout.Base))
 	}

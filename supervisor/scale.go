@@ -67,9 +67,6 @@ func (t *Tree) onScale(in tree.Scale) error {
 		return nil
 	}
 	cause := operatorCause(in.By)
-	if form != n && (!n.isWorker() || in.Size == 0) { // it keeps its instances after all, or has nothing to wait for
-		t.forgetOldForm(n.spec.ID)
-	}
 	sh := t.shapeForSpec(&t.spec)
 	delete(sh.Scaled, in.Path)
 	inFile, _ := childAt(t.spec, n.path)
@@ -79,6 +76,13 @@ func (t *Tree) onScale(in tree.Scale) error {
 	}
 	if in.Size != scaled.File || !inFile.Many() { // a single worker keeps its instances, even if it has only one
 		sh.Scaled[in.Path] = scaled
+	}
+	switch {
+	case !n.isWorker():
+	case in.Size == 0 && form != n:
+		t.forgetOldForm(n.spec.ID)
+	case in.Size > 0 && t.isHeldBySibling(n): // its instances must not overtake the migration
+		t.chooseOldForms(sh.WithScaledWorkers(t.spec))
 	}
 	t.recordDecision(n, tree.VerdictScale, cause, newMessage("scaled", numberText(was), numberText(in.Size)))
 	t.rebuildNodes(t.spec, sh, cause, nil).startAddedAndChanged(false)

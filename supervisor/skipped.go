@@ -54,7 +54,7 @@ func (t *Tree) collectFinished() map[string]bool {
 		_, known := finished[path]
 		switch {
 		case !n.canFinish() && !n.life.hasFinished():
-		case t.hasPostponedSkip(n), t.isRepeatedMigration(n):
+		case t.hasPostponedSkip(n), t.hasMigrated(n):
 			finished[path] = true
 		case updatesSpec && n.nextSpec != nil: // it has not run this revision
 			finished[path] = false
@@ -68,19 +68,6 @@ func (t *Tree) collectFinished() map[string]bool {
 		return nil
 	}
 	return finished
-}
-
-// isRepeatedMigration reports whether n is a migration that has succeeded in the current revision, so that any further
-// run only repeats it, as for a new secret. It is false below level 6.
-func (t *Tree) isRepeatedMigration(n *node) bool {
-	if !t.hasDeployRules() || !t.mustFinish(n) || t.isRollingOutSpec() || n.hasHeldStart() {
-		return false
-	}
-	return slices.ContainsFunc(t.root.workersInSubtree(), func(y *node) bool {
-		return y.heldStart() == "" && slices.ContainsFunc(y.spec.StartsAfter, func(on tree.StartCondition) bool {
-			return on.Until == tree.UntilFinished && t.siblingOf(y.childInSpec(), on.ID) == n.childInSpec()
-		})
-	})
 }
 
 // restoredRevision returns the revision that a rollback restores. The result is empty if that revision is no longer
@@ -149,8 +136,8 @@ func (e *edit) skipFinished(restored *Version) {
 	e.added = slices.DeleteFunc(e.added, func(n *node) bool { return skipped[n] })
 }
 
-// addUnfinishedMigrations makes a rollback also skip the migrations that already have the restored program, and that the
-// update was running again, from level 6 on.
+// addUnfinishedMigrations makes a rollback also skip the migrations that already have the restored program, and that
+// the update was running again, from level 6 on.
 func (e *edit) addUnfinishedMigrations(restored *Version) {
 	t := e.t
 	for _, n := range e.touched {

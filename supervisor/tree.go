@@ -311,10 +311,11 @@ func (n *node) workersInSubtree() []*node {
 func (t *Tree) Step(in tree.Input, at tree.Stamp) ([]tree.Decision, error) {
 	t.at, t.epoch, t.out, t.revisionBefore = at, at.Epoch(), nil, t.Version()
 	t.digests.rest = Digest{}
-	stage := t.compose.FirstDeploy
-	t.trackFirstDeploy(tree.DefaultMinReady) // the input may end a service that has worked since the previous Step
+	compose := t.compose // the input may end what has worked until now, so that is recorded first
+	t.recordSuccesses()
+	t.trackFirstDeploy(tree.DefaultMinReady)
 	if err := t.dispatchInput(in); err != nil {
-		t.compose.FirstDeploy = stage
+		t.compose = compose
 		return nil, err
 	}
 	t.forgetEndedMigrations()

@@ -29,7 +29,8 @@ func (w *treeWalk) checkRollout() {
 	resume, waiting := actionRemedy("Resume the update", "rollout-resume", w.name), w.severityByAge(d.Time, forgottenAfter, Note, Watch)
 	switch {
 	case r.Migration != "" && r.Phase == tree.RolloutHalted:
-		list(UpdateHalted, Act, "has waited too long for the migration "+r.Migration, w.migrationRemedies(r.Migration)...)
+		remedies := w.migrationRemedies(r.Migration)
+		list(UpdateHalted, Act, "has waited too long for the migration "+r.Migration, remedies...)
 	case r.Migration != "":
 		list(Updating, Note, "waits for the running migration "+r.Migration, w.migrationRemedies(r.Migration)...)
 	case r.Phase == tree.RolloutUpdating:
@@ -115,7 +116,8 @@ func (s *survey) offerRollback(f *finding, t *supervisor.Tree, age time.Duration
 	const soonAfter = 15 * time.Minute
 	origin := t.Origin()
 	rollout, _ := t.Rollout()
-	if _, err := t.RevertTarget(); err != nil || origin == nil || origin.Rollback || rollout.OnlySecrets || rollout.Correction {
+	hasNoWayBack := rollout.OnlySecrets || rollout.Correction
+	if _, err := t.RevertTarget(); err != nil || origin == nil || origin.Rollback || hasNoWayBack {
 		return
 	}
 	delay := s.wallTime(s.now).Add(-age).Sub(origin.At.Time())
