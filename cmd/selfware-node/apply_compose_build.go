@@ -68,7 +68,7 @@ func (d *composeDeploy) useEarlierBuilds() error {
 
 // explainDifferences names the new mounts that work differently than under Compose.
 func (d *composeDeploy) explainDifferences() {
-	if note := d.DescribeReadOnlyCode(true); note != "" {
+	if note := d.DescribeNewReadOnlyCode(); note != "" {
 		d.printNote(note)
 	}
 	if note := d.DescribeFirstContent(); note != "" {

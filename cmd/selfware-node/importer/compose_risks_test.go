@@ -138,6 +138,22 @@ func TestAdviceForVolumesWorksWhenFollowed(t *testing.T) {
 	}
 }
 
+func TestAdviceNamesTheFolderThatIsWritten(t *testing.T) {
+	dir := writeProject(t, map[string]string{compose.ClusterFile: "name: shop", "main.php": "", "web/files/logo": ""})
+	p, text := convertFlat(dir, imageCase{keys: "volumes: ['.:/app']"}, compose.Flags{})
+	if p == nil {
+		t.Fatal(text)
+	}
+	for output, want := range map[string]string{
+		"/app/main.php: cannot create /app/web/files/new/a: Read-only file system": `"./web/files": data`,
+		"/app/web/run.php, line 3: EROFS":                                          `"./FOLDER": data`,
+	} {
+		if advice := p.AdviseOnReadOnlyError(output); !strings.Contains(advice, want) {
+			t.Errorf("%s gets the advice %q", output, advice)
+		}
+	}
+}
+
 // editCase has the keys of a service before and after an edit, and a part of each risk.
 type editCase struct {
 	before, after string

@@ -264,10 +264,10 @@ func (p *composeProject) addDataRemarks() {
 			"if a service writes to them, first finish the upgrade of the cluster to level %d, or remove them from git",
 			yamlQuote(p.pathFromTreeFile(name)), composedata.FirstContentLevel)
 	}
-	for _, name := range p.data.StillCovering {
-		p.d.addWarning("as in the running tree, %s is read-only, and hides what the volume has there; to keep that on a new cluster "+
-			"too, add `%[1]s: shipped` to %s; to make it writable, remove it from git for one deploy",
-			yamlQuote(p.pathFromTreeFile(name)), composedata.Extension)
+	if names := mapStrings(p.data.StillCovering, p.pathFromTreeFile); len(names) > 0 {
+		p.d.addWarning("as in the running tree, these paths are read-only, and hide what their volume has there: %s; to keep that "+
+			"on a new cluster too, add entries such as `%s: shipped` to %s; to make a path writable, remove it from git for one deploy",
+			strings.Join(names, ", "), yamlQuote(names[0]), composedata.Extension)
 	}
 	if choices := p.data.Choices; len(choices) > 0 {
 		p.d.addRemark("Data is kept in volumes. Shipped paths are read-only copies, which each apply uploads:")

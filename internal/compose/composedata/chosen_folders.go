@@ -37,7 +37,9 @@ func (pl *planner) copyCodeIntoFolder(plan *Plan, s *source, running map[string]
 		s.tracked = slices.DeleteFunc(slices.Clone(code), func(name string) bool { return !found.isCovered[name] })
 		s.takesAll, s.hasFirstContent = false, len(s.tracked) < len(code)
 		if s.kind == Data {
-			plan.StillCovering = append(plan.StillCovering, filepath.Join(s.path, s.tracked[0]))
+			for _, name := range s.tracked {
+				plan.StillCovering = append(plan.StillCovering, filepath.Join(s.path, name))
+			}
 		}
 	case pl.git.tracksAny(s.key), found.hasFirstContent:
 		s.hasFirstContent = true

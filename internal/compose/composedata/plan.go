@@ -51,7 +51,7 @@ type Plan struct {
 	Hidden []string
 	// Covering has the folders on top of whose volumes tracked files begin to be shipped.
 	Covering []string
-	// StillCovering has an example for each folder whose tracked files stay on top of its volume, as in the running tree.
+	// StillCovering has the tracked files and folders that stay on top of their volumes, as in the running tree.
 	StillCovering []string
 	// IsCommitted reports whether a file, or any file in a folder, is part of the project's commit.
 	IsCommitted func(path string) bool

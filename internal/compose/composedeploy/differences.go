@@ -1,7 +1,9 @@
 package composedeploy
 
 import (
+	"cmp"
 	"fmt"
+	"os"
 	"path/filepath"
 	"regexp"
 	"slices"
@@ -26,7 +28,7 @@ func MentionsReadOnlyError(output string) bool {
 // AdviseOnReadOnlyError says what to add if the output of a service shows that it could not change a shipped path.
 // Otherwise it returns "".
 func (p *Project) AdviseOnReadOnlyError(output string) string {
-	advice := p.DescribeReadOnlyCode(false)
+	advice := p.describeReadOnlyCode(false, p.findMentionedFolder(output))
 	if advice == "" || !MentionsReadOnlyError(output) {
 		return ""
 	}
@@ -37,18 +39,48 @@ func (p *Project) AdviseOnReadOnlyError(output string) string {
 	return advice
 }
 
-// DescribeReadOnlyCode says what to add if a service writes to a path that is shipped, but was writable under Compose. With
-// onlyNew, it considers only the folders that the running tree does not mount. It returns "" if there is no such path.
-func (p *Project) DescribeReadOnlyCode(onlyNew bool) string {
+// findMentionedFolder returns the innermost folder of shipped code whose path in the container is in output, or "".
+func (p *Project) findMentionedFolder(output string) (folder string) {
+	for _, mounts := range p.Data.Mounts {
+		for _, m := range mounts {
+			if m.Kind != composedata.Shipped || m.IsReadOnly {
+				continue
+			}
+			pattern := `(?i)` + regexp.QuoteMeta(strings.ToValidUTF8(m.Target, "")) + `(/[\w./-]+)\W*(read-only|failed to open)`
+			found := regexp.MustCompile(pattern).FindStringSubmatch(output)
+			if found == nil {
+				continue
+			}
+			for name := filepath.Join(m.Source, found[1]); strings.HasPrefix(name, m.Source+"/"); name = filepath.Dir(name) {
+				if info, err := os.Stat(name); err == nil && info.IsDir() {
+					folder = max(folder, p.relativePath(name))
+				}
+			}
+		}
+	}
+	return folder
+}
+
+// relativePath returns an absolute path as a Compose file would name it.
+func (p *Project) relativePath(name string) string {
+	relative, _ := filepath.Rel(p.Dir, name) // both are absolute
+	return strings.TrimSuffix("./"+relative, "/.")
+}
+
+// DescribeNewReadOnlyCode says what to add if a service writes to a folder that begins to be shipped, but was writable under
+// Compose. It returns "" if there is no such folder.
+func (p *Project) DescribeNewReadOnlyCode() string { return p.describeReadOnlyCode(true, "") }
+
+// describeReadOnlyCode also considers files and running mounts, unless onlyNew is set. written is the folder to which a
+// service writes, or "" if that is not known.
+func (p *Project) describeReadOnlyCode(onlyNew bool, written string) string {
 	var paths []string
 	running := ProgramsByService(p.Running)
 	for service, mounts := range p.Data.Mounts {
 		for _, m := range mounts {
-			old := running[service]
-			isKnown := old != nil && old.Container != nil && slices.ContainsFunc(old.Container.Mounts, func(o tree.Mount) bool { return o.Path == m.Target })
+			isKnown := composedata.HasMountAt(containerOf(running[service]).Mounts, m.Target)
 			if m.Kind == composedata.Shipped && !m.IsReadOnly && (!onlyNew || !isKnown && !composedata.IsFileMount(m.Mount)) {
-				relative, _ := filepath.Rel(p.Dir, m.Source) // both are absolute
-				paths = append(paths, strings.TrimSuffix("./"+relative, "/."))
+				paths = append(paths, p.relativePath(m.Source))
 			}
 		}
 	}
@@ -57,12 +89,13 @@ func (p *Project) DescribeReadOnlyCode(onlyNew bool) string {
 	}
 	slices.Sort(paths)
 	paths = slices.Compact(paths)
-	example := paths[0]
+	example := cmp.Or(written, paths[0])
 	if example == "." || composedata.IsFileMount(compose.Mount{Source: filepath.Join(p.Dir, example)}) {
 		example = "./FOLDER"
 	}
 	return fmt.Sprintf("mounted code, such as %q, is a read-only copy. For each folder to which a service writes, add `%s: {%q: data}` to %s, "+
-		"or `scratch` in place of `data` for temporary files. Or copy the code into its image, and remove the mount with "+
+		"or `scratch` in place of `data` for temporary files. A volume does not take later changes from git, so name a subfolder "+
+		"without code. If the service must change its code, copy that into its image, and remove the mount with "+
 		"`volumes: !override [OTHER MOUNTS]`", paths[0], composedata.Extension, example, compose.ClusterFile)
 }
 

@@ -125,7 +125,7 @@ func (p *Project) FindEarlierBuilds(ctx context.Context, architectures map[strin
 				"for another tree, with other or unknown settings; to use that image, %s", s.Name, p.Tree.Name, s.Image, advice))
 			found.Choices[s.Image] = Risk{
 				fmt.Sprintf("%s changes to this machine's latest build for %s, which may be older than what runs", s.Name, p.Tree.Name),
-				"apply without --no-build, or " + advice,
+				"apply without --no-build",
 			}
 		}
 	}

@@ -86,7 +86,7 @@ func (l *riskList) addUnreachableData(old, now *tree.ChildSpec) {
 		isShipped := composedata.HasMountAt(now.Program.Container.Mounts, target)
 		if hidden == before.findPlace(target) || isShipped && l.mayHaveVisibleData(hidden) {
 			l.add(fmt.Sprintf("a new mount at %s of %s hides what %v has there", target, now.ID, hidden),
-				"remove that path from volumes and "+composedata.Extension+", or from git if it is in neither")
+				"remove that path from volumes, tmpfs, configs or "+composedata.Extension+", or else from git")
 		}
 	}
 }

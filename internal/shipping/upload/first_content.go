@@ -66,35 +66,36 @@ func restartsChild(changes []spec.Change, path string) bool {
 
 // warnOfUntakenContent names the changes in first content that no volume takes, because it has those files already.
 func (d *Deploy) warnOfUntakenContent(ctx context.Context, t *treeFile) {
-	var warned []string // services that share a volume have the same changes
 	for _, u := range t.uses {
 		v, hasVolume := u.findVolume()
 		old := t.replacedFolder(u)
 		if !hasVolume || u.local == nil || !old.FirstContent || old.Digest == u.local.digest {
 			continue
 		}
-		names := slices.DeleteFunc(d.listUntakenFiles(ctx, t, u, old.Digest), func(name string) bool {
-			return slices.Contains(warned, name)
-		})
-		if len(names) == 0 {
+		volume := v.FullName(t.spec.Name, "") // services that share it get one warning
+		changed, removed := d.listUntakenFiles(ctx, t, u, old.Digest)
+		if len(removed) > 0 {
+			d.warnOfChild(t, volume, "the volume keeps its copies of the removed "+strings.Join(removed, ", ")+
+				"; if they must go, delete them with `selfware-node exec` after this deploy")
+		}
+		if len(changed) == 0 {
 			continue
 		}
-		warned = append(warned, names...)
 		advice := "list it in `mounts`"
 		if t.IsFirstContent != nil {
-			advice = "add an entry such as `" + names[0] + ": shipped` to x-selfware-volumes"
+			advice = "add an entry such as `" + changed[0] + ": shipped` to x-selfware-volumes, and deploy once with --yes"
 		}
-		d.opts.Warn(t.Path, fmt.Sprintf("the volume %s does not take the changes to %s, because it keeps the files that it has; "+
-			"to update a file with each deploy, read-only, %s", v.FullName(t.spec.Name, ""), strings.Join(names, ", "), advice))
+		d.warnOfChild(t, volume, fmt.Sprintf("the volume does not take the changes to %s, because it keeps the files that it "+
+			"has; to update a file with each deploy, read-only, %s", strings.Join(changed, ", "), advice))
 	}
 }
 
-// listUntakenFiles returns the paths on this machine of the files that have changed since the folder old, written for YAML.
-func (d *Deploy) listUntakenFiles(ctx context.Context, t *treeFile, u folderUse, old string) (names []string) {
+// listUntakenFiles returns the paths on this machine of the files that differ from the folder old, written for YAML.
+func (d *Deploy) listUntakenFiles(ctx context.Context, t *treeFile, u folderUse, old string) (changed, removed []string) {
 	preview, err := d.previewUse(ctx, t, u, old)
 	listed := 0
 	for _, change := range preview.Changes {
-		if change.Kind != "change" {
+		if change.Kind == "add" {
 			continue
 		}
 		listed++
@@ -105,14 +106,18 @@ func (d *Deploy) listUntakenFiles(ctx context.Context, t *treeFile, u folderUse,
 		if strings.ContainsAny(name, ":#,[]{}") {
 			name = strconv.Quote(name)
 		}
-		if !t.isOrWasMounted(u, u.mount.Path+"/"+change.Path) {
-			names = append(names, name)
+		switch {
+		case t.isOrWasMounted(u, u.mount.Path+"/"+change.Path):
+		case change.Kind == "remove":
+			removed = append(removed, name)
+		default:
+			changed = append(changed, name)
 		}
 	}
-	if err != nil || listed < preview.Changed {
+	if err != nil || listed < preview.Changed+preview.Removed {
 		d.warnOfChild(t, u.path, "cannot list all changed files in "+u.local.name+"; its volume takes only the new files")
 	}
-	return names
+	return changed, removed
 }
 
 // isOrWasMounted reports whether the child of u has a mount at a path, in this revision or in the current one. Its first

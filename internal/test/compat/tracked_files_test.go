@@ -93,6 +93,10 @@ func (c checkout) checkNewTreeOnOldVolume() {
 	c.deploy(0, "./media/logo: shipped", "--safe")
 	c.expectOutput("own\ngit\n", "cat /media/logo /cache/manifest")
 
+	c.git("rm", "-f", "media/icons/a")
+	c.deploy(0, "keeps its copies of the removed ./media/icons/a", "--safe")
+	c.expectOutput("own\n", "cat /media/icons/a")
+
 	c.track("compose.selfware.yaml", "x-selfware-volumes: {./media/logo: shipped}\n"+
 		`services: {web: {volumes: ["./app/defaults.env:/app/defaults.env:ro"]}}`)
 	c.deploy(1, "a new mount at /media/logo", "--safe")
