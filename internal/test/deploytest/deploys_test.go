@@ -99,8 +99,8 @@ func (tm *team) waitForRevision(old int, c *command) {
 }
 
 var (
-	namesUploads = regexp.MustCompile(`/media\b|volume (shop/)?(uploads|files|\w+-media)\b`)
-	keepsUploads = regexp.MustCompile(`begin to share|the backups of`)
+	namesUploads = regexp.MustCompile(`/media\b|volumes? (shop/)?(uploads|files|\w+-media)\b`)
+	keepsUploads = regexp.MustCompile(`begin to share|the backups of|worker no longer has`)
 )
 
 func listsRiskToUploads(output string) bool {
@@ -180,7 +180,7 @@ func (tm *team) rollBack(step) {
 			continue
 		}
 		tm.expectChange(target.commit)
-		if target.Uploads != current.Uploads || target.Uploads == "own" && target.hasSeveralReplicas() {
+		if target.Uploads != current.Uploads || target.hasVolumePerReplica() {
 			tm.giveUpUploads()
 		}
 		revert := tm.mustRun("rollout", "revert", "shop", "--wait", "--to", fmt.Sprint(target.revision))

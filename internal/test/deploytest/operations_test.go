@@ -18,7 +18,8 @@ func (tm *team) scaleCommit(applied commit, size string) {
 	if !applied.startsFirst() {
 		tm.visitors.tolerate(mayPause)
 	}
-	if applied.Uploads == "own" && applied.Replicas != "none" { // the manual gives each instance a separate volume
+	// During an update, a new instance first gets the revision that serves.
+	if applied.hasVolumePerReplica() || tm.head().hasVolumePerReplica() {
 		tm.giveUpUploads()
 	}
 	scale := tm.runCommand("scale", "shop/web", size)

@@ -62,6 +62,8 @@ func (c commit) isFaulty() bool {
 
 func (c commit) hasSeveralReplicas() bool { return c.Replicas != "none" && c.Replicas != "1" }
 
+func (c commit) hasVolumePerReplica() bool { return c.Uploads == "own" && c.Replicas != "none" }
+
 // startsFirst reports whether the manual promises updates of web without a pause.
 func (c commit) startsFirst() bool {
 	if c.Order == "stop_first" || c.Uploads == "own" {
