@@ -59,7 +59,7 @@ suite test-https 5 "$containers pebble chromium nginx-light" "$core fsm relay in
 suite test-ssh 2 "$containers openssh-client openssh-server sudo" "$commands access internal/network internal/test/sshtest"
 suite test-app 25 "$containers $docker $orders procps curl systemd nginx-light docker-registry git mmdebstrap restic openssl debian-archive-keyring" \
 	"$cluster $processes $commands $images $importer relay internal/https examples internal/test/daemontest internal/test/wordpress"
-suite test-deploys 12 "$containers git" \
+suite test-deploys 10 "$containers git" \
 	"$cluster $processes $commands $images $importer relay internal/https internal/test/deploytest"
 suite test-mirror 105 "$containers $docker qemu-system-x86 drbd-utils kmod dmsetup procps e2fsprogs postgresql mariadb-server sqlite3 mmdebstrap git" \
 	'fsm cluster agent node keeper internal/mirror internal/shipping/volume internal/test/mirrortest internal/test/wordpress'

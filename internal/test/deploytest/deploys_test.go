@@ -99,7 +99,7 @@ func (tm *team) waitForRevision(old int, c *command) {
 }
 
 var (
-	namesUploads = regexp.MustCompile(`/media\b|volumes? (shop/)?(uploads|files|\w+-media)\b`)
+	namesUploads = regexp.MustCompile(`/media\b|volumes? (\w+/)?(uploads|files|\w+-media)\b`)
 	keepsUploads = regexp.MustCompile(`begin to share|the backups of|worker no longer has`)
 )
 

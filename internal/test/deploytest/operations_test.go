@@ -73,14 +73,16 @@ func (tm *team) toggleStaging(step) {
 		}
 	}
 	tm.checkout.writeCommit(tm.head(), poll.Deadline)
-	tm.mustRun("apply", "compose.yaml", "-f", "staging.yaml", "-p", "staging", "--wait", "--yes")
+	apply := tm.mustRun("apply", "compose.yaml", "-f", "staging.yaml", "-p", "staging", "--wait", "--yes")
 	var p page
 	body, err := tm.visitors.askHost(http.MethodGet, stagingHost, "")
 	if err == nil {
 		err = json.Unmarshal(body, &p)
 	}
 	tm.requirePageOf(tm.head(), p, err)
-	tm.requireUploads(p, tm.backups["web"])
+	if !listsRiskToUploads(apply.output) {
+		tm.requireUploads(p, tm.backups["web"])
+	}
 }
 
 func (tm *team) backUp(step) {
