@@ -91,12 +91,12 @@ func TestRisksOfUnreachableData(t *testing.T) {
 	})
 }
 
-func TestMountInsideARestoredVolumeIsARisk(t *testing.T) {
+func TestCoveringOrIgnoringARestoredVolumeIsARisk(t *testing.T) {
 	p, text := convertFlat(writeFlatProject(t), imageCase{keys: "volumes: ['d:/d', './.env:/d/x']"}, compose.Flags{})
 	if p == nil {
 		t.Fatal(text)
 	}
-	for existing, want := range map[string]int{"shop/d": 1, "blog/d": 0} {
+	for existing, want := range map[string]int{"shop/d": 1, "shop/former": 1, "blog/d": 0} {
 		if risks := composedeploy.ListRisks(composedeploy.Comparison{Next: p.Tree, Volumes: []string{existing}}); len(risks) != want {
 			t.Errorf("with %s, got %q", existing, risks)
 		}

@@ -57,6 +57,7 @@ func ListRisks(c Comparison) []Risk {
 		}
 		l.addLostCopies(before[id], after[id])
 	}
+	l.addUnusedVolumes()
 	l.addLostSites()
 	for _, port := range slices.Sorted(maps.Keys(c.LostPorts)) {
 		l.add("the port "+port+" goes away, but is used by "+textutil.AndList(c.LostPorts[port]),

@@ -5,8 +5,10 @@ import (
 	"maps"
 	"path"
 	"slices"
+	"strings"
 
 	"github.com/selfware/selfware/internal/compose/composedata"
+	"github.com/selfware/selfware/internal/textutil"
 	"github.com/selfware/selfware/schedule"
 	"github.com/selfware/selfware/tree"
 )
@@ -102,6 +104,24 @@ func (l *riskList) mayHaveVisibleData(p place) bool {
 		}
 	}
 	return slices.Contains(listVolumes(l.Running), p.volume) || slices.Contains(l.Volumes, l.Next.Name+"/"+p.volume)
+}
+
+// addUnusedVolumes lists the restored or imported volumes that a first deploy ignores while it creates an empty volume. The
+// tree that they come from may have kept an earlier name for them. For later deploys, CheckVolumes refuses that.
+func (l *riskList) addUnusedVolumes() {
+	used, prefix := listVolumes(l.Next), l.Next.Name+"/"
+	created := slices.DeleteFunc(slices.Clone(used), func(name string) bool { return slices.Contains(l.Volumes, prefix+name) })
+	if len(l.Running.Children) > 0 || len(created) == 0 {
+		return
+	}
+	for _, fullName := range l.Volumes {
+		name, isOfTree := strings.CutPrefix(fullName, prefix)
+		name, _, _ = strings.Cut(name, "/")
+		if isOfTree && !slices.Contains(used, name) {
+			l.add("the data in the volume "+name+" is left unused, while "+textutil.AndList(created)+" will start empty",
+				"add `\""+name+":PATH\"` to the volumes of each service that needs it, in a further Compose file")
+		}
+	}
 }
 
 // addSplitVolumes lists the volumes of which replicas begin, or cease, to have one each.
