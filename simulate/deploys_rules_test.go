@@ -121,14 +121,15 @@ func (h *history) countRollback() {
 
 func (h *history) judgeExit(p *service) {
 	h.startsAndExits++
+	// A node ends a back-off by itself, so the leader may decide on a stop before it learns of the retry.
+	wasInBackoff := func(m *service) bool { return m.retriedAt > max(0, h.now-p.killDelay-2*h.delays.Trip) }
 	switch {
 	case p.mayBeStopped || h.now < max(h.drainedUntil, h.lostUntil):
 	case p.role == "migration":
-		h.judgeRule(ruleUninterrupted, p.hasExitedByItself)
+		h.judgeRule(ruleUninterrupted, p.hasExitedByItself || wasInBackoff(p))
 	case p.role == "db":
 		m := h.findService("migration")
-		// A migration that was in its back-off when the database began to stop did not run.
-		h.judgeRule(ruleUninterrupted, m == nil || m.mayBeStopped || m.retriedAt >= h.now-p.killDelay)
+		h.judgeRule(ruleUninterrupted, m == nil || m.mayBeStopped || wasInBackoff(m))
 	}
 }
 

@@ -87,6 +87,7 @@ func (t *Tree) onEvict(in tree.Evict) error {
 		return nil
 	}
 	t.restartDisplaced(eachNode, startOptions{reason: string(tree.CauseDrain)}, cause)
+	t.stopSparingVolumeUsers(leaving)
 	t.planMoves(leaving, in.To, cause)
 	return nil
 }

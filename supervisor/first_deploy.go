@@ -68,7 +68,7 @@ func (t *Tree) isEssential(n *node) bool {
 // hasWorked reports whether the worker n has finished, or is a service of which an instance has served for minReady.
 // A service that has crashed needs DefaultMinReady, because it may only be between two crashes.
 func (t *Tree) hasWorked(n *node, minReady time.Duration) bool {
-	if n.life.hasFinished() || t.hasMigrated(n) {
+	if n.life.hasFinished() && n.nextSpec == nil || t.hasMigrated(n) {
 		return true
 	}
 	if n.life.Restarts > 0 {

@@ -106,3 +106,13 @@ func TestUpdateAfterACorrectionIsRolledBack(t *testing.T) {
 	p.play("settle now", "crash t/migrate", "settle")
 	p.expectRunning("reverted() db=v1 cache=2 web=2")
 }
+
+func TestFirstDeployStaysUnfinishedAfterARollbackToIt(t *testing.T) {
+	p := newFirstDeploy(t, 6)
+	p.play("settle")
+	p.edit(projectText("db", "migrate run=2", 2))
+	p.play("restart t/migrate", "settle now", "exit t/migrate", "settle now")
+	p.edit(projectText("db", "migrate run=3", 3))
+	p.play("settle now", "revert", "settle", "exit t/migrate", "settle")
+	p.expect("unfinished", p.tree.compose.FirstDeploy)
+}

@@ -170,6 +170,20 @@ func (t *Tree) setSpared(n *node, isSpared bool) {
 	}
 }
 
+// stopSparingVolumeUsers ends the removed workers that share a volume with workers that must move, from level 6 on. The
+// last pass of the move waits for every user, so the others would be down for the rest of the migration.
+func (t *Tree) stopSparingVolumeUsers(moving []*node) {
+	for _, n := range t.leavingNodes() {
+		isOwn := func(name string) bool { return slices.Contains(n.volumeNames(), name) }
+		sharesVolume := func(y *node) bool {
+			return y.life.Node == n.life.Node && slices.ContainsFunc(y.volumeNames(), isOwn)
+		}
+		if t.level >= deployLevel && n.life.Spared && slices.ContainsFunc(moving, sharesVolume) {
+			t.setSpared(n, false)
+		}
+	}
+}
+
 // reinstateSpared takes n back into the supervisor s, if an earlier edit has removed and spared it.
 func (t *Tree) reinstateSpared(n, s *node) {
 	l := n.life

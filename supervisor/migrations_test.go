@@ -358,3 +358,16 @@ func TestLateFinishLeavesOtherFinishedWorkers(t *testing.T) {
 	p.play("exit t/migrate")
 	p.expect("map[t/migrate:true t/seed:true]", p.tree.Versions()[0].Finished)
 }
+
+func TestMoveOfAVolumeEndsItsRemovedMigration(t *testing.T) {
+	for level, want := range map[int]tree.Action{5: tree.Run, 6: tree.Halt} {
+		const site = "\n  site shared=files"
+		p := newPlayerAt(t, level, projectText("db", "migrate shared=files", 1)+site)
+		p.markAsProject(true)
+		p.play("boot")
+		p.edit(projectText("db", "", 1) + site)
+		p.must(tree.Evict{Node: "n1", Lives: []tree.Ref{{Path: "t/site", Epoch: p.epoch("t/site")}}})
+		_, order, _ := p.tree.Order("t/migrate")
+		p.expect(string(want), order.Action)
+	}
+}
