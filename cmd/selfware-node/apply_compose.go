@@ -204,7 +204,8 @@ func (d *composeDeploy) setSecrets(names []string) error {
 	return nil
 }
 
-// startFinishedServers starts the servers that have exited with code 0, as "docker compose up" does.
+// startFinishedServers starts the servers that have exited with code 0, as "docker compose up" does. It only
+// names the migrations that an operator has stopped.
 func (d *composeDeploy) startFinishedServers() error {
 	if len(d.Running.Children) == 0 {
 		return nil
@@ -214,6 +215,7 @@ func (d *composeDeploy) startFinishedServers() error {
 		d.printNote("cannot tell whether a server has finished: " + explainError(d.c, err).Error())
 		return nil
 	}
+	d.printEachWarning(d.AdviseOnStoppedMigrations(status.Children))
 	for _, path := range d.ListFinishedServers(status.Children) {
 		if _, err := d.cl.Verb(d.c.Context, "start", path, ""); err != nil {
 			return fmt.Errorf("%s is applied, but cannot start %s, which has finished: %w", d.Tree.Name, path, err)

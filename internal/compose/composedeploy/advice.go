@@ -7,6 +7,8 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/selfware/selfware/api/apitype"
+	"github.com/selfware/selfware/internal/operator/cmdline"
 	"github.com/selfware/selfware/tree"
 )
 
@@ -60,4 +62,15 @@ func formatSharedVolumes(volumes ...tree.Volume) string {
 		entries = append(entries, v.Name+": {"+keys+", shared: true}")
 	}
 	return "volumes: " + formatMap(entries)
+}
+
+// AdviseOnStoppedMigrations returns a sentence for each migration that an operator has stopped, since no deploy runs it.
+func (p *Project) AdviseOnStoppedMigrations(children []apitype.ChildStatus) (advice []string) {
+	for _, ch := range children {
+		if ch.Status == "stopped" && p.IsMigration(strings.TrimPrefix(ch.Path, p.Tree.Name+"/")) {
+			advice = append(advice, fmt.Sprintf("the migration %s is stopped, so it runs only after `%s`",
+				ch.Path, cmdline.Format("start", ch.Path)))
+		}
+	}
+	return advice
 }

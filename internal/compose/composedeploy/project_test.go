@@ -71,3 +71,14 @@ func TestOnlyFinishedServersStartAgain(t *testing.T) {
 		t.Errorf("these start again: %v", got)
 	}
 }
+
+func TestStoppedMigrationIsNamed(t *testing.T) {
+	after := []tree.StartCondition{{ID: "migrate", Until: tree.UntilFinished}, {ID: "seed", Until: tree.UntilFinished}}
+	p := Project{Tree: tree.Spec{Name: "shop", Children: []tree.ChildSpec{{ID: "web", StartsAfter: after}}}}
+	got := p.AdviseOnStoppedMigrations([]apitype.ChildStatus{
+		{Path: "shop/migrate", Status: "stopped"}, {Path: "shop/seed", Status: "finished"}, {Path: "shop/web", Status: "stopped"},
+	})
+	if len(got) != 1 || !strings.Contains(got[0], "`selfware-node start shop/migrate`") {
+		t.Errorf("got %q", got)
+	}
+}
