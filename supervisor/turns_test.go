@@ -113,11 +113,11 @@ func (w *walk) drawOperation(rt *rapid.T) tree.Input {
 	return event
 }
 
-// discardCaseWithDeadExtra makes rapid draw another case if this case has met a known fault: an instance that one input
-// both removes and takes back as an extra instance never starts again.
+// discardCaseWithDeadExtra makes rapid draw another case if this case has met a fault of the levels below 6: an instance
+// that one input both removes and takes back as an extra instance never starts again.
 func (r *rig) discardCaseWithDeadExtra() {
 	rt, isRandom := r.failer.(*rapid.T)
-	if !isRandom {
+	if !isRandom || r.tree.level >= deployLevel {
 		return
 	}
 	r.tree.root.walk(func(n *node) {
