@@ -148,13 +148,17 @@ type service struct {
 	role, behavior          string
 	version, schema         int
 	isUp, hasExitedByItself bool
-	// mayBeStopped is set for a migration that an operator has asked to end.
+	hasVolume               bool
+	// mayBeStopped is set for a migration that an operator has asked to end, also by a drain of its volume.
 	mayBeStopped bool
 	// retriedAt is when the process has started, if it follows a back-off.
 	retriedAt time.Duration
 }
 
 func (p *service) isRunning() bool { return p.host.procs[p.path] == p.process }
+
+// describeProgram returns what distinguishes the migrations of different revisions.
+func (p *service) describeProgram() string { return fmt.Sprintln(p.path, p.schema, p.hasVolume) }
 
 func (p *service) exitWith(reason tree.ExitReason, code int) {
 	p.hasExitedByItself = true
@@ -170,6 +174,11 @@ func (h *history) runService(on *host, proc *process, o tree.Order) {
 	p := &service{process: proc, host: on, role: env["ROLE"], behavior: env["BEHAVIOR"]}
 	p.version, _ = strconv.Atoi(env["VERSION"])
 	p.schema, _ = strconv.Atoi(env["SCHEMA"])
+	p.hasVolume = len(o.Program.Volumes) > 0
+	if p.hasVolume && o.Program.Volumes[0].Generation == 0 { // it was removed before its volume was ready
+		p.exitWith(tree.ExitError, 1)
+		return
+	}
 	p.killDelay = 300 * time.Millisecond
 	if o.NotBefore > 0 {
 		p.retriedAt = h.now
@@ -198,7 +207,7 @@ func (h *history) runService(on *host, proc *process, o tree.Order) {
 		after(1500*time.Millisecond, func() { p.exitWith(tree.ExitError, 1) })
 	case p.behavior != "hangs" && p.role == "migration":
 		after(workTime, func() {
-			h.migrated[p.schema] = true
+			h.migrated[p.schema], h.succeeded[p.describeProgram()] = true, true
 			p.exitWith(tree.ExitNormal, 0)
 		})
 	}

@@ -67,7 +67,7 @@ func (h *history) judgeStart(p *service) {
 	case "migration":
 		h.judgeRule(ruleOneMigration, h.findService("migration") == nil)
 		if t := h.readTree(); t.Origin().Rollback && hasSchema(t.Spec(), p.schema) {
-			h.judgeRule(ruleNoOldMigration, !h.migrated[p.schema] || h.schema == p.schema)
+			h.judgeRule(ruleNoOldMigration, !h.succeeded[p.describeProgram()] || h.schema == p.schema)
 		}
 		h.schema = p.schema
 	case "web", "worker":

@@ -151,6 +151,9 @@ func (h *history) takeNodeAway(how, role string) {
 	}
 	if how == "drain" {
 		h.drainedUntil = h.now + awayFor + returnTime
+		if m := h.findService("migration"); m != nil && m.host == p.host && m.hasVolume {
+			m.mayBeStopped = true
+		}
 		h.drainNode(-1, p.host.id, awayFor)
 	} else {
 		h.lostUntil = h.now + awayFor + returnTime

@@ -136,8 +136,9 @@ type history struct {
 
 	// What the programs have done.
 	services       []*service
-	migrated       map[int]bool // the schemas whose migration has succeeded
-	schema         int          // of the last migration that has begun
+	migrated       map[int]bool    // the schemas whose migration has succeeded
+	schema         int             // of the last migration that has begun
+	succeeded      map[string]bool // by describeProgram
 	startsAndExits int
 
 	// What the rules remember.
@@ -149,7 +150,8 @@ type history struct {
 
 // playHistory takes the steps, and then corrects the project. It ends early if a rule is broken.
 func (s *deploySearch) playHistory(steps []string) *history {
-	h := &history{world: newWorld(Config{Nodes: 3, Typical: true}), deploySearch: s, migrated: make(map[int]bool)}
+	h := &history{world: newWorld(Config{Nodes: 3, Typical: true}), deploySearch: s}
+	h.migrated, h.succeeded = make(map[int]bool), make(map[string]bool)
 	h.checkout.layout = layout{uploads: "none", replicas: "none", order: "none", url: "shop", name: "migrate"}
 	h.machine, h.runProgram = fsm.NewAt(s.level), h.runService
 	h.times.Tick = time.Second // most ticks find nothing to do
