@@ -83,12 +83,17 @@ func TestFormerlyShippedFileRestartsNoChildWithAVolume(t *testing.T) {
 	d := newFakeDocker(t)
 	d.write("code/old.env", []byte("A=1"))
 	file := d.file(strings.Replace(daemonShop, "expose: true", "volumes: {data: /data}, mounts: {/code: ./code}", 1))
+	var warnings string
+	d.opts.Warn = func(_, warning string) { warnings += warning + "\n" }
 	for i, want := range []int{1, 1, 2} {
 		d.write("code/main", fmt.Append(nil, want))
 		if done, _, err := upload.Apply(t.Context(), d.client(), file, d.opts); err != nil || int(done.Revision) != want {
 			t.Fatalf("apply %d gives revision %d (error: %v), want %d", i+1, done.Revision, err, want)
 		}
 		file.LeftOut = []string{filepath.Join(d.dir, "code/old.env")}
-		file.FormerlyShipped = file.LeftOut
+		file.FormerlyShipped, file.IsTracked = file.LeftOut, func(string) bool { return true }
+	}
+	if !strings.Contains(warnings, `"./code/old.env:/code/old.env:ro"`) {
+		t.Errorf("no warning says how to ship the file: %s", warnings)
 	}
 }

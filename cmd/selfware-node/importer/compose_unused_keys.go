@@ -36,7 +36,7 @@ var droppedProjectKeys = []droppedKeys{
 	{"jobs", nil, "these jobs never run; make each a service, with `x-selfware: {schedule: …}` for apply"},
 	{"models", nil, "nodes run no models; add a service that serves the model"},
 	{"configs.template_driver secrets.template_driver", nil, "templates are not filled in; supply the final content"},
-	{"secrets.driver secrets.driver_opts", nil, "the cluster stores its own secrets; see selfware-node secret set"},
+	{"secrets.driver secrets.driver_opts", nil, "the cluster stores its own secrets; use `selfware-node secret set NAME`"},
 	{"networks.external", hasOnlyTexts(falsePattern),
 		"the services join no network of Docker; to reach a service of another project, add it to the key hosts"},
 	{"networks.driver", hasOnlyTexts("bridge|overlay|default"), nodeSetsUpNetwork},

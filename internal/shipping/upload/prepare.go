@@ -32,7 +32,7 @@ type File struct {
 	OmitsEnvWarning bool
 	// FormerlyShipped has the files of LeftOut that version 0.5 shipped. Their removal alone restarts no child with a volume.
 	FormerlyShipped []string
-	// IsTracked reports whether git tracks a file of FormerlyShipped.
+	// IsTracked reports whether git tracks a file. It must be set if FormerlyShipped is.
 	IsTracked func(path string) bool
 	// IsFirstContent is source.Options.Includes for the folders in first_content.
 	IsFirstContent func(dir, entry string) bool
