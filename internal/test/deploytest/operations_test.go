@@ -86,12 +86,22 @@ func (tm *team) toggleStaging(step) {
 }
 
 func (tm *team) backUp(step) {
-	tm.mustRun("run-job", "shop/db/backup")
+	tm.runBackup("db")
 	tm.backups["db"] = nil
 	if tm.head().Backups == "on" && len(tm.listVolumes("web")) == 1 {
 		tm.backups["web"] = tm.visitors.uploads.listConfirmed()
-		tm.mustRun("run-job", "shop/web/backup")
+		tm.runBackup("web")
 	}
+}
+
+// runBackup tries again while another run has not ended. The cluster starts one by itself after a restore or a move.
+func (tm *team) runBackup(service string) {
+	var backup *command
+	tm.waitUntil(poll.Deadline, func() bool {
+		backup = tm.runCommand("run-job", "shop/"+service+"/backup")
+		return !strings.Contains(backup.output, "cannot start another run now")
+	})
+	tm.require(commandWorks, backup.succeeded, backup.String())
 }
 
 func (tm *team) hasBackup(service string) bool {
