@@ -69,7 +69,7 @@ func TestAdviceRenewsAnExpiringToken(t *testing.T) {
 	t.Parallel()
 	l := startLive(t, nil)
 	const add = "access add ci --role admin --tree shop --as shop --url shop.test --for "
-	token := strings.TrimSpace(l.run(t, add+"10d --print"))
+	token := strings.TrimSpace(l.run(t, add+"336h0m2s --print")) // only a lifetime above two weeks gives a warning
 	request, _ := http.NewRequestWithContext(t.Context(), http.MethodGet, l.Nodes[0].API()+"/v1/trees", nil)
 	request.Header.Set("Authorization", "Bearer "+token)
 	answer, err := http.DefaultClient.Do(request)
