@@ -154,7 +154,7 @@ func (f settingsFile) explainJSONSyntaxError(err *json.SyntaxError) (offset int,
 		return offset, "the file ends too early; a closing bracket or quote is missing"
 	}
 	offset = max(0, int(err.Offset)-1)
-	_, size := utf8.DecodeLastRune(f.text[:offset+1]) // since Go 1.27, the offset is that of the last byte
+	_, size := utf8.DecodeLastRune(f.text[:offset+1]) // since Go 1.27, the offset is at a character's last byte
 	offset -= size - 1
 	char, _ := utf8.DecodeRune(f.text[offset:])
 	before := bytes.TrimRight(f.text[:offset], space)

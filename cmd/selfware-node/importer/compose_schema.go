@@ -1,6 +1,6 @@
 package importer
 
-// This file has the names of the keys of Compose. testdata/compose_keys.txt says what becomes of each.
+// This file lists the keys of Compose. testdata/compose_keys.txt says how the conversion treats each key.
 
 // keySchema describes a part of a Compose file. The path of a key leaves out lists and the names that the user chooses,
 // as in networks.aliases.
