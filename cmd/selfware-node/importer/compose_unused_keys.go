@@ -95,6 +95,11 @@ func hasOnlyKeys(patterns string) func(*compose.Value) bool {
 func (p *composeProject) warnOfUnusedKeys() {
 	top := keyChecker{keySchema: projectSchema, notes: &p.d.notes, ignored: listIgnoredKeys(p.Other)}
 	top.checkKeys("", slices.Concat(p.Other.Items, p.Unmerged))
+	for _, v := range p.Unmerged {
+		if v.Key == extensionKey && p.isFlat() && !top.ignored.coversKey(v.Key) {
+			top.notes.warnOfKey(v.Key, v, "it has no effect at the top of an included file; move it to the main file")
+		}
+	}
 	for _, s := range p.services {
 		k := keyChecker{keySchema: serviceSchema, notes: &s.c.notes, ignored: listIgnoredKeys(s.Settings)}
 		if !s.c.hasImage() {

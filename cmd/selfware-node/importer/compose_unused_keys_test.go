@@ -44,6 +44,7 @@ func writeKeyProject(t *testing.T) (file string) {
 		".env": "PW=hunter2", "app.env": "A='a'", "conf/.env": "A=b", "conf/site.conf": "x",
 		"base.yaml":  "services: {b: {image: b, working_dir: /base}}",
 		"more.yaml":  "services: {c: {image: 'c${A:-}'}}",
+		"own.yaml":   "services: {c: {image: c}}\nx-selfware: {max_restarts: 9}",
 		"typos.yaml": "services: {c: {image: c}, d: {extends: {service: c, flie: x}}}\nvolume: {}",
 	}), "compose.yaml")
 }
@@ -141,6 +142,7 @@ func TestWarningsOfKeysGiveTheReason(t *testing.T) {
 		{"project", "jobs: {mail: {image: a, triggers: {schedule: ['@daily']}}}", "jobs", "never run"},
 		{"project", "services: {}, worker: {image: a}", "worker", "its indentation"},
 		{"project", "include: [typos.yaml], services: {d: {profiles: [x]}}", "volume", "(typos.yaml, line 2)"},
+		{"project", "include: [own.yaml]", "x-selfware", "move it to the main file"},
 		{"service", "extends: {file: typos.yaml, service: d}", "extends.flie", "did you mean file?"},
 		{"service", "enviroment: [A=$PW]", "enviroment", "did you mean environment?"},
 		{"service", "mem_limt: 1g", "mem_limt", "did you mean mem_limit?"},
