@@ -5,6 +5,7 @@ import (
 	"io"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -101,6 +102,26 @@ func TestCommandInANewContainerHoldsTheVolume(t *testing.T) {
 		g.output(spec.Name, "stdout", func(text string) bool { return text == "repaired\napp\n" })
 	}
 	g.expectNothingLeft(s)
+}
+
+// A deploy can end the sharing of a volume while a console is open. The service must not stay down for that.
+func TestCommandThatBeganOnASharedVolumeDelaysNoStart(t *testing.T) {
+	s := newImageStore(t, imagetest.Options{})
+	g := newRig(t, Config{Store: s})
+	before := s.spec("echo started")
+	s.addVolume(t, &before, "/data")
+	after := before
+	after.Folders = new(*before.Folders)
+	after.Folders.Volumes = slices.Clone(before.Folders.Volumes)
+	before.Folders.Volumes[0].Shared = true
+	command, err := g.Exec(t.Context(), before, execstream.Command{Argv: []string{"cat"}, NewContainer: true})
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer command.Close()
+	if got := g.run(after); got != "started\n" {
+		t.Errorf("the child wrote %q", got)
+	}
 }
 
 func TestFileOfAVolumeAsSubfolder(t *testing.T) {

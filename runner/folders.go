@@ -220,8 +220,8 @@ func (r *Runner) listVolumes(p *proc, volumes []claim.Volume) (obstacle *claim.O
 	for _, v := range volumes {
 		paths = append(paths, v.Path)
 		r.visitFolderUsers(func(other *proc) {
-			if !v.Shared && slices.Contains(other.folders.volumes, v.Path) {
-				obstacle = &claim.Obstacle{Reason: "volume " + v.Name + " is still used by " + cmp.Or(other.name, "another process")}
+			if !v.Shared && slices.Contains(other.folders.volumes, v.Path) && !other.isCommandSharing(v.Path) {
+				obstacle = &claim.Obstacle{Reason: "volume " + v.Name + " is still used by " + other.describeAsVolumeUser()}
 			}
 		})
 	}
@@ -230,6 +230,19 @@ func (r *Runner) listVolumes(p *proc, volumes []claim.Volume) (obstacle *claim.O
 		r.interruptFreezes(p)
 	}
 	return obstacle
+}
+
+// isCommandSharing reports whether p is a command in a new container that began while the volume at path was shared. It was
+// admitted beside the children, so it does not keep them down after a revision has ended the sharing. Under mu.
+func (p *proc) isCommandSharing(path string) bool {
+	return p.hasNewContainer() && slices.ContainsFunc(p.folders.wanted.Volumes, func(v claim.Volume) bool { return v.Path == path && v.Shared })
+}
+
+func (p *proc) describeAsVolumeUser() string {
+	if p.hasNewContainer() {
+		return "`exec --new " + p.name + "`"
+	}
+	return cmp.Or(p.name, "another process")
 }
 
 // giveVolumesToUser changes the owner of the volumes that p has claimed. It returns false if the child's user does not
