@@ -412,7 +412,7 @@ func printCheckedAnswers(w io.Writer, t apitype.TreeStatus) {
 	switch count := t.CheckedAnswers; {
 	case count == nil:
 	case *count == 0:
-		fmt.Fprintf(w, "the update of %s was accepted without a good answer of its sites: the check was off, or they failed before too\n", t.Name)
+		fmt.Fprintf(w, "the update of %s was accepted without a good answer of its sites: they did not change, the check was off, or they failed before too\n", t.Name)
 	case *count == 1:
 		fmt.Fprintf(w, "the update of %s was checked with 1 answer of its sites\n", t.Name)
 	default:

@@ -34,7 +34,8 @@ func (p *Project) AdviseOnReadOnlyError(output string) string {
 	}
 	if strings.Contains(output, "chown") {
 		return "a start script cannot change the owner of a mounted file. Most scripts try that only as root, so give the " +
-			"service `user: NAME`, with the user to which the script changes. If that does not help: " + advice
+			"service `user: NAME`, with the user to which the script changes. If the script still tries, copy the file into " +
+			"the image instead of mounting it. If it changes a folder: " + advice
 	}
 	return advice
 }
