@@ -163,6 +163,7 @@ func TestSpecOf(t *testing.T) {
 	want.MoreEnvFiles, want.EnvInherit, want.Resources = p.MoreEnvFiles, p.EnvInherit, &runner.Resources{Memory: 1, Required: true}
 	want.Hooks = giveHooks(p)
 	want.Memo, want.Folders = "m", &claim.Folders{Files: "/files"}
+	p.SignalsFirst, want.SignalsFirst = true, true
 	p.ComposeEnv, want.ComposeEnv = true, true
 	p.Container, want.Container = &tree.Container{HostNetwork: true}, &oci.Container{HostNetwork: true}
 	p.Ports, want.ProxyPorts = []tree.Port{{Protocol: tree.ProtocolBoth}, {Proxy: true}}, []int{2}

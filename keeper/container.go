@@ -27,8 +27,6 @@ const runtimeCgroup = "runtime"
 // handoverState is the part of a family that only a container has.
 type handoverState struct {
 	InContainer bool `json:",omitempty"`
-	// SignalsFirst is true if only the first process gets the stop signal.
-	SignalsFirst bool `json:",omitempty"`
 	// RuntimeRuns is true while the keeper waits for the runtime, and not yet for the program.
 	RuntimeRuns bool `json:",omitempty"`
 	// RuntimeStays is true for a command with a terminal. Its runtime copies input and output until the command exits.

@@ -37,6 +37,8 @@ type family struct {
 	StopSig   unix.Signal // set by wire.Stop; 0 = no stop yet
 	Signalled []int       // the process groups that were sent StopSig
 	Killed    bool
+	// SignalsFirst is true if only the main process gets the stop signal.
+	SignalsFirst bool `json:",omitempty"`
 
 	handoverState
 }
@@ -84,7 +86,8 @@ func (l *processTable) killChildren(children ...*proc) {
 }
 
 // sendStopSignal sends the stop signal to the process group of c, and to the group of its main process.
-// Suspended processes are continued, or they could not act on the signal.
+// With SignalsFirst, only the main process gets it. Suspended processes are continued, or they
+// could not act on the signal.
 func (l *processTable) sendStopSignal(c *proc, sig unix.Signal) error {
 	f, members := l.familyOf(c), l.listMembers(c)
 	group := f.Group()
@@ -96,12 +99,19 @@ func (l *processTable) sendStopSignal(c *proc, sig unix.Signal) error {
 		l.killChildren(c)
 		return nil
 	}
-	target := -group
-	if c.SignalsFirst && !ignoresSignalAsInit(c.pid, sig) { // a shell without a handler would pass nothing on
+	target, hasNamedMain := -group, c.Main != 0 && leftover.Runs(c.Main, c.MainStart)
+	switch {
+	case !c.SignalsFirst:
+	case hasNamedMain && !c.InContainer:
+		target = c.Main
+		if its, err := unix.Getpgid(c.Main); err == nil {
+			c.Signalled = append(c.Signalled, its) // which makes stopGroupOf skip it
+		}
+	case !c.MainEnded && !ignoresSignalAsInit(c.pid, sig): // a shell without a handler would pass nothing on
 		target = c.pid
 	}
 	err := unix.Kill(target, sig)
-	if c.Main != 0 && leftover.Runs(c.Main, c.MainStart) {
+	if hasNamedMain {
 		l.stopGroupOf(c, c.Main, members)
 	}
 	if c.MainEnded {

@@ -160,7 +160,7 @@ func (k *Keeper) registerChild(m *wire.Message, pid int, began time.Duration, gr
 		note: m.Note, kept: k.procs.files.add(m.FDs[m.Spec.Keep:]...), group: group, family: family{First: pid, Follows: m.Follows},
 	}
 	c.InContainer, c.RuntimeRuns = m.Spec.Detaches, m.Spec.Detaches
-	c.SignalsFirst = c.InContainer && m.Number == wire.SignalsFirst
+	c.SignalsFirst = m.Number == wire.SignalsFirst
 	c.HasReaper = m.Number == wire.HasReaper
 	c.RuntimeStays = m.Spec.Cgroup != "" && !m.Spec.Detaches
 	closeAll(m.FDs[:m.Spec.Keep])

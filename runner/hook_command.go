@@ -44,7 +44,7 @@ func (r *Runner) queueHookCommand(p *proc, name hookName, index int) {
 func specForCommand(child *Spec, argv []string) *Spec {
 	s := *child
 	s.Hooks, s.Probe, s.Readiness, s.Liveness, s.MinUptime = nil, nil, nil, nil, 0
-	s.Notify, s.NotifySocket, s.PIDFile, s.StopSignal = false, "", "", ""
+	s.Notify, s.NotifySocket, s.PIDFile, s.StopSignal, s.SignalsFirst = false, "", "", "", false
 	s.Argv = slices.Clone(argv)
 	return &s
 }

@@ -115,3 +115,22 @@ func TestRegressionDaemonFailsBeforeItsWorker(t *testing.T) {
 		t.Errorf("got %s", e)
 	}
 }
+
+// TestStopSignalToTheMainProcess: the exit code shows which signal has ended the server's subprocess.
+func TestStopSignalToTheMainProcess(t *testing.T) {
+	const server = `sleep 1000 & trap 'kill -USR1 $!; wait $!; exit $?' TERM; echo $$ > pid; wait`
+	withAndWithoutCgroups(t, func(t *testing.T, g *rig) {
+		for starter, pidFile := range map[string]string{"exec sh server": "", "sh server &": "pid", "setsid sh -c 'sh server &' &": "pid"} {
+			w := wrap(t, starter)
+			w.PIDFile, w.SignalsFirst = pidFile, true
+			writeFile(t, w.at("server"), server, 0o644)
+			g.start(w.Spec)
+			g.wait("c", Up)
+			w.read("pid")
+			g.Stop("c", "test")
+			if e := g.wait("c", Exited); e.Code != 128+int(unix.SIGUSR1) {
+				t.Errorf("%s: %+v", starter, e)
+			}
+		}
+	})
+}

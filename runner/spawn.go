@@ -47,13 +47,13 @@ func (r *Runner) requestFork(p *proc) (err error) {
 	}}
 	m.Follows = files.notifySocket >= 0 || s.PIDFile != ""
 	m.EndsWithAgent, m.Terminal = p.output.exec != nil, p.hasTerminal()
+	if s.SignalsFirst || l.container != nil && s.Container.SignalsFirst {
+		m.Number = wire.SignalsFirst
+	}
 	if l.container != nil {
 		m.Follows, m.Spec.Cred, m.Spec.Cgroup, m.Spec.Detaches = false, nil, p.container.bundle.Cgroup(), !p.hasTerminal()
 		if s.Container.Joins {
 			m.Spec.Limits = nil // it shares those of the container
-		}
-		if s.Container.SignalsFirst {
-			m.Number = wire.SignalsFirst
 		}
 		if l.hasReaper() {
 			m.Number = wire.HasReaper

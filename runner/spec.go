@@ -56,6 +56,8 @@ type Spec struct {
 
 	StopSignal string        // "SIGTERM" if ""
 	Grace      time.Duration // from StopSignal to SIGKILL; 0 = DefaultGrace
+	// SignalsFirst sends StopSignal only to the main process, instead of its process group.
+	SignalsFirst bool `json:",omitempty"`
 
 	PIDFile      string // names the main process of a program that goes into the background; relative to Dir
 	NotifySocket string // "path" or "abstract", either of which implies Notify; "" = guessed from the command

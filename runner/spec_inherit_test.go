@@ -37,6 +37,7 @@ var specInheritance = map[string]struct{ hook, probe inheritance }{
 	"Container":     {replaced, replaced},
 	"Log":           {replaced, cleared},
 	"StopSignal":    {cleared, cleared},
+	"SignalsFirst":  {cleared, cleared},
 	"Grace":         {inherited, cleared},
 	"PIDFile":       {cleared, cleared},
 	"NotifySocket":  {cleared, cleared},

@@ -100,12 +100,21 @@ func healthCheckEntries() []entry[draft] {
 	}
 }
 
+// The values of the key stop_signal_to.
+const (
+	signalToAll   = "all"
+	signalToFirst = "first"
+)
+
 // processEntries returns the keys that say how the process of a worker runs.
 func processEntries() []entry[draft] {
 	return append([]entry[draft]{
 		stopSignalEntry(),
+		bind(entry[draft]{name: "stop_signal_to", workerOnly: true, restarts: true, field: "Container.SignalsFirst", examples: []any{signalToFirst},
+			doc: "With `all`, the stop signal goes to the program's process group. With `first`, it goes only to the main process, which can then let its subprocesses finish their tasks."},
+			twoWordsKind(signalToAll, signalToFirst), false, func(d *draft) *bool { return &d.container.SignalsFirst }),
 		bind(entry[draft]{name: "grace", workerOnly: true, field: "Program.Grace", examples: []any{"30s"},
-			doc: "How long all processes of the child have to exit after the stop signal; then they get SIGKILL. When the node itself is stopped, systemd waits for that; elsewhere " +
+			doc: "How long all processes of the child have to exit after the stop signal; then they get SIGKILL. When the node itself is stopped, systemd and an embedded node wait for that; elsewhere " +
 				"it is 8 s at most, unless the node has `--stop-timeout`."},
 			durationKind(time.Millisecond, maxDuration), tree.DefaultGrace, func(d *draft) *time.Duration { return &d.program.Grace }),
 		bind(entry[draft]{name: "pid_file", workerOnly: true, restarts: true, field: "Program.PIDFile", examples: []any{"/run/nginx.pid"},

@@ -18,12 +18,6 @@ const (
 	networkHost = "host"
 )
 
-// The values of the key stop_signal_to.
-const (
-	signalToAll   = "all"
-	signalToFirst = "first"
-)
-
 // containerEntries returns the keys of a worker that runs from a container image.
 func containerEntries() []entry[draft] {
 	return []entry[draft]{
@@ -50,9 +44,6 @@ func containerEntries() []entry[draft] {
 		bind(entry[draft]{name: "init", workerOnly: true, restarts: true, field: "Container.Init", examples: []any{true},
 			doc: "Starts the program below an init process, which reaps orphans and passes signals on to the program. The node needs the package tini or catatonit."},
 			boolKind(), false, func(d *draft) *bool { return &d.container.Init }),
-		bind(entry[draft]{name: "stop_signal_to", workerOnly: true, restarts: true, field: "Container.SignalsFirst", examples: []any{signalToFirst},
-			doc: "With `all`, the stop signal goes to the program's process group. With `first`, it goes only to the container's first process, as in Docker."},
-			twoWordsKind(signalToAll, signalToFirst), false, func(d *draft) *bool { return &d.container.SignalsFirst }),
 	}
 }
 
@@ -258,7 +249,7 @@ func resolveContainerKeys(r *reader, n *node, d *draft) {
 	resolveSecretFiles(r, n, d)
 	if _, hasImage := n.get("image"); !hasImage {
 		checkKeysWithoutImage(r, n)
-		d.program.Scratch = d.container.Scratch
+		d.program.Scratch, d.program.SignalsFirst = d.container.Scratch, d.container.SignalsFirst
 		if _, isFunction := n.get("func"); !isFunction {
 			checkWritablePathsInFiles(r, d)
 		}
@@ -285,7 +276,7 @@ func resolveContainerKeys(r *reader, n *node, d *draft) {
 // setContainerKeys is the reverse of resolveContainerKeys, for a draft that was converted from a spec.
 func (d *draft) setContainerKeys() {
 	if d.program.Container == nil {
-		d.container.Scratch = d.program.Scratch
+		d.container.Scratch, d.container.SignalsFirst = d.program.Scratch, d.program.SignalsFirst
 		return
 	}
 	d.container, d.program.Ports = *d.program.Container, slices.Clone(d.program.Ports)
@@ -301,7 +292,7 @@ func (d *draft) setContainerKeys() {
 func checkKeysWithoutImage(r *reader, n *node) {
 	for _, p := range n.pairs {
 		switch name := p.key.text; name {
-		case "entrypoint", "mounts", "first_content", "network", "hosts", "hostname", "expose", "init", "stop_signal_to":
+		case "entrypoint", "mounts", "first_content", "network", "hosts", "hostname", "expose", "init":
 			r.addError(p.key, "add image, or leave it out", "%q is for containers, and %s has no image", name, r.owner)
 		}
 	}

@@ -94,3 +94,16 @@ func TestDiffOfAPoolHasNoSecretOfAMount(t *testing.T) {
 		t.Errorf("got %s", got)
 	}
 }
+
+func TestStopSignalToWithoutImage(t *testing.T) {
+	children := parseAndRoundTrip(t, `{name: t, children: [{id: a, run: a, stop_signal_to: first}, {id: b, run: b},
+  {id: c, image: c, stop_signal_to: first}]}`).Children
+	for i, want := range []bool{true, false, false} { // a container must not need a higher level than before
+		if got := children[i].Program.SignalsFirst; got != want {
+			t.Errorf("%s: got %v", children[i].ID, got)
+		}
+	}
+	if _, err := Parse("", []byte("{name: t, children: [{id: a, func: f, stop_signal_to: first}]}")); err == nil {
+		t.Error("a function may have the key")
+	}
+}

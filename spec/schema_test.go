@@ -57,7 +57,8 @@ func TestEveryField(t *testing.T) {
 	byKeys["Backup.SecretEnv"] = true                          // env sets it too
 	byKeys["Reload.Signal"], byKeys["Reload.Run"] = true, true // the two forms of one key
 	collect(byKeys, *poolTable())
-	delete(byKeys, "Pool.Template") // it is the child itself
+	byKeys["Program.SignalsFirst"] = true // stop_signal_to without an image
+	delete(byKeys, "Pool.Template")       // it is the child itself
 	// Fields that hold others rather than a value of their own.
 	for _, parts := range []string{"ChildSpec.Placement", "ChildSpec.Program", "ChildSpec.Exits", "ChildSpec.Job", "Only.List", "Program.SecretEnv", "Program.SecretVersion", "Program.JobRun"} {
 		byKeys[parts] = true

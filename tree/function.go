@@ -77,6 +77,8 @@ func (p *Program) processOnlySetting() string {
 		return "user"
 	case p.Group != "":
 		return "group"
+	case p.SignalsFirst:
+		return "stop_signal_to"
 	case p.PIDFile != "":
 		return "pid_file"
 	case p.NotifySocket != "":

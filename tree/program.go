@@ -70,6 +70,8 @@ type Program struct {
 	// StopSignal is SIGTERM if empty; Grace is 10 s if 0.
 	StopSignal string        `json:"stop_signal,omitempty"`
 	Grace      time.Duration `json:"grace,omitempty"`
+	// SignalsFirst sends the stop signal only to the main process. A container has Container.SignalsFirst instead.
+	SignalsFirst bool `json:"signals_first,omitempty" level:"6" key:"stop_signal_to without an image"`
 	// PIDFile is where a program that goes into the background writes the pid of its main process.
 	PIDFile string `json:"pid_file,omitempty" level:"1"`
 	// NotifySocket is the kind of NOTIFY_SOCKET: "path" or "abstract". If it is empty, the node chooses.

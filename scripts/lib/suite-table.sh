@@ -47,7 +47,7 @@ suite chaos-scripts 19 "$tools" "$cluster $processes $commands jepsen-lite $scri
 suite test-cgroup 2 "$uml $containers procps python3" "$processes agent node usage internal/container internal/test/cgrouptest"
 suite test-systemd 5 "$tools" "$processes node journal cmd deploy scripts/systemd-machine.sh internal/test/systemdtest"
 suite bugs-systemd 15 "$tools" "$processes node journal cmd deploy internal/test/systemdtest internal/test/bug"
-suite test-daemons 2 "$tools postgresql haproxy prometheus gunicorn tomcat10 nodejs npm" "$processes $importer internal/test/daemontest"
+suite test-daemons 2 "$tools postgresql haproxy prometheus gunicorn tomcat10 nodejs npm python3-celery python3-redis" "$processes $importer internal/test/daemontest"
 suite test-ports 20 "$tools postgresql haproxy caddy keepalived etcd-server etcd-client" \
 	"$cluster relay internal/shipping examples internal/test/daemontest"
 suite test-backups 12 'iproute2 systemd postgresql mariadb-server sqlite3 python3 restic' \

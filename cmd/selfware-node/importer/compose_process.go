@@ -23,6 +23,7 @@ func (s *composeService) convertProcess() {
 	c.setFromSetting("umask", s.takeSetting("umask"), asUmask)
 	s.convertEnvFiles(s.convertEnvironment())
 	s.convertProcessControls()
+	c.suggestSignalToFirst("Docker")
 	s.convertPrivileges()
 	s.convertLogDriver()
 }

@@ -250,6 +250,12 @@ const (
 	useSecrets      = "use selfware-node secret set NAME, and the key secrets"
 )
 
+// suggestSignalToFirst is for a source that sends the stop signal only to the main process. The key is not set, because
+// the program behind a wrapper script would then get no signal.
+func (c *child) suggestSignalToFirst(source string) {
+	c.addRemark("%s sends the stop signal only to the main process. If subprocesses must finish their tasks, add stop_signal_to: first", source)
+}
+
 // usualRetryDelay is the retry_after of a child whose source has no such setting.
 const usualRetryDelay = time.Minute
 

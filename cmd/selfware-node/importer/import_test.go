@@ -186,3 +186,26 @@ func TestDaemonThatDropsItsPrivilegesStartsAsRoot(t *testing.T) {
 		}
 	}
 }
+
+func TestSuggestsSignalToFirst(t *testing.T) {
+	t.Setenv("PATH", "") // no docker-compose
+	for _, c := range []struct {
+		file, source string
+		want         bool
+	}{
+		{"a.conf", smallest["supervisord"], true},
+		{"a.conf", smallest["supervisord"] + "stopasgroup=true", false},
+		{"a.service", smallest["systemd"], false},
+		{"a.service", smallest["systemd"] + "KillMode=mixed", true},
+		{"a.service", smallest["systemd"] + "KillMode=process", true},
+		{"ecosystem.json", smallest["pm2"], false},
+		{"ecosystem.json", `[{"script": "app", "treekill": false}]`, true},
+		{"compose.yaml", smallest["compose"], true},
+		{"Procfile", "web: app", true},
+	} {
+		text, _ := imported(t, filepath.Join(t.TempDir(), c.file), c.source, Options{})
+		if matchesRegexp("#.*stop_signal_to: first", text) != c.want || matchesRegexp("(?m)^ *stop_signal_to", text) {
+			t.Errorf("%q: want no key, and a comment: %v; got\n%s", c.source, c.want, text)
+		}
+	}
+}

@@ -150,6 +150,9 @@ func (a *pm2App) convert() {
 	c.setKey("run", yamlList(a.convertInstances(a.buildCommand(script.Text))), script)
 	c.setKey("stop_signal", "SIGINT", nil)
 	c.setFromSetting("stop_signal", a.takeSetting("kill_signal"), asSignal)
+	if a.peekSetting("treekill").textOrEmpty() == "false" {
+		c.suggestSignalToFirst("Without treekill, PM2")
+	}
 	c.setKey("grace", "1.6s", nil)
 	c.setFromSetting("grace", a.takeSetting("kill_timeout"), asMillis)
 	if s := a.takeSetting("max_memory_restart"); s != nil {

@@ -141,6 +141,7 @@ func (p *procfile) addProcess(name, command string) *child {
 		c.setKey("env_file", p.src.countExpansion(yamlList(p.envFiles)), nil)
 	}
 	c.setFromSetting("grace", p.options.takeSetting("timeout"), asSeconds)
+	c.suggestSignalToFirst("foreman")
 	for _, quoted := range cachedRegexp(`\\.|"(\\.|[^"\\])*"|'[^']*'`).FindAllString(command, -1) {
 		for _, m := range cachedRegexp(`\$(\w+)`).FindAllStringSubmatch(quoted, -1) {
 			if _, isSet := p.env[m[1]]; quoted[0] == '\'' && (isSet || m[1] == "PORT") {

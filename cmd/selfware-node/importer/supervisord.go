@@ -240,7 +240,9 @@ func (conf *supervisord) convertProcess(sec *section, c *child) {
 	}
 	c.setFromSetting("stop_signal", sec.takeSetting("stopsignal"), asSignal)
 	c.setFromSetting("grace", sec.takeSetting("stopwaitsecs"), asSeconds)
-	sec.takeIfMatches("stopasgroup", truePattern)
+	if !sec.takeIfMatches("stopasgroup", truePattern) {
+		c.suggestSignalToFirst("supervisord")
+	}
 	sec.takeIfMatches("killasgroup", truePattern)
 }
 

@@ -145,6 +145,9 @@ func (v *service) convertTimeouts() {
 	v.c.setFromSetting("stop_signal", v.takeSetting("KillSignal"), asSignal)
 	v.c.setKey("grace", formatDuration(v.stopTimeout), v.peekSetting("TimeoutSec", "TimeoutStopSec"))
 	v.takeIfMatches("KillMode", "control-group")
+	if mode := v.peekSetting("KillMode").textOrEmpty(); mode == "mixed" || mode == "process" {
+		v.c.suggestSignalToFirst("KillMode=" + mode)
+	}
 }
 
 func (v *service) convertReadiness() {

@@ -126,6 +126,36 @@ ExecReload=/bin/kill -HUP $MAINPID
 	m.expectLog("Shutting down: Master")
 }
 
+const celeryTasks = `import celery, os, time
+app = celery.Celery("tasks", broker="redis://127.0.0.1:6391")
+@app.task
+def work():
+    open("/srv/began", "w").close()
+    while not os.path.exists("/srv/go"):
+        time.sleep(0.1)
+    open("/srv/done", "w").close()
+`
+
+// Celery lets its subprocesses finish their tasks, unless they get the stop signal too.
+func TestCelery(t *testing.T) {
+	m := newMachine(t)
+	m.write("/srv/tasks.py", celeryTasks)
+	m.write("/srv/tree.yaml", `name: daemon
+strategy: rest_for_one
+children:
+  - {id: broker, run: "redis-server --bind 127.0.0.1 --port 6391", dir: /srv, probe: {tcp: "127.0.0.1:6391"}}
+  - {id: celery, run: /usr/bin/python3 -m celery -A tasks worker --concurrency 1, dir: /srv, env: {PYTHONUNBUFFERED: "1"}, grace: 2m, stop_signal_to: first}
+`)
+	m.path = "daemon/celery"
+	m.sh("sw apply --wait --timeout 2m tree.yaml; /usr/bin/python3 -m celery -A tasks call tasks.work")
+	m.expect("ls /srv", "began")
+	m.sh("sw restart " + m.path)
+	m.expectLog("Warm shutdown")
+	m.sh("touch /srv/go")
+	m.expect("ls /srv", "done")
+	m.expect("sw why "+m.path, ": running")
+}
+
 // Node behind npm, from each of the formats in which it comes. It needs a moment to save.
 func TestNode(t *testing.T) {
 	for file, text := range map[string]string{

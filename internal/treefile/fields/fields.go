@@ -48,6 +48,7 @@ var All = []Field{
 	// never shown, and can only name a process of the child. A file can only name secrets of its own tree. Hooks run
 	// as the user. Every program can connect to every port.
 	{"Program.StopSignal", "child.stop_signal", ProcessOnly, Shown, anyValue},
+	{"Program.SignalsFirst", "child.stop_signal_to", ProcessOnly, NoText, anyValue},
 	{"Program.PIDFile", "child.pid_file", ProcessOnly, Shown, anyValue},
 	{"Program.NotifySocket", "child.notify_socket", ProcessOnly, Shown, anyValue},
 	{"Program.EnvFile", "child.env_file", ProcessOnly, Shown, noEnvFile},
