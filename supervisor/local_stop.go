@@ -9,6 +9,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/selfware/selfware/internal/process/grace"
 	"github.com/selfware/selfware/tree"
 )
 
@@ -31,12 +32,17 @@ func (b *Builder) WithStopTimeout(d time.Duration) *Builder {
 }
 
 // GraceLeft returns how long the component with this context may still take to return. Until the
-// component is asked to stop, that is its whole grace period (Child.Grace). With any other context
-// GraceLeft returns DefaultGrace. Once ctx is done, ctx.Deadline returns the same limit as a point in
-// time.
+// component is asked to stop, that is its whole grace period (Child.Grace). Once ctx is done, ctx.Deadline
+// returns the same limit as a point in time.
+//
+// For a function that a cluster runs, GraceLeft returns the rest of its grace period, or of its lease if that is
+// shorter and could not be renewed. With any other context it returns DefaultGrace.
 func GraceLeft(ctx context.Context) time.Duration {
 	f, ok := ctx.Value(lifeKey{}).(*localLife)
 	if !ok {
+		if limit, isFunction := ctx.Value(grace.Key{}).(grace.Limit); isFunction {
+			return limit.Left()
+		}
 		return tree.DefaultGrace
 	}
 	if ends := time.Duration(f.graceEnd.Load()); ends > 0 {
@@ -46,10 +52,17 @@ func GraceLeft(ctx context.Context) time.Duration {
 }
 
 // WithGrace returns a context to clean up with, for a component whose own context has ended. The new
-// context has the same values, and ends shortly before the component's grace period does.
+// context has the same values, and ends shortly before the component's grace period does. In an exclusive
+// function, it also ends shortly before the lease of the node expires.
 func WithGrace(ctx context.Context) (context.Context, context.CancelFunc) {
 	left := GraceLeft(ctx)
-	return context.WithTimeout(context.WithoutCancel(ctx), left-left/20)
+	cleanup, cancel := context.WithTimeout(context.WithoutCancel(ctx), left-left/20)
+	limit, isFunction := ctx.Value(grace.Key{}).(grace.Limit)
+	if !isFunction {
+		return cleanup, cancel
+	}
+	release := context.AfterFunc(limit.Lease, cancel)
+	return cleanup, func() { release(); cancel() }
 }
 
 // stopSupervisor stops all children and ends the supervisor. by names who asked.

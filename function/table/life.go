@@ -41,6 +41,7 @@ type life struct {
 	minUptimeTimer  *time.Timer
 	heartbeat       *health.Heartbeat // the heartbeat that it must send; nil if none is required
 	stopMonitor     context.CancelFunc
+	cancelCleanup   context.CancelFunc // see withGraceLimit
 }
 
 // setTimeout calls do after d with Table.mu held, unless the run has ended by then. It replaces the
@@ -80,7 +81,7 @@ func (t *Table) startRun(f *life, run function.Func) {
 		return
 	}
 	signs := supervisor.Signs{Ready: func() { t.handleReady(f) }, Beat: func() { t.handleHeartbeat(f) }}
-	ctx, cancel := context.WithCancelCause(context.Background())
+	ctx, cancel := context.WithCancelCause(t.withGraceLimit(context.Background(), f))
 	f.started, f.cancel = true, cancel
 	t.emitEvent(f, agent.Event{Kind: runner.Spawned})
 	t.startStartupTimers(f)

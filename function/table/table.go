@@ -41,6 +41,9 @@ type Config struct {
 	// Fatal is called when an exclusive function is still running after the lease of its node has
 	// expired. It must exit the process. Required.
 	Fatal func(error)
+	// IsLeaseFailing, if set, reports whether the last renewal of the lease has failed. The grace period of an
+	// exclusive function then ends with the lease.
+	IsLeaseFailing func() bool
 	// Clock returns the time since the machine booted, including time spent suspended. The default is
 	// CLOCK_BOOTTIME.
 	Clock func() time.Duration
@@ -70,7 +73,7 @@ type Table struct {
 	mu            sync.Mutex
 	lives         map[string]*life // the runs that have not ended, by key
 	leaseDeadline time.Duration    // the deadline from the last Hold
-	leaseTimer    *time.Timer      // fires at leaseDeadline; nil before the first Hold
+	leaseTimer    *time.Timer      // fires shortly before leaseDeadline, and at it; nil before the first Hold
 	closed        bool
 	idle          chan struct{} // closed once the table is closed and lives is empty
 }
@@ -244,7 +247,7 @@ func (t *Table) Hold(until time.Duration) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	t.leaseDeadline = until
-	if left := until - t.cfg.Clock(); t.leaseTimer == nil {
+	if left := until - leaseMargin - t.cfg.Clock(); t.leaseTimer == nil {
 		t.leaseTimer = time.AfterFunc(left, t.enforceLease)
 	} else {
 		t.leaseTimer.Reset(left)
@@ -255,7 +258,12 @@ func (t *Table) Hold(until time.Duration) {
 func (t *Table) enforceLease() {
 	t.mu.Lock()
 	if left := t.leaseDeadline - t.cfg.Clock(); left > 0 {
-		t.leaseTimer.Reset(left) // Hold has extended the lease meanwhile
+		if left > leaseMargin { // Hold has extended the lease meanwhile
+			left -= leaseMargin
+		} else {
+			t.cancelExclusiveCleanups()
+		}
+		t.leaseTimer.Reset(left)
 		t.mu.Unlock()
 		return
 	}
