@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/selfware/selfware/internal/container/netns"
+	"github.com/selfware/selfware/internal/stoporder"
 	"github.com/selfware/selfware/link"
 	"github.com/selfware/selfware/runner"
 	"github.com/selfware/selfware/tree"
@@ -68,6 +69,7 @@ type Agent struct {
 	// waitingStarts are the keys of the starts that the previous agent has left waiting. It is nil once all orders
 	// have arrived.
 	waitingStarts []string
+	stopSequence  *stoporder.Sequence // for Config.End
 }
 
 // New returns an agent. Run starts it.
@@ -104,6 +106,7 @@ func (a *Agent) Run(ctx context.Context) error {
 		return err
 	}
 	if a.stopsChildrenOnExit() {
+		a.stopSequence = a.newStopSequence()
 		a.stopChildren(ctx)
 	}
 	a.sendByeAndClose()

@@ -95,8 +95,8 @@ func (a *Agent) openPorts(e *entry, l *life, o *order, how *Launch) (tree.Variab
 // drainAndStop stops a life once no connection is on its way to it. A life whose lease runs out has no
 // time for that, and is stopped at once.
 func (a *Agent) drainAndStop(ref tree.Ref, l *life, act action) {
-	if act.verb != doFence && a.leavesStopToNode(ref) {
-		return
+	if act.verb != doFence && a.stopping {
+		return // Config.End stops it when its turn comes
 	}
 	stop := func() { a.cfg.Runner.Stop(ref, act.why) }
 	if act.verb == doFence || a.lease.state == leaseExpired && l.exclusive {

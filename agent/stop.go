@@ -2,8 +2,8 @@ package agent
 
 import (
 	"context"
-	"path"
 
+	"github.com/selfware/selfware/internal/stoporder"
 	"github.com/selfware/selfware/tree"
 )
 
@@ -43,10 +43,20 @@ func (a *Agent) stopChildren(ctx context.Context) {
 	}
 }
 
-// leavesStopToNode reports whether an order to stop a life can be ignored, because Config.End will stop it at the
-// right time. The node stops each_node instances, which have its name, after the other children.
-func (a *Agent) leavesStopToNode(ref tree.Ref) bool {
-	return a.stopping && path.Base(ref.Path) == a.cfg.Node.Name
+// StopSequence returns the order in which the children must stop. Only Config.End may call it.
+func (a *Agent) StopSequence() *stoporder.Sequence { return a.stopSequence }
+
+// newStopSequence copies what it needs from the orders, because the leader may withdraw them while the node stops.
+func (a *Agent) newStopSequence() *stoporder.Sequence {
+	children := make(map[tree.Ref]stoporder.Child)
+	for _, e := range a.table.children {
+		for _, o := range e.orders {
+			if o.program != nil {
+				children[tree.Ref{Path: e.path, Epoch: o.epoch}] = stoporder.Child{Position: o.position, HasLease: o.exclusive, Grace: o.program.Grace}
+			}
+		}
+	}
+	return stoporder.New(a.cfg.Node.Name, children)
 }
 
 // withholdExitReport returns true, and marks the order as answered, if the end of a life must not be

@@ -75,25 +75,25 @@ func TestStopReportsEachEnd(t *testing.T) {
 	})
 }
 
-// TestStopLeavesEachNodeInstancesToTheNode: the leader orders all children to stop at once, but the node
-// decides when its each_node instances do.
-func TestStopLeavesEachNodeInstancesToTheNode(t *testing.T) {
+// TestStopLeavesTheOrderToTheNode: the leader may order all children to stop at once, but the node decides
+// when each does.
+func TestStopLeavesTheOrderToTheNode(t *testing.T) {
 	bubble(t, func(t *testing.T, n *node) {
 		release := make(chan struct{})
 		n.run(func(c *agent.Config) { c.End = func() { <-release; n.endChildren() } })
-		p := n.connect(1, 1, run("logs/ship/n1", 1))
+		p := n.connect(1, 1, run("shop/db", 1))
 		p.event()
 		synctest.Wait()
 		n.stop()
 		n.stop = nil
 		p.next()
-		p.send(link.Down{Term: 1, Index: 2, Orders: []link.Order{halt("logs/ship/n1", 1)}})
+		p.send(link.Down{Term: 1, Index: 2, Orders: []link.Order{halt("shop/db", 1)}})
 		synctest.Wait()
 		if len(n.procs.Live()) != 1 {
-			t.Error("the instance was stopped before the node asked for it")
+			t.Error("the child was stopped before the node asked for it")
 		}
 		close(release)
-		is(t, p.event(), exited, "logs/ship/n1", 1)
+		is(t, p.event(), exited, "shop/db", 1)
 		n.last(p)
 	})
 }

@@ -80,7 +80,10 @@ func look(v View, path string) (told, bool) {
 	var t told
 	ordered, requested := false, false
 	t.node, t.order, ordered = v.Order(path)
-	t.order.Awaited = false // a hint, for whose change no order is sent again
+	t.order.Awaited = false              // a hint, for whose change no order is sent again
+	if p := t.order.Position; p != nil { // so is what follows from other trees
+		maps.DeleteFunc(p.After, func(at string, _ int) bool { return tree.TreeName(at) != tree.TreeName(path) })
+	}
 	if tree := v.Tree(tree.TreeName(path)); tree != nil {
 		t.request, requested = tree.Request(path)
 	}

@@ -191,6 +191,9 @@ func (v View) Order(path string) (string, tree.Order, bool) {
 func (s *state) completeOrder(nodeID string, o *tree.Order) bool {
 	s.delayForQuarantine(o)
 	o.Awaited = s.isAwaited(o.Path)
+	if t := s.trees[tree.TreeName(o.Path)]; t != nil {
+		o.Position = t.Position(o.Path, s.trees)
+	}
 	return s.addVolumesToOrder(nodeID, o)
 }
 

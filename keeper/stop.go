@@ -15,8 +15,8 @@ import (
 // stops them itself if the agent has exited or hangs.
 
 const (
-	// agentReactionTime is how long an agent may take to stop the first child. After that, the keeper
-	// stops all children.
+	// agentReactionTime is how long an agent may take to stop the first child, or to postpone the stops
+	// again. After that, the keeper stops all children.
 	agentReactionTime = 5 * time.Second
 	// agentExitTime is how long an agent may take to exit after its last child has exited. An agent that
 	// has not even stopped the children gets only stuckAgentExitTime.
@@ -106,17 +106,20 @@ func (k *Keeper) advanceStop() {
 	k.due.Reset(next)
 }
 
-// isIgnoredByAgent reports whether the agent has stopped no child yet, although there are children to
-// stop.
+// isIgnoredByAgent reports whether there are children to stop, and the agent has stopped none yet or no longer postpones
+// their stops.
 func (s *stopProgress) isIgnoredByAgent(children map[*proc]wire.Ending) bool {
-	left := false
+	var postponedAt time.Duration
+	hasStopped, left := false, false
 	for _, e := range children {
-		if e.StopAt >= s.began {
-			return false
-		}
+		hasStopped = hasStopped || e.StopAt >= s.began
 		left = left || e.StopAt == 0 && e.HookUntil == 0
+		postponedAt = max(postponedAt, e.PostponedAt)
 	}
-	return left
+	if postponedAt != 0 {
+		return wire.BootTime() >= postponedAt+agentReactionTime
+	}
+	return left && !hasStopped
 }
 
 // sendStopSignalOnce sends a child its stop signal unless the keeper has sent it before, and returns

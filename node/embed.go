@@ -193,7 +193,8 @@ func (h *embedHost) openFunctionTable(n *Node, fatal func(error)) (agent.Process
 	}
 	var err error
 	h.table, err = table.New(table.Config{
-		Node: n.settings.Name, Functions: &h.functions, Fatal: fatal, Logger: n.log.With("part", "functions"),
+		Node: n.settings.Name, Functions: &h.functions, Fatal: fatal, IsLeaseFailing: n.isLeaseFailing,
+		Logger: n.log.With("part", "functions"),
 	})
 	return h.table, err
 }
@@ -312,10 +313,10 @@ func (n *Node) Register(name string, f cluster.Func) error { return n.cluster.Re
 // Cluster returns the part of the node that takes part in the cluster.
 func (n *Node) Cluster() *cluster.Node { return n.cluster }
 
-// Close stops an embedded node: it stops the node's functions and tells the other nodes. It waits for
-// that, for at most about 15 seconds. When the node is started again, it is back in the cluster. If some
-// functions have not returned, the error is table.ErrStuck, and the data dir stays locked until they
-// return.
+// Close stops an embedded node: it stops the node's functions in the reverse of their start order, and tells
+// the other nodes. Each function gets its grace period, after at most 30 seconds of waiting for those that
+// start after it. When the node is started again, it is back in the cluster. If some functions have not
+// returned, the error is table.ErrStuck, and the data dir stays locked until they return.
 func (n *Node) Close() error {
 	if n.host == nil {
 		return errors.New("cannot close a node that is not embedded: end the context of Run")

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/selfware/selfware/cluster"
 	"github.com/selfware/selfware/cluster/decide"
@@ -163,5 +164,27 @@ func TestFailStop(t *testing.T) {
 	defer l.mu.Unlock()
 	if why == nil || !strings.Contains(why.Error(), "exclusive functions have not returned: [t/one]") {
 		t.Errorf("Fatal was told %v", why)
+	}
+}
+
+// TestCloseGivesEachFunctionItsGrace: the client needs longer than the 8 s that processes have without a service manager.
+func TestCloseGivesEachFunctionItsGrace(t *testing.T) {
+	returned := make(chan string, 2)
+	needs := func(d time.Duration) cluster.Func {
+		return func(ctx context.Context, life cluster.Life) error {
+			<-ctx.Done()
+			time.Sleep(d)
+			returned <- life.Path
+			return nil
+		}
+	}
+	l := newLab(t, map[string]cluster.Func{"db": needs(0), "client": needs(8500 * time.Millisecond)})
+	l.apply("{name: t, strategy: rest_for_one, children: [{id: db, func: db}, {id: client, func: client, grace: 30s}]}")
+	l.until("both are up", func() bool { return l.child("t/client").Phase == tree.PhaseRunning })
+	if err := l.node("n1").Close(); err != nil {
+		t.Fatal(err)
+	}
+	if first := <-returned; first != "t/client" {
+		t.Errorf("%s returned first", first)
 	}
 }

@@ -7,7 +7,6 @@ import (
 	"net/netip"
 	"path/filepath"
 	"slices"
-	"time"
 
 	"github.com/selfware/selfware/agent"
 	"github.com/selfware/selfware/api"
@@ -80,26 +79,6 @@ func (n *Node) relayForAPI() api.Relay {
 		return nil
 	}
 	return n.ports
-}
-
-// maxShutdownDrain limits how long a stopping node waits for the connections of a child. The keeper takes over if the agent
-// has stopped no child after 5 s.
-const maxShutdownDrain = 3 * time.Second
-
-// stopChild stops a child because the node stops. The child is stopped only once no connection is on its
-// way to it. began is when the node began to stop.
-func (n *Node) stopChild(ref tree.Ref, began time.Time) {
-	stop := func() { n.table.Stop(ref, "the node stops") }
-	if n.ports == nil {
-		stop()
-		return
-	}
-	n.ports.Shut(ref, func() {
-		stop()
-		n.runner.Hurry(agent.Key(ref), n.childStopTimeout()-time.Since(began).Truncate(time.Second))
-	})
-	left := n.childStopTimeout() - time.Since(began)
-	time.AfterFunc(min(maxShutdownDrain, left/3), func() { n.ports.EndDrain(ref) })
 }
 
 // runIssuer gets and renews the certificates of sites whenever this node leads.

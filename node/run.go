@@ -4,14 +4,11 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"path"
 	"slices"
 	"sync"
 	"time"
 
 	"github.com/selfware/selfware/internal/wait"
-	"github.com/selfware/selfware/link"
-	"github.com/selfware/selfware/tree"
 )
 
 // part is a component that runs for as long as the node runs.
@@ -114,42 +111,6 @@ func (n *Node) dropStoredClusterPort() {
 	if n.keeper != nil && len(n.runner.Live()) == 0 {
 		_ = n.keeper.Drop(clusterPortName)
 	}
-}
-
-// stopAllChildren stops all children, each with its grace period. It returns when they have exited or
-// when childStopTimeout has passed. The runner kills the rest.
-//
-// The each_node instances, which have the node's name, stop last, because the other children may use them. They get
-// at least a quarter of the time.
-func (n *Node) stopAllChildren() {
-	began := time.Now()
-	var last []tree.Ref
-	for _, l := range n.table.Live() {
-		if path.Base(l.Ref.Path) == n.self.Name {
-			last = append(last, l.Ref)
-		} else {
-			n.stopChild(l.Ref, began)
-		}
-	}
-	ctx, cancel := context.WithCancel(context.Background())
-	var asking sync.WaitGroup
-	asking.Go(func() { n.refreshStopTime(ctx) }) // the unit may have changed since the node started
-	defer asking.Wait()
-	defer cancel()
-	look := time.NewTicker(10 * time.Millisecond)
-	defer look.Stop()
-	isOther := func(l link.Life) bool { return path.Base(l.Ref.Path) != n.self.Name }
-	for len(last) > 0 && slices.ContainsFunc(n.table.Live(), isOther) && time.Since(began) < n.childStopTimeout()*3/4 {
-		<-look.C
-	}
-	for _, ref := range last {
-		n.stopChild(ref, began)
-	}
-	for len(n.table.Live()) > 0 && time.Since(began) < n.childStopTimeout() {
-		<-look.C
-	}
-	n.storeHost.AwaitMarks()
-	n.mirrors.local.Stop() // before the leader learns that the node has stopped, and lets the standbys take over
 }
 
 // partGroup holds the parts that have been started.

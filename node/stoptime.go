@@ -27,7 +27,7 @@ func StopTimeOf(all time.Duration) time.Duration {
 // period.
 func (n *Node) childStopTimeout() time.Duration {
 	if n.keeper == nil {
-		return wire.UsualStop
+		return wire.Forever // an embedded node
 	}
 	return cmp.Or(n.keeper.StopTime(), time.Duration(n.systemdStopTime.Load()), wire.UsualStop)
 }

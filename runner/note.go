@@ -69,6 +69,10 @@ func (p *proc) encodeNote() []byte {
 		Folders:    folderNote{p.folders.files, p.folders.volumes},
 		Container:  p.container.toNote(),
 	}
+	if !p.stop.requested {
+		// A keeper does not take over during a hook, even if it is too old to know PostponedAt.
+		n.PostponedAt, n.HookUntil = p.stop.postponedAt, p.stop.postponedAt
+	}
 	p.notify.addToNote(&n)
 	if p.hasReached(phaseUp) && p.health.unready != "" {
 		n.Unready, n.UnreadyAt = sanitizeText(p.health.unready, maxHealthReason), BootTime()-time.Since(p.health.readyUntil)

@@ -230,6 +230,7 @@ type stopState struct {
 	requested     bool
 	unhealthy     health.HealthStatus // the cause of the stop, if that is a failed liveness check
 	signalledAt   time.Duration       // the BootTime at which the stop signal was sent; 0 = not yet
+	postponedAt   time.Duration       // see PostponeStops
 	outOfTime     bool                // the stop has gone on to SIGKILL; this is logged at most once
 	ignoredSignal syscall.Signal      // the stop signal, if the grace period ran out
 

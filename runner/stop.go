@@ -34,6 +34,19 @@ func (r *Runner) Stop(key, reason string) {
 	r.beginStop(p)
 }
 
+// PostponeStops tells the keeper of a stopping node that the remaining children and services are waiting for their turn.
+// Unless the call is repeated within 5 s, the keeper stops them all.
+func (r *Runner) PostponeStops() {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	for _, p := range r.byKey {
+		if p.pid != 0 && !p.isProbeOrHook() && !p.stop.requested && !p.hasEnded() {
+			p.stop.postponedAt = BootTime()
+			r.saveNote(p)
+		}
+	}
+}
+
 // SetStop changes the stop signal and the grace period of key; they mean the same as in a Spec. A stop
 // that is in progress gets the new grace period. Nothing happens if key or signal is unknown.
 func (r *Runner) SetStop(key, signal string, grace time.Duration) {

@@ -168,6 +168,18 @@ type Order struct {
 	// OnlyReplica: the life is a container of a child with one replica, so the child's name may lead to the container
 	// itself. It is a hint, like Awaited.
 	OnlyReplica bool `json:"only_replica,omitempty"`
+	// Position lets a stopping node stop its children in reverse order. It is nil if the child starts after no other. It
+	// is a hint: an order is sent again when its own tree is edited, but not when another tree is.
+	Position *Position `json:"position,omitempty"`
+}
+
+// Position is the place of a worker in the start order. Worker b starts after worker a if a.Index[p] < b.After[p] for
+// some path p at or above a. Entries with the value 0 are left out.
+type Position struct {
+	// Index has, for each supervisor above the worker that orders its children, the index of the child that contains it.
+	Index map[string]int `json:"index,omitempty"`
+	// After has, by path, how many of the first children start before the worker. MaxChildren stands for the whole path.
+	After map[string]int `json:"after,omitempty"`
 }
 
 // Request is a life that needs a node.

@@ -163,7 +163,7 @@ type Spec struct {
 	Detaches bool
 }
 
-// SignalsFirst is the Number of a Spawn for a container in which only the first process gets the stop signal. Keepers of
+// SignalsFirst is the Number of a Spawn for a child of which only the main process gets the stop signal. Keepers of
 // earlier versions ignore it.
 const SignalsFirst = 1
 
@@ -390,4 +390,6 @@ type Ending struct {
 	// HookUntil is set if the agent has begun the stop with a hook. The hook may run until this
 	// BootTime.
 	HookUntil time.Duration `json:",omitempty"`
+	// PostponedAt is the last BootTime at which the agent of a stopping node said that it will stop the process later.
+	PostponedAt time.Duration `json:",omitempty"`
 }

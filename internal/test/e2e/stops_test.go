@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"strings"
 	"syscall"
 	"testing"
 
@@ -53,4 +54,24 @@ children:
 	c.Wait("both to run elsewhere", func(s api.Status) string {
 		return c.MissingChildren(s, []string{"good/fast", "good/slow"})
 	})
+}
+
+// TestWorkerNodeStopsInOrderWithoutALeader: such a node has no copy of the trees.
+func TestWorkerNodeStopsInOrderWithoutALeader(t *testing.T) {
+	c, dir := startCluster(t, 1, "lan"), t.TempDir()
+	worker := c.NewNode("w", 2)
+	token := strings.TrimSpace(c.CLI("token", "--data", c.Nodes[0].Dir, "--worker", "--label", "role=shop"))
+	c.CLI("join", c.Nodes[0].IP, "--token", token, "--data", worker.Dir, "--name", worker.Name, "--bind", worker.IP, "--no-run")
+	c.Nodes = append(c.Nodes, worker)
+	c.Start(worker)
+	child := func(id, delay string) string {
+		return fmt.Sprintf(`{id: %[1]s, dir: %[3]s, needs: {role: shop}, probe: {exec: [test, -e, %[1]s], interval: 100ms},
+  run: [sh, -c, "trap 'sleep %[2]s; echo %[1]s >>exits; exit' TERM; touch %[1]s; while :; do sleep 0.1; done"]}`, id, delay, dir)
+	}
+	c.Apply("{name: shop, strategy: rest_for_one, children: [" + child("db", "0") + ", " + child("app", "0.3") + "]}")
+	c.Stop(c.Nodes[0])
+	c.Stop(worker)
+	if got, err := os.ReadFile(filepath.Join(dir, "exits")); string(got) != "app\ndb\n" {
+		t.Errorf("the order of the exits is %q, %v", got, err)
+	}
 }

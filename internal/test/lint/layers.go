@@ -23,7 +23,7 @@ var layers = [][]string{
 		"internal/container/netmap", "internal/https/htpasswd", "internal/shipping/repostate",
 	},
 	// 3. The supervisor.
-	{"supervisor", "function"},
+	{"supervisor", "function", "internal/stoporder"},
 	// 4. The replicated state, and placement.
 	{"fsm", "placement", "internal/shipping/volumestatus", "internal/operator/eventcode", "internal/operator/unseal"},
 	// 5. The leader's decisions, and the transport and store of the log.

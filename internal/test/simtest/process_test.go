@@ -21,6 +21,7 @@ import (
 	"github.com/selfware/selfware/cluster/raftstore"
 	"github.com/selfware/selfware/gossip"
 	"github.com/selfware/selfware/internal/shipping/leader"
+	"github.com/selfware/selfware/internal/stoporder"
 	"github.com/selfware/selfware/internal/test/simtest/simnet"
 	"github.com/selfware/selfware/internal/test/simtest/simproc"
 	"github.com/selfware/selfware/link"
@@ -181,8 +182,10 @@ func (p *process) run() {
 	s.mu.Lock()
 	reported := slices.Clone(p.m.reported)
 	s.mu.Unlock()
+	var a *agent.Agent
 	a, err := agent.New(agent.Config{
-		Node: p.self(), Labels: labels, Runner: table, Ports: p.ports, Dial: p.dial, Silence: times.Hush(), Alone: times.Alone, End: p.endChildren,
+		Node: p.self(), Labels: labels, Runner: table, Ports: p.ports, Dial: p.dial, Silence: times.Hush(), Alone: times.Alone,
+		End:   func() { p.endChildren(a, times.Renew) },
 		Lease: agent.Lease{Renew: times.Renew, Soft: times.Soft, Fence: times.Fence}, Clock: p.m.clock, Health: p.health,
 		Reported: reported, Seed: s.opt.seed + p.m.seq, Logger: s.log.With("node", p.m.name+"."+p.boot, "part", "agent"),
 	})
@@ -207,11 +210,16 @@ func (p *process) run() {
 const stopTime = 8 * time.Second
 
 // endChildren is the agent's way out in peace; a dead one has none.
-func (p *process) endChildren() {
-	for _, l := range p.procs.Live() {
-		p.ports.Shut(l.Ref, func() { p.procs.Stop(l.Ref, "the node stops") })
-	}
-	for late := time.Now().Add(stopTime); len(p.procs.Live()) > 0 && !p.dead.Load() && time.Now().Before(late); {
+func (p *process) endChildren(a *agent.Agent, renew time.Duration) {
+	for began := time.Now(); len(p.procs.Live()) > 0 && !p.dead.Load() && time.Since(began) < stopTime; {
+		age, _ := a.LeaseAge()
+		now := stoporder.Moment{Elapsed: time.Since(began), Limit: stopTime, IsLeaseFailing: age > 2*renew}
+		for _, l := range p.procs.Live() {
+			now.Running = append(now.Running, l.Ref)
+		}
+		for _, s := range a.StopSequence().Next(now) {
+			p.ports.Shut(s.Ref, func() { p.procs.Stop(s.Ref, "the node stops") })
+		}
 		time.Sleep(10 * time.Millisecond)
 	}
 	p.procs.kill((*simproc.Table).KillAll)

@@ -68,3 +68,29 @@ func TestStopWhileTheAgentStandsStill(t *testing.T) {
 		m.do("systemctl start selfware-node")
 	})
 }
+
+// TestDatabaseWaitsForItsClient: the client needs 7 s before its last write. In a hook, that is longer than the keeper
+// waits for the first stop signal.
+func TestDatabaseWaitsForItsClient(t *testing.T) {
+	const flush = "sleep 7; redis-cli -p 6390 incr flushes >/var/tmp/flushed"
+	for name, client := range map[string]string{
+		"signal": `run: [bash, -c, "trap '` + flush + `; exit' TERM; while :; do sleep 0.1; done"]`,
+		"hook":   `run: sleep 1d, before_stop: {run: [sh, -c, "` + flush + `"]}`,
+	} {
+		t.Run(name, func(t *testing.T) {
+			underBothUnits(t, func(c *cluster, m *machine) {
+				m.do("rm -f /var/tmp/flushed")
+				m.apply(`
+name: ordered
+children:
+  - {id: db, run: [redis-server, --port, $(PORT), --save, ""], ports: {redis: 6390}, nodes: [HERE]}
+  - {id: app, starts_after: [db], grace: 30s, nodes: [HERE], ` + client + `}
+`)
+				m.do("redis-cli -p 6390 set flushes 41") // a database that has moved has lost this
+				m.do("systemctl stop selfware-node")
+				m.do("grep -x 42 /var/tmp/flushed")
+				m.do("systemctl start selfware-node")
+			})
+		})
+	}
+}
