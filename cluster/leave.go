@@ -10,6 +10,7 @@ import (
 	"github.com/hashicorp/raft"
 
 	"github.com/selfware/selfware/fsm"
+	"github.com/selfware/selfware/internal/textutil"
 	"github.com/selfware/selfware/internal/wait"
 )
 
@@ -67,7 +68,7 @@ func (l *leader) submitLeave(ctx context.Context, node *fsm.Node, request string
 	if err := l.releaseVote(ctx, node); err != nil {
 		return err
 	}
-	reason, by := "asked to leave", callerOf(ctx)
+	reason, by := textutil.NodeRemoved, callerOf(ctx)
 	if by != "" {
 		reason += " by " + by
 	}

@@ -31,42 +31,63 @@ func (w *treeWalk) checkInterruptions(c supervisor.Inspected, in supervisorScope
 	if series.n <= min(len(nodes), 2) {
 		return nil
 	}
-	return w.addFinding(Interrupted, w.name+"@"+strings.Join(nodes, ","), Watch, series.first, func(f *finding) {
+	f := w.addFinding(Interrupted, w.name+"@"+strings.Join(nodes, ","), Watch, series.first, func(f *finding) {
 		newest := losses[0].InWords()
 		why := " restarted repeatedly, because the cluster lost contact with " + textutil.AndList(nodes)
 		f.Path, f.Node, f.singular, f.plural = w.name, newest.Node, "was"+why, "were"+why
 		f.Cause = series.String() + "; last: " + newest.Sentence
 		f.addRemedies(seeWhyRemedy(c.Path()), commandRemedy("Check the load, the disk and the network on "+w.names.Of(newest.Node), "doctor"))
-		if n, err := w.v.Node(newest.Node); err == nil && n.Profile != string(gossip.Cloud) {
-			f.addRemedies(Remedy{
-				Text:    "To let exclusive and mirrored children outlast pauses, stop all nodes and set the profile cloud on each",
-				Command: "sudoedit /var/lib/selfware/node.json",
-			})
-		}
 		f.addRemedies(resetRemedy(w.name))
-	}).addSubject(c.Path())
+	})
+	const profileAdvice = "To let exclusive and mirrored children outlast pauses, stop all nodes and set the profile cloud on each"
+	isAdvised := slices.ContainsFunc(f.Remedies, func(r Remedy) bool { return r.Text == profileAdvice })
+	if n, err := w.v.Node(f.Node); err == nil && n.Profile != string(gossip.Cloud) && c.Exclusive() && !isAdvised {
+		f.Remedies = slices.Insert(f.Remedies, len(f.Remedies)-1, Remedy{Text: profileAdvice, Command: "sudoedit /var/lib/selfware/node.json"})
+	}
+	return f.addSubject(c.Path())
 }
 
-// listLostRuns returns the decisions with which a lost node or lease has ended a run that was up, newest first.
+// listLostRuns returns the decisions with which a lost node or lease has ended a run that was up, newest first. A node
+// that was stopped or removed on purpose does not count.
 func (w *treeWalk) listLostRuns(c supervisor.Inspected, in supervisorScope) (losses []tree.Decision) {
 	from := max(in.reset, w.lastDecision(c, tree.VerdictReset).Time, w.now-forgottenAfter)
-	wasUp := false
+	wasUp, planned := false, 0
 	for _, d := range w.decisionHistory(c) {
 		switch d.Verdict {
 		case tree.VerdictUp:
-			wasUp = true
+			wasUp, planned = true, 0
+		case tree.VerdictWait: // an exclusive or kept run ends later, with another reason
+			if d.Cause.Kind == tree.CauseNodeLost && textutil.IsStoredReasonPlanned(d.Cause.Detail) {
+				planned = d.Times()
+			}
 		case tree.VerdictRestart, tree.VerdictMove:
 			if d.FirstTime() <= from { // the decision also stands for losses before from
 				d.Count, d.First = 0, 0
 			}
 			isOwnLoss := d.Cause.Kind == tree.CauseNodeLost && d.Cause.Path == d.Node
 			isRestore := message.Text(d.Cause.Detail).ID() == "kept.volume-gone"
-			if wasUp && isOwnLoss && !isRestore && d.Time > from {
-				losses = append(losses, d)
+			isPlanned := textutil.IsStoredReasonPlanned(d.Cause.Detail)
+			if wasUp && isOwnLoss && !isPlanned && !isRestore && d.Time > from {
+				losses = dropLastLosses(append(losses, d), planned)
 			}
 			wasUp = false
 		}
 	}
 	slices.Reverse(losses)
+	return losses
+}
+
+// dropLastLosses removes count losses from the end of a list. A history merges repeated decisions, so one decision may
+// stand for both planned and unplanned ends.
+func dropLastLosses(losses []tree.Decision, count int) []tree.Decision {
+	for count > 0 && len(losses) > 0 {
+		last := &losses[len(losses)-1]
+		if last.Times() > count {
+			last.Count = last.Times() - count
+			break
+		}
+		count -= last.Times()
+		losses = losses[:len(losses)-1]
+	}
 	return losses
 }

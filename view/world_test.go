@@ -146,6 +146,9 @@ func (w *world) action(text string) Action {
 func (w *world) command(v fsm.View, verb, rest string) fsm.Command {
 	name, more, _ := strings.Cut(rest, " ")
 	ref := &fsm.NodeRef{ID: "id-" + name, Boot: "b", Reason: "silent for 3s", Leased: more == "leased"}
+	if n := v.Roster().Node(ref.ID); n != nil {
+		ref.Boot = n.Boot
+	}
 	switch verb {
 	case "token":
 		until, err := time.ParseDuration(more)
@@ -194,6 +197,9 @@ func (w *world) command(v fsm.View, verb, rest string) fsm.Command {
 	case "lose":
 		ref.Reason = cmp.Or(more, ref.Reason)
 		return fsm.Command{Type: fsm.TypeNodeLost, Node: ref}
+	case "leave":
+		ref.Reason, ref.Leased = "asked to leave by ann", true
+		return fsm.Command{Type: fsm.TypeNodeLeft, Node: ref}
 	case "health":
 		cmd := fsm.Command{Type: fsm.TypeNodeHealth, Node: ref}
 		w.must(json.Unmarshal([]byte(more), &cmd.Health))

@@ -6,6 +6,7 @@ import (
 
 	"github.com/selfware/selfware/fsm"
 	"github.com/selfware/selfware/gossip"
+	"github.com/selfware/selfware/internal/textutil"
 	"github.com/selfware/selfware/tree"
 )
 
@@ -203,7 +204,7 @@ func detectNodeLoss(t Times, s Seen) (reason string, lost bool) {
 	case s.Returns && s.Gone > 0 && s.Gone < t.Return:
 		return "", false // it restarts as announced, and its children keep running
 	case s.Bye && s.Gone > 0:
-		return "its agent has ended", true
+		return textutil.NodeStopped, true
 	case s.Gone > 0 && s.Stayed && !s.Session:
 		return fmt.Sprintf("its agent ended %v ago", s.Gone.Round(time.Millisecond)), true
 	case s.Silent >= t.Silence && dead:

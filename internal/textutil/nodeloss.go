@@ -2,6 +2,17 @@ package textutil
 
 import "strings"
 
+// The stored reasons for a node that has gone on purpose. They have no message id, so their words must never change.
+const (
+	NodeStopped = "its agent has ended"
+	NodeRemoved = "asked to leave" // followed by who asked
+)
+
+// IsStoredReasonPlanned reports whether the stored reason why a node has gone is an orderly stop or a removal.
+func IsStoredReasonPlanned(reason string) bool {
+	return reason == NodeStopped || strings.HasPrefix(reason, NodeRemoved)
+}
+
 // PastNodeLoss rewords the stored reason why a node was declared lost, for a reader who sees it later.
 // The durations in that reason were measured when the leader decided, and would read as if they were
 // current. Other reasons are returned unchanged.
