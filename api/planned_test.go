@@ -49,6 +49,29 @@ func TestRebalanceOnRequest(t *testing.T) {
 	}
 }
 
+func TestSingleWorkersMoveOnlyWithAll(t *testing.T) {
+	w := newCrowdedWorld(t)
+	c := w.nodes[0].client(t)
+	must(c.Apply(t.Context(), "u", "name: u\nchildren: [{id: a, run: x}, {id: b, run: x}]\n", "ann"))(t)
+	w.start("u/a", w.nodes[0], 43)
+	w.start("u/b", w.nodes[0], 44)
+	for _, step := range []struct {
+		ask   api.Rebalance
+		moves int
+		want  string
+	}{
+		{api.Rebalance{Path: "u"}, 0, "add --all to move 2 single workers"},
+		{api.Rebalance{All: true, DryRun: true}, 2, "1 instance and 1 single worker would move"},
+		{api.Rebalance{}, 1, "1 instance will move; add --all to move 1 single worker"},
+		{api.Rebalance{All: true}, 1, "a single worker stops first"},
+		{api.Rebalance{All: true}, 0, "nothing to rebalance"},
+	} {
+		if got := must(c.Rebalance(t.Context(), step.ask))(t); len(got.Moves) != step.moves || !strings.Contains(got.Message, step.want) {
+			t.Errorf("%+v: got %+v", step, got)
+		}
+	}
+}
+
 func TestPlannedOperationsNeedLevel2(t *testing.T) {
 	c := newWorld(t, 1).nodes[0].client(t)
 	_, drain := c.ForceDrain(t.Context(), "n1")

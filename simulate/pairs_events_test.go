@@ -184,7 +184,7 @@ func (s *scene) crowdReplicas() {
 
 func (s *scene) rebalance() {
 	var moves []decide.Rebalance
-	s.machine.View(func(v fsm.View) { moves = decide.ListRebalances(v, "") })
+	s.machine.View(func(v fsm.View) { moves = slices.Concat(decide.ListAllRebalances(v, "")) })
 	for _, m := range moves {
 		s.submit("rebalance "+m.Path, m.Command(), nil)
 	}

@@ -38,6 +38,7 @@ type Leaving struct {
 type Rebalance struct {
 	Path   string `json:"path,omitempty" maxLength:"8192" doc:"Path of a child, a supervisor or a tree; all trees if empty" example:"shop/web"`
 	DryRun bool   `json:"dry_run,omitempty" doc:"Only list the moves"`
+	All    bool   `json:"all,omitempty" doc:"Also spread single workers, each of which stops first"`
 }
 
 // Rebalanced is the answer to Rebalance.

@@ -2,6 +2,7 @@ package decide
 
 import (
 	"cmp"
+	"math"
 	"slices"
 	"strings"
 	"time"
@@ -17,12 +18,14 @@ import (
 // This file finds the moves that would spread the instances of a child more evenly. rebalance_auto.go decides which of
 // them the leader makes by itself.
 
-// Rebalance is a move of an instance to a node that has at least two fewer instances of the same child.
+// Rebalance is a move of an instance to a node that has at least two fewer instances of the same child, or a move
+// of a single worker.
 type Rebalance struct {
 	tree.Ref
-	// Child is the path of the child that has the instances.
+	// Child is the path of the child that has the instances, or of the single worker.
 	Child string
-	// From and To are node ids. Sharing is the number of the child's instances on From before the move.
+	// From and To are node ids. Sharing is the number of the child's instances on From before the move. It is 1
+	// only for a single worker.
 	From, To string
 	Sharing  int
 	// Automatic is true if the child has ChildSpec.Rebalance. The leader then makes the move by itself, but not
@@ -33,8 +36,12 @@ type Rebalance struct {
 
 // Command returns the command that plans the move. It needs level 2.
 func (r Rebalance) Command() fsm.Command {
+	why := "it shares its node with other instances"
+	if r.Sharing == 1 {
+		why = "another node has fewer children"
+	}
 	return fsm.Command{Type: fsm.TypeEvict, Evict: &fsm.Evict{
-		Node: r.From, Lives: []tree.Ref{r.Ref}, Cause: tree.CauseRebalance, To: r.To, Why: "it shares its node with other instances",
+		Node: r.From, Lives: []tree.Ref{r.Ref}, Cause: tree.CauseRebalance, To: r.To, Why: why,
 	}}
 }
 
@@ -45,14 +52,24 @@ func (r Rebalance) Command() fsm.Command {
 // with preferred nodes. A child is also left alone while one of its instances is updated, restarts, moves or does not
 // serve.
 func ListRebalances(v fsm.View, path string) (all []Rebalance) {
-	names := []string{tree.TreeName(path)}
+	return newRebalancer(v, v.Clock()).spreadInstances(path)
+}
+
+// treeNamesFor returns the name of a path's tree, or all names if the path is empty.
+func treeNamesFor(v fsm.View, path string) []string {
 	if path == "" {
-		names = v.TreeNames()
+		return v.TreeNames()
 	}
-	p := newRebalancer(v, v.Clock())
-	for _, name := range names {
+	return []string{tree.TreeName(path)}
+}
+
+// isSelected reports whether a child is at or below a path. The empty path selects all children.
+func isSelected(child, path string) bool { return path == "" || strings.HasPrefix(child+"/", path+"/") }
+
+func (p *rebalancer) spreadInstances(path string) (all []Rebalance) {
+	for _, name := range treeNamesFor(p.v, path) {
 		for _, set := range p.unevenSets(name) {
-			if path != "" && !strings.HasPrefix(set.path+"/", path+"/") || !set.isCalm() {
+			if !isSelected(set.path, path) || !set.isCalm() {
 				continue
 			}
 			moves, holds := p.planSpreadingMoves(set, p.healthy, len(set.instances)), holdsOf(set)
@@ -85,7 +102,8 @@ func newRebalancer(v fsm.View, now time.Duration) *rebalancer {
 	return p
 }
 
-// instanceSet has the instances of one child that run or should run.
+// instanceSet has the instances of one child that run or should run. The single workers of all trees form one more
+// set, which has no tree or path, and counts all children in onNode.
 type instanceSet struct {
 	t         *supervisor.Tree
 	path      string
@@ -143,8 +161,8 @@ func (s instanceSet) fewestOn(nodes map[string]bool) int {
 	if len(nodes) > len(s.onNode) {
 		return 0
 	}
-	fewest := len(s.instances)
-	for id := range nodes { // order-free: a minimum
+	fewest := math.MaxInt32 / 2 // more than any node has
+	for id := range nodes {     // order-free: a minimum
 		fewest = min(fewest, s.onNode[id])
 	}
 	return fewest
@@ -152,10 +170,12 @@ func (s instanceSet) fewestOn(nodes map[string]bool) int {
 
 // isCalm reports whether all instances serve, and nothing is planned for them.
 func (s instanceSet) isCalm() bool {
-	return !slices.ContainsFunc(s.instances, func(instance supervisor.Inspected) bool {
-		status, _ := s.t.Child(instance.Path())
-		return status.Phase != tree.PhaseRunning || status.NotReady != "" || status.Extra || status.Planned != "" || status.Turn != ""
-	})
+	return !slices.ContainsFunc(s.instances, func(instance supervisor.Inspected) bool { return !isWorkerCalm(s.t, instance) })
+}
+
+func isWorkerCalm(t *supervisor.Tree, worker supervisor.Inspected) bool {
+	status, _ := t.Child(worker.Path())
+	return status.Phase == tree.PhaseRunning && status.NotReady == "" && !status.Extra && status.Planned == "" && status.Turn == ""
 }
 
 // surplusRequests returns the requests of the instances whose node has at least two more instances than one of the targets.
@@ -167,7 +187,7 @@ func (p *rebalancer) surplusRequests(set instanceSet, targets map[string]bool) (
 		if instance.Paused() != nil || set.onNode[node]-taken[node] < fewest+2 {
 			continue
 		}
-		r, _ := set.t.Asks(instance.Path())
+		r, _ := p.v.Tree(tree.TreeName(instance.Path())).Asks(instance.Path())
 		r.Last, r.Avoid = "", []string{node}
 		if missingRequirement(p.v, &r) == "" {
 			rank[r.Path] = set.onNode[node] - taken[node]
@@ -186,9 +206,24 @@ func (p *rebalancer) planSpreadingMoves(set instanceSet, targets map[string]bool
 	if len(reqs) == 0 {
 		return nil
 	}
+	moves = p.placeSurplus(reqs, set.onNode, targets)
+	for i := range moves {
+		moves[i].Automatic = set.instances[0].Spec().Rebalance && p.v.Level() >= plannedMovesLevel
+	}
+	return moves
+}
+
+// prepareInput builds in and expected. It also keeps room for all workers that are stopping to leave one of the sources.
+func (p *rebalancer) prepareInput(sources []string) {
+	p.in = new(placementInput(p.v, p.now))
+	p.expected = slices.Concat(keepRoomForEachNode(p.v, p.in).claims, expectedRequests(p.v, sources))
+}
+
+// placeSurplus returns a move for each request that gets a target whose count in onNode is at least two less than that of
+// its own node. It updates the counts.
+func (p *rebalancer) placeSurplus(reqs []tree.Request, onNode map[string]int, targets map[string]bool) (moves []Rebalance) {
 	if p.in == nil {
-		p.in = new(placementInput(p.v, p.now))
-		p.expected = slices.Concat(keepRoomForEachNode(p.v, p.in).claims, expectedRequests(p.v, drainingNodes(p.v)))
+		p.prepareInput(drainingNodes(p.v))
 	}
 	var others []string
 	for _, n := range p.in.Nodes {
@@ -202,13 +237,12 @@ func (p *rebalancer) planSpreadingMoves(set instanceSet, targets map[string]bool
 	for i, result := range placement.Choose(slices.Concat(p.expected, reqs), *p.in)[len(p.expected):] {
 		r, to := reqs[i], result.Node
 		from := r.Avoid[0]
-		if !targets[to] || set.onNode[from] < set.onNode[to]+2 {
+		if !targets[to] || onNode[from] < onNode[to]+2 {
 			continue
 		}
-		automatic := set.instances[0].Spec().Rebalance && p.v.Level() >= plannedMovesLevel
-		moves = append(moves, Rebalance{Ref: r.Ref, Child: set.path, From: from, To: to, Sharing: set.onNode[from], Automatic: automatic})
-		set.onNode[from]--
-		set.onNode[to]++
+		moves = append(moves, Rebalance{Ref: r.Ref, Child: cmp.Or(r.Kin, r.Path), From: from, To: to, Sharing: onNode[from]})
+		onNode[from]--
+		onNode[to]++
 		r.Only = to
 		p.expected = append(p.expected, r)
 	}

@@ -23,6 +23,7 @@ func rebalanceCommand() *cli.Command {
 			"   and pinned children never move, nor do children with volumes. A child is left alone while it is being\n" +
 			"   updated or an instance is not ready. Without PATH, all trees are rebalanced.",
 		Flags: []cli.Flag{
+			&cli.BoolFlag{Name: "all", Usage: "also spread single workers that are permanent and restart no other child; each stops first", DisableDefaultText: true},
 			&cli.DurationFlag{Name: "timeout", Value: turnsTimeout, Usage: "wait at most this `DURATION` for the instances to move; 0 returns at once"},
 			&cli.BoolFlag{Name: "dry-run", Usage: "change nothing, and show which instances would move", DisableDefaultText: true},
 		},
@@ -38,7 +39,7 @@ func rebalance(c *cli.Context, cl *client.Client) error {
 	if err != nil {
 		return err
 	}
-	result, err := cl.Rebalance(c.Context, apitype.Rebalance{Path: c.Args().First(), DryRun: c.Bool("dry-run")})
+	result, err := cl.Rebalance(c.Context, apitype.Rebalance{Path: c.Args().First(), DryRun: c.Bool("dry-run"), All: c.Bool("all")})
 	if err != nil {
 		return err
 	}
