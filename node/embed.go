@@ -34,6 +34,9 @@ type Embed struct {
 	// Join is a node of the cluster to join, as host or host:port with its cluster port (7401).
 	// Token is the token of the cluster. If both are empty, the node begins a new cluster. If nodes on
 	// other machines are to join it, set Options.Bind to an address that they can reach.
+	//
+	// Leave them empty only at the cluster's very first start. A first node that has lost its data dir would
+	// otherwise begin a second cluster, and exclusive functions could run in both.
 	Join, Token string
 	// Functions are registered before the node connects, so children that are assigned to the node can
 	// start at once. Register adds more.

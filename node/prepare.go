@@ -149,6 +149,9 @@ func Plan(dir, addr, token string, o Options) (s Settings, fresh bool, err error
 	return s, true, nil
 }
 
+// ErrOtherCluster is wrapped by the error of a join whose data dir belongs to an accepted node of another cluster.
+var ErrOtherCluster = errors.New("use another --data")
+
 // canReuseDataDir reports whether Join can use a prepared data dir as it is. It returns an error if Join
 // can neither use nor rewrite the data dir.
 func (s Settings) canReuseDataDir(dir, addr string, t mux.Token, o Options) (bool, error) {
@@ -158,7 +161,7 @@ func (s Settings) canReuseDataDir(dir, addr string, t mux.Token, o Options) (boo
 	case err != nil:
 		return false, err
 	case ran && mux.FirstID(s.ClusterID) != mux.FirstID(t.ClusterID): // if the cluster was recovered, the node learns the new id at its start
-		return false, fmt.Errorf("cannot join cluster %s: %s belongs to node %s of cluster %s; use another --data", t.ClusterID, dir, s.Name, s.ClusterID)
+		return false, fmt.Errorf("cannot join cluster %s: %s belongs to node %s of cluster %s; %w", t.ClusterID, dir, s.Name, s.ClusterID, ErrOtherCluster)
 	case ran || s.Bootstrap && s.ClusterID == t.ClusterID:
 		return true, s.withAddressesFrom(o).checkOptionsMatch(o)
 	}

@@ -39,7 +39,7 @@ func joinCommand(a *app) *cli.Command {
 			"   only --bind, --advertise, --port and --store can be changed this way.",
 		Flags: append(settingsFlags(),
 			&cli.StringFlag{Name: "token", Usage: "join `TOKEN`, which \"selfware-node token\" prints on a node of the cluster [$SELFWARE_TOKEN]"},
-			tokenFileFlag("read the join token from `FILE`; if the file is missing or empty, wait for it until the timeout"),
+			tokenFileFlag("read the join token from `FILE`; if the file is missing or empty, wait for it until the timeout; a member ignores the token of another cluster, except with --no-run"),
 			&cli.DurationFlag{Name: "timeout", Value: time.Minute, Usage: "wait up to this `DURATION` for the token file, and as long again for a node at ADDR"},
 			&cli.DurationFlag{Name: "wait", Value: time.Minute, Hidden: true}),
 		Action: a.joinNode,
@@ -72,6 +72,9 @@ func (a *app) joinNode(c *cli.Context) error {
 		join = joinAsWorker
 	}
 	s, err := join(c, dir, token, o)
+	if errors.Is(err, node.ErrOtherCluster) && c.String("token-file") != "" && !c.Bool("no-run") {
+		s, err = stayInOwnCluster(c, dir, was, o)
+	}
 	if err != nil {
 		return err
 	}
@@ -81,6 +84,19 @@ func (a *app) joinNode(c *cli.Context) error {
 		reportAlreadyPrepared(c, dir, was, s)
 	}
 	return a.runNodeUnlessNoRun(c, dir)
+}
+
+// stayInOwnCluster lets an accepted node start although its token file belongs to another cluster. Other nodes can write
+// to a shared file, and a refusal to start could cost the cluster its quorum.
+func stayInOwnCluster(c *cli.Context, dir string, s node.Settings, o node.Options) (node.Settings, error) {
+	token, err := node.Token(dir)
+	if err != nil {
+		return s, err
+	}
+	fmt.Fprintf(c.App.ErrWriter, "warning: the token in %s belongs to another cluster, and is ignored: node %s stays in cluster %s. "+
+		"If a node has run init after losing its disk, stop it, and let it join with an empty data dir. "+
+		"To correct the file, save the output of `selfware-node token` on this cluster in it.\n", c.String("token-file"), s.Name, s.ClusterID)
+	return node.Join(dir, c.Args().First(), token, o)
 }
 
 func joinAsMember(c *cli.Context, dir, token string, o node.Options) (node.Settings, error) {
