@@ -9,7 +9,8 @@
 #
 # Works with docker-compose 1.29 and with docker compose v2. Each node keeps its
 # state in one volume, and its children's files and volumes in another. So the
-# cluster survives `down` and `up`. `down -v` deletes all of it.
+# cluster survives `down` and `up`. `down -v` deletes all of it. If any one node
+# loses its two volumes, it joins the cluster again at the next `up`.
 #
 # Run commands inside the containers. From the host, the dashboard and the API
 # (except /v1/health) answer 401 until you log in. docs/guides/cluster-in-containers.md
@@ -17,23 +18,42 @@
 
 x-node: &node
   image: ${SELFWARE_IMAGE:-selfware-node}
-  build:
-    context: .
-    args:
-      VERSION: ${VERSION:-}
+  pull_policy: never # node1 builds the image
   restart: unless-stopped
   # The keeper locks its memory, so that it can kill exclusive children while a disk hangs.
   # It also raises the priority of the node, so that busy children cannot cause an election.
   cap_add: [IPC_LOCK, SYS_NICE]
-  # Keep this longer than every child's grace period.
-  stop_grace_period: 30s
+  # Keep this longer than every child's grace period. The node must know how long Docker waits.
+  stop_grace_period: &stop-time 90s
+  environment:
+    SELFWARE_STOP_TIMEOUT: *stop-time
 
 services:
   # The first node creates the cluster and writes the join token to a shared volume.
-  # After a restart, it continues with the cluster in its data volume.
+  # Once the token is there, it joins instead: with an empty disk, init would begin a
+  # second cluster. While node1 has its data, each start refreshes the shared token.
   node1:
     <<: *node
+    build:
+      context: .
+      args:
+        VERSION: ${VERSION:-}
     hostname: node1
+    entrypoint:
+      - sh
+      - -ec
+      - |
+        token=/run/selfware/token
+        if [ -e /var/lib/selfware/node.json ]; then
+          cp /var/lib/selfware/token $$token.new
+          mv $$token.new $$token
+        fi
+        if [ "$$1" = init ] && [ -e $$token ]; then
+          shift
+          set -- join node2 "$$@"
+        fi
+        exec selfware-node "$$@"
+      - entrypoint
     command: [init, --name, node1, --bind, 0.0.0.0, --token-file, /run/selfware/token]
     volumes: ["data1:/var/lib/selfware", "store1:/var/lib/selfware.store", "token:/run/selfware"]
     # The API, and the shop's page. Docker picks a new host port for 7480 at each start.

@@ -33,11 +33,16 @@ have() {
 	exists "$1" && return
 	[ -n "$pull" ] || return 1
 	say "pulling $1"
-	timeout 300 docker pull -q "$1" >&2
+	if command -v timeout >/dev/null; then
+		timeout 300 docker pull -q "$1" >&2
+	else # as on a Mac
+		docker pull -q "$1" >&2
+	fi
 }
 
 # debian makes a minimal root file system in $1. Like the official image, it has no root certificates.
 debian() {
+	[ "$(uname)" = Linux ] || fail "make images except on Linux: let Docker pull $run_image and $go_image"
 	[ "$(id -u)" = 0 ] || fail "make images without root: run scripts/build-base-images.sh as root, or without --make to pull them"
 	if ! command -v debootstrap >/dev/null; then
 		say "installing debootstrap"

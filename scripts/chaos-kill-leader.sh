@@ -11,9 +11,12 @@ cd "$(dirname "${BASH_SOURCE[0]}")/.."
 
 setup '' "$@"
 [ "${#args[@]}" = 0 ] || usage ''
-# The nodes of a new cluster get their votes a few seconds after they have joined.
-recover "$status" '[]' "$(now_ms)" '[.nodes[] | select(.voter and .status == "alive")] | length >= 3' ||
-	fail "cannot kill the leader: the cluster needs three voters that are alive, to elect another"
+await_voters
+if [ "$(query '.cluster.leader | reachable')" = false ]; then # an added node leads
+	name=$(query 'first(.nodes[] | select(.voter and .status == "alive").name | select(reachable))')
+	on_watched "\"\$0\" raft transfer $name" </dev/null >&2 || fail "cannot make one of ${!cids[*]} the leader"
+	recover "$status" '[]' "$(now_ms)" '.cluster.leader | reachable' || true
+fi
 name=$(leader)
 [ -n "${cids[$name]-}" ] || fail "the cluster has no leader, or the leader is not on this machine: '$name'"
 lose "$name" leader ".cluster.leader != \"$name\""

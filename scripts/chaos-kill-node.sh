@@ -12,7 +12,7 @@ cd "$(dirname "${BASH_SOURCE[0]}")/.."
 setup '[NODE]' "$@"
 [ "${#args[@]}" -le 1 ] || usage '[NODE]'
 # The follower with the most to lose.
-name=${args[0]-$(query '[.nodes[] | select(.status == "alive" and (.leader | not))] | max_by(.children).name // empty')}
+name=${args[0]-$(query '[.nodes[] | select(.status == "alive" and (.leader | not) and (.name | reachable))] | max_by(.children).name // empty')}
 [ -n "$name" ] || fail "the leader is the only node"
 [ -n "${cids[$name]-}" ] || fail "there is no node $name; there are: ${!cids[*]}"
 lose "$name" node

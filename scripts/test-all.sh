@@ -24,7 +24,18 @@ test_tools() {
 	scripts/go-test.sh -vet=off -count=1 -timeout 30m $($go list ./internal/test/... ./jepsen-lite/... | grep -v -E "$own_group")
 }
 
-# The chaos scripts that make a cluster of their own. The end-to-end tests run the others.
+# lose_each_disk runs chaos-lose-disk.sh on a new cluster.
+lose_each_disk() (
+	export COMPOSE_PROJECT_NAME=selfware-disks-$$ API_PORT1=0 API_PORT2=0 API_PORT3=0
+	compose=(docker-compose)
+	if docker compose version >/dev/null 2>&1; then compose=(docker compose); fi
+	trap '"${compose[@]}" down -v' EXIT
+	"${compose[@]}" up -d &&
+		"${compose[@]}" exec -T node1 selfware-node apply /examples/compose.yaml --wait &&
+		scripts/chaos-lose-disk.sh
+)
+
+# The chaos scripts that need a cluster of their own. The end-to-end tests run the others.
 chaos_scripts() {
 	local name status=0
 	scripts/build-base-images.sh --make || return
@@ -32,6 +43,7 @@ chaos_scripts() {
 		"scripts/chaos-$name.sh" --seed 1 || status=1
 	done
 	scripts/chaos-random.sh --minutes 2 --seed 1 || status=1
+	lose_each_disk || status=1 # with the image that the others have built
 	return $status
 }
 

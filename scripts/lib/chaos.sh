@@ -42,7 +42,7 @@ setup() {
 		*) args+=("$1"); shift ;;
 		esac
 	done
-	command -v jq >/dev/null || fail "jq is missing: apt-get install jq"
+	command -v jq >/dev/null || fail "jq is missing: apt-get install jq, or on a Mac: brew install jq"
 	if [ -n "$dev_dir" ]; then
 		setup_dev
 	else
@@ -156,8 +156,8 @@ def changes($before):
 	| join("; ") | if . == "" then "-" else . end;
 '
 
-# query runs jq on the last status.
-query() { jq -r "$jq_lib $1" "${@:2}" <<<"$status"; }
+# query runs jq on the last status. In it, "reachable" says whether the scripts can reach the node with a name.
+query() { jq -r --arg own "${!cids[*]}" "$jq_lib"' def reachable: IN($own | split(" ")[]); '"$1" "${@:2}" <<<"$status"; }
 
 leader() { query '.cluster.leader'; }
 
@@ -186,6 +186,13 @@ recover() {
 		fi
 		sleep "${SELFWARE_POLL:-0.02}"
 	done
+}
+
+has_voters='([.nodes[] | select(.voter and .status == "alive")] | length >= 3)'
+
+# await_voters waits until the cluster can lose a voter. Nodes get their votes a few seconds after they have joined.
+await_voters() {
+	recover "$status" '[]' "$(now_ms)" "$has_voters" || fail "the cluster needs three voters that are alive, to survive the loss of one"
 }
 
 # settle waits until every worker runs, so that what is broken next is seen alone.
@@ -344,7 +351,7 @@ report() {
 
 # crash kills one worker and waits for it.
 crash() {
-	local path=$1 before node pid restarts began
+	local path=$1 before node pid restarts began naming
 	settle || failed=1
 	before=$status
 	read -r node pid restarts <<<"$(query 'of($p) | "\(.node) \(.pid) \(.restarts)"' --arg p "$path")"
@@ -352,19 +359,27 @@ crash() {
 	[ -n "${cids[$node]-}" ] || fail "cannot kill $path on $node: this script reaches only ${!cids[*]}"
 	say "killing $path (pid $pid on $node)"
 	began=$(kill_child "$node" "$pid") || fail "cannot kill pid $pid on $node"
+	named "$path" '.culprit and (.path == $x or .path == ($x | sub("/[^/]*$"; "")))' & # it is listed for only 10 s
+	naming=$!
 	recover "$before" "[\"$path\"]" "$began" "any(workers[]; .path == \"$path\" and .restarts > $restarts)" || true
 	row "$path" "kill -9, pid $pid on $node" "$before"
-	named "$path" '.culprit and (.path == $x or .path == ($x | sub("/[^/]*$"; "")))' || unnamed+=("$path")
+	wait "$naming" || unnamed+=("$path")
 	tested=$((tested + 1))
 }
 
 # lose kills a node, waits until all it ran runs elsewhere, brings it back, and
 # waits until the cluster is whole. One worker crashes before, so that there is a
-# restart to remember.
+# restart to remember. $3 is a further condition for the recovery, and $4 a function
+# that brings the node back with a new disk.
 lose() {
-	local name=$1 role=$2 before fresh began naming
+	local name=$1 role=$2 before fresh began naming worker
 	watch_any "$name"
-	crash "$(query '[workers[] | select(.status == "running")] | (map(select(.node == $n))[0] // .[0]).path' --arg n "$name")"
+	worker=$(query '[workers[] | select(.status == "running" and (.node | reachable))] | (map(select(.node == $n))[0] // .[0]).path // empty' --arg n "$name")
+	if [ -z "$worker" ]; then # earlier faults have moved them all to an added node
+		worker=$(query 'first(workers[] | select(.status == "running")).path')
+		on_watched "\"\$0\" move $worker --to $name" </dev/null >&2 || fail "no worker runs on ${!cids[*]}"
+	fi
+	crash "$worker"
 	settle || failed=1
 	before=$status fresh=$(on "$name")
 	say "killing $role $name, which runs $(jq -r 'if length > 0 then join(", ") else "nothing" end' <<<"$fresh")"
@@ -373,11 +388,11 @@ lose() {
 	named_node "$name" &
 	naming=$!
 	recover "$before" "$fresh" "$began" "${3:-true}" || true
-	row "$role $name" 'kill -9 of the node' "$before"
+	row "$role $name" "kill -9 of the node${4:+, new disk}" "$before"
 	wait "$naming" || unnamed+=("$name")
 	say "starting $name again"
 	began=$(now_ms)
-	return_node "$name"
+	"${4:-return_node}" "$name"
 	returned "$name" "$before" "$began"
 }
 

@@ -48,6 +48,7 @@ setup() {
 		*) if declare -F option >/dev/null && option "$@"; then shift 2; else usage; fi ;;
 		esac
 	done
+	[ "$(uname)" = Linux ] || fail "these faults need a Linux host; chaos-kill-leader.sh does not"
 	[ "$(id -u)" = 0 ] || fail "faults in the network of containers need root: sudo $0"
 	local tool
 	for tool in docker iptables nsenter strace; do

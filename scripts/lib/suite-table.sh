@@ -43,7 +43,7 @@ suite bugs 11 "$tools" "$code $not_runners" go_run ./internal/test/bug/hunt
 suite otp 4 "$erlang" "$core internal/test/otp" run_make otp SEED=1
 suite explore 3 '' "$core internal/test/explore"
 suite explore-level-1 3 '' "$core internal/test/explore" go_run ./internal/test/explore -quiet -level 1
-suite chaos-scripts 19 "$tools" "$cluster $processes $commands jepsen-lite $scripts Dockerfile docker-compose.yml" chaos_scripts
+suite chaos-scripts 22 "$tools" "$cluster $processes $commands jepsen-lite $scripts Dockerfile docker-compose.yml" chaos_scripts
 suite test-cgroup 2 "$uml $containers procps python3" "$processes agent node usage internal/container internal/test/cgrouptest"
 suite test-systemd 5 "$tools" "$processes node journal cmd deploy scripts/systemd-machine.sh internal/test/systemdtest"
 suite bugs-systemd 15 "$tools" "$processes node journal cmd deploy internal/test/systemdtest internal/test/bug"
