@@ -14,7 +14,7 @@ umask 022
 # Debian's kernel recommends apparmor, so a normal installation has it. Cloud servers also have systemd-resolved.
 installed=linux-image-cloud-amd64,apparmor,dbus,libpam-systemd,systemd-resolved,openssh-server,ca-certificates,curl
 # These packages go into a repository on the disk, so that apt can install them without a network.
-downloaded='runc crun tini nftables ufw docker.io drbd-utils dmsetup e2fsprogs restic sudo'
+downloaded='runc crun tini nftables ufw docker.io drbd-utils dmsetup e2fsprogs restic sudo earlyoom'
 
 say() { printf 'machine-disk: %s\n' "$*" >&2; }
 fail() { say "$*"; exit 1; }

@@ -32,12 +32,9 @@ func (m *machine) expectMemoryReserve() {
 // An emulated machine is sometimes so slow that its node is lost first. The site must then recover, and the run is
 // inconclusive, because it has not shown that the reserve protects the node.
 func (s *shop) leakMemory() {
-	const (
-		listProcesses = "cat /var/lib/selfware/run/{keeper,agent}.pid; pgrep -ox postgres; pgrep -f '^python /app.py'; true"
-		showTerm      = `selfware-node status --json | grep -m 1 '"term"'`
-	)
+	const showTerm = `selfware-node status --json | grep -m 1 '"term"'`
 	home := s.waitForMirror()
-	processes, term := home.run(listProcesses), s.run(showTerm)
+	processes, term := home.run(listShopProcesses), s.run(showTerm)
 	s.writeFile("leak.yaml", fmt.Sprintf(leakTree, home.name))
 	var event string
 	s.saveOrdersDuring(func() {
@@ -56,7 +53,7 @@ func (s *shop) leakMemory() {
 		})
 	} else {
 		home.expect("grep '^oom_kill ' /proc/vmstat", "oom_kill 1")
-		home.expect(listProcesses, processes)
+		home.expect(listShopProcesses, processes)
 		s.expect(showTerm, term)
 	}
 	s.run("selfware-node delete leak --yes --wait")

@@ -33,7 +33,10 @@ func TestFirstSite(t *testing.T) {
 		s.followSection("Save an order")
 		s.waitForMirror()
 	})
-	s.runStep("leak", s.leakMemory)
+	s.runStep("leak", func() {
+		s.leakMemory()
+		s.leakSlowlyWithLimit(s.waitForMirror())
+	})
 	s.runStep("failure", func() {
 		lost := s.cutPowerOfDatabase()
 		s.followSection("Rehearse a failure")
