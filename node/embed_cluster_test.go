@@ -6,11 +6,11 @@ import (
 	"fmt"
 	"strings"
 	"testing"
-	"time"
 
 	"github.com/selfware/selfware/cluster"
 	"github.com/selfware/selfware/cluster/decide"
 	"github.com/selfware/selfware/fsm"
+	"github.com/selfware/selfware/supervisor"
 	"github.com/selfware/selfware/tree"
 )
 
@@ -170,16 +170,16 @@ func TestFailStop(t *testing.T) {
 // TestCloseGivesEachFunctionItsGrace: the client needs longer than the 8 s that processes have without a service manager.
 func TestCloseGivesEachFunctionItsGrace(t *testing.T) {
 	returned := make(chan string, 2)
-	needs := func(d time.Duration) cluster.Func {
-		return func(ctx context.Context, life cluster.Life) error {
-			<-ctx.Done()
-			time.Sleep(d)
-			returned <- life.Path
-			return nil
-		}
+	flush := func(ctx context.Context, life cluster.Life) error {
+		<-ctx.Done()
+		cleanup, cancel := supervisor.WithGrace(ctx)
+		defer cancel()
+		<-cleanup.Done()
+		returned <- life.Path
+		return nil
 	}
-	l := newLab(t, map[string]cluster.Func{"db": needs(0), "client": needs(8500 * time.Millisecond)})
-	l.apply("{name: t, strategy: rest_for_one, children: [{id: db, func: db}, {id: client, func: client, grace: 30s}]}")
+	l := newLab(t, map[string]cluster.Func{"flush": flush})
+	l.apply("{name: t, strategy: rest_for_one, children: [{id: db, func: flush, grace: 100ms}, {id: client, func: flush, grace: 9s}]}")
 	l.until("both are up", func() bool { return l.child("t/client").Phase == tree.PhaseRunning })
 	if err := l.node("n1").Close(); err != nil {
 		t.Fatal(err)
