@@ -69,8 +69,8 @@ func allocateFile(path string, size int64) error {
 	if needed := size - allocated; needed > free {
 		return fmt.Errorf("not enough disk space: the image needs %s more, and %s is free above the reserve", textutil.Bytes(needed), textutil.Bytes(free))
 	}
-	if err := unix.Fallocate(int(f.Fd()), 0, 0, size); err != nil {
-		return &fs.PathError{Op: "allocate", Path: path, Err: err}
+	if err := allocateBlocks(f, size); err != nil {
+		return err
 	}
 	return errors.Join(f.Sync(), linux.SyncDir(filepath.Dir(path)))
 }

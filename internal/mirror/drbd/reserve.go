@@ -2,6 +2,7 @@ package drbd
 
 import (
 	"errors"
+	"io/fs"
 	"os"
 
 	"golang.org/x/sys/unix"
@@ -11,6 +12,25 @@ import (
 
 // smallHoles is how many bytes FillHoles takes even from the store's reserve.
 const smallHoles = 64 << 20
+
+// allocationPiece is how many bytes are allocated at once. XFS needs free space for the whole range of a request, even where
+// the file already has its blocks.
+const allocationPiece = 64 << 20
+
+// allocateBlocks allocates the first size bytes of a file. A shorter file grows only with the last piece, so that an
+// interruption leaves no image of another size.
+func allocateBlocks(f *os.File, size int64) error {
+	for offset := int64(0); offset < size; offset += allocationPiece {
+		var mode uint32
+		if offset+allocationPiece < size {
+			mode = unix.FALLOC_FL_KEEP_SIZE
+		}
+		if err := unix.Fallocate(int(f.Fd()), mode, offset, min(allocationPiece, size-offset)); err != nil {
+			return &fs.PathError{Op: "allocate", Path: f.Name(), Err: err}
+		}
+	}
+	return nil
+}
 
 // RestoreSettings turns off the device's flushes (rule 1), and its discards, which would free blocks of both images. DRBD may
 // turn them on again at each connection. The call may wait for a frozen device.
@@ -41,5 +61,5 @@ func (d Device) FillHoles() error {
 	if err != nil {
 		return err
 	}
-	return errors.Join(unix.Fallocate(int(f.Fd()), 0, 0, d.ImageSize()), f.Close())
+	return errors.Join(allocateBlocks(f, d.ImageSize()), f.Close())
 }
