@@ -27,6 +27,7 @@ func TestUpgradeWithHold(t *testing.T) {
 	withFakeMachines(t, func(t *testing.T, f *fakeCluster) {
 		wantSuccess(t, f.operator.Upgrade(t.Context(), f.setUpByHand(1), true))
 		f.wantChanges("h1 upload, h1 install")
+		wantNoText(t, f.output.String(), "restarted")
 	})
 }
 

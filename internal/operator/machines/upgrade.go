@@ -39,6 +39,15 @@ func (o *Operator) Upgrade(ctx context.Context, c Cluster, hold bool) error {
 	if err := o.Confirm(); err != nil {
 		return err
 	}
+	before := o.fetchWorkers(ctx, s.machines)
+	err = o.carryOutUpgrade(ctx, s, outdated, files, hold)
+	o.printRestarts(before, o.fetchWorkers(ctx, s.machines))
+	return cmp.Or(err, ctx.Err())
+}
+
+// carryOutUpgrade does what the confirmed plan says.
+func (o *Operator) carryOutUpgrade(ctx context.Context, s survey, outdated []*machine, files payloads, hold bool) error {
+	target := files.forMachine(s.machines[0])
 	if err := o.installReserve(ctx, s.machines...); err != nil {
 		return adviseRepeating(err)
 	}

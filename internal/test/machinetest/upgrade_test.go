@@ -3,6 +3,7 @@ package machinetest
 import (
 	"fmt"
 	"path/filepath"
+	"strings"
 	"testing"
 
 	"github.com/selfware/selfware/internal/test/compat/frozen"
@@ -46,7 +47,9 @@ func TestUpgradeFromVersion04(t *testing.T) {
 		flags := fmt.Sprintf(" --yes --from %q", filepath.Dir(deb))
 		s.expectUpgrade(func() {
 			s.runAndLog("selfware-node machines add root@203.0.113.1 root@203.0.113.2 root@203.0.113.3" + flags)
-			s.runAndLog("selfware-node machines upgrade" + flags)
+			if report := s.runAndLog("selfware-node machines upgrade" + flags); strings.Contains(report, "restarted during the upgrade") {
+				s.t.Error("the upgrade reports restarts, or does not know of them")
+			}
 		})
 		for _, m := range s.machines {
 			m.expect("dpkg-query --show selfware", "selfware\t1.0.0")
