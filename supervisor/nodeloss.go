@@ -155,6 +155,9 @@ func (t *Tree) isRenewedInThisStep(n *node) bool {
 	return n.isWorker() && (n.life.Epoch == t.epoch || n.life.Phase == tree.PhaseStopping && n.life.Next == t.epoch)
 }
 
+// standbyMessageLevel is the first level at which the decision about a worker with a mirror mentions its standby.
+const standbyMessageLevel = 6
+
 // restartOneDisplaced gives a new life to a child that lost its node or must leave it.
 func (t *Tree) restartOneDisplaced(n *node, r startOptions, cause tree.Cause) {
 	host := n.life.Node
@@ -176,6 +179,9 @@ func (t *Tree) restartOneDisplaced(n *node, r startOptions, cause tree.Cause) {
 	waitsForVolumes := n.hasVolumes() && strings.HasPrefix(r.reason, string(tree.CauseNodeLost))
 	if (n.spec.Stays || waitsForVolumes) && !r.stay && t.level >= admissionLevel {
 		what = "uprooted.waits"
+	}
+	if waitsForVolumes && !r.stay && n.spec.Program.Mirror > 0 && t.level >= standbyMessageLevel {
+		what = "uprooted.mirror"
 	}
 	if r.wasKept {
 		verdict, what = tree.VerdictRestart, "kept.ends"

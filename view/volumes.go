@@ -55,6 +55,7 @@ func hasVolumes(spec *tree.ChildSpec) bool {
 func (s *survey) checkVolumes() {
 	for _, n := range s.nodes {
 		s.checkStore(n.ID)
+		s.announceTakeovers(n)
 	}
 	for _, volume := range s.volumes {
 		s.pinned = s.pinned || volume.Exists()

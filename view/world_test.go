@@ -200,6 +200,11 @@ func (w *world) command(v fsm.View, verb, rest string) fsm.Command {
 	case "leave":
 		ref.Reason, ref.Leased = "asked to leave by ann", true
 		return fsm.Command{Type: fsm.TypeNodeLeft, Node: ref}
+	case "lose-leased":
+		ref.Leased = true
+		return fsm.Command{Type: fsm.TypeNodeLost, Node: ref}
+	case "lease-expires":
+		return fsm.Command{Type: fsm.TypeNodeFenced, Node: ref}
 	case "health":
 		cmd := fsm.Command{Type: fsm.TypeNodeHealth, Node: ref}
 		w.must(json.Unmarshal([]byte(more), &cmd.Health))

@@ -30,7 +30,7 @@ func showWhy(c *cli.Context, cl *client.Client) error {
 	if c.Bool("json") {
 		return printJSON(c, y)
 	}
-	if nodes, err := cl.Nodes(c.Context); err == nil && c.Bool("stale") {
+	if nodes, err := cl.Nodes(c.Context); err == nil {
 		one := []apitype.TreeStatus{{Children: []apitype.ChildStatus{y.Child}}}
 		show.Doubt(nodes, one)
 		y.Child = one[0].Children[0]

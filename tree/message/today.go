@@ -313,6 +313,7 @@ var Today = Catalog{
 	"uprooted.moves":  "{path} cannot keep running on {node} ({why}): it moves to another node; this does not count as a restart",
 	"uprooted.stays":  "{path} cannot keep running on {node} ({why}): it restarts there; this does not count as a restart",
 	"uprooted.waits":  "{path} cannot keep running on {node} ({why}): it waits for its node; this does not count as a restart",
+	"uprooted.mirror": "{path} cannot keep running on {node} ({why}): it starts on its standby if that can take over, or else when its node is back; this does not count as a restart",
 	"node.undrained":  "node {0} accepts children again (asked by {1})",
 	"lease-over":      "its lease has expired",
 	"pause.over":      "the pause has expired",

@@ -23,32 +23,36 @@ func LastKnown(w io.Writer, asOf time.Time, s Style) {
 // dateTimeLayout formats a time for people, with its date and zone.
 const dateTimeLayout = "2006-01-02 15:04:05.000 -07:00"
 
-// Doubt sets the status of children to "unknown" where it cannot be known without a leader: for children
-// on unreachable nodes, and for exclusive children. It does nothing if there is a leader.
+// Doubt sets the status of children to "unknown" where it cannot be known. With a leader, those are the children that
+// count as running on a lost node until its lease has expired. Without a leader, they are the children on unreachable
+// nodes, and exclusive children.
 func Doubt(nodes []apitype.NodeStatus, trees []apitype.TreeStatus) {
+	hasLeader := slices.ContainsFunc(nodes, func(n apitype.NodeStatus) bool { return n.Leader })
 	silent := make(map[string]bool)
 	for _, n := range nodes {
-		if n.Leader {
-			return
-		}
-		silent[n.Name] = n.Status == "suspect" || n.Status == "lost"
+		silent[n.Name] = n.Status == "lost" || n.Status == "suspect" && !hasLeader
 	}
 	for i := range trees {
 		t := &trees[i]
 		for j := range t.Children {
 			ch := &t.Children[j]
-			if ch.Supervisor || ch.PID == 0 {
+			if ch.Supervisor || ch.PID == 0 || hasLeader && ch.Status != "running" {
 				continue
 			}
 			switch {
 			case silent[ch.Node]:
 				ch.Reason = fmt.Sprintf("it was %s when last seen, but %s is unreachable", ch.Status, ch.Node)
-			case ch.Exclusive:
+			case ch.Exclusive && !hasLeader:
 				ch.Reason = fmt.Sprintf("it was %s when last seen, but exclusive children stop when there is no leader", ch.Status)
 			default:
 				continue
 			}
-			ch.Status, t.Status = "unknown", "unknown"
+			ch.Status = "unknown"
+			if !hasLeader {
+				t.Status = "unknown"
+			} else if t.Status == "running" {
+				t.Status = "degraded"
+			}
 		}
 	}
 }

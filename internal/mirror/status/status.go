@@ -153,9 +153,13 @@ func describeTakeover(v fsm.View, volume fsm.Volume) (when string, isAutomatic b
 	case home.Paused != nil:
 		return "will take over when you resume " + home.Name, false
 	default:
-		lease := decide.TimesOf(gossip.Profile(home.Profile)).W().Truncate(time.Second) + time.Second
-		return "will take over within " + textutil.Duration(lease) + ", when the lease of " + home.Name + " has expired", true
+		return "will take over within " + textutil.Duration(LeaseOf(home)) + ", when the lease of " + home.Name + " has expired", true
 	}
+}
+
+// LeaseOf returns how long after a node's last answer its lease has certainly expired, rounded up to seconds.
+func LeaseOf(n *fsm.Node) time.Duration {
+	return decide.TimesOf(gossip.Profile(n.Profile)).W().Truncate(time.Second) + time.Second
 }
 
 func describePlain(v fsm.View, volume fsm.Volume) Mirror {
