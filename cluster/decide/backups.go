@@ -105,7 +105,7 @@ func (s *Scheduler) nextBackupTimer(was fsm.BackupTimer, b *tree.Backup, now tre
 func nextRunCommands(v fsm.View, now time.Duration, set fsm.BackupSet, run fsm.BackupRun) []fsm.Command {
 	step := fsm.BackupChange{Op: fsm.BackupFail, Path: set.Path, Step: run.Step}
 	switch {
-	case run.Phase == fsm.BackupWaiting && v.WhatBackupWaitsFor(set) != "":
+	case run.Phase == fsm.BackupWaiting && (v.WhatBackupWaitsFor(set) != "" || volumestatus.BackupWaitsForHome(v, now, set)):
 		return nil
 	case run.Phase == fsm.BackupWaiting:
 		step.Op, step.Node, step.Why = decideBeginning(v, now, set, run)
@@ -115,6 +115,9 @@ func nextRunCommands(v fsm.View, now time.Duration, set fsm.BackupSet, run fsm.B
 		step.Op, step.Why = fsm.BackupRetry, whyNodeIsDown(v, run.To)
 	case run.Phase == fsm.BackupCopying && whyNodeIsDown(v, run.From) != "":
 		step.Why = whyNodeIsDown(v, run.From)
+		if volumestatus.BackupWaitsForHome(v, now, set) {
+			step.Op = fsm.BackupRetry
+		}
 	default:
 		return nil
 	}

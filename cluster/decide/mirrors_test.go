@@ -1,6 +1,7 @@
 package decide
 
 import (
+	"fmt"
 	"strings"
 	"testing"
 	"time"
@@ -272,4 +273,49 @@ func TestHomeWithHungDiskLosesItsLeaseUntilItsWorkerHasMoved(t *testing.T) {
 	c.do(fsm.Command{Type: fsm.TypeNodeFenced, Node: &fsm.NodeRef{ID: "n1", Boot: c.M.Roster().Node("n1").Boot}})
 	c.expectOn("n2", "shop/db")
 	expectHoldUp(false)
+}
+
+// newMirrorWithLostHome returns a cluster that has lost the home of a mirror just after a backup has begun.
+func newMirrorWithLostHome(t *testing.T) *backupCluster {
+	c := &backupCluster{testCluster: newMirroredCluster(t)}
+	c.applyFile(strings.Replace(mirroredFile, "mirror: 1GiB", "mirror: 1GiB, backup: {schedule: manual}", 1))
+	c.proposeForDatabase(record.Mounted)
+	c.request(backupPath)
+	c.loseNode("n1", false)
+	c.schedule()
+	c.expectRun(backupPath, fsm.BackupWaiting, "")
+	return c
+}
+
+func TestBackupWaitsForAFailover(t *testing.T) {
+	c := newMirrorWithLostHome(t)
+	c.proposeForDatabase(record.Offer)
+	c.proposeForDatabase(record.Mounted)
+	c.schedule()
+	if job := c.job(backupPath); len(job.Results) > 0 || job.Run.Phase != fsm.BackupCopying || job.Run.From != "n2" {
+		t.Errorf("the run is %+v after %+v", job.Run, job.Results)
+	}
+}
+
+func TestBackupOfAMirrorFailsIfItsHomeStaysLost(t *testing.T) {
+	c := newMirrorWithLostHome(t)
+	c.Clock += 5 * time.Minute
+	c.schedule()
+	if results := c.job(backupPath).Results; len(results) != 1 || results[0].Status != tree.RunFailed {
+		t.Errorf("the results are %+v", results)
+	}
+}
+
+func TestDecisionMentionsTheStandby(t *testing.T) {
+	for level, want := range map[int]string{5: "it waits for its node", 6: "it starts on its standby"} {
+		c := newMirroredCluster(t)
+		c.Apply(fsm.Command{Type: fsm.TypeLevel, Scale: &fsm.Scale{Size: level}})
+		c.loseNode("n1", false)
+		c.M.View(func(v fsm.View) {
+			db, _ := v.Tree("shop").Find("shop/db")
+			if all := v.Tree("shop").Decisions(db, nil); !strings.Contains(fmt.Sprintf("%+v", all[len(all)-1].InWords()), want) {
+				t.Errorf("level %d: the decisions are %+v", level, all)
+			}
+		})
+	}
 }

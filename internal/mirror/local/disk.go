@@ -11,6 +11,7 @@ import (
 
 	"golang.org/x/sys/unix"
 
+	"github.com/selfware/selfware/internal/shipping/volume"
 	"github.com/selfware/selfware/internal/wait"
 )
 
@@ -91,5 +92,5 @@ func (n *Node) probeStore() error {
 	if len(n.listLoops()) == 0 {
 		return nil
 	}
-	return probeDisk(filepath.Join(n.cfg.Place.Store, mirrorsFolder, probeFile))
+	return probeDisk(filepath.Join(n.cfg.Place.Store, volume.MirrorsFolder, probeFile))
 }

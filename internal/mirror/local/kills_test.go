@@ -8,6 +8,7 @@ import (
 	"testing/synctest"
 
 	"github.com/selfware/selfware/internal/mirror/record"
+	"github.com/selfware/selfware/internal/shipping/volume"
 	"github.com/selfware/selfware/internal/wait"
 )
 
@@ -66,6 +67,6 @@ func (n *modelNode) isOutdated() bool {
 }
 
 func (n *modelNode) hasNoImages() bool {
-	entries, err := os.ReadDir(filepath.Join(n.place.Store, mirrorsFolder))
+	entries, err := os.ReadDir(filepath.Join(n.place.Store, volume.MirrorsFolder))
 	return err == nil && len(entries) == 0
 }

@@ -5,17 +5,16 @@ import (
 	"errors"
 	"os"
 	"path/filepath"
-	"strconv"
 
 	"github.com/selfware/selfware/internal/process/linux"
 	"github.com/selfware/selfware/internal/shipping/store"
+	"github.com/selfware/selfware/internal/shipping/volume"
 	"github.com/selfware/selfware/tree"
 )
 
 const (
-	mirrorsFolder = "mirrors"
-	stateFile     = "state"
-	plainFolder   = "plain"
+	stateFile   = "state"
+	plainFolder = "plain"
 )
 
 // imageState describes an image on this node. It is stored as JSON.
@@ -42,9 +41,7 @@ type imageState struct {
 	OutdatedAt int64 `json:"outdated_at,omitempty"`
 }
 
-func (n *Node) imageDir(id uint64) string {
-	return filepath.Join(n.cfg.Place.Store, mirrorsFolder, strconv.FormatUint(id, 10))
-}
+func (n *Node) imageDir(id uint64) string { return n.cfg.Place.MirrorDir(id) }
 
 func readState(dir string) (s imageState, err error) {
 	text, err := os.ReadFile(filepath.Join(dir, stateFile))
@@ -57,7 +54,7 @@ func readState(dir string) (s imageState, err error) {
 
 // listImages returns the images that belong to this node.
 func (n *Node) listImages() (images []imageState) {
-	root := filepath.Join(n.cfg.Place.Store, mirrorsFolder)
+	root := filepath.Join(n.cfg.Place.Store, volume.MirrorsFolder)
 	entries, _ := os.ReadDir(root)
 	for _, e := range entries {
 		dir := filepath.Join(root, e.Name())

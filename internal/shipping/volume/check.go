@@ -19,6 +19,7 @@ type Finding string
 // The findings. A worker waits for all of them except Invalid.
 const (
 	Installing Finding = "installing" // the generation is here, and the store is about to put it in place
+	Unmounted  Finding = "unmounted"  // the generation is in the image of a mirror, which the agent has yet to mount
 	Missing    Finding = "missing"
 	Older      Finding = "older"
 	Newer      Finding = "newer"
@@ -92,7 +93,7 @@ func olderCopyError(name, dir string, s stamp) error {
 	return checkErrorf(name, Older, "in %s is an older copy%s, as after a return to a snapshot", dir, age)
 }
 
-// stampOfGeneration is like installedStamp, and also notices that the generation is about to be installed.
+// stampOfGeneration is like installedStamp, and also notices that the generation is about to be installed or mounted.
 func (p Place) stampOfGeneration(name string, generation uint64) (stamp, error) {
 	s, err := p.installedStamp(name, generation)
 	if err == nil || FindingOf(err) == Newer {
@@ -100,6 +101,9 @@ func (p Place) stampOfGeneration(name string, generation uint64) (stamp, error) 
 	}
 	if _, notIncoming := readStamp(p.incomingDir(name, generation)); notIncoming == nil {
 		return s, checkErrorf(name, Installing, "is being put in place")
+	}
+	if p.isUnmounted(name, generation) {
+		return s, checkErrorf(name, Unmounted, "is not mounted yet")
 	}
 	return p.installedStamp(name, generation) // it may have been installed since the first look
 }

@@ -8,12 +8,42 @@ import (
 	"log/slog"
 	"os"
 	"path/filepath"
+	"strconv"
+	"time"
 
 	"github.com/selfware/selfware/internal/process/linux"
+	"github.com/selfware/selfware/internal/textutil"
 )
 
 // This file is for mirrored volumes. The file system of such a volume is mounted in place of its folder, so it has the
 // stamp, the owners and the data, and everything else in this package treats it like a plain copy.
+
+// MirrorsFolder is the folder of a store that has one folder for each mirror.
+const MirrorsFolder = "mirrors"
+
+// mountPatience is how long a backup waits for the mount of a mirror. The node for the copy receives no other backup meanwhile.
+const mountPatience = 5 * time.Minute
+
+// MirrorDir returns the folder with the image of a mirror. The id of a mirror is also the generation of its volume.
+func (p Place) MirrorDir(id uint64) string {
+	return filepath.Join(p.Store, MirrorsFolder, strconv.FormatUint(id, 10))
+}
+
+// isUnmounted reports whether a generation of a volume is a mirror of this node whose mount point is still empty.
+func (p Place) isUnmounted(name string, generation uint64) bool {
+	return len(listNames(p.MirrorDir(generation))) > 0 && len(listNames(homeDir(p.Store, name))) == 0
+}
+
+// waitMounted waits while a volume is a mirror that is not mounted. The replicated state cannot tell, because it still has
+// the mount from before a reboot.
+func (p Place) waitMounted(ctx context.Context, name string, generation uint64) error {
+	return retryFor(ctx, mountPatience, func(context.Context) error {
+		if p.isUnmounted(name, generation) {
+			return checkErrorf(name, Unmounted, "was not mounted within %s", textutil.Duration(mountPatience))
+		}
+		return nil
+	})
+}
 
 // ImageHelper prepares the folders of a node's mirrored volumes. It runs in the agent.
 type ImageHelper struct{ m *Manager }

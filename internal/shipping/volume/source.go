@@ -107,6 +107,11 @@ func (m *Manager) serveManifest(w http.ResponseWriter, r request) error {
 
 // scanOutgoing completes result, and keeps it for the requests that follow.
 func (m *Manager) scanOutgoing(ctx context.Context, v plan.Volume, t plan.Transfer, result *scanResult) (err error) {
+	if t.Kind == plan.Backup {
+		if err := m.cfg.Place.waitMounted(ctx, v.Name, v.Generation); err != nil {
+			return err
+		}
+	}
 	if t.Kind != plan.Restore {
 		_, err = m.waitInstalled(ctx, v.Name, v.Generation)
 	}

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/selfware/selfware/fsm"
 	"github.com/selfware/selfware/internal/textutil"
@@ -24,7 +25,21 @@ func DescribeBackupRun(v fsm.View, set fsm.BackupSet, run fsm.BackupRun) string 
 		}
 		return "has its copy on " + node + ", which is storing it in the repository"
 	}
+	if BackupWaitsForHome(v, v.Clock(), set) {
+		return "waits, because its mirror is not mounted on a running node"
+	}
 	return "waits, because " + cmp.Or(v.WhatBackupWaitsFor(set), "it has no node yet")
+}
+
+// lostHomePatience is how long the backup of a mirror waits for a failover, or for a home that boots later than the leader.
+const lostHomePatience = 5 * time.Minute
+
+// BackupWaitsForHome reports whether a set has a mirror whose home was lost so recently that a run should not fail yet.
+func BackupWaitsForHome(v fsm.View, now time.Duration, set fsm.BackupSet) bool {
+	return slices.ContainsFunc(v.ExistingVolumes(set.Volumes), func(volume fsm.Volume) bool {
+		home := v.Roster().Node(volume.Home)
+		return volume.Mirror.HasImage() && home != nil && home.State == fsm.NodeDown && now-home.Since < lostHomePatience
+	})
 }
 
 // FindBackupSets returns the sets that an operator may mean by a path: the set with that path, or else those of the workers
