@@ -9,6 +9,7 @@ import (
 
 	"github.com/selfware/selfware/access"
 	"github.com/selfware/selfware/fsm"
+	"github.com/selfware/selfware/internal/operator/notice"
 	"github.com/selfware/selfware/notify"
 	"github.com/selfware/selfware/view"
 )
@@ -16,6 +17,9 @@ import (
 // notifyPath is the route for notification settings. Its request bodies contain a secret, like those of
 // secretsPath.
 const notifyPath = "/v1/notify"
+
+// receiverTolerance is how long posts may fail before that is a problem. It covers the restart of a receiver.
+const receiverTolerance = 30 * time.Second
 
 type notifyInput struct {
 	Written
@@ -58,7 +62,7 @@ func (s *Server) getNotify(ctx context.Context, _ *struct{}) (*answer[NotifyStat
 	st := NotifyStatus{Format: set.Format, Origin: to.Origin(), Dashboard: set.Dashboard, Waiting: notify.Open(set.Outbox, nil).Waiting()}
 	if err != nil {
 		st.Error = err.Error()
-	} else if set.Outbox != "" {
+	} else if set.Outbox != "" || len(s.receiverNotices()) > 0 {
 		st.Error = s.notifier.LastError()
 	}
 	st.Heartbeat = s.heartbeatStatus()
@@ -79,8 +83,18 @@ func (s *Server) testNotify(ctx context.Context, in *Written) (*answer[Done], er
 	if err != nil {
 		return nil, newProblem(http.StatusConflict, CodeRefused, fmt.Sprintf("node %s %v", s.cfg.Self.Name, err))
 	}
+	s.notifier.ClearError()
 	index := s.replicaIndex()
 	return &answer[Done]{index, Done{Index: index, Message: to.Origin() + " has accepted a test message from node " + s.cfg.Self.Name}}, nil
+}
+
+// receiverNotices returns a notice if the posts of this node keep failing.
+func (s *Server) receiverNotices() []notice.Notice {
+	since := s.notifier.FailingSince()
+	if since.IsZero() || time.Since(since) < receiverTolerance {
+		return nil
+	}
+	return []notice.Notice{{Kind: notice.NotifyFailing, Since: since, Detail: s.notifier.LastError()}}
 }
 
 // notifyReceiver returns the stored notification setting, and a receiver with the decrypted URL.

@@ -16,6 +16,7 @@ import (
 	"github.com/selfware/selfware/access"
 	"github.com/selfware/selfware/fsm"
 	"github.com/selfware/selfware/internal/container/netmap"
+	"github.com/selfware/selfware/internal/operator/childreport"
 	"github.com/selfware/selfware/internal/operator/diskreport"
 	"github.com/selfware/selfware/usage"
 )
@@ -111,7 +112,7 @@ func (s *Server) ownUsage(all bool) NodeUsage {
 	if s.cfg.Network != nil {
 		u.Network = s.cfg.Network()
 	}
-	u.Notices = append(u.Notices, s.heartbeatNotices()...)
+	u.Notices = slices.Concat(u.Notices, s.heartbeatNotices(), s.receiverNotices(), childreport.MemoryNotices(u.Sample))
 	if s.cfg.Notices != nil {
 		u.Notices = append(s.cfg.Notices(), u.Notices...)
 	}

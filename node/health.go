@@ -6,6 +6,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/selfware/selfware/internal/operator/notice"
 	"github.com/selfware/selfware/internal/wait"
 	"github.com/selfware/selfware/link"
 	"github.com/selfware/selfware/supervisor/health"
@@ -17,7 +18,7 @@ const (
 	checkInterval  = 5 * time.Second
 	checkTimeout   = 2 * time.Second
 	checkThreshold = 2 // how often in a row a result must occur before it counts
-	degradedUsage  = 0.90
+	degradedUsage  = notice.DegradedUsage
 	unhealthyUsage = 0.97
 )
 

@@ -9,8 +9,12 @@ import (
 	"github.com/selfware/selfware/view"
 )
 
-// maxTextLength limits each text in an alert.
-const maxTextLength = 512
+const (
+	// maxTextLength limits each text in an alert.
+	maxTextLength = 512
+	// maxShortHeadline limits the headline of an alert that the receiver has rejected.
+	maxShortHeadline = 120
+)
 
 // Alert is the description of a problem that is sent to a receiver.
 type Alert struct {
@@ -44,6 +48,12 @@ func newAlert(p *view.Problem, firstSeen, now time.Time) Alert {
 			a.Command = r.Command
 		}
 	}
+	return a
+}
+
+// shortened returns the alert without its cause and its command.
+func (a Alert) shortened() Alert {
+	a.Headline, a.Cause, a.Command = message.Clip(a.Headline, maxShortHeadline), "", ""
 	return a
 }
 

@@ -1,6 +1,7 @@
 package notify
 
 import (
+	"cmp"
 	"context"
 	"log/slog"
 	"slices"
@@ -46,18 +47,37 @@ type Notifier struct {
 	Log     *slog.Logger
 
 	Sent, Failed atomic.Uint64
-	lastError    atomic.Value
+	failure      atomic.Pointer[failure]
 
 	leaderLastSeen time.Time
 	shared         *Outbox // the replicated outbox, as loaded for term and version
 	term, version  uint64
 }
 
-// LastError returns why the last post failed, or "" if it did not fail.
-func (n *Notifier) LastError() string {
-	why, _ := n.lastError.Load().(string)
-	return why
+// failure says since when posts have been failing, and why the latest has failed.
+type failure struct {
+	since time.Time
+	why   string
 }
+
+// LastError returns why the last post failed, or why the receiver rejects an alert that still waits. Otherwise it returns "".
+func (n *Notifier) LastError() string {
+	if f := n.failure.Load(); f != nil {
+		return f.why
+	}
+	return ""
+}
+
+// FailingSince returns since when LastError has not been empty, or the zero time.
+func (n *Notifier) FailingSince() time.Time {
+	if f := n.failure.Load(); f != nil {
+		return f.since
+	}
+	return time.Time{}
+}
+
+// ClearError forgets the failed posts, for example after the receiver has accepted a test message.
+func (n *Notifier) ClearError() { n.failure.Store(nil) }
 
 // Run checks for problems and posts alerts until ctx is canceled.
 func (n *Notifier) Run(ctx context.Context) error {
@@ -82,31 +102,32 @@ func (n *Notifier) checkAndPostAlerts(ctx context.Context, now time.Time) {
 	if term == 0 && !standsIn {
 		n.shared = nil
 		if n.Own.Empty() {
+			n.ClearError()
 			return
 		}
 	}
 	set := n.Cluster.Setting()
 	if set.Version == 0 {
+		n.ClearError()
 		if known { // discard the alerts, so that a later receiver does not get a stale resolution
 			n.Own.Update(nil, true, now)
 			n.Own.Flush("", now, func([]Alert) error { return nil })
 		}
 		return
 	}
-	post := func(alerts []Alert) error { return n.recordPostResult(set.Post(ctx, alerts, now)) }
 	if known {
 		n.Own.Update(nil, true, now)
 	} else if standsIn {
 		n.Own.Update(filterProblems(n.Cluster.Overview(ctx), true), true, now)
 	}
-	n.Own.Flush(set.Format, now, post)
+	n.flushOutbox(ctx, n.Own, set, now)
 	switch {
 	case term != 0:
 		o := n.Cluster.Overview(ctx)
 		n.sharedOutbox(ctx, set, term).Update(filterProblems(o, false), o.Act <= len(o.Problems), now)
-		n.shared.Flush(set.Format, now, post)
+		n.flushOutbox(ctx, n.shared, set, now)
 	case standsIn && set.Format == Alertmanager: // without repeats, Alertmanager would resolve all other alerts
-		n.sharedOutbox(ctx, set, 0).Flush(set.Format, now, post)
+		n.flushOutbox(ctx, n.sharedOutbox(ctx, set, 0), set, now)
 	}
 }
 
@@ -126,19 +147,30 @@ func (n *Notifier) sharedOutbox(ctx context.Context, set Setting, term uint64) *
 			return n.Cluster.Save(ctx, set.Version, text)
 		})
 		n.term, n.version = term, set.Version
-		n.lastError.Store("")
+		n.ClearError()
 	}
 	return n.shared
 }
 
-func (n *Notifier) recordPostResult(err error) error {
-	if err == nil {
-		n.Sent.Add(1)
-		n.lastError.Store("")
-		return nil
+// flushOutbox posts what is due in an outbox, and records the result.
+func (n *Notifier) flushOutbox(ctx context.Context, o *Outbox, set Setting, now time.Time) {
+	hasPosted, why := false, ""
+	o.Flush(set.Format, now, func(alerts []Alert) error {
+		err := set.Post(ctx, alerts, now)
+		hasPosted, why = true, ""
+		if err == nil {
+			n.Sent.Add(1)
+			return nil
+		}
+		why = err.Error()
+		n.Failed.Add(1)
+		n.Log.Warn("a notification is not delivered yet", "why", err)
+		return err
+	})
+	switch why := cmp.Or(why, o.whyRejected()); {
+	case why != "":
+		n.failure.Store(&failure{cmp.Or(n.FailingSince(), now), why})
+	case hasPosted:
+		n.ClearError()
 	}
-	n.Failed.Add(1)
-	n.lastError.Store(err.Error())
-	n.Log.Warn("a notification is not delivered yet", "why", err)
-	return err
 }

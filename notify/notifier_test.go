@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
+	"net/http"
 	"strings"
 	"testing"
 	"time"
@@ -23,6 +24,7 @@ type world struct {
 	noLeader, standsIn, down bool
 	list                     view.Overview
 	got                      []string
+	reject                   func([]Alert) bool // whether the receiver answers 400
 }
 
 func newWorld(t *testing.T, format string) *world {
@@ -51,6 +53,9 @@ func (w *world) Save(_ context.Context, _ uint64, text string) error {
 func (w *world) post(_ context.Context, alerts []Alert, _ time.Time) error {
 	if w.down {
 		return errors.New("down")
+	}
+	if w.reject != nil && w.reject(alerts) {
+		return &refusedError{error: errors.New("rejected"), status: http.StatusBadRequest}
 	}
 	for _, a := range alerts {
 		w.got = append(w.got, map[bool]string{true: "+", false: "-"}[a.Ended.IsZero()]+a.Kind)

@@ -2,7 +2,6 @@ package notify
 
 import (
 	"encoding/json"
-	"errors"
 	"slices"
 	"time"
 
@@ -31,6 +30,8 @@ type entry struct {
 	Due time.Time `json:"due,omitzero"`
 	// Warning is true while the problem is not critical. The alert is posted again when it becomes critical.
 	Warning bool `json:"warning,omitempty"`
+
+	rejection rejection
 }
 
 // Outbox tracks which alerts one receiver has received, and which must still be posted. It is not safe
@@ -42,8 +43,7 @@ type Outbox struct {
 
 	differsSince map[string]time.Time // by alert id: since when the list of problems has disagreed with entries
 	lastPosted   time.Time
-	retryAt      time.Time
-	retryDelay   time.Duration
+	retry        backoff // delays all posts
 }
 
 // Open restores an outbox from saved, the text that was last passed to save on this or another node.
@@ -59,7 +59,14 @@ func Open(saved string, save func(string) error) *Outbox {
 func (o *Outbox) Empty() bool { return len(o.entries) == 0 }
 
 // Waiting returns the number of messages that are not posted yet.
-func (o *Outbox) Waiting() int { return len(o.alertsToPost(false)) }
+func (o *Outbox) Waiting() (count int) {
+	for _, e := range o.entries {
+		if !e.Due.IsZero() {
+			count++
+		}
+	}
+	return count
+}
 
 // Update fires and resolves alerts to match the current problems. It resolves no alert unless complete
 // is true, which means that problems lists every critical problem.
@@ -111,41 +118,13 @@ func (o *Outbox) addEntry(next entry) {
 	}
 }
 
-// Flush calls post with the alerts that are due, if there are any.
-func (o *Outbox) Flush(format string, now time.Time, post func([]Alert) error) {
-	o.markDoneAndSave(func(e *entry) bool { return now.Sub(e.Due) > giveUpAfter })
-	repeats := format == Alertmanager
-	if due := o.Waiting() > 0 || repeats && !o.Empty() && now.Sub(o.lastPosted) >= repeatEvery; !due || now.Before(o.retryAt) {
-		return
-	}
-	if err := post(o.alertsToPost(repeats)); err != nil {
-		o.retryDelay = min(max(2*o.retryDelay, minRetryDelay), maxRetryDelay)
-		o.retryAt = now.Add(o.retryDelay)
-		if refused, is := errors.AsType[*refusedError](err); is {
-			o.retryAt = now.Add(max(o.retryDelay, refused.retryAfter))
-		}
-		return
-	}
-	o.lastPosted, o.retryDelay = now, 0
-	o.markDoneAndSave(func(*entry) bool { return true })
-}
-
-func (o *Outbox) alertsToPost(includePosted bool) (alerts []Alert) {
-	for _, e := range o.entries {
-		if includePosted || !e.Due.IsZero() {
-			alerts = append(alerts, e.Alert)
-		}
-	}
-	return alerts
-}
-
 // markDoneAndSave marks the entries that match isDone as no longer due, removes those of them that are
 // resolved, and saves the outbox. If saving fails, the next call tries again. Posting continues
 // meanwhile, because alerts matter most when the cluster cannot write.
 func (o *Outbox) markDoneAndSave(isDone func(*entry) bool) {
 	for i := range o.entries {
 		if e := &o.entries[i]; isDone(e) {
-			e.Due = time.Time{}
+			e.Due, e.rejection = time.Time{}, rejection{}
 		}
 	}
 	o.entries = slices.DeleteFunc(o.entries, func(e entry) bool { return e.Due.IsZero() && !e.Ended.IsZero() })

@@ -35,7 +35,7 @@ func TestWarningIsPostedAgainWhenItBecomesCritical(t *testing.T) {
 	w.pass(time.Hour, "node_degraded", "")
 	w.pass(time.Hour, "", "", disk)
 	w.pass(time.Hour, "node_degraded", "+node_degraded")
-	disk.PostAfter = 0 // the disk has room, but the memory is short
+	disk.PostAfter = 0 // the disk has room, but the clock has jumped
 	w.pass(time.Minute, "", "-node_degraded", disk)
 }
 

@@ -130,14 +130,21 @@ func sendRequest(ctx context.Context, method, secretURL, contentType string, bod
 		return errors.New("it answers with a redirect, which is not followed; set the final URL")
 	}
 	err = fmt.Errorf("it answers %d %s", res.StatusCode, http.StatusText(res.StatusCode))
-	return &refusedError{err, parseRetryAfter(res.Header.Get("Retry-After"), now)}
+	return &refusedError{err, res.StatusCode, parseRetryAfter(res.Header.Get("Retry-After"), now)}
 }
 
 // refusedError is a response with an error status. retryAfter is the delay that the receiver asks for,
 // if any.
 type refusedError struct {
 	error
+	status     int
 	retryAfter time.Duration
+}
+
+// isContentRejected reports whether a post has failed in a way that a shorter post may avoid.
+func isContentRejected(err error) bool {
+	refused, is := errors.AsType[*refusedError](err)
+	return is && (refused.status == http.StatusBadRequest || refused.status == http.StatusRequestEntityTooLarge)
 }
 
 // parseRetryAfter reads a number of seconds or a date. It returns at most maxRetryAfter, and 0 for any other text.

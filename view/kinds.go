@@ -11,6 +11,7 @@ const (
 	MovesLimited   Kind = "moves_limited"
 
 	HeartbeatFailing Kind = "heartbeat_failing"
+	NotifyFailing    Kind = "notify_failing"
 	TokenExpiring    Kind = "token_expiring"
 
 	NodeLost         Kind = "node_lost"

@@ -35,6 +35,7 @@ func (s *survey) checkNode(n *fsm.Node) {
 	}
 	s.checkMaintenance(n)
 	s.checkNodeHealth(n)
+	s.checkMemory(n)
 	s.checkDisks(n)
 	s.checkSaturation(n)
 	s.checkRelay(n)
@@ -127,6 +128,9 @@ func describePause(by, why string) string {
 
 func (s *survey) checkNodeHealth(n *fsm.Node) {
 	list := func(kind Kind, since time.Duration, headline, cause string) {
+		if kind == NodeDegraded && isReasonOfMemoryCheck(cause) {
+			return // see checkMemory
+		}
 		s.addFinding(kind, n.ID, Watch, since, func(f *finding) {
 			f.Node, f.Headline, f.Cause = n.ID, n.Name+headline, cause
 			f.addRemedies(checkMachineRemedy(n.Name))

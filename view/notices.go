@@ -23,6 +23,7 @@ type noticeRow struct {
 // noticeRows has a row for each kind of notice that is always a problem. Each kind is also listed in kinds.go.
 var noticeRows = map[notice.Kind]noticeRow{
 	notice.HeartbeatFailing:   {Watch, describeFailingHeartbeat},
+	notice.NotifyFailing:      {Watch, describeFailingReceiver},
 	notice.BackupMissing:      {Watch, describeMissingBackup},
 	notice.ReplacedDataKept:   {Note, describeReplacedData},
 	notice.VolumeStuck:        {Act, describeStuckMirror},
@@ -47,6 +48,14 @@ func describeSiteLimit(f *finding, n notice.Notice, node string) {
 func describeFailingHeartbeat(f *finding, _ notice.Notice, node string) {
 	f.Headline = node + " cannot deliver the heartbeat"
 	f.addRemedies(commandRemedy("Check that "+node+" can reach the service, or set another URL", "notify heartbeat"))
+}
+
+func describeFailingReceiver(f *finding, _ notice.Notice, node string) {
+	f.Headline = node + " cannot deliver alerts to their receiver"
+	f.addRemedies(
+		commandRemedy("Check that "+node+" can reach the receiver and that the webhook still exists, then test it", "notify test"),
+		commandRemedy("Or see how to set another URL or format", "notify set --help"),
+	)
 }
 
 func (s *survey) checkNotices(node *fsm.Node) {

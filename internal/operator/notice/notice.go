@@ -20,6 +20,20 @@ const (
 // HeartbeatFailing means that the last heartbeat of the leader has failed. It has no subject.
 const HeartbeatFailing Kind = "heartbeat_failing"
 
+// NotifyFailing means that the node's posts to the receiver of alerts keep failing. It has no subject.
+const NotifyFailing Kind = "notify_failing"
+
+// The kinds for memory. They are no problems themselves, but explain a node that is degraded.
+const (
+	// MemoryShort: more than DegradedUsage of the machine's memory is in use. Detail has the figures.
+	MemoryShort Kind = "memory_short"
+	// LargestChild: Subject is the child that uses the most memory, and Detail says how much.
+	LargestChild Kind = "largest_child"
+)
+
+// DegradedUsage is the share of its memory or its disk above which a node is degraded.
+const DegradedUsage = 0.90
+
 // Notice is a problem that a node reports. Nodes send it to each other as JSON, so the field names must not change.
 type Notice struct {
 	Kind Kind `json:"kind" cbor:"kind"`

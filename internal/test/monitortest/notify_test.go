@@ -189,3 +189,17 @@ func TestHeartbeatOutlastsKeysAndLeaderButNotTheQuorum(t *testing.T) {
 	l.Wait("a leader", func(api.Status) string { return "" })
 	l.stopAndCheckURLIsHidden(secret)
 }
+
+func TestReceiverThatHangsIsAProblem(t *testing.T) {
+	receiver, posts := recordRequests(t)
+	l := newLab(t)
+	isListed := func() string { return fmt.Sprint(strings.Contains(l.do("", "status"), "cannot deliver alerts")) }
+	l.do(receiver+"/hang", "notify", "set", "--format", "text")
+	l.do(pay, "apply", "-")
+	for range 4 { // each takes 10 s
+		requireNextRequest(t, posts, time.Minute, "POST /hang")
+	}
+	l.await("true", isListed)
+	l.do(receiver+"/topic", "notify", "set", "--format", "text")
+	l.await("false", isListed)
+}
