@@ -49,8 +49,14 @@ func (a *Agent) onSessionEnded(why error) {
 	var no refusal
 	switch {
 	case errors.As(why, &no):
-		a.redialAt = now.Add(refusedPause)
-		a.log.Error("session refused", "why", why, "next_try", refusedPause)
+		pause := refusedPause
+		// When all nodes get a new profile at once, the first may still meet the previous leader. The lease of its adopted
+		// children would not outlast the pause.
+		if a.lease.state == leaseUnknown && a.shared.needed.Load() && now.Sub(a.lastSettled) < refusedPause {
+			pause = a.nextRedialPause()
+		}
+		a.redialAt = now.Add(pause)
+		a.log.Error("session refused", "why", why, "next_try", pause)
 		return
 	case errors.Is(why, errChanged):
 		a.redialAt = now

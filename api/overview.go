@@ -131,6 +131,7 @@ func (s *Server) ClusterTime() time.Duration {
 func (s *Server) collectReports(k *leaderlessState) view.Reports {
 	f := s.gatherFacts()
 	r := view.Reports{Leader: f.leader, NoLeader: f.leader == "", Undecided: f.halted, Differed: f.differed, Silent: make(map[string]bool)}
+	r.Profile = s.cfg.Self.Profile
 	for id := range f.suspects {
 		r.Silent[id] = id != f.leader
 	}

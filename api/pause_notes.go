@@ -6,7 +6,9 @@ import (
 	"slices"
 	"time"
 
+	"github.com/selfware/selfware/cluster/decide"
 	"github.com/selfware/selfware/fsm"
+	"github.com/selfware/selfware/gossip"
 	"github.com/selfware/selfware/spec"
 	"github.com/selfware/selfware/tree"
 )
@@ -72,7 +74,7 @@ func (f *pauseFinder) holdInUpdate(port tree.Port) time.Duration {
 	if port.HoldForUpdate {
 		return tree.MaxHold
 	}
-	return cmp.Or(port.Hold, tree.DefaultHold(f.profile))
+	return cmp.Or(port.Hold, decide.TimesOf(gossip.Profile(f.profile)).Hold())
 }
 
 // findPublicPort returns the first URL of a worker and its port, or else its first published port that holds connections.

@@ -12,6 +12,7 @@ import (
 	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/cluster/decide"
 	"github.com/selfware/selfware/fsm"
+	"github.com/selfware/selfware/gossip"
 	"github.com/selfware/selfware/internal/mirror/status"
 	"github.com/selfware/selfware/internal/shipping/store/plan"
 	"github.com/selfware/selfware/internal/shipping/volumestatus"
@@ -162,7 +163,7 @@ func (l volumeLister) addUserAndTransfer(out *Volume, volume volumestatus.Status
 		out.Fault = report.Failed
 	}
 	for _, port := range ports {
-		hold := cmp.Or(port.Hold, tree.DefaultHold(l.profile))
+		hold := cmp.Or(port.Hold, decide.TimesOf(gossip.Profile(l.profile)).Hold())
 		out.Transfer.Hold = min(cmp.Or(out.Transfer.Hold, hold), hold)
 	}
 }

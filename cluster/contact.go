@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/selfware/selfware/fsm"
+	"github.com/selfware/selfware/gossip"
 	"github.com/selfware/selfware/keys"
 	"github.com/selfware/selfware/link"
 	"github.com/selfware/selfware/metrics"
@@ -24,6 +25,8 @@ type contact struct {
 	// that receives nothing from its leader also closes the session and dials again. A probe of the
 	// node's port decides.
 	closedAt time.Time
+	// lastPong is when the node last answered a ping, or else when it opened its session.
+	lastPong time.Time
 	// goneSince is the time since which the agent process is known to be gone, or zero. stayedGone is
 	// set if a probe after the grace period found that the agent is still gone.
 	goneSince  time.Time
@@ -62,23 +65,19 @@ func (c *contact) sessionInfo(up link.Up) sessionInfo {
 }
 
 // inheritContacts creates a contact for each live node when this leader takes over. The silence of the
-// previous leader counts from the last contact with it, and the silence of all other nodes from now. It
-// never counts from so early that a node could be declared lost before it had time to open a session.
+// previous leader may have begun before the election. The silence of all other nodes counts from now.
 func (l *leader) inheritContacts() {
 	l.n.lastLeaderMu.Lock()
 	leader, at := l.n.lastLeader, l.n.lastLeaderAt
 	l.n.lastLeader = "" // used once: the next term has another previous leader
 	l.n.lastLeaderMu.Unlock()
-	if earliest := l.began.Add(-l.n.times.Silence); at.Before(earliest) {
-		at = earliest
-	}
 	for _, n := range l.n.rep.m.Roster().All() {
 		if n.State != fsm.NodeAlive {
 			continue
 		}
 		c := &contact{lastSeen: l.began, noSessionSince: l.began}
-		if n.ID == leader && at.Before(l.began) {
-			c.lastSeen = at
+		if n.ID == leader {
+			c.lastSeen = l.began.Add(-l.n.times.InheritedSilence(l.began.Sub(at)))
 		}
 		l.contacts[n.ID] = c
 	}
@@ -122,6 +121,9 @@ func (l *leader) onSessionEvent(m sessionEvent) {
 func (l *leader) onNodeMessage(c *contact, m sessionEvent) {
 	id := m.s.hello.Node.ID
 	c.lastSeen = time.Now()
+	if m.up.Pong != 0 {
+		c.lastPong = c.lastSeen
+	}
 	l.sessionInfos.Store(id, c.sessionInfo(m.up))
 	if m.up.Stops && l.n.level() > 0 { // before its events, which say how its children have exited
 		self := m.s.hello.Node
@@ -171,7 +173,11 @@ func (l *leader) onSessionClosed(id string, c *contact, closedByNode bool) {
 	case closedByNode && c.bye:
 		c.goneSince = time.Now()
 	case closedByNode:
-		c.closedAt = time.Now()
+		// A node that no ping has reached closes its session, and no probe will reach it either. That is an outage, so a
+		// profile that waits for outages must not take it for the end of the agent.
+		if t := l.n.times; t.Silence == t.Unheard() || time.Since(c.lastPong) < t.Hush()-t.Ping {
+			c.closedAt = time.Now()
+		}
 		if n := l.n.rep.m.Roster().Node(id); n != nil && l.needsProbe(n) {
 			l.probeNode(n)
 		}
@@ -189,7 +195,7 @@ func (l *leader) onHello(id string, m sessionEvent) {
 		before.session.conn.Close() // a node has one session; the newest counts
 	}
 	now := time.Now()
-	c := &contact{session: m.s, since: now, lastSeen: now, keysVersion: m.up.Keys}
+	c := &contact{session: m.s, since: now, lastSeen: now, lastPong: now, keysVersion: m.up.Keys}
 	if before != nil {
 		c.lastObeyed = before.lastObeyed
 	}
@@ -227,7 +233,10 @@ func (l *leader) onHello(id string, m sessionEvent) {
 func (l *leader) refuseIfIneligible(id string, s *session) bool {
 	theirs, ours := s.hello.Node.Profile, string(l.n.cfg.Profile)
 	switch {
-	case theirs != "" && ours != "" && theirs != ours:
+	case theirs != "" && ours != "" && theirs != recordedProfile(ours):
+		if theirs == string(gossip.Cloud) {
+			theirs += " or patient" // a hello does not say which
+		}
 		s.updateOutbox(func(o *outbox) {
 			o.refused = fmt.Sprintf("its profile is %s, the cluster's is %s: join with --profile %s, or correct node.json", theirs, ours, ours)
 		})

@@ -166,7 +166,7 @@ func (l *leader) catchUp() bool {
 		}
 		if err == nil {
 			l.began, l.leases.barrier = time.Now(), l.sinceBoot()
-			l.replicas.lastChecksum = l.began
+			l.replicas.lastChecksum, l.liveness.ranAt = l.began, l.began
 			l.firstIndex = l.raft.AppliedIndex()
 			l.n.rep.m.ForgetChanged() // each node gets all its orders when it connects
 			l.baseTime.Store(int64(l.n.stateClock()))
@@ -292,6 +292,7 @@ func (l *leader) recheckNodes() {
 }
 
 func (l *leader) onTick() {
+	l.discountOwnPause(time.Now())
 	l.recheckNodes()
 	l.probeSessionlessNodes()
 	if time.Since(l.pinged) < l.n.times.Ping {
@@ -439,7 +440,7 @@ func (l *leader) dueCommands() []fsm.Command {
 		next := l.decider.NextOfTrees
 		if l.liveness.roster != v.Roster() {
 			next = l.decider.Next
-			l.liveness.update(l.observeNodes(v), v.Roster(), l.n.times.Silence)
+			l.liveness.update(l.observeNodes(v), v.Roster(), l.n.times.Unheard())
 		}
 		cmds = append(l.jobs.Due(v, l.clusterTime(), time.Now()), next(v, l.clusterTime(), l.liveness.seen)...)
 	})

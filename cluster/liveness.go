@@ -27,6 +27,8 @@ type livenessChecks struct {
 	roster *fsm.Roster
 	// unheard is the result of Node.Unheard. Any goroutine may read it.
 	unheard atomic.Pointer[[]string]
+	// ranAt is when the leader's loop was last seen to run, and resumedAt is when its last pause ended.
+	ranAt, resumedAt time.Time
 }
 
 // invalidate makes the leader check all nodes again when it next looks for due commands.
@@ -57,9 +59,33 @@ func (c *livenessChecks) update(seen map[string]decide.Seen, roster *fsm.Roster,
 	c.unheard.Store(&ids)
 }
 
+// discountOwnPause keeps the time in which this leader did not run from counting against the nodes, whose messages it could
+// not read. The beginning of each pause does count, so a leader that is always slow still finds dead nodes. No lease is
+// extended: a node only gets the time to ask for a new one before it is fenced.
+func (l *leader) discountOwnPause(now time.Time) {
+	last := cmp.Or(l.liveness.ranAt, now)
+	l.liveness.ranAt = now
+	pause := now.Sub(last) - 2*l.n.times.Ping
+	if pause <= 0 {
+		return
+	}
+	l.liveness.resumedAt = now
+	for _, c := range l.contacts { // order-free: each by itself
+		for _, since := range []*time.Time{&c.lastSeen, &c.noSessionSince, &c.closedAt, &c.goneSince} {
+			if !since.IsZero() {
+				*since = since.Add(min(pause, now.Sub(*since)))
+			}
+		}
+	}
+	for id, since := range l.leases.expectedSince { // order-free: each by itself
+		l.leases.expectedSince[id] = min(max(since, l.leases.lastRenewed[id])+pause, l.sinceBoot())
+	}
+}
+
 // observeNodes collects what the leader knows about each node, as input for package decide.
 func (l *leader) observeNodes(v fsm.View) map[string]decide.Seen {
 	now := time.Now()
+	l.discountOwnPause(now)
 	seen := l.observeLeases(v)
 	for id, c := range l.contacts { // order-free: each by itself
 		s := seen[id]
@@ -152,7 +178,7 @@ func (l *leader) probeNode(n *fsm.Node) {
 // probePort connects to a node's cluster port and reports the result to the loop. The handshake
 // is enough; nothing else is sent.
 func (l *leader) probePort(id, addr string) {
-	ctx, cancel := context.WithTimeout(l.ctx, l.n.times.Silence)
+	ctx, cancel := context.WithTimeout(l.ctx, l.n.times.Unheard())
 	defer cancel()
 	at := time.Now()
 	conn, err := l.n.dialer.DialNode(ctx, id, addr, mux.Join)
@@ -180,6 +206,7 @@ func (l *leader) onProbeResult(p probeResult) {
 	if c.session != nil || !c.goneSince.IsZero() && c.bye {
 		return
 	}
+	l.discountOwnPause(time.Now())
 	switch {
 	case p.alive:
 		// The node only closed its session, or has not had time to open one. An answer is a sign of
@@ -190,6 +217,8 @@ func (l *leader) onProbeResult(p probeResult) {
 		// The agent exited during the probe. If the keeper still runs, it holds the port and the next
 		// agent answers. Otherwise the next probe is refused.
 		return
+	case !p.refused && p.at.Before(l.liveness.resumedAt):
+		return // its time ran out while this leader was paused
 	case !c.closedAt.IsZero(): // refused, or its machine is gone as well
 		c.goneSince = c.closedAt
 	case p.refused:

@@ -127,3 +127,33 @@ func TestWhatTheLeaderWarnsOf(t *testing.T) {
 		t.Errorf("%d warnings:\n%s", n, out.String())
 	}
 }
+
+func TestLeaderDiscountsItsOwnPause(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		began, times := time.Now(), decide.TimesOf(gossip.LAN)
+		silent, probed := &contact{lastSeen: began, noSessionSince: began}, &contact{closedAt: began}
+		l := &leader{
+			n:        &Node{times: times, cfg: Config{Clock: func() time.Duration { return time.Since(began) }}},
+			contacts: map[string]*contact{"silent": silent, "probed": probed},
+			leases:   leases{expectedSince: map[string]time.Duration{"silent": 0}},
+		}
+		l.discountOwnPause(began)
+		time.Sleep(time.Minute)
+		probed.lastSeen = time.Now()
+		l.onProbeResult(probeResult{id: "probed", at: began})
+		if !probed.goneSince.IsZero() || time.Since(probed.lastSeen) != 0 {
+			t.Errorf("after a probe during the pause: %+v", probed)
+		}
+		counted := max(time.Since(silent.lastSeen), time.Since(silent.noSessionSince), l.sinceBoot()-l.leases.expectedSince["silent"])
+		if counted > time.Second || l.leases.expiresAt("silent", times.W()) != times.W() {
+			t.Errorf("%v of the pause count against a node, and the leases are %+v", counted, l.leases)
+		}
+		for range 3 {
+			time.Sleep(time.Minute)
+			l.discountOwnPause(time.Now())
+		}
+		if time.Since(silent.lastSeen) < times.Silence {
+			t.Error("a leader that keeps pausing never finds a dead node")
+		}
+	})
+}

@@ -16,9 +16,14 @@ import (
 //   - The leader waits for the longer of its own W and the W of that profile (leaseWait).
 //   - The state gets a shorter profile only when no child depends on the longer lease (refuseIfLeaseIsLonger).
 //   - Leaders before cloudLevel wait only for their own W, so the profile cloud grants no lease below that level.
+//   - A leader takes a name that it does not know for lan. So a hello, and with it the state, has only the base profile: a
+//     node with patient is recorded as cloud, and a leader of version 0.6 admits it and waits for the right W.
 
 // cloudLevel is the level that the profile cloud needs.
 const cloudLevel = 5
+
+// recordedProfile returns the name of a profile in hellos and in the state.
+func recordedProfile(name string) string { return string(decide.BaseProfile(gossip.Profile(name))) }
 
 // leaseWait returns how long after its last renewal a node may still run exclusive children. It is at least own.W.
 func leaseWait(n *fsm.Node, own decide.Times) time.Duration {
@@ -41,17 +46,17 @@ func longestLease(v fsm.View, own decide.Times) time.Duration {
 
 // isLevelTooLowForProfile reports whether this node must not grant leases at a level.
 func (n *Node) isLevelTooLowForProfile(level int) bool {
-	return n.cfg.Profile == gossip.Cloud && level < cloudLevel
+	return decide.BaseProfile(n.cfg.Profile) == gossip.Cloud && level < cloudLevel
 }
 
 // checkOwnProfile is called when this leader has caught up with the log.
 func (l *leader) checkOwnProfile(v fsm.View) {
 	if l.n.isLevelTooLowForProfile(v.Level()) {
-		l.n.log.Error(fmt.Sprintf("exclusive and mirrored children cannot run: the profile cloud needs level %d, and the cluster is at level %d; "+
-			"run `selfware-node upgrade --finish`, or put the previous profile back into node.json on all nodes", cloudLevel, v.Level()))
+		l.n.log.Error(fmt.Sprintf("exclusive and mirrored children cannot run: the lease of the profile %s needs level %d, and the cluster is at level %d; "+
+			"run `selfware-node upgrade --finish`, or put the previous profile back into node.json on all nodes", l.n.cfg.Profile, cloudLevel, v.Level()))
 	}
 	self := v.Roster().Node(l.n.cfg.Self.ID)
-	if self != nil && self.Profile != l.n.cfg.Self.Profile && v.Clock() < v.Quarantine() { // a shorter profile may have set the quarantine
+	if self != nil && self.Profile != recordedProfile(l.n.cfg.Self.Profile) && v.Clock() < v.Quarantine() { // a shorter profile may have set the quarantine
 		l.leases.quarantineEnd = v.Clock() + l.n.times.W()
 	}
 }

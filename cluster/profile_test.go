@@ -95,10 +95,15 @@ func TestRecoveryWaitsForTheLongestProfile(t *testing.T) {
 }
 
 func TestCloudGrantsNoLeaseBelowItsLevel(t *testing.T) {
+	checkNoLeaseBelowCloudLevel(t, gossip.Cloud)
+	checkNoLeaseBelowCloudLevel(t, gossip.Patient)
+}
+
+func checkNoLeaseBelowCloudLevel(t *testing.T, profile gossip.Profile) {
 	for _, hold := range []int{0, cloudLevel} {
 		inLab(t, func(l *lab) {
 			l.registerNode(l.leadWithProfile(gossip.LAN, func(c *Config) { c.Level = new(cloudLevel - 1) }))
-			n := l.leadWithProfile(gossip.Cloud, func(c *Config) { c.Hold = hold })
+			n := l.leadWithProfile(profile, func(c *Config) { c.Hold = hold })
 			l.join(n)
 			pass(2 * time.Second)
 			if got := suspendsLeases(n); got != (hold > 0) {
@@ -112,8 +117,10 @@ func TestCloudGrantsNoLeaseBelowItsLevel(t *testing.T) {
 }
 
 func TestTimesDerivedFromCloud(t *testing.T) {
-	if got, want := electionTimeout(gossip.Cloud, 15*time.Second), electionTimeout(gossip.LAN, 15*time.Second); got != want {
-		t.Errorf("after a vote during a pause, a candidate waits for %v, want %v", got, want)
+	for _, profile := range []gossip.Profile{gossip.Cloud, gossip.Patient} {
+		if got, want := electionTimeout(profile, 15*time.Second), electionTimeout(gossip.LAN, 15*time.Second); got != want {
+			t.Errorf("after a vote during a pause, a candidate waits for %v, want %v", got, want)
+		}
 	}
 	gaps, err := decide.GapsOf("cloud", true)
 	if err != nil {

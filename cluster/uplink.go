@@ -90,6 +90,7 @@ func (u *uplink) Send(up link.Up) error {
 	up.Applied, up.Campaigns = u.n.raft.AppliedIndex(), u.n.selfIsVoter()
 	if up.Hello != nil {
 		up.Hello.Level, up.Hello.Hold, up.Hello.Lineage = u.n.cfg.maxLevel(), u.n.cfg.Hold, u.n.cfg.Lineage
+		up.Hello.Node.Profile = recordedProfile(up.Hello.Node.Profile)
 		if ring := u.n.cfg.Keys; ring != nil && u.private {
 			up.Hello.Key, up.Hello.Ephemeral = ring.Own().Public(), u.n.ephemeral.Public()
 		}

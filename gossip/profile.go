@@ -17,6 +17,8 @@ const (
 	WAN  Profile = "wan"  // several sites, round trips up to about 400 ms
 	// Cloud is for rented machines. It is like LAN, but exclusive children survive pauses of 15 s, and fail over 20 s later.
 	Cloud Profile = "cloud"
+	// Patient is like Cloud, but all children survive such pauses. Those without a lease leave a dead machine 15 s later.
+	Patient Profile = "patient"
 )
 
 // ParseProfile reads a profile. The empty string is lan.
@@ -24,10 +26,10 @@ func ParseProfile(s string) (Profile, error) {
 	switch p := Profile(s); p {
 	case "":
 		return LAN, nil
-	case LAN, Fast, WAN, Cloud:
+	case LAN, Fast, WAN, Cloud, Patient:
 		return p, nil
 	}
-	return "", fmt.Errorf("cannot use profile %q: it is none of lan, fast, wan, cloud", s)
+	return "", fmt.Errorf("cannot use profile %q: it is none of lan, fast, wan, cloud, patient", s)
 }
 
 // Timings are the gossip times of a profile.
@@ -47,7 +49,7 @@ type Timings struct {
 	Detect time.Duration
 }
 
-// Timing returns the times of a profile. For cloud and for an unknown profile it returns the times of lan.
+// Timing returns the times of a profile. For cloud, patient and an unknown profile it returns the times of lan.
 //
 // SuspicionMult is 3 in lan and fast. With 4, memberlist would want confirmations from more nodes than a
 // cluster of three has, and would proceed without any confirmation.

@@ -29,7 +29,7 @@ type Node struct {
 	// CPU in thousandths of a core, Memory in bytes.
 	CPU     int64  `cbor:"cpu" json:"cpu"`
 	Memory  int64  `cbor:"memory" json:"memory"`
-	Profile string `cbor:"profile" json:"profile"` // profile of its timeouts; the same on all nodes
+	Profile string `cbor:"profile" json:"profile"` // profile of its timeouts; the leader sees patient as cloud
 	Version string `cbor:"version" json:"version"`
 }
 

@@ -75,7 +75,7 @@ func TestHandoverIsBounded(t *testing.T) {
 			names = append(names, p.name)
 		}
 	}
-	for _, profile := range []gossip.Profile{gossip.Fast, gossip.LAN, gossip.WAN, gossip.Cloud} {
+	for _, profile := range []gossip.Profile{gossip.Fast, gossip.LAN, gossip.WAN, gossip.Cloud, gossip.Patient} {
 		for _, name := range names {
 			synctest.Test(t, func(t *testing.T) {
 				times := decide.TimesOf(profile)

@@ -68,7 +68,7 @@ type Settings struct {
 	Advertise string `json:"advertise,omitempty"`
 	// Gossip port (TCP and UDP). The next three ports are the cluster port (TCP), the API port and the relay port (TCP and UDP).
 	Port int `json:"port"`
-	// Timeout profile, the same on all nodes: `lan`, `cloud` (rented machines), `fast` (an idle local network) or
+	// Timeout profile, the same on all nodes: `lan`, `patient` (rented machines), `cloud`, `fast` (an idle local network) or
 	// `wan` (several sites).
 	Profile gossip.Profile `json:"profile"`
 	// Labels of the node, which a tree file can require with `needs`.

@@ -56,3 +56,17 @@ func TestKeptRunOnSilentNodeHoldsNobodyUp(t *testing.T) {
 		w.isReset(conn, 0)
 	})
 }
+
+// With the profile patient, a dead node stays in the routes for a long time.
+func TestSilentNodeThatIsNotLostFailsNoHealthCheck(t *testing.T) {
+	inWorld(t, func(w *world) {
+		w.route(w.a.start(child+"/1", 0).listen(), w.b.start(child+"/2", 0).listen())
+		w.net.Pause(w.b.ip)
+		defer w.net.Resume(w.b.ip)
+		for began := time.Now(); time.Since(began) < 18*time.Second; pass(100 * time.Millisecond) {
+			if !w.a.isHealthy() {
+				w.Errorf("the health route fails after %v", time.Since(began))
+			}
+		}
+	})
+}

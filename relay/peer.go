@@ -140,7 +140,7 @@ func (r *relay) openChannelTo(ctx context.Context, p *peer) *channel {
 	}
 	if dialled := p.dialing; t == nil {
 		r.mu.Unlock()
-		sleepOrWake(ctx, mux.DefaultHandshakeTimeout, dialled)
+		sleepOrWake(ctx, gateAnswerTimeout, dialled) // the dial goes on while the client tries other instances
 		r.mu.Lock()
 		t, _ = p.leastLoadedTunnel()
 		if t == nil {

@@ -15,7 +15,7 @@
 #                     10.93.0 to 10.93.99 that no docker network uses)
 # SELFWARE_BINARY     the binary to install (bin/selfware-node)
 # SELFWARE_UNIT       the unit to install (deploy/selfware-node.service)
-# SELFWARE_PROFILE    profile of the cluster: fast, lan, cloud or wan (lan)
+# SELFWARE_PROFILE    profile of the cluster: fast, lan, cloud, patient or wan (lan)
 #
 # Clusters with different names can run at the same time. On a host with cgroup v1, the machines
 # have no memory controller, so MemoryMax= has no effect.

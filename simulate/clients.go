@@ -124,7 +124,7 @@ func (w *world) updateRoutes(v fsm.View) {
 				w.ports[p.Port] = p
 			}
 			backends, wanted := v.Tree(name).Backends(a.Path)
-			p.Hold, p.route = cmp.Or(a.Hold, tree.DefaultHold(w.cfg.Profile)), &route{wanted: wanted, eachNode: a.EachNode}
+			p.Hold, p.route = cmp.Or(a.Hold, w.times.Hold()), &route{wanted: wanted, eachNode: a.EachNode}
 			for _, b := range v.KeptRuns() {
 				if a.Serves(b.Path) {
 					p.route.kept = append(p.route.kept, backend{b, w.hostByName(b.Node)})

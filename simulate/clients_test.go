@@ -21,7 +21,7 @@ func withPort(t *testing.T, keys string, f spec.Fault) Config {
 
 // TestClientsAsExplained: clients wait at most as long as explain says, and not much less.
 func TestClientsAsExplained(t *testing.T) {
-	for _, profile := range []string{"lan", "cloud", "fast", "wan"} {
+	for _, profile := range []string{"lan", "patient", "cloud", "fast", "wan"} {
 		for _, exclusive := range []bool{false, true} {
 			for _, tt := range []struct {
 				fault decide.Fault

@@ -77,7 +77,7 @@ func (l *leadership) addContactsFromState() {
 		for _, n := range v.Nodes() {
 			h := l.w.hostByName(n.ID)
 			if c := l.addContact(h); h == l.w.previousLeader {
-				c.lastSeenAt = max(l.w.leaderLostAt, l.began-l.w.times.Silence)
+				c.lastSeenAt = l.began - l.w.times.InheritedSilence(l.began-l.w.leaderLostAt)
 			}
 		}
 	})

@@ -60,7 +60,7 @@ func nodeOf(r Report, path string) string {
 // TestGapsAsProved: with the worst delays, the gap of each fault is at most what decide.GapsOf
 // computes, and not much shorter. The two share only the times of the profile.
 func TestGapsAsProved(t *testing.T) {
-	for _, profile := range []string{"lan", "cloud", "fast", "wan"} {
+	for _, profile := range []string{"lan", "patient", "cloud", "fast", "wan"} {
 		cfg := Config{Trees: []tree.Spec{parse(t, pairTree)}, Nodes: 5, Profile: profile, For: 5 * time.Minute}
 		calm := run(t, cfg)
 		for _, tt := range []struct {
@@ -180,7 +180,7 @@ func TestRandom(t *testing.T) {
 	reach.Check(t, func(rt *rapid.T) {
 		cfg := Config{
 			Trees: []tree.Spec{drawTree(rt)}, Nodes: rapid.IntRange(1, 6).Draw(rt, "nodes"), For: 2 * time.Minute,
-			Typical: rapid.Bool().Draw(rt, "typical"), Profile: rapid.SampledFrom([]string{"lan", "cloud", "fast", "wan"}).Draw(rt, "profile"),
+			Typical: rapid.Bool().Draw(rt, "typical"), Profile: rapid.SampledFrom([]string{"lan", "patient", "cloud", "fast", "wan"}).Draw(rt, "profile"),
 		}
 		cfg.Faults = Draw(cfg, rapid.Uint64().Draw(rt, "seed"), rapid.IntRange(0, 12).Draw(rt, "faults"))
 		r := run(rt, cfg)

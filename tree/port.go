@@ -80,9 +80,10 @@ func (p Port) NeedsLevel() Need {
 	return Need{}
 }
 
-// DefaultHold returns the default of Port.Hold for a cluster with this profile.
+// DefaultHold returns the default of Port.Hold for a cluster with this profile. Nodes derive the same value from the
+// times of their profile.
 func DefaultHold(profile string) time.Duration {
-	if profile == "wan" || profile == "cloud" {
+	if profile == "wan" || profile == "cloud" || profile == "patient" {
 		return 45 * time.Second
 	}
 	return 15 * time.Second

@@ -31,20 +31,20 @@ func (w *treeWalk) checkInterruptions(c supervisor.Inspected, in supervisorScope
 	if series.n <= min(len(nodes), 2) {
 		return nil
 	}
-	f := w.addFinding(Interrupted, w.name+"@"+strings.Join(nodes, ","), Watch, series.first, func(f *finding) {
+	return w.addFinding(Interrupted, w.name+"@"+strings.Join(nodes, ","), Watch, series.first, func(f *finding) {
 		newest := losses[0].InWords()
 		why := " restarted repeatedly, because the cluster lost contact with " + textutil.AndList(nodes)
 		f.Path, f.Node, f.singular, f.plural = w.name, newest.Node, "was"+why, "were"+why
 		f.Cause = series.String() + "; last: " + newest.Sentence
 		f.addRemedies(seeWhyRemedy(c.Path()), commandRemedy("Check the load, the disk and the network on "+w.names.Of(newest.Node), "doctor"))
+		if w.r.Profile != string(gossip.Patient) {
+			f.addRemedies(Remedy{
+				Text:    "To let children outlast pauses, set the profile patient on each node, and then reload all nodes at once",
+				Command: "sudoedit /var/lib/selfware/node.json",
+			})
+		}
 		f.addRemedies(resetRemedy(w.name))
-	})
-	const profileAdvice = "To let exclusive and mirrored children outlast pauses, stop all nodes and set the profile cloud on each"
-	isAdvised := slices.ContainsFunc(f.Remedies, func(r Remedy) bool { return r.Text == profileAdvice })
-	if n, err := w.v.Node(f.Node); err == nil && n.Profile != string(gossip.Cloud) && c.Exclusive() && !isAdvised {
-		f.Remedies = slices.Insert(f.Remedies, len(f.Remedies)-1, Remedy{Text: profileAdvice, Command: "sudoedit /var/lib/selfware/node.json"})
-	}
-	return f.addSubject(c.Path())
+	}).addSubject(c.Path())
 }
 
 // listLostRuns returns the decisions with which a lost node or lease has ended a run that was up, newest first. A node

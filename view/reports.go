@@ -30,6 +30,8 @@ type Reports struct {
 	// leader.
 	Leader   string
 	NoLeader bool
+	// Profile is the profile of the reporting node. The state does not tell patient from cloud.
+	Profile string
 	// Age is the time since the last contact with a leader.
 	Age    time.Duration
 	Voters []string

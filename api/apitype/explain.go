@@ -6,7 +6,7 @@ import (
 
 // Explanation describes how much downtime each kind of fault can cause for children.
 type Explanation struct {
-	Profile  string      `json:"profile" enum:"lan,fast,wan,cloud"`
+	Profile  string      `json:"profile" enum:"lan,fast,wan,cloud,patient"`
 	Children []Explained `json:"children"`
 }
 

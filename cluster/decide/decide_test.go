@@ -9,6 +9,7 @@ import (
 	"github.com/selfware/selfware/gossip"
 	"github.com/selfware/selfware/internal/test/statetest"
 	"github.com/selfware/selfware/internal/textutil"
+	"github.com/selfware/selfware/tree"
 )
 
 func TestJudge(t *testing.T) {
@@ -53,12 +54,15 @@ func TestJudge(t *testing.T) {
 // TestTimesBelongTogether checks the relations between the times of a profile that the
 // guarantees need.
 func TestTimesBelongTogether(t *testing.T) {
-	for _, p := range []gossip.Profile{gossip.LAN, gossip.Fast, gossip.WAN, gossip.Cloud} {
+	for _, p := range []gossip.Profile{gossip.LAN, gossip.Fast, gossip.WAN, gossip.Cloud, gossip.Patient} {
 		c := TimesOf(p)
 		if c.Lease > c.Heartbeat || c.Heartbeat > c.Election {
 			t.Errorf("%s: raft wants lease <= heartbeat <= election: %+v", p, c)
 		}
-		if c.Silence < 3*c.Ping || c.Unreachable < 2*c.Silence || c.Grace >= c.Silence {
+		if c.Hold() != tree.DefaultHold(string(p)) || c.WorkerSilence() > c.Unreachable || c.Silence+c.Renew >= c.W() {
+			t.Errorf("%s: the hold is %v, a worker node's silence %v, and W %v: %+v", p, c.Hold(), c.WorkerSilence(), c.W(), c)
+		}
+		if c.Silence < 3*c.Ping || c.Unreachable < c.Silence+c.Hush() || c.Grace >= c.Silence {
 			t.Errorf("%s: a node must have several pings to answer, and its grace be shorter than silence: %+v", p, c)
 		}
 	}
@@ -73,7 +77,7 @@ func TestTimesBelongTogether(t *testing.T) {
 // TestTimesLeaveRoom checks the numbers on which the proof in cluster/lease.go and the promises
 // depend.
 func TestTimesLeaveRoom(t *testing.T) {
-	for _, p := range []gossip.Profile{gossip.LAN, gossip.Fast, gossip.WAN, gossip.Cloud} {
+	for _, p := range []gossip.Profile{gossip.LAN, gossip.Fast, gossip.WAN, gossip.Cloud, gossip.Patient} {
 		times := TimesOf(p)
 		if slowest := times.Fence + times.Kill; float64(times.W()) < float64(slowest)*(1+drift) || times.Slack < 2*times.Tick {
 			t.Errorf("%s: W %v is too short for %v", p, times.W(), slowest)
@@ -193,5 +197,15 @@ func TestApart(t *testing.T) {
 				t.Errorf("%+v", cmds)
 			}
 		})
+	}
+}
+
+func TestInheritedSilence(t *testing.T) {
+	for leaderless, want := range map[time.Duration]time.Duration{
+		-time.Second: 0, time.Second: time.Second, 2900 * time.Millisecond: 1900 * time.Millisecond, 10 * time.Second: 0,
+	} {
+		if got := TimesOf(gossip.LAN).InheritedSilence(leaderless); got != want {
+			t.Errorf("after %v without a leader, %v count as silence, want %v", leaderless, got, want)
+		}
 	}
 }

@@ -22,7 +22,7 @@ func TestGapsArePromised(t *testing.T) {
 // TestGapsAreSound: each fault is there once, in order; the gap of an exclusive child is never
 // shorter than that of another; and its successor waits until the old process has ended.
 func TestGapsAreSound(t *testing.T) {
-	for _, p := range []gossip.Profile{gossip.LAN, gossip.Fast, gossip.WAN, gossip.Cloud} {
+	for _, p := range []gossip.Profile{gossip.LAN, gossip.Fast, gossip.WAN, gossip.Cloud, gossip.Patient} {
 		times := TimesOf(p)
 		exclusive, shared := gaps(t, p, true), gaps(t, p, false)
 		if len(exclusive) != len(Faults) || len(shared) != len(Faults) {

@@ -26,6 +26,8 @@ type Times struct {
 	// lost. In lan this leaves room for a pause of 2 s and the round trips of a new connection, 200 ms
 	// each (P16).
 	Silence time.Duration
+	// patience is the part of Silence that only waits for the end of a pause or an outage.
+	patience time.Duration
 	// Unreachable is the time without a session after which a node is lost regardless of gossip, since
 	// it can get no orders.
 	Unreachable time.Duration
@@ -55,7 +57,30 @@ func (t Times) Hush() time.Duration { return 5 * t.Ping }
 
 // WorkerSilence returns the equivalent of Silence for a worker node. Gossip cannot confirm that a worker
 // node is dead, so this time allows for more failed connections.
-func (t Times) WorkerSilence() time.Duration { return 3 * t.Silence }
+func (t Times) WorkerSilence() time.Duration { return min(3*t.Silence, t.Unreachable) }
+
+// Unheard returns the time within which a healthy node answers. A node that takes longer is shown as unreachable, even if
+// it is not lost yet.
+func (t Times) Unheard() time.Duration { return t.Silence - t.patience }
+
+// InheritedSilence returns how much of the time without a leader counts as the silence of the previous leader. It always
+// leaves that node time to open a session. If the time was longer than an election, the fault was not only that node's, and
+// nothing counts.
+func (t Times) InheritedSilence(leaderless time.Duration) time.Duration {
+	if leaderless > t.Alone {
+		return 0
+	}
+	return min(max(leaderless, 0), t.Silence-t.Hush()/2)
+}
+
+// Hold returns the default of tree.Port.Hold. It outlasts the failover of an exclusive child.
+func (t Times) Hold() time.Duration {
+	const short, long = 15 * time.Second, 45 * time.Second
+	if t.W() < short {
+		return short
+	}
+	return long
+}
 
 // drift is the largest difference between the clock rates of two machines that we assume.
 const drift = 0.05
@@ -64,6 +89,24 @@ const drift = 0.05
 // last renewal that was answered. Until then they must not start elsewhere.
 func (t Times) W() time.Duration {
 	return time.Duration(float64(t.Fence+t.Kill)*(1+drift)) + t.Slack
+}
+
+// patienceLevel is the first level at which Times.patience applies. Below it, the next leader may be of a version without it.
+const patienceLevel = 6
+
+// withoutPatience returns the times with which a node is lost as soon as it is unheard.
+func (t Times) withoutPatience() Times {
+	t.Silence, t.patience = t.Unheard(), 0
+	return t
+}
+
+// BaseProfile returns cloud for a profile whose times differ from those of cloud only in their patience, and otherwise p.
+// Nodes with the same base profile have the same lease, and may be in one cluster.
+func BaseProfile(p gossip.Profile) gossip.Profile {
+	if TimesOf(p).withoutPatience() == TimesOf(gossip.Cloud) {
+		return gossip.Cloud
+	}
+	return p
 }
 
 // TimesOf returns the times of a profile. For an unknown profile it returns the times of lan.
@@ -82,6 +125,12 @@ func TimesOf(p gossip.Profile) Times {
 		t := TimesOf(gossip.LAN)
 		// W must stay below the 30 s after which the guard of mirrors ends a freeze that no agent attends.
 		t.Soft, t.Fence, t.Stall = 20*time.Second, 23*time.Second, 10*time.Second
+		return t
+	case gossip.Patient:
+		t := TimesOf(gossip.Cloud)
+		// Silence must stay below W, so that it does not delay the failover of a mirror or an exclusive child.
+		const silence = 18 * time.Second
+		t.Silence, t.patience = silence, silence-t.Silence
 		return t
 	case gossip.WAN:
 		return Times{

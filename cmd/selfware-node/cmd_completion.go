@@ -208,7 +208,7 @@ func (k *completer) flagValues(f cli.Flag) []string {
 	case "cluster":
 		return logins.Labels()
 	case "profile":
-		return []string{"cloud", "fast", "lan", "wan"}
+		return []string{"cloud", "fast", "lan", "patient", "wan"}
 	case "delays":
 		return []string{"typical", "worst"}
 	case "stream":

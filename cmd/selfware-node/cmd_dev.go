@@ -21,7 +21,7 @@ func devCommand(a *app) *cli.Command {
 			"   happen. Ctrl-C stops all nodes and their programs.",
 		Flags: []cli.Flag{
 			&cli.IntFlag{Name: "nodes", Value: 3, Usage: "`NUMBER` of nodes"},
-			&cli.StringFlag{Name: "profile", Value: "fast", Usage: "timeout `PROFILE`: lan, cloud, fast or wan"},
+			&cli.StringFlag{Name: "profile", Value: "fast", Usage: "timeout `PROFILE`: lan, patient, cloud, fast or wan"},
 			&cli.StringFlag{Name: "data", Usage: "keep the nodes' data in this `DIR` (default: a temporary folder that is removed at the end)"},
 			&cli.BoolFlag{Name: "no-restart", Usage: "do not restart nodes that exit", DisableDefaultText: true},
 			logLevelFlag(),
@@ -34,8 +34,8 @@ func (a *app) runDevCluster(c *cli.Context) error {
 	if _, err := loggerFromFlags(c); err != nil {
 		return err
 	}
-	if p := c.String("profile"); !slices.Contains([]string{"lan", "cloud", "fast", "wan"}, p) {
-		return usagef("cannot use --profile %q: choose lan, cloud, fast or wan", p)
+	if p := c.String("profile"); !slices.Contains([]string{"lan", "patient", "cloud", "fast", "wan"}, p) {
+		return usagef("cannot use --profile %q: choose lan, patient, cloud, fast or wan", p)
 	}
 	if n := c.Int("nodes"); n < 1 {
 		return usagef("cannot use --nodes %d: it must be at least 1", n)

@@ -19,7 +19,7 @@ func explainCommand() *cli.Command {
 			"   With --file, the tree is read from a file and no cluster is needed.",
 		Flags: []cli.Flag{
 			&cli.StringFlag{Name: "file", Usage: "read the tree from this `FILE` instead of the cluster"},
-			&cli.StringFlag{Name: "profile", Value: "lan", Usage: "with --file: the timeout `PROFILE` to assume: lan, cloud, fast or wan"},
+			&cli.StringFlag{Name: "profile", Value: "lan", Usage: "with --file: the timeout `PROFILE` to assume: lan, patient, cloud, fast or wan"},
 			jsonFlag(), staleFlag(),
 		},
 		Action: showExplanation,

@@ -37,7 +37,7 @@ func machinesCommand() *cli.Command {
 				Flags: machineFlags(installSourceFlag(),
 					&cli.StringFlag{Name: "network", Usage: "`CIDR` of the network between the nodes (default: a private network that works, or else the addresses that SSH reaches)"},
 					&cli.StringFlag{Name: "publish", Usage: "`WHERE` nodes on a private network open ports with the key publish: private or public (default: ask; private with --yes)"},
-					&cli.StringFlag{Name: "profile", Usage: "timeout `PROFILE` of a new cluster: lan, cloud (rented machines), fast or wan (several sites) (default: the plan proposes cloud; lan with --yes)"}),
+					&cli.StringFlag{Name: "profile", Usage: "timeout `PROFILE` of a new cluster: lan, patient (rented machines), cloud, fast or wan (several sites) (default: the plan proposes patient; lan with --yes)"}),
 				Action: withMachines(addMachines),
 			},
 			{
@@ -141,8 +141,8 @@ func parseAddOptions(c *cli.Context) (options machines.AddOptions, err error) {
 		return options, usagef("cannot use --network %q: write a network such as 10.0.0.0/16", c.String("network"))
 	case !slices.Contains([]string{"", machines.PublishPrivate, machines.PublishPublic}, options.Publish):
 		return options, usagef("cannot use --publish %q: choose private or public", options.Publish)
-	case !slices.Contains([]string{"", "lan", "cloud", "fast", "wan"}, options.Profile):
-		return options, usagef("cannot use --profile %q: choose lan, cloud, fast or wan", options.Profile)
+	case !slices.Contains([]string{"", "lan", "patient", "cloud", "fast", "wan"}, options.Profile):
+		return options, usagef("cannot use --profile %q: choose lan, patient, cloud, fast or wan", options.Profile)
 	}
 	for _, destination := range c.Args().Slice() {
 		host, err := ssh.Parse(destination)
@@ -156,7 +156,7 @@ func parseAddOptions(c *cli.Context) (options machines.AddOptions, err error) {
 			"Should ports with `publish` (in Compose, `ports`) be public too, including those of databases?"
 		return shouldPrompt(c) && !c.Bool("dry-run") && askForConfirmation(c, question) == nil
 	}
-	options.ProposesCloud = shouldPrompt(c)
+	options.ProposesPatient = shouldPrompt(c)
 	options.SavedLogins = logins.List()
 	return options, nil
 }

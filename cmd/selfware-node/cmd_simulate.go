@@ -32,7 +32,7 @@ func simulateCommand() *cli.Command {
 			&cli.IntFlag{Name: "random", Usage: "simulate `N` random faults", DefaultText: "none"},
 			&cli.Uint64Flag{Name: "seed", Value: 1, Usage: "seed for --random; the same `NUMBER` gives the same faults"},
 			&cli.BoolFlag{Name: "plan", Usage: "only print the faults of --random, in the format of --faults", DisableDefaultText: true},
-			&cli.StringFlag{Name: "profile", Value: "lan", Usage: "timeout `PROFILE` to assume: lan, cloud, fast or wan"},
+			&cli.StringFlag{Name: "profile", Value: "lan", Usage: "timeout `PROFILE` to assume: lan, patient, cloud, fast or wan"},
 			&cli.StringFlag{Name: "delays", Value: "worst", Usage: "assume the worst or the typical `DELAYS` of the profile"},
 			&cli.DurationFlag{Name: "for", Value: 10 * time.Minute, Usage: "`DURATION` to simulate"},
 			&cli.StringFlag{Name: "start", Value: simulate.DefaultStart, Usage: "date and `TIME` at the start, for the schedules of jobs"},

@@ -47,7 +47,7 @@ func TestCompletion(t *testing.T) {
 		{"validate t.yaml", "", ":files"},
 		{"completion", "", "bash zsh fish"},
 		{"--data", "", ":files"},
-		{"init --profile", "", "cloud fast lan wan"},
+		{"init --profile", "", "cloud fast lan patient wan"},
 		{"logs --stream", "s", "stderr stdout"},
 		{at + "drain", "", "n1 n2"},
 		{at + "drain", "n1", "n1"},

@@ -254,13 +254,13 @@ func profiles(p *reference.Page) {
 		{"An agent exits because a write to its disk hangs", func(t decide.Times) time.Duration { return t.Stall }},
 	} {
 		row := []string{r.what}
-		for _, name := range []gossip.Profile{gossip.Fast, gossip.LAN, gossip.Cloud, gossip.WAN} {
+		for _, name := range []gossip.Profile{gossip.Fast, gossip.LAN, gossip.Cloud, gossip.Patient, gossip.WAN} {
 			row = append(row, r.time(decide.TimesOf(name)).Round(100*time.Millisecond).String())
 		}
 		rows = append(rows, row)
 	}
-	p.Table([]string{"", "`fast`", "`lan`", "`cloud`", "`wan`"}, rows)
-	p.Add("Use `cloud` on rented machines. [Benchmarks](../benchmarks.md#what-each-profile-tolerates) shows what each profile tolerates, and " +
+	p.Table([]string{"", "`fast`", "`lan`", "`cloud`", "`patient`", "`wan`"}, rows)
+	p.Add("Use `patient` on rented machines. [Benchmarks](../benchmarks.md#which-profile-to-choose) compares the profiles, and " +
 		"[Maintenance](../guides/maintenance.md#change-the-profile) shows how to change it.")
 }
 

@@ -43,8 +43,8 @@ type AddOptions struct {
 	AskPublic func() bool
 	// Profile is the timing profile of a new cluster, or empty for the default.
 	Profile string
-	// ProposesCloud makes cloud the default. It is set if a person reads and confirms the plan.
-	ProposesCloud bool
+	// ProposesPatient makes patient the default. It is set if a person reads and confirms the plan.
+	ProposesPatient bool
 	// SavedLogins are the user's logins. A machine of a cluster with another name is refused.
 	SavedLogins []logins.File
 }
@@ -101,8 +101,8 @@ func (o *Operator) planAdd(ctx context.Context, c Cluster, options AddOptions) (
 	if err := o.chooseNetwork(ctx, p, options.Network); err != nil {
 		return nil, err
 	}
-	if p.seed == nil && options.ProposesCloud {
-		p.profile = cmp.Or(p.profile, "cloud")
+	if p.seed == nil && options.ProposesPatient {
+		p.profile = cmp.Or(p.profile, "patient")
 	}
 	return p, p.choosePublish(options)
 }
@@ -304,9 +304,9 @@ func (o *Operator) printAddPlan(p *addPlan) {
 func (o *Operator) printProfileAdvice(profile string) {
 	switch profile {
 	case "":
-		o.printLine("It gets the profile lan. On rented machines, use --profile cloud, so that a short pause does not restart a mirrored database.")
-	case "cloud":
-		o.printLine("It gets the profile cloud, for rented machines: a mirrored database survives a pause of 15 s, and fails over 20 s later than with --profile lan.")
+		o.printLine("It gets the profile lan. On rented machines, use --profile patient, so that a short pause restarts nothing.")
+	case "patient":
+		o.printLine("It gets the profile patient, for rented machines: children survive a pause of 15 s, and leave a dead machine 15 to 20 s later than with --profile lan.")
 	}
 }
 

@@ -167,25 +167,25 @@ func TestAddSaysHowToRemoveALostNode(t *testing.T) {
 	})
 }
 
-func TestAddProposesCloudOnlyForANewCluster(t *testing.T) {
+func TestAddProposesPatientOnlyForANewCluster(t *testing.T) {
 	for _, c := range []struct {
 		existing              int
 		isAttended            bool
 		given, want, wantText string
 	}{
-		{isAttended: true, want: "cloud", wantText: "It gets the profile cloud"},
+		{isAttended: true, want: "patient", wantText: "It gets the profile patient"},
 		{isAttended: true, given: "lan", want: "lan"},
 		{isAttended: true, existing: 1},
-		{wantText: "use --profile cloud"},
+		{wantText: "use --profile patient"},
 	} {
 		withFakeMachines(t, func(t *testing.T, f *fakeCluster) {
 			f.setUpByHand(c.existing)
 			options := addOptionsFor("h1 h2 h3")
-			options.Profile, options.ProposesCloud = c.given, c.isAttended
+			options.Profile, options.ProposesPatient = c.given, c.isAttended
 			added, err := f.operator.Add(t.Context(), Cluster{}, options)
 			wantSuccess(t, err)
 			wantText(t, f.output.String(), c.wantText)
-			if added.plan.profile != c.want || c.wantText == "" && strings.Contains(f.output.String(), "cloud") {
+			if added.plan.profile != c.want || c.wantText == "" && strings.Contains(f.output.String(), "patient") {
 				t.Errorf("%+v: the profile is %q, after the output\n%s", c, added.plan.profile, f.output.String())
 			}
 		})

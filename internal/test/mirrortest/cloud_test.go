@@ -58,6 +58,35 @@ func TestProfileCloud(t *testing.T) {
 	c.checkCopiesAreIdentical()
 }
 
+// TestProfilePatient checks that the longer silence of patient delays neither a failover nor the drop of a standby.
+func TestProfilePatient(t *testing.T) {
+	const tolerance = 8 * time.Second // waiting for the silence would add 15 s
+	c, w, _, _ := startDatabase(t, postgres)
+	powerCuts := []interruption{
+		{"the home", true, func(s scene) { s.makeLeader("outside"); s.home.cutPower() }},
+		{"the standby", false, func(s scene) {
+			s.makeLeader("outside")
+			s.standby.cutPower()
+			s.waitForVolumes("the standby is dropped", func(v volume) bool { return !isProtected(v) })
+		}},
+	}
+	pauses := make(map[gossip.Profile][]time.Duration)
+	for _, profile := range []gossip.Profile{gossip.Cloud, gossip.Patient} {
+		c.changeProfile(profile)
+		for _, cut := range powerCuts {
+			pauses[profile] = append(pauses[profile], w.interrupt(cut))
+		}
+	}
+	for i, cut := range powerCuts {
+		cloud, patient := pauses[gossip.Cloud][i], pauses[gossip.Patient][i]
+		t.Logf("%s loses power: no commit for %v with cloud, and %v with patient", cut.name, cloud, patient)
+		if patient > cloud+tolerance {
+			t.Errorf("the loss of %s takes longer with patient", cut.name)
+		}
+	}
+	c.checkCopiesAreIdentical()
+}
+
 // TestLongFreezeUnderMemoryPressure takes the standby and the quorum away from a home that writes at full speed, so that its
 // volume stays frozen for longer than the guard waits before it may start the OOM killer.
 func TestLongFreezeUnderMemoryPressure(t *testing.T) {
@@ -97,7 +126,7 @@ func (c *cluster) makeLeader(name string) {
 	})
 }
 
-// changeProfile follows the steps in docs/guides/maintenance.md.
+// changeProfile changes the profile while the tree and all nodes are stopped.
 func (c *cluster) changeProfile(profile gossip.Profile) {
 	edit := fmt.Sprintf(`sed -i 's/"profile": "[a-z]*"/"profile": "%s"/' `, profile)
 	c.command("stop", "t")

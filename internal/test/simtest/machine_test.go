@@ -242,6 +242,12 @@ func (m *machine) stop() {
 // handOver ends the node's process as an upgrade does: first its agent, then its leadership.
 // The keeper and the children go on.
 func (m *machine) handOver() {
+	m.beginHandOver()
+	time.Sleep(decide.TimesOf(m.s.opt.profile).Election)
+	m.end("exec", (*process).die)
+}
+
+func (m *machine) beginHandOver() {
 	p := m.p
 	m.s.notef("hand over %s", m.name)
 	p.announceReturn()
@@ -249,8 +255,6 @@ func (m *machine) handOver() {
 	<-p.over
 	p.leaving.Store(true)
 	p.cancel()
-	time.Sleep(decide.TimesOf(m.s.opt.profile).Election)
-	m.end("exec", (*process).die)
 }
 
 // gate holds up those who pass while it is shut.

@@ -41,6 +41,9 @@ func drawMirrors(seed uint64) Plan {
 		Snapshots: oneOf[uint64](r, 0, 20), Latency: r.between(time.Millisecond, 10*time.Millisecond), Safety: 90 * time.Second,
 		Trees: []tree.Spec{mirroredTree(version)},
 	}
+	if seed%6 == 5 {
+		p.Profile = gossip.Patient
+	}
 	p.drawSettings(r)
 	for at := r.between(0, 20*time.Second); at < p.Safety; at += r.between(5*time.Second, 40*time.Second) {
 		oneOf(r, mirrorKinds...)(r, &p, at)

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/selfware/selfware/cluster/decide"
+	"github.com/selfware/selfware/fsm"
 	"github.com/selfware/selfware/gossip"
 	"github.com/selfware/selfware/tree"
 )
@@ -50,10 +51,98 @@ func (s *sim) checkRunsSurvive(f Fault, paths []string) {
 			undo()
 		}
 		time.Sleep(decide.TimesOf(s.opt.profile).W() + 5*time.Second)
-		for _, path := range paths {
-			if runs := s.countLives(path); runs != 1 {
-				s.t.Fatalf("after round %d, %s has had %d runs", round, path, runs)
+		s.checkFirstRuns(paths)
+	}
+}
+
+// checkFirstRuns fails the test if one of the children was restarted.
+func (s *sim) checkFirstRuns(paths []string) {
+	for _, path := range paths {
+		if runs := s.countLives(path); runs != 1 {
+			s.t.Fatalf("%s has had %d runs", path, runs)
+		}
+	}
+}
+
+// ordinaryChildren are the children of a scene that checkRunsSurvive does not kill.
+var ordinaryChildren = []string{"shop/c4", "shop/c5", "shop/c6"}
+
+func TestPatientKeepsAllRuns(t *testing.T) {
+	for what, seconds := range map[string]time.Duration{"freeze": 15, "disk-stall": 7, "alone": 10, "one-way-in": 10, "one-way-out": 10, "pair": 10} {
+		t.Run(what, func(t *testing.T) {
+			runWithExclusiveOnEach(t, gossip.Patient, func(s *sim, paths []string) {
+				s.checkRunsSurvive(Fault{What: what, For: seconds * time.Second}, append(paths, ordinaryChildren...))
+				s.noLoss()
+			})
+		})
+	}
+}
+
+// reload replaces the agents of some machines at once, as `systemctl reload` does.
+func (s *sim) reload(machines ...*machine) {
+	for _, m := range machines {
+		m.beginHandOver()
+	}
+	time.Sleep(decide.TimesOf(s.opt.profile).Grace / 2) // unlike a real keeper, the simulated one does not hold the port meanwhile
+	for _, m := range machines {
+		m.end("exec", (*process).die)
+		m.boot()
+	}
+}
+
+// TestCloudAndPatientMix also checks that the state never has the name patient, which version 0.6 would take for lan.
+func TestCloudAndPatientMix(t *testing.T) {
+	runWithExclusiveOnEach(t, gossip.Cloud, func(s *sim, paths []string) {
+		for _, s.opt.profile = range []gossip.Profile{gossip.Patient, gossip.Cloud} {
+			for _, m := range s.machines {
+				s.reload(m)
+				time.Sleep(30 * time.Second)
+				s.checkFirstRuns(append(paths, ordinaryChildren...))
+				if recorded := s.leader().p.node.Machine().Roster().Node(m.id).Profile; recorded != "cloud" {
+					s.t.Fatalf("the state has the profile %q for %s", recorded, m.name)
+				}
 			}
+		}
+	})
+}
+
+// TestReloadFromLANToPatient follows docs/guides/maintenance.md.
+func TestReloadFromLANToPatient(t *testing.T) {
+	runWithExclusiveOnEach(t, gossip.LAN, func(s *sim, paths []string) {
+		s.opt.profile = gossip.Patient
+		first := s.followers()[0]
+		s.reload(first)
+		time.Sleep(time.Second) // the leader refuses it meanwhile
+		s.reload(s.others(first)...)
+		time.Sleep(10 * time.Second)
+		s.checkRunsSurvive(Fault{What: "freeze", For: 15 * time.Second}, append(paths, ordinaryChildren...))
+	})
+}
+
+// TestPatientDelaysNoMirror cuts the power of a mirror's home or standby, and waits until the other machine may write alone.
+func TestPatientDelaysNoMirror(t *testing.T) {
+	const volume = "shop/data"
+	for _, role := range []string{"home", "standby"} {
+		took := make(map[gossip.Profile]time.Duration)
+		for _, profile := range []gossip.Profile{gossip.Cloud, gossip.Patient} {
+			bubble(t, options{seed: 1, nodes: 3, profile: profile, stores: true, mirrors: true}, func(s *sim) {
+				s.formCluster()
+				s.waitForMirrorHosts()
+				s.apply(mirroredTree(1))
+				s.waitUntilSettled(time.Minute)
+				dead, began := s.machineWithCopy(role+" of "+volume), time.Now()
+				dead.cutPower()
+				s.waitUntil(time.Minute, "the child runs with one copy", func() (isAlone bool) {
+					s.view(func(v fsm.View) { now, _ := v.Volume(volume); isAlone = !now.Mirror.IsProtected() })
+					child, _ := s.status("shop/c1")
+					return isAlone && child.Phase == tree.PhaseRunning && child.Node != dead.id
+				})
+				took[profile] = time.Since(began)
+			})
+		}
+		t.Logf("without the %s: %v", role, took)
+		if took[gossip.Patient] > took[gossip.Cloud]+5*time.Second { // only one of the two may need an election
+			t.Errorf("the loss of the %s takes longer with patient", role)
 		}
 	}
 }
@@ -61,10 +150,10 @@ func (s *sim) checkRunsSurvive(f Fault, paths []string) {
 // TestChangeOfProfileInAnyOrder changes the profile of one machine after the other, with a stop of the node or only of its
 // agent. The last machine is cut off meanwhile, and keeps its lease.
 func TestChangeOfProfileInAnyOrder(t *testing.T) {
-	for from, to := range map[gossip.Profile]gossip.Profile{gossip.LAN: gossip.Cloud, gossip.Cloud: gossip.LAN} {
+	for from, to := range map[gossip.Profile]gossip.Profile{gossip.LAN: gossip.Cloud, gossip.Cloud: gossip.LAN, gossip.Patient: gossip.LAN} {
 		for how, end := range map[string]func(*machine){"stop": (*machine).crash, "handover": (*machine).handOver} {
 			for _, order := range [][3]int{{0, 1, 2}, {0, 2, 1}, {1, 0, 2}, {1, 2, 0}, {2, 0, 1}, {2, 1, 0}} {
-				t.Run(fmt.Sprint(to, " ", how, " ", order), func(t *testing.T) {
+				t.Run(fmt.Sprint(from, " to ", to, " ", how, " ", order), func(t *testing.T) {
 					runWithExclusiveOnEach(t, from, func(s *sim, _ []string) {
 						heal := s.cut(s.machines[order[2]], "alone")
 						s.opt.profile = to

@@ -7,6 +7,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/selfware/selfware/cluster/decide"
 	"github.com/selfware/selfware/fsm"
 	"github.com/selfware/selfware/gossip"
 	"github.com/selfware/selfware/tree"
@@ -378,7 +379,7 @@ func (s *sim) fenceBound() time.Duration {
 	if s.opt.profile == gossip.Fast {
 		return 3 * time.Second
 	}
-	return 8 * time.Second
+	return decide.TimesOf(s.opt.profile).W().Round(time.Second) + 3*time.Second
 }
 
 // restartOfSeven: memberlist#311, nodes stay dead for each other after all have
