@@ -253,15 +253,15 @@ test-load: build $(JEPSEN) bin/smallwitness
 	$(JEPSEN) run --workload exclusive --nodes 3 --nemesis $(LOADS) --repeat $(REPEAT) --hold 6s --profile $(PROFILE) --seed $(SEED) \
 		--binary $(BIN) --witness bin/smallwitness --dir /tmp/jepsen-lite/load
 
-# Counts the restarts of healthy children on three real nodes, in the faults that the profile cloud tolerates; as root.
+# Counts the stops of healthy children on three real nodes, in the faults that the profile patient tolerates; as root.
 OUTAGES = $(JEPSEN) run --workload outages --nodes 3 --repeat $(REPEAT) --profile $(PROFILE) --seed $(SEED) --binary $(BIN)
 .PHONY: test-outages
-test-outages: PROFILE = cloud
+test-outages: PROFILE = patient
 test-outages: build $(JEPSEN)
 	@scripts/test-deps.sh test-outages
 	$(OUTAGES) --nemesis freeze-node:follower,freeze-leader --hold 15s --dir /tmp/jepsen-lite/pauses
 	$(OUTAGES) --nemesis disk-stall,disk-stall:all --hold 7s --dir /tmp/jepsen-lite/stalls
-	$(OUTAGES) --nemesis partition-shatter,partition-bridge --hold 10s --dir /tmp/jepsen-lite/outages
+	$(OUTAGES) --nemesis partition-shatter,partition-bridge,partition-one-way --hold 10s --dir /tmp/jepsen-lite/outages
 
 # Looks for known vulnerabilities in the modules and in Go itself, and fails if it cannot read the database. Run it
 # before a release. No suite runs it, because it needs the network and its result changes from day to day.

@@ -37,7 +37,7 @@
 // The workload "volume" has children with shipped files that count in their volumes, while an operator moves them, drains
 // nodes and deploys new files. It supports every nemesis except recover and those for ports.
 //
-// The workload "outages" counts the restarts of healthy children that have a plain volume or a lease. It is meant for three
+// The workload "outages" counts the stops of every kind of healthy child, and reset connections. It is meant for three
 // nodes, where partition-bridge is one broken link, and for freeze-*, disk-stall and partition-* with --hold.
 //
 // The nemeses cpu-hog, start-storm, fork-storm and disk-flood are loads: each applies a tree whose children

@@ -28,7 +28,7 @@ func faultTimingForProfile(profile string) faultTiming {
 	switch profile {
 	case "fast":
 		return faultTiming{3500 * time.Millisecond, 2500 * time.Millisecond}
-	case "cloud":
+	case "cloud", "patient":
 		return faultTiming{28 * time.Second, 5 * time.Second}
 	case "wan":
 		return faultTiming{45 * time.Second, 30 * time.Second}

@@ -70,7 +70,7 @@ func parseRunOptions(args []string) (options, error) {
 	flags.IntVar(&o.loadPercent, "load-percent", 100, "size of the loads, in `PERCENT` of the sizes that the command list shows")
 	flags.Uint64Var(&o.seed, "seed", 0, "seed of faults and operations (default: drawn from the time)")
 	flags.StringVar(&o.backend, "backend", "netns", "netns, loopback or compose")
-	flags.StringVar(&o.profile, "profile", "lan", "profile of the nodes: lan, cloud, fast or wan")
+	flags.StringVar(&o.profile, "profile", "lan", "profile of the nodes: lan, patient, cloud, fast or wan")
 	flags.StringVar(&o.binary, "binary", "", "`PATH` of the selfware-node to test (default: it is built; for clock-* always, from the module one stands in)")
 	flags.StringVar(&o.program, "witness", "/proc/self/exe", "`PATH` of the children's program; the workload large needs a build of jepsen-lite/smallwitness")
 	flags.StringVar(&o.tags, "tags", "", "build `TAGS` for a binary that is built")
@@ -105,7 +105,7 @@ func (o *options) resolveAndValidate(work, nemeses string) error {
 	if o.dir == "" {
 		return errors.New("say with --dir where to put what is found")
 	}
-	for _, p := range [][]string{{"backend", o.backend, "netns", "loopback", "compose"}, {"profile", o.profile, "lan", "fast", "wan", "cloud"}} {
+	for _, p := range [][]string{{"backend", o.backend, "netns", "loopback", "compose"}, {"profile", o.profile, "lan", "fast", "wan", "cloud", "patient"}} {
 		if !slices.Contains(p[2:], p[1]) {
 			return fmt.Errorf("there is no %s %q%s", p[0], p[1], formatSuggestion(p[1], p[2:]))
 		}

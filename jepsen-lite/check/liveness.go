@@ -24,6 +24,8 @@ func BoundsOf(profile string) Bounds {
 		return Bounds{3 * time.Second, 5 * time.Second, 10 * time.Second, 2 * time.Second, 2500 * time.Millisecond}
 	case "cloud":
 		return Bounds{28 * time.Second, 12 * time.Second, 40 * time.Second, 4 * time.Second, 5 * time.Second}
+	case "patient":
+		return Bounds{28 * time.Second, 27 * time.Second, 40 * time.Second, 4 * time.Second, 5 * time.Second}
 	case "wan":
 		return Bounds{40 * time.Second, 40 * time.Second, 90 * time.Second, 16 * time.Second, 25 * time.Second}
 	}

@@ -91,7 +91,7 @@ func Checkers() []Checker {
 		{"minority", "P12", "a node that reaches no majority acknowledges nothing", checkMinority},
 		{"outsiders", "", "copies of nodes, and nodes that a recovery left behind, end with exit code 44", checkOutsiders},
 		{"nofalsedeath", "P16", "faults that kill nothing move nothing", checkNoFalseDeath},
-		{"restarts", "P16 P35", "pauses, stalls and outages restart no child with a plain volume, and with cloud short ones no exclusive child", checkNeedlessRestarts},
+		{"restarts", "P16 P35", "pauses, stalls and outages that the profile tolerates stop no child and reset no connection", checkNeedlessStops},
 		{"undisturbed", "P26", "load from children causes no election, and stops no agent and no healthy child", checkUndisturbed},
 		{"availability", "P15", "requests are answered again once all is well", checkAvailability},
 		{"refusals", "P15", "beyond its limits the cluster refuses, clearly, and takes nothing of it", checkRefusals},

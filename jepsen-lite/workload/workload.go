@@ -55,6 +55,8 @@ type Tree struct {
 	Restarts int
 	Period   time.Duration
 	Ships    Shipment
+	// keys are further lines for each child in the tree file. instances are the names of the instances that they give it.
+	keys, instances []string
 }
 
 // Shipment says what a tree has in its `files`.
@@ -174,13 +176,22 @@ func volumeWorkload(mix map[history.Kind]int) Workload {
 	}
 }
 
+// outageWorkload has one tree for each kind of child. The name of the tree is the name of the kind.
 func outageWorkload(mix map[history.Kind]int) Workload {
+	one, three := membersWithScript(1, witness.Script{}), membersWithScript(3, witness.Script{})
+	nodes := []string{"n1", "n2", "n3"}
 	return Workload{
-		Name: "outages", Line: "healthy children with plain volumes or leases, whose restarts are counted",
+		Name: "outages", Line: "healthy children of every kind and connections to a port, whose stops and resets are counted",
 		Checkers: []string{"restarts", "overlap"}, Mix: mix, Clients: 5, Pace: 400 * time.Millisecond,
 		Trees: []Tree{
-			{Name: "plain", Policy: generousPolicy, Children: membersWithScript(3, witness.Script{Save: 200 * time.Millisecond})},
-			{Name: "solo", Policy: generousPolicy, Exclusive: true, Children: membersWithScript(3, witness.Script{})},
+			{Name: "volume", Policy: generousPolicy, Children: membersWithScript(3, witness.Script{Save: 200 * time.Millisecond})},
+			{Name: "exclusive", Policy: generousPolicy, Exclusive: true, Children: three},
+			{Name: "worker", Policy: generousPolicy, Children: three},
+			{Name: "replicas", Policy: generousPolicy, Children: one, keys: []string{"replicas: 3"}, instances: []string{"1", "2", "3"}},
+			{Name: "each-node", Policy: generousPolicy, Children: one, keys: []string{"each_node: true", "nodes: [n1, n2, n3]"}, instances: nodes},
+			{Name: "pinned", Policy: generousPolicy, Children: three, keys: []string{"move_after: never"}},
+			{Name: "job", Policy: generousPolicy, Children: three, keys: []string{"schedule: every 5s"}},
+			{Name: "server", Policy: generousPolicy, Children: membersWithScript(1, witness.Script{Serve: true})},
 		},
 	}
 }
@@ -235,13 +246,20 @@ func (w Workload) Expect() []history.Child {
 				Path: t.Name + "/" + m.ID, Exclusive: t.Exclusive, Permanent: !t.Toggled && !t.Held && m.Script.Crash == 0 && t.Strategy == "",
 				Restarts: t.Restarts, Period: t.Period,
 			}
-			if m.Script.Save > 0 { // it waits for the node that has its volume
+			if m.Script.Save > 0 || len(t.keys) > 0 { // it may wait for its node, or for its schedule
 				c.Permanent = false
 			}
 			if t.Strategy != "" {
 				c.Group, c.Place = t.Name, i
 			}
-			all = append(all, c)
+			if len(t.instances) == 0 {
+				all = append(all, c)
+			}
+			for _, name := range t.instances {
+				instance := c
+				instance.Path += "/" + name
+				all = append(all, instance)
+			}
 		}
 	}
 	return all
@@ -272,6 +290,9 @@ func (t Tree) File(program, socket string) string {
 			text += fmt.Sprintf(", %q", a)
 		}
 		text += fmt.Sprintf("]\n    min_uptime: %v\n    grace: 2s\n    env: {GOMAXPROCS: \"1\", GOGC: \"400\"}\n", t.MinUptime)
+		for _, line := range t.keys {
+			text += "    " + line + "\n"
+		}
 		if t.notifies {
 			text += "    probe: {notify: true}\n"
 		}

@@ -24,7 +24,7 @@ func TestFiles(t *testing.T) {
 	for _, w := range Workloads() {
 		expected := make(map[string]bool)
 		for _, c := range w.Expect() {
-			expected[c.Path] = true
+			expected[strings.Join(strings.Split(c.Path, "/")[:2], "/")] = true // without the name of an instance
 		}
 		for _, tree := range w.Trees {
 			s, err := spec.Parse(tree.Name+".yaml", []byte(tree.File("/w/witness", "/w/tester")))
