@@ -290,6 +290,7 @@ lint-format:
 bench-library:
 	$(GO) test ./supervisor -run '^$$' -bench LocalRestart -benchtime 50x
 	$(GO) test ./supervisor -run '^$$' -bench LocalSize -benchtime 1x
+	$(GO) test ./supervisor -run '^$$' -bench LocalEdit -benchtime 50x
 	$(GO) test ./supervisor -run '^$$' -bench 'LocalMany/1000$$' -benchtime 50x
 	$(GO) test ./supervisor -run '^$$' -bench 'LocalMany/100000' -benchtime 5x
 	$(GO) test ./function/table -run '^$$' -bench Start -benchtime 1000x
@@ -346,6 +347,7 @@ compat:
 # Random traces against OTP's supervisor.erl; no difference is allowed.
 otp:
 	@scripts/test-deps.sh otp
+	$(GO) test ./internal/test/otp -count 1 -run TestLibrary -library.traces 20000 -library.seed $(SEED)
 	$(OTP) -traces $(TRACES) -seed $(SEED)
 
 # The last line is a summary. A violation is printed as a script for supervisor/testdata.

@@ -24,7 +24,7 @@
 //     gives it a context to clean up with. A goroutine cannot be killed, so Run waits for a component
 //     that ignores its context, unless you set Builder.WithStopTimeout.
 //   - Supervisor.Start returns a Handle. Use it to wait until all children are up (Ready), to read the
-//     state of a child, and to stop or restart a child.
+//     state of a child, and to add, remove, stop or restart a child.
 //   - Types with a method Serve, functions without a context, and actors of oklog/run can be components
 //     too: see AddService, OfFunc and OfActor.
 //
@@ -96,7 +96,7 @@
 //   - pause.go, pause_node.go: pauses
 //   - history.go, fold.go: the decisions that are stored for a child
 //   - digest.go, copy.go: support for checksums and snapshots
-//   - local.go: supervision of goroutines in one process
+//   - local.go, library_edits.go: supervision of goroutines in one process
 //
 // # Guarantees
 //

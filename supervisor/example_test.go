@@ -424,3 +424,31 @@ func TestFlaky(t *testing.T) {
 		}
 	})
 }
+
+// Children can come and go while the supervisor runs.
+func ExampleHandle_Add() {
+	ctx := context.Background()
+	sup, err := supervisor.New("shop").Build()
+	if err != nil {
+		fmt.Println(err)
+		return
+	}
+	h, err := sup.Start(ctx)
+	if err != nil {
+		fmt.Println(err)
+		return
+	}
+	feed := supervisor.ComponentFunc(func(ctx context.Context) error {
+		<-ctx.Done()
+		fmt.Println("feed stops:", context.Cause(ctx))
+		return nil
+	})
+	fmt.Println("added:", h.Add("", supervisor.Child{ID: "feed", Component: feed}))
+	fmt.Println("removed:", h.Remove(ctx, "feed")) // waits until feed has returned
+	fmt.Println("stopped:", h.Stop(ctx))
+	// Output:
+	// added: <nil>
+	// feed stops: asked by Handle.Remove
+	// removed: <nil>
+	// stopped: <nil>
+}

@@ -215,7 +215,7 @@ type Supervisor struct {
 type workerSettings struct {
 	Component
 	grace, heartbeat time.Duration
-	ready            bool
+	ready, isReplica bool
 }
 
 func (s *Supervisor) addChild(c Child) error {
@@ -256,7 +256,7 @@ func (s *Supervisor) addChild(c Child) error {
 		}
 		spec.Program = placeholderProgram
 		for range max(1, c.Replicas) {
-			s.workers = append(s.workers, workerSettings{c.Component, cmp.Or(c.Grace, tree.DefaultGrace), c.Heartbeat, c.Ready})
+			s.workers = append(s.workers, workerSettings{c.Component, cmp.Or(c.Grace, tree.DefaultGrace), c.Heartbeat, c.Ready, c.Replicas > 0})
 		}
 	}
 	s.spec.Children = appendDoubling(s.spec.Children, spec)
@@ -266,7 +266,7 @@ func (s *Supervisor) addChild(c Child) error {
 // Name returns the first part of every path.
 func (s *Supervisor) Name() string { return s.spec.Name }
 
-// Spec returns the spec of the tree. Do not change it.
+// Spec returns the spec of the tree as it was built. Do not change it.
 func (s *Supervisor) Spec() tree.Spec {
 	if s.fullSpec == nil {
 		return s.spec

@@ -54,6 +54,11 @@ var rivals = []rival{{"ours", startOurs}, {"suture", startSuture}}
 // startOurs restarts at once and for ever, and logs nothing: its budget is more restarts in a
 // millisecond than it can make.
 func startOurs(b *testing.B, workers []*worker) func() {
+	_, stop := startHandle(b, workers)
+	return stop
+}
+
+func startHandle(b *testing.B, workers []*worker) (h *supervisor.Handle, stop func()) {
 	build := supervisor.New("bench").WithLogger(slog.New(slog.DiscardHandler)).
 		WithRestartPolicy(tree.RestartPolicy{MaxRestarts: tree.MaxRestarts, MaxSeconds: time.Millisecond})
 	for _, w := range workers {
@@ -63,11 +68,11 @@ func startOurs(b *testing.B, workers []*worker) func() {
 	if err != nil {
 		b.Fatal(err)
 	}
-	h, err := sup.Start(b.Context())
+	h, err = sup.Start(b.Context())
 	if err != nil {
 		b.Fatal(err)
 	}
-	return func() {
+	return h, func() {
 		if err := h.Stop(b.Context()); err != nil {
 			b.Fatal(err)
 		}
@@ -76,13 +81,18 @@ func startOurs(b *testing.B, workers []*worker) func() {
 
 // startSuture restarts at once and for ever, and logs nothing.
 func startSuture(b *testing.B, workers []*worker) func() {
-	sup := suture.New("bench", suture.Spec{EventHook: func(suture.Event) {}, FailureThreshold: 1e18})
+	_, stop := serveSuture(b, workers)
+	return stop
+}
+
+func serveSuture(b *testing.B, workers []*worker) (sup *suture.Supervisor, stop func()) {
+	sup = suture.New("bench", suture.Spec{EventHook: func(suture.Event) {}, FailureThreshold: 1e18})
 	for _, w := range workers {
 		sup.Add(w)
 	}
 	ctx, cancel := context.WithCancel(b.Context())
 	over := sup.ServeBackground(ctx)
-	return func() {
+	return sup, func() {
 		cancel()
 		if err := <-over; !errors.Is(err, context.Canceled) {
 			b.Fatal(err)
@@ -315,4 +325,63 @@ func inUse() int64 {
 	runtime.GC()
 	runtime.ReadMemStats(&m)
 	return int64(m.HeapAlloc + m.StackInuse)
+}
+
+// BenchmarkLocalEdit: beside many running children, one more is added, runs, is removed, and returns.
+func BenchmarkLocalEdit(b *testing.B) {
+	up := make(chan struct{})
+	run := func(ctx context.Context) error {
+		up <- struct{}{}
+		<-ctx.Done()
+		return nil
+	}
+	extra := &worker{"extra", run}
+	for _, n := range []int{100, 1_000} {
+		b.Run(fmt.Sprint(n), func(b *testing.B) {
+			h, stopOurs := startHandle(b, newWorkers(n, run))
+			defer stopOurs()
+			theirs, stopTheirs := serveSuture(b, newWorkers(n, run))
+			defer stopTheirs()
+			for range 2 * n {
+				<-up
+			}
+			f := make(figures)
+			for b.Loop() {
+				benchEdit(b, rivals[0], f, func() error {
+					if err := h.Add("", supervisor.Child{ID: extra.name, Component: extra}); err != nil {
+						return err
+					}
+					<-up
+					return h.Remove(b.Context(), extra.name)
+				})
+				benchEdit(b, rivals[1], f, func() error {
+					token := theirs.Add(extra)
+					<-up
+					return theirs.RemoveAndWait(token, 0)
+				})
+			}
+			f.report(b)
+		})
+	}
+}
+
+// edits is how often a child is added and removed in one turn.
+const edits = 200
+
+func benchEdit(b *testing.B, r rival, f figures, addAndRemove func() error) {
+	var before, after runtime.MemStats
+	runtime.GC()
+	runtime.ReadMemStats(&before)
+	begun := look()
+	for range edits {
+		if err := addAndRemove(); err != nil {
+			b.Fatal(err)
+		}
+	}
+	var all span
+	all.since(begun)
+	runtime.ReadMemStats(&after)
+	f.took(all, r, "each", edits)
+	f.add(r, "B", float64(after.TotalAlloc-before.TotalAlloc)/edits)
+	f.add(r, "allocs", float64(after.Mallocs-before.Mallocs)/edits)
 }

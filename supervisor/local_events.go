@@ -2,6 +2,7 @@ package supervisor
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 
@@ -133,7 +134,7 @@ type listenerCall struct {
 }
 
 func newEventLog(s *Supervisor, panicked func(*PanicError)) *eventLog {
-	b := &eventLog{name: s.spec.Name, out: s.log, listeners: s.listeners}
+	b := &eventLog{name: s.spec.Name, out: s.log, listeners: slices.Clone(s.listeners)}
 	b.listenerQueue.onPanic = panicked
 	b.listenerQueue.deliver = func(c listenerCall) { c.handle(c.Entry) }
 	if b.out != nil && cap(b.out) == 0 {
@@ -147,6 +148,24 @@ func newEventLog(s *Supervisor, panicked func(*PanicError)) *eventLog {
 		}
 	}
 	return b
+}
+
+// addListeners adds listeners whose paths are relative to the supervisor at the full path parent.
+func (b *eventLog) addListeners(parent string, more []listener) {
+	_, below, isNested := strings.Cut(parent, "/")
+	for _, n := range more {
+		if isNested {
+			n = n.nestedUnder(below)
+		}
+		b.listeners = append(b.listeners, n)
+	}
+}
+
+// removeListeners removes the listeners of the supervisors at and below a full path. They still get the entries
+// that are queued.
+func (b *eventLog) removeListeners(path string) {
+	_, below, _ := strings.Cut(path, "/")
+	b.listeners = slices.DeleteFunc(b.listeners, func(n listener) bool { return strings.HasPrefix(n.below+"/", below+"/") })
 }
 
 func (b *eventLog) hasReaders() bool { return b.out != nil || len(b.listeners) > 0 }

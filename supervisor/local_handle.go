@@ -54,7 +54,7 @@ func (h *Handle) Send(ev tree.ChildEvent) error {
 	case h.loop.sent <- struct{}{}:
 		h.loop.enqueueCall(func() {
 			<-h.loop.sent
-			h.loop.handleReportedEvent(ev)
+			h.loop.handleReportedEvent(c, ev)
 		})
 		return nil
 	case <-h.loop.done:

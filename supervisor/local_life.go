@@ -2,6 +2,7 @@ package supervisor
 
 import (
 	"context"
+	"path"
 	"sync/atomic"
 	"time"
 
@@ -22,6 +23,24 @@ type localChild struct {
 	life  *localLife
 	timer *time.Timer // for the end of the back-off
 }
+
+// newLocalChildren returns an entry for each node at and below top, in start order. The entries of
+// supervisors are nil. settings has those of the workers, in the same order.
+func newLocalChildren(top *node, settings []workerSettings) []*localChild {
+	all := make([]*localChild, top.ordAfterSubtree()-top.ord)
+	workers, i := make([]localChild, len(settings)), 0
+	top.walk(func(n *node) {
+		if n.isWorker() {
+			workers[i] = localChild{workerSettings: &settings[i], node: n}
+			all[n.ord-top.ord] = &workers[i]
+			i++
+		}
+	})
+	return all
+}
+
+// hasGoroutine reports whether c is a worker whose component has not returned yet. c may be nil.
+func (c *localChild) hasGoroutine() bool { return c != nil && c.life != nil }
 
 func (c *localChild) stopTimer() {
 	if c.timer != nil {
@@ -88,8 +107,8 @@ func (f *localLife) reportReady() {
 // Instance returns which replica the component with this context is: "1", "2" and so on; see
 // Child.Replicas. With any other context it returns "".
 func Instance(ctx context.Context) string {
-	if f, ok := ctx.Value(lifeKey{}).(*localLife); ok {
-		return f.child.node.instanceName()
+	if f, ok := ctx.Value(lifeKey{}).(*localLife); ok && f.child.isReplica {
+		return path.Base(f.child.node.path) // the event loop may change the other fields of the node
 	}
 	return ""
 }

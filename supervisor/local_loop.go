@@ -23,6 +23,7 @@ type eventLoop struct {
 	// children are the workers, indexed by node.ord. The entries of supervisors are nil.
 	children []*localChild
 	sup      *Supervisor
+	edits    localEdits
 
 	box  mailbox
 	sent chan struct{} // has one element for each event of Handle.Send in the mailbox
@@ -67,7 +68,7 @@ func newEventLoop(ctx context.Context, s *Supervisor) *eventLoop {
 	tree := newLocalTree(s)
 	l := &eventLoop{
 		name: s.spec.Name, tree: tree, sup: s,
-		children: make([]*localChild, tree.size),
+		children: newLocalChildren(tree.root, s.workers),
 		box:      mailbox{items: make([]mail, 0, len(s.workers)), wake: make(chan struct{}, 1)},
 		sent:     make(chan struct{}, SendLimit), done: make(chan struct{}),
 		ctx: ctx, base: context.WithoutCancel(ctx),
@@ -75,14 +76,6 @@ func newEventLoop(ctx context.Context, s *Supervisor) *eventLoop {
 	}
 	l.log = newEventLog(s, l.logListenerPanic)
 	l.due = make([]*localChild, 0, len(s.workers))
-	children, i := make([]localChild, len(s.workers)), 0
-	tree.root.walk(func(n *node) {
-		if n.isWorker() {
-			children[i] = localChild{workerSettings: &s.workers[i], node: n}
-			l.children[n.ord] = &children[i]
-			i++
-		}
-	})
 	return l
 }
 
@@ -98,17 +91,21 @@ func (l *eventLoop) setVerbosity(failure bool) {
 }
 
 // fullPath returns the path of a child with the name of the supervisor in front, if that was omitted. It
-// returns an unknown path unchanged.
+// returns an unknown path unchanged. Any goroutine may call it.
 func (l *eventLoop) fullPath(path string) string {
+	l.edits.mu.RLock()
+	defer l.edits.mu.RUnlock()
 	if whole := l.name + "/" + path; l.tree.byPath[path] == nil && l.tree.byPath[whole] != nil {
 		return whole
 	}
 	return path
 }
 
-// findWorker finds a worker by its path, with or without the name of the supervisor.
+// findWorker finds a worker by its path, with or without the name of the supervisor. Any goroutine may call it.
 func (l *eventLoop) findWorker(path string) *localChild {
-	n := l.tree.byPath[path] // safe for any goroutine, since nothing is ever added or removed
+	l.edits.mu.RLock()
+	defer l.edits.mu.RUnlock()
+	n := l.tree.byPath[path]
 	if n == nil || !n.isWorker() {
 		n = l.tree.byPath[l.name+"/"+path]
 	}
@@ -222,6 +219,7 @@ func (l *eventLoop) handleMessages() {
 		}
 		l.scheduleRetry()
 		l.carryOutOrders()
+		l.finishRemovals()
 		l.answerReadyWaiters()
 	}
 	few := len(l.inbox) < cap(l.inbox)/8
@@ -316,8 +314,8 @@ func (l *eventLoop) carryOutOrders() {
 	for nodes := l.tree.takeChanged(); len(nodes) > 0; nodes = l.tree.takeChanged() {
 		due := l.due[:0]
 		for _, n := range nodes {
-			if c := l.children[n.ord]; c != nil {
-				due = append(due, c)
+			if n.isWorker() && n.parent != nil { // a dropped child has no parent
+				due = append(due, l.children[n.ord])
 			}
 		}
 		if len(due) > 1 {
@@ -415,8 +413,8 @@ func (l *eventLoop) onReturned(f *localLife) {
 }
 
 // handleReportedEvent handles an event from Handle.Send.
-func (l *eventLoop) handleReportedEvent(ev tree.ChildEvent) {
-	f := l.findWorker(ev.Path).life
+func (l *eventLoop) handleReportedEvent(c *localChild, ev tree.ChildEvent) {
+	f := c.life
 	if f == nil || !f.isCurrent() || ev.Epoch != 0 && ev.Epoch != f.epoch {
 		l.log.logEvent(ev, tree.ErrStale)
 		return
@@ -435,7 +433,7 @@ func (l *eventLoop) handleReportedEvent(ev tree.ChildEvent) {
 func (l *eventLoop) runningPaths() []string {
 	var paths []string
 	for _, c := range l.children {
-		if c != nil && c.life != nil {
+		if c.hasGoroutine() {
 			paths = append(paths, c.node.path)
 		}
 	}

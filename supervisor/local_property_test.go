@@ -30,7 +30,7 @@ type act struct {
 // deed is what is done to the tree from outside.
 type deed struct {
 	pause time.Duration
-	what  string // crash, exit, start, stop, restart, pause, resume
+	what  string // crash, exit, start, stop, restart, pause, resume, add, remove
 	path  string
 }
 
@@ -57,9 +57,12 @@ func drawStory(rt *rapid.T) story {
 	for range rapid.IntRange(0, 15).Draw(rt, "deeds") {
 		s.deeds = append(s.deeds, deed{
 			spans.Draw(rt, "pause"),
-			rapid.SampledFrom([]string{"crash", "crash", "exit", "start", "stop", "restart", "pause", "resume", "resume"}).Draw(rt, "what"),
+			rapid.SampledFrom([]string{"crash", "crash", "exit", "start", "stop", "restart", "pause", "resume", "resume", "add", "add", "remove", "remove"}).Draw(rt, "what"),
 			rapid.SampledFrom(paths).Draw(rt, "path"),
 		})
+		if last := s.deeds[len(s.deeds)-1]; last.what == "remove" && rapid.Bool().Draw(rt, "returns") {
+			s.deeds = append(s.deeds, deed{spans.Draw(rt, "pause"), "add", last.path})
+		}
 	}
 	return s
 }
@@ -107,6 +110,8 @@ type witness struct {
 	starts  []begun
 	returns []begun
 	faults  []string
+	built   map[string]Child // by path, to add them again
+	added   int
 
 	// Of a second tree, that is given the same and asked for all its orders each time.
 	twin    *Tree
@@ -192,12 +197,44 @@ func (w *witness) step(in tree.Input, at tree.Stamp) ([]tree.Decision, error) {
 	if known, ok := in.(*resolvedEvent); ok { // the twin has children of its own
 		in = known.ChildEvent
 	}
+	before := w.twin.Children()
 	same, sameErr := w.twin.Step(in, at)
+	if err == nil {
+		w.checkEdits(in, before)
+	}
 	if fmt.Sprint(ds, err) != fmt.Sprint(same, sameErr) {
 		w.fault("%+v: %v, %v and not %v, %v", in, ds, err, same, sameErr)
 	}
 	w.levels(at.Time)
 	return ds, err
+}
+
+// checkEdits checks that an addition or a removal leaves all other children alone, and that no input revives a
+// child that is being removed.
+func (w *witness) checkEdits(in tree.Input, before []tree.Status) {
+	isEdit := false
+	switch in.(type) {
+	case *addInput:
+		w.added++
+		isEdit = true
+	case retireInput, *dropInput:
+		isEdit = true
+	}
+	for _, was := range before {
+		now, _ := w.twin.Child(was.Path)
+		switch n := w.twin.byPath[was.Path]; {
+		case n == nil:
+			if w.running[was.Path] > 0 {
+				w.fault("%s has left the tree while it runs", was.Path)
+			}
+		case n.retired:
+			if n.isRunningOrDue() {
+				w.fault("%+v has revived %s", in, n.path)
+			}
+		case isEdit && (now.Epoch != was.Epoch || now.Budget != was.Budget || n.isWorker() && now.Phase != was.Phase):
+			w.fault("%T has changed %+v to %+v", in, was, now)
+		}
+	}
 }
 
 // levels compares all the twin's orders with those before.
@@ -239,6 +276,7 @@ func (w *witness) build(name string, is tree.SupervisorSpec, children []tree.Chi
 			child.Ready, child.Grace, child.Component = true, max(1, w.story.grace), w.component(below)
 		}
 		b.Add(child)
+		w.built[below] = child
 	}
 	return b.Build()
 }
@@ -260,7 +298,7 @@ func (w *witness) live(ctx context.Context) error {
 	for _, d := range w.story.deeds {
 		time.Sleep(d.pause)
 		h.readInLoop(w.overdue)
-		do(h, d)
+		w.do(h, d)
 	}
 	if w.story.cancels {
 		cancel()
@@ -269,6 +307,9 @@ func (w *witness) live(ctx context.Context) error {
 	}
 	if err := h.Wait(); !explained(err) {
 		return err
+	}
+	if left := w.l.edits.removals; len(left) > 0 {
+		return fmt.Errorf("%s was never removed", left[0].node.path)
 	}
 	if alive := h.Alive(); len(alive) > 0 {
 		return fmt.Errorf("still alive: %v", alive)
@@ -291,8 +332,14 @@ func (w *witness) overdue() {
 }
 
 // do does a deed; that it may be refused is part of the story.
-func do(h *Handle, d deed) {
+func (w *witness) do(h *Handle, d deed) {
 	switch d.what {
+	case "add":
+		if c, ok := w.built[d.path]; ok {
+			_ = h.Add(strings.TrimSuffix(d.path, "/"+c.ID), c)
+		}
+	case "remove":
+		_ = h.Remove(cancelledContext(), d.path)
 	case "crash":
 		_ = h.Send(Crashed(d.path, nil))
 	case "exit":
@@ -396,11 +443,11 @@ func supervisors(s tree.Spec) map[string]tree.Strategy {
 // once, what the tree orders begins, once, as soon as it can and in that order, and
 // nothing else does; and it all ends.
 func TestLocalProperties(t *testing.T) {
-	starts := reach.NewCounter(t, "starts")
+	starts, added := reach.NewCounter(t, "starts"), reach.NewCounter(t, "added children")
 	reach.Check(t, func(rt *rapid.T) {
 		w := &witness{
 			story: drawStory(rt), lives: make(map[string]int), running: make(map[string]int),
-			given: make(map[tree.Ref]bool), revoked: make(map[tree.Ref]time.Duration),
+			given: make(map[tree.Ref]bool), revoked: make(map[tree.Ref]time.Duration), built: make(map[string]Child),
 		}
 		var err error
 		synctest.Test(t, func(t *testing.T) { err = w.live(t.Context()) })
@@ -411,5 +458,6 @@ func TestLocalProperties(t *testing.T) {
 			rt.Fatal(strings.Join(w.faults, "\n"))
 		}
 		starts.Add(len(w.starts))
-	}, starts)
+		added.Add(w.added)
+	}, starts, added)
 }

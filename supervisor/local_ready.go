@@ -59,10 +59,10 @@ func (l *eventLoop) answerReadyWaiters() {
 	l.waiters = nil
 }
 
-// workersNotUp lists the workers that neither run nor have finished.
+// workersNotUp lists the workers that neither run nor have finished, except those that are being removed.
 func (l *eventLoop) workersNotUp() (down []*localChild) {
 	for _, c := range l.children {
-		if c != nil && c.node.life.Phase != tree.PhaseRunning && c.node.life.Phase != tree.PhaseFinished {
+		if c != nil && !c.node.retired && c.node.life.Phase != tree.PhaseRunning && c.node.life.Phase != tree.PhaseFinished {
 			down = append(down, c)
 		}
 	}

@@ -22,7 +22,11 @@ func (l *eventLoop) warnAboutSettings() {
 		l.warnMissingUnit(s.Name, "RetryAfter", s.RetryAfter)
 	}
 	l.warnAboutPolicy(s.Name, s.RestartPolicy, s.Children)
-	for _, c := range l.children {
+	l.warnAboutGraces(l.children)
+}
+
+func (l *eventLoop) warnAboutGraces(children []*localChild) {
+	for _, c := range children {
 		if c != nil && c.grace < time.Microsecond {
 			l.warnMissingUnit(c.node.path, "Grace", c.grace)
 		}
@@ -40,12 +44,7 @@ func (l *eventLoop) warnAboutPolicy(path string, p tree.RestartPolicy, children 
 	told := false // the limit of the policy has been checked, for all children without their own limit
 	for i := range children {
 		c := &children[i]
-		if c.Supervisor != nil {
-			l.warnAboutPolicy(path+"/"+c.ID, c.Supervisor.RestartPolicy, c.Children)
-		}
-		if x := c.OnExhausted; x != nil && x.RetryAfter > 0 && x.RetryAfter < time.Microsecond {
-			l.warnMissingUnit(path+"/"+c.ID, "RetryAfter", x.RetryAfter)
-		}
+		l.warnAboutChild(path, c)
 		if c.RestartType == tree.Temporary || p.Shared() && len(children) > 1 {
 			continue // it never restarts, or its siblings use up the limit too
 		}
@@ -60,6 +59,16 @@ func (l *eventLoop) warnAboutPolicy(path string, p tree.RestartPolicy, children 
 			l.logger.logLine(slog.LevelWarn, fmt.Sprintf("%s/%s may restart %d times in %s but can never reach that limit, because it waits before each restart: %s = %s. If it always fails, it restarts forever; lower MaxRestarts, or raise MaxSeconds",
 				path, c.ID, most, formatDuration(p.MaxSeconds), waits, formatDuration(sum)))
 		}
+	}
+}
+
+// warnAboutChild logs the warnings about a child of the supervisor at path that do not depend on that supervisor.
+func (l *eventLoop) warnAboutChild(path string, c *tree.ChildSpec) {
+	if c.Supervisor != nil {
+		l.warnAboutPolicy(path+"/"+c.ID, c.Supervisor.RestartPolicy, c.Children)
+	}
+	if x := c.OnExhausted; x != nil && x.RetryAfter > 0 && x.RetryAfter < time.Microsecond {
+		l.warnMissingUnit(path+"/"+c.ID, "RetryAfter", x.RetryAfter)
 	}
 }
 

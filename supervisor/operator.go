@@ -11,7 +11,7 @@ import (
 // tree.
 func (t *Tree) findInSpec(path string) (*node, error) {
 	n, err := t.findNode(path)
-	if err == nil && n.parent == nil && n != t.root {
+	if err == nil && (n.retired || n.parent == nil && n != t.root) {
 		return nil, refusalError("leaving", text(path))
 	}
 	return n, err
@@ -69,7 +69,7 @@ func (t *Tree) onStart(in tree.Start) error {
 // startSubtree starts the children at and below n that do not run. asNew says that a supervisor above
 // starts as new. A retry (retry_after) does not start children that an operator stopped.
 func (t *Tree) startSubtree(n *node, asNew bool, cause tree.Cause) {
-	if cause.Kind == tree.CauseRetry && (n.down == tree.PhaseStopped || n.isWorker() && n.life.isStoppedByOperator()) {
+	if n.retired || cause.Kind == tree.CauseRetry && (n.down == tree.PhaseStopped || n.isWorker() && n.life.isStoppedByOperator()) {
 		t.joinStopsToBatch(n)
 		return
 	}

@@ -71,7 +71,7 @@ type Tree struct {
 	// at once, and need no Assign.
 	host string
 	// preallocated are nodes that were allocated together, which is cheaper. Each of them keeps all
-	// others in memory, so this is only for trees that no child ever leaves.
+	// others in memory, so this is only for the first children of an in-process supervisor.
 	preallocated []node
 	// compactHistories replaces node.history in an in-process supervisor, and is indexed by node.ord. It
 	// is nil in a cluster.
@@ -149,6 +149,7 @@ type node struct {
 	dirty        bool // in Tree.changed
 	inOrderQueue bool // in Tree.orderQueue
 	outdated     bool // in Tree.digests
+	retired      bool // it is being removed from an in-process supervisor; see library_edits.go
 	// previousRevision is the revision that the node keeps while nextSpec is set; 0 if it is not known.
 	previousRevision int32
 
@@ -387,6 +388,12 @@ func (t *Tree) dispatchOperatorInput(in tree.Input) error {
 		return t.onMove(in)
 	case tree.Edit:
 		return t.onEdit(in)
+	case *addInput:
+		return t.onAdd(in)
+	case retireInput:
+		return t.onRetire(in)
+	case *dropInput:
+		return t.onDrop(in)
 	case tree.Scale:
 		return t.onScale(in)
 	case tree.Delete:

@@ -3,7 +3,6 @@ package main
 import (
 	"bytes"
 	"os"
-	"os/exec"
 	"strings"
 	"testing"
 )
@@ -143,22 +142,11 @@ func TestChange(t *testing.T) {
 // TestOTP compares a few traces, and finds a difference where there is one: in the
 // answer to another trace. make otp compares a million.
 func TestOTP(t *testing.T) {
-	if _, err := exec.LookPath("erl"); err != nil {
-		t.Skip("needs the program erl")
-	}
+	o := startOTP(t)
 	found, err := compare(5000, 1)
 	if err != nil || len(found) > 0 {
 		t.Fatalf("%v, %v", err, found)
 	}
-	dir := t.TempDir()
-	if err := build(dir); err != nil {
-		t.Fatal(err)
-	}
-	o, err := run(dir)
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer o.close()
 	tr := &trace{root: super{intensity: 1, period: 1, children: []child{{}}}, steps: []step{{0, 1, 0, 0}, {1, 1, 0, 0}}}
 	later := tr.clone()
 	later.steps[1].after = 2

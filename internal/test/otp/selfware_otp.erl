@@ -12,12 +12,17 @@
 -define(ABSENT, 4).
 -define(FAILED, 5).
 
+%% The steps of library_test.go, in place of the reason for an end.
+-define(REMOVE, 3).
+-define(ADD, 4).
+
 now_s() -> atomics:get(persistent_term:get(clock), 1).
 
 main() ->
     logger:set_primary_config(level, none),
     process_flag(trap_exit, true),
     register(collector, self()),
+    edited = ets:new(edited, [named_table]),
     persistent_term:put(clock, atomics:new(1, [])),
     persistent_term:put(fails, atomics:new(256, [])),
     serve(open_port({fd, 0, 1}, [binary, {packet, 4}, eof])).
@@ -38,9 +43,10 @@ answer(Trace) ->
 %% run does one trace: a tree, and ends of its workers.
 run(Trace) ->
     atomics:put(persistent_term:get(clock), 1, 0),
+    ets:delete_all_objects(edited),
     {Root, _, Chains, Steps} = parse_sup(Trace, 0, 1, []),
     {ok, Pid} = apply(supervisor_vt, start_link, [?MODULE, Root]),
-    Live0 = #{},
+    Live0 = #{root => Root},
     {Out, Live} = drain(Live0),
     All = [Out, ?END | steps(Steps, Chains, Live)],
     M = monitor(process, Pid),
@@ -86,10 +92,36 @@ reason(1) -> normal;
 reason(2) -> shutdown.
 
 %% A supervisor that begins, begins with workers that can be started.
-init({Id, Workers, Flags, Specs}) ->
+init({Id, Workers, Flags, _} = Sup) ->
     collector ! {sup, Id, self()},
     [atomics:put(persistent_term:get(fails), W, 0) || W <- Workers],
-    {ok, {Flags, Specs}}.
+    {ok, {Flags, children(Sup)}}.
+
+%% children returns the children of a supervisor after all additions and removals.
+children({Id, _, _, Specs}) ->
+    case ets:lookup(edited, Id) of
+        [{_, Edited}] -> Edited;
+        [] -> Specs
+    end.
+
+%% below lists the original spec of each child below a supervisor, with its parent.
+below({_, _, _, Specs} = Sup) ->
+    [{Sup, Spec} || Spec <- Specs] ++ lists:append([below(S) || #{start := {_, _, [_, S]}} <- Specs]).
+
+%% edit removes a child, or adds it with its original spec. It returns ABSENT for a refused addition.
+edit(?REMOVE, Pid, {Parent, _, _, _} = Sup, #{id := Id} = Spec) ->
+    catch supervisor_vt:terminate_child(Pid, Id),
+    catch supervisor_vt:delete_child(Pid, Id),
+    ets:insert(edited, {Parent, children(Sup) -- [Spec]}),
+    [];
+edit(?ADD, Pid, {Parent, _, _, _} = Sup, #{id := Id, restart := Restart} = Spec) ->
+    Listed = lists:member(Spec, children(Sup)),
+    Inner = [I || #{start := {_, _, [_, S]}} <- [Spec], {_, #{id := I}} <- below(S)],
+    [ets:delete(edited, I) || not Listed, I <- [Id | Inner]],
+    case (Listed andalso Restart =:= temporary) orelse (catch supervisor_vt:start_child(Pid, Spec)) of
+        {ok, _} -> ets:insert(edited, {Parent, children(Sup) ++ [Spec]}), [];
+        _ -> [?ABSENT]
+    end.
 
 start_worker(Id) ->
     Fails = persistent_term:get(fails),
@@ -119,6 +151,12 @@ drain(Live, Out) ->
     end.
 
 steps(<<>>, _, _) -> [];
+steps(<<Dt, Id, What, _, Rest/binary>>, Chains, #{root := Root} = Live) when What >= ?REMOVE ->
+    atomics:add(persistent_term:get(clock), 1, Dt),
+    [{Sup, Spec}] = [Found || {_, #{id := I}} = Found <- below(Root), I =:= Id],
+    Refused = edit(What, maps:get({sup, element(1, Sup)}, Live), Sup, Spec),
+    {Out, Live1} = drain(Live),
+    [Refused, Out, ?END | steps(Rest, Chains, Live1)];
 steps(<<Dt, Id, Why, Fails, Rest/binary>>, Chains, Live) ->
     Clock = persistent_term:get(clock),
     atomics:add(Clock, 1, Dt),
