@@ -4,14 +4,17 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 	"testing"
 
+	"github.com/selfware/selfware/access"
 	"github.com/selfware/selfware/cluster"
 	"github.com/selfware/selfware/cluster/decide"
 	"github.com/selfware/selfware/fsm"
 	"github.com/selfware/selfware/supervisor"
 	"github.com/selfware/selfware/tree"
+	"github.com/selfware/selfware/view"
 )
 
 // TestFunctionsRunWhereRegistered: a function runs on the node that has registered it. A child
@@ -108,6 +111,26 @@ func TestFunctionMovesWhenItsNodeIsGone(t *testing.T) {
 	if want := "failover:" + l.node(second).Self().ID; lives[2].Reason != want {
 		t.Errorf("it began for %q, not %q", lives[2].Reason, want)
 	}
+}
+
+// TestStuckFunctionIsCritical: a function deadlocks, and ignores the stop that follows its missed heartbeat. Another
+// node lists that as a critical problem until the function returns.
+func TestStuckFunctionIsCritical(t *testing.T) {
+	deadlock, release := context.WithCancel(t.Context())
+	defer release()
+	l := newLab(t, nil, nil, map[string]cluster.Func{"mailer": func(context.Context, cluster.Life) error {
+		<-deadlock.Done()
+		return nil
+	}})
+	l.apply("{name: t, children: [{id: mail, func: mailer, grace: 100ms, liveness: {heartbeat: 100ms}}]}")
+	isListed := func() bool {
+		return slices.ContainsFunc(l.node("n1").api.Overview(t.Context(), access.Rights{}).Problems, func(p view.Problem) bool {
+			return p.Kind == view.FunctionStuck && p.Severity == view.Act && p.Path == "t/mail"
+		})
+	}
+	l.until("the problem is listed", isListed)
+	release()
+	l.until("the problem is gone", func() bool { return !isListed() })
 }
 
 // TestExclusiveFunctionIsNeverTwo: the node of an exclusive function is cut off again and again.

@@ -13,5 +13,8 @@ func (n *Node) listNotices() []notice.Notice {
 		n.mirrors.local.Notices(),
 		n.commands.listNotices(),
 	)
+	if n.host != nil {
+		all = append(all, n.host.table.Notices()...)
+	}
 	return all[:min(len(all), notice.MaxPerNode)]
 }

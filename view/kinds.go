@@ -50,6 +50,7 @@ const (
 	Starting       Kind = "starting"
 	SlowStart      Kind = "slow_start"
 	SlowStop       Kind = "slow_stop"
+	FunctionStuck  Kind = "function_stuck"
 	Paused         Kind = "paused"
 	Retry          Kind = "retry"
 

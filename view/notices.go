@@ -26,6 +26,7 @@ var noticeRows = map[notice.Kind]noticeRow{
 	notice.NotifyFailing:      {Watch, describeFailingReceiver},
 	notice.BackupMissing:      {Watch, describeMissingBackup},
 	notice.ReplacedDataKept:   {Note, describeReplacedData},
+	notice.FunctionStuck:      {Act, describeStuckFunction},
 	notice.VolumeStuck:        {Act, describeStuckMirror},
 	notice.VolumeDamaged:      {Act, describeDamagedMirror},
 	notice.VolumeNearlyFull:   {Watch, describeFullMirror},
@@ -43,6 +44,12 @@ func describeSiteLimit(f *finding, n notice.Notice, node string) {
 	}
 	f.Headline = node + " turns away clients of " + n.Subject + ", so that it can serve the other sites"
 	f.addRemedies(commandRemedy("See whether the program hangs. With response_timeout in its port, requests do not pile up", "logs", n.Subject))
+}
+
+func describeStuckFunction(f *finding, n notice.Notice, node string) {
+	f.Headline = n.Subject + " is stuck on " + node + ", and cannot stop, restart or move"
+	f.Cause += "; Go cannot kill a function, so restart the program that embeds " + node + " (SIGQUIT ends it, and prints where it hangs)"
+	f.addRemedies(seeWhyRemedy(n.Subject))
 }
 
 func describeFailingHeartbeat(f *finding, _ notice.Notice, node string) {

@@ -20,7 +20,7 @@
 // # Faults
 //
 //   - A function ignores its context for longer than its grace period: the log reports it as stuck every
-//     ten seconds, and the child stays in the state stopping until the function returns.
+//     ten seconds, and Notices lists it. The child keeps its state until the function returns.
 //   - The whole program is frozen, including its functions (debugger, SIGSTOP, frozen machine). If it
 //     resumes after its lease has expired, Fatal is called as soon as the Go runtime runs a timer, but a
 //     function may act before that. Only a resource that compares fencing tokens is safe from this (see

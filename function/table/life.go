@@ -36,7 +36,7 @@ type life struct {
 	unhealthy       health.HealthStatus // the failed health check for which it was canceled, if any
 	lastHealth      health.HealthStatus // the last result of its health check
 	canceledAt      time.Time           // when its context was canceled
-	stuck           bool                // it has not returned within its grace period
+	stuckSince      time.Time           // when its grace period ended; zero until then
 	timer           *time.Timer         // the current timeout: for registration, startup or the grace period
 	minUptimeTimer  *time.Timer
 	heartbeat       *health.Heartbeat // the heartbeat that it must send; nil if none is required
@@ -237,7 +237,9 @@ func (t *Table) cancelRun(f *life, cause error) {
 // logStuck logs that a function has not returned, and repeats that every stuckInterval. The run must not
 // count as ended, since the next run could then start elsewhere. Call it with mu held.
 func (t *Table) logStuck(f *life) {
-	f.stuck = true
+	if f.stuckSince.IsZero() {
+		f.stuckSince = time.Now()
+	}
 	t.log.Error("a function is stuck: it was told to end and does not return; waiting for it",
 		"path", f.Path, "func", f.Program.Func, "epoch", f.Epoch, "for", time.Since(f.canceledAt).Round(time.Millisecond))
 	f.setTimeout(stuckInterval, func() { t.logStuck(f) })
@@ -245,7 +247,7 @@ func (t *Table) logStuck(f *life) {
 
 // healthStatus returns the health of a run, for display. Call it with Table.mu held.
 func (f *life) healthStatus() health.HealthStatus {
-	if f.stuck {
+	if !f.stuckSince.IsZero() {
 		return health.Unhealthy(fmt.Sprintf("it is stuck: it was told to end %s ago, has a grace of %s, and does not return; "+
 			"nothing can end a function from outside, so its child waits for it", time.Since(f.canceledAt).Round(time.Second), f.grace), health.Critical)
 	}

@@ -14,6 +14,7 @@ import (
 
 	"github.com/selfware/selfware/agent"
 	"github.com/selfware/selfware/function"
+	"github.com/selfware/selfware/internal/operator/notice"
 	"github.com/selfware/selfware/link"
 	"github.com/selfware/selfware/runner"
 	"github.com/selfware/selfware/tree"
@@ -236,6 +237,24 @@ func (t *Table) Processes() []runner.Process {
 		list = append(list, one)
 	}
 	return list
+}
+
+// Notices lists the functions that have not returned within their grace period, for the list of problems.
+func (t *Table) Notices() (all []notice.Notice) {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	for _, key := range slices.Sorted(maps.Keys(t.lives)) {
+		f := t.lives[key]
+		if f.stuckSince.IsZero() {
+			continue
+		}
+		detail := fmt.Sprintf("the function %s was asked to stop, and has not returned within its grace of %s", f.Program.Func, f.grace)
+		if why := cmp.Or(f.failure, f.unhealthy.Reason); why != "" {
+			detail = why + "; " + detail
+		}
+		all = append(all, notice.Notice{Kind: notice.FunctionStuck, Subject: f.Path, Since: f.stuckSince, Detail: detail})
+	}
+	return all
 }
 
 // Events implements agent.Processes.

@@ -272,8 +272,15 @@ func TestStuck(t *testing.T) {
 		l := launch("t/a", 1, tree.Program{Grace: time.Second})
 		r.start(l)
 		r.Stop(l.Ref, "test")
+		graceEnd := time.Now().Add(time.Second)
+		if n := r.Notices(); len(n) > 0 {
+			t.Errorf("notices within the grace period: %+v", n)
+		}
 		time.Sleep(time.Minute)
 		r.expect("spawned up")
+		if n := r.Notices(); len(n) != 1 || n[0].Subject != "t/a" || !n[0].Since.Equal(graceEnd) {
+			t.Errorf("notices: %+v", n)
+		}
 		if len(r.Live()) != 1 {
 			t.Error("it counts as ended")
 		}

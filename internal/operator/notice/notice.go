@@ -50,6 +50,8 @@ type Notice struct {
 const (
 	// BackupMissing: the node does not find a backup that it should have. Subject is the volume.
 	BackupMissing Kind = "backup_missing"
+	// FunctionStuck: the Go function of the child Subject has not returned within its grace period, which ended at Since.
+	FunctionStuck Kind = "function_stuck"
 	// ReplacedDataKept: the node has data of the volume Subject that a restore has replaced. Detail is its folder, and Since
 	// is when it was set aside.
 	ReplacedDataKept Kind = "replaced_data_kept"
