@@ -9,10 +9,13 @@ import (
 )
 
 // This file has the rule for runs on lost nodes (P35): a run is kept for as long as its node may return and its plain volumes
-// tie it to that node. supervisor/kept.go says what that means within a tree.
+// tie it to that node. A running migration needs no volumes for that. supervisor/kept.go says what that means within a tree.
 
 // keepLevel is the first level at which runs are kept.
 const keepLevel = 5
+
+// keepMigrationsLevel is the first level at which the runs of migrations are kept.
+const keepMigrationsLevel = 6
 
 // whyNotTied returns why the worker at path need not wait for a node, or "" if it can run nowhere else.
 func (s *state) whyNotTied(path, nodeID string) text {
@@ -32,20 +35,37 @@ func (s *state) whyNotTied(path, nodeID string) text {
 
 // workersTiedTo returns tree.NodeLost.Tied for a node.
 func (s *state) workersTiedTo(nodeID string) (paths []string) {
-	for path := range s.volumesByPath { // order-free: sorted below
-		if s.level >= keepLevel && s.placed.where[path] == nodeID && s.whyNotTied(path, nodeID) == "" {
-			paths = append(paths, path)
+	if s.level >= keepLevel {
+		paths = slices.Sorted(maps.Keys(s.volumesByPath))
+	}
+	if s.level >= keepMigrationsLevel {
+		for _, t := range s.trees { // order-free: sorted below
+			for _, c := range t.RunningMigrations() {
+				paths = append(paths, c.Path())
+			}
 		}
 	}
 	slices.Sort(paths)
-	return paths
+	return slices.DeleteFunc(slices.Compact(paths), func(path string) bool {
+		return s.placed.where[path] != nodeID || s.whyNotTied(path, nodeID) != ""
+	})
+}
+
+// findRun is like Tree.Find, but also finds a running migration whose path an edit has given to its replicas.
+func findRun(t *supervisor.Tree, path string) (supervisor.Inspected, bool) {
+	for _, c := range t.RunningMigrations() {
+		if c.Path() == path {
+			return c, true
+		}
+	}
+	return t.Find(path)
 }
 
 // updateKept updates one path in s.kept.
 func (s *state) updateKept(t *supervisor.Tree, path string) {
 	before := s.kept[path]
 	delete(s.kept, path)
-	if c, found := t.Find(path); found && c.IsKept() {
+	if c, found := findRun(t, path); found && c.IsKept() {
 		s.kept[path] = c.Node()
 	}
 	s.nodesChanged = s.nodesChanged || s.kept[path] != before // the leader sends kept runs with the list of lost nodes
@@ -70,7 +90,7 @@ func (s *state) endUntiedRuns() (ds []tree.Decision) {
 func (s *state) settleKeptRuns(n *Node, hasNewAgent bool, lives []tree.Ref) (ds []tree.Decision, found bool) {
 	in := tree.SettleKept{Node: n.ID, Reason: string(newMessage("agent-restarted"))}
 	for _, run := range (View{s: s}).KeptRuns() {
-		switch c, _ := s.trees[tree.TreeName(run.Path)].Find(run.Path); {
+		switch c, _ := findRun(s.trees[tree.TreeName(run.Path)], run.Path); {
 		case run.Node != n.ID, s.whyNotTied(run.Path, n.ID) != "": // a restored state may be older than its volumes
 		case hasNewAgent && !slices.Contains(lives, tree.Ref{Path: run.Path, Epoch: c.Epoch()}):
 			in.End = append(in.End, run.Path)

@@ -149,7 +149,8 @@ type service struct {
 	version, schema         int
 	isUp, hasExitedByItself bool
 	hasVolume               bool
-	// mayBeStopped is set for a migration that an operator has asked to end, also by a drain of its volume.
+	// mayBeStopped is set for a migration that an operator has asked to end, also by a drain of its volume, and for
+	// any process whose machine has lost power.
 	mayBeStopped bool
 	// retriedAt is when the process has started, if it follows a back-off.
 	retriedAt time.Duration
@@ -163,6 +164,9 @@ func (p *service) describeProgram() string { return fmt.Sprintln(p.path, p.schem
 func (p *service) exitWith(reason tree.ExitReason, code int) {
 	p.hasExitedByItself = true
 	p.host.endProcess(p.process, -1)
+	if reason == tree.ExitNormal { // a disconnected node restarts only what has crashed
+		defer delete(p.host.lives, p.path)
+	}
 	p.host.reportEvent(tree.ChildEvent{
 		Path: p.path, Epoch: p.epoch, Type: tree.EventExited, Reason: reason, Code: code,
 	})

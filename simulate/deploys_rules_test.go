@@ -19,7 +19,7 @@ type deployRule string
 const (
 	ruleNoPause        deployRule = "a site that starts first does not pause"
 	ruleShortPause     deployRule = "a site that stops first pauses only for its restart or move"
-	ruleUninterrupted  deployRule = "no deploy or rollback stops a migration or its database"
+	ruleUninterrupted  deployRule = "no deploy, rollback or outage stops a migration or its database"
 	ruleOneMigration   deployRule = "two migrations never run at once"
 	ruleMigrationFirst deployRule = "a version starts after its migration has succeeded"
 	ruleNoOldMigration deployRule = "a rollback does not repeat a migration on a newer schema"
@@ -124,7 +124,7 @@ func (h *history) judgeExit(p *service) {
 	// A node ends a back-off by itself, so the leader may decide on a stop before it learns of the retry.
 	wasInBackoff := func(m *service) bool { return m.retriedAt > max(0, h.now-p.killDelay-2*h.delays.Trip) }
 	switch {
-	case p.mayBeStopped || h.now < max(h.drainedUntil, h.lostUntil):
+	case p.mayBeStopped || h.now < h.drainedUntil:
 	case p.role == "migration":
 		h.judgeRule(ruleUninterrupted, p.hasExitedByItself || wasInBackoff(p))
 	case p.role == "db":

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/selfware/selfware/fsm"
+	"github.com/selfware/selfware/spec"
 	"github.com/selfware/selfware/view"
 )
 
@@ -21,7 +22,8 @@ var (
 		order=none order=start_first order=stop_first url=shop url=store name=migrate name=upgrade
 		checkout=1 checkout=2 correct correct correct`)
 	operationSteps = strings.Fields(`rollback rollback rollback secret=ok secret=ok secret=wrong scale=1 scale=3
-		advice snapshot drain=web drain=db drain=migration lose=web lose=db lose=migration`)
+		advice snapshot drain=web drain=db drain=migration lose=web lose=db lose=migration
+		cut=migration cut=migration cut=db isolate=migration`)
 	waitSteps = strings.Fields(`settle settle settle settle wait=0s wait=1s wait=4s wait=7s wait=20s`)
 )
 
@@ -36,6 +38,9 @@ func drawSteps(seed uint64) (steps []string) {
 				steps = append(steps, oneOf(r, editSteps...))
 			}
 			steps = append(steps, "apply")
+			if r.IntN(8) == 0 { // an outage during the migration of this deploy
+				steps = append(steps, oneOf(r, "wait=1s", "wait=4s"), oneOf(r, "cut", "isolate", "lose")+"=migration")
+			}
 		}
 		steps = append(steps, oneOf(r, waitSteps...))
 	}
@@ -108,7 +113,7 @@ func (h *history) takeStep(step string) {
 		h.followAdvice()
 	case "snapshot":
 		h.reloadState()
-	case "drain", "lose":
+	case "drain", "lose", "cut", "isolate":
 		h.takeNodeAway(name, argument)
 	default:
 		h.t.Fatalf("there is no step %q", step)
@@ -142,22 +147,31 @@ func (h *history) reloadState() {
 	}
 }
 
-// takeNodeAway drains the node of a service or cuts its power, for a while. One node at a time is away.
+// takeNodeAway drains the node of a service, or cuts its power ("lose") or its network, for a while. With "isolate", the
+// network stays down for longer than the deadline of a deploy. One node at a time is away.
 func (h *history) takeNodeAway(how, role string) {
-	const awayFor, returnTime = 25 * time.Second, 15 * time.Second
+	const returnTime = 15 * time.Second
+	awayFor := 25 * time.Second
+	if how == "isolate" {
+		awayFor += projectDeadline
+	}
 	p := h.findService(role)
 	if p == nil || h.now < max(h.drainedUntil, h.lostUntil) {
 		return
 	}
-	if how == "drain" {
+	switch how {
+	case "drain":
 		h.drainedUntil = h.now + awayFor + returnTime
 		if m := h.findService("migration"); m != nil && m.host == p.host && m.hasVolume {
 			m.mayBeStopped = true
 		}
 		h.drainNode(-1, p.host.id, awayFor)
-	} else {
+	case "lose":
 		h.lostUntil = h.now + awayFor + returnTime
-		h.powerOff(-1, p.host, awayFor)
+		h.cutPower(p.host, awayFor)
+	default:
+		h.lostUntil = h.now + awayFor + returnTime
+		h.partitionNetwork(-1, spec.Fault{Partition: []string{p.host.id}, For: awayFor})
 	}
 }
 
@@ -178,6 +192,23 @@ func (h *history) followAdvice() {
 		for _, p := range h.services {
 			p.mayBeStopped = p.mayBeStopped || p.path == remedy.Target
 		}
+		h.powerOffDisconnected()
 		h.submit(verbCommand(fsm.Verb{Verb: remedy.Action, Path: remedy.Target}))
 	}
+}
+
+// powerOffDisconnected does what the advice asks for before the run of a migration on a lost node is ended.
+func (h *history) powerOffDisconnected() {
+	for _, on := range h.hosts {
+		if on.hasPower() && len(h.partitions) > 0 && h.partitions[0][on.id] {
+			h.cutPower(on, time.Second)
+		}
+	}
+}
+
+func (h *history) cutPower(of *host, d time.Duration) {
+	for _, p := range h.services {
+		p.mayBeStopped = p.mayBeStopped || p.host == of
+	}
+	h.powerOff(-1, of, d)
 }

@@ -70,6 +70,7 @@ func TestDeploysThatLevel5Breaks(t *testing.T) {
 		"apply migration=ok uploads=all apply wait=7s replicas=2":                ruleMigrationFirst,
 		"uploads=web apply settle uploads=both migration=hangs apply scale=3":    ruleMigrationFirst,
 		"apply migration=ok apply wait=7s rollback":                              ruleNoPause,
+		"migration=slow apply wait=4s cut=migration":                             ruleOneMigration,
 	} {
 		if broken := released.playHistory(strings.Fields(steps)).broken; broken != rule {
 			t.Errorf("at level 5, %q breaks the rule %q, want %q", steps, broken, rule)

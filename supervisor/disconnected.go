@@ -324,7 +324,7 @@ func (t *Tree) onLocalRestarts(ev tree.ChildEvent) error {
 	if err != nil {
 		return err
 	}
-	if !n.isWorker() || n.parent == nil || n.life.Kept != nil && n.life.Epoch == ev.Epoch {
+	if !n.isWorker() || n.parent == nil || n.life.isKept() && n.life.Epoch == ev.Epoch {
 		return tree.ErrStale
 	}
 	count, host := n.findRestartCount(ev.Epoch)

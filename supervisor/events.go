@@ -30,7 +30,7 @@ func (t *Tree) onEvent(ev tree.ChildEvent, nodeUsable bool) error {
 }
 
 func (t *Tree) onWorkerEvent(n *node, ev tree.ChildEvent, nodeUsable bool) error {
-	if !n.isWorker() || n.life.Epoch != ev.Epoch || !n.life.mayHaveProcess() || ev.Restarts < n.life.Alone {
+	if !n.isWorker() || n.life.Epoch != ev.Epoch || !n.life.mayHaveProcess() || n.life.Stranded || ev.Restarts < n.life.Alone {
 		return tree.ErrStale
 	}
 	switch ev.Type {

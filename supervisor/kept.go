@@ -65,12 +65,18 @@ func (t *Tree) onSettleKept(in tree.SettleKept) error {
 		return tree.ErrStale
 	}
 	for _, n := range slices.Concat(continued, ended) {
-		t.continueKeptLife(n)
+		if n.life.Stranded {
+			t.unstrandLife(n)
+		} else {
+			t.continueKeptLife(n)
+		}
 	}
 	cause := tree.Cause{Kind: tree.CauseNodeLost, Path: in.Node, Detail: in.Reason}
 	var lost []*node
 	for _, n := range ended {
-		if t.endLostLife(n, cause) {
+		if n.life.Phase == tree.PhaseStopping {
+			t.finishLostStop(n, true, cause, newMessage("ended-with-node"))
+		} else if t.endLostLife(n, cause) {
 			lost = append(lost, n)
 		}
 	}
@@ -86,7 +92,7 @@ func (t *Tree) onSettleKept(in tree.SettleKept) error {
 // findKept returns the workers at the paths that have a kept life, in start order.
 func (t *Tree) findKept(paths []string) (found []*node) {
 	for _, path := range paths {
-		if n := t.byPath[path]; n != nil && n.life.Kept != nil {
+		if n := t.nodeWithLife(path); n != nil && n.life.isKept() {
 			found = append(found, n)
 		}
 	}
@@ -95,4 +101,6 @@ func (t *Tree) findKept(paths []string) (found []*node) {
 }
 
 // IsKept reports whether the worker waits for a lost node, on which its process may still run.
-func (c Inspected) IsKept() bool { return c.n.life.Kept != nil }
+func (c Inspected) IsKept() bool { return c.n.life.isKept() }
+
+func (l *life) isKept() bool { return l.Kept != nil || l.Stranded }

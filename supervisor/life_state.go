@@ -72,6 +72,8 @@ type life struct {
 	Lingers bool `json:"lingers,omitempty"`
 	// Spared, while stopping, holds back the order to stop while a migration protects the worker (migrations.go).
 	Spared bool `json:"spared,omitempty" level:"5"`
+	// Stranded is set for a migration that may still run on the lost node Last (kept_migrations.go).
+	Stranded bool `json:"stranded,omitempty" level:"6"`
 	// Skipped is set for a worker that a rollback did not run again, until its next life (skipped.go).
 	Skipped bool `json:"skipped,omitempty"`
 }
@@ -79,7 +81,8 @@ type life struct {
 // phaseRemoved is the phase after the last life of a child that was removed from the spec.
 const phaseRemoved tree.Phase = "removed"
 
-// mayHaveProcess reports whether a process of this life may exist on a node that gets orders for it.
+// mayHaveProcess reports whether a process of this life may exist on a node that gets orders for it, or if the
+// life is stranded.
 func (l *life) mayHaveProcess() bool {
 	return l.Phase == tree.PhaseRunning || l.Phase == tree.PhaseStopping || l.Phase == tree.PhaseStarting && l.Released
 }

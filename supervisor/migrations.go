@@ -17,7 +17,8 @@ import (
 //     its node gets no order to stop it. If a later edit brings it back, it keeps running.
 //   - No other migration starts while a migration of an earlier revision has a process.
 //
-// Crashes, lost nodes, drains and the commands of operators end a run as usual. migration_wait.go limits the wait.
+// Crashes, drains and the commands of operators end a run as usual. kept_migrations.go is about lost nodes, and
+// migration_wait.go limits the wait.
 
 // migrationRun is a life of a migration that may have a process. It keeps what later specs may no longer say.
 type migrationRun struct {
@@ -99,17 +100,18 @@ func (t *Tree) workerOf(m migrationRun) *node {
 	return nil
 }
 
-// isAtWork reports whether the life is meant to keep running, and is not in its back-off.
+// isAtWork reports whether the life is meant to keep running, and is not known to be in its back-off.
 func (l *life) isAtWork() bool {
-	return l.orderedAction() == tree.Run && (l.Spared || l.Phase != tree.PhaseStopping && (l.Spawned || !l.Delayed))
+	return l.orderedAction() == tree.Run && (l.Spared || l.Phase != tree.PhaseStopping && (l.Spawned || l.Stranded || !l.Delayed))
 }
 
 func (n *node) isAtOrBelow(path string) bool { return strings.HasPrefix(n.path+"/", path+"/") }
 
 // findProtector returns a running migration that is n or needs n, or nil.
 func (t *Tree) findProtector(n *node) *node {
+	mayWork := n.life.isAtWork() || t.level >= deployLevel && n.life.Kept != nil
 	for _, m := range t.compose.Migrations {
-		if y := t.workerOf(m); y != nil && y.life.isAtWork() && n.life.isAtWork() && (y == n || slices.ContainsFunc(m.Needs, n.isAtOrBelow)) {
+		if y := t.workerOf(m); y != nil && y.life.isAtWork() && mayWork && (y == n || slices.ContainsFunc(m.Needs, n.isAtOrBelow)) {
 			return y
 		}
 	}

@@ -52,13 +52,14 @@ func (t *Tree) onNodeLost(in tree.NodeLost) error {
 		case keep[tree.Ref{Path: n.path, Epoch: l.Epoch}], in.Restarted && !l.mayHaveProcess():
 		case in.Leased && l.Exclusive && l.mayHaveProcess():
 			t.recordDecisionOn(n, in.Node, tree.VerdictWait, cause, newMessage("awaits-lease"))
+		case isTied && t.mustStrand(n):
+			t.strandLife(n)
+			t.recordDecisionOn(n, in.Node, tree.VerdictWait, cause, newMessage("kept.migration"))
 		case isTied && l.isActive() && !l.Exclusive && n.job == nil:
 			t.keepLife(n)
 			kept = append(kept, n)
 		case l.Phase == tree.PhaseStopping:
-			n.saveRestartTally(l)
-			t.finishStop(n, !in.Restarted)
-			t.recordDecisionOn(n, in.Node, tree.VerdictStopped, cause, newMessage("ended-with-node"))
+			t.finishLostStop(n, !in.Restarted, cause, newMessage("ended-with-node"))
 		default:
 			if t.endLostLife(n, cause) {
 				lost = append(lost, n)
@@ -72,6 +73,14 @@ func (t *Tree) onNodeLost(in tree.NodeLost) error {
 		}
 	}
 	return nil
+}
+
+// finishLostStop ends a stopping life whose node will not confirm the stop. nodeLost is as for finishStop.
+func (t *Tree) finishLostStop(n *node, nodeLost bool, cause tree.Cause, sentence text) {
+	l := n.life
+	n.saveRestartTally(l)
+	t.finishStop(n, nodeLost)
+	t.recordDecisionOn(n, l.Node, tree.VerdictStopped, cause, sentence)
 }
 
 // endLostLife ends a life that was not stopping, and reports whether the caller must pass n to restartDisplaced.

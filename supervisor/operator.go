@@ -136,7 +136,7 @@ func (t *Tree) startWorker(n *node, cause tree.Cause) {
 
 // onStop ends every life at and below the path. They stay stopped until a Start.
 func (t *Tree) onStop(in tree.Stop) error {
-	if n := t.byPath[in.Path]; n != nil && n.parent == nil && n.life.Spared {
+	if n := t.byPath[in.Path]; n != nil && n.parent == nil && (n.life.Spared || n.life.Stranded) {
 		t.setSpared(n, false)
 		t.recordDecision(n, tree.VerdictStop, operatorCause(in.By), newMessage("stops"))
 		return nil
@@ -190,7 +190,7 @@ func (t *Tree) onDelete(in tree.Delete) error {
 // onRestart restarts one worker (restart_child in OTP), or everything below a supervisor. With in.Group
 // it also restarts the siblings that the strategy names. These restarts do not count.
 func (t *Tree) onRestart(in tree.Restart) error {
-	if n := t.byPath[in.Path]; t.level >= deployLevel && n != nil && n.parent == nil && n.life.Spared {
+	if n := t.byPath[in.Path]; t.level >= deployLevel && n != nil && n.parent == nil && (n.life.Spared || n.life.Stranded) {
 		return t.onStop(tree.Stop{Path: in.Path, By: in.By}) // the spec has no next run for it
 	}
 	n, err := t.findStartable(in.Path)

@@ -283,8 +283,8 @@ func (ns *NodeState) moveToHost(host string, at time.Duration) {
 		*l = l.keptLife()
 	}
 	l.Last, l.Avoid, l.Only, l.Away = "", nil, "", false
-	if l.Node != "" {
-		l.Node = host
+	if l.Node != "" || l.Stranded {
+		l.Node, l.Stranded = host, false
 	}
 	if l.Bound != nil {
 		l.Bound = &tree.PauseStatus{Node: host, By: l.Bound.By, Why: l.Bound.Why, Since: l.Bound.Since}

@@ -27,7 +27,7 @@ func (t *Tree) Spec() tree.Spec { return t.spec }
 func (t *Tree) orderFor(n *node) (string, tree.Order, bool) {
 	l := &n.life
 	action := l.orderedAction()
-	if action == "" {
+	if action == "" || l.Stranded {
 		return "", tree.Order{}, false
 	}
 	o := tree.Order{
@@ -363,6 +363,9 @@ func (t *Tree) statusWithReason(n *node, reason string) tree.Status {
 	}
 	if l.Delayed && !l.Spawned && (l.Phase == tree.PhaseStarting || l.Phase == tree.PhasePending) {
 		s.Phase = tree.PhaseBackoff
+	}
+	if l.Stranded { // like any kept run, it is shown as waiting for its node
+		s.Phase, s.PID = tree.PhasePending, 0
 	}
 	if l.Away {
 		s.Phase = tree.PhaseAway

@@ -319,6 +319,7 @@ func (t *Tree) Step(in tree.Input, at tree.Stamp) ([]tree.Decision, error) {
 		t.compose = compose
 		return nil, err
 	}
+	t.endStrandedForOperator(in)
 	t.forgetEndedMigrations()
 	t.releaseOrders()
 	t.recordMigrations()

@@ -175,7 +175,7 @@ type NodeLost struct {
 	// still be restarting them. The restarts that were delegated to it are reserved.
 	Apart bool `json:"apart,omitempty"`
 	// Tied has the sorted paths of the workers that can run on no other node. Their lives are kept until a SettleKept,
-	// except for jobs, exclusive lives and lives that are stopping.
+	// except for jobs, exclusive lives and lives that are stopping. From level 6 on, it also has the running migrations.
 	Tied []string `json:"tied,omitempty" level:"5"`
 }
 

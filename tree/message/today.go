@@ -303,6 +303,8 @@ var Today = Catalog{
 	"kept":             "{path} may still be running on {node} ({why}): it can run nowhere else, so it waits for its node",
 	"kept.continues":   "{path} continues its run on {node}, which is back",
 	"kept.ends":        "{path} cannot continue its run on {node} ({why}): it starts again; this does not count as a restart",
+	"kept.migration":   "{path} may still be running on {node} ({why}): a migration must not run twice, so it waits for its node",
+	"kept.given-up":    "{path} no longer waits for {node}; if that machine runs, its process stops only when it is back",
 	"kept.node-gone":   "that node is no longer in the cluster",
 	"kept.volume-gone": "its volume {0} is being replaced or was removed",
 

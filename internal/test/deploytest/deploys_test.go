@@ -138,6 +138,8 @@ func (tm *team) accompanyMigration(meanwhile string, slow commit, apply *command
 		tm.waitForRevision(revision, last)
 	case meanwhile == "scale":
 		tm.scaleCommit(slow, "2")
+	case meanwhile == "loss":
+		return slow, tm.loseMigration(slow, apply)
 	}
 	tm.waitWhileServing(slowMigration, last)
 	if last != apply {

@@ -29,6 +29,7 @@
 //	web=crashes|hangs|errors|slow
 //	migration=fails|hangs|slow
 //	meanwhile=commit|rollback|scale  what a colleague does during a slow migration
+//	meanwhile=loss                   kill the node of a slow migration, and start it again
 //
 // With the word "late" in a commit or a loss, the team notices an outage only after 90 s.
 //

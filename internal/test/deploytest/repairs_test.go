@@ -97,8 +97,35 @@ func (tm *team) followAdvice(failed *command) {
 }
 
 func (tm *team) loseNode(s step) {
+	tm.runWithoutNodeOf(s.service(), func() {
+		if s.has("late") {
+			tm.overlookOutage()
+		}
+		if s.has("restore") {
+			tm.restoreAsAdvised()
+		}
+	})
+	tm.waitForInstances(repairWorks)
+}
+
+// loseMigration kills the node of a running migration. The cluster cannot know that the process is gone, so no copy may
+// start before the node is back. It returns the command that deploys the commit in the end.
+func (tm *team) loseMigration(slow commit, apply *command) *command {
+	tm.runWithoutNodeOf("migrate", func() {
+		hasCopy := tm.waitUntil(slowMigration, func() bool { return tm.monitor.isActive("migrate") })
+		tm.require(oneMigration, !hasCopy || tm.cluster.Status().Cluster.Level < 6, "a copy has started while the node was lost")
+	})
+	tm.monitor.setHeld("migrate", false)
+	if !tm.waitForExit(apply).succeeded { // it may have talked to that node, or the database may have been there
+		return tm.startDeploy(slow)
+	}
+	return apply
+}
+
+// runWithoutNodeOf kills the node of a service, calls meanwhile once that node is lost, and starts the node again.
+func (tm *team) runWithoutNodeOf(service string, meanwhile func()) {
 	tm.closeConsole()
-	node := tm.cluster.Node(tm.findNode(s.service()))
+	node := tm.cluster.Node(tm.findNode(service))
 	tm.visitors.tolerate(mayBeDown)
 	tm.Print("killing ", node.Name)
 	tm.cluster.Kill(node)
@@ -108,16 +135,10 @@ func (tm *team) loseNode(s step) {
 	})
 	tm.require(commandWorks, isListed, fmt.Sprintf("status does not show that %s is lost", node.Name))
 	tm.monitor.forgetProcesses(func(r report) bool { return r.node == node.Name })
-	if s.has("late") {
-		tm.overlookOutage()
-	}
-	if s.has("restore") {
-		tm.restoreAsAdvised()
-	}
+	meanwhile()
 	tm.Print("starting ", node.Name)
 	tm.cluster.Start(node)
 	tm.cluster.Settled()
-	tm.waitForInstances(repairWorks)
 }
 
 // restoreAsAdvised brings the site back without a lost node, if all its volumes have backups.

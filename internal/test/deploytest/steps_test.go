@@ -45,7 +45,7 @@ var (
 	formWords  = strings.Fields("replicas=none replicas=1 replicas=2 replicas=3 order=none order=start_first " +
 		"order=start_first order=stop_first worker=shares worker=shares worker=apart backups=on backups=off")
 	faultWords     = strings.Fields("web=crashes web=hangs web=errors web=slow migration=fails migration=hangs")
-	meanwhileWords = strings.Fields("meanwhile=commit meanwhile=rollback meanwhile=scale")
+	meanwhileWords = strings.Fields("meanwhile=commit meanwhile=rollback meanwhile=scale meanwhile=loss")
 )
 
 // operations are the steps other than commits. Some come with the step that makes them possible.
