@@ -182,7 +182,7 @@ func (e *nodeRedirect) GetHeaders() http.Header {
 // the child runs or last ran.
 func (s *Server) findLogNode(in *logsInput) (n *fsm.Node, err error) {
 	path := in.Path
-	s.readState(func(p *stateReader) {
+	s.readStateFor(Asked{Stale: in.Stale}, func(p *stateReader) {
 		key := in.Node
 		if key == "" {
 			if key, err = p.lastNodeOfChild(path); err != nil && !in.Follow {
@@ -197,7 +197,7 @@ func (s *Server) findLogNode(in *logsInput) (n *fsm.Node, err error) {
 			err = notFound("there is no node %q any more, so its logs cannot be read", p.names.nameOf(key))
 			return
 		}
-		if n.State != fsm.NodeAlive {
+		if n.State != fsm.NodeAlive && n.ID != s.cfg.Self.ID {
 			err = newProblem(http.StatusBadGateway, CodeUnreachable, fmt.Sprintf(
 				"cannot read the logs of %s: node %s, which holds them, %s", path, n.Name, describeNodeState(n.State)))
 		}

@@ -60,7 +60,9 @@ func (a *app) execInChild(c *cli.Context) error {
 		return err
 	}
 	defer cl.Close()
+	stopExplaining := explainWaitForLeader(c, cl)
 	target, conn, err := execclient.Start(c.Context, cl, request)
+	stopExplaining()
 	if target.Path != "" && target.Path != request.Path {
 		fmt.Fprintln(c.App.ErrWriter, describeChosenInstance(target))
 	}

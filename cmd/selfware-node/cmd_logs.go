@@ -55,9 +55,9 @@ func logsCommand() *cli.Command {
 			&cli.StringFlag{Name: "stream", Value: "both", Usage: "`STREAM` to print: stdout, stderr or both"},
 			&cli.StringFlag{Name: "node", Usage: "read only the logs on this `NODE`"},
 			&cli.BoolFlag{Name: "requests", Usage: "print the HTTP requests for the URLs of PATH, instead of the output of its programs", DisableDefaultText: true},
-			jsonFlag(),
+			jsonFlag(), staleFlag(),
 		},
-		Action: withClient(showLogs),
+		Action: withClientOrLastKnown(showLogs),
 	}
 }
 
@@ -138,6 +138,9 @@ func showLogs(c *cli.Context, cl *client.Client) error {
 	}
 	if c.Bool("requests") {
 		return showRequests(c, cl, opt)
+	}
+	if err := awaitLeader(c.Context, cl); err != nil { // or each of the next requests would wait
+		return err
 	}
 	r, names := logReader{c, cl, opt, newLogPrinter(c, opt)}, c.Args().Slice()
 	if len(names) > 1 {

@@ -4,8 +4,9 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"io"
+	"net/http/httptrace"
 	"os"
+	"sync"
 	"time"
 
 	"github.com/urfave/cli/v2"
@@ -16,7 +17,7 @@ import (
 	"github.com/selfware/selfware/internal/wait"
 )
 
-// leaderPatience is how long a command waits for a leader before it tells a person that it is waiting.
+// leaderPatience is how long a command waits for a leader before it says that it is waiting.
 const leaderPatience = time.Second
 
 // withClientOrLastKnown returns the action for a command that shows the cluster. If there is no leader,
@@ -42,9 +43,7 @@ func withClientOrLastKnown(run func(c *cli.Context, cl *client.Client) error) cl
 				return err
 			}
 		}
-		note := time.AfterFunc(leaderPatience, func() { noteWaitingForLeader(c, cl) })
 		err := run(c, cl)
-		note.Stop()
 		var p *apitype.Problem
 		if !errors.As(err, &p) || p.Status < 500 {
 			return err
@@ -60,10 +59,13 @@ func showLastKnown(c *cli.Context, cl *client.Client, cause error, run func(*cli
 	if err != nil || st.Cluster.Leader != "" {
 		return cause
 	}
-	for name, value := range map[string]string{"stale": "true", "follow": "false"} {
-		_ = c.Set(name, value) // only events has --follow
+	_ = c.Set("stale", "true")
+	if c.Command.Name == "logs" { // stdout has only the output of programs, which goes on without a leader
+		show.LastKnown(c.App.ErrWriter, st.Cluster.AsOf, outputStyle())
+	} else {
+		_ = c.Set("follow", "false") // only events has this flag
+		show.LastKnown(c.App.Writer, st.Cluster.AsOf, outputStyle())
 	}
-	show.LastKnown(c.App.Writer, st.Cluster.AsOf, outputStyle())
 	err = run(c, cl)
 	if text := show.NoMajority(st.Nodes); text != "" {
 		cause = errors.New(text)
@@ -74,11 +76,48 @@ func showLastKnown(c *cli.Context, cl *client.Client, cause error, run func(*cli
 	return cause
 }
 
-// noteWaitingForLeader tells a person that the command is waiting for a leader.
-func noteWaitingForLeader(c *cli.Context, cl *client.Client) {
-	if h, err := cl.Health(c.Context); err == nil && h.Leader == "" && isTerminal(os.Stderr) {
-		_, _ = io.WriteString(c.App.ErrWriter, fmt.Sprintln("no leader at the moment: waiting for one"))
+// explainWaitForLeader makes a command say so, once, if a request stays unanswered while the node knows no leader. Call
+// stop when the command has sent its last request.
+func explainWaitForLeader(c *cli.Context, cl *client.Client) (stop func()) {
+	ownsScreen := c.Command.Name == "top"
+	if ownsScreen || c.Bool("stale") || c.Bool("json") && !isTerminal(os.Stderr) {
+		return func() {}
 	}
+	ctx, cancel := context.WithCancel(c.Context)
+	late := time.NewTimer(leaderPatience)
+	late.Stop()
+	c.Context = httptrace.WithClientTrace(c.Context, &httptrace.ClientTrace{
+		WroteHeaders:         func() { late.Reset(leaderPatience) },
+		GotFirstResponseByte: func() { late.Stop() },
+	})
+	var watcher sync.WaitGroup
+	watcher.Go(func() {
+		for {
+			select {
+			case <-ctx.Done():
+				return
+			case <-late.C:
+			}
+			late.Reset(leaderPatience) // the node may not have noticed yet that its leader is gone
+			if h, err := cl.Health(ctx); err == nil && h.Leader == "" {
+				fmt.Fprintln(c.App.ErrWriter, "no leader at the moment: waiting for one, which needs a majority of the voters")
+				return
+			}
+		}
+	})
+	return func() {
+		cancel()
+		watcher.Wait()
+	}
+}
+
+// awaitLeader waits for a leader as long as the node does. It returns only the error that says that there is none.
+func awaitLeader(ctx context.Context, cl *client.Client) error {
+	_, err := cl.Nodes(ctx)
+	if p, ok := errors.AsType[*apitype.Problem](err); ok && p.Code == apitype.CodeNoLeader {
+		return err
+	}
+	return nil
 }
 
 // staysLeaderless reports whether the node knows no leader, and does not learn of one within

@@ -24,6 +24,7 @@ func leaderless(w http.ResponseWriter, r *http.Request) {
 	answers := map[string]any{
 		"/v1/status": api.Status{Cluster: cluster, Nodes: nodes, Trees: []api.TreeStatus{tree}},
 		"/v1/nodes":  nodes, "/v1/trees": []api.TreeStatus{tree}, "/v1/trees/shop": tree, "/v1/why": api.Why{Child: web},
+		"/v1/logs":   api.LogLine{Stream: "stdout", Text: "ready"},
 		"/v1/events": []api.Event{{Index: 7, Path: "shop/web", Sentence: "shop/web runs"}},
 	}
 	var answer any
@@ -76,6 +77,48 @@ func TestLooksWithoutALeader(t *testing.T) {
 		if out, errs, err := inProcess(t, call+" --stale --json", srv); err != nil || errs != "" || strings.Contains(out, "unknown") {
 			t.Errorf("%s --stale --json: %v; stderr %q\n%s", call, err, errs, out)
 		}
+	}
+}
+
+func TestLogsWithoutALeader(t *testing.T) {
+	srv := httptest.NewServer(http.HandlerFunc(leaderless))
+	defer srv.Close()
+	for call, fails := range map[string]bool{"logs shop/db": true, "logs shop/db --node n1": true, "logs shop/db --stale": false} {
+		out, errs, err := inProcess(t, call, srv)
+		if out != "ready\n" || !strings.Contains(errs, "last known state") || (err != nil) != fails {
+			t.Errorf("%s: %v; stderr %q; stdout %q", call, err, errs, out)
+		}
+	}
+}
+
+// signalingWriter sends each write to a channel.
+type signalingWriter chan string
+
+func (w signalingWriter) Write(p []byte) (int, error) {
+	w <- string(p)
+	return len(p), nil
+}
+
+func TestCommandSaysThatItWaitsForALeader(t *testing.T) {
+	stderr := make(signalingWriter, 10)
+	srv := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if r.URL.Path != "/v1/health" {
+			select {
+			case text := <-stderr:
+				if !strings.Contains(text, "no leader at the moment") {
+					t.Errorf("the command printed %q", text)
+				}
+			case <-r.Context().Done():
+			}
+		}
+		leaderless(w, r)
+	}))
+	defer srv.Close()
+	app := newApp(nil)
+	app.ErrWriter = stderr
+	err := app.RunContext(t.Context(), []string{"selfware-node", "--api", srv.Listener.Addr().String(), "secret", "list"})
+	if err == nil || !strings.Contains(err.Error(), "no leader (waited 10s)") {
+		t.Errorf("the command did not explain its wait: %v", err)
 	}
 }
 

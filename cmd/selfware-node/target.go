@@ -226,6 +226,7 @@ func withClient(run func(c *cli.Context, cl *client.Client) error) cli.ActionFun
 			return err
 		}
 		defer cl.Close()
+		defer explainWaitForLeader(c, cl)()
 		return explainError(c, run(c, cl))
 	}
 }
