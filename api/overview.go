@@ -132,6 +132,7 @@ func (s *Server) collectReports(k *leaderlessState) view.Reports {
 	f := s.gatherFacts()
 	r := view.Reports{Leader: f.leader, NoLeader: f.leader == "", Undecided: f.halted, Differed: f.differed, Silent: make(map[string]bool)}
 	r.Profile = s.cfg.Self.Profile
+	r.Gossiping = f.gossiping
 	for id := range f.suspects {
 		r.Silent[id] = id != f.leader
 	}

@@ -18,11 +18,11 @@ func restrictionNotes(v fsm.View, next *tree.Spec) []string {
 	return compareRestrictions(current, next.Routes())
 }
 
-// warningsOfRollback is restrictionNotes and endedBackupNotes for a rollback that has not been submitted yet.
+// warningsOfRollback returns the warnings for a rollback that has not been submitted yet.
 func (s *Server) warningsOfRollback(verb *fsm.Verb) (note string) {
 	if target := s.revertTarget(tree.TreeName(verb.Path), verb.Version); target != nil {
 		s.cfg.Cluster.Machine().View(func(v fsm.View) {
-			note = strings.Join(append(restrictionNotes(v, target), endedBackupNotes(v, target)...), "; ")
+			note = strings.Join(slices.Concat(restrictionNotes(v, target), endedBackupNotes(v, target), keptRunNotes(v, target)), "; ")
 		})
 	}
 	return note

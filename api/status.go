@@ -6,9 +6,12 @@ import (
 	"slices"
 	"time"
 
+	"github.com/selfware/selfware/cluster"
 	"github.com/selfware/selfware/cluster/decide"
 	"github.com/selfware/selfware/fence"
 	"github.com/selfware/selfware/fsm"
+	"github.com/selfware/selfware/gossip"
+	"github.com/selfware/selfware/internal/operator/brokenlink"
 	"github.com/selfware/selfware/internal/operator/eventcode"
 	"github.com/selfware/selfware/internal/shipping/volumestatus"
 	"github.com/selfware/selfware/internal/textutil"
@@ -30,6 +33,7 @@ type nodeFacts struct {
 	now        time.Duration // cluster time
 	peers      map[string]RaftServer
 	suspects   map[string]string
+	gossiping  map[string]bool // the nodes that gossip considers alive
 	checksum   Checksum
 	upgrade    *Upgrade
 	differed   map[string]string
@@ -45,7 +49,7 @@ func (s *Server) gatherFacts() nodeFacts {
 	for _, p := range s.cfg.Peers() {
 		f.peers[p.ID] = p
 	}
-	f.suspects = s.cfg.Suspects()
+	f.suspects, f.gossiping = s.cfg.Suspects(), s.listGossipingNodes()
 	f.differed = s.cfg.Differed()
 	if err := s.cfg.NoMajority(); err != nil {
 		f.halted = err.Error()
@@ -57,6 +61,21 @@ func (s *Server) gatherFacts() nodeFacts {
 		f.checksum.Verdict = "equal"
 	}
 	return f
+}
+
+// gossiper is a Cluster that takes part in gossip.
+type gossiper interface{ Members() []gossip.Member }
+
+var _ gossiper = (*cluster.Node)(nil)
+
+func (s *Server) listGossipingNodes() map[string]bool {
+	alive := make(map[string]bool)
+	if g, ok := s.cfg.Cluster.(gossiper); ok {
+		for _, m := range g.Members() {
+			alive[m.NodeID] = m.State == gossip.Alive
+		}
+	}
+	return alive
 }
 
 // stateReader converts the replicated state into the types of the API.
@@ -135,6 +154,7 @@ func (p *stateReader) nodeStatus(n *fsm.Node) NodeStatus {
 	if n.Unfenced() {
 		st.Reason += "; exclusive children may run there until its lease has expired"
 	}
+	st.BrokenLink = p.leader != "" && brokenlink.Affects(n, p.gossiping, p.now)
 	if n.State != fsm.NodeAlive {
 		return st
 	}
@@ -313,7 +333,7 @@ func (p *stateReader) childStatus(c tree.Status) ChildStatus {
 		Path: c.Path, Supervisor: c.Supervisor, Exclusive: c.Exclusive, Status: string(c.Phase), Node: p.names.nameOf(c.Node), Epoch: uint64(c.Epoch),
 		PID: c.PID, Restarts: c.Restarts, Moves: c.Moves, Reason: p.names.replaceIDs(c.Reason),
 		Ports: p.addressesOf(c.Path), Turn: string(c.Turn), Paused: p.convertPause(c.Paused), Job: p.jobStatus(c.Path, listedResults),
-		Revision: c.Revision, NotReady: c.NotReady, Extra: c.Extra, Image: p.imageOf(c.Path),
+		Revision: c.Revision, NotReady: c.NotReady, Extra: c.Extra, Image: p.imageOf(c.Path), KeptOn: p.names.nameOf(keptNodeOf(p.v, c.Path)),
 	}
 	if c.Since > 0 { // a supervisor's status is computed from its children's, so it has no time of its own
 		st.Since = p.wallTime(c.Since)

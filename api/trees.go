@@ -182,6 +182,7 @@ func (s *Server) applyNotes(next *tree.Spec, others map[string]*tree.Spec) (note
 		notes = append(notes, restrictionNotes(v, next)...)
 		notes = append(notes, volumeNotes(v, next)...)
 		notes = append(notes, endedBackupNotes(v, next)...)
+		notes = append(notes, keptRunNotes(v, next)...)
 		notes = append(notes, s.urlNotes(v, next)...)
 		notes = append(notes, s.pauseNotes(v, next)...)
 	})

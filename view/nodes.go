@@ -78,6 +78,9 @@ func (s *survey) reportLostNode(n *fsm.Node) *finding {
 		if slices.Contains(s.r.Stores.WentBack, n.ID) {
 			f.Cause = "its data dir was put back to a snapshot or a backup, so it cannot return as the same node"
 		}
+		if s.explainBrokenLink(f, n.ID) {
+			return
+		}
 		f.addRemedies(s.returnRemedy(n.ID, n.Name))
 		if !s.isHomeOfMirror(n.ID) { // leave is refused until the mirror has failed over, or has been promoted
 			f.addRemedies(commandRemedy("If it is gone for good, remove it", "leave", n.Name))

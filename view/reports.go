@@ -38,6 +38,8 @@ type Reports struct {
 	// Silent holds the nodes that the reporting node cannot reach, whether or not they are declared
 	// lost.
 	Silent map[string]bool
+	// Gossiping holds the nodes that gossip considers alive.
+	Gossiping map[string]bool
 	// Undecided is why nothing is decided, if no majority of the replicas has the same state.
 	Undecided string
 	// Differed describes the last difference of a node's replica from the majority's.

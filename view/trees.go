@@ -76,6 +76,7 @@ func (s *survey) checkTree(name string) *treeWalk {
 	w.checkPlanned()
 	w.checkRollout()
 	w.checkSupervisor(t.Root(), supervisorScope{backoff: t.Spec().RetryAfter})
+	w.checkKeptMigrations()
 	w.explainUnderWay()
 	w.escalateFullOutages()
 	return w
@@ -155,7 +156,7 @@ func (w *treeWalk) checkWorker(c supervisor.Inspected, in supervisorScope) {
 func (w *treeWalk) checkRunningWorker(c supervisor.Inspected, in supervisorScope) {
 	w.recordReservation(c)
 	f := w.absent[c.Node()]
-	if f != nil && w.isLost(c.Node()) { // it is exclusive, and may not start elsewhere yet
+	if f != nil && w.isLost(c.Node()) { // it is exclusive or a migration, and may not start elsewhere yet
 		w.addDownWorker(c, w.escalateLostNode(c, f))
 		return
 	}

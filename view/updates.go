@@ -7,6 +7,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/selfware/selfware/internal/textutil"
 	"github.com/selfware/selfware/supervisor"
 	"github.com/selfware/selfware/tree"
 )
@@ -53,18 +54,35 @@ func (w *treeWalk) checkRollout() {
 	}
 }
 
+// checkKeptMigrations adds the migrations that wait for a lost node to the finding about that node.
+func (w *treeWalk) checkKeptMigrations() {
+	for _, c := range w.t.RunningMigrations() {
+		f := w.absent[c.Node()]
+		if f == nil || f.Kind == NoQuorum || !c.IsKept() {
+			continue
+		}
+		f.Cause = textutil.JoinClauses(f.Cause, "the migration "+c.Path()+" may still be running there, so it starts nowhere else")
+		f.addRemedies(w.migrationRemedies(c.Path())...)
+		w.escalateLostNode(c, f)
+	}
+}
+
 // migrationRemedies returns the remedies for an update that waits for the running migration at path. Below level 6,
 // restart has no effect on a migration that is already due to stop.
 func (w *treeWalk) migrationRemedies(path string) []Remedy {
-	const endRun = "If it is stuck, end this run"
-	logs := seeLogsRemedy(path)
+	endRun, logs := "If it is stuck, end this run", []Remedy{seeLogsRemedy(path)}
+	for _, run := range w.v.KeptRuns() {
+		if run.Path == path { // the logs of a lost node cannot be read
+			endRun, logs = "Once "+w.names.Of(run.Node)+" is powered off, end this run of the migration", nil
+		}
+	}
 	switch status, _ := w.t.Child(path); {
 	case status.Revision == 0: // the file no longer has it
-		return []Remedy{logs, actionRemedy(endRun, "stop", path)}
+		return append(logs, actionRemedy(endRun, "stop", path))
 	case status.Phase == tree.PhaseStopping:
-		return []Remedy{logs, actionRemedy(endRun, "stop", path), actionRemedy("Then start it", "start", path)}
+		return append(logs, actionRemedy(endRun, "stop", path), actionRemedy("Then start it", "start", path))
 	}
-	return []Remedy{logs, actionRemedy(endRun, "restart", path)}
+	return append(logs, actionRemedy(endRun, "restart", path))
 }
 
 // undoRemedies returns the commands that undo a halted update. halt is the decision that halted it. The

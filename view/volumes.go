@@ -282,6 +282,9 @@ func (w *treeWalk) checkVolumeHome(c supervisor.Inspected, volume volumestatus.S
 		f.Cause = w.describeLostCopy(volume.Volume) + "an earlier node named " + volume.HomeName + ", which is not in this cluster"
 		if mayReturn {
 			f.Node, f.Cause = volume.Home, w.describeLostCopy(volume.Volume)+volume.HomeName+", which is lost"
+			if !mirror.TakesOver && w.explainBrokenLink(f, volume.Home) {
+				return
+			}
 			f.addRemedies(w.returnRemedy(volume.Home, volume.HomeName))
 		}
 		if mirror.IsInSync {

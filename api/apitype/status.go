@@ -82,6 +82,8 @@ type NodeStatus struct {
 	Replica string `json:"replica,omitempty"`
 	// Paused is set while the node is paused: nothing starts there, and its children are not moved.
 	Paused *Paused `json:"paused,omitempty"`
+	// BrokenLink is true if the node is lost, but gossip still sees it running.
+	BrokenLink bool `json:"broken_link,omitempty" doc:"The node is lost, but gossip still sees it running"`
 	// Behind is the number of log entries that the node lacks, if it still has to catch up.
 	Behind uint64 `json:"behind,omitempty"`
 	// Copy is set if the node copies the state without a vote.
@@ -153,6 +155,8 @@ type ChildStatus struct {
 	Job *JobStatus `json:"job,omitempty"`
 	// Nowhere is true if the child waits for a node, and fits on none at the moment.
 	Nowhere bool `json:"nowhere,omitempty"`
+	// KeptOn is not set for a migration, because no change ends its run.
+	KeptOn string `json:"kept_on,omitempty" doc:"The lost node on which the worker may still be running. A change of the worker ends that run"`
 	// Turn is set during an update: "waits" while the child still has its old program, and "tries" while
 	// it is being updated.
 	Turn string `json:"turn,omitempty" enum:"waits,tries"`

@@ -187,6 +187,7 @@ func (d *composeDeploy) setSecrets(names []string) error {
 	for _, name := range names {
 		values[name] = d.secrets[name]
 	}
+	workers, _ := fetchWorkersOfSecrets(d.c.Context, d.cl, names) // only for a warning
 	done, err := d.cl.SetSecrets(d.c.Context, values)
 	if err != nil {
 		return err
@@ -197,6 +198,7 @@ func (d *composeDeploy) setSecrets(names []string) error {
 			continue
 		}
 		fmt.Fprintf(d.c.App.Writer, "Set the secret %s.\n", name)
+		predictSecretEffects(workers, []string{name}).printEndedRuns(d.c.App.Writer, "will")
 		if !slices.Contains(d.missingSecrets, name) {
 			d.changedSecrets = append(d.changedSecrets, name)
 		}

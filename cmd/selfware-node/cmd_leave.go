@@ -55,6 +55,9 @@ func removeNode(c *cli.Context, cl *client.Client) error {
 	if err != nil {
 		return err
 	}
+	if c.IsSet("lose") {
+		warnOfLostHomes(c, cl, c.StringSlice("lose")...)
+	}
 	if err := confirmLeave(c, d); err != nil {
 		return err
 	}

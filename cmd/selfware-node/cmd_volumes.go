@@ -36,7 +36,8 @@ func volumesCommand() *cli.Command {
 				Name: "export", Usage: "save the data of a volume or a backup as a tar archive", ArgsUsage: "VOLUME [FILE]",
 				Description: "   A child that runs is frozen for a moment, as for a backup, and its node needs room for a copy of the volume.\n" +
 					"   A child that is stopped cannot start until the export has ended. Without FILE, the archive goes to\n" +
-					"   standard output. An existing FILE is replaced, but only when the export is complete.\n\n" +
+					"   standard output. An existing FILE is replaced, but only when the export is complete.\n" +
+					"   The export fails after about 30 s without data, if the cluster has no leader or has lost the volume's node.\n\n" +
 					"   VOLUME can also be a backup that `volumes backups` lists, such as shop/pgdata@17. No child is affected then.",
 				Action: withClient(exportVolume),
 			},
@@ -201,7 +202,11 @@ func exportVolume(c *cli.Context, cl *client.Client) (err error) {
 	waitWhileUserStops(c, cl, name)
 	counter := &progressCounter{what: "the data in " + name, waiting: progress.Begin(c.Context, "the data in "+name)}
 	defer counter.waiting.End()
-	export := func(w io.Writer) error { return download(c.Context, name, io.MultiWriter(w, counter)) }
+	check := func(ctx context.Context) error { return checkExportSource(ctx, cl, name) }
+	export := func(w io.Writer) error {
+		to := &exportWriter{w: io.MultiWriter(w, counter)}
+		return to.downloadWithTimeout(c.Context, func(ctx context.Context) error { return download(ctx, name, to) }, check)
+	}
 	replaced := ""
 	if info, err := os.Stat(file); err == nil && info.Mode().IsRegular() {
 		replaced = ", replacing the previous file"
@@ -271,8 +276,7 @@ func importVolume(c *cli.Context, cl *client.Client) error {
 // sendArchive fills a volume from an archive, and prints the result.
 func sendArchive(c *cli.Context, cl *client.Client, name string, archive io.Reader, replace bool) error {
 	if replace {
-		all, _ := cl.Volumes(c.Context) // the import reports a cluster that does not answer
-		warnOfLostHomes(c, all, name)
+		warnOfLostHomes(c, cl, name)
 	}
 	waitWhileUserStops(c, cl, name)
 	counter := &progressCounter{what: "the import of " + name, waiting: progress.Begin(c.Context, "the import of "+name)}
@@ -286,11 +290,18 @@ func sendArchive(c *cli.Context, cl *client.Client, name string, archive io.Read
 }
 
 // warnOfLostHomes prints a warning for each of the named volumes that is plain and whose node is lost.
-func warnOfLostHomes(c *cli.Context, all []apitype.Volume, names ...string) {
+func warnOfLostHomes(c *cli.Context, cl *client.Client, names ...string) {
+	all, _ := cl.Volumes(c.Context) // the change itself reports a cluster that does not answer
 	for _, v := range all {
-		if v.Status == "unavailable" && v.Mirror == nil && slices.Contains(names, v.Name) {
-			fmt.Fprintln(c.App.ErrWriter, show.Clean("warning: "+v.Name+" is on a lost node; "+textutil.MayStillServe(v.Node)))
+		if v.Status != "unavailable" || v.Mirror != nil || !slices.Contains(names, v.Name) {
+			continue
 		}
+		warning := "warning: " + v.Name + " is on a lost node"
+		nodes, _ := cl.Nodes(c.Context)
+		if slices.ContainsFunc(nodes, func(n apitype.NodeStatus) bool { return n.Name == v.Node && n.BrokenLink }) {
+			warning += ", but that machine is running"
+		}
+		fmt.Fprintln(c.App.ErrWriter, show.Clean(warning+"; "+textutil.MayStillServe(v.Node)))
 	}
 }
 

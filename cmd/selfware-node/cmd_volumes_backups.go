@@ -242,7 +242,7 @@ func restoreVolume(c *cli.Context, cl *client.Client) error {
 		return err
 	default:
 		show.RestorePreview(c.App.Writer, backup, preview, all, volumes, outputStyle())
-		warnOfLostHomes(c, volumes, preview.Volumes...)
+		warnOfLostHomes(c, cl, preview.Volumes...)
 	}
 	return confirmAndRestore(c, cl, "Restore it?", backup, options)
 }

@@ -57,6 +57,7 @@ func purgeTrees(c *cli.Context, cl *client.Client, names []string) error {
 		listOutput = c.App.Writer
 	}
 	printPurgeList(listOutput, names, existing, listed)
+	warnOfLostHomes(c, cl, listVolumeNames(listed)...)
 	if err := askForConfirmation(c, "Continue?"); err != nil {
 		return err
 	}
@@ -72,6 +73,15 @@ func purgeTrees(c *cli.Context, cl *client.Client, names []string) error {
 		return explainInterrupt(c, fmt.Errorf("%w\n%s; %s", explainError(c, err), state, advice), state, advice)
 	}
 	return nil
+}
+
+func listVolumeNames(data []treeData) (names []string) {
+	for _, d := range data {
+		if d.kind == "volume" {
+			names = append(names, d.name)
+		}
+	}
+	return names
 }
 
 // deleteUnlessGone deletes trees. An earlier delete of any of them may end at any moment, as while the user reads the list.

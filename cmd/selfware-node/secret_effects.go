@@ -10,6 +10,7 @@ import (
 	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/api/client"
 	"github.com/selfware/selfware/cmd/selfware-node/show"
+	"github.com/selfware/selfware/internal/textutil"
 	"github.com/selfware/selfware/spec"
 	"github.com/selfware/selfware/tree"
 )
@@ -18,7 +19,8 @@ import (
 type secretEffects struct {
 	restarted []string
 	signaled  []string
-	later     []string // jobs, and workers that are paused or not running
+	later     []string              // jobs, and workers that are paused or not running
+	ended     []apitype.ChildStatus // workers whose kept runs end
 }
 
 // workerProgram is the status of a worker, with its program from the tree file.
@@ -72,6 +74,8 @@ func predictSecretEffects(workers []workerProgram, secrets []string) (e secretEf
 		case !uses:
 		case ch.PID != 0 && w.program.Restarting(changed) == 0:
 			e.signaled = append(e.signaled, path)
+		case ch.KeptOn != "" && ch.Paused == nil && w.program.Restarting(changed) != 0:
+			e.ended = append(e.ended, ch)
 		case ch.PID == 0 || ch.Job != nil || ch.Paused != nil:
 			e.later = append(e.later, path)
 		default:
@@ -92,8 +96,15 @@ func (e secretEffects) printAffectedWorkers(w io.Writer, will string) {
 	printPaths("restart", e.restarted)
 	printPaths("receive the on_secret signal", e.signaled)
 	printPaths("get the new value at the next start", e.later)
-	if len(e.restarted) == 0 {
+	e.printEndedRuns(w, will)
+	if len(e.restarted)+len(e.ended) == 0 {
 		fmt.Fprintf(w, "  nothing %s restart\n", will)
+	}
+}
+
+func (e secretEffects) printEndedRuns(w io.Writer, will string) {
+	for _, ch := range e.ended {
+		fmt.Fprintf(w, "  %s %s\n", will, show.Clean(textutil.EndKeptRun(ch.Path, ch.KeptOn)))
 	}
 }
 

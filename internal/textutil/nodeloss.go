@@ -16,6 +16,12 @@ func IsStoredReasonPlanned(reason string) bool {
 	return reason == NodeStopped || strings.HasPrefix(reason, NodeRemoved)
 }
 
+const noSessionPrefix = "no session for "
+
+// IsStoredReasonNoSession reports whether a node was declared lost only because it had no session. All versions store
+// that reason as text.
+func IsStoredReasonNoSession(reason string) bool { return strings.HasPrefix(reason, noSessionPrefix) }
+
 // PastNodeLoss rewords the stored reason why a node was declared lost, for a reader who sees it later.
 // The durations in that reason were measured when the leader decided, and would read as if they were
 // current. Other reasons are returned unchanged.
@@ -24,7 +30,7 @@ func PastNodeLoss(reason string) string {
 		duration, _, _ := strings.Cut(rest, ",")
 		return "it was declared lost after " + duration + " without an answer"
 	}
-	if duration, ok := strings.CutPrefix(reason, "no session for "); ok {
+	if duration, ok := strings.CutPrefix(reason, noSessionPrefix); ok {
 		return "it was declared lost after " + duration + " without a connection to the leader"
 	}
 	if event, ok := strings.CutSuffix(reason, " ago"); ok {
@@ -44,4 +50,9 @@ func SilenceInNodeLossText(reason string) time.Duration {
 	text, _, _ := strings.Cut(rest, ",")
 	silence, _ := time.ParseDuration(text) // 0 for other reasons
 	return silence
+}
+
+// EndKeptRun says what a change does to a kept run. It follows "will" or "would".
+func EndKeptRun(path, node string) string {
+	return "end the run of " + path + ", which may still be serving on the lost node " + node + ", and cannot start again before " + node + " returns"
 }
