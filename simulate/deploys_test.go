@@ -79,6 +79,11 @@ func TestDeploysThatLevel5Breaks(t *testing.T) {
 	}
 }
 
+func TestSiteStartsFirstAfterAnOutageDuringItsMigration(t *testing.T) {
+	const steps = "apply settle migration=ok apply wait=4s migration=slow order=start_first uploads=all apply wait=4s lose=migration"
+	newDeploySearch(t, fsm.MaxLevel).expectToPass(strings.Fields(steps))
+}
+
 func readNumber(t *testing.T, variable string, usual int) int {
 	text := os.Getenv(variable)
 	if text == "" {

@@ -94,9 +94,11 @@ func (t *Tree) needsExtra(n *node) bool {
 	return n.nextSpec != nil && t.isInRollout(n) && !t.hasAllCanaries(t.rolloutGroupOf(n))
 }
 
-// cannotServe reports whether the extra instance n finds no node, or has ended although no change is to blame.
+// cannotServe reports whether the extra instance n finds no node, or has ended although no change is to blame. While
+// it waits for a migration, it needs no node yet.
 func (p *schedule) cannotServe(n *node) bool {
-	return p.findsNoRoom(n) || n.life.isAtRest() && !n.isOnTrial()
+	needsNode := !p.t.hasDeployRules() || !p.t.isHeldBySibling(n)
+	return needsNode && p.findsNoRoom(n) || n.life.isAtRest() && !n.isOnTrial()
 }
 
 // dropExtras removes the extra instances of s. With noRoom, the other instances stop first from now on.
