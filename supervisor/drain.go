@@ -95,8 +95,8 @@ func (t *Tree) onEvict(in tree.Evict) error {
 // mayBeEvicted reports whether an Evict would have an effect on n, provided that n is not an each_node instance or its
 // node is being drained.
 func (n *node) mayBeEvicted() bool {
-	return n.isWorker() && n.job == nil && n.life.isStartingOrRunning() && n.effectivePause() == nil && !n.waitsToMove() &&
-		!n.life.Stranded
+	isOnNode := n.life.isStartingOrRunning() && !n.life.Stranded
+	return n.isWorker() && n.job == nil && isOnNode && n.effectivePause() == nil && !n.waitsToMove()
 }
 
 // isEvictable reports whether n is a starting or running worker that another node could take over, and whose move is

@@ -102,7 +102,8 @@ func (t *Tree) workerOf(m migrationRun) *node {
 
 // isAtWork reports whether the life is meant to keep running, and is not known to be in its back-off.
 func (l *life) isAtWork() bool {
-	return l.orderedAction() == tree.Run && (l.Spared || l.Phase != tree.PhaseStopping && (l.Spawned || l.Stranded || !l.Delayed))
+	isInBackoff := l.Delayed && !l.Spawned && !l.Stranded
+	return l.orderedAction() == tree.Run && (l.Spared || l.Phase != tree.PhaseStopping && !isInBackoff)
 }
 
 func (n *node) isAtOrBelow(path string) bool { return strings.HasPrefix(n.path+"/", path+"/") }

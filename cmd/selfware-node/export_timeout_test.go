@@ -15,7 +15,7 @@ import (
 type sleepingWriter time.Duration
 
 func (d sleepingWriter) Write(p []byte) (int, error) {
-	time.Sleep(time.Duration(d))
+	<-time.After(time.Duration(d)) // virtual time
 	return len(p), nil
 }
 
