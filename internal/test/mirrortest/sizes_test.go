@@ -132,6 +132,44 @@ func BenchmarkCatchUp(b *testing.B) {
 	w.checkNothingIsLost()
 }
 
+// measureCatchUp returns how many MiB this home still has to compare, and how many it then compares per second.
+func (g *guest) measureCatchUp() (left, rate float64) {
+	readLeft := func() float64 {
+		kibibytes, err := strconv.ParseFloat(g.run("grep -o 'oos:[0-9]*' /proc/drbd | cut -d: -f2"), 64)
+		check(g.t, err)
+		return kibibytes / 1024
+	}
+	left, start := readLeft(), time.Now()
+	wait.Sleep(g.t.Context(), time.Minute)
+	return left, (left - readLeft()) / time.Since(start).Seconds()
+}
+
+// BenchmarkCatchUpAfterPowerCut reports how long a well-used mirror of 4 GiB stays unprotected once its old home is back. DRBD
+// compares each extent of 4 MiB to which that home has written, so one block in each extent stands for long use. The times
+// follow from the rates of one minute with three commits per second, and of one minute without commits.
+func BenchmarkCatchUpAfterPowerCut(b *testing.B) {
+	c := newClusterOn(b, hardware{}, gossip.WAN)
+	c.applyTree(sqlite.child("4GiB"))
+	home, standby := c.waitUntilProtected()
+	w := c.startWriter(sqlite)
+	w.pause.Store(int64(300 * time.Millisecond))
+	w.waitForWrites()
+	home.run("cd " + sqliteData + ` && fallocate -l 3600M used && ` +
+		`perl -e 'open F, "+<used"; sysseek(F, $_ << 22, 0) and syswrite(F, "x") or die for 0..899' && sync used`)
+	home.cutPower()
+	c.waitUntilHomeIs(standby)
+	w.checkNothingIsLost()
+	c.repairEverything()
+	standby.waitForScript("the old home catches up", "grep SyncSource /proc/drbd")
+	total, rateInUse := standby.measureCatchUp()
+	w.pause.Store(int64(time.Hour))
+	_, idleRate := standby.measureCatchUp()
+	b.ReportMetric(0, "ns/op")
+	b.ReportMetric(total, "MiB")
+	b.ReportMetric(total/rateInUse/60, "minutes-in-use")
+	b.ReportMetric(total/idleRate/60, "minutes-idle")
+}
+
 // BenchmarkSnapshot reports the pause of a backup with 200 MiB and with 2 GiB of open files. They are allocated and not written,
 // which would take an emulated guest too long.
 func BenchmarkSnapshot(b *testing.B) {
