@@ -117,6 +117,7 @@ func (f *file) addToIndex(piece []byte, stamp int64) {
 	if _, err := f.index.WriteAt(r.encode(), int64(f.records)*recordSize); err == nil {
 		f.records++
 	}
+	f.log.store.cachedOutput.Add(int64(len(piece)) + recordSize)
 	f.size, f.midLine = r.endOffset(), piece[len(piece)-1] != '\n'
 }
 

@@ -37,6 +37,7 @@ type Store struct {
 	senders       sync.WaitGroup // the goroutines that send to log systems
 	endsMu        sync.Mutex     // held while end marks are written
 	followerCount atomic.Int32
+	cachedOutput  atomic.Int64 // the bytes that were written since freeCache
 
 	mu         sync.Mutex
 	stopped    time.Time // zero until Stop

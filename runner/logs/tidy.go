@@ -19,17 +19,24 @@ const (
 	boundsFile = "bounds.json"
 )
 
-// tidyLoop compresses what was rotated and deletes what is too old, until the store stops.
+// tidyLoop compresses what was rotated, deletes what is too old and frees the cache, until the store stops.
 func (ls *Store) tidyLoop() {
 	sweep := time.NewTimer(firstSweepDelay)
 	defer sweep.Stop()
+	cache := time.NewTicker(cacheInterval)
+	defer cache.Stop()
 	for {
 		select {
 		case <-ls.done:
 			return
 		case <-sweep.C:
 			ls.expireAllLogs(time.Now())
+			ls.freeCache() // readers fill it too
 			sweep.Reset(sweepInterval)
+		case <-cache.C:
+			if ls.cachedOutput.Load() >= maxCachedOutput {
+				ls.freeCache()
+			}
 		case <-ls.wakeTidy:
 			ls.saveNewBounds()
 			ls.mu.Lock()
