@@ -51,6 +51,17 @@ func (m Machine) checkMemoryReserve(reserved int) Finding {
 		Mend("%s", strings.Join(commands, " && "))
 }
 
+// checkLeakProtection advises earlyoom where it would work, if nothing else ends a leak early.
+func (m Machine) checkLeakProtection() []Finding {
+	const services = "/sys/fs/cgroup/system.slice/"
+	exceptions := []string{services + "earlyoom.service", services + "systemd-oomd.service", "/run/systemd/container", "/sys/module/zfs"}
+	if !strings.HasPrefix(m.Cgroup, services) || slices.ContainsFunc(exceptions, m.hasFile) {
+		return nil
+	}
+	return []Finding{Found(Note, "leaks", "earlyoom does not run: a child that slowly leaks memory can stall this machine for minutes").
+		Mend(`give each child limits.memory, or set earlyoom up as "Memory leaks" in docs/reference/nodes.md shows`)}
+}
+
 // niceValue returns the nice value of this process, or 0 if it is unknown.
 func (m Machine) niceValue() int {
 	const field = 16 // counted after the name, which may contain spaces

@@ -39,7 +39,7 @@ func (m Machine) Examine(ctx context.Context, p Prober, peers []Peer) Report {
 	r.Findings = slices.Concat(m.checkDisk(ctx), m.checkSecretFileModes(), []Finding{m.checkKernel(), m.checkCgroup()}, m.checkSystemdService())
 	if m.InNode {
 		r.Findings = append(r.Findings, m.checkOpenFileLimit(), m.checkProcessLimit())
-		r.Findings = slices.Concat(r.Findings, m.checkMemoryLock(), m.checkLoadProtection())
+		r.Findings = slices.Concat(r.Findings, m.checkMemoryLock(), m.checkLoadProtection(), m.checkLeakProtection())
 	}
 	probing.Wait()
 	r.Ended = time.Now()

@@ -63,6 +63,7 @@ func (o *Operator) installOnMachine(ctx context.Context, m *machine, p payload) 
 		return err
 	}
 	o.installModules(ctx, m)
+	o.installEarlyOOM(ctx, m)
 	if err := o.installReserve(ctx, m); err != nil {
 		return err
 	}

@@ -294,6 +294,7 @@ func (o *Operator) printAddPlan(p *addPlan) {
 	}
 	o.printForMachines(p.machines, func(m *machine) bool { return m.hasNode() && !m.isRunning() }, "", " will be started.")
 	o.printReservePlan(p.machines)
+	o.printEarlyOOMPlan(p.machines)
 	o.printForMachines(p.machines, (*machine).lacksTunnel, "", " will be upgraded, because a login through SSH needs that. Children keep running.")
 	o.printForMachines(p.machines, func(m *machine) bool { return m.needsAddress() && m.listensPrivately() },
 		"On ", ", ports with `publish` will be open only in the private network (see --publish). A `url` is public.")

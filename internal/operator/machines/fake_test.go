@@ -194,7 +194,7 @@ func (f *fakeCluster) nameStep(c ssh.Command) string {
 	case scriptText("reboot"), scriptText("probe"):
 		return c.Args[0]
 	}
-	for _, name := range []string{"inspect", "packages", "upload", "install", "reserve", "start", "readdress"} {
+	for _, name := range []string{"inspect", "packages", "upload", "install", "reserve", "earlyoom", "start", "readdress"} {
 		if c.Script == scriptText(name) {
 			return name
 		}

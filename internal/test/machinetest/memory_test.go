@@ -2,7 +2,6 @@ package machinetest
 
 import (
 	"fmt"
-	"os"
 	"strconv"
 	"strings"
 	"testing"
@@ -10,10 +9,6 @@ import (
 
 	"github.com/selfware/selfware/internal/test/lab"
 )
-
-// leakRemedy is a command line that sets a machine up to kill a leak early. If it is set, TestMemory runs it, and gives
-// its leak no limit. docs/internals/benchmarks.md compares two remedies.
-var leakRemedy = os.Getenv("SELFWARE_LEAK_REMEDY")
 
 // maxLeakPause is the longest time that a slow leak may keep the shop from saving an order.
 const maxLeakPause = 10 * time.Second
@@ -26,30 +21,23 @@ func TestMemory(t *testing.T) {
 	s.runStep("deploy", func() {
 		s.installClient(lab.Binary(s.t))
 		s.copyProject()
-		s.runAndLog("selfware-node machines add --yes --profile cloud root@203.0.113.1")
+		s.runAndLog("selfware-node machines add --yes --profile patient root@203.0.113.1")
 		s.run(usePebble)
 		s.run("sed -i '/mirror:/d; /replicas:/d; s/@hourly/@yearly/' compose.yaml")
 		s.followSection("Deploy the site")
-		if leakRemedy != "" {
-			m.runAndLog(leakRemedy)
-		}
+		m.run("systemctl is-active earlyoom && systemctl is-enabled earlyoom")
 	})
 	s.runStep("busy", func() { s.workOnFullMachine(m) })
 	s.runStep("leak", func() {
-		s.fillReserveWithLogs(m)
-		if leakRemedy == "" {
-			s.leakSlowlyWithLimit(m)
-		} else {
-			const margin = 80 // MiB; the kernel keeps about 50 of them free
-			s.leakSlowly(m, m.readNumber(showFreeAndCachedMiB)-m.readNumber(showNodeCacheMiB)-margin, "")
-		}
+		s.writeManyLogs(m)
+		s.leakSlowly(m)
 	})
 }
 
 const (
-	showFreeAndCachedMiB = `awk '/^MemFree|\(file\)/ { sum += $2 } END { print int(sum / 1024) }' /proc/meminfo`
-	showNodeCacheMiB     = `awk '$1 == "file" { print int($2 / 2^20) }' /sys/fs/cgroup/system.slice/selfware-node.service/node/memory.stat`
-	showOOMKills         = "sed -n 's/^oom_kill //p' /proc/vmstat"
+	showAvailableMiB = `awk '/^MemAvailable/ { print int($2 / 1024) }' /proc/meminfo`
+	showNodeCacheMiB = `awk '$1 == "file" { print int($2 / 2^20) }' /sys/fs/cgroup/system.slice/selfware-node.service/node/memory.stat`
+	showOOMKills     = "sed -n 's/^oom_kill //p' /proc/vmstat"
 
 	listNodeAndDatabase = "cat /var/lib/selfware/run/{keeper,agent}.pid; pgrep -ox postgres"
 	listShopProcesses   = listNodeAndDatabase + "; pgrep -f '^python /app.py'; true"
@@ -124,12 +112,12 @@ children:
     run: [sh, -c, "yes $(seq -s x 300) | head -c 7M; exec sleep 1d"]
 `
 
-// fillReserveWithLogs makes the node resemble one that has run for long. The kernel counts the cache of the node's files
-// as available, although the memory reserve keeps it from the children.
-func (s *shop) fillReserveWithLogs(m *machine) {
+// writeManyLogs makes the node resemble one that has run for long. Its memory reserve must not keep their cache.
+func (s *shop) writeManyLogs(m *machine) {
 	s.writeFile("logs.yaml", logsTree)
 	s.run("selfware-node apply logs.yaml")
-	m.waitFor("the node has written the logs", "test $("+showNodeCacheMiB+") -ge 190 && sync")
+	m.waitFor("the node has written the logs", "test $(du -sm /var/lib/selfware/logs | cut -f1) -ge 190")
+	m.waitFor("the node has freed their cache", "test $("+showNodeCacheMiB+") -lt 80")
 }
 
 // slowLeakTree has a container that takes some MiB at once, and then 1 MiB every second.
@@ -141,15 +129,13 @@ children:
     nodes: [%s]
     restart_type: temporary
     run: [python, -c, "import time; first = b'x' * (%d << 20); kept = [(b'x' * (1 << 20), time.sleep(1)) for _ in range(1000)]"]
-    %s
 `
 
-func (s *shop) leakSlowlyWithLimit(m *machine) { s.leakSlowly(m, 160, "limits: {memory: 192MiB}") }
-
-// leakSlowly checks that only the leak is killed, and that the shop goes on. limits is a line of the tree file, or empty.
-func (s *shop) leakSlowly(m *machine, firstMiB int, limits string) {
+// leakSlowly checks that a leak without a limit is announced, that only the leak is killed, and that the shop goes on.
+func (s *shop) leakSlowly(m *machine) {
+	const slowMiB = 120
 	processes := m.run(listShopProcesses)
-	s.writeFile("slow.yaml", fmt.Sprintf(slowLeakTree, m.name, firstMiB, limits))
+	s.writeFile("slow.yaml", fmt.Sprintf(slowLeakTree, m.name, m.readNumber(showAvailableMiB)-slowMiB))
 	var event string
 	pause := s.measurePauseDuring(func() {
 		s.run("selfware-node apply slow.yaml")
@@ -160,6 +146,7 @@ func (s *shop) leakSlowly(m *machine, firstMiB int, limits string) {
 		s.t.Errorf("want a pause of at most %v, and a kill that is reported as out of memory", maxLeakPause)
 	}
 	m.expect(listShopProcesses, processes)
+	m.runAndLog("journalctl -q -u earlyoom | tail -n 8; journalctl -q -u selfware-node | grep 'this node is .*memory: '")
 	s.run("selfware-node delete slow --yes --wait")
 }
 

@@ -35,7 +35,7 @@ func TestFirstSite(t *testing.T) {
 	})
 	s.runStep("leak", func() {
 		s.leakMemory()
-		s.leakSlowlyWithLimit(s.waitForMirror())
+		s.leakSlowly(s.waitForMirror())
 	})
 	s.runStep("failure", func() {
 		lost := s.cutPowerOfDatabase()

@@ -60,6 +60,13 @@ for unit in system.slice selfware-node.service; do
 	[ -e "$(reserve_file "$unit")" ] || [ "$reserved" = infinity ] || [ "${reserved:-0}" -ge $((reserve_mib << 20)) ] || fact unreserved "$unit"
 done
 
+# An administrator's own killer stays. A container cannot start the kernel's, and the cache of ZFS looks like used memory.
+case "${ID-} ${VERSION_ID-}" in
+"debian 11" | "ubuntu 2"[02].04) ;; # their earlyoom runs no script
+*) has earlyoom || systemctl is-active -q systemd-oomd || [ -e /run/systemd/container ] || [ -e /sys/module/zfs ] ||
+	[ ! -w /proc/sysrq-trigger ] || fact lacks-earlyoom yes ;;
+esac
+
 binary=$(systemctl show -P ExecStart selfware-node | sed -n 's/^{ path=\([^ ]*\) .*/\1/p')
 fact binary "$binary"
 [ -x "$binary" ] || exit 0
