@@ -82,6 +82,16 @@ type removal struct {
 	done chan struct{}
 }
 
+// countUnsettled returns how much the children that are being removed add to node.unsettled of the root.
+func (e *localEdits) countUnsettled() (count int) {
+	for _, r := range e.removals {
+		if !r.node.parent.retired { // otherwise the removal of its supervisor includes it
+			count += r.node.unsettled
+		}
+	}
+	return count
+}
+
 // findForEdit returns the node at a path that was passed to Add or Remove.
 func (l *eventLoop) findForEdit(path string) (*node, error) {
 	if l.closing {

@@ -98,6 +98,20 @@ func TestLocalRemoveKeepsTheIDUntilReturn(t *testing.T) {
 	})
 }
 
+func TestLocalReadyDoesNotWaitForARemovedChild(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		d := newDiary()
+		h := start(t, New("t").AddChild("a", d.deaf("a", time.Hour)).AddChild("b", d.worker("b")))
+		d.read()
+		expectError(t, h.Remove(cancelledContext(), "a"), context.Canceled)
+		ctx, cancel := context.WithTimeout(t.Context(), time.Second)
+		defer cancel()
+		expectError(t, h.Ready(ctx), nil)
+		expectError(t, h.Remove(t.Context(), "a"), nil)
+		stop(t, h)
+	})
+}
+
 func TestLocalEditNestedSupervisor(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		d, decisions := newDiary(), newDiary()

@@ -48,7 +48,7 @@ func (l *eventLoop) answerReadyWaiters() {
 	switch _, again := l.tree.RetryAt(); {
 	case l.closing:
 		answer = cmp.Or(l.finalError(), ErrStopped)
-	case l.tree.root.unsettled > 0 || again:
+	case l.tree.root.unsettled > l.edits.countUnsettled() || again:
 		return
 	case len(l.workersNotUp()) > 0:
 		answer = l.notUpError(nil)
