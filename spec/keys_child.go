@@ -25,7 +25,7 @@ func childEntries() []entry[draft] {
 		all = append(all, group...)
 	}
 	return append(all, bind(entry[draft]{name: "children", field: "ChildSpec.Children",
-		doc:      "Children of this supervisor, in start order. They stop in reverse order.",
+		doc:      "Children of this supervisor. With `one_for_all` or `rest_for_one`, they start in this order and stop in reverse.",
 		examples: []any{[]any{map[string]any{"id": "api", "run": "./api"}}}},
 		childrenKind(), nil, func(d *draft) *[]*draft { return &d.children }))
 }
