@@ -82,7 +82,8 @@ func (s *survey) reportLostNode(n *fsm.Node) *finding {
 			return
 		}
 		f.addRemedies(s.returnRemedy(n.ID, n.Name))
-		if !s.isHomeOfMirror(n.ID) { // leave is refused until the mirror has failed over, or has been promoted
+		isRunning := n.State == fsm.NodeAlive && s.r.Gossiping[n.ID]
+		if !isRunning && !s.isHomeOfMirror(n.ID) { // leave is refused until the mirror has failed over, or has been promoted
 			f.addRemedies(commandRemedy("If it is gone for good, remove it", "leave", n.Name))
 		}
 	})

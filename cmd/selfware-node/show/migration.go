@@ -5,6 +5,7 @@ import (
 
 	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/internal/operator/cmdline"
+	"github.com/selfware/selfware/tree"
 )
 
 // describeEndOfMigration says how to end the run of the migration that the update of a tree waits for. Below level 6,
@@ -12,13 +13,21 @@ import (
 func describeEndOfMigration(t apitype.TreeStatus) string {
 	path := t.Rollout.Migration
 	command := func(verb string) string { return "`" + cmdline.Format(verb, path) + "`" }
-	switch i := slices.IndexFunc(t.Children, func(ch apitype.ChildStatus) bool { return ch.Path == path }); {
-	case i < 0 || t.Children[i].Revision == 0: // the file no longer has it
-		return "end this run with " + command("stop")
-	case t.Children[i].Status == "stopping":
-		return "end this run with " + command("stop") + " and " + command("start")
+	var run apitype.ChildStatus
+	if i := slices.IndexFunc(t.Children, func(ch apitype.ChildStatus) bool { return ch.Path == path }); i >= 0 {
+		run = t.Children[i]
 	}
-	return "end this run with " + command("restart")
+	advice := "end this run with "
+	if run.Status == string(tree.PhasePending) { // a kept run, whose process no command reaches
+		advice = "power its lost machine off, and only then " + advice
+	}
+	switch {
+	case run.Revision == 0: // the file no longer has it
+		return advice + command("stop")
+	case run.Status == "stopping":
+		return advice + command("stop") + " and " + command("start")
+	}
+	return advice + command("restart")
 }
 
 // describeOverdueMigration returns the result of a deploy that has waited too long for a migration, and the next step.

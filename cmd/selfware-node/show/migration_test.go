@@ -12,6 +12,8 @@ func TestAdviceOnAStuckMigration(t *testing.T) {
 		"`selfware-node restart t/m`":                            {Path: "t/m", Status: "running", Revision: 1},
 		"`selfware-node stop t/m`":                               {Path: "t/m", Status: "stopping"},
 		"`selfware-node stop t/m` and `selfware-node start t/m`": {Path: "t/m", Status: "stopping", Revision: 2},
+
+		"off, and only then end this run with `selfware-node restart t/m`": {Path: "t/m", Status: "pending", Revision: 1},
 	} {
 		var printed strings.Builder
 		waiting := settlingTree{Wait: &Wait{W: &printed}}

@@ -129,7 +129,7 @@ func (t *settlingTree) printProgress(now apitype.TreeStatus) {
 			withoutReason.Why = ""
 			fmt.Fprintln(t.W, "  "+describeRollout(&withoutReason, t.Style))
 		}
-		if before := t.tree.Rollout; r.Migration != "" && (before == nil || before.Migration != r.Migration) {
+		if r.Migration != "" && (t.tree.Rollout == nil || describeEndOfMigration(t.tree) != describeEndOfMigration(now)) {
 			fmt.Fprintln(t.W, "  if the migration is stuck, "+describeEndOfMigration(now))
 		}
 	}
