@@ -12,7 +12,7 @@ func TestOnlyNewMachinesGetEarlyOOM(t *testing.T) {
 		for _, m := range f.machines {
 			m.extraFacts = "lacks-earlyoom=yes\n"
 		}
-		f.intercept = func(step string) (bool, error) { return step == "h3 earlyoom", errors.New("read-only file system") }
+		f.replaceStep("h3 earlyoom", errors.New("read-only file system"))
 		wantSuccess(t, f.addHosts(t.Context(), "h1 h2 h3"))
 		if slices.Contains(f.changes, "h1 earlyoom") || !slices.Contains(f.changes, "h2 earlyoom") || !f.machines[2].running {
 			t.Errorf("the changes were %q", f.changes)

@@ -323,7 +323,7 @@ func (f *fakeCluster) applyChange(m *fakeMachine, step string, c ssh.Command) er
 	switch step {
 	case "packages":
 		m.hasPackages = true
-	case "reserve":
+	case "reserve", "earlyoom":
 		m.extraFacts = ""
 	case "upload":
 		m.upload = c.Args[0]
