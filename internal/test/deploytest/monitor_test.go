@@ -88,7 +88,9 @@ func (m *monitor) judgeServiceLocked(r report) {
 	// A process that gets SIGTERM just before it has its handler can still report "listens", but never "stops". If an earlier
 	// run really kept serving, requireServing would see its pages.
 	if r.event == "starts" {
-		maps.DeleteFunc(m.active, func(_ string, old report) bool { return old.role == r.role && old.child == r.child && old.node == r.node })
+		maps.DeleteFunc(m.active, func(_ string, old report) bool {
+			return old.role == r.role && old.child == r.child && old.node == r.node
+		})
 	}
 	if r.event == "starts" && r.role != "db" {
 		m.judge.require(migrationFirst, m.migrated[r.version], r.String()+" has started")
