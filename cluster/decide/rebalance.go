@@ -219,8 +219,8 @@ func (p *rebalancer) prepareInput(sources []string) {
 	p.expected = slices.Concat(keepRoomForEachNode(p.v, p.in).claims, expectedRequests(p.v, sources))
 }
 
-// placeSurplus returns a move for each request that gets a target whose count in onNode is at least two less than that of
-// its own node. It updates the counts.
+// placeSurplus places each request, and plans its move if onNode counts at least two more on its current node than on the
+// chosen target. It updates onNode for each move.
 func (p *rebalancer) placeSurplus(reqs []tree.Request, onNode map[string]int, targets map[string]bool) (moves []Rebalance) {
 	if p.in == nil {
 		p.prepareInput(drainingNodes(p.v))
