@@ -75,8 +75,10 @@ func (h *Host) startProcess(ctx context.Context, services Services) (*instance, 
 		p.stop()
 		return nil, err
 	}
+	// A dial can outlast its request, and so run while stop closes p.sockets. It then fails, because no other folder has p.id.
+	socket := p.socketPath(storeSocket)
 	proxy, closeIdle := newProxy(func(ctx context.Context) (net.Conn, error) {
-		return new(net.Dialer).DialContext(ctx, "unix", p.socketPath(storeSocket))
+		return new(net.Dialer).DialContext(ctx, "unix", socket)
 	}, h.cfg.Log)
 	return &instance{handler: proxy, ended: p.ended, stop: func() { p.stop(); closeIdle() }}, nil
 }
