@@ -9,6 +9,7 @@ import (
 	"github.com/selfware/selfware/cluster/decide"
 	"github.com/selfware/selfware/fsm"
 	"github.com/selfware/selfware/gossip"
+	"github.com/selfware/selfware/internal/profiles"
 	"github.com/selfware/selfware/spec"
 	"github.com/selfware/selfware/tree"
 )
@@ -74,7 +75,7 @@ func (f *pauseFinder) holdInUpdate(port tree.Port) time.Duration {
 	if port.HoldForUpdate {
 		return tree.MaxHold
 	}
-	return cmp.Or(port.Hold, decide.TimesOf(gossip.Profile(f.profile)).Hold())
+	return cmp.Or(port.Hold, profiles.Hold(decide.TimesOf(gossip.Profile(f.profile))))
 }
 
 // findPublicPort returns the first URL of a worker and its port, or else its first published port that holds connections.

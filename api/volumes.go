@@ -14,6 +14,7 @@ import (
 	"github.com/selfware/selfware/fsm"
 	"github.com/selfware/selfware/gossip"
 	"github.com/selfware/selfware/internal/mirror/status"
+	"github.com/selfware/selfware/internal/profiles"
 	"github.com/selfware/selfware/internal/shipping/store/plan"
 	"github.com/selfware/selfware/internal/shipping/volumestatus"
 	"github.com/selfware/selfware/tree"
@@ -163,7 +164,7 @@ func (l volumeLister) addUserAndTransfer(out *Volume, volume volumestatus.Status
 		out.Fault = report.Failed
 	}
 	for _, port := range ports {
-		hold := cmp.Or(port.Hold, decide.TimesOf(gossip.Profile(l.profile)).Hold())
+		hold := cmp.Or(port.Hold, profiles.Hold(decide.TimesOf(gossip.Profile(l.profile))))
 		out.Transfer.Hold = min(cmp.Or(out.Transfer.Hold, hold), hold)
 	}
 }

@@ -8,6 +8,7 @@ import (
 
 	"github.com/selfware/selfware/fsm"
 	"github.com/selfware/selfware/gossip"
+	"github.com/selfware/selfware/internal/profiles"
 	"github.com/selfware/selfware/keys"
 	"github.com/selfware/selfware/link"
 	"github.com/selfware/selfware/metrics"
@@ -77,7 +78,7 @@ func (l *leader) inheritContacts() {
 		}
 		c := &contact{lastSeen: l.began, noSessionSince: l.began}
 		if n.ID == leader {
-			c.lastSeen = l.began.Add(-l.n.times.InheritedSilence(l.began.Sub(at)))
+			c.lastSeen = l.began.Add(-profiles.InheritedSilence(l.n.times, l.began.Sub(at)))
 		}
 		l.contacts[n.ID] = c
 	}

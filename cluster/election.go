@@ -8,6 +8,7 @@ import (
 
 	"github.com/selfware/selfware/cluster/decide"
 	"github.com/selfware/selfware/gossip"
+	"github.com/selfware/selfware/internal/profiles"
 	"github.com/selfware/selfware/internal/wait"
 )
 
@@ -27,7 +28,7 @@ func (n *Node) adjustElectionTimeout() {
 // electionTimeout returns how long a candidate waits for votes, given how long the last vote took. The
 // upper limit comes from Times.Stall: a node whose disk takes longer for a write exits.
 func electionTimeout(profile gossip.Profile, took time.Duration) time.Duration {
-	if decide.BaseProfile(profile) == gossip.Cloud { // one vote during a stall or a pause must not make the next election outlast the leases
+	if profiles.Base(profile) == gossip.Cloud { // one vote during a stall or a pause must not make the next election outlast the leases
 		profile = gossip.LAN
 	}
 	t := decide.TimesOf(profile)

@@ -7,6 +7,7 @@ import (
 	"github.com/selfware/selfware/cluster/decide"
 	"github.com/selfware/selfware/fsm"
 	"github.com/selfware/selfware/gossip"
+	"github.com/selfware/selfware/internal/profiles"
 )
 
 // An operator changes the profile by editing the settings of each node, in any order. So a node may hold a lease that is
@@ -23,7 +24,7 @@ import (
 const cloudLevel = 5
 
 // recordedProfile returns the name of a profile in hellos and in the state.
-func recordedProfile(name string) string { return string(decide.BaseProfile(gossip.Profile(name))) }
+func recordedProfile(name string) string { return string(profiles.Base(gossip.Profile(name))) }
 
 // leaseWait returns how long after its last renewal a node may still run exclusive children. It is at least own.W.
 func leaseWait(n *fsm.Node, own decide.Times) time.Duration {
@@ -46,7 +47,7 @@ func longestLease(v fsm.View, own decide.Times) time.Duration {
 
 // isLevelTooLowForProfile reports whether this node must not grant leases at a level.
 func (n *Node) isLevelTooLowForProfile(level int) bool {
-	return decide.BaseProfile(n.cfg.Profile) == gossip.Cloud && level < cloudLevel
+	return profiles.Base(n.cfg.Profile) == gossip.Cloud && level < cloudLevel
 }
 
 // checkOwnProfile is called when this leader has caught up with the log.

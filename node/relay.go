@@ -12,6 +12,7 @@ import (
 	"github.com/selfware/selfware/api"
 	"github.com/selfware/selfware/cluster/decide"
 	"github.com/selfware/selfware/internal/https/issuer"
+	"github.com/selfware/selfware/internal/profiles"
 	"github.com/selfware/selfware/relay"
 	"github.com/selfware/selfware/relay/control"
 	"github.com/selfware/selfware/relay/system"
@@ -46,7 +47,7 @@ func (n *Node) relayNodeInfo() relay.Node {
 	requestLog, _ := filepath.Abs(filepath.Join(n.dir, "requests.log")) // without a path, requests are not logged
 	return relay.Node{
 		Cluster: s.ClusterID, ID: s.ID, Bind: bind.Unmap(), Gate: n.relayGatePort(bind), Reserved: []int{s.Port, s.Port + 1, s.Port + 2},
-		Hold: decide.TimesOf(s.Profile).Hold(), Key: key, Certificate: k.Certificate, CA: k.CA, Token: k.Token,
+		Hold: profiles.Hold(decide.TimesOf(s.Profile)), Key: key, Certificate: k.Certificate, CA: k.CA, Token: k.Token,
 		RequestLog: requestLog,
 	}
 }

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/selfware/selfware/fsm"
+	"github.com/selfware/selfware/internal/profiles"
 	"github.com/selfware/selfware/tree"
 )
 
@@ -124,7 +125,7 @@ func (w *world) updateRoutes(v fsm.View) {
 				w.ports[p.Port] = p
 			}
 			backends, wanted := v.Tree(name).Backends(a.Path)
-			p.Hold, p.route = cmp.Or(a.Hold, w.times.Hold()), &route{wanted: wanted, eachNode: a.EachNode}
+			p.Hold, p.route = cmp.Or(a.Hold, profiles.Hold(w.times)), &route{wanted: wanted, eachNode: a.EachNode}
 			for _, b := range v.KeptRuns() {
 				if a.Serves(b.Path) {
 					p.route.kept = append(p.route.kept, backend{b, w.hostByName(b.Node)})

@@ -6,6 +6,7 @@ import (
 
 	"github.com/selfware/selfware/cluster/decide"
 	"github.com/selfware/selfware/fsm"
+	"github.com/selfware/selfware/internal/profiles"
 	"github.com/selfware/selfware/tree"
 )
 
@@ -77,7 +78,7 @@ func (l *leadership) addContactsFromState() {
 		for _, n := range v.Nodes() {
 			h := l.w.hostByName(n.ID)
 			if c := l.addContact(h); h == l.w.previousLeader {
-				c.lastSeenAt = l.began - l.w.times.InheritedSilence(l.began-l.w.leaderLostAt)
+				c.lastSeenAt = l.began - profiles.InheritedSilence(l.w.times, l.began-l.w.leaderLostAt)
 			}
 		}
 	})

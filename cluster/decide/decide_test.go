@@ -59,8 +59,8 @@ func TestTimesBelongTogether(t *testing.T) {
 		if c.Lease > c.Heartbeat || c.Heartbeat > c.Election {
 			t.Errorf("%s: raft wants lease <= heartbeat <= election: %+v", p, c)
 		}
-		if c.Hold() != tree.DefaultHold(string(p)) || c.WorkerSilence() > c.Unreachable || c.Silence+c.Renew >= c.W() {
-			t.Errorf("%s: the hold is %v, a worker node's silence %v, and W %v: %+v", p, c.Hold(), c.WorkerSilence(), c.W(), c)
+		if c.WorkerSilence() > c.Unreachable || c.Silence+c.Renew >= c.W() {
+			t.Errorf("%s: a worker node's silence is %v, and W %v: %+v", p, c.WorkerSilence(), c.W(), c)
 		}
 		if c.Silence < 3*c.Ping || c.Unreachable < c.Silence+c.Hush() || c.Grace >= c.Silence {
 			t.Errorf("%s: a node must have several pings to answer, and its grace be shorter than silence: %+v", p, c)
@@ -197,15 +197,5 @@ func TestApart(t *testing.T) {
 				t.Errorf("%+v", cmds)
 			}
 		})
-	}
-}
-
-func TestInheritedSilence(t *testing.T) {
-	for leaderless, want := range map[time.Duration]time.Duration{
-		-time.Second: 0, time.Second: time.Second, 2900 * time.Millisecond: 1900 * time.Millisecond, 10 * time.Second: 0,
-	} {
-		if got := TimesOf(gossip.LAN).InheritedSilence(leaderless); got != want {
-			t.Errorf("after %v without a leader, %v count as silence, want %v", leaderless, got, want)
-		}
 	}
 }

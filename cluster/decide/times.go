@@ -63,25 +63,6 @@ func (t Times) WorkerSilence() time.Duration { return min(3*t.Silence, t.Unreach
 // it is not lost yet.
 func (t Times) Unheard() time.Duration { return t.Silence - t.patience }
 
-// InheritedSilence returns how much of the time without a leader counts as the silence of the previous leader. It always
-// leaves that node time to open a session. If the time was longer than an election, the fault was not only that node's, and
-// nothing counts.
-func (t Times) InheritedSilence(leaderless time.Duration) time.Duration {
-	if leaderless > t.Alone {
-		return 0
-	}
-	return min(max(leaderless, 0), t.Silence-t.Hush()/2)
-}
-
-// Hold returns the default of tree.Port.Hold. It outlasts the failover of an exclusive child.
-func (t Times) Hold() time.Duration {
-	const short, long = 15 * time.Second, 45 * time.Second
-	if t.W() < short {
-		return short
-	}
-	return long
-}
-
 // drift is the largest difference between the clock rates of two machines that we assume.
 const drift = 0.05
 
@@ -98,15 +79,6 @@ const patienceLevel = 6
 func (t Times) withoutPatience() Times {
 	t.Silence, t.patience = t.Unheard(), 0
 	return t
-}
-
-// BaseProfile returns cloud for a profile whose times differ from those of cloud only in their patience, and otherwise p.
-// Nodes with the same base profile have the same lease, and may be in one cluster.
-func BaseProfile(p gossip.Profile) gossip.Profile {
-	if TimesOf(p).withoutPatience() == TimesOf(gossip.Cloud) {
-		return gossip.Cloud
-	}
-	return p
 }
 
 // TimesOf returns the times of a profile. For an unknown profile it returns the times of lan.

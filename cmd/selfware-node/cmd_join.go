@@ -19,10 +19,10 @@ import (
 	"github.com/selfware/selfware/access"
 	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/api/client"
-	"github.com/selfware/selfware/cluster/decide"
 	"github.com/selfware/selfware/cmd/selfware-node/knock"
 	"github.com/selfware/selfware/cmd/selfware-node/progress"
 	"github.com/selfware/selfware/gossip"
+	"github.com/selfware/selfware/internal/profiles"
 	"github.com/selfware/selfware/internal/wait"
 	"github.com/selfware/selfware/node"
 )
@@ -132,7 +132,7 @@ func checkCanJoin(c *cli.Context, dir, token string, o *node.Options) (string, e
 	defer progress.Begin(c.Context, "the cluster to connect back to "+own).End()
 	who := knock.Newcomer{Name: s.Name, Bind: s.Bind, Address: own}
 	profile, err := knock.Meet(c.Context, who, addr, token, min(joinTimeout(c), leaderContactTimeout), say)
-	canMix := decide.BaseProfile(gossip.Profile(o.Profile)) == decide.BaseProfile(gossip.Profile(profile))
+	canMix := profiles.Base(gossip.Profile(o.Profile)) == profiles.Base(gossip.Profile(profile))
 	if o.Profile != "" && profile != "" && !canMix && err == nil {
 		err = fmt.Errorf("cannot join with --profile %s: the cluster uses the profile %s, and all nodes must use the same profile", o.Profile, profile)
 	}

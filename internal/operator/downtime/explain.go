@@ -10,6 +10,7 @@ import (
 	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/cluster/decide"
 	"github.com/selfware/selfware/gossip"
+	"github.com/selfware/selfware/internal/profiles"
 	"github.com/selfware/selfware/internal/textutil"
 	"github.com/selfware/selfware/tree"
 )
@@ -129,7 +130,7 @@ func addHooks(x *apitype.Explained, p *tree.Program) {
 // clientWaits explains the ports of a worker.
 func (e *explainer) clientWaits(worker string, c *tree.ChildSpec, gaps []apitype.Gap) (all []apitype.ClientWaits) {
 	for _, p := range c.Program.Ports {
-		w := apitype.ClientWaits{Port: p.Name, Of: worker, Hold: cmp.Or(p.Hold, decide.TimesOf(gossip.Profile(e.profile)).Hold())}
+		w := apitype.ClientWaits{Port: p.Name, Of: worker, Hold: cmp.Or(p.Hold, profiles.Hold(decide.TimesOf(gossip.Profile(e.profile))))}
 		if a := tree.FindAddress(e.addresses, path.Dir(worker)+":"+p.Name); a != nil {
 			w.Of = a.Path
 		}

@@ -27,7 +27,7 @@ var layers = [][]string{
 	// 4. The replicated state, and placement.
 	{"fsm", "placement", "internal/shipping/volumestatus", "internal/operator/eventcode", "internal/operator/unseal"},
 	// 5. The leader's decisions, and the transport and store of the log.
-	{"cluster/*"},
+	{"cluster/*", "internal/profiles"},
 	// 6. What runs programs, networks and disks on one machine.
 	{
 		"keeper", "keeper/*", "runner", "runner/*", "relay", "relay/*", "internal/network/relayext", "internal/operator/diskusage",

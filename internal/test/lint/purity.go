@@ -24,6 +24,7 @@ var pure = []pureRule{
 	{folder: "view"},
 	{folder: "relay/route"},
 	{folder: "cluster/decide"},
+	{folder: "internal/profiles"},
 	{folder: "tree/message"},
 	{folder: "tree/rtsignal"},
 	{folder: "internal/treefile/cronstep"},
