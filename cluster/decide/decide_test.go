@@ -9,7 +9,6 @@ import (
 	"github.com/selfware/selfware/gossip"
 	"github.com/selfware/selfware/internal/test/statetest"
 	"github.com/selfware/selfware/internal/textutil"
-	"github.com/selfware/selfware/tree"
 )
 
 func TestJudge(t *testing.T) {
