@@ -216,7 +216,7 @@ func TestSettingsReference(t *testing.T) {
 		rows = append(rows, []string{"`" + s.Value + "`", flag, reference.Prose(usual), reference.Prose(s.Text)})
 	}
 	p.Table([]string{"Key", "Flag", "Default", "Meaning"}, rows)
-	profiles(p)
+	addProfiles(p)
 	p.Add("## Files\n\nThe data dir contains these files. Each node needs its own data dir: a copy cannot run as another node.")
 	doc, err := os.ReadFile("../../node/doc.go")
 	if err != nil {
@@ -239,8 +239,8 @@ func TestSettingsReference(t *testing.T) {
 	p.Check(t, "../../docs/reference/settings.md")
 }
 
-// profiles lists what follows from the profile of a cluster.
-func profiles(p *reference.Page) {
+// addProfiles lists what follows from the profile of a cluster.
+func addProfiles(p *reference.Page) {
 	p.Add("## Profiles\n\nThe cluster's `profile` sets its timeouts. The table shows the earliest time at which each reaction happens.")
 	var rows [][]string
 	for _, r := range []struct {
