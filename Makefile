@@ -35,7 +35,7 @@ JEPSEN = bin/jepsen-lite
 # The workloads that "make soak" runs under every fault.
 MATRIX ?= exclusive,register,group
 
-# The number of seeded bugs to test, chosen by SEED. With 0, all are tested and their table is written.
+# The number of seeded bugs to test, chosen by SEED. With 0, all are tested.
 N ?= 0
 BUGS = $(GO) run ./internal/test/bug/hunt -seed $(SEED)
 
@@ -325,7 +325,7 @@ jepsen: build $(JEPSEN)
 
 # Checks that each seeded bug is caught by its checker.
 bugs:
-	$(BUGS) $(if $(filter 0,$(N)),-seeds 6 -markdown docs/internals/checks.md,-n $(N))
+	$(BUGS) $(if $(filter 0,$(N)),-seeds 6,-n $(N))
 
 # Checks the seeded bugs that need machines with systemd; as root. ONLY chooses bugs by name.
 bugs-systemd:

@@ -5,8 +5,8 @@
 // product's source knows nothing of them. Such a build has them all, and one is switched on by
 // SELFWARE_BUG in the environment.
 //
-// Every bug is assigned the checker that must catch it (package hunt, the list is in
-// docs/internals/checks.md). "make bugs" and "make test-all" run all of them.
+// Every bug is assigned the checker that must catch it (see hunt/list.go).
+// "make bugs" and "make test-all" run all of them.
 //
 // # Faults
 //

@@ -14,7 +14,4 @@
 // -seeds N runs N seeds of the simulation against each bug as well, and notes what
 // the simulation says, if it notices. It is the second line: it need not catch every
 // bug, since some are out of its sight (disks, processes, the API).
-//
-// -markdown FILE writes the table into the file, in the place of the former one; it needs
-// all bugs.
 package main

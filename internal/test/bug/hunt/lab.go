@@ -48,10 +48,11 @@ func newLab() (*lab, error) {
 
 func (l *lab) close() { _ = os.RemoveAll(l.dir) }
 
-// huntAll hunts each bug and prints a line for it.
+// huntAll hunts each bug and prints what it does and what caught it.
 func (l *lab) huntAll(chosen []bug) []result {
 	var results []result
 	for _, b := range chosen {
+		fmt.Printf("%-34s breaks %s: %s\n", b.name, b.promise, b.what)
 		r := l.hunt(b)
 		if l.seeds > 0 && r.err == nil && b.scene == "" {
 			r.simulated = l.simulate(b)

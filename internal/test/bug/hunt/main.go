@@ -2,7 +2,6 @@ package main
 
 import (
 	"cmp"
-	"errors"
 	"flag"
 	"fmt"
 	"math/rand/v2"
@@ -15,7 +14,6 @@ import (
 func main() {
 	n := flag.Int("n", 0, "how many, at random; 0: all")
 	seed := flag.Uint64("seed", 0, "chooses which; 0: draws one")
-	markdown := flag.String("markdown", "", "write the table into this file")
 	seeds := flag.Int("seeds", 0, "seeds of the simulation for each bug as well")
 	machines := flag.Bool("machines", false, "hunt the bugs that only show on machines with systemd; as root")
 	flag.Parse()
@@ -31,9 +29,6 @@ func main() {
 		*seed = uint64(time.Now().UnixNano()) % 1e6
 	}
 	chosen, err := choose(*n, *seed, flag.Args())
-	if err == nil && *markdown != "" && len(chosen) != len(bugs) {
-		err = errors.New("cannot write the table: it needs all bugs")
-	}
 	if err != nil {
 		fmt.Fprintln(os.Stderr, err)
 		os.Exit(2)
@@ -49,12 +44,6 @@ func main() {
 	lab.seeds = *seeds
 	results := lab.huntAll(chosen)
 	lab.close()
-	if *markdown != "" {
-		if err := write(*markdown, results); err != nil {
-			fmt.Fprintln(os.Stderr, "cannot write the table:", err)
-			os.Exit(2)
-		}
-	}
 	os.Exit(verdict(results))
 }
 
