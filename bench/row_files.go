@@ -82,6 +82,8 @@ func (l *lab) deployBuild(ctx context.Context, c *realCluster, addr, treeName st
 var changedLineGoal = goal{stat: byMedian, maxRatio: 3}
 
 // rowChangedLine is row (u): the bytes that an update needs if one line has changed.
+// They include the ten requests of an apply, four of which carry the tree file. It fetches one plan before the upload,
+// so that a refused apply uploads nothing, and one afterwards, to describe its effects.
 func (l *lab) rowChangedLine(ctx context.Context) error {
 	return l.withStores(ctx, func(c *realCluster) error {
 		peer, err := l.startRsyncDaemon(ctx, c)
@@ -133,6 +135,8 @@ func (l *lab) measureEdits(ctx context.Context, c *realCluster, peer *rsyncDaemo
 }
 
 // rowFirstDeploy is row (v): the time to deploy files that no node has.
+// The scan, the upload to the leader and the fetches of the other nodes run one after another. Most of the processor time
+// goes to creating and writing files, then to compression, sockets and hashing.
 func (l *lab) rowFirstDeploy(ctx context.Context) error {
 	return l.withStores(ctx, func(c *realCluster) error {
 		peer, err := l.startRsyncDaemon(ctx, c)

@@ -13,6 +13,10 @@ import (
 // rawConn reads and writes a socket with raw system calls. Ordinary calls notify Go's scheduler, which
 // would wake a second thread even though these calls never block. At most one goroutine may call
 // readPiece at a time, and one may call Write.
+//
+// To see the gain, replace unix.RawSyscall with unix.Syscall here and in system/syscalls.go, and run rows k and l of the
+// benchmarks. Between two nodes, a round trip then takes 19 % longer (two runs each). One stream carries 16 % less, and
+// new connections per second fall by 13 % (one run each).
 type rawConn struct {
 	net.Conn
 	sys syscall.RawConn

@@ -50,6 +50,7 @@ func batchAt(data []byte, start int) (records [][]byte, end int) {
 // readTornWrite returns the bytes after the last good write, which ends at start, without trailing
 // zeros. It fails unless a crash can explain these bytes: they must be a single write of which whole
 // sectors are missing.
+// So if a power failure leaves random bytes in such a sector, the log is refused although no acknowledged entry is missing.
 func readTornWrite(data []byte, start int) ([]byte, error) {
 	end := min(start+alignToFrame(len(bytes.TrimRight(data[start:], "\x00"))), len(data))
 	rest := data[start:end]

@@ -7,6 +7,10 @@
 // and this package imports only os and what is initialized before os. It must not import strings, fmt, reflect
 // or anything that uses them, such as golang.org/x/sys/unix and the landlock library.
 //
+// A minimal Go program starts in about half of the helper's time; the rest comes with the size of the binary. With a
+// limit on as or data, the helper initializes the whole binary first, so that it needs little more memory to report a
+// failure. That takes about three times as long.
+//
 // # Faults and their outcome
 //
 // A step fails: no further step runs, and init returns. The rest of the binary is initialized, and
