@@ -78,6 +78,27 @@ func TestShellVariableWarnings(t *testing.T) {
 	}
 }
 
+func TestShellVariablesInEnv(t *testing.T) {
+	for _, c := range []struct{ edition, keys, want string }{
+		{"2", "env: {PATH: '/private:$PATH:$PATH'}", "$PATH and ${PATH} are not expanded in env.PATH. Write the whole value instead."},
+		{"1", "env: {A: '${HOME}/private'}", "Write the whole value instead."},
+		{"2", "env: {A: $B}, env_inherit: B", "Write the whole value instead."},
+		{"1", "env: {A: $B, B: private}", "Write the whole value instead."},
+		{"2", "env: {A: $B, B: {encrypt: private}}", "Write $(B) instead."},
+		{"1", "env: {A: ':$PORT'}", "Write $(PORT) instead."},
+		{"2", "env: {A: '$2y$private$ $(PORT)', B: {encrypt: $HOME}}", ""},
+		{"2", "image: app, env: {PATH: '/private:$PATH'}", "Write the whole value instead."},
+		{"2", "image: app, env: {TEMPLATE: '${HOME} $PORT'}", ""},
+	} {
+		s, err := spec.Parse("", []byte("edition: "+c.edition+"\nname: t\nchildren: [{id: a, run: app, ports: {http: 80}, "+c.keys+"}]"))
+		warnings := shellVariableWarnings(s)
+		got := strings.Join(warnings, "\n")
+		if err != nil || len(warnings) > 1 || !strings.HasSuffix(got, c.want) || c.want == "" && got != "" || strings.Contains(got, "private") {
+			t.Errorf("%+v: %q, %v", c, got, err)
+		}
+	}
+}
+
 func TestStartFirstWarnings(t *testing.T) {
 	for _, c := range []struct {
 		keys      string
