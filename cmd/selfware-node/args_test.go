@@ -63,6 +63,8 @@ func TestArrange(t *testing.T) {
 		{"stauts", "", `unknown command "stauts"; did you mean status?`},
 		{"frobnicate", "", "unknown command \"frobnicate\"\nRun `selfware-node --help` to list all commands."},
 		{"deploy shop.yaml", "", "unknown command \"deploy\"\nTo deploy or update programs"},
+		{"restore", "", "`selfware-node volumes restore VOLUME`"},
+		{"backup", "", "`selfware-node run-job PATH/backup`"},
 		{"node ls", "", "run `selfware-node nodes`"},
 		{"rollout undo shop", "", "`selfware-node rollout revert TREE --to N`"},
 		{"raft pers", "", `unknown command "raft pers"; did you mean peers?`},

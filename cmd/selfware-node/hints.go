@@ -37,9 +37,11 @@ var hints = []hint{
 	{"rollout restart",
 		"`selfware-node restart PATH --rolling` restarts the instances under PATH one at a time."},
 	{"backup, snapshot, save, dump, raft backup, raft save, raft snapshot create",
-		"To back up the cluster state, run `selfware-node raft snapshot save FILE`."},
-	{"restore, snapshot restore, raft restore",
-		"To restore a backup, run `selfware-node raft snapshot restore FILE`."},
+		"To back up the cluster state, run `selfware-node raft snapshot save FILE`.\n" +
+			"To back up the volumes of a child that has the key `backup`, run `selfware-node run-job PATH/backup`."},
+	{"restore, snapshot restore, raft restore, volume restore, backup restore",
+		"To restore the cluster state, run `selfware-node raft snapshot restore FILE`.\n" +
+			"To restore the data of a volume, run `selfware-node volumes restore VOLUME`."},
 	{"cordon, taint, node drain, maintenance",
 		"`selfware-node drain NODE` moves all programs off a node. `selfware-node pause-node NODE` leaves them running and starts nothing there:\n" +
 			"a program that crashes on a paused node stays down until `selfware-node resume-node NODE`."},
