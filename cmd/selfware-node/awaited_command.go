@@ -24,19 +24,29 @@ func (w *commandWatch) describeWait(ctx context.Context, cl problemClient, volum
 	case w.askedAt.IsZero(): // most transfers end before the first request
 		w.askedAt = time.Now()
 	case time.Since(w.askedAt) >= slowStartInterval:
-		ctx, cancel := context.WithTimeout(ctx, quoteTimeout)
-		defer cancel()
-		if all, err := cl.Problems(ctx); err == nil {
-			w.problems = all.Problems
-		}
-		w.askedAt = time.Now()
+		w.fetchProblems(ctx, cl)
 	}
+	return w.findProblem(volumes...).Headline
+}
+
+// fetchProblems keeps the previous problems if the request fails.
+func (w *commandWatch) fetchProblems(ctx context.Context, cl problemClient) {
+	ctx, cancel := context.WithTimeout(ctx, quoteTimeout)
+	defer cancel()
+	if all, err := cl.Problems(ctx); err == nil {
+		w.problems = all.Problems
+	}
+	w.askedAt = time.Now()
+}
+
+// findProblem returns the problem about a command that one of the volumes waits for, or the zero value.
+func (w *commandWatch) findProblem(volumes ...string) view.Problem {
 	for _, p := range w.problems {
 		for _, name := range volumes {
 			if p.ID == string(view.VolumeInUse)+":"+name {
-				return p.Headline
+				return p
 			}
 		}
 	}
-	return ""
+	return view.Problem{}
 }

@@ -226,7 +226,7 @@ func (d *drainFollower) waitUntilNoneLeaves(ctx context.Context) ([]apitype.Leav
 		}
 		if !wait.Sleep(ctx, pollInterval) {
 			if len(d.volumes.leaving()) > 0 {
-				return nil, fmt.Errorf("node %s is not empty after %v, and is still draining:\n%w", d.node, d.timeout, d.volumes.unfinishedError())
+				return nil, fmt.Errorf("node %s is not empty after %v, and is still draining:\n%w", d.node, d.timeout, d.volumes.unfinishedError(ctx))
 			}
 			const format = "node %s is not empty after %v, and is still draining. These children are still on it:\n%s"
 			return nil, errors.Join(fmt.Errorf(format, d.node, d.timeout, strings.Join(d.printed, "\n")), stayingError(d.node, staying))

@@ -220,7 +220,7 @@ func (f *volumeFollower) waitUntilMoved(ctx context.Context, to string) error {
 		}
 		waiting.For(f.describeProgress())
 		if !wait.Sleep(ctx, pollInterval) {
-			return errors.Join(errors.New("timed out, but the move continues"), f.unfinishedError())
+			return errors.Join(errors.New("timed out, but the move continues"), f.unfinishedError(ctx))
 		}
 	}
 }
@@ -239,10 +239,14 @@ func (f *volumeFollower) notMovedError(to string) (err error) {
 	return err
 }
 
-// unfinishedError names the volumes that are still to move.
-func (f *volumeFollower) unfinishedError() (err error) {
+// unfinishedError names the volumes that are still to move, and the commands that they wait for. ctx has ended already.
+func (f *volumeFollower) unfinishedError(ctx context.Context) (err error) {
+	f.commands.fetchProblems(context.WithoutCancel(ctx), f.cl)
 	for _, v := range f.leaving() {
 		err = errors.Join(err, errors.New(show.Clean(fmt.Sprintf("the volume %s is still on %s: %s", v.Name, v.Node, show.VolumeProgress(v)))))
+		if p := f.commands.findProblem(v.Name); p.ID != "" {
+			err = errors.Join(err, errors.New(show.Clean(p.Headline+": "+p.Cause)))
+		}
 	}
 	return err
 }

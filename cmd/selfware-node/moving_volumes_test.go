@@ -25,7 +25,11 @@ func (h *volumeHistory) Volumes(context.Context) ([]api.Volume, error) {
 	return []api.Volume{now}, nil
 }
 
-func (*volumeHistory) Problems(context.Context) (view.Overview, error) { return view.Overview{}, nil }
+// Problems reports that a command uses the volume a/busy.
+func (*volumeHistory) Problems(ctx context.Context) (view.Overview, error) {
+	inUse := view.Problem{ID: "volume_in_use:a/busy", Headline: "it waits for `exec --new`", Cause: "exit it"}
+	return view.Overview{Problems: []view.Problem{inUse}}, ctx.Err()
+}
 
 func (*volumeHistory) Status(context.Context) (api.Status, error) {
 	return api.Status{Cluster: api.ClusterStatus{Level: 2}}, nil
@@ -42,6 +46,8 @@ func TestMoveAndDrainFollowAVolume(t *testing.T) {
 	failedAgain.Failure, failedAgain.Stays = &api.VolumeFailure{Why: "n2 is not running", Count: 2}, "its last move failed: n2 is not running"
 	reworded := failed
 	reworded.Stays, reworded.AwaitsRetry = "other words", true
+	busy, busyMoving := home, moving
+	busy.Name, busyMoving.Name = "a/busy", "a/busy"
 	longCopy := slices.Repeat(volumeHistory{moving}, int(3*time.Minute/pollInterval))
 	for _, c := range []struct {
 		name      string
@@ -58,6 +64,8 @@ func TestMoveAndDrainFollowAVolume(t *testing.T) {
 		{"an older node waits for a retry", true, volumeHistory{failed, failed, moving, moved}, []string{"is on n2\nn1 is drained"}, ""},
 		{"a drain fails", true, volumeHistory{failed, moving, failedAgain}, nil, "still has these volumes:\na/data: its last move failed: n2 is not running"},
 		{"a drain times out", true, volumeHistory{home}, nil, "the volume a/data is still on n1"},
+		{"a command holds up a drain", true, volumeHistory{busy}, nil, "it waits for `exec --new`: exit it"},
+		{"a command holds up a move", false, volumeHistory{busyMoving}, nil, "it waits for `exec --new`: exit it"},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
