@@ -247,6 +247,13 @@ func unknownKeyHint(name string, valid []string) string {
 			return fmt.Sprintf("%q belongs in %s", name, mapKeys.name)
 		}
 	}
+	meant := synonyms[name]
+	switch {
+	case meant == "starts_after" && slices.Contains(valid, "after"):
+		return `did you mean "after"?`
+	case slices.Contains(policyTable.keyNames(), meant) && (slices.Contains(valid, "restart_policy") || slices.Contains(valid, "restart_type")):
+		return fmt.Sprintf("did you mean %q in restart_policy?", meant)
+	}
 	return ""
 }
 

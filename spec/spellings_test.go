@@ -49,3 +49,19 @@ func TestValuesAsPeopleTypeThem(t *testing.T) {
 		}
 	}
 }
+
+func TestKeysOfOtherToolsGetASuggestion(t *testing.T) {
+	for keys, want := range map[string]string{
+		"children: [{depends_on: [db]}]":            `did you mean "starts_after"?`,
+		"children: [{numprocs: 2}]":                 `did you mean "replicas"?`,
+		"children: [{ExecStartPre: ./a}]":           `did you mean "before_start"?`,
+		"children: [{backoff_strategy: fixed}]":     `did you mean "backoff" in restart_policy?`,
+		"intensity: 3":                              `did you mean "max_restarts" in restart_policy?`,
+		"restart_policy: {backoff_strategy: fixed}": `did you mean "backoff"?`,
+		"depends_on: [db]":                          `did you mean "after"?`,
+	} {
+		if _, err := spec.Parse("shop.yaml", []byte("name: shop\n"+keys)); err == nil || !strings.Contains(err.Error(), want) {
+			t.Errorf("%s: got %v, want %s", keys, err, want)
+		}
+	}
+}

@@ -22,6 +22,17 @@ var synonyms = map[string]string{
 	"MemoryMax": "memory", "memory_max": "memory", "CPUQuota": "cpu", "cpu_shares": "cpu_weight", "PassEnvironment": "env_inherit", "EnvironmentFile": "env_file",
 	"domain": "url", "domains": "url", "host": "url", "hostname": "url", "server_name": "url", "redirect": "redirect_from",
 	"repository": "to", "repo": "to", "destination": "to", "retention": "keep", "keep_within": "keep", "cron": "schedule",
+	"depends_on": "starts_after", "dependsOn": "starts_after", "dependencies": "starts_after", "requires": "starts_after",
+	"Requires": "starts_after", "After": "starts_after", "wait_for": "starts_after",
+	"backoff_strategy": "backoff", "restart_delay": "backoff", "RestartSec": "backoff", "restart_strategy": "strategy",
+	"max_retries": "max_restarts", "max_attempts": "max_restarts", "startretries": "max_restarts", "StartLimitBurst": "max_restarts",
+	"StartLimitIntervalSec": "max_seconds", "autorestart": "restart_type", "Restart": "restart_type", "startsecs": "min_uptime",
+	"instances": "replicas", "numprocs": "replicas", "count": "replicas", "scale": "replicas",
+	"args": "run", "script": "run", "ExecStart": "run", "Environment": "env", "WorkingDirectory": "dir",
+	"pre_start": "before_start", "post_start": "after_start", "pre_stop": "before_stop", "post_stop": "after_stop",
+	"ExecStartPre": "before_start", "ExecStartPost": "after_start", "ExecStop": "before_stop", "ExecStopPost": "after_stop", "ExecReload": "reload",
+	"shutdown": "grace", "shutdown_timeout": "grace", "kill_timeout": "grace", "stopwaitsecs": "grace", "TimeoutStopSec": "grace",
+	"health_check": "liveness", "nodeSelector": "needs", "anti_affinity": "apart_from", "logging": "log", "extra_hosts": "hosts",
 	"stop": "give_up", "give_up": "stop", "always": "permanent", "on-failure": "transient", "on_failure": "transient", "never": "temporary",
 }
 
