@@ -25,7 +25,7 @@ var treeTable = table[treeDraft]{name: "the tree", doc: "A supervision tree: the
 		autoShutdownEntry("Spec.AutoShutdown", func(t *treeDraft) *tree.AutoShutdown { return &t.spec.AutoShutdown }),
 		treeUpdateEntry(),
 		bind(entry[treeDraft]{name: "exclusive", field: "Spec.Exclusive", examples: []any{true},
-			doc: "Makes every child of the tree exclusive. " + exclusiveDoc},
+			doc: "Makes every child of the tree `exclusive`, so that each runs at most once at any time in the whole cluster."},
 			boolKind(), false, func(t *treeDraft) *bool { return &t.spec.Exclusive }),
 		afterEntry(),
 		unhealthyWhenDrainedEntry(),
@@ -42,10 +42,6 @@ const (
 		"If a child fails after this limit is reached, its on_exhausted applies. With escalate, the supervisor stops its children and " +
 		"fails itself, which its own parent treats like any failure of a child."
 )
-
-// exclusiveDoc explains exclusive, for the tree and for a child.
-const exclusiveDoc = "An exclusive child runs at most once at any time in the whole cluster. On a node that is disconnected it is stopped when the " +
-	"node's lease expires, and only then is it started on another. Without a leader it runs nowhere. Children that may overlap for a moment recover faster without it. What it writes outside of `volumes` does not follow it to another node."
 
 func strategyKind() kind[tree.Strategy] {
 	return enumKind(tree.OneForOne, tree.OneForAll, tree.RestForOne)

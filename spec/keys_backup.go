@@ -36,7 +36,7 @@ var backupTable = table[backupDraft]{name: "backup", doc: "When the volumes of a
 			doc: "How long the repository keeps a snapshot, such as `36h`, `14d`, `8w` or `1y`. `m` means minutes. The default is for ever."},
 			omitZero(daysKind()), 0, func(b *backupDraft) *time.Duration { return &b.Keep }),
 		bind(entry[backupDraft]{name: "check", field: "Backup.NoCheck", examples: []any{false},
-			doc: "Whether restic checks the repository once a week, which downloads a twelfth of its data. `false` needs level 4."},
+			doc: "Whether restic checks the repository once a week, which downloads a twelfth of its data."},
 			boolKind(), true, func(b *backupDraft) *bool { return &b.check }),
 		bind(entry[backupDraft]{name: "env", field: "Backup.Env", examples: []any{map[string]any{"RESTIC_PASSWORD": map[string]any{"secret": "shop/backup"}}},
 			doc: "Environment variables of restic, written like those of a child. They must give it the repository's password."},

@@ -66,7 +66,9 @@ func restartEntries() []entry[draft] {
 		childExhaustedEntry(),
 		moveAfterEntry(),
 		bind(entry[draft]{name: "exclusive", field: "ChildSpec.Exclusive", examples: []any{true},
-			doc: exclusiveDoc + " On a supervisor it applies to everything below. A change restarts the children concerned."},
+			doc: "An exclusive child runs at most once at any time in the whole cluster. On a node that is disconnected it is stopped when the " +
+				"node's lease expires, and only then is it started on another. Without a leader it runs nowhere. Children that may overlap for a moment recover faster without it. What it writes outside of `volumes` does not follow it to another node. " +
+				"On a supervisor it applies to everything below. A change restarts the children concerned."},
 			boolKind(), false, func(d *draft) *bool { return &d.spec.Exclusive }),
 	}
 }
@@ -84,7 +86,7 @@ func healthCheckEntries() []entry[draft] {
 			readinessKind(), nil, func(d *draft) **tree.Readiness { return &d.program.Readiness }),
 		bind(entry[draft]{name: "liveness", workerOnly: true, restarts: true, field: "Program.Liveness",
 			examples: []any{map[string]any{"http": "http://127.0.0.1:8080/healthz", "interval": "5s", "failure_threshold": 2}},
-			doc:      "Liveness health check: how to tell that a program that is up has become unhealthy. That counts as a crash, unless `severity` says otherwise."},
+			doc:      "Liveness health check: how to tell that a program has become unhealthy since it started. That counts as a crash, unless `severity` says otherwise."},
 			livenessKind(), nil, func(d *draft) **tree.Liveness { return &d.program.Liveness }),
 		bind(entry[draft]{name: "notify", workerOnly: true, restarts: true, field: "Program.Notify", examples: []any{true},
 			doc: "Give the program a socket in NOTIFY_SOCKET (sd_notify(3)), to which it may send STATUS=, and what should follow from its exit: " +

@@ -52,7 +52,8 @@ var probeTable = table[tree.Probe]{name: "probe", doc: "How to tell that a progr
 	)}
 
 var livenessTable = table[tree.Liveness]{name: "liveness",
-	doc: "How to tell that a program that is up has become unhealthy. Give exactly one of " + textutil.AndList(inBackquotes(livenessTypeKeys)) + ".",
+	doc: "How to tell that a program has become unhealthy. The checks begin when it has started, even if it is not ready, " +
+		"so give a program that starts slowly a `probe`. Give exactly one of " + textutil.AndList(inBackquotes(livenessTypeKeys)) + ".",
 	entries: append(checkTypeEntries("Liveness", checkTypeFields[tree.Liveness]{
 		tcp: func(l *tree.Liveness) *string { return &l.TCP }, http: func(l *tree.Liveness) *string { return &l.HTTP },
 		grpc: func(l *tree.Liveness) *string { return &l.GRPC }, exec: func(l *tree.Liveness) *[]string { return &l.Exec },
@@ -61,7 +62,7 @@ var livenessTable = table[tree.Liveness]{name: "liveness",
 			doc: "The program itself reports that it is healthy, at least this often, as to systemd: WATCHDOG=1 to the socket in NOTIFY_SOCKET. WATCHDOG_USEC " +
 				"tells it how often (sd_notify(3), WatchdogSec). It is unhealthy after twice that time without a report, or when it sends WATCHDOG=trigger."},
 			omitZero(durationKind(time.Millisecond, maxDuration)), 0, func(l *tree.Liveness) *time.Duration { return &l.Heartbeat }),
-		bind(entry[tree.Liveness]{name: "interval", field: "Liveness.Interval", doc: "Time between two checks. The first comes this long after the program is up.", examples: []any{"5s"}},
+		bind(entry[tree.Liveness]{name: "interval", field: "Liveness.Interval", doc: "Time between two checks. The first comes this long after the program has started.", examples: []any{"5s"}},
 			durationKind(time.Millisecond, maxDuration), DefaultLivenessInterval, func(l *tree.Liveness) *time.Duration { return &l.Interval }),
 		bind(entry[tree.Liveness]{name: "timeout", field: "Liveness.Timeout", doc: "Time that one check may take.", examples: []any{"2s"}},
 			durationKind(time.Millisecond, maxDuration), DefaultLivenessTimeout, func(l *tree.Liveness) *time.Duration { return &l.Timeout }),
