@@ -56,15 +56,36 @@ func TestMachine(t *testing.T) {
 			"cg/unit/cgroup.controllers": "cpu io memory pids", "cg/unit/pids.max": "max",
 		}
 		files[test.file] = test.text
-		for name, text := range files {
-			if path := filepath.Join(m.Root, name); text != "" && (os.MkdirAll(filepath.Dir(path), 0o700) != nil || os.WriteFile(path, []byte(text), 0o600) != nil) {
-				t.Fatal("cannot write ", path)
-			}
-		}
+		writeMachineFiles(t, m, files)
 		expect(t, test.want, append(m.checkSystemdService(), m.checkKernel(), m.checkCgroup(), m.checkOpenFileLimit(), m.checkProcessLimit())...)
 	}
 	expect(t, "watch cgroup no cgroup v2", Machine{}.checkCgroup())
 	expect(t, "watch cgroup its cgroup is not delegated", Machine{Cgroup: "/cg", InNode: true}.checkCgroup())
+}
+
+// writeMachineFiles writes the files that are not empty.
+func writeMachineFiles(t *testing.T, m Machine, files map[string]string) {
+	for name, text := range files {
+		if path := filepath.Join(m.Root, name); text != "" && (os.MkdirAll(filepath.Dir(path), 0o700) != nil || os.WriteFile(path, []byte(text), 0o600) != nil) {
+			t.Fatal("cannot write ", path)
+		}
+	}
+}
+
+func TestRemedyForAMissingController(t *testing.T) {
+	for cmdline, want := range map[string]string{
+		"quiet":                                      "Delegate=yes",
+		"cgroup_disable=cpuset":                      "Delegate=yes",
+		"cgroup_disable=memory quiet":                "add cgroup_enable=memory",
+		"cgroup_disable=rdma,memory":                 "boot without cgroup_disable=memory",
+		"cgroup_disable=memory cgroup_enable=memory": "Delegate=yes",
+	} {
+		m := Machine{Root: t.TempDir(), Cgroup: "/cg", Delegated: true, InNode: true}
+		writeMachineFiles(t, m, map[string]string{"proc/cmdline": cmdline, "proc/self/cgroup": "0::/", "cg/cgroup.controllers": "cpu io pids"})
+		if got := m.checkCgroup().Remedy; !strings.Contains(got, want) {
+			t.Errorf("%s: got %q, want %q", cmdline, got, want)
+		}
+	}
 }
 
 func TestDisk(t *testing.T) {

@@ -102,10 +102,26 @@ func (m Machine) checkCgroup() Finding {
 		return Found(OK, "cgroup", "v2 with cpu, io, memory and pids")
 	}
 	f := Found(Watch, "cgroup", "v2 without %s: limits on these resources are not enforced", joinFirstNames(lacks))
+	if i := slices.IndexFunc(lacks, m.isDisabledAtBoot); i >= 0 {
+		const enable = "boot without cgroup_disable=%s; on a Raspberry Pi, add cgroup_enable=%[1]s to the line in /boot/firmware/cmdline.txt, and reboot"
+		return f.Mend(enable, lacks[i])
+	}
 	if onlyV2 := strings.HasPrefix(m.readFile("/proc/self/cgroup"), "0::"); onlyV2 {
 		return f.Mend(delegate)
 	}
 	return f.Mend(unified)
+}
+
+// isDisabledAtBoot reports whether the kernel's command line turns a controller off. A Raspberry Pi does that for memory
+// in its device tree, and its kernel has cgroup_enable to undo it.
+func (m Machine) isDisabledAtBoot(controller string) (isDisabled bool) {
+	for _, parameter := range strings.Fields(m.readFile("/proc/cmdline")) {
+		key, list, _ := strings.Cut(parameter, "=")
+		if (key == "cgroup_disable" || key == "cgroup_enable") && slices.Contains(strings.Split(list, ","), controller) {
+			isDisabled = key == "cgroup_disable"
+		}
+	}
+	return isDisabled
 }
 
 func (m Machine) checkOpenFileLimit() Finding {

@@ -79,7 +79,7 @@ func enableControllerInHome(home, controller string) error {
 	case belongsToSystemd(home):
 		return errors.New("the node's cgroup is not delegated to it: run it from a unit with Delegate=yes")
 	case !slices.Contains(readFields(home+"/cgroup.controllers"), controller):
-		return errors.New("the node's cgroup lacks the controller: it needs cgroup v2 without v1, and Delegate=yes")
+		return errors.New("the node's cgroup lacks the controller: it needs cgroup v2 without v1, Delegate=yes, and on a Raspberry Pi cgroup_enable=memory")
 	}
 	if err := moveProcessesToLeaf(home); err != nil {
 		return err
