@@ -62,7 +62,7 @@ func (p *Project) BuildImages(ctx context.Context, architectures map[string]stri
 	})
 	if err != nil {
 		removeTemporaryNames(ctx, steps)
-		return nil, fmt.Errorf("the build has failed (%w); nothing was uploaded or applied", err)
+		return nil, fmt.Errorf("the build has failed (%w); nothing was uploaded or applied%s", err, p.describeOtherPlatforms(platform))
 	}
 	built := &BuiltImages{Names: make(TemporaryNames), steps: steps}
 	for _, s := range steps {
@@ -71,6 +71,18 @@ func (p *Project) BuildImages(ctx context.Context, architectures map[string]stri
 		}
 	}
 	return built, nil
+}
+
+// describeOtherPlatforms returns a line for each build whose key platform differs from that of the nodes. Some versions of
+// Compose refuse such a build, but their message names only build.platforms and platformVariable.
+func (p *Project) describeOtherPlatforms(ofNodes string) (lines string) {
+	const format = "%s has `platform: %s`, but the build is for the nodes' platform, %s. If Compose refuses that, remove the key."
+	for _, b := range p.Builds {
+		if own := b.Settings.Get("platform").Text; own != "" && own != ofNodes {
+			lines += "\n" + textutil.BlankUnprintable(fmt.Sprintf(format, b.Name, own, ofNodes))
+		}
+	}
+	return lines
 }
 
 // listArchitectures returns the architectures of the nodes, and those of the running images, whose nodes may be unreachable.

@@ -2,6 +2,7 @@ package composedeploy
 
 import (
 	"io"
+	"os"
 	"strings"
 	"testing"
 	"time"
@@ -49,6 +50,24 @@ func TestBuildWithoutDockerNamesTheServicePrintably(t *testing.T) {
 	t.Setenv("PATH", p.Dir)
 	if _, err := p.BuildImages(t.Context(), nil, io.Discard); err == nil || !strings.Contains(err.Error(), `web\x1b[2J: neither`) {
 		t.Errorf("got %q", err)
+	}
+}
+
+func TestFailedBuildNamesAnotherPlatform(t *testing.T) {
+	tools := t.TempDir()
+	if err := os.WriteFile(tools+"/docker", []byte("#!/bin/sh\n[ $2 = version ]"), 0o755); err != nil {
+		t.Fatal(err)
+	}
+	t.Setenv("PATH", tools)
+	for keys, want := range map[string]string{
+		"build: .":                        "nothing was uploaded or applied",
+		"build: ., platform: linux/arm64": "nothing was uploaded or applied",
+		"build: ., platform: linux/amd64": "web has `platform: linux/amd64`, but the build is for the nodes' platform, linux/arm64. If Compose refuses that, remove the key.",
+	} {
+		_, err := loadWeb(t, keys).BuildImages(t.Context(), map[string]string{"n1": "arm64"}, io.Discard)
+		if err == nil || !strings.HasSuffix(err.Error(), want) {
+			t.Errorf("%s: got %v, want %s", keys, err, want)
+		}
 	}
 }
 
