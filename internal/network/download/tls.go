@@ -62,7 +62,7 @@ func (e *TLSError) Error() string {
 	}
 	switch {
 	case e.IsUnknownAuthority():
-		return subject + " is signed by an unknown authority; add the certificate of its CA to those that this machine trusts, or name its file in SSL_CERT_FILE"
+		return subject + " is signed by an unknown authority; add the certificate of its CA to those that this machine trusts, or on Linux name its file in SSL_CERT_FILE"
 	case e.NeedsClientCertificate():
 		return fmt.Sprintf("%s needs a client certificate that it trusts (%v)", e.Host, e.cause)
 	}

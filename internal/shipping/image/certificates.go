@@ -86,7 +86,7 @@ func explainTLSError(err *download.TLSError, unusable error) error {
 	dir, advice := filepath.Join(dockerCertificateDir, err.Host), ""
 	switch {
 	case err.IsUnknownAuthority():
-		advice = ", or save it as " + dir + "/ca.crt"
+		advice = ". You can also save it as " + dir + "/ca.crt"
 	case err.NeedsClientCertificate():
 		advice = "; save the certificate as " + dir + "/client.cert, and its key as client.key"
 	default:

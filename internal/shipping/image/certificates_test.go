@@ -43,7 +43,7 @@ func TestCertificatesOfARegistry(t *testing.T) {
 		files      []string
 		want       string
 	}{
-		{"127.0.0.1", yesterday, tls.NoClientCert, nil, "SSL_CERT_FILE, or save it as /etc/docker/certs.d/127.0.0.1:"},
+		{"127.0.0.1", yesterday, tls.NoClientCert, nil, "SSL_CERT_FILE. You can also save it as /etc/docker/certs.d/127.0.0.1:"},
 		{"127.0.0.1", yesterday, tls.NoClientCert, []string{"bad.crt"}, "has no certificate in the PEM format"},
 		{"127.0.0.1", yesterday, tls.NoClientCert, []string{"bad.crt", "ca.crt", "client.cert"}, "a=1"},
 		{"127.0.0.9", yesterday, tls.NoClientCert, []string{"ca.crt"}, `only for the subject alternative names ["127.0.0.9"]`},

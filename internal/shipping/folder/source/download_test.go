@@ -113,7 +113,7 @@ func TestUntrustedCertificateIsRefused(t *testing.T) {
 	server.Config.ErrorLog = log.New(io.Discard, "", 0)
 	server.StartTLS()
 	defer server.Close()
-	expectDownloadError(t, tree.Files{URL: server.URL + "/a?secret", SHA256: "0"}, defaultLimits(), "name its file in SSL_CERT_FILE")
+	expectDownloadError(t, tree.Files{URL: server.URL + "/a?secret", SHA256: "0"}, defaultLimits(), "on Linux name its file in SSL_CERT_FILE")
 }
 
 func TestDownloadThatBreaksOffIsResumed(t *testing.T) {
