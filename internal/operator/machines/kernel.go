@@ -36,9 +36,9 @@ func (o *Operator) prepareNextKernel(ctx context.Context, m *machine, s clusterS
 	if err != nil || m.fact("loses-drbd") == "" {
 		return err
 	}
-	problem := "its next kernel, " + textutil.BlankUnprintable(m.fact("loses-drbd")) + ", lacks DRBD, which mirrors need"
+	problem := "its next kernel, " + textutil.BlankUnprintable(m.fact("loses-drbd")) + ", lacks DRBD 8.4, which mirrors need"
 	if slices.ContainsFunc(s.volumes, func(v apitype.Volume) bool { return v.Mirror != nil }) {
-		return fmt.Errorf("%s; install that kernel's modules, or remove that kernel", problem)
+		return fmt.Errorf("%s; install that kernel's modules if they are missing, or else remove that kernel", problem)
 	}
 	o.printStep(m, problem)
 	return nil

@@ -106,6 +106,7 @@ func TestInspectScriptKeepsDRBDForLaterKernels(t *testing.T) {
 		{"aws", "image-aws modules-extra-6.8.0-9-aws modules-extra-6.8.0-10-aws", "[linux-modules-extra-aws]"},
 		{"aws", "image-aws modules-extra-aws modules-extra-6.8.0-9-aws modules-extra-6.8.0-10-aws", "[]"},
 		{"generic", "image-generic modules-extra-6.8.0-9-generic modules-extra-6.8.0-10-generic", "[]"},
+		{"drbd9", "image-generic modules-extra-6.8.0-9-drbd9 modules-extra-6.8.0-10-drbd9", "[]6.8.0-10-drbd9"},
 	} {
 		r := newScriptRoot(t)
 		for _, name := range []string{"ip", "ss", "ufw", "iptables"} {
@@ -120,13 +121,15 @@ func TestInspectScriptKeepsDRBDForLaterKernels(t *testing.T) {
 		writeFile(t, r.dir, "etc/os-release", "NAME=Ubuntu ID=ubuntu")
 		writeFile(t, r.dir, "var/lib/selfware/node.json", `{"id": "n1"}`)
 		r.addProgram("uname", "echo 6.8.0-9-"+c.flavor)
-		r.addProgram("modinfo", `test -e linux-modules-extra-${2:-$(uname)}`)
+		r.addProgram("modinfo", `test -e linux-modules-extra-${2:-$(uname)} && case $2 in *-10-drbd9) echo 9.3.0 ;; *) echo 8.4.11 ;; esac`)
 		r.addProgram("dpkg-query", `ls $4 | sed 's/^/installed /'`)
 		output := r.runScript("inspect", "")
 		wantText(t, output, "(exit 0)")
 		m, err := parseMachine(parseHosts("h1")[0], output)
 		wantSuccess(t, err)
-		wantText(t, fmt.Sprint(m.facts["modules"], m.fact("loses-drbd")), c.want)
+		if got := fmt.Sprint(m.facts["modules"], m.fact("loses-drbd")); got != c.want {
+			t.Errorf("with %s: got %s, want %s", c.installed, got, c.want)
+		}
 	}
 }
 

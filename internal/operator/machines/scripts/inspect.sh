@@ -23,15 +23,16 @@ for need in drbdsetup:drbd-utils dmsetup:dmsetup mkfs.ext4:e2fsprogs modprobe:km
 done
 
 has_drbd() { modinfo "$@" drbd >/dev/null 2>&1; }
+has_supported_drbd() { modinfo -k "$1" --field=version drbd 2>/dev/null | grep -q '^8\.4\.'; }
 installed() { dpkg-query -W -f '${db:Status-Status} ${Package}\n' "$@" 2>/dev/null | sed -n 's/^installed //p'; }
 kernel=$(uname -r)
 newest=$(ls /boot 2>/dev/null | sed -n 's/^vmlinuz-\([0-9]\)/\1/p' | sort -V | tail -n 1)
 lacking=
 [ "${kernel%%.*}" -ge 6 ] || fact old-kernel yes
 has_drbd || { fact lacks-drbd yes; lacking=$kernel; }
-if [ "${newest:-$kernel}" != "$kernel" ] && ! has_drbd -k "$newest"; then
-	[ -n "$lacking" ] || fact loses-drbd "$newest"
-	lacking="$lacking $newest"
+if [ "${newest:-$kernel}" != "$kernel" ]; then
+	has_drbd -k "$newest" || lacking="$lacking $newest"
+	if has_supported_drbd "$kernel" && ! has_supported_drbd "$newest"; then fact loses-drbd "$newest"; fi
 fi
 # Ubuntu has DRBD in an extra package for each kernel. Each metapackage that brings new kernels has a counterpart that
 # brings their extra packages, also in unattended upgrades. linux-image-generic brings both.
