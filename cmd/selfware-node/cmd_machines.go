@@ -62,7 +62,7 @@ func machinesCommand() *cli.Command {
 }
 
 func installSourceFlag() cli.Flag {
-	return &cli.StringFlag{Name: "from", Usage: "install from this `PATH`: a binary for Linux (make build-linux), or a folder of packages (make release) (default: this binary)"}
+	return &cli.StringFlag{Name: "from", Usage: "install from this `PATH`: a binary for Linux or its folder (make build-linux), or a folder of packages (make release) (default: this binary)"}
 }
 
 // machineFlags adds the flags that all machines commands have.

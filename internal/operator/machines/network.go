@@ -123,7 +123,8 @@ func (c candidate) assignTo(added []*machine) {
 }
 
 // listPrivateCandidates returns the private networks that contain all existing nodes, and in which each new machine has
-// an address. The best network comes first.
+// an address. The best network comes first: a shared subnet, then a private range with several subnets, then an overlay,
+// and then IPv6.
 func listPrivateCandidates(added []*machine, existing []netip.Addr) (all []candidate) {
 	for _, network := range slices.SortedFunc(maps.Keys(added[0].listPrivateNetworks()), netip.Prefix.Compare) {
 		isMissing := slices.ContainsFunc(added, func(m *machine) bool { return !m.listPrivateNetworks()[network].IsValid() })

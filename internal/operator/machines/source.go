@@ -23,9 +23,13 @@ const (
 	plainBinary    = "/usr/local/bin/selfware-node"
 )
 
+// builtBinaryPrefix comes before the architecture in the name of a binary from `make build-linux`.
+const builtBinaryPrefix = "selfware-node-linux-"
+
 // Source says where the selfware for the machines comes from.
 type Source struct {
-	// Folder is the output of `make release`, or else the path of one binary for Linux. If it is empty, Binary is used.
+	// Folder is the output of `make release` or `make build-linux`, or else the path of one binary for Linux. If it is
+	// empty, Binary is used.
 	Folder string
 	// Binary is the path of this program, or empty if this program cannot run a node. The other fields describe it.
 	Binary, Arch, Version string
@@ -36,6 +40,7 @@ type Source struct {
 type payload struct {
 	path, digest, version string
 	isPackage             bool
+	commit                string // of a binary, if its build has recorded one
 }
 
 // payloads has a payload for each architecture.
@@ -58,7 +63,9 @@ func (s Source) findPayloads(machines []*machine, level int) (payloads, error) {
 			err = fmt.Errorf("its unit runs %q; move the binary to %s, or install by hand", m.binary, plainBinary)
 		case all[arch] != payload{}:
 		case isFile:
-			all[arch], err = findBinary(s.Folder, arch, machines)
+			all[arch], err = s.findBinary(s.Folder, arch, machines)
+		case isFolderOfBinaries(s.Folder):
+			all[arch], err = s.findBinary(filepath.Join(s.Folder, builtBinaryPrefix+filepath.Base(arch)), arch, machines)
 		case s.Folder != "":
 			all[arch], err = findPackage(s.Folder, arch)
 		default:
@@ -67,8 +74,18 @@ func (s Source) findPayloads(machines []*machine, level int) (payloads, error) {
 		if err != nil {
 			return nil, fmt.Errorf("cannot install selfware on %s: %w", m.host, err)
 		}
+		if first, own := all.forMachine(machines[0]), all.forMachine(m); own.commit != first.commit {
+			return nil, fmt.Errorf("%s and %s are built from different commits; run `make build-linux` again with each ARCH", first.path, own.path)
+		}
 	}
 	return all, nil
+}
+
+// isFolderOfBinaries reports whether a folder has binaries from `make build-linux`, and is not a release.
+func isFolderOfBinaries(folder string) bool {
+	files, _ := os.ReadDir(folder) // findPackage reports a folder that cannot be read
+	isRelease := slices.ContainsFunc(files, func(f os.DirEntry) bool { return f.Name() == "SHA256SUMS" })
+	return !isRelease && slices.ContainsFunc(files, func(f os.DirEntry) bool { return strings.HasPrefix(f.Name(), builtBinaryPrefix) })
 }
 
 func (s Source) findOwnBinary(arch string) (payload, error) {
@@ -80,16 +97,18 @@ func (s Source) findOwnBinary(arch string) (payload, error) {
 }
 
 func adviseBuilding(arch string) string {
-	return fmt.Sprintf("run `make build-linux ARCH=%s` in a checkout, and add --from bin/selfware-node-linux-%[1]s", textutil.BlankUnprintable(arch))
+	return fmt.Sprintf("run `make build-linux ARCH=%s` in a checkout, and use --from bin", textutil.BlankUnprintable(arch))
 }
 
 // findBinary checks a binary that this computer may be unable to run. Its path stands for its version, unless one of the
 // machines has the binary already.
-func findBinary(path, arch string, machines []*machine) (payload, error) {
+func (s Source) findBinary(path, arch string, machines []*machine) (payload, error) {
 	info, err := buildinfo.ReadFile(path)
 	switch {
 	case errors.Is(err, os.ErrPermission):
 		return payload{}, err
+	case errors.Is(err, os.ErrNotExist):
+		return payload{}, fmt.Errorf("there is no %s; %s", path, adviseBuilding(arch))
 	case err != nil || filepath.Base(info.Path) != "selfware-node":
 		return payload{}, fmt.Errorf("%s is not a binary of selfware-node; %s", path, adviseBuilding(arch))
 	}
@@ -100,7 +119,10 @@ func findBinary(path, arch string, machines []*machine) (payload, error) {
 	if target := settings["GOOS"] + "/" + settings["GOARCH"]; target != "linux/"+arch {
 		return payload{}, fmt.Errorf("%s is built for %s, not for Linux on %s; %s", path, target, arch, adviseBuilding(arch))
 	}
-	p := payload{path: path, version: path}
+	p := payload{path: path, version: path, commit: settings["vcs.revision"]}
+	if path != s.Folder {
+		p.version = filepath.Join(s.Folder, builtBinaryPrefix+"*")
+	}
 	p.digest, err = digestFile(path)
 	if i := slices.IndexFunc(machines, p.isInstalledOn); i >= 0 {
 		p.version = machines[i].build.Version
@@ -109,7 +131,7 @@ func findBinary(path, arch string, machines []*machine) (payload, error) {
 }
 
 func findPackage(folder, arch string) (payload, error) {
-	const advice = "--from needs a binary for Linux, or the folder dist/VERSION that `make release` creates"
+	const advice = "--from needs a binary for Linux, the folder bin after `make build-linux`, or the folder dist/VERSION that `make release` creates"
 	sums, err := os.ReadFile(filepath.Join(folder, "SHA256SUMS"))
 	if err != nil {
 		return payload{}, fmt.Errorf("%w; %s", err, advice)
@@ -119,7 +141,7 @@ func findPackage(folder, arch string) (payload, error) {
 		digest, name, _ := strings.Cut(strings.TrimSpace(line), " ")
 		name = filepath.Base(strings.TrimLeft(name, " *"))
 		if parts := strings.Split(name, "_"); len(parts) == 3 && parts[0] == "selfware" && parts[2] == arch+".deb" {
-			found = append(found, payload{filepath.Join(folder, name), digest, strings.ReplaceAll(parts[1], "~", "-"), true})
+			found = append(found, payload{path: filepath.Join(folder, name), digest: digest, version: strings.ReplaceAll(parts[1], "~", "-"), isPackage: true})
 		}
 	}
 	if len(found) != 1 {
