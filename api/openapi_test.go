@@ -28,7 +28,11 @@ type document struct {
 			Content     map[string]struct{ Schema map[string]any }
 		}
 	}
-	Components struct{ Schemas map[string]any }
+	Security   []map[string][]string
+	Components struct {
+		Schemas         map[string]any
+		SecuritySchemes map[string]struct{ Type, Scheme string }
+	}
 }
 
 func TestOpenAPI(t *testing.T) {
@@ -41,6 +45,9 @@ func TestOpenAPI(t *testing.T) {
 	}
 	if !strings.HasPrefix(doc.OpenAPI, "3.1") || doc.Info.Title != "selfware" || doc.Info.Version != "v1" {
 		t.Errorf("OpenAPI %s, %+v", doc.OpenAPI, doc.Info)
+	}
+	if got := fmt.Sprint(doc.Components.SecuritySchemes, doc.Security); got != "map[bearer:{http bearer}] [map[bearer:[]] map[]]" {
+		t.Errorf("want an optional bearer token, got %s", got)
 	}
 	var list, ids []string
 	for path, ops := range doc.Paths {

@@ -57,8 +57,9 @@ func TestReference(t *testing.T) {
 	p.Add("Any node answers for the whole cluster. `GET /openapi.json` describes all fields of requests and answers. " +
 		"The header `X-Selfware-Index` of an answer is the log index of the state that it shows.")
 	common := doc.common()
-	p.Add("Each route names the [role](security.md#who-may-do-what) that its caller must have. Anyone may use a route with the role `none`.")
-	p.Add("## Common parameters\n\nRequests that read accept `stale`. Requests that write accept the other parameters.")
+	p.Add("Each route names the [role](security.md#who-may-do-what) that its caller must have. Anyone may use a route with the role `none`. " +
+		"Send a credential as `Authorization: Bearer CREDENTIAL`.")
+	p.Add("## Common parameters\n\nRequests that read accept `stale`. Requests that write accept the headers. The routes name the other parameters.")
 	var rows [][]string
 	for _, name := range slices.Sorted(maps.Keys(common)) {
 		rows = append(rows, []string{"`" + name + "`", common[name].In, describe("", common[name].Description, common[name].Schema)})
@@ -124,7 +125,7 @@ func (doc served) common() map[string]parameter {
 	for _, operations := range doc.Paths {
 		for _, op := range operations {
 			for _, f := range op.Parameters {
-				if used[f.Name+f.Description]++; used[f.Name+f.Description] > 5 && f.Name != "path" { // only some routes have a path
+				if used[f.Name+f.Description]++; used[f.Name+f.Description] > 5 {
 					common[f.Name] = f
 				}
 			}
@@ -141,8 +142,11 @@ func (doc served) routes(common map[string]parameter) (rows map[string][][]strin
 			op := doc.Paths[at][method]
 			var takes []string
 			for _, f := range op.Parameters {
-				if common[f.Name].Name == "" {
+				switch shared := common[f.Name]; {
+				case shared.In != f.In, f.Name == "path" && shared.Description != f.Description:
 					takes = append(takes, describe(f.Name, f.Description, f.Schema))
+				case f.Name == "path": // only some routes have a path
+					takes = append(takes, "`path`")
 				}
 			}
 			for kind, content := range op.RequestBody.Content {

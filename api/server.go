@@ -78,6 +78,10 @@ func New(cfg Config) (*Server, error) {
 func (s *Server) setUpHuma() {
 	c := huma.DefaultConfig("selfware", cmp.Or(s.cfg.Version, "dev"))
 	c.Info.Description = "Supervision trees over a cluster. Every node answers for the whole cluster."
+	c.Components.SecuritySchemes = map[string]*huma.SecurityScheme{
+		"bearer": {Type: "http", Scheme: "bearer", Description: "A credential with at least the role in the route's x-role."},
+	}
+	c.Security = []map[string][]string{{"bearer": {}}, {}} // optional, because a caller's account or address may have a role
 	c.DocsPath, c.SchemasPath, c.CreateHooks = "", "", nil
 	c.RejectUnknownQueryParameters = true
 	s.huma = newHuma(s.mux, c)

@@ -30,7 +30,7 @@ type usageInput struct {
 
 func (s *Server) addUsageRoutes() {
 	route := newGetOperation("usage", "/v1/usage", "monitoring", "Get the CPU and memory use of nodes and their children")
-	route.Description = "The figures are not replicated: each node that is alive is asked, and its answer is reused for some seconds."
+	route.Description = "The figures come from the nodes that are alive, and may be some seconds old."
 	addRoute(s, read, access.View, route, s.getUsage)
 }
 

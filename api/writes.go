@@ -117,10 +117,10 @@ type applyInput struct {
 	Expected
 	File
 	Name    string `path:"name" maxLength:"64" doc:"Name of the tree, the same as in the file"`
-	Message string `query:"message" maxLength:"512" doc:"A note that is stored with the new revision, and that every role can read. It needs level 2"`
+	Message string `query:"message" maxLength:"512" doc:"A note that is stored with the new revision, and that every role can read"`
 
-	SkipSiteCheck bool `query:"skip_site_check" doc:"Do not judge this update by the answers of its sites, as for a maintenance page. It needs level 4"`
-	Compose       bool `query:"compose" doc:"The file was converted from a Compose project, so the rules for the updates of such projects apply. It is ignored below level 5"`
+	SkipSiteCheck bool `query:"skip_site_check" doc:"Do not judge this update by the answers of its sites, as for a maintenance page"`
+	Compose       bool `query:"compose" doc:"The file was converted from a Compose project, so the rules for the updates of such projects apply"`
 }
 
 func (s *Server) applyTree(ctx context.Context, in *applyInput) (*answer[Done], error) {

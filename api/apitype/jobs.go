@@ -42,6 +42,6 @@ type RunJob struct {
 	Path string   `json:"path" minLength:"1" maxLength:"8192" doc:"Path of a job" example:"shop/backup"`
 	Args []string `json:"args,omitempty" maxItems:"4096" doc:"Arguments after those in the tree file, 4 KiB at most. They require the role admin"`
 
-	Check               bool `json:"check,omitempty" doc:"For a backup: also check all data of its repository. It needs level 4"`
-	AcceptNewRepository bool `json:"accept_new_repository,omitempty" doc:"For a backup: use the repository that is now at its address, or create one. It needs the role admin and level 4"`
+	Check               bool `json:"check,omitempty" doc:"For a backup: also check all data of its repository"`
+	AcceptNewRepository bool `json:"accept_new_repository,omitempty" doc:"For a backup: use the repository that is now at its address, or create one. It needs the role admin"`
 }

@@ -75,9 +75,9 @@ type Rollout struct {
 type Changes struct {
 	Apply   []string `json:"apply,omitempty" doc:"Texts of tree files, in YAML or JSON, one for each tree to create or change"`
 	Delete  []string `json:"delete,omitempty" doc:"Names of trees to stop and remove"`
-	Message string   `json:"message,omitempty" maxLength:"512" doc:"A note that is stored with each new revision, and that every role can read. It needs level 2"`
+	Message string   `json:"message,omitempty" maxLength:"512" doc:"A note that is stored with each new revision, and that every role can read"`
 
-	SkipSiteCheck bool `json:"skip_site_check,omitempty" doc:"Do not judge this update by the answers of its sites, as for a maintenance page. It needs level 4"`
+	SkipSiteCheck bool `json:"skip_site_check,omitempty" doc:"Do not judge this update by the answers of its sites, as for a maintenance page"`
 }
 
 // Awaited is a path in the "after" list of a tree that is not up yet. No child of the tree starts until
