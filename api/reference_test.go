@@ -70,7 +70,7 @@ func TestReference(t *testing.T) {
 		p.Add("## " + strings.ToUpper(tag[:1]) + tag[1:])
 		p.Table([]string{"Route", "Role", "What it does", "Parameters"}, routes[tag])
 	}
-	p.Add("## Bodies\n\nThese are the fields of the JSON request bodies.")
+	p.Add("## JSON bodies")
 	for _, name := range slices.Sorted(maps.Keys(bodies)) {
 		p.Add("### " + name)
 		var rows [][]string
@@ -137,14 +137,19 @@ func (doc served) common() map[string]parameter {
 // routes are rows by tag, and the names of the bodies that they refer to.
 func (doc served) routes(common map[string]parameter) (rows map[string][][]string, bodies map[string]bool) {
 	rows, bodies = make(map[string][][]string), make(map[string]bool)
+	latest := make(map[string]string) // the text of each parameter, by tag and name
 	for _, at := range slices.Sorted(maps.Keys(doc.Paths)) {
 		for _, method := range slices.Sorted(maps.Keys(doc.Paths[at])) {
 			op := doc.Paths[at][method]
 			var takes []string
 			for _, f := range op.Parameters {
+				key, text := op.Tags[0]+" "+f.Name, describe(f.Name, f.Description, f.Schema)
 				switch shared := common[f.Name]; {
+				case shared.Name == "" && latest[key] == text:
+					takes = append(takes, "`"+f.Name+"`: As above.")
 				case shared.In != f.In, f.Name == "path" && shared.Description != f.Description:
-					takes = append(takes, describe(f.Name, f.Description, f.Schema))
+					takes = append(takes, text)
+					latest[key] = text
 				case f.Name == "path": // only some routes have a path
 					takes = append(takes, "`path`")
 				}
