@@ -11,7 +11,9 @@ import (
 )
 
 const (
+	// Without a terminal, lines are at least plainLineInterval apart, and the same text is repeated after repeatInterval.
 	plainLineInterval = 5 * time.Second
+	repeatInterval    = time.Minute
 	// maxNamed is how many items Left lists by name.
 	maxNamed = 3
 
@@ -71,6 +73,8 @@ type Wait struct {
 	began, deadline time.Time
 	what            string
 	timer           *time.Timer // nil after End
+	printed         string      // the value of what in the last plain line
+	printedAt       time.Time
 }
 
 // Begin starts a wait for what, which lasts until End. If ctx has a deadline, the progress line shows
@@ -121,10 +125,13 @@ func (w *Wait) drawProgressLine() {
 	if w.d.drawn {
 		fmt.Fprint(w.d.W, eraseLine+noWrap+line+wrap)
 		w.timer.Reset(time.Second)
-	} else {
-		fmt.Fprintln(w.d.W, line)
-		w.timer.Reset(plainLineInterval)
+		return
 	}
+	if w.what != w.printed || time.Since(w.printedAt) >= repeatInterval {
+		fmt.Fprintln(w.d.W, line)
+		w.printed, w.printedAt = w.what, time.Now()
+	}
+	w.timer.Reset(plainLineInterval)
 }
 
 func replaceUnprintable(r rune) rune {

@@ -57,6 +57,7 @@ func TestWait(t *testing.T) {
 		{true, 900 * time.Millisecond, "other\n"},
 		{true, 2500 * time.Millisecond, "<" + first + "<other\n<2s" + second + "<"},
 		{false, 7 * time.Second, first + "\nother\n6s" + second + "\n"},
+		{false, 140 * time.Second, first + "\n1m" + first + "\nother\n1m11s" + second + "\n2m11s" + second + "\n"},
 	} {
 		if got := outputOfWait(t, c.terminal, c.long); got != c.want {
 			t.Errorf("%+v: %q", c, got)

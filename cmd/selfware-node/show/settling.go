@@ -73,7 +73,8 @@ func isSteady(ch apitype.ChildStatus) bool {
 	return !isUnready(ch) && slices.Contains([]string{"running", "finished", "stopped", "failed", "away", "paused"}, ch.Status)
 }
 
-// describeWhatIsMissing says what a tree that has not settled is waiting for.
+// describeWhatIsMissing says what a tree that has not settled is waiting for. A log gets a line for each new text,
+// so the text lacks the steps that printProgress prints, and has a countdown only at a terminal.
 func (t *settlingTree) describeWhatIsMissing() string {
 	var left []string
 	for _, ch := range t.tree.Children {
@@ -83,11 +84,13 @@ func (t *settlingTree) describeWhatIsMissing() string {
 	}
 	switch r := t.tree.Rollout; {
 	case isRolling(r) && r.Status == "reverting":
-		return fmt.Sprintf("the rollback of %s (%d of %d done)", t.tree.Name, r.Done, r.Total)
+		return "the rollback of " + t.tree.Name
 	case isRolling(r):
-		return fmt.Sprintf("the update of %s (%d of %d done)", t.tree.Name, r.Done, r.Total)
+		return "the update of " + t.tree.Name
 	case len(left) > 0:
 		return progress.Left(left, len(t.workers), "children")
+	case !t.Style.Person:
+		return fmt.Sprintf("%s to stay up for %v", t.tree.Name, t.Stable)
 	}
 	rest := t.Stable - min(time.Since(t.upSince), time.Since(t.crashed))
 	return fmt.Sprintf("%s to stay up for another %v", t.tree.Name, max(rest.Round(time.Second), time.Second))

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/selfware/selfware/api"
+	"github.com/selfware/selfware/cmd/selfware-node/progress"
 	"github.com/selfware/selfware/tree"
 )
 
@@ -138,4 +139,23 @@ func TestReportOfAHaltedUpdateSaysWhereTheChangeStays(t *testing.T) {
 			}
 		})
 	}
+}
+
+func TestLogGetsNoCountdownAndNoStepTwice(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		var log strings.Builder
+		began := time.Now()
+		w := waitFor(io.Discard, func(context.Context) (api.TreeStatus, error) {
+			if done := int(time.Since(began) / (10 * time.Second)); done < 3 {
+				return rolls("updating", done, "", "shop/a"), nil
+			}
+			return statusOf("running", "running", "", 1), nil
+		})
+		w.Stable = 30 * time.Second
+		display := &progress.Display{W: &log}
+		err := w.Settle(display.In(t.Context()), "shop")
+		if want := "1s: waiting for the update of shop\n31s: waiting for shop to stay up for 30s\n"; err != nil || log.String() != want {
+			t.Errorf("got %q and %v, want %q", &log, err, want)
+		}
+	})
 }
