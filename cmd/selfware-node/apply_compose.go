@@ -18,6 +18,7 @@ import (
 	"github.com/selfware/selfware/internal/shipping/upload"
 	"github.com/selfware/selfware/internal/textutil"
 	"github.com/selfware/selfware/spec"
+	"github.com/selfware/selfware/tree"
 )
 
 // failoverTimeout limits the reads for the description of what would survive a lost machine.
@@ -127,6 +128,7 @@ func applyCompose(c *cli.Context, cl *client.Client, in *composeInput, request a
 	}
 	defer d.finishBuild()
 	request.names, request.files = []string{d.Tree.Name}, d.files
+	request.deployed = fetchDeployedTrees(c.Context, cl, request.names)
 	request.approve = d.approveDeploy
 	request.beforeSubmit = d.updateSecrets
 	request.afterSubmit = d.startFinishedServers
@@ -137,10 +139,11 @@ func applyCompose(c *cli.Context, cl *client.Client, in *composeInput, request a
 	if err := request.submitAndWait(c, cl); err != nil {
 		return d.explainFailure(d.explainReadOnlyError(err))
 	}
-	for _, note := range d.DescribePauses() {
+	previous := request.deployed[d.Tree.Name]
+	for _, note := range d.DescribeNewPauses(previous) {
 		d.printNote(note)
 	}
-	d.printFailover()
+	d.printFailover(previous)
 	return nil
 }
 
@@ -239,10 +242,16 @@ func (d *composeDeploy) adjustWait(change *awaitedChange, plans []apitype.Plan) 
 	}
 }
 
-func (d *composeDeploy) printFailover() {
+// printFailover says what would survive a lost machine, unless all nodes are in service and the services fail over as in the
+// previous revision.
+func (d *composeDeploy) printFailover(previous tree.Spec) {
 	ctx, cancel := context.WithTimeout(d.c.Context, failoverTimeout)
 	defer cancel()
 	nodes, err := d.cl.Nodes(ctx)
+	isOutOfService := func(n apitype.NodeStatus) bool { return n.Status != "alive" && n.Status != "left" }
+	if !d.ChangesFailover(previous) && !slices.ContainsFunc(nodes, isOutOfService) {
+		return
+	}
 	var volumes []apitype.Volume
 	if err == nil {
 		volumes, err = d.cl.Volumes(ctx)

@@ -135,6 +135,7 @@ func applyTrees(c *cli.Context, cl *client.Client) error {
 	if err := checkIfMatchHasOneTree(c, request.names); err != nil {
 		return err
 	}
+	request.deployed = fetchDeployedTrees(c.Context, cl, request.names)
 	return request.submitAndWait(c, cl)
 }
 
@@ -144,6 +145,7 @@ type applyRequest struct {
 	files     []upload.File
 	message   string
 	stableFor time.Duration
+	deployed  deployedTrees
 	// approve, if set, is called before the upload and again after it. It returns the tag that the tree must have, or "".
 	approve func(*upload.Deploy) (tag string, err error)
 	// beforeSubmit, if set, is called after the upload, before each attempt to apply the trees.
@@ -187,7 +189,7 @@ func (r applyRequest) submitAndWait(c *cli.Context, cl *client.Client) error {
 	if r.rewriteAnswer != nil {
 		done.Message = r.rewriteAnswer(done.Message)
 	}
-	fmt.Fprintln(c.App.Writer, done.Message)
+	fmt.Fprintln(c.App.Writer, r.deployed.omitRepeatedBackupAdvice(done.Message, applied))
 	printApplyEffects(c.App.Writer, plans)
 	warnAboutOutsideTraffic(c.Context, c.App.ErrWriter, cl, applied)
 	if message != "" && len(names) == 1 && done.Revision == 0 {
@@ -203,7 +205,13 @@ func (r applyRequest) submitAndWait(c *cli.Context, cl *client.Client) error {
 	}
 	defer reportEarlierBackups(c, cl, names, applied) // an empty volume may also be why the deploy fails
 	change := awaitedChange{index: done.Index, stableFor: r.stableFor, revisions: awaitedRevisions{names[0]: done.Revision}}
-	change.confirm = func() error { return checkFilesAreCurrent(c.Context, cl, applied) }
+	change.confirm = func() error {
+		if err := checkFilesAreCurrent(c.Context, cl, applied); err != nil {
+			return err
+		}
+		printPublishedPorts(c.Context, c.App.Writer, cl, names) // before the result, which scripts read from the last line
+		return nil
+	}
 	change.secretEnv = listValuesToEncrypt(r.files)
 	if r.adjustWait != nil {
 		r.adjustWait(&change, plans)
@@ -211,7 +219,7 @@ func (r applyRequest) submitAndWait(c *cli.Context, cl *client.Client) error {
 	if err := waitUntilSettled(c, cl, change, names...); err != nil {
 		return err
 	}
-	awaitCertificates(c, cl, names)
+	awaitCertificates(c, cl, names, r.deployed)
 	return checkDeployedMirrors(c, cl, names)
 }
 
@@ -334,6 +342,8 @@ type awaitedChange struct {
 // time spent in a rolling update does not count, since the update's policy already limits the time for
 // each child. Neither does the conversion of a volume.
 func waitUntilSettled(c *cli.Context, cl *client.Client, change awaitedChange, trees ...string) error {
+	problems := newWaitProblems(c.App.Writer, cl, trees, change.secretEnv)
+	problems.printNew(c.Context, time.Now()) // before the timeout begins, because a lost node may delay the answer
 	limit := c.Duration("timeout")
 	if !c.IsSet("timeout") {
 		limit = max(limit, 2*change.stableFor, change.startTime)
@@ -349,7 +359,6 @@ func waitUntilSettled(c *cli.Context, cl *client.Client, change awaitedChange, t
 	}
 	latest := make(map[string]apitype.TreeStatus)
 	slow := newSlowStarts(c.App.Writer, cl)
-	problems := newWaitProblems(c.App.Writer, cl, trees, change.secretEnv)
 	conversions := newConversionFollower(c.App.Writer, cl, trees)
 	w := show.Wait{
 		W: c.App.Writer, Style: outputStyle(), Index: change.index, Stable: change.stableFor, Events: newEventPoller(cl), Confirm: change.confirm,

@@ -196,7 +196,7 @@ func readRootCertificate(file string) (string, error) {
 
 // awaitCertificates waits until each URL of the trees has a certificate or a failed order, and then prints the URLs. A missing
 // certificate does not fail a deploy, because the cluster keeps trying, and a rollback would not help.
-func awaitCertificates(c *cli.Context, cl *client.Client, trees []string) {
+func awaitCertificates(c *cli.Context, cl *client.Client, trees []string, deployed deployedTrees) {
 	ctx, cancel := context.WithTimeout(c.Context, certificateWait)
 	defer cancel()
 	var own []apitype.URL
@@ -210,6 +210,9 @@ func awaitCertificates(c *cli.Context, cl *client.Client, trees []string) {
 			break
 		}
 		wait.Sleep(ctx, 250*time.Millisecond)
+	}
+	if links := deployed.listNewLinks(own); len(links) > 0 {
+		fmt.Fprintln(c.App.ErrWriter, show.Clean("note: a deploy does not prove that a new URL works, so open "+shortList(links)))
 	}
 	show.DeployedURLs(c.App.Writer, c.App.ErrWriter, own, time.Now())
 }

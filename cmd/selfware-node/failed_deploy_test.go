@@ -46,6 +46,7 @@ exit 3
 			}
 		}
 		all := regexp.MustCompile(`(?m)^(\d+s\b.*: waiting for |-: ).*\n`).ReplaceAllString(r.out+r.err, "")
+		all = degradedNodeReport.ReplaceAllString(all, "")
 		if n := strings.Count(all, "\n"); n > 15 || strings.Contains(all, "is failed") || strings.Contains(all, " 120\n") {
 			t.Errorf("%s: %d lines, or the wrong ones", test.name, n)
 		}

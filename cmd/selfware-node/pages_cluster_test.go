@@ -156,12 +156,16 @@ func (g *guide) shell(t *testing.T, node *lab.Node, line string) (printed string
 	return strings.NewReplacer(node.Dir, "/var/lib/selfware", g.bin, "/usr/local/bin", address, "10.0.0.").Replace(string(out)), cmd.ProcessState.ExitCode()
 }
 
+// degradedNodeReport matches what a deploy says about its nodes if the machine of the test is overloaded.
+var degradedNodeReport = regexp.MustCompile(`Meanwhile, status reports:\n(. n\d is degraded.*\n(    .*\n)*)+`)
+
 // outputMasks lists the parts of the output that differ from run to run, each with its placeholder.
 var outputMasks = []struct {
 	what *regexp.Regexp
 	as   string
 }{
 	{regexp.MustCompile(`(?m)^\d\w*( of \w+ at most)?: waiting for .*\n`), ""}, // only on a slow machine
+	{degradedNodeReport, ""},
 	// Pages show the output at a terminal, where the date comes first. In a pipe it comes last.
 	{regexp.MustCompile(`(?m)^( *\d+\. )\d{4}-\d\d-\d\d [\d:.]+ [-+\d:]+  (.*)$`), "$1$2  DATE"},
 	{regexp.MustCompile(`\b\d{4}-\d\d-\d\dT[\d:.]+(Z|[-+][\d:]+)`), "DATE"},

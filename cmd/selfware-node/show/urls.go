@@ -115,19 +115,29 @@ func formatSettings(s *site.Settings) string {
 // maxDeployedURLs is how many URLs are named after a deploy.
 const maxDeployedURLs = 10
 
-// DeployedURLs says where the trees of a deploy can be reached, and warns about the hosts without a certificate.
+// DeployedURLs says where the trees of a deploy can be reached, and warns about the URLs that fail or have no certificate.
 func DeployedURLs(out, warnings io.Writer, urls []apitype.URL, now time.Time) {
 	for _, u := range urls[:min(len(urls), maxDeployedURLs)] {
 		switch c := u.Certificate; {
 		case c != nil && c.Expires.IsZero() && c.Error == "":
 			fmt.Fprintln(warnings, Clean("warning: "+u.URL+" has no certificate yet; `selfware-node urls` shows when it has one"))
 		case u.RedirectTo == "" && (c == nil || !c.Expires.IsZero()):
+			warnIfFailing(warnings, u)
 			fmt.Fprintln(out, Clean(u.Path+" is at "+u.Link))
 		}
 	}
 	faults := describeCertificateFaults(urls, now)
 	for _, text := range faults[:min(len(faults), maxDeployedURLs)] {
 		fmt.Fprintln(warnings, "warning: "+text)
+	}
+}
+
+func warnIfFailing(w io.Writer, u apitype.URL) {
+	switch {
+	case u.Down:
+		fmt.Fprintln(w, Clean("warning: "+u.Link+" is down, because no instance of "+u.Path+" is ready"))
+	case u.Requests > 0 && u.Errors == u.Requests:
+		fmt.Fprintln(w, Clean("warning: all requests of the last minute to "+u.Link+" have failed; `selfware-node urls` shows whether that goes on"))
 	}
 }
 

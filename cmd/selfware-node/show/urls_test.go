@@ -21,3 +21,18 @@ func TestURLsShowWhatIsDownOrSlow(t *testing.T) {
 		}
 	}
 }
+
+func TestDeployWarnsOfURLsThatDoNotWork(t *testing.T) {
+	for want, u := range map[string]apitype.URL{
+		"":            {Requests: 4, Errors: 1},
+		"is down":     {Down: true},
+		"have failed": {Requests: 4, Errors: 4},
+	} {
+		u.Path, u.Link = "shop/a", "http://a.test"
+		var out, warnings strings.Builder
+		DeployedURLs(&out, &warnings, []apitype.URL{u}, time.Time{})
+		if out.String() != "shop/a is at http://a.test\n" || !strings.Contains(warnings.String(), want) || want == "" && warnings.Len() > 0 {
+			t.Errorf("%+v prints %q and warns %q", u, &out, &warnings)
+		}
+	}
+}

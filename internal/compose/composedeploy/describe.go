@@ -3,6 +3,7 @@ package composedeploy
 import (
 	"cmp"
 	"fmt"
+	"reflect"
 	"slices"
 	"strings"
 
@@ -13,16 +14,33 @@ import (
 )
 
 // DescribePauses returns a sentence for each service with a URL or a published port that stops first because of its volumes.
-func (p *Project) DescribePauses() (notes []string) {
+func (p *Project) DescribePauses() []string { return p.DescribeNewPauses(tree.Spec{}) }
+
+// DescribeNewPauses is like DescribePauses, but leaves out the services that paused in the previous revision too.
+func (p *Project) DescribeNewPauses(previous tree.Spec) (notes []string) {
 	for _, c := range p.Tree.Children {
-		isPublic := len(c.Sites) > 0 || slices.ContainsFunc(c.Program.Ports, func(port tree.Port) bool { return port.Publish != 0 })
-		i := slices.IndexFunc(c.Program.Volumes, func(v tree.Volume) bool { return !v.ReadOnly })
-		if isPublic && i >= 0 && !c.Many() && !c.Exclusive {
+		pausedBefore := slices.ContainsFunc(previous.Children, func(old tree.ChildSpec) bool {
+			return old.ID == c.ID && findPausingVolume(old) != ""
+		})
+		if volume := findPausingVolume(c); volume != "" && !pausedBefore {
 			notes = append(notes, fmt.Sprintf("%s stops before its new version starts, because it writes to the volume %s, "+
-				"and its requests wait meanwhile.%s", c.ID, c.Program.Volumes[i].Name, p.adviseStartingFirst(c)))
+				"and its requests wait meanwhile.%s", c.ID, volume, p.adviseStartingFirst(c)))
 		}
 	}
 	return notes
+}
+
+// findPausingVolume returns the name of the volume that makes a public service stop first, or "".
+func findPausingVolume(c tree.ChildSpec) string {
+	if c.Program == nil || c.Many() || c.Exclusive {
+		return ""
+	}
+	isPublic := len(c.Sites) > 0 || slices.ContainsFunc(c.Program.Ports, func(port tree.Port) bool { return port.Publish != 0 })
+	i := slices.IndexFunc(c.Program.Volumes, func(v tree.Volume) bool { return !v.ReadOnly })
+	if !isPublic || i < 0 {
+		return ""
+	}
+	return c.Program.Volumes[i].Name
 }
 
 // adviseStartingFirst returns a space and a sentence, or "" if two processes of the worker cannot run side by side.
@@ -47,6 +65,19 @@ func (p *Project) adviseStartingFirst(c tree.ChildSpec) string {
 func isDatabase(p *tree.Program) bool {
 	return slices.ContainsFunc(p.Volumes, func(v tree.Volume) bool {
 		return !v.ReadOnly && composedata.IsDatabase(containerOf(p).Image, v.Path)
+	})
+}
+
+// ChangesFailover reports whether the project differs from a previous revision in a setting on which DescribeFailover depends.
+func (p *Project) ChangesFailover(previous tree.Spec) bool {
+	return !slices.EqualFunc(previous.Children, p.Tree.Children, func(old, c tree.ChildSpec) bool {
+		if old.ID != c.ID || old.Program == nil {
+			return false
+		}
+		hasSameForm := old.Replicas == c.Replicas && old.EachNode == c.EachNode && (old.Job == nil) == (c.Job == nil)
+		hasSameNodes := old.Stays == c.Stays && reflect.DeepEqual(old.Placement, c.Placement)
+		hasSameData := old.Program.Mirror == c.Program.Mirror && slices.Equal(old.Program.Volumes, c.Program.Volumes)
+		return hasSameForm && hasSameNodes && hasSameData
 	})
 }
 
