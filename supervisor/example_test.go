@@ -13,6 +13,34 @@ import (
 	"github.com/selfware/selfware/supervisor"
 )
 
+// The store fails at every start. The supervisor restarts it five times, together with the api, and then gives up.
+func ExampleNew() {
+	starts := 0
+	store := func(context.Context) error {
+		starts++
+		return os.ErrPermission
+	}
+	api := func(ctx context.Context) error {
+		<-ctx.Done()
+		return nil
+	}
+	runShop := func(ctx context.Context) error {
+		sup, err := supervisor.New("shop").
+			WithStrategy(supervisor.RestForOne).
+			WithRestartPolicy(supervisor.RestartPolicy{MaxRestarts: 5, MaxSeconds: time.Minute}).
+			AddChild("store", supervisor.ComponentFunc(store)).
+			AddChild("api", supervisor.ComponentFunc(api)).
+			Build()
+		if err != nil {
+			return err
+		}
+		return sup.Run(ctx) // until ctx is cancelled, or the supervisor gives up
+	}
+	err := runShop(context.Background())
+	fmt.Println(starts, errors.Is(err, os.ErrPermission))
+	// Output: 6 true
+}
+
 // A component that fails is restarted, up to its restart limit. The channel receives each event
 // and each decision.
 func ExampleBuilder_WithLog() {

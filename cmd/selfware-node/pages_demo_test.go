@@ -26,7 +26,7 @@ import (
 const devAddressPrefix = "127.0.0."
 
 // TestPagesDemo checks the output of "make demo" against the README. It kills the processes that the demo
-// suggests: first a child, then the leader.
+// suggests: first a child, then the leader, and then the child again, which escalates.
 func TestPagesDemo(t *testing.T) {
 	need.NotShort(t)
 	t.Parallel()
@@ -42,7 +42,8 @@ func TestPagesDemo(t *testing.T) {
 		}
 		for _, c := range b.calls(t) {
 			printed := runDemo(t)
-			c.shows = strings.Split(maskChildPaths(strings.Join(c.shows, "\n")), "\n")
+			shown := lowerRestartLimit.Replace(strings.Join(c.shows, "\n"))
+			c.shows = strings.Split(maskChildPaths(shown), "\n")
 			if !c.withMaskedOutput().matchesOutput(masked(maskChildPaths(printed))) {
 				t.Errorf("%v: it prints\n%s", b, printed)
 			}
@@ -52,6 +53,14 @@ func TestPagesDemo(t *testing.T) {
 	}
 	t.Error("the README does not show the demo")
 }
+
+// lowerRestartLimit changes the shop's tree file and the README's events to a limit of one restart in ten minutes. So the
+// second crash escalates, even on a slow machine.
+var lowerRestartLimit = strings.NewReplacer(
+	"max_restarts: 5\n  max_seconds: 60\n", "max_restarts: 1\n  max_seconds: 600\n",
+	"1 of 5 in 1m0s", "1 of 1 in 10m0s",
+	"5 of 5 in 1m0s", "1 of 1 in 10m0s",
+)
 
 // maskChildPaths hides the paths of children, because the killed node runs different ones each time.
 func maskChildPaths(text string) string {
@@ -65,8 +74,7 @@ var (
 	suggestedInspection = regexp.MustCompile(`^  (/\S+ --data \S+ (?:status|tree))$`)
 )
 
-// runDemo runs the shop on three nodes until the children of a killed node run elsewhere, and returns
-// the output.
+// runDemo runs the shop on three nodes until its supervisor gives up, and returns the output.
 func runDemo(t *testing.T) string {
 	t.Helper()
 	dir := prepareShop(t)
@@ -95,6 +103,9 @@ func runDemo(t *testing.T) string {
 		if url, ok := strings.CutPrefix(lines.Text(), "Watch it at "); ok {
 			page = url
 		}
+		if strings.Contains(lines.Text(), "shop has failed") {
+			cancel()
+		}
 		m := suggestedKill.FindStringSubmatch(lines.Text())
 		if m == nil {
 			continue
@@ -104,10 +115,7 @@ func runDemo(t *testing.T) string {
 		}
 		switch {
 		case suggestions == 1 && m[2] == "child", suggestions == 2 && m[2] == "node":
-			pid, _ := strconv.Atoi(m[1])
-			if err := syscall.Kill(pid, syscall.SIGKILL); err != nil {
-				t.Error(err)
-			}
+			killSuggestedProcess(t, m[1])
 			if m[2] == "child" { // killing a node also resets the connections through its relay
 				loadPage(t, page)
 			} else if len(inspections) > 0 {
@@ -120,7 +128,7 @@ func runDemo(t *testing.T) string {
 			}
 		case suggestions == 3 && m[2] == "child":
 			loadPage(t, page)
-			cancel() // the cluster has settled again
+			killSuggestedProcess(t, m[1])
 		}
 	}
 	_ = cmd.Wait() // it was interrupted
@@ -128,6 +136,17 @@ func runDemo(t *testing.T) string {
 		t.Errorf("the demo suggests %q, want two commands for a second terminal", inspections)
 	}
 	return printed.String()
+}
+
+func killSuggestedProcess(t *testing.T, number string) {
+	t.Helper()
+	pid, err := strconv.Atoi(number)
+	if err == nil {
+		err = syscall.Kill(pid, syscall.SIGKILL)
+	}
+	if err != nil {
+		t.Error(err)
+	}
 }
 
 // waitUntilANodeIsDown waits until a node of the demo in dir refuses connections. The agent of a killed node lives a
@@ -162,7 +181,7 @@ func loadPage(t *testing.T, url string) {
 	}
 }
 
-// prepareShop makes a folder with the demo's program and tree file, changed to use free ports.
+// prepareShop makes a folder with the demo's program and tree file, changed to use free ports and a lower restart limit.
 func prepareShop(t *testing.T) string {
 	t.Helper()
 	dir := t.TempDir()
@@ -183,7 +202,8 @@ func prepareShop(t *testing.T) string {
 	if err := os.Mkdir(filepath.Join(dir, "examples"), 0o755); err != nil {
 		t.Fatal(err)
 	}
-	if err := os.WriteFile(filepath.Join(dir, "examples", "shop.yaml"), []byte(strings.NewReplacer(free...).Replace(string(tree))), 0o644); err != nil {
+	changed := lowerRestartLimit.Replace(strings.NewReplacer(free...).Replace(string(tree)))
+	if err := os.WriteFile(filepath.Join(dir, "examples", "shop.yaml"), []byte(changed), 0o644); err != nil {
 		t.Fatal(err)
 	}
 	return dir
