@@ -63,7 +63,8 @@
 // unpacks. Its steps are the image stores "classic" and "containerd".
 //
 // ONLY=recipes follows the guides with a Compose project and PostgreSQL, under a client that writes. Its steps are
-// "password", "upgrade" and "total-loss". The upgrade uses the installed PostgreSQL with the paths of version 18.
+// "read-secret", "leave", "password", "upgrade" and "total-loss". "leave" runs the exported data under Docker Compose, but
+// uninstalls nothing. The upgrade uses the installed PostgreSQL with the paths of version 18.
 //
 // The last part of "make test-app" is WordPress with php-fpm, nginx, MariaDB and a cron loop, and takes about 6
 // minutes. ONLY=wordpress runs it alone, and ONLY=wordpress/drain runs one step. The project first runs under

@@ -16,7 +16,10 @@ import (
 )
 
 // recipes is a site that runs the Compose project in testdata/recipes.
-type recipes struct{ shop }
+type recipes struct {
+	shop
+	images map[string]imagetest.Image // by their names in the registry
+}
 
 // TestAppRecipes runs the commands of the guides for a database. The load balancer fails the test if a ticket's number
 // repeats, so it notices both lost data and a site that serves an empty database.
@@ -28,14 +31,17 @@ func TestAppRecipes(t *testing.T) {
 	web := imagetest.Options{Files: []imagetest.File{{Path: "/app/desk.py", Data: string(code)}}, Config: layout.Config{WorkingDir: "/app", User: "nobody"}}
 	newPaths := imagetest.Options{Config: layout.Config{Env: []string{"PGDATA=/var/lib/postgresql/18/docker"}, Volumes: []string{"/var/lib/postgresql"}}}
 	r := new(recipes)
-	r.registry = imagetest.Serve(t, map[string]imagetest.Image{
+	r.images = map[string]imagetest.Image{
 		"web:v1": imagetest.Python(t).With(t, web), "postgres:17": imagetest.Postgres(t), "postgres:18": imagetest.Postgres(t).With(t, newPaths),
-	})
+	}
+	r.registry = imagetest.Serve(t, r.images)
 	r.app = newApp(t, "recipes", "shop/web", prepareForContainers)
 	r.release = "v1"
 	r.prepareCluster()
 	r.planned("first deploy", r.deployWithBackup)
 	r.runSteps([]step{
+		{"read-secret", func() { r.planned("read a secret", r.readBackupPassword) }},
+		{"leave", func() { r.outage("leave for Docker", r.leaveForDocker) }},
 		{"password", func() { r.planned("new password", r.changePassword) }},
 		{"upgrade", func() { r.outage("major upgrade", r.upgradeDatabase) }},
 		{"total-loss", func() { r.outage("total loss", r.restoreAfterTotalLoss) }}, // last, because its end stops the registry
@@ -71,6 +77,51 @@ func (r *recipes) deployWithBackup() {
 	r.waitForBalancer()
 	r.balancer.interval, r.balancer.send = 200*time.Millisecond, writeTicket
 	r.balancer.startRequests(r.T)
+	r.waitUntilServing()
+}
+
+func (r *recipes) readBackupPassword() {
+	requireSame := r.watchProcesses("shop/db", "shop/web")
+	password := r.runInProject(". ./.env; printf %s ${RESTIC_PASSWORD:?}")
+	if out := r.runInProject(r.readCommands("secrets.md", "Read a secret")...); !strings.Contains(out, password) {
+		r.T.Errorf("the output lacks the password %s:\n%s", password, out)
+	}
+	r.until(func() string {
+		if _, exists := lab.Workers(r.status())["shop/reader"]; exists {
+			return "the temporary child is still there"
+		}
+		return ""
+	})
+	requireSame()
+}
+
+// leaveForDocker runs a copy of the project under Docker Compose, with the exported data. It then starts the cluster's
+// tree again, for the later steps.
+func (r *recipes) leaveForDocker() {
+	r.startDocker()
+	for _, name := range []string{"web:v1", "postgres:17"} { // Docker's machine cannot reach the registry
+		r.operate("docker load -i "+r.images[name].Archive(r.T, r.registry.Host+"/"+name), 0)
+	}
+	export := r.readCommands("leaving.md", "Export the data")
+	r.runInProject(export[:3]...)
+	r.expect("sw why shop/web/1", "shop/web/1: stopped")
+	r.expect("sw why shop/db", "shop/db: stopped")
+	r.runInProject(export[3:]...)
+	r.runInProject("grep -F postgres:17 shop.yaml")
+
+	// Debian 12 has version 1 of Compose, which is a separate command and does not know the key "name".
+	start := strings.Join(r.readCommands("leaving.md", "Start under Docker Compose"), "\n")
+	r.runInProject("cp -r . /srv/shop; cd /srv/shop", `sed -i '/^name:/d; s|"data:|"/srv/data:|' compose.yaml`,
+		strings.ReplaceAll(start, "docker compose", "docker-compose"))
+	readTicket := "get http://" + dockerHost + ":8000/"
+	r.expect(readTicket, "ticket")
+	var newest int
+	_, err := fmt.Sscanf(r.operate(readTicket, 0), "ticket %d", &newest)
+	if confirmed := r.balancer.latest().newestOrder; err != nil || newest < confirmed {
+		r.T.Errorf("the newest ticket under Docker is %d (%v), but the cluster has confirmed %d", newest, err, confirmed)
+	}
+
+	r.operate("sw start shop", 0)
 	r.waitUntilServing()
 }
 
