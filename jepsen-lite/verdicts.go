@@ -57,8 +57,20 @@ func checkAndReportRun(dir string, keep bool) (bool, error) {
 	return r.Valid, nil
 }
 
-// printResults prints the table of verdicts.
+// printLegend explains the checkers of a run, and the words in the table of their verdicts.
+func printLegend(w io.Writer, verdicts []check.Verdict) {
+	fmt.Fprint(w, "\nWhat is checked:\n\n")
+	for _, v := range verdicts {
+		checker, _ := check.Find(v.Checker)
+		fmt.Fprintf(w, "  %-14s %s\n", v.Checker+":", checker.Line)
+	}
+	fmt.Fprint(w, "\nA life is one run of a child, from its start to its end. Its epoch is a number that only grows.\n"+
+		"A number such as P13 names a promise in docs/internals/reliability.md; X marks a check without a number.\n")
+}
+
+// printResults prints the legend and the table of verdicts.
 func printResults(w io.Writer, dir string, r results) {
+	printLegend(w, r.Checkers)
 	fmt.Fprintf(w, "\n%s under %s on %s, profile %s, seed %d\n\n", r.Run.Workload, strings.Join(r.Run.Nemeses, ", "), r.Run.Backend, r.Run.Profile, r.Run.Seed)
 	for _, v := range r.Checkers {
 		word := "ok"

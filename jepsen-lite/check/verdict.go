@@ -54,7 +54,7 @@ func (v *Verdict) Get(name string) int64 {
 	return 0
 }
 
-// Checker checks one promise.
+// Checker checks one promise. Line explains it in one sentence, for the reports.
 type Checker struct {
 	Name, Promise, Line string
 	check               func(*Input, *Verdict)
@@ -71,34 +71,34 @@ func (c Checker) Check(in *Input) Verdict {
 // Checkers returns all checkers, in the order in which they are listed.
 func Checkers() []Checker {
 	return []Checker{
-		{"evidence", "", "every fault left a trace, every nemesis struck, operations succeeded", checkEvidence},
-		{"linearizable", "P6", "registers answer as one copy would (porcupine)", checkLinearizable},
-		{"durability", "P2", "what was acknowledged is in the log and in every later list", checkDurability},
-		{"overlap", "P13", "no two lives of an exclusive child at once", checkOverlap},
-		{"fence", "P13", "a register that checks epochs takes none that is older than one before", checkFencing},
-		{"connections", "P18", "a planned move costs no new connection to a port, and after the faults every node serves it", checkConnections},
-		{"succession", "P19", "nobody hears an older process after a later one, and the register behind the port answers as one copy would", checkSuccession},
-		{"volumes", "P23", "no run starts on an empty or older volume, and no acknowledged value is lost", checkVolumes},
-		{"files", "P22", "each run finds exactly the shipped files of its revision", checkShippedFiles},
-		{"intensity", "P3 P10", "no window holds more restarts than allowed, and each escalation was due", checkIntensity},
-		{"order", "P4", "groups stop in reverse and start in order", checkGroupOrder},
-		{"liveness", "P5", "what shall run does so again within the bound, after each fault and at the end", checkLiveness},
-		{"once", "P1 P7", "an end leads to one decision at most, and epochs only grow", checkDecidedOnce},
-		{"equality", "P9", "equal logs, equal states, one leader a term", checkReplicasEqual},
-		{"watch", "X", "the event stream is ordered, without repeat, without gap", checkEventStream},
-		{"stopped", "P11", "what an operator stopped does not start", checkStopped},
-		{"paused", "P11", "what an operator paused begins nothing until the resume", checkPaused},
-		{"minority", "P12", "a node that reaches no majority acknowledges nothing", checkMinority},
-		{"outsiders", "", "copies of nodes, and nodes that a recovery left behind, end with exit code 44", checkOutsiders},
-		{"nofalsedeath", "P16", "faults that kill nothing move nothing", checkNoFalseDeath},
-		{"restarts", "P16 P35", "pauses, stalls and outages that the profile tolerates stop no child and reset no connection", checkNeedlessStops},
-		{"undisturbed", "P26", "load from children causes no election, and stops no agent and no healthy child", checkUndisturbed},
-		{"availability", "P15", "requests are answered again once all is well", checkAvailability},
-		{"refusals", "P15", "beyond its limits the cluster refuses, clearly, and takes nothing of it", checkRefusals},
-		{"health", "", "what nodes say of their health is so: cut off they are not ready, left alone they are", checkReadiness},
-		{"problems", "", "the list of problems names the faults, and is empty after the cure (with --problems)", checkProblemList},
-		{"resources", "P15", "descriptors, threads and memory go back to what they were", checkResources},
-		{"logs", "", "no node's log tells of a panic, a data race or diverging states", checkNodeLogs},
+		{"evidence", "", "The run tested something: each kind of fault was used, each fault took effect, and requests succeeded.", checkEvidence},
+		{"linearizable", "P6", "Reads and writes through any node behave as if there were only one copy of the data.", checkLinearizable},
+		{"durability", "P2", "No acknowledged command is lost, and no refused command takes effect.", checkDurability},
+		{"overlap", "P13", "An exclusive child never has two lives at the same time.", checkOverlap},
+		{"fence", "P13", "A resource that checks epochs accepts no write from an older life after a write from a newer life.", checkFencing},
+		{"connections", "P18", "No new connection to a port fails during a planned move, and every node serves the port after the faults.", checkConnections},
+		{"succession", "P19", "Once a new process has answered at an exclusive child's port, no older process answers there.", checkSuccession},
+		{"volumes", "P23", "No child starts on an empty or older copy of its volume, and no acknowledged value is lost.", checkVolumes},
+		{"files", "P22", "Each child finds exactly the shipped files of its revision.", checkShippedFiles},
+		{"intensity", "P3 P10", "No child restarts more often than its restart limit allows, or escalates before it has reached that limit.", checkIntensity},
+		{"order", "P4", "Children that restart together stop in reverse order, and then start in order.", checkGroupOrder},
+		{"liveness", "P5", "Each child that should run is running again in time, after each fault and at the end.", checkLiveness},
+		{"once", "P1 P7", "Each exit (end) causes at most one decision, so a repeated or outdated report of it leads to nothing.", checkDecidedOnce},
+		{"equality", "P9", "All nodes have the same log and the same state, and each term has at most one leader.", checkReplicasEqual},
+		{"watch", "X", "Each subscriber receives all events, in order and only once.", checkEventStream},
+		{"stopped", "P11", "A child that an operator has stopped does not start until an operator starts it.", checkStopped},
+		{"paused", "P11", "A paused child is not restarted until an operator resumes it.", checkPaused},
+		{"minority", "P12", "A node that cannot reach a majority acknowledges no request.", checkMinority},
+		{"outsiders", "", "A copy of a node, or a node that a recovery has left behind, notices that and exits for good.", checkOutsiders},
+		{"nofalsedeath", "P16", "A harmless fault makes no node count as lost, and moves no child.", checkNoFalseDeath},
+		{"restarts", "P16 P35", "Pauses, stalls and outages that the profile tolerates stop no child and reset no connection.", checkNeedlessStops},
+		{"undisturbed", "P26", "Load from children causes no election, and stops no agent and no healthy child.", checkUndisturbed},
+		{"availability", "P15", "Requests succeed again after the faults have ended.", checkAvailability},
+		{"refusals", "P15", "A request beyond a limit of the cluster gets a clear refusal, and never an internal error.", checkRefusals},
+		{"health", "", "A node reports that it is not ready while it is cut off, and that it is ready while there is no fault.", checkReadiness},
+		{"problems", "", "With --problems, the list of problems names each lasting fault, and is empty at the end.", checkProblemList},
+		{"resources", "P15", "Each agent's open files, threads and memory return to about what they were before the faults.", checkResources},
+		{"logs", "", "No node logs a panic, a data race or diverging states.", checkNodeLogs},
 	}
 }
 

@@ -103,7 +103,8 @@ func renderTimeline(in *check.Input, verdicts []check.Verdict, plot []byte) []by
 		if !v.Valid {
 			class, word = "bad", "not valid"
 		}
-		fmt.Fprintf(&b, "<tr><td>%s<td>%s<td class=%s>%s<td>", v.Checker, v.Promise, class, word)
+		checker, _ := check.Find(v.Checker)
+		fmt.Fprintf(&b, "<tr><td>%s<td>%s<td class=%s>%s<td>%s<br>", v.Checker, v.Promise, class, word, html.EscapeString(checker.Line))
 		for _, c := range v.Counts {
 			fmt.Fprintf(&b, "%s %d; ", html.EscapeString(c.Name), c.N)
 		}
@@ -112,7 +113,8 @@ func renderTimeline(in *check.Input, verdicts []check.Verdict, plot []byte) []by
 		}
 		b.WriteByte('\n')
 	}
-	b.WriteString("</table><h2>Requests</h2>\n")
+	b.WriteString("</table><p>A life is one run of a child. A number such as P13 names a promise in docs/internals/reliability.md.\n")
+	b.WriteString("<h2>Requests</h2>\n")
 	b.Write(plot)
 	b.WriteString("<h2>Lives</h2><p>Each row is a child, each bar a life, coloured by node.\n")
 	drawLives(&b, in)

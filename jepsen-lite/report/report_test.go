@@ -74,4 +74,7 @@ func TestWrite(t *testing.T) {
 	if strings.Contains(string(page), "<made>") {
 		t.Error("a name became a tag")
 	}
+	if checker, _ := check.Find("overlap"); !strings.Contains(string(page), checker.Line) {
+		t.Error("the page does not explain its checker")
+	}
 }
