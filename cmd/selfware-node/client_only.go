@@ -28,7 +28,7 @@ func refuseWithoutNode(command string) error {
 func nodeCommands(*app) (commands []*cli.Command) {
 	for _, name := range []string{"init", "join", "run", "dev", "replay", "recover", "bench"} {
 		commands = append(commands, &cli.Command{
-			Name: name, Usage: "(needs Linux)", SkipFlagParsing: true,
+			Name: name, Usage: needsLinux, SkipFlagParsing: true,
 			Action: func(*cli.Context) error { return refuseWithoutNode(name) },
 		})
 	}

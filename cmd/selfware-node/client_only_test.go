@@ -43,7 +43,7 @@ func TestClientOnly(t *testing.T) {
 	for _, line := range []string{"token", "upgrade", "restart --outdated", "volumes create-store", "doctor --before-join 127.0.0.1", "status --data " + l.data} {
 		expect(exitFailed, "nodes need Linux", line)
 	}
-	expect(exitDone, "(needs Linux)", "--help")
+	expect(exitDone, "recover (needs Linux)", "--help")
 
 	token := regexp.MustCompile(`swl1-\S+`).FindString(l.run(t, "access add ann --role admin"))
 	expect(exitDone, "You are ann", "login "+token)

@@ -24,7 +24,7 @@ func rolloutCommand() *cli.Command {
 		}
 	}
 	return &cli.Command{
-		Name: "rollout", Usage: "pause, resume or roll back the rolling update of a tree, or list and compare its revisions",
+		Name: "rollout", Usage: "pause, resume or roll back a tree's rolling update, or list and compare its revisions",
 		Subcommands: []*cli.Command{
 			subcommand(tree.RolloutPause, "pause a rolling update until you resume it", ""),
 			subcommand(tree.RolloutResume, "continue a rolling update that was paused, waits after its canary, or has halted after a failure", "",

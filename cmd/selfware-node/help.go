@@ -14,7 +14,9 @@ import (
 const (
 	programName = "selfware-node"
 	// helpWidth is the column at which the lists in help are wrapped.
-	helpWidth = 110
+	helpWidth = 100
+	// needsLinux is the description of a command that this build lacks.
+	needsLinux = "(needs Linux)"
 )
 
 // commandGroup is a heading in help and in the reference page, with the commands that are listed under it.
@@ -23,19 +25,21 @@ type commandGroup struct {
 	commands []string
 }
 
-// commandGroups sets the order of the top-level commands. Every visible command is in exactly one group.
+// commandGroups sets the order of the top-level commands. Every visible command is in exactly one group. The
+// program's help describes the commands of the first two groups, and only names the others.
 var commandGroups = []commandGroup{
 	{"Everyday commands", []string{"apply", "status", "tree", "logs", "why", "restart", "rollout", "top"}},
-	{"Write and check tree files", []string{"dev", "validate", "plan", "import", "schema"}},
+	{"Set up a cluster", []string{"dev", "machines", "init", "join", "nodes"}},
+	{"Write and check tree files", []string{"validate", "plan", "import", "schema"}},
 	{"Manage programs", []string{"start", "stop", "reload", "scale", "move", "rebalance", "run-job", "pause", "resume", "reset", "secret", "volumes", "delete"}},
 	{"Connect to programs", []string{"exec", "urls", "ports", "forward", "connect"}},
-	{"Monitor and troubleshoot", []string{"nodes", "events", "dashboard", "notify", "doctor", "bundle", "replay"}},
-	{"Set up a cluster", []string{"machines", "init", "token", "join", "run", "network"}},
+	{"Monitor and troubleshoot", []string{"events", "dashboard", "notify", "doctor", "bundle", "replay"}},
+	{"Set up nodes", []string{"token", "run", "network"}},
 	{"Maintain nodes", []string{"drain", "undrain", "pause-node", "resume-node", "upgrade", "leave", "forget"}},
 	{"Back up and recover", []string{"raft", "recovery-code", "recover"}},
 	{"Control access", []string{"access", "login", "logout", "rotate", "lock", "unlock", "secure"}},
-	{"Predict what happens after a failure", []string{"explain", "policy", "simulate"}},
-	{"Other commands", []string{"completion", "version", "bench"}},
+	{"Plan for failures", []string{"explain", "policy", "simulate"}},
+	{"Other", []string{"completion", "version", "bench"}},
 }
 
 // printHelp replaces the templates of package cli. subject is the app or one of its commands.
@@ -50,23 +54,37 @@ func printHelp(w io.Writer, _ string, subject any) {
 
 func printProgramHelp(w io.Writer, app *cli.App) {
 	fmt.Fprintf(w, "%s - %s\n\nUsage:\n   %[1]s COMMAND [flags] [arguments]\n", app.Name, app.Usage)
-	nameWidth := 0
-	for _, c := range app.VisibleCommands() {
-		nameWidth = max(nameWidth, len(c.Name))
-	}
-	for i, group := range commandGroups {
-		var rows []helpRow
-		for _, name := range group.commands {
-			rows = append(rows, helpRow{fmt.Sprintf("%-*s", nameWidth, name), app.Command(name).Usage})
-		}
-		printHelpRows(w, group.title, rows)
-		if i == 0 {
-			printHelpRows(w, "Example", firstStepRows())
-		}
-	}
+	everyday, setup, others := commandGroups[0], commandGroups[1], commandGroups[2:]
+	printHelpRows(w, everyday.title, commandRows(app, everyday))
+	printHelpRows(w, "Example", firstStepRows())
+	printHelpRows(w, setup.title, commandRows(app, setup))
+	printHelpRows(w, "More commands", groupRows(app, others))
 	printHelpRows(w, "Global flags", flagRows(app.VisibleFlags()))
-	fmt.Fprintf(w, "\nA tree is a set of programs that one YAML file describes. Each program is a child, with a path such as shop/web.\n"+
-		"Run \"%s COMMAND --help\" for the flags and examples of a command.\n", app.Name)
+	fmt.Fprintf(w, "\nA tree is the set of programs in one YAML file. Each is a child, with a path such as shop/web.\n"+
+		"Run \"%s COMMAND --help\" for the description, flags and examples of a command.\n", app.Name)
+}
+
+// commandRows returns a row for each command of a group, with its description.
+func commandRows(app *cli.App, group commandGroup) (rows []helpRow) {
+	for _, name := range group.commands {
+		rows = append(rows, helpRow{name, app.Command(name).Usage})
+	}
+	return rows
+}
+
+// groupRows returns a row for each group, with the names of its commands.
+func groupRows(app *cli.App, groups []commandGroup) (rows []helpRow) {
+	for _, group := range groups {
+		var names []string
+		for _, name := range group.commands {
+			if app.Command(name).Usage == needsLinux {
+				name += " " + needsLinux
+			}
+			names = append(names, name)
+		}
+		rows = append(rows, helpRow{group.title, strings.Join(names, ", ")})
+	}
+	return rows
 }
 
 func firstStepRows() (rows []helpRow) {

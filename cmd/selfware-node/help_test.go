@@ -1,6 +1,7 @@
 package main
 
 import (
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -66,6 +67,21 @@ func TestHelpBeginsWithEverydayCommands(t *testing.T) {
 	for _, want := range []string{"Everyday commands:\n   apply ", "\n   logs ", "Example:\n   selfware-node apply ", "selfware-node logs "} {
 		if !strings.Contains(firstScreen, want) {
 			t.Errorf("%q is missing in\n%s", want, firstScreen)
+		}
+	}
+}
+
+func TestHelpIsShortAndNamesEveryCommand(t *testing.T) {
+	text := helpOf(t, "")
+	lines := strings.Split(strings.TrimSpace(text), "\n")
+	if len(lines) > 50 || slices.ContainsFunc(lines, func(line string) bool { return len(line) > 100 }) {
+		t.Errorf("the help does not fit in 50 lines of 100 columns:\n%s", text)
+	}
+	for _, c := range newApp(nil).VisibleCommands() {
+		isDescribed := strings.Contains(text, "\n   "+c.Name+"  ")
+		isListed := regexp.MustCompile(`[ ,] ` + c.Name + `[,\n]`).MatchString(text)
+		if !isDescribed && (!isListed || slices.Contains([]string{"dev", "init", "join", "nodes"}, c.Name)) {
+			t.Errorf("%s or its description is missing in:\n%s", c.Name, text)
 		}
 	}
 }
