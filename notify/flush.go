@@ -41,7 +41,7 @@ func requestedDelay(err error) time.Duration {
 }
 
 // Flush calls post with the alerts that are due, if there are any. If a Receiver answers 400 or 413, Flush posts fewer
-// alerts at once.
+// alerts at once. An alert that is refused alone is also tried with only a short headline.
 func (o *Outbox) Flush(format string, now time.Time, post func([]Alert) error) {
 	o.markDoneAndSave(func(e *entry) bool { return !e.Due.IsZero() && now.Sub(e.Due) > giveUpAfter })
 	for range maxPostsPerFlush {

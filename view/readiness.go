@@ -108,7 +108,7 @@ func (w *treeWalk) findDownUsedChild(c supervisor.Inspected) string {
 }
 
 // blameUsedChild changes a finding about the worker c if a child that c uses is down. The finding then names that
-// child, and no longer advises to restart or stop c, which cannot help.
+// child, and no longer advises to restart or stop c, which cannot help. Package lostnode reads the new cause.
 func (w *treeWalk) blameUsedChild(c supervisor.Inspected, f *finding) {
 	used := w.findDownUsedChild(c)
 	if used == "" {

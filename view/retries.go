@@ -164,7 +164,7 @@ func (w *treeWalk) isStillFailing(c supervisor.Inspected, gaveUp tree.Decision, 
 }
 
 // stableRunTime returns how long a worker must run to count as recovered. A worker whose runs are all
-// that long does not reach its restart limit.
+// that long does not reach its restart limit. With the default limit, the result is 12 s.
 func stableRunTime(b tree.Budget) time.Duration {
 	return min(max(b.Period/time.Duration(max(b.Max, 1)), shortRun), waitTolerance)
 }

@@ -12,6 +12,9 @@ import (
 
 var update = flag.Bool("update", false, "write what the scripts print into them")
 
+// ListGroups is set by consequences_test.go, because it needs a package that imports this one.
+var ListGroups func(Overview) []string
+
 // TestScripts plays testdata/*.txt. A line is a command of world.do, a comment, or, if it is indented,
 // what the command before it must print.
 func TestScripts(t *testing.T) {

@@ -94,6 +94,8 @@ func (w *world) do(lines ...string) (printed []string) {
 			w.M.View(func(v fsm.View) { cmds = s.simulateLeader(v) })
 			_, err := s.applyEntry(cmds)
 			w.must(err)
+		case "groups":
+			printed = ListGroups(w.overview())
 		case "ids":
 			for _, p := range w.overview().Problems {
 				printed = append(printed, string(p.Severity)+" "+p.ID)

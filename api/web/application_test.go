@@ -3,6 +3,7 @@ package web_test
 import (
 	"fmt"
 	"net/http"
+	"regexp"
 	"strconv"
 	"strings"
 	"testing"
@@ -115,6 +116,39 @@ func TestPortsAndVolumesOfALostNode(t *testing.T) {
 	c := webtest.New(t, []spec.Fault{{At: 2 * time.Minute, Node: "n1"}}, webtest.Blog)
 	c.Pass(5 * time.Minute)
 	fetch(t, c.Serve(webtest.Operator)+"/ui/t/blog", nil).says(http.StatusOK, "unavailable: its node is lost", "uses blog/db holding", "!10.0.0.1:80")
+}
+
+func TestLostNodeComesBeforeItsConsequences(t *testing.T) {
+	base := webtest.LostDatabase(t).Serve(webtest.Operator)
+	cards := regexp.MustCompile(`( consequence)?" data-key="([^"]+)" data-problem`)
+	const group = "node_lost:n1, volume_unavailable:blog/data consequence, not_ready:blog/web consequence"
+	for page, want := range map[string]string{
+		"/ui/":             group + ", tree_failed:pay",
+		"/ui/n/n1":         group,
+		"/ui/t/blog":       group,
+		"/ui/c/blog/web/1": "node_lost:n1, not_ready:blog/web consequence",
+		"/ui/t/pay":        "tree_failed:pay",
+	} {
+		var got []string
+		for _, card := range cards.FindAllStringSubmatch(fetch(t, base+page, nil).body, -1) {
+			got = append(got, card[2]+card[1])
+		}
+		if strings.Join(got, ", ") != want {
+			t.Errorf("%s has %q, want %s", page, got, want)
+		}
+	}
+}
+
+func TestChildOnALostNodeIsNotShownAsRunning(t *testing.T) {
+	c := webtest.New(t, nil, webtest.Shop)
+	lost := fsm.NodeRef{ID: "n3", Leased: true}
+	c.View(func(v fsm.View) { lost.Boot = v.Roster().Node(lost.ID).Boot })
+	if err := c.Submit(fsm.Command{Type: fsm.TypeNodeLost, Node: &lost}); err != nil {
+		t.Fatal(err)
+	}
+	base := c.Serve(webtest.Operator)
+	fetch(t, base+"/ui/t/shop", nil).says(http.StatusOK, "api last seen on n3", "runs 8 of 12")
+	fetch(t, base+"/ui/c/shop/web/api", nil).says(http.StatusOK, "api was last seen on n3")
 }
 
 func TestHomePageFoldsButKeepsProblemsVisible(t *testing.T) {

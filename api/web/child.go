@@ -23,6 +23,9 @@ func (p *page) describeWorker(h *head, t *supervisor.Tree, c supervisor.Outline)
 		tree.PhaseRunning: "runs", tree.PhaseStarting: "starts", tree.PhaseStopping: "stops", tree.PhaseBackoff: "waits to restart",
 		tree.PhasePending: "waits to start", tree.PhaseAway: "waits for its node", tree.PhaseFailed: "has failed", tree.PhaseFinished: "has finished",
 	}
+	if p.isUnreachable(c.Node) {
+		does[tree.PhaseRunning] = "was last seen"
+	}
 	if p.isStoppedByItsSupervisor(c.Status) {
 		does[c.Phase] = "has stopped with its supervisor"
 	}

@@ -56,7 +56,7 @@ func (p *page) describeDependency(d dependency) dependency {
 		if st, exists := t.Child(d.Target); exists {
 			d.Shape, d.State = p.shapeOf(st), p.describeState(st)
 			target, _ := t.Find(d.Target)
-			if n := countWorkers(t, target); st.Phase == tree.PhaseRunning && n.All > 0 && n.Down == n.All {
+			if n := p.countWorkers(t, target); st.Phase == tree.PhaseRunning && n.All > 0 && n.Down == n.All {
 				d.Shape, d.State = shapeStopped.worseOf(p.worst[d.Target]), "no child runs"
 			}
 		}

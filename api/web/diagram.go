@@ -114,7 +114,7 @@ func (p *page) foldChildren(t *supervisor.Tree, parent supervisor.Inspected, dra
 		}
 		worst = worst.worseOf(p.worst[parent.Child(i).Path()])
 		for c := range parent.Child(i).All() {
-			f.countWorker(t, c)
+			f.countWorker(t, c, p.isLost(c.Node()))
 		}
 	}
 	switch {
@@ -137,7 +137,7 @@ func (p *page) boxOf(t *supervisor.Tree, child supervisor.Inspected) box {
 	b := box{Shape: p.shapeOf(c.Status), Path: c.Path, Name: path.Base(c.Path)}
 	switch {
 	case hasInstances(child):
-		b.Strategy = describeInstances(t, child)
+		b.Strategy = p.describeInstances(t, child)
 	case c.Supervisor:
 		b.Strategy = describeStrategy(c.Strategy)
 	default:
@@ -167,8 +167,8 @@ func describeStrategy(s tree.Strategy) string {
 }
 
 // describeInstances says how many instances a child has, without the extra instances of an update.
-func describeInstances(t *supervisor.Tree, c supervisor.Inspected) string {
-	switch n := countWorkers(t, c).All; {
+func (p *page) describeInstances(t *supervisor.Tree, c supervisor.Inspected) string {
+	switch n := p.countWorkers(t, c).All; {
 	case c.Spec().EachNode:
 		return "on each node"
 	case c.Spec().Pool != nil:

@@ -71,7 +71,7 @@ type treeRow struct {
 // workerCounts counts the workers that are running, that should run, that are down, and all workers.
 type workerCounts struct{ Up, Wanted, Down, All int }
 
-func (n *workerCounts) countWorker(t *supervisor.Tree, c supervisor.Inspected) {
+func (n *workerCounts) countWorker(t *supervisor.Tree, c supervisor.Inspected, isNodeLost bool) {
 	if !c.Worker() || t.IsExtra(c) {
 		return
 	}
@@ -79,16 +79,16 @@ func (n *workerCounts) countWorker(t *supervisor.Tree, c supervisor.Inspected) {
 	if c.Wanted() {
 		n.Wanted++
 	}
-	if c.Phase() == tree.PhaseRunning {
+	if c.Phase() == tree.PhaseRunning && !isNodeLost {
 		n.Up++
 	} else if isDown(c.Phase()) {
 		n.Down++
 	}
 }
 
-func countWorkers(t *supervisor.Tree, top supervisor.Inspected) (n workerCounts) {
+func (p *page) countWorkers(t *supervisor.Tree, top supervisor.Inspected) (n workerCounts) {
 	for c := range top.All() {
-		n.countWorker(t, c)
+		n.countWorker(t, c, p.isLost(c.Node()))
 	}
 	return n
 }
@@ -126,7 +126,7 @@ func (p *page) treeRows(names []string) (rows []treeRow) {
 	}
 	for _, name := range names {
 		root, _ := p.v.Tree(name).Outline(name, p.moment.Now)
-		row := treeRow{Shape: p.shapeOf(root.Status), Name: name, Revision: p.v.Tree(name).Version(), workerCounts: countWorkers(p.v.Tree(name), root.Below)}
+		row := treeRow{Shape: p.shapeOf(root.Status), Name: name, Revision: p.v.Tree(name).Version(), workerCounts: p.countWorkers(p.v.Tree(name), root.Below)}
 		row.Bars, row.Crashes = crashes[name].svgPath(most)
 		rows = append(rows, row)
 	}

@@ -7,6 +7,7 @@ import (
 
 	"github.com/selfware/selfware/access"
 	"github.com/selfware/selfware/internal/operator/cmdline"
+	"github.com/selfware/selfware/internal/operator/lostnode"
 	"github.com/selfware/selfware/tree"
 	"github.com/selfware/selfware/view"
 )
@@ -25,6 +26,8 @@ type problem struct {
 	About string // its tree or node; * if it may explain any other
 	Shape shape
 	Minor bool
+	// BecauseOf is the lost node of which the problem is a consequence, or "".
+	BecauseOf string
 	// The headline is Subject, a link, and the Rest.
 	Subject     link
 	Rest, Cause string
@@ -75,23 +78,33 @@ func (card *problem) addNode(q *view.Problem) {
 	card.AlsoOn = append(card.AlsoOn, link{Text: q.Node, URL: nodeURL(q.Node)})
 }
 
-// listProblems lists the problems that a page is about.
+// listProblems lists the problems that a page is about, and the lost nodes that explain them. The page of a lost node has
+// all its consequences.
 func (p *page) listProblems(home bool, about func(*view.Problem) bool) problemList {
-	type position struct{ problem, card int }
-	list, cards := problemList{Home: home}, make(map[view.Kind]position)
-	for i := range p.list.Problems {
-		if q := &p.list.Problems[i]; about(q) || q.Kind == view.NoQuorum {
-			if at, found := cards[q.Kind]; found && q.Severity == p.list.Problems[at.problem].Severity {
-				list.Problems[at.card].addNode(q)
-				continue
+	list, merged := problemList{Home: home}, make(map[view.Kind]int)
+	for i, group := range lostnode.GroupProblems(p.list) {
+		q := &group.Problem
+		var consequences []problem
+		for _, consequence := range group.Consequences {
+			if about(&consequence) || p.path == nodeURL(q.Node) {
+				card := p.convertProblem(&consequence)
+				card.Minor, card.BecauseOf = true, q.Node
+				consequences = append(consequences, card)
 			}
-			if home && q.Path == "" && q.Node != "" && slices.Contains(mergedKinds, q.Kind) {
-				cards[q.Kind] = position{i, len(list.Problems)}
-			}
-			one := p.convertProblem(q)
-			one.Minor = !home || q.Severity != view.Act && i > 0 || q.Severity == view.Note
-			list.Problems = append(list.Problems, one)
 		}
+		if !about(q) && q.Kind != view.NoQuorum && len(consequences) == 0 {
+			continue
+		}
+		if at, found := merged[q.Kind]; found && shape(q.Severity) == list.Problems[at].Shape {
+			list.Problems[at].addNode(q)
+			continue
+		}
+		if home && q.Path == "" && q.Node != "" && slices.Contains(mergedKinds, q.Kind) {
+			merged[q.Kind] = len(list.Problems)
+		}
+		card := p.convertProblem(q)
+		card.Minor = !home || q.Severity != view.Act && i > 0 || q.Severity == view.Note
+		list.Problems = append(append(list.Problems, card), consequences...)
 	}
 	return list
 }

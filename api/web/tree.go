@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/selfware/selfware/cluster/decide"
+	"github.com/selfware/selfware/fsm"
 	"github.com/selfware/selfware/supervisor"
 	"github.com/selfware/selfware/tree"
 	"github.com/selfware/selfware/view"
@@ -29,7 +30,7 @@ func (p *page) buildPathPage(path string) {
 		return
 	}
 	p.Title = path
-	h, n := p.pathHead(t, c), countWorkers(t, c.Below)
+	h, n := p.pathHead(t, c), p.countWorkers(t, c.Below)
 	if c.Supervisor {
 		describeSupervisor(&h, c, n)
 	} else {
@@ -124,13 +125,24 @@ func (p *page) shapeOf(st tree.Status) shape {
 	return shapeOfPhase(st.Phase).worseOf(p.worst[st.Path])
 }
 
+// isLost reports whether the leader has declared a node lost. The phase of its exclusive children stays "running" until its
+// lease has expired.
+func (p *page) isLost(nodeID string) bool {
+	n := p.v.Roster().Node(nodeID)
+	return n != nil && n.State != fsm.NodeAlive
+}
+
+func (p *page) isUnreachable(nodeID string) bool {
+	return p.moment.Reports.Silent[nodeID] || p.isLost(nodeID)
+}
+
 // describeState returns the state of a child in one or two words.
 func (p *page) describeState(st tree.Status) string {
 	switch {
 	case p.isStoppedByItsSupervisor(st):
 		return "stopped"
 	case st.Phase != tree.PhaseRunning:
-	case p.moment.Reports.Silent[st.Node]:
+	case p.isUnreachable(st.Node):
 		return "last seen"
 	case st.NotReady != "":
 		return "not ready"

@@ -1,10 +1,16 @@
 package show
 
 import (
+	"cmp"
 	"fmt"
 	"io"
+	"slices"
+	"time"
 
+	"github.com/selfware/selfware/api/apitype"
+	"github.com/selfware/selfware/internal/operator/lostnode"
 	"github.com/selfware/selfware/internal/textutil"
+	"github.com/selfware/selfware/tree"
 	"github.com/selfware/selfware/view"
 )
 
@@ -19,32 +25,77 @@ var lastingNotes = map[view.Kind]bool{
 	view.VolumeInUse: true,
 }
 
-// Problems prints the summary sentence of an overview, and up to most of its problems. No line begins
-// with the name of a child or a node, because scripts find the rows of the tables by those names.
+// Problems prints the summary sentence of an overview, its first most problems, and the lost nodes that explain them.
+// No line begins with the name of a child or a node, because scripts find the rows of the tables by those names.
 func Problems(w io.Writer, o view.Overview, most int, s Style) {
 	fmt.Fprintln(w, s.colorize(bold, Clean(o.Sentence)))
-	shown := o.Problems[:min(most, len(o.Problems))]
-	for _, p := range shown {
-		shape, since := severityMarks[p.Severity], ""
-		if !p.Since.IsZero() {
-			since = "  (for " + view.Span(o.Now.Sub(p.Since)) + ")"
+	shown := 0
+	for _, group := range groupWorstProblems(o, most) {
+		printProblem(w, group.Problem, o.Now, "", s)
+		if len(group.Consequences) > 0 {
+			fmt.Fprintf(w, "    probably because of %s:\n", Clean(group.Node))
 		}
-		fmt.Fprintf(w, "%s %s%s\n", s.colorize(shape.color, shape.text), Clean(p.Headline), s.colorize(dim, since))
-		if p.Severity != view.Note || lastingNotes[p.Kind] {
-			printProblemDetails(w, p, s)
+		for _, p := range group.Consequences {
+			printProblem(w, p, o.Now, "    ", s)
 		}
+		shown += 1 + len(group.Consequences)
 	}
-	switch more := o.Act + o.Watch + o.Notes - len(shown); {
-	case len(shown) < len(o.Problems):
+	switch more := o.Act + o.Watch + o.Notes - shown; {
+	case shown < len(o.Problems):
 		fmt.Fprintf(w, "… and %d more: `selfware-node status --check` lists them\n", more)
 	case more > 0:
 		fmt.Fprintf(w, "… and %d more\n", more)
 	}
 }
 
-func printProblemDetails(w io.Writer, p view.Problem, s Style) {
+// groupWorstProblems groups the first most problems, and adds the lost nodes that explain them. So a mild consequence never
+// takes the place of a critical problem.
+func groupWorstProblems(o view.Overview, most int) (groups []lostnode.Group) {
+	isLeftOut := func(p view.Problem) bool {
+		return slices.IndexFunc(o.Problems, func(q view.Problem) bool { return q.ID == p.ID && q.Headline == p.Headline }) >= most
+	}
+	for _, group := range lostnode.GroupProblems(o) {
+		group.Consequences = slices.DeleteFunc(group.Consequences, isLeftOut)
+		if len(group.Consequences) > 0 || !isLeftOut(group.Problem) {
+			groups = append(groups, group)
+		}
+	}
+	return groups
+}
+
+// withChildrenOfLostNodes returns o with the field Affects of each lost node, which the API does not send.
+func withChildrenOfLostNodes(o view.Overview, trees []apitype.TreeStatus) view.Overview {
+	settled := []tree.Phase{tree.PhaseFailed, tree.PhaseStopped, tree.PhaseFinished, tree.PhasePaused}
+	o.Problems = slices.Clone(o.Problems)
+	for i, p := range o.Problems {
+		if !lostnode.IsLoss(p) {
+			continue
+		}
+		for _, t := range trees {
+			for _, child := range t.Children {
+				if cmp.Or(child.Node, child.KeptOn) == p.Node && !slices.Contains(settled, tree.Phase(child.Status)) {
+					o.Problems[i].Affects = append(o.Problems[i].Affects, child.Path)
+				}
+			}
+		}
+	}
+	return o
+}
+
+func printProblem(w io.Writer, p view.Problem, now time.Time, indent string, s Style) {
+	shape, since := severityMarks[p.Severity], ""
+	if !p.Since.IsZero() {
+		since = "  (for " + view.Span(now.Sub(p.Since)) + ")"
+	}
+	fmt.Fprintf(w, "%s%s %s%s\n", indent, s.colorize(shape.color, shape.text), Clean(p.Headline), s.colorize(dim, since))
+	if p.Severity != view.Note || lastingNotes[p.Kind] {
+		printProblemDetails(w, p, indent, s)
+	}
+}
+
+func printProblemDetails(w io.Writer, p view.Problem, indent string, s Style) {
 	line := func(label, text string) {
-		fmt.Fprintf(w, "    %s %s\n", s.colorize(dim, fmt.Sprintf("%-7s", label)), text)
+		fmt.Fprintf(w, "%s    %s %s\n", indent, s.colorize(dim, fmt.Sprintf("%-7s", label)), text)
 	}
 	if isFailedUpdate(p) {
 		var quoted []string

@@ -55,7 +55,7 @@ func StatusWith(w io.Writer, st apitype.Status, o view.Overview, s Style) {
 	}
 	fmt.Fprint(w, "\n\n")
 	if o.Sentence != "" {
-		Problems(w, o, ShownProblems, s)
+		Problems(w, withChildrenOfLostNodes(o, st.Trees), ShownProblems, s)
 		fmt.Fprintln(w)
 	}
 	Nodes(w, st.Nodes, s)

@@ -11,6 +11,7 @@ import (
 	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/api/client"
 	"github.com/selfware/selfware/cmd/selfware-node/show"
+	"github.com/selfware/selfware/internal/operator/lostnode"
 	"github.com/selfware/selfware/view"
 )
 
@@ -72,7 +73,8 @@ func fetchContent(ctx context.Context, cl *client.Client, q query, oldEvents []a
 	if o, err = cl.Problems(ctx); err != nil {
 		return o, c, err
 	}
-	if q.nodes || o.Leader == "" {
+	isUncertain := o.Leader == "" || slices.ContainsFunc(o.Problems, lostnode.IsLoss)
+	if q.nodes || isUncertain {
 		c.nodeList, err = cl.Nodes(ctx)
 	}
 	if q.nodes && err == nil {
@@ -87,7 +89,7 @@ func fetchContent(ctx context.Context, cl *client.Client, q query, oldEvents []a
 	if q.events && err == nil {
 		c.events, err = fetchEvents(ctx, cl, oldEvents, o.Index)
 	}
-	if o.Leader == "" {
+	if isUncertain {
 		c.markUncertain(&c.why.Child)
 		for i := range c.page.Rows {
 			c.markUncertain(&c.page.Rows[i].Child)
@@ -104,7 +106,7 @@ func hasStatus(err error, status int) bool {
 	return ok && p.Status == status
 }
 
-// markUncertain sets the status of a child to "unknown" if it cannot be known without a leader.
+// markUncertain sets the status of a child to "unknown" if it cannot be known, because there is no leader or its node is lost.
 func (c *content) markUncertain(child *apitype.ChildStatus) {
 	one := []apitype.ChildStatus{*child}
 	show.Doubt(c.nodeList, []apitype.TreeStatus{{Children: one}})

@@ -135,3 +135,21 @@ func TestOnce(t *testing.T) {
 		}
 	}
 }
+
+func TestChildOnALostNodeIsNotShownAsRunning(t *testing.T) {
+	answers := map[string]string{
+		"/v1/problems": `{"leader": "n1", "problems": [{"id": "node_lost:n3", "severity": "watch"}]}`,
+		"/v1/nodes":    `[{"name": "n1", "leader": true}, {"name": "n3", "status": "lost"}]`,
+		"/v1/children": `{"rows": [{"child": {"node": "n3", "status": "running", "pid": 7}}]}`,
+	}
+	srv := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) { _, _ = io.WriteString(w, answers[r.URL.Path]) }))
+	defer srv.Close()
+	cl, err := client.New(client.Config{API: srv.URL})
+	if err != nil {
+		t.Fatal(err)
+	}
+	_, c, err := fetchContent(t.Context(), cl, query{children: api.ChildQuery{Limit: 1}}, nil)
+	if err != nil || c.page.Rows[0].Child.Status != "unknown" {
+		t.Errorf("%+v, %v", c.page.Rows, err)
+	}
+}

@@ -72,6 +72,7 @@ func TestLooks(t *testing.T) {
 	b.shows("#question", "11 others")
 	b.inspect("dialog")
 	b.open(webtest.New(t, nil, webtest.Shop, webtest.Pay).Serve(webtest.Operator)).inspect("well")
+	b.open(webtest.LostDatabase(t).Serve(webtest.Operator)).inspect("lost")
 }
 
 func TestLooksOfAnUpdate(t *testing.T) {

@@ -106,6 +106,20 @@ func Night(t testing.TB, more ...string) *Cluster {
 	return c
 }
 
+// LostDatabase is a cluster that has lost n1 with the database of blog, so that blog/web is not ready. The tree pay has
+// failed for another reason.
+func LostDatabase(t testing.TB) *Cluster {
+	c := New(t, []spec.Fault{{At: 2 * time.Minute, Node: "n1"}}, Blog, Pay)
+	c.Pass(2 * time.Minute)
+	for _, path := range []string{"blog/web/1", "blog/web/2", "blog/web/3"} {
+		event := tree.ChildEvent{Path: path, Epoch: c.Status(path).Epoch, Type: tree.EventStarted, NotReady: "status 503"}
+		c.must(c.Submit(fsm.Command{Type: fsm.TypeEvents, Events: []tree.ChildEvent{event}}))
+	}
+	c.BadConfig()
+	c.Pass(3 * time.Minute)
+	return c
+}
+
 // Canary is a cluster in which one of three instances of blog/web has been updated to revision 2.
 func Canary(t testing.TB) *Cluster {
 	c := New(t, nil, Blog)

@@ -1,0 +1,26 @@
+package view_test
+
+import (
+	"github.com/selfware/selfware/internal/operator/lostnode"
+	"github.com/selfware/selfware/view"
+)
+
+func init() { view.ListGroups = listGroups }
+
+// listGroups returns the ids of the problems as people see them. A consequence is indented, and has its commands.
+func listGroups(o view.Overview) (lines []string) {
+	for i := range o.Problems {
+		o.Problems[i].Affects = nil // the API does not send it
+	}
+	for _, group := range lostnode.GroupProblems(o) {
+		lines = append(lines, string(group.Severity)+" "+group.ID)
+		for _, p := range group.Consequences {
+			line := "  " + string(p.Severity) + " " + p.ID
+			for _, r := range p.Remedies {
+				line += "; " + r.Command
+			}
+			lines = append(lines, line)
+		}
+	}
+	return lines
+}
