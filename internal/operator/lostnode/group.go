@@ -143,7 +143,9 @@ func explainsSite(o view.Overview, cause, site view.Problem) bool {
 		return false
 	}
 	return !slices.ContainsFunc(o.Problems, func(p view.Problem) bool {
-		failsByItself := p.Severity == view.Act && p.Culprit != "" && !usedChild.MatchString(p.Cause)
+		// A health check often needs the database, even if its program does not declare that with uses.
+		mayFollowLoss := usedChild.MatchString(p.Cause) || p.Kind == view.NotReady && !beganBefore(p, cmp.Or(cause.Since, o.Now))
+		failsByItself := p.Severity == view.Act && p.Culprit != "" && !mayFollowLoss
 		return failsByItself && tree.TreeName(p.Culprit) == tree.TreeName(site.Path)
 	})
 }
