@@ -1,6 +1,8 @@
 package view
 
 import (
+	"cmp"
+	"path"
 	"slices"
 	"time"
 
@@ -107,10 +109,30 @@ func (w *treeWalk) findDownUsedChild(c supervisor.Inspected) string {
 	return ""
 }
 
-// blameUsedChild changes a finding about the worker c if a child that c uses is down. The finding then names that
+// findDownPredecessor returns the path of a server that the worker c starts after, directly or not, and that does not serve,
+// or "". A Compose service declares what it uses only in this way.
+func (w *treeWalk) findDownPredecessor(c supervisor.Inspected) string {
+	seen := make(map[string]bool)
+	for queue := []supervisor.Inspected{c}; len(queue) > 0; queue = queue[1:] {
+		for _, on := range queue[0].Spec().StartsAfter {
+			sibling, found := w.t.Find(path.Join(path.Dir(c.Pool()), on.ID))
+			if !found || seen[on.ID] {
+				continue
+			}
+			isServer := !w.t.MustFinish(sibling.Path()) && sibling.Phase() != tree.PhaseFinished
+			if isServer && !w.serves(sibling.Path()) {
+				return sibling.Path()
+			}
+			seen[on.ID], queue = true, append(queue, sibling)
+		}
+	}
+	return ""
+}
+
+// blameUsedChild changes a finding about the worker c if a child that c uses or starts after is down. The finding then names that
 // child, and no longer advises to restart or stop c, which cannot help. Package lostnode reads the new cause.
 func (w *treeWalk) blameUsedChild(c supervisor.Inspected, f *finding) {
-	used := w.findDownUsedChild(c)
+	used := cmp.Or(w.findDownUsedChild(c), w.findDownPredecessor(c))
 	if used == "" {
 		return
 	}
