@@ -58,8 +58,10 @@ func (s *survey) reportFullDisk(n *fsm.Node, disk diskreport.Disk) {
 	f.raiseSeverity(severity)
 	f.Headline, f.Cause = headline, textutil.JoinClauses(describeDisk(disk), f.Cause)
 	var remedies []Remedy
-	for _, c := range disk.Consumers[:min(len(disk.Consumers), remediedConsumers)] {
-		remedies = append(remedies, s.remediesForConsumer(n, disk, c)...)
+	for i, c := range disk.Consumers {
+		if i < remediedConsumers || c.Amount > disk.Consumers[remediedConsumers-1].Amount { // what was not counted always comes last
+			remedies = append(remedies, s.remediesForConsumer(n, disk, c)...)
+		}
 	}
 	f.Remedies = append(remedies, f.Remedies...)
 	if len(f.Remedies) == 0 {
