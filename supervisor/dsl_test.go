@@ -190,6 +190,8 @@ func (p *parsed) set(key, value string) (err error) {
 		port := tree.Port{Name: "p" + value}
 		port.At, err = strconv.Atoi(value)
 		c.Program.Ports = append(c.Program.Ports, port)
+	case "url": // of the first port
+		c.Sites = []tree.Site{{Port: c.Program.Ports[0].Name, URLs: []string{value}}}
 	case "memory":
 		c.Program.Resources = &tree.Resources{}
 		c.Program.Resources.Memory, err = strconv.ParseInt(value, 10, 64)

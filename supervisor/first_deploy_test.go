@@ -3,6 +3,8 @@ package supervisor
 import (
 	"strings"
 	"testing"
+
+	"github.com/selfware/selfware/tree"
 )
 
 // newFirstDeploy returns a Compose project at a level, none of whose services has started yet.
@@ -115,4 +117,54 @@ func TestFirstDeployStaysUnfinishedAfterARollbackToIt(t *testing.T) {
 	p.edit(projectText("db", "migrate run=3", 3))
 	p.play("settle now", "revert", "settle", "exit t/migrate", "settle")
 	p.expect("unfinished", p.tree.compose.FirstDeploy)
+}
+
+func TestFirstDeployWithASiteNeedsOnlySitesAndMigrations(t *testing.T) {
+	const site = "\n  site port=8080 url=http://a.test"
+	for events, want := range map[string]string{
+		"exit t/migrate, stop t/web":  "reverting",
+		"exit t/migrate, stop t/site": "halted",
+		"stop t/migrate":              "halted",
+	} {
+		t.Run(events, func(t *testing.T) {
+			p := newPlayerAt(t, 6, projectText("db", "migrate", 1)+site)
+			p.markAsProject(true)
+			p.play(strings.Split("boot, "+events+", settle", ", ")...)
+			p.edit(projectText("db", "migrate", 2) + site)
+			p.play("settle now", "crash t/cache")
+			p.expect(want, p.tree.rollout.Phase)
+		})
+	}
+}
+
+func TestLevelRisesDuringAnUpdateThatAddsAService(t *testing.T) {
+	p := newFirstDeploy(t, 5)
+	p.play("settle", "exit t/migrate", "settle")
+	p.edit(projectText("db", "migrate run=2", 2) + "\n  mail starts_after=migrate:finished")
+	p.play("settle now", "level 6", "crash t/migrate", "settle")
+	p.expectRunning("reverted() db=v1 cache=1 web=1")
+}
+
+func TestPendingCorrectionNamesItsMigrationAndHasNoDeadline(t *testing.T) {
+	const project = "t update=1:10s:revert:per_child:1m\n  schema transient\n  web starts_after=schema:finished"
+	p := newPlayerAt(t, 6, project, "compose", "boot")
+	p.edit(project + " run=2")
+	p.play("settle now", "at 1m", "advance")
+	_, hasDeadline := p.tree.NextAt()
+	p.expect("false", hasDeadline)
+	p.expectRunning("halted(t/schema) schema=v1")
+}
+
+func TestMigrationDoesNotWaitForAPausedUpdateOfItsDatabase(t *testing.T) {
+	p := newRunningMigration(t)
+	p.edit(projectText("db run=2", "migrate run=1", 1))
+	p.play("pause", "restart t/migrate")
+	p.expectRunning("halted() db=v1 cache=1 migrate=1")
+}
+
+func TestStaleInputDoesNotFinishTheFirstDeploy(t *testing.T) {
+	p := newMigratedProject(t, 6)
+	p.play("at 1h")
+	_, err := p.step(tree.Advance{})
+	p.expect("stale unfinished", err, p.tree.compose.FirstDeploy)
 }

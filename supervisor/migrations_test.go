@@ -371,3 +371,14 @@ func TestMoveOfAVolumeEndsItsRemovedMigration(t *testing.T) {
 		p.expect(string(want), order.Action)
 	}
 }
+
+func TestRestartEndsAMigrationThatIsUpdatedWithoutAPolicy(t *testing.T) {
+	for level, want := range map[int]tree.Action{5: tree.Run, 6: tree.Halt} {
+		p := newFirstDeploy(t, level)
+		p.play("settle")
+		p.edit(strings.Replace(projectText("db", "migrate run=2", 1), "update=1:10s:revert:per_child:1m", "", 1))
+		p.play("restart t/migrate")
+		_, order, _ := p.tree.Order("t/migrate")
+		p.expect(string(want), order.Action)
+	}
+}

@@ -198,7 +198,7 @@ func (r *rig) step(in tree.Input) ([]tree.Decision, error) {
 	}
 	if edit, ok := in.(tree.Edit); ok {
 		r.raiseFor(edit.Spec)
-		edit.Compose = r.tree.compose.IsProject
+		edit.Compose = r.tree.IsCompose()
 		in = edit
 	}
 	at := tree.Stamp{Index: r.index, Time: r.now, Generation: 1 + r.index/64}
@@ -601,7 +601,7 @@ func (r *rig) checkLife(n *node) {
 	default:
 		r.lives[n.path] = append(seen, l.Epoch)
 	}
-	if l.mayHaveProcess() && l.Node == "" || l.Phase == tree.PhasePending && l.Node != "" {
+	if l.mayHaveProcess() && (l.Node == "") != l.Stranded || l.Phase == tree.PhasePending && l.Node != "" {
 		r.Fatalf("%s is %s on node %q", n.path, l.Phase, l.Node)
 	}
 	if k := l.Kept; k != nil && (k.Epoch != l.Epoch || n.job != nil || l.Node != "" || (l.Phase == tree.PhasePaused) != (n.effectivePause() != nil)) {

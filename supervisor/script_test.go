@@ -19,7 +19,7 @@ import (
 
 // TestScripts runs the specification in testdata at each level of the cluster's rules: people
 // read the same at all levels. What only one level does has level=N behind the first directive of
-// its block. A file with level1 or level2 in its name begins at that level, and levels 4 and 5 run only their own
+// its block. A file with level1 or level2 in its name begins at that level, and levels 4 to 6 run only their own
 // files. A block has one directive or more, and below it what
 // the tree decided. -rewrite writes the results again.
 //
@@ -79,7 +79,7 @@ func TestScripts(t *testing.T) {
 	if err != nil || len(files) == 0 {
 		t.Fatalf("no scripts: %v", err)
 	}
-	for _, level := range []int{0, 1, 2, 4, 5} {
+	for _, level := range []int{0, 1, 2, 4, 5, 6} {
 		for _, file := range files {
 			if first := firstLevelOf(file); level < first || level > max(first, 2) || level == 2 && slices.Contains(changedAtLevel2, filepath.Base(file)) {
 				continue

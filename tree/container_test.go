@@ -81,6 +81,36 @@ func TestValidateContainer(t *testing.T) {
 	}
 }
 
+func TestValidateFirstContent(t *testing.T) {
+	files := Files{Digest: someDigest}
+	volume, scratch := Mount{Path: "/data", Files: files}, Mount{Path: "/data/tmp", Files: files}
+	for name, c := range map[string]struct {
+		content []Mount
+		isValid bool
+	}{
+		"volume and scratch folder": {[]Mount{volume, scratch}, true},
+		"not sorted":                {[]Mount{scratch, volume}, false},
+		"same path twice":           {[]Mount{volume, volume}, false},
+		"path of a mount":           {[]Mount{{Path: "/media", Files: files}}, false},
+		"folder of the machine":     {[]Mount{{Path: "/data", Host: "/srv"}}, false},
+		"no files":                  {[]Mount{{Path: "/data"}}, false},
+	} {
+		p := containerProgram()
+		p.Container.FirstContent = c.content
+		if err := validateMounts("shop/a", p); (err == nil) != c.isValid {
+			t.Errorf("%s: got %v", name, err)
+		}
+	}
+}
+
+func TestFirstContentIsShipped(t *testing.T) {
+	files := Files{Digest: someDigest}
+	p := Program{Container: &Container{FirstContent: []Mount{{Path: "/data", Files: files}}}}
+	if got := p.ShippedFolders(); !slices.Equal(got, []Files{files}) {
+		t.Errorf("got %v, want %v", got, files)
+	}
+}
+
 func TestFoldersForAnArchitecture(t *testing.T) {
 	p := containerProgram()
 	needed, found := FoldersFor(p.ShippedFolders(), "arm64")
