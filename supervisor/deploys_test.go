@@ -21,7 +21,9 @@ func TestNewInstanceWithoutAProvenRevisionJoinsTheOthers(t *testing.T) {
 			p.play("restart t/migrate", "settle now", "exit t/migrate", "settle now")
 			p.edit(formText(3, "replicas=2 needs=ssd"))
 			p.play("scale t/web 3", "settle now")
-			p.expect("web/1=2 web/2=2 web/3=2 map[label:ssd]", p.describeWeb(), p.tree.byPath["t/web/3"].spec.Placement.Needs)
+			p.expect("web/1=2 web/2=2 web/3=2", p.describeWeb())
+			added := p.tree.byPath["t/web/3"]
+			p.expect("map[label:ssd] [3]", added.spec.Placement.Needs, added.nextSpec.Program.Argv)
 			p.play("exit t/migrate", "settle")
 			p.expect("web/1=3 web/2=3 web/3=3", p.describeWeb())
 		})
@@ -59,4 +61,12 @@ func TestExtraInstanceTakesThePathOfARemovedInstance(t *testing.T) {
 	p.edit(project + " replicas=1 run=2")
 	p.play("settle now")
 	p.expect("web/1=1 web/2=2", p.describeWeb())
+}
+
+func TestSingleWorkerOnTrialKeepsItsTurn(t *testing.T) {
+	p := newPlayerAt(t, 6, "t update=1:10s\n  a run=1\n  b run=1", "compose", "boot")
+	p.edit("t update=1:10s\n  a run=1\n  b run=2")
+	p.play("settle now")
+	p.edit("t update=1:10s\n  a run=3\n  b run=3")
+	p.expectRunning("updating() a=1 b=3")
 }

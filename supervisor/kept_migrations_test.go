@@ -97,7 +97,7 @@ func TestKeptMigrationGivesUpItsMove(t *testing.T) {
 	waiting := p.tree.byPath["t/migrate/2"]
 	p.expect("true", waiting.waitsToMove())
 	p.play("lose n1 tied=(t/migrate/2)")
-	p.expect("true false", waiting.life.Stranded, waiting.waitsToMove())
+	p.expect("true running <nil>", waiting.life.Stranded, waiting.life.Phase, waiting.plannedMove())
 }
 
 func TestUprootedTreeHasNoKeptMigration(t *testing.T) {
@@ -105,4 +105,13 @@ func TestUprootedTreeHasNoKeptMigration(t *testing.T) {
 	p.play(loseMigration)
 	state := marshal(t, p.tree.State().Uproot("elsewhere", time.Minute))
 	p.expect("[t/db t/migrate] false", restore(t, state).On("elsewhere"), strings.Contains(state, "stranded"))
+}
+
+// A lost node ends the back-off by itself.
+func TestMigrationInItsBackoffProtectsOnlyWhileItIsKept(t *testing.T) {
+	p := newPlayerAt(t, 6, "t backoff=fixed:5s"+projectText("db", "migrate", 1)[1:], "compose", "boot", "crash t/migrate")
+	db := p.tree.byPath["t/db"]
+	p.expect("false", p.tree.isProtected(db))
+	p.play(loseMigration)
+	p.expect("true", p.tree.isProtected(db))
 }

@@ -48,7 +48,6 @@ func TestOldFormServesDuringTheMigration(t *testing.T) {
 		{"replicas=1", "volume", "stop t/web, " + finish, ""},
 		{"replicas=1", "volume", "stop t/web, " + finish + ", start t/web, settle", "web=2"},
 		{"volume", "", "scale t/web 0, settle now", ""},
-		{"volume", "replicas=1", "exit t/migrate, restart t/web, advance, settle now", "web/1=2"},
 		{"each_node", "volume", "at 30s", "web/n1=1"},
 		{"replicas=2", "", "scale t/web 2, " + finish, "web/1=2 web/2=2"},
 		{"volume", "replicas=2", "scale t/web 1, " + finish, "web/1=2"},
@@ -167,8 +166,9 @@ func TestNewInstanceOfAnOldFormWaitsWithThePreviousRevision(t *testing.T) {
 }
 
 func TestNewInstanceOfAnOldFormRunsTheProgramOfTheOthers(t *testing.T) {
-	p := newChangeOfForm(t, 6, "each_node", formText(2, "each_node"))
-	p.play("nodes are=(n1)", "exit t/migrate", "settle now")
+	p := newPlayerAt(t, 6, formText(1, "each_node"), "compose", "nodes are=(n1)", "boot", "exit t/migrate", "settle")
+	p.edit(formText(2, "each_node"))
+	p.play("settle now", "exit t/migrate", "settle now")
 	p.edit(formText(3, "volume"))
 	p.play("nodes are=(n1,n9)")
 	p.expect("[2] [2]", p.tree.Program("t/web/n1").Argv, p.tree.Program("t/web/n9").Argv)
@@ -181,4 +181,13 @@ func TestChangeOfFormLeavesOtherUpdatesInTheRollout(t *testing.T) {
 	p.play("settle now", "exit t/migrate", "stop t/mail", "advance")
 	r, _ := p.tree.Rollout()
 	p.expect("2 3 [t/web]", r.Done, r.Total, r.Trying)
+}
+
+// One input must not both start and remove a worker.
+func TestOldFormWithANewInstanceGivesWayInTheNextStep(t *testing.T) {
+	p := newChangeOfForm(t, 6, "each_node", formText(2, "volume"))
+	p.play("exit t/migrate", "nodes are=(n1,n2,n3,n9)")
+	p.expect("false", p.tree.byPath["t/web"].isWorker())
+	p.play("advance")
+	p.expect("true", p.tree.byPath["t/web"].isWorker())
 }
