@@ -42,7 +42,7 @@ func (t *Tree) trackFirstDeploy(minReady time.Duration) {
 	}
 }
 
-// isFirstDeployUnfinished reports whether an essential worker has never started, or does not work with the first spec.
+// isFirstDeployUnfinished reports whether an essential service has never started, or does not work with the first spec.
 func (t *Tree) isFirstDeployUnfinished(minReady time.Duration) bool {
 	hasReturned := t.compose.FirstDeploy == firstDeployUnfinished && t.origin != nil && t.origin.Rollback
 	hasFirstSpec := t.Version() == 1 || hasReturned
@@ -52,10 +52,16 @@ func (t *Tree) isFirstDeployUnfinished(minReady time.Duration) bool {
 			return false
 		case base != nil: // the level has risen during this update, which may have added n
 			previous, _ := childAt(*base, n.pathInSpec())
-			return previous != nil && n.heldStart() == heldFirstStart
+			return previous != nil && n.isServiceUnstarted()
 		}
-		return n.heldStart() == heldFirstStart || hasFirstSpec && !t.hasWorked(n, minReady)
+		return n.isServiceUnstarted() || hasFirstSpec && !t.hasWorked(n, minReady)
 	})
+}
+
+// isServiceUnstarted reports whether the worker n and all other instances of its service still wait for their first start.
+func (n *node) isServiceUnstarted() bool {
+	hasStarted := func(y *node) bool { return y.heldStart() != heldFirstStart }
+	return !hasStarted(n) && !slices.ContainsFunc(n.childInSpec().workersInSubtree(), hasStarted)
 }
 
 // isEssential reports whether the first deploy cannot finish without the worker n. A project whose sites serve has a
