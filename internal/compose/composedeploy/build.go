@@ -73,7 +73,7 @@ func (p *Project) BuildImages(ctx context.Context, architectures map[string]stri
 	return built, nil
 }
 
-// describeOtherPlatforms returns a line for each build whose key platform differs from that of the nodes. Some versions of
+// describeOtherPlatforms returns a line for each build whose `platform` differs from the nodes' platform. Some versions of
 // Compose refuse such a build, but their message names only build.platforms and platformVariable.
 func (p *Project) describeOtherPlatforms(ofNodes string) (lines string) {
 	const format = "%s has `platform: %s`, but the build is for the nodes' platform, %s. If Compose refuses that, remove the key."

@@ -57,6 +57,7 @@ func GroupProblems(o view.Overview) (groups []Group) {
 	return groups
 }
 
+// rank returns the key by which groups are sorted. The lowest comes first.
 func (g Group) rank(now time.Time) int {
 	hasDownChildren := g.Down > 0 && !isTolerated(g.Problem, now) ||
 		slices.ContainsFunc(g.Consequences, func(p view.Problem) bool { return p.Down > 0 })
