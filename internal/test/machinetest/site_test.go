@@ -66,6 +66,7 @@ func TestFirstSite(t *testing.T) {
 		s.expectUpgrade(func() { s.followSection("Upgrade selfware") })
 	})
 	s.runStep("replace", s.replaceMachine)
+	s.runStep("uninstall", s.uninstall)
 }
 
 func TestFirstSiteGuideShowsTheExample(t *testing.T) {

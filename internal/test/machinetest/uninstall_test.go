@@ -1,0 +1,20 @@
+package machinetest
+
+import "github.com/selfware/selfware/internal/test/guide"
+
+// listLeftovers prints the processes, mounts, devices and files of selfware and of the shop.
+const listLeftovers = `ps -e -o comm= | grep -E 'selfware|postgres|runc|tini'
+grep selfware /proc/mounts; losetup --all; ls /sys/block | grep -E '^(drbd|dm-)'; ip -brief link show type wireguard
+find /etc /usr /var/lib /var/cache -xdev -name '*selfware*' -prune`
+
+// uninstall follows the guide on leaving selfware. Its first command is for the laptop, and the others are for each machine.
+func (s *shop) uninstall() {
+	commands := guide.Read(s.t, "leaving.md", "Uninstall selfware").Commands("machines")
+	s.runAndLog(commands[0].Line + " --yes")
+	for _, m := range s.machines {
+		for _, c := range commands[1:] {
+			m.runAndLog(c.Line)
+		}
+		m.expect(listLeftovers, "")
+	}
+}
