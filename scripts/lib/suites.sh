@@ -29,7 +29,7 @@ describe_commit() {
 suite() {
 	local name=$1 row="$3 ${*:5}" pass=$passes/$(file_name "$1") paths times contents commit
 	[ -n "$4" ] || return 0
-	read -r -a paths <<<"$4"
+	read -r -a paths <<<"${4//$'\n'/ }"
 	[[ $4 == :* ]] || paths+=(go.mod go.sum) # patterns that only exclude files already cover these
 	set -- "$name" run_suite "$name" "${@:5}"
 	is_chosen "$name" || return 0

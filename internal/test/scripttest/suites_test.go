@@ -9,13 +9,15 @@ import (
 	"github.com/selfware/selfware/internal/test/need"
 )
 
-// fakeSuites has two suites. The second depends on the documentation, and runs the command in DURING.
+// fakeSuites has two suites. The paths of the first take two lines. The second depends on the documentation, and runs
+// the command in DURING.
 const fakeSuites = `
 run_suite() { echo "$1" | tee -a bin/ran; [ "$1" = code ] || eval "${DURING-}"; }
 can_install_packages() { [ -z "${ELSEWHERE-}" ]; }
 skip() { echo "needs $*" >bin/output; judge_skips bin/output; }
 all_groups() {
-	suite code 1 '' '*.go'
+	suite code 1 '' 'cmd
+		*.go'
 	suite pages 1 '' .
 	suite bench 1 '' ''
 }
