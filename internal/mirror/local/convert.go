@@ -14,6 +14,7 @@ import (
 	"github.com/selfware/selfware/internal/mirror/record"
 	"github.com/selfware/selfware/internal/mirror/steps"
 	"github.com/selfware/selfware/internal/shipping/folder"
+	"github.com/selfware/selfware/internal/shipping/volume"
 	"github.com/selfware/selfware/internal/textutil"
 )
 
@@ -23,7 +24,7 @@ import (
 // keepOutdated is how long an outdated image stays on the disk, like an outdated plain copy.
 const keepOutdated = 24 * time.Hour
 
-func (w *imageLoop) plainDir() string { return filepath.Join(w.device.Dir, plainFolder) }
+func (w *imageLoop) plainDir() string { return filepath.Join(w.device.Dir, volume.PlainFolder) }
 
 func (w *imageLoop) releaseCopy() {
 	if w.release != nil {

@@ -12,10 +12,7 @@ import (
 	"github.com/selfware/selfware/tree"
 )
 
-const (
-	stateFile   = "state"
-	plainFolder = "plain"
-)
+const stateFile = "state"
 
 // imageState describes an image on this node. It is stored as JSON.
 type imageState struct {
@@ -32,7 +29,7 @@ type imageState struct {
 	Pair uint64 `json:"pair,omitempty"`
 	// RestoredFor is the record.Mirror.ForcedPair of the promotion for which the image was last put back in place.
 	RestoredFor uint64 `json:"restored_for,omitempty"`
-	// Plain is the generation in plainFolder, once that folder is complete.
+	// Plain is the generation in volume.PlainFolder, once that folder is complete.
 	Plain uint64 `json:"plain,omitempty"`
 	// These are Unix seconds: when the copies were last being compared, when the home last found that they differ,
 	// and since when the image is outdated.

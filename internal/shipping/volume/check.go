@@ -18,7 +18,7 @@ type Finding string
 
 // The findings. A worker waits for all of them except Invalid.
 const (
-	Installing Finding = "installing" // the generation is here, and the store is about to put it in place
+	Installing Finding = "installing" // the generation is here, and is about to be put in place
 	Unmounted  Finding = "unmounted"  // the generation is in the image of a mirror, which the agent has yet to mount
 	Missing    Finding = "missing"
 	Older      Finding = "older"
@@ -99,7 +99,7 @@ func (p Place) stampOfGeneration(name string, generation uint64) (stamp, error) 
 	if err == nil || FindingOf(err) == Newer {
 		return s, err
 	}
-	if _, notIncoming := readStamp(p.incomingDir(name, generation)); notIncoming == nil {
+	if _, notIncoming := readStamp(p.incomingDir(name, generation)); notIncoming == nil || p.hasPlainCopy(generation) {
 		return s, checkErrorf(name, Installing, "is being put in place")
 	}
 	if p.isUnmounted(name, generation) {

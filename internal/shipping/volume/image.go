@@ -8,6 +8,7 @@ import (
 	"log/slog"
 	"os"
 	"path/filepath"
+	"slices"
 	"strconv"
 	"time"
 
@@ -21,6 +22,9 @@ import (
 // MirrorsFolder is the folder of a store that has one folder for each mirror.
 const MirrorsFolder = "mirrors"
 
+// PlainFolder is the folder of a mirror in which a conversion builds the plain copy of its volume.
+const PlainFolder = "plain"
+
 // mountPatience is how long a backup waits for the mount of a mirror. The node for the copy receives no other backup meanwhile.
 const mountPatience = 5 * time.Minute
 
@@ -29,9 +33,23 @@ func (p Place) MirrorDir(id uint64) string {
 	return filepath.Join(p.Store, MirrorsFolder, strconv.FormatUint(id, 10))
 }
 
-// isUnmounted reports whether a generation of a volume is a mirror of this node whose mount point is still empty.
+// isUnmounted reports whether a generation of a volume is a mirror of this node whose mount point is still empty, or
+// still has the plain copy that was converted.
 func (p Place) isUnmounted(name string, generation uint64) bool {
-	return len(listNames(p.MirrorDir(generation))) > 0 && len(listNames(homeDir(p.Store, name))) == 0
+	if len(listNames(p.MirrorDir(generation))) == 0 {
+		return false
+	}
+	_, err := p.installedStamp(name, generation)
+	return FindingOf(err) == Older || len(listNames(homeDir(p.Store, name))) == 0
+}
+
+// hasPlainCopy reports whether a conversion has built this generation from a mirror, and the agent has yet to install it.
+func (p Place) hasPlainCopy(generation uint64) bool {
+	root := filepath.Join(p.Store, MirrorsFolder)
+	return slices.ContainsFunc(listNames(root), func(id string) bool {
+		s, err := readStamp(filepath.Join(root, id, PlainFolder))
+		return err == nil && p.owns(s) && s.Generation == generation
+	})
 }
 
 // waitMounted waits while a volume is a mirror that is not mounted. The replicated state cannot tell, because it still has

@@ -46,3 +46,24 @@ func TestBackupWaitsForTheMountOfAMirror(t *testing.T) {
 		}
 	})
 }
+
+// After a conversion is committed, its source stays in place until the agent replaces it. Nobody may be advised to accept it.
+func TestSourceOfAConversionIsNoOlderCopy(t *testing.T) {
+	for _, want := range []Finding{Unmounted, Installing} {
+		runCluster(t, func(c *testCluster) {
+			c.create(c.a)
+			c.pass(time.Second)
+			c.a.stop()
+			place, converted := c.a.place, c.volume.Generation+1
+			c.expectFinding(place.Check(pgdata, converted, converted, 0), Older)
+			result := place.MirrorDir(converted)
+			if want == Installing {
+				result = filepath.Join(place.MirrorDir(c.volume.Generation), PlainFolder)
+			}
+			c.must(os.MkdirAll(result, 0o700))
+			c.must(NewImageHelper(place, nil, nil).Stamp(result, c.volume.ID, converted))
+			c.expectFinding(place.Check(pgdata, converted, converted, 0), want)
+			c.expectFinding(place.Check(pgdata, converted+1, converted+1, 0), Older)
+		})
+	}
+}
