@@ -34,11 +34,12 @@ func (m *machine) expectMemoryReserve() {
 func (s *shop) leakMemory() {
 	const showTerm = `selfware-node status --json | grep -m 1 '"term"'`
 	home := s.waitForMirror()
-	processes, term := home.run(listShopProcesses), s.run(showTerm)
+	processes := home.run(listShopProcesses)
 	s.writeFile("leak.yaml", fmt.Sprintf(leakTree, home.name))
-	var event string
+	var event, term string
 	s.saveOrdersDuring(func() {
 		s.runAndLog("selfware-node apply leak.yaml")
+		term = s.run(showTerm) // before the leak, three emulated machines that unpack its image can cause an election
 		began := time.Now()
 		event = s.waitFor("the leak has ended", "selfware-node events | grep -E 'leak/leak.*(out of memory|was lost with)'")
 		s.t.Logf("after %v: %s", time.Since(began).Round(time.Second), event)
