@@ -2,10 +2,12 @@ package machinetest
 
 import "github.com/selfware/selfware/internal/test/guide"
 
-// listLeftovers prints the processes, mounts, devices and files of selfware and of the shop.
+// listLeftovers prints the processes, mounts, devices, files and groups of selfware and of the shop. The guide says that
+// earlyoom and /run stay.
 const listLeftovers = `ps -e -o comm= | grep -E 'selfware|postgres|runc|tini'
-grep selfware /proc/mounts; losetup --all; ls /sys/block | grep -E '^(drbd|dm-)'; ip -brief link show type wireguard
-find /etc /usr /var/lib /var/cache -xdev -name '*selfware*' -prune`
+grep selfware /proc/mounts /etc/group | grep -v ' /run/'
+losetup --all; ls /sys/block | grep -E '^(drbd|dm-)'; ip -brief link show type wireguard
+find /etc /usr /var/lib /var/cache -xdev -name '*selfware*' ! -name '*earlyoom' -prune`
 
 // uninstall follows the guide on leaving selfware. Its first command is for the laptop, and the others are for each machine.
 func (s *shop) uninstall() {
