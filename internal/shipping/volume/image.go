@@ -33,10 +33,12 @@ func (p Place) MirrorDir(id uint64) string {
 	return filepath.Join(p.Store, MirrorsFolder, strconv.FormatUint(id, 10))
 }
 
+func (p Place) hasMirror(id uint64) bool { return len(listNames(p.MirrorDir(id))) > 0 }
+
 // isUnmounted reports whether a generation of a volume is a mirror of this node whose mount point is still empty, or
 // still has the plain copy that was converted.
 func (p Place) isUnmounted(name string, generation uint64) bool {
-	if len(listNames(p.MirrorDir(generation))) == 0 {
+	if !p.hasMirror(generation) {
 		return false
 	}
 	_, err := p.installedStamp(name, generation)

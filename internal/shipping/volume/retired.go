@@ -36,18 +36,21 @@ func (m *Manager) retireOutdated(ctx context.Context, p *indexedPlan) (err error
 		}
 		switch current := p.current[c.name]; {
 		case p.isRemoved(c.name, s):
-			err = errors.Join(err, m.whileUnused(ctx, c, func() error { return m.logAndDiscard(c, s) }))
+			err = errors.Join(err, m.whileUnused(ctx, c, s.Generation, func() error { return m.logAndDiscard(c, s) }))
 		case p.isOutdated(c.name, s) && !current.Here:
 			// The move that sealed this copy was committed if its generation has become the current one.
 			moved := s.Sealed == current.Generation
-			err = errors.Join(err, m.whileUnused(ctx, c, func() error { return m.retireCopy(c.name, moved) }))
+			err = errors.Join(err, m.whileUnused(ctx, c, s.Generation, func() error { return m.retireCopy(c.name, moved) }))
 		}
 	}
 	return err
 }
 
-// whileUnused calls takeAway, unless a process, an import or an export uses the installed copy c.
-func (m *Manager) whileUnused(ctx context.Context, c diskCopy, takeAway func() error) error {
+// whileUnused calls takeAway, unless a mirror, a process, an import or an export uses the installed copy c.
+func (m *Manager) whileUnused(ctx context.Context, c diskCopy, generation uint64, takeAway func() error) error {
+	if m.cfg.Place.hasMirror(generation) {
+		return errInUse // the agent unmounts it, and would kill the store for holding the lock
+	}
 	unlock, err := lockCopy(c.dir, unix.LOCK_EX)
 	if err != nil {
 		return err

@@ -8,6 +8,8 @@ import (
 	"syscall"
 	"testing"
 	"time"
+
+	"github.com/selfware/selfware/internal/shipping/store/plan"
 )
 
 // unmountMirror leaves the home as a reboot leaves the home of a mirror: with an image, and an empty mount point.
@@ -66,4 +68,23 @@ func TestSourceOfAConversionIsNoOlderCopy(t *testing.T) {
 			c.expectFinding(place.Check(pgdata, converted+1, converted+1, 0), Older)
 		})
 	}
+}
+
+func TestStoreLeavesARemovedMirrorToTheAgent(t *testing.T) {
+	runCluster(t, func(c *testCluster) {
+		c.create(c.a)
+		c.pass(time.Second)
+		mirror := c.a.place.MirrorDir(c.volume.Generation)
+		c.must(os.MkdirAll(filepath.Join(mirror, "image"), 0o700))
+		c.home, c.removed = nil, []plan.Volume{c.volume}
+		c.publish()
+		c.pass(time.Minute)
+		c.must(c.check(c.a))
+
+		c.must(os.RemoveAll(mirror))
+		c.pass(retryEvery)
+		if got := c.a.whereabouts(); got != "" {
+			c.Errorf("without the mirror, the copies are %q", got)
+		}
+	})
 }
