@@ -15,7 +15,7 @@ import (
 // externalPrograms are the programs from outside this project that the pages may use.
 var externalPrograms = []string{
 	"cat", "cp", "curl", "docker-compose", "install", "journalctl", "kill", "mv", "python3", "reboot", "redis-cli", "sed", "ssh", "systemctl", "systemd-notify",
-	"dpkg", "docker", "rm", "apt", "cd", "chmod", "chown", "echo", "export", "git", "grep", "ln", "man", "mkdir", "printf", "rpm", "rsync", "scp", "tar", "umask",
+	"dpkg", "docker", "rm", "apt", "cd", "chmod", "chown", "echo", "export", "git", "grep", "groupdel", "ln", "man", "mkdir", "printf", "rpm", "rsync", "scp", "tar", "umask",
 }
 
 var (
