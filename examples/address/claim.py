@@ -55,11 +55,14 @@ def send_request(url, headers, body=None):
     connection = connect(parts.netloc, timeout=REQUEST_TIMEOUT)
     # The timeout of the socket alone would not end an answer that arrives byte by byte.
     signal.signal(signal.SIGALRM, raise_timeout)
-    signal.setitimer(signal.ITIMER_REAL, REQUEST_TIMEOUT, REQUEST_TIMEOUT)
     try:
-        connection.request("POST" if body else "GET", url.partition(parts.netloc)[2], body, headers)
-        response = connection.getresponse()
-        return response, response.read().decode(errors="replace")
+        try:
+            signal.setitimer(signal.ITIMER_REAL, REQUEST_TIMEOUT, REQUEST_TIMEOUT)
+            connection.request("POST" if body else "GET", url.partition(parts.netloc)[2], body, headers)
+            response = connection.getresponse()
+            return response, response.read().decode(errors="replace")
+        finally:
+            signal.setitimer(signal.ITIMER_REAL, 0)  # the alarm can interrupt this line too, so it is repeated below
     except (OSError, http.client.HTTPException) as error:
         raise NoAnswer(f"cannot reach {parts.netloc}: {error}") from None
     finally:

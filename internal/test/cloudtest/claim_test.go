@@ -201,3 +201,31 @@ func TestScriptExitsWithoutTakingTheAddress(t *testing.T) {
 		})
 	}
 }
+
+// alarmAtTimerCall sends a request, and delivers the alarm during the nth call of setitimer, as after a pause of the machine.
+const alarmAtTimerCall = `
+import itertools, signal, sys, claim
+calls, set_timer = itertools.count(1), signal.setitimer
+def set_timer_late(*arguments):
+    if next(calls) == int(sys.argv[2]):
+        signal.raise_signal(signal.SIGALRM)
+    set_timer(*arguments)
+signal.setitimer = set_timer_late
+try:
+    claim.send_request(sys.argv[1], {})
+except claim.NoAnswer:
+    print("no answer; the timer is", signal.getitimer(signal.ITIMER_REAL)[0])
+`
+
+func TestAlarmAtEitherEndOfARequestIsATimeout(t *testing.T) {
+	need.Program(t, python)
+	server := httptest.NewServer(http.NotFoundHandler())
+	defer server.Close()
+	for _, call := range []string{"1", "2"} {
+		cmd := exec.CommandContext(t.Context(), python, "-B", "-c", alarmAtTimerCall, server.URL, call)
+		cmd.Dir = "../../../examples/address"
+		if out, err := cmd.CombinedOutput(); string(out) != "no answer; the timer is 0.0\n" {
+			t.Errorf("with an alarm at call %s, the script printed (%v):\n%s", call, err, out)
+		}
+	}
+}
