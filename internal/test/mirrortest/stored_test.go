@@ -2,6 +2,7 @@ package mirrortest
 
 import (
 	"fmt"
+	"os"
 	"path/filepath"
 	"testing"
 
@@ -13,10 +14,12 @@ import (
 // has its data, becomes protected, and fails over at the newest level.
 func TestMirrorOfVersion04(t *testing.T) {
 	c := newMachines(t, hardware{})
-	check(t, runOnHost(unpackScript("outside", c.dir+"/outside", c.dir+"/outside.store")))
+	// The guests do not see a checkout in /var/tmp.
+	check(t, os.CopyFS(c.dir+"/stored", os.DirFS(filepath.Join(lab.Root(), "internal/test/compat/testdata", frozen.Version04))))
+	check(t, runOnHost(c.unpackScript("outside", c.dir+"/outside", c.dir+"/outside.store")))
 	c.repairEverything()
 	for _, g := range c.guests {
-		g.run(unpackScript(g.name(), "/run/system/node", "/run/disk/store") + " && touch /run/enabled")
+		g.run(c.unpackScript(g.name(), "/run/system/node", "/run/disk/store") + " && touch /run/enabled")
 	}
 	runInVolume := func(script, want string) {
 		t.Helper()
@@ -38,7 +41,7 @@ func TestMirrorOfVersion04(t *testing.T) {
 }
 
 // unpackScript returns a shell script that unpacks the data dir and the store of a node of version 0.4.
-func unpackScript(node, data, store string) string {
-	stored := filepath.Join(lab.Root(), "internal/test/compat/testdata", frozen.Version04, node)
+func (c *cluster) unpackScript(node, data, store string) string {
+	stored := filepath.Join(c.dir, "stored", node)
 	return fmt.Sprintf("mkdir %[2]s %[3]s && tar xzf %[1]s-data.tar.gz -C %[2]s && tar xzf %[1]s-store.tar.gz -C %[3]s", stored, data, store)
 }
