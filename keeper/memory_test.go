@@ -2,6 +2,7 @@ package keeper_test
 
 import (
 	"errors"
+	"fmt"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -71,7 +72,7 @@ func unlocked(t *testing.T, pid int) (all []string) {
 			growsDown := strings.Contains(line, " gd") && len(mapping) == 5 // the lowest page of the stack
 			droppable := strings.Contains(line, " dp")                      // the state of getrandom(2), which is never swapped
 			if needed && !growsDown && !droppable && (!strings.Contains(line, " lo") || ofFile && resident != size) {
-				all = append(all, strings.Join(mapping, " "))
+				all = append(all, fmt.Sprintf("%s, %s of %s KiB in memory, flags %s", mapping, resident, size, f[1:]))
 			}
 		}
 	}
@@ -105,7 +106,7 @@ func (k *kept) nextChild(old int) int {
 func (k *kept) expectLocked() {
 	k.Helper()
 	for name, pid := range map[string]int{"keeper": k.cmd.Process.Pid, "watcher": k.watcher()} {
-		eventually(k, "the memory of the "+name+" is locked", func() bool { return len(unlocked(k.T, pid)) == 0 })
+		poll.Wait(k, "the "+name+" to lock these mappings", func() string { return strings.Join(unlocked(k.T, pid), "\n") })
 	}
 }
 

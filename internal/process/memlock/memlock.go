@@ -29,8 +29,9 @@ func Lock() (future bool, err error) {
 
 	// With MCL_FUTURE, an mmap beyond the limit fails, which is fatal in Go. So it is requested under
 	// a limit of 0: the kernel then grants it only to a process to which no limit applies.
+	// MCL_CURRENT covers the address space that a C library has reserved, and makes writable later.
 	if err := syscall.Setrlimit(rlimitMemlock, &syscall.Rlimit{Cur: 0, Max: limit.Max}); err == nil {
-		future = syscall.Mlockall(syscall.MCL_FUTURE|mclOnFault) == nil
+		future = syscall.Mlockall(syscall.MCL_CURRENT|syscall.MCL_FUTURE|mclOnFault) == nil
 		_ = syscall.Setrlimit(rlimitMemlock, &syscall.Rlimit{Cur: limit.Max, Max: limit.Max}) // if it fails, so does mlock
 	}
 	maps, err := os.ReadFile("/proc/self/maps")

@@ -97,3 +97,26 @@ func lockAndAllocate(t *testing.T) {
 		t.Errorf("%d KiB are locked, %v; the binary has %d bytes", lockedKiB, err, size)
 	}
 }
+
+// TestReservedMemoryIsLockedWhenUsed: a C library reserves address space for a thread's stack or heap, and
+// makes it writable later. Lock may run between the two steps.
+func TestReservedMemoryIsLockedWhenUsed(t *testing.T) {
+	reserved, err := syscall.Mmap(-1, 0, 1<<20, syscall.PROT_NONE, syscall.MAP_PRIVATE|syscall.MAP_ANON)
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer syscall.Munmap(reserved)
+	future, _ := Lock() // without the capability, the binary may exceed the limit
+	defer syscall.Munlockall()
+	if !future {
+		t.Skip("this needs root with CAP_IPC_LOCK, outside a user namespace")
+	}
+	if err := syscall.Mprotect(reserved, syscall.PROT_READ|syscall.PROT_WRITE); err != nil {
+		t.Fatal(err)
+	}
+	reserved[0] = 1
+	// The kernel refuses to discard locked pages.
+	if err := syscall.Madvise(reserved, syscall.MADV_DONTNEED); err != syscall.EINVAL {
+		t.Errorf("the memory is not locked: discarding it returns %v, want %v", err, syscall.EINVAL)
+	}
+}
