@@ -111,7 +111,7 @@ type Keeper struct {
 
 	heap     heap
 	lastWork time.Time // when the main thread was last woken; zero if it has been idle since
-	relock   bool      // memory is locked, but new mappings are not: see relockMemory
+	locked   memoryLock
 	ipcLock  lockCapability
 }
 

@@ -65,6 +65,9 @@ func keeperMain(words []string) int {
 	if short, err := time.ParseDuration(os.Getenv("KEEPER_TEST_TRIAL")); err == nil && filepath.Base(exe) == actsAs+"hangs" {
 		*keeper.TrialTime = short
 	}
+	if path := os.Getenv("KEEPER_TEST_MAP"); path != "" {
+		mapFirstPage(path)
+	}
 	code, err := keeper.Run(ctx, keeper.Config{
 		Dir: words[0], Version: "v9", Words: words, Agent: append([]string{os.Args[0]}, words...),
 		GroupsOnly: os.Getenv("KEEPER_TEST_GROUPS") != "", Logger: slog.New(slog.NewTextHandler(os.Stderr, nil)),

@@ -20,19 +20,28 @@ import (
 // CAP_IPC_LOCK is meant for the keeper and the watcher only.
 const privateLockKey = "SELFWARE_PRIVATE_IPC_LOCK"
 
+// memoryLock is what the keeper has been able to lock.
+type memoryLock struct {
+	current bool // the mappings that existed then
+	future  bool // also those that are added later
+}
+
 // lockMemory locks the memory of the keeper, or logs that it cannot.
 func (k *Keeper) lockMemory() {
 	future, err := memlock.Lock()
 	if err != nil {
 		k.log.Warn("cannot lock the keeper's memory: if the disk hangs, an exclusive child may run twice; `selfware-node doctor` says how to allow it", "err", err)
 	}
-	k.relock = err == nil && !future
+	k.locked = memoryLock{current: err == nil, future: err == nil && future}
 }
 
-// relockMemory locks the memory that was mapped since the last call, unless the kernel does that by
-// itself.
+// relockMemory locks the pages of the binary that the kernel has unmapped. It also locks the memory that was
+// mapped since the last call, unless the kernel does that by itself.
 func (k *Keeper) relockMemory() {
-	if k.relock {
+	switch {
+	case k.locked.future:
+		memlock.RelockFiles()
+	case k.locked.current:
 		k.lockMemory()
 	}
 }

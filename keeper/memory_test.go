@@ -6,6 +6,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"strconv"
 	"strings"
 	"testing"
@@ -52,9 +53,9 @@ func needLockCapability(t *testing.T) {
 	}
 }
 
-// unlocked lists the mappings of a process for which it may have to wait for a disk: those that are
-// not locked, and those of files that are not wholly in memory.
-func unlocked(t *testing.T, pid int) (all []string) {
+// inspectMappings lists the mappings of a process for which it may have to wait for a disk: those that are
+// not locked, and those of files that lack some of their pages.
+func inspectMappings(t *testing.T, pid int) (unlocked, incomplete []string) {
 	t.Helper()
 	var mapping []string
 	var size, resident string
@@ -71,12 +72,17 @@ func unlocked(t *testing.T, pid int) (all []string) {
 			needed := strings.HasPrefix(mapping[1], "rw-") || ofFile && mapping[1][0] == 'r'
 			growsDown := strings.Contains(line, " gd") && len(mapping) == 5 // the lowest page of the stack
 			droppable := strings.Contains(line, " dp")                      // the state of getrandom(2), which is never swapped
-			if needed && !growsDown && !droppable && (!strings.Contains(line, " lo") || ofFile && resident != size) {
-				all = append(all, fmt.Sprintf("%s, %s of %s KiB in memory, flags %s", mapping, resident, size, f[1:]))
+			onlyUsedPages := strings.Contains(line, " lf")
+			switch {
+			case !needed || growsDown || droppable:
+			case !strings.Contains(line, " lo") || ofFile && onlyUsedPages:
+				unlocked = append(unlocked, fmt.Sprintf("%s has the flags %s", mapping, f[1:]))
+			case ofFile && resident != size:
+				incomplete = append(incomplete, fmt.Sprintf("%s has %s of %s KiB", mapping, resident, size))
 			}
 		}
 	}
-	return all
+	return unlocked, incomplete
 }
 
 // keepVia starts a keeper through a command that changes its limits or rights.
@@ -102,12 +108,17 @@ func (k *kept) nextChild(old int) int {
 	return k.pid("spawned")
 }
 
-// expectLocked waits until keeper and watcher have locked all their memory.
+// expectLocked waits until keeper and watcher have locked all their memory. The kernel may unmap pages of their
+// binary at any time, and only the keeper maps those again, which keeps them in memory for both.
 func (k *kept) expectLocked() {
 	k.Helper()
-	for name, pid := range map[string]int{"keeper": k.cmd.Process.Pid, "watcher": k.watcher()} {
-		poll.Wait(k, "the "+name+" to lock these mappings", func() string { return strings.Join(unlocked(k.T, pid), "\n") })
-	}
+	poll.Wait(k, "the memory of the keeper is locked", func() string {
+		return strings.Join(slices.Concat(inspectMappings(k.T, k.cmd.Process.Pid)), "\n")
+	})
+	poll.Wait(k, "the memory of the watcher is locked", func() string {
+		unlocked, _ := inspectMappings(k.T, k.watcher())
+		return strings.Join(unlocked, "\n")
+	})
 }
 
 // TestMemoryIsLocked: keeper and watcher need no disk for a kill, also after an upgrade. Reserved address
@@ -127,6 +138,38 @@ func TestMemoryIsLocked(t *testing.T) {
 	if got := limitOf(t, k.nextChild(child), "Max locked memory"); got != "32768:65536" {
 		t.Errorf("a child may lock %s", got)
 	}
+}
+
+// mapFirstPage maps the start of a file in the way that the binary is mapped.
+func mapFirstPage(path string) {
+	f, err := os.Open(path)
+	if err != nil {
+		panic(err)
+	}
+	defer f.Close()
+	if _, err := unix.Mmap(int(f.Fd()), 0, os.Getpagesize(), unix.PROT_READ, unix.MAP_PRIVATE); err != nil {
+		panic(err)
+	}
+}
+
+// TestUnmappedPagesAreLockedAgain: the kernel unmaps locked pages of a file when it splits a large folio.
+// Rewriting a mapped file has the same effect, on any kernel.
+func TestUnmappedPagesAreLockedAgain(t *testing.T) {
+	needLockCapability(t)
+	path := filepath.Join(t.TempDir(), "library")
+	rewrite := func() {
+		if err := os.WriteFile(path, []byte("code"), 0o644); err != nil {
+			t.Fatal(err)
+		}
+	}
+	rewrite()
+	t.Setenv("KEEPER_TEST_MAP", path)
+	k := keep(t, t.TempDir(), "sleepers:1")
+	child := k.pid("spawned")
+	k.expectLocked()
+	rewrite()
+	k.nextChild(child) // a keeper that has had no work would take a minute
+	k.expectLocked()
 }
 
 // TestLockCapabilityIsPrivate: with the settings of the shipped units, a keeper that is not privileged

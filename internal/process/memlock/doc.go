@@ -13,6 +13,8 @@
 //   - The process lacks CAP_IPC_LOCK: it may lock as much as its hard RLIMIT_MEMLOCK allows. Only the
 //     mappings that exist are locked then, so the limit never makes an allocation fail.
 //   - The binary does not fit into that limit: nothing is locked, and Lock returns an error.
+//   - The kernel splits a large folio of the binary's page cache: it unmaps those pages despite the lock, and may
+//     then evict them. Lock or RelockFiles brings them back, for all processes that run this binary.
 //
 // # How it is tested
 //

@@ -52,6 +52,16 @@ func Lock() (future bool, err error) {
 	return future, nil
 }
 
+// RelockFiles brings back the pages of the binary and its libraries that the kernel has unmapped since Lock.
+// It may wait for a disk. Unlike Lock, it unlocks nothing if that disk fails.
+func RelockFiles() {
+	maps, _ := os.ReadFile("/proc/self/maps") // after any error, the next call tries again
+	files, _ := parseMappings(string(maps))
+	for _, m := range files {
+		_ = m.lock(0)
+	}
+}
+
 // mapping is a range of addresses.
 type mapping struct{ from, to uint64 }
 
