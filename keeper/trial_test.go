@@ -12,6 +12,7 @@ import (
 
 	"golang.org/x/sys/unix"
 
+	"github.com/selfware/selfware/internal/test/poll"
 	"github.com/selfware/selfware/keeper"
 )
 
@@ -134,9 +135,8 @@ func TestRollbackOfOverwrittenFile(t *testing.T) {
 	next := copyAs(t, actsAs+"hangs")
 	conn := k.ask("upgrade 2 " + next)
 	k.word("agent")
-	if err := os.WriteFile(former, []byte("no program"), 0o755); err != nil {
-		t.Fatal(err)
-	}
+	// The keeper has killed the previous watcher, but the file is busy until that process has exited.
+	poll.NoError(t, "the previous binary is overwritten", func() error { return os.WriteFile(former, []byte("no program"), 0o755) })
 	want := "the new agent did not start within 3s; the rollback failed, because the previous binary cannot be executed: exec format error"
 	if got := k.answer(conn); got != want {
 		t.Errorf("got %q", got)
