@@ -53,7 +53,8 @@
 //     their priority (package priority) or has cgroup controllers (protect.go).
 //   - The disk hangs: forks wait for it, since they are recorded on disk. Signals, reaping and deadlines
 //     do not wait, because the keeper and the watcher lock their memory (memory.go). If the kernel
-//     refuses to lock it, the keeper logs a warning and continues.
+//     refuses to lock it, the keeper logs a warning and continues. A kill can also wait for pages that the
+//     kernel has just evicted despite the lock (package memlock).
 //   - A file system hangs during exec: all forks and upgrades wait, and so does garbage collection.
 //
 // For upgrades, see upgrade.go. For children that run in containers, see container.go.

@@ -22,8 +22,8 @@ const privateLockKey = "SELFWARE_PRIVATE_IPC_LOCK"
 
 // memoryLock is what the keeper has been able to lock.
 type memoryLock struct {
-	current bool // the mappings that existed then
-	future  bool // also those that are added later
+	current bool // the mappings that existed when lockMemory last ran
+	future  bool // the mappings that are added later
 }
 
 // lockMemory locks the memory of the keeper, or logs that it cannot.
