@@ -6,15 +6,15 @@ import "github.com/selfware/selfware/tree"
 // Apply leaves in the state is a format: builds that wrote it differently could not be in the same
 // cluster. So a build knows the rules of every level, and follows the rules of the level that the state
 // has. The leader raises the level once every node knows a higher level (package cluster). Level 0 has
-// the rules of version 0.1, and is not stored in the state. Levels 1 to 5 have the rules of versions 0.2
-// to 0.6. The rules of these six levels must not change.
+// the rules of version 0.1, and is not stored in the state. Levels 1 to 6 have the rules of versions 0.2
+// to 0.7. The rules of these seven levels must not change.
 
 // MaxLevel is the newest level that this build knows.
-const MaxLevel = 6
+const MaxLevel = 7
 
 // forms names the encoding of the state at each level. Replicas compare their hashes only if their forms
 // are equal.
-var forms = [MaxLevel + 1]string{"f842bb55", "level 1", "level 2", "level 3", "level 4", "level 5", "level 6"}
+var forms = [MaxLevel + 1]string{"f842bb55", "level 1", "level 2", "level 3", "level 4", "level 5", "level 6", "level 7"}
 
 // NewAt returns an empty machine for a new cluster that begins at level. All nodes of the cluster must
 // know that level.

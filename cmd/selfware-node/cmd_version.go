@@ -9,7 +9,7 @@ import (
 
 // supportedLevel is the highest cluster level that this binary supports. It must equal fsm.MaxLevel,
 // which this package may not import.
-const supportedLevel = 6
+const supportedLevel = 7
 
 // buildInfo is the output of `version --json`.
 type buildInfo struct {
