@@ -33,6 +33,7 @@ var recordedLevels = []recordedLevel{
 	{3, "0.4", TypeMirror, levelThreeInputs, readLogsOnce("testdata/level3")},
 	{4, "0.5", TypeMirror, levelFourInputs, readLogsOnce("testdata/level4")},
 	{5, "0.6", TypeMirror, levelFiveInputs, readLogsOnce("testdata/level5")},
+	{6, "0.7", TypeMirror, levelFiveInputs, readLogsOnce("testdata/level6")},
 }
 
 func readLogsOnce(dir string) func() ([]*zeroLog, error) {
@@ -169,7 +170,7 @@ var levelFourInputs = func() map[string]tree.Input {
 	return all
 }()
 
-// levelFiveInputs adds the input that came with level 5.
+// levelFiveInputs adds the input that came with level 5. Level 6 added none.
 var levelFiveInputs = func() map[string]tree.Input {
 	all := map[string]tree.Input{"SettleKept": tree.SettleKept{}}
 	maps.Copy(all, levelFourInputs)

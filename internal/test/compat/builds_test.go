@@ -46,13 +46,18 @@ type errNoHistory struct{ why string }
 func (e errNoHistory) Error() string { return e.why }
 
 // releaseBuilds has the build of each release, by its commit.
-var releaseBuilds = map[string]func() (build, error){
-	frozen.Version01: sync.OnceValues(func() (build, error) { return buildRelease(frozen.Version01) }),
-	frozen.Version02: sync.OnceValues(func() (build, error) { return buildRelease(frozen.Version02) }),
-	frozen.Version03: sync.OnceValues(func() (build, error) { return buildRelease(frozen.Version03) }),
-	frozen.Version04: sync.OnceValues(func() (build, error) { return buildRelease(frozen.Version04) }),
-	frozen.Version05: sync.OnceValues(func() (build, error) { return buildRelease(frozen.Version05) }),
-	frozen.Version06: sync.OnceValues(func() (build, error) { return buildRelease(frozen.Version06) }),
+var releaseBuilds = func() map[string]func() (build, error) {
+	builds := make(map[string]func() (build, error))
+	for _, commit := range frozen.Releases() {
+		builds[commit] = sync.OnceValues(func() (build, error) { return buildRelease(commit) })
+	}
+	return builds
+}()
+
+// releasesSince returns a release and all later ones, oldest first.
+func releasesSince(first string) []string {
+	all := frozen.Releases()
+	return all[slices.Index(all, first):]
 }
 
 // buildRelease builds a commit of the project's history, unless an earlier run has left its binary.

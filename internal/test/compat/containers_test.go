@@ -28,7 +28,7 @@ import (
 func TestUpgradeWithContainers(t *testing.T) {
 	needWhole(t)
 	t.Parallel()
-	for _, release := range []string{frozen.Version03, frozen.Version04, frozen.Version05, frozen.Version06} {
+	for _, release := range releasesSince(frozen.Version03) {
 		t.Run(release, func(t *testing.T) { testUpgradeWithContainers(t, release) })
 	}
 }

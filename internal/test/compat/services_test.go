@@ -21,7 +21,7 @@ import (
 // exclusive children, while clients use the ports and the API. No process changes and no request
 // fails. One node goes back and forward again. After the level has risen, no node can go back.
 func TestUpgradeWithServices(t *testing.T) {
-	old, now := releaseAndPresent(t, frozen.Version06)
+	old, now := releaseAndPresent(t, frozen.Newest)
 	testUpgradeWithServices(t, old, now)
 }
 
@@ -29,7 +29,8 @@ func TestUpgradeWithServices(t *testing.T) {
 func TestUpgradeWithServicesFromOlderReleases(t *testing.T) {
 	needWhole(t)
 	t.Parallel()
-	for _, release := range []string{frozen.Version02, frozen.Version03, frozen.Version04, frozen.Version05} {
+	releases := releasesSince(frozen.Version02)
+	for _, release := range releases[:len(releases)-1] {
 		t.Run(release, func(t *testing.T) {
 			old, now := releaseAndPresent(t, release)
 			testUpgradeWithServices(t, old, now)
@@ -59,8 +60,7 @@ func testUpgradeWithServices(t *testing.T, old, now build) {
 func TestUpgradeWithServicesLeaderFirst(t *testing.T) {
 	needWhole(t)
 	t.Parallel()
-	releases := []string{frozen.Version02, frozen.Version03, frozen.Version04, frozen.Version05, frozen.Version06}
-	for _, release := range releases {
+	for _, release := range releasesSince(frozen.Version02) {
 		t.Run(release, func(t *testing.T) {
 			old, now := releaseAndPresent(t, release)
 			testUpgradeWithServicesLeaderFirst(t, old, now)

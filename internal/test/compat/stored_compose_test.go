@@ -11,14 +11,14 @@ import (
 )
 
 // composeLevels has the level of each release whose stored data has a Compose project.
-var composeLevels = map[string]int{frozen.Version05: 4, frozen.Version06: 5}
+var composeLevels = map[string]int{frozen.Version05: 4, frozen.Version06: 5, frozen.Version07: 6}
 
 // forEachComposeRelease runs a test for each of these releases. The short form takes only the newest.
 func forEachComposeRelease(t *testing.T, test func(t *testing.T, release string)) {
 	t.Helper()
 	t.Parallel()
 	for _, release := range slices.Sorted(maps.Keys(composeLevels)) {
-		if whole() || release == frozen.Version06 {
+		if whole() || release == frozen.Newest {
 			t.Run(release, func(t *testing.T) { test(t, release) })
 		}
 	}
@@ -50,6 +50,9 @@ func testStoredComposeProjectRuns(t *testing.T, release string) {
 	c.CLI("upgrade", "--finish", "--yes", "--data", p.Dir)
 	waitForLevel(c, fsm.MaxLevel)
 	checkPlanIsEmpty(c, release, "compose.yaml")
+	if release == frozen.Version07 {
+		checkStoredCorrection(c)
+	}
 	c.CLI("rollout", "revert", "blog", "--data", p.Dir)
 	waitForEndOfUpdate(c, "blog")
 	checkStoredBlog(c, release, "first-password")
@@ -90,7 +93,19 @@ func checkStoredBlog(c *lab.Cluster, release, password string) {
 		c.T.Errorf("the certificate of blog.test is not from the stored CA: %v", err)
 	}
 	waitForOutput(c, "blog/db", "first-password\nsecond-password\n", "cat /data/migrations")
-	if release == frozen.Version06 { // it has mounted a tracked file on top of a volume
+	if release != frozen.Version05 { // version 0.6 mounted the tracked file on top of the volume, and 0.7 copied it
 		waitForOutput(c, "blog/web", "tracked\nuploaded\n", "cat /pictures/default.txt /pictures/upload.txt")
 	}
+	if release == frozen.Version07 {
+		waitForOutput(c, "blog/web", "changed\ntracked\n", "cat /pictures/logo.txt /cache/manifest.txt && ls /state.txt/")
+	}
+}
+
+// checkStoredCorrection checks that the update of compose.draft.yaml is still a halted correction of its first deploy.
+func checkStoredCorrection(c *lab.Cluster) {
+	c.T.Helper()
+	if r := rolloutOf(c.Status(), "draft"); r == nil || r.Status != "halted" || !r.Correction {
+		c.T.Errorf("the update of draft is %+v, want a halted correction", r)
+	}
+	checkPlanIsEmpty(c, frozen.Version07, "compose.draft.yaml")
 }

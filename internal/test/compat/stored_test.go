@@ -35,6 +35,7 @@ var storedDataDirs = []struct {
 	{frozen.Version04, "n1-data.tar.gz", "b06fd457d77a4044c879145096416861c03a2df49c8d61d10659fe71cbdb4fd4", 99},
 	{frozen.Version05, "data.tar.gz", "07f04cd5807bbba1458d5954728c6c30769955ea848122db957a96716f26ed6b", 55},
 	{frozen.Version06, "data.tar.gz", "6a109112966e89f5d50ce86da26dae5bddb7943b0c50d4a8232256424d748383", 61},
+	{frozen.Version07, "data.tar.gz", "28971b20761b96b3efc93af110e0a8ae6796c8cf2f71cd8bd665ec61a8178f7a", 78},
 }
 
 // storedFile returns the path of a file that a release has written. The README.md beside it says how.

@@ -41,7 +41,7 @@ func TestTrackedFilesOfComposeProjects(t *testing.T) {
 	needWhole(t)
 	need.Program(t, "git")
 	t.Parallel()
-	for _, release := range []string{frozen.Version05, frozen.Version06} {
+	for _, release := range releasesSince(frozen.Version05) {
 		t.Run(release, func(t *testing.T) {
 			if inNamespacesWithRelease(t, release) {
 				testTrackedFiles(t, release)

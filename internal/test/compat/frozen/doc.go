@@ -11,8 +11,8 @@
 //   - node: data dirs of version 0.1
 //   - internal/test/compat: data dirs and a saved state of version 0.2; a data dir, a store, a backup and
 //     exported volumes of version 0.3; three nodes of version 0.4 with certificates, backups of
-//     volumes and a mirror; nodes of versions 0.5 and 0.6 with a Compose project; and the fields of --json
-//   - fsm, in testdata/level0 to level5: logs with the state after each entry
+//     volumes and a mirror; nodes of versions 0.5 to 0.7 with a Compose project; and the fields of --json
+//   - fsm, in testdata/level0 to level6: logs with the state after each entry
 //
 // Package api below this one does the same for exported names.
 package frozen

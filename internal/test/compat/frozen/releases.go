@@ -11,12 +11,21 @@ const (
 	Version04 = "b9f76db3"
 	Version05 = "c3cb8ca4"
 	Version06 = "795119f0"
+	Version07 = "72a8b104"
 )
+
+// Newest is the commit of the newest release.
+const Newest = Version07
+
+// Releases returns the commits of all releases, oldest first.
+func Releases() []string {
+	return []string{Version01, Version02, Version03, Version04, Version05, Version06, Version07}
+}
 
 // ForEachRelease runs check as a subtest for the commit of each release.
 func ForEachRelease(t *testing.T, check func(t *testing.T, release string)) {
 	t.Helper()
-	for _, release := range []string{Version01, Version02, Version03, Version04, Version05, Version06} {
+	for _, release := range Releases() {
 		t.Run(release, func(t *testing.T) { check(t, release) })
 	}
 }

@@ -17,7 +17,7 @@ type keptConst struct {
 func TestConstantsStay(t *testing.T) {
 	constants := slices.Concat(
 		constantsOf042555e, constantsOf75e9a60, constantsOf51ca6fd5, constantsOfb9f76db3, constantsOfc3cb8ca4,
-		constantsOf795119f0,
+		constantsOf795119f0, constantsOf72a8b104,
 	)
 	for _, c := range constants {
 		if c.is != c.was {
@@ -36,6 +36,7 @@ type keptTag struct {
 func TestJSONTagsStay(t *testing.T) {
 	tags := slices.Concat(
 		jsonTagsOf75e9a60, jsonTagsOf51ca6fd5, jsonTagsOfb9f76db3, jsonTagsOfc3cb8ca4, jsonTagsOf795119f0,
+		jsonTagsOf72a8b104,
 	)
 	for _, kept := range tags {
 		typ := reflect.TypeOf(kept.pointer).Elem()
