@@ -5,6 +5,8 @@
 //	go run ./internal/test/mutation -n 100              so many at random; the seed is printed
 //	go run ./internal/test/mutation -n 100 -seed 7      the same ones again
 //	go run ./internal/test/mutation -only pause.go      those of a file, or of a function (Tree.onPause), or of many, with commas
+//	go run ./internal/test/mutation -since 72a8b104     those of the files that differ from a commit
+//	go run ./internal/test/mutation -part 1/2           every second one
 //
 // It exits 1 if fewer than 90 % of all mutants are caught, or if one survives that
 // survivors.txt does not list, 2 if it could not look. -p says how many are tried at a time.

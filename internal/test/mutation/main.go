@@ -3,10 +3,7 @@ package main
 import (
 	"flag"
 	"fmt"
-	"math/rand/v2"
 	"os"
-	"slices"
-	"strings"
 	"time"
 )
 
@@ -22,6 +19,8 @@ func main() {
 	flag.Uint64Var(&o.seed, "seed", 0, "chooses which; 0: draws one")
 	flag.IntVar(&o.workers, "p", 2, "how many are tried at a time")
 	flag.StringVar(&o.only, "only", "", "those of these functions and files alone, with commas between them")
+	flag.StringVar(&o.since, "since", "", "those of the files that differ from this commit")
+	flag.Func("part", "K/N: the Kth of N equal parts", o.setPart)
 	flag.StringVar(&o.survivors, "survivors", "internal/test/mutation/survivors.txt", "the list of those that may survive")
 	flag.Parse()
 	sum, err := check(o)
@@ -30,7 +29,7 @@ func main() {
 		os.Exit(2)
 	}
 	fmt.Println(sum)
-	if sum.unknown > 0 || o.whole() && sum.share() < least {
+	if sum.unknown > 0 || o.coversCore() && sum.share() < least {
 		os.Exit(1)
 	}
 }
@@ -42,10 +41,13 @@ type options struct {
 	seed      uint64
 	workers   int
 	only      string
+	since     string
+	// part counts from 1. If parts is 0, the mutants are not divided.
+	part, parts int
 }
 
-// whole: all mutants are tried.
-func (o *options) whole() bool { return o.sample == 0 && o.only == "" }
+// coversCore reports whether the mutants come from the whole core. Those of a part do, because it takes every Nth mutant.
+func (o *options) coversCore() bool { return o.sample == 0 && o.only == "" && o.since == "" }
 
 // tally counts mutants by their fate; unknown are survivors that are not listed.
 type tally struct {
@@ -88,6 +90,10 @@ func check(o options) (tally, error) {
 	if err != nil {
 		return sum, err
 	}
+	chosen, err := o.chooseMutants(mutants)
+	if err != nil || len(chosen) == 0 {
+		return sum, err
+	}
 	l, err := newLab(o.folders, dir, overlay)
 	if err != nil {
 		return sum, err
@@ -95,7 +101,6 @@ func check(o options) (tally, error) {
 	if err := l.survey(o.workers); err != nil {
 		return sum, err
 	}
-	chosen := o.choose(mutants)
 	fates := make([]fate, len(chosen))
 	began := time.Now()
 	each(o.workers, len(chosen), func(i int) {
@@ -106,9 +111,11 @@ func check(o options) (tally, error) {
 	})
 	for i, m := range chosen {
 		sum.add(&m, fates[i], known[m.key()])
-		delete(known, m.key())
 	}
-	if o.whole() {
+	if o.coversCore() {
+		for _, m := range mutants {
+			delete(known, m.key())
+		}
 		for key := range known {
 			fmt.Println("listed as a survivor, and there is no such mutant:", key)
 		}
@@ -132,24 +139,4 @@ func (t *tally) add(m *mutant, f fate, listed bool) {
 func (t *tally) print(survivors string, took time.Duration) {
 	fmt.Printf("%d %s, %d %s, %d %s; %d %s, %d %s; %d of the survivors are not in %s; %v\n", t.by[failed], failed, t.by[panicked], panicked,
 		t.by[hung], hung, t.by[survived], survived, t.by[unreached], unreached, t.unknown, survivors, took.Round(time.Second))
-}
-
-// choose gives the mutants to try.
-func (o *options) choose(mutants []mutant) []mutant {
-	if o.only != "" {
-		names := strings.Split(o.only, ",")
-		mutants = slices.DeleteFunc(mutants, func(m mutant) bool { return !slices.Contains(names, m.fn) && !slices.Contains(names, m.file()) })
-	}
-	if o.sample <= 0 || o.sample >= len(mutants) {
-		return mutants
-	}
-	if o.seed == 0 {
-		o.seed = uint64(time.Now().UnixNano()) % 1e6
-	}
-	fmt.Printf("%d of %d mutants; the same again: make mutation N=%d SEED=%d\n", o.sample, len(mutants), o.sample, o.seed)
-	var chosen []mutant
-	for _, i := range rand.New(rand.NewPCG(o.seed, 0)).Perm(len(mutants))[:o.sample] {
-		chosen = append(chosen, mutants[i])
-	}
-	return chosen
 }

@@ -102,14 +102,14 @@ func TestCore(t *testing.T) {
 	}
 }
 
-// TestChoose: the same seed gives the same mutants, none twice.
-func TestChoose(t *testing.T) {
+// TestDrawSample: the same seed gives the same mutants, none twice.
+func TestDrawSample(t *testing.T) {
 	all := make([]mutant, 100)
 	for i := range all {
 		all[i].id = i + 1
 	}
 	ids := func(o options) (list []int) {
-		for _, m := range o.choose(slices.Clone(all)) {
+		for _, m := range o.drawSample(all) {
 			list = append(list, m.id)
 		}
 		return list
