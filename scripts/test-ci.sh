@@ -6,6 +6,8 @@
 #
 # Four groups run at a time. Two start real processes and mostly wait. The other two only compute, at
 # the lowest priority, so that they do not delay a node.
+#
+# Under "make test-all", the groups that are a part of another suite are left out: lint, race, compat, explore, otp and test-network.
 set -u
 only=${1-}
 logs=bin/test-ci
@@ -42,7 +44,7 @@ sequential+='|^TestVerdicts$/^[^b]'
 race() { CGO_ENABLED=1 GORACE=atexit_sleep_ms=0 hidden=skipped real_test -race -short -cpu 1 -skip "$sequential" "$@"; }
 
 # skips_repeats reports whether a test that has run under the race detector is left out of the other groups.
-skips_repeats() { has_c_compiler && [ -z "$only" ] && ! is_test_all; }
+skips_repeats() { uses_race_detector && [ -z "$only" ]; }
 
 # skipped_in GROUP prints the package and the name of each test that a group has skipped, wholly or in part.
 # It leaves out cluster and gossip, whose tests all run in exact_test.
@@ -76,45 +78,60 @@ explore() {
 }
 
 has_c_compiler() { has "$($go env CC)"; }
+uses_race_detector() { has_c_compiler && ! is_test_all; }
 has_docker() { timeout 10 docker info >/dev/null 2>&1; }
 
 # Much of the time for the images is disk and network, so they are built early. The end-to-end tests
 # build them again from Docker's cache, and report any error. Only "make test-all" compiles inside Docker.
 build_images() { timeout 10m scripts/build-base-images.sh --make && is_test_all && timeout 10m docker build -q .; }
 
+# The packages with processes have two halves. The first has most of the long tests, so these can run beside the second half.
+first_half='^\./(cmd|runner|keeper|cluster)(/|$)'
+
+# list_half [-v] lists the packages of the first half, or with -v those of the second.
+list_half() { packages_with_locks | grep -E "$real_time" | grep "$@" -E "$first_half"; }
+
+# first_long_group runs once, in the first lane that has time for it after the race detector has listed its tests.
+first_long_group() {
+	if rm "$logs/first-half-is-due" 2>/dev/null; then
+		group 'packages with processes 1, long' rest_after_race 'race detector, processes 1' $(list_half)
+	fi
+}
+
 process_groups() {
-	local with_locks
-	with_locks=$(packages_with_locks | grep -E "$real_time")
-	if has_c_compiler; then group 'race detector, processes' race -p 3 $with_locks; fi
-	group 'packages with processes, long' rest_after_race 'race detector, processes' $with_locks
+	if uses_race_detector; then group 'race detector, processes 1' race -p 3 $(list_half); fi
+	touch "$logs/first-half-is-due"
+	if uses_race_detector; then group 'race detector, processes 2' race -p 3 $(list_half -v); fi
+	group 'packages with processes 2, long' rest_after_race 'race detector, processes 2' $(list_half -v)
+	first_long_group
 	group 'left out of make test' left_out_tests
 }
 
 cluster_groups() {
 	if is_root; then
 		group 'five nodes under faults' real_test ./jepsen-lite
-		group 'containers on two nodes' real_test -run AcrossNodes ./internal/test/nettest
+		is_test_all || group 'containers on two nodes' real_test -run AcrossNodes ./internal/test/nettest
 	else
 		skip_group 'five nodes under faults' 'needs root'
 		skip_group 'containers on two nodes' 'needs root'
 	fi
-	# "make test-all" runs the same tests as its suite "compat".
 	is_test_all || group 'two versions in one cluster' real_test -skip "$everyday_compat" ./internal/test/compat
 	group 'three nodes, docker-compose' real_test -parallel 6 -skip "$everyday_e2e" ./internal/test/e2e
+	first_long_group
 }
 
 computing_groups() {
 	lower_priority
-	group 'lint' make --no-print-directory lint
+	is_test_all || group 'lint' make --no-print-directory lint
 	hidden=skipped group 'seeded bugs still apply' go_test -short ./internal/test/bug
 	search 'package cluster' "./cluster $overlay" exact_test cluster
 	search 'package gossip' "./gossip $overlay" exact_test gossip
-	if has_c_compiler; then
+	if uses_race_detector; then
 		group 'race detector, others' race $(other_packages_with_locks)
 		# The other tests of supervisor and fsm have no goroutines.
 		group 'race detector, library' race -run 'Local|Component|Example' ./supervisor
 		group 'race detector, state machine' race -run "$(tests_containing '^\t+go |[.]Go[(]' fsm/*_test.go)" ./fsm
-	else
+	elif ! is_test_all; then
 		skip_group 'race detector' 'needs a C compiler'
 	fi
 	group 'other packages, long' rest_after_race 'race detector, others' $(other_packages_with_locks | grep -v -x -E '\./(cluster|gossip)')
@@ -127,11 +144,11 @@ searching_groups() {
 		skip_group 'simulation of whole days' 'needs make test-all'
 	fi
 	search 'simulation' "./internal/test/simtest $overlay" scripts/test-simulation.sh
-	search 'exploration' ./internal/test/explore explore
+	is_test_all || search 'exploration' ./internal/test/explore explore
 	group 'model of leases' cached_test ./internal/test/leasemodel
 	group 'scripts' cached_test ./internal/test/scripttest
 	if has erlc; then
-		group 'OTP' $go run ./internal/test/otp -traces 20000 -seed 1
+		is_test_all || group 'OTP' $go run ./internal/test/otp -traces 20000 -seed 1
 	else
 		skip_group 'OTP' 'needs Erlang'
 	fi

@@ -3,6 +3,8 @@
 # group prints one line, the cheapest first, and its output stays in bin/test. The end lists what was skipped and what failed.
 #
 #   scripts/test.sh [part of a group's name]
+#
+# Under "make test-all", the short tests and the stored data are left out, because test-ci and compat run them in full.
 set -u
 only=${1-}
 logs=bin/test
@@ -27,11 +29,11 @@ computing_test() {
 computing_groups() {
 	lower_priority
 	group 'other packages' computing_test $(grep -v -E "$real_time|$core" <<<"$whole") ./internal/test/compat/frozen/...
-	group 'other packages, short tests' computing_test -short $(grep -v -E "$real_time" <<<"$short")
+	is_test_all || group 'other packages, short tests' computing_test -short $(grep -v -E "$real_time" <<<"$short")
 }
 
 process_groups() {
-	group 'data of the last release' real_test -run "$everyday_compat" ./internal/test/compat
+	is_test_all || group 'data of the last release' real_test -run "$everyday_compat" ./internal/test/compat
 	group 'packages with processes' real_time_packages $(grep -E "$real_time" <<<"$whole")
 }
 
@@ -45,7 +47,7 @@ all_groups() {
 	computing_groups &
 	process_groups &
 	group 'real nodes' real_test -parallel 4 -run "$everyday_e2e" ./internal/test/e2e &
-	group 'packages with processes, short tests' real_time_packages -short $(grep -E "$real_time" <<<"$short")
+	is_test_all || group 'packages with processes, short tests' real_time_packages -short $(grep -E "$real_time" <<<"$short")
 	wait
 }
 
