@@ -8,7 +8,7 @@ STATICCHECK = honnef.co/go/tools/cmd/staticcheck@v0.8.2
 GOVULNCHECK = golang.org/x/vuln/cmd/govulncheck@v1.11.0
 
 # The commits of the releases, oldest first.
-RELEASES = $(shell sed -n 's/^[[:space:]]*Version[0-9]* *= "\(.*\)"$$/\1/p' internal/test/compat/frozen/releases.go)
+RELEASES = $(shell bash -c '. scripts/lib/releases.sh && echo "$${commits[@]}"')
 
 GO_TEST = GO=$(GO) '$(CURDIR)/scripts/go-test.sh'
 DOWNLOAD = GO=$(GO) scripts/download.sh
@@ -40,7 +40,7 @@ N ?= 0
 BUGS = $(GO) run ./internal/test/bug/hunt -seed $(SEED)
 
 # Mutation testing makes N small changes to the core, chosen by SEED, or by default all of them.
-# ONLY names a file or a function of the core.
+# ONLY names a file or a function of the core, and SINCE=COMMIT the files that have changed. PART=1/2 tries the first half.
 MUTATION = $(GO) run ./internal/test/mutation
 
 # The number of random traces to compare with OTP's own supervisor.
@@ -58,8 +58,8 @@ HOURS ?= 8
 SEEDS ?=
 ROW ?=
 
-# "make compat" runs nodes of each release and of this version in one cluster. -v shows each node's version.
-COMPAT = $(GO_TEST) -v -timeout 90m -count=1 ./internal/test/compat
+# "make compat" runs nodes of releases and of this version in one cluster. -v shows each node's version.
+COMPAT = $(GO_TEST) -v -timeout 2h -count=1 ./internal/test/compat
 
 # How long each parser is fuzzed. A failing input stays in the parser's testdata as a test.
 FUZZTIME ?= 60s
@@ -121,12 +121,12 @@ bin/tools/gotestsum: FORCE
 	@$(DOWNLOAD) $(GOTESTSUM)
 	GOBIN='$(CURDIR)/bin/tools' $(GO_OFFLINE) install $(GOTESTSUM)
 
-# Every suite that has not yet passed on these files, or with FORCE=1 every suite; as root on Debian.
-# ONLY chooses suites by a part of their names.
+# The suites that are due for this release and have not yet passed on these files; as root on Debian. ALL=1 adds those
+# that are not due, and FORCE=1 runs every suite again. ONLY chooses suites by a part of their names, whether due or not.
 FORCE ?=
 .PHONY: test-all
 test-all:
-	@GO=$(GO) FORCE=$(FORCE) scripts/test-all.sh $(if $(ONLY),'$(ONLY)')
+	@GO=$(GO) FORCE=$(FORCE) ALL=$(ALL) scripts/test-all.sh $(if $(ONLY),'$(ONLY)')
 
 test-deps:
 	@scripts/test-deps.sh
@@ -216,6 +216,7 @@ test-https:
 
 # examples/orders, five Compose projects and WordPress, each on three nodes under client load; as root. ONLY is a pattern for
 # names of steps of examples/orders, or compose, deploys, apply, builds, recipes or wordpress, each with an optional /PATTERN. The logs stay in bin/test-app.
+# SKIP is a pattern for names of tests to leave out.
 APP_TEST = $(if $(filter compose%,$(value ONLY)),FromCompose)$(if $(filter wordpress%,$(value ONLY)),WordPress)$(if $(filter deploys%,$(value ONLY)),Deploys)$(if $(filter apply%,$(value ONLY)),ApplyCompose)$(if $(filter builds%,$(value ONLY)),Builds)$(if $(filter recipes%,$(value ONLY)),Recipes)
 APP_STEPS = $(APP_TEST)$$/($(if $(APP_TEST),$(word 2,$(subst /, ,$(value ONLY))),$(value ONLY)))
 .PHONY: test-app
@@ -223,7 +224,8 @@ test-app:
 	@scripts/test-deps.sh test-app
 	$(if $(filter builds%,$(or $(value ONLY),builds)),scripts/debian-docker.sh)
 	$(if $(filter wordpress%,$(or $(value ONLY),wordpress)),scripts/wordpress-roots.sh)
-	CGO_ENABLED=0 SELFWARE_DAEMONS=1 $(GO_TEST) -trimpath -vet=off -count=1 -timeout 45m -v ./internal/test/daemontest -run '^TestApp$(if $(value ONLY),$(APP_STEPS))'
+	CGO_ENABLED=0 SELFWARE_DAEMONS=1 $(GO_TEST) -trimpath -vet=off -count=1 -timeout 45m -v ./internal/test/daemontest -run '^TestApp$(if $(value ONLY),$(APP_STEPS))' \
+		$(if $(value SKIP),-skip '$(value SKIP)')
 
 # Seeded histories of Compose deploys, each on three nodes; as root. docs/internals/testing.md explains the variables.
 .PHONY: test-deploys
@@ -306,10 +308,11 @@ ifneq ($(filter all compose,$(or $(ROW),all)),)
 		$(GO_TEST) -trimpath -vet=off -count=1 -timeout 20m -v ./internal/test/daemontest -run '^TestBenchCompose$$'; fi
 endif
 
-# Everything under the race detector.
+# The short tests under the race detector. ONLY and SKIP are patterns for the paths of packages.
 race:
 	@scripts/test-deps.sh race
-	CGO_ENABLED=1 GORACE=atexit_sleep_ms=0 $(GO_TEST) -short -race -cpu 1 -timeout 60m $(OTHERS)
+	CGO_ENABLED=1 GORACE=atexit_sleep_ms=0 $(GO_TEST) -short -race -cpu 1 -timeout 60m \
+		$$(printf '%s\n' $(OTHERS) | grep -E '$(value ONLY)' $(if $(value SKIP),| grep -v -E '$(value SKIP)'))
 
 $(JEPSEN): FORCE
 	CGO_ENABLED=0 $(GO) build -trimpath -o $@ ./jepsen-lite
@@ -334,15 +337,26 @@ bugs-systemd:
 
 # The last line shows the share of changes that the tests caught. internal/test/mutation/survivors.txt explains the others.
 mutation:
-	$(MUTATION) -n $(N) -seed $(SEED) $(if $(ONLY),-only $(ONLY))
+	$(MUTATION) -n $(N) -seed $(SEED) $(if $(ONLY),-only $(ONLY)) $(if $(SINCE),-since $(SINCE)) $(if $(PART),-part $(PART))
 
-# Upgrades from each release in all orders, downgrades, and simulated later versions. The tests with containers need root.
-# `make test-ci` has one upgrade from the newest release. ONLY is a pattern for names of tests.
+# Upgrades in all orders, downgrades, simulated later versions, and the stored data of each release. The tests with containers
+# need root. `make test-ci` has one upgrade from the newest release. ONLY is a pattern for names of tests.
+# PART is "all", or a list of "stored" and the versions to upgrade from, as in PART=0.7. Without PART and ONLY, these are
+# the stored data, the newest two releases and one older release in turn.
+COMPAT_PARTS = $(or $(PART),$(if $(ONLY),all),stored $(shell bash -c '. scripts/lib/releases.sh && upgraded_versions'))
+WITHOUT_UPGRADE = ^Test(Stored|ChangesHaveTheirPlaces)
+COMPAT_TESTS = $(or $(value ONLY),$(if $(filter-out stored,$(COMPAT_PARTS)),,$(WITHOUT_UPGRADE)))
 compat:
 	@scripts/test-deps.sh compat
 	@$(DOWNLOAD) . $(RELEASES)
-	SELFWARE_COMPAT=1 $(COMPAT) $(if $(ONLY),-run '$(value ONLY)')
-	$(if $(ONLY),,$(MAKE) test-deploys PREVIOUS=bin/compat/$(lastword $(RELEASES))/selfware-node)
+	SELFWARE_COMPAT='$(COMPAT_PARTS)' $(COMPAT) -run '$(COMPAT_TESTS)' \
+		$(if $(filter stored all,$(COMPAT_PARTS)),,-skip '$(WITHOUT_UPGRADE)')
+
+# The binary of a release, by its commit. The tests of "make compat" build it in the same way.
+bin/compat/%/selfware-node:
+	@$(DOWNLOAD) $*
+	source=$$(mktemp -d) && trap 'rm -rf "$$source"' EXIT && git archive $* | tar x -C "$$source" && CGO_ENABLED=0 \
+		$(GO) build -C "$$source" -trimpath -ldflags '-s -w -X main.version=$*' -o '$(abspath $@)' ./cmd/selfware-node
 
 # Random traces against OTP's supervisor.erl; no difference is allowed.
 otp:

@@ -22,12 +22,13 @@ Searching and measuring (see docs/internals/testing.md):
   make soak        searches with fresh seeds for hours; "make soak-growth" looks for leaks
   make bench       runs the benchmarks; see also bench-library and bench-mirror
 
-"make test-all" runs these suites as root on Debian, each only if its files have changed:
+"make test-all" runs these suites as root on Debian, each only if its files have changed.
+Those with a star run only for some releases, unless you choose them or add ALL=1:
 TEXT
 suite() {
 	local target=$1
-	[ "${5-run_make}" = run_make ] || target="test-all ONLY=$1"
-	[ -z "$4" ] || printf '  make %-32s %3s min\n' "$target" "$2"
+	[[ ${5-run_make} == run_make && $1 != */* ]] || target="test-all ONLY=$1"
+	[ -z "$4" ] || printf '  make %-38s %3s min%s\n' "$target" "$2" "${when:+ *}"
 }
 # shellcheck source=scripts/lib/suite-table.sh
 . scripts/lib/suite-table.sh

@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
-# What "make test-all" runs: every suite, one after the other. Run it as root on Debian. It installs
-# what the suites need. Each group's output stays in bin/test-all. A suite that has passed on the same
-# files is skipped, so an interrupted run continues where it stopped. FORCE=1 runs such suites too.
+# What "make test-all" runs: the rows of lib/suite-table.sh that are due, one after the other. Run it as root on Debian. It
+# installs what the suites need. Each group's output stays in bin/test-all. A row that has passed on the same files is skipped,
+# so an interrupted run continues where it stopped. ALL=1 adds the rows that are not due, and FORCE=1 runs every row again.
 #
 #   scripts/test-all.sh [part of a group's name]
 set -u
@@ -20,7 +20,7 @@ go_run() { $go run "$@"; }
 
 # The packages of the test tools, except those that another suite runs.
 test_tools() {
-	local own_group='/(e2e|compat|lint|simtest|cgrouptest|daemontest|httpstest|machinetest|mirrortest|monitortest|nettest|scripttest|sshtest|systemdtest|jepsen-lite)$'
+	local own_group='/(e2e|compat|leasemodel|lint|jepsen-lite|(cgroup|daemon|https|machine|mirror|monitor|net|script|sim|ssh|systemd)test)$'
 	scripts/go-test.sh -vet=off -count=1 -timeout 30m $($go list ./internal/test/... ./jepsen-lite/... | grep -v -E "$own_group")
 }
 
@@ -35,26 +35,35 @@ lose_each_disk() (
 		scripts/chaos-lose-disk.sh
 )
 
-# The chaos scripts that need a cluster of their own. The end-to-end tests run the others.
-chaos_scripts() {
+# chaos_faults and chaos_random run the chaos scripts that need a cluster of their own. The end-to-end tests run the others.
+chaos_faults() {
 	local name status=0
 	scripts/build-base-images.sh --make || return
 	for name in partition pause disk-full clock; do
 		"scripts/chaos-$name.sh" --seed 1 || status=1
 	done
+	return $status
+}
+
+chaos_random() {
+	local status=0
+	scripts/build-base-images.sh --make || return
 	scripts/chaos-random.sh --minutes 2 --seed 1 || status=1
-	lose_each_disk || status=1 # with the image that the others have built
+	lose_each_disk || status=1 # with the image that the first script has built
 	return $status
 }
 
 # run_suite NAME [COMMAND...] installs the packages of a suite, and runs it.
 run_suite() {
 	local status=0
-	scripts/test-deps.sh "$1" || return
+	scripts/test-deps.sh "${1%/*}" || return
 	if (($# > 1)); then "${@:2}"; else run_make "$1"; fi || status=$?
 	if [ -e "bin/$1/skipped" ]; then cat "bin/$1/skipped" >>"$logs/skipped"; fi
 	return $status
 }
+
+# Mutation tests only the files that have changed, unless all rows are wanted.
+if [ -n "${ALL-}${FORCE-}" ]; then mutate_since=; fi
 
 # shellcheck source=scripts/lib/suite-table.sh
 all_groups() { . scripts/lib/suite-table.sh; }

@@ -18,9 +18,10 @@ declare -A provides=(
 )
 
 wanted=${1-test-ci} needed=unknown uses_docker=false
-suite() { if [ "${1#test-}" = "${wanted#test-}" ]; then needed=$3; fi; }
+suite() { if [[ ${1%/*} == "$wanted" || ${1%/*} == "test-$wanted" ]]; then needed=$3; fi; }
+cd "$(dirname "$0")/.."
 # shellcheck source=scripts/lib/suite-table.sh
-. "$(dirname "$0")/lib/suite-table.sh"
+. scripts/lib/suite-table.sh
 if [ "$needed" = unknown ]; then
 	echo "test-deps: there is no suite \"$wanted\"; \"make help\" lists them" >&2
 	exit 2

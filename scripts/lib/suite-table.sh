@@ -1,10 +1,17 @@
 # The table of test suites, in the order in which "make test-all" runs them. A script that reads it first defines the
 # function "suite". Each row has:
 #
-#   suite NAME MINUTES PACKAGES PATHS [COMMAND...]
+#   [when=CONDITION] suite NAME MINUTES PACKAGES PATHS [COMMAND...]
 #
 # MINUTES is the usual time of the suite by itself on two cores. PACKAGES are Debian's; scripts/test-deps.sh installs them.
 # PATHS are git's patterns for the files that the suite covers. The command is "make NAME" unless the row has another.
+#
+# No row may take more than 20 minutes, because an interrupted run repeats it. A longer suite has several rows, which are named
+# SUITE/PART and have the same packages. internal/test/scripttest checks that each of its tests is in exactly one of them.
+# A row with a condition is not due for every release. suites.sh has the conditions.
+
+# shellcheck source=scripts/lib/releases.sh
+. scripts/lib/releases.sh
 
 containers='runc busybox-static iproute2 tini wireguard-go'
 docker='docker.io docker-compose'
@@ -27,26 +34,41 @@ processes='keeper runner internal/process'
 commands='cmd api view internal/operator'
 images='internal/container internal/shipping internal/test/imagetest'
 importer='cmd/selfware-node/importer internal/compose internal/treefile spec'
+mirrors_changed='has_changed internal/mirror internal/shipping/volume internal/test/mirrortest fsm/mirror* fsm/volume*
+	cluster/decide/mirror* cluster/decide/volume*'
 
 suite test 4 "$everyday" .
-suite test-ci 13 "$tools" .
-suite test-fresh 13 'mmdebstrap git' "$code"
-suite test-newer-go 8 "$everyday" "$code"
+suite test-ci 17 "$tools" .
+when='has_turn 0' suite test-fresh 13 'mmdebstrap git' "$code"
+when='has_turn 1' suite test-newer-go 8 "$everyday" "$code"
 suite lint 1 '' .
-suite tools 4 "$tools $orders" . test_tools
-suite compat 73 "$tools" "$cluster $processes $commands $images relay keys spec internal/https internal/mirror internal/test/compat
-	$importer internal/test/deploytest"
-suite race 28 "$tools $orders" "$code $not_runners" # the suites above run its tests of the documentation too
+when='has_turn 2' suite tools 3 "$tools $orders" . test_tools
+compat_paths="$cluster $processes $commands $images $importer relay keys internal/https internal/mirror internal/test/compat"
+suite compat/stored 3 "$tools" "$compat_paths" run_make compat PART=stored
+for version in "${versions[@]}"; do
+	when="is_upgraded $version" suite "compat/$version" 11 "$tools" "$compat_paths" run_make compat PART="$version"
+done
+race_core='/(cluster|fsm|gossip|simulate|supervisor|internal/test/simtest)(/|$)'
+race_tools='/(internal/test|jepsen-lite)/'
+# The suites above run the tests of the documentation too.
+race_row() { suite "race/$1" "$2" "$tools $orders" "$code $not_runners" run_make race "${@:3}"; }
+race_row core 11 ONLY="$race_core"
+race_row others 9 SKIP="$race_core|$race_tools"
+when='has_turn 2' race_row tools 8 ONLY="$race_tools" SKIP="$race_core"
 suite fuzz 6 '' "$code $not_runners" run_make fuzz FUZZTIME=10000x # with a duration, Go sometimes reports its own deadline as a failure
-suite mutation 40 '' "$core internal/test/mutation"
-suite bugs 11 "$tools" "$code $not_runners" go_run ./internal/test/bug/hunt
+for part in 1 2; do # the minutes are for changes to half of the core
+	suite "mutation/$part" 10 '' "$core internal/test/mutation" run_make mutation PART="$part/2" SINCE="${mutate_since-$newest}"
+done
+when='has_turn 0' suite bugs 10 "$tools" "$code $not_runners" go_run ./internal/test/bug/hunt
 suite otp 4 "$erlang" "$core internal/test/otp" run_make otp SEED=1
 suite explore 3 '' "$core internal/test/explore"
-suite explore-level-1 3 '' "$core internal/test/explore" go_run ./internal/test/explore -quiet -level 1
-suite chaos-scripts 22 "$tools" "$cluster $processes $commands jepsen-lite $scripts Dockerfile docker-compose.yml" chaos_scripts
+when='has_turn 1' suite explore-level-1 3 '' "$core internal/test/explore" go_run ./internal/test/explore -quiet -level 1
+chaos_paths="$cluster $processes $commands jepsen-lite $scripts Dockerfile docker-compose.yml"
+suite chaos-scripts/faults 12 "$tools" "$chaos_paths" chaos_faults
+suite chaos-scripts/random 10 "$tools" "$chaos_paths" chaos_random
 suite test-cgroup 2 "$uml $containers procps python3" "$processes agent node usage internal/container internal/test/cgrouptest"
 suite test-systemd 5 "$tools" "$processes node journal cmd deploy scripts/systemd-machine.sh internal/test/systemdtest"
-suite bugs-systemd 15 "$tools" "$processes node journal cmd deploy internal/test/systemdtest internal/test/bug"
+when='has_turn 1' suite bugs-systemd 12 "$tools" "$processes node journal cmd deploy internal/test/systemdtest internal/test/bug"
 suite test-daemons 2 "$tools postgresql haproxy prometheus gunicorn tomcat10 nodejs npm python3-celery python3-redis" "$processes $importer internal/test/daemontest"
 suite test-ports 20 "$tools postgresql haproxy caddy keepalived etcd-server etcd-client" \
 	"$cluster relay internal/shipping examples internal/test/daemontest"
@@ -57,18 +79,44 @@ suite test-network 5 "$containers nftables iptables redis-server prometheus-aler
 suite verdicts 1 '' 'internal/https/verdict internal/https/site' scripts/go-test.sh ./internal/https/verdict -seeds 1000
 suite test-https 5 "$containers pebble chromium nginx-light" "$core fsm relay internal/https internal/network internal/test/httpstest"
 suite test-ssh 2 "$containers openssh-client openssh-server sudo" "$commands access internal/network internal/test/sshtest"
-suite test-app 25 "$containers $docker $orders procps curl systemd nginx-light docker-registry git mmdebstrap restic openssl debian-archive-keyring" \
-	"$cluster $processes $commands $images $importer relay internal/https examples internal/test/daemontest internal/test/wordpress"
-suite test-deploys 10 "$containers git" \
-	"$cluster $processes $commands $images $importer relay internal/https internal/test/deploytest"
-suite test-mirror 105 "$containers $docker qemu-system-x86 drbd-utils kmod dmsetup procps e2fsprogs postgresql mariadb-server sqlite3 mmdebstrap git" \
-	'fsm cluster agent node keeper internal/mirror internal/shipping/volume internal/test/mirrortest internal/test/wordpress'
+app_row() {
+	suite "test-app/$1" "$2" \
+		"$containers $docker $orders procps curl systemd nginx-light docker-registry git mmdebstrap restic openssl debian-archive-keyring" \
+		"$cluster $processes $commands $images $importer relay internal/https examples internal/test/daemontest internal/test/wordpress" \
+		run_make test-app "${@:3}"
+}
+app_row orders 10 ONLY=.
+app_row projects 15 SKIP='^TestApp$'
+deploys_paths="$cluster $processes $commands $images $importer relay internal/https internal/test/deploytest"
+previous=bin/compat/$newest/selfware-node
+suite test-deploys/plain 10 "$containers git" "$deploys_paths" run_make test-deploys
+suite test-deploys/upgrade 5 "$containers git" "$deploys_paths" run_make "$previous" test-deploys PREVIOUS="$previous" SEED=101 SEEDS=12
+mirror_row() {
+	suite "test-mirror/$1" "$2" \
+		"$containers $docker qemu-system-x86 drbd-utils kmod dmsetup procps e2fsprogs postgresql mariadb-server sqlite3 mmdebstrap git" \
+		'fsm cluster agent node keeper internal/mirror internal/shipping/volume internal/test/mirrortest internal/test/wordpress' \
+		run_make test-mirror ONLY="$3"
+}
+mirror_row basics 9 'FailoverReturn|FreezeEndsWithTheLease|MirrorOfVersion04'
+when=$mirrors_changed mirror_row random 17 'RandomFaults'
+when=$mirrors_changed mirror_row profiles 16 'Profile|LongFreeze|StatusAndBackup'
+when=$mirrors_changed mirror_row kernel 19 'LostLink|WritesW|DiskHangsAndLoses|FaultsOfTheMachine'
+when=$mirrors_changed mirror_row operations 19 'ConversionGrowth|StaleStandby|WeeklyComparison|GroupFails|ContainerFails|BackupAndRestore'
+when=$mirrors_changed mirror_row protection 12 'HungDisk|MoveOfBusy|Promotion|HomeThatReturns|EarlyCopy|DuringASnapshot|ReplicasKeep'
+when=$mirrors_changed mirror_row applications 13 'TwoVersions|WordPress'
 suite test-monitoring 2 'prometheus prometheus-alertmanager curl' 'api view metrics notify deploy internal/test/monitortest'
 suite test-browser 3 'chromium fonts-liberation' 'api view internal/test/browsertest internal/test/webtest'
 suite test-packages 6 "$tools lintian rpm mandoc" "cmd node keeper deploy docs/guides $scripts Dockerfile internal/dist internal/test/systemdtest"
-suite test-machines 45 "$orders qemu-system-x86 qemu-utils mmdebstrap e2fsprogs openssh-client debian-archive-keyring git rpm dpkg-dev
-	iproute2 curl openssl pebble busybox-static" \
-	"$cluster $processes $commands $images doctor deploy docs/guides examples/site $scripts internal/mirror internal/test/machinetest"
+machines_row() {
+	suite "test-machines/$1" "$2" "$orders qemu-system-x86 qemu-utils mmdebstrap e2fsprogs openssh-client debian-archive-keyring git
+		rpm dpkg-dev iproute2 curl openssl pebble busybox-static" \
+		"$cluster $processes $commands $images doctor deploy docs/guides examples/site $scripts internal/mirror internal/test/machinetest" \
+		run_make test-machines ONLY="$3"
+}
+machines_row site 14 'FirstSite'
+machines_row images 15 'Images|Memory|Containers'
+when=$mirrors_changed machines_row volumes 7 'Volume|Mirror'
+when='has_turn 2' machines_row upgrade 9 'Version04'
 suite test-load 2 iproute2 "$cluster $processes jepsen-lite" run_make test-load SEED=1
 suite test-outages 3 'iproute2 strace e2fsprogs' "$cluster $processes jepsen-lite" run_make test-outages SEED=1
 suite test-scale 4 iproute2 "$cluster $processes jepsen-lite internal/test/simtest" run_make test-scale SEED=1

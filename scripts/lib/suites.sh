@@ -5,7 +5,7 @@
 passes=
 if [ -e .git ]; then passes=$(git rev-parse --git-common-dir) && passes+=/test-all && mkdir -p "$passes" || passes=; fi
 
-# All passes are forgotten before the first suite, so that a forced run can be continued without FORCE.
+# All passes are forgotten before the first suite, so that a forced run can be continued with ALL=1.
 if [ -n "$passes" ] && [ -n "${FORCE-}" ]; then rm -f "$passes"/*"$(file_name "$only")"*; fi
 
 # for_files COMMAND... runs a command on the tracked and untracked files that match the array "paths".
@@ -24,8 +24,28 @@ describe_commit() {
 	echo "commit $(git rev-parse --short HEAD)$(git --no-optional-locks status --porcelain | sed -n '1c\ with uncommitted changes')"
 }
 
-# suite NAME MINUTES PACKAGES PATHS [COMMAND...] runs a row of suite-table.sh, unless it has passed on the same files. The caller
-# defines run_suite NAME [COMMAND...].
+# wants_every_row reports whether the rows that are not due run too.
+wants_every_row() { [ -n "${ALL-}${FORCE-}$only" ]; }
+
+# The next three functions are the conditions for a row's variable "when". They use the variables of releases.sh.
+
+# has_turn N is true for every third release. N is 0, 1 or 2.
+has_turn() { ((${#commits[@]} % 3 == $1)); }
+
+# is_upgraded VERSION is true if that version gets a live upgrade.
+is_upgraded() { [[ " $(upgraded_versions) " == *" $1 "* ]]; }
+
+# has_changed PATH... is true if these files differ from the newest release, or if git cannot tell.
+has_changed() { ! git diff --quiet "$newest" -- "$@" 2>/dev/null || [ -n "$(git ls-files --others --exclude-standard -- "$@")" ]; }
+
+# is_due checks the condition of the current row. Its paths are patterns for git, so the shell must not expand them.
+is_due() (
+	set -f
+	wants_every_row || ${when-true}
+)
+
+# suite NAME MINUTES PACKAGES PATHS [COMMAND...] runs a row of suite-table.sh, unless it is not due or has passed on the same
+# files. The caller defines run_suite NAME [COMMAND...].
 suite() {
 	local name=$1 row="$3 ${*:5}" pass=$passes/$(file_name "$1") paths times contents commit
 	[ -n "$4" ] || return 0
@@ -33,6 +53,7 @@ suite() {
 	[[ $4 == :* ]] || paths+=(go.mod go.sum) # patterns that only exclude files already cover these
 	set -- "$name" run_suite "$name" "${@:5}"
 	is_chosen "$name" || return 0
+	is_due || { skip_group "$name" 'not due for this release; ALL=1 runs it'; return; }
 	[ -n "$passes" ] || { group "$@"; return; }
 	times=$(hash_times) contents=$(hash_contents) commit=$(describe_commit)
 	if [ "$(head -n 1 "$pass" 2>/dev/null)" = "$contents" ]; then

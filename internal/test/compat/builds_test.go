@@ -142,6 +142,7 @@ func prebuiltOrPresent(t *testing.T) build {
 // releaseAndPresent returns the builds of a release and of this tree, or skips the test.
 func releaseAndPresent(t *testing.T, commit string) (old, now build) {
 	t.Helper()
+	needChosenRelease(t, commit)
 	need.Program(t, "tar", "flock")
 	now = presentBuild(t)
 	old, err := releaseBuilds[commit]()
@@ -188,7 +189,7 @@ func inNamespaces(t *testing.T, builds func() (now build)) bool {
 }
 
 // whole tells whether everything is to be tested, or the short form of it.
-func whole() bool { return os.Getenv("SELFWARE_COMPAT") != "" || need.IsTestAll() }
+func whole() bool { return os.Getenv(partsVariable) != "" || need.IsTestAll() }
 
 // slowInShortForm returns the interval between a client's requests. It is four times as long in the short
 // form, because serving the clients takes most of the processor time of these tests.

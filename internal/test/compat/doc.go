@@ -12,5 +12,6 @@
 // version 0.3, stored_shop_test.go for version 0.4, and stored_compose_test.go for versions 0.5 to 0.7.
 //
 // The short form runs one upgrade from the newest release, and the tests of stored data. `make compat`
-// and `make test-all` run everything. The logs of the nodes stay in bin/compat/logs.
+// and `make test-all` run all tests, but upgrade only from the newest two releases and from one older
+// release in turn. `make compat PART=all` upgrades from each. The logs of the nodes stay in bin/compat/logs.
 package compat
