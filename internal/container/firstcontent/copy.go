@@ -31,7 +31,8 @@ func AccessIn(folder fs.FileInfo, writer Owner) Access {
 	return a
 }
 
-// CopyOver copies the entries of the folder source into the folder target. It merges folders, and replaces all else.
+// CopyOver copies the entries of the folder source into the folder target. It merges folders, and replaces all else. It
+// leaves out the side files of databases that source does not have.
 func CopyOver(source, target string, writer Owner) error {
 	folder, err := os.Stat(target)
 	if err != nil {
@@ -43,7 +44,10 @@ func CopyOver(source, target string, writer Owner) error {
 func copyEntries(source, target string, a Access) error {
 	entries, err := os.ReadDir(source)
 	for i := 0; i < len(entries) && err == nil; i++ {
-		err = Copy(filepath.Join(source, entries[i].Name()), filepath.Join(target, entries[i].Name()), a)
+		from, to := filepath.Join(source, entries[i].Name()), filepath.Join(target, entries[i].Name())
+		if entries[i].IsDir() || !mustLeaveOut(from, to) {
+			err = Copy(from, to, a)
+		}
 	}
 	return err
 }
@@ -63,6 +67,11 @@ func Copy(source, target string, a Access) error {
 		return err
 	}
 	return copyEntries(source, target, a)
+}
+
+// CreateEmptyFile makes target an empty file, in place of a side file that a container mounts by itself.
+func CreateEmptyFile(target string, a Access) error {
+	return errors.Join(os.WriteFile(target, nil, 0o600), os.Chown(target, a.UID, a.GID), os.Chmod(target, 0o644|a.WriteBits))
 }
 
 // replaceEntry creates target as a copy of source, which has this mode. A folder is created empty.

@@ -8,6 +8,7 @@ import (
 	"os"
 	"path"
 	"path/filepath"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -22,14 +23,17 @@ import (
 // inside the volume is resolved through a link. Each copy appears whole, so the next start completes an interrupted one.
 //
 // A stub is an empty file or an empty folder. It counts as missing, because each mount inside a volume leaves one behind.
+// A side file, which package firstcontent explains, is never put beside a database that the volume has.
 
 var rootOfContainers = firstcontent.Owner{UID: layout.FirstID, GID: layout.FirstID}
 
 // missingEntry is a file, a link or a whole folder that a volume lacks.
 type missingEntry struct {
-	source string
+	source string // "" stands for an empty file
 	path   string // inside the volume
 	access firstcontent.Access
+	// isSideFile is true for a file or a link with the suffix of a side file.
+	isSideFile bool
 }
 
 // contentSearch finds the entries that a volume lacks. It also makes the stubs writable that stay in place.
@@ -40,13 +44,22 @@ type contentSearch struct {
 
 // addFirstContent copies what the volume at data lacks of u.FirstContent. It writes nothing if nothing is missing.
 func addFirstContent(data string, u Use) error {
+	missing, err := findMissingEntries(data, u)
+	if err != nil || len(missing) == 0 {
+		return err
+	}
+	return copyMissingEntries(data, missing, u)
+}
+
+// findMissingEntries returns what the volume at data lacks of u.FirstContent, in the order in which it must be copied.
+func findMissingEntries(data string, u Use) ([]missingEntry, error) {
 	search := contentSearch{writer: firstcontent.Owner{UID: u.UID, GID: u.GID}}
 	if u.ReadOnly {
 		search.writer = rootOfContainers
 	}
 	dir, err := openParentFolder(data, u.Subfolder)
 	if err != nil {
-		return err
+		return nil, err
 	}
 	defer dir.Close()
 	if u.Subfolder == "" {
@@ -54,10 +67,10 @@ func addFirstContent(data string, u Use) error {
 	} else {
 		err = search.compareEntry(u.FirstContent, dir, u.Subfolder)
 	}
-	if err != nil || len(search.missing) == 0 {
-		return err
-	}
-	return copyMissingEntries(data, search.missing, u)
+	// The name of a side file sorts after that of its database. It must be copied first, because the next start would not
+	// add it after an interruption.
+	slices.Reverse(search.missing)
+	return search.missing, err
 }
 
 // openParentFolder opens the folder around an entry of the volume at data. For "" it opens the top folder.
@@ -85,8 +98,12 @@ func (s *contentSearch) compareEntry(source string, parent *os.File, entryPath s
 	if err != nil {
 		return err
 	}
-	entry := missingEntry{source, entryPath, firstcontent.AccessIn(around, s.writer)}
 	at, name := int(parent.Fd()), path.Base(entryPath)
+	entry := missingEntry{source: source, path: entryPath, access: firstcontent.AccessIn(around, s.writer)}
+	entry.isSideFile = !shipped.IsDir() && firstcontent.DatabaseOf(name) != ""
+	if entry.isSideFile && (firstcontent.IsStrayFile(source) || hasDatabaseOf(at, name)) {
+		return s.leaveOutSideFile(at, entry)
+	}
 	var st unix.Stat_t
 	if err := unix.Fstatat(at, name, &st, unix.AT_SYMLINK_NOFOLLOW); err == unix.ENOENT {
 		s.missing = append(s.missing, entry)
@@ -114,6 +131,37 @@ func (s *contentSearch) compareEntry(source string, parent *os.File, entryPath s
 	}
 	defer dir.Close()
 	return s.compareFolders(source, dir, entryPath)
+}
+
+// leaveOutSideFile only repairs a stub that a mount has left in the place of a side file, which is directly inside the open
+// folder at. A folder or a read-only file there would keep the database from opening.
+func (s *contentSearch) leaveOutSideFile(at int, entry missingEntry) error {
+	stub := openStub(at, path.Base(entry.path))
+	if stub == nil {
+		return nil
+	}
+	defer stub.Close()
+	var st unix.Stat_t
+	if err := unix.Fstat(int(stub.Fd()), &st); err != nil {
+		return err
+	}
+	if st.Mode&unix.S_IFMT != unix.S_IFDIR {
+		return makeStubWritable(stub, &st, entry.access)
+	}
+	s.missing = append(s.missing, missingEntry{path: entry.path, access: entry.access})
+	return nil
+}
+
+// hasDatabaseOf reports whether the open folder at has the database of a side file. A stub counts as missing.
+func hasDatabaseOf(at int, sideFile string) bool {
+	database := firstcontent.DatabaseOf(sideFile)
+	var st unix.Stat_t
+	if err := unix.Fstatat(at, database, &st, unix.AT_SYMLINK_NOFOLLOW); err != nil {
+		return err != unix.ENOENT
+	}
+	stub := openStub(at, database)
+	defer stub.Close() // it may be nil
+	return stub == nil && st.Mode&unix.S_IFMT != unix.S_IFDIR
 }
 
 // openStub opens an entry of the open folder at if it is a stub, and otherwise returns nil. An empty file that a process
@@ -173,7 +221,7 @@ func copyMissingEntries(data string, entries []missingEntry, u Use) error {
 		err = recordPlaceholders(data, dir)
 	}
 	for i := 0; i < len(copies) && err == nil; i++ {
-		err = moveUnlessPresent(copies[i], data, entries[i].path)
+		err = moveUnlessPresent(copies[i], data, entries[i])
 	}
 	return err
 }
@@ -190,7 +238,12 @@ func copyDurably(entries []missingEntry, dir string) (copies []string, _ error) 
 		if err := os.Mkdir(filepath.Dir(target), privateMode); err != nil {
 			return nil, err
 		}
-		if err := firstcontent.Copy(e.source, target, e.access); err != nil {
+		if e.source == "" {
+			err = firstcontent.CreateEmptyFile(target, e.access)
+		} else {
+			err = firstcontent.Copy(e.source, target, e.access)
+		}
+		if err != nil {
 			return nil, err
 		}
 		copies = append(copies, target)
@@ -198,14 +251,17 @@ func copyDurably(entries []missingEntry, dir string) (copies []string, _ error) 
 	return copies, writes.SyncFileSystem()
 }
 
-// moveUnlessPresent renames source to entryPath in the volume at data. It replaces only a stub.
-func moveUnlessPresent(source, data, entryPath string) error {
-	parent, err := openParentFolder(data, entryPath)
+// moveUnlessPresent renames the copy of an entry to its path in the volume at data. It replaces only a stub.
+func moveUnlessPresent(source, data string, entry missingEntry) error {
+	parent, err := openParentFolder(data, entry.path)
 	if err != nil {
 		return err
 	}
 	defer parent.Close()
-	at, name := int(parent.Fd()), path.Base(entryPath)
+	at, name := int(parent.Fd()), path.Base(entry.path)
+	if entry.isSideFile && hasDatabaseOf(at, name) { // another process has created it during the copy
+		return nil
+	}
 	if stub := openStub(at, name); stub != nil {
 		if unix.Unlinkat(at, name, 0) == unix.EISDIR {
 			_ = unix.Unlinkat(at, name, unix.AT_REMOVEDIR) // it fails if a process has just added a file
@@ -213,7 +269,7 @@ func moveUnlessPresent(source, data, entryPath string) error {
 		stub.Close()
 	}
 	if err := unix.Renameat2(unix.AT_FDCWD, source, at, name, unix.RENAME_NOREPLACE); err != nil && err != unix.EEXIST {
-		return &fs.PathError{Op: "create", Path: entryPath, Err: err}
+		return &fs.PathError{Op: "create", Path: entry.path, Err: err}
 	}
 	return parent.Sync()
 }

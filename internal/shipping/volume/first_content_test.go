@@ -2,6 +2,7 @@ package volume
 
 import (
 	"errors"
+	"io/fs"
 	"os"
 	"path/filepath"
 	"strings"
@@ -131,4 +132,108 @@ func TestFirstContentOfASubfolder(t *testing.T) {
 	prepareAndExpect(t, data, Use{UID: appUser, Shared: true, Subfolder: "x/y", FirstContent: content}, "x/y/a=git")
 	prepareAndExpect(t, data, Use{UID: appUser, Shared: true, Subfolder: "file", FirstContent: content + "/a"}, "file=git")
 	expectWritableByApp(t, data, "x/y x/y/a file")
+}
+
+// listFiles returns the entries of a folder that are no folders, as writeEntries takes them.
+func listFiles(t *testing.T, dir string) string {
+	t.Helper()
+	var files []string
+	err := fs.WalkDir(os.DirFS(dir), ".", func(name string, e fs.DirEntry, err error) error {
+		if err != nil || e.IsDir() {
+			return err
+		}
+		text, err := os.ReadFile(filepath.Join(dir, name))
+		files = append(files, name+"="+string(text))
+		return err
+	})
+	if err != nil {
+		t.Fatal(err)
+	}
+	return strings.Join(files, " ")
+}
+
+func TestSideFilesStayAwayFromDatabases(t *testing.T) {
+	for name, c := range map[string]struct{ volume, shipped, want string }{
+		"beside a database": {"a.db=own", "a.db-wal=git a.db-shm=git a.db-journal=git a.db.wal=git", "a.db=own"},
+		"of any name":       {"store=own", "store-wal=git", "store=own"},
+		"behind a link":     {"real=own store>real", "store-wal=git", "real=own store=own"},
+		"an emptied log":    {"a.db=own a.db-journal=", "a.db-journal=git", "a.db=own a.db-journal="},
+		"a changed seed":    {"sub/a.db=own", "sub/a.db=git sub/a.db-wal=git", "sub/a.db=own"},
+		"without its database": {
+			"x=own", "a.db-wal=git b.SQLite3-shm=git c.duckdb.wal=git new/d.sqlite-journal=git new/y=git", "new/y=git x=own",
+		},
+		"with an empty database": {"x=own", "a.db= a.db-wal=git new/b.db= new/b.db-wal=git", "a.db= new/b.db= x=own"},
+		"a seed":                 {"x=own", "a.db=git a.db-wal=git", "a.db=git a.db-wal=git x=own"},
+		"a seed in a new folder": {"x=own", "new/a.db=git new/a.db-wal=git", "new/a.db=git new/a.db-wal=git x=own"},
+		"an emptied seed":        {"a.db=", "a.db=git a.db-wal=git", "a.db=git a.db-wal=git"},
+		"an interrupted copy":    {"a.db-wal=git", "a.db=git a.db-wal=git", "a.db=git a.db-wal=git"},
+		"other files":            {"x=own", "0001.wal=git trade-journal=git", "0001.wal=git trade-journal=git x=own"},
+		"beside a folder":        {"trade/a=own", "trade-journal=git", "trade/a=own trade-journal=git"},
+		"folders":                {"pg=own", "pg-wal/a=git a.db-wal/b=git", "a.db-wal/b=git pg=own pg-wal/a=git"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			for _, isShared := range []bool{false, true} {
+				data := writeEntries(t, c.volume)
+				for range 2 {
+					prepareAndExpect(t, data, Use{UID: appUser, Shared: isShared, FirstContent: writeEntries(t, c.shipped)}, "")
+					if got := listFiles(t, data); got != c.want {
+						t.Fatalf("the volume has %s, want %s", got, c.want)
+					}
+				}
+			}
+		})
+	}
+}
+
+func TestSideFileSparesADatabaseThatIsBeingCreated(t *testing.T) {
+	data := writeEntries(t, "")
+	file, err := os.Create(data + "/a.db")
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer file.Close()
+	prepareAndExpect(t, data, Use{UID: appUser, Shared: true, FirstContent: writeEntries(t, "a.db=git a.db-wal=git")}, "")
+	if got := listFiles(t, data); got != "a.db=" {
+		t.Errorf("the volume has %s", got)
+	}
+}
+
+func TestSideFileSparesADatabaseOfTheImage(t *testing.T) {
+	image, err := os.Open(writeEntries(t, "a.db=image store=image seed=image"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer image.Close()
+	content := writeEntries(t, "a.db-wal=git store-wal=git seed=git seed-wal=git")
+	for _, isShared := range []bool{false, true} {
+		data := filepath.Join(t.TempDir(), dataFolder)
+		if err := os.Mkdir(data, 0o700); err != nil {
+			t.Fatal(err)
+		}
+		prepareAndExpect(t, data, Use{UID: appUser, Shared: isShared, Content: image, FirstContent: content}, "")
+		if got := listFiles(t, data); got != "a.db=image seed=git seed-wal=git store=image" {
+			t.Errorf("the volume has %s", got)
+		}
+	}
+}
+
+// The node creates a folder for a missing subfolder. In the place of a side file, that would keep the database from opening.
+func TestSideFileThatIsMountedByItselfIsEmpty(t *testing.T) {
+	data, content := writeEntries(t, "a.db=own"), writeEntries(t, "a.db-wal=git")
+	prepareAndExpect(t, data, Use{UID: appUser, Shared: true, Subfolder: "a.db-wal", FirstContent: content + "/a.db-wal"}, "a.db-wal=")
+	expectWritableByApp(t, data, "a.db-wal")
+}
+
+func TestLogOfASeedIsCopiedFirst(t *testing.T) {
+	data := writeEntries(t, "")
+	missing, err := findMissingEntries(data, Use{FirstContent: writeEntries(t, "a.db=git a.db-wal=git")})
+	if err != nil || len(missing) != 2 || missing[0].path != "a.db-wal" {
+		t.Fatalf("got %v, %v", missing, err)
+	}
+	if err := os.WriteFile(data+"/a.db", []byte("own"), 0o644); err != nil { // by a process that shares the volume
+		t.Fatal(err)
+	}
+	if err := copyMissingEntries(data, missing, Use{}); err != nil || listFiles(t, data) != "a.db=own" {
+		t.Errorf("the volume has %s: %v", listFiles(t, data), err)
+	}
 }
