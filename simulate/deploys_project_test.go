@@ -17,10 +17,13 @@ import (
 
 // This file has the Compose project of TestDeploys.
 
-const projectDeadline = 40 * time.Second
+const projectDeadline, slowStartTime = 40 * time.Second, 3 * time.Second
 
 // layout holds the choices that make a Compose file. Each value is the argument of the step with the same name.
-type layout struct{ uploads, replicas, order, url, name string }
+type layout struct {
+	uploads, replicas, order, url, name string
+	hasSide                             bool // the project has a service that nothing needs
+}
 
 // build is a version of a program. Its behavior is the argument of the step that made it.
 type build struct {
@@ -31,8 +34,8 @@ type build struct {
 // commit is a state of the project's repository. The site and the worker need the schema of its migration.
 type commit struct {
 	layout
-	code, migration, db build
-	setting             int
+	code, migration, db, side build
+	setting                   int
 }
 
 const composeTemplate = `name: shop
@@ -57,11 +60,12 @@ services:
   web:
     image: app
     restart: always
-    expose: [8000]
+    %[7]s
     secrets: [key]
     volumes: [%[5]s]
     depends_on: {%[2]s: {condition: service_completed_successfully}}
     x-selfware: {%[6]s}
+  %[8]s
 volumes: {data: {}, uploads: {}}
 secrets: {key: {external: true}}
 `
@@ -73,15 +77,22 @@ func (l layout) composeFile() string {
 		}
 		return ""
 	}
-	keys := "url: http://" + l.url + ".test"
+	var keys []string
+	port, side := `ports: ["8080:8000"]`, ""
+	if l.url != "none" {
+		port, keys = "expose: [8000]", append(keys, "url: http://"+l.url+".test")
+	}
 	if l.replicas != "none" {
-		keys += ", replicas: " + l.replicas
+		keys = append(keys, "replicas: "+l.replicas)
 	}
 	if l.order != "none" {
-		keys += ", update: {order: " + l.order + "}"
+		keys = append(keys, "update: {order: "+l.order+"}")
+	}
+	if l.hasSide {
+		side = "side: {image: app, depends_on: {" + l.name + ": {condition: service_completed_successfully}}}"
 	}
 	return fmt.Sprintf(composeTemplate, projectDeadline, l.name,
-		mountFor("all"), mountFor("all", "both"), mountFor("all", "both", "web"), keys)
+		mountFor("all"), mountFor("all", "both"), mountFor("all", "both", "web"), strings.Join(keys, ", "), port, side)
 }
 
 // isSingle reports whether web has no instances, according to the manual.
@@ -134,6 +145,8 @@ func (c commit) variablesOf(service string) map[string]string {
 		env["SETTING"] = strconv.Itoa(c.setting)
 	case "worker":
 		version.behavior = "ok"
+	case "side": // it has the image of the site
+		version.behavior = c.side.behavior
 	default:
 		version, env["ROLE"] = c.migration, "migration"
 	}
@@ -152,6 +165,7 @@ type service struct {
 	// mayBeStopped is set for a migration that an operator has asked to end, also by a drain of its volume, and for
 	// any process whose machine has lost power.
 	mayBeStopped bool
+	startedAt    time.Duration
 	// retriedAt is when the process has started, if it follows a back-off.
 	retriedAt time.Duration
 }
@@ -175,7 +189,7 @@ func (p *service) exitWith(reason tree.ExitReason, code int) {
 // runService simulates a new process.
 func (h *history) runService(on *host, proc *process, o tree.Order) {
 	env := o.Program.Env
-	p := &service{process: proc, host: on, role: env["ROLE"], behavior: env["BEHAVIOR"]}
+	p := &service{process: proc, host: on, role: env["ROLE"], behavior: env["BEHAVIOR"], startedAt: h.now}
 	p.version, _ = strconv.Atoi(env["VERSION"])
 	p.schema, _ = strconv.Atoi(env["SCHEMA"])
 	p.hasVolume = len(o.Program.Volumes) > 0
@@ -198,7 +212,7 @@ func (h *history) runService(on *host, proc *process, o tree.Order) {
 	}
 	startTime, workTime := 500*time.Millisecond, 3*time.Second
 	if p.behavior == "slow" {
-		startTime, workTime = 3*time.Second, projectDeadline*3/4
+		startTime, workTime = slowStartTime, projectDeadline*3/4
 	}
 	if p.behavior != "hangs" || p.role == "migration" {
 		after(startTime, func() {
@@ -207,6 +221,8 @@ func (h *history) runService(on *host, proc *process, o tree.Order) {
 		})
 	}
 	switch {
+	case p.behavior == "fails" && p.role == "side": // before a site that fails too
+		after(time.Second, func() { p.exitWith(tree.ExitError, 1) })
 	case p.behavior == "fails", p.role == "migration" && h.hasWrongSecret:
 		after(1500*time.Millisecond, func() { p.exitWith(tree.ExitError, 1) })
 	case p.behavior != "hangs" && p.role == "migration":

@@ -25,11 +25,12 @@ const (
 	ruleNoOldMigration deployRule = "a rollback does not repeat a migration on a newer schema"
 	ruleRecovery       deployRule = "the advice and a corrected commit bring the site back"
 	ruleRepeatedApply  deployRule = "repeating a successful apply restarts nothing"
+	ruleRollback       deployRule = "an update that crashes a site that has served is rolled back"
 )
 
 var deployRules = []deployRule{
 	ruleNoPause, ruleShortPause, ruleUninterrupted, ruleOneMigration, ruleMigrationFirst, ruleNoOldMigration,
-	ruleRecovery, ruleRepeatedApply,
+	ruleRecovery, ruleRepeatedApply, ruleRollback,
 }
 
 // longestPause is enough for a move and a slow start, and half as long as a slow migration.
@@ -125,12 +126,41 @@ func (h *history) judgeExit(p *service) {
 	wasInBackoff := func(m *service) bool { return m.retriedAt > max(0, h.now-p.killDelay-2*h.delays.Trip) }
 	switch {
 	case p.mayBeStopped || h.now < h.drainedUntil:
+	case p.role == "web" && p.hasExitedByItself && p.behavior == "fails" && p.version == h.codeOnTrial:
+		h.judgeRollback()
 	case p.role == "migration":
 		h.judgeRule(ruleUninterrupted, p.hasExitedByItself || wasInBackoff(p))
 	case p.role == "db":
 		m := h.findService("migration")
 		h.judgeRule(ruleUninterrupted, m == nil || m.mayBeStopped || wasInBackoff(m))
 	}
+}
+
+// recordIfSiteHasServed is called before each apply, and sets codeOnTrial.
+func (h *history) recordIfSiteHasServed() {
+	h.codeOnTrial = 0
+	if !h.isSiteServed() || h.findService("migration") != nil || h.readTree().RollbackSpec() != nil {
+		return
+	}
+	hasCrashed := slices.ContainsFunc(h.commits, func(c commit) bool { return isBroken(c.code.behavior) })
+	isInDoubt := func(p *service) bool {
+		mayBeBetweenCrashes := hasCrashed && h.now < p.startedAt+slowStartTime+tree.DefaultMinReady
+		return p.role == "web" && (isBroken(p.behavior) || !h.migrated[p.schema] || mayBeBetweenCrashes)
+	}
+	if !slices.ContainsFunc(h.services, isInDoubt) {
+		h.codeOnTrial = h.checkout.code.number
+	}
+}
+
+// judgeRollback is called when the build in codeOnTrial has crashed. It looks at the update once the leader knows of that.
+func (h *history) judgeRollback() {
+	h.codeOnTrial = 0
+	crashedAt := h.now
+	h.scheduleAfter(10*h.delays.Trip, func() {
+		if max(h.submittedAt, h.lostUntil) < crashedAt {
+			h.judgeRule(ruleRollback, h.readTree().Origin().Rollback)
+		}
+	})
 }
 
 // judgeSite is called while the nodes and the versions of the site are healthy.
@@ -172,13 +202,13 @@ func (h *history) mayStopFirst(c commit) bool {
 	return c.isSingle() || c.order == "stop_first" || c.uploads != "none" && h.now < h.drainedUntil
 }
 
-// isSiteServed reports whether the route of the site leads to a process that is up.
+// isSiteServed reports whether the port of the site leads to a process that is up.
 func (h *history) isSiteServed() bool {
 	t := h.readTree()
 	if t == nil {
 		return false
 	}
-	backends, _ := t.Backends(t.Routes()[0].Child())
+	backends, _ := t.Backends(webPath)
 	return slices.ContainsFunc(h.services, func(p *service) bool {
 		return p.isUp && slices.Contains(backends, tree.Backend{Path: p.path, Node: p.host.id})
 	})

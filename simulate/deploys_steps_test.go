@@ -19,8 +19,8 @@ var (
 	editSteps = strings.Fields(`code=ok code=ok code=slow code=fails code=hangs setting db=ok db=hangs
 		migration=ok migration=ok migration=slow migration=slow migration=slow migration=fails migration=hangs
 		uploads=none uploads=web uploads=web uploads=both uploads=all replicas=none replicas=1 replicas=2
-		order=none order=start_first order=stop_first url=shop url=store name=migrate name=upgrade
-		checkout=1 checkout=2 correct correct correct`)
+		order=none order=start_first order=stop_first url=shop url=store url=none name=migrate name=upgrade
+		side=ok side=fails checkout=1 checkout=2 correct correct correct`)
 	operationSteps = strings.Fields(`rollback rollback rollback secret=ok secret=ok secret=wrong scale=1 scale=3
 		advice snapshot drain=web drain=db drain=migration lose=web lose=db lose=migration
 		cut=migration cut=migration cut=db isolate=migration`)
@@ -30,6 +30,9 @@ var (
 // drawSteps returns the history of a seed.
 func drawSteps(seed uint64) (steps []string) {
 	r := rand.New(rand.NewPCG(seed, 0))
+	if r.IntN(5) == 0 { // a first deploy that does not finish, although its site serves
+		steps = append(steps, "url=none", "side=fails")
+	}
 	for round := range 2 + r.IntN(5) {
 		if round > 0 && r.IntN(5) < 2 {
 			steps = append(steps, oneOf(r, operationSteps...))
@@ -51,13 +54,14 @@ func drawSteps(seed uint64) (steps []string) {
 func (h *history) editCheckout(name, argument string) bool {
 	c := &h.checkout
 	h.builds++
-	builds := map[string]*build{"code": &c.code, "migration": &c.migration, "db": &c.db}
+	builds := map[string]*build{"code": &c.code, "migration": &c.migration, "db": &c.db, "side": &c.side}
 	choices := map[string]*string{
 		"uploads": &c.uploads, "replicas": &c.replicas, "order": &c.order, "url": &c.url, "name": &c.name,
 	}
 	switch {
 	case builds[name] != nil:
 		*builds[name] = build{h.builds, argument}
+		c.hasSide = c.hasSide || name == "side"
 	case choices[name] != nil:
 		*choices[name] = argument
 	case name == "setting":
@@ -123,6 +127,7 @@ func (h *history) takeStep(step string) {
 func (h *history) applyCheckout() {
 	cmd := newApplyCommand(h.buildTree(h.checkout), "ann")
 	cmd.Compose = true
+	h.recordIfSiteHasServed()
 	h.commits = append(h.commits, h.checkout)
 	if !h.submit(cmd) && len(h.commits) == 1 {
 		h.t.Fatalf("the first deploy is refused:\n%s", h.tellStory())

@@ -52,11 +52,20 @@ func TestDeploys(t *testing.T) {
 	}
 }
 
-// TestDeploysThatLevel5Breaks has a history for each fault that the search has found. Level 5 must keep these faults,
-// so they also show that the rules can fail.
+// expectOnlyLevelToBreak plays a history for each fault that the search has found at a released level. That level must
+// keep these faults, so they also show that the rules can fail.
+func expectOnlyLevelToBreak(t *testing.T, level int, faults map[string]deployRule) {
+	released, current := newDeploySearch(t, level), newDeploySearch(t, fsm.MaxLevel)
+	for steps, rule := range faults {
+		if broken := released.playHistory(strings.Fields(steps)).broken; broken != rule {
+			t.Errorf("at level %d, %q breaks the rule %q, want %q", level, steps, broken, rule)
+		}
+		current.expectToPass(strings.Fields(steps))
+	}
+}
+
 func TestDeploysThatLevel5Breaks(t *testing.T) {
-	released, current := newDeploySearch(t, 5), newDeploySearch(t, fsm.MaxLevel)
-	for steps, rule := range map[string]deployRule{
+	expectOnlyLevelToBreak(t, 5, map[string]deployRule{
 		"migration=hangs apply settle":                                           ruleRecovery,
 		"apply settle migration=slow uploads=web":                                ruleShortPause,
 		"uploads=web apply settle migration=slow order=start_first":              ruleShortPause,
@@ -71,12 +80,16 @@ func TestDeploysThatLevel5Breaks(t *testing.T) {
 		"uploads=web apply settle uploads=both migration=hangs apply scale=3":    ruleMigrationFirst,
 		"apply migration=ok apply wait=7s rollback":                              ruleNoPause,
 		"migration=slow apply wait=4s cut=migration":                             ruleOneMigration,
-	} {
-		if broken := released.playHistory(strings.Fields(steps)).broken; broken != rule {
-			t.Errorf("at level 5, %q breaks the rule %q, want %q", steps, broken, rule)
-		}
-		current.expectToPass(strings.Fields(steps))
-	}
+	})
+}
+
+func TestDeploysThatLevel6Breaks(t *testing.T) {
+	const losesExtraInstance = "url=none side=fails apply wait=7s migration=ok order=start_first apply settle " +
+		"uploads=both apply wait=7s lose=db"
+	expectOnlyLevelToBreak(t, 6, map[string]deployRule{
+		"url=none side=fails apply settle code=fails apply settle": ruleRollback,
+		losesExtraInstance: ruleNoPause,
+	})
 }
 
 func TestSiteStartsFirstAfterAnOutageDuringItsMigration(t *testing.T) {
@@ -150,6 +163,7 @@ type history struct {
 	// What the rules remember.
 	mustServe      bool // the site has served since the last fault
 	judgedRollback int  // the revision
+	codeOnTrial    int  // the build of the site that must be rolled back if it fails, or 0
 	pausedAt       time.Duration
 	broken         deployRule
 }
@@ -220,7 +234,7 @@ func (h *history) waitForDeploy() bool {
 		r, hasRollout := h.readTree().Rollout()
 		isUp := !hasRollout && h.isTreeUp()
 		switch {
-		case r.Phase == tree.RolloutHalted, r.Phase == tree.RolloutReverted:
+		case r.Phase == tree.RolloutHalted && (r.Next == 0 || r.Migration != ""), r.Phase == tree.RolloutReverted:
 			return false
 		case wasUp && isUp && h.startsAndExits == before:
 			return fsm.Tag(h.readTree().Spec()) == fsm.Tag(*h.buildTree(h.commits[len(h.commits)-1]))

@@ -45,7 +45,9 @@ func (t *Tree) onEdit(in tree.Edit) error {
 	}
 	t.recordMigrations() // the tree may have become a Compose project only now
 	t.trackFirstDeploy(0)
+	r.Served = t.listServed()
 	t.saveVersionForEdit(&in)
+	t.retryExtras()
 	t.applySpec(in.Spec, restored, nil, tree.Cause{Kind: tree.CauseUpdate, Detail: string(plainText(in.By))}, r)
 	return nil
 }

@@ -15,7 +15,7 @@ import (
 // If no node has room for it, it is removed too, and the instances stop first.
 
 // noRoomForExtras is the entry in Tree.extras of a child whose instances stop first, because an extra instance could
-// not run. The entry is removed when all instances have had their turn.
+// not run. The entry is removed when all instances have had their turn, and by retryExtras.
 const noRoomForExtras = 0
 
 // extraRequest says which change an extra instance has to try. With the zero value it tries none.
@@ -49,6 +49,15 @@ func (t *Tree) extrasForSpec(spec *tree.Spec) map[string]int {
 		return c == nil || !c.Many() || c.StartFirstConflict(exclusive) != ""
 	})
 	return kept
+}
+
+// retryExtras lets instances start first again although an extra instance could not run. From level 7 on, each Edit does
+// that, because a halted update may be replaced long after the lack of room has ended.
+func (t *Tree) retryExtras() {
+	if t.level >= servedLevel {
+		t.extras = maps.Clone(t.extras)
+		maps.DeleteFunc(t.extras, func(_ string, count int) bool { return count == noRoomForExtras })
+	}
 }
 
 // addExtra gives the supervisor of instances s one more extra instance.

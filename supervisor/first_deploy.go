@@ -9,7 +9,8 @@ import (
 
 // This file is about a *correction*: an update of a Compose project whose first deploy has not finished. No revision of
 // such a project has worked, so from level 6 on, only an operator rolls a correction back. A correction that fails is
-// halted. A correction that a running migration holds up stays pending, and continues when that run is over.
+// halted. A correction that a running migration holds up stays pending, and continues when that run is over. served.go has
+// an exception for the services that work already.
 
 // deployLevel is the first level that has the rules of this file and of old_forms.go.
 const deployLevel = 6

@@ -103,6 +103,9 @@ type rollout struct {
 	Migration migrationWait `json:"migration,omitzero" level:"5"`
 	// HasLateCrash is set once a worker has failed the update after its trial (compose.go).
 	HasLateCrash bool `json:"late_crash,omitempty" level:"5"`
+	// Served has the sorted paths of the services for which a correction is rolled back (served.go). It is replaced,
+	// never modified.
+	Served []string `json:"served,omitempty" level:"7"`
 }
 
 // rolloutPause is a reason why a rollout is halted although nothing has failed.
@@ -146,6 +149,8 @@ type watch struct {
 	New    bool          `json:"new,omitempty"`
 	// Passed is the run whose answers the leader has found good.
 	Passed tree.Epoch `json:"passed,omitempty"`
+	// OutlastsHalt is set while the child can still fail the update, although that is halted (served.go).
+	OutlastsHalt bool `json:"outlasts_halt,omitempty" level:"7"`
 }
 
 // isActive reports whether children are being updated or wait for their update. r may be nil.
@@ -294,17 +299,20 @@ func (n *node) needsNoUpdateCheck() bool {
 // returns nil.
 func (t *Tree) rolloutGroupIfUpdating(n *node) *rolloutGroup {
 	r := t.rollout
-	if n.watch == nil || !r.isProgressing() {
+	if n.watch == nil || !r.isProgressing() && !n.watch.OutlastsHalt {
 		return nil
 	}
-	switch w := t.rolloutGroupOf(n); {
-	case t.hasPassedTrial(n, w.policy):
+	w := t.rolloutGroupOf(n)
+	if r.isProgressing() && t.hasPassedTrial(n, w.policy) {
 		w.updating = slices.DeleteFunc(w.updating, func(x *node) bool { return x == n })
 		t.completeChildUpdate(n)
-	case r.Phase == tree.RolloutUpdating:
-		return w
+		return nil
 	}
-	return nil
+	t.endTrialIfPassed(n, w.policy)
+	if !t.canFailTrial(n) {
+		return nil
+	}
+	return w
 }
 
 // onUpdateFailed reverts or halts the rollout because n's update failed. lastOutput is the end of n's
@@ -337,6 +345,11 @@ func (t *Tree) onUpdateFailed(n *node, w *rolloutGroup, cause tree.Cause, lastOu
 func (t *Tree) haltRollout(cause tree.Cause, why text) {
 	r := t.rollout
 	r.Phase, r.Why = tree.RolloutHalted, t.textToStore(why)
+	for _, w := range t.rolloutGroups {
+		for _, n := range w.updating {
+			t.setOutlastsHalt(n, false)
+		}
+	}
 	t.recordDecision(t.root, tree.VerdictUpdate, cause, newMessage("halted", numberText(r.Done), numberText(r.Total), why))
 }
 
@@ -348,8 +361,8 @@ func (t *Tree) revertRollout(n *node, cause tree.Cause, why text) bool {
 		t.haltRollout(cause, newMessage("halted.stuck", why, newMessage("secrets.gone")))
 		return false
 	}
-	if t.isCorrecting() && cause.Kind != tree.CauseOperator {
-		t.haltRollout(cause, newMessage("halted.first", why))
+	if t.isCorrecting() && cause.Kind != tree.CauseOperator && !t.hasServed(n) {
+		t.haltCorrection(cause, why)
 		return false
 	}
 	r, base := t.rollout, *t.rollout.Base
@@ -374,6 +387,7 @@ func (t *Tree) revertRollout(n *node, cause tree.Cause, why text) bool {
 	t.saveVersionForRevert(&base, by, cause)
 	t.applySpec(base, restored, n, tree.Cause{Kind: tree.CauseRevert, Detail: string(why)}, &rollout{
 		Phase: tree.RolloutReverting, By: r.By, Why: t.textToStore(why), Policies: r.Policies, Stopped: r.Stopped,
+		Served: r.Served,
 	})
 	return true
 }

@@ -71,20 +71,19 @@ func (t *Tree) hasRunMinReady(n *node, p tree.UpdatePolicy) bool {
 // nextUpdateCheck returns the time at which the rollout must look again at n, which is being updated. It
 // returns false if the passing of time alone changes nothing.
 func (t *Tree) nextUpdateCheck(n *node, p tree.UpdatePolicy) (time.Duration, bool) {
-	r := t.rollout
 	switch {
 	case n.isUpdateBlocked():
 		return 0, false
-	case n.needsNoUpdateCheck(), n.watch.Failed != "" && r.Phase == tree.RolloutUpdating:
+	case n.needsNoUpdateCheck(), n.watch.Failed != "" && t.canFailTrial(n):
 		return 0, true
-	case t.servesOnTrial(n) && t.awaitsAnswers(n, p):
+	case t.servesOnTrial(n) && t.awaitsAnswers(n, p) && !n.watch.OutlastsHalt:
 		return n.answerDeadline(p), true
 	case t.servesOnTrial(n):
 		return n.minReadyAt(p), true
 	case t.isCorrectionPending() && t.isHeldUpByMigration(n):
 		return 0, false
 	}
-	return n.watch.Since + p.Deadline, r.Phase == tree.RolloutUpdating && !t.isBlockedByOtherTrees(n) && !t.isHeldBySibling(n)
+	return n.watch.Since + p.Deadline, t.canFailTrial(n) && !t.isBlockedByOtherTrees(n) && !t.isHeldBySibling(n)
 }
 
 // nextToUpdate returns the index in w.waiting of the child to update next. It returns -1 if Parallel
@@ -114,8 +113,11 @@ func (t *Tree) NextAt() (at time.Duration, ok bool) {
 // also covers the updates that can begin.
 func (t *Tree) nextRolloutCheck() (at time.Duration, ok bool) {
 	r := t.rollout
-	if !r.isProgressing() || t.deleting {
+	if t.deleting {
 		return 0, false
+	}
+	if !r.isProgressing() {
+		return t.nextCheckDuringHalt()
 	}
 	at, ok = r.stallDeadline()
 	if wait := r.Migration; wait.Until != 0 && !wait.IsOverdue && (!ok || wait.Until < at) {
@@ -164,11 +166,10 @@ func (t *Tree) onRolloutAdvance() error {
 // findFailedUpdate returns the first child that has missed its Deadline, or that its node restarted
 // while disconnected. It returns nil if there is none.
 func (t *Tree) findFailedUpdate() (*node, *rolloutGroup, tree.Cause) {
-	r := t.rollout
 	for _, w := range t.rolloutGroups {
 		for _, n := range w.updating {
 			at, due := t.nextUpdateCheck(n, w.policy)
-			if r.Phase != tree.RolloutUpdating || !due || at > t.at.Time || n.needsNoUpdateCheck() {
+			if !t.canFailTrial(n) || !due || at > t.at.Time || n.needsNoUpdateCheck() {
 				continue
 			}
 			c := tree.Cause{Kind: tree.CauseUpdate, Path: n.path, Detail: n.watch.Failed}
@@ -191,6 +192,8 @@ func (t *Tree) advanceRollout() {
 			done := t.rollout.isProgressing() && !n.isUpdateBlocked() && (n.needsNoUpdateCheck() || t.hasPassedTrial(n, w.policy))
 			if done {
 				t.completeChildUpdate(n)
+			} else {
+				t.endTrialIfPassed(n, w.policy)
 			}
 			return done
 		})
@@ -269,7 +272,7 @@ func (t *Tree) updateChild(w *rolloutGroup, index int) {
 func (t *Tree) completeRollout() {
 	r := t.rollout
 	if r.Phase == tree.RolloutReverting {
-		t.rollout = &rollout{Phase: tree.RolloutReverted, By: r.By, Why: r.Why, Total: r.Total, Done: r.Done}
+		t.rollout = &rollout{Phase: tree.RolloutReverted, By: r.By, Why: r.Why, Total: r.Total, Done: r.Done, Served: r.Served}
 		t.recordDecision(t.root, tree.VerdictUpdate, tree.Cause{Kind: tree.CauseRevert, Detail: r.Why}, newMessage("reverted"))
 		return
 	}

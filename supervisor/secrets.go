@@ -21,7 +21,7 @@ func (t *Tree) onSecrets(in tree.Secrets) error {
 	if t.deleting || slices.Equal(in.List, t.secrets) {
 		return tree.ErrStale
 	}
-	was, restarts := t.secrets, false
+	was, restarts, served := t.secrets, false, t.listServed()
 	t.secrets = slices.Clone(in.List)
 	t.root.walk(func(n *node) {
 		if !n.isWorker() {
@@ -47,7 +47,7 @@ func (t *Tree) onSecrets(in tree.Secrets) error {
 		r.BaseRevision, r.Begun, r.Approved = old.BaseRevision, old.Begun, old.Approved
 		r.keepHalted(old, old.Base != nil || old.Paused != "")
 	}
-	r.Baseline = t.chooseBaseline(in.Baseline)
+	r.Baseline, r.Served = t.chooseBaseline(in.Baseline), served
 	t.applySpec(t.spec, nil, nil, tree.Cause{Kind: tree.CauseUpdate, Detail: string(plainText(in.By))}, r)
 	return nil
 }

@@ -128,8 +128,8 @@ type RolloutStatus struct {
 	// Migration is the running migration that the rollout waits for. If the Phase is halted, the wait is overdue, and the
 	// rollout continues by itself when the migration exits.
 	Migration string
-	// Correction is set if the first deploy of the Compose project has not finished. Only an operator reverts such a
-	// rollout.
+	// Correction is set if the first deploy of the Compose project has not finished. Such a rollout is reverted only
+	// by an operator, or if a service fails that served when it began.
 	Correction bool
 }
 

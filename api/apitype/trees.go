@@ -56,6 +56,7 @@ type Rollout struct {
 	Trying []string `json:"trying,omitempty"`
 	// Until is the next deadline of the update, on the leader's wall clock: the end of min_ready for a
 	// child that is up, or the time by which a child must be up or have answered. It is absent if there is no deadline.
+	// A halted correction has a deadline while a service can still roll it back.
 	Until *time.Time `json:"until,omitempty"`
 	// Paused, Canary and OnlySecrets are as in tree.RolloutStatus.
 	Paused      bool `json:"paused,omitempty" doc:"The status is halted although nothing has failed: an operator has paused the update, or it waits after its canary"`
@@ -64,7 +65,7 @@ type Rollout struct {
 	// Migration is as in tree.RolloutStatus.
 	Migration string `json:"migration,omitempty" doc:"The running migration that the update waits for. Even a halted update continues when it exits"`
 	// Correction is as in tree.RolloutStatus.
-	Correction bool `json:"correction,omitempty" doc:"The first deploy has not finished, so no failure rolls back"`
+	Correction bool `json:"correction,omitempty" doc:"The first deploy has not finished, so only the failure of a service that served rolls back"`
 	// RevertedAt is when the rollback finished, if the status is "reverted".
 	RevertedAt time.Time `json:"reverted_at,omitzero" doc:"When the rollback finished, if the status is reverted"`
 	// Skipped are the finished children that the rollback did not run again.

@@ -1,0 +1,128 @@
+package supervisor
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/selfware/selfware/tree"
+)
+
+const servedPolicy = "t update=1:10s:revert:per_child:1m max=100"
+
+// newProjectWith starts a Compose project. Semicolons separate its services.
+func newProjectWith(t *testing.T, level int, services string) player {
+	return newPlayerAt(t, level, servedPolicy+"\n  "+strings.ReplaceAll(services, "; ", "\n  "), "compose", "start", "settle now")
+}
+
+// playHistory plays directives, and three more steps: "apply SERVICES", "wait DURATION", and "loop SERVICE", which lets a
+// service crash for longer than min_ready. Commas separate the steps.
+func (p player) playHistory(steps string) {
+	p.t.Helper()
+	for step := range strings.SplitSeq(steps, ", ") {
+		switch name, argument, _ := strings.Cut(step, " "); name {
+		case "apply":
+			p.edit(servedPolicy + "\n  " + strings.ReplaceAll(argument, "; ", "\n  "))
+		case "wait":
+			d, _ := time.ParseDuration(argument)
+			p.play(fmt.Sprint("at ", p.tree.at.Time+d))
+			_, _ = p.step(tree.Advance{}) // it is stale if nothing is due
+		case "loop":
+			for range 12 {
+				p.playHistory("wait 2s, crash t/" + argument + ", settle now")
+			}
+		default:
+			p.play(step)
+		}
+	}
+}
+
+func TestServiceThatHasServedGetsItsRollback(t *testing.T) {
+	const breaksWeb, changesBoth = "apply web run=2; side, settle now, crash t/web", "apply web run=2; side run=2, settle now"
+	for name, steps := range map[string]string{
+		"the side service fails":      "loop side, " + breaksWeb,
+		"the side service is stopped": "stop t/side, settle, " + breaksWeb,
+		"the side service halts it":   "loop side, " + changesBoth + ", crash t/side, crash t/web",
+		"it hangs":                    "loop side, apply web run=2; side, wait 1m",
+		"it hangs after the halt":     "loop side, " + changesBoth + ", crash t/side, restart t/web, wait 1m",
+		"a second file replaces the first": "loop side, apply web run=2; side, settle now, apply web run=3; side, settle now, " +
+			"crash t/web",
+		"a file follows a halt":     "loop side, " + changesBoth + ", crash t/side, wait 10s, apply web run=3; side run=2, settle now, crash t/web",
+		"a file follows a rollback": "loop side, " + breaksWeb + ", apply web run=3; side, settle now, crash t/web",
+		"the update is resumed":     "loop side, " + changesBoth + ", crash t/side, resume, crash t/web",
+	} {
+		t.Run(name, func(t *testing.T) {
+			p := newProjectWith(t, 7, "web; side")
+			p.playHistory(steps)
+			p.expect("reverting", p.tree.rollout.Phase)
+			p.playHistory("settle now")
+			p.expect("[v1] running", p.tree.byPath["t/web"].spec.Program.Argv, p.tree.byPath["t/web"].life.Phase)
+		})
+	}
+}
+
+func TestLevel6DoesNotRollBackForAServiceThatHasServed(t *testing.T) {
+	p := newProjectWith(t, 6, "web; side")
+	p.playHistory("loop side, apply web run=2; side, settle now, crash t/web")
+	p.expect("halted []", p.tree.rollout.Phase, p.tree.rollout.Served)
+}
+
+func TestCorrectionThatBeganAtLevel6GetsARollbackWithTheNextFile(t *testing.T) {
+	p := newProjectWith(t, 6, "web; side")
+	p.playHistory("loop side, apply web; side run=2, settle now, crash t/side, level 7")
+	p.playHistory("apply web run=2; side run=2, settle now, crash t/web")
+	p.expect("reverting", p.tree.rollout.Phase)
+}
+
+// An apply sets the secrets first, so their restarts are under way when its file arrives.
+func TestNewSecretDoesNotHideThatAServiceHasServed(t *testing.T) {
+	for steps, want := range map[string]string{
+		"secrets t/key=2, apply web run=2 secret=t/key; side, settle now, crash t/web": "reverting",
+		"apply web run=2 secret=t/key; side, secrets t/key=2, settle now, crash t/web": "reverting",
+		"secrets t/key=2, settle now, crash t/web":                                     "halted",
+	} {
+		p := newPlayerAt(t, 7, servedPolicy+"\n  web secret=t/key\n  side", "compose", "secrets t/key=1", "start", "settle now")
+		p.playHistory("loop side, " + steps)
+		p.expect(want, p.tree.rollout.Phase)
+	}
+}
+
+func TestCorrectionStaysHalted(t *testing.T) {
+	const migrating = "cache; m transient; web starts_after=m:finished"
+	const halted = "loop side, apply web run=2; side run=2, settle now, crash t/side"
+	for name, c := range map[string]struct{ services, steps string }{
+		"only the side service fails again": {"web; side", halted + ", wait 1h"},
+		"a crash after the trial":           {"web; side", halted + ", wait 10s, crash t/web, settle now, crash t/web"},
+		"a crash before the leader looks":   {"web; side", halted + ", at 1h, crash t/web, settle now, crash t/web"},
+		"a restart hangs after the trial":   {"web; side", halted + ", wait 10s, restart t/web, wait 1h"},
+		"it is stopped during its trial":    {"web; side", halted + ", stop t/web, settle now, wait 1h"},
+		"the update is paused":              {"web; side", "loop side, apply web run=2; side, settle now, pause, crash t/web"},
+		"a new service fails":               {"web; side", "loop side, apply web run=2; side; db, settle now, crash t/db"},
+		"the site has never served":         {"db; web", "loop web, apply db run=2; web run=2, settle now, crash t/web"},
+		"the migration has failed": {migrating,
+			"loop m, apply cache run=2; m run=2 transient; web starts_after=m:finished, settle now, exit t/m, crash t/cache"},
+		"the migration is stuck": {migrating,
+			"settle, apply cache run=2; m run=2 transient; web starts_after=m:finished, settle now, crash t/cache"},
+		"the failed migration was removed": {migrating,
+			"loop m, apply cache; web, settle now, apply cache run=2; web, settle now, crash t/cache"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			p := newProjectWith(t, 7, c.services)
+			p.playHistory(c.steps)
+			r, _ := p.tree.Rollout()
+			p.expect("halted", r.Phase)
+		})
+	}
+}
+
+func TestHaltedCorrectionHasADeadlineOnlyDuringATrial(t *testing.T) {
+	p := newProjectWith(t, 7, "web; side")
+	p.playHistory("loop side, apply web run=2; side run=2, settle now, crash t/side")
+	r, _ := p.tree.Rollout()
+	p.expect("halted 10s", r.Phase, r.Next-p.tree.at.Time)
+	p.playHistory("wait 10s")
+	r, _ = p.tree.Rollout()
+	_, isDue := p.tree.NextAt()
+	p.expect("halted 0s false", r.Phase, r.Next, isDue)
+}
