@@ -88,11 +88,11 @@ func (w *treeWalk) migrationRemedies(path string) []Remedy {
 // undoRemedies returns the commands that undo a halted update. halt is the decision that halted it. The
 // cluster does not keep the previous value of a secret, so an operator must set the secret again.
 func (w *treeWalk) undoRemedies(r tree.RolloutStatus, halt tree.Decision) (remedies []Remedy) {
-	if r.Correction {
-		return []Remedy{seeWhyRemedy(cmp.Or(halt.Cause.Path, w.name))} // no earlier revision has worked
+	if r.Correction { // the previous revision has a fault too
+		remedies = append(remedies, seeWhyRemedy(cmp.Or(halt.Cause.Path, w.name)))
 	}
 	if !r.OnlySecrets {
-		return []Remedy{actionRemedy("Roll back the update", "rollout-revert", w.name)}
+		return append(remedies, actionRemedy("Roll back the update", "rollout-revert", w.name))
 	}
 	for _, name := range w.changedSecrets(append([]string{halt.Cause.Path}, r.Trying...)) {
 		remedies = append(remedies, commandRemedy("Set the secret to a value that works", "secret set", name))

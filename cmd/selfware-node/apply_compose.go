@@ -238,6 +238,7 @@ func (d *composeDeploy) adjustWait(change *awaitedChange, plans []apitype.Plan) 
 	change.observe = output.printNewLines
 	isRolling := len(plans) > 0 && slices.ContainsFunc(plans[0].Changes, func(ch spec.Change) bool { return ch.Effect == spec.InTurn })
 	if isRolling && d.Tree.Update != nil && !d.c.IsSet("stable-for") { // the update has watched each service for min_ready
+		change.stableAfterCrash = change.stableFor
 		change.stableFor = max(0, change.stableFor-d.Tree.Update.MinReady)
 	}
 }

@@ -320,6 +320,8 @@ func stableForIfWaiting(c *cli.Context) (time.Duration, error) {
 type awaitedChange struct {
 	index     uint64 // of its log entry
 	stableFor time.Duration
+	// stableAfterCrash is as in show.Wait.
+	stableAfterCrash time.Duration
 	// startTime is how long the children may take to start, if that is known.
 	startTime time.Duration
 	// secretEnv has NAME=value for the encrypted values of the change, which quoted output must not show.
@@ -361,7 +363,8 @@ func waitUntilSettled(c *cli.Context, cl *client.Client, change awaitedChange, t
 	slow := newSlowStarts(c.App.Writer, cl)
 	conversions := newConversionFollower(c.App.Writer, cl, trees)
 	w := show.Wait{
-		W: c.App.Writer, Style: outputStyle(), Index: change.index, Stable: change.stableFor, Events: newEventPoller(cl), Confirm: change.confirm,
+		W: c.App.Writer, Style: outputStyle(), Index: change.index, Events: newEventPoller(cl), Confirm: change.confirm,
+		Stable: change.stableFor, StableAfterCrash: change.stableAfterCrash,
 		Tree: func(ctx context.Context, name string) (apitype.TreeStatus, error) {
 			t, err := cl.Tree(ctx, name)
 			if isNotFound(err) {

@@ -36,7 +36,6 @@ func (t *settlingTree) updateError() error {
 	}
 	if r.Correction {
 		result = "the update is halted and not rolled back, because the first deploy has not finished"
-		next = fmt.Sprintf("apply a fixed file, or fix the cause and run `%s`", cmdline.Format("rollout resume", name))
 	}
 	if r.Paused {
 		result = fmt.Sprintf("the update is paused, with %d of %s updated", r.Done, textutil.Count(r.Total, "child", "children"))

@@ -105,8 +105,6 @@ func adviseOnHaltedUpdate(r *apitype.Rollout) string {
 		return " (set a working value with `secret set`, or run `rollout resume`)"
 	case r.Paused:
 		return " (continue with `rollout resume`, or roll back with `rollout revert`)"
-	case r.Correction:
-		return " (apply a fixed file, or run `rollout resume`)"
 	}
 	return " (apply a fixed file, or run `rollout resume` or `rollout revert`)"
 }

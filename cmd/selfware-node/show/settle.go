@@ -26,6 +26,9 @@ type Wait struct {
 	// Stable is how long all children must be up without a crash. Without it, a child that crashes soon
 	// after its start would count as running.
 	Stable time.Duration
+	// StableAfterCrash is how long a worker must be up again if it crashes after the change. It matters only if it is
+	// longer than Stable. An exit with code 0 does not count as a crash here.
+	StableAfterCrash time.Duration
 
 	Tree func(ctx context.Context, name string) (apitype.TreeStatus, error)
 	// Events returns the events since the last call, or the latest events on the first call.
@@ -48,7 +51,7 @@ func (w *Wait) Settle(ctx context.Context, names ...string) error {
 	for _, name := range names {
 		trees = append(trees, &settlingTree{
 			Wait: w, began: time.Now(), tree: apitype.TreeStatus{Name: name}, lastNode: make(map[string]string),
-			lastEpoch: make(map[string]tree.Epoch), noticed: make(map[string]bool),
+			lastEpoch: make(map[string]tree.Epoch), noticed: make(map[string]bool), recovering: make(map[string]time.Time),
 		})
 	}
 	wait := progress.Begin(ctx, "the cluster")

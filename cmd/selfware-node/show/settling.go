@@ -31,6 +31,8 @@ type settlingTree struct {
 	upSince time.Time // zero while something is not up
 	waited  bool      // some child was not up at an earlier poll
 	crashed time.Time // when the last crash became known
+	// recovering has the workers that have crashed since the change, each with the time since which it has been up again.
+	recovering map[string]time.Time
 
 	lastCrash    childFailure
 	gaveUp       childFailure // the first crash after which a worker or its supervisor gave up
@@ -48,7 +50,11 @@ func (t *settlingTree) updateStatus(now apitype.TreeStatus) {
 		}
 		workers[ch.Path] = ch
 		up = up && isSteady(ch)
-		renewed = renewed || ch.Status == "running" && ch.Epoch != t.workers[ch.Path].Epoch
+		before := t.workers[ch.Path]
+		renewed = renewed || ch.Status == "running" && ch.Epoch != before.Epoch
+		if _, hasCrashed := t.recovering[ch.Path]; hasCrashed && (ch.Epoch != before.Epoch || !isSteady(before)) {
+			t.recovering[ch.Path] = time.Now()
+		}
 	}
 	t.tree, t.workers = now, workers
 	switch {
@@ -82,13 +88,15 @@ func (t *settlingTree) describeWhatIsMissing() string {
 			left = append(left, fmt.Sprintf("%s (%s)", ch.Path, statusOrUnready(ch)))
 		}
 	}
-	switch r := t.tree.Rollout; {
+	switch r, unrecovered := t.tree.Rollout, t.findUnrecovered(); {
 	case isRolling(r) && r.Status == "reverting":
 		return "the rollback of " + t.tree.Name
-	case isRolling(r):
+	case isRolling(r), mayStillRollBack(r):
 		return "the update of " + t.tree.Name
 	case len(left) > 0:
 		return progress.Left(left, len(t.workers), "children")
+	case unrecovered != "":
+		return fmt.Sprintf("%s to stay up for %v after its crash", unrecovered, t.StableAfterCrash)
 	case !t.Style.Person:
 		return fmt.Sprintf("%s to stay up for %v", t.tree.Name, t.Stable)
 	}
@@ -116,7 +124,7 @@ func (t *settlingTree) recordEvent(e apitype.Event) {
 		t.lastEpoch[e.Path] = d.Epoch
 	}
 	blamesWorker := strings.HasPrefix(d.Cause.Path, t.tree.Name+"/")
-	if d.Verdict == tree.VerdictUpdate && e.Index >= t.Index && blamesWorker && t.failedUpdate.path == "" {
+	if d.Verdict == tree.VerdictUpdate && e.Index >= t.Index && blamesWorker { // a rollback may follow a halt
 		t.failedUpdate = childFailure{path: d.Cause.Path, node: t.lastNode[d.Cause.Path], cause: d.Cause.Detail, epoch: t.lastEpoch[d.Cause.Path]}
 	}
 	t.recordIfCrash(e)
@@ -157,6 +165,9 @@ func (t *settlingTree) recordIfCrash(e apitype.Event) {
 		return
 	}
 	t.crashed, t.lastCrash = time.Now(), childFailure{path: e.Path, node: t.lastNode[e.Path], cause: d.Cause.Detail}
+	if !before && d.Cause.Kind != tree.CauseExit && t.StableAfterCrash > t.Stable {
+		t.recovering[e.Path] = t.crashed
+	}
 	retriesLater := d.Before.Period > 0 && d.Before.Spent() && d.Delay > 0
 	givesUp := d.Verdict == tree.VerdictEscalate || d.Verdict == tree.VerdictFail || retriesLater
 	// An update judges its own children, and one that waits for its turn fails with the previous revision.
@@ -195,26 +206,49 @@ func (t *settlingTree) isStable() bool {
 	return true
 }
 
+// findUnrecovered returns a running worker that has not been up for StableAfterCrash since its crash, or "".
+func (t *settlingTree) findUnrecovered() string {
+	for _, ch := range t.tree.Children {
+		since, hasCrashed := t.recovering[ch.Path]
+		if hasCrashed && ch.Status == "running" && time.Since(since) < t.StableAfterCrash {
+			return ch.Path
+		}
+	}
+	return ""
+}
+
+// mayStillRollBack reports whether an update is halted, while a service that has served is still on trial. r may be nil.
+func mayStillRollBack(r *apitype.Rollout) bool {
+	return isHalted(r) && r.Migration == "" && r.Until != nil
+}
+
 // checkSettled reports whether the tree has settled, or returns the reason why it will not.
 func (t *settlingTree) checkSettled(timedOut bool) (bool, error) {
 	if err := t.permanentFailure(); err != nil {
 		return false, err
 	}
-	up := !t.upSince.IsZero()
+	up, stable := !t.upSince.IsZero(), t.Stable
+	if t.findUnrecovered() != "" {
+		stable = t.StableAfterCrash
+	}
 	switch {
+	case mayStillRollBack(t.tree.Rollout):
+		if timedOut {
+			return false, t.updateError()
+		}
 	case up && t.tree.Status == "degraded" && !isAtCanary(t.tree.Rollout) && (t.hasChildWithStatus("paused") || t.hasChildWithStatus("away")):
 		return false, fmt.Errorf("tree %s is degraded, because not all of its children can run:%s", t.tree.Name, Unsettled(t.tree))
-	case up && (t.isStable() || timedOut && time.Since(t.crashed) >= t.Stable):
+	case up && t.findUnrecovered() == "" && (t.isStable() || timedOut && time.Since(t.crashed) >= t.Stable):
 		return true, nil
 	case timedOut:
 		headline := fmt.Sprintf("timed out after %v waiting for tree %s", time.Since(t.began).Round(time.Second), t.tree.Name)
 		if up {
-			headline += fmt.Sprintf(" to run for %v without a crash", t.Stable)
+			headline += fmt.Sprintf(" to run for %v without a crash", stable)
 		}
 		return false, t.timeoutError(headline)
 	case up && !t.printedUp && t.Style.Person:
 		t.printedUp = true
-		fmt.Fprintf(t.W, "  %s is up; checking that nothing crashes for %v\n", Clean(t.tree.Name), t.Stable)
+		fmt.Fprintf(t.W, "  %s is up; checking that nothing crashes for %v\n", Clean(t.tree.Name), stable)
 	}
 	return false, nil
 }
@@ -224,6 +258,8 @@ func (t *settlingTree) checkSettled(timedOut bool) (bool, error) {
 func (t *settlingTree) permanentFailure() error {
 	r := t.tree.Rollout
 	switch {
+	case mayStillRollBack(r):
+		return nil
 	case isHalted(r) && !r.Canary || r != nil && r.Status == "reverted" && !t.upSince.IsZero():
 		return t.updateError()
 	case isRolling(r) && t.tree.Status != "failed":

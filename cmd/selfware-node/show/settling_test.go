@@ -159,3 +159,56 @@ func TestLogGetsNoCountdownAndNoStepTwice(t *testing.T) {
 		}
 	})
 }
+
+// An update has watched the services that it changed, so Stable is 0. That must not excuse a service that crashes meanwhile.
+func TestServiceMustStayUpAfterACrash(t *testing.T) {
+	crash := &tree.Decision{Verdict: tree.VerdictRestart, Cause: tree.Cause{Kind: tree.CauseCrash}}
+	exit := &tree.Decision{Verdict: tree.VerdictRestart, Cause: tree.Cause{Kind: tree.CauseExit}}
+	for name, c := range map[string]struct {
+		story   []stage
+		seconds int
+		err     string
+	}{
+		"no crash":           {story: []stage{{0, 10, "running", nil}}},
+		"before the change":  {story: []stage{{-1, 9, "running", crash}}},
+		"exit code 0":        {story: []stage{{0, 11, "running", exit}}},
+		"one crash":          {story: []stage{{0, 11, "running", crash}}, seconds: 5},
+		"a back-off":         {story: []stage{{0, 11, "backoff", crash}, {2, 11, "running", nil}}, seconds: 7},
+		"it is then stopped": {story: []stage{{0, 11, "running", crash}, {2, 11, "stopped", nil}}, seconds: 2},
+		"it keeps crashing": {
+			story:   []stage{{0, 11, "running", crash}, {4, 12, "running", crash}, {8, 13, "running", crash}},
+			seconds: 10, err: "to run for 5s without a crash\nthe deploy did not succeed: shop/a failed on n2",
+		},
+	} {
+		synctest.Test(t, func(t *testing.T) {
+			ctx, cancel := context.WithTimeout(t.Context(), 10*time.Second)
+			defer cancel()
+			w, began := waitThrough(nil, c.story), time.Now()
+			w.Stable, w.StableAfterCrash = 0, 5*time.Second
+			err := w.Settle(ctx, "shop")
+			isExpected := (err == nil) == (c.err == "") && (err == nil || strings.Contains(err.Error(), c.err))
+			if took := time.Since(began); int(took.Seconds()) != c.seconds || !isExpected {
+				t.Errorf("%s: %v after %v; want %q after %d s", name, err, took, c.err, c.seconds)
+			}
+		})
+	}
+}
+
+func TestApplyWaitsUntilAHaltIsFinal(t *testing.T) {
+	for outcome, want := range map[string]string{"reverted": "was rolled back", "halted": "`selfware-node rollout revert shop`"} {
+		synctest.Test(t, func(t *testing.T) {
+			endOfTrial := time.Now().Add(3 * time.Second)
+			w := waitFor(io.Discard, func(context.Context) (api.TreeStatus, error) {
+				status := statusOf("running", "running", "", 10<<16)
+				status.Rollout = &api.Rollout{Status: outcome, Correction: outcome == "halted"}
+				if time.Now().Before(endOfTrial) {
+					status.Rollout = &api.Rollout{Status: "halted", Correction: true, Until: &endOfTrial}
+				}
+				return status, nil
+			})
+			if err := w.Settle(t.Context(), "shop"); err == nil || !strings.Contains(err.Error(), want) || time.Now().Before(endOfTrial) {
+				t.Errorf("%v before the end of the trial, the result is %v; want %q", time.Until(endOfTrial), err, want)
+			}
+		})
+	}
+}
