@@ -34,7 +34,8 @@ type Container struct {
 	// Scratch lists folders inside the container whose content is lost when the process ends.
 	Scratch []string `json:"scratch,omitempty"`
 	// FirstContent has shipped files for the volumes and scratch folders at their paths. Each start copies the files
-	// that are missing there. The list is sorted by Path, and no entry has Host.
+	// that are missing there. The list is sorted by Path, and no entry has Host. With a single file, a path in
+	// Scratch is a copy of that file.
 	FirstContent []Mount `json:"first_content,omitempty" level:"6"`
 	// HostNetwork lets the program use the network of the machine instead of a network of its own.
 	HostNetwork bool `json:"host_network,omitempty"`
@@ -58,8 +59,11 @@ type Container struct {
 // HostGateway is the value in Container.Hosts that stands for the machine on which the container runs.
 const HostGateway = "host-gateway"
 
-// NeedsLevel returns the level that HostGateway needs, or the zero Need if the container does not use it.
+// NeedsLevel returns the level that a scratch file or HostGateway needs, or the zero Need if the container has neither.
 func (c Container) NeedsLevel() Need {
+	if slices.ContainsFunc(c.FirstContent, func(m Mount) bool { return m.File != "" && slices.Contains(c.Scratch, m.Path) }) {
+		return Need{What: `a single file as the "first_content" of "scratch"`, Level: 7}
+	}
 	for _, target := range c.Hosts { // order-free: any match gives the same result
 		if target == HostGateway {
 			return Need{What: `"` + HostGateway + `"`, Level: 4}

@@ -79,7 +79,7 @@ func loadFlatProject(path string, data []byte, flags compose.Flags) (*composePro
 	}
 	p := &composeProject{Project: project, src: src, d: &draft{name: project.Name, edition: src.Edition}, flat: new(flatTree)}
 	p.d.addRemark("Imported from %s (compose).", cmp.Or(strings.Join(project.Files, ", "), "standard input"))
-	p.flat.Compose, p.flat.Dir, p.flat.level = project, src.dir, composedata.FirstContentLevel
+	p.flat.Compose, p.flat.Dir, p.flat.level = project, src.dir, composedata.ScratchFileLevel
 	p.keepEnabledServices()
 	p.checkLoadedProject(flags)
 	return p, p.flat.joinErrors()

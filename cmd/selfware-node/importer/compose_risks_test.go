@@ -132,9 +132,22 @@ func TestAdviceForVolumesWorksWhenFollowed(t *testing.T) {
 	if note := convert("image: postgres:16").DescribePauses()[0]; strings.Contains(note, "start_first") {
 		t.Errorf("a database gets the note %q", note)
 	}
-	advice := convert("volumes: ['./.env:/a.yml']").AdviseOnReadOnlyError("chown: /a.yml: Read-only file system")
-	if firstQuote(advice) != "user: NAME" {
-		t.Errorf("a failed chown gets the advice %q", advice)
+}
+
+func TestAdviceForAFileThatIsWritten(t *testing.T) {
+	dir := writeProject(t, map[string]string{compose.ClusterFile: "name: shop", ".gitignore": "own.yml", "a.yml": "", "own.yml": ""})
+	p, text := convertFlat(dir, imageCase{keys: "volumes: ['./a.yml:/etc/a.yml', './own.yml:/etc/own.yml']"}, compose.Flags{})
+	if p == nil {
+		t.Fatal(text)
+	}
+	for output, want := range map[string]string{
+		"chown: /etc/a.yml: Read-only file system":                       `{"./a.yml": scratch}`,
+		"chmod: a.yml: Read-only file system":                            `{"./a.yml": scratch}`,
+		"reading /etc/a.yml\nchown: /etc/own.yml: Read-only file system": "`user: NAME`", // it would become a folder
+	} {
+		if advice := p.AdviseOnReadOnlyError(output); !strings.Contains(advice, want) {
+			t.Errorf("%s gets the advice %q", output, advice)
+		}
 	}
 }
 

@@ -138,7 +138,9 @@ func (st *serviceStorage) addFirstContent(m composedata.Mount) {
 	}
 	source := st.p.pathFromTreeFile(m.FirstContent)
 	st.c.setKey("first_content."+m.Target, yamlQuote(source), st.from)
-	st.c.addRemark("Unlike a Compose file, a tree file also ships the untracked files in %s, unless .selfwareignore lists them.", source)
+	if !composedata.IsFileMount(m.Mount) {
+		st.c.addRemark("Unlike a Compose file, a tree file also ships the untracked files in %s, unless .selfwareignore lists them.", source)
+	}
 }
 
 // hasDriver reports whether a volume has a driver or options for one, as an NFS share does.
@@ -259,6 +261,9 @@ func (p *composeProject) addDataRemarks() {
 		p.d.addWarning("%s makes %s writable, and the files that it has here are not shipped; if services need some of them, add entries such as `%s: shipped`",
 			composedata.Extension, yamlQuote(p.pathFromTreeFile(filepath.Dir(name))), yamlQuote(p.pathFromTreeFile(name)))
 	}
+	for _, f := range p.data.FilesAsFolders {
+		p.d.addWarning("the file %s becomes an empty folder, %s", yamlQuote(p.pathFromTreeFile(f.Path)), f.Why)
+	}
 	for _, name := range p.data.Covering {
 		p.d.addWarning("the entries that git tracks in %s are read-only, and hide those of its volume; "+
 			"if a service writes to them, first finish the upgrade of the cluster to level %d, or remove them from git",
@@ -273,6 +278,9 @@ func (p *composeProject) addDataRemarks() {
 		p.d.addRemark("Data is kept in volumes. Shipped paths are read-only copies, which each apply uploads:")
 		for _, c := range choices {
 			what := map[composedata.Kind]string{composedata.Shipped: "is shipped", composedata.Scratch: "is empty at each start", composedata.Host: "is mounted from the host"}[c.Kind]
+			if c.IsCopiedFile {
+				what = "is a new copy at each start"
+			}
 			if c.Kind == composedata.Data {
 				what = "is data in the volume " + c.Volume.Name
 			}

@@ -36,9 +36,13 @@ func (pl *planner) addFirstContent(mounts []Mount, running *tree.Program) {
 			continue
 		}
 		mounts[i].FirstContent = m.source.path
-		mounts[i].CanContentWait = len(chosen.tracked) == 0 && hasWritableFolder(running, m.Target) &&
-			!HasMountAt(running.Container.FirstContent, m.Target)
+		mounts[i].CanContentWait = len(chosen.tracked) == 0 && lacksFirstContent(running, m.Target)
 	}
+}
+
+// lacksFirstContent reports whether a program, which may be nil, has a writable folder without first content at target.
+func lacksFirstContent(p *tree.Program, target string) bool {
+	return hasWritableFolder(p, target) && !HasMountAt(p.Container.FirstContent, target)
 }
 
 func (pl *planner) hasFilesToCopy(s *source) bool {

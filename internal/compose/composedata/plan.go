@@ -30,7 +30,7 @@ const (
 	Data    Kind = "data"    // a volume
 	Shipped Kind = "shipped" // a read-only copy that apply uploads
 	Host    Kind = "host"    // the same path on the node
-	Scratch Kind = "scratch" // a writable folder that is empty at each start
+	Scratch Kind = "scratch" // a writable folder or file that each start resets
 )
 
 // Plan says where the data of a project is, and where its services find it in the tree.
@@ -53,6 +53,8 @@ type Plan struct {
 	Covering []string
 	// StillCovering has the tracked files and folders that stay on top of their volumes, as in the running tree.
 	StillCovering []string
+	// FilesAsFolders has the writable files that a service gets as an empty folder.
+	FilesAsFolders []FileAsFolder
 	// IsCommitted reports whether a file, or any file in a folder, is part of the project's commit.
 	IsCommitted func(path string) bool
 	// IsFirstContent reports whether an entry of the folder in Mount.FirstContent is shipped. dir is that folder without links.
@@ -94,6 +96,8 @@ type Mount struct {
 	FirstContent string
 	// CanContentWait is true if the running service has this folder without any of those files.
 	CanContentWait bool
+	// CanBeScratchFile is true for a Shipped file of which the service would get a writable copy, if it were Scratch.
+	CanBeScratchFile bool
 
 	source *source // nil for Other, and for the entries in source.tracked
 }
@@ -103,6 +107,8 @@ type Choice struct {
 	Path   string
 	Kind   Kind
 	Volume *Volume // for Data
+	// IsCopiedFile is true for a Scratch file of which each run gets a copy.
+	IsCopiedFile bool
 	// Reason completes a sentence that begins with "because".
 	Reason string
 }
@@ -160,9 +166,11 @@ type planner struct {
 	isRepeatable bool
 	// copiesFiles is true if the cluster supports first content.
 	copiesFiles bool
-	keptNames   map[*source]string // the names that volumes have in the running tree
-	untracked   []string           // as in Plan
-	doubts      []error            // about the paths for which the user must choose
+	// copiesScratchFiles is true if the cluster supports a single file as the first content of Scratch.
+	copiesScratchFiles bool
+	keptNames          map[*source]string // the names that volumes have in the running tree
+	untracked          []string           // as in Plan
+	doubts             []error            // about the paths for which the user must choose
 }
 
 // New returns the plan for a project whose Compose file is in dir.
@@ -175,7 +183,7 @@ func New(project *compose.Project, dir string) (*Plan, error) {
 // level is the level of the cluster.
 func NewRepeatable(project *compose.Project, dir string, running map[string]*tree.Program, level int) (*Plan, error) {
 	pl := newPlanner(project, dir)
-	pl.isRepeatable, pl.copiesFiles = true, level >= FirstContentLevel
+	pl.isRepeatable, pl.copiesFiles, pl.copiesScratchFiles = true, level >= FirstContentLevel, level >= ScratchFileLevel
 	return pl.makePlan(running)
 }
 
@@ -236,6 +244,7 @@ func (pl *planner) makePlan(running map[string]*tree.Program) (*Plan, error) {
 	for _, s := range services {
 		plan.Mounts[s.Name] = pl.listMounts(s)
 		pl.addFirstContent(plan.Mounts[s.Name], running[s.Name])
+		pl.planWritableFiles(plan, plan.Mounts[s.Name], running[s.Name])
 	}
 	plan.Volumes, plan.Choices = pl.completeVolumes(), pl.listChoices()
 	return plan, errors.Join(pl.doubts...)
@@ -415,7 +424,7 @@ func (pl *planner) listChoices() (choices []Choice) {
 		switch s := pl.sources[key]; {
 		case s.path == "":
 		case s.kind != Data && !s.hasOnlyData:
-			choices = append(choices, Choice{Path: s.path, Kind: s.kind, Reason: s.reason})
+			choices = append(choices, Choice{Path: s.path, Kind: s.kind, Reason: s.reason, IsCopiedFile: s.kind == Scratch && pl.canCopyFile(s)})
 		case s.kind == Data && len(s.root.listed) > 0:
 			choices = append(choices, Choice{Path: s.path, Kind: Data, Volume: &s.root.volume, Reason: s.reason})
 		}

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"os"
+	"path"
 	"path/filepath"
 	"regexp"
 	"slices"
@@ -32,12 +33,31 @@ func (p *Project) AdviseOnReadOnlyError(output string) string {
 	if advice == "" || !MentionsReadOnlyError(output) {
 		return ""
 	}
+	if file := p.findMentionedFile(output); file != "" {
+		return fmt.Sprintf("a mounted file is a read-only copy. To give each run a writable copy, add `%s: {%q: scratch}` to %s. "+
+			"What the service writes to that copy is lost when it exits", composedata.Extension, file, compose.ClusterFile)
+	}
 	if strings.Contains(output, "chown") {
 		return "a start script cannot change the owner of a mounted file. Most scripts try that only as root, so give the " +
 			"service `user: NAME`, with the user to which the script changes. If the script still tries, copy the file into " +
 			"the image instead of mounting it. If it changes a folder: " + advice
 	}
 	return advice
+}
+
+// findMentionedFile returns a shipped file that could be made writable, and whose name is in a line of output that has the
+// error of a write. It returns "" if there is none.
+func (p *Project) findMentionedFile(output string) (file string) {
+	lines := slices.DeleteFunc(strings.Split(output, "\n"), func(line string) bool { return !MentionsReadOnlyError(line) })
+	for _, mounts := range p.Data.Mounts {
+		for _, m := range mounts {
+			isMentioned := func(line string) bool { return strings.Contains(line, path.Base(m.Target)) }
+			if m.CanBeScratchFile && !m.IsReadOnly && slices.ContainsFunc(lines, isMentioned) {
+				file = max(file, p.relativePath(m.Source))
+			}
+		}
+	}
+	return file
 }
 
 // findMentionedFolder returns the innermost folder of shipped code whose path in the container is in output, or "".

@@ -116,6 +116,7 @@ func (b *Bundle) Create(s *Start) error {
 	if err != nil {
 		return err
 	}
+	removeUnfitScratchPoints(mounts)
 	addPointsInReadOnlyVolumes(mounts)
 	config, err := newConfig(s, b.layerPath(rootFolder), filepath.Join(cgroupfs.PathInHierarchy(b.place.Cgroups), b.ID, wire.ProgramCgroup), mounts)
 	if err != nil {

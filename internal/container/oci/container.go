@@ -12,7 +12,8 @@ type Container struct {
 	Mounts []Mount `json:",omitempty"`
 	// Scratch lists folders that must exist and be writable, but need not outlive the run.
 	Scratch []string `json:",omitempty"`
-	// ScratchContent has the shipped folders that are copied into some of the Scratch folders.
+	// ScratchContent has the shipped folders that are copied into some of the Scratch folders. With a shipped file, the
+	// path in Scratch is a copy of that file.
 	ScratchContent []Mount `json:",omitempty"`
 	HostNetwork    bool    `json:",omitempty"`
 	Hostname       string
@@ -54,6 +55,8 @@ type Mount struct {
 	IsVolume bool `json:",omitempty"`
 	// OfMachine is true unless Source is in the node's store.
 	OfMachine bool `json:",omitempty"`
+
+	isScratch bool // the node has made Source for this run
 }
 
 // ForCommand returns the Container for a command that runs for a child. c may be nil, and then the result is nil too.

@@ -3,6 +3,7 @@ package oci
 import (
 	"fmt"
 	"io/fs"
+	"os"
 	"slices"
 	"strconv"
 	"strings"
@@ -13,7 +14,7 @@ import (
 	"github.com/selfware/selfware/internal/container/layout"
 )
 
-// createScratchFolders prepares the container's scratch folders, and returns the mounts that they need.
+// createScratchFolders prepares the container's scratch folders and scratch files, and returns the mounts that they need.
 func (b *Bundle) createScratchFolders(s *Start) (mounts []Mount, _ error) {
 	for i, path := range s.Container.Scratch {
 		content, mode := "", fs.ModeSticky|0o777
@@ -21,13 +22,21 @@ func (b *Bundle) createScratchFolders(s *Start) (mounts []Mount, _ error) {
 			// The sticky bit would keep a program that changes its user from replacing the files.
 			content, mode = s.Container.ScratchContent[at].Source, 0o777
 		}
+		own := Mount{Source: b.layerPath("scratch-" + strconv.Itoa(i)), Path: path, isScratch: true}
+		if info, err := os.Lstat(content); err == nil && info.Mode().IsRegular() {
+			if err := copyScratchFile(content, own.Source, s.Process.User); err != nil {
+				return nil, fmt.Errorf("cannot give the scratch file %s its content: %w", path, err)
+			}
+			mounts = append(mounts, own)
+			continue
+		}
 		root, folder := b.layerPath(rootFolder), path
 		if !s.showsFolderOfImage(path) {
-			root, folder = b.layerPath("scratch-"+strconv.Itoa(i)), "/"
+			root, folder = own.Source, "/"
 			if err := makeContainerFolder(root, mode); err != nil {
 				return nil, err
 			}
-			mounts = append(mounts, Mount{Source: root, Path: path})
+			mounts = append(mounts, own)
 		}
 		if content == "" {
 			continue
@@ -37,6 +46,20 @@ func (b *Bundle) createScratchFolders(s *Start) (mounts []Mount, _ error) {
 		}
 	}
 	return mounts, nil
+}
+
+// copyScratchFile makes target a writable copy of a shipped file. A side file stays empty, because it may be mounted beside
+// a database.
+func copyScratchFile(source, target string, user User) error {
+	access := firstcontent.Access{Owner: user.ownerOnMachine()}
+	if firstcontent.IsStrayFile(source) {
+		return firstcontent.CreateEmptyFile(target, access)
+	}
+	return firstcontent.Copy(source, target, access)
+}
+
+func (u User) ownerOnMachine() firstcontent.Owner {
+	return firstcontent.Owner{UID: int(layout.FirstID + u.UID), GID: int(layout.FirstID + u.GID)}
 }
 
 // showsFolderOfImage reports whether the container sees a folder of its image at path. The overlay makes it writable.
@@ -56,6 +79,5 @@ func copyIntoRoot(content, root, folder string, user User) error {
 		return err
 	}
 	defer dir.Close()
-	writer := firstcontent.Owner{UID: int(layout.FirstID + user.UID), GID: int(layout.FirstID + user.GID)}
-	return firstcontent.CopyOver(content, pathOfOpenFile(dir), writer)
+	return firstcontent.CopyOver(content, pathOfOpenFile(dir), user.ownerOnMachine())
 }

@@ -29,21 +29,56 @@ func (d *Deploy) postponeFirstContent(ctx context.Context, t *treeFile) error {
 	if t.CanContentWait == nil || !slices.ContainsFunc(t.uses, canWait) {
 		return nil
 	}
-	t.omitFirstContent(canWait)
+	if err := d.resolveWithoutContent(ctx, t, canWait); err != nil {
+		return err
+	}
 	plan, err := d.client.Plan(ctx, string(spec.Format(t.spec)))
 	if err != nil {
 		return err
 	}
 	waits := func(u folderUse) bool { return canWait(u) && !restartsChild(plan.Changes, u.path) }
-	t.omitFirstContent(waits)
+	if err := d.resolveWithoutContent(ctx, t, waits); err != nil {
+		return err
+	}
 	for _, u := range t.uses {
-		if waits(u) {
+		switch {
+		case !waits(u):
+		case u.isScratchFile():
+			d.warnOfChild(t, u.path, fmt.Sprintf("%s is still an empty folder, because only the copy of %s would restart the "+
+				"service; the copy comes with the next change to its image or its settings", u.mount.Path, u.files.Path))
+		default:
 			d.warnOfChild(t, u.path, fmt.Sprintf("the files that git tracks in %s are not copied to %s yet, because only they "+
 				"would restart the service; they come with the next change to its image or its settings", u.files.Path, u.mount.Path))
 		}
 	}
 	t.uses = slices.DeleteFunc(t.uses, waits)
 	return nil
+}
+
+// resolveWithoutContent calls omitFirstContent. A scratch file without its content is a folder, and needs another kind of
+// mount point. So the shipped folders around such a file are resolved again.
+func (d *Deploy) resolveWithoutContent(ctx context.Context, t *treeFile, matches func(folderUse) bool) error {
+	t.omitFirstContent(matches)
+	for i := range t.uses {
+		u := &t.uses[i]
+		isFileInside := func(inner folderUse) bool {
+			return inner.child == u.child && inner.isScratchFile() && strings.HasPrefix(inner.mount.Path, u.mount.Path+"/")
+		}
+		if u.mount == nil || u.files.Path == "" || !slices.ContainsFunc(t.uses, isFileInside) {
+			continue
+		}
+		u.files.Digest = ""
+		if err := d.resolveUse(ctx, t, u); err != nil {
+			return fmt.Errorf("%s: cannot use %s: %w", t.Path, u.describe(), err)
+		}
+	}
+	t.omitFirstContent(matches) // it copies the new digests
+	return nil
+}
+
+// isScratchFile reports whether u is a single file of which each run gets a copy.
+func (u folderUse) isScratchFile() bool {
+	return u.isFirstContent && u.mount.File != "" && slices.Contains(u.child.Program.Container.Scratch, u.mount.Path)
 }
 
 // omitFirstContent gives the children all first content in t.uses, except for the folders that match.
@@ -126,5 +161,13 @@ func (t *treeFile) isOrWasMounted(u folderUse, path string) bool {
 	wasMounted := slices.ContainsFunc(t.cluster.Current, func(c fileapi.CurrentFiles) bool {
 		return c.Path == u.path && c.Mount == path
 	})
-	return wasMounted || slices.ContainsFunc(u.child.Program.Container.Mounts, func(m tree.Mount) bool { return m.Path == path })
+	return wasMounted || u.hasMountAt(path)
+}
+
+// hasMountAt reports whether the child of u has a mount, a volume or a scratch path at a path in its container.
+func (u folderUse) hasMountAt(path string) bool {
+	p := u.child.Program
+	return slices.Contains(p.Container.Scratch, path) ||
+		slices.ContainsFunc(p.Container.Mounts, func(m tree.Mount) bool { return m.Path == path }) ||
+		slices.ContainsFunc(p.Volumes, func(v tree.Volume) bool { return v.Path == path })
 }

@@ -4,9 +4,11 @@ import (
 	"os"
 	"path"
 	"path/filepath"
+	"slices"
 	"strings"
 
 	"github.com/selfware/selfware/internal/shipping/folder/source"
+	"github.com/selfware/selfware/tree"
 )
 
 // listMountPoints returns the places inside a mounted folder at which its container has other mounts. f is the tree file.
@@ -21,18 +23,25 @@ func (u folderUse) listMountPoints(f File) (points []source.MountPoint) {
 	}
 	p := u.child.Program
 	for _, target := range p.Container.Scratch {
-		add(target, false)
+		isCopiedFile := func(m tree.Mount) bool { return m.Path == target && m.Files.Path != "" && isSingleFile(f, m) }
+		add(target, slices.ContainsFunc(p.Container.FirstContent, isCopiedFile))
 	}
 	for _, v := range p.Volumes {
 		add(v.Path, path.Ext(v.Subfolder) != "")
 	}
 	for _, m := range p.Container.Mounts {
-		name := m.Files.Path
-		if !filepath.IsAbs(name) {
-			name = filepath.Join(filepath.Dir(f.Path), name)
-		}
-		info, err := os.Stat(name)
-		add(m.Path, err == nil && !info.IsDir() || m.Files.Path == "" && path.Ext(m.Path) != "")
+		add(m.Path, isSingleFile(f, m))
 	}
 	return points
+}
+
+// isSingleFile reports whether the source of a mount in the tree file f is a file. If the source is not on this machine,
+// the name in the container decides.
+func isSingleFile(f File, m tree.Mount) bool {
+	name := m.Files.Path
+	if !filepath.IsAbs(name) {
+		name = filepath.Join(filepath.Dir(f.Path), name)
+	}
+	info, err := os.Stat(name)
+	return err == nil && !info.IsDir() || m.Files.Path == "" && path.Ext(m.Path) != ""
 }

@@ -249,6 +249,7 @@ func (d *Deploy) resolveTree(ctx context.Context, t *treeFile) error {
 		return err
 	}
 	d.warnOfUntakenContent(ctx, t)
+	d.warnOfOfferedContent(ctx, t)
 	for _, warning := range treeWarnings(t) {
 		d.opts.Warn(t.Path, warning)
 	}
@@ -276,7 +277,7 @@ func (d *Deploy) resolveUse(ctx context.Context, t *treeFile, u *folderUse) (err
 	if u.mount != nil && u.local.File != "" && !tree.ValidMountFile(u.local.File) {
 		return fmt.Errorf("a file named %q cannot be mounted; rename it", u.local.File)
 	}
-	if v, _ := u.findVolume(); u.isFirstContent && u.local.File != "" && v.Subfolder == "" {
+	if v, hasVolume := u.findVolume(); hasVolume && u.local.File != "" && v.Subfolder == "" {
 		return errors.New("it is a single file; name the folder that contains it")
 	}
 	u.setFolder(u.local.digest, u.local.File)

@@ -1,0 +1,72 @@
+package composedata
+
+import (
+	"fmt"
+	"os"
+	"slices"
+
+	"github.com/selfware/selfware/tree"
+)
+
+// This file is about single files to which a service may write.
+
+// ScratchFileLevel is the level of the cluster that a single file as the first content of Scratch needs.
+const ScratchFileLevel = 7
+
+// FileAsFolder is a file of this machine in whose place a service finds an empty folder.
+type FileAsFolder struct {
+	Path string
+	// Why follows the words "becomes an empty folder,". It gives the reason, and says what to do.
+	Why string
+}
+
+// planWritableFiles gives the scratch files among the mounts of a service their content, and lists the files that become
+// folders in plan. running is the service's running program, or nil.
+func (pl *planner) planWritableFiles(plan *Plan, mounts []Mount, running *tree.Program) {
+	for i, m := range mounts {
+		if m.source == nil || !m.source.isFile {
+			continue
+		}
+		isNewVolume := m.Kind == Data && m.source.root == m.source && !hasWritableFolder(running, m.Target)
+		switch {
+		case m.Kind == Shipped:
+			mounts[i].CanBeScratchFile = pl.canCopyFile(m.source)
+		case m.Kind == Scratch && pl.canCopyFile(m.source):
+			mounts[i].FirstContent, mounts[i].CanContentWait = m.source.path, lacksFirstContent(running, m.Target)
+		case m.Kind == Scratch:
+			plan.addFileAsFolder(m.source.path, "because "+pl.explainScratchFolder(m.source))
+		case isNewVolume && pl.isRepeatable && m.FirstContent == "": // import has a step that copies the data
+			plan.addFileAsFolder(m.source.path, "unless `selfware-node volumes import` has copied it into its volume; "+
+				"to let the service create the file, mount the folder around it instead")
+		}
+	}
+}
+
+// canCopyFile reports whether s is a file of which each run would get a copy, if it were Scratch.
+func (pl *planner) canCopyFile(s *source) bool {
+	return s.isFile && pl.copiesScratchFiles && pl.isCommitted(s.key) && isPresent(s.key)
+}
+
+// explainScratchFolder says why a file that is Scratch is not copied, and what to do.
+func (pl *planner) explainScratchFolder(s *source) string {
+	switch {
+	case !pl.isRepeatable:
+		return "this tree file has no first_content for it; add that key, or apply the Compose file itself"
+	case !isPresent(s.key):
+		return "it does not exist on this machine; create it, and add it to git"
+	case !pl.isCommitted(s.key):
+		return "only a file that git tracks is copied; add it to git, or mount the folder around it instead"
+	}
+	return fmt.Sprintf("a writable copy needs level %d; first finish the upgrade of the cluster", ScratchFileLevel)
+}
+
+func (p *Plan) addFileAsFolder(path, why string) {
+	if f := (FileAsFolder{path, why}); !slices.Contains(p.FilesAsFolders, f) {
+		p.FilesAsFolders = append(p.FilesAsFolders, f)
+	}
+}
+
+func isPresent(name string) bool {
+	_, err := os.Stat(name)
+	return err == nil
+}
