@@ -89,8 +89,8 @@ app_row orders 10 ONLY=.
 app_row projects 15 SKIP='^TestApp$'
 deploys_paths="$cluster $processes $commands $images $importer relay internal/https internal/test/deploytest"
 previous=bin/compat/$newest/selfware-node
-suite test-deploys/plain 10 "$containers git" "$deploys_paths" run_make test-deploys
-suite test-deploys/upgrade 5 "$containers git" "$deploys_paths" run_make "$previous" test-deploys PREVIOUS="$previous" SEED=101 SEEDS=12
+suite test-deploys/plain 10 "$containers git sqlite3" "$deploys_paths" run_make test-deploys
+suite test-deploys/upgrade 5 "$containers git sqlite3" "$deploys_paths" run_make "$previous" test-deploys PREVIOUS="$previous" SEED=101 SEEDS=12
 mirror_row() {
 	suite "test-mirror/$1" "$2" \
 		"$containers $docker qemu-system-x86 drbd-utils kmod dmsetup procps e2fsprogs postgresql mariadb-server sqlite3 mmdebstrap git" \

@@ -45,9 +45,11 @@ func (c *command) String() string {
 	return fmt.Sprintf("`%s` (succeeded: %v) printed:\n%s", strings.Join(c.args, " "), c.succeeded, c.output)
 }
 
-func (tm *team) prepareCommand(ctx context.Context, args ...string) *exec.Cmd {
-	node := tm.cluster.RunningNodes()[0]
-	cmd := exec.CommandContext(ctx, tm.cluster.Bin, append([]string{"--data", node.Dir}, args...)...)
+func (tm *team) prepareCommand(ctx context.Context, program string, args ...string) *exec.Cmd {
+	if !slices.Contains(args, "--data") {
+		args = append([]string{"--data", tm.cluster.RunningNodes()[0].Dir}, args...)
+	}
+	cmd := exec.CommandContext(ctx, program, args...)
 	cmd.Dir = tm.checkout.dir
 	cmd.Env = []string{"PATH=" + os.Getenv("PATH"), "HOME=" + tm.home, lab.ShortWait}
 	return cmd
@@ -57,14 +59,18 @@ func (tm *team) startCommand(args ...string) *command {
 	if args[0] == "apply" && !tm.listsRisks {
 		args = slices.DeleteFunc(slices.Clone(args), func(arg string) bool { return arg == "--safe" || arg == "--yes" })
 	}
+	args, watch := tm.replaceWait(args)
 	ctx, cancel := context.WithTimeout(tm.ctx, commandLimit)
-	c, cmd := &command{args: args, done: make(chan struct{})}, tm.prepareCommand(ctx, args...)
-	tm.Print("$ selfware-node ", strings.Join(args, " "))
+	c, cmd := &command{args: args, done: make(chan struct{})}, tm.prepareCommand(ctx, tm.program, args...)
+	tm.Print("$ ", tm.program, " ", strings.Join(args, " "))
 	tm.background.Go(func() {
 		defer close(c.done)
 		defer cancel()
 		output, err := cmd.CombinedOutput()
 		c.output, c.succeeded = hostMountWarning.ReplaceAllString(string(output), ""), err == nil
+		if watch != nil && c.succeeded {
+			c.succeeded = tm.watchChange(ctx, watch)
+		}
 		tm.Print(c)
 	})
 	return c

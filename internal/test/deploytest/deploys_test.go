@@ -24,6 +24,8 @@ func (tm *team) commitAndDeploy(s step) {
 		base = tm.releases[(len(tm.releases)-1)/2].commit
 	}
 	next, before := base.withChanges(s, tm.freshNumber()), tm.fetchTree().Revision
+	// The side service of a first deploy runs anyway, and the previous version offers no way out of its second failure.
+	next.RerunsSide = next.RerunsSide && tm.isLive() && tm.stage != beforeUpgrade && !tm.stopped["side"]
 	tm.expectChange(next)
 	tm.monitor.setHeld("migrate", s.has("migration=slow"))
 	apply := tm.startDeploy(next)
@@ -34,6 +36,7 @@ func (tm *team) commitAndDeploy(s step) {
 	switch {
 	case !apply.succeeded && tm.fetchTree().Revision == before:
 		tm.require(commandWorks, tm.mayBeRefused(next, apply), apply.String())
+		tm.unreleased = nil
 	case next.Web == "errors", next.isFaulty() && !apply.succeeded: // a deploy cannot notice all errors
 		tm.repairDeploy(s, next, apply)
 	default:
@@ -54,7 +57,7 @@ func (tm *team) expectChange(next commit) {
 	old := tm.head()
 	tm.visitors.useHosts(old.Host, next.Host)
 	overlaps := old.startsFirst() && next.startsFirst()
-	if !overlaps || old.DBSetting != next.DBSetting {
+	if !overlaps || next.restartsDatabase(old) {
 		tm.visitors.tolerate(mayPause)
 	}
 	if next.Web == "errors" || next.hasFaultyWeb() && !overlaps {
@@ -76,11 +79,17 @@ func (tm *team) startDeploy(next commit) *command {
 		deadline, timeout = faultDeadline, 4*faultDeadline
 	}
 	tm.checkout.writeCommit(next, deadline)
+	tm.offerTrackedFiles(next)
 	before := tm.fetchTree().Revision
 	args := []string{"apply", "compose.yaml", "--wait", "--timeout", timeout.String()}
 	apply := tm.startCommand(append(args, "--safe")...)
 	tm.waitForRevision(before, apply)
-	if !apply.hasExited() || !strings.Contains(apply.output, "--safe refuses") {
+	isRefused := apply.hasExited() && strings.Contains(apply.output, "--safe refuses")
+	if tm.changesOnlyCode(next) {
+		tm.require(codeIsSafe, !isRefused, fmt.Sprint("--safe refuses the commit ", next))
+	}
+	tm.unreleased = append(tm.unreleased, next)
+	if !isRefused {
 		return apply
 	}
 	if listsRiskToUploads(apply.output) {
@@ -89,6 +98,12 @@ func (tm *team) startDeploy(next commit) *command {
 	apply = tm.startCommand(append(args, "--yes")...)
 	tm.waitForRevision(before, apply)
 	return apply
+}
+
+// changesOnlyCode reports whether next has the same form as each commit that the cluster may have at the moment.
+func (tm *team) changesOnlyCode(next commit) bool {
+	hasOtherForm := func(applied commit) bool { return !next.hasOnlyOtherCode(applied) }
+	return tm.isLive() && !hasOtherForm(tm.head()) && !slices.ContainsFunc(tm.unreleased, hasOtherForm)
 }
 
 // waitForRevision waits until a command has replaced a revision, or has exited.
@@ -116,6 +131,7 @@ func listsRiskToUploads(output string) bool {
 func (tm *team) giveUpUploads() {
 	tm.Print("the team gives up the uploads")
 	tm.visitors.uploads.keepOnly(nil)
+	tm.volumes["web"].forgetFiles()
 	delete(tm.backups, "web")
 }
 
@@ -156,23 +172,32 @@ func (tm *team) acceptRelease(c commit, succeeded *command) {
 	tm.requireServing(c)
 	tree := tm.fetchTree()
 	if succeeded.args[0] == "apply" {
-		tree = tm.repeatApply(tree)
+		tree = tm.repeatApply(repeatIsIdle, tree)
 	}
 	tm.releases = append(tm.releases, release{c, tree.Revision})
+	tm.unreleased = nil
 }
 
-func (tm *team) repeatApply(before api.TreeStatus) (after api.TreeStatus) {
+// repeatApply applies the checkout again. The rule is broken if a worker has restarted since the status before.
+func (tm *team) repeatApply(r rule, before api.TreeStatus) (after api.TreeStatus) {
 	apply := tm.mustRun("apply", "compose.yaml", "--wait", "--safe")
 	after = tm.fetchTree()
-	var restarted []string
+	restarted := slices.DeleteFunc(listRestarted(before, after), func(path string) bool {
+		return path == sidePath && tm.project.Side == "fails"
+	})
+	tm.require(r, len(restarted) == 0, fmt.Sprintf("%v restarted; %s", restarted, apply))
+	return after
+}
+
+// listRestarted returns the workers that have another run than before. The cluster starts backups by itself.
+func listRestarted(before, after api.TreeStatus) (paths []string) {
 	for _, now := range after.Children {
 		isSameRun := func(old api.ChildStatus) bool { return old.Path == now.Path && old.Epoch == now.Epoch }
-		if !now.Supervisor && !slices.ContainsFunc(before.Children, isSameRun) {
-			restarted = append(restarted, now.Path)
+		if !now.Supervisor && now.Job == nil && !slices.ContainsFunc(before.Children, isSameRun) {
+			paths = append(paths, now.Path)
 		}
 	}
-	tm.require(repeatIsIdle, len(restarted) == 0, fmt.Sprintf("%v restarted; %s", restarted, apply))
-	return after
+	return paths
 }
 
 func (tm *team) rollBack(step) {

@@ -9,7 +9,7 @@ import (
 	"time"
 )
 
-// rule is a part of one of the six rules. Each part is counted by itself.
+// rule is a part of one of the rules in docs/internals/testing.md. Each part is counted by itself.
 type rule string
 
 const (
@@ -23,13 +23,21 @@ const (
 	migrationFirst   rule = "4: a version starts after its migration has succeeded"
 	repairWorks      rule = "5: the advice and a corrected commit bring the site back"
 	repeatIsIdle     rule = "6: a repeated apply restarts nothing"
+	upgradeIsIdle    rule = "6: an upgrade, and an unchanged apply after it, restart nothing"
+	filesStay        rule = "7: a volume has the files that its service left"
+	filesAreRestored rule = "7: a restored volume has the files of its backup"
+	rowsStay         rule = "7: the database keeps its confirmed rows"
+	updateIsUndone   rule = "8: an update that breaks a service that served is rolled back, or halted as the manual says"
+	revertWorks      rule = "8: a halted update offers a rollback, which brings the site back"
+	codeIsSafe       rule = "9: --safe accepts a change of only the code"
 	// commandWorks keeps a binary that refuses everything from passing.
 	commandWorks rule = "0: a valid command succeeds"
 )
 
 var allRules = []rule{
 	commandWorks, uploadsStay, noPause, shortPause, versionServes, outageIsReported,
-	migrationGoesOn, oneMigration, migrationFirst, repairWorks, repeatIsIdle,
+	migrationGoesOn, oneMigration, migrationFirst, repairWorks, repeatIsIdle, upgradeIsIdle,
+	filesStay, filesAreRestored, rowsStay, updateIsUndone, revertWorks, codeIsSafe,
 }
 
 // verdict is the result of one history.
@@ -39,6 +47,8 @@ type verdict struct {
 	LongestPause time.Duration
 	Broken       rule // empty if the history has passed
 	Evidence     string
+	// IsBeforeUpgrade is true as long as all nodes run the previous version.
+	IsBeforeUpgrade bool
 }
 
 // judge keeps the verdict. The first broken rule cancels ctx, so that all commands and waits return at once.

@@ -25,6 +25,7 @@ type monitor struct {
 	active    map[string]report // by process: the servers that listen, and the migrations and consoles that work
 	held      map[string]bool   // the roles whose processes must go on working
 	migrated  map[string]bool   // the versions whose migration has succeeded
+	started   map[string]bool   // the versions of which web has started
 	mayEnd    map[string]bool   // the migrations that the team has ended itself
 	newestRun report            // the migration that has started last
 }
@@ -33,6 +34,7 @@ func newMonitor(j *judge, v *visitors) *monitor {
 	return &monitor{
 		judge: j, visitors: v, active: make(map[string]report),
 		held: make(map[string]bool), migrated: make(map[string]bool), mayEnd: make(map[string]bool),
+		started: make(map[string]bool),
 	}
 }
 
@@ -92,6 +94,9 @@ func (m *monitor) judgeServiceLocked(r report) {
 			return old.role == r.role && old.child == r.child && old.node == r.node
 		})
 	}
+	if r.event == "starts" && r.role == "web" {
+		m.started[r.version] = true
+	}
 	if r.event == "starts" && r.role != "db" {
 		m.judge.require(migrationFirst, m.migrated[r.version], r.String()+" has started")
 	}
@@ -118,6 +123,12 @@ func (m *monitor) hasMigrated(version string) bool {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	return m.migrated[version]
+}
+
+func (m *monitor) hasWebStarted(version string) bool {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	return m.started[version]
 }
 
 func (m *monitor) isMigrationStuck() bool {

@@ -75,7 +75,7 @@ func (tm *team) toggleStaging(step) {
 	tm.checkout.writeCommit(tm.head(), poll.Deadline)
 	apply := tm.mustRun("apply", "compose.yaml", "-f", "staging.yaml", "-p", "staging", "--wait", "--yes")
 	var p page
-	body, err := tm.visitors.askHost(http.MethodGet, stagingHost, "")
+	body, err := tm.visitors.askHost(http.MethodGet, stagingHost, map[string]string{"port": stagingPort}[tm.project.Site], "", "")
 	if err == nil {
 		err = json.Unmarshal(body, &p)
 	}
@@ -86,8 +86,8 @@ func (tm *team) toggleStaging(step) {
 }
 
 func (tm *team) backUp(step) {
+	tm.backups["db"] = tm.visitors.orders.listConfirmed()
 	tm.runBackup("db")
-	tm.backups["db"] = nil
 	if tm.head().Backups == "on" && len(tm.listVolumes("web")) == 1 {
 		tm.backups["web"] = tm.visitors.uploads.listConfirmed()
 		tm.runBackup("web")
@@ -102,6 +102,27 @@ func (tm *team) runBackup(service string) {
 		return !strings.Contains(backup.output, "cannot start another run now")
 	})
 	tm.require(commandWorks, backup.succeeded, backup.String())
+	tm.volumes[service].recordBackup(tm.fetchBackupRun(service))
+}
+
+// fetchBackupRun returns a number that changes with each backup of a service.
+func (tm *team) fetchBackupRun(service string) uint64 {
+	for _, child := range tm.fetchTree().Children {
+		if child.Path == "shop/"+service+"/backup" {
+			return child.Epoch
+		}
+	}
+	return 0
+}
+
+// expectRestore gives up what a service has stored since its backup.
+func (tm *team) expectRestore(service string) {
+	entries := &tm.visitors.uploads
+	if service == "db" {
+		entries = &tm.visitors.orders
+	}
+	entries.keepOnly(tm.backups[service])
+	tm.volumes[service].expectRestore(tm.fetchBackupRun(service))
 }
 
 func (tm *team) hasBackup(service string) bool {
@@ -114,9 +135,7 @@ func (tm *team) restoreBackup(s step) {
 		return
 	}
 	tm.visitors.tolerate(mayPause)
-	if s.service() == "web" {
-		tm.visitors.uploads.keepOnly(tm.backups["web"])
-	}
+	tm.expectRestore(s.service())
 	for _, volume := range tm.listVolumes(s.service()) {
 		tm.mustRun("volumes", "restore", volume, "--yes")
 	}

@@ -16,15 +16,17 @@ import (
 // reportedWithin is the downtime after which status --check must fail.
 const reportedWithin = 90 * time.Second
 
-// fetchProblems returns the problems that make status --check fail, except those that any busy machine has.
+// fetchProblems returns the problems that make status --check fail, except those that any busy machine has and those of
+// the side service.
 func (tm *team) fetchProblems() []view.Problem {
 	var list struct{ Problems []view.Problem }
 	tm.waitUntil(poll.Deadline, func() bool { // during an election, the command may print no list
-		output, err := tm.prepareCommand(tm.ctx, "status", "--check", "--json").Output()
+		output, err := tm.prepareCommand(tm.ctx, tm.cluster.Bin, "status", "--check", "--json").Output()
 		return err == nil || json.Unmarshal(output, &list) == nil
 	})
 	return slices.DeleteFunc(list.Problems, func(p view.Problem) bool {
-		return p.Severity == "note" || p.Kind == "node_saturated" || p.Kind == "disk_slow" || p.Kind == "node_degraded"
+		isAboutSide := p.Path == sidePath && p.Kind != "update_halted"
+		return isAboutSide || p.Severity == "note" || p.Kind == "node_saturated" || p.Kind == "disk_slow" || p.Kind == "node_degraded"
 	})
 }
 
@@ -43,11 +45,16 @@ func (tm *team) overlookOutage() {
 // repairDeploy follows the advice of a failed deploy, and deploys a correction. A migration that still hangs may hold
 // the correction up, and then the team follows that deploy's advice too.
 func (tm *team) repairDeploy(s step, faulty commit, apply *command) {
-	if s.has("late") && tm.isLive() {
+	isInvisible := faulty.Web == "errors" && faulty.Site == "port" // the nodes do not read what passes a published port
+	if s.has("late") && tm.isLive() && !isInvisible {
 		tm.overlookOutage()
 	}
 	if faulty.Migration == "hangs" { // on a busy machine, the deploy may give up before the migration has begun
 		tm.waitUntil(faultDeadline, tm.monitor.isMigrationStuck)
+	}
+	tm.judgeFailedUpdate(s, faulty, apply)
+	if faulty.RerunsSide && !s.has("fix") {
+		tm.stopSideIfAwaited()
 	}
 	tm.followAdvice(apply)
 	corrected := faulty.withChanges(step{"commit", "code"}, tm.freshNumber())
@@ -82,7 +89,11 @@ func parseAdvice(output string) (commands [][]string) {
 }
 
 func (tm *team) followAdvice(failed *command) {
-	for _, args := range parseAdvice(failed.output) {
+	advice := parseAdvice(failed.output)
+	if !slices.Contains(failed.args, "--wait") && tm.fetchUpdate().Migration != "" { // only the manual has advice
+		advice = [][]string{{"restart", "shop/migrate"}}
+	}
+	for _, args := range advice {
 		var ending []string
 		if args[0] == "stop" || args[0] == "restart" {
 			ending = tm.monitor.listActive("migrate")
@@ -155,8 +166,10 @@ func (tm *team) restoreAsAdvised() {
 					continue
 				}
 				followed[volume] = true
-				if !strings.HasPrefix(volume, "db") {
-					tm.visitors.uploads.keepOnly(tm.backups["web"])
+				if strings.HasPrefix(volume, "db") {
+					tm.expectRestore("db")
+				} else {
+					tm.expectRestore("web")
 				}
 				restore := tm.runCommand(append(strings.Fields(remedy.Command)[1:], "--yes")...)
 				tm.require(repairWorks, restore.succeeded, restore.String())

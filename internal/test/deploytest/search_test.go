@@ -23,7 +23,7 @@ const suiteSize = 24
 
 var (
 	binary    = flag.String("binary", "", "the selfware-node to test; the default is built from this checkout")
-	previous  = flag.String("previous", "", "an older selfware-node; fail only on steps that pass with it")
+	previous  = flag.String("previous", "", "an older selfware-node, on which each history begins")
 	histories = flag.Int("histories", suiteSize, "the number of histories, with consecutive seeds")
 	duration  = flag.Duration("for", 0, "begin histories for this long, instead of counting them")
 	atOnce    = flag.Int("at-once", 6, "the number of histories that run side by side")
@@ -36,8 +36,8 @@ const orderVariable = "SELFWARE_HISTORY"
 
 // order asks another process to play a history, and to leave its verdict in Logs.
 type order struct {
-	Binary, Shop, Logs string
-	Steps              []step
+	Binary, Previous, Shop, Logs string
+	Steps                        []step
 }
 
 func (o order) verdictFile() string { return filepath.Join(o.Logs, "verdict.json") }
@@ -60,12 +60,12 @@ func TestHistories(t *testing.T) {
 	} else {
 		s.judgeSeeds(t, seed.For(t))
 	}
-	t.Logf("%d histories, in which the longest pause took %v", s.played, s.longestPause)
+	t.Logf("%d of %d histories have a verdict, and their longest pause took %v", s.played, s.begun, s.longestPause)
 	for _, r := range allRules {
 		t.Logf("judged %6d times: rule %s", s.judged[r], r)
-		if s.judged[r] == 0 && s.played >= suiteSize {
-			t.Errorf("no history has judged rule %s", r)
-		}
+	}
+	for _, r := range s.listUnjudged(*previous != "") {
+		t.Errorf("no history has judged rule %s", r)
 	}
 }
 
@@ -83,6 +83,7 @@ type search struct {
 	logs         string // has a folder for each history that has failed
 
 	mu           sync.Mutex
+	begun        int // also counts the histories that were skipped
 	played       int
 	judged       map[rule]int
 	longestPause time.Duration
@@ -90,7 +91,7 @@ type search struct {
 
 func newSearch(t *testing.T) *search {
 	imagetest.NeedContainers(t)
-	need.Program(t, "git")
+	need.Program(t, "git", "sqlite3", "ldd")
 	s := &search{binary: *binary, shop: lab.SharedFile("shop"), judged: make(map[rule]int)}
 	if s.binary == "" {
 		s.binary = lab.Binary(t)
@@ -106,13 +107,17 @@ func newSearch(t *testing.T) *search {
 }
 
 func (s *search) judgeSeeds(t *testing.T, first uint64) {
+	draw := drawHistory
+	if *previous != "" {
+		draw = drawUpgrade
+	}
 	seeds := make(chan uint64)
 	var players sync.WaitGroup
 	for range max(1, *atOnce) {
 		players.Go(func() {
 			for number := range seeds {
 				name := fmt.Sprint("seed-", number)
-				t.Run(name, func(t *testing.T) { s.judgeHistory(t, name, drawHistory(number)) })
+				t.Run(name, func(t *testing.T) { s.judgeHistory(t, name, draw(number)) })
 			}
 		})
 	}
@@ -126,15 +131,19 @@ func (s *search) judgeSeeds(t *testing.T, first uint64) {
 
 func (s *search) judgeHistory(t *testing.T, name string, steps []step) {
 	t.Log(formatSteps(steps))
-	v, logs := s.playHistory(t, s.binary, name, steps)
-	s.addVerdict(v)
-	if *previous != "" {
-		old, _ := s.playHistory(t, *previous, name+"-previous", steps)
-		t.Logf("of %d steps, %d pass with the previous version, and %d now", len(steps), old.StepsPassed, v.StepsPassed)
-		if v.StepsPassed >= old.StepsPassed {
+	s.countHistory()
+	v, logs := s.playHistory(t, name, steps)
+	// The upgrade moves to the front with each round, so the loop ends.
+	for v.Broken != "" && v.IsBeforeUpgrade {
+		t.Logf("before the upgrade, the previous version breaks %s", v)
+		check(t, os.RemoveAll(logs))
+		if steps = moveUpgradeBefore(steps, v.StepsPassed); steps == nil {
 			return
 		}
+		t.Log("playing again with an earlier upgrade: ", formatSteps(steps))
+		v, logs = s.playHistory(t, name, steps)
 	}
+	s.addVerdict(v)
 	if v.Broken == "" {
 		return
 	}
@@ -145,10 +154,23 @@ func (s *search) judgeHistory(t *testing.T, name string, steps []step) {
 	}
 }
 
+// moveUpgradeBefore returns the steps with their upgrade just before the step at an index, which then meets the new
+// version. It returns nil if no upgrade follows that step.
+func moveUpgradeBefore(steps []step, index int) []step {
+	at := slices.IndexFunc(steps, func(s step) bool { return s[0] == "upgrade" })
+	if at <= index {
+		return nil
+	}
+	return slices.Concat(steps[:index], steps[at:at+1], steps[index:at], steps[at+1:])
+}
+
 func formatRepeat(steps []step) string {
 	command := fmt.Sprintf("make test-deploys STEPS='%s'", formatSteps(steps))
 	if *binary != "" {
 		command += " BINARY=" + *binary
+	}
+	if *previous != "" {
+		command += " PREVIOUS=" + *previous
 	}
 	return command
 }
@@ -157,7 +179,7 @@ func formatRepeat(steps []step) string {
 func (s *search) shrinkHistory(t *testing.T, name string, steps []step, broken rule) []step {
 	for i := len(steps) - 2; i >= 0; i-- {
 		fewer := slices.Delete(slices.Clone(steps), i, i+1)
-		if v, _ := s.playHistory(t, s.binary, name+"-shorter", fewer); v.Broken == broken {
+		if v, _ := s.playHistory(t, name+"-shorter", fewer); v.Broken == broken && !v.IsBeforeUpgrade {
 			steps = fewer
 		}
 	}
@@ -165,10 +187,10 @@ func (s *search) shrinkHistory(t *testing.T, name string, steps []step, broken r
 }
 
 // playHistory plays steps on a new cluster. It keeps the logs only if a rule was broken.
-func (s *search) playHistory(t *testing.T, program, name string, steps []step) (v verdict, logs string) {
+func (s *search) playHistory(t *testing.T, name string, steps []step) (v verdict, logs string) {
 	logs, err := os.MkdirTemp(s.logs, name+"-")
 	check(t, err)
-	o := order{Binary: program, Shop: s.shop, Logs: logs, Steps: steps}
+	o := order{Binary: s.binary, Previous: *previous, Shop: s.shop, Logs: logs, Steps: steps}
 	text, err := json.Marshal(o)
 	check(t, err)
 	imagetest.RerunInNamespaces(t, "TestHistories", orderVariable+"="+string(text))
@@ -179,6 +201,19 @@ func (s *search) playHistory(t *testing.T, program, name string, steps []step) (
 		check(t, os.RemoveAll(logs))
 	}
 	return v, logs
+}
+
+// listUnjudged returns the rules that a search of at least the suite's size should have judged, and has not.
+func (s *search) listUnjudged(hasUpgrades bool) []rule {
+	return slices.DeleteFunc(slices.Clone(allRules), func(r rule) bool {
+		return s.begun < suiteSize || s.judged[r] > 0 || r == upgradeIsIdle && !hasUpgrades
+	})
+}
+
+func (s *search) countHistory() {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.begun++
 }
 
 func (s *search) addVerdict(v verdict) {

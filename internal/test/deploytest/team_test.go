@@ -1,6 +1,7 @@
 package deploytest
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"net"
@@ -13,16 +14,27 @@ import (
 	"testing"
 	"time"
 
+	"github.com/selfware/selfware/api"
 	"github.com/selfware/selfware/internal/test/imagetest"
 	"github.com/selfware/selfware/internal/test/lab"
 	"github.com/selfware/selfware/internal/test/poll"
 )
 
 var verbs = map[string]func(*team, step){
+	"project": (*team).chooseProject, "upgrade": (*team).upgradeCluster,
 	"commit": (*team).commitAndDeploy, "rollback": (*team).rollBack, "scale": (*team).scaleWeb,
 	"secret": (*team).changeSecret, "console": (*team).openConsole, "staging": (*team).toggleStaging,
 	"backup": (*team).backUp, "restore": (*team).restoreBackup, "drain": (*team).drainNode, "lose": (*team).loseNode,
+	"stop": (*team).stopService, "start": (*team).startServices, "restart": (*team).restartService,
+	"reboot": (*team).rebootNode,
 }
+
+var (
+	// verbsBeforeRelease are possible before a commit has served.
+	verbsBeforeRelease = []string{"project", "upgrade", "commit"}
+	// verbsWhileStopped are possible while the site is stopped. Before any other step, the team starts the site.
+	verbsWhileStopped = []string{"project", "upgrade", "stop", "start", "restore"}
+)
 
 // release is a commit that has served, and its revision.
 type release struct {
@@ -41,11 +53,19 @@ type team struct {
 	listsRisks bool // apply has --safe and --yes, as from version 0.6 on
 	background sync.WaitGroup
 
-	releases   []release // the last one serves
+	binary, previous string // previous is "" in a history without an upgrade
+	program          string // the selfware-node that the team types in this step
+	stage            upgradeStage
+
+	project    project
+	unreleased []commit                // those that were applied since the last release
+	stopped    map[string]bool         // the services that the team has stopped
+	volumes    map[string]*volumeModel // by service
+	releases   []release               // the last one serves
 	secret     string
 	counter    int
 	console    *command            // nil unless a console was opened
-	backups    map[string][]string // for each service with a backup, the uploads that were confirmed before it
+	backups    map[string][]string // for each service with a backup, the uploads or orders that were confirmed before it
 	hasStaging bool
 }
 
@@ -57,11 +77,17 @@ func newTeam(t *testing.T, o order) *team {
 	t.Cleanup(func() { story.Close() })
 	j := newJudge(t.Context(), story)
 	tm := &team{judge: j, visitors: &visitors{judge: j}, home: t.TempDir(), secret: "key0"}
-	tm.backups = make(map[string][]string)
+	tm.backups, tm.stopped, tm.volumes = make(map[string][]string), make(map[string]bool), newVolumeModels()
+	tm.project = parseProject(step{"project"})
+	tm.binary, tm.previous, tm.program = o.Binary, o.Previous, cmp.Or(o.Previous, o.Binary)
+	if o.Previous != "" {
+		tm.enterStage(beforeUpgrade)
+	}
 	tm.monitor = newMonitor(j, tm.visitors)
 
 	tools := t.TempDir()
 	check(t, lab.CopyProgram(o.Shop, tools+"/shop"))
+	installSQLite(t, tools+"/sqlite")
 	socket, err := net.Listen("unix", tools+"/monitor")
 	check(t, err)
 	check(t, os.Chmod(tools+"/monitor", 0o666))
@@ -71,10 +97,10 @@ func newTeam(t *testing.T, o order) *team {
 	tm.checkout = newCheckout(t, tools)
 	tm.checkout.writeFile("key", tm.secret)
 	// The profile wan has the fewest heartbeats, and the most patience with a busy machine.
-	tm.cluster = lab.StartCluster(t, lab.Config{Bin: o.Binary, Nodes: 3, Profile: "wan", Logs: o.Logs})
+	tm.cluster = lab.StartCluster(t, lab.Config{Bin: tm.program, Nodes: 3, Profile: "wan", Logs: o.Logs})
 	tm.listsRisks = strings.Contains(tm.cluster.CLI("apply", "--help"), "--safe")
 	tm.visitors.useNode(tm.cluster.Nodes[0].IP)
-	tm.visitors.useHosts(firstCommit.Host)
+	tm.visitors.useHosts(tm.head().Host)
 	tm.background.Go(tm.visitors.keepVisiting)
 	t.Cleanup(tm.background.Wait)
 	return tm
@@ -86,32 +112,57 @@ func (tm *team) playSteps(steps []step) verdict {
 			break
 		}
 		tm.Printf("STEP %d: %s", i+1, s)
-		if tm.isLive() || s[0] == "commit" {
-			verbs[s[0]](tm, s)
-		}
-		if tm.isLive() {
-			tm.finishStep()
-		}
+		tm.playStep(s)
 		tm.updateVerdict(func(v *verdict) { v.StepsPassed++ })
 	}
 	v := tm.endHistory()
 	if v.Broken != "" {
 		tm.logClusterState()
 	}
-	if slices.Contains([]rule{commandWorks, noPause, shortPause, repairWorks}, v.Broken) {
+	if slices.Contains([]rule{commandWorks, noPause, shortPause, repairWorks, upgradeIsIdle}, v.Broken) {
 		tm.cluster.SkipIfStarved(v.String())
 	}
 	return v
 }
 
-// finishStep waits until the site is at rest, uploads, and asks every instance.
+func (tm *team) playStep(s step) {
+	tm.program = tm.cluster.Bin
+	if s.has("old") {
+		tm.program = cmp.Or(tm.previous, tm.program)
+	}
+	if tm.isSiteStopped() && !slices.Contains(verbsWhileStopped, s[0]) {
+		tm.startStopped("db", "web")
+		tm.finishStep()
+	}
+	if tm.isLive() || slices.Contains(verbsBeforeRelease, s[0]) {
+		verbs[s[0]](tm, s)
+	}
+	if tm.isLive() && !tm.isSiteStopped() {
+		tm.finishStep()
+	}
+}
+
+// chooseProject does nothing once a commit has been applied.
+func (tm *team) chooseProject(s step) {
+	if tm.fetchTree().Revision != 0 {
+		return
+	}
+	tm.project = parseProject(s)
+	tm.visitors.usePort(map[string]string{"port": sitePort}[tm.project.Site])
+}
+
+// finishStep waits until the site is at rest, judges its volumes, changes its data, and asks every instance.
 func (tm *team) finishStep() {
 	tm.visitors.useHosts(tm.head().Host)
 	tm.waitForInstances(commandWorks)
 	tm.visitors.expect(steady)
 	// Without one volume for all instances, the team knows that it cannot take uploads.
 	isSplit := len(tm.monitor.listActive("web")) > 1 && !tm.head().startsFirst() && len(tm.listVolumes("web")) > 1
-	tm.visitors.uploads.setOpen(tm.head().Uploads != "none" && !isSplit)
+	takesUploads := tm.head().Uploads != "none" && !isSplit
+	tm.visitors.uploads.setOpen(takesUploads)
+	tm.visitors.orders.setOpen(true)
+	tm.judgeAndEditVolumes(takesUploads)
+	tm.visitors.placeOrder()
 	tm.visitors.uploadFile()
 	tm.visitors.uploadFile()
 	tm.requireServing(tm.head())
@@ -130,16 +181,32 @@ func (tm *team) waitForInstances(r rule) {
 func (tm *team) findMissingInstance() error {
 	tree := tm.fetchTree()
 	webs := listInstances(tree, "web")
-	for _, child := range slices.Concat(webs, listInstances(tree, "worker"), listInstances(tree, "db")) {
-		if child.Status != "running" {
-			return fmt.Errorf("%s is %s: %s", child.Path, child.Status, child.Reason)
-		}
+	if err := tm.findServiceInWrongState(tree); err != nil {
+		return err
 	}
 	if listening := tm.monitor.listActive("web"); len(listening) != len(webs) {
 		return fmt.Errorf("web has %d instances, but these processes listen: %v", len(webs), listening)
 	}
 	_, err := tm.visitors.visitSite()
 	return err
+}
+
+// findServiceInWrongState returns an error unless each service runs, or is stopped if the team has stopped it.
+func (tm *team) findServiceInWrongState(tree api.TreeStatus) error {
+	for _, service := range []string{"web", "worker", "db", "side"} {
+		want := "running"
+		if tm.stopped[service] {
+			want = "stopped"
+		} else if service == "side" && tm.project.Side == "fails" {
+			continue
+		}
+		for _, child := range listInstances(tree, service) {
+			if child.Status != want || child.NotReady != "" {
+				return fmt.Errorf("%s is %s: %s", child.Path, child.Status, cmp.Or(child.NotReady, child.Reason))
+			}
+		}
+	}
+	return nil
 }
 
 // requireServing requests pages until each instance has answered. All pages must come from this commit.
@@ -169,7 +236,7 @@ func (tm *team) logClusterState() {
 	ctx, cancel := context.WithTimeout(context.Background(), time.Minute)
 	defer cancel()
 	for _, name := range []string{"status", "tree", "volumes", "events"} {
-		output, _ := tm.prepareCommand(ctx, name).CombinedOutput() // an error is part of the story too
+		output, _ := tm.prepareCommand(ctx, tm.cluster.Bin, name).CombinedOutput() // an error is part of the story too
 		tm.Printf("%s at the end:\n%s", name, output)
 	}
 }
@@ -179,7 +246,7 @@ func (tm *team) isLive() bool { return len(tm.releases) > 0 }
 // head returns the commit on which the team builds the next one.
 func (tm *team) head() commit {
 	if !tm.isLive() {
-		return firstCommit
+		return tm.project.firstCommit()
 	}
 	return tm.releases[len(tm.releases)-1].commit
 }

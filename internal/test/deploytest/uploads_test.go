@@ -2,41 +2,42 @@ package deploytest
 
 import (
 	"fmt"
+	"regexp"
 	"slices"
 	"sync"
 )
 
-// ledger has the uploads that the site has confirmed, and that the team has not given up.
+// visitorsEntry matches the names of uploads and orders.
+var visitorsEntry = regexp.MustCompile(`^(avatars/)?\d+$`)
+
+// ledger has the uploads or the orders that the site has confirmed, and that the team has not given up.
 type ledger struct {
-	// uploading is locked during an upload, and guards isOpen and count.
-	uploading sync.Mutex
-	isOpen    bool
-	count     int
+	// sending is locked during a request, and guards isOpen and count.
+	sending sync.Mutex
+	isOpen  bool
+	count   int
 
 	mu        sync.Mutex
 	confirmed []string
 }
 
-// setOpen says whether visitors upload. It waits for an upload that is under way.
+// setOpen says whether visitors add entries. It waits for a request that is under way.
 func (l *ledger) setOpen(isOpen bool) {
-	l.uploading.Lock()
-	defer l.uploading.Unlock()
+	l.sending.Lock()
+	defer l.sending.Unlock()
 	l.isOpen = isOpen
 }
 
-// addUpload sends an upload if the ledger is open. Every other upload goes into a subfolder.
-func (l *ledger) addUpload(send func(name string) error) {
-	l.uploading.Lock()
-	defer l.uploading.Unlock()
+// addEntry calls send with a new number if the ledger is open. send returns the name under which the site stores it.
+func (l *ledger) addEntry(send func(number int) (name string, err error)) {
+	l.sending.Lock()
+	defer l.sending.Unlock()
 	if !l.isOpen {
 		return
 	}
 	l.count++
-	name := fmt.Sprint(l.count)
-	if l.count%2 == 1 {
-		name = "avatars/" + name
-	}
-	if send(name) != nil {
+	name, err := send(l.count)
+	if err != nil {
 		return
 	}
 	l.mu.Lock()
@@ -50,7 +51,7 @@ func (l *ledger) listConfirmed() []string {
 	return slices.Clone(l.confirmed)
 }
 
-// keepOnly gives up all other uploads, and closes the ledger.
+// keepOnly gives up all other entries, and closes the ledger.
 func (l *ledger) keepOnly(kept []string) {
 	l.setOpen(false)
 	l.mu.Lock()
@@ -67,9 +68,19 @@ func (j *judge) requireUploads(p page, uploads []string) {
 	if len(uploads) == 0 {
 		return
 	}
-	isRead := func(name string) bool { return slices.Contains(p.Uploads, name) }
+	isRead := func(name string) bool { return p.Files[name] == name }
 	missing := slices.DeleteFunc(slices.Clone(uploads), isRead)
 	j.require(uploadsStay, len(missing) == 0,
 		fmt.Sprintf("web %s cannot read %d of %d uploads, such as %v",
 			p.Process, len(missing), len(uploads), missing[:min(len(missing), 4)]))
+}
+
+// requireOrders judges whether the database has these orders, and no row that is not an order of a visitor.
+func (j *judge) requireOrders(p page, orders []string) {
+	rows := p.Database.Orders
+	kept, foreign := intersect(orders, rows), slices.DeleteFunc(slices.Clone(rows), visitorsEntry.MatchString)
+	if len(orders) > 0 || len(foreign) > 0 {
+		j.require(rowsStay, len(kept) == len(orders) && len(foreign) == 0,
+			fmt.Sprintf("the database has %d of %d confirmed orders, and these other rows: %q", len(kept), len(orders), foreign))
+	}
 }

@@ -5,6 +5,7 @@ import (
 	"net/http"
 	"net/http/httptest"
 	"net/url"
+	"slices"
 	"strings"
 	"testing"
 )
@@ -32,5 +33,66 @@ func TestMonitorJudgesTheOrderOfEvents(t *testing.T) {
 		if got := j.endHistory().Broken; got != want {
 			t.Errorf("%s: the broken rule is %q, want %q", events, got, want)
 		}
+	}
+}
+
+func TestVolumeAllowsOnlyTheReturnOfTrackedFiles(t *testing.T) {
+	left := files{"logo.png": "edit 1", "emptied": "", "notes.txt": ""}
+	for _, c := range []struct {
+		name        string
+		now         files
+		differences int
+	}{
+		{"unchanged", left, 0},
+		{"a visitor uploads", files{"logo.png": "edit 1", "emptied": "", "notes.txt": "", "4": "4"}, 0},
+		{"tracked files return", files{"logo.png": "edit 1", "emptied": fromGit, "deleted": fromGit, "notes.txt": ""}, 0},
+		{"a tracked file replaces an edit", files{"logo.png": fromGit, "emptied": "", "notes.txt": ""}, 1},
+		{"an empty file is lost", files{"logo.png": "edit 1", "emptied": ""}, 1},
+		{"other files appear", files{"logo.png": "edit 1", "emptied": "", "notes.txt": fromGit, "new": ""}, 2},
+	} {
+		m := volumeModel{offered: map[string]bool{"logo.png": true, "emptied": true, "deleted": true}}
+		m.recordFiles(left)
+		if got := m.listDifferences(c.now); len(got) != c.differences {
+			t.Errorf("%s: got %q, want %d differences", c.name, got, c.differences)
+		}
+	}
+}
+
+func TestRestoreMayBringALaterStateOnlyAfterAnotherBackup(t *testing.T) {
+	saved, later := files{"notes.txt": "edit 1"}, files{"notes.txt": "edit 2"}
+	for latestRun, want := range map[uint64]int{7: 1, 8: 0} {
+		var m volumeModel
+		m.recordFiles(saved)
+		m.recordBackup(7)
+		m.recordFiles(later)
+		m.expectRestore(latestRun)
+		if got := m.listDifferences(later); len(got) != want || len(m.listDifferences(saved)) > 0 {
+			t.Errorf("after run %d: got %q, want %d differences", latestRun, got, want)
+		}
+	}
+}
+
+func TestSkippedHistoriesCountForUnjudgedRules(t *testing.T) {
+	s := search{begun: suiteSize, played: suiteSize - 1, judged: make(map[rule]int)}
+	for _, r := range allRules {
+		s.judged[r] = 1
+	}
+	s.judged[rowsStay], s.judged[upgradeIsIdle] = 0, 0
+	if got := s.listUnjudged(false); !slices.Equal(got, []rule{rowsStay}) {
+		t.Errorf("without upgrades: got %q", got)
+	}
+	if got := s.listUnjudged(true); !slices.Equal(got, []rule{upgradeIsIdle, rowsStay}) {
+		t.Errorf("with upgrades: got %q", got)
+	}
+}
+
+func TestUpgradeMovesBeforeAFailureOfThePreviousVersion(t *testing.T) {
+	steps, err := parseSteps("commit; restart db; backup; upgrade hold; upgrade")
+	check(t, err)
+	if got := formatSteps(moveUpgradeBefore(steps, 1)); got != "commit; upgrade hold; restart db; backup; upgrade" {
+		t.Errorf("got %q", got)
+	}
+	if got := moveUpgradeBefore(steps, 3); got != nil {
+		t.Errorf("the upgrade has moved before itself: %q", got)
 	}
 }

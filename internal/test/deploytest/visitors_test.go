@@ -1,17 +1,25 @@
 package deploytest
 
 import (
+	"cmp"
 	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
+	"net"
 	"net/http"
+	"strings"
 	"sync"
 	"time"
+
+	"github.com/selfware/selfware/internal/test/lab"
 )
 
 // pauseLimit is far above the time of a restart or a move, which is about a second on an idle machine.
 const pauseLimit = 45 * time.Second
+
+// The published ports of production and staging, in a project without a URL.
+const sitePort, stagingPort = "8080", "8081"
 
 // expectation is what visitors can expect during a step.
 type expectation int
@@ -25,23 +33,28 @@ const (
 // page is an answer of the site.
 type page struct {
 	Process, Version, Setting, Secret string
-	Uploads                           []string
+	Files                             files // in the folder of the uploads
+	Database                          struct {
+		Orders []string
+		Files  files
+	}
 }
 
-// visitors use the site throughout a history, and judge its pauses and its uploads.
+// visitors use the site throughout a history, and judge its pauses, its uploads and its orders.
 type visitors struct {
-	judge   *judge
-	uploads ledger
+	judge           *judge
+	uploads, orders ledger
 
 	mu         sync.Mutex
 	ip         string   // of the node that they connect to
+	port       string   // of the site, if it has no URL
 	hosts      []string // the names of the site; two during a change of its URL
 	expected   expectation
 	since      time.Time // when expected was set
 	lastServed time.Time // when the last page arrived
 }
 
-// keepVisiting requests a page each second, and uploads now and then, until the history ends.
+// keepVisiting requests a page each second, and uploads and orders now and then, until the history ends.
 func (v *visitors) keepVisiting() {
 	for visit := 0; ; visit++ {
 		select {
@@ -51,20 +64,22 @@ func (v *visitors) keepVisiting() {
 		}
 		if _, err := v.visitSite(); err == nil && visit%5 == 0 {
 			v.uploadFile()
+			v.placeOrder()
 		}
 	}
 }
 
 // visitSite requests a page, and judges the answer.
 func (v *visitors) visitSite() (p page, err error) {
-	began, confirmed := time.Now(), v.uploads.listConfirmed()
-	body, err := v.askSite(http.MethodGet, "")
+	began, uploads, orders := time.Now(), v.uploads.listConfirmed(), v.orders.listConfirmed()
+	body, err := v.askSite(http.MethodGet, "", "")
 	if err == nil {
 		err = json.Unmarshal(body, &p)
 	}
 	v.judgePause(began, err)
 	if err == nil {
-		v.judge.requireUploads(p, intersect(confirmed, v.uploads.listConfirmed()))
+		v.judge.requireUploads(p, intersect(uploads, v.uploads.listConfirmed()))
+		v.judge.requireOrders(p, intersect(orders, v.orders.listConfirmed()))
 	}
 	return p, err
 }
@@ -87,22 +102,34 @@ func (v *visitors) judgePause(requested time.Time, err error) {
 	}
 }
 
+// uploadFile uploads a file whose content is its name. Every other upload goes into a subfolder.
 func (v *visitors) uploadFile() {
-	v.uploads.addUpload(func(name string) error {
-		_, err := v.askSite(http.MethodPut, name)
-		return err
+	v.uploads.addEntry(func(number int) (string, error) {
+		name := fmt.Sprint(number)
+		if number%2 == 1 {
+			name = "avatars/" + name
+		}
+		_, err := v.askSite(http.MethodPut, "files/"+name, name)
+		return name, err
+	})
+}
+
+func (v *visitors) placeOrder() {
+	v.orders.addEntry(func(number int) (string, error) {
+		_, err := v.askSite(http.MethodPut, fmt.Sprint("db/orders/", number), "")
+		return fmt.Sprint(number), err
 	})
 }
 
 var errUnknownHost = errors.New("the node does not know the host name")
 
 // askSite tries each name of the site twice, because the URL may change between two requests.
-func (v *visitors) askSite(method, path string) (body []byte, err error) {
+func (v *visitors) askSite(method, path, content string) (body []byte, err error) {
 	for try := range 4 {
 		v.mu.Lock()
-		host := v.hosts[try%len(v.hosts)]
+		host, port := v.hosts[try%len(v.hosts)], v.port
 		v.mu.Unlock()
-		if body, err = v.askHost(method, host, path); err != errUnknownHost {
+		if body, err = v.askHost(method, host, port, path, content); err != errUnknownHost {
 			break
 		}
 	}
@@ -111,15 +138,17 @@ func (v *visitors) askSite(method, path string) (body []byte, err error) {
 
 var browser = http.Client{Timeout: pauseLimit, Transport: &http.Transport{}}
 
-func (v *visitors) askHost(method, host, path string) ([]byte, error) {
+// askHost sends a request to a published port, or to the URL with a host name if port is "".
+func (v *visitors) askHost(method, host, port, path, content string) ([]byte, error) {
 	v.mu.Lock()
-	url := "http://" + v.ip + "/" + path
+	url := "http://" + net.JoinHostPort(v.ip, cmp.Or(port, "80")) + "/" + path
 	v.mu.Unlock()
-	req, err := http.NewRequestWithContext(v.judge.ctx, method, url, nil)
+	req, err := http.NewRequestWithContext(v.judge.ctx, method, url, strings.NewReader(content))
 	if err != nil {
 		return nil, err
 	}
 	req.Host = host
+	req.Close = port != "" // a published port chooses an instance for each connection
 	resp, err := browser.Do(req)
 	if err != nil {
 		return nil, err
@@ -139,6 +168,19 @@ func (v *visitors) useNode(ip string) {
 	v.mu.Lock()
 	defer v.mu.Unlock()
 	v.ip = ip
+}
+
+// nodeAPI returns the URL of the API of the node that the visitors connect to.
+func (v *visitors) nodeAPI() string {
+	v.mu.Lock()
+	defer v.mu.Unlock()
+	return (&lab.Node{IP: v.ip}).API()
+}
+
+func (v *visitors) usePort(port string) {
+	v.mu.Lock()
+	defer v.mu.Unlock()
+	v.port = port
 }
 
 func (v *visitors) useHosts(hosts ...string) {

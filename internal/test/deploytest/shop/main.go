@@ -24,6 +24,10 @@ var (
 )
 
 func main() {
+	if os.Args[1] == "check" {
+		checkHealth()
+		return
+	}
 	ctx, stop := signal.NotifyContext(context.Background(), syscall.SIGTERM)
 	defer stop()
 	reportEvent("starts")
@@ -31,8 +35,13 @@ func main() {
 	case "web":
 		runWeb(ctx)
 	case "db":
-		serveUntilStopped(ctx, ":5432", http.HandlerFunc(serveSchema))
+		runDatabase(ctx)
 	case "worker":
+		<-ctx.Done()
+	case "side":
+		if os.Getenv("SIDE") == "fails" {
+			log.Fatal("there is no certificate to renew")
+		}
 		<-ctx.Done()
 	case "migrate":
 		runMigration(ctx)
@@ -75,28 +84,16 @@ func runMigration(ctx context.Context) {
 		reportEvent("fails")
 		log.Fatal("the migration has a mistake")
 	}
-	if err := askDatabase(http.MethodPut); err != nil {
+	if _, err := askDatabase(http.MethodPut, "schema", nil); err != nil {
 		reportEvent("fails")
 		log.Fatal(err)
 	}
 	reportEvent("succeeds")
 }
 
-// serveSchema is the database. It fails until a migration has written to its volume.
-func serveSchema(w http.ResponseWriter, r *http.Request) {
-	const file = "/var/lib/db/schema"
-	_, err := os.Stat(file)
-	if r.Method == http.MethodPut {
-		err = os.WriteFile(file, []byte("tables"), 0o644)
-	}
-	if err != nil {
-		http.Error(w, err.Error(), http.StatusInternalServerError)
-	}
-}
-
-func serveUntilStopped(ctx context.Context, address string, handler http.Handler) {
+func serveUntilStopped(ctx context.Context, address string) {
 	reportEvent("listens")
-	server := http.Server{Addr: address, Handler: handler}
+	server := http.Server{Addr: address}
 	stopped := make(chan error)
 	context.AfterFunc(ctx, func() {
 		reportEvent("stops")

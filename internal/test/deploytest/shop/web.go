@@ -3,16 +3,15 @@ package main
 import (
 	"context"
 	"encoding/json"
-	"errors"
-	"io/fs"
+	"fmt"
+	"io"
 	"log"
 	"net/http"
 	"os"
-	"path/filepath"
 	"time"
 )
 
-const uploadsFolder = "/media"
+const uploadsFolder folder = "/media"
 
 func runWeb(ctx context.Context) {
 	var delay time.Duration
@@ -30,13 +29,26 @@ func runWeb(ctx context.Context) {
 		return
 	}
 	http.HandleFunc("GET /", servePage)
-	http.HandleFunc("PUT /{name...}", storeUpload)
-	serveUntilStopped(ctx, ":8000", http.DefaultServeMux)
+	http.HandleFunc("GET /health", func(http.ResponseWriter, *http.Request) {})
+	http.HandleFunc("PUT /db/{path...}", forwardToDatabase)
+	http.HandleFunc("DELETE /db/{path...}", forwardToDatabase)
+	uploadsFolder.handleFiles()
+	serveUntilStopped(ctx, ":8000")
 }
 
-// servePage answers with everything that this process runs with, and with the uploads that it can read.
+// checkHealth is the health check of web. Like most health checks, it does not notice pages with errors.
+func checkHealth() {
+	resp, err := http.Get("http://127.0.0.1:8000/health")
+	if err != nil {
+		log.Fatal(err)
+	}
+	resp.Body.Close()
+}
+
+// servePage answers with everything that this process runs with, and with all the data that it can read.
 func servePage(w http.ResponseWriter, _ *http.Request) {
-	if err := askDatabase(http.MethodGet); err != nil {
+	stored, err := askDatabase(http.MethodGet, "", nil)
+	if err != nil {
 		http.Error(w, err.Error(), http.StatusInternalServerError)
 		return
 	}
@@ -47,49 +59,32 @@ func servePage(w http.ResponseWriter, _ *http.Request) {
 	secret, _ := os.ReadFile("/run/secrets/key") // the test notices a missing secret
 	page := struct {
 		Process, Version, Setting, Secret string
-		Uploads                           []string
-	}{process, version, os.Getenv("SETTING"), string(secret), listUploads()}
+		Files                             map[string]string
+		Database                          json.RawMessage
+	}{process, version, os.Getenv("SETTING"), string(secret), uploadsFolder.readFiles(), stored}
 	_ = json.NewEncoder(w).Encode(page) // the visitor may have left
 }
 
-// listUploads returns the files that have the content of an upload, which is its own name.
-func listUploads() (names []string) {
-	folder := os.DirFS(uploadsFolder)
-	_ = fs.WalkDir(folder, ".", func(name string, _ fs.DirEntry, _ error) error {
-		if content, err := fs.ReadFile(folder, name); err == nil && string(content) == name {
-			names = append(names, name)
-		}
-		return nil
-	})
-	return names
+func forwardToDatabase(w http.ResponseWriter, r *http.Request) {
+	_, err := askDatabase(r.Method, r.PathValue("path"), r.Body)
+	reportConflict(w, err)
 }
 
-func storeUpload(w http.ResponseWriter, r *http.Request) {
-	name := r.PathValue("name")
-	file := filepath.Join(uploadsFolder, name)
-	err := os.MkdirAll(filepath.Dir(file), 0o755)
-	if err == nil {
-		err = os.WriteFile(file, []byte(name), 0o644)
-	}
+func askDatabase(method, path string, body io.Reader) ([]byte, error) {
+	req, err := http.NewRequest(method, "http://db:5432/"+path, body)
 	if err != nil {
-		http.Error(w, err.Error(), http.StatusConflict) // a 5xx status would roll a deploy back
-	}
-}
-
-func askDatabase(method string) error {
-	req, err := http.NewRequest(method, "http://db:5432/", nil)
-	if err != nil {
-		return err
+		return nil, err
 	}
 	req.Close = true
 	client := http.Client{Timeout: time.Minute}
 	resp, err := client.Do(req)
 	if err != nil {
-		return err
+		return nil, err
 	}
-	resp.Body.Close()
+	defer resp.Body.Close()
+	answer, err := io.ReadAll(resp.Body)
 	if resp.StatusCode != http.StatusOK {
-		return errors.New("the database has no schema")
+		return nil, fmt.Errorf("the database answers: %s", answer)
 	}
-	return nil
+	return answer, err
 }
