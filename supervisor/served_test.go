@@ -2,10 +2,14 @@ package supervisor
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 	"testing"
 	"time"
 
+	"pgregory.net/rapid"
+
+	"github.com/selfware/selfware/internal/test/reach"
 	"github.com/selfware/selfware/tree"
 )
 
@@ -125,4 +129,55 @@ func TestHaltedCorrectionHasADeadlineOnlyDuringATrial(t *testing.T) {
 	r, _ = p.tree.Rollout()
 	_, isDue := p.tree.NextAt()
 	p.expect("halted 0s false", r.Phase, r.Next, isDue)
+}
+
+func TestOnlyAutoRevertRollsBackForAServiceThatHasServed(t *testing.T) {
+	const halting = "t update=1:10s:per_child:1m max=100\n  web run=2\n  side run=2"
+	for _, crashes := range []string{"crash t/web", "crash t/side, crash t/web"} {
+		p := newProjectWith(t, 7, "web; side")
+		p.playHistory("loop side")
+		p.edit(halting)
+		p.playHistory("settle now, " + crashes)
+		p.expect("halted", p.tree.rollout.Phase)
+	}
+}
+
+// TestPropertiesOfCorrections plays deploys, rollbacks and faults on a project whose side service keeps crashing. The rig
+// checks each step, and in the end no rollout may still wait for a time.
+func TestPropertiesOfCorrections(t *testing.T) {
+	outlasted := reach.NewCounter(t, "trials that outlast a halt")
+	reach.Check(t, func(rt *rapid.T) {
+		drawRevision := func() tree.Spec {
+			web := rapid.SampledFrom([]string{"web", "web run=2", "web run=3", "web replicas=2 run=2 port=80"}).Draw(rt, "web")
+			spec, _ := parseSpec(fmt.Sprintf("%s\n  %s\n  side run=%d", servedPolicy, web, rapid.IntRange(1, 2).Draw(rt, "side")))
+			return spec
+		}
+		w := newWalk(rt, drawRevision())
+		w.becomeComposeProject()
+		w.level = servedLevel
+		crashSide := func() {
+			side, _ := w.tree.Child("t/side")
+			_ = w.try(tree.ChildEvent{Path: side.Path, Epoch: side.Epoch, Type: tree.EventExited, Reason: tree.ExitError, Code: 1})
+		}
+		for range rapid.IntRange(1, 8).Draw(rt, "steps") {
+			for range rapid.IntRange(0, 8).Draw(rt, "orders") {
+				w.obey(allNodes)
+			}
+			crashSide()
+			w.refresh()
+			outlasted.CountIf(slices.ContainsFunc(w.tree.root.workersInSubtree(), func(n *node) bool {
+				return n.watch != nil && n.watch.OutlastsHalt
+			}))
+			if rapid.Bool().Draw(rt, "deploys") {
+				w.mustTry(tree.Edit{Spec: drawRevision(), By: "ann"})
+			} else {
+				_ = w.try(w.drawRollbackOrFault(rt))
+			}
+		}
+		w.mustTry(tree.Start{Path: "t", By: "ann"})
+		w.checkNothingPlanned()
+		if at, isDue := w.tree.nextRolloutCheck(); isDue {
+			rt.Fatalf("the rollout still waits until %v: %+v", at, w.tree.rollout)
+		}
+	}, outlasted)
 }

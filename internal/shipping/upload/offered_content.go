@@ -76,8 +76,8 @@ func (u folderUse) describeOfferedFiles(preview fileapi.FilesPreview) (warnings 
 		}
 	}
 	if len(offered)+unlisted > 0 {
-		warnings = append(warnings, "from now on, each start copies these files into the volume if they are missing or empty "+
-			"there: "+nameFiles(offered, unlisted))
+		warnings = append(warnings, "from now on, these files are copied into the volume at each start that finds them missing "+
+			"or empty there: "+nameFiles(offered, unlisted))
 	}
 	if len(stray) > 0 {
 		warnings = append(warnings, "these side files of a database are not copied into the volume, because they would damage "+
