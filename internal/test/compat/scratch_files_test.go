@@ -41,7 +41,6 @@ volumes: {files: {}}
 func TestScratchFolderBecomesAFile(t *testing.T) {
 	needWhole(t)
 	need.Program(t, "git")
-	t.Parallel()
 	if !inNamespacesWithRelease(t, frozen.Version07) {
 		return
 	}
