@@ -74,7 +74,7 @@ func (t *Tree) nextUpdateCheck(n *node, p tree.UpdatePolicy) (time.Duration, boo
 	switch {
 	case n.isUpdateBlocked():
 		return 0, false
-	case n.needsNoUpdateCheck(), n.watch.Failed != "" && t.canFailTrial(n):
+	case n.needsNoUpdateCheck(), t.isExcusedFromRollback(n), n.watch.Failed != "" && t.canFailTrial(n):
 		return 0, true
 	case t.servesOnTrial(n) && t.awaitsAnswers(n, p) && !n.watch.OutlastsHalt:
 		return n.answerDeadline(p), true
@@ -189,7 +189,8 @@ func (t *Tree) findFailedUpdate() (*node, *rolloutGroup, tree.Cause) {
 func (t *Tree) advanceRollout() {
 	for _, w := range t.rolloutGroups {
 		w.updating = slices.DeleteFunc(w.updating, func(n *node) bool {
-			done := t.rollout.isProgressing() && !n.isUpdateBlocked() && (n.needsNoUpdateCheck() || t.hasPassedTrial(n, w.policy))
+			needsNoTrial := n.needsNoUpdateCheck() || t.isExcusedFromRollback(n)
+			done := t.rollout.isProgressing() && !n.isUpdateBlocked() && (needsNoTrial || t.hasPassedTrial(n, w.policy))
 			if done {
 				t.completeChildUpdate(n)
 			} else {

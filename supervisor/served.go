@@ -14,6 +14,7 @@ import (
 //   - If one of those services fails its trial, the correction is rolled back like any other update.
 //   - If another service halts the correction, the trials of those services go on until they pass or fail. Services often
 //     share an image, so it is chance which of them fails first.
+//   - The rollback does not wait for the other services, which may never serve with the revision that it restores.
 
 // servedLevel is the first level that has the rules of this file, and retryExtras.
 const servedLevel = 7
@@ -63,6 +64,11 @@ func appendMigrationPaths(paths []string, parent string, children []tree.ChildSp
 // hasServed reports whether the worker n, which may be nil, belongs to a service in rollout.Served.
 func (t *Tree) hasServed(n *node) bool {
 	return n != nil && slices.Contains(t.rollout.Served, n.pathInSpec())
+}
+
+// isExcusedFromRollback reports whether the rollback of the worker n is done as soon as n has its previous program.
+func (t *Tree) isExcusedFromRollback(n *node) bool {
+	return t.rollout.Phase == tree.RolloutReverting && len(t.rollout.Served) > 0 && !t.hasServed(n) && !t.mustFinish(n)
 }
 
 // haltCorrection halts a correction in place of its rollback, and lets the trials of the services that have served go on.

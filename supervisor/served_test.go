@@ -181,3 +181,12 @@ func TestPropertiesOfCorrections(t *testing.T) {
 		}
 	}, outlasted)
 }
+
+func TestRollbackDoesNotWaitForAServiceThatHasNeverServed(t *testing.T) {
+	p := newProjectWith(t, 7, "web; side")
+	p.playHistory("loop side, apply web run=2; side run=2, settle now, crash t/side, crash t/web, settle now, wait 2s")
+	r, _ := p.tree.Rollout()
+	p.expect("reverting [t/web]", r.Phase, r.Trying)
+	p.playHistory("loop side")
+	p.expect("reverted [v1]", p.tree.rollout.Phase, p.tree.byPath["t/side"].spec.Program.Argv)
+}

@@ -29,6 +29,9 @@ type childFailure struct {
 func (t *settlingTree) updateError() error {
 	name, r := t.tree.Name, t.tree.Rollout
 	result, next := "the update was rolled back, and the previous revision runs again", "fix the cause and apply the file again"
+	if i := slices.IndexFunc(t.tree.Children, func(ch apitype.ChildStatus) bool { return t.workers[ch.Path].Status == "backoff" }); i >= 0 {
+		result = "the update was rolled back; " + describeStatus(t.tree.Children[i])
+	}
 	result = textutil.JoinClauses(result, Clean(cmdline.DescribeSkipped(r.Skipped)))
 	if isHalted(r) {
 		result = fmt.Sprintf("the update is halted, with %d of %s updated", r.Done, textutil.Count(r.Total, "child", "children"))

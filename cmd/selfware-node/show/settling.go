@@ -196,6 +196,16 @@ func (t *settlingTree) hasChildWithStatus(status string) bool {
 	return slices.ContainsFunc(t.tree.Children, func(ch apitype.ChildStatus) bool { return ch.Job == nil && ch.Status == status })
 }
 
+// hasStartingWorker reports whether a worker is not up yet. A worker that waits to restart after a crash does not count.
+func (t *settlingTree) hasStartingWorker() bool {
+	for _, ch := range t.workers {
+		if !isSteady(ch) && ch.Status != "backoff" {
+			return true
+		}
+	}
+	return false
+}
+
 // isStable reports whether all children have been up for long enough, or no running child is in doubt.
 func (t *settlingTree) isStable() bool {
 	for _, ch := range t.workers {
@@ -257,12 +267,13 @@ func (t *settlingTree) checkSettled(timedOut bool) (bool, error) {
 // failures itself.
 func (t *settlingTree) permanentFailure() error {
 	r := t.tree.Rollout
+	isReverted := r != nil && r.Status == "reverted"
 	switch {
 	case mayStillRollBack(r):
 		return nil
-	case isHalted(r) && !r.Canary || r != nil && r.Status == "reverted" && !t.upSince.IsZero():
+	case isHalted(r) && !r.Canary || isReverted && !t.hasStartingWorker():
 		return t.updateError()
-	case isRolling(r) && t.tree.Status != "failed":
+	case (isRolling(r) || isReverted) && t.tree.Status != "failed":
 		return nil
 	case t.firstFailedPath() != "" || t.gaveUp.path != "":
 		return t.gaveUpError()

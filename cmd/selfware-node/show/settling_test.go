@@ -212,3 +212,19 @@ func TestApplyWaitsUntilAHaltIsFinal(t *testing.T) {
 		})
 	}
 }
+
+func TestRollbackIsReportedBesideAServiceThatKeepsCrashing(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
+		defer cancel()
+		w := waitFor(io.Discard, func(context.Context) (api.TreeStatus, error) {
+			status := statusOf("running", "backoff", "", 9<<16)
+			status.Rollout = &api.Rollout{Status: "reverted"}
+			return status, nil
+		})
+		const want = "the update was rolled back; shop/a is waiting to restart"
+		if err := w.Settle(ctx, "shop"); err == nil || !strings.Contains(err.Error(), want) {
+			t.Errorf("got %v, want %q", err, want)
+		}
+	})
+}
