@@ -103,8 +103,8 @@ type rollout struct {
 	Migration migrationWait `json:"migration,omitzero" level:"5"`
 	// HasLateCrash is set once a worker has failed the update after its trial (compose.go).
 	HasLateCrash bool `json:"late_crash,omitempty" level:"5"`
-	// Served has the sorted paths of the services for which a correction is rolled back (served.go). It is replaced,
-	// never modified.
+	// Served has the sorted paths of the services that have served with the revision before the update (served.go).
+	// It is replaced, never modified.
 	Served []string `json:"served,omitempty" level:"7"`
 }
 

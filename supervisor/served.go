@@ -7,14 +7,13 @@ import (
 	"github.com/selfware/selfware/tree"
 )
 
-// This file has the exception to the rule that a correction is halted and not rolled back (first_deploy.go). A first deploy
-// may be unfinished only because of a side service, while its other services do their work. So from level 7 on:
+// This file is about a Compose project in which a side service does not work, while the other services do. From level 7 on:
 //
-//   - A correction stores which services serve when it begins, if all migrations have succeeded.
-//   - If one of those services fails its trial, the correction is rolled back like any other update.
+//   - An update stores which services serve when it begins, if all migrations have succeeded.
+//   - If one of those services fails its trial, even a correction (first_deploy.go) is rolled back like any other update.
 //   - If another service halts the correction, the trials of those services go on until they pass or fail. Services often
 //     share an image, so it is chance which of them fails first.
-//   - The rollback does not wait for the other services, which may never serve with the revision that it restores.
+//   - A rollback does not wait for the other services, which may never serve with the revision that it restores.
 
 // servedLevel is the first level that has the rules of this file, and retryExtras.
 const servedLevel = 7
@@ -22,7 +21,7 @@ const servedLevel = 7
 // listServed returns rollout.Served for a rollout that replaces t.rollout. It keeps the services of t.rollout, which are
 // about the same revision, because that rollout may be restarting them.
 func (t *Tree) listServed() (paths []string) {
-	if t.level < servedLevel || !t.compose.IsProject || t.compose.FirstDeploy != firstDeployUnfinished {
+	if t.level < servedLevel || !t.compose.IsProject {
 		return nil
 	}
 	if t.rollout != nil {

@@ -182,11 +182,18 @@ func TestPropertiesOfCorrections(t *testing.T) {
 	}, outlasted)
 }
 
-func TestRollbackDoesNotWaitForAServiceThatHasNeverServed(t *testing.T) {
-	p := newProjectWith(t, 7, "web; side")
-	p.playHistory("loop side, apply web run=2; side run=2, settle now, crash t/side, crash t/web, settle now, wait 2s")
-	r, _ := p.tree.Rollout()
-	p.expect("reverting [t/web]", r.Phase, r.Trying)
-	p.playHistory("loop side")
-	p.expect("reverted [v1]", p.tree.rollout.Phase, p.tree.byPath["t/side"].spec.Program.Argv)
+func TestRollbackDoesNotWaitForAServiceThatHasNotServed(t *testing.T) {
+	for stage, firstDeploy := range map[string]string{
+		"unfinished": "loop side",
+		"finished":   "wait 1m, restart t/side, settle now, loop side",
+	} {
+		p := newProjectWith(t, 7, "web; side")
+		p.playHistory(firstDeploy + ", apply web run=2; side run=2, settle now, crash t/web, settle now, wait 2s")
+		r, _ := p.tree.Rollout()
+		p.expect(stage+" reverting [t/web]", p.tree.compose.FirstDeploy, r.Phase, r.Trying)
+		p.playHistory("loop side")
+		p.expect("reverted [v1]", p.tree.rollout.Phase, p.tree.byPath["t/side"].spec.Program.Argv)
+		p.playHistory("apply web run=3; side, settle now, loop side")
+		p.expect("<nil> [3]", p.tree.rollout, p.tree.byPath["t/web"].spec.Program.Argv)
+	}
 }

@@ -101,7 +101,7 @@ func (tm *team) waitForRollback(r rule) {
 	var update api.Rollout
 	isOver := tm.waitUntil(poll.Deadline, func() bool {
 		update = tm.fetchUpdate()
-		return isRolledBack(update)
+		return update.Status == "reverted" || tm.stage != upgraded && isRolledBack(update)
 	})
 	tm.require(r, isOver, fmt.Sprintf("the rollback has not finished: %+v", update))
 	tm.waitForInstances(r)

@@ -55,9 +55,10 @@ func (tm *team) watchChange(ctx context.Context, w *watch) (hasSucceeded bool) {
 	return hasSucceeded
 }
 
-// stopSideIfAwaited stops the side service, as status advises, if a rollback cannot finish because it keeps crashing.
+// stopSideIfAwaited stops the side service, as status advises, if a rollback cannot finish because it keeps crashing. That
+// happens only below level 7.
 func (tm *team) stopSideIfAwaited() {
-	if update := tm.fetchUpdate(); update.Status == "reverting" && isRolledBack(update) {
+	if update := tm.fetchUpdate(); tm.stage != upgraded && update.Status == "reverting" && isRolledBack(update) {
 		tm.stopService(step{"stop", "side"})
 	}
 }
