@@ -83,7 +83,7 @@ func (t *Tree) rateLimitDelay(n *node, delay time.Duration) (time.Duration, text
 // the message leaves out what the fields of d already say.
 func describeRestartOrMove(n *node, d *tree.Decision, elsewhere bool, delayReason text) text {
 	with := text("")
-	if len(n.parent.children) > 1 {
+	if n.hasSiblings() {
 		switch n.parent.strategy {
 		case tree.OneForAll:
 			with = newMessage("with.all")
@@ -167,9 +167,9 @@ func (t *Tree) restartGroup(n *node, r startOptions) {
 func restartGroupOf(s *node, pos int) []*node {
 	switch s.strategy {
 	case tree.OneForAll:
-		return s.children
+		return s.withoutGaps(s.children)
 	case tree.RestForOne:
-		return s.children[pos:]
+		return s.withoutGaps(s.children[pos:])
 	}
 	return s.children[pos : pos+1]
 }
@@ -253,7 +253,7 @@ func (t *Tree) restartSupervisor(s *node, r startOptions, cause tree.Cause) {
 	s.down, s.startedIn, own.begun, own.shared = "", t.epoch, t.epoch, nil
 	t.unblockAll()
 	t.markChanged(s)
-	for _, c := range s.children {
+	for _, c := range s.withoutGaps(s.children) {
 		t.restartInGroup(c, true, r, cause)
 	}
 }

@@ -45,7 +45,7 @@ func (l *libraryTrees) report(path string, event tree.EventType) {
 
 func (l *libraryTrees) newAddInput(parent, id string) *addInput {
 	child := tree.ChildSpec{ID: id, RestartType: tree.Permanent, Program: &tree.Program{Argv: []string{"v1"}}}
-	return &addInput{tree.Edit{Spec: l.short.spec}, parent, child}
+	return &addInput{tree.Start{Path: parent}, &child}
 }
 
 func (l *libraryTrees) expectWorkers(want string) {
@@ -76,11 +76,11 @@ func TestRetiredChildStaysStoppedUntilItIsDropped(t *testing.T) {
 	l.report("shop/s/b", tree.EventExited)
 	l.step(tree.Start{Path: "shop"})
 	l.expectWorkers("a=starting s/b=stopped z=running")
-	l.step(&dropInput{tree.Edit{Spec: l.short.spec}, "shop/s"})
+	l.step(&dropInput{tree.Stop{Path: "shop/s"}})
 	l.expectWorkers("a=starting z=running")
 	l.step(l.newAddInput("shop", "s"))
 	l.expectWorkers("a=starting z=running s=starting")
-	if got, want := len(l.short.compactHistories), l.short.size+1; got != want {
+	if got, want := len(l.short.compactHistories), l.short.size+len(l.short.library.freeSlots); got != want {
 		t.Errorf("%d histories are kept, want %d", got, want)
 	}
 }
@@ -97,7 +97,7 @@ func TestRefusedLibraryEdits(t *testing.T) {
 		"add to a stopped supervisor":  {l.newAddInput("shop/s", "c"), tree.ErrRefused},
 		"start a retired child":        {tree.Start{Path: "shop/a"}, tree.ErrRefused},
 		"retire twice":                 {retireInput{tree.Stop{Path: "shop/a"}}, tree.ErrRefused},
-		"drop an unknown child":        {&dropInput{path: "shop/none"}, tree.ErrUnknown},
+		"drop an unknown child":        {&dropInput{tree.Stop{Path: "shop/none"}}, tree.ErrUnknown},
 	} {
 		if _, err := l.short.Step(c.in, tree.Stamp{Index: l.index + 1}); !errors.Is(err, c.want) {
 			t.Errorf("%s: got %v, want %v", name, err, c.want)

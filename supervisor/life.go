@@ -69,6 +69,9 @@ func (t *Tree) addToCounters(n *node, unsettled, ending, notUp int) {
 	if unsettled == 0 && ending == 0 && notUp == 0 {
 		return
 	}
+	if n.retired {
+		t.library.retiredUnsettled += unsettled
+	}
 	for x := n; x != nil; x = x.parent {
 		x.unsettled += unsettled
 		x.ending += ending

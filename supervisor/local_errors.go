@@ -182,27 +182,43 @@ func (o *inputOrigin) String() string {
 	return o.path + " has ended: " + o.why
 }
 
+// stopCauses has the context.Cause for components that must stop, by the epoch of the step that decided it.
+type stopCauses struct {
+	byEpoch map[tree.Epoch]error
+	// limit is the size at which the causes that are no longer needed are dropped. It grows with the number of
+	// causes that are needed, so that many stops at once take linear time.
+	limit int
+}
+
+// minStopCauses is the lowest value of stopCauses.limit.
+const minStopCauses = 8
+
 // saveStopCause saves the context.Cause for the components that the step with epoch e has ordered to
 // stop, since some of them are cancelled later. It also drops the causes that are no longer needed.
 func (l *eventLoop) saveStopCause(e tree.Epoch) {
+	causes := &l.stopCauses
 	if l.tree.root.ending == 0 {
-		clear(l.stopCauses)
+		if causes.limit > minStopCauses { // clearing a map that was large would be slow each time
+			*causes = stopCauses{}
+		}
+		clear(causes.byEpoch)
 		return
 	}
 	if l.tree.stopping[batch{l.tree.root, e}] == 0 {
 		return
 	}
-	for old := range l.stopCauses { // order-free: it only deletes
-		if l.tree.stopping[batch{l.tree.root, old}] == 0 {
-			delete(l.stopCauses, old)
+	if len(causes.byEpoch) >= causes.limit {
+		needed := make(map[tree.Epoch]error)
+		for old, cause := range causes.byEpoch { // order-free: a map is filled
+			if l.tree.stopping[batch{l.tree.root, old}] > 0 {
+				needed[old] = cause
+			}
 		}
-	}
-	if l.stopCauses == nil {
-		l.stopCauses = make(map[tree.Epoch]error)
+		*causes = stopCauses{needed, max(minStopCauses, 2*len(needed))}
 	}
 	c := &chain{l.origin.String(), []error{context.Canceled}}
 	if l.origin.err != nil {
 		c.errs = append(c.errs, l.origin.err)
 	}
-	l.stopCauses[e] = c
+	causes.byEpoch[e] = c
 }

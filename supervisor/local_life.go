@@ -3,6 +3,7 @@ package supervisor
 import (
 	"context"
 	"path"
+	"slices"
 	"sync/atomic"
 	"time"
 
@@ -24,19 +25,38 @@ type localChild struct {
 	timer *time.Timer // for the end of the back-off
 }
 
-// newLocalChildren returns an entry for each node at and below top, in start order. The entries of
-// supervisors are nil. settings has those of the workers, in the same order.
-func newLocalChildren(top *node, settings []workerSettings) []*localChild {
-	all := make([]*localChild, top.ordAfterSubtree()-top.ord)
+// addWorkers makes the entries of l.children for top and the nodes below it, and returns those of the workers.
+// settings has the settings of the workers in start order.
+func (l *eventLoop) addWorkers(top *node, settings []workerSettings) []localChild {
+	l.children = append(l.children, make([]*localChild, len(l.tree.compactHistories)-len(l.children))...)
 	workers, i := make([]localChild, len(settings)), 0
 	top.walk(func(n *node) {
 		if n.isWorker() {
 			workers[i] = localChild{workerSettings: &settings[i], node: n}
-			all[n.ord-top.ord] = &workers[i]
+			l.children[n.ord] = &workers[i]
 			i++
 		}
 	})
-	return all
+	return workers
+}
+
+// filterWorkers returns the workers for which keep is true, in start order.
+func (l *eventLoop) filterWorkers(keep func(*localChild) bool) (kept []*localChild) {
+	for _, c := range l.children {
+		if c != nil && keep(c) {
+			kept = append(kept, c)
+		}
+	}
+	slices.SortFunc(kept, compareWorkers)
+	return kept
+}
+
+// compareWorkers sorts workers by start order. It is faster than compareStartOrder, which also compares paths.
+func compareWorkers(a, b *localChild) int {
+	if a.node.isAdded || b.node.isAdded {
+		return comparePositions(a.node, b.node)
+	}
+	return a.node.ord - b.node.ord
 }
 
 // hasGoroutine reports whether c is a worker whose component has not returned yet. c may be nil.

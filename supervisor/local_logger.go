@@ -185,7 +185,7 @@ func (l *eventLoop) describeConsequence(d *tree.Decision) (slog.Level, string) {
 // describeRestartGroup says which siblings restart together with n.
 func (n *node) describeRestartGroup() string {
 	switch s := n.parent; {
-	case s.strategy == tree.OneForAll && len(s.children) > 1:
+	case s.strategy == tree.OneForAll && n.hasSiblings():
 		return " with all its siblings"
 	case s.strategy == tree.RestForOne && n.pos+1 < len(s.children):
 		return " with the siblings after it"

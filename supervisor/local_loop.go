@@ -1,7 +1,6 @@
 package supervisor
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -20,10 +19,11 @@ import (
 type eventLoop struct {
 	name string
 	tree *Tree
-	// children are the workers, indexed by node.ord. The entries of supervisors are nil.
+	// children are the workers, indexed by node.ord. The entries of supervisors and of dropped children are nil.
 	children []*localChild
 	sup      *Supervisor
 	edits    localEdits
+	removals removals
 
 	box  mailbox
 	sent chan struct{} // has one element for each event of Handle.Send in the mailbox
@@ -52,11 +52,10 @@ type eventLoop struct {
 	messageTime time.Duration // when the current message was received
 	pid         int
 	log         *eventLog
-	// logger writes to slog. origin is the reason for the current input. stopCauses has the
-	// context.Cause for components that must stop, by the epoch of the step that decided it.
+	// logger writes to slog. origin is the reason for the current input.
 	logger     *asyncLogger
 	origin     inputOrigin
-	stopCauses map[tree.Epoch]error
+	stopCauses stopCauses
 	waiters    []chan<- error // of Handle.Ready
 	held       []*localChild  // children that start when the functions of WithEvents have caught up
 
@@ -68,12 +67,12 @@ func newEventLoop(ctx context.Context, s *Supervisor) *eventLoop {
 	tree := newLocalTree(s)
 	l := &eventLoop{
 		name: s.spec.Name, tree: tree, sup: s,
-		children: newLocalChildren(tree.root, s.workers),
-		box:      mailbox{items: make([]mail, 0, len(s.workers)), wake: make(chan struct{}, 1)},
-		sent:     make(chan struct{}, SendLimit), done: make(chan struct{}),
+		box:  mailbox{items: make([]mail, 0, len(s.workers)), wake: make(chan struct{}, 1)},
+		sent: make(chan struct{}, SendLimit), done: make(chan struct{}),
 		ctx: ctx, base: context.WithoutCancel(ctx),
 		decide: tree.Step, began: time.Now(), pid: os.Getpid(), logger: newAsyncLogger(s.logger), timedOut: make(chan struct{}),
 	}
+	l.addWorkers(tree.root, s.workers)
 	l.log = newEventLog(s, l.logListenerPanic)
 	l.due = make([]*localChild, 0, len(s.workers))
 	return l
@@ -314,12 +313,13 @@ func (l *eventLoop) carryOutOrders() {
 	for nodes := l.tree.takeChanged(); len(nodes) > 0; nodes = l.tree.takeChanged() {
 		due := l.due[:0]
 		for _, n := range nodes {
+			l.removals.recheck(n)
 			if n.isWorker() && n.parent != nil { // a dropped child has no parent
 				due = append(due, l.children[n.ord])
 			}
 		}
 		if len(due) > 1 {
-			slices.SortFunc(due, func(a, b *localChild) int { return cmp.Compare(a.node.ord, b.node.ord) })
+			slices.SortFunc(due, compareWorkers)
 		}
 		for _, c := range slices.Backward(due) {
 			l.stopIfOrdered(c)
@@ -397,6 +397,9 @@ func (l *eventLoop) onReturned(f *localLife) {
 	l.noteStopError(f, wrong)
 	if f.endReported {
 		l.stuckCount--
+		for n := c.node; n.retired; n = n.parent {
+			l.removals.recheck(n)
+		}
 		l.log.logEvent(tree.ChildEvent{Path: c.node.path, Epoch: f.epoch, Type: EventReturned, Detail: "it has finally returned"}, end.Err)
 		l.logger.logLine(slog.LevelInfo, c.node.path+" has finally returned", "child", c.node.path)
 		l.startIfOrdered(c)
@@ -432,10 +435,8 @@ func (l *eventLoop) handleReportedEvent(c *localChild, ev tree.ChildEvent) {
 // runningPaths lists the children whose goroutine has not returned yet.
 func (l *eventLoop) runningPaths() []string {
 	var paths []string
-	for _, c := range l.children {
-		if c.hasGoroutine() {
-			paths = append(paths, c.node.path)
-		}
+	for _, c := range l.filterWorkers((*localChild).hasGoroutine) {
+		paths = append(paths, c.node.path)
 	}
 	return paths
 }

@@ -198,12 +198,15 @@ func (w *witness) step(in tree.Input, at tree.Stamp) ([]tree.Decision, error) {
 		in = known.ChildEvent
 	}
 	before := w.twin.Children()
-	same, sameErr := w.twin.Step(in, at)
+	same, sameErr := w.twin.stepByRebuilding(in, at)
 	if err == nil {
 		w.checkEdits(in, before)
 	}
 	if fmt.Sprint(ds, err) != fmt.Sprint(same, sameErr) {
 		w.fault("%+v: %v, %v and not %v, %v", in, ds, err, same, sameErr)
+	}
+	if err := w.l.tree.compareWithRebuilt(w.twin); err != nil {
+		w.fault("after %+v: %v", in, err)
 	}
 	w.levels(at.Time)
 	return ds, err
@@ -291,6 +294,7 @@ func (w *witness) live(ctx context.Context) error {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	w.l, w.twin = newEventLoop(ctx, s), newLocalTree(s)
+	w.twin.spec = s.Spec()
 	w.twin.compactHistories = nil // it remembers each decision as a whole
 	w.l.decide = w.step
 	h := &Handle{loop: w.l}
@@ -308,8 +312,8 @@ func (w *witness) live(ctx context.Context) error {
 	if err := h.Wait(); !explained(err) {
 		return err
 	}
-	if left := w.l.edits.removals; len(left) > 0 {
-		return fmt.Errorf("%s was never removed", left[0].node.path)
+	if left := len(w.l.removals.byNode); left > 0 {
+		return fmt.Errorf("%d children were never removed", left)
 	}
 	if alive := h.Alive(); len(alive) > 0 {
 		return fmt.Errorf("still alive: %v", alive)

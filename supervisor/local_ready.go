@@ -48,7 +48,7 @@ func (l *eventLoop) answerReadyWaiters() {
 	switch _, again := l.tree.RetryAt(); {
 	case l.closing:
 		answer = cmp.Or(l.finalError(), ErrStopped)
-	case l.tree.root.unsettled > l.edits.countUnsettled() || again:
+	case l.tree.root.unsettled > l.tree.library.retiredUnsettled || again:
 		return
 	case len(l.workersNotUp()) > 0:
 		answer = l.notUpError(nil)
@@ -60,13 +60,10 @@ func (l *eventLoop) answerReadyWaiters() {
 }
 
 // workersNotUp lists the workers that neither run nor have finished, except those that are being removed.
-func (l *eventLoop) workersNotUp() (down []*localChild) {
-	for _, c := range l.children {
-		if c != nil && !c.node.retired && c.node.life.Phase != tree.PhaseRunning && c.node.life.Phase != tree.PhaseFinished {
-			down = append(down, c)
-		}
-	}
-	return down
+func (l *eventLoop) workersNotUp() []*localChild {
+	return l.filterWorkers(func(c *localChild) bool {
+		return !c.node.retired && c.node.life.Phase != tree.PhaseRunning && c.node.life.Phase != tree.PhaseFinished
+	})
 }
 
 // notUpError returns an error that names the workers that are not up. It wraps why, which may be nil.

@@ -103,10 +103,8 @@ func (l *eventLoop) limitShutdownTime(left time.Duration) {
 
 // cancelAllComponents cancels every component that is not cancelled yet, the last child first.
 func (l *eventLoop) cancelAllComponents() {
-	for _, c := range slices.Backward(l.children) {
-		if c != nil && c.life != nil {
-			l.cancelAsOrdered(c.life)
-		}
+	for _, c := range slices.Backward(l.filterWorkers((*localChild).hasGoroutine)) {
+		l.cancelAsOrdered(c.life)
 	}
 }
 
@@ -148,7 +146,7 @@ func (l *eventLoop) stopIfOrdered(c *localChild) {
 func (l *eventLoop) cancelAsOrdered(f *localLife) {
 	if f.isCurrent() {
 		f.ordered = true
-		l.cancelLife(f, nil, l.stopCauses[f.child.node.life.Next])
+		l.cancelLife(f, nil, l.stopCauses.byEpoch[f.child.node.life.Next])
 	}
 }
 

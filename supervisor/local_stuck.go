@@ -12,16 +12,13 @@ import (
 
 // stuckChildren lists the children whose next life is ordered although the component of an earlier life
 // has not returned yet.
-func (l *eventLoop) stuckChildren() (all []*localChild) {
+func (l *eventLoop) stuckChildren() []*localChild {
 	if l.stuckCount == 0 {
 		return nil
 	}
-	for _, c := range l.children {
-		if c != nil && c.life != nil && c.life.endReported && c.node.life.Phase == tree.PhaseStarting {
-			all = append(all, c)
-		}
-	}
-	return all
+	return l.filterWorkers(func(c *localChild) bool {
+		return c.life != nil && c.life.endReported && c.node.life.Phase == tree.PhaseStarting
+	})
 }
 
 // describeWaitForStuck says which of the stuck children n waits for. It returns "" if n waits for none.
@@ -42,8 +39,8 @@ func (n *node) describeWaitForStuck(stuck []*localChild) string {
 // mustBeUpBefore reports whether m must wait until n is up.
 func (n *node) mustBeUpBefore(m *node) bool {
 	for ; m.parent != nil; m = m.parent {
-		if m.parent.ord < n.ord { // this supervisor is above both
-			return n.ord < m.ord && m.parent.strategy.Ordered()
+		if compareStartOrder(m.parent, n) < 0 { // this supervisor is above both
+			return compareStartOrder(n, m) < 0 && m.parent.strategy.Ordered()
 		}
 	}
 	return false

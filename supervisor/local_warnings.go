@@ -22,14 +22,15 @@ func (l *eventLoop) warnAboutSettings() {
 		l.warnMissingUnit(s.Name, "RetryAfter", s.RetryAfter)
 	}
 	l.warnAboutPolicy(s.Name, s.RestartPolicy, s.Children)
-	l.warnAboutGraces(l.children)
+	for _, c := range l.children {
+		l.warnAboutGrace(c)
+	}
 }
 
-func (l *eventLoop) warnAboutGraces(children []*localChild) {
-	for _, c := range children {
-		if c != nil && c.grace < time.Microsecond {
-			l.warnMissingUnit(c.node.path, "Grace", c.grace)
-		}
+// warnAboutGrace logs that the grace period of c lacks a unit. c may be nil.
+func (l *eventLoop) warnAboutGrace(c *localChild) {
+	if c != nil && c.grace < time.Microsecond {
+		l.warnMissingUnit(c.node.path, "Grace", c.grace)
 	}
 }
 

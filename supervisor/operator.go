@@ -100,7 +100,7 @@ func (t *Tree) startSubtree(n *node, asNew bool, cause tree.Cause) {
 		t.unblockAll()
 	}
 	t.markChanged(n)
-	for _, c := range n.children {
+	for _, c := range n.withoutGaps(n.children) {
 		t.startSubtree(c, asNew, cause)
 	}
 }

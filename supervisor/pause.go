@@ -209,7 +209,7 @@ func (t *Tree) skipPausedInRestart(y *node, parentRestarts bool, cause tree.Caus
 	case y.down != "" && y.down != tree.PhaseStopped && !stays:
 		y.down = ""
 		t.markChanged(y)
-		for _, c := range y.children {
+		for _, c := range y.withoutGaps(y.children) {
 			t.skipPausedInRestart(c, true, cause)
 		}
 	}

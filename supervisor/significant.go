@@ -60,7 +60,7 @@ func (n *node) triggersAutoShutdown() bool {
 		return true
 	case tree.AutoAll:
 		for _, c := range s.children {
-			if c != n && c.spec.Significant && c.isRunningOrDue() {
+			if c != n && !isGap(c) && c.spec.Significant && c.isRunningOrDue() {
 				return false
 			}
 		}

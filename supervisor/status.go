@@ -277,7 +277,7 @@ func (t *Tree) EachStatus(visit func(tree.Status, Reason)) {
 		}
 		visit(t.statusWithReason(n, ""), r)
 	}
-	for _, c := range t.root.children {
+	for _, c := range t.root.withoutGaps(t.root.children) {
 		c.walk(one)
 	}
 	for _, n := range t.leavingNodes() {

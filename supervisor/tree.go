@@ -77,6 +77,7 @@ type Tree struct {
 	// is nil in a cluster.
 	compactHistories []compactHistory
 	templates        []*tree.Decision // the recent templates of compactHistories
+	library          libraryEdits
 	failedAt         time.Duration
 	failed           bool
 	deleting         bool
@@ -150,6 +151,7 @@ type node struct {
 	inOrderQueue bool // in Tree.orderQueue
 	outdated     bool // in Tree.digests
 	retired      bool // it is being removed from an in-process supervisor; see library_edits.go
+	isAdded      bool // by Handle.Add; its ord is then only an index, see library_positions.go
 	// previousRevision is the revision that the node keeps while nextSpec is set; 0 if it is not known.
 	previousRevision int32
 
@@ -169,6 +171,8 @@ type supervisorRules struct {
 	// These bounds apply if the supervisor orders its children: no child before firstUnready is
 	// unsettled, and no child after lastEnding is stopping.
 	firstUnready, lastEnding int
+	// gaps counts the entries of children that stand for a dropped child; see library_positions.go.
+	gaps int
 }
 
 // NewTree checks the spec and returns a tree in which no child has started. The first Step must
@@ -277,9 +281,7 @@ func (t *Tree) renumberNodes() {
 		if n.job != nil {
 			t.jobs = append(t.jobs, n)
 		}
-		for i, c := range n.children {
-			c.pos = i
-		}
+		n.renumberChildren()
 	})
 	t.size, t.maxChildren, t.eachNodeChildren = ord, t.spec.SizeOn(len(t.members))+t.countAddedReplicas(), countEachNodeChildren(t.spec.Children)
 	t.addresses, t.routes = t.spec.Addresses(), t.spec.Routes()
@@ -292,7 +294,9 @@ func (n *node) isWorker() bool { return n.spec != nil && n.spec.Program != nil }
 func (n *node) walk(visit func(*node)) {
 	visit(n)
 	for _, c := range n.children {
-		c.walk(visit)
+		if !isGap(c) {
+			c.walk(visit)
+		}
 	}
 }
 
@@ -429,6 +433,9 @@ func (t *Tree) findNode(path string) (*node, error) {
 
 // compareStartOrder sorts nodes by start order. Leaving nodes come last, sorted by path.
 func compareStartOrder(a, b *node) int {
+	if a.isAdded || b.isAdded {
+		return comparePositions(a, b)
+	}
 	return cmp.Or(cmp.Compare(a.ord, b.ord), cmp.Compare(a.path, b.path))
 }
 

@@ -1,0 +1,157 @@
+package supervisor
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"slices"
+
+	"github.com/selfware/selfware/tree"
+)
+
+// This file removes children from a running supervisor. library_edits.go is the core's part.
+
+// Remove stops a child for good, and waits until it has left the tree. That happens when its component has
+// returned or, for a supervisor or replicas, all its components. Until then its id stays taken, however long
+// that takes. No sibling restarts, no restart window changes, and no automatic shutdown follows.
+//
+// If ctx ends first, Remove returns an error that wraps the error of ctx, and the removal continues. So pass a
+// cancelled context in order not to wait. A component that removes itself, or a supervisor above itself, can
+// pass its own context; with a context that never ends it would wait for itself forever.
+//
+// Remove returns ErrUnknown if there is no such child, ErrRefused for the outermost supervisor and for a single
+// replica, and ErrStopped if the supervisor has ended or is about to end.
+func (h *Handle) Remove(ctx context.Context, path string) error {
+	if h.hasEnded() {
+		return ErrStopped
+	}
+	call := &removeCall{err: ErrStopped, answered: make(chan struct{})}
+	h.loop.enqueueCall(func() { h.loop.onRemoveCall(path, call) })
+	select {
+	case <-call.answered:
+	case <-h.loop.done:
+	case <-ctx.Done():
+		why := ctx.Err()
+		h.runInLoop(func() { call.stopWaiting(why) })
+	}
+	return call.err
+}
+
+// removeCall is a call of Handle.Remove. The caller waits only once, since waking a goroutine costs about as much
+// as the removal itself.
+type removeCall struct {
+	awaited  *removal // nil unless the call waits
+	err      error
+	answered chan struct{} // closed when err is final
+}
+
+func (c *removeCall) answer(err error) {
+	c.awaited, c.err = nil, err
+	close(c.answered)
+}
+
+// stopWaiting answers a call whose context has ended, unless it has its answer already.
+func (c *removeCall) stopWaiting(why error) {
+	if r := c.awaited; r != nil {
+		r.calls = slices.DeleteFunc(r.calls, func(other *removeCall) bool { return other == c })
+		c.answer(fmt.Errorf("%s is still stopping, and is removed when it has returned: %w", r.node.path, why))
+	}
+}
+
+// removal is a child that leaves the tree once its goroutines have returned.
+type removal struct {
+	node  *node
+	by    string
+	index uint64        // of the input that began it, so a child comes before any supervisor above it
+	calls []*removeCall // that wait for it
+}
+
+// removals are the removals that are under way in an event loop.
+type removals struct {
+	byNode map[*node]*removal
+	// mayBeOver lists the removals that finishRemovals must look at, so that it need not look at all of them.
+	mayBeOver []*removal
+}
+
+// recheck makes finishRemovals look at the removal of n, if there is one and nothing at or below n is stopping.
+func (all *removals) recheck(n *node) {
+	if !n.retired || n.ending > 0 {
+		return
+	}
+	if r := all.byNode[n]; r != nil {
+		all.mayBeOver = append(all.mayBeOver, r)
+	}
+}
+
+// onRemoveCall makes the call wait for the removal of the child at path, or answers it with an error.
+func (l *eventLoop) onRemoveCall(path string, call *removeCall) {
+	switch n, err := l.findForEdit(path); {
+	case err != nil:
+		call.answer(err)
+	case n.parent == nil:
+		call.answer(fmt.Errorf("%w: cannot remove %s: it is the outermost supervisor; use Handle.Stop", tree.ErrRefused, n.path))
+	case n.instanceParentPath() != "":
+		call.answer(fmt.Errorf("%w: cannot remove %s: it is a replica; remove %s as a whole", tree.ErrRefused, n.path, n.parent.path))
+	default:
+		call.awaited = l.beginRemoval(n, removedBy)
+		call.awaited.calls = append(call.awaited.calls, call)
+	}
+}
+
+// beginRemoval stops n for good. If a removal already includes n, it returns that removal.
+func (l *eventLoop) beginRemoval(n *node, by string) *removal {
+	for x := n; x.retired; x = x.parent {
+		if r := l.removals.byNode[x]; r != nil {
+			return r
+		}
+	}
+	l.origin = inputOrigin{why: "asked by " + by}
+	l.mustStep(retireInput{tree.Stop{Path: n.path, By: by}})
+	r := &removal{node: n, by: by, index: l.index}
+	if l.removals.byNode == nil {
+		l.removals.byNode = make(map[*node]*removal)
+	}
+	l.removals.byNode[n] = r
+	l.removals.recheck(n)
+	return r
+}
+
+// finishRemovals drops the removed children whose goroutines have all returned, the oldest removal first.
+func (l *eventLoop) finishRemovals() {
+	all := &l.removals
+	slices.SortFunc(all.mayBeOver, func(a, b *removal) int { return cmp.Compare(a.index, b.index) })
+	for i := 0; i < len(all.mayBeOver); i++ { // the list may grow meanwhile, but only while children are dropped
+		r := all.mayBeOver[i]
+		if all.byNode[r.node] != r || l.hasStuckComponent(r.node) {
+			continue
+		}
+		delete(all.byNode, r.node)
+		l.dropChild(r.node, r.by)
+		l.carryOutOrders()
+		for _, call := range r.calls {
+			call.answer(nil)
+		}
+	}
+	clear(all.mayBeOver)
+	all.mayBeOver = all.mayBeOver[:0]
+}
+
+// hasStuckComponent reports whether a goroutine still runs at or below n, which the tree counts as stopped.
+func (l *eventLoop) hasStuckComponent(n *node) bool {
+	if l.stuckCount == 0 || isGap(n) {
+		return false
+	}
+	return l.children[n.ord].hasGoroutine() || slices.ContainsFunc(n.children, l.hasStuckComponent)
+}
+
+// dropChild takes n out of the tree. No goroutine may be left at or below n.
+func (l *eventLoop) dropChild(n *node, by string) {
+	l.edits.mu.Lock()
+	defer l.edits.mu.Unlock()
+	n.walk(func(x *node) { l.children[x.ord] = nil })
+	l.edits.drop = dropInput{tree.Stop{Path: n.path, By: by}}
+	l.mustStep(&l.edits.drop)
+	if !n.isWorker() {
+		l.log.removeListeners(n.path)
+	}
+}
