@@ -30,8 +30,9 @@ type Life struct {
 	// Fence is the fencing token of this run. A later run of the same child has a greater token, so
 	// resources that compare tokens can refuse an outdated run (see package fence).
 	Fence fence.Token
-	// Reason is why this run started: initial, crash, group, move, failover:NODE, update,
-	// operator or autonomy. Attempt is the number of restarts in a row before it.
+	// Reason is why this run started, as in SELFWARE_START_REASON: for example initial, crash, group, move, update,
+	// operator, autonomy or failover:ID. ID is the id of the node that was lost or stopped, such as n2-ee7747b3,
+	// and not its name. Attempt is the number of restarts in a row before this run.
 	Reason  string
 	Attempt int
 	// Env has the variables that a process would get in addition to its node's environment: env from the
