@@ -6,15 +6,13 @@ import (
 	"log"
 	"os"
 
+	"github.com/selfware/selfware/api/client"
 	"github.com/selfware/selfware/cluster"
-	"github.com/selfware/selfware/fsm"
 	"github.com/selfware/selfware/node"
-	"github.com/selfware/selfware/spec"
 )
 
 // A program embeds a node and registers a function, which the cluster then runs as a child.
-// Trees are usually applied with selfware-node apply or package api/client. Here the program
-// applies the tree itself.
+// The program applies its tree with package api/client, as selfware-node apply does.
 func ExampleStart() {
 	dir, err := os.MkdirTemp("", "node")
 	if err != nil {
@@ -39,16 +37,18 @@ func ExampleStart() {
 	if err != nil {
 		log.Fatal(err)
 	}
-	tree, err := spec.Parse("post.yaml", []byte(`
+	const treeFile = `
+edition: 2
 name: post
 children:
   - {id: mail, func: mailer, probe: {notify: true}, env: {QUEUE: q7}}
-`))
+`
+	api, err := client.New(client.Config{API: n.Self().API})
 	if err != nil {
 		log.Fatal(err)
 	}
-	for err = fmt.Errorf("no leader yet"); err != nil; {
-		_, err = n.Cluster().Submit(ctx, fsm.Command{Type: fsm.TypeApplyTree, Tree: &tree, By: "example"})
+	if _, err := api.Apply(ctx, "post", treeFile, ""); err != nil {
+		log.Fatal(err)
 	}
 	<-done
 	fmt.Println("closed:", n.Close())
