@@ -11,7 +11,7 @@ import (
 // with_strategy is WithStrategy and so on, handle.tx.send(event) is Handle.Send, and SelfwareError is
 // one of ErrExhausted, ErrStopped, ErrRefused, ErrUnknown and ErrStale. Health checks and circuit
 // breakers have their own packages, with the same names as in Rust. All these types can be stored as
-// JSON, where all durations are in nanoseconds, including max_seconds.
+// JSON, where all durations are in nanoseconds, including max_seconds. UnmarshalRustJSON reads the crate's JSON.
 type (
 	// BackoffStrategy is the wait before a restart.
 	BackoffStrategy = tree.Backoff

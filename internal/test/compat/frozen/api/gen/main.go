@@ -159,18 +159,33 @@ func (w *writer) function(full string, t types.Type) {
 	}
 }
 
-// instantiate fills the parameters of a generic type or function with string, and also returns
+// instantiate fills the parameters of a generic type or function, and also returns
 // the list in brackets. It returns other types unchanged.
 func (w *writer) instantiate(full string, t types.Type, params *types.TypeParamList) (types.Type, string) {
-	n := params.Len()
-	if n == 0 {
+	if params.Len() == 0 {
 		return t, ""
 	}
-	instance, err := types.Instantiate(nil, t, slices.Repeat([]types.Type{types.Typ[types.String]}, n), true)
-	if err != nil {
-		fail(fmt.Errorf("cannot instantiate %s with string; add a type that fits to gen: %w", full, err))
+	var arguments []types.Type
+	var names []string
+	for p := range params.TypeParams() {
+		argument := chooseTypeArgument(p)
+		arguments, names = append(arguments, argument), append(names, w.typ(argument))
 	}
-	return instance, "[" + strings.Join(slices.Repeat([]string{"string"}, n), ", ") + "]"
+	instance, err := types.Instantiate(nil, t, arguments, true)
+	if err != nil {
+		fail(fmt.Errorf("cannot instantiate %s with %v; add a type that fits to gen: %w", full, names, err))
+	}
+	return instance, "[" + strings.Join(names, ", ") + "]"
+}
+
+// chooseTypeArgument returns the first type that the constraint of p lists, or string if it lists none.
+func chooseTypeArgument(p *types.TypeParam) types.Type {
+	for embedded := range p.Underlying().(*types.Interface).EmbeddedTypes() {
+		if union, ok := embedded.(*types.Union); ok {
+			return union.Term(0).Type()
+		}
+	}
+	return types.Typ[types.String]
 }
 
 // writable reports whether code in another module can write a type.
