@@ -292,7 +292,8 @@ lint-format:
 bench-library:
 	$(GO) test ./supervisor -run '^$$' -bench LocalRestart -benchtime 50x
 	$(GO) test ./supervisor -run '^$$' -bench LocalSize -benchtime 1x
-	$(GO) test ./supervisor -run '^$$' -bench LocalEdit -benchtime 50x
+	$(GO) test ./supervisor -run '^$$' -bench 'LocalEdit|LocalRemoveAll' -benchtime 5x
+	$(GO) test ./supervisor -run '^$$' -bench LocalAutoRemove -benchtime 1x
 	$(GO) test ./supervisor -run '^$$' -bench 'LocalMany/1000$$' -benchtime 50x
 	$(GO) test ./supervisor -run '^$$' -bench 'LocalMany/100000' -benchtime 5x
 	$(GO) test ./function/table -run '^$$' -bench Start -benchtime 1000x

@@ -24,7 +24,8 @@
 //     gives it a context to clean up with. A goroutine cannot be killed, so Run waits for a component
 //     that ignores its context, unless you set Builder.WithStopTimeout.
 //   - Supervisor.Start returns a Handle. Use it to wait until all children are up (Ready), to read the
-//     state of a child, and to add, remove, stop or restart a child.
+//     state of a child, and to add, remove, stop or restart a child. A component gets the handle from Self.
+//   - Health: Child.Check runs a check of package health beside a component, and restarts the component if it fails.
 //   - Types with a method Serve, functions without a context, and actors of oklog/run can be components
 //     too: see AddService, OfFunc and OfActor.
 //
@@ -39,12 +40,12 @@
 //   - A panic or a runtime.Goexit is a crash of that child, and the log has the stack of a panic. An
 //     error whose Error method panics, such as a nil pointer that was returned as an error, is a crash
 //     too. The goroutine that owns the tree never runs code of a component.
-//   - A child is stopped if its heartbeat is late, or if Handle.Send reports that it crashed or exited.
-//     Once the component has returned, the child counts as ended for that reason.
+//   - A child is stopped if its heartbeat is late, if its Check fails, or if Handle.Send reports that it
+//     crashed or exited. Once the component has returned, the child counts as ended for that reason.
 //   - If the tree orders several things at the same time, the stops come first, beginning with the last
 //     child. The starts follow, beginning with the first child.
 //   - Unless WithStopTimeout is set, every component has returned and no goroutine is left when
-//     Handle.Wait returns.
+//     Handle.Wait returns. Only health.Config.Run may leave a check behind that ignores its context.
 //   - The supervisor waits neither for its logger nor for the channel of WithLog. Entries that do not
 //     fit are dropped and counted. The functions of WithEvents get every entry.
 //
@@ -96,7 +97,7 @@
 //   - pause.go, pause_node.go: pauses
 //   - history.go, fold.go: the decisions that are stored for a child
 //   - digest.go, copy.go: support for checksums and snapshots
-//   - local.go, library_edits.go: supervision of goroutines in one process
+//   - local.go, library_edits.go, library_positions.go: supervision of goroutines in one process
 //
 // # Guarantees
 //

@@ -135,7 +135,7 @@ func appendPointers(ds []tree.Decision, to []*tree.Decision) []*tree.Decision {
 // another decision.
 func (t *Tree) addToHistory(n *node, d *tree.Decision) {
 	if t.compactHistories != nil {
-		t.compactHistories[n.ord].add(t.toCompactDecision(*d))
+		t.addToCompactHistory(n, t.toCompactDecision(*d))
 		return
 	}
 	t.unpacked = append(n.history.unpack(n.path, t.unpacked[:0]), *d)

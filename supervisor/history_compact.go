@@ -71,10 +71,14 @@ func (v *compactDecision) toDecision(path string) tree.Decision {
 	return d
 }
 
-func (o *compactHistory) add(v compactDecision) {
+func (t *Tree) addToCompactHistory(n *node, v compactDecision) {
+	o := &t.compactHistories[n.ord]
 	if o.later == nil {
-		o.later = new(decisionRing)
-		o.later.kept = o.later.first[:0]
+		o.later, t.library.spareRing = t.library.spareRing, nil
+		if o.later == nil {
+			o.later = new(decisionRing)
+		}
+		o.later.kept, o.later.oldest = o.later.first[:0], 0
 	}
 	if r := o.later; len(r.kept) < HistoryLimit {
 		r.kept = append(r.kept, v)

@@ -32,6 +32,8 @@ type libraryEdits struct {
 	plainSpecs []*tree.ChildSpec
 	// freeSlots are the values of node.ord that dropped nodes had.
 	freeSlots []int
+	// spareRing is the memory of the history of the node that was dropped last. The next history reuses it.
+	spareRing *decisionRing
 	// retiredUnsettled is how much the retired workers add to node.unsettled of the root.
 	retiredUnsettled int
 }
@@ -125,7 +127,7 @@ func (t *Tree) onRetire(in retireInput) error {
 	if err != nil {
 		return err
 	}
-	t.stopSubtree(n, operatorCause(in.By))
+	t.stopNodes(n, operatorCause(in.By))
 	n.walk(func(x *node) {
 		if x.isWorker() && !x.retired {
 			t.library.retiredUnsettled += x.unsettled
@@ -157,6 +159,7 @@ func (t *Tree) dropSubtree(n *node, cause tree.Cause) {
 		t.recordDecision(n, tree.VerdictRemove, cause, newMessage("leaves"))
 	}
 	if t.compactHistories != nil {
+		t.library.spareRing = t.compactHistories[n.ord].later
 		t.compactHistories[n.ord] = compactHistory{}
 	}
 	delete(t.byPath, n.path)

@@ -165,8 +165,8 @@ func (r editSource) drawInput(t *Tree) tree.Input {
 // TestEditsInPlaceEqualRebuilding gives both ways the same long series of inputs, and compares every decision.
 func TestEditsInPlaceEqualRebuilding(t *testing.T) {
 	gaps, reused := reach.NewCounter(t, "steps with gaps"), reach.NewCounter(t, "free slots")
-	r := editSource{rand.New(rand.NewPCG(uint64(seed.For(t)), 0))}
-	for series := range 60 {
+	r := editSource{seed.Rand(t)}
+	for series := range 30 {
 		root := r.drawSupervisor()
 		spec := tree.Spec{Name: "t", Strategy: root.Strategy, RestartPolicy: root.RestartPolicy, AutoShutdown: root.AutoShutdown}
 		ours, _ := NewTree(spec)

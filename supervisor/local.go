@@ -28,6 +28,9 @@ var (
 	ErrStopped = errors.New("supervisor has stopped")
 	// ErrExhausted means that the outermost supervisor gave up.
 	ErrExhausted = errors.New("supervisor gave up")
+	// ErrIDTaken means that Handle.Add found another child with the same id, which may be a removed child that has
+	// not returned yet. It wraps ErrRefused.
+	ErrIDTaken = fmt.Errorf("%w: the id is taken", tree.ErrRefused)
 )
 
 // LocalNode is the node name in the decisions of an in-process supervisor.
@@ -37,7 +40,7 @@ const LocalNode = "local"
 // is an abnormal exit, and a panic is a crash. Finish, DoNotRestart and Escalate make errors that also
 // say what should follow. Run must return soon after ctx is done, since a goroutine cannot be killed.
 // context.Cause(ctx) says why it must stop, and WithGrace(ctx) gives a context to clean up with. Pass
-// ctx to Beat and Ready.
+// ctx to Beat, Ready and Self.
 //
 // Run is called again for each restart, but never before the last call for the same child has
 // returned. A Supervisor is a Component too: as a child, it becomes part of its parent's tree,
@@ -84,6 +87,18 @@ type Child struct {
 	Replicas int
 	// Component is the work of the child, or a *Supervisor.
 	Component Component
+	// Check runs beside each run of the component, from when the child is up until its context ends. It is usually a
+	// *health.Config. If it returns an error or panics before that, the component is stopped, and counts as having
+	// crashed. If that error has a method Fatal() bool that returns true, the supervisor gives up at once. Finish,
+	// DoNotRestart and Escalate work as they do for a component. If Check returns nil, the component keeps running.
+	//
+	// A run has ended only when Check has returned too. If Check has a method Validate() error, Build and
+	// Handle.Add call it.
+	Check Component
+	// AutoRemove makes the child leave the tree when its run ends, for whatever reason, or when it is stopped before
+	// its run has begun. So it runs at most once, even if its supervisor restarts. The child must be Temporary, and
+	// must not be a *Supervisor or have Replicas.
+	AutoRemove bool
 }
 
 // Builder builds a Supervisor. Use New to make one.
@@ -214,8 +229,9 @@ type Supervisor struct {
 // workerSettings has the settings of a worker that are not in its ChildSpec; see Child.
 type workerSettings struct {
 	Component
-	grace, heartbeat time.Duration
-	ready, isReplica bool
+	check                        Component
+	grace, heartbeat             time.Duration
+	ready, isReplica, autoRemove bool
 }
 
 func (s *Supervisor) addChild(c Child) error {
@@ -236,6 +252,12 @@ func (s *Supervisor) addChild(c Child) error {
 		return fmt.Errorf("cannot use %s: grace, heartbeat and ready are for its children to have", path())
 	case isSupervisor && c.Replicas != 0:
 		return fmt.Errorf("cannot use %s: replicas are for its children to have", path())
+	case isSupervisor && c.Check != nil:
+		return fmt.Errorf("cannot use %s: a supervisor cannot have a Check; give it to one of its children", path())
+	case c.AutoRemove && (isSupervisor || c.Replicas != 0):
+		return fmt.Errorf("cannot use %s: AutoRemove is only for a single component, not for a supervisor or replicas", path())
+	case c.AutoRemove && c.RestartType != tree.Temporary:
+		return fmt.Errorf("cannot use %s: a child with AutoRemove is never restarted; set its RestartType to Temporary", path())
 	case c.Replicas < 0 || c.Replicas > tree.MaxChildren:
 		return fmt.Errorf("cannot use %s: replicas must be 0 to %d", path(), tree.MaxChildren)
 	case isSupervisor:
@@ -256,7 +278,10 @@ func (s *Supervisor) addChild(c Child) error {
 		}
 		spec.Program = placeholderProgram
 		for range max(1, c.Replicas) {
-			s.workers = append(s.workers, workerSettings{c.Component, cmp.Or(c.Grace, tree.DefaultGrace), c.Heartbeat, c.Ready, c.Replicas > 0})
+			s.workers = append(s.workers, workerSettings{
+				Component: c.Component, check: c.Check, grace: cmp.Or(c.Grace, tree.DefaultGrace), heartbeat: c.Heartbeat,
+				ready: c.Ready, isReplica: c.Replicas > 0, autoRemove: c.AutoRemove,
+			})
 		}
 	}
 	s.spec.Children = appendDoubling(s.spec.Children, spec)
@@ -281,7 +306,7 @@ func (s *Supervisor) Start(ctx context.Context) (*Handle, error) {
 	if !s.running.CompareAndSwap(false, true) {
 		return nil, fmt.Errorf("%w: cannot start %s: it runs already", tree.ErrRefused, s.Name())
 	}
-	h := &Handle{loop: newEventLoop(ctx, s)}
+	h := newEventLoop(ctx, s).handle
 	h.loopDone.Go(h.loop.run)
 	return h, nil
 }

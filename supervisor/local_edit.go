@@ -2,6 +2,7 @@ package supervisor
 
 import (
 	"cmp"
+	"context"
 	"fmt"
 	"sync"
 
@@ -13,28 +14,38 @@ import (
 // Add makes c the last child of the supervisor at the path parent, and starts it. The outermost supervisor
 // is "". Add does not wait until the child is up; Ready does. No sibling restarts, and no restart window changes.
 //
-// From then on the child is like one that was added to the Builder. It stays until Remove, even if it has
-// finished or its supervisor restarts. But the Supervisor is unchanged, so its next Start is without the child.
+// From then on the child is like one that was added to the Builder. Unless it has AutoRemove, it stays until Remove,
+// even if it has finished or its supervisor restarts. But the Supervisor is unchanged, so its next Start is without
+// the child.
 //
-// Add returns ErrUnknown if nothing is at parent. It returns ErrRefused if the id is taken, or if parent is not
-// a supervisor, is being removed, or has stopped, failed or finished. It returns ErrStopped if the outermost
+// Add returns ErrUnknown if nothing is at parent, and ErrIDTaken if the id is taken. It returns ErrRefused if parent
+// is not a supervisor, is being removed, or has stopped, failed or finished. It returns ErrStopped if the outermost
 // supervisor has ended or is about to end, and the error of Build for an invalid child.
 func (h *Handle) Add(parent string, c Child) error {
-	err := ErrStopped
-	h.runInLoop(func() { err = h.loop.addChild(cmp.Or(parent, h.Name()), c) })
-	return err
+	parent = cmp.Or(parent, h.Name())
+	if c.Check != nil {
+		if err := c.validateCheck(h.loop.fullPath(parent)); err != nil {
+			return err
+		}
+	}
+	call := h.loop.edits.shared.take()
+	defer h.loop.edits.shared.release(call)
+	call.path, call.child = parent, c
+	return call.runAndWait(context.Background(), call.add)
 }
 
-// The authors of the decisions that follow from Add and Remove.
+// The authors of the decisions that follow from Add, Remove and AutoRemove.
 const (
-	addedBy   = "Handle.Add"
-	removedBy = "Handle.Remove"
+	addedBy       = "Handle.Add"
+	removedBy     = "Handle.Remove"
+	autoRemovedBy = "Child.AutoRemove"
 )
 
 // localEdits is the state of an event loop for adding and removing children.
 type localEdits struct {
 	// mu is locked while the loop changes the shape of the tree, since other goroutines look up paths.
-	mu sync.RWMutex
+	mu     sync.RWMutex
+	shared sharedEditCall
 	// The inputs are reused, and so is the spec of the child that is being added. The tree keeps none of them.
 	add  addInput
 	drop dropInput
@@ -90,16 +101,22 @@ func (l *eventLoop) addChild(parent string, c Child) error {
 
 // checkPlaceForChild returns an error if c cannot become a child of s.
 func (l *eventLoop) checkPlaceForChild(s *node, c Child) error {
-	path := s.path + "/" + c.ID
-	switch taken := l.tree.byPath[path]; {
+	switch taken := l.tree.byPath[s.path+"/"+c.ID]; {
 	case s.isWorker() || s.spec != nil && s.spec.Many():
-		return fmt.Errorf("%w: cannot add %s: %s is not a supervisor", tree.ErrRefused, path, s.path)
-	case taken != nil && taken.retired:
-		return fmt.Errorf("%w: cannot add %s: its id is taken until the removed child has returned", tree.ErrRefused, path)
+		return fmt.Errorf("%w: cannot add %s/%s: %s is not a supervisor", tree.ErrRefused, s.path, c.ID, s.path)
 	case taken != nil:
-		return fmt.Errorf("%w: cannot add %s: its id is taken; remove that child first", tree.ErrRefused, path)
+		return idTakenError(taken)
 	case s.policy.MaxSeconds < minDuration && c.MaxRestarts != nil && *c.MaxRestarts > 0:
 		return durationTooShortError(s.path, "MaxSeconds", s.policy.MaxSeconds)
 	}
 	return nil
+}
+
+// idTakenError returns the error for adding a child with the id of n.
+func idTakenError(n *node) error {
+	advice := "; remove that child first"
+	if n.retired {
+		advice = " until the removed child has returned"
+	}
+	return &chain{fmt.Sprintf("%v: cannot add %s: its id is taken%s", tree.ErrRefused, n.path, advice), []error{tree.ErrRefused, ErrIDTaken}}
 }

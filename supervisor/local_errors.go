@@ -155,16 +155,20 @@ func (l *eventLoop) finalError() error {
 }
 
 // noteStopError logs the error of a component that was ordered to stop, or was waiting for that order.
-// If the supervisor is ending, it also saves the error for Handle.Wait.
-func (l *eventLoop) noteStopError(f *localLife, failure componentError) {
+// If the supervisor is ending, it also saves the error for Handle.Wait. It also logs the panic of a component
+// that was stopped for a failure, since the tree receives only that failure.
+func (l *eventLoop) noteStopError(f *localLife) {
 	toStop := f.ordered || f.forcedEnd == nil && !f.endReported && f.child.node.life.Phase == tree.PhaseStopping
-	word := f.result.Word
-	if !toStop || failure.err == nil || word == tree.VerdictFinish || word == tree.VerdictFail { // Finish and DoNotRestart affect only the child itself
+	path, failure, word := f.child.node.path, f.realError(), f.result.Word
+	switch p, panicked := f.result.Err.(*PanicError); {
+	case failure.err == nil, word == tree.VerdictFinish, word == tree.VerdictFail: // Finish and DoNotRestart affect only the child itself
 		return
+	case panicked && (toStop || f.forcedEnd != nil):
+		l.logPanic(path, path+" failed while it stopped: "+failure.text, p)
+	case toStop:
+		l.logger.logLine(slog.LevelWarn, path+" failed while it stopped: "+failure.text, "child", path)
 	}
-	path := f.child.node.path
-	l.logger.logLine(slog.LevelWarn, path+" failed while it stopped: "+failure.text, "child", path)
-	if l.closing {
+	if toStop && l.closing {
 		l.stopErrors = append(l.stopErrors, failure.withPrefix(path))
 	}
 }
@@ -188,6 +192,8 @@ type stopCauses struct {
 	// limit is the size at which the causes that are no longer needed are dropped. It grows with the number of
 	// causes that are needed, so that many stops at once take linear time.
 	limit int
+	// last is the latest cause that wraps no error of a component. Stops for the same reason share it.
+	last *chain
 }
 
 // minStopCauses is the lowest value of stopCauses.limit.
@@ -214,11 +220,18 @@ func (l *eventLoop) saveStopCause(e tree.Epoch) {
 				needed[old] = cause
 			}
 		}
-		*causes = stopCauses{needed, max(minStopCauses, 2*len(needed))}
+		*causes = stopCauses{byEpoch: needed, limit: max(minStopCauses, 2*len(needed))}
 	}
-	c := &chain{l.origin.String(), []error{context.Canceled}}
-	if l.origin.err != nil {
-		c.errs = append(c.errs, l.origin.err)
+	causes.byEpoch[e] = causes.causeFor(&l.origin)
+}
+
+func (s *stopCauses) causeFor(o *inputOrigin) error {
+	why := o.String()
+	if o.err != nil {
+		return &chain{why, []error{context.Canceled, o.err}}
 	}
-	causes.byEpoch[e] = c
+	if s.last == nil || s.last.text != why {
+		s.last = &chain{why, []error{context.Canceled}}
+	}
+	return s.last
 }

@@ -21,8 +21,9 @@ type localChild struct {
 	lastStarted tree.Epoch
 	// life is set while a goroutine of this child may run. No other goroutine of the child starts during
 	// that time.
-	life  *localLife
-	timer *time.Timer // for the end of the back-off
+	life   *localLife
+	timer  *time.Timer // for the end of the back-off
+	hasRun bool        // a life has started
 }
 
 // addWorkers makes the entries of l.children for top and the nodes below it, and returns those of the workers.
@@ -100,6 +101,7 @@ type localLife struct {
 	cause                           error
 	timer                           *time.Timer // for the heartbeat or the grace
 	readyTimer                      *time.Timer // for a component that is not ready yet
+	check                           *lifeCheck  // set once Child.Check has started
 }
 
 // Value returns the life for lifeKey.
@@ -131,6 +133,16 @@ func Instance(ctx context.Context) string {
 		return path.Base(f.child.node.path) // the event loop may change the other fields of the node
 	}
 	return ""
+}
+
+// Self returns the handle of the supervisor that runs the component with this context, and the full path of the
+// component's child. If supervisors are nested, it is the handle of the outermost one. With any other context, such
+// as that of a function in a cluster, Self returns nil and "".
+func Self(ctx context.Context) (h *Handle, path string) {
+	if f, ok := ctx.Value(lifeKey{}).(*localLife); ok {
+		return f.loop.handle, f.child.node.path
+	}
+	return nil, ""
 }
 
 func (f *localLife) reportHeartbeat() { f.lastBeat.Store(int64(f.loop.now())) }

@@ -114,6 +114,11 @@ func (l *eventLoop) logUnexpectedEnd(ev *tree.ChildEvent, err error, ds []tree.D
 	}
 }
 
+// logPanic logs a line about the child at path, with the location and the stack of a panic.
+func (l *eventLoop) logPanic(path, line string, p *PanicError) {
+	l.logger.logLine(slog.LevelWarn, line, "child", path, "at", p.Place(), "stack", string(p.Stack))
+}
+
 // logNormalDecisions logs, at level debug, decisions that do not follow from a failure.
 func (l *eventLoop) logNormalDecisions(ds []tree.Decision) {
 	if len(ds) == 0 || !l.logger.isEnabled(slog.LevelDebug) {

@@ -22,6 +22,7 @@ type eventLoop struct {
 	// children are the workers, indexed by node.ord. The entries of supervisors and of dropped children are nil.
 	children []*localChild
 	sup      *Supervisor
+	handle   *Handle
 	edits    localEdits
 	removals removals
 
@@ -72,6 +73,8 @@ func newEventLoop(ctx context.Context, s *Supervisor) *eventLoop {
 		ctx: ctx, base: context.WithoutCancel(ctx),
 		decide: tree.Step, began: time.Now(), pid: os.Getpid(), logger: newAsyncLogger(s.logger), timedOut: make(chan struct{}),
 	}
+	l.handle = &Handle{loop: l}
+	l.edits.shared.call = newEditCall(l.handle)
 	l.addWorkers(tree.root, s.workers)
 	l.log = newEventLog(s, l.logListenerPanic)
 	l.due = make([]*localChild, 0, len(s.workers))
@@ -322,6 +325,7 @@ func (l *eventLoop) carryOutOrders() {
 			slices.SortFunc(due, compareWorkers)
 		}
 		for _, c := range slices.Backward(due) {
+			l.autoRemoveIfEnded(c)
 			l.stopIfOrdered(c)
 		}
 		for _, c := range due {
@@ -349,7 +353,7 @@ func (l *eventLoop) startIfOrdered(c *localChild) {
 	}
 	f := &localLife{Context: l.base, child: c, epoch: due.Epoch, loop: l}
 	f.ctx, f.cancel = context.WithCancelCause(f)
-	c.lastStarted, c.life = f.epoch, f
+	c.lastStarted, c.life, c.hasRun = f.epoch, f, true
 	l.alive++
 	if c.heartbeat > 0 {
 		f.lastBeat.Store(int64(l.now()))
@@ -381,30 +385,39 @@ func (f *localLife) isCurrent() bool { return f.child.life == f && !f.endReporte
 func (l *eventLoop) onStarted(f *localLife) {
 	if f.isCurrent() {
 		l.stepTreeWithChildEvent(f.child, f.epoch, tree.ChildEvent{Type: tree.EventStarted, PID: l.pid}, nil)
+		l.startCheck(f)
 	}
 }
 
 // onReturned is called when the component has returned. Now the next life may start.
 func (l *eventLoop) onReturned(f *localLife) {
-	c, end := f.child, f.result
+	if l.awaitCheck(f) {
+		return
+	}
+	c := f.child
 	f.stopTimer()
 	if f.readyTimer != nil {
 		f.readyTimer.Stop()
 	}
 	c.life = nil
 	l.alive--
-	wrong := f.realError()
-	l.noteStopError(f, wrong)
+	l.noteStopError(f)
 	if f.endReported {
 		l.stuckCount--
 		for n := c.node; n.retired; n = n.parent {
 			l.removals.recheck(n)
 		}
-		l.log.logEvent(tree.ChildEvent{Path: c.node.path, Epoch: f.epoch, Type: EventReturned, Detail: "it has finally returned"}, end.Err)
+		l.log.logEvent(tree.ChildEvent{Path: c.node.path, Epoch: f.epoch, Type: EventReturned, Detail: "it has finally returned"}, f.result.Err)
 		l.logger.logLine(slog.LevelInfo, c.node.path+" has finally returned", "child", c.node.path)
 		l.startIfOrdered(c)
 		return
 	}
+	l.stepTreeWithResult(f)
+}
+
+// stepTreeWithResult gives the tree the end of a life whose component has returned.
+func (l *eventLoop) stepTreeWithResult(f *localLife) {
+	c, end, wrong := f.child, f.result, f.realError()
 	ev := end.Event()
 	l.origin = inputOrigin{path: c.node.path, err: wrong.err}
 	if f.forcedEnd != nil {

@@ -23,7 +23,7 @@ import (
 type act struct {
 	up    time.Duration // when it says that it is ready; negative: never
 	after time.Duration // when it ends by itself; negative: never
-	how   string        // nil, error, rotten (an error that panics), panic, goexit, or a verdict
+	how   string        // nil, error, rotten (an error that panics), panic, goexit, fatal, or a verdict
 	deaf  time.Duration // how long it goes on after it was told to stop
 }
 
@@ -37,18 +37,20 @@ type deed struct {
 // story is a tree, what its components do in their lives, one after the other and
 // again, and what is done to it.
 type story struct {
-	spec    tree.Spec
-	acts    map[string][]act
-	grace   time.Duration
-	deeds   []deed
-	cancels bool // ends by its context, else by Stop
+	spec       tree.Spec
+	acts       map[string][]act
+	checks     map[string]act // what the check of a worker does in each life, if it has a check
+	autoRemove map[string]bool
+	grace      time.Duration
+	deeds      []deed
+	cancels    bool // ends by its context, else by Stop
 }
 
 var spans = rapid.SampledFrom([]time.Duration{0, time.Second, 2 * time.Second, 2500 * time.Millisecond, 7 * time.Second})
 
 func drawStory(rt *rapid.T) story {
 	s := story{
-		spec: drawSpec(rt), acts: make(map[string][]act),
+		spec: drawSpec(rt), acts: make(map[string][]act), checks: make(map[string]act), autoRemove: make(map[string]bool),
 		grace: spans.Draw(rt, "grace"), cancels: rapid.Bool().Draw(rt, "cancels"),
 	}
 	s.spec.RetryAfter = rapid.SampledFrom([]time.Duration{0, 20 * time.Second}).Draw(rt, "retry")
@@ -73,8 +75,12 @@ func (s *story) cast(rt *rapid.T, parent string, children []tree.ChildSpec) {
 		path := parent + "/" + c.ID
 		if c.Supervisor != nil {
 			s.cast(rt, path, c.Children)
-		} else {
-			s.acts[path] = rapid.SliceOfN(rapid.Custom(drawAct), 1, 4).Draw(rt, "acts")
+			continue
+		}
+		s.acts[path] = rapid.SliceOfN(rapid.Custom(drawAct), 1, 4).Draw(rt, "acts")
+		s.autoRemove[path] = c.RestartType == tree.Temporary && rapid.Bool().Draw(rt, "autoRemove")
+		if rapid.IntRange(0, 2).Draw(rt, "hasCheck") == 2 {
+			s.checks[path] = drawAct(rt)
 		}
 	}
 }
@@ -83,7 +89,7 @@ func drawAct(rt *rapid.T) act {
 	maybe := rapid.OneOf(spans, rapid.Just(-time.Second))
 	return act{
 		up: rapid.SampledFrom([]time.Duration{0, 0, 0, time.Second, -1}).Draw(rt, "up"), after: maybe.Draw(rt, "after"),
-		how:  rapid.SampledFrom([]string{"nil", "error", "error", "error", "rotten", "panic", "goexit", "finish", "fail", "escalate"}).Draw(rt, "how"),
+		how:  rapid.SampledFrom([]string{"nil", "error", "error", "error", "rotten", "panic", "goexit", "finish", "fail", "escalate", "fatal"}).Draw(rt, "how"),
 		deaf: rapid.OneOf(rapid.Just(time.Duration(0)), spans).Draw(rt, "deaf"),
 	}
 }
@@ -113,6 +119,10 @@ type witness struct {
 	built   map[string]Child // by path, to add them again
 	added   int
 
+	checking             map[string]int // how many checks are in Run
+	runs                 map[*localChild]int
+	checked, autoRemoved int
+
 	// Of a second tree, that is given the same and asked for all its orders each time.
 	twin    *Tree
 	ordered []due
@@ -128,7 +138,7 @@ func (w *witness) fault(format string, args ...any) {
 func (w *witness) component(path string) Component {
 	return ComponentFunc(func(ctx context.Context) error {
 		ref := tree.Ref{Path: path, Epoch: ctx.Value(lifeKey{}).(*localLife).epoch}
-		a := w.enter(ref)
+		a := w.enter(ref, ctx.Value(lifeKey{}).(*localLife).child)
 		defer w.leave(ref)
 		switch {
 		case a.up == 0:
@@ -136,41 +146,93 @@ func (w *witness) component(path string) Component {
 		case a.up > 0:
 			defer time.AfterFunc(a.up, func() { Ready(ctx) }).Stop()
 		}
-		var end <-chan time.Time
-		if a.after >= 0 {
-			end = time.After(a.after)
-		}
-		select {
-		case <-ctx.Done():
-			time.Sleep(a.deaf)
-		case <-end:
-		}
-		switch a.how {
-		case "error":
-			return errBroken
-		case "rotten":
-			return (*rotten)(nil)
-		case "finish":
-			return Finish(nil)
-		case "fail":
-			return DoNotRestart(errBroken)
-		case "escalate":
-			return Escalate(errBroken)
-		case "panic":
-			panic("boom")
-		case "goexit":
-			runtime.Goexit()
-		}
-		return nil
+		return a.play(ctx)
 	})
 }
 
-func (w *witness) enter(ref tree.Ref) act {
+// check plays the part of the child's check.
+func (w *witness) check(path string, a act) Component {
+	return ComponentFunc(func(ctx context.Context) error {
+		w.enterCheck(path)
+		defer w.leaveCheck(tree.Ref{Path: path, Epoch: ctx.Value(lifeKey{}).(*localLife).epoch})
+		return a.play(ctx)
+	})
+}
+
+// fatal is an error with which a check escalates.
+type fatal struct{ error }
+
+func (fatal) Fatal() bool     { return true }
+func (f fatal) Unwrap() error { return f.error }
+
+func (a act) play(ctx context.Context) error {
+	var end <-chan time.Time
+	if a.after >= 0 {
+		end = time.After(a.after)
+	}
+	select {
+	case <-ctx.Done():
+		time.Sleep(a.deaf)
+	case <-end:
+	}
+	switch a.how {
+	case "error":
+		return errBroken
+	case "rotten":
+		return (*rotten)(nil)
+	case "fatal":
+		return fatal{errBroken}
+	case "finish":
+		return Finish(nil)
+	case "fail":
+		return DoNotRestart(errBroken)
+	case "escalate":
+		return Escalate(errBroken)
+	case "panic":
+		panic("boom")
+	case "goexit":
+		runtime.Goexit()
+	}
+	return nil
+}
+
+func (w *witness) enterCheck(path string) {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	w.checked++
+	if w.checking[path]++; w.checking[path] > 1 {
+		w.fault("the check of %s runs twice", path)
+	}
+}
+
+func (w *witness) leaveCheck(ref tree.Ref) {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	w.checking[ref.Path]--
+	w.returns = append(w.returns, begun{ref, w.l.now()})
+}
+
+// checkAutoRemoved checks that no child with AutoRemove is left that has ended.
+func (w *witness) checkAutoRemoved() {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	for _, c := range w.l.filterWorkers(func(c *localChild) bool { return w.story.autoRemove[c.node.path] }) {
+		hasEnded := c.life == nil && (w.runs[c] > 0 || c.node.life.isAtRest())
+		if hasEnded && !c.node.retired && !c.node.life.Unheeded {
+			w.fault("%s has ended, and is not removed", c.node.path)
+		}
+	}
+}
+
+func (w *witness) enter(ref tree.Ref, c *localChild) act {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	w.starts = append(w.starts, begun{ref, w.l.now()})
 	if w.running[ref.Path]++; w.running[ref.Path] > 1 {
 		w.fault("%s runs twice", ref.Path)
+	}
+	if w.runs[c]++; w.runs[c] > 1 && w.story.autoRemove[ref.Path] {
+		w.fault("%s has AutoRemove, and runs again", ref.Path)
 	}
 	acts := w.story.acts[ref.Path]
 	w.lives[ref.Path]++
@@ -216,18 +278,21 @@ func (w *witness) step(in tree.Input, at tree.Stamp) ([]tree.Decision, error) {
 // child that is being removed.
 func (w *witness) checkEdits(in tree.Input, before []tree.Status) {
 	isEdit := false
-	switch in.(type) {
+	switch in := in.(type) {
 	case *addInput:
 		w.added++
 		isEdit = true
-	case retireInput, *dropInput:
+	case *dropInput:
+		w.autoRemoved += boolToInt(in.By == autoRemovedBy)
+		isEdit = true
+	case retireInput:
 		isEdit = true
 	}
 	for _, was := range before {
 		now, _ := w.twin.Child(was.Path)
 		switch n := w.twin.byPath[was.Path]; {
 		case n == nil:
-			if w.running[was.Path] > 0 {
+			if w.running[was.Path]+w.checking[was.Path] > 0 {
 				w.fault("%s has left the tree while it runs", was.Path)
 			}
 		case n.retired:
@@ -277,6 +342,10 @@ func (w *witness) build(name string, is tree.SupervisorSpec, children []tree.Chi
 			child.Component = nested
 		} else {
 			child.Ready, child.Grace, child.Component = true, max(1, w.story.grace), w.component(below)
+			child.AutoRemove = w.story.autoRemove[below]
+			if a, ok := w.story.checks[below]; ok {
+				child.Check = w.check(below, a)
+			}
 		}
 		b.Add(child)
 		w.built[below] = child
@@ -297,11 +366,12 @@ func (w *witness) live(ctx context.Context) error {
 	w.twin.spec = s.Spec()
 	w.twin.compactHistories = nil // it remembers each decision as a whole
 	w.l.decide = w.step
-	h := &Handle{loop: w.l}
+	h := w.l.handle
 	h.loopDone.Go(w.l.run)
 	for _, d := range w.story.deeds {
 		time.Sleep(d.pause)
 		h.readInLoop(w.overdue)
+		h.readInLoop(w.checkAutoRemoved)
 		w.do(h, d)
 	}
 	if w.story.cancels {
@@ -448,10 +518,12 @@ func supervisors(s tree.Spec) map[string]tree.Strategy {
 // nothing else does; and it all ends.
 func TestLocalProperties(t *testing.T) {
 	starts, added := reach.NewCounter(t, "starts"), reach.NewCounter(t, "added children")
+	checks, autoRemoved := reach.NewCounter(t, "checks"), reach.NewCounter(t, "children that left by AutoRemove")
 	reach.Check(t, func(rt *rapid.T) {
 		w := &witness{
 			story: drawStory(rt), lives: make(map[string]int), running: make(map[string]int),
 			given: make(map[tree.Ref]bool), revoked: make(map[tree.Ref]time.Duration), built: make(map[string]Child),
+			checking: make(map[string]int), runs: make(map[*localChild]int),
 		}
 		var err error
 		synctest.Test(t, func(t *testing.T) { err = w.live(t.Context()) })
@@ -463,5 +535,7 @@ func TestLocalProperties(t *testing.T) {
 		}
 		starts.Add(len(w.starts))
 		added.Add(w.added)
-	}, starts, added)
+		checks.Add(w.checked)
+		autoRemoved.Add(w.autoRemoved)
+	}, starts, added, checks, autoRemoved)
 }

@@ -22,48 +22,18 @@ import (
 // Remove returns ErrUnknown if there is no such child, ErrRefused for the outermost supervisor and for a single
 // replica, and ErrStopped if the supervisor has ended or is about to end.
 func (h *Handle) Remove(ctx context.Context, path string) error {
-	if h.hasEnded() {
-		return ErrStopped
-	}
-	call := &removeCall{err: ErrStopped, answered: make(chan struct{})}
-	h.loop.enqueueCall(func() { h.loop.onRemoveCall(path, call) })
-	select {
-	case <-call.answered:
-	case <-h.loop.done:
-	case <-ctx.Done():
-		why := ctx.Err()
-		h.runInLoop(func() { call.stopWaiting(why) })
-	}
-	return call.err
-}
-
-// removeCall is a call of Handle.Remove. The caller waits only once, since waking a goroutine costs about as much
-// as the removal itself.
-type removeCall struct {
-	awaited  *removal // nil unless the call waits
-	err      error
-	answered chan struct{} // closed when err is final
-}
-
-func (c *removeCall) answer(err error) {
-	c.awaited, c.err = nil, err
-	close(c.answered)
-}
-
-// stopWaiting answers a call whose context has ended, unless it has its answer already.
-func (c *removeCall) stopWaiting(why error) {
-	if r := c.awaited; r != nil {
-		r.calls = slices.DeleteFunc(r.calls, func(other *removeCall) bool { return other == c })
-		c.answer(fmt.Errorf("%s is still stopping, and is removed when it has returned: %w", r.node.path, why))
-	}
+	call := h.loop.edits.shared.take()
+	defer h.loop.edits.shared.release(call)
+	call.path = path
+	return call.runAndWait(ctx, call.remove)
 }
 
 // removal is a child that leaves the tree once its goroutines have returned.
 type removal struct {
 	node  *node
 	by    string
-	index uint64        // of the input that began it, so a child comes before any supervisor above it
-	calls []*removeCall // that wait for it
+	index uint64      // of the input that began it, so a child comes before any supervisor above it
+	calls []*editCall // that wait for it
 }
 
 // removals are the removals that are under way in an event loop.
@@ -83,9 +53,9 @@ func (all *removals) recheck(n *node) {
 	}
 }
 
-// onRemoveCall makes the call wait for the removal of the child at path, or answers it with an error.
-func (l *eventLoop) onRemoveCall(path string, call *removeCall) {
-	switch n, err := l.findForEdit(path); {
+// onRemoveCall makes the call wait for the removal of its child, or answers it with an error.
+func (l *eventLoop) onRemoveCall(call *editCall) {
+	switch n, err := l.findForEdit(call.path); {
 	case err != nil:
 		call.answer(err)
 	case n.parent == nil:
@@ -114,6 +84,23 @@ func (l *eventLoop) beginRemoval(n *node, by string) *removal {
 	l.removals.byNode[n] = r
 	l.removals.recheck(n)
 	return r
+}
+
+// autoRemoveIfEnded removes a child with AutoRemove whose run has ended, or will not begin. It must be called before
+// the orders for c are carried out, since the tree may have ordered another run.
+func (l *eventLoop) autoRemoveIfEnded(c *localChild) {
+	n := c.node
+	if !c.autoRemove || n.retired || c.life != nil && c.life.isCurrent() {
+		return
+	}
+	switch {
+	case !c.hasRun && !n.life.isAtRest():
+	case n.life.Unheeded: // it stays until the resume, when its supervisor may end with it
+	case c.life == nil && n.life.isSettled():
+		l.dropChild(n, autoRemovedBy)
+	default:
+		l.beginRemoval(n, autoRemovedBy)
+	}
 }
 
 // finishRemovals drops the removed children whose goroutines have all returned, the oldest removal first.

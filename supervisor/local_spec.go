@@ -1,6 +1,7 @@
 package supervisor
 
 import (
+	"cmp"
 	"slices"
 	"sync"
 
@@ -42,7 +43,10 @@ func (s *Supervisor) addChildren(children []addedChild) error {
 	for i, a := range children {
 		if s.sharesPreviousSpec(i) && describeNilComponent(a.Component) == "" {
 			s.workers = append(s.workers, workerSettings{Component: a.Component, grace: tree.DefaultGrace})
-		} else if err := s.addChild(a.toChild()); err != nil {
+			continue
+		}
+		c := a.toChild()
+		if err := cmp.Or(s.addChild(c), c.validateCheck(s.spec.Name)); err != nil {
 			return err
 		}
 	}

@@ -198,11 +198,19 @@ func (l *eventLoop) onGraceOver(f *localLife) {
 	if l.stopDeadline > 0 && l.now() >= l.stopDeadline { // the supervisor's stop deadline shortened the grace period
 		took = l.now() - f.cancelledAt
 	}
-	detail := fmt.Sprintf("it did not return within its grace of %v", took)
+	subject, who := "it", f.child.node.path
+	if f.waitsOnlyForCheck() {
+		subject, who = "its check", "the check of "+who
+	}
+	detail := fmt.Sprintf("%s did not return within its grace of %v", subject, took)
 	l.log.logEvent(tree.ChildEvent{Path: f.child.node.path, Epoch: f.epoch, Type: EventStuck,
 		Detail: detail + "; its restart, and the children that start after it, wait until it returns"}, nil)
 	l.logger.logLine(slog.LevelWarn, fmt.Sprintf("%s was told to stop and has not returned after %s: waiting for it",
-		f.child.node.path, formatDuration(took)), "child", f.child.node.path)
+		who, formatDuration(took)), "child", f.child.node.path)
+	if f.waitsOnlyForCheck() {
+		l.stepTreeWithResult(f)
+		return
+	}
 	end := f.forcedEnd
 	if end == nil {
 		end = &tree.ChildEvent{Type: tree.EventExited, Reason: tree.ExitKilled, Detail: detail, Ordered: f.ordered}

@@ -161,6 +161,11 @@ func (t *Tree) stopSubtree(n *node, cause tree.Cause) {
 			t.setSpared(x, false)
 		}
 	}
+	t.stopNodes(n, cause)
+}
+
+// stopNodes stops n and everything below it until a Start.
+func (t *Tree) stopNodes(n *node, cause tree.Cause) {
 	n.walk(func(x *node) {
 		if !x.isWorker() {
 			x.down = tree.PhaseStopped

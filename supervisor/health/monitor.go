@@ -92,13 +92,19 @@ func (m *HealthMonitor) Status() HealthStatus {
 	return m.tracker.status
 }
 
-// Run checks until ctx ends, and returns nil. Call it once.
+// Run checks until ctx ends, and returns nil. Call it once. It only reports the status; Config.Run also acts on it.
 func (m *HealthMonitor) Run(ctx context.Context) error {
 	defer m.checks.Wait()
+	m.checkUntilDone(ctx)
+	return nil
+}
+
+// checkUntilDone repeats the check until ctx ends. The check in m.overdueCheck may still run afterwards.
+func (m *HealthMonitor) checkUntilDone(ctx context.Context) {
 	for looked := time.Now(); ; {
 		select {
 		case <-ctx.Done():
-			return nil
+			return
 		case <-time.After(m.cfg.Interval):
 		}
 		if h, ok := m.cfg.Check.(*Heartbeat); ok {
@@ -107,7 +113,7 @@ func (m *HealthMonitor) Run(ctx context.Context) error {
 		looked = time.Now()
 		answer := m.runCheckWithTimeout(ctx)
 		if ctx.Err() != nil {
-			return nil // the result may be due to the end of ctx
+			return // the result may be due to the end of ctx
 		}
 		m.recordResult(answer)
 	}

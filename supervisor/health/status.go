@@ -74,6 +74,44 @@ func Unhealthy(reason string, s Severity) HealthStatus {
 // IsHealthy reports whether the status is Healthy.
 func (s HealthStatus) IsHealthy() bool { return s.Kind == KindHealthy }
 
+// Worst returns the worst of the statuses, or the first of several that are equally bad. From best to worst, the order
+// is Healthy, Degraded, and Unhealthy with Warning, Critical and Fatal. Without any status, the result is Healthy.
+func Worst(statuses ...HealthStatus) HealthStatus {
+	worst := Healthy()
+	for _, s := range statuses {
+		if s.rank() > worst.rank() {
+			worst = s
+		}
+	}
+	return worst
+}
+
+// statusRank says how bad a status is.
+type statusRank int
+
+const (
+	rankHealthy statusRank = iota
+	rankDegraded
+	rankWarning
+	rankCritical
+	rankFatal
+)
+
+// rank returns how bad s is. As in a monitor, an Unhealthy status without a severity is Critical.
+func (s HealthStatus) rank() statusRank {
+	switch {
+	case s.Kind == KindHealthy:
+		return rankHealthy
+	case s.Kind == KindDegraded:
+		return rankDegraded
+	case strings.EqualFold(string(s.Severity), string(Warning)): // Config.Validate accepts any case
+		return rankWarning
+	case strings.EqualFold(string(s.Severity), string(Fatal)):
+		return rankFatal
+	}
+	return rankCritical
+}
+
 // String returns the status as one line.
 func (s HealthStatus) String() string {
 	switch s.Kind {
