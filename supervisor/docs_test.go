@@ -44,7 +44,7 @@ func flat(code string) string {
 // TestDocsShowExamples: the code of the page is that of examples, which run as tests.
 func TestDocsShowExamples(t *testing.T) {
 	examples := ""
-	for _, name := range []string{"example_test.go", "example_program_test.go"} {
+	for _, name := range []string{"example_test.go", "example_program_test.go", "example_server_test.go", "example_health_test.go"} {
 		text, err := os.ReadFile(name)
 		if err != nil {
 			t.Fatal(err)

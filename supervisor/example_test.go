@@ -454,7 +454,7 @@ func TestFlaky(t *testing.T) {
 }
 
 // Children can come and go while the supervisor runs.
-func ExampleHandle_Add() {
+func ExampleHandle_Remove() {
 	ctx := context.Background()
 	sup, err := supervisor.New("shop").Build()
 	if err != nil {
