@@ -20,7 +20,7 @@ const (
 	// Why the child was started: `initial`, `crash`, `oom` (it ran out of memory, and has `limits` or a
 	// rule for `oom`), `group` (a sibling was restarted), `escalation` (its supervisor failed),
 	// `shutdown` (a significant child exited), `dependency` (a tree in `after` restarted), `move`,
-	// `failover:NODE` (that node was lost or stopped), `drain`, `nodes` (the cluster's nodes or their
+	// `failover:ID` (the node with that id was lost or stopped), `drain`, `nodes` (the cluster's nodes or their
 	// labels changed), `operator`, `update`, `files` (a file in `watch_files` changed), `revert` (a
 	// rollback), `retry` (the tree had failed), `resume`, `schedule` (a job is due), or `autonomy` (its
 	// node restarted it while there was no leader).
