@@ -30,7 +30,7 @@ func (t *settlingTree) updateError() error {
 	name, r := t.tree.Name, t.tree.Rollout
 	result, next := "the update was rolled back, and the previous revision runs again", "fix the cause and apply the file again"
 	if i := slices.IndexFunc(t.tree.Children, func(ch apitype.ChildStatus) bool { return t.workers[ch.Path].Status == "backoff" }); i >= 0 {
-		result = "the update was rolled back; " + describeStatus(t.tree.Children[i])
+		result = "the update was rolled back; " + Clean(t.tree.Children[i].Path) + " is waiting to restart"
 	}
 	result = textutil.JoinClauses(result, Clean(cmdline.DescribeSkipped(r.Skipped)))
 	if isHalted(r) {
@@ -54,9 +54,18 @@ func (t *settlingTree) updateError() error {
 		return joinLines("the update of "+name+" did not finish", "cause:  "+Clean(r.Why), "result: "+result, "next:   "+next)
 	}
 	if isHalted(r) && !r.Paused && r.Migration == "" {
-		result += "; " + Clean(t.failedUpdate.path) + " still has the change that failed"
+		result += "; " + Clean(t.failedUpdate.path) + " still has the change that failed" + t.describeOthersOnTrial()
 	}
 	return t.failureReport(t.failedUpdate, result, next)
+}
+
+// describeOthersOnTrial names the other workers that a halted correction has left with its revision, or returns "".
+func (t *settlingTree) describeOthersOnTrial() string {
+	others := slices.DeleteFunc(slices.Clone(t.tree.Rollout.Trying), func(path string) bool { return path == t.failedUpdate.path })
+	if !t.tree.Rollout.Correction || len(others) == 0 {
+		return ""
+	}
+	return "; the new revision also stays, without further checks, in " + Clean(textutil.AndList(others[:min(len(others), maxListedChildren)]))
 }
 
 // gaveUpError reports a tree in which a child or a supervisor has given up.

@@ -228,3 +228,11 @@ func TestRollbackIsReportedBesideAServiceThatKeepsCrashing(t *testing.T) {
 		}
 	})
 }
+
+func TestHaltedCorrectionNamesTheOtherUpdatedServices(t *testing.T) {
+	status := api.TreeStatus{Name: "shop", Rollout: &api.Rollout{Status: "halted", Correction: true, Trying: []string{"shop/side", "shop/web"}}}
+	halted := &settlingTree{Wait: waitFor(io.Discard, nil), tree: status, failedUpdate: childFailure{path: "shop/side"}}
+	if text := halted.updateError().Error(); !strings.Contains(text, "without further checks, in shop/web\n") {
+		t.Errorf("the report is:\n%s", text)
+	}
+}

@@ -36,8 +36,7 @@ func (pl *planner) planWritableFiles(plan *Plan, mounts []Mount, running *tree.P
 		case m.Kind == Scratch:
 			plan.addFileAsFolder(m.source.path, "because "+pl.explainScratchFolder(m.source))
 		case isNewVolume && pl.isRepeatable && m.FirstContent == "": // import has a step that copies the data
-			plan.addFileAsFolder(m.source.path, "unless `selfware-node volumes import` has copied it into its volume; "+
-				"to let the service create the file, mount the folder around it instead")
+			plan.addFileAsFolder(m.source.path, explainDataFolder(m.source))
 		}
 	}
 }
@@ -55,9 +54,18 @@ func (pl *planner) explainScratchFolder(s *source) string {
 	case !isPresent(s.key):
 		return "it does not exist on this machine; create it, and add it to git"
 	case !pl.isCommitted(s.key):
-		return "only a file that git tracks is copied; add it to git, or mount the folder around it instead"
+		return "only a file that git tracks is copied; add it to git, or mount it without `scratch`"
 	}
 	return fmt.Sprintf("a writable copy needs level %d; first finish the upgrade of the cluster", ScratchFileLevel)
+}
+
+// explainDataFolder returns FileAsFolder.Why for a file that is Data.
+func explainDataFolder(s *source) string {
+	why := "unless `selfware-node volumes import` has copied it into its volume"
+	if isDatabaseName(s.key) {
+		why += ", and even then a restart can lose rows, because the files that a database keeps beside it are not in that volume"
+	}
+	return why + "; move it into a folder of its own, and mount that folder instead"
 }
 
 func (p *Plan) addFileAsFolder(path, why string) {

@@ -26,6 +26,7 @@ func TestWritableFiles(t *testing.T) {
 		"a missing file":          {file: "missing.conf", kind: "scratch", level: 7, warning: "does not exist"},
 		"a tracked file as data":  {file: "tracked.conf", kind: "data", level: 7, isCopied: true},
 		"untracked data":          {file: "own.conf", kind: "data", level: 7, warning: "volumes import"},
+		"a database as data":      {file: "seed.db", kind: "data", level: 7, warning: "a restart can lose rows"},
 		"data in a running tree":  {file: "own.conf", kind: "data", level: 7, running: withVolume},
 		"a file that stays as is": {file: "tracked.conf", kind: "shipped", level: 7},
 	} {

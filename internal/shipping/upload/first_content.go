@@ -7,6 +7,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/internal/shipping/fileapi"
 	"github.com/selfware/selfware/spec"
 	"github.com/selfware/selfware/tree"
@@ -36,7 +37,14 @@ func (d *Deploy) postponeFirstContent(ctx context.Context, t *treeFile) error {
 	if err != nil {
 		return err
 	}
-	waits := func(u folderUse) bool { return canWait(u) && !restartsChild(plan.Changes, u.path) }
+	var status apitype.TreeStatus
+	if slices.ContainsFunc(t.uses, func(u folderUse) bool { return canWait(u) && u.isScratchFile() }) {
+		status, _ = d.client.Tree(ctx, t.spec.Name) // in doubt, the child counts as running
+	}
+	waits := func(u folderUse) bool {
+		mayBeFix := u.isScratchFile() && isDownAfterFailure(status, u.path)
+		return canWait(u) && !mayBeFix && !restartsChild(plan.Changes, u.path)
+	}
 	if err := d.resolveWithoutContent(ctx, t, waits); err != nil {
 		return err
 	}
@@ -44,8 +52,8 @@ func (d *Deploy) postponeFirstContent(ctx context.Context, t *treeFile) error {
 		switch {
 		case !waits(u):
 		case u.isScratchFile():
-			d.warnOfChild(t, u.path, fmt.Sprintf("%s is still an empty folder, because only the copy of %s would restart the "+
-				"service; the copy comes with the next change to its image or its settings", u.mount.Path, u.files.Path))
+			d.warnOfChild(t, u.path, fmt.Sprintf("%s is still an empty folder, so that the service need not restart; it becomes "+
+				"a copy of %s with the next change to the service, such as a new image or variable", u.mount.Path, u.files.Path))
 		default:
 			d.warnOfChild(t, u.path, fmt.Sprintf("the files that git tracks in %s are not copied to %s yet, because only they "+
 				"would restart the service; they come with the next change to its image or its settings", u.files.Path, u.mount.Path))
@@ -91,6 +99,20 @@ func (t *treeFile) omitFirstContent(matches func(folderUse) bool) {
 			c.FirstContent = append(c.FirstContent, *u.mount)
 		}
 	}
+}
+
+// isDownAfterFailure reports whether each process of the child at path has failed, or waits to restart after a crash.
+func isDownAfterFailure(t apitype.TreeStatus, path string) (isDown bool) {
+	for _, ch := range t.Children {
+		if ch.Supervisor || !strings.HasPrefix(ch.Path+"/", path+"/") {
+			continue
+		}
+		if ch.Status != "backoff" && ch.Status != "failed" {
+			return false
+		}
+		isDown = true
+	}
+	return isDown
 }
 
 func restartsChild(changes []spec.Change, path string) bool {

@@ -77,13 +77,22 @@ func (u folderUse) describeOfferedFiles(preview fileapi.FilesPreview) (warnings 
 	}
 	if len(offered)+unlisted > 0 {
 		warnings = append(warnings, "from now on, these files are copied into the volume at each start that finds them missing "+
-			"or empty there: "+nameFiles(offered, unlisted))
+			"or empty there: "+nameFiles(offered, unlisted)+describeRisk(offered))
 	}
 	if len(stray) > 0 {
 		warnings = append(warnings, "these side files of a database are not copied into the volume, because they would damage "+
 			"its database; remove them from git: "+nameFiles(stray, 0))
 	}
 	return warnings
+}
+
+// describeRisk returns the end of the warning about offered files.
+func describeRisk(offered []string) string {
+	risk := "; if they belong to a database or another store, that can overwrite its data"
+	if slices.ContainsFunc(offered, func(name string) bool { return firstcontent.DatabaseOf(name) != "" }) {
+		risk += ", but no side file of SQLite or DuckDB is copied beside an existing database"
+	}
+	return risk
 }
 
 // hasContent is as in firstcontent.IsStray.

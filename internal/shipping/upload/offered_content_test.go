@@ -5,6 +5,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/internal/shipping/fileapi"
 	"github.com/selfware/selfware/internal/shipping/folder"
 	"github.com/selfware/selfware/internal/shipping/folder/source"
@@ -20,7 +21,7 @@ func TestOfferedFilesAreNamed(t *testing.T) {
 	for _, c := range []struct {
 		added    string
 		unlisted int
-		want     string // the end of each warning
+		want     string // the list in each warning, with the word before it
 	}{
 		{"", 0, "[]"},
 		{"logo", 0, "[]"},
@@ -35,11 +36,24 @@ func TestOfferedFilesAreNamed(t *testing.T) {
 		}
 		var ends []string
 		for _, warning := range u.describeOfferedFiles(preview) {
+			warning, _, _ = strings.Cut(warning, "; if they belong")
 			sentence, _, _ := strings.Cut(warning, ": ")
 			ends = append(ends, warning[strings.LastIndex(sentence, " ")+1:])
 		}
 		if got := fmt.Sprint(ends); got != c.want {
 			t.Errorf("with %q, the warnings end with %s, want %s", c.added, got, c.want)
+		}
+	}
+}
+
+func TestScratchFileWaitsUnlessItsServiceIsDown(t *testing.T) {
+	for statuses, want := range map[string]bool{"": false, "backoff": true, "failed backoff": true, "backoff running": false, "pending": false} {
+		status := apitype.TreeStatus{Children: []apitype.ChildStatus{{Path: "t/web", Supervisor: true}, {Path: "t/web2", Status: "failed"}}}
+		for i, s := range strings.Fields(statuses) {
+			status.Children = append(status.Children, apitype.ChildStatus{Path: fmt.Sprint("t/web/", i+1), Status: s})
+		}
+		if got := isDownAfterFailure(status, "t/web"); got != want {
+			t.Errorf("a service whose instances are %q counts as down: %t", statuses, got)
 		}
 	}
 }

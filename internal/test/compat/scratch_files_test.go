@@ -67,7 +67,7 @@ func TestScratchFolderBecomesAFile(t *testing.T) {
 
 	c.track("compose.yaml", fmt.Sprintf(scratchFileProject, image, 2))
 	c.track("media/new", "git\n")
-	c.deploy(0, "missing or empty there: ./media/new ", "--safe")
+	c.deploy(0, "missing or empty there: ./media/new;", "--safe")
 	c.expectOutput("git\ngit\ngit\ngit\n", eachPath+"cat $f && echo own >$f && chmod 400 $f; done")
 	if output := c.deploy(0, "no changes", "--safe"); strings.Contains(output, "warning: shop/web") {
 		t.Errorf("a warning is repeated:\n%s", output)
