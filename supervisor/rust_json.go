@@ -22,7 +22,8 @@ import (
 //	Strategy       "OneForOne", "OneForAll" or "RestForOne"
 //
 // A policy's max_seconds is in seconds only if the policy has backoff_strategy and no backoff. Otherwise it is in
-// nanoseconds, as json.Marshal writes it. An unknown or incomplete backoff is an error. After an error, v is unchanged.
+// nanoseconds, as json.Marshal writes it. A backoff that has neither form, or an incomplete form of the crate, is an error.
+// After an error, v is unchanged. Build checks the values, such as the name of a strategy.
 func UnmarshalRustJSON[T RestartPolicy | Backoff | Strategy](data []byte, v *T) error {
 	if v == nil {
 		return fmt.Errorf("cannot read JSON into a nil %T", v)
