@@ -44,7 +44,8 @@ func (w *treeWalk) checkRollout() {
 	case r.Phase == tree.RolloutHalted && (r.Paused || d.Cause.Kind == tree.CauseOperator): // Paused needs level 2
 		list(UpdateHalted, waiting, "is paused"+at, resume).addRemedies(w.undoRemedies(r, d)...)
 	case r.Phase == tree.RolloutHalted:
-		f := list(UpdateHalted, Act, "has halted"+at, append(w.undoRemedies(r, d), resume)...)
+		f := list(UpdateHalted, Act, "has halted"+at, w.outdatedMigrationRemedies()...)
+		f.addRemedies(append(w.undoRemedies(r, d), resume)...)
 		if c, ok := w.t.Find(d.Cause.Path); ok && c.Worker() {
 			f.Culprit, f.Node = c.Path(), c.Node()
 			w.recordFailedChange(c.Path(), f)
@@ -83,6 +84,17 @@ func (w *treeWalk) migrationRemedies(path string) []Remedy {
 		return append(logs, actionRemedy(endRun, "stop", path), actionRemedy("Then start it", "start", path))
 	}
 	return append(logs, actionRemedy(endRun, "restart", path))
+}
+
+// outdatedMigrationRemedies returns the remedies for a running migration of an earlier revision, if there is one. It would
+// hold up a halted update again, whether that is resumed, replaced or rolled back.
+func (w *treeWalk) outdatedMigrationRemedies() []Remedy {
+	for _, c := range w.t.RunningMigrations() {
+		if status, _ := w.t.Child(c.Path()); status.Revision != w.t.Version() {
+			return w.migrationRemedies(c.Path())
+		}
+	}
+	return nil
 }
 
 // undoRemedies returns the commands that undo a halted update. halt is the decision that halted it. The

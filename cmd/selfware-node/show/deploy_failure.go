@@ -40,6 +40,11 @@ func (t *settlingTree) updateError() error {
 	if r.Correction {
 		result = "the update is halted and not rolled back, because the first deploy has not finished"
 	}
+	if isHalted(r) && t.isHeldUpByMigration() {
+		result += "; the migration " + Clean(t.lastMigration) + " keeps running"
+		next = fmt.Sprintf("let it finish, or %s; then continue with `%s`", describeEndOfMigration(t.tree, t.lastMigration),
+			cmdline.Format("rollout resume", name))
+	}
 	if r.Paused {
 		result = fmt.Sprintf("the update is paused, with %d of %s updated", r.Done, textutil.Count(r.Total, "child", "children"))
 		next = fmt.Sprintf("continue with `%s`, or roll back with `%s`", cmdline.Format("rollout resume", name), cmdline.Format("rollout revert", name))

@@ -8,10 +8,9 @@ import (
 	"github.com/selfware/selfware/tree"
 )
 
-// describeEndOfMigration says how to end the run of the migration that the update of a tree waits for. Below level 6,
-// restart has no effect on a migration that is already due to stop.
-func describeEndOfMigration(t apitype.TreeStatus) string {
-	path := t.Rollout.Migration
+// describeEndOfMigration says how to end the run of the migration at path. Below level 6, restart has no effect on a
+// migration that is already due to stop.
+func describeEndOfMigration(t apitype.TreeStatus, path string) string {
 	command := func(verb string) string { return "`" + cmdline.Format(verb, path) + "`" }
 	var run apitype.ChildStatus
 	if i := slices.IndexFunc(t.Children, func(ch apitype.ChildStatus) bool { return ch.Path == path }); i >= 0 {
@@ -33,10 +32,16 @@ func describeEndOfMigration(t apitype.TreeStatus) string {
 // describeOverdueMigration returns the result of a deploy that has waited too long for a migration, and the next step.
 func describeOverdueMigration(t apitype.TreeStatus) (result, next string) {
 	result = "the migration " + Clean(t.Rollout.Migration) + " keeps running, and "
-	next = "let it finish, or " + describeEndOfMigration(t)
+	next = "let it finish, or " + describeEndOfMigration(t, t.Rollout.Migration)
 	if t.Rollout.Correction {
 		return result + "this deploy stays pending until it exits", next + "; the deploy then continues"
 	}
 	next += "; then apply a fixed file, and if that deploy waits for the migration too, end the run while it waits"
 	return result + "the remaining changes wait until it exits", next
+}
+
+// isHeldUpByMigration reports whether the migration that the update has last waited for still runs with an earlier revision.
+func (t *settlingTree) isHeldUpByMigration() bool {
+	run := t.workers[t.lastMigration]
+	return (run.Status == "running" || run.Status == "stopping") && run.Revision != t.tree.Revision
 }

@@ -30,3 +30,16 @@ func TestAdviceOnAStuckMigration(t *testing.T) {
 		}
 	}
 }
+
+// Without auto_revert, the update is halted for good, and its status no longer names the migration.
+func TestAdviceAfterAHaltForAStuckMigration(t *testing.T) {
+	waiting := settlingTree{Wait: &Wait{W: new(strings.Builder)}}
+	children := []apitype.ChildStatus{{Path: "t/m", Status: "running", Revision: 1}}
+	for _, r := range []apitype.Rollout{{Status: "updating", Migration: "t/m"}, {Status: "halted"}} {
+		waiting.updateStatus(apitype.TreeStatus{Name: "t", Revision: 2, Rollout: &r, Children: children})
+	}
+	const want = "`selfware-node restart t/m`; then continue with `selfware-node rollout resume t`"
+	if err := waiting.permanentFailure(); err == nil || !strings.Contains(err.Error(), want) {
+		t.Errorf("the error must advise %s: %v", want, err)
+	}
+}

@@ -34,6 +34,8 @@ type settlingTree struct {
 	// recovering has the workers that have crashed since the change, each with the time since which it has been up again.
 	recovering map[string]time.Time
 
+	lastMigration string // that the update waited for when it was last in progress
+
 	lastCrash    childFailure
 	gaveUp       childFailure // the first crash after which a worker or its supervisor gave up
 	failedUpdate childFailure // the failure that halted the update or rolled it back
@@ -140,9 +142,11 @@ func (t *settlingTree) printProgress(now apitype.TreeStatus) {
 			withoutReason.Why = ""
 			fmt.Fprintln(t.W, "  "+describeRollout(&withoutReason, t.Style))
 		}
-		if r.Migration != "" && (t.tree.Rollout == nil || describeEndOfMigration(t.tree) != describeEndOfMigration(now)) {
-			fmt.Fprintln(t.W, "  if the migration is stuck, "+describeEndOfMigration(now))
+		advice, before := describeEndOfMigration(now, r.Migration), t.tree.Rollout
+		if r.Migration != "" && (before == nil || describeEndOfMigration(t.tree, before.Migration) != advice) {
+			fmt.Fprintln(t.W, "  if the migration is stuck, "+advice)
 		}
+		t.lastMigration = r.Migration
 	}
 	for _, ch := range now.Children {
 		inTrouble := ch.Status == "backoff" && !isHalted(now.Rollout) || ch.Nowhere

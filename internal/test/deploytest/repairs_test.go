@@ -90,7 +90,10 @@ func parseAdvice(output string) (commands [][]string) {
 
 func (tm *team) followAdvice(failed *command) {
 	advice := parseAdvice(failed.output)
-	if !slices.Contains(failed.args, "--wait") && tm.fetchUpdate().Migration != "" { // only the manual has advice
+	update := tm.fetchUpdate()
+	isHeldUp := update.Migration != "" || update.Status == "halted" && tm.monitor.isMigrationStuck()
+	hasOnlyManual := !slices.Contains(failed.args, "--wait") || tm.program != tm.binary && len(advice) == 0
+	if isHeldUp && hasOnlyManual {
 		advice = [][]string{{"restart", "shop/migrate"}}
 	}
 	for _, args := range advice {
