@@ -52,7 +52,9 @@ func (a *Agent) newStopSequence() *stoporder.Sequence {
 	for _, e := range a.table.children {
 		for _, o := range e.orders {
 			if o.program != nil {
-				children[tree.Ref{Path: e.path, Epoch: o.epoch}] = stoporder.Child{Position: o.position, HasLease: o.exclusive, Grace: o.program.Grace}
+				children[tree.Ref{Path: e.path, Epoch: o.epoch}] = stoporder.Child{
+					Position: o.position, HasLease: o.exclusive, Grace: o.program.Grace, Uses: o.program.Used(),
+				}
 			}
 		}
 	}

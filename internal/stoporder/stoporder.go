@@ -23,6 +23,8 @@ type Child struct {
 	Position *tree.Position
 	HasLease bool
 	Grace    time.Duration
+	// Uses is the result of Program.Used.
+	Uses []string
 }
 
 // Moment is the state of a stopping node.
@@ -56,13 +58,14 @@ func (s *Sequence) Next(m Moment) (stops []Stop) {
 	waitLeft := max(0, min(m.Limit/3, maxWait)-m.Elapsed)
 	all := s.groupOf(m.Running)
 	hasOthers, hasUnneededOthers := s.findOthers(m.Running)
+	waitsForUsers := s.findWaitingForUsers(m, all)
 	for _, ref := range m.Running {
 		if _, isStopped := s.stoppedAt[ref]; isStopped {
 			continue
 		}
 		position := s.positionOf(ref)
 		isAwaited := all.hasPredecessorOf(position)
-		waits, drain := waitLeft > 0 && all.hasSuccessorOf(ref.Path, position), waitLeft
+		waits, drain := waitLeft > 0 && (all.hasSuccessorOf(ref.Path, position) || waitsForUsers[ref]), waitLeft
 		if s.isEachNode(ref) {
 			// An instance must not wait for a child that waits for an instance itself.
 			waits = waits || m.Elapsed < m.Limit/4*3 && (hasUnneededOthers || hasOthers && !isAwaited)
@@ -85,7 +88,11 @@ func (s *Sequence) Next(m Moment) (stops []Stop) {
 // IsOverdue reports whether the grace period of a run has passed since Next returned it.
 func (s *Sequence) IsOverdue(ref tree.Ref, elapsed time.Duration) bool {
 	at, isStopped := s.stoppedAt[ref]
-	return isStopped && elapsed >= at+cmp.Or(s.children[ref].Grace, tree.DefaultGrace)
+	return isStopped && elapsed >= at+s.graceOf(ref)
+}
+
+func (s *Sequence) graceOf(ref tree.Ref) time.Duration {
+	return cmp.Or(s.children[ref].Grace, tree.DefaultGrace)
 }
 
 // isEachNode reports whether a run is an each_node instance. Those have the name of their node.
@@ -99,7 +106,7 @@ func (s *Sequence) positionOf(ref tree.Ref) tree.Position {
 // instance starts after.
 func (s *Sequence) findOthers(running []tree.Ref) (hasOthers, hasUnneeded bool) {
 	others := slices.DeleteFunc(slices.Clone(running), s.isEachNode)
-	instances := s.groupOf(slices.DeleteFunc(slices.Clone(running), func(ref tree.Ref) bool { return !s.isEachNode(ref) }))
+	instances := s.groupOfInstances(running)
 	isUnneeded := func(ref tree.Ref) bool { return !instances.hasSuccessorOf(ref.Path, s.positionOf(ref)) }
 	return len(others) > 0, slices.ContainsFunc(others, isUnneeded)
 }
@@ -124,6 +131,11 @@ func (s *Sequence) groupOf(runs []tree.Ref) group {
 		}
 	}
 	return g
+}
+
+// groupOfInstances returns the group of the each_node instances among runs.
+func (s *Sequence) groupOfInstances(runs []tree.Ref) group {
+	return s.groupOf(slices.DeleteFunc(slices.Clone(runs), func(ref tree.Ref) bool { return !s.isEachNode(ref) }))
 }
 
 func (g group) hasSuccessorOf(worker string, position tree.Position) bool {

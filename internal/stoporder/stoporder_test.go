@@ -36,7 +36,12 @@ func (c scenario) begin(t *testing.T) (s *Sequence, running []tree.Ref) {
 	for path := range strings.FieldsSeq(c.running) {
 		ref := tree.Ref{Path: path}
 		running = append(running, ref)
-		children[ref] = Child{Position: trees[tree.TreeName(path)].Position(path, trees), HasLease: path == c.leased}
+		own := trees[tree.TreeName(path)]
+		child := Child{Position: own.Position(path, trees), HasLease: path == c.leased}
+		if program := own.Program(path); program != nil {
+			child.Grace, child.Uses = program.Grace, program.Used()
+		}
+		children[ref] = child
 	}
 	return New("n1", children), running
 }
@@ -111,5 +116,39 @@ func TestGraceCountsFromTheTurn(t *testing.T) {
 	s.Next(Moment{Running: []tree.Ref{ref}, Elapsed: time.Second, Limit: time.Hour})
 	if s.IsOverdue(ref, time.Minute) || !s.IsOverdue(ref, time.Minute+time.Second) {
 		t.Error("it must be overdue exactly one minute after its turn")
+	}
+}
+
+func TestWaitForUsers(t *testing.T) {
+	const s = time.Second
+	shop := func(dbKeys string, others ...string) string {
+		return "{name: t, children: [{id: db, run: x, ports: {sql: 5432}" + dbKeys + "}, " + strings.Join(others, ", ") + "]}"
+	}
+	const web, api = "{id: web, run: x, ports: {http: 80}, uses: {DB: db}}", "{id: api, run: x, ports: {p: 81}, uses: {DB: db}, starts_after: [db]}"
+	const front, logs = "{id: front, run: x, uses: {API: api}}", "{id: logs, run: x, each_node: true"
+	for name, c := range map[string]scenario{
+		"a user":       {trees: shop("", web), running: "t/db t/web", want: "t/web@0 t/db@1"},
+		"instances":    {trees: shop(", replicas: 2", web), running: "t/db/1 t/db/2 t/web", want: "t/web@0 t/db/1@1 t/db/2@1"},
+		"another tree": {trees: shop("", web) + ";{name: u, children: [{id: a, run: x, uses: {DB: 't/db:sql'}}]}", running: "t/db u/a", want: "u/a@0 t/db@1"},
+		"a job":        {trees: shop("", "{id: job, run: x, schedule: every 1h, uses: {DB: db}}"), running: "t/db t/job", want: "t/job@0 t/db@1"},
+
+		"at most 30 s":    {trees: shop("", web), running: "t/db t/web", hangs: "t/web", want: "t/web@0 t/db@30+0s"},
+		"no spare time":   {trees: shop("", web), running: "t/db t/web", limit: 8 * s, want: "t/db@0+2.666666666s t/web@0+2.666666666s"},
+		"some spare time": {trees: shop(", grace: 80s", web), running: "t/db t/web", hangs: "t/web", want: "t/web@0 t/db@7"},
+		"a failing lease": {trees: shop("", web), running: "t/db t/web", hangs: "t/web", leased: "t/db", want: "t/web@0 t/db@2+0s"},
+		"the grace of an instance": {
+			trees: shop("", web, logs+", grace: 85s}"), running: "t/db t/web t/logs/n1", hangs: "t/web", want: "t/web@0 t/db@2 t/logs/n1@68",
+		},
+
+		"a cycle":           {trees: shop(", uses: {WEB: web}", web), running: "t/db t/web", want: "t/db@0 t/web@0"},
+		"peers":             {trees: shop(", replicas: 2, uses: {DB: db}", web), running: "t/db/1 t/db/2", want: "t/db/1@0 t/db/2@0"},
+		"an each_node user": {trees: shop("", logs+", uses: {DB: db}}"), running: "t/db t/logs/n1", want: "t/db@0 t/logs/n1@1"},
+		"a user that waits for an instance": {
+			trees: shop("", web, logs+", starts_after: [web]}"), running: "t/db t/web t/logs/n1", want: "t/db@0 t/logs/n1@1 t/web@2",
+		},
+		"another waits for it":    {trees: shop("", api, front), running: "t/db t/api t/front", hangs: "t/front", want: "t/api@0 t/front@0 t/db@1"},
+		"against the start order": {trees: shop(", starts_after: [web]", web), running: "t/db t/web", want: "t/db@0 t/web@1"},
+	} {
+		t.Run(name, c.check)
 	}
 }

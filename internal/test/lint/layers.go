@@ -14,7 +14,7 @@ var layers = [][]string{
 	{
 		"access", "deploy", "doctor", "fence", "gossip", "journal", "keys", "metrics", "schedule", "usage", "api/peer", "link/lineage",
 		"cluster/mux", "supervisor/*", "tree/*", "internal/network/*", "internal/process/*", "internal/textutil", "internal/wait",
-		"internal/container/layout", "internal/https/site", "internal/mirror/record", "internal/treefile/cronstep",
+		"internal/container/layout", "internal/https/site", "internal/mirror/record", "internal/treefile/cronstep", "internal/dependency",
 		"internal/operator/cmdline", "internal/operator/diskreport", "internal/operator/notice", "examples/*",
 	},
 	// 2. Trees, their files, and the messages between an agent and the leader.

@@ -25,6 +25,7 @@ var pure = []pureRule{
 	{folder: "relay/route"},
 	{folder: "cluster/decide"},
 	{folder: "internal/profiles"},
+	{folder: "internal/dependency"},
 	{folder: "tree/message"},
 	{folder: "tree/rtsignal"},
 	{folder: "internal/treefile/cronstep"},
