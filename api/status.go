@@ -346,6 +346,7 @@ func (p *stateReader) childStatus(c tree.Status) ChildStatus {
 	}
 	st.Reason = textutil.JoinClauses(st.Reason, cmp.Or(p.describeAfterWait(c), p.describeSiblingWait(c)), p.describeUnlockWait(c))
 	p.addPlanned(&st, c)
+	st.WaitsFor = cmp.Or(st.WaitsFor, p.describeClientWait(c))
 	p.leaderless.correctLocalChild(&st, c)
 	if wait := p.describeVolumeWait(c); wait != "" {
 		st.Reason = textutil.JoinClauses(st.Reason, wait)
@@ -363,6 +364,14 @@ func (p *stateReader) childStatus(c tree.Status) ChildStatus {
 		st.Reason += "waits for a node: " + p.names.replaceIDs(r.Why)
 	}
 	return st
+}
+
+// describeClientWait says which client a worker waits for after a stop or a delete, or returns "".
+func (p *stateReader) describeClientWait(c tree.Status) (reason string) {
+	if t := p.v.Tree(tree.TreeName(c.Path)); c.Phase == tree.PhaseStopping && t.IsStoppedByOperator(c.Path) {
+		_, reason = t.AwaitedSibling(c.Path)
+	}
+	return reason
 }
 
 // describeSiblingWait says that a worker's start waits for other children of its tree, or returns "".

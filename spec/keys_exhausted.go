@@ -14,7 +14,7 @@ var retryTable = table[tree.Exhausted]{name: "on_exhausted", doc: "When to try a
 			doc: "The child starts again this long after its last failure; at the root the whole tree does, with no restarts counted."},
 			durationKind(time.Millisecond, maxDuration), 0, func(x *tree.Exhausted) *time.Duration { return &x.RetryAfter }),
 		bind(entry[tree.Exhausted]{name: "max", field: "Exhausted.RetryMax", examples: []any{"10m"},
-			doc: "The delay doubles after each retry that fails, up to this limit, and a child is retried at once when a child that it `uses` is up again. " +
+			doc: "The delay doubles after each retry that fails, up to this limit, and a child is retried at once when a child in its `uses` or `starts_after` is up again. " +
 				"Without this key the delay stays the same."},
 			omitZero(durationKind(time.Millisecond, maxDuration)), 0, func(x *tree.Exhausted) *time.Duration { return &x.RetryMax }),
 	}}

@@ -168,7 +168,7 @@ func (w *walk) checkUntouched(in tree.Input, ds []tree.Decision, before map[stri
 	w.Helper()
 	for path, l := range w.presentLives() {
 		was := before[path]
-		was.Released, was.Halted, was.Generation = l.Released, l.Halted, l.Generation
+		was.Released, was.Halted, was.Generation, was.Stop = l.Released, l.Halted, l.Generation, l.Stop
 		if fmt.Sprint(l) != fmt.Sprint(was) || len(ds) > 0 {
 			w.Fatalf("%+v touched %s: %+v, before %+v; %+v", in, path, l, was, ds)
 		}

@@ -79,6 +79,8 @@
 // Each subject is explained at the top of its file:
 //
 //   - life.go, blocked.go: how a group stops and starts in order, across many machines
+//   - stop_order.go: how the workers of one stop or delete wait for their clients
+//   - unhealthy.go: workers that their node is stopping for a failed liveness check
 //   - nodeloss.go: lost nodes, leases and exclusive children
 //   - kept.go: lives that outlast the loss of their node
 //   - disconnected.go: restarts by a disconnected node, and why no restart limit is exceeded

@@ -27,6 +27,9 @@ func (t *Tree) applyOnExhausted(n *node, cause tree.Cause, before tree.Budget, e
 	case x == nil:
 		t.giveUp(n, cause, before)
 		return
+	case x.RetryAfter > 0 && n.isRetryingAt(t.at.Time, x.RetryMax) && n.latestRetry().isEarly():
+		t.restartAfterExactDelay(n, cause, before, t.planRetry(n, x.RetryAfter, x.RetryMax), elsewhere, newMessage("exhausted.early"))
+		return
 	case x.RetryAfter > 0:
 		why := newMessage("exhausted.retries")
 		if n.isRetryingAt(t.at.Time, x.RetryMax) {

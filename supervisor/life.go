@@ -30,6 +30,9 @@ func (t *Tree) setLife(n *node, l life) {
 	if old.Phase != l.Phase || old.Epoch != l.Epoch && t.level >= admissionLevel {
 		l.Since, l.Readiness = t.at.Time, nil
 	}
+	if l.Phase != tree.PhaseStopping {
+		l.Stop = nil
+	}
 	n.life = l
 	if !l.isActive() { // a paused child keeps its previous spec only while its life is active
 		t.applyPostponedSpec(n)
@@ -285,6 +288,7 @@ func (t *Tree) releaseOrders() {
 		t.unblockAll() // this also drops the outdated entries
 	}
 	t.holdBackAdded()
+	t.updateClientWaits()
 	conditions, predecessors := conditionSearch{t: t}, predecessorSearch{t: t}
 	for _, n := range t.orderQueue {
 		n.inOrderQueue = false
@@ -292,7 +296,7 @@ func (t *Tree) releaseOrders() {
 		case !n.awaitsOrder():
 		case l.Phase == tree.PhaseStarting && (n.hasHeldStart() && conditions.holdsBack(n) || predecessors.holdsBack(n)):
 			t.blockOn(n, byNextStep, batch{})
-		case l.Phase == tree.PhaseStarting && t.holdsBackMigration(n), l.Spared && t.isProtected(n):
+		case l.Phase == tree.PhaseStarting && t.holdsBackMigration(n), l.Spared && t.isProtected(n), l.waitsForClient():
 			t.blockOn(n, byNextStep, batch{})
 		case l.Phase == tree.PhaseStarting && t.mayStart(n):
 			t.releaseHeldStart(n)

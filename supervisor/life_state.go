@@ -45,6 +45,8 @@ type life struct {
 	Readiness *readiness `json:"readiness,omitempty"`
 	// Kept is the life that continues if its lost node comes back (kept.go). It is replaced, never modified.
 	Kept *life `json:"kept,omitempty" level:"5"`
+	// Stop, while stopping, is set if one Stop or Delete has ended workers that depend on each other (stop_order.go).
+	Stop *orderedStop `json:"stop,omitempty" level:"7"`
 
 	// The flags are grouped, which saves padding.
 

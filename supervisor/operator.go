@@ -166,6 +166,7 @@ func (t *Tree) stopSubtree(n *node, cause tree.Cause) {
 
 // stopNodes stops n and everything below it until a Start.
 func (t *Tree) stopNodes(n *node, cause tree.Cause) {
+	var stopped []*node
 	n.walk(func(x *node) {
 		if !x.isWorker() {
 			x.down = tree.PhaseStopped
@@ -181,7 +182,9 @@ func (t *Tree) stopNodes(n *node, cause tree.Cause) {
 			t.stopLife(x, tree.PhaseStopped, startOptions{})
 		}
 		t.recordDecision(x, tree.VerdictStop, cause, newMessage("stops"))
+		stopped = append(stopped, x)
 	})
+	t.orderStops(stopped)
 }
 
 // onDelete stops the tree for good.

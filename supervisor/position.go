@@ -45,11 +45,8 @@ func (n *node) addSiblingIndexes(indexes map[string]int) {
 
 // namedPredecessors returns the paths in the StartsAfter of n, which may be a set of instances, and in the After of its tree.
 func (t *Tree) namedPredecessors(n *node) (paths []string) {
-	if len(n.children) > 0 && n.children[0].instanceParentPath() != "" {
-		n = n.children[0]
-	}
-	if n.parent != nil && n.hasStartConditions() {
-		for _, on := range n.spec.StartsAfter {
+	if n.parent != nil {
+		for _, on := range n.startConditions() {
 			paths = append(paths, n.childInSpec().parent.path+"/"+on.ID)
 		}
 	}

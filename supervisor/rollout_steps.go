@@ -106,6 +106,9 @@ func (t *Tree) NextAt() (at time.Duration, ok bool) {
 	if expiry, due := t.nextReservationExpiry(); due && (!ok || expiry < at) {
 		at, ok = expiry, true
 	}
+	if end, due := t.nextClientWaitEnd(); due && (!ok || end < at) {
+		at, ok = end, true
+	}
 	return at, ok
 }
 
@@ -145,6 +148,7 @@ func (t *Tree) onRolloutAdvance() error {
 		return tree.ErrStale
 	}
 	t.expireReservations()
+	t.updateClientWaits()
 	if at, ok := t.NextAt(); !ok || at > t.at.Time {
 		return nil
 	}

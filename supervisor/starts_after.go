@@ -49,6 +49,17 @@ func (t *Tree) addToStartOrder(n *node) {
 
 func (n *node) hasStartConditions() bool { return n.isWorker() && len(n.spec.StartsAfter) > 0 }
 
+// startConditions returns the StartsAfter of n, which may be a set of instances.
+func (n *node) startConditions() []tree.StartCondition {
+	if len(n.children) > 0 && n.children[0].instanceParentPath() != "" {
+		n = n.children[0]
+	}
+	if !n.isWorker() {
+		return nil
+	}
+	return n.spec.StartsAfter
+}
+
 // childInSpec returns the supervisor of the worker n if n is an instance, and otherwise n.
 func (n *node) childInSpec() *node {
 	if n.instanceParentPath() != "" {
@@ -294,11 +305,14 @@ func (l *life) meets(until tree.Until) bool {
 func (t *Tree) isHeldBySibling(n *node) bool { return (&conditionSearch{t: t}).holdsBack(n) }
 
 // AwaitedSibling returns the path of a worker that keeps the worker at path from its start or its update because of
-// StartsAfter or a running migration, and words that say so. Both are empty if there is none.
+// StartsAfter or a running migration, or from its stop as a client, and words that say so. Both are empty if there is none.
 func (t *Tree) AwaitedSibling(path string) (sibling, reason string) {
 	n := t.byPath[path]
 	if n == nil || !n.isWorker() {
 		return "", ""
+	}
+	if n.life.waitsForClient() {
+		return n.life.Stop.Client, renderText(n.describeClientWait())
 	}
 	if m := t.findBlockingMigration(n); m != nil {
 		return m.path, renderText(newMessage("migration.runs", text(m.path)))

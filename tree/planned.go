@@ -24,13 +24,13 @@ type Retrying struct {
 	Path string
 	// At is the cluster time of the retry.
 	At time.Duration
-	// Uses are the addresses that the workers at and below Path use. If one of them begins to serve after the
-	// cluster time UpAfter, the retry is due at once.
+	// Uses are the addresses that the workers at and below Path use, and from level 7 on the paths of the children
+	// that they start after. If one of them begins to serve after the cluster time UpAfter, the retry is due at once.
 	Uses    []string
 	UpAfter time.Duration
 }
 
-// Retry starts a child that waits for a retry now, because the address Use serves again. The leader proposes it.
+// Retry starts a child that waits for a retry now, because Use serves again. The leader proposes it.
 type Retry struct {
 	Path string `json:"path"`
 	Use  string `json:"use"`

@@ -2,10 +2,12 @@ package view
 
 import (
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/selfware/selfware/supervisor"
 	"github.com/selfware/selfware/tree"
+	"github.com/selfware/selfware/tree/message"
 )
 
 // This file finds trees and children that on_exhausted starts again after a delay. The waits and the
@@ -122,7 +124,8 @@ func (w *treeWalk) firstRetryTime(c supervisor.Inspected, gaveUp func(tree.Decis
 func isRetry(d tree.Decision, retryAfter time.Duration) bool {
 	counted := d.After.Used > d.Before.Used
 	waitsAtLimit := d.Delay > 0 && (d.Before.Spent() || d.Delay >= retryAfter)
-	return isCrash(d) && d.Verdict != tree.VerdictEscalate && !counted && waitsAtLimit
+	followsEarlyRetry := strings.Contains(d.Sentence, string(message.New("exhausted.early"))) // its delay may be short
+	return isCrash(d) && d.Verdict != tree.VerdictEscalate && !counted && (waitsAtLimit || followsEarlyRetry)
 }
 
 func (w *treeWalk) addMemoryRemedy(f *finding, crash tree.Decision) {

@@ -179,17 +179,21 @@ func (w *world) command(v fsm.View, verb, rest string) fsm.Command {
 		_, o, _ := v.Order(name)
 		ev := tree.ChildEvent{Path: name, Epoch: o.Epoch, Type: tree.EventCrashed, Detail: `cannot start "./x": ` + more}
 		return fsm.Command{Type: fsm.TypeEvents, Events: []tree.ChildEvent{ev}}
-	case "spawned", "started", "not-ready", "file-changed":
+	case "spawned", "started", "not-ready", "unhealthy", "file-changed":
 		_, o, _ := v.Order(name)
 		ev := tree.ChildEvent{Path: name, Epoch: o.Epoch, Type: tree.EventStarted}
 		if verb == "spawned" {
 			ev.Type, ev.PID = tree.EventSpawned, 7
 		} else if verb == "not-ready" {
 			ev.NotReady = "503"
+		} else if verb == "unhealthy" {
+			ev.NotReady, ev.Reason = "its liveness check failed: 503", tree.ExitTimeout
 		} else if verb == "file-changed" {
 			ev.Type, ev.Word, ev.Because = tree.EventAsked, tree.VerdictRestart, "/etc/w.conf"
 		}
 		return fsm.Command{Type: fsm.TypeEvents, Events: []tree.ChildEvent{ev}}
+	case "retry-early":
+		return fsm.Command{Type: fsm.TypeVerb, Verb: &fsm.Verb{Verb: fsm.VerbRetry, Path: name, Use: more}}
 	case "rolling-restart":
 		return fsm.Command{Type: fsm.TypeVerb, Verb: &fsm.Verb{Verb: "restart", Path: name, Rolling: true}}
 	case "up":

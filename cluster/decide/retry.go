@@ -7,7 +7,7 @@ import (
 	"github.com/selfware/selfware/tree"
 )
 
-// earlyRetryCommands returns a command for each child that waits for a retry although a child that it uses is up again.
+// earlyRetryCommands returns a command for each child that waits for a retry although a child that it needs is up again.
 func earlyRetryCommands(v fsm.View, now time.Duration) (cmds []fsm.Command) {
 	for _, name := range v.TreeNames() {
 		for _, r := range v.Tree(name).Retrying() {
@@ -19,14 +19,17 @@ func earlyRetryCommands(v fsm.View, now time.Duration) (cmds []fsm.Command) {
 	return cmds
 }
 
-// findUseThatCameUp returns an address that the child uses and that has begun to serve since the child failed, or "".
+// findUseThatCameUp returns an element of r.Uses that has begun to serve since the child failed, or "".
 func findUseThatCameUp(v fsm.View, r tree.Retrying) string {
 	for _, use := range r.Uses {
-		address := v.Address(use)
-		if address == nil {
+		t, path := v.Tree(tree.TreeName(use)), use // a child that another starts after need not have a port
+		if t == nil {
 			continue
 		}
-		if since, serves := v.Tree(tree.TreeName(use)).ServingSince(address.Path); serves && since > r.UpAfter {
+		if address := v.Address(use); address != nil {
+			path = address.Path
+		}
+		if since, serves := t.ServingSince(path); serves && since > r.UpAfter {
 			return use
 		}
 	}

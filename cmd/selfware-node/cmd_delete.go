@@ -3,6 +3,7 @@ package main
 import (
 	"context"
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 
@@ -12,6 +13,7 @@ import (
 	"github.com/selfware/selfware/api/client"
 	"github.com/selfware/selfware/cmd/selfware-node/progress"
 	"github.com/selfware/selfware/cmd/selfware-node/show"
+	"github.com/selfware/selfware/internal/dependency"
 	"github.com/selfware/selfware/internal/operator/cmdline"
 	"github.com/selfware/selfware/internal/textutil"
 	"github.com/selfware/selfware/internal/wait"
@@ -21,6 +23,7 @@ func deleteCommand() *cli.Command {
 	return &cli.Command{
 		Name: "delete", Usage: "stop all children of a tree and remove the tree", ArgsUsage: "TREE...",
 		Description: "   Several trees are deleted together. If one of them is refused, none is deleted.\n" +
+			"   A worker waits for up to 30 s until the workers that depend on it have exited. That time is added to --timeout.\n" +
 			"   A tree's volumes, backups and secrets stay, unless you add --purge. That flag lists them, asks, waits until the\n" +
 			"   tree has stopped, and removes them. It also works for a tree that is already deleted. It never touches a backup\n" +
 			"   repository. Without a terminal, it changes nothing unless you add --yes.",
@@ -74,16 +77,30 @@ func submitDelete(c *cli.Context, cl *client.Client, names []string) (apitype.Do
 	return cl.If(c.String("if-match")).Delete(c.Context, names[0])
 }
 
-// waitUntilTreesDeleted waits until the trees are gone, for at most --timeout.
+// waitUntilTreesDeleted waits until the trees are gone, for at most --timeout. If a worker waits for its clients, that time
+// is added.
 func waitUntilTreesDeleted(c *cli.Context, cl *client.Client, names []string) error {
-	ctx, cancel := context.WithTimeout(c.Context, c.Duration("timeout"))
+	began, timeout := time.Now(), c.Duration("timeout")
+	if hasWaitForClients(c.Context, cl, names) {
+		timeout = max(timeout, timeout+dependency.MaxStopWait) // the sum may overflow
+	}
+	ctx, cancel := context.WithTimeout(c.Context, timeout-time.Since(began))
 	defer cancel()
 	for _, name := range names {
-		if err := waitUntilTreeDeleted(ctx, c, cl, name); err != nil {
+		if err := waitUntilTreeDeleted(ctx, c, cl, name, timeout); err != nil {
 			return explainInterrupt(c, err, "tree "+name+" is still being deleted", "`selfware-node status` shows what is left")
 		}
 	}
 	return nil
+}
+
+// hasWaitForClients reports whether a worker of the deleted trees has not been signalled yet, because its clients must exit first.
+func hasWaitForClients(ctx context.Context, cl *client.Client, names []string) bool {
+	waits := func(ch apitype.ChildStatus) bool { return ch.Status == "stopping" && ch.WaitsFor != "" }
+	return slices.ContainsFunc(names, func(name string) bool {
+		t, _ := cl.Tree(ctx, name) // waitUntilTreeDeleted asks again, and reports the error
+		return slices.ContainsFunc(t.Children, waits)
+	})
 }
 
 // checkAreTreeNames refuses the path of a child, and says what to use instead.
@@ -114,8 +131,8 @@ func confirmDelete(c *cli.Context, cl *client.Client, names []string) error {
 	return askForConfirmation(c, fmt.Sprintf("This deletes %s and stops %s. Continue?", strings.Join(names, ", "), textutil.Count(running, "running child", "running children")))
 }
 
-// waitUntilTreeDeleted waits until a tree that is being deleted is gone.
-func waitUntilTreeDeleted(ctx context.Context, c *cli.Context, cl *client.Client, name string) error {
+// waitUntilTreeDeleted waits until a tree that is being deleted is gone. timeout is the limit that ctx has.
+func waitUntilTreeDeleted(ctx context.Context, c *cli.Context, cl *client.Client, name string, timeout time.Duration) error {
 	waiting := progress.Begin(ctx, "tree "+name+" to stop")
 	defer waiting.End()
 	for {
@@ -133,7 +150,7 @@ func waitUntilTreeDeleted(ctx context.Context, c *cli.Context, cl *client.Client
 		}
 		waiting.For(fmt.Sprintf("tree %s to stop (processes left: %d)", name, left))
 		if !wait.Sleep(ctx, 200*time.Millisecond) {
-			return fmt.Errorf("timed out after %v waiting for tree %s to stop:%s", c.Duration("timeout"), name, show.Unsettled(t))
+			return fmt.Errorf("timed out after %v waiting for tree %s to stop:%s", timeout, name, show.Unsettled(t))
 		}
 	}
 }

@@ -45,6 +45,7 @@ var Today = Catalog{
 	"order.finished":       "{0} has finished",
 	"order.start":          "waits until {0} (starts_after)",
 	"order.update":         "its update waits until {0} (starts_after)",
+	"order.stop":           "its stop waits for up to {1} until {0} has exited, which depends on it",
 	"order.stalled":        "it must wait until {1} (starts_after), which did not happen within {0} (update.deadline)",
 	"order.failed":         "{0} cannot get the new revision: {1}",
 	"migration.runs":       "its change waits until the running migration {0} has exited",
@@ -100,6 +101,9 @@ var Today = Catalog{
 	"finished.left":   "{path} exited before its other processes ({why}); {0} children are not restarted after exit code 0",
 	"watchdog.silent": "{path} restarts without WATCHDOG_PID: it has sent no heartbeat, and seems to be a wrapper; this does not count as a restart",
 
+	// Children that fail their liveness check.
+	"stops.unhealthy": "{path} is being stopped on {node}, because {why}",
+
 	// Children on a machine that is out of memory.
 	"oom.uncharged": "this does not count as a restart",
 
@@ -107,6 +111,7 @@ var Today = Catalog{
 	"exhausted":         "{path} {ended}[ on {node}] ({why})[ and {0}]: it stays down (on_exhausted: give_up)",
 	"exhausted.budget":  "has reached its restart limit ({before})",
 	"exhausted.retries": "on_exhausted: retry_after",
+	"exhausted.early":   "its early retry failed, so the planned time stays (on_exhausted: retry_after)",
 	"exhausted.again":   "its last retry failed too (on_exhausted: retry_after)",
 
 	// Ports.

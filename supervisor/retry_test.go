@@ -1,0 +1,49 @@
+package supervisor
+
+import "testing"
+
+func TestEarlyRetryFollowsStartsAfter(t *testing.T) {
+	for level, want := range map[int]string{6: "[]", dependencyLevel: "[t/db]"} {
+		p := newPlayerAt(t, level, migratingTree, "boot nodes=(n1)", "exit t/migrate", "settle", "crash t/web")
+		p.expect(want, p.tree.Retrying()[0].Uses)
+	}
+}
+
+func TestFailedEarlyRetryKeepsThePlannedTime(t *testing.T) {
+	for name, spec := range map[string]string{
+		"worker":     "t max=0\n  s supervisor max=0\n    web on_exhausted=30s retry_max=5m",
+		"supervisor": "t max=0\n  s supervisor max=0 on_exhausted=30s retry_max=5m\n    web",
+		"tree":       "t max=0 retry_after=30s retry_max=5m\n  s supervisor max=0\n    web",
+	} {
+		t.Run(name, func(t *testing.T) {
+			p := newPlayerAt(t, dependencyLevel, spec, "boot nodes=(n1)", "crash t/s/web")
+			failEarly := func(retryAt, failAt, want string) {
+				t.Helper()
+				p.play("at "+retryAt, "retry "+p.tree.Retrying()[0].Path, "settle now", "at "+failAt, "crash t/s/web")
+				p.expect(want, p.tree.Retrying()[0].At)
+			}
+			failEarly("10s", "12s", "30s")
+			failEarly("20s", "22s", "30s")
+			failEarly("29s", "33s", "34s") // the planned retry would have found the server ready
+			p.play("at 34s")
+			if name == "tree" {
+				p.play("start t by=on_exhausted")
+			}
+			p.play("settle now", "at 35s", "crash t/s/web")
+			p.expect("1m35s", p.tree.Retrying()[0].At)
+			p.play("level 6")
+			failEarly("40s", "42s", "2m42s")
+		})
+	}
+}
+
+func TestEarlyRetryKeepsATimeThatThePaceHasMoved(t *testing.T) {
+	p := newPlayerAt(t, dependencyLevel, "t max=0\n  web on_exhausted=30s retry_max=5m", "boot nodes=(n1)")
+	p.halveDelays()
+	p.crashDirectly("t/web")
+	p.index, p.twin = p.index+1, nil
+	p.tree.Changed()
+	p.refresh()
+	p.play("at 5s", "retry t/web", "settle now", "at 7s")
+	p.expect("8s", p.crashDirectly("t/web")[0].Delay)
+}
