@@ -268,7 +268,7 @@ func (a *Agent) onEvent(e Event) {
 		a.burst.trackStart(l, false)
 		a.confirmStart(entry, tree.ChildEvent{Path: ref.Path, Epoch: ref.Epoch, Type: tree.EventStarted, PID: e.PID, NewPID: e.Kind == runner.NewMain, Restarts: l.local.count})
 	case runner.ReadinessChanged:
-		a.onReadinessChanged(entry, l, e.Err)
+		a.onReadinessChanged(entry, l, e.Err, !e.Unwell.IsHealthy())
 	case runner.Changed:
 		a.onFilesChanged(entry, l, e.Because)
 	case runner.Silent:
@@ -295,7 +295,7 @@ func (a *Agent) endLife(e *entry, l *life, exit tree.ChildEvent) {
 	exit.Restarts = l.local.count
 	exit.Ordered = l.stopping || l.unknown || a.stopping
 	l.phase = ended
-	l.notReady, l.readinessUnsent = "", false
+	l.notReady, l.readinessUnsent, l.unhealthy = "", false, false
 	l.exit = exit
 	l.endedAt = time.Now()
 	a.burst.trackStart(l, false)

@@ -29,6 +29,8 @@ type life struct {
 	// changed while there was no settled session.
 	notReady        string
 	readinessUnsent bool
+	// unhealthy is true if notReady is why the process table is stopping the life, which need not be up.
+	unhealthy bool
 	// stopping is true once Processes.Stop was called.
 	stopping bool
 	// stopRequested is true if the life ended because Stop was called, perhaps by the node while it

@@ -15,12 +15,12 @@ func shortenNotReady(reason string) string { return truncateText(reason, maxNotR
 
 // onReadinessChanged records and reports that a life has stopped being ready, or is ready again if reason
 // is empty. Without a session, only the latest state is kept, so a child whose readiness keeps changing
-// cannot fill the outbox.
-func (a *Agent) onReadinessChanged(e *entry, l *life, reason string) {
-	if l.phase != up || (reason == "") == (l.notReady == "") {
+// cannot fill the outbox. isUnhealthy says that the life is being stopped for that reason.
+func (a *Agent) onReadinessChanged(e *entry, l *life, reason string, isUnhealthy bool) {
+	if !isUnhealthy && (l.phase != up || (reason == "") == (l.notReady == "")) {
 		return
 	}
-	l.notReady, l.readinessUnsent = shortenNotReady(reason), true
+	l.notReady, l.readinessUnsent, l.unhealthy = shortenNotReady(reason), true, isUnhealthy
 	if a.hasSettledSession() {
 		a.reportReadiness(e, l)
 	}
@@ -28,9 +28,14 @@ func (a *Agent) onReadinessChanged(e *entry, l *life, reason string) {
 
 func (a *Agent) reportReadiness(e *entry, l *life) {
 	l.readinessUnsent = false
-	a.out.add(tree.ChildEvent{
-		Path: e.path, Epoch: l.epoch, Type: tree.EventStarted, PID: l.pid, NotReady: l.notReady, Restarts: l.local.count,
-	})
+	ev := tree.ChildEvent{Path: e.path, Epoch: l.epoch, Type: tree.EventStarted, PID: l.pid, NotReady: l.notReady, Restarts: l.local.count}
+	if l.unhealthy {
+		ev.Reason = tree.ExitTimeout
+	}
+	if l.phase != up {
+		ev.Type = tree.EventSpawned
+	}
+	a.out.add(ev)
 }
 
 // reportReadinessAgain reports the lives that are not ready, and those whose readiness has changed while

@@ -9,6 +9,8 @@ import (
 	"github.com/selfware/selfware/agent"
 	"github.com/selfware/selfware/link"
 	"github.com/selfware/selfware/runner"
+	"github.com/selfware/selfware/supervisor/health"
+	"github.com/selfware/selfware/tree"
 )
 
 // checkedTable is a process table with one adopted child, whose readiness the test changes.
@@ -61,4 +63,23 @@ func TestReportsChangesOfReadiness(t *testing.T) {
 		p = n.connect(1, 1, run("t/a", 1))
 		expect("")
 	})
+}
+
+func TestReportsAChildThatIsStoppedAsUnhealthy(t *testing.T) {
+	for kind, life := range map[tree.EventType]link.Life{tree.EventStarted: {Up: true, NotReady: "503"}, tree.EventSpawned: {}} {
+		bubble(t, func(t *testing.T, n *node) {
+			life.Ref, life.PID = ref("t/a", 1), 7
+			table := &checkedTable{n.procs, life, make(chan agent.Event)}
+			n.run(func(c *agent.Config) { c.Runner = table })
+			p := n.connect(1, 1, run("t/a", 1))
+			p.event() // when it is adopted
+			if life.Up {
+				p.event() // in the new session
+			}
+			table.events <- agent.Event{Key: agent.Key(life.Ref), Kind: runner.ReadinessChanged, Err: "hung", Unwell: health.Unhealthy("503", health.Critical)}
+			if e := p.event(); e.Type != kind || e.NotReady != "hung" || e.Reason != tree.ExitTimeout {
+				t.Errorf("got %+v", e)
+			}
+		})
+	}
 }

@@ -3,6 +3,7 @@ package node
 import (
 	"slices"
 
+	"github.com/selfware/selfware/internal/operator/childreport"
 	"github.com/selfware/selfware/internal/operator/notice"
 )
 
@@ -16,5 +17,6 @@ func (n *Node) listNotices() []notice.Notice {
 	if n.host != nil {
 		all = append(all, n.host.table.Notices()...)
 	}
+	all = append(all, childreport.LivenessNotices(n.listProcessesFunc()())...)
 	return all[:min(len(all), notice.MaxPerNode)]
 }

@@ -98,6 +98,9 @@ func (r *Runner) resumeProc(p *proc) {
 	if p.notify.moveReported && !p.stop.requested && !p.isProbeOrHook() {
 		r.emitMoveRequest(p) // it may have been reported already, which does no harm
 	}
+	if !p.stop.unhealthy.IsHealthy() {
+		r.emitUnhealthy(p) // a runner of version 0.7 has not reported it
+	}
 	switch {
 	case r.resumeHooks(p):
 	case p.isProbeOrHook() || p.stop.requested && p.stop.signal == unix.SIGKILL || p.end.failure != "":

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"time"
 
+	"github.com/selfware/selfware/internal/operator/notice"
 	"github.com/selfware/selfware/supervisor/health"
 )
 
@@ -121,13 +122,33 @@ func (r *Runner) onLivenessChange(p *proc, found health.HealthStatus) {
 // maxHealthReason is the length limit, in bytes, of the reason why a child is unhealthy or not ready.
 const maxHealthReason = 512
 
+// whyUnready returns why p is not ready, or "". It derives that from the cause of a stop, which the notes of all versions
+// have, so the result is the same after an upgrade. Under mu.
+func (p *proc) whyUnready() string {
+	reason := p.health.unready
+	switch found := p.stop.unhealthy; {
+	case found.IsHealthy():
+	case found.Reason == triggerReason || !p.main.missingSince.IsZero():
+		reason = "it is unhealthy: " + found.Reason
+	default:
+		reason = notice.DescribeFailedLiveness(found.Reason)
+	}
+	return sanitizeText(reason, maxHealthReason)
+}
+
+// emitUnhealthy reports that p is being stopped for its health. Under mu.
+func (r *Runner) emitUnhealthy(p *proc) {
+	r.emitEvent(p, Event{Kind: ReadinessChanged, Err: p.whyUnready(), Unwell: p.stop.unhealthy})
+}
+
 // fillHealthStatus adds the results of the checks of p to a result of Live. Under mu.
 func (p *proc) fillHealthStatus(to *Process) {
-	to.Unready = sanitizeText(p.health.unready, maxHealthReason)
+	to.Unready = p.whyUnready()
 	to.ReadyUntil = p.health.readyUntil
 	to.Unenforced = p.health.unenforced
 	to.StartupFailure = p.health.startupFailure
-	if !p.hasReached(phaseStarted) || p.health.checks == nil || p.health.checks.Liveness == nil {
+	isChecked := p.hasReached(phaseStarted) && p.health.checks != nil && p.health.checks.Liveness != nil
+	if !isChecked && p.stop.unhealthy.IsHealthy() {
 		return
 	}
 	to.Health, to.Reason = p.health.liveness.Kind.String(), sanitizeText(p.health.liveness.Reason, maxHealthReason)
@@ -151,6 +172,10 @@ func (r *Runner) setHealth(p *proc, found health.HealthStatus) {
 	default:
 		r.log.Warn("child is unhealthy: stopping it", "key", p.key, "pid", p.pid, "health", found)
 		p.stop.requested, p.stop.unhealthy = true, found
+		if p.hasReached(phaseUp) && p.health.readyUntil.IsZero() {
+			p.health.readyUntil = time.Now()
+		}
+		r.emitUnhealthy(p)
 		r.beginStop(p)
 	}
 }

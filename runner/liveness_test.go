@@ -258,3 +258,34 @@ func TestWarningIsShown(t *testing.T) {
 		t.Errorf("of one that is not asked: %+v", plain)
 	}
 }
+
+// TestHungChildIsNotReady: a child that ignores the stop for its health is reported at once, and again by the next runner.
+func TestHungChildIsNotReady(t *testing.T) {
+	h, p := newHeirs(t, 2), newPatient(t)
+	g := h.next()
+	g.start(Spec{
+		Argv: []string{"sh", "-c", "trap '' TERM; echo ready; exec sleep 1000"}, Grace: time.Hour,
+		Liveness: &Liveness{HTTP: p.URL, Interval: probeOften, FailureThreshold: 1},
+	})
+	g.wait("c", Up)
+	g.output("c", "stdout", nil) // else the signal may come before the trap
+	p.ill.Store(true)
+	expectReport := func() {
+		t.Helper()
+		e, live := g.wait("c", ReadinessChanged), g.Live()[0]
+		if want := "its liveness check failed: " + e.Unwell.Reason; e.Unwell.IsHealthy() || e.Err != want || live.Unready != want {
+			t.Errorf("got %+v and %+v", e, live)
+		}
+		if live.Health != "Unhealthy" || live.ReadyUntil.IsZero() {
+			t.Errorf("got %+v", live)
+		}
+	}
+	expectReport()
+	h.crash(g)
+	g = h.next()
+	expectReport()
+	g.SetStop("c", "", time.Millisecond)
+	if e := g.wait("c", Exited); e.Requested || e.Unwell.IsHealthy() {
+		t.Errorf("got %s", e)
+	}
+}

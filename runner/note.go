@@ -128,7 +128,10 @@ func (p *proc) restoreFromNote(n note) {
 	p.stop.signalledAt = n.StopAt
 	p.stop.requested = n.StopAt != 0
 	if n.Unwell != nil {
-		p.stop.unhealthy = *n.Unwell
+		p.stop.unhealthy, p.health.liveness = *n.Unwell, *n.Unwell
+		if n.Up {
+			p.health.readyUntil = time.Now().Add(cmp.Or(n.UnreadyAt, n.StopAt, BootTime()) - BootTime())
+		}
 	}
 	p.end.failure = n.Failure
 }

@@ -160,7 +160,7 @@ const (
 	Changed                               // some of its WatchFiles changed; Because names them. Repeated until ReloadFiles or Stop is called
 	Preparing                             // its before_start has begun to run
 	Silent                                // it should be restarted, because its WATCHDOG_PID may be why no heartbeat has arrived
-	ReadinessChanged                      // the child is up, and has stopped being ready because of Err, or is ready again if Err is empty
+	ReadinessChanged                      // the child is not ready because of Err, or is ready again if Err is empty; it is up, unless Unwell says why it is being stopped
 )
 
 // String returns the kind in lower case.
@@ -257,7 +257,7 @@ type Process struct {
 	Status    string    // its last STATUS= and ERRNO=, and whether it is reloading; "" = none of these
 	// Unenforced says which of its Resources are not enforced, and why; "" = all are.
 	Unenforced string
-	// Unready is why the process is not ready; "" if it is ready or has no readiness check.
+	// Unready is why the process fails its readiness check, or is being stopped as unhealthy; "" if neither is the case.
 	Unready string
 	// ReadyUntil is when the process stopped being ready; zero if it is ready or has never been ready.
 	ReadyUntil time.Time

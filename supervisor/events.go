@@ -33,6 +33,9 @@ func (t *Tree) onWorkerEvent(n *node, ev tree.ChildEvent, nodeUsable bool) error
 	if !n.isWorker() || n.life.Epoch != ev.Epoch || !n.life.mayHaveProcess() || n.life.Stranded || ev.Restarts < n.life.Alone {
 		return tree.ErrStale
 	}
+	if t.reportsUnhealthy(&ev) {
+		return t.onUnhealthy(n, ev)
+	}
 	switch ev.Type {
 	case tree.EventSpawned:
 		return t.onSpawned(n, ev)

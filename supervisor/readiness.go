@@ -14,6 +14,8 @@ type readiness struct {
 	// NotReady is why the readiness check fails. It is empty if the life is ready again.
 	NotReady string        `json:"not_ready,omitempty"`
 	Since    time.Duration `json:"since"`
+	// IsUnhealthy is set if NotReady is why the node is stopping the life (unhealthy.go).
+	IsUnhealthy bool `json:"unhealthy,omitempty" level:"7"`
 }
 
 // isServing reports whether the life is up and ready.

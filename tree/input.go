@@ -119,6 +119,8 @@ type ChildEvent struct {
 	NewPID bool `json:"new_pid,omitempty" level:"1"`
 	// NotReady, for EventStarted: the child is up already, but its readiness check fails for this reason.
 	// A later EventStarted without NotReady and NewPID says that the child is ready again.
+	// With the Reason ExitTimeout, NotReady is why the node is stopping the child as unhealthy. A child that is
+	// not up yet reports that with EventSpawned.
 	NotReady string `json:"not_ready,omitempty" level:"2"`
 	// Silent, for EventAsked: the child has sent no heartbeat. The node tries to fix that with a
 	// different environment at the next start.

@@ -74,6 +74,8 @@ const (
 	CauseRebalance CauseKind = "rebalance"
 	// CauseExtra: an extra instance is added or removed (StartFirst).
 	CauseExtra CauseKind = "extra"
+	// CauseUnhealthy: a node is stopping the child for a failed liveness check. The exit that follows is a crash.
+	CauseUnhealthy CauseKind = "unhealthy"
 )
 
 // Budget is the state of a restart window: Used of the Max restarts allowed in Period have been made.
@@ -261,7 +263,8 @@ type Status struct {
 	Turn Turn `json:"turn,omitempty"`
 	// Revision is the revision of the tree's spec that a worker runs, or will start with.
 	Revision int `json:"revision,omitempty"`
-	// NotReady is why a running worker fails its readiness check, and NotReadySince is when that began.
+	// NotReady is why a worker fails its readiness check or is being stopped as unhealthy, and NotReadySince is
+	// when it stopped being ready.
 	NotReady      string        `json:"not_ready,omitempty"`
 	NotReadySince time.Duration `json:"not_ready_since,omitempty"`
 	// Extra is set for an instance that only runs while the others are replaced (StartFirst).

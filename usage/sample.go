@@ -41,7 +41,7 @@ type ChildUsage struct {
 	Tasks       int       `json:"tasks,omitempty" doc:"Processes and threads, if they have a limit"`
 	TaskLimit   int       `json:"task_limit,omitempty"`
 	NotEnforced string    `json:"not_enforced,omitempty" doc:"Which of its limits its node does not enforce, and why"`
-	NotReady    string    `json:"not_ready,omitempty" doc:"Why its readiness check fails"`
+	NotReady    string    `json:"not_ready,omitempty" doc:"Why its readiness check fails, or why it is being stopped as unhealthy"`
 	ReadyUntil  time.Time `json:"ready_until,omitzero" doc:"When it stopped being ready, by the clock of its node"`
 	ClosedPort  string    `json:"closed_port,omitempty" doc:"A TCP port on which it does not listen, although it is up"`
 	ClosedSince time.Time `json:"closed_since,omitzero" doc:"When the port was first found closed, by the clock of its node"`

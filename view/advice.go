@@ -7,8 +7,10 @@ import (
 )
 
 // replaceRefusedRemedies replaces each remedy that starts or restarts a child with the command that must
-// come first, if the cluster would refuse the remedy now.
+// come first, if the cluster would refuse the remedy now. It drops the restart of a worker that is being stopped as unhealthy,
+// which would only wait for the same exit.
 func (s *survey) replaceRefusedRemedies(remedies []Remedy) []Remedy {
+	remedies = slices.DeleteFunc(slices.Clone(remedies), func(r Remedy) bool { return r.Action == "restart" && s.liveness.unhealthy[r.Target] })
 	for i, r := range remedies {
 		if r.Action == "start" || r.Action == "restart" {
 			remedies[i] = s.firstStepOf(r)

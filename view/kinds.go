@@ -65,7 +65,8 @@ const (
 	NotReady    Kind = "not_ready"
 	PortClosed  Kind = "port_closed"
 
-	FilesInMemory Kind = "files_in_memory"
+	FilesInMemory   Kind = "files_in_memory"
+	LivenessFailing Kind = "liveness_failing"
 
 	ReplicasShareNode Kind = "replicas_share_node"
 

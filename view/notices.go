@@ -75,6 +75,7 @@ func (s *survey) checkNotices(node *fsm.Node) {
 		if n.Kind == notice.VolumeInUse {
 			s.checkCommandOnVolume(node, n)
 		}
+		s.liveness.addNotice(n)
 		row, isKnown := noticeRows[n.Kind]
 		if !isKnown {
 			continue

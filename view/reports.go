@@ -163,6 +163,10 @@ func (s *survey) checkLimits(n *fsm.Node, c ChildReport) {
 // checkReadiness reports a worker that is running but is no longer ready, or does not listen on one of
 // its ports. Nothing restarts it, and it gets no connections.
 func (w *treeWalk) checkReadiness(c supervisor.Inspected) {
+	if f := w.checkUnhealthy(c); f != nil {
+		f.Affects = append(f.Affects, c.Path())
+		return
+	}
 	r, is := w.whyNotServing(c)
 	if !is || r.NotReady == "" && w.now-c.Since() < listenTolerance {
 		return
@@ -203,7 +207,7 @@ func (w *treeWalk) whyNotServing(c supervisor.Inspected) (ChildReport, bool) {
 		return ChildReport{NotReady: reason, NotReadyFor: w.now - since}, true
 	}
 	r, is := w.unready[c.Path()]
-	return r, is
+	return r, is && !w.liveness.isAboutEarlierRun(c)
 }
 
 // lastReadyTime returns when a running worker was last ready. The node's report may be about the

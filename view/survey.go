@@ -41,6 +41,7 @@ type survey struct {
 	waiting        map[string]ChildReport // the children that wait for their files or volumes, by path
 	cutPairs       []string               // see checkPeers
 	serving        map[string]bool        // the results of treeWalk.serves
+	liveness       livenessSurvey
 
 	reserved    map[string]reservationCounts // by node id
 	pinned      bool                         // a child cannot run on just any node with room
@@ -72,6 +73,7 @@ func newSurvey(v fsm.View, r Reports, now time.Duration) *survey {
 		v: v, r: r, now: max(now, v.Clock()), nodes: v.Nodes(), names: NamesOf(v), volumes: volumestatus.Describe(v),
 		byKey: map[findingKey]*finding{}, absent: map[string]*finding{}, walks: map[string]*treeWalk{}, reserved: map[string]reservationCounts{},
 		unready: map[string]ChildReport{}, notReadyYet: map[string]string{}, waiting: map[string]ChildReport{}, serving: map[string]bool{},
+		liveness: newLivenessSurvey(),
 	}
 	s.Overview = Overview{Leader: s.names.Of(r.Leader), Index: v.Index(), Now: s.wallTime(s.now), Age: r.Age, Problems: []Problem{}}
 	if at := v.LastRecord(); at > 0 {

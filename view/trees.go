@@ -164,6 +164,7 @@ func (w *treeWalk) checkRunningWorker(c supervisor.Inspected, in supervisorScope
 		w.Running++
 	}
 	w.checkReadiness(c)
+	w.checkLivenessWarning(c)
 	if f == nil {
 		f = w.checkCrashes(c, in)
 	}

@@ -25,6 +25,7 @@ func (w *treeWalk) checkUnsettledWorker(c supervisor.Inspected, in supervisorSco
 		if f != nil && w.now-c.Since() > waitTolerance && (w.waitsForTrees || w.lateBy(groupMember{c, in.group}) > 0) {
 			f = nil // its crash does not explain so long a wait
 		}
+		f = cmp.Or(f, w.checkUnhealthy(c))
 	}
 	if f == nil {
 		w.underWay = append(w.underWay, groupMember{c, in.group})

@@ -11,8 +11,8 @@ type Says struct {
 	PID  int    `json:"pid"`
 	// Status is its last STATUS= (sd_notify(3)), as valid UTF-8 of at most about 256 bytes.
 	Status string `json:"status,omitempty" example:"412 requests, 3 waiting" doc:"Its last STATUS= (sd_notify(3))"`
-	// NotReady is why its readiness check fails.
-	NotReady string `json:"not_ready,omitempty" doc:"Why its readiness check fails"`
+	// NotReady is why its readiness check fails, or why it is being stopped as unhealthy.
+	NotReady string `json:"not_ready,omitempty" doc:"Why its readiness check fails, or why it is being stopped as unhealthy"`
 	// NotEnforced says which of its limits its node does not enforce, and why.
 	NotEnforced string `json:"not_enforced,omitempty" doc:"Which of its limits its node does not enforce, and why"`
 	// Health is the last result of its liveness check, or Unhealthy for a function that was told to stop

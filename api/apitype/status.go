@@ -164,14 +164,14 @@ type ChildStatus struct {
 	Revision int `json:"revision,omitempty" doc:"The revision of the tree file that a worker runs, or will start with"`
 	// Image is the name of the container image in that revision.
 	Image string `json:"image,omitempty" doc:"The container image that a worker runs, as its tree file names it"`
-	// NotReady is why a running worker fails its readiness check. It needs level 2.
-	NotReady string `json:"not_ready,omitempty" doc:"Why a running worker fails its readiness check"`
+	// NotReady is why a worker fails its readiness check, or is being stopped as unhealthy. It needs level 2.
+	NotReady string `json:"not_ready,omitempty" doc:"Why a running worker fails its readiness check, or why a worker is being stopped as unhealthy"`
 	// Extra is true for an instance that only runs while the other instances are replaced.
 	Extra bool `json:"extra,omitempty" doc:"An instance that only runs while the other instances are replaced"`
 	// Planned is the cause of a restart or a move that waits for its turn or is not finished. WaitsFor is set until the
 	// turn has come. RestartFailed says how the worker failed after a planned restart.
 	Planned       string `json:"planned,omitempty" doc:"The cause of a restart or a move that waits for its turn or is not finished: operator, drain, rebalance, or a change of files or nodes"`
-	WaitsFor      string `json:"waits_for,omitempty" doc:"Why the planned restart or move has not begun"`
+	WaitsFor      string `json:"waits_for,omitempty" doc:"Why the planned restart or move has not begun, or which client the worker waits for after a stop or a delete"`
 	RestartFailed string `json:"restart_failed,omitempty" doc:"How the worker failed after its planned restart"`
 	// Says is what the child reports. It is not replicated, and answers of the API leave it
 	// out: clients that want it ask for it separately (GET /v1/says), as the command line does.

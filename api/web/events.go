@@ -60,7 +60,7 @@ func shapeOfDecision(d *tree.Decision) shape {
 		return shapeAct
 	case d.Cause.Kind == tree.CauseOOM:
 		return shapeOOM
-	case d.Cause.Kind == tree.CauseCrash, d.After.Used > d.Before.Used:
+	case d.Cause.Kind == tree.CauseCrash, d.Cause.Kind == tree.CauseUnhealthy, d.After.Used > d.Before.Used:
 		return shapeWatch
 	case d.Cause.Kind == tree.CauseNodeLost:
 		return shapeLost

@@ -79,6 +79,8 @@ func describeFailingCheck(report *apitype.Says) string {
 	switch {
 	case report == nil:
 		return ""
+	case report.Waiting == "" && report.NotReady != "" && report.Health == "Unhealthy" && report.Severity != "Warning":
+		return "it is not ready: " + report.NotReady
 	case report.Waiting == "" && report.NotReady != "":
 		return "its readiness check fails: " + report.NotReady
 	}

@@ -12,6 +12,7 @@ import (
 	"github.com/selfware/selfware/agent"
 	"github.com/selfware/selfware/fence"
 	"github.com/selfware/selfware/function"
+	"github.com/selfware/selfware/internal/operator/notice"
 	"github.com/selfware/selfware/runner"
 	"github.com/selfware/selfware/supervisor"
 	"github.com/selfware/selfware/supervisor/health"
@@ -206,8 +207,17 @@ func (t *Table) onHealthChange(f *life, status health.HealthStatus) {
 	default:
 		t.log.Warn("child is unhealthy: stopping it", "path", f.Path, "health", status)
 		f.unhealthy = status
+		t.emitEvent(f, agent.Event{Kind: runner.ReadinessChanged, Err: f.whyUnready(), Unwell: status})
 		t.cancelRun(f, errors.New(status.Reason))
 	}
+}
+
+// whyUnready returns why the run was canceled as unhealthy, or "".
+func (f *life) whyUnready() string {
+	if f.unhealthy.IsHealthy() {
+		return ""
+	}
+	return notice.DescribeFailedLiveness(f.unhealthy.Reason)
 }
 
 // stopRun stops a run on request. Call it with mu held.

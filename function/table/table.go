@@ -215,7 +215,7 @@ func (t *Table) Live() []link.Life {
 	lives := make([]link.Life, 0, len(t.lives))
 	for _, key := range slices.Sorted(maps.Keys(t.lives)) {
 		f := t.lives[key]
-		lives = append(lives, link.Life{Ref: f.Ref, PID: t.pid, Up: f.up})
+		lives = append(lives, link.Life{Ref: f.Ref, PID: t.pid, Up: f.up, NotReady: f.whyUnready()})
 	}
 	return lives
 }
@@ -230,7 +230,7 @@ func (t *Table) Processes() []runner.Process {
 		if !f.started {
 			continue
 		}
-		one := runner.Process{Key: key, Name: f.Path, PID: t.pid, Up: f.up, Stopping: f.isCanceled()}
+		one := runner.Process{Key: key, Name: f.Path, PID: t.pid, Up: f.up, Stopping: f.isCanceled(), Unready: f.whyUnready()}
 		if state := f.healthStatus(); f.heartbeat != nil || !state.IsHealthy() {
 			one.Health, one.Severity, one.Reason = state.Kind.String(), string(state.Severity), state.Reason
 		}

@@ -83,6 +83,9 @@ func (r *rig) told() string {
 			if e.Kind == runner.Exited {
 				s += fmt.Sprint(":", e.Code)
 			}
+			if e.Kind == runner.ReadinessChanged && strings.HasPrefix(e.Err, "its liveness check failed: the last heartbeat") {
+				s, e.Err = "hangs", ""
+			}
 			if e.Word != "" {
 				s += ":" + e.Word
 			}
@@ -132,7 +135,7 @@ func TestEnds(t *testing.T) {
 		"never ready":    {untilDone, tree.Program{Probe: &tree.Probe{Notify: true, StartTimeout: time.Second}}, false, "spawned failed(not ready within 1s: it has not called Ready)"},
 		"ready":          {func(ctx context.Context, l function.Life) error { l.Ready(); return untilDone(ctx, l) }, tree.Program{Probe: &tree.Probe{Notify: true}}, true, "spawned up exited:0(returned when told to)!"},
 		"ready by ctx":   {func(ctx context.Context, l function.Life) error { supervisor.Ready(ctx); return untilDone(ctx, l) }, tree.Program{Probe: &tree.Probe{Notify: true}}, true, "spawned up exited:0(returned when told to)!"},
-		"silent":         {untilDone, tree.Program{Liveness: &tree.Liveness{Heartbeat: 100 * time.Millisecond}}, false, "spawned up exited:1(context canceled)~"},
+		"silent":         {untilDone, tree.Program{Liveness: &tree.Liveness{Heartbeat: 100 * time.Millisecond}}, false, "spawned up hangs~ exited:1(context canceled)~"},
 		"silent, warned": {untilDone, tree.Program{Liveness: &tree.Liveness{Heartbeat: 100 * time.Millisecond, Severity: tree.SeverityWarning}}, true, "spawned up exited:0(returned when told to)!"},
 		"beats":          {beating, tree.Program{Liveness: &tree.Liveness{Heartbeat: 100 * time.Millisecond}}, true, "spawned up exited:0(returned when told to)!"},
 		"unregistered":   {nil, tree.Program{Func: "g"}, false, "failed(this program has not registered g, though it did before)?"},

@@ -256,7 +256,11 @@ func describeChildReport(s *apitype.Says) string {
 	}
 	text := ""
 	if s.Health != "" && s.Health != "Healthy" {
-		text = describeHealth(s)
+		health := *s
+		if s.Reason != "" && strings.HasSuffix(s.NotReady, s.Reason) {
+			health.Reason = "" // it follows below
+		}
+		text = describeHealth(&health)
 	}
 	text = textutil.JoinClauses(text, s.Waiting, s.Hooks)
 	if s.NotReady != "" {

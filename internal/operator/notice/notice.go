@@ -31,6 +31,17 @@ const (
 	LargestChild Kind = "largest_child"
 )
 
+// The kinds for a failed liveness check. Subject and Epoch name the run, and Detail says how it has failed.
+const (
+	// Unhealthy: the node is stopping the run. It is no kind of problem, but explains a child that is not ready.
+	Unhealthy Kind = "unhealthy"
+	// LivenessFailing: the check has the severity warning, so the run continues.
+	LivenessFailing Kind = "liveness_failing"
+)
+
+// DescribeFailedLiveness returns why a child is stopped, given the result of its liveness check.
+func DescribeFailedLiveness(result string) string { return "its liveness check failed: " + result }
+
 // DegradedUsage is the share of its memory or its disk above which a node is degraded.
 const DegradedUsage = 0.90
 
@@ -40,6 +51,8 @@ type Notice struct {
 	// Subject is the path of a child or the name of a volume. Only readers who may see its tree see the notice. It is
 	// empty for a notice about the node itself.
 	Subject string `json:"subject,omitempty" cbor:"subject,omitempty"`
+	// Epoch is set if the notice is about one run of the child. It may arrive after that run has ended.
+	Epoch uint64 `json:"epoch,omitempty" cbor:"epoch,omitempty"`
 	// Since is by the clock of the node. It is zero if that time is not known.
 	Since time.Time `json:"since,omitzero" cbor:"since,omitzero"`
 	// Detail is what the row for the kind needs, usually the cause.
