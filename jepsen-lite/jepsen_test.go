@@ -62,6 +62,12 @@ func TestVolumeRun(t *testing.T) {
 	gate(t, buildNode(t), "volume", "kill-node", "lan", "40s", 1, "--nodes", "3")
 }
 
+// TestHangRun hangs a child and kills a node, each for longer than the list of problems may take to show a silent child.
+func TestHangRun(t *testing.T) {
+	need.TestAll(t)
+	gate(t, buildNode(t), "health", "hang-child,kill-node", "lan", "40s", 1, "--nodes", "3", "--repeat", "1", "--hold", "22s")
+}
+
 // buildNode builds selfware-node. It includes the seeded bugs if the hunt for them runs the test.
 func buildNode(t *testing.T) string {
 	bin := filepath.Join(t.TempDir(), "selfware-node")

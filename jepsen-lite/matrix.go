@@ -144,7 +144,8 @@ func (m matrix) listCells() (all []cell) {
 	for _, work := range m.workloads {
 		for _, name := range m.nemeses {
 			w, _ := workload.Find(work)
-			if m.allNemeses && (needsPorts(name) && !w.HasPorts() || losesVolumes(name) && w.HasVolumes()) {
+			lacksChild := needsPorts(name) && !w.HasPorts() || hangsChild(name) && !w.HasWatchedChildren()
+			if m.allNemeses && (lacksChild || losesVolumes(name) && w.HasVolumes()) {
 				continue
 			}
 			all = append(all, cell{Workload: work, Nemesis: name, Seed: m.seed + uint64(len(all)), Overlap: -1, Thaw: -1})

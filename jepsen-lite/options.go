@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/selfware/selfware/jepsen-lite/check"
+	"github.com/selfware/selfware/jepsen-lite/history"
 	"github.com/selfware/selfware/jepsen-lite/lab"
 	"github.com/selfware/selfware/jepsen-lite/nemesis"
 	"github.com/selfware/selfware/jepsen-lite/workload"
@@ -127,6 +128,10 @@ func (o *options) resolveAndValidate(work, nemeses string) error {
 		if needsPorts(name) && !o.work.HasPorts() {
 			return fmt.Errorf("%s needs a child with a port: use --workload ports", name)
 		}
+		if hangsChild(s.name) && !o.work.HasWatchedChildren() {
+			return fmt.Errorf("%s needs a child with a liveness check: use --workload health", name)
+		}
+		o.checkProblems = o.checkProblems || hangsChild(s.name) // no other checker notices that fault
 		if losesVolumes(s.name) && o.work.HasVolumes() {
 			return fmt.Errorf("%s gives up nodes with their volumes: use a workload other than %s", name, work)
 		}
@@ -145,6 +150,9 @@ func needsPorts(word string) bool {
 		return nemesis.NeedsPorts(name) || nemesis.Target(target) == nemesis.Server
 	})
 }
+
+// hangsChild reports whether the name of a nemesis, or its beginning, stands for the fault that hangs a child.
+func hangsChild(name string) bool { return strings.HasPrefix(history.HangChild+"-", name+"-") }
 
 // losesVolumes reports whether a nemesis replaces nodes, so that their volumes are lost.
 func losesVolumes(name string) bool { return name == "recover" }
@@ -282,7 +290,7 @@ other's work are refused: of each group below at most one.
   processes stopped      pause-*, freeze-*, disk-* but disk-full (strace stops them), restart-*, upgrade-*
   disks                  disk-*, power-cut*
   clocks                 clock-*
-clone, swap, move, move-child, recover and hung-disk come alone. Loads come alone too, and share a run only with loads.
+clone, swap, move, move-child, recover, hang-child and hung-disk come alone. Loads come alone too, and share a run only with loads.
 `
 
 // formatSuggestion returns the end of an error message for a mistyped word: the nearest name, or all

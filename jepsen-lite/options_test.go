@@ -111,3 +111,12 @@ func TestRecoveryDoesNotSuitVolumes(t *testing.T) {
 		t.Errorf("a matrix of all faults has %+v", cells)
 	}
 }
+
+func TestHangNeedsALivenessCheck(t *testing.T) {
+	for work, fits := range map[string]bool{"health": true, "exclusive": false} {
+		o, err := parseRunOptions([]string{"--workload", work, "--nemesis", "hang-child", "--dir", "out"})
+		if (err == nil) != fits || o.checkProblems != fits {
+			t.Errorf("%s: %v; the problems are checked: %v", work, err, o.checkProblems)
+		}
+	}
+}

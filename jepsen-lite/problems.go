@@ -3,6 +3,7 @@ package main
 import (
 	"context"
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 	"sync"
@@ -18,13 +19,12 @@ import (
 // stays listed for a minute, and the node's circuit is open for a while after that.
 const problemsClearTimeout = 3 * time.Minute
 
-func fetchProblems(ctx context.Context, n lab.Node) ([]view.Problem, error) {
+func fetchOverview(ctx context.Context, n lab.Node) (view.Overview, error) {
 	c, err := client.New(client.Config{API: lab.URL(n), HTTP: n.HTTP(), Timeout: probeTimeout})
 	if err != nil {
-		return nil, err
+		return view.Overview{}, err
 	}
-	o, err := c.Stale().Problems(ctx)
-	return o.Problems, err
+	return c.Stale().Problems(ctx)
 }
 
 // startRecordingProblems records the problems that each node lists, until stop is called.
@@ -32,37 +32,60 @@ func (t *tester) startRecordingProblems(ctx context.Context) (stop func()) {
 	ctx, cancel := context.WithCancel(ctx)
 	var all sync.WaitGroup
 	nodes := t.memberNodes()
-	lists := make([][]history.Listed, len(nodes))
+	recorders := make([]listRecorder, len(nodes))
 	for i, n := range nodes {
-		all.Go(func() { lists[i] = recordProblemsOfNode(ctx, n) })
+		recorders[i].node = n.Name()
+		all.Go(func() { recorders[i].pollUntilDone(ctx, n) })
 	}
 	return func() {
 		cancel()
 		all.Wait()
-		for _, list := range lists {
-			t.run.Listed = append(t.run.Listed, list...)
+		for _, r := range recorders {
+			t.run.Listed, t.run.Summaries = append(t.run.Listed, r.listed...), append(t.run.Summaries, r.summaries...)
 		}
 	}
 }
 
-func recordProblemsOfNode(ctx context.Context, n lab.Node) (all []history.Listed) {
-	var open map[string]int // by the id of a problem
+// listRecorder records the answers of one node.
+type listRecorder struct {
+	node      string
+	listed    []history.Listed
+	summaries []history.Summary
+	// open has the index in listed of each problem of the last answer. It is nil if the node did not answer.
+	open map[listedKey]int
+}
+
+// listedKey is equal for as long as a problem does not change.
+type listedKey struct {
+	id string
+	history.Listed
+}
+
+func (r *listRecorder) pollUntilDone(ctx context.Context, n lab.Node) {
 	for sleepOrCancel(ctx, probeInterval) == nil {
-		problems, _ := fetchProblems(ctx, n) // a node that is down lists nothing
-		still := make(map[string]int)
-		for _, p := range problems {
-			if p.Path != "" { // faults affect nodes, not children
-				continue
-			}
-			i, known := open[p.ID]
-			if !known {
-				i, all = len(all), append(all, history.Listed{By: n.Name(), Kind: string(p.Kind), Node: p.Node, From: history.Now()})
-			}
-			all[i].To, still[p.ID] = history.Now(), i
+		if o, err := fetchOverview(ctx, n); err == nil {
+			r.addAnswer(o, history.Now())
+		} else {
+			r.open = nil // a node that is down lists nothing
 		}
-		open = still
 	}
-	return all
+}
+
+func (r *listRecorder) addAnswer(o view.Overview, now history.Time) {
+	still := make(map[listedKey]int)
+	for _, p := range o.Problems {
+		key := listedKey{p.ID, history.Listed{By: r.node, Kind: string(p.Kind), Node: p.Node, Path: p.Path, IsInfo: p.Severity == view.Note, HasDown: p.Down > 0}}
+		i, known := r.open[key]
+		if !known {
+			i, r.listed = len(r.listed), append(r.listed, key.Listed)
+			r.listed[i].From = now
+		}
+		r.listed[i].To, still[key] = now, i
+	}
+	if r.open == nil || !maps.Equal(r.open, still) || r.summaries[len(r.summaries)-1].Sentence != o.Sentence {
+		r.summaries = append(r.summaries, history.Summary{By: r.node, Sentence: o.Sentence, From: now})
+	}
+	r.summaries[len(r.summaries)-1].To, r.open = now, still
 }
 
 // runTrialWithProblemLists calls runTrial while it records the lists of problems, and then waits for the
@@ -88,11 +111,11 @@ func (t *tester) runTrialWithProblemLists(ctx context.Context) error {
 // for up to an hour, so it resets those children, as the list advises.
 func (t *tester) pollRemainingProblems(ctx context.Context) (left []string) {
 	for _, n := range t.memberNodes() {
-		problems, err := fetchProblems(ctx, n)
+		o, err := fetchOverview(ctx, n)
 		if err != nil {
 			left = append(left, fmt.Sprintf("%s has no list: %v", n.Name(), err))
 		}
-		for _, p := range problems {
+		for _, p := range o.Problems {
 			if t.isExpectedToClear(p) {
 				left = append(left, fmt.Sprintf("%s lists: %s (%s)", n.Name(), p.Headline, p.Cause))
 			}

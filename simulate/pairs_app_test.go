@@ -48,6 +48,8 @@ type application struct {
 	queues int
 	// migrates adds the supervisor desk, whose migration changes with each update.
 	migrates bool
+	// mailerStartsAfter makes the mailers name db in starts_after instead of uses, as a Compose service would.
+	mailerStartsAfter bool
 }
 
 // sharesSpool reports whether the replicas of queue, front and the job all write to one volume.
@@ -62,6 +64,7 @@ func drawApplication(r *rand.Rand, edition int) application {
 	if edition == tree.EditionServices && oneOf(r, false, true) {
 		a.parallel, a.order, a.autoRevert = 1, "", true
 	}
+	a.mailerStartsAfter = edition == tree.EditionServices && oneOf(r, false, true)
 	return a
 }
 
@@ -107,15 +110,19 @@ func (a application) file(r release) string {
 		dbVolume = ", volumes: [data]"
 		queue = fmt.Sprintf("  - {id: queue, run: [queue, %s], replicas: %d%s}\n", r.db, a.queues, spool)
 	}
+	mailerNeeds := "uses: {DB: shop/db}"
+	if a.mailerStartsAfter {
+		mailerNeeds = "starts_after: [db]"
+	}
 	return head + fmt.Sprintf(`children:
   - {id: cache, run: [cache, v0], each_node: true, ports: {memcache: 11211}}
   - {id: db, run: [db, %s], exclusive: true, ports: {sql: 5432}%s}
 %s  - {id: web, run: [web, %s], replicas: %d, ports: {http: 8000}, uses: {DB: shop/db, CACHE: shop/cache},
      env: {KEY: {secret: shop/key}}, watch_files: [/etc/web.conf], readiness: {exec: [ready]}%s}
-  - {id: mailer, run: [mailer, %s], replicas: %d, uses: {DB: shop/db}, env: {KEY: {secret: shop/key}}, readiness: {exec: [ready]}}
+  - {id: mailer, run: [mailer, %s], replicas: %d, %s, env: {KEY: {secret: shop/key}}, readiness: {exec: [ready]}}
   - {id: front, run: [front, v0], ports: {http: 8080}, uses: {WEB: shop/web}%s}
   - {id: report, run: [report, v0], schedule: every 20s%s}
-`, r.db, dbVolume, a.deskChildren(r), r.web, a.replicas, webPolicy, r.mailer, mailers, sharedSpool, sharedSpool) + queue
+`, r.db, dbVolume, a.deskChildren(r), r.web, a.replicas, webPolicy, r.mailer, mailers, mailerNeeds, sharedSpool, sharedSpool) + queue
 }
 
 // flaw is what is wrong with a change. The empty flaw means that the change works.
@@ -191,6 +198,7 @@ func (s *scene) runProgram(h *host, proc *process, o tree.Order) {
 	s.checkVolumes(p, o)
 	s.programs = append(s.programs, p)
 	s.checkSpread(p)
+	delete(s.retryDueSince, p.path)
 	s.whileRunning(p, s.between(300*time.Millisecond, 2*time.Second), func() { s.finishStart(p) })
 }
 
@@ -226,6 +234,9 @@ func (s *scene) finishStart(p *program) {
 		s.whileRunning(p, flawShowsAfter, func() { s.setUnwell(p, true) })
 	}
 	p.up = true
+	if p.child == dbPath {
+		s.noteDueRetries()
+	}
 	p.host.reportEvent(tree.ChildEvent{Path: p.path, Epoch: p.epoch, Type: tree.EventStarted})
 }
 

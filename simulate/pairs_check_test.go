@@ -37,6 +37,7 @@ func (s *scene) checkStep() {
 		s.checkPlannedStop(p)
 	}
 	s.checkListIsTrue()
+	s.checkDueRetries()
 }
 
 // collectStopped notes which programs serve, and forgets those that have ended. It returns the programs that served

@@ -201,12 +201,12 @@ func (s *scene) hitProgram(hit func(*program), children ...string) {
 	}
 }
 
-// beginCrashLoop makes one instance of web crash at every start.
+// beginCrashLoop makes one instance of web, or the database, crash at every start.
 func (s *scene) beginCrashLoop() {
 	s.hitProgram(func(p *program) {
 		s.crashLooping = p.path
 		s.crash(p, false)
-	}, webPath)
+	}, webPath, dbPath)
 }
 
 func (s *scene) loseMachine(h *host) {

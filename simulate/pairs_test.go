@@ -44,7 +44,7 @@ func TestPairs(t *testing.T) {
 		})
 	}
 	t.Logf("%+v", total)
-	if total.scenes >= round && (min(total.plannedStops, total.limitedStarts, total.startsAfterMove, total.skippedMigrations) == 0 || len(total.listed) < 3) {
+	if total.scenes >= round && (min(total.plannedStops, total.limitedStarts, total.startsAfterMove, total.skippedMigrations, total.earlyRetries) == 0 || len(total.listed) < 3) {
 		t.Errorf("a checker had nothing to check: %+v", total)
 	}
 }
@@ -71,6 +71,7 @@ func countScenes(t *testing.T, round int) int {
 // coverage counts what the checkers have seen.
 type coverage struct {
 	scenes, plannedStops, limitedStarts, startsAfterMove, skippedMigrations int
+	earlyRetries                                                            int            // of children that name their dependency in starts_after
 	listed                                                                  map[string]int // how often each kind of defect was found in the list
 }
 
@@ -106,6 +107,7 @@ type scene struct {
 	failedAt            map[string]time.Duration // when an instance last stopped serving without an order
 	stoppedWhileServing map[string]bool          // instances that were stopped, and have not started again
 	jobSucceededAt      time.Duration
+	retryDueSince       map[string]time.Duration // instances that must start, since their dependency is up again
 	unlistedSince       map[defect]time.Duration
 }
 
@@ -114,7 +116,7 @@ func newScene(t *testing.T, r *rand.Rand, edition int, total *coverage) *scene {
 		coverage: total, t: t, rand: r, app: drawApplication(r, edition), release: release{db: "v0", migration: "v0", web: "v0", mailer: "v0"},
 		changes: make(map[string]*change), drained: make(map[*host]bool), crashTimes: make(map[string][]time.Duration),
 		dbSeenAt: make(map[*host]time.Duration), failedAt: make(map[string]time.Duration), stoppedWhileServing: make(map[string]bool),
-		machineFaultAt: -time.Hour,
+		machineFaultAt: -time.Hour, retryDueSince: make(map[string]time.Duration),
 	}
 	s.newChange("v", "")
 	s.size, s.secret, s.file = s.app.replicas, s.newChange("secret", ""), s.newChange("file", "")

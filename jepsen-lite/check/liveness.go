@@ -57,10 +57,15 @@ const minDowntime = 100 * time.Millisecond
 // findDowntimes returns the downtimes of all permanent children, from each child's first life to the end
 // of the run.
 func (in *Input) findDowntimes() []downtime {
+	return in.findDowntimesOf(func(c history.Child) bool { return c.Permanent })
+}
+
+// findDowntimesOf is like findDowntimes, for the children that match.
+func (in *Input) findDowntimesOf(match func(history.Child) bool) []downtime {
 	var all []downtime
 	byChild := in.livesByChild()
 	for _, c := range in.Run.Children {
-		if !c.Permanent {
+		if !match(c) {
 			continue
 		}
 		var ran []span

@@ -24,6 +24,7 @@ func checkProblemList(in *Input, v *Verdict) {
 			v.addFinding("no list named %s: %s", f.Nemesis, f.What)
 		}
 	}
+	checkAbsentChildrenAreListed(in, v)
 	for _, left := range in.Run.Uncured {
 		v.addFinding("after the cure, %s", left)
 	}
@@ -36,6 +37,9 @@ func checkProblemList(in *Input, v *Verdict) {
 // problemMatchesFault reports whether a listed problem fits the fault's time and nodes, and is of a kind
 // that the fault can cause.
 func problemMatchesFault(l history.Listed, f history.Fault) bool {
+	if l.Path != "" {
+		return f.Nemesis == history.HangChild && l.Kind == "not_ready" && l.To >= f.Start && l.From <= f.End
+	}
 	clock, disk := strings.HasPrefix(f.Nemesis, "clock-"), strings.HasPrefix(f.Nemesis, "disk-")
 	node, late, fits := l.Node, time.Duration(0), false
 	switch l.Kind {

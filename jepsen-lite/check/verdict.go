@@ -96,7 +96,7 @@ func Checkers() []Checker {
 		{"availability", "P15", "Requests succeed again after the faults have ended.", checkAvailability},
 		{"refusals", "P15", "A request beyond a limit of the cluster gets a clear refusal, and never an internal error.", checkRefusals},
 		{"health", "", "A node reports that it is not ready while it is cut off, and that it is ready while there is no fault.", checkReadiness},
-		{"problems", "", "With --problems, the list of problems names each lasting fault, and is empty at the end.", checkProblemList},
+		{"problems", "P25", "With --problems, the list of problems names each lasting fault and each child that hangs or is missing, and is empty at the end.", checkProblemList},
 		{"resources", "P15", "Each agent's open files, threads and memory return to about what they were before the faults.", checkResources},
 		{"logs", "", "No node logs a panic, a data race or diverging states.", checkNodeLogs},
 	}

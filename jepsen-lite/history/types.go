@@ -65,17 +65,34 @@ type Run struct {
 	// still listed at the end.
 	Listed  []Listed `json:"listed,omitempty"`
 	Uncured []string `json:"uncured,omitempty"`
+	// Summaries has the times in which the nodes answered with a list.
+	Summaries []Summary `json:"summaries,omitempty"`
 }
 
-// Listed records that the node By listed a problem for some time. The problem concerns one node or the
-// whole cluster.
+// Listed records that the node By listed a problem for some time.
 type Listed struct {
 	By   string `json:"by"`
 	Kind string `json:"kind"`
 	Node string `json:"node,omitempty"`
-	From Time   `json:"from"`
-	To   Time   `json:"to"`
+	// Path is empty if the problem concerns a node or the whole cluster.
+	Path   string `json:"path,omitempty"`
+	IsInfo bool   `json:"info,omitempty"`
+	// HasDown says that children were down because of the problem.
+	HasDown bool `json:"down,omitempty"`
+	From    Time `json:"from"`
+	To      Time `json:"to"`
 }
+
+// Summary records that the node By kept answering with the same problems and the same sentence, such as "All right".
+type Summary struct {
+	By       string `json:"by"`
+	Sentence string `json:"sentence"`
+	From     Time   `json:"from"`
+	To       Time   `json:"to"`
+}
+
+// HangChild is the name of the nemesis that hangs a Watched child.
+const HangChild = "hang-child"
 
 // Child describes a worker of the workload, and what the checkers expect of it.
 type Child struct {
@@ -83,6 +100,8 @@ type Child struct {
 	Exclusive bool   `json:"exclusive,omitempty"`
 	// Permanent means that the child must run unless a fault prevents it.
 	Permanent bool `json:"permanent,omitempty"`
+	// Watched means that the child has a liveness check. It may hang or wait for its node, but must then be listed as a problem.
+	Watched bool `json:"watched,omitempty"`
 	// Group is the supervisor whose strategy ties the child to its siblings. Place is the child's
 	// position in that supervisor's start order.
 	Group string `json:"group,omitempty"`

@@ -23,7 +23,7 @@ var noFault = faultKind{
 
 // allKinds returns all nemeses except mixed, which chooses among them.
 func allKinds() []faultKind {
-	return slices.Concat([]faultKind{noFault}, killFaults, pauseFaults, partitionFaults, slowNetworkFaults, diskFaults, []faultKind{hungDisk}, clockFaults, restartFaults, machineFaults, portFaults, loadFaults)
+	return slices.Concat([]faultKind{noFault}, killFaults, pauseFaults, partitionFaults, slowNetworkFaults, diskFaults, []faultKind{hungDisk, hungChild}, clockFaults, restartFaults, machineFaults, portFaults, loadFaults)
 }
 
 // List returns all nemeses, sorted by name.

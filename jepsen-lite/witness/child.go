@@ -36,6 +36,8 @@ type Script struct {
 	// Deaf makes the witness ignore SIGTERM. Otherwise it exits Linger after the signal.
 	Deaf   bool
 	Linger time.Duration
+	// Watchdog makes the witness send heartbeats to its node, and lets the tester hang it.
+	Watchdog bool
 	// Count is the interval between attempts to increment the collector's register. 0 means no attempts.
 	Count time.Duration
 	// Serve makes the witness serve a register on its port.
@@ -68,6 +70,9 @@ func (s Script) Args() []string {
 	if s.Deaf {
 		args = append(args, "-deaf")
 	}
+	if s.Watchdog {
+		args = append(args, WatchdogFlag)
+	}
 	if s.Serve {
 		args = append(args, "-serve")
 	}
@@ -85,6 +90,7 @@ func Main(args []string) int {
 	flags.DurationVar(&s.Crash, "crash", 0, "mean time to a crash")
 	flags.IntVar(&s.Exit, "exit", 1, "exit code of a crash")
 	flags.BoolVar(&s.Deaf, "deaf", false, "ignore SIGTERM")
+	flags.BoolVar(&s.Watchdog, WatchdogFlag[1:], false, "send heartbeats to the node, and hang after SIGUSR1")
 	flags.DurationVar(&s.Linger, "linger", 0, "time to stop")
 	flags.DurationVar(&s.Count, "count", 0, "time between two attempts at the register")
 	flags.DurationVar(&s.Every, "every", 0, "time between two beats, if not the usual one")
@@ -109,6 +115,7 @@ type child struct {
 	Script
 	conn            net.Conn
 	testerLines     chan string // lines received from the tester
+	hangSignals     chan os.Signal
 	exitTimer       *time.Timer // fires at the crash, or at the end of Linger
 	exitCode        int         // used when exitTimer fires
 	counter         *counter    // nil without a volume
@@ -118,12 +125,14 @@ type child struct {
 func runScript(s Script) (code int, err error) {
 	sigterm := make(chan os.Signal, 4)
 	signal.Notify(sigterm, syscall.SIGTERM)
+	hangSignals := make(chan os.Signal, 4)
+	signal.Notify(hangSignals, HangSignal, ContinueSignal)
 	conn, err := net.Dial("unix", s.Socket)
 	if err != nil {
 		return exitNoTester, fmt.Errorf("cannot reach the tester: %w", err)
 	}
 	defer conn.Close()
-	c := &child{Script: s, conn: conn, testerLines: make(chan string, 8), exitTimer: time.NewTimer(time.Hour), exitCode: s.Exit}
+	c := &child{Script: s, conn: conn, testerLines: make(chan string, 8), hangSignals: hangSignals, exitTimer: time.NewTimer(time.Hour), exitCode: s.Exit}
 	me := newBornBeat()
 	me.Every = s.Every
 	if s.Crash > 0 {
@@ -132,7 +141,7 @@ func runScript(s Script) (code int, err error) {
 	if err := json.NewEncoder(conn).Encode(me); err != nil {
 		return exitNoTester, err
 	}
-	if err := notifyReady(); err != nil {
+	if err := notifyNode("READY=1"); err != nil {
 		return 1, fmt.Errorf("cannot notify the node: %w", err)
 	}
 	if s.Serve {
@@ -197,11 +206,21 @@ func (c *child) run(sigterm <-chan os.Signal) (int, error) {
 	beat := time.NewTicker(max(Pace, c.Every))
 	defer beat.Stop()
 	count, save := time.Tick(c.Count), time.Tick(c.Save) // nil for an interval of 0
+	var watchdog <-chan time.Time
+	if c.Watchdog {
+		watchdog = time.Tick(watchdogInterval)
+	}
 	for {
 		var err error
 		select {
 		case <-beat.C:
 			err = c.sendToTester("here")
+		case <-watchdog:
+			_ = notifyNode("WATCHDOG=1") // the node's agent may be down
+		case sig := <-c.hangSignals:
+			if sig == HangSignal {
+				err = c.hang()
+			}
 		case <-count:
 			err = c.sendToTester("add")
 		case <-save:
@@ -281,8 +300,8 @@ func parseEpoch(text string) (generation, number uint64) {
 	return 0, 0
 }
 
-// notifyReady tells the node that the witness has started, if the node waits for that.
-func notifyReady() error {
+// notifyNode sends a line of sd_notify to the node, if the node listens for that.
+func notifyNode(line string) error {
 	socket := os.Getenv("NOTIFY_SOCKET")
 	if socket == "" {
 		return nil
@@ -292,7 +311,7 @@ func notifyReady() error {
 		return err
 	}
 	defer conn.Close()
-	_, err = io.WriteString(conn, "READY=1")
+	_, err = io.WriteString(conn, line)
 	return err
 }
 

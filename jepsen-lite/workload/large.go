@@ -14,7 +14,8 @@ import (
 const largeSize = 2000
 
 // largeWorkload combines the trees, operations and checkers of others, and adds idle children up to
-// largeSize. It leaves out workloads that change the cluster's membership, fill it with trees, or drain nodes.
+// largeSize. It leaves out workloads that change the cluster's membership, fill it with trees, drain nodes,
+// or need heartbeats in time.
 func largeWorkload(others []Workload) Workload {
 	w := Workload{
 		Name: "large", Line: "2,000 children, among them those of the other workloads",
@@ -22,7 +23,7 @@ func largeWorkload(others []Workload) Workload {
 	}
 	children := 0
 	for _, o := range others {
-		if o.Churn || o.Crowd > 0 || o.HasVolumes() {
+		if o.Churn || o.Crowd > 0 || o.HasVolumes() || o.HasWatchedChildren() {
 			continue
 		}
 		maps.Copy(w.Mix, o.Mix)

@@ -1,6 +1,7 @@
 package workload
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"time"
@@ -55,6 +56,8 @@ type Tree struct {
 	Restarts int
 	Period   time.Duration
 	Ships    Shipment
+	// grace replaces defaultGrace.
+	grace time.Duration
 	// keys are further lines for each child in the tree file. instances are the names of the instances that they give it.
 	keys, instances []string
 }
@@ -90,6 +93,8 @@ const (
 
 // commonCheckers check every run.
 var commonCheckers = []string{"evidence", "linearizable", "durability", "liveness", "once", "equality", "availability", "health", "resources", "logs"}
+
+const defaultGrace = 2 * time.Second
 
 const generousPolicy = "{max_restarts: 1000, max_seconds: 600, backoff: {fixed: 50ms}}"
 
@@ -150,7 +155,7 @@ func smallWorkloads() []Workload {
 			Checkers: []string{"overlap", "connections", "succession"}, Mix: calm, Clients: 5, Pace: 400 * time.Millisecond,
 			Trees: []Tree{{Name: "served", Policy: generousPolicy, Exclusive: true, Children: membersWithScript(1, witness.Script{Serve: true})}, steady},
 		},
-		volumeWorkload(calm), outageWorkload(calm),
+		volumeWorkload(calm), outageWorkload(calm), healthWorkload(calm, steady),
 		{
 			Name: "churn", Line: "nodes join and leave between faults",
 			Mix: calm, Clients: 5, Pace: 400 * time.Millisecond, Churn: true, Trees: []Tree{steady},
@@ -194,6 +199,23 @@ func outageWorkload(mix map[history.Kind]int) Workload {
 			{Name: "server", Policy: generousPolicy, Children: membersWithScript(1, witness.Script{Serve: true})},
 		},
 	}
+}
+
+// healthWorkload has children that stay hung for a whole fault, and stay missing while their node is down.
+func healthWorkload(mix map[history.Kind]int, steady Tree) Workload {
+	watched := Tree{
+		Name: "watched", Policy: generousPolicy, Children: membersWithScript(3, witness.Script{Watchdog: true}),
+		grace: 10 * time.Minute, keys: []string{"liveness: {heartbeat: 2s}", "move_after: never"},
+	}
+	return Workload{
+		Name: "health", Line: "children with heartbeats and a long grace, which must be listed as problems while they hang or are missing",
+		Mix: mix, Clients: 5, Pace: 400 * time.Millisecond, Trees: []Tree{watched, steady},
+	}
+}
+
+// HasWatchedChildren reports whether the workload has children with a liveness check.
+func (w Workload) HasWatchedChildren() bool {
+	return slices.ContainsFunc(w.Expect(), func(c history.Child) bool { return c.Watched })
 }
 
 func membersWithScript(n int, s witness.Script) []Member {
@@ -244,7 +266,7 @@ func (w Workload) Expect() []history.Child {
 		for i, m := range t.Children {
 			c := history.Child{
 				Path: t.Name + "/" + m.ID, Exclusive: t.Exclusive, Permanent: !t.Toggled && !t.Held && m.Script.Crash == 0 && t.Strategy == "",
-				Restarts: t.Restarts, Period: t.Period,
+				Restarts: t.Restarts, Period: t.Period, Watched: m.Script.Watchdog,
 			}
 			if m.Script.Save > 0 || len(t.keys) > 0 { // it may wait for its node, or for its schedule
 				c.Permanent = false
@@ -289,7 +311,7 @@ func (t Tree) File(program, socket string) string {
 		for _, a := range command[1:] {
 			text += fmt.Sprintf(", %q", a)
 		}
-		text += fmt.Sprintf("]\n    min_uptime: %v\n    grace: 2s\n    env: {GOMAXPROCS: \"1\", GOGC: \"400\"}\n", t.MinUptime)
+		text += fmt.Sprintf("]\n    min_uptime: %v\n    grace: %v\n    env: {GOMAXPROCS: \"1\", GOGC: \"400\"}\n", t.MinUptime, cmp.Or(t.grace, defaultGrace))
 		for _, line := range t.keys {
 			text += "    " + line + "\n"
 		}

@@ -200,6 +200,8 @@ var bugs = []bug{
 	{name: "update-before-migration", promise: "P24", what: "the previous migration counts as the migration of a new revision", pkg: "supervisor", test: "TestScripts", says: "FAIL: TestScripts/level4_start"},
 	{name: "failed-change-escalates", promise: "P24", what: "crashes with a broken change count, and stop the other instances", pkg: "simulate", test: "TestPairs", says: "P24: ", budget: time.Minute},
 	{name: "unready-child-not-listed", promise: "P25", what: "no problem lists a child that does not answer", pkg: "simulate", test: "TestPairs", says: "P25: ", budget: time.Minute},
+	{name: "hung-child-not-reported", promise: "P25", what: "a child that has failed its liveness check is ready until it exits", pkg: "jepsen-lite", test: "TestHangRun", says: "was hung or missing", env: []string{"SELFWARE_TEST_ALL=1"}, budget: 6 * time.Minute},
+	{name: "retry-ignores-starts-after", promise: "P5", what: "a child waits for its retry although the child that it starts after is up again", pkg: "simulate", test: "TestPairs", says: "P5: ", budget: time.Minute},
 	{name: "node-not-protected", promise: "P26", what: "the keeper and the agent have no precedence over the children", pkg: "jepsen-lite", test: "TestLoadRun", says: "undisturbed   P26      NOT VALID", budget: 10 * time.Minute},
 	bug{name: "client-address-not-marked", what: "a container sees the router instead of the relay's client"}.inNetworkSuite("TestExactBytesAndRealAddresses"),
 	bug{name: "tree-not-checked", what: "a container reaches the containers of other trees"}.inNetworkSuite("TestOthersReachNoUndeclaredPort"),
