@@ -36,12 +36,16 @@ func newTestClusterWithID(t *testing.T, id string, nodes ...string) *testCluster
 
 func (c *testCluster) applyFile(text string) {
 	c.T.Helper()
+	c.do(c.applyCommand(text))
+}
+
+func (c *testCluster) applyCommand(text string) fsm.Command {
+	c.T.Helper()
 	parsed, err := spec.Parse("tree.yaml", []byte(text))
 	if err != nil {
 		c.T.Fatal(err)
 	}
-	c.Apply(fsm.Command{Type: fsm.TypeApplyTree, Tree: &parsed})
-	c.settle()
+	return fsm.Command{Type: fsm.TypeApplyTree, Tree: &parsed}
 }
 
 // settle applies what the leader and the nodes propose, until they propose nothing. No time passes.
