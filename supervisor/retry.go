@@ -65,7 +65,7 @@ func (n *node) retryDelayAt(now, first, longest time.Duration) time.Duration {
 	}
 	r := n.latestRetry()
 	if r.isEarly() {
-		return max(minDelayAfterEarlyRetry, min(r.Planned-now, r.Delay))
+		return max(minDelayAfterEarlyRetry, min(r.Planned-now, r.Delay).Round(time.Millisecond))
 	}
 	return max(first, min(r.Delay, longest/2)*2)
 }

@@ -282,7 +282,8 @@ func (c *Controller) stopIfDrained(x *run) {
 func (c *Controller) pollReadiness() {
 	for _, x := range c.runs {
 		if up := c.cfg.Machine.Serves(x.Ref); up != x.Up {
-			x.Up = up
+			// A run without a probe gets connections before it is up, but not once it stops serving, as when it hangs.
+			x.Up, x.Checked = up, x.Checked || !up
 			c.queueRunsUpdate()
 		}
 		c.stopIfDrained(x)
