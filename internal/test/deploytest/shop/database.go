@@ -15,9 +15,10 @@ import (
 	"syscall"
 )
 
+const dataFolder folder = "/data"
+
 const (
-	dataFolder   folder = "/data"
-	databaseName        = "app.db"
+	databaseName = "app.db"
 	// sqliteFolder has the program sqlite3, its libraries and their loader.
 	sqliteFolder = "/opt/shop/sqlite"
 	endOfAnswer  = "end of the answer"
