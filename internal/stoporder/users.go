@@ -58,7 +58,7 @@ func (s *Sequence) findUsedRuns(running []tree.Ref) map[tree.Ref]bool {
 			}
 		}
 	}
-	// A user's component is at least as high as that of the run which it uses, and equal only in a cycle.
+	// A user's component is at least as high as the component of the run that it uses, and equal only in a cycle.
 	component, highestUser := needs.Components(), make([]int, len(needs))
 	for user := range running {
 		for _, v := range needs[user] {

@@ -67,7 +67,7 @@ func findMissingEntries(data string, u Use) ([]missingEntry, error) {
 	} else {
 		err = search.compareEntry(u.FirstContent, dir, u.Subfolder)
 	}
-	// The name of a side file sorts after that of its database. It must be copied first, because the next start would not
+	// The name of a side file sorts after its database's name. It must be copied first, because the next start would not
 	// add it after an interruption.
 	slices.Reverse(search.missing)
 	return search.missing, err
