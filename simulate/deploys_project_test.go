@@ -10,8 +10,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/selfware/selfware/cmd/selfware-node/importer"
 	"github.com/selfware/selfware/internal/compose/composedeploy"
+	"github.com/selfware/selfware/internal/importer"
 	"github.com/selfware/selfware/tree"
 )
 

@@ -11,10 +11,10 @@ import (
 	"github.com/urfave/cli/v2"
 
 	"github.com/selfware/selfware/api/client"
-	"github.com/selfware/selfware/cmd/selfware-node/importer"
 	"github.com/selfware/selfware/cmd/selfware-node/show"
 	"github.com/selfware/selfware/internal/compose"
 	"github.com/selfware/selfware/internal/compose/composedeploy"
+	"github.com/selfware/selfware/internal/importer"
 	"github.com/selfware/selfware/spec"
 	"github.com/selfware/selfware/tree"
 )

@@ -33,7 +33,7 @@ cluster="$core placement fsm cluster gossip link agent node internal/test/lab"
 processes='keeper runner internal/process'
 commands='cmd api view internal/operator'
 images='internal/container internal/shipping internal/test/imagetest'
-importer='cmd/selfware-node/importer internal/compose internal/treefile spec'
+importer='internal/importer internal/compose internal/treefile spec'
 mirrors_changed='has_changed internal/mirror internal/shipping/volume internal/test/mirrortest fsm/mirror* fsm/volume*
 	cluster/decide/mirror* cluster/decide/volume*'
 

@@ -43,7 +43,7 @@ var layers = [][]string{
 	// 9. The node, which puts the parts together.
 	{"node"},
 	// 10. Programs.
-	{"bench", "cmd/*", "internal/dist", "examples/embedded"},
+	{"bench", "cmd/*", "internal/dist", "internal/importer", "examples/embedded"},
 	// 11. Test tools.
 	{"internal/test/*", "jepsen-lite", "jepsen-lite/*"},
 }
@@ -86,7 +86,7 @@ var allowedImporters = map[string][]string{
 	"github.com/urfave/cli/v2":               {"cmd/selfware-node"},
 	"github.com/git-pkgs/gitignore":          {"internal/shipping/folder/source", "internal/compose/composedata"},
 	"golang.org/x/term":                      {"cmd/selfware-node", "cmd/selfware-node/top"},
-	"golang.org/x/sys":                       {"api", "api/peer", "usage", "keeper", "keeper/*", "runner", "runner/*", "relay", "relay/system", "agent", "node", "cluster", "cluster/*", "cmd/selfware-node", "cmd/selfware-node/importer", "cmd/selfware-node/top", "bench", "internal/*", "jepsen-lite", "jepsen-lite/*"},
+	"golang.org/x/sys":                       {"api", "api/peer", "usage", "keeper", "keeper/*", "runner", "runner/*", "relay", "relay/system", "agent", "node", "cluster", "cluster/*", "cmd/selfware-node", "cmd/selfware-node/top", "bench", "internal/*", "jepsen-lite", "jepsen-lite/*"},
 }
 
 // apart lists pairs of packages that must not import each other, even indirectly.
