@@ -5,7 +5,7 @@ import "sync/atomic"
 // Limit counts how often a limit was reached in this process.
 type Limit struct {
 	Name string // the value of the label "limit"
-	Row  string // the beginning of its row in docs/reference/limits.md
+	Row  string // the beginning of its row in docs/reference/limits.md or docs/internals/limits.md
 
 	times atomic.Uint64
 }

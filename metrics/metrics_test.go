@@ -73,13 +73,15 @@ func TestReference(t *testing.T) {
 	for _, row := range site.Limits() { // the relay counts these
 		all = append(all, &Limit{Name: string(row.Limit), Row: row.What})
 	}
+	pagesOfLimits := read(t, "../docs/reference/limits.md") + read(t, "../docs/internals/limits.md")
 	for _, l := range all {
-		if counted = append(counted, []string{"`" + l.Name + "`", l.Row}); !strings.Contains(read(t, "../docs/reference/limits.md"), "\n| "+l.Row) {
-			t.Errorf("docs/reference/limits.md has no row %q", l.Row)
+		counted = append(counted, []string{"`" + l.Name + "`", l.Row})
+		if !strings.Contains(pagesOfLimits, "\n| "+l.Row) {
+			t.Errorf("neither docs/reference/limits.md nor docs/internals/limits.md has a row %q", l.Row)
 		}
 	}
 	p.Add("## Limits that are counted")
 	p.Add("`selfware_limit_reached_total` has one series for each of these limits.")
-	p.Table([]string{"label `limit`", "row of [limits.md](limits.md)"}, counted)
+	p.Table([]string{"label `limit`", "row of the [limits](limits.md) or the [internal limits](../internals/limits.md)"}, counted)
 	p.Check(t, "../docs/reference/metrics.md")
 }
