@@ -26,7 +26,7 @@ children:
 
 // TestReference: docs/reference/tree-file.md lists every key.
 func TestReference(t *testing.T) {
-	p := keyPage{describedIn: make(map[string]string)}
+	p := keyPage{describedIn: make(map[string]string), listed: make(map[keyPlace]bool)}
 	p.Page = reference.New("Tree file", "This page lists every key of a tree file, the file that you pass to `selfware-node apply`. "+
 		"`selfware-node schema` prints the same information as a JSON Schema for editors.")
 	p.Add("```yaml\n" + exampleFile + "```")
@@ -34,7 +34,7 @@ func TestReference(t *testing.T) {
 		t.Error(err)
 	}
 	p.Add("The file is YAML or JSON. A *duration* is a number with a unit, such as `500ms`, `10s`, `1m30s` or `2h`. " +
-		"[Editions](editions.md) lists the defaults that differ with `edition: 2`.")
+		"Where the [editions](editions.md) differ, the default of edition 2 comes first.")
 	section(p, "## Tree", "The keys at the top of the file.", treeTable.entries)
 	p.Add("## Child\n\nAn item of `children`: a worker (`run`, `image` or `func`), a supervisor (`supervisor` and `children`), or a `pool` of workers.")
 	before := len(childTable().entries)
@@ -44,7 +44,7 @@ func TestReference(t *testing.T) {
 	}{
 		{"Kind", "What the child is.", slices.Concat(childTypeEntries(), []entry[draft]{poolEntry()}, childTable().entries[before-1:])},
 		{"Files and volumes", "The program of a worker, and its data: see [Files and volumes](files.md).", shippingEntries()},
-		{"Images", "A worker that runs from a container image. The other keys in this table need `image`.", containerEntries()},
+		{"Images", "A worker that runs from a container image. The other keys in this table need `image`, except `scratch`, which also works with `files`.", containerEntries()},
 		{"Instances", "How many instances of a worker run.", instanceEntries()},
 		{"Jobs", "A worker that runs at certain times: see [Cron jobs](../guides/cron-jobs.md).", jobEntries()},
 		{"Restarts", "When the child restarts, and where.", restartEntries()},
@@ -88,6 +88,11 @@ func TestReference(t *testing.T) {
 	inner(p, resourcesTable)
 	section(p, "## Plan of faults", "The file for `selfware-node simulate --faults` is a list of maps with these keys. "+
 		"Each has `at`, and exactly one of `node`, `crash`, `partition`, `leader`, `drain` and `apply`.", faultTable.entries)
+	for place := range editionDefaults {
+		if !p.listed[place] {
+			t.Errorf("editionDefaults has %v, but the page has no such key", place)
+		}
+	}
 	p.Check(t, "../docs/reference/tree-file.md")
 }
 
@@ -95,6 +100,7 @@ func TestReference(t *testing.T) {
 type keyPage struct {
 	*reference.Page
 	describedIn map[string]string // the heading under which each description was printed first
+	listed      map[keyPlace]bool
 }
 
 // maxRepeatedWords is the length up to which a description is easier to read again than to look up.
@@ -125,7 +131,12 @@ func section[T any](p keyPage, title, text string, entries []entry[T]) {
 		if e.doc == updateDoc || e.doc == policyDoc || e.doc == resourcesTable.doc { // the section of the map has all of it
 			doc = doc[:strings.Index(doc, ". ")+1]
 		}
-		rows = append(rows, []string{"`" + e.name + "`", valueOf(e), usualOf(e), p.describe(heading, doc)})
+		place, usual := keyPlace{heading, e.name}, usualOf(e)
+		if defaults, differ := editionDefaults[place]; differ {
+			usual = defaults.cell()
+		}
+		p.listed[place] = true
+		rows = append(rows, []string{"`" + e.name + "`", valueOf(e), usual, p.describe(heading, withoutEditionDefaults(doc))})
 		if e.restarts {
 			restart = append(restart, "`"+e.name+"`")
 		} else {
