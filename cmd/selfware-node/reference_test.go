@@ -199,7 +199,9 @@ func usualOf(f cli.DocGenerationFlag) string {
 func TestSettingsReference(t *testing.T) {
 	p := reference.New("Settings", "This page lists the settings and files of a node, the environment variables that commands read, and the variables that children receive.")
 	p.Add("## Settings of a node\n\n[`init`](cli.md#init) and [`join`](cli.md#join) write the settings to `node.json` in the data dir. " +
-		"To change a setting later, stop the node, edit the file, and run the node again. Leave `format`, `id`, `cluster` and `bootstrap` as they are.")
+		"[Labels](../guides/maintenance.md#change-a-nodes-labels) and the [profile](../guides/maintenance.md#change-the-profile) can be changed with a reload. " +
+		"To change another setting, stop the node, which stops its children, edit the file, and run the node again. " +
+		"Leave `format`, `id`, `cluster` and `bootstrap` as they are.")
 	var rows [][]string
 	for _, s := range reference.Items(t, "../../node/settings.go") {
 		if !strings.HasPrefix(s.Name, "Settings.") {
