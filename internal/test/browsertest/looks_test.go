@@ -21,7 +21,7 @@ var (
 
 // inDocs are the pictures that the documents show.
 var inDocs = map[string]string{
-	"demo-1280-light": "dashboard-light", "demo-1280-dark": "dashboard-dark", "now-1280-light": "problems",
+	"demo-1280-light": "dashboard-light", "now-1280-light": "problems",
 	"child-1280-light": "child", "update-tree-1280-light": "tree", "dialog-1280-light": "dialog",
 }
 
