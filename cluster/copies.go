@@ -27,40 +27,71 @@ import (
 // refuseIfCopy refuses a node whose data dir is a copy, and reports whether it was refused. While
 // replicas differ, the leader's replica may be wrong, so no refusal is permanent.
 func (l *leader) refuseIfCopy(s *session) bool {
-	why, forGood := l.detectCopy(s)
-	forGood = forGood && l.replicas.halted.Load() == nil
+	why, verdict := l.detectCopy(s)
 	if why == "" {
 		l.n.starts.recordGenuine(s.hello.Node.ID, s.start)
 		return false
 	}
-	s.updateOutbox(func(o *outbox) { o.refused, o.left, o.copied = why, forGood, forGood })
+	forGood := verdict != mayBeGenuine && l.replicas.halted.Load() == nil
+	if forGood && verdict == wasPutBack {
+		l.n.starts.recordPutBack(s.hello.Node.ID)
+	}
+	s.updateOutbox(func(o *outbox) { o.refused, o.left, o.copied = why, forGood, forGood && verdict == isCopy })
 	return true
 }
 
-// detectCopy returns the reason to treat the node of a session as a copy, or "" if there is none. If
-// forGood is true, the refusal is permanent and the node must stop.
-func (l *leader) detectCopy(s *session) (why string, forGood bool) {
+// copyVerdict says what a refused data dir is.
+type copyVerdict int
+
+const (
+	mayBeGenuine copyVerdict = iota // the node may try again
+	isCopy                          // another machine has the name, so this one must join under a new name
+	wasPutBack                      // the node's own machine has an older data dir, and may join again under its name
+)
+
+// recordPutBack notes that a node was refused because its machine was put back to a snapshot. The node then exits, possibly
+// before it is declared lost, so no later handshake would show the reason.
+func (s *startTracker) recordPutBack(node string) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.wentBack[node] = true
+}
+
+// detectCopy returns the reason to treat the node of a session as a copy, or "" if there is none.
+func (l *leader) detectCopy(s *session) (why string, verdict copyVerdict) {
 	now := s.hello.Node
 	if self := l.n.cfg.Self; now.ID == self.ID && now.Boot != self.Boot {
-		return fmt.Sprintf("this data dir is a copy: node %s runs at %s", self.Name, self.Address), true
+		return fmt.Sprintf("this data dir is a copy: node %s runs at %s", self.Name, self.Address), isCopy
 	}
 	known, ok := nodeRecord(l.n.rep.m, now.ID)
 	if ok && known.Boot != "" && known.Boot != now.Boot && known.State != fsm.NodeGone {
 		if !s.hello.Lineage.Has(known.BootSeq, known.Boot) {
-			return fmt.Sprintf("this data dir is a copy: node %s runs at %s", known.Name, known.Address), true
+			return describeOutdatedDir(known, now.Address)
 		}
 		// If the machine was copied while it was running, the copy is a valid successor of the current
 		// start. But a node that was really restarted elsewhere has closed its old session, or sends
 		// nothing in it.
 		c := l.contacts[now.ID]
 		if c != nil && c.session != nil && known.Address != now.Address && time.Since(c.lastSeen) < 3*l.n.times.Ping {
-			return fmt.Sprintf("node %s still runs at %s; if this data dir is a copy, give this machine one of its own", known.Name, known.Address), false
+			return fmt.Sprintf("node %s still runs at %s; if this data dir is a copy, give this machine one of its own", known.Name, known.Address), mayBeGenuine
 		}
 	}
 	if err := l.n.starts.Check(now.ID, s.start); err != nil {
-		return fmt.Sprintf("%v; join as a new node", err), false
+		return fmt.Sprintf("%v; join as a new node", err), mayBeGenuine
 	}
-	return "", false
+	return "", mayBeGenuine
+}
+
+// describeOutdatedDir explains the refusal of a data dir at an address, which has not been through the recorded start of its
+// node.
+func describeOutdatedDir(known fsm.Node, address string) (why string, verdict copyVerdict) {
+	switch {
+	case address == known.Address:
+		return fmt.Sprintf("this data dir was put back to a snapshot or a backup: it is older than the last start of node %s", known.Name), wasPutBack
+	case known.State != fsm.NodeAlive:
+		return fmt.Sprintf("this data dir is a copy: node %s has last run at %s", known.Name, known.Address), isCopy
+	}
+	return fmt.Sprintf("this data dir is a copy: node %s runs at %s", known.Name, known.Address), isCopy
 }
 
 // notifyAccepted calls Config.Accepted, at most once.

@@ -1,6 +1,7 @@
 package cluster
 
 import (
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -64,6 +65,37 @@ func TestACopyHasNoVote(t *testing.T) {
 			}
 		})
 	}
+}
+
+// TestMachinePutBackBeforeItsLastStart: the node is not told that it runs at its own address, and the leader remembers why it
+// has exited. It is started several times, so that the number of its start does not give it away in the handshake.
+func TestMachinePutBackBeforeItsLastStart(t *testing.T) {
+	need.NoRaceDetector(t, raftAddressRace)
+	inLab(t, func(l *lab) {
+		nodes := l.three()
+		l.ends["n3"]()
+		seq, before := l.seq["n3"], l.lineages["n3"]
+		rebooted := l.again("n3")[0]
+		l.until("n3 is back", func() bool { return rebooted.session.Load() != nil })
+		l.ends["n3"]()
+
+		l.seq["n3"], l.lineages["n3"] = seq, before
+		restored := l.twin(2, "10.0.0.3")
+		l.until("n3 is told to stop", func() bool {
+			select {
+			case <-restored.Left():
+				return true
+			default:
+				return false
+			}
+		})
+		if d := restored.Departure(); d.Copy || !strings.Contains(d.Why, "put back to a snapshot") {
+			t.Errorf("the departure is %+v", d)
+		}
+		if got := l.leads(nodes[:2]).WentBack(); !slices.Equal(got, []string{"n3"}) {
+			t.Errorf("the leader lists %q as put back", got)
+		}
+	})
 }
 
 // TestACopyOfARunningMachine cannot take the place of the original as long as that runs.

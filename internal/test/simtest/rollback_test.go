@@ -132,7 +132,7 @@ func (p *process) recordStaleRefusal(err error) {
 func isStale(err error) bool {
 	text := err.Error() // a refusal in a session is words alone
 	return strings.Contains(text, mux.ErrStale.Error()) || strings.Contains(text, "has a newer start than this one") ||
-		strings.Contains(text, "this data dir is a copy") ||
+		strings.Contains(text, "this data dir is a copy") || strings.Contains(text, "this data dir was put back") ||
 		strings.Contains(text, "runs twice")
 }
 
