@@ -67,6 +67,7 @@ func TestFlatErrorsSayWhatToAdd(t *testing.T) {
 		"env_file: half.env":                                "A (./half.env, line 1) uses a variable",
 		"env_file: none.env":                                "./none.env does not exist",
 		"image: ''":                                         "neither image nor build",
+		"volumes: ['/proc:/host/proc:ro']":                  "without an image, in a tree file of its own",
 		"depends_on: [b]":                                   "no such service",
 		"sysctls: [a=1]":                                    "ignore: [sysctls]",
 		"volumes: ['./dist:/www:ro']":                       "./dist, which does not exist",

@@ -42,7 +42,7 @@ var imageReasons = slices.Concat([]skipReason{
 const (
 	noDockerAPI = "Docker does not run the containers, so its API knows nothing about them; " +
 		"configure the service with the names of the other services instead, or remove it"
-	runOnMachine = "; run this program as a child without an image, or keep it in Docker"
+	runOnMachine = "; run this program without an image, in a tree file of its own, or keep it in Docker"
 )
 
 func (p *composeProject) hasImages() bool {

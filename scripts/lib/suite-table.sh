@@ -104,7 +104,7 @@ when=$mirrors_changed mirror_row kernel 19 'LostLink|WritesW|DiskHangsAndLoses|F
 when=$mirrors_changed mirror_row operations 19 'ConversionGrowth|StaleStandby|WeeklyComparison|GroupFails|ContainerFails|BackupAndRestore'
 when=$mirrors_changed mirror_row protection 12 'HungDisk|MoveOfBusy|Promotion|HomeThatReturns|EarlyCopy|DuringASnapshot|ReplicasKeep'
 when=$mirrors_changed mirror_row applications 13 'TwoVersions|WordPress'
-suite test-monitoring 2 'prometheus prometheus-alertmanager curl' 'api view metrics notify deploy internal/test/monitortest'
+suite test-monitoring 2 'prometheus prometheus-alertmanager prometheus-node-exporter curl' 'api view metrics notify deploy docs/guides/monitoring.md internal/test/monitortest'
 suite test-browser 3 'chromium fonts-liberation' 'api view internal/test/browsertest internal/test/webtest'
 suite test-packages 6 "$tools lintian rpm mandoc" "cmd node keeper deploy docs/guides $scripts Dockerfile internal/dist internal/test/systemdtest"
 machines_row() {
