@@ -79,6 +79,8 @@ func shapeOfRecord(r *fsm.Record) shape {
 	switch eventcode.NodeChangeOf(r) {
 	case eventcode.Lost:
 		return shapeAct
+	case eventcode.Stopped:
+		return shapeStopped
 	case eventcode.Degraded, eventcode.Unhealthy:
 		return shapeWatch
 	}

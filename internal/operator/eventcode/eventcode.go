@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/selfware/selfware/fsm"
+	"github.com/selfware/selfware/internal/textutil"
 	"github.com/selfware/selfware/link"
 	"github.com/selfware/selfware/tree/message"
 )
@@ -18,6 +19,7 @@ type NodeChange string
 // These are the changes that readers of events look for.
 const (
 	Lost      NodeChange = "lost"
+	Stopped   NodeChange = "stopped" // the state calls the node lost, but it has shut down in order
 	Draining  NodeChange = "draining"
 	Degraded  NodeChange = "degraded"
 	Unhealthy NodeChange = "unhealthy"
@@ -47,6 +49,8 @@ func NodeChangeOf(r *fsm.Record) NodeChange {
 	switch id, state := text.ID(), argumentAt(text, 1); {
 	case id == "node.draining":
 		return Draining
+	case id == "node.gone" && state == string(fsm.NodeDown) && textutil.IsStoredReasonPlanned(argumentAt(text, 2)):
+		return Stopped
 	case id == "node.gone" && state == string(fsm.NodeDown):
 		return Lost
 	case id == "node.health" && state == link.HealthDegraded.String():
@@ -92,6 +96,9 @@ func subjectOfLevel0Sentence(sentence string) string {
 // changeInLevel0Sentence reads the sentences of version 0.1 that begin with "node NAME is ".
 func changeInLevel0Sentence(sentence string) NodeChange {
 	state := strings.TrimPrefix(sentence, "node "+subjectOfLevel0Sentence(sentence)+" is ")
+	if state == "lost ("+textutil.NodeStopped+")" {
+		return Stopped
+	}
 	word, _, _ := strings.Cut(state, " ")
 	return map[string]NodeChange{"lost": Lost, "draining": Draining, "degraded:": Degraded, "unhealthy:": Unhealthy}[word]
 }

@@ -8,6 +8,7 @@ import (
 
 	"github.com/selfware/selfware/fsm"
 	"github.com/selfware/selfware/internal/test/statetest"
+	"github.com/selfware/selfware/internal/textutil"
 	"github.com/selfware/selfware/link"
 	"github.com/selfware/selfware/tree/message"
 )
@@ -31,6 +32,8 @@ func TestCodesDoNotDependOnTheWording(t *testing.T) {
 		s.Clock = time.Hour
 		s.Apply(fsm.Command{Type: fsm.TypeDrain, Node: &fsm.NodeRef{ID: "n1", On: true}, By: "degraded"})
 		s.Apply(fsm.Command{Type: fsm.TypeNodeLost, Node: &fsm.NodeRef{ID: "n1", Boot: "b1"}})
+		s.Node("n2", nil)
+		s.Apply(fsm.Command{Type: fsm.TypeNodeLost, Node: &fsm.NodeRef{ID: "n2", Boot: "b1", Reason: textutil.NodeStopped}})
 		s.M.View(func(v fsm.View) {
 			var got []string
 			for _, r := range v.StoredRecords() {
@@ -38,7 +41,7 @@ func TestCodesDoNotDependOnTheWording(t *testing.T) {
 					got = append(got, code)
 				}
 			}
-			if want := []string{"shop", "unhealthy", "degraded", "draining", "lost"}; !slices.Equal(got, want) {
+			if want := []string{"shop", "unhealthy", "degraded", "draining", "lost", "stopped"}; !slices.Equal(got, want) {
 				t.Errorf("level %d: got %q, want %q", level, got, want)
 			}
 			if at := LastChange(v, "n1", Degraded); at != time.Minute {
