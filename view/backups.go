@@ -51,7 +51,7 @@ func (s *survey) checkLostBackup(set fsm.BackupSet, first fsm.Volume) {
 		return
 	}
 	s.addFinding(BackupMissing, set.Child(), Watch, holder.Since, func(f *finding) {
-		f.Path, f.Node = set.Child(), holder.ID
+		f.Path, f.Node, f.lostHolder = set.Child(), holder.ID, holder.ID
 		f.Headline = "the latest backup of " + set.Child() + " has no copy on a running node"
 		f.Cause = "its copy is on " + holder.Name + ", which is lost"
 		f.addRemedies(commandRemedy("Replace it by a new copy on another node", "run-job", set.Path))

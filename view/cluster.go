@@ -15,7 +15,7 @@ func (s *survey) checkQuorum() {
 	var missing []string
 	for _, n := range s.nodes {
 		here, votes := n.State == fsm.NodeAlive && !s.r.Silent[n.ID], slices.Contains(s.r.Voters, n.ID)
-		if here {
+		if here && !s.isUnseenSinceRecovery(n.ID) {
 			s.Nodes++
 		}
 		if here && votes {

@@ -9,9 +9,6 @@ func init() { view.ListGroups = listGroups }
 
 // listGroups returns the ids of the problems as people see them. A consequence is indented, and has its commands.
 func listGroups(o view.Overview) (lines []string) {
-	for i := range o.Problems {
-		o.Problems[i].Affects = nil // the API does not send it
-	}
 	for _, group := range lostnode.GroupProblems(o) {
 		lines = append(lines, string(group.Severity)+" "+group.ID)
 		for _, p := range group.Consequences {

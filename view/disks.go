@@ -55,6 +55,7 @@ func (s *survey) reportFullDisk(n *fsm.Node, disk diskreport.Disk) {
 		f.Cause = ""
 	}
 	disk.Consumers = diskreport.HideOtherTrees(disk.Consumers[:min(len(disk.Consumers), maxConsumers)], s.r.Tree)
+	f.isShortOfRoom = true
 	f.raiseSeverity(severity)
 	f.Headline, f.Cause = headline, textutil.JoinClauses(describeDisk(disk), f.Cause)
 	var remedies []Remedy

@@ -36,6 +36,7 @@ func (s *survey) checkMemory(n *fsm.Node) {
 	}
 	s.addFinding(NodeDegraded, n.Name+":memory", Watch, since, func(f *finding) {
 		f.Node, f.Headline, f.Cause = n.ID, n.Name+" is short of memory, "+effect, figures
+		f.isShortOfRoom = true
 		if largest := s.findNotice(n, notice.LargestChild); s.v.Where()[largest.Subject] == n.ID && isVisible(s.r.Tree, largest.Subject) {
 			f.Cause += "; the largest child is " + largest.Subject + " with " + largest.Detail + "; " + limitAdvice
 		}

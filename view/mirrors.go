@@ -77,6 +77,7 @@ func (s *survey) describeReplacedStandby(m *record.Mirror) string {
 func (s *survey) offerToRepairStandby(f *finding, standby *fsm.Node) {
 	switch {
 	case standby.State != fsm.NodeAlive:
+		f.lostHolder = standby.ID
 		f.addRemedies(startNodeRemedy(standby.Name))
 	case !s.v.CanMirror(standby.ID):
 		f.addRemedies(commandRemedy("See what "+standby.Name+" lacks", "doctor"))

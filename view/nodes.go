@@ -32,6 +32,9 @@ func (s *survey) checkNode(n *fsm.Node) {
 	case n.State != fsm.NodeAlive || s.r.Silent[n.ID]:
 		s.absent[n.ID] = s.reportLostNode(n)
 		return
+	case s.isUnseenSinceRecovery(n.ID):
+		s.absent[n.ID] = s.reportUnseenNode(n)
+		return
 	}
 	s.checkMaintenance(n)
 	s.checkNodeHealth(n)
@@ -89,6 +92,21 @@ func (s *survey) reportLostNode(n *fsm.Node) *finding {
 	})
 }
 
+// isUnseenSinceRecovery reports whether a node has not reported its children since a forced recovery. The state still has
+// them as they were before the outage.
+func (s *survey) isUnseenSinceRecovery(id string) bool {
+	n, generation := s.v.Roster().Node(id), s.v.Generation()
+	return n != nil && n.Boot == "" && generation == fsm.Recovered(generation-1)
+}
+
+// reportUnseenNode reports a node that is unseen since a forced recovery, before the leader finds it unreachable.
+func (s *survey) reportUnseenNode(n *fsm.Node) *finding {
+	return s.addFinding(NodeLost, n.ID, Note, 0, func(f *finding) {
+		f.Node, f.Headline = n.ID, n.Name+" has not reported since the recovery"
+		f.addRemedies(commandRemedy("See which nodes are back", "nodes"))
+	})
+}
+
 // returnRemedy says how to bring back the machine of a lost node.
 func (s *survey) returnRemedy(id, name string) Remedy {
 	if !slices.Contains(s.r.Stores.WentBack, id) {
@@ -137,6 +155,7 @@ func (s *survey) checkNodeHealth(n *fsm.Node) {
 		}
 		s.addFinding(kind, n.ID, Watch, since, func(f *finding) {
 			f.Node, f.Headline, f.Cause = n.ID, n.Name+headline, cause
+			f.isShortOfRoom = isReasonOfDiskCheck(cause)
 			f.addRemedies(checkMachineRemedy(n.Name))
 			if kind != DiskSlow && !n.Draining && s.Nodes > 1 {
 				f.addRemedies(actionRemedy("Drain "+n.Name, "drain", n.Name))

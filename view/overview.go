@@ -58,6 +58,7 @@ func Summarize(v fsm.View, r Reports, now time.Duration) Overview {
 		s.checkTree(name)
 	}
 	s.checkCluster()
+	s.linkConsequences()
 	s.checkSites()
 	s.checkTokens()
 	s.buildOverview()

@@ -19,7 +19,7 @@ func (s *survey) postDelayOf(f *finding) time.Duration {
 	case VolumeUnprotected, VolumeNearlyFull, BackupOverdue, BackupFailed: // a failed backup is not also listed as overdue
 		return postWarningAfter
 	case NodeDegraded:
-		if isReasonOfDiskCheck(f.Cause) || isReasonOfMemoryCheck(f.Cause) { // current figures begin like the health checks
+		if f.isShortOfRoom {
 			return postWarningAfter
 		}
 	}

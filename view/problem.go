@@ -32,6 +32,7 @@ type Problem struct {
 	Since    time.Time    `json:"since,omitzero"`
 	Headline string       `json:"headline" doc:"What is wrong, and its effect in numbers"`
 	Cause    string       `json:"cause,omitempty"`
+	CausedBy string       `json:"caused_by,omitempty" doc:"The id of the problem that probably causes this one, such as that of a lost node"`
 	Down     int          `json:"down,omitempty" doc:"Number of children that are down because of this problem"`
 	Culprit  string       `json:"culprit,omitempty" doc:"The worker whose failure is the cause; its log is on the node"`
 	Budget   *tree.Budget `json:"budget,omitempty" doc:"How much of its restart limit is used now"`

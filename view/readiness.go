@@ -130,9 +130,10 @@ func (w *treeWalk) findDownPredecessor(c supervisor.Inspected) string {
 }
 
 // blameUsedChild changes a finding about the worker c if a child that c uses or starts after is down. The finding then names that
-// child, and no longer advises to restart or stop c, which cannot help. Package lostnode reads the new cause.
+// child, and no longer advises to restart or stop c, which cannot help.
 func (w *treeWalk) blameUsedChild(c supervisor.Inspected, f *finding) {
 	used := cmp.Or(w.findDownUsedChild(c), w.findDownPredecessor(c))
+	f.downUsedChild = used
 	if used == "" {
 		return
 	}

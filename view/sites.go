@@ -22,7 +22,7 @@ const (
 	certificateAlarm   = 7 * 24 * time.Hour
 )
 
-// checkSites must run after the checks of the trees, whose findings may explain why a site fails.
+// checkSites must run after linkConsequences, because the findings of the trees may explain why a site fails.
 func (s *survey) checkSites() {
 	var reports [][]site.Traffic
 	for _, n := range s.nodes {
@@ -105,6 +105,7 @@ func (s *survey) checkAnswers(st *sitestatus.Status) {
 		}
 		if cause != nil {
 			f.Cause += "; " + s.toProblem(cause).Headline
+			f.loss = s.findLossBehindSite(st.Tree(), cause)
 		} else if stopped := s.findStoppedServiceIn(st.Tree()); stopped != "" {
 			f.Cause += "; " + stopped + " is stopped"
 			f.addRemedies(actionRemedy("If the site needs it, start it", "start", stopped))

@@ -61,6 +61,19 @@ type finding struct {
 	singular, plural string
 	// siteDown is a URL that no instance serves because of the problem, or "".
 	siteDown string
+	// volumes has the names of the lost volumes that the workers wait for.
+	volumes []string
+	// isShortOfRoom is set for a node that is short of memory or disk space.
+	isShortOfRoom bool
+
+	// lostHolder is the id of a node that does not run, and has the volume, standby or backup that the finding is about.
+	lostHolder string
+	// downUsedChild is the path of a child that the failing program uses, and that does not serve.
+	downUsedChild string
+	// loss is the finding about the lost node that explains this finding, or nil. A loss explains itself.
+	loss *finding
+	// downInConsequences is the sum of Down over the other findings that a loss explains.
+	downInConsequences int
 }
 
 type findingKey struct {
@@ -167,8 +180,11 @@ func (s *survey) toProblem(f *finding) Problem {
 	default:
 		p.Headline = f.first + " " + f.singular
 	}
-	if p.Down > f.subjects {
-		p.Headline += ": " + formatCount(p.Down, "child does not run", "children do not run")
+	if f.loss != nil && !f.isLoss() {
+		p.CausedBy = f.loss.ID
+	}
+	if down := p.Down + f.downInConsequences; down > f.subjects {
+		p.Headline += ": " + formatCount(down, "child does not run", "children do not run")
 	}
 	if f.siteDown != "" {
 		p.Headline = f.siteDown + " is down: " + p.Headline

@@ -1,11 +1,14 @@
 package view
 
 import (
+	"cmp"
 	"maps"
 	"slices"
 	"time"
 
+	"github.com/selfware/selfware/cluster/decide"
 	"github.com/selfware/selfware/fsm"
+	"github.com/selfware/selfware/gossip"
 	"github.com/selfware/selfware/internal/mirror/status"
 	"github.com/selfware/selfware/internal/textutil"
 )
@@ -35,10 +38,11 @@ func (s *survey) announceTakeovers(home *fsm.Node) {
 }
 
 // describeTakeoverTime estimates when the lease of a node expires. Only the leader knows its last renewal, and a new leader
-// waits for a whole lease again.
+// waits for a whole lease again. The estimate assumes that the node was declared lost as early as the profile allows.
 func (s *survey) describeTakeoverTime(home *fsm.Node) string {
 	lease, expired := status.LeaseOf(home), ", when the lease of "+home.Name+" has expired"
-	switch left := home.Since - textutil.SilenceInNodeLossText(home.Reason) + lease - s.now; {
+	silence := decide.TimesOf(gossip.Profile(cmp.Or(s.r.Profile, home.Profile))).Silence
+	switch left := home.Since - silence + lease - s.now; {
 	case home.Fenced:
 		return "in a moment"
 	case home.State == fsm.NodeAlive:

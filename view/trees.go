@@ -160,6 +160,10 @@ func (w *treeWalk) checkRunningWorker(c supervisor.Inspected, in supervisorScope
 		w.addDownWorker(c, w.escalateLostNode(c, f))
 		return
 	}
+	if f != nil && w.isUnseenSinceRecovery(c.Node()) {
+		w.addDownWorker(c, f)
+		return
+	}
 	if !w.t.IsExtra(c) {
 		w.Running++
 	}

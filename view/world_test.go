@@ -115,6 +115,8 @@ func (w *world) do(lines ...string) (printed []string) {
 			for node := range strings.FieldsSeq(rest) {
 				w.apply(fsm.Command{Type: fsm.TypeMirror, Mirror: &record.Change{Op: record.Register, Host: &record.Host{Node: node, Key: "key"}}})
 			}
+		case "recover":
+			w.M.Raise(0)
 		case "restore-elsewhere":
 			w.restoreElsewhere()
 		default:

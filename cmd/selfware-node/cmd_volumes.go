@@ -289,15 +289,19 @@ func sendArchive(c *cli.Context, cl *client.Client, name string, archive io.Read
 	return nil
 }
 
-// warnOfLostHomes prints a warning for each of the named volumes that is plain and whose node is lost.
+// warnOfLostHomes prints a warning for each of the named volumes that is plain and whose node is lost. It prints none
+// if the machine has joined again under its name, because the old node is then not running there.
 func warnOfLostHomes(c *cli.Context, cl *client.Client, names ...string) {
 	all, _ := cl.Volumes(c.Context) // the change itself reports a cluster that does not answer
 	for _, v := range all {
 		if v.Status != "unavailable" || v.Mirror != nil || !slices.Contains(names, v.Name) {
 			continue
 		}
-		warning := "warning: " + v.Name + " is on a lost node"
 		nodes, _ := cl.Nodes(c.Context)
+		if slices.ContainsFunc(nodes, func(n apitype.NodeStatus) bool { return n.Name == v.Node && n.Status != "lost" && n.Status != "left" }) {
+			continue
+		}
+		warning := "warning: " + v.Name + " is on a lost node"
 		if slices.ContainsFunc(nodes, func(n apitype.NodeStatus) bool { return n.Name == v.Node && n.BrokenLink }) {
 			warning += ", but that machine is running"
 		}

@@ -1,9 +1,6 @@
 package textutil
 
-import (
-	"strings"
-	"time"
-)
+import "strings"
 
 // The stored reasons for a node that has gone on purpose. They have no message id, so their words must never change.
 const (
@@ -42,14 +39,6 @@ func PastNodeLoss(reason string) string {
 // MayStillServe is the warning for an operator who may replace a plain volume whose node is lost.
 func MayStillServe(node string) string {
 	return "its program may still be serving, so " + node + " must be powered off before you replace the volume"
-}
-
-// SilenceInNodeLossText returns for how long a node had not answered when it was lost, as far as the stored reason says.
-func SilenceInNodeLossText(reason string) time.Duration {
-	_, rest, _ := strings.Cut(reason, " for ")
-	text, _, _ := strings.Cut(rest, ",")
-	silence, _ := time.ParseDuration(text) // 0 for other reasons
-	return silence
 }
 
 // EndKeptRun says what a change does to a kept run. It follows "will" or "would".

@@ -371,7 +371,8 @@ var Today = Catalog{
 	"cluster.trees":    "refused: the cluster has reached its limit of {0} trees",
 
 	// Circuit breakers of nodes.
-	"circuit.half-open": "node {0}: circuit half-open: at most {1} children at once are placed there as a trial",
+	"circuit.half-open":  "node {0}: circuit half-open: at most {1} children at once are placed there as a trial",
+	"node.was-unhealthy": "the node is no longer unhealthy; its earlier fault was: {0}",
 
 	// Volumes.
 	"volume.created":       "tree {0} has a new, empty volume on {2}: {1}",

@@ -4,14 +4,13 @@
 // # Guarantees
 //
 //   - Each problem is in exactly one group, and keeps its severity.
-//   - A problem is a consequence only if it names the node, or something that is down because of the node.
+//   - A problem is a consequence only if its field CausedBy names a problem in the list.
 //
 // # Limits
 //
-// The API does not say which problem causes which, and the list may come from an older node. So this package reads the
-// text of the causes. A problem whose cause it does not recognize stands alone.
+// Nodes before version 0.8 do not set CausedBy, so each of their problems stands alone.
 //
 // # Tests
 //
-// The tests are in package view, so that they use the real text: see view/testdata/consequences.txt.
+// The tests are in package view, so that they use real problems: see view/testdata/consequences.txt.
 package lostnode

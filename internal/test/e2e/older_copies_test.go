@@ -164,4 +164,10 @@ func TestWholeMachinePutBackToASnapshot(t *testing.T) {
 	c.remove(home.Dir)
 	c.joinUnderOldName(home)
 	c.expect("an older copy is still in "+volume.Path(home.Dir+".store", counterVolume), "status")
+
+	c.writeFile(c.shared, "acknowledged", "") // the older copy lacks the later counts
+	if output := c.followAdvice(home, "tar -C"); strings.Contains(output, "powered off") {
+		t.Errorf("the import, which runs on %s itself, prints:\n%s", home.Name, output)
+	}
+	c.waitForCounting(home, "v1")
 }

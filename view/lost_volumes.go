@@ -1,0 +1,118 @@
+package view
+
+import (
+	"slices"
+
+	"github.com/selfware/selfware/fsm"
+	"github.com/selfware/selfware/internal/mirror/status"
+	"github.com/selfware/selfware/internal/operator/cmdline"
+	"github.com/selfware/selfware/internal/operator/diskreport"
+	"github.com/selfware/selfware/internal/shipping/volumestatus"
+	"github.com/selfware/selfware/internal/textutil"
+	"github.com/selfware/selfware/supervisor"
+)
+
+// This file finds workers that wait for volumes whose node is lost or not in the cluster.
+
+// checkVolumeHome reports a volume that a pending worker needs, and whose node is lost or not in the cluster. The finding
+// also covers the worker's other volumes on that node.
+func (w *treeWalk) checkVolumeHome(c supervisor.Inspected, volume volumestatus.Status) *finding {
+	mayReturn := volume.Availability != volumestatus.HomeGone
+	if mayReturn && (volume.IsHomeRunning() || c.PerNode() || w.r.NoLeader) {
+		return nil
+	}
+	f := w.addFinding(VolumeUnavailable, volume.Name, Act, c.Since(), func(f *finding) {
+		f.Path, f.lostHolder = c.Path(), volume.Home
+		if mayReturn {
+			f.Node = volume.Home
+		}
+	}).addSubject(c.Path())
+	if f.subjects > 1 { // they share the volume
+		f.Path = w.name
+	}
+	described := len(f.volumes)
+	for _, name := range slices.Concat([]string{volume.Name}, w.v.VolumesByPath()[c.Path()]) {
+		if other := w.volumes.Find(name); other.Exists() && other.Home == volume.Home && !slices.Contains(f.volumes, name) {
+			f.volumes = append(f.volumes, name)
+		}
+	}
+	if len(f.volumes) > described {
+		w.describeLostVolumes(f, c)
+	}
+	return f
+}
+
+// describeLostVolumes sets the headline, the cause and the remedies of a finding about f.volumes, which c waits for.
+func (w *treeWalk) describeLostVolumes(f *finding, c supervisor.Inspected) {
+	first := w.volumes.Find(f.volumes[0])
+	noun := "volume "
+	if len(f.volumes) > 1 {
+		noun = "volumes "
+	}
+	f.singular, f.plural = "waits for its "+noun+formatNameList(f.volumes), "wait for the "+noun+formatNameList(f.volumes)
+	f.Cause, f.Remedies = w.describeLostCopy(first.Volume)+"an earlier node named "+first.HomeName+", which is not in this cluster", nil
+	mayReturn, mirror := first.Availability != volumestatus.HomeGone, status.Describe(w.v, first.Volume)
+	if mayReturn {
+		f.Cause = w.describeLostCopy(first.Volume) + first.HomeName + ", which is lost"
+		if !mirror.TakesOver && w.explainBrokenLink(f, first.Home) {
+			return
+		}
+		f.addRemedies(w.returnRemedy(first.Home, first.HomeName))
+	}
+	if mirror.IsInSync {
+		f.Cause = mirror.Why
+		w.offerToResume(f, first.Home, first.Mirror.Standby)
+	}
+	if mirror.TakesOver { // each of the other commands would lose data
+		return
+	}
+	w.offerPromotions(f, first) // a promotion covers all volumes of the worker
+	w.offerRestores(f)
+	for _, name := range f.volumes {
+		w.offerOrphanedCopies(f, name, mayReturn)
+	}
+	hasOrphan := slices.ContainsFunc(w.r.Stores.Orphans, func(o diskreport.OrphanedCopy) bool { return o.Volume == first.Name && !o.Older })
+	if mayReturn && !c.Exclusive() && !hasOrphan && !slices.Contains(w.r.Stores.WentBack, first.Home) {
+		f.Cause += "; " + textutil.MayStillServe(first.HomeName)
+	}
+	for _, name := range f.volumes {
+		f.addRemedies(replaceVolumeRemedies(name)...)
+	}
+}
+
+// offerRestores adds one command for each backup of f.volumes, because a restore covers all volumes of a backup.
+func (s *survey) offerRestores(f *finding) {
+	var covered fsm.BackupSet
+	for _, name := range f.volumes {
+		remedies := s.restoreRemedies(s.volumes.Find(name).Volume)
+		if len(remedies) > 0 && !slices.Contains(covered.Volumes, name) {
+			covered, _ = s.v.BackupSetOf(name)
+			f.addRemedies(remedies...)
+		}
+	}
+}
+
+// offerOrphanedCopies adds the commands that import a volume from the store of a machine that has joined again as a new
+// node. If no node has reported such a copy and the home cannot return, it says where to look.
+func (s *survey) offerOrphanedCopies(f *finding, volume string, homeMayReturn bool) {
+	importFrom := func(path, node string) string {
+		return "tar -C " + cmdline.Quote(path) + " -c . | " + cmdline.FormatWithFlags("volumes import", []string{volume}, "--replace", "--node="+node)
+	}
+	found := false
+	for _, o := range s.r.Stores.Orphans {
+		if o.Volume != volume {
+			continue
+		}
+		node, what := s.names.Of(o.Node), "its data"
+		if o.Older {
+			what = "an older copy"
+		}
+		found = true
+		f.Cause += "; " + what + " is still in " + o.Path + " on " + node
+		f.addRemedies(Remedy{Text: "Import " + what + ": run this on " + node, Command: importFrom(o.Path, node)})
+	}
+	if !found && !homeMayReturn {
+		const text = "If that machine still has the folder `data` of this volume in its store, import it: run this there"
+		f.addRemedies(Remedy{Text: text, Command: importFrom("FOLDER", "NODE")})
+	}
+}
