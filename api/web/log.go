@@ -11,6 +11,7 @@ import (
 
 	"github.com/selfware/selfware/access"
 	"github.com/selfware/selfware/internal/operator/cmdline"
+	"github.com/selfware/selfware/internal/operator/colors"
 )
 
 const (
@@ -88,7 +89,7 @@ func readLogs(ctx context.Context, source Source, q LogQuery, paths []string) ([
 			each[i], errs[i] = source.Log(ctx, q)
 			for k := range each[i] {
 				l := &each[i][k]
-				l.Text = shortenLine(l.Text)
+				l.Text = shortenLine(colors.Remove(l.Text))
 				if len(paths) > 1 {
 					l.Text = strings.TrimPrefix(path, parentOf(paths[0])+"/") + " | " + l.Text
 				}

@@ -15,6 +15,7 @@ import (
 
 	"github.com/selfware/selfware/access"
 	"github.com/selfware/selfware/fsm"
+	"github.com/selfware/selfware/internal/operator/colors"
 	"github.com/selfware/selfware/internal/textutil"
 	"github.com/selfware/selfware/tree"
 	"github.com/selfware/selfware/usage"
@@ -190,11 +191,12 @@ var quotedOutput = sync.OnceValue(func() *regexp.Regexp {
 })
 
 // sentenceForViewer replaces the node ids in a sentence with names, and removes program output that the
-// viewer may not see.
+// viewer may not see. Other output loses its colors.
 func (p *page) sentenceForViewer(s string) string {
 	if p.rights.Role < access.Operate {
 		s = quotedOutput().ReplaceAllString(s, "")
 	}
+	s = colors.RemoveFromReason(s)
 	return p.names.Text(strings.TrimSuffix(s, " (pid 0)")) // a simulated child has none
 }
 

@@ -7,6 +7,7 @@ import (
 
 	"github.com/selfware/selfware/access"
 	"github.com/selfware/selfware/internal/operator/cmdline"
+	"github.com/selfware/selfware/internal/operator/colors"
 	"github.com/selfware/selfware/internal/operator/lostnode"
 	"github.com/selfware/selfware/tree"
 	"github.com/selfware/selfware/view"
@@ -84,14 +85,7 @@ func (p *page) listProblems(home bool, about func(*view.Problem) bool) problemLi
 	list, merged := problemList{Home: home}, make(map[view.Kind]int)
 	for i, group := range lostnode.GroupProblems(p.list) {
 		q := &group.Problem
-		var consequences []problem
-		for _, consequence := range group.Consequences {
-			if about(&consequence) || p.path == nodeURL(q.Node) {
-				card := p.convertProblem(&consequence)
-				card.Minor, card.BecauseOf = true, q.Node
-				consequences = append(consequences, card)
-			}
-		}
+		consequences := p.listConsequences(group, home, about)
 		if !about(q) && q.Kind != view.NoQuorum && len(consequences) == 0 {
 			continue
 		}
@@ -107,6 +101,29 @@ func (p *page) listProblems(home bool, about func(*view.Problem) bool) problemLi
 		list.Problems = append(append(list.Problems, card), consequences...)
 	}
 	return list
+}
+
+// listConsequences returns the cards below a lost node, without the remedies that the node's own card has. So that the trees
+// stay in sight, the home page has the details only for the first consequence of each kind.
+func (p *page) listConsequences(group lostnode.Group, home bool, about func(*view.Problem) bool) (cards []problem) {
+	hasDetails := make(map[view.Kind]bool)
+	for _, q := range group.Consequences {
+		if !about(&q) && p.path != nodeURL(group.Node) {
+			continue
+		}
+		q.Remedies = slices.DeleteFunc(slices.Clone(q.Remedies), func(r view.Remedy) bool { return slices.Contains(group.Remedies, r) })
+		isBrief := home && hasDetails[q.Kind]
+		if isBrief {
+			q.Cause, q.Output, q.Remedies = "", nil, nil
+		}
+		card := p.convertProblem(&q)
+		card.Minor, card.BecauseOf = true, group.Node
+		if isBrief {
+			card.Links = append(card.Links, link{Text: "What to do", URL: nodeURL(group.Node)})
+		}
+		cards, hasDetails[q.Kind] = append(cards, card), true
+	}
+	return cards
 }
 
 func (p *page) convertProblem(q *view.Problem) problem {
@@ -131,7 +148,7 @@ func (p *page) convertProblem(q *view.Problem) problem {
 		one.Links = []link{{Text: "Why", URL: subject.URL + "#why"}}
 	}
 	if p.rights.Role >= access.Operate {
-		one.Output = strings.Join(q.Output, "\n")
+		one.Output = colors.Remove(strings.Join(q.Output, "\n"))
 		if q.Culprit != "" && one.Links != nil {
 			one.Links = append(one.Links, link{Text: "Log", URL: subject.URL + "#log"})
 		}

@@ -1,16 +1,14 @@
 package show
 
 import (
-	"cmp"
 	"fmt"
 	"io"
 	"slices"
 	"time"
 
-	"github.com/selfware/selfware/api/apitype"
+	"github.com/selfware/selfware/internal/operator/colors"
 	"github.com/selfware/selfware/internal/operator/lostnode"
 	"github.com/selfware/selfware/internal/textutil"
-	"github.com/selfware/selfware/tree"
 	"github.com/selfware/selfware/view"
 )
 
@@ -63,25 +61,6 @@ func groupWorstProblems(o view.Overview, most int) (groups []lostnode.Group) {
 	return groups
 }
 
-// withChildrenOfLostNodes returns o with the field Affects of each lost node, which the API does not send.
-func withChildrenOfLostNodes(o view.Overview, trees []apitype.TreeStatus) view.Overview {
-	settled := []tree.Phase{tree.PhaseFailed, tree.PhaseStopped, tree.PhaseFinished, tree.PhasePaused}
-	o.Problems = slices.Clone(o.Problems)
-	for i, p := range o.Problems {
-		if !lostnode.IsLoss(p) {
-			continue
-		}
-		for _, t := range trees {
-			for _, child := range t.Children {
-				if cmp.Or(child.Node, child.KeptOn) == p.Node && !slices.Contains(settled, tree.Phase(child.Status)) {
-					o.Problems[i].Affects = append(o.Problems[i].Affects, child.Path)
-				}
-			}
-		}
-	}
-	return o
-}
-
 func printProblem(w io.Writer, p view.Problem, now time.Time, indent string, s Style) {
 	shape, since := severityMarks[p.Severity], ""
 	if !p.Since.IsZero() {
@@ -105,10 +84,10 @@ func printProblemDetails(w io.Writer, p view.Problem, indent string, s Style) {
 		}
 	}
 	if p.Cause != "" {
-		line("cause:", Clean(p.Cause))
+		line("cause:", Clean(colors.RemoveFromReason(p.Cause)))
 	}
 	for _, text := range p.Output {
-		line("output:", Clean(text))
+		line("output:", Clean(colors.Remove(text)))
 	}
 	width := 0
 	for _, r := range p.Remedies {

@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"github.com/selfware/selfware/api/apitype"
+	"github.com/selfware/selfware/internal/operator/colors"
 	"github.com/selfware/selfware/internal/shipping/upload"
 	"github.com/selfware/selfware/internal/textutil"
 	"github.com/selfware/selfware/view"
@@ -55,7 +56,7 @@ func StatusWith(w io.Writer, st apitype.Status, o view.Overview, s Style) {
 	}
 	fmt.Fprint(w, "\n\n")
 	if o.Sentence != "" {
-		Problems(w, withChildrenOfLostNodes(o, st.Trees), ShownProblems, s)
+		Problems(w, o, ShownProblems, s)
 		fmt.Fprintln(w)
 	}
 	Nodes(w, st.Nodes, s)
@@ -159,11 +160,11 @@ func printTreeTable(w io.Writer, tr apitype.TreeStatus, outputShown bool, s Styl
 	if tr.Rollout != nil {
 		r := *tr.Rollout
 		reason, output := splitQuotedOutput(r.Why)
-		r.Why, quote = reason, strings.TrimPrefix(r.Why, reason)
+		r.Why, quote = colors.RemoveFromReason(reason), strings.TrimPrefix(r.Why, reason)
 		fmt.Fprintln(w, "  "+describeRollout(&r, s))
 		if !outputShown {
 			for _, line := range output {
-				fmt.Fprintln(w, "    "+s.colorize(dim, "output:"), Clean(line))
+				fmt.Fprintln(w, "    "+s.colorize(dim, "output:"), Clean(colors.Remove(line)))
 			}
 		}
 	}
@@ -185,10 +186,10 @@ func printTreeTable(w io.Writer, tr apitype.TreeStatus, outputShown bool, s Styl
 			continue
 		}
 		ch.Reason = strings.Replace(ch.Reason, quote, "", 1)
-		row := []cell{textCell(ch.Path), statusCell(ch.Status), cellOrDash(ch.Node), pidCell(ch.PID), numberCell(ch.Restarts), numberCell(ch.Moves), textCell(s.formatAge(ch.Since))}
+		row := []cell{textCell(ch.Path), statusCell(ch.Status), cellOrDash(ch.Node), numberCellOrDash(ch.PID), numberCell(ch.Restarts), numberCell(ch.Moves), textCell(s.formatAge(ch.Since))}
 		note := textutil.JoinClauses(describeRestartsUsed(ch), describeChildState(ch))
 		if hasRevisionColumn {
-			row = slices.Insert(row, revisionColumn, cellOrDash(strings.TrimPrefix(describeRevision(tr, ch), "revision ")))
+			row = slices.Insert(row, revisionColumn, numberCellOrDash(ch.Revision))
 		} else {
 			note = textutil.JoinClauses(note, describeRevision(tr, ch))
 		}
@@ -217,7 +218,7 @@ func printWaitsFor(w io.Writer, indent string, all []apitype.Awaited) {
 
 // describeChildState explains a state that is not simply healthy.
 func describeChildState(ch apitype.ChildStatus) string {
-	ch.Says = reportWithReadiness(ch)
+	ch.Says, ch.Reason = reportWithReadiness(ch), colors.RemoveFromReason(ch.Reason)
 	switch {
 	case ch.Extra && ch.Status == "running":
 		return textutil.JoinClauses(extraNote, describeChildReport(ch.Says))
@@ -270,7 +271,7 @@ func describeChildReport(s *apitype.Says) string {
 		text = textutil.JoinClauses(text, "limits not enforced: "+s.NotEnforced)
 	}
 	if s.Status != "" {
-		text = textutil.JoinClauses(text, "says: "+s.Status)
+		text = textutil.JoinClauses(text, "says: "+colors.RemoveBlanked(s.Status))
 	}
 	return text
 }

@@ -99,7 +99,7 @@ func textCell(text string) cell           { return cell{text: text} }
 func statusCell(text string) cell         { return cell{text, colorOf(text)} }
 func numberCell[T int | uint64](n T) cell { return cell{text: fmt.Sprint(n)} }
 
-func pidCell(n int) cell {
+func numberCellOrDash(n int) cell {
 	if n == 0 {
 		return textCell("-")
 	}

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/selfware/selfware/cmd/selfware-node/show"
+	"github.com/selfware/selfware/internal/operator/colors"
 	"github.com/selfware/selfware/view"
 )
 
@@ -243,9 +244,9 @@ func (m *model) drawProblem(p view.Problem) (lines []line) {
 			lines = append(lines, wrapWithLabel(span{fmt.Sprintf("   %-8s", label), dim}, span{text, plain}, m.width)...)
 		}
 	}
-	add("cause:", p.Cause)
+	add("cause:", colors.RemoveFromReason(p.Cause))
 	for _, text := range p.Output {
-		add("output:", text)
+		add("output:", colors.Remove(text))
 	}
 	for _, r := range p.Remedies {
 		add("do:", strings.TrimPrefix(r.Command+"  # "+r.Text, "  # "))
@@ -294,7 +295,7 @@ func (m *model) drawSubjectText() (lines []line) {
 func (m *model) drawLogLines() (lines []line) {
 	log := m.currentScreen().log
 	for _, l := range log.lines {
-		text := span{l.Text, plain}
+		text := span{colors.Remove(l.Text), plain}
 		if l.Event != "" {
 			text = span{"── " + l.Text, dim}
 		}
