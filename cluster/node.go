@@ -69,6 +69,8 @@ type Node struct {
 	// replica never differed.
 	lastDifference atomic.Pointer[string]
 	lastKnown      lastKnownCache // for LastKnown
+	// leaderlessChecks counts the checks for a recovered cluster since this node last knew a leader.
+	leaderlessChecks atomic.Int64
 
 	done chan struct{} // closed when Run ends
 	// left is closed when this node must stop permanently; departure says why.
@@ -374,6 +376,8 @@ type Departure struct {
 	Why string
 	// Copy: its data dir is a copy, and the original runs.
 	Copy bool
+	// Recovered: the cluster was recovered without this node, whose own log is intact.
+	Recovered bool
 	// Through is the address of a member through which the machine can join again as a new node.
 	Through string
 }

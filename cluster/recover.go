@@ -1,6 +1,7 @@
 package cluster
 
 import (
+	"bytes"
 	"context"
 	"errors"
 	"fmt"
@@ -85,6 +86,9 @@ func (r *recoveryReplica) Snapshot() (raft.FSMSnapshot, error) {
 // recoveryCheckInterval is how often a node without a leader checks for a recovered cluster.
 const recoveryCheckInterval = 5 * time.Second
 
+// sparePatience is how long a node that keeps no log must be without a leader before a recovered cluster can stop it.
+const sparePatience = 30 * time.Second
+
 // maxRecoveryDials limits the nodes that are dialed in one check.
 const maxRecoveryDials = 64
 
@@ -98,20 +102,74 @@ func (n *Node) dialNode(ctx context.Context, node, addr string, p mux.Purpose) (
 	return conn, err
 }
 
-// stopIfRecovered stops this node if a node of the recovered cluster is at addr. The refusal that named
-// the cluster is not authenticated, so it checks with a full handshake, which needs the cluster's key.
+// stopIfRecovered stops this node if a node of the recovered cluster is at addr. The refusal that named the cluster is not
+// authenticated, so it checks with the handshake of a session. The recovered cluster allows that even after it has removed
+// this node, and the join token is not enough to answer it.
 func (n *Node) stopIfRecovered(ctx context.Context, addr, clusterID string) {
 	d := mux.Dialer{Dial: n.cfg.Dial, Self: mux.Identity{ClusterID: clusterID, NodeID: n.cfg.Self.ID, Key: n.cfg.Key}, TLS: n.cfg.TLS}
-	conn, err := d.DialPurpose(ctx, addr, mux.Join)
+	conn, err := d.DialPurpose(ctx, addr, mux.Session)
+	if err == nil {
+		conn.Close()
+		err = n.checkSurvivor(conn.(*mux.Conn))
+	}
 	if err != nil {
 		n.log.Warn("a node says that the cluster was recovered without this one, and does not prove it", "address", addr, "why", err)
 		return
 	}
-	conn.Close()
-	if c := conn.(*mux.Conn); keys.IsWorker(c.Peer()) {
-		return // a worker node has no state that could have been recovered
+	why := fmt.Sprintf("the cluster was recovered without this node, and goes on at %s", addr)
+	n.markDeparted(Departure{Why: why, Recovered: true, Through: addr})
+}
+
+// checkSurvivor returns an error unless the node at the other end of c may speak for the cluster. A removed machine may
+// not. But it still has its certificate, and anybody can run recover on it.
+//
+// So a node that keeps the log requires a member, with the key that is in the log. It is not enough to refuse the nodes that
+// have left, because their records are dropped when their names are used again. A voter whose log is older than the
+// survivor's joining is not stopped. But such voters have no majority, because a majority has stored that joining.
+//
+// Other nodes cannot form a second cluster. A worker node dials only the servers that its leader has last named. A spare
+// node first gives its own cluster time to answer.
+func (n *Node) checkSurvivor(c *mux.Conn) error {
+	switch {
+	case keys.IsWorker(c.Peer()):
+		return errors.New("it is a worker node, which has no state that could have been recovered")
+	case keys.IsWorker(n.cfg.Self.ID):
+		return nil
 	}
-	n.markDeparted(Departure{Why: fmt.Sprintf("the cluster was recovered without this node, and goes on at %s", addr), Through: addr})
+	roster, err := n.rosterInLog()
+	if err != nil {
+		return fmt.Errorf("cannot read the members from the log: %w", err)
+	}
+	record := roster.Node(c.Peer())
+	isSpare := !slices.ContainsFunc(n.Servers(), func(s raft.Server) bool { return string(s.ID) == n.cfg.Self.ID })
+	switch {
+	case record != nil && (record.State == fsm.NodeGone || record.Succeeded):
+		return fmt.Errorf("%s was removed from the cluster", record.Name)
+	case isSpare && time.Duration(n.leaderlessChecks.Load())*recoveryCheckInterval <= sparePatience:
+		return errors.New("this node keeps no log, and its own cluster may still answer")
+	case isSpare:
+		return nil
+	case record == nil:
+		return fmt.Errorf("%s is not a member of the cluster that this node knows", c.Peer())
+	case len(n.cfg.TLS.Keys().CA) > 0 && !bytes.Equal(record.Key, c.Key()):
+		return fmt.Errorf("it does not have the key of %s", record.Name)
+	}
+	return nil
+}
+
+// rosterInLog returns the nodes as this node's whole log has them. After a restart the replica is older than the log, until
+// it has applied the entry that admits this start. The last entry counts even if it is not known to be committed, since it
+// may be the removal of a node.
+func (n *Node) rosterInLog() (*fsm.Roster, error) {
+	roster := n.rep.m.Roster()
+	if own := roster.Node(n.cfg.Self.ID); own != nil && own.Boot == n.cfg.Self.Boot {
+		return roster, nil
+	}
+	m, err := n.lastKnown.stateBefore(n.raft.LastIndex()+1, n.rep.rebuildFromLog)
+	if err != nil {
+		return nil, err
+	}
+	return m.Roster(), nil
 }
 
 // watchForRecovery checks for a recovered cluster whenever this node knows no leader, until ctx ends.
@@ -123,7 +181,10 @@ func (n *Node) watchForRecovery(ctx context.Context) {
 	defer tick.Stop()
 	for {
 		if _, addr := n.Leader(); addr == "" {
+			n.leaderlessChecks.Add(1)
 			n.dialKnownNodes(ctx)
+		} else {
+			n.leaderlessChecks.Store(0)
 		}
 		select {
 		case <-tick.C:

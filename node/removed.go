@@ -12,6 +12,8 @@ type RemovedError struct {
 	Why string `json:"why"`
 	// Copy is true if the data dir is a copy of the data dir of a running node.
 	Copy bool `json:"copy,omitempty"`
+	// Recovered is true if the cluster was recovered without this node.
+	Recovered bool `json:"recovered,omitempty"`
 	// Member is the address of a node through which a new node can join.
 	Member string `json:"member,omitempty"`
 }
@@ -42,7 +44,7 @@ func (n *Node) recordRemoval() error {
 		return nil
 	}
 	d := n.cluster.Departure()
-	e := &RemovedError{Why: d.Why, Copy: d.Copy, Member: d.Through}
+	e := &RemovedError{Why: d.Why, Copy: d.Copy, Recovered: d.Recovered, Member: d.Through}
 	data, err := json.Marshal(e)
 	if err == nil {
 		err = os.WriteFile(filepath.Join(n.dir, removedFile), data, 0o600)

@@ -62,6 +62,7 @@ func recoverCluster(c *cli.Context) error {
 	}
 	start, _ := nodeStartCommands("/", r.Dirs[0].Path)
 	_, err = io.WriteString(c.App.Writer, "Recovered. Start the node:\n  "+start+
-		"\nThen join every other node again, each with an empty data dir.\n")
+		"\nThen join every other node again, each with an empty data dir. Until then, keep those machines off.\n"+
+		"If this was a mistake, do not start the node. Start the other nodes, and join this one again with an empty data dir.\n")
 	return err
 }

@@ -29,8 +29,17 @@ func rejoinAdvice(dir string, removed *node.RemovedError) string {
 	if start, _ := nodeStartCommands("/", dir); start != formatRunCommand(dir) {
 		again += " --no-run\n  " + start
 	}
-	return fmt.Sprintf("\nTo join again, as a new node:\n  mv %s %s\n  %s\nOtherwise, delete %s and disable the service that starts the node.",
+	return mistakenRecoveryAdvice(removed) + fmt.Sprintf("\nTo join again, as a new node:\n  mv %s %s\n  %s\nOtherwise, delete %s and disable the service that starts the node.",
 		shellQuote(dir), shellQuote(old), again, shellQuote(dir)) + storeAdvice(dir)
+}
+
+// mistakenRecoveryAdvice comes before any advice to give up the data dir, which is the way back from a mistaken recovery. It
+// returns "" if the node was removed for another reason.
+func mistakenRecoveryAdvice(removed *node.RemovedError) string {
+	if !removed.Recovered {
+		return ""
+	}
+	return "\nIf that recovery was a mistake, stop the node at " + removed.Member + ", and then start this node again. Its data is unchanged."
 }
 
 // storeAdvice says where the volumes of the node in dir are. It returns "" if the node has none.
@@ -48,7 +57,8 @@ func storeAdvice(dir string) string {
 // program of a container.
 func rejoinAdviceForAgent(dir string, removed *node.RemovedError) string {
 	if os.Getppid() == 1 { // the keeper is PID 1
-		return "\nThis container stays idle, so that it is not restarted in a loop. Remove the container and its volume.\n" +
+		return mistakenRecoveryAdvice(removed) +
+			"\nThis container stays idle, so that it is not restarted in a loop. Remove the container and its volume.\n" +
 			"A new container will join as a new node." + storeAdvice(dir)
 	}
 	return rejoinAdvice(dir, removed)

@@ -235,12 +235,9 @@ func (r Report) Print(w io.Writer) {
 	fmt.Fprint(w, "  - all other nodes must be stopped first, and join again with empty data dirs\n")
 	r.printVolumesOfOtherNodes(w)
 	if others := first.otherVoterIDs(); len(others) > 0 {
-		risk := "two of them must not start again together"
-		if first.Copy && len(others) == 1 {
-			risk = "it must not start again"
-		}
-		fmt.Fprintf(w, "  - if these voters come back, the cluster refuses them and they stop: %s;\n"+
-			"    if they run an earlier version of selfware-node, %s\n", strings.Join(others, ", "), risk)
+		fmt.Fprintf(w, "  - keep these voters off until their data dirs are empty: %s;\n"+
+			"    they stop if they reach %s and run version 0.8 or later, but otherwise they can form a second cluster,\n"+
+			"    which runs every child again, even an exclusive one\n", strings.Join(others, ", "), first.Node)
 	}
 	fmt.Fprintf(w, "  - the generation becomes %d, so no fencing token is used twice\n", fsm.Recovered(r.State.Generation))
 }
