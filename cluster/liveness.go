@@ -91,7 +91,7 @@ func (l *leader) observeNodes(v fsm.View) map[string]decide.Seen {
 		s := seen[id]
 		s.Session, s.Silent, s.Refused, s.Stayed = c.session != nil, now.Sub(c.lastSeen), c.refused, c.stayedGone
 		s.Bye, s.Empty, s.Returns = c.bye, c.bye && !c.holds, c.returns
-		s.Stopping = c.stopping
+		s.Stopping, s.Unconfirmed = c.stopping, !c.admitted
 		s.Worker = keys.IsWorker(id)
 		if !c.goneSince.IsZero() {
 			s.Gone = max(1, now.Sub(c.goneSince))

@@ -32,6 +32,8 @@ type Node struct {
 	Stopping bool          `cbor:"stopping,omitempty" level:"1"`
 	Since    time.Duration `cbor:"since"` // cluster time when State last changed
 	Reason   string        `cbor:"reason,omitempty"`
+	// RestartedAt is the cluster time at which the node's current start replaced an earlier start. It is 0 if that is not known.
+	RestartedAt time.Duration `cbor:"restarted_at,omitempty" level:"7"`
 	// Fenced is true if the node's lease has expired, so no exclusive life is left there. A live node
 	// that is fenced must first report again which lives it has.
 	Fenced bool `cbor:"fenced,omitempty"`
@@ -100,13 +102,7 @@ func (s *state) applyNodeUp(in *NodeUp) Result {
 	}
 	n := &Node{Node: in.Node, State: NodeAlive, Since: s.clock, Key: in.Key, Ephemeral: in.Ephemeral, Worker: in.Worker}
 	if old != nil {
-		n.Draining = old.Draining
-		n.Health = old.Health
-		n.Paused = old.Paused
-		if old.State == NodeAlive {
-			n.Since = old.Since
-			n.Stopping = old.Stopping && old.Boot == n.Boot
-		}
+		s.continueRecord(n, old)
 	}
 	n.restoreKeys(old, in, &s.keys)
 	s.putNode(n)
@@ -133,6 +129,21 @@ func (s *state) applyNodeUp(in *NodeUp) Result {
 		s.releaseReservedRestarts(n.ID, unreported)
 	}
 	return res
+}
+
+// restartTimeLevel is the first level at which a record has RestartedAt.
+const restartTimeLevel = 7
+
+// continueRecord fills in what the new record n of a returning node takes over from its old record.
+func (s *state) continueRecord(n, old *Node) {
+	n.Draining, n.Health, n.Paused, n.RestartedAt = old.Draining, old.Health, old.Paused, old.RestartedAt
+	if old.State == NodeAlive {
+		n.Since = old.Since
+		n.Stopping = old.Stopping && old.Boot == n.Boot
+	}
+	if s.level >= restartTimeLevel && old.Boot != n.Boot && !old.NeverStarted() {
+		n.RestartedAt = s.clock
+	}
 }
 
 // restoreKeys fills in the key of a returning node, and an envelope for the current state key. It falls

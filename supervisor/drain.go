@@ -25,6 +25,9 @@ func (t *Tree) onDrain(in tree.Drain) error {
 	byOperator := in.Why == "" && t.level >= admissionLevel
 	var leaving []*node
 	for _, n := range t.workersOnHost(in.Node) {
+		if in.Why != "" {
+			t.rememberDeparture(n)
+		}
 		switch p := n.effectivePause(); {
 		case p != nil && n.life.Phase != tree.PhaseStopping:
 			t.recordDecision(n, tree.VerdictWait, cause, newMessage("stays.drained", p.Text()))

@@ -256,6 +256,7 @@ func (t *Tree) onAssign(in tree.Assign) error {
 		l.Moves++
 		l.Crashes = 0
 	}
+	t.settleDeparture(n, in.Node)
 	l.Phase, l.Node, l.Avoid, l.Only = tree.PhaseStarting, in.Node, nil, ""
 	t.setLife(n, l)
 	t.recordDecision(n, tree.VerdictPlace, tree.Cause{Kind: tree.CausePlacement, Detail: string(plainText(in.Why))}, newMessage("placed"))

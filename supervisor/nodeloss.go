@@ -49,7 +49,7 @@ func (t *Tree) onNodeLost(in tree.NodeLost) error {
 		}
 		switch _, isTied := slices.BinarySearch(in.Tied, n.path); {
 		case in.Fenced && !(l.Exclusive && l.mayHaveProcess()):
-		case keep[tree.Ref{Path: n.path, Epoch: l.Epoch}], in.Restarted && !l.mayHaveProcess():
+		case keep[tree.Ref{Path: n.path, Epoch: l.Epoch}], in.Restarted && !l.mayHaveProcess() && !t.isGuest(n):
 		case in.Leased && l.Exclusive && l.mayHaveProcess():
 			t.recordDecisionOn(n, in.Node, tree.VerdictWait, cause, newMessage("awaits-lease"))
 		case isTied && t.mustStrand(n):
@@ -59,7 +59,7 @@ func (t *Tree) onNodeLost(in tree.NodeLost) error {
 			t.keepLife(n)
 			kept = append(kept, n)
 		case l.Phase == tree.PhaseStopping:
-			t.finishLostStop(n, !in.Restarted, cause, newMessage("ended-with-node"))
+			t.finishLostStop(n, !in.Restarted || t.isGuest(n), cause, newMessage("ended-with-node"))
 		default:
 			if t.endLostLife(n, cause) {
 				lost = append(lost, n)
@@ -141,7 +141,7 @@ func (t *Tree) restartDisplaced(displaced []*node, r startOptions, cause tree.Ca
 			continue // an outer group has ended s for good
 		case t.isRenewedInThisStep(members[0]): // an outer group has restarted all of s
 			for _, n := range members {
-				t.startNextLife(n, r)
+				t.startNextLife(n, t.optionsForGuest(n, r))
 			}
 			continue
 		}
@@ -150,7 +150,7 @@ func (t *Tree) restartDisplaced(displaced []*node, r startOptions, cause tree.Ca
 		}
 		for _, y := range members {
 			if among[y] {
-				t.restartOneDisplaced(y, r, cause)
+				t.restartOneDisplaced(y, t.optionsForGuest(y, r), cause)
 			} else {
 				t.restartInGroup(y, false, startOptions{stay: true, reason: string(tree.CauseGroup)}, cause)
 			}

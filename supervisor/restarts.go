@@ -29,6 +29,8 @@ type restartState struct {
 	move    *plannedMove
 	// held is set while the next start must wait for siblings (starts_after.go).
 	held heldStart
+	// departure is the stopping node that a worker had to leave (departures.go).
+	departure *departure
 }
 
 // readRestartState returns n's restartState without allocating it. Do not change the result.

@@ -74,6 +74,7 @@ type NodeState struct {
 	Restart   *plannedRestart   `json:"restart,omitempty"`
 	Move      *plannedMove      `json:"move,omitempty"`
 	HeldStart heldStart         `json:"held_start,omitempty"`
+	Departure *departure        `json:"departure,omitempty" level:"7"`
 }
 
 // State returns the state of the tree. The result shares memory with the tree: encode it before
@@ -113,7 +114,7 @@ func (n *node) stateWithoutHistory() NodeState {
 	return NodeState{
 		Path: n.path, Down: n.down, Begun: r.begun, Born: n.startedIn, Window: r.window, Shared: r.shared, Loans: r.loans, Tallies: r.tallies,
 		Asked: r.askedUntil, Life: n.life, Held: n.previousSpec(), Watch: n.watch, Pause: n.pause, Job: n.job,
-		Retry: r.retry, Restart: r.restart, Move: r.move, HeldStart: r.held,
+		Retry: r.retry, Restart: r.restart, Move: r.move, HeldStart: r.held, Departure: r.departure,
 	}
 }
 
@@ -234,6 +235,7 @@ func (t *Tree) restoreNode(n *node, ns NodeState) {
 		t.setPlannedMove(n, ns.Move)
 	}
 	t.setHeldStart(n, ns.HeldStart)
+	t.setDeparture(n, ns.Departure)
 	n.pause = ns.Pause
 	if n.isWorker() && n.spec.Job != nil {
 		n.job = cmp.Or(ns.Job, n.job)
@@ -277,7 +279,7 @@ func (s State) Uproot(host string, at time.Duration) State {
 }
 
 func (ns *NodeState) moveToHost(host string, at time.Duration) {
-	ns.Loans, ns.Tallies, ns.Move, ns.Restart = nil, nil, nil, nil
+	ns.Loans, ns.Tallies, ns.Move, ns.Restart, ns.Departure = nil, nil, nil, nil, nil
 	l := &ns.Life
 	if l.Kept != nil {
 		*l = l.keptLife()

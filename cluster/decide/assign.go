@@ -18,8 +18,9 @@ import (
 const maxAssigns = 512
 
 // assignWaitingRuns chooses a node for each run of a child that waits for one, if a node has room and
-// the rate limit allows it. now is cluster time.
-func assignWaitingRuns(v fsm.View, limit moveLimit, now time.Duration, b *backlog, files FileIndex) []tree.Assign {
+// the rate limit allows it.
+func (d *Decider) assignWaitingRuns(v fsm.View, in inputs) []tree.Assign {
+	b, limit := &d.backlog, in.moveLimit
 	refs := slices.Concat(b.nextBatch(v.Queue(), v.RoomAt()))
 	if len(refs) == 0 {
 		return nil
@@ -30,15 +31,17 @@ func assignWaitingRuns(v fsm.View, limit moveLimit, now time.Duration, b *backlo
 			reqs = append(reqs, r)
 		}
 	}
-	last, assigns := refs[len(refs)-1], chooseNodes(v, limit, now, limit.dropExcessMoves(reqs), files)
+	plan := planReturns(v, in.now, isClusterStarting(v, d.times, in), limit.dropExcessMoves(reqs))
+	assigns := plan.assignAll(func(reqs []tree.Request) []tree.Assign { return chooseNodes(v, limit, in.now, reqs, d.files) })
+	last := refs[len(refs)-1]
 	if len(assigns) > maxAssigns {
 		assigns = assigns[:maxAssigns]
 		last = tree.Ref{Path: assigns[maxAssigns-1].Path, Epoch: assigns[maxAssigns-1].Epoch}
 	}
 	b.markTried(last)
-	// Try again later: an assignment may not be committed, and the rate limit rises with time even if
-	// nothing else changes.
-	b.again = b.again || len(assigns) > 0 || limit.on
+	// Try again later: an assignment may not be committed. And even if nothing else changes, the rate limit rises with
+	// time, and the wait for a node ends.
+	b.again = b.again || len(assigns) > 0 || limit.on || plan.isHeld
 	return assigns
 }
 

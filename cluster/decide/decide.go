@@ -70,6 +70,8 @@ type Seen struct {
 	Bye, Empty, Returns bool
 	// Stopping: the node is stopping its children, and Bye will follow.
 	Stopping bool
+	// Unconfirmed: this leader has not admitted a session of the node, so the node's record may be from before a reboot.
+	Unconfirmed bool
 	// Leased: its lease may still be valid. Overdue: the node is alive, but has held exclusive
 	// children for at least Times.W without renewing its lease.
 	Leased, Overdue bool
@@ -145,7 +147,7 @@ func (d *Decider) dueCommands(v fsm.View, in inputs) (cmds []fsm.Command) {
 	if len(cmds) > 0 {
 		return cmds // placement needs the state after these
 	}
-	if assigns := dropRiskyJobPlacements(assignWaitingRuns(v, in.moveLimit, in.now, &d.backlog, d.files), d.times, v, in.seen); len(assigns) > 0 {
+	if assigns := dropRiskyJobPlacements(d.assignWaitingRuns(v, in), d.times, v, in.seen); len(assigns) > 0 {
 		cmds = append(cmds, fsm.Command{Type: fsm.TypeAssign, Assign: assigns})
 	}
 	return cmds

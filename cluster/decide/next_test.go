@@ -123,7 +123,7 @@ func TestAssignAndExplain(t *testing.T) {
 	spec.Children[2].Placement.Needs = map[string]string{"disk": "tape"}
 	s.Apply(fsm.Command{Type: fsm.TypeApplyTree, Tree: spec})
 	s.M.View(func(v fsm.View) {
-		assigns := assignWaitingRuns(v, moveLimit{}, 0, new(backlog), nil)
+		assigns := new(Decider).assignWaitingRuns(v, inputs{})
 		var got []string
 		for _, a := range assigns {
 			got = append(got, a.Path+" "+a.Node)
@@ -145,7 +145,7 @@ func TestAssignAndExplain(t *testing.T) {
 	})
 	s.Apply(fsm.Command{Type: fsm.TypeDrain, Node: &fsm.NodeRef{ID: "n1", On: true}})
 	s.M.View(func(v fsm.View) {
-		for _, a := range assignWaitingRuns(v, moveLimit{}, 0, new(backlog), nil) {
+		for _, a := range new(Decider).assignWaitingRuns(v, inputs{}) {
 			if a.Node == "n1" {
 				t.Errorf("%s goes to a node that is draining", a.Path)
 			}
@@ -243,7 +243,7 @@ func TestMoveToWhereItDoesNotFit(t *testing.T) {
 				if !waits || r.Node == "" || !strings.Contains(r.Why, "asked for") {
 					t.Errorf("why: %v %+v", waits, r)
 				}
-				assigns := assignWaitingRuns(v, moveLimit{}, 0, new(backlog), nil)
+				assigns := new(Decider).assignWaitingRuns(v, inputs{})
 				i := slices.IndexFunc(assigns, func(a tree.Assign) bool { return a.Path == "shop/b" })
 				if i < 0 || assigns[i].Node == "n1" || !strings.Contains(assigns[i].Why, "; instead: ") {
 					t.Errorf("assigned %+v", assigns)

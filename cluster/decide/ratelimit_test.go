@@ -121,7 +121,8 @@ func TestRateLimitedMoves(t *testing.T) {
 			other.Name = "other"
 			s.Apply(fsm.Command{Type: fsm.TypeApplyTree, Tree: other})
 			s.M.View(func(v fsm.View) {
-				if got := assignWaitingRuns(v, moveLimit{massLoss: recentLosses(v, s.Clock), on: true}, s.Clock, new(backlog), nil); len(got) != 2 || !strings.HasPrefix(got[0].Path, "other/") {
+				in := inputs{now: s.Clock, moveLimit: moveLimit{massLoss: recentLosses(v, s.Clock), on: true}}
+				if got := new(Decider).assignWaitingRuns(v, in); len(got) != 2 || !strings.HasPrefix(got[0].Path, "other/") {
 					t.Errorf("a new tree waits behind the rate-limited moves: %d placed", len(got))
 				}
 			})

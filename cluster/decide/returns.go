@@ -1,0 +1,104 @@
+package decide
+
+import (
+	"time"
+
+	"github.com/selfware/selfware/fsm"
+	"github.com/selfware/selfware/supervisor/breaker"
+	"github.com/selfware/selfware/tree"
+)
+
+// After a restart of all machines, children return to the nodes that they had:
+//
+//   - A child that a stopping node has handed on goes back there if it needs a node again soon (supervisor/departures.go).
+//   - While the whole cluster starts, a child waits for its node. That ends as soon as one node that can take children has
+//     run for Times.Unheard. So the failover in a running cluster never waits.
+
+// returnLevel is the first level at which the state says when each node has restarted.
+const returnLevel = 7
+
+// returnReason is the reason of the decision that sends a child back.
+const returnReason = "it ran here before the nodes stopped"
+
+// isClusterStarting reports whether every node that could take children has only just restarted, or may be about to.
+func isClusterStarting(v fsm.View, t Times, in inputs) bool {
+	if v.Level() < returnLevel {
+		return false
+	}
+	for _, n := range v.Roster().All() {
+		hasJustRestarted := n.RestartedAt > 0 && n.RestartedAt <= in.now && in.now < n.RestartedAt+t.Unheard()
+		if s := in.seen[n.ID]; n.Eligible() && !hasJustRestarted && !s.Stopping && !s.Unconfirmed {
+			return false
+		}
+	}
+	return true
+}
+
+// returnPlan divides the requests of one round of placement.
+type returnPlan struct {
+	ready   []tree.Request    // the requests to place now
+	targets map[string]string // by path: the node to which a child of ready returns
+	isHeld  bool              // other requests wait for their nodes
+}
+
+// planReturns decides which children return to a node, and which wait for it. now is cluster time.
+func planReturns(v fsm.View, now time.Duration, isStarting bool, reqs []tree.Request) returnPlan {
+	p := returnPlan{ready: make([]tree.Request, 0, len(reqs)), targets: make(map[string]string)}
+	for _, r := range reqs {
+		switch n := findFormerNode(v, now, isStarting, r); {
+		case n == nil:
+		case isStarting && isExpectedBack(n):
+			p.isHeld = true
+			continue
+		case n.Eligible() && v.Circuit(n.ID, now).State == breaker.Closed:
+			r.Last, p.targets[r.Path] = n.ID, n.ID
+		default:
+			r.Last = n.ID // or the node that took the child over would keep all its guests
+		}
+		p.ready = append(p.ready, r)
+	}
+	return p
+}
+
+// findFormerNode returns the node that a child had before nodes stopped. It returns nil if there is none, or if
+// something else decides where the child goes.
+func findFormerNode(v fsm.View, now time.Duration, isStarting bool, r tree.Request) *fsm.Node {
+	if r.Stays || r.Home != "" || r.Only != "" || len(r.Avoid) > 0 || len(v.VolumesByPath()[r.Path]) > 0 {
+		return nil
+	}
+	id := v.Tree(tree.TreeName(r.Path)).NodeBeforeShutdown(r.Path, now)
+	if id == "" && isStarting {
+		id = r.Last
+	}
+	return v.Roster().Node(id)
+}
+
+// isExpectedBack reports whether a node is away or stopping, and will take children when it has started again.
+func isExpectedBack(n *fsm.Node) bool {
+	return (n.State == fsm.NodeDown || n.Stopping) && !n.Succeeded && !n.Draining && n.Paused == nil
+}
+
+// assignAll places the ready requests with choose. A return takes priority over the other rules of placement, which would
+// otherwise shuffle the instances of a child. If that places no child, they are all placed by the usual rules.
+func (p returnPlan) assignAll(choose func([]tree.Request) []tree.Assign) []tree.Assign {
+	if len(p.targets) == 0 {
+		return choose(p.ready)
+	}
+	reqs := make([]tree.Request, len(p.ready))
+	for i, r := range p.ready {
+		if id, returns := p.targets[r.Path]; returns {
+			r.Only = id
+		}
+		reqs[i] = r
+	}
+	assigns := choose(reqs)
+	for i, a := range assigns {
+		if a.Node == p.targets[a.Path] {
+			assigns[i].Why = returnReason
+		}
+	}
+	if len(assigns) == 0 {
+		return choose(p.ready)
+	}
+	return assigns
+}
