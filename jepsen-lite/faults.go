@@ -133,6 +133,11 @@ func (t *tester) recordFault(f history.Fault) {
 	if len(f.Exits) > 0 {
 		t.run.Checkers = removeDuplicates(append(t.run.Checkers, "outsiders"))
 	}
+	// In these workloads, clients and operators stop and move children at any time.
+	isDisturbed := slices.Contains(t.run.Checkers, "stopped") || slices.Contains(t.run.Checkers, "volumes")
+	if f.Nemesis == history.StopAll && !isDisturbed {
+		t.run.Checkers = removeDuplicates(append(t.run.Checkers, "returns"))
+	}
 	for _, e := range f.Effects {
 		if e.Kind == history.CutOff && e.To.Sub(e.From) > minCutToCheck {
 			t.run.Checkers = removeDuplicates(append(t.run.Checkers, "minority"))
@@ -145,7 +150,7 @@ func toHistoryFault(p nemesis.Part, whole string) history.Fault {
 	f := history.Fault{
 		Nemesis: p.Nemesis, What: p.What, Nodes: p.Nodes, Start: history.At(p.Start), End: endTimeOrNow(p.End), Evidence: p.Evidence,
 		Exits: p.Exits, Benign: p.Traits.Benign, Clock: p.Traits.Clock, Quorum: p.Traits.Quorum, Down: p.Traits.Down, Planned: p.Traits.Planned,
-		Load: p.Traits.Load, NotStarted: p.NotStarted,
+		Load: p.Traits.Load, NotStarted: p.NotStarted, Returns: p.Returns,
 	}
 	if whole != p.Nemesis {
 		f.With = whole

@@ -68,6 +68,12 @@ func TestHangRun(t *testing.T) {
 	gate(t, buildNode(t), "health", "hang-child,kill-node", "lan", "40s", 1, "--nodes", "3", "--repeat", "1", "--hold", "22s")
 }
 
+// TestReturnsRun restarts all nodes, and lets the voters come back that a recovery has left behind.
+func TestReturnsRun(t *testing.T) {
+	need.TestAll(t)
+	gate(t, buildNode(t), "exclusive", "stop-all,recover", "lan", "40s", 1, "--nodes", "3", "--repeat", "1")
+}
+
 // buildNode builds selfware-node. It includes the seeded bugs if the hunt for them runs the test.
 func buildNode(t *testing.T) string {
 	bin := filepath.Join(t.TempDir(), "selfware-node")

@@ -90,6 +90,7 @@ func Checkers() []Checker {
 		{"paused", "P11", "A paused child is not restarted until an operator resumes it.", checkPaused},
 		{"minority", "P12", "A node that cannot reach a majority acknowledges no request.", checkMinority},
 		{"outsiders", "", "A copy of a node, or a node that a recovery has left behind, notices that and exits for good.", checkOutsiders},
+		{"returns", "", "After all nodes have stopped in order and started together, each child runs on the node that it had.", checkReturns},
 		{"nofalsedeath", "P16", "A harmless fault makes no node count as lost, and moves no child.", checkNoFalseDeath},
 		{"restarts", "P16 P35", "Pauses, stalls and outages that the profile tolerates stop no child and reset no connection.", checkNeedlessStops},
 		{"undisturbed", "P26", "Load from children causes no election, and stops no agent and no healthy child.", checkUndisturbed},

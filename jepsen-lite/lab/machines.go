@@ -228,5 +228,8 @@ func (o procMachines) Renew(ctx context.Context, n, through Node) error {
 	if err := os.RemoveAll(node.dir); err != nil {
 		return fmt.Errorf("cannot empty the data dir of %s: %w", node.name, err)
 	}
+	if err := o.l.readToken(ctx, through.(*procNode)); err != nil { // the keys may have been replaced
+		return err
+	}
 	return node.prepareJoin(ctx, through.IP())
 }

@@ -4,6 +4,9 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io"
+	"net/http"
+	"path"
 	"slices"
 	"time"
 
@@ -17,12 +20,15 @@ var machineFaults = []faultKind{
 	{name: "clone", line: "a node is ended, copied and started again, perhaps at another address; its copy is started beside it three times, and the leader's agent killed meanwhile", needs: lab.CanMove, target: One, inject: cloneNode, severe: true},
 	{name: "swap", line: "two nodes come back with each other's address", needs: lab.CanMove, target: One, inject: swapAddresses, severe: true},
 	{name: "move", line: "all nodes come back with new addresses", needs: lab.CanMove, target: All, inject: changeAllAddresses, severe: true},
-	{name: "recover", line: "a majority is killed, the cluster recovered without it, and then the majority started", needs: lab.CanMove, target: Majority, inject: recoverWithoutMajority, severe: true},
+	{name: "recover", line: "a majority is killed, the cluster recovered without it, and then the majority started, perhaps after leave, forget and rotate", needs: lab.CanMove, target: Majority, inject: recoverWithoutMajority, severe: true},
 }
 
-// membershipTimeout is how long a node may take to find out that it must not run, and how long the
-// cluster may take to accept a node that may run.
+// membershipTimeout is how long the cluster may take to accept a node that may run.
 const membershipTimeout = 20 * time.Second
+
+// outsiderTimeout is how long a node may take to find out that it must not run. A node that keeps no log first waits 30 s for
+// its own cluster.
+const outsiderTimeout = 50 * time.Second
 
 // pollUntil reports whether condition became true within limit.
 func pollUntil(limit time.Duration, condition func() bool) bool {
@@ -94,7 +100,7 @@ func (s *injection) forceElection(ctx context.Context) {
 // recordOutsiderExit waits for the exit of a node that must not run, and records it.
 func (s *injection) recordOutsiderExit(n lab.Node, e history.Exit) {
 	var err error
-	if e.Code, err = s.lab.Machines().Exit(n, membershipTimeout); err != nil {
+	if e.Code, err = s.lab.Machines().Exit(n, outsiderTimeout); err != nil {
 		e.Code = history.Endless
 	}
 	s.mu.Lock()
@@ -181,14 +187,55 @@ func recoverWithoutMajority(ctx context.Context, s *injection) error {
 	}
 	behind := slices.DeleteFunc(slices.Clone(s.all), func(n lab.Node) bool { return n == survivor })
 	alone := s.randomDuration(2*time.Second, 4*time.Second)
+	cleanup := s.drawCleanup(behind)
 	s.loop.start(func(quit <-chan struct{}) (bool, error) {
 		ctx := context.WithoutCancel(ctx)
 		if !pollUntil(membershipTimeout, func() bool { return s.isLeader(ctx, survivor) }) {
 			return false, fmt.Errorf("%s does not lead after its recovery", survivor.Name())
 		}
 		sleepOrQuit(quit, alone) // let clients write to the survivor
+		for _, route := range cleanup {
+			if err := postTo(ctx, survivor, route); err != nil {
+				return false, err
+			}
+			s.addEvidence(path.Base(route)+" after a recovery", 1)
+		}
 		return false, s.rejoinLeftBehind(ctx, behind, survivor)
 	})
+	return nil
+}
+
+// drawCleanup draws what an operator does about the nodes that a recovery has left behind. It returns routes of the API.
+func (s *injection) drawCleanup(behind []lab.Node) (routes []string) {
+	steps := [][]string{nil, {"leave"}, {"leave"}, {"leave", "forget"}}[s.rng.IntN(4)]
+	for _, n := range behind {
+		for _, step := range steps {
+			routes = append(routes, "/v1/nodes/"+n.Name()+"/"+step)
+		}
+	}
+	if s.rng.IntN(2) == 0 {
+		routes = append(routes, "/v1/rotate")
+	}
+	return routes
+}
+
+// postTo sends a request without a body to a route of a node's API.
+func postTo(ctx context.Context, n lab.Node, route string) error {
+	ctx, cancel := context.WithTimeout(ctx, membershipTimeout)
+	defer cancel()
+	req, err := http.NewRequestWithContext(ctx, http.MethodPost, lab.URL(n)+route, nil)
+	if err != nil {
+		return err
+	}
+	res, err := n.HTTP().Do(req)
+	if err != nil {
+		return err
+	}
+	defer res.Body.Close()
+	if res.StatusCode != http.StatusOK {
+		text, _ := io.ReadAll(io.LimitReader(res.Body, 512))
+		return fmt.Errorf("%s answers %s with %s: %s", n.Name(), route, res.Status, text)
+	}
 	return nil
 }
 

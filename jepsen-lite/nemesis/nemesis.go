@@ -61,6 +61,8 @@ type Record struct {
 	Effects []Effect `json:"effects,omitempty"`
 	// Exits record how nodes exited that must not run.
 	Exits []history.Exit `json:"exits,omitempty"`
+	// Returns is explained at history.Fault.
+	Returns map[string][2]string `json:"returns,omitempty"`
 	// NotStarted is the number of children of a load that never began their work.
 	NotStarted int `json:"not_started,omitempty"`
 }

@@ -47,6 +47,10 @@ func TestCompose(t *testing.T) {
 	})
 	checkPublished(t, d)
 	checkShop(t, d)
+	t.Run("restart", func(t *testing.T) {
+		need.TestAll(t)
+		checkComposeRestart(t, &composed{t, d.tool, d.env, d.ports, d.image})
+	})
 	d.typeCommand(tearDown)
 	t.Run("full disks", func(t *testing.T) {
 		need.TestAll(t)

@@ -95,6 +95,7 @@ func (m *machine) wipe() {
 	m.seq, m.newest, m.refused, m.lineage = 0, 0, time.Time{}, lineage.Lineage{}
 	s.mu.Unlock()
 	m.format()
+	m.ring = nil
 	s.notef("%s has lost its disk and is %s now", m.name, m.id)
 	s.count(func(c *faultCounts) { c.wiped++ })
 }

@@ -28,11 +28,12 @@
 //   - Processes (simproc): the agent alone dies or stands still, and its keeper and
 //     children go on; the keeper dies, and all with it; the machine stops, loses its
 //     power, or freezes as a whole; a node is paused between its election and its first
-//     entry (raft#695). Some programs are on one or two nodes only.
+//     entry (raft#695). All machines stop one after another. Some programs are on one or two nodes only.
 //   - Relays (simrelay): killed; their traffic alone is cut.
 //   - Memory: what a replica holds is changed under it (in scenes only).
 //   - Identity (in scenes only, besides new addresses): machines swap their addresses; a machine is
-//     copied, and both run; a cluster is recovered without the majority, which then comes back.
+//     copied, and both run; a cluster is recovered without the majority, which may be removed
+//     before it comes back.
 //
 // # What is checked
 //
@@ -59,6 +60,7 @@
 //   - After the heal, within a minute (wan: 150 s): every permanent child of a tree that
 //     is neither failed nor stopped runs, exactly once in the whole cluster, where
 //     the state says; nothing runs that no order names (P5).
+//   - When all machines then stop one after another and start together, every child returns to its node.
 //   - With nothing but short pauses, losses and latency, no node is lost (P16).
 //   - In scenes with a plain volume: no fault makes a node stop the process that uses it (P35).
 //   - A restart, update, move, drain or stop of a node costs no new connection to a port. Under

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/selfware/selfware/fsm"
 	"github.com/selfware/selfware/gossip"
 	"github.com/selfware/selfware/internal/test/simtest/simproc"
 	"github.com/selfware/selfware/tree"
@@ -19,6 +20,9 @@ func draw(seed uint64) Plan {
 		Benign: seed%10 == 0, Upgrade: seed%3 == 1, Latency: 300 * time.Microsecond,
 		Safety:  r.between(60*time.Second, 120*time.Second).Round(time.Second),
 		Scripts: make(map[string]simproc.Script),
+	}
+	if p.Upgrade && seed%2 == 0 {
+		p.OldLevel = fsm.MaxLevel - 1
 	}
 	if r.odds(30) {
 		p.Snapshots = uint64(5 + r.IntN(30))
@@ -35,6 +39,7 @@ func draw(seed uint64) Plan {
 		p.drawFaults(r)
 	}
 	p.drawScaling()
+	p.drawStopsOfAll()
 	slices.SortStableFunc(p.Faults, func(a, b Fault) int { return int(a.At - b.At) })
 	p.drawExitRules()
 	p.drawOnExhausted()
@@ -144,7 +149,7 @@ func (p *Plan) drawFaults(r chance) {
 
 // everyKind names all faults that are drawn.
 var everyKind = []string{
-	"crash", "crash-move", "crash-all", "crash-all-move", "power", "power-all", "agent-kill", "agent-kill-all", "stop",
+	"crash", "crash-move", "crash-all", "crash-all-move", "power", "power-all", "agent-kill", "agent-kill-all", "stop", "stop-all",
 	"pause", "pause-winner", "freeze", "mute", "drop-session", "leader-flap", "reset", "half-open",
 	"halves", "majority", "alone", "one-way-out", "one-way-in", "pair", "ring", "bridge", "flapping",
 	"raft-cut", "raft-cut-out", "raft-cut-in", "session-cut", "session-cut-out", "session-cut-in", "gossip-cut", "gossip-cut-out", "gossip-cut-in",
@@ -301,7 +306,7 @@ var rare = []string{
 	"crash-all", "crash-all-move", "power-all", "agent-kill-all", "reset", "half-open",
 	"halves", "majority", "alone", "one-way-out", "one-way-in", "pair", "ring", "bridge", "flapping",
 	"raft-cut", "raft-cut-out", "raft-cut-in", "session-cut", "session-cut-out", "session-cut-in", "gossip-cut", "gossip-cut-out", "gossip-cut-in",
-	"disk-stall", "disk-error", "disk-full", "pause-winner", "drop-session",
+	"disk-stall", "disk-error", "disk-full", "pause-winner", "drop-session", "stop-all",
 }
 
 // drawRareFaults adds some of the rare faults to a day plan with at least three nodes.

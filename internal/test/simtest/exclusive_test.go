@@ -14,9 +14,16 @@ import (
 // otherwise another.
 func runExclusiveScenes(t *testing.T, leads bool, f func(s *sim, m *machine, path string)) {
 	t.Helper()
+	runExclusiveScenesWith(t, options{}, leads, f)
+}
+
+// runExclusiveScenesWith is runExclusiveScenes with further options.
+func runExclusiveScenesWith(t *testing.T, opt options, leads bool, f func(s *sim, m *machine, path string)) {
+	t.Helper()
 	for _, profile := range []gossip.Profile{gossip.LAN, gossip.Fast} {
 		for seed := range uint64(4) {
-			scene(t, options{seed: seed + 1, nodes: 3, profile: profile, drift: true}, func(s *sim) {
+			opt.seed, opt.nodes, opt.profile, opt.drift = seed+1, 3, profile, true
+			scene(t, opt, func(s *sim) {
 				spec := flatTree("one", tree.OneForOne, 3) // one on each
 				spec.Exclusive = true
 				s.apply(spec)

@@ -35,6 +35,9 @@ func (s *sim) injectFault(f Fault) (undo func()) {
 		return func() { s.client.send(pauseNodeCommand(id, 0)) }
 	case "crash-all", "crash-all-move", "power-all", "agent-kill-all":
 		return s.takeAllDown(f.What)
+	case "stop-all":
+		s.stopAll(f.Gap)
+		return s.bootAll
 	}
 	m := s.resolveTarget(f.Who)
 	if m == nil {

@@ -7,7 +7,9 @@ import (
 	"github.com/selfware/selfware/cluster"
 	"github.com/selfware/selfware/cluster/mux"
 	"github.com/selfware/selfware/cluster/raftstore"
+	"github.com/selfware/selfware/fsm"
 	"github.com/selfware/selfware/internal/test/need"
+	"github.com/selfware/selfware/internal/test/reach"
 )
 
 // TestExclusiveOfSwappedMachines: two machines come back with each other's address.
@@ -69,10 +71,11 @@ func TestExclusiveOfCopiedMachine(t *testing.T) {
 	}
 }
 
-// TestExclusiveOfRecoveredCluster: one node is recovered alone, and runs everything. Then the
-// majority that it left behind comes back.
+// TestExclusiveOfRecoveredCluster: one node is recovered alone, and runs everything. Its operator may remove the
+// majority that it left behind, and replace the keys. Then that majority comes back.
 func TestExclusiveOfRecoveredCluster(t *testing.T) {
-	runExclusiveScenes(t, true, func(s *sim, m *machine, path string) {
+	steps := make(map[string]int)
+	runExclusiveScenesWith(t, options{keys: true}, true, func(s *sim, m *machine, path string) {
 		lost := s.followers()
 		for _, x := range append(lost, m) {
 			x.crash()
@@ -80,6 +83,9 @@ func TestExclusiveOfRecoveredCluster(t *testing.T) {
 		m.recover()
 		m.boot()
 		s.waitUntilMoved(lost[0], path)
+		for _, step := range s.cleanUpAfterRecovery(m, lost) {
+			steps[step]++
+		}
 		for _, x := range lost {
 			x.boot()
 		}
@@ -96,10 +102,41 @@ func TestExclusiveOfRecoveredCluster(t *testing.T) {
 		}
 		for _, x := range lost {
 			x.wipe()
-			x.cluster = m.cluster
+			x.cluster, x.ring = m.cluster, newKeyring(s.t, m.ring.token())
 			x.boot()
 		}
 	})
+	for _, step := range []string{"leave", "forget", "rotate"} {
+		reach.NewCounter(t, step).Add(steps[step])
+	}
+}
+
+// cleanUpAfterRecovery draws what an operator does about the lost machines, does it on the survivor, and names the steps.
+func (s *sim) cleanUpAfterRecovery(survivor *machine, lost []*machine) (steps []string) {
+	node, ctx := survivor.p.node, s.t.Context()
+	s.waitUntil(time.Minute, "the survivor leads", node.Leads)
+	time.Sleep(time.Second) // it has a session with itself
+	did := func(step string, err error) {
+		s.notef("%s after the recovery", step)
+		if err != nil {
+			s.t.Fatalf("cannot %s: %v", step, err)
+		}
+		steps = append(steps, step)
+	}
+	for _, x := range lost {
+		if survivor.randomFraction() < 0.25 {
+			continue
+		}
+		did("leave", node.Leave(ctx, x.id, ""))
+		if survivor.randomFraction() < 0.5 {
+			_, err := s.client.do(fsm.Command{Type: fsm.TypeForget, Node: &fsm.NodeRef{ID: x.id}})
+			did("forget", err)
+		}
+	}
+	if survivor.randomFraction() < 0.5 {
+		did("rotate", node.Rotate(ctx, ""))
+	}
+	return steps
 }
 
 // recover makes the machine, which is down, the only voter of its cluster.

@@ -10,10 +10,10 @@ import (
 const raiseAfter = 5 * time.Second
 
 // maxLevel returns the newest level that the machine's build knows, or nil if it knows all. In an upgrade,
-// n1, n3 and so on begin with a build of level 0.
+// n1, n3 and so on begin with an older build.
 func (m *machine) maxLevel() *int {
 	if m.s.opt.upgrade && !m.twin && m.boots == 1 && m.name[len(m.name)-1]%2 == 1 {
-		return new(int)
+		return new(m.s.opt.oldLevel)
 	}
 	return nil
 }

@@ -34,6 +34,7 @@ type machine struct {
 	newest   uint64   // the highest seq before an older disk was put back; 0: none was
 	first    bool     // it begins the cluster
 	cluster  string   // id of its cluster
+	ring     *keyring // nil unless the machines have keys
 	twin     bool     // a copy of another: its starts have names of their own
 	mute     atomic.Bool
 	damaged  atomic.Bool // its replica was made to differ
@@ -224,6 +225,14 @@ func (m *machine) stop() {
 	if p == nil {
 		return
 	}
+	p.shutDown()
+	m.crash()
+	m.removeDevices()
+}
+
+// shutDown is the part of machine.stop before the process exits. Any goroutine may call it.
+func (p *process) shutDown() {
+	m := p.m
 	m.s.notef("stop %s", m.name)
 	m.gate.open()
 	p.agent()
@@ -235,8 +244,6 @@ func (m *machine) stop() {
 		_ = p.gossip.Leave(time.Second)
 		time.Sleep(2 * decide.TimesOf(m.s.opt.profile).Election)
 	}
-	m.crash()
-	m.removeDevices()
 }
 
 // handOver ends the node's process as an upgrade does: first its agent, then its leadership.

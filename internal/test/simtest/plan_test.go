@@ -33,10 +33,14 @@ type Plan struct {
 	// Upgrade: the cluster begins with builds that know level 0 only on some machines, and each
 	// gets the present one at its next start.
 	Upgrade bool `json:",omitempty"`
+	// OldLevel is the level that those builds know instead.
+	OldLevel int `json:",omitempty"`
 	// Ports: clients use one more tree through relays, under the faults and then under planned changes.
 	Ports bool `json:",omitempty"`
 	// Mirrors: the machines keep mirrored volumes, and a home is lost once more after the heal.
 	Mirrors bool `json:",omitempty"`
+	// Restart is a "stop-all" after the heal. Every child must return to its node.
+	Restart *Fault `json:",omitempty"`
 	Safety  time.Duration
 	Trees   []tree.Spec
 	Scripts map[string]simproc.Script
@@ -53,6 +57,7 @@ type Fault struct {
 	Path  string
 	To    string
 	Count int
+	Gap   time.Duration `json:",omitempty"` // between the stops of "stop-all"
 	Tree  *tree.Spec
 }
 
@@ -66,6 +71,9 @@ func (f Fault) String() string {
 	if f.Count > 0 {
 		out += fmt.Sprintf(" x%d", f.Count)
 	}
+	if f.Gap > 0 {
+		out += fmt.Sprintf(" %v apart", f.Gap)
+	}
 	if f.For > 0 {
 		out += fmt.Sprintf(" for %v", f.For)
 	}
@@ -77,8 +85,8 @@ func (f Fault) String() string {
 
 func (p Plan) String() string {
 	var b strings.Builder
-	fmt.Fprintf(&b, "seed %d: %d nodes, %s, snapshots every %d, latency %v, loss %.2f, twice %.2f, late %.2f, repeats %.2f, drift %v, fsync %v, benign %v, upgrade %v, %v of faults\n",
-		p.Seed, p.Nodes, p.Profile, p.Snapshots, p.Latency, p.Loss, p.Twice, p.Late, p.Repeats, p.Drift, p.Fsync, p.Benign, p.Upgrade, p.Safety)
+	fmt.Fprintf(&b, "seed %d: %d nodes, %s, snapshots every %d, latency %v, loss %.2f, twice %.2f, late %.2f, repeats %.2f, drift %v, fsync %v, benign %v, upgrade %v from level %d, %v of faults\n",
+		p.Seed, p.Nodes, p.Profile, p.Snapshots, p.Latency, p.Loss, p.Twice, p.Late, p.Repeats, p.Drift, p.Fsync, p.Benign, p.Upgrade, p.OldLevel, p.Safety)
 	for _, t := range p.Trees {
 		fmt.Fprintf(&b, "tree %v\n", specAsText(t))
 		for _, path := range workers(t) {
@@ -89,6 +97,9 @@ func (p Plan) String() string {
 	}
 	for _, f := range p.Faults {
 		fmt.Fprintln(&b, f)
+	}
+	if p.Restart != nil {
+		fmt.Fprintln(&b, "after the heal:", *p.Restart)
 	}
 	return b.String()
 }

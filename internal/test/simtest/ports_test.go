@@ -33,7 +33,7 @@ func served(version string) tree.Spec {
 // drawPorts is the dense plan of a seed with clients, and more faults, aimed at the store's machine.
 func drawPorts(seed uint64) Plan {
 	p, r := draw(seed), chanceOf(^seed)
-	p.Ports, p.Upgrade, p.Benign = true, false, false
+	p.Ports, p.Upgrade, p.Benign, p.Restart = true, false, false, nil
 	for at := r.between(time.Second, 10*time.Second); at < p.Safety; at += r.between(5*time.Second, 25*time.Second) {
 		what := oneOf(r, "freeze", "freeze", "one-way-out", "one-way-in", "pair", "relay-cut-out", "relay-cut-in", "agent-kill", "power", "session-cut")
 		p.add(Fault{At: at, What: what, Who: "store", For: r.between(time.Second, 20*time.Second)})

@@ -81,7 +81,7 @@ func (p *process) open() error {
 	if err != nil {
 		return err
 	}
-	p.node, err = cluster.New(cluster.Config{
+	cfg := cluster.Config{
 		Self: p.self(), ClusterID: m.cluster, Key: clusterKey, Profile: s.opt.profile, Bootstrap: m.first && m.wiped == 0,
 		Store: store, Listener: lis, Dial: p.host.Dial, Gossip: p.gossip, SnapshotEvery: s.opt.snapshots,
 		ChecksumEvery: 64, // every run compares its replicas often (P9)
@@ -89,7 +89,11 @@ func (p *process) open() error {
 		Applied: func(index, term uint64, data []byte) { s.oracle.onEntryApplied(p, index, term, data) },
 		State:   p.stateOf,
 		Clock:   m.clock, Level: m.maxLevel(), RaiseAfter: raiseAfter, Fatal: p.fatal, Logger: log,
-	})
+	}
+	if s.opt.keys {
+		m.addKeys(&cfg)
+	}
+	p.node, err = cluster.New(cfg)
 	return err
 }
 

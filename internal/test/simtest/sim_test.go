@@ -225,7 +225,7 @@ func (o outcome) mustNotBeEmpty(t *testing.T) {
 		"upgrades finished": c.raised, "reads verified": o.reads, "lives ordered": o.ordered, "stops ordered": o.stopped, "exclusive lives": o.exclusive,
 		"exclusive lives ended by their keeper": o.keepers.Fenced, "lives adopted": o.keepers.Adopted, "ends told to another agent": o.keepers.Retold,
 		"exit requests":                o.requested,
-		"children awaited in the list": o.unlisted,
+		"children awaited in the list": o.unlisted, "children that returned": o.bites[childReturned],
 	} {
 		reach.NewCounter(t, what).Add(n)
 	}

@@ -46,12 +46,15 @@ type options struct {
 	lacks func(machine string) bool
 	// shared: the children of each supervisor spend one window (scope: supervisor).
 	shared bool
-	// upgrade is Plan.Upgrade.
-	upgrade bool
+	// upgrade is Plan.Upgrade, and oldLevel is Plan.OldLevel.
+	upgrade  bool
+	oldLevel int
 	// stores gives each machine a real store in a temporary folder.
 	stores bool
 	// mirrors gives each machine modelled DRBD devices. It needs stores, which create the volumes and commit their moves.
 	mirrors bool
+	// keys gives the cluster keys. Its connections are then encrypted, so no fault can tell raft from sessions.
+	keys bool
 	// verbose prints the trace and the nodes' log.
 	verbose bool
 }
