@@ -78,7 +78,7 @@ func (s *survey) offerToRepairStandby(f *finding, standby *fsm.Node) {
 	switch {
 	case standby.State != fsm.NodeAlive:
 		f.lostHolder = standby.ID
-		f.addRemedies(startNodeRemedy(standby.Name))
+		f.addRemedies(s.returnRemedy(standby.ID, standby.Name))
 	case !s.v.CanMirror(standby.ID):
 		f.addRemedies(commandRemedy("See what "+standby.Name+" lacks", "doctor"))
 	case standby.Paused != nil:

@@ -81,6 +81,9 @@ func (s *survey) reportLostNode(n *fsm.Node) *finding {
 		if slices.Contains(s.r.Stores.WentBack, n.ID) {
 			f.Cause = "its data dir was put back to a snapshot or a backup, so it cannot return as the same node"
 		}
+		if s.isUnseenSinceRecovery(n.ID) {
+			f.Cause = "the cluster was recovered without it; do not start it with its old data dir, which can form a second cluster"
+		}
 		if s.explainBrokenLink(f, n.ID) {
 			return
 		}
@@ -109,7 +112,7 @@ func (s *survey) reportUnseenNode(n *fsm.Node) *finding {
 
 // returnRemedy says how to bring back the machine of a lost node.
 func (s *survey) returnRemedy(id, name string) Remedy {
-	if !slices.Contains(s.r.Stores.WentBack, id) {
+	if !slices.Contains(s.r.Stores.WentBack, id) && !s.isUnseenSinceRecovery(id) {
 		return startNodeRemedy(name)
 	}
 	return Remedy{
