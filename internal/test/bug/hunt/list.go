@@ -152,6 +152,8 @@ var bugs = []bug{
 	{name: "verify-before-receipt", promise: "P13", what: "a renewal relies on a confirmation that began before it", pkg: "cluster", test: "TestRenewalWaitsForItsOwnProof"},
 	{name: "grant-while-condemning", promise: "P13", what: "a node gets a lease while it is being declared lost", pkg: "cluster", test: "TestGrantIsRefused"},
 	{name: "grant-outlives-session", promise: "P13", what: "a renewal from an earlier session is granted", pkg: "cluster", test: "TestGrantIsRefused"},
+	{name: "any-survivor-stops-us", promise: "P5", what: "recover on a removed machine stops the healthy cluster", pkg: "cluster", test: "TestRemovedMachineStopsNobody"},
+	{name: "guests-restart-in-place", promise: "P5", what: "after a restart of all machines, the last one runs everything", pkg: "internal/test/simtest", test: "TestChildrenReturnAfterAllMachinesStop"},
 	{name: "brake-off", promise: "P16", what: "moves after a mass failure have no rate limit", pkg: "cluster/decide", test: "TestRateLimitedMoves"},
 
 	{name: "exclusive-starts-without-lease", promise: "P13", what: "an agent starts an exclusive child without a lease", pkg: "agent", test: "TestExclusiveLifeWaitsForTheLease"},
