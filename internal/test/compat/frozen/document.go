@@ -4,6 +4,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"maps"
+	"reflect"
 	"slices"
 	"strings"
 )
@@ -109,10 +110,9 @@ func (c *comparison) schema(at string, was, is object, request bool) {
 		return
 	}
 	c.seen[pair] = true
-	if forms := list(is["anyOf"]); request && was["anyOf"] == nil && len(forms) > 0 { // the first must take what it did
-		first := maps.Clone(forms[0].(object))
-		maps.Copy(first, is)
-		is = first
+	if forms := list(is["anyOf"]); request && was["anyOf"] == nil && len(forms) > 0 {
+		c.schema(at, was, c.findFormOfOldSchema(was, is), request)
+		return
 	}
 	if request && takes(is["type"], was["type"]) && !slices.Contains(list(was["type"]), any("object")) {
 		is = maps.Clone(is) // what it says of objects, if it takes them now, is new
@@ -167,15 +167,60 @@ func (c *comparison) parts(at string, was, is object, request bool) {
 		}
 	}
 	for _, word := range []string{"oneOf", "anyOf", "allOf"} {
-		old, now := list(was[word]), list(is[word])
-		if len(now) < len(old) {
-			c.say("%s: one of %d forms is gone", at, len(old))
-			continue
-		}
-		for i := range old {
-			c.schema(fmt.Sprintf("%s (form %d)", at, i+1), old[i].(object), now[i].(object), request)
+		old := objects(was[word])
+		for i, now := range c.pairForms(old, objects(is[word]), request) {
+			if now == nil {
+				c.say("%s: form %d of %d is gone", at, i+1, len(old))
+				continue
+			}
+			c.schema(fmt.Sprintf("%s (form %d)", at, i+1), old[i], now, request)
 		}
 	}
+}
+
+// pairForms returns the new form that replaces each old form, or nil if none is left for it. The order of forms has no
+// meaning, so a new form may be added at any position.
+func (c *comparison) pairForms(old, now []object, request bool) []object {
+	bestMatchFirst := []func(was, is object) bool{
+		func(was, is object) bool { return reflect.DeepEqual(was, is) },
+		func(was, is object) bool { return c.isCompatible(was, is, request) },
+		func(_, _ object) bool { return true }, // the form is broken, and comparing the pair says how
+	}
+	paired, unused := make([]object, len(old)), slices.Clone(now)
+	for _, matches := range bestMatchFirst {
+		for i, was := range old {
+			if paired[i] != nil {
+				continue
+			}
+			found := slices.IndexFunc(unused, func(is object) bool { return matches(was, is) })
+			if found >= 0 {
+				paired[i] = unused[found]
+				unused = slices.Delete(unused, found, found+1)
+			}
+		}
+	}
+	return paired
+}
+
+// findFormOfOldSchema is for a schema of a request that had a single form and has several now. It returns the form that
+// replaces the old schema, together with the keywords that apply to all forms.
+func (c *comparison) findFormOfOldSchema(was, is object) object {
+	shared := maps.Clone(is)
+	delete(shared, "anyOf")
+	var forms []object
+	for _, form := range objects(is["anyOf"]) {
+		form = maps.Clone(form)
+		maps.Copy(form, shared)
+		forms = append(forms, form)
+	}
+	return c.pairForms([]object{was}, forms, true)[0]
+}
+
+// isCompatible reports whether comparing two schemas finds nothing broken. It leaves c unchanged.
+func (c *comparison) isCompatible(was, is object, request bool) bool {
+	trial := comparison{was: c.was, is: c.is, seen: maps.Clone(c.seen)}
+	trial.schema("", was, is, request)
+	return len(trial.broken) == 0
 }
 
 // resolved follows a reference, and names it.
@@ -208,6 +253,14 @@ func sub(o object, keys ...string) object {
 func list(v any) []any {
 	l, _ := v.([]any)
 	return l
+}
+
+// objects returns the items of a list of objects.
+func objects(v any) (all []object) {
+	for _, item := range list(v) {
+		all = append(all, item.(object))
+	}
+	return all
 }
 
 func sorted(o object) []string { return slices.Sorted(maps.Keys(o)) }
