@@ -65,9 +65,15 @@ func TestEveryField(t *testing.T) {
 	}
 	byTypes := make(map[string]bool)
 	fieldsOf(byTypes, reflect.TypeFor[tree.Spec]())
-	keys, types := slices.Sorted(maps.Keys(byKeys)), slices.Sorted(maps.Keys(byTypes))
-	if !slices.Equal(keys, types) {
-		t.Errorf("keys set\n%v\nbut supervisor has\n%v", keys, types)
+	for _, field := range slices.Sorted(maps.Keys(byTypes)) {
+		if !byKeys[field] {
+			t.Errorf("no key sets tree.%s: add an entry to a table in spec/keys*.go, and collect that table in this test if it is new", field)
+		}
+	}
+	for _, field := range slices.Sorted(maps.Keys(byKeys)) {
+		if !byTypes[field] {
+			t.Errorf("a key sets tree.%s, which is not a field of a tree", field)
+		}
 	}
 }
 

@@ -99,7 +99,7 @@ func TestEveryFieldHasARow(t *testing.T) {
 		delete(types, f.Name)
 	}
 	for name := range types {
-		t.Errorf("%s has no row in fields.All", name)
+		t.Errorf("%s has no row in fields.All (internal/treefile/fields/fields.go)", name)
 	}
 }
 
@@ -168,7 +168,8 @@ func TestTreeRefusesTheSameFieldsOfAFunction(t *testing.T) {
 		}
 		ofFunction, ofProcess := validateWithField(t, "func: a", field), validateWithField(t, "run: a", field)
 		if refused := ofFunction != nil && fmt.Sprint(ofFunction) != fmt.Sprint(ofProcess); refused != want {
-			t.Errorf("%s: a function gets %v, a process %v", f.Name, ofFunction, ofProcess)
+			t.Errorf("%s: its row in fields.All disagrees with processOnlySetting in tree/function.go: a function gets the error %v, a process %v",
+				f.Name, ofFunction, ofProcess)
 		}
 	}
 }
