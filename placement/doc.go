@@ -26,7 +26,8 @@
 //  4. Nodes that have more instances of the same child than another node that fits are left out. Only
 //     takes priority over this rule too.
 //  5. Degraded nodes are left out if a node that is not degraded fits. This does not apply to the nodes
-//     that the next two rules name, nor to Only.
+//     that the next two rules name, nor to Only. Of the remaining nodes, those with the fewest entries in
+//     Input.TwinHomes are kept, unless the request has preferred nodes or asks for pack.
 //  6. The preferred nodes (Placement.Nodes, by id or name) are tried in their order. Names that no node
 //     has are ignored.
 //  7. The node where the child ran last is preferred. If that node does not fit, the nodes that already have

@@ -87,6 +87,9 @@ type Input struct {
 	// RelatedHomes, if set, returns the ids of the nodes that the new volumes of a child should prefer. chosen has the
 	// nodes of the earlier requests of the same call, by path.
 	RelatedHomes func(path string, chosen map[string]string) []string
+	// TwinHomes, if set, returns a node id for each other child whose data may be a copy of this child's data. chosen is
+	// as for RelatedHomes.
+	TwinHomes func(path string, chosen map[string]string) []string
 }
 
 // visitPlacedInTreesOf visits each placed child in the trees that contain paths, once. It may visit
@@ -163,13 +166,14 @@ type planner struct {
 	terse      bool // see Choose
 
 	relatedHomes func(path string, chosen map[string]string) []string // Input.RelatedHomes
-	chosen       map[string]string                                    // its argument
+	twinHomes    func(path string, chosen map[string]string) []string // Input.TwinHomes
+	chosen       map[string]string                                    // their argument
 }
 
 func newPlanner(reqs []tree.Request, in Input) *planner {
 	p := &planner{nodes: slices.Clone(in.Nodes), index: make(map[string]int, len(in.Nodes)), where: in.Where, hasFiles: in.HasFiles}
 	p.whyNoImage, reqs = in.WhyNoImage, withCompanions(reqs)
-	p.relatedHomes, p.chosen = in.RelatedHomes, make(map[string]string)
+	p.relatedHomes, p.twinHomes, p.chosen = in.RelatedHomes, in.TwinHomes, make(map[string]string)
 	for i := range p.nodes {
 		p.nodes[i].Name = cmp.Or(p.nodes[i].Name, p.nodes[i].ID)
 	}
@@ -206,7 +210,9 @@ func (p *planner) placeRequest(req tree.Request) Result {
 	fit, isRelated := p.keepRelatedHomes(req, fit)
 	fit, crowded := p.dropNodesWithMoreInstances(req, fit)
 	fit, spared := p.dropDegraded(req, fit)
-	more = slices.Concat(kept, more, crowded, spared)
+	withTwins := len(fit)
+	fit, twinned := p.dropNodesWithMoreTwins(req, fit)
+	more = slices.Concat(kept, more, crowded, spared, twinned)
 	if len(more) > 0 && !p.terse {
 		refusals = append(refusals, more...)
 		slices.SortStableFunc(refusals, func(a, b Refusal) int { return cmp.Compare(a.Node, b.Node) })
@@ -218,6 +224,8 @@ func (p *planner) placeRequest(req tree.Request) Result {
 	switch {
 	case isRelated:
 		why = "it has other volumes of the project"
+	case len(fit) < withTwins:
+		why = "it has the fewest services with the same image"
 	case avoided && len(fit) == 1:
 		why = "to be avoided, but no other node fits"
 	case avoided:
@@ -250,7 +258,7 @@ func (p *planner) recordPlacement(req tree.Request, node string) {
 	if node == "" {
 		return
 	}
-	if p.relatedHomes != nil {
+	if p.relatedHomes != nil || p.twinHomes != nil {
 		p.chosen[req.Path] = node
 	}
 	i := p.index[node]

@@ -58,7 +58,34 @@ func (p *planner) dropNodesWithMoreInstances(req tree.Request, fit []int) (left 
 	if req.Kin == "" || req.Only != "" || len(fit) < 2 {
 		return fit, nil
 	}
-	here := p.otherInstanceCounter(req)
+	return p.keepNodesWithFewest(fit, p.otherInstanceCounter(req), func(n int) string {
+		return textutil.Count(n, "instance", "instances") + " of " + req.Kin
+	})
+}
+
+// dropNodesWithMoreTwins leaves out the nodes that have more of Input.TwinHomes than another node that fits. It does
+// nothing if the request has preferred nodes, or if it or a companion asks for pack.
+func (p *planner) dropNodesWithMoreTwins(req tree.Request, fit []int) (left []int, refused []Refusal) {
+	asksForPack := func(r tree.Request) bool { return r.Placement.Mode == tree.Pack }
+	hasPreference := len(req.Placement.Nodes) > 0 || asksForPack(req) || slices.ContainsFunc(req.With, asksForPack)
+	if p.twinHomes == nil || len(fit) < 2 || hasPreference {
+		return fit, nil
+	}
+	homes := p.twinHomes(req.Path, p.chosen)
+	if len(homes) == 0 {
+		return fit, nil
+	}
+	twinsOn := make(map[string]int)
+	for _, id := range homes {
+		twinsOn[id]++
+	}
+	return p.keepNodesWithFewest(fit, func(node int) int { return twinsOn[p.nodes[node].ID] }, func(n int) string {
+		return textutil.Count(n, "service", "services") + " with the same image"
+	})
+}
+
+// keepNodesWithFewest keeps the nodes for which here returns the smallest count. describe puts a count into words.
+func (p *planner) keepNodesWithFewest(fit []int, here func(node int) int, describe func(n int) string) (left []int, refused []Refusal) {
 	least := here(fit[0])
 	for _, i := range fit {
 		least = min(least, here(i))
@@ -68,7 +95,7 @@ func (p *planner) dropNodesWithMoreInstances(req tree.Request, fit []int) (left 
 		if n := here(i); n == least {
 			left = append(left, i)
 		} else if !p.terse {
-			reason := fmt.Sprintf("has %s of %s, and another node that fits has fewer", textutil.Count(n, "instance", "instances"), req.Kin)
+			reason := fmt.Sprintf("has %s, and another node that fits has fewer", describe(n))
 			refused = append(refused, Refusal{Node: p.nodes[i].Name, Reason: reason})
 		}
 	}

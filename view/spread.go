@@ -17,8 +17,8 @@ import (
 // leader needs that time to spread out a child with rebalance.
 const spreadTolerance = 5 * time.Minute
 
-// checkSpread reports the children whose instances the command rebalance would move, and those whose instances
-// all have their volumes on one node.
+// checkSpread reports the children whose instances the command rebalance would move, those whose instances
+// all have their volumes on one node, and twins that share a node.
 func (s *survey) checkSpread() {
 	if s.r.NoLeader {
 		return
@@ -29,6 +29,7 @@ func (s *survey) checkSpread() {
 		}
 	}
 	s.checkSpreadOfVolumes()
+	s.checkSpreadOfTwins()
 }
 
 // reportSharedNode reports the first move that would spread out the instances of a child.

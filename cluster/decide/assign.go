@@ -102,6 +102,7 @@ func placementInput(v fsm.View, now time.Duration) placement.Input {
 	}
 	if len(v.VolumesByPath()) > 0 {
 		in.RelatedHomes = func(path string, chosen map[string]string) []string { return projectHomes(v, path, chosen) }
+		in.TwinHomes = func(path string, chosen map[string]string) []string { return twinHomes(v, path, chosen) }
 	}
 	nodes := v.Roster().All()
 	in.Nodes = make([]placement.Node, 0, len(nodes))

@@ -23,6 +23,7 @@ func chooseOtherNode(v fsm.View, now time.Duration, volumes []fsm.Volume, failed
 		}
 	}
 	in := withoutNodes(placementInput(v, now), "has the volume", func(id string) bool { return id == volumes[0].Home })
+	in.TwinHomes = nil // a copy stays on its node, whatever runs there
 	previous, _ := v.BackupOf(volumes[0])
 	users := requestOnTarget(v, fsm.Transfer{From: volumes[0].Home, Volumes: names})
 	users.Avoid, users.Last = slices.Concat(users.Avoid, homesToAvoid(v, users)), previous.Node

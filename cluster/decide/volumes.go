@@ -179,7 +179,7 @@ func placedWorkerCommands(v fsm.View, now time.Duration) (cmds []fsm.Command) {
 		case elsewhere != "":
 			cmds = append(cmds, evictIfPossible(v, path, fsm.Evict{Why: "its volume " + elsewhere + " is on another node"})...)
 		case !waits && len(missing) > 0 && v.HasRoomForVolumes(len(created)+len(missing)):
-			if move := evictToProjectHome(v, now, worker); len(move) > 0 {
+			if move := evictForFirstVolume(v, now, worker); len(move) > 0 {
 				return append(cmds, move...) // the choices for the other workers depend on this one
 			}
 			created = append(created, missing...)
@@ -280,7 +280,11 @@ func mayLeaveWithVolumes(v fsm.View, path string) bool {
 // chooseTargets chooses a target for each move, or checks the target that it has. It avoids the target of a move that
 // has just failed.
 func chooseTargets(v fsm.View, now time.Duration, moves []fsm.Transfer) []placement.Result {
-	in := placementInput(v, now)
+	return chooseTargetsAmong(v, placementInput(v, now), moves)
+}
+
+// chooseTargetsAmong is like chooseTargets, but considers only in.Nodes, which it changes.
+func chooseTargetsAmong(v fsm.View, in placement.Input, moves []fsm.Transfer) []placement.Result {
 	for i := range in.Nodes {
 		if n := &in.Nodes[i]; n.Eligible && slices.ContainsFunc(moves, func(t fsm.Transfer) bool { return t.From == n.ID }) {
 			n.Eligible, n.Why = false, "has the volume now"

@@ -21,23 +21,20 @@ func projectHomes(v fsm.View, path string, chosen map[string]string) (homes []st
 		return nil
 	}
 	users := usersMovingWith(v, names[0])
-	services := slices.DeleteFunc(slices.Clone(users), func(user string) bool { return !hasOnlyCopyOfData(t, user) })
-	if len(services) == 0 {
+	if !slices.ContainsFunc(users, func(user string) bool { return hasOnlyCopyOfData(t, user) }) {
 		return nil
 	}
-	var homesOfTwins []string // services with the same image may replicate each other
+	twins := findTwins(v, listDataServices(t), path)
 	var plannedHomes []string // of volumes that are new too
 	for child := range t.Inspect() {
 		other := child.Path()
-		if !hasOnlyCopyOfData(t, other) || slices.Contains(users, other) {
+		isTwin := slices.ContainsFunc(twins, func(twin dataService) bool { return twin.worker.Pool() == child.Pool() })
+		if isTwin || !hasOnlyCopyOfData(t, other) || slices.Contains(users, other) {
 			continue
 		}
-		isTwin := func(service string) bool { return haveSameImage(t.Program(service), t.Program(other)) }
 		existing := findHomeOfWorker(v, other)
 		switch home := cmp.Or(existing, chosen[other], v.Where()[other]); {
 		case home == "":
-		case slices.ContainsFunc(services, isTwin):
-			homesOfTwins = append(homesOfTwins, home)
 		case existing != "":
 			homes = append(homes, home)
 		case child.Phase() != tree.PhaseStopping:
@@ -47,19 +44,25 @@ func projectHomes(v fsm.View, path string, chosen map[string]string) (homes []st
 	if len(homes) == 0 {
 		homes = plannedHomes
 	}
+	homesOfTwins := expectedHomes(v, twins, chosen)
 	return slices.DeleteFunc(homes, func(home string) bool { return slices.Contains(homesOfTwins, home) })
 }
 
-// hasOnlyCopyOfData reports whether the child at path is a service with plain volumes, other than one for each
-// instance. Jobs and migrations are no services.
+// hasOnlyCopyOfData is like hasDataOnOneNode, but false for a service with a mirror.
 func hasOnlyCopyOfData(t *supervisor.Tree, path string) bool {
+	worker, _ := t.Find(path)
+	return hasDataOnOneNode(t, path) && worker.Spec().Program.Mirror == 0
+}
+
+// hasDataOnOneNode reports whether the child at path is a service with volumes, other than one for each instance. Jobs and
+// migrations are no services.
+func hasDataOnOneNode(t *supervisor.Tree, path string) bool {
 	worker, found := t.Find(path)
 	if !found || !worker.Worker() || worker.Spec().Job != nil || t.MustFinish(path) {
 		return false
 	}
-	p := worker.Spec().Program
 	isForAll := func(volume tree.Volume) bool { return volume.Shared || t.Kin(path) == "" }
-	return p.Mirror == 0 && slices.ContainsFunc(p.Volumes, isForAll)
+	return slices.ContainsFunc(worker.Spec().Program.Volumes, isForAll)
 }
 
 // findHomeOfWorker returns the node on which a volume of a worker or of its group exists or is being created, or "".
@@ -78,32 +81,28 @@ func findHomeOfWorker(v fsm.View, path string) string {
 	return ""
 }
 
-// haveSameImage also compares the content, because two services that are built alike have images with different names.
-func haveSameImage(a, b *tree.Program) bool {
-	x, y := a.Container, b.Container
-	if x == nil || y == nil {
-		return false
-	}
-	return x.Image == y.Image || len(x.Folders) > 0 && slices.Equal(x.Folders, y.Folders)
-}
-
-// evictToProjectHome returns the command that takes a worker to the other volumes of its project, if an update has just
-// given it its first volume. Such a worker has kept its node without a placement, and has no process yet. Its next run
-// has another reason than the update, so this happens only once.
-func evictToProjectHome(v fsm.View, now time.Duration, worker supervisor.Inspected) []fsm.Command {
-	if worker.StartReason() != tree.CauseUpdate || worker.Spawned() {
+// evictForFirstVolume returns the command that takes a worker to the other volumes of its project, or away from a twin, if
+// an update has just given it its first volume. Such a worker has kept its node without a placement, and has no process
+// yet. Its next run has another reason than the update, so this happens only once.
+func evictForFirstVolume(v fsm.View, now time.Duration, worker supervisor.Inspected) []fsm.Command {
+	path, node := worker.Path(), worker.Node()
+	if worker.StartReason() != tree.CauseUpdate || worker.Spawned() || findHomeOfWorker(v, path) != "" {
 		return nil
 	}
-	path := worker.Path()
-	homes := projectHomes(v, path, nil)
-	if len(homes) == 0 {
+	homes, twinsOn := projectHomes(v, path, nil), make(map[string]int)
+	for _, home := range twinHomes(v, path, nil) {
+		twinsOn[home]++
+	}
+	if slices.Contains(homes, node) || len(homes) == 0 && twinsOn[node] == 0 {
 		return nil
 	}
 	r := requestOnTarget(v, fsm.Transfer{Volumes: v.VolumesByPath()[path]})
-	r.Last, r.Avoid = worker.Node(), slices.Concat(r.Avoid, homesToAvoid(v, r))
-	target := placement.Place(r, placementInput(v, now)).Node
-	if slices.Contains(homes, worker.Node()) || !slices.Contains(homes, target) {
-		return nil
+	r.Last, r.Avoid = node, slices.Concat(r.Avoid, homesToAvoid(v, r))
+	switch target := placement.Place(r, placementInput(v, now)).Node; {
+	case slices.Contains(homes, target):
+		return evictIfPossible(v, path, fsm.Evict{Why: "its new volume joins the other volumes of the project"})
+	case target != "" && twinsOn[target] < twinsOn[node]:
+		return evictIfPossible(v, path, fsm.Evict{Why: "its new volume avoids a service with the same image"})
 	}
-	return evictIfPossible(v, path, fsm.Evict{Why: "its new volume joins the other volumes of the project"})
+	return nil
 }

@@ -26,6 +26,7 @@ var pure = []pureRule{
 	{folder: "cluster/decide"},
 	{folder: "internal/profiles"},
 	{folder: "internal/dependency"},
+	{folder: "internal/compose/twins"},
 	{folder: "tree/message"},
 	{folder: "tree/rtsignal"},
 	{folder: "internal/treefile/cronstep"},
