@@ -13,7 +13,8 @@ import (
 	"github.com/selfware/selfware/tree"
 )
 
-// DescribePauses returns a sentence for each service with a URL or a published port that stops first because of its volumes.
+// DescribePauses returns a sentence for each service with a URL or a published port that stops first because of its volumes,
+// and for the twins that may stop together.
 func (p *Project) DescribePauses() []string { return p.DescribeNewPauses(tree.Spec{}) }
 
 // DescribeNewPauses is like DescribePauses, but leaves out the services that paused in the previous revision too.
@@ -27,7 +28,7 @@ func (p *Project) DescribeNewPauses(previous tree.Spec) (notes []string) {
 				"and its requests wait meanwhile.%s", c.ID, volume, p.adviseStartingFirst(c)))
 		}
 	}
-	return notes
+	return append(notes, p.adviseOnTwins(previous)...)
 }
 
 // findPausingVolume returns the name of the volume that makes a public service stop first, or "".
@@ -43,9 +44,10 @@ func findPausingVolume(c tree.ChildSpec) string {
 	return c.Program.Volumes[i].Name
 }
 
-// adviseStartingFirst returns a space and a sentence, or "" if two processes of the worker cannot run side by side.
+// adviseStartingFirst returns a space and a sentence, or "" if two processes of the worker cannot run side by side. Twins
+// get other advice.
 func (p *Project) adviseStartingFirst(c tree.ChildSpec) string {
-	if !c.Program.HasOwnNetwork() || isDatabase(c.Program) {
+	if !c.Program.HasOwnNetwork() || isDatabase(c.Program) || len(p.listTwins(p.Tree, c)) > 0 {
 		return ""
 	}
 	var unshared []tree.Volume // the conversion shares only the volumes that it has written itself
