@@ -214,10 +214,10 @@ test-https:
 	@scripts/test-deps.sh test-https
 	CGO_ENABLED=0 SELFWARE_HTTPS=1 $(GO_TEST) -trimpath -vet=off -count=1 -parallel 3 -timeout 30m ./internal/test/httpstest $(if $(ONLY),-v -run '$(ONLY)')
 
-# examples/orders, five Compose projects and WordPress, each on three nodes under client load; as root. ONLY is a pattern for
-# names of steps of examples/orders, or compose, deploys, apply, builds, recipes or wordpress, each with an optional /PATTERN. The logs stay in bin/test-app.
+# examples/orders, five Compose projects, WordPress and etcd, each on three nodes under client load; as root. ONLY is a pattern for
+# names of steps of examples/orders, or compose, deploys, apply, builds, recipes or wordpress, each with an optional /PATTERN, or etcd. The logs stay in bin/test-app.
 # SKIP is a pattern for names of tests to leave out.
-APP_TEST = $(if $(filter compose%,$(value ONLY)),FromCompose)$(if $(filter wordpress%,$(value ONLY)),WordPress)$(if $(filter deploys%,$(value ONLY)),Deploys)$(if $(filter apply%,$(value ONLY)),ApplyCompose)$(if $(filter builds%,$(value ONLY)),Builds)$(if $(filter recipes%,$(value ONLY)),Recipes)
+APP_TEST = $(if $(filter compose%,$(value ONLY)),FromCompose)$(if $(filter wordpress%,$(value ONLY)),WordPress)$(if $(filter deploys%,$(value ONLY)),Deploys)$(if $(filter apply%,$(value ONLY)),ApplyCompose)$(if $(filter builds%,$(value ONLY)),Builds)$(if $(filter recipes%,$(value ONLY)),Recipes)$(if $(filter etcd,$(value ONLY)),Etcd)
 APP_STEPS = $(APP_TEST)$$/($(if $(APP_TEST),$(word 2,$(subst /, ,$(value ONLY))),$(value ONLY)))
 .PHONY: test-app
 test-app:

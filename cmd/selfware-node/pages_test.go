@@ -208,9 +208,13 @@ func (b block) checkTreeFile(t *testing.T) {
 	}
 }
 
-// checkComposeFile validates the block together with the first block of the guide to Compose.
+// checkComposeFile validates the block together with the first block of the guide to Compose, or of its own page if that
+// has a compose.yaml.
 func (b block) checkComposeFile(t *testing.T) {
-	const page = "docs/guides/docker-compose.md"
+	page := "docs/guides/docker-compose.md"
+	if strings.Contains(pages(t)[b.page], "```yaml compose\n# compose.yaml\n") {
+		page = b.page
+	}
 	blocks, _ := blocksOf(page, pages(t)[page])
 	files := map[string]string{"compose.yaml": blocks[0].text, "compose.selfware.yaml": b.text, "backup.sh": ""}
 	for _, match := range regexp.MustCompile(`\$\{(\w+)\}`).FindAllStringSubmatch(blocks[0].text+b.text, -1) {

@@ -81,12 +81,15 @@ suite test-https 5 "$containers pebble chromium nginx-light" "$core fsm relay in
 suite test-ssh 2 "$containers openssh-client openssh-server sudo" "$commands access internal/network internal/test/sshtest"
 app_row() {
 	suite "test-app/$1" "$2" \
-		"$containers $docker $orders procps curl systemd nginx-light docker-registry git mmdebstrap restic openssl debian-archive-keyring" \
-		"$cluster $processes $commands $images $importer relay internal/https examples internal/test/daemontest internal/test/wordpress" \
+		"$containers $docker $orders procps curl systemd nginx-light docker-registry git mmdebstrap restic openssl debian-archive-keyring
+		etcd-server etcd-client" \
+		"$cluster $processes $commands $images $importer relay internal/https examples internal/test/daemontest internal/test/wordpress
+		docs/guides/replicated-services.md" \
 		run_make test-app "${@:3}"
 }
 app_row orders 10 ONLY=.
-app_row projects 15 SKIP='^TestApp$'
+app_row projects 15 SKIP='^TestApp(Etcd)?$'
+app_row etcd 7 ONLY=etcd
 deploys_paths="$cluster $processes $commands $images $importer relay internal/https internal/test/deploytest"
 previous=bin/compat/$newest/selfware-node
 suite test-deploys/plain 10 "$containers git sqlite3" "$deploys_paths" run_make test-deploys

@@ -66,6 +66,10 @@
 // "read-secret", "leave", "password", "upgrade" and "total-loss". "leave" runs the exported data under Docker Compose, but
 // uninstalls nothing. The upgrade uses the installed PostgreSQL with the paths of version 18.
 //
+// ONLY=etcd follows docs/guides/replicated-services.md with Debian's etcd, through a move, an update, a reboot of each
+// machine and the loss of one. A client tries each member for 2 s. No confirmed write may be lost, and writes may pause for
+// at most 10 s while two members are up. The test prints the pauses.
+//
 // The last part of "make test-app" is WordPress with php-fpm, nginx, MariaDB and a cron loop, and takes about 6
 // minutes. ONLY=wordpress runs it alone, and ONLY=wordpress/drain runs one step. The project first runs under
 // docker-compose, in a Docker of its own, and gets a post and an upload. The test then follows the import reference to

@@ -37,8 +37,15 @@ type app struct {
 	isExcused func(failure) bool
 }
 
-// newApp starts the nodes for a tree. front is the path of the child that publishes port 80. prepareMachine is as in site.
+// newApp starts the nodes for a tree. front is the path of the child that publishes port 80. prepareMachine is as in siteOptions.
 func newApp(t *testing.T, tree, front string, prepareMachine func(*site, *lab.Node)) *app {
+	a := newAppWithoutBalancer(t, tree, "\nSTEP\tDURATION\tREQUESTS\tFAILED\tSLOWEST\tRESULT", siteOptions{prepareMachine: prepareMachine})
+	a.balancer = startBalancer(t, a.Nodes, "/v1/ports/"+front+"/health")
+	return a
+}
+
+// newAppWithoutBalancer is for a test that has a client of its own, and writes the rows below the table's header itself.
+func newAppWithoutBalancer(t *testing.T, tree, header string, options siteOptions) *app {
 	logs := filepath.Join(lab.Root(), "bin", "test-app", tree)
 	if err := errors.Join(os.RemoveAll(logs), os.MkdirAll(logs, 0o755)); err != nil {
 		t.Fatal(err)
@@ -48,14 +55,13 @@ func newApp(t *testing.T, tree, front string, prepareMachine func(*site, *lab.No
 		t.Fatal(err)
 	}
 	a := &app{logs: logs, commands: commands, table: tabwriter.NewWriter(os.Stdout, 0, 0, 2, ' ', 0)}
-	fmt.Fprintln(a.table, "\nSTEP\tDURATION\tREQUESTS\tFAILED\tSLOWEST\tRESULT")
+	fmt.Fprintln(a.table, header)
 	t.Cleanup(func() {
 		if err := errors.Join(a.table.Flush(), commands.Close()); err != nil {
 			t.Error(err)
 		}
 	})
-	a.site = newSiteWith(t, logs, prepareMachine)
-	a.balancer = startBalancer(t, a.Nodes, "/v1/ports/"+front+"/health")
+	a.site = newSiteWith(t, logs, options)
 	return a
 }
 

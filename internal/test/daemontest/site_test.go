@@ -25,6 +25,11 @@ const sources = "/srv/sources"
 type site struct {
 	*lab.Cluster
 	stores string // has a store for each node; it is on a disk, because volumes are refused on tmpfs
+	siteOptions
+}
+
+type siteOptions struct {
+	profile string // "" for the default
 	// prepareMachine is called whenever a machine has got its network, before its node starts. It may be nil.
 	prepareMachine func(*site, *lab.Node)
 }
@@ -43,11 +48,11 @@ exec nsenter --net=/run/netns/%[1]s unshare --mount --ipc sh -ec '
 	HOME=$PWD exec "$@"' sh %[3]q "$@"
 `
 
-func newSite(t *testing.T) *site { return newSiteWith(t, "", nil) }
+func newSite(t *testing.T) *site { return newSiteWith(t, "", siteOptions{}) }
 
-// newSiteWith is newSite with a folder in which the nodes' logs are kept, and with site.prepareMachine.
-func newSiteWith(t *testing.T, logs string, prepareMachine func(*site, *lab.Node)) *site {
-	s := &site{Cluster: lab.NewCluster(t, lab.Config{Bin: os.Getenv(binaryVar), Nodes: 3, Logs: logs}), prepareMachine: prepareMachine}
+// newSiteWith is newSite with a folder in which the nodes' logs are kept, and with options.
+func newSiteWith(t *testing.T, logs string, options siteOptions) *site {
+	s := &site{Cluster: lab.NewCluster(t, lab.Config{Bin: os.Getenv(binaryVar), Nodes: 3, Logs: logs}), siteOptions: options}
 	s.stores = s.sh("d=$(mktemp -d /var/tmp/selfware-stores-XXXXXX); chmod 755 $d; echo $d")
 	s.sh("mount -t tmpfs -o mode=755 tmpfs /srv; ip link add lan up type bridge; ip address add " + visitor + "/24 dev lan")
 	t.Cleanup(s.end)
@@ -88,6 +93,9 @@ func (s *site) formCluster() {
 		how := "init"
 		if i > 0 {
 			how = "join " + s.Nodes[0].IP + " --token " + s.sh("sw token")
+		}
+		if s.profile != "" {
+			how += " --profile " + s.profile
 		}
 		s.sh(fmt.Sprintf("on %s %q %s --data %q --name %[1]s --bind 0.0.0.0 --advertise %[5]s --store %[6]s/%[1]s --no-run",
 			n.Name, s.Bin, how, n.Dir, n.IP, s.stores))

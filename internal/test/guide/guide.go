@@ -65,7 +65,7 @@ func (s Section) Commands(kind string) (commands []Command) {
 // File returns the YAML block whose first line is a comment with this file name. It fails the test if there is none.
 func (s Section) File(name string) string {
 	s.t.Helper()
-	for _, block := range s.findBlocks("yaml") {
+	for _, block := range append(s.findBlocks("yaml"), s.findBlocks("yaml compose")...) {
 		if strings.HasPrefix(block, "# "+name+"\n") {
 			return block
 		}
