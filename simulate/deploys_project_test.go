@@ -1,6 +1,7 @@
 package simulate
 
 import (
+	"crypto/sha256"
 	"fmt"
 	"maps"
 	"path/filepath"
@@ -126,7 +127,7 @@ func (c *converter) buildTree(from commit) *tree.Spec {
 	for i := range spec.Children {
 		child := &spec.Children[i]
 		program, container := *child.Program, *child.Program.Container
-		container.Folders = []tree.Files{{Arch: "amd64", Digest: "sha256:" + strings.Repeat("a", 64)}}
+		container.Folders = []tree.Files{{Arch: "amd64", Digest: fmt.Sprintf("sha256:%x", sha256.Sum256([]byte(container.Image)))}}
 		container.Expose, container.ExposeInside = false, false
 		program.Container, program.Env = &container, from.variablesOf(child.ID)
 		maps.Copy(program.Env, child.Program.Env)
