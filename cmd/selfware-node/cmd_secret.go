@@ -17,6 +17,7 @@ import (
 
 	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/api/client"
+	"github.com/selfware/selfware/cmd/selfware-node/show"
 	"github.com/selfware/selfware/internal/textutil"
 	"github.com/selfware/selfware/tree"
 )
@@ -172,6 +173,10 @@ func readSecret(c *cli.Context, name, file string) ([]byte, error) {
 		if file != "-" && errors.As(err, &cannotRead) { // leave out the file name, which may be the value
 			return nil, fmt.Errorf("cannot read the file for %s: %w; nothing was changed\n"+
 				"after = comes the name of a file that contains the value, never the value itself", name, cannotRead.Err)
+		}
+		if textutil.HasByteOrderMark(value) {
+			fmt.Fprintf(c.App.ErrWriter, "warning: the value of %s begins with a byte order mark, which is stored with it, as is a final newline; "+
+				"if it is a password, save it as UTF-8 without the mark, and set it again\n", show.Clean(name))
 		}
 		return withoutLineEnd(value), err
 	}

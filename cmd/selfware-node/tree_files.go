@@ -104,6 +104,7 @@ func readTreeFile(c *cli.Context, file string) (tree tree.Spec, text string, err
 	if warning != "" {
 		warning = "warning: " + warning
 	}
+	printWarnings(c, file, publishedDatabaseWarnings(tree))
 	startFirst := startFirstWarnings(tree, data, c.Command.Name == "plan")
 	printWarnings(c, file, append(slices.Concat(programWarnings(tree), variableWarnings(tree), shellVariableWarnings(tree), reservedVariableWarnings(tree), startFirst), warning))
 	return tree, string(data), err

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
+	"maps"
 	"os"
 	"slices"
 	"strings"
@@ -23,20 +24,46 @@ import (
 type flatTree struct {
 	composedeploy.Project
 	mistakes []string
-	level    int // of the cluster, as far as the conversion depends on it
+	unset    []*compose.Value // the values that use a variable which is not set
+	level    int              // of the cluster, as far as the conversion depends on it
 }
 
 func (f *flatTree) addError(format string, args ...any) {
-	if text := textutil.BlankUnprintable(fmt.Sprintf(format, args...)); len(f.mistakes) < spec.MaxErrors && !slices.Contains(f.mistakes, text) {
-		f.mistakes = append(f.mistakes, text)
+	if text := textutil.BlankUnprintable(fmt.Sprintf(format, args...)); len(f.mistakes) <= spec.MaxErrors && !slices.Contains(f.mistakes, text) {
+		f.mistakes = append(f.mistakes, text) // one more than is shown tells joinErrors that there are more
 	}
 }
 
 func (f *flatTree) joinErrors() error {
-	if len(f.mistakes) == 0 {
+	lines := slices.Concat(f.describeUnsetVariables(), f.mistakes)
+	if len(lines) == 0 {
 		return nil
 	}
-	return errors.New(strings.Join(f.mistakes, "\n"))
+	if len(lines) > spec.MaxErrors {
+		lines = append(lines[:spec.MaxErrors], "there are more errors; correct these first")
+	}
+	return errors.New(strings.Join(lines, "\n"))
+}
+
+// maxUnsetErrors is how many uses of variables that are not set get an error of their own.
+const maxUnsetErrors = 5
+
+// describeUnsetVariables returns an error for each use of a variable that is not set, or one error with all their names.
+func (f *flatTree) describeUnsetVariables() (lines []string) {
+	names := make(map[string]bool)
+	for _, v := range f.unset {
+		names[v.UnsetVariable] = true
+		line := textutil.BlankUnprintable(fmt.Sprintf("${%s} (%s) is not set; add it to .env or to the environment, as `%[1]s=` if it may be empty",
+			v.UnsetVariable, formatPosition(v.File, v.Line)))
+		if len(lines) <= maxUnsetErrors && !slices.Contains(lines, line) {
+			lines = append(lines, line)
+		}
+	}
+	if len(lines) <= maxUnsetErrors {
+		return lines
+	}
+	return []string{textutil.BlankUnprintable("these variables are not set; add each to .env or to the environment, as `NAME=` if it may be empty: " +
+		strings.Join(slices.Sorted(maps.Keys(names)), ", "))}
 }
 
 func (p *composeProject) isFlat() bool { return p.flat != nil }

@@ -56,7 +56,7 @@ const usesUnsetVariable = "uses a variable that is not set; set that variable, o
 func (p *composeProject) checkVariablesAreSet(settings *compose.Value) {
 	for v := range settings.All() {
 		if v.UnsetVariable != "" {
-			p.flat.addError("${%s} (%s) is not set; add it to .env or to the environment, as `%[1]s=` if it may be empty", v.UnsetVariable, formatPosition(v.File, v.Line))
+			p.flat.unset = append(p.flat.unset, v)
 		}
 	}
 }

@@ -67,6 +67,8 @@ type servicePorts struct {
 	isOnlyLocal bool
 	isPublished bool // a TCP port is published to other machines
 	count       int
+	// claimed has the entry of ports that got each port of the machine, by a key such as "8080/tcp".
+	claimed map[string]compose.Port
 	// hasDoubtfulPort is true if a port was declared only because of a PORT that may be meant for another service.
 	hasDoubtfulPort bool
 }
@@ -79,7 +81,7 @@ func (s *composeService) convertPorts() {
 		}
 		return
 	}
-	sp := &servicePorts{composeService: s, declared: make(map[string]string), isOnlyLocal: true}
+	sp := &servicePorts{composeService: s, declared: make(map[string]string), claimed: make(map[string]compose.Port), isOnlyLocal: true}
 	for _, port := range s.Ports {
 		sp.convertPortRange(port)
 	}
@@ -211,13 +213,23 @@ func (sp *servicePorts) claimMachinePort(port compose.Port, number int) bool {
 	key := portKey(number, port.Protocol)
 	switch owner := sp.p.machinePorts[key]; owner {
 	case nil:
-		sp.p.machinePorts[key] = sp.composeService
+		sp.p.machinePorts[key], sp.claimed[key] = sp.composeService, port
 		return true
-	case sp.composeService: // usually the same port for IPv4 and IPv6
+	case sp.composeService:
+		if first := sp.claimed[key]; !isSameMapping(first, port) {
+			sp.c.addWarning("%s is not published, because %s has port %d already, and a port can be published on only one address; "+
+				"keep only the entry that you need", describePort(port), describePort(first), number)
+		}
 	default:
 		sp.c.warnOfSkipped("ports", "the publishing of "+describePort(port), fmt.Sprintf("%s has that port already", owner.Name))
 	}
 	return false
+}
+
+// isSameMapping reports whether two entries with a common port of the machine differ at most in their IP version.
+func isSameMapping(a, b compose.Port) bool {
+	isOtherAddress := a.HostIP.IsLoopback() != b.HostIP.IsLoopback() || a.HostIP.Is4() && b.HostIP.Is4() && a.HostIP != b.HostIP
+	return a.Target-a.Published == b.Target-b.Published && !isOtherAddress
 }
 
 // addPort declares a single port, unless it adds nothing to the ports that the child has. Other services reach every port,

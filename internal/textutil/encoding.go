@@ -6,6 +6,11 @@ import (
 	"unicode"
 )
 
+// HasByteOrderMark reports whether b begins with the byte order mark of UTF-8 or UTF-16.
+func HasByteOrderMark(b []byte) bool {
+	return bytes.HasPrefix(b, []byte("\ufeff")) || bytes.HasPrefix(b, []byte("\xff\xfe")) || bytes.HasPrefix(b, []byte("\xfe\xff"))
+}
+
 // IsUTF16 recognizes UTF-16 by its byte order mark, or by two leading ASCII characters.
 func IsUTF16(b []byte) bool {
 	if bytes.HasPrefix(b, []byte("\xff\xfe")) || bytes.HasPrefix(b, []byte("\xfe\xff")) {

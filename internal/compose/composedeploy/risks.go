@@ -63,9 +63,9 @@ func ListRisks(c Comparison) []Risk {
 		l.add("the port "+port+" goes away, but is used by "+textutil.AndList(c.LostPorts[port]),
 			"keep the port and its name, or first change `uses` or `hosts` in the other tree")
 	}
-	hasURL := len(c.Running.Routes())+len(c.Next.Routes()) > 0
+	isSite := hasURL(c.Running, c.Next)
 	for _, id := range slices.Sorted(maps.Keys(after)) {
-		if hasURL {
+		if isSite {
 			l.addPublishedPorts(before[id], after[id])
 		}
 		l.addClosedPorts(before[id])
@@ -85,6 +85,8 @@ func ListRisks(c Comparison) []Risk {
 	}
 	return l.risks
 }
+
+func hasURL(running, next tree.Spec) bool { return len(running.Routes())+len(next.Routes()) > 0 }
 
 // riskList holds the state of one call of ListRisks. In its methods, old is a worker of Running and now is the same worker in
 // Next. The worker of a new or a removed service is nil.

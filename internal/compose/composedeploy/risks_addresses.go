@@ -122,8 +122,7 @@ func (l *riskList) addPublishedPorts(old, now *tree.ChildSpec) {
 		l.add("all ports of "+now.ID+" become open on its machine", "remove `network_mode: host`")
 	}
 	for _, port := range now.Program.Ports {
-		isSame := func(p tree.Port) bool { return p.Publish == port.Publish && p.Protocol == port.Protocol }
-		if port.Publish == 0 || old != nil && slices.ContainsFunc(old.Program.Ports, isSame) {
+		if port.Publish == 0 || publishesPort(old, port) {
 			continue
 		}
 		keys := fmt.Sprintf("listen: %d, optional: true", max(port.Inside, port.Listen))
@@ -136,4 +135,9 @@ func (l *riskList) addPublishedPorts(old, now *tree.ChildSpec) {
 		}
 		l.add(fmt.Sprintf("port %d of %s becomes published on all nodes", port.Publish, now.ID), remedy)
 	}
+}
+
+// publishesPort reports whether a worker, which may be nil, publishes the same number and protocol as port.
+func publishesPort(c *tree.ChildSpec, port tree.Port) bool {
+	return c != nil && slices.ContainsFunc(c.Program.Ports, func(p tree.Port) bool { return p.Publish == port.Publish && p.Protocol == port.Protocol })
 }

@@ -3,6 +3,7 @@ package composeroute
 import (
 	"cmp"
 	"errors"
+	"fmt"
 	"io/fs"
 	"net"
 	"os"
@@ -259,7 +260,9 @@ func (t *traefik) readEntryPoint(name string, options settings) entryPoint {
 		return e
 	}
 	e.port, e.obstacle = t.findPublicPort(inside)
-	if option := options.findUnlisted(knownEntryPointOptions); option != "" {
+	if _, hasOwnValue := options[""]; hasOwnValue {
+		e.obstacle = fmt.Sprintf("import cannot convert a value of entrypoints.%.100s itself; remove that setting, because its address already creates the entry point", name)
+	} else if option := options.findUnlisted(knownEntryPointOptions); option != "" {
 		e.obstacle = describeUnknown("the setting", "entrypoints."+name+"."+option)
 	}
 	return e
