@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"regexp"
 	"slices"
+	"strings"
 
 	"github.com/selfware/selfware/access"
 	"github.com/selfware/selfware/fsm"
@@ -32,6 +33,13 @@ func (s *Server) encryptValues(ctx context.Context, file *tree.Spec) (_ []fsm.Se
 		return nil, badRequest("this node cannot encrypt values")
 	}
 	return s.cfg.EncryptValues(ctx, file)
+}
+
+// hasEncryptedValues reports whether any stored revision of a tree has an encrypted value.
+func (p *stateReader) hasEncryptedValues(treeName string) bool {
+	all, prefix := p.v.Secrets(), tree.EncryptedName(treeName, "")
+	i, _ := slices.BinarySearchFunc(all, prefix, func(x fsm.Sealed, prefix string) int { return strings.Compare(x.Name, prefix) })
+	return i < len(all) && strings.HasPrefix(all[i].Name, prefix)
 }
 
 // encryptValuesToApply is encryptValues on the leader.

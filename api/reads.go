@@ -67,7 +67,13 @@ func (s *Server) getNodes(ctx context.Context, in *Asked) (*answer[[]NodeStatus]
 }
 
 func (s *Server) getTrees(ctx context.Context, in *Asked) (*answer[[]TreeStatus], error) {
-	return answerLargeRead(ctx, s, *in, func(p *stateReader) ([]TreeStatus, error) { return p.treeStatuses(), nil })
+	return answerLargeRead(ctx, s, *in, func(p *stateReader) ([]TreeStatus, error) {
+		trees := p.treeStatuses()
+		for i := range trees {
+			trees[i].HasEncrypted = p.hasEncryptedValues(trees[i].Name)
+		}
+		return trees, nil
+	})
 }
 
 func (s *Server) getTree(ctx context.Context, in *treeNameInput) (*answer[TreeStatus], error) {

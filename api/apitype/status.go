@@ -130,6 +130,8 @@ type TreeStatus struct {
 	After []string `json:"after,omitempty"`
 	// WaitsFor lists the entries of After that are not up.
 	WaitsFor []Awaited `json:"waits_for,omitempty"`
+	// HasEncrypted is true if any stored revision has encrypted values. Only the list of trees has it.
+	HasEncrypted bool `json:"has_encrypted,omitempty" doc:"A stored revision has encrypted values. Only in the list of trees"`
 }
 
 // ChildStatus is one child.

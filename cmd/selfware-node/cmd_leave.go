@@ -105,7 +105,10 @@ func revokeStolenKeys(c *cli.Context, cl *client.Client) error {
 		return fmt.Errorf("the node has left, but its keys are still valid: %w; fix this, then run `selfware-node rotate`", err)
 	}
 	fmt.Fprintln(c.App.Writer, done.Message)
-	return adviseReplacingSecrets(c, cl, "The node may have had these secrets. Revoke them in the systems that accept them, and set new values")
+	err = adviseReplacingSecrets(c, cl, "The node may have had these secrets. Revoke them in the systems that accept them, and set new values")
+	adviseReplacingOtherValues(c, cl, "may have been on the node")
+	fmt.Fprintln(c.App.Writer, "Tree files, shipped files and volumes are not encrypted. Change any password that is written in them too.")
+	return err
 }
 
 func forgetCommand() *cli.Command {

@@ -49,7 +49,9 @@ func setClusterLock(c *cli.Context, cl *client.Client) error {
 	if !on {
 		return nil
 	}
-	return adviseReplacingSecrets(c, cl, "Values that were set before the lock may still be readable from disks and backups. Set new values")
+	err = adviseReplacingSecrets(c, cl, "Values that were set before the lock may still be readable from disks and backups. Set new values")
+	adviseReplacingOtherValues(c, cl, "may still be readable from disks and backups")
+	return err
 }
 
 func unlockCluster(ctx context.Context, c *cli.Context, cl *client.Client) (apitype.Done, error) {

@@ -91,17 +91,3 @@ func showUnauthenticatedClients(ctx context.Context, c *cli.Context, cl *client.
 	}
 	return nil
 }
-
-// adviseReplacingSecrets prints advice with the names of all secrets, if there are any.
-func adviseReplacingSecrets(c *cli.Context, cl *client.Client, advice string) error {
-	secrets, err := cl.Secrets(c.Context)
-	if err != nil || len(secrets) == 0 {
-		return err
-	}
-	var names []string
-	for _, s := range secrets {
-		names = append(names, s.Name)
-	}
-	fmt.Fprintf(c.App.Writer, "%s with `selfware-node secret set SECRET`: %s\n", advice, shortList(names))
-	return nil
-}
