@@ -5,10 +5,12 @@ import (
 	"context"
 	"net/http"
 	"slices"
+	"strings"
 
 	"github.com/selfware/selfware/access"
 	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/fsm"
+	"github.com/selfware/selfware/internal/operator/audit"
 	"github.com/selfware/selfware/internal/operator/cmdline"
 	"github.com/selfware/selfware/tree"
 )
@@ -75,6 +77,7 @@ func (s *Server) restoreVolumes(ctx context.Context, in *restoreBackupInput) (*a
 	if err != nil {
 		return nil, err
 	}
+	s.recordAction(ctx, in.Written, audit.Restore, strings.Join(change.Restore.Volumes, ", "))
 	a := &answer[apitype.VolumeRestore]{Index: done.Index}
 	s.readState(func(p *stateReader) {
 		for _, r := range p.v.Restores() { // the last one, since a volume has one restore at a time
@@ -158,5 +161,9 @@ func (s *Server) cancelRestore(ctx context.Context, in *cancelRestoreInput) (_ *
 		return nil, err
 	}
 	cmd := fsm.Command{Type: fsm.TypeVolume, Volume: &fsm.VolumeChange{Op: fsm.VolumeAbort, Transfer: in.ID}}
-	return s.submitCommand(ctx, in.Written, cmd, "Cancelled the restore; "+in.Volume+" is unchanged")
+	done, err := s.submitCommand(ctx, in.Written, cmd, "Cancelled the restore; "+in.Volume+" is unchanged")
+	if err == nil {
+		s.recordAction(ctx, in.Written, audit.CancelRestore, in.Volume)
+	}
+	return done, err
 }

@@ -5,6 +5,7 @@ import (
 
 	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/fsm"
+	"github.com/selfware/selfware/internal/operator/audit"
 	"github.com/selfware/selfware/internal/operator/cmdline"
 	"github.com/selfware/selfware/internal/shipping/repostate"
 	"github.com/selfware/selfware/internal/shipping/volumestatus"
@@ -28,7 +29,11 @@ func (s *Server) cancelBackup(ctx context.Context, in *cancelBackupInput) (_ *an
 		return nil, badRequest("%s is not a backup, such as shop/db/backup; to end the run of a job, use: %s", in.Path, cmdline.Format("stop", in.Path))
 	}
 	cmd := fsm.Command{Type: fsm.TypeBackup, Backup: &fsm.BackupChange{Op: fsm.BackupStop, Path: set.Path}}
-	return s.submitCommand(ctx, in.Written, cmd, "Cancelled the runs of "+set.Path+". Its schedule and its complete backups stay.")
+	done, err := s.submitCommand(ctx, in.Written, cmd, "Cancelled the runs of "+set.Path+". Its schedule and its complete backups stay.")
+	if err == nil {
+		s.recordAction(ctx, in.Written, audit.CancelBackup, set.Path)
+	}
+	return done, err
 }
 
 // describeRepositoryCheck returns nil for a set without a repository.

@@ -18,6 +18,7 @@ const (
 )
 
 type roomInput struct {
+	By    string `header:"X-Selfware-By" default:"api" maxLength:"256" doc:"Name of the caller, which is recorded in the events"`
 	Name  string `path:"name" maxLength:"64" doc:"Name of the tree"`
 	Exact bool   `query:"exact" doc:"The request has the manifests. Without it, the answer only says where room may be short"`
 }
@@ -29,10 +30,11 @@ func (s *Server) planRoom(ctx context.Context, in *roomInput) (*answer[fileapi.R
 }
 
 func (s *Server) makeRoom(ctx context.Context, in *roomInput) (*answer[fileapi.RoomAnswer], error) {
-	return s.answerRoomRequest(ctx, in.Name, leader.Deploy{Exact: in.Exact})
+	return s.answerRoomRequest(ctx, in.Name, leader.Deploy{Exact: in.Exact, By: Written{By: in.By}.recordedAuthor(ctx)})
 }
 
 type pruneInput struct {
+	By   string `header:"X-Selfware-By" default:"api" maxLength:"256" doc:"Name of the caller, which is recorded in the events"`
 	Name string `path:"name" maxLength:"64" doc:"Name of the tree"`
 }
 
@@ -43,7 +45,7 @@ func (s *Server) pruneRevisions(ctx context.Context, in *pruneInput) (*answer[fi
 	if err != nil {
 		return nil, err
 	}
-	dropped, err := c.Prune(ctx, in.Name)
+	dropped, err := c.Prune(ctx, in.Name, Written{By: in.By}.recordedAuthor(ctx))
 	return &answer[fileapi.RoomAnswer]{s.replicaIndex(), fileapi.RoomAnswer{Dropped: dropped}}, err
 }
 

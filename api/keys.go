@@ -6,6 +6,7 @@ import (
 
 	"github.com/selfware/selfware/access"
 	"github.com/selfware/selfware/fsm"
+	"github.com/selfware/selfware/internal/operator/audit"
 	"github.com/selfware/selfware/tree"
 )
 
@@ -74,8 +75,12 @@ func (s *Server) setRecovery(ctx context.Context, in *recoveryInput) (*answer[Do
 
 func (s *Server) secureCluster(ctx context.Context, in *secureInput) (*answer[Done], error) {
 	done, err := s.changeKeys("the nodes have keys now; anyone who can reach the API may still do everything", func(k Keys) error { return k.Secure(ctx) })
-	if err != nil || in.KeepOpen {
-		return done, err
+	if err != nil {
+		return nil, err
+	}
+	if in.KeepOpen {
+		s.recordAction(ctx, in.Written, audit.Secure, "")
+		return done, nil
 	}
 	return s.submitCommand(ctx, in.Written, fsm.Command{Type: fsm.TypeAccess, Access: &fsm.AccessChange{Close: true}},
 		"the cluster is closed: requests from other machines need a credential, which `selfware-node access add NAME` gives")
@@ -86,6 +91,7 @@ func (s *Server) rotateKeys(ctx context.Context, in *Written) (*answer[Done], er
 }
 
 type unlockInput struct {
+	By   string `header:"X-Selfware-By" default:"api" maxLength:"256" doc:"Name of the caller, which is recorded in the events"`
 	Body struct {
 		Code string `json:"code" doc:"The recovery code"`
 	}
@@ -107,7 +113,11 @@ func (s *Server) removeLock(ctx context.Context, in *Written) (*answer[Done], er
 }
 
 func (s *Server) unlockSecrets(ctx context.Context, in *unlockInput) (*answer[Done], error) {
-	return s.changeKeys("the cluster is unlocked", func(k Keys) error { return k.Unlock(ctx, in.Body.Code) })
+	done, err := s.changeKeys("the cluster is unlocked", func(k Keys) error { return k.Unlock(ctx, in.Body.Code) })
+	if err == nil {
+		s.recordAction(ctx, Written{By: in.By}, audit.Unlock, "")
+	}
+	return done, err
 }
 
 // lockState returns Locked or Unlocked, or "" if the lock is off.

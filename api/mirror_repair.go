@@ -7,11 +7,13 @@ import (
 
 	"github.com/selfware/selfware/access"
 	"github.com/selfware/selfware/fsm"
+	"github.com/selfware/selfware/internal/operator/audit"
 )
 
 // This file repairs the file system of a mirrored volume. The request is answered by the volume's home.
 
 type repairInput struct {
+	By     string `header:"X-Selfware-By" default:"api" maxLength:"256" doc:"Name of the caller, which is recorded in the events"`
 	Name   string `path:"name" maxLength:"256" doc:"Name of the volume, with its slashes as %2F" example:"shop/pgdata"`
 	DryRun bool   `query:"dry_run" doc:"Only check that there is room to save the image first. The workers may be running"`
 }
@@ -31,6 +33,9 @@ func (s *Server) repairVolume(ctx context.Context, in *repairInput) (*answer[Don
 		home, err := answerRead(ctx, s, Asked{}, func(p *stateReader) (fsm.Node, error) { return findHomeForRepair(p.v, in.Name) })
 		if err != nil {
 			return nil, err
+		}
+		if !in.DryRun {
+			s.recordAction(ctx, Written{By: in.By}, audit.Repair, in.Name)
 		}
 		if home.Body.ID != s.cfg.Self.ID {
 			return nil, redirectToNode(ctx, "the volume", &home.Body)

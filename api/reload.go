@@ -2,11 +2,13 @@ package api
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"net/http"
 	"strings"
 
 	"github.com/selfware/selfware/access"
+	"github.com/selfware/selfware/internal/operator/audit"
 	"github.com/selfware/selfware/internal/operator/cmdline"
 	"github.com/selfware/selfware/tree"
 )
@@ -14,7 +16,10 @@ import (
 // This file serves reloads. A reload does not change the replicated state; the request goes to the node
 // that runs the worker.
 
-type reloadInput struct{ Body Reload }
+type reloadInput struct {
+	By   string `header:"X-Selfware-By" default:"api" maxLength:"256" doc:"Name of the caller, which is recorded in the events"`
+	Body Reload
+}
 
 func (s *Server) addReloadRoutes() {
 	addRoute(s, read, access.View, newGetOperation("reloadable", "/v1/reload", "children", "List the workers at and below a path that have `reload`, in start order"), s.getReloadable)
@@ -53,7 +58,11 @@ func cannotReloadError(path, why string) error {
 func (s *Server) reloadWorker(ctx context.Context, in *reloadInput) (*answer[Done], error) {
 	path := in.Body.Path
 	if !requestInfoOf(ctx).here {
-		if err := s.checkReloadsHere(ctx, path); err != nil {
+		err := s.checkReloadsHere(ctx, path)
+		if err == nil || errors.As(err, new(*nodeRedirect)) {
+			s.recordAction(ctx, Written{By: in.By}, audit.Reload, path)
+		}
+		if err != nil {
 			return nil, err
 		}
 	}

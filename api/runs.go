@@ -10,6 +10,7 @@ import (
 
 	"github.com/selfware/selfware/access"
 	"github.com/selfware/selfware/fsm"
+	"github.com/selfware/selfware/internal/operator/audit"
 	"github.com/selfware/selfware/internal/shipping/repostate"
 	"github.com/selfware/selfware/schedule"
 	"github.com/selfware/selfware/spec"
@@ -61,6 +62,9 @@ func (s *Server) runJob(ctx context.Context, in *runJobInput) (_ *answer[JobRun]
 	}
 	if _, err := s.submitCommand(ctx, in.Written, cmd, ""); err != nil {
 		return nil, err
+	}
+	if isBackup {
+		s.recordAction(ctx, in.Written, audit.RunBackup, set.Path)
 	}
 	var a answer[JobRun]
 	a.Index = s.readState(func(p *stateReader) {

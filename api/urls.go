@@ -10,6 +10,7 @@ import (
 	"github.com/selfware/selfware/fsm"
 	"github.com/selfware/selfware/internal/https/site"
 	"github.com/selfware/selfware/internal/https/sitestatus"
+	"github.com/selfware/selfware/internal/operator/audit"
 	"github.com/selfware/selfware/relay"
 )
 
@@ -81,5 +82,9 @@ func (s *Server) renewCertificate(ctx context.Context, in *renewInput) (*answer[
 		return nil, badRequest("the cluster cannot renew the certificate of %s, because it is your own; store a new one with `selfware-node secret set %s`", host, name)
 	}
 	cmd := fsm.Command{Type: fsm.TypeSites, Sites: &fsm.SitesChange{Renew: host}}
-	return s.submitCommand(ctx, in.Written, cmd, "a new certificate for "+host+" is being ordered; `selfware-node urls` shows the result")
+	done, err := s.submitCommand(ctx, in.Written, cmd, "a new certificate for "+host+" is being ordered; `selfware-node urls` shows the result")
+	if err == nil {
+		s.recordAction(ctx, in.Written, audit.Renew, host)
+	}
+	return done, err
 }

@@ -10,8 +10,10 @@ import (
 
 	"github.com/selfware/selfware/fsm"
 	"github.com/selfware/selfware/internal/operator/action"
+	"github.com/selfware/selfware/internal/operator/audit"
 	"github.com/selfware/selfware/internal/textutil"
 	"github.com/selfware/selfware/tree"
+	"github.com/selfware/selfware/tree/message"
 )
 
 func sortedKeys[V any](m map[string]V) []string { return slices.Sorted(maps.Keys(m)) }
@@ -216,9 +218,14 @@ func (s *Server) runChildAction(ctx context.Context, verb string, in *verbInput)
 	if verb == "move" {
 		volumes = s.predictVolumeMove(in.Body)
 	}
+	var namesCaller bool
 	done, err := s.submitAndDescribe(ctx, in.Written, cmd, func(r fsm.Result) string {
+		namesCaller = slices.ContainsFunc(r.Decisions, func(d tree.Decision) bool { return d.Cause.Kind == tree.CauseOperator })
 		return volumes.addToAnswer(cmp.Or(describeTurns(verb, in.Body.Path, r.Decisions), s.describeResult(r, what)), in.Body)
 	})
+	if err == nil && verb == "move" && !namesCaller { // it has begun or cancelled a move of volumes
+		s.recordAction(ctx, in.Written, audit.Move, in.Body.Path)
+	}
 	if err == nil && operation.TakesGroup {
 		done.Body.Siblings = s.siblingsRestartedWith(in.Body.Path)
 	}
@@ -310,6 +317,7 @@ func (s *Server) doneAnswer(message string) *answer[Done] {
 }
 
 type transferInput struct {
+	By   string `header:"X-Selfware-By" default:"api" maxLength:"256" doc:"Name of the caller, which is recorded in the events"`
 	Body *Transfer
 }
 
@@ -318,6 +326,7 @@ func (s *Server) transferLeadership(ctx context.Context, in *transferInput) (*an
 	if in.Body != nil {
 		to = in.Body.To
 	}
+	s.recordAction(ctx, Written{By: in.By}, audit.Transfer, message.Clip(to, tree.MaxWhy)) // afterwards this node cannot write to the log
 	if err := s.cfg.Cluster.Transfer(ctx, to); err != nil {
 		return nil, s.toProblemWithDefault(err, CodeRefused)
 	}

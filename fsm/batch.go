@@ -5,6 +5,7 @@ import (
 	"maps"
 
 	"github.com/selfware/selfware/internal/https/site"
+	"github.com/selfware/selfware/internal/operator/audit"
 	"github.com/selfware/selfware/supervisor"
 	"github.com/selfware/selfware/tree"
 	"github.com/selfware/selfware/tree/message"
@@ -36,6 +37,8 @@ func (t Type) NeedsLevel() Need {
 		return Need{What: "a mirrored volume", Level: mirrorLevel}
 	case TypeExec:
 		return Need{What: "exec", Level: 2}
+	case TypeAudit:
+		return Need{What: "an event about a request", Level: audit.Level}
 	case TypeSites:
 		return Need{What: "settings and certificates of sites", Level: sitesLevel}
 	case TypeNotify:

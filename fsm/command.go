@@ -8,6 +8,7 @@ import (
 
 	"github.com/selfware/selfware/internal/https/site"
 	"github.com/selfware/selfware/internal/mirror/record"
+	"github.com/selfware/selfware/internal/operator/audit"
 	"github.com/selfware/selfware/link"
 	"github.com/selfware/selfware/tree"
 )
@@ -55,6 +56,7 @@ const (
 	TypeBackup
 	TypeSites
 	TypeMirror
+	TypeAudit
 	typeEnd
 )
 
@@ -109,6 +111,8 @@ type Command struct {
 	Run  *tree.RunJob  `cbor:"41,keyasint,omitempty"`
 
 	Exec *Exec `cbor:"57,keyasint,omitempty"`
+
+	Audit *audit.Entry `cbor:"58,keyasint,omitempty"`
 
 	Volume *VolumeChange `cbor:"61,keyasint,omitempty" json:"volumes" level:"2"`
 	// Lose, for TypeNodeLeft, names the volumes of the node, which are removed.
@@ -343,6 +347,8 @@ func (c *Command) validate() error {
 		ok = c.Notify != nil
 	case TypeExec:
 		ok = c.Exec != nil
+	case TypeAudit:
+		ok = c.Audit != nil && auditMessages[c.Audit.Action] != ""
 	case TypeNetwork:
 		ok = c.Network != nil
 	case TypeBackup:

@@ -224,7 +224,7 @@ func (s *state) dispatchCommand(c *Command) Result {
 		return s.applyWithEncrypted(c, s.applyBatch)
 	case TypeVerb:
 		if len(c.Drop) > 0 {
-			return s.dropRevisions(c.Verb.Path, c.Drop)
+			return s.dropRevisions(c.Verb.Path, c.Drop, c.By)
 		}
 		return s.applyVerb(c.Verb, c.By)
 	case TypeScale:
@@ -241,6 +241,8 @@ func (s *state) dispatchCommand(c *Command) Result {
 		return s.changeNotify(c.Notify, c.By)
 	case TypeExec:
 		return s.recordExec(c.Exec, c.By)
+	case TypeAudit:
+		return s.recordAudit(c.Audit, c.By)
 	case TypeNetwork:
 		return s.changeNetwork(c.Network, c.By)
 	case TypeBackup:

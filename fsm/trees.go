@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"github.com/selfware/selfware/internal/https/site"
+	"github.com/selfware/selfware/internal/operator/audit"
 	"github.com/selfware/selfware/supervisor"
 	"github.com/selfware/selfware/tree"
 	"github.com/selfware/selfware/tree/message"
@@ -213,14 +214,18 @@ func (s *state) applyVerb(v *Verb, by string) Result {
 }
 
 // dropRevisions forgets previous revisions of a tree. From then on, the stores may delete their files (P21).
-func (s *state) dropRevisions(name string, numbers []int) Result {
+func (s *state) dropRevisions(name string, numbers []int, by string) Result {
 	t := s.trees[name]
 	if t == nil {
 		return Result{Err: unknownTreeError(name)}
 	}
 	s.copyTreeForImages(t)
 	for _, number := range t.DropVersions(numbers) {
-		s.appendRecord(Record{Kind: KindTree, Sentence: s.storedText(newMessage("tree.revision-dropped", text(t.Name()), numberText(number)))})
+		dropped := newMessage("tree.revision-dropped", text(t.Name()), numberText(number))
+		if s.level >= audit.Level {
+			dropped = newMessage("tree.revision-dropped", text(t.Name()), numberText(number), plainText(by))
+		}
+		s.appendRecord(Record{Kind: KindTree, Sentence: s.storedText(dropped)})
 	}
 	s.pruneEncrypted(t.Name())
 	s.indexes.markTreeTouched(t.Name())

@@ -243,7 +243,20 @@ var Today = Catalog{
 	"worker.name":     "refused: the name {0} belongs to another kind of node; give another --name, or remove that one: selfware-node leave {0a}",
 	"worker.replaced": "another node has taken the place of this worker node",
 
-	"tree.revision-dropped": "tree {0} no longer keeps revision {1}, to make room for new files",
+	"tree.revision-dropped": "tree {0} no longer keeps revision {1}, to make room for new files[ (by {2})]",
+
+	// Requests that lead to no decision. The arguments are the tree, the subject and the caller.
+	"audit.reload":         "tree {0} is asked to reload {1} (by {2})",
+	"audit.move":           "tree {0} is asked to move {1} (by {2})",
+	"audit.repair":         "tree {0} is asked to repair the volume {1} (by {2})",
+	"audit.backup":         "tree {0} is asked to run the backup {1} (by {2})",
+	"audit.backup.cancel":  "tree {0} has cancelled the runs of the backup {1} (by {2})",
+	"audit.restore":        "tree {0} begins to restore {1} (by {2})",
+	"audit.restore.cancel": "tree {0} has cancelled the restore of {1} (by {2})",
+	"audit.renew":          "a new certificate is requested for {1} (by {2})",
+	"audit.transfer":       "a transfer of leadership[ to {1}] is requested (by {2})",
+	"audit.unlock":         "the cluster is unlocked with the recovery code (by {2})",
+	"audit.secure":         "the nodes have keys now (by {2})",
 
 	// Revisions, and the refusals of a revert that names no revision.
 	"revision.failed":     "{0} failed ({1})",

@@ -14,8 +14,9 @@ import (
 
 // This file lets an operator give up the old revisions of a tree. A deploy never does that to another tree.
 
-// Prune gives up all revisions of a tree that could give way to its own deploy, and returns their numbers.
-func (c *Coordinator) Prune(ctx context.Context, name string) (dropped []int, err error) {
+// Prune gives up all revisions of a tree that could give way to its own deploy, and returns their numbers. by names
+// the caller.
+func (c *Coordinator) Prune(ctx context.Context, name, by string) (dropped []int, err error) {
 	t, err := c.leadingTerm()
 	if err != nil {
 		return nil, err
@@ -27,7 +28,7 @@ func (c *Coordinator) Prune(ctx context.Context, name string) (dropped []int, er
 	for _, revision := range old {
 		dropped = append(dropped, revision.number)
 	}
-	return dropped, t.dropRevisions(ctx, name, dropped)
+	return dropped, t.dropRevisions(ctx, name, dropped, by)
 }
 
 // listPrunable returns the revisions that Prune would give up.

@@ -35,6 +35,8 @@ type Deploy struct {
 	Exact, DryRun bool
 	// VisibleTree is set if the caller has rights for only that tree.
 	VisibleTree string
+	// By names the caller, for the events.
+	By string
 }
 
 // oldRevision is a revision that may give way. folders are released when it and all older ones have done so.
@@ -91,11 +93,11 @@ func (c *Coordinator) MakeRoom(ctx context.Context, d Deploy) (answer fileapi.Ro
 	if d.DryRun || len(answer.Dropped) == 0 {
 		return answer, nil
 	}
-	return answer, t.dropRevisions(ctx, d.Spec.Name, answer.Dropped)
+	return answer, t.dropRevisions(ctx, d.Spec.Name, answer.Dropped, d.By)
 }
 
-func (t *term) dropRevisions(ctx context.Context, name string, numbers []int) error {
-	drop := fsm.Command{Type: fsm.TypeVerb, Verb: &fsm.Verb{Path: name}, Drop: numbers}
+func (t *term) dropRevisions(ctx context.Context, name string, numbers []int, by string) error {
+	drop := fsm.Command{Type: fsm.TypeVerb, Verb: &fsm.Verb{Path: name}, Drop: numbers, By: by}
 	result, err := t.c.cfg.Cluster.Submit(ctx, drop)
 	t.awaitReleases(ctx)
 	return cmp.Or(err, result.Err)

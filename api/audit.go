@@ -1,0 +1,31 @@
+package api
+
+import (
+	"context"
+	"time"
+
+	"github.com/selfware/selfware/fsm"
+	"github.com/selfware/selfware/internal/operator/audit"
+)
+
+// auditTimeout limits how long an event may delay the request that it is about.
+const auditTimeout = 2 * time.Second
+
+// recordAction adds an event that names the caller of a request which leads to no decision. It only logs a failure, because
+// a request such as a transfer of leadership must also work while the log is slow.
+func (s *Server) recordAction(ctx context.Context, in Written, action audit.Action, subject string) {
+	var level int
+	s.cfg.Cluster.Machine().View(func(v fsm.View) { level = v.Level() })
+	if level < audit.Level {
+		return
+	}
+	cmd := fsm.Command{Type: fsm.TypeAudit, Audit: &audit.Entry{Action: action, Subject: subject}, By: in.recordedAuthor(ctx)}
+	if in.Key != "" {
+		cmd.Request = in.Key + ".audit" // a repeated request adds no second event
+	}
+	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), auditTimeout)
+	defer cancel()
+	if _, err := s.cfg.Cluster.Submit(ctx, cmd); err != nil {
+		s.log.Warn("cannot record a request in the events", "subject", subject, "by", cmd.By, "why", err)
+	}
+}
