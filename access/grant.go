@@ -93,6 +93,8 @@ type Grant struct {
 	Unused bool `cbor:"91,keyasint,omitempty" json:"-" level:"5"`
 	// Lifetime is the time from the creation of the grant to Until. It is 0 for a grant that was created below level 5.
 	Lifetime time.Duration `cbor:"92,keyasint,omitempty" json:"-" level:"5"`
+	// IsLogin is true if the credential comes from a login token. It is false for a grant that was created below level 7.
+	IsLogin bool `cbor:"93,keyasint,omitempty" json:"-" level:"7"`
 }
 
 // maxNameLength limits the names of people and programs.

@@ -4,6 +4,7 @@ import (
 	"context"
 	"crypto/rand"
 	"encoding/hex"
+	"encoding/json"
 	"encoding/pem"
 	"net/http"
 	"slices"
@@ -12,6 +13,7 @@ import (
 
 	"github.com/selfware/selfware/access"
 	"github.com/selfware/selfware/fsm"
+	"github.com/selfware/selfware/internal/operator/grantterms"
 )
 
 // Lifetimes of invitations and logins.
@@ -83,7 +85,7 @@ func (s *Server) getAccess(ctx context.Context, in *Asked) (*answer[Grants], err
 			}
 			st := GrantStatus{
 				Name: g.Name, Role: g.Role.String(), Tree: g.Tree, As: g.As, Hosts: strings.Join(g.Hosts, ","), Local: g.Local, From: g.From, By: g.By,
-				Invited: g.Invitation != nil && p.v.Clock() < g.Invited, Used: p.wallTime(g.Used),
+				Invited: g.Invitation != nil && p.v.Clock() < g.Invited, Used: p.wallTime(g.Used), Renewal: Grant(grantterms.Of(g)),
 			}
 			if end := g.End(); end > 0 {
 				st.Until = p.wallTime(end)
@@ -178,13 +180,13 @@ func (s *Server) handleLogin(ctx context.Context, in *loginInput) (*answer[Logge
 	s.cfg.Cluster.Machine().View(func(v fsm.View) { a = *v.Access() })
 	now := s.lastKnownClusterTime()
 	i := slices.IndexFunc(a.Grants, func(g access.Grant) bool {
-		return access.Same(g.Hash, hash) || access.Same(g.Invitation, invitation) && now < g.Invited
+		return access.Same(g.Hash, hash) || access.Same(g.Invitation, invitation) && now < g.Invited && !g.Ended(now)
 	})
 	if i < 0 { // refuse before submitting, so that unauthenticated clients cannot fill the log
-		if p := s.refuseCredential(caller, access.Rights{}, access.ErrUnknown); p.Status == http.StatusTooManyRequests {
+		if p := s.countWrongCredential(caller, access.Rights{}, access.ErrUnknown); p != nil {
 			return nil, p
 		}
-		return nil, forbidden("this login token is not valid: it can be used once, within %v; ask for a new token (selfware-node access add NAME)", invitationLifetime)
+		return nil, refuseLoginToken(a.Grants, invitation)
 	}
 	g := a.Grants[i]
 	out := LoggedIn{Name: g.Name, Role: g.Role.String(), Tree: g.Tree}
@@ -201,9 +203,16 @@ func (s *Server) handleLogin(ctx context.Context, in *loginInput) (*answer[Logge
 	return &answer[LoggedIn]{index, out}, nil
 }
 
+// rightsAnswer is an answer with the caller's grant, from which other nodes write their advice.
+type rightsAnswer struct {
+	Index uint64 `header:"X-Selfware-Index" doc:"Log index of the state that the answer shows"`
+	Grant string `header:"X-Selfware-Grant" hidden:"true"`
+	Body  access.Rights
+}
+
 // getRights returns the rights of the caller. Other nodes also call it, to check the callers that they
 // serve.
-func (s *Server) getRights(ctx context.Context, _ *struct{}) (*answer[access.Rights], error) {
+func (s *Server) getRights(ctx context.Context, _ *struct{}) (*rightsAnswer, error) {
 	if err := s.cfg.Cluster.Verify(ctx); err != nil {
 		return nil, err
 	}
@@ -211,5 +220,6 @@ func (s *Server) getRights(ctx context.Context, _ *struct{}) (*answer[access.Rig
 	if err != nil {
 		rights = access.Rights{}
 	}
-	return &answer[access.Rights]{s.replicaIndex(), rights}, nil
+	grant, _ := json.Marshal(s.findCallerGrant(callerOf(ctx))) // a plain struct
+	return &rightsAnswer{Index: s.replicaIndex(), Grant: string(grant), Body: rights}, nil
 }

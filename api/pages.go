@@ -75,7 +75,7 @@ func (s *Server) admitPage(w http.ResponseWriter, r *http.Request, from shares) 
 		case r.URL.Path == web.LoginPath && r.Method == http.MethodPost:
 			s.loginBrowser(w, r)
 		case r.URL.Path == web.LoginPath: // for a viewer who already has access and wants more rights
-			web.Refuse(w, r, loginRequiredPage(r, &Problem{Status: http.StatusOK}))
+			web.Refuse(w, r, s.moreRightsPage(r, rights))
 		case s.hasReplica():
 			s.servePageLocally(w, r)
 		default:
@@ -156,6 +156,9 @@ func loginRequiredPage(r *http.Request, p *Problem) web.Refusal {
 	if p.Detail != loginRequiredText {
 		why.Text = p.Detail
 	}
+	if len(p.Errors) > 0 && p.Errors[0].Location == credentialLocation {
+		why.Text, why.Steps[0].Command = p.Errors[0].Message, p.Errors[0].Hint
+	}
 	why.Login = r.TLS != nil && r.Header.Get("Via") != viaWorker
 	if why.Login && r.Header.Get("Sec-Fetch-Site") == "cross-site" { // a link from an alert is opened without the cookie
 		why.Again = r.URL.RequestURI()
@@ -178,7 +181,11 @@ func (s *Server) loginBrowser(w http.ResponseWriter, r *http.Request) {
 		_, err = s.callAPI(r.Context(), http.MethodPost, "/v1/login", http.Header{}, body)
 	}
 	if err != nil {
-		web.Refuse(w, r, loginRequiredPage(r, forbidden("%v", err)))
+		refusal := forbidden("%v", err)
+		if p, isAnswer := errors.AsType[*Problem](err); isAnswer {
+			refusal.Errors = p.Errors
+		}
+		web.Refuse(w, r, loginRequiredPage(r, refusal))
 		return
 	}
 	s.awaitCredential(r.Context(), credential)

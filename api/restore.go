@@ -4,11 +4,11 @@ import (
 	"context"
 	"fmt"
 	"slices"
-	"strings"
 
 	"github.com/selfware/selfware/access"
 	"github.com/selfware/selfware/fsm"
 	"github.com/selfware/selfware/internal/operator/cmdline"
+	"github.com/selfware/selfware/internal/operator/grantterms"
 	"github.com/selfware/selfware/internal/textutil"
 	"github.com/selfware/selfware/notify"
 	"github.com/selfware/selfware/tree"
@@ -79,7 +79,7 @@ func (s *Server) describeForeignRestore(r Restore, saved Saved, before ownSettin
 const maxRestoreNotes = 20
 
 func describeRestoredGrants(saved, before, after []access.Grant) (lines []string) {
-	var restored, replaced, commands []string
+	var restored, replaced, logins, commands []string
 	for _, g := range saved {
 		sameName := func(other access.Grant) bool { return other.Name == g.Name }
 		switch own := slices.IndexFunc(before, sameName); {
@@ -89,13 +89,19 @@ func describeRestoredGrants(saved, before, after []access.Grant) (lines []string
 		case own >= 0:
 		case slices.ContainsFunc(after, sameName):
 			restored = append(restored, g.Name)
+			if terms := grantterms.Of(g); g.Hash != nil && !terms.Print {
+				logins = append(logins, "  "+terms.Command(g.Name))
+			}
 		default:
-			commands = append(commands, "  "+formatGrantCommand(g))
+			commands = append(commands, "  "+grantterms.Of(g).Command(g.Name))
 		}
 	}
 	if len(restored) > 0 {
 		lines = append(lines, "Restored the access of "+textutil.AndList(restored)+". If you revoked any of them after the backup, run `selfware-node access remove NAME` again.",
-			"This cluster has a new CA. Give programs the output of `selfware-node access ca`, and people a new login with `selfware-node access add NAME`.")
+			"This cluster has a new CA. Give programs the output of `selfware-node access ca`.")
+	}
+	if len(logins) > 0 {
+		lines = slices.Concat(lines, []string{"People need a new login:"}, limitRestoreNotes(logins))
 	}
 	if len(replaced) > 0 {
 		lines = append(lines, "This cluster keeps its own credentials for "+textutil.AndList(replaced)+"; the saved credentials do not work.")
@@ -105,20 +111,6 @@ func describeRestoredGrants(saved, before, after []access.Grant) (lines []string
 			"and never expired credentials or unused login tokens. To grant it again:")
 	}
 	return append(lines, limitRestoreNotes(commands)...)
-}
-
-// formatGrantCommand returns the command that gives the same rights as g.
-func formatGrantCommand(g access.Grant) string {
-	flags := []string{"--role=" + g.Role.String()}
-	for _, flag := range []string{"--tree=" + g.Tree, "--as=" + g.As, "--from=" + g.From} {
-		if !strings.HasSuffix(flag, "=") {
-			flags = append(flags, flag)
-		}
-	}
-	if g.Local {
-		flags = append(flags, "--local")
-	}
-	return cmdline.FormatWithFlags("access add", []string{g.Name}, flags...)
 }
 
 // describeWaitingPinnedChildren names the children with move_after: never whose node has not joined yet.

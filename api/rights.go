@@ -64,7 +64,7 @@ func (s *Server) checkRights(r *http.Request, need routeRule, rights access.Righ
 	wrongCredential := errors.Is(err, access.ErrUnknown) || errors.Is(err, access.ErrClear)
 	switch {
 	case wrongCredential && !s.cfg.Worker: // a worker node does not pass on credentials that come in clear
-		return s.refuseCredential(callerOf(r.Context()), rights, err)
+		return s.refuseCredential(r.Context(), rights, err)
 	case err != nil && !wrongCredential:
 		return s.toProblem(err)
 	case rights.Role >= need.role:
@@ -75,12 +75,7 @@ func (s *Server) checkRights(r *http.Request, need routeRule, rights access.Righ
 	case rights.Role == access.None:
 		return newProblem(http.StatusUnauthorized, CodeUnauthorized, loginRequiredText)
 	}
-	local := ""
-	if !rights.Granted { // an account of this machine
-		local = " --local"
-	}
-	return forbidden("%s has the role %s here, but this requires %s: become root on a node, or ask an admin to run `selfware-node access add %[1]s --role %[3]s%s`",
-		rights.Name, rights.Role, need.role, local)
+	return s.refuseRole(r.Context(), rights, need)
 }
 
 const loginRequiredText = "this cluster requires a login: run `selfware-node access add NAME` as root on a node, then run the `selfware-node login` command that it prints here; " +
@@ -171,20 +166,25 @@ func (s *Server) recordGrantUses() {
 	}
 }
 
-// refuseCredential returns the answer to an invalid credential. An address that sends too many gets
-// status 429 instead, and those attempts are not logged.
-func (s *Server) refuseCredential(c access.Caller, rights access.Rights, why error) *Problem {
+// refuseCredential returns the answer to an invalid credential.
+func (s *Server) refuseCredential(ctx context.Context, rights access.Rights, why error) *Problem {
+	if p := s.countWrongCredential(callerOf(ctx), rights, why); p != nil {
+		return p
+	}
+	if errors.Is(why, access.ErrClear) {
+		return s.refuseClearCredential(ctx)
+	}
+	return s.refuseExpiredCredential(ctx)
+}
+
+// countWrongCredential logs an invalid credential. For an address that sends too many, it returns status 429 instead.
+func (s *Server) countWrongCredential(c access.Caller, rights access.Rights, why error) *Problem {
 	if !s.auth.failures.allowFailure(c.Address, time.Now()) {
 		metrics.LimitCredentials.Reached()
 		return newProblem(http.StatusTooManyRequests, CodeBusy, "too many credentials from this address were wrong: wait a second")
 	}
 	s.log.Warn("a credential is refused", "from", c.Address, "name", rights.Name, "why", why)
-	if errors.Is(why, access.ErrClear) {
-		return newProblem(http.StatusUnauthorized, CodeUnauthorized,
-			"the credential was sent without encryption, so others may have read it: replace it (`selfware-node access add NAME`), and use https://")
-	}
-	return newProblem(http.StatusUnauthorized, CodeUnauthorized,
-		"this credential is not known here, or has expired: on a node, as root, run `selfware-node access add NAME` for a new one")
+	return nil
 }
 
 // rightsRecheckInterval is how often the rights of a stream's caller are looked up again.
@@ -254,9 +254,19 @@ var errLeaderBusy = fmt.Errorf("cannot ask the leader for your rights: %w", clus
 
 // askLeaderForRights asks the leader for the rights of the caller of ctx. It also returns the leader's log index.
 func (s *Server) askLeaderForRights(ctx context.Context) (rights access.Rights, index uint64, err error) {
+	rights, header, err := s.fetchLoginFromLeader(ctx)
+	if err != nil {
+		return rights, 0, err
+	}
+	index, err = strconv.ParseUint(header.Get(HeaderIndex), 10, 64)
+	return rights, index, err
+}
+
+// fetchLoginFromLeader returns the leader's answer to GET /v1/login, for the caller of ctx.
+func (s *Server) fetchLoginFromLeader(ctx context.Context) (rights access.Rights, header http.Header, err error) {
 	id, addr := s.cfg.Cluster.Leader()
 	if id == "" || id == s.cfg.Self.ID {
-		return rights, 0, cluster.ErrNotLeader
+		return rights, nil, cluster.ErrNotLeader
 	}
 	s.otherNodes.addrs.Store(id, addr)
 	var watch sync.WaitGroup
@@ -266,26 +276,25 @@ func (s *Server) askLeaderForRights(ctx context.Context) (rights access.Rights, 
 	watch.Go(func() { s.watchLeader(ctx, func(error) { cancel() }, id, nil, false) })
 	r, err := http.NewRequestWithContext(ctx, http.MethodGet, "/v1/login", nil)
 	if err != nil {
-		return rights, 0, err
+		return rights, nil, err
 	}
 	r, err = (&bufferedRequest{r: r}).copyForNode(ctx, s.cfg.Self.ID, id)
 	if err != nil {
-		return rights, 0, err
+		return rights, nil, err
 	}
 	res, err := s.otherNodes.transport.RoundTrip(r)
 	if err != nil {
-		return rights, 0, s.unreachableProblem(id, err)
+		return rights, nil, s.unreachableProblem(id, err)
 	}
 	defer res.Body.Close()
 	if res.Header.Get(apitype.HeaderCode) == CodeBusy {
-		return rights, 0, errLeaderBusy
+		return rights, nil, errLeaderBusy
 	}
-	index, err = strconv.ParseUint(res.Header.Get(HeaderIndex), 10, 64)
-	if err != nil || res.StatusCode != http.StatusOK {
-		return rights, 0, s.unreachableProblem(id, fmt.Errorf("it answers %s", res.Status))
+	if res.Header.Get(HeaderIndex) == "" || res.StatusCode != http.StatusOK {
+		return rights, nil, s.unreachableProblem(id, fmt.Errorf("it answers %s", res.Status))
 	}
 	err = json.NewDecoder(res.Body).Decode(&rights)
-	return rights, index, err
+	return rights, res.Header, err
 }
 
 // The code below decides whether a voter's replica is recent enough to authorize remote callers. A voter

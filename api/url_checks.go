@@ -10,6 +10,7 @@ import (
 	"github.com/selfware/selfware/cluster"
 	"github.com/selfware/selfware/fsm"
 	"github.com/selfware/selfware/internal/https/site"
+	"github.com/selfware/selfware/internal/operator/grantterms"
 	"github.com/selfware/selfware/tree"
 )
 
@@ -33,12 +34,12 @@ var _ valueOpener = (*cluster.Node)(nil)
 func (s *Server) checkURLRights(rights access.Rights, file *tree.Spec) (err error) {
 	wanted := file.Routes()
 	s.cfg.Cluster.Machine().View(func(v fsm.View) {
-		var granted []string
+		var grant access.Grant
 		if i := slices.IndexFunc(v.Access().Grants, func(g access.Grant) bool { return g.Name == rights.Name }); i >= 0 {
-			granted = v.Access().Grants[i].Hosts
+			grant = v.Access().Grants[i]
 		}
 		all := routesWithRollbacks(v)
-		err = refuseNewRoutes(rights, granted, wanted, all)
+		err = refuseNewRoutes(rights, grant, wanted, all)
 		if t := v.Tree(file.Name); t != nil && err == nil {
 			err = refuseSharedHosts(rights.Tree, hostsWithChangedSecret(t.Routes(), wanted), all)
 		}
@@ -55,7 +56,7 @@ func routesWithRollbacks(v fsm.View) (all []site.Route) {
 }
 
 // refuseNewRoutes is checkURLRights for the routes that a file wants, and all routes that the cluster has.
-func refuseNewRoutes(rights access.Rights, granted []string, wanted, all []site.Route) error {
+func refuseNewRoutes(rights access.Rights, grant access.Grant, wanted, all []site.Route) error {
 	hosts, existing := make(map[string]bool), make(map[string]bool)
 	for i := range wanted {
 		hosts[wanted[i].Host] = true
@@ -71,14 +72,25 @@ func refuseNewRoutes(rights access.Rights, granted []string, wanted, all []site.
 		case len(hosts) > maxScopedHosts || len(wanted) > maxScopedRoutes:
 			return forbidden("%s would have more than %d host names or %d URLs. Your rights are for one tree: use fewer, or ask somebody who may apply all trees",
 				rights.Tree, maxScopedHosts, maxScopedRoutes)
-		case rights.Role >= access.Admin && !site.IsGranted(granted, r.Host): // an operator can only roll back to a file that an admin has applied
-			return forbidden("%s may not add a URL with the host %s. Your rights are for one tree: ask for access with --url %s", rights.Name, r.Host, r.Host)
+		case rights.Role >= access.Admin && !site.IsGranted(grant.Hosts, r.Host): // an operator can only roll back to a file that an admin has applied
+			terms := grantterms.Of(grant).WithHosts(listHostsToGrant(grant, wanted, existing)...)
+			return forbidden("%s may not add a URL with the host %s. Your rights are for one tree: %s", rights.Name, r.Host, adviseGrant(rights.Name, terms))
 		}
 		if other := site.FindForeignRoute(all, r); other != nil {
 			return forbidden("%s belongs to the tree %s. Only somebody who may apply all trees can give %s a URL there", other.Host, other.Tree(), rights.Tree)
 		}
 	}
 	return nil
+}
+
+// listHostsToGrant returns the hosts of the new routes that a grant does not have. existing has the keys of the tree's routes.
+func listHostsToGrant(grant access.Grant, wanted []site.Route, existing map[string]bool) (hosts []string) {
+	for _, r := range wanted {
+		if !existing[r.Key()] && !site.IsGranted(grant.Hosts, r.Host) && !slices.Contains(hosts, r.Host) {
+			hosts = append(hosts, r.Host)
+		}
+	}
+	return hosts
 }
 
 // prepareSitesForSecrets refuses new values that do not fit the hosts whose certificates they replace. It also measures the

@@ -43,7 +43,7 @@ func TestTokensTakeNoRequestsFromOtherTrees(t *testing.T) {
 			all = others
 			continue
 		}
-		if refuseNewRoutes(access.Rights{Role: access.Admin, Tree: name}, granted, file.Routes(), all) != nil {
+		if refuseNewRoutes(access.Rights{Role: access.Admin, Tree: name}, access.Grant{Hosts: granted}, file.Routes(), all) != nil {
 			continue
 		}
 		accepted++
@@ -70,7 +70,7 @@ func TestShareOfHosts(t *testing.T) {
 	for i := range maxScopedHosts + 1 {
 		wanted = append(wanted, site.Route{URL: site.URL{Host: fmt.Sprintf("h%d.test", i)}, Address: "shop/web:http"})
 	}
-	rights, granted := access.Rights{Role: access.Admin, Tree: "shop"}, []string{"*.test"}
+	rights, granted := access.Rights{Role: access.Admin, Tree: "shop"}, access.Grant{Hosts: []string{"*.test"}}
 	if err := refuseNewRoutes(rights, granted, wanted[1:], nil); err != nil {
 		t.Errorf("the whole share: %v", err)
 	}

@@ -84,7 +84,7 @@ func (s *Server) enrollWorkerNode(ctx context.Context, in *enrollInput) (*answer
 	}
 	part, err := s.cfg.Workers.Enroll(ctx, access.Hash(string(in.Body.Secret)), in.Body.Name, in.Body.Public)
 	if errors.Is(err, access.ErrUnknown) {
-		if p := s.refuseCredential(caller, access.Rights{}, err); p.Status == http.StatusTooManyRequests {
+		if p := s.countWrongCredential(caller, access.Rights{}, err); p != nil {
 			return nil, p
 		}
 		return nil, forbidden("this token has expired, or was already used; `selfware-node token --worker` creates a new token")

@@ -14,6 +14,9 @@ const MaxGrants = 1_000
 // unusedGrantLevel is the first level that has access.Grant.Unused and Lifetime.
 const unusedGrantLevel = 5
 
+// loginGrantLevel is the first level that has access.Grant.IsLogin.
+const loginGrantLevel = 7
+
 // Access says who may use the API. A cluster that is created at level 1 or later is closed from the
 // start.
 type Access struct {
@@ -90,6 +93,7 @@ func (s *state) putGrant(g access.Grant, by string) Result {
 		g.Unused = true
 		g.Lifetime = g.Until - s.clock
 	}
+	g.IsLogin = g.Invitation != nil && s.level >= loginGrantLevel
 	i, found := s.findGrant(g.Name)
 	grants := slices.Clone(s.access.Grants) // readers may still hold the old slice
 	switch {

@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"github.com/selfware/selfware/access"
-	"github.com/selfware/selfware/internal/operator/cmdline"
+	"github.com/selfware/selfware/internal/operator/grantterms"
 	"github.com/selfware/selfware/tree/message"
 )
 
@@ -54,18 +54,7 @@ func (s *survey) knownLifetime(g access.Grant) time.Duration {
 	return g.Until - created
 }
 
-// renewTokenRemedy returns the command that replaces a token by a token with the same rights.
+// renewTokenRemedy returns the command that replaces a token by a token with the same rights and the same lifetime.
 func renewTokenRemedy(g access.Grant) Remedy {
-	flags := []string{"--role=" + g.Role.String()}
-	if g.Tree != "" {
-		flags = append(flags, "--tree="+g.Tree)
-	}
-	if g.As != "" {
-		flags = append(flags, "--as="+g.As)
-	}
-	for _, host := range g.Hosts {
-		flags = append(flags, "--url="+host)
-	}
-	command := cmdline.FormatWithFlags("access add", []string{g.Name}, append(flags, "--for=90d", "--print")...)
-	return Remedy{Text: "Create a new token; the old token stops working at once", Command: command}
+	return Remedy{Text: "Create a new token; the old token stops working at once", Command: grantterms.Of(g).Command(g.Name)}
 }

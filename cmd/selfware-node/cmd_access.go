@@ -29,7 +29,8 @@ func accessCommand() *cli.Command {
 				Description: "   Prints a login command that the person can use once. The roles are:\n\n" +
 					"       view     see trees, nodes and events\n" +
 					"       operate  also read logs and tree files, and start, stop and move programs\n" +
-					"       admin    do everything",
+					"       admin    do everything\n\n" +
+					"   If NAME has access already, the command replaces it, and says which limits went away.",
 				Flags: []cli.Flag{
 					&cli.StringFlag{Name: "role", Usage: "`ROLE` to give: view, operate or admin (required)"},
 					&cli.StringFlag{Name: "tree", Usage: "limit the access to this `TREE`"},
@@ -62,7 +63,7 @@ func accessCommand() *cli.Command {
 
 func grantAccess(c *cli.Context, cl *client.Client) error {
 	if c.String("role") == "" {
-		return usagef("--role is missing: give %s the role view, operate or admin", c.Args().First())
+		return usagef("--role is missing: give %s the role view, operate or admin%s", c.Args().First(), adviseRenewingGrant(c, cl))
 	}
 	if _, err := access.ParseRole(c.String("role")); err != nil {
 		return usagef("cannot use --role %q: choose view, operate or admin", c.String("role"))
@@ -76,11 +77,16 @@ func grantAccess(c *cli.Context, cl *client.Client) error {
 		Role: c.String("role"), Tree: c.String("tree"), As: c.String("as"), For: long,
 		Local: c.Bool("local"), From: c.String("from"), Print: c.Bool("print"), Hosts: strings.Join(c.StringSlice("url"), ","),
 	}
+	old, isReplaced := fetchGrant(c.Context, cl, name)
 	got, err := cl.Grant(c.Context, name, grant)
+	if err != nil {
+		return err
+	}
+	if isReplaced {
+		defer warnOfLostLimits(c, old, grant)
+	}
 	summary := describeGrant(name, grant)
 	switch {
-	case err != nil:
-		return err
 	case got.CA == "" && got.Credential+got.Invitation != "":
 		return errNoKeys
 	case got.Credential != "":

@@ -18,6 +18,7 @@ import (
 	"github.com/selfware/selfware/cmd/selfware-node/show"
 	"github.com/selfware/selfware/internal/network/ssh"
 	"github.com/selfware/selfware/internal/operator/cmdline"
+	"github.com/selfware/selfware/internal/operator/grantterms"
 	"github.com/selfware/selfware/internal/operator/logins"
 )
 
@@ -252,11 +253,12 @@ func explainExpiredLogin(a *logins.Login, err error) error {
 	if a == nil || !errors.Is(err, client.ErrForeign) && (!errors.As(err, &p) || p.Status != http.StatusUnauthorized) {
 		return nil
 	}
-	flags := []string{"--role=" + a.Role}
-	if a.Tree != "" {
-		flags = append(flags, "--tree="+a.Tree)
+	again, isComplete := grantterms.Terms{Role: a.Role, Tree: a.Tree}.Command(a.Name), false
+	if p != nil && len(p.Errors) > 0 && p.Errors[0].Location == "header.Authorization" {
+		// A node cannot tell a login with --for from a token if the grant was created below level 7.
+		again, isComplete = show.Clean(strings.Replace(p.Errors[0].Hint, " --print", "", 1)), true
+		err = errors.New(p.Errors[0].Message)
 	}
-	again := cmdline.FormatWithFlags("access add", []string{a.Name}, flags...)
 	via := ""
 	var destinations []string
 	for _, m := range a.Machines {
@@ -264,6 +266,9 @@ func explainExpiredLogin(a *logins.Login, err error) error {
 		destinations = append(destinations, ssh.Scheme+m.SSH.String())
 	}
 	advice := fmt.Sprintf("ask an admin to run\n  %s\nand then run the login command that it prints%s", again, via)
+	if !isComplete {
+		advice += ". The admin must add the other limits that your access had, such as --for"
+	}
 	if len(destinations) > 0 && a.Role == "admin" && a.Tree == "" {
 		advice = fmt.Sprintf("with root or sudo on the machines, log in again with `login ssh://HOST`:\n  %s\nOtherwise, %s", cmdline.Format("login", destinations...), advice)
 	}

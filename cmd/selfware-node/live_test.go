@@ -260,7 +260,7 @@ func TestRestoreInAnotherCluster(t *testing.T) {
 	if r.code != 0 || !found || !strings.Contains(r.err, "that need them cannot start: mill/key") {
 		t.Fatalf("without the recovery code: exit code %d, %s", r.code, r.err)
 	}
-	for _, command := range []string{"access add ci --role operate", "notify set --format json", "notify heartbeat"} {
+	for _, command := range []string{"access add ci --role operate --print", "notify set --format json", "notify heartbeat"} {
 		if !strings.Contains(r.out, "\n  selfware-node "+command+"\n") {
 			t.Errorf("the restore does not advise %s:\n%s", command, r.out)
 		}

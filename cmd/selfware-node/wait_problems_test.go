@@ -88,7 +88,7 @@ func TestAdviceRenewsAnExpiringToken(t *testing.T) {
 		t.Fatal(err)
 	}
 	answer.Body.Close()
-	l.waitForText(t, "status", add+"90d --print")
-	l.run(t, add+"90d --print")
+	l.waitForText(t, "status", add+"14d --print")
+	l.run(t, add+"14d --print")
 	poll.Until(t, "no warning", func() bool { return !strings.Contains(l.run(t, "status"), "expires") })
 }

@@ -24,8 +24,11 @@ func Access(w io.Writer, all apitype.Grants, s Style) {
 		if used != "-" {
 			used += " ago"
 		}
-		if !g.Until.IsZero() {
-			ends = "in " + formatShortDuration(max(0, g.Until.Sub(s.Now)))
+		switch {
+		case g.Until.After(s.Now):
+			ends = "in " + formatShortDuration(g.Until.Sub(s.Now))
+		case !g.Until.IsZero():
+			ends = "expired"
 		}
 		t.addRow(textCell(g.Name), textCell(g.Role), cellOrDash(strings.TrimSpace(g.Tree+" "+g.Hosts)), cellOrDash(g.As), textCell(with), textCell(used), textCell(ends), textCell(g.By))
 	}
