@@ -42,8 +42,8 @@ type Result struct {
 	Text string
 	// Skipped counts the settings that are not carried over.
 	Skipped int
-	// Warnings has a line for each of those settings without which a service will probably not work, and
-	// for the keys of a Compose file that are unknown, or that no comment names.
+	// Warnings has a line for each of those settings without which a service will probably not work, for
+	// data that a move would leave behind, and for the keys of a Compose file that are unknown, or that no comment names.
 	Warnings string
 	// Data says where a Compose project has the data for the volumes of the tree. It is nil for other formats and for edition 1.
 	Data *composedata.Plan

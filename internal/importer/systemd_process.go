@@ -143,6 +143,9 @@ func (v *service) convertDirectories() {
 		v.addMkdirHook(key, folders)
 		v.setEnv(strings.ToUpper(kind.name)+"_DIRECTORY", strings.Join(folders, ":"), v.peekSetting(key))
 		v.folders = append(v.folders, folders...)
+		if kind.name == "State" {
+			v.stateFolders = folders
+		}
 		if kind.name == "Runtime" && !v.takeIfMatches("RuntimeDirectoryPreserve", truePattern) {
 			v.c.addRemark("The RuntimeDirectory is not removed after a stop.")
 		}
