@@ -41,14 +41,17 @@ func envFormatEntry() entry[draft] {
 		enumKind(formatPlain, formatCompose), "", func(d *draft) *string { return &d.envFormat })
 }
 
-// logAgeKind accepts a duration or the word never.
+// logAgeKind accepts a duration, what parseDays accepts, or the word never.
 func logAgeKind() kind[time.Duration] {
 	age := omitZero(durationKind(time.Hour, maxLogAge))
 	return kind[time.Duration]{
-		schema: map[string]any{"anyOf": []any{age.schema, enumKind("never").schema}},
+		schema: map[string]any{"anyOf": []any{age.schema, enumKind("never").schema, map[string]any{"type": "string", "pattern": daysPattern}}},
 		read: func(r *reader, n *node) (time.Duration, bool) {
 			if n.typ == textValue && n.text == "never" {
 				return logAgeNever, true
+			}
+			if days, isDays := parseDays(n.text); isDays {
+				return days, r.checkDurationRange(n, days, time.Hour, maxLogAge)
 			}
 			return age.read(r, n)
 		},

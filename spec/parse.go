@@ -248,7 +248,12 @@ func unknownKeyHint(name string, valid []string) string {
 		}
 	}
 	meant := synonyms[name]
+	isTreeOrChild := slices.Contains(valid, "children") || slices.Contains(valid, "ports")
 	switch {
+	case isTreeOrChild && (name == "url" || meant == "url"):
+		return "a URL belongs in a port of a child, as in ports: {http: {at: 8080, url: https://shop.example.com}}"
+	case isTreeOrChild && slices.Contains(portTable.keyNames(), name):
+		return fmt.Sprintf("%q belongs in a port of a child, as in ports: {http: {at: 8080, %s: …}}", name, name)
 	case meant == "starts_after" && slices.Contains(valid, "after"):
 		return `did you mean "after"?`
 	case slices.Contains(policyTable.keyNames(), meant) && (slices.Contains(valid, "restart_policy") || slices.Contains(valid, "restart_type")):
