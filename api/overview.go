@@ -21,6 +21,7 @@ import (
 	"github.com/selfware/selfware/fsm"
 	"github.com/selfware/selfware/internal/https/site"
 	"github.com/selfware/selfware/internal/operator/childreport"
+	"github.com/selfware/selfware/internal/operator/heldport"
 	"github.com/selfware/selfware/internal/textutil"
 	"github.com/selfware/selfware/runner/logs"
 	"github.com/selfware/selfware/tree"
@@ -85,6 +86,7 @@ func (s *Server) Overview(ctx context.Context, rights access.Rights) view.Overvi
 	o.Problems = slices.Clone(o.Problems)
 	if rights.Role >= access.Operate {
 		s.addProgramOutput(ctx, o.Problems)
+		s.explainHeldPorts(o.Problems)
 		return o
 	}
 	for i := range o.Problems {
@@ -426,7 +428,7 @@ func selectOutputLines(lines []string) []string {
 	first := max(0, len(lines)-outputLines)
 	last := slices.Clone(lines[first:])
 	for i, line := range slices.Backward(lines) {
-		if !textutil.IsExceptionLine(line) {
+		if !textutil.IsExceptionLine(line) && !heldport.IsAddressInUse(line) {
 			continue
 		}
 		if i < first {
