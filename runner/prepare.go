@@ -102,6 +102,8 @@ func (l *launch) setDir(dir string) error {
 	}
 	info, err := os.Stat(abs)
 	switch {
+	case errors.Is(err, fs.ErrNotExist) && !filepath.IsAbs(dir):
+		return fmt.Errorf("working dir %s does not exist; to upload a folder with the tree file, name it in `files` instead of `dir`", abs)
 	case errors.Is(err, fs.ErrNotExist):
 		return fmt.Errorf("working dir %s does not exist", abs)
 	case err != nil:

@@ -41,6 +41,7 @@ func newApp(sig *signalHandler) *cli.App {
 	commands := allCommands(&app{signals: sig})
 	addDryRuns(commands, "")
 	acceptPathsWithoutSupervisors(commands)
+	acceptListWords(commands)
 	applyCommandDefaults(commands)
 	return &cli.App{
 		Name: programName, HelpName: programName,

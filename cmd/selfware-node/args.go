@@ -50,6 +50,7 @@ type argParser struct {
 	rest       []string
 	flagsEnded bool // "--" was read
 	help       bool
+	listed     bool // a redundant list or ls was read, so no subcommand can follow
 
 	chain        []*cli.Command // the command and its parents, outermost first
 	path         []string       // the names of the commands in chain
@@ -80,8 +81,12 @@ func (a *argParser) fullCommandName() string {
 }
 
 func (a *argParser) parseCommandOrArg(word string) error {
+	if !a.listed && len(a.positional) == 0 && isRedundantListWord(a.path, word) {
+		a.listed = true
+		return nil
+	}
 	commands := a.nextCommands()
-	if len(commands) == 0 {
+	if len(commands) == 0 || a.listed {
 		a.positional = append(a.positional, word)
 		a.flagsEnded = a.flagsEnded || a.hasReachedProgram()
 		return nil

@@ -186,7 +186,7 @@ func TestRefused(t *testing.T) {
 		// Command lines that cannot be meant.
 		{"stauts", 2, "did you mean status?"},
 		{"status --jsonn --data d", 2, "did you mean --json?"},
-		{"status extra --data d", 2, `unexpected argument "extra"`},
+		{"status extra --data d", 2, `cannot show the status of "extra": the node of d is not running`},
 		{"status", 2, "give --data DIR (or SELFWARE_DATA)"},
 		{"status --data d --api x:1", 2, "cannot use --data and --api together"},
 		{"status --api http://a/b", 2, "write host:port"},

@@ -39,7 +39,7 @@ func benchPartCommand() *cli.Command {
 }
 
 func runBench(c *cli.Context) error {
-	if c.NArg() == 1 && c.Args().First() == "list" {
+	if c.NArg() == 1 && isListWord(c.Args().First()) {
 		return bench.List(c.App.Writer)
 	}
 	report, err := bench.Run(c.Context, bench.Config{

@@ -5,6 +5,7 @@ import (
 	"context"
 	"fmt"
 	"slices"
+	"strconv"
 	"strings"
 	"time"
 
@@ -12,8 +13,10 @@ import (
 
 	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/api/client"
+	"github.com/selfware/selfware/internal/importer"
 	"github.com/selfware/selfware/internal/network/ssh"
 	"github.com/selfware/selfware/internal/operator/logins"
+	"github.com/selfware/selfware/tree"
 )
 
 // completionTimeout limits how long a shell waits for the names of nodes and paths.
@@ -113,14 +116,16 @@ func completeCommand() *cli.Command {
 
 // completer finds the completions for one command line.
 type completer struct {
-	app      *cli.App
-	ctx      context.Context
-	cmd      *cli.Command
-	data     string // the values of --data, --api and --cluster so far
-	api      string
-	cluster  string
-	argCount int    // number of positional arguments so far
-	word     string // the unfinished word
+	app     *cli.App
+	ctx     context.Context
+	cmd     *cli.Command
+	data    string // the values of --data, --api and --cluster so far
+	api     string
+	cluster string
+	args    []string // the positional arguments so far
+	// hasFileFlag is set after --file, with which the command tree takes only a whole tree.
+	hasFileFlag bool
+	word        string // the unfinished word
 }
 
 // findCandidates returns the possible completions of the unfinished word current.
@@ -157,6 +162,7 @@ func (k *completer) parseWords(words []string) (open cli.Flag) {
 		case strings.HasPrefix(w, "-") && w != "-":
 			name, value, given := strings.Cut(strings.TrimLeft(w, "-"), "=")
 			f, _ := a.findFlag(name)
+			k.hasFileFlag = k.hasFileFlag || name == "file"
 			if doc, ok := f.(cli.DocGenerationFlag); !ok || !doc.TakesValue() {
 				continue
 			}
@@ -173,7 +179,7 @@ func (k *completer) parseWords(words []string) (open cli.Flag) {
 				}
 			}
 		default:
-			k.argCount++
+			k.args = append(k.args, w)
 		}
 	}
 	k.cmd = a.currentCommand()
@@ -204,11 +210,19 @@ func (k *completer) longFlagNames() []string {
 
 // flagValues returns the possible values of a flag.
 func (k *completer) flagValues(f cli.Flag) []string {
+	usage := ""
+	if doc, ok := f.(cli.DocGenerationFlag); ok {
+		usage = doc.GetUsage()
+	}
+	_, placeholder, _ := strings.Cut(usage, "`")
+	placeholder, _, _ = strings.Cut(placeholder, "`")
 	switch f.Names()[0] {
 	case "cluster":
 		return logins.Labels()
 	case "profile":
-		return []string{"cloud", "fast", "lan", "patient", "wan"}
+		if _, isOfCompose := f.(*cli.StringSliceFlag); !isOfCompose {
+			return []string{"cloud", "fast", "lan", "patient", "wan"}
+		}
 	case "delays":
 		return []string{"typical", "worst"}
 	case "stream":
@@ -219,20 +233,26 @@ func (k *completer) flagValues(f cli.Flag) []string {
 		if k.cmd != nil && k.cmd.Name == "set" { // notify set
 			return []string{"alertmanager", "json", "slack", "text"}
 		}
+		return slices.Sorted(slices.Values(importer.Formats()))
 	case "log-format":
 		return []string{"json", "text"}
 	case "role":
 		return []string{"admin", "operate", "view"}
-	case "to", "node":
-		return k.nodeNames()
-	case "lose":
-		return k.volumeNames()
-	case "tree":
-		return k.treePaths(false)
-	case "data", "token-file", "word-file", "file", "faults", "log", "policy":
+	case "to":
+		if k.cmd.Name == string(tree.RolloutRevert) {
+			return k.revisionNumbers()
+		}
+	case "word-file", "binary":
 		return []string{":files"}
+	case "from":
+		if placeholder == "PATH" { // of this machine
+			return []string{":files"}
+		}
 	}
-	return nil
+	if placeholder == "NAME" { // the name of something new, and not of a grant
+		return nil
+	}
+	return k.valuesOfKind(placeholder)
 }
 
 // commandsOrArgs returns the subcommands that can come next, or else the values that fit the next
@@ -253,10 +273,21 @@ func (k *completer) commandsOrArgs() []string {
 		return names
 	}
 	kinds := strings.Fields(k.cmd.ArgsUsage)
-	if len(kinds) == 0 || k.argCount >= len(kinds) && !strings.Contains(kinds[len(kinds)-1], "...") {
+	if len(kinds) == 0 || len(k.args) >= len(kinds) && !strings.Contains(kinds[len(kinds)-1], "...") {
 		return nil
 	}
-	switch kind := strings.Trim(kinds[min(k.argCount, len(kinds)-1)], "[]."); kind {
+	kind := strings.Trim(kinds[min(len(k.args), len(kinds)-1)], "[].")
+	if k.cmd.Name == "tree" && !k.hasFileFlag {
+		kind = "PATH"
+	}
+	return k.valuesOfKind(kind)
+}
+
+// valuesOfKind returns the values for a placeholder in the help of a command, such as NODE.
+func (k *completer) valuesOfKind(kind string) []string {
+	switch kind {
+	case "FROM", "TO":
+		return k.revisionNumbers()
 	case "NODE":
 		return k.nodeNames()
 	case "PATH":
@@ -265,7 +296,7 @@ func (k *completer) commandsOrArgs() []string {
 		return k.treePaths(false)
 	case "NAME":
 		return k.grantNames()
-	case "VOLUME":
+	case "VOLUME", "VOLUME|BACKUP":
 		return k.volumeNames()
 	case "SECRET":
 		return k.secretNames()
@@ -278,6 +309,20 @@ func (k *completer) commandsOrArgs() []string {
 }
 
 func (k *completer) fetchStatus() apitype.Status { return fetchOrZero(k, (*client.Client).Status) }
+
+// revisionNumbers returns the revisions of the tree that the first argument names, the newest first.
+func (k *completer) revisionNumbers() (numbers []string) {
+	if len(k.args) == 0 {
+		return nil
+	}
+	fetch := func(cl *client.Client, ctx context.Context) ([]apitype.FileVersion, error) {
+		return cl.Versions(ctx, k.args[0])
+	}
+	for _, v := range fetchOrZero(k, fetch) {
+		numbers = append(numbers, strconv.Itoa(v.Number))
+	}
+	return numbers
+}
 
 func (k *completer) secretNames() (names []string) {
 	for _, s := range fetchOrZero(k, (*client.Client).Secrets) {
@@ -327,7 +372,7 @@ func (k *completer) nodeNames() (names []string) {
 }
 
 // commandsWithShortNames lists the commands that accept a short name, such as web for shop/web.
-var commandsWithShortNames = []string{"events", "explain", "logs", "why"}
+var commandsWithShortNames = []string{"events", "explain", "logs", "status", "tree", "why"}
 
 // addShortNames adds the unambiguous short names that begin with the unfinished word. It returns paths
 // unchanged if a full path begins with the word, or if the command does not accept short names.

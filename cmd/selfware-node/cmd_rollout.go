@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"strconv"
+	"strings"
 
 	"github.com/urfave/cli/v2"
 
@@ -28,13 +29,13 @@ func rolloutCommand() *cli.Command {
 		Subcommands: []*cli.Command{
 			subcommand(tree.RolloutPause, "pause a rolling update until you resume it", ""),
 			subcommand(tree.RolloutResume, "continue a rolling update that was paused, waits after its canary, or has halted after a failure", "",
-				waitFlag("wait until the update is complete and all children stay up"), timeoutFlag(), stableForFlag()),
+				waitFlag("wait until the update is complete and all children stay up"), updateTimeoutFlag(), stableForFlag()),
 			subcommand(tree.RolloutRevert, "roll back the last update, or go back to an earlier revision with --to",
 				"   Without --to, this rolls back the last update, whether it is in progress, has halted or has finished.\n"+
 					"   If the current revision is already a rollback, or the update to the previous revision never finished,\n"+
 					"   look up a revision with `rollout history` and give its number to --to.",
-				&cli.IntFlag{Name: "to", Usage: "go back to the revision with this `VERSION` number", DefaultText: "the revision before the last update"},
-				waitFlag("wait until the rollback is complete and all children stay up"), timeoutFlag(), stableForFlag()),
+				&cli.IntFlag{Name: "to", Usage: "go back to the revision with this `NUMBER`", DefaultText: "the revision before the last update"},
+				waitFlag("wait until the rollback is complete and all children stay up"), updateTimeoutFlag(), stableForFlag()),
 			{
 				Name: "history", Usage: "list the recent revisions of a tree file, and what changed in each", ArgsUsage: "TREE",
 				Flags: []cli.Flag{jsonFlag()}, Action: withClient(showTreeHistory),
@@ -122,7 +123,12 @@ func showTreeHistory(c *cli.Context, cl *client.Client) error {
 	show.Versions(c.App.Writer, all, outputStyle())
 	if len(all) > 1 {
 		// This names no revision, because the previous one may be the one that was just rolled back.
-		fmt.Fprintf(c.App.ErrWriter, "to roll back, choose a version above: %s\n", cmdline.FormatWithFlags("rollout revert", []string{c.Args().First()}, "--to=VERSION"))
+		column := "version"
+		if outputStyle().Person {
+			column = "revision"
+		}
+		revert := cmdline.FormatWithFlags("rollout revert", []string{c.Args().First()}, "--to="+strings.ToUpper(column))
+		fmt.Fprintf(c.App.ErrWriter, "to roll back, choose a %s above: %s\n", column, revert)
 	}
 	return nil
 }

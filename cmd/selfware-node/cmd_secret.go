@@ -34,7 +34,7 @@ func secretCommand() *cli.Command {
 					"   all are set or none, and a program that uses several of them restarts once. A value that is\n   unchanged restarts nothing.",
 				Flags: []cli.Flag{
 					&cli.BoolFlag{Name: "dry-run", Usage: "only show which children would restart; no value is read", DisableDefaultText: true},
-					waitFlag("wait until the programs have restarted and stay up; exit with code 1 if one fails"), timeoutFlag(), stableForFlag(),
+					waitFlag("wait until the programs have restarted and stay up; exit with code 1 if one fails"), updateTimeoutFlag(), stableForFlag(),
 				},
 				Action: withClient(setSecrets),
 			},

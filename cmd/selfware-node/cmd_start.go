@@ -16,11 +16,13 @@ import (
 )
 
 func startCommand() *cli.Command {
-	return verbCommand("start", "start children that are stopped, have failed or have finished")
+	return verbCommand("start", "start children that are stopped, have failed or have finished",
+		waitFlag("wait until the children are ready and stay up; exit with code 1 if one of them fails or reaches its restart limit"), childrenTimeoutFlag(), stableForFlag())
 }
 
 func stopCommand() *cli.Command {
-	return verbCommand("stop", "stop children until you start them again")
+	return verbCommand("stop", "stop children until you start them again",
+		waitFlag("wait until their processes have exited; the time for which a worker waits for its clients is added to --timeout"), childrenTimeoutFlag())
 }
 
 // verbCommand returns a command that sends the operation with its name for each path.
@@ -29,7 +31,9 @@ func verbCommand(name, usage string, flags ...cli.Flag) *cli.Command {
 		Name: name, Usage: usage, ArgsUsage: "PATH...", Flags: flags,
 		Description: "   PATH is a child, a supervisor or a tree. If you give several paths, all of them are checked first.\n" +
 			"   The command does not wait for one path before it goes on to the next.",
-		Action: func(c *cli.Context) error { return sendVerbToAll(c, name) },
+		Action: func(c *cli.Context) error {
+			return sendAndWait(c, uniqueArgs(c), func(c *cli.Context) error { return sendVerbToAll(c, name) })
+		},
 	}
 }
 
@@ -101,7 +105,12 @@ func scaleCommand() *cli.Command {
 		Description: "   New instances start, or the instances with the highest numbers stop. The others keep running.\n" +
 			"   A worker without replicas keeps serving until one of its new instances is ready.\n" +
 			"   The new size lasts until you change the key replicas or size in the tree file. Other changes to the file keep it.",
-		Action: withClientPrintingResult(scalePool),
+		Flags: []cli.Flag{
+			waitFlag("wait until the removed instances have exited, or until all instances are ready and stay up"), childrenTimeoutFlag(), stableForFlag(),
+		},
+		Action: func(c *cli.Context) error {
+			return sendAndWait(c, []string{c.Args().First()}, withClientPrintingResult(scalePool))
+		},
 	}
 }
 

@@ -10,11 +10,14 @@ import (
 	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/api/client"
 	"github.com/selfware/selfware/cmd/selfware-node/show"
+	"github.com/selfware/selfware/internal/operator/cmdline"
+	"github.com/selfware/selfware/tree"
 )
 
 func treeCommand() *cli.Command {
 	return &cli.Command{
 		Name: "tree", Usage: "show trees with their supervisors and workers", ArgsUsage: "[TREE]",
+		Description: "   TREE may also be the path of a supervisor or a worker, to show only that part of its tree.",
 		Flags: []cli.Flag{
 			&cli.BoolFlag{Name: "file", Usage: "print the current tree file of TREE, in a form that apply accepts", DisableDefaultText: true},
 			jsonFlag(), staleFlag(),
@@ -28,7 +31,13 @@ func showTree(c *cli.Context, cl *client.Client) error {
 	if c.Bool("file") {
 		return showTreeFile(c, cl, names)
 	}
-	if len(names) == 0 {
+	path, err := findTreeArgument(c, cl)
+	if err != nil {
+		return err
+	}
+	if path != "" {
+		names = []string{tree.TreeName(path)}
+	} else {
 		trees, err := cl.Trees(c.Context)
 		if err != nil {
 			return err
@@ -48,6 +57,7 @@ func showTree(c *cli.Context, cl *client.Client) error {
 		}
 		trees = append(trees, t)
 	}
+	trees = narrowTrees(trees, path)
 	nodes, err := cl.Nodes(c.Context)
 	if err == nil && !c.Bool("stale") {
 		fetchChildReports(c.Context, cl, nodes, trees)
@@ -63,6 +73,17 @@ func showTree(c *cli.Context, cl *client.Client) error {
 	return nil
 }
 
+// findTreeArgument is findPathArgument, but asks only for the tree if the argument is the name of one.
+func findTreeArgument(c *cli.Context, cl *client.Client) (string, error) {
+	name := c.Args().First()
+	if name != "" && tree.TreeName(name) == name {
+		if _, err := cl.Tree(c.Context, name); !isNotFound(err) {
+			return name, err
+		}
+	}
+	return findPathArgument(c, cl)
+}
+
 // showTreeFile prints the current tree file. The cluster does not store its comments.
 func showTreeFile(c *cli.Context, cl *client.Client, names []string) error {
 	switch {
@@ -70,6 +91,8 @@ func showTreeFile(c *cli.Context, cl *client.Client, names []string) error {
 		return usagef("cannot use --file and --json at once: a tree file is YAML")
 	case len(names) == 0:
 		return usagef("TREE is missing: selfware-node tree --file TREE")
+	case tree.TreeName(names[0]) != names[0]:
+		return fmt.Errorf("cannot print a part of a tree file; `%s` prints all of it", cmdline.Format("tree --file", tree.TreeName(names[0])))
 	}
 	text, err := cl.Spec(c.Context, names[0])
 	if err != nil {

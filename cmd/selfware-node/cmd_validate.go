@@ -54,6 +54,7 @@ func validateTreeFiles(c *cli.Context) error {
 				printWarnings(c, file, []string{"warning: " + warning})
 			}
 			warnOfRoot(c, file, tree)
+			adviseMemoryLimit(c, file, tree)
 			if lacksEdition(text) {
 				withoutEdition = append(withoutEdition, file)
 			}

@@ -37,6 +37,8 @@ func showWhy(c *cli.Context, cl *client.Client) error {
 	}
 	show.Why(c.App.Writer, y, outputStyle())
 	printCheckOutput(c.Context, c.App.Writer, cl, y.Child)
+	printHeldPort(c.Context, c.App.Writer, cl, y.Child)
+	printHeldPortOfRollback(c.Context, c.App.Writer, cl, y)
 	return nil
 }
 

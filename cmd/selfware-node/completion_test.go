@@ -23,6 +23,8 @@ func fakeNode(t *testing.T) (addr string) {
 		switch r.URL.Path {
 		case "/v1/status":
 			_ = json.NewEncoder(w).Encode(st)
+		case "/v1/trees/shop/versions":
+			_ = json.NewEncoder(w).Encode([]api.FileVersion{{Number: 2}, {Number: 1}})
 		case "/v1/access":
 			_ = json.NewEncoder(w).Encode(api.Grants{Grants: []api.GrantStatus{{Name: "ann"}, {Name: "ci"}}})
 		}
@@ -61,6 +63,18 @@ func TestCompletion(t *testing.T) {
 		{at + "restart", "web", ""},
 		{at + "tree --file", "", "shop"},
 		{at + "move shop/store --to", "", "n1 n2"},
+		{at + "rollout revert shop --to", "", "2 1"},
+		{at + "rollout revert --to", "", ""},
+		{at + "rollout diff shop 1", "", "2 1"},
+		{at + "tree", "shop/s", "shop/store"},
+		{at + "status", "shop/s", "shop/store"},
+		{at + "logs shop --node", "", "n1 n2"},
+		{at + "access add ci --tree", "", "shop"},
+		{at + "bundle --logs", "shop/s", "shop/store"},
+		{"apply compose.yaml --profile", "", ""},
+		{"apply compose.yaml --env-file", "", ":files"},
+		{"machines add --from", "", ":files"},
+		{"import --format", "s", "supervisord system-crontab systemd"},
 		{at + "delete", "", "shop"},
 		{at + "access remove", "", "ann ci"},
 		{"access add ann --role", "", "admin operate view"},

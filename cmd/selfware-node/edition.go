@@ -7,6 +7,7 @@ import (
 
 	"github.com/urfave/cli/v2"
 
+	"github.com/selfware/selfware/internal/shipping/upload"
 	"github.com/selfware/selfware/spec"
 )
 
@@ -18,6 +19,17 @@ const editionBenefits = "defaults that keep services up (retries, rolling update
 func lacksEdition(text string) bool {
 	root, err := spec.ReadDocument("", []byte(text))
 	return err == nil && !slices.ContainsFunc(root.Items, func(v *spec.Value) bool { return v.Key == "edition" })
+}
+
+// adviseEditionOfFiles calls adviseEdition for those of the valid tree files that have no edition.
+func adviseEditionOfFiles(c *cli.Context, files []upload.File) {
+	var paths []string
+	for _, file := range files {
+		if !c.Bool("json") && lacksEdition(file.Text) {
+			paths = append(paths, file.Path)
+		}
+	}
+	adviseEdition(c, paths)
 }
 
 // adviseEdition prints one line about tree files that have no edition, if a person is reading.

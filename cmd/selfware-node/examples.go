@@ -33,6 +33,7 @@ var commandExamples = map[string][]example{
 	},
 	"status": {
 		{"status", "Show the problems, nodes and trees of the cluster"},
+		{"status shop", "Show only the programs of shop, and their problems"},
 		{"status --check", "In a script: exit with code 1 if there is a critical problem or a warning"},
 	},
 	"tree": {
@@ -71,8 +72,8 @@ var commandExamples = map[string][]example{
 	},
 	"schema": {{"schema > tree.schema.json", "Save the schema, so that your editor can check and complete tree files"}},
 
-	"start":  {{"start shop/worker", "Start a program that was stopped or has failed"}},
-	"stop":   {{"stop shop/worker", "Stop one program"}, {"stop shop", "Stop all programs of a tree, but keep the tree"}},
+	"start":  {{"start shop/worker", "Start a program that was stopped or has failed"}, {"start shop/db --wait", "Start a program, and wait until it is ready"}},
+	"stop":   {{"stop shop/worker", "Stop one program"}, {"stop shop --wait", "Stop all programs of a tree, and wait until they have exited"}},
 	"reload": {{"reload shop/nginx", "Make nginx read its configuration again"}},
 	"scale":  {{"scale shop/workers 5", "Run five instances of shop/workers"}},
 	"move":   {{"move shop/worker --to n3", "Move a program to the node n3"}},

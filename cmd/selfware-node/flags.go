@@ -27,6 +27,22 @@ func timeoutFlag() cli.Flag {
 	return &cli.DurationFlag{Name: "timeout", Value: time.Minute, Usage: "with --wait, fail after this `DURATION`"}
 }
 
+// updateTimeoutFlag is timeoutFlag for a command that calls waitUntilSettled.
+func updateTimeoutFlag() cli.Flag {
+	return &cli.DurationFlag{
+		Name: "timeout", Value: time.Minute, Usage: "with --wait, fail after this `DURATION`",
+		DefaultText: "no limit during a rolling update, and otherwise at least 1m",
+	}
+}
+
+// childrenTimeoutFlag is timeoutFlag for a command that calls sendAndWait.
+func childrenTimeoutFlag() cli.Flag {
+	return &cli.DurationFlag{
+		Name: "timeout", Value: time.Minute, Usage: "with --wait, fail after this `DURATION`",
+		DefaultText: "when the next child takes 1m longer than its grace or start_timeout",
+	}
+}
+
 func followFlag(usage string) cli.Flag {
 	return &cli.BoolFlag{Name: "follow", Aliases: []string{"f"}, Usage: usage, DisableDefaultText: true}
 }

@@ -20,7 +20,7 @@ var hints = []hint{
 		"To deploy or update programs, describe them in a tree file and run `selfware-node apply FILE`."},
 	{"ps, ls, list, get, pods, trees, services, service, jobs, job, list-units",
 		"`selfware-node tree` lists the programs, `selfware-node nodes` lists the nodes, and `selfware-node status` shows an overview."},
-	{"node ls, node list, node status, get nodes, get node, members, server members",
+	{"node ls, node list, node status, get nodes, get node, members, server members, machines list, machines ls",
 		"To list the nodes, run `selfware-node nodes`."},
 	{"node, cluster, swarm",
 		"The commands for nodes have no prefix: nodes, init, join, drain, undrain, pause-node, resume-node, upgrade and leave."},
@@ -73,32 +73,32 @@ var hints = []hint{
 	{"port-forward, proxy, tunnel", "To reach a program's port from this machine, run `selfware-node forward PATH`."},
 	{"stats, monit, watch", "To watch the cluster live, run `selfware-node top`."},
 	{"ui, web", "To open the web interface, run `selfware-node dashboard`."},
-	{"secrets, get secrets, secret ls", "To list the secrets, run `selfware-node secret list`."},
+	{"secrets, get secrets", "To list the secrets, run `selfware-node secret list`."},
 	{"secret create, secret add, secret put, secret update", "To create or change a secret, run `selfware-node secret set SECRET`."},
 	{"secret rm, secret delete", "To remove a secret, run `selfware-node secret remove SECRET`."},
 	{"secret get, secret show, secret inspect",
 		"`selfware-node secret list` shows only the names. To read the variables of a program, run `selfware-node exec PATH -- printenv`."},
-	{"volume, pv, pvc, get pv, get pvc, volumes ls, volumes list, volumes inspect", "To list the volumes, run `selfware-node volumes`."},
+	{"volume, pv, pvc, get pv, get pvc, volumes inspect", "To list the volumes, run `selfware-node volumes`."},
 	{"volume create, volumes create, volumes add",
 		"A volume is created when a child with `volumes:` in its tree file first starts. To bring data, run `selfware-node volumes import VOLUME FILE`."},
 	{"volume rm, volume prune, volumes rm, volumes delete, volumes prune", "To delete a volume and its data, run `selfware-node volumes remove VOLUME`."},
 	{"export, volumes backup, volumes save",
 		"If the child has the key `backup`, `selfware-node run-job PATH/backup` makes a backup now. `selfware-node volumes export VOLUME FILE` saves an archive."},
 	{"volumes move, volumes migrate", "A volume moves with its child: run `selfware-node move PATH --to NODE`."},
-	{"users, acl, access ls", "To see who has access, run `selfware-node access list`."},
+	{"users, acl", "To see who has access, run `selfware-node access list`."},
 	{"access create, access grant", "To give access, run `selfware-node access add NAME --role ROLE`."},
 	{"access renew", "To replace a token, repeat its `selfware-node access add NAME --role ROLE` with all the same flags."},
 	{"access rm, access delete, access revoke", "To revoke access, run `selfware-node access remove NAME`."},
-	{"raft list-peers, raft ls, raft status", "To list the voters and the leader, run `selfware-node raft peers`."},
+	{"raft list-peers, raft list, raft ls, raft status", "To list the voters and the leader, run `selfware-node raft peers`."},
 	{"logs --previous, logs -p", "To see the output of the run before the latest one, run `selfware-node logs PATH --run=-2`."},
 	{"scale --replicas", "Give the number as an argument: `selfware-node scale PATH SIZE`."},
+	{"man, docs, keys", "`selfware-node schema` describes each key of a tree file. So does the man page selfware-tree(5), which the packages install."},
 	{"get events", "To list recent events, run `selfware-node events`."},
 }
 
 // argumentHints has advice for commands that take no arguments here, but do in other tools.
 var argumentHints = map[string]string{
-	"run":    "This command runs a node. To run your own program, describe it in a tree file and run `selfware-node apply FILE`.",
-	"status": "For one tree, run `selfware-node tree TREE`. For one program, run `selfware-node why PATH`.",
+	"run": "This command runs a node. To run your own program, describe it in a tree file and run `selfware-node apply FILE`.",
 }
 
 // findHint returns the advice for a refused word, or "" if there is none. path has the commands before

@@ -10,7 +10,6 @@ import (
 	"github.com/selfware/selfware/api/client"
 	"github.com/selfware/selfware/cmd/selfware-node/show"
 	"github.com/selfware/selfware/internal/operator/outside"
-	"github.com/selfware/selfware/spec"
 	"github.com/selfware/selfware/tree"
 )
 
@@ -28,12 +27,7 @@ func warnAboutPortFaults(ctx context.Context, w io.Writer, cl *client.Client, tr
 
 // warnAboutOutsideTraffic says if the published ports or the containers of applied tree files are cut off from the internet.
 func warnAboutOutsideTraffic(ctx context.Context, w io.Writer, cl *client.Client, texts []string) {
-	var trees []tree.Spec
-	for _, text := range texts {
-		if t, err := spec.Parse("tree", []byte(text)); err == nil {
-			trees = append(trees, t)
-		}
-	}
+	trees := parseTrees(texts)
 	ctx, cancel := context.WithTimeout(ctx, previewTimeout)
 	defer cancel()
 	for _, warning := range outside.CheckTrees(ctx, cl.Stale(), trees) {

@@ -104,15 +104,20 @@ func acceptPathsWithoutSupervisors(commands []*cli.Command) {
 			if unclear != nil || slices.Equal(args, c.Args().Slice()) {
 				return cmp.Or(unclear, err)
 			}
-			set := flag.NewFlagSet(cmd.Name, flag.ContinueOnError)
-			if err := set.Parse(append([]string{"--"}, args...)); err != nil {
-				return err
-			}
-			again := cli.NewContext(c.App, set, c) // it has the flags of c
-			again.Command = c.Command
-			return action(again)
+			return runWithArguments(c, action, args)
 		}
 	}
+}
+
+// runWithArguments calls the action of a command with its flags, but with other arguments.
+func runWithArguments(c *cli.Context, action cli.ActionFunc, args []string) error {
+	set := flag.NewFlagSet(c.Command.Name, flag.ContinueOnError)
+	if err := set.Parse(append([]string{"--"}, args...)); err != nil {
+		return err
+	}
+	again := cli.NewContext(c.App, set, c) // it has the flags of c
+	again.Command = c.Command
+	return action(again)
 }
 
 // completePathArguments returns the arguments of a command, with the supervisors that its paths leave out. A path that

@@ -88,6 +88,24 @@ func readTrees(c *cli.Context) (names []string, read []upload.File, err error) {
 	return names, read, errors.Join(errs...)
 }
 
+// listFileTexts returns the contents of tree files.
+func listFileTexts(files []upload.File) (texts []string) {
+	for _, file := range files {
+		texts = append(texts, file.Text)
+	}
+	return texts
+}
+
+// parseTrees returns the trees of the files that are valid.
+func parseTrees(texts []string) (trees []tree.Spec) {
+	for _, text := range texts {
+		if t, err := spec.Parse("tree", []byte(text)); err == nil {
+			trees = append(trees, t)
+		}
+	}
+	return trees
+}
+
 // readTreeFile reads and validates a tree file, and prints its warnings. text is the file's content.
 func readTreeFile(c *cli.Context, file string) (tree tree.Spec, text string, err error) {
 	data, err := readFile(c, file, spec.MaxFile)
@@ -106,6 +124,6 @@ func readTreeFile(c *cli.Context, file string) (tree tree.Spec, text string, err
 	}
 	printWarnings(c, file, publishedDatabaseWarnings(tree))
 	startFirst := startFirstWarnings(tree, data, c.Command.Name == "plan")
-	printWarnings(c, file, append(slices.Concat(programWarnings(tree), variableWarnings(tree), shellVariableWarnings(tree), reservedVariableWarnings(tree), startFirst), warning))
+	printWarnings(c, file, append(slices.Concat(programWarnings(tree), localDirWarnings(file, tree), variableWarnings(tree), shellVariableWarnings(tree), reservedVariableWarnings(tree), startFirst), warning))
 	return tree, string(data), err
 }

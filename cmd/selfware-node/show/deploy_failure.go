@@ -120,7 +120,7 @@ func (t *settlingTree) timeoutError(headline string) error {
 	lines := []string{headline + ":" + Unsettled(t.tree)}
 	if i := slices.IndexFunc(t.tree.Children, isStartingWorker); i >= 0 {
 		ch := t.tree.Children[i]
-		lines = append(lines, quoteOutput(ch.Path, t.LastLines(ch.Path, ch.Node))...)
+		lines = append(lines, QuoteOutput(ch.Path, t.LastLines(ch.Path, ch.Node))...)
 	}
 	return joinLines(append(lines, "result: "+result)...)
 }
@@ -140,7 +140,7 @@ func (t *settlingTree) failureReport(f childFailure, result, next string) error 
 	if f.cause != "" {
 		lines = append(lines, "cause:  "+Clean(f.cause))
 	}
-	output := quoteOutput(f.path, t.outputOf(f))
+	output := QuoteOutput(f.path, t.outputOf(f))
 	lines = slices.Concat(lines, output, []string{"result: " + result})
 	if len(output) == 0 {
 		return joinLines(append(lines, "next:   `"+cmdline.Format("why", f.path)+"` shows what happened", "then:   "+next)...)
@@ -156,9 +156,9 @@ func (t *settlingTree) outputOf(f childFailure) []string {
 	return t.LastLines(f.path, f.node)
 }
 
-// quoteOutput returns a heading and the most useful lines of a program's output, or nothing if there is
+// QuoteOutput returns a heading and the most useful lines of a program's output, or nothing if there is
 // no output.
-func quoteOutput(path string, output []string) (quoted []string) {
+func QuoteOutput(path string, output []string) (quoted []string) {
 	lines := selectUsefulLines(output)
 	if i := slices.IndexFunc(output, composedeploy.MentionsReadOnlyError); i >= 0 && !slices.ContainsFunc(lines, composedeploy.MentionsReadOnlyError) {
 		lines = append([]string{output[i], "…"}, lines...)

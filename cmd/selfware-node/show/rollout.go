@@ -133,7 +133,8 @@ func RevisionDiff(w io.Writer, d apitype.RevisionDiff, s Style) {
 
 // Versions prints the latest revisions of a tree's file, newest first. The API says who replaced each
 // revision and what that changed, which describes the revision in the row above. The first three
-// columns are those of version 0.2, which scripts may read.
+// columns are those of version 0.2, which scripts may read. A person gets a narrower table without the second and third,
+// which repeat the row above.
 func Versions(w io.Writer, all []apitype.FileVersion, s Style) {
 	t := table{style: s, head: []string{"VERSION", "UNTIL", "REPLACED BY", "APPLIED", "APPLIED BY", "CHANGES IN THIS VERSION"}}
 	for i, v := range all {
@@ -157,6 +158,12 @@ func Versions(w io.Writer, all []apitype.FileVersion, s Style) {
 		}
 		t.addRow(numberCell(v.Number), textCell(cmp.Or(formatReplacedAt(v, dateTimeLayout), "now")), cellOrDash(v.By),
 			cellOrDash(applied), cellOrDash(cmp.Or(v.AppliedBy, previous.By)), textCell(changes))
+	}
+	if s.Person {
+		t.head = []string{"REVISION", "APPLIED", "BY", "CHANGES"}
+		for i, row := range t.rows {
+			t.rows[i] = append(row[:1], row[3:]...)
+		}
 	}
 	t.print(w, "")
 }
