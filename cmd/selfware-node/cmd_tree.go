@@ -73,15 +73,21 @@ func showTree(c *cli.Context, cl *client.Client) error {
 	return nil
 }
 
-// findTreeArgument is findPathArgument, but asks only for the tree if the argument is the name of one.
+// findTreeArgument is like findPathArgument. A name without a slash is a tree if there is one, and otherwise a short name.
 func findTreeArgument(c *cli.Context, cl *client.Client) (string, error) {
 	name := c.Args().First()
-	if name != "" && tree.TreeName(name) == name {
-		if _, err := cl.Tree(c.Context, name); !isNotFound(err) {
-			return name, err
-		}
+	if name == "" || tree.TreeName(name) != name {
+		return findPathArgument(c, cl)
 	}
-	return findPathArgument(c, cl)
+	_, err := cl.Tree(c.Context, name)
+	if !isNotFound(err) {
+		return name, err
+	}
+	found, unclear := resolveName(c.Context, cl, name)
+	if unclear != nil || found.path != name {
+		return found.path, unclear
+	}
+	return "", err
 }
 
 // showTreeFile prints the current tree file. The cluster does not store its comments.
