@@ -66,10 +66,9 @@ func TestStopAndStartWaitFail(t *testing.T) {
 	t.Parallel()
 	l := startLive(t, map[string]string{"lab.yaml": `edition: 2
 name: lab
-restart_policy: {max_restarts: 1, backoff: {fixed: 0s}}
 children:
   - {id: deaf, run: [sh, -c, "trap '' TERM; exec sleep 99"], grace: 2s, min_uptime: 200ms}
-  - {id: dies, pool: {size: 0, max: 1, template: {run: [sh, -c, "echo out of gas; exit 3"], min_uptime: 1m, on_exhausted: {retry_after: 1h}}}}
+  - {id: dies, pool: {size: 0, max: 1, restart_policy: {max_restarts: 1, backoff: {fixed: 0s}}, template: {run: [sh, -c, "echo out of gas; exit 3"], min_uptime: 1m, on_exhausted: {retry_after: 1h}}}}
   - {id: huge, pool: {size: 0, max: 1, template: {run: sleep 99, needs: {disk: none}}}}
 `})
 	l.run(t, "apply lab.yaml --wait")

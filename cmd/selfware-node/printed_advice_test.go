@@ -57,7 +57,7 @@ func TestAdviceOnHeldPort(t *testing.T) {
 	ip, port := l.Nodes[0].IP, 18100
 	file := func(listensOn, keys string) string {
 		return fmt.Sprintf("edition: 2\nname: site\nrestart_policy: {max_restarts: 0}\nupdate: {min_ready: 10ms}\nchildren:\n"+
-			"- {id: web, run: python3 -m http.server %s, ports: {http: {%s}}}\n", listensOn, keys)
+			"- {id: web, run: python3 -m http.server %s, on_exhausted: give_up, ports: {http: {%s}}}\n", listensOn, keys)
 	}
 	fixedPort, at := strconv.Itoa(port)+" --bind "+ip, fmt.Sprintf("at: '%s:%d'", ip, port)
 	const advice = "the node listens on port 18100 itself"
