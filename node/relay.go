@@ -29,6 +29,7 @@ func (n *Node) openRelayController() agent.Ports {
 	n.ports = control.New(control.Config{
 		Machine: system.Machine{Runner: n.runner, Key: agent.Key, Dir: filepath.Join(n.dir, "run", "relay")},
 		Node:    n.relayNodeInfo, Host: host, Relabel: func() { n.agent.Introduce() }, Seed: rand.Uint64(), Logger: n.log.With("part", "relay"),
+		IsUnhealthy: func(ref tree.Ref) bool { return n.runner.IsUnhealthy(agent.Key(ref)) },
 	})
 	for _, p := range n.runner.Live() {
 		n.ports.Adopt(p.Memo, p.Stopping)

@@ -103,6 +103,14 @@ func explainContainerNotListening(port sockets.Port) error {
 		port.Number, strings.Join(others[:min(len(others), 4)], ", "))
 }
 
+// IsUnhealthy reports whether a process is being stopped because it has failed its liveness check.
+func (r *Runner) IsUnhealthy(key string) bool {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	p := r.byKey[key]
+	return p != nil && !p.stop.unhealthy.IsHealthy()
+}
+
 // Serves reports whether a process is up and ready, and is not being stopped or about to exit.
 func (r *Runner) Serves(key string) bool {
 	r.mu.Lock()

@@ -39,7 +39,7 @@ type Machine interface {
 	Serves(tree.Ref) bool
 }
 
-// Config is what a Controller needs. Every field is required.
+// Config is what a Controller needs. Every field but IsUnhealthy is required.
 type Config struct {
 	Machine Machine
 	// Node returns the current description of the node. Host is the address at which other nodes reach
@@ -48,6 +48,8 @@ type Config struct {
 	Host string
 	// Relabel is called when Labels has changed. It must not call the Controller.
 	Relabel func()
+	// IsUnhealthy reports whether a process is being stopped because it has failed its liveness check.
+	IsUnhealthy func(tree.Ref) bool
 	// Seed is for the choice of ports.
 	Seed   uint64
 	Logger *slog.Logger

@@ -282,8 +282,9 @@ func (c *Controller) stopIfDrained(x *run) {
 func (c *Controller) pollReadiness() {
 	for _, x := range c.runs {
 		if up := c.cfg.Machine.Serves(x.Ref); up != x.Up {
-			// A run without a probe gets connections before it is up, but not once it stops serving, as when it hangs.
-			x.Up, x.Checked = up, x.Checked || !up
+			// A run without a probe gets connections even while it is not up, but not once it is known to hang.
+			hangs := !up && c.cfg.IsUnhealthy != nil && c.cfg.IsUnhealthy(x.Ref)
+			x.Up, x.Checked = up, x.Checked || hangs
 			c.queueRunsUpdate()
 		}
 		c.stopIfDrained(x)
