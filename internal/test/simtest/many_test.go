@@ -61,8 +61,12 @@ func (p *Plan) drawScaling() {
 			trees = append(trees, *f.Tree)
 		}
 	}
+	hasReplicas := make(map[string]bool) // the client's record of sizes knows only pools
 	for _, t := range trees {
-		for _, path := range poolsOf(t) {
+		eachChild(t, func(path string, c *tree.ChildSpec) { hasReplicas[path] = hasReplicas[path] || c.Replicas > 0 })
+	}
+	for _, t := range trees {
+		for _, path := range slices.DeleteFunc(poolsOf(t), func(path string) bool { return hasReplicas[path] }) {
 			for at := r.between(0, p.Safety/3); at < p.Safety; at += r.between(p.Safety/10, p.Safety/2) {
 				p.add(Fault{At: at, What: "scale", Path: path, Count: r.IntN(5)})
 			}
