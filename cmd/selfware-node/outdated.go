@@ -21,6 +21,7 @@ import (
 	"github.com/selfware/selfware/api/client"
 	"github.com/selfware/selfware/cmd/selfware-node/progress"
 	"github.com/selfware/selfware/cmd/selfware-node/show"
+	"github.com/selfware/selfware/internal/container/layout"
 	"github.com/selfware/selfware/internal/operator/cmdline"
 	"github.com/selfware/selfware/internal/wait"
 	"github.com/selfware/selfware/keeper"
@@ -184,7 +185,7 @@ func scanReplacedFiles(keeperPID int) map[string]replacedFileScan {
 	for _, path := range all {
 		pid, _ := strconv.Atoi(strings.Split(path, "/")[2])
 		maps, err := os.ReadFile(path)
-		f := replacedFileScan{replaced: findReplacedFile(string(maps), func(file string) bool { return fileExistsForProcess(pid, file) })}
+		f := replacedFileScan{replaced: findReplacedFile(pid, string(maps))}
 		if errors.Is(err, fs.ErrPermission) {
 			f.err = err
 		}
@@ -196,22 +197,55 @@ func scanReplacedFiles(keeperPID int) map[string]replacedFileScan {
 }
 
 // temporaryFilePattern matches files that programs create, execute and delete themselves.
-var temporaryFilePattern = regexp.MustCompile(`^/(memfd:|SYSV|dev/|tmp/|var/tmp/|run/|var/run/|\[aio\]|#)`)
+var temporaryFilePattern = regexp.MustCompile(`^/(memfd:|SYSV|dev/|tmp/|var/tmp/|run/|var/run/|anon_hugepage|\[aio\]|#)`)
 
-// findReplacedFile returns the first program or library in the text of /proc/PID/maps whose file was
-// deleted. A temporary file counts only if fileExists reports that another file has taken its place.
-func findReplacedFile(procMaps string, fileExists func(file string) bool) string {
+// deletedMapping is executable memory of a process whose file was deleted.
+type deletedMapping struct {
+	addresses string // as in /proc/PID/maps
+	file      string
+}
+
+// findReplacedFile returns the first program or library of a process that a restart would renew, or "". procMaps is the
+// text of /proc/PID/maps.
+func findReplacedFile(pid int, procMaps string) string {
+	for _, m := range listDeletedMappings(procMaps, func(file string) bool { return fileExistsForProcess(pid, file) }) {
+		if !isOwnFileOfContainer(pid, m) {
+			return m.file
+		}
+	}
+	return ""
+}
+
+// listDeletedMappings returns the programs and libraries in the text of /proc/PID/maps whose files were deleted. Shared
+// memory never counts. A temporary file counts only if fileExists reports that another file has taken its place.
+func listDeletedMappings(procMaps string, fileExists func(file string) bool) (deleted []deletedMapping) {
 	for line := range strings.Lines(procMaps) {
 		w := strings.SplitN(strings.TrimSpace(line), " ", 6)
 		if len(w) < 6 || !strings.Contains(w[1], "x") {
 			continue
 		}
 		file, gone := strings.CutSuffix(strings.TrimSpace(w[5]), deletedSuffix)
-		if gone && (!temporaryFilePattern.MatchString(file) || fileExists(file)) {
-			return file
+		isSharedMemory := strings.HasSuffix(w[1], "s") && strings.HasPrefix(file, "/dev/") // /dev/zero, or in /dev/shm
+		if gone && !isSharedMemory && (!temporaryFilePattern.MatchString(file) || fileExists(file)) {
+			deleted = append(deleted, deletedMapping{w[0], file})
 		}
 	}
-	return ""
+	return deleted
+}
+
+// isOwnFileOfContainer reports whether a process runs in a container, and the deleted file belongs to a user of containers.
+// That is so for its image, and for whatever it has written, also to a volume. Files of the machine have other owners.
+func isOwnFileOfContainer(pid int, m deletedMapping) bool {
+	var root, file syscall.Stat_t
+	if syscall.Stat(fmt.Sprintf("/proc/%d/root", pid), &root) != nil || !layout.IsContainerID(root.Uid) {
+		return false
+	}
+	start, end, _ := strings.Cut(m.addresses, "-")
+	err := syscall.Stat(fmt.Sprintf("/proc/%d/map_files/%s-%s", pid, strings.TrimLeft(start, "0"), strings.TrimLeft(end, "0")), &file)
+	if err != nil {
+		return errors.Is(err, fs.ErrNotExist) // the process no longer uses the file
+	}
+	return layout.IsContainerID(file.Uid)
 }
 
 // processGroupKey returns a key that all processes of one child share. The key is the child's cgroup or,
