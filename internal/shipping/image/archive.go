@@ -116,7 +116,7 @@ func (r *Reader) listDaemonVariants(ctx context.Context, name string, progress f
 	if err != nil {
 		return nil, explainArchiveError(err)
 	}
-	return savedImages{a.findMember, reference{prefix: archivePrefix}}.listVariants()
+	return savedImages{a.findExportedMember, reference{prefix: archivePrefix}}.listVariants()
 }
 
 // spoolArchive copies an archive to the spool. It checks each header on the way, and so stops at the first that is wrong.
@@ -200,6 +200,21 @@ func (a *archive) findMember(name string) (blob, error) {
 	return blob{size: at.length, open: open, isLocal: true}, nil
 }
 
+// incompleteExportError is a file that is missing in the output of a successful `docker save`. With its containerd store,
+// Docker can run an image of which it has not kept all layers, so saving the image again would not help.
+type incompleteExportError struct{ error }
+
+func (e incompleteExportError) Unwrap() error { return e.error }
+
+// findExportedMember is findMember for an archive that comes straight from Docker.
+func (a *archive) findExportedMember(name string) (blob, error) {
+	member, err := a.findMember(name)
+	if err != nil {
+		return blob{}, incompleteExportError{err}
+	}
+	return member, nil
+}
+
 // layoutFolder is the path of an OCI layout.
 type layoutFolder string
 
@@ -221,6 +236,9 @@ func explainArchiveError(err error) error {
 	}
 	if failure, found := errors.AsType[*fs.PathError](err); found {
 		return fmt.Errorf("cannot read %q: %w", filepath.Clean(failure.Path), failure.Err)
+	}
+	if _, isIncomplete := errors.AsType[incompleteExportError](err); isIncomplete {
+		return fmt.Errorf("the copy of the image in Docker is incomplete (%w); upgrade Docker, and pull the image again, or pull its base image and build it again", err)
 	}
 	return fmt.Errorf("the archive is damaged or is not an image (%w); save the image again", err)
 }

@@ -240,3 +240,19 @@ func TestFaultyRegistry(t *testing.T) {
 		expectError(t, err, c.want)
 	}
 }
+
+func TestIncompleteCopyInDocker(t *testing.T) {
+	dir := t.TempDir()
+	writeFile(t, dir, "app.tar", writeTar(t, []member{
+		regularMember("config.json", []byte("{}")), regularMember(manifestMember, []byte(`[{"Config": "config.json", "Layers": ["layer.tar"]}]`)),
+	}))
+	writeFile(t, dir, "docker", fmt.Appendf(nil, "#!/bin/sh\nexec cat '%s/app.tar'\n", dir))
+	t.Setenv("PATH", dir+":"+os.Getenv("PATH"))
+	for text, want := range map[string]string{
+		"docker-daemon:app":      `in Docker is incomplete (it lacks the file "layer.tar"); upgrade Docker, and pull`,
+		"docker-archive:app.tar": "save the image again",
+	} {
+		_, err := newTestReader(t).Read(t.Context(), text, dir, "amd64")
+		expectError(t, err, want)
+	}
+}

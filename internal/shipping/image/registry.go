@@ -31,19 +31,16 @@ type registryImage struct {
 	connections *connectionPool
 	client      *http.Client
 	scheme      string
+	// usesLoginFromEnv is true once the login in loginVariable has been tried.
+	usesLoginFromEnv bool
 }
 
 // listRegistryVariants resolves a name. The variants are fetched by their digests, so a tag that moves does not affect them.
 func listRegistryVariants(ctx context.Context, ref name.Reference, policy download.Policy) ([]*variant, error) {
 	r := &registryImage{ctx: ctx, ref: ref, policy: policy}
-	login, err := authn.Resolve(ctx, authn.DefaultKeychain, ref.Context())
+	top, err := r.resolveNameWithEachLogin()
 	if err != nil {
-		// The error may quote the file, or the output of a credential helper.
-		return nil, fmt.Errorf("cannot read Docker's stored credentials; check Docker's config.json and the credential helper that it names, or run %s", r.loginCommand())
-	}
-	top, err := r.resolveName(login)
-	if err != nil {
-		return nil, r.explainLookupError(err)
+		return nil, err
 	}
 	walker := &indexWalker{repository: r, lookupsLeft: maxRegistryLookups}
 	if top.isIndex() {
@@ -54,6 +51,31 @@ func listRegistryVariants(ctx context.Context, ref name.Reference, policy downlo
 		return nil, err
 	}
 	return []*variant{{platform: c.platform(), open: func() (*contents, error) { return c, nil }}}, nil
+}
+
+// resolveNameWithEachLogin calls resolveName with Docker's stored login, if there is one. If the registry refuses, it tries
+// the login in loginVariable. Its errors are messages for the user.
+func (r *registryImage) resolveNameWithEachLogin() (*manifest, error) {
+	stored, err := authn.Resolve(r.ctx, authn.DefaultKeychain, r.ref.Context())
+	if err != nil {
+		// The error may quote the file, or the output of a credential helper.
+		return nil, fmt.Errorf("cannot read Docker's stored credentials; check Docker's config.json and the credential helper that it names, or run %s", r.loginCommand())
+	}
+	top, err := r.resolveName(stored)
+	if mayNeedOtherLogin(err) {
+		fromEnv, invalid := readLoginFromEnv(r.ref.Context().Registry)
+		if invalid != nil {
+			return nil, fmt.Errorf("%w. %w", r.explainLookupError(err), invalid)
+		}
+		r.usesLoginFromEnv = fromEnv != nil
+		if fromEnv != nil && !hasSamePassword(stored, fromEnv) {
+			top, err = r.resolveName(authn.FromConfig(*fromEnv))
+		}
+	}
+	if err != nil {
+		return nil, r.explainLookupError(err)
+	}
+	return top, nil
 }
 
 // resolveName sets r.client, and returns the manifest or the index that the name of the image refers to.

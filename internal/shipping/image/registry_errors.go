@@ -96,6 +96,8 @@ func (r *registryImage) explainStatus(status int) error {
 	host := r.ref.Context().RegistryStr()
 	denied := status == http.StatusUnauthorized || status == http.StatusForbidden
 	switch {
+	case denied && r.usesLoginFromEnv:
+		return fmt.Errorf("the registry %s refuses the login in %s for this image, or has no such image; check the name and that variable", host, loginVariable)
 	case denied && r.loggedIn:
 		return fmt.Errorf("the registry %s refuses the stored login for this image, or has no such image; check the name, and run %s", host, r.loginCommand())
 	case denied:
