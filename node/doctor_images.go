@@ -37,7 +37,17 @@ func (n *Node) examineImageSupport(r *doctor.Report) {
 			r.Findings = append(r.Findings, closedChainFinding(chain, clusterHasImages))
 		}
 		r.Findings = append(r.Findings, n.examineContainerNetwork()...)
+		r.Findings = append(r.Findings, checkInitProgram()...)
 	}
+}
+
+// checkInitProgram returns a note if the node has no init for containers. Most images run without one.
+func checkInitProgram() []doctor.Finding {
+	if _, err := oci.FindInit(); err == nil {
+		return nil
+	}
+	return []doctor.Finding{doctor.Found(doctor.Note, "init", "it has neither catatonit nor tini-static: a child with init: true cannot start, and Ctrl-C may not end `exec --new`").
+		Mend("install the package catatonit, for example with `apt install catatonit`")}
 }
 
 // closedChainFinding returns a warning about a firewall's chain if the cluster has images, and otherwise only a note.

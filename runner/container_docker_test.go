@@ -18,7 +18,7 @@ import (
 func TestInitReapsOrphansAndPassesOnTheStopSignal(t *testing.T) {
 	s := newImageStore(t, imagetest.Options{})
 	if _, err := oci.FindInit(); err != nil {
-		t.Skip("needs the package tini: ", err)
+		t.Skip("needs the package catatonit: ", err)
 	}
 	g := newRig(t, Config{Store: s})
 	spec := s.spec("echo ready; exec sleep 1000")

@@ -46,7 +46,7 @@ func FindInit() (string, error) {
 			return path, nil
 		}
 	}
-	return "", errors.New("init: true needs tini-static or catatonit on this node; install the package tini or catatonit")
+	return "", errors.New("init: true needs tini-static or catatonit on this node; install the package catatonit")
 }
 
 // The files in the memory folder of a bundle.

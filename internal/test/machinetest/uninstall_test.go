@@ -4,7 +4,7 @@ import "github.com/selfware/selfware/internal/test/guide"
 
 // listLeftovers prints the processes, mounts, devices, files and groups of selfware and of the shop. The guide says that
 // earlyoom and /run stay.
-const listLeftovers = `ps -e -o comm= | grep -E '^(selfware|postgres|runc|tini)'
+const listLeftovers = `ps -e -o comm= | grep -E '^(selfware|postgres|runc|tini|catatonit)'
 grep selfware /proc/mounts /etc/group | grep -v ' /run/'
 losetup --all; ls /sys/block | grep -E '^(drbd|dm-)'; ip -brief link show type wireguard
 find /etc /usr /var/lib /var/cache -xdev -name '*selfware*' ! -name '*earlyoom' -prune`

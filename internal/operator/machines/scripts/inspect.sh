@@ -17,7 +17,12 @@ if has ufw; then ufw status verbose | facts ufw; fi
 if has iptables; then iptables -S INPUT | facts iptables; fi
 
 has runc || has crun || fact missing runc
-has tini-static || has catatonit || fact missing tini
+# An init must be static to run in any image. In the newest systems, the package tini no longer has such a program.
+case "${ID-} ${VERSION_ID-}" in
+"debian 11" | "ubuntu 2"[02].04) init=tini ;;
+*) init=catatonit ;;
+esac
+has tini-static || has catatonit || fact missing $init
 for need in drbdsetup:drbd-utils dmsetup:dmsetup mkfs.ext4:e2fsprogs modprobe:kmod restic:restic update-ca-certificates:ca-certificates; do
 	has "${need%:*}" || fact missing "${need#*:}"
 done
