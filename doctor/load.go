@@ -51,15 +51,20 @@ func (m Machine) checkMemoryReserve(reserved int) Finding {
 		Mend("%s", strings.Join(commands, " && "))
 }
 
-// checkLeakProtection advises earlyoom where it would work, if nothing else ends a leak early.
+// checkLeakProtection advises earlyoom where it would work. systemd-oomd is no substitute: as distributions set it up, it
+// watches only the sessions of users.
 func (m Machine) checkLeakProtection() []Finding {
 	const services = "/sys/fs/cgroup/system.slice/"
-	exceptions := []string{services + "earlyoom.service", services + "systemd-oomd.service", "/run/systemd/container", "/sys/module/zfs"}
+	exceptions := []string{services + "earlyoom.service", "/run/systemd/container", "/sys/module/zfs"}
 	if !strings.HasPrefix(m.Cgroup, services) || slices.ContainsFunc(exceptions, m.hasFile) {
 		return nil
 	}
-	return []Finding{Found(Note, "leaks", "earlyoom does not run: a child that slowly leaks memory can stall this machine for minutes").
-		Mend(`give each child limits.memory, or set earlyoom up as "Memory leaks" in docs/reference/nodes.md shows`)}
+	cause := "earlyoom does not run"
+	if m.hasFile(services + "systemd-oomd.service") {
+		cause += ", and systemd-oomd watches no child with its default settings"
+	}
+	return []Finding{Found(Note, "leaks", "%s: a child that slowly leaks memory can stall this machine for minutes", cause).
+		Mend(`give each child limits.memory above its normal use, or set earlyoom up as "Memory leaks" in docs/reference/nodes.md shows`)}
 }
 
 // niceValue returns the nice value of this process, or 0 if it is unknown.

@@ -62,12 +62,16 @@ func TestMemoryReserve(t *testing.T) {
 
 func TestAdviceOnEarlyOOM(t *testing.T) {
 	const services = "/sys/fs/cgroup/system.slice/"
-	for folder, isAdvised := range map[string]bool{services: true, services + "earlyoom.service": false, "/run/systemd/container": false} {
+	for folder, want := range map[string]string{
+		services: "earlyoom does not run:", services + "systemd-oomd.service": "systemd-oomd watches no child",
+		services + "earlyoom.service": "", "/run/systemd/container": "",
+	} {
 		m := Machine{Root: t.TempDir(), Cgroup: services + "selfware-node.service"}
 		if err := os.MkdirAll(m.Root+folder, 0o700); err != nil {
 			t.Fatal(err)
 		}
-		if got := m.checkLeakProtection(); (len(got) == 1) != isAdvised || isAdvised && got[0].Level != Note {
+		got, isAdvised := m.checkLeakProtection(), want != ""
+		if (len(got) == 1) != isAdvised || isAdvised && (got[0].Level != Note || !strings.Contains(got[0].Text, want)) {
 			t.Errorf("with %s: got %v", folder, got)
 		}
 	}
