@@ -23,6 +23,7 @@ import (
 	"github.com/selfware/selfware/fsm"
 	"github.com/selfware/selfware/gossip"
 	"github.com/selfware/selfware/internal/operator/diskusage"
+	"github.com/selfware/selfware/internal/operator/leakguard"
 	"github.com/selfware/selfware/internal/process/waitlist"
 	"github.com/selfware/selfware/internal/shipping/leader"
 	"github.com/selfware/selfware/internal/shipping/store/host"
@@ -74,6 +75,7 @@ type Node struct {
 	agent    *agent.Agent
 	health   *healthWatcher
 	disks    *diskusage.Watcher
+	leaks    *leakguard.Guard
 	metrics  nodeMetrics
 	stopping atomic.Bool // the node is stopping together with its children
 	api      *api.Server
@@ -161,6 +163,7 @@ func (n *Node) openParts(dir string, c Config) error {
 		return err
 	}
 	n.disks = n.newDiskWatcher()
+	n.leaks = leakguard.New(n.listChildCgroups, n.log)
 	if err := n.openAgent(); err != nil {
 		return err
 	}

@@ -2,6 +2,7 @@ package node
 
 import (
 	"slices"
+	"time"
 
 	"github.com/selfware/selfware/internal/operator/childreport"
 	"github.com/selfware/selfware/internal/operator/notice"
@@ -13,6 +14,7 @@ func (n *Node) listNotices() []notice.Notice {
 		n.storeHost.Notices(),
 		n.mirrors.local.Notices(),
 		n.commands.listNotices(),
+		n.leaks.Notices(time.Now()),
 	)
 	if n.host != nil {
 		all = append(all, n.host.table.Notices()...)

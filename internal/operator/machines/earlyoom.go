@@ -9,7 +9,7 @@ func (m *machine) getsEarlyOOM() bool { return !m.hasNode() && m.fact("lacks-ear
 
 func (o *Operator) printEarlyOOMPlan(machines []*machine) {
 	o.printForMachines(machines, (*machine).getsEarlyOOM, "",
-		" will get earlyoom, which has the largest process killed just before a lack of memory stalls the machine.")
+		" will get earlyoom, which has a process killed just before a lack of memory stalls the machine.")
 }
 
 // installEarlyOOM only reports a failure, since a node works without earlyoom. The settings come first, because the package

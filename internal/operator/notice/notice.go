@@ -23,12 +23,14 @@ const HeartbeatFailing Kind = "heartbeat_failing"
 // NotifyFailing means that the node's posts to the receiver of alerts keep failing. It has no subject.
 const NotifyFailing Kind = "notify_failing"
 
-// The kinds for memory. They are no problems themselves, but explain a node that is degraded.
+// The kinds for memory. They are no problems themselves, but explain a node that is degraded, or a kill.
 const (
 	// MemoryShort: more than DegradedUsage of the machine's memory is in use. Detail has the figures.
 	MemoryShort Kind = "memory_short"
-	// LargestChild: Subject is the child that uses the most memory, and Detail says how much.
+	// LargestChild: Subject is one of the children that use the most memory, and Detail says how much. The largest is first.
 	LargestChild Kind = "largest_child"
+	// ChildGrew: Subject is the child that had grown the most when memory was last short. Detail is like "from 1 GiB to 2 GiB".
+	ChildGrew Kind = "child_grew"
 )
 
 // The kinds for a failed liveness check. Subject and Epoch name the run, and Detail says how it has failed.
