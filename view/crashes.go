@@ -225,7 +225,7 @@ func (w *treeWalk) checkCrashes(c supervisor.Inspected, in supervisorScope) *fin
 			f.Cause = fmt.Sprintf("%v; last: %s", v.of, d.Sentence)
 		}
 		if v.kind == OutOfMemory {
-			f.addRemedies(editTreeRemedy("Give it more memory", w.name))
+			w.addMemoryAdvice(f, r.newest)
 		}
 		if isStartError(d) && (v.kind == CrashLoop || v.kind == Restarted) {
 			f.singular, f.plural = "cannot start", "cannot start"

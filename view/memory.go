@@ -9,12 +9,21 @@ import (
 	"github.com/selfware/selfware/internal/operator/diskreport"
 	"github.com/selfware/selfware/internal/operator/eventcode"
 	"github.com/selfware/selfware/internal/operator/notice"
+	"github.com/selfware/selfware/internal/textutil"
 	"github.com/selfware/selfware/link"
+	"github.com/selfware/selfware/tree"
 	"github.com/selfware/selfware/tree/message"
 )
 
-// limitAdvice is part of the cause, because an alert has no texts of remedies.
-const limitAdvice = "set or lower its memory limit (limits.memory in a tree file, mem_limit in a Compose file), so that a leak kills only that child"
+const (
+	// limitKeys is part of a cause, because an alert has no texts of remedies.
+	limitKeys = "(limits.memory in a tree file, mem_limit in a Compose file)"
+	// machineKillText is in the stored cause of a kill for the whole machine's memory. Only the text tells such a kill from
+	// one at the child's own limit.
+	machineKillText = "out of memory: killed because the machine"
+	// maxLargestChildren limits the children that a node can name in a problem.
+	maxLargestChildren = 3
+)
 
 // checkMemory reports a node that stays short of memory. The problem has an id of its own, so that the alerts about a node's
 // memory and about its disk do not hide each other.
@@ -37,11 +46,56 @@ func (s *survey) checkMemory(n *fsm.Node) {
 	s.addFinding(NodeDegraded, n.Name+":memory", Watch, since, func(f *finding) {
 		f.Node, f.Headline, f.Cause = n.ID, n.Name+" is short of memory, "+effect, figures
 		f.isShortOfRoom = true
-		if largest := s.findNotice(n, notice.LargestChild); s.v.Where()[largest.Subject] == n.ID && isVisible(s.r.Tree, largest.Subject) {
-			f.Cause += "; the largest child is " + largest.Subject + " with " + largest.Detail + "; " + limitAdvice
-		}
-		f.addRemedies(commandRemedy("See what each child uses, then limit its memory, or add memory", "top"), checkMachineRemedy(n.Name))
+		s.explainFullMachine(f, n.ID)
+		f.addRemedies(checkMachineRemedy(n.Name))
 	})
+}
+
+// addMemoryAdvice adds the advice for a crash, if it was a kill for lack of memory. The victim of a full machine is often
+// only its largest process, and would gain nothing from a higher limit.
+func (w *treeWalk) addMemoryAdvice(f *finding, crash tree.Decision) {
+	switch {
+	case crash.Cause.Kind != tree.CauseOOM:
+	case strings.Contains(crash.InWords().Cause.Detail, machineKillText):
+		w.explainFullMachine(f, crash.Node)
+	default:
+		f.addRemedies(editTreeRemedy("Give it more memory", w.name))
+	}
+}
+
+// explainFullMachine adds the largest children of a node to a finding. It advises a limit only for a child that has grown,
+// because a limit would only get a large but healthy child killed.
+func (s *survey) explainFullMachine(f *finding, nodeID string) {
+	var largest []string
+	var grown notice.Notice
+	for _, n := range s.r.Nodes[nodeID].Notices {
+		// The child of the finding may have left the node after its kill.
+		if !isVisible(s.r.Tree, n.Subject) || n.Subject != f.Culprit && s.v.Where()[n.Subject] != nodeID {
+			continue
+		}
+		n.Detail = message.Clip(n.Detail, maxNoticeDetail)
+		switch {
+		case n.Kind == notice.LargestChild && len(largest) < maxLargestChildren:
+			largest = append(largest, n.Subject+" with "+n.Detail)
+		case n.Kind == notice.ChildGrew:
+			grown = n
+		}
+	}
+	scope := ""
+	if s.r.Tree != "" { // the children of other trees may be larger
+		scope = " of " + s.r.Tree
+	}
+	if len(largest) == 1 {
+		f.Cause += "; the largest child" + scope + " is " + largest[0]
+	} else if len(largest) > 1 {
+		f.Cause += "; the largest children" + scope + " are " + textutil.AndList(largest)
+	}
+	if grown.Subject != "" {
+		f.Cause += "; " + grown.Subject + " grew " + grown.Detail + "; if that is a leak, set its memory limit above its normal use " +
+			limitKeys + ", so that only that child is killed"
+		f.addRemedies(editTreeRemedy("Limit the memory of "+grown.Subject, tree.TreeName(grown.Subject)))
+	}
+	f.addRemedies(commandRemedy("See what the children use. Other programs on the machine may take the rest, or it may be too small", "top"))
 }
 
 // findNotice returns a node's notice of a kind, or the zero Notice.

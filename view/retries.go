@@ -62,7 +62,7 @@ func (w *treeWalk) checkSupervisorRetry(c supervisor.Inspected, in supervisorSco
 			f.Culprit, f.Node, f.Cause = culprit.Path(), culprit.Node(), crash.InWords().Sentence
 			f.addRemedies(crashRemedies(f.Culprit, crash)...)
 			w.offerRollbackForCrashes(culprit, f, since)
-			w.addMemoryRemedy(f, crash)
+			w.addMemoryAdvice(f, crash)
 		}
 	})
 }
@@ -97,7 +97,7 @@ func (w *treeWalk) checkWorkerRetry(c supervisor.Inspected, in supervisorScope) 
 		f.addRemedies(crashRemedies(path, d)...)
 		w.offerRollbackForCrashes(c, f, since)
 		f.addRemedies(actionRemedy("Try again now", "restart", path))
-		w.addMemoryRemedy(f, d)
+		w.addMemoryAdvice(f, d)
 		w.blameUsedChild(c, f)
 		w.partialOutages = append(w.partialOutages, f)
 	}).addSubject(path)
@@ -126,12 +126,6 @@ func isRetry(d tree.Decision, retryAfter time.Duration) bool {
 	waitsAtLimit := d.Delay > 0 && (d.Before.Spent() || d.Delay >= retryAfter)
 	followsEarlyRetry := strings.Contains(d.Sentence, string(message.New("exhausted.early"))) // its delay may be short
 	return isCrash(d) && d.Verdict != tree.VerdictEscalate && !counted && (waitsAtLimit || followsEarlyRetry)
-}
-
-func (w *treeWalk) addMemoryRemedy(f *finding, crash tree.Decision) {
-	if crash.Cause.Kind == tree.CauseOOM {
-		f.addRemedies(editTreeRemedy("Give it more memory", w.name))
-	}
 }
 
 // isStillFailing reports whether a worker has not recovered since the decision gaveUp, which was about

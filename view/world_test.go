@@ -170,6 +170,9 @@ func (w *world) command(v fsm.View, verb, rest string) fsm.Command {
 		ev := tree.ChildEvent{Path: name, Epoch: o.Epoch, Type: tree.EventExited, Reason: tree.ExitError, Code: 3}
 		if verb == "oom" {
 			ev.OOM, ev.Detail = tree.OOM(more), "out of memory"
+			if ev.OOM == tree.OOMMachine {
+				ev.Detail += ": killed because the machine, or the node's unit or container, was full"
+			}
 		} else if verb != "crash" {
 			ev.Reason, ev.Code, ev.Ordered = tree.ExitNormal, 0, verb == "stopped"
 		}

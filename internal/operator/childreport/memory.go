@@ -10,17 +10,24 @@ import (
 	"github.com/selfware/selfware/usage"
 )
 
-// MemoryNotices says whether a machine is short of memory, and which child uses the most. It always names that child,
-// because the node's health follows the figures only after some seconds.
+// maxLargestChildren is how many children MemoryNotices names.
+const maxLargestChildren = 3
+
+// MemoryNotices says whether a machine is short of memory, and which children use the most. It always names them, because
+// the node's health follows the figures only after some seconds, and because they also explain a kill that is over.
 func MemoryNotices(s usage.Sample) (notices []notice.Notice) {
 	if share := float64(s.Machine.Memory) / float64(max(s.Machine.MemoryTotal, 1)); share > notice.DegradedUsage {
 		figures := fmt.Sprintf("memory: %.1f%% of %s is in use", 100*share, textutil.Bytes(s.Machine.MemoryTotal))
 		notices = append(notices, notice.Notice{Kind: notice.MemoryShort, Detail: figures})
 	}
-	if len(s.Children) == 0 {
-		return notices
+	var running []*usage.ChildUsage
+	for i := range s.Children {
+		if s.Children[i].Memory > 0 {
+			running = append(running, &s.Children[i])
+		}
 	}
-	if c := slices.MaxFunc(s.Children, func(a, b usage.ChildUsage) int { return cmp.Compare(a.Memory, b.Memory) }); c.Memory > 0 {
+	slices.SortStableFunc(running, func(a, b *usage.ChildUsage) int { return cmp.Compare(b.Memory, a.Memory) })
+	for _, c := range running[:min(len(running), maxLargestChildren)] {
 		notices = append(notices, notice.Notice{Kind: notice.LargestChild, Subject: c.Path, Detail: textutil.Bytes(c.Memory)})
 	}
 	return notices
