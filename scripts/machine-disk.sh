@@ -2,7 +2,7 @@
 # Builds the disk of a Debian virtual machine for "make test-machines", and prints the folder that has it. Run it as
 # root on Debian. The packages come from the mirrors in this machine's apt sources.
 #
-#   scripts/machine-disk.sh RELEASE     such as bookworm or trixie
+#   scripts/machine-disk.sh RELEASE     such as bookworm, trixie or testing
 #
 # The folder has the disk, its kernel and initrd, root's SSH key and the public host key. It is in
 # ~/.cache/selfware/machines, and is used again until this script changes. Delete it to get Debian's latest updates.
@@ -12,9 +12,10 @@ export PATH="$PATH:/usr/sbin:/sbin"
 umask 022
 
 # Debian's kernel recommends apparmor, so a normal installation has it. Cloud servers also have systemd-resolved.
-installed=linux-image-cloud-amd64,apparmor,dbus,libpam-systemd,systemd-resolved,openssh-server,ca-certificates,curl
+# Debian testing would choose dracut instead of initramfs-tools, which this script configures.
+installed=linux-image-cloud-amd64,initramfs-tools,apparmor,dbus,libpam-systemd,systemd-resolved,openssh-server,ca-certificates,curl
 # These packages go into a repository on the disk, so that apt can install them without a network.
-downloaded='runc crun tini nftables ufw docker.io drbd-utils dmsetup e2fsprogs restic sudo earlyoom'
+downloaded='runc crun tini catatonit nftables ufw docker.io drbd-utils dmsetup e2fsprogs restic sudo earlyoom'
 
 say() { printf 'machine-disk: %s\n' "$*" >&2; }
 fail() { say "$*"; exit 1; }
@@ -71,7 +72,10 @@ if [ ! -d "$folder" ]; then
 	work=$cache/$release.new root=$cache/$release.new/root
 	rm -rf --one-file-system "$work" && mkdir "$work"
 	print_sources "$release" >"$work/sources.list"
+	# mmdebstrap does not read this machine's apt settings, which say whether its mirrors may have old indexes.
+	apt-config dump Acquire::Check-Valid-Until >"$work/apt.conf"
 	unshare --mount mmdebstrap --mode=root --variant=important --architectures=amd64 --include="$installed" --skip=cleanup/apt \
+		--aptopt="$work/apt.conf" \
 		--customize-hook="export APT_CONFIG=\$MMDEBSTRAP_APT_CONFIG; apt-get clean && apt-get install -q -y --download-only $downloaded" \
 		"$release" "$root" "$work/sources.list" >&2
 	configure

@@ -118,6 +118,7 @@ machines_row() {
 }
 machines_row site 14 'FirstSite'
 machines_row images 15 'Images|Memory|Containers'
+machines_row testing 9 'DebianTesting'
 when=$mirrors_changed machines_row volumes 7 'Volume|Mirror'
 when='has_turn 2' machines_row upgrade 9 'Version04'
 suite test-load 2 iproute2 "$cluster $processes jepsen-lite" run_make test-load SEED=1

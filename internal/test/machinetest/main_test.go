@@ -35,6 +35,8 @@ type system struct{ version, codename string }
 var (
 	debian12 = system{"12", "bookworm"}
 	debian13 = system{"13", "trixie"}
+	// debianTesting changes every day, but its disk is built only once.
+	debianTesting = system{"Testing", "testing"}
 )
 
 // runOnHost runs a program in the checkout, and returns its standard output.
