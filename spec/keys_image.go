@@ -42,7 +42,7 @@ func containerEntries() []entry[draft] {
 			checkedTextKind("a host name", hostnameHint), "", func(d *draft) *string { return &d.container.Hostname }),
 		exposeEntry(),
 		bind(entry[draft]{name: "init", workerOnly: true, restarts: true, field: "Container.Init", examples: []any{true},
-			doc: "Starts the program below an init process, which reaps orphans and passes signals on to the program. The node needs the package tini or catatonit."},
+			doc: "Starts the program below an init process, which reaps orphans and passes signals on to the program. The node needs catatonit or tini-static."},
 			boolKind(), false, func(d *draft) *bool { return &d.container.Init }),
 	}
 }
