@@ -18,9 +18,6 @@ import (
 const (
 	// limitKeys is part of a cause, because an alert has no texts of remedies.
 	limitKeys = "(limits.memory in a tree file, mem_limit in a Compose file)"
-	// machineKillText is in the stored cause of a kill for the whole machine's memory. Only the text tells such a kill from
-	// one at the child's own limit.
-	machineKillText = "out of memory: killed because the machine"
 	// maxLargestChildren limits the children that a node can name in a problem.
 	maxLargestChildren = 3
 )
@@ -56,7 +53,7 @@ func (s *survey) checkMemory(n *fsm.Node) {
 func (w *treeWalk) addMemoryAdvice(f *finding, crash tree.Decision) {
 	switch {
 	case crash.Cause.Kind != tree.CauseOOM:
-	case strings.Contains(crash.InWords().Cause.Detail, machineKillText):
+	case eventcode.IsStoredCauseFullMachine(crash):
 		w.explainFullMachine(f, crash.Node)
 	default:
 		f.addRemedies(editTreeRemedy("Give it more memory", w.name))

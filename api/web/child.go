@@ -11,6 +11,7 @@ import (
 	"github.com/selfware/selfware/access"
 	"github.com/selfware/selfware/cluster/decide"
 	"github.com/selfware/selfware/internal/operator/cmdline"
+	"github.com/selfware/selfware/internal/operator/eventcode"
 	"github.com/selfware/selfware/internal/operator/pagesource"
 	"github.com/selfware/selfware/supervisor"
 	"github.com/selfware/selfware/tree"
@@ -119,9 +120,8 @@ func (p *page) addWorkerBlocks(t *supervisor.Tree, c supervisor.Outline) {
 	if s := shapeOfPhase(c.Phase); s == shapeAct || s == shapeStopped {
 		b.Next = ""
 	}
-	b.Peak, b.Limit = proposeMemoryLimit(p.usageOf(c.Status), slices.ContainsFunc(p.list.Problems, func(q view.Problem) bool {
-		return q.Kind == view.OutOfMemory && affectsPath(&q, c.Path)
-	}))
+	isListed := slices.ContainsFunc(p.list.Problems, func(q view.Problem) bool { return q.Kind == view.OutOfMemory && affectsPath(&q, c.Path) })
+	b.Peak, b.Limit = proposeMemoryLimit(p.usageOf(c.Status), isListed && wasLastKilledAtOwnLimit(history))
 	p.addBlock("budgets", b)
 	p.addWorkerStory(t, c, history)
 }
@@ -198,6 +198,16 @@ func describeRestart(r supervisor.Rung) string {
 		text += ", " + formatChildCount(r.Workers) + " in all"
 	}
 	return text
+}
+
+// wasLastKilledAtOwnLimit reports whether a worker's latest kill for memory was at its own limit, and not for a full machine.
+func wasLastKilledAtOwnLimit(history []tree.Decision) bool {
+	for _, d := range slices.Backward(history) {
+		if d.Cause.Kind == tree.CauseOOM {
+			return !eventcode.IsStoredCauseFullMachine(d)
+		}
+	}
+	return false
 }
 
 // proposeMemoryLimit suggests a limit 50 % above the peak. For a child that was killed at its limit, the
