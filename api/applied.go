@@ -8,6 +8,7 @@ import (
 	"unicode/utf8"
 
 	"github.com/selfware/selfware/fsm"
+	"github.com/selfware/selfware/internal/operator/applynote"
 	"github.com/selfware/selfware/internal/operator/cmdline"
 	"github.com/selfware/selfware/internal/textutil"
 	"github.com/selfware/selfware/supervisor"
@@ -48,6 +49,14 @@ func (s *Server) describeApplied(name, message string, r fsm.Result) (text strin
 		}
 	})
 	return text, revision
+}
+
+// completeNotes adds the advice on backups to the answer to an apply, and lists all its notes with their codes. notes are those
+// that its message has already.
+func (s *Server) completeNotes(done *Done, notes []applynote.Note, files ...tree.Spec) {
+	advice := s.missingBackupNotes(files...)
+	done.Message = applynote.AppendToMessage(done.Message, advice)
+	done.CodedNotes = slices.Concat(notes, advice)
 }
 
 // revisionCreatedAt returns the revision that the log entry at index has created, and its origin. If the

@@ -4,12 +4,13 @@ import (
 	"fmt"
 
 	"github.com/selfware/selfware/fsm"
+	"github.com/selfware/selfware/internal/operator/applynote"
 	"github.com/selfware/selfware/schedule"
 	"github.com/selfware/selfware/tree"
 )
 
 // endedBackupNotes warns if a file ends the backups of volumes, or their storing in a repository, or shortens their history.
-func endedBackupNotes(v fsm.View, next *tree.Spec) (notes []string) {
+func endedBackupNotes(v fsm.View, next *tree.Spec) (notes []applynote.Note) {
 	t := v.Tree(next.Name)
 	if t == nil {
 		return nil
@@ -22,7 +23,12 @@ func endedBackupNotes(v fsm.View, next *tree.Spec) (notes []string) {
 		}
 	}
 	for _, warning := range sortedKeys(volumesByWarning) {
-		notes = append(notes, "warning: "+fmt.Sprintf(warning, nameVolumes(volumesByWarning[warning])))
+		names := volumesByWarning[warning]
+		note := applynote.Note{Code: applynote.BackupChanged, Text: "warning: " + fmt.Sprintf(warning, nameVolumes(names))}
+		if wanted[declaredName(names[0])] == nil { // volumes with the same warning have had the same change
+			note.Code = applynote.BackupEnded
+		}
+		notes = append(notes, note)
 	}
 	return notes
 }

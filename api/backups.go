@@ -13,6 +13,7 @@ import (
 	"github.com/selfware/selfware/access"
 	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/fsm"
+	"github.com/selfware/selfware/internal/operator/applynote"
 	"github.com/selfware/selfware/internal/shipping/restic"
 	"github.com/selfware/selfware/internal/shipping/store/plan"
 	"github.com/selfware/selfware/internal/shipping/volumestatus"
@@ -258,8 +259,8 @@ func (s *Server) removeBackup(ctx context.Context, in *backupInput) (*answer[Don
 	return s.submitCommand(ctx, in.Written, cmd, "Removed the backup "+in.Name+"; its data is being deleted")
 }
 
-// backupAdvice names the volumes of tree files that have no backup. It returns "" if there are none.
-func (s *Server) backupAdvice(files ...tree.Spec) string {
+// missingBackupNotes returns one note that names the volumes of tree files that have no backup, or nil if there are none.
+func (s *Server) missingBackupNotes(files ...tree.Spec) []applynote.Note {
 	var names []string
 	for _, file := range files {
 		settings := file.BackupsByVolume()
@@ -272,18 +273,10 @@ func (s *Server) backupAdvice(files ...tree.Spec) string {
 	level := 0
 	s.cfg.Cluster.Machine().View(func(v fsm.View) { level = v.Level() })
 	if len(names) == 0 || level < fsm.TypeBackup.NeedsLevel().Level {
-		return ""
+		return nil
 	}
 	fact, remedy := volumestatus.AdviseBackup(names)
-	return fact + ": " + remedy
-}
-
-// withBackupAdvice adds a line with the backupAdvice to the answer to an apply, which may be nil.
-func (s *Server) withBackupAdvice(a *answer[Done], files ...tree.Spec) *answer[Done] {
-	if advice := s.backupAdvice(files...); a != nil && advice != "" {
-		a.Body.Message += "\n  " + advice
-	}
-	return a
+	return []applynote.Note{{Code: applynote.NoBackup, Text: fact + ": " + remedy, ComposeText: fact + ": " + volumestatus.AdviseBackupInCompose(names)}}
 }
 
 // describeBackupsOn says what happens to the backups on a node that is drained, or returns "" if it has none.

@@ -9,6 +9,7 @@ import (
 	"github.com/selfware/selfware/cluster/decide"
 	"github.com/selfware/selfware/fsm"
 	"github.com/selfware/selfware/gossip"
+	"github.com/selfware/selfware/internal/operator/applynote"
 	"github.com/selfware/selfware/internal/profiles"
 	"github.com/selfware/selfware/spec"
 	"github.com/selfware/selfware/tree"
@@ -22,11 +23,11 @@ type pauseFinder struct {
 	profile  string
 	restarts map[string]bool // the paths of the children that the file restarts
 	sizes    map[string]int  // the number of instances of the children that an operator has scaled
-	notes    []string
+	notes    []applynote.Note
 }
 
 // pauseNotes returns a note for each child with a URL or a published port that stops before its successor starts.
-func (s *Server) pauseNotes(v fsm.View, next *tree.Spec) []string {
+func (s *Server) pauseNotes(v fsm.View, next *tree.Spec) []applynote.Note {
 	t := v.Tree(next.Name)
 	if t == nil || len(t.Routes()) == 0 && !slices.ContainsFunc(next.Addresses(), func(a tree.Address) bool { return a.Publish != 0 }) {
 		return nil
@@ -34,7 +35,7 @@ func (s *Server) pauseNotes(v fsm.View, next *tree.Spec) []string {
 	return findPauses(new(t.Spec()), next, t.Scaled(), v.Level(), profileOrDefault(s.cfg.Self.Profile))
 }
 
-func findPauses(old, next *tree.Spec, scaled []tree.Scaled, level int, profile string) []string {
+func findPauses(old, next *tree.Spec, scaled []tree.Scaled, level int, profile string) []applynote.Note {
 	f := pauseFinder{edition: next.Edition, profile: profile, restarts: make(map[string]bool), sizes: make(map[string]int)}
 	for _, change := range spec.DiffAt(old, next, level) {
 		f.restarts[change.Path] = change.Effect == spec.Restarts || change.Effect == spec.InTurn
@@ -47,7 +48,7 @@ func findPauses(old, next *tree.Spec, scaled []tree.Scaled, level int, profile s
 	}
 	f.visitChildren(next.Name, shape.WithScaledWorkers(*next).Children, next.Update, next.Exclusive)
 	if more := len(f.notes) - maxPortNotes; more > 0 {
-		return append(f.notes[:maxPortNotes], fmt.Sprintf("%d more will pause", more))
+		return append(f.notes[:maxPortNotes], applynote.Note{Code: applynote.Pause, Text: fmt.Sprintf("%d more will pause", more)})
 	}
 	return f.notes
 }
@@ -63,9 +64,9 @@ func (f *pauseFinder) visitChildren(parent string, children []tree.ChildSpec, po
 		if name == "" || !f.restarts[path] {
 			continue
 		}
-		if advice := f.adviseAgainstPause(path, c, port, policy, exclusive); advice != "" {
-			f.notes = append(f.notes, fmt.Sprintf("%s will pause, because %s stops before its new version starts, and requests fail after waiting %v: %s",
-				name, path, f.holdInUpdate(port), advice))
+		if advice := f.adviseAgainstPause(path, c, port, policy, exclusive); advice.text != "" {
+			const format = "%s will pause, because %s stops before its new version starts, and requests fail after waiting %v"
+			f.notes = append(f.notes, advice.toNote(path, fmt.Sprintf(format, name, path, f.holdInUpdate(port))))
 		}
 	}
 }
@@ -92,10 +93,37 @@ func findPublicPort(c *tree.ChildSpec) (name string, port tree.Port) {
 	return name, port
 }
 
+// pauseAdvice says how to avoid a pause.
+type pauseAdvice struct {
+	text string
+	// composeText is set if a Compose file needs other keys than text names.
+	composeText string
+	// addsReplicas is set if text advises replicas: 1. The deploy of a Compose project has its own advice for that case.
+	addsReplicas bool
+}
+
+// adviseUpdateSetting advises one setting below the key update.
+func adviseUpdateSetting(setting string) pauseAdvice {
+	const opening = "to avoid that, give it "
+	return pauseAdvice{text: opening + "`update: {" + setting + "}`", composeText: opening + "`x-selfware: {update: {" + setting + "}}`"}
+}
+
+// toNote returns the note about the child at path. fact describes its pause.
+func (a pauseAdvice) toNote(path, fact string) applynote.Note {
+	note := applynote.Note{Code: applynote.Pause, Path: path, Text: fact + ": " + a.text}
+	switch {
+	case a.addsReplicas:
+		note.ComposeText = fact
+	case a.composeText != "":
+		note.ComposeText = fact + ": " + a.composeText
+	}
+	return note
+}
+
 const sharingAdvice = "if two processes may use its volumes at once (a database server may not), give them `shared: true` and the child `replicas: 1`"
 
-// adviseAgainstPause says how to keep the worker c available during an update. It returns "" if c stays available.
-func (f *pauseFinder) adviseAgainstPause(path string, c *tree.ChildSpec, port tree.Port, policy *tree.UpdatePolicy, exclusive bool) string {
+// adviseAgainstPause says how to keep the worker c available during an update. The advice is empty if c stays available.
+func (f *pauseFinder) adviseAgainstPause(path string, c *tree.ChildSpec, port tree.Port, policy *tree.UpdatePolicy, exclusive bool) pauseAdvice {
 	size, isScaled := f.sizes[path]
 	switch {
 	case isScaled:
@@ -110,21 +138,21 @@ func (f *pauseFinder) adviseAgainstPause(path string, c *tree.ChildSpec, port tr
 	startsFirst := policy != nil && (policy.Order == tree.StartFirst || policy.Order == "" && f.edition >= tree.EditionServices)
 	switch conflict := c.StartFirstConflict(exclusive); {
 	case size == 0, c.Many() && startsFirst && conflict == "", policy != nil && (c.EachNode || size > policy.Parallel):
-		return ""
+		return pauseAdvice{}
 	case size > 1, c.EachNode:
-		return "to avoid that, give it `update: {parallel: 1}`"
+		return adviseUpdateSetting("parallel: 1")
 	case conflict == "volumes" && port.HoldForUpdate:
-		return sharingAdvice
+		return pauseAdvice{text: sharingAdvice, addsReplicas: true}
 	case conflict == "volumes":
-		return sharingAdvice + ", or else raise the port's `hold`"
+		return pauseAdvice{text: sharingAdvice + ", or else raise the port's `hold`", addsReplicas: true}
 	case conflict != "" && port.HoldForUpdate:
-		return "`" + conflict + "` rules out a second process"
+		return pauseAdvice{text: "`" + conflict + "` rules out a second process"}
 	case conflict != "":
-		return "`" + conflict + "` rules out a second process, so raise the port's `hold` if the start takes longer"
+		return pauseAdvice{text: "`" + conflict + "` rules out a second process, so raise the port's `hold` if the start takes longer"}
 	case c.Many():
-		return "to avoid that, give it `update: {order: start_first}`"
+		return adviseUpdateSetting("order: start_first")
 	case startsFirst:
-		return "to avoid that, give it `replicas: 1` if two of its processes may run at once"
+		return pauseAdvice{text: "to avoid that, give it `replicas: 1` if two of its processes may run at once", addsReplicas: true}
 	}
-	return "to avoid that, give it `replicas: 1` and `update: {order: start_first}` if two of its processes may run at once"
+	return pauseAdvice{text: "to avoid that, give it `replicas: 1` and `update: {order: start_first}` if two of its processes may run at once", addsReplicas: true}
 }

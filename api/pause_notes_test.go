@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"github.com/selfware/selfware/fsm"
+	"github.com/selfware/selfware/internal/operator/applynote"
 	"github.com/selfware/selfware/tree"
 )
 
@@ -44,7 +45,7 @@ func TestPauseNotes(t *testing.T) {
 			scaled = []tree.Scaled{{Path: "shop/web", Size: c.scaled, Replicas: true}}
 		}
 		old := parse("v1", c.keys)
-		got := strings.Join(findPauses(old, parse("v2", c.keys+c.addedKeys), scaled, fsm.MaxLevel, "lan"), "\n")
+		got := strings.Join(applynote.Texts(findPauses(old, parse("v2", c.keys+c.addedKeys), scaled, fsm.MaxLevel, "lan")), "\n")
 		if !strings.Contains(got, c.want) || c.want == "" && got != "" {
 			t.Errorf("%+v: got %q", c, got)
 		}

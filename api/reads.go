@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/selfware/selfware/fsm"
+	"github.com/selfware/selfware/internal/operator/applynote"
 	"github.com/selfware/selfware/internal/process/priority"
 	"github.com/selfware/selfware/internal/treefile/revision"
 	"github.com/selfware/selfware/spec"
@@ -154,16 +155,22 @@ func (s *Server) computePlan(ctx context.Context, in Asked, next *tree.Spec, oth
 	if changes == nil {
 		changes = []spec.Change{}
 	}
-	var notes []string
+	var notes []applynote.Note
 	refusal := s.predictRefusal(next, others)
 	if refusal != "" {
-		notes = []string{"an apply will be refused: " + strings.TrimPrefix(refusal, "refused: ")}
+		notes = applynote.WithCode(applynote.Refusal, "an apply will be refused: "+strings.TrimPrefix(refusal, "refused: "))
 	}
-	notes = slices.Concat(notes, valueNotes, editionNotes(old, next), spec.Reasons(changes), s.scaleNotes(next), s.labelMismatchNotes(next.Name), s.applyNotes(next, others))
-	notes = append(notes, scheduleNotes(next, changes, time.Now())...)
-	if advice := s.backupAdvice(*next); advice != "" {
-		notes = append(notes, advice)
-	}
+	notes = slices.Concat(
+		notes,
+		applynote.WithCode(applynote.Encrypted, valueNotes...),
+		applynote.WithCode(applynote.Edition, editionNotes(old, next)...),
+		applynote.WithCode(applynote.Change, spec.Reasons(changes)...),
+		applynote.WithCode(applynote.Scale, s.scaleNotes(next)...),
+		applynote.WithCode(applynote.Labels, s.labelMismatchNotes(next.Name)...),
+		s.applyNotes(next, others),
+		applynote.WithCode(applynote.Schedule, scheduleNotes(next, changes, time.Now())...),
+		s.missingBackupNotes(*next),
+	)
 	tag := fsm.TagNone
 	if old != nil {
 		revision.SplitEncryptedEnv(changes, old, next)
@@ -171,7 +178,10 @@ func (s *Server) computePlan(ctx context.Context, in Asked, next *tree.Spec, oth
 	}
 	var lostPorts map[string][]string
 	s.cfg.Cluster.Machine().View(func(v fsm.View) { lostPorts = findLostPorts(v, next, others, requestInfoOf(ctx).rights) })
-	return Plan{Tree: next.Name, New: old == nil, Tag: tag, Changes: changes, Notes: notes, Refusal: refusal, LostPorts: lostPorts}, index, nil
+	return Plan{
+		Tree: next.Name, New: old == nil, Tag: tag, Changes: changes,
+		Notes: applynote.Texts(notes), CodedNotes: notes, Refusal: refusal, LostPorts: lostPorts,
+	}, index, nil
 }
 
 // predictRefusal returns the error that applying the tree would get, or "".

@@ -6,11 +6,12 @@ import (
 
 	"github.com/selfware/selfware/fsm"
 	"github.com/selfware/selfware/internal/https/site"
+	"github.com/selfware/selfware/internal/operator/applynote"
 	"github.com/selfware/selfware/tree"
 )
 
 // restrictionNotes warns if a file opens a URL that has allow or basic_auth now, or begins to ask for a password without HTTPS.
-func restrictionNotes(v fsm.View, next *tree.Spec) []string {
+func restrictionNotes(v fsm.View, next *tree.Spec) []applynote.Note {
 	var current []site.Route
 	if t := v.Tree(next.Name); t != nil {
 		current = t.Routes()
@@ -22,13 +23,14 @@ func restrictionNotes(v fsm.View, next *tree.Spec) []string {
 func (s *Server) warningsOfRollback(verb *fsm.Verb) (note string) {
 	if target := s.revertTarget(tree.TreeName(verb.Path), verb.Version); target != nil {
 		s.cfg.Cluster.Machine().View(func(v fsm.View) {
-			note = strings.Join(slices.Concat(restrictionNotes(v, target), endedBackupNotes(v, target), keptRunNotes(v, target)), "; ")
+			warnings := applynote.Texts(slices.Concat(restrictionNotes(v, target), endedBackupNotes(v, target)))
+			note = strings.Join(append(warnings, keptRunNotes(v, target)...), "; ")
 		})
 	}
 	return note
 }
 
-func compareRestrictions(current, next []site.Route) (notes []string) {
+func compareRestrictions(current, next []site.Route) (notes []applynote.Note) {
 	for _, was := range current {
 		if was.RedirectTo != "" || was.BasicAuth == "" && len(was.Allow) == 0 {
 			continue
@@ -36,15 +38,16 @@ func compareRestrictions(current, next []site.Route) (notes []string) {
 		switch now := findRouteFor(next, was.URL); {
 		case now == nil || now.RedirectTo != "":
 		case was.BasicAuth != "" && now.BasicAuth == "":
-			notes = append(notes, was.Key()+" no longer asks for a password")
+			notes = append(notes, applynote.Note{Code: applynote.URLOpened, Text: was.Key() + " no longer asks for a password"})
 		case len(was.Allow) > 0 && len(now.Allow) == 0:
-			notes = append(notes, was.Key()+" is no longer restricted to the addresses in allow")
+			notes = append(notes, applynote.Note{Code: applynote.URLOpened, Text: was.Key() + " is no longer restricted to the addresses in allow"})
 		}
 	}
 	for _, now := range next {
 		hadPassword := func(was site.Route) bool { return was.URL == now.URL && was.BasicAuth != "" }
 		if now.BasicAuth != "" && !now.Secure && now.RedirectTo == "" && !slices.ContainsFunc(current, hadPassword) {
-			notes = append(notes, "the passwords for "+now.Key()+" travel unencrypted, because its url has http://")
+			text := "the passwords for " + now.Key() + " travel unencrypted, because its url has http://"
+			notes = append(notes, applynote.Note{Code: applynote.PlainPassword, Text: text})
 		}
 	}
 	return notes[:min(len(notes), maxPortNotes)]

@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"github.com/selfware/selfware/internal/https/site"
+	"github.com/selfware/selfware/internal/operator/applynote"
 )
 
 func TestOpenedURLsAreNamed(t *testing.T) {
@@ -23,7 +24,7 @@ func TestOpenedURLsAreNamed(t *testing.T) {
 		{nil, []site.Route{plain}, "the passwords for shop.test travel unencrypted, because its url has http://"},
 		{[]site.Route{plain}, []site.Route{plain}, ""},
 	} {
-		if got := strings.Join(compareRestrictions(c.current, c.next), "; "); got != c.want {
+		if got := strings.Join(applynote.Texts(compareRestrictions(c.current, c.next)), "; "); got != c.want {
 			t.Errorf("from %v to %v: got %q, want %q", c.current, c.next, got, c.want)
 		}
 	}

@@ -4,11 +4,13 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/selfware/selfware/access"
 	"github.com/selfware/selfware/cluster/decide"
 	"github.com/selfware/selfware/fsm"
+	"github.com/selfware/selfware/internal/operator/applynote"
 	"github.com/selfware/selfware/internal/textutil"
 	"github.com/selfware/selfware/metrics"
 	"github.com/selfware/selfware/spec"
@@ -38,7 +40,7 @@ func (s *Server) changeTrees(ctx context.Context, in *changesInput) (*answer[Don
 		return nil, err
 	}
 	cmd := fsm.Command{Type: fsm.TypeBatch, Message: in.Body.Message, Baselines: baselinesToSkipCheck(in.Body.SkipSiteCheck, trees...)}
-	notes := make([][]string, len(trees))
+	notes := make([][]applynote.Note, len(trees))
 	for i := range trees {
 		encrypted, err := s.encryptValuesToApply(ctx, &trees[i])
 		if err != nil {
@@ -58,11 +60,15 @@ func (s *Server) changeTrees(ctx context.Context, in *changesInput) (*answer[Don
 		var sentences []string
 		for i := range trees {
 			text, _ := s.describeApplied(trees[i].Name, in.Body.Message, r)
-			sentences = append(sentences, strings.Join(append([]string{text}, notes[i]...), "; "))
+			sentences = append(sentences, applynote.AppendToMessage(text, notes[i]))
 		}
 		return textutil.JoinClauses(strings.Join(sentences, ". "), describeDeleted(in.Body.Delete), s.deleteNote(in.Body.Delete...))
 	})
-	return s.withBackupAdvice(done, trees...), err
+	if err != nil {
+		return nil, err
+	}
+	s.completeNotes(&done.Body, slices.Concat(notes...), trees...)
+	return done, nil
 }
 
 // describeDeleted says that the trees are being deleted, or returns "" if there are none.
@@ -176,15 +182,18 @@ func missingAfterNotes(v fsm.View, after []string, others map[string]*tree.Spec)
 
 // applyNotes describes the effects of the "after" list, the ports and the volumes in a file that has not been
 // applied yet. others are the trees that are applied with it, or nil if it is applied alone.
-func (s *Server) applyNotes(next *tree.Spec, others map[string]*tree.Spec) (notes []string) {
+func (s *Server) applyNotes(next *tree.Spec, others map[string]*tree.Spec) (notes []applynote.Note) {
 	s.cfg.Cluster.Machine().View(func(v fsm.View) {
-		notes = append(missingAfterNotes(v, next.After, others), s.portNotes(v, next, others)...)
-		notes = append(notes, restrictionNotes(v, next)...)
-		notes = append(notes, volumeNotes(v, next)...)
-		notes = append(notes, endedBackupNotes(v, next)...)
-		notes = append(notes, keptRunNotes(v, next)...)
-		notes = append(notes, s.urlNotes(v, next)...)
-		notes = append(notes, s.pauseNotes(v, next)...)
+		notes = slices.Concat(
+			applynote.WithCode(applynote.After, missingAfterNotes(v, next.After, others)...),
+			applynote.WithCode(applynote.Ports, s.portNotes(v, next, others)...),
+			restrictionNotes(v, next),
+			applynote.WithCode(applynote.Volumes, volumeNotes(v, next)...),
+			endedBackupNotes(v, next),
+			applynote.WithCode(applynote.KeptRun, keptRunNotes(v, next)...),
+			applynote.WithCode(applynote.Hosts, s.urlNotes(v, next)...),
+			s.pauseNotes(v, next),
+		)
 	})
 	return notes
 }

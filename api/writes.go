@@ -10,6 +10,7 @@ import (
 
 	"github.com/selfware/selfware/fsm"
 	"github.com/selfware/selfware/internal/operator/action"
+	"github.com/selfware/selfware/internal/operator/applynote"
 	"github.com/selfware/selfware/internal/operator/audit"
 	"github.com/selfware/selfware/internal/textutil"
 	"github.com/selfware/selfware/tree"
@@ -149,12 +150,14 @@ func (s *Server) applyTree(ctx context.Context, in *applyInput) (*answer[Done], 
 	s.cfg.Cluster.Machine().View(func(v fsm.View) { cmd.Compose = in.Compose && v.Level() >= composeLevel })
 	done, err := s.submitAndDescribe(ctx, in.Written, cmd, func(r fsm.Result) (text string) {
 		text, revision = s.describeApplied(in.Name, in.Message, r)
-		return strings.Join(append([]string{text}, notes...), "; ")
+		return applynote.AppendToMessage(text, notes)
 	})
-	if err == nil {
-		done.Body.Revision = revision
+	if err != nil {
+		return nil, err
 	}
-	return s.withBackupAdvice(done, tree), err
+	done.Body.Revision = revision
+	s.completeNotes(&done.Body, notes, tree)
+	return done, nil
 }
 
 type treeInput struct {

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/selfware/selfware/fsm"
+	"github.com/selfware/selfware/internal/operator/applynote"
 	"github.com/selfware/selfware/spec"
 	"github.com/selfware/selfware/tree"
 )
@@ -276,6 +277,8 @@ type Plan struct {
 	Changes []spec.Change `json:"changes"`
 	// Notes describe further effects of the file, such as on pools that were scaled.
 	Notes []string `json:"notes,omitempty"`
+	// CodedNotes has each of Notes with its code. Nodes older than 0.8 do not send it.
+	CodedNotes []applynote.Note `json:"coded_notes,omitempty" doc:"Each of the notes with a code, by which a program can recognize it"`
 	// Refusal is the error that applying the file would get. A note also quotes it.
 	Refusal string `json:"refusal,omitempty" doc:"The error that applying the file would get; absent if it would be accepted"`
 	// LostPorts has the ports that go away although other trees use them, each with the paths of its users. A caller with
@@ -288,6 +291,8 @@ type Done struct {
 	// Index is the log index at which the request was carried out.
 	Index   uint64 `json:"index"`
 	Message string `json:"message"`
+	// CodedNotes has the notes in the Message of an apply. Nodes older than 0.8 do not send it.
+	CodedNotes []applynote.Note `json:"coded_notes,omitempty" doc:"After an apply: the notes in the message, each with a code by which a program can recognize it"`
 	// Revision is the revision of the tree file after an apply of one tree, or after a rollback.
 	Revision int `json:"revision,omitempty" doc:"After an apply of one tree, or a rollback: the revision of the tree file"`
 	// Siblings lists the children that would also have restarted if the child had crashed. Set Ask.Group

@@ -2,13 +2,11 @@ package main
 
 import (
 	"context"
-	"regexp"
 	"slices"
 
 	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/api/client"
 	"github.com/selfware/selfware/internal/https/site"
-	"github.com/selfware/selfware/spec"
 	"github.com/selfware/selfware/tree"
 )
 
@@ -33,24 +31,19 @@ func fetchDeployedTrees(ctx context.Context, cl *client.Client, names []string) 
 	return deployed
 }
 
-// omitRepeatedBackupAdvice removes the line about volumes without a backup from the answer to an apply, if all those volumes
-// had no backup before either. texts are the applied tree files.
-func (d deployedTrees) omitRepeatedBackupAdvice(answer string, texts []string) string {
-	for _, text := range texts {
-		next, err := spec.Parse("tree", []byte(text))
-		if err != nil {
-			return answer
-		}
+// repeatsBackupAdvice reports whether all volumes of the files that have no backup had no backup before either.
+func (d deployedTrees) repeatsBackupAdvice(files []tree.Spec) bool {
+	for _, next := range files {
 		previous := d[next.Name]
 		previousBackups := previous.BackupsByVolume()
 		for volume, backup := range next.BackupsByVolume() {
 			previousBackup, existed := previousBackups[volume]
 			if backup == nil && (!existed || previousBackup != nil) {
-				return answer
+				return false
 			}
 		}
 	}
-	return regexp.MustCompile(`\n  the volumes? .* no backup: .*`).ReplaceAllString(answer, "")
+	return true
 }
 
 // listNewLinks returns the links of the URLs that the trees did not serve before, without redirects.

@@ -24,9 +24,8 @@ func TestAdviceIsGivenForNewURLsAndEndedBackups(t *testing.T) {
 	if !slices.Equal(links, []string{"new path", "new tree"}) {
 		t.Errorf("the new links are %q", links)
 	}
-	const answer = "Applied shop\n  the volume shop/data has no backup: add one"
-	if got := deployed.omitRepeatedBackupAdvice(answer, []string{web}); got != answer {
-		t.Errorf("after the backup was removed, the answer is %q", got)
+	if deployed.repeatsBackupAdvice(parseTrees([]string{web})) {
+		t.Error("after the backup was removed, the advice to add one counts as repeated")
 	}
 }
 

@@ -15,6 +15,7 @@ import (
 	"github.com/selfware/selfware/api/client"
 	"github.com/selfware/selfware/cmd/selfware-node/show"
 	"github.com/selfware/selfware/internal/compose/composedeploy"
+	"github.com/selfware/selfware/internal/operator/applynote"
 	"github.com/selfware/selfware/internal/shipping/upload"
 	"github.com/selfware/selfware/internal/textutil"
 	"github.com/selfware/selfware/spec"
@@ -104,14 +105,15 @@ func omitRefusalForSecrets(p *apitype.Plan, secrets []string) {
 // completePlan adds the risks to a plan, and adapts its notes. JSON keeps the notes that the risks replace.
 func (d *composeDeploy) completePlan(files *upload.Deploy, p *treePlan) (err error) {
 	omitRefusalForSecrets(&p.Plan, d.missingSecrets)
-	for i, note := range p.Notes {
-		p.Notes[i] = composedeploy.RewriteAdvice(note)
-	}
 	p.Risks, err = d.listRisks(files, d.Running, p.Plan)
-	if err != nil || d.c.Bool("json") {
+	if err != nil {
 		return err
 	}
-	p.Notes = slices.DeleteFunc(p.Notes, func(note string) bool { return composedeploy.OmitListedWarnings(note) == "" })
+	if d.c.Bool("json") {
+		p.Notes = applynote.EditTexts(p.Notes, p.CodedNotes, applynote.Note.TextForCompose)
+		return nil
+	}
+	p.Notes = applynote.EditTexts(p.Notes, p.CodedNotes, composedeploy.FormatNote)
 	for _, risk := range p.Risks {
 		p.Notes = append(p.Notes, "warning: "+risk.String())
 	}
@@ -132,9 +134,7 @@ func applyCompose(c *cli.Context, cl *client.Client, in *composeInput, request a
 	request.approve = d.approveDeploy
 	request.beforeSubmit = d.updateSecrets
 	request.afterSubmit = d.startFinishedServers
-	request.rewriteAnswer = func(answer string) string {
-		return composedeploy.RewriteAdvice(composedeploy.OmitListedWarnings(answer))
-	}
+	request.formatNote = composedeploy.FormatNote
 	request.adjustWait = d.adjustWait
 	if err := request.submitAndWait(c, cl); err != nil {
 		return d.explainFailure(d.explainReadOnlyError(err))

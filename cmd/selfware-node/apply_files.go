@@ -169,6 +169,7 @@ func planWithFiles(c *cli.Context, cl *client.Client, files []upload.File, compl
 				return nil, err
 			}
 		}
+		all[i].CodedNotes = nil // complete may have changed the notes, and plan --json prints them once
 	}
 	return all, nil
 }

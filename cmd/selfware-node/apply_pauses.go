@@ -3,31 +3,29 @@ package main
 import (
 	"context"
 	"reflect"
-	"regexp"
 	"slices"
-	"strings"
 
 	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/api/client"
+	"github.com/selfware/selfware/internal/operator/applynote"
 	"github.com/selfware/selfware/tree"
 )
 
 // listRepeatedPauseNotes returns the notes of the plans about pauses that an earlier update has already explained: that update
 // changed the same child, and the settings that cause the pause are the same. It must be called before the files are applied.
-func (d deployedTrees) listRepeatedPauseNotes(ctx context.Context, cl *client.Client, files []tree.Spec, plans []apitype.Plan) (repeated []string) {
+func (d deployedTrees) listRepeatedPauseNotes(ctx context.Context, cl *client.Client, files []tree.Spec, plans []apitype.Plan) (repeated []applynote.Note) {
 	ctx, cancel := context.WithTimeout(ctx, previewTimeout)
 	defer cancel()
 	for _, p := range plans {
 		i := slices.IndexFunc(files, func(t tree.Spec) bool { return t.Name == p.Tree })
 		previous, wasRunning := d[p.Tree]
-		if i < 0 || !wasRunning || !slices.ContainsFunc(p.Notes, func(note string) bool { return findPausingChildInNote(note) != "" }) {
+		if i < 0 || !wasRunning || !slices.ContainsFunc(p.CodedNotes, isPauseOfChild) {
 			continue
 		}
 		versions, _ := cl.Versions(ctx, p.Tree) // without them, the notes are printed
-		for _, note := range p.Notes {
-			path := findPausingChildInNote(note)
-			wasUpdated := slices.ContainsFunc(versions, func(v apitype.FileVersion) bool { return isUpdatedAfter(v, path) })
-			if wasUpdated && reflect.DeepEqual(listPauseSettings(previous, path), listPauseSettings(files[i], path)) {
+		for _, note := range p.CodedNotes {
+			wasUpdated := isPauseOfChild(note) && slices.ContainsFunc(versions, func(v apitype.FileVersion) bool { return isUpdatedAfter(v, note.Path) })
+			if wasUpdated && reflect.DeepEqual(listPauseSettings(previous, note.Path), listPauseSettings(files[i], note.Path)) {
 				repeated = append(repeated, note)
 			}
 		}
@@ -35,14 +33,8 @@ func (d deployedTrees) listRepeatedPauseNotes(ctx context.Context, cl *client.Cl
 	return repeated
 }
 
-// findPausingChildInNote returns the path in a node's note about a pause, or "" for any other note.
-func findPausingChildInNote(note string) string {
-	match := regexp.MustCompile(` will pause, because (\S+) stops before its new version starts`).FindStringSubmatch(note)
-	if match == nil {
-		return ""
-	}
-	return match[1]
-}
+// isPauseOfChild is false for the note that counts further pauses.
+func isPauseOfChild(n applynote.Note) bool { return n.Code == applynote.Pause && n.Path != "" }
 
 // isUpdatedAfter reports whether the revision that replaced v changed a child that v had.
 func isUpdatedAfter(v apitype.FileVersion, path string) bool {
@@ -77,12 +69,4 @@ func listPauseSettings(file tree.Spec, path string) []pauseSettings {
 		all = append(all, s)
 	}
 	return all
-}
-
-// omitNotes removes notes from the answer to an apply.
-func omitNotes(answer string, notes []string) string {
-	for _, note := range notes {
-		answer = strings.Replace(answer, "; "+note, "", 1)
-	}
-	return answer
 }

@@ -14,6 +14,7 @@ import (
 	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/api/client"
 	"github.com/selfware/selfware/cmd/selfware-node/show"
+	"github.com/selfware/selfware/internal/operator/applynote"
 	"github.com/selfware/selfware/internal/shipping/upload"
 	"github.com/selfware/selfware/spec"
 	"github.com/selfware/selfware/tree"
@@ -145,8 +146,8 @@ type applyRequest struct {
 	beforeSubmit func() error
 	// afterSubmit, if set, is called when the trees are applied.
 	afterSubmit func() error
-	// rewriteAnswer, if set, changes the answer of the cluster before it is printed.
-	rewriteAnswer func(string) string
+	// formatNote, if set, returns the text to print for a note of the cluster, or "" to omit the note.
+	formatNote func(applynote.Note) string
 	// adjustWait, if set, may change what --wait waits for. plans is the result of previewApply.
 	adjustWait func(change *awaitedChange, plans []apitype.Plan)
 }
@@ -155,7 +156,8 @@ func (r applyRequest) submitAndWait(c *cli.Context, cl *client.Client) error {
 	names, message := r.names, r.message
 	var plans []apitype.Plan
 	var done apitype.Done
-	var applied, repeatedNotes []string
+	var applied []string
+	var repeatedPauses []applynote.Note
 	backups := listAddedBackups(c.Context, cl, parseTrees(listFileTexts(r.files)))
 	err := r.applyWithFiles(c, cl, func(cl *client.Client, tag string, texts []string) (err error) {
 		applied = texts
@@ -164,7 +166,7 @@ func (r applyRequest) submitAndWait(c *cli.Context, cl *client.Client) error {
 		}
 		if plans == nil { // a repeated attempt may find the change already made
 			plans = previewApply(c.Context, cl, texts)
-			repeatedNotes = r.deployed.listRepeatedPauseNotes(c.Context, cl, parseTrees(texts), plans)
+			repeatedPauses = r.deployed.listRepeatedPauseNotes(c.Context, cl, parseTrees(texts), plans)
 		}
 		if r.beforeSubmit != nil {
 			if err := r.beforeSubmit(); err != nil {
@@ -181,11 +183,7 @@ func (r applyRequest) submitAndWait(c *cli.Context, cl *client.Client) error {
 	if err != nil {
 		return err
 	}
-	done.Message = omitNotes(done.Message, repeatedNotes)
-	if r.rewriteAnswer != nil {
-		done.Message = r.rewriteAnswer(done.Message)
-	}
-	fmt.Fprintln(c.App.Writer, r.deployed.omitRepeatedBackupAdvice(done.Message, applied))
+	fmt.Fprintln(c.App.Writer, r.formatAnswer(done, parseTrees(applied), repeatedPauses))
 	printApplyEffects(c.App.Writer, plans)
 	warnAboutOutsideTraffic(c.Context, c.App.ErrWriter, cl, applied)
 	if message != "" && len(names) == 1 && done.Revision == 0 {
@@ -201,6 +199,19 @@ func (r applyRequest) submitAndWait(c *cli.Context, cl *client.Client) error {
 		return nil
 	}
 	return r.waitForDeploy(c, cl, submittedDeploy{done: done, texts: applied, plans: plans, backups: backups})
+}
+
+// formatAnswer returns the answer to the apply of files, without the advice that earlier deploys have given.
+func (r applyRequest) formatAnswer(done apitype.Done, files []tree.Spec, repeatedPauses []applynote.Note) string {
+	return applynote.EditMessage(done.Message, done.CodedNotes, func(n applynote.Note) string {
+		switch {
+		case slices.Contains(repeatedPauses, n), n.Code == applynote.NoBackup && r.deployed.repeatsBackupAdvice(files):
+			return ""
+		case r.formatNote != nil:
+			return r.formatNote(n)
+		}
+		return n.Text
+	})
 }
 
 // submittedDeploy is what is known about an applyRequest that the cluster has accepted.

@@ -3,11 +3,11 @@ package composedeploy
 import (
 	"fmt"
 	"maps"
-	"regexp"
 	"slices"
 	"strings"
 
 	"github.com/selfware/selfware/internal/compose"
+	"github.com/selfware/selfware/internal/operator/applynote"
 	"github.com/selfware/selfware/internal/shipping/upload"
 	"github.com/selfware/selfware/internal/textutil"
 	"github.com/selfware/selfware/tree"
@@ -144,10 +144,10 @@ func (l *riskList) addPreStart(old, now *tree.ChildSpec) {
 			"`depends_on: {%[1]s-init: {condition: service_completed_successfully}}`", s.Name))
 }
 
-// OmitListedWarnings removes from a node's answer or note the warnings that ListRisks replaces. Nodes send them for every tree,
-// and only as text.
-func OmitListedWarnings(answer string) string {
-	const warnings = `(^|; )[^;\n]* (no longer asks for a password|is no longer restricted to the addresses in allow|` +
-		`will no longer be backed up, and the existing backups stay)`
-	return regexp.MustCompile(warnings).ReplaceAllString(answer, "")
+// FormatNote returns a node's note as the user of a Compose file reads it, or "" for a warning that ListRisks replaces.
+func FormatNote(n applynote.Note) string {
+	if n.Code == applynote.URLOpened || n.Code == applynote.BackupEnded {
+		return ""
+	}
+	return n.TextForCompose()
 }

@@ -60,9 +60,20 @@ func FindBackupSets(v fsm.View, path string) (sets []fsm.BackupSet) {
 // maxAdvisedVolumes limits how many volumes AdviseBackup names.
 const maxAdvisedVolumes = 5
 
+const advisedBackup = `backup: {schedule: "@daily"}`
+
+// AdviseBackupInCompose returns the remedy of AdviseBackup for the user of a Compose file.
+func AdviseBackupInCompose(names []string) string {
+	remedy := "add `x-selfware: {" + advisedBackup + "}` to "
+	if len(names) == 1 {
+		return remedy + "its service"
+	}
+	return remedy + "their services"
+}
+
 // AdviseBackup returns what to say about volumes without the key backup, and what to do. names must not be empty.
 func AdviseBackup(names []string) (fact, remedy string) {
-	remedy = `add backup: {schedule: "@daily"} to `
+	remedy = "add " + advisedBackup + " to "
 	if len(names) == 1 {
 		return "the volume " + names[0] + " has no backup", remedy + "its child"
 	}
