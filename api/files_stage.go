@@ -11,6 +11,7 @@ import (
 	"github.com/selfware/selfware/fsm"
 	"github.com/selfware/selfware/internal/shipping/fileapi"
 	"github.com/selfware/selfware/internal/shipping/leader"
+	"github.com/selfware/selfware/internal/textutil"
 	"github.com/selfware/selfware/tree"
 )
 
@@ -163,7 +164,7 @@ func (s *Server) submitWithFiles(ctx context.Context, cmd fsm.Command) (r fsm.Re
 			return r, err
 		}
 		if ctx.Err() != nil || time.Since(began) >= fetchWait {
-			return r, newProblem(http.StatusServiceUnavailable, CodeBusy, err.Error()+"; nothing was done, but the nodes keep fetching, so retry in a moment")
+			return r, newProblem(http.StatusServiceUnavailable, CodeBusy, err.Error()+"; "+textutil.NothingWasDone+", but the nodes keep fetching, so retry in a moment")
 		}
 	}
 }

@@ -16,6 +16,7 @@ import (
 	"time"
 
 	"github.com/selfware/selfware/api/apitype"
+	"github.com/selfware/selfware/internal/textutil"
 	"github.com/selfware/selfware/metrics"
 )
 
@@ -104,7 +105,7 @@ func (s *Server) hasReplica() bool {
 
 func noLeaderProblem(why string) *Problem {
 	return newProblem(http.StatusServiceUnavailable, CodeNoLeader,
-		why+"; nothing was done. If this persists, check that a majority of the voters is running: selfware-node status --stale")
+		why+"; "+textutil.NothingWasDone+". If this persists, check that a majority of the voters is running: selfware-node status --stale")
 }
 
 // checkAnswer inspects the headers of an answer. It returns nil if the answer may be sent to the client,

@@ -39,7 +39,7 @@ var errorMappings = []struct {
 	{cluster.ErrUncertain, http.StatusServiceUnavailable, CodeUncertain, checkFirstAdvice},
 	{cluster.ErrStopping, http.StatusServiceUnavailable, CodeUncertain, checkFirstAdvice},
 	{cluster.ErrNoMajority, http.StatusServiceUnavailable, CodeRefused, ""},
-	{cluster.ErrBusy, http.StatusServiceUnavailable, CodeBusy, "nothing was done; retry in a moment"},
+	{cluster.ErrBusy, http.StatusServiceUnavailable, CodeBusy, textutil.NothingWasDone + "; retry in a moment"},
 	{spec.ErrTooLarge, http.StatusRequestEntityTooLarge, CodeTooLarge, "split the tree into smaller ones, or use replicas for children that are alike"},
 	{cluster.ErrTooLarge, http.StatusRequestEntityTooLarge, CodeTooLarge, "split the tree into smaller ones, or apply fewer trees at once"},
 	{view.ErrAction, http.StatusBadRequest, CodeBadRequest, ""},

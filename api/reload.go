@@ -55,6 +55,12 @@ func cannotReloadError(path, why string) error {
 	return newProblem(http.StatusConflict, CodeRefused, fmt.Sprintf("cannot reload %s: %s", path, why))
 }
 
+// reasonInStoredReloadFailure removes the words that cannotReloadError would repeat. The runner keeps a failure as text, also
+// across an upgrade of the node.
+func reasonInStoredReloadFailure(text string) string {
+	return strings.TrimPrefix(text, "reload failed: ")
+}
+
 func (s *Server) reloadWorker(ctx context.Context, in *reloadInput) (*answer[Done], error) {
 	path := in.Body.Path
 	if !requestInfoOf(ctx).here {
@@ -75,7 +81,7 @@ func (s *Server) reloadWorker(ctx context.Context, in *reloadInput) (*answer[Don
 	case ctx.Err() != nil:
 		return nil, ctx.Err()
 	case err != nil:
-		return nil, cannotReloadError(path, strings.TrimPrefix(err.Error(), "reload failed: "))
+		return nil, cannotReloadError(path, reasonInStoredReloadFailure(err.Error()))
 	}
 	return &answer[Done]{s.replicaIndex(), Done{Index: s.replicaIndex(), Message: fmt.Sprintf("%s is reloaded on %s: %s", path, s.cfg.Self.Name, did)}}, nil
 }

@@ -275,6 +275,11 @@ func freeCapacity(capacity, used int64) int64 { return max(capacity-max(used, 0)
 // shownRefusals is how many refusals a sentence names.
 const shownRefusals = 3
 
+// beginsWithVerb reports whether a caller's Node.Why can follow "which". It only chooses between two ways to write a sentence.
+func beginsWithVerb(why string) bool {
+	return strings.HasPrefix(why, "is ") || strings.HasPrefix(why, "has ")
+}
+
 func (p *planner) explainNoNodeFits(req tree.Request, refusals []Refusal) string {
 	if req.Home != "" {
 		i := p.findNode(req.Home)
@@ -285,7 +290,7 @@ func (p *planner) explainNoNodeFits(req tree.Request, refusals []Refusal) string
 		if req.Volume != "" {
 			tie = "its volume " + req.Volume + " is on "
 		}
-		if refusals[i].Reason == n.Why && (strings.HasPrefix(n.Why, "is ") || strings.HasPrefix(n.Why, "has ")) {
+		if refusals[i].Reason == n.Why && beginsWithVerb(n.Why) {
 			return tie + n.Name + ", which " + n.Why
 		}
 		return tie + n.Name + ", which cannot take it: " + refusals[i].Reason

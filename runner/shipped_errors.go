@@ -20,7 +20,7 @@ func (s *folderState) explainShippedPaths(text string) string {
 		if before, _, found := strings.Cut(text, noexecReason+`"`+inside); found {
 			text = before + noexecStoreAdvice
 		}
-		if strings.Contains(withoutCommandName(text), inside) {
+		if strings.Contains(reasonInStoredStartError(text), inside) {
 			text += fixSourceAdvice
 		}
 		text = strings.ReplaceAll(text, inside, "$(FILES)/")
@@ -28,8 +28,9 @@ func (s *folderState) explainShippedPaths(text string) string {
 	return text
 }
 
-// withoutCommandName removes `cannot start "NAME"` from the beginning of a start error, and leaves the reason.
-func withoutCommandName(text string) string {
+// reasonInStoredStartError removes `cannot start "NAME"` from the beginning of a start error, and leaves the reason. The
+// state stores these errors and tells them from crashes by their first words, so those words cannot change.
+func reasonInStoredStartError(text string) string {
 	text = strings.TrimPrefix(text, "cannot start ")
 	name, _ := strconv.QuotedPrefix(text) // "" if the error names no command
 	return text[len(name):]

@@ -18,6 +18,8 @@ import (
 
 const (
 	trialName = ServiceMark + "doctor"
+	// storedStartErrorPrefix begins a start error that names no command. See reasonInStoredStartError.
+	storedStartErrorPrefix = "cannot start: "
 	// noRuntimeReason is the failure of any container whose runtime has failed without writing to its log.
 	noRuntimeReason = "the container runtime has failed, and logged no reason"
 	// A trial may take minTrialTime, plus trialTimeFactor times the processor time that copying its program has taken.
@@ -92,7 +94,7 @@ func (r *Runner) runTrial(ctx context.Context, p *proc, limit time.Duration) err
 // explainTrialEnd returns why a trial has failed, or nil. The trial has no log, so the error quotes its output if
 // nothing else gives the reason.
 func explainTrialEnd(end Event) error {
-	reason := strings.TrimPrefix(end.Err, "cannot start: ")
+	reason := strings.TrimPrefix(end.Err, storedStartErrorPrefix)
 	switch {
 	case end.Kind == Failed && !strings.HasSuffix(end.Err, noRuntimeReason):
 		return errors.New(reason)

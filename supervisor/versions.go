@@ -89,11 +89,16 @@ func (t *Tree) RollbackSpec() *tree.Spec {
 
 // saveVersionForEdit starts a new revision for an Edit. Call it before the spec and the rollout change.
 func (t *Tree) saveVersionForEdit(in *tree.Edit) {
-	by := in.By
+	t.saveVersion(&in.Spec, in.By, Origin{By: authorInStoredBy(in), Message: in.Message, Rollback: in.Restores > 0, Restores: in.Restores})
+}
+
+// authorInStoredBy returns Edit.By without the suffix that it has in a rollback. Version.By stores that suffix, so its wording
+// cannot change.
+func authorInStoredBy(in *tree.Edit) string {
 	if in.Restores > 0 {
-		by = strings.TrimSuffix(by, fmt.Sprintf(" (version %d again)", in.Restores)) // Version.By keeps this suffix
+		return strings.TrimSuffix(in.By, fmt.Sprintf(" (version %d again)", in.Restores))
 	}
-	t.saveVersion(&in.Spec, in.By, Origin{By: by, Message: in.Message, Rollback: in.Restores > 0, Restores: in.Restores})
+	return in.By
 }
 
 // saveVersionForRevert starts a new revision for the revert of the current rollout to base. cause is the

@@ -18,10 +18,10 @@ import (
 	"github.com/selfware/selfware/cmd/selfware-node/show"
 	"github.com/selfware/selfware/internal/dependency"
 	"github.com/selfware/selfware/internal/operator/cmdline"
+	"github.com/selfware/selfware/internal/operator/releasedtext"
 	"github.com/selfware/selfware/internal/textutil"
 	"github.com/selfware/selfware/internal/wait"
 	"github.com/selfware/selfware/tree"
-	"github.com/selfware/selfware/view"
 )
 
 // This file is --wait of stop, start and scale.
@@ -242,7 +242,7 @@ func hasGivenUp(ch apitype.ChildStatus) bool {
 // isDownAfterCrash reports whether a worker is down because it has crashed itself, and not because its supervisor has given up.
 func isDownAfterCrash(ch apitype.ChildStatus) bool {
 	isTryingAgain := ch.Status == "backoff" || ch.Status == "starting" && ch.Budget.Used > 0
-	return !ch.Supervisor && (isTryingAgain || ch.Status == "failed" && !strings.HasPrefix(ch.Reason, view.StoppedSince))
+	return !ch.Supervisor && (isTryingAgain || ch.Status == "failed" && !releasedtext.SaysSupervisorGaveUp(ch.Reason))
 }
 
 func listStatuses(children []apitype.ChildStatus) (items []string) {

@@ -15,6 +15,7 @@ import (
 	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/api/client"
 	"github.com/selfware/selfware/cmd/selfware-node/show"
+	"github.com/selfware/selfware/internal/operator/releasedtext"
 	"github.com/selfware/selfware/internal/process/redact"
 	"github.com/selfware/selfware/tree"
 )
@@ -169,7 +170,7 @@ func waitUntilSettled(c *cli.Context, cl *client.Client, change awaitedChange, t
 func explainLostContact(err error, whatContinues string) error {
 	p, isAnswer := errors.AsType[*apitype.Problem](err)
 	if isAnswer && slices.Contains([]string{apitype.CodeNoLeader, apitype.CodeUnreachable, apitype.CodeBusy}, p.Code) {
-		p.Detail = whatContinues + ", but this command cannot follow it: " + strings.Replace(p.Detail, "; nothing was done", "", 1)
+		p.Detail = whatContinues + ", but this command cannot follow it: " + releasedtext.OmitNothingWasDone(p.Detail)
 	}
 	return err
 }

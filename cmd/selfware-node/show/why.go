@@ -11,9 +11,9 @@ import (
 
 	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/internal/operator/cmdline"
+	"github.com/selfware/selfware/internal/operator/releasedtext"
 	"github.com/selfware/selfware/internal/textutil"
 	"github.com/selfware/selfware/tree"
-	"github.com/selfware/selfware/view"
 )
 
 // Event prints one event on one line: time, verdict, path, node, sentence.
@@ -99,7 +99,7 @@ func printChildState(w io.Writer, ch apitype.ChildStatus, s Style) {
 		fmt.Fprintf(w, ", for %s", a)
 	}
 	fmt.Fprintln(w)
-	if ch.Status == "unknown" || s.Person && strings.HasPrefix(ch.Reason, view.StoppedSince) {
+	if ch.Status == "unknown" || s.Person && releasedtext.SaysSupervisorGaveUp(ch.Reason) {
 		fmt.Fprintln(w, Clean(ch.Reason))
 	}
 	if says := reportWithReadiness(ch); says != nil {
@@ -154,15 +154,19 @@ func formatCause(d tree.Decision) string {
 	if c.Path != "" && c.Path != d.Path {
 		text += " of " + c.Path
 	}
-	// An update that names a path has failed there, and an operator's detail may include a reason.
-	detailIsUser := c.Kind == tree.CauseUpdate && c.Path == "" || c.Kind == tree.CauseOperator && !strings.Contains(c.Detail, " ")
 	switch {
 	case c.Detail == "":
 		return text
-	case detailIsUser:
+	case isStoredDetailAUser(c):
 		return text + " (by " + c.Detail + ")"
 	}
 	return text + " (" + c.Detail + ")"
+}
+
+// isStoredDetailAUser reports whether the detail of a cause is only the name of a user. An update that names a path has failed
+// there, and an operator's detail may include a reason.
+func isStoredDetailAUser(c tree.Cause) bool {
+	return c.Kind == tree.CauseUpdate && c.Path == "" || c.Kind == tree.CauseOperator && !strings.Contains(c.Detail, " ")
 }
 
 func printDecision(w io.Writer, n int, d tree.Decision, at time.Time, s Style) {

@@ -9,14 +9,13 @@ import (
 	"io"
 	"net/http"
 	"net/url"
-	"strings"
 
 	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/api/client"
 	"github.com/selfware/selfware/internal/operator/oldnode"
+	"github.com/selfware/selfware/internal/operator/releasedtext"
 	"github.com/selfware/selfware/internal/shipping/fileapi"
 	"github.com/selfware/selfware/internal/shipping/folder"
-	"github.com/selfware/selfware/internal/textutil"
 )
 
 const (
@@ -61,8 +60,7 @@ func (r Remote) sendRequest(ctx context.Context, req request) (io.ReadCloser, er
 		return nil, err
 	}
 	// Repeating these requests does no harm, so the client's advice to check first would mislead.
-	text, _, _ := strings.Cut(err.Error(), "; "+textutil.CheckFirstAdvice)
-	return nil, &temporaryError{text, err}
+	return nil, &temporaryError{releasedtext.OmitCheckFirstAdvice(err.Error()), err}
 }
 
 // readAnswer returns up to limit bytes of the answer to a request.
