@@ -10,6 +10,7 @@ import (
 	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/internal/compose/composedeploy"
 	"github.com/selfware/selfware/internal/operator/cmdline"
+	"github.com/selfware/selfware/internal/operator/colors"
 	"github.com/selfware/selfware/internal/textutil"
 	"github.com/selfware/selfware/tree"
 )
@@ -156,9 +157,13 @@ func (t *settlingTree) outputOf(f childFailure) []string {
 	return t.LastLines(f.path, f.node)
 }
 
-// QuoteOutput returns a heading and the most useful lines of a program's output, or nothing if there is
-// no output.
+// QuoteOutput returns a heading and the most useful lines of a program's output without their colors, or
+// nothing if there is no output.
 func QuoteOutput(path string, output []string) (quoted []string) {
+	output = slices.Clone(output)
+	for i, line := range output {
+		output[i] = colors.Remove(line)
+	}
 	lines := selectUsefulLines(output)
 	if i := slices.IndexFunc(output, composedeploy.MentionsReadOnlyError); i >= 0 && !slices.ContainsFunc(lines, composedeploy.MentionsReadOnlyError) {
 		lines = append([]string{output[i], "…"}, lines...)
