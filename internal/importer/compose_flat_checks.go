@@ -38,7 +38,8 @@ func (p *composeProject) checkLoadedProject(flags compose.Flags) {
 	}
 	for _, s := range p.Services {
 		if s.Image == "" && !s.HasBuild && s.Err == nil {
-			p.flat.addError("the service %q (%s) has neither image nor build; check its name", s.Name, formatPosition(s.Settings.File, s.Settings.Line))
+			p.flat.addError("the service %q (%s) has neither image nor build; check its name. A program without an image needs a tree file of its own",
+				s.Name, formatPosition(s.Settings.File, s.Settings.Line))
 		}
 		p.checkVariablesAreSet(s.Settings)
 		p.checkEnvFiles(s, flags)
