@@ -279,6 +279,7 @@ func (p *stateReader) treeStatus(t *supervisor.Tree, withSupervisors bool) TreeS
 	st := TreeStatus{Name: t.Name(), Status: string(t.Status()), Children: []ChildStatus{}, Rollout: p.rolloutStatus(t), After: t.Spec().After, WaitsFor: p.awaitedPaths(t.Name())}
 	st.CheckedAnswers = t.CheckedAnswers()
 	st.Revision = t.Version()
+	st.Compose = t.IsCompose()
 	if root, ok := t.Child(t.Name()); ok {
 		st.Paused = p.convertPause(root.Paused)
 	}

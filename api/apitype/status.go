@@ -131,6 +131,8 @@ type TreeStatus struct {
 	After []string `json:"after,omitempty"`
 	// WaitsFor lists the entries of After that are not up.
 	WaitsFor []Awaited `json:"waits_for,omitempty"`
+	// Compose is true if the tree was last applied from a Compose file. Nodes older than 0.8 do not send it.
+	Compose bool `json:"compose,omitempty" doc:"The tree was last applied from a Compose file"`
 	// HasEncrypted is true if any stored revision has encrypted values. Only the list of trees has it.
 	HasEncrypted bool `json:"has_encrypted,omitempty" doc:"A stored revision has encrypted values. Only in the list of trees"`
 }

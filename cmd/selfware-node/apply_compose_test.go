@@ -61,3 +61,32 @@ services:
 		}
 	}
 }
+
+func TestProjectWithoutPerChildIsNotTakenForATreeFile(t *testing.T) {
+	t.Parallel()
+	const (
+		treeFile = "name: shop\nchildren: [{id: db, run: sleep 99, volumes: [a], backup: {schedule: manual}}]"
+		project  = `name: shop
+x-selfware: {update: {per_child: false}}
+services:
+  db:
+    image: none
+    x-selfware: {image: null, expose: null, stop_signal_to: null, hosts: null, run: sleep 99, volumes: [a]%s}
+`
+	)
+	l := startLive(t, nil)
+	for _, step := range []struct {
+		file      string
+		isRefused bool
+	}{
+		{treeFile, false},
+		{fmt.Sprintf(project, ""), true},
+		{fmt.Sprintf(project, ", backup: {schedule: manual}"), false},
+		{fmt.Sprintf(project, ""), false},
+	} {
+		r := runBinary(t, l.dir, step.file, "apply", "-", "--yes", "--data", l.data)
+		if (r.code != 0) != step.isRefused || strings.Contains(r.err, "which would be lost") != step.isRefused {
+			t.Fatalf("%s\nshould be refused: %t; exit code %d:\n%s%s", step.file, step.isRefused, r.code, r.out, r.err)
+		}
+	}
+}

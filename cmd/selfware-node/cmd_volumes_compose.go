@@ -67,10 +67,11 @@ func readComposePlan(c *cli.Context, cl *client.Client, treeName, file string) (
 	plan := result.Data
 	if compose.FindClusterFile(plan.Dir) != "" {
 		p, err := importer.ConvertProject(file, text, composedeploy.Options{
-			Flags:        compose.Flags{ProjectName: treeName},
-			NameInDocker: plan.Project,
-			FetchRunning: func(name string) (tree.Spec, error) { return fetchRunningTree(c.Context, cl, name) },
-			FetchLevel:   func() (int, error) { return fetchClusterLevel(c.Context, cl) },
+			Flags:          compose.Flags{ProjectName: treeName},
+			NameInDocker:   plan.Project,
+			FetchRunning:   func(name string) (tree.Spec, error) { return fetchRunningTree(c.Context, cl, name) },
+			FetchIsProject: func(name string) (bool, error) { return fetchIsProject(c.Context, cl, name) },
+			FetchLevel:     func() (int, error) { return fetchClusterLevel(c.Context, cl) },
 		})
 		if err != nil {
 			return nil, err

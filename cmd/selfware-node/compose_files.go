@@ -105,6 +105,7 @@ func (in *composeInput) convertProject(c *cli.Context, cl *client.Client) (*comp
 	o := composedeploy.Options{Flags: in.flags, Pull: c.Bool("pull")}
 	if cl != nil {
 		o.FetchRunning = func(name string) (tree.Spec, error) { return fetchRunningTree(c.Context, cl, name) }
+		o.FetchIsProject = func(name string) (bool, error) { return fetchIsProject(c.Context, cl, name) }
 		o.FetchLevel = func() (int, error) { return fetchClusterLevel(c.Context, cl) }
 	}
 	p, err := importer.ConvertProject(in.file, in.data, o)
@@ -131,6 +132,11 @@ func fetchRunningTree(ctx context.Context, cl *client.Client, name string) (tree
 		return tree.Spec{}, err
 	}
 	return spec.Parse("the running tree "+name, []byte(text))
+}
+
+func fetchIsProject(ctx context.Context, cl *client.Client, name string) (bool, error) {
+	status, err := cl.Tree(ctx, name)
+	return status.Compose, err
 }
 
 func fetchClusterLevel(ctx context.Context, cl *client.Client) (int, error) {

@@ -26,6 +26,8 @@ type flatTree struct {
 	mistakes []string
 	unset    []*compose.Value // the values that use a variable which is not set
 	level    int              // of the cluster, as far as the conversion depends on it
+	// replacesTreeFile is set if the running tree does not come from this conversion.
+	replacesTreeFile bool
 }
 
 func (f *flatTree) addError(format string, args ...any) {
@@ -75,6 +77,9 @@ func ConvertProject(path string, data []byte, o composedeploy.Options) (*compose
 		if p.flat.Running, err = o.FetchRunning(p.treeName()); err != nil {
 			return nil, err
 		}
+		if p.flat.replacesTreeFile, err = comesFromTreeFile(p.flat.Running, o); err != nil {
+			return nil, err
+		}
 	}
 	if err == nil && o.FetchLevel != nil && !p.Other.Get(composedata.Extension).IsNull {
 		if p.flat.level, err = o.FetchLevel(); err != nil {
@@ -90,6 +95,19 @@ func ConvertProject(path string, data []byte, o composedeploy.Options) (*compose
 		return nil, fmt.Errorf("cannot use %s:\n  %s", textutil.BlankUnprintable(path), strings.ReplaceAll(err.Error(), "\n", "\n  "))
 	}
 	return &p.flat.Project, nil
+}
+
+// comesFromTreeFile reports whether a running tree was applied from a tree file. The conversion sets per_child unless the
+// project turns it off, and that is the only sign in a tree that an older version has deployed.
+func comesFromTreeFile(running tree.Spec, o composedeploy.Options) (bool, error) {
+	switch {
+	case len(running.Children) == 0, running.Update != nil && running.Update.PerChild:
+		return false, nil
+	case o.FetchIsProject == nil:
+		return true, nil
+	}
+	isProject, err := o.FetchIsProject(running.Name)
+	return !isProject, err
 }
 
 // loadFlatProject reads the files of a project, and keeps the services that Compose would start.
@@ -167,7 +185,7 @@ func (p *composeProject) convertToFlatTree() (err error) {
 	}
 	p.checkPortsOfURLs()
 	p.checkDatabasesRunOnce()
-	if update := p.flat.Running.Update; update == nil || !update.PerChild { // it does not come from this conversion
+	if p.flat.replacesTreeFile {
 		p.checkEditsAreKept(p.flat.Running.Children)
 	}
 	p.listBuilds()

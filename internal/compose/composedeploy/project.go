@@ -25,6 +25,8 @@ type Options struct {
 	NameInDocker string
 	// FetchRunning, if it is set, returns the tree of this name, or a tree without children if there is none.
 	FetchRunning func(name string) (tree.Spec, error)
+	// FetchIsProject, if it is set, reports whether the cluster says that this running tree is a Compose project.
+	FetchIsProject func(name string) (bool, error)
 	// FetchLevel returns the level of the cluster. If it is nil, the newest level is assumed.
 	FetchLevel func() (int, error)
 }
