@@ -105,6 +105,11 @@ func omitRefusalForSecrets(p *apitype.Plan, secrets []string) {
 // completePlan adds the risks to a plan, and adapts its notes. JSON keeps the notes that the risks replace.
 func (d *composeDeploy) completePlan(files *upload.Deploy, p *treePlan) (err error) {
 	omitRefusalForSecrets(&p.Plan, d.missingSecrets)
+	if len(p.CodedNotes) == 0 {
+		for i, note := range p.Notes {
+			p.Notes[i] = composedeploy.RewriteAdviceOfOlderNode(note)
+		}
+	}
 	p.Risks, err = d.listRisks(files, d.Running, p.Plan)
 	if err != nil {
 		return err
@@ -134,7 +139,7 @@ func applyCompose(c *cli.Context, cl *client.Client, in *composeInput, request a
 	request.approve = d.approveDeploy
 	request.beforeSubmit = d.updateSecrets
 	request.afterSubmit = d.startFinishedServers
-	request.formatNote = composedeploy.FormatNote
+	request.isCompose = true
 	request.adjustWait = d.adjustWait
 	if err := request.submitAndWait(c, cl); err != nil {
 		return d.explainFailure(d.explainReadOnlyError(err))

@@ -14,6 +14,7 @@ import (
 	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/api/client"
 	"github.com/selfware/selfware/cmd/selfware-node/show"
+	"github.com/selfware/selfware/internal/compose/composedeploy"
 	"github.com/selfware/selfware/internal/operator/applynote"
 	"github.com/selfware/selfware/internal/shipping/upload"
 	"github.com/selfware/selfware/spec"
@@ -146,8 +147,8 @@ type applyRequest struct {
 	beforeSubmit func() error
 	// afterSubmit, if set, is called when the trees are applied.
 	afterSubmit func() error
-	// formatNote, if set, returns the text to print for a note of the cluster, or "" to omit the note.
-	formatNote func(applynote.Note) string
+	// isCompose is set if the file was converted from a Compose project.
+	isCompose bool
 	// adjustWait, if set, may change what --wait waits for. plans is the result of previewApply.
 	adjustWait func(change *awaitedChange, plans []apitype.Plan)
 }
@@ -203,12 +204,15 @@ func (r applyRequest) submitAndWait(c *cli.Context, cl *client.Client) error {
 
 // formatAnswer returns the answer to the apply of files, without the advice that earlier deploys have given.
 func (r applyRequest) formatAnswer(done apitype.Done, files []tree.Spec, repeatedPauses []applynote.Note) string {
+	if r.isCompose && len(done.CodedNotes) == 0 {
+		return composedeploy.RewriteAdviceOfOlderNode(done.Message)
+	}
 	return applynote.EditMessage(done.Message, done.CodedNotes, func(n applynote.Note) string {
 		switch {
 		case slices.Contains(repeatedPauses, n), n.Code == applynote.NoBackup && r.deployed.repeatsBackupAdvice(files):
 			return ""
-		case r.formatNote != nil:
-			return r.formatNote(n)
+		case r.isCompose:
+			return composedeploy.FormatNote(n)
 		}
 		return n.Text
 	})

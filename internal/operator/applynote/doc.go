@@ -1,4 +1,3 @@
 // Package applynote defines the notes of a plan or an apply. An answer has each note twice: as text for people, and as a [Note]
-// with a code. A client that omits or adapts a note chooses it by its code. A node older than 0.8 sends only the text, which
-// then stays as it is.
+// with a code. A client that omits or adapts a note chooses it by its code. A node older than 0.8 sends only the text.
 package applynote
