@@ -81,9 +81,10 @@ func (r *recoveryReplica) Snapshot() (raft.FSMSnapshot, error) {
 //
 // The nodes that were left behind may be a majority among themselves. So a node that knows no leader
 // dials all nodes that it has ever known, beginning as soon as it starts. The refusal then arrives
-// before raft can elect a leader.
+// before raft can elect a leader. If the survivor cannot be reached then, they form a second cluster, in which
+// it is a lost node and may lose its vote. So voters that have a leader keep dialing the lost nodes.
 
-// recoveryCheckInterval is how often a node without a leader checks for a recovered cluster.
+// recoveryCheckInterval is how often a node checks for a recovered cluster.
 const recoveryCheckInterval = 5 * time.Second
 
 // sparePatience is how long a node that keeps no log must be without a leader before a recovered cluster can stop it.
@@ -172,7 +173,7 @@ func (n *Node) rosterInLog() (*fsm.Roster, error) {
 	return m.Roster(), nil
 }
 
-// watchForRecovery checks for a recovered cluster whenever this node knows no leader, until ctx ends.
+// watchForRecovery checks for a recovered cluster until ctx ends.
 func (n *Node) watchForRecovery(ctx context.Context) {
 	if keys.IsWorker(n.cfg.Self.ID) {
 		return // a worker node does not vote, and its search for a leader dials the same nodes
@@ -182,9 +183,10 @@ func (n *Node) watchForRecovery(ctx context.Context) {
 	for {
 		if _, addr := n.Leader(); addr == "" {
 			n.leaderlessChecks.Add(1)
-			n.dialKnownNodes(ctx)
+			n.dialAll(ctx, n.knownAddresses())
 		} else {
 			n.leaderlessChecks.Store(0)
+			n.dialAll(ctx, n.lostAddresses())
 		}
 		select {
 		case <-tick.C:
@@ -194,12 +196,12 @@ func (n *Node) watchForRecovery(ctx context.Context) {
 	}
 }
 
-// dialKnownNodes performs a handshake with every known node, which reveals a recovered cluster.
-func (n *Node) dialKnownNodes(ctx context.Context) {
+// dialAll performs a handshake with the node at each address, which reveals a recovered cluster.
+func (n *Node) dialAll(ctx context.Context, addrs []string) {
 	ctx, cancel := context.WithTimeout(ctx, recoveryCheckInterval)
 	defer cancel()
 	var wg sync.WaitGroup
-	for _, addr := range n.knownAddresses() {
+	for _, addr := range addrs[:min(len(addrs), maxRecoveryDials)] {
 		wg.Go(func() {
 			if conn, err := n.dialNode(ctx, "", addr, mux.Join); err == nil {
 				conn.Close()
@@ -207,6 +209,21 @@ func (n *Node) dialKnownNodes(ctx context.Context) {
 		})
 	}
 	wg.Wait()
+}
+
+// lostAddresses returns the cluster addresses of the lost nodes that could be the survivor of a recovery. It returns none
+// unless this node votes, since the voters are enough to end a second cluster.
+func (n *Node) lostAddresses() (addrs []string) {
+	lost := n.rep.m.Roster().Lost()
+	if len(lost) == 0 || !n.selfIsVoter() {
+		return nil
+	}
+	for _, other := range lost {
+		if !other.Worker && !other.Succeeded && other.ID != n.cfg.Self.ID {
+			addrs = append(addrs, other.Address)
+		}
+	}
+	return addrs
 }
 
 // knownAddresses returns the cluster addresses of other nodes from raft, gossip and earlier starts.
@@ -222,6 +239,5 @@ func (n *Node) knownAddresses() []string {
 		all = append(all, n.cfg.Known()...)
 	}
 	slices.Sort(all)
-	all = slices.DeleteFunc(slices.Compact(all), func(a string) bool { return a == "" || a == n.cfg.Self.Address })
-	return all[:min(len(all), maxRecoveryDials)]
+	return slices.DeleteFunc(slices.Compact(all), func(a string) bool { return a == "" || a == n.cfg.Self.Address })
 }

@@ -310,3 +310,23 @@ func (l *lab) removeMachine(nodes []*Node, id string, leaves, isNameReused bool)
 	}
 	l.later(time.Second) // every follower stores the last entry
 }
+
+// TestSecondClusterStopsWhenItReachesTheSurvivor: the old nodes have come back while the survivor was off. They have a leader,
+// and the fourth node has taken over the survivor's vote, so raft no longer dials the survivor.
+func TestSecondClusterStopsWhenItReachesTheSurvivor(t *testing.T) {
+	inLab(t, func(l *lab) {
+		_, rings := l.threeWithKeys()
+		l.addMember("n4")
+		l.join(l.node("n4"))
+		l.until("n4 has keys", func() bool { return rings["n4"].Version() > 0 })
+		l.stopAll("n4", "n3", "n2", "n1")
+		l.recover("n1")
+		old := l.again("n2", "n3", "n4")
+		l.later(time.Minute)
+		l.untilServers(old, "n2, n3, n4")
+		l.recoveredWithKeys("n1")
+		for _, n := range old {
+			l.untilLeft(n)
+		}
+	})
+}

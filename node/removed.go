@@ -34,6 +34,15 @@ func Removed(dir string) *RemovedError {
 	return e
 }
 
+// logDeparture says why the node stops for good. Only after a recovery is its data dir still worth keeping.
+func (n *Node) logDeparture() {
+	d, advice := n.cluster.Departure(), "its data dir is of no more use"
+	if d.Recovered {
+		advice = "keep its data dir until you are sure that the recovery was no mistake"
+	}
+	n.log.Error("this node is not in the cluster any more; "+advice, "why", d.Why)
+}
+
 // recordRemoval writes removedFile if the node has been removed from the cluster. It returns a
 // *RemovedError only if the cluster never accepted this start. A node that leaves while it runs has done
 // what it was asked to do, which is not an error.

@@ -94,7 +94,7 @@ func (n *Node) waitForShutdown(ctx context.Context, ended, yield <-chan struct{}
 		case <-ended:
 			return ctx.Err() == nil && n.keeper != nil // the keeper starts another agent
 		case <-n.cluster.Left():
-			n.log.Error("this node is not in the cluster any more; its data dir is of no more use", "why", n.cluster.Departure().Why)
+			n.logDeparture()
 			return false
 		case <-yield:
 			return true

@@ -232,7 +232,8 @@ func (r Report) Print(w io.Writer) {
 	if first.Copy {
 		fmt.Fprintf(w, "  - %s was not a voter, so its copy may lack the latest changes: its last entry is from %s\n", first.Node, r.State.Wall.Format(dateTimeLayout))
 	}
-	fmt.Fprint(w, "  - all other nodes must be stopped first, and join again with empty data dirs\n")
+	fmt.Fprint(w, "  - all other nodes must be stopped first, and join again with empty data dirs;\n"+
+		"    run recover on none of them, because each recovery makes a cluster of its own\n")
 	r.printVolumesOfOtherNodes(w)
 	if others := first.otherVoterIDs(); len(others) > 0 {
 		fmt.Fprintf(w, "  - keep these voters off until their data dirs are empty: %s;\n"+
