@@ -4,6 +4,7 @@ import (
 	"context"
 	"time"
 
+	"github.com/selfware/selfware/cluster"
 	"github.com/selfware/selfware/fsm"
 	"github.com/selfware/selfware/internal/operator/audit"
 )
@@ -28,4 +29,9 @@ func (s *Server) recordAction(ctx context.Context, in Written, action audit.Acti
 	if _, err := s.cfg.Cluster.Submit(ctx, cmd); err != nil {
 		s.log.Warn("cannot record a request in the events", "subject", subject, "by", cmd.By, "why", err)
 	}
+}
+
+// withAuthor returns the context for a change whose command is built by package cluster, so that it names the caller too.
+func (in Written) withAuthor(ctx context.Context) context.Context {
+	return cluster.WithCaller(ctx, in.recordedAuthor(ctx))
 }

@@ -17,7 +17,10 @@ import (
 // restorePath is the route for a restore whose request body contains secrets.
 const restorePath = "/v1/raft/restore"
 
-type restoreInput struct{ Body Restore }
+type restoreInput struct {
+	By   string `header:"X-Selfware-By" default:"api" maxLength:"256" doc:"Name of the caller, which is recorded in the events"`
+	Body Restore
+}
 
 func (s *Server) restoreWithSecrets(ctx context.Context, in *restoreInput) (*answer[Done], error) {
 	if s.cfg.RestoreWithSecrets == nil {
@@ -31,7 +34,7 @@ func (s *Server) restoreWithSecrets(ctx context.Context, in *restoreInput) (*ans
 				return err
 			}
 		}
-		return s.cfg.RestoreWithSecrets(ctx, state, r.Secrets, r.NotifyURL)
+		return s.cfg.RestoreWithSecrets(Written{By: in.By}.withAuthor(ctx), state, r.Secrets, r.NotifyURL)
 	})
 }
 

@@ -8,7 +8,6 @@ import (
 	"github.com/danielgtaylor/huma/v2"
 
 	"github.com/selfware/selfware/access"
-	"github.com/selfware/selfware/cluster"
 	"github.com/selfware/selfware/tree"
 )
 
@@ -62,7 +61,7 @@ func addRoute[I, O any](s *Server, k requestKind, role access.Role, route huma.O
 		if role == access.Admin && rights.Name != "" && k != read {
 			s.log.Info("a request that takes the role admin", "operation", route.OperationID, "by", rights.Name, "from", callerOf(ctx).Address)
 		}
-		out, err := handle(cluster.WithCaller(ctx, rights.Name), in)
+		out, err := handle(ctx, in)
 		var e *nodeRedirect
 		switch {
 		case errors.As(err, &e):

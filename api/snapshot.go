@@ -26,13 +26,14 @@ func SavedNotifyURL(state []byte, code string) (string, error) {
 }
 
 type snapshotInput struct {
+	By      string `header:"X-Selfware-By" default:"api" maxLength:"256" doc:"Name of the caller, which is recorded in the events"`
 	Replace bool   `query:"replace" doc:"Allow the state of another cluster to replace the trees of this one"`
 	RawBody []byte `contentType:"application/octet-stream" required:"true" doc:"A sealed snapshot"`
 }
 
 func (s *Server) restoreSnapshot(ctx context.Context, in *snapshotInput) (*answer[Done], error) {
 	return s.restoreBackup(Restore{Snapshot: in.RawBody, Replace: in.Replace}, func(state []byte, _ Saved) error {
-		return s.cfg.Cluster.RestoreSnapshot(ctx, state)
+		return s.cfg.Cluster.RestoreSnapshot(Written{By: in.By}.withAuthor(ctx), state)
 	})
 }
 

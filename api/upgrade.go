@@ -72,7 +72,7 @@ func (s *Server) finishUpgrade(ctx context.Context, in *Written) (*answer[Done],
 	if s.cfg.Levels == nil {
 		return nil, notFound("this node has no cluster to upgrade")
 	}
-	level, err := s.cfg.Levels.FinishUpgrade(ctx, in.Key)
+	level, err := s.cfg.Levels.FinishUpgrade(in.withAuthor(ctx), in.Key)
 	if err != nil {
 		return nil, err
 	}

@@ -141,7 +141,7 @@ func (s *Server) removeNodeWithVolumes(ctx context.Context, in *leaveInput) (*an
 	note := s.volumeNote(func(v fsm.View) string {
 		return textutil.JoinClauses(describeLoss(v, in.Node, in.Body.Lose), s.describeImagesOn(v, in.Node))
 	})
-	if err := c.LeaveAndLose(ctx, in.Node, in.Key, in.Body.Lose); err != nil {
+	if err := c.LeaveAndLose(in.withAuthor(ctx), in.Node, in.Key, in.Body.Lose); err != nil {
 		return nil, s.toProblemWithDefault(err, CodeRefused)
 	}
 	return s.doneAnswer(textutil.JoinClauses(describeLeft(in.Node), note)), nil

@@ -299,7 +299,7 @@ func (s *Server) removeNode(ctx context.Context, in *leaveInput) (*answer[Done],
 		return s.removeNodeWithVolumes(ctx, in)
 	}
 	images := s.volumeNote(func(v fsm.View) string { return s.describeImagesOn(v, in.Node) })
-	if err := s.cfg.Cluster.Leave(ctx, in.Node, in.Key); err != nil {
+	if err := s.cfg.Cluster.Leave(in.withAuthor(ctx), in.Node, in.Key); err != nil {
 		return nil, s.toProblemWithDefault(err, CodeRefused)
 	}
 	return s.doneAnswer(textutil.JoinClauses(describeLeft(in.Node), images)), nil
