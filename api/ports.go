@@ -280,13 +280,17 @@ func movedAddressNotes(v fsm.View, name string, next []tree.Address) (notes []st
 	if t == nil {
 		return nil
 	}
-	now := make(map[string]string, len(next))
+	now := make(map[string]*tree.Address, len(next))
 	for i := range next {
-		now[next[i].ID()] = netmap.ClientAddress(&next[i])
+		now[next[i].ID()] = &next[i]
 	}
 	for _, a := range t.Addresses() {
-		if to := now[a.ID()]; to != "" && to != netmap.ClientAddress(&a) {
-			notes = append(notes, fmt.Sprintf("%s moves from %s to %s: restart the programs that use it", a.ID(), netmap.ClientAddress(&a), to))
+		moved := now[a.ID()]
+		if moved == nil || a.At == 0 && a.Inside == moved.Inside { // a port that gets At keeps its address by name
+			continue
+		}
+		if from, to := netmap.ClientAddress(&a), netmap.ClientAddress(moved); from != to {
+			notes = append(notes, fmt.Sprintf("%s moves from %s to %s: restart the programs that use it", a.ID(), from, to))
 		}
 	}
 	return notes

@@ -12,6 +12,7 @@ import (
 
 	"github.com/selfware/selfware/access"
 	"github.com/selfware/selfware/api"
+	"github.com/selfware/selfware/fsm"
 	"github.com/selfware/selfware/link"
 	"github.com/selfware/selfware/relay"
 	"github.com/selfware/selfware/tree"
@@ -125,6 +126,20 @@ func TestPlanNamesLostPortsThatOtherTreesUse(t *testing.T) {
 		code, body := ask("POST", "/v1/plan", fmt.Sprintf(store, tt.ports), tt.who)
 		if code != 200 || !strings.Contains(body, tt.want) || strings.Contains(body, "lost_ports") != (tt.want != "") {
 			t.Errorf("with %s, got %d %s", tt.ports, code, body)
+		}
+	}
+}
+
+func TestPortThatKeepsItsNameDoesNotMove(t *testing.T) {
+	file := `{name: shop, children: [{id: db, image: {name: "example.com/db:1", digests: {amd64: "` + imageDigest + `"}}, ports: {p: {%s}}}]}`
+	w := closedWorld(t, 1)
+	w.must(fsm.Command{Type: fsm.TypeLevel, Scale: &fsm.Scale{Size: fsm.MaxLevel}})
+	ask, admin := w.nodes[0].tls(t), w.grant(access.Grant{Name: "ann", Role: access.Admin})
+	w.must(fsm.Command{Type: fsm.TypeApplyTree, Tree: parsed(t, fmt.Sprintf(file, "listen: 6379, publish: 6395"))})
+	for port, moves := range map[string]bool{"listen: 6379, at: 6395": false, "listen: 6380": true} {
+		code, plan := ask("POST", "/v1/plan", fmt.Sprintf(file, port), admin)
+		if code != 200 || strings.Contains(plan, "moves from") != moves {
+			t.Errorf("%s: %s", port, plan)
 		}
 	}
 }
