@@ -11,6 +11,9 @@ import (
 // publishedDatabaseWarnings returns a warning for each port of a database that a tree file publishes.
 func publishedDatabaseWarnings(t tree.Spec) (warnings []string) {
 	for child, p := range programsOf(t) {
+		for _, warning := range composedeploy.WarnOfDatabaseOnHostNetwork(child, p, "network: host") {
+			warnings = append(warnings, "warning: "+warning)
+		}
 		for _, port := range composedeploy.ListPublishedDatabasePorts(p) {
 			warnings = append(warnings, fmt.Sprintf("warning: %s; if only the cluster needs it, remove `publish` from its port %s",
 				composedeploy.DescribePublishedDatabase(child, port), port.Name))

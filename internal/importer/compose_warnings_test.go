@@ -29,6 +29,19 @@ func TestPublishedPortOfADatabaseGetsAWarning(t *testing.T) {
 		"image: own, tmpfs: [/var/lib/postgresql/data]":  true,
 		"image: own, volumes: ['d:/var/lib/mysql:ro']":   false,
 		"image: postgres-exporter, volumes: ['d:/data']": false,
+
+		"image: memcached": true,
+		"image: 'mcr.microsoft.com/mssql/server:2022-latest'": true,
+		"image: quay.io/coreos/etcd":                          true,
+		"image: redis/redis-stack":                            true,
+		"image: vaultwarden/server":                           false,
+
+		"image: own, command: 'nice -n 5 redis-server'":                 true,
+		"image: own, entrypoint: [/usr/lib/postgresql/16/bin/postgres]": true,
+		"image: own, command: [sh, -c, 'initdb; exec postgres -D /d']":  true,
+		"image: own, command: [sh, -c, 'cd /d&&memcached']":             true,
+		"image: own, command: 'app --user postgres --cache memcached'":  false,
+		"image: own, command: 'app --sockets /run/mysqld'":              false,
 	} {
 		p := mustConvertFlat(t, dir, keys+", ports: ['15432:5432']")
 		warnings := strings.Join(p.WarnOfPublishedDatabases(true), "\n")
@@ -52,8 +65,24 @@ func TestPublishedPortOfADatabaseIsNamedOnce(t *testing.T) {
 		t.Errorf("a port that is a risk has the warnings %q", got)
 	}
 	p.Running = p.Tree
-	if got := p.WarnOfPublishedDatabases(true); len(got) != 1 || !strings.HasSuffix(got[0], "remove `publish` from its port db in x-selfware") {
+	if got := p.WarnOfPublishedDatabases(true); len(got) != 1 || !strings.Contains(got[0], "its port db in x-selfware; a deploy asks once") {
 		t.Errorf("a port that stays published has the warnings %q", got)
+	}
+}
+
+func TestDatabaseOnTheHostNetworkGetsAWarning(t *testing.T) {
+	dir := writeFlatProject(t)
+	for keys, isExposed := range map[string]bool{
+		"image: redis, environment: {DB_HOST: localhost}":                              true,
+		"image: etcd, environment: {ETCD_LISTEN_CLIENT_URLS: 'http://127.0.0.1:2379'}": false,
+		"image: redis": true,
+		"image: redis, command: 'redis-server --bind 127.0.0.1'": false,
+		"image: own": false,
+	} {
+		warnings := strings.Join(mustConvertFlat(t, dir, keys+", network_mode: host").WarnOfPublishedDatabases(true), "\n")
+		if strings.Contains(warnings, "(usually 6379) will be published") != isExposed || !isExposed && warnings != "" {
+			t.Errorf("%s: the warnings are %q", keys, warnings)
+		}
 	}
 }
 

@@ -3,22 +3,16 @@ package composedeploy
 import (
 	"fmt"
 	"slices"
-	"strings"
 
-	"github.com/selfware/selfware/internal/compose/composedata"
 	"github.com/selfware/selfware/internal/textutil"
 	"github.com/selfware/selfware/tree"
 )
 
 // This file has warnings that are no risky changes, so they never refuse a deploy or ask about it.
 
-// ListPublishedDatabasePorts returns the published ports of a program if its image or its data folder is that of a database.
+// ListPublishedDatabasePorts returns the published ports of a program if it is a database.
 func ListPublishedDatabasePorts(p *tree.Program) []tree.Port {
-	c := containerOf(p)
-	isDataFolder := func(folder string) bool { return composedata.IsDatabase("", folder) }
-	hasDataFolder := isDatabase(p) || slices.ContainsFunc(c.Scratch, isDataFolder) ||
-		slices.ContainsFunc(c.Mounts, func(m tree.Mount) bool { return m.Host != "" && !m.ReadOnly && isDataFolder(m.Path) })
-	if !hasDataFolder && !composedata.IsDatabase(strings.TrimPrefix(c.Image, "docker-daemon:"), "") {
+	if _, found := recognizeDatabase(p); !found {
 		return nil
 	}
 	return slices.DeleteFunc(slices.Clone(p.Ports), func(port tree.Port) bool { return port.Publish == 0 })
@@ -29,15 +23,32 @@ func DescribePublishedDatabase(child string, port tree.Port) string {
 	return fmt.Sprintf("port %d of the database %s will be published on all nodes, so other machines can reach it", port.Publish, child)
 }
 
+// WarnOfDatabaseOnHostNetwork returns a warning if a program is a database in a container without a network of its own.
+// setting is the line of the file that asks for the network of the machine.
+func WarnOfDatabaseOnHostNetwork(child string, p *tree.Program, setting string) []string {
+	usualPort, found := recognizeDatabase(p)
+	if !found || !containerOf(p).HostNetwork || mayListenOnlyOnLoopback(p) {
+		return nil
+	}
+	port := "its port"
+	if usualPort != 0 {
+		port += fmt.Sprintf(" (usually %d)", usualPort)
+	}
+	return []string{fmt.Sprintf("the database %s uses the network of its node, so %s will be published there, and other machines can reach it; "+
+		"if only the cluster needs it, remove `%s`, or let it listen only on 127.0.0.1", child, port, setting)}
+}
+
 // WarnOfPublishedDatabases returns a warning for each published port of a database. With omitRisks, it leaves out the ports
 // that ListRisks names.
 func (p *Project) WarnOfPublishedDatabases(omitRisks bool) (warnings []string) {
 	before := indexWorkers(p.Running.Children)
 	for _, c := range p.Tree.Children {
+		warnings = append(warnings, WarnOfDatabaseOnHostNetwork(c.ID, c.Program, "network_mode: host")...)
 		for _, port := range ListPublishedDatabasePorts(c.Program) {
 			isRisk := hasURL(p.Running, p.Tree) && !publishesPort(before[c.ID], port)
 			if !omitRisks || !isRisk {
-				warnings = append(warnings, DescribePublishedDatabase(c.ID, port)+"; if only the cluster needs it, "+p.adviseUnpublishing(c.ID, port))
+				warnings = append(warnings, DescribePublishedDatabase(c.ID, port)+"; if only the cluster needs it, "+p.adviseUnpublishing(c.ID, port)+
+					"; a deploy asks once before it closes a published port")
 			}
 		}
 	}
