@@ -42,7 +42,8 @@ func adviseRenewingGrant(c *cli.Context, cl *client.Client) string {
 	return "\nTo renew the access of " + show.Clean(g.Name) + " with all its limits, run\n  " + show.Clean(grantterms.Terms(g.Renewal).Command(g.Name))
 }
 
-// warnOfLostLimits names the limits of a grant that its replacement does not have.
+// warnOfLostLimits names the limits of a grant that its replacement does not have. Its advice is never wider than
+// either grant.
 func warnOfLostLimits(c *cli.Context, old apitype.GrantStatus, next apitype.Grant) {
 	terms := grantterms.Terms(old.Renewal)
 	isComplete := terms.Role != ""
@@ -54,7 +55,16 @@ func warnOfLostLimits(c *cli.Context, old apitype.GrantStatus, next apitype.Gran
 	for _, clause := range lost {
 		fmt.Fprintf(c.App.ErrWriter, "warning: %s\n", show.Clean(old.Name+" "+clause))
 	}
-	if len(lost) > 0 && isComplete {
-		fmt.Fprintf(c.App.ErrWriter, "If you did not mean that, run\n  %s\n", show.Clean(terms.Command(old.Name)))
+	narrowed, exists := grantterms.Intersect(terms, grantterms.Terms(next))
+	if len(lost) > 0 && isComplete && exists {
+		fmt.Fprintf(c.App.ErrWriter, "If you did not mean that, run\n  %s\n", show.Clean(narrowed.Command(old.Name)))
+	}
+}
+
+// warnOfPlaceholderUser warns if a proposed command was run with its placeholder for --as.
+func warnOfPlaceholderUser(c *cli.Context, g apitype.Grant) {
+	if g.As == grantterms.UserPlaceholder {
+		fmt.Fprintf(c.App.ErrWriter, "warning: %s is a placeholder; run the command again, and give --as the Unix user that the programs of %s run as\n",
+			g.As, show.Clean(g.Tree))
 	}
 }

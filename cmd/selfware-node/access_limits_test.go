@@ -122,6 +122,20 @@ func TestAdviceForTheTokenOfAProject(t *testing.T) {
 	}
 }
 
+func TestAdviceAfterNarrowingAGrant(t *testing.T) {
+	t.Parallel()
+	p := &pipeline{live: startLive(t, nil)}
+	p.run(t, "access add ci --role admin --for 90d --print")
+	narrowed := p.expectWithInput(t, 0, "", "access add ci --role admin --tree shop --as www --print", "now never expires")
+	if warnings := p.followAdvice(t, narrowed.err, "access add ci --role admin --tree shop --as www --for 90d --print"); warnings != "" {
+		t.Errorf("the advice has the warnings %q", warnings)
+	}
+	moved := p.expectWithInput(t, 0, "", "access add ci --role admin --tree blog --as USER --print", "now has the tree blog", "USER is a placeholder")
+	if printedGrant.MatchString(moved.err) {
+		t.Errorf("no grant is within both trees, but the advice is\n%s", moved.err)
+	}
+}
+
 func TestLockNamesEverythingToChange(t *testing.T) {
 	t.Parallel()
 	l := startLive(t, map[string]string{".env": "DB_PASSWORD=hunter2\n", "key": "\ufeffhunter2\r\n"})
@@ -135,7 +149,8 @@ func TestLockNamesEverythingToChange(t *testing.T) {
 	l.expectWithInput(t, 0, "hunter2A", "urls set --acme https://127.0.0.1:9/directory --eab-key-id first --eab-key-file -")
 	l.run(t, "recovery-code")
 
-	r := l.expectWithInput(t, 0, "", "lock", "shop/e, shop/f\n", "  shop: DB_PASSWORD\n", "  blog: only in previous revisions\n", "The key first for")
+	r := l.expectWithInput(t, 0, "", "lock", "shop/e, shop/f\n", "  shop/web: DB_PASSWORD\n", "  blog: only in previous revisions\n", "The key first for",
+		"other names in .env", "Secrets that were removed lately", "does not protect tree files")
 	if strings.Contains(r.out+r.err, "hunter2") || strings.Contains(r.out, "plain") || strings.Contains(r.err, "warning") {
 		t.Errorf("lock prints too much:\n%s%s", r.out, r.err)
 	}
@@ -189,5 +204,18 @@ func TestAdviceForAnExpiredLogin(t *testing.T) {
 	l.run(t, "access remove ann")
 	if text := runBinary(t, l.dir, "", "nodes").err; !strings.Contains(text, "--tree shop --as USER\n") || strings.Contains(text, "www") {
 		t.Errorf("a revoked login gets %s", text)
+	}
+}
+
+func TestTreeFileThatRunsADatabaseGetsAWarning(t *testing.T) {
+	t.Parallel()
+	for keys, want := range map[string]string{
+		"run: 'redis-server --port $(PORT)', ports: {db: {at: 6400, publish: 16400}}": "port 16400 of the database shop/db will be published",
+		"image: 'redis:7', network: host":                                             "remove `network: host`",
+	} {
+		r := runBinary(t, t.TempDir(), "name: shop\nchildren: [{id: db, "+keys+"}]", "validate", "-")
+		if r.code != 0 || !strings.Contains(r.err, want) {
+			t.Errorf("%s: %+v", keys, r)
+		}
 	}
 }

@@ -82,6 +82,7 @@ func grantAccess(c *cli.Context, cl *client.Client) error {
 	if err != nil {
 		return err
 	}
+	defer warnOfPlaceholderUser(c, grant)
 	if isReplaced {
 		defer warnOfLostLimits(c, old, grant)
 	}

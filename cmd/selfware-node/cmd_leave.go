@@ -1,7 +1,9 @@
 package main
 
 import (
+	"errors"
 	"fmt"
+	"regexp"
 
 	"github.com/urfave/cli/v2"
 
@@ -63,6 +65,9 @@ func removeNode(c *cli.Context, cl *client.Client) error {
 	}
 	defer progress.Begin(c.Context, "node "+name+" to leave").End()
 	done, err := sendLeave(c, cl, name)
+	if c.Bool("stolen") {
+		err = rewordRefusalForStolenNode(err)
+	}
 	if err != nil {
 		return err
 	}
@@ -97,6 +102,23 @@ func sendLeave(c *cli.Context, cl *client.Client, name string) (apitype.Done, er
 	return cl.Leave(c.Context, name)
 }
 
+// rewordRefusalForStolenNode replaces the advice to rescue a node's data first. The node that refuses does not know
+// about --stolen. Other errors are returned unchanged.
+func rewordRefusalForStolenNode(err error) error {
+	var p *apitype.Problem
+	if !errors.As(err, &p) {
+		return err
+	}
+	parts := regexp.MustCompile(`^([^;]*); .* give (?:up the data|it up) with (--lose .*)$`).FindStringSubmatch(p.Detail)
+	if parts == nil {
+		return err
+	}
+	reworded := *p
+	reworded.Detail = parts[1] + "; do not take data from a stolen machine, but restore it from a backup afterwards; " +
+		"the node keeps its access until you give up the data with " + parts[2]
+	return &reworded
+}
+
 // revokeStolenKeys rotates the cluster's keys, so that the stolen data dir of a node no longer gives
 // access.
 func revokeStolenKeys(c *cli.Context, cl *client.Client) error {
@@ -105,6 +127,8 @@ func revokeStolenKeys(c *cli.Context, cl *client.Client) error {
 		return fmt.Errorf("the node has left, but its keys are still valid: %w; fix this, then run `selfware-node rotate`", err)
 	}
 	fmt.Fprintln(c.App.Writer, done.Message)
+	fmt.Fprintln(c.App.Writer, "Run `selfware-node access ca` on a node, and give the new certificate to the programs that call the API, such as CI and Prometheus. "+
+		"Until then they trust the stolen key.")
 	err = adviseReplacingSecrets(c, cl, "The node may have had these secrets. Revoke them in the systems that accept them, and set new values")
 	adviseReplacingOtherValues(c, cl, "may have been on the node")
 	fmt.Fprintln(c.App.Writer, "Tree files, shipped files and volumes are not encrypted. Change any password that is written in them too.")

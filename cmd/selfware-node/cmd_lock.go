@@ -51,6 +51,7 @@ func setClusterLock(c *cli.Context, cl *client.Client) error {
 	}
 	err = adviseReplacingSecrets(c, cl, "Values that were set before the lock may still be readable from disks and backups. Set new values")
 	adviseReplacingOtherValues(c, cl, "may still be readable from disks and backups")
+	fmt.Fprintln(c.App.Writer, "The lock does not protect tree files, shipped files and volumes. If a password is written in them, change it and keep it in a secret.")
 	return err
 }
 

@@ -2,7 +2,6 @@ package main
 
 import (
 	"fmt"
-	"maps"
 	"slices"
 	"strings"
 
@@ -10,6 +9,7 @@ import (
 
 	"github.com/selfware/selfware/api/client"
 	"github.com/selfware/selfware/cmd/selfware-node/show"
+	"github.com/selfware/selfware/internal/compose/composedeploy"
 	"github.com/selfware/selfware/internal/operator/cmdline"
 	"github.com/selfware/selfware/tree"
 )
@@ -31,9 +31,10 @@ func adviseReplacingSecrets(c *cli.Context, cl *client.Client, advice string) er
 	return nil
 }
 
-// adviseReplacingOtherValues prints the stored credentials that are no named secrets. exposure says what may have happened to
-// them. A failed request only gives a warning, because the command has done its work.
+// adviseReplacingOtherValues prints the credentials that are no longer, or never were, named secrets. exposure says what may
+// have happened to them. A failed request only gives a warning, because the command has done its work.
 func adviseReplacingOtherValues(c *cli.Context, cl *client.Client, exposure string) {
+	fmt.Fprintf(c.App.Writer, "Secrets that were removed lately, and the previous values of secrets, %s. Revoke any that still work.\n", exposure)
 	for _, source := range []struct {
 		what     string
 		describe func(*cli.Context, *client.Client, string) ([]string, error)
@@ -52,22 +53,23 @@ func adviseReplacingOtherValues(c *cli.Context, cl *client.Client, exposure stri
 	}
 }
 
-// describeEncryptedValues names each tree that has encrypted values, with their variables.
+// describeEncryptedValues names each child that has encrypted values, with their variables.
 func describeEncryptedValues(c *cli.Context, cl *client.Client, exposure string) (lines []string, err error) {
 	trees, err := cl.Trees(c.Context)
 	if err != nil {
 		return nil, err
 	}
-	hasRepository := false
+	hasRepository, hasVariables := false, false
 	for _, t := range trees {
 		running, fetchErr := fetchRunningTree(c.Context, cl, t.Name)
 		if fetchErr != nil {
 			err = fetchErr
 		}
 		hasRepository = hasRepository || hasBackupRepository(running.Children)
-		switch variables := listEncryptedVariables(running); {
-		case len(variables) > 0:
-			lines = append(lines, "  "+t.Name+": "+strings.Join(variables, ", "))
+		children := describeEncryptedVariables(running)
+		switch {
+		case len(children) > 0:
+			lines, hasVariables = append(lines, children...), true
 		case t.HasEncrypted && fetchErr == nil:
 			lines = append(lines, "  "+t.Name+": only in previous revisions")
 		case t.HasEncrypted:
@@ -78,23 +80,31 @@ func describeEncryptedValues(c *cli.Context, cl *client.Client, exposure string)
 		lines = slices.Insert(lines, 0, "The encrypted values of these trees "+exposure+". Change each password in the system that accepts it, "+
 			"then in .env or in the tree file, and apply the tree again:")
 	}
+	if hasVariables {
+		lines = append(lines, "These are the names of the variables in the tree. In a Compose project, their values may have other names in .env, "+
+			"and "+composedeploy.ArgumentPrefix+"N stands for a word of a command. Change every password that these services take from .env.")
+	}
 	if hasRepository {
 		lines = append(lines, "To change the password of a backup repository, run `restic key passwd` first. Otherwise the backups fail.")
 	}
 	return lines, err
 }
 
-// listEncryptedVariables returns the sorted names of the variables whose values are encrypted.
-func listEncryptedVariables(t tree.Spec) []string {
-	variables := make(map[string]bool)
-	t.EachProgram(func(_ string, p *tree.Program) {
+// describeEncryptedVariables returns a line for each child that has encrypted values, with the names of their variables.
+func describeEncryptedVariables(t tree.Spec) (lines []string) {
+	t.EachProgram(func(path string, p *tree.Program) {
+		var variables []string
 		for variable, name := range p.SecretEnv {
 			if tree.IsEncryptedName(name) {
-				variables[variable] = true
+				variables = append(variables, variable)
 			}
 		}
+		if len(variables) > 0 {
+			slices.Sort(variables)
+			lines = append(lines, "  "+path+": "+strings.Join(variables, ", "))
+		}
 	})
-	return slices.Sorted(maps.Keys(variables))
+	return lines
 }
 
 func hasBackupRepository(children []tree.ChildSpec) bool {

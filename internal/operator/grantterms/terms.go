@@ -26,6 +26,9 @@ type Terms struct {
 	Print bool
 }
 
+// UserPlaceholder stands for the value of --as in a command, where an admin must choose the user.
+const UserPlaceholder = "USER"
+
 const day = 24 * time.Hour
 
 // assumedLifetime is used for a grant that expires, but is too old to have stored its lifetime.
@@ -63,7 +66,7 @@ func (t Terms) Command(name string) string {
 		}
 	}
 	if t.NeedsUser() {
-		t.As = "USER"
+		t.As = UserPlaceholder
 	}
 	addFlag("--tree", t.Tree)
 	addFlag("--as", t.As)
@@ -159,7 +162,7 @@ func describeLostExpiry(old, next Terms) string {
 		return "was limited to " + formatLifetime(was) + ", and now expires only when it is not used"
 	case was > 0 && is == 0:
 		return "was limited to " + formatLifetime(was) + ", and now never expires"
-	case was > 0 && roundLifetime(is) > was:
+	case was > 0 && roundLifetime(is) > roundLifetime(was):
 		return "was limited to " + formatLifetime(was) + ", and now expires after " + formatLifetime(is)
 	case old.expiresWhenUnused() && is == 0 && !next.expiresWhenUnused():
 		return "had an expiry, and now never expires"
