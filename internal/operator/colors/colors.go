@@ -11,13 +11,21 @@ import (
 // code matches a sequence that sets a color or a style, without its escape character.
 const code = `\[[0-9;:]*m`
 
+// colorPattern returns the pattern of a color for one spelling of the escape character. It includes the sequences that tools
+// write as part of a color: `tput sgr0` also selects the default character set, and `grep --color` erases the rest of the line.
+func colorPattern(escape string) string {
+	return `(?:` + escape + `\(B)?` + escape + code + `(?:` + escape + `(?:\[K|\(B))?`
+}
+
 var (
-	rawColor = compileOnce(`\x1b` + code)
+	rawColor = compileOnce(colorPattern(`\x1b`))
 	// quotedColor matches a color in a quoted string. It also matches an escaped backslash, which must not begin a color.
-	quotedColor = compileOnce(`(\\\\)|\\x1b` + code)
+	quotedColor = compileOnce(`(\\\\)|` + colorPattern(`\\x1b`))
 	// blankedColor and blankedReset match sequences whose escape character has become a space.
-	blankedColor = compileOnce(`(^| )` + code)
+	blankedColor = compileOnce(`(^| )(\(B )?` + code)
 	blankedReset = compileOnce(` \[(0*|39)m`)
+	// blankedErase matches a color of grep. Plain text can begin with "[K" too, so it applies only beside grep's reset.
+	blankedErase = compileOnce(`(` + code + `) \[K`)
 )
 
 func compileOnce(pattern string) func() *regexp.Regexp {
@@ -32,6 +40,9 @@ func Remove(output string) string { return rawColor().ReplaceAllString(output, "
 func RemoveBlanked(text string) string {
 	if !blankedReset().MatchString(text) {
 		return text
+	}
+	if strings.Contains(text, " [m [K") {
+		text = blankedErase().ReplaceAllString(text, "$1")
 	}
 	return strings.TrimSpace(blankedColor().ReplaceAllString(text, ""))
 }
