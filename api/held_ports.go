@@ -26,6 +26,9 @@ func (s *Server) explainHeldPorts(problems []view.Problem) {
 			if t == nil {
 				return
 			}
+			if child, _ := t.Child(path); !isRollback && child.Turn == tree.TurnWaits {
+				return // the output says nothing about the current revision, which may have the fix
+			}
 			file := t.Spec()
 			if earlier := t.Versions(); isRollback && len(earlier) > 0 {
 				file = earlier[len(earlier)-1].Spec

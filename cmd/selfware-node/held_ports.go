@@ -19,6 +19,8 @@ import (
 type quotedRun struct {
 	path  string
 	lines []string
+	// isSuperseded is set if the worker waits for its update, so that the lines say nothing about the current revision.
+	isSuperseded bool
 }
 
 // remember stores the lines of a worker, and returns them.
@@ -30,7 +32,7 @@ func (q *quotedRun) remember(path string, lines []string) []string {
 // explainHeldPort says if the run has failed because its node holds its port, or returns "". applied has the trees of a
 // deploy, because the cluster may have rolled them back. Any other tree is read from the cluster.
 func (q quotedRun) explainHeldPort(ctx context.Context, cl *client.Client, applied []tree.Spec) string {
-	if !slices.ContainsFunc(q.lines, heldport.IsAddressInUse) {
+	if q.isSuperseded || !slices.ContainsFunc(q.lines, heldport.IsAddressInUse) {
 		return ""
 	}
 	name := tree.TreeName(q.path)
@@ -87,5 +89,6 @@ func printHeldPortOfRollback(ctx context.Context, w io.Writer, cl *client.Client
 
 // fetchFailedRun returns the output of a worker's last run that has exited.
 func fetchFailedRun(ctx context.Context, cl *client.Client, ch apitype.ChildStatus) quotedRun {
-	return quotedRun{ch.Path, awaitedChange{}.fetchLastLogLines(ctx, cl, ch.Path, client.LogOptions{Node: ch.Node}, true)}
+	lines := awaitedChange{}.fetchLastLogLines(ctx, cl, ch.Path, client.LogOptions{Node: ch.Node}, true)
+	return quotedRun{path: ch.Path, lines: lines, isSuperseded: ch.Turn == string(tree.TurnWaits)}
 }

@@ -77,6 +77,27 @@ func TestAdviceOnHeldPort(t *testing.T) {
 	l.expectWithInput(t, 0, file(strconv.Itoa(port)+" --bind 127.0.0.1", fmt.Sprintf("at: '%s:%d', %s", ip, port+1, listen)), "apply - --wait")
 }
 
+func TestNoAdviceOnHeldPortForPreviousRevision(t *testing.T) {
+	t.Parallel()
+	l := startLive(t, nil)
+	file := func(command string) string {
+		return fmt.Sprintf("edition: 2\nname: site\nrestart_policy: {max_restarts: 100, backoff: {fixed: 200ms}}\nupdate: {min_ready: 1h, deadline: 2h}\nchildren:\n"+
+			"- {id: a, run: %s, ports: {http: {at: '%s:18102'}}}\n- {id: b, run: %[1]s}\n", command, l.Nodes[0].IP)
+	}
+	const advice = "the node listens on port 18102 itself"
+	l.expectWithInput(t, 0, file(`[sh, -c, "echo port 18102 is in use; exit 1"]`), "apply -")
+	hasAdvice := func(line string) bool { return strings.Contains(l.run(t, line), advice+", for site/a") }
+	poll.Until(t, "the advice", func() bool { return hasAdvice("status") && hasAdvice("why site/b") })
+
+	l.expectWithInput(t, 0, file("sleep 99"), "apply -")
+	l.expect(t, "why site/b --json", 0, `"turn": *"waits"`)
+	for _, line := range []string{"status", "why site/b"} {
+		if hasAdvice(line) {
+			t.Errorf("%s gives the advice after the fix", line)
+		}
+	}
+}
+
 func TestHintsOnTreeFile(t *testing.T) {
 	t.Parallel()
 	const plain = "name: shop\nchildren:\n- id: web\n  run: sleep 99\n  memory: 64m\n"

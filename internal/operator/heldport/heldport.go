@@ -35,18 +35,23 @@ func Explain(file *tree.Spec, path string, output []string) string {
 	if len(complaints) == 0 || program == nil || program.HasOwnNetwork() {
 		return ""
 	}
+	settings := strings.Join(slices.Concat(program.Argv, slices.Sorted(maps.Values(program.Env))), "\n")
+	numbers := number().FindAllString(settings, -1)
 	held := listHeldPorts(file, path)
 	var named []string
 	for _, match := range namedPort().FindAllStringSubmatch(strings.Join(complaints, "\n"), -1) {
 		named = append(named, match[1])
 	}
 	if len(named) > 0 {
+		// If the settings have the variable instead of the number, they follow the advice already.
+		held = slices.DeleteFunc(held, func(h heldPort) bool {
+			return h.own != nil && usesVariable(settings, program, h.own) && !slices.Contains(numbers, strconv.Itoa(h.number))
+		})
 		return adviseOnFirstOf(held, named, program)
 	}
 	// The program has not said which port it wanted, so its settings must tell.
-	settings := strings.Join(slices.Concat(program.Argv, slices.Sorted(maps.Values(program.Env))), "\n")
 	held = slices.DeleteFunc(held, func(h heldPort) bool { return h.own == nil || usesVariable(settings, program, h.own) })
-	if advice := adviseOnFirstOf(held, number().FindAllString(settings, -1), program); advice != "" {
+	if advice := adviseOnFirstOf(held, numbers, program); advice != "" {
 		return advice
 	}
 	if i := slices.IndexFunc(held, func(h heldPort) bool { return h.own.Listen == 0 }); i >= 0 {

@@ -30,6 +30,7 @@ func TestExplain(t *testing.T) {
 		{"run: serve 8100, ports: {http: 8100}", "KeyError: 'DATABASE_URL'", ""},
 		{"run: serve", python, ""},
 		{"run: serve $(PORT), ports: {http: 8100}", python, ""},
+		{"run: serve $(PORT), ports: {http: 8100}", "failed to listen on TCP port 8100: Address already in use", ""},
 		{"run: serve, ports: {http: {at: 8100, listen: 9000}}", python, ""},
 		{"run: serve, ports: {http: 8100}", "listen tcp :9090: bind: address already in use", ""},
 		{"image: nginx, ports: {http: 8100}", "listen tcp :8100: bind: address already in use", ""},
