@@ -5,7 +5,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"maps"
 	"slices"
 	"strings"
 	"time"
@@ -37,6 +36,8 @@ type awaitedChildren struct {
 	onlyExits bool
 	// processes has the last status of each worker that had a process, by path.
 	processes map[string]apitype.ChildStatus
+	// before has the children as they were before the command.
+	before []apitype.ChildStatus
 }
 
 // childrenProgress is the state of the awaited children at one poll.
@@ -55,15 +56,15 @@ func sendAndWait(c *cli.Context, paths []string, send cli.ActionFunc) error {
 	}
 	return withClient(func(c *cli.Context, cl *client.Client) error {
 		a := awaitedChildren{c: c, cl: cl, verb: c.Command.Name, paths: paths, stableFor: stableFor, processes: make(map[string]apitype.ChildStatus)}
-		before, err := a.fetchChildren(c.Context)
+		a.before, err = a.fetchChildren(c.Context)
 		if err != nil {
 			return err
 		}
 		if err := send(c); err != nil {
 			return err
 		}
-		a.onlyExits = a.verb == "stop" || a.verb == "scale" && isScaledDown(c, before)
-		err = a.waitUntilDone(before)
+		a.onlyExits = a.verb == "stop" || a.verb == "scale" && isScaledDown(c, a.before)
+		err = a.waitUntilDone()
 		return explainInterrupt(c, err, a.name()+" continues", "`selfware-node status` shows its progress")
 	})(c)
 }
@@ -76,11 +77,11 @@ func (a *awaitedChildren) name() string {
 	return "the " + a.verb
 }
 
-// isScaledDown reports whether the size on the command line is below the number of instances that a child had.
+// isScaledDown reports whether the size on the command line is 0, or below the number of instances that a child had.
 func isScaledDown(c *cli.Context, before []apitype.ChildStatus) bool {
 	size, _ := poolSize(c) // the cluster has accepted it
 	instances := slices.DeleteFunc(slices.Clone(before), func(ch apitype.ChildStatus) bool { return ch.Supervisor || ch.Extra || ch.Status == "stopping" })
-	return size < len(instances)
+	return size == 0 || size < len(instances)
 }
 
 // fetchChildren returns the children in their present state, and records their processes. A tree that does not exist has
@@ -116,9 +117,8 @@ func selectAtOrBelow(children []apitype.ChildStatus, paths ...string) []apitype.
 	})
 }
 
-// waitUntilDone polls until the children have exited or stay ready, one of them fails, or the time is over. before has the
-// children as they were before the command.
-func (a *awaitedChildren) waitUntilDone(before []apitype.ChildStatus) error {
+// waitUntilDone polls until the children have exited or stay ready, one of them fails, or the time is over.
+func (a *awaitedChildren) waitUntilDone() error {
 	began, limit := time.Now(), a.chooseTimeout()
 	ctx, cancel := context.WithCancel(a.c.Context)
 	defer cancel()
@@ -129,7 +129,7 @@ func (a *awaitedChildren) waitUntilDone(before []apitype.ChildStatus) error {
 	var p childrenProgress
 	var unanswered error
 	var changedAt time.Time // when a child was last seen on its way up
-	last, fewestBusy := a.checkProgress(before), len(before)+1
+	last, fewestBusy := a.checkProgress(a.before), len(a.before)+1
 	for {
 		children, err := a.fetchChildren(ctx)
 		switch {
@@ -278,37 +278,6 @@ func (a *awaitedChildren) confirmAndPrint(p childrenProgress) error {
 	return nil
 }
 
-// checkExitsAreConfirmed returns an error if the node of a stopped process is lost, because the process may still run there. The
-// cluster itself waits until the lease of an exclusive worker has expired.
-func (a *awaitedChildren) checkExitsAreConfirmed(children []apitype.ChildStatus) error {
-	if !a.onlyExits {
-		return nil
-	}
-	nodes, err := a.cl.Nodes(a.c.Context)
-	if err != nil {
-		return err
-	}
-	ended := maps.Clone(a.processes)
-	for _, ch := range children {
-		if a.verb == "scale" { // the instances that stay
-			delete(ended, ch.Path)
-		}
-	}
-	var doubts []string
-	for path, ch := range ended {
-		node := cmp.Or(ch.KeptOn, ch.Node)
-		if !ch.Exclusive && slices.ContainsFunc(nodes, func(n apitype.NodeStatus) bool { return n.Name == node && n.Status == "lost" }) {
-			doubts = append(doubts, path+" on "+node)
-		}
-	}
-	if len(doubts) == 0 {
-		return nil
-	}
-	slices.Sort(doubts)
-	return fmt.Errorf("cannot confirm the exit of %s: the node is lost\n"+
-		"%s stays in force; if the machine is still running, the process runs until its node reaches the cluster again", shortList(doubts), a.name())
-}
-
 func (a *awaitedChildren) reportFailure(failed []apitype.ChildStatus) error {
 	if a.verb == "stop" {
 		return fmt.Errorf("the stop did not finish: %s was started again in the meantime\n`selfware-node events` shows who started it", failed[0].Path)
@@ -352,5 +321,17 @@ func (a *awaitedChildren) reportChildren(headline string, children []apitype.Chi
 	}
 	lines = append(lines, show.QuoteOutput(run.path, run.lines)...)
 	lines = append(lines, "next:   `"+cmdline.Format("why", children[0].Path)+"` shows the details")
+	if first := children[0]; a.isEarlierFailure(first) {
+		lines = append(lines, fmt.Sprintf("note:   this is an earlier failure, and %s has not been tried since; `%s` tries it now",
+			first.Path, cmdline.Format("restart", first.Path)))
+	}
 	return run.addHeldPortHint(a.c.Context, a.cl, nil, errors.New(strings.Join(lines, "\n")))
+}
+
+// isEarlierFailure reports whether a worker is still down from a crash before the command. start does not shorten the delay
+// before a restart.
+func (a *awaitedChildren) isEarlierFailure(ch apitype.ChildStatus) bool {
+	return isDownAfterCrash(ch) && ch.Status != "starting" && slices.ContainsFunc(a.before, func(was apitype.ChildStatus) bool {
+		return was.Path == ch.Path && was.Epoch == ch.Epoch && was.Status == ch.Status
+	})
 }

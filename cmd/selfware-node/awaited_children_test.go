@@ -3,12 +3,16 @@ package main
 import (
 	"os"
 	"path/filepath"
+	"regexp"
 	"strings"
+	"sync"
+	"syscall"
 	"testing"
 
 	"github.com/selfware/selfware/api"
 	"github.com/selfware/selfware/internal/test/lab"
 	"github.com/selfware/selfware/internal/test/need"
+	"github.com/selfware/selfware/internal/test/poll"
 )
 
 // slowExitScript appends the name of its child to the file exits, a moment after SIGTERM.
@@ -80,13 +84,83 @@ children:
 	l.expect(t, "start lab/deaf --wait --stable-for 1h --timeout 3s", 0, "1 child is ready") // its siblings do not matter
 }
 
+func TestStartWaitNamesEarlierFailure(t *testing.T) {
+	t.Parallel()
+	l := startLive(t, nil)
+	l.expectWithInput(t, 1, `edition: 2
+name: lab
+restart_policy: {max_restarts: 1, max_seconds: 2h, backoff: {fixed: 1h}}
+children: [{id: a, run: [sh, -c, "test -e fixed && exec sleep 99; exit 4"], dir: `+l.dir+`, min_uptime: 200ms}]
+`, "apply - --wait --timeout 1s")
+	l.writeFile(t, "fixed", "")
+	report := l.expectWithInput(t, 1, "", "start lab --wait", "an earlier failure").err
+	l.run(t, findAdvice(t, report, "`selfware-node (restart .*?)`"))
+	l.expect(t, "start lab --wait", 0, "1 child is ready")
+}
+
+// freezeNode stops the keeper and the agent of a node, so that the node is unreachable while its children keep running. It
+// returns when the node is lost.
+func freezeNode(t *testing.T, c *lab.Cluster, n *lab.Node) (thaw func()) {
+	t.Helper()
+	pids := []int{n.PID(), c.AgentPID(n)}
+	signal := func(sig syscall.Signal) {
+		for _, pid := range pids {
+			_ = syscall.Kill(pid, sig) // it may have exited
+		}
+	}
+	signal(syscall.SIGSTOP)
+	thaw = sync.OnceFunc(func() { signal(syscall.SIGCONT) })
+	t.Cleanup(thaw)
+	waitForNodeStatus(t, c, n, "lost")
+	return thaw
+}
+
+func waitForNodeStatus(t *testing.T, c *lab.Cluster, n *lab.Node, status string) {
+	t.Helper()
+	l := live{Cluster: c, dir: t.TempDir(), data: c.Nodes[0].Dir}
+	row := regexp.MustCompile(`(?m)^\W*` + n.Name + `\b.*\b` + status + `\b`)
+	poll.Until(t, n.Name+" to be "+status, func() bool { return row.MatchString(runBinary(t, l.dir, "", "nodes", "--data", l.data).out) })
+}
+
 func TestStopWaitCannotConfirmExitOnLostNode(t *testing.T) {
 	need.TestAll(t)
 	t.Parallel()
 	c := lab.StartCluster(t, lab.Config{Bin: binary, Nodes: 3, Profile: "lan"})
-	l, lost := live{Cluster: c, dir: t.TempDir(), data: c.Leader().Dir}, c.Follower()
-	l.expectWithInput(t, 0, "edition: 2\nname: shop\nchildren: [{id: db, run: sleep 999, volumes: data, nodes: ["+lost.Name+"]}]", "apply - --wait")
+	l, lost := live{Cluster: c, dir: t.TempDir(), data: c.Nodes[0].Dir}, c.Nodes[2]
+	l.expectWithInput(t, 0, strings.NewReplacer("LOST", lost.Name, "OTHER", c.Nodes[0].Name).Replace(`edition: 2
+name: shop
+children:
+  - {id: db, run: sleep 999, volumes: data, nodes: [LOST]}
+  - {id: pinned, run: sleep 999, move_after: never, nodes: [LOST]}
+  - {id: job, run: sleep 999, schedule: manual, nodes: [LOST]}
+  - {id: web, run: sleep 999, replicas: 3}
+  - {id: pool, run: sleep 999, replicas: 3}
+  - {id: single, run: sleep 999, exclusive: true, nodes: [LOST]}
+  - {id: singles, run: sleep 999, exclusive: true, replicas: 2, nodes: [LOST]}
+  - {id: other, run: sleep 999, nodes: [OTHER]}
+`), "apply - --wait")
+	l.run(t, "run-job shop/job --detach")
+	poll.Until(t, "the job to run", func() bool { return lab.Workers(c.Status())["shop/job"].Status == "running" })
+	thaw := freezeNode(t, c, lost)
+	for _, line := range []string{"stop shop/db", "stop shop/pinned", "stop shop/job", "stop shop/web", "scale shop/pool 0", "stop shop/pool"} {
+		for range 2 {
+			l.expect(t, line+" --wait", 1, `cannot confirm the exit of shop/\S+ on `+lost.Name)
+		}
+	}
+	for _, line := range []string{"stop shop/other", "stop shop/single", "scale shop/singles 0", "scale shop/singles 0"} {
+		l.expect(t, line+" --wait", 0, "is finished")
+	}
+	l.expect(t, "start shop/db --wait --timeout 1s", 1, "is on "+lost.Name+", which is lost")
+
+	thaw()
+	waitForNodeStatus(t, c, lost, "alive")
+	l.expect(t, "start shop/db --wait", 0, "is finished")
+	thaw = freezeNode(t, c, lost)
+	l.expect(t, "stop shop/pinned --wait", 0, "no process is left") // it ran there only before the first loss
+
+	thaw()
+	waitForNodeStatus(t, c, lost, "alive")
+	l.expect(t, "start shop/db shop/pinned --wait", 0, "is finished")
 	c.Kill(lost)
-	l.expect(t, "stop shop --wait", 1, "cannot confirm the exit of shop/db on "+lost.Name)
-	l.expect(t, "start shop --wait --timeout 1s", 1, "is on "+lost.Name+", which is lost")
+	l.expect(t, "stop shop --wait", 0, "no process is left")
 }
