@@ -17,6 +17,7 @@ import (
 
 	"github.com/selfware/selfware/access"
 	"github.com/selfware/selfware/fsm"
+	"github.com/selfware/selfware/internal/operator/eventcode"
 )
 
 const eventBatch = 256 // events written to a stream at once
@@ -78,6 +79,21 @@ func (s *Server) eventsAfter(in Asked, at eventCursor, limit int) (events []Even
 		}
 	})
 	return events, err
+}
+
+func (p *stateReader) convertEvent(r fsm.Record) Event {
+	ev := Event{
+		Index: r.Index, N: r.N, At: time.UnixMilli(r.Wall).UTC(), Kind: string(r.Kind), Node: p.names.nameOf(r.Node),
+		Sentence: p.names.replaceIDs(r.Sentence),
+	}
+	if r.Kind == fsm.KindTree {
+		ev.Tree = eventcode.TreeOf(eventcode.FindStored(p.v, r))
+	}
+	if r.Decision != nil {
+		d := p.names.inDecision(*r.Decision)
+		ev.Decision, ev.Path, ev.Verdict, ev.Node = &d, d.Path, string(d.Verdict), d.Node
+	}
+	return ev
 }
 
 // eventsGoneProblem returns the error for a position whose events are no longer kept. It names the start

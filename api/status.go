@@ -12,7 +12,6 @@ import (
 	"github.com/selfware/selfware/fsm"
 	"github.com/selfware/selfware/gossip"
 	"github.com/selfware/selfware/internal/operator/brokenlink"
-	"github.com/selfware/selfware/internal/operator/eventcode"
 	"github.com/selfware/selfware/internal/shipping/volumestatus"
 	"github.com/selfware/selfware/internal/textutil"
 	"github.com/selfware/selfware/link"
@@ -153,6 +152,9 @@ func (p *stateReader) nodeStatus(n *fsm.Node) NodeStatus {
 	p.addListenFailures(&st)
 	if n.Unfenced() {
 		st.Reason += "; exclusive children may run there until its lease has expired"
+	}
+	if n.State == fsm.NodeDown {
+		st.LostAt = n.Since
 	}
 	st.BrokenLink = p.leader != "" && brokenlink.Affects(n, p.gossiping, p.now)
 	if n.State != fsm.NodeAlive {
@@ -481,19 +483,4 @@ func (p *stateReader) supervisorStrategy(t *supervisor.Tree, path string) string
 	found := map[string]string{}
 	collectStrategies(spec.Name, spec.Children, found)
 	return found[path]
-}
-
-func (p *stateReader) convertEvent(r fsm.Record) Event {
-	ev := Event{
-		Index: r.Index, N: r.N, At: time.UnixMilli(r.Wall).UTC(), Kind: string(r.Kind), Node: p.names.nameOf(r.Node),
-		Sentence: p.names.replaceIDs(r.Sentence),
-	}
-	if r.Kind == fsm.KindTree {
-		ev.Tree = eventcode.TreeOf(eventcode.FindStored(p.v, r))
-	}
-	if r.Decision != nil {
-		d := p.names.inDecision(*r.Decision)
-		ev.Decision, ev.Path, ev.Verdict, ev.Node = &d, d.Path, string(d.Verdict), d.Node
-	}
-	return ev
 }

@@ -83,6 +83,8 @@ type NodeStatus struct {
 	Replica string `json:"replica,omitempty"`
 	// Paused is set while the node is paused: nothing starts there, and its children are not moved.
 	Paused *Paused `json:"paused,omitempty"`
+	// LostAt is 0 unless the node is lost.
+	LostAt time.Duration `json:"lost_at,omitempty" doc:"The cluster time at which the node was declared lost, comparable with the time of a decision"`
 	// BrokenLink is true if the node is lost, but gossip still sees it running.
 	BrokenLink bool `json:"broken_link,omitempty" doc:"The node is lost, but gossip still sees it running"`
 	// Behind is the number of log entries that the node lacks, if it still has to catch up.

@@ -6,10 +6,8 @@ import (
 	"fmt"
 	"maps"
 	"path"
-	"regexp"
 	"slices"
 	"strings"
-	"sync"
 
 	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/internal/textutil"
@@ -20,12 +18,6 @@ import (
 
 // maxEventsPerRequest is the highest limit that the API accepts for a list of events.
 const maxEventsPerRequest = 1000
-
-// silencePattern matches the time for which a node had not answered when it was declared lost, in the reason of the node and in
-// the cause of a decision.
-var silencePattern = sync.OnceValue(func() *regexp.Regexp {
-	return regexp.MustCompile(`(?:declared lost after|silent for|no session for) (\d[\d.hms]*)`)
-})
 
 // lostRun is a run of a worker that may continue on a lost node.
 type lostRun struct{ path, node string }
@@ -92,17 +84,9 @@ func hasAgentExited(n apitype.NodeStatus) bool {
 }
 
 // isAboutCurrentLoss reports whether a decision is about a run that was on the lost node n. A node that has come back in between
-// has ended the runs of its earlier losses. The length of the silence, in milliseconds, tells the losses apart.
+// has ended the runs of its earlier losses. Nodes of version 0.7 do not send LostAt, so all losses count there.
 func isAboutCurrentLoss(d tree.Decision, n apitype.NodeStatus) bool {
-	return d.Cause.Kind == tree.CauseNodeLost && d.Cause.Path == n.Name && d.Node == n.Name && findSilence(d.Cause.Detail) == findSilence(n.Reason)
-}
-
-// findSilence returns the duration that silencePattern finds in a reason, or "".
-func findSilence(reason string) string {
-	if match := silencePattern().FindStringSubmatch(reason); match != nil {
-		return match[1]
-	}
-	return ""
+	return d.Cause.Kind == tree.CauseNodeLost && d.Cause.Path == n.Name && d.Node == n.Name && d.Time >= n.LostAt
 }
 
 // fetchDecisions returns the decisions about the awaited children. The history of a child outlasts the events of a busy
