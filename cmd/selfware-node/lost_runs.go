@@ -55,7 +55,7 @@ func (a *awaitedChildren) fetchLostRuns(ctx context.Context, children []apitype.
 	if err != nil {
 		return nil, err
 	}
-	nodes = slices.DeleteFunc(nodes, func(n apitype.NodeStatus) bool { return n.Status != "lost" || hasAgentExited(n) })
+	nodes = slices.DeleteFunc(nodes, func(n apitype.NodeStatus) bool { return n.Status != "lost" || textutil.IsStoredReasonAgentGone(n.Reason) })
 	if len(nodes) == 0 {
 		return nil, nil
 	}
@@ -76,11 +76,6 @@ func (a *awaitedChildren) fetchLostRuns(ctx context.Context, children []apitype.
 		}
 	}
 	return runs, nil
-}
-
-// hasAgentExited reports whether a node is lost because it was shut down, or because its agent is known to be gone.
-func hasAgentExited(n apitype.NodeStatus) bool {
-	return strings.HasPrefix(n.Reason, textutil.NodeStopped) || strings.HasPrefix(n.Reason, "its agent ended ")
 }
 
 // isAboutCurrentLoss reports whether a decision is about a run that was on the lost node n. A node that has come back in between

@@ -13,6 +13,11 @@ func IsStoredReasonPlanned(reason string) bool {
 	return reason == NodeStopped || strings.HasPrefix(reason, NodeRemoved)
 }
 
+// IsStoredReasonAgentGone reports whether a node is lost because it was shut down, or because its agent is known to be gone.
+func IsStoredReasonAgentGone(reason string) bool {
+	return strings.HasPrefix(reason, NodeStopped) || strings.HasPrefix(reason, "its agent ended ")
+}
+
 const noSessionPrefix = "no session for "
 
 // IsStoredReasonNoSession reports whether a node was declared lost only because it had no session. All versions store
