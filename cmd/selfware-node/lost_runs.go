@@ -55,7 +55,9 @@ func (a *awaitedChildren) fetchLostRuns(ctx context.Context, children []apitype.
 	if err != nil {
 		return nil, err
 	}
-	nodes = slices.DeleteFunc(nodes, func(n apitype.NodeStatus) bool { return n.Status != "lost" || textutil.IsStoredReasonAgentGone(n.Reason) })
+	nodes = slices.DeleteFunc(nodes, func(n apitype.NodeStatus) bool {
+		return n.Status != "lost" || textutil.IsStoredReasonAgentGone(n.Reason)
+	})
 	if len(nodes) == 0 {
 		return nil, nil
 	}
