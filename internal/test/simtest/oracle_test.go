@@ -2,8 +2,10 @@ package simtest
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/selfware/selfware/fsm"
@@ -46,6 +48,9 @@ func (c counts) String() string {
 
 // oracle watches a cluster from outside.
 type oracle struct {
+	// crashes counts the decisions that a child has caused itself.
+	crashes atomic.Int64
+
 	s *sim
 
 	mu      sync.Mutex
@@ -144,6 +149,9 @@ func (o *oracle) checkRecord(r fsm.Record) {
 
 // checkDecision checks one decision against all that the oracle knows.
 func (o *oracle) checkDecision(d *tree.Decision) {
+	if slices.Contains([]tree.CauseKind{tree.CauseCrash, tree.CauseExit, tree.CauseWord, tree.CauseFatal, tree.CauseUnhealthy}, d.Cause.Kind) {
+		o.crashes.Add(1)
+	}
 	switch d.Verdict {
 	case tree.VerdictMove:
 		o.counts.moves++

@@ -72,22 +72,15 @@ func (s *sim) checkRestartOfAll(f Fault, limit time.Duration) {
 		time.Sleep(departureLifetime + departureLifetime/10) // the leader's clock may be slow
 		s.waitUntilSettled(limit)
 	}
-	before, crashes, level := s.nodesOfRunningWorkers(), s.countCrashes(), 0
+	before, crashes, level := s.nodesOfRunningWorkers(), s.oracle.crashes.Load(), 0
 	s.view(func(v fsm.View) { level = v.Level() })
 	s.stopAll(f.Gap)
 	time.Sleep(f.For)
 	s.bootAll()
 	s.waitUntilSettled(limit)
-	if level == fsm.MaxLevel && s.countCrashes() == crashes {
+	if level == fsm.MaxLevel && s.oracle.crashes.Load() == crashes {
 		s.expectSameNodes(before)
 	}
-}
-
-func (s *sim) countCrashes() (crashes int) {
-	for _, c := range s.everyWorker() {
-		crashes += c.Restarts
-	}
-	return crashes + s.oracle.totalCounts().escalations
 }
 
 func (s *sim) hasDepartures() (found bool) {
@@ -147,7 +140,7 @@ func TestChildrenReturnAfterAllMachinesStop(t *testing.T) {
 				scene(t, options{seed: uint64(10*i + nodes), nodes: nodes, profile: gossip.Patient, drift: true}, func(s *sim) {
 					s.applyEveryKind()
 					s.checkRestartOfAll(Fault{Gap: gap, For: 2 * time.Second}, time.Minute)
-					if s.countCrashes() > 0 {
+					if s.oracle.crashes.Load() > 0 {
 						s.failf("a child has crashed, so no child was compared")
 					}
 					s.checkPromises()
