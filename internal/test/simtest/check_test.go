@@ -17,6 +17,7 @@ import (
 func (s *sim) whyUnsettled() (why string) {
 	switch {
 	case !s.isWhole():
+		s.resumeReplacedNodes()
 		return "the cluster is not whole"
 	case !s.client.idle():
 		return "a request has no answer"
@@ -33,6 +34,18 @@ func (s *sim) whyUnsettled() (why string) {
 		why = s.whyMirrorsUnsettled()
 	}
 	return cmp.Or(why, s.whyChildrenUnsettled())
+}
+
+// resumeReplacedNodes ends the pauses of nodes whose machines have lost their disks. A paused node is not declared lost, so
+// its machine could not join again under its name.
+func (s *sim) resumeReplacedNodes() {
+	s.view(func(v fsm.View) {
+		for _, n := range v.Nodes() {
+			if n.Paused != nil && s.machineNamed(n.Name).id != n.ID && s.client.idle() {
+				s.client.send(pauseNodeCommand(n.ID, 0))
+			}
+		}
+	})
 }
 
 // whyChildrenUnsettled says which child is not as it should be at rest, or returns "" if all are.

@@ -151,7 +151,18 @@ func (c *client) submitOnce(cmd fsm.Command) (fsm.Result, error) {
 	}
 	ctx, cancel := context.WithTimeout(c.ctx, 3*time.Second)
 	defer cancel()
-	return node.Submit(ctx, cmd)
+	res, err := node.Submit(ctx, cmd)
+	if err == nil && !c.s.isAlive(node) { // a process that was killed still computes here, but no answer of it could arrive
+		return fsm.Result{}, cluster.ErrUncertain
+	}
+	return res, err
+}
+
+// isAlive reports whether node belongs to a process that has not been killed.
+func (s *sim) isAlive(node *cluster.Node) bool {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return slices.ContainsFunc(s.machines, func(m *machine) bool { return m.p != nil && m.p.node == node && !m.p.dead.Load() })
 }
 
 // recordAnswer records what was acknowledged.

@@ -3,6 +3,7 @@ package simtest
 import (
 	"fmt"
 	"math/rand/v2"
+	"slices"
 
 	"github.com/selfware/selfware/tree"
 )
@@ -19,8 +20,11 @@ func (p *Plan) drawMissingPrograms() {
 		return
 	}
 	for _, t := range p.Trees {
+		var avoided []string
+		eachChild(t, func(_ string, c *tree.ChildSpec) { avoided = append(avoided, c.Placement.ApartFrom...) })
 		eachChild(t, func(path string, c *tree.ChildSpec) {
-			if c.Program == nil || c.Many() || len(c.Placement.ApartFrom) > 0 || !r.odds(30) {
+			mustBeApart := len(c.Placement.ApartFrom) > 0 || slices.Contains(avoided, path)
+			if c.Program == nil || c.Many() || mustBeApart || !r.odds(30) {
 				return
 			}
 			c.Program.Dir = path // so that a node lacks this one only

@@ -189,19 +189,6 @@ func (s *sim) heal(p Plan) {
 	for _, m := range s.machines {
 		s.client.send(drainCommand(m.id, false))
 	}
-	s.resumeReplacedNodes()
-}
-
-// resumeReplacedNodes ends the pauses of nodes whose machines have lost their disks. A paused node is not declared lost, so
-// its machine could not join again under its name.
-func (s *sim) resumeReplacedNodes() {
-	s.view(func(v fsm.View) {
-		for _, n := range v.Nodes() {
-			if n.Paused != nil && s.machineNamed(n.Name).id != n.ID {
-				s.client.send(pauseNodeCommand(n.ID, 0))
-			}
-		}
-	})
 }
 
 // healthy is how a program behaves that has no fault.
