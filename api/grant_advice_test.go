@@ -89,7 +89,8 @@ func TestOnlyTheHolderOfAnExpiredGrantLearnsItsLimits(t *testing.T) {
 	w.wantAdvice("ci", "GET", "/v1/status", 401, renewal)
 	w.wantAdvice("guess", "GET", "/v1/status", 401, "")
 	_, page := w.nodes[1].tls(t)("GET", "/ui/", "", bearer("ci"))
-	if page = withoutSpans.Replace(page); !strings.Contains(page, "access add ci --role admin --tree shop --as www") || strings.Contains(page, "access add NAME") {
+	page = withoutSpans.Replace(page)
+	if !strings.Contains(page, "access add ci --role admin --tree shop --as www") || strings.Contains(page, "access add NAME") {
 		t.Errorf("the dashboard shows %s", page)
 	}
 	w.holdBack(w.nodes[1])                                                               // it does not learn of the revocation

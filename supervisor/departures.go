@@ -65,7 +65,7 @@ func (t *Tree) settleDeparture(n *node, host string) {
 }
 
 // followsFailover reports whether the pending life l exists only because a node has stopped or was lost: its own node, or
-// that of a sibling in its group.
+// the node of a sibling in its group.
 func (l *life) followsFailover() bool {
 	isMoved := l.Only != "" || len(l.Avoid) > 0
 	return !isMoved && (strings.HasPrefix(l.Start, string(tree.CauseNodeLost)) || l.Start == string(tree.CauseGroup))

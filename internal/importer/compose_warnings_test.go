@@ -52,7 +52,8 @@ func TestPublishedPortOfADatabaseGetsAWarning(t *testing.T) {
 			t.Errorf("%s: the risks are %v", keys, risks)
 		}
 		if advice := regexp.MustCompile("`(.*)`").FindStringSubmatch(warnings); isDatabase {
-			if p = mustConvertFlat(t, dir, keys+", ports: ['"+advice[1]+"']"); strings.Contains(p.Text, "publish:") || p.WarnOfPublishedDatabases(false) != nil {
+			p = mustConvertFlat(t, dir, keys+", ports: ['"+advice[1]+"']")
+			if strings.Contains(p.Text, "publish:") || p.WarnOfPublishedDatabases(false) != nil {
 				t.Errorf("after the advice %s, the tree is\n%s", advice[1], p.Text)
 			}
 		}

@@ -124,8 +124,8 @@ func (g *Guard) recordLeak(leak growth, at time.Time) {
 	g.lastLeak, g.lastLeakAt = leak, at
 }
 
-// Notices names the child that had grown the most when memory was last short. It does so also after a kill has freed the
-// memory, because that is when people look.
+// Notices names the child that had grown the most when memory was last short. The notice stays after a kill has freed
+// the memory, because that is when people look.
 func (g *Guard) Notices(now time.Time) []notice.Notice {
 	g.mu.Lock()
 	defer g.mu.Unlock()
