@@ -9,6 +9,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/selfware/selfware/internal/test/faults"
 	"github.com/selfware/selfware/jepsen-lite/history"
 	"github.com/selfware/selfware/jepsen-lite/lab"
 	"github.com/selfware/selfware/jepsen-lite/nemesis"
@@ -135,7 +136,7 @@ func (t *tester) recordFault(f history.Fault) {
 	}
 	// In these workloads, clients and operators stop and move children at any time.
 	isDisturbed := slices.Contains(t.run.Checkers, "stopped") || slices.Contains(t.run.Checkers, "volumes")
-	if f.Nemesis == history.StopAll && !isDisturbed {
+	if f.Nemesis == faults.StopAll && !isDisturbed {
 		t.run.Checkers = removeDuplicates(append(t.run.Checkers, "returns"))
 	}
 	for _, e := range f.Effects {

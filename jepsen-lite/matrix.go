@@ -144,7 +144,7 @@ func (m matrix) listCells() (all []cell) {
 	for _, work := range m.workloads {
 		for _, name := range m.nemeses {
 			w, _ := workload.Find(work)
-			lacksChild := needsPorts(name) && !w.HasPorts() || hangsChild(name) && !w.HasWatchedChildren()
+			lacksChild := needsPorts(name) && !w.HasPorts() || hangsChild(name) && !hasWatchedChildren(w)
 			if m.allNemeses && (lacksChild || losesVolumes(name) && w.HasVolumes()) {
 				continue
 			}

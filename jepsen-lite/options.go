@@ -10,6 +10,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/selfware/selfware/internal/test/faults"
 	"github.com/selfware/selfware/jepsen-lite/check"
 	"github.com/selfware/selfware/jepsen-lite/history"
 	"github.com/selfware/selfware/jepsen-lite/lab"
@@ -128,7 +129,7 @@ func (o *options) resolveAndValidate(work, nemeses string) error {
 		if needsPorts(name) && !o.work.HasPorts() {
 			return fmt.Errorf("%s needs a child with a port: use --workload ports", name)
 		}
-		if hangsChild(s.name) && !o.work.HasWatchedChildren() {
+		if hangsChild(s.name) && !hasWatchedChildren(o.work) {
 			return fmt.Errorf("%s needs a child with a liveness check: use --workload health", name)
 		}
 		o.checkProblems = o.checkProblems || hangsChild(s.name) // no other checker notices that fault
@@ -152,7 +153,12 @@ func needsPorts(word string) bool {
 }
 
 // hangsChild reports whether the name of a nemesis, or its beginning, stands for the fault that hangs a child.
-func hangsChild(name string) bool { return strings.HasPrefix(history.HangChild+"-", name+"-") }
+func hangsChild(name string) bool { return strings.HasPrefix(faults.HangChild+"-", name+"-") }
+
+// hasWatchedChildren reports whether a workload has children with a liveness check.
+func hasWatchedChildren(w workload.Workload) bool {
+	return slices.ContainsFunc(w.Expect(), func(c history.Child) bool { return c.Watched })
+}
 
 // losesVolumes reports whether a nemesis replaces nodes, so that their volumes are lost.
 func losesVolumes(name string) bool { return name == "recover" }

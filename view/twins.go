@@ -4,6 +4,7 @@ import (
 	"fmt"
 
 	"github.com/selfware/selfware/cluster/decide"
+	"github.com/selfware/selfware/internal/compose/twins"
 )
 
 // checkSpreadOfTwins reports Compose services with the same image that share a node, although a node without such a service
@@ -21,7 +22,7 @@ func (s *survey) checkSpreadOfTwins() {
 	}
 }
 
-func (s *survey) reportTwins(move decide.TwinMove) {
+func (s *survey) reportTwins(move twins.Move) {
 	from, to := s.names.Of(move.From), s.names.Of(move.To)
 	remedy := actionRemedy(fmt.Sprintf("If they are copies, move %s with its volumes to %s", move.Path, to), "move", move.Path)
 	if move.MustNameTarget { // a button cannot pass the target

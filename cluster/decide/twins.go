@@ -109,18 +109,8 @@ func firstPreferredNode(v fsm.View, worker supervisor.Inspected) string {
 	return ""
 }
 
-// TwinMove is a move that would separate two services with the same image whose volumes share a node.
-type TwinMove struct {
-	// Path is the service that would move, and Twin is a service that would stay.
-	Path, Twin string
-	// From and To are node ids. To has no twin.
-	From, To string
-	// MustNameTarget is true if a move without a target would go to a twin, as for the standby of a mirror.
-	MustNameTarget bool
-}
-
 // ListTwinMoves returns at most one move for each set of twins in a tree, because the next move depends on its result.
-func ListTwinMoves(v fsm.View, t *supervisor.Tree) (moves []TwinMove) {
+func ListTwinMoves(v fsm.View, t *supervisor.Tree) (moves []twins.Move) {
 	services, hasMove, tried := listDataServices(t), make(map[string]bool), 0
 	for _, s := range services {
 		path := s.worker.Path()
@@ -134,7 +124,7 @@ func ListTwinMoves(v fsm.View, t *supervisor.Tree) (moves []TwinMove) {
 			continue
 		}
 		tried++
-		move := TwinMove{Path: s.worker.Pool(), Twin: others[neighbor].worker.Pool(), From: s.worker.Node()}
+		move := twins.Move{Path: s.worker.Pool(), Twin: others[neighbor].worker.Pool(), From: s.worker.Node()}
 		move.To, move.MustNameTarget = chooseNodeWithoutTwins(v, path, expectedHomes(v, others, nil))
 		if move.To == "" {
 			continue
@@ -169,7 +159,7 @@ func isFreeToMove(v fsm.View, t *supervisor.Tree, path string) bool {
 }
 
 // chooseNodeWithoutTwins returns a healthy node outside homes that fits the worker at path and its volumes, or "".
-// mustBeNamed is as TwinMove.MustNameTarget.
+// mustBeNamed is as twins.Move.MustNameTarget.
 func chooseNodeWithoutTwins(v fsm.View, path string, homes []string) (node string, mustBeNamed bool) {
 	now := v.Clock()
 	move := []fsm.Transfer{{From: findHomeOfWorker(v, path), Volumes: VolumesUsedWith(v, v.VolumesByPath()[path]...)}}

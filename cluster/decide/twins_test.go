@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/selfware/selfware/fsm"
+	"github.com/selfware/selfware/internal/compose/twins"
 	"github.com/selfware/selfware/internal/test/seed"
 	"github.com/selfware/selfware/link"
 )
@@ -59,7 +60,7 @@ func (c *testCluster) expectMembersOnNodes(want int) {
 	}
 }
 
-func (c *testCluster) twinMoves() (moves []TwinMove) {
+func (c *testCluster) twinMoves() (moves []twins.Move) {
 	c.M.View(func(v fsm.View) { moves = ListTwinMoves(v, v.Tree("shop")) })
 	return moves
 }

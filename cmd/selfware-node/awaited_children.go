@@ -14,9 +14,9 @@ import (
 	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/api/client"
 	"github.com/selfware/selfware/cmd/selfware-node/progress"
-	"github.com/selfware/selfware/cmd/selfware-node/show"
 	"github.com/selfware/selfware/internal/dependency"
 	"github.com/selfware/selfware/internal/operator/cmdline"
+	"github.com/selfware/selfware/internal/operator/lastoutput"
 	"github.com/selfware/selfware/internal/operator/releasedtext"
 	"github.com/selfware/selfware/internal/textutil"
 	"github.com/selfware/selfware/internal/wait"
@@ -319,7 +319,7 @@ func (a *awaitedChildren) reportChildren(headline string, children []apitype.Chi
 	if more := len(children) - most; more > 0 {
 		lines = append(lines, fmt.Sprintf("… and %d more", more))
 	}
-	lines = append(lines, show.QuoteOutput(run.path, run.lines)...)
+	lines = append(lines, lastoutput.Quote(run.path, run.lines)...)
 	lines = append(lines, "next:   `"+cmdline.Format("why", children[0].Path)+"` shows the details")
 	if first := children[0]; a.isEarlierFailure(first) {
 		lines = append(lines, fmt.Sprintf("note:   this is an earlier failure, and %s has not been tried since; `%s` tries it now",

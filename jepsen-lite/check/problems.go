@@ -5,6 +5,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/selfware/selfware/internal/test/faults"
 	"github.com/selfware/selfware/jepsen-lite/history"
 )
 
@@ -38,7 +39,7 @@ func checkProblemList(in *Input, v *Verdict) {
 // that the fault can cause.
 func problemMatchesFault(l history.Listed, f history.Fault) bool {
 	if l.Path != "" {
-		return f.Nemesis == history.HangChild && l.Kind == "not_ready" && l.To >= f.Start && l.From <= f.End
+		return f.Nemesis == faults.HangChild && l.Kind == "not_ready" && l.To >= f.Start && l.From <= f.End
 	}
 	clock, disk := strings.HasPrefix(f.Nemesis, "clock-"), strings.HasPrefix(f.Nemesis, "disk-")
 	node, late, fits := l.Node, time.Duration(0), false

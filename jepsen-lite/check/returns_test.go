@@ -5,6 +5,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/selfware/selfware/internal/test/faults"
 	"github.com/selfware/selfware/jepsen-lite/history"
 )
 
@@ -22,7 +23,7 @@ func TestReturns(t *testing.T) {
 		in := good()
 		in.Faults = []history.Fault{
 			{Nemesis: tt.earlier, Nodes: []string{"n3"}, Start: 1, End: 2},
-			{Nemesis: history.StopAll, Start: 3, End: 4, Returns: map[string][2]string{"t/a": {"n1", tt.nodeAfter}, "t/b": {"n2", "n2"}}},
+			{Nemesis: faults.StopAll, Start: 3, End: 4, Returns: map[string][2]string{"t/a": {"n1", tt.nodeAfter}, "t/b": {"n2", "n2"}}},
 		}
 		if v := checker.Check(in); v.Valid != (tt.want == "") || !strings.Contains(fmt.Sprint(v.Findings), tt.want) {
 			t.Errorf("%s: got %v, want %q", tt.name, v.Findings, tt.want)

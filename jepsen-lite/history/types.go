@@ -91,12 +91,6 @@ type Summary struct {
 	To       Time   `json:"to"`
 }
 
-// HangChild is the name of the nemesis that hangs a Watched child.
-const HangChild = "hang-child"
-
-// StopAll is the name of the nemesis after which each child must return to its node.
-const StopAll = "stop-all"
-
 // Child describes a worker of the workload, and what the checkers expect of it.
 type Child struct {
 	Path      string `json:"path"`
@@ -195,7 +189,7 @@ type Fault struct {
 	// Exits record how nodes exited that must not run: copies of nodes, and nodes that a recovery left
 	// behind.
 	Exits []Exit `json:"exits,omitempty"`
-	// Returns has an entry for each child that ran before and after a StopAll, by path: its node before, and its node after.
+	// Returns has an entry for each child that ran before and after the nemesis stop-all, by path: its node before, and its node after.
 	Returns map[string][2]string `json:"returns,omitempty"`
 }
 

@@ -8,13 +8,12 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/selfware/selfware/jepsen-lite/history"
+	"github.com/selfware/selfware/internal/test/faults"
 	"github.com/selfware/selfware/jepsen-lite/lab"
-	"github.com/selfware/selfware/jepsen-lite/witness"
 )
 
 var hungChild = faultKind{
-	name: history.HangChild, line: "a child hangs: it sends no heartbeat, and ignores its stop signal (workload health)",
+	name: faults.HangChild, line: "a child hangs: it sends no heartbeat, and ignores its stop signal (workload health)",
 	needs: lab.CanPause, target: All, inject: hangChild,
 }
 
@@ -32,10 +31,10 @@ func hangChild(_ context.Context, s *injection) error {
 		s.setDescription("a child of %s hangs", n.Name())
 		s.updateTraits(func(t *Traits) { t.Quorum = false })
 		s.onHeal(func(context.Context) error {
-			_ = lab.Signal(p, witness.ContinueSignal) // an error says that it was killed meanwhile
+			_ = lab.Signal(p, faults.ContinueSignal) // an error says that it was killed meanwhile
 			return nil
 		})
-		if err := lab.Signal(p, witness.HangSignal); err != nil {
+		if err := lab.Signal(p, faults.HangSignal); err != nil {
 			return err
 		}
 		s.addEvidence("children hung", 1)
@@ -46,5 +45,5 @@ func hangChild(_ context.Context, s *injection) error {
 
 func sendsHeartbeats(p lab.Proc) bool {
 	command, _ := os.ReadFile(fmt.Sprintf("/proc/%d/cmdline", p.PID)) // a process that has exited sends none
-	return slices.Contains(strings.Split(string(command), "\x00"), witness.WatchdogFlag)
+	return slices.Contains(strings.Split(string(command), "\x00"), faults.WatchdogFlag)
 }

@@ -4,7 +4,7 @@ import (
 	"context"
 	"time"
 
-	"github.com/selfware/selfware/jepsen-lite/history"
+	"github.com/selfware/selfware/internal/test/faults"
 	"github.com/selfware/selfware/jepsen-lite/lab"
 )
 
@@ -12,7 +12,7 @@ var restartFaults = []faultKind{
 	{name: "restart-node", line: "a node is ended in good order, and started again when healed", needs: lab.CanKill, target: One, uses: usesProcessLifetime | usesProcessState, inject: stopNodesGracefully},
 	{name: "restart-leader", line: "the node that leads is ended in good order, and started again when healed", needs: lab.CanKill, target: Leader, uses: usesProcessLifetime | usesProcessState, inject: stopNodesGracefully},
 	{name: "restart-rolling", line: "one node after another is ended in good order and started again", needs: lab.CanKill, target: All, uses: usesProcessLifetime | usesProcessState, inject: restartRolling},
-	{name: history.StopAll, line: "all nodes are ended in good order, up to 5 s apart, and started together when healed", needs: lab.CanKill, target: All, uses: usesProcessLifetime | usesProcessState, inject: stopAllNodes, severe: true},
+	{name: faults.StopAll, line: "all nodes are ended in good order, up to 5 s apart, and started together when healed", needs: lab.CanKill, target: All, uses: usesProcessLifetime | usesProcessState, inject: stopAllNodes, severe: true},
 	{name: "upgrade-rolling", line: "one node after another gets its binary replaced; no child may notice", needs: lab.CanUpgrade, target: All, uses: usesProcessLifetime | usesProcessState, inject: upgradeRolling},
 }
 

@@ -20,6 +20,7 @@ import (
 
 	"golang.org/x/sys/unix"
 
+	"github.com/selfware/selfware/internal/test/faults"
 	"github.com/selfware/selfware/jepsen-lite/history"
 )
 
@@ -71,7 +72,7 @@ func (s Script) Args() []string {
 		args = append(args, "-deaf")
 	}
 	if s.Watchdog {
-		args = append(args, WatchdogFlag)
+		args = append(args, faults.WatchdogFlag)
 	}
 	if s.Serve {
 		args = append(args, "-serve")
@@ -90,7 +91,7 @@ func Main(args []string) int {
 	flags.DurationVar(&s.Crash, "crash", 0, "mean time to a crash")
 	flags.IntVar(&s.Exit, "exit", 1, "exit code of a crash")
 	flags.BoolVar(&s.Deaf, "deaf", false, "ignore SIGTERM")
-	flags.BoolVar(&s.Watchdog, WatchdogFlag[1:], false, "send heartbeats to the node, and hang after SIGUSR1")
+	flags.BoolVar(&s.Watchdog, faults.WatchdogFlag[1:], false, "send heartbeats to the node, and hang after SIGUSR1")
 	flags.DurationVar(&s.Linger, "linger", 0, "time to stop")
 	flags.DurationVar(&s.Count, "count", 0, "time between two attempts at the register")
 	flags.DurationVar(&s.Every, "every", 0, "time between two beats, if not the usual one")
@@ -126,7 +127,7 @@ func runScript(s Script) (code int, err error) {
 	sigterm := make(chan os.Signal, 4)
 	signal.Notify(sigterm, syscall.SIGTERM)
 	hangSignals := make(chan os.Signal, 4)
-	signal.Notify(hangSignals, HangSignal, ContinueSignal)
+	signal.Notify(hangSignals, faults.HangSignal, faults.ContinueSignal)
 	conn, err := net.Dial("unix", s.Socket)
 	if err != nil {
 		return exitNoTester, fmt.Errorf("cannot reach the tester: %w", err)
@@ -218,7 +219,7 @@ func (c *child) run(sigterm <-chan os.Signal) (int, error) {
 		case <-watchdog:
 			_ = notifyNode("WATCHDOG=1") // the node's agent may be down
 		case sig := <-c.hangSignals:
-			if sig == HangSignal {
+			if sig == faults.HangSignal {
 				err = c.hang()
 			}
 		case <-count:

@@ -1,26 +1,20 @@
 package witness
 
 import (
-	"syscall"
 	"time"
-)
 
-// A witness with Script.Watchdog has WatchdogFlag in its command line. It hangs from HangSignal until ContinueSignal.
-const (
-	WatchdogFlag   = "-watchdog"
-	HangSignal     = syscall.SIGUSR1
-	ContinueSignal = syscall.SIGUSR2
+	"github.com/selfware/selfware/internal/test/faults"
 )
 
 // watchdogInterval is the time between two heartbeats for the node.
 const watchdogInterval = 200 * time.Millisecond
 
-// hang does nothing until ContinueSignal, like a program in a deadlock. Only then does the witness see its stop signal.
+// hang does nothing until faults.ContinueSignal, like a program in a deadlock. Only then does the witness see its stop signal.
 func (c *child) hang() error {
 	for {
 		select {
 		case sig := <-c.hangSignals:
-			if sig == ContinueSignal {
+			if sig == faults.ContinueSignal {
 				return nil
 			}
 		case line, ok := <-c.testerLines:

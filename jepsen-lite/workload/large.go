@@ -23,7 +23,8 @@ func largeWorkload(others []Workload) Workload {
 	}
 	children := 0
 	for _, o := range others {
-		if o.Churn || o.Crowd > 0 || o.HasVolumes() || o.HasWatchedChildren() {
+		hasWatchedChildren := slices.ContainsFunc(o.Expect(), func(c history.Child) bool { return c.Watched })
+		if o.Churn || o.Crowd > 0 || o.HasVolumes() || hasWatchedChildren {
 			continue
 		}
 		maps.Copy(w.Mix, o.Mix)

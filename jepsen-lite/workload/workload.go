@@ -213,11 +213,6 @@ func healthWorkload(mix map[history.Kind]int, steady Tree) Workload {
 	}
 }
 
-// HasWatchedChildren reports whether the workload has children with a liveness check.
-func (w Workload) HasWatchedChildren() bool {
-	return slices.ContainsFunc(w.Expect(), func(c history.Child) bool { return c.Watched })
-}
-
 func membersWithScript(n int, s witness.Script) []Member {
 	all := make([]Member, n)
 	for i := range all {

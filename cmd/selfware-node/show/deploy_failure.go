@@ -8,15 +8,11 @@ import (
 	"strings"
 
 	"github.com/selfware/selfware/api/apitype"
-	"github.com/selfware/selfware/internal/compose/composedeploy"
 	"github.com/selfware/selfware/internal/operator/cmdline"
-	"github.com/selfware/selfware/internal/operator/colors"
+	"github.com/selfware/selfware/internal/operator/lastoutput"
 	"github.com/selfware/selfware/internal/textutil"
 	"github.com/selfware/selfware/tree"
 )
-
-// maxQuotedLines is how many lines of a program's output the report of a failed deploy has.
-const maxQuotedLines = 5
 
 // childFailure is one failure of a worker.
 type childFailure struct {
@@ -121,7 +117,7 @@ func (t *settlingTree) timeoutError(headline string) error {
 	lines := []string{headline + ":" + Unsettled(t.tree)}
 	if i := slices.IndexFunc(t.tree.Children, isStartingWorker); i >= 0 {
 		ch := t.tree.Children[i]
-		lines = append(lines, QuoteOutput(ch.Path, t.LastLines(ch.Path, ch.Node))...)
+		lines = append(lines, lastoutput.Quote(ch.Path, t.LastLines(ch.Path, ch.Node))...)
 	}
 	return joinLines(append(lines, "result: "+result)...)
 }
@@ -141,7 +137,7 @@ func (t *settlingTree) failureReport(f childFailure, result, next string) error 
 	if f.cause != "" {
 		lines = append(lines, "cause:  "+Clean(f.cause))
 	}
-	output := QuoteOutput(f.path, t.outputOf(f))
+	output := lastoutput.Quote(f.path, t.outputOf(f))
 	lines = slices.Concat(lines, output, []string{"result: " + result})
 	if len(output) == 0 {
 		return joinLines(append(lines, "next:   `"+cmdline.Format("why", f.path)+"` shows what happened", "then:   "+next)...)
@@ -155,43 +151,6 @@ func (t *settlingTree) outputOf(f childFailure) []string {
 		return t.LastLinesOfRun(f.path, f.node, uint64(f.epoch))
 	}
 	return t.LastLines(f.path, f.node)
-}
-
-// QuoteOutput returns a heading and the most useful lines of a program's output without their colors, or
-// nothing if there is no output.
-func QuoteOutput(path string, output []string) (quoted []string) {
-	output = slices.Clone(output)
-	for i, line := range output {
-		output[i] = colors.Remove(line)
-	}
-	lines := selectUsefulLines(output)
-	if i := slices.IndexFunc(output, composedeploy.MentionsReadOnlyError); i >= 0 && !slices.ContainsFunc(lines, composedeploy.MentionsReadOnlyError) {
-		lines = append([]string{output[i], "…"}, lines...)
-	}
-	for i, line := range lines {
-		if i == 0 {
-			quoted = append(quoted, "last output of "+Clean(path)+":")
-		}
-		quoted = append(quoted, "  "+Clean(strings.ReplaceAll(line, "\t", "    ")))
-	}
-	return quoted
-}
-
-// selectUsefulLines returns the last lines that are not blank. Servers often log their shutdown after an
-// exception, and some languages print a long stack trace. So the last exception is kept even if it is
-// further up.
-func selectUsefulLines(output []string) []string {
-	lines := slices.DeleteFunc(slices.Clone(output), func(line string) bool { return strings.TrimSpace(line) == "" })
-	first := max(0, len(lines)-maxQuotedLines)
-	if slices.ContainsFunc(lines[first:], textutil.IsExceptionLine) {
-		return lines[first:]
-	}
-	for _, line := range slices.Backward(lines[:first]) {
-		if textutil.IsExceptionLine(line) {
-			return append([]string{line, "…"}, lines[first+2:]...)
-		}
-	}
-	return lines[first:]
 }
 
 func joinLines(lines ...string) error { return errors.New(strings.Join(lines, "\n")) }

@@ -110,23 +110,6 @@ func TestTreeGivesUpBetweenTwoRequests(t *testing.T) {
 	}
 }
 
-func TestUsefulLinesKeepTheException(t *testing.T) {
-	for output, want := range map[string]string{
-		"":                                    "",
-		"1| |2":                               "1|2",
-		"1|2|3|4|5|6":                         "2|3|4|5|6",
-		"KeyError: a|2|3|4|5|OSError: b":      "2|3|4|5|OSError: b",
-		"KeyError: a|OSError: b|1|2|3|4|5|6":  "OSError: b|…|4|5|6",
-		"panic: nil map|1|2|3|4|5":            "panic: nil map|…|3|4|5",
-		"no Error: in this line|1|2|3|4|5":    "1|2|3|4|5",
-		"java.io.IOException: full|1|2|3|4|5": "java.io.IOException: full|…|3|4|5",
-	} {
-		if got := strings.Join(selectUsefulLines(strings.Split(output, "|")), "|"); got != want {
-			t.Errorf("%q: got %q, want %q", output, got, want)
-		}
-	}
-}
-
 func TestReportOfAHaltedUpdateSaysWhereTheChangeStays(t *testing.T) {
 	for status, want := range map[string]bool{"halted": true, "reverted": false} {
 		failed := &tree.Decision{Verdict: tree.VerdictUpdate, Cause: tree.Cause{Kind: tree.CauseUpdate, Path: "shop/a", Detail: "exit code 1"}}

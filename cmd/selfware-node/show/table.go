@@ -7,7 +7,6 @@ import (
 	"strconv"
 	"strings"
 	"time"
-	"unicode"
 	"unicode/utf8"
 
 	"github.com/selfware/selfware/internal/textutil"
@@ -161,20 +160,7 @@ func (t *table) printRow(w io.Writer, indent string, row []cell, widths []int) {
 }
 
 // Clean replaces control characters by their codes.
-func Clean(text string) string {
-	if !strings.ContainsFunc(text, unicode.IsControl) {
-		return text
-	}
-	var b strings.Builder
-	for _, r := range text {
-		if unicode.IsControl(r) {
-			b.WriteString(strings.Trim(strconv.QuoteRune(r), "'"))
-		} else {
-			b.WriteRune(r)
-		}
-	}
-	return b.String()
-}
+func Clean(text string) string { return textutil.EscapeControls(text) }
 
 // formatAge says roughly how long ago a moment was.
 func (s Style) formatAge(at time.Time) string {
