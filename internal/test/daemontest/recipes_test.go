@@ -68,6 +68,21 @@ func (r *recipes) readCommands(page, heading string) (lines []string) {
 	return lines
 }
 
+// readBlocks returns one script for each block of commands in a section. It fails the test unless there are count blocks.
+func (r *recipes) readBlocks(page, heading string, count int) (scripts []string) {
+	for _, block := range guide.Read(r.T, page, heading).CommandsByBlock("parsed") {
+		script := ""
+		for _, c := range block {
+			script += c.Line + "\n"
+		}
+		scripts = append(scripts, script)
+	}
+	if len(scripts) != count {
+		r.T.Fatalf("%s has %d blocks of commands under %q, want %d", page, len(scripts), heading, count)
+	}
+	return scripts
+}
+
 func (r *recipes) deployWithBackup() {
 	r.sh(fmt.Sprintf("echo shop >> /srv/trees; cp -r %s/recipes %s", testdata, sources))
 	r.runInProject("echo DB_PASSWORD=first > .env")
@@ -102,11 +117,9 @@ func (r *recipes) leaveForDocker() {
 	for _, name := range []string{"web:v1", "postgres:17"} { // Docker's machine cannot reach the registry
 		r.operate("docker load -i "+r.images[name].Archive(r.T, r.registry.Host+"/"+name), 0)
 	}
-	export := r.readCommands("leaving.md", "Export the data")
-	r.runInProject(export[:3]...)
+	r.runInProject(r.readCommands("leaving.md", "Export the data")...)
 	r.expect("sw why shop/web/1", "shop/web/1: stopped")
 	r.expect("sw why shop/db", "shop/db: stopped")
-	r.runInProject(export[3:]...)
 	r.runInProject("grep -F postgres:17 shop.yaml")
 
 	// Debian 12 has version 1 of Compose, which is a separate command and does not know the key "name".
@@ -126,11 +139,11 @@ func (r *recipes) leaveForDocker() {
 }
 
 func (r *recipes) changePassword() {
-	commands := r.readCommands("postgresql.md", "Change the password")
+	blocks := r.readBlocks("postgresql.md", "Change the password", 2)
 	requireSame := r.watchProcesses("shop/db")
-	r.runInProject(commands[:3]...)
+	r.runInProject(blocks[0])
 	r.runInProject(`sed -i 's/postgres:${DB_PASSWORD}/app2:${APP2_PASSWORD}/' compose.yaml`)
-	r.runInProject(commands[3:]...)
+	r.runInProject(blocks[1])
 	r.waitUntilServing()
 	requireSame()
 	out := r.operate("sw exec shop/web -- env DATABASE_URL=postgres://postgres:first@db/postgres python3 desk.py", 1)
@@ -167,16 +180,15 @@ func (r *recipes) restoreAfterTotalLoss() {
 }
 
 func (r *recipes) upgradeDatabase() {
-	commands := r.readCommands("postgresql.md", "Upgrade to a new major version")
-	r.runInProject(commands[:2]...)
+	blocks := r.readBlocks("postgresql.md", "Upgrade to a new major version", 3)
+	r.runInProject(blocks[0])
 	r.expect("sw why shop/web/1", "shop/web/1: stopped")
-	r.runInProject(commands[2])
 	r.runInProject(`sed -i 's/postgres:17/postgres:18/; s|"data:.*"|"data18:/var/lib/postgresql", "data:/old-data"|' compose.yaml`)
-	if out := r.runInProject(commands[3:6]...); strings.Count(out, "ERROR:") != 2 {
+	if out := r.runInProject(blocks[1]); strings.Count(out, "ERROR:") != 2 {
 		r.T.Errorf("want only the two errors that the guide names:\n%s", out)
 	}
 	r.runInProject(`sed -i 's|, "data:/old-data"||' compose.yaml`)
-	r.runInProject(commands[6:]...)
+	r.runInProject(blocks[2])
 	r.operate("sw volumes remove shop/data", 0)
 	r.waitUntilServing()
 }

@@ -4,6 +4,7 @@ import (
 	"os"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strconv"
 	"strings"
 	"testing"
@@ -47,17 +48,31 @@ var (
 const packageVersion = "1.0.0"
 
 // Commands returns the commands in the console blocks of one kind, such as "package". It fails the test if there are none.
-func (s Section) Commands(kind string) (commands []Command) {
+func (s Section) Commands(kind string) []Command {
+	s.t.Helper()
+	return slices.Concat(s.CommandsByBlock(kind)...)
+}
+
+// CommandsByBlock is like Commands, with one list for each block. A test that acts between two blocks then needs no change
+// when a block gains or loses a command.
+func (s Section) CommandsByBlock(kind string) (blocks [][]Command) {
 	s.t.Helper()
 	for _, block := range s.findBlocks("console " + kind) {
-		outputs := commandLine.Split(block, -1)[1:]
-		for i, found := range commandLine.FindAllStringSubmatch(block, -1) {
-			number, _ := strconv.Atoi(found[1]) // 0 if the prompt names no machine
-			commands = append(commands, Command{Machine: max(number-1, 0), Line: strings.ReplaceAll(found[2], "_VERSION_", "_"+packageVersion+"_"), Output: outputs[i]})
+		if commands := parseCommands(block); len(commands) > 0 {
+			blocks = append(blocks, commands)
 		}
 	}
-	if len(commands) == 0 {
+	if len(blocks) == 0 {
 		s.t.Fatalf("%s has no commands of the kind %q", s.name, kind)
+	}
+	return blocks
+}
+
+func parseCommands(block string) (commands []Command) {
+	outputs := commandLine.Split(block, -1)[1:]
+	for i, found := range commandLine.FindAllStringSubmatch(block, -1) {
+		number, _ := strconv.Atoi(found[1]) // 0 if the prompt names no machine
+		commands = append(commands, Command{Machine: max(number-1, 0), Line: strings.ReplaceAll(found[2], "_VERSION_", "_"+packageVersion+"_"), Output: outputs[i]})
 	}
 	return commands
 }
