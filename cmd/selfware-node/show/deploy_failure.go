@@ -81,6 +81,9 @@ func (t *settlingTree) gaveUpError() error {
 		}
 		next = fmt.Sprintf("apply a fixed file, or fix the cause and run `%s`", cmdline.Format("start", failed))
 	}
+	if t.tree.Status != "failed" { // the other children serve with the change
+		result += "; the change stays applied"
+	}
 	if failure.path == "" {
 		return joinLines("the deploy of "+name+" failed:"+listUnsettled(t.tree), "result: "+result, "next:   "+next)
 	}

@@ -83,7 +83,7 @@ func TestHowLongApplyWaits(t *testing.T) {
 		"never up":              {story: []stage{{0, 10, "starting", nil}}, timeout: 7, seconds: 7, err: "shop/a is starting"},
 		"its supervisor gives up and restarts": {story: []stage{runs, {2, 11, "running", escalate}}, seconds: 2,
 			err: "last output of shop/a:\n  no config\\x1b on n2"},
-		"gives up for an hour": {story: []stage{runs, {2, 11, "backoff", retry}}, seconds: 2, err: "but it does not stay up"},
+		"gives up for an hour": {story: []stage{runs, {2, 11, "backoff", retry}}, seconds: 2, err: "but it does not stay up; the change stays applied"},
 	} {
 		synctest.Test(t, func(t *testing.T) {
 			ctx, cancel := context.WithTimeout(t.Context(), time.Duration(cmp.Or(c.timeout, 60))*time.Second)
