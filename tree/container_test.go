@@ -139,3 +139,19 @@ func TestHostGatewayNeedsLevel4(t *testing.T) {
 		}
 	}
 }
+
+func TestScratchFileNeedsLevel7(t *testing.T) {
+	for name, c := range map[string]struct {
+		content Mount
+		want    int
+	}{
+		"a scratch file":     {Mount{Path: "/scratch", File: "app.conf"}, 7},
+		"a scratch folder":   {Mount{Path: "/scratch"}, 0},
+		"a file of a volume": {Mount{Path: "/data", File: "app.conf"}, 0},
+	} {
+		container := Container{Scratch: []string{"/scratch"}, FirstContent: []Mount{c.content}}
+		if got := container.NeedsLevel().Level; got != c.want {
+			t.Errorf("%s needs level %d, want %d", name, got, c.want)
+		}
+	}
+}
