@@ -2,8 +2,10 @@ package supervisor
 
 import (
 	"errors"
+	"fmt"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/selfware/selfware/tree"
 )
@@ -105,5 +107,72 @@ func TestRefusedLibraryEdits(t *testing.T) {
 	}
 	if _, err := l.short.Step(l.newAddInput("shop", "a"), tree.Stamp{Index: l.index + 1}); err == nil {
 		t.Error("the id of a retired child was taken again")
+	}
+}
+
+// newTreeForAdds returns an in-process tree that has not started, and a function that adds a permanent worker to it.
+func newTreeForAdds(t *testing.T, text string) (*Tree, func(parent string, c tree.ChildSpec) error) {
+	t.Helper()
+	spec, err := parseSpec(text)
+	if err != nil {
+		t.Fatal(err)
+	}
+	core, err := NewTree(spec)
+	if err != nil {
+		t.Fatal(err)
+	}
+	core.host = LocalNode
+	return core, func(parent string, c tree.ChildSpec) error {
+		c.RestartType, c.Program = tree.Permanent, placeholderProgram
+		_, err := core.Step(&addInput{tree.Start{Path: parent}, &c}, tree.Stamp{Index: core.at.Index + 1})
+		return err
+	}
+}
+
+func TestAddStopsAtTheLimitOfChildren(t *testing.T) {
+	_, add := newTreeForAdds(t, fmt.Sprint("shop\n  many replicas=", tree.MaxChildren-3))
+	for _, id := range []string{"a", "b"} {
+		if err := add("shop", tree.ChildSpec{ID: id}); err != nil {
+			t.Fatalf("%s is within the limit: %v", id, err)
+		}
+	}
+	if err := add("shop", tree.ChildSpec{ID: "c"}); err == nil || !strings.Contains(err.Error(), fmt.Sprint(tree.MaxChildren)) {
+		t.Errorf("one child too many: got %v, want an error that names the limit", err)
+	}
+}
+
+// The depth of a child is checked even if an equal child was accepted higher up.
+func TestAddStopsAtTheLimitOfDepth(t *testing.T) {
+	text := "shop"
+	for depth := 1; depth <= tree.MaxDepth; depth++ {
+		text += "\n" + strings.Repeat(" ", depth) + "s supervisor"
+	}
+	for replicas, deepestParent := range []int{tree.MaxDepth - 1, tree.MaxDepth - 2} { // instances are one level deeper
+		_, add := newTreeForAdds(t, text)
+		child, parent := tree.ChildSpec{ID: "a", Replicas: replicas}, "shop"+strings.Repeat("/s", deepestParent)
+		if err := add(parent, child); err != nil {
+			t.Errorf("%d replicas at the limit: %v", replicas, err)
+		}
+		if err := add(parent+"/s", child); err == nil {
+			t.Errorf("%d replicas were added beyond the limit", replicas)
+		}
+	}
+}
+
+// A program that keeps adding and removing failing children must not keep them all in memory.
+func TestDroppedChildLeavesNoRetry(t *testing.T) {
+	l := newLibraryTrees(t)
+	add := l.newAddInput("shop", "c")
+	add.child.MaxRestarts, add.child.OnExhausted = new(0), &tree.Exhausted{RetryAfter: time.Second, RetryMax: time.Minute}
+	l.step(add)
+	l.report("shop/c", tree.EventCrashed)
+	if waiting := l.short.Retrying(); len(waiting) != 1 {
+		t.Fatalf("waiting for a retry: %+v, want shop/c", waiting)
+	}
+	l.step(retireInput{tree.Stop{Path: "shop/c"}})
+	l.report("shop/c", tree.EventExited)
+	l.step(&dropInput{tree.Stop{Path: "shop/c"}})
+	if kept := len(l.short.retrying); kept != 0 {
+		t.Errorf("the tree still has %d retries", kept)
 	}
 }
