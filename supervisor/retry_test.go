@@ -1,12 +1,26 @@
 package supervisor
 
-import "testing"
+import (
+	"fmt"
+	"testing"
+)
 
 func TestEarlyRetryFollowsStartsAfter(t *testing.T) {
 	for level, want := range map[int]string{6: "[]", dependencyLevel: "[t/db]"} {
 		p := newPlayerAt(t, level, migratingTree, "boot nodes=(n1)", "exit t/migrate", "settle", "crash t/web")
 		p.expect(want, p.tree.Retrying()[0].Uses)
 	}
+}
+
+// Each worker starts after the two workers before it, so there are thousands of ways from the last to the first.
+func TestEarlyRetryFollowsEveryIndirectServer(t *testing.T) {
+	spec := "t max=0\n  w0\n  w1"
+	for i := 2; i < 20; i++ {
+		spec += fmt.Sprintf("\n  w%d starts_after=w%d:ready starts_after=w%d:ready", i, i-1, i-2)
+	}
+	p := newPlayerAt(t, dependencyLevel, spec+" on_exhausted=30s retry_max=5m", "boot nodes=(n1)", "crash t/w19")
+	uses := p.tree.Retrying()[0].Uses
+	p.expect("19 t/w0", len(uses), uses[0])
 }
 
 func TestFailedEarlyRetryKeepsThePlannedTime(t *testing.T) {

@@ -66,6 +66,20 @@ func TestServiceThatHasServedGetsItsRollback(t *testing.T) {
 	}
 }
 
+func TestServiceGetsItsRollbackOnceTheMigrationHasSucceeded(t *testing.T) {
+	const others = "; m transient; side starts_after=m:finished"
+	p := newProjectWith(t, 7, "web"+others)
+	p.playHistory("exit t/m, settle now, loop side, apply web run=2" + others + ", settle now, crash t/web")
+	p.expect("unfinished reverting", p.tree.compose.FirstDeploy, p.tree.rollout.Phase)
+}
+
+// The list is stored, so it must not grow with each file that replaces an update.
+func TestServiceThatHasServedIsListedOnce(t *testing.T) {
+	p := newProjectWith(t, 7, "web; cache; side")
+	p.playHistory("loop side, apply web; cache; side run=2, apply web; cache; side run=3")
+	p.expect("[t/cache t/web]", p.tree.State().Rollout.Served)
+}
+
 func TestLevel6DoesNotRollBackForAServiceThatHasServed(t *testing.T) {
 	p := newProjectWith(t, 6, "web; side")
 	p.playHistory("loop side, apply web run=2; side, settle now, crash t/web")
@@ -94,6 +108,7 @@ func TestNewSecretDoesNotHideThatAServiceHasServed(t *testing.T) {
 
 func TestCorrectionStaysHalted(t *testing.T) {
 	const migrating = "cache; m transient; web starts_after=m:finished"
+	const nested = "g supervisor max=100;   m transient;   web starts_after=m:finished"
 	const halted = "loop side, apply web run=2; side run=2, settle now, crash t/side"
 	for name, c := range map[string]struct{ services, steps string }{
 		"only the side service fails again": {"web; side", halted + ", wait 1h"},
@@ -108,6 +123,8 @@ func TestCorrectionStaysHalted(t *testing.T) {
 			"loop m, apply cache run=2; m run=2 transient; web starts_after=m:finished, settle now, exit t/m, crash t/cache"},
 		"the migration is stuck": {migrating,
 			"settle, apply cache run=2; m run=2 transient; web starts_after=m:finished, settle now, crash t/cache"},
+		"a nested migration has failed": {"cache; " + nested,
+			"loop g/m, apply cache run=2; " + nested + ", settle now, crash t/cache"},
 		"the failed migration was removed": {migrating,
 			"loop m, apply cache; web, settle now, apply cache run=2; web, settle now, crash t/cache"},
 	} {
@@ -129,6 +146,34 @@ func TestHaltedCorrectionHasADeadlineOnlyDuringATrial(t *testing.T) {
 	r, _ = p.tree.Rollout()
 	_, isDue := p.tree.NextAt()
 	p.expect("halted 0s false", r.Phase, r.Next, isDue)
+}
+
+func TestHaltedCorrectionChecksTheEarliestTrialFirst(t *testing.T) {
+	for _, order := range [][]string{{"t/api", "t/web"}, {"t/web", "t/api"}} {
+		p := newProjectWith(t, 7, "api; web; side")
+		p.playHistory("loop side, apply api run=2; web run=2; side run=2, stopped t/api, stopped t/web, stopped t/side, up t/side")
+		p.playHistory("up " + order[0] + ", wait 3s, up " + order[1] + ", crash t/side")
+		for _, want := range []string{"7s", "3s"} {
+			r, _ := p.tree.Rollout()
+			p.expect("halted "+want, r.Phase, r.Next-p.now)
+			p.playHistory("wait " + want)
+		}
+	}
+}
+
+// An extra instance finds no room, so the instances stop first. That update is halted, and a new file replaces it.
+func TestNewFileTriesAnExtraInstanceAgain(t *testing.T) {
+	const spec = "t edition=2 update=1:10s\n  web replicas=2 port=80"
+	for level, want := range map[int]string{6: "stopping false", servedLevel: "running true"} {
+		p := newPlayerAt(t, level, spec, "boot nodes=(n1)")
+		p.edit(spec + " run=2")
+		p.play("at 1m", "advance", "settle now", "crash t/web/1", "settle now")
+		p.expect("halted", p.tree.rollout.Phase)
+		p.edit(spec + " run=3")
+		p.playHistory("settle now, wait 10s")
+		extra, _ := p.tree.Child("t/web/3")
+		p.expect(want, p.child("t/web/2").Phase, extra.Extra)
+	}
 }
 
 func TestOnlyAutoRevertRollsBackForAServiceThatHasServed(t *testing.T) {

@@ -53,6 +53,12 @@ func TestStopWaitsForClients(t *testing.T) {
 		"a client with a lease": {
 			"t\n  db port=1 exclusive\n  web exclusive uses=t/db", "move t/web to=n2; settle nodes=(n1,n2); stop t; lose n2 leased; =web; lose n2; =db",
 		},
+		"a later sibling of the client": {
+			"t\n  db port=1\n  g supervisor rest_for_one\n    web uses=t/db\n    other", "stop t; =g/other; crash t/g/web; =db g/other",
+		},
+		"a second stop without the client": {
+			"t\n  g supervisor\n    db port=1\n    cache\n  web uses=t/g/db", "stop t; start t; stop t/g; =g/cache web",
+		},
 		"a new leader": {clientPair, "stop t; restore; level 7; at 30s; advance; =db web"},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -80,6 +86,25 @@ func TestStopWaitsThroughAFinishedMigration(t *testing.T) {
 	p.expect("1m30s true", pair(p.twin.NextAt()))
 	p.play("stopped t/web")
 	p.expect("0s false", pair(p.tree.NextAt()))
+}
+
+func TestEachStopHasItsOwnLimit(t *testing.T) {
+	const spec = "t\n  a supervisor\n    db port=1\n    web uses=t/a/db\n  b supervisor\n    db port=2\n    web uses=t/b/db"
+	p := newPlayerAt(t, dependencyLevel, spec, "boot nodes=(n1)", "stop t/a", "at 10s", "stop t/b")
+	p.expect("30s true", pair(p.tree.NextAt()))
+	p.play("at 30s", "advance")
+	p.expectSignalled("a/db a/web b/web")
+	p.expect("40s true", pair(p.tree.NextAt()))
+}
+
+func TestWaitForAClientEndsOnTimeDuringAnUpdate(t *testing.T) {
+	const spec = "t update=1:1m\n  g supervisor\n    db port=1\n    web uses=t/g/db\n  other"
+	for stopAt, want := range map[string]string{"10s": "40s true", "50s": "1m0s true"} {
+		p := newPlayerAt(t, dependencyLevel, spec, "boot nodes=(n1)")
+		p.edit(spec + " run=2")
+		p.play("settle now", "at "+stopAt, "stop t/g")
+		p.expect(want, pair(p.tree.NextAt()))
+	}
 }
 
 func TestRemovedWorkerWaitsForNoClient(t *testing.T) {
