@@ -176,3 +176,48 @@ func TestDroppedChildLeavesNoRetry(t *testing.T) {
 		t.Errorf("the tree still has %d retries", kept)
 	}
 }
+
+func TestAddedChildHasOnlyItsOwnHistory(t *testing.T) {
+	l := newLibraryTrees(t)
+	l.step(retireInput{tree.Stop{Path: "shop/z"}})
+	l.report("shop/z", tree.EventExited)
+	l.step(&dropInput{tree.Stop{Path: "shop/z"}})
+	l.step(l.newAddInput("shop", "c"))
+	l.report("shop/c", tree.EventCrashed)
+	if ds := l.short.History("shop/c"); len(ds) != 2 {
+		t.Errorf("the history is %+v, want a start and a restart", ds)
+	}
+}
+
+// A program may add any number of workers over time, so the tree must not keep a spec for each of them.
+func TestAddedWorkersShareASpecUnlessTheyHaveSettings(t *testing.T) {
+	core, add := newTreeForAdds(t, "shop")
+	for _, c := range []tree.ChildSpec{{ID: "a"}, {ID: "b"}, {ID: "c", OnExhausted: &tree.Exhausted{}}} {
+		if err := add("shop", c); err != nil {
+			t.Fatal(err)
+		}
+	}
+	if core.byPath["shop/a"].spec != core.byPath["shop/b"].spec {
+		t.Error("two workers without settings have separate specs")
+	}
+	if core.byPath["shop/c"].spec.OnExhausted == nil {
+		t.Error("a worker has lost its OnExhausted")
+	}
+}
+
+func TestRestartMentionsOnlySiblingsThatAreLeft(t *testing.T) {
+	for _, c := range []struct{ spec, want string }{
+		{"shop one_for_all\n  a\n  dropped", ""},
+		{"shop one_for_all\n  a\n  dropped\n  z", " with all its siblings"},
+		{"shop rest_for_one\n  a\n  dropped", ""},
+		{"shop rest_for_one\n  a\n  dropped\n  z", " with the siblings after it"},
+	} {
+		core, _ := newTreeForAdds(t, c.spec)
+		if _, err := core.Step(&dropInput{tree.Stop{Path: "shop/dropped"}}, tree.Stamp{Index: 1}); err != nil {
+			t.Fatal(err)
+		}
+		if got := core.byPath["shop/a"].describeRestartGroup(); got != c.want {
+			t.Errorf("%q: a restarts %q, want %q", c.spec, got, c.want)
+		}
+	}
+}

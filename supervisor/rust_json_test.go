@@ -36,8 +36,9 @@ func TestUnmarshalRustJSON(t *testing.T) {
 	fixed := Backoff{Kind: Fixed, Base: 2 * time.Second}
 	expectRustJSON(t, map[string]Strategy{`"OneForOne"`: OneForOne, `"OneForAll"`: OneForAll, ` "RestForOne"`: RestForOne, `"other"`: "other", `null`: ""})
 	expectRustJSON(t, map[string]Backoff{
-		`{"Fixed":{"seconds":2}}`: fixed,
-		`{"Fixed":{"seconds":0}}`: {Kind: Fixed},
+		`{"Fixed":{"seconds":2}}`:          fixed,
+		`{"Fixed":{"seconds":0}}`:          {Kind: Fixed},
+		`{"Fixed":{"seconds":9223372036}}`: {Kind: Fixed, Base: 9223372036 * time.Second},
 		"{\r\n\t\"Exponential\": {\"base_seconds\": 1, \"max_seconds\": 60}\r\n}": DefaultRestartPolicy().Backoff,
 		`{"base":5,"Fixed":{"seconds":2}}`:                                        {Base: 5},
 		`{}`:                                                                      {},

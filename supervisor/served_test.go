@@ -161,6 +161,14 @@ func TestHaltedCorrectionChecksTheEarliestTrialFirst(t *testing.T) {
 	}
 }
 
+// The rollback is refused because it would change the form of the paused service cache.
+func TestRefusedRollbackEndsTheTrialsOfAHaltedCorrection(t *testing.T) {
+	p := newProjectWith(t, 7, "web; cache; side")
+	p.playHistory("loop side, apply web run=2; cache replicas=2; side run=2, settle now, crash t/side, rest t/cache, crash t/web")
+	r, _ := p.tree.Rollout()
+	p.expect("halted true 0s", r.Phase, strings.Contains(r.Why, "cannot be rolled back"), r.Next)
+}
+
 // An extra instance finds no room, so the instances stop first. That update is halted, and a new file replaces it.
 func TestNewFileTriesAnExtraInstanceAgain(t *testing.T) {
 	const spec = "t edition=2 update=1:10s\n  web replicas=2 port=80"

@@ -107,6 +107,18 @@ func TestWaitForAClientEndsOnTimeDuringAnUpdate(t *testing.T) {
 	}
 }
 
+func TestUpdateDoesNotGoOnDuringADelete(t *testing.T) {
+	const spec = "t update=1:10s\n  db port=1\n  web uses=t/db\n  other"
+	p := newPlayerAt(t, dependencyLevel, spec, "boot nodes=(n1)")
+	p.edit(spec + " run=2")
+	p.play("settle now", "delete")
+	p.expect("30s true", pair(p.tree.NextAt()))
+	p.play("at 30s", "advance")
+	p.expectSignalled("db web other")
+	r, _ := p.tree.Rollout()
+	p.expect("updating 0", r.Phase, r.Done)
+}
+
 func TestRemovedWorkerWaitsForNoClient(t *testing.T) {
 	p := newPlayerAt(t, dependencyLevel, clientPair, "boot nodes=(n1)", "stop t")
 	p.edit("t\n  web uses=t/db")
