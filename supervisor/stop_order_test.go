@@ -47,6 +47,8 @@ func TestStopWaitsForClients(t *testing.T) {
 		"past an empty supervisor": {"t rest_for_one\n  a uses=t/b\n  p pool=0:2\n  b port=1", "stop t; =b"},
 		"another tree":             {"t\n  db port=1\n  web uses=u/db", "stop t; =db web"},
 		"one supervisor":           {"t\n  g supervisor\n    db port=1\n    api uses=t/g/db\n  web uses=t/g/db", "stop t/g; =g/api; stopped t/g/api; =g/db"},
+		"a server with replicas":   {"t\n  db replicas=2 port=1\n  web uses=t/db", "stop t; =web; stopped t/web; =db/1 db/2"},
+		"against a strategy above": {"t rest_for_one\n  a uses=t/g/b\n  g supervisor\n    b port=1", "stop t; =g/b; stopped t/g/b; =a"},
 		"a running job":            {"t\n  db port=1\n  job temporary schedule=@hourly uses=t/db", "run-job t/job; settle now; stop t; =job; stopped t/job; =db"},
 		"an idle job":              {"t\n  db port=1\n  job temporary schedule=@hourly uses=t/db", "stop t; =db"},
 		"a lost client":            {clientPair, "move t/web to=n2; settle nodes=(n1,n2); stop t; lose n2; =db"},
@@ -124,6 +126,14 @@ func TestRemovedWorkerWaitsForNoClient(t *testing.T) {
 	p.edit("t\n  web uses=t/db")
 	_, order, _ := p.tree.Order("t/db")
 	p.expect(string(tree.Halt), order.Action)
+}
+
+func TestStopWaitsForARemovedClient(t *testing.T) {
+	p := newPlayerAt(t, dependencyLevel, clientPair, "boot nodes=(n1)", "stop t")
+	p.edit("t\n  db port=1")
+	p.expectSignalled("")
+	p.play("stopped t/web")
+	p.expectSignalled("db")
 }
 
 func TestWaitForAClientEndsInAnotherCluster(t *testing.T) {
