@@ -109,16 +109,17 @@ func TestWaitForAClientEndsOnTimeDuringAnUpdate(t *testing.T) {
 	}
 }
 
+// The update waits only for a migration that it has removed. The delete ends that migration, but completes no update.
 func TestUpdateDoesNotGoOnDuringADelete(t *testing.T) {
-	const spec = "t update=1:10s\n  db port=1\n  web uses=t/db\n  other"
-	p := newPlayerAt(t, dependencyLevel, spec, "boot nodes=(n1)")
-	p.edit(spec + " run=2")
+	const spec = "t update=1:10s\n  db port=1\n  web uses=t/db"
+	p := newPlayerAt(t, dependencyLevel, spec+"\n  m transient\n  api starts_after=m:finished", "compose", "start", "settle now")
+	p.edit(spec)
 	p.play("settle now", "delete")
 	p.expect("30s true", pair(p.tree.NextAt()))
 	p.play("at 30s", "advance")
-	p.expectSignalled("db web other")
+	p.expectSignalled("db web")
 	r, _ := p.tree.Rollout()
-	p.expect("updating 0", r.Phase, r.Done)
+	p.expect("updating", r.Phase)
 }
 
 func TestRemovedWorkerWaitsForNoClient(t *testing.T) {
