@@ -120,8 +120,8 @@ func TestMarkupStaysText(t *testing.T) {
 		b.open(base+"/ui/"+page).shows("main", text)
 		b.audit(page)
 	}
-	c.Write("pay/worker", "by the stream "+webtest.Markup)
-	b.shows(".log", "by the stream "+text+`\x1b[31m\u202e`)
+	c.Write("pay/worker", "by the stream "+webtest.Markup+"\x1b[2J")
+	b.shows(".log", "by the stream "+text+`\u202e\x1b[2J`) // the color is removed, and other control characters are shown as codes
 	b.press("/")
 	b.shows("#found", "<img src=x>")
 	b.await(`document.images.length === 0 && document.scripts.length === 1 && document.title !== 'run'`)
