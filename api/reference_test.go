@@ -119,13 +119,14 @@ func TestReferenceOfRoles(t *testing.T) {
 	p.CheckSection(t, "../docs/reference/security.md")
 }
 
-// common are the parameters that many routes have.
+// common returns the parameters that many routes have. If a name has several descriptions, the most frequent one counts.
 func (doc served) common() map[string]parameter {
 	used, common := make(map[string]int), make(map[string]parameter)
-	for _, operations := range doc.Paths {
-		for _, op := range operations {
-			for _, f := range op.Parameters {
-				if used[f.Name+f.Description]++; used[f.Name+f.Description] > 5 {
+	for _, at := range slices.Sorted(maps.Keys(doc.Paths)) {
+		for _, method := range slices.Sorted(maps.Keys(doc.Paths[at])) {
+			for _, f := range doc.Paths[at][method].Parameters {
+				used[f.Name+f.Description]++
+				if used[f.Name+f.Description] > max(5, used[f.Name+common[f.Name].Description]) {
 					common[f.Name] = f
 				}
 			}
@@ -154,7 +155,8 @@ func (doc served) routes(common map[string]parameter) (rows map[string][][]strin
 					takes = append(takes, "`path`")
 				}
 			}
-			for kind, content := range op.RequestBody.Content {
+			for _, kind := range slices.Sorted(maps.Keys(op.RequestBody.Content)) {
+				content := op.RequestBody.Content[kind]
 				if name := path.Base(content.Schema.Ref); content.Schema.Ref != "" {
 					bodies[name] = true
 					kind = "[" + name + "](#" + strings.ToLower(name) + ")"
