@@ -110,6 +110,21 @@ func TestTreeGivesUpBetweenTwoRequests(t *testing.T) {
 	}
 }
 
+func TestReportSaysThatTheChangeStaysUnlessTheTreeHasFailed(t *testing.T) {
+	for status, want := range map[string]bool{"degraded": true, "failed": false} {
+		synctest.Test(t, func(t *testing.T) {
+			w := waitThrough(nil, []stage{{0, 11, "failed", &tree.Decision{Verdict: tree.VerdictEscalate}}})
+			w.Tree = func(context.Context, string) (api.TreeStatus, error) {
+				return statusOf(status, "failed", "", 10<<16), nil
+			}
+			err := w.Settle(t.Context(), "shop")
+			if err == nil || strings.Contains(err.Error(), "; the change stays applied") != want {
+				t.Errorf("%s: the report is: %v", status, err)
+			}
+		})
+	}
+}
+
 func TestReportOfAHaltedUpdateSaysWhereTheChangeStays(t *testing.T) {
 	for status, want := range map[string]bool{"halted": true, "reverted": false} {
 		failed := &tree.Decision{Verdict: tree.VerdictUpdate, Cause: tree.Cause{Kind: tree.CauseUpdate, Path: "shop/a", Detail: "exit code 1"}}
