@@ -21,6 +21,10 @@ import (
 // suiteSize is the number of histories in the suite. A search of that size must have judged every rule.
 const suiteSize = 24
 
+// haltedHistory is part of every search of the suite's size. Drawn histories seldom leave an update halted or the site
+// down for 90 s, and whether they do depends on the machine's speed. This one always does both.
+const haltedHistory = "project revert=off; commit uploads=named order=stop_first; upgrade; commit web=crashes late"
+
 var (
 	binary    = flag.String("binary", "", "the selfware-node to test; the default is built from this checkout")
 	previous  = flag.String("previous", "", "an older selfware-node, on which each history begins")
@@ -54,9 +58,7 @@ func TestHistories(t *testing.T) {
 	}
 	s := newSearch(t)
 	if *stepsText != "" {
-		steps, err := parseSteps(*stepsText)
-		check(t, err)
-		s.judgeHistory(t, "steps", steps)
+		s.judgeText(t, "steps", *stepsText)
 	} else {
 		s.judgeSeeds(t, seed.For(t))
 	}
@@ -113,8 +115,11 @@ func (s *search) judgeSeeds(t *testing.T, first uint64) {
 	}
 	seeds := make(chan uint64)
 	var players sync.WaitGroup
-	for range max(1, *atOnce) {
+	for player := range max(1, *atOnce) {
 		players.Go(func() {
+			if player == 0 && *histories >= suiteSize {
+				t.Run("halted", func(t *testing.T) { s.judgeText(t, "halted", haltedHistory) })
+			}
 			for number := range seeds {
 				name := fmt.Sprint("seed-", number)
 				t.Run(name, func(t *testing.T) { s.judgeHistory(t, name, draw(number)) })
@@ -127,6 +132,12 @@ func (s *search) judgeSeeds(t *testing.T, first uint64) {
 	}
 	close(seeds)
 	players.Wait()
+}
+
+func (s *search) judgeText(t *testing.T, name, text string) {
+	steps, err := parseSteps(text)
+	check(t, err)
+	s.judgeHistory(t, name, steps)
 }
 
 func (s *search) judgeHistory(t *testing.T, name string, steps []step) {
