@@ -145,13 +145,16 @@ test-cgroup:
 	CGO_ENABLED=0 SELFWARE_UML=1 $(GO_TEST) -trimpath -vet=off -count=1 -timeout 20m ./internal/test/cgrouptest $(if $(ONLY),-v -run '$(ONLY)')
 
 # Faults of mirrored volumes, on real nodes in two guests; as root. ONLY as above. FAULTS is the number of random faults.
-# KERNEL is the unpacked package of the guests' kernel.
+# KERNEL is the unpacked package of the guests' kernel. The lab builds this version and version 0.4 in a network of its own,
+# so their modules are downloaded first.
 KERNEL ?= bin/kernel
+RELEASE_04 = $(word 4,$(RELEASES))
 MIRROR_LAB = CGO_ENABLED=0 SELFWARE_FAULTS=$(or $(FAULTS),26) SELFWARE_MIRROR_KERNEL=$(abspath $(KERNEL)) \
 	$(GO_TEST) -trimpath -vet=off -count=1 -timeout 3h ./internal/test/mirrortest
 .PHONY: test-mirror bench-mirror
 test-mirror: $(KERNEL)
 	@scripts/test-deps.sh test-mirror
+	@$(DOWNLOAD) . $(RELEASE_04)
 	$(if $(findstring WordPress,$(or $(ONLY),WordPress)),scripts/wordpress-roots.sh)
 	$(MIRROR_LAB) $(if $(ONLY),-v -run '$(ONLY)')
 

@@ -26,11 +26,11 @@ download() {
 	return 1
 }
 
-# download_release COMMIT downloads what internal/test/compat needs to build a release. Its tests keep
-# the binary, and are skipped if the history lacks the commit.
+# download_release COMMIT downloads what the tests need to build a release. They are skipped if the history
+# lacks the commit.
 download_release() {
 	local commit=$1 folder status=0
-	if [ -e "bin/compat/$commit/selfware-node" ] || ! git cat-file -e "$commit:go.mod" 2>/dev/null; then return 0; fi
+	git cat-file -e "$commit:go.mod" 2>/dev/null || return 0
 	folder=$(mktemp -d) || return
 	git archive "$commit" go.mod go.sum | tar -x -C "$folder" &&
 		download "the modules of release $commit" $go -C "$folder" mod download || status=1
