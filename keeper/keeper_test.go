@@ -117,16 +117,16 @@ func TestAgentThatNeverRuns(t *testing.T) {
 
 // TestCrashLoop: the pauses before the next agent grow, and SIGTERM still ends the keeper at once.
 func TestCrashLoop(t *testing.T) {
+	start := time.Now() // the test may read a line late, so the time between two lines can be shorter than the pause
 	k := keep(t, t.TempDir(), "crashes")
-	last := time.Now()
 	for i := range 4 {
 		k.word("agent")
-		now := time.Now()
-		if least := 100 * time.Millisecond << max(0, i-1); i > 0 && now.Sub(last) < least {
-			t.Errorf("agent %d began %v after the one before, want at least %v", i, now.Sub(last), least)
+		pauses := 100 * time.Millisecond * (1<<i - 1)
+		if elapsed := time.Since(start); elapsed < pauses {
+			t.Errorf("agent %d began %v after the start, want at least %v", i, elapsed, pauses)
 		}
-		last = now
 	}
+	last := time.Now()
 	kill(t, k.cmd.Process.Pid, unix.SIGTERM)
 	if code := k.code(); code != 0 && code != 3 { // 3: it was about to crash anyway
 		t.Errorf("exit code %d", code)
