@@ -118,7 +118,11 @@ func TestReportSaysThatTheChangeStaysUnlessTheTreeHasFailed(t *testing.T) {
 				return statusOf(status, "failed", "", 10<<16), nil
 			}
 			err := w.Settle(t.Context(), "shop")
-			if err == nil || strings.Contains(err.Error(), "; the change stays applied") != want {
+			if err == nil {
+				t.Fatalf("%s: the wait has reported no failure", status)
+			}
+			saysItStays := strings.Contains(err.Error(), "; the change stays applied")
+			if saysItStays != want {
 				t.Errorf("%s: the report is: %v", status, err)
 			}
 		})
