@@ -14,12 +14,15 @@ import (
 	"github.com/selfware/selfware/keeper/wire"
 )
 
+const openFolderFlags = unix.O_RDONLY | unix.O_DIRECTORY | unix.O_CLOEXEC
+
 // cgroups manages folders in a cgroup v2 tree, one for each child. With a cgroup, the processes of a
 // child are killed with it even if they have left its process group. No cgroup is used twice, because
 // Linux kills a process that is forked into a cgroup that was killed before. Only the main thread uses
 // this type.
 type cgroups struct {
 	base   string // "" if no cgroup v2 tree can be used
+	lock   int    // a descriptor that holds the lock on base; 0 = none
 	made   int
 	spare  string   // for the next child
 	dir    int      // a descriptor of spare
@@ -38,27 +41,64 @@ func openCgroups(token string) *cgroups {
 	}
 	for line := range strings.Lines(string(own)) {
 		path, ok := strings.CutPrefix(strings.TrimSpace(line), "0::")
-		base := filepath.Join(homeCgroupOf(filepath.Join(mount, path)), name)
-		removeStaleCgroups(filepath.Dir(base))
-		if !ok || os.Mkdir(base, 0o755) != nil {
+		if !ok {
 			continue
 		}
-		if unix.Access(filepath.Join(base, "cgroup.kill"), unix.W_OK) == nil {
-			return &cgroups{base: base}
+		home := homeCgroupOf(filepath.Join(mount, path))
+		removeStaleCgroups(home)
+		g := &cgroups{base: filepath.Join(home, name)}
+		for range 2 { // another keeper may have found the folder before it was locked
+			g.createAndLockBase()
+			if unix.Access(filepath.Join(g.base, "cgroup.kill"), unix.W_OK) == nil {
+				return g
+			}
 		}
-		os.Remove(base) // Linux before 5.14
+		g.unlockBase()
+		os.Remove(g.base) // Linux before 5.14
 	}
 	return &cgroups{}
 }
 
+// createAndLockBase creates the keeper's folder if it is missing, and locks it. The lock shows that this
+// keeper is alive to keepers in other pid namespaces, which cannot see its pid. An exec releases the lock.
+func (g *cgroups) createAndLockBase() {
+	_ = unix.Mkdir(g.base, 0o755)
+	fd, err := unix.Open(g.base, openFolderFlags, 0)
+	if err != nil {
+		return
+	}
+	_ = unix.FcntlFlock(uintptr(fd), unix.F_OFD_SETLK, &unix.Flock_t{Type: unix.F_RDLCK})
+	g.unlockBase()
+	g.lock = fd
+}
+
+func (g *cgroups) unlockBase() {
+	if g.lock != 0 {
+		unix.Close(g.lock)
+		g.lock = 0
+	}
+}
+
+// isLocked reports whether a keeper holds the lock of createAndLockBase on a folder. It takes no lock
+// itself, so it cannot keep the owner from locking.
+func isLocked(folder string) bool {
+	fd, err := unix.Open(folder, openFolderFlags, 0)
+	if err != nil {
+		return false
+	}
+	defer unix.Close(fd)
+	lock := unix.Flock_t{Type: unix.F_WRLCK}
+	return unix.FcntlFlock(uintptr(fd), unix.F_OFD_GETLK, &lock) == nil && lock.Type != unix.F_UNLCK
+}
+
 // removeStaleCgroups removes the empty cgroups of keepers that have exited and whose data dirs were not
-// used again.
+// used again. It checks the pid as well as the lock, because older keepers hold no lock.
 func removeStaleCgroups(parent string) {
 	all, _ := filepath.Glob(filepath.Join(parent, "selfware-*-*-*"))
 	for _, base := range all {
 		var pid int
 		var start uint64
-		if n, _ := fmt.Sscanf(filepath.Base(base), "selfware-%d-%d-", &pid, &start); n < 2 {
+		if n, _ := fmt.Sscanf(filepath.Base(base), "selfware-%d-%d-", &pid, &start); n < 2 || isLocked(base) {
 			continue
 		}
 		if stat, err := leftover.ReadStat(pid); err != nil || stat.Start != start {
@@ -90,9 +130,23 @@ func (g *cgroups) takeFor(s *wire.Spec) (group string, dir int, err error) {
 	return group, dir, nil
 }
 
+// create creates a cgroup below the keeper's folder. It creates that folder again if it is missing: an older
+// keeper in another pid namespace ignores the lock, and removes every empty cgroup.
+func (g *cgroups) create(path string) error {
+	if err := unix.Mkdir(path, 0o755); err != unix.ENOENT {
+		return err
+	}
+	g.createAndLockBase()
+	return unix.Mkdir(path, 0o755)
+}
+
 // takeSpare returns an empty cgroup and a descriptor of its folder. It returns "" and -1 if there is no
 // cgroup.
 func (g *cgroups) takeSpare() (path string, fd int) {
+	if g.spare != "" && unix.Access(g.spare, unix.F_OK) == unix.ENOENT { // see create
+		unix.Close(g.dir)
+		g.spare = ""
+	}
 	g.prepareSpare()
 	if g.spare == "" {
 		return "", -1
@@ -108,11 +162,11 @@ func (g *cgroups) prepareSpare() {
 	}
 	path := filepath.Join(g.base, strconv.Itoa(g.made))
 	g.made++
-	if unix.Mkdir(path, 0o755) != nil {
+	if g.create(path) != nil {
 		return
 	}
 	var err error
-	if g.dir, err = unix.Open(path, unix.O_RDONLY|unix.O_DIRECTORY|unix.O_CLOEXEC, 0); err != nil {
+	if g.dir, err = unix.Open(path, openFolderFlags, 0); err != nil {
 		g.markUnused(path)
 		return
 	}
@@ -154,6 +208,7 @@ func (g *cgroups) findUnused(busy map[string]bool) {
 // close restores the node's cgroup to the state in which the keeper found it.
 func (g *cgroups) close() {
 	if g.base != "" {
+		g.unlockBase()
 		_ = leftover.RemoveCgroup(g.base) // the next keeper removes what is not empty
 		restoreHome(filepath.Dir(g.base))
 	}

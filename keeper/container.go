@@ -44,19 +44,17 @@ func (g *cgroups) createForContainer(s *wire.Spec) (group string, dir int, err e
 	if g.base == "" || !filepath.IsLocal(s.Cgroup) {
 		return "", -1, unix.EOPNOTSUPP
 	}
-	// A keeper in another pid namespace cannot see this keeper, so it removes the base as stale while it is empty.
-	_ = unix.Mkdir(g.base, 0o755)
 	group = filepath.Join(g.base, s.Cgroup)
 	folders := []string{group}
 	if !strings.Contains(s.Cgroup, "/") {
 		folders = append(folders, filepath.Join(group, wire.ProgramCgroup), filepath.Join(group, runtimeCgroup))
 	}
 	for _, folder := range folders {
-		if err := unix.Mkdir(folder, 0o755); err != nil {
+		if err := g.create(folder); err != nil {
 			return group, -1, err
 		}
 	}
-	dir, err = unix.Open(folders[len(folders)-1], unix.O_RDONLY|unix.O_DIRECTORY|unix.O_CLOEXEC, 0)
+	dir, err = unix.Open(folders[len(folders)-1], openFolderFlags, 0)
 	return group, dir, err
 }
 

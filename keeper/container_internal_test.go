@@ -17,6 +17,7 @@ func TestContainerGetsACgroupAfterTheBaseWasRemoved(t *testing.T) {
 		t.Fatal(err)
 	}
 	unix.Close(dir)
+	g.unlockBase()
 	if _, err := os.Stat(filepath.Join(group, wire.ProgramCgroup)); err != nil {
 		t.Error(err)
 	}

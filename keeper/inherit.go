@@ -55,6 +55,7 @@ func (k *Keeper) inheritChildren(s *state) map[int]uint64 {
 	k.groups = &cgroups{made: s.Groups}
 	if s.Head.Cgroup != "" {
 		k.groups.base = s.Head.Cgroup
+		k.groups.createAndLockBase()
 	}
 	k.procs.lock()
 	defer k.procs.mu.Unlock()
