@@ -27,11 +27,12 @@ setsid sh -c 'while :; do echo x >>"$VOLUME_WAL/n"; echo x >>"$VOLUME_DATA/n"; d
 exec sleep 1000
 `
 
-// backUp makes a backup of counterPath, and skips the test on a machine that cannot freeze.
+// backUp makes a backup of counterPath, and skips the test on a machine that cannot freeze. "make test-all" needs cgroups
+// anyway, so there a child without a cgroup is a failure.
 func (c *counterCluster) backUp() {
 	c.T.Helper()
 	stdout, stderr, code := lab.Run(c.T, c.Bin, "--data", c.RunningNodes()[0].Dir, "run-job", counterPath+"/backup")
-	if strings.Contains(stdout+stderr, "the node has no cgroups") {
+	if strings.Contains(stdout+stderr, "the node has no cgroups") && !need.IsTestAll() {
 		c.T.Skip("needs cgroup v2")
 	}
 	if code != 0 {
