@@ -17,6 +17,9 @@ import (
 	"github.com/selfware/selfware/internal/test/poll"
 )
 
+// clusterSize is the number of machines that scripts/systemd-machine.sh boots by default.
+const clusterSize = 3
+
 // cluster is three machines whose nodes are in one cluster. A test has it for itself.
 type cluster struct {
 	t        *testing.T
@@ -160,6 +163,9 @@ func (c *cluster) until(what string, check func(api.Status) string) {
 
 // allAlive says which node is not there, or has no vote yet.
 func allAlive(s api.Status) string {
+	if len(s.Nodes) < clusterSize { // the status of a new cluster lists a node only after the leader has admitted it
+		return fmt.Sprintf("the status lists only %d of %d nodes", len(s.Nodes), clusterSize)
+	}
 	for _, n := range s.Nodes {
 		if n.Status != "alive" || !n.Voter {
 			return fmt.Sprintf("%s is %s, voter: %t", n.Name, n.Status, n.Voter)

@@ -123,7 +123,7 @@ func (p *pool) boot() (*cluster, error) {
 	if err := script("up", "SELFWARE_MACHINES="+c.name); err != nil {
 		return nil, err
 	}
-	for i := range 3 {
+	for i := range clusterSize {
 		c.machines = append(c.machines, &machine{name: fmt.Sprint(c.name, i+1)})
 	}
 	unit, err := os.ReadFile("testdata/released.service")
