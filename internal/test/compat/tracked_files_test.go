@@ -140,8 +140,11 @@ func (c checkout) deploy(wantCode int, want string, flags ...string) string {
 	return output
 }
 
+// expectOutput runs a shell script once inside shop/web. It first waits until commands can run there, because a node
+// refuses them for a moment after an upgrade.
 func (c checkout) expectOutput(want, script string) {
 	c.T.Helper()
+	waitForOutput(c.Cluster, "shop/web", "", "true")
 	if got := runScript(c.Cluster, "shop/web", script); got != want {
 		c.T.Fatalf("%s prints %q, want %q", script, got, want)
 	}
