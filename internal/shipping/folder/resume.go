@@ -153,6 +153,7 @@ func (w *Writer) resumeFolder(ctx context.Context, dir string, files *[]int) err
 
 // resumeFile marks the blocks of a file that are right, and clears data that is where a hole should be. It removes
 // a file that has a second name. The image's own hard links are gone by now, so such a file belongs to another folder.
+// It empties a file that the disk cannot read, so that the file is fetched again.
 func (w *Writer) resumeFile(ctx context.Context, entry int, buf []byte) error {
 	e := &w.manifest.Entries[entry]
 	info, err := w.root.Lstat(e.Path)
@@ -179,6 +180,10 @@ func (w *Writer) resumeFile(ctx context.Context, entry int, buf []byte) error {
 		}
 		length := e.BlockLen(block)
 		n, err := w.file.ReadAt(buf[:length], int64(block)*BlockSize)
+		if errors.Is(err, unix.EIO) { // newer kernels return this for data that the disk has refused
+			clear(w.written[first : first+len(e.Blocks)])
+			return fileError("write", e.Path, w.file.Truncate(0))
+		}
 		if err != nil && !errors.Is(err, io.EOF) {
 			return fileError("read", e.Path, err)
 		}

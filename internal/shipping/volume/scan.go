@@ -49,7 +49,8 @@ type scanner struct {
 	settleTime       time.Duration
 	// written, if it is not nil, has the hashes of the files, so that no content is read.
 	written *folder.Manifest
-	// fromDisk bypasses the page cache, which may have data that the disk has refused.
+	// fromDisk bypasses the page cache, which may have data that the disk has refused. A block that the disk cannot
+	// read then gets unreadableHash, and does not fail the scan.
 	fromDisk bool
 	// inBackground, if it is not nil, lowers the priority of the goroutines that hash; see Config.InBackground.
 	inBackground func(work func())
@@ -351,6 +352,10 @@ func (s *scanner) hashChunk(c chunk, buffer []byte) error {
 	}()
 	for block := c.first; block < min(c.first+blocksPerChunk, len(e.Blocks)) && s.ctx.Err() == nil; block++ {
 		n, err := f.ReadAt(buffer[:e.BlockLen(block)], int64(block)*folder.BlockSize)
+		if s.fromDisk && errors.Is(err, unix.EIO) { // newer kernels return this for data that the disk has refused
+			e.Blocks[block] = unreadableHash
+			break // the whole file will be replaced, and a failing disk is slow
+		}
 		if err != nil && !errors.Is(err, io.EOF) {
 			return err
 		}

@@ -28,6 +28,13 @@ const (
 // unknownHash stands for a block whose content is not known. No content has this hash.
 var unknownHash = folder.Hash{1}
 
+// unreadableHash stands for a block that the disk cannot read. No content has this hash either.
+var unreadableHash = folder.Hash{2}
+
+// isUnreadable reports whether e, which may be nil, is a file with such a block. The file must be replaced as a whole,
+// because the kernel may have to read a block to write a part of it.
+func isUnreadable(e *folder.Entry) bool { return e != nil && slices.Contains(e.Blocks, unreadableHash) }
+
 // targetCopy is the target's copy of a volume, which each pass changes in place. Nobody else can reach the folder, and the
 // parents of an entry are folders in any valid manifest, so no path leads through a link.
 type targetCopy struct {
@@ -103,7 +110,7 @@ func (c *targetCopy) findReusable(want *folder.Manifest, e *folder.Entry) *folde
 		return nil
 	}
 	old := findEntry(c.have, e.Path)
-	if old == nil || old.Kind != e.Kind || old.Target != e.Target {
+	if old == nil || old.Kind != e.Kind || old.Target != e.Target || isUnreadable(old) {
 		return nil
 	}
 	if e.Kind == folder.HardLink && !c.keepsInode(want, findEntry(want, e.Target)) {
