@@ -55,8 +55,7 @@ func TestScratchFolderBecomesAFile(t *testing.T) {
 	const expectFolders = eachPath + "test -d $f || echo $f; done"
 	c.deploy(0, "Applied")
 
-	c.Bin = now.bin
-	c.CLI("upgrade", "--data", data, "--binary", now.bin)
+	c.upgradeNode(now)
 	c.deploy(0, "a writable copy needs level 7", "--safe")
 	c.CLI("upgrade", "--finish", "--yes", "--data", data)
 	waitForLevel(c.Cluster, fsm.MaxLevel)

@@ -62,8 +62,7 @@ func testTrackedFiles(t *testing.T, release string) {
 	c.deploy(0, "Applied")
 	c.expectOutput("", "mkdir -p /media/avatars && echo upload > /media/avatars/1")
 
-	c.Bin = now.bin
-	c.CLI("upgrade", "--data", data, "--binary", now.bin)
+	c.upgradeNode(now)
 	c.deploy(0, "no changes", "--safe")
 	if release == frozen.Version06 {
 		c.track("media/avatars/default", "git\n")
@@ -140,11 +139,17 @@ func (c checkout) deploy(wantCode int, want string, flags ...string) string {
 	return output
 }
 
-// expectOutput runs a shell script once inside shop/web. It first waits until commands can run there, because a node
-// refuses them for a moment after an upgrade.
+// upgradeNode upgrades the only node, and waits until it has a session with itself as the leader. Before that, it answers
+// apply and status, but refuses exec and "upgrade --finish".
+func (c checkout) upgradeNode(to build) {
+	c.T.Helper()
+	c.Bin = to.bin
+	c.CLI("upgrade", "--data", c.Nodes[0].Dir, "--binary", to.bin)
+	waitForOutput(c.Cluster, "shop/web", "", "true")
+}
+
 func (c checkout) expectOutput(want, script string) {
 	c.T.Helper()
-	waitForOutput(c.Cluster, "shop/web", "", "true")
 	if got := runScript(c.Cluster, "shop/web", script); got != want {
 		c.T.Fatalf("%s prints %q, want %q", script, got, want)
 	}

@@ -75,8 +75,7 @@ func testUnchangedProject(t *testing.T, release string) {
 		}
 		c.expectOutput("git\nupload\nkept\n", "cat /media/logo /media/upload /state.json/note")
 	}
-	c.Bin = now.bin
-	c.CLI("upgrade", "--data", data, "--binary", now.bin)
+	c.upgradeNode(now)
 	applyAgain("after the upgrade")
 	c.CLI("upgrade", "--finish", "--yes", "--data", data)
 	waitForLevel(c.Cluster, fsm.MaxLevel)
