@@ -130,9 +130,9 @@ func (g *cgroups) takeFor(s *wire.Spec) (group string, dir int, err error) {
 	return group, dir, nil
 }
 
-// create creates a cgroup below the keeper's folder. It creates that folder again if it is missing: an older
-// keeper in another pid namespace ignores the lock, and removes every empty cgroup.
-func (g *cgroups) create(path string) error {
+// createBelowBase creates a cgroup below the keeper's folder. It creates that folder again if it is missing: an
+// older keeper in another pid namespace ignores the lock, and removes every empty cgroup.
+func (g *cgroups) createBelowBase(path string) error {
 	if err := unix.Mkdir(path, 0o755); err != unix.ENOENT {
 		return err
 	}
@@ -143,7 +143,7 @@ func (g *cgroups) create(path string) error {
 // takeSpare returns an empty cgroup and a descriptor of its folder. It returns "" and -1 if there is no
 // cgroup.
 func (g *cgroups) takeSpare() (path string, fd int) {
-	if g.spare != "" && unix.Access(g.spare, unix.F_OK) == unix.ENOENT { // see create
+	if g.spare != "" && unix.Access(g.spare, unix.F_OK) == unix.ENOENT { // an older keeper has removed it
 		unix.Close(g.dir)
 		g.spare = ""
 	}
@@ -162,7 +162,7 @@ func (g *cgroups) prepareSpare() {
 	}
 	path := filepath.Join(g.base, strconv.Itoa(g.made))
 	g.made++
-	if g.create(path) != nil {
+	if g.createBelowBase(path) != nil {
 		return
 	}
 	var err error

@@ -32,7 +32,8 @@ func keepWithCgroups(t *testing.T) (k *kept, child int, base string) {
 	t.Helper()
 	k = keep(t, t.TempDir(), "sleepers:1")
 	child = k.pid("spawned")
-	if base = keeperCgroupOf(t, child); base == "" {
+	base = keeperCgroupOf(t, child)
+	if base == "" {
 		t.Skip("the keeper cannot create cgroups here")
 	}
 	return k, child, base
@@ -87,7 +88,8 @@ func TestChildGetsACgroupAfterEmptyOnesWereRemoved(t *testing.T) {
 	if err := leftover.RemoveCgroup(waitForSpare(t, base)); err != nil {
 		t.Fatal(err)
 	}
-	if child = k.nextChild(child); keeperCgroupOf(t, child) != base {
+	child = k.nextChild(child)
+	if keeperCgroupOf(t, child) != base {
 		t.Error("the child that started after the spare was removed has no cgroup")
 	}
 

@@ -50,7 +50,7 @@ func (g *cgroups) createForContainer(s *wire.Spec) (group string, dir int, err e
 		folders = append(folders, filepath.Join(group, wire.ProgramCgroup), filepath.Join(group, runtimeCgroup))
 	}
 	for _, folder := range folders {
-		if err := g.create(folder); err != nil {
+		if err := g.createBelowBase(folder); err != nil {
 			return group, -1, err
 		}
 	}

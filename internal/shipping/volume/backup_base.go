@@ -65,7 +65,7 @@ func (c *targetCopy) takeFromBase(old, e *folder.Entry) (*folder.Entry, error) {
 	}
 	previous, source := c.base.findFile(e.Path), filepath.Join(c.base.root, e.Path)
 	if isUnreadable(findEntry(c.have, e.Path)) {
-		previous = nil // the unreadable file may have been a link to it
+		previous = nil // the unreadable file may have been a hard link to the base's file
 	}
 	if previous != nil && !c.base.mustCopy && isSameFile(previous, e) && os.Link(source, c.pathOf(e.Path)) == nil { // it may have too many links
 		delete(c.base.isOwn, e.Path)

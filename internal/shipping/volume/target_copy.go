@@ -28,11 +28,11 @@ const (
 // unknownHash stands for a block whose content is not known. No content has this hash.
 var unknownHash = folder.Hash{1}
 
-// unreadableHash stands for a block that the disk cannot read. No content has this hash either.
+// unreadableHash stands for a block that the disk cannot read. No content has this hash.
 var unreadableHash = folder.Hash{2}
 
-// isUnreadable reports whether e, which may be nil, is a file with such a block. The file must be replaced as a whole,
-// because the kernel may have to read a block to write a part of it.
+// isUnreadable reports whether e, which may be nil, is a file with a block that the disk cannot read. The file must be
+// replaced as a whole, because the kernel may have to read a block to write a part of it.
 func isUnreadable(e *folder.Entry) bool { return e != nil && slices.Contains(e.Blocks, unreadableHash) }
 
 // targetCopy is the target's copy of a volume, which each pass changes in place. Nobody else can reach the folder, and the
