@@ -1,20 +1,23 @@
 package fsm
 
-import "github.com/selfware/selfware/tree"
+import (
+	"github.com/selfware/selfware/internal/release"
+	"github.com/selfware/selfware/tree"
+)
 
 // The level is the version of the rules by which all replicas turn an entry into state. Everything that
 // Apply leaves in the state is a format: builds that wrote it differently could not be in the same
 // cluster. So a build knows the rules of every level, and follows the rules of the level that the state
 // has. The leader raises the level once every node knows a higher level (package cluster). Level 0 has
-// the rules of version 0.1, and is not stored in the state. Levels 1 to 6 have the rules of versions 0.2
-// to 0.7. The rules of these seven levels must not change.
+// the rules of version 0.1, and is not stored in the state. Levels 1 to 7 have the rules of versions 0.2
+// to 0.8. The rules of these eight levels must not change.
 
 // MaxLevel is the newest level that this build knows.
-const MaxLevel = 7
+const MaxLevel = release.Level
 
 // forms names the encoding of the state at each level. Replicas compare their hashes only if their forms
 // are equal.
-var forms = [MaxLevel + 1]string{"f842bb55", "level 1", "level 2", "level 3", "level 4", "level 5", "level 6", "level 7"}
+var forms = [MaxLevel + 1]string{"f842bb55", "level 1", "level 2", "level 3", "level 4", "level 5", "level 6", "level 7", "level 8"}
 
 // NewAt returns an empty machine for a new cluster that begins at level. All nodes of the cluster must
 // know that level.

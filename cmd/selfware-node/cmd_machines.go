@@ -17,6 +17,7 @@ import (
 	"github.com/selfware/selfware/internal/network/ssh"
 	"github.com/selfware/selfware/internal/operator/logins"
 	"github.com/selfware/selfware/internal/operator/machines"
+	"github.com/selfware/selfware/internal/release"
 )
 
 // machinePollInterval is longer than pollInterval, because each question starts several processes on a machine.
@@ -97,7 +98,7 @@ func newMachineOperator(c *cli.Context) (o *machines.Operator, err error) {
 	}
 	o = &machines.Operator{
 		Remote: machines.SSH{}, Out: c.App.Writer, Timeout: c.Duration("timeout"), PollInterval: machinePollInterval,
-		Source: machines.Source{Folder: c.String("from"), Arch: runtime.GOARCH, Version: version, Level: supportedLevel},
+		Source: machines.Source{Folder: c.String("from"), Arch: runtime.GOARCH, Version: version, Level: release.Level},
 		Confirm: func() error {
 			if c.Bool("dry-run") {
 				return errDryRun

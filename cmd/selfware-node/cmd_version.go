@@ -5,11 +5,9 @@ import (
 	"runtime"
 
 	"github.com/urfave/cli/v2"
-)
 
-// supportedLevel is the highest cluster level that this binary supports. It must equal fsm.MaxLevel,
-// which this package may not import.
-const supportedLevel = 7
+	"github.com/selfware/selfware/internal/release"
+)
 
 // buildInfo is the output of `version --json`.
 type buildInfo struct {
@@ -23,7 +21,7 @@ func versionCommand() *cli.Command {
 		Name: "version", Usage: "print the version", Flags: []cli.Flag{jsonFlag()},
 		Action: func(c *cli.Context) error {
 			if c.Bool("json") {
-				return printJSON(c, buildInfo{Go: runtime.Version(), Level: supportedLevel, Version: version})
+				return printJSON(c, buildInfo{Go: runtime.Version(), Level: release.Level, Version: version})
 			}
 			_, err := fmt.Fprintln(c.App.Writer, version)
 			return err

@@ -17,6 +17,7 @@ import (
 
 	"github.com/urfave/cli/v2"
 
+	"github.com/selfware/selfware/internal/release"
 	"github.com/selfware/selfware/keeper"
 	"github.com/selfware/selfware/node"
 )
@@ -91,7 +92,7 @@ func checkLevelOfBinary(ctx context.Context, dir, binary string) error {
 	ctx, cancel := context.WithTimeout(ctx, downgradeCheckTimeout)
 	defer cancel()
 	build, err := readBuildInfo(ctx, binary)
-	if err != nil || build.Version == "" || build.Level >= supportedLevel {
+	if err != nil || build.Version == "" || build.Level >= release.Level {
 		return nil
 	}
 	cl, err := newClient(target{data: dir})

@@ -11,12 +11,6 @@ import (
 	"github.com/selfware/selfware/internal/test/poll"
 )
 
-func TestSupportedLevel(t *testing.T) {
-	if supportedLevel != fsm.MaxLevel {
-		t.Errorf("supportedLevel is %d: set it to fsm.MaxLevel, which is %d", supportedLevel, fsm.MaxLevel)
-	}
-}
-
 // TestRefusedDowngradeIsExplained: if a binary is too old for the cluster, the error of upgrade begins
 // with that reason. Other failures do not get this explanation.
 func TestRefusedDowngradeIsExplained(t *testing.T) {

@@ -7,7 +7,7 @@ import (
 )
 
 // sourceVersion is the version of this source code. scripts/release.sh reads this line.
-const sourceVersion = "0.8.0-dev"
+const sourceVersion = "0.9.0-dev"
 
 // The linker can set these two, as in -X main.version=v1.2.3.
 var (

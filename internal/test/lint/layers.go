@@ -16,7 +16,7 @@ var layers = [][]string{
 		"cluster/mux", "supervisor/*", "tree/*", "internal/network/*", "internal/process/*", "internal/textutil", "internal/wait",
 		"internal/container/layout", "internal/https/site", "internal/mirror/record", "internal/treefile/cronstep", "internal/dependency",
 		"internal/operator/cmdline", "internal/operator/diskreport", "internal/operator/notice", "examples/*",
-		"internal/operator/audit",
+		"internal/operator/audit", "internal/release",
 	},
 	// 2. Trees, their files, and the messages between an agent and the leader.
 	{

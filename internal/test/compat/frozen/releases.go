@@ -12,6 +12,7 @@ const (
 	Version05 = "c3cb8ca4"
 	Version06 = "795119f0"
 	Version07 = "72a8b104"
+	Version08 = "73586520"
 )
 
 // Newest is the commit of the newest release.

@@ -1,0 +1,45 @@
+package release
+
+import "fmt"
+
+const (
+	// Level is the newest level that this build knows.
+	Level = 8
+	// PreviousLevel is the level of the previous release, which is the only other release that this build runs beside.
+	PreviousLevel = Level - 1
+)
+
+// Name returns the release that introduced a level, such as "0.8" for level 7. Version 0.1 reports no level, and version
+// 0.2 does not report it everywhere, so level 0 stands for both.
+func Name(level int) string {
+	if level == 0 {
+		return "0.1 or 0.2"
+	}
+	return fmt.Sprintf("0.%d", level+1)
+}
+
+// TooOldError says that a node runs a release before the previous one.
+type TooOldError struct {
+	Who   string // such as "node n2"
+	Level int    // the newest level that it knows
+}
+
+func (e *TooOldError) Error() string {
+	return fmt.Sprintf("%s runs version %s, and version %s works only with version %s or later. %s",
+		e.Who, Name(e.Level), Name(Level), Name(PreviousLevel), wayOn())
+}
+
+// UnfinishedError says that a running cluster has not reached PreviousLevel, so it may still have nodes that are too old.
+type UnfinishedError struct {
+	Level int // of the cluster
+}
+
+func (e *UnfinishedError) Error() string {
+	return fmt.Sprintf("the cluster is at level %d, so it may have nodes of version 0.%d, and version %s works only with version %s or later. %s",
+		e.Level, e.Level+1, Name(Level), Name(PreviousLevel), wayOn())
+}
+
+func wayOn() string {
+	return fmt.Sprintf("First upgrade all nodes to version %s and run its `selfware-node upgrade --finish`, "+
+		"or stop all nodes and start them with version %s", Name(PreviousLevel), Name(Level))
+}
