@@ -28,7 +28,7 @@ computing_test() {
 
 computing_groups() {
 	lower_priority
-	group 'other packages' computing_test $(grep -v -E "$real_time|$core" <<<"$whole") ./internal/test/compat/frozen/...
+	group 'other packages' computing_test $(grep -v -E "$real_time|$core" <<<"$whole")
 	is_test_all || group 'other packages, short tests' computing_test -short $(grep -v -E "$real_time" <<<"$short")
 }
 

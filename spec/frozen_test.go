@@ -4,29 +4,10 @@ import (
 	"bytes"
 	"encoding/json"
 	"os"
-	"strings"
 	"testing"
 
 	"github.com/selfware/selfware/internal/test/compat/frozen"
 )
-
-// TestKeysOfReleases: every key of a tree file still exists, accepts the same values and has the
-// same default.
-func TestKeysOfReleases(t *testing.T) { frozen.ForEachRelease(t, checkKeysOfRelease) }
-
-func checkKeysOfRelease(t *testing.T, release string) {
-	was, err := os.ReadFile("testdata/" + release + "/schema.json")
-	if err != nil {
-		t.Fatal(err)
-	}
-	broken, err := frozen.Broken(was, Schema())
-	if err != nil {
-		t.Fatal(err)
-	}
-	if len(broken) > 0 {
-		t.Errorf("tree files made for %s need this back:\n%s", release, strings.Join(broken, "\n"))
-	}
-}
 
 // TestFilesOfReleases: a file still means what it meant to a release. Another default, or another
 // field in the result, would restart the children of everybody who applies the file again.

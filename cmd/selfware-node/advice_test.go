@@ -11,6 +11,8 @@ import (
 	"strconv"
 	"strings"
 	"testing"
+
+	"github.com/urfave/cli/v2"
 )
 
 // advised is a command that some text of the program tells its user to type.
@@ -32,9 +34,8 @@ func TestAdviceCanBeTyped(t *testing.T) {
 		"--cap-add --host --context --config --connection --url --root --runtime --cgroup-manager --previous --it --interactive --replicas --output --inodes") {
 		known[other] = true // systemctl, curl, docker, kubectl, du or a daemon has it
 	}
-	for line := range strings.Lines(commandLines(newApp(nil))) {
-		known[strings.Trim(flagInText.FindString(line), " ")] = true
-	}
+	app := newApp(nil)
+	addFlagNames(known, app.Flags, app.Commands)
 	for _, f := range flags {
 		if !known[f.line] {
 			t.Errorf("%s: no command has the flag %s", f.at, f.line)
@@ -45,6 +46,16 @@ func TestAdviceCanBeTyped(t *testing.T) {
 		if err != nil && (a.whole || !strings.Contains(err.Error(), " is missing: ")) {
 			t.Errorf("%s: %s\n  %v", a.at, a.line, err)
 		}
+	}
+}
+
+// addFlagNames adds the names of flags to known, and then those of the flags of commands and their subcommands.
+func addFlagNames(known map[string]bool, flags []cli.Flag, commands []*cli.Command) {
+	for _, flag := range flags {
+		known["--"+flag.Names()[0]] = true
+	}
+	for _, c := range commands {
+		addFlagNames(known, c.Flags, c.Subcommands)
 	}
 }
 

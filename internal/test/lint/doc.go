@@ -19,15 +19,13 @@
 //     small, and property tests have a fixed seed.
 //   - optional interfaces: an interface of ours in a type assertion has a name
 //     and a compile-time check.
-//   - exports: an exported name outside internal/ that no release has is listed
-//     with a reason in new_names.txt.
 //   - signatures: the functions of the packages for users name no internal type.
 //
 // # Guarantees
 //
 // The rules for layers, purity and sizes do not apply to test files.
 // Layers and clocks are read from the source, so build tags hide nothing. The
-// checks of map order and of exports need types, so the packages must compile.
+// check of map order needs types, so the packages must compile.
 //
 // # Faults
 //

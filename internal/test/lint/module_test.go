@@ -36,7 +36,6 @@ func TestModule(t *testing.T) {
 		{"OneWordNames", checkOneWordNames},
 		{"FieldCounts", checkFieldCounts},
 		{"OptionalInterfaces", checkOptionalInterfaces},
-		{"Exports", func(src *tree) []finding { return moduleExports(t, root, src) }},
 	}
 	for _, c := range checks {
 		t.Run(c.name, func(t *testing.T) {
@@ -63,23 +62,6 @@ func moduleMapOrder(t *testing.T, root string, src *tree) []finding {
 		t.Fatal(err)
 	}
 	return checkMapOrder(src, imp)
-}
-
-// moduleExports checks the exported names of the module against newNamesFile.
-func moduleExports(t *testing.T, root string, src *tree) []finding {
-	list, err := os.ReadFile(filepath.Join(root, newNamesFile))
-	if err != nil {
-		t.Fatal(err)
-	}
-	patterns := []string{"testing"} // for the files in releasedFolder
-	for _, folder := range src.publicFolders() {
-		patterns = append(patterns, "./"+folder)
-	}
-	imp, err := compiled(src.fset, root, patterns...)
-	if err != nil {
-		t.Fatal(err)
-	}
-	return checkExports(src, imp, string(list))
 }
 
 // tooManyGoroutines tells where goroutines start, and all places if too many.

@@ -16,11 +16,11 @@ const (
 )
 
 // Newest is the commit of the newest release.
-const Newest = Version07
+const Newest = Version08
 
 // Releases returns the commits of all releases, oldest first.
 func Releases() []string {
-	return []string{Version01, Version02, Version03, Version04, Version05, Version06, Version07}
+	return []string{Version01, Version02, Version03, Version04, Version05, Version06, Version07, Version08}
 }
 
 // ForEachRelease runs check as a subtest for the commit of each release.
