@@ -7,6 +7,7 @@ import (
 	"github.com/selfware/selfware/link"
 	"github.com/selfware/selfware/relay/sockets"
 	"github.com/selfware/selfware/runner"
+	"github.com/selfware/selfware/runner/logs"
 	"github.com/selfware/selfware/supervisor/health"
 	"github.com/selfware/selfware/tree"
 )
@@ -69,7 +70,7 @@ func runnerSpecOf(l Launch) runner.Spec {
 	}
 	s.Log.Epoch, s.Log.Number = uint64(l.Epoch), p.JobRun
 	if p.Log != nil {
-		s.Log.Settings = runner.LogSettings(*p.Log)
+		s.Log.Settings = logs.Settings(*p.Log)
 	}
 	if q := p.Probe; q != nil {
 		s.Probe = &runner.Probe{

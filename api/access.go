@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/selfware/selfware/access"
+	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/fsm"
 	"github.com/selfware/selfware/internal/operator/grantterms"
 )
@@ -25,7 +26,7 @@ const (
 type grantInput struct {
 	By   string `header:"X-Selfware-By" default:"api" maxLength:"256" doc:"Name of the caller, which is recorded with the decision"`
 	Name string `path:"name" maxLength:"64" doc:"Name of the person or program"`
-	Body Grant
+	Body apitype.Grant
 }
 
 type ungrantInput struct {
@@ -35,7 +36,7 @@ type ungrantInput struct {
 
 type loginInput struct {
 	Written
-	Body Login
+	Body apitype.Login
 }
 
 func (s *Server) addAccessRoutes() {
@@ -69,13 +70,13 @@ func (p *stateReader) caCertificatesPEM() (text string) {
 	return text
 }
 
-func (s *Server) getAccess(ctx context.Context, in *Asked) (*answer[Grants], error) {
+func (s *Server) getAccess(ctx context.Context, in *Asked) (*answer[apitype.Grants], error) {
 	if err := s.checkFirstKeys(); err != nil {
 		return nil, err
 	}
-	return answerRead(ctx, s, *in, func(p *stateReader) (Grants, error) {
+	return answerRead(ctx, s, *in, func(p *stateReader) (apitype.Grants, error) {
 		a := p.v.Access()
-		all := Grants{Closed: a.Closed, CA: p.caCertificatesPEM(), Addresses: p.apiAddresses(), Grants: []GrantStatus{}}
+		all := apitype.Grants{Closed: a.Closed, CA: p.caCertificatesPEM(), Addresses: p.apiAddresses(), Grants: []apitype.GrantStatus{}}
 		if in.tree == "" {
 			all.Strangers = s.auth.unauthenticated.snapshot()
 		}
@@ -83,9 +84,9 @@ func (s *Server) getAccess(ctx context.Context, in *Asked) (*answer[Grants], err
 			if !in.mayShow(g.Tree) {
 				continue
 			}
-			st := GrantStatus{
+			st := apitype.GrantStatus{
 				Name: g.Name, Role: g.Role.String(), Tree: g.Tree, As: g.As, Hosts: strings.Join(g.Hosts, ","), Local: g.Local, From: g.From, By: g.By,
-				Invited: g.Invitation != nil && p.v.Clock() < g.Invited, Used: p.wallTime(g.Used), Renewal: Grant(grantterms.Of(g)),
+				Invited: g.Invitation != nil && p.v.Clock() < g.Invited, Used: p.wallTime(g.Used), Renewal: apitype.Grant(grantterms.Of(g)),
 			}
 			if end := g.End(); end > 0 {
 				st.Until = p.wallTime(end)
@@ -115,7 +116,7 @@ func (s *Server) parseExpiry(duration string) (time.Duration, error) {
 	return s.lastKnownClusterTime() + long, nil
 }
 
-func (s *Server) grantAccess(ctx context.Context, in *grantInput) (*answer[Granted], error) {
+func (s *Server) grantAccess(ctx context.Context, in *grantInput) (*answer[apitype.Granted], error) {
 	role, err := access.ParseRole(in.Body.Role)
 	if err != nil {
 		return nil, badRequest("%v", err)
@@ -130,7 +131,7 @@ func (s *Server) grantAccess(ctx context.Context, in *grantInput) (*answer[Grant
 	}
 	random := make([]byte, 32)
 	rand.Read(random)
-	out := Granted{Name: in.Name, Message: in.Name + " has the role " + role.String()}
+	out := apitype.Granted{Name: in.Name, Message: in.Name + " has the role " + role.String()}
 	switch {
 	case ask.Print:
 		out.Credential = access.Credential(random)
@@ -155,15 +156,15 @@ func (s *Server) grantAccess(ctx context.Context, in *grantInput) (*answer[Grant
 	s.readState(func(p *stateReader) {
 		out.Cluster, out.CA, out.Addresses = p.v.ClusterID(), p.caCertificatesPEM(), p.apiAddresses()
 	})
-	return &answer[Granted]{done.Index, out}, nil
+	return &answer[apitype.Granted]{done.Index, out}, nil
 }
 
-func (s *Server) revokeAccess(ctx context.Context, in *ungrantInput) (*answer[Done], error) {
+func (s *Server) revokeAccess(ctx context.Context, in *ungrantInput) (*answer[apitype.Done], error) {
 	cmd := fsm.Command{Type: fsm.TypeAccess, Access: &fsm.AccessChange{Remove: in.Name}}
 	return s.submitCommand(ctx, in.Written, cmd, in.Name+" can no longer use the API")
 }
 
-func (s *Server) handleLogin(ctx context.Context, in *loginInput) (*answer[LoggedIn], error) {
+func (s *Server) handleLogin(ctx context.Context, in *loginInput) (*answer[apitype.LoggedIn], error) {
 	caller := callerOf(ctx)
 	if caller.Clear {
 		return nil, forbidden("a login token must not be sent without encryption: use https://")
@@ -189,7 +190,7 @@ func (s *Server) handleLogin(ctx context.Context, in *loginInput) (*answer[Logge
 		return nil, refuseLoginToken(a.Grants, invitation)
 	}
 	g := a.Grants[i]
-	out := LoggedIn{Name: g.Name, Role: g.Role.String(), Tree: g.Tree}
+	out := apitype.LoggedIn{Name: g.Name, Role: g.Role.String(), Tree: g.Tree}
 	index := s.replicaIndex()
 	if !access.Same(g.Hash, hash) { // an equal hash means that this login already succeeded, and its answer was lost
 		cmd := fsm.Command{Type: fsm.TypeAccess, Access: &fsm.AccessChange{Accept: invitation, Hash: hash}}
@@ -200,7 +201,7 @@ func (s *Server) handleLogin(ctx context.Context, in *loginInput) (*answer[Logge
 		index = done.Index
 	}
 	s.readState(func(p *stateReader) { out.Cluster, out.Addresses = p.v.ClusterID(), p.apiAddresses() })
-	return &answer[LoggedIn]{index, out}, nil
+	return &answer[apitype.LoggedIn]{index, out}, nil
 }
 
 // rightsAnswer is an answer with the caller's grant, from which other nodes write their advice.

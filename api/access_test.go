@@ -12,6 +12,7 @@ import (
 
 	"github.com/selfware/selfware/access"
 	"github.com/selfware/selfware/api"
+	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/fsm"
 )
 
@@ -20,13 +21,13 @@ import (
 func TestAnInvitation(t *testing.T) {
 	w := closedWorld(t, 2)
 	root, ask := "http://"+w.nodes[1].addr, w.nodes[1].tls(t)
-	var granted api.Granted
-	text := read(t, get(t, "PUT", root+"/v1/access/ann", `{"role":"operate"}`, header(api.HeaderBy, "root")))
+	var granted apitype.Granted
+	text := read(t, get(t, "PUT", root+"/v1/access/ann", `{"role":"operate"}`, header(apitype.HeaderBy, "root")))
 	if err := json.Unmarshal([]byte(text), &granted); err != nil || len(granted.Invitation) != 64 || granted.Credential != "" || granted.Cluster != "test" {
 		t.Fatalf("%s", text)
 	}
 	login := func(invitation, credential, key string) (int, string) {
-		return ask("POST", "/v1/login", fmt.Sprintf(`{"invitation":%q,"hash":"%x"}`, invitation, access.Hash(credential)), header(api.HeaderKey, key))
+		return ask("POST", "/v1/login", fmt.Sprintf(`{"invitation":%q,"hash":"%x"}`, invitation, access.Hash(credential)), header(apitype.HeaderKey, key))
 	}
 	if code, body := login("guess", "mine", "k0"); code != 403 || !strings.Contains(body, "is not valid") {
 		t.Errorf("%d %s", code, body)
@@ -69,7 +70,7 @@ func TestAnInvitationInClear(t *testing.T) {
 // TestAProgramsCredential is in the answer, and only its hash in the state.
 func TestAProgramsCredential(t *testing.T) {
 	w := closedWorld(t, 1)
-	var granted api.Granted
+	var granted apitype.Granted
 	text := read(t, get(t, "PUT", "http://"+w.nodes[0].addr+"/v1/access/ci", `{"role":"admin","for":"2160h","print":true}`))
 	if err := json.Unmarshal([]byte(text), &granted); err != nil || granted.Invitation != "" {
 		t.Fatalf("%s", text)
@@ -165,7 +166,7 @@ func TestOneTreeAsOneUser(t *testing.T) {
 		return "name: shop\nchildren:\n  - id: web\n    supervisor: {}\n    children:\n      - id: api\n        run: ./api\n        " + more + "\n"
 	}
 	several := func(file string) string {
-		return string(must(json.Marshal(api.Changes{Apply: []string{file}}))(t))
+		return string(must(json.Marshal(apitype.Changes{Apply: []string{file}}))(t))
 	}
 	before := w.lastIndex()
 	for _, more := range []string{
@@ -203,7 +204,7 @@ func TestOneTreeAsOneUser(t *testing.T) {
 func TestTheLogSaysWhoAsked(t *testing.T) {
 	var log strings.Builder
 	w := closedWorld(t, 1, func(c *api.Config) { c.Logger = slog.New(slog.NewTextHandler(&log, nil)) })
-	w.nodes[0].tls(t)("POST", "/v1/nodes/n1/leave", "", w.grant(access.Grant{Name: "bob", Role: access.Admin}), header(api.HeaderBy, "ann"))
+	w.nodes[0].tls(t)("POST", "/v1/nodes/n1/leave", "", w.grant(access.Grant{Name: "bob", Role: access.Admin}), header(apitype.HeaderBy, "ann"))
 	if !strings.Contains(log.String(), "operation=leave by=bob from=127.0.0.1") {
 		t.Errorf("%s", log.String())
 	}
@@ -216,10 +217,10 @@ func TestTheNodeSaysWhoAsked(t *testing.T) {
 	for says, want := range map[string]string{"root": "ci (root)", "ci": "ci", "": "ci"} {
 		change := []func(*http.Request){ci}
 		if says != "" {
-			change = append(change, header(api.HeaderBy, says))
+			change = append(change, header(apitype.HeaderBy, says))
 		}
 		_, body := ask("POST", "/v1/pause", `{"path":"shop"}`, change...)
-		var st api.TreeStatus
+		var st apitype.TreeStatus
 		text := read(t, get(t, "GET", "http://"+w.nodes[0].addr+"/v1/trees/shop", ""))
 		if err := json.Unmarshal([]byte(text), &st); err != nil || st.Paused == nil || st.Paused.By != want {
 			t.Errorf("%q: %s, %+v", says, body, st.Paused)
@@ -232,7 +233,7 @@ func TestTheNodeSaysWhoAsked(t *testing.T) {
 func TestAdminOfOneTreeSeesOnlyItsGrants(t *testing.T) {
 	node := worldOfRoles(t).nodes[0]
 	for credential, want := range map[string][]string{"tenant": {"tenant"}, "admin": {"admin", "operator", "tenant", "viewer"}} {
-		var list api.Grants
+		var list apitype.Grants
 		text := read(t, get(t, "GET", "http://"+node.addr+"/v1/access", "", bearer(credential)))
 		if err := json.Unmarshal([]byte(text), &list); err != nil {
 			t.Fatal(err)

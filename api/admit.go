@@ -16,6 +16,7 @@ import (
 	"time"
 
 	"github.com/selfware/selfware/access"
+	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/metrics"
 )
 
@@ -45,7 +46,7 @@ func (s *Server) admitRequest(w http.ResponseWriter, r *http.Request, from share
 	switch {
 	case p == nil:
 		return s.shareFor(r, from, rights, nil)
-	case p.Code == CodeNoLeader && pattern == "GET "+string(metrics.NodePage) && r.URL.RawQuery == "":
+	case p.Code == apitype.CodeNoLeader && pattern == "GET "+string(metrics.NodePage) && r.URL.RawQuery == "":
 		s.answerUnadmitted(w, r, s.leaderOnlyMetrics(r))
 	default:
 		s.refuseUnadmitted(w, r, p)
@@ -156,7 +157,7 @@ func (s *Server) leaderOnlyMetrics(r *http.Request) *bufferedAnswer {
 }
 
 // refuseUnadmitted answers a request that was not admitted with a problem.
-func (s *Server) refuseUnadmitted(w http.ResponseWriter, r *http.Request, p *Problem) {
+func (s *Server) refuseUnadmitted(w http.ResponseWriter, r *http.Request, p *apitype.Problem) {
 	answer := &bufferedAnswer{header: make(http.Header)}
 	writeProblem(answer, p)
 	s.answerUnadmitted(w, r, answer)
@@ -179,7 +180,7 @@ func (s *Server) answerUnadmitted(w http.ResponseWriter, r *http.Request, answer
 	w.WriteHeader(answer.status)
 	_, _ = w.Write(answer.body) // Flush returns the same error
 	if err := rc.Flush(); err == nil && r.Body != nil {
-		_, _ = io.CopyN(io.Discard, r.Body, MaxSnapshot)
+		_, _ = io.CopyN(io.Discard, r.Body, apitype.MaxSnapshot)
 	}
 }
 
@@ -230,7 +231,7 @@ const maxUnauthenticatedClients = 64
 // closed. It shows an operator which clients would break if they closed the API.
 type unauthenticatedClients struct {
 	mu   sync.Mutex
-	seen map[netip.Addr]Stranger
+	seen map[netip.Addr]apitype.Stranger
 }
 
 // recordRequest records the caller of a request, unless a closed API would also admit that caller.
@@ -241,7 +242,7 @@ func (s *unauthenticatedClients) recordRequest(r *http.Request, c access.Caller)
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if s.seen == nil {
-		s.seen = make(map[netip.Addr]Stranger)
+		s.seen = make(map[netip.Addr]apitype.Stranger)
 	}
 	one := s.seen[c.Address]
 	one.From, one.Last = c.Address.String(), time.Now()
@@ -255,20 +256,20 @@ func (s *unauthenticatedClients) recordRequest(r *http.Request, c access.Caller)
 }
 
 // sortedByLastSeen returns the clients, least recently seen first. The caller holds s.mu.
-func (s *unauthenticatedClients) sortedByLastSeen() []Stranger {
-	all := make([]Stranger, 0, len(s.seen))
+func (s *unauthenticatedClients) sortedByLastSeen() []apitype.Stranger {
+	all := make([]apitype.Stranger, 0, len(s.seen))
 	all = slices.AppendSeq(all, maps.Values(s.seen))
-	slices.SortFunc(all, func(a, b Stranger) int { return cmp.Or(a.Last.Compare(b.Last), cmp.Compare(a.From, b.From)) })
+	slices.SortFunc(all, func(a, b apitype.Stranger) int { return cmp.Or(a.Last.Compare(b.Last), cmp.Compare(a.From, b.From)) })
 	return all
 }
 
-func (s *unauthenticatedClients) snapshot() []Stranger {
+func (s *unauthenticatedClients) snapshot() []apitype.Stranger {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	return s.sortedByLastSeen()
 }
 
-func addressOfStranger(s Stranger) netip.Addr {
+func addressOfStranger(s apitype.Stranger) netip.Addr {
 	a, _ := netip.ParseAddr(s.From)
 	return a
 }

@@ -7,6 +7,7 @@ import (
 	"strings"
 	"unicode/utf8"
 
+	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/fsm"
 	"github.com/selfware/selfware/internal/operator/applynote"
 	"github.com/selfware/selfware/internal/operator/cmdline"
@@ -53,7 +54,7 @@ func (s *Server) describeApplied(name, message string, r fsm.Result) (text strin
 
 // completeNotes adds the advice on backups to the answer to an apply, and lists all its notes with their codes. notes are those
 // that its message has already.
-func (s *Server) completeNotes(done *Done, notes []applynote.Note, files ...tree.Spec) {
+func (s *Server) completeNotes(done *apitype.Done, notes []applynote.Note, files ...tree.Spec) {
 	advice := s.missingBackupNotes(files...)
 	done.Message = applynote.AppendToMessage(done.Message, advice)
 	done.CodedNotes = slices.Concat(notes, advice)
@@ -72,7 +73,7 @@ func revisionCreatedAt(t *supervisor.Tree, index uint64) (int, *supervisor.Origi
 }
 
 // submitRollback submits a command that rolls a tree back. Its answer names the revisions, if they are known.
-func (s *Server) submitRollback(ctx context.Context, in Written, cmd fsm.Command, accepted string) (*answer[Done], error) {
+func (s *Server) submitRollback(ctx context.Context, in Written, cmd fsm.Command, accepted string) (*answer[apitype.Done], error) {
 	revision, warnings := 0, s.warningsOfRollback(cmd.Verb)
 	done, err := s.submitAndDescribe(ctx, in, cmd, func(r fsm.Result) string {
 		text := s.describeResult(r, accepted)

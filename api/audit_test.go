@@ -11,6 +11,7 @@ import (
 
 	"github.com/selfware/selfware/access"
 	"github.com/selfware/selfware/api"
+	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/fsm"
 	"github.com/selfware/selfware/internal/mirror/record"
 	"github.com/selfware/selfware/internal/mirror/steps"
@@ -184,7 +185,7 @@ func changeTrees(a *auditWorld) {
 	a.check("apply", "shop", fmt.Sprintf(file, "v1"))
 	a.start("shop/a", a.nodes[0], 41)
 	a.check("renew-certificate", "shop.test", "")
-	a.check("change-trees", "", string(must(json.Marshal(api.Changes{Apply: []string{fmt.Sprintf(file, "v2")}}))(a.t)))
+	a.check("change-trees", "", string(must(json.Marshal(apitype.Changes{Apply: []string{fmt.Sprintf(file, "v2")}}))(a.t)))
 	for _, verb := range []string{"pause", "resume", "revert"} {
 		a.check("rollout-"+verb, "", `{"path":"shop"}`)
 	}

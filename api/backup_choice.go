@@ -69,7 +69,7 @@ func (s *Server) findNamedBackup(ctx context.Context, name string) (b namedBacku
 	for _, set := range sets {
 		backups, _, failure := s.listSnapshots(ctx, set)
 		if failure != nil {
-			err = s.toProblemWithDefault(failure, CodeRefused)
+			err = s.toProblemWithDefault(failure, apitype.CodeRefused)
 		}
 		if i := slices.IndexFunc(backups, func(backup []restic.Snapshot) bool { return slices.ContainsFunc(backup, isNamed) }); i >= 0 {
 			b.snapshots, b.settings = backups[i], set.Settings

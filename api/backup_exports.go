@@ -7,6 +7,7 @@ import (
 	"github.com/danielgtaylor/huma/v2"
 
 	"github.com/selfware/selfware/access"
+	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/fsm"
 	"github.com/selfware/selfware/tree"
 	"github.com/selfware/selfware/tree/message"
@@ -47,7 +48,7 @@ func (s *Server) exportBackup(ctx context.Context, in *exportBackupInput) (*huma
 			err = s.cfg.Shipping.ExportSnapshot(ctx, b.snapshotOf(b.volume), b.settings, w)
 		}
 		if err != nil {
-			return s.toProblemWithDefault(err, CodeRefused)
+			return s.toProblemWithDefault(err, apitype.CodeRefused)
 		}
 		return nil
 	}), nil

@@ -155,7 +155,7 @@ func listMigrationCommands(v fsm.View, volumes []string) (commands []string) {
 	return slices.Compact(commands)
 }
 
-func (s *Server) cancelRestore(ctx context.Context, in *cancelRestoreInput) (_ *answer[Done], err error) {
+func (s *Server) cancelRestore(ctx context.Context, in *cancelRestoreInput) (_ *answer[apitype.Done], err error) {
 	s.cfg.Cluster.Machine().View(func(v fsm.View) { _, err = findRestore(v, in.ID, in.Volume) })
 	if err != nil {
 		return nil, err

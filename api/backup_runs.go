@@ -18,7 +18,7 @@ type cancelBackupInput struct {
 	Path string `query:"path" required:"true" maxLength:"8192" doc:"Path of a backup" example:"shop/db/backup"`
 }
 
-func (s *Server) cancelBackup(ctx context.Context, in *cancelBackupInput) (_ *answer[Done], err error) {
+func (s *Server) cancelBackup(ctx context.Context, in *cancelBackupInput) (_ *answer[apitype.Done], err error) {
 	var set fsm.BackupSet
 	var isBackup bool
 	s.cfg.Cluster.Machine().View(func(v fsm.View) { set, isBackup, err = findBackupToRun(v, in.Path) })

@@ -217,9 +217,9 @@ func describeSnapshot(s restic.Snapshot, backup []restic.Snapshot) apitype.Backu
 func (p *stateReader) describeBackupJob(set fsm.BackupSet) apitype.BackupJob {
 	job := p.v.BackupJob(set.Path)
 	out := apitype.BackupJob{Path: set.Path, Volumes: set.Volumes, Check: describeRepositoryCheck(set, job)}
-	out.JobStatus = JobStatus{
+	out.JobStatus = apitype.JobStatus{
 		Schedule: set.Settings.Schedule, TimeZone: set.Settings.TimeZone, Problem: job.Timer.Problem, Skipped: job.Skipped,
-		NextRun: job.Timer.Next.Time(), Runs: []JobRun{},
+		NextRun: job.Timer.Next.Time(), Runs: []apitype.JobRun{},
 	}
 	for _, run := range p.listBackupRuns(set) {
 		out.Runs = append(out.Runs, p.convertJobRun(run))
@@ -254,7 +254,7 @@ func findBackupToRun(v fsm.View, path string) (set fsm.BackupSet, found bool, er
 	}
 }
 
-func (s *Server) removeBackup(ctx context.Context, in *backupInput) (*answer[Done], error) {
+func (s *Server) removeBackup(ctx context.Context, in *backupInput) (*answer[apitype.Done], error) {
 	cmd := fsm.Command{Type: fsm.TypeBackup, Backup: &fsm.BackupChange{Op: fsm.BackupRemove, Path: in.Name}}
 	return s.submitCommand(ctx, in.Written, cmd, "Removed the backup "+in.Name+"; its data is being deleted")
 }

@@ -3,7 +3,7 @@ package api_test
 import (
 	"testing"
 
-	"github.com/selfware/selfware/api"
+	"github.com/selfware/selfware/api/apitype"
 )
 
 func TestUnknownPathSuggestsChildWithSameID(t *testing.T) {
@@ -13,6 +13,6 @@ func TestUnknownPathSuggestsChildWithSameID(t *testing.T) {
 	must(c.Apply(ctx, "t", file, "ann"))(t)
 	for path, want := range map[string]string{"t/redis": "did you mean t/a/redis?", "t/web": "see what it has", "t/dis": "see what it has"} {
 		_, err := c.Why(ctx, path)
-		wantCode(t, err, api.CodeNotFound, want)
+		wantCode(t, err, apitype.CodeNotFound, want)
 	}
 }

@@ -7,6 +7,7 @@ import (
 	"net/http"
 
 	"github.com/selfware/selfware/access"
+	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/fsm"
 	"github.com/selfware/selfware/internal/operator/childreport"
 )
@@ -28,7 +29,7 @@ type saysInput struct {
 	Node string `query:"node" maxLength:"256" doc:"Node to ask, by name or id. The default is the node where the worker runs"`
 }
 
-func (s *Server) getChildReports(ctx context.Context, in *saysInput) (*answer[[]Says], error) {
+func (s *Server) getChildReports(ctx context.Context, in *saysInput) (*answer[[]apitype.Says], error) {
 	if !requestInfoOf(ctx).here {
 		if err := s.ensureFresh(ctx, in.Asked); err != nil {
 			return nil, err
@@ -38,24 +39,24 @@ func (s *Server) getChildReports(ctx context.Context, in *saysInput) (*answer[[]
 		case err != nil:
 			return nil, err
 		case n == nil:
-			return &answer[[]Says]{s.replicaIndex(), []Says{}}, nil
+			return &answer[[]apitype.Says]{s.replicaIndex(), []apitype.Says{}}, nil
 		case n.ID != s.cfg.Self.ID:
 			return nil, redirectToNode(ctx, "the child", n)
 		}
 	}
-	list := []Says{}
+	list := []apitype.Says{}
 	for _, p := range s.cfg.Live() {
 		r := childreport.FromProcess(p)
 		if (in.Path == "" || r.Path == in.Path) && in.mayShow(r.Path) && r.HasText() {
 			list = append(list, saysOf(r, s.cfg.Self.Name))
 		}
 	}
-	return &answer[[]Says]{s.replicaIndex(), list}, nil
+	return &answer[[]apitype.Says]{s.replicaIndex(), list}, nil
 }
 
 // saysOf converts a child's report to the type that the API returns.
-func saysOf(r childreport.Report, node string) Says {
-	return Says{
+func saysOf(r childreport.Report, node string) apitype.Says {
+	return apitype.Says{
 		Path: r.Path, Node: node, PID: r.PID, Status: r.Status, NotReady: r.NotReady, NotEnforced: r.NotEnforced,
 		Health: r.Health, Severity: r.Severity, Reason: r.Reason, Hooks: r.Hooks, Waiting: cmp.Or(r.Waiting, r.StartupFailure),
 	}
@@ -88,7 +89,7 @@ func (s *Server) findReportingNode(path, requestedNode string) (n *fsm.Node, err
 			return
 		}
 		if n.State != fsm.NodeAlive {
-			err = newProblem(http.StatusBadGateway, CodeUnreachable, fmt.Sprintf("cannot ask node %s: it %s", n.Name, describeNodeState(n.State)))
+			err = newProblem(http.StatusBadGateway, apitype.CodeUnreachable, fmt.Sprintf("cannot ask node %s: it %s", n.Name, describeNodeState(n.State)))
 		}
 	})
 	return n, err

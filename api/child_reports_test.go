@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"github.com/selfware/selfware/api"
+	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/fsm"
 	"github.com/selfware/selfware/runner"
 )
@@ -23,10 +24,10 @@ func live(of ...runner.Process) option {
 func TestSaysComesFromTheNodeThatKnows(t *testing.T) {
 	store := runner.Process{Name: "shop/store", PID: 7, Status: "at work\u2026", Health: "Unhealthy", Severity: "Warning", Reason: "503"}
 	w := shopWorld(t, 3, live(store, runner.Process{Name: "shop/quiet", PID: 8}, runner.Process{Name: "other/one", PID: 9, Health: "Healthy"}))
-	want := api.Says{Path: "shop/store", Node: "n2", PID: 7, Status: "at work\u2026", Health: "Unhealthy", Severity: "Warning", Reason: "503"}
+	want := apitype.Says{Path: "shop/store", Node: "n2", PID: 7, Status: "at work\u2026", Health: "Unhealthy", Severity: "Warning", Reason: "503"}
 	index := w.lastIndex()
 	for i, m := range w.nodes {
-		if got, err := m.client(t).Says(t.Context(), "shop/store", ""); err != nil || !slices.Equal(got, []api.Says{want}) {
+		if got, err := m.client(t).Says(t.Context(), "shop/store", ""); err != nil || !slices.Equal(got, []apitype.Says{want}) {
 			t.Errorf("asked at n%d: %+v, %v", i+1, got, err)
 		}
 		all, err := m.client(t).Says(t.Context(), "", "n2")
@@ -50,15 +51,15 @@ func TestSaysOfNobody(t *testing.T) {
 		}
 	}
 	for _, a := range []struct{ path, node, code, say string }{
-		{"", "", api.CodeBadRequest, "name a worker"},
-		{"shop/web", "", api.CodeBadRequest, "shop/web/api"},
-		{"shop/none", "", api.CodeNotFound, "shop/none"},
-		{"", "n9", api.CodeNotFound, "n9"},
+		{"", "", apitype.CodeBadRequest, "name a worker"},
+		{"shop/web", "", apitype.CodeBadRequest, "shop/web/api"},
+		{"shop/none", "", apitype.CodeNotFound, "shop/none"},
+		{"", "n9", apitype.CodeNotFound, "n9"},
 	} {
 		_, err := c.Says(t.Context(), a.path, a.node)
 		wantCode(t, err, a.code, a.say)
 	}
 	w.must(fsm.Command{Type: fsm.TypeNodeLost, Node: &fsm.NodeRef{ID: "NODE2ID", Boot: "b2", Reason: "silent"}})
 	_, err := c.Says(t.Context(), "", "n2")
-	wantCode(t, err, api.CodeUnreachable, "cannot ask node n2: it is lost")
+	wantCode(t, err, apitype.CodeUnreachable, "cannot ask node n2: it is lost")
 }

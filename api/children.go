@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/selfware/selfware/access"
+	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/supervisor"
 	"github.com/selfware/selfware/tree"
 	"github.com/selfware/selfware/usage"
@@ -20,14 +21,14 @@ const maxExplainedPerPage = 5
 
 type childrenInput struct {
 	Asked
-	ChildQuery
+	apitype.ChildQuery
 }
 
 func (s *Server) addChildrenRoute() {
 	addRoute(s, read, access.View, newGetOperation("children", "/v1/children", "trees", "List children with their CPU and memory use, sorted, filtered and in pages"), s.getChildren)
 }
 
-func (s *Server) getChildren(ctx context.Context, in *childrenInput) (*answer[ChildPage], error) {
+func (s *Server) getChildren(ctx context.Context, in *childrenInput) (*answer[apitype.ChildPage], error) {
 	if err := s.ensureFresh(ctx, in.Asked); err != nil {
 		return nil, err
 	}
@@ -54,16 +55,16 @@ func worstSeverityByPath(problems []view.Problem) map[string]view.Severity {
 // rows just for the children on the page.
 type childList struct {
 	*stateReader
-	q        ChildQuery
+	q        apitype.ChildQuery
 	words    []string
 	usage    map[string]usage.Sample
 	worst    map[string]view.Severity
 	restarts map[string]int
 }
 
-func (l *childList) buildPage(p *stateReader) (ChildPage, error) {
+func (l *childList) buildPage(p *stateReader) (apitype.ChildPage, error) {
 	l.stateReader, l.restarts, p.explained = p, p.countRestartsInLastHour(), maxExplained-maxExplainedPerPage
-	page := ChildPage{Rows: []ChildRow{}}
+	page := apitype.ChildPage{Rows: []apitype.ChildRow{}}
 	if l.q.Node != "" {
 		n, err := p.v.Node(l.q.Node)
 		if err != nil {
@@ -203,10 +204,10 @@ func (l *childList) addToTotals(t *supervisor.Tree, c supervisor.Inspected, sum 
 	}
 }
 
-func (l *childList) buildRow(c supervisor.Inspected) ChildRow {
+func (l *childList) buildRow(c supervisor.Inspected) apitype.ChildRow {
 	t, st, _ := l.findChild(c.Path())
 	sum := l.subtreeTotals(c)
-	row := ChildRow{Child: l.childStatus(st), Severity: l.worst[st.Path], Running: sum.running, Wanted: sum.wanted, CPU: sum.cpu, Memory: sum.memory, Restarts: sum.restarts}
+	row := apitype.ChildRow{Child: l.childStatus(st), Severity: l.worst[st.Path], Running: sum.running, Wanted: sum.wanted, CPU: sum.cpu, Memory: sum.memory, Restarts: sum.restarts}
 	switch {
 	case c.Worker():
 		row.MemoryLimit = sum.limit

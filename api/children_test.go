@@ -8,6 +8,7 @@ import (
 
 	"github.com/selfware/selfware/access"
 	"github.com/selfware/selfware/api"
+	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/internal/test/poll"
 	"github.com/selfware/selfware/usage"
 )
@@ -23,7 +24,7 @@ func TestPageOfChildren(t *testing.T) {
 	w.start("pay/a", w.nodes[0], 43)
 	w.start("pay/b", w.nodes[0], 44)
 	poll.Until(t, "the usage of the children", func() bool { return len(must(cl.Usage(t.Context(), ""))(t)[0].Children) > 0 })
-	for q, want := range map[api.ChildQuery]string{
+	for q, want := range map[apitype.ChildQuery]string{
 		{}:                                  "4 shop/web/api pay/a pay/b shop/store",
 		{Sort: "tree", Offset: 1, Limit: 2}: "4 pay/b shop/store",
 		{Sort: "cpu"}:                       "4 pay/b shop/store pay/a shop/web/api",
@@ -42,13 +43,13 @@ func TestPageOfChildren(t *testing.T) {
 			t.Errorf("%+v: %s, want %s", q, got, want)
 		}
 	}
-	for _, q := range []api.ChildQuery{{Sort: "size"}, {Offset: -1}, {Limit: 1001}, {Path: "shop/none"}, {Node: "n9"}} {
+	for _, q := range []apitype.ChildQuery{{Sort: "size"}, {Offset: -1}, {Limit: 1001}, {Path: "shop/none"}, {Node: "n9"}} {
 		if _, err := cl.Children(t.Context(), q); err == nil {
 			t.Errorf("%+v is accepted", q)
 		}
 	}
 	w.crashStore(false)
-	page := must(cl.Children(t.Context(), api.ChildQuery{Path: "shop", Sort: "restarts"}))(t)
+	page := must(cl.Children(t.Context(), apitype.ChildQuery{Path: "shop", Sort: "restarts"}))(t)
 	if r := page.Rows[0]; r.Child.Path != "shop/store" || r.Restarts != 1 || page.Of.Wanted != 2 || page.Of.Running != 0 {
 		t.Errorf("after a crash: %+v of %+v", r, page.Of)
 	}

@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"github.com/selfware/selfware/api"
+	"github.com/selfware/selfware/api/apitype"
 )
 
 // send opens a connection and sends text, which need not be a whole request.
@@ -77,7 +78,7 @@ func TestNoClientDelaysTheStop(t *testing.T) {
 // TestRequestsAreAnsweredDuringTheStop: a quick request finishes, and a slow one gets an error that says
 // that its outcome is unknown.
 func TestRequestsAreAnsweredDuringTheStop(t *testing.T) {
-	for takes, want := range map[time.Duration]string{100 * time.Millisecond: "is being deleted", time.Minute: api.CodeUncertain} {
+	for takes, want := range map[time.Duration]string{100 * time.Millisecond: "is being deleted", time.Minute: apitype.CodeUncertain} {
 		inBubble(t, func(t *testing.T, w *world, _ *pipes) {
 			w.must(applyShop(t))
 			w.nodes[0].before = func(ctx context.Context) error {

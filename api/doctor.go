@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/selfware/selfware/access"
+	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/doctor"
 	"github.com/selfware/selfware/fsm"
 )
@@ -93,7 +94,7 @@ func answerOnNode[T any](ctx context.Context, s *Server, in OfNode, do func() T)
 	}
 	defer s.examinations.running.Add(-1)
 	if s.examinations.running.Add(1) > maxExaminations {
-		return nil, newProblem(http.StatusServiceUnavailable, CodeBusy, "too many checks of this node are running; retry in a moment")
+		return nil, newProblem(http.StatusServiceUnavailable, apitype.CodeBusy, "too many checks of this node are running; retry in a moment")
 	}
 	return &answer[T]{s.replicaIndex(), do()}, nil
 }

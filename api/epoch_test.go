@@ -6,7 +6,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/selfware/selfware/api"
+	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/fence"
 	"github.com/selfware/selfware/fsm"
 	"github.com/selfware/selfware/tree"
@@ -19,7 +19,7 @@ func TestEpoch(t *testing.T) {
 	c := w.nodes[2].client(t)
 	first := must(c.Epoch(t.Context(), "shop/store"))(t)
 	epoch := uint64(w.epoch("shop/store"))
-	want := api.Epoch{
+	want := apitype.Epoch{
 		Path: "shop/store", Epoch: epoch, Generation: 1, Fence: fence.Token{Generation: 1, Epoch: epoch}.String(),
 		Node: "n2", Status: "running",
 	}
@@ -27,14 +27,14 @@ func TestEpoch(t *testing.T) {
 		t.Errorf("%+v, want %+v", first, want)
 	}
 	for _, path := range []string{"shop/store", "shop%2Fstore", "shop/store?stale=true"} {
-		var got api.Epoch
+		var got apitype.Epoch
 		text := read(t, get(t, "GET", w.nodes[1].web.URL+"/v1/epoch/"+path, ""))
 		if err := json.Unmarshal([]byte(text), &got); err != nil || got != first {
 			t.Errorf("%s: %s (%v)", path, text, err)
 		}
 	}
 	for path, code := range map[string]string{
-		"shop/nobody": api.CodeNotFound, "nobody/a": api.CodeNotFound, "shop": api.CodeBadRequest, "shop/web": api.CodeBadRequest,
+		"shop/nobody": apitype.CodeNotFound, "nobody/a": apitype.CodeNotFound, "shop": apitype.CodeBadRequest, "shop/web": apitype.CodeBadRequest,
 	} {
 		_, err := c.Epoch(t.Context(), path)
 		wantCode(t, err, code)

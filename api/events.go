@@ -16,6 +16,7 @@ import (
 	"github.com/danielgtaylor/huma/v2/adapters/humago"
 
 	"github.com/selfware/selfware/access"
+	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/fsm"
 	"github.com/selfware/selfware/internal/operator/eventcode"
 )
@@ -66,14 +67,14 @@ func parseCursor(text string) (eventCursor, error) {
 
 // eventsAfter returns the events after a position. The error is a Problem if some of them are no longer
 // kept.
-func (s *Server) eventsAfter(in Asked, at eventCursor, limit int) (events []Event, err error) {
+func (s *Server) eventsAfter(in Asked, at eventCursor, limit int) (events []apitype.Event, err error) {
 	s.readStateFor(in, func(p *stateReader) {
 		records, complete := p.v.Records(at.index, at.n, limit)
 		if !complete {
 			err = eventsGoneProblem(p.v, at)
 			return
 		}
-		events = make([]Event, len(records))
+		events = make([]apitype.Event, len(records))
 		for i, r := range records {
 			events[i] = p.convertEvent(r)
 		}
@@ -81,8 +82,8 @@ func (s *Server) eventsAfter(in Asked, at eventCursor, limit int) (events []Even
 	return events, err
 }
 
-func (p *stateReader) convertEvent(r fsm.Record) Event {
-	ev := Event{
+func (p *stateReader) convertEvent(r fsm.Record) apitype.Event {
+	ev := apitype.Event{
 		Index: r.Index, N: r.N, At: time.UnixMilli(r.Wall).UTC(), Kind: string(r.Kind), Node: p.names.nameOf(r.Node),
 		Sentence: p.names.replaceIDs(r.Sentence),
 	}
@@ -98,7 +99,7 @@ func (p *stateReader) convertEvent(r fsm.Record) Event {
 
 // eventsGoneProblem returns the error for a position whose events are no longer kept. It names the start
 // of the history, which is the first log entry that still has all its records.
-func eventsGoneProblem(v fsm.View, at eventCursor) *Problem {
+func eventsGoneProblem(v fsm.View, at eventCursor) *apitype.Problem {
 	begins := v.Index()
 	if first, _ := v.Records(0, -1, 1); len(first) > 0 {
 		begins = first[0].Index
@@ -106,7 +107,7 @@ func eventsGoneProblem(v fsm.View, at eventCursor) *Problem {
 			begins++
 		}
 	}
-	return newProblem(http.StatusGone, CodeGone, fmt.Sprintf(
+	return newProblem(http.StatusGone, apitype.CodeGone, fmt.Sprintf(
 		"cannot go back to %s: the history begins at index %d; ask for the events since %d", at, begins, begins-1))
 }
 
@@ -119,13 +120,13 @@ type eventsInput struct {
 
 func (in *eventsInput) filterPath() string { return cmp.Or(in.Path, in.tree) }
 
-func (s *Server) listEvents(ctx context.Context, in *eventsInput) (*answer[[]Event], error) {
+func (s *Server) listEvents(ctx context.Context, in *eventsInput) (*answer[[]apitype.Event], error) {
 	if err := s.ensureFresh(ctx, in.Asked); err != nil {
 		return nil, err
 	}
 	index := s.replicaIndex()
 	if in.Since == "" {
-		return &answer[[]Event]{index, s.latestEvents(in)}, nil
+		return &answer[[]apitype.Event]{index, s.latestEvents(in)}, nil
 	}
 	at, err := parseCursor(in.Since)
 	if err != nil {
@@ -139,13 +140,13 @@ func (s *Server) listEvents(ctx context.Context, in *eventsInput) (*answer[[]Eve
 	if err != nil {
 		return nil, err
 	}
-	events = slices.DeleteFunc(events, func(e Event) bool { return !e.About(in.filterPath()) })
-	return &answer[[]Event]{index, events[:min(len(events), in.Limit)]}, nil
+	events = slices.DeleteFunc(events, func(e apitype.Event) bool { return !e.About(in.filterPath()) })
+	return &answer[[]apitype.Event]{index, events[:min(len(events), in.Limit)]}, nil
 }
 
 // latestEvents returns the most recent events that match the input, oldest first.
-func (s *Server) latestEvents(in *eventsInput) []Event {
-	events := []Event{}
+func (s *Server) latestEvents(in *eventsInput) []apitype.Event {
+	events := []apitype.Event{}
 	s.readStateFor(in.Asked, func(p *stateReader) {
 		records, _ := p.v.Records(0, -1, fsm.MaxRecords)
 		for _, r := range slices.Backward(records) {
@@ -207,7 +208,7 @@ type eventStream struct {
 // sendEvents writes the existing events and then each new event, until ctx ends, the client is too slow
 // (writeTimeout), or this node no longer leads.
 func (f *eventStream) sendEvents(ctx context.Context) error {
-	alive, leads := time.NewTicker(KeepAlive), time.NewTicker(time.Second)
+	alive, leads := time.NewTicker(apitype.KeepAlive), time.NewTicker(time.Second)
 	defer alive.Stop()
 	defer leads.Stop()
 	// First send only the position, so that a client can resume even if it gets no event.

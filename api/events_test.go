@@ -12,10 +12,11 @@ import (
 	"testing"
 
 	"github.com/selfware/selfware/api"
+	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/fsm"
 )
 
-func places(events []api.Event) []string {
+func places(events []apitype.Event) []string {
 	var ids []string
 	for _, ev := range events {
 		ids = append(ids, fmt.Sprintf("%d.%d", ev.Index, ev.N))
@@ -70,12 +71,12 @@ func TestForgottenEventsAreGone(t *testing.T) {
 	c := w.nodes[1].client(t)
 	_, err := c.Events(t.Context(), "1", 10)
 	begins := w.index - fsm.MaxRecords + 1
-	wantCode(t, err, api.CodeGone, fmt.Sprintf("history begins at index %d", begins))
-	if err.(*api.Problem).Status != http.StatusGone {
-		t.Errorf("status %d", err.(*api.Problem).Status)
+	wantCode(t, err, apitype.CodeGone, fmt.Sprintf("history begins at index %d", begins))
+	if err.(*apitype.Problem).Status != http.StatusGone {
+		t.Errorf("status %d", err.(*apitype.Problem).Status)
 	}
-	err = c.Follow(t.Context(), "0", func(api.Event) error { return nil })
-	wantCode(t, err, api.CodeGone, "history begins")
+	err = c.Follow(t.Context(), "0", func(apitype.Event) error { return nil })
+	wantCode(t, err, apitype.CodeGone, "history begins")
 	events := must(c.Events(t.Context(), fmt.Sprint(begins-1), 10))(t)
 	if len(events) != 10 || events[0].Index != begins {
 		t.Errorf("events %q, want from %d", places(events), begins)
@@ -153,14 +154,14 @@ func TestFollowOverEverything(t *testing.T) {
 	c := w.nodes[2].client(t)
 	ctx, cancel := context.WithCancel(t.Context())
 	defer cancel()
-	var got []api.Event
+	var got []apitype.Event
 	steps := []func(){
 		func() { w.lead(w.nodes[1]); w.noise(1) },                      // the stream ends
 		func() { w.lead(nil); w.noise(1); w.lead(w.nodes[0]) },         // nobody leads for a while
 		func() { w.nodes[2].web.CloseClientConnections(); w.noise(3) }, // the connection breaks
 		func() { w.lead(w.nodes[2]); w.noise(2); w.nodes[2].web.CloseClientConnections() },
 	}
-	err := c.Follow(ctx, "0", func(ev api.Event) error {
+	err := c.Follow(ctx, "0", func(ev apitype.Event) error {
 		got = append(got, ev)
 		switch {
 		case ev.Index < w.lastIndex():
@@ -186,7 +187,7 @@ func TestFollowManyEventsInOrder(t *testing.T) {
 	w.noise(2000)
 	errEnough := errors.New("enough")
 	at, n := uint64(0), 0
-	err := w.nodes[1].client(t).Follow(t.Context(), "0", func(ev api.Event) error {
+	err := w.nodes[1].client(t).Follow(t.Context(), "0", func(ev apitype.Event) error {
 		if ev.Index <= at {
 			t.Errorf("%d after %d", ev.Index, at)
 		}
@@ -205,7 +206,7 @@ func TestFollowOfANodeThatIsNotThere(t *testing.T) {
 	w := newWorld(t, 1)
 	c := w.nodes[0].client(t)
 	w.nodes[0].web.Close()
-	err := c.Follow(t.Context(), "", func(api.Event) error { return nil })
+	err := c.Follow(t.Context(), "", func(apitype.Event) error { return nil })
 	if err == nil || !strings.Contains(err.Error(), "cannot reach the node at") {
 		t.Errorf("error %v", err)
 	}
@@ -219,7 +220,7 @@ func TestStaleStreamIsOfTheNodeItself(t *testing.T) {
 	w.lead(nil)
 	errEnough := errors.New("enough")
 	n := 0
-	err := w.nodes[1].client(t).Stale().Follow(t.Context(), "0", func(api.Event) error {
+	err := w.nodes[1].client(t).Stale().Follow(t.Context(), "0", func(apitype.Event) error {
 		if n++; n == 1 {
 			w.noise(1)
 		}
@@ -238,8 +239,8 @@ func TestStreamsAreCounted(t *testing.T) {
 	for range 2 {
 		openStream(t, w.nodes[0].web.URL+"/v1/events/stream").next()
 	}
-	err := w.nodes[0].client(t).Follow(t.Context(), "", func(api.Event) error { return nil })
-	wantCode(t, err, api.CodeBusy)
+	err := w.nodes[0].client(t).Follow(t.Context(), "", func(apitype.Event) error { return nil })
+	wantCode(t, err, apitype.CodeBusy)
 	must(w.nodes[0].client(t).Status(t.Context()))(t) // other requests are not concerned
 }
 
@@ -255,7 +256,7 @@ func TestEventsOfPath(t *testing.T) {
 		must(c.Verb(t.Context(), "stop", "busy/a", ""))(t)
 		must(c.Verb(t.Context(), "start", "busy/a", ""))(t)
 	}
-	about := func(events []api.Event) (all string) {
+	about := func(events []apitype.Event) (all string) {
 		for _, e := range events {
 			all += e.Kind + " " + e.Path + ", "
 		}

@@ -13,6 +13,7 @@ import (
 	"github.com/danielgtaylor/huma/v2/adapters/humago"
 
 	"github.com/selfware/selfware/access"
+	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/fsm"
 	"github.com/selfware/selfware/internal/operator/cmdline"
 	"github.com/selfware/selfware/internal/process/execstream"
@@ -39,7 +40,7 @@ const (
 type execInput struct {
 	Upgrade string `header:"Upgrade" required:"true" enum:"selfware-exec" doc:"The protocol to switch to"`
 	By      string `header:"X-Selfware-By" default:"api" maxLength:"256" doc:"Name of the caller, which is recorded with the event"`
-	Body    Exec
+	Body    apitype.Exec
 }
 
 func (s *Server) addExecRoutes() {
@@ -51,17 +52,17 @@ func (s *Server) addExecRoutes() {
 	addRoute(s, execute, access.Admin, route, s.execInWorker)
 }
 
-func cannotExecError(path, format string, args ...any) *Problem {
-	return newProblem(http.StatusConflict, CodeRefused, "cannot run a command in "+path+": "+fmt.Sprintf(format, args...))
+func cannotExecError(path, format string, args ...any) *apitype.Problem {
+	return newProblem(http.StatusConflict, apitype.CodeRefused, "cannot run a command in "+path+": "+fmt.Sprintf(format, args...))
 }
 
-func (s *Server) getExecTarget(ctx context.Context, in *PathInput) (*answer[ExecTarget], error) {
-	return answerRead(ctx, s, in.Asked, func(p *stateReader) (ExecTarget, error) {
+func (s *Server) getExecTarget(ctx context.Context, in *PathInput) (*answer[apitype.ExecTarget], error) {
+	return answerRead(ctx, s, in.Asked, func(p *stateReader) (apitype.ExecTarget, error) {
 		worker, n, err := s.chooseExecWorker(p, requestInfoOf(ctx).rights, in.Path)
 		if err != nil {
-			return ExecTarget{}, err
+			return apitype.ExecTarget{}, err
 		}
-		return ExecTarget{Path: worker.Path, Epoch: uint64(worker.Epoch), Node: n.Name, Ready: isReadyForExec(worker)}, nil
+		return apitype.ExecTarget{Path: worker.Path, Epoch: uint64(worker.Epoch), Node: n.Name, Ready: isReadyForExec(worker)}, nil
 	})
 }
 
@@ -245,7 +246,7 @@ func (s *Server) admitExec(ctx context.Context, in *execInput) (err error) {
 		return err
 	}
 	if worker.Path != in.Body.Path || uint64(worker.Epoch) != in.Body.Epoch && !in.Body.NewContainer {
-		return newProblem(http.StatusConflict, CodeConflict, "cannot run a command in "+in.Body.Path+": it has been restarted meanwhile; try again")
+		return newProblem(http.StatusConflict, apitype.CodeConflict, "cannot run a command in "+in.Body.Path+": it has been restarted meanwhile; try again")
 	}
 	event := fsm.Exec{Path: worker.Path, Epoch: worker.Epoch, Program: recordedProgram(in.Body.Command[0])}
 	if err := s.recordExec(ctx, in, event); err != nil {
@@ -304,7 +305,7 @@ func (s *Server) reserveExec(rights access.Rights) (release func(), err error) {
 	}
 	release()
 	metrics.LimitExecs.Reached()
-	return nil, newProblem(http.StatusServiceUnavailable, CodeBusy, fmt.Sprintf("node %s is already running %s; end one of them first", s.cfg.Self.Name, full))
+	return nil, newProblem(http.StatusServiceUnavailable, apitype.CodeBusy, fmt.Sprintf("node %s is already running %s; end one of them first", s.cfg.Self.Name, full))
 }
 
 // passOnExec connects a client to the node that has accepted its exec request, until one of them closes its

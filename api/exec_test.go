@@ -11,6 +11,7 @@ import (
 
 	"github.com/selfware/selfware/access"
 	"github.com/selfware/selfware/api"
+	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/fsm"
 	"github.com/selfware/selfware/internal/operator/execclient"
 	"github.com/selfware/selfware/internal/process/execstream"
@@ -58,8 +59,8 @@ func startExecTree(t *testing.T, w *world) {
 	w.start("shop/root", w.nodes[0], 42)
 }
 
-func (w *world) execRequest(path string, command ...string) api.Exec {
-	return api.Exec{Path: path, Epoch: uint64(w.epoch(path)), Command: command}
+func (w *world) execRequest(path string, command ...string) apitype.Exec {
+	return apitype.Exec{Path: path, Epoch: uint64(w.epoch(path)), Command: command}
 }
 
 func TestExecRunsOnTheNodeOfTheChild(t *testing.T) {
@@ -90,12 +91,12 @@ func TestExecRefusals(t *testing.T) {
 		"shop": "is a supervisor", "shop/job": "run-job shop/job", "shop/fn": "Go function", "shop/idle": "start shop/idle", "shop/web/1": "why shop/web/1",
 	} {
 		_, err := c.ExecTarget(t.Context(), path)
-		wantCode(t, err, api.CodeRefused, say)
+		wantCode(t, err, apitype.CodeRefused, say)
 	}
-	_, err := c.Exec(t.Context(), api.Exec{Path: "shop/root", Epoch: 1, Command: []string{"sh"}})
-	wantCode(t, err, api.CodeConflict, "restarted")
+	_, err := c.Exec(t.Context(), apitype.Exec{Path: "shop/root", Epoch: 1, Command: []string{"sh"}})
+	wantCode(t, err, apitype.CodeConflict, "restarted")
 	_, err = c.Exec(t.Context(), w.execRequest("shop/root", "sh", "a\x00"))
-	wantCode(t, err, api.CodeBadRequest, "zero byte")
+	wantCode(t, err, apitype.CodeBadRequest, "zero byte")
 
 	body := fmt.Sprintf(`{"path":"shop/root","epoch":%d,"command":["sh"]}`, w.epoch("shop/root"))
 	for _, m := range w.nodes {
@@ -162,7 +163,7 @@ func TestExecsAreCounted(t *testing.T) {
 		defer last.Close()
 	}
 	_, err := c.Exec(t.Context(), request)
-	wantCode(t, err, api.CodeBusy, "16 commands")
+	wantCode(t, err, apitype.CodeBusy, "16 commands")
 	last.Close()
 	poll.Until(t, "a free slot", func() bool {
 		conn, err := c.Exec(t.Context(), request)
@@ -204,17 +205,17 @@ func TestNewContainerBesideARunningService(t *testing.T) {
 	w.must(fsm.Command{Type: fsm.TypeApplyTree, Tree: parsed(t, file)})
 	c := w.nodes[2].client(t)
 	run := func(path string, isNew bool) error {
-		_, conn, err := execclient.Start(t.Context(), c, api.Exec{Path: path, Command: []string{"sh"}, NewContainer: isNew})
+		_, conn, err := execclient.Start(t.Context(), c, apitype.Exec{Path: path, Command: []string{"sh"}, NewContainer: isNew})
 		if err == nil {
 			conn.Close()
 		}
 		return err
 	}
-	wantCode(t, run("t/web", false), api.CodeRefused, "add --new")
+	wantCode(t, run("t/web", false), apitype.CodeRefused, "add --new")
 	errs := []error{run("t/web", true)}
 	w.start("t/db", w.nodes[0], 43)
 	w.start("t/web/1", w.nodes[1], 44)
-	wantCode(t, run("t/db", true), api.CodeRefused, "leave out --new, or stop it first")
+	wantCode(t, run("t/db", true), apitype.CodeRefused, "leave out --new, or stop it first")
 	errs = append(errs, run("t/web", true), run("t/db", false))
 	exit := tree.ChildEvent{Path: "t/db", Epoch: w.epoch("t/db"), Type: tree.EventExited, Reason: tree.ExitKilled}
 	must(c.Verb(t.Context(), "stop", "t/db", ""))(t)

@@ -5,6 +5,7 @@ import (
 	"context"
 	"slices"
 
+	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/cluster/decide"
 	"github.com/selfware/selfware/fsm"
 	"github.com/selfware/selfware/internal/operator/downtime"
@@ -14,7 +15,7 @@ import (
 
 // Explain computes the downtimes of the workers at and below a path in a tree, using the timings of a
 // profile. It fails if there is no such profile.
-func Explain(profile string, s tree.Spec, under string) (Explanation, error) {
+func Explain(profile string, s tree.Spec, under string) (apitype.Explanation, error) {
 	return downtime.Explain(profile, s, under)
 }
 
@@ -23,9 +24,9 @@ type explainInput struct {
 	Path string `query:"path" maxLength:"8192" doc:"Path of a worker, a supervisor or a tree; all trees if empty" example:"shop/web"`
 }
 
-func (s *Server) getExplanation(ctx context.Context, in *explainInput) (*answer[Explanation], error) {
-	return answerRead(ctx, s, in.Asked, func(p *stateReader) (Explanation, error) {
-		all := Explanation{Profile: profileOrDefault(s.cfg.Self.Profile), Children: []Explained{}}
+func (s *Server) getExplanation(ctx context.Context, in *explainInput) (*answer[apitype.Explanation], error) {
+	return answerRead(ctx, s, in.Asked, func(p *stateReader) (apitype.Explanation, error) {
+		all := apitype.Explanation{Profile: profileOrDefault(s.cfg.Self.Profile), Children: []apitype.Explained{}}
 		names := p.treeNames()
 		if in.Path != "" {
 			if _, _, err := p.findChild(in.Path); err != nil {

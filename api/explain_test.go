@@ -3,7 +3,7 @@ package api_test
 import (
 	"testing"
 
-	"github.com/selfware/selfware/api"
+	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/cluster/decide"
 )
 
@@ -35,6 +35,6 @@ func TestExplain(t *testing.T) {
 	}
 	for _, path := range []string{"nobody", "shop/nobody"} {
 		_, err := c.Explain(t.Context(), path)
-		wantCode(t, err, api.CodeNotFound)
+		wantCode(t, err, apitype.CodeNotFound)
 	}
 }

@@ -10,6 +10,7 @@ import (
 	"github.com/danielgtaylor/huma/v2"
 
 	"github.com/selfware/selfware/access"
+	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/fsm"
 	"github.com/selfware/selfware/internal/shipping/fileapi"
 	"github.com/selfware/selfware/internal/shipping/folder"
@@ -87,25 +88,25 @@ func (s *Server) fileCoordinator() (*leader.Coordinator, error) {
 		return nil, err
 	}
 	if s.cfg.Shipping == nil {
-		return nil, newProblem(http.StatusConflict, CodeRefused, "the leader has no store, so the cluster cannot use `image` or `files`")
+		return nil, newProblem(http.StatusConflict, apitype.CodeRefused, "the leader has no store, so the cluster cannot use `image` or `files`")
 	}
 	return s.cfg.Shipping, nil
 }
 
 // storeProblem converts an error of a node's store into an answer.
-func storeProblem(node string, err error) *Problem {
+func storeProblem(node string, err error) *apitype.Problem {
 	text := fmt.Sprintf("node %s: %v", node, err)
 	switch {
 	case errors.Is(err, store.ErrBadInput):
 		return badRequest("%v", err)
 	case errors.Is(err, store.ErrNoSpace):
-		return newProblem(http.StatusConflict, CodeRefused, text+"; free disk space there, then apply again")
+		return newProblem(http.StatusConflict, apitype.CodeRefused, text+"; free disk space there, then apply again")
 	case errors.Is(err, store.ErrUnusable):
-		return newProblem(http.StatusConflict, CodeRefused, text)
+		return newProblem(http.StatusConflict, apitype.CodeRefused, text)
 	case errors.Is(err, store.ErrNotFound), errors.Is(err, store.ErrConflict):
-		return newProblem(http.StatusConflict, CodeConflict, text)
+		return newProblem(http.StatusConflict, apitype.CodeConflict, text)
 	}
-	return newProblem(http.StatusBadGateway, CodeUnreachable, text)
+	return newProblem(http.StatusBadGateway, apitype.CodeUnreachable, text)
 }
 
 func (s *Server) getTreeFiles(ctx context.Context, in *treeFilesInput) (*answer[fileapi.TreeFiles], error) {
@@ -208,7 +209,7 @@ func (s *Server) beginUpload(ctx context.Context, in *beginUploadInput) (*answer
 	return &answer[fileapi.MissingBlocks]{s.replicaIndex(), fileapi.MissingBlocks{Complete: upload.Complete, Blocks: upload.Missing}}, nil
 }
 
-func (s *Server) uploadBlocks(ctx context.Context, in *folderInput) (*answer[Done], error) {
+func (s *Server) uploadBlocks(ctx context.Context, in *folderInput) (*answer[apitype.Done], error) {
 	c, err := s.fileCoordinator()
 	if err != nil {
 		return nil, err
@@ -219,7 +220,7 @@ func (s *Server) uploadBlocks(ctx context.Context, in *folderInput) (*answer[Don
 	return s.doneAnswer("the blocks are stored"), nil
 }
 
-func (s *Server) finishUpload(ctx context.Context, in *folderInput) (*answer[Done], error) {
+func (s *Server) finishUpload(ctx context.Context, in *folderInput) (*answer[apitype.Done], error) {
 	c, err := s.fileCoordinator()
 	if err != nil {
 		return nil, err

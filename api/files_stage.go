@@ -8,6 +8,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/fsm"
 	"github.com/selfware/selfware/internal/shipping/fileapi"
 	"github.com/selfware/selfware/internal/shipping/leader"
@@ -164,7 +165,7 @@ func (s *Server) submitWithFiles(ctx context.Context, cmd fsm.Command) (r fsm.Re
 			return r, err
 		}
 		if ctx.Err() != nil || time.Since(began) >= fetchWait {
-			return r, newProblem(http.StatusServiceUnavailable, CodeBusy, err.Error()+"; "+textutil.NothingWasDone+", but the nodes keep fetching, so retry in a moment")
+			return r, newProblem(http.StatusServiceUnavailable, apitype.CodeBusy, err.Error()+"; "+textutil.NothingWasDone+", but the nodes keep fetching, so retry in a moment")
 		}
 	}
 }

@@ -16,7 +16,7 @@ import (
 	"testing"
 
 	"github.com/selfware/selfware/access"
-	"github.com/selfware/selfware/api"
+	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/api/client"
 	"github.com/selfware/selfware/fsm"
 	"github.com/selfware/selfware/internal/shipping/clusterbackup"
@@ -247,9 +247,9 @@ func TestEveryWayToApplyChecksTheFiles(t *testing.T) {
 	w.mustApply(shippedShop)
 	before := w.lastIndex()
 	_, err := c.Apply(t.Context(), "shop", shippedShop, "")
-	wantCode(t, err, api.CodeBadRequest, "shop/api", "selfware-node apply")
+	wantCode(t, err, apitype.CodeBadRequest, "shop/api", "selfware-node apply")
 	_, err = c.ApplyAll(t.Context(), []string{other, shippedShop})
-	wantCode(t, err, api.CodeBadRequest, "shop/api", "selfware-node apply")
+	wantCode(t, err, apitype.CodeBadRequest, "shop/api", "selfware-node apply")
 	if p := must(c.Plan(t.Context(), shippedShop))(t); !strings.Contains(p.Refusal, "selfware-node apply") {
 		t.Errorf("%+v", p)
 	}
@@ -260,7 +260,7 @@ func TestEveryWayToApplyChecksTheFiles(t *testing.T) {
 	attempts.Go(func() { _, errs[2] = c.RevertTo(t.Context(), "shop", 1) })
 	attempts.Wait()
 	for _, err := range errs {
-		wantCode(t, err, api.CodeRefused, "no reachable node has the files of shop/api")
+		wantCode(t, err, apitype.CodeRefused, "no reachable node has the files of shop/api")
 	}
 	if w.lastIndex() != before {
 		t.Error("something was applied")
@@ -279,11 +279,11 @@ func TestFilesNeedLevel2(t *testing.T) {
 	t.Parallel()
 	file := upload.File{Text: shippedShop}
 	_, _, err := upload.Apply(t.Context(), newWorld(t, 1).nodes[0].client(t), file, upload.Options{})
-	wantCode(t, err, api.CodeRefused, "`files` needs level 2")
+	wantCode(t, err, apitype.CodeRefused, "`files` needs level 2")
 
 	version02 := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		w.WriteHeader(http.StatusNotFound)
-		_ = json.NewEncoder(w).Encode(api.Problem{Code: api.CodeNotFound, Detail: "there is no GET " + r.URL.Path + "; /openapi.json lists all routes"})
+		_ = json.NewEncoder(w).Encode(apitype.Problem{Code: apitype.CodeNotFound, Detail: "there is no GET " + r.URL.Path + "; /openapi.json lists all routes"})
 	}))
 	defer version02.Close()
 	_, _, err = upload.Apply(t.Context(), must(client.New(client.Config{API: version02.URL, Timeout: poll.Deadline}))(t), file, upload.Options{})

@@ -17,6 +17,7 @@ import (
 	"github.com/hashicorp/raft"
 
 	"github.com/selfware/selfware/api"
+	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/api/client"
 	"github.com/selfware/selfware/fsm"
 	"github.com/selfware/selfware/internal/shipping/folder"
@@ -170,11 +171,11 @@ func (w *filesWorld) file(text string) upload.File {
 // client returns a client of the last node, which forwards requests unless it leads.
 func (w *filesWorld) client() *client.Client { return w.nodes[len(w.nodes)-1].client(w.t) }
 
-func (w *filesWorld) apply(text string, opts upload.Options) (api.Done, upload.Result, error) {
+func (w *filesWorld) apply(text string, opts upload.Options) (apitype.Done, upload.Result, error) {
 	return upload.Apply(w.t.Context(), w.client(), w.file(text), opts)
 }
 
-func (w *filesWorld) mustApply(text string) (api.Done, upload.Result) {
+func (w *filesWorld) mustApply(text string) (apitype.Done, upload.Result) {
 	w.t.Helper()
 	done, result, err := w.apply(text, upload.Options{})
 	if err != nil {

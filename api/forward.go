@@ -33,7 +33,7 @@ type attemptResult struct {
 	done bool // the answer has been written
 	// problem is the error to report if done is false. retry is true if another attempt is safe and may
 	// succeed.
-	problem *Problem
+	problem *apitype.Problem
 	retry   bool
 }
 
@@ -89,7 +89,7 @@ func (s *Server) attemptRequest(w http.ResponseWriter, j *bufferedRequest) attem
 	to.id, to.addr = s.cfg.Cluster.Leader()
 	if to.id == "" || to.id == s.cfg.Self.ID {
 		if j.stale {
-			return attemptResult{problem: newProblem(http.StatusServiceUnavailable, CodeNoLeader,
+			return attemptResult{problem: newProblem(http.StatusServiceUnavailable, apitype.CodeNoLeader,
 				"the cluster has no leader at the moment, and this node has no copy of the state, because it has no vote; ask a node that votes")}
 		}
 		return attemptResult{retry: true, problem: noLeaderProblem("the cluster has no leader at the moment")}
@@ -103,8 +103,8 @@ func (s *Server) hasReplica() bool {
 	return slices.ContainsFunc(s.cfg.Peers(), func(p RaftServer) bool { return p.ID == s.cfg.Self.ID })
 }
 
-func noLeaderProblem(why string) *Problem {
-	return newProblem(http.StatusServiceUnavailable, CodeNoLeader,
+func noLeaderProblem(why string) *apitype.Problem {
+	return newProblem(http.StatusServiceUnavailable, apitype.CodeNoLeader,
 		why+"; "+textutil.NothingWasDone+". If this persists, check that a majority of the voters is running: selfware-node status --stale")
 }
 
@@ -117,11 +117,11 @@ func (s *Server) checkAnswer(j *bufferedRequest, h http.Header) *attemptResult {
 	case h.Get(headerRedirectID) != "":
 		j.redirect = targetNode{h.Get(headerRedirectID), h.Get(headerRedirectAddr), cmp.Or(h.Get(headerRedirectRights), "true")}
 		return &attemptResult{retry: true, problem: s.unreachableProblem(j.redirect.id, errors.New("there was no time left to ask it"))}
-	case code == CodeNoLeader:
+	case code == apitype.CodeNoLeader:
 		return &attemptResult{retry: true, problem: noLeaderProblem("the leader has changed, and there is no new one yet")}
-	case code == CodeUncertain && j.kind.isRetryable():
+	case code == apitype.CodeUncertain && j.kind.isRetryable():
 		return &attemptResult{retry: true, problem: uncertainProblem(j, "the leader changed while the request was under way")}
-	case j.maybeDone != nil && !(&Problem{Code: code}).Settles():
+	case j.maybeDone != nil && !(&apitype.Problem{Code: code}).Settles():
 		return &attemptResult{problem: j.maybeDone}
 	}
 	return nil
@@ -129,8 +129,8 @@ func (s *Server) checkAnswer(j *bufferedRequest, h http.Header) *attemptResult {
 
 // rememberUncertain returns the error to report for a write. Once an attempt may have carried out the
 // write, the error stays "uncertain", because a later failure says nothing about the earlier attempt.
-func (j *bufferedRequest) rememberUncertain(p *Problem) *Problem {
-	if j.kind == write && p.Code == CodeUncertain && j.maybeDone == nil {
+func (j *bufferedRequest) rememberUncertain(p *apitype.Problem) *apitype.Problem {
+	if j.kind == write && p.Code == apitype.CodeUncertain && j.maybeDone == nil {
 		j.maybeDone = p
 	}
 	if j.maybeDone != nil {
@@ -139,19 +139,19 @@ func (j *bufferedRequest) rememberUncertain(p *Problem) *Problem {
 	return p
 }
 
-func uncertainProblem(j *bufferedRequest, why string) *Problem {
+func uncertainProblem(j *bufferedRequest, why string) *apitype.Problem {
 	advice := "send it again"
 	switch {
 	case j.kind == write:
-		advice = checkFirstAdvice + ", or send it with the same " + HeaderKey
+		advice = checkFirstAdvice + ", or send it with the same " + apitype.HeaderKey
 	case !j.kind.isRetryable():
 		advice = checkFirstAdvice
 	}
-	return newProblem(http.StatusServiceUnavailable, CodeUncertain, why+"; "+advice)
+	return newProblem(http.StatusServiceUnavailable, apitype.CodeUncertain, why+"; "+advice)
 }
 
-func (s *Server) unreachableProblem(node string, err error) *Problem {
-	return newProblem(http.StatusBadGateway, CodeUnreachable,
+func (s *Server) unreachableProblem(node string, err error) *apitype.Problem {
+	return newProblem(http.StatusBadGateway, apitype.CodeUnreachable,
 		fmt.Sprintf("cannot reach node %s: %v", s.currentNodeNames().nameOf(node), err))
 }
 

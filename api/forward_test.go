@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/selfware/selfware/api"
+	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/api/client"
 	"github.com/selfware/selfware/cluster"
 	"github.com/selfware/selfware/fsm"
@@ -102,7 +103,7 @@ func TestRequestsWaitForALeader(t *testing.T) {
 	held(t, func() {
 		until(t, "the node looks for a leader again and again", func() bool { return looks.Load() > 3 })
 		w.lead(w.nodes[2])
-	}, func() (api.Done, error) { return c.Apply(t.Context(), "shop", shop, "") })
+	}, func() (apitype.Done, error) { return c.Apply(t.Context(), "shop", shop, "") })
 	if w.treesNamed("shop") != 1 {
 		t.Errorf("the tree was applied %d times", w.treesNamed("shop"))
 	}
@@ -111,16 +112,16 @@ func TestRequestsWaitForALeader(t *testing.T) {
 	held(t, func() {
 		until(t, "the node looks for a leader again and again", func() bool { return looks.Load() > 3 })
 		w.lead(w.nodes[1]) // itself, this time
-	}, func() (api.Status, error) { return c.Status(t.Context()) })
+	}, func() (apitype.Status, error) { return c.Status(t.Context()) })
 }
 
 func TestHoldingEnds(t *testing.T) {
 	w := newWorld(t, 2, func(c *api.Config) { c.HoldFor = 30 * time.Millisecond })
 	w.lead(nil)
 	_, err := w.nodes[1].client(t).Status(t.Context())
-	wantCode(t, err, api.CodeNoLeader, "has no leader", "majority", "30ms")
-	if err.(*api.Problem).Status != http.StatusServiceUnavailable {
-		t.Errorf("status %d", err.(*api.Problem).Status)
+	wantCode(t, err, apitype.CodeNoLeader, "has no leader", "majority", "30ms")
+	if err.(*apitype.Problem).Status != http.StatusServiceUnavailable {
+		t.Errorf("status %d", err.(*apitype.Problem).Status)
 	}
 }
 
@@ -140,7 +141,7 @@ func TestANodeWithoutAVoteDoesNotLookEmpty(t *testing.T) {
 	}
 	w.lead(nil)
 	_, err := c.Status(t.Context())
-	wantCode(t, err, api.CodeNoLeader, "no copy of the state")
+	wantCode(t, err, apitype.CodeNoLeader, "no copy of the state")
 }
 
 func TestAForwardedRequestIsNotForwardedAgain(t *testing.T) {
@@ -154,7 +155,7 @@ func TestAForwardedRequestIsNotForwardedAgain(t *testing.T) {
 			t.Errorf("n3 looked for a leader %d times: it must only say that it is none", n)
 		}
 		w.nodes[1].set(func() { w.nodes[1].believe = nil })
-	}, func() (api.Status, error) { return c.Status(t.Context()) })
+	}, func() (apitype.Status, error) { return c.Status(t.Context()) })
 }
 
 func TestALeaderThatCannotBeReached(t *testing.T) {
@@ -164,7 +165,7 @@ func TestALeaderThatCannotBeReached(t *testing.T) {
 	done := held(t, func() {
 		until(t, "n2 dials n1", func() bool { return w.nodes[0].dials.Load() > 2 })
 		w.lead(w.nodes[2])
-	}, func() (api.Done, error) { return c.Transfer(t.Context(), "n2") }) // not even once-only requests are lost
+	}, func() (apitype.Done, error) { return c.Transfer(t.Context(), "n2") }) // not even once-only requests are lost
 	if !strings.Contains(done.Message, "n2") || w.leads() != w.nodes[1] {
 		t.Errorf("done %+v", done)
 	}
@@ -206,7 +207,7 @@ func TestUncertainStaysUncertain(t *testing.T) {
 		"the next leader refuses it for its form": func(w *world) {
 			w.nodes[2].set(func() {
 				w.nodes[2].before = func(context.Context) error {
-					return &api.Problem{Status: 400, Code: api.CodeBadRequest, Detail: "unknown key"}
+					return &apitype.Problem{Status: 400, Code: apitype.CodeBadRequest, Detail: "unknown key"}
 				}
 			})
 			w.lead(w.nodes[2])
@@ -221,7 +222,7 @@ func TestUncertainStaysUncertain(t *testing.T) {
 					return cluster.ErrUncertain
 				}
 				_, err := w.nodes[asked].client(t).Apply(t.Context(), "shop", shop, "")
-				wantCode(t, err, api.CodeUncertain, "may or may not have been done")
+				wantCode(t, err, apitype.CodeUncertain, "may or may not have been done")
 				if !client.Uncertain(err) {
 					t.Error("the client takes it for certain")
 				}
@@ -249,7 +250,7 @@ func TestUncertainWhenTheNodeStops(t *testing.T) {
 	}()
 	until(t, "the node looks for another leader", func() bool { return w.treesNamed("shop") == 1 && looks.Load() > 3 })
 	w.nodes[1].stop()
-	wantCode(t, <-answer, api.CodeUncertain, "may or may not have been done", "this node is stopping")
+	wantCode(t, <-answer, apitype.CodeUncertain, "may or may not have been done", "this node is stopping")
 }
 
 // TestARepeatByTheTransportIsUncertain: net/http repeats a request if a reused connection
@@ -263,7 +264,7 @@ func TestARepeatByTheTransportIsUncertain(t *testing.T) {
 		panic(http.ErrAbortHandler)
 	}
 	_, err := c.Apply(t.Context(), "shop", shop, "")
-	wantCode(t, err, api.CodeUncertain, "may or may not have been done")
+	wantCode(t, err, apitype.CodeUncertain, "may or may not have been done")
 	if n := w.treesNamed("shop"); n != 1 {
 		t.Errorf("the tree was applied %d times, want once", n)
 	}
@@ -292,7 +293,7 @@ func TestAnUncertainTransferIsNotRepeated(t *testing.T) {
 		}
 	})
 	_, err := w.nodes[1].client(t).Transfer(t.Context(), "")
-	wantCode(t, err, api.CodeUncertain)
+	wantCode(t, err, apitype.CodeUncertain)
 	if tries.Load() != 1 {
 		t.Errorf("tried %d times", tries.Load())
 	}
@@ -302,7 +303,7 @@ func TestABusyLeaderIsNotPressed(t *testing.T) {
 	w := newWorld(t, 2)
 	w.nodes[0].before = func(context.Context) error { return cluster.ErrBusy }
 	_, err := w.nodes[1].client(t).Apply(t.Context(), "shop", shop, "")
-	wantCode(t, err, api.CodeBusy, "nothing was done")
+	wantCode(t, err, apitype.CodeBusy, "nothing was done")
 	if w.nodes[0].submits != 1 {
 		t.Errorf("submitted %d times", w.nodes[0].submits)
 	}
@@ -311,7 +312,7 @@ func TestABusyLeaderIsNotPressed(t *testing.T) {
 func TestOneKeyIsDoneOnce(t *testing.T) {
 	w := newWorld(t, 3)
 	apply := func(node int, name, key string) int {
-		res := get(t, "PUT", w.nodes[node].web.URL+"/v1/trees/"+name, strings.Replace(shop, "shop", name, 1), header(api.HeaderKey, key))
+		res := get(t, "PUT", w.nodes[node].web.URL+"/v1/trees/"+name, strings.Replace(shop, "shop", name, 1), header(apitype.HeaderKey, key))
 		read(t, res)
 		return res.StatusCode
 	}
@@ -339,7 +340,7 @@ func TestOneKeyIsDoneOnce(t *testing.T) {
 func TestARepeatOfARefusalIsRefused(t *testing.T) {
 	w := newWorld(t, 2)
 	for range 2 {
-		res := get(t, "DELETE", w.nodes[1].web.URL+"/v1/trees/none", "", header(api.HeaderKey, "k"))
+		res := get(t, "DELETE", w.nodes[1].web.URL+"/v1/trees/none", "", header(apitype.HeaderKey, "k"))
 		if body := read(t, res); res.StatusCode != 404 || !strings.Contains(body, "none") {
 			t.Errorf("%d %s", res.StatusCode, body)
 		}

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/selfware/selfware/access"
+	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/api/web"
 	"github.com/selfware/selfware/fsm"
 	"github.com/selfware/selfware/internal/operator/grantterms"
@@ -75,7 +76,7 @@ func (s *Server) fetchCallerGrant(ctx context.Context) (g callerGrant, ok bool) 
 }
 
 // refuseRole returns the answer to a caller whose role is too low for a route.
-func (s *Server) refuseRole(ctx context.Context, rights access.Rights, need routeRule) *Problem {
+func (s *Server) refuseRole(ctx context.Context, rights access.Rights, need routeRule) *apitype.Problem {
 	return forbidden("%s has the role %s here, but this requires %s: become root on a node, or %s",
 		rights.Name, rights.Role, need.role, s.adviseHigherRole(ctx, rights, need))
 }
@@ -121,47 +122,47 @@ func adviseGrant(name string, terms grantterms.Terms) string {
 
 // refuseExpiredCredential returns the answer to a credential that gives no rights. Only the holder of a grant that still
 // exists learns its name and its limits.
-func (s *Server) refuseExpiredCredential(ctx context.Context) *Problem {
+func (s *Server) refuseExpiredCredential(ctx context.Context) *apitype.Problem {
 	g, _ := s.fetchCallerGrant(ctx)
 	if !g.HasExpired {
-		return newProblem(http.StatusUnauthorized, CodeUnauthorized,
+		return newProblem(http.StatusUnauthorized, apitype.CodeUnauthorized,
 			"this credential is not known here, or has expired: ask an admin for a new one with the same limits")
 	}
-	return g.adviseRenewal(http.StatusUnauthorized, CodeUnauthorized, "the credential of "+g.Name+" has expired")
+	return g.adviseRenewal(http.StatusUnauthorized, apitype.CodeUnauthorized, "the credential of "+g.Name+" has expired")
 }
 
 // refuseClearCredential returns the answer to a valid credential that was sent without encryption.
-func (s *Server) refuseClearCredential(ctx context.Context) *Problem {
+func (s *Server) refuseClearCredential(ctx context.Context) *apitype.Problem {
 	const why = "the credential was sent without encryption instead of https://, so others may have read it"
 	g, _ := s.fetchCallerGrant(ctx)
 	if g.Name == "" {
-		return newProblem(http.StatusUnauthorized, CodeUnauthorized, why+": ask an admin for a new one with the same limits")
+		return newProblem(http.StatusUnauthorized, apitype.CodeUnauthorized, why+": ask an admin for a new one with the same limits")
 	}
-	return g.adviseRenewal(http.StatusUnauthorized, CodeUnauthorized, why)
+	return g.adviseRenewal(http.StatusUnauthorized, apitype.CodeUnauthorized, why)
 }
 
 // refuseLoginToken returns the answer to a login token that cannot be used. invitation is its hash.
-func refuseLoginToken(grants []access.Grant, invitation []byte) *Problem {
+func refuseLoginToken(grants []access.Grant, invitation []byte) *apitype.Problem {
 	why := fmt.Sprintf("this login token is not valid: it can be used once, within %v", invitationLifetime)
 	i := slices.IndexFunc(grants, func(g access.Grant) bool { return access.Same(g.Invitation, invitation) })
 	if i < 0 {
 		return forbidden("%s; ask an admin for a new token with the same limits", why)
 	}
-	return callerGrant{Name: grants[i].Name, Terms: grantterms.Of(grants[i])}.adviseRenewal(http.StatusForbidden, CodeForbidden, why)
+	return callerGrant{Name: grants[i].Name, Terms: grantterms.Of(grants[i])}.adviseRenewal(http.StatusForbidden, apitype.CodeForbidden, why)
 }
 
 // adviseRenewal returns a problem with the command that replaces the grant by an equal grant. The command line and the
 // dashboard take that command from Errors.
-func (g callerGrant) adviseRenewal(status int, code, why string) *Problem {
+func (g callerGrant) adviseRenewal(status int, code, why string) *apitype.Problem {
 	command := g.Terms.Command(g.Name)
 	p := newProblem(status, code, why+"; to replace it, ask an admin to run `"+command+"`")
-	p.Errors = []Mistake{{Message: why, Location: credentialLocation, Hint: command}}
+	p.Errors = []apitype.Mistake{{Message: why, Location: credentialLocation, Hint: command}}
 	return p
 }
 
 // moreRightsPage returns the login page for a viewer, who may already have a grant with the role view.
 func (s *Server) moreRightsPage(r *http.Request, rights access.Rights) web.Refusal {
-	page := loginRequiredPage(r, &Problem{Status: http.StatusOK})
+	page := loginRequiredPage(r, &apitype.Problem{Status: http.StatusOK})
 	if !rights.Granted {
 		return page
 	}

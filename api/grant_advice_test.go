@@ -10,6 +10,7 @@ import (
 
 	"github.com/selfware/selfware/access"
 	"github.com/selfware/selfware/api"
+	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/fsm"
 )
 
@@ -43,7 +44,7 @@ func (w *world) wantAdvice(credential, method, path string, status int, command 
 	w.t.Helper()
 	for _, m := range w.nodes {
 		code, body := m.tls(w.t)(method, path, "", bearer(credential))
-		var p api.Problem
+		var p apitype.Problem
 		if err := json.Unmarshal([]byte(body), &p); err != nil {
 			w.t.Fatal(body)
 		}

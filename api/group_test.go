@@ -5,7 +5,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/selfware/selfware/api"
+	"github.com/selfware/selfware/api/apitype"
 )
 
 // TestRestartOfOneChild leaves its siblings as they are and names those that a crash would restart;
@@ -39,5 +39,5 @@ children:
 		t.Errorf("nothing runs after t/web, and the answer is %+v", done)
 	}
 	_, err := c.VerbGroup(t.Context(), "stop", "t/db", "")
-	wantCode(t, err, api.CodeBadRequest, "only restart and move")
+	wantCode(t, err, apitype.CodeBadRequest, "only restart and move")
 }

@@ -23,24 +23,24 @@ import (
 // The unix socket needs neither rule: no browser can reach it, and its file mode controls who may use
 // it. Both rules also apply to root, because authorizeRequest gives a browser that runs as root all
 // rights.
-func (s *Server) checkHostAndOrigin(r *http.Request) *Problem {
+func (s *Server) checkHostAndOrigin(r *http.Request) *apitype.Problem {
 	if addr, ok := r.Context().Value(http.LocalAddrContextKey).(net.Addr); ok && addr.Network() == "unix" {
 		return nil
 	}
 	// Load balancers send any host, or none.
 	if !s.isKnownHost(r.Host) && !isPortHealth(r.URL.Path) {
 		s.examinations.recordRefusedHost(r.Host)
-		return newProblem(http.StatusForbidden, CodeForbidden, fmt.Sprintf(
+		return newProblem(http.StatusForbidden, apitype.CodeForbidden, fmt.Sprintf(
 			"cannot serve the host %q: call this node by its IP address or by its name %q, or add the host to the names of its API (--api-name)",
 			r.Host, s.cfg.Self.Name))
 	}
 	if origin := r.Header.Get("Origin"); origin != "" && !isSameOrigin(origin, r.Host) {
-		return newProblem(http.StatusForbidden, CodeForbidden, fmt.Sprintf(
+		return newProblem(http.StatusForbidden, apitype.CodeForbidden, fmt.Sprintf(
 			"cannot serve a page of %s: only pages of this node may use its API", origin))
 	}
 	site := r.Header.Get("Sec-Fetch-Site")
 	if r.Method != http.MethodGet && (site == "cross-site" || site == "same-site") {
-		return newProblem(http.StatusForbidden, CodeForbidden,
+		return newProblem(http.StatusForbidden, apitype.CodeForbidden,
 			"cannot serve a page of another site: only pages of this node may use its API")
 	}
 	return nil

@@ -20,7 +20,7 @@ type heartbeatInput struct {
 	Body apitype.Heartbeat
 }
 
-func (s *Server) setHeartbeat(ctx context.Context, in *heartbeatInput) (*answer[Done], error) {
+func (s *Server) setHeartbeat(ctx context.Context, in *heartbeatInput) (*answer[apitype.Done], error) {
 	to := notify.Receiver{URL: in.Body.URL, Format: notify.JSON} // Validate needs a format
 	if err := to.Validate(); err != nil {
 		return nil, badRequest("%v", err)
@@ -34,7 +34,7 @@ func (s *Server) setHeartbeat(ctx context.Context, in *heartbeatInput) (*answer[
 		return nil, err
 	}
 	message := "the leader sends a heartbeat to " + to.Origin() + " every minute; check it: selfware-node notify show"
-	return &answer[Done]{r.Index, Done{Index: r.Index, Message: message}}, nil
+	return &answer[apitype.Done]{r.Index, apitype.Done{Index: r.Index, Message: message}}, nil
 }
 
 // heartbeatSealer is a Cluster that can encrypt and store the URL of the heartbeat.
@@ -44,7 +44,7 @@ type heartbeatSealer interface {
 
 var _ heartbeatSealer = (*cluster.Node)(nil)
 
-func (s *Server) removeHeartbeat(ctx context.Context, in *Written) (*answer[Done], error) {
+func (s *Server) removeHeartbeat(ctx context.Context, in *Written) (*answer[apitype.Done], error) {
 	cmd := fsm.Command{Type: fsm.TypeNotify, Notify: &fsm.NotifyChange{Heartbeat: new(fsm.Sealed)}}
 	return s.submitCommand(ctx, *in, cmd, "the heartbeat is no longer sent")
 }

@@ -4,12 +4,13 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/fsm"
 	"github.com/selfware/selfware/tree"
 )
 
 // checkMoveTarget calls checkImageMove if the request is for a move to a certain node.
-func (s *Server) checkMoveTarget(verb string, ask Ask) (err error) {
+func (s *Server) checkMoveTarget(verb string, ask apitype.Ask) (err error) {
 	if verb == "move" && ask.To != "" {
 		s.cfg.Cluster.Machine().View(func(v fsm.View) { err = checkImageMove(v, ask.Path, ask.To) })
 	}

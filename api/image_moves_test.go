@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"testing"
 
-	"github.com/selfware/selfware/api"
+	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/fsm"
 	"github.com/selfware/selfware/spec"
 )
@@ -29,9 +29,9 @@ func TestNodeThatCannotRunImages(t *testing.T) {
 	if nodes := must(c.Nodes(ctx))(t); nodes[0].Reason != "" || nodes[1].Reason != lack {
 		t.Errorf("nodes: %+v", nodes)
 	}
-	if y := must(c.Why(ctx, "t/web"))(t).Waiting; y == nil || len(y.Refusals) != 1 || y.Refusals[0] != (api.Refusal{Node: "n2", Reason: lack}) {
+	if y := must(c.Why(ctx, "t/web"))(t).Waiting; y == nil || len(y.Refusals) != 1 || y.Refusals[0] != (apitype.Refusal{Node: "n2", Reason: lack}) {
 		t.Errorf("why: %+v", y)
 	}
 	_, err := c.Verb(ctx, "move", "t/db", "n2")
-	wantCode(t, err, api.CodeRefused, "t/db cannot move to n2, which "+lack)
+	wantCode(t, err, apitype.CodeRefused, "t/db cannot move to n2, which "+lack)
 }

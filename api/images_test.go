@@ -8,7 +8,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/selfware/selfware/api"
+	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/fsm"
 	"github.com/selfware/selfware/internal/shipping/clusterbackup"
 	"github.com/selfware/selfware/internal/shipping/fileapi"
@@ -32,7 +32,7 @@ func TestImageThatWasNotUploadedIsRefused(t *testing.T) {
 		uploadedImage + ", expose: true":      "shop/api has `expose: true`",
 	} {
 		_, err := w.client().Apply(t.Context(), "shop", shopWithKeys(keys), "")
-		wantCode(t, err, api.CodeBadRequest, want, "selfware-node apply")
+		wantCode(t, err, apitype.CodeBadRequest, want, "selfware-node apply")
 		if p := must(w.client().Plan(t.Context(), shopWithKeys(keys)))(t); !strings.Contains(p.Refusal, want) {
 			t.Errorf("%s: the plan is %+v", keys, p)
 		}

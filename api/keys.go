@@ -5,6 +5,7 @@ import (
 	"net/http"
 
 	"github.com/selfware/selfware/access"
+	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/fsm"
 	"github.com/selfware/selfware/internal/operator/audit"
 	"github.com/selfware/selfware/tree"
@@ -26,7 +27,7 @@ type Keys interface {
 }
 
 // changeKeys calls change with the cluster's keys, and answers with message if it succeeds.
-func (s *Server) changeKeys(message string, change func(Keys) error) (*answer[Done], error) {
+func (s *Server) changeKeys(message string, change func(Keys) error) (*answer[apitype.Done], error) {
 	if s.cfg.Keys == nil {
 		return nil, notFound("this node has no keys")
 	}
@@ -68,12 +69,12 @@ type recoveryInput struct {
 	}
 }
 
-func (s *Server) setRecovery(ctx context.Context, in *recoveryInput) (*answer[Done], error) {
+func (s *Server) setRecovery(ctx context.Context, in *recoveryInput) (*answer[apitype.Done], error) {
 	return s.changeKeys("this recovery code decrypts the secrets in all backups made from now on; earlier codes do not",
 		func(k Keys) error { return k.SetRecovery(ctx, in.Body.Public, in.recordedAuthor(ctx)) })
 }
 
-func (s *Server) secureCluster(ctx context.Context, in *secureInput) (*answer[Done], error) {
+func (s *Server) secureCluster(ctx context.Context, in *secureInput) (*answer[apitype.Done], error) {
 	done, err := s.changeKeys("the nodes have keys now; anyone who can reach the API may still do everything", func(k Keys) error { return k.Secure(ctx) })
 	if err != nil {
 		return nil, err
@@ -86,7 +87,7 @@ func (s *Server) secureCluster(ctx context.Context, in *secureInput) (*answer[Do
 		"the cluster is closed: requests from other machines need a credential, which `selfware-node access add NAME` gives")
 }
 
-func (s *Server) rotateKeys(ctx context.Context, in *Written) (*answer[Done], error) {
+func (s *Server) rotateKeys(ctx context.Context, in *Written) (*answer[apitype.Done], error) {
 	return s.changeKeys("all keys are new; `selfware-node token` prints the new join token", func(k Keys) error { return k.Rotate(ctx, in.recordedAuthor(ctx)) })
 }
 
@@ -103,16 +104,16 @@ func (s *Server) addLockRoutes() {
 	addRoute(s, once, access.Admin, newOperation(http.MethodPost, "unlock", "/v1/unlock", "cluster", "Unlock the cluster with the recovery code, after all voters were down"), s.unlockSecrets)
 }
 
-func (s *Server) lockSecrets(ctx context.Context, in *Written) (*answer[Done], error) {
+func (s *Server) lockSecrets(ctx context.Context, in *Written) (*answer[apitype.Done], error) {
 	return s.changeKeys("the lock is on: if all voters are down at the same time, you must run `selfware-node unlock` with the recovery code before secrets can be used",
 		func(k Keys) error { return k.SetLock(ctx, true, in.recordedAuthor(ctx)) })
 }
 
-func (s *Server) removeLock(ctx context.Context, in *Written) (*answer[Done], error) {
+func (s *Server) removeLock(ctx context.Context, in *Written) (*answer[apitype.Done], error) {
 	return s.changeKeys("the lock is off: nodes decrypt the secrets by themselves", func(k Keys) error { return k.SetLock(ctx, false, in.recordedAuthor(ctx)) })
 }
 
-func (s *Server) unlockSecrets(ctx context.Context, in *unlockInput) (*answer[Done], error) {
+func (s *Server) unlockSecrets(ctx context.Context, in *unlockInput) (*answer[apitype.Done], error) {
 	done, err := s.changeKeys("the cluster is unlocked", func(k Keys) error { return k.Unlock(ctx, in.Body.Code) })
 	if err == nil {
 		s.recordAction(ctx, Written{By: in.By}, audit.Unlock, "")
@@ -124,9 +125,9 @@ func (s *Server) unlockSecrets(ctx context.Context, in *unlockInput) (*answer[Do
 func (p *stateReader) lockState() string {
 	switch {
 	case p.v.LockedOut(p.leader):
-		return Locked
+		return apitype.Locked
 	case p.v.Keys().Locked:
-		return Unlocked
+		return apitype.Unlocked
 	}
 	return ""
 }
@@ -134,7 +135,7 @@ func (p *stateReader) lockState() string {
 // describeUnlockWait returns a reason if a child cannot start because its secrets are locked, and ""
 // otherwise.
 func (p *stateReader) describeUnlockWait(c tree.Status) string {
-	if c.PID != 0 || p.lockState() != Locked {
+	if c.PID != 0 || p.lockState() != apitype.Locked {
 		return ""
 	}
 	if _, o, ok := p.v.Order(c.Path); !ok || o.Action != tree.Run || o.Program == nil || len(o.Program.UsesSecrets()) == 0 {

@@ -18,6 +18,7 @@ import (
 	"github.com/danielgtaylor/huma/v2/adapters/humago"
 
 	"github.com/selfware/selfware/access"
+	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/fsm"
 	"github.com/selfware/selfware/metrics"
 	"github.com/selfware/selfware/runner"
@@ -94,7 +95,7 @@ func (s *Server) streamLogs(ctx context.Context, in *logsInput) (*huma.StreamRes
 				return
 			}
 		}
-		w.Header().Set(HeaderNode, s.cfg.Self.Name)
+		w.Header().Set(apitype.HeaderNode, s.cfg.Self.Name)
 		w.Header().Set("Content-Type", "application/x-ndjson")
 		s.sendLogs(r.Context(), w, in.Path, in.Node != "", opt)
 	}}, nil
@@ -159,7 +160,7 @@ func isLogPath(path string) bool {
 
 // nodeRedirect is an error that tells the forwarding node which node can answer the request.
 type nodeRedirect struct {
-	*Problem
+	*apitype.Problem
 	id, addr, rights string
 }
 
@@ -170,7 +171,7 @@ func redirectToNode(ctx context.Context, what string, n *fsm.Node) error {
 	if err != nil {
 		return err
 	}
-	return &nodeRedirect{newProblem(http.StatusMisdirectedRequest, CodeUnreachable, what+" is on node "+n.Name), n.ID, n.Address, string(rights)}
+	return &nodeRedirect{newProblem(http.StatusMisdirectedRequest, apitype.CodeUnreachable, what+" is on node "+n.Name), n.ID, n.Address, string(rights)}
 }
 
 // GetHeaders returns the headers that name the target node.
@@ -198,7 +199,7 @@ func (s *Server) findLogNode(in *logsInput) (n *fsm.Node, err error) {
 			return
 		}
 		if n.State != fsm.NodeAlive && n.ID != s.cfg.Self.ID {
-			err = newProblem(http.StatusBadGateway, CodeUnreachable, fmt.Sprintf(
+			err = newProblem(http.StatusBadGateway, apitype.CodeUnreachable, fmt.Sprintf(
 				"cannot read the logs of %s: node %s, which holds them, %s", path, n.Name, describeNodeState(n.State)))
 		}
 	})
@@ -284,7 +285,7 @@ func (s *Server) sendLogs(ctx context.Context, w http.ResponseWriter, path strin
 		writeProblem(w, p)
 		return
 	}
-	data, _ := json.Marshal(map[string]*Problem{"problem": p})
+	data, _ := json.Marshal(map[string]*apitype.Problem{"problem": p})
 	_, _ = w.Write(append(data, '\n'))
 }
 
@@ -372,7 +373,7 @@ func (l *lineBatcher) onTimer() {
 		return
 	}
 	l.flushScheduled = false
-	l.timer.Reset(KeepAlive)
+	l.timer.Reset(apitype.KeepAlive)
 }
 
 func (l *lineBatcher) flush() error {
@@ -407,7 +408,7 @@ const (
 
 // logPart is a LogLine, or a part of a long one, as it is sent. The client joins the parts.
 type logPart struct {
-	LogLine
+	apitype.LogLine
 	Raw  []byte `json:"raw,omitempty"`  // the text, if it is not UTF-8
 	More bool   `json:"more,omitempty"` // the next part has more of the text
 }
@@ -435,7 +436,7 @@ func encodeLine(l logs.Line) ([]byte, error) {
 }
 
 func encodePart(l logs.Line, text string, more bool) ([]byte, error) {
-	p := logPart{More: more, LogLine: LogLine{
+	p := logPart{More: more, LogLine: apitype.LogLine{
 		Stream: l.Stream, Text: text, Time: l.Time, Source: l.Source, Run: l.Run, Epoch: l.Epoch, Event: l.Event, Partial: l.Partial,
 	}}
 	if l.Source != "" && !utf8.ValidString(text) {

@@ -12,6 +12,7 @@ import (
 
 	"github.com/selfware/selfware/access"
 	"github.com/selfware/selfware/api"
+	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/api/client"
 	"github.com/selfware/selfware/fsm"
 	"github.com/selfware/selfware/runner/logs"
@@ -23,7 +24,7 @@ var errEnough = errors.New("enough")
 func linesOf(t *testing.T, c *client.Client, path string, opt client.LogOptions) ([]string, error) {
 	t.Helper()
 	var lines []string
-	err := c.Logs(t.Context(), path, opt, func(l api.LogLine) error {
+	err := c.Logs(t.Context(), path, opt, func(l apitype.LogLine) error {
 		lines = append(lines, l.Stream+" "+l.Text)
 		return nil
 	})
@@ -68,7 +69,7 @@ func TestLogsOfAChildThatRanElsewhere(t *testing.T) {
 	}
 	w.must(fsm.Command{Type: fsm.TypeNodeLost, Node: &fsm.NodeRef{ID: "NODE3ID", Boot: "b3", Reason: "silent"}})
 	_, err := linesOf(t, c, "shop/store", client.LogOptions{Node: "n3"})
-	wantCode(t, err, api.CodeUnreachable, "n3", "lost")
+	wantCode(t, err, apitype.CodeUnreachable, "n3", "lost")
 }
 
 func TestLogsThatAreNot(t *testing.T) {
@@ -76,13 +77,13 @@ func TestLogsThatAreNot(t *testing.T) {
 	for _, c := range []struct {
 		path, node, code, say string
 	}{
-		{"shop/store", "", api.CodeNotFound, "no logs"}, // it wrote nothing that is left
-		{"shop/web/api", "", api.CodeNotFound, "has not run yet"},
-		{"shop/web", "", api.CodeBadRequest, "shop/web/api"},
-		{"shop", "", api.CodeBadRequest, "shop/store, shop/web/api"},
-		{"shop/none", "", api.CodeNotFound, "shop/none"},
-		{"none/none", "", api.CodeNotFound, "none"},
-		{"shop/store", "n9", api.CodeNotFound, "n9"},
+		{"shop/store", "", apitype.CodeNotFound, "no logs"}, // it wrote nothing that is left
+		{"shop/web/api", "", apitype.CodeNotFound, "has not run yet"},
+		{"shop/web", "", apitype.CodeBadRequest, "shop/web/api"},
+		{"shop", "", apitype.CodeBadRequest, "shop/store, shop/web/api"},
+		{"shop/none", "", apitype.CodeNotFound, "shop/none"},
+		{"none/none", "", apitype.CodeNotFound, "none"},
+		{"shop/store", "n9", apitype.CodeNotFound, "n9"},
 	} {
 		for _, follow := range []bool{false, true} {
 			_, err := linesOf(t, w.nodes[0].client(t), c.path, client.LogOptions{Follow: follow, Node: c.node})
@@ -96,13 +97,13 @@ func TestLogsThatBreakOff(t *testing.T) {
 	w.nodes[1].logs.write("shop/store", "stdout", "one")
 	w.nodes[1].logs.fail = errors.New("cannot read log: bad disk")
 	lines, err := linesOf(t, w.nodes[0].client(t), "shop/store", client.LogOptions{})
-	wantCode(t, err, api.CodeInternal, "bad disk")
+	wantCode(t, err, apitype.CodeInternal, "bad disk")
 	if !slices.Equal(lines, []string{"stdout one"}) {
 		t.Errorf("lines %q", lines)
 	}
 	w.nodes[1].logs.fail = logs.ErrTooManyFollowers
 	_, err = linesOf(t, w.nodes[0].client(t), "shop/store", client.LogOptions{})
-	wantCode(t, err, api.CodeBusy)
+	wantCode(t, err, apitype.CodeBusy)
 }
 
 func TestManyLines(t *testing.T) {
@@ -128,7 +129,7 @@ func TestFollowLogs(t *testing.T) {
 		func() { logs.write("shop/store", "stderr", "2") },
 		func() { logs.write("shop/store", "stdout", "3") },
 	}
-	err := w.nodes[0].client(t).Logs(t.Context(), "shop/store", client.LogOptions{Follow: true}, func(l api.LogLine) error {
+	err := w.nodes[0].client(t).Logs(t.Context(), "shop/store", client.LogOptions{Follow: true}, func(l apitype.LogLine) error {
 		lines = append(lines, l.Text)
 		if len(steps) == 0 {
 			return errEnough
@@ -149,7 +150,7 @@ func TestFollowLogsOverABreak(t *testing.T) {
 	ctx, cancel := context.WithCancel(t.Context())
 	defer cancel()
 	var lines []string
-	err := w.nodes[0].client(t).Logs(ctx, "shop/store", client.LogOptions{Follow: true}, func(l api.LogLine) error {
+	err := w.nodes[0].client(t).Logs(ctx, "shop/store", client.LogOptions{Follow: true}, func(l apitype.LogLine) error {
 		lines = append(lines, l.Text)
 		if len(lines) == 2 {
 			cancel()
@@ -181,7 +182,7 @@ func TestFollowLogsOfAChildThatMoves(t *testing.T) {
 	w.nodes[1].logs.write("shop/store", "stdout", "on n2")
 	w.nodes[2].logs.write("shop/store", "stdout", "on n3")
 	var lines []string
-	err := w.nodes[0].client(t).Logs(t.Context(), "shop/store", client.LogOptions{Follow: true}, func(l api.LogLine) error {
+	err := w.nodes[0].client(t).Logs(t.Context(), "shop/store", client.LogOptions{Follow: true}, func(l apitype.LogLine) error {
 		lines = append(lines, l.Text)
 		if len(lines) == 2 {
 			return errEnough
@@ -215,7 +216,7 @@ func TestLogsAreNDJSON(t *testing.T) {
 	if body := read(t, res); strings.TrimSpace(body) != `{"stream":"stdout","text":"\u003ca\u003e"}` {
 		t.Errorf("body %q", body)
 	}
-	if ct := res.Header.Get("Content-Type"); ct != "application/x-ndjson" || res.Header.Get(api.HeaderNode) != "n2" {
+	if ct := res.Header.Get("Content-Type"); ct != "application/x-ndjson" || res.Header.Get(apitype.HeaderNode) != "n2" {
 		t.Errorf("header %v", res.Header)
 	}
 }
@@ -232,7 +233,7 @@ func TestLongLinesArriveWhole(t *testing.T) {
 		t.Errorf("%d lines, %v", len(lines), err)
 	}
 	_, err := linesOf(t, w.nodes[0].client(t), "shop/store", client.LogOptions{Grep: "("})
-	wantCode(t, err, api.CodeBadRequest, "grep", "missing closing )")
+	wantCode(t, err, apitype.CodeBadRequest, "grep", "missing closing )")
 }
 
 // playedBy has a handler answer in the place of a member, on the cluster port.

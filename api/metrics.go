@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/selfware/selfware/access"
+	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/fsm"
 	"github.com/selfware/selfware/internal/container/netmap"
 	"github.com/selfware/selfware/internal/operator/diskreport"
@@ -74,7 +75,7 @@ func (s *Server) redirectIfNoReplica(ctx context.Context) error {
 	leader := new(fsm.Node)
 	leader.ID, leader.Address = s.cfg.Cluster.Leader()
 	if leader.ID == "" {
-		return newProblem(http.StatusBadGateway, CodeUnreachable, "this node has no copy of the state, and knows no leader; ask a node that votes")
+		return newProblem(http.StatusBadGateway, apitype.CodeUnreachable, "this node has no copy of the state, and knows no leader; ask a node that votes")
 	}
 	return redirectToNode(ctx, "the state", leader)
 }
@@ -101,7 +102,7 @@ func (s *Server) getNodeMetrics(ctx context.Context, in *nodeMetricsInput) (*met
 		case unknown != nil:
 			err = notFound("there is no node %q", in.Node)
 		case n.State != fsm.NodeAlive:
-			err = newProblem(http.StatusBadGateway, CodeUnreachable, fmt.Sprintf("cannot ask node %s: it %s", n.Name, describeNodeState(n.State)))
+			err = newProblem(http.StatusBadGateway, apitype.CodeUnreachable, fmt.Sprintf("cannot ask node %s: it %s", n.Name, describeNodeState(n.State)))
 		default:
 			err = redirectToNode(ctx, "the page", n)
 		}
@@ -119,7 +120,7 @@ func (s *Server) getScrapeTargets(ctx context.Context, _ *struct{}) (*answer[[]S
 	return answerRead(ctx, s, Asked{Stale: true}, func(p *stateReader) (list []ScrapeTarget, _ error) {
 		voter, err := p.v.Node(first)
 		if err != nil { // after an error Prometheus keeps its list
-			return nil, newProblem(http.StatusBadGateway, CodeUnreachable, "this node does not know the cluster yet")
+			return nil, newProblem(http.StatusBadGateway, apitype.CodeUnreachable, "this node does not know the cluster yet")
 		}
 		target := func(at *fsm.Node, instance string, page metrics.Page) map[string]string {
 			labels := map[string]string{"cluster": p.v.ClusterID(), "instance": instance, "__metrics_path__": string(page)}

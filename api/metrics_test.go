@@ -9,6 +9,7 @@ import (
 	"testing"
 
 	"github.com/selfware/selfware/api"
+	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/fsm"
 	"github.com/selfware/selfware/internal/test/need"
 	"github.com/selfware/selfware/internal/test/statetest"
@@ -72,7 +73,7 @@ func TestSeriesOfChildrenAreBounded(t *testing.T) {
 	if n := strings.Count(page, "memory_limit_bytes{"); n != 2000 {
 		t.Errorf("%d series", n)
 	}
-	w.nodes[0].scrape("/metrics?node=n9", api.CodeNotFound)
+	w.nodes[0].scrape("/metrics?node=n9", apitype.CodeNotFound)
 }
 
 func TestScrapeOfANodeWithoutAVote(t *testing.T) {
@@ -112,7 +113,7 @@ func TestUsageComesFromTheNodeOfAChild(t *testing.T) {
 	if page := w.nodes[0].scrape("/v1/usage", `"shop/ab"`); strings.Contains(page, `"shop/a"`) {
 		t.Error(page)
 	}
-	w.nodes[0].scrape("/v1/usage?path=shop/x", api.CodeNotFound)
+	w.nodes[0].scrape("/v1/usage?path=shop/x", apitype.CodeNotFound)
 }
 
 func TestScrapeOfAJob(t *testing.T) {

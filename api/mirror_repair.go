@@ -6,6 +6,7 @@ import (
 	"net/http"
 
 	"github.com/selfware/selfware/access"
+	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/fsm"
 	"github.com/selfware/selfware/internal/operator/audit"
 )
@@ -25,10 +26,10 @@ func (s *Server) addRepairRoute() {
 }
 
 func cannotRepairError(name, why string) error {
-	return newProblem(http.StatusConflict, CodeRefused, fmt.Sprintf("cannot repair %s: %s", name, why))
+	return newProblem(http.StatusConflict, apitype.CodeRefused, fmt.Sprintf("cannot repair %s: %s", name, why))
 }
 
-func (s *Server) repairVolume(ctx context.Context, in *repairInput) (*answer[Done], error) {
+func (s *Server) repairVolume(ctx context.Context, in *repairInput) (*answer[apitype.Done], error) {
 	if !requestInfoOf(ctx).here {
 		home, err := answerRead(ctx, s, Asked{}, func(p *stateReader) (fsm.Node, error) { return findHomeForRepair(p.v, in.Name) })
 		if err != nil {
@@ -46,7 +47,7 @@ func (s *Server) repairVolume(ctx context.Context, in *repairInput) (*answer[Don
 	}
 	if in.DryRun {
 		if err := s.cfg.CheckRepair(in.Name); err != nil {
-			return nil, newProblem(http.StatusConflict, CodeRefused, "on "+s.cfg.Self.Name+", "+err.Error())
+			return nil, newProblem(http.StatusConflict, apitype.CodeRefused, "on "+s.cfg.Self.Name+", "+err.Error())
 		}
 		return s.doneAnswer("There is room to save the image of " + in.Name), nil
 	}

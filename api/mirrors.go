@@ -35,7 +35,7 @@ func (s *Server) mirrorReport(node string, volume fsm.Volume) (steps.Report, boo
 }
 
 // addMirror adds the mirror of a volume to its description, if it has one.
-func (l volumeLister) addMirror(out *Volume, volume fsm.Volume) {
+func (l volumeLister) addMirror(out *apitype.Volume, volume fsm.Volume) {
 	m := status.Describe(l.v, volume)
 	if m.State == status.NotMirrored {
 		return
@@ -131,7 +131,7 @@ func (s *Server) describeImagesOn(v fsm.View, nodeName string) string {
 }
 
 // listMirrorsOf describes the volumes of a worker that are mirrored, or should be.
-func (l volumeLister) listMirrorsOf(path string) (all []Volume) {
+func (l volumeLister) listMirrorsOf(path string) (all []apitype.Volume) {
 	for _, name := range l.v.VolumesByPath()[path] {
 		if volume := l.volumes().Find(name); volume.Exists() && status.Describe(l.v, volume.Volume).State != status.NotMirrored {
 			all = append(all, l.describeInFull(volume))
@@ -166,7 +166,7 @@ func mirrorNotes(v fsm.View, next wantedVolumes) (notes []string) {
 	return notes
 }
 
-func (s *Server) promoteVolume(ctx context.Context, in *promoteInput) (*answer[Done], error) {
+func (s *Server) promoteVolume(ctx context.Context, in *promoteInput) (*answer[apitype.Done], error) {
 	if !in.LoseWrites {
 		return nil, badRequest("the copy on %s may lack confirmed writes; set lose_writes to use it anyway", in.Node)
 	}

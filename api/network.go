@@ -47,7 +47,7 @@ type networkInput struct {
 	Body apitype.NetworkRange
 }
 
-func (s *Server) setNetworkRange(ctx context.Context, in *networkInput) (*answer[Done], error) {
+func (s *Server) setNetworkRange(ctx context.Context, in *networkInput) (*answer[apitype.Done], error) {
 	next, err := netmap.ParseRange(in.Body.Range)
 	if err != nil {
 		return nil, badRequest("cannot use the range: %v", err)
@@ -78,7 +78,7 @@ func checkNewRange(v fsm.View, next netip.Prefix) error {
 	default:
 		return nil
 	}
-	return newProblem(http.StatusConflict, CodeRefused, fmt.Sprintf("cannot use the range %s: %s", next, reason))
+	return newProblem(http.StatusConflict, apitype.CodeRefused, fmt.Sprintf("cannot use the range %s: %s", next, reason))
 }
 
 type networkFirewallInput struct {
@@ -86,7 +86,7 @@ type networkFirewallInput struct {
 	Body apitype.NetworkFirewall
 }
 
-func (s *Server) setNetworkFirewall(ctx context.Context, in *networkFirewallInput) (*answer[Done], error) {
+func (s *Server) setNetworkFirewall(ctx context.Context, in *networkFirewallInput) (*answer[apitype.Done], error) {
 	cmd := fsm.Command{Type: fsm.TypeNetwork, Network: &fsm.NetworkChange{DockerUser: &in.Body.DockerUser}}
 	return s.submitCommand(ctx, in.Written, cmd, fmt.Sprintf("the rules in DOCKER-USER are turned %s for containers", netmap.DockerUserOf(in.Body.DockerUser)))
 }

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/selfware/selfware/access"
+	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/cluster/decide"
 	"github.com/selfware/selfware/fsm"
 	"github.com/selfware/selfware/tree"
@@ -18,13 +19,13 @@ const defaultNodePause = time.Hour
 type pauseNodeInput struct {
 	Written
 	Node string `path:"node" maxLength:"256" doc:"Node, by name or id"`
-	Body PauseNode
+	Body apitype.PauseNode
 }
 
 type resumeNodeInput struct {
 	Written
 	Node string `path:"node" maxLength:"256" doc:"Node, by name or id"`
-	Body ResumeNode
+	Body apitype.ResumeNode
 }
 
 func (s *Server) addPauseNodeRoutes() {
@@ -32,7 +33,7 @@ func (s *Server) addPauseNodeRoutes() {
 	addRoute(s, write, access.Operate, newOperation(http.MethodPost, "resume-node", "/v1/nodes/{node}/resume", "nodes", "End the pause of a node, and start what should be running"), s.resumeNode)
 }
 
-func (s *Server) pauseNode(ctx context.Context, in *pauseNodeInput) (*answer[Done], error) {
+func (s *Server) pauseNode(ctx context.Context, in *pauseNodeInput) (*answer[apitype.Done], error) {
 	long := defaultNodePause
 	if in.Body.For != "" {
 		var err error
@@ -46,7 +47,7 @@ func (s *Server) pauseNode(ctx context.Context, in *pauseNodeInput) (*answer[Don
 	})
 }
 
-func (s *Server) resumeNode(ctx context.Context, in *resumeNodeInput) (*answer[Done], error) {
+func (s *Server) resumeNode(ctx context.Context, in *resumeNodeInput) (*answer[apitype.Done], error) {
 	cmd := fsm.Command{Type: fsm.TypePauseNode, Pause: &fsm.PauseNode{Node: s.nodeID(in.Node), Why: in.Body.Why}}
 	return s.submitAndDescribe(ctx, in.Written, cmd, func(r fsm.Result) string {
 		return "node " + in.Node + " is resumed" + describeAffectedChildren(r, tree.VerdictResume, "waited for it or ran on there")
@@ -69,12 +70,12 @@ func describeAffectedChildren(r fsm.Result, v tree.Verdict, what string) string 
 }
 
 // nodePause returns the pause of a node, or nil if the node is not paused.
-func (p *stateReader) nodePause(n *fsm.Node) *Paused {
+func (p *stateReader) nodePause(n *fsm.Node) *apitype.Paused {
 	if n.Paused == nil {
 		return nil
 	}
 	until := p.wallTime(n.Paused.Until)
-	return &Paused{Node: n.Name, By: n.Paused.By, Why: n.Paused.Why, Since: p.wallTime(n.Paused.Since), Until: &until}
+	return &apitype.Paused{Node: n.Name, By: n.Paused.By, Why: n.Paused.Why, Since: p.wallTime(n.Paused.Since), Until: &until}
 }
 
 type leavingInput struct {
@@ -85,23 +86,23 @@ type leavingInput struct {
 func (s *Server) addDrainPreviewRoute() {
 	route := newGetOperation("leaving", "/v1/nodes/{node}/drain", "nodes", "List the children that a drain would move, and which of them fit on no other node")
 	route.Description = "Instances that belong to the node, and children that are paused, are not listed."
-	addRoute(s, read, access.View, route, func(ctx context.Context, in *leavingInput) (*answer[[]Leaving], error) {
-		return answerRead(ctx, s, in.Asked, func(p *stateReader) ([]Leaving, error) { return p.childrenMovedByDrain(in.Node) })
+	addRoute(s, read, access.View, route, func(ctx context.Context, in *leavingInput) (*answer[[]apitype.Leaving], error) {
+		return answerRead(ctx, s, in.Asked, func(p *stateReader) ([]apitype.Leaving, error) { return p.childrenMovedByDrain(in.Node) })
 	})
 }
 
-func (p *stateReader) childrenMovedByDrain(nameOrID string) ([]Leaving, error) {
+func (p *stateReader) childrenMovedByDrain(nameOrID string) ([]apitype.Leaving, error) {
 	n, err := p.v.Node(nameOrID)
 	if err != nil {
 		return nil, notFound("there is no node %q", nameOrID)
 	}
-	all := []Leaving{}
+	all := []apitype.Leaving{}
 	for _, l := range decide.Leavers(p.v, n.ID) {
 		if !p.mayShow(l.Path) {
 			continue
 		}
 		c, found := p.v.Tree(tree.TreeName(l.Path)).Find(l.Path)
-		one := Leaving{Path: l.Path, Nowhere: p.names.replaceIDs(l.Nowhere), Stays: l.Stays, HasVolumes: len(p.v.VolumesByPath()[l.Path]) > 0}
+		one := apitype.Leaving{Path: l.Path, Nowhere: p.names.replaceIDs(l.Nowhere), Stays: l.Stays, HasVolumes: len(p.v.VolumesByPath()[l.Path]) > 0}
 		one.Pinned = found && c.Spec().Stays && !one.HasVolumes
 		all = append(all, one)
 	}

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/selfware/selfware/access"
+	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/fsm"
 	"github.com/selfware/selfware/internal/operator/notice"
 	"github.com/selfware/selfware/notify"
@@ -23,7 +24,7 @@ const receiverTolerance = 30 * time.Second
 
 type notifyInput struct {
 	Written
-	Body Notify
+	Body apitype.Notify
 }
 
 func (s *Server) addNotifyRoutes() {
@@ -35,7 +36,7 @@ func (s *Server) addNotifyRoutes() {
 	addRoute(s, write, access.Admin, newOperation(http.MethodDelete, "remove-heartbeat", heartbeatPath, "monitoring", "Turn the heartbeat off and delete its URL"), s.removeHeartbeat)
 }
 
-func (s *Server) setNotify(ctx context.Context, in *notifyInput) (*answer[Done], error) {
+func (s *Server) setNotify(ctx context.Context, in *notifyInput) (*answer[apitype.Done], error) {
 	to := notify.Receiver{URL: in.Body.URL, Format: in.Body.Format, Dashboard: in.Body.Dashboard}
 	if err := to.Validate(); err != nil {
 		return nil, badRequest("%v", err)
@@ -47,29 +48,29 @@ func (s *Server) setNotify(ctx context.Context, in *notifyInput) (*answer[Done],
 	if err != nil {
 		return nil, err
 	}
-	return &answer[Done]{r.Index, Done{Index: r.Index, Message: "serious problems are posted to " + to.Origin() + "; try it: selfware-node notify test"}}, nil
+	return &answer[apitype.Done]{r.Index, apitype.Done{Index: r.Index, Message: "serious problems are posted to " + to.Origin() + "; try it: selfware-node notify test"}}, nil
 }
 
-func (s *Server) removeNotify(ctx context.Context, in *Written) (*answer[Done], error) {
+func (s *Server) removeNotify(ctx context.Context, in *Written) (*answer[apitype.Done], error) {
 	return s.submitCommand(ctx, *in, fsm.Command{Type: fsm.TypeNotify, Notify: &fsm.NotifyChange{Set: new(fsm.Notify)}}, "problems are no longer posted")
 }
 
-func (s *Server) getNotify(ctx context.Context, _ *struct{}) (*answer[NotifyStatus], error) {
+func (s *Server) getNotify(ctx context.Context, _ *struct{}) (*answer[apitype.NotifyStatus], error) {
 	if err := s.cfg.Cluster.Verify(ctx); err != nil {
 		return nil, err
 	}
 	set, to, err := s.notifyReceiver()
-	st := NotifyStatus{Format: set.Format, Origin: to.Origin(), Dashboard: set.Dashboard, Waiting: notify.Open(set.Outbox, nil).Waiting()}
+	st := apitype.NotifyStatus{Format: set.Format, Origin: to.Origin(), Dashboard: set.Dashboard, Waiting: notify.Open(set.Outbox, nil).Waiting()}
 	if err != nil {
 		st.Error = err.Error()
 	} else if set.Outbox != "" || len(s.receiverNotices()) > 0 {
 		st.Error = s.notifier.LastError()
 	}
 	st.Heartbeat = s.heartbeatStatus()
-	return &answer[NotifyStatus]{s.replicaIndex(), st}, nil
+	return &answer[apitype.NotifyStatus]{s.replicaIndex(), st}, nil
 }
 
-func (s *Server) testNotify(ctx context.Context, in *Written) (*answer[Done], error) {
+func (s *Server) testNotify(ctx context.Context, in *Written) (*answer[apitype.Done], error) {
 	if err := s.cfg.Cluster.Verify(ctx); err != nil {
 		return nil, err
 	}
@@ -81,11 +82,11 @@ func (s *Server) testNotify(ctx context.Context, in *Written) (*answer[Done], er
 		err = to.Post(ctx, []notify.Alert{notify.TestAlert(in.recordedAuthor(ctx), now)}, now)
 	}
 	if err != nil {
-		return nil, newProblem(http.StatusConflict, CodeRefused, fmt.Sprintf("node %s %v", s.cfg.Self.Name, err))
+		return nil, newProblem(http.StatusConflict, apitype.CodeRefused, fmt.Sprintf("node %s %v", s.cfg.Self.Name, err))
 	}
 	s.notifier.ClearError()
 	index := s.replicaIndex()
-	return &answer[Done]{index, Done{Index: index, Message: to.Origin() + " has accepted a test message from node " + s.cfg.Self.Name}}, nil
+	return &answer[apitype.Done]{index, apitype.Done{Index: index, Message: to.Origin() + " has accepted a test message from node " + s.cfg.Self.Name}}, nil
 }
 
 // receiverNotices returns a notice if the posts of this node keep failing.

@@ -18,6 +18,7 @@ import (
 	"github.com/danielgtaylor/huma/v2"
 
 	"github.com/selfware/selfware/access"
+	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/fsm"
 	"github.com/selfware/selfware/internal/https/site"
 	"github.com/selfware/selfware/internal/operator/childreport"
@@ -95,7 +96,7 @@ func (s *Server) Overview(ctx context.Context, rights access.Rights) view.Overvi
 	return o
 }
 
-func (s *Server) cachedOverview(onlyTree string, usages []NodeUsage) view.Overview {
+func (s *Server) cachedOverview(onlyTree string, usages []apitype.NodeUsage) view.Overview {
 	c := &s.overviews
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -154,7 +155,7 @@ func (s *Server) collectReports(k *leaderlessState) view.Reports {
 	return r
 }
 
-func nodeReports(figures []NodeUsage) map[string]view.NodeReport {
+func nodeReports(figures []apitype.NodeUsage) map[string]view.NodeReport {
 	all := make(map[string]view.NodeReport, len(figures))
 	for _, u := range figures {
 		r := view.NodeReport{
@@ -195,7 +196,7 @@ func (s *Server) DryRun(ctx context.Context, rights access.Rights, a view.Action
 	}
 	done, err := s.capacity.hashing.waitForTurn(ctx)
 	if err != nil {
-		return view.Preview{}, newProblem(http.StatusServiceUnavailable, CodeBusy, "other dry runs are still running; retry in a moment")
+		return view.Preview{}, newProblem(http.StatusServiceUnavailable, apitype.CodeBusy, "other dry runs are still running; retry in a moment")
 	}
 	defer done()
 	p, err := view.DryRun(s.machineFor(s.stateWithoutLeader(Asked{Stale: true})), a, rights.Tree, s.ClusterTime())
@@ -317,11 +318,11 @@ func (s *Server) fetchOutput(key outputKey) []string {
 	case view.UpdateReverted, view.Updating:
 		failed := s.findRolledBackRun(key.path)
 		log := s.fetchLogTail(failed.Path, failed.Node, logs.Options{Last: outputScanned, Epoch: uint64(failed.Epoch)})
-		return lastOutput(append(log, LogLine{Event: LogEnd})) // it may still be running
+		return lastOutput(append(log, apitype.LogLine{Event: apitype.LogEnd})) // it may still be running
 	case view.NotReady, view.SlowStart:
 		log := s.fetchLogTail(key.path, key.node, logs.Options{Tail: outputLines, Run: -1})
-		log = slices.DeleteFunc(log, func(l LogLine) bool { return l.Source != logs.HealthCheck })
-		return lastOutput(append(log, LogLine{Event: LogEnd}))
+		log = slices.DeleteFunc(log, func(l apitype.LogLine) bool { return l.Source != logs.HealthCheck })
+		return lastOutput(append(log, apitype.LogLine{Event: apitype.LogEnd}))
 	}
 	return lastOutput(s.fetchLogTail(key.path, key.node, logs.Options{Last: outputScanned}))
 }
@@ -346,7 +347,7 @@ func (s *Server) findRolledBackRun(treeName string) tree.Decision {
 
 // fetchLogTail returns the last lines of a log, or as many of them as its node delivers in time. It uses the options Last,
 // Tail, Run and Epoch.
-func (s *Server) fetchLogTail(path, node string, opt logs.Options) (lines []LogLine) {
+func (s *Server) fetchLogTail(path, node string, opt logs.Options) (lines []apitype.LogLine) {
 	ctx, cancel := context.WithTimeout(s.stopping, outputAge)
 	defer cancel()
 	var id string
@@ -361,7 +362,7 @@ func (s *Server) fetchLogTail(path, node string, opt logs.Options) (lines []LogL
 	case s.cfg.Self.ID:
 		opt.Details = true
 		_ = s.cfg.Logs.Logs(ctx, path, opt, func(l logs.Line) error {
-			lines = append(lines, LogLine{Stream: l.Stream, Source: l.Source, Text: l.Text, Event: l.Event})
+			lines = append(lines, apitype.LogLine{Stream: l.Stream, Source: l.Source, Text: l.Text, Event: l.Event})
 			return nil
 		})
 	default:
@@ -370,7 +371,7 @@ func (s *Server) fetchLogTail(path, node string, opt logs.Options) (lines []LogL
 	return lines
 }
 
-func (s *Server) fetchRemoteLogTail(ctx context.Context, nodeID, path string, opt logs.Options) (lines []LogLine) {
+func (s *Server) fetchRemoteLogTail(ctx context.Context, nodeID, path string, opt logs.Options) (lines []apitype.LogLine) {
 	query := url.Values{
 		"path": {path}, "last": {strconv.Itoa(opt.Last)}, "tail": {strconv.Itoa(max(opt.Tail, opt.Last))},
 		"run": {strconv.Itoa(opt.Run)}, "epoch": {strconv.FormatUint(opt.Epoch, 10)}, "details": {"true"},
@@ -386,7 +387,7 @@ func (s *Server) fetchRemoteLogTail(ctx context.Context, nodeID, path string, op
 	}
 	defer res.Body.Close()
 	for in := json.NewDecoder(io.LimitReader(res.Body, maxLogMessage)); res.StatusCode == http.StatusOK; {
-		var l LogLine
+		var l apitype.LogLine
 		if in.Decode(&l) != nil {
 			break
 		}
@@ -397,13 +398,13 @@ func (s *Server) fetchRemoteLogTail(ctx context.Context, nodeID, path string, op
 
 // lastOutput returns the last lines of the most recent run that has ended. It prefers stderr to stdout.
 // The last lines of failed health checks follow.
-func lastOutput(log []LogLine) []string {
+func lastOutput(log []apitype.LogLine) []string {
 	ended, by := false, make(map[string][]string)
 	for _, l := range slices.Backward(log) {
-		if ended && l.Event == LogStart {
+		if ended && l.Event == apitype.LogStart {
 			break
 		}
-		ended = ended || l.Event == LogEnd
+		ended = ended || l.Event == apitype.LogEnd
 		if !ended || l.Event != "" || strings.TrimSpace(l.Text) == "" {
 			continue
 		}

@@ -16,6 +16,7 @@ import (
 	"time"
 
 	"github.com/selfware/selfware/access"
+	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/api/web"
 	"github.com/selfware/selfware/fsm"
 	"github.com/selfware/selfware/internal/https/site"
@@ -98,7 +99,7 @@ func (s *Server) servePageLocally(w http.ResponseWriter, r *http.Request) {
 	if c := callerOf(r.Context()); rights.Open && (c.Passed || !c.Root && c.Account == "") {
 		who.LooksOnly = "This cluster has no logins, so the dashboard is read-only from other machines. To turn logins on: selfware-node secure"
 	}
-	s.pages.Serve(w, r.WithContext(context.WithValue(r.Context(), claimedNameKey{}, r.Header.Get(HeaderBy))), who)
+	s.pages.Serve(w, r.WithContext(context.WithValue(r.Context(), claimedNameKey{}, r.Header.Get(apitype.HeaderBy))), who)
 }
 
 // forwardPageToLeader gets a page from the leader. It is for a node without a replica.
@@ -144,8 +145,8 @@ func unknownHostPage(hostport string) web.Refusal {
 	}
 }
 
-func loginRequiredPage(r *http.Request, p *Problem) web.Refusal {
-	if p.Code == CodeNoLeader { // logging in again would not help
+func loginRequiredPage(r *http.Request, p *apitype.Problem) web.Refusal {
+	if p.Code == apitype.CodeNoLeader { // logging in again would not help
 		return web.Refusal{Status: p.Status, Headline: "This node cannot check your access now", Text: p.Detail}
 	}
 	why := web.Refusal{Status: p.Status, Headline: "This cluster requires a login", Steps: []web.Step{
@@ -176,13 +177,13 @@ func (s *Server) loginBrowser(w http.ResponseWriter, r *http.Request) {
 		err = forbidden("a browser logs in over https:// only")
 	}
 	if err == nil {
-		ask := Login{Invitation: word.InvitationText(), Hash: hex.EncodeToString(access.Hash(credential))}
+		ask := apitype.Login{Invitation: word.InvitationText(), Hash: hex.EncodeToString(access.Hash(credential))}
 		body, _ := json.Marshal(ask) // a plain struct
 		_, err = s.callAPI(r.Context(), http.MethodPost, "/v1/login", http.Header{}, body)
 	}
 	if err != nil {
 		refusal := forbidden("%v", err)
-		if p, isAnswer := errors.AsType[*Problem](err); isAnswer {
+		if p, isAnswer := errors.AsType[*apitype.Problem](err); isAnswer {
 			refusal.Errors = p.Errors
 		}
 		web.Refuse(w, r, loginRequiredPage(r, refusal))
@@ -259,7 +260,7 @@ func (s pageSource) UsageHistory(ctx context.Context, path, node string) (list [
 }
 
 func (s pageSource) WhyStarting(ctx context.Context, path string) (string, error) {
-	var reports [1]Says
+	var reports [1]apitype.Says
 	body, err := s.callAPI(ctx, http.MethodGet, "/v1/says?stale=true&path="+url.QueryEscape(path), http.Header{}, nil)
 	if err == nil {
 		err = json.Unmarshal(body, &reports)
@@ -268,7 +269,7 @@ func (s pageSource) WhyStarting(ctx context.Context, path string) (string, error
 }
 
 func (s pageSource) EachVolume(ctx context.Context, visit func(name string, bytes int64, fault string)) error {
-	var volumes []Volume
+	var volumes []apitype.Volume
 	body, err := s.callAPI(ctx, http.MethodGet, "/v1/volumes", http.Header{}, nil)
 	if err == nil {
 		err = json.Unmarshal(body, &volumes)
@@ -287,8 +288,8 @@ func (s pageSource) Log(ctx context.Context, q web.LogQuery) (lines []web.LogLin
 	body, err := s.callAPI(ctx, http.MethodGet, "/v1/logs?"+query.Encode(), http.Header{}, nil)
 	for dec := json.NewDecoder(bytes.NewReader(body)); ; {
 		var l struct {
-			LogLine
-			Problem *Problem
+			apitype.LogLine
+			Problem *apitype.Problem
 		}
 		switch {
 		case dec.Decode(&l) != nil:
@@ -311,8 +312,8 @@ func (s pageSource) Do(ctx context.Context, o web.Order) (string, error) {
 		return "", badRequest("cannot use a key of more than %d characters", maxKey)
 	}
 	says, _ := ctx.Value(claimedNameKey{}).(string)
-	body, err := s.callAPI(ctx, http.MethodPost, route, http.Header{HeaderKey: {o.Key}, HeaderBy: {o.By(says)}}, ask)
-	var done Done
+	body, err := s.callAPI(ctx, http.MethodPost, route, http.Header{apitype.HeaderKey: {o.Key}, apitype.HeaderBy: {o.By(says)}}, ask)
+	var done apitype.Done
 	if err == nil {
 		err = json.Unmarshal(body, &done)
 	}
@@ -350,7 +351,7 @@ func (s *Server) callAPI(ctx context.Context, method, uri string, h http.Header,
 	if out.status == http.StatusOK {
 		return out.body, nil
 	}
-	p := &Problem{Detail: http.StatusText(out.status)}
+	p := &apitype.Problem{Detail: http.StatusText(out.status)}
 	_ = json.Unmarshal(out.body, p) // if this fails, p keeps the status text
 	return nil, p
 }

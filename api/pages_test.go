@@ -14,6 +14,7 @@ import (
 
 	"github.com/selfware/selfware/access"
 	"github.com/selfware/selfware/api"
+	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/api/web"
 	"github.com/selfware/selfware/fsm"
 )
@@ -166,7 +167,7 @@ func TestABrowserLogsInToPagesOnce(t *testing.T) {
 		t.Errorf("the cookie is %s", cookie)
 	}
 	wantPage(t, must(browser.PostForm(site.URL+"/ui/login", form))(t), 403, "used once")
-	if body := read(t, must(browser.Get(site.URL+"/v1/status"))(t)); !strings.Contains(body, api.CodeUnauthorized) {
+	if body := read(t, must(browser.Get(site.URL+"/v1/status"))(t)); !strings.Contains(body, apitype.CodeUnauthorized) {
 		t.Errorf("the cookie counts for the API: %s", body)
 	}
 	stream := must(browser.Get(site.URL + "/ui/live?page=/ui/"))(t)

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"net/http"
 
+	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/fsm"
 	"github.com/selfware/selfware/internal/https/htpasswd"
 	"github.com/selfware/selfware/internal/https/site"
@@ -49,7 +50,7 @@ func (s *Server) checkNewPasswordFiles(values map[string][]byte) error {
 
 func checkPasswordFile(secret string, value []byte) error {
 	if _, err := htpasswd.Parse(value); err != nil {
-		return newProblem(http.StatusConflict, CodeRefused, fmt.Sprintf("cannot use the secret %s for basic_auth: %v", secret, err))
+		return newProblem(http.StatusConflict, apitype.CodeRefused, fmt.Sprintf("cannot use the secret %s for basic_auth: %v", secret, err))
 	}
 	return nil
 }

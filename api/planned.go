@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"net/http"
 
+	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/fsm"
 	"github.com/selfware/selfware/internal/textutil"
 	"github.com/selfware/selfware/tree"
@@ -20,7 +21,7 @@ func requireLevel(v fsm.View, level int, feature string) error {
 		return nil
 	}
 	const format = "%s needs level %d, and the cluster is at level %d; finish the upgrade of all nodes first, see `selfware-node upgrade --help`"
-	return newProblem(http.StatusConflict, CodeRefused, fmt.Sprintf(format, feature, level, v.Level()))
+	return newProblem(http.StatusConflict, apitype.CodeRefused, fmt.Sprintf(format, feature, level, v.Level()))
 }
 
 // checkLevel2 is requireLevel2 for the current state.
@@ -30,7 +31,7 @@ func (s *Server) checkLevel2(feature string) (err error) {
 }
 
 // addPlanned says in st what a worker's planned restart or move waits for, and whether the restart has failed.
-func (p *stateReader) addPlanned(st *ChildStatus, c tree.Status) {
+func (p *stateReader) addPlanned(st *apitype.ChildStatus, c tree.Status) {
 	if c.Planned == "" {
 		return
 	}
@@ -52,7 +53,7 @@ func (p *stateReader) addPlanned(st *ChildStatus, c tree.Status) {
 }
 
 // checkRestartMode checks Ask.Rolling and Ask.AtOnce. It clears AtOnce where every restart is all at once.
-func (s *Server) checkRestartMode(verb string, ask *Ask) error {
+func (s *Server) checkRestartMode(verb string, ask *apitype.Ask) error {
 	switch {
 	case !ask.Rolling && !ask.AtOnce:
 		return nil

@@ -5,7 +5,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/selfware/selfware/api"
+	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/fsm"
 )
 
@@ -21,10 +21,10 @@ func newCrowdedWorld(t *testing.T) *world {
 
 func TestRollingRestartShowsWhoWaits(t *testing.T) {
 	c := newCrowdedWorld(t).nodes[0].client(t)
-	if _, err := c.Restart(t.Context(), api.Ask{Path: "t/w", Rolling: true, AtOnce: true}); err == nil {
+	if _, err := c.Restart(t.Context(), apitype.Ask{Path: "t/w", Rolling: true, AtOnce: true}); err == nil {
 		t.Error("a restart can be both rolling and all at once")
 	}
-	if done := must(c.Restart(t.Context(), api.Ask{Path: "t/w", Rolling: true}))(t); !strings.HasPrefix(done.Message, "rolling restart of t/w") {
+	if done := must(c.Restart(t.Context(), apitype.Ask{Path: "t/w", Rolling: true}))(t); !strings.HasPrefix(done.Message, "rolling restart of t/w") {
 		t.Errorf("the answer is %q", done.Message)
 	}
 	children := must(c.Tree(t.Context(), "t"))(t).Children
@@ -35,16 +35,16 @@ func TestRollingRestartShowsWhoWaits(t *testing.T) {
 
 func TestRebalanceOnRequest(t *testing.T) {
 	c := newCrowdedWorld(t).nodes[0].client(t)
-	want := []api.Move{{Path: "t/w/2", From: "n1", To: "n2"}}
-	for _, ask := range []api.Rebalance{{DryRun: true}, {Path: "t/w/1"}} {
+	want := []apitype.Move{{Path: "t/w/2", From: "n1", To: "n2"}}
+	for _, ask := range []apitype.Rebalance{{DryRun: true}, {Path: "t/w/1"}} {
 		if got := must(c.Rebalance(t.Context(), ask))(t); !slices.Equal(got.Moves, want) {
 			t.Errorf("%+v: got %+v", ask, got)
 		}
 	}
-	if again := must(c.Rebalance(t.Context(), api.Rebalance{}))(t); len(again.Moves) > 0 {
+	if again := must(c.Rebalance(t.Context(), apitype.Rebalance{}))(t); len(again.Moves) > 0 {
 		t.Errorf("while the move is under way: %+v", again)
 	}
-	if _, err := c.Rebalance(t.Context(), api.Rebalance{Path: "t/x"}); err == nil || !strings.Contains(err.Error(), `no child "t/x"`) {
+	if _, err := c.Rebalance(t.Context(), apitype.Rebalance{Path: "t/x"}); err == nil || !strings.Contains(err.Error(), `no child "t/x"`) {
 		t.Errorf("for an unknown path: %v", err)
 	}
 }
@@ -56,15 +56,15 @@ func TestSingleWorkersMoveOnlyWithAll(t *testing.T) {
 	w.start("u/a", w.nodes[0], 43)
 	w.start("u/b", w.nodes[0], 44)
 	for _, step := range []struct {
-		ask   api.Rebalance
+		ask   apitype.Rebalance
 		moves int
 		want  string
 	}{
-		{api.Rebalance{Path: "u"}, 0, "add --all to move 2 single workers"},
-		{api.Rebalance{All: true, DryRun: true}, 2, "1 instance and 1 single worker would move"},
-		{api.Rebalance{}, 1, "1 instance will move; add --all to move 1 single worker"},
-		{api.Rebalance{All: true}, 1, "a single worker stops first"},
-		{api.Rebalance{All: true}, 0, "nothing to rebalance"},
+		{apitype.Rebalance{Path: "u"}, 0, "add --all to move 2 single workers"},
+		{apitype.Rebalance{All: true, DryRun: true}, 2, "1 instance and 1 single worker would move"},
+		{apitype.Rebalance{}, 1, "1 instance will move; add --all to move 1 single worker"},
+		{apitype.Rebalance{All: true}, 1, "a single worker stops first"},
+		{apitype.Rebalance{All: true}, 0, "nothing to rebalance"},
 	} {
 		if got := must(c.Rebalance(t.Context(), step.ask))(t); len(got.Moves) != step.moves || !strings.Contains(got.Message, step.want) {
 			t.Errorf("%+v: got %+v", step, got)
@@ -75,8 +75,8 @@ func TestSingleWorkersMoveOnlyWithAll(t *testing.T) {
 func TestPlannedOperationsNeedLevel2(t *testing.T) {
 	c := newWorld(t, 1).nodes[0].client(t)
 	_, drain := c.ForceDrain(t.Context(), "n1")
-	_, restart := c.Restart(t.Context(), api.Ask{Path: "t", Rolling: true})
-	_, rebalance := c.Rebalance(t.Context(), api.Rebalance{})
+	_, restart := c.Restart(t.Context(), apitype.Ask{Path: "t", Rolling: true})
+	_, rebalance := c.Rebalance(t.Context(), apitype.Rebalance{})
 	for _, err := range []error{drain, restart, rebalance} {
 		if err == nil || !strings.Contains(err.Error(), "needs level 2") {
 			t.Errorf("got %v", err)

@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"github.com/selfware/selfware/access"
+	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/fsm"
 	"github.com/selfware/selfware/internal/container/netmap"
 	"github.com/selfware/selfware/internal/textutil"
@@ -46,13 +47,13 @@ func (s *Server) addPortRoutes() {
 	s.addRelayRoutes()
 }
 
-func portAddress(a *tree.Address) PortAddress {
-	return PortAddress{Name: a.Name, Address: netmap.ClientAddress(a), Publish: a.Publish, Protocol: cmp.Or(string(a.Protocol), "tcp")}
+func portAddress(a *tree.Address) apitype.PortAddress {
+	return apitype.PortAddress{Name: a.Name, Address: netmap.ClientAddress(a), Publish: a.Publish, Protocol: cmp.Or(string(a.Protocol), "tcp")}
 }
 
-func (s *Server) getPorts(ctx context.Context, in *Asked) (*answer[[]Port], error) {
-	a, err := answerRead(ctx, s, *in, func(p *stateReader) ([]Port, error) {
-		all, faults := []Port{}, p.portFaults()
+func (s *Server) getPorts(ctx context.Context, in *Asked) (*answer[[]apitype.Port], error) {
+	a, err := answerRead(ctx, s, *in, func(p *stateReader) ([]apitype.Port, error) {
+		all, faults := []apitype.Port{}, p.portFaults()
 		p.eachAddress(func(t *supervisor.Tree, a *tree.Address) { all = append(all, p.portStatus(t, a, faults)) })
 		return all, nil
 	})
@@ -64,16 +65,16 @@ func (s *Server) getPorts(ctx context.Context, in *Asked) (*answer[[]Port], erro
 
 // markNotReady updates ports with the readiness of their workers, which is not in the replicated state.
 // A worker that is not ready gets no connections.
-func (s *Server) markNotReady(ctx context.Context, ports []Port) {
+func (s *Server) markNotReady(ctx context.Context, ports []apitype.Port) {
 	if len(ports) == 0 {
 		return
 	}
 	const running = string(tree.PhaseRunning)
 	s.awaitUsage(ctx)
-	notReady := make(map[PortBackend]bool)
+	notReady := make(map[apitype.PortBackend]bool)
 	for _, u := range s.Usage(ctx, false, 0) {
 		for _, c := range u.Children {
-			notReady[PortBackend{Path: c.Path, Node: u.Node, Status: running}] = c.NoLongerReady()
+			notReady[apitype.PortBackend{Path: c.Path, Node: u.Node, Status: running}] = c.NoLongerReady()
 		}
 	}
 	for i, port := range ports {
@@ -82,7 +83,7 @@ func (s *Server) markNotReady(ctx context.Context, ports []Port) {
 				port.Backends[k].Status = "not ready"
 			}
 		}
-		if port.Status == "serving" && !slices.ContainsFunc(port.Backends, func(b PortBackend) bool { return b.Status == running }) {
+		if port.Status == "serving" && !slices.ContainsFunc(port.Backends, func(b apitype.PortBackend) bool { return b.Status == running }) {
 			ports[i].Status = "holding"
 		}
 	}
@@ -99,20 +100,20 @@ func (p *stateReader) eachAddress(visit func(*supervisor.Tree, *tree.Address)) {
 	}
 }
 
-func (p *stateReader) portStatus(t *supervisor.Tree, a *tree.Address, faults map[string][]Refusal) Port {
-	port := Port{Path: a.Path, PortAddress: portAddress(a), Status: "holding", Backends: []PortBackend{}, Faults: faults[a.ID()]}
+func (p *stateReader) portStatus(t *supervisor.Tree, a *tree.Address, faults map[string][]apitype.Refusal) apitype.Port {
+	port := apitype.Port{Path: a.Path, PortAddress: portAddress(a), Status: "holding", Backends: []apitype.PortBackend{}, Faults: faults[a.ID()]}
 	backends, wanted := t.Backends(a.Path)
 	for _, b := range backends {
 		st, _ := t.Child(b.Path)
 		if st.Supervisor { // a single worker that serves until its instances do
 			st.Phase = tree.PhaseRunning
 		}
-		child := ChildStatus{Status: string(st.Phase), Node: p.names.nameOf(b.Node)}
+		child := apitype.ChildStatus{Status: string(st.Phase), Node: p.names.nameOf(b.Node)}
 		p.leaderless.correctLocalChild(&child, st)
 		if child.Status == string(tree.PhaseRunning) {
 			port.Status = "serving"
 		}
-		port.Backends = append(port.Backends, PortBackend{Path: b.Path, Node: p.names.nameOf(b.Node), Status: child.Status})
+		port.Backends = append(port.Backends, apitype.PortBackend{Path: b.Path, Node: p.names.nameOf(b.Node), Status: child.Status})
 	}
 	if !wanted {
 		port.Status = "refusing"
@@ -124,12 +125,12 @@ func (p *stateReader) portStatus(t *supervisor.Tree, a *tree.Address, faults map
 }
 
 // portFaults returns, by address ID, the nodes that cannot listen on the address.
-func (p *stateReader) portFaults() map[string][]Refusal {
-	faults := make(map[string][]Refusal)
+func (p *stateReader) portFaults() map[string][]apitype.Refusal {
+	faults := make(map[string][]apitype.Refusal)
 	for _, n := range p.v.Nodes() {
 		for _, label := range slices.Sorted(maps.Keys(n.Labels)) {
 			if id, is := tree.LabelAddress(label); is && n.State == fsm.NodeAlive {
-				faults[id] = append(faults[id], Refusal{Node: n.Name, Reason: n.Labels[label]})
+				faults[id] = append(faults[id], apitype.Refusal{Node: n.Name, Reason: n.Labels[label]})
 			}
 		}
 	}
@@ -138,7 +139,7 @@ func (p *stateReader) portFaults() map[string][]Refusal {
 
 // addListenFailures moves the labels in which a node reports that it cannot listen on a port from
 // st.Labels to st.Reason.
-func (p *stateReader) addListenFailures(st *NodeStatus) {
+func (p *stateReader) addListenFailures(st *apitype.NodeStatus) {
 	all, shown := st.Labels, 0
 	st.Labels = tree.WithoutPortLabels(all)
 	for _, label := range slices.Sorted(maps.Keys(all)) {
@@ -155,8 +156,8 @@ func (p *stateReader) addListenFailures(st *NodeStatus) {
 }
 
 // addressesOf returns the addresses that lead to a child.
-func (p *stateReader) addressesOf(path string) *[]PortAddress {
-	var all []PortAddress
+func (p *stateReader) addressesOf(path string) *[]apitype.PortAddress {
+	var all []apitype.PortAddress
 	t := p.v.Tree(tree.TreeName(path))
 	if program := t.Program(path); program == nil || len(program.Ports) == 0 {
 		return nil
@@ -173,8 +174,8 @@ func (p *stateReader) addressesOf(path string) *[]PortAddress {
 }
 
 // portsOf returns the ports that a child has, and those that it uses.
-func (p *stateReader) portsOf(t *supervisor.Tree, path string) (all []Port) {
-	var faults map[string][]Refusal
+func (p *stateReader) portsOf(t *supervisor.Tree, path string) (all []apitype.Port) {
+	var faults map[string][]apitype.Refusal
 	add := func(a *tree.Address) {
 		if faults == nil {
 			faults = p.portFaults()

@@ -12,6 +12,7 @@ import (
 
 	"github.com/selfware/selfware/access"
 	"github.com/selfware/selfware/api"
+	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/fsm"
 	"github.com/selfware/selfware/link"
 	"github.com/selfware/selfware/relay"
@@ -59,7 +60,7 @@ func TestRightsForPorts(t *testing.T) {
 		{"GET", "urls/health", balancer, 503}, {"HEAD", "urls/health", balancer, 503},
 		{"GET", "connect?path=shop/web", own, 200}, {"POST", "connect?path=shop/web:http", other, 403}, {"POST", "connect?path=shop/web:admin", own, 502},
 	} {
-		if code, body := ask(tt.method, "/v1/"+tt.path, "", tt.who, header("Upgrade", api.TunnelProtocol)); code != tt.want {
+		if code, body := ask(tt.method, "/v1/"+tt.path, "", tt.who, header("Upgrade", apitype.TunnelProtocol)); code != tt.want {
 			t.Errorf("%s %s: %d %s", tt.method, tt.path, code, body)
 		}
 	}

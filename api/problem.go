@@ -11,6 +11,7 @@ import (
 	"github.com/danielgtaylor/huma/v2"
 	"github.com/danielgtaylor/huma/v2/adapters/humago"
 
+	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/cluster"
 	"github.com/selfware/selfware/fsm"
 	"github.com/selfware/selfware/internal/textutil"
@@ -20,8 +21,8 @@ import (
 	"github.com/selfware/selfware/view"
 )
 
-func newProblem(status int, code, detail string) *Problem {
-	return &Problem{Title: http.StatusText(status), Status: status, Code: code, Detail: detail}
+func newProblem(status int, code, detail string) *apitype.Problem {
+	return &apitype.Problem{Title: http.StatusText(status), Status: status, Code: code, Detail: detail}
 }
 
 // checkFirstAdvice is the advice for requests that are not safe to send again. See uncertainProblem for
@@ -35,33 +36,35 @@ var errorMappings = []struct {
 	code   string
 	advice string
 }{
-	{cluster.ErrNotLeader, http.StatusMisdirectedRequest, CodeNoLeader, ""},
-	{cluster.ErrUncertain, http.StatusServiceUnavailable, CodeUncertain, checkFirstAdvice},
-	{cluster.ErrStopping, http.StatusServiceUnavailable, CodeUncertain, checkFirstAdvice},
-	{cluster.ErrNoMajority, http.StatusServiceUnavailable, CodeRefused, ""},
-	{cluster.ErrBusy, http.StatusServiceUnavailable, CodeBusy, textutil.NothingWasDone + "; retry in a moment"},
-	{spec.ErrTooLarge, http.StatusRequestEntityTooLarge, CodeTooLarge, "split the tree into smaller ones, or use replicas for children that are alike"},
-	{cluster.ErrTooLarge, http.StatusRequestEntityTooLarge, CodeTooLarge, "split the tree into smaller ones, or apply fewer trees at once"},
-	{view.ErrAction, http.StatusBadRequest, CodeBadRequest, ""},
-	{fsm.ErrUnknownNode, http.StatusNotFound, CodeNotFound, ""},
-	{fsm.ErrUnknownTree, http.StatusNotFound, CodeNotFound, ""},
-	{fsm.ErrChanged, http.StatusPreconditionFailed, CodeConflict, "read it again before you retry"},
-	{tree.ErrUnknown, http.StatusNotFound, CodeNotFound, ""},
-	{tree.ErrRefused, http.StatusConflict, CodeRefused, ""},
-	{tree.ErrStale, http.StatusConflict, CodeConflict, "check the current state before you retry"},
-	{logs.ErrNone, http.StatusNotFound, CodeNotFound, "the child has not run there, or its files are gone"},
-	{logs.ErrTooManyFollowers, http.StatusServiceUnavailable, CodeBusy, "stop other `logs --follow` first"},
-	{context.DeadlineExceeded, http.StatusServiceUnavailable, CodeUncertain, "it took too long; " + checkFirstAdvice},
-	{context.Canceled, http.StatusServiceUnavailable, CodeUncertain, checkFirstAdvice},
+	{cluster.ErrNotLeader, http.StatusMisdirectedRequest, apitype.CodeNoLeader, ""},
+	{cluster.ErrUncertain, http.StatusServiceUnavailable, apitype.CodeUncertain, checkFirstAdvice},
+	{cluster.ErrStopping, http.StatusServiceUnavailable, apitype.CodeUncertain, checkFirstAdvice},
+	{cluster.ErrNoMajority, http.StatusServiceUnavailable, apitype.CodeRefused, ""},
+	{cluster.ErrBusy, http.StatusServiceUnavailable, apitype.CodeBusy, textutil.NothingWasDone + "; retry in a moment"},
+	{spec.ErrTooLarge, http.StatusRequestEntityTooLarge, apitype.CodeTooLarge, "split the tree into smaller ones, or use replicas for children that are alike"},
+	{cluster.ErrTooLarge, http.StatusRequestEntityTooLarge, apitype.CodeTooLarge, "split the tree into smaller ones, or apply fewer trees at once"},
+	{view.ErrAction, http.StatusBadRequest, apitype.CodeBadRequest, ""},
+	{fsm.ErrUnknownNode, http.StatusNotFound, apitype.CodeNotFound, ""},
+	{fsm.ErrUnknownTree, http.StatusNotFound, apitype.CodeNotFound, ""},
+	{fsm.ErrChanged, http.StatusPreconditionFailed, apitype.CodeConflict, "read it again before you retry"},
+	{tree.ErrUnknown, http.StatusNotFound, apitype.CodeNotFound, ""},
+	{tree.ErrRefused, http.StatusConflict, apitype.CodeRefused, ""},
+	{tree.ErrStale, http.StatusConflict, apitype.CodeConflict, "check the current state before you retry"},
+	{logs.ErrNone, http.StatusNotFound, apitype.CodeNotFound, "the child has not run there, or its files are gone"},
+	{logs.ErrTooManyFollowers, http.StatusServiceUnavailable, apitype.CodeBusy, "stop other `logs --follow` first"},
+	{context.DeadlineExceeded, http.StatusServiceUnavailable, apitype.CodeUncertain, "it took too long; " + checkFirstAdvice},
+	{context.Canceled, http.StatusServiceUnavailable, apitype.CodeUncertain, checkFirstAdvice},
 }
 
 // toProblem converts an error into an answer. This is the only place where that happens. Node ids in the
 // text become names. An unknown error is reported as a bug in selfware.
-func (s *Server) toProblem(err error) *Problem { return s.toProblemWithDefault(err, CodeInternal) }
+func (s *Server) toProblem(err error) *apitype.Problem {
+	return s.toProblemWithDefault(err, apitype.CodeInternal)
+}
 
 // toProblemWithDefault is like toProblem, but uses defaultCode for unknown errors.
-func (s *Server) toProblemWithDefault(err error, defaultCode string) *Problem {
-	var p *Problem
+func (s *Server) toProblemWithDefault(err error, defaultCode string) *apitype.Problem {
+	var p *apitype.Problem
 	if errors.As(err, &p) {
 		return p
 	}
@@ -78,38 +81,38 @@ func (s *Server) toProblemWithDefault(err error, defaultCode string) *Problem {
 			return newProblem(o.status, o.code, text)
 		}
 	}
-	if defaultCode == CodeInternal {
-		return newProblem(http.StatusInternalServerError, CodeInternal, text)
+	if defaultCode == apitype.CodeInternal {
+		return newProblem(http.StatusInternalServerError, apitype.CodeInternal, text)
 	}
 	return newProblem(http.StatusConflict, defaultCode, text)
 }
 
 // invalidFileProblem converts the mistakes in a tree file into an answer.
-func invalidFileProblem(mistakes spec.Errors) *Problem {
-	p := newProblem(http.StatusBadRequest, CodeBadRequest, mistakes.Error())
+func invalidFileProblem(mistakes spec.Errors) *apitype.Problem {
+	p := newProblem(http.StatusBadRequest, apitype.CodeBadRequest, mistakes.Error())
 	for _, m := range mistakes {
-		p.Errors = append(p.Errors, Mistake{
+		p.Errors = append(p.Errors, apitype.Mistake{
 			Message: m.Msg, Line: m.Line, Column: m.Column, Text: m.Text, Hint: m.Hint, Path: m.Path,
 		})
 	}
 	return p
 }
 
-func notFound(format string, args ...any) *Problem {
-	return newProblem(http.StatusNotFound, CodeNotFound, fmt.Sprintf(format, args...))
+func notFound(format string, args ...any) *apitype.Problem {
+	return newProblem(http.StatusNotFound, apitype.CodeNotFound, fmt.Sprintf(format, args...))
 }
 
-func badRequest(format string, args ...any) *Problem {
-	return newProblem(http.StatusBadRequest, CodeBadRequest, fmt.Sprintf(format, args...))
+func badRequest(format string, args ...any) *apitype.Problem {
+	return newProblem(http.StatusBadRequest, apitype.CodeBadRequest, fmt.Sprintf(format, args...))
 }
 
 // writeProblem writes an error without huma.
-func writeProblem(w http.ResponseWriter, p *Problem) {
+func writeProblem(w http.ResponseWriter, p *apitype.Problem) {
 	for name, values := range p.GetHeaders() {
 		w.Header()[name] = values
 	}
 	w.Header().Set("Content-Type", p.ContentType(""))
-	if p.Code == CodeBusy {
+	if p.Code == apitype.CodeBusy {
 		w.Header().Set("Retry-After", "1")
 	}
 	w.WriteHeader(p.Status)
@@ -131,20 +134,20 @@ func init() {
 }
 
 // problemFromHuma converts huma's validation errors into a Problem.
-func problemFromHuma(status int, msg string, errs []error) *Problem {
-	code := CodeBadRequest
+func problemFromHuma(status int, msg string, errs []error) *apitype.Problem {
+	code := apitype.CodeBadRequest
 	switch {
 	case status == http.StatusRequestEntityTooLarge:
-		code = CodeTooLarge
+		code = apitype.CodeTooLarge
 	case status == http.StatusUnprocessableEntity:
 		status = http.StatusBadRequest
 	case status >= 500:
-		code = CodeInternal
+		code = apitype.CodeInternal
 	}
 	p := newProblem(status, code, msg)
 	var parts []string
 	for _, err := range errs {
-		m := Mistake{Message: err.Error()}
+		m := apitype.Mistake{Message: err.Error()}
 		if d, ok := err.(huma.ErrorDetailer); ok {
 			m.Message, m.Location = d.ErrorDetail().Message, d.ErrorDetail().Location
 		}

@@ -8,6 +8,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/fsm"
 	"github.com/selfware/selfware/internal/operator/applynote"
 	"github.com/selfware/selfware/internal/process/priority"
@@ -59,16 +60,16 @@ func answerFromState[T any](s *Server, in Asked, build func(*stateReader) (T, er
 	return &a, nil
 }
 
-func (s *Server) getStatus(ctx context.Context, in *Asked) (*answer[Status], error) {
-	return answerLargeRead(ctx, s, *in, func(p *stateReader) (Status, error) { return p.clusterStatus(), nil })
+func (s *Server) getStatus(ctx context.Context, in *Asked) (*answer[apitype.Status], error) {
+	return answerLargeRead(ctx, s, *in, func(p *stateReader) (apitype.Status, error) { return p.clusterStatus(), nil })
 }
 
-func (s *Server) getNodes(ctx context.Context, in *Asked) (*answer[[]NodeStatus], error) {
-	return answerRead(ctx, s, *in, func(p *stateReader) ([]NodeStatus, error) { return p.nodeStatuses(), nil })
+func (s *Server) getNodes(ctx context.Context, in *Asked) (*answer[[]apitype.NodeStatus], error) {
+	return answerRead(ctx, s, *in, func(p *stateReader) ([]apitype.NodeStatus, error) { return p.nodeStatuses(), nil })
 }
 
-func (s *Server) getTrees(ctx context.Context, in *Asked) (*answer[[]TreeStatus], error) {
-	return answerLargeRead(ctx, s, *in, func(p *stateReader) ([]TreeStatus, error) {
+func (s *Server) getTrees(ctx context.Context, in *Asked) (*answer[[]apitype.TreeStatus], error) {
+	return answerLargeRead(ctx, s, *in, func(p *stateReader) ([]apitype.TreeStatus, error) {
 		trees := p.treeStatuses()
 		for i := range trees {
 			trees[i].HasEncrypted = p.hasEncryptedValues(trees[i].Name)
@@ -77,11 +78,11 @@ func (s *Server) getTrees(ctx context.Context, in *Asked) (*answer[[]TreeStatus]
 	})
 }
 
-func (s *Server) getTree(ctx context.Context, in *treeNameInput) (*answer[TreeStatus], error) {
-	return answerRead(ctx, s, in.Asked, func(p *stateReader) (TreeStatus, error) {
+func (s *Server) getTree(ctx context.Context, in *treeNameInput) (*answer[apitype.TreeStatus], error) {
+	return answerRead(ctx, s, in.Asked, func(p *stateReader) (apitype.TreeStatus, error) {
 		t := p.v.Tree(in.Name)
 		if t == nil {
-			return TreeStatus{}, notFound("there is no tree %q", in.Name)
+			return apitype.TreeStatus{}, notFound("there is no tree %q", in.Name)
 		}
 		return p.treeStatus(t, true), nil
 	})
@@ -126,7 +127,7 @@ type planInput struct {
 	File
 }
 
-func (s *Server) planTree(ctx context.Context, in *planInput) (*answer[Plan], error) {
+func (s *Server) planTree(ctx context.Context, in *planInput) (*answer[apitype.Plan], error) {
 	next, err := parseTreeFile("tree.yaml", in.RawBody)
 	if err != nil {
 		return nil, err
@@ -135,19 +136,19 @@ func (s *Server) planTree(ctx context.Context, in *planInput) (*answer[Plan], er
 	if err != nil {
 		return nil, err
 	}
-	return &answer[Plan]{index, p}, nil
+	return &answer[apitype.Plan]{index, p}, nil
 }
 
 // computePlan returns what applying a tree would change. others are the trees that are applied with it,
 // if any.
-func (s *Server) computePlan(ctx context.Context, in Asked, next *tree.Spec, others map[string]*tree.Spec) (Plan, uint64, error) {
+func (s *Server) computePlan(ctx context.Context, in Asked, next *tree.Spec, others map[string]*tree.Spec) (apitype.Plan, uint64, error) {
 	old, index, err := s.readTreeSpec(ctx, in, next.Name)
 	if err != nil {
-		return Plan{}, 0, err
+		return apitype.Plan{}, 0, err
 	}
 	valueNotes, err := s.hideValuesInPlan(ctx, next)
 	if err != nil {
-		return Plan{}, 0, err
+		return apitype.Plan{}, 0, err
 	}
 	var level int
 	s.cfg.Cluster.Machine().View(func(v fsm.View) { level = v.Level() })
@@ -178,7 +179,7 @@ func (s *Server) computePlan(ctx context.Context, in Asked, next *tree.Spec, oth
 	}
 	var lostPorts map[string][]string
 	s.cfg.Cluster.Machine().View(func(v fsm.View) { lostPorts = findLostPorts(v, next, others, requestInfoOf(ctx).rights) })
-	return Plan{
+	return apitype.Plan{
 		Tree: next.Name, New: old == nil, Tag: tag, Changes: changes,
 		Notes: applynote.Texts(notes), CodedNotes: notes, Refusal: refusal, LostPorts: lostPorts,
 	}, index, nil
@@ -206,9 +207,9 @@ type PathInput struct {
 	Path string `query:"path" required:"true" maxLength:"8192" doc:"Path of a worker, a supervisor or a tree" example:"shop/web/api"`
 }
 
-func (s *Server) getWhy(ctx context.Context, in *PathInput) (*answer[Why], error) {
+func (s *Server) getWhy(ctx context.Context, in *PathInput) (*answer[apitype.Why], error) {
 	reports := s.storeReports()
-	a, err := answerRead(ctx, s, in.Asked, func(p *stateReader) (Why, error) {
+	a, err := answerRead(ctx, s, in.Asked, func(p *stateReader) (apitype.Why, error) {
 		w, err := p.explainChildState(in.Path)
 		w.Mirrors = s.newVolumeLister(p, reports).listMirrorsOf(in.Path)
 		if err == nil && mayReadTreeFiles(ctx) {
@@ -236,15 +237,15 @@ type epochInput struct {
 	Path string `path:"path" maxLength:"8192" doc:"Path of a worker, with its slashes as they are or as %2F" example:"shop/web/api"`
 }
 
-func (s *Server) getEpoch(ctx context.Context, in *epochInput) (*answer[Epoch], error) {
-	return answerRead(ctx, s, in.Asked, func(p *stateReader) (Epoch, error) { return p.currentEpoch(in.Path) })
+func (s *Server) getEpoch(ctx context.Context, in *epochInput) (*answer[apitype.Epoch], error) {
+	return answerRead(ctx, s, in.Asked, func(p *stateReader) (apitype.Epoch, error) { return p.currentEpoch(in.Path) })
 }
 
-func (s *Server) getPeers(ctx context.Context, in *Asked) (*answer[[]Peer], error) {
-	return answerRead(ctx, s, *in, func(p *stateReader) ([]Peer, error) {
-		list := []Peer{}
+func (s *Server) getPeers(ctx context.Context, in *Asked) (*answer[[]apitype.Peer], error) {
+	return answerRead(ctx, s, *in, func(p *stateReader) ([]apitype.Peer, error) {
+		list := []apitype.Peer{}
 		for _, id := range sortedKeys(p.peers) {
-			list = append(list, Peer{
+			list = append(list, apitype.Peer{
 				ID: id, Name: p.names.nameOf(id), Address: p.peers[id].Address, Voter: p.peers[id].Voter, Leader: id == p.leader,
 				Behind: p.peers[id].entriesBehind(),
 			})
@@ -255,13 +256,13 @@ func (s *Server) getPeers(ctx context.Context, in *Asked) (*answer[[]Peer], erro
 
 type healthAnswer struct {
 	Status int
-	Body   Health
+	Body   apitype.Health
 }
 
 func (s *Server) getHealth(context.Context, *struct{}) (*healthAnswer, error) {
 	leader, _ := s.cfg.Cluster.Leader()
 	h := &healthAnswer{Status: http.StatusOK}
-	h.Body = Health{
+	h.Body = apitype.Health{
 		Status: "ok", Node: s.cfg.Self.Name, Leader: s.currentNodeNames().nameOf(leader), Leads: s.cfg.Cluster.Leads(), Index: s.replicaIndex(),
 	}
 	if leader == "" {
@@ -270,12 +271,12 @@ func (s *Server) getHealth(context.Context, *struct{}) (*healthAnswer, error) {
 	return h, nil
 }
 
-func (s *Server) getVersion(context.Context, *struct{}) (*answer[Version], error) {
-	return &answer[Version]{s.replicaIndex(), Version{Version: s.cfg.Version, Go: runtime.Version(), Schema: fsm.Schema, Level: fsm.MaxLevel}}, nil
+func (s *Server) getVersion(context.Context, *struct{}) (*answer[apitype.Version], error) {
+	return &answer[apitype.Version]{s.replicaIndex(), apitype.Version{Version: s.cfg.Version, Go: runtime.Version(), Schema: fsm.Schema, Level: fsm.MaxLevel}}, nil
 }
 
 // getHash encodes the whole state, so only one call runs at a time.
-func (s *Server) getHash(ctx context.Context, _ *struct{}) (*answer[Hash], error) {
+func (s *Server) getHash(ctx context.Context, _ *struct{}) (*answer[apitype.Hash], error) {
 	done, err := s.capacity.hashing.waitForTurn(ctx)
 	if err != nil {
 		return nil, err
@@ -286,7 +287,7 @@ func (s *Server) getHash(ctx context.Context, _ *struct{}) (*answer[Hash], error
 	if err != nil {
 		return nil, err
 	}
-	return &answer[Hash]{index, Hash{Index: index, Hash: sum}}, nil
+	return &answer[apitype.Hash]{index, apitype.Hash{Index: index, Hash: sum}}, nil
 }
 
 // LastKnown is the last state that a node knows to be committed.
@@ -330,7 +331,7 @@ func (s *Server) machineFor(leaderless *leaderlessState) *fsm.Machine {
 // correctLocalChild updates the status of a child on the answering node from the processes that really
 // run. Without a leader, the node restarts some children by itself and stops others, so the last known
 // state may be wrong.
-func (k *leaderlessState) correctLocalChild(st *ChildStatus, c tree.Status) {
+func (k *leaderlessState) correctLocalChild(st *apitype.ChildStatus, c tree.Status) {
 	if k == nil || c.Node != k.self || c.PID == 0 {
 		return
 	}

@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"github.com/selfware/selfware/access"
+	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/cluster/decide"
 	"github.com/selfware/selfware/fsm"
 	"github.com/selfware/selfware/internal/textutil"
@@ -15,7 +16,7 @@ import (
 
 type rebalanceInput struct {
 	Written
-	Body Rebalance
+	Body apitype.Rebalance
 }
 
 func (s *Server) addRebalanceRoute() {
@@ -23,10 +24,10 @@ func (s *Server) addRebalanceRoute() {
 	addRoute(s, write, access.Operate, route, s.rebalance)
 }
 
-func (s *Server) rebalance(ctx context.Context, in *rebalanceInput) (*answer[Rebalanced], error) {
+func (s *Server) rebalance(ctx context.Context, in *rebalanceInput) (*answer[apitype.Rebalanced], error) {
 	var moves []decide.Rebalance
 	var err error
-	result := Rebalanced{Moves: []Move{}}
+	result := apitype.Rebalanced{Moves: []apitype.Move{}}
 	result.Index = s.readState(func(p *stateReader) {
 		var singles []decide.Rebalance
 		moves, singles, err = listRebalances(p.v, cmp.Or(in.Body.Path, requestInfoOf(ctx).rights.Tree))
@@ -35,7 +36,7 @@ func (s *Server) rebalance(ctx context.Context, in *rebalanceInput) (*answer[Reb
 			moves = append(moves, singles...)
 		}
 		for _, m := range moves {
-			result.Moves = append(result.Moves, Move{Path: m.Path, From: p.names.nameOf(m.From), To: p.names.nameOf(m.To)})
+			result.Moves = append(result.Moves, apitype.Move{Path: m.Path, From: p.names.nameOf(m.From), To: p.names.nameOf(m.To)})
 		}
 	})
 	if err != nil {
@@ -53,11 +54,11 @@ func (s *Server) rebalance(ctx context.Context, in *rebalanceInput) (*answer[Reb
 		}
 		result.Index = r.Index
 	}
-	return &answer[Rebalanced]{result.Index, result}, nil
+	return &answer[apitype.Rebalanced]{result.Index, result}, nil
 }
 
 // describeRebalance returns the answer to a request, given how many instances and single workers can move.
-func describeRebalance(ask Rebalance, instances, singles int) string {
+func describeRebalance(ask apitype.Rebalance, instances, singles int) string {
 	const downtime = "stops first, and is down until it has started on its new node"
 	var moving []string
 	if instances > 0 {

@@ -11,6 +11,7 @@ import (
 	"github.com/danielgtaylor/huma/v2/adapters/humago"
 
 	"github.com/selfware/selfware/access"
+	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/internal/operator/cmdline"
 	"github.com/selfware/selfware/link"
 	"github.com/selfware/selfware/relay"
@@ -101,18 +102,18 @@ func (s *Server) getPortHealth(ctx context.Context, in *portHealthInput) (*bareS
 	return &bareStatus{http.StatusOK}, nil
 }
 
-func (s *Server) getConnections(ctx context.Context, in *Asked) (*answer[map[string]PortClients], error) {
-	all := &answer[map[string]PortClients]{s.replicaIndex(), map[string]PortClients{}}
+func (s *Server) getConnections(ctx context.Context, in *Asked) (*answer[map[string]apitype.PortClients], error) {
+	all := &answer[map[string]apitype.PortClients]{s.replicaIndex(), map[string]apitype.PortClients{}}
 	if s.cfg.Relay == nil || len(s.cfg.Relay.Addresses()) == 0 {
 		return all, nil
 	}
 	usage, err := s.cfg.Relay.Ask(ctx, relay.Request{Usage: true})
 	if err != nil {
-		return nil, newProblem(http.StatusBadGateway, CodeUnreachable, err.Error())
+		return nil, newProblem(http.StatusBadGateway, apitype.CodeUnreachable, err.Error())
 	}
 	for id, u := range usage {
 		if in.mayShow(id) {
-			all.Body[id] = PortClients{Open: u.Open, Held: u.Held}
+			all.Body[id] = apitype.PortClients{Open: u.Open, Held: u.Held}
 		}
 	}
 	return all, nil
@@ -126,12 +127,12 @@ func (s *Server) findTCPAddress(portName string) (*link.Address, error) {
 	return a, err
 }
 
-func (s *Server) checkConnect(_ context.Context, in *PortInput) (*answer[PortAddress], error) {
+func (s *Server) checkConnect(_ context.Context, in *PortInput) (*answer[apitype.PortAddress], error) {
 	a, err := s.findTCPAddress(in.Path)
 	if err != nil {
 		return nil, err
 	}
-	return &answer[PortAddress]{s.replicaIndex(), portAddress(&a.Address)}, nil
+	return &answer[apitype.PortAddress]{s.replicaIndex(), portAddress(&a.Address)}, nil
 }
 
 // dialPort connects to an address as any program of this node does.
@@ -157,7 +158,7 @@ func (s *Server) dialPort(ctx context.Context, portName string) (*net.TCPConn, e
 		conn, err = new(net.Dialer).DialContext(ctx, "tcp", listens)
 	}
 	if err != nil {
-		return nil, newProblem(http.StatusBadGateway, CodeUnreachable, "cannot connect to "+a.ID()+": "+err.Error())
+		return nil, newProblem(http.StatusBadGateway, apitype.CodeUnreachable, "cannot connect to "+a.ID()+": "+err.Error())
 	}
 	return conn.(*net.TCPConn), nil
 }
@@ -171,8 +172,8 @@ func (s *Server) openTunnel(ctx context.Context, in *connectInput) (*huma.Stream
 	return &huma.StreamResponse{Body: func(hc huma.Context) {
 		defer port.Close()
 		_, w := humago.Unwrap(hc)
-		if client, err := switchProtocol(w, TunnelProtocol); err == nil {
-			_ = NewTunnel(client, client.conn).Join(ctx, port)
+		if client, err := switchProtocol(w, apitype.TunnelProtocol); err == nil {
+			_ = apitype.NewTunnel(client, client.conn).Join(ctx, port)
 		}
 	}}, nil
 }

@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/selfware/selfware/access"
+	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/internal/operator/audit"
 	"github.com/selfware/selfware/internal/operator/cmdline"
 	"github.com/selfware/selfware/tree"
@@ -18,7 +19,7 @@ import (
 
 type reloadInput struct {
 	By   string `header:"X-Selfware-By" default:"api" maxLength:"256" doc:"Name of the caller, which is recorded in the events"`
-	Body Reload
+	Body apitype.Reload
 }
 
 func (s *Server) addReloadRoutes() {
@@ -28,12 +29,12 @@ func (s *Server) addReloadRoutes() {
 	addRoute(s, await, access.Operate, route, s.reloadWorker)
 }
 
-func (s *Server) getReloadable(ctx context.Context, in *PathInput) (*answer[[]Reloadable], error) {
-	return answerRead(ctx, s, in.Asked, func(p *stateReader) ([]Reloadable, error) { return p.listReloadable(in.Path) })
+func (s *Server) getReloadable(ctx context.Context, in *PathInput) (*answer[[]apitype.Reloadable], error) {
+	return answerRead(ctx, s, in.Asked, func(p *stateReader) ([]apitype.Reloadable, error) { return p.listReloadable(in.Path) })
 }
 
 // listReloadable lists the workers at and below a path that can reload. It fails if there are none.
-func (p *stateReader) listReloadable(under string) (list []Reloadable, err error) {
+func (p *stateReader) listReloadable(under string) (list []apitype.Reloadable, err error) {
 	t, _, err := p.findChild(under)
 	if err != nil {
 		return nil, err
@@ -42,7 +43,7 @@ func (p *stateReader) listReloadable(under string) (list []Reloadable, err error
 	shape.EachProgram(func(path string, program *tree.Program) {
 		if program.Reload != nil && (path == under || strings.HasPrefix(path, under+"/")) {
 			_, st, _ := p.findChild(path)
-			list = append(list, Reloadable{Path: path, Runs: st.PID != 0 && st.Phase != tree.PhaseStopping})
+			list = append(list, apitype.Reloadable{Path: path, Runs: st.PID != 0 && st.Phase != tree.PhaseStopping})
 		}
 	})
 	if list == nil {
@@ -52,7 +53,7 @@ func (p *stateReader) listReloadable(under string) (list []Reloadable, err error
 }
 
 func cannotReloadError(path, why string) error {
-	return newProblem(http.StatusConflict, CodeRefused, fmt.Sprintf("cannot reload %s: %s", path, why))
+	return newProblem(http.StatusConflict, apitype.CodeRefused, fmt.Sprintf("cannot reload %s: %s", path, why))
 }
 
 // reasonInStoredReloadFailure removes the words that cannotReloadError would repeat. The runner keeps a failure as text, also
@@ -61,7 +62,7 @@ func reasonInStoredReloadFailure(text string) string {
 	return strings.TrimPrefix(text, "reload failed: ")
 }
 
-func (s *Server) reloadWorker(ctx context.Context, in *reloadInput) (*answer[Done], error) {
+func (s *Server) reloadWorker(ctx context.Context, in *reloadInput) (*answer[apitype.Done], error) {
 	path := in.Body.Path
 	if !requestInfoOf(ctx).here {
 		err := s.checkReloadsHere(ctx, path)
@@ -83,7 +84,7 @@ func (s *Server) reloadWorker(ctx context.Context, in *reloadInput) (*answer[Don
 	case err != nil:
 		return nil, cannotReloadError(path, reasonInStoredReloadFailure(err.Error()))
 	}
-	return &answer[Done]{s.replicaIndex(), Done{Index: s.replicaIndex(), Message: fmt.Sprintf("%s is reloaded on %s: %s", path, s.cfg.Self.Name, did)}}, nil
+	return &answer[apitype.Done]{s.replicaIndex(), apitype.Done{Index: s.replicaIndex(), Message: fmt.Sprintf("%s is reloaded on %s: %s", path, s.cfg.Self.Name, did)}}, nil
 }
 
 // checkReloadsHere returns nil if path is a worker that can reload and runs on this node. If it runs on

@@ -9,6 +9,7 @@ import (
 	"testing"
 
 	"github.com/selfware/selfware/api"
+	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/fsm"
 	"github.com/selfware/selfware/spec"
 )
@@ -35,7 +36,7 @@ func TestReloadGoesToTheNodeOfTheChild(t *testing.T) {
 	must(c.Apply(t.Context(), "shop", hooked, "ann"))(t)
 	w.start("shop/web/1", w.nodes[1], 41)
 	w.start("shop/web/2", w.nodes[0], 42)
-	want := []api.Reloadable{{Path: "shop/web/1", Runs: true}, {Path: "shop/web/2", Runs: true}, {Path: "shop/web/3"}}
+	want := []apitype.Reloadable{{Path: "shop/web/1", Runs: true}, {Path: "shop/web/2", Runs: true}, {Path: "shop/web/3"}}
 	if got := must(c.Reloadable(t.Context(), "shop"))(t); !slices.Equal(got, want) {
 		t.Errorf("got %v", got)
 	}
@@ -45,11 +46,11 @@ func TestReloadGoesToTheNodeOfTheChild(t *testing.T) {
 		}
 	}
 	for _, a := range []struct{ path, code, say string }{
-		{"shop/web/2", api.CodeRefused, "cannot reload shop/web/2: bad line"},
-		{"shop/web/3", api.CodeRefused, "it does not run"},
-		{"shop/web2", api.CodeRefused, "does not say how"},
-		{"shop/web", api.CodeBadRequest, "is a supervisor"},
-		{"shop/none", api.CodeNotFound, "shop/none"},
+		{"shop/web/2", apitype.CodeRefused, "cannot reload shop/web/2: bad line"},
+		{"shop/web/3", apitype.CodeRefused, "it does not run"},
+		{"shop/web2", apitype.CodeRefused, "does not say how"},
+		{"shop/web", apitype.CodeBadRequest, "is a supervisor"},
+		{"shop/none", apitype.CodeNotFound, "shop/none"},
 	} {
 		_, err := w.nodes[2].client(t).Reload(t.Context(), a.path)
 		wantCode(t, err, a.code, a.say)

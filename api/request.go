@@ -16,6 +16,7 @@ import (
 	"time"
 
 	"github.com/selfware/selfware/access"
+	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/api/web"
 	"github.com/selfware/selfware/metrics"
 )
@@ -31,7 +32,7 @@ type bufferedRequest struct {
 	redirect targetNode // the node that must answer, once a redirect has named it
 	// maybeDone is the error to report once an attempt may have carried out a write. It is nil until
 	// then.
-	maybeDone *Problem
+	maybeDone *apitype.Problem
 }
 
 // targetNode is a node that a request is sent to. rights is the value for headerHere.
@@ -141,7 +142,7 @@ func (s *Server) setTimeLimits(w http.ResponseWriter, r *http.Request, k request
 }
 
 // readBody reads the whole body, since it may be needed more than once.
-func (j *bufferedRequest) readBody(w http.ResponseWriter, limit int64) *Problem {
+func (j *bufferedRequest) readBody(w http.ResponseWriter, limit int64) *apitype.Problem {
 	if j.r.Body == nil || j.r.Body == http.NoBody {
 		return nil
 	}
@@ -158,26 +159,26 @@ func (j *bufferedRequest) readBody(w http.ResponseWriter, limit int64) *Problem 
 	// If the deadline stayed, it would end the request while it waits for a leader.
 	_ = rc.SetReadDeadline(time.Time{})
 	j.body = body
-	if key := j.r.Header.Get(HeaderKey); len(key) > maxKey {
-		return badRequest("cannot use an %s of more than %d characters", HeaderKey, maxKey)
+	if key := j.r.Header.Get(apitype.HeaderKey); len(key) > maxKey {
+		return badRequest("cannot use an %s of more than %d characters", apitype.HeaderKey, maxKey)
 	}
 	return nil
 }
 
-func bodyTooLarge(limit int64) *Problem {
+func bodyTooLarge(limit int64) *apitype.Problem {
 	metrics.LimitBody.Reached()
 	size := fmt.Sprintf("%d MiB", limit>>20)
 	if limit < 1<<20 {
 		size = fmt.Sprintf("%d KiB", limit>>10)
 	}
-	return newProblem(http.StatusRequestEntityTooLarge, CodeTooLarge, "cannot accept a request body of more than "+size)
+	return newProblem(http.StatusRequestEntityTooLarge, apitype.CodeTooLarge, "cannot accept a request body of more than "+size)
 }
 
 // setRequestID sets the request id of a write: the client's key, or a new key, followed by a hash of the
 // request. So two different requests with the same key get different ids. A body with secrets or with
 // values to encrypt is not hashed, because the state stores these ids.
 func (j *bufferedRequest) setRequestID() {
-	key := j.r.Header.Get(HeaderKey)
+	key := j.r.Header.Get(apitype.HeaderKey)
 	if key == "" {
 		key = rand.Text()
 	}
@@ -186,7 +187,7 @@ func (j *bufferedRequest) setRequestID() {
 	if !bodyHasSecrets(j.r.URL.Path) && !encryptKey.Match(j.body) {
 		h.Write(j.body)
 	}
-	j.r.Header.Set(HeaderKey, key+"."+hex.EncodeToString(h.Sum(nil)[:8]))
+	j.r.Header.Set(apitype.HeaderKey, key+"."+hex.EncodeToString(h.Sum(nil)[:8]))
 }
 
 // copyForLocal returns a new copy of the request to serve on this node.
@@ -207,7 +208,7 @@ func (j *bufferedRequest) copyForNode(ctx context.Context, from, to string) (*ht
 	if err != nil {
 		return nil, fmt.Errorf("cannot forward: %v", err)
 	}
-	for _, name := range []string{"Accept", "Accept-Encoding", "Content-Type", "Last-Event-Id", "If-Match", "If-None-Match", HeaderBy} {
+	for _, name := range []string{"Accept", "Accept-Encoding", "Content-Type", "Last-Event-Id", "If-Match", "If-None-Match", apitype.HeaderBy} {
 		if v := j.r.Header.Values(name); len(v) > 0 {
 			r.Header[name] = v
 		}
@@ -217,7 +218,7 @@ func (j *bufferedRequest) copyForNode(ctx context.Context, from, to string) (*ht
 		r.Header.Set("Expect", "100-continue")
 	}
 	if j.kind == write { // net/http itself repeats requests that have a key
-		r.Header.Set(HeaderKey, j.r.Header.Get(HeaderKey))
+		r.Header.Set(apitype.HeaderKey, j.r.Header.Get(apitype.HeaderKey))
 	}
 	if protocol := j.r.Header.Get("Upgrade"); j.kind == execute && protocol != "" {
 		r.Header.Set("Connection", "Upgrade")
@@ -251,12 +252,12 @@ func (s *Server) recoverPanic(w http.ResponseWriter, r *http.Request) {
 
 // setCommonHeaders sets the headers that every answer of this node's API has.
 func (s *Server) setCommonHeaders(h http.Header) {
-	h.Set(HeaderIndex, fmt.Sprint(s.replicaIndex()))
+	h.Set(apitype.HeaderIndex, fmt.Sprint(s.replicaIndex()))
 	h.Set("Cache-Control", "no-store")
 	h.Set("X-Content-Type-Options", "nosniff")
 }
 
-func noSuchRoute(r *http.Request) *Problem {
+func noSuchRoute(r *http.Request) *apitype.Problem {
 	return notFound("there is no %s %s; /openapi.json lists all routes", r.Method, r.URL.Path)
 }
 
@@ -352,7 +353,7 @@ func (k requestKind) isRetryable() bool {
 
 func (k requestKind) maxBody() int64 {
 	if k == restore {
-		return MaxSnapshot
+		return apitype.MaxSnapshot
 	}
 	return maxBody
 }

@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/selfware/selfware/access"
+	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/fsm"
 	"github.com/selfware/selfware/internal/operator/cmdline"
 	"github.com/selfware/selfware/internal/operator/grantterms"
@@ -19,15 +20,15 @@ const restorePath = "/v1/raft/restore"
 
 type restoreInput struct {
 	By   string `header:"X-Selfware-By" default:"api" maxLength:"256" doc:"Name of the caller, which is recorded in the events"`
-	Body Restore
+	Body apitype.Restore
 }
 
-func (s *Server) restoreWithSecrets(ctx context.Context, in *restoreInput) (*answer[Done], error) {
+func (s *Server) restoreWithSecrets(ctx context.Context, in *restoreInput) (*answer[apitype.Done], error) {
 	if s.cfg.RestoreWithSecrets == nil {
 		return nil, badRequest("this node cannot encrypt secrets")
 	}
 	r := in.Body
-	return s.restoreBackup(r, func(state []byte, saved Saved) error {
+	return s.restoreBackup(r, func(state []byte, saved apitype.Saved) error {
 		if r.NotifyURL != "" {
 			to := notify.Receiver{URL: r.NotifyURL, Format: saved.Notify.Format, Dashboard: saved.Notify.Dashboard}
 			if err := to.Validate(); err != nil {
@@ -51,7 +52,7 @@ func (s *Server) currentSettings() (own ownSettings) {
 
 // describeForeignRestore returns lines that say what came back from the backup of another cluster, what
 // did not, and what to do about it. before has this cluster's settings before the restore.
-func (s *Server) describeForeignRestore(r Restore, saved Saved, before ownSettings) (lines []string) {
+func (s *Server) describeForeignRestore(r apitype.Restore, saved apitype.Saved, before ownSettings) (lines []string) {
 	if r.Secrets != nil {
 		lines = append(lines, "restored "+textutil.Count(len(r.Secrets), "secret", "secrets"))
 	}

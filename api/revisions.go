@@ -8,6 +8,7 @@ import (
 	"unicode/utf8"
 
 	"github.com/selfware/selfware/access"
+	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/internal/operator/cmdline"
 	"github.com/selfware/selfware/internal/treefile/revision"
 	"github.com/selfware/selfware/spec"
@@ -21,13 +22,13 @@ func mayReadTreeFiles(ctx context.Context) bool {
 }
 
 // getVersions lists the stored revisions of a tree file, the current revision first.
-func (s *Server) getVersions(ctx context.Context, in *treeNameInput) (*answer[[]FileVersion], error) {
-	return answerRead(ctx, s, in.Asked, func(p *stateReader) ([]FileVersion, error) {
+func (s *Server) getVersions(ctx context.Context, in *treeNameInput) (*answer[[]apitype.FileVersion], error) {
+	return answerRead(ctx, s, in.Asked, func(p *stateReader) ([]apitype.FileVersion, error) {
 		t := p.v.Tree(in.Name)
 		if t == nil {
 			return nil, notFound("there is no tree %q", in.Name)
 		}
-		all, next := []FileVersion{p.newFileVersion(t.Version(), t.Origin())}, t.Spec()
+		all, next := []apitype.FileVersion{p.newFileVersion(t.Version(), t.Origin())}, t.Spec()
 		for _, v := range slices.Backward(t.Versions()) {
 			old := p.newFileVersion(v.Number, v.Origin)
 			old.Until, old.By, old.Unfinished = new(p.wallTime(v.Until)), v.By, v.Unfinished
@@ -46,11 +47,11 @@ func (s *Server) getVersions(ctx context.Context, in *treeNameInput) (*answer[[]
 }
 
 // newFileVersion describes how a revision was applied. origin may be nil.
-func (p *stateReader) newFileVersion(number int, origin *supervisor.Origin) FileVersion {
+func (p *stateReader) newFileVersion(number int, origin *supervisor.Origin) apitype.FileVersion {
 	if origin == nil {
-		return FileVersion{Number: number}
+		return apitype.FileVersion{Number: number}
 	}
-	return FileVersion{
+	return apitype.FileVersion{
 		Number: number, AppliedAt: origin.At.Time(), AppliedBy: origin.By, Message: origin.Message,
 		Rollback: origin.Rollback, Restores: origin.Restores, Reason: p.names.replaceIDs(origin.Reason()),
 	}
@@ -110,14 +111,14 @@ type diffInput struct {
 	To   int    `query:"to" minimum:"1" doc:"The revision to compare with. The default is the current revision"`
 }
 
-func (s *Server) getRevisionDiff(ctx context.Context, in *diffInput) (*answer[RevisionDiff], error) {
+func (s *Server) getRevisionDiff(ctx context.Context, in *diffInput) (*answer[apitype.RevisionDiff], error) {
 	var from, to *tree.Spec
-	a, err := answerRead(ctx, s, in.Asked, func(p *stateReader) (d RevisionDiff, err error) {
+	a, err := answerRead(ctx, s, in.Asked, func(p *stateReader) (d apitype.RevisionDiff, err error) {
 		t := p.v.Tree(in.Name)
 		if t == nil {
 			return d, notFound("there is no tree %q", in.Name)
 		}
-		d = RevisionDiff{Tree: in.Name, From: in.From, To: in.To, Changes: []spec.Change{}}
+		d = apitype.RevisionDiff{Tree: in.Name, From: in.From, To: in.To, Changes: []spec.Change{}}
 		if d.To == 0 {
 			d.To = t.Version()
 		}

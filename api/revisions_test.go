@@ -6,7 +6,7 @@ import (
 	"testing"
 
 	"github.com/selfware/selfware/access"
-	"github.com/selfware/selfware/api"
+	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/fsm"
 	"github.com/selfware/selfware/tree"
 )
@@ -66,7 +66,7 @@ func TestRevisionDiff(t *testing.T) {
 	const file = "name: t\nchildren: [{id: web, pool: {size: 1, max: 2, template: {run: x, env: {KEPT: a, N: v%d}}}}]"
 	must(c.Apply(t.Context(), "t", fmt.Sprintf(file, 1), ""))(t)
 	_, err := c.Diff(t.Context(), "t", 0, 0)
-	wantCode(t, err, api.CodeNotFound, "no earlier revision")
+	wantCode(t, err, apitype.CodeNotFound, "no earlier revision")
 	must(c.Apply(t.Context(), "t", fmt.Sprintf(file, 2), ""))(t)
 	must(c.Apply(t.Context(), "t", fmt.Sprintf(file, 3), ""))(t)
 	for asked, want := range map[[2]int]string{{0, 0}: `"v2" -> "v3"`, {1, 0}: `"v1" -> "v3"`, {2, 1}: `"v2" -> "v1"`} {
@@ -76,7 +76,7 @@ func TestRevisionDiff(t *testing.T) {
 		}
 	}
 	_, err = c.Diff(t.Context(), "t", 9, 0)
-	wantCode(t, err, api.CodeNotFound, "no revision 9 of t")
+	wantCode(t, err, apitype.CodeNotFound, "no revision 9 of t")
 }
 
 func TestViewersSeeNeitherDiffsNorCommands(t *testing.T) {
@@ -127,7 +127,7 @@ func TestExtraInstanceIsMarkedAndNotCounted(t *testing.T) {
 	if old.Child.Extra || old.Child.Revision != 1 || old.Command[0] != "v1" || !extra.Child.Extra || extra.Child.Revision != 2 {
 		t.Errorf("the instances are %+v and %+v", old, extra)
 	}
-	row := must(c.Children(t.Context(), api.ChildQuery{Path: "t", Limit: 1}))(t).Of
+	row := must(c.Children(t.Context(), apitype.ChildQuery{Path: "t", Limit: 1}))(t).Of
 	problems := must(c.Problems(t.Context()))(t)
 	if row.Running != 1 || row.Wanted != 1 || problems.Running != 1 || problems.Children != 1 {
 		t.Errorf("the tree runs %d of %d, and the cluster %d of %d", row.Running, row.Wanted, problems.Running, problems.Children)

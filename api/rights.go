@@ -47,7 +47,7 @@ func requestInfoOf(ctx context.Context) requestInfo {
 
 // authorizeRequest returns the rights of a request's caller, and a refusal if they are not enough for
 // the route.
-func (s *Server) authorizeRequest(r *http.Request, need routeRule) (access.Rights, *Problem) {
+func (s *Server) authorizeRequest(r *http.Request, need routeRule) (access.Rights, *apitype.Problem) {
 	if need.role == access.None {
 		return access.Rights{}, nil
 	}
@@ -60,7 +60,7 @@ func (s *Server) authorizeRequest(r *http.Request, need routeRule) (access.Right
 
 // checkRights returns the refusal for a caller whose rights are not enough for a route, or could not be
 // determined (err). It returns nil if the caller may use the route.
-func (s *Server) checkRights(r *http.Request, need routeRule, rights access.Rights, err error) *Problem {
+func (s *Server) checkRights(r *http.Request, need routeRule, rights access.Rights, err error) *apitype.Problem {
 	wrongCredential := errors.Is(err, access.ErrUnknown) || errors.Is(err, access.ErrClear)
 	switch {
 	case wrongCredential && !s.cfg.Worker: // a worker node does not pass on credentials that come in clear
@@ -70,10 +70,10 @@ func (s *Server) checkRights(r *http.Request, need routeRule, rights access.Righ
 	case rights.Role >= need.role:
 		return nil
 	case rights.Role == access.None && (s.cfg.Worker || r.Header.Get("Via") == viaWorker):
-		return newProblem(http.StatusUnauthorized, CodeUnauthorized,
+		return newProblem(http.StatusUnauthorized, apitype.CodeUnauthorized,
 			"this is a worker node, where nobody has rights without a login, not even root: ask another node, or run `selfware-node access add NAME` there")
 	case rights.Role == access.None:
-		return newProblem(http.StatusUnauthorized, CodeUnauthorized, loginRequiredText)
+		return newProblem(http.StatusUnauthorized, apitype.CodeUnauthorized, loginRequiredText)
 	}
 	return s.refuseRole(r.Context(), rights, need)
 }
@@ -167,7 +167,7 @@ func (s *Server) recordGrantUses() {
 }
 
 // refuseCredential returns the answer to an invalid credential.
-func (s *Server) refuseCredential(ctx context.Context, rights access.Rights, why error) *Problem {
+func (s *Server) refuseCredential(ctx context.Context, rights access.Rights, why error) *apitype.Problem {
 	if p := s.countWrongCredential(callerOf(ctx), rights, why); p != nil {
 		return p
 	}
@@ -178,10 +178,10 @@ func (s *Server) refuseCredential(ctx context.Context, rights access.Rights, why
 }
 
 // countWrongCredential logs an invalid credential. For an address that sends too many, it returns status 429 instead.
-func (s *Server) countWrongCredential(c access.Caller, rights access.Rights, why error) *Problem {
+func (s *Server) countWrongCredential(c access.Caller, rights access.Rights, why error) *apitype.Problem {
 	if !s.auth.failures.allowFailure(c.Address, time.Now()) {
 		metrics.LimitCredentials.Reached()
-		return newProblem(http.StatusTooManyRequests, CodeBusy, "too many credentials from this address were wrong: wait a second")
+		return newProblem(http.StatusTooManyRequests, apitype.CodeBusy, "too many credentials from this address were wrong: wait a second")
 	}
 	s.log.Warn("a credential is refused", "from", c.Address, "name", rights.Name, "why", why)
 	return nil
@@ -258,7 +258,7 @@ func (s *Server) askLeaderForRights(ctx context.Context) (rights access.Rights, 
 	if err != nil {
 		return rights, 0, err
 	}
-	index, err = strconv.ParseUint(header.Get(HeaderIndex), 10, 64)
+	index, err = strconv.ParseUint(header.Get(apitype.HeaderIndex), 10, 64)
 	return rights, index, err
 }
 
@@ -287,10 +287,10 @@ func (s *Server) fetchLoginFromLeader(ctx context.Context) (rights access.Rights
 		return rights, nil, s.unreachableProblem(id, err)
 	}
 	defer res.Body.Close()
-	if res.Header.Get(apitype.HeaderCode) == CodeBusy {
+	if res.Header.Get(apitype.HeaderCode) == apitype.CodeBusy {
 		return rights, nil, errLeaderBusy
 	}
-	if res.Header.Get(HeaderIndex) == "" || res.StatusCode != http.StatusOK {
+	if res.Header.Get(apitype.HeaderIndex) == "" || res.StatusCode != http.StatusOK {
 		return rights, nil, s.unreachableProblem(id, fmt.Errorf("it answers %s", res.Status))
 	}
 	err = json.NewDecoder(res.Body).Decode(&rights)
@@ -364,7 +364,7 @@ func (s *Server) rightsFromReplica(ctx context.Context) (access.Rights, error) {
 	case !isRemote(c):
 		return access.Of(nil, c, 0)
 	}
-	return access.Rights{}, newProblem(http.StatusServiceUnavailable, CodeNoLeader, fmt.Sprintf(
+	return access.Rights{}, newProblem(http.StatusServiceUnavailable, apitype.CodeNoLeader, fmt.Sprintf(
 		"node %s has not been up to date with a leader in the last %v, so it cannot tell whether your access is still valid; "+
 			"ask another node, or run the command as root on this node's machine", s.cfg.Self.Name, trustWithoutLeader))
 }

@@ -22,6 +22,7 @@ import (
 
 	"github.com/selfware/selfware/access"
 	"github.com/selfware/selfware/api"
+	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/fsm"
 	"github.com/selfware/selfware/internal/test/poll"
 )
@@ -111,7 +112,7 @@ func TestEveryRouteAsks(t *testing.T) {
 func TestRootOnTheSameMachine(t *testing.T) {
 	w := closedWorld(t, 2)
 	for _, m := range w.nodes {
-		res := get(t, "POST", "http://"+m.addr+"/v1/pause", `{"path":"shop"}`, header(api.HeaderBy, "deploy"))
+		res := get(t, "POST", "http://"+m.addr+"/v1/pause", `{"path":"shop"}`, header(apitype.HeaderBy, "deploy"))
 		if body := read(t, res); res.StatusCode != 200 || !strings.Contains(body, "deploy") {
 			t.Errorf("%d %s", res.StatusCode, body)
 		}

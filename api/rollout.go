@@ -5,6 +5,7 @@ import (
 	"net/http"
 
 	"github.com/selfware/selfware/access"
+	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/fsm"
 	"github.com/selfware/selfware/supervisor"
 	"github.com/selfware/selfware/tree"
@@ -13,12 +14,12 @@ import (
 // maxListedPaths limits how many children an answer names.
 const maxListedPaths = 100
 
-func (p *stateReader) rolloutStatus(t *supervisor.Tree) *Rollout {
+func (p *stateReader) rolloutStatus(t *supervisor.Tree) *apitype.Rollout {
 	r, ok := t.Rollout()
 	if !ok {
 		return nil
 	}
-	st := &Rollout{
+	st := &apitype.Rollout{
 		Status: string(r.Phase), Done: r.Done, Total: r.Total, By: r.By, Why: p.names.replaceIDs(r.Why),
 		Trying: r.Trying[:min(len(r.Trying), maxListedPaths)], Paused: r.Paused, Canary: r.Canary, OnlySecrets: r.OnlySecrets,
 		Migration: r.Migration, Correction: r.Correction,
@@ -56,7 +57,7 @@ func (s *Server) addRolloutRoutes() {
 		tree.RolloutRevert: "Roll a tree back to its previous revision",
 	} {
 		addRoute(s, write, access.Operate, newOperation(http.MethodPost, "rollout-"+string(verb), "/v1/rollout/"+string(verb), "trees", summary),
-			func(ctx context.Context, in *verbInput) (*answer[Done], error) {
+			func(ctx context.Context, in *verbInput) (*answer[apitype.Done], error) {
 				if in.Body.Version > 0 && verb != tree.RolloutRevert {
 					return nil, badRequest("only revert takes a version, not %s", verb)
 				}

@@ -6,7 +6,7 @@ import (
 	"testing"
 
 	"github.com/selfware/selfware/access"
-	"github.com/selfware/selfware/api"
+	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/fsm"
 	"github.com/selfware/selfware/tree"
 )
@@ -24,7 +24,7 @@ func TestRollout(t *testing.T) {
 	w.start("roll/b", w.nodes[1], 43)
 	before := must(c.Plan(t.Context(), file("v1")))(t)
 	_, err := c.Rollout(t.Context(), tree.RolloutResume, "roll")
-	wantCode(t, err, api.CodeRefused, "no update of roll is under way")
+	wantCode(t, err, apitype.CodeRefused, "no update of roll is under way")
 
 	must(c.Apply(t.Context(), "roll", file("v2"), "ann"))(t)
 	one := must(c.Tree(t.Context(), "roll"))(t)
@@ -81,9 +81,9 @@ func TestFileVersions(t *testing.T) {
 		t.Errorf("the versions are %+v", must(c.Versions(t.Context(), "t"))(t))
 	}
 	_, err := c.RevertTo(t.Context(), "t", 9)
-	wantCode(t, err, api.CodeRefused, "the current revision is 4, and the earlier ones are 1, 2, 3")
+	wantCode(t, err, apitype.CodeRefused, "the current revision is 4, and the earlier ones are 1, 2, 3")
 	_, err = c.Versions(t.Context(), "nobody")
-	wantCode(t, err, api.CodeNotFound, "nobody")
+	wantCode(t, err, apitype.CodeNotFound, "nobody")
 }
 
 func TestOnlyReadersOfTreeFilesSeeWhatARevisionChanged(t *testing.T) {

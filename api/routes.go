@@ -8,6 +8,7 @@ import (
 	"github.com/danielgtaylor/huma/v2"
 
 	"github.com/selfware/selfware/access"
+	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/tree"
 )
 
@@ -156,7 +157,7 @@ func (s *Server) addChildActionRoutes() {
 		"reset":   "Reset the restart count; nothing is started",
 	} {
 		addRoute(s, write, access.Operate, newOperation(http.MethodPost, verb, "/v1/"+verb, "children", summary),
-			func(ctx context.Context, in *verbInput) (*answer[Done], error) {
+			func(ctx context.Context, in *verbInput) (*answer[apitype.Done], error) {
 				return s.runChildAction(ctx, verb, in)
 			})
 	}

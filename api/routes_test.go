@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/selfware/selfware/api"
+	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/fsm"
 	"github.com/selfware/selfware/internal/test/statetest"
 	"github.com/selfware/selfware/link"
@@ -32,7 +33,7 @@ func TestStatus(t *testing.T) {
 		c.Suspects = func() map[string]string { return map[string]string{"NODE3ID": "dead", "NODE1ID": "dead"} }
 	})
 	st := must(w.nodes[2].client(t).Status(t.Context()))(t)
-	want := api.ClusterStatus{ID: "test", Leader: "n1", Term: 7, Index: w.index, Generation: 1, Checksum: api.Checksum{Verdict: "none"}, Open: true}
+	want := apitype.ClusterStatus{ID: "test", Leader: "n1", Term: 7, Index: w.index, Generation: 1, Checksum: apitype.Checksum{Verdict: "none"}, Open: true}
 	if st.Cluster != want {
 		t.Errorf("cluster %+v, want %+v", st.Cluster, want)
 	}
@@ -91,9 +92,9 @@ func TestNodesThatDrainAndAreLost(t *testing.T) {
 		t.Errorf("nodes %+v", nodes)
 	}
 	_, err := c.Drain(t.Context(), "n9")
-	wantCode(t, err, api.CodeNotFound, "n9")
+	wantCode(t, err, apitype.CodeNotFound, "n9")
 	_, err = newWorld(t, 1).nodes[0].client(t).Leave(t.Context(), "n1")
-	wantCode(t, err, api.CodeRefused, "only voter")
+	wantCode(t, err, apitype.CodeRefused, "only voter")
 }
 
 // TestLeaving: the children that a drain moves, and why one fits nowhere else. The answer changes
@@ -107,14 +108,14 @@ func TestLeaving(t *testing.T) {
 	}
 	index := w.index
 	all := must(c.Leaving(t.Context(), "n2"))(t)
-	if len(all) != 2 || all[0] != (api.Leaving{Path: "t/any"}) || all[1].Path != "t/one" || !strings.Contains(all[1].Nowhere, "n1: needs rack=2") {
+	if len(all) != 2 || all[0] != (apitype.Leaving{Path: "t/any"}) || all[1].Path != "t/one" || !strings.Contains(all[1].Nowhere, "n1: needs rack=2") {
 		t.Errorf("n2 would lose %+v", all)
 	}
 	if none := must(c.Leaving(t.Context(), "NODE1ID"))(t); len(none) != 0 || w.index != index {
 		t.Errorf("n1 would lose %+v; index %d, was %d", none, w.index, index)
 	}
 	_, err := c.Leaving(t.Context(), "n9")
-	wantCode(t, err, api.CodeNotFound, "n9")
+	wantCode(t, err, apitype.CodeNotFound, "n9")
 	must(c.Drain(t.Context(), "n2"))(t)
 	w.must(fsm.Command{Type: fsm.TypeEvents, Events: []tree.ChildEvent{{Path: "t/one", Epoch: w.epoch("t/one"), Type: tree.EventExited}}})
 	for _, ch := range must(c.Tree(t.Context(), "t"))(t).Children {
@@ -138,7 +139,7 @@ func TestTree(t *testing.T) {
 		t.Errorf("trees %+v", trees)
 	}
 	_, err := c.Tree(t.Context(), "shoe")
-	wantCode(t, err, api.CodeNotFound, "shoe")
+	wantCode(t, err, apitype.CodeNotFound, "shoe")
 }
 
 func TestSpecAndPlan(t *testing.T) {
@@ -155,7 +156,7 @@ func TestSpecAndPlan(t *testing.T) {
 		t.Errorf("plan of a new tree %+v", plan)
 	}
 	_, err := c.Spec(t.Context(), "none")
-	wantCode(t, err, api.CodeNotFound)
+	wantCode(t, err, apitype.CodeNotFound)
 }
 
 // TestConditionalWrites: with the tag of a plan, apply and delete do exactly what was planned,
@@ -164,12 +165,12 @@ func TestConditionalWrites(t *testing.T) {
 	w := newWorld(t, 2)
 	c := w.nodes[1].client(t)
 	plan := must(c.Plan(t.Context(), shop))(t)
-	if plan.Tag != api.TagNone {
+	if plan.Tag != apitype.TagNone {
 		t.Errorf("the tag of no tree is %q", plan.Tag)
 	}
 	must(c.If(plan.Tag).Apply(t.Context(), "shop", shop, "ann"))(t)
 	_, err := c.If(plan.Tag).Apply(t.Context(), "shop", shop, "bob")
-	wantCode(t, err, api.CodeConflict, "there is a tree", "shop", "read it again")
+	wantCode(t, err, apitype.CodeConflict, "there is a tree", "shop", "read it again")
 	tag := must(c.Plan(t.Context(), shop))(t).Tag
 	res := get(t, "GET", w.nodes[0].web.URL+"/v1/trees/shop/spec", "")
 	if etag := res.Header.Get("ETag"); etag != strconv.Quote(tag) {
@@ -178,9 +179,9 @@ func TestConditionalWrites(t *testing.T) {
 	other := strings.Replace(shop, "redis-server", "valkey-server", 1)
 	must(c.If(tag).Apply(t.Context(), "shop", other, "ann"))(t)
 	_, err = c.If(tag).Apply(t.Context(), "shop", shop, "bob")
-	wantCode(t, err, api.CodeConflict, tag, "changed")
+	wantCode(t, err, apitype.CodeConflict, tag, "changed")
 	_, err = c.If(tag).Delete(t.Context(), "shop")
-	wantCode(t, err, api.CodeConflict, tag)
+	wantCode(t, err, apitype.CodeConflict, tag)
 	submits := w.nodes[0].submits
 	for _, bad := range []string{"x", `"x`, `"x","y"`, `W/"x"`, "*", `""`, `"none"`} {
 		res := get(t, "DELETE", w.nodes[0].web.URL+"/v1/trees/shop", "", header("If-Match", bad))
@@ -204,13 +205,13 @@ func TestApplySaysWhatIsWrong(t *testing.T) {
 	w := newWorld(t, 1)
 	c := w.nodes[0].client(t)
 	_, err := c.Apply(t.Context(), "shop", "name: shop\nchildren:\n  - id: a\n    rum: x\n", "ann")
-	wantCode(t, err, api.CodeBadRequest, "shop.yaml:4:5", "rum", "run")
-	p := err.(*api.Problem)
+	wantCode(t, err, apitype.CodeBadRequest, "shop.yaml:4:5", "rum", "run")
+	p := err.(*apitype.Problem)
 	if len(p.Errors) == 0 || p.Errors[0].Line == 0 {
 		t.Errorf("problem %+v has no line", p)
 	}
 	_, err = c.Apply(t.Context(), "other", shop, "ann")
-	wantCode(t, err, api.CodeBadRequest, `"shop"`, `"other"`)
+	wantCode(t, err, apitype.CodeBadRequest, `"shop"`, `"other"`)
 	if w.nodes[0].submits != 0 {
 		t.Errorf("%d commands were submitted", w.nodes[0].submits)
 	}
@@ -233,18 +234,18 @@ func TestVerbs(t *testing.T) {
 		t.Errorf("stop: %+v", done)
 	}
 	_, err := c.Verb(t.Context(), "start", "shop/nothing", "")
-	wantCode(t, err, api.CodeNotFound, "shop/nothing")
+	wantCode(t, err, apitype.CodeNotFound, "shop/nothing")
 	_, err = c.Verb(t.Context(), "start", "none/nothing", "")
-	wantCode(t, err, api.CodeNotFound, "none")
+	wantCode(t, err, apitype.CodeNotFound, "none")
 	_, err = c.Verb(t.Context(), "move", "shop/store", "n9")
-	wantCode(t, err, api.CodeNotFound, "n9")
+	wantCode(t, err, apitype.CodeNotFound, "n9")
 	_, err = c.Verb(t.Context(), "stop", "shop/store", "n1")
-	wantCode(t, err, api.CodeBadRequest, "only move")
+	wantCode(t, err, apitype.CodeBadRequest, "only move")
 	_, err = c.Verb(t.Context(), "stop", "", "")
-	wantCode(t, err, api.CodeBadRequest, "body.path")
+	wantCode(t, err, apitype.CodeBadRequest, "body.path")
 	must(c.Verb(t.Context(), "stop", "shop/web", ""))(t)
 	_, err = c.Verb(t.Context(), "start", "shop/web/api", "")
-	wantCode(t, err, api.CodeRefused, "start it first")
+	wantCode(t, err, apitype.CodeRefused, "start it first")
 }
 
 // TestPause: a pause is visible in everything below the path, with who and why, until the
@@ -265,9 +266,9 @@ func TestPause(t *testing.T) {
 		}
 	}
 	_, err := c.Verb(t.Context(), "restart", "shop/web/api", "")
-	wantCode(t, err, api.CodeRefused, "selfware-node resume shop/web")
+	wantCode(t, err, apitype.CodeRefused, "selfware-node resume shop/web")
 	_, err = c.Pause(t.Context(), "shop/web", "")
-	wantCode(t, err, api.CodeRefused, "already")
+	wantCode(t, err, apitype.CodeRefused, "already")
 	must(c.Resume(t.Context(), "shop/web", "done"))(t)
 	must(c.Pause(t.Context(), "shop", ""))(t)
 	if st := must(c.Status(t.Context()))(t); st.Trees[0].Paused == nil || st.Trees[0].Paused.Path != "shop" {
@@ -278,7 +279,7 @@ func TestPause(t *testing.T) {
 	}
 	must(c.Resume(t.Context(), "shop", ""))(t)
 	_, err = c.Resume(t.Context(), "shop", "")
-	wantCode(t, err, api.CodeRefused, "not paused")
+	wantCode(t, err, apitype.CodeRefused, "not paused")
 }
 
 // TestPauseNode: the pause of a node is visible in the node and its children, with the node's
@@ -299,20 +300,20 @@ func TestPauseNode(t *testing.T) {
 		}
 	}
 	_, err := c.Verb(t.Context(), "restart", "shop/store", "")
-	wantCode(t, err, api.CodeRefused, "node n2 is paused by tester: a new kernel, and nothing starts there; resume it first: selfware-node resume-node n2")
+	wantCode(t, err, apitype.CodeRefused, "node n2 is paused by tester: a new kernel, and nothing starts there; resume it first: selfware-node resume-node n2")
 	must(c.PauseNode(t.Context(), "NODE2ID", 0, ""))(t)
 	if p := must(c.Nodes(t.Context()))(t)[1].Paused; p.Until.Sub(p.Since) < time.Hour {
 		t.Errorf("prolonged: %+v", p)
 	}
 	_, err = c.PauseNode(t.Context(), "n2", -time.Second, "")
-	wantCode(t, err, api.CodeBadRequest, "write 30m or 2h")
+	wantCode(t, err, apitype.CodeBadRequest, "write 30m or 2h")
 	_, err = c.PauseNode(t.Context(), "n2", 1000*time.Hour, "")
-	wantCode(t, err, api.CodeRefused, "at most 168h")
+	wantCode(t, err, apitype.CodeRefused, "at most 168h")
 	must(c.ResumeNode(t.Context(), "n2", "done"))(t)
 	_, err = c.ResumeNode(t.Context(), "n2", "")
-	wantCode(t, err, api.CodeRefused, "not paused")
+	wantCode(t, err, apitype.CodeRefused, "not paused")
 	_, err = c.PauseNode(t.Context(), "n9", 0, "")
-	wantCode(t, err, api.CodeNotFound, "n9")
+	wantCode(t, err, apitype.CodeNotFound, "n9")
 }
 
 // TestReset: a reset records who asked and why, and its answer says that nothing is started.
@@ -332,9 +333,9 @@ func TestReset(t *testing.T) {
 		t.Errorf("the last decision is %+v", d)
 	}
 	_, err := c.Reset(t.Context(), "shop/nothing", "")
-	wantCode(t, err, api.CodeNotFound, "shop/nothing")
+	wantCode(t, err, apitype.CodeNotFound, "shop/nothing")
 	_, err = c.Reset(t.Context(), "shop/store", strings.Repeat("y", tree.MaxWhy+1))
-	wantCode(t, err, api.CodeBadRequest, "body.why")
+	wantCode(t, err, apitype.CodeBadRequest, "body.why")
 }
 
 func TestWhoAskedIsRecorded(t *testing.T) {
@@ -369,7 +370,7 @@ func TestWhy(t *testing.T) {
 		t.Errorf("tree %+v", why.Child)
 	}
 	_, err := c.Why(t.Context(), "shop/none")
-	wantCode(t, err, api.CodeNotFound)
+	wantCode(t, err, apitype.CodeNotFound)
 }
 
 func TestDeleteATree(t *testing.T) {
@@ -377,7 +378,7 @@ func TestDeleteATree(t *testing.T) {
 	c := w.nodes[1].client(t)
 	must(c.Delete(t.Context(), "shop"))(t)
 	_, err := c.Delete(t.Context(), "none")
-	wantCode(t, err, api.CodeNotFound, "none")
+	wantCode(t, err, apitype.CodeNotFound, "none")
 	w.must(fsm.Command{Type: fsm.TypeEvents, Events: []tree.ChildEvent{{
 		Path: "shop/store", Epoch: w.epoch("shop/store"), Type: tree.EventExited, Reason: tree.ExitNormal,
 	}}})
@@ -399,7 +400,7 @@ func TestPeersAndTransfer(t *testing.T) {
 	}
 	must(c.Transfer(t.Context(), ""))(t)
 	_, err := c.Transfer(t.Context(), "n9")
-	wantCode(t, err, api.CodeRefused, "no voter")
+	wantCode(t, err, apitype.CodeRefused, "no voter")
 	if res := get(t, "POST", w.nodes[3].web.URL+"/v1/raft/transfer", ""); res.StatusCode != 200 {
 		t.Errorf("transfer without a body: %s", read(t, res))
 	}
@@ -428,7 +429,7 @@ func TestSnapshots(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			spoilt := spoil(bytes.Clone(saved.Bytes()))
 			_, err := c.RestoreSnapshot(t.Context(), bytes.NewReader(spoilt))
-			wantCode(t, err, api.CodeBadRequest, "cannot use the snapshot")
+			wantCode(t, err, apitype.CodeBadRequest, "cannot use the snapshot")
 			res := get(t, "PUT", w.nodes[1].web.URL+"/v1/raft/snapshot", string(spoilt))
 			if body := read(t, res); res.StatusCode != 400 || !strings.Contains(body, `"bad_request"`) {
 				t.Errorf("%d %s", res.StatusCode, body)
@@ -446,8 +447,8 @@ func TestSnapshotOfAnotherCluster(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	sealed := api.SealSnapshot(state)
-	if saved, err := api.DescribeSnapshot(state); err != nil || saved.ClusterID != "c" || saved.Index != 3 || !slices.Equal(saved.Trees, []string{"shop"}) {
+	sealed := apitype.SealSnapshot(state)
+	if saved, err := apitype.DescribeSnapshot(state); err != nil || saved.ClusterID != "c" || saved.Index != 3 || !slices.Equal(saved.Trees, []string{"shop"}) {
 		t.Errorf("the snapshot is %+v, %v", saved, err)
 	}
 	c := newWorld(t, 2).nodes[1].client(t)
@@ -455,7 +456,7 @@ func TestSnapshotOfAnotherCluster(t *testing.T) {
 		t.Errorf("restored in an empty cluster: %s", done.Message)
 	}
 	_, err = c.RestoreSnapshot(t.Context(), bytes.NewReader(sealed))
-	wantCode(t, err, api.CodeRefused, `cannot restore a snapshot of cluster "c": this is "test", and has trees (shop); add --replace`)
+	wantCode(t, err, apitype.CodeRefused, `cannot restore a snapshot of cluster "c": this is "test", and has trees (shop); add --replace`)
 	must(c.ReplaceSnapshot(t.Context(), bytes.NewReader(sealed)))(t)
 	if st := must(c.Status(t.Context()))(t); st.Cluster.ID != "test" || len(st.Nodes) != 2 || len(st.Trees) != 1 || st.Cluster.Generation != 3 {
 		t.Errorf("status %+v", st)
@@ -465,7 +466,7 @@ func TestSnapshotOfAnotherCluster(t *testing.T) {
 func TestHealthVersionHashAreLocal(t *testing.T) {
 	w := newWorld(t, 2)
 	c := w.nodes[1].client(t)
-	want := api.Health{Status: "ok", Node: "n2", Leader: "n1", Index: w.index}
+	want := apitype.Health{Status: "ok", Node: "n2", Leader: "n1", Index: w.index}
 	if h := must(c.Health(t.Context()))(t); h != want {
 		t.Errorf("health %+v, want %+v", h, want)
 	}
@@ -504,7 +505,7 @@ func TestEveryAnswerHasItsIndex(t *testing.T) {
 	w := newWorld(t, 2)
 	for _, path := range []string{"/v1/status", "/v1/health", "/v1/trees/none", "/nowhere"} {
 		res := get(t, "GET", w.nodes[1].web.URL+path, "")
-		if got := res.Header.Get(api.HeaderIndex); got != "3" {
+		if got := res.Header.Get(apitype.HeaderIndex); got != "3" {
 			t.Errorf("%s: index %q, want 3", path, got)
 		}
 	}
@@ -517,23 +518,23 @@ func TestMalformedRequests(t *testing.T) {
 		status             int
 		code, say          string
 	}{
-		{"GET", "/nowhere", "", 404, api.CodeNotFound, "/openapi.json"},
-		{"DELETE", "/v1/status", "", 404, api.CodeNotFound, "DELETE"},
-		{"GET", "/v1/status?tale=true", "", 400, api.CodeBadRequest, "tale"},
-		{"GET", "/v1/status?stale=maybe", "", 400, api.CodeBadRequest, "stale"},
-		{"GET", "/v1/why", "", 400, api.CodeBadRequest, "path"},
-		{"POST", "/v1/stop", "{", 400, api.CodeBadRequest, ""},
-		{"POST", "/v1/stop", "", 400, api.CodeBadRequest, "body"},
-		{"POST", "/v1/stop", `{"path":"a","pat":"b"}`, 400, api.CodeBadRequest, "pat"},
-		{"PUT", "/v1/trees/a", "", 400, api.CodeBadRequest, ""},
-		{"GET", "/v1/events?limit=0", "", 400, api.CodeBadRequest, "limit"},
-		{"GET", "/v1/events?since=yesterday", "", 400, api.CodeBadRequest, "yesterday"},
-		{"GET", "/v1/events/stream?since=1.x", "", 400, api.CodeBadRequest, "1.x"},
-		{"GET", "/v1/logs?path=a&stream=stdin", "", 400, api.CodeBadRequest, "stream"},
+		{"GET", "/nowhere", "", 404, apitype.CodeNotFound, "/openapi.json"},
+		{"DELETE", "/v1/status", "", 404, apitype.CodeNotFound, "DELETE"},
+		{"GET", "/v1/status?tale=true", "", 400, apitype.CodeBadRequest, "tale"},
+		{"GET", "/v1/status?stale=maybe", "", 400, apitype.CodeBadRequest, "stale"},
+		{"GET", "/v1/why", "", 400, apitype.CodeBadRequest, "path"},
+		{"POST", "/v1/stop", "{", 400, apitype.CodeBadRequest, ""},
+		{"POST", "/v1/stop", "", 400, apitype.CodeBadRequest, "body"},
+		{"POST", "/v1/stop", `{"path":"a","pat":"b"}`, 400, apitype.CodeBadRequest, "pat"},
+		{"PUT", "/v1/trees/a", "", 400, apitype.CodeBadRequest, ""},
+		{"GET", "/v1/events?limit=0", "", 400, apitype.CodeBadRequest, "limit"},
+		{"GET", "/v1/events?since=yesterday", "", 400, apitype.CodeBadRequest, "yesterday"},
+		{"GET", "/v1/events/stream?since=1.x", "", 400, apitype.CodeBadRequest, "1.x"},
+		{"GET", "/v1/logs?path=a&stream=stdin", "", 400, apitype.CodeBadRequest, "stream"},
 	} {
 		res := get(t, c.method, w.nodes[0].web.URL+c.path, c.body)
 		body := read(t, res)
-		var p api.Problem
+		var p apitype.Problem
 		if err := json.Unmarshal([]byte(body), &p); err != nil {
 			t.Errorf("%s %s: %v in %s", c.method, c.path, err, body)
 			continue
@@ -562,7 +563,7 @@ func TestBodiesAreBounded(t *testing.T) {
 		})
 	}
 	_, err := w.nodes[1].client(t).Apply(t.Context(), "a", huge[:4<<20+1], "")
-	wantCode(t, err, api.CodeBadRequest, "4 MiB")
+	wantCode(t, err, apitype.CodeBadRequest, "4 MiB")
 }
 
 // TestNodesShowHealth: the node's own health check is shown, with the reason.
@@ -575,7 +576,7 @@ func TestNodesShowHealth(t *testing.T) {
 		}
 	}
 	nodes := must(w.nodes[0].client(t).Nodes(t.Context()))(t)
-	want := []api.NodeStatus{
+	want := []apitype.NodeStatus{
 		{Health: "healthy", Circuit: "closed"},
 		{Health: "degraded", Circuit: "closed", Reason: "degraded: memory: tight"},
 		{Health: "unhealthy", Circuit: "open", Reason: "circuit open, no child is placed there: the node is unhealthy: disk: full"},

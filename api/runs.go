@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/selfware/selfware/access"
+	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/fsm"
 	"github.com/selfware/selfware/internal/operator/audit"
 	"github.com/selfware/selfware/internal/shipping/repostate"
@@ -24,7 +25,7 @@ const listedResults = 5
 
 type runJobInput struct {
 	Written
-	Body RunJob
+	Body apitype.RunJob
 }
 
 type runInput struct {
@@ -38,7 +39,7 @@ func (s *Server) addJobRunRoutes() {
 	addRoute(s, read, access.Operate, newGetOperation("run", "/v1/runs/{number}", "children", "Get one run of a job"), s.getRun)
 }
 
-func (s *Server) runJob(ctx context.Context, in *runJobInput) (_ *answer[JobRun], err error) {
+func (s *Server) runJob(ctx context.Context, in *runJobInput) (_ *answer[apitype.JobRun], err error) {
 	cmd := fsm.Command{Type: fsm.TypeRunJob, Run: &tree.RunJob{Path: in.Body.Path, Args: in.Body.Args}}
 	var set fsm.BackupSet
 	var isBackup bool
@@ -66,7 +67,7 @@ func (s *Server) runJob(ctx context.Context, in *runJobInput) (_ *answer[JobRun]
 	if isBackup {
 		s.recordAction(ctx, in.Written, audit.RunBackup, set.Path)
 	}
-	var a answer[JobRun]
+	var a answer[apitype.JobRun]
 	a.Index = s.readState(func(p *stateReader) {
 		a.Body, err = p.findRun(in.Body.Path, func(r tree.JobRun) bool { return r.Request == in.Key })
 	})
@@ -93,15 +94,15 @@ func (s *Server) checkJobArgsAllowed(rights access.Rights, path string) (tag str
 	return tag, err
 }
 
-func (s *Server) getRun(ctx context.Context, in *runInput) (*answer[JobRun], error) {
-	return answerRead(ctx, s, in.Asked, func(p *stateReader) (JobRun, error) {
+func (s *Server) getRun(ctx context.Context, in *runInput) (*answer[apitype.JobRun], error) {
+	return answerRead(ctx, s, in.Asked, func(p *stateReader) (apitype.JobRun, error) {
 		return p.findRun(in.Path, func(r tree.JobRun) bool { return r.Number == in.Number })
 	})
 }
 
 // findRun returns the first matching run of a job, with its arguments and the reason why it has not
 // started yet.
-func (p *stateReader) findRun(path string, matches func(tree.JobRun) bool) (JobRun, error) {
+func (p *stateReader) findRun(path string, matches func(tree.JobRun) bool) (apitype.JobRun, error) {
 	if set, isBackup, _ := findBackupToRun(p.v, path); isBackup {
 		runs := p.listBackupRuns(set)
 		if i := slices.IndexFunc(runs, matches); i >= 0 {
@@ -109,20 +110,20 @@ func (p *stateReader) findRun(path string, matches func(tree.JobRun) bool) (JobR
 			run.Volumes = set.Volumes
 			return run, nil
 		}
-		return JobRun{}, notFound("%s has no such run, or does not keep it any more", set.Path)
+		return apitype.JobRun{}, notFound("%s has no such run, or does not keep it any more", set.Path)
 	}
 	t, st, err := p.findChild(path)
 	if err != nil {
-		return JobRun{}, err
+		return apitype.JobRun{}, err
 	}
 	j, ok := t.Job(path)
 	if !ok {
-		return JobRun{}, notFound("%s is not a job", path)
+		return apitype.JobRun{}, notFound("%s is not a job", path)
 	}
 	runs := j.Runs(math.MaxInt)
 	i := slices.IndexFunc(runs, matches)
 	if i < 0 {
-		return JobRun{}, notFound("%s has no such run, or does not keep it any more", path)
+		return apitype.JobRun{}, notFound("%s has no such run, or does not keep it any more", path)
 	}
 	run := p.convertJobRun(runs[i])
 	run.Args = runs[i].Args
@@ -137,13 +138,13 @@ func (p *stateReader) findRun(path string, matches func(tree.JobRun) bool) (JobR
 
 // jobStatus returns the status of a job with at most maxResults results, or nil if the child is not a
 // job.
-func (p *stateReader) jobStatus(path string, maxResults int) *JobStatus {
+func (p *stateReader) jobStatus(path string, maxResults int) *apitype.JobStatus {
 	j, ok := p.v.Job(path)
 	if !ok {
 		return nil
 	}
 	keys := j.Spec().Job
-	st := &JobStatus{Schedule: keys.Schedule, TimeZone: keys.TimeZone, Problem: j.Timer().Problem, Skipped: j.Skipped(), Runs: []JobRun{}}
+	st := &apitype.JobStatus{Schedule: keys.Schedule, TimeZone: keys.TimeZone, Problem: j.Timer().Problem, Skipped: j.Skipped(), Runs: []apitype.JobRun{}}
 	if j.Active() {
 		st.NextRun = j.Timer().Next.Time()
 	}
@@ -153,13 +154,13 @@ func (p *stateReader) jobStatus(path string, maxResults int) *JobStatus {
 	return st
 }
 
-func (p *stateReader) convertJobRun(r tree.JobRun) JobRun {
-	run := JobRun{
+func (p *stateReader) convertJobRun(r tree.JobRun) apitype.JobRun {
+	run := apitype.JobRun{
 		Number: r.Number, Status: string(r.Status), Due: r.Due.Time(), By: r.By, Started: r.Started.Time(), Ended: r.Ended.Time(),
 		ExitCode: r.Code, Signal: r.Signal, Reason: p.names.replaceIDs(r.Reason),
 	}
 	for _, a := range r.Attempts {
-		run.Attempts = append(run.Attempts, JobAttempt{Number: a.Number, Node: p.names.nameOf(a.Node), Epoch: uint64(a.Epoch)})
+		run.Attempts = append(run.Attempts, apitype.JobAttempt{Number: a.Number, Node: p.names.nameOf(a.Node), Epoch: uint64(a.Epoch)})
 	}
 	return run
 }

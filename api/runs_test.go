@@ -6,7 +6,7 @@ import (
 	"testing"
 
 	"github.com/selfware/selfware/access"
-	"github.com/selfware/selfware/api"
+	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/fsm"
 )
 
@@ -20,7 +20,7 @@ func TestRunRoutes(t *testing.T) {
 		t.Errorf("plan: %s", plan)
 	}
 	must(c.Apply(t.Context(), "shop", jobFile, "ann"))(t)
-	sameKey := func(r *http.Request) { r.Header.Set(api.HeaderKey, "same") }
+	sameKey := func(r *http.Request) { r.Header.Set(apitype.HeaderKey, "same") }
 	for range 2 {
 		if run := read(t, get(t, "POST", base+"/v1/runs", `{"path":"shop/job"}`, sameKey)); !strings.Contains(run, `"number":1,`) {
 			t.Errorf("a request that is sent again: %s", run)
@@ -33,7 +33,7 @@ func TestRunRoutes(t *testing.T) {
 		t.Errorf("%+v", run)
 	}
 	_, err := c.JobRun(t.Context(), "shop/job", 9)
-	wantCode(t, err, api.CodeNotFound, "no such run")
+	wantCode(t, err, apitype.CodeNotFound, "no such run")
 	must(c.Verb(t.Context(), "stop", "shop", ""))(t)
 	kept, listed := must(c.Why(t.Context(), "shop/job"))(t).Child.Job.Runs, must(c.Trees(t.Context()))(t)[0].Children[0].Job.Runs
 	if len(kept) != 6 || len(listed) != 5 || kept[0].Number != 8 || kept[0].Status != "cancelled" || kept[0].Args != nil {

@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 
+	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/fsm"
 	"github.com/selfware/selfware/supervisor"
 	"github.com/selfware/selfware/tree"
@@ -11,10 +12,10 @@ import (
 
 type scaleInput struct {
 	Written
-	Body Scale
+	Body apitype.Scale
 }
 
-func (s *Server) scalePool(ctx context.Context, in *scaleInput) (*answer[Done], error) {
+func (s *Server) scalePool(ctx context.Context, in *scaleInput) (*answer[apitype.Done], error) {
 	cmd := fsm.Command{Type: fsm.TypeScale, Scale: &fsm.Scale{Path: in.Body.Path, Size: in.Body.Size}}
 	return s.submitWithNote(ctx, in.Written, cmd, fmt.Sprintf("%s is scaled to %d", in.Body.Path, in.Body.Size), s.scaleNote(in.Body))
 }

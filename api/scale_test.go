@@ -4,7 +4,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/selfware/selfware/api"
+	"github.com/selfware/selfware/api/apitype"
 )
 
 // TestScale: a pool can be scaled through any node, who asked is recorded, and a plan shows
@@ -42,9 +42,9 @@ func TestScale(t *testing.T) {
 		}
 	}
 	_, err := c.Scale(t.Context(), "work/jobs", 6)
-	wantCode(t, err, api.CodeRefused, "0 to 5 instances")
+	wantCode(t, err, apitype.CodeRefused, "0 to 5 instances")
 	_, err = c.Scale(t.Context(), "work/nobody", 1)
-	wantCode(t, err, api.CodeNotFound, "work/nobody")
+	wantCode(t, err, apitype.CodeNotFound, "work/nobody")
 	_, err = c.Scale(t.Context(), "work/jobs", -1)
-	wantCode(t, err, api.CodeBadRequest, "body.size")
+	wantCode(t, err, apitype.CodeBadRequest, "body.size")
 }

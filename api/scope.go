@@ -11,6 +11,7 @@ import (
 	"golang.org/x/sys/unix"
 
 	"github.com/selfware/selfware/access"
+	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/fsm"
 	"github.com/selfware/selfware/internal/treefile/fields"
 	"github.com/selfware/selfware/supervisor"
@@ -20,8 +21,8 @@ import (
 // This file restricts a caller with rights for one tree to that tree. Package fields decides what such a
 // caller may write in a tree file.
 
-func forbidden(format string, args ...any) *Problem {
-	return newProblem(http.StatusForbidden, CodeForbidden, fmt.Sprintf(format, args...))
+func forbidden(format string, args ...any) *apitype.Problem {
+	return newProblem(http.StatusForbidden, apitype.CodeForbidden, fmt.Sprintf(format, args...))
 }
 
 // checkTreeScope refuses a request that goes beyond the one tree that its caller may use. For a list
@@ -206,20 +207,20 @@ func targetsOfTreeFiles(in any) (paths []string, files []tree.Spec, err error) {
 	return paths, files, err
 }
 
-func wholeClusterRefusal() *Problem {
+func wholeClusterRefusal() *apitype.Problem {
 	return forbidden("this is about the whole cluster, and your rights are for one tree")
 }
 
 // isAboutWholeCluster reports whether checkTreeScope refuses every request with this type of input.
 func isAboutWholeCluster[I any](empty *I) bool {
 	_, _, err := targetsOfInput(empty)
-	var p *Problem
+	var p *apitype.Problem
 	return errors.As(err, &p) && p.Status == http.StatusForbidden
 }
 
 // checkRolloutAllowed refuses to resume an update, or to roll it back, if that would lead to a file that
 // the caller may not apply.
-func (s *Server) checkRolloutAllowed(ctx context.Context, verb tree.RolloutVerb, ask Ask) (err error) {
+func (s *Server) checkRolloutAllowed(ctx context.Context, verb tree.RolloutVerb, ask apitype.Ask) (err error) {
 	user := requestInfoOf(ctx).rights.As
 	if user == "" || verb == tree.RolloutPause {
 		return nil

@@ -6,7 +6,7 @@ import (
 	"testing"
 
 	"github.com/selfware/selfware/access"
-	"github.com/selfware/selfware/api"
+	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/fsm"
 	"github.com/selfware/selfware/supervisor/health"
 )
@@ -31,7 +31,7 @@ children:
 	before := w.lastIndex()
 	for _, c := range [][3]string{
 		{"PUT", "/v1/trees/shop", withAfter},
-		{"POST", "/v1/trees", string(must(json.Marshal(api.Changes{Apply: []string{withAfter}}))(t))},
+		{"POST", "/v1/trees", string(must(json.Marshal(apitype.Changes{Apply: []string{withAfter}}))(t))},
 		{"POST", "/v1/rollout/revert", `{"path":"shop"}`},
 	} {
 		if code, body := ask(c[0], c[1], c[2]); code != 403 || !strings.Contains(body, "`after`") {

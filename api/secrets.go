@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"github.com/selfware/selfware/access"
+	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/fsm"
 	"github.com/selfware/selfware/internal/textutil"
 	"github.com/selfware/selfware/tree"
@@ -27,7 +28,7 @@ type secretValue struct {
 
 type secretValuesInput struct {
 	Written
-	Body SecretValues
+	Body apitype.SecretValues
 }
 
 func (s *Server) addSecretRoutes() {
@@ -47,14 +48,14 @@ func bodyHasSecrets(path string) bool {
 	return strings.HasPrefix(path+"/", secretsPath) || path == notifyPath || path == heartbeatPath || path == restorePath || path == urlSettingsPath
 }
 
-func (s *Server) getSecrets(ctx context.Context, in *Asked) (*answer[[]Secret], error) {
-	return answerRead(ctx, s, *in, func(p *stateReader) ([]Secret, error) {
-		all := []Secret{}
+func (s *Server) getSecrets(ctx context.Context, in *Asked) (*answer[[]apitype.Secret], error) {
+	return answerRead(ctx, s, *in, func(p *stateReader) ([]apitype.Secret, error) {
+		all := []apitype.Secret{}
 		for _, x := range p.v.Secrets() {
 			if !in.mayShow(x.Name) || tree.IsEncryptedName(x.Name) {
 				continue
 			}
-			one := Secret{Name: x.Name, Version: x.Version, Users: []string{}}
+			one := apitype.Secret{Name: x.Name, Version: x.Version, Users: []string{}}
 			if t := p.v.Tree(tree.TreeName(x.Name)); t != nil {
 				one.Users = append(one.Users, t.SecretUsers(x.Name)...)
 				for _, r := range t.Routes() {
@@ -70,7 +71,7 @@ func (s *Server) getSecrets(ctx context.Context, in *Asked) (*answer[[]Secret], 
 	})
 }
 
-func (s *Server) setSecret(ctx context.Context, in *secretValue) (*answer[Done], error) {
+func (s *Server) setSecret(ctx context.Context, in *secretValue) (*answer[apitype.Done], error) {
 	cmd := fsm.Command{Request: in.Key, By: in.recordedAuthor(ctx)}
 	if err := s.prepareSitesForSecrets(ctx, &cmd, map[string][]byte{in.Name: in.RawBody}); err != nil {
 		return nil, err
@@ -84,7 +85,7 @@ func (s *Server) setSecret(ctx context.Context, in *secretValue) (*answer[Done],
 	return s.answerSecretsSet(r, []string{in.Name}), nil
 }
 
-func (s *Server) setSecrets(ctx context.Context, in *secretValuesInput) (*answer[Done], error) {
+func (s *Server) setSecrets(ctx context.Context, in *secretValuesInput) (*answer[apitype.Done], error) {
 	if s.cfg.SetSecrets == nil {
 		return nil, badRequest("this node cannot encrypt secrets")
 	}
@@ -110,7 +111,7 @@ func (s *Server) setSecrets(ctx context.Context, in *secretValuesInput) (*answer
 }
 
 // answerSecretsSet says which of the named secrets have a new value, and which are unchanged.
-func (s *Server) answerSecretsSet(r fsm.Result, names []string) *answer[Done] {
+func (s *Server) answerSecretsSet(r fsm.Result, names []string) *answer[apitype.Done] {
 	changed := slices.DeleteFunc(names, func(name string) bool { return slices.Contains(r.Unchanged, name) })
 	var clauses []string
 	if len(changed) > 0 {
@@ -122,7 +123,7 @@ func (s *Server) answerSecretsSet(r fsm.Result, names []string) *answer[Done] {
 	if len(changed) == 0 {
 		clauses = append(clauses, "nothing restarts")
 	}
-	return &answer[Done]{r.Index, Done{Index: r.Index, Message: strings.Join(clauses, "; "), Unchanged: r.Unchanged}}
+	return &answer[apitype.Done]{r.Index, apitype.Done{Index: r.Index, Message: strings.Join(clauses, "; "), Unchanged: r.Unchanged}}
 }
 
 // describeSecrets returns a clause such as "secrets shop/a and shop/b are set".
@@ -133,7 +134,7 @@ func describeSecrets(names []string, state string) string {
 	return "secrets " + textutil.AndList(names) + " are " + state
 }
 
-func (s *Server) removeSecret(ctx context.Context, in *SecretNamed) (*answer[Done], error) {
+func (s *Server) removeSecret(ctx context.Context, in *SecretNamed) (*answer[apitype.Done], error) {
 	cmd := fsm.Command{Type: fsm.TypeSecret, Secret: &fsm.SecretChange{Name: in.Name}}
 	return s.submitCommand(ctx, in.Written, cmd, "secret "+in.Name+" is removed")
 }

@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"github.com/selfware/selfware/api"
+	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/fsm"
 )
 
@@ -34,7 +35,7 @@ func TestSecretRoutes(t *testing.T) {
 	c := w.nodes[1].client(t)
 	const file = "name: shop\nchildren: [{id: api, run: ./api, secrets: {db: shop/web/db}}]"
 	_, err := c.Apply(t.Context(), "shop", file, "ann")
-	wantCode(t, err, api.CodeRefused, "selfware-node secret set shop/web/db")
+	wantCode(t, err, apitype.CodeRefused, "selfware-node secret set shop/web/db")
 	if done := must(c.SetSecret(t.Context(), "shop/web/db", []byte("a\x00\n")))(t); !strings.HasPrefix(done.Message, "secret shop/web/db is set") {
 		t.Errorf("%+v", done)
 	}
@@ -48,10 +49,10 @@ func TestSecretRoutes(t *testing.T) {
 		t.Errorf("set: %q", v.values)
 	}
 	_, err = c.RemoveSecret(t.Context(), "shop/web/db")
-	wantCode(t, err, api.CodeRefused, "is used by shop/api")
+	wantCode(t, err, apitype.CodeRefused, "is used by shop/api")
 	must(c.RemoveSecret(t.Context(), "shop/other"))(t)
 	_, err = c.RemoveSecret(t.Context(), "shop/other")
-	wantCode(t, err, api.CodeRefused, `no secret "shop/other"`)
+	wantCode(t, err, apitype.CodeRefused, `no secret "shop/other"`)
 }
 
 // TestIDOfASecretTellsNothing: the state keeps the ids of requests, which have a hash of what was asked for.
@@ -66,7 +67,7 @@ func TestIDOfASecretTellsNothing(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		r.Header.Set(api.HeaderKey, "mine")
+		r.Header.Set(apitype.HeaderKey, "mine")
 		resp, err := http.DefaultClient.Do(r)
 		if err != nil || resp.StatusCode != http.StatusOK {
 			t.Fatal(resp, err)
@@ -102,5 +103,5 @@ func TestSetSeveralSecrets(t *testing.T) {
 		t.Errorf("the ids are %q", ids)
 	}
 	_, err := c.SetSecrets(t.Context(), map[string][]byte{"shop/user": {1}, "pin": {2}})
-	wantCode(t, err, api.CodeBadRequest, `"pin" is not a valid name`)
+	wantCode(t, err, apitype.CodeBadRequest, `"pin" is not a valid name`)
 }

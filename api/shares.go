@@ -8,6 +8,7 @@ import (
 	"sync/atomic"
 
 	"github.com/selfware/selfware/access"
+	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/metrics"
 )
 
@@ -114,7 +115,7 @@ type share struct {
 func newShare(requests, streams int, bodies int64) *share {
 	return &share{
 		requests: make(chan struct{}, requests), streams: make(chan struct{}, streams),
-		maxBody: MaxSnapshot, maxBodies: bodies, pageStreams: new(atomic.Int64),
+		maxBody: apitype.MaxSnapshot, maxBodies: bodies, pageStreams: new(atomic.Int64),
 	}
 }
 
@@ -128,7 +129,7 @@ func newAdminShare(streams int) *share {
 func (s *share) bodyLimit(k requestKind) int64 { return min(k.maxBody(), s.maxBody) }
 
 // reserveRequest takes a slot for a request and memory for its body, until release is called.
-func (s *share) reserveRequest(r *http.Request, k requestKind) (release func(), p *Problem) {
+func (s *share) reserveRequest(r *http.Request, k requestKind) (release func(), p *apitype.Problem) {
 	size := r.ContentLength
 	switch most := s.bodyLimit(k); {
 	case k == bulk: // its body is not held in memory
@@ -140,7 +141,7 @@ func (s *share) reserveRequest(r *http.Request, k requestKind) (release func(), 
 	}
 	releaseSlot, ok := s.takeSlot(k, callerOf(r.Context()).Address)
 	if !ok {
-		return nil, newProblem(http.StatusServiceUnavailable, CodeBusy,
+		return nil, newProblem(http.StatusServiceUnavailable, apitype.CodeBusy,
 			"this node is serving as many requests as it can; retry in a moment, or ask another node")
 	}
 	release = func() { s.bodies.Add(-size); releaseSlot() }
@@ -148,7 +149,7 @@ func (s *share) reserveRequest(r *http.Request, k requestKind) (release func(), 
 	if size > 0 && reserved > s.maxBodies {
 		release()
 		metrics.LimitBodies.Reached()
-		return nil, newProblem(http.StatusServiceUnavailable, CodeBusy, "this node is holding as much request data as it can; retry in a moment")
+		return nil, newProblem(http.StatusServiceUnavailable, apitype.CodeBusy, "this node is holding as much request data as it can; retry in a moment")
 	}
 	if s.whole == nil {
 		return release, nil

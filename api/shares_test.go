@@ -15,6 +15,7 @@ import (
 
 	"github.com/selfware/selfware/access"
 	"github.com/selfware/selfware/api"
+	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/internal/test/need"
 	"github.com/selfware/selfware/internal/test/poll"
 	"github.com/selfware/selfware/metrics"
@@ -69,7 +70,7 @@ func TestRightsComeBeforeTheBody(t *testing.T) {
 	w := worldOfRoles(t)
 	for _, m := range w.nodes {
 		for credential, want := range map[string]string{"": "401", "unknown": "401", "viewer": "403", "operator": "403", "tenant": "403"} {
-			conn := rawRequest(t, m.addr, requestHead("PUT /v1/raft/snapshot", credential, api.MaxSnapshot))
+			conn := rawRequest(t, m.addr, requestHead("PUT /v1/raft/snapshot", credential, apitype.MaxSnapshot))
 			if line := answered(conn, 20*time.Second); !strings.Contains(line, want) {
 				t.Errorf("%q at %s got %q, want %s", credential, m.self.Name, line, want)
 			}

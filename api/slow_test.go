@@ -15,6 +15,7 @@ import (
 	"time"
 
 	"github.com/selfware/selfware/api"
+	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/fsm"
 	"github.com/selfware/selfware/link"
 )
@@ -156,7 +157,7 @@ func TestStreamsShowThatTheyLive(t *testing.T) {
 					if _, ok := <-pieces; !ok {
 						t.Fatalf("the stream broke off after %v", time.Since(began))
 					}
-					if gap := time.Since(at); gap > api.KeepAlive {
+					if gap := time.Since(at); gap > apitype.KeepAlive {
 						t.Fatalf("silent for %v", gap)
 					}
 				}

@@ -7,6 +7,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/cluster"
 	"github.com/selfware/selfware/fsm"
 	"github.com/selfware/selfware/internal/textutil"
@@ -31,19 +32,19 @@ type snapshotInput struct {
 	RawBody []byte `contentType:"application/octet-stream" required:"true" doc:"A sealed snapshot"`
 }
 
-func (s *Server) restoreSnapshot(ctx context.Context, in *snapshotInput) (*answer[Done], error) {
-	return s.restoreBackup(Restore{Snapshot: in.RawBody, Replace: in.Replace}, func(state []byte, _ Saved) error {
+func (s *Server) restoreSnapshot(ctx context.Context, in *snapshotInput) (*answer[apitype.Done], error) {
+	return s.restoreBackup(apitype.Restore{Snapshot: in.RawBody, Replace: in.Replace}, func(state []byte, _ apitype.Saved) error {
 		return s.cfg.Cluster.RestoreSnapshot(Written{By: in.By}.withAuthor(ctx), state)
 	})
 }
 
 // restoreBackup checks a request for a restore, calls install to carry it out, and describes the result.
-func (s *Server) restoreBackup(in Restore, install func(state []byte, saved Saved) error) (*answer[Done], error) {
-	state, err := OpenSnapshot(in.Snapshot)
+func (s *Server) restoreBackup(in apitype.Restore, install func(state []byte, saved apitype.Saved) error) (*answer[apitype.Done], error) {
+	state, err := apitype.OpenSnapshot(in.Snapshot)
 	if err != nil {
 		return nil, err
 	}
-	saved, err := DescribeSnapshot(state)
+	saved, err := apitype.DescribeSnapshot(state)
 	if err != nil {
 		return nil, badRequest("%v", err)
 	}
@@ -51,7 +52,7 @@ func (s *Server) restoreBackup(in Restore, install func(state []byte, saved Save
 	here, trees := s.clusterIDAndTrees()
 	if here != saved.ClusterID {
 		if len(trees) > 0 && !in.Replace {
-			return nil, newProblem(http.StatusConflict, CodeRefused, fmt.Sprintf(
+			return nil, newProblem(http.StatusConflict, apitype.CodeRefused, fmt.Sprintf(
 				"cannot restore a snapshot of cluster %q: this is %q, and has trees (%s); add --replace to stop and replace them",
 				saved.ClusterID, here, strings.Join(trees, ", ")))
 		}
@@ -59,7 +60,7 @@ func (s *Server) restoreBackup(in Restore, install func(state []byte, saved Save
 	}
 	before := s.currentSettings()
 	if err := install(state, saved); err != nil {
-		return nil, s.toProblemWithDefault(err, CodeRefused)
+		return nil, s.toProblemWithDefault(err, apitype.CodeRefused)
 	}
 	lines := []string{what}
 	if here != saved.ClusterID {
@@ -83,8 +84,8 @@ func readStored[T any](s Stored, build func(*stateReader) (T, error)) (body T, e
 }
 
 // Status returns the status as of the last log entry. It shows no leader and no voters.
-func (s Stored) Status(context.Context) (Status, error) {
-	return readStored(s, func(p *stateReader) (Status, error) {
+func (s Stored) Status(context.Context) (apitype.Status, error) {
+	return readStored(s, func(p *stateReader) (apitype.Status, error) {
 		st := p.clusterStatus()
 		st.Cluster.AsOf = time.UnixMilli(p.v.Wall()).UTC()
 		return st, nil
@@ -99,8 +100,8 @@ func (s Stored) Problems(context.Context) (view.Overview, error) {
 }
 
 // Why returns the decisions about a path.
-func (s Stored) Why(_ context.Context, path string) (Why, error) {
-	return readStored(s, func(p *stateReader) (Why, error) { return p.explainChildState(path) })
+func (s Stored) Why(_ context.Context, path string) (apitype.Why, error) {
+	return readStored(s, func(p *stateReader) (apitype.Why, error) { return p.explainChildState(path) })
 }
 
 // Spec returns the file of a tree.
@@ -115,8 +116,8 @@ func (s Stored) Spec(_ context.Context, name string) (string, error) {
 }
 
 // Events returns the latest events. It ignores the position argument.
-func (s Stored) Events(_ context.Context, _ string, limit int) ([]Event, error) {
-	return readStored(s, func(p *stateReader) (events []Event, _ error) {
+func (s Stored) Events(_ context.Context, _ string, limit int) ([]apitype.Event, error) {
+	return readStored(s, func(p *stateReader) (events []apitype.Event, _ error) {
 		records, _ := p.v.Records(0, -1, fsm.MaxRecords)
 		for _, r := range records[max(0, len(records)-limit):] {
 			events = append(events, p.convertEvent(r))

@@ -3,7 +3,7 @@ package api_test
 import (
 	"testing"
 
-	"github.com/selfware/selfware/api"
+	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/fsm"
 	"github.com/selfware/selfware/tree"
 )
@@ -16,7 +16,7 @@ func TestStatusHidesStartFailuresOfDeletedTrees(t *testing.T) {
 	failure := tree.ChildEvent{Path: "t/db", Epoch: w.assign("t/db", w.nodes[1]), Type: tree.EventCrashed, Unfit: true, Detail: "x is missing"}
 	w.must(fsm.Command{Type: fsm.TypeEvents, Events: []tree.ChildEvent{failure}})
 	n := must(c.Status(t.Context()))(t).Nodes[1]
-	if len(n.Lacks) != 1 || n.Lacks[0] != (api.Lack{Path: "t/db", Why: "x is missing"}) || n.Reason != "t/db: x is missing" {
+	if len(n.Lacks) != 1 || n.Lacks[0] != (apitype.Lack{Path: "t/db", Why: "x is missing"}) || n.Reason != "t/db: x is missing" {
 		t.Fatalf("while the tree exists, the node lacks %+v, and its reason is %q", n.Lacks, n.Reason)
 	}
 

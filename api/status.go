@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/cluster"
 	"github.com/selfware/selfware/cluster/decide"
 	"github.com/selfware/selfware/fence"
@@ -33,8 +34,8 @@ type nodeFacts struct {
 	peers      map[string]RaftServer
 	suspects   map[string]string
 	gossiping  map[string]bool // the nodes that gossip considers alive
-	checksum   Checksum
-	upgrade    *Upgrade
+	checksum   apitype.Checksum
+	upgrade    *apitype.Upgrade
 	differed   map[string]string
 	halted     string           // why no decisions are made; empty if they are
 	leaderless *leaderlessState // set in a stale answer while no leader is known
@@ -55,7 +56,7 @@ func (s *Server) gatherFacts() nodeFacts {
 	}
 	m := s.cfg.Cluster.Machine()
 	sum, _ := m.Sum()
-	f.checksum = Checksum{Index: sum.Index, Agreed: m.Agreed(), Verdict: "none"}
+	f.checksum = apitype.Checksum{Index: sum.Index, Agreed: m.Agreed(), Verdict: "none"}
 	if f.checksum.Agreed > 0 {
 		f.checksum.Verdict = "equal"
 	}
@@ -117,9 +118,9 @@ func (s *Server) replicaIndex() (index uint64) {
 	return index
 }
 
-func (p *stateReader) clusterStatus() Status {
-	st := Status{
-		Cluster: ClusterStatus{
+func (p *stateReader) clusterStatus() apitype.Status {
+	st := apitype.Status{
+		Cluster: apitype.ClusterStatus{
 			ID: p.v.ClusterID(), Leader: p.names.nameOf(p.leader), Term: p.term, Index: p.v.Index(), Generation: p.v.Generation(),
 			Checksum: p.checksum, Paced: decide.Paced(p.v), Level: p.v.Level(), Upgrade: p.upgrade, Undecided: p.halted, Open: !p.v.Access().Closed,
 			Lock: p.lockState(),
@@ -132,8 +133,8 @@ func (p *stateReader) clusterStatus() Status {
 	return st
 }
 
-func (p *stateReader) nodeStatuses() []NodeStatus {
-	nodes := []NodeStatus{}
+func (p *stateReader) nodeStatuses() []apitype.NodeStatus {
+	nodes := []apitype.NodeStatus{}
 	for _, n := range p.v.Nodes() {
 		if !n.Forgotten || n.Unfenced() {
 			nodes = append(nodes, p.nodeStatus(n))
@@ -142,8 +143,8 @@ func (p *stateReader) nodeStatuses() []NodeStatus {
 	return nodes
 }
 
-func (p *stateReader) nodeStatus(n *fsm.Node) NodeStatus {
-	st := NodeStatus{
+func (p *stateReader) nodeStatus(n *fsm.Node) apitype.NodeStatus {
+	st := apitype.NodeStatus{
 		ID: n.ID, Name: n.Name, Address: n.Address, Status: string(n.State), Voter: p.peers[n.ID].Voter,
 		Leader: n.ID == p.leader, Children: p.v.Used(n.ID).Children, Labels: n.Labels, Reason: textutil.PastNodeLoss(n.Reason),
 		Version: n.Version, API: n.API, Paused: p.nodePause(n), Upgrade: whyNodeBlocksUpgrade(p.upgrade, n.Name),
@@ -195,7 +196,7 @@ func (p *stateReader) nodeStatus(n *fsm.Node) NodeStatus {
 
 // addCircuitState adds the state of a node's circuit breaker to st, with the reason if it limits
 // placement.
-func (p *stateReader) addCircuitState(n *fsm.Node, st *NodeStatus) {
+func (p *stateReader) addCircuitState(n *fsm.Node, st *apitype.NodeStatus) {
 	c := p.v.Circuit(n.ID, p.v.Clock())
 	st.Circuit = c.State.String()
 	switch c.State {
@@ -211,7 +212,7 @@ const maxReasonItems = 2
 
 // addStartFailures adds the children that the node could not start to st. It skips children that no node
 // can start, because that is not the fault of this node, and those of deleted trees.
-func (p *stateReader) addStartFailures(n *fsm.Node, st *NodeStatus) {
+func (p *stateReader) addStartFailures(n *fsm.Node, st *apitype.NodeStatus) {
 	for _, l := range n.Lacking(p.v.Clock()) {
 		if p.v.Tree(tree.TreeName(l.Path)) == nil || !p.v.Elsewhere(l.Of) || !p.mayShow(l.Path) {
 			continue
@@ -219,7 +220,7 @@ func (p *stateReader) addStartFailures(n *fsm.Node, st *NodeStatus) {
 		if l.Of.Container && p.v.WhyNoImage(n.ID, l.Of.Network) != "" {
 			continue // the reason of the node says so already, once for all children
 		}
-		st.Lacks = append(st.Lacks, Lack{Path: l.Path, Why: l.Why})
+		st.Lacks = append(st.Lacks, apitype.Lack{Path: l.Path, Why: l.Why})
 		if len(st.Lacks) <= maxReasonItems {
 			st.Reason = textutil.JoinClauses(st.Reason, l.Path+": "+l.Why)
 		}
@@ -247,11 +248,11 @@ const unreachableAfter = 5 * time.Second
 
 // copyStatus describes the replica of a server without a vote. It returns nil for a voter, and for a
 // node that is not a raft server.
-func (s RaftServer) copyStatus() *Copy {
+func (s RaftServer) copyStatus() *apitype.Copy {
 	if s.ID == "" || s.Voter {
 		return nil
 	}
-	c := &Copy{}
+	c := &apitype.Copy{}
 	if p := s.Progress; p != nil {
 		if p.Known {
 			c.Lacks = &p.Behind
@@ -267,8 +268,8 @@ func (p *stateReader) treeNames() []string {
 	return slices.DeleteFunc(p.v.TreeNames(), func(name string) bool { return !p.mayShow(name) })
 }
 
-func (p *stateReader) treeStatuses() []TreeStatus {
-	trees := []TreeStatus{}
+func (p *stateReader) treeStatuses() []apitype.TreeStatus {
+	trees := []apitype.TreeStatus{}
 	for _, name := range p.treeNames() {
 		trees = append(trees, p.treeStatus(p.v.Tree(name), false))
 	}
@@ -277,8 +278,8 @@ func (p *stateReader) treeStatuses() []TreeStatus {
 
 // treeStatus returns the status of a tree. The reasons of its children are complete only when
 // readStateFor returns.
-func (p *stateReader) treeStatus(t *supervisor.Tree, withSupervisors bool) TreeStatus {
-	st := TreeStatus{Name: t.Name(), Status: string(t.Status()), Children: []ChildStatus{}, Rollout: p.rolloutStatus(t), After: t.Spec().After, WaitsFor: p.awaitedPaths(t.Name())}
+func (p *stateReader) treeStatus(t *supervisor.Tree, withSupervisors bool) apitype.TreeStatus {
+	st := apitype.TreeStatus{Name: t.Name(), Status: string(t.Status()), Children: []apitype.ChildStatus{}, Rollout: p.rolloutStatus(t), After: t.Spec().After, WaitsFor: p.awaitedPaths(t.Name())}
 	st.CheckedAnswers = t.CheckedAnswers()
 	st.Revision = t.Version()
 	st.Compose = t.IsCompose()
@@ -331,8 +332,8 @@ func (p *stateReader) imageOf(path string) string {
 	return ""
 }
 
-func (p *stateReader) childStatus(c tree.Status) ChildStatus {
-	st := ChildStatus{
+func (p *stateReader) childStatus(c tree.Status) apitype.ChildStatus {
+	st := apitype.ChildStatus{
 		Path: c.Path, Supervisor: c.Supervisor, Exclusive: c.Exclusive, Status: string(c.Phase), Node: p.names.nameOf(c.Node), Epoch: uint64(c.Epoch),
 		PID: c.PID, Restarts: c.Restarts, Moves: c.Moves, Reason: p.names.replaceIDs(c.Reason),
 		Ports: p.addressesOf(c.Path), Turn: string(c.Turn), Paused: p.convertPause(c.Paused), Job: p.jobStatus(c.Path, listedResults),
@@ -401,11 +402,11 @@ func (p *stateReader) currentRestartBudget(c tree.Status) tree.Budget {
 	return c.Budget
 }
 
-func (p *stateReader) convertPause(by *tree.PauseStatus) *Paused {
+func (p *stateReader) convertPause(by *tree.PauseStatus) *apitype.Paused {
 	if by == nil {
 		return nil
 	}
-	return &Paused{Path: by.Path, Node: p.names.nameOf(by.Node), By: by.By, Why: by.Why, Since: p.wallTime(by.Since)}
+	return &apitype.Paused{Path: by.Path, Node: p.names.nameOf(by.Node), By: by.By, Why: by.Why, Since: p.wallTime(by.Since)}
 }
 
 // wallTime converts a cluster time to the approximate time on the leader's wall clock.
@@ -427,12 +428,12 @@ func (p *stateReader) findChild(path string) (*supervisor.Tree, tree.Status, err
 	return t, st, nil
 }
 
-func (p *stateReader) explainChildState(path string) (Why, error) {
+func (p *stateReader) explainChildState(path string) (apitype.Why, error) {
 	t, st, err := p.findChild(path)
 	if err != nil {
-		return Why{}, err
+		return apitype.Why{}, err
 	}
-	w := Why{Child: p.childStatus(st), Budget: p.currentRestartBudget(st), Ports: p.portsOf(t, path), Decisions: p.names.inDecisions(t.History(path))}
+	w := apitype.Why{Child: p.childStatus(st), Budget: p.currentRestartBudget(st), Ports: p.portsOf(t, path), Decisions: p.names.inDecisions(t.History(path))}
 	w.Child.Job = p.jobStatus(path, tree.MaxKeep)
 	for _, d := range w.Decisions {
 		w.DecidedAt, w.FirstAt = append(w.DecidedAt, p.wallTime(d.Time)), append(w.FirstAt, p.wallTime(d.FirstTime()))
@@ -446,12 +447,12 @@ func (p *stateReader) explainChildState(path string) (Why, error) {
 	w.HeldUpBy = p.v.HeldUpBy(path)
 	_, w.StartOrder = t.AwaitedSibling(path)
 	if wait := p.describeVolumeWait(st); wait != "" {
-		w.Waiting = &Waiting{Why: wait, Refusals: []Refusal{}}
+		w.Waiting = &apitype.Waiting{Why: wait, Refusals: []apitype.Refusal{}}
 	}
 	if r, waits := decide.Explain(p.v, path); waits {
-		w.Waiting = &Waiting{Why: p.names.replaceIDs(r.Why), Refusals: []Refusal{}}
+		w.Waiting = &apitype.Waiting{Why: p.names.replaceIDs(r.Why), Refusals: []apitype.Refusal{}}
 		for _, no := range r.Refusals {
-			w.Waiting.Refusals = append(w.Waiting.Refusals, Refusal{Node: p.names.nameOf(no.Node), Reason: p.names.replaceIDs(no.Reason)})
+			w.Waiting.Refusals = append(w.Waiting.Refusals, apitype.Refusal{Node: p.names.nameOf(no.Node), Reason: p.names.replaceIDs(no.Reason)})
 		}
 	}
 	return w, nil
@@ -459,15 +460,15 @@ func (p *stateReader) explainChildState(path string) (Why, error) {
 
 // currentEpoch returns the fencing token of a worker's current run. A worker that has not been ordered
 // to start yet will run in the current generation.
-func (p *stateReader) currentEpoch(path string) (Epoch, error) {
+func (p *stateReader) currentEpoch(path string) (apitype.Epoch, error) {
 	_, st, err := p.findChild(path)
 	if err != nil {
-		return Epoch{}, err
+		return apitype.Epoch{}, err
 	}
 	if st.Supervisor {
-		return Epoch{}, badRequest("%s is a supervisor and has no epoch; ask for one of its workers", path)
+		return apitype.Epoch{}, badRequest("%s is a supervisor and has no epoch; ask for one of its workers", path)
 	}
-	e := Epoch{
+	e := apitype.Epoch{
 		Path: st.Path, Epoch: uint64(st.Epoch), Generation: cmp.Or(st.Generation, p.v.Generation()),
 		Node: p.names.nameOf(st.Node), Status: string(st.Phase), Exclusive: st.Exclusive,
 	}

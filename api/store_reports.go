@@ -5,6 +5,7 @@ import (
 	"path"
 	"slices"
 
+	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/fsm"
 	"github.com/selfware/selfware/internal/operator/diskreport"
 	"github.com/selfware/selfware/internal/shipping/store/plan"
@@ -115,11 +116,11 @@ func userOfFolder(v fsm.View, f plan.Folder) string {
 }
 
 // storeProblems returns what the leader knows to be wrong in the stores.
-func (s *Server) storeProblems(leader string, usages []NodeUsage) view.StoreReport {
+func (s *Server) storeProblems(leader string, usages []apitype.NodeUsage) view.StoreReport {
 	var r *view.StoreReport
 	if leader == s.cfg.Self.ID {
 		r = s.ownStoreProblems()
-	} else if i := slices.IndexFunc(usages, func(u NodeUsage) bool { return u.ID == leader }); i >= 0 {
+	} else if i := slices.IndexFunc(usages, func(u apitype.NodeUsage) bool { return u.ID == leader }); i >= 0 {
 		r = usages[i].Stores
 	}
 	if r == nil {

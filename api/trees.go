@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/selfware/selfware/access"
+	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/cluster/decide"
 	"github.com/selfware/selfware/fsm"
 	"github.com/selfware/selfware/internal/operator/applynote"
@@ -20,7 +21,7 @@ import (
 
 type changesInput struct {
 	Written
-	Body Changes
+	Body apitype.Changes
 }
 
 func (s *Server) addMultiTreeRoutes() {
@@ -28,7 +29,7 @@ func (s *Server) addMultiTreeRoutes() {
 	addRoute(s, read, access.Operate, newOperation("POST", "plan-trees", "/v1/plans", "trees", "Show what applying several tree files at once would change"), s.planTrees)
 }
 
-func (s *Server) changeTrees(ctx context.Context, in *changesInput) (*answer[Done], error) {
+func (s *Server) changeTrees(ctx context.Context, in *changesInput) (*answer[apitype.Done], error) {
 	if len(in.Body.Apply)+len(in.Body.Delete) == 0 {
 		return nil, badRequest("there is no tree to change: give apply, delete or both")
 	}
@@ -113,10 +114,10 @@ func indexByName(trees []tree.Spec) map[string]*tree.Spec {
 
 type plansInput struct {
 	Asked
-	Body Changes
+	Body apitype.Changes
 }
 
-func (s *Server) planTrees(ctx context.Context, in *plansInput) (*answer[[]Plan], error) {
+func (s *Server) planTrees(ctx context.Context, in *plansInput) (*answer[[]apitype.Plan], error) {
 	if len(in.Body.Delete) > 0 {
 		return nil, badRequest("a plan is for files to apply, not for trees to delete")
 	}
@@ -124,7 +125,7 @@ func (s *Server) planTrees(ctx context.Context, in *plansInput) (*answer[[]Plan]
 	if err != nil {
 		return nil, err
 	}
-	all := &answer[[]Plan]{Body: []Plan{}}
+	all := &answer[[]apitype.Plan]{Body: []apitype.Plan{}}
 	for i := range trees {
 		p, index, err := s.computePlan(ctx, in.Asked, &trees[i], indexByName(trees))
 		if err != nil {
@@ -135,10 +136,10 @@ func (s *Server) planTrees(ctx context.Context, in *plansInput) (*answer[[]Plan]
 	return all, nil
 }
 
-func (p *stateReader) awaitedPaths(tree string) []Awaited {
-	var all []Awaited
+func (p *stateReader) awaitedPaths(tree string) []apitype.Awaited {
+	var all []apitype.Awaited
 	for _, a := range p.v.Awaits(tree) {
-		all = append(all, Awaited(a))
+		all = append(all, apitype.Awaited(a))
 	}
 	return all
 }

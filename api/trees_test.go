@@ -6,7 +6,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/selfware/selfware/api"
+	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/fsm"
 )
 
@@ -25,16 +25,16 @@ func TestSeveralTrees(t *testing.T) {
 		t.Errorf("apply says %q, want %q", done.Message, want)
 	}
 	_, err := c.ApplyAll(t.Context(), []string{strings.Replace(mill, "wheel", "sail", 1), "name: bake\nchildren: [{id: oven, supervisor: {}, children: [{id: a, run: a}]}]\n"})
-	wantCode(t, err, api.CodeRefused, "bake/oven cannot change between a worker and a supervisor")
+	wantCode(t, err, apitype.CodeRefused, "bake/oven cannot change between a worker and a supervisor")
 	if text := must(c.Spec(t.Context(), "mill"))(t); !strings.Contains(text, "wheel") {
 		t.Errorf("mill has changed: %s", text)
 	}
 	_, err = c.ApplyAll(t.Context(), []string{mill, "name: bake\n"})
-	wantCode(t, err, api.CodeBadRequest, "apply[1]:1:1: the tree has no children")
+	wantCode(t, err, apitype.CodeBadRequest, "apply[1]:1:1: the tree has no children")
 	_, err = c.ApplyAll(t.Context(), nil)
-	wantCode(t, err, api.CodeBadRequest, "there is no tree to change")
+	wantCode(t, err, apitype.CodeBadRequest, "there is no tree to change")
 	_, err = c.DeleteAll(t.Context(), []string{"mill", "nobody"})
-	wantCode(t, err, api.CodeNotFound, "nobody")
+	wantCode(t, err, apitype.CodeNotFound, "nobody")
 	if trees := must(c.Trees(t.Context()))(t); len(trees) != 2 || trees[1].Status == "stopped" {
 		t.Errorf("the trees are %+v", trees)
 	}
@@ -63,7 +63,7 @@ func TestTreeAfterAnother(t *testing.T) {
 	}
 	must(c.Apply(t.Context(), "base", base, "ann"))(t)
 	tree := must(c.Tree(t.Context(), "web"))(t)
-	want := []api.Awaited{
+	want := []apitype.Awaited{
 		{Path: "base/db", Why: "base/db is pending"}, {Path: "base/cache", Why: "tree base has no base/cache", Missing: true},
 	}
 	if tree.Status != "degraded" || !slices.Equal(tree.WaitsFor, want) || len(tree.After) != 2 {
@@ -78,7 +78,7 @@ func TestTreeAfterAnother(t *testing.T) {
 	}
 	circle := "name: base\nafter: web\nchildren: [{id: db, run: ./db}]\n"
 	_, err := c.Apply(t.Context(), "base", circle, "ann")
-	wantCode(t, err, api.CodeRefused, "base comes after web, web comes after base/db")
+	wantCode(t, err, apitype.CodeRefused, "base comes after web, web comes after base/db")
 	if plan := must(c.Plan(t.Context(), circle))(t); len(plan.Notes) != 1 || !strings.Contains(plan.Notes[0], "base comes after web") {
 		t.Errorf("the plan's notes are %q", plan.Notes)
 	}

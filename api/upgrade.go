@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/selfware/selfware/access"
+	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/cluster"
 	"github.com/selfware/selfware/fsm"
 )
@@ -20,26 +21,26 @@ type Levels interface {
 	FinishUpgrade(ctx context.Context, request string) (level int, err error)
 }
 
-func convertUpgrade(u cluster.Upgrade) *Upgrade {
+func convertUpgrade(u cluster.Upgrade) *apitype.Upgrade {
 	if u.Next == u.Level {
 		return nil
 	}
-	out := &Upgrade{Level: u.Next, Blocked: convertBlockers(u.Blocked), Held: convertBlockers(u.Held)}
+	out := &apitype.Upgrade{Level: u.Next, Blocked: convertBlockers(u.Blocked), Held: convertBlockers(u.Held)}
 	if u.Ready {
 		out.In = u.In.Round(time.Second).String()
 	}
 	return out
 }
 
-func convertBlockers(all []cluster.Blocker) (out []Blocker) {
+func convertBlockers(all []cluster.Blocker) (out []apitype.Blocker) {
 	for _, b := range all {
-		out = append(out, Blocker{Node: b.Name, Why: b.Why})
+		out = append(out, apitype.Blocker{Node: b.Name, Why: b.Why})
 	}
 	return out
 }
 
 // whyNodeBlocksUpgrade returns why a node prevents the next level, or "" if it does not.
-func whyNodeBlocksUpgrade(u *Upgrade, node string) string {
+func whyNodeBlocksUpgrade(u *apitype.Upgrade, node string) string {
 	if u == nil {
 		return ""
 	}
@@ -52,7 +53,7 @@ func whyNodeBlocksUpgrade(u *Upgrade, node string) string {
 }
 
 // pendingUpgrade returns the next level. It returns nil if there is none, or if this node does not lead.
-func (s *Server) pendingUpgrade() *Upgrade {
+func (s *Server) pendingUpgrade() *apitype.Upgrade {
 	if s.cfg.Levels == nil {
 		return nil
 	}
@@ -68,7 +69,7 @@ func (s *Server) addUpgradeRoutes() {
 		"Finish an upgrade: turn on the features of the new version. After that, no node can go back to an older version"), s.finishUpgrade)
 }
 
-func (s *Server) finishUpgrade(ctx context.Context, in *Written) (*answer[Done], error) {
+func (s *Server) finishUpgrade(ctx context.Context, in *Written) (*answer[apitype.Done], error) {
 	if s.cfg.Levels == nil {
 		return nil, notFound("this node has no cluster to upgrade")
 	}
@@ -81,5 +82,5 @@ func (s *Server) finishUpgrade(ctx context.Context, in *Written) (*answer[Done],
 	if level < fsm.MaxLevel {
 		what += fmt.Sprintf("; this version knows level %d", fsm.MaxLevel)
 	}
-	return &answer[Done]{index, Done{Index: index, Message: what}}, nil
+	return &answer[apitype.Done]{index, apitype.Done{Index: index, Message: what}}, nil
 }

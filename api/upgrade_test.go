@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/selfware/selfware/api"
+	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/cluster"
 	"github.com/selfware/selfware/tree"
 )
@@ -37,8 +38,8 @@ func TestWhoKeepsTheLevelDown(t *testing.T) {
 		t.Errorf("n1 %q, n2 %q", st.Nodes[0].Upgrade, st.Nodes[1].Upgrade)
 	}
 	l.done = fmt.Errorf("%w: n2 runs an older version", tree.ErrRefused)
-	var p *api.Problem
-	if _, err := cl.FinishUpgrade(t.Context()); !errors.As(err, &p) || p.Code != api.CodeRefused {
+	var p *apitype.Problem
+	if _, err := cl.FinishUpgrade(t.Context()); !errors.As(err, &p) || p.Code != apitype.CodeRefused {
 		t.Errorf("finished in spite of n2: %v", err)
 	}
 	l.now, l.done = cluster.Upgrade{Next: 1, Ready: true, In: 42 * time.Minute}, nil

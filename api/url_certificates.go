@@ -8,6 +8,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/fsm"
 	"github.com/selfware/selfware/internal/https/issuer"
 	"github.com/selfware/selfware/internal/https/site"
@@ -100,8 +101,8 @@ func (s *Server) openServedPairs(hosts []string) (pairs []site.KeyPair) {
 	return pairs
 }
 
-func certificateRefusal(secret string, why error) *Problem {
-	return newProblem(http.StatusConflict, CodeRefused, fmt.Sprintf("cannot use the secret %s as a certificate: %v", secret, why))
+func certificateRefusal(secret string, why error) *apitype.Problem {
+	return newProblem(http.StatusConflict, apitype.CodeRefused, fmt.Sprintf("cannot use the secret %s as a certificate: %v", secret, why))
 }
 
 func hostsBySecret(routes []site.Route) map[string][]string {

@@ -8,6 +8,7 @@ import (
 	"net/netip"
 	"strings"
 
+	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/cluster"
 	"github.com/selfware/selfware/fsm"
 	"github.com/selfware/selfware/internal/https/site"
@@ -30,7 +31,7 @@ type valueSealer interface {
 
 var _ valueSealer = (*cluster.Node)(nil)
 
-func (s *Server) setURLSettings(ctx context.Context, in *urlSettingsInput) (*answer[Done], error) {
+func (s *Server) setURLSettings(ctx context.Context, in *urlSettingsInput) (*answer[apitype.Done], error) {
 	if err := in.Body.Validate(); err != nil {
 		return nil, badRequest("cannot change the settings of sites: %v", err)
 	}

@@ -68,7 +68,7 @@ func describeURL(st *sitestatus.Status) apitype.URL {
 	return out
 }
 
-func (s *Server) renewCertificate(ctx context.Context, in *renewInput) (*answer[Done], error) {
+func (s *Server) renewCertificate(ctx context.Context, in *renewInput) (*answer[apitype.Done], error) {
 	if err := s.cfg.Cluster.Verify(ctx); err != nil {
 		return nil, err
 	}

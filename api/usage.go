@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"github.com/selfware/selfware/access"
+	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/fsm"
 	"github.com/selfware/selfware/internal/container/netmap"
 	"github.com/selfware/selfware/internal/operator/childreport"
@@ -34,11 +35,11 @@ func (s *Server) addUsageRoutes() {
 	addRoute(s, read, access.View, route, s.getUsage)
 }
 
-func (s *Server) getUsage(ctx context.Context, in *usageInput) (*answer[[]NodeUsage], error) {
+func (s *Server) getUsage(ctx context.Context, in *usageInput) (*answer[[]apitype.NodeUsage], error) {
 	if requestInfoOf(ctx).here {
 		own := s.ownUsage(in.All)
 		own.Stores = s.ownStoreProblems()
-		return &answer[[]NodeUsage]{s.replicaIndex(), []NodeUsage{own}}, nil
+		return &answer[[]apitype.NodeUsage]{s.replicaIndex(), []apitype.NodeUsage{own}}, nil
 	}
 	nodes, err := answerRead(ctx, s, in.Asked, in.nodesToQuery)
 	if err != nil {
@@ -50,7 +51,7 @@ func (s *Server) getUsage(ctx context.Context, in *usageInput) (*answer[[]NodeUs
 		list[i].Traffic = nil
 		list[i].Children = filterChildren(list[i].Children, func(c *usage.ChildUsage) bool { return in.mayShow(c.Path) && in.includesPath(c.Path) })
 	}
-	return &answer[[]NodeUsage]{nodes.Index, list}, nil
+	return &answer[[]apitype.NodeUsage]{nodes.Index, list}, nil
 }
 
 func (in *usageInput) includesPath(path string) bool {
@@ -100,12 +101,12 @@ func filterChildren(all []usage.ChildUsage, keep func(*usage.ChildUsage) bool) (
 }
 
 // ownUsage returns the usage of this node, with all children or only those that are Notable.
-func (s *Server) ownUsage(all bool) NodeUsage {
+func (s *Server) ownUsage(all bool) apitype.NodeUsage {
 	if s.cfg.Usage == nil {
-		return NodeUsage{Error: "it measures nothing"}
+		return apitype.NodeUsage{Error: "it measures nothing"}
 	}
 	traffic := s.ownTraffic()
-	u := NodeUsage{Sample: *s.cfg.Usage(), Traffic: traffic.URLs, Notices: noticesOfLimits(traffic.Limits)}
+	u := apitype.NodeUsage{Sample: *s.cfg.Usage(), Traffic: traffic.URLs, Notices: noticesOfLimits(traffic.Limits)}
 	if s.cfg.Disks != nil {
 		u.Disks = s.cfg.Disks()
 	}
@@ -147,7 +148,7 @@ type usageKey struct {
 }
 
 type usageEntry struct {
-	usage    NodeUsage
+	usage    apitype.NodeUsage
 	expires  time.Time
 	fetching chan struct{} // closed when the current fetch ends; nil if there is none
 	first    chan struct{} // closed when there is an answer, or an error
@@ -157,7 +158,7 @@ type usageEntry struct {
 // or only those that are Notable. It answers from a cache, which it refreshes in the background, and
 // waits at most wait for nodes that are not cached yet. Callers must not modify the children, and must
 // not call Usage within a View.
-func (s *Server) Usage(ctx context.Context, all bool, wait time.Duration) []NodeUsage {
+func (s *Server) Usage(ctx context.Context, all bool, wait time.Duration) []apitype.NodeUsage {
 	return s.collectUsage(ctx, s.measuredNodes(), all, wait)
 }
 
@@ -187,10 +188,10 @@ func (s *Server) awaitUsage(ctx context.Context) {
 	}
 }
 
-func (s *Server) collectUsage(ctx context.Context, nodes []fsm.Node, all bool, wait time.Duration) []NodeUsage {
+func (s *Server) collectUsage(ctx context.Context, nodes []fsm.Node, all bool, wait time.Duration) []apitype.NodeUsage {
 	ctx, cancel := context.WithTimeout(ctx, wait)
 	defer cancel()
-	list := make([]NodeUsage, len(nodes))
+	list := make([]apitype.NodeUsage, len(nodes))
 	for i, e := range s.refreshUsage(nodes, all) {
 		select {
 		case <-e.first:
@@ -216,7 +217,7 @@ func (s *Server) refreshUsage(nodes []fsm.Node, all bool) (entries []*usageEntry
 	for i := range nodes {
 		key := usageKey{nodes[i].ID, all}
 		if c.entries[key] == nil {
-			c.entries[key] = &usageEntry{usage: NodeUsage{Error: "it has not answered yet"}, first: make(chan struct{})}
+			c.entries[key] = &usageEntry{usage: apitype.NodeUsage{Error: "it has not answered yet"}, first: make(chan struct{})}
 		}
 		e := c.entries[key]
 		entries = append(entries, e)
@@ -228,7 +229,7 @@ func (s *Server) refreshUsage(nodes []fsm.Node, all bool) (entries []*usageEntry
 	return entries
 }
 
-func (c *usageCache) store(e *usageEntry, u NodeUsage, nodes int) {
+func (c *usageCache) store(e *usageEntry, u apitype.NodeUsage, nodes int) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if e.expires.IsZero() {
@@ -239,13 +240,13 @@ func (c *usageCache) store(e *usageEntry, u NodeUsage, nodes int) {
 	e.expires = time.Now().Add(usageAge + time.Duration(nodes)*(usagePerNode+time.Duration(len(u.Children))*usagePerChild))
 }
 
-func (s *Server) fetchUsage(n *fsm.Node, all bool) NodeUsage {
+func (s *Server) fetchUsage(n *fsm.Node, all bool) apitype.NodeUsage {
 	if n.ID == s.cfg.Self.ID {
 		return s.ownUsage(all)
 	}
-	var got [1]NodeUsage
+	var got [1]apitype.NodeUsage
 	if err := s.getFromNode(n, fmt.Sprint("/v1/usage?all=", all), &got); err != nil {
-		return NodeUsage{Error: "cannot ask it: " + err.Error()}
+		return apitype.NodeUsage{Error: "cannot ask it: " + err.Error()}
 	}
 	u := got[0]
 	s.machineFor(s.stateWithoutLeader(Asked{Stale: true})).View(func(v fsm.View) { // a node may report only on its own children

@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"github.com/selfware/selfware/access"
-	"github.com/selfware/selfware/api"
+	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/fsm"
 	"github.com/selfware/selfware/internal/test/statetest"
 	"github.com/selfware/selfware/tree"
@@ -34,7 +34,7 @@ func TestUsageHistoryFollowsAChildThatMoves(t *testing.T) {
 	asked.scrape("/ui/c/shop/a", "peak 73")
 	asked.scrape("/v1/usage/history", "give either path")
 	asked.scrape("/v1/usage/history?path=shop", "is a supervisor")
-	asked.scrape("/v1/usage/history?node=n9", api.CodeNotFound)
+	asked.scrape("/v1/usage/history?node=n9", apitype.CodeNotFound)
 	w.nodes[2].stop()
 	asked.scrape("/v1/usage/history?path=shop/a", `"cpu":72`, `"node":"n3","error":"cannot ask it`)
 }

@@ -7,7 +7,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/selfware/selfware/api"
+	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/spec"
 	"github.com/selfware/selfware/tree"
 )
@@ -50,7 +50,7 @@ func read(t *testing.T, res *http.Response) string {
 // wantCode checks that an error is a Problem of a code, with these words in it.
 func wantCode(t *testing.T, err error, code string, words ...string) {
 	t.Helper()
-	var p *api.Problem
+	var p *apitype.Problem
 	if !errors.As(err, &p) {
 		t.Fatalf("error %v is no problem, want code %s", err, code)
 	}

@@ -11,6 +11,7 @@ import (
 	"github.com/danielgtaylor/huma/v2"
 
 	"github.com/selfware/selfware/access"
+	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/cluster"
 	"github.com/selfware/selfware/cluster/decide"
 	"github.com/selfware/selfware/fsm"
@@ -50,7 +51,7 @@ func (s *Server) checkVolumesWork() error {
 		return err
 	}
 	if s.cfg.Shipping == nil {
-		return newProblem(http.StatusConflict, CodeRefused, "the leader has no store, so it cannot import or export volumes")
+		return newProblem(http.StatusConflict, apitype.CodeRefused, "the leader has no store, so it cannot import or export volumes")
 	}
 	return nil
 }
@@ -61,13 +62,13 @@ func (s *Server) exportVolume(ctx context.Context, in *exportInput) (*huma.Strea
 	}
 	return s.bulkAnswer(tarType, func(w io.Writer) error {
 		if err := s.cfg.Shipping.Export(ctx, in.Name, w); err != nil {
-			return s.toProblemWithDefault(err, CodeRefused)
+			return s.toProblemWithDefault(err, apitype.CodeRefused)
 		}
 		return nil
 	}), nil
 }
 
-func (s *Server) importVolume(ctx context.Context, in *importInput) (*answer[Done], error) {
+func (s *Server) importVolume(ctx context.Context, in *importInput) (*answer[apitype.Done], error) {
 	if err := s.checkVolumesWork(); err != nil {
 		return nil, err
 	}
@@ -87,10 +88,10 @@ func (s *Server) importVolume(ctx context.Context, in *importInput) (*answer[Don
 	}
 	if in.Replace && errors.Is(err, tree.ErrUnknown) {
 		const format = "there is no volume %q to replace; omit --replace to create it, or list the volumes with: selfware-node volumes"
-		return nil, newProblem(http.StatusNotFound, CodeNotFound, fmt.Sprintf(format, in.Name))
+		return nil, newProblem(http.StatusNotFound, apitype.CodeNotFound, fmt.Sprintf(format, in.Name))
 	}
 	if err != nil {
-		return nil, s.toProblemWithDefault(err, CodeRefused)
+		return nil, s.toProblemWithDefault(err, apitype.CodeRefused)
 	}
 	return s.doneAnswer(s.volumeNote(func(v fsm.View) string {
 		volume, _ := v.Volume(in.Name)
@@ -120,7 +121,7 @@ func (s *Server) chooseImportNode(ctx context.Context, in *importInput) (node st
 type leaveInput struct {
 	Written
 	Node string `path:"node" maxLength:"256" doc:"Node, by name or id"`
-	Body *Leave
+	Body *apitype.Leave
 }
 
 // volumeLoser is a Cluster whose nodes can leave without their volumes.
@@ -130,7 +131,7 @@ type volumeLoser interface {
 
 var _ volumeLoser = (*cluster.Node)(nil)
 
-func (s *Server) removeNodeWithVolumes(ctx context.Context, in *leaveInput) (*answer[Done], error) {
+func (s *Server) removeNodeWithVolumes(ctx context.Context, in *leaveInput) (*answer[apitype.Done], error) {
 	if err := s.checkLevel2("a volume"); err != nil {
 		return nil, err
 	}
@@ -142,7 +143,7 @@ func (s *Server) removeNodeWithVolumes(ctx context.Context, in *leaveInput) (*an
 		return textutil.JoinClauses(describeLoss(v, in.Node, in.Body.Lose), s.describeImagesOn(v, in.Node))
 	})
 	if err := c.LeaveAndLose(in.withAuthor(ctx), in.Node, in.Key, in.Body.Lose); err != nil {
-		return nil, s.toProblemWithDefault(err, CodeRefused)
+		return nil, s.toProblemWithDefault(err, apitype.CodeRefused)
 	}
 	return s.doneAnswer(textutil.JoinClauses(describeLeft(in.Node), note)), nil
 }

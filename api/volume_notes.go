@@ -7,6 +7,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/fsm"
 	"github.com/selfware/selfware/internal/operator/cmdline"
 	"github.com/selfware/selfware/internal/shipping/volumestatus"
@@ -99,7 +100,7 @@ func (s *Server) deleteNote(trees ...string) string {
 
 // scaleNote names the volumes of the instances that a scale removes, or warns about the separate data of those that it
 // adds. It must be called before the scale.
-func (s *Server) scaleNote(scale Scale) string {
+func (s *Server) scaleNote(scale apitype.Scale) string {
 	return s.volumeNote(func(v fsm.View) string {
 		if t := v.Tree(tree.TreeName(scale.Path)); t != nil {
 			current := t.Spec()
@@ -141,7 +142,7 @@ type volumeMove struct {
 }
 
 // predictVolumeMove must be called before the move.
-func (s *Server) predictVolumeMove(ask Ask) (m volumeMove) {
+func (s *Server) predictVolumeMove(ask apitype.Ask) (m volumeMove) {
 	to := s.nodeID(ask.To)
 	s.cfg.Cluster.Machine().View(func(v fsm.View) {
 		seen := make(map[*fsm.VolumeGroup]bool)
@@ -176,7 +177,7 @@ func (s *Server) predictVolumeMove(ask Ask) (m volumeMove) {
 }
 
 // addToAnswer returns the answer to the move, given what it would be without volumes.
-func (m volumeMove) addToAnswer(text string, ask Ask) string {
+func (m volumeMove) addToAnswer(text string, ask apitype.Ask) string {
 	switch {
 	case len(m.cancelled) > 0:
 		return "the move of " + nameVolumes(m.cancelled) + " is cancelled; the data stays on " + ask.To
@@ -302,7 +303,7 @@ type wantedVolumes struct {
 
 // findWantedVolumes returns the volumes that a tree file needs. It respects the sizes that operators have set, and then
 // scale, which may be nil.
-func findWantedVolumes(v fsm.View, file *tree.Spec, scale *Scale) wantedVolumes {
+func findWantedVolumes(v fsm.View, file *tree.Spec, scale *apitype.Scale) wantedVolumes {
 	wanted := wantedVolumes{tree: file.Name, sizes: make(map[string]int), declared: make(map[string]bool), mirrorSizes: make(map[string]int64), behindOneAddress: make(map[string]int)}
 	wanted.ofSharers = make(map[string][]tree.Volume)
 	if t := v.Tree(file.Name); t != nil {

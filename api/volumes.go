@@ -49,9 +49,9 @@ func (s *Server) addVolumeRoutes() {
 	s.renameOpenAPIPath(muxPath, documentedPath)
 }
 
-func (s *Server) getVolumes(ctx context.Context, in *Asked) (*answer[[]Volume], error) {
+func (s *Server) getVolumes(ctx context.Context, in *Asked) (*answer[[]apitype.Volume], error) {
 	reports := s.storeReports()
-	return answerRead(ctx, s, *in, func(p *stateReader) ([]Volume, error) {
+	return answerRead(ctx, s, *in, func(p *stateReader) ([]apitype.Volume, error) {
 		return s.newVolumeLister(p, reports).listVolumes(), nil
 	})
 }
@@ -69,8 +69,8 @@ type volumeLister struct {
 	mirrorReport status.Reports
 }
 
-func (l volumeLister) listVolumes() []Volume {
-	all := []Volume{}
+func (l volumeLister) listVolumes() []apitype.Volume {
+	all := []apitype.Volume{}
 	for _, volume := range l.volumes() {
 		if !l.mayShow(volume.Name) || !volume.Exists() && volume.Transfer == nil {
 			continue
@@ -80,7 +80,7 @@ func (l volumeLister) listVolumes() []Volume {
 	return all
 }
 
-func (l volumeLister) describeInFull(volume volumestatus.Status) Volume {
+func (l volumeLister) describeInFull(volume volumestatus.Status) apitype.Volume {
 	out := l.describeVolume(volume)
 	l.addMirror(&out, volume.Volume)
 	l.addUserAndTransfer(&out, volume)
@@ -95,13 +95,13 @@ func (p *stateReader) volumes() volumestatus.List {
 	return p.volumeList
 }
 
-func (l volumeLister) describeVolume(volume volumestatus.Status) Volume {
+func (l volumeLister) describeVolume(volume volumestatus.Status) apitype.Volume {
 	if !volume.Exists() {
-		return Volume{Name: volume.Name, Node: l.names.nameOf(volume.Transfer.To)}
+		return apitype.Volume{Name: volume.Name, Node: l.names.nameOf(volume.Transfer.To)}
 	}
-	out := Volume{Name: volume.Name, Node: volume.HomeName, Status: "ready", EachNode: volume.PerNode, Since: time.UnixMilli(volume.Since).UTC()}
+	out := apitype.Volume{Name: volume.Name, Node: volume.HomeName, Status: "ready", EachNode: volume.PerNode, Since: time.UnixMilli(volume.Since).UTC()}
 	if f := volume.Failure; f != nil {
-		out.Failure = &VolumeFailure{Why: l.names.replaceIDs(f.Why), To: l.names.nameOf(f.To), At: l.wallTime(f.At), Count: f.Count}
+		out.Failure = &apitype.VolumeFailure{Why: l.names.replaceIDs(f.Why), To: l.names.nameOf(f.To), At: l.wallTime(f.At), Count: f.Count}
 	}
 	if c, exists := l.v.BackupOf(volume.Volume); exists {
 		out.Backup = new(describeCopy(l.v, c, l.reports))
@@ -131,7 +131,7 @@ var statusOfTransfer = map[fsm.TransferKind]string{
 	fsm.TransferCreate: "creating", fsm.TransferImport: "importing", fsm.TransferMove: "moving", fsm.TransferRestore: "restoring",
 }
 
-func (l volumeLister) addUserAndTransfer(out *Volume, volume volumestatus.Status) {
+func (l volumeLister) addUserAndTransfer(out *apitype.Volume, volume volumestatus.Status) {
 	var ports []tree.Port
 	if user := volume.MainUser(); user != "" {
 		if c, found := l.v.Tree(tree.TreeName(user)).Find(user); found {
@@ -153,7 +153,7 @@ func (l volumeLister) addUserAndTransfer(out *Volume, volume volumestatus.Status
 	t := *volume.Transfer
 	report := findTransferReport(l.reports, t)
 	out.Status = statusOfTransfer[t.Kind]
-	out.Transfer = &VolumeTransfer{
+	out.Transfer = &apitype.VolumeTransfer{
 		ID: t.Generation, To: l.names.nameOf(t.To), Phase: string(t.Phase),
 		Pass: report.Pass, Done: report.Done, Total: report.Total, Estimate: report.Estimate,
 	}
@@ -169,7 +169,7 @@ func (l volumeLister) addUserAndTransfer(out *Volume, volume volumestatus.Status
 	}
 }
 
-func (s *Server) removeVolume(ctx context.Context, in *volumeInput) (*answer[Done], error) {
+func (s *Server) removeVolume(ctx context.Context, in *volumeInput) (*answer[apitype.Done], error) {
 	if err := s.checkLevel2("a volume"); err != nil {
 		return nil, err
 	}
@@ -194,7 +194,7 @@ func (s *Server) removeVolume(ctx context.Context, in *volumeInput) (*answer[Don
 	})
 }
 
-func (s *Server) acceptVolume(ctx context.Context, in *acceptInput) (*answer[Done], error) {
+func (s *Server) acceptVolume(ctx context.Context, in *acceptInput) (*answer[apitype.Done], error) {
 	var err error
 	reports := s.storeReports()
 	s.cfg.Cluster.Machine().View(func(v fsm.View) {

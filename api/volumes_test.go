@@ -6,7 +6,7 @@ import (
 	"testing"
 
 	"github.com/selfware/selfware/access"
-	"github.com/selfware/selfware/api"
+	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/cluster/decide"
 	"github.com/selfware/selfware/fsm"
 )
@@ -52,7 +52,7 @@ func TestVolumeIsListedThroughAFailedMove(t *testing.T) {
 	if len(all) != 2 || all[0].User != "t/db" || all[0].Node != "n1" || all[0].Status != "ready" || all[1].User != "" {
 		t.Fatalf("%+v", all)
 	}
-	if leaving := must(c.Leaving(ctx, "n1"))(t); len(leaving) != 1 || leaving[0] != (api.Leaving{Path: "t/db", HasVolumes: true}) {
+	if leaving := must(c.Leaving(ctx, "n1"))(t); len(leaving) != 1 || leaving[0] != (apitype.Leaving{Path: "t/db", HasVolumes: true}) {
 		t.Errorf("%+v", leaving)
 	}
 	wantWords(t, must(c.Verb(ctx, "move", "t/db", "n2"))(t).Message, "the data in the volume t/data is being copied")
@@ -72,10 +72,10 @@ func TestVolumeIsListedThroughAFailedMove(t *testing.T) {
 		t.Errorf("on a drained node: %+v", v)
 	}
 	_, err := c.RemoveVolume(ctx, "t/data")
-	wantCode(t, err, api.CodeRefused, "stop it first")
+	wantCode(t, err, apitype.CodeRefused, "stop it first")
 	must(c.RemoveVolume(ctx, "t/old"))(t)
 	_, err = c.RemoveVolume(ctx, "t/old")
-	wantCode(t, err, api.CodeNotFound, "there is no volume")
+	wantCode(t, err, apitype.CodeNotFound, "there is no volume")
 }
 
 func TestWhyExplainsAWaitForAVolume(t *testing.T) {
@@ -168,7 +168,7 @@ func TestRestoreNamesTheVolumesOfAnotherCluster(t *testing.T) {
 	other.must(fsm.Command{Type: fsm.TypeLevel, Scale: &fsm.Scale{Size: fsm.MaxLevel}})
 	other.must(fsm.Command{Type: fsm.TypeNodeUp, Up: &fsm.NodeUp{Node: other.nodes[0].self}})
 	other.addVolume("t/data", "n9")
-	backup := api.SealSnapshot(must(other.nodes[0].machine.Snapshot())(t))
+	backup := apitype.SealSnapshot(must(other.nodes[0].machine.Snapshot())(t))
 	c := worldAtLevel2(t).nodes[0].client(t)
 	done := must(c.RestoreSnapshot(t.Context(), bytes.NewReader(backup)))(t)
 	wantWords(t, done.Message, "does not contain the data in the volume t/data", "volumes import t/data FILE --replace")

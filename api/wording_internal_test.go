@@ -4,6 +4,7 @@ import (
 	"slices"
 	"testing"
 
+	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/tree"
 )
 
@@ -16,11 +17,11 @@ func TestOutputIncludesTheLastException(t *testing.T) {
 		"no exception": {slices.Concat([]string{"a"}, shutdown), shutdown},
 		"no output":    {},
 	} {
-		var log []LogLine
+		var log []apitype.LogLine
 		for _, text := range c.lines {
-			log = append(log, LogLine{Stream: "stderr", Text: text})
+			log = append(log, apitype.LogLine{Stream: "stderr", Text: text})
 		}
-		if got := lastOutput(append(log, LogLine{Event: LogEnd})); !slices.Equal(got, c.want) || (got == nil) != (c.want == nil) {
+		if got := lastOutput(append(log, apitype.LogLine{Event: apitype.LogEnd})); !slices.Equal(got, c.want) || (got == nil) != (c.want == nil) {
 			t.Errorf("%s: got %q, want %q", name, got, c.want)
 		}
 	}

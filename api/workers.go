@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/selfware/selfware/access"
+	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/fsm"
 	"github.com/selfware/selfware/link"
 )
@@ -27,12 +28,12 @@ type Workers interface {
 
 type workerTokenInput struct {
 	Written
-	Body WorkerTerms
+	Body apitype.WorkerTerms
 }
 
 type enrollInput struct {
 	Written
-	Body Enrollment
+	Body apitype.Enrollment
 }
 
 func (s *Server) addWorkerNodeRoutes() {
@@ -45,7 +46,7 @@ var labelKey = regexp.MustCompile(`^[A-Za-z0-9_.-]+$`)
 // maxLabel is the maximum length of a label in a token, key and value together.
 const maxLabel = 256
 
-func (s *Server) createWorkerToken(ctx context.Context, in *workerTokenInput) (*answer[WorkerToken], error) {
+func (s *Server) createWorkerToken(ctx context.Context, in *workerTokenInput) (*answer[apitype.WorkerToken], error) {
 	for key, value := range in.Body.Labels {
 		if !labelKey.MatchString(key) || len(key)+len(value) > maxLabel {
 			return nil, badRequest("cannot use the label %.64q: letters, digits, '-', '_' and '.', and %d bytes at most with its value", key, maxLabel)
@@ -71,10 +72,10 @@ func (s *Server) createWorkerToken(ctx context.Context, in *workerTokenInput) (*
 		return nil, notFound("this node has no keys")
 	}
 	token.CA = sha256.Sum256(ca[0])
-	return &answer[WorkerToken]{done.Index, WorkerToken{Token: token.Encode()}}, nil
+	return &answer[apitype.WorkerToken]{done.Index, apitype.WorkerToken{Token: token.Encode()}}, nil
 }
 
-func (s *Server) enrollWorkerNode(ctx context.Context, in *enrollInput) (*answer[Enrolled], error) {
+func (s *Server) enrollWorkerNode(ctx context.Context, in *enrollInput) (*answer[apitype.Enrolled], error) {
 	caller := callerOf(ctx)
 	switch {
 	case s.cfg.Workers == nil:
@@ -92,7 +93,7 @@ func (s *Server) enrollWorkerNode(ctx context.Context, in *enrollInput) (*answer
 	if err != nil {
 		return nil, err
 	}
-	return &answer[Enrolled]{s.replicaIndex(), Enrolled{Cluster: s.cfg.Workers.ClusterID(), Profile: profileOrDefault(s.cfg.Self.Profile), Keys: *part}}, nil
+	return &answer[apitype.Enrolled]{s.replicaIndex(), apitype.Enrolled{Cluster: s.cfg.Workers.ClusterID(), Profile: profileOrDefault(s.cfg.Self.Profile), Keys: *part}}, nil
 }
 
 // proxyToLeader copies bytes between a TLS client and the leader, until one of them closes. A worker

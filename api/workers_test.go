@@ -9,6 +9,7 @@ import (
 
 	"github.com/selfware/selfware/access"
 	"github.com/selfware/selfware/api"
+	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/fsm"
 )
 
@@ -20,7 +21,7 @@ func TestLimitsOfWorkerTokens(t *testing.T) {
 		key          string
 		ok           bool
 	}{{32, 256, "k", true}, {33, 8, "k", false}, {1, 257, "k", false}, {1, 32, "selfware:", false}} {
-		terms := api.WorkerTerms{Labels: map[string]string{}}
+		terms := apitype.WorkerTerms{Labels: map[string]string{}}
 		for i := range tt.labels {
 			key := fmt.Sprint(tt.key, i)
 			terms.Labels[key] = strings.Repeat("v", tt.size-len(key))
@@ -55,7 +56,7 @@ func TestNobodyChangesKeysUnderAnotherName(t *testing.T) {
 	ask, bob := w.nodes[0].tls(t), w.grant(access.Grant{Name: "bob", Role: access.Admin})
 	for _, route := range []string{"POST /v1/rotate", "PUT /v1/lock", "DELETE /v1/lock", "POST /v1/recovery", "PUT /v1/secrets/shop/db"} {
 		method, path, _ := strings.Cut(route, " ")
-		if code, body := ask(method, path, `{"public":"AAAA"}`, bob, header(api.HeaderBy, "ann")); code != 200 {
+		if code, body := ask(method, path, `{"public":"AAAA"}`, bob, header(apitype.HeaderBy, "ann")); code != 200 {
 			t.Fatalf("%s: %d %s", route, code, body)
 		}
 		if by := <-a.by; by != "bob (ann)" {

@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/fsm"
 	"github.com/selfware/selfware/internal/operator/action"
 	"github.com/selfware/selfware/internal/operator/applynote"
@@ -24,12 +25,12 @@ const defaultAuthor = "api"
 
 // submitCommand writes a command to the log. The first node has already set its request id, so that a
 // repeated request gets the answer of the first.
-func (s *Server) submitCommand(ctx context.Context, in Written, cmd fsm.Command, message string) (*answer[Done], error) {
+func (s *Server) submitCommand(ctx context.Context, in Written, cmd fsm.Command, message string) (*answer[apitype.Done], error) {
 	return s.submitWithNote(ctx, in, cmd, message, "")
 }
 
 // submitWithNote is like submitCommand, and ends the answer with a note, which may be empty.
-func (s *Server) submitWithNote(ctx context.Context, in Written, cmd fsm.Command, message, note string) (*answer[Done], error) {
+func (s *Server) submitWithNote(ctx context.Context, in Written, cmd fsm.Command, message, note string) (*answer[apitype.Done], error) {
 	return s.submitAndDescribe(ctx, in, cmd, func(r fsm.Result) string { return textutil.JoinClauses(s.describeResult(r, message), note) })
 }
 
@@ -44,13 +45,13 @@ func (in Written) recordedAuthor(ctx context.Context) string {
 }
 
 // submitAndDescribe is like submitCommand, but calls describe to build the message from the result.
-func (s *Server) submitAndDescribe(ctx context.Context, in Written, cmd fsm.Command, describe func(fsm.Result) string) (*answer[Done], error) {
+func (s *Server) submitAndDescribe(ctx context.Context, in Written, cmd fsm.Command, describe func(fsm.Result) string) (*answer[apitype.Done], error) {
 	cmd.Request, cmd.By = in.Key, in.recordedAuthor(ctx)
 	r, err := s.submitWithFiles(ctx, cmd)
 	if err != nil {
 		return nil, err
 	}
-	return &answer[Done]{r.Index, Done{Index: r.Index, Message: describe(r)}}, nil
+	return &answer[apitype.Done]{r.Index, apitype.Done{Index: r.Index, Message: describe(r)}}, nil
 }
 
 // describeResult describes what a command did. The result of a repeated request has no decisions; those
@@ -126,7 +127,7 @@ type applyInput struct {
 	Compose       bool `query:"compose" doc:"The file was converted from a Compose project, so the rules for the updates of such projects apply"`
 }
 
-func (s *Server) applyTree(ctx context.Context, in *applyInput) (*answer[Done], error) {
+func (s *Server) applyTree(ctx context.Context, in *applyInput) (*answer[apitype.Done], error) {
 	tree, err := parseTreeFile(in.Name+".yaml", in.RawBody)
 	if err != nil {
 		return nil, err
@@ -166,7 +167,7 @@ type treeInput struct {
 	Name string `path:"name" maxLength:"64" doc:"Name of the tree"`
 }
 
-func (s *Server) deleteTree(ctx context.Context, in *treeInput) (*answer[Done], error) {
+func (s *Server) deleteTree(ctx context.Context, in *treeInput) (*answer[apitype.Done], error) {
 	tag, err := in.requiredTag()
 	if err != nil {
 		return nil, err
@@ -190,10 +191,10 @@ func verbsWithReason() map[string]bool {
 
 type verbInput struct {
 	Written
-	Body Ask
+	Body apitype.Ask
 }
 
-func (s *Server) runChildAction(ctx context.Context, verb string, in *verbInput) (*answer[Done], error) {
+func (s *Server) runChildAction(ctx context.Context, verb string, in *verbInput) (*answer[apitype.Done], error) {
 	operation := action.Find(verb)
 	if in.Body.To != "" && operation.Argument != action.To {
 		return nil, badRequest("only move takes a node to go to, not %s", verb)
@@ -277,10 +278,10 @@ func (s *Server) nodeID(nameOrID string) string {
 type drainInput struct {
 	Written
 	Node string `path:"node" maxLength:"256" doc:"Node, by name or id"`
-	Body *Drain
+	Body *apitype.Drain
 }
 
-func (s *Server) drainNode(ctx context.Context, in *drainInput) (*answer[Done], error) {
+func (s *Server) drainNode(ctx context.Context, in *drainInput) (*answer[apitype.Done], error) {
 	ref := fsm.NodeRef{ID: s.nodeID(in.Node), On: true, Force: in.Body != nil && in.Body.Force}
 	if err := s.checkLevel2("a forced drain"); err != nil && ref.Force {
 		return nil, err
@@ -289,18 +290,18 @@ func (s *Server) drainNode(ctx context.Context, in *drainInput) (*answer[Done], 
 	return s.submitWithNote(ctx, in.Written, fsm.Command{Type: fsm.TypeDrain, Node: &ref}, "node "+in.Node+" is draining", note)
 }
 
-func (s *Server) undrainNode(ctx context.Context, in *nodeInput) (*answer[Done], error) {
+func (s *Server) undrainNode(ctx context.Context, in *nodeInput) (*answer[apitype.Done], error) {
 	cmd := fsm.Command{Type: fsm.TypeDrain, Node: &fsm.NodeRef{ID: s.nodeID(in.Node)}}
 	return s.submitCommand(ctx, in.Written, cmd, "node "+in.Node+" accepts children again")
 }
 
-func (s *Server) removeNode(ctx context.Context, in *leaveInput) (*answer[Done], error) {
+func (s *Server) removeNode(ctx context.Context, in *leaveInput) (*answer[apitype.Done], error) {
 	if in.Body != nil && len(in.Body.Lose) > 0 {
 		return s.removeNodeWithVolumes(ctx, in)
 	}
 	images := s.volumeNote(func(v fsm.View) string { return s.describeImagesOn(v, in.Node) })
 	if err := s.cfg.Cluster.Leave(in.withAuthor(ctx), in.Node, in.Key); err != nil {
-		return nil, s.toProblemWithDefault(err, CodeRefused)
+		return nil, s.toProblemWithDefault(err, apitype.CodeRefused)
 	}
 	return s.doneAnswer(textutil.JoinClauses(describeLeft(in.Node), images)), nil
 }
@@ -309,29 +310,29 @@ func describeLeft(node string) string {
 	return "node " + node + " has left the cluster; if it is still running, it exits by itself"
 }
 
-func (s *Server) forgetNode(ctx context.Context, in *nodeInput) (*answer[Done], error) {
+func (s *Server) forgetNode(ctx context.Context, in *nodeInput) (*answer[apitype.Done], error) {
 	cmd := fsm.Command{Type: fsm.TypeForget, Node: &fsm.NodeRef{ID: s.nodeID(in.Node)}}
 	return s.submitCommand(ctx, in.Written, cmd, "node "+in.Node+" is no longer listed")
 }
 
-func (s *Server) doneAnswer(message string) *answer[Done] {
+func (s *Server) doneAnswer(message string) *answer[apitype.Done] {
 	index := s.replicaIndex()
-	return &answer[Done]{index, Done{Index: index, Message: message}}
+	return &answer[apitype.Done]{index, apitype.Done{Index: index, Message: message}}
 }
 
 type transferInput struct {
 	By   string `header:"X-Selfware-By" default:"api" maxLength:"256" doc:"Name of the caller, which is recorded in the events"`
-	Body *Transfer
+	Body *apitype.Transfer
 }
 
-func (s *Server) transferLeadership(ctx context.Context, in *transferInput) (*answer[Done], error) {
+func (s *Server) transferLeadership(ctx context.Context, in *transferInput) (*answer[apitype.Done], error) {
 	to := ""
 	if in.Body != nil {
 		to = in.Body.To
 	}
 	s.recordAction(ctx, Written{By: in.By}, audit.Transfer, message.Clip(to, tree.MaxWhy)) // afterwards this node cannot write to the log
 	if err := s.cfg.Cluster.Transfer(ctx, to); err != nil {
-		return nil, s.toProblemWithDefault(err, CodeRefused)
+		return nil, s.toProblemWithDefault(err, apitype.CodeRefused)
 	}
 	return s.doneAnswer("leadership goes to " + cmp.Or(to, "the most advanced voter")), nil
 }
@@ -341,5 +342,5 @@ func (s *Server) saveSnapshot(ctx context.Context, _ *struct{}) (*rawAnswer, err
 	if err != nil {
 		return nil, err
 	}
-	return &rawAnswer{Index: s.replicaIndex(), ContentType: "application/octet-stream", Body: SealSnapshot(state)}, nil
+	return &rawAnswer{Index: s.replicaIndex(), ContentType: "application/octet-stream", Body: apitype.SealSnapshot(state)}, nil
 }

@@ -13,7 +13,7 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/selfware/selfware/api"
+	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/api/client"
 	"github.com/selfware/selfware/cluster/decide"
 	"github.com/selfware/selfware/node"
@@ -181,8 +181,8 @@ func (f *fleet) waitUntilHealthy(ctx context.Context) ([]*host, error) {
 	}
 }
 
-func votersIfHealthy(hosts []*host, nodes []api.NodeStatus) (voters []*host, err error) {
-	byName := make(map[string]api.NodeStatus)
+func votersIfHealthy(hosts []*host, nodes []apitype.NodeStatus) (voters []*host, err error) {
+	byName := make(map[string]apitype.NodeStatus)
 	for _, n := range nodes {
 		byName[n.Name] = n
 	}

@@ -15,7 +15,7 @@ import (
 	"sync"
 
 	"github.com/selfware/selfware/access"
-	"github.com/selfware/selfware/api"
+	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/api/client"
 	"github.com/selfware/selfware/cluster"
 	"github.com/selfware/selfware/fsm"
@@ -101,7 +101,7 @@ func enrollWorkerNode(e node.Embed) (string, error) {
 	if err != nil {
 		return "", err
 	}
-	_, err = node.JoinAsWorker(e.Dir, e.Join, token.Cluster, e.Options, func(addr, name string, public []byte) (api.Enrolled, error) {
+	_, err = node.JoinAsWorker(e.Dir, e.Join, token.Cluster, e.Options, func(addr, name string, public []byte) (apitype.Enrolled, error) {
 		return client.Enroll(context.Background(), addr, token, name, public)
 	})
 	if err != nil {

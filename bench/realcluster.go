@@ -10,7 +10,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/selfware/selfware/api"
+	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/api/client"
 	"github.com/selfware/selfware/cluster/decide"
 	"github.com/selfware/selfware/gossip"
@@ -136,8 +136,8 @@ func (c *realCluster) stop() {
 }
 
 // waitUntilHealthy waits until all nodes are alive, there are enough voters, and there is a leader.
-func (c *realCluster) waitUntilHealthy(ctx context.Context) (api.Status, error) {
-	return c.waitForStatus(ctx, "all nodes are alive and vote", func(s api.Status) bool {
+func (c *realCluster) waitUntilHealthy(ctx context.Context) (apitype.Status, error) {
+	return c.waitForStatus(ctx, "all nodes are alive and vote", func(s apitype.Status) bool {
 		alive, voters := 0, 0
 		for _, n := range s.Nodes {
 			if n.Status == "alive" {
@@ -153,14 +153,14 @@ func (c *realCluster) waitUntilHealthy(ctx context.Context) (api.Status, error) 
 
 // waitForStatus polls the nodes in turn until one returns a status that passes check. description names
 // the expected state in the error message.
-func (c *realCluster) waitForStatus(ctx context.Context, description string, check func(api.Status) bool) (api.Status, error) {
+func (c *realCluster) waitForStatus(ctx context.Context, description string, check func(apitype.Status) bool) (apitype.Status, error) {
 	ctx, cancel := context.WithTimeout(ctx, readyTimeout)
 	defer cancel()
 	last := "no node answers"
 	for {
 		for _, m := range c.nodes {
 			if m.proc.hasExited() {
-				return api.Status{}, fmt.Errorf("cannot go on: node %s has ended: %s", m.name, lastLogLines(m.dir+".log"))
+				return apitype.Status{}, fmt.Errorf("cannot go on: node %s has ended: %s", m.name, lastLogLines(m.dir+".log"))
 			}
 			one, end := context.WithTimeout(ctx, time.Second)
 			s, err := m.client.Status(one)
@@ -175,13 +175,13 @@ func (c *realCluster) waitForStatus(ctx context.Context, description string, che
 			}
 		}
 		if err := sleepOrCancel(ctx, 20*time.Millisecond); err != nil {
-			return api.Status{}, fmt.Errorf("cannot go on: %w; not so within %v: %s; %s", err, readyTimeout, description, last)
+			return apitype.Status{}, fmt.Errorf("cannot go on: %w; not so within %v: %s; %s", err, readyTimeout, description, last)
 		}
 	}
 }
 
 // formatStatus describes the state of a cluster in one line.
-func formatStatus(s api.Status) string {
+func formatStatus(s apitype.Status) string {
 	text := fmt.Sprintf("leader %q", s.Cluster.Leader)
 	for _, n := range s.Nodes {
 		text += fmt.Sprintf(", %s %s", n.Name, n.Status)
@@ -208,7 +208,7 @@ func (c *realCluster) nodeByName(name string) *realNode {
 	return c.nodes[max(0, i)]
 }
 
-func (c *realCluster) leaderAndFollower(s api.Status) (leader, follower *realNode) {
+func (c *realCluster) leaderAndFollower(s apitype.Status) (leader, follower *realNode) {
 	leader = c.nodeByName(s.Cluster.Leader)
 	for _, m := range c.nodes {
 		if m != leader {
@@ -245,8 +245,8 @@ func (c *realCluster) deleteTree(ctx context.Context, name string) error {
 	if err != nil {
 		return err
 	}
-	has := func(s api.Status) bool {
-		return slices.ContainsFunc(s.Trees, func(t api.TreeStatus) bool { return t.Name == name })
+	has := func(s apitype.Status) bool {
+		return slices.ContainsFunc(s.Trees, func(t apitype.TreeStatus) bool { return t.Name == name })
 	}
 	if !has(s) {
 		return nil
@@ -254,14 +254,14 @@ func (c *realCluster) deleteTree(ctx context.Context, name string) error {
 	if _, err := c.nodeByName(s.Cluster.Leader).client.Delete(ctx, name); err != nil {
 		return err
 	}
-	_, err = c.waitForStatus(ctx, "tree "+name+" is gone", func(s api.Status) bool { return !has(s) })
+	_, err = c.waitForStatus(ctx, "tree "+name+" is gone", func(s apitype.Status) bool { return !has(s) })
 	return err
 }
 
 // waitUntilRunning waits until every child of a tree runs, and returns the children's paths by node
 // name.
 func (c *realCluster) waitUntilRunning(ctx context.Context, name string) (where map[string][]string, err error) {
-	_, err = c.waitForStatus(ctx, "tree "+name+" runs", func(s api.Status) bool {
+	_, err = c.waitForStatus(ctx, "tree "+name+" runs", func(s apitype.Status) bool {
 		where = make(map[string][]string)
 		for _, t := range s.Trees {
 			for _, child := range t.Children {

@@ -11,7 +11,7 @@ import (
 
 	"golang.org/x/sys/unix"
 
-	"github.com/selfware/selfware/api"
+	"github.com/selfware/selfware/api/apitype"
 )
 
 // Sample counts and sizes of rows (x2), (x3) and (x4) at full size.
@@ -240,7 +240,7 @@ func (c *realCluster) timeRestore(ctx context.Context, p *postgres, writer *post
 	home.proc.kill()
 	err = retryUntilReady(ctx, func() error {
 		s, err := asked.client.Status(ctx)
-		if !slices.ContainsFunc(s.Nodes, func(n api.NodeStatus) bool { return n.Name == home.name && n.Status == "lost" }) {
+		if !slices.ContainsFunc(s.Nodes, func(n apitype.NodeStatus) bool { return n.Name == home.name && n.Status == "lost" }) {
 			return errors.Join(fmt.Errorf("node %s is not lost", home.name), err)
 		}
 		return nil

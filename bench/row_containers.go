@@ -10,7 +10,7 @@ import (
 	"os"
 	"path/filepath"
 
-	"github.com/selfware/selfware/api"
+	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/internal/container/netmap"
 	"github.com/selfware/selfware/internal/container/netns"
 )
@@ -136,7 +136,7 @@ func (l *lab) withContainers(ctx context.Context, serverKeys []string, measure f
 // openRouteToServer opens the network of a container, and looks up the name "server" there.
 func (c *realCluster) openRouteToServer(ctx context.Context, path string) (r networkRoute, err error) {
 	pid := 0
-	_, err = c.waitForStatus(ctx, path+" runs", func(s api.Status) bool {
+	_, err = c.waitForStatus(ctx, path+" runs", func(s apitype.Status) bool {
 		for _, t := range s.Trees {
 			for _, child := range t.Children {
 				if child.Path == path && child.Status == "running" {

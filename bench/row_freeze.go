@@ -12,7 +12,7 @@ import (
 	"syscall"
 	"time"
 
-	"github.com/selfware/selfware/api"
+	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/cluster/decide"
 	"github.com/selfware/selfware/gossip"
 )
@@ -128,7 +128,7 @@ func (s *service) freezeServerNode(ctx context.Context, wholeMachine bool) (f fr
 // findNodeLostTime returns the time of the log entry that declared node m lost.
 func findNodeLostTime(ctx context.Context, leader, m *realNode, since time.Time) (time.Time, error) {
 	events, err := leader.client.Events(ctx, "", 100)
-	i := slices.IndexFunc(events, func(e api.Event) bool { return e.Kind == "node" && e.Node == m.name && e.At.After(since) })
+	i := slices.IndexFunc(events, func(e apitype.Event) bool { return e.Kind == "node" && e.Node == m.name && e.At.After(since) })
 	if i < 0 {
 		return time.Time{}, cmp.Or(err, fmt.Errorf("node %s was not declared lost", m.name))
 	}

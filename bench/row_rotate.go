@@ -8,7 +8,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/selfware/selfware/api"
+	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/api/client"
 	"github.com/selfware/selfware/gossip"
 )
@@ -46,7 +46,7 @@ func (l *lab) rowRotate(ctx context.Context) error {
 		if err != nil {
 			return err
 		}
-		if !slices.EqualFunc(before.Trees[0].Children, after.Trees[0].Children, func(a, b api.ChildStatus) bool { return a.PID == b.PID }) {
+		if !slices.EqualFunc(before.Trees[0].Children, after.Trees[0].Children, func(a, b apitype.ChildStatus) bool { return a.PID == b.PID }) {
 			return errors.New("rotate has restarted a child")
 		}
 		l.addResult(Result{Row: "j", What: "rotate, 100 nodes with 100 exclusive children, profile wan", Unit: "s", Ours: summarize(samples), goal: goal{stat: byMax, atMost: 30}})

@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"github.com/selfware/selfware/access"
-	"github.com/selfware/selfware/api"
+	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/api/client"
 	"github.com/selfware/selfware/gossip"
 )
@@ -86,7 +86,7 @@ func (l *lab) timeClusterSetup(ctx context.Context, c *realCluster, name string,
 
 // timeFirstLogin returns the time from using a login token to receiving the first status.
 func timeFirstLogin(ctx context.Context, root *client.Client) (time.Duration, error) {
-	got, err := root.Grant(ctx, "ann", api.Grant{Role: access.View.String()})
+	got, err := root.Grant(ctx, "ann", apitype.Grant{Role: access.View.String()})
 	if err != nil {
 		return 0, err
 	}

@@ -10,7 +10,7 @@ import (
 
 	"golang.org/x/sys/unix"
 
-	"github.com/selfware/selfware/api"
+	"github.com/selfware/selfware/api/apitype"
 )
 
 const (
@@ -51,10 +51,10 @@ func (l *lab) hasDiskForVolumes(bytes int64) (bool, error) {
 }
 
 // volumeOf returns the volume of the child with the given path.
-func (c *realCluster) volumeOf(ctx context.Context, path string) (v api.Volume, err error) {
+func (c *realCluster) volumeOf(ctx context.Context, path string) (v apitype.Volume, err error) {
 	err = retryUntilReady(ctx, func() error {
 		all, err := c.nodes[0].client.Volumes(ctx)
-		i := slices.IndexFunc(all, func(v api.Volume) bool { return v.User == path && v.Status == "ready" && v.Path != "" })
+		i := slices.IndexFunc(all, func(v apitype.Volume) bool { return v.User == path && v.Status == "ready" && v.Path != "" })
 		if i < 0 {
 			return errors.Join(fmt.Errorf("the volume of %s is not ready", path), err)
 		}

@@ -9,7 +9,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/selfware/selfware/api"
+	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/jepsen-lite/history"
 	"github.com/selfware/selfware/jepsen-lite/lab"
 )
@@ -57,7 +57,7 @@ func fetchHealth(ctx context.Context, n lab.Node) (status int, says, leader stri
 	defer res.Body.Close()
 	// A refusal has a code in place of a status.
 	var h struct {
-		api.Health
+		apitype.Health
 		Status any    `json:"status"`
 		Code   string `json:"code"`
 	}

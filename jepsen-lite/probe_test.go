@@ -10,7 +10,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/selfware/selfware/api"
+	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/jepsen-lite/history"
 	"github.com/selfware/selfware/jepsen-lite/lab"
 	"github.com/selfware/selfware/jepsen-lite/witness"
@@ -34,14 +34,14 @@ func (n said) HTTP() *http.Client {
 // silence as no status at all.
 func TestProbe(t *testing.T) {
 	answers := map[string]func(w http.ResponseWriter){
-		"ok": func(w http.ResponseWriter) { _ = json.NewEncoder(w).Encode(api.Health{Status: "ok", Leader: "n2"}) },
+		"ok": func(w http.ResponseWriter) { _ = json.NewEncoder(w).Encode(apitype.Health{Status: "ok", Leader: "n2"}) },
 		"no_leader": func(w http.ResponseWriter) {
 			w.WriteHeader(503)
-			_ = json.NewEncoder(w).Encode(api.Health{Status: "no_leader"})
+			_ = json.NewEncoder(w).Encode(apitype.Health{Status: "no_leader"})
 		},
 		"busy": func(w http.ResponseWriter) {
 			w.WriteHeader(503)
-			_ = json.NewEncoder(w).Encode(api.Problem{Status: 503, Code: api.CodeBusy})
+			_ = json.NewEncoder(w).Encode(apitype.Problem{Status: 503, Code: apitype.CodeBusy})
 		},
 		"nonsense": func(w http.ResponseWriter) { _, _ = w.Write([]byte("hello")) },
 	}

@@ -14,6 +14,7 @@ import (
 	"path/filepath"
 
 	"github.com/selfware/selfware/api"
+	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/fsm"
 	"github.com/selfware/selfware/tree"
 )
@@ -38,17 +39,17 @@ func (n *Node) fetchLeaderSnapshot(ctx context.Context, leader, addr string) ([]
 	}
 	defer res.Body.Close()
 	if res.StatusCode != http.StatusOK {
-		var p api.Problem
+		var p apitype.Problem
 		if err := json.NewDecoder(io.LimitReader(res.Body, 64<<10)).Decode(&p); err != nil || p.Detail == "" {
 			return nil, fmt.Errorf("it answers %s", res.Status)
 		}
 		return nil, &p
 	}
-	sealed, err := io.ReadAll(io.LimitReader(res.Body, api.MaxSnapshot+1))
+	sealed, err := io.ReadAll(io.LimitReader(res.Body, apitype.MaxSnapshot+1))
 	if err != nil {
 		return nil, err
 	}
-	return api.OpenSnapshot(sealed)
+	return apitype.OpenSnapshot(sealed)
 }
 
 // poisonFile marks a data dir whose state differed from the majority. Earlier versions wrote this file

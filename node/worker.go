@@ -10,7 +10,7 @@ import (
 	"strconv"
 	"time"
 
-	"github.com/selfware/selfware/api"
+	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/cluster/mux"
 	"github.com/selfware/selfware/gossip"
 	"github.com/selfware/selfware/keys"
@@ -20,7 +20,7 @@ import (
 func (s Settings) Worker() bool { return keys.IsWorker(s.ID) }
 
 // Enroll asks the API at addr to accept a worker node with this name and public key.
-type Enroll func(addr, name string, public []byte) (api.Enrolled, error)
+type Enroll func(addr, name string, public []byte) (apitype.Enrolled, error)
 
 // JoinAsWorker is like Join, for a worker node. It calls enroll unless the data dir is already prepared.
 func JoinAsWorker(dir, addr, cluster string, o Options, enroll Enroll) (Settings, error) {

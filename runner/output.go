@@ -94,22 +94,3 @@ func (r *Runner) writeEndToLog(p *proc, end Event) {
 	}
 	r.logs.Ended(p.name, *p.currentLogConfig(), textutil.JoinClauses(how, end.Hooks))
 }
-
-// Earlier versions handled logs in this package. These aliases keep programs that use the old names
-// working.
-
-// LogOptions is logs.Options.
-type LogOptions = logs.Options
-
-// LogSettings is logs.Settings.
-type LogSettings = logs.Settings
-
-// LogLine is logs.Line.
-type LogLine = logs.Line
-
-var (
-	// ErrNoLogs is logs.ErrNone.
-	ErrNoLogs = logs.ErrNone
-	// ErrTooManyFollowers is logs.ErrTooManyFollowers.
-	ErrTooManyFollowers = logs.ErrTooManyFollowers
-)

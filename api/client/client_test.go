@@ -14,7 +14,7 @@ import (
 	"testing/synctest"
 	"time"
 
-	"github.com/selfware/selfware/api"
+	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/supervisor/breaker"
 )
 
@@ -39,16 +39,16 @@ const gone = `{"title":"Gone","status":410,"code":"gone","detail":"the history b
 
 func TestAnswersThatAreNone(t *testing.T) {
 	ctx := t.Context()
-	var p *api.Problem
+	var p *apitype.Problem
 	_, err := serve(t, func(w http.ResponseWriter, _ *http.Request) { http.Error(w, "<html>", http.StatusBadGateway) }).Status(ctx)
-	if !errors.As(err, &p) || p.Code != api.CodeInternal || p.Status != 502 || !strings.Contains(p.Detail, "is this a selfware API?") {
+	if !errors.As(err, &p) || p.Code != apitype.CodeInternal || p.Status != 502 || !strings.Contains(p.Detail, "is this a selfware API?") {
 		t.Errorf("error %v", err)
 	}
 	if _, err = serve(t, say("<html>")).Status(ctx); err == nil || !strings.Contains(err.Error(), "cannot read the answer of the node at http://127.0.0.1") {
 		t.Errorf("error %v", err)
 	}
 	err = serve(t, say("not a snapshot")).SaveSnapshot(ctx, io.Discard)
-	if !errors.As(err, &p) || p.Code != api.CodeBadRequest {
+	if !errors.As(err, &p) || p.Code != apitype.CodeBadRequest {
 		t.Errorf("error %v", err)
 	}
 }
@@ -101,7 +101,7 @@ func TestAKeyHoldsOverABreak(t *testing.T) {
 	c := serve(t, func(w http.ResponseWriter, r *http.Request) {
 		mu.Lock()
 		defer mu.Unlock()
-		switch key := r.Header.Get(api.HeaderKey); {
+		switch key := r.Header.Get(apitype.HeaderKey); {
 		case r.Method == http.MethodGet:
 			io.WriteString(w, "{}")
 		case len(keys) == 0:
@@ -127,28 +127,28 @@ func TestAKeyHoldsOverABreak(t *testing.T) {
 }
 
 func TestAProblemEndsAStream(t *testing.T) {
-	ignore := func(api.Event) error { return nil }
+	ignore := func(apitype.Event) error { return nil }
 	err := serve(t, say("id: 3\n\nevent: problem\ndata: "+gone+"\n\n")).Follow(t.Context(), "1", ignore)
-	var p *api.Problem
-	if !errors.As(err, &p) || p.Code != api.CodeGone {
+	var p *apitype.Problem
+	if !errors.As(err, &p) || p.Code != apitype.CodeGone {
 		t.Errorf("error %v", err)
 	}
-	err = serve(t, say("{\"problem\":"+gone+"}\n")).Logs(t.Context(), "a/b", LogOptions{}, func(api.LogLine) error { return nil })
-	if !errors.As(err, &p) || p.Code != api.CodeGone {
+	err = serve(t, say("{\"problem\":"+gone+"}\n")).Logs(t.Context(), "a/b", LogOptions{}, func(apitype.LogLine) error { return nil })
+	if !errors.As(err, &p) || p.Code != apitype.CodeGone {
 		t.Errorf("error %v", err)
 	}
 }
 
 func TestStreamsOfNonsense(t *testing.T) {
-	err := serve(t, say("nonsense\n")).Logs(t.Context(), "a/b", LogOptions{}, func(api.LogLine) error { return nil })
+	err := serve(t, say("nonsense\n")).Logs(t.Context(), "a/b", LogOptions{}, func(apitype.LogLine) error { return nil })
 	if err == nil || !strings.Contains(err.Error(), "cannot decode a log line") {
 		t.Errorf("error %v", err)
 	}
-	err = serve(t, say("data: nonsense\n\n")).Follow(t.Context(), "", func(api.Event) error { return nil })
+	err = serve(t, say("data: nonsense\n\n")).Follow(t.Context(), "", func(apitype.Event) error { return nil })
 	if err == nil || !strings.Contains(err.Error(), "cannot decode an event") {
 		t.Errorf("error %v", err)
 	}
-	err = serve(t, say(strings.Repeat("x", maxLine+1))).Logs(t.Context(), "a/b", LogOptions{}, func(api.LogLine) error { return nil })
+	err = serve(t, say(strings.Repeat("x", maxLine+1))).Logs(t.Context(), "a/b", LogOptions{}, func(apitype.LogLine) error { return nil })
 	if err == nil || !strings.Contains(err.Error(), "a line has more than") {
 		t.Errorf("error %v", err)
 	}
@@ -156,7 +156,7 @@ func TestStreamsOfNonsense(t *testing.T) {
 		io.WriteString(w, `{"stream":"stdout","text":"a"}`+"\n")
 		http.NewResponseController(w).Flush()
 		panic(http.ErrAbortHandler)
-	}).Logs(t.Context(), "a/b", LogOptions{}, func(api.LogLine) error { return nil })
+	}).Logs(t.Context(), "a/b", LogOptions{}, func(apitype.LogLine) error { return nil })
 	if !errors.Is(err, io.ErrUnexpectedEOF) {
 		t.Errorf("a log that was cut off ends with %v", err)
 	}
@@ -175,7 +175,7 @@ func TestFollowResumesWhereItBegan(t *testing.T) {
 		fmt.Fprintf(w, "id: 7\n\nid: 8.1\ndata: {\"index\":8,\"n\":1}\n\n")
 	})
 	enough := errors.New("enough")
-	err := c.Follow(t.Context(), "", func(ev api.Event) error {
+	err := c.Follow(t.Context(), "", func(ev apitype.Event) error {
 		if ev.Index != 8 || ev.N != 1 {
 			t.Errorf("event %+v", ev)
 		}
@@ -210,7 +210,7 @@ func TestSilence(t *testing.T) {
 			}()
 			return here, nil
 		}
-		err = c.Follow(ctx, "", func(api.Event) error { return nil })
+		err = c.Follow(ctx, "", func(apitype.Event) error { return nil })
 		if !errors.Is(err, context.DeadlineExceeded) {
 			t.Errorf("error %v", err)
 		}
@@ -272,7 +272,7 @@ func TestBreaker(t *testing.T) {
 			return here, nil
 		}
 		for range 3 {
-			var p *api.Problem
+			var p *apitype.Problem
 			if _, err := c.Status(t.Context()); !errors.As(err, &p) {
 				t.Errorf("an answer that is an error: %v", err)
 			}

@@ -17,7 +17,7 @@ import (
 	"testing/synctest"
 	"time"
 
-	"github.com/selfware/selfware/api"
+	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/keys"
 )
 
@@ -158,7 +158,7 @@ func TestStreamGoesOnElsewhere(t *testing.T) {
 	defer second.Close()
 	var got []uint64
 	enough := errors.New("enough")
-	err := newClient(t, Config{API: first.URL, Addresses: []string{second.URL}}).Follow(t.Context(), "", func(ev api.Event) error {
+	err := newClient(t, Config{API: first.URL, Addresses: []string{second.URL}}).Follow(t.Context(), "", func(ev apitype.Event) error {
 		if got = append(got, ev.Index); len(got) == 2 {
 			return enough
 		}

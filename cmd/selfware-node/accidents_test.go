@@ -10,7 +10,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/selfware/selfware/api"
+	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/internal/test/lab"
 	"github.com/selfware/selfware/internal/test/poll"
 )
@@ -131,10 +131,10 @@ func after(t *testing.T, a accident, steps []call) {
 		g.call(t, block{page: recoveryPage}, s)
 		if s.text == "systemctl start selfware-node" || s.text == "systemctl enable --now selfware-node" {
 			// systemctl also waits until the node answers.
-			poll.NoError(t, "the API of "+s.node, func() error { return lab.Get(g.Node(s.node).API()+"/v1/version", new(api.Version)) })
+			poll.NoError(t, "the API of "+s.node, func() error { return lab.Get(g.Node(s.node).API()+"/v1/version", new(apitype.Version)) })
 		}
 	}
-	g.Wait("all runs again", func(s api.Status) string {
+	g.Wait("all runs again", func(s apitype.Status) string {
 		alive := 0
 		for _, n := range s.Nodes {
 			if n.Status == "alive" {

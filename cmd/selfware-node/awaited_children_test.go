@@ -9,7 +9,7 @@ import (
 	"syscall"
 	"testing"
 
-	"github.com/selfware/selfware/api"
+	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/internal/test/lab"
 	"github.com/selfware/selfware/internal/test/need"
 	"github.com/selfware/selfware/internal/test/poll"
@@ -53,7 +53,7 @@ children:
 		l.expect(t, "status shop/front", 0, step.then)
 	}
 	l.expect(t, "run-job shop/report --detach", 0, "")
-	l.Wait("the job to run", func(s api.Status) string {
+	l.Wait("the job to run", func(s apitype.Status) string {
 		if status := lab.Workers(s)["shop/report"].Status; status != "running" {
 			return "it is " + status
 		}

@@ -9,24 +9,24 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/selfware/selfware/api"
+	"github.com/selfware/selfware/api/apitype"
 )
 
 // fakeNode answers what completion asks.
 func fakeNode(t *testing.T) (addr string) {
 	t.Helper()
-	st := api.Status{
-		Nodes: []api.NodeStatus{{Name: "n2"}, {Name: "n1"}},
-		Trees: []api.TreeStatus{{Name: "shop", Children: []api.ChildStatus{{Path: "shop/store"}, {Path: "shop/web/api"}}}},
+	st := apitype.Status{
+		Nodes: []apitype.NodeStatus{{Name: "n2"}, {Name: "n1"}},
+		Trees: []apitype.TreeStatus{{Name: "shop", Children: []apitype.ChildStatus{{Path: "shop/store"}, {Path: "shop/web/api"}}}},
 	}
 	srv := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		switch r.URL.Path {
 		case "/v1/status":
 			_ = json.NewEncoder(w).Encode(st)
 		case "/v1/trees/shop/versions":
-			_ = json.NewEncoder(w).Encode([]api.FileVersion{{Number: 2}, {Number: 1}})
+			_ = json.NewEncoder(w).Encode([]apitype.FileVersion{{Number: 2}, {Number: 1}})
 		case "/v1/access":
-			_ = json.NewEncoder(w).Encode(api.Grants{Grants: []api.GrantStatus{{Name: "ann"}, {Name: "ci"}}})
+			_ = json.NewEncoder(w).Encode(apitype.Grants{Grants: []apitype.GrantStatus{{Name: "ann"}, {Name: "ci"}}})
 		}
 	}))
 	t.Cleanup(srv.Close)

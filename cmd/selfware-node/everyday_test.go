@@ -11,7 +11,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/selfware/selfware/api"
+	"github.com/selfware/selfware/api/apitype"
 )
 
 // expect runs a command, and checks its exit code and that its output matches a regular expression.
@@ -67,12 +67,12 @@ func TestEventsSinceTimeInShortenedHistory(t *testing.T) {
 			since = newest - 1
 		}
 		if since < oldest-1 {
-			writeTestProblem(w, api.Problem{Status: http.StatusGone, Code: api.CodeGone, Detail: "gone"})
+			writeTestProblem(w, apitype.Problem{Status: http.StatusGone, Code: apitype.CodeGone, Detail: "gone"})
 			return
 		}
-		events := []api.Event{}
+		events := []apitype.Event{}
 		for i := since + 1; i <= newest; i++ {
-			events = append(events, api.Event{Index: uint64(i), At: now.Add(time.Duration(i-newest) * time.Hour), Sentence: fmt.Sprint("event ", i)})
+			events = append(events, apitype.Event{Index: uint64(i), At: now.Add(time.Duration(i-newest) * time.Hour), Sentence: fmt.Sprint("event ", i)})
 		}
 		_ = json.NewEncoder(w).Encode(events)
 	}))
@@ -84,7 +84,7 @@ func TestEventsSinceTimeInShortenedHistory(t *testing.T) {
 	}
 }
 
-func writeTestProblem(w http.ResponseWriter, p api.Problem) {
+func writeTestProblem(w http.ResponseWriter, p apitype.Problem) {
 	w.Header().Set("Content-Type", "application/problem+json")
 	w.WriteHeader(p.Status)
 	_ = json.NewEncoder(w).Encode(p)
@@ -92,7 +92,7 @@ func writeTestProblem(w http.ResponseWriter, p api.Problem) {
 
 func TestLogsOfALostNode(t *testing.T) {
 	srv := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
-		writeTestProblem(w, api.Problem{Status: http.StatusBadGateway, Code: api.CodeUnreachable, Detail: "node n2 is lost"})
+		writeTestProblem(w, apitype.Problem{Status: http.StatusBadGateway, Code: apitype.CodeUnreachable, Detail: "node n2 is lost"})
 	}))
 	defer srv.Close()
 	_, _, err := inProcess(t, "logs lab/cup", srv)

@@ -9,7 +9,7 @@ import (
 	"syscall"
 	"testing"
 
-	"github.com/selfware/selfware/api"
+	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/internal/test/lab"
 )
 
@@ -37,7 +37,7 @@ func TestJournal(t *testing.T) {
 		`(?m)^<4>level=WARN msg="child ended" .* path=shop/fails `,
 	}
 	var log []byte
-	c.Wait("all have logged", func(api.Status) string {
+	c.Wait("all have logged", func(apitype.Status) string {
 		log, _ = os.ReadFile(file)
 		for _, want := range wants {
 			if !regexp.MustCompile(want).Match(log) {

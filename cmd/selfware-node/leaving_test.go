@@ -9,7 +9,7 @@ import (
 	"testing/synctest"
 	"time"
 
-	"github.com/selfware/selfware/api"
+	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/internal/test/lab"
 )
 
@@ -46,7 +46,7 @@ func TestEndsOnlyWhenDone(t *testing.T) {
 		t.Errorf("too much is said:\n%s", out)
 	}
 	run(0, "undrain n2")
-	c.Wait("all triplets run", func(s api.Status) string {
+	c.Wait("all triplets run", func(s apitype.Status) string {
 		for _, ch := range s.Trees[0].Children {
 			if ch.Status != "running" {
 				return ch.Path + " is " + ch.Status
@@ -60,25 +60,25 @@ func TestEndsOnlyWhenDone(t *testing.T) {
 }
 
 // answers are given to one question after the other; the last one stays.
-type answers [][]api.ChildStatus
+type answers [][]apitype.ChildStatus
 
-func (a *answers) look(context.Context) ([]api.TreeStatus, error) {
+func (a *answers) look(context.Context) ([]apitype.TreeStatus, error) {
 	now := (*a)[0]
 	if len(*a) > 1 {
 		*a = (*a)[1:]
 	}
-	return []api.TreeStatus{{Children: now}}, nil
+	return []apitype.TreeStatus{{Children: now}}, nil
 }
 
 // TestArrive: children have arrived when they run elsewhere for a second. A command that is ended
 // says so.
 func TestArrive(t *testing.T) {
-	child := func(status, node string, epoch uint64) []api.ChildStatus {
+	child := func(status, node string, epoch uint64) []apitype.ChildStatus {
 		pid := 0
 		if status == "running" || status == "stopping" {
 			pid = int(epoch)
 		}
-		return []api.ChildStatus{{Path: "a/b", Status: status, Node: node, Epoch: epoch, PID: pid, Reason: "that is so"}}
+		return []apitype.ChildStatus{{Path: "a/b", Status: status, Node: node, Epoch: epoch, PID: pid, Reason: "that is so"}}
 	}
 	lost := child("pending", "", 2)
 	lost[0].Nowhere = true
@@ -111,7 +111,7 @@ func TestArrive(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
 				ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
 				defer cancel()
-				m := selectRunningWorkers([]api.TreeStatus{{Children: child("running", "n1", 1)}}, func(api.ChildStatus) bool { return true })
+				m := selectRunningWorkers([]apitype.TreeStatus{{Children: child("running", "n1", 1)}}, func(apitype.ChildStatus) bool { return true })
 				m.to = test.to
 				_, err := m.waitUntilMoved(ctx, test.steps.look)
 				if (err == nil) != (test.err == "") || err != nil && !strings.Contains(err.Error(), test.err) {
@@ -123,7 +123,7 @@ func TestArrive(t *testing.T) {
 	ended := errors.New("ended by signal")
 	ctx, cancel := context.WithCancelCause(t.Context())
 	cancel(ended)
-	m := selectRunningWorkers([]api.TreeStatus{{Children: child("running", "n1", 1)}}, func(api.ChildStatus) bool { return true })
+	m := selectRunningWorkers([]apitype.TreeStatus{{Children: child("running", "n1", 1)}}, func(apitype.ChildStatus) bool { return true })
 	if _, err := m.waitUntilMoved(ctx, (&answers{stops}).look); !errors.Is(err, ended) {
 		t.Errorf("ended by the user: %v", err)
 	}

@@ -14,7 +14,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/selfware/selfware/api"
+	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/internal/test/lab"
 )
 
@@ -269,7 +269,7 @@ func TestRestoreInAnotherCluster(t *testing.T) {
 	l.expect(t, "notify show", 0, `http://127\.0\.0\.1:9\n`)
 	running := func() {
 		t.Helper()
-		l.Wait("wheel alone runs", func(s api.Status) string {
+		l.Wait("wheel alone runs", func(s apitype.Status) string {
 			if len(s.Trees) != 1 || s.Trees[0].Name != "mill" || s.Trees[0].Children[0].Status != "running" || s.Trees[0].Children[1].Status != "stopped" {
 				return fmt.Sprintf("%+v", s.Trees)
 			}

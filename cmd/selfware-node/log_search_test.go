@@ -8,7 +8,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/selfware/selfware/api"
+	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/tree"
 )
 
@@ -18,20 +18,20 @@ func serveScatteredLog(w http.ResponseWriter, r *http.Request) {
 	out, query := json.NewEncoder(w), r.URL.Query()
 	fail := func(status int, code string) {
 		w.WriteHeader(status)
-		_ = out.Encode(api.Problem{Status: status, Code: code, Detail: code})
+		_ = out.Encode(apitype.Problem{Status: status, Code: code, Detail: code})
 	}
 	switch {
 	case r.URL.Path == "/v1/nodes":
-		_ = out.Encode([]api.NodeStatus{{Name: "n1"}, {Name: "n2"}, {Name: "n3", Status: "lost"}, {Name: "n4"}})
+		_ = out.Encode([]apitype.NodeStatus{{Name: "n1"}, {Name: "n2"}, {Name: "n3", Status: "lost"}, {Name: "n4"}})
 	case r.URL.Path == "/v1/why" && query.Get("path") == "mill/removed":
-		fail(http.StatusNotFound, api.CodeNotFound)
+		fail(http.StatusNotFound, apitype.CodeNotFound)
 	case r.URL.Path == "/v1/why":
-		_ = out.Encode(api.Why{Child: api.ChildStatus{Node: "n1"}, Decisions: []tree.Decision{{Path: "mill/a", Node: "n5"}}})
+		_ = out.Encode(apitype.Why{Child: apitype.ChildStatus{Node: "n1"}, Decisions: []tree.Decision{{Path: "mill/a", Node: "n5"}}})
 	case query.Get("node") == "n4":
-		fail(http.StatusInternalServerError, api.CodeInternal)
+		fail(http.StatusInternalServerError, apitype.CodeInternal)
 	default:
 		for _, second := range map[string]string{"": "14", "n1": "14", "n2": "23"}[query.Get("node")] {
-			_ = out.Encode(api.LogLine{Stream: "stdout", Text: string(second), Time: time.Unix(int64(second), 0)})
+			_ = out.Encode(apitype.LogLine{Stream: "stdout", Text: string(second), Time: time.Unix(int64(second), 0)})
 		}
 	}
 }

@@ -17,7 +17,7 @@ import (
 	"time"
 
 	"github.com/selfware/selfware/access"
-	"github.com/selfware/selfware/api"
+	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/internal/test/poll"
 	"github.com/selfware/selfware/keys"
 )
@@ -39,24 +39,24 @@ func (o *office) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	bearer, _ := strings.CutPrefix(r.Header.Get("Authorization"), "Bearer ")
 	switch r.Method + " " + r.URL.Path {
 	case "GET /v1/health":
-		answer(200, api.Health{Status: "ok"})
+		answer(200, apitype.Health{Status: "ok"})
 	case "PUT /v1/access/ann":
-		answer(200, api.Granted{Name: "ann", CA: o.ca, Addresses: []string{"127.0.0.1:1", o.address}, Invitation: o.invitation, Within: "1h0m0s"})
+		answer(200, apitype.Granted{Name: "ann", CA: o.ca, Addresses: []string{"127.0.0.1:1", o.address}, Invitation: o.invitation, Within: "1h0m0s"})
 	case "POST /v1/login":
-		var ask api.Login
+		var ask apitype.Login
 		json.NewDecoder(r.Body).Decode(&ask)
 		if r.TLS == nil || ask.Invitation != o.invitation || !o.hash.CompareAndSwap("", ask.Hash) {
 			return
 		}
-		answer(200, api.LoggedIn{Name: "ann", Role: "operate", Tree: "shop", Cluster: "c-1", Addresses: []string{o.address}})
+		answer(200, apitype.LoggedIn{Name: "ann", Role: "operate", Tree: "shop", Cluster: "c-1", Addresses: []string{o.address}})
 	case "GET /v1/nodes":
 		if r.TLS == nil || hex.EncodeToString(access.Hash(bearer)) != o.hash.Load() {
-			answer(401, api.Problem{Status: 401, Code: "unauthorized", Detail: "this credential has ended"})
+			answer(401, apitype.Problem{Status: 401, Code: "unauthorized", Detail: "this credential has ended"})
 			return
 		}
-		answer(200, []api.NodeStatus{{Name: "n1", Status: "alive"}})
+		answer(200, []apitype.NodeStatus{{Name: "n1", Status: "alive"}})
 	default:
-		answer(404, api.Problem{Status: 404, Code: api.CodeNotFound, Detail: "nothing at " + r.URL.Path})
+		answer(404, apitype.Problem{Status: 404, Code: apitype.CodeNotFound, Detail: "nothing at " + r.URL.Path})
 	}
 }
 

@@ -12,24 +12,24 @@ import (
 	"testing"
 	"time"
 
-	"github.com/selfware/selfware/api"
+	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/internal/test/lab"
 )
 
 // TestFollowedLogsAreBounded: one command does not take all the streams of a node.
 func TestFollowedLogsAreBounded(t *testing.T) {
 	t.Parallel()
-	many := api.TreeStatus{Name: "mill"}
+	many := apitype.TreeStatus{Name: "mill"}
 	for i := range maxFollowedLogs + 1 {
-		many.Children = append(many.Children, api.ChildStatus{Path: fmt.Sprint("mill/c", i)})
+		many.Children = append(many.Children, apitype.ChildStatus{Path: fmt.Sprint("mill/c", i)})
 	}
 	srv := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if r.URL.Path == "/v1/trees" {
-			_ = json.NewEncoder(w).Encode([]api.TreeStatus{many})
+			_ = json.NewEncoder(w).Encode([]apitype.TreeStatus{many})
 			return
 		}
 		w.WriteHeader(http.StatusBadRequest)
-		_ = json.NewEncoder(w).Encode(api.Problem{Status: http.StatusBadRequest, Code: api.CodeBadRequest, Detail: "it is a supervisor"})
+		_ = json.NewEncoder(w).Encode(apitype.Problem{Status: http.StatusBadRequest, Code: apitype.CodeBadRequest, Detail: "it is a supervisor"})
 	}))
 	defer srv.Close()
 	r := runBinary(t, t.TempDir(), "", "logs", "-f", "mill", "--api", srv.Listener.Addr().String())
@@ -39,7 +39,7 @@ func TestFollowedLogsAreBounded(t *testing.T) {
 }
 
 func TestMergedLogsAreBounded(t *testing.T) {
-	p, line := logPrinter{buffering: true}, pathLine{Path: "mill/a", LogLine: api.LogLine{Text: strings.Repeat("x", 1<<20)}}
+	p, line := logPrinter{buffering: true}, pathLine{Path: "mill/a", LogLine: apitype.LogLine{Text: strings.Repeat("x", 1<<20)}}
 	for mib := 1; mib <= maxBufferedBytes>>20; mib++ {
 		if err := p.printOrBuffer(line); (err != nil) != (mib == maxBufferedBytes>>20) {
 			t.Fatalf("at %d MiB: %v", mib, err)

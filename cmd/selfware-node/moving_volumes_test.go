@@ -10,19 +10,19 @@ import (
 
 	"github.com/urfave/cli/v2"
 
-	"github.com/selfware/selfware/api"
+	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/view"
 )
 
 // volumeHistory gives the next state of one volume at each poll. The last state stays. Its node has no children.
-type volumeHistory []api.Volume
+type volumeHistory []apitype.Volume
 
-func (h *volumeHistory) Volumes(context.Context) ([]api.Volume, error) {
+func (h *volumeHistory) Volumes(context.Context) ([]apitype.Volume, error) {
 	now := (*h)[0]
 	if len(*h) > 1 {
 		*h = (*h)[1:]
 	}
-	return []api.Volume{now}, nil
+	return []apitype.Volume{now}, nil
 }
 
 // Problems reports that a command uses the volume a/busy.
@@ -31,19 +31,19 @@ func (*volumeHistory) Problems(ctx context.Context) (view.Overview, error) {
 	return view.Overview{Problems: []view.Problem{inUse}}, ctx.Err()
 }
 
-func (*volumeHistory) Status(context.Context) (api.Status, error) {
-	return api.Status{Cluster: api.ClusterStatus{Level: 2}}, nil
+func (*volumeHistory) Status(context.Context) (apitype.Status, error) {
+	return apitype.Status{Cluster: apitype.ClusterStatus{Level: 2}}, nil
 }
 
-func (*volumeHistory) Leaving(context.Context, string) ([]api.Leaving, error) { return nil, nil }
+func (*volumeHistory) Leaving(context.Context, string) ([]apitype.Leaving, error) { return nil, nil }
 
 func TestMoveAndDrainFollowAVolume(t *testing.T) {
-	home := api.Volume{Name: "a/data", Node: "n1", User: "a/db", Status: "ready"}
+	home := apitype.Volume{Name: "a/data", Node: "n1", User: "a/db", Status: "ready"}
 	moving, moved, failed, failedAgain := home, home, home, home
-	moving.Status, moving.Transfer = "moving", &api.VolumeTransfer{To: "n2", Phase: "copying", Pass: 1, Estimate: 40 * time.Second, Hold: 30 * time.Second}
+	moving.Status, moving.Transfer = "moving", &apitype.VolumeTransfer{To: "n2", Phase: "copying", Pass: 1, Estimate: 40 * time.Second, Hold: 30 * time.Second}
 	moved.Node = "n2"
-	failed.Failure, failed.Stays = &api.VolumeFailure{Why: "no space", Count: 1}, "its last move failed: no space"
-	failedAgain.Failure, failedAgain.Stays = &api.VolumeFailure{Why: "n2 is not running", Count: 2}, "its last move failed: n2 is not running"
+	failed.Failure, failed.Stays = &apitype.VolumeFailure{Why: "no space", Count: 1}, "its last move failed: no space"
+	failedAgain.Failure, failedAgain.Stays = &apitype.VolumeFailure{Why: "n2 is not running", Count: 2}, "its last move failed: n2 is not running"
 	reworded := failed
 	reworded.Stays, reworded.AwaitsRetry = "other words", true
 	busy, busyMoving := home, moving
@@ -86,7 +86,7 @@ func TestMoveAndDrainFollowAVolume(t *testing.T) {
 func followVolume(t *testing.T, history *volumeHistory, drain bool) (string, error) {
 	var out strings.Builder
 	action := func(c *cli.Context) error {
-		f, err := newVolumeFollower(c, history, func(api.Volume) bool { return true })
+		f, err := newVolumeFollower(c, history, func(apitype.Volume) bool { return true })
 		if err != nil {
 			return err
 		}

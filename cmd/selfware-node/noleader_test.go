@@ -9,34 +9,34 @@ import (
 	"testing"
 	"time"
 
-	"github.com/selfware/selfware/api"
+	"github.com/selfware/selfware/api/apitype"
 )
 
 // leaderless is the API of the only one of three nodes that is left: it has an old state for those
 // who want it, and nothing else.
 func leaderless(w http.ResponseWriter, r *http.Request) {
-	nodes := []api.NodeStatus{
+	nodes := []apitype.NodeStatus{
 		{Name: "n1", Status: "alive", Voter: true, Children: 1}, {Name: "n2", Status: "suspect", Voter: true, Children: 1}, {Name: "n3", Status: "suspect", Voter: true},
 	}
-	web := api.ChildStatus{Path: "shop/web", Node: "n2", PID: 42, Status: "running"}
-	tree := api.TreeStatus{Name: "shop", Status: "running", Children: []api.ChildStatus{web, {Path: "shop/db", Node: "n1", PID: 43, Status: "running"}}}
-	cluster := api.ClusterStatus{ID: "c", AsOf: time.Now().Add(-time.Minute)}
+	web := apitype.ChildStatus{Path: "shop/web", Node: "n2", PID: 42, Status: "running"}
+	tree := apitype.TreeStatus{Name: "shop", Status: "running", Children: []apitype.ChildStatus{web, {Path: "shop/db", Node: "n1", PID: 43, Status: "running"}}}
+	cluster := apitype.ClusterStatus{ID: "c", AsOf: time.Now().Add(-time.Minute)}
 	answers := map[string]any{
-		"/v1/status": api.Status{Cluster: cluster, Nodes: nodes, Trees: []api.TreeStatus{tree}},
-		"/v1/nodes":  nodes, "/v1/trees": []api.TreeStatus{tree}, "/v1/trees/shop": tree, "/v1/why": api.Why{Child: web},
-		"/v1/logs":   api.LogLine{Stream: "stdout", Text: "ready"},
-		"/v1/events": []api.Event{{Index: 7, Path: "shop/web", Sentence: "shop/web runs"}},
+		"/v1/status": apitype.Status{Cluster: cluster, Nodes: nodes, Trees: []apitype.TreeStatus{tree}},
+		"/v1/nodes":  nodes, "/v1/trees": []apitype.TreeStatus{tree}, "/v1/trees/shop": tree, "/v1/why": apitype.Why{Child: web},
+		"/v1/logs":   apitype.LogLine{Stream: "stdout", Text: "ready"},
+		"/v1/events": []apitype.Event{{Index: 7, Path: "shop/web", Sentence: "shop/web runs"}},
 	}
 	var answer any
 	switch {
 	case r.URL.Path == "/v1/health":
-		answer = api.Health{Status: "no_leader"}
+		answer = apitype.Health{Status: "no_leader"}
 	case r.URL.Query().Get("stale") != "true":
 		w.WriteHeader(http.StatusServiceUnavailable)
-		answer = api.Problem{Status: http.StatusServiceUnavailable, Code: api.CodeNoLeader, Detail: "no leader (waited 10s)"}
+		answer = apitype.Problem{Status: http.StatusServiceUnavailable, Code: apitype.CodeNoLeader, Detail: "no leader (waited 10s)"}
 	case answers[r.URL.Path] == nil:
 		w.WriteHeader(http.StatusNotFound)
-		answer = api.Problem{Status: http.StatusNotFound, Code: api.CodeNotFound, Detail: "there is no such tree"}
+		answer = apitype.Problem{Status: http.StatusNotFound, Code: apitype.CodeNotFound, Detail: "there is no such tree"}
 	default:
 		answer = answers[r.URL.Path]
 	}

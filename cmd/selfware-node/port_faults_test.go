@@ -4,14 +4,14 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/selfware/selfware/api"
+	"github.com/selfware/selfware/api/apitype"
 )
 
 func TestPortFaultsOfAppliedTreesAreNamed(t *testing.T) {
-	faults := []api.Refusal{{Node: "n1", Reason: "cannot listen on 0.0.0.0:80/tcp: \x1b"}, {Node: "n2", Reason: "the same"}}
-	http := api.PortAddress{Name: "http"}
+	faults := []apitype.Refusal{{Node: "n1", Reason: "cannot listen on 0.0.0.0:80/tcp: \x1b"}, {Node: "n2", Reason: "the same"}}
+	http := apitype.PortAddress{Name: "http"}
 	var out strings.Builder
-	printPortFaults(&out, []api.Port{
+	printPortFaults(&out, []apitype.Port{
 		{Path: "blog/web", PortAddress: http, Faults: faults}, {Path: "shop/api", PortAddress: http}, {Path: "shop/web", PortAddress: http, Faults: faults},
 	}, []string{"shop"})
 	got := out.String()

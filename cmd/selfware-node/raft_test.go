@@ -4,13 +4,13 @@ import (
 	"testing"
 	"time"
 
-	"github.com/selfware/selfware/api"
+	"github.com/selfware/selfware/api/apitype"
 )
 
 // TestWhatIsReplaced: who is asked for a restore reads what comes, and what goes.
 func TestWhatIsReplaced(t *testing.T) {
-	saved := api.Saved{ClusterID: "c-old", At: time.Date(2026, 5, 4, 3, 2, 1, 0, time.Local), Trees: []string{"mill", "shop"}}
-	now := api.Status{Cluster: api.ClusterStatus{ID: "c-new"}, Trees: []api.TreeStatus{{Name: "shop"}, {Name: "late"}}}
+	saved := apitype.Saved{ClusterID: "c-old", At: time.Date(2026, 5, 4, 3, 2, 1, 0, time.Local), Trees: []string{"mill", "shop"}}
+	now := apitype.Status{Cluster: apitype.ClusterStatus{ID: "c-new"}, Trees: []apitype.TreeStatus{{Name: "shop"}, {Name: "late"}}}
 	const first = "FILE was saved on 2026-05-04 03:02:01 in cluster c-old, with the trees mill, shop.\n"
 	if got, want := formatRestorePrompt("FILE", saved, now), first+
 		"This is cluster c-new, with the trees shop, late. It keeps its id and its nodes. Its trees will be stopped, and the saved trees will be started.\n"+

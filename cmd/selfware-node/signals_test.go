@@ -13,7 +13,7 @@ import (
 
 	"golang.org/x/sys/unix"
 
-	"github.com/selfware/selfware/api"
+	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/internal/test/lab"
 	"github.com/selfware/selfware/internal/test/poll"
 )
@@ -75,7 +75,7 @@ func (n *signalled) pid(of string) int {
 func (n *signalled) child() (pid int) {
 	n.Helper()
 	poll.Until(n.T, "the child runs", func() bool {
-		var s api.Status
+		var s apitype.Status
 		if lab.Get(n.cluster.Nodes[0].API()+"/v1/status", &s) != nil || len(s.Trees) == 0 {
 			return false
 		}

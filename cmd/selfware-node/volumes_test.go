@@ -14,7 +14,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/selfware/selfware/api"
+	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/internal/test/lab"
 	"github.com/selfware/selfware/internal/test/poll"
 	"github.com/selfware/selfware/view"
@@ -110,9 +110,9 @@ children:
 }
 
 func removeFolderOfVolume(t *testing.T, list, name string) {
-	var all []api.Volume
+	var all []apitype.Volume
 	err := json.Unmarshal([]byte(list), &all)
-	i := slices.IndexFunc(all, func(v api.Volume) bool { return v.Name == name && v.Path != "" })
+	i := slices.IndexFunc(all, func(v apitype.Volume) bool { return v.Name == name && v.Path != "" })
 	if err != nil || i < 0 {
 		t.Fatalf("%s has no path in %s (%v)", name, list, err)
 	}

@@ -10,7 +10,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/selfware/selfware/api"
+	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/jepsen-lite/vswitch"
 )
 
@@ -64,7 +64,7 @@ const serverTimeout = time.Minute
 // Server waits for the child behind the cluster's first port, and returns it with its node.
 func Server(ctx context.Context, l Lab) (path string, on Node, err error) {
 	err = pollUntil(ctx, serverTimeout, "a child behind the port", func() string {
-		var ports []api.Port
+		var ports []apitype.Port
 		nodes := Here(l)
 		answered := slices.ContainsFunc(nodes, func(n Node) bool {
 			return Ask(ctx, n, "/v1/ports", &ports) == nil && len(ports) > 0 && ports[0].Age == 0

@@ -10,7 +10,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/selfware/selfware/api"
+	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/node"
 )
 
@@ -55,13 +55,13 @@ func Ask(ctx context.Context, n Node, path string, into any) error {
 }
 
 // Status asks nodes in turn until one answers for the whole cluster.
-func Status(ctx context.Context, l Lab) (api.Status, error) {
+func Status(ctx context.Context, l Lab) (apitype.Status, error) {
 	var last error = newUnableError("no node runs")
 	for _, n := range l.Nodes() {
 		if _, err := n.Keeper(); err != nil || n.Left() {
 			continue
 		}
-		var s api.Status
+		var s apitype.Status
 		last = Ask(ctx, n, "/v1/status", &s)
 		if last == nil {
 			return s, nil
@@ -70,7 +70,7 @@ func Status(ctx context.Context, l Lab) (api.Status, error) {
 			break
 		}
 	}
-	return api.Status{}, last
+	return apitype.Status{}, last
 }
 
 // Leader returns the current leader, according to a node that reaches a majority.
@@ -139,13 +139,13 @@ func Settle(ctx context.Context, l Lab, limit time.Duration) error {
 
 // describeOutdatedVoter names a voter that does not know all voters yet, or returns "". Such a node
 // would refuse to vote for the others if the leader were cut off now.
-func describeOutdatedVoter(ctx context.Context, nodes []Node, s api.Status) string {
+func describeOutdatedVoter(ctx context.Context, nodes []Node, s apitype.Status) string {
 	all := votersIn(s)
 	for _, n := range nodes {
 		if !slices.Contains(all, n.Name()) {
 			continue
 		}
-		var own api.Status
+		var own apitype.Status
 		if err := Ask(ctx, n, "/v1/status?stale=true", &own); err != nil {
 			return err.Error()
 		}
@@ -157,7 +157,7 @@ func describeOutdatedVoter(ctx context.Context, nodes []Node, s api.Status) stri
 }
 
 // votersIn lists the names of the nodes that vote, sorted.
-func votersIn(s api.Status) (names []string) {
+func votersIn(s apitype.Status) (names []string) {
 	for _, n := range s.Nodes {
 		if n.Voter {
 			names = append(names, n.Name)

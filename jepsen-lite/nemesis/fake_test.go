@@ -10,7 +10,7 @@ import (
 	"strings"
 	"sync"
 
-	"github.com/selfware/selfware/api"
+	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/jepsen-lite/lab"
 )
 
@@ -126,7 +126,7 @@ func (n *fakeNode) Stop(context.Context) error { return n.Kill() }
 func (n *fakeNode) Start(context.Context) error { n.set(false); return nil }
 
 func (n *fakeNode) RoundTrip(*http.Request) (*http.Response, error) {
-	text, err := json.Marshal(api.Status{Cluster: api.ClusterStatus{Leader: n.l.leader}})
+	text, err := json.Marshal(apitype.Status{Cluster: apitype.ClusterStatus{Leader: n.l.leader}})
 	return &http.Response{StatusCode: http.StatusOK, Body: io.NopCloser(strings.NewReader(string(text)))}, err
 }
 

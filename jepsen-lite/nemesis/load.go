@@ -12,7 +12,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/selfware/selfware/api"
+	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/api/client"
 	"github.com/selfware/selfware/jepsen-lite/history"
 	"github.com/selfware/selfware/jepsen-lite/lab"
@@ -173,8 +173,8 @@ func removeLoad(ctx context.Context, c *client.Client, name, markers string) (er
 	defer cancel()
 	for {
 		_, err := c.Delete(ctx, name)
-		var problem *api.Problem
-		if err == nil || errors.As(err, &problem) && problem.Code == api.CodeNotFound {
+		var problem *apitype.Problem
+		if err == nil || errors.As(err, &problem) && problem.Code == apitype.CodeNotFound {
 			break
 		}
 		if sleepOrQuit(ctx.Done(), loadPollInterval) {

@@ -12,7 +12,7 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/selfware/selfware/api"
+	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/api/client"
 	"github.com/selfware/selfware/fsm"
 	"github.com/selfware/selfware/jepsen-lite/history"
@@ -56,7 +56,7 @@ func (a *recordingClient) sendRequest(ctx context.Context, n lab.Node, op histor
 	if err != nil {
 		return op, err
 	}
-	var done api.Done
+	var done apitype.Done
 	switch op.Kind {
 	case history.Write:
 		done, err = c.Apply(ctx, op.Key, registerTreeFile(op.Key, op.Value), op.ID)
@@ -86,7 +86,7 @@ func (a *recordingClient) sendRequest(ctx context.Context, n lab.Node, op histor
 	case history.List:
 		op.Values, err = listSetElements(ctx, c)
 	case history.Look:
-		var s api.Status
+		var s apitype.Status
 		s, err = c.Status(ctx)
 		done.Index = s.Cluster.Index
 	}
@@ -103,7 +103,7 @@ func registerTreeFile(name, value string) string {
 // registerTag returns the tag that a register's tree has when it holds value.
 func registerTag(key, value string) (string, error) {
 	if value == "" {
-		return api.TagNone, nil
+		return apitype.TagNone, nil
 	}
 	tree, err := spec.Parse(key, []byte(registerTreeFile(key, value)))
 	return fsm.Tag(tree), err
@@ -114,8 +114,8 @@ var retryAfter = regexp.MustCompile(`retry_after:\s*"?([0-9a-zµ.]+)`)
 // parseRegisterValue extracts the value from a tree file. It returns "" if err says that the tree does
 // not exist.
 func parseRegisterValue(text string, err error) (string, error) {
-	var p *api.Problem
-	if errors.As(err, &p) && p.Code == api.CodeNotFound {
+	var p *apitype.Problem
+	if errors.As(err, &p) && p.Code == apitype.CodeNotFound {
 		return "", nil
 	}
 	if err != nil {
@@ -146,10 +146,10 @@ func classifyOutcome(kind history.Kind, err error) (history.OpType, string) {
 	if err == nil {
 		return history.OK, ""
 	}
-	var p *api.Problem
+	var p *apitype.Problem
 	if errors.As(err, &p) {
 		switch p.Code {
-		case api.CodeUncertain, api.CodeUnreachable, api.CodeInternal:
+		case apitype.CodeUncertain, apitype.CodeUnreachable, apitype.CodeInternal:
 			return history.Info, p.Code
 		}
 		if p.Status == http.StatusPreconditionFailed {

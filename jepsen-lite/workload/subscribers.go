@@ -6,7 +6,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/selfware/selfware/api"
+	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/api/client"
 	"github.com/selfware/selfware/internal/wait"
 	"github.com/selfware/selfware/jepsen-lite/history"
@@ -47,7 +47,7 @@ func followEventsOnNode(ctx context.Context, subscriber int, n lab.Node, cursor 
 		return
 	}
 	// The error does not matter, because the subscriber resumes on the next node.
-	_ = c.Follow(ctx, *cursor, func(ev api.Event) error {
+	_ = c.Follow(ctx, *cursor, func(ev apitype.Event) error {
 		seen.Put(history.Seen{
 			Time: history.Now(), Subscriber: subscriber, Node: n.Name(), Index: ev.Index, N: ev.N,
 			Kind: ev.Kind, Path: ev.Path, Verdict: ev.Verdict, Sentence: ev.Sentence,

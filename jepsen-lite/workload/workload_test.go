@@ -12,7 +12,7 @@ import (
 	"testing/synctest"
 	"time"
 
-	"github.com/selfware/selfware/api"
+	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/fsm"
 	"github.com/selfware/selfware/jepsen-lite/history"
 	"github.com/selfware/selfware/spec"
@@ -69,7 +69,7 @@ func TestValues(t *testing.T) {
 			t.Errorf("the tag of %s is %s, %v", value, tag, err)
 		}
 	}
-	if got, err := parseRegisterValue("", &api.Problem{Code: api.CodeNotFound}); got != "" || err != nil {
+	if got, err := parseRegisterValue("", &apitype.Problem{Code: apitype.CodeNotFound}); got != "" || err != nil {
 		t.Errorf("no tree is %q, %v", got, err)
 	}
 	if _, err := parseRegisterValue("nonsense", nil); err == nil {
@@ -86,13 +86,13 @@ func TestOutcomes(t *testing.T) {
 		want history.OpType
 	}{
 		{history.Write, nil, history.OK},
-		{history.Write, &api.Problem{Code: api.CodeNoLeader}, history.Fail},
-		{history.Write, &api.Problem{Code: api.CodeBusy}, history.Fail},
-		{history.Write, &api.Problem{Code: api.CodeUncertain}, history.Info},
-		{history.Write, &api.Problem{Code: api.CodeInternal}, history.Info},
+		{history.Write, &apitype.Problem{Code: apitype.CodeNoLeader}, history.Fail},
+		{history.Write, &apitype.Problem{Code: apitype.CodeBusy}, history.Fail},
+		{history.Write, &apitype.Problem{Code: apitype.CodeUncertain}, history.Info},
+		{history.Write, &apitype.Problem{Code: apitype.CodeInternal}, history.Info},
 		{history.Write, fmt.Errorf("cannot reach the node: %w", dial), history.Fail},
 		{history.Write, &net.OpError{Op: "read", Err: errors.New("reset")}, history.Info},
-		{history.Swap, &api.Problem{Code: api.CodeConflict, Status: 412}, history.Fail},
+		{history.Swap, &apitype.Problem{Code: apitype.CodeConflict, Status: 412}, history.Fail},
 		{history.Delete, context.DeadlineExceeded, history.Info},
 		{history.Read, context.DeadlineExceeded, history.Fail},
 	} {

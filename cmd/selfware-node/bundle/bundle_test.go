@@ -10,7 +10,7 @@ import (
 	"testing/synctest"
 	"time"
 
-	"github.com/selfware/selfware/api"
+	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/doctor"
 )
 
@@ -68,9 +68,9 @@ func TestLimits(t *testing.T) {
 		var progress strings.Builder
 		cfg := crowd(doctor.MaxNodes+1, "node runs\n")
 		cfg.Nodes[0], cfg.Children, cfg.Progress = "hangs", []string{"../loud"}, &progress
-		cfg.Logs = func(_ context.Context, _ string, each func(api.LogLine) error) (err error) {
+		cfg.Logs = func(_ context.Context, _ string, each func(apitype.LogLine) error) (err error) {
 			for i := 0; i < 32 && err == nil; i++ {
-				err = each(api.LogLine{Text: strings.Repeat("x", 1<<20)})
+				err = each(apitype.LogLine{Text: strings.Repeat("x", 1<<20)})
 			}
 			return err
 		}

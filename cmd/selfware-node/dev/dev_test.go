@@ -11,7 +11,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/selfware/selfware/api"
+	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/node"
 )
 
@@ -60,19 +60,19 @@ func TestTaken(t *testing.T) {
 	}
 }
 
-func status(children ...api.ChildStatus) api.Status {
-	return api.Status{
-		Cluster: api.ClusterStatus{Leader: "n2"},
-		Nodes:   []api.NodeStatus{{Name: "n1", Status: "alive"}, {Name: "n2", Status: "alive"}},
-		Trees:   []api.TreeStatus{{Name: "shop", Children: children}},
+func status(children ...apitype.ChildStatus) apitype.Status {
+	return apitype.Status{
+		Cluster: apitype.ClusterStatus{Leader: "n2"},
+		Nodes:   []apitype.NodeStatus{{Name: "n1", Status: "alive"}, {Name: "n2", Status: "alive"}},
+		Trees:   []apitype.TreeStatus{{Name: "shop", Children: children}},
 	}
 }
 
 func TestSettled(t *testing.T) {
-	child := func(s string) api.ChildStatus { return api.ChildStatus{Path: "shop/a", Status: s} }
+	child := func(s string) apitype.ChildStatus { return apitype.ChildStatus{Path: "shop/a", Status: s} }
 	tests := []struct {
 		name      string
-		status    api.Status
+		status    apitype.Status
 		processes int
 		want      bool
 	}{
@@ -83,7 +83,7 @@ func TestSettled(t *testing.T) {
 		{"one waits out its back-off", status(child("backoff")), 2, false},
 		{"a node is not found lost yet", status(child("running")), 1, false},
 		{"a node is not back yet", status(child("running")), 3, false},
-		{"no leader", api.Status{}, 0, false},
+		{"no leader", apitype.Status{}, 0, false},
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
@@ -104,8 +104,8 @@ func TestSuggestNext(t *testing.T) {
 		d.suggestNextKill(l)
 		return out.String()
 	}
-	running := status(api.ChildStatus{Path: "shop/web", Supervisor: true, Status: "running"},
-		api.ChildStatus{Path: "shop/web/a", Status: "running", PID: 4711, Node: "n1"})
+	running := status(apitype.ChildStatus{Path: "shop/web", Supervisor: true, Status: "running"},
+		apitype.ChildStatus{Path: "shop/web/a", Status: "running", PID: 4711, Node: "n1"})
 	got := say(statusResult{status: running})
 	if !strings.Contains(got, "kill -9 4711     # child shop/web/a on n1\n  kill -9 12       # node n2, the leader\n") {
 		t.Errorf("said %q", got)
@@ -130,7 +130,7 @@ func TestSuggestNext(t *testing.T) {
 func TestEventsOnce(t *testing.T) {
 	var out bytes.Buffer
 	d := &devCluster{cfg: Config{Out: &out}}
-	for _, e := range []api.Event{{Index: 1}, {Index: 2}, {Index: 2, N: 1}, {Index: 1}, {Index: 2}, {Index: 2, N: 1}, {Index: 3}} {
+	for _, e := range []apitype.Event{{Index: 1}, {Index: 2}, {Index: 2, N: 1}, {Index: 1}, {Index: 2}, {Index: 2, N: 1}, {Index: 3}} {
 		e.Sentence = "at " + strconv.Itoa(int(e.Index)) + "." + strconv.Itoa(e.N)
 		d.printEventOnce(e)
 	}

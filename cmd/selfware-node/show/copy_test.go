@@ -6,31 +6,33 @@ import (
 	"testing"
 	"time"
 
-	"github.com/selfware/selfware/api"
+	"github.com/selfware/selfware/api/apitype"
 )
 
 // TestStatusOfTwoNodes says to a person which node must not be lost, and what would be.
 func TestStatusOfTwoNodes(t *testing.T) {
 	lacks := func(n uint64) *uint64 { return &n }
-	n1 := api.NodeStatus{Name: "n1", Status: "alive", Voter: true, Leader: true}
-	n2 := func(c *api.Copy) api.NodeStatus { return api.NodeStatus{Name: "n2", Status: "alive", Copy: c} }
+	n1 := apitype.NodeStatus{Name: "n1", Status: "alive", Voter: true, Leader: true}
+	n2 := func(c *apitype.Copy) apitype.NodeStatus {
+		return apitype.NodeStatus{Name: "n2", Status: "alive", Copy: c}
+	}
 	tests := []struct {
 		name  string
-		nodes []api.NodeStatus
+		nodes []apitype.NodeStatus
 		want  string
 	}{
-		{"in step", []api.NodeStatus{n1, n2(&api.Copy{Lacks: lacks(0)})}, "n1 is the only voter, so the cluster depends on it; n2 keeps a copy, up to date"},
-		{"behind", []api.NodeStatus{n1, n2(&api.Copy{Lacks: lacks(1)})}, "n1 is the only voter, so the cluster depends on it; n2 keeps a copy, 1 log entry behind"},
-		{"down", []api.NodeStatus{n1, n2(&api.Copy{Lacks: lacks(7), Silent: 3 * time.Minute})}, "n2 keeps a copy, 7 log entries behind, but has not answered for 3m00s"},
-		{"down since the leader started", []api.NodeStatus{n1, n2(&api.Copy{Silent: time.Hour})}, "n2 keeps a copy of unknown age, but has not answered for 1h00m"},
-		{"no copy yet", []api.NodeStatus{n1, n2(nil)}, "n1 is the only voter, so the cluster depends on it; no other node has a copy of the state yet"},
-		{"one node", []api.NodeStatus{n1}, ""},
-		{"one node is left", []api.NodeStatus{n1, {Name: "n2", Status: "left"}}, ""},
-		{"three voters", []api.NodeStatus{n1, {Name: "n2", Voter: true}, {Name: "n3", Voter: true}}, ""},
+		{"in step", []apitype.NodeStatus{n1, n2(&apitype.Copy{Lacks: lacks(0)})}, "n1 is the only voter, so the cluster depends on it; n2 keeps a copy, up to date"},
+		{"behind", []apitype.NodeStatus{n1, n2(&apitype.Copy{Lacks: lacks(1)})}, "n1 is the only voter, so the cluster depends on it; n2 keeps a copy, 1 log entry behind"},
+		{"down", []apitype.NodeStatus{n1, n2(&apitype.Copy{Lacks: lacks(7), Silent: 3 * time.Minute})}, "n2 keeps a copy, 7 log entries behind, but has not answered for 3m00s"},
+		{"down since the leader started", []apitype.NodeStatus{n1, n2(&apitype.Copy{Silent: time.Hour})}, "n2 keeps a copy of unknown age, but has not answered for 1h00m"},
+		{"no copy yet", []apitype.NodeStatus{n1, n2(nil)}, "n1 is the only voter, so the cluster depends on it; no other node has a copy of the state yet"},
+		{"one node", []apitype.NodeStatus{n1}, ""},
+		{"one node is left", []apitype.NodeStatus{n1, {Name: "n2", Status: "left"}}, ""},
+		{"three voters", []apitype.NodeStatus{n1, {Name: "n2", Voter: true}, {Name: "n3", Voter: true}}, ""},
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
-			st := api.Status{Cluster: api.ClusterStatus{Leader: "n1"}, Nodes: tt.nodes}
+			st := apitype.Status{Cluster: apitype.ClusterStatus{Leader: "n1"}, Nodes: tt.nodes}
 			var person, program bytes.Buffer
 			Status(&person, st, Style{Person: true})
 			Status(&program, st, Style{})
@@ -46,7 +48,7 @@ func TestStatusOfTwoNodes(t *testing.T) {
 
 // TestLostOnlyVoter: where a copy is left, that is the way to go on.
 func TestLostOnlyVoter(t *testing.T) {
-	got := NoMajority([]api.NodeStatus{{Name: "n1", Status: "suspect", Voter: true}, {Name: "n2", Status: "alive", Copy: &api.Copy{}}})
+	got := NoMajority([]apitype.NodeStatus{{Name: "n1", Status: "suspect", Voter: true}, {Name: "n2", Status: "alive", Copy: &apitype.Copy{}}})
 	if want := "because n1, the only voter, does not answer: start it again. If it is lost for good, stop n2 and run `selfware-node recover` there to continue with its copy of the state"; !strings.Contains(got, want) {
 		t.Errorf("got %q, want %q", got, want)
 	}

@@ -4,26 +4,26 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/selfware/selfware/api"
+	"github.com/selfware/selfware/api/apitype"
 )
 
 func TestLinesOfLogs(t *testing.T) {
-	out := func(text string, partial bool) api.LogLine {
-		return api.LogLine{Source: "stdout", Text: text, Partial: partial, Time: now}
+	out := func(text string, partial bool) apitype.LogLine {
+		return apitype.LogLine{Source: "stdout", Text: text, Partial: partial, Time: now}
 	}
-	warning, end := api.LogLine{Source: "stderr", Text: "oh", Time: now}, api.LogLine{Event: api.LogEnd, Text: "run 1 ended", Time: now}
+	warning, end := apitype.LogLine{Source: "stderr", Text: "oh", Time: now}, apitype.LogLine{Event: apitype.LogEnd, Text: "run 1 ended", Time: now}
 	at, wild := now.Local().Format(logTimeLayout), out("\x1b[31ma\t\x1b[2J\xe4\r", false)
 	for name, c := range map[string]struct {
 		logs  Logs
-		lines []api.LogLine
+		lines []apitype.LogLine
 		want  string
 	}{
-		"pipe":       {Logs{}, []api.LogLine{wild, end, out("", false)}, wild.Text + "\n\n"},
-		"terminal":   {Logs{Style: Style{Person: true, Color: true}}, []api.LogLine{wild}, "\x1b[31ma\t\\x1b[2J\ufffd\x1b[0m\n"},
-		"no colors":  {Logs{Style: Style{Person: true}}, []api.LogLine{wild}, "a\t\\x1b[2J\ufffd\n"},
-		"timestamps": {Logs{Timestamps: true, PathWidth: 4}, []api.LogLine{warning, end}, at + " a/b  stderr | oh\n" + at + " a/b  -------- run 1 ended\n"},
-		"halves":     {Logs{PathWidth: 3}, []api.LogLine{out("one ", true), out("line", false)}, "a/b | one line\n"},
-		"in between": {Logs{}, []api.LogLine{out("one", true), warning, out("two", true), warning, out("", false)}, "one\noh\ntwo\noh\n"},
+		"pipe":       {Logs{}, []apitype.LogLine{wild, end, out("", false)}, wild.Text + "\n\n"},
+		"terminal":   {Logs{Style: Style{Person: true, Color: true}}, []apitype.LogLine{wild}, "\x1b[31ma\t\\x1b[2J\ufffd\x1b[0m\n"},
+		"no colors":  {Logs{Style: Style{Person: true}}, []apitype.LogLine{wild}, "a\t\\x1b[2J\ufffd\n"},
+		"timestamps": {Logs{Timestamps: true, PathWidth: 4}, []apitype.LogLine{warning, end}, at + " a/b  stderr | oh\n" + at + " a/b  -------- run 1 ended\n"},
+		"halves":     {Logs{PathWidth: 3}, []apitype.LogLine{out("one ", true), out("line", false)}, "a/b | one line\n"},
+		"in between": {Logs{}, []apitype.LogLine{out("one", true), warning, out("two", true), warning, out("", false)}, "one\noh\ntwo\noh\n"},
 	} {
 		var b strings.Builder
 		c.logs.W = &b

@@ -9,16 +9,16 @@ import (
 	"testing/synctest"
 	"time"
 
-	"github.com/selfware/selfware/api"
+	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/tree"
 )
 
 // atCanary returns a tree whose first instance is updated, and which has an extra instance.
-func atCanary() api.TreeStatus {
-	return api.TreeStatus{
+func atCanary() apitype.TreeStatus {
+	return apitype.TreeStatus{
 		Name: "shop", Status: "running", Revision: 4,
-		Rollout: &api.Rollout{Status: "halted", Paused: true, Canary: true, Done: 1, Total: 2},
-		Children: []api.ChildStatus{
+		Rollout: &apitype.Rollout{Status: "halted", Paused: true, Canary: true, Done: 1, Total: 2},
+		Children: []apitype.ChildStatus{
 			{Path: "shop/1", Status: "running", Revision: 4},
 			{Path: "shop/2", Status: "running", Revision: 3, Turn: "waits"},
 			{Path: "shop/3", Status: "running", Revision: 4, Extra: true},
@@ -43,14 +43,14 @@ func TestRevisionsAreShown(t *testing.T) {
 	wantMatches(t, forScript.String(), `NODE +PID`, `shop/2 .*revision 3\n`)
 	Tree(&asTree, atCanary(), Style{})
 	wantMatches(t, asTree.String(), `shop .*revision 4\n`, `2 .*revision 3; waiting to be updated`)
-	Why(&why, api.Why{Child: atCanary().Children[1], Command: []string{"sh", "-c", "a\x1b b"}, Dir: "/srv/v3"}, Style{})
+	Why(&why, apitype.Why{Child: atCanary().Children[1], Command: []string{"sh", "-c", "a\x1b b"}, Dir: "/srv/v3"}, Style{})
 	wantMatches(t, why.String(), `revision: 3\ncommand: sh -c 'a\\x1b b'\nfolder: /srv/v3\n`)
 }
 
 func TestHistoryShowsMessagesAndRollbacks(t *testing.T) {
 	var out strings.Builder
 	at := time.Now()
-	Versions(&out, []api.FileVersion{
+	Versions(&out, []apitype.FileVersion{
 		{Number: 3, AppliedAt: at, AppliedBy: "auto_revert", Rollback: true, Restores: 1, Reason: "shop/a failed (exit code 3)"},
 		{Number: 2, Until: &at, Unfinished: true, Message: "two\nlines\x1b[2J"},
 		{Number: 1, Until: &at, AppliedAt: at, AppliedBy: "ann", Unfinished: true},
@@ -60,13 +60,13 @@ func TestHistoryShowsMessagesAndRollbacks(t *testing.T) {
 }
 
 // settleOn waits for a tree whose status never changes, and which has these events.
-func settleOn(t *testing.T, status api.TreeStatus, events ...api.Event) (output string, err error) {
+func settleOn(t *testing.T, status apitype.TreeStatus, events ...apitype.Event) (output string, err error) {
 	synctest.Test(t, func(t *testing.T) {
 		ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
 		defer cancel()
 		var out strings.Builder
-		w := waitFor(&out, func(context.Context) (api.TreeStatus, error) { return status, nil })
-		w.Events = func(context.Context) (news []api.Event, _ error) {
+		w := waitFor(&out, func(context.Context) (apitype.TreeStatus, error) { return status, nil })
+		w.Events = func(context.Context) (news []apitype.Event, _ error) {
 			news, events = events, nil
 			return news, nil
 		}
@@ -98,9 +98,9 @@ func TestWaitFailsWhileAnInstanceIsNotReady(t *testing.T) {
 
 // TestWaitIgnoresThePreviousRevisionGivingUp deploys a fix for instances that are in a crash loop.
 func TestWaitIgnoresThePreviousRevisionGivingUp(t *testing.T) {
-	s := settlingTree{Wait: &Wait{}, workers: map[string]api.ChildStatus{"shop/a": {Turn: "waits"}}}
+	s := settlingTree{Wait: &Wait{}, workers: map[string]apitype.ChildStatus{"shop/a": {Turn: "waits"}}}
 	spent := tree.Budget{Used: 2, Max: 2, Period: time.Minute}
-	s.recordIfCrash(api.Event{Path: "shop/a", Decision: &tree.Decision{Verdict: tree.VerdictRestart, Cause: tree.Cause{Kind: tree.CauseCrash}, Delay: time.Minute, Before: spent}})
+	s.recordIfCrash(apitype.Event{Path: "shop/a", Decision: &tree.Decision{Verdict: tree.VerdictRestart, Cause: tree.Cause{Kind: tree.CauseCrash}, Delay: time.Minute, Before: spent}})
 	if err := s.permanentFailure(); err != nil {
 		t.Error(err)
 	}
@@ -112,9 +112,9 @@ func TestReportQuotesTheRunThatFailed(t *testing.T) {
 		Wait: &Wait{LastLinesOfRun: func(_, _ string, epoch uint64) []string { return []string{fmt.Sprint("output of run ", epoch)} }},
 		tree: rolls("reverted", 0, ""), lastNode: map[string]string{}, lastEpoch: map[string]tree.Epoch{},
 	}
-	s.recordEvent(api.Event{Path: "shop/4", Decision: &tree.Decision{Verdict: tree.VerdictUp, Epoch: 7}})
-	s.recordEvent(api.Event{Path: "shop", Decision: &tree.Decision{Verdict: tree.VerdictUpdate, Cause: tree.Cause{Path: "shop/4"}}})
-	s.recordEvent(api.Event{Path: "shop/4", Decision: &tree.Decision{Verdict: tree.VerdictRestart, Epoch: 8}})
+	s.recordEvent(apitype.Event{Path: "shop/4", Decision: &tree.Decision{Verdict: tree.VerdictUp, Epoch: 7}})
+	s.recordEvent(apitype.Event{Path: "shop", Decision: &tree.Decision{Verdict: tree.VerdictUpdate, Cause: tree.Cause{Path: "shop/4"}}})
+	s.recordEvent(apitype.Event{Path: "shop/4", Decision: &tree.Decision{Verdict: tree.VerdictRestart, Epoch: 8}})
 	wantMatches(t, s.updateError().Error(), "output of run 7")
 }
 
@@ -126,6 +126,6 @@ func TestImagesAreShown(t *testing.T) {
 	wantMatches(t, asTable.String(), `shop/2 .*image redis:7\n`)
 	Tree(&asTree, status, Style{})
 	wantMatches(t, asTree.String(), `2 .*image redis:7\n`)
-	Why(&why, api.Why{Child: status.Children[1]}, Style{})
+	Why(&why, apitype.Why{Child: status.Children[1]}, Style{})
 	wantMatches(t, why.String(), `revision: 3\nimage: redis:7\n`)
 }

@@ -9,17 +9,17 @@ import (
 	"testing/synctest"
 	"time"
 
-	"github.com/selfware/selfware/api"
+	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/cmd/selfware-node/progress"
 	"github.com/selfware/selfware/tree"
 )
 
 // waitFor waits for a tree of which there are neither events nor logs.
-func waitFor(out io.Writer, look func(context.Context) (api.TreeStatus, error)) *Wait {
+func waitFor(out io.Writer, look func(context.Context) (apitype.TreeStatus, error)) *Wait {
 	return &Wait{
 		W: out, Stable: 5 * time.Second,
-		Tree:      func(ctx context.Context, _ string) (api.TreeStatus, error) { return look(ctx) },
-		Events:    func(context.Context) ([]api.Event, error) { return nil, nil },
+		Tree:      func(ctx context.Context, _ string) (apitype.TreeStatus, error) { return look(ctx) },
+		Events:    func(context.Context) ([]apitype.Event, error) { return nil, nil },
 		LastLines: func(string, string) []string { return nil },
 	}
 }
@@ -33,10 +33,10 @@ type stage struct {
 	decision *tree.Decision
 }
 
-func waitThrough(job *api.JobStatus, story []stage) *Wait {
+func waitThrough(job *apitype.JobStatus, story []stage) *Wait {
 	began, told := time.Now(), 0
 	at := func(m stage) time.Time { return began.Add(time.Duration(m.second) * time.Second) }
-	w := waitFor(io.Discard, func(context.Context) (t api.TreeStatus, _ error) {
+	w := waitFor(io.Discard, func(context.Context) (t apitype.TreeStatus, _ error) {
 		for _, m := range story {
 			if !at(m).After(time.Now()) {
 				t = statusOf("running", m.status, "", m.index<<16)
@@ -45,10 +45,10 @@ func waitThrough(job *api.JobStatus, story []stage) *Wait {
 		}
 		return t, nil
 	})
-	w.Events = func(context.Context) (events []api.Event, _ error) {
+	w.Events = func(context.Context) (events []apitype.Event, _ error) {
 		for ; told < len(story) && !at(story[told]).After(time.Now()); told++ {
 			m := story[told]
-			events = append(events, api.Event{Index: m.index, At: at(m), Path: "shop/a", Node: "n2", Decision: m.decision, Sentence: "shop/a failed"})
+			events = append(events, apitype.Event{Index: m.index, At: at(m), Path: "shop/a", Node: "n2", Decision: m.decision, Sentence: "shop/a failed"})
 		}
 		return events, nil
 	}
@@ -64,7 +64,7 @@ func TestHowLongApplyWaits(t *testing.T) {
 	runs := stage{0, 10, "running", nil}
 	for name, c := range map[string]struct {
 		story            []stage
-		job              *api.JobStatus
+		job              *apitype.JobStatus
 		timeout, seconds int
 		err              string
 	}{
@@ -77,7 +77,7 @@ func TestHowLongApplyWaits(t *testing.T) {
 		"fixed by the change":   {story: []stage{{-1, 9, "failed", escalate}, runs}, timeout: 2, seconds: 2},
 		"crashes once":          {story: []stage{runs, {4, 11, "running", crash}}, seconds: 9},
 		"finishes":              {story: []stage{runs, {1, 10, "finished", nil}}, seconds: 1},
-		"has a schedule":        {story: []stage{{0, 11, "starting", crash}}, job: &api.JobStatus{}},
+		"has a schedule":        {story: []stage{{0, 11, "starting", crash}}, job: &apitype.JobStatus{}},
 		"timeout without crash": {story: []stage{runs}, timeout: 2, seconds: 2},
 		"timeout after a crash": {story: []stage{runs, {1, 11, "running", crash}}, timeout: 3, seconds: 3, err: "to run for 5s without a crash\nthe deploy did not succeed: shop/a failed on n2"},
 		"never up":              {story: []stage{{0, 10, "starting", nil}}, timeout: 7, seconds: 7, err: "shop/a is starting"},
@@ -100,10 +100,10 @@ func TestHowLongApplyWaits(t *testing.T) {
 // TestTreeGivesUpBetweenTwoRequests checks the report when the events are newer than the tree's status.
 func TestTreeGivesUpBetweenTwoRequests(t *testing.T) {
 	status := "running"
-	w := waitFor(io.Discard, func(context.Context) (api.TreeStatus, error) { return statusOf(status, status, "", 10<<16), nil })
-	w.Events = func(context.Context) ([]api.Event, error) {
+	w := waitFor(io.Discard, func(context.Context) (apitype.TreeStatus, error) { return statusOf(status, status, "", 10<<16), nil })
+	w.Events = func(context.Context) ([]apitype.Event, error) {
 		status = "failed"
-		return []api.Event{{Index: 11, Path: "shop/a", Decision: &tree.Decision{Verdict: tree.VerdictEscalate}}}, nil
+		return []apitype.Event{{Index: 11, Path: "shop/a", Decision: &tree.Decision{Verdict: tree.VerdictEscalate}}}, nil
 	}
 	if err := w.Settle(t.Context(), "shop"); err == nil || !strings.Contains(err.Error(), "all its children are stopped") {
 		t.Errorf("got %v", err)
@@ -114,7 +114,7 @@ func TestReportSaysThatTheChangeStaysUnlessTheTreeHasFailed(t *testing.T) {
 	for status, want := range map[string]bool{"degraded": true, "failed": false} {
 		synctest.Test(t, func(t *testing.T) {
 			w := waitThrough(nil, []stage{{0, 11, "failed", &tree.Decision{Verdict: tree.VerdictEscalate}}})
-			w.Tree = func(context.Context, string) (api.TreeStatus, error) {
+			w.Tree = func(context.Context, string) (apitype.TreeStatus, error) {
 				return statusOf(status, "failed", "", 10<<16), nil
 			}
 			err := w.Settle(t.Context(), "shop")
@@ -134,7 +134,9 @@ func TestReportOfAHaltedUpdateSaysWhereTheChangeStays(t *testing.T) {
 		failed := &tree.Decision{Verdict: tree.VerdictUpdate, Cause: tree.Cause{Kind: tree.CauseUpdate, Path: "shop/a", Detail: "exit code 1"}}
 		synctest.Test(t, func(t *testing.T) {
 			w := waitThrough(nil, []stage{{0, 11, "running", failed}})
-			w.Tree = func(context.Context, string) (api.TreeStatus, error) { return rolls(status, 0, "shop/a failed"), nil }
+			w.Tree = func(context.Context, string) (apitype.TreeStatus, error) {
+				return rolls(status, 0, "shop/a failed"), nil
+			}
 			err := w.Settle(t.Context(), "shop")
 			if err == nil || strings.Contains(err.Error(), "shop/a still has the change that failed") != want {
 				t.Errorf("%s: the report is: %v", status, err)
@@ -147,7 +149,7 @@ func TestLogGetsNoCountdownAndNoStepTwice(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		var log strings.Builder
 		began := time.Now()
-		w := waitFor(io.Discard, func(context.Context) (api.TreeStatus, error) {
+		w := waitFor(io.Discard, func(context.Context) (apitype.TreeStatus, error) {
 			if done := int(time.Since(began) / (10 * time.Second)); done < 3 {
 				return rolls("updating", done, "", "shop/a"), nil
 			}
@@ -200,11 +202,11 @@ func TestApplyWaitsUntilAHaltIsFinal(t *testing.T) {
 	for outcome, want := range map[string]string{"reverted": "was rolled back", "halted": "`selfware-node rollout revert shop`"} {
 		synctest.Test(t, func(t *testing.T) {
 			endOfTrial := time.Now().Add(3 * time.Second)
-			w := waitFor(io.Discard, func(context.Context) (api.TreeStatus, error) {
+			w := waitFor(io.Discard, func(context.Context) (apitype.TreeStatus, error) {
 				status := statusOf("running", "running", "", 10<<16)
-				status.Rollout = &api.Rollout{Status: outcome, Correction: outcome == "halted"}
+				status.Rollout = &apitype.Rollout{Status: outcome, Correction: outcome == "halted"}
 				if time.Now().Before(endOfTrial) {
-					status.Rollout = &api.Rollout{Status: "halted", Correction: true, Until: &endOfTrial}
+					status.Rollout = &apitype.Rollout{Status: "halted", Correction: true, Until: &endOfTrial}
 				}
 				return status, nil
 			})
@@ -219,9 +221,9 @@ func TestRollbackIsReportedBesideAServiceThatKeepsCrashing(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
 		defer cancel()
-		w := waitFor(io.Discard, func(context.Context) (api.TreeStatus, error) {
+		w := waitFor(io.Discard, func(context.Context) (apitype.TreeStatus, error) {
 			status := statusOf("running", "backoff", "", 9<<16)
-			status.Rollout = &api.Rollout{Status: "reverted"}
+			status.Rollout = &apitype.Rollout{Status: "reverted"}
 			return status, nil
 		})
 		const want = "the update was rolled back; shop/a is waiting to restart"
@@ -232,7 +234,7 @@ func TestRollbackIsReportedBesideAServiceThatKeepsCrashing(t *testing.T) {
 }
 
 func TestHaltedCorrectionNamesTheOtherUpdatedServices(t *testing.T) {
-	status := api.TreeStatus{Name: "shop", Rollout: &api.Rollout{Status: "halted", Correction: true, Trying: []string{"shop/side", "shop/web"}}}
+	status := apitype.TreeStatus{Name: "shop", Rollout: &apitype.Rollout{Status: "halted", Correction: true, Trying: []string{"shop/side", "shop/web"}}}
 	halted := &settlingTree{Wait: waitFor(io.Discard, nil), tree: status, failedUpdate: childFailure{path: "shop/side"}}
 	if text := halted.updateError().Error(); !strings.Contains(text, "without further checks, in shop/web\n") {
 		t.Errorf("the report is:\n%s", text)

@@ -15,6 +15,7 @@ import (
 	"time"
 
 	"github.com/selfware/selfware/api"
+	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/internal/textutil"
 	"github.com/selfware/selfware/spec"
 	"github.com/selfware/selfware/tree"
@@ -24,8 +25,8 @@ var update = flag.Bool("update", false, "rewrite the golden files")
 
 var now = time.Date(2025, 3, 1, 12, 0, 0, 0, time.UTC)
 
-func shop() api.TreeStatus {
-	return api.TreeStatus{Name: "shop", Status: "degraded", Children: []api.ChildStatus{
+func shop() apitype.TreeStatus {
+	return apitype.TreeStatus{Name: "shop", Status: "degraded", Children: []apitype.ChildStatus{
 		{Path: "shop/store", Exclusive: true, Status: "running", Node: "n1", Epoch: 12, PID: 4711, Restarts: 1, Since: now.Add(-90 * time.Second), Reason: "shop/store runs on n1"},
 		{Path: "shop/web", Supervisor: true, Strategy: "one_for_one", Status: "running"},
 		{Path: "shop/web/api", Status: "backoff", Node: "n2", Epoch: 14, Restarts: 3, Moves: 1, Since: now.Add(-3 * time.Hour), Reason: "shop/web/api failed on n2 (exit code 1): restart it after 4s"},
@@ -34,35 +35,35 @@ func shop() api.TreeStatus {
 	}}
 }
 
-func cluster() api.Status {
-	return api.Status{
-		Cluster: api.ClusterStatus{ID: "c-1", Leader: "n1", Term: 3, Index: 1042, Generation: 1},
-		Nodes: []api.NodeStatus{
+func cluster() apitype.Status {
+	return apitype.Status{
+		Cluster: apitype.ClusterStatus{ID: "c-1", Leader: "n1", Term: 3, Index: 1042, Generation: 1},
+		Nodes: []apitype.NodeStatus{
 			{ID: "n1-a", Name: "n1", Address: "127.0.0.11:7401", API: "127.0.0.11:7402", Status: "alive", Voter: true, Leader: true, Children: 1, Labels: map[string]string{"zone": "b", "disk": "ssd"}},
 			{ID: "n2-b", Name: "n2", Address: "127.0.0.12:7401", Status: "lost", Voter: true, Reason: "its agent ended"},
 			{ID: "long-c", Name: "a-long-name", Address: "127.0.0.13:7401", Status: "draining"},
 		},
-		Trees: []api.TreeStatus{shop(), {Name: "empty", Status: "stopped"},
-			{Name: "waits", Status: "degraded", After: []string{"shop"}, WaitsFor: []api.Awaited{{Path: "shop", Why: "shop/web/api is backoff"}}}},
+		Trees: []apitype.TreeStatus{shop(), {Name: "empty", Status: "stopped"},
+			{Name: "waits", Status: "degraded", After: []string{"shop"}, WaitsFor: []apitype.Awaited{{Path: "shop", Why: "shop/web/api is backoff"}}}},
 	}
 }
 
-func why() api.Why {
+func why() apitype.Why {
 	minute := time.Minute
 	b := func(used int) tree.Budget { return tree.Budget{Used: used, Max: 5, Period: minute} }
-	return api.Why{
+	return apitype.Why{
 		Child: shop().Children[2], Budget: b(3),
 		Decisions: []tree.Decision{
 			{Stamp: tree.Stamp{Index: 480}, Path: "shop/web/api", Verdict: tree.VerdictStart, Cause: tree.Cause{Kind: tree.CauseInitial}, Before: b(0), After: b(0), Sentence: "shop/web/api starts (initial)"},
 			{Stamp: tree.Stamp{Index: 512}, Path: "shop/web/api", Verdict: tree.VerdictRestart, Node: "n2", Cause: tree.Cause{Kind: tree.CauseCrash, Path: "shop/web/api", Detail: "exit code 1"}, Before: b(2), After: b(3), Delay: 4 * time.Second, Sentence: "shop/web/api failed on n2 (exit code 1): restart it after 4s"},
 			{Stamp: tree.Stamp{Index: 530}, Path: "shop/web/api", Verdict: tree.VerdictMove, Cause: tree.Cause{Kind: tree.CauseGroup, Path: "shop/store"}, Before: b(3), After: b(3), Sentence: "shop/web/api moves with shop/store"},
 		},
-		Waiting: &api.Waiting{Why: "no node fits", Refusals: []api.Refusal{{Node: "n1", Reason: "lacks disk=ssd"}, {Node: "a-long-name", Reason: "is draining"}}},
+		Waiting: &apitype.Waiting{Why: "no node fits", Refusals: []apitype.Refusal{{Node: "n1", Reason: "lacks disk=ssd"}, {Node: "a-long-name", Reason: "is draining"}}},
 	}
 }
 
 // explained is one tree with children of all kinds.
-func explained() api.Explanation {
+func explained() apitype.Explanation {
 	worker := func(id string, kind tree.RestartType, exclusive bool) tree.ChildSpec {
 		return tree.ChildSpec{ID: id, RestartType: kind, Exclusive: exclusive, Program: &tree.Program{Argv: []string{"x"}}}
 	}
@@ -90,39 +91,39 @@ func TestGolden(t *testing.T) {
 		"status":       func(w io.Writer) { Status(w, cluster(), s) },
 		"status-color": func(w io.Writer) { Status(w, cluster(), Style{Color: true, Now: now}) },
 		"status-empty": func(w io.Writer) {
-			Status(w, api.Status{Cluster: api.ClusterStatus{ID: "c-1", Generation: 2}}, s)
+			Status(w, apitype.Status{Cluster: apitype.ClusterStatus{ID: "c-1", Generation: 2}}, s)
 		},
 		"trees": func(w io.Writer) {
 			rooted := shop()
-			rooted.Children = append([]api.ChildStatus{{Path: "shop", Supervisor: true, Strategy: "rest_for_one"}}, rooted.Children...)
-			Trees(w, []api.TreeStatus{rooted, {Name: "other", Status: "running", Children: []api.ChildStatus{{Path: "other/one", Status: "running", Node: "n1", PID: 7}}}}, s)
+			rooted.Children = append([]apitype.ChildStatus{{Path: "shop", Supervisor: true, Strategy: "rest_for_one"}}, rooted.Children...)
+			Trees(w, []apitype.TreeStatus{rooted, {Name: "other", Status: "running", Children: []apitype.ChildStatus{{Path: "other/one", Status: "running", Node: "n1", PID: 7}}}}, s)
 		},
 		"trees-none":   func(w io.Writer) { Trees(w, nil, s) },
 		"why":          func(w io.Writer) { Why(w, why(), s) },
 		"explain":      func(w io.Writer) { Explanation(w, explained(), s) },
-		"explain-none": func(w io.Writer) { Explanation(w, api.Explanation{Profile: "lan"}, s) },
+		"explain-none": func(w io.Writer) { Explanation(w, apitype.Explanation{Profile: "lan"}, s) },
 		"peers": func(w io.Writer) {
-			Peers(w, []api.Peer{{ID: "n1-a", Name: "n1", Address: "127.0.0.11:7401", Voter: true, Leader: true}, {ID: "n2-b", Address: "127.0.0.12:7401", Voter: true}, {ID: "n3-c", Name: "n3", Address: "127.0.0.13:7401"}}, s)
+			Peers(w, []apitype.Peer{{ID: "n1-a", Name: "n1", Address: "127.0.0.11:7401", Voter: true, Leader: true}, {ID: "n2-b", Address: "127.0.0.12:7401", Voter: true}, {ID: "n3-c", Name: "n3", Address: "127.0.0.13:7401"}}, s)
 		},
 		"access": func(w io.Writer) {
-			Access(w, api.Grants{Closed: true, Grants: []api.GrantStatus{
+			Access(w, apitype.Grants{Closed: true, Grants: []apitype.GrantStatus{
 				{Name: "ann", Role: "operate", By: "root", Invited: true, Until: now.Add(20 * time.Minute)},
 				{Name: "ci", Role: "admin", Tree: "shop", As: "shop", By: "ann", Used: now.Add(-26 * time.Hour), Until: now.Add(90 * 24 * time.Hour)},
 				{Name: "mon", Role: "view", From: "10.0.0.9"}, {Name: "bob", Role: "view", Local: true},
 			}}, s)
 		},
-		"access-none": func(w io.Writer) { Access(w, api.Grants{}, s) },
+		"access-none": func(w io.Writer) { Access(w, apitype.Grants{}, s) },
 		"event": func(w io.Writer) {
 			at := time.Date(2025, 3, 1, 12, 0, 0, 7e6, time.Local)
-			Event(w, api.Event{At: at, Kind: "decision", Verdict: "restart", Path: "shop/store", Node: "n1", Sentence: "shop/store failed on n1"}, s)
-			Event(w, api.Event{At: at, Kind: "node", Node: "n3", Sentence: "node n3 is lost\nno: it is \x1b[5mback"}, s)
+			Event(w, apitype.Event{At: at, Kind: "decision", Verdict: "restart", Path: "shop/store", Node: "n1", Sentence: "shop/store failed on n1"}, s)
+			Event(w, apitype.Event{At: at, Kind: "node", Node: "n3", Sentence: "node n3 is lost\nno: it is \x1b[5mback"}, s)
 		},
 		"plan": func(w io.Writer) {
-			Plan(w, api.Plan{Tree: "shop"}, s)
+			Plan(w, apitype.Plan{Tree: "shop"}, s)
 			old := tree.Spec{Name: "shop", Children: []tree.ChildSpec{{ID: "a", RestartType: tree.Permanent, Program: &tree.Program{Argv: []string{"x"}}}}}
 			changed := tree.Spec{Name: "shop", Children: []tree.ChildSpec{{ID: "a", RestartType: tree.Permanent, MaxRestarts: &one, Program: &tree.Program{Argv: []string{"y"}}}}}
-			Plan(w, api.Plan{Tree: "shop", New: true, Tag: api.TagNone, Changes: spec.Diff(nil, &old)}, s)
-			Plan(w, api.Plan{Tree: "shop", Tag: "0a1b", Changes: spec.Diff(&old, &changed)}, s)
+			Plan(w, apitype.Plan{Tree: "shop", New: true, Tag: apitype.TagNone, Changes: spec.Diff(nil, &old)}, s)
+			Plan(w, apitype.Plan{Tree: "shop", Tag: "0a1b", Changes: spec.Diff(&old, &changed)}, s)
 		},
 	}
 	for name, print := range tests {
@@ -169,9 +170,9 @@ func TestColorKeepsWidth(t *testing.T) {
 }
 
 // steps answers with one tree after the other, then with the last for ever.
-type steps []api.TreeStatus
+type steps []apitype.TreeStatus
 
-func (s *steps) look(context.Context) (api.TreeStatus, error) {
+func (s *steps) look(context.Context) (apitype.TreeStatus, error) {
 	t := (*s)[0]
 	if len(*s) > 1 {
 		*s = (*s)[1:]
@@ -179,25 +180,25 @@ func (s *steps) look(context.Context) (api.TreeStatus, error) {
 	return t, nil
 }
 
-func statusOf(status, child, reason string, epoch uint64) api.TreeStatus {
-	return api.TreeStatus{Name: "shop", Status: status, Children: []api.ChildStatus{
+func statusOf(status, child, reason string, epoch uint64) apitype.TreeStatus {
+	return apitype.TreeStatus{Name: "shop", Status: status, Children: []apitype.ChildStatus{
 		{Path: "shop/web", Supervisor: true, Status: "running"},
 		{Path: "shop/a", Status: child, Reason: reason, Nowhere: child == "pending" && reason != "", Epoch: epoch, Node: "n1"},
 	}}
 }
 
 // rolls is a tree that runs while a rollout is somewhere.
-func rolls(status string, done int, why string, trying ...string) api.TreeStatus {
+func rolls(status string, done int, why string, trying ...string) apitype.TreeStatus {
 	tr := statusOf("running", "running", "", 1)
-	tr.Rollout = &api.Rollout{Status: status, Done: done, Total: 5, Why: why, Trying: trying}
+	tr.Rollout = &apitype.Rollout{Status: status, Done: done, Total: 5, Why: why, Trying: trying}
 	return tr
 }
 
 func TestRolloutLine(t *testing.T) {
 	until := now.Add(10 * time.Second)
-	timed := &api.Rollout{Status: "updating", Done: 3, Total: 10, Trying: []string{"shop/a"}, Until: &until}
+	timed := &apitype.Rollout{Status: "updating", Done: 3, Total: 10, Trying: []string{"shop/a"}, Until: &until}
 	for _, c := range []struct {
-		r    *api.Rollout
+		r    *apitype.Rollout
 		want string
 	}{
 		{timed, "updating (3 of 10 done), waiting for shop/a (until " + until.Local().Format("15:04:05") + " at the latest)"},
@@ -206,7 +207,7 @@ func TestRolloutLine(t *testing.T) {
 		{rolls("reverting", 1, "a failed", "b").Rollout, "reverting (1 of 5 done), waiting for b: a failed"},
 		{rolls("halted", 1, "a\x1b failed").Rollout, `halted (1 of 5 done): a\x1b failed ` + "(apply a fixed file, or run `rollout resume` or `rollout revert`)"},
 		{rolls("reverted", 5, "a failed").Rollout, "reverted to the previous revision: a failed"},
-		{&api.Rollout{Status: "reverted", Why: "asked by ann", RevertedAt: now}, "reverted to the previous revision at " + now.Local().Format(time.DateTime) + ": asked by ann"},
+		{&apitype.Rollout{Status: "reverted", Why: "asked by ann", RevertedAt: now}, "reverted to the previous revision at " + now.Local().Format(time.DateTime) + ": asked by ann"},
 	} {
 		if got := describeRollout(c.r, Style{}); got != c.want {
 			t.Errorf("got  %s\nwant %s", got, c.want)
@@ -223,16 +224,16 @@ func TestRolloutLine(t *testing.T) {
 }
 
 // waits has a tree's child under a pause, with a new spec to come.
-func waits(t api.TreeStatus) api.TreeStatus {
+func waits(t apitype.TreeStatus) apitype.TreeStatus {
 	t.Children = slices.Clone(t.Children)
-	t.Children[0].Paused, t.Children[0].Turn = &api.Paused{Path: t.Name}, "waits"
+	t.Children[0].Paused, t.Children[0].Turn = &apitype.Paused{Path: t.Name}, "waits"
 	return t
 }
 
 func TestSettle(t *testing.T) {
 	pending, running := statusOf("degraded", "pending", "", 1), statusOf("running", "running", "", 1)
 	staged := statusOf("running", "running", "", 1)
-	staged.Children = append(staged.Children, api.ChildStatus{Path: "shop/stage-2/wordpress", Status: "running"})
+	staged.Children = append(staged.Children, apitype.ChildStatus{Path: "shop/stage-2/wordpress", Status: "running"})
 	tests := []struct {
 		name  string
 		steps steps
@@ -277,12 +278,12 @@ func TestSettle(t *testing.T) {
 // TestSettleEnds: an error of the node or an interrupt by the user ends the wait at once.
 func TestSettleEnds(t *testing.T) {
 	broken := errors.New("broken")
-	err := waitFor(io.Discard, func(context.Context) (api.TreeStatus, error) { return api.TreeStatus{}, broken }).Settle(t.Context(), "shop")
+	err := waitFor(io.Discard, func(context.Context) (apitype.TreeStatus, error) { return apitype.TreeStatus{}, broken }).Settle(t.Context(), "shop")
 	if !errors.Is(err, broken) {
 		t.Errorf("got %v, want the node's error", err)
 	}
 	ctx, cancel := context.WithCancelCause(t.Context())
-	err = waitFor(io.Discard, func(context.Context) (api.TreeStatus, error) {
+	err = waitFor(io.Discard, func(context.Context) (apitype.TreeStatus, error) {
 		cancel(broken)
 		return statusOf("degraded", "pending", "", 1), nil
 	}).Settle(ctx, "shop")
@@ -314,16 +315,16 @@ func TestAge(t *testing.T) {
 // TestSays: status texts of children and warnings of liveness checks are shown in the tables.
 // Healthy children without a status text have no note.
 func TestSays(t *testing.T) {
-	warned := &api.Says{Status: "3 waiting\x1b[2J", Health: "Unhealthy", Severity: "Warning", Reason: "503 from /healthz"}
-	child := func(id string, s *api.Says) api.ChildStatus {
-		return api.ChildStatus{Path: "shop/" + id, Status: "running", Node: "n1", PID: 7, Says: s}
+	warned := &apitype.Says{Status: "3 waiting\x1b[2J", Health: "Unhealthy", Severity: "Warning", Reason: "503 from /healthz"}
+	child := func(id string, s *apitype.Says) apitype.ChildStatus {
+		return apitype.ChildStatus{Path: "shop/" + id, Status: "running", Node: "n1", PID: 7, Says: s}
 	}
-	tree := api.TreeStatus{Name: "shop", Status: "running", Children: []api.ChildStatus{
-		child("a", warned), child("b", &api.Says{Health: "Healthy"}), child("c", nil), child("d", &api.Says{Health: "Degraded", Reason: "slow"}),
+	tree := apitype.TreeStatus{Name: "shop", Status: "running", Children: []apitype.ChildStatus{
+		child("a", warned), child("b", &apitype.Says{Health: "Healthy"}), child("c", nil), child("d", &apitype.Says{Health: "Degraded", Reason: "slow"}),
 	}}
 	var status, shown, why bytes.Buffer
-	Status(&status, api.Status{Trees: []api.TreeStatus{tree}}, Style{})
-	Trees(&shown, []api.TreeStatus{tree}, Style{})
+	Status(&status, apitype.Status{Trees: []apitype.TreeStatus{tree}}, Style{})
+	Trees(&shown, []apitype.TreeStatus{tree}, Style{})
 	for _, out := range []string{status.String(), shown.String()} {
 		for _, want := range []string{"Unhealthy (Warning): 503 from /healthz; says: 3 waiting", "Degraded: slow"} {
 			if !strings.Contains(out, want) {
@@ -334,8 +335,8 @@ func TestSays(t *testing.T) {
 			t.Errorf("too much is said:\n%q", out)
 		}
 	}
-	Why(&why, api.Why{Child: tree.Children[0]}, Style{})
-	Why(&why, api.Why{Child: tree.Children[1]}, Style{})
+	Why(&why, apitype.Why{Child: tree.Children[0]}, Style{})
+	Why(&why, apitype.Why{Child: tree.Children[1]}, Style{})
 	for _, want := range []string{"\nit says: 3 waiting", "\nliveness check: Unhealthy (Warning): 503 from /healthz\n", "\nliveness check: Healthy\n"} {
 		if !strings.Contains(why.String(), want) {
 			t.Errorf("%q is missing in\n%s", want, &why)
@@ -345,10 +346,10 @@ func TestSays(t *testing.T) {
 
 // TestUpgradeLine names who is waited for, or the time.
 func TestUpgradeLine(t *testing.T) {
-	n3 := api.Blocker{Node: "n3", Why: "runs an older version (v1)"}
-	for want, up := range map[string]*api.Upgrade{
-		"upgrade: the cluster cannot move to level 1 yet: n3 runs an older version (v1)": {Level: 1, Blocked: []api.Blocker{n3}, Held: []api.Blocker{{Node: "n1"}}},
-		"and 2 more": {Level: 1, Held: []api.Blocker{n3, n3, n3, n3, n3}},
+	n3 := apitype.Blocker{Node: "n3", Why: "runs an older version (v1)"}
+	for want, up := range map[string]*apitype.Upgrade{
+		"upgrade: the cluster cannot move to level 1 yet: n3 runs an older version (v1)": {Level: 1, Blocked: []apitype.Blocker{n3}, Held: []apitype.Blocker{{Node: "n1"}}},
+		"and 2 more": {Level: 1, Held: []apitype.Blocker{n3, n3, n3, n3, n3}},
 		"in 42m0s":   {Level: 1, In: "42m0s"},
 	} {
 		if line := describeUpgrade(up); !strings.Contains(line, want) {
@@ -365,7 +366,7 @@ func TestDates(t *testing.T) {
 	defer func() { time.Local = local }()
 	y := why()
 	y.Decisions, y.DecidedAt = y.Decisions[:2], []time.Time{now, {}}
-	e := api.Event{At: now, Verdict: "up", Path: "shop/store", Node: "n1", Sentence: "it runs"}
+	e := apitype.Event{At: now, Verdict: "up", Path: "shop/store", Node: "n1", Sentence: "it runs"}
 	for _, test := range []struct {
 		dates              Dates
 		event, first, next string

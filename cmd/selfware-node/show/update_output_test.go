@@ -4,7 +4,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/selfware/selfware/api"
+	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/view"
 )
 
@@ -17,7 +17,7 @@ func TestStatusShowsOutputOfFailedUpdateOnce(t *testing.T) {
 	tr.Children[0].Status, tr.Children[0].Reason = "failed", why+": it stays down"
 	for _, problems := range [][]view.Problem{nil, {problem}, {withLog}} {
 		var b strings.Builder
-		StatusWith(&b, api.Status{Trees: []api.TreeStatus{tr}}, view.Overview{Sentence: "A sentence.", Problems: problems}, Style{})
+		StatusWith(&b, apitype.Status{Trees: []apitype.TreeStatus{tr}}, view.Overview{Sentence: "A sentence.", Problems: problems}, Style{})
 		out := b.String()
 		if strings.Count(out, "ImportError") != 1 || !strings.Contains(out, "output: File \"a.py\", line 1\n") || strings.Contains(out, "\x1b") {
 			t.Errorf("with the problems %+v:\n%s", problems, out)

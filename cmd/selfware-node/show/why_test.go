@@ -5,13 +5,13 @@ import (
 	"testing"
 	"time"
 
-	"github.com/selfware/selfware/api"
+	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/tree"
 )
 
 func TestWhyIsNewestFirstForAPerson(t *testing.T) {
 	at := time.Date(2030, 1, 2, 3, 12, 0, 0, time.Local)
-	y := api.Why{Decisions: []tree.Decision{{Sentence: "older"}, {Sentence: "newer", Count: 43}}, FirstAt: []time.Time{{}, at}}
+	y := apitype.Why{Decisions: []tree.Decision{{Sentence: "older"}, {Sentence: "newer", Count: 43}}, FirstAt: []time.Time{{}, at}}
 	for _, person := range []bool{true, false} {
 		var b strings.Builder
 		Why(&b, y, Style{Person: person})

@@ -12,7 +12,7 @@ import (
 
 	"golang.org/x/sys/unix"
 
-	"github.com/selfware/selfware/api"
+	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/api/client"
 	"github.com/selfware/selfware/internal/process/pty"
 	"github.com/selfware/selfware/view"
@@ -37,11 +37,11 @@ func newMockNode(t *testing.T) *mockNode {
 		case r.URL.Path == "/v1/exec":
 			n.exec(w, r)
 			return
-		case !known && r.Header.Get(api.HeaderKey) == "":
+		case !known && r.Header.Get(apitype.HeaderKey) == "":
 			t.Errorf("top asks %s %s", r.Method, r.URL)
 		case !known:
-			n.changes <- r.URL.Path + " " + r.Header.Get(api.HeaderBy) + " " + string(body)
-			answer = api.Done{Message: "Accepted"}
+			n.changes <- r.URL.Path + " " + r.Header.Get(apitype.HeaderBy) + " " + string(body)
+			answer = apitype.Done{Message: "Accepted"}
 		}
 		_ = json.NewEncoder(w).Encode(answer)
 	}))
@@ -148,7 +148,7 @@ func TestChildOnALostNodeIsNotShownAsRunning(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	_, c, err := fetchContent(t.Context(), cl, query{children: api.ChildQuery{Limit: 1}}, nil)
+	_, c, err := fetchContent(t.Context(), cl, query{children: apitype.ChildQuery{Limit: 1}}, nil)
 	if err != nil || c.page.Rows[0].Child.Status != "unknown" {
 		t.Errorf("%+v, %v", c.page.Rows, err)
 	}

@@ -12,7 +12,7 @@ import (
 
 	"github.com/cockroachdb/datadriven"
 
-	"github.com/selfware/selfware/api"
+	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/tree"
 	"github.com/selfware/selfware/view"
 )
@@ -26,7 +26,7 @@ type scene struct {
 	*model
 	said     string
 	list     view.Overview
-	children []api.ChildRow
+	children []apitype.ChildRow
 	err      error
 	sent     int
 }
@@ -39,33 +39,35 @@ func newScene(said string) *scene {
 			Remedies: []view.Remedy{{Text: "Start pay", Command: "selfware-node start pay", Action: "start", Target: "pay"}}},
 		{ID: "b", Severity: view.Watch, Node: "n3", Headline: "one more lost voter stops all decisions"},
 	}}
-	s.children = []api.ChildRow{{Severity: view.Act, Restarts: 3, Child: api.ChildStatus{Path: "pay/worker", Status: "failed", Since: ago, Reason: said, Budget: tree.Budget{Used: 2, Max: 2}}}}
+	s.children = []apitype.ChildRow{{Severity: view.Act, Restarts: 3, Child: apitype.ChildStatus{Path: "pay/worker", Status: "failed", Since: ago, Reason: said, Budget: tree.Budget{Used: 2, Max: 2}}}}
 	for i := range 468 {
-		s.children = append(s.children, api.ChildRow{CPU: 0.31, Memory: 231 << 20, MemoryLimit: 256 << 20, Restarts: i % 3,
-			Child: api.ChildStatus{Path: fmt.Sprint("shop/web/api-", i), Status: "running", Revision: 4, Node: "n2", Since: ago, Budget: tree.Budget{Used: i % 3, Max: 5}}})
+		s.children = append(s.children, apitype.ChildRow{CPU: 0.31, Memory: 231 << 20, MemoryLimit: 256 << 20, Restarts: i % 3,
+			Child: apitype.ChildStatus{Path: fmt.Sprint("shop/web/api-", i), Status: "running", Revision: 4, Node: "n2", Since: ago, Budget: tree.Budget{Used: i % 3, Max: 5}}})
 	}
 	s.answer()
 	return s
 }
 
 func (s *scene) answer() {
-	q, shop := s.currentQuery(), api.ChildRow{Child: api.ChildStatus{Path: "shop", Supervisor: true, Status: "running"}, Running: 468, Wanted: 468, Pool: true}
+	q, shop := s.currentQuery(), apitype.ChildRow{Child: apitype.ChildStatus{Path: "shop", Supervisor: true, Status: "running"}, Running: 468, Wanted: 468, Pool: true}
 	c := content{asked: q, loaded: true, offset: q.children.Offset}
-	all := slices.DeleteFunc(slices.Clone(s.children), func(r api.ChildRow) bool { return !matchesFilter(q.children.Filter+" "+q.children.Path, r.Child.Path) })
+	all := slices.DeleteFunc(slices.Clone(s.children), func(r apitype.ChildRow) bool {
+		return !matchesFilter(q.children.Filter+" "+q.children.Path, r.Child.Path)
+	})
 	if q.children.Supervisors {
-		all = []api.ChildRow{shop}
+		all = []apitype.ChildRow{shop}
 	}
-	c.page = api.ChildPage{Total: len(all), Rows: clampedSlice(all, c.offset, q.children.Limit)}
+	c.page = apitype.ChildPage{Total: len(all), Rows: clampedSlice(all, c.offset, q.children.Limit)}
 	for _, r := range append(all, shop) {
 		if r.Child.Path == q.children.Path {
 			c.page.Of = new(r)
-			c.why = api.Why{Child: r.Child, Decisions: []tree.Decision{{Verdict: tree.VerdictRestart, Cause: tree.Cause{Kind: tree.CauseCrash}, Sentence: s.said}}}
+			c.why = apitype.Why{Child: r.Child, Decisions: []tree.Decision{{Verdict: tree.VerdictRestart, Cause: tree.Cause{Kind: tree.CauseCrash}, Sentence: s.said}}}
 		}
 	}
-	c.nodeList = []api.NodeStatus{{ID: "1", Name: "n1", Status: "alive", Leader: true}, {ID: "3", Name: "n3", Status: "lost", Voter: true, Address: "10.0.0.3:7400", Version: "1.0", Reason: s.said}}
-	c.events = []api.Event{{Index: 1, At: now.Add(-24 * time.Hour), Node: "n3", Sentence: "node n3 is lost"}, {Index: 2, At: now, Path: "pay/worker", Sentence: s.said}}
+	c.nodeList = []apitype.NodeStatus{{ID: "1", Name: "n1", Status: "alive", Leader: true}, {ID: "3", Name: "n3", Status: "lost", Voter: true, Address: "10.0.0.3:7400", Version: "1.0", Reason: s.said}}
+	c.events = []apitype.Event{{Index: 1, At: now.Add(-24 * time.Hour), Node: "n3", Sentence: "node n3 is lost"}, {Index: 2, At: now, Path: "pay/worker", Sentence: s.said}}
 	s.applyContent(s.currentScreen(), s.list, c, s.err)
-	s.currentScreen().applyLog(logResult{asked: s.currentLogQuery(), lines: []api.LogLine{{Time: now, Text: s.said}, {Time: now, Text: "run 3 ends", Event: "end"}}})
+	s.currentScreen().applyLog(logResult{asked: s.currentLogQuery(), lines: []apitype.LogLine{{Time: now, Text: s.said}, {Time: now, Text: "run 3 ends", Event: "end"}}})
 	switch d := s.dialog; {
 	case d != nil && d.stage == awaitingDryRun:
 		p := view.Preview{Question: "Go on?", Sentence: "40 children stop.", Confirm: "Stop 40 children", Command: d.action.CommandLine(), Stops: 40}
@@ -75,7 +77,7 @@ func (s *scene) answer() {
 		s.applyActionResult(d, actionResult{preview: p})
 	case d != nil && d.stage == sending:
 		s.sent++
-		s.applyActionResult(d, actionResult{done: &api.Done{Message: "Accepted: " + d.action.CommandLine()}})
+		s.applyActionResult(d, actionResult{done: &apitype.Done{Message: "Accepted: " + d.action.CommandLine()}})
 	}
 	s.clampCursor()
 }

@@ -8,7 +8,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/selfware/selfware/api"
+	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/internal/process/execstream"
 )
 
@@ -17,7 +17,7 @@ func TestInputForARefusedShellIsNotTakenForKeys(t *testing.T) {
 	n.exec = func(w http.ResponseWriter, _ *http.Request) {
 		w.Header().Set("Content-Type", "application/problem+json")
 		w.WriteHeader(http.StatusForbidden)
-		_ = json.NewEncoder(w).Encode(api.Problem{Status: http.StatusForbidden, Code: api.CodeForbidden, Detail: "this needs the role admin"})
+		_ = json.NewEncoder(w).Encode(apitype.Problem{Status: http.StatusForbidden, Code: apitype.CodeForbidden, Detail: "this needs the role admin"})
 	}
 	err := n.atTerminal(t.Context(), t, func(step func(keys, want string)) {
 		step("xq\r", "this needs the role admin")
@@ -52,7 +52,7 @@ func TestImageWithoutAShellIsExplained(t *testing.T) {
 	s := newScene("")
 	s.keys("x")
 	fmt.Fprintln(&s.shell.firstOutput, `exec failed: unable to start container process: exec: "/bin/sh": stat /bin/sh: no such file or directory`)
-	s.applyShellResult(api.ExecTarget{Path: "pay/worker"}, execstream.Exit{Code: 255}, nil)
+	s.applyShellResult(apitype.ExecTarget{Path: "pay/worker"}, execstream.Exit{Code: 255}, nil)
 	if frame := strings.Join(s.renderFrame(false), "\n"); !strings.Contains(frame, "pay/worker has no /bin/sh") {
 		t.Error(frame)
 	}

@@ -16,7 +16,7 @@ import (
 
 	"golang.org/x/sys/unix"
 
-	"github.com/selfware/selfware/api"
+	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/internal/test/lab"
 	"github.com/selfware/selfware/internal/test/poll"
 )
@@ -87,7 +87,7 @@ func (n *node) apply(children ...string) {
 }
 
 // status is empty while the node does not answer.
-func status() (s api.Status) {
+func status() (s apitype.Status) {
 	_ = lab.Get(apiURL+"/status", &s)
 	return s
 }
@@ -106,7 +106,7 @@ func (n *node) until(what string, ok func() bool) {
 }
 
 // await waits until a child has a status, after at least so many restarts.
-func (n *node) await(id, want string, restarts int) (child api.ChildStatus) {
+func (n *node) await(id, want string, restarts int) (child apitype.ChildStatus) {
 	n.Helper()
 	n.until(id+" is "+want, func() bool {
 		for _, t := range status().Trees {

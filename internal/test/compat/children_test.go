@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/selfware/selfware/api"
+	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/internal/test/lab"
 	"github.com/selfware/selfware/internal/test/poll"
 )
@@ -23,7 +23,7 @@ func runScript(c *lab.Cluster, child, script string) string {
 // waitForOutput repeats a shell script inside a child until it succeeds with this output.
 func waitForOutput(c *lab.Cluster, child, want, script string) {
 	c.T.Helper()
-	c.Wait(fmt.Sprintf("the output of %q in %s", script, child), func(s api.Status) string {
+	c.Wait(fmt.Sprintf("the output of %q in %s", script, child), func(s apitype.Status) string {
 		if worker := lab.Workers(s)[child]; worker.Status != "running" {
 			return fmt.Sprintf("the child is %s (%s)", worker.Status, worker.Reason)
 		}
@@ -37,7 +37,7 @@ func waitForOutput(c *lab.Cluster, child, want, script string) {
 // waitForVersions waits until the instances of a child have these words in their file "version", in sorted order.
 func waitForVersions(c *lab.Cluster, child string, want ...string) {
 	c.T.Helper()
-	c.Wait("the versions of "+child, func(s api.Status) string {
+	c.Wait("the versions of "+child, func(s apitype.Status) string {
 		var got []string
 		for path, worker := range lab.Workers(s) {
 			if !strings.HasPrefix(path, child) {
@@ -57,7 +57,7 @@ func waitForVersions(c *lab.Cluster, child string, want ...string) {
 }
 
 // rolloutOf returns the update of a tree, or nil if it has none.
-func rolloutOf(s api.Status, tree string) *api.Rollout {
+func rolloutOf(s apitype.Status, tree string) *apitype.Rollout {
 	for _, t := range s.Trees {
 		if t.Name == tree {
 			return t.Rollout
@@ -69,7 +69,7 @@ func rolloutOf(s api.Status, tree string) *api.Rollout {
 // waitForPausedUpdate waits until the update of a tree has paused after one canary.
 func waitForPausedUpdate(c *lab.Cluster, tree string) {
 	c.T.Helper()
-	c.Wait("the paused update of "+tree, func(s api.Status) string {
+	c.Wait("the paused update of "+tree, func(s apitype.Status) string {
 		if r := rolloutOf(s, tree); r == nil || r.Status != "halted" || !r.Canary || r.Done != 1 {
 			return fmt.Sprintf("it is %+v", r)
 		}
@@ -79,7 +79,7 @@ func waitForPausedUpdate(c *lab.Cluster, tree string) {
 
 func waitForEndOfUpdate(c *lab.Cluster, tree string) {
 	c.T.Helper()
-	c.Wait("the end of the update of "+tree, func(s api.Status) string {
+	c.Wait("the end of the update of "+tree, func(s apitype.Status) string {
 		if r := rolloutOf(s, tree); r != nil {
 			return fmt.Sprintf("it is %+v", r)
 		}

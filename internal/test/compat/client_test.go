@@ -12,14 +12,14 @@ import (
 	"testing"
 	"time"
 
-	"github.com/selfware/selfware/api"
+	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/internal/test/lab"
 	"github.com/selfware/selfware/internal/test/poll"
 )
 
 // mayPass are answers after which a client sends the same request, with the same id,
 // again: the leader has changed, or the node that was asked ends.
-var mayPass = []string{api.CodeNoLeader, api.CodeUncertain, api.CodeUnreachable}
+var mayPass = []string{apitype.CodeNoLeader, apitype.CodeUncertain, apitype.CodeUnreachable}
 
 // client writes all the time, to all nodes in turn.
 type client struct {
@@ -125,7 +125,7 @@ func (c *client) do(a ask, n int) {
 func (c *client) try(node *lab.Node, a ask, id string) (code string, err error) {
 	r, err := http.NewRequest(a.method, node.API()+a.path, bytes.NewBufferString(a.body))
 	if err != nil {
-		return api.CodeBadRequest, err
+		return apitype.CodeBadRequest, err
 	}
 	r.Header.Set("Idempotency-Key", id)
 	r.Header.Set("Content-Type", "application/json")
@@ -141,11 +141,11 @@ func (c *client) try(node *lab.Node, a ask, id string) (code string, err error) 
 	if err != nil || res.StatusCode == http.StatusOK {
 		return "", err
 	}
-	var p api.Problem
+	var p apitype.Problem
 	if err := json.Unmarshal(body, &p); err != nil {
-		return api.CodeInternal, fmt.Errorf("%s: %s", res.Status, body)
+		return apitype.CodeInternal, fmt.Errorf("%s: %s", res.Status, body)
 	}
-	return cmp.Or(p.Code, api.CodeInternal), fmt.Errorf("%s: %s", p.Code, p.Detail)
+	return cmp.Or(p.Code, apitype.CodeInternal), fmt.Errorf("%s: %s", p.Code, p.Detail)
 }
 
 func (c *client) count(change func()) {

@@ -13,7 +13,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/selfware/selfware/api"
+	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/internal/test/lab"
 	"github.com/selfware/selfware/internal/test/poll"
 )
@@ -63,7 +63,7 @@ func start(t *testing.T, b build, children int) *mixed {
 		}
 	})
 	m.Submit(m.tree.text(0))
-	m.Wait("first start", func(s api.Status) string {
+	m.Wait("first start", func(s apitype.Status) string {
 		m.calm = m.untouched()
 		if missing := m.calmRuns(s); missing != "" || len(m.calm) == children {
 			return missing
@@ -90,7 +90,7 @@ func (m *mixed) versions() string {
 }
 
 // calmRuns says what keeps the children that nobody touches from running.
-func (m *mixed) calmRuns(s api.Status) string {
+func (m *mixed) calmRuns(s apitype.Status) string {
 	running := 0
 	for _, t := range s.Trees {
 		for _, child := range t.Children {
@@ -157,7 +157,7 @@ func (m *mixed) agentsBut(p *lab.Node) string {
 func (m *mixed) check() {
 	m.T.Helper()
 	written, _, _ := m.client.says()
-	m.Wait(m.versions(), func(s api.Status) string {
+	m.Wait(m.versions(), func(s apitype.Status) string {
 		m.leader = s.Cluster.Leader
 		now, _, _ := m.client.says()
 		if now < written+3 {
@@ -184,7 +184,7 @@ func (m *mixed) check() {
 	}
 }
 
-func (m *mixed) wrongVersion(s api.Status) string {
+func (m *mixed) wrongVersion(s apitype.Status) string {
 	for i, n := range s.Nodes {
 		if want := m.runs[m.Nodes[i]]; n.Version != want {
 			return fmt.Sprintf("%s says that it runs %s, not %s", n.Name, n.Version, want)
@@ -237,7 +237,7 @@ func (m *mixed) equal() error {
 }
 
 type hash struct {
-	api.Hash
+	apitype.Hash
 	node string
 }
 

@@ -13,7 +13,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/selfware/selfware/api"
+	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/fsm"
 	"github.com/selfware/selfware/internal/test/compat/frozen"
 	"github.com/selfware/selfware/internal/test/imagetest"
@@ -167,7 +167,7 @@ func (c *containers) killPasta(p *lab.Node) (path string) {
 			_ = syscall.Kill(pasta, syscall.SIGKILL) // the wait below checks the effect
 		}
 	}
-	c.Wait("the restart of "+path, func(s api.Status) string {
+	c.Wait("the restart of "+path, func(s apitype.Status) string {
 		if worker := lab.Workers(s)[path]; worker.Status != "running" || worker.PID == pid {
 			return fmt.Sprintf("it is %s with pid %d", worker.Status, worker.PID)
 		}
@@ -287,7 +287,7 @@ func (c *containers) requireEcho(conn net.Conn) {
 func (c *containers) mainProcesses() (lines []string) {
 	c.T.Helper()
 	const children = 5
-	c.Wait("the processes of box", func(s api.Status) string {
+	c.Wait("the processes of box", func(s apitype.Status) string {
 		workers := lab.Workers(s)
 		lines = slices.DeleteFunc(c.DescribeProcesses(), func(line string) bool {
 			path, _, _ := strings.Cut(line, " ")

@@ -5,7 +5,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/selfware/selfware/api"
+	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/internal/test/bug"
 	"github.com/selfware/selfware/internal/test/lab"
 )
@@ -39,7 +39,7 @@ func testCopiedFromReleased(t *testing.T, old, now build) {
 	c.Kill(p)
 	p.Bin, p.Env = odd.bin, []string{bug.Variable + "=charge-twice"}
 	c.Start(p)
-	c.Wait("the odd node to be back", func(s api.Status) string {
+	c.Wait("the odd node to be back", func(s apitype.Status) string {
 		for _, n := range s.Nodes {
 			if n.Name == p.Name && n.Version != odd.version {
 				return "it runs " + n.Version
@@ -50,8 +50,8 @@ func testCopiedFromReleased(t *testing.T, old, now build) {
 	c.Settled()
 	agent := c.AgentPID(p)
 	c.Submit(crashing)
-	c.Wait("the replica to be copied", func(api.Status) string {
-		var s api.Status
+	c.Wait("the replica to be copied", func(apitype.Status) string {
+		var s apitype.Status
 		if err := lab.Get(p.API()+"/v1/status?stale=true", &s); err != nil {
 			return err.Error()
 		}

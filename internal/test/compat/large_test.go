@@ -6,7 +6,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/selfware/selfware/api"
+	"github.com/selfware/selfware/api/apitype"
 )
 
 // large is a tree file of 3 MB. Another budget changes the file and restarts nobody.
@@ -34,7 +34,7 @@ func testLargeLog(t *testing.T, old, now build) {
 	for _, p := range m.inOrder(true) {
 		m.upgrade(p, now)
 	}
-	m.Wait("a snapshot on each node", func(api.Status) string {
+	m.Wait("a snapshot on each node", func(apitype.Status) string {
 		for _, p := range m.Nodes {
 			if all, _ := filepath.Glob(filepath.Join(p.Dir, "raft", "snapshots", "*", "meta.json")); len(all) == 0 {
 				return p.Name + " has none"

@@ -7,7 +7,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/selfware/selfware/api"
+	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/fsm"
 	"github.com/selfware/selfware/internal/test/lab"
 	"github.com/selfware/selfware/internal/test/poll"
@@ -25,7 +25,7 @@ func (m *mixed) finish(b build, level int) {
 
 func waitForLevel(c *lab.Cluster, level int) {
 	c.T.Helper()
-	c.Wait(fmt.Sprintf("level %d", level), func(s api.Status) string {
+	c.Wait(fmt.Sprintf("level %d", level), func(s apitype.Status) string {
 		if s.Cluster.Level != level {
 			return fmt.Sprintf("the cluster is at level %d", s.Cluster.Level)
 		}
@@ -110,7 +110,7 @@ func (m *mixed) secure() {
 		m.CLI(args...)
 		m.check()
 	}
-	var open api.Status
+	var open apitype.Status
 	if err := lab.Get(m.Nodes[0].API()+"/v1/status", &open); err != nil || open.Cluster.Open {
 		m.T.Errorf("the API is still open (%v)", err)
 	}

@@ -4,7 +4,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/selfware/selfware/api"
+	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/internal/test/lab"
 )
 
@@ -17,7 +17,7 @@ func TestLogsBetweenVersions(t *testing.T) {
 	c.Apply("name: t\nchildren: [{id: a, nodes: [n2], run: [sh, -c, 'echo hello; exec sleep 100000']}]")
 	prints := func(b build, at *lab.Node, want string, flags ...string) {
 		t.Helper()
-		c.Wait("the log", func(api.Status) string {
+		c.Wait("the log", func(apitype.Status) string {
 			out, errs, _ := lab.Run(t, b.bin, append([]string{"logs", "t/a", "--data", at.Dir}, flags...)...)
 			if out == want || out == "" && strings.Contains(errs, want) {
 				return ""

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"testing"
 
-	"github.com/selfware/selfware/api"
+	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/internal/test/lab"
 	"github.com/selfware/selfware/internal/test/need"
 )
@@ -23,7 +23,7 @@ func testKeeperGoesBack(t *testing.T, old, now build) {
 	cli := func(args ...string) { c.CLI(append(args, "--data", c.Nodes[0].Dir)...) }
 	await := func(processes int, statuses ...string) {
 		t.Helper()
-		c.Wait(fmt.Sprint(processes, statuses), func(s api.Status) string {
+		c.Wait(fmt.Sprint(processes, statuses), func(s apitype.Status) string {
 			var got []string
 			for _, ch := range s.Trees[0].Children {
 				if !ch.Supervisor {

@@ -10,7 +10,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/selfware/selfware/api"
+	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/fsm"
 	"github.com/selfware/selfware/internal/test/compat/frozen"
 	"github.com/selfware/selfware/internal/test/lab"
@@ -133,7 +133,7 @@ func startServices(t *testing.T, b build) *services {
 	for _, p := range s.Nodes {
 		s.addresses = append(s.addresses, p.IP+":17403", p.IP+":17404")
 	}
-	s.Wait("the ports", func(api.Status) string {
+	s.Wait("the ports", func(apitype.Status) string {
 		for _, address := range s.addresses {
 			conn, err := dialEcho(address)
 			if err != nil {
@@ -192,7 +192,7 @@ func (s *services) upgradeUnderLoad(p *lab.Node, b build) {
 
 func (s *services) awaitRelays(p *lab.Node, what string, reached func(pids []int) bool) {
 	s.T.Helper()
-	s.Wait(what, func(api.Status) string {
+	s.Wait(what, func(apitype.Status) string {
 		if pids := p.RelayPIDs(); !reached(pids) {
 			return fmt.Sprintf("%s: the relays of %s are %v", s.versions(), p.Name, pids)
 		}
@@ -224,7 +224,7 @@ func (s *services) raiseLevel(b build) {
 func (s *services) checkServices() {
 	s.T.Helper()
 	answered, ticks := s.traffic.counts(), len(s.tickRuns())
-	s.Wait(s.versions(), func(api.Status) string {
+	s.Wait(s.versions(), func(apitype.Status) string {
 		if err := s.traffic.err(); err != nil {
 			s.SkipIfStarved(err.Error()) // a port holds a connection only for a limited time
 			s.T.Fatalf("%s: %v", s.versions(), err)

@@ -10,7 +10,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/selfware/selfware/api"
+	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/cluster"
 	"github.com/selfware/selfware/cluster/raftstore"
 	"github.com/selfware/selfware/internal/test/compat/frozen"
@@ -131,7 +131,7 @@ func checkStoredTree(c *lab.Cluster, runs int) {
 	c.Settled()
 	p := c.Nodes[0]
 	web := http.Client{Timeout: poll.Deadline, Transport: &http.Transport{DisableKeepAlives: true}}
-	status := c.Wait("the stored tree", func(api.Status) string {
+	status := c.Wait("the stored tree", func(apitype.Status) string {
 		for _, address := range []string{storedPrefix + "100:17301", p.IP + ":17302"} {
 			response, err := web.Head("http://" + address)
 			if err != nil {
@@ -141,7 +141,7 @@ func checkStoredTree(c *lab.Cluster, runs int) {
 		}
 		return ""
 	})
-	jobs := make(map[string]api.JobStatus)
+	jobs := make(map[string]apitype.JobStatus)
 	for _, child := range status.Trees[0].Children {
 		if child.Job != nil {
 			jobs[child.Path] = *child.Job
@@ -153,7 +153,7 @@ func checkStoredTree(c *lab.Cluster, runs int) {
 	if out := c.CLI("run-job", "shop/report", "--data", p.Dir); out != "report db-password\n" {
 		c.T.Errorf("the job printed %q, want its secret", out)
 	}
-	c.Wait("the output of shop/api", func(api.Status) string {
+	c.Wait("the output of shop/api", func(apitype.Status) string {
 		out := c.CLI("logs", "shop/api", "-n", "1", "--data", p.Dir)
 		if out != "db-password signing-key "+storedPrefix+"100:17301\n" {
 			return fmt.Sprintf("it is %q, want both secrets and the address of shop/web", out)
@@ -166,7 +166,7 @@ func checkStoredTree(c *lab.Cluster, runs int) {
 // checkPlanIsEmpty checks that a file which a release has applied would change nothing if it were applied again.
 func checkPlanIsEmpty(c *lab.Cluster, release, file string) {
 	c.T.Helper()
-	var plan api.Plan
+	var plan apitype.Plan
 	out := c.CLI("plan", storedFile(release, file), "--json", "--data", c.Nodes[0].Dir)
 	if err := json.Unmarshal([]byte(out), &plan); err != nil || plan.New || len(plan.Changes) > 0 {
 		c.T.Errorf("the same file would change the stored tree (%v):\n%s", err, out)
@@ -212,7 +212,7 @@ func checkJSONFields(c *lab.Cluster, release string) {
 				args[i] = storedFile(release, args[i])
 			}
 		}
-		c.Wait("the fields of "+command+" --json", func(api.Status) string {
+		c.Wait("the fields of "+command+" --json", func(apitype.Status) string {
 			var value any
 			if err := json.Unmarshal([]byte(c.CLI(append([]string{"--data", c.Nodes[0].Dir}, args...)...)), &value); err != nil {
 				return err.Error()

@@ -12,7 +12,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/selfware/selfware/api"
+	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/fsm"
 	"github.com/selfware/selfware/internal/test/compat/frozen"
 	"github.com/selfware/selfware/internal/test/imagetest"
@@ -122,7 +122,7 @@ func checkExports(c *lab.Cluster, volumes ...string) {
 		name := "site/" + volume
 		if _, used := lab.Workers(c.Status())[name]; used {
 			c.CLI("stop", name, "--data", dir)
-			c.Wait("the stop of "+name, func(s api.Status) string {
+			c.Wait("the stop of "+name, func(s apitype.Status) string {
 				return strings.TrimSuffix(lab.Workers(s)[name].Status, "stopped")
 			})
 		}

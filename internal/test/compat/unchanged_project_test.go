@@ -6,7 +6,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/selfware/selfware/api"
+	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/fsm"
 	"github.com/selfware/selfware/internal/test/compat/frozen"
 	"github.com/selfware/selfware/internal/test/imagetest"
@@ -57,7 +57,7 @@ func testUnchangedProject(t *testing.T, release string) {
 	apply := []string{"apply", filepath.Join(c.dir, "compose.yaml"), "--safe", "--data", data}
 	c.CLI(apply...)
 	waitForOutput(c.Cluster, "shop/web", "", "echo upload >/media/upload && echo kept >/state.json/note")
-	before := lab.Workers(c.Wait("the failure of shop/mailer", func(s api.Status) string {
+	before := lab.Workers(c.Wait("the failure of shop/mailer", func(s apitype.Status) string {
 		if mailer := lab.Workers(s)["shop/mailer"]; mailer.Restarts == 0 {
 			return "it is " + mailer.Status
 		}

@@ -3,7 +3,7 @@ package compat
 import (
 	"testing"
 
-	"github.com/selfware/selfware/api"
+	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/internal/test/lab"
 	"github.com/selfware/selfware/internal/test/need"
 	"github.com/selfware/selfware/internal/test/poll"
@@ -56,7 +56,7 @@ children:
   - {id: daemon, env: MARK, run: [sh, -c, '(setsid sleep 100000 &); exec sleep 100000']}
 `)
 	const processes = 5
-	missing := func(api.Status) string {
+	missing := func(apitype.Status) string {
 		if n := len(c.Processes()); n != processes {
 			return "not all processes have begun"
 		}

@@ -7,7 +7,7 @@ import (
 	"path/filepath"
 	"testing"
 
-	"github.com/selfware/selfware/api"
+	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/cluster/raftstore"
 	"github.com/selfware/selfware/internal/test/compat/frozen"
 	"github.com/selfware/selfware/internal/test/lab"
@@ -17,7 +17,7 @@ import (
 // only in raft.db.
 func waitForLogFormat(c *lab.Cluster, p *lab.Node, wantWAL bool) {
 	c.T.Helper()
-	c.Wait("the format of the log of "+p.Name, func(api.Status) string {
+	c.Wait("the format of the log of "+p.Name, func(apitype.Status) string {
 		found, err := filepath.Glob(filepath.Join(p.Dir, "raft", "wal*"))
 		if wantWAL && len(found) == 1 && filepath.Base(found[0]) == "wal" || !wantWAL && len(found) == 0 {
 			return ""
@@ -96,7 +96,7 @@ func TestVersion02OpensInterruptedConversion(t *testing.T) {
 			t.Errorf("replay after %s: exit %d:\n%s%s", state.name, code, out, errOut)
 		}
 		c.Start(p)
-		c.Wait("the start after "+state.name, func(s api.Status) string {
+		c.Wait("the start after "+state.name, func(s apitype.Status) string {
 			if len(s.Trees) != i+1 {
 				return fmt.Sprintf("%d of %d trees", len(s.Trees), i+1)
 			}

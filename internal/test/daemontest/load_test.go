@@ -14,7 +14,7 @@ import (
 	"text/tabwriter"
 	"time"
 
-	"github.com/selfware/selfware/api"
+	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/internal/test/lab"
 	"github.com/selfware/selfware/internal/test/poll"
 )
@@ -245,7 +245,7 @@ func (a *app) listProblems() (kinds []string, out string) {
 func (a *app) watchProcesses(paths ...string) (requireSame func()) {
 	a.T.Helper()
 	before := lab.Workers(a.status())
-	maps.DeleteFunc(before, func(path string, _ api.ChildStatus) bool {
+	maps.DeleteFunc(before, func(path string, _ apitype.ChildStatus) bool {
 		return !slices.Contains(paths, path) && !slices.Contains(paths, filepath.Dir(path))
 	})
 	if len(before) < len(paths) {

@@ -9,7 +9,7 @@ import (
 	"syscall"
 	"testing"
 
-	"github.com/selfware/selfware/api"
+	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/internal/test/lab"
 	"github.com/selfware/selfware/keeper/leftover"
 )
@@ -104,7 +104,7 @@ func (m *machine) sh(script string) string {
 // expect waits until a script prints a text.
 func (m *machine) expect(script, want string) {
 	m.T.Helper()
-	m.Wait(script, func(api.Status) string {
+	m.Wait(script, func(apitype.Status) string {
 		if out, err := m.try(script); err != nil || !strings.Contains(out, want) {
 			return fmt.Sprintf("want %q, got %v\n%s", want, err, out)
 		}

@@ -9,7 +9,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/selfware/selfware/api"
+	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/internal/test/lab"
 	"github.com/selfware/selfware/internal/test/poll"
 )
@@ -175,7 +175,7 @@ func (s *site) apply(example string) {
 	s.sh("basename " + example + " >> /srv/trees; sw apply --wait --timeout 1m " + sources + "/examples/" + example + ".yaml")
 }
 
-func (s *site) status() (st api.Status) {
+func (s *site) status() (st apitype.Status) {
 	s.T.Helper()
 	if err := json.Unmarshal([]byte(s.sh("sw status --json")), &st); err != nil {
 		s.T.Fatal(err)

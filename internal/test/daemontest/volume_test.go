@@ -10,7 +10,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/selfware/selfware/api"
+	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/api/client"
 	"github.com/selfware/selfware/internal/test/lab"
 	"github.com/selfware/selfware/internal/test/poll"
@@ -147,7 +147,7 @@ func newSiteWithTree(t *testing.T, tree string) *site {
 }
 
 // volume returns a volume as a node lists it. Unlike a command, it is quick enough to follow the phases of a move.
-func (s *site) volume(asked *lab.Node, name string) (v api.Volume) {
+func (s *site) volume(asked *lab.Node, name string) (v apitype.Volume) {
 	s.T.Helper()
 	cl, err := client.New(client.Config{Socket: node.Socket(asked.Dir)})
 	if err != nil {
@@ -156,7 +156,7 @@ func (s *site) volume(asked *lab.Node, name string) (v api.Volume) {
 	defer cl.Close()
 	poll.NoError(s.T, "the volume "+name, func() error {
 		all, err := cl.Volumes(s.T.Context())
-		i := slices.IndexFunc(all, func(v api.Volume) bool { return v.Name == name })
+		i := slices.IndexFunc(all, func(v apitype.Volume) bool { return v.Name == name })
 		if i < 0 {
 			return fmt.Errorf("it is not listed (%v)", err)
 		}
@@ -238,7 +238,7 @@ func (s *site) killDuringMove(m move, plan killPlan, length time.Duration) (hit 
 }
 
 // waitForBank waits until all nodes are back, no move is under way, and PostgreSQL runs on the node of its volume.
-func (s *site) waitForBank() (v api.Volume) {
+func (s *site) waitForBank() (v apitype.Volume) {
 	s.T.Helper()
 	for _, n := range s.Nodes {
 		s.volume(n, bankVolume)

@@ -10,7 +10,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/selfware/selfware/api"
+	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/internal/test/lab"
 )
 
@@ -113,18 +113,18 @@ func (tm *team) mustRun(args ...string) *command {
 }
 
 // fetchTree returns the status of production, which is empty before the first deploy.
-func (tm *team) fetchTree() api.TreeStatus {
+func (tm *team) fetchTree() apitype.TreeStatus {
 	for _, tree := range tm.cluster.Status().Trees {
 		if tree.Name == "shop" {
 			return tree
 		}
 	}
-	return api.TreeStatus{}
+	return apitype.TreeStatus{}
 }
 
 // listInstances returns the workers of a service.
-func listInstances(tree api.TreeStatus, service string) []api.ChildStatus {
-	return slices.DeleteFunc(slices.Clone(tree.Children), func(child api.ChildStatus) bool {
+func listInstances(tree apitype.TreeStatus, service string) []apitype.ChildStatus {
+	return slices.DeleteFunc(slices.Clone(tree.Children), func(child apitype.ChildStatus) bool {
 		return child.Supervisor || child.Job != nil || !strings.HasPrefix(child.Path+"/", "shop/"+service+"/")
 	})
 }

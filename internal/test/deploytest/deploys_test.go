@@ -7,7 +7,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/selfware/selfware/api"
+	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/internal/test/poll"
 )
 
@@ -179,7 +179,7 @@ func (tm *team) acceptRelease(c commit, succeeded *command) {
 }
 
 // repeatApply applies the checkout again. The rule is broken if a worker has restarted since the status before.
-func (tm *team) repeatApply(r rule, before api.TreeStatus) (after api.TreeStatus) {
+func (tm *team) repeatApply(r rule, before apitype.TreeStatus) (after apitype.TreeStatus) {
 	apply := tm.mustRun("apply", "compose.yaml", "--wait", "--safe")
 	after = tm.fetchTree()
 	restarted := slices.DeleteFunc(listRestarted(before, after), func(path string) bool {
@@ -190,9 +190,9 @@ func (tm *team) repeatApply(r rule, before api.TreeStatus) (after api.TreeStatus
 }
 
 // listRestarted returns the workers that have another run than before. The cluster starts backups by itself.
-func listRestarted(before, after api.TreeStatus) (paths []string) {
+func listRestarted(before, after apitype.TreeStatus) (paths []string) {
 	for _, now := range after.Children {
-		isSameRun := func(old api.ChildStatus) bool { return old.Path == now.Path && old.Epoch == now.Epoch }
+		isSameRun := func(old apitype.ChildStatus) bool { return old.Path == now.Path && old.Epoch == now.Epoch }
 		if !now.Supervisor && now.Job == nil && !slices.ContainsFunc(before.Children, isSameRun) {
 			paths = append(paths, now.Path)
 		}

@@ -8,7 +8,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/selfware/selfware/api"
+	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/internal/test/poll"
 	"github.com/selfware/selfware/view"
 )
@@ -145,7 +145,7 @@ func (tm *team) runWithoutNodeOf(service string, meanwhile func()) {
 	tm.cluster.Kill(node)
 	tm.visitors.useNode(tm.cluster.RunningNodes()[0].IP)
 	isListed := tm.waitUntil(reportedWithin, func() bool {
-		return slices.ContainsFunc(tm.cluster.Status().Nodes, func(n api.NodeStatus) bool { return n.Status == "lost" })
+		return slices.ContainsFunc(tm.cluster.Status().Nodes, func(n apitype.NodeStatus) bool { return n.Status == "lost" })
 	})
 	tm.require(commandWorks, isListed, fmt.Sprintf("status does not show that %s is lost", node.Name))
 	tm.monitor.forgetProcesses(func(r report) bool { return r.node == node.Name })

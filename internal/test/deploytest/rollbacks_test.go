@@ -6,7 +6,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/selfware/selfware/api"
+	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/internal/test/poll"
 	"github.com/selfware/selfware/view"
 )
@@ -42,15 +42,15 @@ func (tm *team) judgeFailedUpdate(s step, faulty commit, apply *command) {
 }
 
 // fetchUpdate returns the update of production. Its status is empty if there is none.
-func (tm *team) fetchUpdate() api.Rollout {
+func (tm *team) fetchUpdate() apitype.Rollout {
 	if update := tm.fetchTree().Rollout; update != nil {
 		return *update
 	}
-	return api.Rollout{}
+	return apitype.Rollout{}
 }
 
 // waitForVerdictOn waits until the update to a faulty commit has failed, and gives a halt time to become a rollback.
-func (tm *team) waitForVerdictOn(faulty commit) (update api.Rollout) {
+func (tm *team) waitForVerdictOn(faulty commit) (update apitype.Rollout) {
 	tm.waitUntil(poll.Deadline, func() bool { return tm.fetchUpdate().Status != "updating" })
 	tm.waitUntil(haltPatience, func() bool {
 		update = tm.fetchUpdate()
@@ -61,7 +61,7 @@ func (tm *team) waitForVerdictOn(faulty commit) (update api.Rollout) {
 
 // explainHalt returns the manual's reason why the update to a faulty commit is not rolled back, or "". It has no case
 // for late crashes, because a version that crashes never listens, and so never passes its trial.
-func (tm *team) explainHalt(faulty commit, update api.Rollout) string {
+func (tm *team) explainHalt(faulty commit, update apitype.Rollout) string {
 	updatesVolume := faulty.Uploads != "none" || tm.head().Uploads != "none" || faulty.restartsDatabase(tm.head())
 	hasWebCrashed := faulty.Web == "crashes" && tm.monitor.hasWebStarted(faulty.Version)
 	switch {
@@ -98,7 +98,7 @@ func (tm *team) offersRevert(apply *command) bool {
 
 // waitForRollback waits until the rollback has finished and the last release serves. If it does not, the rule is broken.
 func (tm *team) waitForRollback(r rule) {
-	var update api.Rollout
+	var update apitype.Rollout
 	isOver := tm.waitUntil(poll.Deadline, func() bool {
 		update = tm.fetchUpdate()
 		return update.Status == "reverted" || tm.stage != upgraded && isRolledBack(update)

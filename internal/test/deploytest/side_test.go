@@ -5,7 +5,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/selfware/selfware/api"
+	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/internal/test/lab"
 )
 
@@ -41,7 +41,7 @@ func (tm *team) replaceWait(args []string) ([]string, *watch) {
 func (tm *team) watchChange(ctx context.Context, w *watch) (hasSucceeded bool) {
 	lastUnsettled := time.Now()
 	tm.waitUntil(w.limit, func() bool {
-		var tree api.TreeStatus
+		var tree apitype.TreeStatus
 		err := lab.Get(tm.visitors.nodeAPI()+"/v1/trees/shop", &tree)
 		if ctx.Err() != nil || w.hasFailed(tree) {
 			return true
@@ -64,7 +64,7 @@ func (tm *team) stopSideIfAwaited() {
 }
 
 // hasFailed reports whether the update is halted, or whether a rollback has replaced the revision of an apply.
-func (w *watch) hasFailed(tree api.TreeStatus) bool {
+func (w *watch) hasFailed(tree apitype.TreeStatus) bool {
 	if tree.Rollout == nil {
 		return false
 	}
@@ -72,13 +72,13 @@ func (w *watch) hasFailed(tree api.TreeStatus) bool {
 }
 
 // isRolledBack reports whether a rollback has finished, or waits only for the side service, which may never serve.
-func isRolledBack(update api.Rollout) bool {
+func isRolledBack(update apitype.Rollout) bool {
 	waitsOnlyForSide := update.Done == update.Total-1 && slices.Equal(update.Trying, []string{sidePath})
 	return update.Status == "reverted" || update.Status == "reverting" && waitsOnlyForSide
 }
 
-func isSettledExceptSide(tree api.TreeStatus) bool {
-	isBusy := func(child api.ChildStatus) bool {
+func isSettledExceptSide(tree apitype.TreeStatus) bool {
+	isBusy := func(child apitype.ChildStatus) bool {
 		isUp := slices.Contains([]string{"running", "finished", "stopped"}, child.Status) && child.NotReady == ""
 		return !isUp && !child.Supervisor && child.Job == nil && child.Path != sidePath
 	}

@@ -14,7 +14,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/selfware/selfware/api"
+	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/internal/test/imagetest"
 	"github.com/selfware/selfware/internal/test/lab"
 	"github.com/selfware/selfware/internal/test/poll"
@@ -192,7 +192,7 @@ func (tm *team) findMissingInstance() error {
 }
 
 // findServiceInWrongState returns an error unless each service runs, or is stopped if the team has stopped it.
-func (tm *team) findServiceInWrongState(tree api.TreeStatus) error {
+func (tm *team) findServiceInWrongState(tree apitype.TreeStatus) error {
 	for _, service := range []string{"web", "worker", "db", "side"} {
 		want := "running"
 		if tm.stopped[service] {

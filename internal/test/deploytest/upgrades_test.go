@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/selfware/selfware/api"
+	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/internal/test/lab"
 	"github.com/selfware/selfware/internal/test/poll"
 )
@@ -63,7 +63,7 @@ func (tm *team) upgradeNodes(s step) {
 }
 
 func (tm *team) finishUpgrade() {
-	var version api.Version
+	var version apitype.Version
 	err := lab.Get(tm.cluster.Nodes[0].API()+"/v1/version", &version)
 	tm.require(commandWorks, err == nil, fmt.Sprint("cannot read the version: ", err))
 	tm.mustRun("upgrade", "--finish", "--yes")

@@ -6,7 +6,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/selfware/selfware/api"
+	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/internal/test/lab"
 	"github.com/selfware/selfware/internal/test/poll"
 )
@@ -51,7 +51,7 @@ children:
 	for _, p := range others {
 		c.Start(p)
 	}
-	c.Wait("the restarts in the child's window", func(s api.Status) string {
+	c.Wait("the restarts in the child's window", func(s apitype.Status) string {
 		if len(s.Trees) == 0 || s.Trees[0].Children[0].Restarts != 2 {
 			return fmt.Sprintf("%+v", s.Trees)
 		}

@@ -10,7 +10,6 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/selfware/selfware/api"
 	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/internal/test/lab"
 	"github.com/selfware/selfware/internal/test/need"
@@ -51,7 +50,7 @@ func TestBackupIsRestoredAfterItsHomeIsLost(t *testing.T) {
 	const file = "edition: 2\nname: shop\nchildren: [{id: db, files: %q, run: [./run, %q], volumes: [data, wal], backup: {schedule: manual, max_pause: 20s}}]"
 	c.Apply(fmt.Sprintf(file, c.source, c.shared))
 	home, _ := c.homeAndOther()
-	written := filepath.Join(c.waitForVolume("its path", func(v api.Volume) bool { return v.Path != "" }).Path, "n")
+	written := filepath.Join(c.waitForVolume("its path", func(v apitype.Volume) bool { return v.Path != "" }).Path, "n")
 	var confirmed int
 	poll.Until(t, "a write", func() bool {
 		text, _ := os.ReadFile(written)
@@ -59,7 +58,7 @@ func TestBackupIsRestoredAfterItsHomeIsLost(t *testing.T) {
 		return confirmed > 0
 	})
 	c.backUp()
-	holder := c.waitForVolume("its backup", func(v api.Volume) bool { return v.Backup != nil }).Backup.Node
+	holder := c.waitForVolume("its backup", func(v apitype.Volume) bool { return v.Backup != nil }).Backup.Node
 
 	c.Kill(home)
 	c.expect("volumes restore shop/", "status")
@@ -91,8 +90,8 @@ func TestBackupsGoOnThroughPlannedChanges(t *testing.T) {
 	waitForBackup := func(on *lab.Node, version string) {
 		t.Helper()
 		c.waitForCounting(on, version)
-		before := c.waitForVolume("a backup", func(v api.Volume) bool { return v.Backup != nil }).Backup.At
-		c.waitForVolume("a newer backup on another node", func(v api.Volume) bool {
+		before := c.waitForVolume("a backup", func(v apitype.Volume) bool { return v.Backup != nil }).Backup.At
+		c.waitForVolume("a newer backup on another node", func(v apitype.Volume) bool {
 			return v.Backup != nil && v.Backup.At.After(before) && v.Backup.Node != on.Name
 		})
 	}

@@ -10,7 +10,7 @@ import (
 	"syscall"
 	"testing"
 
-	"github.com/selfware/selfware/api"
+	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/internal/test/lab"
 	"github.com/selfware/selfware/internal/test/loopback"
 	"github.com/selfware/selfware/internal/test/need"
@@ -247,7 +247,7 @@ func TestFullDisk(t *testing.T) {
 	c.Join(small)
 	c.Nodes[2] = small
 	c.Start(small)
-	c.Wait("n4 to vote", func(s api.Status) string {
+	c.Wait("n4 to vote", func(s apitype.Status) string {
 		for _, n := range s.Nodes {
 			if n.Name == "n4" && n.Voter && n.Status == "alive" {
 				return ""
@@ -263,7 +263,7 @@ func TestFullDisk(t *testing.T) {
 	if log, _ := os.ReadFile(c.LogFile(small)); !strings.Contains(string(log), "no space left") {
 		t.Errorf("the full node should say so; its log ends:\n%s", log[max(0, len(log)-2000):])
 	}
-	c.Wait("children elsewhere", func(s api.Status) string {
+	c.Wait("children elsewhere", func(s apitype.Status) string {
 		for path, child := range lab.Workers(s) {
 			if child.Status != "running" || child.Node == "n4" {
 				return fmt.Sprintf("%s is %s on %s", path, child.Status, child.Node)
@@ -274,7 +274,7 @@ func TestFullDisk(t *testing.T) {
 	if err := os.Remove(filler); err != nil {
 		t.Fatal(err)
 	}
-	c.Wait("n4 back", func(s api.Status) string {
+	c.Wait("n4 back", func(s apitype.Status) string {
 		for _, n := range s.Nodes {
 			if n.Name == "n4" && n.Status == "alive" {
 				return c.MissingChildren(s, []string{"good/a", "good/b"})

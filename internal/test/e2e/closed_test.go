@@ -14,7 +14,7 @@ import (
 
 	"golang.org/x/sys/unix"
 
-	"github.com/selfware/selfware/api"
+	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/internal/test/lab"
 	"github.com/selfware/selfware/internal/test/loopback"
 	"github.com/selfware/selfware/internal/test/need"
@@ -135,7 +135,7 @@ func TestNothingReadablePasses(t *testing.T) {
 		t.Error("the token is the same")
 	}
 	closed := recorded()
-	c.Wait("root asks in clear on the same machine", func(api.Status) string {
+	c.Wait("root asks in clear on the same machine", func(apitype.Status) string {
 		if !bytes.Contains(recorded()[len(closed):], []byte("canarytree")) || len(closed) < 50<<10 {
 			return fmt.Sprintf("the recording does not have that, after %d bytes", len(closed))
 		}
@@ -147,7 +147,7 @@ func TestNothingReadablePasses(t *testing.T) {
 		}
 	}
 	c.hidesTokens(token, strings.TrimPrefix(ci[1], "SELFWARE_CREDENTIAL="), asRoot("token"))
-	var epoch api.Epoch
+	var epoch apitype.Epoch
 	if err := lab.Get(worker.API()+"/v1/epoch/canarytree/edge", &epoch); err != nil || epoch.Node != worker.Name {
 		t.Errorf("a child of the worker node asks for its epoch: %+v, %v", epoch, err)
 	}
@@ -205,12 +205,12 @@ func TestLock(t *testing.T) {
 	c.CLI("lock", "--data", p.Dir)
 	c.piped("canaryvalue", nil, "secret", "set", "canarytree/key", "--data", p.Dir)
 	c.Submit(strings.Replace(edgeTree, "    needs: {zone: dmz}\n", "", 1))
-	allRun := func(s api.Status) string { return c.MissingChildren(s, both) }
+	allRun := func(s apitype.Status) string { return c.MissingChildren(s, both) }
 	c.Wait("both run", allRun)
 	c.Kill(p)
 	c.Start(p)
-	c.Wait("one waits", func(s api.Status) string {
-		if why := lab.Workers(s)[both[1]].Reason; s.Cluster.Lock != api.Locked || !strings.Contains(why, "waits for unlock") {
+	c.Wait("one waits", func(s apitype.Status) string {
+		if why := lab.Workers(s)[both[1]].Reason; s.Cluster.Lock != apitype.Locked || !strings.Contains(why, "waits for unlock") {
 			return s.Cluster.Lock + ": " + why
 		}
 		return c.MissingChildren(s, both[:1])

@@ -16,7 +16,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/selfware/selfware/api"
+	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/internal/test/guide"
 	"github.com/selfware/selfware/internal/test/lab"
 	"github.com/selfware/selfware/internal/test/loopback"
@@ -135,7 +135,7 @@ func checkTable(t *testing.T, script, table string) {
 }
 
 // checkHistory: it is the same cluster, and has forgotten no child and no restart.
-func checkHistory(t *testing.T, before, after api.Status) {
+func checkHistory(t *testing.T, before, after apitype.Status) {
 	t.Helper()
 	if before.Cluster.ID != after.Cluster.ID || before.Cluster.Index > after.Cluster.Index {
 		t.Errorf("the cluster was %+v and is %+v", before.Cluster, after.Cluster)
@@ -279,7 +279,7 @@ func (d *composed) healthy() {
 
 // settled waits until all nodes are alive and all workers run, and gives the
 // status.
-func (d *composed) settled() (s api.Status) {
+func (d *composed) settled() (s apitype.Status) {
 	d.t.Helper()
 	id := d.container("node1")
 	poll.Wait(d.t, "everything runs", func() string {
@@ -287,7 +287,7 @@ func (d *composed) settled() (s api.Status) {
 		if err != nil {
 			return fmt.Sprint(err, stderr)
 		}
-		s = api.Status{}
+		s = apitype.Status{}
 		if err := json.Unmarshal([]byte(out), &s); err != nil {
 			return err.Error()
 		}
@@ -296,7 +296,7 @@ func (d *composed) settled() (s api.Status) {
 	return s
 }
 
-func unsettled(s api.Status) string {
+func unsettled(s apitype.Status) string {
 	if len(s.Nodes) != len(composeNodes) || len(lab.Workers(s)) == 0 {
 		return fmt.Sprintf("%d nodes, %d workers", len(s.Nodes), len(lab.Workers(s)))
 	}

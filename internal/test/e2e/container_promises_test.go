@@ -8,7 +8,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/selfware/selfware/api"
+	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/internal/test/imagetest"
 	"github.com/selfware/selfware/internal/test/lab"
 	"github.com/selfware/selfware/internal/test/need"
@@ -85,7 +85,7 @@ func (c withPort) requireTurns(what string, instances int, begin func()) {
 	c.T.Helper()
 	before := lab.Workers(c.Status())
 	begin()
-	c.Wait("the end of "+what, func(s api.Status) string {
+	c.Wait("the end of "+what, func(s apitype.Status) string {
 		replaced, outOfService := 0, 0
 		for path, child := range lab.Workers(s) {
 			if child.Epoch != before[path].Epoch {

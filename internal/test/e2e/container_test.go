@@ -10,7 +10,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/selfware/selfware/api"
+	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/internal/container/layout"
 	"github.com/selfware/selfware/internal/process/cgroupfs"
 	"github.com/selfware/selfware/internal/test/imagetest"
@@ -134,7 +134,7 @@ func (c *cluster) requireContainersSurviveAgents(server, client *lab.Node) {
 func (c *cluster) waitForUsage(path string, processes int) {
 	c.T.Helper()
 	poll.Wait(c.T, "the usage of "+path, func() string {
-		var nodes []api.NodeUsage
+		var nodes []apitype.NodeUsage
 		err := lab.Get(c.Nodes[0].API()+"/v1/usage?path="+path, &nodes)
 		for _, n := range nodes {
 			if len(n.Children) == 1 && n.Children[0].Processes == processes && n.Children[0].Memory > 0 {

@@ -10,7 +10,7 @@ import (
 	"syscall"
 	"testing"
 
-	"github.com/selfware/selfware/api"
+	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/internal/test/lab"
 	"github.com/selfware/selfware/internal/test/need"
 	"github.com/selfware/selfware/internal/test/poll"
@@ -105,12 +105,12 @@ func (c *counterCluster) expect(want string, args ...string) {
 }
 
 // waitForVolume waits until counterVolume meets a condition.
-func (c *counterCluster) waitForVolume(what string, holds func(api.Volume) bool) (v api.Volume) {
+func (c *counterCluster) waitForVolume(what string, holds func(apitype.Volume) bool) (v apitype.Volume) {
 	c.T.Helper()
 	poll.Wait(c.T, what, func() string {
-		var all []api.Volume
+		var all []apitype.Volume
 		err := lab.Get(c.RunningNodes()[0].API()+"/v1/volumes", &all)
-		i := slices.IndexFunc(all, func(v api.Volume) bool { return v.Name == counterVolume })
+		i := slices.IndexFunc(all, func(v apitype.Volume) bool { return v.Name == counterVolume })
 		if i < 0 || !holds(all[i]) {
 			return fmt.Sprintf("the volumes are %+v (%v)", all, err)
 		}
@@ -122,7 +122,7 @@ func (c *counterCluster) waitForVolume(what string, holds func(api.Volume) bool)
 
 func (c *counterCluster) homeAndOther() (home, other *lab.Node) {
 	c.T.Helper()
-	home = c.Node(c.waitForVolume("the volume", func(v api.Volume) bool { return v.Status == "ready" }).Node)
+	home = c.Node(c.waitForVolume("the volume", func(v apitype.Volume) bool { return v.Status == "ready" }).Node)
 	return home, c.Nodes[(slices.Index(c.Nodes, home)+1)%len(c.Nodes)]
 }
 
@@ -140,7 +140,7 @@ func (c *counterCluster) acknowledged() []string {
 func (c *counterCluster) waitForCounting(on *lab.Node, version string) {
 	c.T.Helper()
 	before := len(c.acknowledged())
-	c.Wait(version+" to count on "+on.Name, func(s api.Status) string {
+	c.Wait(version+" to count on "+on.Name, func(s apitype.Status) string {
 		lines, db := c.acknowledged(), lab.Workers(s)[counterPath]
 		if len(lines) == before || !strings.HasSuffix(lines[len(lines)-1], " "+on.Name+" "+version+"\n") || db.Status != "running" {
 			return fmt.Sprintf("the last line is %q, and the child is %+v", lines[max(0, len(lines)-1):], db)
@@ -166,7 +166,7 @@ func (c *counterCluster) checkCounts() {
 func (c *counterCluster) holdMove(to *lab.Node, phase string) (release func()) {
 	c.T.Helper()
 	waitForPhase := func(phase string) {
-		c.waitForVolume("the phase "+phase, func(v api.Volume) bool { return v.Transfer != nil && v.Transfer.Phase == phase })
+		c.waitForVolume("the phase "+phase, func(v apitype.Volume) bool { return v.Transfer != nil && v.Transfer.Phase == phase })
 	}
 	letProgramExit := func() { c.remove(filepath.Join(c.shared, "hold")) }
 	c.leadElsewhere(to)

@@ -9,7 +9,7 @@ import (
 	"sync"
 	"testing"
 
-	"github.com/selfware/selfware/api"
+	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/internal/test/bug"
 	"github.com/selfware/selfware/internal/test/lab"
 	"github.com/selfware/selfware/internal/test/need"
@@ -60,7 +60,7 @@ func TestDivergedReplicaIsCopied(t *testing.T) {
 	c.Settled()
 	c.CLI("raft", "transfer", odd.Name, "--data", c.Nodes[0].Dir)
 	c.differs(odd, said)
-	c.Wait("another to lead", func(s api.Status) string {
+	c.Wait("another to lead", func(s apitype.Status) string {
 		if s.Cluster.Leader == odd.Name || s.Cluster.Leader == "" {
 			return "the leader is " + s.Cluster.Leader
 		}
@@ -68,7 +68,7 @@ func TestDivergedReplicaIsCopied(t *testing.T) {
 	})
 
 	c.CLI("delete", "crashing", "--data", c.Nodes[0].Dir)
-	c.Wait("all replicas to be equal", func(api.Status) string { return c.sameHash() })
+	c.Wait("all replicas to be equal", func(apitype.Status) string { return c.sameHash() })
 	if len(before) != 4 {
 		t.Fatalf("want four processes, have %q", before)
 	}
@@ -98,7 +98,7 @@ func TestNoMajorityIsEndedByHand(t *testing.T) {
 		}
 	}
 	c.Submit(crashingTree)
-	c.Wait("nothing to be decided", func(s api.Status) string {
+	c.Wait("nothing to be decided", func(s apitype.Status) string {
 		if s.Cluster.Undecided == "" {
 			return "it is"
 		}
@@ -129,7 +129,7 @@ func (c *cluster) steady() []string {
 // was said before.
 func (c *cluster) differs(odd *lab.Node, before string) (said string) {
 	c.T.Helper()
-	c.Wait(odd.Name+" to say what differed", func(s api.Status) string {
+	c.Wait(odd.Name+" to say what differed", func(s apitype.Status) string {
 		for _, n := range s.Nodes {
 			if n.Name == odd.Name && strings.Contains(n.Replica, "replaced with the leader's: ") && n.Replica != before {
 				said = n.Replica
@@ -143,9 +143,9 @@ func (c *cluster) differs(odd *lab.Node, before string) (said string) {
 
 // sameHash says which nodes have another state at the same entry, or are not at it.
 func (c *cluster) sameHash() string {
-	var first api.Hash
+	var first apitype.Hash
 	for i, p := range c.Nodes {
-		var h api.Hash
+		var h apitype.Hash
 		if err := lab.Get(p.API()+"/v1/hash", &h); err != nil {
 			return err.Error()
 		}

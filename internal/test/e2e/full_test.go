@@ -10,7 +10,7 @@ import (
 	"syscall"
 	"testing"
 
-	"github.com/selfware/selfware/api"
+	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/internal/shipping/store/host"
 	"github.com/selfware/selfware/internal/test/lab"
 	"github.com/selfware/selfware/internal/test/need"
@@ -51,7 +51,7 @@ func TestFullDiskUnderANode(t *testing.T) {
 	c.KillAgent(p)
 	isNow := func(health string) {
 		t.Helper()
-		c.Wait("n3 is "+health, func(s api.Status) string {
+		c.Wait("n3 is "+health, func(s apitype.Status) string {
 			for _, n := range s.Nodes {
 				if n.Name == p.Name && n.Health != health {
 					return "it is " + n.Health

@@ -5,7 +5,7 @@ import (
 	"net"
 	"testing"
 
-	"github.com/selfware/selfware/api"
+	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/internal/test/lab"
 )
 
@@ -27,7 +27,7 @@ func TestUpgradesCostChildrenNothing(t *testing.T) {
 	c.Stop(node)
 	c.Start(node)
 	c.settledOn("stop and start", paths)
-	var why api.Why
+	var why apitype.Why
 	if err := json.Unmarshal([]byte(c.CLI("why", paths[1], "--json", "--data", node.Dir)), &why); err != nil {
 		t.Fatal(err)
 	}

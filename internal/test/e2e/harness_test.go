@@ -4,7 +4,7 @@ import (
 	"syscall"
 	"testing"
 
-	"github.com/selfware/selfware/api"
+	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/internal/test/lab"
 )
 
@@ -24,9 +24,9 @@ func startCluster(t *testing.T, nodes int, profile string) *cluster {
 }
 
 // waitForChildren waits until each of the paths runs, with exactly one process.
-func (c *cluster) waitForChildren(what string, paths ...string) api.Status {
+func (c *cluster) waitForChildren(what string, paths ...string) apitype.Status {
 	c.T.Helper()
-	return c.Wait(what, func(s api.Status) string { return c.MissingChildren(s, paths) })
+	return c.Wait(what, func(s apitype.Status) string { return c.MissingChildren(s, paths) })
 }
 
 func kill9(t *testing.T, pid int) {

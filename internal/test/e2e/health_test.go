@@ -7,7 +7,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/selfware/selfware/api"
+	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/internal/test/lab"
 )
 
@@ -28,7 +28,7 @@ func TestHungChildIsListedUntilItExits(t *testing.T) {
 	const reason = "its liveness check failed: test exited with 1"
 	expectListed := func() {
 		t.Helper()
-		c.Wait("the worker to be listed", func(api.Status) string {
+		c.Wait("the worker to be listed", func(apitype.Status) string {
 			out, _, code := lab.Run(t, c.Bin, "status", "--check", "--data", data)
 			if code == 0 || !strings.Contains(out, reason) || !strings.Contains(out, "shorter grace") || strings.Contains(out, "selfware-node restart") {
 				return out
@@ -46,7 +46,7 @@ func TestHungChildIsListedUntilItExits(t *testing.T) {
 	c.CLI("upgrade", "--data", data, "--binary", c.Bin)
 	expectListed()
 	c.Submit(file("10ms"))
-	c.Wait("another run", func(s api.Status) string {
+	c.Wait("another run", func(s apitype.Status) string {
 		if w := lab.Workers(s)["shop/worker"]; w.Restarts != 1 || w.Status != "running" || w.NotReady != "" {
 			return fmt.Sprintf("%+v", w)
 		}

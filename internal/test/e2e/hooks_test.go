@@ -8,7 +8,7 @@ import (
 	"syscall"
 	"testing"
 
-	"github.com/selfware/selfware/api"
+	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/internal/test/poll"
 )
 
@@ -38,7 +38,7 @@ children:
 		if err := os.WriteFile(filepath.Join(dir, "conf"), []byte(conf), 0o644); err != nil {
 			t.Fatal(err)
 		}
-		c.Wait(want, func(api.Status) string {
+		c.Wait(want, func(apitype.Status) string {
 			if got := trace(); !strings.HasSuffix(got, want) {
 				return "the trace is " + got
 			}

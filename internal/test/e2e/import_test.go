@@ -6,7 +6,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/selfware/selfware/api"
+	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/internal/test/lab"
 	"github.com/selfware/selfware/internal/test/need"
 )
@@ -24,7 +24,7 @@ func (c *cluster) putImported(name, dir, file, text string) {
 // untilPrinted repeats a command until its output has a text.
 func (c *cluster) untilPrinted(want string, args ...string) {
 	c.T.Helper()
-	c.Wait(want, func(api.Status) string {
+	c.Wait(want, func(apitype.Status) string {
 		if out, errs, _ := lab.Run(c.T, c.Bin, append(args, "--data", c.Nodes[0].Dir)...); !strings.Contains(out, want) {
 			return "it prints " + out + errs
 		}

@@ -9,7 +9,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/selfware/selfware/api"
+	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/internal/test/lab"
 )
 
@@ -32,14 +32,14 @@ func TestJobs(t *testing.T) {
 	c.Submit(fmt.Sprintf(jobTree, ticks, leader.Name, other.Name), "--wait")
 	c.runJobs(other)
 	c.CLI("run-job", "--data", other.Dir, "--detach", "shop/sh", "exec sleep 1000")
-	last := func(s api.Status, path string) api.JobRun {
-		return append(lab.Workers(s)[path].Job.Runs, api.JobRun{})[0]
+	last := func(s apitype.Status, path string) apitype.JobRun {
+		return append(lab.Workers(s)[path].Job.Runs, apitype.JobRun{})[0]
 	}
-	before := c.Wait("the run has started", func(s api.Status) string {
+	before := c.Wait("the run has started", func(s apitype.Status) string {
 		return strings.TrimPrefix(last(s, "shop/sh").Status, "running")
 	})
 	c.Kill(leader)
-	s := c.Wait("it has failed, and the schedule goes on", func(s api.Status) string {
+	s := c.Wait("it has failed, and the schedule goes on", func(s apitype.Status) string {
 		if lost, tick := last(s, "shop/sh"), last(s, "shop/tick"); lost.Status != "failed" || len(lost.Attempts) != 1 || !tick.Started.After(lost.Ended) || tick.ExitCode == nil {
 			return fmt.Sprintf("%+v, %+v", lost, tick)
 		}
@@ -75,8 +75,10 @@ func (c *cluster) runJobs(at *lab.Node) {
 // of its own.
 func (c *cluster) oneProcessEach(at *lab.Node, file string) {
 	c.CLI("stop", "shop/tick", "--data", at.Dir)
-	c.Wait("the job is stopped", func(s api.Status) string { return strings.TrimPrefix(lab.Workers(s)["shop/tick"].Status, "stopped") })
-	var why api.Why
+	c.Wait("the job is stopped", func(s apitype.Status) string {
+		return strings.TrimPrefix(lab.Workers(s)["shop/tick"].Status, "stopped")
+	})
+	var why apitype.Why
 	if err := lab.Get(at.API()+"/v1/why?path=shop/tick", &why); err != nil {
 		c.T.Fatal(err)
 	}

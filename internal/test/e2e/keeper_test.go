@@ -9,7 +9,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/selfware/selfware/api"
+	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/internal/test/lab"
 	"github.com/selfware/selfware/internal/test/need"
 	"github.com/selfware/selfware/internal/test/patch"
@@ -34,7 +34,7 @@ func keptTree() (text string, paths []string) {
 // settledWithAllVoters waits until all nodes vote and the cluster has settled.
 func (c *cluster) settledWithAllVoters() {
 	c.T.Helper()
-	c.Wait("all nodes to vote", func(s api.Status) string { return lab.MissingVoters(s, len(c.Nodes)) })
+	c.Wait("all nodes to vote", func(s apitype.Status) string { return lab.MissingVoters(s, len(c.Nodes)) })
 	c.Settled()
 }
 
@@ -153,7 +153,7 @@ func TestPausedAgent(t *testing.T) {
 		return err == nil && i%4 == 0
 	}
 	moved := 0
-	c.Wait("exclusive children elsewhere", func(s api.Status) string {
+	c.Wait("exclusive children elsewhere", func(s apitype.Status) string {
 		seen := make(map[string]int)
 		for _, l := range c.Processes() {
 			if exclusive(l.Path) {
@@ -201,7 +201,7 @@ func TestExclusiveChildrenEndWithTheirKeeper(t *testing.T) {
 	c.Apply(escapingTree)
 	paths := []string{"kept/wrapped", "kept/nobody", "kept/daemon"}
 	for range 3 {
-		s := c.Wait("all nodes and children", func(s api.Status) string {
+		s := c.Wait("all nodes and children", func(s apitype.Status) string {
 			for _, path := range paths {
 				if lab.Workers(s)[path].Status != "running" {
 					return path + " does not run"
@@ -212,7 +212,7 @@ func TestExclusiveChildrenEndWithTheirKeeper(t *testing.T) {
 		home := lab.Workers(s)["kept/wrapped"].Node
 		victim := c.Node(home)
 		c.Kill(victim)
-		c.Wait("the children run elsewhere", func(s api.Status) string {
+		c.Wait("the children run elsewhere", func(s apitype.Status) string {
 			epochs := make(map[string]string)
 			for _, l := range c.Processes() {
 				if other := epochs[l.Path]; other != "" && other != l.Epoch {

@@ -7,7 +7,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/selfware/selfware/api"
+	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/internal/test/need"
 	"github.com/selfware/selfware/internal/test/seed"
 )
@@ -18,7 +18,7 @@ func TestKills(t *testing.T) {
 	c := startCluster(t, 3, "fast")
 	text, paths := shopTree(9)
 	c.Apply(text)
-	c.Wait("first start", func(s api.Status) string { return c.MissingChildren(s, paths) })
+	c.Wait("first start", func(s apitype.Status) string { return c.MissingChildren(s, paths) })
 
 	rng := seed.Rand(t)
 	kills := need.Size(3, 24)
@@ -34,7 +34,7 @@ func TestKills(t *testing.T) {
 		}
 		began := time.Now()
 		c.Kill(victim)
-		c.Wait(fmt.Sprintf("round %d: all children after %s died", round, victim.Name), func(s api.Status) string {
+		c.Wait(fmt.Sprintf("round %d: all children after %s died", round, victim.Name), func(s apitype.Status) string {
 			for _, n := range s.Nodes {
 				if n.Name == victim.Name && n.Status != "lost" {
 					return victim.Name + " is still " + n.Status
@@ -46,7 +46,7 @@ func TestKills(t *testing.T) {
 		c.Start(victim)
 		c.settledWithAllVoters()
 	}
-	c.Wait("end", func(s api.Status) string { return c.MissingChildren(s, paths) })
+	c.Wait("end", func(s apitype.Status) string { return c.MissingChildren(s, paths) })
 	slices.Sort(times)
 	t.Logf("%d kills, %d of the leader: recovered in %v (median), %v (max)", kills, leaders, times[kills/2].Round(time.Millisecond), times[kills-1].Round(time.Millisecond))
 }

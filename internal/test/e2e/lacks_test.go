@@ -7,7 +7,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/selfware/selfware/api"
+	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/internal/test/lab"
 )
 
@@ -46,7 +46,7 @@ children:
 children:
   - {id: a, run: [only-two, "100000"], each_node: true, env: MARK}
 `)
-	c.Wait("two instances, and one that waits", func(s api.Status) string {
+	c.Wait("two instances, and one that waits", func(s apitype.Status) string {
 		one, two, three := s.Trees[0].Children[0], s.Trees[0].Children[1], s.Trees[0].Children[2]
 		if one.Status != "pending" || two.Status != "running" || three.Status != "running" {
 			return fmt.Sprintf("%+v", s.Trees[0].Children)
@@ -54,7 +54,7 @@ children:
 		return ""
 	})
 	install(first)
-	c.Wait("the third instance", func(s api.Status) string {
+	c.Wait("the third instance", func(s apitype.Status) string {
 		return c.MissingChildren(s, []string{"each/a/n1", "each/a/n2", "each/a/n3"})
 	})
 	c.Submit(`name: typo
@@ -62,7 +62,7 @@ restart_policy: {max_restarts: 2, backoff: {fixed: 0s}}
 children:
   - {id: a, run: [only-tow, "100000"]}
 `)
-	c.Wait("the other tree to fail", func(s api.Status) string {
+	c.Wait("the other tree to fail", func(s apitype.Status) string {
 		tree := s.Trees[2]
 		if tree.Status != "failed" {
 			return tree.Status

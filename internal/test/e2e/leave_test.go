@@ -7,7 +7,7 @@ import (
 	"slices"
 	"testing"
 
-	"github.com/selfware/selfware/api"
+	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/internal/test/lab"
 	"github.com/selfware/selfware/internal/test/need"
 )
@@ -35,7 +35,7 @@ children:
 		if code := c.WaitForExit(leader); code != 0 {
 			t.Fatalf("%s has left with exit code %d", leader.Name, code)
 		}
-		c.Wait("the rest to run everything with one voter", func(s api.Status) string {
+		c.Wait("the rest to run everything with one voter", func(s apitype.Status) string {
 			if n := lab.Voters(s); len(n) != 1 {
 				return fmt.Sprint("voters: ", n)
 			}
@@ -50,7 +50,7 @@ children:
 	}
 	c.Join(second)
 	c.Start(second)
-	c.Wait("a copy of everything", func(s api.Status) string {
+	c.Wait("a copy of everything", func(s apitype.Status) string {
 		for _, n := range s.Nodes {
 			if n.Copy != nil && n.Copy.Lacks != nil && *n.Copy.Lacks == 0 {
 				return ""
@@ -62,7 +62,7 @@ children:
 	c.Stop(second)
 	c.CLI("recover", "--data", second.Dir, "--yes")
 	c.Start(second)
-	c.Wait("the copy to run everything", func(s api.Status) string { return c.MissingChildren(s, all) })
+	c.Wait("the copy to run everything", func(s apitype.Status) string { return c.MissingChildren(s, all) })
 	c.Start(first)
 	c.WaitForExit(first) // the lost voter must not go on beside the recovered cluster
 	if text, err := os.ReadFile(twice); err == nil {

@@ -12,7 +12,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/selfware/selfware/api"
+	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/internal/test/lab"
 	"github.com/selfware/selfware/internal/test/need"
 )
@@ -59,14 +59,14 @@ func TestCostOfARestartOnDisk(t *testing.T) {
 
 // settledWithout waits until the child runs as another process, and all nodes have applied that.
 func (c *cluster) settledWithout(pid int) {
-	c.Wait("the restart", func(s api.Status) string {
+	c.Wait("the restart", func(s apitype.Status) string {
 		if runs := c.Processes(); len(runs) != 1 || runs[0].PID == pid {
 			return fmt.Sprint("processes: ", runs)
 		}
 		if why := c.MissingChildren(s, []string{"cost/a"}); why != "" {
 			return why
 		}
-		at := make([]api.Hash, len(c.Nodes))
+		at := make([]apitype.Hash, len(c.Nodes))
 		for i, p := range c.Nodes {
 			if err := lab.Get(p.API()+"/v1/hash", &at[i]); err != nil || at[i].Index != at[0].Index {
 				return fmt.Sprint(at, err)

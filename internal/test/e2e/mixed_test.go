@@ -8,7 +8,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/selfware/selfware/api"
+	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/function"
 	"github.com/selfware/selfware/internal/test/lab"
 	"github.com/selfware/selfware/node"
@@ -53,7 +53,7 @@ func TestMixedCluster(t *testing.T) {
 		programs[name] = n
 		t.Cleanup(func() { n.Close() })
 	}
-	c.Wait("all five vote", func(s api.Status) string { return lab.MissingVoters(s, 5) })
+	c.Wait("all five vote", func(s apitype.Status) string { return lab.MissingVoters(s, 5) })
 	c.Apply(mixedTree)
 	before := c.mixed(nil)
 	if l := c.Processes(); len(l) != 1 || l[0].Path != "mixed/middle" {
@@ -61,7 +61,7 @@ func TestMixedCluster(t *testing.T) {
 	}
 
 	kill9(t, before["mixed/middle"].PID)
-	after := c.mixed(func(now map[string]api.ChildStatus) string {
+	after := c.mixed(func(now map[string]apitype.ChildStatus) string {
 		if now["mixed/last"].Epoch == before["mixed/last"].Epoch {
 			return "mixed/last has not restarted"
 		}
@@ -80,7 +80,7 @@ func TestMixedCluster(t *testing.T) {
 	stuck("status")
 	stuck("why", "deaf/one")
 	close(free)
-	c.Wait("deaf/one has returned", func(s api.Status) string {
+	c.Wait("deaf/one has returned", func(s apitype.Status) string {
 		if st := s.Trees[0].Children[0]; st.Path != "deaf/one" || st.Status != "stopped" {
 			return fmt.Sprintf("%+v", st)
 		}
@@ -90,7 +90,7 @@ func TestMixedCluster(t *testing.T) {
 	if err := programs[gone].Close(); err != nil {
 		t.Error(err)
 	}
-	c.mixed(func(now map[string]api.ChildStatus) string {
+	c.mixed(func(now map[string]apitype.ChildStatus) string {
 		if now["mixed/last"].Node == gone {
 			return "mixed/last is still on " + gone
 		}
@@ -99,11 +99,11 @@ func TestMixedCluster(t *testing.T) {
 }
 
 // mixed waits until all of the tree runs where it can, and check finds nothing missing.
-func (c *cluster) mixed(check func(map[string]api.ChildStatus) string) map[string]api.ChildStatus {
+func (c *cluster) mixed(check func(map[string]apitype.ChildStatus) string) map[string]apitype.ChildStatus {
 	c.T.Helper()
-	var now map[string]api.ChildStatus
-	c.Wait("all run where they can", func(s api.Status) string {
-		now = make(map[string]api.ChildStatus)
+	var now map[string]apitype.ChildStatus
+	c.Wait("all run where they can", func(s apitype.Status) string {
+		now = make(map[string]apitype.ChildStatus)
 		for _, child := range s.Trees[len(s.Trees)-1].Children {
 			now[child.Path] = child
 			if program := strings.HasPrefix(child.Node, "p"); child.Status != "running" || program != (child.Path != "mixed/middle") {

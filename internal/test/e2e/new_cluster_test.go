@@ -7,7 +7,7 @@ import (
 	"sync"
 	"testing"
 
-	"github.com/selfware/selfware/api"
+	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/internal/test/lab"
 	"github.com/selfware/selfware/internal/test/poll"
 )
@@ -20,7 +20,7 @@ func TestCommandsBeforeTheFirstElection(t *testing.T) {
 	first := c.Nodes[0]
 	c.Init()
 	c.Start(first)
-	poll.NoError(t, "the API", func() error { return lab.Get(first.API()+"/v1/version", new(api.Version)) })
+	poll.NoError(t, "the API", func() error { return lab.Get(first.API()+"/v1/version", new(apitype.Version)) })
 
 	commands := []struct{ line, stdin string }{
 		{line: "access ca"},

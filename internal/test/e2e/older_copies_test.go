@@ -8,7 +8,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/selfware/selfware/api"
+	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/internal/shipping/volume"
 	"github.com/selfware/selfware/internal/test/lab"
 	"github.com/selfware/selfware/internal/test/poll"
@@ -120,7 +120,7 @@ func TestOlderCopyIsNotMovedByADrain(t *testing.T) {
 
 	c.writeFile(c.shared, "acknowledged", "")
 	c.expect("Accepted", "volumes", "accept", counterVolume)
-	c.waitForVolume("the drain to move the volume", func(v api.Volume) bool { return v.Node != home.Name })
+	c.waitForVolume("the drain to move the volume", func(v apitype.Volume) bool { return v.Node != home.Name })
 	moved, _ := c.homeAndOther()
 	c.waitForCounting(moved, "v1")
 }

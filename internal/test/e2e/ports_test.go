@@ -20,7 +20,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/selfware/selfware/api"
+	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/internal/container/netmap"
 	"github.com/selfware/selfware/internal/test/lab"
 	"github.com/selfware/selfware/internal/test/need"
@@ -288,7 +288,7 @@ func (c withPort) commands() {
 		c.T.Errorf("forward: %v", err)
 	}
 	c.greeted(published(c.Nodes[0]), "n1 127.66.0.1")
-	var ports []api.Port
+	var ports []apitype.Port
 	if text := c.do("ports", "--json"); json.Unmarshal([]byte(text), &ports) != nil || ports[0].Status != "serving" || ports[0].Clients.Open == 0 {
 		c.T.Error(text)
 	}

@@ -7,7 +7,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/selfware/selfware/api"
+	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/internal/test/lab"
 	"github.com/selfware/selfware/internal/test/need"
 )
@@ -32,9 +32,9 @@ func TestRegressionsOfOrdinaryPrograms(t *testing.T) {
 	if err := os.WriteFile(filepath.Join(dir, "notifier.py"), []byte(notifier), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	await := func(what, file, want string) api.Status {
+	await := func(what, file, want string) apitype.Status {
 		t.Helper()
-		return c.Wait(what, func(api.Status) string {
+		return c.Wait(what, func(apitype.Status) string {
 			if got, _ := os.ReadFile(filepath.Join(dir, file)); string(got) != want {
 				return fmt.Sprintf("%s has %q", file, got)
 			}

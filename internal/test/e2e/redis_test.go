@@ -6,7 +6,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/selfware/selfware/api"
+	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/internal/test/lab"
 	"github.com/selfware/selfware/internal/test/need"
 )
@@ -24,7 +24,7 @@ func TestRedisExample(t *testing.T) {
 		t.Fatalf("children: %+v", children)
 	}
 	kill9(t, children[0].PID)
-	c.Wait("all back with new lives", func(s api.Status) string {
+	c.Wait("all back with new lives", func(s apitype.Status) string {
 		for i, child := range s.Trees[0].Children {
 			if child.Status != "running" || child.Epoch <= children[i].Epoch {
 				return child.Path + " is " + child.Status

@@ -9,14 +9,14 @@ import (
 	"testing"
 	"time"
 
-	"github.com/selfware/selfware/api"
+	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/internal/test/lab"
 	"github.com/selfware/selfware/internal/test/need"
 	"github.com/selfware/selfware/internal/test/poll"
 )
 
 // nodesOfWorkers returns the node of each worker other than a job, by path.
-func nodesOfWorkers(s api.Status) map[string]string {
+func nodesOfWorkers(s apitype.Status) map[string]string {
 	nodes := make(map[string]string)
 	for _, t := range s.Trees {
 		for _, c := range t.Children {
@@ -57,7 +57,7 @@ func TestChildrenReturnAfterAllNodesStop(t *testing.T) {
 	c.Apply(file)
 	read := func() map[string]string {
 		c.Settled()
-		return nodesOfWorkers(c.Wait("all children to run", func(s api.Status) string { return c.MissingChildren(s, paths) }))
+		return nodesOfWorkers(c.Wait("all children to run", func(s apitype.Status) string { return c.MissingChildren(s, paths) }))
 	}
 	before := read()
 	for _, isAtOnce := range []bool{true, false} {
@@ -99,18 +99,18 @@ func TestMistakenRecoveryIsUndone(t *testing.T) {
 	for _, n := range healthy {
 		c.Start(n)
 	}
-	c.Wait("the old cluster to go on without "+recovered.Name, func(s api.Status) string { return whyNotLost(s, recovered.Name) })
+	c.Wait("the old cluster to go on without "+recovered.Name, func(s apitype.Status) string { return whyNotLost(s, recovered.Name) })
 	if err := os.Rename(recovered.Dir, recovered.Dir+".old"); err != nil {
 		t.Fatal(err)
 	}
 	c.Join(recovered)
 	c.Start(recovered)
 	c.Settled()
-	c.Wait("the child to run", func(s api.Status) string { return c.MissingChildren(s, []string{"good/a"}) })
+	c.Wait("the child to run", func(s apitype.Status) string { return c.MissingChildren(s, []string{"good/a"}) })
 }
 
 // whyNotLost returns "" once the node with this name is lost.
-func whyNotLost(s api.Status, name string) string {
+func whyNotLost(s apitype.Status, name string) string {
 	for _, n := range s.Nodes {
 		if n.Name == name && n.Status == "lost" {
 			return ""

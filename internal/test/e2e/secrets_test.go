@@ -15,7 +15,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/selfware/selfware/api"
+	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/internal/test/lab"
 )
 
@@ -47,7 +47,7 @@ func TestSecrets(t *testing.T) {
 	has := func(why, child, value string, times int) {
 		t.Helper()
 		sum := sha256.Sum256([]byte(value))
-		c.Wait(why, func(s api.Status) string {
+		c.Wait(why, func(s apitype.Status) string {
 			text, _ := os.ReadFile(filepath.Join(dir, child))
 			lines := strings.Split(string(text), "\n")
 			if len(lines) != starts+1 || strings.Count(lines[len(lines)-2], hex.EncodeToString(sum[:])) != times {
@@ -75,7 +75,7 @@ func TestSecrets(t *testing.T) {
 		c.CLI("upgrade", "--data", p.Dir, "--binary", c.Bin)
 		c.Settled()
 	}
-	s = c.Wait("all nodes are back", func(s api.Status) string { return lab.MissingVoters(s, 3) })
+	s = c.Wait("all nodes are back", func(s apitype.Status) string { return lab.MissingVoters(s, 3) })
 	kill9(t, lab.Workers(s)["shop/api"].PID)
 	apiRuns("a restart after the upgrade of its node", one)
 	told := lab.Workers(s)["shop/told"]
@@ -88,7 +88,7 @@ func TestSecrets(t *testing.T) {
 		t.Errorf("the child with on_secret was pid %d, and is %d", told.PID, now.PID)
 	}
 	c.Kill(c.Leader())
-	c.Wait("another leader", func(s api.Status) string { return c.MissingChildren(s, []string{"shop/api", "shop/told"}) })
+	c.Wait("another leader", func(s apitype.Status) string { return c.MissingChildren(s, []string{"shop/api", "shop/told"}) })
 	c.Settled()
 	c.searchFor(one, two)
 }

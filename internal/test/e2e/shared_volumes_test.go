@@ -8,7 +8,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/selfware/selfware/api"
+	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/internal/test/lab"
 )
 
@@ -44,7 +44,7 @@ func TestWritersOfASharedVolumeAreUpdatedAndMovedTogether(t *testing.T) {
 	}
 	waitForWriters := func(on *lab.Node, version string) {
 		t.Helper()
-		c.Wait("three writers of "+version+" on "+on.Name, func(s api.Status) string {
+		c.Wait("three writers of "+version+" on "+on.Name, func(s apitype.Status) string {
 			lines, workers := readLines(filepath.Join(c.shared, "written")), lab.Workers(s)
 			for path, w := range workers {
 				if len(workers) != 3 || !slices.Contains(lines, fmt.Sprintf("%d-2 %s %s\n", w.PID, on.Name, version)) {
@@ -68,7 +68,7 @@ func TestWritersOfASharedVolumeAreUpdatedAndMovedTogether(t *testing.T) {
 	waitForWriters(target, "v2")
 	c.waitForNoProblem()
 	written := readLines(filepath.Join(c.shared, "written"))
-	stored := readLines(filepath.Join(c.waitForVolume("its path", func(v api.Volume) bool { return v.Path != "" }).Path, "lines"))
+	stored := readLines(filepath.Join(c.waitForVolume("its path", func(v apitype.Volume) bool { return v.Path != "" }).Path, "lines"))
 	for _, line := range written {
 		if !slices.Contains(stored, line) {
 			t.Fatalf("P23: the line %q was acknowledged, but is not in the volume", line)

@@ -8,7 +8,7 @@ import (
 	"syscall"
 	"testing"
 
-	"github.com/selfware/selfware/api"
+	"github.com/selfware/selfware/api/apitype"
 )
 
 // TestStopMovesEachChildAsItEnds: while one child of a node that stops takes its time, the other
@@ -35,7 +35,7 @@ children:
 	if err := syscall.Kill(n2.PID(), syscall.SIGTERM); err != nil {
 		t.Fatal(err)
 	}
-	c.Wait("one to run elsewhere while the other stops", func(s api.Status) string {
+	c.Wait("one to run elsewhere while the other stops", func(s apitype.Status) string {
 		fast, slow := s.Trees[0].Children[0], s.Trees[0].Children[1]
 		if fast.Status != "running" || fast.Node == "n2" {
 			return fmt.Sprintf("%+v", fast)
@@ -51,7 +51,7 @@ children:
 	if code := c.WaitForExit(n2); code != 0 {
 		t.Errorf("n2: exit code %d", code)
 	}
-	c.Wait("both to run elsewhere", func(s api.Status) string {
+	c.Wait("both to run elsewhere", func(s apitype.Status) string {
 		return c.MissingChildren(s, []string{"good/fast", "good/slow"})
 	})
 }

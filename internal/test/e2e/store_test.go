@@ -8,7 +8,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/selfware/selfware/api"
+	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/internal/shipping/volume"
 	"github.com/selfware/selfware/internal/test/lab"
 	"github.com/selfware/selfware/internal/test/need"
@@ -74,7 +74,7 @@ func TestShippedFilesAndVolumes(t *testing.T) {
 
 	lost := c.Node(workers["shop/api"].Node)
 	c.Kill(lost)
-	c.Wait("the shipped program on another node", func(s api.Status) string {
+	c.Wait("the shipped program on another node", func(s apitype.Status) string {
 		if api := lab.Workers(s)["shop/api"]; api.Node == lost.Name || api.Status != "running" {
 			return fmt.Sprintf("it is %s on %s", api.Status, api.Node)
 		}

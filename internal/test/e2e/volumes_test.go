@@ -7,7 +7,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/selfware/selfware/api"
+	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/internal/shipping/volume"
 	"github.com/selfware/selfware/internal/test/lab"
 )
@@ -44,7 +44,7 @@ func TestMoveOfVolumeDuringUpdate(t *testing.T) {
 	c.Submit(c.tree(""))
 	c.expect("stopping", "why", counterPath)
 	c.run("move", counterPath, "--to", target.Name, "--timeout", "0")
-	c.waitForVolume("the first copy", func(v api.Volume) bool { return v.Transfer != nil && v.Transfer.Phase == "stopping" })
+	c.waitForVolume("the first copy", func(v apitype.Volume) bool { return v.Transfer != nil && v.Transfer.Phase == "stopping" })
 	c.remove(filepath.Join(c.shared, "hold"))
 	c.waitForCounting(target, "v2")
 	c.waitForNoProblem()
@@ -158,7 +158,7 @@ func TestJobWithVolumeOnDrainedNode(t *testing.T) {
 	c.expect(counterVolume, "drain", first.Name)
 	runJob(2, first) // it can run nowhere else
 	c.run("undrain", second.Name)
-	c.waitForVolume("the drain to move the volume", func(v api.Volume) bool { return v.Node == second.Name })
+	c.waitForVolume("the drain to move the volume", func(v apitype.Volume) bool { return v.Node == second.Name })
 	runJob(3, second)
 	c.run("undrain", first.Name)
 	c.run("move", counterPath, "--to", first.Name)

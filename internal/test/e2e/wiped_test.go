@@ -6,7 +6,7 @@ import (
 	"slices"
 	"testing"
 
-	"github.com/selfware/selfware/api"
+	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/internal/test/lab"
 )
 
@@ -29,8 +29,8 @@ func wipedDiskJoinsAnew(t *testing.T) {
 		t.Fatal(err)
 	}
 	c.joinUnderOldName(p)
-	c.Wait("the children to run", func(s api.Status) string { return c.MissingChildren(s, []string{"good/a", "good/b"}) })
-	var peers []api.Peer
+	c.Wait("the children to run", func(s apitype.Status) string { return c.MissingChildren(s, []string{"good/a", "good/b"}) })
+	var peers []apitype.Peer
 	if err := lab.Get(c.Nodes[0].API()+"/v1/raft/peers", &peers); err != nil {
 		t.Fatal(err)
 	}
@@ -46,13 +46,13 @@ func wipedDiskJoinsAnew(t *testing.T) {
 func (c *cluster) joinUnderOldName(n *lab.Node) {
 	c.T.Helper()
 	before := c.Status().Nodes
-	oldIndex := slices.IndexFunc(before, func(listed api.NodeStatus) bool { return listed.Name == n.Name })
+	oldIndex := slices.IndexFunc(before, func(listed apitype.NodeStatus) bool { return listed.Name == n.Name })
 	if oldIndex < 0 {
 		c.T.Fatalf("the status does not list the old %s: %+v", n.Name, before)
 	}
 	c.Join(n)
 	c.Start(n)
-	c.Wait("the new "+n.Name+" to replace the old one", func(s api.Status) string {
+	c.Wait("the new "+n.Name+" to replace the old one", func(s apitype.Status) string {
 		for _, listed := range s.Nodes {
 			if listed.ID == before[oldIndex].ID {
 				return fmt.Sprintf("the old node is still listed: %+v", listed)

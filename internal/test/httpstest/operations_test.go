@@ -11,7 +11,7 @@ import (
 	"syscall"
 	"testing"
 
-	"github.com/selfware/selfware/api"
+	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/internal/test/imagetest"
 	"github.com/selfware/selfware/internal/test/lab"
 	"github.com/selfware/selfware/internal/test/need"
@@ -33,7 +33,7 @@ func TestPlannedOperationsFailNoRequest(t *testing.T) {
 	for range 3 {
 		before := lab.Workers(c.Settled())["shop/web/1"]
 		c.do("move", "shop/web/1")
-		c.Wait("the move", func(s api.Status) string {
+		c.Wait("the move", func(s apitype.Status) string {
 			if now := lab.Workers(s)["shop/web/1"]; now.Node == before.Node || now.Status != "running" {
 				return "it is " + now.Status + " on " + now.Node
 			}
@@ -82,7 +82,7 @@ func TestPageFindsItsScriptDuringUpdate(t *testing.T) {
 	c := startCluster(t, 1)
 	c.applyPrivateShop(c.shop("1", 2, privateURL))
 	c.Submit(strings.Replace(c.shop("2", 2, privateURL), "{min_ready: 3s", "{canary: 1, min_ready: 0s", 1))
-	c.Wait("the canary", func(s api.Status) string {
+	c.Wait("the canary", func(s apitype.Status) string {
 		if r := s.Trees[0].Rollout; r == nil || r.Status == "updating" {
 			return "the update has not paused"
 		}

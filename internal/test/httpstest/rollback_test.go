@@ -6,7 +6,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/selfware/selfware/api"
+	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/internal/test/poll"
 	"github.com/selfware/selfware/view"
 )
@@ -22,7 +22,7 @@ func (c *cluster) expectRollback(tree string, reasons ...string) {
 	}
 	c.T.Log(output)
 	c.expectText(output, reasons...)
-	c.Wait("the rollback", func(s api.Status) string {
+	c.Wait("the rollback", func(s apitype.Status) string {
 		if r := s.Trees[0].Rollout; r == nil || r.Status != "reverted" {
 			return fmt.Sprintf("the rollout is %+v", r)
 		}

@@ -12,7 +12,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/selfware/selfware/api"
+	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/internal/test/loopback"
 	"github.com/selfware/selfware/internal/test/need"
 	"github.com/selfware/selfware/internal/test/poll"
@@ -99,7 +99,7 @@ func (c *Cluster) Form(count int) {
 		c.Start(n)
 	}
 	voters := count - (count+1)%2 // a cluster keeps the number of voters odd
-	c.Wait("the voters of the new cluster", func(s api.Status) string {
+	c.Wait("the voters of the new cluster", func(s apitype.Status) string {
 		if names := Voters(s); len(names) != voters {
 			return fmt.Sprintf("want %d, have %q", voters, names)
 		}
@@ -114,7 +114,7 @@ func (c *Cluster) Form(count int) {
 func (c *Cluster) waitForKeys() {
 	c.T.Helper()
 	first := c.Nodes[0]
-	var version api.Version
+	var version apitype.Version
 	poll.NoError(c.T, "the version of "+first.Name, func() error { return Get(first.API()+"/v1/version", &version) })
 	if version.Level == 0 {
 		return // version 0.1 has no keys

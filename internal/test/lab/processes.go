@@ -10,7 +10,7 @@ import (
 	"strings"
 	"syscall"
 
-	"github.com/selfware/selfware/api"
+	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/internal/test/poll"
 )
 
@@ -140,7 +140,7 @@ func (c *Cluster) RequireSameProcesses(when string, before, after []string) {
 
 // MissingChildren returns "" if each of the paths runs, and /proc has exactly one process for it, with
 // the pid and epoch of the status. Otherwise it describes the first child that differs.
-func (c *Cluster) MissingChildren(s api.Status, paths []string) string {
+func (c *Cluster) MissingChildren(s apitype.Status, paths []string) string {
 	workers := Workers(s)
 	for _, path := range paths {
 		if child := workers[path]; child.Status != "running" {

@@ -10,7 +10,7 @@ import (
 
 	"golang.org/x/sys/unix"
 
-	"github.com/selfware/selfware/api"
+	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/cluster/decide"
 	"github.com/selfware/selfware/gossip"
 	"github.com/selfware/selfware/internal/process/linux"
@@ -26,10 +26,10 @@ import (
 // The leader's status alone is not enough: it calls a node alive for a while after the agent has died,
 // and before the next agent listens. The API does not show sessions, so the session of a node
 // without exclusive children is not checked. Orders for such a node wait until it has a session.
-func (c *Cluster) Settled() api.Status {
+func (c *Cluster) Settled() apitype.Status {
 	c.T.Helper()
 	var renewals renewalWatch
-	return c.Wait("the cluster to settle", func(s api.Status) string {
+	return c.Wait("the cluster to settle", func(s apitype.Status) string {
 		for _, n := range c.RunningNodes() {
 			if missing := describeUnsettled(s, n); missing != "" {
 				renewals = renewalWatch{}
@@ -50,20 +50,20 @@ func (c *Cluster) Settled() api.Status {
 }
 
 // describeUnsettled returns "" if a node is alive, answers for itself and knows the leader of s.
-func describeUnsettled(s api.Status, n *Node) string {
-	var health api.Health
+func describeUnsettled(s apitype.Status, n *Node) string {
+	var health apitype.Health
 	if err := Get(n.API()+"/v1/health", &health); err != nil {
 		return err.Error()
 	}
 	// A worker node knows its leader only by id.
-	isKnownLeader := func(listed api.NodeStatus) bool {
+	isKnownLeader := func(listed apitype.NodeStatus) bool {
 		return listed.Name == s.Cluster.Leader && (health.Leader == listed.Name || health.Leader == listed.ID)
 	}
 	if health.Node != n.Name || !slices.ContainsFunc(s.Nodes, isKnownLeader) {
 		return fmt.Sprintf("the leader is %q, but %s reports %+v", s.Cluster.Leader, n.Name, health)
 	}
 	// The status may also list a former node of the same name.
-	isReady := func(listed api.NodeStatus) bool {
+	isReady := func(listed apitype.NodeStatus) bool {
 		return listed.Name == n.Name && (listed.Status == "alive" || listed.Status == "paused") && listed.Behind == 0
 	}
 	if !slices.ContainsFunc(s.Nodes, isReady) {
@@ -72,7 +72,7 @@ func describeUnsettled(s api.Status, n *Node) string {
 	return ""
 }
 
-func runsExclusiveChild(s api.Status, n *Node) bool {
+func runsExclusiveChild(s apitype.Status, n *Node) bool {
 	for _, child := range Workers(s) {
 		if child.Exclusive && child.Status == "running" && child.Node == n.Name {
 			return true

@@ -7,7 +7,7 @@ import (
 	"net/http"
 	"time"
 
-	"github.com/selfware/selfware/api"
+	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/internal/test/poll"
 )
 
@@ -30,7 +30,7 @@ func Get(url string, into any) error {
 // Wait fetches the status until check returns "", and returns that status. Otherwise check describes
 // what is missing, for the message with which the test fails after poll.Deadline. On a starved
 // machine the test is skipped instead: there the cluster loses nodes and leaders, and takes another course.
-func (c *Cluster) Wait(what string, check func(api.Status) (missing string)) (s api.Status) {
+func (c *Cluster) Wait(what string, check func(apitype.Status) (missing string)) (s apitype.Status) {
 	c.T.Helper()
 	missing := poll.Try(func() string {
 		var err error
@@ -48,21 +48,21 @@ func (c *Cluster) Wait(what string, check func(api.Status) (missing string)) (s 
 }
 
 // fetchStatus asks one running node after the other, until one answers.
-func (c *Cluster) fetchStatus() (api.Status, error) {
+func (c *Cluster) fetchStatus() (apitype.Status, error) {
 	err := errors.New("no node runs")
 	for _, n := range c.RunningNodes() {
-		var s api.Status
+		var s apitype.Status
 		if err = Get(n.API()+"/v1/status", &s); err == nil {
 			return s, nil
 		}
 	}
-	return api.Status{}, err
+	return apitype.Status{}, err
 }
 
 // Status returns the status of the cluster. During an election it waits for the new leader.
-func (c *Cluster) Status() api.Status {
+func (c *Cluster) Status() apitype.Status {
 	c.T.Helper()
-	return c.Wait("a leader", func(s api.Status) string {
+	return c.Wait("a leader", func(s apitype.Status) string {
 		if s.Cluster.Leader == "" {
 			return "there is none"
 		}
@@ -104,7 +104,7 @@ func (c *Cluster) Follower() *Node {
 // WaitForLeader waits until a particular node leads.
 func (c *Cluster) WaitForLeader(n *Node) {
 	c.T.Helper()
-	c.Wait(n.Name+" to lead", func(s api.Status) string {
+	c.Wait(n.Name+" to lead", func(s apitype.Status) string {
 		if s.Cluster.Leader != n.Name {
 			return "the leader is " + s.Cluster.Leader
 		}
@@ -113,7 +113,7 @@ func (c *Cluster) WaitForLeader(n *Node) {
 }
 
 // Voters returns the names of the nodes that have a vote.
-func Voters(s api.Status) (names []string) {
+func Voters(s apitype.Status) (names []string) {
 	for _, n := range s.Nodes {
 		if n.Voter {
 			names = append(names, n.Name)
@@ -124,7 +124,7 @@ func Voters(s api.Status) (names []string) {
 
 // MissingVoters returns "" if the cluster has a leader, and exactly want nodes are alive and vote.
 // Otherwise it describes the cluster.
-func MissingVoters(s api.Status, want int) string {
+func MissingVoters(s apitype.Status, want int) string {
 	alive := 0
 	for _, n := range s.Nodes {
 		if n.Status == "alive" {
@@ -138,8 +138,8 @@ func MissingVoters(s api.Status, want int) string {
 }
 
 // Workers returns the children of all trees by path, without the supervisors.
-func Workers(s api.Status) map[string]api.ChildStatus {
-	all := make(map[string]api.ChildStatus)
+func Workers(s apitype.Status) map[string]apitype.ChildStatus {
+	all := make(map[string]apitype.ChildStatus)
 	for _, tree := range s.Trees {
 		for _, child := range tree.Children {
 			if !child.Supervisor {

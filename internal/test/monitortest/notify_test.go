@@ -14,7 +14,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/selfware/selfware/api"
+	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/internal/test/lab"
 )
 
@@ -93,7 +93,7 @@ func TestNotifyOutlastsLeaderAndQuorum(t *testing.T) {
 	l.Start(l.Nodes[2])
 	l.Start(l.Nodes[1])
 	next("resolved no_quorum")
-	l.Wait("a leader", func(api.Status) string { return "" })
+	l.Wait("a leader", func(apitype.Status) string { return "" })
 	l.do("", "pause-node", l.Nodes[0].Name, "--for", "15m") // otherwise it is posted as lost
 	l.do("", "delete", "pay")
 	next("resolved tree_failed")
@@ -186,7 +186,7 @@ func TestHeartbeatOutlastsKeysAndLeaderButNotTheQuorum(t *testing.T) {
 	}
 	l.Start(follower)
 	requireNextRequest(t, requests, 30*time.Second, "GET "+secret)
-	l.Wait("a leader", func(api.Status) string { return "" })
+	l.Wait("a leader", func(apitype.Status) string { return "" })
 	l.stopAndCheckURLIsHidden(secret)
 }
 

@@ -7,7 +7,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/selfware/selfware/api"
+	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/internal/test/lab"
 	"github.com/selfware/selfware/metrics"
 )
@@ -74,7 +74,7 @@ func TestPrometheus(t *testing.T) {
 	l.do("", "pause", "shop")
 	l.requestSite()
 
-	status := l.Wait("a status", func(api.Status) string { return "" })
+	status := l.Wait("a status", func(apitype.Status) string { return "" })
 	l.boardHasData(status.Cluster.ID)
 	for _, f := range metrics.All() {
 		if f != metrics.ChildThrottled && f != metrics.ChildMemoryLimit && f != metrics.UnmeasuredCPU && f != metrics.VolumeProtected { // these take limits, 2,000 children or DRBD
@@ -86,7 +86,7 @@ func TestPrometheus(t *testing.T) {
 	if err := lab.Get("http://"+l.prometheusAddr()+"/api/v1/query_exemplars?query=selfware_restarts_total", &exemplars); len(exemplars.Data) == 0 {
 		t.Error("no exemplar: ", err)
 	}
-	var used []api.NodeUsage
+	var used []apitype.NodeUsage
 	if err := lab.Get(l.Nodes[1].API()+"/v1/usage?path=shop&node=n4", &used); len(used) != 1 || len(used[0].Children) != 1 {
 		t.Errorf("usage of the worker node: %+v, %v", used, err)
 	}

@@ -13,7 +13,7 @@ import (
 	"sync"
 	"testing"
 
-	"github.com/selfware/selfware/api"
+	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/internal/container/netns"
 	"github.com/selfware/selfware/internal/test/bug"
 	"github.com/selfware/selfware/internal/test/imagetest"
@@ -203,7 +203,7 @@ func (s *site) formatWitnesses(name string, children ...string) string {
 // waitUntilRunning waits until all workers of a tree run on nodes that run.
 func (s *site) waitUntilRunning(treeName string) {
 	s.T.Helper()
-	s.Wait("the tree "+treeName, func(status api.Status) string {
+	s.Wait("the tree "+treeName, func(status apitype.Status) string {
 		missing := "it has no workers"
 		for path, child := range lab.Workers(status) {
 			if !strings.HasPrefix(path, treeName+"/") {
@@ -221,7 +221,7 @@ func (s *site) waitUntilRunning(treeName string) {
 // findContainer waits until a child has a process, and returns its network.
 func (s *site) findContainer(path string) (h host) {
 	s.T.Helper()
-	s.Wait("the container of "+path, func(api.Status) string {
+	s.Wait("the container of "+path, func(apitype.Status) string {
 		for _, p := range s.Processes() {
 			if p.Path != path {
 				continue
@@ -240,7 +240,7 @@ func (s *site) findContainer(path string) (h host) {
 func (s *site) moveChild(path, node string) {
 	s.T.Helper()
 	s.operate("move", path, "--to", node, "--timeout", "0")
-	s.Wait("the move of "+path, func(api.Status) string {
+	s.Wait("the move of "+path, func(apitype.Status) string {
 		if now := s.findContainer(path).node; now != node {
 			return "it is on " + now
 		}

@@ -17,7 +17,7 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/selfware/selfware/api"
+	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/api/client"
 	"github.com/selfware/selfware/api/web"
 	"github.com/selfware/selfware/internal/test/lab"
@@ -251,7 +251,7 @@ func (s *soak) followLog(ctx context.Context, round int) (int, error) {
 	const wanted = 100
 	lines, enough := 0, errors.New("enough lines")
 	path, options := "steady/talker/"+s.nodeFor(round).Name, client.LogOptions{Follow: true, Tail: -1}
-	err := s.nodeFor(round/len(s.nodes)).client.Logs(ctx, path, options, func(api.LogLine) error {
+	err := s.nodeFor(round/len(s.nodes)).client.Logs(ctx, path, options, func(apitype.LogLine) error {
 		lines++
 		if lines == wanted {
 			return enough

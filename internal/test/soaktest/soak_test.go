@@ -18,7 +18,7 @@ import (
 	"text/tabwriter"
 	"time"
 
-	"github.com/selfware/selfware/api"
+	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/api/client"
 	"github.com/selfware/selfware/fsm"
 	"github.com/selfware/selfware/internal/shipping/store"
@@ -104,7 +104,7 @@ func startSoak(t *testing.T, length time.Duration) *soak {
 	_, err := s.update(t.Context(), 0)
 	s.check(err)
 	c.Submit(withSmallLogs(steadyTree))
-	c.Wait("the child with the volume", func(status api.Status) string {
+	c.Wait("the child with the volume", func(status apitype.Status) string {
 		if db := lab.Workers(status)["steady/db"]; db.Status != "running" {
 			return fmt.Sprintf("it is %q (%s)", db.Status, db.Reason)
 		}
@@ -197,7 +197,7 @@ func (s *soak) findUnfilled() {
 	}
 	for _, n := range s.nodes {
 		_, err := n.client.Events(s.t.Context(), "1", 1)
-		var problem *api.Problem
+		var problem *apitype.Problem
 		if !errors.As(err, &problem) || problem.Status != http.StatusGone {
 			s.check(err)
 			s.markUnfilled("the events", agentMemory, snapshots)

@@ -12,7 +12,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/selfware/selfware/api"
+	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/internal/test/bug"
 	"github.com/selfware/selfware/internal/test/poll"
 )
@@ -136,19 +136,19 @@ func (m *machine) apply(tree string) {
 }
 
 // status is what the first node that answers says.
-func (c *cluster) status() (s api.Status) {
+func (c *cluster) status() (s apitype.Status) {
 	c.t.Helper()
-	c.until("a node answers", func(now api.Status) string { s = now; return "" })
+	c.until("a node answers", func(now apitype.Status) string { s = now; return "" })
 	return s
 }
 
 // until waits until check finds nothing missing in the status.
-func (c *cluster) until(what string, check func(api.Status) string) {
+func (c *cluster) until(what string, check func(apitype.Status) string) {
 	c.t.Helper()
 	poll.Wait(c.t, what, func() string {
 		missing := "no node answers"
 		for _, m := range c.machines {
-			var s api.Status
+			var s apitype.Status
 			out, err := m.try("selfware-node status --json")
 			if err != nil || json.Unmarshal([]byte(out), &s) != nil {
 				continue
@@ -162,7 +162,7 @@ func (c *cluster) until(what string, check func(api.Status) string) {
 }
 
 // allAlive says which node is not there, or has no vote yet.
-func allAlive(s api.Status) string {
+func allAlive(s apitype.Status) string {
 	if len(s.Nodes) < clusterSize { // the status of a new cluster lists a node only after the leader has admitted it
 		return fmt.Sprintf("the status lists only %d of %d nodes", len(s.Nodes), clusterSize)
 	}
@@ -175,7 +175,7 @@ func allAlive(s api.Status) string {
 }
 
 // child is the state of a child.
-func (c *cluster) child(path string) api.ChildStatus {
+func (c *cluster) child(path string) apitype.ChildStatus {
 	c.t.Helper()
 	child, ok := find(c.status(), path)
 	if !ok {
@@ -184,7 +184,7 @@ func (c *cluster) child(path string) api.ChildStatus {
 	return child
 }
 
-func find(s api.Status, path string) (api.ChildStatus, bool) {
+func find(s apitype.Status, path string) (apitype.ChildStatus, bool) {
 	for _, tree := range s.Trees {
 		for _, child := range tree.Children {
 			if child.Path == path {
@@ -192,12 +192,12 @@ func find(s api.Status, path string) (api.ChildStatus, bool) {
 			}
 		}
 	}
-	return api.ChildStatus{}, false
+	return apitype.ChildStatus{}, false
 }
 
 // elsewhere says what keeps a child from running on another machine than this one.
-func (m *machine) elsewhere(path string) func(api.Status) string {
-	return func(s api.Status) string {
+func (m *machine) elsewhere(path string) func(apitype.Status) string {
+	return func(s apitype.Status) string {
 		child, _ := find(s, path)
 		if child.Status == "running" && child.Node != m.name {
 			return ""

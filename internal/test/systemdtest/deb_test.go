@@ -9,7 +9,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/selfware/selfware/api"
+	"github.com/selfware/selfware/api/apitype"
 	"github.com/selfware/selfware/internal/test/guide"
 )
 
@@ -75,7 +75,7 @@ func (s *site) follow(page, heading, kind string, replace ...string) int {
 // whole waits until so many nodes vote, and the example runs.
 func (s *site) whole(voters int) {
 	s.t.Helper()
-	s.until("the cluster is whole", func(st api.Status) string {
+	s.until("the cluster is whole", func(st apitype.Status) string {
 		alive := 0
 		for _, n := range st.Nodes {
 			if n.Voter && n.Status == "alive" {

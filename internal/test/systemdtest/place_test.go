@@ -3,7 +3,7 @@ package systemdtest
 import (
 	"testing"
 
-	"github.com/selfware/selfware/api"
+	"github.com/selfware/selfware/api/apitype"
 )
 
 // TestMissingProgram: one machine lacks the program of a child, and has the fewest children.
@@ -49,8 +49,8 @@ func TestTwoNodesOnOneMachine(t *testing.T) {
 		selfware-node join "$(hostname -i)" --token "$(selfware-node token)" --no-run \
 			--data /var/lib/selfware-b --name second --bind "$(hostname -i)" --port 7500
 		systemctl enable --now selfware-node@b`)
-	votes := func(name string, want bool) func(api.Status) string {
-		return func(s api.Status) string {
+	votes := func(name string, want bool) func(apitype.Status) string {
+		return func(s apitype.Status) string {
 			for _, n := range s.Nodes {
 				if n.Name == name && n.Voter == want {
 					return ""
@@ -63,7 +63,7 @@ func TestTwoNodesOnOneMachine(t *testing.T) {
 	c.until("the second node stands in", votes("second", true))
 	third.do("systemctl start selfware-node")
 	c.until("the third machine has its vote back", votes(third.name, true))
-	c.until("one of the two nodes has none", func(s api.Status) string {
+	c.until("one of the two nodes has none", func(s apitype.Status) string {
 		if votes("second", false)(s) == "" {
 			return ""
 		}

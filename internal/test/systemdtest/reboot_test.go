@@ -4,7 +4,7 @@ import (
 	"strconv"
 	"testing"
 
-	"github.com/selfware/selfware/api"
+	"github.com/selfware/selfware/api/apitype"
 )
 
 // TestReboot: each child has its grace, what ran there goes on elsewhere, and the node comes back with
@@ -71,7 +71,7 @@ func TestKeeperKilled(t *testing.T) {
 		m.apply("{name: held, children: [{id: one, run: sleep 1d, nodes: [HERE]}]}")
 		was := c.child("held/one")
 		m.do("kill -9 " + m.main())
-		c.until("it runs anew, here or elsewhere", func(s api.Status) string {
+		c.until("it runs anew, here or elsewhere", func(s apitype.Status) string {
 			if now, _ := find(s, "held/one"); now.Epoch == was.Epoch {
 				return "it is the same"
 			}
@@ -83,8 +83,8 @@ func TestKeeperKilled(t *testing.T) {
 }
 
 // running says what keeps a child from running.
-func running(path string) func(api.Status) string {
-	return func(s api.Status) string {
+func running(path string) func(apitype.Status) string {
+	return func(s apitype.Status) string {
 		if child, _ := find(s, path); child.Status != "running" {
 			return path + " is " + child.Status + ": " + child.Reason
 		}

@@ -4,7 +4,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/selfware/selfware/api"
+	"github.com/selfware/selfware/api/apitype"
 )
 
 // TestStartThatFails: systemctl start says that the node cannot run, and systemctl status why. The next
@@ -119,7 +119,7 @@ func TestAnotherAddress(t *testing.T) {
 					break
 				}
 			}
-			c.until("the cluster knows the new address", func(s api.Status) string {
+			c.until("the cluster knows the new address", func(s apitype.Status) string {
 				for _, n := range s.Nodes {
 					if n.Name == m.name && strings.HasPrefix(n.Address, move[1]+":") {
 						return allAlive(s)
