@@ -34,6 +34,7 @@ var recordedLevels = []recordedLevel{
 	{4, "0.5", TypeMirror, levelFourInputs, readLogsOnce("testdata/level4")},
 	{5, "0.6", TypeMirror, levelFiveInputs, readLogsOnce("testdata/level5")},
 	{6, "0.7", TypeMirror, levelFiveInputs, readLogsOnce("testdata/level6")},
+	{7, "0.8", TypeAudit, levelFiveInputs, readLogsOnce("testdata/level7")},
 }
 
 func readLogsOnce(dir string) func() ([]*zeroLog, error) {
@@ -170,7 +171,7 @@ var levelFourInputs = func() map[string]tree.Input {
 	return all
 }()
 
-// levelFiveInputs adds the input that came with level 5. Level 6 added none.
+// levelFiveInputs adds the input that came with level 5. Levels 6 and 7 added none.
 var levelFiveInputs = func() map[string]tree.Input {
 	all := map[string]tree.Input{"SettleKept": tree.SettleKept{}}
 	maps.Copy(all, levelFourInputs)
