@@ -18,7 +18,7 @@ var (
 // TestPagesUseEdition2 checks that each tree file that a reader may copy has the defaults for services.
 // The reference is left out, because it also describes edition 1.
 func TestPagesUseEdition2(t *testing.T) {
-	texts := exampleFiles(t)
+	texts := exampleFiles(t, checkout)
 	for page, text := range pages(t) {
 		if strings.HasPrefix(page, "docs/reference/") {
 			continue
@@ -44,14 +44,14 @@ func TestPagesUseEdition2(t *testing.T) {
 }
 
 // exampleFiles returns the text of each YAML file in and below examples/, by its path.
-func exampleFiles(t *testing.T) map[string]string {
+func exampleFiles(t *testing.T, root string) map[string]string {
 	t.Helper()
 	texts := make(map[string]string)
-	err := fs.WalkDir(os.DirFS(checkout), "examples", func(path string, _ fs.DirEntry, err error) error {
+	err := fs.WalkDir(os.DirFS(root), "examples", func(path string, _ fs.DirEntry, err error) error {
 		if err != nil || filepath.Ext(path) != ".yaml" {
 			return err
 		}
-		text, err := os.ReadFile(filepath.Join(checkout, path))
+		text, err := os.ReadFile(filepath.Join(root, path))
 		texts[path] = string(text)
 		return err
 	})

@@ -51,11 +51,13 @@ func isGenerated(page string) bool {
 }
 
 // pages returns the text of every page of the manual, by its path.
-func pages(t *testing.T) map[string]string {
+func pages(t *testing.T) map[string]string { return pagesIn(t, checkout) }
+
+func pagesIn(t *testing.T, root string) map[string]string {
 	t.Helper()
 	texts := make(map[string]string)
 	for _, pattern := range []string{"*.md", "docs/*.md", "docs/*/*.md", "examples/*.md"} {
-		files, err := filepath.Glob(filepath.Join(checkout, pattern))
+		files, err := filepath.Glob(filepath.Join(root, pattern))
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -64,7 +66,7 @@ func pages(t *testing.T) map[string]string {
 			if err != nil {
 				t.Fatal(err)
 			}
-			page, _ := filepath.Rel(checkout, file)
+			page, _ := filepath.Rel(root, file)
 			texts[page] = string(text)
 		}
 	}
@@ -196,39 +198,62 @@ func (b block) checkCommandsExist(t *testing.T) {
 	}
 }
 
-// checkTreeFile parses the block as a tree file. A bare list of children is first wrapped in a tree
-// of edition 2.
 func (b block) checkTreeFile(t *testing.T) {
-	text := b.text
-	if strings.HasPrefix(strings.TrimSpace(text), "-") {
-		text = "edition: 2\nname: some\nchildren:\n" + text
-	}
-	if _, err := spec.Parse(b.String(), []byte(text)); err != nil {
+	if err := b.parseTreeFile(); err != nil {
 		t.Errorf("%v: %v", b, err)
 	}
 }
 
-// checkComposeFile validates the block together with the first block of the guide to Compose, or of its own page if that
-// has a compose.yaml.
+// parseTreeFile parses the block as a tree file. A bare list of children is first wrapped in a tree
+// of edition 2.
+func (b block) parseTreeFile() error {
+	text := b.text
+	if strings.HasPrefix(strings.TrimSpace(text), "-") {
+		text = "edition: 2\nname: some\nchildren:\n" + text
+	}
+	_, err := spec.Parse(b.String(), []byte(text))
+	return err
+}
+
 func (b block) checkComposeFile(t *testing.T) {
+	if err := b.validateComposeFile(t, pages(t)); err != nil {
+		t.Errorf("%v: %v", b, err)
+	}
+}
+
+// validateComposeFile validates the block together with the first block of the guide to Compose, or of its own page if that
+// has a compose.yaml.
+func (b block) validateComposeFile(t *testing.T, manual map[string]string) error {
 	page := "docs/guides/docker-compose.md"
-	if strings.Contains(pages(t)[b.page], "```yaml compose\n# compose.yaml\n") {
+	if strings.Contains(manual[b.page], "```yaml compose\n# compose.yaml\n") {
 		page = b.page
 	}
-	blocks, _ := blocksOf(page, pages(t)[page])
+	blocks, _ := blocksOf(page, manual[page])
 	files := map[string]string{"compose.yaml": blocks[0].text, "compose.selfware.yaml": b.text, "backup.sh": ""}
-	for _, match := range regexp.MustCompile(`\$\{(\w+)\}`).FindAllStringSubmatch(blocks[0].text+b.text, -1) {
-		files[".env"] += match[1] + "=example\n"
-	}
+	files[".env"] = envFileFor(blocks[0].text + b.text)
 	folder := t.TempDir()
 	for name, text := range files {
 		if err := os.WriteFile(filepath.Join(folder, name), []byte(text), 0o600); err != nil {
 			t.Fatal(err)
 		}
 	}
-	if r := runBinary(t, folder, "", "validate", "-p", "shop", "compose.yaml"); r.code != 0 {
-		t.Errorf("%v: exit code %d:\n%s%s", b, r.code, r.out, r.err)
+	return runBinary(t, folder, "", "validate", "-p", "shop", "compose.yaml").failure()
+}
+
+// envFileFor returns a file .env that sets each variable of a Compose file.
+func envFileFor(composeFile string) (text string) {
+	for _, match := range regexp.MustCompile(`\$\{(\w+)\}`).FindAllStringSubmatch(composeFile, -1) {
+		text += match[1] + "=example\n"
 	}
+	return text
+}
+
+// failure returns nil if the command has succeeded, and otherwise an error with its output.
+func (r result) failure() error {
+	if r.code == 0 {
+		return nil
+	}
+	return fmt.Errorf("exit code %d:\n%s%s", r.code, r.out, r.err)
 }
 
 // checkGoCode compiles the block if it is a whole program. Otherwise each of its lines must occur in an

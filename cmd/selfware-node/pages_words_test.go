@@ -120,8 +120,7 @@ var mentionedFile = regexp.MustCompile("`([a-z_-]+(?:/[\\w.-]+)+\\.(?:go|yaml|tx
 
 var mentionedCommand = regexp.MustCompile("`((?:selfware-node |make |go run |go test |scripts/)[^`\n]+)`")
 
-// checkMentions checks that the files and commands named in sentences and tables exist. Such commands
-// may leave out arguments.
+// checkMentions checks that the files and commands named in sentences and tables exist.
 func checkMentions(t *testing.T, page, prose string) {
 	for _, m := range mentionedFile.FindAllStringSubmatch(prose, -1) {
 		_, fromTop := os.Stat(filepath.Join(checkout, m[1]))
@@ -132,11 +131,20 @@ func checkMentions(t *testing.T, page, prose string) {
 	}
 	for _, m := range mentionedCommand.FindAllStringSubmatch(prose, -1) {
 		for _, words := range splitCommands(m[1]) {
-			if err := checkCommand(words); err != nil && !strings.Contains(err.Error(), " is missing: ") && !strings.Contains(err.Error(), "needs a ") {
+			if err := checkMentionedCommand(words); err != nil {
 				t.Errorf("%s: `%s`: %v", page, m[1], err)
 			}
 		}
 	}
+}
+
+// checkMentionedCommand is checkCommand for a command that may leave out arguments and the values of flags.
+func checkMentionedCommand(words []string) error {
+	err := checkCommand(words)
+	if err == nil || strings.Contains(err.Error(), " is missing: ") || strings.Contains(err.Error(), "needs a ") {
+		return nil
+	}
+	return err
 }
 
 var (
